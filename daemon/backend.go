@@ -21,7 +21,7 @@ import (
 func (d *Daemon) Backend() rpc.Backend {
 	return rpc.Backend{
 		Params: d.p, Open: d.chainSnapshot, Node: nodeBackend{d}, Network: networkBackend{d}, Control: controlBackend{d},
-		Work: d.cfg.HasPay, Events: d.feed,
+		Work: d.cfg.HasPay || d.cfg.Payee != nil, Events: d.feed,
 	}
 }
 
@@ -313,15 +313,15 @@ func (m nodeBackend) MiningStatus() rpc.MiningStatus {
 	for _, r := range s.Rates {
 		status.Rates = append(status.Rates, uint64(r))
 	}
-	if m.d.cfg.HasPay {
-		status.Pay = &m.d.cfg.Pay
+	if pay, ok := m.d.payoutAddress(); ok {
+		status.Pay = &pay
 	}
 	return status
 }
 
 func (m nodeBackend) StartMining(_ context.Context, threads int) error {
-	if !m.d.cfg.HasPay {
-		return rpc.Errorf(rpc.Misc, "there is no address for block rewards: restart the node with --mine-to ADDRESS")
+	if _, ok := m.d.payoutAddress(); !ok {
+		return rpc.Errorf(rpc.Misc, noPayoutAddress)
 	}
 	if threads > 0 {
 		m.d.miner.SetThreads(threads)

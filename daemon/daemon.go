@@ -57,6 +57,10 @@ type Config struct {
 	// returns Labels together with names that can change, such as those of a wallet's addresses; may be nil
 	AllLabels func() map[string]string
 
+	// returns an address that receives the block rewards instead of Pay, once there is one; may be nil; called for every
+	// template, from several goroutines
+	Payee func() (chain.Address, bool)
+
 	// enables and disables log categories at run time; nil if there are none
 	Logs Logs
 
@@ -126,6 +130,8 @@ type Daemon struct {
 
 	// whether the last log message said that the disk is full; used only by open and, after it, by runPeriodicTasks
 	loggedDiskFull bool
+
+	lastPayee atomic.Pointer[chain.Address] // last result of Config.Payee
 
 	verified atomic.Uint64 // number of transactions whose signatures were verified
 

@@ -17,10 +17,27 @@ type source struct{ d *Daemon }
 
 // Template builds a block template in the event loop.
 func (s source) Template(ctx context.Context) (*chain.Block, error) {
-	if !s.d.cfg.HasPay {
-		return nil, errors.New("there is no address for block rewards: start the node with --mine-to ADDRESS")
+	pay, ok := s.d.payoutAddress()
+	if !ok {
+		return nil, errors.New(noPayoutAddress)
 	}
-	return s.d.newBlockTemplate(ctx, s.d.cfg.Pay)
+	return s.d.newBlockTemplate(ctx, pay)
+}
+
+const noPayoutAddress = "there is no address for block rewards: run `cairn wallet create`, or restart the node with --mine-to ADDRESS"
+
+// payoutAddress returns the address that receives the block rewards, if there is one. When it changes, the miner drops
+// its template.
+func (d *Daemon) payoutAddress() (chain.Address, bool) {
+	if d.cfg.Payee != nil {
+		if pay, ok := d.cfg.Payee(); ok {
+			if last := d.lastPayee.Swap(&pay); last == nil || *last != pay {
+				d.miner.Renew()
+			}
+			return pay, true
+		}
+	}
+	return d.cfg.Pay, d.cfg.HasPay
 }
 
 func (d *Daemon) newBlockTemplate(ctx context.Context, pay chain.Address) (*chain.Block, error) {

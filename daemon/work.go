@@ -33,7 +33,8 @@ func (w work) Submit(ctx context.Context, b *chain.Block) error { return w.d.sub
 // Template returns a block template that pays the node's own address, if there is one. The Stratum server replaces
 // this address with the miner's.
 func (n nodeBackend) Template(ctx context.Context) (*chain.Block, error) {
-	return n.d.newBlockTemplate(ctx, n.d.cfg.Pay)
+	pay, _ := n.d.payoutAddress()
+	return n.d.newBlockTemplate(ctx, pay)
 }
 
 // SubmitBlock checks and publishes a block that an external miner has submitted through the RPC interface.

@@ -61,7 +61,7 @@ func readTemplateRequest(_ *chain.Params, name string, raw json.RawMessage) (r t
 var ignored = kind{"anything", "string", true, "", func(_ *chain.Params, _ string, raw json.RawMessage) (any, error) { return raw, nil }}
 
 func (c *call) requireWorkCache() (*workCache, error) {
-	if c.workCache == nil {
+	if c.workCache == nil || c.Node.MiningStatus().Pay == nil {
 		return nil, Errorf(Misc, "This node provides no work: start it with --mine-to ADDRESS.")
 	}
 	return c.workCache, nil

@@ -52,7 +52,8 @@ func unseal(sealed, passphrase string) (string, error) {
 	}
 	r, err := age.Decrypt(armor.NewReader(strings.NewReader(sealed)), from...)
 	if errors.Is(err, age.ErrIncorrectIdentity) {
-		return "", fmt.Errorf("%w: try again; if it is lost, `cairn wallet restore` makes a new wallet from your words", ErrPassphrase)
+		return "", fmt.Errorf("%w: try again; if it is lost, "+
+			"`cairn wallet restore --wallet FILE` makes a new wallet from your words", ErrPassphrase)
 	}
 	if err != nil {
 		return "", fmt.Errorf("%w: %w", ErrDamaged, err)

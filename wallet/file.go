@@ -127,7 +127,7 @@ func foreignError(path string) error {
 }
 
 func damagedError(path string, why error) error {
-	return fmt.Errorf("%w: %s (%w); it was not changed: `cairn wallet restore` makes a new one, in another file, from your words",
+	return fmt.Errorf("%w: %s (%w); it was not changed: `cairn wallet restore --wallet FILE` makes a new one from your words",
 		ErrDamaged, path, why)
 }
 

@@ -72,13 +72,17 @@ type NotEnough struct {
 	Dust     Dust         // coins that are worth no more than the fee of spending them
 }
 
-// Error returns a message with the available and the required amount, and with the height at which more coins can be
-// spent.
+// Error returns a message with the available and the required amount. It advises waiting for immature coins only if
+// they make up the difference.
 func (e *NotEnough) Error() string {
 	s := fmt.Sprintf("%v: %v CRN can be spent, %v CRN are needed with the fee", ErrNotEnough, e.Have, e.Need)
-	if e.Immature > 0 {
-		s += fmt.Sprintf("; %v CRN more are immature, the first of them until height %d, for %s: wait for those",
-			e.Immature, e.Until, english.Plural(e.Wait, "more block", "more blocks"))
+	switch {
+	case e.Immature == 0:
+	case e.Immature < e.Need-min(e.Need, e.Have):
+		s += fmt.Sprintf("; %v CRN more are immature, which is not enough either: send less", e.Immature)
+	default:
+		s += fmt.Sprintf("; %v CRN more are immature, the first of them for %s: wait for those",
+			e.Immature, english.Plural(e.Wait, "more block", "more blocks"))
 	}
 	if e.Dust.Coins > 0 {
 		s += fmt.Sprintf("; left out: %v", e.Dust)

@@ -141,9 +141,13 @@ func TestInsufficientFundsErrorExplainsShortfall(t *testing.T) {
 	}
 	_, _, err := wallet.Build(r)
 	const want = "not enough coins: 2.00000000 CRN can be spent, 2.00000324 CRN are needed with the fee; " +
-		"7.00000000 CRN more are immature, the first of them until height 108, for 8 more blocks: wait for those"
+		"7.00000000 CRN more are immature, the first of them for 8 more blocks: wait for those"
 	if !errors.Is(err, wallet.ErrNotEnough) || err.Error() != want {
 		t.Errorf("got %v\nwant %s", err, want)
+	}
+	r.To = pay(9 * chain.CRN)
+	if _, _, err := wallet.Build(r); err == nil || !strings.HasSuffix(err.Error(), "which is not enough either: send less") {
+		t.Errorf("more than all coins: %v", err)
 	}
 	r.Coins, r.All, r.To = nil, true, pay(0)
 	if _, _, err := wallet.Build(r); !errors.Is(err, wallet.ErrNotEnough) || strings.Contains(err.Error(), "immature") {

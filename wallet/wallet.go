@@ -123,7 +123,7 @@ func (w *Wallet) Sealed() bool { return w.file.Sealed != sealedNot }
 // For returns an error that wraps ErrNetwork if the wallet belongs to another network than the given one.
 func (w *Wallet) For(network string) error {
 	if w.file.Network != network {
-		return fmt.Errorf("%w: %s is for %q, this is %q; name a wallet of this network, or make one with `cairn wallet create`",
+		return fmt.Errorf("%w: %s is for %q, this is %q; name a wallet of this network, or make one with `cairn wallet create --wallet FILE`",
 			ErrNetwork, w.path, w.file.Network, network)
 	}
 	return nil

@@ -55,7 +55,8 @@ func TestErrorsExplainConflictsWithRunningNode(t *testing.T) {
 	u.refused(1, "peers add "+closed+" --data-dir one", "already added")
 	u.run("peers", "forget", closed, "--data-dir", "one")
 	u.refused(1, "peers forget "+closed+" --data-dir one", "has not been added")
-	u.refused(1, "peers drop 12D3KooWnobody --data-dir one", `no peer has the id or address "12D3KooWnobody": `+"`cairn peers` lists")
+	u.refused(1, "peers drop 12D3KooWnobody --data-dir one",
+		`no peer has the id or address "12D3KooWnobody": `+"`cairn peers --data-dir one` lists")
 	none := strings.Repeat("0", 63) + "7"
 	u.refused(2, "tx "+none+" --data-dir one", "the node does not know "+none)
 	u.refused(2, "block "+none+" --data-dir one", "the node has no block "+none)

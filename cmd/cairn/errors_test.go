@@ -43,7 +43,7 @@ func TestInvalidFlagsGiveClearErrors(t *testing.T) {
 		{"node --threads two", cmdutil.ExitFailure, []string{`--threads "two": expected a whole number`}},
 		{"node --db-cache -1", cmdutil.ExitFailure, []string{"--db-cache -1: ", "megabytes from 0"}},
 		{"node --max-peers 0", cmdutil.ExitFailure, []string{"--max-peers 0: ", "must be at least 1"}},
-		{"node --rpc 29422", cmdutil.ExitFailure, []string{`--rpc "29422": expected HOST:PORT`}},
+		{"node --rpc 99999", cmdutil.ExitFailure, []string{`--rpc "99999": a port is a number from 0 to 65535`}},
 		{"node --rpc-user rosa", cmdutil.ExitFailure, []string{"belong together: set both"}},
 		{"node --log-level loud", cmdutil.ExitFailure, []string{"choose debug, info, warn or error"}},
 		{"node --log-format xml", cmdutil.ExitFailure, []string{"choose text or json"}},
@@ -122,7 +122,7 @@ func TestInvalidConfigGivesClearErrors(t *testing.T) {
 			"version --config broken.toml", cmdutil.ExitFailure,
 			[]string{"broken.toml, line 2, column 7: ", "write KEY = VALUE, with strings in quotes"},
 		},
-		{"node --network-file network.json", cmdutil.ExitFailure, []string{"network.json", "getnetworkparams"}},
+		{"node --network-file network.json", cmdutil.ExitFailure, []string{"network.json", "a valid example"}},
 	})
 	t.Setenv("CAIRN_THREADS", "x")
 	cmdtest.ExpectFailures(t, run,
@@ -166,7 +166,7 @@ func TestInvalidWalletFilesGiveClearErrors(t *testing.T) {
 		{"wallet restore --wallet new.json --mnemonic test", cmdutil.ExitFailure, []string{"no flag --mnemonic (did you mean --mnemonic-file?)"}},
 		{
 			"wallet address --wallet torn.json", cmdutil.ExitFailure,
-			[]string{"wallet file damaged: torn.json", "not changed: `cairn wallet restore` makes a new one"},
+			[]string{"wallet file damaged: torn.json", "not changed: `cairn wallet restore --wallet FILE` makes a new one"},
 		},
 		{
 			"wallet address --wallet foreign.json", cmdutil.ExitFailure,
@@ -198,7 +198,7 @@ func TestNodeWithInvalidFlagCreatesNoDirectory(t *testing.T) {
 		{"node --nat perhaps", cmdutil.ExitFailure, []string{"choose auto, on or off"}},
 		{"node --discover moon", cmdutil.ExitFailure, []string{"choose lan, dht or none"}},
 		{"node --peer nonsense", cmdutil.ExitFailure, []string{`peer address "nonsense"`}},
-		{"node --listen nonsense", cmdutil.ExitFailure, []string{`listen address "nonsense"`}},
+		{"node --listen nonsense", cmdutil.ExitFailure, []string{`--listen "nonsense": expected HOST:PORT`}},
 		{"node --stratum miners", cmdutil.ExitFailure, []string{"expected HOST:PORT"}},
 	})
 	if _, err := os.Stat(".cairn"); err == nil {
@@ -229,7 +229,7 @@ func TestInvalidPaymentsGiveClearErrors(t *testing.T) {
 		{"send " + to + " 92233720368.54775808", cmdutil.ExitFailure, []string{"is too large: the maximum is 92233720368.54775807 CRN"}},
 		{"send " + to + " 50", cmdutil.ExitFailure, []string{
 			"not enough coins: 20.00000000 CRN can be spent",
-			"1000.00000000 CRN more are immature, the first of them until height 44, for 2 more blocks",
+			"1000.00000000 CRN more are immature, the first of them for 2 more blocks",
 			"unconfirmed payments spend another 100.00000000 CRN",
 		}},
 		{
@@ -281,7 +281,7 @@ func TestMissingOrWrongPassphraseGivesClearError(t *testing.T) {
 	t.Setenv("CAIRN_PASSPHRASE", "wrong horse")
 	cmdtest.ExpectFailures(t, run, []cmdtest.Failure{{
 		send, cmdutil.ExitFailure,
-		[]string{"wrong passphrase: try again", "`cairn wallet restore` makes a new wallet from your words"},
+		[]string{"wrong passphrase: try again", "`cairn wallet restore --wallet FILE --data-dir", "makes a new wallet"},
 	}})
 	w, err := wallet.Open(sealed)
 	if err != nil {

@@ -17,7 +17,16 @@ type guide struct{ long, example string }
 // guides contains the long description and the examples of each command that does not set them itself. The key is the
 // full name of the command, such as "cairn db".
 var guides = map[string]guide{
-	"cairn": {example: "  cairn lab up\n  cairn node --mine\n  cairn watch"},
+	"cairn": {example: `  Mine, pay and watch. Each node keeps running, so it needs a terminal of its own:
+    cairn node --mine --name ann                        # a miner
+    cairn wallet create --no-passphrase                 # gets its rewards
+    cairn node --data-dir ben --name ben --peer 29421   # a second node
+    cairn wallet create --no-passphrase --data-dir ben  # prints ADDRESS
+    cairn send ADDRESS 5                                # prints TXID
+    cairn watch TXID --until 6                          # its depth on both nodes
+
+  Or start three nodes with wallets, and the screen that shows them:
+    cairn lab up`},
 	"cairn block": {
 		"Shows a block by its id or its height on the best chain: its header, its confirmations,\n" +
 			"the risk that it is undone, and its transactions with their memos.",
@@ -43,16 +52,16 @@ var guides = map[string]guide{
 	"cairn peers": {
 		"Lists the peers that the node is connected to, the tip that each one reported, and the\n" +
 			"time since then. Its subcommands add and drop peers, and disconnect the node.",
-		"  cairn peers\n  cairn peers add /ip4/192.0.2.1/tcp/29421\n  cairn peers off",
+		"  cairn peers\n  cairn peers add 192.0.2.1:29421\n  cairn peers off",
 	},
 	"cairn peers add": {
 		"Connects to a peer, and reconnects whenever the connection is lost, until the node stops.\n" +
 			"To connect at every start, set `cairn node --peer`, or peer in cairn.toml.",
-		"  cairn peers add /ip4/192.0.2.1/tcp/29421\n  cairn peers add /ip4/192.0.2.1/udp/29421/quic-v1/p2p/12D3KooW…",
+		"  cairn peers add 192.0.2.1:29421\n  cairn peers add /ip4/192.0.2.1/udp/29421/quic-v1/p2p/12D3KooW…",
 	},
 	"cairn peers banned": {example: "  cairn peers banned"},
 	"cairn peers drop":   {example: "  cairn peers drop 12D3KooW…"},
-	"cairn peers forget": {example: "  cairn peers forget /ip4/192.0.2.1/tcp/29421"},
+	"cairn peers forget": {example: "  cairn peers forget 192.0.2.1:29421"},
 	"cairn peers off": {
 		"Closes all connections and opens no new ones until `cairn peers on`. The node continues\n" +
 			"to mine and to accept payments, like a node that a network partition has isolated.",
@@ -62,7 +71,7 @@ var guides = map[string]guide{
 	"cairn peers unban": {example: "  cairn peers unban 192.0.2.0/24"},
 	"cairn status": {
 		"Shows the node's best chain, peers, transaction pool, mining and warnings.",
-		"  cairn status\n  cairn status --data-dir second\n  cairn status --rpc 127.0.0.1:29422 --json",
+		"  cairn status\n  cairn status --data-dir ben\n  cairn status --rpc 127.0.0.1:29422 --json",
 	},
 	"cairn sim": {example: "  cairn sim run partition"},
 	"cairn tips": {
@@ -80,8 +89,12 @@ var guides = map[string]guide{
 			"validators have voted for its block.",
 		"  cairn tx TXID\n  cairn tx TXID --json",
 	},
-	"cairn version":        {example: "  cairn version --json\n  cairn version --licences"},
-	"cairn wallet":         {example: "  cairn wallet create\n  cairn wallet balance\n  cairn wallet request 12.5 --label Rosa"},
+	"cairn version": {example: "  cairn version --json\n  cairn version --licences"},
+	"cairn wallet": {
+		"Each data directory has its own wallet, which gets the rewards of the node there. Only\n" +
+			"balance and history need a running node. For a second node's wallet, add its --data-dir.",
+		"  cairn wallet create\n  cairn wallet balance\n  cairn wallet address --data-dir ben\n  cairn wallet request 12.5 --label Rosa",
+	},
 	"cairn wallet address": {example: "  cairn wallet address\n  cairn wallet address --new"},
 	"cairn wallet balance": {
 		"Asks a node for the coins of every address of the wallet. Confirmed coins can be spent\n" +
@@ -90,7 +103,10 @@ var guides = map[string]guide{
 			"confirmed coins do not suffice.",
 		"  cairn wallet balance\n  cairn wallet balance --wallet savings.json --json",
 	},
-	"cairn wallet create":  {example: "  cairn wallet create\n  cairn wallet create --network regtest --wallet play.json --no-passphrase"},
+	"cairn wallet create": {
+		example: "  cairn wallet create\n  cairn wallet create --no-passphrase --data-dir ben\n" +
+			"  cairn wallet create --network regtest --wallet play.json --no-passphrase",
+	},
 	"cairn wallet history": {example: "  cairn wallet history\n  cairn wallet history --limit 0 --json"},
 	"cairn wallet list":    {example: "  cairn wallet list"},
 }

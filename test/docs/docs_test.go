@@ -102,6 +102,9 @@ func TestGoFilesMentionedInDocsExist(t *testing.T) {
 	}
 }
 
+// installed matches the files that scripts/install.sh copies into the manual.
+var installed = regexp.MustCompile(`^(docs/.*|[^/]*\.md|LICENSE|THIRD-PARTY.txt|CITATION.cff|packaging/(compose|kubernetes).yaml)$`)
+
 func TestLinksResolve(t *testing.T) {
 	texts := documents(t)
 	for name, text := range texts {
@@ -112,6 +115,9 @@ func TestLinksResolve(t *testing.T) {
 			}
 			if !exists(file) || anchor != "" && !slices.Contains(anchors(texts[file]), anchor) {
 				t.Errorf("%s: the link to %s%s is broken", name, match[1], anchor)
+			}
+			if installed.MatchString(name) && !installed.MatchString(file) {
+				t.Errorf("%s: the link to %s is broken in an installation: write the path as code", name, file)
 			}
 		}
 	}

@@ -33,9 +33,6 @@ func WithNodeFlags(cmd *cobra.Command) *cobra.Command {
 
 // Dial returns an RPC client for the node that the command's flags select.
 func (env *Env) Dial() (*rpc.Client, error) {
-	if err := CheckHostPort("rpc", env.flagValue("rpc")); err != nil {
-		return nil, err
-	}
 	if env.Origin("network") == FromCommandLine || env.Origin("network-file") == FromCommandLine {
 		if _, err := env.Params(); err != nil { // this fails if the data directory belongs to another network
 			return nil, err
@@ -64,7 +61,10 @@ func FixedNode(node *rpc.Client) func() (*rpc.Client, error) {
 // from the file that a running node keeps in its data directory. If there is neither, NodeAddress returns the
 // network's default port on this machine.
 func (env *Env) NodeAddress(dir string) (string, error) {
-	given := env.flagValue("rpc")
+	given, err := HostPort("rpc", env.flagValue("rpc"))
+	if err != nil {
+		return "", err
+	}
 	if from := env.Origin("rpc"); given != "" && from != FromFile {
 		return ConnectableAddress(given), nil
 	}
@@ -77,8 +77,8 @@ func (env *Env) NodeAddress(dir string) (string, error) {
 	case given != "":
 		return ConnectableAddress(given), nil
 	case env.flagValue("data-dir") != "":
-		return "", fmt.Errorf("%w in %s: start one with `cairn node --data-dir %s`, or give its address with --rpc",
-			rpc.ErrNoNode, dir, ShellQuote(dir))
+		return "", fmt.Errorf("%w in %s: start one with `%s`, or give its address with --rpc",
+			rpc.ErrNoNode, dir, env.ToSameNode("cairn node"))
 	}
 	p, err := env.Params()
 	if err != nil {

@@ -209,9 +209,8 @@ func fill(cmd *cobra.Command, from string, value func(key string) any, name func
 // --wallet=~/x, and the config file is not read by a shell.
 func expandHome(cmd *cobra.Command) (wrong error) {
 	cmd.Flags().VisitAll(func(f *pflag.Flag) {
-		kind, _ := pflag.UnquoteUsage(f)
 		rest, below := strings.CutPrefix(f.Value.String(), "~")
-		if kind != "FILE" && kind != "DIRECTORY" || !below || rest != "" && !os.IsPathSeparator(rest[0]) {
+		if !isPath(f) || !below || rest != "" && !os.IsPathSeparator(rest[0]) {
 			return
 		}
 		home, err := os.UserHomeDir()
@@ -222,6 +221,12 @@ func expandHome(cmd *cobra.Command) (wrong error) {
 		wrong = cmp.Or(wrong, f.Value.Set(filepath.Join(home, rest)))
 	})
 	return wrong
+}
+
+// isPath reports whether the value of a flag is the path of a file or directory.
+func isPath(f *pflag.Flag) bool {
+	kind, _ := pflag.UnquoteUsage(f)
+	return kind == "FILE" || kind == "DIRECTORY"
 }
 
 // settable reports whether a flag can be set in the environment and the config file. That is impossible for --node,

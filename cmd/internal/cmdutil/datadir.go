@@ -77,7 +77,7 @@ func (env *Env) NamedNetwork() (*chain.Params, error) {
 	}
 	p, err := ParseTyped(text, func(text string) (*chain.Params, error) { return chain.ParseParams([]byte(text)) })
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w; `cairn rpc getnetworkparams` prints a valid network file", path, err)
+		return nil, fmt.Errorf("%s: %w; the file network.json in any node's data directory is a valid example", path, err)
 	}
 	if byName == byFile && p.Name != name {
 		return nil, fmt.Errorf("%s describes network %q, not %q: omit --network", path, p.Name, name)
@@ -182,15 +182,4 @@ func resolveDataDir(dir, network string) (string, error) {
 		return "", fmt.Errorf("network %q cannot be a directory name: name a directory with --data-dir", network)
 	}
 	return filepath.Join(home, ".cairn", network), nil
-}
-
-// DataDirFlags returns the flags for a command that is suggested to the user, so that the command uses the given data
-// directory.
-func DataDirFlags(p *chain.Params, dir string) string {
-	if _, err := chain.Network(p.Name); err == nil {
-		if usual, err := resolveDataDir("", p.Name); err == nil && usual == dir {
-			return "--network " + p.Name
-		}
-	}
-	return "--data-dir " + ShellQuote(dir)
 }

@@ -18,6 +18,7 @@ type Env struct {
 	Version string    // version of the program
 
 	ctx   context.Context
+	cmd   *cobra.Command
 	flags *pflag.FlagSet
 }
 
@@ -25,7 +26,7 @@ type Env struct {
 func NewEnv(cmd *cobra.Command) *Env {
 	env := &Env{
 		In: cmd.InOrStdin(), Out: Verbatim(cmd.OutOrStdout()), Err: cmd.ErrOrStderr(),
-		Version: cmd.Root().Version, ctx: cmd.Context(), flags: cmd.Flags(),
+		Version: cmd.Root().Version, ctx: cmd.Context(), cmd: cmd, flags: cmd.Flags(),
 	}
 	env.JSON = env.flagValue("json") == "true"
 	return env

@@ -73,7 +73,7 @@ func PrintError(cmd *cobra.Command, err error) int {
 	}
 	w, silent := cmd.ErrOrStderr(), (*exitError)(nil)
 	if !errors.As(err, &silent) {
-		fmt.Fprintf(w, "cairn: %s\n", Printable(err.Error()))
+		fmt.Fprintf(w, "cairn: %s\n", Printable(NewEnv(cmd).WithSameNode(err.Error())))
 	}
 	usage := errors.Is(err, errUsage)
 	if usage {

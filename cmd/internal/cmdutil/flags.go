@@ -134,16 +134,6 @@ func didYouMean(word string, known []string, before string) string {
 // typoDistance is the maximum edit distance between an unknown word and the words suggested instead.
 const typoDistance = 2
 
-// ToSameNode adds flags to a suggested command line, so that it uses the same node as the current command.
-func (env *Env) ToSameNode(line string) string {
-	for _, flag := range []string{"network", "network-file", "data-dir", "rpc", "cookie", "node", "dir"} {
-		if env.Origin(flag) == FromCommandLine {
-			line += fmt.Sprintf(" --%s %s", flag, ShellQuote(env.flagValue(flag)))
-		}
-	}
-	return line
-}
-
 // CommandLineFlags returns the flags on the command line, other than the given ones, as arguments for another process.
 func (env *Env) CommandLineFlags(except ...string) (args []string) {
 	env.flags.Visit(func(f *pflag.Flag) {

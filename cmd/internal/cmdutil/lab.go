@@ -26,7 +26,7 @@ func chooseNode(cmd *cobra.Command) error {
 		}
 		return nil
 	}
-	if ofWholeLab(cmd) {
+	if ofLabOrSim(cmd.CommandPath()) || cmd.CommandPath() == "cairn node" {
 		return Usagef("%s does not accept --node: only commands that query a node do, like `cairn status --node %s`",
 			cmd.CommandPath(), name)
 	}
@@ -49,11 +49,9 @@ func chooseNode(cmd *cobra.Command) error {
 	return pin(cmd.Flags(), l, &n)
 }
 
-// ofWholeLab reports whether a command does not accept --node, because it concerns a whole lab or simulation, or runs
-// a node itself.
-func ofWholeLab(cmd *cobra.Command) bool {
-	path := cmd.CommandPath() + " "
-	return strings.HasPrefix(path, "cairn lab ") || strings.HasPrefix(path, "cairn sim ") || path == "cairn node "
+// ofLabOrSim reports whether a command line concerns a whole lab or simulation.
+func ofLabOrSim(line string) bool {
+	return strings.HasPrefix(line+" ", "cairn lab ") || strings.HasPrefix(line+" ", "cairn sim ")
 }
 
 // pin sets the flags that locate the node. These values take precedence over the environment and the config file.
@@ -85,7 +83,7 @@ func (env *Env) unreachableNodeAdvice() string {
 	if name := env.FirstLabNode("data-dir", "network", "network-file", "rpc"); name != "" {
 		return fmt.Sprintf("a lab is running: add --node %s, or start a single node with `cairn node`", name)
 	}
-	return ""
+	return env.WithSameNode("start one with `cairn node`, or name another with --rpc")
 }
 
 // FirstLabNode returns the name of the first node in the running lab, or "" if no lab is running. It also returns "" if

@@ -175,7 +175,7 @@ func (env *Env) ResolvePeer(node *rpc.Client, s string) (string, error) {
 	}
 	switch len(found) {
 	case 0:
-		return word, nil
+		return PeerAddress(word), nil
 	case 1:
 		return found[0], nil
 	}

@@ -160,7 +160,8 @@ func writeFile(name string, content []byte) error {
 }
 
 func (o *playOptions) run(env *cmdutil.Env, args []string) error {
-	if err := cmdutil.CheckHostPort("listen", o.listen); err != nil {
+	listen, err := cmdutil.HostPort("listen", o.listen)
+	if err != nil {
 		return err
 	}
 	s, err := simulation(env, o.seed, args)
@@ -175,7 +176,7 @@ func (o *playOptions) run(env *cmdutil.Env, args []string) error {
 	if err != nil {
 		return err
 	}
-	l, err := net.Listen("tcp", o.listen)
+	l, err := net.Listen("tcp", listen)
 	if err != nil {
 		return cmdutil.AdviseOnListenError(err, "--listen")
 	}

@@ -54,7 +54,6 @@ func (o *mineStartOptions) run(env *cmdutil.Env, node *rpc.Client, _ []string) e
 	if err := node.Call(env.Context(), "setgenerate", nil, params...); err != nil {
 		return err
 	}
-	defer env.WarnOfPublicRewards()
 	return env.PrintDone("mining is on")
 }
 
@@ -63,14 +62,13 @@ func mineStatus(env *cmdutil.Env, node *rpc.Client, _ []string) error {
 	if err != nil {
 		return err
 	}
-	defer env.WarnOfPublicRewards()
 	return env.Show(raw, func(out io.Writer) {
 		var t cmdutil.Table
 		query.AddMiningRows(&t, &m.Mining, m.Stratum)
 		if len(m.Mining.Rates) > 1 {
 			t.Row("threads", threadWords(m.Mining.Rates))
 		}
-		t.Row("pays", cmp.Or(m.Pay, "no address: start the node with --mine-to ADDRESS"))
+		t.Row("pays", cmp.Or(m.Pay, env.WithSameNode("no address yet: `cairn wallet create` makes one")))
 		t.Row("network", fmt.Sprintf("%s in total, estimated from the latest blocks", cmdutil.FormatHashRate(uint64(m.NetworkRate))))
 		t.Row("next", fmt.Sprintf("height %d, bits %v, %s", m.Next.Height, m.Next.Bits,
 			cmdutil.Plural(m.Pooled, "transaction in the mempool", "transactions in the mempool")))

@@ -4,15 +4,12 @@ import (
 	"bytes"
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"log/slog"
 	"net/netip"
 	"os"
 	"path/filepath"
-	"runtime"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -31,7 +28,6 @@ import (
 	"cairn/p2p"
 	"cairn/rpc"
 	"cairn/store"
-	"cairn/wallet"
 )
 
 // nodeOptions contains the values of the flags of `cairn node`.
@@ -51,6 +47,8 @@ type nodeOptions struct {
 	logLevel, logFormat       string
 	record                    string
 	version                   string
+	wallet                    walletcmd.Selection
+	own                       *userWallet   // the wallet that --wallet selects
 	faults                    FaultInjector // nil if the node does not belong to a lab
 	logs                      *logs
 	bar                       *catchUp // shows the progress of a sync if standard error is a terminal
@@ -72,20 +70,31 @@ func NodeCommand(faults FaultInjector) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "node",
 		Short: "Run a node: follow the chain, serve peers, and optionally mine",
-		Example: `  cairn node --mine
+		Long: "Runs a node until Ctrl-C. With --mine, it pays the rewards to your wallet, also if you\n" +
+			"create the wallet later. A second node on this machine needs its own --data-dir, and the\n" +
+			"first node's port as --peer; on dev and regtest, it finds free ports for itself. To use\n" +
+			"that node or its wallet, give other commands the same --data-dir. An address is PORT\n" +
+			"(on this machine only), HOST:PORT, or a multiaddr such as /ip4/192.0.2.1/tcp/29421.",
+		Example: `  cairn node --mine --name ann
+  cairn node --data-dir ben --name ben --peer 29421
   cairn node --mine --invite
-  cairn node --network test --discover none --peer /ip4/192.0.2.1/tcp/19421
-  cairn node --listen /ip4/127.0.0.1/tcp/29431 --rpc 127.0.0.1:29432 --data-dir second --peer /ip4/127.0.0.1/tcp/29421`,
+  cairn node --network test --discover none --peer 192.0.2.1:19421`,
 		Args: cmdutil.ExactArgs(),
 		RunE: cmdutil.RunE(o.run),
 	}
+	o.addFlags(c)
+	return c
+}
+
+func (o *nodeOptions) addFlags(c *cobra.Command) {
+	o.wallet.AddFlag(c)
 	f := c.Flags()
-	f.StringArrayVar(&o.listen, "listen", nil, "accept peers at this `MULTIADDR` (default TCP and QUIC on the network's port: "+
+	f.StringArrayVar(&o.listen, "listen", nil, "accept peers at `HOST:PORT` (default TCP and QUIC on the network's port: "+
 		"on all interfaces on main and test, and with --invite or --join; otherwise on loopback)")
-	f.StringArrayVar(&o.peers, "peer", nil, "stay connected to the peer at this `MULTIADDR` or HOST:PORT")
+	f.StringArrayVar(&o.peers, "peer", nil, "stay connected to the peer at `HOST:PORT`")
 	f.BoolVar(&o.invite, "invite", false, "accept peers from other computers, and print a short code with which they can join")
 	f.StringVar(&o.join, "join", "", "join the network of the node that printed this `CODE` for --invite")
-	f.StringVar(&o.name, "name", "", "display name, sent to peers (not verified)")
+	f.StringVar(&o.name, "name", "", "the `NAME` under which screens show this node; sent to peers, and not verified")
 	f.IntVar(&o.maxPeers, "max-peers", p2p.DefaultMaxPeers, "the maximum number of peers")
 	f.StringSliceVar(&o.discover, "discover", nil, "`HOW` to find more peers: lan (mDNS), "+
 		"dht (ask known peers) or none (default lan,dht on main and test, dht with --invite or --join, otherwise none)")
@@ -95,8 +104,8 @@ func NodeCommand(faults FaultInjector) *cobra.Command {
 		"`MB` of index updates to cache in memory: more makes sync faster, 0 writes each update immediately")
 	f.BoolVar(&o.mine, "mine", false, "mine blocks")
 	f.StringArrayVar(&o.labels, "label", nil, "show an address under a name, as in `NAME=ADDRESS`; a wallet file names all its addresses")
-	f.StringVar(&o.mineTo, "mine-to", "", "pay mining rewards to this `ADDRESS` (default a new address at each start, "+
-		"from the wallet in the data directory; without a wallet, on dev and regtest, the first prefunded address)")
+	f.StringVar(&o.mineTo, "mine-to", "", "pay mining rewards to this `ADDRESS` (default your wallet; "+
+		"until there is one, on dev and regtest, the first prefunded address)")
 	f.IntVar(&o.threads, "threads", 0, "mining threads (default one per core)")
 	f.IntVar(&o.nice, "nice", 5, "priority of the mining threads: 0 is normal, 19 the lowest (Linux only)")
 	f.StringVar(&o.hashrate, "hashrate", "",
@@ -105,13 +114,12 @@ func NodeCommand(faults FaultInjector) *cobra.Command {
 	f.StringVar(&o.rpcUser, "rpc-user", "", "accept this user name for RPC, in addition to the cookie")
 	f.StringVar(&o.rpcPassword, "rpc-password", "",
 		"the password for --rpc-user; setting the environment variable CAIRN_RPC_PASSWORD is safer")
-	f.StringVar(&o.stratum, "stratum", "", "accept external miners (Stratum) at `HOST:PORT`, or at a port on loopback; default none")
+	f.StringVar(&o.stratum, "stratum", "", "accept external miners (Stratum) at `HOST:PORT`; default none")
 	f.StringVar(&o.metrics, "metrics", "", "serve Prometheus metrics without a password at `HOST:PORT`/metrics, on loopback only; "+
 		"default none. The RPC port always serves them, with its password")
 	f.StringVar(&o.record, "record", "", "append the node's history to this `FILE`, for `cairn lab judge` and `cairn sim replay`")
 	f.StringVar(&o.logLevel, "log-level", "info", "debug, info, warn or error")
 	f.StringVar(&o.logFormat, "log-format", "text", "text or json")
-	return c
 }
 
 // gentleRate is the default limit for the hash rate on network dev. It keeps the load on a laptop low, but is enough
@@ -136,13 +144,7 @@ func (o *nodeOptions) checkFlags(env *cmdutil.Env) error {
 		return cmdutil.Usagef("--rpc-user and --rpc-password, or CAIRN_RPC_PASSWORD, belong together: set both, " +
 			"or neither to accept only the cookie")
 	}
-	if _, err := strconv.ParseUint(o.stratum, 10, 16); err != nil { // a port alone is valid, too
-		if err := cmdutil.CheckHostPort("stratum", o.stratum); err != nil {
-			return err
-		}
-	}
-	return cmp.Or(checkThreads(o.threads), cmdutil.CheckHostPort("rpc", o.rpc),
-		cmdutil.CheckHostPort("metrics", o.metrics), o.applyJoinCode(env))
+	return cmp.Or(checkThreads(o.threads), o.parseAddresses(), o.applyJoinCode(env))
 }
 
 func checkThreads(n int) error {
@@ -183,7 +185,12 @@ func runNode(env *cmdutil.Env, o nodeOptions) error {
 	if err != nil {
 		return err
 	}
-	cfg, own, err := o.daemonConfig(p, dir)
+	path, err := o.wallet.File(env)
+	if err != nil {
+		return err
+	}
+	o.own = &userWallet{path: path, network: p.Name}
+	cfg, err := o.daemonConfig(p, dir)
 	if err != nil {
 		return err
 	}
@@ -195,10 +202,15 @@ func runNode(env *cmdutil.Env, o nodeOptions) error {
 		return err
 	}
 	defer func() { warn(o.logs.logger(logNode), "close the database", db.Close()) }()
-	if err := prepareDataDir(&cfg, dir, own); err != nil {
+	if err := o.prepareDataDir(&cfg, dir); err != nil {
 		return err
 	}
 	cfg.Store, cfg.Room, cfg.Stop = db, db.Room, stop
+	return runDaemon(ctx, env, o, cfg)
+}
+
+// runDaemon starts the daemon on an open database, and serves it until it stops.
+func runDaemon(ctx context.Context, env *cmdutil.Env, o nodeOptions, cfg daemon.Config) (err error) {
 	if o.record != "" {
 		if cfg.Record, err = recorder.Open(o.record, o.name); err != nil {
 			return err
@@ -214,10 +226,10 @@ func runNode(env *cmdutil.Env, o nodeOptions) error {
 	}
 	defer d.Close()
 	if o.faults != nil {
-		o.faults.Start(d, cfg, stop)
+		o.faults.Start(d, cfg, cfg.Stop)
 	}
-	err = serveNode(ctx, env, o, dir, d, cfg)
-	stop() // start the time limit for the shutdown, even if the node has failed
+	err = serveNode(ctx, env, o, cfg.Place, d, cfg)
+	cfg.Stop() // start the time limit for the shutdown, even if the node has failed
 	return err
 }
 
@@ -229,9 +241,7 @@ func serveNode(ctx context.Context, env *cmdutil.Env, o nodeOptions, dir string,
 		return cmdutil.AdviseOnListenError(err, "--stratum")
 	}
 	defer miners.close()
-	rpcConfig := o.rpcConfig(cfg.Params, dir)
-	rpcConfig.Metrics = d.Metrics()
-	server, err := rpc.Start(rpcConfig, d.Backend())
+	server, err := o.startRPC(cfg.Params, dir, d)
 	if err != nil {
 		return cmdutil.AdviseOnListenError(err, "--rpc")
 	}
@@ -256,8 +266,9 @@ func serveNode(ctx context.Context, env *cmdutil.Env, o nodeOptions, dir string,
 		return cmdutil.AdviseOnListenError(err, "--metrics")
 	}
 	defer closeMetrics()
-	printStartup(env.Out, cfg, dir, d.Network().Addrs(), server.Addr())
-	if _, err := others.WriteTo(env.Out); err != nil {
+	var text bytes.Buffer // written at once, so that no log line interrupts it
+	(&startMessage{o, env, cfg, d.Network().Addrs(), server.Addr(), others.String()}).print(&text)
+	if _, err := text.WriteTo(env.Out); err != nil {
 		return err
 	}
 	return runUntilStopped(ctx, d, cfg.Logger, o.bar)
@@ -362,9 +373,8 @@ func warn(log *slog.Logger, what string, err error) {
 }
 
 // daemonConfig returns the configuration that the flags specify. It writes no files, so that a start that fails because
-// of a flag does not create a data directory. If the wallet in the data directory receives the block rewards, it also
-// returns this wallet. Call prepareDataDir to complete the configuration.
-func (o nodeOptions) daemonConfig(p *chain.Params, dir string) (daemon.Config, *wallet.Wallet, error) {
+// of a flag does not create a data directory. Call prepareDataDir to complete the configuration.
+func (o nodeOptions) daemonConfig(p *chain.Params, dir string) (daemon.Config, error) {
 	if o.hashrate == "" {
 		o.hashrate = "0"
 		if p.Name == cmdutil.DefaultNetwork {
@@ -373,37 +383,37 @@ func (o nodeOptions) daemonConfig(p *chain.Params, dir string) (daemon.Config, *
 	}
 	rate, err := ParseHashrate(o.hashrate)
 	if err != nil {
-		return daemon.Config{}, nil, err
+		return daemon.Config{}, err
 	}
 	cfg := daemon.Config{
 		Params: p, Mine: o.mine, Threads: o.threads, Nice: o.nice, HashRate: rate, Version: o.version,
-		Logger: o.logs.logger(logNode), Logs: o.logs, Place: dir,
+		Logger: o.logs.logger(logNode), Logs: o.logs, Place: dir, Open: o.openNetwork(p),
 	}
 	if cfg.Network, err = o.p2pConfig(p, dir); err != nil {
-		return cfg, nil, err
+		return cfg, err
 	}
 	cfg.Network.Logger = o.logs.logger(logP2P)
 	redirectStandardLog(cfg.Network.Logger)
-	if err := setLabels(&cfg, o.labels, filepath.Join(dir, cmdutil.WalletFile)); err != nil {
-		return cfg, nil, err
+	if err := setLabels(&cfg, o.labels, o.own.path); err != nil {
+		return cfg, err
 	}
 	if err := setValidator(&cfg, dir); err != nil {
-		return cfg, nil, err
+		return cfg, err
 	}
-	own, err := o.setMiningAddress(&cfg, dir)
-	return cfg, own, err
+	err = o.checkRewards(&cfg)
+	return cfg, err
 }
 
 // prepareDataDir records the network in the data directory. It also adds the node's key to the configuration and, if a
 // wallet receives the block rewards, an address of this wallet.
-func prepareDataDir(cfg *daemon.Config, dir string, w *wallet.Wallet) (err error) {
+func (o nodeOptions) prepareDataDir(cfg *daemon.Config, dir string) (err error) {
 	if err := cmdutil.RecordNetwork(dir, cfg.Params); err != nil {
 		return err
 	}
-	if cfg.Network.Key, err = p2p.LoadKey(filepath.Join(dir, cmdutil.HostKeyFile)); err != nil || w == nil {
+	if cfg.Network.Key, err = p2p.LoadKey(filepath.Join(dir, cmdutil.HostKeyFile)); err != nil || o.mineTo != "" {
 		return err
 	}
-	cfg.Pay, err = walletcmd.MiningAddress(w)
+	cfg.Payee, err = o.own.payee()
 	return err
 }
 
@@ -414,40 +424,6 @@ func (o nodeOptions) userAgent() string {
 		return "cairn/" + o.version
 	}
 	return "cairn/" + o.version + "(" + o.name + ")"
-}
-
-// setMiningAddress sets the address that receives the block rewards, if there is one. The node needs no keys for this
-// address. If it comes from the wallet in the data directory, setMiningAddress returns the wallet instead.
-func (o nodeOptions) setMiningAddress(cfg *daemon.Config, dir string) (w *wallet.Wallet, err error) {
-	p := cfg.Params
-	cfg.HasPay = true
-	if o.mineTo != "" {
-		cfg.Pay, err = p.ParseAddress(cmdutil.Sanitize(o.mineTo))
-		return nil, err
-	}
-	w, err = wallet.Open(filepath.Join(dir, cmdutil.WalletFile))
-	switch {
-	case err == nil:
-		return w, w.For(p.Name)
-	case !errors.Is(err, wallet.ErrMissing):
-		return nil, err
-	case hasPrefundedCoins(p):
-		cfg.Pay = chain.Prefunded()[0]
-		return nil, nil
-	case o.mine:
-		return nil, fmt.Errorf("--mine needs an address for the rewards: create a wallet with `cairn wallet create %s`, "+
-			"or name an address with --mine-to", cmdutil.DataDirFlags(p, dir))
-	default:
-		cfg.HasPay = false
-		return nil, nil
-	}
-}
-
-// hasPrefundedCoins reports whether a network has coins for testing, whose keys are publicly known. The genesis block
-// creates these coins.
-func hasPrefundedCoins(p *chain.Params) bool {
-	first := chain.Prefunded()[0]
-	return slices.ContainsFunc(p.Genesis.Coinbase.Outputs, func(o chain.Output) bool { return o.To == first })
 }
 
 // ParseHashrate parses a hash rate in hashes per second, such as 250000, 250k, 1M or 1.5G. The unit may be in upper or
@@ -464,22 +440,6 @@ func ParseHashrate(s string) (float64, error) {
 	return rate, nil
 }
 
-func (o nodeOptions) rpcConfig(p *chain.Params, dir string) rpc.Config {
-	listen, ifFree := o.rpc, []string(nil)
-	if listen == "" {
-		listen = fmt.Sprintf("127.0.0.1:%d", p.Ports.RPC)
-		// Also listen on ::1, because some programs that connect to localhost try only this address.
-		ifFree = []string{fmt.Sprintf("[::1]:%d", p.Ports.RPC)}
-		if former, ok := p.FormerPorts(); ok {
-			ifFree = append(ifFree, fmt.Sprintf("127.0.0.1:%d", former.RPC))
-		}
-	}
-	return rpc.Config{
-		Listen: listen, IfFree: ifFree, Cookie: filepath.Join(dir, cmdutil.CookieFile),
-		User: o.rpcUser, Password: o.rpcPassword, Log: o.logs.logger(logRPC),
-	}
-}
-
 // announceRPC writes the node's RPC address to a file in the data directory, so that commands can find the node. Call
 // removeAddr to delete the file. If the node crashes, the file remains, and commands report that no node answers at
 // this address.
@@ -489,27 +449,4 @@ func announceRPC(dir, addr string) (removeAddr func(), err error) {
 		return nil, err
 	}
 	return func() { _ = os.Remove(path) }, nil
-}
-
-// printStartup prints the node's addresses, its data directory and, if the network has any, the prefunded keys.
-func printStartup(w io.Writer, cfg daemon.Config, dir string, addrs []string, rpcAddr string) {
-	p := cfg.Params
-	fmt.Fprintf(w, "cairn %s on %s (%s, %d cores)\n", cfg.Version, p.Name, runtime.Version(), runtime.NumCPU())
-	fmt.Fprintf(w, "  genesis  %v\n  data     %s\n  rpc      %s\n", p.GenesisID(), dir, rpcAddr)
-	for _, a := range addrs {
-		fmt.Fprintf(w, "  peer     %s\n", a)
-	}
-	sayRole(w, cfg)
-	if cfg.Mine {
-		fmt.Fprintf(w, "  mining   to %s%s\n", p.FormatAddress(cfg.Pay), cmdutil.Unless(cfg.HashRate == 0,
-			fmt.Sprintf(", limited to %s: --hashrate 0 removes the limit", cmdutil.FormatHashRate(uint64(cfg.HashRate)))))
-	}
-	if hasPrefundedCoins(p) {
-		fmt.Fprintf(w, "\nPrefunded with 10000 CRN each, with publicly known keys:\n")
-		for i, a := range chain.Prefunded() {
-			fmt.Fprintf(w, "  %d  %s\n", i, p.FormatAddress(a))
-		}
-		fmt.Fprintf(w, "  mnemonic: %s\n  spend them: cairn wallet restore %s --wallet %s\n\n",
-			wallet.PrefundedMnemonic, cmdutil.DataDirFlags(p, dir), cmdutil.ShellQuote(filepath.Join(dir, "prefunded.json")))
-	}
 }

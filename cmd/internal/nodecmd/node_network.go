@@ -2,13 +2,21 @@ package nodecmd
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
+	"net"
 	"path/filepath"
+	"slices"
+	"strings"
+	"syscall"
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/daemon"
+	"cairn/internal/oserr"
 	"cairn/p2p"
+	"cairn/rpc"
 )
 
 // Values of --discover: methods of finding more peers.
@@ -27,7 +35,7 @@ func (o nodeOptions) p2pConfig(p *chain.Params, dir string) (p2p.Config, error) 
 		AddrBook: p2p.FileStorage(filepath.Join(dir, cmdutil.PeersFile)), Bans: p2p.FileStorage(filepath.Join(dir, cmdutil.BansFile)),
 	}
 	if len(cfg.Listen) == 0 {
-		cfg.Listen, cfg.IfFree = defaultListen(p, o.invitesOrJoins())
+		cfg.Listen, cfg.IfFree = defaultListen(p, p.Ports, o.invitesOrJoins())
 	}
 	switch o.nat {
 	case "auto":
@@ -47,22 +55,140 @@ func (o nodeOptions) invitesOrJoins() bool { return o.invite || o.join != "" }
 // loopback, and do not search for peers.
 func public(p *chain.Params) bool { return p.Name == "main" || p.Name == "test" }
 
-// defaultListen returns two lists of addresses at which the node listens by default. The node does not start if an
-// address in the first list is in use, but it skips such addresses in the second list. If open is set, peers on other
-// computers can connect even if the network is not public.
-func defaultListen(p *chain.Params, open bool) (listen, ifFree []string) {
+// defaultListen returns two lists of addresses at which the node listens by default. It needs those in the first list,
+// and skips those in the second one if they are in use. If open is set, peers on other computers can connect even if
+// the network is not public.
+func defaultListen(p *chain.Params, at chain.Ports, open bool) (listen, ifFree []string) {
 	if open || public(p) {
-		return tcpAndQUIC("/ip4/0.0.0.0", p.Ports), tcpAndQUIC("/ip6/::", p.Ports)
+		return tcpAndQUIC("/ip4/0.0.0.0", at.P2P), tcpAndQUIC("/ip6/::", at.P2P)
 	}
 	const loopback = "/ip4/127.0.0.1"
-	if former, ok := p.FormerPorts(); ok {
-		ifFree = tcpAndQUIC(loopback, former)
+	if former, ok := p.FormerPorts(); ok && at == p.Ports {
+		ifFree = tcpAndQUIC(loopback, former.P2P)
 	}
-	return tcpAndQUIC(loopback, p.Ports), ifFree
+	return tcpAndQUIC(loopback, at.P2P), ifFree
 }
 
-func tcpAndQUIC(ip string, at chain.Ports) []string {
-	return []string{fmt.Sprintf("%s/tcp/%d", ip, at.P2P), fmt.Sprintf("%s/udp/%d/quic-v1", ip, at.P2P)}
+func tcpAndQUIC(ip string, port int) []string {
+	return []string{fmt.Sprintf("%s/tcp/%d", ip, port), fmt.Sprintf("%s/udp/%d/quic-v1", ip, port)}
+}
+
+// parseAddresses brings the flags that take an address into the form that their server needs.
+func (o *nodeOptions) parseAddresses() (err error) {
+	for flag, value := range map[string]*string{"rpc": &o.rpc, "stratum": &o.stratum, "metrics": &o.metrics} {
+		if *value, err = cmdutil.HostPort(flag, *value); err != nil {
+			return err
+		}
+	}
+	for i, peer := range o.peers {
+		o.peers[i] = cmdutil.PeerAddress(peer)
+	}
+	var listen []string
+	for _, value := range o.listen {
+		addrs, err := listenMultiaddrs(value)
+		if err != nil {
+			return err
+		}
+		listen = append(listen, addrs...)
+	}
+	o.listen = listen
+	return nil
+}
+
+// listenMultiaddrs returns the multiaddresses for a value of --listen. A port stands for both TCP and QUIC.
+func listenMultiaddrs(value string) ([]string, error) {
+	if value == "" || strings.HasPrefix(value, "/") {
+		return []string{value}, nil
+	}
+	addr, err := cmdutil.HostPort("listen", value)
+	if err != nil {
+		return nil, err
+	}
+	at, err := net.ResolveTCPAddr("tcp", addr)
+	switch {
+	case err != nil:
+		return nil, cmdutil.Usagef("--listen %q: give an address of this machine: %w", value, err)
+	case at.IP == nil:
+		return tcpAndQUIC("/ip4/0.0.0.0", at.Port), nil
+	case at.IP.To4() != nil:
+		return tcpAndQUIC("/ip4/"+at.IP.String(), at.Port), nil
+	}
+	return tcpAndQUIC("/ip6/"+at.IP.String(), at.Port), nil
+}
+
+// usualPeer returns the address at which the first node on this machine accepts peers.
+func usualPeer(p *chain.Params) string { return fmt.Sprint("127.0.0.1:", p.Ports.P2P) }
+
+// defaultPorts returns the ports that the node tries in turn if the user has chosen none. On dev and regtest, the
+// network's ports are followed by those 10, 20, … 90 higher, which a restarted node is likely to get again, and then by
+// any free ones. Ports of a peer on this machine are left to that peer, which may start later.
+func (o nodeOptions) defaultPorts(p *chain.Params) (list []chain.Ports) {
+	if !forTesting(p) {
+		return []chain.Ports{p.Ports}
+	}
+	for shift := 0; shift < 100; shift += 10 {
+		at := p.Ports
+		at.P2P, at.RPC = at.P2P+shift, at.RPC+shift
+		if !slices.ContainsFunc(o.peers, func(peer string) bool { return isLocalPort(peer, at.P2P) }) {
+			list = append(list, at)
+		}
+	}
+	return append(list, chain.Ports{})
+}
+
+// isLocalPort reports whether a peer's address is the given port on loopback.
+func isLocalPort(peer string, port int) bool {
+	peer, _, _ = strings.Cut(peer, "/p2p/")
+	addr, _ := cmdutil.HostPort("peer", peer)
+	return addr == fmt.Sprint("127.0.0.1:", port) || addr == fmt.Sprint("localhost:", port)
+}
+
+// onFreePorts calls listen with each of the ports in turn, until it no longer fails because a port is in use.
+func onFreePorts[T any](ports []chain.Ports, listen func(chain.Ports) (T, error)) (server T, err error) {
+	for _, at := range ports {
+		if server, err = listen(at); !oserr.Is(err, syscall.EADDRINUSE) {
+			break
+		}
+	}
+	return server, err
+}
+
+// openNetwork returns the function for daemon.Config.Open.
+func (o nodeOptions) openNetwork(p *chain.Params) func(context.Context, p2p.Config, p2p.Handler) (*p2p.Network, error) {
+	if len(o.listen) > 0 {
+		return p2p.New
+	}
+	return func(ctx context.Context, cfg p2p.Config, h p2p.Handler) (*p2p.Network, error) {
+		return onFreePorts(o.defaultPorts(p), func(at chain.Ports) (*p2p.Network, error) {
+			cfg.Listen, cfg.IfFree = defaultListen(p, at, o.invitesOrJoins())
+			return p2p.New(ctx, cfg, h)
+		})
+	}
+}
+
+func (o nodeOptions) startRPC(p *chain.Params, dir string, d *daemon.Daemon) (*rpc.Server, error) {
+	return onFreePorts(o.defaultPorts(p), func(at chain.Ports) (*rpc.Server, error) {
+		cfg := o.rpcConfig(p, at, dir)
+		cfg.Metrics = d.Metrics()
+		return rpc.Start(cfg, d.Backend())
+	})
+}
+
+// rpcConfig returns the configuration of the RPC server. The given ports apply unless --rpc is set.
+func (o nodeOptions) rpcConfig(p *chain.Params, at chain.Ports, dir string) rpc.Config {
+	listen, ifFree := o.rpc, []string(nil)
+	if listen == "" {
+		listen = fmt.Sprintf("127.0.0.1:%d", at.RPC)
+		// Also listen on ::1, because some programs that connect to localhost try only this address.
+		ifFree = []string{fmt.Sprintf("[::1]:%d", at.RPC)}
+		if former, ok := p.FormerPorts(); ok && at == p.Ports {
+			ifFree = append(ifFree, fmt.Sprintf("127.0.0.1:%d", former.RPC))
+		}
+	}
+	return rpc.Config{
+		Listen: listen, IfFree: ifFree, Cookie: filepath.Join(dir, cmdutil.CookieFile),
+		User: o.rpcUser, Password: o.rpcPassword, Log: o.logs.logger(logRPC),
+	}
 }
 
 func (o nodeOptions) setDiscovery(p *chain.Params, cfg *p2p.Config) error {

@@ -13,7 +13,6 @@ import (
 	"strings"
 	"testing"
 
-	"cairn/chain"
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/internal/testfile"
@@ -63,7 +62,6 @@ func TestSuggestedCommandsQuotePaths(t *testing.T) {
 		cmdtest.Run(t, "status", "--data-dir", dir).Err,
 		cmdtest.Run(t, "status", "--config", filepath.Join(dir, "cairn.toml")).Err,
 		"`" + cmdutil.NewEnv(wait).ToSameNode("cairn wait") + "`",
-		"`cairn node " + cmdutil.DataDirFlags(chain.Dev(), dir) + "`",
 		"`cairn lab up" + cmdutil.LabFlag(dir) + "`",
 		ready.String(),
 	} {

@@ -5,6 +5,7 @@ import (
 	"io"
 	"time"
 
+	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/daemon"
 	"cairn/miner/stratum"
@@ -28,6 +29,9 @@ func startStratum(listen string, d *daemon.Daemon, cfg daemon.Config) (*stratumS
 	if cfg.HasPay {
 		c.Pay = &cfg.Pay
 	}
+	if cfg.Payee != nil {
+		c.Chain = walletChain{c.Chain, cfg.Payee}
+	}
 	s, err := stratum.Start(c)
 	if err != nil {
 		return nil, err
@@ -37,10 +41,18 @@ func startStratum(listen string, d *daemon.Daemon, cfg daemon.Config) (*stratumS
 	return open, nil
 }
 
+// walletChain implements stratum.Payee with an address of the user's wallet.
+type walletChain struct {
+	stratum.Chain
+	payee func() (chain.Address, bool)
+}
+
+func (c walletChain) PayoutAddress() (chain.Address, bool) { return c.payee() }
+
 // printAddress prints the address to which external miners can connect.
 func (d *stratumServer) printAddress(out io.Writer) {
 	if d != nil {
-		fmt.Fprintf(out, "miners connect to stratum+tcp://%s\n", cmdutil.ConnectableAddress(d.server.Addr()))
+		fmt.Fprintf(out, "  miners   stratum+tcp://%s\n", cmdutil.ConnectableAddress(d.server.Addr()))
 	}
 }
 

@@ -218,7 +218,7 @@ func sayTx(out io.Writer, tx *rpc.Tx) {
 		t.Row("to", fmt.Sprintf("%v CRN to %s", o.Value, o.Script.Address))
 	}
 	if tx.Fee != nil {
-		t.Row("fee", fmt.Sprintf("%v CRN for %d bytes, %d grains per 1000", tx.Fee, tx.Size, PerKilobyte(*tx.Fee, tx.Size)))
+		t.Row("fee", fmt.Sprintf("%v CRN for %d bytes, %d grains per 1000 bytes", tx.Fee, tx.Size, PerKilobyte(*tx.Fee, tx.Size)))
 	}
 	if len(tx.Memo) > 0 {
 		t.Row("memo", cmp.Or(rpc.Clean(tx.MemoText), fmt.Sprintf("%x", []byte(tx.Memo))))

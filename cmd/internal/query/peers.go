@@ -20,12 +20,12 @@ func PeersCommand() *cobra.Command {
 	cmd := cmdutil.ClientCommand("peers", "List the node's peers, and manage its connections", cmdutil.NoArgs,
 		cmdutil.WithAnswerTimeout(listPeers))
 	cmd.AddCommand(
-		changePeers("add MULTIADDR", "Connect to a peer, and reconnect when the connection is lost", cmdutil.ExactArgs("MULTIADDR"),
-			func(_ *cmdutil.Env, args []string) (string, []any, string) {
+		changePeers("add {HOST:PORT | MULTIADDR}", "Connect to a peer, and reconnect when the connection is lost", cmdutil.ExactArgs("MULTIADDR"),
+			func(env *cmdutil.Env, args []string) (string, []any, string) {
 				return "addnode", []any{args[0], "add"},
-					"added " + args[0] + ": the node dials it until it answers; `cairn peers` shows whether it is connected"
+					"added " + args[0] + env.WithSameNode(": the node dials it until it answers; `cairn peers` shows whether it is connected")
 			}),
-		changePeers("forget MULTIADDR", "Stop reconnecting to a peer", cmdutil.ExactArgs("MULTIADDR"),
+		changePeers("forget {HOST:PORT | MULTIADDR}", "Stop reconnecting to a peer", cmdutil.ExactArgs("MULTIADDR"),
 			func(_ *cmdutil.Env, args []string) (string, []any, string) {
 				return "addnode", []any{args[0], "remove"}, "forgot " + args[0]
 			}),
@@ -73,7 +73,7 @@ func listPeers(env *cmdutil.Env, node *rpc.Client, _ []string) error {
 		case len(peers) > 0:
 			sayPeers(out, peers)
 		case net.Active:
-			fmt.Fprintf(out, "no peers: `%s` connects to one\n", env.ToSameNode("cairn peers add MULTIADDR"))
+			fmt.Fprintf(out, "no peers: `%s` connects to one\n", env.ToSameNode("cairn peers add HOST:PORT"))
 		default:
 			fmt.Fprintf(out, "no peers, because the node is disconnected: `%s` reconnects it\n", env.ToSameNode("cairn peers on"))
 		}

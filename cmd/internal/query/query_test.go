@@ -56,7 +56,7 @@ func TestPeersCommandListsConnectedPeers(t *testing.T) {
 	f.Answer("getpeerinfo", []rpc.Peer{})
 	f.Answer("getaddednodeinfo", []rpc.AddedNode{})
 	f.Answer("getnetworkinfo", rpc.NetworkInfo{Active: true})
-	f.Run(t, "peers").Expect(t, cmdutil.ExitOK, "no peers: `cairn peers add MULTIADDR")
+	f.Run(t, "peers").Expect(t, cmdutil.ExitOK, "no peers: `cairn peers add HOST:PORT")
 	f.Answer("getnetworkinfo", rpc.NetworkInfo{})
 	f.Run(t, "peers").Expect(t, cmdutil.ExitOK, "no peers, because the node is disconnected: `cairn peers on")
 	f.Answer("getpeerinfo", []rpc.Peer{
@@ -166,7 +166,7 @@ func TestTxCommandShowsConfirmedTransaction(t *testing.T) {
 	s := f.Run(t, "tx", cmdtest.ID("tx").String())
 	s.Expect(t, cmdutil.ExitOK, "block  "+cmdtest.ID("block").String()+" at height 7",
 		"from   1.00000000 CRN of dcrn1from (…"+cmdtest.ID("before").Short()+":2)",
-		"to     0.99999540 CRN to dcrn1to", "0.00000460 CRN for 230 bytes, 2000 grains per 1000", `memo   cairn/1.0\x1b[2J`,
+		"to     0.99999540 CRN to dcrn1to", "0.00000460 CRN for 230 bytes, 2000 grains per 1000 bytes", `memo   cairn/1.0\x1b[2J`,
 		"this node  3", "…ooWpeerC  1", "not counted")
 	s.ExpectEscaped(t)
 }

@@ -24,10 +24,12 @@ func StatusCommand() *cobra.Command {
 				return err
 			}
 			return env.Show(raw, func(out io.Writer) {
+				for i, warning := range s.Warnings {
+					s.Warnings[i] = env.WithSameNode(warning)
+				}
 				sayStatus(out, &s, env.ToSameNode("cairn peers on"))
 				sayDoors(env, out)
 				PrintMissing(env, node, out)
-				env.WarnOfPublicRewards()
 			})
 		}))
 }

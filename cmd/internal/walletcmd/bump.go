@@ -247,7 +247,7 @@ func (s *replacementResult) print(out io.Writer) {
 	}
 	var t cmdutil.Table
 	t.Row("amount", s.Amount, "CRN to others")
-	t.Row("fee", s.Fee, fmt.Sprintf("CRN, before %v; %d bytes at %d grains per 1000", s.Before, s.Size, s.FeeRate))
+	t.Row("fee", s.Fee, fmt.Sprintf("CRN to the miner, for %d bytes; before %v", s.Size, s.Before))
 	t.Row("change", s.Change, "CRN back to this wallet")
 	t.Print(out, "  ")
 	fmt.Fprint(out, s.formatDroppedPayments())

@@ -2,9 +2,9 @@ package walletcmd
 
 import (
 	"crypto/rand"
+	"errors"
 	"fmt"
 	"io"
-	"path/filepath"
 
 	"github.com/spf13/cobra"
 
@@ -108,11 +108,10 @@ type foundCoins struct {
 func (o *createOptions) run(env *cmdutil.Env, words func(*cmdutil.Env) (string, error)) error {
 	path, fresh := o.Path, o.gap == 0
 	if path == "" {
-		dir, err := env.DataDir()
-		if err != nil {
+		var err error
+		if path, err = o.File(env); err != nil {
 			return err
 		}
-		path = filepath.Join(dir, cmdutil.WalletFile)
 	}
 	// Check the path before prompting the user. wallet.Create checks it again.
 	if exists(path) {
@@ -138,13 +137,19 @@ func (o *createOptions) run(env *cmdutil.Env, words func(*cmdutil.Env) (string, 
 		return err
 	}
 	m := createdWallet{Mnemonic: phrase, Address: p.FormatAddress(first), Network: p.Name, Wallet: path}
+	advice := ""
 	if !fresh {
 		m.Found = o.findUsedAddresses(env, w)
+	} else if !env.JSON {
+		advice = fundingAdvice(env, w)
 	}
-	if o.Path == "" {
-		defer env.WarnOfPublicRewards()
-	}
-	return env.ShowDone(m, func(out io.Writer) { m.print(out, fresh) })
+	return env.ShowDone(m, func(out io.Writer) {
+		m.print(out, fresh)
+		cmdutil.WrapNote(out, "", cmdutil.Unless(advice == "", "It has no coins yet: "+advice+"."))
+		if fresh && (env.DataDirOnCommandLine() != "" || env.Origin("wallet") == cmdutil.FromCommandLine) {
+			fmt.Fprintf(out, "To pay it from your usual wallet:\n  cairn send %s 5\n", m.Address)
+		}
+	})
 }
 
 func (o *createOptions) createWallet(env *cmdutil.Env, path, network, phrase string) (w *wallet.Wallet, err error) {
@@ -153,7 +158,11 @@ func (o *createOptions) createWallet(env *cmdutil.Env, path, network, phrase str
 		return nil, cmdutil.Usagef("--no-passphrase and --passphrase-file exclude each other: omit one")
 	}
 	if !o.noPassphrase {
-		if pass, err = o.readNewPassphrase(env); err != nil {
+		pass, err = o.readNewPassphrase(env)
+		if errors.Is(err, errNoTerminal) {
+			err = fmt.Errorf("%w; for coins without value, --no-passphrase will do", err)
+		}
+		if err != nil {
 			return nil, err
 		}
 	}

@@ -35,7 +35,7 @@ func walletListCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return env.Show(list, func(out io.Writer) { sayWallets(out, dir, list) })
+			return env.Show(list, func(out io.Writer) { sayWallets(env, out, dir, list) })
 		}),
 	}
 }
@@ -57,9 +57,9 @@ func listWallets(dir string) ([]walletEntry, error) {
 	return list, err
 }
 
-func sayWallets(out io.Writer, dir string, list []walletEntry) {
+func sayWallets(env *cmdutil.Env, out io.Writer, dir string, list []walletEntry) {
 	if len(list) == 0 {
-		fmt.Fprintf(out, "no wallet in %s: create one with `cairn wallet create`\n", dir)
+		fmt.Fprintf(out, "no wallet in %s: create one with `%s`\n", dir, env.ToSameNode("cairn wallet create"))
 	}
 	var t cmdutil.Table
 	for _, w := range list {

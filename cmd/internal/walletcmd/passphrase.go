@@ -18,6 +18,9 @@ const (
 	maxSecret          = 4096 // maximum length of a passphrase or mnemonic, in bytes
 )
 
+var errNoTerminal = errors.New("the wallet needs a passphrase, but there is no terminal to prompt for it: " +
+	"give --passphrase-file, or set " + passphraseVariable)
+
 type passphraseOptions struct {
 	passphraseFile string
 }
@@ -37,8 +40,7 @@ func (o *passphraseOptions) readPassphrase(env *cmdutil.Env, ask func() (string,
 		return p, nil
 	}
 	if _, ok := env.Terminal(); !ok {
-		return "", fmt.Errorf("the wallet needs a passphrase, but there is no terminal to prompt for it: give --passphrase-file, or set %s",
-			passphraseVariable)
+		return "", errNoTerminal
 	}
 	typed, err := ask()
 	if err == nil {

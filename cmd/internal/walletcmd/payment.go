@@ -33,6 +33,7 @@ type payment struct {
 	sent  bool
 	dust  wallet.Dust // number and total value of the coins that were not spent, because they cost more to spend than they are worth
 	next  string      // command line that waits until the payment is confirmed
+	watch string      // command line that shows its depth on all nodes
 	quiet bool        // whether to print nothing but the ids of the transactions
 }
 
@@ -124,7 +125,7 @@ func (p *payment) print(out io.Writer) {
 	}
 	var t cmdutil.Table
 	t.Row("amount", p.Amount, "CRN to "+p.To)
-	t.Row("fee", p.Fee, fmt.Sprintf("CRN for %d bytes at %d grains per 1000", p.Size, p.FeeRate))
+	t.Row("fee", p.Fee, fmt.Sprintf("CRN to the miner, for %d bytes", p.Size))
 	t.Row("change", p.Change, "CRN back to this wallet")
 	t.Print(out, "  ")
 	if n := len(p.txs); n > 1 {
@@ -139,6 +140,6 @@ func (p *payment) print(out io.Writer) {
 	if p.Waited != nil {
 		p.Waited.Print(out)
 	} else if p.sent {
-		fmt.Fprintf(out, "To wait for confirmations: %s\n", p.next)
+		fmt.Fprintf(out, "To wait for confirmations: %s\nTo watch them on every node: %s\n", p.next, p.watch)
 	}
 }

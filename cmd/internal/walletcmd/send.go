@@ -30,7 +30,8 @@ func SendCommand() *cobra.Command {
 			"node. The node never sees the keys. ADDRESS may be a payment request (cairn:…), which\n" +
 			"may include the amount. --all sends several payments if the wallet has more coins than\n" +
 			"one payment can spend.",
-		Example: "  cairn send dcrn1… 12.5 --memo \"for the stones\" --wait 3\n" +
+		Example: "  cairn send \"$(cairn wallet address --data-dir ben)\" 5\n" +
+			"  cairn send dcrn1… 12.5 --memo \"for the stones\" --wait 3\n" +
 			"  cairn send 'cairn:dcrn1…?amount=12.5&label=Rosa'",
 		Args: func(cmd *cobra.Command, args []string) error {
 			if o.all || len(args) == 1 && isURI(args[0]) {
@@ -61,7 +62,7 @@ func (o *sendOptions) run(env *cmdutil.Env, args []string) error {
 		return err
 	}
 	var pay *payment
-	err = o.withSpender(env, func(s *spender) (err error) {
+	err = o.withFirstReward(env, func(s *spender) (err error) {
 		wait.Dial = cmdutil.FixedNode(s.Node)
 		if err := wait.CheckFinal(env.Context()); err != nil {
 			return err
@@ -74,6 +75,7 @@ func (o *sendOptions) run(env *cmdutil.Env, args []string) error {
 	}
 	if pay.sent {
 		pay.next = o.wait.CommandLine(env, pay.lastTxID())
+		pay.watch = env.ToSameNode(fmt.Sprintf("cairn watch %v --until 6", pay.lastTxID()))
 	}
 	pay.quiet = o.quiet
 	switch {

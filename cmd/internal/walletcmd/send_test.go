@@ -217,7 +217,7 @@ func TestSendReportsImmatureCoins(t *testing.T) {
 	young.Coinbase, young.Mature, young.Height = true, false, 40
 	f, _ := cmdtest.NewFakeNodeWithCoins(t, cmdtest.Coin("a", 3), young)
 	f.Run(t, "send", cmdtest.OtherAddress(), "4").Expect(t, cmdutil.ExitFailure,
-		"3.00000000 CRN can be spent", "50.00000000 CRN more are immature, the first of them until height 43, for 1 more block:")
+		"3.00000000 CRN can be spent", "50.00000000 CRN more are immature, the first of them for 1 more block:")
 }
 
 // The error reports the coins that our own unconfirmed payments spend.

@@ -108,6 +108,10 @@ func (s *spender) explainShortfall(err error, counted func(walletview.Coin) bool
 	if !errors.Is(err, wallet.ErrNotEnough) {
 		return err
 	}
+	if len(s.Coins) == 0 {
+		advice := fundingAdvice(s.env, s.Wallet)
+		return fmt.Errorf("%w; the wallet is empty%s", err, cmdutil.Unless(advice == "", ": "+advice))
+	}
 	var busy, coming rpc.Amount
 	for _, c := range s.Coins {
 		switch {

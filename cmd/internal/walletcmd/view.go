@@ -16,9 +16,6 @@ func (s *Selection) openView(env *cmdutil.Env, gap uint32) (*walletview.View, er
 	if err != nil {
 		return nil, err
 	}
-	if s.Path == "" {
-		defer env.WarnOfPublicRewards()
-	}
 	return loadView(env, w, gap)
 }
 

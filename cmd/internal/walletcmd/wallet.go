@@ -40,9 +40,9 @@ func (s *Selection) suggestedCommand(env *cmdutil.Env, line string) string {
 	return env.ToSameNode(line)
 }
 
-// walletPath returns the path of the wallet that --wallet selects. If the flag contains only a file name, walletPath
-// first looks for this file in the working directory, and then in the data directory.
-func (s *Selection) walletPath(env *cmdutil.Env) (string, error) {
+// File returns the path of the user's wallet, which need not exist. If --wallet contains only a file name, File first
+// looks for this file in the working directory, and then in the data directory.
+func (s *Selection) File(env *cmdutil.Env) (string, error) {
 	path := s.Path
 	if path != "" && (filepath.Base(path) != path || exists(path)) {
 		return path, nil
@@ -62,7 +62,7 @@ func exists(path string) bool {
 
 // Open opens the wallet that --wallet selects.
 func (s *Selection) Open(env *cmdutil.Env) (*wallet.Wallet, error) {
-	path, err := s.walletPath(env)
+	path, err := s.File(env)
 	if err != nil {
 		return nil, err
 	}

@@ -1,0 +1,111 @@
+package nodecmd
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+	"sync"
+
+	"cairn/chain"
+	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/walletcmd"
+	"cairn/daemon"
+	"cairn/wallet"
+)
+
+// userWallet follows the file of the user's wallet, which may be created, changed or replaced while the node runs. The
+// node reads only the wallet's public keys. Its methods are safe for concurrent use.
+type userWallet struct {
+	path, network string
+
+	mu     sync.Mutex
+	file   os.FileInfo    // state of the file when it was last read; guarded by mu
+	wallet *wallet.Wallet // last usable contents of the file; guarded by mu
+}
+
+// open returns the wallet, and reads its file again if that has changed. If the file has become unusable, open returns
+// the earlier wallet with the error. The result is shared: do not modify it once the node runs.
+func (u *userWallet) open() (*wallet.Wallet, error) {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	now, err := os.Stat(u.path)
+	if err == nil && u.file != nil && os.SameFile(now, u.file) && now.ModTime().Equal(u.file.ModTime()) {
+		return u.wallet, nil
+	}
+	w, err := wallet.Open(u.path)
+	if err == nil {
+		err = w.For(u.network)
+	}
+	if err == nil {
+		u.file, u.wallet = now, w
+	}
+	return u.wallet, err
+}
+
+// current returns the user's wallet, or nil if there is none yet.
+func (u *userWallet) current() *wallet.Wallet {
+	w, _ := u.open() // checkRewards has reported an unusable file
+	return w
+}
+
+// payee returns a function for daemon.Config.Payee. A wallet that exists at the start receives the rewards at a new
+// address. A later one receives them at its first address, because handing out a new one would wait for the wallet's
+// lock.
+func (u *userWallet) payee() (func() (chain.Address, bool), error) {
+	var first, fresh chain.Address
+	if w := u.current(); w != nil {
+		var err error
+		if first, err = w.Address(wallet.Receive, 0); err == nil {
+			fresh, err = walletcmd.MiningAddress(w)
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
+	return func() (chain.Address, bool) {
+		w := u.current()
+		if w == nil {
+			return chain.Address{}, false
+		}
+		a, err := w.Address(wallet.Receive, 0)
+		if a == first {
+			a = fresh
+		}
+		return a, err == nil
+	}, nil
+}
+
+// checkRewards sets the address that receives the block rewards unless a wallet does. It returns an error if the node
+// must mine, but has no address to pay.
+func (o nodeOptions) checkRewards(cfg *daemon.Config) (err error) {
+	p := cfg.Params
+	if o.mineTo != "" {
+		cfg.HasPay = true
+		cfg.Pay, err = p.ParseAddress(cmdutil.Sanitize(o.mineTo))
+		return err
+	}
+	if hasPrefundedCoins(p) {
+		cfg.Pay, cfg.HasPay = chain.Prefunded()[0], true
+	}
+	_, err = o.own.open()
+	missing := errors.Is(err, wallet.ErrMissing)
+	switch {
+	case missing && o.mine && !cfg.HasPay:
+		return errors.New("--mine needs an address for the rewards: create a wallet with `cairn wallet create`, " +
+			"or name an address with --mine-to")
+	case missing || err == nil:
+		return nil
+	case o.mine || o.stratum != "":
+		return fmt.Errorf("no wallet for the rewards: %w", err)
+	}
+	cfg.Logger.Warn("the wallet cannot receive rewards", "err", err)
+	return nil
+}
+
+// hasPrefundedCoins reports whether a network has coins for testing, whose keys are publicly known. The genesis block
+// creates these coins.
+func hasPrefundedCoins(p *chain.Params) bool {
+	first := chain.Prefunded()[0]
+	return slices.ContainsFunc(p.Genesis.Coinbase.Outputs, func(o chain.Output) bool { return o.To == first })
+}

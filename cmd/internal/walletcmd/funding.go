@@ -1,0 +1,99 @@
+package walletcmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"cairn/chain"
+	"cairn/cmd/internal/cmdutil"
+	"cairn/rpc"
+	"cairn/wallet"
+)
+
+// fundingAdvice returns a sentence that says how a wallet without coins gets some, given the state of its node.
+func fundingAdvice(env *cmdutil.Env, w *wallet.Wallet) string {
+	p, err := Params(env, w)
+	if err != nil {
+		return ""
+	}
+	m, err := miningInfo(env)
+	switch {
+	case errors.Is(err, rpc.ErrNoNode):
+		return fmt.Sprintf("to mine some, run `%s`", env.ToSameNode("cairn node --mine"))
+	case err != nil:
+		return ""
+	case p.OnDemand && !m.Mining.On:
+		return fmt.Sprintf("to mine some, run `%s`", env.ToSameNode(fmt.Sprint("cairn mine generate ", p.Maturity+1)))
+	case !minesFor(m, p, w):
+		return ""
+	case !m.Mining.On:
+		return fmt.Sprintf("to mine some, run `%s`", env.ToSameNode("cairn mine start"))
+	}
+	return fmt.Sprintf("the node mines for it, and a reward can be spent once it is %d blocks deep", p.Maturity)
+}
+
+func miningInfo(env *cmdutil.Env) (rpc.MiningInfo, error) {
+	node, err := env.Dial()
+	if err != nil {
+		return rpc.MiningInfo{}, err
+	}
+	ctx, cancel := context.WithTimeout(env.Context(), cmdutil.NodeTimeout)
+	defer cancel()
+	return cmdutil.Call[rpc.MiningInfo](ctx, node, "getmininginfo")
+}
+
+// minesFor reports whether a node's block rewards go to a wallet. Only the addresses that MiningAddress has recently
+// handed out, and the first one, are compared.
+func minesFor(m rpc.MiningInfo, p *chain.Params, w *wallet.Wallet) bool {
+	pays := func(i uint32) bool {
+		a, err := w.Address(wallet.Receive, i)
+		return err == nil && p.FormatAddress(a) == m.Pay
+	}
+	next := w.Next(wallet.Receive)
+	for i := next - min(next, wallet.Gap); i < next; i++ {
+		if pays(i) {
+			return true
+		}
+	}
+	return pays(0)
+}
+
+// rewardPatience is the maximum time that `cairn send` waits for a wallet's first reward.
+const rewardPatience = time.Minute
+
+// withFirstReward is like withSpender. If do fails because the wallet has nothing to spend yet, and its node is about
+// to change that, withFirstReward tries again after each block. The wallet is not locked in between.
+func (o *spendOptions) withFirstReward(env *cmdutil.Env, do func(*spender) error) error {
+	ctx, cancel := context.WithTimeout(env.Context(), rewardPatience)
+	defer cancel()
+	for first := true; ; first = false {
+		var last *spender
+		err := o.withSpender(env, func(s *spender) error {
+			last = s
+			return do(s)
+		})
+		if short, ok := errors.AsType[*wallet.NotEnough](err); !ok || o.dryRun || !last.rewardWillCover(short) {
+			return err
+		}
+		if first {
+			env.Notes()(fmt.Sprintf("waiting until the wallet's first reward is %d blocks deep …", last.Params.Maturity))
+		}
+		if last.Node.Call(ctx, "waitforblockheight", nil, last.Height+1) != nil {
+			return err
+		}
+	}
+}
+
+// rewardWillCover reports whether a wallet that has only immature coins, or none, gets enough from its node's miner
+// within seconds.
+func (s *spender) rewardWillCover(short *wallet.NotEnough) bool {
+	p := s.Params
+	soon := !p.OnDemand && float64(p.Maturity)*float64(p.Spacing) <= rewardPatience.Seconds()/6
+	if !soon || short.Have > 0 || short.Need > max(short.Immature, p.Subsidy(s.Height+1)) {
+		return false
+	}
+	m, err := miningInfo(s.env)
+	return err == nil && m.Mining.On && minesFor(m, p, s.Wallet)
+}
