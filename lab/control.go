@@ -33,6 +33,9 @@ type control struct {
 // variable for tests.
 var answerTimeout = 5 * time.Second
 
+// maxAnswer limits the lab's answers, in bytes. The longest contains maxPast changes of 2,048 links each.
+const maxAnswer = 64 << 20
+
 // MaxEvent is the maximum length of the text of an event that a user enters, in bytes. The longest texts contain mining
 // strategies.
 const MaxEvent = 1 << 20
@@ -63,6 +66,7 @@ func (r *Running) startControlServer() (*control, error) {
 		}
 	}))
 	mux.HandleFunc("GET /state", r.requireBearerToken(func(w http.ResponseWriter, _ *http.Request) { answer(w, r.State()) }))
+	mux.HandleFunc("GET /describe", r.requireBearerToken(c.page.serveNetwork))
 	mux.HandleFunc("GET /told", r.requireBearerToken(r.serveByzantineSummary))
 	c.server = &http.Server{Handler: http.NewCrossOriginProtection().Handler(mux), ReadHeaderTimeout: 5 * time.Second}
 	go func() {
@@ -173,6 +177,12 @@ func (l *Lab) Faults(ctx context.Context) (s State, err error) {
 	return query[State](ctx, l, "/state")
 }
 
+// Describe asks the process that runs the lab for its nodes, links and faults. The result has the guests' current tips,
+// and the changes of the faults after the given time, in Unix milliseconds.
+func (l *Lab) Describe(ctx context.Context, since int64) (Network, error) {
+	return query[Network](ctx, l, fmt.Sprintf("/describe?since=%d&tips_since=%d", since, time.Now().UnixMilli()))
+}
+
 // query requests a value from the process that runs the lab.
 func query[T any](ctx context.Context, l *Lab, path string) (value T, err error) {
 	text, err := l.sendControlRequest(ctx, http.MethodGet, path, "")
@@ -201,7 +211,7 @@ func (l *Lab) sendControlRequest(ctx context.Context, method, path, body string)
 		return nil, fmt.Errorf("the lab in %s does not answer: %w", l.Dir, cmp.Or(context.Cause(ctx), err))
 	}
 	defer answer.Body.Close()
-	text, err := io.ReadAll(io.LimitReader(answer.Body, 1<<20))
+	text, err := io.ReadAll(io.LimitReader(answer.Body, maxAnswer))
 	if err != nil {
 		return nil, err
 	}

@@ -141,7 +141,8 @@ type NetworkNode struct {
 	Name string `json:"name"`
 	Peer string `json:"peer"` // peer ID
 
-	Power int64 `json:"power"` // hash rate, relative to that of the other nodes
+	Power    int64   `json:"power"`              // hash rate, relative to that of the other nodes
+	HashRate float64 `json:"hashrate,omitempty"` // the same in hashes per second
 }
 
 // describeNetwork returns the description of the lab for its page. It includes the changes of the faults after the
@@ -152,8 +153,8 @@ func (p *page) describeNetwork(since int64) Network {
 		Past: p.lab.Past(since), Labels: p.labels, Behaviours: scenario.Misbehaviours,
 	}
 	p.lab.mu.Lock()
-	for _, node := range p.lab.Nodes {
-		n.Nodes = append(n.Nodes, NetworkNode{Name: node.Name, Peer: node.Peer, Power: node.Power})
+	for i, node := range p.lab.Nodes {
+		n.Nodes = append(n.Nodes, NetworkNode{Name: node.Name, Peer: node.Peer, Power: node.Power, HashRate: p.lab.nodeHashRate(i)})
 	}
 	playing, stopped := p.lab.playing, p.lab.stopped
 	p.lab.mu.Unlock()

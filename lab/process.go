@@ -70,8 +70,8 @@ func (r *Running) nodeArguments(i int) []string {
 			args = append(args, "--peer", fmt.Sprintf("/ip4/127.0.0.1/tcp/%d/p2p/%s", port, r.Nodes[j].Peer))
 		}
 	}
-	for _, named := range r.Nodes {
-		args = append(args, "--label", named.Name+"="+named.Address)
+	for j, named := range r.Nodes {
+		args = append(args, "--label", named.Name+"="+named.Address, "--label", named.Name+"="+r.purses.Address(j))
 		if _, err := wallet.Open(named.Wallet); err == nil { // a lost wallet must not keep the nodes from starting
 			args = append(args, "--label", named.Name+"="+named.Wallet)
 		}

@@ -101,7 +101,7 @@ func (u *user) runBlocks(t *testing.T, env []string, blocks ...string) string {
 // their own nodes and have their own tests, and watch, which runs until Ctrl-C.
 func TestGlossaryExampleCommandsSucceed(t *testing.T) {
 	u := newSlowUser(t, "waits for the blocks of a real lab")
-	script := []string{"trap 'cairn lab down || true' EXIT", "cairn lab up --detach", "cairn rpc waitforblockheight 2 --node node1"}
+	script := []string{"trap 'cairn lab down || true' EXIT", "cairn lab up --detach"}
 	elsewhere := regexp.MustCompile(`^cairn (lab run|sim|watch) `)
 	for _, cell := range regexp.MustCompile("`(cairn [^`]+)`").FindAllStringSubmatch(strings.SplitN(page(t, "terms.md"), "\n|---", 2)[1], -1) {
 		typed := strings.NewReplacer("TXID", "$TXID", "TERM", "partition").Replace(cell[1])

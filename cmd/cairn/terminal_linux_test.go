@@ -283,7 +283,7 @@ func TestLabUpShowsNoScreenAsBackgroundJob(t *testing.T) {
 	p.Wait()
 	term.sees("was shut down", 1)
 	text := term.shown.String()
-	if strings.Contains(text, "Stopped") || strings.Contains(text, "FORKS") {
+	if strings.Contains(text, "Stopped") || strings.Contains(text, "PAYMENTS") {
 		t.Error("the lab did not go on behind the shell")
 	}
 }

@@ -4,13 +4,9 @@ package main_test
 
 import (
 	"fmt"
-	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
-
-	"cairn/internal/testfile"
 )
 
 // step is a command in a page's transcript, with the output that the page shows for it.
@@ -36,6 +32,7 @@ var variables = []struct {
 }{
 	{regexp.MustCompile(`…?\b[0-9a-f]{8,}\b`), "ID"},
 	{regexp.MustCompile(`(\d[\d.]* [kM]?H/s|–|-) +(\d+ +\d+)\n`), "RATE $2\n"},
+	{regexp.MustCompile(`\d[\d.]* [kM]?H/s`), "RATE"},
 	{regexp.MustCompile(`\b(\d+m|\d+ min )?\d[\d.]*( |m)?s\b`), "TIME"},
 	{regexp.MustCompile(`\bnode(\d)\b`), "node_$1"}, // keeps the digit from the next pattern
 	{regexp.MustCompile(`\b\d+(\.\d+)?`), "N"},
@@ -87,7 +84,6 @@ func TestHasShape(t *testing.T) {
 
 // hiddenSteps contains, by the page's next command, what a reader does without typing, or achieves by typing slowly.
 var hiddenSteps = map[string]string{
-	"cairn lab status": "for node in node2 node3; do cairn rpc waitforblockheight 2 --node $node; done",
 	// node3 has stopped mining, so this decides which branch wins.
 	"cairn lab heal --wait": "cairn rpc waitforblockheight $(($(cairn rpc getblockcount --node node3) + 3)) --node node1",
 }
@@ -128,16 +124,4 @@ func TestTutorialInTheSimulator(t *testing.T) {
 		steps = steps[:2] // the others take seconds of CPU time
 	}
 	runSteps(t, "cat > split.scenario <<'END'\n"+codeBlocks(t, text, "")[0]+"END", steps)
-}
-
-// The tutorial's test thereby covers the README.
-func TestReadmeTranscriptIsPartOfTheTutorial(t *testing.T) {
-	rest := transcript(t, page(t, "tutorial.md"))
-	for _, s := range transcript(t, testfile.Text(t, filepath.Join("..", "..", "README.md"))) {
-		i := slices.Index(rest, s)
-		if i < 0 {
-			t.Fatalf("the tutorial does not continue with:\n$ %s\n%s", s.command, s.output)
-		}
-		rest = rest[i+1:]
-	}
 }

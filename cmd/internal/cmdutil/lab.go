@@ -20,7 +20,8 @@ const fromNodeFlag = "node"
 func chooseNode(cmd *cobra.Command) error {
 	name := NewEnv(cmd).flagValue("node")
 	if name == "" {
-		ownFlag := cmd.LocalNonPersistentFlags().Lookup("dir") != nil || cmd.CommandPath() == "cairn course join"
+		ownFlag := cmd.LocalNonPersistentFlags().Lookup("dir") != nil ||
+			slices.Contains([]string{"cairn course join", "cairn watch"}, cmd.CommandPath())
 		if NewEnv(cmd).Origin("dir") == FromCommandLine && !ownFlag {
 			return Usagef("--dir selects a lab: select one of its nodes with --node")
 		}

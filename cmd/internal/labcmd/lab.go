@@ -8,7 +8,6 @@ import (
 	"io"
 	"os"
 	"runtime"
-	"slices"
 	"sync"
 	"time"
 
@@ -16,9 +15,9 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
-	"cairn/cmd/internal/labview"
 	"cairn/cmd/internal/nodecmd"
 	"cairn/cmd/internal/query"
+	"cairn/cmd/internal/tui"
 	"cairn/cmd/internal/walletcmd"
 	"cairn/lab"
 	"cairn/rpc"
@@ -75,10 +74,11 @@ func labUpCommand(send sender) *cobra.Command {
 	cmd := inLab(&cobra.Command{
 		Use: "up [NODES]", Short: "Start a network of mining nodes, and watch them reach agreement",
 		Long: "Starts real nodes on loopback, on a network with its own genesis. Each node mines\n" +
-			"and has a funded wallet. On a terminal, the command shows the nodes until you press\n" +
-			"q. Otherwise it makes one payment, waits until the payment is three blocks deep on\n" +
-			"every node (final, with --validators), and shuts the lab down. With --no-watch, the\n" +
-			"nodes run until Ctrl-C; with --detach, in the background until `cairn lab down`.\n\n" +
+			"and has a funded wallet. The command makes one payment. On a terminal, it shows the\n" +
+			"screen of `cairn watch` until you press q. Otherwise it waits until the payment is\n" +
+			"three blocks deep on every node (final, with --validators), and shuts the lab down.\n" +
+			"With --no-watch, the nodes only mine until Ctrl-C; with --detach, they do so in the\n" +
+			"background until `cairn lab down`, and `cairn watch` shows them.\n\n" +
 			"Each lab starts a new chain. The previous lab is kept if it had blocks, in a folder\n" +
 			"with .old appended to its name; `cairn lab up --continue --dir ~/.cairn/lab.old`\n" +
 			"continues it.",
@@ -125,7 +125,8 @@ func (o *upOptions) run(env *cmdutil.Env, args []string) error {
 		return err
 	}
 	v := newView(running.Lab)
-	v.running, v.send = running, o.send
+	v.send = o.send
+	fmt.Fprintf(say, "connecting the nodes, and mining the first blocks …\n")
 	if err := untilNodeEnds(env.Context(), running, v.Ready); err != nil {
 		return err
 	}
@@ -166,7 +167,7 @@ func (o *upOptions) runStartedLab(env *cmdutil.Env, r *lab.Running, v *labView) 
 		return keepUp(ctx, env, v)
 	case cmdutil.IsTerminal(env.Out):
 		fmt.Fprintf(env.Err, "the whole lab  %s\n", v.Lab.PageLink())
-		return v.showLiveScreen(ctx)
+		return tui.WatchLab(ctx, v.Lab, v.send.payOneCoin)
 	}
 	return runDemo(ctx, env, v)
 }
@@ -339,12 +340,7 @@ func runDemo(ctx context.Context, env *cmdutil.Env, v *labView) error {
 	if err := v.showStatus(env); err != nil {
 		return err
 	}
-	say("waiting for height %d, at which the first coins can be spent …", labMaturity)
-	immature := func(n labview.Node) bool { return n.Height < labMaturity } // also true if the node does not answer
-	if err := v.WaitUntil(ctx, func(s []labview.Node) bool { return !slices.ContainsFunc(s, immature) }); err != nil {
-		return err
-	}
-	id, err := v.makeDemoPayment(ctx, "12.5")
+	id, err := v.send.payNeighbour(ctx, v.Lab, "12.5")
 	if err != nil {
 		return err
 	}
@@ -371,10 +367,7 @@ func runDemo(ctx context.Context, env *cmdutil.Env, v *labView) error {
 	return v.checkPaymentInSameBlock(ctx, out, id)
 }
 
-const (
-	labMaturity = 2 // height of the chain at which the coins of the genesis block become spendable
-	labPatience = 45 * time.Second
-)
+const labPatience = 45 * time.Second
 
 // checkPaymentInSameBlock returns an error unless every node has the payment in the same block of its best chain. It
 // prints a table of these blocks.

@@ -18,7 +18,7 @@ import (
 // log, so CreateLog does not replace it. The last two texts are from version 0.2.0.
 var labLogs = []string{"cairn", "making a network with a genesis", "the whole lab"}
 
-// detachLab runs `cairn lab up` in the background, and waits until the lab's nodes are connected.
+// detachLab runs `cairn lab up` in the background, and waits until the lab can pay.
 func detachLab(env *cmdutil.Env, dir string) error {
 	if old, err := lab.Open(dir); err == nil {
 		return occupied(&lab.UpError{Dir: dir, PID: old.PID})
@@ -50,6 +50,8 @@ func detachLab(env *cmdutil.Env, dir string) error {
 	for {
 		l, err := lab.Open(dir)
 		if err == nil && l.Ready && l.PID == keeper.Process.Pid {
+			defer fmt.Fprintf(env.Err, "watch it with `%s`, and shut it down with `%s`\n",
+				"cairn watch"+cmdutil.LabFlag(dir), "cairn lab down"+cmdutil.LabFlag(dir))
 			return newView(l).showStatus(env)
 		}
 		select {

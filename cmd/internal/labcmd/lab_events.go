@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -115,6 +116,9 @@ func (o *eventOptions) run(env *cmdutil.Env, l *lab.Lab, args []string) error {
 	if err := l.Ask(env.Context(), event); err != nil {
 		return err
 	}
+	if !env.JSON && (o.verb == "power" || o.verb == "hashrate") {
+		return sayHashRates(env, l)
+	}
 	if err := sayFaults(env, l); err != nil || !o.wait {
 		return err
 	}
@@ -142,6 +146,27 @@ func waitForOneChain(env *cmdutil.Env, v *labView) error {
 		return cmdutil.Unknown(err)
 	}
 	env.Notes()(fmt.Sprintf("all running nodes have the same best chain up to height %d, and know that of each other", height))
+	return nil
+}
+
+// sayHashRates prints the hash rate at which each node now mines, and its share of the total.
+func sayHashRates(env *cmdutil.Env, l *lab.Lab) error {
+	network, err := l.Describe(env.Context(), time.Now().UnixMilli())
+	if err != nil {
+		return sayFaults(env, l) // an earlier version runs the lab
+	}
+	var all int64
+	for _, n := range network.Nodes {
+		all += n.Power
+	}
+	for _, n := range network.Nodes {
+		if n.Power == 0 {
+			fmt.Fprintf(env.Out, "%s does not mine\n", n.Name)
+			continue
+		}
+		fmt.Fprintf(env.Out, "%s mines at %s, %.0f %% of the total\n", n.Name, cmdutil.FormatHashRate(uint64(n.HashRate)),
+			100*float64(n.Power)/float64(max(all, 1)))
+	}
 	return nil
 }
 

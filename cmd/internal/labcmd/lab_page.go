@@ -9,9 +9,7 @@ import (
 	"net"
 	"net/http"
 	"os"
-	"os/exec"
 	"path/filepath"
-	"runtime"
 	"slices"
 	"time"
 
@@ -21,7 +19,6 @@ import (
 	"cairn/cmd/internal/class/lesson"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/internal/phrase"
-	"cairn/lab"
 	"cairn/lab/scenario"
 	"cairn/rpc/web"
 )
@@ -127,7 +124,7 @@ func (o *pageOptions) run(env *cmdutil.Env, args []string) error {
 	if err != nil {
 		return err
 	}
-	return openBrowser(env.Context(), whole)
+	return cmdutil.OpenBrowser(env.Context(), whole)
 }
 
 // writePage writes both versions of the page, and the worksheet.
@@ -189,31 +186,12 @@ func (o *playOptions) run(env *cmdutil.Env, args []string) error {
 	}
 	fmt.Fprintln(env.Err, "the network runs in the browser; press Ctrl-C to stop this server")
 	if !o.noOpen {
-		if err := openBrowser(env.Context(), address); err != nil {
+		if err := cmdutil.OpenBrowser(env.Context(), address); err != nil {
 			fmt.Fprintf(env.Err, "%v: open the address manually\n", err)
 		}
 	}
 	if err := server.Serve(l); !errors.Is(err, http.ErrServerClosed) {
 		return err
-	}
-	return nil
-}
-
-// openBrowser opens a file or a URL in the user's default browser.
-func openBrowser(ctx context.Context, target string) error {
-	command := []string{"xdg-open"}
-	switch runtime.GOOS {
-	case "darwin":
-		command = []string{"open"}
-	case "windows":
-		command = []string{"rundll32", "url.dll,FileProtocolHandler"}
-	}
-	opener := exec.CommandContext(ctx, command[0], append(command[1:], target)...)
-	if runtime.GOOS != "windows" {
-		lab.Detach(opener) // the browser outlives this command
-	}
-	if err := opener.Run(); err != nil {
-		return fmt.Errorf("cannot open a browser: %w", err)
 	}
 	return nil
 }

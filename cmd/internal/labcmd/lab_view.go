@@ -10,19 +10,19 @@ import (
 	"path/filepath"
 	"strings"
 
+	"github.com/spf13/cobra"
+
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/labview"
 	"cairn/cmd/internal/tui"
 	"cairn/lab"
-	"cairn/rpc"
 )
 
 // labView shows the nodes of a lab, and makes payments between them.
 type labView struct {
 	*labview.Poller
-	running *lab.Running // nil if the lab belongs to another process
-	send    sender       // nil if the lab belongs to another process
+	send sender // nil if the lab belongs to another process
 }
 
 func newView(l *lab.Lab) *labView { return &labView{Poller: labview.NewPoller(l)} }
@@ -32,17 +32,19 @@ func (v *labView) showStatus(env *cmdutil.Env) error {
 	faults := v.Faults(env.Context())
 	views := v.PollWithFaults(env.Context(), faults)
 	told, _ := v.Lab.Told(env.Context()) // ignore the error, because the table below shows which nodes do not answer
+	guests, _ := v.Lab.Guests(env.Context())
 	result := struct {
 		Page   string         `json:"page"` // link to the lab's web page
 		Dir    string         `json:"dir"`
 		Nodes  []labview.Node `json:"nodes"`
 		Faults *lab.State     `json:"faults"`
+		Guests []lab.Guest    `json:"guests,omitempty"`
 		Told   []string       `json:"told"` // sentences that describe the behaviour of Byzantine nodes
-	}{v.Lab.PageLink(), v.Lab.Dir, views, faults, append([]string{}, told...)}
+	}{v.Lab.PageLink(), v.Lab.Dir, views, faults, guests, append([]string{}, told...)}
 	return env.Show(result, func(w io.Writer) {
 		fmt.Fprintf(w, "the whole lab  %s\n", result.Page)
 		fmt.Fprintf(w, "lab in %s\n", v.Lab.Dir)
-		nodesTable(views).Print(w, "")
+		nodesTable(views, guests).Print(w, "")
 		for _, sentence := range append(told, labview.FinalityNotes(views)...) {
 			fmt.Fprintln(w, sentence)
 		}
@@ -53,7 +55,7 @@ func (v *labView) showStatus(env *cmdutil.Env) error {
 	})
 }
 
-func nodesTable(views []labview.Node) cmdutil.Table {
+func nodesTable(views []labview.Node, guests []lab.Guest) cmdutil.Table {
 	var t cmdutil.Table
 	t.Row("node", "pid", "rpc", "height", "tip", "peers", "pool", "hash rate", "found", "reorgs", "")
 	for _, n := range views {
@@ -72,14 +74,20 @@ func nodesTable(views []labview.Node) cmdutil.Table {
 		t.Row(n.Name, n.PID, n.RPC, height, cmdutil.Short(n.Tip), n.Peers, n.Pool,
 			cmdutil.FormatHashRate(n.Rate), n.Found, reorgs, n.Notes(n.Away))
 	}
+	for _, g := range guests {
+		tip := g.Tips[len(g.Tips)-1]
+		t.Row(g.Name, "–", "–", tip.Height, cmdutil.Short(tip.ID), 1, "–",
+			cmdutil.FormatHashRate(uint64(g.HashRate)), g.Found, "–", "guest of "+g.Via)
+	}
 	return t
 }
 
-// makeDemoPayment makes a payment from the wallet of node1 to that of node2, and returns its id.
-func (v *labView) makeDemoPayment(ctx context.Context, amount string) (id chain.Hash, err error) {
+// payNeighbour makes a payment from the wallet of the first node to that of the second, and returns its id. A lone node
+// pays itself.
+func (s sender) payNeighbour(ctx context.Context, l *lab.Lab, amount string) (id chain.Hash, err error) {
 	var out bytes.Buffer
-	p := labPayment{from: defaultPayer, to: defaultPayee, amount: amount, json: true}
-	if err := v.send.pay(ctx, v.Lab, p, &out, io.Discard); err != nil { // progress messages would damage the live screen
+	p := labPayment{from: l.Nodes[0].Name, to: l.Nodes[1%len(l.Nodes)].Name, amount: amount, json: true}
+	if err := s.pay(ctx, l, p, &out, io.Discard); err != nil { // progress messages would damage the live screen
 		return id, err
 	}
 	var sent struct {
@@ -91,13 +99,12 @@ func (v *labView) makeDemoPayment(ctx context.Context, amount string) (id chain.
 	return sent.ID, nil
 }
 
-// showLiveScreen shows the live screen until the user presses q.
-func (v *labView) showLiveScreen(ctx context.Context) error {
-	return tui.WatchLab(ctx, v.Poller, tui.LabControls{
-		Title: "lab " + rpc.Clean(tilde(v.Lab.Dir)),
-		Apply: func(event string) error { return v.running.Command(ctx, event) },
-		Pay:   func() (chain.Hash, error) { return v.makeDemoPayment(ctx, "1") },
-	})
+// Payer returns the function that the key p of `cairn watch` calls in a lab. newRoot is as in LabCommand.
+func Payer(newRoot func() *cobra.Command) tui.LabPayer { return sender(newRoot).payOneCoin }
+
+func (s sender) payOneCoin(ctx context.Context, l *lab.Lab) error {
+	_, err := s.payNeighbour(ctx, l, "1")
+	return err
 }
 
 // tilde replaces the home directory at the start of a path with ~.

@@ -17,9 +17,10 @@ import (
 )
 
 const (
-	PollInterval   = 300 * time.Millisecond // time between two polls of the nodes
-	startupTimeout = 30 * time.Second       // maximum time until all nodes of a new lab answer and have a peer
-	startupPerNode = 2 * time.Second        // replaces startupTimeout in a large lab, whose nodes start at once on a few cores
+	PollInterval    = 300 * time.Millisecond // time between two polls of the nodes
+	startupTimeout  = 30 * time.Second       // maximum time until all nodes of a new lab answer and have a peer
+	startupPerNode  = 2 * time.Second        // replaces startupTimeout in a large lab, whose nodes start at once on a few cores
+	maturityTimeout = time.Minute            // additional time for the first blocks, which need luck
 )
 
 // Node contains the current state of one node in a lab.
@@ -43,6 +44,8 @@ type Node struct {
 	Away    string     `json:"away,omitempty"`   // why some other nodes do not receive this node's messages; "" if they all do
 	Faults  []string   `json:"faults,omitempty"` // other active faults of the node
 	rpc.FinalityInfo
+
+	Status *rpc.Status `json:"-"` // the node's whole answer; nil if it does not answer
 }
 
 // Poller queries all nodes of a lab by RPC.
@@ -116,7 +119,7 @@ func (n *Node) refreshStatus(ctx context.Context, node *rpc.Client) {
 	}
 	n.PeerID, n.Height, n.Tip, n.Peers = s.ID, s.Height, s.Tip, s.Peers
 	n.Pool, n.Rate, n.Found, n.Reorgs = s.Pool.Count, s.Mining.Hashrate, s.Mining.Found, s.Reorgs
-	n.FinalityInfo = s.FinalityInfo
+	n.FinalityInfo, n.Status = s.FinalityInfo, &s
 }
 
 // FinalityNotes returns each distinct note of the nodes about finality, after the names of the nodes that report it.
@@ -143,14 +146,27 @@ func (v *Poller) WaitUntil(ctx context.Context, holds func([]Node) bool) error {
 	return nil
 }
 
-// Ready waits until every node answers and has a peer.
+// Ready waits until the lab can pay: every node answers and has a peer, and the coins of the genesis block are mature.
 func (v *Poller) Ready(ctx context.Context) error {
+	p, err := v.Lab.Params()
+	if err != nil {
+		return err
+	}
 	timeout := max(startupTimeout, time.Duration(len(v.Lab.Nodes))*startupPerNode)
+	err = v.waitForAll(ctx, timeout, "connect", func(n Node) bool { return n.Trouble == "" && (n.Peers > 0 || len(v.Clients) == 1) })
+	if err != nil {
+		return err
+	}
+	mature := func(n Node) bool { return n.Height >= p.Maturity }
+	return v.waitForAll(ctx, timeout+maturityTimeout, fmt.Sprintf("mine %d blocks", p.Maturity), mature)
+}
+
+// waitForAll waits until all nodes satisfy a condition. The goal describes it, for the error after the timeout.
+func (v *Poller) waitForAll(ctx context.Context, timeout time.Duration, goal string, holds func(Node) bool) error {
 	ctx, cancel := context.WithTimeoutCause(ctx, timeout,
-		fmt.Errorf("the nodes did not connect within %v: see their logs in %s", timeout, v.Lab.Dir))
+		fmt.Errorf("the nodes did not %s within %v: see their logs in %s", goal, timeout, v.Lab.Dir))
 	defer cancel()
-	starting := func(n Node) bool { return n.Trouble != "" || n.Peers == 0 && len(v.Clients) > 1 }
-	return v.WaitUntil(ctx, func(s []Node) bool { return !slices.ContainsFunc(s, starting) })
+	return v.WaitUntil(ctx, func(s []Node) bool { return !slices.ContainsFunc(s, func(n Node) bool { return !holds(n) }) })
 }
 
 // Stopped reports whether the node is paused or not running.

@@ -90,3 +90,36 @@ func badLinks(s *lab.State, name string, nodes int) (words []string) {
 	}
 	return words
 }
+
+// Sides returns the groups of nodes that can reach each other over links that are cut in neither direction. Nodes are
+// indexes in names. If links is nil, each node is taken to be linked to each.
+func Sides(s *lab.State, names []string, links [][2]int) (sides [][]int) {
+	open := map[[2]string]bool{}
+	for _, l := range links {
+		open[[2]string{names[l[0]], names[l[1]]}], open[[2]string{names[l[1]], names[l[0]]}] = true, true
+	}
+	cut := map[[2]string]bool{}
+	for _, l := range s.Links {
+		if l.Cut {
+			cut[[2]string{l.From, l.To}], cut[[2]string{l.To, l.From}] = true, true
+		}
+	}
+	placed := make([]bool, len(names))
+	for first := range names {
+		if placed[first] {
+			continue
+		}
+		side := []int{first}
+		placed[first] = true
+		for i := 0; i < len(side); i++ {
+			for other, name := range names {
+				if way := [2]string{names[side[i]], name}; !placed[other] && !cut[way] && (links == nil || open[way]) {
+					placed[other], side = true, append(side, other)
+				}
+			}
+		}
+		slices.Sort(side)
+		sides = append(sides, side)
+	}
+	return sides
+}

@@ -6,330 +6,274 @@ import (
 	"strings"
 	"time"
 
-	"charm.land/lipgloss/v2"
-
 	"cairn/cmd/internal/cmdutil"
+	"cairn/internal/verdict"
 )
-
-// style is the meaning of a text on the screen, such as good or bad. It determines the text's colour. The colours come
-// from the terminal's own theme, so that they suit dark and light backgrounds. No information depends on the colour
-// alone, because some terminals show none, and users can turn colours off with NO_COLOR.
-type style int
-
-const (
-	plainStyle style = iota
-	faintStyle
-	strongStyle
-	goodStyle
-	fairStyle
-	warnStyle
-	badStyle
-)
-
-var lipglossStyles = map[style]lipgloss.Style{
-	plainStyle:  lipgloss.NewStyle(),
-	faintStyle:  lipgloss.NewStyle().Faint(true),
-	strongStyle: lipgloss.NewStyle().Bold(true),
-	goodStyle:   lipgloss.NewStyle().Foreground(lipgloss.Green),
-	fairStyle:   lipgloss.NewStyle().Foreground(lipgloss.Cyan),
-	warnStyle:   lipgloss.NewStyle().Foreground(lipgloss.Yellow),
-	badStyle:    lipgloss.NewStyle().Foreground(lipgloss.Red).Bold(true),
-}
-
-func (t style) paint(s string) string {
-	if t == plainStyle || s == "" {
-		return s
-	}
-	return lipglossStyles[t].Render(s)
-}
-
-// cut truncates a line to the given width. All widths on the screen are in columns.
-func cut(s string, width int) string {
-	if width <= 0 {
-		return ""
-	}
-	if lipgloss.Width(s) <= width {
-		return s
-	}
-	return lipgloss.NewStyle().Inline(true).MaxWidth(width).Render(s)
-}
-
-// left aligns a text to the left in a column of the given width. It adds spaces after the text, or truncates it.
-func left(s string, width int) string {
-	s = cut(s, width)
-	return s + strings.Repeat(" ", max(0, width-lipgloss.Width(s)))
-}
-
-func right(s string, width int) string {
-	s = cut(s, width)
-	return strings.Repeat(" ", max(0, width-lipgloss.Width(s))) + s
-}
 
 // render returns the whole screen as text. It has s.height lines, none of which is wider than s.width.
 func (s *screen) render() string {
 	if s.width <= 0 || s.height <= 0 {
 		return ""
 	}
-	lines := s.heading()
-	foot := s.footer()
-	body := max(0, s.height-len(lines)-1)
+	lines, foot := []string{s.titleLine()}, s.footer()
+	body := max(0, s.height-len(lines)-len(foot))
 	switch {
 	case s.page != mainPage:
-		lines = append(lines, fit(window(s.pageLines(), s.pageScroll, body), body)...)
+		lines = append(lines, window(s.pageLines(), s.pageScroll, body)...)
 	case s.now == nil:
-		lines = append(lines, fit([]string{"", "  loading …"}, body)...)
+		lines = append(lines, "", " loading …")
 	default:
-		lines = append(lines, s.mainPageLines(s.width, body)...)
+		lines = append(lines, s.mainPageLines(body)...)
 	}
-	lines = fit(append(lines[:min(len(lines), s.height-1)], foot), s.height)
+	lines = append(fit(lines, 1+body), foot...)
+	lines = lines[len(lines)-s.height:]
 	for i := range lines {
 		lines[i] = cut(lines[i], s.width)
 	}
 	return strings.Join(lines, "\n")
 }
 
-// fit returns exactly the given number of lines. It adds empty lines at the end, or removes lines there.
-func fit(lines []string, height int) []string {
-	for len(lines) < height {
-		lines = append(lines, "")
+// lastPicture returns the sentence, the payments and the chart without colours. They remain on the terminal.
+func (s *screen) lastPicture() string {
+	const chartHeight = 12
+	width := max(s.width, 60)
+	lines := slices.Concat(s.wrap(" ", s.now.Headline.Text), []string{""}, s.paymentLines(width), []string{""},
+		s.chartLines(width, chartHeight))
+	for i, line := range lines {
+		lines[i] = strings.TrimRight(sgr.ReplaceAllString(cut(line, width), ""), " ")
 	}
-	return lines[:max(0, height)]
+	return strings.Join(lines, "\n")
 }
 
-// window returns the lines that are visible after the user has scrolled down by the given number of lines. It never
-// scrolls beyond the last line.
-func window(lines []string, from, height int) []string {
-	from = max(0, min(from, len(lines)-height))
-	return lines[from:min(len(lines), from+max(0, height))]
-}
-
-// maxTold is the maximum number of sentences about Byzantine nodes at the top of the screen.
-const maxTold = 3
-
-// heading returns the lines at the top of the screen. They show the height, the tip and the statistics of the chain,
-// and what Byzantine nodes are doing.
-func (s *screen) heading() []string {
-	title := strongStyle.paint("cairn " + s.title)
-	if s.now == nil {
-		return []string{title, ""}
-	}
+// titleLine returns the first line, with as many statistics of the chain as fit.
+func (s *screen) titleLine() string {
+	words := []string{" " + strongStyle.paint("cairn "+s.title)}
 	if s.paused {
-		title += "  " + warnStyle.paint("PAUSED")
+		words = append(words, warnStyle.paint("PAUSED"))
 	}
-	n := s.now
-	words := []string{title, fmt.Sprintf("height %d %s", n.Height, cmdutil.Short(n.Tip)), n.describeTipAgreement()}
-	if n.FinalHeight != nil {
-		words = slices.Insert(words, 2, fmt.Sprintf("final %d", *n.FinalHeight))
-	}
-	if n.Headers > n.Height {
-		words = append(words, warnStyle.paint(fmt.Sprintf("syncing to %d", n.Headers)))
-	}
-	words = append(words, fmt.Sprintf("%d waiting", n.Waiting), n.At.Format(time.TimeOnly), n.Network)
-	lines := []string{spread(words, s.width), spread(n.formatChainStats(), s.width)}
-	for _, sentence := range n.Told[:min(len(n.Told), maxTold)] {
-		lines = append(lines, warnStyle.paint(sentence))
-	}
-	for _, line := range slices.Concat(s.wrap("", n.FinalityNote), s.wrap("", n.Missing)) {
-		lines = append(lines, warnStyle.paint(line))
-	}
-	return lines
-}
-
-// wrap breaks a text into indented lines that fit the screen. An empty text has no lines.
-func (s *screen) wrap(indent, text string) []string {
-	if text == "" {
-		return nil
-	}
-	p := &cmdutil.OutputBuffer{Width: s.width}
-	cmdutil.Wrap(p, indent, text)
-	return strings.Split(strings.TrimRight(p.String(), "\n"), "\n")
-}
-
-// spread joins texts into one line, and omits those for which there is not enough space.
-func spread(words []string, width int) string {
-	line := words[0]
-	for _, w := range words[1:] {
-		if longer := line + "   " + w; lipgloss.Width(longer) <= width {
-			line = longer
+	if s.now != nil {
+		for _, w := range s.now.statistics() {
+			words = append(words, faintStyle.paint(w))
 		}
+	}
+	return spread(words, s.width)
+}
+
+func (s *scene) statistics() []string {
+	words := []string{"block " + formatHeight(s.tip().Height)}
+	if final := s.Status.FinalHeight; final != nil {
+		words = append(words, "final up to "+formatHeight(*final))
+	}
+	if s.Interval > 0 {
+		words = append(words, "one every "+cmdutil.FormatDuration(s.Interval))
+	}
+	switch own := s.Status.Mining; {
+	case s.Sides != nil:
+	case own.On:
+		words = append(words, fmt.Sprintf("mining at %s, %d found", cmdutil.FormatHashRate(own.Hashrate), own.Found))
+	default:
+		words = append(words, "not mining")
+	}
+	words = append(words, fmt.Sprintf("%d waiting", s.Status.Pool.Count))
+	return append(words, fmt.Sprintf("difficulty %.3g", s.Mining.Difficulty))
+}
+
+// footer returns the last lines of the screen: the current error or note, if there is one, and the keys.
+func (s *screen) footer() (lines []string) {
+	text, tone := s.note, strongStyle
+	if s.lastError != "" {
+		text, tone = "! "+s.lastError, badStyle
+	}
+	for _, line := range s.wrap(" ", text) {
+		lines = append(lines, tone.paint(line))
+	}
+	if len(lines) == 0 && s.height >= roomy && s.now != nil { // the link keeps a line free for notes
+		lines = []string{cmdutil.Unless(len(s.now.Link) >= s.width, " "+faintStyle.paint(s.now.Link))}
+	}
+	return append(lines[:min(len(lines), 3)], s.keysLine())
+}
+
+// keysLine lists the keys that are useful now, as far as they fit. It always ends with those for help and to quit.
+func (s *screen) keysLine() string {
+	keys := []string{"↑↓ select", "enter details", "o page", "p pause", "tab panel"}
+	switch {
+	case s.page != mainPage:
+		keys = []string{"↑↓ scroll", "esc back", "space pause"}
+	case s.lab != nil && s.now != nil && s.now.Faulty:
+		keys = []string{"p pay", "d spend twice", "h heal", "o page", "↑↓ select", "enter details", "tab panel"}
+	case s.lab != nil && s.now != nil:
+		keys = []string{"p pay", "d spend twice", "c " + cutEvent(s.now, s.node), "o page", "↑↓ select", "enter details", "tab panel"}
+	}
+	last := []string{"? help", "q quit"}
+	for len(keys) > 0 && columns(strings.Join(slices.Concat(keys, last), "  ")) >= s.width {
+		keys = keys[:len(keys)-1]
+	}
+	line := ""
+	for _, k := range slices.Concat(keys, last) {
+		key, effect, _ := strings.Cut(k, " ")
+		line += " " + strongStyle.paint(key) + " " + faintStyle.paint(effect) + " "
 	}
 	return line
 }
 
-// fitting shortens a comma-separated list to the given width, by removing items from the end.
-func fitting(list string, width int) string {
-	for lipgloss.Width(list) > width {
-		end := strings.LastIndex(list, ", ")
-		if end < 0 {
-			return list
-		}
-		list = list[:end]
-	}
-	return list
-}
-
-// describeTipAgreement says how many nodes have the same tip as the queried node.
-func (n *scene) describeTipAgreement() string {
-	with := 0
-	for i := range n.Nodes {
-		if n.Tree.tipPosition(n.Nodes[i].Tip).Word == same {
-			with++
-		}
-	}
-	words := fmt.Sprintf("%d of %s agree", with, cmdutil.Plural(len(n.Nodes), "node", "nodes"))
-	if with == len(n.Nodes) {
-		return goodStyle.paint(words)
-	}
-	return warnStyle.paint(words)
-}
-
-// formatChainStats returns the statistics of the chain: the hash rate, the difficulty, the block interval and the
-// reorganisations.
-func (n *scene) formatChainStats() []string {
-	words := []string{
-		fmt.Sprintf("%s, %s here", cmdutil.FormatHashRate(uint64(max(0, n.NetRate))), cmdutil.FormatHashRate(n.Hashrate)),
-		fmt.Sprintf("difficulty %.3g", n.Difficulty),
-	}
-	if mean, over := n.Tree.meanBlockInterval(); over > 0 {
-		aim := ""
-		if n.Spacing > 0 {
-			aim = fmt.Sprintf(" (target %s)", brief(n.Spacing))
-		}
-		words = append(words, fmt.Sprintf("block every %s%s", cmdutil.FormatDuration(mean), aim), fmt.Sprintf("mean of the last %d", over))
-	}
-	if n.Reorgs.Count > 0 {
-		words = append(words,
-			fmt.Sprintf("%s, deepest %d", cmdutil.Plural(n.Reorgs.Count, "reorganisation", "reorganisations"), n.Reorgs.Deepest))
-	}
-	if n.Expected > 0 {
-		words = append(words, fmt.Sprintf("%d blocks found here, one every %s on average", n.Found, cmdutil.FormatSeconds(n.Expected)))
-	}
-	return words
-}
-
-// brief formats a duration in its largest unit, without decimal places.
-func brief(d time.Duration) string {
+// hint suggests the next key in a lab, until the user has seen a double spend and its end.
+func (s *screen) hint() string {
 	switch {
-	case d < time.Minute:
-		return fmt.Sprintf("%d s", int(d.Seconds()))
-	case d < time.Hour:
-		return fmt.Sprintf("%d min", int(d.Minutes()))
-	case d < 48*time.Hour:
-		return fmt.Sprintf("%d h", int(d.Hours()))
+	case s.lab == nil || len(s.now.Nodes) < 2:
+		return ""
+	case len(s.now.Sides) > 1:
+		return "Press h to heal the network."
+	case !slices.ContainsFunc(s.now.Txs, func(tx sceneTx) bool { return len(tx.Rivals) > 0 }) &&
+		slices.ContainsFunc(s.now.Txs, func(tx sceneTx) bool { return tx.Verdict.Outcome != verdict.NotYet }):
+		return "Press d to cut the network, and spend one coin on both sides."
 	}
-	return fmt.Sprintf("%d d", int(d.Hours()/24))
+	return ""
 }
 
-// footer returns the last line of the screen. It shows the current error or, if there is none, the available keys.
-func (s *screen) footer() string {
-	if s.lastError != "" {
-		return badStyle.paint(cut("! "+s.lastError, s.width))
+// headlineLines returns the sentence, which is never cut off, then one line of explanation, and the notes.
+func (s *screen) headlineLines() (sentence, detail, notes []string) {
+	h := s.now.Headline
+	for _, line := range s.wrap(" ", h.Text) {
+		sentence = append(sentence, strongStyle.paint(h.Tone.paint(line)))
 	}
-	keys := "↑↓ scroll  tab panel  enter details  p pause  ? help  q quit"
-	switch {
-	case s.page != mainPage:
-		keys = "↑↓ scroll  esc back  space pause  q quit"
-	case s.pay != nil:
-		keys = "p pay  c " + s.partitionToggleEvent() + "  ↑↓ scroll  tab panel  enter details  ? help  q quit"
+	explanation := strings.TrimSpace(h.Detail + " " + s.hint())
+	if columns(explanation) >= s.width && s.hint() != "" {
+		explanation = s.hint()
 	}
-	if s.note != "" {
-		return strongStyle.paint(s.note) + "  " + faintStyle.paint(keys)
+	for _, note := range s.now.Notes {
+		for _, line := range s.wrap(" ", note) {
+			notes = append(notes, warnStyle.paint(line))
+		}
 	}
-	return faintStyle.paint(keys)
-}
-
-// panel is a part of the main page. It consists of a heading and rows, through which the user can scroll.
-type panel struct {
-	rows   []string // the first row is the heading
-	scroll int      // number of rows by which the user has scrolled down
-	picked int      // index of the row that must stay visible
-	greedy bool     // whether the panel gets the lines that no other panel needs
+	return sentence, fit(s.wrap(" ", explanation), 1), notes
 }
 
 const (
-	twoColumns = 130 // minimum width of the screen, in columns, at which panels are shown side by side
-	airy       = 36  // minimum height of the screen at which blank lines separate the panels
-	leastRows  = 3   // minimum height of a panel, including its heading
+	roomy      = 22  // minimum height of a screen with the link to the page
+	twoColumns = 130 // minimum width at which the nodes and the events are side by side
+	mostChart  = 22  // height of a chart with two rows for each depth up to the usual one
 )
 
-// mainPageLines returns the lines of the main page, which consists of panels.
-func (s *screen) mainPageLines(width, height int) []string {
-	if width < twoColumns {
-		return stack([]panel{
-			s.depthMatrixPanel(width), s.nodesPanel(width), s.forksPanel(width), s.eventLogPanel(width),
-		}, height)
-	}
-	half := (width - 3) / 2
-	leftSide := fit(stack([]panel{s.depthMatrixPanel(half), s.nodesPanel(half)}, height), height)
-	rightSide := stack([]panel{s.forksPanel(width - 3 - half), s.eventLogPanel(width - 3 - half)}, height)
-	for i, line := range leftSide {
-		leftSide[i] = left(line, half) + faintStyle.paint(" │ ") + rightSide[i]
-	}
-	return leftSide
+// panel is a part of the main page. Its first line is its heading, and the user can scroll through the others.
+type panel struct {
+	lines  []string
+	height int
+	picked int // index of the line that must stay visible
 }
 
-// stack returns the lines of several panels, one below the other.
-func stack(list []panel, height int) (lines []string) {
-	gap := 0
-	if height >= airy {
-		gap = 1
-	}
-	rooms := share(list, height-gap*(len(list)-1))
-	for i, p := range list {
-		if i > 0 {
-			lines = append(lines, make([]string, gap)...)
-		}
-		lines = append(lines, p.visibleLines(rooms[i])...)
-	}
-	return fit(lines, height)
-}
-
-// share distributes the lines of the screen among the panels, and returns the height of each panel. First, each panel
-// gets its minimum height. Next, each panel gets the lines that it needs, up to a third of the total height. The
-// remaining lines go to panels that need more, beginning with the last panel.
-func share(list []panel, height int) []int {
-	rooms, fair := make([]int, len(list)), height/3
-	give := func(i, want int) {
-		more := max(0, min(want-rooms[i], height))
-		rooms[i], height = rooms[i]+more, height-more
-	}
-	for i, p := range list {
-		give(i, min(leastRows, len(p.rows)))
-	}
-	for i, p := range list {
-		give(i, min(fair, len(p.rows)))
-	}
-	for i := len(list) - 1; i >= 0; i-- {
-		give(i, len(list[i].rows))
-	}
-	for i, p := range list {
-		if p.greedy {
-			give(i, rooms[i]+height)
-		}
-	}
-	return rooms
-}
-
-// visibleLines returns the visible lines of a panel with the given height.
-func (p *panel) visibleLines(height int) []string {
-	if height <= 0 || len(p.rows) == 0 {
+// visible returns the lines that fit into the panel's height.
+func (p *panel) visible() []string {
+	if p.height == 0 {
 		return nil
 	}
-	scroll := max(p.scroll, p.picked-height+1)
-	lines := append([]string{p.rows[0]}, window(p.rows[1:], scroll, height-1)...)
-	hidden := len(p.rows) - len(lines)
-	if hidden > 0 && len(lines) > 1 {
-		lines[0] += faintStyle.paint(fmt.Sprintf("  +%d more", hidden))
-	}
-	return fit(lines, height)
+	return fit(append([]string{p.lines[0]}, window(p.lines[1:], p.picked-p.height+1, p.height-1)...), p.height)
 }
 
-// panelHeading returns the heading of the panel with the given index. If the panel has the focus, the heading is
-// marked.
-func (s *screen) panelHeading(of int, words string) string {
-	mark := "  "
-	if of == s.focus {
-		mark = "▸ "
+// budget distributes the lines of the main page. Earlier requests take precedence.
+type budget int
+
+// grow raises a panel's height towards `most`, if it can reach at least `least`. It never exceeds the panel's lines.
+func (b *budget) grow(p *panel, least, most int) {
+	least, most = min(least, len(p.lines)), min(most, len(p.lines), p.height+int(*b))
+	if most >= least && most > p.height {
+		*b -= budget(most - p.height)
+		p.height = most
 	}
-	return strongStyle.paint(mark + words)
+}
+
+// mainPanels contains the panels of the main page, from top to bottom.
+type mainPanels struct {
+	sentence, detail, notes, payments, chart, tree, nodes, events panel
+
+	gaps [5]panel // the empty lines above the payments and each later panel
+}
+
+// mainPageLines returns the lines of the main page. Larger windows show more.
+func (s *screen) mainPageLines(height int) []string {
+	half := s.width
+	if s.width >= twoColumns {
+		half = s.width / 2
+	}
+	m := mainPanels{
+		payments: panel{lines: s.paymentLines(s.width), picked: s.cursor + 1}, chart: panel{lines: make([]string, max(height, leastChart))},
+		tree: panel{lines: s.treeLines(s.width)}, nodes: panel{lines: s.nodeLines(half - 2), picked: s.node + 1},
+		events: panel{lines: s.eventLines()},
+	}
+	m.sentence.lines, m.detail.lines, m.notes.lines = s.headlineLines()
+	for i := range m.gaps {
+		m.gaps[i].lines = []string{""}
+	}
+	s.share(&m, budget(height), half < s.width)
+	if m.chart.height >= leastChart {
+		m.chart.lines = s.chartLines(s.width, m.chart.height)
+	}
+	if m.events.height == 1 { // the newest event needs no heading
+		m.events.lines = m.events.lines[min(1, len(m.events.lines)-1):]
+	}
+	lines := slices.Concat(m.sentence.visible(), m.detail.visible(), m.notes.visible())
+	for i, p := range []*panel{&m.payments, &m.chart, &m.tree} {
+		lines = slices.Concat(lines, m.gaps[i].visible(), p.visible())
+	}
+	lines = append(lines, m.gaps[3].visible()...)
+	if half == s.width {
+		return slices.Concat(lines, m.nodes.visible(), m.gaps[4].visible(), m.events.visible())
+	}
+	m.nodes.height = m.events.height
+	for i, line := range m.events.visible() {
+		lines = append(lines, left(m.nodes.visible()[i], half)+line)
+	}
+	return lines
+}
+
+// share sets the heights of the panels. After the sentence and the payments, the chart is the last to go, unless the
+// user has moved the focus to another panel. If the nodes are beside the events, they get the same height.
+func (s *screen) share(m *mainPanels, b budget, sideBySide bool) {
+	total, followed := int(b), 1+len(slices.DeleteFunc(slices.Clone(s.now.Branches), func(b branch) bool { return len(b.Nodes) == 0 }))
+	nodes := &m.nodes
+	if sideBySide {
+		nodes, m.events.lines = &m.events, fit(m.events.lines, max(len(m.events.lines), len(m.nodes.lines)))
+	}
+	b.grow(&m.sentence, 1, total)
+	b.grow(&m.payments, 1, 3)
+	switch s.focus {
+	case nodesPanel:
+		b.grow(nodes, 2, total/3)
+	case eventsPanel:
+		b.grow(&m.events, 2, total/3)
+	}
+	b.grow(&m.notes, 1, 2)
+	b.grow(&m.chart, leastChart, leastChart)
+	b.grow(&m.payments, 1, 4)
+	b.grow(&m.tree, min(followed, 3), min(followed, 5))
+	b.grow(&m.detail, 1, 1)
+	b.grow(&m.notes, 1, 6)
+	for i, p := range []*panel{&m.payments, &m.chart, &m.tree} {
+		b.grow(&m.gaps[i], 1, min(p.height, 1))
+	}
+	b.grow(&m.tree, 2, 3)
+	b.grow(&m.chart, leastChart, leastChart+1)
+	b.grow(&m.events, 1, min(1, len(s.events)))
+	b.grow(&m.payments, 1, total/4+1)
+	b.grow(&m.gaps[3], 1, min(m.events.height, 1))
+	b.grow(&m.chart, leastChart, max(12, total/3))
+	b.grow(&m.tree, 2, max(followed, 5))
+	b.grow(&m.events, 3, 4)
+	if least := min(4, len(m.nodes.lines)); int(b) > least {
+		b.grow(nodes, least, min(len(m.nodes.lines), total/5, int(b)-1))
+	}
+	b.grow(&m.gaps[4], 1, min(m.nodes.height, m.events.height, 1))
+	b.grow(&m.chart, leastChart, mostChart)
+	for _, p := range []*panel{&m.payments, &m.events, nodes} {
+		b.grow(p, 3, total)
+	}
+	b.grow(&m.chart, leastChart, total)
+}
+
+// eventLines returns the events, newest first, from the one to which the user has scrolled.
+func (s *screen) eventLines() []string {
+	lines := []string{heading("EVENTS", s.focus == eventsPanel)}
+	for _, e := range s.events[min(s.event, len(s.events)):min(s.event+s.height, len(s.events))] {
+		lines = append(lines, " "+faintStyle.paint(e.At.Format(time.TimeOnly))+"  "+e.Tone.paint(e.Text))
+	}
+	return lines
 }

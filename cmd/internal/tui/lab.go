@@ -1,6 +1,7 @@
 package tui
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -8,23 +9,14 @@ import (
 	"strings"
 	"time"
 
-	tea "charm.land/bubbletea/v2"
-
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/labview"
-	"cairn/cmd/internal/query"
 	"cairn/converge"
 	"cairn/internal/verdict"
+	"cairn/lab"
 	"cairn/rpc"
 )
-
-// LabControls contains the title of a lab's live screen, and the functions that its keys call.
-type LabControls struct {
-	Title string
-	Apply func(event string) error   // applies an event of a scenario, such as "cut node3"
-	Pay   func() (chain.Hash, error) // makes a payment, and returns its id
-}
 
 // A large lab reports events without a pause, and following them would cost as much as running its nodes.
 const (
@@ -32,15 +24,21 @@ const (
 	restPerNode = 20 * time.Millisecond // additional time between two polls of a larger lab
 )
 
-// WatchLab shows the live screen for a lab until the user presses q.
-func WatchLab(ctx context.Context, v *labview.Poller, c LabControls) error {
-	s := &screen{
-		source: &labSource{v: v}, title: c.Title, link: v.Lab.PageLink(),
-		do: func(event string) tea.Msg { return didMsg{c.Apply(event)} },
-		pay: func() tea.Msg {
-			id, err := c.Pay()
-			return paidMsg{id, err}
-		},
+// LabPayer makes a small payment between two wallets of a lab.
+type LabPayer func(ctx context.Context, l *lab.Lab) error
+
+// WatchLab shows the live screen for a lab that has just started, and makes its first payment. It returns when the user
+// presses q.
+func WatchLab(ctx context.Context, l *lab.Lab, pay LabPayer) error {
+	return watchLab(ctx, l, pay, &screen{title: "lab", payAtOnce: true}, nil)
+}
+
+func watchLab(ctx context.Context, l *lab.Lab, pay LabPayer, s *screen, named []chain.Hash) error {
+	v := labview.NewPoller(l)
+	s.source = &labSource{observer: newObserver(named), v: v}
+	s.lab = &controls{
+		pay:   func() error { return pay(ctx, l) },
+		apply: func(event string) error { return l.Ask(ctx, event) },
 	}
 	if len(v.Clients) > maxFollowed {
 		s.rest = time.Duration(len(v.Clients)) * restPerNode
@@ -56,81 +54,74 @@ func WatchLab(ctx context.Context, v *labview.Poller, c LabControls) error {
 	return live(ctx, s)
 }
 
-// labSource provides the live screen with the state of a lab. It queries all nodes of the lab. The counterpart for a
-// single node is nodeSource.
+// labSource provides the live screen with the state of a lab. It takes each node's tips from that node itself.
 type labSource struct {
-	v     *labview.Poller
-	rules *chain.Params
-	tree  treeReader
-	pool  txSelection
+	observer
+	v       *labview.Poller
+	changed int64 // time of the lab's latest event, in Unix milliseconds
+	basis   verdict.Basis
 }
 
-func (l *labSource) next(ctx context.Context, also []chain.Hash) (*scene, error) {
-	views := l.v.Poll(ctx)
-	first := slices.IndexFunc(views, func(n labview.Node) bool { return n.Trouble == "" })
-	if first < 0 {
-		return nil, errors.New(views[0].Trouble)
+func (l *labSource) next(ctx context.Context, selected chain.Hash) (*scene, error) {
+	network, err := l.v.Lab.Describe(ctx, l.changed)
+	if err != nil { // the lab is shutting down, or an earlier version runs it
+		network.Faults = *l.v.Faults(ctx)
 	}
-	node := l.v.Clients[first]
-	if l.rules == nil {
-		rules, err := node.Network(ctx)
-		if err != nil {
-			return nil, err
+	views := l.v.PollWithFaults(ctx, &network.Faults)
+	s := &scene{Link: l.v.Lab.PageLink(), Faulty: len(network.Faults.Links) > 0}
+	l.addNodes(ctx, s, views)
+	if s.Viewpoint = slices.IndexFunc(s.Nodes, func(n sceneNode) bool { return !n.Silent }); s.Viewpoint < 0 {
+		return nil, errors.New(cmp.Or(views[0].Trouble, "no node has reported its tip"))
+	}
+	s.Status = *views[s.Viewpoint].Status
+	l.addNetwork(s, &network)
+	told, _ := l.v.Lab.Told(ctx) // ignore the error, because if the lab has ended, the next poll reports it
+	s.Notes = append(told, labview.FinalityNotes(views)...)
+	l.basis = verdict.Basis{}
+	for _, n := range views {
+		if n.Halted {
+			l.basis.Halted, s.Status.Finality = true, n.Status.Finality
 		}
-		l.rules = rules
+		l.basis.Betrayed = l.basis.Betrayed || n.Status != nil && n.Status.Finality.Betrayed()
 	}
-	s := &scene{Tip: views[first].Tip, Height: views[first].Height}
-	if err := s.fetchChainStats(ctx, node, l.rules); err != nil {
-		return nil, err
-	}
-	hashes := s.Expected * float64(s.Hashrate) // average number of hashes that it takes to find a block
-	s.Hashrate, s.Found, s.Expected = 0, 0, 0
-	var tips []claim // request each branch from a node that follows it, because the other nodes may not have its blocks
+	ctx, cancel := context.WithTimeout(ctx, cmdutil.NodeTimeout) // a node may have been paused since it answered
+	defer cancel()
+	return s, l.complete(ctx, s, selected, l.readTx)
+}
+
+// addNodes requests the timelines of the nodes that answer, and adds all nodes to the scene.
+func (l *labSource) addNodes(ctx context.Context, s *scene, views []labview.Node) {
+	updates, cursors := make([]*rpc.Timeline, len(views)), make([]string, len(views))
+	times := make([]time.Time, len(views))
 	for i, n := range views {
-		s.Nodes = append(s.Nodes, labNode(&n))
-		s.Hashrate += n.Rate
-		s.Found += n.Found
-		if n.Trouble == "" {
-			tips = append(tips, claim{n.Tip, l.v.Clients[i]})
+		cursors[i] = l.timeline.feedOf(n.Name).cursor
+	}
+	l.v.Each(ctx, func(ctx context.Context, i int) {
+		if views[i].Trouble == "" {
+			updates[i], _ = cmdutil.Call[*rpc.Timeline](ctx, l.v.Clients[i], "gettimeline", cursors[i]) // after an error, the node is silent
+			times[i] = l.now()
 		}
-	}
-	tips = append(tips, l.addGuests(ctx, s, views)...)
-	if s.Hashrate > 0 {
-		s.Expected = hashes / float64(s.Hashrate)
-	}
-	var err error
-	if s.Tree, err = l.tree.fetchForkTree(ctx, node, tips); err != nil {
-		return nil, err
-	}
-	s.adoptTreeTip(first)
-	s.Txs = l.fetchTxDepths(ctx, views, also)
-	s.Told, _ = l.v.Lab.Told(ctx) // ignore the error, because if the lab has ended, the next poll reports it
-	s.FinalityNote = strings.Join(labview.FinalityNotes(views), ". ")
-	s.Halted = slices.ContainsFunc(views, func(n labview.Node) bool { return n.Halted })
-	s.At = time.Now()
-	return s, nil
-}
-
-// addGuests adds the lab's guests to the scene, and returns their tips.
-func (l *labSource) addGuests(ctx context.Context, s *scene, views []labview.Node) (tips []claim) {
-	guests, _ := l.v.Lab.Guests(ctx) // ignore the error, because if the lab has ended, the next poll reports it
-	for _, g := range guests {
-		tip, rate := g.Tips[len(g.Tips)-1], uint64(g.HashRate)
-		note := fmt.Sprintf("guest of %s, %s, %d found", g.Via, cmdutil.FormatHashRate(rate), g.Found)
-		s.Nodes = append(s.Nodes, sceneNode{Key: g.Name, Name: g.Name, Height: tip.Height, Tip: &tip.ID, Note: note, Via: g.Via})
-		s.Hashrate += rate
-		s.Found += g.Found
-		if i := slices.IndexFunc(views, func(n labview.Node) bool { return n.Name == g.Via && n.Trouble == "" }); i >= 0 {
-			tips = append(tips, claim{tip.ID, l.v.Clients[i]})
+	})
+	s.At = l.now()
+	for i := range views {
+		n := labNode(&views[i])
+		if updates[i] == nil {
+			l.timeline.setTip(n.Key, s.At, nil)
+		} else {
+			l.timeline.add(n.Key, updates[i], times[i], false)
+			l.payments.addArrivals(n.Key, updates[i], times[i])
+			n.client = l.v.Clients[i]
 		}
+		n.Tip = l.timeline.feedOf(n.Key).tip
+		n.Silent = n.client == nil || n.Tip == nil
+		s.Nodes = append(s.Nodes, n)
 	}
-	return tips
 }
 
 func labNode(n *labview.Node) sceneNode {
-	s := sceneNode{Key: n.Name, Name: n.Name, Height: n.Height, Tip: &n.Tip, Away: n.Away}
+	s := sceneNode{Key: n.Name, Name: n.Name, Away: n.Away, FinalityInfo: n.FinalityInfo}
 	if n.Trouble != "" {
-		s.Tip, s.Note = nil, n.Notes(n.Problem())
+		s.Note = n.Notes(n.Problem())
 		return s
 	}
 	notes := []string{cmdutil.FormatHashRate(n.Rate), fmt.Sprintf("%d found", n.Found), cmdutil.Plural(n.Peers, "peer", "peers")}
@@ -138,7 +129,7 @@ func labNode(n *labview.Node) sceneNode {
 		notes = slices.Insert(notes, 0, fmt.Sprintf("final %d", *n.FinalHeight))
 	}
 	if faults := n.Notes(n.Away); faults != "" {
-		notes = append([]string{faults}, notes...)
+		notes = slices.Insert(notes, 0, faults)
 	}
 	if n.Reorgs.Count > 0 {
 		notes = append(notes, fmt.Sprintf("%s (deepest %d)", cmdutil.Plural(n.Reorgs.Count, "reorg", "reorgs"), n.Reorgs.Deepest))
@@ -147,64 +138,86 @@ func labNode(n *labview.Node) sceneNode {
 	return s
 }
 
-// fetchTxDepths returns the transactions to show, each with its depth on every node. It selects them from the mempools
-// of all nodes, and adds those that the caller requests.
-func (l *labSource) fetchTxDepths(ctx context.Context, views []labview.Node, also []chain.Hash) (list []sceneTx) {
-	waiting := make([][]chain.Hash, len(views))
-	l.v.Each(ctx, func(ctx context.Context, i int) {
-		if views[i].Trouble == "" {
-			// ignore the error, because if the node has stopped, the next poll reports it
-			waiting[i], _ = cmdutil.Call[[]chain.Hash](ctx, l.v.Clients[i], "getrawmempool")
+// addNetwork adds what only the lab knows: the sides of its cuts, its guests, and its latest events.
+func (l *labSource) addNetwork(s *scene, network *lab.Network) {
+	s.Sides = labview.Sides(&network.Faults, l.v.Lab.Names(), network.Links)
+	for i, n := range network.Nodes[:min(len(network.Nodes), len(s.Nodes))] {
+		if len(network.Guests) == 0 && !s.Nodes[i].Silent {
+			s.Nodes[i].Power = n.Power
 		}
-	})
-	for _, id := range l.pool.addTxs(slices.Concat(waiting...), also) {
-		list = append(list, labDepths(ctx, l.v, views, id))
 	}
-	return l.pool.replaceAndOrder(list)
+	for _, g := range network.Guests {
+		via := slices.IndexFunc(s.Nodes, func(n sceneNode) bool { return n.Name == g.Via })
+		side := slices.IndexFunc(s.Sides, func(side []int) bool { return slices.Contains(side, via) })
+		if side < 0 || len(g.Tips) == 0 {
+			continue
+		}
+		note := fmt.Sprintf("guest of %s, %s, %d found", g.Via, cmdutil.FormatHashRate(uint64(g.HashRate)), g.Found)
+		n := sceneNode{Key: g.Name, Name: g.Name, Note: note, Via: g.Via, client: s.Nodes[via].client}
+		n.Tip = l.timeline.addBlock(g.Tips[len(g.Tips)-1])
+		l.timeline.setTip(n.Key, s.At, n.Tip)
+		s.Sides[side], s.Nodes = append(s.Sides[side], len(s.Nodes)), append(s.Nodes, n)
+	}
+	for _, c := range network.Past {
+		verb, _, _ := strings.Cut(c.Text, " ")
+		l.changed, l.marks = c.At, append(l.marks[max(0, len(l.marks)-maxMarks):], mark{time.UnixMilli(c.At), rpc.Clean(verb)})
+	}
 }
 
-// labDepths asks each node how deep a payment is buried there. It skips nodes that did not answer the last poll. On a
-// node that has never seen the payment, it is unconfirmed.
-func labDepths(ctx context.Context, v *labview.Poller, views []labview.Node, id chain.Hash) sceneTx {
-	tx := sceneTx{ID: id, Depths: make([]converge.Row, len(views))}
-	known := make([]*cmdutil.Knowledge, len(views))
-	v.Each(ctx, func(ctx context.Context, i int) {
-		if views[i].Trouble == "" {
-			info, err := cmdutil.FetchKnowledge(ctx, v.Clients[i], id)
-			switch {
-			case err == nil:
-				known[i], tx.Depths[i] = info, query.DepthRow(info.Self, true)
-			case cmdutil.IsNotFound(err):
-				tx.Depths[i] = converge.Row{Fresh: true, Depth: converge.Depth{Known: true}}
-			}
-		}
-		tx.Depths[i].Name = views[i].Name
-	})
-	for i, k := range known {
-		tx.Facts.Nodes = append(tx.Facts.Nodes, verdict.Node{Row: tx.Depths[i]})
-		if k != nil {
-			tx.addNodeKnowledge(i, k)
-		}
-		tx.Facts.Halted = tx.Facts.Halted || views[i].Halted
-	}
-	if tx.Facts.Void() {
-		tx.FinalOn = nil
-	}
-	return tx
-}
-
-// addNodeKnowledge adds what the node with the given index knows. The verdict is that of the first node, but proof
-// against the validators counts from any node.
-func (tx *sceneTx) addNodeKnowledge(i int, k *cmdutil.Knowledge) {
-	if i == 0 {
+// readTx combines what each node says about its own branch. The verdict is that of the viewpoint, but proof against the
+// validators counts from any node.
+func (l *labSource) readTx(ctx context.Context, s *scene, p *payment, tx *sceneTx) error {
+	k, err := cmdutil.FetchKnowledge(ctx, s.Nodes[s.Viewpoint].client, p.id)
+	switch {
+	case err == nil:
+		tx.addKnowledge(k)
 		tx.Facts.Basis = k.Facts.Basis
+	case !cmdutil.IsNotFound(err):
+		return err
 	}
-	tx.Facts.Nodes[i].Against = k.Self.Against
-	tx.Facts.Betrayed = tx.Facts.Betrayed || k.Facts.Betrayed
-	if query.IsFinal(k.Final) {
-		tx.FinalOn = append(tx.FinalOn, tx.Depths[i].Name)
+	tx.Facts.Halted, tx.Facts.Betrayed = tx.Facts.Halted || l.basis.Halted, tx.Facts.Betrayed || l.basis.Betrayed
+	rivals := l.payments.rivals(p)
+	for i := range s.Nodes {
+		n := &s.Nodes[i]
+		var against int64
+		tx.Cells[i], against = l.cellOn(n, p, rivals)
+		against = max(against, rivalDepthAt(k, n.Tip))
+		deciding := max(tx.Cells[i].Depth.N, against)
+		final := deciding > 0 && n.IsFinal(n.Tip.Height+1-uint64(deciding))
+		tx.Cells[i].Final = final && against == 0 && !tx.Facts.Void()
+		switch node := (verdict.Node{Row: tx.Cells[i].Row, Against: against}); {
+		case i == s.Viewpoint:
+			tx.Facts.Nodes = slices.Insert(tx.Facts.Nodes, 0, node)
+			tx.Facts.Final = tx.Facts.Final || k == nil && final
+		case n.Via == "":
+			tx.Facts.Nodes = append(tx.Facts.Nodes, node)
+		}
 	}
-	if why := exclusion(k); why != "" && tx.Reason == "" {
-		tx.Reason, tx.Conflict = "on "+tx.Depths[i].Name+", it is "+why, k.Conflict
+	return nil
+}
+
+// cellOn returns a payment's depth on a node, and that of its rival. While the node cannot answer for its newest block
+// yet, the depths are those at the parent.
+func (l *labSource) cellOn(n *sceneNode, p *payment, rivals []*payment) (c cell, against int64) {
+	answer, against := p.depthBelow(n.Tip, rivals)
+	if answer == (nodeAnswer{}) && n.Tip != nil {
+		answer, against = p.depthBelow(l.timeline.parent(n.Tip), rivals)
 	}
+	c.Row = converge.Row{Name: n.Name, Fresh: !n.Silent, Depth: answer.depth}
+	c.Depth.Known = c.Depth.Known || answer.stranger
+	c.Unseen = c.Depth.Known && c.Depth.N == 0 && n.Via == "" && !p.seenBy[n.Key]
+	return c, against
+}
+
+// rivalDepthAt returns how deep the block that excludes a payment is below a tip, as far as k says, which may be nil.
+func rivalDepthAt(k *cmdutil.Knowledge, tip *block) (depth int64) {
+	if k == nil || tip == nil {
+		return 0
+	}
+	for _, o := range append([]rpc.Opinion{k.Self}, k.Peers...) {
+		if o.Tip != nil && *o.Tip == tip.ID {
+			depth = max(depth, o.Against)
+		}
+	}
+	return depth
 }

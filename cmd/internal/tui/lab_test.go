@@ -2,74 +2,167 @@ package tui
 
 import (
 	"encoding/json"
+	"errors"
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
+
+	tea "charm.land/bubbletea/v2"
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/labview"
 	"cairn/converge"
+	"cairn/internal/verdict"
+	"cairn/lab"
 	"cairn/rpc"
 )
 
-// The screen of a lab uses each node's data only about the node itself and its own branch.
-func TestLabScreenCombinesDataFromAllNodes(t *testing.T) {
-	tree, other := parseTree("r 1 2 a3 a4"), parseTree("r 1 2 b3")
-	var nodes []*cmdtest.FakeNode
-	for _, is := range []struct {
-		knows  forkTree
-		tip    string
-		height uint64
-		depth  *int64
-	}{{tree, "a4", 104, new(int64(3))}, {other, "b3", 103, new(int64(0))}, {tree, "a4", 104, new(int64(2))}} {
-		f := cmdtest.NewFakeNode(t)
-		answerScene(t, f, newScene(0, is.knows, is.tip, "tx: 0"))
-		f.Answer("getstatus",
-			rpc.Status{Tip: cmdtest.ID(is.tip), Height: is.height, Peers: 2, Mining: rpc.MiningStatus{Hashrate: 1000, Found: 7}})
-		f.Answer("getconvergence",
-			rpc.ConvergenceInfo{ID: cmdtest.ID("tx"), Kind: rpc.KindTx, Agreement: rpc.Agreement{Self: rpc.Opinion{Depth: is.depth}}})
-		nodes = append(nodes, f)
-	}
-	nodes[1].Answer("getrawmempool", []chain.Hash{cmdtest.ID("theirs")}) // not received by node1
-	nodes[2].Answer("getstatus", cmdtest.HangUp)
-	nodes[2].Answer("getconvergence", cmdtest.HangUp)
-	l := &labSource{v: labview.NewPoller(cmdtest.Lab(t, nodes...))}
-	s, err := l.next(t.Context(), []chain.Hash{cmdtest.ID("tx")})
-	if err != nil {
-		t.Fatal(err)
-	}
-	if s.Tip != cmdtest.ID("a4") || s.Height != 104 || s.Hashrate != 2000 || len(s.Nodes) != 3 || len(s.Txs) != 2 ||
-		s.Txs[0].ID != cmdtest.ID("theirs") {
-		t.Fatalf("%+v", s)
-	}
-	for i, want := range []tipPosition{{Word: same}, {forked, 1}, {Word: astray}} {
-		if got := s.Tree.tipPosition(s.Nodes[i].Tip); got != want {
-			t.Errorf("node%d: %v, want %v", i+1, got, want)
+// checkDepths fails the test unless a scene has the true depth of every payment on every node, also in its chart.
+func (w *world) checkDepths(s *scene) {
+	w.t.Helper()
+	for _, tx := range s.Txs {
+		for i, n := range w.nodes {
+			want := w.depth(tx.ID, n.tip).N
+			if got := tx.Cells[i].Depth; !got.Known || got.N != want {
+				w.t.Errorf("%s on %s: depth %v, want %d", tx.title(), n.name, got, want)
+			}
+			if series := s.Chart.Series[i]; tx.ID == s.Chart.ID && series[len(series)-1].N != want {
+				w.t.Errorf("%s on %s: the line ends at %v, want %d", tx.title(), n.name, series[len(series)-1], want)
+			}
 		}
 	}
-	if rows := s.Tree.branches(); len(rows) != 2 || rows[1].On != 0 || len(rows[1].Blocks) != 1 || rows[1].Blocks[0] != cmdtest.ID("b3") {
-		t.Errorf("%+v", rows)
-	}
-	if note := s.Nodes[2].Note; !strings.HasPrefix(note, "does not answer") || s.Nodes[0].Note != "1 kH/s, 7 found, 2 peers" {
-		t.Errorf("%q, %q", s.Nodes[0].Note, note)
-	}
-	for i, want := range []converge.Depth{{N: 3, Known: true}, {Known: true}, {}} {
-		if d, fresh := s.Txs[1].depthOnNode(s.Nodes[i].Key); d != want || fresh != (i < 2) {
-			t.Errorf("node%d: depth %v, want %v", i+1, d, want)
+}
+
+func TestSourcesGiveTrueDepthsThroughoutDoubleSpend(t *testing.T) {
+	for _, isLab := range []bool{true, false} {
+		for chapter := range healed + 1 {
+			w := story(t, isLab, 3, chapter)
+			w.checkDepths(w.poll())
 		}
 	}
-	nodes[0].Answer("getstatus", cmdtest.HangUp)
-	nodes[1].Answer("getstatus", cmdtest.HangUp)
-	if _, err := l.next(t.Context(), nil); err == nil {
+}
+
+// Neither side of a cut has heard of the other's payment, which its branch nevertheless excludes.
+func TestLabShowsRivalAsExcludedOnNodesThatNeverSawIt(t *testing.T) {
+	s := story(t, true, 3, split).poll()
+	far := s.tx(cmdtest.ID("far"))
+	if far.Cells[0].Depth.N != converge.Off || far.Cells[2].Depth.N != 2 || far.Verdict.Outcome != verdict.NotYet {
+		t.Errorf("%+v", far)
+	}
+	if near := s.tx(cmdtest.ID("near")); near.Verdict.Outcome != verdict.NotYet || near.Verdict.Risk != nil {
+		t.Errorf("7 deep on one side only: %+v", near.Verdict)
+	}
+}
+
+func TestLabShowsBothBranchesAfterLongSplit(t *testing.T) {
+	w := story(t, true, 3, split)
+	w.mine(300, "", 0, 1)
+	w.checkDepths(w.poll())
+	s := w.screen(80, 24)
+	press(s, "down")
+	s.Update(s.pollNow()())
+	s.now.Link = ""
+	golden(t, "lab_long_split_80x24", s)
+}
+
+func TestLabShowsLastDepthOfStoppedNode(t *testing.T) {
+	w := story(t, true, 3, calm)
+	w.follow("-", 0)
+	w.mine(1, "", 1, 2)
+	s := w.poll()
+	if tx := s.Txs[0]; s.Viewpoint != 1 || tx.Cells[0].Fresh || tx.Cells[0].Depth.N != 7 || tx.Verdict.Outcome != verdict.NotYet {
+		t.Errorf("%+v", tx)
+	}
+	w.follow("-", 1, 2)
+	if _, err := w.source.next(t.Context(), chain.Hash{}); err == nil {
 		t.Error("no error although no node answers")
 	}
-	look := &screen{title: "lab", width: 80, height: 24}
-	look.setSceneAndLogChanges(s)
-	look.setSceneAndLogChanges(newScene(time.Second, tree, "a4 b3"))
-	checkFits(t, look)
 }
+
+func TestLabMarksPaymentFinalOnEachNodeByItsOwnVotes(t *testing.T) {
+	w := story(t, true, 3, calm)
+	w.nodes[0].final, w.nodes[1].final, w.nodes[2].final = new(uint64(4)), new(uint64(3)), new(uint64(9))
+	if c := w.poll().Txs[0].Cells; !c[0].Final || c[1].Final || !c[2].Final {
+		t.Errorf("the payment is in block 4: %+v", c)
+	}
+}
+
+func TestLabShowsGuestOnSideOfItsPeer(t *testing.T) {
+	w := story(t, true, 3, split)
+	w.lab.Guests = []lab.Guest{{Name: "ada", Via: "node3", Tips: []rpc.TimelineBlock{*w.nodes[2].tip}}}
+	s := w.poll()
+	if far := s.tx(cmdtest.ID("far")); !slices.Equal(s.Sides[1], []int{2, 3}) || far.Cells[3].Depth.N != 2 || len(far.Facts.Nodes) != 3 {
+		t.Errorf("sides %v, %+v", s.Sides, far)
+	}
+	if event := cutEvent(s, 3); event != "heal" {
+		t.Errorf("the key c on the guest: %q", event)
+	}
+}
+
+// A poll without news asks for no depth and no transaction.
+func TestLabAsksForEachDepthOnce(t *testing.T) {
+	w := story(t, true, 3, healed)
+	calls := func() (n int) {
+		for _, node := range w.nodes {
+			n += node.Calls["getdepths"] + node.Calls["getrawtransaction"] + node.Calls["getchaintips"]
+		}
+		return n
+	}
+	w.poll()
+	before := calls()
+	w.poll()
+	if calls() != before {
+		t.Errorf("%d more calls", calls()-before)
+	}
+}
+
+func TestLabKeysApplyEvents(t *testing.T) {
+	const twice = "node1 pays node2 9 as P; node1 pays node3 9 with the coin of P via node3"
+	for _, c := range []struct {
+		nodes, chapter int
+		keys, want     string
+	}{
+		{3, calm, "c", "cut node1"},
+		{3, calm, "3 c", "cut node3"},
+		{3, calm, "tab down c", "cut node2"},
+		{3, split, "3 c", "heal"},
+		{3, split, "h", "heal"},
+		{3, calm, "p", "pay"},
+		{3, calm, "d", "cut node3; " + twice},
+		{3, split, "d", twice},
+		{2, calm, "d", "cut node2; node1 pays node2 9 as P; node1 pays node2 9 with the coin of P via node2"},
+		{1, calm, "d", ""},
+	} {
+		s := story(t, true, c.nodes, c.chapter).screen(80, 24)
+		var events []string
+		apply := func(event string) error {
+			events = append(events, paymentName.ReplaceAllString(event, "P"))
+			return nil
+		}
+		s.lab = &controls{apply: apply, pay: func() error { return apply("pay") }}
+		s.Update(press(s, strings.Fields(c.keys)...)())
+		if got := strings.Join(events, "; "); got != c.want || (s.note == "") != (c.want != "") {
+			t.Errorf("%q: %q with the note %q, want %q", c.keys, got, s.note, c.want)
+		}
+	}
+}
+
+func TestLabScreenPaysWhenItOpens(t *testing.T) {
+	s := story(t, true, 3, calm).screen(80, 24)
+	s.payAtOnce, s.lab.pay = true, func() error { return errors.New("it has paid") }
+	for _, cmd := range s.Init()().(tea.BatchMsg) {
+		s.Update(cmd())
+	}
+	if s.note != "it has paid" {
+		t.Errorf("%q", s.note)
+	}
+}
+
+var paymentName = regexp.MustCompile(`P\d+`)
 
 // A node that accepts calls but does not answer does not delay the others.
 func TestPollSkipsUnresponsiveNode(t *testing.T) {
@@ -88,16 +181,5 @@ func TestPollSkipsUnresponsiveNode(t *testing.T) {
 	silent.Answers["getstatus"] = func([]json.RawMessage) any { <-t.Context().Done(); return cmdtest.HangUp }
 	if s := labview.NewPoller(cmdtest.Lab(t, silent)).Poll(t.Context()); s[0].Trouble != "no answer within 100ms" {
 		t.Errorf("%+v", s)
-	}
-}
-
-func TestDepthIsZeroOnLabNodeThatNeverSawPayment(t *testing.T) {
-	sender, cutOff := cmdtest.NewFakeNode(t), cmdtest.NewFakeNode(t)
-	sender.AnswerDepths("3")
-	cutOff.AnswerDepths("never seen")
-	poller := labview.NewPoller(cmdtest.Lab(t, sender, cutOff))
-	tx := labDepths(t.Context(), poller, []labview.Node{{Name: "node1"}, {Name: "node2"}}, cmdtest.ID("tx"))
-	if d, fresh := tx.depthOnNode("node2"); d != (converge.Depth{Known: true}) || !fresh {
-		t.Errorf("depth %v, fresh %v; want 0", d, fresh)
 	}
 }

@@ -9,7 +9,7 @@ import (
 
 func TestScreenIsASCIIInLegacyLocale(t *testing.T) {
 	t.Setenv("LC_ALL", "de_DE.ISO-8859-1")
-	s := healedScreen(120, 40)
+	s := story(t, true, 3, healed).screen(120, 40)
 	for _, s.page = range []int{mainPage, txPage, helpPage} {
 		got := s.View().Content
 		if i := strings.IndexFunc(got, func(r rune) bool { return r > unicode.MaxASCII }); i >= 0 {

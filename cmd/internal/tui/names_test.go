@@ -5,11 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	tea "charm.land/bubbletea/v2"
-
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
-	"cairn/cmd/internal/labview"
 	"cairn/cmd/internal/query"
 	"cairn/rpc"
 )
@@ -39,50 +36,9 @@ func TestNodeNamesAppearInAllCommands(t *testing.T) {
 	}
 	f.Answer("getnetworkinfo", rpc.NetworkInfo{Active: true})
 	f.Run(t, "peers").Expect(t, cmdutil.ExitOK, "keeps trying: node3, /ip4/127.0.0.1/tcp/3")
-	s := sceneNodes(&a)
+	s := (&nodeSource{observer: newObserver(nil)}).countedNodes(&rpc.ConvergenceInfo{Agreement: a})
 	if len(s) != 5 || s[2].Name != "node3" || s[2].Away != cmdutil.Offline || s[1].Away != "" {
 		t.Errorf("%+v", s)
-	}
-}
-
-// The key that disconnects a node acts on the selected one, which stays in its row.
-func TestScreenKeyDisconnectsSelectedNode(t *testing.T) {
-	tree := parseTree("r 1 2")
-	s := &screen{title: "lab", width: 100, height: 30}
-	var events []string
-	look := func(away string) {
-		now := newScene(0, tree, "2 2 2")
-		for i, name := range []string{"node1", "node2", "node3"} {
-			now.Nodes[i].Name, now.Nodes[i].Key = name, name
-		}
-		now.Nodes[2].Away = away
-		s.setSceneAndLogChanges(now)
-	}
-	look("")
-	if press(s, "c") != nil {
-		t.Error("there is no lab to cut")
-	}
-	s.do = func(event string) tea.Msg { events = append(events, event); return didMsg{} }
-	s.pay = func() tea.Msg { return nil }
-	if text := stripColours(s.render()); !strings.Contains(text, "› node1") || !strings.Contains(text, "c cut node1") {
-		t.Errorf("nothing tells whom the key cuts off:\n%s", text)
-	}
-	press(s, "3", "c")()
-	look(labview.CutOff)
-	if text := stripColours(s.render()); !strings.Contains(text, "› node3") || !strings.Contains(text, "node3 is cut off") ||
-		!strings.Contains(text, "c heal") {
-		t.Errorf("the screen does not show the cut:\n%s", text)
-	}
-	if !strings.Contains(s.render(), faintStyle.paint(left("node3", 11))) {
-		t.Error("the cut node is not grey")
-	}
-	press(s, "c")()
-	look("")
-	if got := strings.Join(events, ", "); got != "cut node3, heal" {
-		t.Errorf("the lab was told %q", got)
-	}
-	if text := stripColours(s.render()); !strings.Contains(text, "node3 is connected again") {
-		t.Errorf("the heal is not told:\n%s", text)
 	}
 }
 

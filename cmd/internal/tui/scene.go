@@ -1,45 +1,89 @@
 package tui
 
 import (
+	"cmp"
 	"context"
+	"fmt"
 	"slices"
+	"strconv"
+	"strings"
 	"time"
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
-	"cairn/cmd/internal/query"
 	"cairn/converge"
+	"cairn/internal/english"
 	"cairn/internal/verdict"
 	"cairn/rpc"
 )
 
-const maxShown = 24 // maximum number of transactions on the screen if the user specifies none
-
 // scene contains the data that the live screen shows, which is the result of one poll. Text from peers has already
 // been escaped.
 type scene struct {
-	At               time.Time
-	Network          string
-	Tip              chain.Hash
-	Height           uint64
-	Headers          uint64  // height of the heaviest known branch
-	Waiting          int     // number of transactions in the mempool
-	Hashrate         uint64  // total hash rate of the queried nodes, in hashes per second
-	Found            uint64  // number of blocks that the miners of the queried nodes have found
-	Expected         float64 // average time in seconds until one of the queried nodes finds a block; 0 if none is mining
-	NetRate          float64
-	Difficulty       float64
-	Spacing          time.Duration // target block interval
-	Reorgs           rpc.Reorgs
-	Nodes            []sceneNode // the nodes on the screen, beginning with the queried node
-	Txs              []sceneTx
-	Tree             forkTree
-	Missing          string   // names the peers that count although they are not connected; may be empty
-	Told             []string // sentences that describe the behaviour of Byzantine nodes
-	rpc.FinalityInfo          // finality on the queried node; in a lab, the note covers all nodes
+	At        time.Time
+	Headline  headline
+	Notes     []string    // warnings, and sentences about Byzantine nodes
+	Link      string      // link to the web page that shows the same
+	Nodes     []sceneNode // outside a lab, the queried node is the first
+	Viewpoint int         // index of the node that gives the verdicts and statistics
+	Sides     [][]int     // groups of nodes that a lab's cuts separate; nil outside a lab
+	Faulty    bool        // whether a link of the lab has a fault
+	Txs       []sceneTx
+	Chart     chart
+	Branches  []branch
+	Reorgs    []reorg // those of the last reorgLifetime
+
+	Status   rpc.Status     // of the viewpoint
+	Mining   rpc.MiningInfo // of the viewpoint
+	Spacing  time.Duration  // target block interval
+	Interval time.Duration  // average of the latest block intervals; 0 if there are none
 }
 
-// txVerdictFacts returns the input of the verdict on each transaction, or nil if the scene is nil.
+// sceneNode contains the data that the screen shows about a node.
+type sceneNode struct {
+	Key    string // identifies the node in the timeline
+	Name   string
+	Tip    *block // its last known tip; nil if there has been none
+	Silent bool   // whether that tip may be outdated, because the node does not answer or has not been heard from
+	Away   string // why some other nodes do not receive this node's messages; "" if they all do
+	Note   string
+	Via    string // for a guest of a lab, the name of its only peer
+	Power  int64  // hash rate, relative to that of the other nodes; 0 if it is unknown
+	Branch int    // index in scene.Branches of the branch that contains the tip
+	rpc.FinalityInfo
+
+	client *rpc.Client // knows the node's branch; nil if no such node answers
+}
+
+// sceneTx contains the data that the screen shows about a payment.
+type sceneTx struct {
+	ID       chain.Hash
+	Seen     time.Time
+	Tx       *rpc.Tx // nil if the user has specified the payment, but no node knows it
+	Cells    []cell  // for each node
+	Rivals   []chain.Hash
+	UndoneOn []int // nodes on which a recent reorganisation has replaced it with a rival
+	Facts    verdict.Facts
+	Verdict  verdict.Verdict
+	State    string // its state on the viewpoint, such as "replaced"
+	Reason   string // why the viewpoint has neither confirmed it nor keeps it waiting
+	Reached  []rpc.Milestone
+}
+
+// cell is a payment's depth on one node.
+type cell struct {
+	converge.Row
+	Unseen bool // whether the node has not received the payment
+	Final  bool
+}
+
+// sceneSource provides the data for the live screen. Each call of next polls the nodes once, and is never concurrent
+// with another. The scene's chart shows the selected payment or, if there is none, the first.
+type sceneSource interface {
+	next(ctx context.Context, selected chain.Hash) (*scene, error)
+}
+
+// txVerdictFacts returns the input of the verdict on each payment, or nil if the scene is nil.
 func (s *scene) txVerdictFacts() (list []verdict.Facts) {
 	if s == nil {
 		return nil
@@ -50,277 +94,222 @@ func (s *scene) txVerdictFacts() (list []verdict.Facts) {
 	return list
 }
 
-// sceneNode contains the data that the screen shows about a node.
-type sceneNode struct {
-	Key    string // identifies the node in sceneTx.Depths
-	Name   string // display name
-	Height uint64
-	Tip    *chain.Hash
-	Age    time.Duration // time since the node's last message; 0 if the node was queried directly
-	Away   string        // why some other nodes do not receive this node's messages; "" if they all do
-	Note   string
-	Via    string // for a guest of a lab, the name of its only peer
-}
-
-// nodeKeyForDepths returns the key under which sceneTx.Depths has the depths of a node. A guest answers no queries, but
-// has its peer's depths while both follow the same tip.
-func (s *scene) nodeKeyForDepths(n *sceneNode) string {
-	sameTip := func(peer sceneNode) bool { return peer.Name == n.Via && peer.Tip != nil && *peer.Tip == *n.Tip }
-	if n.Via != "" && slices.ContainsFunc(s.Nodes, sameTip) {
-		return n.Via
+// tx returns nil if the scene does not contain the payment.
+func (s *scene) tx(id chain.Hash) *sceneTx {
+	if i := slices.IndexFunc(s.Txs, func(tx sceneTx) bool { return tx.ID == id }); i >= 0 {
+		return &s.Txs[i]
 	}
-	return n.Key
-}
-
-// sceneTx contains the data that the screen shows about a transaction. Depths has an element for each node that
-// counts towards agreement.
-type sceneTx struct {
-	ID       chain.Hash
-	Depths   []converge.Row
-	Reason   string
-	Conflict *chain.Hash
-	FinalOn  []string // keys of the nodes on which the transaction is known to be final
-	Facts    verdict.Facts
-	Unknown  bool // whether the user has specified it, but the queried node does not know it
-}
-
-// verdict returns the verdict that the screen shows.
-func (tx *sceneTx) verdict() verdict.Verdict { return verdict.Of(tx.Facts, verdict.Usual) }
-
-// depthOnNode returns the transaction's depth on the node with the given key, and whether this depth is up to date.
-func (tx *sceneTx) depthOnNode(key string) (d converge.Depth, fresh bool) {
-	for _, r := range tx.Depths {
-		if r.Name == key {
-			return r.Depth, r.Fresh
-		}
-	}
-	return d, true
-}
-
-func (tx *sceneTx) depthOnQueriedNode() converge.Depth {
-	if len(tx.Depths) == 0 {
-		return converge.Depth{}
-	}
-	return tx.Depths[0].Depth
-}
-
-// settled reports whether the transaction's state will probably not change any more.
-func (tx *sceneTx) settled() bool {
-	return tx.verdict().Outcome != verdict.NotYet || tx.depthOnQueriedNode().N == converge.Off
-}
-
-// sceneSource provides the data for the live screen. Each call of the method next polls the nodes once. next selects
-// the transactions to show, and adds those that the caller requests. It is never called concurrently.
-type sceneSource interface {
-	next(ctx context.Context, also []chain.Hash) (*scene, error)
-}
-
-// nodeSource provides the live screen with the state of the whole network, as far as one node knows it.
-type nodeSource struct {
-	dial func() (*rpc.Client, error)
-	// nil before the first poll and after a failed one; the next poll then connects again, because the node may use
-	// another port after a restart
-	node  *rpc.Client
-	rules *chain.Params
-	tree  treeReader
-	pool  txSelection
-
-	dismiss string // command line that dismisses missing peers
-}
-
-func (l *nodeSource) next(ctx context.Context, also []chain.Hash) (*scene, error) {
-	s, err := l.dialAndFetchScene(ctx, also)
-	if err != nil {
-		l.node = nil
-	}
-	return s, err
-}
-
-func (l *nodeSource) dialAndFetchScene(ctx context.Context, also []chain.Hash) (s *scene, err error) {
-	if l.node == nil {
-		if l.node, err = l.dial(); err != nil {
-			return nil, err
-		}
-		if l.rules, err = l.node.Network(ctx); err != nil {
-			return nil, err
-		}
-		if !l.pool.named && len(l.pool.ids) == 0 {
-			also = slices.Concat(recentTxs(ctx, l.node), also)
-		}
-	}
-	tips, err := cmdutil.Call[rpc.ConvergenceInfo](ctx, l.node, "getconvergence")
-	if err != nil {
-		return nil, err
-	}
-	s = &scene{Tip: tips.ID, Height: tips.Self.Height, Nodes: sceneNodes(&tips.Agreement)}
-	s.Missing = query.MissingNote(&tips.Agreement, l.dismiss)
-	if err := s.fetchChainStats(ctx, l.node, l.rules); err != nil {
-		return nil, err
-	}
-	var claimed []claim
-	for _, n := range s.Nodes {
-		if n.Tip != nil {
-			claimed = append(claimed, claim{*n.Tip, l.node})
-		}
-	}
-	if s.Tree, err = l.tree.fetchForkTree(ctx, l.node, claimed); err != nil {
-		return nil, err
-	}
-	s.adoptTreeTip(0)
-	s.Txs, err = l.fetchTxDepths(ctx, s, also)
-	s.At = time.Now()
-	return s, err
-}
-
-// maxRecent is the number of recent transactions on the screen when it opens.
-const maxRecent = 5
-
-// recentTxs returns the transactions that a node has received most recently, newest last. Nodes before version 0.2.0
-// do not support this, so for them, recentTxs returns none.
-func recentTxs(ctx context.Context, node *rpc.Client) (list []chain.Hash) {
-	t, err := cmdutil.Call[rpc.Timeline](ctx, node, "gettimeline", "")
-	if err != nil {
-		return nil
-	}
-	for _, tx := range t.Txs[max(0, len(t.Txs)-maxRecent):] {
-		list = append(list, tx.ID)
-	}
-	return list
-}
-
-// adoptTreeTip replaces the scene's tip with the tip of the fork tree. The two differ if a block has arrived between
-// the queries. adoptTreeTip also updates the tip of the queried node, whose index is given.
-func (s *scene) adoptTreeTip(node int) {
-	best, ok := s.Tree.Blocks[s.Tree.Best]
-	if !ok {
-		return
-	}
-	s.Tip, s.Height = s.Tree.Best, best.Height
-	s.Nodes[node].Tip, s.Nodes[node].Height = &s.Tree.Best, best.Height
-}
-
-// fetchChainStats requests the statistics that the screen shows, such as the hash rate and the difficulty.
-func (s *scene) fetchChainStats(ctx context.Context, node *rpc.Client, rules *chain.Params) error {
-	mining, err := cmdutil.Call[rpc.MiningInfo](ctx, node, "getmininginfo")
-	if err != nil {
-		return err
-	}
-	status, err := cmdutil.Call[rpc.Status](ctx, node, "getstatus")
-	if err != nil {
-		return err
-	}
-	s.Network, s.Spacing = rpc.Clean(rules.Name), time.Duration(rules.Spacing)*time.Second
-	s.Hashrate, s.NetRate, s.Difficulty = mining.Rate, mining.NetworkRate, mining.Difficulty
-	s.Found, s.Expected = mining.Mining.Found, mining.Mining.Expected
-	s.Headers, s.Waiting, s.Reorgs = status.Headers, status.Pool.Count, status.Reorgs
-	s.FinalityInfo = status.FinalityInfo
 	return nil
 }
 
-// sceneNodes returns the nodes that count towards agreement, beginning with the queried one.
-func sceneNodes(a *rpc.Agreement) (list []sceneNode) {
-	names := cmdutil.NamesOf(a)
-	for _, o := range cmdutil.CountedNodes(a) {
-		n := sceneNode{
-			Key: rpc.Clean(o.Peer), Name: names.Label(o.Peer), Height: o.Height, Tip: o.Tip,
-			Age: time.Duration(o.Age), Note: rpc.Clean(o.Agent),
+// tip returns the tip of the viewpoint.
+func (s *scene) tip() *block { return s.Nodes[s.Viewpoint].Tip }
+
+// nodesWhere returns the indexes of the nodes that satisfy a condition.
+func (s *scene) nodesWhere(is func(*sceneNode) bool) (list []int) {
+	for i := range s.Nodes {
+		if is(&s.Nodes[i]) {
+			list = append(list, i)
 		}
-		if !o.Connected {
-			n.Away, n.Note = cmdutil.Offline, cmdutil.Offline
-		}
-		list = append(list, n)
 	}
-	list[0].Name, list[0].Age, list[0].Away = "this node", 0, ""
 	return list
 }
 
-// fetchTxDepths selects the transactions to show, and requests their depths.
-func (l *nodeSource) fetchTxDepths(ctx context.Context, s *scene, also []chain.Hash) (list []sceneTx, err error) {
-	waiting, err := cmdutil.Call[[]chain.Hash](ctx, l.node, "getrawmempool")
-	if err != nil {
-		return nil, err
+func (s *scene) namesOf(nodes []int) (names []string) {
+	for _, i := range nodes {
+		names = append(names, s.Nodes[i].Name)
 	}
-	for _, id := range l.pool.addTxs(waiting, also) {
-		tx, err := txThrough(ctx, l.node, id)
-		switch {
-		case err != nil && !cmdutil.IsNotFound(err):
-			return nil, err
-		case err != nil && l.pool.named:
-			list = append(list, sceneTx{ID: id, Depths: unknownRows(s.Nodes), Unknown: true})
-		case err == nil:
-			list = append(list, *tx)
+	return names
+}
+
+// listNodes names up to `most` nodes in a sentence, and counts more.
+func (s *scene) listNodes(nodes []int, most int) string {
+	if len(nodes) > most {
+		return cmdutil.Plural(len(nodes), "node", "nodes")
+	}
+	return english.List(s.namesOf(nodes))
+}
+
+// label names nodes in at most the given number of columns, if possible, and otherwise counts them.
+func (s *scene) label(nodes []int, width int) string {
+	switch names := strings.Join(s.namesOf(nodes), " "); {
+	case len(nodes) == 1 || columns(names) <= width:
+		return names
+	case len(nodes) == len(s.Nodes):
+		return fmt.Sprintf("all %d nodes", len(nodes))
+	}
+	return fmt.Sprintf("%d nodes", len(nodes))
+}
+
+// highestTip returns nil if none of the nodes has a known tip.
+func (s *scene) highestTip(nodes []int) (top *block) {
+	for _, i := range nodes {
+		if tip := s.Nodes[i].Tip; tip != nil && (top == nil || tip.Height > top.Height) {
+			top = tip
 		}
 	}
-	return l.pool.replaceAndOrder(list), nil
+	return top
 }
 
-// unknownRows returns the depths of a transaction that the queried node does not know. They are unknown on all nodes.
-func unknownRows(nodes []sceneNode) []converge.Row {
-	rows := make([]converge.Row, len(nodes))
-	for i, n := range nodes {
-		rows[i] = converge.Row{Name: n.Key, Fresh: true}
+// parties returns the payer and the recipients, which are "" if no node has said who they are.
+func (tx *sceneTx) parties() (from, to string) {
+	if tx.Tx == nil || tx.Tx.Transfer == nil {
+		return "", ""
 	}
-	return rows
+	t := tx.Tx.Transfer
+	to = rpc.Clean(english.List(t.To))
+	if t.AtMost || len(t.To) > 2 {
+		to = fmt.Sprintf("%d addresses", len(t.To))
+	}
+	return rpc.Clean(cmp.Or(t.From, "newly made")), to
 }
 
-func txThrough(ctx context.Context, node *rpc.Client, id chain.Hash) (*sceneTx, error) {
-	info, err := cmdutil.FetchKnowledge(ctx, node, id)
-	if err != nil {
-		return nil, err
+// route returns a text such as "node1 → node2".
+func (tx *sceneTx) route() string {
+	if from, to := tx.parties(); from != "" {
+		return from + " → " + to
 	}
-	tx := &sceneTx{ID: id, Depths: query.CountedRows(info.Agreement), Reason: exclusion(info), Conflict: info.Conflict, Facts: info.Facts}
-	if query.IsFinal(info.Final) {
-		tx.FinalOn = []string{tx.Depths[0].Name}
-	}
-	return tx, nil
+	return cmdutil.Short(tx.ID)
 }
 
-// txSelection selects the transactions that the live screen shows.
-type txSelection struct {
-	named   bool // whether the user has specified the transactions, so that no others are added
-	ids     []chain.Hash
-	settled map[chain.Hash]bool
+// amount returns what the recipients get, or "" if that is unknown.
+func (tx *sceneTx) amount() string {
+	if tx.Tx == nil || tx.Tx.Transfer == nil {
+		return ""
+	}
+	return cmdutil.Unless(!tx.Tx.Transfer.AtMost, "up to ") + formatAmount(tx.Tx.Transfer.Amount)
 }
 
-// addTxs adds transactions to the selection, and returns the whole selection. It first adds those that the caller
-// requests, and then the unconfirmed ones. If there are too many, the oldest settled transaction is removed.
-func (f *txSelection) addTxs(waiting, also []chain.Hash) []chain.Hash {
-	if f.named {
-		waiting = nil
+// title returns a text such as "node1 → node2, 5 CRN".
+func (tx *sceneTx) title() string { return strings.TrimSuffix(tx.route()+", "+tx.amount(), ", ") }
+
+func (tx *sceneTx) isConfirmedSomewhere() bool {
+	return slices.ContainsFunc(tx.Cells, func(c cell) bool { return c.Depth.Reaches(1) })
+}
+
+// addKnowledge adds what the viewpoint knows about the payment besides its depths.
+func (tx *sceneTx) addKnowledge(k *cmdutil.Knowledge) {
+	tx.State, tx.Reached = rpc.Clean(k.State), k.Reached
+	if k.Self.Depth != nil && *k.Self.Depth <= 0 && k.State != "waiting" && k.State != "returned" {
+		tx.Reason = rpc.Clean(k.Reason)
 	}
-	for _, id := range slices.Concat(also, waiting) {
-		if slices.Contains(f.ids, id) {
+}
+
+func formatHeight(height uint64) string { return groupDigits(strconv.FormatUint(height, 10)) }
+
+// observer contains what both sources remember between polls, and turns the state of the nodes into a scene.
+type observer struct {
+	timeline *timeline
+	payments *paymentList
+	rules    *chain.Params
+	statuses map[chain.Hash]string // of the tips that no node follows, according to getchaintips
+	marks    []mark                // a lab's latest events
+	now      func() time.Time
+}
+
+func newObserver(named []chain.Hash) observer {
+	return observer{timeline: newTimeline(), payments: newPaymentList(named), statuses: map[chain.Hash]string{}, now: time.Now}
+}
+
+// txReader completes a payment with its depths and the facts of its verdict.
+type txReader func(ctx context.Context, s *scene, p *payment, tx *sceneTx) error
+
+// complete adds everything else to a scene that contains the nodes.
+func (o *observer) complete(ctx context.Context, s *scene, selected chain.Hash, read txReader) (err error) {
+	node := s.Nodes[s.Viewpoint].client
+	if o.rules == nil {
+		if o.rules, err = node.Network(ctx); err != nil {
+			return err
+		}
+	}
+	if s.Mining, err = cmdutil.Call[rpc.MiningInfo](ctx, node, "getmininginfo"); err != nil {
+		return err
+	}
+	s.Spacing, s.Interval = time.Duration(o.rules.Spacing)*time.Second, o.timeline.meanInterval(s.tip())
+	o.timeline.keepOnly(s.Nodes, s.At)
+	s.Reorgs = o.timeline.reorgsSince(s.Nodes, s.At.Add(-reorgLifetime))
+	if err := o.addBranches(ctx, s); err != nil {
+		return err
+	}
+	if err := o.addPayments(ctx, s, selected, read); err != nil {
+		return err
+	}
+	s.Headline = narrate(s, o.timeline)
+	return nil
+}
+
+func (o *observer) addPayments(ctx context.Context, s *scene, selected chain.Hash, read txReader) error {
+	o.payments.admit()
+	if err := o.payments.describe(ctx, s.Nodes); err != nil {
+		return err
+	}
+	shown := o.payments.shown()
+	var charted *payment
+	if len(shown) > 0 {
+		charted = shown[max(0, slices.IndexFunc(shown, func(p *payment) bool { return p.id == selected }))]
+	}
+	if err := o.neededDepths(s, charted).send(ctx); err != nil {
+		return err
+	}
+	for _, p := range shown {
+		tx := sceneTx{ID: p.id, Seen: p.seen, Tx: p.tx, Cells: make([]cell, len(s.Nodes))}
+		if err := read(ctx, s, p, &tx); cmdutil.IsNotFound(err) && !o.payments.isNamed(p) {
+			o.payments.drop(p)
 			continue
+		} else if err != nil && !cmdutil.IsNotFound(err) {
+			return err
 		}
-		if len(f.ids) >= maxShown && !f.dropOldestSettled() {
-			break
-		}
-		f.ids = append(f.ids, id)
+		o.addOutcome(s, p, &tx)
+		s.Txs = append(s.Txs, tx)
 	}
-	return f.ids
+	if charted != nil && s.tx(charted.id) != nil {
+		s.Chart = o.paymentChart(s, charted)
+	} else {
+		s.Chart = o.blockChart(s)
+	}
+	return nil
 }
 
-func (f *txSelection) dropOldestSettled() bool {
-	i := slices.IndexFunc(f.ids, func(id chain.Hash) bool { return f.settled[id] })
-	if i < 0 {
-		return false
+// neededDepths lists the depths that the scene needs: at the tips that were just given up, at the tips in the chart,
+// and in a lab at the current tips.
+func (o *observer) neededDepths(s *scene, charted *payment) depthQueries {
+	qs := depthQueries{}
+	for _, p := range o.payments.followed {
+		for _, r := range s.Reorgs {
+			qs.want(p, r.From, s.Nodes[r.Nodes[0]].client, false)
+		}
+		for i := range s.Nodes {
+			if tip := s.Nodes[i].Tip; s.Sides != nil && !p.depths[tip].depth.Known {
+				qs.want(p, tip, p.witness(s.Nodes, func(n *sceneNode) bool { return n.Tip == tip }), true)
+			}
+		}
 	}
-	f.ids = slices.Delete(f.ids, i, i+1)
-	return true
+	if charted == nil {
+		return qs
+	}
+	axis, related := o.axisFrom(s, charted.seen), append(o.payments.rivals(charted), charted)
+	for _, n := range s.Nodes {
+		for _, tip := range slices.Compact(axis.tips(o.timeline, n.Key)) {
+			for _, p := range related {
+				qs.want(p, tip, cmp.Or(n.client, s.Nodes[s.Viewpoint].client), false)
+			}
+		}
+	}
+	return qs
 }
 
-// replaceAndOrder replaces the selection with txs, so that transactions that no node knows any more are removed. It
-// returns txs in the order in which the screen shows them: newest first, unless the user has specified the
-// transactions.
-func (f *txSelection) replaceAndOrder(txs []sceneTx) []sceneTx {
-	f.settled = map[chain.Hash]bool{}
-	f.ids = nil
-	for i := range txs {
-		f.ids = append(f.ids, txs[i].ID)
-		f.settled[txs[i].ID] = txs[i].settled()
+// addOutcome adds the verdict to a payment with its depths, and says where it has been undone.
+func (o *observer) addOutcome(s *scene, p *payment, tx *sceneTx) {
+	tx.Verdict = verdict.Of(tx.Facts, verdict.Usual)
+	p.settled = tx.Verdict.Outcome != verdict.NotYet || tx.Cells[s.Viewpoint].Depth.N == converge.Off || tx.Reason != ""
+	for _, rival := range o.payments.rivals(p) {
+		tx.Rivals = append(tx.Rivals, rival.id)
 	}
-	if !f.named {
-		slices.Reverse(txs)
+	for _, r := range s.Reorgs {
+		for _, i := range r.Nodes {
+			if p.depths[r.From].depth.Reaches(1) && tx.Cells[i].Depth.N == converge.Off {
+				tx.UndoneOn = append(tx.UndoneOn, i)
+			}
+		}
 	}
-	return txs
 }

@@ -2,16 +2,16 @@ package tui
 
 import (
 	"context"
-	"slices"
+	"errors"
+	"fmt"
+	"io"
 	"strconv"
-	"strings"
 	"time"
 
 	tea "charm.land/bubbletea/v2"
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
-	"cairn/cmd/internal/labview"
 	"cairn/rpc"
 )
 
@@ -19,11 +19,13 @@ const (
 	screenEvery = 500 * time.Millisecond // time between two polls of nodes that do not report events
 	screenClock = time.Second            // time between two polls of nodes that report events; these polls only update ages and hash rates
 	pollTimeout = 10 * time.Second
+	noteTime    = 8 * time.Second // how long the error of a key stays on the screen
+	frameRate   = 15              // frames per second; the terminal's renderer wakes this often, also if nothing has changed
 )
 
 // Indexes of those panels that can have the focus.
 const (
-	matrixPanel = iota
+	paymentsPanel = iota
 	nodesPanel
 	eventsPanel
 	panels
@@ -38,33 +40,32 @@ const (
 
 // screen contains the complete state of the live screen. Only the event loop of Bubble Tea accesses it.
 type screen struct {
-	ctx     context.Context
-	source  sceneSource
-	updates *cmdutil.EventWaiter       // wakes the screen when a node reports an event; nil if the nodes report none
-	rest    time.Duration              // minimum pause after a poll
-	until   condition                  // closes the screen
-	title   string                     // text after the program's name in the heading
-	link    string                     // link to a web page that shows the same; "" if there is none
-	pay     func() tea.Msg             // makes a payment in the lab; nil outside a lab
-	do      func(event string) tea.Msg // applies an event to the lab; nil outside a lab
+	ctx       context.Context
+	source    sceneSource
+	updates   *cmdutil.EventWaiter // wakes the screen when a node reports an event; nil if the nodes report none
+	rest      time.Duration        // minimum pause after a poll
+	until     condition            // closes the screen
+	title     string               // text after the program's name in the heading
+	lab       *controls            // nil outside a lab
+	result    io.Writer            // receives the last picture if the condition closes the screen
+	payAtOnce bool                 // whether the screen makes a payment when it opens
 
 	width, height int
-	now           *scene       // result of the last successful poll; nil before the first one
-	wanted        []chain.Hash // ids of transactions that the user has sent, but that the screen does not show yet
-	requested     int          // number of ids that the current poll requests; these are the first ones in wanted
-	lastError     string       // error of the last poll; "" if it succeeded
+	now           *scene // result of the last successful poll; nil before the first one
+	lastError     string // error of the last poll; "" if it succeeded
 	since         time.Time
 	note          string // message about the user's last action
+	notes         int    // number of notes so far; only the last one's timer clears it
+	acting        bool   // whether a double spend is under way
 	paused        bool
 	looking       bool
 	lookTime      time.Duration // how long the last poll took
 	ticket        int           // number of the latest tick; all earlier ones are ignored
 	events        []event       // entries of the event log, newest first
-	tracks        map[chain.Hash]*depthLog
 
-	page, focus, column, cursor int
-	scroll                      [panels]int
-	pageScroll                  int
+	page, focus, pageScroll int
+	cursor, node, event     int // the selected payment, the selected node, and the first visible event
+	column                  int // the first visible column of depths
 }
 
 type (
@@ -74,16 +75,18 @@ type (
 		at    time.Time
 		took  time.Duration
 	}
-	tickMsg int
-	paidMsg struct {
-		id  chain.Hash
-		err error
-	}
-	didMsg struct{ err error }
+	tickMsg    int
+	didMsg     struct{ err error }
+	expiredMsg int
 )
 
 // Init implements tea.Model. It starts the first poll.
-func (s *screen) Init() tea.Cmd { return s.pollNow() }
+func (s *screen) Init() tea.Cmd {
+	if s.payAtOnce {
+		return tea.Batch(s.pollNow(), s.act("paying", s.lab.pay))
+	}
+	return s.pollNow()
+}
 
 // pollNow returns a command that polls the nodes. If a poll is already running, pollNow returns nil.
 func (s *screen) pollNow() tea.Cmd {
@@ -91,13 +94,12 @@ func (s *screen) pollNow() tea.Cmd {
 		return nil
 	}
 	s.looking = true
-	s.requested = len(s.wanted)
-	also := slices.Clone(s.wanted)
+	selected := s.wantedChart()
 	return func() tea.Msg {
 		ctx, cancel := context.WithTimeout(s.ctx, pollTimeout)
 		defer cancel()
 		began := time.Now()
-		scene, err := s.source.next(ctx, also)
+		scene, err := s.source.next(ctx, selected)
 		return lookedMsg{scene, err, time.Now(), time.Since(began)}
 	}
 }
@@ -128,14 +130,12 @@ func (s *screen) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 		if int(m) == s.ticket && !s.paused {
 			return s, s.pollNow()
 		}
-	case paidMsg:
-		s.noteOutcome(m.err)
-		if m.err == nil {
-			s.wanted = append(s.wanted, m.id)
-		}
 	case didMsg:
-		s.noteOutcome(m.err)
-		return s, s.pollNow()
+		return s, s.handleOutcome(m.err)
+	case expiredMsg:
+		if int(m) == s.notes {
+			s.note = ""
+		}
 	case tea.KeyPressMsg:
 		return s, s.handleKey(m.String())
 	}
@@ -155,6 +155,9 @@ func (s *screen) handlePollResult(m lookedMsg) tea.Cmd {
 	}
 	if s.paused {
 		return nil
+	}
+	if m.err == nil && s.isChartOutdated() {
+		return s.pollNow()
 	}
 	return s.schedulePoll()
 }
@@ -178,14 +181,11 @@ func (s *screen) setSceneAndLogChanges(now *scene) {
 		s.lastError = ""
 		s.logEvents(event{now.At, goodStyle, "the node answers again"})
 	}
-	s.wanted, s.requested = s.wanted[s.requested:], 0
 	before, picked := s.now, s.selectedTx()
 	s.now = now
-	if before != nil {
-		s.logEvents(eventsBetween(before, now)...)
-	}
-	s.recordDepths(now)
-	stays := s.cursor > 0 || s.page == txPage // whether the cursor follows its transaction to another row; if not, it stays on the first row
+	s.logEvents(eventsBetween(before, now)...)
+	s.node = min(s.node, len(now.Nodes)-1)
+	stays := s.cursor > 0 || s.page == txPage // otherwise the cursor stays on the first row, and thus on the newest payment
 	s.cursor = max(0, min(s.cursor, len(now.Txs)-1))
 	for i := range now.Txs {
 		if stays && picked != nil && now.Txs[i].ID == picked.ID {
@@ -202,27 +202,18 @@ func (s *screen) selectedTx() *sceneTx {
 	return &s.now.Txs[s.cursor]
 }
 
-// recordDepths records how deep each transaction is on all nodes. When a transaction first reaches certain depths, it
-// adds an entry to the event log.
-func (s *screen) recordDepths(now *scene) {
-	tracks := map[chain.Hash]*depthLog{}
-	for i := range now.Txs {
-		tx := &now.Txs[i]
-		t := s.tracks[tx.ID]
-		if t == nil {
-			t = &depthLog{Since: now.At}
-			t.record(tx, now.At) // the transaction reached these depths before the screen showed it, so the times are unknown
-			for d := range t.Reached {
-				if t.Reached[d] != nil {
-					t.Reached[d] = &depthReached{}
-				}
-			}
-		} else if d, is := t.record(tx, now.At); is {
-			s.logEvents(event{now.At, goodStyle, "tx " + cmdutil.Short(tx.ID) + ": " + t.Reached[d].describe(d)})
-		}
-		tracks[tx.ID] = t
+// wantedChart returns the id of the payment that the chart should show, or zero for the first one.
+func (s *screen) wantedChart() chain.Hash {
+	if tx := s.selectedTx(); tx != nil && s.cursor > 0 {
+		return tx.ID
 	}
-	s.tracks = tracks
+	return chain.Hash{}
+}
+
+// isChartOutdated reports whether the user has selected another payment since the last poll began.
+func (s *screen) isChartOutdated() bool {
+	tx := s.selectedTx()
+	return tx != nil && tx.ID != s.now.Chart.ID
 }
 
 func (s *screen) logEvents(list ...event) {
@@ -232,12 +223,26 @@ func (s *screen) logEvents(list ...event) {
 	s.events = s.events[:min(len(s.events), maxEvents)]
 }
 
-// noteOutcome shows the error of the user's last action, or clears the note if the action succeeded.
-func (s *screen) noteOutcome(err error) {
-	s.note = ""
-	if err != nil {
-		s.note = rpc.Clean(err.Error())
+// act returns a command that runs an action, and shows a note meanwhile.
+func (s *screen) act(note string, action func() error) tea.Cmd {
+	s.note = note + " …"
+	s.notes++
+	return func() tea.Msg { return didMsg{action()} }
+}
+
+// handleOutcome clears the note of the user's last action, or replaces it with the error for a while.
+func (s *screen) handleOutcome(err error) tea.Cmd {
+	s.note, s.acting = "", false
+	if err == nil && s.paused {
+		return nil
 	}
+	if err == nil {
+		return s.pollNow()
+	}
+	s.note = rpc.Clean(err.Error())
+	s.notes++
+	mine := expiredMsg(s.notes)
+	return tea.Tick(noteTime, func(time.Time) tea.Msg { return mine })
 }
 
 func (s *screen) handleKey(k string) tea.Cmd {
@@ -255,15 +260,54 @@ func (s *screen) handleKey(k string) tea.Cmd {
 		s.togglePage(helpPage)
 	case "enter":
 		s.togglePage(txPage)
-	case "p", "space":
-		return s.handlePauseOrPayKey(k)
-	case "c":
-		if event := s.partitionToggleEvent(); event != "" {
-			s.note = event + " …"
-			return func() tea.Msg { return s.do(event) }
+	case "o":
+		if s.now != nil && s.now.Link != "" {
+			link := s.now.Link
+			return s.act("opening the page", func() error { return openPage(s.ctx, link) })
 		}
 	default:
-		s.handleNavigationKey(k)
+		return s.handleOtherKey(k)
+	}
+	return nil
+}
+
+func openPage(ctx context.Context, link string) error {
+	if cmdutil.OpenBrowser(ctx, link) != nil {
+		return errors.New("no browser could be started: open " + link)
+	}
+	return nil
+}
+
+func (s *screen) handleOtherKey(k string) tea.Cmd {
+	if cmd := s.handleLabKey(k); cmd != nil {
+		return cmd
+	}
+	toggles := k == "space" || k == "p" && s.lab == nil
+	s.paused = s.paused != toggles
+	s.handleNavigationKey(k)
+	if s.paused || !toggles && !s.isChartOutdated() {
+		return nil
+	}
+	return s.pollNow()
+}
+
+// handleLabKey returns the command of a key that acts on a lab, or nil for any other key.
+func (s *screen) handleLabKey(k string) tea.Cmd {
+	now := s.now
+	if s.lab == nil || now == nil {
+		return nil
+	}
+	apply := func(event string) tea.Cmd { return s.act(event, func() error { return s.lab.apply(event) }) }
+	switch {
+	case k == "p":
+		return s.act("paying", s.lab.pay)
+	case k == "c":
+		return apply(cutEvent(now, s.node))
+	case k == "h" && s.column == 0: // otherwise it scrolls
+		return apply("heal")
+	case k == "d" && !s.acting:
+		s.acting, s.cursor = true, 0
+		return s.act("spending one coin twice", func() error { return s.lab.spendTwice(now) })
 	}
 	return nil
 }
@@ -276,37 +320,10 @@ func (s *screen) togglePage(page int) {
 	s.page, s.pageScroll = page, 0
 }
 
-func (s *screen) handlePauseOrPayKey(k string) tea.Cmd {
-	if k == "p" && s.pay != nil {
-		s.note = "paying …"
-		return s.pay
-	}
-	if s.paused = !s.paused; s.paused {
-		return nil
-	}
-	return s.pollNow()
-}
-
-// partitionToggleEvent returns the lab event that the user triggers with the key c. The event cuts off the selected
-// node or, if that node is already cut off, heals all cuts. Outside a lab, partitionToggleEvent returns "".
-func (s *screen) partitionToggleEvent() string {
-	if s.do == nil || s.now == nil {
-		return ""
-	}
-	n := &s.now.Nodes[min(s.scroll[nodesPanel], len(s.now.Nodes)-1)] // the selected guest may have left
-	if i := slices.IndexFunc(s.now.Nodes, func(peer sceneNode) bool { return peer.Name == n.Via }); i >= 0 {
-		n = &s.now.Nodes[i] // the lab can cut off a guest only together with its peer
-	}
-	if strings.HasPrefix(n.Away, labview.CutOff) {
-		return "heal"
-	}
-	return "cut " + n.Name
-}
-
 // selectNode selects a node of the lab, given the number of its row as text. The first row has the number 1.
 func (s *screen) selectNode(place string) {
-	if n, err := strconv.Atoi(place); err == nil && s.do != nil && s.now != nil && n >= 1 && n <= len(s.now.Nodes) {
-		s.scroll[nodesPanel] = n - 1
+	if n, err := strconv.Atoi(place); err == nil && s.lab != nil && s.now != nil && n >= 1 && n <= len(s.now.Nodes) {
+		s.node = n - 1
 	}
 }
 
@@ -329,7 +346,7 @@ func (s *screen) handleNavigationKey(k string) {
 	case "left", "h":
 		s.column = max(0, s.column-1)
 	case "right", "l":
-		s.column = min(s.column+1, s.countNodeColumns()-1)
+		s.scrollRight()
 	case "tab":
 		s.focus = (s.focus + 1) % panels
 	case "shift+tab":
@@ -346,22 +363,25 @@ func (s *screen) scrollBy(by int) {
 	case by == 0 || s.now == nil:
 	case s.page != mainPage:
 		s.pageScroll = max(0, min(s.pageScroll+by, len(s.pageLines())-1))
-	case s.focus == matrixPanel:
+	case s.focus == paymentsPanel:
 		s.cursor = max(0, min(s.cursor+by, len(s.now.Txs)-1))
 	case s.focus == nodesPanel:
-		s.scroll[nodesPanel] = max(0, min(s.scroll[nodesPanel]+by, len(s.now.Nodes)-1))
+		s.node = max(0, min(s.node+by, len(s.now.Nodes)-1))
 	default:
-		s.scroll[eventsPanel] = max(0, min(s.scroll[eventsPanel]+by, len(s.events)-1))
+		s.event = max(0, min(s.event+by, len(s.events)-1))
 	}
 }
 
-// countNodeColumns returns the number of nodes in the matrix. If there is not enough space for all of their columns,
-// the user can scroll through them.
-func (s *screen) countNodeColumns() int {
+// scrollRight shows the next column of depths, if there is one.
+func (s *screen) scrollRight() {
 	if s.now == nil {
-		return 1
+		return
 	}
-	return max(1, len(s.now.Nodes))
+	first := s.layOutTable(s.width).columns[0].nodes[0]
+	s.column++
+	if s.layOutTable(s.width).columns[0].nodes[0] == first {
+		s.column--
+	}
 }
 
 // View implements tea.Model. It draws the screen.
@@ -376,7 +396,7 @@ func (s *screen) View() tea.View {
 func live(ctx context.Context, s *screen, options ...tea.ProgramOption) error {
 	s.ctx = ctx
 	// signals cancel ctx, so Bubble Tea must not handle them itself
-	options = append(options, tea.WithContext(ctx), tea.WithoutSignalHandler())
+	options = append(options, tea.WithContext(ctx), tea.WithoutSignalHandler(), tea.WithFPS(frameRate))
 	ended := make(chan error, 1)
 	go func() {
 		_, err := tea.NewProgram(s, options...).Run()
@@ -391,6 +411,9 @@ func live(ctx context.Context, s *screen, options ...tea.ProgramOption) error {
 		case <-time.After(cmdutil.LastWrite): // Bubble Tea cannot write to the terminal, for example because the user has paused it
 			return s.until.undecidedError() // the event loop may still be running
 		}
+	}
+	if s.until.decided {
+		fmt.Fprintln(s.result, cmdutil.ScreenForLocale(s.lastPicture()))
 	}
 	if ctx.Err() != nil {
 		err = nil // the caller reports why the context was cancelled

@@ -3,8 +3,10 @@ package tui
 import (
 	"cmp"
 	"context"
+	"fmt"
+	"maps"
 	"slices"
-	"time"
+	"strings"
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
@@ -12,269 +14,263 @@ import (
 )
 
 const (
-	treeDepth   = 64  // number of heights below the tip that the tree covers
-	treeFetches = 500 // maximum number of headers to request in one poll, because a branch may be long
-	meanOver    = 20  // maximum number of intervals over which the average block interval is computed
+	recentBlocks = 128 // number of latest arrivals among which abandoned branches are sought
+	maxAbandoned = 8
+	blockWidth   = 3
+	finalGlyph   = '■'
 )
 
-// forkTree contains the recent blocks of all branches.
-type forkTree struct {
-	Blocks map[chain.Hash]treeBlock
-	Ends   []treeEnd  // last block of each branch, in the order in which getchaintips returns them: most work first
-	Best   chain.Hash // tip of the queried node
-}
-
-type treeBlock struct {
-	Prev   *chain.Hash
-	Height uint64
-	Time   uint32 // timestamp in seconds since 1970
-}
-
-type treeEnd struct {
-	ID     chain.Hash
-	Status string // status of the branch according to getchaintips
-}
-
-// parent returns the id of a block's parent. If the tree does not contain the parent, ok is false.
-func (t *forkTree) parent(id chain.Hash) (chain.Hash, bool) {
-	b, ok := t.Blocks[id]
-	if !ok || b.Prev == nil {
-		return chain.Hash{}, false
-	}
-	_, ok = t.Blocks[*b.Prev]
-	return *b.Prev, ok
-}
-
-// ancestor returns the block that is the given number of steps before another one. If the tree does not contain
-// this ancestor, ok is false.
-func (t *forkTree) ancestor(id chain.Hash, steps int64) (chain.Hash, bool) {
-	_, ok := t.Blocks[id]
-	for ; ok && steps > 0; steps-- {
-		id, ok = t.parent(id)
-	}
-	return id, ok
-}
-
-// findCommonAncestor returns the last common block of two branches, given the last block of each. It also returns how
-// many blocks follow the common one in each branch. If the tree does not contain the common block, ok is false.
-func (t *forkTree) findCommonAncestor(a, b chain.Hash) (fork chain.Hash, overA, overB int, ok bool) {
-	x, okA := t.Blocks[a]
-	y, okB := t.Blocks[b]
-	for ok = okA && okB; ok && a != b; {
-		if x.Height >= y.Height {
-			a, ok = t.parent(a)
-			x = t.Blocks[a]
-			overA++
-		} else {
-			b, ok = t.parent(b)
-			y = t.Blocks[b]
-			overB++
-		}
-	}
-	return a, overA, overB, ok
-}
-
-// meanBlockInterval returns the average time between the most recent blocks of the best chain, and the number of
-// intervals from which it is computed.
-func (t *forkTree) meanBlockInterval() (mean time.Duration, over int) {
-	at := t.Best
-	for over < meanOver {
-		prev, ok := t.parent(at)
-		if !ok || t.Blocks[prev].Height == 0 { // exclude the genesis block, because it can be much older than the next one
-			break
-		}
-		at = prev
-		over++
-	}
-	if over == 0 {
-		return 0, 0
-	}
-	seconds := int64(t.Blocks[t.Best].Time) - int64(t.Blocks[at].Time)
-	return time.Duration(seconds) * time.Second / time.Duration(over), over
-}
-
-// tipPosition describes where a node's tip is in relation to the tip of the queried node.
-type tipPosition struct {
-	Word string // same, behind, ahead or fork; ? if the position is unknown
-	By   int    // number of blocks by which the node is behind or ahead; for a fork, number of blocks in the node's branch after the fork
-}
-
-const (
-	same    = "same"
-	lagging = "behind"
-	leading = "ahead"
-	forked  = "fork"
-	astray  = "?"
-)
-
-func (t *forkTree) tipPosition(tip *chain.Hash) tipPosition {
-	if tip == nil {
-		return tipPosition{Word: astray}
-	}
-	if *tip == t.Best {
-		return tipPosition{Word: same}
-	}
-	_, its, ours, ok := t.findCommonAncestor(*tip, t.Best)
-	switch {
-	case !ok:
-		return tipPosition{Word: astray}
-	case its == 0:
-		return tipPosition{lagging, ours}
-	case ours == 0:
-		return tipPosition{leading, its}
-	}
-	return tipPosition{forked, its}
-}
-
-// branch is a row in the drawing of the fork tree. Each block is only in one row, so a branch contains only those
-// blocks that are not in a row above it.
+// branch is a row in the drawing of the chain. It contains the blocks above Root that are in no earlier row.
 type branch struct {
-	Blocks []chain.Hash // blocks in this row, lowest first
-	On     int          // index of the row from which this branch forks; −1 if that is unknown
-	Status string
+	Tip    *block
+	Root   *block // the block from which it forks; nil for the first branch, and if that block is unknown
+	On     int    // index of the branch that contains Root
+	Nodes  []int  // the nodes whose tips are on it; none if it is abandoned
+	Status string // of an abandoned branch, according to getchaintips
 }
 
-// branches returns the rows of the drawing. The best chain comes first, and the other branches follow, highest first.
-func (t *forkTree) branches() []branch {
-	ends := slices.Clone(t.Ends)
-	slices.SortStableFunc(ends, func(a, b treeEnd) int {
-		switch t.Best {
-		case a.ID:
-			return -1
-		case b.ID:
-			return 1
+// addBranches adds the branches that nodes follow, however old they are, and then the recently abandoned ones.
+func (o *observer) addBranches(ctx context.Context, s *scene) error {
+	t := o.timeline
+	nodes := s.nodesWhere(func(n *sceneNode) bool { return n.Tip != nil })
+	slices.SortStableFunc(nodes, func(a, b int) int { return cmp.Compare(s.Nodes[b].Tip.Height, s.Nodes[a].Tip.Height) })
+	for _, i := range nodes {
+		tip := s.Nodes[i].Tip
+		on := slices.IndexFunc(s.Branches, func(b branch) bool { return t.contains(b.Tip, tip) })
+		if on < 0 {
+			on, s.Branches = len(s.Branches), append(s.Branches, branch{Tip: tip})
 		}
-		return cmp.Compare(t.Blocks[b.ID].Height, t.Blocks[a.ID].Height)
-	})
-	rows := map[chain.Hash]int{}
-	var list []branch
-	for _, end := range ends {
-		if b := t.branchOfUnplacedBlocks(end, rows); len(b.Blocks) > 0 {
-			for _, id := range b.Blocks {
-				rows[id] = len(list)
+		s.Branches[on].Nodes = append(s.Branches[on].Nodes, i)
+	}
+	for _, b := range s.Branches {
+		slices.Sort(b.Nodes)
+	}
+	slices.SortStableFunc(s.Branches, func(a, b branch) int { return a.Nodes[0] - b.Nodes[0] }) // rows keep their order
+	err := o.addAbandoned(ctx, s)
+	for i := range s.Branches {
+		b := &s.Branches[i]
+		for _, n := range b.Nodes {
+			s.Nodes[n].Branch = i
+		}
+		for on, earlier := range s.Branches[:i] {
+			if root := t.forkPoint(b.Tip, earlier.Tip); root != nil && (b.Root == nil || root.Height > b.Root.Height) {
+				b.Root, b.On = root, on
 			}
-			list = append(list, b)
 		}
 	}
-	return list
+	return err
 }
 
-// branchOfUnplacedBlocks returns a row with those blocks of a branch that are not in any row yet. The given map
-// contains the other blocks, each with the index of its row.
-func (t *forkTree) branchOfUnplacedBlocks(end treeEnd, rows map[chain.Hash]int) branch {
-	b := branch{On: -1, Status: end.Status}
-	at := end.ID
-	_, ok := t.Blocks[at]
-	for ok {
-		if on, taken := rows[at]; taken {
-			b.On = on
-			break
-		}
-		b.Blocks = append(b.Blocks, at)
-		at, ok = t.parent(at)
-	}
-	slices.Reverse(b.Blocks)
-	return b
+// contains reports whether a block is on the branch that ends at tip.
+func (t *timeline) contains(tip, b *block) bool {
+	id, ok := t.Ancestor(tip.ID, b.Height)
+	return tip.ID == b.ID || ok && id == b.ID
 }
 
-// treeReader requests the fork tree from a node. It keeps the headers from the previous poll, so that it only has to
-// request new ones.
-type treeReader struct {
-	known map[chain.Hash]treeBlock
-	last  chain.Hash // tip of the queried node at the previous poll
-}
-
-// claim is the tip of a node, with a client for requesting the headers of the tip's branch.
-type claim struct {
-	tip  chain.Hash
-	node *rpc.Client
-}
-
-// fetchForkTree returns the current fork tree. It follows each branch from its last block downwards, and requests the
-// headers that are not known yet. It begins at the tips that the queried node lists, at the given claims, and at the
-// tip from the previous poll.
-func (a *treeReader) fetchForkTree(ctx context.Context, node *rpc.Client, claims []claim) (t forkTree, err error) {
-	tips, err := cmdutil.Call[[]rpc.Tip](ctx, node, "getchaintips")
-	if err != nil {
-		return t, err
+// addAbandoned adds the latest branches that no node follows. It omits valid blocks on top of a node's tip, which are
+// about to be connected.
+func (o *observer) addAbandoned(ctx context.Context, s *scene) error {
+	t, followed := o.timeline, len(s.Branches)
+	recent, inner := t.order[max(0, len(t.order)-recentBlocks):], map[chain.Hash]bool{}
+	for _, b := range recent {
+		inner[b.Prev] = true
 	}
-	floor := uint64(0)
-	for _, tip := range tips {
-		if tip.Status == "active" {
-			t.Best, floor = tip.Hash, tip.Height-min(tip.Height, treeDepth)
+	for _, b := range slices.Backward(recent) {
+		if inner[b.ID] || slices.ContainsFunc(s.Branches, func(row branch) bool { return t.contains(row.Tip, b) }) {
+			continue
 		}
-	}
-	roots := []claim{{t.Best, node}}
-	for _, tip := range tips {
-		if tip.Height > floor || tip.Hash == t.Best {
-			t.Ends = append(t.Ends, treeEnd{tip.Hash, tip.Status})
-			roots = append(roots, claim{tip.Hash, node})
-		}
-	}
-	w := walk{old: a.known, blocks: map[chain.Hash]treeBlock{}, floor: floor, fetches: treeFetches}
-	for _, root := range append(append(roots, claims...), claim{a.last, node}) {
-		// If a query to another node fails, only that node's branch is missing, and the tree is still useful.
-		if err := w.collectHeaders(ctx, root.node, &root.tip); err != nil && root.node == node {
-			return t, err
-		}
-	}
-	t.Blocks = w.blocks
-	t.addClaimedTips(claims)
-	a.known, a.last = t.Blocks, t.Best
-	return t, nil
-}
-
-// addClaimedTips adds the claimed tips to t.Ends, unless they are already there or another block follows them.
-func (t *forkTree) addClaimedTips(claims []claim) {
-	below := map[chain.Hash]bool{}
-	for _, b := range t.Blocks {
-		if b.Prev != nil {
-			below[*b.Prev] = true
-		}
-	}
-	for _, c := range claims {
-		_, known := t.Blocks[c.tip]
-		listed := slices.ContainsFunc(t.Ends, func(e treeEnd) bool { return e.ID == c.tip })
-		if known && !below[c.tip] && !listed {
-			t.Ends = append(t.Ends, treeEnd{ID: c.tip, Status: "valid-headers"})
-		}
-	}
-}
-
-// walk collects the headers of all branches, down to a certain height. It stores them in a new map, because the
-// screen may still be using the previous one.
-type walk struct {
-	old, blocks map[chain.Hash]treeBlock
-	floor       uint64
-	fetches     int // number of headers that may still be requested
-}
-
-// collectHeaders collects the headers of a branch, beginning with its last block. It stops at the height w.floor, or at
-// a block that has already been collected.
-func (w *walk) collectHeaders(ctx context.Context, node *rpc.Client, at *chain.Hash) error {
-	for at != nil && *at != (chain.Hash{}) {
-		if _, walked := w.blocks[*at]; walked {
-			return nil
-		}
-		b, ok, err := w.findOrFetchHeader(ctx, node, *at)
-		if err != nil || !ok || b.Height < w.floor {
+		if err := o.fetchStatus(ctx, s, b); err != nil {
 			return err
 		}
-		w.blocks[*at], at = b, b.Prev
+		ahead := slices.ContainsFunc(s.Branches[:followed], func(row branch) bool { return t.contains(b, row.Tip) })
+		if status := o.statuses[b.ID]; (!ahead || status == invalid) && len(s.Branches) < followed+maxAbandoned {
+			s.Branches = append(s.Branches, branch{Tip: b, Status: status})
+		}
 	}
 	return nil
 }
 
-// findOrFetchHeader returns a header. If the previous poll did not include it, findOrFetchHeader requests it from the
-// node. If the node does not have the header, or if too many have been requested, ok is false.
-func (w *walk) findOrFetchHeader(ctx context.Context, node *rpc.Client, id chain.Hash) (b treeBlock, ok bool, err error) {
-	if b, ok = w.old[id]; ok || w.fetches <= 0 {
-		return b, ok, nil
+// invalid is the status of a branch that breaks a rule.
+const invalid = "invalid"
+
+// fetchStatus requests the statuses of the viewpoint's side branches, unless that of the given one is settled.
+func (o *observer) fetchStatus(ctx context.Context, s *scene, b *block) error {
+	if status, asked := o.statuses[b.ID]; asked && (status == invalid || b.Height < s.tip().Height) {
+		return nil
 	}
-	w.fetches--
-	h, err := cmdutil.Call[rpc.Header](ctx, node, "getblockheader", id)
-	if cmdutil.IsNotFound(err) {
-		return b, false, nil
+	tips, err := cmdutil.Call[[]rpc.Tip](ctx, s.Nodes[s.Viewpoint].client, "getchaintips")
+	maps.DeleteFunc(o.statuses, func(id chain.Hash, _ string) bool { return o.timeline.blocks[id] == nil })
+	o.statuses[b.ID] = ""
+	for _, tip := range tips {
+		o.statuses[tip.Hash] = tip.Status
 	}
-	return treeBlock{h.Previous, h.Height, h.Time}, err == nil, err
+	return err
+}
+
+// position says where a node's tip is in relation to that of the viewpoint.
+func (s *scene) position(n *sceneNode) (string, style) {
+	own := &s.Nodes[s.Viewpoint]
+	switch {
+	case n.Tip == nil:
+		return "?", faintStyle
+	case n.Branch != own.Branch:
+		later := s.Branches[max(n.Branch, own.Branch)]
+		if later.Root == nil {
+			return "?", faintStyle
+		}
+		return fmt.Sprintf("fork at %d", later.Root.Height), badStyle
+	case n.Tip.Height < own.Tip.Height:
+		return fmt.Sprintf("behind %d", own.Tip.Height-n.Tip.Height), warnStyle
+	case n.Tip.Height > own.Tip.Height:
+		return fmt.Sprintf("ahead %d", n.Tip.Height-own.Tip.Height), warnStyle
+	}
+	return "same", goodStyle
+}
+
+// elided stands for the heights between two columns of the drawing.
+const elided = ^uint64(0)
+
+// treeColumns selects the heights that the drawing shows in the given number of columns: those at which a followed
+// branch forks or a node has its tip, and as many of the highest as fit. All heights from `whole` on are shown.
+func (s *scene) treeColumns(room int) (heights []uint64, whole uint64) {
+	var needed []uint64
+	for _, b := range s.Branches {
+		if len(b.Nodes) > 0 && b.Root != nil {
+			needed = append(needed, b.Root.Height-min(b.Root.Height, 1), b.Root.Height, b.Root.Height+1)
+		}
+		for _, i := range b.Nodes {
+			needed = append(needed, s.Nodes[i].Tip.Height)
+		}
+		if b.Status == invalid && b.Root != nil && b.Tip.Height == b.Root.Height+1 && b.Root == s.tip() {
+			needed = append(needed, b.Tip.Height)
+		}
+	}
+	whole = slices.Max(needed)
+	heights = withElisions(needed)
+	for whole > 0 {
+		needed = append(needed, whole-1)
+		more := withElisions(needed)
+		if len(more) > room {
+			break
+		}
+		heights = more
+		whole--
+	}
+	return heights[max(0, len(heights)-room):], whole
+}
+
+// withElisions sorts heights, and marks each gap between them.
+func withElisions(heights []uint64) (list []uint64) {
+	for i, h := range slices.Compact(slices.Sorted(slices.Values(heights))) {
+		if i > 0 && h > list[len(list)-1]+1 {
+			list = append(list, elided)
+		}
+		list = append(list, h)
+	}
+	return list
+}
+
+// treeLines draws the chain, with a row for each branch and a column for each height.
+func (s *screen) treeLines(width int) []string {
+	labelWidth := min(max(24, width/2), 56)
+	heights, whole := s.now.treeColumns(max(1, (width-2-labelWidth)/blockWidth))
+	g, rowOf := newGrid(len(heights)*blockWidth, len(s.now.Branches)), map[int]int{}
+	var drawn []*branch
+	for i := range s.now.Branches {
+		b := &s.now.Branches[i]
+		on, rooted := rowOf[b.On]
+		rooted = rooted && b.Root != nil && slices.Contains(heights, b.Root.Height)
+		if len(b.Nodes) == 0 && (!rooted || b.Tip.Height < whole || !slices.Contains(heights, b.Tip.Height)) {
+			continue
+		}
+		y, tone := len(drawn), b.tone(i)
+		first := s.now.drawBlocks(g, y, b, heights, tone)
+		if rooted {
+			x := slices.Index(heights, b.Root.Height) * blockWidth
+			g.horizontal(x, x+1, on, tone)
+			g.vertical(x+1, on, y, tone)
+			g.horizontal(x+1, first, y, tone)
+		}
+		rowOf[i], drawn = y, append(drawn, b)
+	}
+	lines := []string{heading("CHAIN", false)}
+	for y, b := range drawn {
+		line := "  " + g.row(y) + " " + formatHeight(b.Tip.Height) + "  "
+		lines = append(lines, line+s.now.branchLabel(b, width-columns(line)))
+	}
+	return lines
+}
+
+func (b *branch) tone(index int) style {
+	switch {
+	case b.Status == invalid:
+		return badStyle
+	case len(b.Nodes) == 0:
+		return faintStyle
+	case index == 0:
+		return fairStyle
+	}
+	return warnStyle
+}
+
+// drawBlocks draws the blocks of a branch in row y, and returns the column of the first one.
+func (s *scene) drawBlocks(g grid, y int, b *branch, heights []uint64, tone style) (first int) {
+	first, last := -1, 0
+	for i, h := range heights {
+		unlinked := b.Root == nil && b != &s.Branches[0] && h != b.Tip.Height
+		if h == elided || h > b.Tip.Height || b.Root != nil && h <= b.Root.Height || unlinked {
+			continue
+		}
+		last = i * blockWidth
+		if first < 0 {
+			first = last
+		}
+		g.put(last, y, s.blockGlyph(b, h), tone)
+	}
+	for i, h := range heights {
+		if x := i * blockWidth; h == elided && x < last && (x > first && first >= 0 || b.Root != nil && heights[i-1] >= b.Root.Height) {
+			g.put(x, y, '…', tone)
+		}
+	}
+	g.horizontal(max(first, 0), last, y, tone)
+	return first
+}
+
+func (s *scene) blockGlyph(b *branch, height uint64) rune {
+	switch {
+	case b.Status == invalid:
+		return '×'
+	case slices.ContainsFunc(b.Nodes, func(i int) bool { return s.Nodes[i].Tip.Height == height }):
+		return '●'
+	case slices.ContainsFunc(b.Nodes, func(i int) bool { return s.Nodes[i].IsFinal(height) }):
+		return finalGlyph
+	}
+	return '○'
+}
+
+// branchLabel names the nodes on a branch, and gives their share of the hash rate if others follow another branch.
+func (s *scene) branchLabel(b *branch, width int) string {
+	if len(b.Nodes) == 0 {
+		return b.tone(0).paint(cmp.Or(cmdutil.Unless(b.Status != invalid, invalid), "abandoned"))
+	}
+	lags := func(i int) bool { return s.Nodes[i].Tip.Height+maxLag <= b.Tip.Height }
+	words := []string{s.label(slices.DeleteFunc(slices.Clone(b.Nodes), lags), min(width, 24))}
+	if behind := slices.DeleteFunc(slices.Clone(b.Nodes), func(i int) bool { return !lags(i) }); len(behind) > 0 {
+		words = append(words, warnStyle.paint(s.label(behind, 12)+" behind"))
+	}
+	if n := &s.Nodes[b.Nodes[0]]; len(b.Nodes) == 1 && n.Away != "" {
+		reason, _, _ := strings.Cut(n.Away, " from ")
+		words[0] += ", " + reason
+	}
+	var own, all int64
+	for i, n := range s.Nodes {
+		all += n.Power
+		if slices.Contains(b.Nodes, i) {
+			own += n.Power
+		}
+	}
+	if all > 0 && len(b.Nodes) < len(s.Nodes) {
+		words = append(words, faintStyle.paint(fmt.Sprintf("%.0f %% of the mining", 100*float64(own)/float64(all))))
+	}
+	return spread(words, width)
 }

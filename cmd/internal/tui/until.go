@@ -25,7 +25,9 @@ func (c *condition) goal() verdict.Goal {
 
 // recordPollAndCheckDone records the result of a poll, and reports whether the command is done.
 func (c *condition) recordPollAndCheckDone(txs []verdict.Facts, trouble error) bool {
-	c.decided, c.ruledOut, c.trouble = c.depth > 0 && len(txs) > 0 && trouble == nil, false, trouble
+	c.decided = c.depth > 0 && len(txs) > 0 && trouble == nil
+	c.ruledOut = false
+	c.trouble = trouble
 	for _, facts := range txs {
 		switch v := verdict.Of(facts, c.goal()); {
 		case v.Outcome == verdict.RuledOut:

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -18,6 +19,7 @@ import (
 	"cairn/cmd/internal/query"
 	"cairn/converge"
 	"cairn/internal/verdict"
+	"cairn/lab"
 	"cairn/rpc"
 )
 
@@ -30,17 +32,19 @@ const (
 type watchOptions struct {
 	lines bool
 	until int64
+	pay   LabPayer
 }
 
-// WatchCommand returns the command `cairn watch`.
-func WatchCommand() *cobra.Command {
-	var o watchOptions
+// WatchCommand returns the command `cairn watch`. In a lab, its key p calls pay.
+func WatchCommand(pay LabPayer) *cobra.Command {
+	o := watchOptions{pay: pay}
 	cmd := cmdutil.WithNodeFlags(&cobra.Command{
-		Use: "watch [TXID…]", Short: "Follow the tips of all nodes, and the depth of transactions",
-		Long: "On a terminal, shows a live screen with the depth of each transaction on every node,\n" +
-			"the nodes' tips, the fork tree of recent blocks, events, and the chain's statistics.\n" +
-			"Press ? for help, q to quit. Otherwise, and with --lines, prints a line for each\n" +
-			"change of a tip, followed by the depths; with --json, an object for each change.\n\n" +
+		Use: "watch [TXID…]", Short: "Watch the depth of payments converge on all nodes",
+		Long: "On a terminal, shows a live screen: what is happening, the latest payments with their\n" +
+			"depth on every node, a chart of that depth over time, and the chain's branches. Press\n" +
+			"? for help, q to quit. Otherwise, and with --lines, prints a line for each change of a\n" +
+			"tip, followed by the depths; with --json, an object for each change. If no node is\n" +
+			"running but a lab is, the command shows that lab.\n\n" +
 			"A depth is ? if unknown, 0 if unconfirmed on that node, and -1 if excluded there by\n" +
 			"a conflicting transaction. Without a TXID, the command follows the transactions in\n" +
 			"the mempool. It ends on Ctrl-C, or at the depth given by --until. Set NO_COLOR to\n" +
@@ -56,6 +60,10 @@ func WatchCommand() *cobra.Command {
 }
 
 func (o *watchOptions) run(env *cmdutil.Env, args []string) error {
+	running, err := labToWatch(env)
+	if err != nil {
+		return err
+	}
 	w := watcher{named: len(args) > 0, until: condition{depth: o.until}, dial: env.Dial, dismiss: query.DismissCommandLine(env)}
 	for _, arg := range args {
 		id, err := env.ResolveID(arg)
@@ -68,12 +76,19 @@ func (o *watchOptions) run(env *cmdutil.Env, args []string) error {
 		return cmdutil.Usagef("--until %d: give a depth of 0 or more; 0 never exits", o.until)
 	}
 	if !o.lines && onScreen(env) {
-		return watchLive(env, &w)
+		s := &screen{until: w.until, title: "watch", result: env.Out}
+		if running != nil {
+			return watchLab(env.Context(), running, o.pay, s, w.ids)
+		}
+		// Nodes before version 0.2.0 have no timeline, so only lines can be printed.
+		if err := watchNode(env, s, &w); !errors.Is(err, rpc.UnknownMethod.Err()) {
+			return err
+		}
 	}
 	var down func()
 	w.updates, down = cmdutil.WaitForEvents(env.Context(), w.dial)
 	defer down()
-	err := w.run(env.Context(), func(c *change) error {
+	err = w.run(env.Context(), func(c *change) error {
 		if env.JSON {
 			return cmdutil.WriteJSON(env.Out, c, "")
 		}
@@ -91,19 +106,57 @@ func onScreen(env *cmdutil.Env) bool {
 	return keys && cmdutil.IsTerminal(env.Out) && !cmdutil.InBackground(env.Out) && os.Getenv("TERM") != "dumb" && !env.JSON
 }
 
-// watchLive shows the live screen. If the node does not answer the first query, it returns an error instead.
-func watchLive(env *cmdutil.Env, w *watcher) error {
-	source := &nodeSource{dial: w.dial, dismiss: w.dismiss, pool: txSelection{named: w.named, ids: w.ids}}
-	s := &screen{source: source, until: w.until, title: "watch"}
+// labToWatch returns the running lab, and selects its first node, if the user has selected no node and the default one
+// is not running. Otherwise it returns nil.
+func labToWatch(env *cmdutil.Env) (*lab.Lab, error) {
+	if env.IsSet("node") {
+		return nil, nil
+	}
+	if env.Origin("dir") != cmdutil.FromCommandLine {
+		if env.FirstLabNode("data-dir", "network", "network-file", "rpc") == "" {
+			return nil, nil
+		}
+		node, err := env.Dial()
+		if err == nil {
+			err = node.Call(env.Context(), "getblockcount", nil)
+		}
+		if !errors.Is(err, rpc.ErrNoNode) {
+			return nil, nil
+		}
+	}
+	running, err := env.OpenLab()
+	if err != nil {
+		return nil, err
+	}
+	return running, env.DefaultToLab()
+}
+
+// watchNode shows the live screen of a node. If the node does not answer the first query, it returns an error instead.
+func watchNode(env *cmdutil.Env, s *screen, w *watcher) error {
+	s.source = &nodeSource{observer: newObserver(w.ids), dial: w.dial, dismiss: w.dismiss, link: func() string { return pageLink(env) }}
 	var down func()
-	s.updates, down = cmdutil.WaitForEvents(env.Context(), source.dial)
+	s.updates, down = cmdutil.WaitForEvents(env.Context(), w.dial)
 	defer down()
-	first, err := source.next(env.Context(), nil)
+	first, err := s.source.next(env.Context(), chain.Hash{})
 	if err != nil {
 		return s.until.exitError(err)
 	}
 	s.setSceneAndLogChanges(first)
 	return live(env.Context(), s)
+}
+
+// pageLink returns the link to the page of the node that the flags select, or "" if it is unknown.
+func pageLink(env *cmdutil.Env) string {
+	dir, err := env.DataDir()
+	if err != nil {
+		return ""
+	}
+	addr, err := env.NodeAddress(dir)
+	if err != nil {
+		return ""
+	}
+	link, _ := rpc.PageLink(addr, env.Auth(dir))
+	return link
 }
 
 // watcher polls a node, and reports each change as text or JSON.

@@ -19,6 +19,7 @@ function toHtml(screen: string): string {
     const end = part.indexOf('m')
     for (const code of part.slice(0, end).split(';').map(Number)) {
       if (code === 0) style = {}
+      else if (code === 22) style = { color: style.color ?? 'inherit' }
       else if (code === 1) style['font-weight'] = 'bold'
       else if (code === 2) style.opacity = '0.6'
       else if (code === 7) style.background = '#4a525c'
@@ -34,18 +35,18 @@ function toHtml(screen: string): string {
 export async function recordTerminal(browser: Browser, folder: string, docs: string): Promise<void> {
   const lab = new Lab(join(folder, 'three'))
   const tmux = (...args: string[]) => run('tmux', '-u', '-f', '/dev/null', '-S', join(folder, 'tmux'), ...args)
-  await tmux('new-session', '-d', '-x', '100', '-y', '20', cairnPath, 'lab', 'up', '--dir', lab.dir)
+  await tmux('new-session', '-d', '-x', '92', '-y', '27', cairnPath, 'lab', 'up', '--dir', lab.dir)
   try {
     for (let seconds = 0; !(await tmux('capture-pane', '-p')).includes('q quit'); seconds++) {
       assert.ok(seconds < 120, 'the lab has not started')
       await sleep(1000)
     }
-    await Promise.all([lab.reach('node1', 4), lab.reach('node3', 4)])
-    await lab.run('cut', 'node3')
-    await lab.spendTwice('node3')
-    await lab.grow(2, 'node1', 'node3')
+    await lab.grow(6, 'node1')
+    await tmux('send-keys', 'd')
+    await lab.grow(3, 'node1', 'node3')
+    await tmux('send-keys', 'Down') // the payment on the larger side
     await sleep(1500) // the screen shows the last block after its next poll
-    const screen = (await tmux('capture-pane', '-p', '-e')).replace(lab.dir, '~/.cairn/lab') // as `make run` has it
+    const screen = await tmux('capture-pane', '-p', '-e')
     const page = await open(browser, { deviceScaleFactor: 1.5 })
     await page.setContent(toHtml(screen))
     await page.locator('pre').screenshot({ path: join(docs, 'terminal.png') })

@@ -256,6 +256,7 @@ export interface LabNetworkNode {
   name: string
   peer: string
   power: number
+  hashrate?: number
 }
 
 export interface LabPlanned {

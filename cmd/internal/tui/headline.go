@@ -1,0 +1,258 @@
+package tui
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+	"unicode"
+	"unicode/utf8"
+
+	"cairn/internal/english"
+	"cairn/rpc"
+)
+
+// headline says what is happening. The page has the same sentences, in web/src/text; both must pass the cases in
+// testdata/headlines.json.
+type headline struct {
+	Text, Detail string
+	Tone         style
+}
+
+const (
+	reorgLifetime = 45 * time.Second // how long a reorganisation stays in the headline
+	mostNamed     = 4                // a sentence counts more nodes than this, instead of naming them
+)
+
+// narrate returns the headline of a scene that is otherwise complete.
+func narrate(s *scene, t *timeline) headline {
+	if f := s.Status.Finality; f != nil && f.Rival != nil {
+		return headline{capitalise(rpc.Clean(f.Stall)) + ".", "No node gives up a final block. Only people can repair this split.", badStyle}
+	}
+	if len(s.Sides) > 1 {
+		return narrateCut(s, t)
+	}
+	if s.Sides == nil && slices.ContainsFunc(s.Nodes, func(n sceneNode) bool { return n.Silent && n.Tip != nil }) {
+		return narrateSilence(s, t)
+	}
+	tips := narrateTips(s, t)
+	if h, recent := narrateReorg(s, tips); recent {
+		return h
+	}
+	return tips
+}
+
+// narrateCut describes a lab's partition: the length of each side's branch, or a coin that is spent on both sides.
+func narrateCut(s *scene, t *timeline) headline {
+	for _, tx := range s.Txs {
+		rivalHolds := slices.ContainsFunc(s.Txs, func(o sceneTx) bool { return slices.Contains(tx.Rivals, o.ID) && o.isConfirmedSomewhere() })
+		from, _ := tx.parties()
+		if rivalHolds && tx.isConfirmedSomewhere() {
+			return headline{
+				fmt.Sprintf("The network is split, and %s coin is spent on both sides.", possessive(from)),
+				"Neither side hears the other, so each believes its own payment.", badStyle,
+			}
+		}
+	}
+	root, built := branchLengths(s, t, s.Sides)
+	switch {
+	case len(s.Sides) > 2:
+		return headline{fmt.Sprintf("The network is in %d parts.", len(s.Sides)), "None hears the others. " + sharedBlocks(root), badStyle}
+	case slices.Max(built) == 0:
+		return headline{"The network is cut in two.", "Neither side hears the other. Each goes on alone with its next block.", badStyle}
+	}
+	return headline{
+		fmt.Sprintf("The network is split: %s on one side, %d on the other.", blocks(built[0]), built[1]),
+		sharedBlocks(root) + " Payments on one side are unknown on the other.", badStyle,
+	}
+}
+
+// branchLengths returns the last block that the highest tips of some groups of nodes share, and the number of blocks
+// that each group has added to it. If that block is unknown, root is nil, and the numbers are 0.
+func branchLengths(s *scene, t *timeline, groups [][]int) (root *block, built []uint64) {
+	root = s.tip()
+	for _, g := range groups {
+		if slices.Contains(g, s.Viewpoint) {
+			root = s.highestTip(g)
+		}
+	}
+	for _, g := range groups {
+		if top := s.highestTip(g); top != nil {
+			root = t.forkPoint(root, top)
+		}
+	}
+	built = make([]uint64, len(groups))
+	for i, g := range groups {
+		if top := s.highestTip(g); top != nil && root != nil {
+			built[i] = top.Height - root.Height
+		}
+	}
+	return root, built
+}
+
+// narrateSilence describes a network in which some peers have fallen silent. The smaller group is called cut off.
+func narrateSilence(s *scene, t *timeline) headline {
+	heard := s.nodesWhere(func(n *sceneNode) bool { return !n.Silent })
+	silent := s.nodesWhere(func(n *sceneNode) bool { return n.Silent && n.Tip != nil })
+	root, built := branchLengths(s, t, [][]int{heard, silent})
+	few, state := silent, []string{"seems", "seem"}
+	if len(heard) < len(silent) {
+		few = heard
+	}
+	if slices.ContainsFunc(silent, func(i int) bool { return t.tipAt(s.Nodes[i].Key, s.At) == nil }) {
+		state = []string{"is", "are"}
+	}
+	lastHeard := verb(silent, "was", "were") + " last heard at block " + formatHeight(s.highestTip(silent).Height) + "."
+	about, others := lastHeard, ""
+	if root != nil {
+		count := "no block"
+		if built[0] > 0 {
+			count = blocks(built[0])
+		}
+		since := " since block " + formatHeight(root.Height) + "."
+		others = s.listNodes(heard, mostNamed) + " " + verb(heard, "has", "have") + " built " + count + since
+		if len(heard) < len(silent) {
+			about, others = verb(heard, "has", "have")+" built "+count+" alone"+since, s.listNodes(silent, mostNamed)+" "+lastHeard
+		}
+	} else if len(heard) < len(silent) {
+		about = verb(heard, "is", "are") + " at block " + formatHeight(s.highestTip(heard).Height) + "."
+	}
+	text := fmt.Sprintf("%s %s cut off. %s %s", s.listNodes(few, mostNamed), verb(few, state[0], state[1]), verb(few, "It", "They"), about)
+	return headline{text, others, badStyle}
+}
+
+// narrateTips says whether the tips of the nodes that answer are on one branch.
+func narrateTips(s *scene, t *timeline) headline {
+	heard, height := s.nodesWhere(func(n *sceneNode) bool { return !n.Silent }), formatHeight(s.tip().Height)
+	note := ""
+	if silent := s.nodesWhere(func(n *sceneNode) bool { return n.Silent }); len(silent) > 0 && s.Sides == nil {
+		note = fmt.Sprintf("Nothing was heard of %s yet.", s.listNodes(silent, mostNamed))
+	} else if len(silent) > 0 {
+		note = s.listNodes(silent, mostNamed) + " " + verb(silent, "does", "do") + " not answer."
+	}
+	var groups [][]int
+	for i := range s.Branches {
+		if g := s.nodesWhere(func(n *sceneNode) bool { return !n.Silent && n.Branch == i }); len(g) > 0 {
+			groups = append(groups, g)
+		}
+	}
+	switch {
+	case s.Sides == nil && s.Status.Headers > s.tip().Height+maxLag:
+		return headline{fmt.Sprintf("This node is catching up: it has block %s of %s.", height, formatHeight(s.Status.Headers)), note, warnStyle}
+	case len(s.Nodes) == 1:
+		return headline{fmt.Sprintf("This node stands at block %s, alone.", height), "With no peer there is nobody to agree with.", strongStyle}
+	case len(heard) == 1:
+		return headline{fmt.Sprintf("Only %s is heard of, at block %s.", s.Nodes[heard[0]].Name, height), note, strongStyle}
+	case len(groups) > 1:
+		return narrateFork(s, t, groups, note)
+	}
+	top, low := s.highestTip(heard).Height, s.tip().Height
+	for _, i := range heard {
+		low = min(low, s.Nodes[i].Tip.Height)
+	}
+	if len(heard) < len(s.Nodes) {
+		return headline{fmt.Sprintf("%d nodes of %d agree up to block %s.", len(heard), len(s.Nodes), formatHeight(low)), note, strongStyle}
+	}
+	if top > low {
+		reached := s.nodesWhere(func(n *sceneNode) bool { return n.Tip.Height == top })
+		note = fmt.Sprintf("Block %s has reached %d of %d.", formatHeight(top), len(reached), len(heard))
+	}
+	return headline{fmt.Sprintf("All %d nodes agree up to block %s.", len(heard), formatHeight(low)), note, goodStyle}
+}
+
+// narrateFork describes groups of nodes on different branches.
+func narrateFork(s *scene, t *timeline, groups [][]int, note string) headline {
+	slices.SortStableFunc(groups, func(a, b []int) int {
+		return cmp.Or(len(b)-len(a), cmp.Compare(s.highestTip(b).Height, s.highestTip(a).Height))
+	})
+	root, built := branchLengths(s, t, groups)
+	var parts []string
+	for i, g := range groups[:min(len(groups), 3)] {
+		part := verb(g, "follows", "follow") + " a branch of " + blocks(built[i])
+		if root == nil {
+			part = verb(g, "is", "are") + " at block " + formatHeight(s.highestTip(g).Height)
+		}
+		parts = append(parts, s.listNodes(g, mostNamed)+" "+part)
+	}
+	switch {
+	case root == nil:
+		return headline{english.List(parts) + ".", "It is not known yet whether they follow one branch.", warnStyle}
+	case slices.Max(built) <= 1:
+		text := fmt.Sprintf("Two blocks stand at height %s. The next block decides.", formatHeight(root.Height+1))
+		return headline{text, cmp.Or(note, sharedBlocks(root)), warnStyle}
+	case s.Sides == nil:
+		return headline{"The network is split: " + english.List(parts) + ".", strings.TrimSpace(sharedBlocks(root) + " " + note), badStyle}
+	}
+	highest := slices.Index(built, slices.Max(built))
+	few := slices.Concat(slices.Concat(groups[:highest], groups[highest+1:])...)
+	if 2*len(few) > len(s.Nodes) {
+		few = groups[highest]
+	}
+	slices.Sort(few)
+	text := s.listNodes(few, mostNamed) + " " + verb(few, "follows", "follow") + " another branch than the others."
+	return headline{text, sharedBlocks(root), warnStyle}
+}
+
+// narrateReorg describes the deepest recent reorganisation, unless it is routine: one block, and no payment undone.
+func narrateReorg(s *scene, tips headline) (h headline, recent bool) {
+	if len(s.Reorgs) == 0 {
+		return h, false
+	}
+	r := slices.MaxFunc(s.Reorgs, func(a, b reorg) int { return cmp.Or(cmp.Compare(a.Undone, b.Undone), a.At.Compare(b.At)) })
+	lost := slices.IndexFunc(s.Txs, func(tx sceneTx) bool { return slices.Contains(tx.UndoneOn, r.Nodes[0]) })
+	if r.Undone < 2 && lost < 0 {
+		return h, false
+	}
+	winner := "more work"
+	if r.Applied <= r.Undone && s.Nodes[r.Nodes[0]].IsFinal(r.Root.Height+1) {
+		winner = "the final block"
+	}
+	h.Text = fmt.Sprintf("The branch with %s won, %d blocks to %d.", winner, r.Applied, r.Undone)
+	if lost >= 0 {
+		h.Text += " " + s.Txs[lost].undoneSentence()
+	}
+	h.Detail = fmt.Sprintf("%s gave up %s. %s", s.listNodes(r.Nodes, 3), blocks(r.Undone), tips.Text)
+	h.Tone = strongStyle
+	return h, true
+}
+
+func (tx *sceneTx) undoneSentence() string {
+	switch from, to := tx.parties(); from {
+	case "":
+		return fmt.Sprintf("The payment %s is undone.", tx.route())
+	case rpc.OwnLabel:
+		return fmt.Sprintf("Your payment to %s is undone.", to)
+	default:
+		return fmt.Sprintf("%s payment to %s is undone.", possessive(from), to)
+	}
+}
+
+func possessive(name string) string {
+	if name == rpc.OwnLabel {
+		return "your"
+	}
+	return cmp.Or(name, "somebody") + "’s"
+}
+
+func sharedBlocks(root *block) string {
+	if root == nil {
+		return ""
+	}
+	return fmt.Sprintf("They share the blocks up to %s.", formatHeight(root.Height))
+}
+
+func blocks(n uint64) string { return english.Plural(n, "block", "blocks") }
+
+// verb returns the form of a word that suits the number of nodes.
+func verb(nodes []int, one, many string) string {
+	if len(nodes) == 1 {
+		return one
+	}
+	return many
+}
+
+func capitalise(s string) string {
+	first, size := utf8.DecodeRuneInString(s)
+	return string(unicode.ToUpper(first))[:min(size, len(s))] + s[size:]
+}

@@ -1,0 +1,85 @@
+package tui
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"cairn/chain"
+	"cairn/cmd/internal/cmdtest"
+	"cairn/rpc"
+)
+
+func TestPaymentListReplacesOnlySettledPayments(t *testing.T) {
+	w := story(t, false, 2, calm)
+	for i := range maxShown {
+		w.pay(fmt.Sprint("waits", i), "ann", "ben", fmt.Sprint(i), 1, 0)
+	}
+	if s := w.poll(); len(s.Txs) != maxShown || s.tx(cmdtest.ID("early")) != nil {
+		t.Errorf("%d payments, or the settled one is still shown", len(s.Txs))
+	}
+	w.pay("late", "ann", "ben", "late", 1, 0)
+	if w.poll().tx(cmdtest.ID("late")) != nil {
+		t.Error("it replaced a payment that is not settled")
+	}
+	w.mine(6, "waits3", 0, 1)
+	w.poll()
+	if s := w.poll(); s.Txs[0].ID != cmdtest.ID("late") || s.tx(cmdtest.ID("waits3")) != nil {
+		t.Errorf("the first payment is %v", s.Txs[0].ID)
+	}
+}
+
+func TestPaymentListShowsOnlyNamedPayments(t *testing.T) {
+	for _, isLab := range []bool{true, false} {
+		w := story(t, isLab, 3, split)
+		named := newPaymentList([]chain.Hash{cmdtest.ID("unseen"), cmdtest.ID("near")})
+		switch source := w.source.(type) {
+		case *labSource:
+			source.payments, source.timeline = named, newTimeline()
+		case *nodeSource:
+			source.payments, source.timeline = named, newTimeline()
+		}
+		w.polled = nil
+		w.poll()
+		if s := w.poll(); len(s.Txs) != 2 || s.Txs[0].Tx != nil || s.Txs[1].Cells[2].Depth.N != -1 {
+			t.Errorf("%+v", s.Txs)
+		}
+		if text := w.screen(80, 24).text(); !strings.Contains(text, "the node does not know it") {
+			t.Error(text)
+		}
+	}
+}
+
+func TestPaymentListOmitsProbes(t *testing.T) {
+	w := story(t, true, 2, calm)
+	w.pay("probe", "node1", "node1", "probe", 1, 0, 1)
+	if s := w.poll(); len(s.Txs) != 1 {
+		t.Errorf("%+v", s.Txs)
+	}
+}
+
+func TestPaymentListIsBoundedUnderFlood(t *testing.T) {
+	l := newPaymentList(nil)
+	for round := range 500 {
+		u := &rpc.Timeline{}
+		for i := range 50 {
+			u.Txs = append(u.Txs, rpc.TimelineTx{ID: cmdtest.ID(fmt.Sprint(round, " ", i))})
+		}
+		l.addArrivals("node1", u, time.UnixMilli(0))
+		l.admit()
+	}
+	if len(l.followed) != maxShown || len(l.byID) > 2*keptArrivals+maxShown {
+		t.Errorf("%d followed, %d remembered", len(l.followed), len(l.byID))
+	}
+}
+
+func TestFormatAmountOmitsOnlyZeros(t *testing.T) {
+	for amount, want := range map[rpc.Amount]string{
+		0: "0 CRN", 1: "0.00000001 CRN", 250_000_000: "2.5 CRN", 100 * 1e8: "100 CRN", 1_234_000 * 1e8: "1,234,000 CRN",
+	} {
+		if got := formatAmount(amount); got != want {
+			t.Errorf("%q, want %q", got, want)
+		}
+	}
+}

@@ -1,0 +1,234 @@
+package tui
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/query"
+	"cairn/converge"
+	"cairn/internal/verdict"
+)
+
+const (
+	excludedGlyph = "×"
+
+	cellWidth    = len("node1 node2")
+	verdictWidth = len("x risk <0.001 %")
+	// the same in a narrow table, whose verdicts omit the risk
+	narrowCell    = len("x excluded")
+	narrowVerdict = len("ruled out")
+)
+
+// column is a column of depths in the table of payments.
+type column struct {
+	nodes []int // the nodes that share it
+	side  int
+}
+
+// columnOrder returns the nodes side by side.
+func (s *scene) columnOrder() []int {
+	if s.Sides != nil {
+		return slices.Concat(s.Sides...)
+	}
+	return s.nodesWhere(func(*sceneNode) bool { return true })
+}
+
+// depthColumns returns a column for each node. If these do not fit, nodes that agree share a column.
+func (s *scene) depthColumns(room int) (list []column) {
+	type group struct {
+		side, branch int
+		silent       bool
+	}
+	places := map[group]int{}
+	for _, i := range s.columnOrder() {
+		n := &s.Nodes[i]
+		g := group{max(0, slices.IndexFunc(s.Sides, func(side []int) bool { return slices.Contains(side, i) })), s.lastingBranch(n), n.Silent}
+		if at, shared := places[g]; shared && len(s.Nodes) > room {
+			list[at].nodes = append(list[at].nodes, i)
+			continue
+		}
+		places[g], list = len(list), append(list, column{[]int{i}, g.side})
+	}
+	return list
+}
+
+// lastingBranch returns the index of a node's branch. It ignores a tie between two blocks, which the next one decides.
+func (s *scene) lastingBranch(n *sceneNode) int {
+	if b := &s.Branches[n.Branch]; b.Root != nil && max(b.Tip.Height, s.Branches[b.On].Tip.Height) <= b.Root.Height+1 {
+		return b.On
+	}
+	return n.Branch
+}
+
+// table is the layout of the table of payments.
+type table struct {
+	route, amount, cell int // widths
+	columns             []column
+	hidden              int // number of nodes in the columns that do not fit
+	narrow              bool
+}
+
+// layOutTable returns a narrow table only if that shows more columns.
+func (s *screen) layOutTable(width int) table {
+	wide, narrow := s.fitColumns(width, cellWidth, verdictWidth), s.fitColumns(width, narrowCell, narrowVerdict)
+	narrow.narrow = true
+	if wide.hidden > 0 && len(narrow.columns) > len(wide.columns) {
+		return narrow
+	}
+	return wide
+}
+
+func (s *screen) fitColumns(width, cell, verdict int) table {
+	t := table{route: len("PAYMENTS")}
+	for i := range s.now.Txs {
+		t.route, t.amount = max(t.route, columns(s.now.Txs[i].route())), max(t.amount, columns(s.now.Txs[i].amount()))
+	}
+	const spaces = 5
+	free := width - spaces - t.amount - verdict - min(max(0, len(s.now.Sides)-1), 4) // less the dotted lines
+	t.route = min(t.route, max(len("PAYMENTS"), free-cell-1))
+	free -= t.route
+	room := max(1, free/(cell+1))
+	all := s.now.depthColumns(room)
+	from := max(0, min(s.column, len(all)-room))
+	t.columns = all[from:min(len(all), from+room)]
+	t.cell, t.hidden = max(cell, min(cell+5, free/len(t.columns)-1)), len(s.now.Nodes)
+	for _, c := range t.columns {
+		t.hidden -= len(c.nodes)
+	}
+	return t
+}
+
+// row joins the parts of a row. A dotted line separates the sides of a cut.
+func (t *table) row(start string, cellOf func(column) string, end string) string {
+	var b strings.Builder
+	b.WriteString(start + " ")
+	for i, c := range t.columns {
+		if i > 0 && c.side != t.columns[i-1].side {
+			b.WriteString(badStyle.paint("┊"))
+		}
+		b.WriteString(" " + left(cellOf(c), t.cell))
+	}
+	return b.String() + " " + end
+}
+
+// paymentLines returns the table of payments, with a bar for the depth on each node.
+func (s *screen) paymentLines(width int) []string {
+	if len(s.now.Txs) == 0 {
+		how := "pay with `cairn send`"
+		if s.lab != nil {
+			how = "press p to pay"
+		}
+		return []string{heading("PAYMENTS", false) + faintStyle.paint("  none yet: "+how)}
+	}
+	t := s.layOutTable(width)
+	last := strongStyle.paint("VERDICT")
+	if t.hidden > 0 {
+		last = faintStyle.paint(fmt.Sprintf("→ %d more", t.hidden))
+	}
+	names := func(c column) string { return strongStyle.paint(s.now.label(c.nodes, t.cell)) }
+	lines := []string{t.row(left(heading("PAYMENTS", false), 1+t.route+2+t.amount), names, last)}
+	for i := range s.now.Txs {
+		tx := &s.now.Txs[i]
+		start := pointer(i == s.cursor) + left(tx.route(), t.route) + "  " + right(tx.amount(), t.amount)
+		if tx.Tx == nil {
+			lines = append(lines, start+warnStyle.paint("  the node does not know it: check the id and the network"))
+			continue
+		}
+		lines = append(lines, t.row(start, func(c column) string { return tx.least(c.nodes).bar(t.cell) }, s.now.verdictCell(tx, t.narrow)))
+	}
+	return lines
+}
+
+// least returns the cell of the node on which the payment is least deep.
+func (tx *sceneTx) least(nodes []int) cell {
+	c := tx.Cells[nodes[0]]
+	for _, i := range nodes[1:] {
+		o := tx.Cells[i]
+		if !o.Depth.Known || c.Depth.Known && o.Depth.N < c.Depth.N {
+			c.Row = o.Row
+		}
+		c.Final, c.Unseen = c.Final && o.Final, c.Unseen && o.Unseen
+	}
+	return c
+}
+
+// bar draws a depth as a bar that is full at the usual depth. An outdated depth is in parentheses. The bar makes way
+// for a long number.
+func (c cell) bar(width int) string {
+	number := c.Depth.String()
+	if !c.Fresh {
+		number = "(" + number + ")"
+	}
+	length := max(0, min(verdict.UsualDepth, width-1-len(number)))
+	filled := int(max(0, min(c.Depth.N, int64(length))))
+	full, empty := strings.Repeat("■", filled), strings.Repeat("·", length-filled)
+	switch {
+	case !c.Depth.Known:
+		return faintStyle.paint("? unknown")
+	case c.Depth.N == converge.Off && !c.Fresh:
+		return faintStyle.paint("(excluded)")
+	case c.Depth.N == converge.Off:
+		return badStyle.paint(excludedGlyph + " excluded")
+	case !c.Fresh:
+		return faintStyle.paint(full + empty + " " + number)
+	case c.Unseen:
+		return faintStyle.paint("not seen")
+	case c.Final:
+		return goodStyle.paint(strings.ReplaceAll(fitting("✓ final, "+number, width+1), ",", ""))
+	case empty == "":
+		return goodStyle.paint(full) + " " + number
+	}
+	return fairStyle.paint(full) + faintStyle.paint(empty) + " " + number
+}
+
+// verdictCell returns the verdict in a few words, with the risk if it is known.
+func (s *scene) verdictCell(tx *sceneTx, narrow bool) string {
+	v, own := tx.Verdict, tx.Cells[s.Viewpoint].Depth
+	switch {
+	case narrow:
+		return map[string]style{verdict.Final: goodStyle, verdict.Confirmed: goodStyle, verdict.RuledOut: badStyle}[v.Outcome].paint(v.Outcome)
+	case v.Outcome == verdict.Final:
+		return goodStyle.paint("✓ final")
+	case v.Outcome == verdict.RuledOut:
+		return badStyle.paint(excludedGlyph + " ruled out")
+	case v.Risk != nil && v.Outcome == verdict.Confirmed:
+		return goodStyle.paint("✓ risk " + query.FormatRisk(v, own, query.UsualShare))
+	case v.Risk != nil:
+		return "  risk " + query.FormatRisk(v, own, query.UsualShare)
+	case v.Outcome == verdict.Confirmed:
+		return warnStyle.paint("✓ risk " + query.UnknownRisk)
+	}
+	return warnStyle.paint("  " + cmp.Or(cmdutil.Unless(tx.Reason == "" || own.N != 0, tx.State), verdict.NotYet))
+}
+
+func pointer(is bool) string {
+	if is {
+		return strongStyle.paint("›")
+	}
+	return " "
+}
+
+// nodeLines returns the table of nodes and their tips.
+func (s *screen) nodeLines(width int) []string {
+	const height, tip, word = 8, 10, 14
+	name := len("NODES")
+	for _, n := range s.now.Nodes {
+		name = max(name, columns(n.Name))
+	}
+	lines := []string{left(heading("NODES", s.focus == nodesPanel), 1+name) + faintStyle.paint(right("height", height)+"  tip")}
+	for i := range s.now.Nodes {
+		n := &s.now.Nodes[i]
+		at, id := "?", "?"
+		if n.Tip != nil {
+			at, id = fmt.Sprint(n.Tip.Height), cmdutil.Short(n.Tip.ID)
+		}
+		position, tone := s.now.position(n)
+		line := pointer(i == s.node && (s.lab != nil || s.focus == nodesPanel)) + left(n.Name, name) + right(at, height) + "  " +
+			left(id, tip) + " " + tone.paint(left(position, word))
+		lines = append(lines, line+faintStyle.paint(fitting(n.Note, width-columns(line))))
+	}
+	return lines
+}

@@ -1,0 +1,217 @@
+package tui
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"sort"
+	"time"
+
+	"cairn/chain"
+	"cairn/rpc"
+)
+
+// Limits of the timeline. They bound the memory of a screen that stays open for days.
+const (
+	keptBlocks = 1 << 15
+	keptMoves  = 1 << 13 // for each node
+	meanOver   = 20      // maximum number of intervals over which the average block interval is computed
+
+	clockTolerance = 500 * time.Millisecond // smaller differences between a node's clock and ours are ignored
+)
+
+// block is a block on any branch. It never changes, so scenes can share it with the timeline.
+type block = rpc.TimelineBlock
+
+// move records that a node changed its tip. The tip is nil while it is unknown.
+type move struct {
+	at  time.Time
+	tip *block
+}
+
+// timeline merges the results of gettimeline from one or more nodes. Its times are those of this machine's clock.
+type timeline struct {
+	blocks map[chain.Hash]*block
+	order  []*block          // the same blocks, in the order of their arrival
+	moves  map[string][]move // by the key of the node, oldest first
+	feeds  map[string]*feed  // by the key of the queried node
+}
+
+// feed is the state of the calls of gettimeline to one node.
+type feed struct {
+	cursor  string
+	numbers map[int64]*block // the node refers to blocks by number
+	tip     *block           // the node's own tip
+}
+
+func newTimeline() *timeline {
+	return &timeline{blocks: map[chain.Hash]*block{}, moves: map[string][]move{}, feeds: map[string]*feed{}}
+}
+
+func (t *timeline) feedOf(key string) *feed {
+	if t.feeds[key] == nil {
+		t.feeds[key] = &feed{numbers: map[int64]*block{}}
+	}
+	return t.feeds[key]
+}
+
+// clockOf returns a function that converts the times in a node's answer, which arrived now, to this machine's clock.
+func clockOf(u *rpc.Timeline, now time.Time) func(int64) time.Time {
+	ahead := time.UnixMilli(u.Now).Sub(now)
+	if ahead.Abs() < clockTolerance {
+		ahead = 0
+	}
+	return func(ms int64) time.Time { return time.UnixMilli(ms).Add(-ahead) }
+}
+
+// add merges a node's answer. If hearsay is true, it also records what the node has heard of its peers' tips.
+func (t *timeline) add(key string, u *rpc.Timeline, now time.Time, hearsay bool) {
+	f, local := t.feedOf(key), clockOf(u, now)
+	f.cursor = u.Cursor
+	if u.Whole {
+		clear(f.numbers)
+	}
+	for i := range u.Blocks {
+		number := int64(u.First) + int64(i)
+		f.numbers[number] = t.addBlock(u.Blocks[i])
+		delete(f.numbers, number-keptMoves)
+	}
+	for _, m := range u.Moves {
+		at, tip := local(m[0]), f.numbers[m[2]]
+		switch {
+		case m[1] == 0:
+			f.tip = tip
+			t.setTip(key, at, tip)
+		case hearsay && m[1] > 0 && m[1] < int64(len(u.Nodes)):
+			t.setTip(rpc.Clean(u.Nodes[m[1]].ID), at, tip)
+		}
+	}
+	t.setTip(key, now, f.tip) // the node may have been silent until now
+}
+
+func (t *timeline) addBlock(b block) *block {
+	if t.blocks[b.ID] == nil {
+		t.blocks[b.ID], t.order = &b, append(t.order, &b)
+	}
+	if len(t.order) > keptBlocks {
+		delete(t.blocks, t.order[0].ID)
+		t.order = t.order[1:]
+	}
+	return cmp.Or(t.blocks[b.ID], &b)
+}
+
+// setTip records a node's tip. It ignores moves before the last one, which a restarted node reports again.
+func (t *timeline) setTip(key string, at time.Time, tip *block) {
+	list := t.moves[key]
+	if n := len(list); n > 0 && (list[n-1].tip == tip || at.Before(list[n-1].at)) {
+		return
+	}
+	t.moves[key] = append(list[max(0, len(list)-keptMoves):], move{at, tip})
+}
+
+// keepOnly forgets the tips of all other nodes, unless they have moved recently and may thus be about to count.
+func (t *timeline) keepOnly(nodes []sceneNode, now time.Time) {
+	maps.DeleteFunc(t.moves, func(key string, list []move) bool {
+		return now.Sub(list[len(list)-1].at) > time.Hour && !slices.ContainsFunc(nodes, func(n sceneNode) bool { return n.Key == key })
+	})
+}
+
+// movesSince returns a node's moves from the given time on, preceded by the one that was in force then.
+func (t *timeline) movesSince(key string, since time.Time) []move {
+	list := t.moves[key]
+	after := sort.Search(len(list), func(i int) bool { return list[i].at.After(since) })
+	return list[max(0, after-1):]
+}
+
+// tipAt returns a node's tip at a time, or nil if it is unknown.
+func (t *timeline) tipAt(key string, at time.Time) *block {
+	if list := t.movesSince(key, at); len(list) > 0 && !list[0].at.After(at) {
+		return list[0].tip
+	}
+	return nil
+}
+
+// parent returns nil if the timeline lacks the block's parent.
+func (t *timeline) parent(b *block) *block {
+	if p := t.blocks[b.Prev]; p != nil && p.Height < b.Height {
+		return p
+	}
+	return nil
+}
+
+// forkPoint returns the last common block of two branches, or nil if the timeline lacks a block on the way to it.
+func (t *timeline) forkPoint(a, b *block) *block {
+	for a != nil && b != nil && a.ID != b.ID {
+		if a.Height >= b.Height {
+			a = t.parent(a)
+		} else {
+			b = t.parent(b)
+		}
+	}
+	if b == nil {
+		return nil
+	}
+	return a
+}
+
+// Header implements converge.Tree, for the depths of blocks.
+func (t *timeline) Header(id chain.Hash) (parent chain.Hash, height uint64, complete, ok bool) {
+	if b := t.blocks[id]; b != nil {
+		return b.Prev, b.Height, false, true
+	}
+	return parent, 0, false, false
+}
+
+// Ancestor implements converge.Tree.
+func (t *timeline) Ancestor(tip chain.Hash, height uint64) (chain.Hash, bool) {
+	b := t.blocks[tip]
+	for b != nil && b.Height > height {
+		b = t.parent(b)
+	}
+	if b == nil {
+		return chain.Hash{}, false
+	}
+	return b.ID, true
+}
+
+// meanInterval returns the average time between the latest blocks of a branch, or 0 if it has fewer than two. It
+// excludes the genesis block, which can be much older than the next one.
+func (t *timeline) meanInterval(tip *block) time.Duration {
+	first, n := tip, 0
+	for p := t.parent(tip); p != nil && p.Height > 0 && n < meanOver; p = t.parent(p) {
+		first = p
+		n++
+	}
+	return time.Duration(max(0, int64(tip.Time)-int64(first.Time))) * time.Second / time.Duration(max(n, 1))
+}
+
+// reorg is a reorganisation of one or more nodes that gave up the same blocks.
+type reorg struct {
+	At              time.Time
+	Nodes           []int // indexes in scene.Nodes
+	From, Root, To  *block
+	Undone, Applied uint64
+}
+
+// reorgsSince returns the nodes' reorganisations after a time.
+func (t *timeline) reorgsSince(nodes []sceneNode, since time.Time) (list []reorg) {
+	for i, n := range nodes {
+		var from *block
+		for _, m := range t.movesSince(n.Key, since) {
+			if root := t.forkPoint(from, m.tip); root != nil && root != from && root != m.tip {
+				list = mergeReorg(list, reorg{m.at, []int{i}, from, root, m.tip, from.Height - root.Height, m.tip.Height - root.Height})
+			}
+			from = cmp.Or(m.tip, from)
+		}
+	}
+	return list
+}
+
+func mergeReorg(list []reorg, r reorg) []reorg {
+	i := slices.IndexFunc(list, func(o reorg) bool { return o.From == r.From && o.Root == r.Root })
+	if i < 0 {
+		return append(list, r)
+	}
+	list[i].Nodes = append(list[i].Nodes, r.Nodes...)
+	return list
+}
