@@ -16,7 +16,7 @@ func (n *Node) Answer(now chain.Time, from Peer, q Request) (Answer, error) {
 	switch q.Want {
 	case WantHello:
 		a.Hello = n.OurHello(now)
-		if p := n.fetch.peers[from]; p != nil && p.connected && q.Hello.Time != 0 {
+		if p := n.fetch.findPeer(from); p != nil && p.connected && q.Hello.Time != 0 {
 			n.recordClockOffset(now, p, q.Hello.Time) // the peer may have adjusted its clock since the handshake
 			p.delay.reset(now, q.Hello)
 		}
@@ -59,7 +59,7 @@ func (n *Node) cachedMempoolIDs(now chain.Time) []chain.Hash {
 // It returns the announcement of the first such block, or nil if there is none.
 func (n *Node) findPartialBlock(ids []chain.Hash) *chain.Announcement {
 	for _, id := range ids {
-		if part := n.fetch.partial[id]; part != nil {
+		if part := n.fetch.partialBlock(id); part != nil {
 			return part.a.Announcement()
 		}
 	}

@@ -40,7 +40,7 @@ func (n *Node) AsideBytes() (orphans, bytes int) { return len(n.orphans.list), n
 func (n *Node) HalfFilled() int { return len(n.fetch.partial) }
 
 // Loose returns the number of transactions that spend an unknown coin.
-func (n *Node) Loose() int { return len(n.orphanTxs) }
+func (n *Node) Loose() int { return len(n.waiting.orphans) }
 
 // Run returns the number of bodies per request.
 func (n *Node) Run() int { return n.fetch.bodiesPerRequest() }

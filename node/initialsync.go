@@ -41,6 +41,6 @@ func (n *Node) updateInitialSync(now chain.Time) {
 // Until its headers arrive, the node cannot determine how far it is behind.
 func (n *Node) awaitsHeaders() bool {
 	return slices.ContainsFunc(n.fetch.peersByName(), func(p *peer) bool {
-		return n.peerClaimsMoreWork(p) && n.tree.m[p.tip] == nil
+		return p.claimsMoreWork(n.tip) && n.tree.m[p.tip] == nil
 	})
 }

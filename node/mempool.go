@@ -17,11 +17,11 @@ func (n *Node) Tx(now chain.Time, from Peer, tx chain.CheckedTx) (Outcome, error
 	}
 	err := n.addToMempool(now, from, tx, &out)
 	if err == nil {
-		err = n.admitOrphanTxs(now, map[chain.Hash]bool{tx.ID(): true}, &out)
+		err = n.waiting.admitOrphanTxs(now, map[chain.Hash]bool{tx.ID(): true}, &out)
 		return out, err
 	}
 	if chain.KindOf(err) == chain.MissingCoin && from != Self { // only orphans from peers are kept; our own users get an error instead
-		n.keepOrphanTx(from, tx)
+		n.waiting.keepOrphanTx(from, tx)
 	}
 	err = out.setVerdictFromError(err)
 	return out, err
@@ -37,7 +37,7 @@ func (n *Node) addToMempool(now chain.Time, from Peer, tx chain.CheckedTx, out *
 	}
 	_, kept := n.OwnTx(tx.ID()) // a peer may return a user's payment
 	replaced, err := n.pool.Add(now, tx, from == Self || kept)
-	n.keepRemovedOwnTxs()
+	n.waiting.keepRemovedOwnTxs()
 	if err != nil {
 		return err
 	}
@@ -45,9 +45,9 @@ func (n *Node) addToMempool(now chain.Time, from Peer, tx chain.CheckedTx, out *
 	n.firstSeen.record(tx.ID(), now, from, n.cfg.Sights)
 	out.Fees = true
 	if kept {
-		n.removeOwnTx(tx.ID())
+		n.waiting.removeOwnTx(tx.ID())
 	}
-	return n.retryOwnTxsAfterReplace(now, replaced, out)
+	return n.waiting.retryOwnTxsAfterReplace(now, replaced, out)
 }
 
 func (n *Node) isConfirmed(id chain.Hash) bool {
@@ -119,7 +119,7 @@ func (n *Node) Pool(now chain.Time, from Peer, ids []chain.Hash) (Outcome, error
 		switch f, known := n.pool.Fate(id); {
 		case !known:
 			missing = append(missing, id)
-		case f.Reason != mempool.Confirmed && f.Reason != mempool.Expired && len(removed) < maxOwnTries && !n.hasMempoolConflict(f.Tx):
+		case f.Reason != mempool.Confirmed && f.Reason != mempool.Expired && len(removed) < maxOwnTries && !n.waiting.hasMempoolConflict(f.Tx):
 			removed = append(removed, f.Tx)
 		}
 	}
@@ -149,7 +149,7 @@ func (n *Node) readmitRemovedTxs(now chain.Time, from Peer, txs []chain.CheckedT
 			return err
 		}
 	}
-	return n.admitOrphanTxs(now, arrived, out)
+	return n.waiting.admitOrphanTxs(now, arrived, out)
 }
 
 // updateMempool updates the mempool after the tip has moved. It removes confirmed transactions, and adds the
@@ -165,9 +165,9 @@ func (n *Node) updateMempool(now chain.Time, p *reorgPlan, from *entry, out *Out
 	if err := n.recheckMempool(now, len(p.undone) > 0, n.tip.State.Height < from.State.Height); err != nil {
 		return nil, err
 	}
-	n.keepRemovedOwnTxs()
-	n.keepUndoneAdoptedTxs(now, p)
-	if err := n.retryOwnTxs(now, p, out); err != nil {
+	n.waiting.keepRemovedOwnTxs()
+	n.waiting.keepUndoneAdoptedTxs(now, p)
+	if err := n.waiting.retryOwnTxs(now, p, out); err != nil {
 		return nil, err
 	}
 	var fates []mempool.Fate
@@ -219,53 +219,3 @@ func (n *Node) fateOfUndoneTx(tx chain.CheckedTx) mempool.Fate {
 	}
 	return mempool.Fate{Tx: tx, Reason: mempool.Confirmed}
 }
-
-// Reorg describes a reorganisation of this node's best chain.
-type Reorg struct {
-	Time     chain.Time
-	From, To chain.State    // the tips before and after the reorg
-	Fork     chain.State    // the last block that both branches have in common
-	Undone   []chain.Hash   // disconnected blocks, newest first
-	Applied  []chain.Hash   // connected blocks, oldest first
-	Fates    []mempool.Fate // what happened to each transaction in a disconnected block, oldest first
-}
-
-func (n *Node) recordReorg(now chain.Time, from *entry, p *reorgPlan, fates []mempool.Fate) {
-	r := Reorg{Time: now, From: from.State, To: n.tip.State, Fork: p.fork.State, Fates: fates}
-	for _, e := range p.undone {
-		r.Undone = append(r.Undone, e.id())
-	}
-	for _, e := range p.applied {
-		r.Applied = append(r.Applied, e.id())
-	}
-	n.stats = ReorgStats{Count: n.stats.Count + 1, Deepest: max(n.stats.Deepest, len(p.undone)), Last: now}
-	n.reorgs = append(n.reorgs, r)
-	kept := 0
-	for _, r := range n.reorgs {
-		kept += len(r.Fates)
-	}
-	for len(n.reorgs) > n.cfg.Reorgs || kept > n.cfg.Fates && len(n.reorgs) > 1 {
-		kept -= len(n.reorgs[0].Fates)
-		n.reorgs = slices.Delete(n.reorgs, 0, 1)
-	}
-}
-
-// Reorgs returns the reorgs starting with sequence number seq, oldest first, and the number to pass to the next call.
-// It omits reorgs that are no longer remembered.
-func (n *Node) Reorgs(seq uint64) (list []Reorg, next uint64) {
-	first := n.stats.Count - uint64(len(n.reorgs))
-	if seq >= n.stats.Count {
-		return nil, n.stats.Count
-	}
-	return slices.Clone(n.reorgs[max(seq, first)-first:]), n.stats.Count
-}
-
-// ReorgStats summarises the reorgs since the node started.
-type ReorgStats struct {
-	Count   uint64
-	Deepest int        // largest number of blocks disconnected by one reorg
-	Last    chain.Time // time of the last reorg; 0 if there was none
-}
-
-// ReorgStats returns statistics about the reorgs since the node started.
-func (n *Node) ReorgStats() ReorgStats { return n.stats }

@@ -57,9 +57,11 @@ type Claim struct {
 }
 
 // Claims returns the latest claims of all peers. Connected peers come first.
-func (n *Node) Claims() []Claim {
-	peers := make([]*peer, 0, len(n.fetch.peers))
-	for _, p := range n.fetch.peers {
+func (n *Node) Claims() []Claim { return n.fetch.claims() }
+
+func (f *fetcher) claims() []Claim {
+	peers := make([]*peer, 0, len(f.peers))
+	for _, p := range f.peers {
 		if p.seen != 0 {
 			peers = append(peers, p)
 		}
@@ -90,14 +92,10 @@ func (n *Node) Hello(now chain.Time, from Peer, h Hello) (Outcome, error) {
 			Kind: "wrong-genesis", Detail: "the peer's network has the genesis " + h.Genesis.String(),
 		}}, nil
 	}
-	p := n.fetch.findOrAddPeer(from, true)
-	if !p.connected {
-		p.resetForNewConnection()
-		n.fetch.addToConnectedList(p)
-	}
+	p := n.fetch.connect(from)
 	n.recordClockOffset(now, p, h.Time)
 	p.delay.reset(now, h)
-	p.branchEnds, n.parentsAskedAt, n.fetch.peersDue = h.Ends, 0, 0
+	p.branchEnds, n.parentsAskedAt = h.Ends, 0
 	h.Tip.Peer = from
 	out, err := n.Tip(now, from, h.Tip)
 	if err == nil {
@@ -119,6 +117,17 @@ func (n *Node) Hello(now chain.Time, from Peer, h Hello) (Outcome, error) {
 		out.Ask = append(out.Ask, n.pollMempool(from)...)
 	}
 	return out, err
+}
+
+// connect returns the record of a peer that has sent a hello.
+func (f *fetcher) connect(name Peer) *peer {
+	p := f.findOrAddPeer(name, true)
+	if !p.connected {
+		p.resetForNewConnection()
+		f.addToConnectedList(p)
+	}
+	f.recheckPeers()
+	return p
 }
 
 // resetForNewConnection resets a peer's state for a new connection, because requests from an earlier connection will
@@ -157,15 +166,19 @@ func (n *Node) pollMempool(p Peer) []Ask {
 // Missed makes the node request a peer's mempool earlier than planned, but not immediately, and at most once every
 // poolAgain. It must be called when transactions from the peer were dropped unread.
 func (n *Node) Missed(now chain.Time, from Peer) {
-	if p := n.fetch.peers[from]; p != nil && n.cfg.PoolEvery > 0 {
-		p.nextPoolLook, n.fetch.peersDue = min(p.nextPoolLook, max(now+poolSoon, p.lastPoolLook+poolAgain)), 0
+	if p := n.fetch.findPeer(from); p != nil && n.cfg.PoolEvery > 0 {
+		p.nextPoolLook = min(p.nextPoolLook, max(now+poolSoon, p.lastPoolLook+poolAgain))
+		n.fetch.recheckPeers()
 	}
 }
 
 // Left records that a peer has disconnected. It must be called whenever that happens.
-func (n *Node) Left(_ chain.Time, name Peer) {
-	if p := n.fetch.peers[name]; p != nil {
-		n.fetch.connectedPeers, n.fetch.peersDue = nil, 0
+func (n *Node) Left(_ chain.Time, name Peer) { n.fetch.disconnect(name) }
+
+func (f *fetcher) disconnect(name Peer) {
+	if p := f.peers[name]; p != nil {
+		f.connectedPeers = nil
+		f.recheckPeers()
 		p.connected, p.outbound, p.headersAskedAt, p.branchEnds = false, false, 0, nil
 	}
 }
@@ -184,11 +197,9 @@ func (n *Node) Tip(now chain.Time, from Peer, t TipClaim) (Outcome, error) {
 	if t.Counter <= p.claim.Counter {
 		return Outcome{Verdict: Ignore, Why: ErrKnown}, nil
 	}
-	p.claim, p.tip, p.seen, n.fetch.claimsDue = t, n.HeaderID(&t.Header), now, 0
-	p.delay.estimate(now, t.Counter, p.connected)
-	p.delay.latest = max(p.delay.latest, t.Held)
-	if n.peerClaimsMoreWork(p) {
-		n.fetch.peersDue = 0
+	n.fetch.recordClaim(now, p, t, n.HeaderID(&t.Header))
+	if p.claimsMoreWork(n.tip) {
+		n.fetch.recheckPeers()
 	}
 	e, err := n.tree.get(p.tip)
 	if err != nil {
@@ -204,10 +215,21 @@ func (n *Node) Tip(now chain.Time, from Peer, t TipClaim) (Outcome, error) {
 	return out, err
 }
 
+// recordClaim stores a peer's new claim, whose header has the given id.
+func (f *fetcher) recordClaim(now chain.Time, p *peer, t TipClaim, id chain.Hash) {
+	p.claim, p.tip = t, id
+	p.seen, f.claimsDue = now, 0
+	p.delay.estimate(now, t.Counter, p.connected)
+	p.delay.latest = max(p.delay.latest, t.Held)
+}
+
 // isBranchWorthFetching reports whether a branch with the given work is not too far behind ours.
 func (n *Node) isBranchWorthFetching(w chain.Work) bool {
 	return w.Plus(n.tip.State.Bits.Work().Times(maxBehind)).Cmp(n.tip.State.Work) > 0
 }
+
+// findPeer returns the record of a peer, or nil.
+func (f *fetcher) findPeer(name Peer) *peer { return f.peers[name] }
 
 // findOrAddPeer returns the record of a peer, and creates it if necessary. If there are too many records, the new one
 // replaces the oldest record of a peer that is not connected. If all recorded peers are connected, findOrAddPeer
@@ -252,7 +274,7 @@ func (f *fetcher) expireTipClaims(now chain.Time) {
 // Chose records that this node dialled the peer. Inbound peers are trusted less, because an attacker can create any
 // number of them.
 func (n *Node) Chose(name Peer) {
-	if p := n.fetch.peers[name]; p != nil {
+	if p := n.fetch.findPeer(name); p != nil {
 		p.outbound = true
 	}
 }
@@ -263,4 +285,40 @@ func (f *fetcher) claimedTip(name Peer) chain.Hash {
 		return p.tip
 	}
 	return chain.Hash{}
+}
+
+// recheckPeers makes the next Tick process the peers, because one of them may have something to fetch.
+func (f *fetcher) recheckPeers() { f.peersDue = 0 }
+
+// nextDue returns when Tick must next process the peers or their claims.
+func (f *fetcher) nextDue(now chain.Time, tip *entry) chain.Time {
+	switch {
+	case f.peersDue <= now || f.claimsDue != 0 && f.claimsDue <= now:
+		f.peersDue, f.claimsDue = f.nextPeerDeadlines(now, tip)
+	case f.claimsDue == 0:
+		f.claimsDue = now + claimLife
+	}
+	return min(f.peersDue, f.claimsDue)
+}
+
+// nextPeerDeadlines returns when Tick must next process the peers, and when the next of their claims may expire.
+func (f *fetcher) nextPeerDeadlines(now chain.Time, tip *entry) (peers, claims chain.Time) {
+	peers, claims = never, never
+	for _, p := range f.peers {
+		if len(p.branchEnds) > 0 || p.claimsMoreWork(tip) {
+			return 0, now + claimLife
+		}
+		if p.seen != 0 {
+			claims = now + claimLife
+		}
+		if p.connected {
+			peers = min(peers, p.nextPoolLook)
+		}
+	}
+	return peers, claims
+}
+
+// claimsMoreWork reports whether the peer is connected, and claims more work than our tip has. p may be nil.
+func (p *peer) claimsMoreWork(tip *entry) bool {
+	return p != nil && p.connected && p.claim.Work.Cmp(tip.State.Work) > 0
 }

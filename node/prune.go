@@ -9,9 +9,7 @@ import (
 
 // removeEntry removes an entry from memory, along with the state of its requests.
 func (n *Node) removeEntry(e *entry) {
-	n.fetch.clearBodyRequest(e)
-	delete(n.fetch.partial, e.id())
-	delete(n.fetch.paths, e.id())
+	n.fetch.forget(e)
 	n.tree.remove(e)
 }
 

@@ -55,8 +55,8 @@ var faultyNodes = []faultyNode{
 	{
 		bug{"acknowledges payments that are not on disk", []edit{{
 			"daemon/saveown.go",
-			"d.cfg.Store.Put(fmt.Sprintf(keyOwn, i), sealSaved(raw))",
-			"d.cfg.Store.Put(fmt.Sprintf(keyOwn, i), sealSaved(raw[:0]))",
+			"m.store.Put(fmt.Sprintf(keyOwn, i), sealSaved(raw))",
+			"m.store.Put(fmt.Sprintf(keyOwn, i), sealSaved(raw[:0]))",
 		}}},
 		"rule: what was acknowledged", "../lab/testdata/killed.scenario", judgedOnRealNodes,
 	},

@@ -1,0 +1,71 @@
+package node
+
+import (
+	"slices"
+
+	"cairn/chain"
+	"cairn/mempool"
+)
+
+// Reorg describes a reorganisation of this node's best chain.
+type Reorg struct {
+	Time     chain.Time
+	From, To chain.State    // the tips before and after the reorg
+	Fork     chain.State    // the last block that both branches have in common
+	Undone   []chain.Hash   // disconnected blocks, newest first
+	Applied  []chain.Hash   // connected blocks, oldest first
+	Fates    []mempool.Fate // what happened to each transaction in a disconnected block, oldest first
+}
+
+func (n *Node) recordReorg(now chain.Time, from *entry, p *reorgPlan, fates []mempool.Fate) {
+	r := Reorg{Time: now, From: from.State, To: n.tip.State, Fork: p.fork.State, Fates: fates}
+	for _, e := range p.undone {
+		r.Undone = append(r.Undone, e.id())
+	}
+	for _, e := range p.applied {
+		r.Applied = append(r.Applied, e.id())
+	}
+	n.reorgs.add(r, n.cfg.Reorgs, n.cfg.Fates)
+}
+
+// Reorgs returns the reorgs starting with sequence number seq, oldest first, and the number to pass to the next call.
+// It omits reorgs that are no longer remembered.
+func (n *Node) Reorgs(seq uint64) (list []Reorg, next uint64) {
+	return n.reorgs.since(seq), n.reorgs.stats.Count
+}
+
+// ReorgStats summarises the reorgs since the node started.
+type ReorgStats struct {
+	Count   uint64
+	Deepest int        // largest number of blocks disconnected by one reorg
+	Last    chain.Time // time of the last reorg; 0 if there was none
+}
+
+// ReorgStats returns statistics about the reorgs since the node started.
+func (n *Node) ReorgStats() ReorgStats { return n.reorgs.stats }
+
+// reorgLog counts all reorgs, and remembers the latest ones.
+type reorgLog struct {
+	latest []Reorg // oldest first
+	fates  int     // number of fates in latest
+	stats  ReorgStats
+}
+
+// add appends a reorg, and removes the oldest ones beyond the limits. The newest may exceed maxFates on its own.
+func (l *reorgLog) add(r Reorg, maxReorgs, maxFates int) {
+	l.stats = ReorgStats{Count: l.stats.Count + 1, Deepest: max(l.stats.Deepest, len(r.Undone)), Last: r.Time}
+	l.latest = append(l.latest, r)
+	l.fates += len(r.Fates)
+	for len(l.latest) > maxReorgs || l.fates > maxFates && len(l.latest) > 1 {
+		l.fates -= len(l.latest[0].Fates)
+		l.latest = slices.Delete(l.latest, 0, 1)
+	}
+}
+
+func (l *reorgLog) since(seq uint64) []Reorg {
+	if seq >= l.stats.Count {
+		return nil
+	}
+	first := l.stats.Count - uint64(len(l.latest))
+	return slices.Clone(l.latest[max(seq, first)-first:])
+}
