@@ -37,7 +37,7 @@ var queries = []string{
 	"explain $undone", "explain $loser", "explain fork", "risk", "version", "proof $undone",
 	"verify-proof $dir/proof.txt", "wait $undone --confirmations 2 --nodes all --timeout 30s",
 	"verify-proof $dir/proof.txt --headers $dir/chain.headers", "proof $undone --headers $dir/again.headers",
-	"block $fork", "block $condemned", "tx $bumped", "tx $back",
+	"block $fork", "block $condemned", "tx $bumped", "tx $back", "tx $replaced", "tx $cancelled", "explain $replaced",
 }
 
 // exitCodeOnly lists commands that fail, or whose results later versions may correct.
@@ -53,7 +53,7 @@ var changes = []string{
 	"bump $waiting --fee-rate 9000 --yes", "send $b 3 --memo hello --yes",
 	"mine generate 1", "wallet balance", "mine start --threads 1", "mine stop", "peers ban 198.51.100.7 --for 1h",
 	"peers unban 198.51.100.7", "rpc savemempool", "rpc invalidateblock $tip", "rpc getblockcount",
-	"rpc reconsiderblock $tip", "rpc getblockcount", "peers off", "peers on",
+	"rpc reconsiderblock $tip", "rpc getblockcount", "peers dismiss", "peers off", "peers on",
 }
 
 // offline lists commands that run after a has stopped.
@@ -149,7 +149,7 @@ func withoutUndoneRewards(promised, got []any) (_, _ []any) {
 }
 
 // A release's data directories, wallets, archives, proofs, histories and config files must give the same answers.
-func TestDataFromOldReleasesGivesSameResults(t *testing.T) { each(t, checkStoredData) }
+func TestDataFromOldReleasesGivesSameResults(t *testing.T) { each(t, releases, checkStoredData) }
 
 func checkStoredData(t *testing.T, r release) {
 	was := read[recording](t, r.file("answers.json"))

@@ -9,13 +9,23 @@
 //   - data.tar.gz: data directories, wallets, an exported chain, a proof, histories and a lab's run
 //   - answers.json: commands on this data, with their results; only the type if repeated runs disagreed
 //   - cairn.toml: a config file that sets every key
+//   - lesson.txt: the file that a student handed in after the whole lesson
+//   - files.tar.gz: a validator, evidence, marks and grades, sweep tables, an edge list and a node of the course
+//   - files.json: commands on these files, with their results, and a validator's metrics
 //
 // surface.json lists the commands, flags, metrics, routes and RPC methods of the newest release, which has those of
 // all earlier ones. failures.json lists the outcomes of invalid requests.
 //
-// To add a release, append it to releases in releases_test.go, record its Go API, and run
+// Some formats have recordings beside their parsers: scenarios in lab/scenario, links in lab/exercise, translations in
+// cmd/internal/class/catalogue, and join codes in cmd/internal/nodecmd.
 //
-//	go test ./test/compat -run '^TestRecord' -record
+// With -short, only the data of the newest release is tested, and no release is built. Releases with an older libp2p
+// are built only with -all-programs.
+//
+// To add a release, append it to releases in releases_test.go, record its Go API, save lesson.txt from its page, and
+// run
+//
+//	go test ./test/compat -run '^TestRecord' -record -timeout 1h
 //
 // The folders of earlier releases never change.
 package compat

@@ -41,8 +41,8 @@ func TestRecordBaselineOfInvalidRequestOutcomes(t *testing.T) {
 	if !*record {
 		t.Skip("only with -record")
 	}
-	outcomes := map[string]string{}
-	for _, r := range releases {
+	outcomes := read[map[string]string](t, failuresFile)
+	for _, r := range since(firstBuilt) {
 		n := nodeWithBlocks(t, r.program(t))
 		for _, request := range n.invalidRequests() {
 			if outcomes[request] == "" {

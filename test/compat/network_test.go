@@ -3,7 +3,6 @@
 package compat_test
 
 import (
-	"os"
 	"path/filepath"
 	"testing"
 
@@ -12,10 +11,7 @@ import (
 
 // Old and new nodes must form one network, whichever of them opens the connection.
 func TestOldAndNewNodeVersionsInteroperate(t *testing.T) {
-	if testing.Short() {
-		t.Skip("builds the earlier releases")
-	}
-	each(t, agrees)
+	eachBuilt(t, releases, agrees)
 }
 
 func agrees(t *testing.T, r release) {
@@ -76,10 +72,7 @@ func reorganises(a, b *node) {
 }
 
 func TestDataDirOfKilledOldReleaseStillOpens(t *testing.T) {
-	if testing.Short() {
-		t.Skip("builds the earlier releases")
-	}
-	each(t, opensKilled)
+	eachBuilt(t, releases, opensKilled)
 }
 
 func opensKilled(t *testing.T, r release) {
@@ -87,11 +80,26 @@ func opensKilled(t *testing.T, r release) {
 	n.start()
 	n.ask("mine", "generate", "7")
 	tip := n.tip()
-	n.process.Stop(os.Kill)
-	n.process = nil
+	n.kill()
 	n.program = cairntest.Program(t)
 	n.start()
 	if now := n.tip(); now != tip {
 		t.Errorf("the tip was %s, in this version it is %s", tip, now)
 	}
+}
+
+// Each of two validators needs the other's vote.
+func TestOldAndNewValidatorsFinaliseTogether(t *testing.T) {
+	eachBuilt(t, since(firstWithFiles), func(t *testing.T, r release) {
+		root := t.TempDir()
+		old, current := clubNode(t, r.program(t), root, "old"), clubNode(t, cairntest.Program(t), root, "new")
+		foundClub(old, current)
+		old.start()
+		current.start("--peer", "/ip4/127.0.0.1/tcp/"+old.p2p)
+		current.awaitPeers("they are connected", 1)
+		for _, side := range [][2]*node{{old, current}, {current, old}} {
+			block := side[0].finaliseBlock()
+			side[1].awaitFinal(block)
+		}
+	})
 }

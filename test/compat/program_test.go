@@ -5,6 +5,7 @@ package compat_test
 import (
 	"context"
 	"net"
+	"os"
 	"os/exec"
 	"path/filepath"
 	"syscall"
@@ -20,17 +21,18 @@ func TestMain(m *testing.M) {
 	m.Run()
 }
 
-// A node is a regtest data directory, and the program that runs on it.
+// A node is a data directory, and the program that runs on it.
 type node struct {
 	testing.TB
 	program, dir string
+	network      string            // flag that selects the network
 	p2p          string            // port
 	rpc          string            // HOST:PORT
 	process      *testproc.Process // nil while the node is stopped
 }
 
 func newNode(t testing.TB, program, dir string) *node {
-	return &node{TB: t, program: program, dir: dir, p2p: reservePort(t), rpc: "127.0.0.1:" + reservePort(t)}
+	return &node{TB: t, program: program, dir: dir, network: "--network=regtest", p2p: reservePort(t), rpc: "127.0.0.1:" + reservePort(t)}
 }
 
 // reservePort returns a port that is free for TCP. It holds the same UDP port until the test ends, so that
@@ -54,7 +56,7 @@ func command(t testing.TB, home, program string, args ...string) *exec.Cmd {
 
 // command returns a command for the node's data directory.
 func (n *node) command(args ...string) *exec.Cmd {
-	return command(n, filepath.Dir(n.dir), n.program, append(args, "--network", "regtest", "--data-dir", n.dir)...)
+	return command(n, filepath.Dir(n.dir), n.program, append(args, n.network, "--data-dir", n.dir)...)
 }
 
 func (n *node) try(args ...string) testproc.Result { return testproc.Try(n, n.command(args...)) }
@@ -80,7 +82,7 @@ func field(t testing.TB, object any, name string) string {
 func (n *node) start(more ...string) {
 	n.Helper()
 	args := append([]string{
-		"node", "--network", "regtest", "--data-dir", n.dir, "--discover", "none", "--nat", "off",
+		"node", n.network, "--data-dir", n.dir, "--discover", "none", "--nat", "off",
 		"--rpc", n.rpc, "--listen", "/ip4/127.0.0.1/tcp/" + n.p2p,
 	}, more...)
 	n.process = testproc.Background(n, testproc.Command(context.Background(), filepath.Dir(n.dir), n.program, args...))
@@ -97,6 +99,12 @@ func (n *node) stop() {
 	if code := n.process.Stop(syscall.SIGTERM); code != 0 {
 		n.Errorf("the node at %s ended with exit code %d", filepath.Base(n.dir), code)
 	}
+	n.process = nil
+}
+
+// kill ends the node without a shutdown.
+func (n *node) kill() {
+	n.process.Stop(os.Kill)
 	n.process = nil
 }
 

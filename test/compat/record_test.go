@@ -7,7 +7,6 @@ import (
 	"flag"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -37,34 +36,43 @@ func TestRecordBaselineOfReleaseBehaviour(t *testing.T) {
 	if !*record {
 		t.Skip("only with -record")
 	}
-	newest := releases[len(releases)-1]
-	if err := os.MkdirAll(newest.file(""), 0o755); err != nil {
-		t.Fatal(err)
-	}
-	program := newest.program(t)
-	was := createData(t, newest)
+	each(t, releases, func(t *testing.T, r release) {
+		if _, err := os.Stat(r.file("answers.json")); err == nil {
+			t.Skip("already recorded")
+		}
+		program := r.program(t)
+		names := surfaceOf(t, program)
+		names.Version = r.version
+		names.covers(t, read[surface](t, surfaceFile)) // so one file covers all releases
+		if t.Failed() {
+			return
+		}
+		save(t, r.file("cairn.toml"), configOf(t, program, t.TempDir()))
+		write(t, r.file("answers.json"), recordAnswers(t, r))
+		write(t, surfaceFile, names)
+	})
+}
+
+func recordAnswers(t *testing.T, r release) recording {
+	was := createData(t, r)
 	for when, list := range map[string][]string{"asked": queries, "refused": exitCodeOnly, "told": changes, "stopped": offline} {
 		for i, question := range list {
 			was.Answers[fmt.Sprintf("%s %02d: %s", when, i, question)] = reply{}
 		}
 	}
 	for run := range 16 { // some results take one of two values at random, such as the position of the change
-		for question, r := range runRecording(t, newest, program, was) {
+		for question, now := range runRecording(t, r, r.program(t), was) {
 			before := was.Answers[question]
 			if run > 0 {
-				if before.Code != r.Code {
-					t.Fatalf("%s: exit %d, then %d", question, before.Code, r.Code)
+				if before.Code != now.Code {
+					t.Fatalf("%s: exit %d, then %d", question, before.Code, now.Code)
 				}
-				r.JSON = stable(before.JSON, r.JSON)
+				now.JSON = stable(before.JSON, now.JSON)
 			}
-			was.Answers[question] = r
+			was.Answers[question] = now
 		}
 	}
-	write(t, newest.file("answers.json"), was)
-	save(t, newest.file("cairn.toml"), configOf(t, program, t.TempDir()))
-	names := surfaceOf(t, program)
-	names.covers(t, read[surface](t, surfaceFile)) // so one file covers all releases
-	write(t, surfaceFile, names)
+	return was
 }
 
 func read[T any](t *testing.T, path string) T {
@@ -132,10 +140,7 @@ func createData(t *testing.T, r release) recording {
 	save(t, filepath.Join(a.dir, "cairn.toml"), strings.ReplaceAll(defaults, "# fee-rate = 2000", feeRate))
 	save(t, file("cut.scenario"), cut)
 	testproc.Output(t, command(t, root, program, "lab", "run", "cut.scenario", "--dir", "run", "--seed", "7"))
-	pack := exec.Command("tar", "-czf", must(filepath.Abs(r.file("data.tar.gz"))),
-		"--exclude=*.log", "--exclude=log", "--exclude=plan.json", "--exclude=report.html", "--exclude=run/*/chain",
-		"--exclude=reserve", "-C", root, ".")
-	testproc.Output(t, pack)
+	r.pack(t, "data.tar.gz", root)
 	return recording{Names: names, Peer: b.p2p, Answers: map[string]reply{}}
 }
 
@@ -194,14 +199,16 @@ func save(t *testing.T, path, text string) {
 	if text == "" {
 		t.Fatalf("nothing to write to %s", path)
 	}
+	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
+		t.Fatal(err)
+	}
 	testfile.Write(t, path, text)
 }
 
 // unpack extracts a release's data into a temporary folder, and updates the port in peers.json.
 func unpack(t *testing.T, r release, program string, was recording) (a, b *node) {
 	t.Helper()
-	root := t.TempDir()
-	testproc.Output(t, exec.Command("tar", "-xzf", r.file("data.tar.gz"), "-C", root))
+	root := r.extract(t, "data.tar.gz")
 	a, b = newNode(t, program, filepath.Join(root, "a")), newNode(t, program, filepath.Join(root, "b"))
 	for from, to := range map[*node]*node{a: b, b: a} {
 		path := filepath.Join(from.dir, "peers.json")

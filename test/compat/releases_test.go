@@ -3,11 +3,15 @@
 package compat_test
 
 import (
+	"flag"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
+	"slices"
 	"testing"
 
+	"cairn/internal/testfile"
 	"cairn/internal/testproc"
 )
 
@@ -15,12 +19,64 @@ import (
 type release struct{ version, commit string }
 
 // The newest release comes last.
-var releases = []release{{"0.1.0", "ae89b7e"}, {"0.2.0", "196bbda"}, {"0.3.0", "c85e8a79"}}
+var releases = []release{
+	{"0.1.0", "ae89b7e"}, {"0.2.0", "196bbda"}, {"0.3.0", "c85e8a79"}, {"0.4.0", "a7051373"}, {"0.5.0", "270e0e46"},
+}
 
-// each runs a test for every release, oldest first.
-func each(t *testing.T, test func(*testing.T, release)) {
-	for _, r := range releases {
+const (
+	firstWithFiles  = "0.4.0" // first release with validators and the lesson; see files_test.go
+	firstWithCourse = "0.5.0"
+	firstBuilt      = "0.4.0" // older releases need another libp2p, which takes minutes to compile
+)
+
+var allPrograms = flag.Bool("all-programs", false, "also build the releases before "+firstBuilt)
+
+// since returns the releases from the given version on.
+func since(version string) []release {
+	return releases[slices.IndexFunc(releases, func(r release) bool { return r.version == version }):]
+}
+
+// each runs a test for each of the releases, or with -short only for the newest.
+func each(t *testing.T, list []release, test func(*testing.T, release)) {
+	if testing.Short() {
+		list = list[len(list)-1:]
+	}
+	for _, r := range list {
 		t.Run(r.version, func(t *testing.T) { test(t, r) })
+	}
+}
+
+// eachBuilt runs a test that needs the program of a release.
+func eachBuilt(t *testing.T, list []release, test func(*testing.T, release)) {
+	if testing.Short() {
+		t.Skip("builds the earlier releases")
+	}
+	each(t, list, func(t *testing.T, r release) {
+		if !*allPrograms && !slices.Contains(since(firstBuilt), r) {
+			t.Skip("only with -all-programs")
+		}
+		test(t, r)
+	})
+}
+
+// Only the first section of the changelog may describe a version that is not recorded, and only if it names no commit.
+func TestEveryReleaseInChangelogIsRecorded(t *testing.T) {
+	heading := regexp.MustCompile(`(?m)^## (\d\S*)(?:.*commit .(\w+))?`)
+	var named []release
+	for i, found := range heading.FindAllStringSubmatch(testfile.Text(t, "../../CHANGELOG.md"), -1) {
+		if i > 0 || found[2] != "" {
+			named = slices.Insert(named, 0, release{found[1], found[2]})
+		}
+	}
+	if !slices.Equal(named, releases) {
+		t.Fatalf("CHANGELOG.md names %v, but the recorded releases are %v: see doc.go", named, releases)
+	}
+	newest := releases[len(releases)-1]
+	if version := read[surface](t, surfaceFile).Version; version != newest.version {
+		t.Errorf("%s is that of %s, not of %s", surfaceFile, version, newest.version)
+	}
+	if _, err := os.Stat(filepath.Join("api", "testdata", newest.version+".txtar.gz")); err != nil {
+		t.Errorf("the Go API of %s is not recorded: %v", newest.version, err)
 	}
 }
 
@@ -47,4 +103,27 @@ func (r release) program(t *testing.T) string {
 		t.Fatal(err)
 	}
 	return program
+}
+
+// source returns a file of the release from the git history.
+func (r release) source(t *testing.T, name string) string {
+	t.Helper()
+	return testproc.Output(t, exec.Command("git", "show", r.commit+":"+name))
+}
+
+// pack saves the contents of a folder as one of the release's archives, without logs and other files that no program
+// reads again.
+func (r release) pack(t *testing.T, archive, root string) {
+	t.Helper()
+	testproc.Output(t, exec.Command("tar", "-czf", must(filepath.Abs(r.file(archive))),
+		"--exclude=*.log", "--exclude=log", "--exclude=plan.json", "--exclude=*.html", "--exclude=run/*/chain",
+		"--exclude=reserve", "-C", root, "."))
+}
+
+// extract unpacks one of the release's archives into a temporary folder.
+func (r release) extract(t *testing.T, archive string) (root string) {
+	t.Helper()
+	root = t.TempDir()
+	testproc.Output(t, exec.Command("tar", "-xzf", r.file(archive), "--no-same-owner", "-C", root))
+	return root
 }

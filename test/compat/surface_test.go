@@ -3,7 +3,6 @@
 package compat_test
 
 import (
-	"errors"
 	"fmt"
 	"io"
 	"path"
@@ -20,26 +19,27 @@ import (
 
 // A surface lists the names that scripts and programs may use.
 type surface struct {
+	Version string         `json:"version"` // of the release
 	Flags   []string       `json:"flags"`   // of each command
 	Metrics []string       `json:"metrics"` // names, types and labels
 	Routes  map[string]int `json:"routes"`  // HTTP status by caller and route
 	RPC     any            `json:"rpc"`     // the OpenRPC document
 }
 
+var routes = []string{
+	"/", "/healthz", "/metrics", "/events", "/assets/none", "/nowhere",
+	"/rest/chaininfo.json", "/rest/mempool/info.json", "/rest/blockhashbyheight/0.hex",
+}
+
 func surfaceOf(t *testing.T, program string) surface {
 	dir := t.TempDir()
 	n := newNode(t, program, filepath.Join(dir, "n"))
 	n.start()
-	counted := n.get("/metrics", true)
-	text, err := io.ReadAll(counted.Body)
-	if err := errors.Join(err, counted.Body.Close()); err != nil {
-		t.Fatal(err)
-	}
 	s := surface{
-		Flags: flagsOf(t, program, dir), Metrics: metricsOf(string(text)),
+		Flags: flagsOf(t, program, dir), Metrics: n.metrics(),
 		Routes: map[string]int{}, RPC: n.ask("rpc", "rpc.discover"),
 	}
-	for _, route := range []string{"/", "/healthz", "/metrics", "/events", "/assets/none", "/nowhere"} {
+	for _, route := range routes {
 		for caller, known := range map[string]bool{"stranger": false, "user": true} {
 			response := n.get(route, known)
 			s.Routes[caller+" "+route] = response.StatusCode
@@ -89,8 +89,12 @@ var (
 	label   = regexp.MustCompile(`(\w+)="(?:[^"\\]|\\.)*"`)
 )
 
-// metricsOf lists Cairn's own metrics, with their types and labels.
-func metricsOf(text string) (names []string) {
+// metrics lists Cairn's own metrics, with their types and labels.
+func (n *node) metrics() (names []string) {
+	n.Helper()
+	response := n.get("/metrics", true)
+	defer response.Body.Close()
+	text := string(must(io.ReadAll(response.Body)))
 	for _, found := range counter.FindAllStringSubmatch(text, -1) {
 		names = append(names, found[1])
 	}
@@ -122,7 +126,7 @@ func (now surface) covers(t *testing.T, was surface) {
 }
 
 func TestConfigKeysOfEarlierReleasesAreStillRead(t *testing.T) {
-	each(t, func(t *testing.T, r release) {
+	each(t, releases, func(t *testing.T, r release) {
 		testproc.Output(t, command(t, t.TempDir(), cairntest.Program(t), "version", "--config", must(filepath.Abs(r.file("cairn.toml")))))
 	})
 }

@@ -23,23 +23,19 @@ import (
 	"golang.org/x/exp/apidiff"
 )
 
-var record = flag.String("record", "", "record the declarations of the release that is checked out in this `directory`")
-
-const declarations = "testdata/declarations.txtar.gz"
+var record = flag.String("record", "", "record the release that is checked out in this `directory`, which is named after its version")
 
 func TestExportedAPIIsCompatible(t *testing.T) {
 	current := currentPackages(t)
-	packages := map[string][]txtar.File{}
-	for _, file := range readDeclarations() {
-		name := path.Dir(file.Name)
-		packages[name] = append(packages[name], file)
+	recordings := must(filepath.Glob("testdata/*.txtar.gz"))
+	if len(recordings) == 0 {
+		t.Fatal("no release is recorded")
 	}
-	if len(packages) == 0 {
-		t.Fatalf("%s is empty", declarations)
-	}
-	for name, files := range packages {
-		for _, change := range incompatibleChanges(current, name, files) {
-			t.Errorf("%s: %s", name, change)
+	for _, recording := range recordings {
+		for name, files := range readPackages(t, recording) {
+			for _, change := range incompatibleChanges(current, name, files) {
+				t.Errorf("%s: %s: %s", recording, name, change)
+			}
 		}
 	}
 }
@@ -115,9 +111,18 @@ func goList(t *testing.T, dir string, flags ...string) (lines [][]string) {
 	return lines
 }
 
-func readDeclarations() []txtar.File {
-	packed := must(os.ReadFile(declarations))
-	return txtar.Parse(must(io.ReadAll(must(gzip.NewReader(bytes.NewReader(packed)))))).Files
+// readPackages returns the files in a recording, by import path.
+func readPackages(t *testing.T, recording string) map[string][]txtar.File {
+	packed := bytes.NewReader(must(os.ReadFile(recording)))
+	packages := map[string][]txtar.File{}
+	for _, file := range txtar.Parse(must(io.ReadAll(must(gzip.NewReader(packed))))).Files {
+		name := path.Dir(file.Name)
+		packages[name] = append(packages[name], file)
+	}
+	if len(packages) == 0 {
+		t.Fatalf("%s is empty", recording)
+	}
+	return packages
 }
 
 func TestRecordBaselineOfExportedAPI(t *testing.T) {
@@ -140,7 +145,7 @@ func TestRecordBaselineOfExportedAPI(t *testing.T) {
 	if err := w.Close(); err != nil {
 		t.Fatal(err)
 	}
-	if err := os.WriteFile(declarations, packed.Bytes(), 0o644); err != nil {
+	if err := os.WriteFile(filepath.Join("testdata", filepath.Base(*record)+".txtar.gz"), packed.Bytes(), 0o644); err != nil {
 		t.Fatal(err)
 	}
 }
