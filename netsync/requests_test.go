@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"cairn/chain"
+	"cairn/chain/chaintest"
 	"cairn/netsync"
 	"cairn/node"
 )
@@ -44,6 +45,38 @@ func TestRequestsToOnePeerAreBounded(t *testing.T) {
 	b.request(headers("loud"))
 	if asked, _ = b.serve(); asked["loud"] != 1 {
 		t.Error("a peer that had answered was not asked again")
+	}
+}
+
+// failures sends one request, answers it, and returns how many failures the machine has noted, and how many penalties.
+func (b *harness) failures(ask node.Ask, got node.Answer) (notes, penalties int) {
+	b.Helper()
+	b.request(ask)
+	b.answer(take[*netsync.Ask](b)[0], got, nil)
+	return len(take[netsync.Note](b)), len(take[netsync.Penalise](b))
+}
+
+func TestAnswerThatLacksABlockFailsWithoutPenalty(t *testing.T) {
+	b := newHarness(t, nil)
+	ask := node.Ask{From: "peer", Request: node.Request{Want: node.WantBodies, IDs: []chain.Hash{{1}}}}
+	if notes, penalties := b.failures(ask, node.Answer{}); notes != 1 || penalties != 0 {
+		t.Errorf("%d failures and %d penalties, want 1 and 0", notes, penalties)
+	}
+}
+
+func TestAnswerWithAnotherTransactionIsPenalised(t *testing.T) {
+	for wrong := range 2 {
+		b := newHarness(t, nil)
+		pay := func(i int) *chain.Tx { return chaintest.Pay(b.p, chaintest.Funds(b.p, i), chaintest.Key(i), 1000) }
+		txs := []*chain.Tx{pay(0), pay(1)}
+		ask := node.Ask{
+			From: "peer", Request: node.Request{Want: node.WantTxs, IDs: []chain.Hash{{1}}},
+			Expect: []chain.Hash{txs[0].ID(), txs[1].ID()},
+		}
+		txs[wrong] = pay(2)
+		if _, penalties := b.failures(ask, node.Answer{Txs: txs}); penalties != 1 {
+			t.Errorf("transaction %d was not requested: %d penalties, want 1", wrong, penalties)
+		}
 	}
 }
 

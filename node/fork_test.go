@@ -174,6 +174,21 @@ func TestBranchWithEqualWorkDoesNotReplaceTip(t *testing.T) {
 	}
 }
 
+// Long gaps lower the difficulty, so the longer branch has less work.
+func TestShorterBranchWithMoreWorkBecomesTheBestChain(t *testing.T) {
+	s := newHarness(t, chaintest.Retargeting())
+	trunk, long, short := numbered("r", 1, 40), numbered("a", 41, 48), numbered("b", 41, 47)
+	s.paced("0", -1, trunk...)
+	s.paced("r40", 600, long...)
+	s.paced("r40", -1, short...)
+	s.give(slices.Concat(trunk, long)...)
+	s.tip("a48")
+	s.give(short...)
+	s.tip("b47")
+	s.start()
+	s.tip("b47")
+}
+
 // A miner that withholds blocks started them earlier than the others.
 // Such a branch has slightly more work, which must not be enough to win.
 func TestBranchWithOnlySlightlyMoreWorkDoesNotReplaceTip(t *testing.T) {
