@@ -142,7 +142,7 @@ short-system: go
 
 # Installs and builds what several steps share, before they run side by side.
 prepare: go
-	@$(MAKE) --keep-going compiler npm chromium prometheus sandbox netns-if-possible tools build
+	@$(MAKE) --keep-going compiler npm chromium prometheus sandbox emulator netns-if-possible tools build
 
 e2e: go sandbox
 	@$(TEST) $(SYSTEM_PACKAGES)
@@ -158,7 +158,7 @@ web-check: npm build
 	cd web && npx vite build --logLevel warn --outDir '$(CURDIR)/bin/web'
 	@diff -r rpc/web/dist bin/web || { echo 'rpc/web/dist does not match its sources: run make web-build, and commit the result' >&2; exit 1; }
 
-cross-check: tools
+cross-check: tools emulator
 	@scripts/cross-check.sh $(TOOLS)/typecheck
 
 vuln: tools
@@ -333,7 +333,7 @@ picture: build npm chromium ## the animation and screenshots in docs, from real 
 
 # Prerequisites.
 
-go compiler npm chromium prometheus sandbox:
+go compiler npm chromium prometheus sandbox emulator:
 	@scripts/require.sh $@
 
 # Without root or these tools, the test that needs them skips itself.

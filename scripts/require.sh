@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Usage: require.sh go|compiler|npm|chromium|netns|slurm|wine|clients|recorders|kubernetes|prometheus|sandbox
+# Usage: require.sh go|compiler|npm|chromium|netns|slurm|wine|clients|recorders|kubernetes|prometheus|sandbox|emulator
 # Checks for a prerequisite of the Makefile. As root on a system with apt, it installs a missing one, except Go.
 set -euo pipefail
 
@@ -30,6 +30,7 @@ has_chromium() { [ -x "$CHROMIUM" ]; }
 has_prometheus() { has prometheus && has promtool; }
 has_netns() { has ip && has tc && has nft && has conntrack && has vde_switch && has wirefilter; }
 has_sandbox() { has bwrap && [ -x /usr/bin/python3 ]; }
+has_emulator() { has qemu-aarch64; }
 has_slurm() { has slurmctld; }
 has_recorders() { has ffmpeg && has tmux; }
 has_kubernetes() { PATH=$PATH:bin/kubernetes/bin type etcd kube-apiserver kube-controller-manager kubectl >/dev/null 2>&1; }
@@ -76,6 +77,10 @@ netns)
 sandbox)
 	provide has_sandbox --no-install-recommends bubblewrap python3 ||
 		echo 'missing: bubblewrap or Python 3 (Debian: apt-get install bubblewrap python3). The tests of cairn course that need them are skipped.' >&2
+	;;
+emulator)
+	provide has_emulator --no-install-recommends qemu-user ||
+		echo 'missing: qemu-aarch64 (Debian: apt-get install qemu-user). The tests of the hash kernels for arm64 are skipped.' >&2
 	;;
 slurm)
 	provide has_slurm --no-install-recommends slurm-wlm || fail 'missing: Slurm (Debian: apt-get install slurm-wlm)'

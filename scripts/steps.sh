@@ -7,25 +7,41 @@
 # comes last.
 set -euo pipefail
 
-work=$(mktemp -d)
-background=
-trap '[ -z "$background" ] || kill -- -$background 2>/dev/null; rm -rf "$work"' EXIT
-trap 'exit 130' INT TERM
-
-# run NICENESS TARGET... appends a row for each target to the table.
+# run TARGET... appends a row for each target to the table.
 run() {
-	local niceness=$1 target result wall user system TIMEFORMAT='%0R %0U %0S'
-	shift
+	local target result wall user system TIMEFORMAT='%0R %0U %0S'
 	for target; do
 		printf '\n== %s\n' "$target"
 		result=ok
-		{ time nice -n "$niceness" make "$target" 2>&3 3>&-; } 3>&2 2>"$work/$target.time" || result=FAILED
+		{ time make "$target" 2>&3 3>&-; } 3>&2 2>"$work/$target.time" || result=FAILED
 		read -r wall user system <"$work/$target.time"
 		printf '%-16s %-6s %5d s %5d s\n' "$target" $result "$wall" $((user + system)) | tee -a "$work/table"
 	done
 }
 
-run 0 "$1"
+# run_beside TARGET... starts run in a process group of its own, and sets background to the group's id.
+run_beside() {
+	local job
+	job="$(declare -f run); work=\$0; run \"\$@\""
+	if [ -w /proc/self/autogroup ] && command -v setsid >/dev/null; then
+		# Linux shares the CPU between sessions first, and browsers and labs start their own. So the job needs a session
+		# with a low priority.
+		setsid nice -n 19 bash -c "echo 19 >/proc/self/autogroup; $job" "$work" "$@" &
+	else
+		set -m
+		nice -n 19 bash -c "$job" "$work" "$@" &
+		set +m
+	fi
+	background=$!
+}
+
+work=$(mktemp -d)
+background=
+trap '[ -z "$background" ] || kill -- -$background 2>/dev/null; rm -rf "$work"' EXIT
+trap 'exit 130' INT TERM HUP
+steps=$#
+
+run "$1"
 shift
 foreground=()
 while [ $# -gt 0 ] && [ "$1" != --beside ]; do
@@ -34,14 +50,12 @@ while [ $# -gt 0 ] && [ "$1" != --beside ]; do
 done
 if [ $# -gt 0 ]; then
 	shift
-	set -m # gives the job a process group, which the trap can end as a whole
-	run 19 "$@" </dev/null >"$work/output" 2>&1 &
-	background=$!
-	set +m
+	steps=$((steps - 1))
+	run_beside "$@" </dev/null >"$work/output" 2>&1
 fi
-run 0 ${foreground[@]+"${foreground[@]}"} # bash 3.2 takes an empty array for an unset one
+run ${foreground[@]+"${foreground[@]}"} # bash 3.2 takes an empty array for an unset one
 if [ -n "$background" ]; then
-	wait $background
+	wait $background || true # a job that was killed leaves rows missing
 	background=
 	cat "$work/output"
 fi
@@ -49,4 +63,4 @@ fi
 printf '\n%-16s %-6s %7s %7s\n' step result elapsed CPU
 cat "$work/table"
 printf '%-23s %5d s\n' total $SECONDS
-! grep -q FAILED "$work/table"
+[ "$(grep -c ' ok ' "$work/table")" -eq $steps ]
