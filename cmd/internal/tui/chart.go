@@ -182,10 +182,13 @@ func (s *screen) chartLines(width, height int) []string {
 	g := newGrid(max(2, width-margin-legend-3), levels)
 	places := len(g[0]) - 1
 	end := min(places, c.position(c.Now, places)+1)
-	ends := make([][]int, levels) // the nodes whose lines end on each level
+	ends, silent := make([][]int, levels), make([][]int, levels) // the nodes whose lines end on each level: now, or earlier
 	for _, i := range s.now.columnOrder() {
-		if level, known := c.drawSeries(g, i, end, scale, i == s.now.Viewpoint); known {
+		switch level, current := c.drawSeries(g, i, end, scale, i == s.now.Viewpoint); {
+		case current:
 			ends[level] = append(ends[level], i)
+		case level >= 0:
+			silent[level] = append(silent[level], i)
 		}
 	}
 	for x, y := 1, levels-1-scale.level(verdict.UsualDepth); x <= places; x++ {
@@ -203,14 +206,18 @@ func (s *screen) chartLines(width, height int) []string {
 		line := faintStyle.paint(right(labels[level], margin)) + " " + g.row(y)
 		if nodes := ends[level]; len(nodes) > 0 {
 			line += " " + s.now.label(nodes, width-columns(line)-1)
+		} else if nodes := silent[level]; len(nodes) > 0 && level != scale.level(verdict.UsualDepth) {
+			line += faintStyle.paint(" ? " + s.now.label(nodes, width-columns(line)-3))
 		}
 		lines = append(lines, line)
 	}
 	return append(lines, left("", margin+1)+faintStyle.paint(c.axisLine(end, places, width-margin-1)))
 }
 
-// drawSeries draws a node's line up to a column, and returns the level on which it ends, if the depth there is known.
-func (c *chart) drawSeries(g grid, node, end int, scale depthScale, isViewpoint bool) (level int, known bool) {
+// drawSeries draws a node's line up to a column, and returns its last level, or −1. If the depth at that column is
+// unknown, current is false.
+func (c *chart) drawSeries(g grid, node, end int, scale depthScale, isViewpoint bool) (level int, current bool) {
+	level = -1
 	series, places, row := c.Series[node], len(g[0])-1, -1
 	for x := 1; x <= end; x++ {
 		d := series[len(series)-1]
@@ -225,7 +232,8 @@ func (c *chart) drawSeries(g grid, node, end int, scale depthScale, isViewpoint 
 		if isViewpoint {
 			tone = fairStyle
 		}
-		y := len(g) - 1 - scale.level(d.N)
+		level = scale.level(d.N)
+		y := len(g) - 1 - level
 		if row >= 0 {
 			g.horizontal(x-1, x, row, tone)
 			g.vertical(x, row, y, tone)
@@ -236,7 +244,7 @@ func (c *chart) drawSeries(g grid, node, end int, scale depthScale, isViewpoint 
 		}
 		row = y
 	}
-	return len(g) - 1 - row, row >= 0
+	return level, row >= 0
 }
 
 // axisLine returns the line below the chart, with the lab's events and the time since the chart began.

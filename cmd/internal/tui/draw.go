@@ -74,8 +74,7 @@ func (s *scene) statistics() []string {
 	default:
 		words = append(words, "not mining")
 	}
-	words = append(words, fmt.Sprintf("%d waiting", s.Status.Pool.Count))
-	return append(words, fmt.Sprintf("difficulty %.3g", s.Mining.Difficulty))
+	return append(words, cmdutil.Plural(s.Status.Pool.Count, "payment waits", "payments wait"))
 }
 
 // footer returns the last lines of the screen: the current error or note, if there is one, and the keys.

@@ -1,9 +1,7 @@
 package tui
 
 import (
-	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -71,7 +69,7 @@ func (l *labSource) next(ctx context.Context, selected chain.Hash) (*scene, erro
 	s := &scene{Link: l.v.Lab.PageLink(), Faulty: len(network.Faults.Links) > 0}
 	l.addNodes(ctx, s, views)
 	if s.Viewpoint = slices.IndexFunc(s.Nodes, func(n sceneNode) bool { return !n.Silent }); s.Viewpoint < 0 {
-		return nil, errors.New(cmp.Or(views[0].Trouble, "no node has reported its tip"))
+		return nil, l.noNodeError(err == nil)
 	}
 	s.Status = *views[s.Viewpoint].Status
 	l.addNetwork(s, &network)
@@ -87,6 +85,15 @@ func (l *labSource) next(ctx context.Context, selected chain.Hash) (*scene, erro
 	ctx, cancel := context.WithTimeout(ctx, cmdutil.NodeTimeout) // a node may have been paused since it answered
 	defer cancel()
 	return s, l.complete(ctx, s, selected, l.readTx)
+}
+
+// noNodeError says what to do if no node answers.
+func (l *labSource) noNodeError(labAnswers bool) error {
+	flag := cmdutil.LabFlag(l.v.Lab.Dir)
+	if labAnswers {
+		return fmt.Errorf("no node of the lab answers: `%s` says why", "cairn lab status"+flag)
+	}
+	return fmt.Errorf("the lab has ended: press q, and continue it with `%s`", "cairn lab up --continue"+flag)
 }
 
 // addNodes requests the timelines of the nodes that answer, and adds all nodes to the scene.

@@ -22,8 +22,9 @@ type nodeSource struct {
 
 	// nil before the first poll and after a failed one; the next poll then connects again, because the node may use
 	// another port after a restart
-	node *rpc.Client
-	page string
+	node    *rpc.Client
+	page    string
+	spacing time.Duration // target block interval
 }
 
 // maxLag is the number of blocks, and of block intervals, by which a silent peer lags before it seems cut off.
@@ -31,15 +32,27 @@ const maxLag = 3
 
 func (l *nodeSource) next(ctx context.Context, selected chain.Hash) (s *scene, err error) {
 	if l.node == nil {
-		if l.node, err = l.dial(); err != nil {
+		if err := l.connect(ctx); err != nil {
 			return nil, err
 		}
-		l.page = l.link()
 	}
 	if s, err = l.fetchScene(ctx, selected); err != nil {
-		l.node, l.rules = nil, nil
+		l.node = nil
 	}
 	return s, err
+}
+
+func (l *nodeSource) connect(ctx context.Context) error {
+	node, err := l.dial()
+	if err != nil {
+		return err
+	}
+	rules, err := node.Network(ctx)
+	if err != nil {
+		return err
+	}
+	l.node, l.page, l.spacing = node, l.link(), time.Duration(rules.Spacing)*time.Second
+	return nil
 }
 
 func (l *nodeSource) fetchScene(ctx context.Context, selected chain.Hash) (*scene, error) {
@@ -83,7 +96,7 @@ func (l *nodeSource) countedNodes(tips *rpc.ConvergenceInfo) (list []sceneNode) 
 			n.Tip = cmp.Or(l.timeline.blocks[*o.Tip], &block{ID: *o.Tip, Height: o.Height})
 		}
 		age := time.Duration(o.Age)
-		lags := l.rules != nil && o.Height+maxLag <= tips.Self.Height && age >= maxLag*time.Duration(l.rules.Spacing)*time.Second
+		lags := o.Height+maxLag <= tips.Self.Height && age >= maxLag*l.spacing
 		if n.Silent = lags || !o.Recent(); n.Silent && n.Tip != nil {
 			n.Note = fmt.Sprintf("last heard %s ago", brief(age))
 		}

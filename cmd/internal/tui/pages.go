@@ -57,8 +57,7 @@ const helpText = `
 
  CHAIN
   A row for each branch: ○ block, ● a node's tip, ■ final,
-  × invalid, … omitted blocks. The difficulty says how many
-  hashes a block needs: 4.3 billion for difficulty 1.
+  × invalid, … omitted blocks.
 `
 
 // txDetailLines returns the lines of the page that shows the details of the selected payment.

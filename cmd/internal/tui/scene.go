@@ -33,10 +33,8 @@ type scene struct {
 	Branches  []branch
 	Reorgs    []reorg // those of the last reorgLifetime
 
-	Status   rpc.Status     // of the viewpoint
-	Mining   rpc.MiningInfo // of the viewpoint
-	Spacing  time.Duration  // target block interval
-	Interval time.Duration  // average of the latest block intervals; 0 if there are none
+	Status   rpc.Status    // of the viewpoint
+	Interval time.Duration // average of the latest block intervals; 0 if there are none
 }
 
 // sceneNode contains the data that the screen shows about a node.
@@ -201,7 +199,6 @@ func formatHeight(height uint64) string { return groupDigits(strconv.FormatUint(
 type observer struct {
 	timeline *timeline
 	payments *paymentList
-	rules    *chain.Params
 	statuses map[chain.Hash]string // of the tips that no node follows, according to getchaintips
 	marks    []mark                // a lab's latest events
 	now      func() time.Time
@@ -215,17 +212,8 @@ func newObserver(named []chain.Hash) observer {
 type txReader func(ctx context.Context, s *scene, p *payment, tx *sceneTx) error
 
 // complete adds everything else to a scene that contains the nodes.
-func (o *observer) complete(ctx context.Context, s *scene, selected chain.Hash, read txReader) (err error) {
-	node := s.Nodes[s.Viewpoint].client
-	if o.rules == nil {
-		if o.rules, err = node.Network(ctx); err != nil {
-			return err
-		}
-	}
-	if s.Mining, err = cmdutil.Call[rpc.MiningInfo](ctx, node, "getmininginfo"); err != nil {
-		return err
-	}
-	s.Spacing, s.Interval = time.Duration(o.rules.Spacing)*time.Second, o.timeline.meanInterval(s.tip())
+func (o *observer) complete(ctx context.Context, s *scene, selected chain.Hash, read txReader) error {
+	s.Interval = o.timeline.meanInterval(s.tip())
 	o.timeline.keepOnly(s.Nodes, s.At)
 	s.Reorgs = o.timeline.reorgsSince(s.Nodes, s.At.Add(-reorgLifetime))
 	if err := o.addBranches(ctx, s); err != nil {

@@ -210,7 +210,6 @@ func (w *world) serve(i int) {
 	n, t := w.nodes[i], w.t
 	n.FakeNode = cmdtest.NewFakeNode(t)
 	n.Answer("getnetworkparams", chain.Dev())
-	n.Answer("getmininginfo", rpc.MiningInfo{Difficulty: 0.00036})
 	n.Answer("getchaintips", []rpc.Tip{{Hash: cmdtest.ID("bad"), Status: invalid}})
 	n.Answers["getstatus"] = func([]json.RawMessage) any {
 		if n.silent {
