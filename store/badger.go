@@ -211,10 +211,28 @@ func prepareNew(c Config) error {
 	if l.run(badgerOptions(c)) == nil && !l.hasEmptyValueLog() {
 		return l.removeLeftovers()
 	}
-	if err := recreateFolder(folder); err != nil {
+	if err := recreateNew(c.Dir); err != nil {
 		return fmt.Errorf("begin the new database: %w", err)
 	}
 	return nil
+}
+
+// recreateNew creates an empty folder for a Rebuild. If the old database is a link, the new one becomes a link to a
+// folder beside its target, so that it stays on that disk, and finishSwap only renames links.
+func recreateNew(dir string) error {
+	folder, old := filepath.Join(dir, newFolder), linkTarget(filepath.Join(dir, databaseFolder))
+	if old == "" {
+		return recreateFolder(folder)
+	}
+	if begun := linkTarget(folder); begun != "" && filepath.Dir(begun) == filepath.Dir(old) && begun != old {
+		return recreateFolder(begun)
+	}
+	target := filepath.Join(filepath.Dir(old), freeName(filepath.Dir(old), databaseFolder))
+	if err := cmp.Or(os.RemoveAll(folder), os.Mkdir(target, 0o700)); err != nil {
+		return err
+	}
+	atomicfile.SyncDir(filepath.Dir(target))
+	return os.Symlink(target, folder)
 }
 
 func openMarkedBook(c Config, m marker, d *badgerKV) (*chainDB, error) {

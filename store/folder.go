@@ -59,6 +59,10 @@ type ForeignError struct {
 
 // Error describes the problem and how to solve it.
 func (e *ForeignError) Error() string {
+	if e.File == databaseFolder {
+		return fmt.Sprintf("%s contains the folder %s but no %s, and was not changed: put that file back, move the folder away, "+
+			"or choose an empty or a new folder", e.Dir, databaseFolder, markFile)
+	}
 	return fmt.Sprintf("%s contains %s but no chain, and was not changed: choose an empty or a new folder", e.Dir, e.File)
 }
 
@@ -97,10 +101,18 @@ func inFolder(err error, dir string) error {
 	return err
 }
 
-// refuseForeign returns a *ForeignError if the data folder contains other files, but no store. It writes nothing.
+// refuseForeign returns a *ForeignError if the data folder contains other files, but no store. It also
+// refuses a link to a database that is missing. It writes nothing.
 func refuseForeign(c Config) error {
+	database := filepath.Join(c.Dir, databaseFolder)
+	if to, err := os.Readlink(database); err == nil && linkTarget(database) == "" {
+		return fmt.Errorf("%s is a link to %s, which does not exist: mount its disk, or correct the link", database, to)
+	}
 	if Exists(c.Dir) {
 		return nil
+	}
+	if _, err := os.Lstat(database); err == nil { // a new store would overwrite it, whatever Beside allows
+		return &ForeignError{Dir: c.Dir, File: databaseFolder}
 	}
 	name, err := foreignFile(c.Dir, c.Beside)
 	if err != nil {
@@ -110,6 +122,19 @@ func refuseForeign(c Config) error {
 		return &ForeignError{Dir: c.Dir, File: name}
 	}
 	return nil
+}
+
+// linkTarget returns the folder to which a symbolic link leads, or "" if there is no such link or folder. Users link
+// the database folder to a larger disk.
+func linkTarget(link string) string {
+	if _, err := os.Readlink(link); err != nil {
+		return ""
+	}
+	target, err := filepath.EvalSymlinks(link)
+	if err == nil {
+		target, _ = filepath.Abs(target)
+	}
+	return target
 }
 
 // Foreign returns the name of a file in a data folder that belongs neither to a store nor to the program, or "" if

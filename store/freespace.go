@@ -1,6 +1,10 @@
 package store
 
-import "fmt"
+import (
+	"cmp"
+	"fmt"
+	"path/filepath"
+)
 
 // LeastRoom is the free disk space in bytes that a node needs to accept blocks and payments. It needs more on
 // networks whose blocks can have more than one megabyte, and before a large compaction by Badger.
@@ -52,7 +56,8 @@ func freeSpaceOf(c Config) freeSpace {
 	if c.Free == nil {
 		c.Free = free
 	}
-	return freeSpace{dir: c.Dir, free: c.Free, kept: keptRoom * uint64(memTable(c.Params.MaxBlock)/memTable(1))}
+	dir := cmp.Or(linkTarget(filepath.Join(c.Dir, databaseFolder)), c.Dir)
+	return freeSpace{dir: dir, free: c.Free, kept: keptRoom * uint64(memTable(c.Params.MaxBlock)/memTable(1))}
 }
 
 // require returns a *FullError unless the disk has this number of free bytes in addition to what the database needs. If

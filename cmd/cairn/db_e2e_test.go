@@ -56,7 +56,7 @@ func TestDBCommandsVerifyExportImportAndReindex(t *testing.T) {
 	u.db(other, "verify", "--json").Expect(t, 0, `"sound": true`, `"height": 30`, tip)
 	u.db(other, "reindex").Expect(t, 0, "30 blocks", tip, "chain.old-")
 	u.db(other, "verify").Expect(t, 0, "no faults", tip)
-	u.try("db", "import", file, "--network", "dev", "--data-dir", other).Expect(t, 1, `network "regtest"`, "select the file's network")
+	u.try("db", "import", file, "--network", "dev").Expect(t, 1, `network "regtest"`, "select the file's network")
 	refuseBadFiles(t, u, file)
 }
 

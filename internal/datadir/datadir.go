@@ -3,6 +3,7 @@
 package datadir
 
 import (
+	"encoding/json"
 	"io"
 	"os"
 	"path/filepath"
@@ -36,10 +37,15 @@ func Patterns() []string {
 	}
 }
 
-// Expected returns patterns for all files in dir that do not keep a node from creating its chain there. In addition to
-// Patterns, these are the files whose contents show that Cairn wrote them, the files to which this process prints, and
-// the given ones, which the user has named in flags.
+// Expected returns patterns for all files in dir that do not keep a node from creating its chain there. A directory
+// with a network file is a data directory, whatever else it contains; every program that creates a chain writes one.
+// Before that, the patterns match Patterns, the files that Cairn may have written, the files to which this process
+// prints, and the given ones, which the user has named in flags.
 func Expected(dir string, given ...string) []string {
+	var network struct{ Genesis string }
+	if raw, err := os.ReadFile(filepath.Join(dir, Network)); err == nil && json.Unmarshal(raw, &network) == nil && network.Genesis != "" {
+		return []string{"*"}
+	}
 	var named []os.FileInfo
 	for _, path := range given {
 		if info, err := os.Stat(path); err == nil {
@@ -70,13 +76,9 @@ func Expected(dir string, given ...string) []string {
 
 var quoteMeta = strings.NewReplacer(`\`, `\\`, `*`, `\*`, `?`, `\?`, `[`, `\[`)
 
-// beginnings matches the first bytes of the files that Cairn writes under a name of the user's choice.
-var beginnings = regexp.MustCompile(strings.Join([]string{
-	`^\{\s*"format": ?"cairn-`, // wallet or evidence
-	`^\{"k":"`,                 // history
-	`^cairn( \S+ on |: )`,      // a node's start message, or an error
-	`^time=\S+ level=|^\{"time":"[^"]+","level":`, // a node's log
-}, "|"))
+// beginnings matches the first bytes of the files that Cairn writes before it has a chain: a wallet, and the error of a
+// start that failed.
+var beginnings = regexp.MustCompile(`^\{\s*"format": ?"cairn-|^cairn: `)
 
 // writtenByCairn reports whether a file begins like one of Cairn's. An empty log counts too, because a program such as
 // tee creates it before the node has printed anything.

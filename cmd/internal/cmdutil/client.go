@@ -15,6 +15,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"cairn/dirlock"
 	"cairn/rpc"
 )
 
@@ -68,7 +69,7 @@ func (env *Env) NodeAddress(dir string) (string, error) {
 	if from := env.Origin("rpc"); given != "" && from != FromFile {
 		return ConnectableAddress(given), nil
 	}
-	announced, err := announcedAddress(dir)
+	announced, err := env.announcedAddress(dir)
 	switch {
 	case err == nil:
 		return announced, nil
@@ -77,8 +78,7 @@ func (env *Env) NodeAddress(dir string) (string, error) {
 	case given != "":
 		return ConnectableAddress(given), nil
 	case env.flagValue("data-dir") != "":
-		return "", fmt.Errorf("%w in %s: start one with `%s`, or give its address with --rpc",
-			rpc.ErrNoNode, dir, env.ToSameNode("cairn node"))
+		return "", env.noNodeIn(dir)
 	}
 	p, err := env.Params()
 	if err != nil {
@@ -87,10 +87,23 @@ func (env *Env) NodeAddress(dir string) (string, error) {
 	return fmt.Sprintf("127.0.0.1:%d", p.Ports.RPC), nil
 }
 
-// announcedAddress returns the RPC address that a running node keeps in its data directory.
-func announcedAddress(dir string) (string, error) {
+// announcedAddress returns the RPC address that a running node keeps in its data directory. If the directory's lock is
+// free, the file was left by a crash, or was copied and leads to the original's node.
+func (env *Env) announcedAddress(dir string) (string, error) {
 	raw, err := os.ReadFile(filepath.Join(dir, RPCAddrFile))
-	return ConnectableAddress(strings.TrimSpace(string(raw))), err
+	if err != nil {
+		return "", err
+	}
+	if _, err := os.ReadFile(filepath.Join(dir, dirlock.File)); err == nil {
+		if _, held := dirlock.Holder(dir); !held {
+			return "", env.noNodeIn(dir)
+		}
+	}
+	return ConnectableAddress(strings.TrimSpace(string(raw))), nil
+}
+
+func (env *Env) noNodeIn(dir string) error {
+	return fmt.Errorf("%w in %s: %s", rpc.ErrNoNode, dir, env.unreachableNodeAdvice())
 }
 
 // ConnectableAddress returns addr in a form to which clients can connect. It replaces an unspecified IP address, such

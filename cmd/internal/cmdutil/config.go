@@ -24,15 +24,19 @@ import (
 //	cairn.toml           nodes in section [wait], then nodes at the top
 //	default
 //
-// The short names apply to all commands that have the flag. The long names contain the name of a command, and apply
-// only to that command. If this name consists of several words, they are joined with hyphens, or with underscores in
-// the environment.
+// The short names apply to all commands that have the flag in the same meaning (see shortKeys). The long names contain
+// the name of a command, and apply only to that command. If this name consists of several words, they are joined with
+// hyphens, or with underscores in the environment.
 
 const (
 	EnvPrefix = "CAIRN_"
 	// comesFrom is the key of a flag annotation, which contains the source of the flag's value. It is not set for values
 	// from the command line.
 	comesFrom = "comes-from"
+	// overrides is the key of a flag annotation, which is set if the config file has another value for the flag.
+	overrides = "overrides"
+	// wasRead is the key of an annotation of the flag --config, which contains the path of the file that was read.
+	wasRead = "was-read"
 )
 
 // Possible sources of a flag's value.
@@ -74,7 +78,19 @@ func Configure(cmd *cobra.Command) error {
 		return fmt.Errorf("%s: unknown key %q%s; `cairn config init --config FILE` writes a file with every key",
 			at(key), key, didYouMean(key, knownKeys(cmd.Root()), ""))
 	}
-	return fill(cmd, FromFile, func(key string) any { return values[key] }, func(key string) string { return at(key) + ": " + key })
+	_ = cmd.Flags().SetAnnotation("config", wasRead, []string{path}) // every command has this flag
+	return fill(cmd, source{
+		from: FromFile, folder: filepath.Dir(path),
+		value: func(key string) any { return values[key] }, name: func(key string) string { return at(key) + ": " + key },
+	})
+}
+
+// source is the environment or the config file.
+type source struct {
+	from   string                  // FromEnvironment or FromFile
+	folder string                  // folder to which paths are relative; "" for the current one
+	value  func(key string) any    // returns nil if the key is not set
+	name   func(key string) string // returns the key as users write it in this source, for messages
 }
 
 // flatten adds all keys of a config file, with their values, to one map. If a key is in a section, the section's name
@@ -155,12 +171,12 @@ func definitions(text string) iter.Seq2[int, string] {
 
 // fillFromEnvironment sets flags to the values of environment variables. It ignores empty variables.
 func fillFromEnvironment(cmd *cobra.Command) error {
-	return fill(cmd, FromEnvironment, func(key string) any {
+	return fill(cmd, source{from: FromEnvironment, name: EnvName, value: func(key string) any {
 		if value := os.Getenv(EnvName(key)); value != "" {
 			return value
 		}
 		return nil
-	}, EnvName)
+	}})
 }
 
 // keysOf returns the two keys that set a flag in the config file. The first one is in the command's own section, and
@@ -180,29 +196,100 @@ func EnvName(key string) string {
 	return EnvPrefix + strings.ToUpper(strings.NewReplacer("-", "_", ".", "_").Replace(key))
 }
 
-// fill sets the flags that have no value yet to the values from one source: the environment or the config file. The
-// call value(key) returns the source's value for a key, or nil if there is none. The call name(key) returns the key
-// as users write it in this source, for error messages. fill also replaces a leading ~ in paths.
-func fill(cmd *cobra.Command, from string, value func(key string) any, name func(key string) string) error {
-	var wrong error
+// fill sets the flags that have no value yet to the values from one source. It also replaces a leading ~ in paths.
+func fill(cmd *cobra.Command, s source) (wrong error) {
 	cmd.Flags().VisitAll(func(f *pflag.Flag) {
-		if f.Changed || wrong != nil || !settable(f) {
-			return
-		}
-		for _, key := range keysOf(cmd, f) {
-			v := value(key)
-			if _, section := v.(map[string]any); section || v == nil {
-				// Not a value for this flag, but possibly a section with the same name: `cairn send` has a flag named
-				// wait, and [wait] is the section of `cairn wait`.
-				continue
-			}
-			if err := set(f, v, from); err != nil {
-				wrong = fmt.Errorf("%s = %v: %w", name(key), v, err)
-			}
-			return
+		if settable(f) && wrong == nil {
+			wrong = s.fillFlag(cmd, f)
 		}
 	})
 	return cmp.Or(wrong, expandHome(cmd))
+}
+
+func (s source) fillFlag(cmd *cobra.Command, f *pflag.Flag) error {
+	for _, key := range keysOf(cmd, f) {
+		v := s.value(key)
+		switch _, isSection := v.(map[string]any); {
+		case v == nil || isSection: // `cairn send` has a flag named wait, and [wait] is the section of `cairn wait`
+			continue
+		case key == f.Name && !OwnsShortKey(cmd, f):
+			if !f.Changed && borrowShortKey(f, v, s.from) {
+				fmt.Fprintf(cmd.ErrOrStderr(), "warning: %s is meant for `cairn %s`, but also sets --%s here: write it below the [section] "+
+					"of its command, or as %s\n", s.name(key), strings.ReplaceAll(shortKeys[key].owners[0], "-", " "), key,
+					EnvName(keysOf(cmd, f)[0]))
+			}
+		case f.Changed:
+			if s.from == FromFile && fmt.Sprint(v) != strings.Trim(f.Value.String(), "[]") {
+				return cmd.Flags().SetAnnotation(f.Name, overrides, []string{key})
+			}
+		default:
+			if path, ok := v.(string); ok && isPath(f) {
+				v = s.resolve(cmd, f.Name, key, path)
+			}
+			if err := set(f, v, s.from); err != nil {
+				return fmt.Errorf("%s = %v: %w", s.name(key), v, err)
+			}
+		}
+		break
+	}
+	return nil
+}
+
+// resolve returns the path that a key means: a relative one starts in the config file's folder. Up to version 0.5.0, it
+// started in the current folder, so a file that exists there is still used, with a warning.
+func (s source) resolve(cmd *cobra.Command, flag, key, path string) string {
+	if s.folder == "" || path == "" || path == "-" || path[0] == '~' || os.IsPathSeparator(path[0]) || filepath.IsAbs(path) {
+		return path
+	}
+	beside := filepath.Join(s.folder, path)
+	if exists(path) && !sameFile(path, beside) {
+		fmt.Fprintf(cmd.ErrOrStderr(), "warning: %s = %q means that of the current folder, because it exists; "+
+			"in other folders it means %s: write an absolute path\n", s.name(key), path, beside)
+		return path
+	}
+	switch dir, _ := NewEnv(cmd).DataDir(); {
+	case flag == "wallet" && filepath.Base(path) == path && exists(filepath.Join(dir, path)):
+		return filepath.Join(dir, path) // as on the command line
+	case flag == "strategy" && !exists(beside):
+		return path // the name of a built-in one
+	}
+	return beside
+}
+
+func exists(path string) bool {
+	_, err := os.Stat(path)
+	return err == nil
+}
+
+// sameFile reports whether two paths name the same existing file.
+func sameFile(a, b string) bool {
+	first, errA := os.Stat(a)
+	second, errB := os.Stat(b)
+	return errA == nil && errB == nil && os.SameFile(first, second)
+}
+
+// ConfigNotes returns lines that say which config file was read, and which of the user's settings have no effect.
+func (env *Env) ConfigNotes() (notes []string) {
+	read := strings.Join(env.flags.Lookup("config").Annotations[wasRead], "")
+	if read != "" {
+		notes = append(notes, read)
+	}
+	env.flags.VisitAll(func(f *pflag.Flag) {
+		if key := f.Annotations[overrides]; len(key) > 0 {
+			notes = append(notes, fmt.Sprintf("%s in %s has no effect: the %s sets --%s", key[0], read, env.Origin(f.Name), f.Name))
+		}
+	})
+	if p, err := env.Params(); err == nil && env.IsSet("network") && p.Name != env.flagValue("network") {
+		notes = append(notes, fmt.Sprintf("network %q from the %s has no effect: the data directory or network file is for %s",
+			env.flagValue("network"), env.Origin("network"), p.Name))
+	}
+	if dir, err := env.DataDir(); err == nil {
+		own := filepath.Join(dir, ConfigFile)
+		if exists(own) && !sameFile(own, read) {
+			notes = append(notes, own+" is not read: only one file is, and --config selects it")
+		}
+	}
+	return notes
 }
 
 // expandHome replaces a leading ~ with the home directory in all flags that are paths. Shells do not do this in
@@ -298,12 +385,12 @@ func (env *Env) configPath() (string, error) {
 }
 
 // unknownKey returns a key in the config file that does not belong to any flag, or "" if there is none. Such a key is
-// probably a typo, so it must not be ignored.
+// probably a typo, so it must not be ignored. An empty section sets nothing, and may be that of a later version's
+// command.
 func unknownKey(root *cobra.Command, values map[string]any) string {
-	known, sections := knownKeys(root), map[string]bool{}
-	EachCommand(root, func(cmd *cobra.Command) { sections[section(cmd)] = true })
+	known := knownKeys(root)
 	for _, key := range slices.Sorted(maps.Keys(values)) {
-		if _, empty := values[key].(map[string]any); !slices.Contains(known, key) && !(empty && sections[key]) {
+		if _, empty := values[key].(map[string]any); !empty && !slices.Contains(known, key) {
 			return key
 		}
 	}

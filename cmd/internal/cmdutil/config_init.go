@@ -77,10 +77,10 @@ func ConfigTemplate(root *cobra.Command) []byte {
 	var b bytes.Buffer
 	b.WriteString(`# Cairn's settings. To change one, remove the # before its key and edit the value.
 #
-# A key at the top applies to every command that has the flag. A key in a [command]
-# section applies to that command only, and overrides the one at the top. Environment
-# variables (CAIRN_NETWORK, or CAIRN_NODE_LISTEN for one command) override this file,
-# and the command line overrides both.
+# A key at the top applies to every command that has the flag in that meaning. A key in
+# a [command] section applies to that command only, and overrides the one at the top.
+# Environment variables (CAIRN_NETWORK, or CAIRN_NODE_LISTEN for one command) override
+# this file, and the command line overrides both. Paths are relative to this file.
 
 `)
 	common := commonFlags(root)
@@ -117,7 +117,7 @@ func commonFlags(root *cobra.Command) []*pflag.Flag {
 	for _, name := range slices.Sorted(maps.Keys(uses)) {
 		first := uses[name][0]
 		another := func(f *pflag.Flag) bool { return f.DefValue != first.DefValue || f.Value.Type() != first.Value.Type() }
-		if len(uses[name]) >= commonUses && !slices.ContainsFunc(uses[name], another) {
+		if len(uses[name]) >= commonUses && !slices.ContainsFunc(uses[name], another) && shortKeys[name].owners == nil {
 			list = append(list, first)
 		}
 	}

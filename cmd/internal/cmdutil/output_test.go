@@ -1,6 +1,7 @@
 package cmdutil
 
 import (
+	"strings"
 	"testing"
 )
 
@@ -61,5 +62,16 @@ func TestFormatSeconds(t *testing.T) {
 		if got := FormatSeconds(seconds); got != want {
 			t.Errorf("%v s are %s, want %s", seconds, got, want)
 		}
+	}
+}
+
+func TestTableAlignsWideCharacters(t *testing.T) {
+	var table Table
+	table.Row("节点", 1)
+	table.Row("ann", 2)
+	var out strings.Builder
+	table.Print(&out, "")
+	if want := "节点  1\nann   2\n"; out.String() != want {
+		t.Errorf("got\n%swant\n%s", &out, want)
 	}
 }

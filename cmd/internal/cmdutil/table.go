@@ -1,11 +1,11 @@
 package cmdutil
 
 import (
-	"bytes"
 	"fmt"
 	"io"
 	"strings"
-	"text/tabwriter"
+
+	"charm.land/lipgloss/v2"
 )
 
 // Table contains the rows of a table, which is printed with aligned columns.
@@ -15,32 +15,33 @@ type Table [][]string
 func (t *Table) Row(words ...any) {
 	line := make([]string, len(words))
 	for i, w := range words {
-		line[i] = TextForLocale(fmt.Sprint(w))
+		line[i] = Printable(fmt.Sprint(w)) // escapes widen a cell, so they are needed before it is measured
 	}
 	*t = append(*t, line)
 }
 
-// Print prints the table. Each line begins with indent.
+// Print prints the table. Each line begins with indent. The last cell of a row is not aligned, and may be wrapped.
 func (t Table) Print(w io.Writer, indent string) {
-	var b bytes.Buffer
-	tabs := tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0)
-	for _, line := range t {
-		fmt.Fprintln(tabs, strings.Join(line, "\t"))
-	}
-	_ = tabs.Flush() // writing to a buffer does not fail
-	// simple means that no cell contains a line break, so that each line is one row.
-	simple, i := strings.Count(b.String(), "\n") == len(t), 0
-	for line := range strings.Lines(b.String()) {
-		before, last := strings.TrimRight(indent+line, " \n"), ""
-		if simple && len(t[i]) > 0 {
-			last = t[i][len(t[i])-1]
+	var widths []int // in the terminal's columns, of which a Chinese character takes two
+	for _, row := range t {
+		for i := range len(row) - 1 {
+			if i == len(widths) {
+				widths = append(widths, 0)
+			}
+			widths[i] = max(widths[i], lipgloss.Width(row[i]))
 		}
-		if cell, ends := strings.CutSuffix(before, last); ends {
-			before = cell
-		} else { // the last cell ended with spaces, which TrimRight has removed
-			last = ""
+	}
+	for _, row := range t {
+		before, last := indent, ""
+		for i, cell := range row {
+			last = strings.TrimRight(cell, " ")
+			if i < len(row)-1 {
+				before += cell + strings.Repeat(" ", widths[i]+2-lipgloss.Width(cell))
+			}
+		}
+		if last == "" {
+			before = strings.TrimRight(before, " ")
 		}
 		Wrap(w, before, last)
-		i++
 	}
 }

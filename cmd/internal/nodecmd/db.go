@@ -49,9 +49,9 @@ func existingChain(env *cmdutil.Env) (*chain.Params, store.Config, error) {
 }
 
 // storeConfig returns the configuration of a database that logs only errors.
-func storeConfig(env *cmdutil.Env, p *chain.Params, dir string) store.Config {
+func storeConfig(env *cmdutil.Env, p *chain.Params, dir string, given ...string) store.Config {
 	errs := slog.NewTextHandler(cmdutil.PrintableWriter{Writer: env.Err}, &slog.HandlerOptions{Level: slog.LevelError})
-	return storeIn(dir, p, slog.New(errs))
+	return storeIn(dir, p, slog.New(errs), append(env.GivenFiles(), given...)...)
 }
 
 // newBuilder returns a Builder whose fork choice obeys the final block of the node in a data directory.

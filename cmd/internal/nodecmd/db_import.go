@@ -57,7 +57,12 @@ func dbImport(env *cmdutil.Env, args []string) error {
 	if err != nil {
 		return err
 	}
-	err = withStore(storeConfig(env, p, dir), func(s *store.Badger) error { return x.importBlocks(env, p, dir, s, f) })
+	err = withStore(storeConfig(env, p, dir, x.File), func(s *store.Badger) error {
+		if err := cmdutil.RecordNetwork(dir, p); err != nil {
+			return err
+		}
+		return x.importBlocks(env, p, dir, s, f)
+	})
 	if err = explainInterrupt(env.Context(), err, "the imported blocks are kept; run the same command again to continue"); err != nil {
 		return err
 	}

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
 	"path/filepath"
 	"time"
 
@@ -54,6 +55,8 @@ type reindexResult struct {
 	Broken  []string   `json:"broken"`  // descriptions of unreadable data and invalid blocks
 	Lost    int        `json:"lost"`    // number of blocks in the old database that could not be copied to the new one
 	Aside   string     `json:"aside"`   // path to which the old database was moved
+
+	target string // folder of the old database if Aside is only a link to it
 }
 
 func reindex(env *cmdutil.Env, p *chain.Params, dir string, r *store.Rebuild) (x reindexResult, err error) {
@@ -91,6 +94,9 @@ func reindex(env *cmdutil.Env, p *chain.Params, dir string, r *store.Rebuild) (x
 	x.SameTip = known && old == tip.ID
 	aside, err := r.Finish(time.Now(), len(x.Broken) > 0 || x.Lost > 0)
 	x.Aside = filepath.Join(dir, aside)
+	if _, err := os.Readlink(x.Aside); err == nil {
+		x.target, _ = filepath.EvalSymlinks(x.Aside)
+	}
 	return x, err
 }
 
@@ -106,6 +112,11 @@ func (x *reindexResult) print(out io.Writer) {
 	}
 	if !x.SameTip {
 		fmt.Fprintln(out, "The tip differs from that of the old database.")
+	}
+	if x.target != "" {
+		fmt.Fprintf(out, "The chain is a link, so the new database is beside the old one, %s.\n"+
+			"Delete that and the link %s once the node works.\n", x.target, x.Aside)
+		return
 	}
 	fmt.Fprintf(out, "The old database is kept in %s; delete it once the node works.\n", x.Aside)
 }

@@ -26,8 +26,9 @@ func setLabels(cfg *daemon.Config, flags []string, own string) error {
 		if err == nil {
 			cfg.Labels[cfg.Params.FormatAddress(address)] = name
 		} else if _, missing := os.Stat(text); missing == nil {
-			_, err = openWalletOf(cfg.Params, text)
-			book.wallets = append(book.wallets, &labelledWallet{name: name, path: text})
+			file := &userWallet{path: text, network: cfg.Params.Name}
+			_, err = file.open()
+			book.wallets = append(book.wallets, &labelledWallet{name: name, file: file})
 		}
 		if err == nil && name == "" {
 			err = errors.New("the name is missing")
@@ -36,18 +37,11 @@ func setLabels(cfg *daemon.Config, flags []string, own string) error {
 			return fmt.Errorf("--label %q is not NAME=ADDRESS or NAME=WALLETFILE: %w", flag, err)
 		}
 	}
-	book.wallets = append(book.wallets, &labelledWallet{name: rpc.OwnLabel, path: own, lookAhead: true})
+	file := &userWallet{path: own, network: cfg.Params.Name}
+	book.wallets = append(book.wallets, &labelledWallet{name: rpc.OwnLabel, file: file, lookAhead: true})
 	book.labels = cfg.Labels
 	cfg.AllLabels = book.currentLabels
 	return nil
-}
-
-func openWalletOf(p *chain.Params, path string) (*wallet.Wallet, error) {
-	w, err := wallet.Open(path)
-	if err != nil {
-		return nil, err
-	}
-	return w, w.For(p.Name)
 }
 
 // addressBook names addresses, including those of wallets. It derives them from the public part of each wallet file,
@@ -65,7 +59,7 @@ func (b *addressBook) currentLabels() map[string]string {
 	defer b.mu.Unlock()
 	added := map[string]string{}
 	for _, w := range b.wallets {
-		for _, a := range w.newAddresses(b.params) {
+		for _, a := range w.newAddresses() {
 			if text := b.params.FormatAddress(a); added[text] == "" {
 				added[text] = w.name
 			}
@@ -83,25 +77,22 @@ const maxNewAddresses = 5000
 
 // labelledWallet is a wallet file whose addresses have a name.
 type labelledWallet struct {
-	name, path string
-	lookAhead  bool        // whether to include the gap of unused addresses, which a restored wallet may have handed out
-	read       os.FileInfo // the file when it was last read
-	account    string
-	derived    [2]uint32 // number of addresses of the account that were returned, by branch
+	name      string
+	file      *userWallet
+	lookAhead bool           // whether to include the gap of unused addresses, which a restored wallet may have handed out
+	read      *wallet.Wallet // the file's contents at the last call
+	account   string
+	derived   [2]uint32 // number of addresses of the account that were returned, by branch
 }
 
 // newAddresses returns the wallet's addresses that no earlier call has returned. A file that cannot be read has none:
 // names are a convenience, and the wallet's commands report the problem.
-func (l *labelledWallet) newAddresses(p *chain.Params) (list []chain.Address) {
-	info, err := os.Stat(l.path)
-	if err != nil || l.read != nil && os.SameFile(info, l.read) && info.ModTime().Equal(l.read.ModTime()) {
+func (l *labelledWallet) newAddresses() (list []chain.Address) {
+	w := l.file.current()
+	if w == l.read {
 		return nil
 	}
-	w, err := openWalletOf(p, l.path)
-	if err != nil {
-		return nil
-	}
-	l.read = info
+	l.read = w
 	if account := w.Account().String(); account != l.account {
 		l.account, l.derived = account, [2]uint32{}
 	}

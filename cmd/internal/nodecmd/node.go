@@ -441,8 +441,7 @@ func ParseHashrate(s string) (float64, error) {
 }
 
 // announceRPC writes the node's RPC address to a file in the data directory, so that commands can find the node. Call
-// removeAddr to delete the file. If the node crashes, the file remains, and commands report that no node answers at
-// this address.
+// removeAddr to delete the file. Commands ignore a file that a crash has left.
 func announceRPC(dir, addr string) (removeAddr func(), err error) {
 	path := filepath.Join(dir, cmdutil.RPCAddrFile)
 	if err := os.WriteFile(path, []byte(addr+"\n"), 0o600); err != nil {

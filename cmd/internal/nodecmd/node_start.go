@@ -27,6 +27,9 @@ func (m *startMessage) print(w io.Writer) {
 	p := m.cfg.Params
 	fmt.Fprintf(w, "cairn %s on %s%s\n", m.version, p.Name, cmdutil.Unless(m.name == "", ", as "+cmdutil.Printable(m.name)))
 	fmt.Fprintf(w, "  data     %s\n", m.cfg.Place)
+	for _, note := range m.env.ConfigNotes() {
+		fmt.Fprintf(w, "  config   %s\n", note)
+	}
 	fmt.Fprintf(w, "  peer     %s\n  rpc      %s\n%s", strings.Join(m.peerAddresses(), ", "), m.rpcAddr, m.servers)
 	sayRole(w, m.cfg)
 	if own := m.own.current(); own != nil && m.faults == nil {
