@@ -151,6 +151,9 @@ func invalidInReport(t *testing.T) map[string]string {
 }
 
 func TestReportMarksTheInvalidBlock(t *testing.T) {
+	if testing.Short() {
+		t.Skip("writes three reports")
+	}
 	for _, c := range []struct{ stage, check, rule string }{
 		{"headers", `need(self.time <= now + net["ahead"], "time-too-new")`, "time-too-new"},
 		{"bodies", `need(self.at == len(self.raw), "malformed")`, "malformed"},

@@ -58,6 +58,9 @@ func wantMarks(t *testing.T, rows ...string) {
 }
 
 func TestMarkLosesNothingToLateFilesAndOtherClasses(t *testing.T) {
+	if testing.Short() {
+		t.Skip("marks four classes")
+	}
 	one := pythonNode(t, `"block": on_block, `, "")
 	const old = "student,stages,result,next,why,seeds\nold,12,pass,,,7\n" // from 0.5.0
 	inFolderWith(t, map[string]string{

@@ -84,10 +84,10 @@ func classText(t *testing.T, folder string) string {
 }
 
 func TestLabMarkDrawsClassOfScriptedStudents(t *testing.T) {
-	dir, students := cmp.Or(*classFolder, t.TempDir()), 30
 	if testing.Short() {
-		students = 5
+		t.Skip("repeats the runs of 30 students")
 	}
+	dir, students := cmp.Or(*classFolder, t.TempDir()), 30
 	var archive []string
 	early, attacks, wins := 0, 0, 0
 	for n := range students {
@@ -173,6 +173,9 @@ func TestLabMarkRepeatsLessonInsteadOfTrustingIt(t *testing.T) {
 }
 
 func TestLabMarkCountsFurthestHandInOfEachStudent(t *testing.T) {
+	if testing.Short() {
+		t.Skip("repeats the runs of a lesson seven times")
+	}
 	dir, first, second := t.TempDir(), scripted(0), scripted(0)
 	delete(first.Chapters, "traitors")
 	second.Name = "SAMPLE  00"
@@ -254,6 +257,9 @@ func TestLabMarkLosesNothingToLateFilesAndOtherClasses(t *testing.T) {
 		}
 		markFile(t, dir, "class.zip", class)
 	}
+	saveIn(t, dir, "marks.csv", "")
+	markFile(t, dir, "later.txt", oneAnswer(t, "Eve", 5, true))
+	wantIn(t, dir, "grades.csv", "\nCy,1,1,1,", "\nEve,1,1,1,")
 }
 
 func TestLabMarkKnowsStudentsByTheirAccounts(t *testing.T) {

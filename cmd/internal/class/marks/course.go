@@ -44,5 +44,5 @@ func (t *Table) MergePrograms(programs []Program) (kept []string) {
 			"seeds": p.Seeds, account: p.Account, file: p.File,
 		}))
 	}
-	return t.merge(results, func(cells) bool { return false })
+	return t.merge(results, nil)
 }

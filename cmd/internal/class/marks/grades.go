@@ -2,6 +2,7 @@ package marks
 
 import (
 	"cmp"
+	"fmt"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -37,6 +38,10 @@ var Grades = &Layout{
 		func(was, now cells) bool { // the id changes when the student's number or account becomes known
 			return (was[fingerprint] == "" || was[source] == now[source]) && was.owner().is(now.owner())
 		},
+		func(was, now cells) bool { // the teacher has corrected the name in the list
+			_, before, _ := strings.Cut(was.id(), "n")
+			return was[source] == now[source] && before != "" && strings.HasSuffix(now.id(), "n"+before)
+		},
 	},
 	repeats: sameGrades,
 }
@@ -46,7 +51,7 @@ func sameGrades(was, now cells) bool {
 }
 
 // MergeGrades derives the grades from a List, and merges them into a table of Grades. It returns the
-// students whose rows differ from those grades. The students of other lists stay.
+// students whose rows differ from those grades. Students who are not in this list stay.
 func (t *Table) MergeGrades(list *Table) (kept []string) {
 	name := filepath.Base(list.path)
 	if len(t.rows) == 0 {
@@ -54,7 +59,13 @@ func (t *Table) MergeGrades(list *Table) (kept []string) {
 	}
 	var rows []Row
 	for _, s := range list.savedRows() {
-		rows = append(rows, s.was.row())
+		r := s.was.row()
+		if r.HasMark() && r.Exercise != Lesson && !slices.Contains(gradedExercises, r.Exercise) {
+			r.unread = append(r.unread, fmt.Sprintf("the exercise %q in the list has no column here", r.Exercise))
+		}
+		if r.Result != "" || r.Exercise != "" { // other rows are the teacher's, such as a total
+			rows = append(rows, r)
+		}
 	}
 	findCopies(rows)
 	var results []cells
@@ -63,7 +74,7 @@ func (t *Table) MergeGrades(list *Table) (kept []string) {
 			results = append(results, s.grades(name))
 		}
 	}
-	return t.merge(results, func(was cells) bool { return was[source] == name })
+	return t.merge(results, nil)
 }
 
 func (s *Student) grades(list string) cells {
@@ -77,11 +88,11 @@ func (s *Student) grades(list string) cells {
 		marked := r != nil && r.HasMark()
 		c[name] = point(marked && r.Result == exercise.Solved, marked)
 	}
-	id := []string{cmp.Or(s.Account, nameKey(s.Name))}
+	id := digest(cmp.Or(s.Account, nameKey(s.Name)))
 	if s.Number != nil {
-		id = append(id, strconv.FormatUint(*s.Number, 10))
+		id += "n" + digest(strconv.FormatUint(*s.Number, 10))
 	}
-	return Grades.seal(digest(id...), c)
+	return Grades.seal(id, c)
 }
 
 func point(right, marked bool) string {

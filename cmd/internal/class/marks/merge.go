@@ -10,7 +10,7 @@ import (
 
 // merge adds sealed results to the table. It updates the rows that the program has written, and appends the other
 // results. It never changes a row that the teacher has edited or added, or a cell in another column. A row without a
-// result stays, unless it is unedited and obsolete.
+// result stays, unless it is unedited and obsolete, which may be nil, accepts it.
 //
 // merge returns the students whose rows differ from their results.
 func (t *Table) merge(results []cells, obsolete func(cells) bool) (kept []string) {
@@ -25,7 +25,7 @@ func (t *Table) merge(results []cells, obsolete func(cells) bool) (kept []string
 	}
 	t.rows = nil
 	for _, s := range saved {
-		if s.now == nil && s.intact && !s.annotated && obsolete(s.was) {
+		if s.now == nil && s.intact && !s.annotated && obsolete != nil && obsolete(s.was) {
 			continue
 		}
 		name := cmp.Or(s.now[student], s.now[file])
