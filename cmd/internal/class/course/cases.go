@@ -25,6 +25,7 @@ const (
 var headerCases = []blockCase{
 	{valid, "miners may change the version bits 1fffe000", func(d *draft) { d.Header.Version |= chain.RollingBits }},
 	{chain.BadVersion, "the version is not 1", func(d *draft) { d.Header.Version += 2 << d.rand.IntN(12) }},
+	{chain.BadVersion, "the version is 0", func(d *draft) { d.Header.Version = 0 }},
 	{chain.BadVersion, "one of the three highest bits of the version is set", func(d *draft) {
 		d.Header.Version |= 1 << (29 + d.rand.IntN(3))
 	}},
@@ -79,6 +80,8 @@ var bodyCases = []blockCase{
 	{chain.Malformed, "the last byte of the block is missing", func(d *draft) {
 		d.encode = func(raw []byte) []byte { return raw[:len(raw)-1] }
 	}},
+	{chain.Malformed, "the coinbase begins with the byte 1", func(d *draft) { d.setCoinbaseKind(1) }},
+	{chain.Malformed, "the coinbase begins with the byte 3", func(d *draft) { d.setCoinbaseKind(3) }},
 	{chain.NoOutputs, "a payment has no outputs", func(d *draft) { d.addAlteredPayment(func(tx *chain.Tx) { tx.Outputs = nil }) }},
 	{chain.ZeroOutput, "an output of a payment is 0", func(d *draft) { d.addAlteredPayment(func(tx *chain.Tx) { tx.Outputs[1].Value = 0 }) }},
 	{chain.BelowOut, "a payment pays one grain more than it spends", func(d *draft) {
@@ -211,6 +214,16 @@ func withoutFee(tx *chain.Tx) { tx.Outputs = outputs(tx.Inputs[0].Value) }
 
 func (d *draft) addCoinbaseOutputs(values ...chain.Amount) {
 	d.Coinbase.Outputs = append(d.Coinbase.Outputs, outputs(values...)...)
+}
+
+// setCoinbaseKind replaces the first byte of the coinbase, also for the merkle root.
+func (d *draft) setCoinbaseKind(kind byte) {
+	coinbase := append([]byte{kind}, d.Coinbase.Bytes()[1:]...)
+	d.rooted = func() { d.Header.Root, _ = chain.MerkleRoot(append([]chain.Hash{chain.SumHash(coinbase)}, d.Leaves()[1:]...)) }
+	d.encode = func(raw []byte) []byte {
+		raw[chain.HeaderSize+1] = kind
+		return raw
+	}
 }
 
 // signWithOddNonce adds a payment that is signed with the private key 1 and the nonce −1. So both points have the x of

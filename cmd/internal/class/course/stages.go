@@ -149,8 +149,15 @@ func orphans(s *script) {
 }
 
 func coins(s *script) {
-	s.beginCase("block 1 spends a coin of the genesis block, whose coinbase is not mature yet")
-	s.sendBlocks(s.sealCaseBlock(s.newDraft(s.tip, s.newPayment(s.tip.rewardCoin()))))
+	genesisCoin := s.tip.rewardCoin()
+	for range s.tree.params.Maturity - 1 {
+		s.beginCase("a block spends a coin of the genesis block, whose coinbase is not mature yet")
+		s.sendBlocks(s.sealCaseBlock(s.newDraft(s.tip, s.newPayment(genesisCoin))))
+		s.beginCase("an ordinary block")
+		s.sendNewBlocksOnTip(1)
+	}
+	s.beginCase("the block at the height `maturity` spends a coin of the genesis block")
+	s.tip = s.sendBlocks(s.sealCaseBlock(s.newDraft(s.tip, s.newPayment(genesisCoin))))
 	s.runBlockCases(coinCases, true)
 }
 
