@@ -15,11 +15,24 @@ import (
 func TestSolveWorksWithoutStartAndIgnoresHashRateCap(t *testing.T) {
 	m := newFakeNode(never).miner(t, 3, 0.001)
 	tip := parentID("genesis")
-	for range 50 {
-		tip = mustSolve(t, m, template(tip, easy, "demand")).ID()
+	for i := range 50 {
+		tip = mustSolve(t, m, template(tip, []chain.Bits{easy, some}[i%2], "demand")).ID()
 	}
 	if st := m.Status(); st.On || st.Blocks != 0 || st.Hashes == 0 {
 		t.Errorf("status %+v", st)
+	}
+}
+
+// A test suite that invalidates a block and generates another in the same second must not get the same block again.
+func TestSolveFindsDifferentEasyBlocksWithFewHashes(t *testing.T) {
+	m, b := newFakeNode(never).miner(t, 3, 0), template(parentID("a"), easy, "")
+	found := map[chain.Hash]bool{}
+	const blocks = 100
+	for range blocks {
+		found[mustSolve(t, m, b).ID()] = true
+	}
+	if hashes := m.Status().Hashes; len(found) != blocks || hashes > 4*blocks {
+		t.Errorf("%d different blocks after %d hashes", len(found), hashes)
 	}
 }
 
