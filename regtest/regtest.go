@@ -18,6 +18,7 @@ import (
 
 	"cairn/chain"
 	"cairn/daemon"
+	"cairn/dirlock"
 	"cairn/internal/datadir"
 	"cairn/p2p"
 	"cairn/rpc"
@@ -27,7 +28,7 @@ import (
 
 // Config configures a Node. The zero value is valid.
 type Config struct {
-	Dir    string       // data directory; if it is "", the node uses a temporary one, which Close removes
+	Dir    string       // data directory; "" means a temporary one, which Close removes, and keeps the chain in memory
 	RPC    string       // HOST:PORT of the RPC server; if it is "", the server uses a free port on the loopback interface
 	Logger *slog.Logger // nil disables logging
 
@@ -43,14 +44,15 @@ type Node struct {
 	ended     chan struct{}
 	end       func() // function that closes the channel returned by the method Ended
 
-	mu     sync.Mutex // guards the fields below, and ensures that the node is only started, stopped or copied by one goroutine at a time
-	store  *store.Badger
-	daemon *daemon.Daemon // nil while the node is stopped
-	server *rpc.Server
-	listen string          // address on which the node accepts peers; a restart does not change it
-	states []time.Duration // for each saved state, the value of ahead; the first state has the number 1
-	closed bool
-	failed error // if the node is stopped, the error that made it fail, or that prevented a restart
+	mu      sync.Mutex     // guards the fields below, and ensures that the node is only started, stopped or copied by one goroutine at a time
+	memory  *store.Memory  // chain of a temporary node; nil if the chain is in Config.Dir
+	release func() error   // closes the store, and unlocks the data directory
+	daemon  *daemon.Daemon // nil while the node is stopped
+	server  *rpc.Server
+	listen  string       // address on which the node accepts peers; a restart does not change it
+	states  []savedState // the first state has the number 1
+	closed  bool
+	failed  error // if the node is stopped, the error that made it fail, or that prevented a restart
 }
 
 // Start starts a node. When Start returns, the node accepts RPC calls, and its data directory contains a wallet with
@@ -60,7 +62,10 @@ func Start(cfg Config) (*Node, error) {
 	if err != nil {
 		return nil, err
 	}
-	cfg.Dir = cmp.Or(cfg.Dir, filepath.Join(temporary, "data"))
+	var memory *store.Memory
+	if cfg.Dir == "" {
+		cfg.Dir, memory = filepath.Join(temporary, "data"), store.NewMemory(chain.Regtest())
+	}
 	cfg.RPC = cmp.Or(cfg.RPC, "127.0.0.1:0")
 	cfg.Version = cmp.Or(cfg.Version, "regtest")
 	if cfg.Logger == nil {
@@ -68,7 +73,7 @@ func Start(cfg Config) (*Node, error) {
 	}
 	ended := make(chan struct{})
 	n := &Node{
-		cfg: cfg, params: chain.Regtest(), temporary: temporary, listen: "/ip4/127.0.0.1/tcp/0",
+		cfg: cfg, params: chain.Regtest(), temporary: temporary, memory: memory, listen: "/ip4/127.0.0.1/tcp/0",
 		ended: ended, end: sync.OnceFunc(func() { close(ended) }),
 	}
 	if err := n.startDaemonAndRPC(); err != nil {
@@ -121,26 +126,37 @@ func (n *Node) writeDataDir() error {
 
 func (n *Node) path(name string) string { return filepath.Join(n.cfg.Dir, name) }
 
+// openStore locks the data directory, and returns the chain and a function that releases both.
+func (n *Node) openStore() (_ daemon.Store, release func() error, _ error) {
+	if n.memory != nil {
+		lock, err := dirlock.Acquire(n.cfg.Dir) // another node would overwrite the cookie and the RPC address
+		return n.memory, lock.Release, err
+	}
+	s, err := store.Open(store.Config{Dir: n.cfg.Dir, Params: n.params, Beside: datadir.Expected(n.cfg.Dir)})
+	if err != nil {
+		return nil, nil, err
+	}
+	return s, s.Close, nil
+}
+
 // startDaemon starts the node with the current contents of the data directory. The caller must hold mu.
-func (n *Node) startDaemon() (err error) {
-	n.store, err = store.Open(store.Config{
-		Dir: n.cfg.Dir, Params: n.params,
-		Beside: datadir.Expected(n.cfg.Dir),
-	})
+func (n *Node) startDaemon() error {
+	blocks, release, err := n.openStore()
 	if err != nil {
 		return err
 	}
 	key, err := p2p.LoadKey(n.path(datadir.HostKey))
 	if err == nil {
 		n.daemon, err = daemon.New(daemon.Config{
-			Params: n.params, Store: n.store, Pay: chain.Prefunded()[0], HasPay: true, Version: n.cfg.Version,
+			Params: n.params, Store: blocks, Pay: chain.Prefunded()[0], HasPay: true, Version: n.cfg.Version,
 			Network: p2p.Config{Key: key, Listen: []string{n.listen}, Agent: "cairn/" + n.cfg.Version, Logger: n.cfg.Logger},
 			Logger:  n.cfg.Logger, Place: n.cfg.Dir, Clock: n.now, Stop: n.end,
 		})
 	}
 	if err != nil {
-		return errors.Join(err, n.store.Close())
+		return errors.Join(err, release())
 	}
+	n.release = release
 	n.listen, _, _ = strings.Cut(n.daemon.Network().Addrs()[0], "/p2p/")
 	go func(d *daemon.Daemon) {
 		<-d.Done()
@@ -158,7 +174,7 @@ func (n *Node) stopDaemon() error {
 	}
 	n.daemon.Close()
 	n.failed, n.daemon = n.daemon.Err(), nil
-	return n.store.Close()
+	return n.release()
 }
 
 func (n *Node) now() time.Time { return time.Now().Add(time.Duration(n.ahead.Load())) }

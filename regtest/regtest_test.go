@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/hex"
 	"errors"
+	"fmt"
 	"maps"
 	"os"
 	"path/filepath"
@@ -13,6 +14,7 @@ import (
 	"time"
 
 	"cairn/chain"
+	"cairn/dirlock"
 	"cairn/internal/datadir"
 	"cairn/rpc"
 	"cairn/store"
@@ -21,7 +23,12 @@ import (
 
 func start(t *testing.T) *Node {
 	t.Helper()
-	n, err := Start(Config{})
+	return startIn(t, "")
+}
+
+func startIn(t *testing.T, dir string) *Node {
+	t.Helper()
+	n, err := Start(Config{Dir: dir})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -80,7 +87,11 @@ func pay(t *testing.T, n *Node, node *rpc.Client) chain.Hash {
 
 // A saved state can be restored completely and repeatedly, and the node keeps its addresses.
 func TestRevertRestoresSavedStateRepeatedly(t *testing.T) {
-	n := start(t)
+	t.Run("in memory", func(t *testing.T) { testRevertRestoresSavedState(t, start(t)) })
+	t.Run("on disk", func(t *testing.T) { testRevertRestoresSavedState(t, startIn(t, t.TempDir())) })
+}
+
+func testRevertRestoresSavedState(t *testing.T, n *Node) {
 	node := n.Client()
 	call[[]chain.Hash](t, node, "generatetoaddress", 2, n.params.FormatAddress(chain.Prefunded()[2]))
 	waits := pay(t, n, node)
@@ -105,6 +116,41 @@ func TestRevertRestoresSavedStateRepeatedly(t *testing.T) {
 	}
 	if got := call[chain.Hash](t, node, "getbestblockhash"); got != tip {
 		t.Errorf("the tip is %v after a failed revert", got)
+	}
+}
+
+// States on different branches share most of their data, but do not change each other.
+func TestRevertMovesBetweenBranches(t *testing.T) {
+	n := start(t)
+	node := n.Client()
+	root := call[int64](t, node, "savestate")
+	states := map[int64]string{}
+	describe := func() string { return fmt.Sprint(call[map[string]any](t, node, "gettxoutsetinfo")) }
+	for branch := range 3 {
+		call[any](t, node, "revertstate", root)
+		pay(t, n, node)
+		call[[]chain.Hash](t, node, "generate", 1+branch)
+		states[call[int64](t, node, "savestate")] = describe()
+	}
+	for state, want := range states {
+		call[any](t, node, "revertstate", state)
+		if got := describe(); got != want {
+			t.Errorf("state %d is %s, want %s", state, got, want)
+		}
+	}
+}
+
+// Only a node with Config.Dir writes a database, but both kinds keep other nodes out of their folder.
+func TestTemporaryNodeHasNoDatabaseButLocksItsFolder(t *testing.T) {
+	for _, dir := range []string{"", t.TempDir()} {
+		n := startIn(t, dir)
+		call[int64](t, n.Client(), "savestate")
+		if got := store.Exists(n.Dir()); got != (dir != "") {
+			t.Errorf("with Dir %q, a database exists: %v", dir, got)
+		}
+		if _, held := dirlock.Holder(n.Dir()); !held {
+			t.Errorf("with Dir %q, the folder is not locked", dir)
+		}
 	}
 }
 

@@ -33,6 +33,12 @@ func (n *Node) SetClock(t time.Time) error {
 	})
 }
 
+// savedState is the part of a saved state that is not in files.
+type savedState struct {
+	ahead  int64         // value of Node.ahead
+	memory *store.Memory // nil if the chain is on disk
+}
+
 // Save saves the node's chain, mempool, wallet and clock. To return to this state, call Revert with the returned
 // number.
 func (n *Node) Save() (id int64, err error) {
@@ -42,7 +48,7 @@ func (n *Node) Save() (id int64, err error) {
 		if err := copyDir(kept, n.cfg.Dir); err != nil {
 			return errors.Join(fmt.Errorf("save the state: %w", err), os.RemoveAll(kept))
 		}
-		n.states = append(n.states, time.Duration(n.ahead.Load()))
+		n.states = append(n.states, savedState{n.ahead.Load(), n.memory.Clone()})
 		return nil
 	})
 	return id, err
@@ -58,7 +64,8 @@ func (n *Node) Revert(id int64) error {
 		if err := clearDir(n.cfg.Dir); err != nil {
 			return err
 		}
-		n.ahead.Store(int64(n.states[id-1]))
+		n.ahead.Store(n.states[id-1].ahead)
+		n.memory = n.states[id-1].memory.Clone()
 		return copyDir(n.cfg.Dir, n.savedStateDir(id))
 	})
 }

@@ -2,6 +2,7 @@ package store
 
 import (
 	"bytes"
+	"maps"
 	"math"
 	"sync"
 	"sync/atomic"
@@ -18,12 +19,29 @@ type Memory struct {
 }
 
 // NewMemory returns a store that contains only the genesis block of p.
-func NewMemory(p *chain.Params) *Memory {
-	b, err := newChainDB(p, &tree{}, flushLimits{})
+func NewMemory(p *chain.Params) *Memory { return newMemory(p, &tree{}, nil) }
+
+// Clone returns an independent copy of the store, or nil if m is nil. Its cost does not grow with the chain, because
+// both stores share the data that neither has changed.
+func (m *Memory) Clone() *Memory {
+	if m == nil {
+		return nil
+	}
+	m.writing.Lock()
+	defer m.writing.Unlock()
+	m.memoryFiles.mu.Lock()
+	defer m.memoryFiles.mu.Unlock()
+	t := &tree{}
+	t.latest.Store(&treeSnapshot{*m.kv.(*tree).snapshot().Copy()})
+	return newMemory(m.params, t, maps.Clone(m.all))
+}
+
+func newMemory(p *chain.Params, t *tree, files map[string][]byte) *Memory {
+	b, err := newChainDB(p, t, flushLimits{})
 	if err != nil {
 		panic(err) // only an invalid genesis block causes an error, and NewParams has checked the block
 	}
-	return &Memory{b, &memoryFiles{}}
+	return &Memory{b, &memoryFiles{all: files}}
 }
 
 // tree is a key-value store in memory. Its snapshots are copy-on-write.
@@ -31,6 +49,9 @@ type tree struct {
 	mu     sync.Mutex
 	latest atomic.Pointer[treeSnapshot] // latest snapshot; nil until the first write
 }
+
+// treeDegree is a quarter of the library's default, because every write copies the nodes that it changes.
+const treeDegree = 8
 
 type treeSnapshot struct{ btree.Map[string, []byte] }
 
@@ -44,7 +65,7 @@ func (t *tree) snapshot() *treeSnapshot {
 	if s := t.latest.Load(); s != nil {
 		return s
 	}
-	return &treeSnapshot{}
+	return &treeSnapshot{*btree.NewMap[string, []byte](treeDegree)}
 }
 
 func (t *tree) view(f func(snapshot) error) error { return f(t.snapshot()) }

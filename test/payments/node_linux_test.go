@@ -22,15 +22,17 @@ var client = &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: client
 
 // node is a running process of Cairn or btcd.
 type node struct {
-	t        *testing.T
-	pid      int
-	rpc, p2p string // ports
+	t   *testing.T
+	pid int
+	url string // of the RPC server, with the password
+	p2p string // port
 }
 
 func start(t *testing.T, k kind, program string) *node {
 	t.Helper()
-	n, dir := &node{t: t, rpc: cairntest.FreePort(t), p2p: cairntest.FreePort(t)}, t.TempDir()
-	cmd := testproc.Command(t.Context(), dir, program, k.args(dir, n.rpc, n.p2p)...)
+	rpc, dir := cairntest.FreePort(t), t.TempDir()
+	n := &node{t: t, url: "http://" + user + ":" + password + "@127.0.0.1:" + rpc, p2p: cairntest.FreePort(t)}
+	cmd := testproc.Command(t.Context(), dir, program, k.args(dir, rpc, n.p2p)...)
 	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	p := testproc.Start(t, cmd)
 	n.pid = cmd.Process.Pid
@@ -59,16 +61,12 @@ func request(method string, params ...any) map[string]any {
 	return map[string]any{"jsonrpc": "1.0", "id": 1, "method": method, "params": append([]any{}, params...)}
 }
 
-func (n *node) url(route string) string {
-	return "http://" + user + ":" + password + "@127.0.0.1:" + n.rpc + route
-}
-
 func (n *node) post(in, out any) error {
 	body, err := json.Marshal(in)
 	if err != nil {
 		return err
 	}
-	res, err := client.Post(n.url("/"), "application/json", bytes.NewReader(body))
+	res, err := client.Post(n.url+"/", "application/json", bytes.NewReader(body))
 	if err != nil {
 		return err
 	}
@@ -142,7 +140,7 @@ func (n *node) line(k kind, programs ...string) (nodes []*node) {
 
 // validated returns how many transactions a Cairn node has received by gossip and not dropped.
 func (n *node) validated() (sum int) {
-	res, err := client.Get(n.url("/metrics"))
+	res, err := client.Get(n.url + "/metrics")
 	must(n.t, err)
 	defer res.Body.Close()
 	text, err := io.ReadAll(res.Body)

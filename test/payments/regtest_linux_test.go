@@ -1,0 +1,59 @@
+package payments
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"cairn/cmd/cairn/cairntest"
+	"cairn/internal/testproc"
+)
+
+// startRegtest runs `cairn regtest` with a temporary data directory.
+func startRegtest(t *testing.T, program string) *node {
+	cmd := testproc.Command(t.Context(), t.TempDir(), program, "regtest", "--json")
+	cmd.Env = append(cmd.Env, "TMPDIR="+t.TempDir()) // the process is killed, and cannot remove its files
+	p := testproc.Background(t, cmd)
+	p.AwaitOutput("}\n")
+	url := testproc.Decode[struct{ URL string }](t, p.Log.String()).URL
+	return &node{t: t, pid: cmd.Process.Pid, url: strings.TrimSuffix(url, "/")}
+}
+
+// The programs take turns at what a developer's test suite waits for. The columns are medians.
+func TestRegtestIsBenchmarkedAgainstBtcd(t *testing.T) {
+	if *btcdFlag == "" {
+		t.Skip("run make bench-btcd")
+	}
+	names, nodes := []string{"btcd", "Cairn"}, []*node{start(t, btcd{}, *btcdFlag), startRegtest(t, cairntest.Program(t))}
+	if *oldFlag != "" {
+		names, nodes = append(names, "other Cairn"), append(nodes, startRegtest(t, *oldFlag))
+	}
+	compare := func(work string, first int, do func(n *node)) {
+		costs := make([][]float64, len(nodes))
+		for range *roundsFlag {
+			for i := first; i < len(nodes); i++ {
+				before := nodes[i].cpu()
+				do(nodes[i])
+				costs[i] = append(costs[i], 1000*(nodes[i].cpu()-before).Seconds())
+			}
+		}
+		fmt.Printf("%s, ms of CPU time:", work)
+		for i := first; i < len(nodes); i++ {
+			fmt.Printf("  %s %.1f", names[i], testproc.Median(costs[i]))
+		}
+		fmt.Println()
+	}
+	saveAndRevertAt := func(height int) {
+		for _, n := range nodes[1:] {
+			for left := height - ask[int](n, "getblockcount"); left > 0; left -= 1000 {
+				ask[[]string](n, "generate", min(left, 1000))
+			}
+		}
+		compare(fmt.Sprintf("savestate and revertstate with %d blocks", ask[int](nodes[1], "getblockcount")), 1, func(n *node) {
+			ask[any](n, "revertstate", ask[int](n, "savestate"))
+		})
+	}
+	saveAndRevertAt(300)
+	compare("generate 1000", 0, func(n *node) { ask[[]string](n, "generate", 1000) })
+	saveAndRevertAt(10_000)
+}
