@@ -34,12 +34,23 @@ const (
 type Owner struct {
 	Key  schnorr.PrivateKey
 	Pays chain.Address // address of the node's wallet, to which other nodes pay
+
+	address chain.Address // address of Key; zero if it has not been computed
+}
+
+// NewOwner returns an Owner whose wallet and purse have the same key. It computes the address only once, which matters
+// for thousands of nodes.
+func NewOwner(key schnorr.PrivateKey) Owner {
+	address := key.Public()
+	return Owner{Key: key, Pays: address, address: address}
 }
 
 func addressesOf(owners []Owner) []chain.Address {
 	list := make([]chain.Address, len(owners))
 	for i := range owners {
-		list[i] = owners[i].Key.Public()
+		if list[i] = owners[i].address; list[i] == (chain.Address{}) {
+			list[i] = owners[i].Key.Public()
+		}
 	}
 	return list
 }

@@ -4,8 +4,10 @@ package sim
 
 import (
 	"fmt"
+	"maps"
 	"runtime"
 	"runtime/debug"
+	"slices"
 	"syscall"
 	"testing"
 	"time"
@@ -93,35 +95,45 @@ func BenchmarkScenario(b *testing.B) {
 	}
 }
 
-// BenchmarkCostOfFaults compares the processor time of a calm run with that of runs in which messages get lost or
-// validators vote. The runs take turns, so that other load affects all alike.
+// BenchmarkCostOfFaults compares the processor time of `cairn sim run` on a calm scenario with that on others. The runs
+// take turns, so that other load affects all alike.
 func BenchmarkCostOfFaults(b *testing.B) {
-	defer debug.SetGCPercent(debug.SetGCPercent(200)) // as `cairn sim` does
-	for _, c := range []struct{ name, calm, further string }{
-		{"loss", "nodes 1000; until 10m", "at 2m lose 10%; at 5m heal"},
-		{"validators", "nodes 100; until 10m", "validators 4"},
-	} {
-		b.Run(c.name, func(b *testing.B) {
-			var calm, other time.Duration
-			for seed := uint64(1); b.Loop(); seed++ {
-				calm += costOf(b, usualNetwork+c.calm, seed)
-				other += costOf(b, usualNetwork+c.calm+";"+c.further, seed)
-			}
-			b.ReportMetric(0, "ns/op")
-			b.ReportMetric(calm.Seconds()/float64(b.N), "calm-cpu-s")
-			b.ReportMetric(other.Seconds()/float64(b.N), c.name+"-cpu-s")
-			b.ReportMetric(other.Seconds()/calm.Seconds(), "ratio")
-		})
+	program := buildProgram(b)
+	traitors := map[string]string{
+		"selfish":         "at 1s turn node1 selfish",
+		"following":       "at 1s turn node1 following 0 w m / 1 w o / 2 w m",
+		"withholding":     "at 1s turn node1 withholding",
+		"double-spending": "at 1s turn node1 double-spending",
+		"censoring":       "at 1s turn node1 censoring node2; at 5s node2 pays node3 1",
+		"eclipsing":       "at 1s turn node1 eclipsing node2",
 	}
-}
-
-// costOf returns the processor time that it takes to play and judge a scenario on one core.
-func costOf(b *testing.B, text string, seed uint64) time.Duration {
-	s := parseAgreeing(b, text)
-	runtime.GC()
-	begun := processorTime()
-	playSeed(b, s, seed)
-	return processorTime() - begun
+	faults := map[string]string{
+		"cut":            "at 2m cut node1; at 5m heal",
+		"random-payment": "links exponential 50ms; at 1m node2 pays node3 1",
+		"rate":           "links 50ms rate 20Mbit/s",
+		"loss":           "at 2m lose 10%; at 5m heal",
+		"validators":     "validators 4",
+	}
+	maps.Copy(faults, traitors)
+	for _, c := range []struct {
+		nodes int
+		cases map[string]string
+	}{{200, faults}, {2000, traitors}} {
+		calm := fmt.Sprintf("nodes %d; until 10m", c.nodes)
+		for _, name := range slices.Sorted(maps.Keys(c.cases)) {
+			b.Run(fmt.Sprint(c.nodes, "/", name), func(b *testing.B) {
+				var without, with time.Duration
+				for b.Loop() {
+					without += measureSimRun(b, program, withCostNetwork(calm)).processor
+					with += measureSimRun(b, program, withCostNetwork(calm+"; "+c.cases[name])).processor
+				}
+				b.ReportMetric(0, "ns/op")
+				b.ReportMetric(without.Seconds()/float64(b.N), "calm-cpu-s")
+				b.ReportMetric(with.Seconds()/float64(b.N), "cpu-s")
+				b.ReportMetric(ratio(with, without), "ratio")
+			})
+		}
+	}
 }
 
 // many returns a network without lost messages, whose nodes keep little history.

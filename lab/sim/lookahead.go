@@ -2,6 +2,7 @@ package sim
 
 import (
 	"errors"
+	"slices"
 
 	"cairn/chain"
 	"cairn/lab/ahead"
@@ -37,7 +38,7 @@ type judgement struct {
 // impossible if a node can become Byzantine. It is also impossible if hosts do not share the results of checks,
 // because each host would then store its own results.
 func newLookahead(n *Network) *lookahead {
-	if n.cfg.Cores < 2 || !n.omits || !n.cfg.Share {
+	if n.cfg.Cores < 2 || !n.omits || !n.cfg.Share || slices.ContainsFunc(n.hosts, func(h *host) bool { return h.exposed }) {
 		return nil
 	}
 	n.queue.coming = make([]uint32, len(n.cfg.Nodes))
@@ -59,12 +60,13 @@ func (n *Network) leastDelay() chain.Time {
 // verdicts on them.
 func (a *lookahead) precomputeVerdicts(end chain.Time) {
 	q := &a.n.queue
-	if a.n.parted || a.n.asleep > 0 { // it is uncertain whether the messages in the queue will arrive
-		return
-	}
 	q.examineUntil(min(end, q.now+a.reach-1), func(e *event, next bool) bool {
 		m, gossip := e.what.(*message)
-		if !next || !gossip || m.tx == nil && !m.hasAnnouncement() || m.receivedBy(e.host) || !a.n.hosts[e.host].canIgnoreSilentClaims() {
+		if !next || !gossip || m.tx == nil && !m.hasAnnouncement() || m.receivedBy(e.host) {
+			return true
+		}
+		w := a.n.edges[e.link].directionTo(e.host)
+		if w.epoch != e.life || !a.n.isUndisturbed(w) || !a.n.hosts[e.host].canIgnoreSilentClaims() {
 			return true
 		}
 		if a.line.Full() {

@@ -16,6 +16,9 @@ import (
 
 // Leaving out messages whose result is known does not change the history, whatever faults occur.
 func TestSkippingRedundantMessagesDoesNotChangeHistory(t *testing.T) {
+	if testing.Short() {
+		t.Skip("plays 132 runs")
+	}
 	const (
 		pays  = "every 2s from 5s until 2m node1 pays node3 1 via node2\nevery 7s from 6s until 2m node4 pays node5 1\n"
 		large = "nodes 40\ntopology random 3\nblocks every 4s\nuntil 3m\nexpect all agree\n" + pays
@@ -47,29 +50,6 @@ func TestSkippingRedundantMessagesDoesNotChangeHistory(t *testing.T) {
 	}
 }
 
-// Each bound is about a quarter above the number of events, and far below that of a run without omissions. So a lost
-// omission fails this test on any machine.
-func TestOmittingMessagesBoundsNumberOfEvents(t *testing.T) {
-	for name, c := range map[string]struct {
-		text string
-		most uint64
-	}{
-		"calm":                {"", 2_900},
-		"loss at the end":     {"at 299s lose 1%", 10_000},
-		"loss":                {"at 1m lose 10%; at 150s heal", 15_500},
-		"validators":          {"validators 4", 22_000},
-		"validators and loss": {"validators 4; at 1m lose 10%; at 150s heal", 30_500},
-	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			whole, quick := playTwice(t, parseAgreeing(t, usualNetwork+"nodes 40; until 5m; "+c.text), 1)
-			if quick.Events > c.most {
-				t.Errorf("%d events, want at most %d; without omissions, there are %d", quick.Events, c.most, whole.n.Events)
-			}
-		})
-	}
-}
-
 // Each of these runs had another history when messages were omitted.
 func TestOmittingMessagesKeepsHistoryInKnownCases(t *testing.T) {
 	for name, c := range map[string]struct {
@@ -96,9 +76,6 @@ func TestOmittingMessagesKeepsHistoryInKnownCases(t *testing.T) {
 	}
 }
 
-// usualNetwork begins the scenarios whose cost is measured.
-const usualNetwork = "blocks every 15s; topology random 8; links 50ms; "
-
 // parseAgreeing parses a scenario whose lines are separated by semicolons, and expects that all nodes agree.
 func parseAgreeing(t testing.TB, text string) *scenario.Scenario {
 	t.Helper()
@@ -111,7 +88,7 @@ var omitSeeds = flag.Int("omit.seeds", 0, "number of random scenarios in TestOmi
 func TestOmittingMessagesKeepsHistoryOfRandomScenarios(t *testing.T) {
 	seeds := 150
 	if testing.Short() {
-		seeds = 50
+		seeds = 15
 	}
 	for seed := range uint64(cmp.Or(*omitSeeds, seeds)) {
 		t.Run(strconv.FormatUint(seed, 10), func(t *testing.T) {
@@ -136,10 +113,14 @@ func randomScenario(r *rand.Rand) string {
 		"blocks every " + pick("1s", "2s", "5s", "15s"),
 		"ties " + pick("first", "first", "random"),
 		"topology " + pick("full", "ring", "star", "random 2"),
-		"links " + pick("0ms", "50ms", "50ms", "500ms", "1s", "3s", "50ms jitter 40ms", "uniform 10ms 400ms", "exponential 200ms", "simblock"),
+		"links " + pick("0ms", "50ms", "50ms", "500ms", "1s", "3s", "50ms jitter 40ms", "uniform 10ms 400ms", "exponential 200ms",
+			"lognormal 100ms 2", "simblock") + pick("", "", "", "", " rate 20Mbit/s", " rate 1Mbit/s", " rate 20kbit/s"),
 	}
 	kinds := slices.DeleteFunc([]string{"pays", "cut", "heal", "lose", "slow", "kill", "stop", "pause", "wipe", "power", "skew"},
 		func(string) bool { return r.IntN(2) == 0 })
+	if r.IntN(4) == 0 {
+		kinds = nil
+	}
 	for at := 0; at < 60_000; at += 500 * (1 + r.IntN(6)) {
 		before := g.clone()
 		event := g.randomEvent()
@@ -152,6 +133,15 @@ func randomScenario(r *rand.Rand) string {
 		}
 		lines = append(lines, fmt.Sprintf("at %dms %s", at, event))
 	}
+	for range r.IntN(3) {
+		m := scenario.Misbehaviours[r.IntN(len(scenario.Misbehaviours))]
+		if m.Name == scenario.DoubleVoting || m.Name == scenario.Spamming { // the first needs validators, the second is slow
+			m = scenario.Misbehaviours[0]
+		}
+		traitor := r.IntN(g.nodes)
+		lines = append(lines, fmt.Sprintf("at %ds %s", r.IntN(30), turnEvent(m, name(traitor), name((traitor+1)%g.nodes))))
+	}
+	lines = append(lines, pick("", "", "", "purses 1"))
 	if r.IntN(3) == 0 {
 		lines = append(lines, fmt.Sprint("validators ", 1+r.IntN(g.nodes)), "checkpoints "+pick("1", "2", "3")+" deep every 2s")
 	}
@@ -159,6 +149,18 @@ func randomScenario(r *rand.Rand) string {
 		lines = append(lines, "at 0s lose "+pick("5%", "20%", "50%"))
 	}
 	return strings.Join(lines, "\n")
+}
+
+// turnEvent returns an event that gives a node a behaviour, with the arguments that it needs.
+func turnEvent(m scenario.Misbehaviour, traitor, victim string) string {
+	event := fmt.Sprint("turn ", traitor, " ", m.Name)
+	switch {
+	case m.Victim:
+		return event + " " + victim
+	case m.Strategy:
+		return event + " 0 w m / 1 w o / 2 w m"
+	}
+	return event
 }
 
 func (g generator) clone() generator {

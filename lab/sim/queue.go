@@ -23,6 +23,8 @@ const (
 	evRequest                   // a request arrives
 	evAnswer                    // an answer arrives, which may be an error
 	evProgress                  // a receipt for a request arrives, or the first byte of an answer
+	evPoll                      // a request for the ids in a mempool arrives by the shortcut; life is the expected travel time of the answer
+	evPolled                    // its answer arrives, unless it is empty
 	evFailed                    // a request has failed or timed out
 	evStep                      // a delay that the sync protocol requested has passed
 	evTick                      // a tick of the node is due

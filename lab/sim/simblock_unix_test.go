@@ -12,7 +12,6 @@ import (
 	"path/filepath"
 	"regexp"
 	"runtime"
-	"runtime/debug"
 	"strings"
 	"syscall"
 	"testing"
@@ -20,37 +19,27 @@ import (
 
 	"cairn/internal/testfile"
 	"cairn/internal/testproc"
-	"cairn/lab/scenario"
 )
 
-var (
-	simBlock = flag.String("simblock", "", "folder with the source of SimBlock (github.com/dsg-titech/simblock), to race with it")
-	asChild  = flag.String("simblock-model", "", "internal: simulate NODESxBLOCKS and end")
-)
+var simBlock = flag.String("simblock", "", "folder with the source of SimBlock (github.com/dsg-titech/simblock), to race with it")
 
-// simBlockLinks is the average number of connections that a node opens in SimBlock's model.
-const simBlockLinks = 9
+// simBlockModel is SimBlock's model as a scenario: its regions and their delays, a block every ten minutes, and the
+// average number of connections that a node opens.
+const simBlockModel = "nodes %d; blocks every 10m; links simblock; topology random 9; until %d blocks"
 
-// TestSimulatorIsBenchmarkedAgainstSimBlock runs SimBlock and this simulator in turn on SimBlock's model: its regions
-// and their delays, a block every ten minutes, and the same number of links. Both run as separate processes, so that
-// startup and memory are measured alike. `make bench-sim` calls it.
+// TestSimulatorIsBenchmarkedAgainstSimBlock runs SimBlock and `cairn sim run` in turn. `make bench-sim` calls it.
 func TestSimulatorIsBenchmarkedAgainstSimBlock(t *testing.T) {
-	var nodes, blocks int
-	if _, err := fmt.Sscanf(*asChild, "%dx%d", &nodes, &blocks); err == nil {
-		likeSimBlock(t, nodes, blocks)
-		return
-	}
 	if *simBlock == "" {
 		t.Skip("make bench-sim SIMBLOCK=DIR races with SimBlock")
 	}
+	program := buildProgram(t)
 	const rounds = 3
 	for _, c := range [][2]int{{600, 100}, {6000, 20}} {
 		java := buildSimBlock(t, *simBlock, c[0], c[1])
 		var theirs, ours []cost
 		for range rounds {
 			theirs = append(theirs, measure(t, java, "java", "-cp", "classes"+string(os.PathListSeparator)+"conf", "simblock.simulator.Main"))
-			ours = append(ours,
-				measure(t, ".", os.Args[0], "-test.run=^TestSimulatorIsBenchmarkedAgainstSimBlock$", fmt.Sprintf("-simblock-model=%dx%d", c[0], c[1])))
+			ours = append(ours, measureSimRun(t, program, fmt.Sprintf(simBlockModel, c[0], c[1])))
 		}
 		a, b := median(theirs), median(ours)
 		fmt.Printf("%d nodes x %d blocks, median of %d:\n  SimBlock  %v\n  Cairn     %v\n  SimBlock / Cairn: "+
@@ -59,21 +48,18 @@ func TestSimulatorIsBenchmarkedAgainstSimBlock(t *testing.T) {
 	}
 }
 
-// likeSimBlock simulates SimBlock's model.
-func likeSimBlock(t *testing.T, nodes, blocks int) {
-	debug.SetGCPercent(200) // as `cairn sim` does
-	n := many(t, nodes, func(cfg *Config) {
-		cfg.Shape.Links, cfg.Links = simBlockLinks, scenario.Links{Delays: scenario.SimBlock}
-		cfg.BlocksAlone, cfg.Cores = true, runtime.NumCPU()
-	})
-	n.Mine(blockWork / 600)
-	for len(n.world.blocks) <= blocks {
-		n.run(t, n.Now()+60_000)
-	}
-	n.run(t, n.Now()+60_000)
-	if tips := n.tips(); len(tips) != 1 || n.Moves < uint64(nodes*blocks) {
-		t.Errorf("%d tips at the end, after %d moves", len(tips), n.Moves)
-	}
+// buildProgram builds cairn, and returns its path.
+func buildProgram(t testing.TB) string {
+	program := filepath.Join(t.TempDir(), "cairn")
+	testproc.Output(t, exec.Command("go", "build", "-o", program, "cairn/cmd/cairn"))
+	return program
+}
+
+// measureSimRun runs the built program on a scenario for parseAgreeing.
+func measureSimRun(t testing.TB, program, text string) cost {
+	dir := t.TempDir()
+	testfile.Write(t, filepath.Join(dir, "measured.scenario"), parseAgreeing(t, text).Text)
+	return measure(t, dir, program, "sim", "run", "measured.scenario", "--seeds", "1")
 }
 
 // cost is the resource usage of a process.
@@ -104,12 +90,12 @@ func median(all []cost) cost {
 	}
 }
 
-func measure(t *testing.T, dir, program string, args ...string) cost {
+func measure(t testing.TB, dir, program string, args ...string) cost {
 	t.Helper()
 	cmd := exec.Command(program, args...)
 	cmd.Dir = dir
 	begun := time.Now()
-	if out, err := cmd.CombinedOutput(); err != nil {
+	if out, err := cmd.CombinedOutput(); err != nil && !bytes.Contains(out, []byte(" blocks, history ")) { // any verdict will do
 		t.Fatalf("%s: %v\n%s", program, err, out[max(0, len(out)-2000):])
 	}
 	usage := cmd.ProcessState.SysUsage().(*syscall.Rusage)
