@@ -89,7 +89,7 @@ func TestMarksAndGradesOfOldReleasesAreKept(t *testing.T) {
 		before, root := r.extract(t, filesArchive), r.extract(t, filesArchive)
 		const marks, grades = "class/marks.csv", "class/grades.csv"
 		hadGrades := os.Remove(filepath.Join(root, grades)) == nil // 0.4.0 wrote none
-		for range 2 { // the second run reads the fingerprints of the first
+		for range 2 {                                              // the second run reads the fingerprints of the first
 			run(t, cairntest.Program(t), root, "lab mark class")
 			keepsCells(t, marks, before, root)
 		}
