@@ -5,8 +5,8 @@ import (
 	"encoding/csv"
 	"slices"
 	"strconv"
-	"strings"
 
+	"cairn/internal/sheet"
 	"cairn/lab/judge"
 )
 
@@ -17,7 +17,7 @@ func blocksTable(t *judge.Trace) []byte {
 	w := csv.NewWriter(&file)
 	put := func(cells ...string) {
 		for i := range cells {
-			cells[i] = cell(cells[i])
+			cells[i] = sheet.Guard(cells[i])
 		}
 		_ = w.Write(cells) // writing to a buffer cannot fail
 	}
@@ -53,13 +53,4 @@ func delays(b *judge.TracedBlock) (median, slowest int64) {
 		return 0, 0
 	}
 	return took[len(took)/2], took[len(took)-1]
-}
-
-// cell returns text as a cell of a CSV table. It puts a quote in front of the text if spreadsheets would otherwise
-// interpret it as a formula.
-func cell(text string) string {
-	if text != "" && strings.ContainsRune("=+-@\t\r\n", rune(text[0])) {
-		return "'" + text
-	}
-	return text
 }

@@ -31,11 +31,6 @@ func TestUntrustedNamesAndMemosAreEscaped(t *testing.T) {
 	if err != nil || rows[1][4] != "'=1+1" || rows[2][4] != hostile {
 		t.Errorf("%q, %v", rows, err)
 	}
-	for _, start := range []string{"=", "+", "-", "@", "\t", "\r"} {
-		if got := cell(start + "1"); got != "'"+start+"1" {
-			t.Errorf("%q became %q", start, got)
-		}
-	}
 }
 
 // The report of a long run starts later, with the nodes' tips at that time.
