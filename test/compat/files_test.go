@@ -117,7 +117,7 @@ func keepsCells(t *testing.T, name, before, now string) {
 	}
 }
 
-// The validator must know its final block, vote without listening first, and still count the peer that was killed.
+// The validator must know its final block, vote without listening first, and still count its vanished peer.
 func TestValidatorOfOldReleaseKeepsItsVotesAndPeers(t *testing.T) {
 	each(t, since(firstWithFiles), func(t *testing.T, r release) {
 		was := read[fileRecording](t, r.file("files.json"))

@@ -3,6 +3,7 @@
 package compat_test
 
 import (
+	"os"
 	"path/filepath"
 	"testing"
 
@@ -80,7 +81,8 @@ func opensKilled(t *testing.T, r release) {
 	n.start()
 	n.ask("mine", "generate", "7")
 	tip := n.tip()
-	n.kill()
+	n.process.Stop(os.Kill)
+	n.process = nil
 	n.program = cairntest.Program(t)
 	n.start()
 	if now := n.tip(); now != tip {

@@ -5,7 +5,6 @@ package compat_test
 import (
 	"context"
 	"net"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"syscall"
@@ -99,12 +98,6 @@ func (n *node) stop() {
 	if code := n.process.Stop(syscall.SIGTERM); code != 0 {
 		n.Errorf("the node at %s ended with exit code %d", filepath.Base(n.dir), code)
 	}
-	n.process = nil
-}
-
-// kill ends the node without a shutdown.
-func (n *node) kill() {
-	n.process.Stop(os.Kill)
 	n.process = nil
 }
 

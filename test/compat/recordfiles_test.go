@@ -68,7 +68,8 @@ func createResearch(t *testing.T, r release, root string) {
 	}
 }
 
-// createValidator runs the only validator of a network until a block is final. Its peer is killed, so it still counts.
+// createValidator runs the only validator of a network until a block is final. It stops before its peer, which
+// therefore still counts after a restart.
 func createValidator(t *testing.T, program, root string) (final string, metrics []string) {
 	ann, peer := clubNode(t, program, root, "ann"), clubNode(t, program, root, "peer")
 	foundClub(ann)
@@ -76,17 +77,18 @@ func createValidator(t *testing.T, program, root string) (final string, metrics 
 	peer.start("--peer", "/ip4/127.0.0.1/tcp/"+ann.p2p)
 	final = ann.finaliseBlock()
 	peer.awaitFinal(final)
-	ann.until("the peer counts", func() bool { return ann.object("rpc", "getconvergence")["counted"] == 2.0 })
-	peer.kill()
-	ann.awaitPeers("the peer has vanished", 0)
+	counts := func() bool { return ann.object("rpc", "getconvergence")["counted"] == 2.0 }
+	ann.until("the peer counts", counts)
 	ann.stop()
+	peer.stop()
 	for _, name := range []string{peer.dir, filepath.Join(ann.dir, "peers.json")} { // another program may get that port
 		if err := os.RemoveAll(name); err != nil {
 			t.Fatal(err)
 		}
 	}
-	ann.start() // some metrics exist only while there are peers
+	ann.start()
 	defer ann.stop()
+	ann.until("the vanished peer counts", counts)
 	return final, ann.metrics()
 }
 
