@@ -183,10 +183,20 @@ func TestShorterBranchWithMoreWorkBecomesTheBestChain(t *testing.T) {
 	s.paced("r40", -1, short...)
 	s.give(slices.Concat(trunk, long)...)
 	s.tip("a48")
+	s.offer("peer", short...)
+	s.bodies(map[node.Peer][]string{"peer": short})
 	s.give(short...)
 	s.tip("b47")
 	s.start()
 	s.tip("b47")
+
+	// Between two side branches, the node also chooses by work, without a detour through the longer one.
+	best := numbered("c", 41, 49)
+	s.paced("r40", -1, best...)
+	s.give(best...)
+	s.ruleOut("c41")
+	slices.Reverse(best)
+	s.reorg(best, short)
 }
 
 // A miner that withholds blocks started them earlier than the others.
