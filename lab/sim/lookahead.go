@@ -2,7 +2,6 @@ package sim
 
 import (
 	"errors"
-	"slices"
 
 	"cairn/chain"
 	"cairn/lab/ahead"
@@ -38,7 +37,7 @@ type judgement struct {
 // impossible if a node can become Byzantine. It is also impossible if hosts do not share the results of checks,
 // because each host would then store its own results.
 func newLookahead(n *Network) *lookahead {
-	if n.cfg.Cores < 2 || !n.omits || !n.cfg.Share || slices.ContainsFunc(n.hosts, func(h *host) bool { return h.exposed }) {
+	if n.cfg.Cores < 2 || !n.omits || !n.cfg.Share || n.traitors {
 		return nil
 	}
 	n.queue.coming = make([]uint32, len(n.cfg.Nodes))

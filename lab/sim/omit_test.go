@@ -2,6 +2,7 @@ package sim
 
 import (
 	"cmp"
+	"errors"
 	"flag"
 	"fmt"
 	"maps"
@@ -66,6 +67,10 @@ func TestOmittingMessagesKeepsHistoryInKnownCases(t *testing.T) {
 		},
 		"final block on a lighter chain": {177, "nodes 7; until 70s; blocks every 1s; topology random 2; links 125ms; validators 1; " +
 			"checkpoints 1 deep every 2s; at 3500ms lose 40%; at 20s slow node1 > all by 700ms; at 63s heal"},
+		"receipt of a repeat overtakes": {452, "nodes 4; until 75s; ties random; topology random 2; links lognormal 100ms 2; " +
+			"at 17s turn node4 selfish; at 18s turn node2 withholding"},
+		"slow answer to a poll": {837, "nodes 7; until 75s; links 1s rate 20kbit/s; at 13s turn node5 withholding; " +
+			"at 2s turn node2 selfish; at 0s lose 50%"},
 		"clock set back": {1, "nodes 4; until 60s; blocks every 1s; links exponential 200ms; at 5s skew node1 by -20s"},
 		"hello repeated during a cut": {
 			503,
@@ -83,6 +88,33 @@ func parseAgreeing(t testing.TB, text string) *scenario.Scenario {
 }
 
 var omitSeeds = flag.Int("omit.seeds", 0, "number of random scenarios in TestOmittingMessagesKeepsHistoryOfRandomScenarios")
+
+// Scenarios without faults and payments take the most omissions. Short block intervals and long tails make their
+// guesses fail.
+func TestGuessesKeepHistoryOfCalmScenarios(t *testing.T) {
+	seeds := 100
+	if testing.Short() {
+		seeds = 10
+	}
+	restarts := 0
+	for seed := range uint64(cmp.Or(*omitSeeds, seeds)) {
+		r := stream(seed, "calm", 0)
+		pick := func(choices ...string) string { return choices[r.IntN(len(choices))] }
+		s := parseAgreeing(t, fmt.Sprintf("nodes %d; until 60 blocks; blocks every %s; ties %s; topology %s; links %s; %s",
+			4+r.IntN(9), pick("1s", "2s", "15s"), pick("first", "random"), pick("ring", "star", "random 2"),
+			pick("50ms", "1s jitter 1s", "exponential 50ms", "exponential 1s", "lognormal 100ms 2", "simblock"),
+			pick("", "at 0s power node1 4; at 0s turn node1 selfish; at 40 blocks turn node1 honest")))
+		if _, err := playOnce(t.Context().Err, s, Run{Seed: seed}, true); errors.Is(err, errWrongGuess) {
+			restarts++
+		}
+		if playTwice(t, s, seed); t.Failed() {
+			t.Fatal(s.Text)
+		}
+	}
+	if *omitSeeds == 0 && (restarts == 0 || restarts > seeds/2) {
+		t.Errorf("%d of %d runs started again", restarts, seeds)
+	}
+}
 
 // Fixed scenarios miss differences that need overlapping faults, or two events in the same millisecond.
 func TestOmittingMessagesKeepsHistoryOfRandomScenarios(t *testing.T) {
