@@ -49,10 +49,10 @@ func (r nodeBackend) Timeline(cursor string) (rpc.Timeline, error) {
 	return t, nil
 }
 
-// AddressLabels returns the names of addresses, by address.
-func (r nodeBackend) AddressLabels() map[string]string {
+// AddressLabels returns the labels of addresses, by address.
+func (r nodeBackend) AddressLabels() map[string]rpc.Label {
 	if r.d.cfg.AllLabels == nil {
-		return r.d.cfg.Labels
+		return nil
 	}
 	return r.d.cfg.AllLabels()
 }

@@ -54,8 +54,8 @@ type Config struct {
 	Labels   map[string]string // names that the web page shows instead of addresses, by address
 	Logger   *slog.Logger
 
-	// returns Labels together with names that can change, such as those of a wallet's addresses; may be nil
-	AllLabels func() map[string]string
+	// returns the labels for transactions in RPC results: Labels, and those of wallets, which grow; may be nil
+	AllLabels func() map[string]rpc.Label
 
 	// returns an address that receives the block rewards instead of Pay, once there is one; may be nil; called for every
 	// template, from several goroutines

@@ -8,10 +8,16 @@ import (
 // OwnLabel is the label of the addresses in the wallet of the node's user.
 const OwnLabel = "you"
 
+// Label is what a node knows about the owner of an address.
+type Label struct {
+	Name   string
+	Change bool // whether the owner's wallet uses the address for change
+}
+
 // Labeller is an optional interface for a Node that knows the names of some addresses.
 type Labeller interface {
-	// AddressLabels returns the names by address. The caller must not change the map.
-	AddressLabels() map[string]string
+	// AddressLabels returns the labels by address. The caller must not change the map.
+	AddressLabels() map[string]Label
 }
 
 // Transfer says who pays whom how much in a transaction. A party is named by its label or, if it has none, by "…" and
@@ -35,10 +41,11 @@ func (c *call) addLabels(txs ...*Tx) {
 	labels := labeller.AddressLabels()
 	for _, t := range txs {
 		for i := range t.Inputs {
-			t.Inputs[i].Label = Clean(labels[t.Inputs[i].Address])
+			t.Inputs[i].Label = Clean(labels[t.Inputs[i].Address].Name)
 		}
 		for i := range t.Outputs {
-			t.Outputs[i].Label = Clean(labels[t.Outputs[i].Script.Address])
+			label := labels[t.Outputs[i].Script.Address]
+			t.Outputs[i].Label, t.Outputs[i].Change = Clean(label.Name), label.Change
 		}
 	}
 }
@@ -58,8 +65,12 @@ func transferOf(t *Tx) *Transfer {
 	paid := slices.DeleteFunc(slices.Clone(t.Outputs), func(o Output) bool { return payer[cmp.Or(o.Label, o.Script.Address)] })
 	labelled := slices.DeleteFunc(slices.Clone(paid), func(o Output) bool { return o.Label == "" })
 	switch {
-	case len(paid) == 0:
-		paid = t.Outputs
+	case len(paid) == 0: // a payment to oneself
+		if paid = slices.DeleteFunc(slices.Clone(t.Outputs), func(o Output) bool { return o.Change }); len(paid) == 0 {
+			paid = t.Outputs
+		} else {
+			transfer.AtMost = len(paid) > 1 && len(paid) == len(t.Outputs)
+		}
 	case len(paid) == 1, len(paid) < len(t.Outputs), transfer.From == OwnLabel, transfer.From == "":
 		// The change is known, or there is none.
 	case len(labelled) > 0:

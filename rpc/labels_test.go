@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"os"
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -13,6 +14,7 @@ import (
 func TestTransferOf(t *testing.T) {
 	var file struct {
 		Labels map[string]string
+		Change []string
 		Cases  []struct {
 			Name     string
 			From     []string
@@ -35,7 +37,7 @@ func TestTransferOf(t *testing.T) {
 			o := &tx.Outputs[i]
 			decode(to[0], &o.Script.Address)
 			decode(to[1], &o.Value)
-			o.Label = file.Labels[o.Script.Address]
+			o.Label, o.Change = file.Labels[o.Script.Address], slices.Contains(file.Change, o.Script.Address)
 		}
 		if got := transferOf(tx); !reflect.DeepEqual(*got, c.Transfer) {
 			t.Errorf("%s: got %+v, want %+v", c.Name, *got, c.Transfer)
@@ -45,18 +47,20 @@ func TestTransferOf(t *testing.T) {
 
 type labellingNode struct {
 	Node
-	labels map[string]string
+	labels map[string]Label
 }
 
-func (n labellingNode) AddressLabels() map[string]string { return n.labels }
+func (n labellingNode) AddressLabels() map[string]Label { return n.labels }
 
 func TestLabelsNeedThePassword(t *testing.T) {
 	w := newFakeNode(t)
 	b := w.backend()
-	b.Node = labellingNode{b.Node, map[string]string{w.p.FormatAddress(w.paid.Inputs[0].Owner): "Rosa\x1b"}}
+	b.Node = labellingNode{b.Node, map[string]Label{w.p.FormatAddress(w.paid.Inputs[0].Owner): {Name: "Rosa\x1b"}}}
 	s := serveBackend(t, b)
 	tx := get[Tx](t, s, "getrawtransaction", w.paid.ID(), 1)
-	call := func(method string, id any) string { return fmt.Sprintf(`{"id":1,"method":%q,"params":["%v",2]}`, method, id) }
+	call := func(method string, id any) string {
+		return fmt.Sprintf(`{"id":1,"method":%q,"params":["%v",2]}`, method, id)
+	}
 	name := string(marshal(Clean("Rosa\x1b")))
 	checkPost(t, s, call("getrawtransaction", tx.ID), http.StatusOK, `"transfer":{"from":`+name)
 	checkPost(t, s, call("getblock", tx.Block), http.StatusOK, `"label":`+name)

@@ -112,7 +112,8 @@ type Output struct {
 	Script Script `json:"scriptPubKey"`
 	// name of the address: "you" for the wallet of the node's user, or a name from --label; never sent by the REST
 	// interface
-	Label string `json:"label,omitempty"`
+	Label  string `json:"label,omitempty"`
+	Change bool   `json:"ischange,omitempty"` // whether the address is a change address of the wallet that label names
 }
 
 // Script describes the owner of an output. Results contain it in place of a Bitcoin script, because each output

@@ -1,5 +1,5 @@
-// Package terms contains a glossary of terms from distributed systems that a lab can demonstrate. The program, the
-// manual and the web page all read it from the file terms.json.
+// Package terms contains a glossary of terms from distributed systems that a lab can demonstrate. The program and the
+// web page both read it from the file terms.json.
 package terms
 
 import (

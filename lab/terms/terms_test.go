@@ -1,7 +1,6 @@
 package terms
 
 import (
-	"fmt"
 	"strings"
 	"testing"
 
@@ -10,28 +9,16 @@ import (
 
 const manual = "../../docs/terms.md"
 
-// The manual has the same definitions as the program, and its first table has every command, which another test runs.
-func TestManualMatchesDefinitions(t *testing.T) {
+// The manual's table has every command, and another test runs them from there.
+func TestManualHasEveryCommand(t *testing.T) {
 	text := testfile.Text(t, manual)
-	const heading = "\n## Definitions\n"
-	before, rest, _ := strings.Cut(text, heading)
-	_, after, more := strings.Cut(rest, "\n## ")
-	if more {
-		after = "\n## " + after
-	}
-	var table strings.Builder
-	table.WriteString("\n`cairn lab explain TERM` prints a definition and the commands that demonstrate it.\n\n" +
-		"| term | definition |\n|---|---|\n")
 	for _, term := range All() {
-		fmt.Fprintf(&table, "| **%s** | %s |\n", term.Name, term.Definition)
 		for _, command := range term.Commands {
-			if !strings.Contains(before+after, "`"+command+"`") {
+			if !strings.Contains(text, "`"+command+"`") {
 				t.Errorf("%s: the manual has no `%s`", term.Name, command)
 			}
 		}
 	}
-	want := before + heading + table.String() + after
-	testfile.Golden(t, manual, want, "run `make term-docs`")
 }
 
 func TestDefinitionsAreOneSentence(t *testing.T) {

@@ -43,8 +43,7 @@ const print = (what: string, n: number, d: Usage, traffic: number) =>
 
 const clean = await usage()
 await page.goto(node.url)
-await page.locator('.cell .depth').first().waitFor()
-await page.waitForFunction(() => [...document.querySelectorAll('.sum')].some((e) => /^\d+$/.test(e.textContent)))
+await page.locator('.depth-chart .end:not(.unknown)').first().waitFor()
 await setTimeout(1000)
 const mark = await usage()
 console.log(`${nodes} nodes, ${blocks} blocks, ${world.moves.length} moves, ${world.txs.length} payments`)
@@ -52,8 +51,9 @@ print('load, until drawn and a second later', 1, difference(mark, clean), bytes)
 
 for (const [what, zooms] of [
   ['an update (one block on all nodes)', 0],
-  ['the same, all of the past in view', 14],
+  ['the same in the details, with all of the past', 14],
 ] as const) {
+  if (zooms > 0) await page.goto(node.url + '#/agreement')
   for (let i = 0; i < zooms; i++) await page.getByRole('button', { name: 'Show more time' }).click()
   await setTimeout(1500)
   const idle = await usage()

@@ -14,6 +14,7 @@ import { AddressPage } from './pages/AddressPage'
 import { AgreementPage } from './pages/AgreementPage'
 import { BlockPage } from './pages/BlockPage'
 import { MempoolPage } from './pages/MempoolPage'
+import { NodePage } from './pages/NodePage'
 import { NodesPage } from './pages/NodesPage'
 import { PaymentPage } from './pages/PaymentPage'
 import { PaymentsPage } from './pages/PaymentsPage'
@@ -46,6 +47,7 @@ function useRoute(): string[] {
 
 /** The detail pages: route, title, and the RPC method that the source must support for the page to be listed. */
 const detailPages = [
+  ['agreement', 'Agreement', ''],
   ['nodes', 'Nodes', 'getpeerinfo'],
   ['reorganisations', 'Reorganisations', 'getreorgs'],
   ['payments', 'Payments', 'getdepths'],
@@ -60,10 +62,11 @@ export function App() {
   const hasLesson = useContext(LessonContext) !== undefined
   const inLesson = hasLesson && isLessonRoute(page)
   const isDetail = page !== '' && !inLesson // these pages are not translated
+  const omitted = [source.applyEvent && 'send', (source.network || source.run) && 'agreement']
   const details = detailPages.filter(
-    ([to, , method]) => (source.supports?.(method) ?? true) && !(to === 'send' && source.applyEvent),
+    ([to, , method]) => (!method || (source.supports?.(method) ?? true)) && !omitted.includes(to),
   )
-  const home = source.applyEvent ? tc('page', 'Play') : source.run ? 'Report' : 'Agreement'
+  const home = source.applyEvent ? tc('page', 'Play') : source.run ? 'Report' : 'Watch'
   const kind = source.run
     ? 'report'
     : source.time
@@ -136,6 +139,8 @@ function route(source: Source, page: string, id: string) {
       return <BlockPage key={id} id={id} />
     case 'address':
       return <AddressPage key={id} id={id} />
+    case 'agreement':
+      return <AgreementPage />
     case 'waiting':
       return <MempoolPage />
     case 'reorganisations':
@@ -149,7 +154,7 @@ function route(source: Source, page: string, id: string) {
     case 'payments':
       return <PaymentsPage />
   }
-  return source.network ? <PlayPage /> : <AgreementPage />
+  return source.network ? <PlayPage /> : source.run ? <AgreementPage /> : <NodePage />
 }
 
 export function Brand({ href, children }: { href?: string; children?: ComponentChildren }) {

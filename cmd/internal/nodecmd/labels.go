@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"os"
+	"slices"
 	"strings"
 	"sync"
 
@@ -19,12 +20,13 @@ import (
 // the path own, which need not exist yet.
 func setLabels(cfg *daemon.Config, flags []string, own string) error {
 	cfg.Labels = map[string]string{}
-	book := &addressBook{params: cfg.Params}
+	book := &addressBook{params: cfg.Params, labels: map[string]rpc.Label{}}
 	for _, flag := range flags {
 		name, text, _ := strings.Cut(flag, "=")
 		address, err := cfg.Params.ParseAddress(cmdutil.Sanitize(text))
 		if err == nil {
-			cfg.Labels[cfg.Params.FormatAddress(address)] = name
+			text = cfg.Params.FormatAddress(address)
+			cfg.Labels[text], book.labels[text] = name, rpc.Label{Name: name}
 		} else if _, missing := os.Stat(text); missing == nil {
 			file := &userWallet{path: text, network: cfg.Params.Name}
 			_, err = file.open()
@@ -39,7 +41,6 @@ func setLabels(cfg *daemon.Config, flags []string, own string) error {
 	}
 	file := &userWallet{path: own, network: cfg.Params.Name}
 	book.wallets = append(book.wallets, &labelledWallet{name: rpc.OwnLabel, file: file, lookAhead: true})
-	book.labels = cfg.Labels
 	cfg.AllLabels = book.currentLabels
 	return nil
 }
@@ -50,20 +51,16 @@ type addressBook struct {
 	params  *chain.Params
 	mu      sync.Mutex
 	wallets []*labelledWallet
-	labels  map[string]string // by address; replaced instead of changed, because callers still read it
+	labels  map[string]rpc.Label // by address; replaced instead of changed, because callers still read it
 }
 
-// currentLabels returns the names by address, after reading the wallet files that have appeared or changed.
-func (b *addressBook) currentLabels() map[string]string {
+// currentLabels returns the labels by address, after reading the wallet files that have appeared or changed.
+func (b *addressBook) currentLabels() map[string]rpc.Label {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	added := map[string]string{}
-	for _, w := range b.wallets {
-		for _, a := range w.newAddresses() {
-			if text := b.params.FormatAddress(a); added[text] == "" {
-				added[text] = w.name
-			}
-		}
+	added := map[string]rpc.Label{}
+	for _, w := range slices.Backward(b.wallets) {
+		w.addNewLabels(added, b.params)
 	}
 	if len(added) > 0 {
 		maps.Copy(added, b.labels)
@@ -82,15 +79,15 @@ type labelledWallet struct {
 	lookAhead bool           // whether to include the gap of unused addresses, which a restored wallet may have handed out
 	read      *wallet.Wallet // the file's contents at the last call
 	account   string
-	derived   [2]uint32 // number of addresses of the account that were returned, by branch
+	derived   [2]uint32 // number of addresses of the account that have labels, by branch
 }
 
-// newAddresses returns the wallet's addresses that no earlier call has returned. A file that cannot be read has none:
+// addNewLabels labels the wallet's addresses that no earlier call has labelled. A file that cannot be read has none:
 // names are a convenience, and the wallet's commands report the problem.
-func (l *labelledWallet) newAddresses() (list []chain.Address) {
+func (l *labelledWallet) addNewLabels(labels map[string]rpc.Label, p *chain.Params) {
 	w := l.file.current()
-	if w == l.read {
-		return nil
+	if w == nil || w == l.read {
+		return
 	}
 	l.read = w
 	if account := w.Account().String(); account != l.account {
@@ -103,10 +100,9 @@ func (l *labelledWallet) newAddresses() (list []chain.Address) {
 		}
 		for i := max(l.derived[branch], end-min(end, maxNewAddresses)); i < end; i++ {
 			if a, err := w.Address(branch, i); err == nil {
-				list = append(list, a)
+				labels[p.FormatAddress(a)] = rpc.Label{Name: l.name, Change: branch == wallet.Change}
 			}
 		}
 		l.derived[branch] = end
 	}
-	return list
 }

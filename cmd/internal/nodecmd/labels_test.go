@@ -36,8 +36,9 @@ func TestSetLabelsFollowsWalletFiles(t *testing.T) {
 	expect := func(w *wallet.Wallet, branch wallet.Branch, index uint32, want string) {
 		t.Helper()
 		a, err := w.Address(branch, index)
-		if got := cfg.AllLabels()[cfg.Params.FormatAddress(a)]; err != nil || got != want {
-			t.Errorf("address %d/%d has the label %q, want %q (%v)", branch, index, got, want, err)
+		got := cfg.AllLabels()[cfg.Params.FormatAddress(a)]
+		if err != nil || got != (rpc.Label{Name: want, Change: want != "" && branch == wallet.Change}) {
+			t.Errorf("address %d/%d has the label %+v, want %q (%v)", branch, index, got, want, err)
 		}
 	}
 	expect(ann, wallet.Receive, 0, "ann")
@@ -48,7 +49,11 @@ func TestSetLabelsFollowsWalletFiles(t *testing.T) {
 		t.Fatal(err)
 	}
 	expect(own, wallet.Change, 50, rpc.OwnLabel)
-	if len(cfg.Labels) != 1 || cfg.AllLabels()[ben] != "ben" {
+	if err := os.Remove(own.Path()); err != nil {
+		t.Fatal(err)
+	}
+	expect(own, wallet.Change, 50, rpc.OwnLabel)
+	if len(cfg.Labels) != 1 || cfg.AllLabels()[ben].Name != "ben" {
 		t.Errorf("the labels of single addresses are %v, want only ben's", cfg.Labels)
 	}
 }

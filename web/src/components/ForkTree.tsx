@@ -5,6 +5,7 @@ import { usePan } from '../hooks/usePan'
 import type { Beliefs } from '../model/beliefs'
 import { branchesOf } from '../model/branches'
 import { paymentText } from '../model/payments'
+import { ownLabel } from '../model/transaction'
 import { t } from '../text/catalogue'
 import { Tree } from './Tree'
 
@@ -19,7 +20,7 @@ export function ForkTree({ beliefs, marked = [] }: { beliefs: Beliefs; marked?: 
   const notes = Object.fromEntries(
     (picked ? [...marked, picked] : marked).map((id) => {
       const { from, to, memo } = paymentText(timeline, id)
-      return [id, memo || t('{from} pays {to}', { from, to })]
+      return [id, memo || (from === ownLabel ? `you pay ${to}` : t('{from} pays {to}', { from, to }))]
     }),
   )
   // A report, or a view that the user has zoomed, shows all blocks of the visible time range.

@@ -1,4 +1,4 @@
-// The heading of the play page, which describes the latest event in the network.
+// The heading of a home page, which describes the latest event in the network.
 import { useRef } from 'preact/hooks'
 import { useFocusRecovery, useStore, useTitle } from '../hooks/common'
 import { t } from '../text/catalogue'
@@ -9,7 +9,7 @@ import { TextWithTerms } from './TextWithTerms'
 
 interface Props {
   narration: Narration
-  run: (...events: string[]) => void
+  run?: (...events: string[]) => void
   replay?: Replay
   replayBlock?: (block: string) => void
 }
@@ -48,7 +48,7 @@ export function NarrationHeader({
           </button>
         )}
         {action?.kind === 'do' && (
-          <button class="link-like" onClick={() => run(...action.events())}>
+          <button class="link-like" onClick={() => run?.(...action.events())}>
             {action.label}
           </button>
         )}

@@ -27,11 +27,17 @@ function conditionOf({ stopped, behaviour, skew }: NodeMoment): string {
   return [behaviour, clock].filter(Boolean).join(', ')
 }
 
+/** Breaks a name such as "this node" or "192.0.2.1:29421" into two lines. */
+const linesOf = (name: string): string[] => /^(.+)[ :](.+)$/.exec(name)?.slice(1) ?? [name]
+
 export function NodeMarker({ index, beliefs, layout, focus, ring }: Props & { focus?: Focus; ring?: string }) {
   const { name, face, tip, order, turned } = beliefs.nodes[index]
   const { x, y } = layout.places[index]
   const r = layout.radius * (face === 'traitor' ? 1.1 : 1)
-  const size = Math.min(Math.max(r * 0.54, r > 16 ? 11.5 : 8), (r * 2.35) / name.length)
+  const lines = linesOf(formatName(name))
+  const longest = lines.length > 1 ? Math.max(...lines.map((l) => l.length), 5) : name.length
+  const size = Math.min(Math.max(r * 0.54, r > 16 ? 11.5 : 8), (r * 2.35) / longest)
+  const raised = face === 'traitor' ? 0.5 : r * 0.07
   const state = [
     tip && t('block {height}', { height: tip.height }),
     order,
@@ -65,9 +71,11 @@ export function NodeMarker({ index, beliefs, layout, focus, ring }: Props & { fo
           stroke-width={size * 1.35}
         />
       )}
-      <text class="name" x={x} y={y - (face === 'traitor' ? 0.5 : r * 0.07)} font-size={size}>
-        {formatName(name)}
-      </text>
+      {lines.map((line, i) => (
+        <text key={i} class="name" x={x} y={y - raised + size * (i - (lines.length - 1) * 0.55)} font-size={size}>
+          {line}
+        </text>
+      ))}
     </g>
   )
 }

@@ -1,15 +1,15 @@
-// The payments panel of the play page: each payment's depth on each node, and the two sides of a double spend.
-import type { ComponentChildren } from 'preact'
-import { useLayoutEffect, useRef, useState } from 'preact/hooks'
-import { pageScale, useNarrow, useStore } from '../hooks/common'
+// The payments panel of a home page: each payment's depth on each node, and the two sides of a double spend.
+import { Fragment, type ComponentChildren } from 'preact'
+import { useContext, useLayoutEffect, useRef, useState } from 'preact/hooks'
+import { pageScale, StoreContext, useNarrow, useStore } from '../hooks/common'
 import { faceOf, type Beliefs } from '../model/beliefs'
 import { contains } from '../model/moment'
 import { latestDoubleSpend, paymentName, paymentText, userPayments } from '../model/payments'
 import type { Store } from '../model/store'
-import { finalDepth, type Depth, type Payment, type Peer } from '../model/timeline'
-import { paymentVerdict } from '../model/verdict'
+import { type Depth, type Payment, type Peer } from '../model/timeline'
+import { paymentVerdict, usualDepth } from '../model/verdict'
 import { rich, t, tn } from '../text/catalogue'
-import { describeDepth, formatDepth, formatList } from '../text/format'
+import { describeDepth, formatDepth, formatDepthState, formatList } from '../text/format'
 import { depthClass } from './colour'
 import { NodeName } from './Face'
 
@@ -18,10 +18,13 @@ interface Props {
   beliefs: Beliefs
   sides: Peer[][] // has several entries while the network is partitioned
   respend?: (payment: string) => void // spends the payment's coin again; undefined if the network is read-only
-  children: (cramped: boolean) => ComponentChildren // drawn above the payments
+  selected: string // ID of the payment that the chart shows, or ''
+  children?: (cramped: boolean) => ComponentChildren // drawn above the payments
 }
 
 const maxColumns = 8 // with more nodes, nodes with equal depth share a cell
+
+const maxBars = 4 // with more nodes, nodes with equal depth share a bar
 
 const cramped = -2
 
@@ -48,52 +51,79 @@ function useRowCount(box: { current: HTMLElement | null }, payments: number, nod
   return narrow ? 8 : rows
 }
 
-export function PaymentList({ peers, beliefs, sides, respend, children }: Props) {
+export function PaymentList({ peers, beliefs, sides, selected, respend, children }: Props) {
   const store = useStore()
   const box = useRef<HTMLElement>(null)
   const payments = userPayments(store)
   const pair = shownDoubleSpend(store, payments, peers)
+  const groups = sides.length > 1 ? sides : [peers]
   const others = payments.filter((p) => !pair?.includes(p.id))
   const rows = useRowCount(box, others.length, peers.length)
   const room = Math.max(pair ? 0 : 1, rows)
+  const listed = others.filter((p, i) => i < room || p.id === selected)
+  const longNames = peers.some((p) => p.name.length > 5)
   const newest = payments.find((p) => paymentName(store.timeline, p.id))
   const all = others.length > room && <a href="#/payments">{t('All payments ({count})', { count: payments.length })}</a>
   return (
     <section ref={box} class="pay" aria-label={t('Payments')}>
-      {children(rows === cramped)}
+      {children?.(rows === cramped)}
       {pair ? (
-        <DoubleSpend {...{ pair, peers, beliefs, sides, respend }} tight={rows < 0} />
+        <DoubleSpend {...{ pair, peers, beliefs, selected, respend }} sides={groups} tight={rows < 0} />
       ) : (
         <header>
           <h2>{t('Payments')}</h2>
           {all}
         </header>
       )}
-      {others.length === 0 && !pair && (
-        <p class="soft">
-          {respend ? t('None yet. Send one, and see how many blocks deep it lies on each node.') : t('None yet.')}
-        </p>
-      )}
+      {payments.length === 0 && <NoPayments canPay={!!respend} />}
       {others.length > 0 && room > 0 && (
         <div
           class={peers.length > maxColumns ? 'rows many' : 'rows'}
           role="table"
           aria-label={t('Blocks deep on each node')}
-          style={{ '--nodes': Math.min(peers.length, maxColumns) }}
+          style={{ '--nodes': Math.min(peers.length, maxColumns), '--column': longNames ? '4.8rem' : undefined }}
         >
-          {peers.length <= maxColumns && <Header peers={peers} beliefs={beliefs} />}
-          {others.slice(0, room).map((p) => (
-            <Row key={p.id} payment={p} peers={peers} respend={p === newest ? respend : undefined} />
+          {peers.length <= maxColumns && listed.some((p) => p.id !== selected) && (
+            <Header peers={peers} beliefs={beliefs} />
+          )}
+          {listed.map((p) => (
+            <Row
+              key={p.id}
+              {...{ payment: p, peers, beliefs, selected, sides: groups }}
+              respend={p === newest ? respend : undefined}
+            />
           ))}
         </div>
       )}
       {others.length > 0 && rows > 0 && (
         <p class="key">
           {t('The deeper a payment lies, the harder it is to undo.')}{' '}
+          {!selected && t('Select one to see its depth over time.')}{' '}
           {store.timeline.hasValidators() && t('✓ means final.')} {pair && all}
         </p>
       )}
     </section>
+  )
+}
+
+function NoPayments({ canPay }: { canPay: boolean }) {
+  const { network } = useContext(StoreContext)!.source
+  if (canPay) return <p class="soft">{t('None yet. Send one, and see how many blocks deep it lies on each node.')}</p>
+  if (network) return <p class="soft">{t('None yet.')}</p>
+  return (
+    <p class="soft">
+      None yet. Send one with <code>cairn send</code>, and see how many blocks deep it lies on each node.
+    </p>
+  )
+}
+
+/** A payment's name, which selects it for the chart. */
+function Select({ id, selected, children }: { id: string; selected: string; children: ComponentChildren }) {
+  const store = useContext(StoreContext)!
+  return (
+    <button class="link-like what" data-payment={id} aria-pressed={id === selected} onClick={() => store.pick(id)}>
+      {children}
+    </button>
   )
 }
 
@@ -180,21 +210,29 @@ function PaymentStatus({ id, depths }: { id: string; depths: Depth[] }) {
 interface RowProps {
   payment: Payment
   peers: Peer[]
+  beliefs: Beliefs
+  sides: Peer[][]
+  selected: string
   respend?: (payment: string) => void
 }
 
-function Row({ payment: { id }, peers, respend }: RowProps) {
+function Row({ payment: { id }, peers, beliefs, sides, selected, respend }: RowProps) {
   const store = useStore()
   const depths = useDepths(id, peers)
   const text = paymentText(store.timeline, id)
   return (
-    <div class="row" role="row">
+    <div class={id === selected ? 'row selected' : 'row'} role="row">
       <div role="rowheader">
-        <a class="what" href={`#/payment/${id}`}>
+        <Select id={id} selected={selected}>
           {text.memo && <>{text.memo} </>}
           {text.from} → {text.to}
-          {!text.memo && <> {text.sum}</>}
-        </a>
+          {!text.memo && (
+            <>
+              {' '}
+              <span class="sum">{text.sum}</span>
+            </>
+          )}
+        </Select>
         <small>
           {text.memo && <>{text.sum} · </>}
           <PaymentStatus id={id} depths={depths} />
@@ -209,28 +247,40 @@ function Row({ payment: { id }, peers, respend }: RowProps) {
           )}
         </small>
       </div>
-      {peers.length > maxColumns ? (
+      {id === selected ? (
+        <div class="bars" role="cell">
+          {rowsOf(peers, sides, [depths], peers.length > maxBars).map((row) => (
+            <Fragment key={row.names}>
+              <RowNames row={row} beliefs={beliefs} />
+              <DepthBar row={row} index={0} />
+            </Fragment>
+          ))}
+        </div>
+      ) : peers.length > maxColumns ? (
         <GroupedDepths depths={depths} />
       ) : (
-        depths.map((d, i) => (
-          <span
-            key={peers[i].id}
-            role="cell"
-            class={`deep d${depthClass(d)}`}
-            title={`${peers[i].name}: ${d == null ? t('has not heard of it') : describeDepth(d)}`}
-          >
-            {d === undefined ? '' : d === null ? '–' : formatDepth(d)}
-          </span>
-        ))
+        depths.map((d, i) => <DepthCell key={peers[i].id} depth={d} peer={peers[i]} />)
       )}
     </div>
   )
 }
 
-const howDeep = (d: number): string => (d === finalDepth ? `✓ ${t('final')}` : tn('{n} deep', '{n} deep', d))
+/** Shows a depth as a number above a small bar, which is full at the usual depth. */
+function DepthCell({ depth: d, peer }: { depth: Depth; peer: Peer }) {
+  const unknown = peer.own ? t('has not heard of it') : t('unknown')
+  return (
+    <span
+      role="cell"
+      class={d === -1 ? 'meter out' : 'meter'}
+      style={{ '--full': Math.max(0, Math.min(1, (d ?? 0) / usualDepth)) }}
+      title={`${peer.name}: ${d == null ? unknown : describeDepth(d)}`}
+    >
+      {d === undefined ? '' : d === null ? (peer.own ? '–' : '?') : d < 0 ? '✕' : formatDepth(d)}
+    </span>
+  )
+}
 
-const stateOf = (d: Depth): string =>
-  d == null ? t('not heard of') : d < 0 ? t('excluded') : d === 0 ? t('waiting') : howDeep(d)
+const stateOf = (d: Depth): string => (d == null ? t('not heard of') : formatDepthState(d))
 
 /** Shows one cell per distinct depth, with the number of nodes. Clicking a cell shows their names. */
 function GroupedDepths({ depths }: { depths: Depth[] }) {
@@ -257,11 +307,12 @@ interface DoubleSpendProps {
   peers: Peer[]
   beliefs: Beliefs
   sides: Peer[][]
+  selected: string
   tight: boolean
   respend?: (payment: string) => void
 }
 
-function DoubleSpend({ pair, peers, beliefs, sides, tight, respend }: DoubleSpendProps) {
+function DoubleSpend({ pair, peers, beliefs, sides, selected, tight, respend }: DoubleSpendProps) {
   const [a, b] = pair
   const store = useStore()
   const depths = [useDepths(a, peers), useDepths(b, peers)]
@@ -281,19 +332,19 @@ function DoubleSpend({ pair, peers, beliefs, sides, tight, respend }: DoubleSpen
         )}
       </header>
       <div class={peers.length > maxColumns ? 'double-spend many' : 'double-spend'}>
-        <Contender id={a} side="l" lost={lost[0]} />
+        <Contender id={a} side="l" lost={lost[0]} selected={selected} />
         <span class="soft or">{t('or')}</span>
-        <Contender id={b} side="r" lost={lost[1]} />
+        <Contender id={b} side="r" lost={lost[1]} selected={selected} />
         {groups.map((g, n) => (
           <>
             {n > 0 && groups[n - 1].side !== g.side && <div key={`gap ${g.names}`} class="gap" />}
-            <DepthBar depth={g.depths[0]} side="l" key={`l ${g.names}`} />
+            <DepthBar row={g} index={0} side="l" key={`l ${g.names}`} />
             <RowNames row={g} beliefs={beliefs} key={`n ${g.names}`} />
-            <DepthBar depth={g.depths[1]} side="r" key={`r ${g.names}`} />
+            <DepthBar row={g} index={1} key={`r ${g.names}`} />
           </>
         ))}
       </div>
-      {both && sides.length > 1 && !tight && <Bet pair={pair} />}
+      {both && sides.length > 1 && store.source.network && !tight && <Bet pair={pair} />}
       {respend && !tight && lost.some(Boolean) && paymentName(store.timeline, lost[0] ? b : a) && (
         <p class="key">
           {whichLasts(store)}{' '}
@@ -312,14 +363,14 @@ const whichLasts = (store: Store): string =>
     : t('At most one payment of a coin can last: the one on the branch with more work.')
 
 /** The column heading for one payment of a double spend. It is struck through once the payment has lost. */
-function Contender({ id, side, lost }: { id: string; side: 'l' | 'r'; lost: boolean }) {
+function Contender({ id, side, lost, selected }: { id: string; side: 'l' | 'r'; lost: boolean; selected: string }) {
   const { from, to, memo, sum } = paymentText(useStore().timeline, id)
   const parties = `${from} → ${to}`
   return (
     <div class={`${side} head`}>
-      <a class="what" href={`#/payment/${id}`}>
+      <Select id={id} selected={selected}>
         {lost ? <s>{parties}</s> : parties}
-      </a>
+      </Select>
       <span class="soft">
         {memo} {sum}
       </span>
@@ -327,11 +378,11 @@ function Contender({ id, side, lost }: { id: string; side: 'l' | 'r'; lost: bool
   )
 }
 
-function RowNames({ row, beliefs }: { row: DoubleSpendRow; beliefs: Beliefs }) {
+function RowNames({ row, beliefs }: { row: BarRow; beliefs: Beliefs }) {
   const faces = row.peers.map((p) => faceOf(beliefs, p.name))
   return (
     <span class="node-names" title={row.names}>
-      {row.peers.length > 3 ? (
+      {row.peers.length > 3 || (row.peers.length > 1 && row.names.length > 24) ? (
         <NodeName face={faces.find((f) => f === 'common' || f === 'rival') ?? faces[0]}>
           {tn('{n} node', '{n} nodes', faces.length)}
         </NodeName>
@@ -367,7 +418,7 @@ function Bet({ pair }: { pair: [string, string] }) {
   )
 }
 
-interface DoubleSpendRow {
+interface BarRow {
   side: number
   names: string
   peers: Peer[]
@@ -375,9 +426,9 @@ interface DoubleSpendRow {
 }
 
 /** Returns one row per node, ordered by side. If `grouped`, nodes on one side with equal depths share a row. */
-function rowsOf(peers: Peer[], sides: Peer[][], depths: Depth[][], grouped: boolean): DoubleSpendRow[] {
-  const groups = new Map<string, DoubleSpendRow>()
-  for (const [side, nodes] of (sides.length > 1 ? sides : [peers]).entries()) {
+function rowsOf(peers: Peer[], sides: Peer[][], depths: Depth[][], grouped: boolean): BarRow[] {
+  const groups = new Map<string, BarRow>()
+  for (const [side, nodes] of sides.entries()) {
     for (const peer of nodes) {
       const own = depths.map((d) => d[peers.indexOf(peer)])
       const key = grouped ? `${side} ${own}` : peer.id
@@ -390,13 +441,15 @@ function rowsOf(peers: Peer[], sides: Peer[][], depths: Depth[][], grouped: bool
   return [...groups.values()]
 }
 
-function DepthBar({ depth: d, side }: { depth: Depth; side: 'l' | 'r' }) {
-  if (d != null && d < 0) return <span class={`${side} out`}>✕ {t('excluded')}</span>
-  if (d == null) return <span class={`${side} soft`}>{t('not heard of')}</span>
+/** Shows the depth of one of a row's payments as a labelled bar. A bar on the left side grows to the left. */
+function DepthBar({ row, index, side = 'r' }: { row: BarRow; index: number; side?: 'l' | 'r' }) {
+  const d = row.depths[index]
+  if (d == null) return <span class={`${side} soft`}>{row.peers[0].own ? t('not heard of') : t('unknown')}</span>
+  if (d < 0) return <span class={`${side} out`}>✕ {t('excluded')}</span>
   if (d === 0) return <span class={`${side} soft`}>{t('waiting')}</span>
   return (
-    <span class={`${side} depth-bar d${depthClass(d)}`} style={{ '--n': Math.min(d, 7) }}>
-      {howDeep(d)}
+    <span class={`${side} depth-bar d${depthClass(d)}`} style={{ '--n': Math.min(d, usualDepth) }}>
+      {formatDepthState(d)}
     </span>
   )
 }

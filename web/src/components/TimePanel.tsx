@@ -69,7 +69,7 @@ function Axis({ width, unit, partitions }: { width: number; unit: number; partit
           <line key={from} class="was-cut" x1={x(Math.min(from, at))} x2={x(Math.min(until, at))} y1={7} y2={7} />
         ))}
         {labels.map((w) => (
-          <text key={`${w.kind} ${w.text}`} class={w.kind} x={w.x} y={22}>
+          <text key={`${w.kind} ${w.text}`} class={w.kind} x={Math.min(w.x, width - 4 * w.text.length)} y={22}>
             {w.text}
           </text>
         ))}

@@ -101,19 +101,29 @@ export function useFocusRecovery(box: { current: HTMLElement | null }): void {
         box.current?.querySelector<HTMLElement>('button.strong:enabled') ??
         box.current?.querySelector<HTMLElement>('button:enabled') ??
         box.current
-      )?.focus()
+      )?.focus({ preventScroll: true })
   })
 }
 
-/** Returns a ref, and the current width in pixels of the element that it is attached to. */
-export function useWidth<T extends Element>(): [{ current: T | null }, number] {
+/** Returns a ref, and the current size in pixels of the element that it is attached to. */
+export function useSize<T extends Element>(): [{ current: T | null }, { width: number; height: number }] {
   const ref = useRef<T>(null)
-  const [width, set] = useState(0)
+  const [width, setWidth] = useState(0)
+  const [height, setHeight] = useState(0)
   useEffect(() => {
-    const watcher = new ResizeObserver(([e]) => set(Math.floor(e.contentRect.width)))
+    const watcher = new ResizeObserver(([{ contentRect }]) => {
+      setWidth(Math.floor(contentRect.width))
+      setHeight(Math.floor(contentRect.height))
+    })
     if (ref.current) watcher.observe(ref.current)
     return () => watcher.disconnect()
   }, [])
+  return [ref, { width, height }]
+}
+
+/** Like useSize, for the width only. */
+export function useWidth<T extends Element>(): [{ current: T | null }, number] {
+  const [ref, { width }] = useSize<T>()
   return [ref, width]
 }
 

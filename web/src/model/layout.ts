@@ -29,6 +29,15 @@ export function ringLayout(nodes: number, narrow: boolean): Layout {
   return { width, height, radius, places }
 }
 
+/** Places one node in the middle of a ring of its peers. A few nodes need no middle, because no links cross. */
+export function starLayout(nodes: number, hub: number, narrow: boolean): Layout {
+  const ring = ringLayout(nodes > 4 ? nodes - 1 : nodes, narrow)
+  if (nodes <= 2 && narrow) return { ...ring, height: 110, places: ring.places.map(({ x }) => ({ x, y: 46 })) }
+  if (nodes <= 4) return ring
+  const mean = (axis: keyof Point) => ring.places.reduce((sum, p) => sum + p[axis], 0) / ring.places.length
+  return { ...ring, places: ring.places.toSpliced(hub, 0, { x: mean('x'), y: mean('y') }) }
+}
+
 const lessonPlaces: { [name: string]: [number, number] } = {
   ann: [68, 138],
   ben: [186, 56],

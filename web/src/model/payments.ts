@@ -2,7 +2,7 @@
 import { formatAmount, formatList } from '../text/format'
 import type { Store } from './store'
 import type { Payment, Timeline } from './timeline'
-import { transferOf, type TxSummary } from './transaction'
+import { ownLabel, transferOf, type TxSummary } from './transaction'
 
 const maxScanned = 2000 // limits the search, because a spamming node makes hundreds of payments
 const maxListed = 80
@@ -67,3 +67,25 @@ export function latestDoubleSpend(store: Store, payments: Payment[]): [string, s
   }
   return undefined
 }
+
+/** Returns the payments to mark in the fork tree: the latest double spend, and up to four recent ones with a memo. */
+export function markedPayments(store: Store): string[] {
+  const pair: string[] = latestDoubleSpend(store, userPayments(store)) ?? []
+  const recent = store.timeline.payments.slice(-40).map((p) => p.id)
+  return [...pair, ...recent.filter((id) => paymentText(store.timeline, id).memo && !pair.includes(id)).slice(-4)]
+}
+
+/** Returns the ID of the newest payment from or to the user's wallet, else of the newest of all, else ''. */
+export function newestOwnPayment(store: Store): string {
+  const { timeline } = store
+  const payments = userPayments(store)
+  const own = payments.find(({ id }) => {
+    const { from, to } = transferOf(timeline.summary(id)!, timeline.labels)
+    return from === ownLabel || to.includes(ownLabel)
+  })
+  return (own ?? payments.at(0))?.id ?? ''
+}
+
+/** Returns the ID of the payment that the user has picked, or '' if there is none or it did not exist at that time. */
+export const pickedPayment = (store: Store): string =>
+  (store.timeline.seen.get(store.picked) ?? Infinity) <= store.time() ? store.picked : ''

@@ -4,7 +4,7 @@ import type { Moment, NodeMoment } from './moment'
 import { latestDoubleSpend, paymentText, userPayments } from './payments'
 import type { Store } from './store'
 import { forkPoint, lastBefore, type Block, type Peer } from './timeline'
-import { faultsAt, linksOf, noFaults, sidesOf } from './topology'
+import { faultsAt, linksOf, noFaults, sidesOf, type Link } from './topology'
 
 const keptMoves = 32
 const turnedFor = 3000 // in ms of real time
@@ -27,10 +27,19 @@ export function momentOf(store: Store, now = store.time()): Moment {
       ...(faults.down.includes(name) && { stopped: 'stopped' }),
       ...(faults.paused.includes(name) && { stopped: 'paused' }),
     })),
-    links: network ? linksOf(network, faults, view.at === 'live') : [],
+    links: network ? linksOf(network, faults, view.at === 'live') : source.run ? [] : ownLinks(store, peers, now),
     hops: (id) => source.hops?.(id).map((h) => ({ ...h, from: nameOf(h.from), to: nameOf(h.to) })) ?? [],
     blocksWith: (id) => timeline.placement(id).blocks.flatMap((b) => timeline.byID.get(b) ?? []),
   }
+}
+
+/** Returns the links of a single node. It knows only its own, and counts that to a silent peer as cut. */
+function ownLinks({ timeline }: Store, peers: Peer[], now: number): Link[] {
+  const self = peers.indexOf(timeline.peers[0])
+  return peers.flatMap((p, i): Link[] => {
+    const ends: Link['ends'] = [Math.min(self, i), Math.max(self, i)]
+    return i === self ? [] : [{ ends, state: timeline.stateAt(p, now).known ? 'whole' : 'cut' }]
+  })
 }
 
 function stateOf({ timeline }: Store, peer: Peer, now: number): Omit<NodeMoment, 'name'> {

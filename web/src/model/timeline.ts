@@ -60,7 +60,7 @@ const maxLiveDelay = 3000
 const maxBlocks = 20_000
 const maxPayments = 16_384
 const maxFinders = 2000
-const maxLag = 3 // a silent peer's tip counts as stale once it is this many blocks behind
+export const maxLag = 3 // a silent peer's tip counts as stale once it is this many blocks behind
 const maxCachedDepths = 160 // number of payments in the LRU cache of depths
 const minBlockGap = 60 // minimum distance between a block and its parent on the time axis, in ms
 
@@ -70,7 +70,11 @@ const collator = new Intl.Collator(undefined, { numeric: true })
 function displayName(id: string, agent: string | undefined, self: boolean): string {
   const given = agent?.match(/\(([^)]{1,24})\)/)?.[1]
   if (given) return given
-  return self ? 'this node' : id.startsWith('/') ? id : '…' + id.slice(-5)
+  return self
+    ? 'this node'
+    : id.startsWith('/')
+      ? id.replace(/^\/(?:ip4|dns4?)\/([^/]+)\/\w+\/(\d+).*/, '$1:$2')
+      : '…' + id.slice(-5)
 }
 
 export class Timeline {
@@ -220,7 +224,11 @@ export class Timeline {
       ping: n.ping,
       own: n.own ?? self,
     })
-    if (n.agent || !p.name) Object.assign(p, { agent: n.agent ?? '', name: displayName(n.id, n.agent, self) })
+    if (p.name && (!n.agent || n.agent === p.agent)) return p
+    // Peers choose their names freely, but the drawings identify a node by its name.
+    const name = displayName(n.id, n.agent, self)
+    const taken = this.peers.some((o) => o !== p && o.name === name && o.counted)
+    Object.assign(p, { agent: n.agent ?? '', name: taken ? `${name} …${n.id.slice(-5)}` : name })
     return p
   }
 

@@ -6,14 +6,14 @@ import type { Tx } from '../sources/rpcTypes'
 export interface TxSummary {
   coins: string[] // spent outpoints, as "txid:index"
   from: string[] // addresses of the inputs
-  to: { address: string; value: number }[]
+  to: { address: string; value: number; change?: boolean }[]
   memo: string
 }
 
 export const summarizeTx = (tx: Tx): TxSummary => ({
   coins: tx.vin.flatMap((i) => (i.txid ? [`${i.txid}:${i.vout}`] : [])),
   from: [...new Set(tx.vin.flatMap((i) => i.address ?? []))],
-  to: tx.vout.map((o) => ({ address: o.scriptPubKey.address, value: o.value })),
+  to: tx.vout.map((o) => ({ address: o.scriptPubKey.address, value: o.value, change: o.ischange })),
   memo: tx.memo_text ?? '',
 })
 
@@ -31,18 +31,27 @@ export function learnLabels(tx: Tx, labels: Map<string, string>): void {
  * to ask, so this repeats transferOf of package rpc. Both must pass the cases in that package's testdata.
  */
 export function transferOf(summary: TxSummary, labels: Map<string, string>): RpcTransfer {
-  const owner = (address: string) => labels.get(address) ?? address
   const name = (address: string) => labels.get(address) ?? '…' + address.slice(-5)
   const from = summary.from.length ? name(summary.from.find((a) => labels.has(a)) ?? summary.from[0]) : ''
-  const payer = new Set(summary.from.map(owner))
-  const others = summary.to.filter((o) => !payer.has(owner(o.address)))
-  const labelled = others.filter((o) => labels.has(o.address))
-  const changeKnown = others.length === 1 || others.length < summary.to.length || from === ownLabel || from === ''
-  const paid = others.length === 0 ? summary.to : changeKnown || labelled.length === 0 ? others : labelled
+  const { paid, atmost } = paidOutputs(summary, labels, from)
   return {
     from,
     to: [...new Set(paid.map((o) => name(o.address)))],
     amount: paid.reduce((grains, o) => grains + Math.round(o.value * 1e8), 0) / 1e8,
-    ...(!changeKnown && labelled.length === 0 && { atmost: true }),
+    ...(atmost && { atmost }),
   }
+}
+
+/** Returns the outputs that go to recipients. `atmost` is true if one of them may be the change. */
+function paidOutputs({ from, to }: TxSummary, labels: Map<string, string>, payerName: string) {
+  const owner = (address: string) => labels.get(address) ?? address
+  const payer = new Set(from.map(owner))
+  const others = to.filter((o) => !payer.has(owner(o.address)))
+  if (others.length === 0) {
+    const paid = to.filter((o) => !o.change) // a payment to oneself
+    return paid.length === 0 ? { paid: to } : { paid, atmost: paid.length > 1 && paid.length === to.length }
+  }
+  if (others.length === 1 || others.length < to.length || [ownLabel, ''].includes(payerName)) return { paid: others }
+  const labelled = others.filter((o) => labels.has(o.address))
+  return labelled.length > 0 ? { paid: labelled } : { paid: others, atmost: true }
 }

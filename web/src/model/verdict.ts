@@ -4,7 +4,7 @@ import type { Finality } from '../sources/rpcTypes'
 import type { Store } from './store'
 import { ancestor, finalDepth, type Block, type Peer } from './timeline'
 
-const usualDepth = 6
+export const usualDepth = 6
 
 export interface Facts {
   /** For each node, the viewpoint first: the payment's depth, minus the depth of its rival, or null if unknown. */

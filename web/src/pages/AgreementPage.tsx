@@ -1,4 +1,4 @@
-// The home page of a single node or a report: the fork tree, and the payments' depths over time.
+// The home page of a report, and a detail page of a single node: the fork tree, and all payments' depths over time.
 import type { ComponentChildren } from 'preact'
 import { useState } from 'preact/hooks'
 import { DepthMatrix, gridAttributes, visiblePayments } from '../components/DepthMatrix'

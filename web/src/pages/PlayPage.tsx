@@ -1,9 +1,11 @@
 // The home page of a lab or simulation: the latest event, the network diagram, the payments and the fork tree.
 import { useContext, useState } from 'preact/hooks'
 import { ActionBar, cutInTwo } from '../components/ActionBar'
+import { DepthChart } from '../components/DepthChart'
 import { LinkMenu, NodeMenu, type MenuNode } from '../components/menus'
 import { MiningRevenue } from '../components/MiningRevenue'
 import { NarrationHeader } from '../components/NarrationHeader'
+import { NetworkArea } from '../components/NetworkArea'
 import { NetworkDiagram } from '../components/NetworkDiagram'
 import { PaymentList } from '../components/PaymentList'
 import { wavesOf } from '../components/Propagation'
@@ -15,10 +17,9 @@ import { useControls, type Controls, type PendingPayment } from '../hooks/useCon
 import { useNextFrame, useReplayTime, type Replay } from '../hooks/useReplay'
 import { ExercisePanel } from '../lesson/ExerciseCard'
 import type { Beliefs } from '../model/beliefs'
-import { ringLayout } from '../model/layout'
-import { latestDoubleSpend, paymentText, userPayments } from '../model/payments'
+import { ringLayout, type Layout } from '../model/layout'
+import { markedPayments, paymentText, pickedPayment } from '../model/payments'
 import { getSetting } from '../model/storage'
-import type { Store } from '../model/store'
 import { currentBeliefs } from '../model/storeMoment'
 import { partitionPeriods, isGuest, sidesOf } from '../model/topology'
 import type { Network } from '../sources/source'
@@ -74,7 +75,7 @@ interface DiagramProps extends PanelProps {
 }
 
 /** The network diagram. While a block travels slowly enough to be seen, it is drawn again with every frame. */
-function Diagram({ controls, replay, endReplay, beliefs: latest }: DiagramProps) {
+function Diagram({ controls, replay, endReplay, beliefs: latest, layout }: DiagramProps & { layout: Layout }) {
   const store = useContext(StoreContext)! // PlayPage already renders again when the store changes
   const { source, view } = store
   const now = useReplayTime(store, replay, endReplay)
@@ -85,7 +86,7 @@ function Diagram({ controls, replay, endReplay, beliefs: latest }: DiagramProps)
   return (
     <NetworkDiagram
       beliefs={beliefs}
-      layout={ringLayout(beliefs.nodes.length, useNarrow())}
+      layout={layout}
       you={controls.paying?.from}
       viewpoint={view.from && store.viewpoint()?.name}
       picked={controls.selected}
@@ -98,6 +99,10 @@ function Diagram({ controls, replay, endReplay, beliefs: latest }: DiagramProps)
 function NetworkPanel(props: DiagramProps) {
   const { network, controls, beliefs } = props
   const { faults, applyEvents, closeMenu } = controls
+  const store = useContext(StoreContext)!
+  const picked = pickedPayment(store)
+  const layout = ringLayout(beliefs.nodes.length, useNarrow() || !!picked)
+  const chart = picked && <DepthChart id={picked} beliefs={beliefs} close={() => store.pick(picked)} />
   const names = !controls.selected
     ? []
     : 'link' in controls.selected
@@ -110,7 +115,7 @@ function NetworkPanel(props: DiagramProps) {
     const i = network.nodes.findIndex((n) => n.name === name)
     const { stopped } = beliefs.moment.nodes[i]
     return {
-      ...ringLayout(network.nodes.length, false).places[i],
+      ...layout.places[i],
       ...beliefs.nodes[i],
       peer: network.nodes[i].peer,
       stopped: stopped && stopped !== 'silent' ? stopped : '',
@@ -118,8 +123,8 @@ function NetworkPanel(props: DiagramProps) {
   }
   return (
     <>
-      <section class="net" aria-label={t('Network')}>
-        <Diagram {...props} />
+      <NetworkArea layout={layout} chart={chart}>
+        <Diagram {...props} layout={layout} />
         {applyEvents && <ActionBar network={network} controls={controls} />}
         {selected && 'link' in selected && applyToSelected && faults && (
           <LinkMenu
@@ -130,7 +135,7 @@ function NetworkPanel(props: DiagramProps) {
             close={closeMenu}
           />
         )}
-      </section>
+      </NetworkArea>
       {selected && 'node' in selected && (
         <NodeMenu
           key={selected.node}
@@ -152,13 +157,15 @@ function SidePanel({
   beliefs,
   controls: { faults, applyEvents, applyUnrestricted, startPayment },
 }: PanelProps) {
-  const { timeline } = useStore()
+  const store = useStore()
+  const { timeline } = store
   const peers = timeline.nodes()
   const sides = faults ? sidesOf(network, faults) : []
   return (
     <PaymentList
       peers={peers}
       beliefs={beliefs}
+      selected={pickedPayment(store)}
       sides={sides.map((s) => s.flatMap((i) => peers.find((p) => p.id === network.nodes[i].peer) ?? []))}
       respend={applyEvents && ((id) => startPayment(paymentText(timeline, id).from, id))}
     >
@@ -182,13 +189,6 @@ const paymentPrompt = ({ from, again }: PendingPayment): Narration => ({
     : t('A payment takes two clicks: who pays, and who is paid.'),
   severity: 'calm',
 })
-
-/** Returns the payments to mark in the fork tree: the latest double spend, and up to four recent ones with a memo. */
-function markedPayments(store: Store): string[] {
-  const pair: string[] = latestDoubleSpend(store, userPayments(store)) ?? []
-  const recent = store.timeline.payments.slice(-40).map((p) => p.id)
-  return [...pair, ...recent.filter((id) => paymentText(store.timeline, id).memo && !pair.includes(id)).slice(-4)]
-}
 
 /** Registers single-key shortcuts. They are ignored in form fields and dialogs, and if the user has disabled them. */
 function useShortcuts(keys: { [key: string]: () => unknown }): void {

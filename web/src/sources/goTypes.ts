@@ -599,6 +599,7 @@ export interface RpcOutput {
   n: number
   scriptPubKey: RpcScript
   label?: string
+  ischange?: boolean
 }
 
 export interface RpcPeer {

@@ -11,7 +11,7 @@ export type Convergence = Omit<Go.RpcConvergenceInfo, 'id' | 'self' | 'peers'> &
 
 export type Tx = Pick<Go.RpcTx, 'txid' | 'size' | 'fee' | 'memo_text' | 'blocks' | 'blockhash' | 'blocktime'> & {
   vin: Pick<Go.RpcInput, 'coinbase' | 'txid' | 'vout' | 'value' | 'address' | 'label'>[]
-  vout: (Pick<Go.RpcOutput, 'value' | 'n' | 'label'> & { scriptPubKey: Pick<Go.RpcScript, 'address'> })[]
+  vout: (Pick<Go.RpcOutput, 'value' | 'n' | 'label' | 'ischange'> & { scriptPubKey: Pick<Go.RpcScript, 'address'> })[]
 }
 
 export interface TimelineUpdate extends Go.RpcTimeline {

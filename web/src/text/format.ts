@@ -97,3 +97,10 @@ export function describeDepth(d: number | null | undefined): string {
   if (d === Infinity) return t('final')
   return d === 0 ? t('not confirmed') : t('depth {depth}', { depth: d })
 }
+
+/** Describes a known depth as the label of a bar or line, such as "3 deep". */
+export function formatDepthState(d: number): string {
+  if (d < 0) return t('excluded')
+  if (d === Infinity) return `✓ ${t('final')}`
+  return d === 0 ? t('waiting') : tn('{n} deep', '{n} deep', d)
+}

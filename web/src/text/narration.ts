@@ -1,15 +1,17 @@
-// Generates the play page's heading: one sentence about the latest event in the network, and one of explanation.
+// Generates a home page's heading: one sentence about the latest event in the network, and one of explanation.
+// The terminal has the same sentences. Both must pass cmd/internal/tui/testdata/headlines.json.
 import { withheldBy, withholdsBlocks } from '../model/moment'
-import { latestDoubleSpend, paymentText, userPayments } from '../model/payments'
+import { latestDoubleSpend, paymentText, userPayments, type PaymentText } from '../model/payments'
 import { conflictedBy, findReorgs, wonByVote, type Reorg } from '../model/reorg'
 import type { Store } from '../model/store'
 import { momentOf } from '../model/storeMoment'
-import { ancestor, forkPoint, type Peer } from '../model/timeline'
+import { ancestor, forkPoint, maxLag, type Peer } from '../model/timeline'
 import { behaviourOf, faultsAt, partitionPeriods, sidesOf } from '../model/topology'
+import { ownLabel } from '../model/transaction'
 import { triggerFor, type Trigger } from '../model/triggers'
 import type { Faults, Network } from '../sources/source'
 import { t, tn } from './catalogue'
-import { formatNumber, plural } from './format'
+import { formatHashRate, formatNumber, plural } from './format'
 import { chainStatus, conflictStatus, names, sharedBlocks } from './status'
 
 export interface Narration {
@@ -36,7 +38,9 @@ const mystery: Narration = {
   severity: 'watch',
 }
 
-export function narrate(store: Store, network: Network): Narration {
+/** `network` is undefined for a single node, which knows neither the links nor the faults. */
+export function narrate(store: Store, network?: Network): Narration {
+  if (!network) return narrateNode(store)
   if (store.source.exercises?.current()?.exercise.asks?.includes('node')) return mystery
   const conflict = conflictStatus(store)
   if (conflict) return conflict
@@ -58,6 +62,22 @@ export function narrate(store: Store, network: Network): Narration {
     detail: now.text,
     severity: now.severity === 'calm' ? 'watch' : now.severity,
   }
+}
+
+/** Describes what a single node knows. These sentences are not translated, because only a lab has a translation. */
+function narrateNode(store: Store): Narration {
+  const base = chainStatus(store)
+  if (base.severity === 'split') return base
+  const { status, mining } = store.timeline
+  if (status && store.view.at === 'live' && status.headers > status.height + maxLag) {
+    const text = `This node is catching up: it has block ${formatNumber(status.height)} of ${formatNumber(status.headers)}.`
+    return { text, detail: '', severity: 'quiet' }
+  }
+  const work = status?.mining.on
+    ? `This node mines at ${formatHashRate(status.mining.hashrate)}.`
+    : `This node does not mine; the network does at about ${formatHashRate(mining?.networkhashps ?? 0)}.`
+  const detail = base.severity === 'calm' && store.view.at === 'live' ? work : base.detail
+  return narrateReorg(store, undefined, store.time()) ?? { ...base, detail }
 }
 
 /** Describes a partition: the length of each side's branch, or a coin that is spent on both sides. */
@@ -173,8 +193,11 @@ function narrateByzantine(store: Store, network: Network, faults?: Faults): Narr
   }
 }
 
+const describeLoss = ({ from, to }: PaymentText): string =>
+  from === ownLabel ? `Your payment to ${to} is undone.` : t('{from}’s payment to {to} is undone.', { from, to })
+
 /** Describes the deepest recent reorganisation. */
-function narrateReorg(store: Store, network: Network, at: number): Narration | undefined {
+function narrateReorg(store: Store, network: Network | undefined, at: number): Narration | undefined {
   const { timeline } = store
   const all = findReorgs(store, at - reorgLifetime, at)
   const deepest = [...all].sort((a, b) => b.undone - a.undone)[0] as Reorg | undefined
@@ -190,7 +213,7 @@ function narrateReorg(store: Store, network: Network, at: number): Narration | u
   const [lost] = conflictedBy(store, deepest).map((id) => paymentText(timeline, id))
   if (undone < 2 && !lost) return undefined // one-block forks are routine
   const who = names(peers, 3)
-  const healed = partitionPeriods(network).findLast(
+  const healed = (network ? partitionPeriods(network) : []).findLast(
     (p) => p.until && p.until <= deepest.at && p.until > deepest.at - reorgLifetime,
   )?.until
   const voted = wonByVote(store, deepest)
@@ -199,7 +222,7 @@ function narrateReorg(store: Store, network: Network, at: number): Narration | u
   const won = voted
     ? t('The branch with the final block won, {applied} blocks to {undone}.', { applied, undone })
     : t('The branch with more work won, {applied} blocks to {undone}.', { applied, undone })
-  const loss = lost && t('{from}’s payment to {to} is undone.', { from: lost.from, to: lost.to })
+  const loss = lost && describeLoss(lost)
   const blocks = tn('{n} block', '{n} blocks', undone)
   const change = tn(
     '{who} gave up {blocks} and took over the other {applied}.',

@@ -96,6 +96,7 @@ const methodsOf = (w: World): Record<string, (...params: never[]) => unknown> =>
       { value: 43, n: 1, scriptPubKey: { address: 'dcrn1' + 'a'.repeat(56) } },
     ],
   }),
+  getblock: () => ({ tx: [] }),
   getstatus: () => ({
     network: 'synthetic',
     version: '1',

@@ -16,6 +16,7 @@ import {
   screenshot,
 } from '../helpers/browser'
 import { cairn, cairnPath } from '../helpers/cairn'
+import { chartedDepths, listedDepths } from '../helpers/homePage'
 import { tempFolder } from '../helpers/tempFolder'
 
 const short = (id: string) => '…' + id.slice(-8) // the same abbreviation as in the CLI
@@ -69,19 +70,13 @@ after(async () => {
 
 const row = (id: string) => page.locator(`tr:has(a.what[href="#/payment/${id}"])`)
 
-/** Returns the depths shown in a payment's row, one per node. */
-const depths = (id: string) =>
-  page.evaluate((id) => {
-    const row = document.querySelector(`tr:has(a.what[href="#/payment/${id}"])`)
-    return [...(row?.querySelectorAll('.cell .depth') ?? [])].map((e) => Number(e.textContent.replace('−', '-')))
-  }, id)
-
 /** Polls until a payment's depths on the three nodes satisfy `fits`. */
 async function waitForDepths(id: string, fits: (depths: number[]) => boolean, what: string) {
   let seen
   for (const end = Date.now() + patience; Date.now() < end; await setTimeout(100)) {
-    seen = await depths(id)
-    if (seen.length === 3 && fits(seen)) return
+    const shown = await listedDepths(page, id)
+    seen = ['node1', 'node2', 'node3'].map((name) => shown[name] ?? NaN)
+    if (fits(seen)) return
   }
   assert.fail(`${what}: ${seen} never fitted ${fits}`)
 }
@@ -147,8 +142,9 @@ test('after the heal, the losing payment is conflicted on all nodes', async () =
   await cairn('peers', 'on', ...dir('node3'))
   await waitForDepths(second, (d) => d.every((n) => n === -1), 'the loser')
   await waitForDepths(first, (d) => d.every((n) => n >= 2), 'the winner')
-  await headline('All 3 nodes agree')
-  assert.match((await row(second).locator('.sum').first().textContent())!, /−1/)
+  await headline('node1’s payment to node3 is undone.')
+  assert.deepEqual(await chartedDepths(page, second), { node1: -1, node2: -1, node3: -1 })
+  await page.locator('.depth-chart .line.rival').first().waitFor({ state: 'attached' })
   for (const [name, width, height, colorScheme] of [
     ['desktop', 1440, 900, 'light'],
     ['dark', 1440, 900, 'dark'],
@@ -185,9 +181,9 @@ test('the time before a reorganisation can be selected and stepped through', asy
   // Just before the reorganisation, node3 may already have reconnected, so either headline is correct.
   split = await headline('is cut off. It has built', 'The network is split')
   await page.waitForURL(/#\/\?at=/)
-  moment = new URL(page.url()).hash.split('at=')[1]
+  moment = new URL(page.url()).hash.split('at=')[1].split('&')[0]
   await screenshot(page, 'past')
-  await page.locator('.time-grid').focus()
+  await page.getByRole('slider').focus()
   for (let i = 0; i < 3; i++) await page.keyboard.press('ArrowRight')
   await waitForDepths(second, (d) => d.every((n) => n === -1), 'the loser, some blocks later')
   await page.keyboard.press('End')
@@ -198,11 +194,13 @@ test('a URL restores the selected time and payment', async () => {
   const other = await page.context().newPage()
   await other.goto(new URL(`/#/?at=${moment}&pick=${second}`, links.node3).href)
   await other.getByRole('heading', { name: split }).waitFor()
-  assert.equal(await other.locator('tr.picked .id').first().textContent(), short(second))
+  await other.getByRole('heading', { name: /^Depth of node1 → node3 9.000 CRN$/ }).waitFor()
   await other.close()
 })
 
-test('a payment row shows payer, recipient and the conflicting payment', async () => {
+test('the details show each payment with payer, recipient, lowest depth and the conflicting payment', async () => {
+  await page.getByRole('link', { name: 'Details', exact: true }).click()
+  await row(second).locator('.sum', { hasText: '−1' }).waitFor()
   await row(second)
     .getByText(/^9.000 CRN node1 → node3/)
     .waitFor()
@@ -212,6 +210,8 @@ test('a payment row shows payer, recipient and the conflicting payment', async (
 })
 
 test('the fork tree is a single tab stop, with arrow keys between blocks', async () => {
+  await page.getByRole('link', { name: 'Watch', exact: true }).click()
+  await page.locator('.play .tree').waitFor()
   const block = () => page.evaluate(() => document.activeElement?.getAttribute('aria-label') ?? '')
   assert.equal(await page.locator('.tree [tabindex="0"]').count(), 1)
   await page.getByRole('button', { name: 'Pause' }).click()
@@ -303,6 +303,7 @@ test('all pages are accessible in both themes', async () => {
     const views = [
       '#/',
       `#/?at=${moment}&pick=${first}`,
+      '#/agreement',
       '#/payments',
       '#/waiting',
       '#/nodes',
@@ -324,7 +325,10 @@ test('all pages are accessible in both themes', async () => {
 test('the page keeps its data while the node restarts, and resumes once the new link is opened', async () => {
   const old = await open(browser)
   await old.goto(links.node1)
-  await old.getByRole('heading', { name: /^All 3 nodes agree/ }).waitFor()
+  await old
+    .getByText(/All 3 nodes agree/)
+    .first()
+    .waitFor()
   await cairn('lab', 'stop', 'node1', '--dir', lab)
   await old.getByText('The node does not answer').waitFor()
   await old.getByRole('heading', { name: /^Last known: / }).waitFor()
@@ -333,7 +337,10 @@ test('the page keeps its data while the node restarts, and resumes once the new 
   const stdout = await cairn('lab', 'status', '--dir', lab)
   const other = await old.context().newPage()
   await other.goto(/node1\s+(http:\S+token=\S+)/.exec(stdout)![1])
-  await old.getByRole('heading', { name: /^All 3 nodes agree/ }).waitFor()
+  await old
+    .getByText(/All 3 nodes agree/)
+    .first()
+    .waitFor()
   await old.locator('.banner').waitFor({ state: 'detached' })
   await old.context().close()
 })

@@ -5,6 +5,9 @@ import { test } from 'node:test'
 import { blockDepth, paymentDepth, type Ledger } from '../../src/model/depth'
 import { transferOf } from '../../src/model/transaction'
 import { verdictOf, type Facts, type Verdict } from '../../src/model/verdict'
+import { narrate } from '../../src/text/narration'
+import { settled } from '../helpers/recordings'
+import { storeOfStory, type Story } from '../helpers/story'
 
 const read = async <T>(path: string) =>
   JSON.parse(await readFile(new URL('../../../' + path, import.meta.url), 'utf8')) as T
@@ -53,13 +56,27 @@ test('verdicts are those of package verdict', async () => {
 
 interface TransferCases {
   labels: { [address: string]: string }
+  change: string[]
   cases: { name: string; from: string[]; to: [string, number][]; transfer: unknown }[]
 }
 
 test('transfers are those of package rpc', async () => {
-  const { labels, cases } = await read<TransferCases>('rpc/testdata/transfers.json')
+  const { labels, change, cases } = await read<TransferCases>('rpc/testdata/transfers.json')
   for (const { name, from, to, transfer } of cases) {
-    const summary = { coins: [], from, to: to.map(([address, value]) => ({ address, value })), memo: '' }
+    const summary = {
+      coins: [],
+      from,
+      to: to.map(([address, value]) => ({ address, value, change: change.includes(address) })),
+      memo: '',
+    }
     assert.deepEqual(transferOf(summary, new Map(Object.entries(labels))), transfer, name)
+  }
+})
+
+test('headlines are those of the terminal', async () => {
+  const { cases } = await read<{ cases: (Story & { text: string })[] }>('cmd/internal/tui/testdata/headlines.json')
+  for (const story of cases) {
+    const store = storeOfStory(story)
+    assert.equal(await settled(store, () => narrate(store, store.source.network).text), story.text)
   }
 })
