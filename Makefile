@@ -142,7 +142,7 @@ short-system: go
 
 # Installs and builds what several steps share, before they run side by side.
 prepare: go
-	@$(MAKE) --keep-going compiler npm chromium prometheus sandbox emulator netns-if-possible tools build
+	@$(MAKE) --keep-going compiler npm chromium tmux prometheus sandbox emulator netns-if-possible tools build
 
 e2e: go sandbox
 	@$(TEST) $(SYSTEM_PACKAGES)
@@ -190,6 +190,7 @@ test-modules: go
 nemesis-short: build netns-if-possible
 	$(TEST) -v -run '^TestNemesis$$' ./test/nemesis -ci -seeds 12,21 -program '$(CURDIR)/bin/cairn' $(OUT)
 
+web-test-long: tmux
 web-test-short web-test-long: build npm chromium
 	$(NPM) test:$(@:web-test-%=%)
 
@@ -318,9 +319,6 @@ rpc-docs: go ## docs/rpc.md, from the table of RPC methods
 command-docs: go ## docs/commands.md, from the help of all commands
 	go test ./cmd/cairn -run '^TestCommandReferenceMatchesHelp$$' -update
 
-term-docs: go ## the definitions in docs/terms.md, from lab/terms/terms.json
-	go test ./lab/terms -run '^TestManualMatchesDefinitions$$' -update
-
 lesson-text: go ## the template for translators, from the texts in web/src and the Go sources
 	go test ./cmd/internal/class/catalogue -run '^TestTemplateIsUpToDate$$' -update
 
@@ -333,7 +331,7 @@ picture: build npm chromium ## the animation and screenshots in docs, from real 
 
 # Prerequisites.
 
-go compiler npm chromium prometheus sandbox emulator:
+go compiler npm chromium tmux prometheus sandbox emulator:
 	@scripts/require.sh $@
 
 # Without root or these tools, the test that needs them skips itself.

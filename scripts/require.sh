@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Usage: require.sh go|compiler|npm|chromium|netns|slurm|wine|clients|recorders|kubernetes|prometheus|sandbox|emulator
+# Usage: require.sh go|compiler|npm|chromium|tmux|netns|slurm|wine|clients|recorders|kubernetes|prometheus|sandbox|emulator
 # Checks for a prerequisite of the Makefile. As root on a system with apt, it installs a missing one, except Go.
 set -euo pipefail
 
@@ -27,6 +27,7 @@ has_compiler() { printf '#include <stdlib.h>\nint main(void) { return 0; }\n' | 
 has_npm() { has npm; }
 has_node() { has npm && node -e "process.exit(process.versions.node.localeCompare('$node_version', 'en', {numeric: true}) < 0 ? 1 : 0)"; }
 has_chromium() { [ -x "$CHROMIUM" ]; }
+has_tmux() { has tmux; }
 has_prometheus() { has prometheus && has promtool; }
 has_netns() { has ip && has tc && has nft && has conntrack && has vde_switch && has wirefilter; }
 has_sandbox() { has bwrap && [ -x /usr/bin/python3 ]; }
@@ -58,6 +59,9 @@ npm)
 chromium)
 	provide has_chromium --no-install-recommends chromium fonts-liberation ||
 		fail "missing: $CHROMIUM, in which the page is tested. Install Chromium (Debian: apt-get install chromium), or name another one: make CHROMIUM=/path/to/chrome"
+	;;
+tmux)
+	provide has_tmux --no-install-recommends tmux || fail 'missing: tmux, in which the terminal is compared with the page (Debian: apt-get install tmux)'
 	;;
 recorders)
 	provide has_recorders --no-install-recommends ffmpeg tmux fonts-dejavu-core || fail 'missing: ffmpeg or tmux (Debian: apt-get install ffmpeg tmux)'
