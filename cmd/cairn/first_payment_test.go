@@ -8,6 +8,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -163,7 +164,9 @@ func prepare(t *testing.T, steps []string) (y *typist, suggested []string) {
 		}
 	}
 	for _, m := range suggestion.FindAllStringSubmatch(said, -1) {
-		if line := m[1] + m[2]; !needsMore.MatchString(line) {
+		line := m[1] + m[2]
+		followed := slices.Contains(steps, "node &") && strings.HasPrefix(line, "cairn node --data-dir 'my coins'")
+		if !needsMore.MatchString(line) && !followed {
 			suggested = append(suggested, line)
 		}
 	}

@@ -14,7 +14,7 @@ import (
 	"cairn/wallet"
 )
 
-// userWallet follows the file of the user's wallet, which may be created, changed or replaced while the node runs. The
+// userWallet follows one of the user's wallet files, which may be created, changed or replaced while the node runs. The
 // node reads only the wallet's public keys. Its methods are safe for concurrent use.
 type userWallet struct {
 	path, network string
