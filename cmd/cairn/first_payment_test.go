@@ -50,7 +50,7 @@ func (y *typist) enter(line string) string {
 	y.Helper()
 	if strings.HasPrefix(line+" ", "cairn node ") {
 		p := testproc.Background(y, y.shell(line))
-		p.AwaitOutput("Next, in another terminal:\n  cairn ")
+		p.AwaitOutput("Next, in another terminal (each node needs its own):\n  cairn ")
 		return p.Log.String()
 	}
 	if strings.HasPrefix(line, "cairn watch") && !strings.Contains(line, "--until") {

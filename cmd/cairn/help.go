@@ -17,13 +17,13 @@ type guide struct{ long, example string }
 // guides contains the long description and the examples of each command that does not set them itself. The key is the
 // full name of the command, such as "cairn db".
 var guides = map[string]guide{
-	"cairn": {example: `  Mine, pay and watch. Each node keeps running, so it needs a terminal of its own:
+	"cairn": {example: `  Mine, pay and watch. Each node keeps running, so it needs its own terminal:
     cairn node --mine --name ann                        # a miner
     cairn wallet create --no-passphrase                 # gets its rewards
     cairn node --data-dir ben --name ben --peer 29421   # a second node
     cairn wallet create --no-passphrase --data-dir ben  # prints ADDRESS
     cairn send ADDRESS 5                                # prints TXID
-    cairn watch TXID --until 6                          # its depth on both nodes
+    cairn watch TXID --until 6                          # depth on both nodes
 
   Or start three nodes with wallets, and the screen that shows them:
     cairn lab up`},

@@ -26,7 +26,11 @@ type startMessage struct {
 func (m *startMessage) print(w io.Writer) {
 	p := m.cfg.Params
 	fmt.Fprintf(w, "cairn %s on %s%s\n", m.version, p.Name, cmdutil.Unless(m.name == "", ", as "+cmdutil.Printable(m.name)))
-	fmt.Fprintf(w, "  data     %s\n", m.cfg.Place)
+	place, err := filepath.Abs(m.cfg.Place)
+	if err != nil {
+		place = m.cfg.Place
+	}
+	fmt.Fprintf(w, "  data     %s\n", place)
 	for _, note := range m.env.ConfigNotes() {
 		fmt.Fprintf(w, "  config   %s\n", note)
 	}
@@ -42,7 +46,7 @@ func (m *startMessage) print(w io.Writer) {
 			cmdutil.Unless(m.cfg.HashRate == 0, ", at up to "+cmdutil.FormatHashRate(uint64(m.cfg.HashRate))))
 	}
 	if m.faults == nil {
-		fmt.Fprintln(w, "Next, in another terminal:")
+		fmt.Fprintln(w, "Next, in another terminal (each node needs its own):")
 		for _, line := range m.nextCommands() {
 			fmt.Fprintf(w, "  %s\n", line)
 		}
@@ -93,9 +97,9 @@ func (m *startMessage) nextCommands() (lines []string) {
 
 // secondNode returns the command that starts another node, which connects to the given address.
 func (m *startMessage) secondNode(peer string) string {
-	name := "second"
-	if filepath.Base(m.cfg.Place) == name {
-		name = "third"
+	name := "ben" // as in the program's help
+	if filepath.Base(m.cfg.Place) == name || m.name == name {
+		name = "cat"
 	}
 	network := cmdutil.Unless(m.cfg.Params.Name == cmdutil.DefaultNetwork, " --network "+m.cfg.Params.Name)
 	if file := m.env.NetworkFile(); file != "" {

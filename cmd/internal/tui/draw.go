@@ -39,6 +39,9 @@ func (s *screen) lastPicture() string {
 	width := max(s.width, 60)
 	lines := slices.Concat(s.wrap(" ", s.now.Headline.Text), []string{""}, s.paymentLines(width), []string{""},
 		s.chartLines(width, chartHeight))
+	if !s.until.ruledOut {
+		lines = append(lines, "", fmt.Sprintf(" Confirmed: at least %s deep.", blocks(uint64(s.until.depth))))
+	}
 	for i, line := range lines {
 		lines[i] = strings.TrimRight(sgr.ReplaceAllString(cut(line, width), ""), " ")
 	}
@@ -138,6 +141,9 @@ func (s *screen) headlineLines() (sentence, detail, notes []string) {
 	explanation := strings.TrimSpace(h.Detail + " " + s.hint())
 	if columns(explanation) >= s.width && s.hint() != "" {
 		explanation = s.hint()
+	}
+	if explanation == "" && len(s.now.Txs) > 0 {
+		explanation = "The risk is the chance that an attacker with 10 % of the mining undoes it."
 	}
 	for _, note := range s.now.Notes {
 		for _, line := range s.wrap(" ", note) {

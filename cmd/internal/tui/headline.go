@@ -147,16 +147,12 @@ func narrateTips(s *scene, t *timeline) headline {
 	case len(groups) > 1:
 		return narrateFork(s, t, groups, note)
 	}
-	top, low := s.highestTip(heard).Height, s.tip().Height
+	low := s.tip().Height
 	for _, i := range heard {
 		low = min(low, s.Nodes[i].Tip.Height)
 	}
 	if len(heard) < len(s.Nodes) {
 		return headline{fmt.Sprintf("%d nodes of %d agree up to block %s.", len(heard), len(s.Nodes), formatHeight(low)), note, strongStyle}
-	}
-	if top > low {
-		reached := s.nodesWhere(func(n *sceneNode) bool { return n.Tip.Height == top })
-		note = fmt.Sprintf("Block %s has reached %d of %d.", formatHeight(top), len(reached), len(heard))
 	}
 	return headline{fmt.Sprintf("All %d nodes agree up to block %s.", len(heard), formatHeight(low)), note, goodStyle}
 }

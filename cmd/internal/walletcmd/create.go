@@ -191,7 +191,7 @@ func (o *createOptions) findUsedAddresses(env *cmdutil.Env, w *wallet.Wallet) *f
 func (m *createdWallet) print(out io.Writer, fresh bool) {
 	fmt.Fprintf(out, "A wallet for %s: %s\n\n", m.Network, m.Wallet)
 	if fresh {
-		fmt.Fprintf(out, "  words    %s\n", m.Mnemonic)
+		cmdutil.Wrap(out, "  words    ", m.Mnemonic)
 	}
 	fmt.Fprintf(out, "  address  %s\n", m.Address)
 	if f := m.Found; f != nil {
@@ -203,7 +203,7 @@ func (m *createdWallet) print(out io.Writer, fresh bool) {
 		fmt.Fprintf(out, "           searched %d addresses after the last used one; to search more: %s\n", f.gap, f.more)
 	}
 	if fresh {
-		fmt.Fprint(out, "\nWrite the words down and keep them in a safe place. Anyone who has them can spend\n"+
-			"all your coins. If you lose the file or the passphrase, only the words can restore\nthe wallet.\n")
+		fmt.Fprint(out, "\nWrite the words down and keep them in a safe place. Anyone who has them can\n"+
+			"spend all your coins. If you lose the file or the passphrase, only the words\ncan restore the wallet.\n")
 	}
 }
