@@ -3,8 +3,9 @@ package daemon
 import (
 	"cmp"
 	"errors"
-	"slices"
 
+	"cairn/chain"
+	"cairn/internal/census"
 	"cairn/node"
 	"cairn/p2p"
 	"cairn/rpc"
@@ -20,15 +21,14 @@ func (b networkBackend) AddNode(address string) error {
 
 // ForgetNode also dismisses the peer if it has vanished.
 func (b networkBackend) ForgetNode(address string) error {
-	before := b.d.census.members()
-	err := b.d.net.RemovePersistent(address)
-	for _, m := range before {
-		if m.Missing() && len(m.addrs) > 0 && !slices.ContainsFunc(b.d.net.PersistentPeers(), func(w p2p.PersistentPeer) bool {
-			return w.Peer == m.id
-		}) {
-			b.d.census.roster.remove(m.id)
+	k, named := b.d.census, map[node.Peer]bool{}
+	_ = k.read(func(now chain.Time) {
+		for _, m := range k.all.Members(now) {
+			named[m.Peer] = m.Addrs != nil
 		}
-	}
+	})
+	err := b.d.net.RemovePersistent(address)
+	k.dismiss(func(m *census.Member) bool { return m.Missing() && named[m.Peer] && m.Addrs == nil })
 	if errors.Is(err, p2p.ErrGone) {
 		err = rpc.Errorf(rpc.NotAdded, "Error: Node could not be removed. It has not been added previously.")
 	}

@@ -17,7 +17,7 @@ import (
 // given cursor.
 func (r nodeBackend) Timeline(cursor string) (rpc.Timeline, error) {
 	c := r.d.timeline
-	t := rpc.Timeline{Now: int64(r.d.now()), Nodes: r.timelineNodes()}
+	t := rpc.Timeline{Now: int64(r.d.now())}
 	var b, m, x uint64 // sequence numbers of the next block, tip change and transaction
 	read, _ := fmt.Sscanf(cursor, c.life+".%d.%d.%d", &b, &m, &x)
 	c.mu.Lock()
@@ -39,10 +39,7 @@ func (r nodeBackend) Timeline(cursor string) (rpc.Timeline, error) {
 	for _, n := range txs {
 		t.Txs = append(t.Txs, rpc.TimelineTx{ID: n.ID, Seen: int64(n.Seen)})
 	}
-	addMoves(&t, moves, tips)
-	for i, n := range t.Nodes {
-		t.Nodes[i].Agent = cmp.Or(n.Agent, r.d.census.roster.agentOf(n.ID))
-	}
+	r.addNodesWithMoves(&t, moves, tips)
 	if t.Whole {
 		t.Labels = r.d.cfg.Labels
 	}
@@ -66,36 +63,26 @@ func (c *timeline) blockSeq(id chain.Hash) int64 {
 	return -1
 }
 
-// addMoves adds tip changes to the timeline. For each change, tips contains the sequence number of the new tip. If a
-// node that has changed its tip is not in the timeline yet, addMoves adds the node.
-func addMoves(t *rpc.Timeline, moves []moveRecord, tips []int64) {
-	index, byName := map[node.Peer]int{node.Self: 0}, map[string]int{}
+// addNodesWithMoves adds this node, the members of the census, all other nodes that have changed their tip, and these
+// changes. For each change, tips contains the sequence number of the new tip.
+func (r nodeBackend) addNodesWithMoves(t *rpc.Timeline, moves []moveRecord, tips []int64) {
+	moved := map[node.Peer]bool{}
+	for _, m := range moves {
+		moved[m.Who] = true
+	}
+	delete(moved, node.Self)
+	self := rpc.TimelineNode{ID: p2p.Name(r.d.net.ID()), Agent: r.d.cfg.Network.Agent, Connected: true, Counted: true}
+	self.Hashrate = r.d.statedHashRate()
+	t.Nodes = append([]rpc.TimelineNode{self}, r.d.census.timelineNodes(moved)...)
+	index := map[node.Peer]int{node.Self: 0}
 	for i, n := range t.Nodes {
-		byName[n.ID] = i
+		index[parsePeerName(n.ID)] = i
 	}
 	for i, m := range moves {
-		at, known := index[m.Who]
-		if !known {
-			name := p2p.Name(m.Who)
-			if at, known = byName[name]; !known {
-				at = len(t.Nodes)
-				t.Nodes = append(t.Nodes, rpc.TimelineNode{ID: name})
-			}
-			index[m.Who] = at
+		if at, known := index[m.Who]; known { // unknown only while the node is stopping
+			t.Moves = append(t.Moves, rpc.TimelineMove{int64(m.At), int64(at), tips[i]})
 		}
-		t.Moves = append(t.Moves, rpc.TimelineMove{int64(m.At), int64(at), tips[i]})
 	}
-}
-
-// timelineNodes returns this node and the members of the census.
-func (r nodeBackend) timelineNodes() []rpc.TimelineNode {
-	list := []rpc.TimelineNode{{ID: p2p.Name(r.d.net.ID()), Agent: r.d.cfg.Network.Agent, Connected: true, Counted: true}}
-	for _, m := range r.d.census.members() {
-		list = append(list, rpc.TimelineNode{
-			ID: m.Peer, Agent: m.Agent, Connected: m.Connected, Counted: m.Counted, Ping: rpc.Seconds(m.ping), Distant: m.Distant,
-		})
-	}
-	return list
 }
 
 // Depths returns how deep a transaction is buried below each of the given tips. These may include tips that no node

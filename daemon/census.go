@@ -3,156 +3,185 @@ package daemon
 import (
 	"cmp"
 	"context"
-	"log/slog"
 	"maps"
 	"slices"
-	"sync"
 	"time"
 
+	"github.com/libp2p/go-libp2p/core/peer"
+
 	"cairn/chain"
+	"cairn/internal/census"
 	"cairn/node"
 	"cairn/p2p"
 	"cairn/rpc"
 )
 
-// census knows which nodes count towards agreement, and what they are called. It is safe for concurrent use.
-type census struct {
-	loop  *loop
-	store Store
-	log   *slog.Logger
-	life  context.Context
-	net   func() *p2p.Network
-	room  func() error // returns an error if the disk is full
+const keyCensus = "roster" // key in the store
 
-	roster    roster
-	dismissed dismissedPeers
+// censusKeeper connects the census to the network and the store. It is safe for concurrent use.
+type censusKeeper struct {
+	d   *Daemon
+	all *census.Census // owned by the event loop
 }
 
-// member is a connected peer, a peer that counts towards agreement although it is not connected, or a distant node.
-type member struct {
-	rpc.Opinion               // lacks the tip and the depth
-	id          node.Peer     // equal to the field Peer if the peer's id is unknown
-	addrs       []string      // addresses under which the peer is persistent
-	ping        time.Duration // average round-trip time
+// newCensusKeeper reads the census from the store. A damaged one does not prevent the node from starting.
+func newCensusKeeper(d *Daemon, self node.Peer, n *node.Node) *censusKeeper {
+	k := &censusKeeper{d, census.New(self, n, d.isInLab())}
+	raw, found, err := d.cfg.Store.Get(keyCensus)
+	if err == nil && found {
+		err = k.all.Restore(d.loadedAt, raw, parsePeerName)
+	}
+	if err != nil {
+		d.log.Warn("the peers from before the restart cannot be read, so they count only once they reconnect", "err", err)
+	}
+	return k
 }
 
-// members returns the members, sorted by name. Connected peers that do not count have never claimed a tip.
-func (c *census) members() []member {
-	now := c.loop.time.now(time.Now())
-	_ = c.loop.callReadOnly(c.life, c.update)
-	c.recordAgents()
-	connected, persistent, entries := c.net().Peers(), c.persistentPeers(), c.roster.entries()
-	all := map[node.Peer]member{}
-	for id, e := range entries {
-		m := member{id: id, Opinion: rpc.Opinion{Peer: e.Name, Agent: e.Agent, Age: seconds(max(now-e.Heard, 1))}}
-		m.Distant = e.Distant
-		if e.Lost != 0 {
-			m.Expires = seconds(max(vanishedLife-e.Absent, 1))
+// isInLab reports whether the node takes part in an experiment. Its hash rate can then change during a partition, and
+// its stopped peers will return.
+func (d *Daemon) isInLab() bool { return d.cfg.Record != nil }
+
+// peerName returns the text form of a member's id. Addresses and census.Others stand for themselves.
+func peerName(p node.Peer) string {
+	if _, err := peer.IDFromBytes([]byte(p)); err != nil {
+		return string(p)
+	}
+	return p2p.Name(p)
+}
+
+func parsePeerName(name string) node.Peer {
+	if id, err := p2p.ParsePeer(name); err == nil {
+		return id
+	}
+	return node.Peer(name)
+}
+
+// call runs f in the event loop, even during a commit. It fails only if ctx ends, or the node is stopping.
+func (k *censusKeeper) call(ctx context.Context, f func(now chain.Time)) error {
+	return k.d.loop.callReadOnly(ctx, f)
+}
+
+// prepareUpdate reads the network's lists of peers, which the event loop must not wait for. It returns a function that
+// updates the census in the event loop, and returns the result of census.Update.
+func (k *censusKeeper) prepareUpdate() func(now chain.Time) []node.Claim {
+	named, agents := map[string]node.Peer{}, k.d.net.Agents()
+	for _, w := range k.d.net.PersistentPeers() {
+		named[w.Addr] = w.Peer
+	}
+	return func(now chain.Time) []node.Claim {
+		k.all.SetNamed(named)
+		current := k.all.Update(now)
+		for p, agent := range agents {
+			k.all.SetAgent(p, agent)
 		}
-		all[id] = m
+		return current
 	}
-	for _, w := range persistent {
-		m := memberOf(all, w.Peer)
-		if w.Peer == "" {
-			m = member{id: node.Peer(w.Addr), Opinion: rpc.Opinion{Peer: w.Addr}}
+}
+
+// read updates the census, and then runs f in the event loop.
+func (k *censusKeeper) read(f func(now chain.Time)) error {
+	update := k.prepareUpdate()
+	return k.call(k.d.life, func(now chain.Time) {
+		update(now)
+		f(now)
+	})
+}
+
+func (k *censusKeeper) countedPeers() (list []node.Peer) {
+	_ = k.read(func(chain.Time) { list = k.all.Counted() })
+	return list
+}
+
+// opinionOf describes a member, without a depth.
+func opinionOf(now chain.Time, m *census.Member) rpc.Opinion {
+	o := rpc.Opinion{
+		Peer: peerName(m.Peer), Agent: m.Agent, Connected: m.Connected, Counted: m.Counted, Distant: m.Distant,
+		Height: m.Height, Expires: seconds(m.Expires), Hashrate: m.Rate, Pace: m.Pace,
+	}
+	if m.Heard != 0 {
+		o.Age = seconds(max(now-m.Heard, 1))
+	}
+	if m.Tip != (chain.Hash{}) {
+		o.Tip = new(m.Tip)
+	}
+	return o
+}
+
+// timelineNodes describes the members, sorted by name, followed by those of the given nodes that are not members.
+func (k *censusKeeper) timelineNodes(moved map[node.Peer]bool) (list []rpc.TimelineNode) {
+	pings := map[node.Peer]time.Duration{}
+	for _, p := range k.d.net.Peers() {
+		pings[p.Peer] = p.Latency
+	}
+	_ = k.read(func(now chain.Time) {
+		for _, m := range k.all.Members(now) {
+			delete(moved, m.Peer)
+			o := opinionOf(now, &m)
+			list = append(list, rpc.TimelineNode{
+				ID: o.Peer, Agent: o.Agent, Connected: o.Connected, Counted: o.Counted, Distant: o.Distant,
+				Ping: rpc.Seconds(pings[m.Peer]), Tip: o.Tip, Height: o.Height, Hashrate: o.Hashrate, Pace: o.Pace,
+			})
 		}
-		m.Distant, m.Expires, m.addrs = false, 0, append(m.addrs, w.Addr)
-		all[m.id] = m
-	}
-	for _, id := range counted(entries, persistent) {
-		m := all[id]
-		m.Counted = true
-		all[id] = m
-	}
-	for _, p := range connected {
-		m := memberOf(all, p.Peer)
-		m.Agent, m.Connected, m.ping = p.Agent, true, p.Latency
-		all[m.id] = m
-	}
-	return slices.SortedFunc(maps.Values(all), func(a, b member) int { return cmp.Compare(a.Peer, b.Peer) })
-}
-
-// memberOf returns the member with the given id, or a new one.
-func memberOf(all map[node.Peer]member, id node.Peer) member {
-	if m, known := all[id]; known {
-		return m
-	}
-	return member{id: id, Opinion: rpc.Opinion{Peer: p2p.Name(id)}}
-}
-
-// counted is the only definition of which peers count towards agreement: those in the roster that are not distant, and
-// the persistent peers. A peer whose id is unknown is represented by its address.
-func counted(roster map[node.Peer]rosterEntry, persistent []p2p.PersistentPeer) (list []node.Peer) {
-	for id, e := range roster {
-		if !e.Distant {
-			list = append(list, id)
+		slices.SortFunc(list, func(a, b rpc.TimelineNode) int { return cmp.Compare(a.ID, b.ID) })
+		for _, p := range slices.Sorted(maps.Keys(moved)) {
+			list = append(list, rpc.TimelineNode{ID: peerName(p), Agent: k.all.Agent(p)})
 		}
-	}
-	for _, w := range persistent {
-		list = append(list, cmp.Or(w.Peer, node.Peer(w.Addr)))
-	}
-	slices.Sort(list)
-	return slices.Compact(list)
+	})
+	return list
 }
 
-// countedPeers returns the peers that count towards agreement.
-func (c *census) countedPeers() []node.Peer {
-	_ = c.loop.callReadOnly(c.life, c.update)
-	return c.roster.agreementPeers(c.persistentPeers())
-}
-
-// persistentPeers returns the persistent peers that the user has not dismissed.
-func (c *census) persistentPeers() []p2p.PersistentPeer {
-	return c.dismissed.filterAndExpire(c.net().PersistentPeers())
-}
-
-// recordAgents records the user agents of connected peers, so that these peers can be named after they have left.
-func (c *census) recordAgents() { c.roster.recordAgents(c.net().Agents()) }
-
-// update runs in the event loop.
-func (c *census) update(now chain.Time) {
-	c.roster.update(now, c.loop.node.Claims(), c.loop.sync)
-}
-
-// Dismiss implements rpc.Dismisser.
-func (b networkBackend) Dismiss(peer string) (names []string) {
-	for _, m := range b.d.census.members() {
-		if m.Missing() && (peer == "" || peer == m.Peer || slices.Contains(m.addrs, peer)) {
-			b.d.census.roster.remove(m.id)
-			b.d.census.dismissed.add(m.addrs)
-			names = append(names, m.Peer)
+// dismiss dismisses the selected members, and returns their names.
+func (k *censusKeeper) dismiss(selected func(*census.Member) bool) (names []string) {
+	_ = k.read(func(now chain.Time) {
+		for _, m := range k.all.Members(now) {
+			if selected(&m) && k.all.Dismiss(now, m) {
+				names = append(names, peerName(m.Peer))
+			}
 		}
-	}
-	signal(b.d.eventsPending)
+	})
+	signal(k.d.eventsPending)
+	slices.Sort(names)
 	return names
 }
 
-// dismissedPeers contains the addresses of the persistent peers that the user has dismissed. The node still dials
-// them, and they count again once they have returned, or after a restart. The zero value is ready to use.
-type dismissedPeers struct {
-	mu    sync.Mutex
-	addrs []string // guarded by mu
+// Dismiss implements rpc.Dismisser.
+func (b networkBackend) Dismiss(peer string) []string {
+	return b.d.census.dismiss(func(m *census.Member) bool {
+		return peer == "" && m.Missing() || peer == peerName(m.Peer) || slices.Contains(m.Addrs, peer)
+	})
 }
 
-func (d *dismissedPeers) add(addrs []string) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	d.addrs = append(d.addrs, addrs...)
-}
-
-// filterAndExpire returns those persistent peers that are not dismissed. Its argument must list all persistent peers:
-// it ends the dismissal of those that are connected again, or no longer listed.
-func (d *dismissedPeers) filterAndExpire(all []p2p.PersistentPeer) (counted []p2p.PersistentPeer) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	var still []string
-	for _, w := range all {
-		if !w.Connected && slices.Contains(d.addrs, w.Addr) {
-			still = append(still, w.Addr)
-		} else {
-			counted = append(counted, w)
+// tick publishes the node's card and saves the census, if either is due. A crash loses the changes since the last call.
+func (k *censusKeeper) tick() {
+	var raw []byte
+	var err error
+	rate, hasRoom, restated := k.d.statedHashRate(), k.d.diskFullError() == nil, false
+	_ = k.read(func(now chain.Time) {
+		restated = k.all.Restate(now, rate, func() census.Card {
+			return census.Card{Counter: k.ourTip(now).Counter, Agent: k.d.cfg.Network.Agent}
+		})
+		if hasRoom {
+			raw, err = k.all.Save(now, false, peerName)
 		}
+	})
+	if restated {
+		k.publishCard()
 	}
-	d.addrs = still
-	return counted
+	k.write(raw, err)
+}
+
+// close saves the census. The event loop must have ended.
+func (k *censusKeeper) close() {
+	if k.d.diskFullError() == nil {
+		k.write(k.all.Save(k.d.now(), true, peerName))
+	}
+}
+
+func (k *censusKeeper) write(raw []byte, err error) {
+	if raw != nil {
+		err = k.d.cfg.Store.Put(keyCensus, raw)
+	}
+	if err != nil {
+		k.d.log.Warn("the list of counted peers was not written to disk", "err", err)
+	}
 }

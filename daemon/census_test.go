@@ -201,7 +201,7 @@ func TestSilentConnectedPeerCountsTowardAgreement(t *testing.T) {
 	inClassroom(t, func(c *classroom) {
 		c.teacher.Daemon.Network().Lose(c.student.self, 100)
 		c.disagreesFor(2*time.Minute, c.teacher, c.teacher.generate(1)[0])
-		if o := c.agreement(c.teacher, c.first).Peers[0]; !o.Connected || o.Tip != nil {
+		if o := c.agreement(c.teacher, c.first).Peers[0]; !o.Connected || o.Recent() {
 			c.Errorf("the student is reported as %+v", o)
 		}
 	})

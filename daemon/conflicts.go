@@ -70,8 +70,10 @@ func (s *conflictSearch) collectBranchTips(own chain.Hash, also []chain.Hash) {
 	n := s.d.loop.node
 	s.tips[own] = true
 	s.ends = append(s.ends, own)
-	for _, c := range n.Claims() {
-		also = append(also[:len(also):len(also)], c.Header.ID())
+	now := s.d.now()
+	s.d.census.all.Update(now)
+	for _, m := range s.d.census.all.Members(now) {
+		also = append(also[:len(also):len(also)], m.Tip)
 	}
 	for _, tip := range also {
 		e, known := n.Entry(tip)

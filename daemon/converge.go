@@ -43,18 +43,18 @@ func (a nodeBackend) TxAgreement(id chain.Hash) (rpc.Agreement, error) {
 	if err != nil {
 		return rpc.Agreement{}, err
 	}
-	v := a.newAgreementView()
-	if err := a.addDepthsToView(now, &v, s, func(*node.Node) {}); err != nil {
+	v, err := a.newView(now, s, func(*node.Node) {})
+	if err != nil {
 		return rpc.Agreement{}, err
 	}
 	state, err := a.d.txState(now, id)
 	if err != nil {
 		return rpc.Agreement{}, err
 	}
-	err = a.addDepthMilestones(s, id, &v)
+	err = a.addDepthMilestones(s, id, v)
 	v.addTotalsAndVerdict()
 	v.addTxState(state)
-	return a.withPeerAgents(v.out), err
+	return v.out, err
 }
 
 // BlockAgreement returns how deep a block is buried on each node whose tip is known here. It also lists the nodes
@@ -65,8 +65,8 @@ func (a nodeBackend) BlockAgreement(id chain.Hash) (rpc.Agreement, error) {
 		return rpc.Agreement{}, err
 	}
 	defer now.Close()
-	v, found := a.newAgreementView(), false
-	err = a.addDepthsToView(now, &v, blockSubject(id), func(n *node.Node) { _, found = n.Entry(id) })
+	found := false
+	v, err := a.newView(now, blockSubject(id), func(n *node.Node) { _, found = n.Entry(id) })
 	if err == nil && !found {
 		err = node.ErrUnknown
 	}
@@ -74,32 +74,27 @@ func (a nodeBackend) BlockAgreement(id chain.Hash) (rpc.Agreement, error) {
 		return rpc.Agreement{}, err
 	}
 	v.addTotalsAndVerdict()
-	return a.withPeerAgents(v.out), nil
+	return v.out, nil
 }
 
-// withPeerAgents adds the user agents of peers that have disconnected, if the roster remembers them, and returns the
-// result.
-func (a nodeBackend) withPeerAgents(out rpc.Agreement) rpc.Agreement {
-	for i, o := range out.Peers {
-		out.Peers[i].Agent = cmp.Or(o.Agent, a.d.census.roster.agentOf(o.Peer))
-	}
-	return out
-}
-
-// addDepthsToView adds the subject's depth on each node whose tip is known to the view, and the basis of its verdict.
-// It then calls the given function, which runs in the event loop.
-func (a nodeBackend) addDepthsToView(at *store.Reader, v *view, s subject, then func(*node.Node)) error {
+// newView collects the subject's depth on this node and on the members of the census, and the basis of its verdict. It
+// then calls the given function, which runs in the event loop.
+func (a nodeBackend) newView(at *store.Reader, s subject, then func(*node.Node)) (*view, error) {
 	tip, err := at.Tip()
 	if err != nil {
-		return err
+		return nil, err
 	}
-	return a.d.loop.callReadOnly(a.d.life, func(now chain.Time) {
+	v, all := &view{}, a.d.census.all
+	v.out.Self = rpc.Opinion{Peer: p2p.Name(a.d.net.ID()), Agent: a.d.cfg.Network.Agent, Connected: true, Counted: true}
+	v.out.Self.Hashrate = a.d.statedHashRate()
+	return v, a.d.census.read(func(now chain.Time) {
 		n := a.d.loop.node
 		v.addSelf(tip.State, s.depth(n, tip.State.ID), s.against(n, tip.State.ID))
-		for _, c := range n.Claims() {
-			v.addPeer(c, now, s.depth(n, c.ID), s.against(n, c.ID))
+		for _, m := range all.Members(now) {
+			v.addPeer(opinionOf(now, &m), s.depth(n, m.Tip), s.against(n, m.Tip))
 		}
 		v.out.Basis = a.d.verdictBasis(tip.State, max(v.own.N, v.out.Self.Against))
+		v.out.Basis.Uninformed = all.Uninformed(now)
 		then(n)
 	})
 }
@@ -135,18 +130,6 @@ type view struct {
 	out  rpc.Agreement
 	rows []converge.Row
 	own  converge.Depth
-	who  map[node.Peer]rpc.Opinion // members of the census whose tips have not been added yet
-}
-
-// newAgreementView returns a view that contains this node and the members of the census. Their tips and depths must be
-// added afterwards.
-func (a nodeBackend) newAgreementView() view {
-	v := view{who: map[node.Peer]rpc.Opinion{}}
-	v.out.Self = rpc.Opinion{Peer: p2p.Name(a.d.net.ID()), Agent: a.d.cfg.Network.Agent, Connected: true, Counted: true}
-	for _, m := range a.d.census.members() {
-		v.who[m.id] = m.Opinion
-	}
-	return v
 }
 
 func (v *view) addSelf(tip chain.State, d converge.Depth, against int64) {
@@ -155,29 +138,18 @@ func (v *view) addSelf(tip chain.State, d converge.Depth, against int64) {
 	v.rows = append(v.rows, converge.Row{Name: v.out.Self.Peer, Fresh: true, Depth: d})
 }
 
-func (v *view) addPeer(c node.Claim, now chain.Time, d converge.Depth, against int64) {
-	o := v.who[c.Peer]
-	delete(v.who, c.Peer)
-	o.Peer = p2p.Name(c.Peer)
+func (v *view) addPeer(o rpc.Opinion, d converge.Depth, against int64) {
 	if d.N == converge.Off {
 		o.Against = against
 	}
-	o.Tip, o.Height, o.Depth, o.Age = new(c.ID), c.Height, number(d), seconds(now-c.Made)
+	o.Depth = number(d)
 	v.out.Peers = append(v.out.Peers, o)
 	if o.Counted {
 		v.rows = append(v.rows, converge.Row{Name: o.Peer, Fresh: o.Recent(), Depth: d})
 	}
 }
 
-// addTotalsAndVerdict adds the peers without a current claim, on which the depth is unknown. It then adds the totals
-// and the verdict.
 func (v *view) addTotalsAndVerdict() {
-	for _, o := range v.who {
-		v.out.Peers = append(v.out.Peers, o)
-		if o.Counted {
-			v.rows = append(v.rows, converge.Row{Name: o.Peer})
-		}
-	}
 	slices.SortFunc(v.out.Peers, func(a, b rpc.Opinion) int { return cmp.Compare(a.Peer, b.Peer) })
 	sum := converge.Summarize(v.rows)
 	v.out.Counted, v.out.All, v.out.Quorum = len(v.rows), number(sum.All), number(sum.Quorum)

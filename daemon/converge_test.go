@@ -94,7 +94,7 @@ func TestOfflinePersistentPeersCountTowardAgreement(t *testing.T) {
 	}
 
 	name := c.Backend.Network.Local().ID
-	c.Close()
+	c.online(false)
 	until(t, "c is gone", func() bool { return len(a.peers()) == 1 })
 	if got, o := a.opinion(tx.ID(), name); got.Counted != 4 || !o.Counted || o.Connected || o.Agent == "" {
 		t.Errorf("a persistent peer that is down: %+v in %+v", o, got)

@@ -139,7 +139,8 @@ type Daemon struct {
 	finalHeight atomic.Uint64    // height up to which the best chain in the store is final
 
 	contributions contributions
-	census        *census
+	census        *censusKeeper
+	workRequested atomic.Int64 // when a block was last requested for a search outside the miner, as a chain.Time
 }
 
 const maxLoads = 4 // maximum number of answers that are read from disk at the same time, because each can use many megabytes of memory
@@ -253,11 +254,7 @@ func (d *Daemon) newLoop() (*loop, error) {
 	d.events.record = d.cfg.Record
 	d.finalHeight.Store(n.Final().Height)
 	d.timeline.recordStoredBlocks(n)
-	d.census = &census{
-		loop: l, store: d.cfg.Store, log: d.log, life: d.life, net: d.Network, room: d.diskFullError,
-		roster: roster{peers: map[node.Peer]rosterEntry{}},
-	}
-	d.census.load(d.loadedAt)
+	d.census = newCensusKeeper(d, node.Peer(name), n)
 	if err := d.reorgs.load(d.cfg.Store); err != nil {
 		return nil, err
 	}
@@ -286,12 +283,13 @@ func (d *Daemon) Close() {
 		d.miner.Close()
 	}
 	if d.net != nil {
+		d.census.prepareGoodbye()
 		d.net.Close()
 	}
 	d.cancel(ErrStopped)
 	d.all.Wait()
 	if d.net != nil {
-		d.census.save()
+		d.census.close()
 	}
 }
 

@@ -43,13 +43,12 @@ func (d *Daemon) publishEvents() {
 		var more bool
 		var at chain.Time
 		var gone, fresh []reorgRecord
-		persistent := d.census.persistentPeers()
+		updateCensus := d.census.prepareUpdate()
 		err := d.loop.callAndWait(d.life, func(now chain.Time) {
 			at = now
-			claims := d.loop.node.Claims()
-			d.census.roster.update(now, claims, d.loop.sync)
+			claims := updateCensus(now)
 			list, more = d.events.nextEvents(d.loop.node, claims)
-			d.timeline.recordChanges(now, d.loop.node, claims, d.census.roster.agreementPeers(persistent))
+			d.timeline.recordChanges(now, d.loop.node, claims, d.census.all.Counted())
 			gone, fresh = d.reorgs.addNew(d.events.lived)
 		})
 		if err != nil {
@@ -58,7 +57,6 @@ func (d *Daemon) publishEvents() {
 		for _, r := range d.events.lived {
 			d.log.Info("switched to another branch", "undone", len(r.Undone), "applied", len(r.Applied), "above", r.Fork.Height)
 		}
-		d.census.recordAgents()
 		d.timeline.recordPaymentArrivals(at, list)
 		d.writeReorgs(gone, fresh)
 		d.counters.countEvents(list)

@@ -31,11 +31,7 @@ func (d *Daemon) GossipBlock(ctx context.Context, from node.Peer, b *chain.Compa
 
 // GossipTip processes a peer's claim that a certain block is its tip.
 func (d *Daemon) GossipTip(ctx context.Context, from node.Peer, t node.TipClaim) node.Verdict {
-	_, v := d.validateGossip(ctx, "tip", t.Header.ID(), from,
-		func(m *netsync.Machine, now chain.Time, msg *netsync.Message) ([]netsync.Action, error) {
-			return m.GossipTip(now, msg, t)
-		})
-	return v
+	return d.SignedTip(ctx, from, t, nil)
 }
 
 // validateGossip passes a gossip message to the sync protocol, and waits for the verdict on this message. If ctx ends
@@ -83,7 +79,13 @@ func (d *Daemon) recordGossipVerdict(what string, id chain.Hash, from node.Peer,
 func (d *Daemon) Joined(p node.Peer) {
 	d.cfg.Record.Peer(p2p.Name(p), history.Joined)
 	d.contributions.addPeer(p)
-	d.callAndRunActions(func(m *netsync.Machine, now chain.Time) ([]netsync.Action, error) { return m.Joined(now, p) })
+	d.callAndRunActions(func(m *netsync.Machine, now chain.Time) ([]netsync.Action, error) {
+		d.census.all.Joined(now, p)
+		actions, err := m.Joined(now, p)
+		session, _ := m.Session(p)
+		d.spawn(func() { d.census.fetchReports(p, session) })
+		return actions, err
+	})
 }
 
 // Settled is called once a peer can receive our gossip messages. It repeats the handshake, because the peer has
@@ -92,25 +94,17 @@ func (d *Daemon) Settled(p node.Peer) {
 	d.callAndRunActions(func(m *netsync.Machine, now chain.Time) ([]netsync.Action, error) { return m.Settled(now, p) })
 }
 
-// Left is called when a peer has said goodbye as it shut down, or when we have dropped it. It then no longer counts
-// towards agreement, unless it is a persistent peer.
-func (d *Daemon) Left(p node.Peer) {
-	d.endSession(p, func(chain.Time) { d.census.roster.remove(p) })
-}
+// Left is called when a peer has said goodbye as it shut down, or when we have dropped it.
+func (d *Daemon) Left(p node.Peer) { d.endSession(p, false) }
 
 // Vanished is called when the connection to a peer was lost. The peer still counts towards agreement.
-func (d *Daemon) Vanished(p node.Peer) {
-	d.endSession(p, func(now chain.Time) { d.census.roster.markVanished(now, p) })
-}
+func (d *Daemon) Vanished(p node.Peer) { d.endSession(p, true) }
 
-// endSession ends the session with a peer. It first calls the given function in the event loop.
-func (d *Daemon) endSession(p node.Peer, first func(now chain.Time)) {
+func (d *Daemon) endSession(p node.Peer, vanished bool) {
 	d.cfg.Record.Peer(p2p.Name(p), history.Left)
 	d.contributions.removePeer(p)
 	d.callAndRunActions(func(m *netsync.Machine, now chain.Time) ([]netsync.Action, error) {
-		d.census.update(now)
-		first(now)
-		d.timeline.recordDisconnect(now, p)
+		d.census.all.Left(now, p, vanished)
 		return m.Left(now, p)
 	})
 }

@@ -136,6 +136,7 @@ type solver func(context.Context, *chain.Block) (*chain.Block, error)
 // mineOnTip mines one block on the tip of the best chain. It returns errTipMoved as soon as another block has arrived
 // first, and nil if solve gives up.
 func (d *Daemon) mineOnTip(ctx context.Context, pay chain.Address, solve solver) (*chain.Block, error) {
+	d.workRequested.Store(int64(d.now()))
 	moved := d.loop.Moved()
 	tip := read(d, func(n *node.Node) chain.Hash { return n.Best().ID })
 	b, err := d.newBlockTemplate(ctx, pay)

@@ -2,7 +2,6 @@ package daemon
 
 import (
 	"crypto/rand"
-	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -45,7 +44,6 @@ type timeline struct {
 	aside   []txRecords               // payments that have arrived but are not recorded yet, oldest first
 	waiting int                       // number of payments that have arrived but are not recorded yet
 	follows map[node.Peer]chain.Hash  // current tip of each peer
-	lost    map[node.Peer]chain.Time  // when each peer disconnected; tips that the peer claimed before that time no longer count
 	leaves  chain.Time                // time of the last search for blocks on side branches
 }
 
@@ -84,7 +82,6 @@ func newTimeline(p *chain.Params) *timeline {
 		life: strings.ToLower(rand.Text()[:8]), agree: func(bool, chain.Time) {},
 		blocks: ring[blockRecord]{most: keptBlocks}, moves: ring[moveRecord]{most: keptMoves}, txs: ring[txRecord]{most: keptTxs},
 		numbers: map[chain.Hash]uint64{}, seen: map[chain.Hash]chain.Time{}, follows: map[node.Peer]chain.Hash{},
-		lost: map[node.Peer]chain.Time{},
 	}
 }
 
@@ -121,8 +118,8 @@ func (c *timeline) recordStoredBlocks(n *node.Node) {
 	c.recordSideBranches(n, 0)
 }
 
-// recordChanges records new blocks and tip changes. It runs in the event loop. The last argument lists the peers that
-// count towards agreement.
+// recordChanges records new blocks and tip changes. It runs in the event loop. claims lacks those that a peer made
+// before it disconnected, so the timeline shows a split at once. counted lists the peers that count towards agreement.
 func (c *timeline) recordChanges(now chain.Time, n *node.Node, claims []node.Claim, counted []node.Peer) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -138,7 +135,7 @@ func (c *timeline) recordChanges(now chain.Time, n *node.Node, claims []node.Cla
 			c.appendBlockRecord(blockRecord{ID: claim.ID, Prev: h.Prev, Height: claim.Height, Time: h.Time, Seen: now})
 		}
 	}
-	tips := c.currentTips(claims, now)
+	tips := recentTips(claims, now)
 	for who, tip := range tips {
 		moved = c.recordTipChange(now, who, tip) || moved
 	}
@@ -160,15 +157,6 @@ func (c *timeline) plausibleHeader(h chain.Header, best chain.State) bool {
 	return chain.CheckHeader(c.p, h) == nil && h.Bits.Work().Times(16).Cmp(best.Bits.Work()) >= 0
 }
 
-// recordDisconnect must be called when a peer has disconnected. The tips that the peer has claimed so far then no
-// longer count. The timeline therefore shows a network split as soon as it happens, and not only once the last claim
-// expires. Newer claims from the peer can still arrive through other peers.
-func (c *timeline) recordDisconnect(now chain.Time, who node.Peer) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.lost[who] = now
-}
-
 // recentTips returns the tip of each peer that claimed one recently.
 func recentTips(claims []node.Claim, now chain.Time) map[node.Peer]chain.Hash {
 	tips := make(map[node.Peer]chain.Hash, len(claims))
@@ -182,19 +170,6 @@ func recentTips(claims []node.Claim, now chain.Time) map[node.Peer]chain.Hash {
 
 func isRecent(now, at chain.Time) bool {
 	return time.Duration(now-at)*time.Millisecond < converge.Fresh
-}
-
-// currentTips returns the tip of each peer that claimed one recently and has not disconnected since. The caller must
-// hold mu.
-func (c *timeline) currentTips(claims []node.Claim, now chain.Time) map[node.Peer]chain.Hash {
-	maps.DeleteFunc(c.lost, func(_ node.Peer, at chain.Time) bool { return !isRecent(now, at) })
-	tips := recentTips(claims, now)
-	for _, claim := range claims {
-		if claim.Seen <= c.lost[claim.Peer] {
-			delete(tips, claim.Peer)
-		}
-	}
-	return tips
 }
 
 // addBlock adds a block and its payments to the timeline, unless they are already there.

@@ -39,7 +39,7 @@ func (d *Daemon) runPeriodicTasks() {
 			d.callAndRunActions((*netsync.Machine).Greet)
 		}
 		absences.logChanges(d.log, d.finalityStatus())
-		d.census.save()
+		d.census.tick()
 		d.sampleThroughput()
 	}
 }

@@ -33,6 +33,7 @@ func (w work) Submit(ctx context.Context, b *chain.Block) error { return w.d.sub
 // Template returns a block template that pays the node's own address, if there is one. The Stratum server replaces
 // this address with the miner's.
 func (n nodeBackend) Template(ctx context.Context) (*chain.Block, error) {
+	n.d.workRequested.Store(int64(n.d.now()))
 	pay, _ := n.d.payoutAddress()
 	return n.d.newBlockTemplate(ctx, pay)
 }

@@ -69,7 +69,7 @@ func dialCause(ip netip.Addr, own []netip.Prefix, err error) string {
 	case isLocal(ip) && !slices.ContainsFunc(own, near):
 		return fmt.Sprintf("this computer is on another network (%s): connect both computers to the same Wi-Fi", subnetList(own))
 	default:
-		return "that computer is off, its firewall blocks the port, or the Wi-Fi isolates its clients"
+		return "that computer is off or behind another router, its firewall blocks the port, or the Wi-Fi isolates its clients"
 	}
 }
 

@@ -75,13 +75,18 @@ func (n *Network) receiveGoodbye(s network.Stream) {
 		return
 	}
 	p := s.Conn().RemotePeer()
+	claim, err := verifyTip(n.cfg.Genesis, message[1:])
+	isFarewell := err == nil && claim.Peer == node.Peer(p) && claim.IsFarewell()
+	if h, ok := n.handler.(CensusHandler); ok && isFarewell && n.tasks.enter() {
+		h.Goodbye(claim, message[len(message)-tipSigBytes:])
+		n.tasks.leave()
+	}
 	if goodbye(message[0]) == shuttingDown {
 		n.connected.expectDisconnect(p)
 	}
 	n.addrBook.setDialBackAddrs(p, nil)
 	n.closePeer(p)
-	claim, err := verifyTip(n.cfg.Genesis, message[1:])
-	if err == nil && claim.Peer == node.Peer(p) && claim.IsFarewell() {
+	if isFarewell {
 		_ = n.publish(n.gossip.tip, message[1:]) // fails only while the network is closing
 	}
 }

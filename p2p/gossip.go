@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	pubsub "github.com/libp2p/go-libp2p-pubsub"
@@ -55,6 +56,7 @@ type gossip struct {
 	ps             *pubsub.PubSub
 	tx, block, tip *pubsub.Topic
 	batchedTip     *pubsub.Topic // has no mesh; see tipbatch.go
+	census         *pubsub.Topic // nil unless the Handler is a CensusHandler
 	votes          *pubsub.Topic // nil if the network has no validators
 }
 
@@ -68,6 +70,7 @@ func (n *Network) openGossip() error {
 	n.tracer = newGossipTracer(n.connected, names, n.log)
 	batched := topic(g, batchedTopic)
 	n.tracer.topicNames[batched], n.tracer.tips = "tip", n.tipQueue
+	n.tracer.topicNames[topic(g, censusTopic)] = "tip"
 	ps, err := pubsub.NewGossipSub(n.ctx, coalescingHost{n.host}, n.gossipOptions(names, batched)...)
 	if err != nil {
 		return fmt.Errorf("p2p: gossip: %w", err)
@@ -185,12 +188,13 @@ func (n *Network) gossipOptions(names []string, meshless string) []pubsub.Option
 		GossipThreshold: gossipBelow, PublishThreshold: publishBelow, GraylistThreshold: hearBelow,
 		OpportunisticGraftThreshold: 1, AcceptPXThreshold: unreachableScore,
 	}
+	unscored := []string{meshless, topic(n.cfg.Genesis, censusTopic)}
 	return []pubsub.Option{
 		pubsub.WithLogger(n.libp2pLog),
 		pubsub.WithMessageSignaturePolicy(pubsub.StrictNoSign),
 		pubsub.WithNoAuthor(),
 		pubsub.WithMessageIdFn(messageID),
-		pubsub.WithSubscriptionFilter(pubsub.NewAllowlistSubscriptionFilter(append([]string{meshless}, names...)...)),
+		pubsub.WithSubscriptionFilter(pubsub.NewAllowlistSubscriptionFilter(append(unscored, names...)...)),
 		pubsub.WithPeerFilter(func(_ peer.ID, topic string) bool { return topic != meshless }),
 		pubsub.WithMaxMessageSize(maxGossip),
 		pubsub.WithSeenMessagesTTL(seenFor),
@@ -276,7 +280,11 @@ func fasterHeartbeat(params *pubsub.GossipSubParams) {
 
 // Graft implements pubsub.RawTracer. It records which peers join our gossip meshes. A peer receives only messages that
 // we publish after it has joined. Once it has settled, the Handler therefore sends it another hello.
-func (t *gossipTracer) Graft(p peer.ID, topic string) { t.connected.recordMeshJoin(p, topic) }
+func (t *gossipTracer) Graft(p peer.ID, topic string) {
+	if !strings.HasSuffix(topic, censusTopic) { // earlier releases lack this topic
+		t.connected.recordMeshJoin(p, topic)
+	}
+}
 
 // DuplicateMessage implements pubsub.RawTracer.
 func (t *gossipTracer) DuplicateMessage(m *pubsub.Message) {

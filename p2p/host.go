@@ -176,7 +176,7 @@ func resources(cfg Config) (network.ResourceManager, error) {
 	scaling.AddServiceLimit(service, all, none)
 	scaling.AddServicePeerLimit(service, one, none)
 	required, withReceipts := syncProtocols(cfg)
-	for _, sync := range []protocol.ID{required, withReceipts, voteProtocol(cfg.Genesis)} {
+	for _, sync := range []protocol.ID{required, withReceipts, voteProtocol(cfg.Genesis), censusProtocol(cfg.Genesis)} {
 		scaling.AddProtocolLimit(sync, all, none)
 		scaling.AddProtocolPeerLimit(sync, one, none)
 	}

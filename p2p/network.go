@@ -163,6 +163,9 @@ func (n *Network) openProtocols() error {
 	if err := n.openGossip(); err != nil {
 		return err
 	}
+	if err := n.openCensus(); err != nil {
+		return err
+	}
 	if err := n.openDHT(); err != nil {
 		return err
 	}

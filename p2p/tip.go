@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"slices"
 	"sync"
 	"time"
 
@@ -47,7 +48,7 @@ func (n *Network) validateTip(ctx context.Context, from peer.ID, data []byte) (n
 func (n *Network) decodeAndValidateTip(
 	ctx context.Context, from peer.ID, data []byte, prefix tipPrefix,
 ) (node.TipClaim, node.Verdict, error) {
-	claim, _, err := readTip(data)
+	claim, sig, err := readTip(data)
 	if err != nil {
 		return claim, node.Reject, err
 	}
@@ -64,6 +65,9 @@ func (n *Network) decodeAndValidateTip(
 		return claim, node.Ignore, nil
 	}
 	claim.Held = chain.Time(prefix.held.Milliseconds())
+	if h, ok := n.handler.(CensusHandler); ok {
+		return claim, h.SignedTip(ctx, node.Peer(from), claim, slices.Clone(sig)), errInvalidTip
+	}
 	return claim, n.handler.GossipTip(ctx, node.Peer(from), claim), errInvalidTip
 }
 
@@ -94,16 +98,7 @@ func verifyTip(genesis chain.Hash, data []byte) (node.TipClaim, error) {
 	if err != nil {
 		return none, err
 	}
-	id, err := peer.IDFromBytes([]byte(t.Peer))
-	if err != nil {
-		return none, fmt.Errorf("tip claim: %w", err)
-	}
-	key, err := id.ExtractPublicKey()
-	if err != nil {
-		return none, fmt.Errorf("tip claim: %w", err)
-	}
-	digest := tipDigest(genesis, data[:len(data)-tipSigBytes])
-	if ok, err := key.Verify(digest[:], sig); err != nil || !ok {
+	if !verifySignature(t.Peer, tipDigest(genesis, data[:len(data)-tipSigBytes]), sig) {
 		return none, errors.New("tip claim: not signed by the peer that it names")
 	}
 	return t, nil

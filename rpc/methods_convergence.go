@@ -13,8 +13,8 @@ func convergenceMethods() []method {
 		onChain("getconvergence", "Returns the confirmations of a transaction or block on every known node. "+
 			"This node computes them from the tips that the others announce.", getConvergence,
 			param{name: "id", kind: thing, optional: true, doc: "id of a transaction or block; default: the tip"}),
-		blocking(define("dismisspeer", "Stops counting a peer that is not connected, until it returns. "+
-			"Returns the dismissed peers. Use it only if the peer is switched off: otherwise its branch can still undo payments.", dismissPeer,
+		blocking(define("dismisspeer", "Ignores a node that is missing, silent or stuck, until it returns or follows the chain again. "+
+			"Returns the dismissed peers. Use it only if the node does not mine: otherwise its branch can still undo payments.", dismissPeer,
 			param{
 				name: "peer", kind: text, optional: true,
 				doc: "peer id or address, as returned by getconvergence; default: all counted peers that are not connected",

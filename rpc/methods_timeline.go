@@ -45,7 +45,11 @@ type TimelineNode struct {
 	Counted   bool    `json:"counted"` // whether this is one of the nodes that getconvergence counts
 	Ping      Seconds `json:"ping"`
 
-	Distant bool `json:"distant,omitempty"` // as in getconvergence
+	Distant  bool        `json:"distant,omitempty"`  // as in getconvergence
+	Tip      *chain.Hash `json:"tip,omitempty"`      // as in getconvergence
+	Height   uint64      `json:"height,omitempty"`   // as in getconvergence
+	Hashrate *uint64     `json:"hashrate,omitempty"` // as in getconvergence
+	Pace     uint64      `json:"pace,omitempty"`     // as in getconvergence
 }
 
 // TimelineBlock is a block on any branch.

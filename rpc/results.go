@@ -227,9 +227,13 @@ type Opinion struct {
 	Distant bool  `json:"distant,omitempty"` // whether only peers relay its tip; it is not counted, but can make a risk unknown
 	// for a vanished peer, the time in seconds until it no longer counts; absent for peers added with --peer or addnode
 	Expires Seconds `json:"expires,omitempty"`
+
+	Hashrate *uint64 `json:"hashrate,omitempty"` // hashes per second that the node has stated; absent if unknown
+	// for a silent node, the hashes per second that this node's chain has proven since that node was heard
+	Pace uint64 `json:"pace,omitempty"`
 }
 
-// Recent reports whether the peer's tip is recent enough to count. Otherwise, the peer counts as not confirmed.
+// Recent reports whether the peer's tip is recent. Otherwise, the peer is silent, and the tip is the last one it had.
 func (o Opinion) Recent() bool { return o.Tip != nil && time.Duration(o.Age) < converge.Fresh }
 
 // Missing reports whether the node counts although it is not connected, or is a distant node that has fallen silent.

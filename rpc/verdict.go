@@ -17,23 +17,41 @@ func (a *Agreement) Facts(label func(peer string) string) verdict.Facts {
 	if a.Basis != nil {
 		f.Basis = *a.Basis
 	}
-	node := func(o Opinion, fresh bool) verdict.Node {
-		n := verdict.Node{Row: converge.Row{Name: label(o.Peer), Fresh: fresh}, Against: o.Against}
-		if o.Depth != nil {
-			n.Depth = converge.Depth{N: *o.Depth, Known: true}
-		}
-		return n
-	}
-	f.Nodes = append(f.Nodes, node(a.Self, true))
+	f.Nodes = append(f.Nodes, a.Self.node(label, true))
 	for _, o := range a.Peers {
 		switch {
 		case o.Counted:
-			f.Nodes = append(f.Nodes, node(o, o.Recent()))
+			f.Nodes = append(f.Nodes, o.node(label, o.Recent()))
 		case o.Distant:
-			f.Distant = append(f.Distant, node(o, o.Recent()))
+			f.Distant = append(f.Distant, o.node(label, o.Recent()))
 		}
 	}
 	return f
+}
+
+func (o Opinion) node(label func(peer string) string, fresh bool) verdict.Node {
+	n := verdict.Node{Row: converge.Row{Name: label(o.Peer), Fresh: fresh}, Against: o.Against}
+	n.Height, n.Rate, n.Pace = o.Height, o.Hashrate, o.Pace
+	if o.Depth != nil {
+		n.Depth = converge.Depth{N: *o.Depth, Known: true}
+	}
+	return n
+}
+
+// MissingShare returns the share of the hash rate that the missing and silent nodes have. ok is false if it is unknown,
+// or too large for any risk to be known.
+func (a *Agreement) MissingShare() (share float64, ok bool) {
+	away, present := []verdict.Node{}, []verdict.Node{a.Self.node(Clean, true)}
+	for _, o := range a.Peers {
+		switch {
+		case !o.Counted && !o.Distant:
+		case o.Missing() || !o.Recent():
+			away = append(away, o.node(Clean, false))
+		default:
+			present = append(present, o.node(Clean, true))
+		}
+	}
+	return verdict.AwayShare(away, present)
 }
 
 // finalityIsVoid reports whether the node has proof that final blocks cannot be trusted.

@@ -69,7 +69,7 @@ func TestReversalRiskIsHiddenUnlessAllNodesConfirm(t *testing.T) {
 	name := tx.ID().String()
 	for depths, why := range map[string]string{
 		"30 ? ?":    "no recent word from …ooWpeerB and …ooWpeerC",
-		"30 !9 !9":  "no recent word from …ooWpeerB and …ooWpeerC",
+		"30 !0 !0":  "no recent word from …ooWpeerB and …ooWpeerC",
 		"30 -1 0":   "…ooWpeerB and …ooWpeerC did not confirm it",
 		"30 30 ? 0": "no recent word from …ooWpeerC, and …ooWpeerD did not confirm it",
 		"30 30 ?":   "no recent word from …ooWpeerC",

@@ -33,3 +33,30 @@ func Silence(roundTrip chain.Time) chain.Time { return Ping + Reply(roundTrip) }
 // LocalSilence replaces Silence between processes on one computer, as in a lab. Such a connection cannot break
 // unnoticed, so a new one would not help: the peer is paused or busy, or the lab holds its messages back.
 func LocalSilence() chain.Time { return Silence(LongestRoundTrip) }
+
+// Limits on the age of a node's claim about its tip.
+const (
+	// Claim is the interval at which a node repeats the claim of an unchanged tip.
+	Claim chain.Time = 10_000
+
+	// ClaimPoll is the time without a claim after which a peer is asked for its tip.
+	ClaimPoll = Claim * 13 / 10
+
+	// ClaimReconnect is the time without a claim after which the connection to a peer is replaced.
+	ClaimReconnect = Claim * 5 / 2
+
+	// ClaimFresh is the time without a claim after which a node is silent. It equals converge.Fresh.
+	ClaimFresh = 3 * Claim
+
+	// ClaimLife is the time without a claim after which any counter is accepted: the author's clock may have been set.
+	ClaimLife = 6 * Claim
+
+	// Card is the interval at which a node repeats its card, which states its hash rate.
+	Card = 30 * Claim
+
+	// Absence is the running time after which a missing node is forgotten.
+	Absence = 180 * Claim
+
+	// Farewell is the time for which peers hand over a node's farewell. It spans the gap between two weekly lessons.
+	Farewell chain.Time = 15 * 24 * 3_600_000
+)

@@ -4,7 +4,7 @@
 // Commands, RPC methods and the page only show the result of Of. It follows three rules:
 //
 //   - "No" needs the same evidence as "yes": a rival must have the requested depth on the requested nodes.
-//   - Less knowledge never gives a stronger claim: a node that is silent counts against every claim.
-//   - A risk assumes that all honest miners extend the payment's branch, so there is none if the node has a reason to
-//     doubt that.
+//   - Silence has a price: the hash rate of the nodes that may be mining a branch without the payment is added to the
+//     attacker's. A silent node that has the payment may instead count with the depth that it last had.
+//   - There is no risk if that hash rate is unknown or too large, or if the node knows of a better branch.
 package verdict

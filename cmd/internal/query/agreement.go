@@ -40,6 +40,7 @@ func sayAgreement(out io.Writer, info *rpc.ConvergenceInfo, v verdict.Verdict) {
 	}
 	t.Print(out, "")
 	fmt.Fprintln(out, tally(CountedRows(*a)))
+	cmdutil.WrapNote(out, "", v.Away)
 	cmdutil.WrapNote(out, "", note)
 	if info.FinalHeight != nil && !info.Basis.Final && !info.Basis.Void() {
 		fmt.Fprintf(out, "not final: the best chain is final up to height %d\n", *info.FinalHeight)
@@ -50,9 +51,11 @@ func sayAgreement(out io.Writer, info *rpc.ConvergenceInfo, v verdict.Verdict) {
 // other peer, it returns "".
 func standing(o rpc.Opinion) string {
 	switch {
-	case !o.Counted:
+	case o.Distant && o.Recent():
+		return "distant"
+	case !o.Counted && !o.Distant:
 		return "not counted"
-	case !o.Connected:
+	case o.Counted && !o.Connected:
 		return cmdutil.Offline
 	case !o.Recent():
 		return "no recent message"
@@ -92,7 +95,7 @@ func tally(rows []converge.Row) string {
 
 func depthState(r converge.Row) string {
 	switch {
-	case !r.Fresh || !r.Depth.Known:
+	case !r.Depth.Known, !r.Fresh && r.Depth.N < 1:
 		return unseen
 	case r.Depth.N == converge.Off:
 		return excluded

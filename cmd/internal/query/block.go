@@ -89,7 +89,7 @@ func sayBlock(out io.Writer, b *rpc.FullBlock, v verdict.Verdict) {
 		t.Row("tag", rpc.Clean(b.Coinbase.Text))
 	}
 	t.Print(out, "")
-	cmdutil.WrapNote(out, "", cmp.Or(v.Doubt, v.Note))
+	cmdutil.WrapNote(out, "", v.Remark())
 	var txs cmdutil.Table
 	txs.Row("TRANSACTION", "PAYS", "FEE", "MEMO")
 	for i, tx := range b.Body {

@@ -256,6 +256,8 @@ func tellVerdict(v *verdict.Verdict) []string {
 		return []string{"It is " + FinalNote + "."}
 	case v.Doubt != "":
 		return []string{strings.ToUpper(v.Doubt[:1]) + v.Doubt[1:] + "."}
+	case v.Away != "":
+		return []string{"Note that " + v.Away + "."}
 	case v.Note != "":
 		return []string{"It is " + v.Note + "."}
 	}

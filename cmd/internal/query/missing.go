@@ -27,14 +27,17 @@ func MissingPeers(a *rpc.Agreement) (ids []string) {
 	return ids
 }
 
-// MissingNote names the missing peers, and says how long they count. It suggests the given command line, which
-// dismisses them. If no peer is missing, it returns "".
+// MissingNote names the missing peers, and says how long they count. Only if they prevent a risk from being known does
+// it suggest the given command line, which dismisses them. If no peer is missing, it returns "".
 func MissingNote(a *rpc.Agreement, dismiss string) string {
 	ids := MissingPeers(a)
 	if len(ids) == 0 {
 		return ""
 	}
 	who := english.List(peerLabels(cmdutil.NamesOf(a), ids))
+	if share, ok := a.MissingShare(); ok {
+		return fmt.Sprintf("not connected: %s. Risks allow for the missing %.0f %% of the hash rate%s", who, 100*share, timeLeft(a))
+	}
 	if len(ids) == 1 {
 		return fmt.Sprintf("%s is not connected, but still counts%s, because it may be on another branch. If it is switched off, run `%s`",
 			who, timeLeft(a), dismiss)
@@ -81,12 +84,12 @@ func PrintMissing(env *cmdutil.Env, node *rpc.Client, out io.Writer) {
 }
 
 func dismissCommand() *cobra.Command {
-	cmd := cmdutil.ClientCommand("dismiss [PEER]", "Stop counting peers that are not connected", cmdutil.RangeArgs(0, "PEER"), dismissPeers)
-	cmd.Long = "A peer whose connection was lost still counts in `cairn wait` and in every risk, because\n" +
-		"its branch may undo payments. It counts for 30 minutes, or without a limit if it was added\n" +
-		"with --peer, --join or `cairn peers add`. This command stops counting it until it returns.\n" +
-		"Use it only if the peer is switched off. PEER is a name, an id or a multiaddress, as\n" +
-		"`cairn peers` prints it. Without PEER, all such peers are dismissed."
+	cmd := cmdutil.ClientCommand("dismiss [PEER]", "Stop counting nodes that are missing or stuck", cmdutil.RangeArgs(0, "PEER"), dismissPeers)
+	cmd.Long = "A node that is missing or stuck raises every risk by its hash rate, because its branch may\n" +
+		"undo payments. If that rate is unknown or too large, `cairn wait` cannot end. This command\n" +
+		"ignores such a node until it returns, or follows the chain again. Use it only if the node\n" +
+		"does not mine. PEER is a name, an id or a multiaddress, as `cairn peers` and `cairn wait`\n" +
+		"print it. Without PEER, all missing nodes are dismissed."
 	cmd.Example = "  cairn peers dismiss\n  cairn peers dismiss node3"
 	return cmd
 }
@@ -104,7 +107,7 @@ func dismissPeers(env *cmdutil.Env, node *rpc.Client, args []string) error {
 	ids, err := cmdutil.Call[[]string](env.Context(), node, "dismisspeer", params...)
 	switch {
 	case errors.Is(err, rpc.NotAdded.Err()):
-		return fmt.Errorf("%q is not a missing peer: `%s` names the missing ones", args[0], env.ToSameNode("cairn peers"))
+		return fmt.Errorf("%q is not a missing peer, and not behind: `%s` names the missing ones", args[0], env.ToSameNode("cairn peers"))
 	case err != nil:
 		return err
 	case len(ids) == 0:

@@ -37,7 +37,7 @@ func FormatRisk(v verdict.Verdict, d converge.Depth, share float64) string {
 	case v.Risk == nil:
 		return UnknownRisk
 	}
-	p := converge.Reversal(share, int(d.N))
+	p := v.RiskAt(share, d.N)
 	switch {
 	case p > 0.995:
 		return "100 %"

@@ -43,8 +43,9 @@ func WaitCommand() *cobra.Command {
 		Long: "Waits until a transaction or a block has a number of confirmations on all nodes, on more\n" +
 			"than half of them, or on a given number of them. The nodes are the queried one, its\n" +
 			"connected peers that report a tip, and the peers that it is configured to stay connected\n" +
-			"to. A node without recent messages counts as not confirmed. A peer whose connection was\n" +
-			"lost still counts for 30 minutes, unless `cairn peers dismiss` removes it.\n\n" +
+			"to. A silent node counts with the depth that it last had. If that is not enough, its hash\n" +
+			"rate is added to the attacker's, and more confirmations are needed. If that rate is\n" +
+			"unknown or too large, the wait continues; see `cairn peers dismiss`.\n\n" +
 			"It is ruled out once its rival, such as a payment of the same coin, has that many\n" +
 			"confirmations on that many nodes, or is final. Neither result is given while the queried\n" +
 			"node knows of a heavier branch, or of votes for another one.\n\n" +
@@ -346,8 +347,12 @@ func (w *WaitResult) progressMessage(trouble error) string {
 	if w.Verdict != nil && w.Verdict.Note != "" {
 		s += "\n  " + w.Verdict.Note
 	}
-	if !w.forFinal && w.Have >= w.Need && w.Doubt != "" { // the depths alone do not explain why the wait continues
+	switch {
+	case w.forFinal || w.Verdict == nil:
+	case w.Have >= w.Need && w.Doubt != "": // the depths alone do not explain why the wait continues
 		s += "\n  " + w.Doubt
+	case w.Verdict.Needed > 0 && (w.Have >= w.Need || len(w.Missing) > 0):
+		s += "\n  " + w.Verdict.Away
 	}
 	return s
 }
@@ -395,7 +400,11 @@ func (w *WaitResult) printDepthOutcome(out io.Writer, over, after string) {
 	case Agreed:
 		fmt.Fprintf(out, "%s %s\n", w.progressSummary(nil), after)
 	case pending:
-		fmt.Fprintf(out, "%s %s: %s, %d needed\n", over, after, w.progressSummary(nil), w.Need)
+		lack := fmt.Sprintf("%d needed", w.Need)
+		if w.Have >= w.Need {
+			lack = "but that is not enough"
+		}
+		fmt.Fprintf(out, "%s %s: %s, %s\n", over, after, w.progressSummary(nil), lack)
 	}
 	if w.Result != Agreed {
 		cmdutil.WrapNote(out, "  ", cmdutil.ShortIDs(w.Reason))
@@ -405,12 +414,15 @@ func (w *WaitResult) printDepthOutcome(out io.Writer, over, after string) {
 	case v.Outcome == verdict.Final:
 		cmdutil.Wrap(out, "  ", FinalNote)
 	case v.Risk != nil:
+		cmdutil.WrapNote(out, "  ", v.Away)
 		cmdutil.Wrap(out, "  ", fmt.Sprintf("at depth %d on this node, an attacker with %s of the work ever undoes it with probability %s, %s",
 			*w.Depth, FormatChance(UsualShare), FormatRisk(v, DepthOf(w.Depth), UsualShare), PlainAttack))
 	default:
 		cmdutil.WrapNote(out, "  ", cmp.Or(v.Doubt, v.Note))
 	}
-	cmdutil.WrapNote(out, "  ", w.missingNote)
+	if w.Result == pending || w.Doubt != "" {
+		cmdutil.WrapNote(out, "  ", w.missingNote)
+	}
 	if w.Note != "" {
 		fmt.Fprintf(out, "  %s\n", w.Note)
 	}

@@ -74,7 +74,7 @@ func TestLabShowsLastDepthOfStoppedNode(t *testing.T) {
 	w.follow("-", 0)
 	w.mine(1, "", 1, 2)
 	s := w.poll()
-	if tx := s.Txs[0]; s.Viewpoint != 1 || tx.Cells[0].Fresh || tx.Cells[0].Depth.N != 7 || tx.Verdict.Outcome != verdict.NotYet {
+	if tx := s.Txs[0]; s.Viewpoint != 1 || tx.Cells[0].Fresh || tx.Cells[0].Depth.N != 7 || tx.Verdict.RiskDepth != 7 {
 		t.Errorf("%+v", tx)
 	}
 	w.follow("-", 1, 2)

@@ -1,7 +1,6 @@
 package tui
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -94,7 +93,7 @@ func (s *screen) riskLines(tx *sceneTx) []string {
 	case v.Outcome == verdict.Final:
 		return s.wrap(" ", query.FinalNote)
 	case v.Risk == nil:
-		return s.wrap(" ", cmp.Or(v.Doubt, v.Note))
+		return s.wrap(" ", v.Remark())
 	}
 	lines := []string{fmt.Sprintf(" probability of a reversal, at depth %v on this node:", d)}
 	for _, q := range query.Adversaries {

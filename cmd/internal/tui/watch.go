@@ -403,7 +403,7 @@ func (tx *watched) print(out io.Writer, indent string, names cmdutil.PeerNames) 
 			query.FormatRisk(tx.Verdict, tx.Depths[0].Depth, query.UsualShare), query.FormatChance(query.UsualShare))
 	}
 	fmt.Fprintf(out, "%s  tx %s  depth %s%s\n", indent, cmdutil.Short(tx.ID), strings.Join(query.DepthLabels(names, tx.Depths), ", "), risk)
-	for _, more := range []string{cmdutil.ShortIDs(tx.Reason), tx.Doubt, tx.Verdict.Note} {
+	for _, more := range []string{cmdutil.ShortIDs(tx.Reason), tx.Verdict.Remark()} {
 		cmdutil.WrapNote(out, indent+"    ", more)
 	}
 }

@@ -153,7 +153,7 @@ func (o *historyOptions) resendAdvice(env *cmdutil.Env, v *walletview.View, e *w
 func sayHistory(out io.Writer, list []*historyEntry) {
 	width, risky, why := 0, false, ""
 	for _, d := range list {
-		width, risky, why = max(width, len(d.netAmount())), risky || d.Risk != nil && !d.Final, cmp.Or(why, d.Doubt)
+		width, risky, why = max(width, len(d.netAmount())), risky || d.Risk != nil && !d.Final, cmp.Or(why, d.Doubt, d.verdict.Away)
 	}
 	for _, d := range list {
 		d.print(out, width)

@@ -85,7 +85,7 @@ func (l *Ledger) StateOf(id chain.Hash) (s txstate.State, v verdict.Verdict, err
 	return s, v, err
 }
 
-// addConfirmedVerdicts adds the verdicts of the confirmed entries. If a payment is beyond doubt, so are all older ones.
+// addConfirmedVerdicts adds the verdicts of the confirmed entries. A node that has a payment has all older ones.
 // Therefore a binary search with a few queries is enough.
 func (l *Ledger) addConfirmedVerdicts(list []*Entry) (err error) {
 	var open []*Entry // entries whose risk depends on the peers
@@ -99,20 +99,30 @@ func (l *Ledger) addConfirmedVerdicts(list []*Entry) (err error) {
 		}
 	}
 	slices.SortStableFunc(open, func(a, b *Entry) int { return cmp.Compare(*b.Height, *a.Height) })
-	doubt := func(i int) string {
+	facts := func(i int) verdict.Facts {
 		f, failed := l.fetchTxFacts(open[i].Tx)
 		err = cmp.Or(err, failed)
-		if v := verdict.Of(f, verdict.Usual); v.Risk != nil || v.Doubt != "" {
-			return v.Doubt
+		return f
+	}
+	isEverywhere := func(i int) bool {
+		f := facts(i)
+		return f.IsEverywhere() && verdict.Of(f, verdict.Usual).Risk != nil
+	}
+	settled := 0 // index of the newest entry that all nodes have
+	if len(open) > 0 && !isEverywhere(0) {
+		settled = sort.Search(len(open), isEverywhere)
+	}
+	for i, e := range open {
+		from := 0
+		if i >= settled {
+			from = settled
 		}
-		return "risk unknown: the node has just changed its best chain"
-	}
-	if len(open) == 0 || doubt(0) == "" {
-		return err
-	}
-	why := doubt(0)
-	for _, e := range open[:sort.Search(len(open), func(i int) bool { return doubt(i) == "" })] {
-		e.Verdict = verdict.Verdict{Outcome: verdict.NotYet, Doubt: why}
+		switch v := verdict.Of(facts(from).Older(int64(*open[from].Height-*e.Height)), verdict.Usual); {
+		case v.Doubt != "" || v.Away != "":
+			e.Verdict = v
+		case v.Risk == nil:
+			e.Verdict = verdict.Verdict{Outcome: verdict.NotYet, Doubt: "risk unknown: the node has just changed its best chain"}
+		}
 	}
 	return err
 }

@@ -592,6 +592,8 @@ export interface RpcOpinion {
   against?: number
   distant?: boolean
   expires?: number
+  hashrate?: number
+  pace?: number
 }
 
 export interface RpcOutput {
@@ -824,6 +826,10 @@ export interface RpcTimelineNode {
   counted: boolean
   ping: number
   distant?: boolean
+  tip?: string
+  height?: number
+  hashrate?: number
+  pace?: number
 }
 
 export interface RpcTimelineTx {
@@ -1048,6 +1054,7 @@ export interface VerdictBasis {
   outvoted?: boolean
   halted?: boolean
   betrayed?: boolean
+  uninformed?: boolean
 }
 
 export interface VerdictVerdict {
@@ -1055,6 +1062,10 @@ export interface VerdictVerdict {
   risk: number | null
   doubt?: string
   note?: string
+  away?: string
+  away_share?: number
+  risk_depth?: number
+  needed?: number
   dead?: boolean
 }
 
