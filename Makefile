@@ -188,7 +188,7 @@ test-modules: go
 	go test -tags purego ./miner/sha256d
 
 nemesis-short: build netns-if-possible
-	$(TEST) -v -run '^TestNemesis$$' ./test/nemesis -ci -seeds 12,21 -program '$(CURDIR)/bin/cairn' $(OUT)
+	$(TEST) -v -run '^TestNemesis$$' ./test/nemesis -ci -seeds 16,20 -program '$(CURDIR)/bin/cairn' $(OUT)
 
 web-test-long: tmux
 web-test-short web-test-long: build npm chromium

@@ -15,7 +15,7 @@ import (
 //
 // Each node has root at 0 s, its own branch at 10 s, and b7 at 100 s.
 func splitHistory() *history {
-	h := &history{Nodes: 3, Blocks: map[string]block{"root": {}}, Final: "b7"}
+	h := &history{Blocks: map[string]block{"root": {}}, Final: "b7"}
 	grow := func(branch string, length int, first block) {
 		parent := "root"
 		for height := 1; height <= length; height++ {
@@ -128,36 +128,23 @@ func TestCheckTakesConflictInOldHistoryAsClaim(t *testing.T) {
 	}
 }
 
-func TestCheckExcusesOnlyWhatNodeCouldNotKnow(t *testing.T) {
-	chain := func(h *history) { // node1 knows only node2, which shares its branch
-		h.Links = []link{{0, 0, 1}}
-		h.Tips[6].ID = "a6"
-	}
-	goodbyes := func(at time.Duration) func(*history) {
-		return func(h *history) { h.Goodbyes = []goodbye{{at, 1, false}, {at, 2, false}} }
-	}
+func TestCheckLetsWaitDoWithoutPeerThatHasLeftOrIsPriced(t *testing.T) {
 	for name, c := range map[string]struct {
-		change  func(*history)
-		command string
-		excused bool
+		change func(*history)
+		want   string
 	}{
-		"the winner is no peer":       {chain, "wait refund", true},
-		"finality needs no peers":     {chain, "wait refund --final", false},
-		"one peer is on another side": {func(h *history) { h.Links = []link{{0, 0, 1}} }, "wait refund", false},
-		"the peers said goodbye":      {goodbyes(time.Second), "wait refund", true},
-		"they said goodbye later":     {goodbyes(time.Minute), "wait refund", false},
-		"the node lost its disk":      {func(h *history) { h.Goodbyes = []goodbye{{time.Second, 0, true}} }, "wait refund", true},
-		"they returned": {func(h *history) {
-			goodbyes(time.Second)(h)
-			h.Links = append(h.Links, link{2 * time.Second, 0, 1})
-		}, "wait refund", false},
+		"the peer said goodbye": {func(h *history) { h.Goodbyes = []goodbye{{At: time.Second}} }, ""},
+		"it said goodbye later": {func(h *history) { h.Goodbyes = []goodbye{{At: time.Minute}} }, unfounded},
+		"it returned": {func(h *history) {
+			h.Goodbyes, h.Links = []goodbye{{At: time.Second}}, append(h.Links, link{2 * time.Second, 1, 0})
+		}, unfounded},
+		"its hash rate is known": {func(h *history) { h.Miners = true }, ""},
+		"but nothing is amiss":   {func(h *history) { h.Miners, h.Faults = true, nil }, unfounded},
 	} {
 		h := splitHistory()
 		c.change(h)
-		h.Answers = []answer{during(0, c.command, 0, `{"txid":"refund"}`)}
-		r := check(h)
-		if (r.Excused == 1) != c.excused || (len(r.Violations) == 0) != c.excused {
-			t.Errorf("%s: %d excused, violations %v", name, r.Excused, r.Violations)
+		if got := strings.Join(violatedRules(h, during(1, "wait pay", 0, `{"txid":"pay"}`)), ", "); got != c.want {
+			t.Errorf("%s: violated %q, want %q", name, got, c.want)
 		}
 	}
 }
@@ -166,7 +153,7 @@ func TestCheckHoldsClaimsAgainstDistantNode(t *testing.T) {
 	rival := strings.Repeat("a", 64)
 	h := splitHistory()
 	h.Blocks["a1"] = block{Parent: "root", Height: 1, Txs: []string{rival}}
-	h.Links, h.Relayed, h.Tips[6].ID = []link{{0, 0, 1}}, []link{{0, 0, 2}}, "a6"
+	h.Links, h.Tips[6].ID = []link{{0, 0, 1}}, "a6"
 	for i, a := range []answer{
 		during(0, "block 1", 0, `{"hash":"a1","risk":0.0006}`),
 		during(0, "tx pay", 0, `{"txid":"pay","verdict":{"dead":true},"convergence":{"conflict":"`+rival+`"}}`),
@@ -226,6 +213,8 @@ func TestFortySeedsDrawEveryFaultAndNetwork(t *testing.T) {
 			t.Errorf("seed %d draws different plans", p.Seed)
 		}
 		drawn[p.Shape], drawn[p.Transport] = true, true
+		drawn["miners"] = drawn["miners"] || p.Miners
+		drawn["large"] = drawn["large"] || len(p.Peers) >= largeNetwork
 		drawn["invite"] = drawn["invite"] || p.Invite
 		drawn["validators"] = drawn["validators"] || p.Validators > 0
 		for _, r := range p.Rounds {
@@ -235,8 +224,8 @@ func TestFortySeedsDrawEveryFaultAndNetwork(t *testing.T) {
 			}
 		}
 	}
-	networks := []string{"chain", "star", "mesh", "tcp", "quic", "both", "invite", "validators", "long outage", lostDisk}
-	for _, want := range slices.Concat(lasting, instant, everyoneOff, networks) {
+	networks := []string{"chain", "star", "mesh", "tcp", "quic", "both", "invite", "validators", "miners", "large", "long outage", lostDisk}
+	for _, want := range slices.Concat(lasting, instant, everyoneOff, absences, ignorance, networks) {
 		if !drawn[want] {
 			t.Errorf("no seed draws %q", want)
 		}

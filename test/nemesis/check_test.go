@@ -17,6 +17,8 @@ const (
 	unfounded    = "a wait ended before its condition held"
 	wrongBalance = "a balance was wrong without a warning"
 	apart        = "the nodes did not agree again"
+	doubting     = "a deep block was not confirmed with a risk after a calm"
+	otherCoins   = "nodes have different coins at the same tip"
 	crashed      = "a node ended by itself"
 	stalled      = "finality did not resume"
 	convicted    = "an honest validator was convicted"
@@ -24,6 +26,9 @@ const (
 
 // shopWallet is the name of the wallet that only receives payments.
 const shopWallet = "./shop.json"
+
+// priceLasts is how long after a fault a wait may still do without a peer whose hash rate is known.
+const priceLasts = 30 * time.Second
 
 type violation struct {
 	trouble
@@ -44,7 +49,6 @@ func (v violation) title() string {
 type report struct {
 	Violations []violation
 	Claims     map[string]int // number of checked claims of each kind
-	Excused    int            // number of false claims that only a node that the command need not count could have refuted
 }
 
 func check(h *history) report {
@@ -78,22 +82,15 @@ func (r *report) checkClaim(h *history, a *answer, c claim) {
 	if c.Kind == ruledOut {
 		rule, evidence, holds = revived, h.rivals(c.ID, c.Rival), !holds
 	}
-	counted, known := h.known(a, h.Links), h.known(a, slices.Concat(h.Links, h.Relayed))
-	lacking := func(nodes []int, depth int) []int {
-		return slices.DeleteFunc(slices.Clone(nodes), func(node int) bool {
-			return slices.ContainsFunc(evidence, func(id string) bool { return h.reached(node, id, depth, a.To) })
-		})
-	}
-	switch {
-	case holds || h.Final == "":
-	case !c.Absolute && len(known) < h.Nodes && len(lacking(known, 1)) == 0:
-		r.Excused++
-	default:
+	if !holds && h.Final != "" {
 		r.add(h, a, rule, c.Kind, said+", but the final chain contradicts it")
 		return
 	}
+	shallow := slices.DeleteFunc(h.known(a), func(node int) bool {
+		priced := h.Miners && node != a.Node && h.faultsDuring(a.To-priceLasts, a.To) != nil
+		return priced || slices.ContainsFunc(evidence, func(id string) bool { return h.reached(node, id, c.Depth, a.To) })
+	})
 	// Finality overrides the depth that the user asked for.
-	shallow := lacking(counted, c.Depth)
 	if c.Depth > 0 && evidence[0] != "" && !restsOnFinality(a) && len(shallow) > 0 {
 		r.add(h, a, unfounded, c.Kind, fmt.Sprintf("%s, but %s never had %s at depth %d", said, names(shallow), evidence[0], c.Depth))
 	}
@@ -142,7 +139,7 @@ func (r *report) checkBalance(h *history, a *answer) {
 // had for so long that the queried node must have noticed the peer's silence. It returns nil if there is none.
 func (h *history) missedPayments(a *answer, shown int64) *tip {
 	const noticeable = 45 * time.Second
-	known := h.known(a, h.Links)
+	known := h.known(a)
 	for _, t := range h.Tips {
 		old := t.At+noticeable < a.From && slices.Contains(known, t.Node)
 		if old && h.shopBalance(t.ID) > shown && h.depth(t.ID, h.Final) > 0 && !h.reached(a.Node, t.ID, 1, a.To) {

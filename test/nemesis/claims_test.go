@@ -15,7 +15,7 @@ type claim struct {
 	Kind     string
 	Rival    string // for a claim that rules ID out, the transaction that spends the same coin; "" if none is named
 	Depth    int    // depth that ID or its rival is said to have on all nodes; 0 if the claim names none
-	Absolute bool   // whether the claim rests on finality, so that no other node can excuse it
+	Absolute bool   // whether the claim rests on finality, and not on a depth
 }
 
 // The kinds of claims.

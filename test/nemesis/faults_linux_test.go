@@ -33,8 +33,12 @@ func (r *run) apply(f fault) (repairs []func()) {
 		return []func(){plug, n.start}
 	case allKilled, allStopped:
 		return r.switchOff(f)
+	case quit, quitUnseen, vanish, stuck:
+		return r.applyAbsence(f)
+	case newcomer, loneRestart:
+		return r.applyIgnorance(f)
 	case lostDisk:
-		r.loseDisk(n)
+		return r.loseDisk(n)
 	case forget:
 		n.Forget()
 	case move, moveRestart:
@@ -78,26 +82,37 @@ func (r *run) filter(f fault) (repairs []func()) {
 
 func (r *run) switchOff(f fault) (repairs []func()) {
 	for _, i := range f.Nodes {
-		n, signal := r.nodes[i], syscall.SIGKILL
+		n := r.nodes[i]
 		if f.Kind == allStopped {
-			signal = syscall.SIGTERM
-			r.record(func(h *history) { h.Goodbyes = append(h.Goodbyes, goodbye{At: r.now(), Node: i}) })
+			n.quit()
+		} else {
+			n.stop(syscall.SIGKILL)
 		}
-		n.stop(signal)
 		repairs = append(repairs, n.start)
 	}
 	return repairs
 }
 
-// loseDisk restarts a validator with nothing but its key and its user's wallet. The node gets a new peer id, so the
-// nodes that name the old one are restarted with the new one.
-func (r *run) loseDisk(n *node) {
+// loseDisk restarts a validator with nothing but its key and its user's wallet. If it names no peer, it cannot know
+// that it belongs to a network, so its user waits for the repair.
+func (r *run) loseDisk(n *node) (repairs []func()) {
 	if n.call(nil, "help", "resumevoting") != nil {
 		r.note("skipped: a validator of this release cannot return without its votes")
-		return
+		return nil
 	}
-	r.record(func(h *history) { h.Goodbyes = append(h.Goodbyes, goodbye{r.now(), n.number, true}) })
+	r.unwanted = append(r.unwanted, n.id)
 	n.stop(syscall.SIGKILL)
+	r.wipe(n)
+	return []func(){func() {
+		r.await(func() bool { return n.status().Peers > 0 })
+		n.awake.Store(true)
+	}}
+}
+
+// wipe restarts a stopped node without its data. It gets a new peer id, so the nodes that name the old one are
+// restarted with the new one.
+func (r *run) wipe(n *node) {
+	r.record(func(h *history) { h.Goodbyes = append(h.Goodbyes, goodbye{r.now(), n.number, true}) })
 	dir := filepath.Join(n.home, "data")
 	files, err := os.ReadDir(dir)
 	r.must(err)
@@ -112,6 +127,7 @@ func (r *run) loseDisk(n *node) {
 			other.stop(syscall.SIGKILL)
 			other.args = args
 			other.start()
+			other.awake.Store(other.number > 0)
 		}
 	}
 }

@@ -8,11 +8,10 @@ import (
 // A history contains all that the test has observed in one run. Times count from the start of the run, and each list is
 // in the order in which its entries were recorded.
 type history struct {
-	Nodes    int
+	Miners   bool             // as in plan
 	Blocks   map[string]block // every block that was on a node's best chain, by id
 	Tips     []tip
 	Links    []link // between connected nodes
-	Relayed  []link // through other nodes
 	Goodbyes []goodbye
 	Faults   []period
 	Answers  []answer
@@ -53,7 +52,8 @@ type link struct {
 	Node, Peer int
 }
 
-// A goodbye records that a node shut down in order or lost its identity, so that its peers may stop counting it.
+// A goodbye records that a node shut down in order, lost its identity or was dismissed, so that its peers may stop
+// counting it.
 type goodbye struct {
 	At    time.Duration
 	Node  int
@@ -146,11 +146,11 @@ func (h *history) rivals(payment, named string) []string {
 	return rivals
 }
 
-// known returns the nodes that an answer must take into account: the queried one, and each peer that it had
-// among the links before the command began, unless that peer has since said goodbye, or the node has lost its disk.
-func (h *history) known(a *answer, links []link) []int {
+// known returns the nodes that a wait for all nodes counts: the queried one, and each peer that it had
+// before the command began, unless that peer has since said goodbye, or the node has lost its disk.
+func (h *history) known(a *answer) []int {
 	nodes := []int{a.Node}
-	for _, l := range links {
+	for _, l := range h.Links {
 		left := slices.ContainsFunc(h.Goodbyes, func(g goodbye) bool {
 			return (g.Node == l.Peer || g.Node == l.Node && g.Wiped) && l.At <= g.At && g.At <= a.To
 		})

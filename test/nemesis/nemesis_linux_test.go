@@ -105,7 +105,7 @@ func parseSeeds(text string) (seeds []uint64, err error) {
 
 func runSeed(ctx context.Context, t *testing.T, seed uint64, program string, total *summary) {
 	r := &run{t: t, ctx: ctx, plan: drawPlan(seed), began: time.Now()}
-	r.history = history{Nodes: len(r.plan.Peers), Blocks: map[string]block{}}
+	r.history = history{Miners: r.plan.Miners, Blocks: map[string]block{}}
 	r.must(os.MkdirAll(*outFlag, 0o755))
 	logs, err := os.MkdirTemp(*outFlag, fmt.Sprintf("nemesis-seed%d-", seed))
 	r.must(err)
@@ -166,7 +166,6 @@ func (r *run) note(text string) {
 type summary struct {
 	mu      sync.Mutex
 	claims  map[string]int
-	excused int
 	failed  map[string][]uint64 // the seeds with each title of a violation
 	repairs []repair
 }
@@ -177,7 +176,6 @@ func (s *summary) add(seed uint64, violated []string, r *report, repairs []repai
 	for kind, n := range r.Claims {
 		s.claims[kind] += n
 	}
-	s.excused += r.Excused
 	for _, rule := range violated {
 		s.failed[rule] = append(s.failed[rule], seed)
 	}
@@ -191,7 +189,6 @@ func (s *summary) print(t *testing.T) {
 	for _, kind := range slices.Sorted(maps.Keys(s.claims)) {
 		t.Logf("%5d claims that something %s", s.claims[kind], kind)
 	}
-	t.Logf("%5d claims that were refuted by a miner of which the node had never heard", s.excused)
 	for _, rule := range slices.Sorted(maps.Keys(s.failed)) {
 		t.Errorf("%s: seeds %v", rule, slices.Sorted(slices.Values(s.failed[rule])))
 	}

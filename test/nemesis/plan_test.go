@@ -16,6 +16,7 @@ type plan struct {
 	Transport  string  // tcp, quic or both
 	Peers      [][]int // for each node, the nodes that it is told to connect to; all have lower numbers
 	Power      []int   // relative hash rates
+	Miners     bool    // whether the nodes run their own miners, and so know their hash rates; otherwise, the test requests blocks
 	Validators int     // the nodes below this number vote
 	Unused     int     // number of addresses that the shop hands out without being paid
 	Rounds     []round
@@ -52,6 +53,12 @@ const (
 	moveRestart = "new address and restart"
 	restart     = "kill and restart"
 	lostDisk    = "lost disk"
+	quit        = "goodbye"
+	quitUnseen  = "goodbye while another is off"
+	vanish      = "closed lid"
+	stuck       = "refused block"
+	newcomer    = "newcomer during a split"
+	loneRestart = "restart while cut off"
 )
 
 var (
@@ -59,12 +66,16 @@ var (
 	lasting      = append([]string{linkDown, loss, delay, suspend, sleep, powerCut}, betweenSides...)
 	instant      = []string{forget, move, moveRestart, restart}
 	everyoneOff  = []string{allKilled, allStopped}
+	absences     = []string{quit, quitUnseen, vanish, stuck}
+	ignorance    = []string{newcomer, loneRestart}
 )
 
 const (
-	planLength = 70 * time.Second // a plan gets further rounds until it lasts this long
-	longOutage = 65 * time.Second // longer than the longest pause between two dials
-	longCalm   = 45 * time.Second // longer than a dead connection remains open
+	largeNetwork = 13               // from this size on, nodes relay claims in batches
+	silence      = 32 * time.Second // longer than a claim is recent
+	planLength   = 70 * time.Second // a plan gets further rounds until it lasts this long
+	longOutage   = 65 * time.Second // longer than the longest pause between two dials
+	longCalm     = 45 * time.Second // longer than a dead connection remains open
 )
 
 func drawPlan(seed uint64) plan {
@@ -72,12 +83,22 @@ func drawPlan(seed uint64) plan {
 	p := plan{Seed: seed, Shape: pick(r, "chain", "star", "mesh"), Transport: pick(r, "tcp", "quic", "both"), Unused: pick(r, 0, 0, 0, 25)}
 	p.Invite = p.Shape != "chain" && p.Transport != "quic" && r.IntN(3) > 0 // a code names a TCP port
 	n := pick(r, 3, 3, 4, 5)
+	if seed%10 == 0 {
+		n, p.Shape = largeNetwork, pick(r, "star", "mesh")
+	}
 	for i := range n {
 		p.Peers = append(p.Peers, p.peersOf(i))
-		p.Power = append(p.Power, pick(r, 1, 2, 3, 6))
+		p.Power = append(p.Power, pick(r, 0, 1, 2, 3, 6))
 	}
-	p.Validators = pick(r, 0, 0, 0, n, min(n, 4))
-	for long := r.IntN(4) == 0; p.length() < planLength || len(p.Rounds) < 2; long = false {
+	p.Power[0] = max(p.Power[0], 2)
+	p.Validators = pick(r, 0, 0, 0, min(n, 5), min(n-1, 4))
+	if p.Miners = p.Validators == 0 && r.IntN(3) == 0; p.Miners {
+		p.Power[0], p.Power[n-1] = 6, min(p.Power[n-1], 1) // the others can do without the last node
+	}
+	if p.Validators < n {
+		p.Rounds = append(p.Rounds, p.drawComingOrGoing(r))
+	}
+	for long := r.IntN(4) == 0; p.length() < planLength && n < largeNetwork || len(p.Rounds) < 2; long = false {
 		p.Rounds = append(p.Rounds, p.drawRound(r, long))
 	}
 	if p.Validators > 0 && r.IntN(3) > 0 {
@@ -91,6 +112,7 @@ func (p *plan) peersOf(node int) (peers []int) {
 		switch {
 		case p.Shape == "chain" && other != node-1:
 		case (p.Shape == "star" || p.Invite) && other != 0: // in a mesh, nodes that join discover each other
+		case other >= 2 && other < node-2: // a large mesh is not complete
 		default:
 			peers = append(peers, other)
 		}
@@ -116,6 +138,34 @@ func (p *plan) drawRound(r *rand.Rand, long bool) round {
 		calm = longCalm
 	}
 	return round{faults, calm}
+}
+
+// drawComingOrGoing draws a round in which the last node leaves or is replaced, or the first one restarts alone.
+func (p *plan) drawComingOrGoing(r *rand.Rand) round {
+	last, spare := len(p.Peers)-1, 1 // the last node does not depend on spare
+	if p.Shape == "chain" {
+		spare = 0
+	}
+	f := fault{Kind: pick(r, slices.Concat(absences, ignorance)...), Nodes: []int{last}, Hold: 3 * time.Second}
+	if p.Miners {
+		f.Kind = pick(r, vanish, vanish, quitUnseen)
+	}
+	if f.Kind == stuck && p.Validators > 0 { // a final block cannot be refused
+		f.Kind = quit
+	}
+	switch f.Kind {
+	case quit:
+		if p.Shape == "mesh" && !p.Invite && p.Validators == 0 && p.Power[last] > 0 {
+			f.Nodes[0] = 0 // all others have named it
+		}
+	case quitUnseen, newcomer:
+		f.Nodes = append(f.Nodes, spare)
+	case loneRestart:
+		f.Nodes = []int{0, last}
+	case vanish:
+		f.Hold = silence
+	}
+	return round{[]fault{f}, 3 * time.Second}
 }
 
 // drawLostDisk draws a round in which a validator loses its votes, often while it cannot hear all others. A plan has at
@@ -153,6 +203,15 @@ func (p *plan) drawFault(r *rand.Rand, kind string, nodes []int) fault {
 	return f
 }
 
+// share returns a node's share of the hash rate.
+func (p *plan) share(node int) float64 {
+	total := 0
+	for _, power := range p.Power {
+		total += power
+	}
+	return float64(p.Power[node]) / float64(total)
+}
+
 // length returns the duration of the plan, without the time that the nodes need to agree.
 func (p *plan) length() (sum time.Duration) {
 	for _, r := range p.Rounds {
@@ -171,6 +230,9 @@ func (p *plan) String() string {
 	}
 	s := fmt.Sprintf("a %s of %d nodes with %s, transport %s, %d validators, hash rates %v",
 		p.Shape, len(p.Peers), how, p.Transport, p.Validators, p.Power)
+	if p.Miners {
+		s += " of real miners"
+	}
 	for _, r := range p.Rounds {
 		s += fmt.Sprintf("\n  %v; calm for %v", r, r.Calm)
 	}

@@ -29,7 +29,14 @@ type run struct {
 	nodes   []*node
 	shop    string // address that the clients pay
 	rewards string // address of the miners
+	isMixed bool   // whether some nodes run an earlier release
 	workers sync.WaitGroup
+
+	// Only the test's goroutine uses these.
+	absent         *node // node that has left the network in this round; nil if there is none
+	returnOfAbsent func()
+	deep           string   // block that all nodes had confirmed before one vanished
+	unwanted       []string // ids of the nodes that the user dismisses
 
 	mu      sync.Mutex
 	history history // guarded by mu
@@ -53,7 +60,7 @@ func (r *run) play() {
 		r.workers.Go(func() { r.mine(ctx, n) })
 		r.workers.Go((&client{node: n, ctx: clients, rand: r.random(uint64(20 + n.number))}).work)
 	}
-	pause(ctx, 3*time.Second)
+	r.awaitConfirmation(r.newCommonBlock(), "the start", r.nodes) // by then, every node has heard of all others
 	agreed := !slices.ContainsFunc(r.plan.Rounds, func(round round) bool { return !r.playRound(round) })
 	stopClients()
 	if agreed || r.reunite() {
@@ -84,17 +91,29 @@ func (r *run) playRound(round round) bool {
 		return false
 	}
 	r.record(func(h *history) { h.Repairs = append(h.Repairs, repair{repaired, r.now() - repaired, round.String()}) })
+	block := r.newCommonBlock()
 	r.pause(round.Calm)
-	return r.settle(fmt.Sprintf("a calm of %v that followed %v", round.Calm, round))
+	available := r.checkAvailability(round, block)
+	if r.absent != nil {
+		r.record(func(h *history) {
+			h.Goodbyes = append(h.Goodbyes, goodbye{At: periods[0].From, Node: r.absent.number})
+			h.Faults = append(h.Faults, period{repaired, r.now(), "absence of " + name(r.absent.number)})
+		})
+		r.absent = nil
+		r.returnOfAbsent()
+	}
+	return r.settle(fmt.Sprintf("a calm of %v that followed %v", round.Calm, round)) && available
 }
 
 // mine finds blocks at random times, as a miner with the node's share of the hash rate would.
 func (r *run) mine(ctx context.Context, n *node) {
-	total := 0
-	for _, power := range r.plan.Power {
-		total += power
+	if r.plan.Miners || r.plan.Power[n.number] == 0 {
+		return
 	}
-	mean := float64(blockSpacing) * float64(total) / float64(r.plan.Power[n.number])
+	mean := float64(blockSpacing) / r.plan.share(n.number)
+	if len(r.nodes) >= largeNetwork {
+		mean *= 2 // saves CPU time
+	}
 	for random := r.random(uint64(10 + n.number)); pause(ctx, time.Duration(mean*random.ExpFloat64())); {
 		if n.awake.Load() {
 			n.generate(1, r.rewards)
@@ -102,27 +121,15 @@ func (r *run) mine(ctx context.Context, n *node) {
 	}
 }
 
-// settle waits until a new block of each node has reached all others. Equal tips alone would not show a link that works
-// in only one direction.
+// settle waits until a new block of each present node has reached all others. Equal tips alone would not show a link
+// that works in only one direction. Real miners cannot be asked for a block, so they must only agree on a new one.
 func (r *run) settle(after string) bool {
-	next, block := 0, ""
-	agreed := r.await(func() bool {
-		top := r.commonTip()
-		var header struct{ Confirmations int }
-		switch {
-		case top == "":
-			return false
-		case block == "":
-		case r.depth(block, top) > 0:
-			next++
-		case r.nodes[next].call(&header, "getblockheader", block) != nil || header.Confirmations > 0:
-			return false // unless another block has won the race, this one is still on its way
-		}
-		if next < len(r.nodes) {
-			block = r.nodes[next].generate(1, r.rewards)
-		}
-		return next == len(r.nodes)
-	})
+	var agreed bool
+	if r.plan.Miners {
+		agreed = r.newCommonBlock() != ""
+	} else {
+		agreed = r.await(func() bool { return r.commonTip() != "" }) && !slices.ContainsFunc(r.present(), r.isUnheard)
+	}
 	if !agreed {
 		r.trouble(apart, fmt.Sprintf("the nodes still disagree %v after %s%s", patience, after, r.describeNodes()))
 		return false
@@ -132,23 +139,46 @@ func (r *run) settle(after string) bool {
 	return true
 }
 
-// commonTip returns the last recorded tip of all nodes, or "" if they differ.
-func (r *run) commonTip() (id string) {
+// isUnheard mines on a node until one of its blocks is on the chains of all present nodes, and reports if that fails.
+func (r *run) isUnheard(n *node) bool {
+	block := n.generate(1, r.rewards)
+	return !r.await(func() bool {
+		if !slices.ContainsFunc(r.lastTips(), func(tip string) bool { return r.depth(block, tip) == 0 }) {
+			return true
+		}
+		var header struct{ Confirmations int }
+		if block == "" || n.call(&header, "getblockheader", block) == nil && header.Confirmations <= 0 { // it has lost a race
+			block = n.generate(1, r.rewards)
+		}
+		return false
+	})
+}
+
+// lastTips returns the last recorded tip of each present node.
+func (r *run) lastTips() (list []string) {
 	tips := make([]string, len(r.nodes))
 	r.record(func(h *history) {
 		for _, t := range h.Tips {
 			tips[t.Node] = t.ID
 		}
 	})
-	if len(slices.Compact(tips)) > 1 {
-		return ""
+	for _, n := range r.present() {
+		list = append(list, tips[n.number])
 	}
-	return tips[0]
+	return list
+}
+
+// commonTip returns the last recorded tip of all present nodes, or "" if they differ.
+func (r *run) commonTip() (id string) {
+	if tips := slices.Compact(r.lastTips()); len(tips) == 1 {
+		return tips[0]
+	}
+	return ""
 }
 
 // recordLinks records which nodes have received each other's tips.
 func (r *run) recordLinks() {
-	for _, n := range r.nodes {
+	for _, n := range r.present() {
 		var peers []struct {
 			ID  string `json:"peer_id"`
 			Tip string
@@ -156,27 +186,9 @@ func (r *run) recordLinks() {
 		_ = n.call(&peers, "getpeerinfo")
 		for _, p := range peers {
 			i := slices.IndexFunc(r.nodes, func(other *node) bool { return other.id == p.ID })
-			if i >= 0 && p.Tip != "" {
+			if i >= 0 && p.Tip != "" && r.nodes[i] != r.absent {
 				r.record(func(h *history) { h.Links = append(h.Links, link{r.now(), n.number, i}) })
 			}
-		}
-		r.recordRelayed(n)
-	}
-}
-
-// recordRelayed records the nodes whose tips a node receives through its peers.
-func (r *run) recordRelayed(n *node) {
-	var view struct {
-		Peers []struct {
-			Peer, Tip string
-			Distant   bool
-		}
-	}
-	_ = n.call(&view, "getconvergence")
-	for _, p := range view.Peers {
-		i := slices.IndexFunc(r.nodes, func(other *node) bool { return other.id == p.Peer })
-		if i >= 0 && p.Distant && p.Tip != "" {
-			r.record(func(h *history) { h.Relayed = append(h.Relayed, link{r.now(), n.number, i}) })
 		}
 	}
 }
@@ -184,6 +196,10 @@ func (r *run) recordRelayed(n *node) {
 // reunite restarts nodes that did not agree, with current addresses, so that there is a final chain to check against.
 func (r *run) reunite() bool {
 	r.note("restart all nodes")
+	if r.absent != nil {
+		r.absent = nil
+		r.returnOfAbsent()
+	}
 	for _, n := range r.nodes {
 		n.stop(syscall.SIGTERM)
 	}
@@ -216,6 +232,7 @@ func (r *run) finish() {
 	if !r.settle("the clients' last command") {
 		return
 	}
+	r.compareCoins()
 	var final string
 	r.await(func() bool {
 		final = r.commonTip()
@@ -280,6 +297,11 @@ func (r *run) record(f func(*history)) {
 func (r *run) hasBlock(id string) (has bool) {
 	r.record(func(h *history) { _, has = h.Blocks[id] })
 	return has
+}
+
+func (r *run) height(id string) (height int) {
+	r.record(func(h *history) { height = h.Blocks[id].Height })
+	return height
 }
 
 func (r *run) depth(id, top string) (depth int) {

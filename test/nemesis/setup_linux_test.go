@@ -10,7 +10,9 @@ import (
 	"slices"
 	"strings"
 	"syscall"
+	"time"
 
+	"cairn/chain"
 	"cairn/internal/testfile"
 	"cairn/internal/testproc"
 	"cairn/test/lab/labtest"
@@ -18,6 +20,7 @@ import (
 
 const (
 	networkFile = "../club.json" // relative to a node's home
+	blockHashes = 256            // average number of hashes for a block of real miners
 	coins       = 4              // number of rewards with which each client begins
 )
 
@@ -34,7 +37,7 @@ func (r *run) setUp(program, old string) {
 			n.client.CloseIdleConnections()
 		})
 	}
-	r.program = program
+	r.program, r.isMixed = program, old != ""
 	if old != "" {
 		r.downgrade(old)
 	}
@@ -61,6 +64,10 @@ func (r *run) downgrade(old string) {
 
 // createNetwork selects or creates a network whose blocks need almost no work.
 func (r *run) createNetwork() {
+	if r.plan.Miners {
+		r.createMinedNetwork()
+		return
+	}
 	if r.plan.Validators == 0 {
 		r.network = "--network=regtest"
 		return
@@ -78,6 +85,23 @@ func (r *run) createNetwork() {
 	text, err := json.Marshal(network)
 	r.must(err)
 	r.must(os.WriteFile(path, text, 0o644))
+}
+
+// createMinedNetwork creates a network on which the nodes' miners find a block every second.
+func (r *run) createMinedNetwork() {
+	const bits = 0x2000ffff // needs blockHashes
+	genesis := chain.NewGenesis(uint32(time.Now().Unix()-10), bits, "nemesis", nil)
+	for target, _ := genesis.Header.Bits.Target(); !target.Met(genesis.ID()); {
+		genesis.Header.Nonce++
+	}
+	p := chain.DevLike("club", genesis)
+	p.Spacing, p.HalfLife, p.Easiest, p.Ahead = 1, 3600, bits, 600
+	p, err := chain.NewParams(p)
+	r.must(err)
+	text, err := json.Marshal(p)
+	r.must(err)
+	testfile.Write(r.t, filepath.Join(r.nodes[0].home, networkFile), string(text))
+	r.network = "--network-file=" + networkFile
 }
 
 // createShop gives each computer a copy of the shop's wallet. The copies are made before the shop hands out addresses.
@@ -104,7 +128,10 @@ func (r *run) nodeArgs(n *node) []string {
 	for _, address := range r.multiaddrs("0.0.0.0") {
 		args = append(args, "--listen", address)
 	}
-	if r.plan.Shape != "mesh" {
+	if rate := blockHashes * r.plan.share(n.number); r.plan.Miners && rate > 0 {
+		args = append(args, "--mine", "--mine-to", r.rewards, "--threads", "1", "--hashrate", fmt.Sprintf("%.0f", rate))
+	}
+	if r.plan.Shape != "mesh" || len(r.nodes) >= largeNetwork {
 		args = append(args, "--discover", "none")
 	}
 	switch {
@@ -158,4 +185,8 @@ func (r *run) fund() {
 		r.nodes[0].generate(coins, n.prepare("wallet", "address"))
 	}
 	r.nodes[0].generate(2*safeDepth, r.rewards)
+	if r.plan.Miners { // a node that has mined on request does not know its hash rate
+		r.nodes[0].quit()
+		r.nodes[0].start()
+	}
 }
