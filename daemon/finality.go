@@ -89,10 +89,35 @@ func (d *Daemon) openFinality() (final chain.Hash, err error) {
 	if d.cfg.Validator != nil && !d.cfg.GuardLostVotes {
 		votes = newKeyStore{votes, d.cfg.Validator.Public()}
 	}
+	if d.cfg.Validator != nil && d.areVotesOutdated() {
+		if err := votes.Put(finality.RecordKey, nil); err != nil { // without a valid record, the validator listens
+			return final, d.addVoteErrorAdvice(err)
+		}
+	}
 	if d.gadget, err = finality.OpenGuarded(committee, d.cfg.Validator, votes); err != nil {
 		return final, d.addVoteErrorAdvice(err)
 	}
 	return d.gadget.Final().Block, nil
+}
+
+// keyFinalEpoch is the key in the chain's database for the epoch of a validator's final link.
+const keyFinalEpoch = "final-epoch"
+
+// areVotesOutdated reports whether the folder Votes is an older copy: the database has seen a later link become final.
+func (d *Daemon) areVotesOutdated() bool {
+	raw, found, err := d.cfg.Store.Get(keyFinalEpoch)
+	g, damaged := finality.Open(finality.New(d.p), nil, voteFolder(d.cfg.Votes))
+	return found && err == nil && damaged == nil && g.Final().Epoch > 0 && chain.NewReader(raw).Varint() > g.Final().Epoch
+}
+
+// saveFinalEpoch notes the final link for areVotesOutdated, if it is new. The folder Votes contains it already.
+func (d *Daemon) saveFinalEpoch(s *finality.Status, saved *uint64) {
+	if s == nil || d.cfg.Validator == nil || s.Final.Height == *saved || d.diskFullError() != nil {
+		return
+	}
+	if d.cfg.Store.Put(keyFinalEpoch, chain.AppendVarint(nil, s.Final.Epoch)) == nil { // otherwise, the next call tries again
+		*saved = s.Final.Height
+	}
 }
 
 // FinalBlock returns the block that was final when a node last ran, given its Config.Votes. It returns the zero hash on

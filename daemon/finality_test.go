@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
@@ -46,6 +47,31 @@ func TestValidatorWithoutVotesListensOnlyIfGuarded(t *testing.T) {
 			t.Errorf("GuardLostVotes is %v, and the validator abstains because %q", guarded, why)
 		}
 	}
+}
+
+func TestValidatorListensIfItsVotesAreAnOlderCopy(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
+		p, key := withValidator(t)
+		v, votes, backup := newVirtual(t, p), t.TempDir(), t.TempDir()
+		ann := v.join(func(cfg daemon.Config) daemon.Config {
+			cfg.Votes, cfg.Validator = votes, key
+			return cfg
+		})
+		for _, folder := range []string{votes, backup} {
+			ann.generate(3)
+			time.Sleep(5 * time.Second)
+			ann.Close()
+			if folder == votes && os.CopyFS(backup, os.DirFS(votes)) != nil {
+				t.Fatal("no backup")
+			}
+			ann.cfg.Votes = folder
+			ann = ann.restart()
+			v.nodes[0] = ann
+			if why := ann.Node.(rpc.Finalizer).Finality().Abstains; (why != "") != (folder == backup) {
+				t.Errorf("the validator abstains because %q", why)
+			}
+		}
+	})
 }
 
 // genesis ── 1 ── 2 (final) ── 3

@@ -25,6 +25,7 @@ func (d *Daemon) runPeriodicTasks() {
 	d.sampleThroughput()
 	var absences absenceLog
 	var clocks clockLog
+	var finalHeight uint64
 	for ticks := 1; ; ticks++ {
 		select {
 		case <-d.life.Done():
@@ -38,7 +39,9 @@ func (d *Daemon) runPeriodicTasks() {
 		if d.gadget != nil && ticks%compareClocksEvery == 0 {
 			d.callAndRunActions((*netsync.Machine).Greet)
 		}
-		absences.logChanges(d.log, d.finalityStatus())
+		votes := d.finalityStatus()
+		absences.logChanges(d.log, votes)
+		d.saveFinalEpoch(votes, &finalHeight)
 		d.census.tick()
 		d.sampleThroughput()
 	}

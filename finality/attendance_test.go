@@ -109,3 +109,16 @@ func TestStallBlamesNoPeerDuringPause(t *testing.T) {
 		t.Error(got)
 	}
 }
+
+func TestStatusForgetsVoteOfClockThatWasAhead(t *testing.T) {
+	h := newHarness(t, false)
+	for _, h.epoch = range []uint64{3600, 10} {
+		proposed := h.epoch
+		h.hear(h.link(h.root, proposed, ours, 9))
+		h.epoch += openFor + 1
+		h.hear()
+		if s := h.Status(h.now(), ours); s.Votes == nil || s.Votes.Epoch != proposed {
+			t.Errorf("in epoch %d: %+v", h.epoch, s.Votes)
+		}
+	}
+}

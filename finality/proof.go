@@ -81,5 +81,28 @@ func (g *Gadget) Decide(descends bool) error {
 	return g.save()
 }
 
+// Review halts the Gadget if a proof that arrived together with the final block's conflicts with it. The driver must
+// call it after Decide, before it reports the block as final.
+func (g *Gadget) Review(on Chain) error {
+	passed, halted := g.passed, g.Halted()
+	g.passed = nil
+	for _, p := range passed {
+		if l := p.finalLink(); l.Height <= g.Final().Height && l.Block != g.Final().Block {
+			g.processFinalityProof(on, p)
+		}
+	}
+	if g.Halted() == halted {
+		return nil
+	}
+	for i, t := range g.rival { // its links may have been pruned
+		if held := find(g.held, t.id); held != nil {
+			g.rival[i] = held
+		} else {
+			g.held = append(g.held, t)
+		}
+	}
+	return g.save()
+}
+
 // Halted reports whether the node has seen two conflicting final blocks. It then signs and finalises nothing more.
 func (g *Gadget) Halted() bool { return g.rival != nil }

@@ -15,6 +15,7 @@ import (
 type Status struct {
 	Validators []string     `json:"validators"`
 	Quorum     int          `json:"quorum"`
+	Depth      uint64       `json:"depth"` // confirmations that a block needs before validators vote for it
 	Epoch      uint64       `json:"epoch"` // current epoch by the node's clock
 	Leader     string       `json:"leader"`
 	Final      Ballot       `json:"final"`
@@ -52,7 +53,7 @@ type Vote struct {
 func (g *Gadget) Status(now chain.Time, on Chain) Status {
 	epoch := g.EpochAt(now)
 	s := Status{
-		Quorum: g.Quorum(), Epoch: epoch, Leader: g.Members[g.Leader(epoch)].Name,
+		Quorum: g.Quorum(), Depth: g.Depth, Epoch: epoch, Leader: g.Members[g.Leader(epoch)].Name,
 		Final: g.summariseTally(g.finalTally()), Stall: g.Stall(now, on), Convicted: g.describeConvictions(g.convictions),
 	}
 	for _, v := range g.Members {
@@ -178,8 +179,8 @@ func (s *Status) Absences() (sentences []string) {
 // latestSettledLink returns the newest link that has a quorum or whose epoch is over, or the root if there is none.
 // Among the links of one epoch, it returns the one with the most votes.
 func (g *Gadget) latestSettledLink(epoch uint64) *Tally {
-	latest := g.expired
-	for _, t := range g.held {
+	latest := g.root
+	for _, t := range append([]*Tally{g.expired}, g.held...) {
 		if (t.Epoch < epoch || g.hasQuorum(t)) && cmp.Or(cmp.Compare(t.Epoch, latest.Epoch), t.voteCount()-latest.voteCount()) > 0 {
 			latest = t
 		}

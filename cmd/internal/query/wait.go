@@ -116,16 +116,17 @@ func (o *WaitOptions) NewWaiter(env *cmdutil.Env, name string) (*Waiter, error) 
 // Waiter contains the settings with which `cairn wait` and `cairn send --wait` wait for a transaction.
 type Waiter struct {
 	// connects to the node; called before each query, because the node may have another address after a restart
-	Dial    func() (*rpc.Client, error)
-	ID      chain.Hash
-	Depth   int64
-	Final   bool
-	who     converge.Who
-	Timeout time.Duration        // maximum duration of the wait; 0 means unlimited
-	updates *cmdutil.EventWaiter // wakes the command when a node reports an event; may be nil
-	Note    func(string)
-	dismiss string // command line that dismisses missing peers
-	history string // command line that lists the wallet's payments
+	Dial      func() (*rpc.Client, error)
+	ID        chain.Hash
+	Depth     int64
+	Final     bool
+	who       converge.Who
+	Timeout   time.Duration        // maximum duration of the wait; 0 means unlimited
+	updates   *cmdutil.EventWaiter // wakes the command when a node reports an event; may be nil
+	Note      func(string)
+	voteDepth int64  // depth at which validators vote on a block; set by CheckFinal
+	dismiss   string // command line that dismisses missing peers
+	history   string // command line that lists the wallet's payments
 }
 
 // Possible outcomes of waiting for a transaction.
@@ -159,7 +160,8 @@ type WaitResult struct {
 	Final    *bool       `json:"final,omitempty"`       // whether it is final on the queried node; absent on a network without validators
 	rpc.FinalityInfo
 
-	forFinal    bool // whether the user waits for finality
+	forFinal    bool  // whether the user waits for finality
+	voteDepth   int64 // as in Waiter
 	names       cmdutil.PeerNames
 	missingNote string
 	history     string // command line that lists the wallet's payments
@@ -281,6 +283,7 @@ func (w *Waiter) newWaitResult(k *cmdutil.Knowledge) WaitResult {
 		Depths: rows, Depth: k.Self.Depth, Conflict: k.Conflict, State: rpc.Clean(k.State), Reason: rpc.Clean(k.Reason),
 		Final: k.Final, FinalityInfo: k.FinalityInfo, forFinal: w.Final, names: cmdutil.NamesOf(&k.Agreement),
 	}
+	r.voteDepth = w.voteDepth
 	r.Yes, r.Nodes = v.Met, converge.Summarize(rows).Nodes
 	if r.Reason == r.Note {
 		r.Reason = "" // omit the reason, because Note already contains it
@@ -348,6 +351,8 @@ func (w *WaitResult) progressMessage(trouble error) string {
 		s += "\n  " + w.Verdict.Note
 	}
 	switch {
+	case w.voteNote() != "":
+		s += "\n  " + w.voteNote()
 	case w.forFinal || w.Verdict == nil:
 	case w.Have >= w.Need && w.Doubt != "": // the depths alone do not explain why the wait continues
 		s += "\n  " + w.Doubt

@@ -63,6 +63,9 @@ func (w *Waiter) CheckFinal(ctx context.Context) error {
 	ctx, cancel := w.withTimeLimit(ctx)
 	defer cancel()
 	s, err := cmdutil.Call[rpc.Status](ctx, node, "getstatus")
+	if s.Finality != nil {
+		w.voteDepth = int64(s.Finality.Depth)
+	}
 	if err != nil || s.FinalHeight != nil {
 		return err
 	}
@@ -79,6 +82,15 @@ func (w *WaitResult) finalityProgressSummary() string {
 	return fmt.Sprintf("not final, depth %s on this node", cmdutil.FormatDepth(w.Depth))
 }
 
+// voteNote says that a block is too shallow for votes. On a network with blocks on demand, it stays so.
+func (w *WaitResult) voteNote() string {
+	if w.Result != pending || w.Depth == nil || *w.Depth < 1 || *w.Depth >= w.voteDepth {
+		return ""
+	}
+	return fmt.Sprintf("validators vote on a block only once it is %d deep, so it needs %s",
+		w.voteDepth, cmdutil.Plural(int(w.voteDepth-*w.Depth), "more block", "more blocks"))
+}
+
 func (w *WaitResult) printFinalityOutcome(out io.Writer, over, after string) {
 	switch w.Result {
 	case Agreed:
@@ -89,7 +101,7 @@ func (w *WaitResult) printFinalityOutcome(out io.Writer, over, after string) {
 		fmt.Fprintf(out, "gave up %s: on this network, final blocks can no longer be trusted\n", after)
 	default:
 		fmt.Fprintf(out, "%s %s: %s\n", over, after, w.finalityProgressSummary())
-		cmdutil.WrapNote(out, "  ", w.Verdict.Note)
+		cmdutil.WrapNote(out, "  ", cmp.Or(w.Verdict.Note, w.voteNote()))
 	}
 	cmdutil.WrapNote(out, "  ", cmdutil.ShortIDs(w.Reason))
 }

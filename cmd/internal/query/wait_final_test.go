@@ -92,3 +92,10 @@ func TestCommandsDoNotVouchForFinalityThatIsVoid(t *testing.T) {
 		}
 	}
 }
+
+func TestWaitForFinalitySaysThatBlockIsTooShallowForVotes(t *testing.T) {
+	w := WaitResult{Result: pending, Depth: new(int64(1)), forFinal: true, voteDepth: 2}
+	if got := w.progressMessage(nil); !strings.HasSuffix(got, "only once it is 2 deep, so it needs 1 more block") {
+		t.Error(got)
+	}
+}

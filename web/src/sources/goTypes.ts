@@ -79,6 +79,7 @@ export interface FinalityConviction {
 export interface FinalityStatus {
   validators: string[]
   quorum: number
+  depth: number
   epoch: number
   leader: string
   final: FinalityBallot
