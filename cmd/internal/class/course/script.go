@@ -252,6 +252,7 @@ func (s *script) expectGuestMines(txs ...*chain.Tx) {
 	}
 	due := s.newDraft(s.tip, b.body.Block().Txs...).Coinbase.Outputs[0].Value
 	s.expect(paid == due, b, "your block pays %d grains to your address, but the subsidy and the fees are %d", paid, due)
+	s.expect(int64(b.header.Time) >= s.you.event.Now, b, "your block has the time %d, but now is %d", b.header.Time, s.you.event.Now)
 	s.tip = b
 	for _, tx := range txs {
 		s.expectOneInTip(tx)

@@ -27,7 +27,7 @@ func Stages() (list []Stage) {
 	add("genesis", "compute a block's id", scripted(fixedDifficulty, func(*script) {}))
 	add("headers", "check proof of work", scripted(fixedDifficulty, headers))
 	add("forks", "switch to a longer branch", scripted(fixedDifficulty, forks))
-	add("difficulty", "follow work, not length", scripted(20, difficulty))
+	add("difficulty", "follow work, not length", scripted(20, difficulty), scripted(1<<16, exactFactor))
 	add("gossip", "relay blocks, and fetch missing ones", scripted(fixedDifficulty, gossip), scripted(20, heavyBranches))
 	add("bodies", "check merkle roots and rewards", scripted(fixedDifficulty, func(s *script) { s.runBlockCases(bodyCases, true) }))
 	add("coins", "refuse double spends", scripted(fixedDifficulty, coins))
@@ -76,10 +76,19 @@ func forks(s *script) {
 }
 
 func difficulty(s *script) {
-	gaps := slices.Concat(
+	sendGaps(s, slices.Concat(
 		[]uint32{99, 3}, shuffled(s.rand, []uint32{0, 1, 7, 9, 10, 11, 13, 29, 500}),
 		slices.Repeat([]uint32{40}, 11), slices.Repeat([]uint32{1}, 22), // to the easiest target, and back
-	)
+	))
+	heavyBranches(s)
+}
+
+// exactFactor has a half-life of 65536 s. The factor for this gap is so close to being rounded down that even the last
+// digit of a coefficient matters.
+func exactFactor(s *script) { sendGaps(s, slices.Repeat([]uint32{42385}, 14)) }
+
+// sendGaps sends a block for each gap, each after a rival that has kept its parent's bits.
+func sendGaps(s *script, gaps []uint32) {
 	for _, gap := range gaps {
 		next, at := s.buildBlocksOn(s.tip, 1, gap)[0], s.tip.state
 		s.beginCase(fmt.Sprintf("the parent has height %d and the bits %v, and came %d s after the grandparent; so the required bits are %v",
@@ -91,7 +100,6 @@ func difficulty(s *script) {
 		}
 		s.tip = s.sendBlocks(next)
 	}
-	heavyBranches(s)
 }
 
 func heavyBranches(s *script) {
