@@ -2,7 +2,7 @@
 import type { Beliefs } from '../model/beliefs'
 import { convictionsOf } from '../model/moment'
 import type { Finality } from '../sources/rpcTypes'
-import { rich, t } from '../text/catalogue'
+import { rich, t, tn } from '../text/catalogue'
 import { capitalise, formatName, listParts } from '../text/format'
 import { Caption, Shield } from './Face'
 
@@ -48,12 +48,14 @@ function Tally({ view, accused }: { view: View; accused: string[] }) {
   const { voters } = rival ? final : (votes ?? final)
   const few = validators.length <= maxShields
   const { height } = final
-  const numbers = { count: voters.length, all: validators.length }
+  const [count, all] = [voters.length, validators.length]
   const progress = height > 0 ? t('final up to block {height}', { height }) : t('no block is final yet')
   const counted = !rival && !!stall?.startsWith(`${voters.length} of ${validators.length} votes`)
   // The node explains a stall in English. Only the usual reason is translated.
   const quorum = counted && /votes, (\d+) needed$/.exec(stall!)?.[1]
-  const reason = quorum ? t('{count} of {all} votes, {quorum} needed', { ...numbers, quorum }) : stall
+  const reason = quorum
+    ? tn('{count} of {n} vote, {quorum} needed', '{count} of {n} votes, {quorum} needed', all, { count, quorum })
+    : stall
   const title = rival ? t('block {height} is final', { height }) : reason || progress
   const names = listParts(voters).map((part) => (accused.includes(part) ? <em key={part}>{part}</em> : part))
   const shields = (
@@ -65,7 +67,7 @@ function Tally({ view, accused }: { view: View; accused: string[] }) {
   )
   const known = voters.length > 0 // a report does not know who voted
   const without = known
-    ? t('{count} of {all} votes', numbers)
+    ? tn('{count} of {n} vote', '{count} of {n} votes', all, { count })
     : `${stall && !rival ? progress : ''} ${t('on {node}', { node: formatName(node) })}`
   const from = counted ? rich('from {names}', { names }) : rich('votes from {names}', { names })
   const detail = known && few ? from : without

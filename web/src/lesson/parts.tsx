@@ -20,11 +20,15 @@ interface QuestionProps {
   choose: (index: number) => void
 }
 
+/** Translates a choice. The same English words can need other translations in other chapters. */
+export const sayChoice = (chapter: { name: string }, choice: string) => say(choice, `chapter ${chapter.name}`)
+
 const shortChoice = 8 // in characters; choices of this length fit side by side
 
 /** A question with its choices. Both come from the simulator, in English. */
 export function Question({ question, choices, chosen, choose }: QuestionProps) {
-  const labels = choices.map((choice) => say(choice))
+  const { chapter } = useChapter()
+  const labels = choices.map((choice) => sayChoice(chapter, choice))
   return (
     <fieldset class={`lesson-bet ${labels.every((label) => label.length <= shortChoice) ? 'short' : ''}`}>
       <legend>{say(question)}</legend>
@@ -72,7 +76,7 @@ export function Facts({ rows }: { rows: [name: string, value: ComponentChildren]
 /** The student's bet, and the result once it is known. `wording` describes the choice with an index. */
 export function Outcome({ result, wording }: { result?: string; wording?: (index: number) => string }) {
   const { chapter, work } = useChapter()
-  const choice = (i = -1) => chapter.choices?.[i] && (wording?.(i) ?? say(chapter.choices[i]))
+  const choice = (i = -1) => chapter.choices?.[i] && (wording?.(i) ?? sayChoice(chapter, chapter.choices[i]))
   return (
     <Facts
       rows={[
@@ -90,12 +94,12 @@ export const Conclusion = ({ text }: { text: string }) => (
   </p>
 )
 
-/** Shows the chapter's conclusion, and the note on how its run was chosen. */
-export function Learnt() {
+/** Shows the chapter's conclusion, and the note on how its run was chosen. `more` continues the conclusion. */
+export function Learnt({ more = '' }) {
   const { learnt, staged } = useChapter().chapter
   return (
     <>
-      <Conclusion text={say(learnt)} />
+      <Conclusion text={`${say(learnt)} ${more}`.trim()} />
       {staged && <p class="lesson-note">{say(staged)}</p>}
     </>
   )

@@ -220,8 +220,18 @@ function narrateReorg(store: Store, network: Network | undefined, at: number): N
   const status = chainStatus(store)
   const others = status.severity === 'split' ? t('The others follow as soon as they hear.') : status.text
   const won = voted
-    ? t('The branch with the final block won, {applied} blocks to {undone}.', { applied, undone })
-    : t('The branch with more work won, {applied} blocks to {undone}.', { applied, undone })
+    ? tn(
+        'The branch with the final block won, {n} block to {undone}.',
+        'The branch with the final block won, {n} blocks to {undone}.',
+        applied,
+        { undone },
+      )
+    : tn(
+        'The branch with more work won, {n} block to {undone}.',
+        'The branch with more work won, {n} blocks to {undone}.',
+        applied,
+        { undone },
+      )
   const loss = lost && describeLoss(lost)
   const blocks = tn('{n} block', '{n} blocks', undone)
   const change = tn(

@@ -65,13 +65,23 @@ function findFaults(): string[] {
 /** Returns the faults of the current screen in each of `windows`. `each` is called at each size. */
 export async function layoutFaults(page: Page, each?: (size: string) => Promise<void>): Promise<string[]> {
   const before = page.viewportSize()!
+  const scrolled = await page.evaluate(() => scrollY)
   const faults: string[] = []
   for (const window of windows) {
     const size = `${window.width}x${window.height}`
     await resize(page, window)
+    await page.evaluate(() => scrollTo(0, 0)) // elsewhere, a phone's headline covers other texts on purpose
     faults.push(...(await page.evaluate(findFaults)).map((fault) => `${size}: ${fault}`))
     await each?.(size)
   }
   await resize(page, before)
+  await page.evaluate((y) => scrollTo(0, y), scrolled)
   return faults
 }
+
+/** Reports whether the headline and its detail are wholly inside the window. */
+export const showsHeadline = (page: Page): Promise<boolean> =>
+  page.evaluate(() => {
+    const { top, bottom } = document.querySelector('.lesson-headline')!.getBoundingClientRect()
+    return top > -1 && bottom <= innerHeight
+  })

@@ -31,6 +31,7 @@ export interface Options {
   input: Input
   hold?: number // how long the mouse button is held, in ms
   reload?: boolean
+  acted?: (action: string) => Promise<void> // called after each press and choice, and once a headline has appeared
   inspect?: (picture: string) => Promise<void>
 }
 
@@ -47,7 +48,12 @@ function translator(page: Page) {
     table ??= await page.evaluate(
       () => JSON.parse(document.getElementById('translation')?.textContent ?? '{}').texts ?? {},
     )
-    const forms = [texts].flat().flatMap((text) => table![text] ?? [text, plurals[text] ?? text])
+    const forms = [texts].flat().flatMap((text) => {
+      const translated = Object.entries(table!).flatMap(([key, forms]) =>
+        key.split('\u0004').at(-1) === text ? forms : [],
+      )
+      return translated.length ? translated : [text, plurals[text] ?? text]
+    })
     const patterns = forms.map((form) => form.replace(/[.*+?^$()|[\]\\]/g, '\\$&').replace(/\{\w+\}/g, value))
     return new RegExp(`^(‹ )?(${patterns.join('|')})$`)
   }
@@ -60,6 +66,10 @@ const plurals: { [singular: string]: string } = Object.fromEntries(
     ['You found block {height}, after {n} try.', 'try', 'tries'],
     ['You mined {n} block again. Meanwhile, the others found {found}.', 'block', 'blocks'],
     ['At depth {depth}, {n} of {races} payments was undone.', 'was', 'were'],
+    ['You are {n} block behind, and give up.', 'block', 'blocks'],
+    ['ben serves a coffee once your payment is {n} block deep.', 'block', 'blocks'],
+    ['The network is cut: {n} node on one side, {right} on the other.', 'node', 'nodes'],
+    ['The branch with more work wins, {n} block to {right}: ann’s payment to kim is undone.', 'block', 'blocks'],
   ].map(([text, one, many]) => [text, text.replace(one, many)]),
 )
 
@@ -86,10 +96,19 @@ function pointer({ input, hold }: Options) {
   }
 }
 
+async function selectByKeys(radio: Locator): Promise<void> {
+  const page = radio.page()
+  await radio.waitFor()
+  const checked = page.getByRole('radio', { checked: true })
+  await tabTo((await checked.count()) ? checked : page.getByRole('radio').first())
+  await page.keyboard.press('Space')
+  while (!(await radio.isChecked())) await page.keyboard.press('ArrowDown')
+}
+
 export const ready = ':not([aria-disabled=true], :disabled)'
 
 export function studentAt(page: Page, options: Options): Student {
-  const { input, reload, inspect } = options
+  const { input, reload, inspect, acted } = options
   const [point, pattern] = [pointer(options), translator(page)]
   const screen = () => page.locator('.lesson').innerText()
   const waitFor = (target: Locator) =>
@@ -102,18 +121,13 @@ export function studentAt(page: Page, options: Options): Student {
       const name = await pattern(text)
       const target = page.getByRole('button', { name }).or(page.getByRole('link', { name })).and(page.locator(ready))
       await waitFor(target)
-      if (input !== 'keyboard') return point(target)
-      await tabTo(target)
-      await page.keyboard.press('Enter')
+      await (input === 'keyboard' ? tabTo(target).then(() => page.keyboard.press('Enter')) : point(target))
+      await acted?.(String(text))
     },
     bet: async (choice) => {
       const target = page.getByRole('radio', { name: await pattern(choice) })
-      if (input !== 'keyboard') return point(target)
-      await target.waitFor()
-      const checked = page.getByRole('radio', { checked: true })
-      await tabTo((await checked.count()) ? checked : page.getByRole('radio').first())
-      await page.keyboard.press('Space')
-      while (!(await target.isChecked())) await page.keyboard.press('ArrowDown')
+      await (input === 'keyboard' ? selectByKeys : point)(target)
+      await acted?.(choice)
     },
     read: async (text) => waitFor(page.getByText(await pattern(text)).first()),
     shows: async (text) => (await page.getByText(await pattern(text)).count()) > 0,
@@ -126,6 +140,7 @@ export function studentAt(page: Page, options: Options): Student {
       const heading = page.getByRole('heading', { level: 1, name: await pattern(headline) })
       await waitFor(heading)
       const text = await heading.innerText()
+      await acted?.(text)
       if (picture) await inspect?.(picture)
       return text
     },

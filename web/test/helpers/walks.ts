@@ -60,16 +60,18 @@ async function race(student: Student, chapter: string): Promise<void> {
   await student.page.locator('.tally').waitFor()
   await student.see(/./, `${chapter}-dial`)
   assert.ok((await tally(student, `${chapter}-minority`)) < 10, 'a minority usually loses')
+  if (chapter === 'forge') {
+    await student.read('Now try it with {share} % of the mining.')
+    await turn(student, 4)
+    assert.ok((await tally(student, 'forge-nearly-half')) > 3, 'the dial shows what the closing question asks')
+  }
   await turn(student, 5)
   assert.ok((await tally(student, `13-${chapter}-majority`)) > 17, 'a majority wins')
 }
 
 /** Attacks until a race is won, and publishes the secret branch. Returns the number of attempts. */
 export async function attack({ press, see, shows, midway }: Student): Promise<number> {
-  const [ahead, lost] = [
-    'The coffee is served, and your branch is longer.',
-    'You are {behind} blocks behind, and give up.',
-  ]
+  const [ahead, lost] = ['The coffee is served, and your branch is longer.', 'You are {n} block behind, and give up.']
   const undone = 'Your payment is undone: you have the coffee and the coin.'
   for (let attempt = 1; ; attempt++) {
     await press('Pay, and mine in secret')
@@ -130,7 +132,7 @@ const walks: { [chapter: string]: (student: Student) => Promise<void> } = {
     await see('All 12 nodes agree, up to block {height}.', 'split-whole')
     await press('Cut the network')
     assert.deepEqual(
-      digits(await see('The network is cut: {left} nodes on one side, {right} on the other.', 'split-cut')),
+      digits(await see('The network is cut: {n} node on one side, {right} on the other.', 'split-cut')),
       [5, 7],
     )
     await press('Spend it twice')
@@ -138,7 +140,7 @@ const walks: { [chapter: string]: (student: Student) => Promise<void> } = {
     await see('The network is split, and ann’s coin is spent on both sides.', '04-split')
     await midway()
     await press('Heal, and see')
-    const healed = 'The branch with more work wins, {left} blocks to {right}: ann’s payment to kim is undone.'
+    const healed = 'The branch with more work wins, {n} block to {right}: ann’s payment to kim is undone.'
     assert.deepEqual(digits(await see(healed, '05-heal')), [4, 3])
     await press('Your turn')
     await see('Choose where to cut. Which side will win?', 'split-dial')
@@ -162,7 +164,7 @@ const walks: { [chapter: string]: (student: Student) => Promise<void> } = {
   },
   undo: async (student) => {
     await student.bet('five')
-    await student.see('ben serves a coffee once your payment is {depth} blocks deep.', 'undo-bet')
+    await student.see('ben serves a coffee once your payment is {n} block deep.', 'undo-bet')
     assert.ok((await attack(student)) <= 3, 'one of the first three attempts wins')
     await race(student, 'undo')
   },

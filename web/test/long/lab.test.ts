@@ -91,7 +91,7 @@ test('a double spend across a partition can be made with the mouse, and is undon
   await resize(page, { width: 1440, height: 900 })
   await page.getByRole('group', { name: 'Which one will last?' }).getByRole('button', { name: 'node1 → node3' }).click()
   await button('Heal all').click()
-  await heading(/^The branch with more work won, \d+ blocks to \d+\. node1’s payment to node2 is undone\.$/)
+  await heading(/^The branch with more work won, \d+ blocks? to \d+\. node1’s payment to node2 is undone\.$/)
   await page.getByText('✓ your bet won').waitFor()
   await page.locator('.node[data-at="node2"] .disc[data-face="common"] circle').waitFor()
   assert.deepEqual(await nodePositions(), before)

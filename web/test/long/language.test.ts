@@ -118,6 +118,13 @@ test('a partial translation from right to left is shown as text, with English fo
   await screenshot(page, 'ar-mine')
   const directionOf = (part: string) => page.locator(part).evaluate((e) => getComputedStyle(e).direction)
   assert.deepEqual([await directionOf('.lesson-card'), await directionOf('svg.tree')], ['rtl', 'ltr'])
+  await page.evaluate(() => {
+    const chapters = { split: { step: 0, done: true, part: 'dial' } }
+    localStorage['cairn lesson 1'] = JSON.stringify({ format: 1, name: '', student: 1, chapters, exercises: {} })
+    dispatchEvent(new Event('storage'))
+    location.hash = '#/lesson/split'
+  })
+  assert.equal(await directionOf('.settings'), 'ltr', 'the dial has the sides of the drawing')
   await assertNoHorizontalScroll(page)
   assertNoErrors(page)
 })

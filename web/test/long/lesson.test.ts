@@ -9,7 +9,7 @@ import type { BrowserContextOptions } from 'playwright-core'
 import { assertAccessible, assertNoErrors, laptop, phone, screenshot, type TestPage } from '../helpers/browser'
 import { cairn } from '../helpers/cairn'
 import { assertNothingCutOff, drawStudent, handIn, marksOf, ready, studentAt } from '../helpers/lesson'
-import { layoutFaults } from '../helpers/layout'
+import { layoutFaults, showsHeadline } from '../helpers/layout'
 import { startSite } from '../helpers/site'
 import { walkLesson } from '../helpers/walks'
 
@@ -58,14 +58,17 @@ for (const [language, input] of [
 ] as const)
   test(`every state of the lesson is readable in small windows, in the language ${language}, by ${input}`, async (t) => {
     if (language !== 'en') await cairn('lab', 'page', join(site.folder, language), '--language', language)
-    const options = input === 'touch' ? { ...phone, isMobile: false, viewport: { width: 390, height: 664 } } : laptop
+    const options = input === 'touch' ? { ...phone, isMobile: false, viewport: { width: 360, height: 640 } } : laptop
     const page = await visit(t, options, '', 10, language === 'en' ? 'network.html' : `${language}/network.html`)
     const faults: string[] = []
     const inspect = async (picture: string) => {
       const found = await layoutFaults(page, (size) => screenshot(page, `${language}-${size}-${picture}`, true))
       faults.push(...found.map((fault) => `${picture} at ${fault}`))
     }
-    await walkLesson(page, { input, inspect })
+    const acted = async (action: string) => {
+      if (!(await showsHeadline(page))) faults.push(`after "${action}", the headline is outside the window`)
+    }
+    await walkLesson(page, { input, inspect, acted })
     assert.deepEqual(faults, [])
     assertNoErrors(page)
   })

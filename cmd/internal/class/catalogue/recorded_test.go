@@ -21,7 +21,7 @@ func TestReadUsesTranslationOfEarlierRelease(t *testing.T) {
 		t.Fatal(err)
 	}
 	_, r, err := Read(data)
-	if err != nil || r.Translated+len(r.Outdated) != texts || r.Translated < texts/2 {
+	if err != nil || r.Translated+len(r.Outdated) < texts || r.Translated < texts/2 {
 		t.Errorf("%d of %d texts are used, and %d are outdated: %v", r.Translated, texts, len(r.Outdated), err)
 	}
 }

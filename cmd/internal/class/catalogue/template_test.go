@@ -12,6 +12,7 @@ import (
 	"strings"
 	"testing"
 
+	"cairn/cmd/internal/class/lesson"
 	"cairn/internal/testfile"
 	"cairn/lab/exercise"
 	"cairn/lab/terms"
@@ -44,6 +45,10 @@ msgstr ""
 
 func TestTemplateIsUpToDate(t *testing.T) {
 	x := &extractor{t: t}
+	for _, c := range lesson.Chapters {
+		x.addChoices(c, c.Question, c.Choices)
+		x.addChoices(c, c.Closing.Question, c.Closing.Choices)
+	}
 	x.addSources(os.DirFS("../../../.."))
 	for _, match := range textPattern.FindAllString(string(exercise.Worksheet), -1) {
 		x.add(entry{id: textIn(match)}, "lab/exercise/worksheet.html", "")
@@ -56,9 +61,15 @@ func TestTemplateIsUpToDate(t *testing.T) {
 	want := templateHeader
 	for _, m := range x.messages {
 		want += "\n" + m.String()
+		if m.plural == "" && countedNoun.MatchString(m.id) {
+			t.Errorf("%s: %q needs plural forms: use tn", m.files[0], m.id)
+		}
 	}
 	testfile.Golden(t, "lesson.pot", want, "run `make lesson-text`")
 }
+
+// countedNoun matches a placeholder before a noun whose form depends on the number in many languages.
+var countedNoun = regexp.MustCompile(`\} (?:blocks|nodes|payments|runs|seconds|tries|validators|votes)\b`)
 
 // message is an entry of the template.
 type message struct {
@@ -108,6 +119,15 @@ func (x *extractor) add(e entry, file, note string) {
 		m.files = append(m.files, file)
 	}
 	m.note = cmp.Or(m.note, note)
+}
+
+// addChoices adds the choices that are not numbers, in the context in which the page looks them up.
+func (x *extractor) addChoices(c *lesson.Chapter, question string, choices []string) {
+	for _, choice := range choices {
+		if _, err := strconv.Atoi(choice); err != nil {
+			x.add(entry{context: "chapter " + c.Name, id: choice}, "cmd/internal/class/lesson", "An answer to: "+question)
+		}
+	}
 }
 
 func (x *extractor) addSources(root fs.FS) {

@@ -4,6 +4,7 @@ import (
 	_ "embed" // needed to embed the catalogues
 	"errors"
 	"fmt"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -68,7 +69,7 @@ func Read(data []byte) (*web.Translation, Report, error) {
 func adopt(t *web.Translation, entries []*entry, pluralForms int) Report {
 	english := sources()
 	r := Report{Language: t.Language, Texts: len(english), Fuzzy: []int{}, Invalid: []int{}, Outdated: []int{}}
-	for _, e := range entries {
+	for _, e := range upgraded(entries, english, pluralForms) {
 		source := english[e.key()]
 		switch {
 		case !e.isTranslated():
@@ -89,6 +90,50 @@ func adopt(t *web.Translation, entries []*entry, pluralForms int) Report {
 	r.Translated = len(t.Texts)
 	r.Missing = r.Texts - r.Translated - len(r.Fuzzy) - len(r.Invalid)
 	return r
+}
+
+// upgraded lets the entries of an earlier file serve the texts that have since got a context or plural forms.
+func upgraded(entries []*entry, english map[string]*entry, pluralForms int) (list []*entry) {
+	open := maps.Clone(english) // the texts without a translation of their own
+	for _, e := range entries {
+		if e.isTranslated() {
+			delete(open, e.key())
+		}
+	}
+	for _, e := range entries {
+		var heirs []*entry
+		for _, source := range open {
+			if heir := e.as(source, pluralForms); heir != nil {
+				heirs = append(heirs, heir)
+			}
+		}
+		if len(heirs) == 0 || english[e.key()] != nil {
+			list = append(list, e)
+		}
+		list = append(list, heirs...)
+	}
+	return list
+}
+
+// as returns e in the form of source, if that is the same text with a context, or with {n} for one of its placeholders.
+// Otherwise it returns nil.
+func (e *entry) as(source *entry, pluralForms int) *entry {
+	if e.context != "" || e.plural != "" || !e.isTranslated() {
+		return nil
+	}
+	heir := &entry{line: e.line, fuzzy: e.fuzzy, context: source.context, id: source.id, plural: source.plural, forms: e.forms}
+	if source.plural == "" && source.id == e.id {
+		return heir
+	}
+	before, _, counts := strings.Cut(source.plural, "{n}")
+	if rest, begins := strings.CutPrefix(e.id, before+"{"); counts && begins {
+		rename := strings.NewReplacer(placeholderPattern.FindString("{"+rest), "{n}").Replace
+		if rename(e.id) == source.plural {
+			heir.forms = slices.Repeat([]string{rename(e.forms[0])}, pluralForms)
+			return heir
+		}
+	}
+	return nil
 }
 
 // sources returns the texts of the template, by key.

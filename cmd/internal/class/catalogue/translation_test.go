@@ -2,6 +2,7 @@ package catalogue
 
 import (
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 	"unicode/utf8"
@@ -60,6 +61,32 @@ func TestReadKeepsUsableEntriesAndCountsTheOthers(t *testing.T) {
 		all := len(sources())
 		if want := (Report{"pl-PL", all, 2, all - 5, []int{19}, []int{22, 25}, []int{30}}); !reflect.DeepEqual(report, want) {
 			t.Errorf("got %+v, want %+v", report, want)
+		}
+	}
+}
+
+// These texts had neither a context nor plural forms in 0.5.0.
+func TestReadKeepsEntriesOfEarlierTemplates(t *testing.T) {
+	got, report, err := Read([]byte(polish + `
+msgid "both"
+msgstr "oba"
+
+msgctxt "chapter split"
+msgid "both"
+msgstr "obie"
+
+msgid "Against {share} %, you must wait for {depth} blocks."
+msgstr "{depth} bloków przy {share} %."
+`))
+	if err != nil || len(report.Outdated) != 1 {
+		t.Fatalf("%+v, %v", report, err)
+	}
+	for key, want := range map[string][]string{
+		"chapter final\x04both": {"oba"}, "sides of a cut\x04both": {"oba"}, "chapter split\x04both": {"obie"},
+		"Against {share} %, you must wait for {n} block.": slices.Repeat([]string{"{n} bloków przy {share} %."}, 3),
+	} {
+		if !slices.Equal(got.Texts[key], want) {
+			t.Errorf("%q: got %q, want %q", key, got.Texts[key], want)
 		}
 	}
 }

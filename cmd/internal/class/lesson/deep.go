@@ -18,7 +18,7 @@ var Deep = &Chapter{
 	Learnt:   phrase.Mark("No depth is certain. You choose the risk, and pay with time."),
 	Closing: Closing{
 		Question: phrase.Mark("How long must you wait now, for the same risk of 1 %?"),
-		Choices:  []string{phrase.Mark("fewer blocks"), phrase.Mark("more blocks"), phrase.Mark("no depth is enough")},
+		Choices:  []string{"fewer blocks", "more blocks", "no depth is enough"},
 		Cases: []Problem{
 			{Case{Share: 3}, 0}, {Case{Share: 5}, 0}, {Case{Share: 25}, 1}, {Case{Share: 30}, 1}, {Case{Share: 55}, 2}, {Case{Share: 60}, 2},
 		},

@@ -24,14 +24,14 @@ var Final = &Chapter{
 	Name: "final", Title: phrase.Mark("Wait for a vote"),
 	Sentence: phrase.Mark("The four nodes with a shield are validators. A block needs three of their votes to become final."),
 	Question: phrase.Mark("Which shop loses its coffee?"),
-	Choices:  []string{phrase.Mark("A"), phrase.Mark("B"), phrase.Mark("both")},
+	Choices:  []string{"A", "B", "both"},
 	Answer:   0,
 	Learnt: phrase.Mark("In a partition (P), stay available (A) and risk being wrong, " +
 		"or stay consistent (C) and wait: the CAP theorem."),
 	Staged: phrase.Mark("We chose a run in which the shops’ branch loses."),
 	Closing: Closing{
 		Question: phrase.Mark("Which shops serve their customers during this cut?"),
-		Choices:  []string{phrase.Mark("both"), phrase.Mark("only A"), phrase.Mark("neither")},
+		Choices:  []string{"both", "only A", "neither"},
 		Runs:     1,
 		Cases: []Problem{
 			{Case{Left: 4}, 0},

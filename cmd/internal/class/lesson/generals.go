@@ -14,13 +14,13 @@ var Generals = &Chapter{
 	Name: "generals", Title: phrase.Mark("The generals"),
 	Sentence: phrase.Mark("A crashed node is silent. A traitor, or Byzantine node, lies: it may give two different orders."),
 	Question: phrase.Mark("Which order will all obey?"),
-	Choices:  []string{phrase.Mark("the majority’s"), phrase.Mark("the next block’s"), phrase.Mark("neither")},
+	Choices:  []string{"the majority’s", "the next block’s", "neither"},
 	Answer:   1,
 	Learnt:   phrase.Mark("The next block decides, probably for good."),
 	Staged:   phrase.Mark("We chose a run in which the minority finds that block. Any miner could have found it."),
 	Closing: Closing{
 		Question: phrase.Mark("Which order will all obey this time?"),
-		Choices:  []string{phrase.Mark("ATTACK"), phrase.Mark("RETREAT"), phrase.Mark("each keeps its own")},
+		Choices:  []string{"ATTACK", "RETREAT", "each keeps its own"},
 		Runs:     1,
 		Cases: []Problem{
 			{Case{Finder: "ann"}, 0},

@@ -12,13 +12,13 @@ var Mine = &Chapter{
 	Name: "mine", Title: phrase.Mark("Mine a block"),
 	Sentence: phrase.Mark("A block counts only if its hash starts with 000. Each try puts the next number into the block, as its nonce."),
 	Question: phrase.Mark("How many tries will it take?"),
-	Choices:  []string{phrase.Mark("ten"), phrase.Mark("a hundred"), phrase.Mark("thousands")},
+	Choices:  []string{"ten", "a hundred", "thousands"},
 	Answer:   2,
 	Learnt:   phrase.Mark("Hard to find, easy to check: that is proof of work."),
 	Staged:   phrase.Mark("We chose a block that needs 2000 to 5000 tries. On average, a block needs 4096."),
 	Closing: Closing{
 		Question: phrase.Mark("How many tries does such a block need on average?"),
-		Choices:  []string{phrase.Mark("about 16"), phrase.Mark("about 250"), phrase.Mark("about 4000")},
+		Choices:  []string{"about 16", "about 250", "about 4000"},
 		Runs:     tallyRuns,
 		Cases: []Problem{
 			{Case{Prefix: "7"}, 0},
@@ -46,7 +46,7 @@ var Forge = &Chapter{
 	Sentence: phrase.Mark("Nodes follow the longest branch. You paid ben 5: make it 1, and mine again whatever breaks. " +
 		"The 11 others mine on, each as fast as you."),
 	Question: phrase.Mark("Will you catch up?"),
-	Choices:  []string{phrase.Mark("yes"), phrase.Mark("no")},
+	Choices:  []string{"yes", "no"},
 	Answer:   1,
 	Learnt:   phrase.Mark("To change the past, you must outmine all the others."),
 	Closing: Closing{

@@ -2,8 +2,6 @@ package lesson
 
 import (
 	"fmt"
-
-	"cairn/internal/phrase"
 )
 
 // patience is the number of blocks behind the others at which the attacker of an experiment gives up. It is so large
@@ -25,7 +23,7 @@ const (
 )
 
 // frequencies lists the choices of the questions about a tally of races.
-var frequencies = []string{phrase.Mark("hardly any: 0 to 3"), phrase.Mark("some: 4 to 16"), phrase.Mark("nearly all: 17 to 20")}
+var frequencies = []string{"hardly any: 0 to 3", "some: 4 to 16", "nearly all: 17 to 20"}
 
 // race returns a secret attack on a block of the given depth. The others find headStart blocks before the attacker
 // begins.

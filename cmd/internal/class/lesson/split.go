@@ -22,13 +22,13 @@ var Split = &Chapter{
 	Name: "split", Title: phrase.Mark("Cut the network"),
 	Sentence: phrase.Mark("A cut, or partition, stops all messages between two groups of nodes. Each side mines on alone."),
 	Question: phrase.Mark("Which branch survives the heal?"),
-	Choices:  []string{phrase.Mark("the one with more nodes"), phrase.Mark("the one with more blocks"), phrase.Mark("both")},
+	Choices:  []string{"the one with more nodes", "the one with more blocks", "both"},
 	Answer:   1,
 	Learnt:   phrase.Mark("Work decides, not a head count. In the end all agree: that is eventual consistency."),
 	Staged:   phrase.Mark("We chose a run in which the smaller side was lucky."),
 	Closing: Closing{
 		Question: phrase.Mark("Whose branch survives, in 20 such cuts?"),
-		Choices:  []string{phrase.Mark("nearly always the left"), phrase.Mark("sometimes each"), phrase.Mark("nearly always the right")},
+		Choices:  []string{"nearly always the left", "sometimes each", "nearly always the right"},
 		Runs:     tallyRuns,
 		Cases: []Problem{
 			{Case{Left: 2, Share: 85}, 0},

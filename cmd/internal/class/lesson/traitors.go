@@ -21,13 +21,13 @@ var Traitors = &Chapter{
 	Name: "traitors", Title: phrase.Mark("Traitors vote"),
 	Sentence: phrase.Mark("Traitors vote on both sides of a cut."),
 	Question: phrase.Mark("How many traitors does it take to make rival blocks final?"),
-	Choices:  []string{phrase.Mark("one"), phrase.Mark("two"), phrase.Mark("three")},
+	Choices:  []string{"one", "two", "three"},
 	Answer:   1,
 	Learnt:   phrase.Mark("Over two thirds must be honest. Signatures show who was not."),
 	Staged:   phrase.Mark("We chose a run in which they succeed quickly."),
 	Closing: Closing{
 		Question: phrase.Mark("On how many sides do new blocks become final?"),
-		Choices:  []string{phrase.Mark("on neither"), phrase.Mark("on one"), phrase.Mark("on both")},
+		Choices:  []string{"on neither", "on one", "on both"},
 		Runs:     1,
 		Cases: []Problem{
 			{Case{Validators: 10, Traitors: []int{4}}, 0},

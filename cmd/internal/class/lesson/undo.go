@@ -18,7 +18,7 @@ var Undo = &Chapter{
 	Name: "undo", Title: phrase.Mark("Undo a payment"),
 	Sentence: phrase.Mark("Pay for a coffee, and mine a secret branch in which you keep the coin."),
 	Question: phrase.Mark("How many attacks in ten win?"),
-	Choices:  []string{phrase.Mark("none"), phrase.Mark("two"), phrase.Mark("five")},
+	Choices:  []string{"none", "two", "five"},
 	Answer:   1,
 	Learnt:   phrase.Mark("A branch with more work undoes a payment."),
 	Staged:   phrase.Mark("We made sure that one of your first three attempts could win."),

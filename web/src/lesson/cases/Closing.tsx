@@ -1,9 +1,10 @@
 // The marked question that ends a chapter. The student answers once, and then sees the case run.
 import type { ComponentChildren } from 'preact'
 import { useState } from 'preact/hooks'
+import { useNarrow } from '../../hooks/common'
 import { say, t } from '../../text/catalogue'
 import { Frame } from '../Frame'
-import { Action, Conclusion, Facts, NextChapter, Question } from '../parts'
+import { Action, Conclusion, Facts, NextChapter, Question, sayChoice } from '../parts'
 import { problemOf, useChapter, useLesson } from '../useChapter'
 import type { Clock } from '../useRun'
 import { useExperiments } from './useExperiments'
@@ -20,7 +21,8 @@ export function useClosingRuns() {
   const { variant, answered } = useProblem()
   const { runs } = useChapter().chapter.closing
   const scores = useExperiments(variant, runs, answered ? 0 : undefined)
-  return { variant, scores, ended: scores.length === runs }
+  const narrow = useNarrow() // an empty tally would push the question out of the window
+  return { variant, scores, ended: scores.length === runs, tallied: answered || !narrow }
 }
 
 interface Props {
@@ -61,8 +63,8 @@ export function ClosingFrame({ brief, hint, seen, why, children, ...frame }: Pro
           <b>{say(question)}</b>
           <Facts
             rows={[
-              [t('Your answer'), say(choices[work.closing!] ?? '')],
-              [t('Result'), seen && <b>{say(choices[answer])}</b>],
+              [t('Your answer'), sayChoice(chapter, choices[work.closing!] ?? '')],
+              [t('Result'), seen && <b>{sayChoice(chapter, choices[answer])}</b>],
             ]}
           />
           {seen && (

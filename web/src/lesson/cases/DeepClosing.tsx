@@ -2,7 +2,7 @@
 import { useState } from 'preact/hooks'
 import { useNarrow } from '../../hooks/common'
 import type { LessonShop } from '../../sources/goTypes'
-import { t } from '../../text/catalogue'
+import { t, tn } from '../../text/catalogue'
 import { useChapter } from '../useChapter'
 import { ClosingFrame, useProblem } from './Closing'
 import { Shares } from './Tally'
@@ -19,12 +19,19 @@ export function DeepClosing() {
   })
   const safe = 1 + curves[1].findIndex((risk) => risk <= 0.01)
   const seen = safe
-    ? t('Against {share} %, you must wait for {depth} blocks.', { share, depth: safe })
+    ? tn('Against {share} %, you must wait for {n} block.', 'Against {share} %, you must wait for {n} blocks.', safe, {
+        share,
+      })
     : t('Against {share} %, the risk stays at 100 %, however long you wait.', { share })
   return (
     <ClosingFrame
       brief={t('A new attacker comes to your shop, with {share} % of the mining.', { share })}
-      hint={t('Against {share} %, you had to wait for {depth} blocks.', { share: own.share, depth: own.safe })}
+      hint={tn(
+        'Against {share} %, you had to wait for {n} block.',
+        'Against {share} %, you had to wait for {n} blocks.',
+        own.safe,
+        { share: own.share },
+      )}
       seen={answered && seen}
       why={t(
         'The stronger the attacker, the longer you must wait. From half of the mining on, waiting no longer helps.',

@@ -1,6 +1,6 @@
 // The dial and the closing question of chapter 8: other traitors, among more validators.
 import type { Case } from '../../model/work'
-import { t, tn } from '../../text/catalogue'
+import { t, tc, tn } from '../../text/catalogue'
 import { Conclusion, Rows, type Row } from '../parts'
 import { ClosingFrame, useClosingRuns } from './Closing'
 import { Council, type Seats } from './Council'
@@ -53,7 +53,10 @@ export function TraitorsDial() {
       stage={
         <>
           <Council {...{ seats, toggle, locked }} labels={votesOf(seats)} />
-          <Tally scores={scores} legend={[t('final on the left'), t('final on the right'), t('both')]} />
+          <Tally
+            scores={scores}
+            legend={[t('final on the left'), t('final on the right'), tc('sides of a cut', 'both')]}
+          />
         </>
       }
     >

@@ -6,7 +6,7 @@ import { beliefsOf, type Belief } from '../../model/beliefs'
 import { lessonLayout } from '../../model/layout'
 import { ChapterRun } from '../../sim/chapterRun'
 import type { LessonScore } from '../../sources/goTypes'
-import { t } from '../../text/catalogue'
+import { t, tn } from '../../text/catalogue'
 import { Conclusion } from '../parts'
 import { useLesson } from '../useChapter'
 import { ClosingFrame, useClosingRuns } from './Closing'
@@ -19,11 +19,15 @@ const cuts = [2, 4, 6, 8, 10] // numbers of nodes on the left
 const rule = t('The cut heals after about 7 blocks, when one side is ahead. No luck is arranged.')
 
 const survivors = (scores: LessonScore[]) =>
-  t('The left branch survived in {left} of {runs} runs, and the right one in {right}.', {
-    left: winsOf(scores),
-    right: scores.length - winsOf(scores),
-    runs: scores.length,
-  })
+  tn(
+    'The left branch survived in {left} of {n} run, and the right one in {right}.',
+    'The left branch survived in {left} of {n} runs, and the right one in {right}.',
+    scores.length,
+    {
+      left: winsOf(scores),
+      right: scores.length - winsOf(scores),
+    },
+  )
 
 const CutTally = ({ scores }: { scores: LessonScore[] }) => (
   <Tally scores={scores} legend={[t('left'), t('right'), t('the right survived')]} marked={(s) => !s.won} />
@@ -69,7 +73,7 @@ export function SplitDial() {
 }
 
 export function SplitClosing() {
-  const { variant, scores, ended } = useClosingRuns()
+  const { variant, scores, ended, tallied } = useClosingRuns()
   const [left, share] = [variant.left!, variant.share!]
   return (
     <ClosingFrame
@@ -81,7 +85,7 @@ export function SplitClosing() {
         <div class="case">
           <CutNetwork left={left} />
           <Shares share={100 - share} names={[t('left'), t('right')]} />
-          <CutTally scores={scores} />
+          {tallied && <CutTally scores={scores} />}
         </div>
       }
     />

@@ -8,8 +8,9 @@ import { DialFrame, Settings, useDial, type DialState } from './Dial'
 import { Shares, Tally } from './Tally'
 import { winsOf } from './useExperiments'
 
-const shares = [10, 20, 30, 40, 50, 60]
 const half = 50
+const nearlyHalf = 45
+const shares = [10, 20, 30, 40, nearlyHalf, 60] // at exactly half, the result would show only the rule for giving up
 const patience = t('You give up only at 20 blocks behind. No luck is arranged.')
 
 interface RaceDialProps {
@@ -18,15 +19,18 @@ interface RaceDialProps {
   seen: string
   won: string // labels the runs that the student won
   conclusion: string
+  first?: number // a share that the student must try before the conclusion
   children?: ComponentChildren
 }
 
-function RaceDial({ dial, task, seen, won, conclusion, children }: RaceDialProps) {
+function RaceDial({ dial, task, seen, won, conclusion, first, children }: RaceDialProps) {
   const { setting, scores, wins, tried, turn } = dial
-  const found = tried.some((share) => share > half) && tried.some((share) => share < half)
-  const advice = tried.some((share) => share > half)
-    ? t('Now try it with less than half of the mining.')
-    : t('Now try it with more than half of the mining.')
+  const advice = [
+    first && !tried.includes(first) && t('Now try it with {share} % of the mining.', { share: first }),
+    !tried.some((share) => share > half) && t('Now try it with more than half of the mining.'),
+    !tried.some((share) => share < half) && t('Now try it with less than half of the mining.'),
+  ].find(Boolean)
+  const found = !advice
   return (
     <DialFrame
       {...{ dial, found }}
@@ -71,9 +75,13 @@ export function ForgeDial() {
         values,
       )}
       won={t('you overtook them')}
-      conclusion={t(
-        'Below half of the mining, a forger tends to fall further behind. Above half, the forger catches up in the end.',
-      )}
+      first={nearlyHalf}
+      conclusion={[
+        t(
+          'Below half of the mining, a forger tends to fall further behind. Above half, the forger catches up in the end.',
+        ),
+        t('With nearly half of the mining, a lucky forger often wins too.'),
+      ].join(' ')}
     />
   )
 }
@@ -109,11 +117,11 @@ export function UndoDial() {
 }
 
 function useRaceCase(attacker: string, won: string) {
-  const { variant, scores, ended } = useClosingRuns()
+  const { variant, scores, ended, tallied } = useClosingRuns()
   const stage = (
     <div class="case">
       <Shares share={variant.share!} names={[t('others'), attacker]} />
-      <Tally scores={scores} legend={[t('others'), attacker, won]} />
+      {tallied && <Tally scores={scores} legend={[t('others'), attacker, won]} />}
     </div>
   )
   return { share: variant.share!, depth: variant.depth!, wins: winsOf(scores), ended, stage }

@@ -111,10 +111,12 @@ function narrate({ share, safe, risks }: LessonShop, races: SimRaceScore[], dept
       depth > safe
         ? t('Depth {depth} is safe, but your customers wait longer than they need to.', { depth })
         : t('Depth {depth} is the first with a risk of at most 1 %.', { depth }),
-    detail: t('The risk is {risk}, and each customer waits about {seconds} seconds.', {
-      risk,
-      seconds: depth * blockInterval,
-    }),
+    detail: tn(
+      'The risk is {risk}, and each customer waits about {n} second.',
+      'The risk is {risk}, and each customer waits about {n} seconds.',
+      depth * blockInterval,
+      { risk },
+    ),
   }
 }
 

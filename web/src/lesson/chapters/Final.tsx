@@ -7,7 +7,7 @@ import { useNarrow } from '../../hooks/common'
 import { beliefsOf, type Beliefs } from '../../model/beliefs'
 import { branchesOf } from '../../model/branches'
 import { lessonLayout } from '../../model/layout'
-import { t, tn } from '../../text/catalogue'
+import { t, tc, tn } from '../../text/catalogue'
 import { ClosingFrame, useProblem } from '../cases/Closing'
 import { divided, Frame } from '../Frame'
 import { Action, Bet, Learnt, Onward, Outcome, Sentence } from '../parts'
@@ -51,7 +51,7 @@ export function Final() {
       }
     >
       {finished ? (
-        <Outcome result={t('Shop A')} wording={(i) => [t('Shop A'), t('Shop B'), t('both')][i]} />
+        <Outcome result={t('Shop A')} wording={(i) => [t('Shop A'), t('Shop B'), tc('chapter final', 'both')][i]} />
       ) : (
         <Sentence />
       )}

@@ -38,7 +38,7 @@ function Forging() {
     >
       {!over && <Sentence />}
       {changed ? <Outcome wording={wording} result={over ? result : undefined} /> : <Bet />}
-      {over && <Learnt />}
+      {over && <Learnt more={t('With nearly half of the mining, a lucky forger often wins too.')} />}
       {changed && <Rows rows={scoreRows(forgery)} />}
     </Frame>
   )

@@ -3,10 +3,10 @@ import { Caption } from '../../components/Face'
 import { Tree } from '../../components/Tree'
 import { beliefsOf, type Belief, type Beliefs, type Order } from '../../model/beliefs'
 import { branchesOf } from '../../model/branches'
-import { say, t, tn } from '../../text/catalogue'
+import { t, tn } from '../../text/catalogue'
 import { ClosingFrame, useProblem } from '../cases/Closing'
 import { Frame } from '../Frame'
-import { Action, Bet, Learnt, Onward, Outcome, Rows, Sentence } from '../parts'
+import { Action, Bet, Learnt, Onward, Outcome, Rows, sayChoice, Sentence } from '../parts'
 import { NetworkStage } from '../Stage'
 import { useChapter, useFinish } from '../useChapter'
 import { slowAfterChanges, useCaseRun, useRun, type RunView } from '../useRun'
@@ -50,7 +50,7 @@ export function Generals() {
       {step < decided ? (
         <Sentence />
       ) : (
-        <Outcome result={finished ? say(chapter.choices![chapter.answer]) : undefined} />
+        <Outcome result={finished ? sayChoice(chapter, chapter.choices![chapter.answer]) : undefined} />
       )}
       {betting && <Bet />}
       {finished && <Learnt />}

@@ -110,7 +110,8 @@ function Coffee({ race: { served, depth, paidAt, others }, size, narrow }: Props
   const level = floor - (paidAt - 1 + depth) * stone
   const y = narrow ? Math.min(level, floor - others * stone) : Math.min(level, 240) // above the stones or the miners
   const [cup, text] = narrow ? [26, 56] : [48, 92]
-  const [title, when] = [served ? t('Coffee served') : t('Coffee comes'), t('at {depth} blocks deep', { depth })]
+  const title = served ? t('Coffee served') : t('Coffee comes')
+  const when = tn('at {n} block deep', 'at {n} blocks deep', depth)
   const room = (narrow ? size.right : left) - size.radius - text + (narrow ? 0 : 16)
   return (
     <g class={`coffee ${served ? 'served' : ''}`}>

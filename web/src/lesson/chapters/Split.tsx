@@ -3,10 +3,10 @@ import { Caption, Glyph } from '../../components/Face'
 import { Tree } from '../../components/Tree'
 import { beliefsOf, type Beliefs } from '../../model/beliefs'
 import { branchesOf } from '../../model/branches'
-import { say, t, tn } from '../../text/catalogue'
+import { t, tn } from '../../text/catalogue'
 import { formatList } from '../../text/format'
 import { divided, Frame } from '../Frame'
-import { Action, Bet, Learnt, Onward, Outcome, Rows, Sentence } from '../parts'
+import { Action, Bet, Learnt, Onward, Outcome, Rows, sayChoice, Sentence } from '../parts'
 import { NetworkStage } from '../Stage'
 import { useChapter, useFinish } from '../useChapter'
 import { slowAfterChanges, slowInFlight, useRun, type Run } from '../useRun'
@@ -56,7 +56,9 @@ export function Split() {
         </p>
       )}
       {betting && <Bet />}
-      {step === healed && <Outcome result={sides.turned.length ? say(chapter.choices![chapter.answer]) : undefined} />}
+      {step === healed && (
+        <Outcome result={sides.turned.length ? sayChoice(chapter, chapter.choices![chapter.answer]) : undefined} />
+      )}
       {step === healed && sides.turned.length > 0 && <Result run={run} />}
     </Frame>
   )
@@ -81,7 +83,12 @@ function narrate({ step, waiting, scene }: Run, { left, right, forBen, forKim, t
     }
   if (step === cut)
     return divided(
-      t('The network is cut: {left} nodes on one side, {right} on the other.', { left: sizes[0], right: sizes[1] }),
+      tn(
+        'The network is cut: {n} node on one side, {right} on the other.',
+        'The network is cut: {n} nodes on one side, {right} on the other.',
+        sizes[0],
+        { right: sizes[1] },
+      ),
       t('No node has crashed, and none has lied. But neither side hears the other.'),
     )
   if (step === spent)
@@ -93,14 +100,20 @@ function narrate({ step, waiting, scene }: Run, { left, right, forBen, forKim, t
     )
   if (turned.length === 0)
     return divided(t('The links are whole again.'), t('The two sides tell each other about their blocks.'))
-  const headline = t('The branch with more work wins, {left} blocks to {right}: ann’s payment to kim is undone.', {
+  const headline = tn(
+    'The branch with more work wins, {n} block to {right}: ann’s payment to kim is undone.',
+    'The branch with more work wins, {n} blocks to {right}: ann’s payment to kim is undone.',
     left,
-    right,
-  })
+    { right },
+  )
   if (waiting)
     return {
       headline,
-      detail: t('{count} nodes changed their minds, and all 12 agree again.', { count: turned.length }),
+      detail: tn(
+        '{n} node changed its mind, and all 12 agree again.',
+        '{n} nodes changed their minds, and all 12 agree again.',
+        turned.length,
+      ),
     }
   return divided(
     headline,

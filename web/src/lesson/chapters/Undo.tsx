@@ -82,7 +82,11 @@ function narrate(race: Race, isPublic: boolean) {
   switch (state) {
     case 'ready':
       return {
-        headline: t('ben serves a coffee once your payment is {depth} blocks deep.', { depth }),
+        headline: tn(
+          'ben serves a coffee once your payment is {n} block deep.',
+          'ben serves a coffee once your payment is {n} blocks deep.',
+          depth,
+        ),
         detail: t(
           'You do {share} % of the mining, with no head start. To get your coin back, your secret branch must become the longer one.',
           { share },
@@ -93,7 +97,11 @@ function narrate(race: Race, isPublic: boolean) {
         standing(race),
         served
           ? t('The coffee is served. You need to get ahead; at {behind} behind, you give up.', { behind: hopeless })
-          : t('No coffee yet: ben waits until your payment is {depth} blocks deep.', { depth }),
+          : tn(
+              'No coffee yet: ben waits until your payment is {n} block deep.',
+              'No coffee yet: ben waits until your payment is {n} blocks deep.',
+              depth,
+            ),
       )
     case 'ahead':
       return divided(
@@ -112,7 +120,7 @@ function narrate(race: Race, isPublic: boolean) {
             t('Their branch won, so your payment stays.'),
           )
         : divided(
-            t('You are {behind} blocks behind, and give up.', { behind: hopeless }),
+            tn('You are {n} block behind, and give up.', 'You are {n} blocks behind, and give up.', hopeless),
             t('You made no mistake: with {share} % of the mining, the others usually find blocks faster.', {
               share: 100 - share,
             }),
