@@ -26,13 +26,13 @@ var costNetwork = []string{"nodes 40", "blocks every 15s", "topology random 8", 
 // statementCosts lists uses of all words of the grammar by the bound on their events. Each use replaces the statements
 // of costNetwork that begin with the same word. A Byzantine behaviour that is missing here must stay below usualEvents.
 var statementCosts = map[uint64][]string{
+	1_300: {"links simblock; blocks every 10m; until 10 blocks"},
 	calmEvents: {
 		"title T; seed 7; confirmed 3 deep; purses 1; power 2" + strings.Repeat(" 1", 39),
 		"ties random; half-life 60 blocks; subsidy 6.25; block-size 100kB; until 1 block",
 		"ties first seen; difficulty fixed",
 		"topology ring", "topology star", "nodes 3; topology edges node1-node2 node2-node3",
 		"links uniform 10ms 90ms", "links 50ms jitter 40ms", "links exponential 50ms", "links lognormal 50ms 0.5",
-		"links simblock; blocks every 10m; until 10 blocks",
 		"at 1s power node1 9; at 2s hashrate 80%",
 		"at 1s node1 pays node2 1 fee 0.1 as P via node3",
 		"nodes 8; validators all",

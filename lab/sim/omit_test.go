@@ -12,6 +12,7 @@ import (
 	"strings"
 	"testing"
 
+	"cairn/chain"
 	"cairn/lab/scenario"
 )
 
@@ -113,6 +114,26 @@ func TestGuessesKeepHistoryOfCalmScenarios(t *testing.T) {
 	}
 	if *omitSeeds == 0 && (restarts == 0 || restarts > seeds/2) {
 		t.Errorf("%d of %d runs started again", restarts, seeds)
+	}
+}
+
+func TestHandshakesAreOmittedOnlyIfFirstBlockIsLate(t *testing.T) {
+	s := parseAgreeing(t, "nodes 10; blocks every 40s; topology random 3; links simblock; until 10 blocks")
+	omitted := 0
+	for seed := range uint64(12) {
+		if !needsNoPeers(s, seed) {
+			continue
+		}
+		omitted++
+		whole, _ := playTwice(t, s, seed)
+		for _, b := range whole.n.world.blocks {
+			if found := chain.Time(b.entry.Header.Time)*1000 - whole.n.start; b.height() == 1 && found < 19_000 {
+				t.Errorf("seed %d: a block was found after %d ms", seed, found)
+			}
+		}
+	}
+	if omitted == 0 || omitted == 12 {
+		t.Errorf("%d of 12 runs omit handshakes", omitted)
 	}
 }
 
