@@ -108,7 +108,8 @@ func TestGuessesKeepHistoryOfCalmScenarios(t *testing.T) {
 		if _, err := playOnce(t.Context().Err, s, Run{Seed: seed}, true); errors.Is(err, errWrongGuess) {
 			restarts++
 		}
-		if playTwice(t, s, seed); t.Failed() {
+		playTwice(t, s, seed)
+		if t.Failed() {
 			t.Fatal(s.Text)
 		}
 	}
