@@ -117,13 +117,17 @@ export class TimelineMerger {
   /** Adds the tip changes that a node reports about itself. It skips those that a restarted node reports again. */
   private moves(t: TimelineUpdate, p: NodeTimeline, index: number): void {
     const s = this.lastTips.get(p.id) ?? { at: 0, tip: -1, last: -1 }
-    const move = (at: number, tip: number) => {
-      if (at <= s.at || tip === s.tip) return
+    const move = (time: number, tip: number) => {
+      if (tip === s.tip) return
+      const at = Math.max(time, s.at) // a slow response changes the estimate of the node's clock
       t.moves.push([at, index, tip])
       Object.assign(s, { at, tip, last: tip < 0 ? s.last : tip })
     }
-    for (const [at, node, tip] of p.timeline?.moves ?? [])
-      if (node === 0) move(at - p.ahead, this.local.get(p.id)?.get(tip) ?? -1)
+    const own = p.timeline?.moves.filter(([, node]) => node === 0) ?? []
+    const repeated = p.timeline?.whole ? s.at : -Infinity
+    own.forEach(([at, , tip], i) => {
+      if (at - p.ahead > repeated || i === own.length - 1) move(at - p.ahead, this.local.get(p.id)?.get(tip) ?? -1)
+    })
     if (p.silent) move(t.now, -1)
     else if (p.timeline && s.tip < 0) move(t.now, s.last) // the node is back, with its previous tip
     this.lastTips.set(p.id, s)

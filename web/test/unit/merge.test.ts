@@ -140,6 +140,20 @@ test('a killed node becomes silent, keeps its index, and resumes after a restart
   assert.ok(again.moves[0][2] >= 0)
 })
 
+test('a tip is not lost if it changes within a millisecond, or if the response is slow', () => {
+  const [one] = parts
+  const [at] = one.timeline.moves.findLast(([, node]) => node === 0)!
+  for (const ahead of [0, 3000]) {
+    const merger = new TimelineMerger()
+    merger.merge([one], now)
+    const first = one.timeline.first + one.timeline.blocks.length
+    const blocks = [{ hash: 'new', prev: one.timeline.blocks.at(-1)!.hash, height: 99, time: at / 1000, seen: at }]
+    const timeline = { ...one.timeline, whole: false, first, blocks, txs: [] }
+    const update = merger.merge([{ ...one, ahead, timeline: { ...timeline, moves: [[at, 0, first]] } }], now)
+    assert.deepEqual(update.moves, [[at, 0, update.first]])
+  }
+})
+
 test('mergeTimelines corrects for clock skew', () => {
   const wrong = structuredClone(parts[1])
   for (const m of wrong.timeline.moves) m[0] += 40_000
