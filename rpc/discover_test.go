@@ -88,7 +88,7 @@ func TestResultsMatchOpenRPCSchemas(t *testing.T) {
 		"decoderawtransaction": {Hex(w.paid.Bytes())}, "testmempoolaccept": {[]Hex{w.rival.Bytes()}},
 		"gettxoutproof": {[]chain.Hash{w.paid.ID()}},
 		"getheaders":    {[]chain.Hash{}}, "getconvergence": {w.paid.ID()}, "waitforblockheight": {1}, "help": {"help"},
-		"scantxoutset": {"start", []string{"addr(" + address + ")"}}, "preciousblock": {a3},
+		"scantxoutset": {"start", []string{"addr(" + address + ")"}}, "preciousblock": {a3}, "getaddresssummary": {address},
 	}
 	doc := readAny(t, raw).(map[string]any)
 	shown := 0

@@ -13,7 +13,11 @@ func changeMethods() []method {
 			"The result is null if these contain too many inputs and outputs. A wallet then needs to query only these of its addresses.",
 			getChangedAddresses,
 			param{name: "blockhash", kind: id, doc: "id of the earlier tip, which may be on a side branch by now"},
-			param{name: "limit", kind: number, optional: true, doc: "maximum number of inputs and outputs to read; default and maximum 100000"}),
+			param{name: "limit", kind: number, optional: true, doc: "maximum number of inputs and outputs to read; default and maximum 100000"},
+			param{
+				name: "addresses", kind: addresses, optional: true,
+				doc: "look up only these addresses in the mempool, whose size then does not matter",
+			}),
 	}
 }
 
@@ -31,12 +35,20 @@ func getChangedAddresses(c *call) ([]string, error) {
 	if found.left < 0 || found.left > maxChanges {
 		return nil, Errorf(InvalidParameter, "limit must be between 0 and %d", maxChanges)
 	}
-	if int64(c.Node.PoolInfo().Count) > found.left {
-		return nil, nil
-	}
 	// read the mempool before taking the snapshot: a transaction that is confirmed in between is then in the snapshot
-	for _, e := range c.Node.PoolTxs() {
-		found.addTxAddresses(e.Tx.Tx())
+	switch {
+	case c.args[2] != nil:
+		for _, a := range arg[[]chain.Address](c, 2) {
+			if len(c.Node.PoolTxsOf(a)) > 0 {
+				found.addresses[a] = true
+			}
+		}
+	case int64(c.Node.PoolInfo().Count) > found.left:
+		return nil, nil
+	default:
+		for _, e := range c.Node.PoolTxs() {
+			found.addTxAddresses(e.Tx.Tx())
+		}
 	}
 	v, err := c.chainSnapshot()
 	if err != nil {

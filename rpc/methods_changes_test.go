@@ -42,5 +42,9 @@ func TestAddressesChangedSinceBlockAreListed(t *testing.T) {
 			t.Errorf("since %s, with a limit that is too low: %v", since, got)
 		}
 	}
+	paid, idle := w.p.FormatAddress(w.first.Outputs[0].To), w.p.FormatAddress(chain.Address{7})
+	if got := get[[]string](t, s, "getchangedaddresses", w.names["a5"].ID(), 0, []string{idle, paid}); !slices.Equal(got, []string{paid}) {
+		t.Errorf("of two given addresses: %v", got)
+	}
 	wantError(t, s, NotFound, "getchangedaddresses", chain.Hash{1})
 }

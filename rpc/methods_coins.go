@@ -106,6 +106,11 @@ func getAddressCoins(c *call) ([]Coin, error) {
 	if err != nil {
 		return nil, err
 	}
+	return v.describeCoins(c.Params, owner, found, waiting, least), nil
+}
+
+// describeCoins returns those of an address's confirmed and waiting coins that have enough confirmations, oldest first.
+func (v *view) describeCoins(p *chain.Params, owner chain.Address, found []chain.Coin, waiting []mempool.Entry, least int64) []Coin {
 	slices.SortFunc(found, byAge)
 	coins, confirmed := []Coin{}, make(map[chain.OutPoint]bool, len(found))
 	for _, coin := range found {
@@ -113,7 +118,7 @@ func getAddressCoins(c *call) ([]Coin, error) {
 		shown := Coin{
 			Tx: coin.Tx, Index: coin.Index, Amount: Amount(coin.Value), Height: coin.Height, Coinbase: coin.Coinbase,
 			Confirmations: v.confirmations(coin.Height),
-			Mature:        c.Params.Mature(coin, v.tip.State.Height+1),
+			Mature:        p.Mature(coin, v.tip.State.Height+1),
 		}
 		if shown.Confirmations >= least {
 			coins = append(coins, shown)
@@ -123,7 +128,7 @@ func getAddressCoins(c *call) ([]Coin, error) {
 		coins = append(coins, poolCoins(owner, waiting, confirmed)...)
 	}
 	markSpent(coins, waiting)
-	return coins, nil
+	return coins
 }
 
 // markSpent sets SpentBy for the coins that transactions in the mempool spend.

@@ -47,7 +47,8 @@ var pageCalls = map[string]bool{
 	"getchaintips": true, "getevidence": true, "getconvergence": true, "getdepths": true, "getmempoolentry": true, "getmempoolinfo": true,
 	"getmininginfo": true, "getnetworkinfo": true, "getpeerinfo": true, "getrawmempool": true, "getrawtransaction": true,
 	"getreorgs": true, "getrisk": true, "getstatus": true, "gettimeline": true, "getaddresshistory": true,
-	"getaddresscoins": true, "decoderawtransaction": true, "testmempoolaccept": true, "sendrawtransaction": true,
+	"getaddresscoins": true, "getaddresssummary": true,
+	"decoderawtransaction": true, "testmempoolaccept": true, "sendrawtransaction": true,
 }
 
 // hasBrowserSession reports whether a request comes from a browser with a valid token for the web page. Requests with a

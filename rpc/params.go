@@ -59,6 +59,7 @@ var (
 	boolean   = kind{"true or false", "boolean", false, "true", reader(readBoolean)}
 	verbosity = kind{"number, true or false", "integer boolean", false, "1", reader(readVerbosity)}
 	address   = kind{"address", "string", true, "dcrn1...", reader(readAddress)}
+	addresses = kind{"list of addresses", "[]string", false, `["dcrn1..."]`, reader(listOf(readAddress))}
 	rawTx     = kind{"transaction in hex", "string", true, exampleTx, reader(readTx)}
 	rawTxs    = kind{"list of transactions in hex", "[]string", false, `["01..."]`, reader(listOf(readTx))}
 	coins     = kind{"amount in CRN", "number string", false, "0.5", reader(readAmount)}

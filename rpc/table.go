@@ -98,7 +98,7 @@ var (
 
 func init() {
 	methods = slices.Concat(
-		group("Chain", chainMethods(), coinMethods(), changeMethods(), scanMethods()),
+		group("Chain", chainMethods(), coinMethods(), summaryMethods(), changeMethods(), scanMethods()),
 		group("Chain", branchMethods(), historyMethods(), verifyMethods(), proofMethods(), stateMethods()),
 		group("Transactions", txMethods()),
 		group("Pool", poolMethods(), feeMethods()),

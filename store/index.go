@@ -35,15 +35,25 @@ func (r queries) idsAfterPrefix(prefix []byte) (ids []chain.Hash, err error) {
 
 // Owned returns the unspent coins of an address at the tip, sorted by outpoint.
 func (r queries) Owned(a chain.Address) (coins []chain.Coin, err error) {
-	prefix := keysOwned(a)
-	err = r.view(func(s snapshot) error {
-		return s.each(span{prefix: prefix}, func(key, value []byte) error {
-			c, err := decodeOwned(a, readOutPoint(key[len(prefix):]), value)
-			coins = append(coins, c)
-			return err
-		})
+	err = r.EachOwned(a, func(c chain.Coin) bool {
+		coins = append(coins, c)
+		return true
 	})
 	return coins, err
+}
+
+// EachOwned visits the coins that Owned returns, until visit returns false.
+func (r queries) EachOwned(a chain.Address, visit func(chain.Coin) (more bool)) error {
+	prefix := keysOwned(a)
+	return r.view(func(s snapshot) error {
+		return enough(s.each(span{prefix: prefix}, func(key, value []byte) error {
+			c, err := decodeOwned(a, readOutPoint(key[len(prefix):]), value)
+			if err == nil && !visit(c) {
+				return errEnough
+			}
+			return err
+		}))
+	})
 }
 
 // History returns how transactions changed the balance of an address, newest first. It returns only items before the

@@ -107,7 +107,7 @@ func (s *fixture) questions() []question {
 
 // own lists the methods that Bitcoin Core does not have.
 var own = []string{
-	"dismisspeer", "getaddresscoins", "getaddresshistory", "getchangedaddresses", "getconvergence", "getdepths",
+	"dismisspeer", "getaddresscoins", "getaddresshistory", "getaddresssummary", "getchangedaddresses", "getconvergence", "getdepths",
 	"getevidence", "getload", "getnetworkparams", "getreorgs", "getrisk", "getstatus", "getstory", "gettimeline",
 	"resumevoting", "revertstate", "savestate",
 }
