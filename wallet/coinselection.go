@@ -106,7 +106,7 @@ func (r *Request) selectLargestFirst(coins []chain.Coin, due chain.Amount) ([]ch
 // tooManyCoinsError returns the error for a payment that needs more coins than fit into one transaction. It says how
 // much the n largest coins, which do fit, can pay.
 func (r *Request) tooManyCoinsError(coins []chain.Coin, n int, due chain.Amount) error {
-	var have, all chain.Amount
+	have, all := chain.Amount(0), r.Unlisted
 	for i, c := range coins {
 		sum, ok := all.Plus(c.Value)
 		if !ok {

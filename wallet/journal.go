@@ -7,8 +7,10 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"hash/crc64"
 	"io"
 	"io/fs"
+	"iter"
 	"os"
 	"path/filepath"
 	"slices"
@@ -136,6 +138,7 @@ func (w *Wallet) readJournal() ([]byte, error) {
 
 // Journal gives access to the newest records of a journal. It decodes only as many records as its callers need.
 type Journal struct {
+	all     []journalLine // oldest first
 	lines   []journalLine // lines that have not been decoded, oldest first
 	records []Record      // decoded records, newest first
 	byID    map[chain.Hash]Record
@@ -156,6 +159,7 @@ func (w *Wallet) Journal() (*Journal, error) {
 		j.lines = append(j.lines, journalLine{time, line})
 	}
 	slices.SortStableFunc(j.lines, func(a, b journalLine) int { return cmp.Compare(a.time, b.time) })
+	j.all = j.lines
 	return j, err
 }
 
@@ -166,6 +170,38 @@ func (j *Journal) Newest(n int) []Record {
 		j.decodeNextOlderRecord()
 	}
 	return j.records[:min(len(j.records), cmp.Or(n, len(j.records)))]
+}
+
+// Payments yields the newest record of each payment that the node did not reject, newest first, with a checksum that
+// identifies the payment. It decodes and yields only the records for whose checksum want returns true.
+func (j *Journal) Payments(want func(sum uint64) bool) iter.Seq2[uint64, Record] {
+	return j.withField([]byte(`"tx":`), want)
+}
+
+// Rewards is like Payments, for undone rewards.
+func (j *Journal) Rewards(want func(sum uint64) bool) iter.Seq2[uint64, Record] {
+	return j.withField([]byte(`"reward":`), want)
+}
+
+func (j *Journal) withField(last []byte, want func(sum uint64) bool) iter.Seq2[uint64, Record] {
+	return func(yield func(uint64, Record) bool) {
+		seen, table := map[uint64]bool{}, crc64.MakeTable(crc64.ECMA)
+		for _, line := range slices.Backward(j.all) {
+			_, tx, _ := bytes.Cut(line.text, last)
+			tx, _, complete := bytes.Cut(tx, []byte("}"))
+			sum := crc64.Checksum(tx, table)
+			if !complete || seen[sum] {
+				continue
+			}
+			seen[sum] = true
+			if !want(sum) {
+				continue
+			}
+			if r, ok := readRecord(line.text); ok && !r.Refused && !yield(sum, r) {
+				return
+			}
+		}
+	}
 }
 
 // Find returns the newest record of a payment or reward, unless the node rejected the payment.

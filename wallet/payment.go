@@ -35,6 +35,9 @@ type Request struct {
 	Memo    []byte         // memo of the transaction; at most chain.MaxMemo bytes
 	Draw    uint64         // random number that determines the position of the change output, so that others cannot recognise it
 
+	// Unlisted is the value of further spendable coins, if Coins already has more than one transaction can spend.
+	Unlisted chain.Amount
+
 	// Maturity is used instead of Params.Maturity if Params is nil.
 	//
 	// Deprecated: set Params.

@@ -136,7 +136,8 @@ func correctCoinbaseFee(template any) {
 // wallet history`. If the new one has reached the command's limit, the recorded one is cut to the same length.
 func withoutUndoneRewards(promised, got []any) (_, _ []any) {
 	const limit = 20
-	full := len(got) == limit
+	full := len(got) >= limit
+	got = got[:min(len(got), limit)] // payments that rewards used to displace follow
 	undone := func(entry any) bool {
 		fields := entry.(map[string]any)
 		return fields["kind"] == "mined" && fields["fate"] == "undone"

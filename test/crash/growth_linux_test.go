@@ -70,10 +70,11 @@ type growthRow struct {
 
 // A cost is what a call or command took.
 type cost struct {
-	size   int
-	time   time.Duration
-	memory float64 // bytes: the node's peak
-	failed bool
+	size    int
+	time    time.Duration
+	memory  float64 // bytes: the node's peak
+	command float64 // bytes: the command's peak; 0 if it was not measured
+	failed  bool
 }
 
 // add takes a measurement, and adds it to its row.
@@ -114,7 +115,12 @@ func (v cost) seconds() string {
 	return fmt.Sprintf("%.3f s", v.time.Seconds())
 }
 
-func (v cost) megabytes() string { return fmt.Sprintf("%.0f MB", v.memory/1e6) }
+func (v cost) megabytes() string {
+	if v.command > 0 {
+		return fmt.Sprintf("%.0f + %.0f MB", v.memory/1e6, v.command/1e6)
+	}
+	return fmt.Sprintf("%.0f MB", v.memory/1e6)
+}
 
 // table formats each row with both sizes, and the factor between them.
 func (g *growth) table() string {

@@ -63,6 +63,11 @@ func (o *balanceOptions) run(env *cmdutil.Env, _ []string) error {
 	if err != nil {
 		return err
 	}
+	if old := v.UnlistedRewards(); old.Count > 0 && wallet.DustIn([]chain.Coin{{Value: chain.Amount(old.Least)}}, rate).Coins > 0 {
+		if err := v.ListRewards(env.Context(), allRewards); err != nil {
+			return err
+		}
+	}
 	if needed := v.NeededGap(); needed > wallet.RestoreGap {
 		fmt.Fprintf(env.Err, "warning: some coins follow %d unused addresses, so the words restore them only with --gap %d: "+
 			"write that down with the words\n", needed-1, needed)
@@ -80,6 +85,11 @@ func balanceOf(v *walletview.View, rate chain.Amount) *balance {
 	b := &balance{Network: v.Params.Name, Height: v.Height, Syncing: v.Behind, Incomplete: v.Incomplete, FinalityInfo: v.FinalityInfo}
 	if v.FinalHeight != nil {
 		b.Final = new(rpc.Amount)
+	}
+	old := v.UnlistedRewards()
+	b.Confirmed, b.Coins = old.Total, old.Count
+	if v.Vouches(old.Height) {
+		*b.Final = old.Total
 	}
 	var spendable []chain.Coin
 	for _, c := range v.Coins {

@@ -159,7 +159,7 @@ func (s *spender) replacementParams(old *chain.Tx, state txstate.State) (wallet.
 	if err != nil {
 		return wallet.Replacement{}, err
 	}
-	r, err := s.newPaymentRequest()
+	r, err := s.newPaymentRequest(someRewards)
 	back, _ := s.findChangeOutput(old)
 	return wallet.Replacement{
 		Tx: old, Back: back, Leaving: chain.Amount(entry.Fees.Descendant), Step: chain.Amount(max(info.Increment, info.RelayFee)),

@@ -31,7 +31,8 @@ func TestWalletMarksOnlyFinalCoinsAndPayments(t *testing.T) {
 
 	f.Answer("getstatus",
 		rpc.Status{Height: 41, Tip: cmdtest.ID("tip"), FinalityInfo: rpc.FinalityInfo{FinalHeight: &old.Height, Halted: true}})
-	f.Run(t, "wallet", "history").Expect(t, cmdutil.ExitOK, "at height 39, risk unknown", "two conflicting blocks are final")
+	f.Run(t, "wallet", "history").Expect(t, cmdutil.ExitOK,
+		"at height 40, risk unknown", "2 rewards at heights 39 to 40", "two conflicting blocks are final")
 }
 
 func TestSendDoesNotPayIfItCannotWaitForFinality(t *testing.T) {

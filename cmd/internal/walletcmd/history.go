@@ -43,7 +43,9 @@ func walletHistoryCommand() *cobra.Command {
 			"it depends on, or if it is the reward of an abandoned block; held if it cannot enter the\n" +
 			"mempool at present; lost if the node will not send it again; and unknown if the node is\n" +
 			"behind. A payment in any of these states may still be confirmed, so paying again may pay\n" +
-			"twice, until it is ruled out: its rival is 6 deep on all nodes, or final.",
+			"twice, until it is ruled out: its rival is 6 deep on all nodes, or final.\n\n" +
+			"Payments that are neither confirmed nor ruled out are always listed. Rewards do not count\n" +
+			"against --limit, and successive ones share a line.",
 		RunE: cmdutil.RunE(o.run),
 	})
 	o.AddFlag(cmd)
@@ -75,7 +77,11 @@ type historyEntry struct {
 	To       []string    `json:"to,omitempty"` // addresses of the recipients, except for this wallet's own
 	Memo     string      `json:"memo,omitempty"`
 	Undone   int         `json:"undone,omitempty"` // number of blocks on side branches that contain the transaction
+	// on the last entry of a list that is cut short: "rewards" if it lacks only rewards, otherwise "payments"
+	Omitted string `json:"omitted,omitempty"`
 
+	rewards int    // number of older rewards whose amounts the text adds to this one
+	lowest  uint64 // height of the oldest of them
 	state   txstate.State
 	verdict verdict.Verdict
 	advice  string // how to send a lost payment again
@@ -93,14 +99,17 @@ func (o *historyOptions) run(env *cmdutil.Env, _ []string) error {
 	if err != nil {
 		return err
 	}
-	entries, err := ledger.History(o.limit)
+	h, err := ledger.History(o.limit)
 	if err != nil {
 		return err
 	}
-	list := make([]*historyEntry, len(entries))
-	for i, e := range entries {
+	list := make([]*historyEntry, len(h.Entries))
+	for i, e := range h.Entries {
 		list[i] = describeEntry(v, e)
 		list[i].advice = o.resendAdvice(env, v, e)
+	}
+	if h.Omitted != "" {
+		list[len(list)-1].Omitted = h.Omitted
 	}
 	return env.Show(list, func(out io.Writer) {
 		if len(list) == 0 && v.Incomplete != "" {
@@ -108,7 +117,8 @@ func (o *historyOptions) run(env *cmdutil.Env, _ []string) error {
 		} else if len(list) == 0 {
 			fmt.Fprintf(out, "no payments yet: `%s` makes a payment request\n", o.suggestedCommand(env, "cairn wallet request"))
 		}
-		sayHistory(out, list)
+		sayHistory(out, foldRewards(list))
+		cmdutil.WrapNote(out, "", omissionNotes[h.Omitted])
 		query.PrintMissing(env, v.Node, out)
 	})
 }
@@ -150,6 +160,25 @@ func (o *historyOptions) resendAdvice(env *cmdutil.Env, v *walletview.View, e *w
 	return "to send it again: " + o.suggestedCommand(env, fmt.Sprint("cairn bump ", e.Tx))
 }
 
+var omissionNotes = map[string]string{
+	walletview.OmittedRewards:  "older rewards are left out, but no payments; --limit 0 shows all",
+	walletview.OmittedPayments: "older entries are left out, all of them confirmed or ruled out; --limit 0 shows all",
+}
+
+// foldRewards returns a list with one entry for each run of confirmed rewards. Final ones form their own run.
+func foldRewards(list []*historyEntry) (folded []*historyEntry) {
+	mined := func(d *historyEntry) bool { return d.Kind == kindMined && d.Fate == txstate.Confirmed }
+	for i, d := range list {
+		if i == 0 || !mined(d) || !mined(list[i-1]) || d.Final != list[i-1].Final {
+			folded = append(folded, new(*d))
+			continue
+		}
+		run := folded[len(folded)-1]
+		run.Received, run.rewards, run.lowest = run.Received+d.Received, run.rewards+1, *d.Height
+	}
+	return folded
+}
+
 func sayHistory(out io.Writer, list []*historyEntry) {
 	width, risky, why := 0, false, ""
 	for _, d := range list {
@@ -168,6 +197,10 @@ func sayHistory(out io.Writer, list []*historyEntry) {
 func (d *historyEntry) print(out io.Writer, width int) {
 	when := cmdutil.LocalTime("2006-01-02 15:04:05", time.Unix(d.Time, 0))
 	cmdutil.Wrap(out, fmt.Sprintf("%s  %-8s  %*s CRN  ", when, d.Kind, width, d.netAmount()), d.describeState())
+	if d.rewards > 0 {
+		fmt.Fprintf(out, "  %d rewards at heights %d to %d; time and depth are those of the newest\n", d.rewards+1, d.lowest, *d.Height)
+		return
+	}
 	fmt.Fprintf(out, "  %v\n", d.ID)
 	if d.By != nil {
 		fmt.Fprintf(out, "  by %v\n", d.By)

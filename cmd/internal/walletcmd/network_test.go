@@ -63,6 +63,10 @@ func newNetwork(t *testing.T) *network {
 	forward := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: addr})
 	forward.ErrorLog = log.New(io.Discard, "", 0) // cairn wait ends its event stream abruptly
 	n.proxy = &proxy{node: forward}
+	forward.ModifyResponse = func(r *http.Response) error {
+		r.Body = countedBody{r.Body, n.proxy}
+		return nil
+	}
 	server := httptest.NewServer(n.proxy)
 	t.Cleanup(server.Close)
 	n.proxy.addr = server.Listener.Addr().String()
@@ -193,8 +197,22 @@ type proxy struct {
 	mu       sync.Mutex
 	fault    fault
 	old      bool        // whether to hide getchangedaddresses, which the node of 0.3.0 lacks
+	noSums   bool        // whether to hide getaddresssummary, which the node of 0.5.0 lacks
+	bytes    int         // size of the node's answers
 	payments []*chain.Tx // payments that commands have tried to send
 	calls    int         // number of calls, including those in batches
+}
+
+// A countedBody adds the bytes that are read from it to the proxy's count.
+type countedBody struct {
+	io.ReadCloser
+	p *proxy
+}
+
+func (b countedBody) Read(buf []byte) (int, error) {
+	n, err := b.ReadCloser.Read(buf)
+	b.p.with(func() { b.p.bytes += n })
+	return n, err
 }
 
 // with calls a function that accesses the proxy's fields.
@@ -206,6 +224,11 @@ func (p *proxy) with(f func()) {
 
 func (p *proxy) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	body, _ := io.ReadAll(r.Body)
+	p.with(func() {
+		if p.noSums {
+			body = bytes.ReplaceAll(body, []byte("getaddresssummary"), []byte("getaddressunknown"))
+		}
+	})
 	r.Body = io.NopCloser(bytes.NewReader(body))
 	var c struct {
 		Method string

@@ -329,19 +329,33 @@ func (u *user) checkHistory() []historyEntry {
 			u.fault("missing "+states[0], "the history lacks %s (+%v -%v)", id.Short(), received, spent)
 		}
 	}
-	confirmed := func(list []historyEntry) (lines []string) {
-		for _, e := range list {
-			if e.Height != nil {
-				lines = append(lines, fmt.Sprint(e.ID.Short(), e.Received, e.Spent))
-			}
-		}
-		return lines
-	}
-	short := result[[]historyEntry](u.network, "wallet", "history", "--limit", "4")
-	if some, all := confirmed(short), confirmed(list); len(short) != min(4, len(list)) || !slices.Equal(some, all[:min(len(some), len(all))]) {
-		u.fault("limit", "%d entries, of which %v are confirmed, want the first of %v", len(short), some, all)
-	}
+	u.checkShortHistory(list)
 	return list
+}
+
+// checkShortHistory checks that a short history has the newest payments and all open ones, and says if it lacks any.
+func (u *user) checkShortHistory(all []historyEntry) {
+	const limit = 4
+	short := result[[]historyEntry](u.network, "wallet", "history", "--limit", fmt.Sprint(limit))
+	payments, omitted := 0, ""
+	for i, e := range all {
+		if e.Kind != kindMined {
+			payments++
+		}
+		at := slices.IndexFunc(short, func(s historyEntry) bool { return s.ID == e.ID })
+		want := i < limit || e.Kind != kindMined && (payments <= limit || e.Height == nil && !e.Dead)
+		switch {
+		case want != (at >= 0) || want && (short[at].Received != e.Received || short[at].Spent != e.Spent):
+			u.fault("limit", "entry %d is at %d of the short list: %+v", i, at, e)
+		case !want && e.Kind == kindMined:
+			omitted = cmp.Or(omitted, "rewards")
+		case !want:
+			omitted = "payments"
+		}
+	}
+	if len(short) > 0 && short[len(short)-1].Omitted != omitted {
+		u.fault("omitted", "%q, want %q", short[len(short)-1].Omitted, omitted)
+	}
 }
 
 // rewardLostBy returns how many blocks the best chain has added since it left the branch of a reward that a transaction

@@ -172,7 +172,11 @@ func (o *sendOptions) buildPayment(s *spender, args []string) (*payment, error) 
 	if err != nil {
 		return nil, err
 	}
-	request, err := s.newPaymentRequest()
+	rewards := someRewards
+	if o.all {
+		rewards = allRewards
+	}
+	request, err := s.newPaymentRequest(rewards)
 	if err != nil {
 		return nil, err
 	}
@@ -188,6 +192,9 @@ func (o *sendOptions) buildPayment(s *spender, args []string) (*payment, error) 
 	pay.addTxs(list)
 	if o.all {
 		pay.Incomplete = s.Incomplete
+	}
+	if o.all && request.Unlisted > 0 {
+		pay.Incomplete = fmt.Sprintf("%v CRN in rewards remain; run the command again", request.Unlisted)
 	}
 	return pay, s.finaliseChangeAddress(list[0].Tx, request.Change, list[0].Change) // several payments have no change
 }

@@ -69,15 +69,25 @@ func (o *spendOptions) withSpender(env *cmdutil.Env, do func(*spender) error) er
 	return do(&spender{o, v, env})
 }
 
-// newPaymentRequest returns a wallet.Request with the fee rate, and all confirmed coins that no unconfirmed payment
-// spends. Its change address is provisional; see finaliseChangeAddress.
-func (s *spender) newPaymentRequest() (wallet.Request, error) {
+// The numbers of old rewards among which coins are selected.
+const (
+	someRewards = 1000    // more than one transaction can spend
+	allRewards  = 200_000 // more than a mempool has room for by default
+)
+
+// newPaymentRequest returns a wallet.Request with the fee rate, and the confirmed coins that no unconfirmed payment
+// spends, including the given number of old rewards. Its change address is provisional; see finaliseChangeAddress.
+func (s *spender) newPaymentRequest(rewards int) (wallet.Request, error) {
+	if err := s.ListRewards(s.env.Context(), rewards); err != nil {
+		return wallet.Request{}, err
+	}
 	rate, err := s.feeRate(s.env, s.Node)
 	if err != nil {
 		return wallet.Request{}, err
 	}
 	change, err := s.Wallet.Address(wallet.Change, s.Wallet.Next(wallet.Change))
 	r := wallet.Request{Height: s.Height + 1, Params: s.Params, Change: change, FeeRate: rate, Draw: randomDraw()}
+	r.Unlisted = chain.Amount(s.UnlistedRewards().Total)
 	for _, c := range s.Coins {
 		if c.SpentBy == nil && c.Confirmed {
 			r.Coins = append(r.Coins, c.Coin)

@@ -18,6 +18,9 @@ type cache struct {
 	tip       chain.Hash   // block up to which the addresses that are not stale are described
 	addresses [2][]address // by branch and index
 	examined  []chain.Hash // disconnected blocks whose transactions have been copied to the journal
+	// checksums of the journal's payments that are confirmed or ruled out while the block settledBy is on the best chain
+	settled   []uint64
+	settledBy chain.Hash
 }
 
 type address struct {
@@ -26,6 +29,9 @@ type address struct {
 	confirmed bool      // whether it has a confirmed transaction
 	stale     bool      // whether it must be queried again
 	pooled    bool      // whether it has a transaction in the mempool; not stored
+
+	rewards  rpc.RewardSum // zero if the node lacks getaddresssummary
+	payments []rpc.Place   // positions of its newest maxPage confirmed payments, newest first; unknown if rewards is zero
 }
 
 func (a *address) used() bool { return a.confirmed || a.pooled }
@@ -57,11 +63,13 @@ func (c *cache) allAddresses() []*address {
 	return list
 }
 
-// The file consists of a header, the tip, and four lists: the receiving addresses, the change addresses, the coins and
-// the examined blocks. Each list starts with its size in bytes, and has elements of a fixed size. A CRC-32 follows.
+// The file consists of a header, the tip, settledBy, and six lists: the receiving addresses, the change addresses, the
+// coins, the examined blocks, the settled payments, and the payments of all addresses in turn. Each list starts with
+// its size in bytes, and has elements of a fixed size. A CRC-32 follows.
 const (
 	hashSize    = len(chain.Hash{})
-	addressSize = hashSize + 8 + 4 + 2
+	placeSize   = 8 + 4
+	addressSize = 2*hashSize + placeSize + 4*8 + 2 + 2
 	coinSize    = 2*hashSize + 4 + 8 + 8 + 1
 )
 
@@ -69,7 +77,7 @@ var order = binary.LittleEndian
 
 // header returns the start of a wallet's cache. A file with another version or account counts as missing.
 func header(w *wallet.Wallet) []byte {
-	return []byte("cairn-wallet-cache 1 " + w.Account().String() + "\n")
+	return []byte("cairn-wallet-cache 2 " + w.Account().String() + "\n")
 }
 
 // saveCache writes the cache, without the addresses that only a wider search than usual has derived. It ignores errors,
@@ -78,12 +86,15 @@ func (v *View) saveCache() {
 	if !v.savable {
 		return
 	}
-	var lists [4][]byte
+	var lists [6][]byte
 	for _, b := range branches {
 		row := v.addresses[b][:min(len(v.addresses[b]), int(v.Wallet.Next(b)+v.defaultGapLimit(b)))]
 		lists[b] = make([]byte, 0, len(row)*addressSize)
 		for i := range row {
 			lists[b] = row[i].appendBinary(lists[b])
+			for _, at := range row[i].payments {
+				lists[5] = appendPlace(lists[5], at)
+			}
 		}
 	}
 	for _, c := range v.Coins {
@@ -94,7 +105,10 @@ func (v *View) saveCache() {
 	for _, id := range v.examined {
 		lists[3] = append(lists[3], id[:]...)
 	}
-	raw := append(header(v.Wallet), v.tip[:]...)
+	for _, sum := range v.settled {
+		lists[4] = order.AppendUint64(lists[4], sum)
+	}
+	raw := slices.Concat(header(v.Wallet), v.tip[:], v.settledBy[:])
 	for _, list := range lists {
 		raw = append(order.AppendUint32(raw, uint32(len(list))), list...)
 	}
@@ -109,14 +123,20 @@ func readCache(w *wallet.Wallet) (c cache, coins []Coin) {
 		return cache{}, nil
 	}
 	raw, ok := bytes.CutPrefix(raw[:end], header(w))
-	if !ok || len(raw) < hashSize {
+	if !ok || len(raw) < 2*hashSize {
 		return cache{}, nil
 	}
-	c.tip, raw = chain.Hash(raw), raw[hashSize:]
+	c.tip, c.settledBy, raw = chain.Hash(raw), chain.Hash(raw[hashSize:]), raw[2*hashSize:]
 	c.addresses[wallet.Receive] = readList(&raw, &ok, addressSize, readAddress)
 	c.addresses[wallet.Change] = readList(&raw, &ok, addressSize, readAddress)
 	coins = readList(&raw, &ok, coinSize, readCoin)
 	c.examined = readList(&raw, &ok, hashSize, func(b []byte) chain.Hash { return chain.Hash(b) })
+	c.settled = readList(&raw, &ok, 8, order.Uint64)
+	places := readList(&raw, &ok, placeSize, readPlace)
+	for _, a := range c.allAddresses() {
+		ok = ok && len(a.payments) <= len(places)
+		places = places[copy(a.payments, places):]
+	}
 	if !ok {
 		return cache{}, nil
 	}
@@ -140,16 +160,32 @@ func readList[T any](raw *[]byte, ok *bool, size int, read func([]byte) T) []T {
 }
 
 func (a *address) appendBinary(b []byte) []byte {
-	b = order.AppendUint32(order.AppendUint64(append(b, a.key[:]...), a.newest.Height), a.newest.Position)
-	return append(b, flag(a.confirmed), flag(a.stale))
+	r := &a.rewards
+	b = appendPlace(append(append(b, a.key[:]...), r.Anchor[:]...), a.newest)
+	for _, n := range [...]uint64{r.Height, uint64(r.Count), uint64(r.Total), uint64(r.Least)} {
+		b = order.AppendUint64(b, n)
+	}
+	return append(order.AppendUint16(b, uint16(len(a.payments))), flag(a.confirmed), flag(a.stale))
 }
 
+// readAddress decodes an address. It only allocates the payments.
 func readAddress(b []byte) address {
-	key, b := chain.Address(b), b[hashSize:]
+	key, anchor, newest, b := chain.Address(b), chain.Hash(b[hashSize:]), readPlace(b[2*hashSize:]), b[2*hashSize+placeSize:]
 	return address{
-		key: key, newest: rpc.Place{Height: order.Uint64(b), Position: order.Uint32(b[8:])},
-		confirmed: b[12] == 1, stale: b[13] == 1,
+		key: key, newest: newest, payments: make([]rpc.Place, order.Uint16(b[32:])), confirmed: b[34] == 1, stale: b[35] == 1,
+		rewards: rpc.RewardSum{
+			Height: order.Uint64(b), Count: int(order.Uint64(b[8:])), Anchor: anchor,
+			Total: rpc.Amount(order.Uint64(b[16:])), Least: rpc.Amount(order.Uint64(b[24:])),
+		},
 	}
+}
+
+func appendPlace(b []byte, at rpc.Place) []byte {
+	return order.AppendUint32(order.AppendUint64(b, at.Height), at.Position)
+}
+
+func readPlace(b []byte) rpc.Place {
+	return rpc.Place{Height: order.Uint64(b), Position: order.Uint32(b[8:])}
 }
 
 func appendCoin(b []byte, c chain.Coin) []byte {

@@ -3,5 +3,6 @@
 //
 // A wallet gains an address with every payment, so its commands must not query all addresses each time. A cache next
 // to the wallet file holds the addresses and their confirmed coins at some block, and the node reports which addresses
-// have changed since. The cache may be deleted at any time.
+// have changed since. A miner gains a coin with every block, so old rewards are one sum for each address, which the
+// node continues. The cache may be deleted at any time.
 package walletview

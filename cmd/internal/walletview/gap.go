@@ -88,6 +88,11 @@ func (v *View) NeededGap() uint32 {
 	}
 	needed := uint32(1)
 	for _, b := range branches {
+		for i := range v.addresses[b] {
+			if v.addresses[b][i].rewards.Count > 0 {
+				ends[b] = max(ends[b], uint32(i)+1)
+			}
+		}
 		found := uint32(0)
 		for i := range ends[b] {
 			if v.addresses[b][i].used() {

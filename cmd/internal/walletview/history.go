@@ -21,43 +21,151 @@ type Entry struct {
 	Verdict     verdict.Verdict
 	Payment     *chain.Tx // nil for a reward
 	SideBlocks  int       // number of blocks outside the best chain that contain the payment
+
+	journalSum uint64 // the payment's checksum in the journal, if its record was decoded
+	undone     bool   // whether it is a reward from the journal
 }
+
+// History is a list of entries, newest first.
+type History struct {
+	Entries []*Entry
+	Omitted string // "", OmittedRewards or OmittedPayments
+}
+
+// What a History leaves out.
+const (
+	OmittedRewards  = "rewards"  // only rewards
+	OmittedPayments = "payments" // older payments that are confirmed or ruled out, and perhaps rewards
+)
 
 // maxPage is the maximum number of confirmed transactions in a result of getaddresshistory.
 const maxPage = 1000
 
-// History returns the wallet's newest entries, newest first; all of them if limit is 0. It adds payments to the journal
-// if a reorganisation could still undo them, because the node forgets such payments.
-func (l *Ledger) History(limit int) ([]*Entry, error) {
+// History returns the wallet's newest limit payments, all payments that are neither confirmed nor ruled out, and the
+// rewards among the newest limit entries; everything if limit is 0. It adds payments to the journal if a reorganisation
+// could still undo them, because the node forgets such payments.
+func (l *Ledger) History(limit int) (h History, err error) {
 	if err := l.journalDisconnectedTxs(); err != nil {
-		return nil, err
+		return h, err
 	}
-	entries, err := l.mempoolAndChainEntries(limit)
+	limit = cmp.Or(min(limit, math.MaxInt/4), math.MaxInt/4)
+	enough := 2*limit + 1 // more than the list has room for, to find out whether it is complete
+	entries, err := l.mempoolAndChainEntries(enough)
 	if err != nil {
-		return nil, err
+		return h, err
 	}
-	recorded := map[chain.Hash]bool{}
-	for _, r := range l.journal.Newest(limit) {
-		e := l.entryFromRecord(r)
-		recorded[e.Tx] = true
-		if entries[e.Tx] == nil && e.Spent+e.Received > 0 {
-			entries[e.Tx] = e
-		}
+	if entries, err = l.withDisplacedPayments(entries, limit+1); err != nil {
+		return h, err
 	}
-	list, err := l.completeEntries(slices.SortedFunc(maps.Values(entries), newestFirst), cmp.Or(limit, len(entries)))
+	settled, err := l.addJournalEntries(entries, enough)
 	if err != nil {
-		return nil, err
+		return h, err
 	}
-	if err := l.addConfirmedVerdicts(list); err != nil {
-		return nil, err
+	sorted := slices.SortedFunc(maps.Values(entries), newestFirst)
+	if h, err = l.selectEntries(sorted, limit, settled); err != nil {
+		return h, err
+	}
+	l.saveSettled(sorted, settled)
+	if err := l.addConfirmedVerdicts(h.Entries); err != nil {
+		return h, err
 	}
 	var fresh []wallet.Record
-	for _, e := range slices.Backward(list) {
-		if e.Payment != nil && !recorded[e.Tx] && e.Confirmations < buriedDepth {
+	for _, e := range slices.Backward(h.Entries) {
+		if e.Payment != nil && e.journalSum == 0 && e.Confirmations < buriedDepth {
 			fresh = append(fresh, wallet.Record{Tx: e.Payment, Time: e.Time})
 		}
 	}
-	return list, l.view.Wallet.Record(fresh...)
+	return h, l.view.Wallet.Record(fresh...)
+}
+
+// withDisplacedPayments completes the result of mempoolAndChainEntries, so that it has the newest n confirmed
+// payments, however many rewards are newer.
+func (l *Ledger) withDisplacedPayments(entries map[chain.Hash]*Entry, n int) (map[chain.Hash]*Entry, error) {
+	v := l.view
+	if len(entries) < n || !slices.ContainsFunc(slices.Collect(maps.Values(entries)), (*Entry).isConfirmedReward) {
+		return entries, nil
+	}
+	unknown := slices.DeleteFunc(v.allAddresses(), func(a *address) bool { return !a.confirmed || a.rewards != rpc.RewardSum{} })
+	for part := range slices.Chunk(unknown, rpc.MaxBatch/2) { // an older node has described these
+		if v.oldNode {
+			break
+		}
+		if err := v.queryAddresses(l.ctx, part, 0); err != nil {
+			return nil, err
+		}
+	}
+	if v.oldNode || n > maxPage {
+		return l.mempoolAndChainEntries(math.MaxInt)
+	}
+	owners := map[rpc.Place][]chain.Address{}
+	for _, a := range v.allAddresses() {
+		for _, at := range a.payments {
+			owners[at] = append(owners[at], a.key)
+		}
+	}
+	var calls []rpc.BatchCall
+	places := slices.SortedFunc(maps.Keys(owners), comparePlaces)
+	for _, at := range places[max(0, len(places)-n):] {
+		for _, a := range owners[at] {
+			params := []any{v.Params.FormatAddress(a), 1, at.Height, at.Position + 1}
+			calls = append(calls, rpc.BatchCall{Method: "getaddresshistory", Params: params, Out: new([]rpc.Account)})
+		}
+	}
+	err := callAll(l.ctx, v.Node, calls)
+	payments := map[chain.Hash]*Entry{}
+	for _, c := range calls {
+		addPage(payments, slices.DeleteFunc(*c.Out.(*[]rpc.Account), func(item rpc.Account) bool {
+			return placeOf(item) != rpc.Place{Height: c.Params[2].(uint64), Position: c.Params[3].(uint32) - 1} // after a reorganisation
+		}))
+	}
+	maps.Copy(entries, payments)
+	return entries, err
+}
+
+// addJournalEntries adds the journal's newest n rewards, its newest n payments, and all payments that are not
+// known to be settled. It returns the checksums of the settled ones.
+func (l *Ledger) addJournalEntries(entries map[chain.Hash]*Entry, n int) (settled map[uint64]bool, err error) {
+	v := l.view
+	settled = map[uint64]bool{}
+	if len(v.settled) > 0 {
+		header, err := cmdutil.Call[rpc.Header](l.ctx, v.Node, "getblockheader", v.settledBy)
+		if err != nil && !cmdutil.IsRefusal(err) {
+			return nil, err
+		}
+		if header.Confirmations < verdict.UsualDepth {
+			v.settled = nil
+		}
+	}
+	for _, sum := range v.settled {
+		settled[sum] = true
+	}
+	add := func(r wallet.Record, sum uint64) {
+		if e := cmp.Or(entries[r.ID()], l.entryFromRecord(r)); e.Spent+e.Received > 0 {
+			e.journalSum, entries[e.Tx] = sum, e
+		}
+	}
+	rewards := n
+	for _, r := range l.journal.Rewards(func(uint64) bool { rewards--; return rewards >= 0 }) {
+		add(r, 0)
+	}
+	for sum, r := range l.journal.Payments(func(sum uint64) bool { n--; return n >= 0 || !settled[sum] }) {
+		add(r, sum)
+	}
+	return settled, nil
+}
+
+// saveSettled adds the journal's payments that have turned out to be 6 deep or ruled out to the cache.
+func (l *Ledger) saveSettled(list []*Entry, settled map[uint64]bool) {
+	v, before := l.view, len(l.view.settled)
+	for _, e := range list {
+		if e.journalSum != 0 && !settled[e.journalSum] && (e.Verdict.Dead || l.Confirmations(e.Tx) >= verdict.UsualDepth) {
+			v.settled = append(v.settled, e.journalSum)
+		}
+	}
+	if len(v.settled) > before {
+		v.settledBy = v.deepBlock
+		v.saveCache()
+	}
 }
 
 // newestFirst compares two entries for sorting. If their times are equal, their positions in the chain decide, and
@@ -75,7 +183,7 @@ func newestFirst(a, b *Entry) int {
 // mempoolAndChainEntries returns the wallet's transactions in the mempool, and at least the newest limit ones on the
 // best chain.
 func (l *Ledger) mempoolAndChainEntries(limit int) (map[chain.Hash]*Entry, error) {
-	v, size := l.view, min(cmp.Or(limit, maxPage), maxPage)
+	v, size := l.view, min(limit, maxPage)
 	addresses := v.recentlyActiveAddresses(limit)
 	pages, calls := make([][]rpc.Account, len(addresses)), make([]rpc.BatchCall, len(addresses))
 	for i, a := range addresses {
@@ -86,7 +194,7 @@ func (l *Ledger) mempoolAndChainEntries(limit int) (map[chain.Hash]*Entry, error
 	}
 	entries := map[chain.Hash]*Entry{}
 	for i, page := range pages {
-		for read := size; addPage(entries, page) == size && (limit == 0 || read < limit); read += size {
+		for read := size; addPage(entries, page) == size && read < limit; read += size {
 			last := placeOf(page[len(page)-1])
 			var err error
 			page, err = cmdutil.Call[[]rpc.Account](l.ctx, v.Node, "getaddresshistory", addresses[i], size, last.Height, last.Position)
@@ -99,7 +207,7 @@ func (l *Ledger) mempoolAndChainEntries(limit int) (map[chain.Hash]*Entry, error
 }
 
 // recentlyActiveAddresses returns the addresses that the transactions in the mempool and the newest n confirmed ones
-// can involve; all used addresses if n is 0.
+// can involve.
 func (v *View) recentlyActiveAddresses(n int) (list []string) {
 	used := slices.DeleteFunc(v.allAddresses(), func(a *address) bool { return !a.used() })
 	slices.SortFunc(used, func(a, b *address) int { return comparePlaces(b.newest, a.newest) })
@@ -108,7 +216,7 @@ func (v *View) recentlyActiveAddresses(n int) (list []string) {
 		if i == 0 || a.newest != used[i-1].newest {
 			places++
 		}
-		if a.pooled || n == 0 || places <= n {
+		if a.pooled || places <= n {
 			list = append(list, v.Params.FormatAddress(a.key))
 		}
 	}
@@ -135,7 +243,7 @@ func addPage(entries map[chain.Hash]*Entry, page []rpc.Account) (confirmed int) 
 
 // entryFromRecord returns an entry without a state. Its amounts are 0 if the record does not concern the wallet.
 func (l *Ledger) entryFromRecord(r wallet.Record) *Entry {
-	e := &Entry{Account: rpc.Account{Tx: r.ID(), Time: r.Time}, Payment: r.Tx}
+	e := &Entry{Account: rpc.Account{Tx: r.ID(), Time: r.Time}, Payment: r.Tx, undone: r.Reward != nil}
 	tx := r.Tx
 	if tx == nil {
 		tx = &chain.Tx{Outputs: r.Reward.Outputs}
@@ -153,39 +261,52 @@ func (l *Ledger) entryFromRecord(r wallet.Record) *Entry {
 	return e
 }
 
-// completeEntries returns the first limit entries of a sorted list, with all their fields set. It omits entries from
-// the journal that turn out to be confirmed: their blocks are older than those of the other entries.
-func (l *Ledger) completeEntries(sorted []*Entry, limit int) (list []*Entry, err error) {
+// selectEntries returns the entries of a sorted list that History shows, with all their fields set. It omits entries
+// from the journal that turn out to be confirmed: their blocks are older than those of the other entries.
+func (l *Ledger) selectEntries(sorted []*Entry, limit int, settled map[uint64]bool) (h History, err error) {
+	mayBeOpen := func(e *Entry) bool {
+		return e.State.Name == txstate.Waiting || e.journalSum != 0 && !settled[e.journalSum]
+	}
 	var ids []chain.Hash
-	for _, e := range sorted[:min(limit, len(sorted))] {
-		if !e.isConfirmedReward() {
+	for _, e := range sorted {
+		if !e.IsReward() && (len(ids) < limit || mayBeOpen(e)) {
 			ids = append(ids, e.Tx)
 		}
 	}
 	if err := l.fetchTxsOnce(ids...); err != nil {
-		return nil, err
+		return h, err
 	}
+	payments := 0
 	for _, e := range sorted {
-		if len(list) == limit {
-			break
+		fromJournal, reward := e.State.Name == "", e.IsReward()
+		switch {
+		case reward && len(h.Entries) >= limit:
+			h.Omitted = cmp.Or(h.Omitted, OmittedRewards)
+			continue
+		case !reward && payments >= limit && !mayBeOpen(e):
+			h.Omitted = OmittedPayments
+			continue
 		}
-		fromJournal := e.State.Name == ""
 		if err := l.fillDetails(e); err != nil {
-			return nil, err
+			return h, err
 		}
-		if !fromJournal || e.State.Name != txstate.Confirmed {
-			list = append(list, e)
+		switch confirmed := e.State.Name == txstate.Confirmed; {
+		case fromJournal && confirmed:
+		case reward:
+			h.Entries = append(h.Entries, e)
+		case payments >= limit && (confirmed || e.Verdict.Dead):
+			h.Omitted = OmittedPayments
+		default:
+			h.Entries, payments = append(h.Entries, e), payments+1
 		}
 	}
-	return list, nil
+	return h, nil
 }
 
 func (e *Entry) isConfirmedReward() bool { return e.Position != nil && *e.Position == 0 }
 
 // IsReward reports whether the entry is a block reward.
-func (e *Entry) IsReward() bool {
-	return e.isConfirmedReward() || e.Payment == nil && e.State.Name == txstate.Undone
-}
+func (e *Entry) IsReward() bool { return e.isConfirmedReward() || e.undone }
 
 func (l *Ledger) fillDetails(e *Entry) (err error) {
 	if e.isConfirmedReward() {

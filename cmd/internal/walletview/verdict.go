@@ -27,6 +27,7 @@ func (v *View) whyIncomplete(ctx context.Context) (string, error) {
 	if err != nil {
 		return "", err
 	}
+	v.deepBlock = id
 	k, err := cmdutil.FetchKnowledge(ctx, v.Node, id)
 	if err != nil {
 		return "", err

@@ -3,6 +3,7 @@ package walletview
 import (
 	"cmp"
 	"context"
+	"errors"
 	"slices"
 
 	"cairn/chain"
@@ -20,7 +21,7 @@ type View struct {
 	Height uint64 // height of the node's best chain
 	Target uint64 // height of the known branch with the most work
 	Behind bool   // whether that branch has more work than the best chain
-	Coins  []Coin
+	Coins  []Coin // without most old rewards: see UnlistedRewards
 
 	// Incomplete says why the node may lack coins and payments, or is "" if it has no reason to think so.
 	Incomplete string
@@ -28,9 +29,12 @@ type View struct {
 	rpc.FinalityInfo
 	trust verdict.Basis // only the fields that apply to all blocks
 
+	deepBlock chain.Hash // the best chain's block with the usual number of confirmations; zero if it is unknown
+
 	cache
 	positions map[chain.Address]wallet.Position
 	savable   bool // whether the node's best chain still contained the tip after all queries
+	oldNode   bool // whether the node has turned out to lack getaddresssummary
 }
 
 // Coin is a coin of the wallet that no confirmed payment spends.
@@ -71,7 +75,7 @@ func Load(ctx context.Context, node *rpc.Client, w *wallet.Wallet, o Options) (v
 	}
 	cached := v.addressCount()
 	v.indexAddresses()
-	if err := v.markStaleAddresses(ctx); err != nil {
+	if err := v.markStaleAddresses(ctx, status.Pool.Count); err != nil {
 		return nil, err
 	}
 	if err := v.scanToGap(ctx, o.Gap, o.Step); err != nil {
@@ -126,11 +130,20 @@ const (
 
 // markStaleAddresses marks the addresses that may have changed since the cache's tip as stale. It marks all of them if
 // that is cheaper, or if the node knows neither the tip nor the method.
-func (v *View) markStaleAddresses(ctx context.Context) error {
+func (v *View) markStaleAddresses(ctx context.Context, mempoolSize int) error {
 	if v.addressCount() == 0 {
 		return nil
 	}
-	changed, err := cmdutil.Call[[]string](ctx, v.Node, "getchangedaddresses", v.tip, min(changesPerAddress*v.addressCount(), maxChanges))
+	all := v.allAddresses()
+	params := []any{v.tip, min(changesPerAddress*len(all), maxChanges)}
+	if mempoolSize > len(all) {
+		texts := make([]string, len(all))
+		for i, a := range all {
+			texts[i] = v.Params.FormatAddress(a.key)
+		}
+		params = append(params, texts)
+	}
+	changed, err := cmdutil.Call[[]string](ctx, v.Node, "getchangedaddresses", params...)
 	if err != nil && !cmdutil.IsRefusal(err) {
 		return err
 	}
@@ -140,10 +153,11 @@ func (v *View) markStaleAddresses(ctx context.Context) error {
 			v.addresses[at.Branch][at.Index].stale = true
 		}
 	}
-	if changed == nil {
-		for _, a := range v.allAddresses() {
-			a.stale = true
-		}
+	for _, a := range all {
+		// The chain may have become shorter, or another node may have seen more votes.
+		newest := chain.Coin{Coinbase: true, Height: a.rewards.Height}
+		settled := v.Params.Mature(newest, v.Height+1) && (v.FinalHeight == nil || v.IsFinal(newest.Height))
+		a.stale = a.stale || changed == nil || a.rewards.Count > 0 && !settled
 	}
 	return nil
 }
@@ -152,17 +166,14 @@ func (v *View) markStaleAddresses(ctx context.Context) error {
 // gap is 0, it uses that of defaultGapLimit.
 func (v *View) scanToGap(ctx context.Context, gap uint32, step func(int)) error {
 	stale := slices.DeleteFunc(v.allAddresses(), func(a *address) bool { return !a.stale })
-	v.Coins = slices.DeleteFunc(v.Coins, func(c Coin) bool {
-		at, ok := v.positions[c.Owner]
-		return !ok || v.addresses[at.Branch][at.Index].stale
-	})
+	v.Coins = slices.DeleteFunc(v.Coins, func(c Coin) bool { return !v.Owns(c.Owner) })
 	for {
 		for part := range slices.Chunk(stale, rpc.MaxBatch/2) {
 			likely, err := v.filterLikelyUsed(ctx, part)
 			if err != nil {
 				return err
 			}
-			if err := v.queryAddresses(ctx, likely); err != nil {
+			if err := v.queryAddresses(ctx, likely, 0); err != nil {
 				return err
 			}
 			if step != nil {
@@ -200,7 +211,7 @@ func (v *View) filterLikelyUsed(ctx context.Context, list []*address) (likely []
 	var spare []*address
 	var calls []rpc.BatchCall
 	for _, a := range list {
-		if at := v.positions[a.key]; at.Index < v.Wallet.Next(at.Branch)+wallet.Gap {
+		if at := v.positions[a.key]; a.confirmed || at.Index < v.Wallet.Next(at.Branch)+wallet.Gap {
 			likely = append(likely, a)
 			continue
 		}
@@ -220,34 +231,113 @@ func (v *View) filterLikelyUsed(ctx context.Context, list []*address) (likely []
 	return likely, nil
 }
 
-// queryAddresses requests the coins and the newest transactions of addresses. It requests the transactions last, so
-// that they reveal any block that arrived in the meantime and changed the coins.
-func (v *View) queryAddresses(ctx context.Context, list []*address) error {
-	coins, past := make([][]rpc.Coin, len(list)), make([][]rpc.Account, len(list))
+// queryAddresses requests the coins and the newest transactions of addresses, with the given number of old rewards for
+// each. It requests the transactions last, so that they reveal any block that arrived in the meantime and changed the
+// coins.
+func (v *View) queryAddresses(ctx context.Context, list []*address, rewards int) error {
+	answers, past := make([]rpc.AddressSummary, len(list)), make([][]rpc.Account, len(list))
 	calls := make([]rpc.BatchCall, 0, 2*len(list))
 	for i, a := range list {
 		text := v.Params.FormatAddress(a.key)
-		calls = append(calls,
-			rpc.BatchCall{Method: "getaddresscoins", Params: []any{text, 0}, Out: &coins[i]},
-			rpc.BatchCall{Method: "getaddresshistory", Params: []any{text, 1}, Out: &past[i]})
+		coins := rpc.BatchCall{Method: "getaddresssummary", Params: []any{text, rewards, a.rewards}, Out: &answers[i]}
+		if v.oldNode {
+			coins = rpc.BatchCall{Method: "getaddresscoins", Params: []any{text, 0}, Out: &answers[i].Coins}
+		}
+		calls = append(calls, coins, rpc.BatchCall{Method: "getaddresshistory", Params: []any{text, 1}, Out: &past[i]})
 	}
-	if err := callAll(ctx, v.Node, calls); err != nil {
+	err := callAll(ctx, v.Node, calls)
+	if errors.Is(err, rpc.UnknownMethod.Err()) && !v.oldNode {
+		v.oldNode = true
+		return v.queryAddresses(ctx, list, 0)
+	}
+	if err != nil {
 		return err
 	}
+	v.dropOutdatedCoins(list, answers)
 	for i, a := range list {
-		*a = address{key: a.key}
-		for _, c := range coins[i] {
-			coin := chain.Coin{
-				OutPoint: chain.OutPoint{Tx: c.Tx, Index: c.Index}, Value: chain.Amount(c.Amount),
-				Owner: a.key, Height: c.Height, Coinbase: c.Coinbase,
+		v.update(a, &answers[i], past[i])
+	}
+	return nil
+}
+
+// dropOutdatedCoins removes the coins that the answers for some addresses replace.
+func (v *View) dropOutdatedCoins(list []*address, answers []rpc.AddressSummary) {
+	complete, mentioned := map[chain.Address]bool{}, map[chain.OutPoint]bool{}
+	for i, a := range list {
+		if complete[a.key] = !answers[i].Partial; complete[a.key] {
+			continue
+		}
+		for _, c := range answers[i].Spent {
+			mentioned[chain.OutPoint{Tx: c.Tx, Index: c.Index}] = true
+		}
+		for _, c := range answers[i].Coins {
+			mentioned[chain.OutPoint{Tx: c.Tx, Index: c.Index}] = true
+		}
+	}
+	v.Coins = slices.DeleteFunc(v.Coins, func(c Coin) bool {
+		all, asked := complete[c.Owner]
+		return asked && (all || c.Coinbase && c.Height > 0 || !c.Confirmed || mentioned[c.OutPoint])
+	})
+}
+
+// update records the node's answers for an address.
+func (v *View) update(a *address, answer *rpc.AddressSummary, past []rpc.Account) {
+	var payments []rpc.Place
+	for _, item := range answer.Payments {
+		payments = append(payments, placeOf(item))
+	}
+	if answer.Continued {
+		payments = append(payments, a.payments...)
+	}
+	*a = address{key: a.key, rewards: answer.Rewards, payments: payments[:min(len(payments), maxPage)]}
+	for _, c := range answer.Coins {
+		coin := chain.Coin{
+			OutPoint: chain.OutPoint{Tx: c.Tx, Index: c.Index}, Value: chain.Amount(c.Amount),
+			Owner: a.key, Height: c.Height, Coinbase: c.Coinbase,
+		}
+		v.Coins = append(v.Coins, Coin{coin, c.Confirmations > 0, c.SpentBy})
+		a.recordUse(c.Confirmations > 0, rpc.Place{Height: c.Height})
+	}
+	for _, item := range past {
+		a.recordUse(item.Height != nil, placeOf(item))
+	}
+	a.stale = a.newest.Height > v.Height
+}
+
+// UnlistedRewards returns the sum of the old rewards that are not in Coins. All of them can be spent.
+func (v *View) UnlistedRewards() (sum rpc.RewardSum) {
+	for _, r := range v.unlistedByAddress() {
+		sum.Count, sum.Total = sum.Count+r.Count, sum.Total+r.Total
+		sum.Height, sum.Least = max(sum.Height, r.Height), min(cmp.Or(sum.Least, r.Least), r.Least)
+	}
+	return sum
+}
+
+func (v *View) unlistedByAddress() map[chain.Address]*rpc.RewardSum {
+	sums := map[chain.Address]*rpc.RewardSum{}
+	for _, a := range v.allAddresses() {
+		if a.rewards.Count > 0 {
+			sums[a.key] = new(a.rewards)
+		}
+	}
+	for _, c := range v.Coins {
+		if r := sums[c.Owner]; r != nil && r.Covers(c.Coin) {
+			r.Count, r.Total = r.Count-1, r.Total-rpc.Amount(c.Value)
+		}
+	}
+	return sums
+}
+
+// ListRewards adds up to n of the unlisted rewards to Coins, beginning with the oldest address.
+func (v *View) ListRewards(ctx context.Context, n int) error {
+	unlisted := v.unlistedByAddress()
+	for _, a := range v.allAddresses() {
+		if r := unlisted[a.key]; r != nil && r.Count > 0 && n > 0 {
+			if err := v.queryAddresses(ctx, []*address{a}, n); err != nil {
+				return err
 			}
-			v.Coins = append(v.Coins, Coin{coin, c.Confirmations > 0, c.SpentBy})
-			a.recordUse(c.Confirmations > 0, rpc.Place{Height: c.Height})
+			n -= r.Count
 		}
-		for _, item := range past[i] {
-			a.recordUse(item.Height != nil, placeOf(item))
-		}
-		a.stale = a.newest.Height > v.Height
 	}
 	return nil
 }

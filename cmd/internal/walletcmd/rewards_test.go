@@ -1,0 +1,192 @@
+package walletcmd
+
+import (
+	"encoding/hex"
+	"math/rand/v2"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"cairn/chain"
+	"cairn/chain/chaintest"
+	"cairn/cmd/internal/cmdutil"
+	"cairn/internal/testfile"
+	"cairn/rpc"
+)
+
+// generate lets the node mine blocks.
+func (n *network) generate(blocks int, miner chain.Address) {
+	call[any](n, "generatetoaddress", blocks, n.p.FormatAddress(miner))
+}
+
+// traffic runs a command that must succeed, and returns the number of its calls and the size of their answers.
+func (n *network) traffic(args ...string) (calls, bytes int) {
+	n.Helper()
+	n.proxy.with(func() { n.proxy.calls, n.proxy.bytes = 0, 0 })
+	n.use(args...).Expect(n.T, cmdutil.ExitOK)
+	n.proxy.with(func() { calls, bytes = n.proxy.calls, n.proxy.bytes })
+	return calls, bytes
+}
+
+func TestHistoryKeepsPaymentsAmongRewards(t *testing.T) {
+	n := newNetwork(t)
+	miner := n.address()
+	n.generate(5, miner)
+	confirmed := n.pay(deliver, "7").ID()
+	n.generate(25, miner)
+	for _, old := range []bool{false, true, false} {
+		n.proxy.with(func() { n.proxy.noSums = old })
+		n.generate(1, miner)
+		r := n.use("wallet", "history")
+		r.Expect(t, cmdutil.ExitOK, confirmed.String(), "+1000.00000000 CRN", "20 rewards at heights", "but no payments")
+		if lines := strings.Count(r.Out, "mined"); lines != 1 {
+			t.Errorf("%d lines of rewards:\n%s", lines, r.Out)
+		}
+	}
+}
+
+// A payment stays in the list until it is confirmed or ruled out, and returns to it after a deep reorganisation.
+func TestHistoryAlwaysListsOpenPayments(t *testing.T) {
+	n := newNetwork(t)
+	n.generate(5, n.address())
+	lost := n.pay(swallow, "200").ID()
+	newer := func() {
+		for _, coin := range call[[]rpc.Coin](n, "getaddresscoins", n.p.FormatAddress(chaintest.Address(stranger)))[:2] {
+			c := chain.Coin{OutPoint: chain.OutPoint{Tx: coin.Tx, Index: coin.Index}, Value: chain.Amount(coin.Amount)}
+			c.Owner = chaintest.Address(stranger)
+			n.submit(chaintest.Pay(n.p, c, chaintest.Key(stranger), 1000, chain.Output{Value: chain.CRN, To: n.address()}))
+		}
+		n.generate(7, chaintest.Address(stranger))
+	}
+	listed := func(when string, want bool) {
+		t.Helper()
+		for range 2 { // the second time with what the first has cached
+			list := result[[]historyEntry](n, "wallet", "history", "--limit", "1")
+			if slices.ContainsFunc(list, func(e historyEntry) bool { return e.ID == lost }) != want || list[len(list)-1].Omitted != "payments" {
+				t.Errorf("%s: %+v", when, list)
+			}
+		}
+	}
+	n.generate(2, chaintest.Address(stranger))
+	call[any](n, "setmocktime", result[[]historyEntry](n, "wallet", "history")[0].Time+60)
+	newer()
+	listed("while it is lost", true)
+	n.pay(deliver, "--all")
+	n.generate(1, chaintest.Address(stranger))
+	rival := call[chain.Hash](n, "getbestblockhash")
+	listed("while its rival is 1 deep", true)
+	newer()
+	listed("once it is ruled out", false)
+	call[any](n, "invalidateblock", rival)
+	listed("after its rival was undone", true)
+}
+
+func (n *network) submit(tx *chain.Tx) {
+	call[any](n, "sendrawtransaction", hex.EncodeToString(tx.Bytes()))
+}
+
+func TestCommandsOfMinerCostWhatHasChanged(t *testing.T) {
+	n := newNetwork(t)
+	miner := n.address()
+	n.generate(3, miner)
+	n.pay(deliver, "7")
+	rewards := 1300
+	if testing.Short() {
+		rewards = 300
+	}
+	n.generate(rewards, miner)
+	n.use("wallet", "balance")
+	to := n.p.FormatAddress(chaintest.Address(stranger))
+	for command, limit := range map[string]int{"wallet balance": 30_000, "wallet history": 40_000, "send " + to + " 3000": 230_000} {
+		n.generate(1, miner)
+		if calls, bytes := n.traffic(strings.Fields(command)...); calls > 40 || bytes > limit {
+			t.Errorf("%s: %d calls and %d bytes", command, calls, bytes)
+		}
+	}
+	if size := len(testfile.Read(t, n.openWallet().CachePath())); size > 150_000 {
+		t.Errorf("the cache has %d bytes", size)
+	}
+	earlier := call[rpc.AddressSummary](n, "getaddresssummary", n.p.FormatAddress(miner)).Rewards
+	if earlier.Count > 1000 && !call[rpc.AddressSummary](n, "getaddresssummary", n.p.FormatAddress(miner), 0, earlier).Partial {
+		t.Error("the node has scanned all coins again")
+	}
+}
+
+func TestBalanceIgnoresWaitingPaymentsOfOthers(t *testing.T) {
+	const others = 1100 // more than the wallet has addresses
+	if testing.Short() {
+		t.Skip("signs and verifies many payments")
+	}
+	n := newNetwork(t)
+	key, outputs := chaintest.Key(0), slices.Repeat([]chain.Output{{Value: chain.CRN, To: chaintest.Address(0)}}, others)
+	n.generate(1, chaintest.Address(stranger))
+	split := chaintest.Pay(n.p, chaintest.Funds(n.p, 0), key, 100_000, outputs...)
+	n.submit(split)
+	n.generate(1, chaintest.Address(stranger))
+	n.use("wallet", "balance")
+	for i, c := range chaintest.Outs(split, 2)[:others] {
+		to := chain.Address{byte(i), byte(i >> 8)}
+		if i == 0 {
+			to = n.address()
+		}
+		n.submit(chaintest.Pay(n.p, c, key, 1000, chain.Output{Value: chain.CRN / 2, To: to}))
+	}
+	if calls, bytes := n.traffic("wallet", "balance"); calls > 20 || bytes > 10_000 {
+		t.Errorf("%d calls and %d bytes", calls, bytes)
+	}
+	if got := result[balance](n, "wallet", "balance"); got.Unconfirmed != rpc.Amount(chain.CRN/2) {
+		t.Errorf("%+v", got)
+	}
+}
+
+// A miner spends, receives and loses old rewards. Her cache is sometimes old or damaged, and her node an old release.
+// The balance must always be that of a wallet that lists every coin.
+func TestSumOfRewardsMatchesListOfCoins(t *testing.T) {
+	if testing.Short() {
+		t.Skip("mines thousands of blocks")
+	}
+	n := newNetwork(t)
+	random, miner := rand.New(rand.NewPCG(*firstSeed, 0)), n.address()
+	t.Log("seed", *firstSeed)
+	n.generate(1800, miner)
+	n.use("wallet", "balance")
+	cache, own := n.openWallet().CachePath(), n.p.FormatAddress(miner)
+	copied := testfile.Read(t, cache)
+	undo := func(blocks int) {
+		call[any](n, "invalidateblock", call[chain.Hash](n, "getblockhash", call[int](n, "getblockcount")-random.IntN(blocks)))
+		n.generate(1, chaintest.Address(random.IntN(9))) // so that the same block is not mined again
+	}
+	steps := []func(){
+		func() { n.generate(1+random.IntN(3), miner) },
+		func() { n.generate(1+random.IntN(120), miner) },
+		func() { n.generate(1+random.IntN(120), chaintest.Address(stranger)) },
+		func() { n.pay(deliver, "170") },
+		func() { n.use("send", own, "120").Expect(t, cmdutil.ExitOK); n.generate(1, miner) },
+		func() { undo(3) },
+		func() { undo(150) },
+		func() { copied = testfile.Read(t, cache) },
+		func() { testfile.Write(t, cache, copied) },
+		func() { n.must(os.Truncate(cache, random.Int64N(1000))) },
+	}
+	for i := range *stepCount / 2 {
+		step := random.IntN(len(steps))
+		steps[step]()
+		n.proxy.with(func() { n.proxy.noSums = random.IntN(8) == 0 })
+		got := result[balance](n, "wallet", "balance")
+		kept := testfile.Read(t, cache)
+		n.proxy.with(func() { n.proxy.noSums = true })
+		want := result[balance](n, "wallet", "balance", "--gap", "1000")
+		n.proxy.with(func() { n.proxy.noSums = false })
+		testfile.Write(t, cache, kept)
+		if got != want {
+			t.Fatalf("step %d, of kind %d: %+v, want %+v", i, step, got, want)
+		}
+	}
+	have := result[balance](n, "wallet", "balance").Confirmed
+	n.use("send", own, "50000").Expect(t, cmdutil.ExitFailure, "too many coins")
+	n.use("send", own, "900000").Expect(t, cmdutil.ExitFailure, "not enough coins")
+	if all := result[payment](n, "send", own, "--all", "--dry-run"); all.Amount+all.Fee != have {
+		t.Errorf("--all sends %v of %v CRN", all.Amount+all.Fee, have)
+	}
+}

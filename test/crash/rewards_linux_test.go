@@ -1,0 +1,163 @@
+package crash_test
+
+import (
+	"bufio"
+	"cmp"
+	"flag"
+	"fmt"
+	"io/fs"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"runtime/debug"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"cairn/chain"
+	"cairn/chain/chaintest"
+	"cairn/internal/testfile"
+	"cairn/internal/testproc"
+	"cairn/store"
+)
+
+var chainsFlag = flag.String("chains", "", "keep the miner's chains of -growth in this `FOLDER`, and reuse them")
+
+// blocksPerDay is the number of blocks that the network dev has in a day.
+const blocksPerDay = 43_200
+
+// This test measures the commands of a user who has mined alone for one day, and for ten. Unlike the other
+// measurements, it counts CPU time: the command's and the node's.
+func TestGrowthOfMinersCommandsIsMeasuredAtTenfoldRewards(t *testing.T) {
+	if !*growthFlag {
+		t.Skip("takes some minutes: make growth")
+	}
+	g := &growth{}
+	for _, size := range []int{blocksPerDay, timesTheSize * blocksPerDay} {
+		words := mnemonic(t, 1)
+		miner := walletAddress(t, words)
+		n := newMinersNode(g, t, miner, size)
+		testfile.Write(t, n.beside("words.txt"), words)
+		file := func(round int) string { return n.beside(fmt.Sprintf("miner%d.json", round)) }
+		g.add(n, "wallet restore, so many rewards", size, func(round int) (cost, error) {
+			return n.commandCPU(runToEnd,
+				"wallet", "restore", "--no-passphrase", "--mnemonic-file", n.beside("words.txt"), "--wallet", file(round))
+		})
+		g.add(n, "first wallet balance after it", size, func(round int) (cost, error) {
+			return n.commandCPU(runToEnd, "wallet", "balance", "--wallet", file(round))
+		})
+		g.add(n, "node start, so many blocks", size, n.restart) // the node forgets what it has read for the restore
+		for _, name := range []string{"send", "wallet balance", "wallet history"} {
+			args := strings.Fields(name)
+			if name == "send" {
+				args = append(args, n.p.FormatAddress(chaintest.Address(1)), "70")
+			}
+			g.add(n, name+", so many rewards", size, func(int) (cost, error) {
+				ask[any](n.peer, "generatetoaddress", 30, n.p.FormatAddress(miner))
+				n.idle()
+				return n.commandCPU(runToEnd, append(args, "--wallet", file(0))...)
+			})
+		}
+		g.add(n, "start of watch, so many rewards", size, func(int) (cost, error) { return n.commandCPU(runToFirstLine, "watch") })
+		n.end(syscall.SIGTERM)
+	}
+	t.Logf("CPU time; memory of the node + the command\n%s", g.table())
+}
+
+// newMinersNode starts a node with a chain whose rewards all go to one address.
+func newMinersNode(g *growth, t *testing.T, miner chain.Address, blocks int) *preloadedNode {
+	t.Helper()
+	n := &preloadedNode{peer: newPeer(t, filepath.Join(t.TempDir(), "node"), "regtest"), p: chain.Regtest()}
+	kept := filepath.Join(cmp.Or(*chainsFlag, t.TempDir()), fmt.Sprint(blocks))
+	if _, err := os.Stat(kept); err != nil {
+		n.writeRewards(n.beside("chain.cairn"), miner, blocks)
+		load := n.command("db", "import", n.beside("chain.cairn"), "--network", "regtest", "--data-dir", kept)
+		testproc.Output(t, load)
+		g.notes = append(g.notes, fmt.Sprintf("db import of %d blocks: %.1f s", blocks, usageOf(load).time.Seconds()))
+	}
+	if err := os.CopyFS(n.dir, os.DirFS(kept)); err != nil {
+		t.Fatal(err)
+	}
+	g.notes = append(g.notes, fmt.Sprintf("%d blocks take %.0f MB on disk", blocks, sizeOfFiles(t, n.dir)/1e6))
+	n.up()
+	return n
+}
+
+// writeRewards writes an archive of empty blocks.
+func (n *preloadedNode) writeRewards(file string, miner chain.Address, blocks int) {
+	n.t.Helper()
+	out, err := os.Create(file)
+	if err != nil {
+		n.t.Fatal(err)
+	}
+	header := store.ArchiveHeader{Network: n.p.Name, Genesis: n.p.GenesisID(), Blocks: uint64(blocks)}
+	err = store.WriteArchive(out, header, func(yield func(store.Raw, error) bool) {
+		for tip := n.p.GenesisState(); tip.Height < header.Blocks; {
+			b := chaintest.Block(n.p, tip, chaintest.Plan{Pay: miner, Gap: 2})
+			tip = chaintest.After(n.p, tip, b)
+			if !yield(store.Raw{Bytes: b.Bytes()}, nil) {
+				return
+			}
+		}
+	})
+	if err = cmp.Or(err, out.Close()); err != nil {
+		n.t.Fatal(err)
+	}
+}
+
+func sizeOfFiles(t *testing.T, dir string) (bytes float64) {
+	t.Helper()
+	err := filepath.Walk(dir, func(_ string, info fs.FileInfo, err error) error {
+		if err == nil {
+			bytes += float64(info.Size())
+		}
+		return err
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return bytes
+}
+
+// commandCPU measures the CPU time of a command and of the node together, and the peak memory of each.
+func (n *preloadedNode) commandCPU(run func(*exec.Cmd) error, args ...string) (cost, error) {
+	n.t.Helper()
+	debug.FreeOSMemory() // the peak of a child process starts at that of its parent
+	if err := os.WriteFile("/proc/self/clear_refs", []byte("5"), 0); err != nil {
+		n.t.Fatal(err)
+	}
+	cmd, before := n.onData(args), testproc.CPUTime(n.t, n.pid())
+	node, err := n.timed(func() error { return run(cmd) })
+	if err != nil {
+		return node, err
+	}
+	c := usageOf(cmd)
+	c.time, c.memory = c.time+testproc.CPUTime(n.t, n.pid())-before, node.memory
+	return c, nil
+}
+
+// usageOf returns the CPU time and the peak memory of a command that has ended.
+func usageOf(cmd *exec.Cmd) cost {
+	u := cmd.ProcessState.SysUsage().(*syscall.Rusage)
+	return cost{time: time.Duration(u.Utime.Nano() + u.Stime.Nano()), command: float64(u.Maxrss) * 1024}
+}
+
+func runToEnd(cmd *exec.Cmd) error {
+	if out, err := cmd.CombinedOutput(); err != nil {
+		return fmt.Errorf("%w: %s", err, out)
+	}
+	return nil
+}
+
+// runToFirstLine interrupts a command when it has printed a line.
+func runToFirstLine(cmd *exec.Cmd) error {
+	out, err := cmd.StdoutPipe()
+	if err = cmp.Or(err, cmd.Start()); err != nil {
+		return err
+	}
+	_, err = bufio.NewReader(out).ReadString('\n')
+	_ = cmd.Process.Signal(os.Interrupt) // the command may have ended
+	_ = cmd.Wait()                       // any exit code is fine after an interrupt
+	return err
+}
