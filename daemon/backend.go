@@ -200,6 +200,10 @@ func (p nodeBackend) PoolTxs() []mempool.Entry {
 	return read(p.d, func(n *node.Node) []mempool.Entry { return n.Mempool().All() })
 }
 
+func (p nodeBackend) PoolBytesByRate() map[mempool.FeeRate]int {
+	return read(p.d, func(n *node.Node) map[mempool.FeeRate]int { return n.Mempool().BytesByRate() })
+}
+
 func (p nodeBackend) PoolTxsOf(a chain.Address) []mempool.Entry {
 	return read(p.d, func(n *node.Node) []mempool.Entry { return n.Mempool().ByAddress(a) })
 }

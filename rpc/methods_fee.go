@@ -1,7 +1,7 @@
 package rpc
 
 import (
-	"cmp"
+	"maps"
 	"slices"
 	"strings"
 
@@ -47,18 +47,32 @@ func estimateSmartFee(c *call, v *view) (*Estimate, error) {
 	if err != nil {
 		return nil, err
 	}
-	rate := max(floor, worstStretch(past, int(target)), outbid(c.Node.PoolTxs(), int(target)*c.Params.MaxBlock))
+	rate := max(floor, worstStretch(past, int(target)), outbid(bytesByRate(c.Node), int(target)*c.Params.MaxBlock))
 	return &Estimate{Rate: Amount(rate), Blocks: target}, nil
+}
+
+// bytesByRate returns the result of mempool.Pool.BytesByRate. Unless the node offers it, that takes a copy of the
+// mempool.
+func bytesByRate(n Node) map[mempool.FeeRate]int {
+	if pool, ok := n.(interface {
+		PoolBytesByRate() map[mempool.FeeRate]int
+	}); ok {
+		return pool.PoolBytesByRate()
+	}
+	sizes := map[mempool.FeeRate]int{}
+	for _, w := range n.PoolTxs() {
+		sizes[w.Ancestors.Rate()] += w.Tx.Size()
+	}
+	return sizes
 }
 
 // outbid returns the lowest fee rate that places a new transaction in the first part of the mempool, sorted by
 // descending fee rate. The parameter room is the size of that part in bytes. The fee rate of each transaction
 // includes its ancestors. If the whole mempool fits into that size, outbid returns 0.
-func outbid(waiting []mempool.Entry, room int) mempool.FeeRate {
-	slices.SortFunc(waiting, func(a, b mempool.Entry) int { return cmp.Compare(b.Ancestors.Rate(), a.Ancestors.Rate()) })
-	for _, w := range waiting {
-		if room -= w.Tx.Size(); room < 0 {
-			return w.Ancestors.Rate() + 1
+func outbid(sizes map[mempool.FeeRate]int, room int) mempool.FeeRate {
+	for _, rate := range slices.Backward(slices.Sorted(maps.Keys(sizes))) {
+		if room -= sizes[rate]; room < 0 {
+			return rate + 1
 		}
 	}
 	return 0

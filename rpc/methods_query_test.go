@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -130,7 +131,8 @@ func TestEstimateSmartFee(t *testing.T) {
 
 	first, _ := w.pool.Get(w.first.ID())
 	second, _ := w.pool.Get(w.second.ID())
-	waiting := []mempool.Entry{first, second}
+	waiting := w.pool.BytesByRate()
+	equal(t, "the same from a copy", maps.Equal(waiting, bytesByRate(w)), true)
 	both := w.first.Size() + w.second.Size()
 	equal(t, "all fit", outbid(waiting, both), 0)
 	cheaper := min(first.Ancestors.Rate(), second.Ancestors.Rate())
