@@ -151,8 +151,8 @@ func measureUnrelatedPayments(g *growth, n *preloadedNode, size int) {
 	n.coins(walletAddress(n.t, words), 1)
 	n.offer(payEach(n.coins(chaintest.Address(0), size)))
 	n.restore("small.json", words)
-	g.add(n, "wallet balance, so many payments of strangers wait", size, func(int) (cost, error) {
-		return n.timeCommand("wallet", "balance", "--wallet", n.beside("small.json"))
+	g.add(n, "wallet balance (CPU time), so many payments of strangers wait", size, func(int) (cost, error) {
+		return n.commandCPU(runToEnd, "wallet", "balance", "--wallet", n.beside("small.json"))
 	})
 	n.bury(deep)
 	n.restart(0)
