@@ -132,7 +132,11 @@ func (c *timeline) recordChanges(now chain.Time, n *node.Node, claims []node.Cla
 	for _, claim := range claims {
 		_, known := c.numbers[claim.ID]
 		if h := claim.Header; !known && c.plausibleHeader(h, n.Best()) {
-			c.appendBlockRecord(blockRecord{ID: claim.ID, Prev: h.Prev, Height: claim.Height, Time: h.Time, Seen: now})
+			height := claim.Height
+			if parent, ok := n.Entry(h.Prev); ok { // the claim's height may be false
+				height = parent.State.Height + 1
+			}
+			c.appendBlockRecord(blockRecord{ID: claim.ID, Prev: h.Prev, Height: height, Time: h.Time, Seen: now})
 		}
 	}
 	tips := recentTips(claims, now)

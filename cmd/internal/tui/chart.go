@@ -3,6 +3,7 @@ package tui
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"slices"
 	"sort"
 	"strconv"
@@ -123,7 +124,7 @@ type depthScale struct {
 
 func newDepthScale(deepest int64, levels int) depthScale {
 	s := depthScale{top: verdict.UsualDepth + 2}
-	for step := int64(0); s.top < deepest; step++ {
+	for step := int64(0); s.top < min(deepest, math.MaxInt32); step++ {
 		s.top += s.top / (2 + step%2)
 	}
 	positive := int64(levels - 2)
@@ -145,6 +146,7 @@ func (s depthScale) level(depth int64) int {
 		return int(1 + depth*s.lower/verdict.UsualDepth)
 	}
 	over := s.top - verdict.UsualDepth
+	depth = min(depth, s.top)
 	return int(1 + s.lower + ((depth-verdict.UsualDepth)*s.upper+over-1)/over)
 }
 
@@ -205,7 +207,7 @@ func (s *screen) chartLines(width, height int) []string {
 		g.put(0, y, tick, faintStyle)
 		line := faintStyle.paint(right(labels[level], margin)) + " " + g.row(y)
 		if level == 0 && columns(line) == margin+2 { // no line has reached this level
-			line += faintStyle.paint(" excluded by a rival")
+			line += faintStyle.paint(" means excluded by a rival")
 		}
 		if nodes := ends[level]; len(nodes) > 0 {
 			line += " " + s.now.label(nodes, width-columns(line)-1)

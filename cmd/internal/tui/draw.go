@@ -142,6 +142,11 @@ func (s *screen) headlineLines() (sentence, detail, notes []string) {
 	if columns(explanation) >= s.width && s.hint() != "" {
 		explanation = s.hint()
 	}
+	if tx := s.selectedTx(); tx != nil && tx.Verdict.Away != "" {
+		for _, line := range s.wrap(" ", capitalise(tx.Verdict.Away)+".") {
+			notes = append(notes, warnStyle.paint(line))
+		}
+	}
 	if explanation == "" && len(s.now.Txs) > 0 {
 		explanation = "The risk is the chance that an attacker with 10 % of the mining undoes it."
 	}

@@ -133,7 +133,8 @@ func (n *news) addPayment(was, now *sceneTx) {
 	case verdict.RuledOut:
 		n.add(badStyle, "%s: ruled out", now.title())
 	case verdict.Confirmed:
-		n.add(goodStyle, "%s: confirmed on %s", now.title(), n.after.label(n.after.columnOrder(), 0))
+		have := slices.DeleteFunc(n.after.columnOrder(), func(i int) bool { return !now.Cells[i].Depth.Reaches(verdict.UsualDepth) })
+		n.add(goodStyle, "%s: confirmed on %s", now.title(), n.after.label(have, 0))
 	default:
 		n.add(goodStyle, "%s: %s", now.title(), outcome)
 	}

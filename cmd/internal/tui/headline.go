@@ -33,10 +33,11 @@ func narrate(s *scene, t *timeline) headline {
 	if len(s.Sides) > 1 {
 		return narrateCut(s, t)
 	}
-	if s.Sides == nil && slices.ContainsFunc(s.Nodes, func(n sceneNode) bool { return n.Silent && n.Tip != nil }) {
-		return narrateSilence(s, t)
-	}
 	tips := narrateTips(s, t)
+	isCalm := tips.Tone == goodStyle || tips.Tone == strongStyle // neither a fork nor a download among the others
+	if isCalm && s.Sides == nil && slices.ContainsFunc(s.Nodes, func(n sceneNode) bool { return n.Silent && n.Tip != nil }) {
+		tips = narrateSilence(s, t)
+	}
 	if h, recent := narrateReorg(s, tips); recent {
 		return h
 	}
@@ -127,7 +128,7 @@ func narrateTips(s *scene, t *timeline) headline {
 	heard, height := s.nodesWhere(func(n *sceneNode) bool { return !n.Silent }), formatHeight(s.tip().Height)
 	note := ""
 	if silent := s.nodesWhere(func(n *sceneNode) bool { return n.Silent }); len(silent) > 0 && s.Sides == nil {
-		note = fmt.Sprintf("Nothing was heard of %s yet.", s.listNodes(silent, mostNamed))
+		note = fmt.Sprintf("Nothing is heard of %s.", s.listNodes(silent, mostNamed))
 	} else if len(silent) > 0 {
 		note = s.listNodes(silent, mostNamed) + " " + verb(silent, "does", "do") + " not answer."
 	}

@@ -33,7 +33,7 @@ func (c *headlineCase) world(t *testing.T) *world {
 		w.grow(b)
 	}
 	for i, p := range c.Payments {
-		w.pay(fmt.Sprint(i), p.From, p.To, p.Coin, 5).blocks = []chain.Hash{cmdtest.ID(p.Block)}
+		w.pay(fmt.Sprint("payment ", i), p.From, p.To, p.Coin, 5).blocks = []chain.Hash{cmdtest.ID(p.Block)}
 	}
 	for i, n := range c.Nodes {
 		for _, tip := range strings.Fields(n)[1:] {
@@ -67,6 +67,14 @@ func TestHeadlineClaimsNoSplitIfLinkBetweenTipsIsUnknown(t *testing.T) {
 		t.Errorf("%+v", h)
 	}
 	checkFits(t, w.screen(80, 24))
+}
+
+func TestHeadlinePrefersUndonePaymentToSilentPeer(t *testing.T) {
+	w := story(t, false, 4, healed)
+	w.follow("-", 1)
+	if h := w.poll().Headline; !strings.HasSuffix(h.Text, "is undone.") || !strings.Contains(h.Detail, "node2 is cut off") {
+		t.Errorf("%+v", h)
+	}
 }
 
 func TestHeadlineForgetsReorganisation(t *testing.T) {

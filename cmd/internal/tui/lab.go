@@ -10,6 +10,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/labview"
+	"cairn/cmd/internal/query"
 	"cairn/converge"
 	"cairn/internal/verdict"
 	"cairn/lab"
@@ -183,6 +184,7 @@ func (l *labSource) readTx(ctx context.Context, s *scene, p *payment, tx *sceneT
 		return err
 	}
 	tx.Facts.Halted, tx.Facts.Betrayed = tx.Facts.Halted || l.basis.Halted, tx.Facts.Betrayed || l.basis.Betrayed
+	tx.Unknown = k == nil && p.tx == nil
 	rivals := l.payments.rivals(p)
 	for i := range s.Nodes {
 		n := &s.Nodes[i]
@@ -196,6 +198,9 @@ func (l *labSource) readTx(ctx context.Context, s *scene, p *payment, tx *sceneT
 		case i == s.Viewpoint:
 			tx.Facts.Nodes = slices.Insert(tx.Facts.Nodes, 0, node)
 			tx.Facts.Final = tx.Facts.Final || k == nil && final
+			if k != nil && (query.DepthOf(k.Self.Depth).N < 0) != (node.Depth.N < 0) { // it has just changed branches
+				tx.Facts.Final, tx.Facts.Outweighed = false, true
+			}
 		case n.Via == "":
 			tx.Facts.Nodes = append(tx.Facts.Nodes, node)
 		}

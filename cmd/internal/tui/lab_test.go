@@ -91,6 +91,25 @@ func TestLabMarksPaymentFinalOnEachNodeByItsOwnVotes(t *testing.T) {
 	}
 }
 
+// The viewpoint answers about a payment after it has reported its tip, and may have changed branches in between.
+func TestLabTakesNoFinalityFromAnotherBranch(t *testing.T) {
+	w := story(t, true, 3, split)
+	w.nodes[0].Answer("getconvergence", rpc.ConvergenceInfo{
+		Agreement: rpc.Agreement{Self: rpc.Opinion{Depth: new(int64(converge.Off))}, Basis: &rpc.Basis{Final: true}},
+	})
+	if v := w.poll().tx(cmdtest.ID("near")).Verdict; v.Outcome != verdict.NotYet {
+		t.Errorf("%+v", v)
+	}
+}
+
+func TestLabShowsDepthOfNamedBlock(t *testing.T) {
+	w := story(t, true, 3, split)
+	w.source.(*labSource).payments = newPaymentList([]chain.Hash{w.nodes[2].tip.ID})
+	if c := w.poll().Txs[0].Cells; c[0].Depth.N != converge.Off || c[2].Depth.N != 1 {
+		t.Errorf("%+v", c)
+	}
+}
+
 func TestLabShowsGuestOnSideOfItsPeer(t *testing.T) {
 	w := story(t, true, 3, split)
 	w.lab.Guests = []lab.Guest{{Name: "ada", Via: "node3", Tips: []rpc.TimelineBlock{*w.nodes[2].tip}}}

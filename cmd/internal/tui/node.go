@@ -117,7 +117,7 @@ const thisNode = "this node"
 func (l *nodeSource) readTx(ctx context.Context, s *scene, p *payment, tx *sceneTx) error {
 	k, err := cmdutil.FetchKnowledge(ctx, l.node, p.id)
 	if err != nil {
-		tx.Tx = nil
+		tx.Unknown = true
 		return err
 	}
 	tx.Facts = k.Facts

@@ -98,13 +98,13 @@ func (s *screen) riskLines(tx *sceneTx) []string {
 	lines := []string{fmt.Sprintf(" probability of a reversal, at depth %v on this node:", d)}
 	for _, q := range query.Adversaries {
 		enough := ""
-		if z, ok := converge.DepthFor(q, query.WantedRisk); ok {
+		if z, ok := converge.DepthFor(q+v.AwayShare, query.WantedRisk); ok && v.RiskDepth == 0 {
 			enough = fmt.Sprintf("; below %s at %d", query.FormatChance(query.WantedRisk), z)
 		}
 		lines = append(lines, fmt.Sprintf(" %12s by an attacker with %s of the hash rate%s",
-			query.FormatChance(converge.Reversal(q, int(d.N))), query.FormatChance(q), enough))
+			query.FormatChance(v.RiskAt(q, d.N)), query.FormatChance(q), enough))
 	}
-	return append(lines, s.wrap(" ", query.PlainAttack)...)
+	return slices.Concat(lines, s.wrap(" ", query.PlainAttack), s.wrap(" ", v.Remark()))
 }
 
 // depthPerNodeLines lists, for each node, the payment's depth and the height of the block that contains it.

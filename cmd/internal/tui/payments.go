@@ -15,9 +15,10 @@ import (
 )
 
 const (
-	maxShown     = 24   // maximum number of payments on the screen if the user specifies none
-	keptArrivals = 1024 // number of ids that are remembered, so that a payment's arrival at another node is no news
-	keptDepths   = 4096 // maximum number of tips at which a payment's depth is remembered
+	maxShown     = 24           // maximum number of payments on the screen if the user specifies none
+	maxQueued    = 4 * maxShown // of a larger burst, only the last payments are considered
+	keptArrivals = 1024         // number of ids that are remembered, so that a payment's arrival at another node is no news
+	keptDepths   = 4096         // maximum number of tips at which a payment's depth is remembered
 )
 
 // payment is a payment that a node has reported.
@@ -28,7 +29,10 @@ type payment struct {
 	tx       *rpc.Tx               // nil until a node has described it
 	depths   map[*block]nodeAnswer // by tip
 	conflict *chain.Hash           // a conflicting payment that a node has named
-	settled  bool                  // whether its state will probably not change any more
+	followed bool
+	waits    bool // whether it is unconfirmed on the viewpoint
+	probe    bool // whether it is a probe or spam of a lab, which is not shown
+	settled  bool // whether its state will probably not change any more
 }
 
 // nodeAnswer is what a node has said about a payment's depth below a tip.
@@ -41,24 +45,37 @@ type nodeAnswer struct {
 type paymentList struct {
 	named    []chain.Hash // if there are any, only these are shown
 	followed []*payment   // oldest first
-	arrived  []*payment   // oldest first; the last `waiting` ones are not followed yet
-	waiting  int
+	queue    []*payment   // the latest arrivals, which are not followed yet; oldest first
+	arrived  []*payment   // oldest first
 	byID     map[chain.Hash]*payment
 }
 
 func newPaymentList(named []chain.Hash) *paymentList {
-	l := &paymentList{named: named, byID: map[chain.Hash]*payment{}}
+	l := &paymentList{byID: map[chain.Hash]*payment{}}
 	for _, id := range named {
 		if l.byID[id] == nil {
-			l.followed = append(l.followed, l.create(id))
+			l.named = append(l.named, id)
+			l.follow(l.create(id))
 		}
 	}
 	return l
 }
 
 func (l *paymentList) create(id chain.Hash) *payment {
-	l.byID[id] = &payment{id: id, seenBy: map[string]bool{}, depths: map[*block]nodeAnswer{}}
+	l.byID[id] = &payment{id: id, seenBy: map[string]bool{}}
+	l.arrived = append(l.arrived, l.byID[id])
 	return l.byID[id]
+}
+
+func (l *paymentList) follow(p *payment) {
+	p.followed, p.depths = true, map[*block]nodeAnswer{}
+	l.followed = append(l.followed, p)
+}
+
+func (l *paymentList) enqueue(p *payment) {
+	if !p.followed && !p.probe && !slices.Contains(l.queue, p) {
+		l.queue = append(l.queue[max(0, len(l.queue)-maxQueued+1):], p)
+	}
 }
 
 // addArrivals records the payments in a node's answer to gettimeline. Of a burst, only the last ones can be followed.
@@ -66,13 +83,12 @@ func (l *paymentList) addArrivals(key string, u *rpc.Timeline, now time.Time) {
 	local := clockOf(u, now)
 	for i, tx := range u.Txs {
 		p := l.byID[tx.ID]
-		if p == nil && i < len(u.Txs)-maxShown {
+		if p == nil && i < len(u.Txs)-maxQueued {
 			continue
 		}
 		if p == nil {
 			p = l.create(tx.ID)
-			l.arrived = append(l.arrived, p)
-			l.waiting++
+			l.enqueue(p)
 		}
 		p.seenBy[key] = true
 		if at := local(tx.Seen); tx.Seen > 0 && (p.seen.IsZero() || at.Before(p.seen)) {
@@ -81,23 +97,63 @@ func (l *paymentList) addArrivals(key string, u *rpc.Timeline, now time.Time) {
 	}
 }
 
-// admit begins to follow the latest arrivals. If there are too many payments, they replace the oldest settled ones.
-func (l *paymentList) admit() {
-	slices.SortStableFunc(l.arrived[len(l.arrived)-l.waiting:], func(a, b *payment) int { return a.seen.Compare(b.seen) })
-	for l.waiting = min(l.waiting, maxShown); l.waiting > 0; l.waiting-- {
-		if len(l.followed) >= maxShown+len(l.named) {
-			old := slices.IndexFunc(l.followed, func(p *payment) bool { return p.settled && !l.isNamed(p) })
-			if old < 0 {
-				break
-			}
-			l.drop(l.followed[old])
-		}
-		l.followed = append(l.followed, l.arrived[len(l.arrived)-l.waiting])
+// addWaiting considers the payments in the viewpoint's mempool, if there is room and some of them are not followed.
+func (l *paymentList) addWaiting(ctx context.Context, s *scene) error {
+	waiting := len(slices.DeleteFunc(slices.Clone(l.followed), func(p *payment) bool { return !p.waits }))
+	if len(l.named) > 0 || len(l.queue) > 0 || s.Status.Pool.Count <= waiting || !l.hasRoom() {
+		return nil
 	}
+	ids, err := cmdutil.Call[[]chain.Hash](ctx, s.Nodes[s.Viewpoint].client, "getrawmempool")
+	for _, id := range ids[:min(len(ids), maxQueued)] {
+		if l.byID[id] == nil {
+			l.create(id).seenBy[s.Nodes[s.Viewpoint].Key] = true
+		}
+		l.enqueue(l.byID[id])
+	}
+	return err
+}
+
+func (l *paymentList) isReplaceable(p *payment) bool { return p.settled && !l.isNamed(p) }
+
+func (l *paymentList) hasRoom() bool {
+	return len(l.followed) < maxShown+len(l.named) || slices.ContainsFunc(l.followed, l.isReplaceable)
+}
+
+// admit follows the queued payments, newest first. If there are too many payments, they replace the oldest settled
+// ones.
+func (l *paymentList) admit(ctx context.Context, s *scene) error {
+	slices.SortStableFunc(l.queue, bySeen)
+	admitted := false
+	for ; len(l.queue) > 0 && l.hasRoom(); l.queue = l.queue[:len(l.queue)-1] {
+		p := l.queue[len(l.queue)-1]
+		if err := p.describe(ctx, s); err != nil {
+			return err
+		}
+		if p.tx == nil || p.probe {
+			p.tx = nil
+			continue
+		}
+		if len(l.followed) >= maxShown+len(l.named) {
+			l.drop(l.followed[slices.IndexFunc(l.followed, l.isReplaceable)])
+		}
+		l.follow(p)
+		admitted = true
+	}
+	if admitted { // the others are older; those that still wait are found in the mempool
+		l.queue = nil
+	}
+	slices.SortStableFunc(l.followed[len(l.named):], bySeen)
+	l.forgetOld()
+	return nil
+}
+
+func bySeen(a, b *payment) int { return a.seen.Compare(b.seen) }
+
+func (l *paymentList) forgetOld() {
 	if len(l.arrived) > 2*keptArrivals {
 		l.arrived = slices.Clone(l.arrived[len(l.arrived)-keptArrivals:])
 		clear(l.byID)
-		for _, p := range slices.Concat(l.arrived, l.followed) {
+		for _, p := range slices.Concat(l.arrived, l.followed, l.queue) {
 			l.byID[p.id] = p
 		}
 	}
@@ -108,7 +164,7 @@ func (l *paymentList) isNamed(p *payment) bool { return slices.Contains(l.named,
 // drop stops following a payment, unless the user has specified it.
 func (l *paymentList) drop(p *payment) {
 	if !l.isNamed(p) {
-		p.tx, p.depths = nil, nil
+		p.tx, p.depths, p.followed, p.settled = nil, nil, false, false
 		l.followed = slices.DeleteFunc(l.followed, func(o *payment) bool { return o == p })
 	}
 }
@@ -119,30 +175,21 @@ func (l *paymentList) shown() []*payment {
 	if len(l.named) > 0 {
 		return slices.DeleteFunc(list, func(p *payment) bool { return !l.isNamed(p) })
 	}
-	slices.SortStableFunc(list, func(a, b *payment) int { return a.seen.Compare(b.seen) })
 	slices.Reverse(list)
 	return list
 }
 
-// describe requests the transactions of new payments. It drops those that no node knows any more, and probes.
-func (l *paymentList) describe(ctx context.Context, nodes []sceneNode) error {
-	for _, p := range slices.Clone(l.followed) {
-		node := p.witness(nodes, func(*sceneNode) bool { return true })
-		if p.tx != nil || node == nil {
-			continue
-		}
-		tx, err := cmdutil.Call[rpc.Tx](ctx, node, "getrawtransaction", p.id, 1)
-		if err != nil && !cmdutil.IsNotFound(err) {
-			return err
-		}
-		if err == nil {
-			p.tx = &tx
-		}
-		if err != nil || isProbe(&tx) {
-			l.drop(p)
-		}
+// describe requests the transaction, unless it is known already. It stays nil if the node does not know it.
+func (p *payment) describe(ctx context.Context, s *scene) error {
+	if p.tx != nil {
+		return nil
 	}
-	return nil
+	tx, err := cmdutil.Call[*rpc.Tx](ctx, p.witness(s.Nodes, func(*sceneNode) bool { return true }), "getrawtransaction", p.id, 1)
+	if cmdutil.IsNotFound(err) {
+		return nil
+	}
+	p.tx, p.probe = tx, tx != nil && s.Sides != nil && isProbe(tx)
+	return err
 }
 
 // isProbe reports whether a payment has no memo, and pays only the addresses that it spends from. A lab's probes and
@@ -202,7 +249,10 @@ func (p *payment) depthBelow(tip *block, rivals []*payment) (answer nodeAnswer, 
 }
 
 // depthQueries collects questions about depths, so that each node gets a single call.
-type depthQueries map[*rpc.Client]*depthQuery
+type depthQueries struct {
+	tree   converge.Tree
+	byNode map[*rpc.Client]*depthQuery
+}
 
 type depthQuery struct {
 	payments map[chain.Hash]*payment
@@ -215,20 +265,24 @@ func (qs depthQueries) want(p *payment, tip *block, node *rpc.Client, current bo
 	if known := p.depths[tip]; tip == nil || node == nil || known.depth.Known || known.stranger && !current {
 		return
 	}
-	if qs[node] == nil {
-		qs[node] = &depthQuery{map[chain.Hash]*payment{}, map[*block]bool{}}
-	}
 	if len(p.depths) > keptDepths {
 		clear(p.depths)
 	}
-	qs[node].payments[p.id], qs[node].tips[tip] = p, true
+	if _, _, _, isBlock := qs.tree.Header(p.id); isBlock { // the user has specified a block
+		p.depths[tip] = nodeAnswer{depth: converge.OfBlock(qs.tree, tip.ID, p.id)}
+		return
+	}
+	if qs.byNode[node] == nil {
+		qs.byNode[node] = &depthQuery{map[chain.Hash]*payment{}, map[*block]bool{}}
+	}
+	qs.byNode[node].payments[p.id], qs.byNode[node].tips[tip] = p, true
 }
 
 // maxTipsPerCall is the limit of getdepths.
 const maxTipsPerCall = 512
 
 func (qs depthQueries) send(ctx context.Context) error {
-	for node, q := range qs {
+	for node, q := range qs.byNode {
 		for tips := range slices.Chunk(slices.Collect(maps.Keys(q.tips)), maxTipsPerCall) {
 			for ids := range slices.Chunk(slices.Collect(maps.Keys(q.payments)), maxShown) {
 				if err := q.ask(ctx, node, ids, tips); err != nil {

@@ -42,7 +42,7 @@ func TestPaymentListShowsOnlyNamedPayments(t *testing.T) {
 		}
 		w.polled = nil
 		w.poll()
-		if s := w.poll(); len(s.Txs) != 2 || s.Txs[0].Tx != nil || s.Txs[1].Cells[2].Depth.N != -1 {
+		if s := w.poll(); len(s.Txs) != 2 || !s.Txs[0].Unknown || s.Txs[1].Cells[2].Depth.N != -1 {
 			t.Errorf("%+v", s.Txs)
 		}
 		if text := w.screen(80, 24).text(); !strings.Contains(text, "the node does not know it") {
@@ -51,26 +51,44 @@ func TestPaymentListShowsOnlyNamedPayments(t *testing.T) {
 	}
 }
 
-func TestPaymentListOmitsProbes(t *testing.T) {
+func TestPaymentListKeepsPaymentsDuringSpam(t *testing.T) {
 	w := story(t, true, 2, calm)
-	w.pay("probe", "node1", "node1", "probe", 1, 0, 1)
-	if s := w.poll(); len(s.Txs) != 1 {
+	w.pay("real", "node1", "node2", "real", 1, 0, 1)
+	for i := range 2 * maxShown {
+		w.pay(fmt.Sprint("probe", i), "node1", "node1", fmt.Sprint(i), 1, 0, 1)
+	}
+	if s := w.poll(); len(s.Txs) != 2 {
 		t.Errorf("%+v", s.Txs)
+	}
+}
+
+// A payment with a low fee can wait while many later ones are confirmed.
+func TestPaymentListFindsOldPaymentInMempool(t *testing.T) {
+	w := newWorld(t, false, "ann")
+	w.follow("g", 0)
+	w.pay("cheap", "ann", "ben", "cheap", 1, 0)
+	for i := range maxQueued {
+		w.pay(fmt.Sprint("fast", i), "ann", "ben", fmt.Sprint(i), 1, 0).blocks = []chain.Hash{cmdtest.ID("1")}
+	}
+	w.mine(6, "", 0)
+	w.poll()
+	if s := w.poll(); s.tx(cmdtest.ID("cheap")) == nil || s.tx(cmdtest.ID(fmt.Sprint("fast", maxQueued-1))) == nil {
+		t.Errorf("the waiting payment or the newest one is missing:\n%s", w.screen(80, 60).text())
 	}
 }
 
 func TestPaymentListIsBoundedUnderFlood(t *testing.T) {
 	l := newPaymentList(nil)
-	for round := range 500 {
+	for round := range 100 {
 		u := &rpc.Timeline{}
-		for i := range 50 {
+		for i := range 150 {
 			u.Txs = append(u.Txs, rpc.TimelineTx{ID: cmdtest.ID(fmt.Sprint(round, " ", i))})
 		}
 		l.addArrivals("node1", u, time.UnixMilli(0))
-		l.admit()
+		l.forgetOld()
 	}
-	if len(l.followed) != maxShown || len(l.byID) > 2*keptArrivals+maxShown {
-		t.Errorf("%d followed, %d remembered", len(l.followed), len(l.byID))
+	if len(l.queue) != maxQueued || len(l.byID) > 2*keptArrivals+maxQueued {
+		t.Errorf("%d queued, %d remembered", len(l.queue), len(l.byID))
 	}
 }
 

@@ -57,7 +57,8 @@ type sceneNode struct {
 type sceneTx struct {
 	ID       chain.Hash
 	Seen     time.Time
-	Tx       *rpc.Tx // nil if the user has specified the payment, but no node knows it
+	Tx       *rpc.Tx // nil if the user has specified a block, or an unknown id
+	Unknown  bool    // whether the user has specified it, but no node knows it
 	Cells    []cell  // for each node
 	Rivals   []chain.Hash
 	UndoneOn []int // nodes on which a recent reorganisation has replaced it with a rival
@@ -227,8 +228,7 @@ func (o *observer) complete(ctx context.Context, s *scene, selected chain.Hash, 
 }
 
 func (o *observer) addPayments(ctx context.Context, s *scene, selected chain.Hash, read txReader) error {
-	o.payments.admit()
-	if err := o.payments.describe(ctx, s.Nodes); err != nil {
+	if err := cmp.Or(o.payments.addWaiting(ctx, s), o.payments.admit(ctx, s)); err != nil {
 		return err
 	}
 	shown := o.payments.shown()
@@ -240,6 +240,9 @@ func (o *observer) addPayments(ctx context.Context, s *scene, selected chain.Has
 		return err
 	}
 	for _, p := range shown {
+		if err := p.describe(ctx, s); err != nil {
+			return err
+		}
 		tx := sceneTx{ID: p.id, Seen: p.seen, Tx: p.tx, Cells: make([]cell, len(s.Nodes))}
 		if err := read(ctx, s, p, &tx); cmdutil.IsNotFound(err) && !o.payments.isNamed(p) {
 			o.payments.drop(p)
@@ -261,7 +264,7 @@ func (o *observer) addPayments(ctx context.Context, s *scene, selected chain.Has
 // neededDepths lists the depths that the scene needs: at the tips that were just given up, at the tips in the chart,
 // and in a lab at the current tips.
 func (o *observer) neededDepths(s *scene, charted *payment) depthQueries {
-	qs := depthQueries{}
+	qs := depthQueries{o.timeline, map[*rpc.Client]*depthQuery{}}
 	for _, p := range o.payments.followed {
 		for _, r := range s.Reorgs {
 			qs.want(p, r.From, s.Nodes[r.Nodes[0]].client, false)
@@ -289,7 +292,9 @@ func (o *observer) neededDepths(s *scene, charted *payment) depthQueries {
 // addOutcome adds the verdict to a payment with its depths, and says where it has been undone.
 func (o *observer) addOutcome(s *scene, p *payment, tx *sceneTx) {
 	tx.Verdict = verdict.Of(tx.Facts, verdict.Usual)
-	p.settled = tx.Verdict.Outcome != verdict.NotYet || tx.Cells[s.Viewpoint].Depth.N == converge.Off || tx.Reason != ""
+	own := tx.Cells[s.Viewpoint]
+	p.waits = own.Depth.N == 0 && !own.Unseen && tx.Reason == ""
+	p.settled = tx.Verdict.Outcome != verdict.NotYet || own.Depth.N == converge.Off || own.Depth.N >= verdict.UsualDepth || tx.Reason != ""
 	for _, rival := range o.payments.rivals(p) {
 		tx.Rivals = append(tx.Rivals, rival.id)
 	}

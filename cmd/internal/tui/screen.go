@@ -303,7 +303,7 @@ func (s *screen) handleLabKey(k string) tea.Cmd {
 		return s.act("paying", s.lab.pay)
 	case k == "c":
 		return apply(cutEvent(now, s.node))
-	case k == "h" && s.column == 0: // otherwise it scrolls
+	case k == "h" && s.layOutTable(s.width).first == 0: // otherwise it scrolls
 		return apply("heal")
 	case k == "d" && !s.acting:
 		s.acting, s.cursor = true, 0
@@ -344,9 +344,9 @@ func (s *screen) handleNavigationKey(k string) {
 	case "end", "G":
 		by = maxEvents
 	case "left", "h":
-		s.column = max(0, s.column-1)
+		s.scrollColumns(-1)
 	case "right", "l":
-		s.scrollRight()
+		s.scrollColumns(1)
 	case "tab":
 		s.focus = (s.focus + 1) % panels
 	case "shift+tab":
@@ -372,15 +372,10 @@ func (s *screen) scrollBy(by int) {
 	}
 }
 
-// scrollRight shows the next column of depths, if there is one.
-func (s *screen) scrollRight() {
-	if s.now == nil {
-		return
-	}
-	first := s.layOutTable(s.width).columns[0].nodes[0]
-	s.column++
-	if s.layOutTable(s.width).columns[0].nodes[0] == first {
-		s.column--
+// scrollColumns scrolls the columns of depths, as far as there are any.
+func (s *screen) scrollColumns(by int) {
+	if s.now != nil {
+		s.column = max(0, s.layOutTable(s.width).first+by)
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -97,7 +98,7 @@ func checkFits(t *testing.T, s *screen) {
 func TestScreenFitsEveryTerminal(t *testing.T) {
 	w := story(t, true, 5, split)
 	for _, keys := range [][]string{nil, {"enter"}, {"?"}, {"tab", "G"}, {"tab", "tab", "G"}, {"space", "right", "right", "end"}} {
-		for _, width := range []int{0, 1, 2, 7, 20, 41, 60, 129, 130} {
+		for _, width := range []int{0, 1, 2, 7, 20, 33, 36, 39, 41, 60, 129, 130} {
 			for _, height := range []int{0, 1, 2, 3, 5, 9, 12, 23, 37} {
 				s := w.screen(width, height)
 				press(s, keys...)
@@ -149,6 +150,33 @@ func TestDepthScaleKeepsOrderAndLevelOfUsualDepth(t *testing.T) {
 				}
 			}
 		}
+	}
+}
+
+func TestScreenSurvivesFalseHeights(t *testing.T) {
+	w := newWorld(t, false, "ann", "ben", "cat")
+	w.grow("g 1 2")
+	for name, prev := range map[string]string{"on ours": "2", "on nothing": "unknown"} {
+		b := &block{ID: cmdtest.ID(name), Prev: cmdtest.ID(prev), Height: math.MaxInt64}
+		w.tree.blocks[b.ID], w.tree.order = b, append(w.tree.order, b)
+	}
+	w.follow("2", 0)
+	w.follow("on ours", 1)
+	w.follow("on nothing", 2)
+	if s := w.poll(); s.Nodes[1].Tip.Height != 3 {
+		t.Errorf("%+v", s.Nodes[1].Tip)
+	}
+	checkFits(t, w.screen(80, 24))
+}
+
+func TestScreenDrawsMoreTipsThanFit(t *testing.T) {
+	w := story(t, true, 9, split)
+	for i := range 8 {
+		w.mine(3, "", []int{0, 1, 2, 3, 4, 5, 6, 7}[i:]...)
+	}
+	w.poll()
+	for width := 30; width < 90; width += 3 {
+		checkFits(t, w.screen(width, 30))
 	}
 }
 

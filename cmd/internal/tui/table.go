@@ -68,6 +68,7 @@ type table struct {
 	route, amount, cell int // widths
 	columns             []column
 	hidden              int // number of nodes in the columns that do not fit
+	first               int // index of the first visible column
 	narrow              bool
 }
 
@@ -93,7 +94,7 @@ func (s *screen) fitColumns(width, cell, verdict int) table {
 	room := max(1, free/(cell+1))
 	all := s.now.depthColumns(room)
 	from := max(0, min(s.column, len(all)-room))
-	t.columns = all[from:min(len(all), from+room)]
+	t.first, t.columns = from, all[from:min(len(all), from+room)]
 	t.cell, t.hidden = max(cell, min(cell+5, free/len(t.columns)-1)), len(s.now.Nodes)
 	for _, c := range t.columns {
 		t.hidden -= len(c.nodes)
@@ -133,7 +134,7 @@ func (s *screen) paymentLines(width int) []string {
 	for i := range s.now.Txs {
 		tx := &s.now.Txs[i]
 		start := pointer(i == s.cursor) + left(tx.route(), t.route) + "  " + right(tx.amount(), t.amount)
-		if tx.Tx == nil {
+		if tx.Unknown {
 			lines = append(lines, start+warnStyle.paint("  the node does not know it: check the id and the network"))
 			continue
 		}

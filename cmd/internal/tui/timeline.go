@@ -90,6 +90,9 @@ func (t *timeline) add(key string, u *rpc.Timeline, now time.Time, hearsay bool)
 }
 
 func (t *timeline) addBlock(b block) *block {
+	if parent := t.blocks[b.Prev]; parent != nil {
+		b.Height = parent.Height + 1 // the height may be that in a peer's claim
+	}
 	if t.blocks[b.ID] == nil {
 		t.blocks[b.ID], t.order = &b, append(t.order, &b)
 	}

@@ -156,7 +156,11 @@ func (s *scene) treeColumns(room int) (heights []uint64, whole uint64) {
 		heights = more
 		whole--
 	}
-	return heights[max(0, len(heights)-room):], whole
+	heights = heights[max(0, len(heights)-room):]
+	if heights[0] == elided {
+		heights = heights[1:]
+	}
+	return heights, whole
 }
 
 // withElisions sorts heights, and marks each gap between them.

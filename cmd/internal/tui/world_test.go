@@ -216,10 +216,12 @@ func (w *world) serve(i int) {
 			return cmdtest.HangUp
 		}
 		return rpc.Status{
-			Height: n.tip.Height, Tip: n.tip.ID, Peers: len(w.nodes) - 1, FinalityInfo: rpc.FinalityInfo{FinalHeight: n.final},
-			Mining: rpc.MiningStatus{On: true, Hashrate: 333_400, Found: 5},
+			Height: n.tip.Height, Tip: n.tip.ID, Peers: len(w.nodes) - 1, Pool: rpc.StatusPool{Count: len(w.mempool(i))},
+			FinalityInfo: rpc.FinalityInfo{FinalHeight: n.final},
+			Mining:       rpc.MiningStatus{On: true, Hashrate: 333_400, Found: 5},
 		}
 	}
+	n.Answers["getrawmempool"] = func([]json.RawMessage) any { return w.mempool(i) }
 	n.Answers["gettimeline"] = func(p []json.RawMessage) any { return w.timelineOf(i, param[string](t, p, 0)) }
 	n.Answers["getconvergence"] = func(p []json.RawMessage) any { return w.convergenceOn(i, param[*chain.Hash](t, p, 0)) }
 	n.Answers["getrawtransaction"] = func(p []json.RawMessage) any {
@@ -239,6 +241,15 @@ func (w *world) serve(i int) {
 		}
 		return found
 	}
+}
+
+func (w *world) mempool(i int) (ids []chain.Hash) {
+	for _, tx := range w.nodes[i].arrivals {
+		if w.depth(tx.ID, w.nodes[i].tip).N == 0 {
+			ids = append(ids, tx.ID)
+		}
+	}
+	return ids
 }
 
 func (w *world) timelineOf(i int, cursor string) rpc.Timeline {
