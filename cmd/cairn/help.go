@@ -127,8 +127,10 @@ func addGuides(root *cobra.Command) {
 func init() { cobra.AddTemplateFunc("withoutBoolValues", withoutBoolValues) }
 
 // shortenFlagLists makes the help list boolean flags as --json. The library pflag would print --json[=true|false].
+// On a terminal, the lists are wrapped.
 func shortenFlagLists(root *cobra.Command) {
 	root.SetUsageTemplate(strings.ReplaceAll(root.UsageTemplate(), ".FlagUsages", ".FlagUsages | withoutBoolValues"))
+	cmdutil.FitHelpToTerminal(root)
 }
 
 // flagAndGap matches a flag at the start of a line, and the spaces before its description.

@@ -215,7 +215,8 @@ func sayTx(out io.Writer, tx *rpc.Tx) {
 		}
 	}
 	for _, o := range tx.Outputs {
-		t.Row("to", fmt.Sprintf("%v CRN to %s", o.Value, o.Script.Address))
+		t.Row("to", fmt.Sprintf("%v CRN to %s%s", o.Value, o.Script.Address,
+			cmdutil.Unless(o.Label == "", " ("+rpc.Clean(o.Label)+")")))
 	}
 	if tx.Fee != nil {
 		t.Row("fee", fmt.Sprintf("%v CRN for %d bytes, %d grains per 1000 bytes", tx.Fee, tx.Size, PerKilobyte(*tx.Fee, tx.Size)))

@@ -147,7 +147,7 @@ func (o *createOptions) run(env *cmdutil.Env, words func(*cmdutil.Env) (string, 
 		m.print(out, fresh)
 		cmdutil.WrapNote(out, "", cmdutil.Unless(advice == "", "It has no coins yet: "+advice+"."))
 		if fresh && (env.DataDirOnCommandLine() != "" || env.Origin("wallet") == cmdutil.FromCommandLine) {
-			fmt.Fprintf(out, "To pay it from your usual wallet:\n  cairn send %s 5\n", m.Address)
+			fmt.Fprintf(out, "To pay it, from your usual wallet or with the --data-dir of another:\n  cairn send %s 5\n", m.Address)
 		}
 	})
 }

@@ -44,7 +44,7 @@ func (o *passphraseOptions) readPassphrase(env *cmdutil.Env, ask func() (string,
 	}
 	typed, err := ask()
 	if err == nil {
-		fmt.Fprintln(env.Err, "checking the passphrase, which is slow by design, to make guessing expensive …")
+		fmt.Fprintln(env.Err, "deriving a key from the passphrase, slowly, to make guessing expensive …")
 	}
 	return typed, err
 }
