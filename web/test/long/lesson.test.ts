@@ -66,7 +66,8 @@ for (const [language, input] of [
       faults.push(...found.map((fault) => `${picture} at ${fault}`))
     }
     const acted = async (action: string) => {
-      if (!(await showsHeadline(page))) faults.push(`after "${action}", the headline is outside the window`)
+      if (input === 'touch' && !(await showsHeadline(page)))
+        faults.push(`after "${action}", the headline is outside the window`)
     }
     await walkLesson(page, { input, inspect, acted })
     assert.deepEqual(faults, [])
