@@ -43,7 +43,7 @@ export function SearchBox() {
         const { kind } = await rpc<{ kind: string }>(store.source, 'getconvergence', text.toLowerCase())
         location.hash = (kind === 'tx' ? '#/payment/' : '#/block/') + text.toLowerCase()
       } else {
-        await rpc(store.source, 'getaddresscoins', text)
+        await rpc(store.source, 'getaddresshistory', text, 1)
         location.hash = '#/address/' + text
       }
       if (field.current) field.current.value = ''

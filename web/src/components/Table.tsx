@@ -1,5 +1,6 @@
 // A plain data table.
 import type { ComponentChildren } from 'preact'
+import { formatNumber } from '../text/format'
 
 interface Props {
   caption: ComponentChildren
@@ -7,10 +8,11 @@ interface Props {
   hide?: 'caption' | 'columns' // a part that only screen readers get
   class?: string
   tabIndex?: number // 0 lets keyboard users scroll a wide table
+  omitted?: number // the number of rows that are left out, if it is positive
   children: ComponentChildren // the rows
 }
 
-export function Table({ caption, columns, hide, class: extra = '', tabIndex, children }: Props) {
+export function Table({ caption, columns, hide, class: extra = '', tabIndex, omitted = 0, children }: Props) {
   return (
     <table class={`plain ${extra}`} tabIndex={tabIndex}>
       <caption class={hide === 'caption' ? 'hidden' : undefined}>{caption}</caption>
@@ -24,6 +26,13 @@ export function Table({ caption, columns, hide, class: extra = '', tabIndex, chi
         </tr>
       </thead>
       <tbody>{children}</tbody>
+      {omitted > 0 && (
+        <tfoot>
+          <tr>
+            <td colSpan={columns.length}>and {formatNumber(omitted)} more</td>
+          </tr>
+        </tfoot>
+      )}
     </table>
   )
 }

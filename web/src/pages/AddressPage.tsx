@@ -3,26 +3,35 @@ import { Table } from '../components/Table'
 import { depthClass } from '../components/colour'
 import { IdCell, Loading, Panel } from '../components/details'
 import { useRpc, useStore } from '../hooks/common'
-import type { RpcAccount, RpcCoin } from '../sources/goTypes'
+import { addressBalance, addressRows } from '../model/address'
+import type { RpcAccount, RpcAddressSummary } from '../sources/goTypes'
 import { formatCoins, formatDateTime, formatDepth, plural } from '../text/format'
+
+const listed = 200
+
+const omissionNotes = {
+  rewards: 'Older rewards are left out, but no payments.',
+  payments: 'Older payments and rewards are left out.',
+}
 
 export function AddressPage({ id }: { id: string }) {
   const store = useStore()
   const height = store.timeline.status?.height ?? 0
-  const history = useRpc<RpcAccount[]>(height, 'getaddresshistory', id, 200)
-  const unspent = useRpc<RpcCoin[]>(height, 'getaddresscoins', id).value ?? []
-  if (!history.value) return <Loading error={history.error} what="Address" />
-  const sum = unspent.reduce((s, c) => s + c.amount, 0)
+  const history = useRpc<RpcAccount[]>(height, 'getaddresshistory', id, 2 * listed + 1)
+  const summary = useRpc<RpcAddressSummary>(height, 'getaddresssummary', id)
+  if (!history.value || !summary.value) return <Loading error={history.error ?? summary.error} what="Address" />
+  const { total, coins } = addressBalance(summary.value)
+  const { rows, omitted } = addressRows(history.value, summary.value.payments, listed)
   return (
     <Panel
-      title={formatCoins(sum)}
-      note={`${plural(unspent.length, 'unspent coin', 'unspent coins')} under the tip of ${store.viewpoint()?.name ?? 'this node'}.`}
+      title={formatCoins(total)}
+      note={`${plural(coins, 'unspent coin', 'unspent coins')} under the tip of ${store.viewpoint()?.name ?? 'this node'}.`}
     >
       <p class="full id whole">{id}</p>
       <Table caption="History, newest first" columns={['payment', 'time', 'received', 'spent', 'depth']}>
-        {history.value.map((d) => (
+        {rows.map((d) => (
           <tr key={d.txid}>
-            <IdCell to="payment" id={d.txid} />
+            {d.rewards > 1 ? <td>{d.rewards} rewards</td> : <IdCell to="payment" id={d.txid} />}
             <td>{formatDateTime(d.time * 1000)}</td>
             <td>{d.received ? formatCoins(d.received) : ''}</td>
             <td>{d.spent ? formatCoins(d.spent) : ''}</td>
@@ -32,6 +41,7 @@ export function AddressPage({ id }: { id: string }) {
           </tr>
         ))}
       </Table>
+      {omitted && <p class="full">{omissionNotes[omitted]}</p>}
     </Panel>
   )
 }

@@ -47,7 +47,7 @@ export function BlockPage({ id }: { id: string }) {
           </>
         )}
       </p>
-      <Table caption="Transactions" columns={['id', 'pays', 'fee', 'size']}>
+      <Table caption="Transactions" columns={['id', 'pays', 'fee', 'size']} omitted={block.tx.length - 500}>
         {block.tx.slice(0, 500).map((t) => (
           <tr key={t.txid}>
             <IdCell to="payment" id={t.txid} />

@@ -31,6 +31,7 @@ export function MempoolPage() {
           caption="What waits, by fee rate"
           columns={['payment', 'grains a byte', 'size', 'waits', 'from']}
           hide="caption"
+          omitted={entries.length - 300}
         >
           {entries.slice(0, 300).map((e) => (
             <tr key={e.id}>

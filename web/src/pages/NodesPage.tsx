@@ -95,7 +95,7 @@ function LabTips() {
   }
   if (ends.length === 0) return null
   return (
-    <Table caption="Ends of branches" columns={['block', 'height', 'what became of it']}>
+    <Table caption="Ends of branches" columns={['block', 'height', 'what became of it']} omitted={ends.length - 100}>
       {ends.slice(0, 100).map((t) => (
         <tr key={t.hash}>
           <IdCell to="block" id={t.hash} />
@@ -159,7 +159,11 @@ function NodeTips() {
   const store = useStore()
   const tips = useRpc<Tip[]>(store.timeline.version, 'getchaintips')
   return (
-    <Table caption="Ends of branches" columns={['block', 'height', 'length', 'what it is']}>
+    <Table
+      caption="Ends of branches"
+      columns={['block', 'height', 'length', 'what it is']}
+      omitted={(tips.value?.length ?? 0) - 100}
+    >
       {(tips.value ?? []).slice(0, 100).map((t) => (
         <tr key={t.hash}>
           <IdCell to="block" id={t.hash} />

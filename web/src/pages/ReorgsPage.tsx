@@ -50,6 +50,7 @@ export function ReorgsPage() {
       {list.slice(0, 60).map((r) => (
         <ReorgDetails key={r.at + r.to.hash} r={r} />
       ))}
+      {list.length > 60 && <p>and {formatNumber(list.length - 60)} older ones</p>}
     </Panel>
   )
 }

@@ -445,6 +445,15 @@ export interface RpcAccount {
   position?: number
 }
 
+export interface RpcAddressSummary {
+  rewards: RpcRewardSum
+  coins: RpcCoin[]
+  payments: RpcAccount[]
+  continued: boolean
+  partial: boolean
+  spent: RpcSpent[]
+}
+
 export interface RpcBlockName {
   hash: string
   height: number
@@ -708,6 +717,14 @@ export interface RpcReorgs {
   last?: number
 }
 
+export interface RpcRewardSum {
+  height: number
+  count: number
+  total: number
+  least: number
+  anchor: string
+}
+
 export interface RpcRiskCurve {
   adversary: number
   odds: number[]
@@ -734,6 +751,12 @@ export interface RpcShares {
   duplicate: number
   low: number
   invalid: number
+}
+
+export interface RpcSpent {
+  txid: string
+  vout: number
+  spendingtxid?: string
 }
 
 export interface RpcStatus {
