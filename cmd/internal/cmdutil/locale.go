@@ -17,7 +17,7 @@ func LegacyLocale() bool {
 
 // asciiSymbols lists the symbols that Cairn prints, each followed by an ASCII character with the same meaning.
 var asciiSymbols = strings.Fields(`… ~  – -  — -  − -  × x  ‹ <  › >  ← <  → >  ↑ ^  ↓ v  ▸ >
-	─ -  │ |  ├ +  ┤ +  ┬ +  ┼ +  ╮ +  ╰ +  ■ #  █ #  ○ o  ● *  ╭ +  ╯ +  ┴ +  ╌ .  ┊ :  · .  ✓ +  ≤ <  ’ '`)
+	─ -  │ |  ├ +  ┤ +  ┬ +  ┼ +  ╮ +  ╰ +  ■ #  █ #  ○ o  ● *  ╭ +  ╯ +  ┴ +  ╌ .  ┊ :  · .  ✓ +  ’ '`)
 
 var (
 	asciiScreen = strings.NewReplacer(asciiSymbols...)

@@ -150,19 +150,15 @@ func (s depthScale) level(depth int64) int {
 	return int(1 + s.lower + ((depth-verdict.UsualDepth)*s.upper+over-1)/over)
 }
 
-// labels returns the depths on each level that has any: one depth, a short range, or the greatest of a long one.
+// labels returns the depths on each level that has any.
 func (s depthScale) labels() map[int]string {
 	labels, least := map[int]string{0: excludedGlyph}, int64(0)
 	for least <= s.top {
 		level := s.level(least)
 		most := least + int64(sort.Search(int(s.top-least), func(i int) bool { return s.level(least+int64(i)+1) > level }))
-		switch {
-		case most == least:
-			labels[level] = strconv.FormatInt(most, 10)
-		case most < 10:
-			labels[level] = fmt.Sprintf("%d–%d", least, most)
-		default:
-			labels[level] = fmt.Sprintf("≤%d", most)
+		labels[level] = strconv.FormatInt(least, 10)
+		if most > least {
+			labels[level] += fmt.Sprintf("–%d", most)
 		}
 		least = most + 1
 	}
@@ -180,7 +176,10 @@ func (s *screen) chartLines(width, height int) []string {
 		deepest = max(deepest, slices.MaxFunc(series, func(a, b converge.Depth) int { return cmp.Compare(a.N, b.N) }).N)
 	}
 	scale := newDepthScale(deepest, levels)
-	margin, legend := max(4, len(strconv.FormatInt(scale.top, 10))+2), min(22, width/5)
+	labels, margin, legend := scale.labels(), 4, min(22, width/5)
+	for _, label := range labels {
+		margin = max(margin, 1+columns(label))
+	}
 	g := newGrid(max(2, width-margin-legend-3), levels)
 	places := len(g[0]) - 1
 	end := min(places, c.position(c.Now, places)+1)
@@ -198,7 +197,7 @@ func (s *screen) chartLines(width, height int) []string {
 			g.put(x, y, '╌', faintStyle)
 		}
 	}
-	lines, labels := []string{s.chartHeading()}, scale.labels()
+	lines := []string{s.chartHeading()}
 	for y := range g {
 		level, tick := levels-1-y, '│'
 		if labels[level] != "" {

@@ -40,7 +40,7 @@ func (s *screen) lastPicture() string {
 	lines := slices.Concat(s.wrap(" ", s.now.Headline.Text), []string{""}, s.paymentLines(width), []string{""},
 		s.chartLines(width, chartHeight))
 	if !s.until.ruledOut {
-		lines = append(lines, "", fmt.Sprintf(" Confirmed: at least %s deep.", blocks(uint64(s.until.depth))))
+		lines = append(lines, "", fmt.Sprintf(" Confirmed: at least %s deep.", blocks(uint64(s.until.depth))), " "+riskCaption)
 	}
 	for i, line := range lines {
 		lines[i] = strings.TrimRight(sgr.ReplaceAllString(cut(line, width), ""), " ")
@@ -132,6 +132,8 @@ func (s *screen) hint() string {
 	return ""
 }
 
+const riskCaption = "The risk is the chance that an attacker with 10 % of the mining undoes it."
+
 // headlineLines returns the sentence, which is never cut off, then one line of explanation, and the notes.
 func (s *screen) headlineLines() (sentence, detail, notes []string) {
 	h := s.now.Headline
@@ -148,7 +150,7 @@ func (s *screen) headlineLines() (sentence, detail, notes []string) {
 		}
 	}
 	if explanation == "" && len(s.now.Txs) > 0 {
-		explanation = "The risk is the chance that an attacker with 10 % of the mining undoes it."
+		explanation = riskCaption
 	}
 	for _, note := range s.now.Notes {
 		for _, line := range s.wrap(" ", note) {
