@@ -1,0 +1,204 @@
+package sim
+
+import (
+	"flag"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"testing"
+
+	"cairn/chain"
+	"cairn/converge"
+	rule "cairn/internal/verdict"
+	"cairn/lab/scenario"
+)
+
+var calibrationRuns = flag.Int("calibrate", 100, "the number of runs of TestStatedRiskIsCalibrated")
+
+// A trial is a network in which the first host accepts a payment, while others are cut off or absent. The last host is
+// an attacker with a tenth of the running hash rate, which states that it does not mine. When the payment is made, it
+// goes over to the hosts that are cut off, and brings them the public chain.
+type trial struct {
+	*Network
+	t               *testing.T
+	r               *rand.Rand
+	near, far, away []int // the sides of the cut, and the hosts that stop
+	attacker        int
+}
+
+const (
+	trialSpacing = 10 // seconds between blocks
+	trialHonest  = 7
+)
+
+func newTrial(t *testing.T, seed uint64) *trial {
+	x := &trial{t: t, r: rand.New(rand.NewPCG(seed, 63)), near: []int{0}, attacker: trialHonest}
+	hosts, graph := make([]Host, trialHonest+1), &scenario.EdgeList{}
+	var running int64
+	for i := range trialHonest {
+		hosts[i] = Host{Name: fmt.Sprint("node", i), Power: 9 * []int64{0, 1, 2, 3, 5}[max(x.r.IntN(5), 1-i)]}
+		side := []*[]int{&x.near, &x.near, &x.near, &x.near, &x.far, &x.far, &x.away}[x.r.IntN(7)]
+		if i > 0 {
+			*side = append(*side, i)
+			graph.Edges = append(graph.Edges, [2]int{i, x.r.IntN(i)}, [2]int{i, (*side)[0]})
+		}
+		if i == 0 || side != &x.away {
+			running += hosts[i].Power
+		}
+		graph.Edges = append(graph.Edges, [2]int{i, x.attacker})
+	}
+	hosts[x.attacker] = Host{Name: "attacker", Power: running / 9, Secretive: true}
+	p, err := experimentRules(&chain.Params{Spacing: trialSpacing, HalfLife: 86_400, Ahead: 7200})
+	x.must(err)
+	x.Network, err = New(Config{
+		Params: p, Nodes: hosts, Seed: seed, Shape: scenario.Topology{Shape: scenario.Graph, Graph: graph}, Share: true, Census: true,
+		Links: scenario.Links{Delays: scenario.Uniform}, Limits: Limits{Window: 256, Sights: 16, PoolEvery: 1 << 40},
+	})
+	x.must(err)
+	x.Mine(blockWork / trialSpacing)
+	return x
+}
+
+func (x *trial) must(err error) {
+	x.t.Helper()
+	if err != nil {
+		x.t.Fatal(err)
+	}
+}
+
+func (x *trial) pass(seconds int) { x.must(x.Run(x.Now() + chain.Time(1000*seconds))) }
+
+func (x *trial) apply(a scenario.Action, groups ...[]int) {
+	x.Do(&scenario.Event{Action: a, Groups: groups, Nodes: groups[0]})
+}
+
+// pay causes the faults, and returns the block with the payment, or nil if the seller's side finds none.
+func (x *trial) pay() *block {
+	x.pass(5)
+	for _, i := range x.away {
+		x.apply([]scenario.Action{scenario.Stop, scenario.Kill, scenario.Pause}[x.r.IntN(3)], []int{i})
+	}
+	x.apply(scenario.Cut, x.far, slices.Concat(x.near, x.away, []int{x.attacker}))
+	x.pass(x.r.IntN(3) * x.r.IntN(40))
+	if x.r.IntN(4) == 0 { // the seller restarts during the split
+		x.apply(scenario.Kill, []int{0})
+		x.apply(scenario.Start, []int{0})
+		x.pass(2)
+	}
+	x.apply(scenario.Cut, []int{x.attacker}, slices.Concat(x.near, x.away))
+	x.apply(scenario.Heal, []int{x.attacker}, x.far)
+	before := x.hosts[0].disk.tip
+	for range 600 {
+		x.pass(1)
+		if b := x.hosts[0].disk.tip; b != before {
+			return b
+		}
+	}
+	return nil
+}
+
+// accept waits until the seller shows a risk at a random depth or later.
+func (x *trial) accept(payment *block) (v Verdict, depth int64) {
+	for want := int64(1 + x.r.IntN(4)*x.r.IntN(6)); depth < want+5 && x.Now() < 1_500_000; x.pass(1) {
+		depth = converge.OfBlock(x.hosts[0].node, x.Tip(0).ID, payment.id).N
+		if depth == converge.Off {
+			break
+		}
+		if depth >= want {
+			var err error
+			v, err = x.Verdict(0, payment.id)
+			x.must(err)
+		}
+		if v.Risk != nil {
+			break
+		}
+	}
+	return v, depth
+}
+
+// isUndone lets the race run, and heals the network as soon as a branch without the payment is heavier. The attacker
+// gives up at 12 blocks behind, or after 100 blocks.
+func (x *trial) isUndone(payment *block) bool {
+	seller := x.hosts[0]
+	for range 100 * trialSpacing / 2 {
+		rival := x.world.genesis
+		for _, h := range x.hosts {
+			if tip := h.disk.tip; !tip.descendsFrom(payment) && tip.entry.State.Beats(rival.entry.State) {
+				rival = tip
+			}
+		}
+		if rival.height() > seller.disk.tip.height() {
+			x.Mine(0)
+			x.Do(&scenario.Event{Action: scenario.Heal})
+			x.pass(20)
+			break
+		}
+		if rival.height()+12 <= seller.disk.tip.height() || !seller.disk.tip.descendsFrom(payment) {
+			break
+		}
+		x.pass(2)
+	}
+	return !seller.disk.tip.descendsFrom(payment)
+}
+
+// A band collects the payments whose stated risk was below a limit, and not in an earlier band.
+type band struct {
+	below, stated    float64
+	payments, undone int64
+}
+
+type bands []band
+
+func newBands() bands {
+	return bands{{below: 0.001}, {below: 0.01}, {below: 0.1}, {below: 0.3}, {below: 1.1}}
+}
+
+func (all bands) add(risk float64, undone bool) {
+	b := &all[slices.IndexFunc(all, func(b band) bool { return risk < b.below })]
+	b.payments++
+	b.stated += risk
+	if undone {
+		b.undone++
+	}
+}
+
+// isCalibrated logs the bands, and reports whether the excess of undone payments in each can be explained by chance.
+func (all bands) isCalibrated(t *testing.T) bool {
+	ok := true
+	for _, b := range all {
+		odds := converge.OddsOfMore(b.undone, b.payments, int64(b.stated*1e6), b.payments*1e6)
+		t.Logf("risk below %5.1f %%: %4d payments, %6.2f expected, %3d undone, by chance 1 in %d",
+			min(100, 100*b.below), b.payments, b.stated, b.undone, odds)
+		ok = ok && odds < 1000
+	}
+	return ok
+}
+
+func TestStatedRiskIsCalibrated(t *testing.T) {
+	runs := *calibrationRuns
+	if testing.Short() {
+		runs = 10
+	}
+	stated, naive, accepted := newBands(), newBands(), 0
+	for seed := range uint64(runs) {
+		x := newTrial(t, seed)
+		payment := x.pay()
+		if payment == nil {
+			continue
+		}
+		if v, depth := x.accept(payment); v.Risk != nil {
+			undone := x.isUndone(payment)
+			stated.add(*v.Risk, undone)
+			naive.add(v.RiskAt(rule.UsualShare-v.AwayShare, depth), undone)
+			accepted++
+		}
+	}
+	t.Logf("%d of %d runs stated a risk", accepted, runs)
+	if !stated.isCalibrated(t) || accepted < runs/3 {
+		t.Error("more payments were undone than stated, or too few had a risk")
+	}
+	t.Log("without the share of the missing nodes:")
+	if naive.isCalibrated(t) && runs >= 1000 {
+		t.Error("the check does not notice a formula that ignores missing nodes")
+	}
+}
