@@ -123,6 +123,7 @@ func TestOfMatchesTheCasesSharedWithThePage(t *testing.T) {
 		Depths, Distant              []json.RawMessage
 		Final, Losing, Void, HasRisk bool
 		Outcome                      string
+		AwayRisk                     float64
 	}
 	if err := json.Unmarshal(testfile.Read(t, "testdata/usual.json"), &cases); err != nil || len(cases) == 0 {
 		t.Fatalf("no cases: %v", err)
@@ -136,7 +137,8 @@ func TestOfMatchesTheCasesSharedWithThePage(t *testing.T) {
 		} {
 			f := parse(depths, b)
 			f.Distant = parse(words(fmt.Sprintf("%s", c.Distant)), b).Nodes
-			if v := Of(f, Usual); v.Outcome != c.Outcome || (v.Risk != nil) != c.HasRisk {
+			v := Of(f, Usual)
+			if v.Outcome != c.Outcome || (v.Risk != nil) != c.HasRisk || c.AwayRisk > 0 && fmt.Sprintf("%.3g", *v.Risk) != fmt.Sprint(c.AwayRisk) {
 				t.Errorf("depths %s, %+v: %+v", depths, b, v)
 			}
 		}

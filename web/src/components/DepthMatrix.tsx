@@ -163,11 +163,12 @@ interface RowProps {
   risk?: RiskCurve[]
 }
 
-/** Returns the verdict on a payment for the column "risk". A figure is that at the lowest depth on any node. */
+/** Returns the verdict on a payment for the column "risk". If no node is away, it is that at the lowest depth. */
 function riskText(store: Store, id: string, depths: Depth[], odds?: number[]): string {
-  const { outcome, hasRisk } = paymentVerdict(store, id)
+  const { outcome, hasRisk, awayRisk } = paymentVerdict(store, id)
   if (outcome === 'final' || outcome === 'ruled out') return outcome
   if (!odds || !depths.some((d) => (d ?? 0) > 0)) return ''
+  if (awayRisk !== undefined) return formatRisk(awayRisk)
   return hasRisk ? formatRisk(odds[Math.min(agreedDepths(depths).all ?? 0, odds.length - 1)]) : 'unknown'
 }
 

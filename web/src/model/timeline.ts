@@ -24,6 +24,7 @@ export interface Peer {
   connected: boolean
   counted: boolean
   distant?: boolean // true if only peers relay its tip; it does not count, but can make a risk unknown
+  stated?: { tip?: string; height?: number; hashrate?: number; pace?: number } // from its last claim and card
   ping: number // round-trip time in seconds
   own: boolean // true if the source gets this node's tip from the node itself, so it is never stale
   tipChanges: TipChange[] // oldest first
@@ -221,6 +222,7 @@ export class Timeline {
       connected: n.connected,
       counted: n.counted,
       distant: n.distant,
+      stated: n,
       ping: n.ping,
       own: n.own ?? self,
     })

@@ -6,10 +6,20 @@ import { ancestor, finalDepth, type Block, type Peer } from './timeline'
 
 export const usualDepth = 6
 
+const usualShare = 0.1
+const paceSlack = 1.5
+
+export interface NodeFacts {
+  depth: number | null // the payment's depth, minus the depth of its rival, or null if unknown
+  silent?: boolean // the depth is the last one that it had
+  height?: number
+  rate?: number // hash rate that it has stated
+  pace?: number // as in getconvergence
+}
+
 export interface Facts {
-  /** For each node, the viewpoint first: the payment's depth, minus the depth of its rival, or null if unknown. */
-  depths: (number | null)[]
-  distant?: (number | null)[] // the same for the nodes that do not count, but can raise a doubt
+  nodes: NodeFacts[] // the viewpoint first
+  distant?: NodeFacts[] // nodes whose depth a wait does not ask for
   final?: boolean // the block that confirms or excludes the payment is final on the viewpoint
   losing?: boolean // a branch without that block has more work, or the votes
   void?: boolean // final blocks cannot be trusted
@@ -17,17 +27,60 @@ export interface Facts {
 
 export interface Verdict {
   outcome: 'final' | 'confirmed' | 'not yet' | 'ruled out'
-  hasRisk: boolean // the payment is confirmed, and there is no reason to doubt the risk at its depth
+  hasRisk: boolean // the payment is confirmed, and there is no reason to doubt its risk
+  awayRisk?: number // the risk, if a node is silent or lacks the payment
+}
+
+/** Returns the probability that an attacker with the share q undoes z confirmations: 2 P(Binomial(2z − 1, q) ≥ z). */
+function reversal(q: number, z: number): number {
+  let log = z * Math.log(q) + (z - 1) * Math.log(1 - q)
+  for (let i = 1; i < z; i++) log += Math.log((z + i) / i)
+  let sum = 0
+  for (let k = z, term = Math.exp(log); k < 2 * z && term > sum * 1e-16; k++) {
+    sum += term
+    term *= ((2 * z - 1 - k) / (k + 1)) * (q / (1 - q))
+  }
+  return Math.min(1, 2 * sum)
+}
+
+/** Returns the share of the hash rate that is away, or undefined if it is unknown or too large. */
+function awayShare(away: NodeFacts[], present: NodeFacts[]): number | undefined {
+  if (away.some((n) => n.rate === undefined)) return undefined
+  const sum = (nodes: NodeFacts[]) => nodes.reduce((all, n) => all + (n.rate ?? 0), 0)
+  const ours = Math.min(sum(present), ...away.map((n) => (n.rate && n.pace ? paceSlack * n.pace : Infinity)))
+  const share = sum(away) && sum(away) / (sum(away) + ours)
+  return usualShare + share < 0.5 ? share : undefined
+}
+
+/** Returns the lowest risk of all prices, as in price.go. `depth` gives the depth of the deciding block on a node. */
+function pricedRisk([own, ...others]: NodeFacts[], depth: (n: NodeFacts) => number): number | undefined {
+  const present = [own, ...others.filter((n) => !n.silent && depth(n) > 0)]
+  const lacking = others.filter((n) => depth(n) < 1)
+  const silent = others.filter((n) => n.silent && depth(n) > 0).sort((a, b) => depth(a) - depth(b))
+  const lead = Math.min(depth(own), ...lacking.map((n) => (own.height ?? 0) - (n.height ?? 0)))
+  let risk: number | undefined
+  for (let i = 0; lead > 0 && i <= silent.length; i++) {
+    const share = awayShare([...lacking, ...silent.slice(0, i)], present)
+    if (share === undefined) break
+    const z = i < silent.length ? Math.min(lead, depth(silent[i])) : lead
+    risk = Math.min(risk ?? 1, reversal(usualShare + share, z))
+  }
+  return risk
 }
 
 export function verdictOf(facts: Facts): Verdict {
-  const side = Math.sign(facts.depths[0] ?? 0)
+  const side = Math.sign(facts.nodes[0]?.depth ?? 0)
   if (side === 0) return { outcome: 'not yet', hasRisk: false }
   if (facts.final && !facts.void) return { outcome: side > 0 ? 'final' : 'ruled out', hasRisk: side > 0 }
-  const contested = facts.losing || facts.distant?.some((d) => (d ?? 0) * side < 1)
-  const least = contested ? 0 : Math.min(...facts.depths.map((d) => (d ?? 0) * side))
+  const depth = (n: NodeFacts) => (n.depth ?? 0) * side
+  const all = [...facts.nodes, ...(facts.distant ?? [])]
+  const risk = facts.losing ? undefined : pricedRisk(all, depth)
+  const deep = facts.nodes.every((n) => n.silent || depth(n) >= usualDepth)
+  const met = deep && risk !== undefined && risk <= reversal(usualShare, usualDepth)
   const decided = side > 0 ? 'confirmed' : 'ruled out'
-  return { outcome: least >= usualDepth ? decided : 'not yet', hasRisk: side > 0 && least > 0 && !facts.void }
+  const hasRisk = side > 0 && risk !== undefined && !facts.void
+  const anyAway = all.some((n) => n.silent || depth(n) < 1)
+  return { outcome: met ? decided : 'not yet', hasRisk, awayRisk: hasRisk && anyAway ? risk : undefined }
 }
 
 /** Reports whether a node has proof that final blocks cannot be trusted. */
@@ -40,7 +93,7 @@ export function isVoid({ rival, convicted = [], validators }: Finality): boolean
 export function paymentVerdict(store: Store, id: string): Verdict {
   const { timeline } = store
   const [at, own] = [store.time(), store.viewpoint()]
-  if (!own) return verdictOf({ depths: [] })
+  if (!own) return verdictOf({ nodes: [] })
   /** Returns the payment's depth below a tip, or minus that of its rival. */
   const depthAt = (tip: Block | undefined): number | null => {
     const depth = timeline.depth(id, tip)
@@ -48,19 +101,22 @@ export function paymentVerdict(store: Store, id: string): Verdict {
     if (depth !== -1) return depth ?? null
     return -Math.max(1, ...timeline.conflicts(id).map((rival) => timeline.depth(rival, tip) ?? 0))
   }
-  const depthOn = (p: Peer): number | null => {
-    const { known, tip } = timeline.stateAt(p, at)
-    return known && !timeline.lost ? depthAt(tip) : null
+  const factsOn = (p: Peer): NodeFacts => {
+    const { known, tip, lastReported } = timeline.stateAt(p, at)
+    const stated = store.view.at === 'live' ? p.stated : undefined // past hash rates are not recorded
+    const last = known ? tip : (timeline.byID.get(stated?.tip ?? '') ?? lastReported)
+    const depth = last && !timeline.lost && (known || p !== own) ? depthAt(last) : null
+    return { depth, silent: !known, height: last?.height ?? stated?.height, rate: stated?.hashrate, pace: stated?.pace }
   }
-  const depths = [own, ...timeline.nodes().filter((p) => p !== own)].map(depthOn)
-  const [tip, deciding] = [timeline.tip(own, at), Math.abs(depths[0] ?? 0)]
+  const nodes = [own, ...timeline.nodes().filter((p) => p !== own)].map(factsOn)
+  const [tip, deciding] = [timeline.tip(own, at), Math.abs(nodes[0].depth ?? 0)]
   const block = tip && ancestor(tip, tip.height - deciding + 1)
   const votes = timeline.finalityAt(own, at)?.votes
   const voted = votes && timeline.byID.get(votes.hash)
   const outvoted = !!block && !!voted && ancestor(voted, block.height) !== ancestor(block, voted.height)
   return verdictOf({
-    depths,
-    distant: timeline.peers.filter((p) => p.distant).map(depthOn),
+    nodes,
+    distant: timeline.peers.filter((p) => p.distant).map(factsOn),
     final: timeline.markFinal(deciding, own, at) === finalDepth,
     losing: outvoted || (store.view.at === 'live' && timeline.status?.syncing && !store.source.network),
     void: timeline.nodes().some((p) => [timeline.finalityAt(p, at) ?? []].flat().some(isVoid)),

@@ -4,7 +4,7 @@ import { readFile } from 'node:fs/promises'
 import { test } from 'node:test'
 import { blockDepth, paymentDepth, type Ledger } from '../../src/model/depth'
 import { transferOf } from '../../src/model/transaction'
-import { verdictOf, type Facts, type Verdict } from '../../src/model/verdict'
+import { verdictOf, type Facts, type NodeFacts, type Verdict } from '../../src/model/verdict'
 import { narrate } from '../../src/text/narration'
 import { settled } from '../helpers/recordings'
 import { storeOfStory, type Story } from '../helpers/story'
@@ -50,8 +50,18 @@ test('depths are those of package converge', async () => {
 })
 
 test('verdicts are those of package verdict', async () => {
-  for (const { outcome, hasRisk, ...facts } of await read<(Facts & Verdict)[]>('internal/verdict/testdata/usual.json'))
-    assert.deepEqual(verdictOf(facts), { outcome, hasRisk }, JSON.stringify(facts))
+  type Word = number | string | null // as in the Go test: "!3@5" is a silent node with the depth 3 and the hash rate 5
+  type Case = Omit<Facts, 'nodes' | 'distant'> & Verdict & { depths: Word[]; distant?: Word[] }
+  const parse = (word: Word): NodeFacts => {
+    const [, mark, digits, rate] = /^(!?)(-?\d+)?.*?(?:@(\d+))?$/.exec(String(word)) ?? []
+    const depth = digits ? Number(digits) : null
+    return { depth, silent: !!mark, height: 99 + Math.abs(depth ?? 0), rate: rate ? Number(rate) : undefined }
+  }
+  for (const c of await read<Case[]>('internal/verdict/testdata/usual.json')) {
+    const got = verdictOf({ ...c, nodes: c.depths.map(parse), distant: c.distant?.map(parse) })
+    const awayRisk = got.awayRisk && Number(got.awayRisk.toPrecision(3))
+    assert.deepEqual([got.outcome, got.hasRisk, awayRisk], [c.outcome, c.hasRisk, c.awayRisk], JSON.stringify(c))
+  }
 })
 
 interface TransferCases {
