@@ -109,6 +109,7 @@ func BenchmarkCostOfFaults(b *testing.B) {
 	}
 	faults := map[string]string{
 		"cut":            "at 2m cut node1; at 5m heal",
+		"payments":       "every 1s from 2m until 5m node2 pays node3 0.001", // as many as one side of the cut makes
 		"random-payment": "links exponential 50ms; at 1m node2 pays node3 1",
 		"rate":           "links 50ms rate 20Mbit/s",
 		"loss":           "at 2m lose 10%; at 5m heal",
