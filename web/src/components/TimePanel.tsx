@@ -38,9 +38,11 @@ function Axis({ width, unit, partitions }: { width: number; unit: number; partit
   const x = (time: number) => ((time - left) * width) / view.width
   const step = store.tickInterval(width)
   const now = x(at)
-  const labels: { x: number; text: string; kind: string }[] = [{ x: now, text: formatTime(at), kind: 'tip' }]
+  const half = (text: string) => 4 * text.length + 2 // half the width of a label
+  const labels = [{ x: Math.min(now, width - half(formatTime(at))), text: formatTime(at), kind: 'tip' }]
   const put = (x: number, text: string, kind: string) => {
-    if (x > 16 && x < width - 16 && !labels.some((w) => Math.abs(w.x - x) < 44)) labels.push({ x, text, kind })
+    const free = labels.every((w) => Math.abs(w.x - x) >= half(w.text) + half(text))
+    if (x > half(text) && x < width - half(text) && free) labels.push({ x, text, kind })
   }
   for (const p of partitions) {
     put(x(p.from), tc('event', 'cut'), 'event')
@@ -69,7 +71,7 @@ function Axis({ width, unit, partitions }: { width: number; unit: number; partit
           <line key={from} class="was-cut" x1={x(Math.min(from, at))} x2={x(Math.min(until, at))} y1={7} y2={7} />
         ))}
         {labels.map((w) => (
-          <text key={`${w.kind} ${w.text}`} class={w.kind} x={Math.min(w.x, width - 4 * w.text.length)} y={22}>
+          <text key={`${w.kind} ${w.text}`} class={w.kind} x={w.x} y={22}>
             {w.text}
           </text>
         ))}

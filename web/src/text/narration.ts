@@ -68,14 +68,14 @@ export function narrate(store: Store, network?: Network): Narration {
 function narrateNode(store: Store): Narration {
   const base = chainStatus(store)
   if (base.severity === 'split') return base
-  const { status, mining } = store.timeline
+  const { status } = store.timeline
   if (status && store.view.at === 'live' && status.headers > status.height + maxLag) {
     const text = `This node is catching up: it has block ${formatNumber(status.height)} of ${formatNumber(status.headers)}.`
     return { text, detail: '', severity: 'quiet' }
   }
   const work = status?.mining.on
     ? `This node mines at ${formatHashRate(status.mining.hashrate)}.`
-    : `This node does not mine; the network does at about ${formatHashRate(mining?.networkhashps ?? 0)}.`
+    : 'This node does not mine.'
   const detail = base.severity === 'calm' && store.view.at === 'live' ? work : base.detail
   return narrateReorg(store, undefined, store.time()) ?? { ...base, detail }
 }
