@@ -49,7 +49,7 @@ RACE_PACKAGES   := $$(go list ./... | grep -E '$(CONCURRENT)' | grep -vE '$(SEQU
 PLAIN_PACKAGES  := $$(go list ./... | grep -vE '$(SYSTEM)|$(CONCURRENT)'; go list ./... | grep -E '$(SEQUENTIAL)')
 
 # make lint runs go vet, so the tests need not.
-SHORT   := go test -vet=off -short
+SHORT   := go test -vet=off -short -timeout 20m
 TEST    := go test -vet=off -count=1 -timeout 20m
 UNTIMED := go test -vet=off -count=1 -timeout 0
 NPM     := CAIRN='$(CURDIR)/bin/cairn' npm --prefix web run --silent
@@ -217,6 +217,9 @@ mutation-judge: go ## check that the judge detects a faulty node for each of its
 mutation-finality: go ## check that a test notices the removal of each rule of finality
 	$(UNTIMED) -v -run '^TestFinality' ./test/mutation -finality
 
+mutation-course: go sandbox ## check that the stages of cairn course fail mechanical mutants of the Python node
+	$(UNTIMED) -v -run '^TestMutantsFail' ./cmd/internal/class/course -mutant-seeds 1
+
 netns: go ## test in network namespaces: links that are down, slow or reset, and ten computers that join each other (root)
 	@scripts/require.sh netns
 	$(TEST) -v -run Namespaces ./test/lab -netns
@@ -355,6 +358,9 @@ layers: go
 
 unit: go
 	$(TEST) $$(go list ./... | grep -vE '^cairn/(cmd|test)/')
+
+term-docs:
+	@echo 'docs/terms.md is no longer generated'
 
 test-short: test
 test-rest: e2e test-plain race

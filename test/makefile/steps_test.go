@@ -16,7 +16,8 @@ import (
 func newTreeForSteps(t *testing.T) tree {
 	t.Helper()
 	w := newTree(t)
-	w.provide("cat", "grep", "mktemp", "nice", "tee")
+	w.provide("cat", "grep", "mktemp", "tee")
+	w.write(filepath.Join(w.path, "nice"), "#!/bin/sh\nshift 2\nexec \"$@\"\n") // the real one would let other tests starve the steps
 	return w
 }
 
