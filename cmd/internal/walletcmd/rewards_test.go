@@ -98,10 +98,13 @@ func TestCommandsOfMinerCostWhatHasChanged(t *testing.T) {
 	n.generate(rewards, miner)
 	n.use("wallet", "balance")
 	to := n.p.FormatAddress(chaintest.Address(stranger))
-	for command, limit := range map[string]int{"wallet balance": 30_000, "wallet history": 40_000, "send " + to + " 3000": 230_000} {
+	for _, c := range []struct {
+		command string
+		bytes   int
+	}{{"wallet balance", 30_000}, {"wallet history", 40_000}, {"send " + to + " 3000", 230_000}} {
 		n.generate(1, miner)
-		if calls, bytes := n.traffic(strings.Fields(command)...); calls > 40 || bytes > limit {
-			t.Errorf("%s: %d calls and %d bytes", command, calls, bytes)
+		if calls, bytes := n.traffic(strings.Fields(c.command)...); calls > 40 || bytes > c.bytes {
+			t.Errorf("%s: %d calls and %d bytes", c.command, calls, bytes)
 		}
 	}
 	if size := len(testfile.Read(t, n.openWallet().CachePath())); size > 150_000 {
