@@ -77,8 +77,13 @@ func (k *censusKeeper) prepareGoodbye() {
 }
 
 // merge adds those reports to the census that are news, and returns them. valid is false if a signature was wrong.
-func (k *censusKeeper) merge(ctx context.Context, from node.Peer, list []census.Report) (news []census.Report, valid bool) {
+func (k *censusKeeper) merge(ctx context.Context, from node.Peer, list []census.Report, gossip bool) (news []census.Report, valid bool) {
+	floods := func(now chain.Time) bool { return gossip && k.all.IsFlooding(now, list[0].Claim.Peer) }
 	err := k.call(ctx, func(now chain.Time) {
+		if floods(now) {
+			list = nil
+			return
+		}
 		k.all.Update(now)
 		list = slices.DeleteFunc(list, func(r census.Report) bool { return !k.all.IsNews(now, &r) })
 	})
@@ -93,7 +98,7 @@ func (k *censusKeeper) merge(ctx context.Context, from node.Peer, list []census.
 	})
 	valid = len(signed) == len(list)
 	_ = k.call(ctx, func(now chain.Time) {
-		news = slices.DeleteFunc(signed, func(r census.Report) bool { return !k.all.Merge(now, r) })
+		news = slices.DeleteFunc(signed, func(r census.Report) bool { return floods(now) || !k.all.Merge(now, r) })
 	})
 	signal(k.d.eventsPending)
 	return news, valid
@@ -112,7 +117,7 @@ func (k *censusKeeper) fetchReports(p node.Peer, session int) {
 		}
 		var news []census.Report
 		if err == nil {
-			news, _ = k.merge(d.life, p, list) // the peer has not verified the claims that their authors sent to it
+			news, _ = k.merge(d.life, p, list, false) // the peer has not verified the claims that their authors sent to it
 		}
 		_ = k.call(d.life, func(chain.Time) {
 			current, _ := d.loop.sync.Session(p)
@@ -143,7 +148,7 @@ func (d *Daemon) GossipReport(ctx context.Context, from node.Peer, raw []byte) n
 	if err != nil || len(list) != 1 {
 		return node.Reject
 	}
-	switch news, valid := d.census.merge(ctx, from, list); {
+	switch news, valid := d.census.merge(ctx, from, list, true); {
 	case !valid:
 		return node.Reject
 	case len(news) == 0:

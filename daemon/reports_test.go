@@ -155,6 +155,24 @@ func TestNewcomerLearnsOfSplitBeforeItShowsRisk(t *testing.T) {
 	})
 }
 
+func TestGossipReportLimitsEachAuthor(t *testing.T) {
+	inStar(t, chain.Regtest(), func(s *star) {
+		raw, _ := s.bob.Daemon.Reports(context.Background())
+		list, _ := census.DecodeReports(raw, 0)
+		own, relayed := list[len(list)-1], 0
+		for range 50 {
+			own.Card.Counter++
+			own.CardSig, _ = s.bob.Daemon.Network().Sign("cairn/card", own.Card.Append(nil))
+			if s.ann.Daemon.GossipReport(context.Background(), s.hub.self, own.Append(nil, 0)) == node.Accept {
+				relayed++
+			}
+		}
+		if relayed < 1 || relayed > 4 {
+			t.Errorf("%d of 50 cards were relayed", relayed)
+		}
+	})
+}
+
 func TestGossipReportRejectsForgeries(t *testing.T) {
 	inStar(t, chain.Regtest(), func(s *star) {
 		raw, err := s.bob.Daemon.Reports(context.Background())

@@ -1,7 +1,10 @@
 package rpc
 
 import (
+	"time"
+
 	"cairn/converge"
+	"cairn/internal/timeouts"
 	"cairn/internal/verdict"
 )
 
@@ -32,6 +35,7 @@ func (a *Agreement) Facts(label func(peer string) string) verdict.Facts {
 func (o Opinion) node(label func(peer string) string, fresh bool) verdict.Node {
 	n := verdict.Node{Row: converge.Row{Name: label(o.Peer), Fresh: fresh}, Against: o.Against}
 	n.Height, n.Rate, n.Pace = o.Height, o.Hashrate, o.Pace
+	n.LongAgo = o.Age >= Seconds(time.Duration(timeouts.Absence)*time.Millisecond)
 	if o.Depth != nil {
 		n.Depth = converge.Depth{N: *o.Depth, Known: true}
 	}

@@ -30,7 +30,7 @@ const (
 	Forgotten State = "forgotten" // we dropped it, it has been absent for too long, or it has not claimed a tip yet
 )
 
-// Record describes another node. Its JSON form is a superset of the one that version 0.5.0 saves.
+// Record describes another node. Its JSON form can read the entries that version 0.5.0 has saved.
 type Record struct {
 	State   State      `json:"state,omitempty"`
 	Distant bool       `json:"distant,omitempty"` // whether it is known only through other nodes
@@ -46,6 +46,9 @@ type Record struct {
 	// for a node that was dismissed while it was stuck, the height from which it must follow our chain to count again
 	Rejoin uint64 `json:"rejoin,omitempty"`
 
+	Hearsay bool `json:"hearsay,omitempty"` // whether its last claim came in a report, whose times are not signed
+
+	quiet    chain.Time // time from which gossip may deliver a whole burst of reports on it again
 	report   Report     // its last signed claim and card
 	lost     chain.Time // when the last connection to it ended, or this node started
 	restored bool       // whether nothing has happened to it since it was read from disk
@@ -84,6 +87,7 @@ type Census struct {
 
 	met     bool       // whether another node has been heard since the start
 	changed bool       // whether the state of a record has changed since the last save
+	resumed chain.Time // when this node last started after an orderly shutdown of more than timeouts.Absence
 	updated chain.Time // time of the last update
 	saved   chain.Time // time of the last save
 }
@@ -107,7 +111,9 @@ func (c *Census) Update(now chain.Time) (current []node.Claim) {
 		}
 		l := c.links[claim.Peer]
 		first := l != nil && !l.claimed && claim.Seen >= l.since && claim.Direct && claim.Counter != 0
-		if first || claim.Counter > r.Counter || claim.Made-r.Heard > timeouts.ClaimLife {
+		// A lower counter is a replay, or the author's clock was set back. So it may only add to our caution.
+		revives := r.State != Active && !claim.IsFarewell() && claim.Made-r.Heard > timeouts.ClaimLife
+		if first || revives || claim.Counter > r.Counter {
 			c.accept(r, &claim.TipClaim, claim.ID, claim.Made)
 		}
 		if first {
@@ -137,7 +143,10 @@ func (c *Census) accept(r *Record, t *node.TipClaim, tip chain.Hash, made chain.
 	if connected || made-r.lost > timeouts.Absence { // a former peer whose claims are still relayed becomes distant
 		r.Distant = !connected
 	}
-	r.Absent = 0
+	if t.Counter+uint64(timeouts.ClaimLife) < r.report.Claim.Counter { // the author's clock was set back
+		r.report = Report{}
+	}
+	r.Absent, r.Hearsay = 0, false
 	r.Tip, r.Height, r.Work, r.Counter, r.Heard, r.restored = tip, t.Height, t.Work, t.Counter, made, false
 	c.met, c.changed = true, c.changed || r.State != was.State || r.Distant != was.Distant
 }
@@ -151,7 +160,13 @@ func (c *Census) isOnOurChain(tip chain.Hash, height uint64) bool {
 	return known && ours == tip
 }
 
+// addAbsence does nothing while a named peer is missing, because this node may then be the one that is cut off.
 func (c *Census) addAbsence(now, step chain.Time) {
+	for _, p := range c.named {
+		if r := c.records[p]; c.links[p] == nil && c.counts(p, r) && (r == nil || !r.IsFresh(now)) {
+			return
+		}
+	}
 	for p, r := range c.records {
 		if !c.isAbsent(now, p, r) {
 			continue

@@ -126,7 +126,7 @@ func (o *observer) wantCounted(t *testing.T, want ...node.Peer) {
 
 func cardOf(p node.Peer, now chain.Time, rate uint64) Report {
 	sig := make([]byte, sigBytes)
-	return Report{now, claimAt(p, 1, now), sig, Card{uint64(now), &rate, "cairn(" + string(p) + ")"}, sig}
+	return Report{now, claimAt(p, 1, now), sig, Card{uint64(now), &rate, "cairn(" + string(p) + ")"}, sig, 0}
 }
 
 func TestFreshClaimsAreThoseOfConverge(t *testing.T) {
@@ -149,8 +149,85 @@ func TestNewcomerLearnsWhoIsMissingAndForgetsAtTheSameTime(t *testing.T) {
 	if !m.Distant || !m.Missing() || m.Tip != blockAt(5) || *m.Rate != 700 || m.Agent != "cairn(ann)" || m.Expires != expires {
 		t.Errorf("the newcomer knows %+v", m)
 	}
-	if hub.restarted(t, timeouts.Absence).handOver(t, newObserver("late")) != 0 {
-		t.Error("a node that was off hands over a node that all others have forgotten")
+	if hub.restarted(t, 2*timeouts.Absence).handOver(t, newObserver("late")) != 1 {
+		t.Error("after a restart, the hub conceals a node that it still misses")
+	}
+}
+
+func TestNodeThatMissesItsNamedPeerForgetsNobody(t *testing.T) {
+	o := newObserver("self")
+	o.SetNamed(map[string]node.Peer{"host": "seed"})
+	o.meet("seed", 1)
+	o.hear("miner", 1)
+	o.Left(o.now, "seed", true)
+	o.run(3 * timeouts.Absence)
+	if !o.member("miner").Distant {
+		t.Error("a node without an uplink has forgotten the other miners")
+	}
+	o.meet("seed", 1)
+	o.run(timeouts.Absence)
+	if o.member("miner").Distant {
+		t.Error("the miner is remembered although the seed is back")
+	}
+}
+
+func TestReplayedClaimsChangeNothing(t *testing.T) {
+	o := newObserver("self")
+	old := claimAt("ann", 1, o.now)
+	o.run(timeouts.Claim)
+	o.hear("ann", 2)
+	for _, replay := range []node.TipClaim{old, old.Farewell()} {
+		o.run(2 * timeouts.ClaimLife)
+		o.claims["ann"] = node.Claim{TipClaim: replay, ID: blockAt(1), Seen: o.now, Made: o.now}
+		o.Attest(o.now, replay, nil)
+		o.Update(o.now)
+		if m := o.member("ann"); !m.Missing() || m.Height != 2 || o.Reports(o.now)[0].Claim.Height != 2 {
+			t.Errorf("%+v", m)
+		}
+	}
+}
+
+func TestFalseTimesInReportHideNoMissingNode(t *testing.T) {
+	truth := cardOf("ann", start-2*timeouts.ClaimLife, 1)
+	farewell, expiring, recent := cardOf("ann", start-1e8, 1), truth, truth
+	farewell.Claim, farewell.Made, expiring.Absent, recent.Made = farewell.Claim.Farewell(), start, timeouts.Absence-1, start
+	for i, lie := range []Report{farewell, expiring, recent} {
+		o := newObserver("new")
+		o.Merge(o.now, lie)
+		o.run(1000)
+		o.Merge(o.now, truth)
+		if m := o.member("ann"); o.Merge(o.now, lie) || !m.Missing() || m.Heard != truth.Made {
+			t.Errorf("lie %d: %+v", i, m)
+		}
+	}
+}
+
+func TestPaceLeavesOutOnlyALongShutdown(t *testing.T) {
+	const night = 8 * 3_600_000
+	o := newObserver("self")
+	o.hear("ann", 1)
+	o.Merge(o.now, cardOf("ann", o.now, 5))
+	stopped, short := o.restarted(t, night), o.restarted(t, timeouts.Absence)
+	o.now += night // a suspension
+	for o, slow := range map[*observer]bool{o: true, short: true, stopped: false, stopped.restarted(t, 1): false} {
+		o.height = 600
+		o.run(timeouts.ClaimLife)
+		if pace := o.member("ann").Pace; pace == 0 || (pace < 5) != slow {
+			t.Errorf("the pace is %d after %d ms", pace, o.now-start)
+		}
+	}
+}
+
+func TestReportsOnOneNodeAreRateLimited(t *testing.T) {
+	o, relayed := newObserver("self"), 0
+	for range 600 {
+		o.run(100)
+		if !o.IsFlooding(o.now, "ann") && o.Merge(o.now, cardOf("ann", o.now, 1)) {
+			relayed++
+		}
+	}
+	if want := int(60_000 / reportEvery); relayed < want || relayed > want+reportBurst {
+		t.Errorf("%d reports were relayed in a minute", relayed)
 	}
 }
 

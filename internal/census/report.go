@@ -10,7 +10,13 @@ import (
 	"cairn/node"
 )
 
-const sigBytes = 64 // length of an Ed25519 signature
+const (
+	sigBytes = 64 // length of an Ed25519 signature
+
+	// Gossip may deliver a burst of reports on one node, and then one per interval.
+	reportBurst = 4
+	reportEvery = timeouts.Claim / 2
+)
 
 // Card is what a node states about itself, besides its tip.
 type Card struct {
@@ -40,12 +46,14 @@ type Report struct {
 	Claim    node.TipClaim
 	ClaimSig []byte
 	Card     Card
-	CardSig  []byte // empty if there is no card, as for a node of an earlier release
+	CardSig  []byte     // empty if there is no card, as for a node of an earlier release
+	Absent   chain.Time // as in the sender's Record; not signed
 }
 
 // Append appends the encoding of the report to b.
 func (r *Report) Append(b []byte, now chain.Time) []byte {
-	b = append(r.Claim.Append(chain.AppendVarint(b, uint64(max(now-r.Made, 0)))), r.ClaimSig...)
+	b = chain.AppendVarint(chain.AppendVarint(b, uint64(max(now-r.Made, 0))), uint64(max(r.Absent, 0)))
+	b = append(r.Claim.Append(b), r.ClaimSig...)
 	if r.Card.Counter == 0 {
 		return append(b, 0)
 	}
@@ -60,6 +68,7 @@ func DecodeReports(raw []byte, now chain.Time) (list []Report, err error) {
 			in.Fail("more than %d reports", MaxRecords+1)
 		}
 		r := Report{Made: now - chain.Time(min(in.Varint(), uint64(2*timeouts.Farewell)))}
+		r.Absent = chain.Time(min(in.Varint(), uint64(timeouts.Absence)))
 		r.Claim, r.ClaimSig = node.ReadTipClaim(in), slices.Clone(in.Take(sigBytes))
 		if readFlag(in) {
 			r.Card = readCard(in)
@@ -89,11 +98,9 @@ func readFlag(in *chain.Reader) bool {
 	return flag == 1
 }
 
+// isOutdated reports whether a report is a farewell that is no longer handed over.
 func (r *Report) isOutdated(now chain.Time) bool {
-	if r.Claim.IsFarewell() {
-		return now-r.Made > timeouts.Farewell
-	}
-	return now-r.Made > timeouts.Absence
+	return r.Claim.IsFarewell() && now-r.Made > timeouts.Farewell
 }
 
 // Attest stores the signature of a claim that gossip has delivered, so that the claim can be handed over.
@@ -102,7 +109,7 @@ func (c *Census) Attest(now chain.Time, t node.TipClaim, sig []byte) {
 		return
 	}
 	r := c.recordOf(t.Peer)
-	if r != nil && (t.Counter > r.report.Claim.Counter || now-r.report.Made > timeouts.ClaimLife && r.State != Gone) {
+	if r != nil && t.Counter > r.report.Claim.Counter {
 		r.report.Claim, r.report.ClaimSig, r.report.Made = t, sig, now-t.Held
 	}
 }
@@ -117,9 +124,16 @@ func (c *Census) Reports(now chain.Time) (list []Report) {
 		}
 		if r.State == state && r.report.Claim.Peer != "" && !r.report.isOutdated(now) && len(list) < MaxRecords {
 			list = append(list, r.report)
+			list[len(list)-1].Absent = r.Absent
 		}
 	}
 	return list
+}
+
+// IsFlooding reports whether gossip must drop further reports on a node for now. Handovers are exempt, so that old
+// reports cannot crowd out the newest one.
+func (c *Census) IsFlooding(now chain.Time, p node.Peer) bool {
+	return c.records[p] != nil && c.records[p].quiet-now > (reportBurst-1)*reportEvery
 }
 
 // IsNews reports whether Merge would learn anything from a report. Other reports need not be verified or relayed.
@@ -130,6 +144,7 @@ func (c *Census) IsNews(now chain.Time, news *Report) bool {
 
 // compare reports which parts of a report are newer than our record. A node that we hear needs no report on its tip.
 // The ages are compared too, because an old claim has a higher counter if its author's clock has been set back since.
+// But a reported age may be a lie, so it never keeps out a claim, and a more cautious report corrects it.
 func (c *Census) compare(now chain.Time, news *Report) (tip, card bool) {
 	r := c.records[news.Claim.Peer]
 	switch {
@@ -138,8 +153,11 @@ func (c *Census) compare(now chain.Time, news *Report) (tip, card bool) {
 	case r == nil:
 		return true, news.Card.Counter != 0
 	}
-	later := news.Claim.Counter > r.Counter && news.Made > r.Heard-timeouts.ClaimFresh
-	tip = later && (r.State != Active || !r.IsFresh(now) || news.Claim.IsFarewell())
+	farewell := news.Claim.IsFarewell()
+	later := news.Claim.Counter > r.Counter && (news.Made > r.Heard-timeouts.ClaimFresh || r.Hearsay && !farewell)
+	cautious := news.Absent+timeouts.Card < r.Absent || r.State == Active && news.Made+timeouts.ClaimLife < r.Heard
+	corrects := r.Hearsay && r.State != Dismissed && !farewell && news.Claim.Counter == r.Counter && cautious
+	tip = corrects || later && (r.State != Active || !r.IsFresh(now) || r.Hearsay || farewell)
 	counter, old := r.Counter, &r.report.Card
 	if tip {
 		counter = news.Claim.Counter
@@ -157,9 +175,13 @@ func (c *Census) Merge(now chain.Time, news Report) bool {
 	if r == nil {
 		return false
 	}
+	r.quiet = min(max(r.quiet, now)+reportEvery, now+reportBurst*reportEvery)
 	if tip {
+		if news.Claim.Counter == r.Counter {
+			news.Made, news.Absent = min(news.Made, r.Heard), min(news.Absent, r.Absent)
+		}
 		c.accept(r, &news.Claim, news.Claim.Header.ID(), news.Made)
-		r.Absent = now - news.Made
+		r.Absent, r.Hearsay = min(news.Absent, timeouts.Absence), true
 	}
 	if tip || news.Claim.Counter > r.report.Claim.Counter {
 		r.report.Claim, r.report.ClaimSig, r.report.Made = news.Claim, news.ClaimSig, news.Made

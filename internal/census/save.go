@@ -14,12 +14,16 @@ type savedRecord struct {
 	Addrs  []string   `json:"addrs,omitempty"`
 	Report []byte     `json:"report,omitempty"`
 	Made   chain.Time `json:"made,omitempty"` // as in Report
+
+	// These describe the saving node, and are the same in all records.
+	Stopped chain.Time `json:"stopped,omitempty"` // when it shut down in order; 0 if it is still running
+	Resumed chain.Time `json:"resumed,omitempty"` // as in Census
 }
 
-// Save encodes the records. It returns nil if the last result is recent enough, unless force is true. name returns the
-// text form of an id.
-func (c *Census) Save(now chain.Time, force bool, name func(node.Peer) string) ([]byte, error) {
-	if !c.changed && (len(c.records) == 0 || !force && now-c.saved < timeouts.ClaimLife) {
+// Save encodes the records. It returns nil if the last result is recent enough, unless this node is stopping. name
+// returns the text form of an id.
+func (c *Census) Save(now chain.Time, stopping bool, name func(node.Peer) string) ([]byte, error) {
+	if !c.changed && (len(c.records) == 0 || !stopping && now-c.saved < timeouts.ClaimLife) {
 		return nil, nil
 	}
 	c.changed, c.saved = false, now
@@ -29,7 +33,10 @@ func (c *Census) Save(now chain.Time, force bool, name func(node.Peer) string) (
 		if r == nil || r.State != Active && now-r.Heard > timeouts.Farewell && !c.isNamed(p) {
 			continue
 		}
-		s := savedRecord{Name: name(p), Record: *r, Addrs: c.addrsOf(p)}
+		s := savedRecord{Name: name(p), Record: *r, Addrs: c.addrsOf(p), Resumed: c.resumed}
+		if stopping {
+			s.Stopped = now
+		}
 		if r.report.Claim.Peer != "" {
 			s.Report, s.Made = r.report.Append(nil, r.report.Made), r.report.Made
 		}
@@ -44,8 +51,12 @@ func (c *Census) Restore(now chain.Time, raw []byte, parse func(string) node.Pee
 	if err := json.Unmarshal(raw, &list); err != nil {
 		return err
 	}
-	c.updated = now
+	c.updated, c.changed = now, true // a crash must not look like the last orderly shutdown
 	for _, s := range list {
+		c.resumed = min(s.Resumed, now)
+		if s.Stopped != 0 && now-s.Stopped > timeouts.Absence {
+			c.resumed = now
+		}
 		p, r := parse(s.Name), &s.Record
 		r.Heard = min(r.Heard, now) // the clock may have been set back
 		r.lost, r.restored = now, true

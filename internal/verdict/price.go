@@ -137,11 +137,15 @@ func (p price) explain(subject string, own, goal, needed int64) string {
 	if many {
 		is, idle = are, ", but do not mine"
 	}
+	proviso := ""
+	if slices.ContainsFunc(p.away, func(n Node) bool { return n.LongAgo && n.rate() > 0 }) {
+		proviso = ", assuming no mining elsewhere while this node was shut down"
+	}
 	switch {
 	case needed > goal:
-		return fmt.Sprintf("%s %s, so %d confirmations are needed instead of %d", who, is, needed, goal)
+		return fmt.Sprintf("%s %s, so %d confirmations are needed instead of %d%s", who, is, needed, goal, proviso)
 	case p.share > 0 || p.start > 0:
-		return fmt.Sprintf("%s %s, which raises the risk", who, is)
+		return fmt.Sprintf("%s %s, which raises the risk%s", who, is, proviso)
 	case p.limit.Depth.N < own:
 		return fmt.Sprintf("%s is away, so the risk is that of its last depth, %d", p.limit.Name, p.limit.Depth.N)
 	case len(names) > 0:

@@ -20,9 +20,10 @@ type Node struct {
 	converge.Row
 	Against int64 // if the depth is converge.Off, the depth of the block that excludes the payment or block; 0 if unknown
 
-	Height uint64  // height of its tip
-	Rate   *uint64 // hash rate that it has stated; nil if unknown
-	Pace   uint64  // for a silent node, the hash rate that our chain has proven since it was heard; 0 if there is no proof
+	Height  uint64  // height of its tip
+	LongAgo bool    // whether it was last heard so long ago that Pace may leave out a shutdown of this node
+	Rate    *uint64 // hash rate that it has stated; nil if unknown
+	Pace    uint64  // for a silent node, the hash rate that our chain has proven since it was heard; 0 if there is no proof
 }
 
 // Basis describes the deciding block: the block of the node's best chain that confirms the payment or block, or that

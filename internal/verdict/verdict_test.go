@@ -102,6 +102,14 @@ func TestOfTrustsNoHashRateThatTheChainContradicts(t *testing.T) {
 	}
 }
 
+func TestOfStatesItsAssumptionAboutMinerThatLeftLongAgo(t *testing.T) {
+	f := parse("10@15 !0@1", Basis{})
+	f.Nodes[1].LongAgo = true
+	if v := Of(f, Usual); !strings.HasSuffix(v.Away, "assuming no mining elsewhere while this node was shut down") {
+		t.Errorf("%+v", v)
+	}
+}
+
 func TestBlindnessPricesSilentNodeThatHasTheBlock(t *testing.T) {
 	for depths, blind := range map[string]bool{"6@9 !6@1": false, "6@1 !6@9": true, "6@9 !6": true} {
 		if why := parse(depths, Basis{}).Blindness("it"); (why != "") != blind {
