@@ -40,7 +40,7 @@ func setLabels(cfg *daemon.Config, flags []string, own string) error {
 		}
 	}
 	file := &userWallet{path: own, network: cfg.Params.Name}
-	book.wallets = append(book.wallets, &labelledWallet{name: rpc.OwnLabel, file: file, lookAhead: true})
+	book.wallets = append(book.wallets, &labelledWallet{name: book.nameOf(file), file: file, lookAhead: true})
 	cfg.AllLabels = book.currentLabels
 	return nil
 }
@@ -52,6 +52,18 @@ type addressBook struct {
 	mu      sync.Mutex
 	wallets []*labelledWallet
 	labels  map[string]rpc.Label // by address; replaced instead of changed, because callers still read it
+}
+
+// nameOf returns the label of the user's wallet: rpc.OwnLabel, unless --label has named the same account. With two
+// names, its change would look like a payment.
+func (b *addressBook) nameOf(own *userWallet) string {
+	for _, l := range b.wallets {
+		named, w := l.file.current(), own.current()
+		if named != nil && w != nil && named.Account().String() == w.Account().String() {
+			return l.name
+		}
+	}
+	return rpc.OwnLabel
 }
 
 // currentLabels returns the labels by address, after reading the wallet files that have appeared or changed.

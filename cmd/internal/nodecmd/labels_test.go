@@ -58,6 +58,24 @@ func TestSetLabelsFollowsWalletFiles(t *testing.T) {
 	}
 }
 
+// A lab names each node's own wallet too.
+func TestSetLabelsGivesOwnWalletOneName(t *testing.T) {
+	cfg := daemon.Config{Params: chain.Regtest()}
+	own := createWalletToLabel(t, filepath.Join(t.TempDir(), "own.json"), cfg.Params.Name)
+	if err := setLabels(&cfg, []string{"node1=" + own.Path()}, own.Path()); err != nil {
+		t.Fatal(err)
+	}
+	labels := cfg.AllLabels()
+	for address, label := range labels {
+		if label.Name != "node1" {
+			t.Fatalf("%s has the label %q", address, label.Name)
+		}
+	}
+	if len(labels) < 2*wallet.Gap {
+		t.Errorf("only %d labels", len(labels))
+	}
+}
+
 func TestSetLabelsRejectsBadValues(t *testing.T) {
 	dir := t.TempDir()
 	other := createWalletToLabel(t, filepath.Join(dir, "other.json"), "main")
