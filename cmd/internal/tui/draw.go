@@ -77,7 +77,10 @@ func (s *scene) statistics() []string {
 	default:
 		words = append(words, "not mining")
 	}
-	return append(words, cmdutil.Plural(s.Status.Pool.Count, "payment waits", "payments wait"))
+	if waiting := s.Status.Pool.Count; waiting > 0 {
+		words = append(words, cmdutil.Plural(waiting, "payment waits", "payments wait"))
+	}
+	return words
 }
 
 // footer returns the last lines of the screen: the current error or note, if there is one, and the keys.

@@ -20,7 +20,7 @@ const (
 	screenClock = time.Second            // time between two polls of nodes that report events; these polls only update ages and hash rates
 	pollTimeout = 10 * time.Second
 	noteTime    = 8 * time.Second // how long the error of a key stays on the screen
-	frameRate   = 15              // frames per second; the terminal's renderer wakes this often, also if nothing has changed
+	frameRate   = 10              // frames per second; the terminal's renderer wakes this often, also if nothing has changed
 )
 
 // Indexes of those panels that can have the focus.
@@ -51,6 +51,7 @@ type screen struct {
 	payAtOnce bool                 // whether the screen makes a payment when it opens
 
 	width, height int
+	drawn         string // the screen as text; "" if it may have changed since
 	now           *scene // result of the last successful poll; nil before the first one
 	lastError     string // error of the last poll; "" if it succeeded
 	since         time.Time
@@ -121,6 +122,9 @@ func (s *screen) schedulePoll() tea.Cmd {
 
 // Update implements tea.Model. It handles keys, ticks and the results of polls.
 func (s *screen) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
+	if _, isTick := msg.(tickMsg); !isTick {
+		s.drawn = ""
+	}
 	switch m := msg.(type) {
 	case tea.WindowSizeMsg:
 		s.width, s.height = m.Width, m.Height
@@ -381,7 +385,10 @@ func (s *screen) scrollColumns(by int) {
 
 // View implements tea.Model. It draws the screen.
 func (s *screen) View() tea.View {
-	v := tea.NewView(cmdutil.ScreenForLocale(s.render()))
+	if s.drawn == "" {
+		s.drawn = cmdutil.ScreenForLocale(s.render())
+	}
+	v := tea.NewView(s.drawn)
 	v.AltScreen = true
 	v.WindowTitle = "cairn " + s.title
 	return v
