@@ -48,6 +48,8 @@ UNIT_PACKAGES   := $$(go list ./... | grep -vE '$(SYSTEM)')
 RACE_PACKAGES   := $$(go list ./... | grep -E '$(CONCURRENT)' | grep -vE '$(SEQUENTIAL)')
 PLAIN_PACKAGES  := $$(go list ./... | grep -vE '$(SYSTEM)|$(CONCURRENT)'; go list ./... | grep -E '$(SEQUENTIAL)')
 
+# The tests of SYSTEM wait for real nodes, so more of them run at once than a small machine has cores.
+OVERLAP := -p 4 -parallel 4
 # make lint runs go vet, so the tests need not.
 SHORT   := go test -vet=off -short -timeout 20m
 TEST    := go test -vet=off -count=1 -timeout 20m
@@ -138,14 +140,14 @@ short-unit: go
 	@$(SHORT) $(UNIT_PACKAGES)
 
 short-system: go
-	@$(SHORT) -count=1 $(SYSTEM_PACKAGES)
+	@$(SHORT) -count=1 $(OVERLAP) $(SYSTEM_PACKAGES)
 
 # Installs and builds what several steps share, before they run side by side.
 prepare: go
 	@$(MAKE) --keep-going compiler npm chromium tmux prometheus sandbox emulator netns-if-possible tools build
 
 e2e: go sandbox
-	@$(TEST) $(SYSTEM_PACKAGES)
+	@$(TEST) $(OVERLAP) $(SYSTEM_PACKAGES)
 
 test-plain: go
 	@$(TEST) $(PLAIN_PACKAGES)
