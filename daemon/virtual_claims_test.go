@@ -16,6 +16,9 @@ const longestLag = 15 * time.Second
 
 // A line is the worst case, because each claim passes the greatest number of relays.
 func TestDistantClaimsLagOnlyOnTheSafeSide(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs thirteen nodes with libp2p")
+	}
 	inBubble(t, func(t *testing.T) {
 		v := newVirtual(t, chain.Regtest())
 		v.join(nil)

@@ -207,6 +207,9 @@ func (v *virtual) part(i int, apart bool) {
 // Blocks and payments reach all nodes. A network agrees again after a split, with a fifth of its nodes lying, and
 // while nodes join and leave.
 func TestVirtualNetworkConvergesDespitePartitionAndChurn(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs many nodes with libp2p")
+	}
 	inBubble(t, func(t *testing.T) {
 		v := newVirtual(t, chain.Regtest())
 		for n := virtualNodes(t); len(v.nodes) < n; {

@@ -102,7 +102,7 @@ func (u *user) runBlocks(t *testing.T, env []string, blocks ...string) string {
 func TestGlossaryExampleCommandsSucceed(t *testing.T) {
 	u := newSlowUser(t, "waits for the blocks of a real lab")
 	script := []string{"trap 'cairn lab down || true' EXIT", "cairn lab up --detach"}
-	elsewhere := regexp.MustCompile(`^cairn (lab run|sim|watch) `)
+	elsewhere := regexp.MustCompile(`^cairn (lab run|sim|watch)\b`)
 	for _, cell := range regexp.MustCompile("`(cairn [^`]+)`").FindAllStringSubmatch(strings.SplitN(page(t, "terms.md"), "\n|---", 2)[1], -1) {
 		typed := strings.NewReplacer("TXID", "$TXID", "TERM", "partition").Replace(cell[1])
 		switch {

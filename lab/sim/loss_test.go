@@ -181,12 +181,16 @@ func TestSlowdownFromMessageLossIsNearIdealRetransmission(t *testing.T) {
 }
 
 func TestNodesConvergeDespiteMessageLoss(t *testing.T) {
+	seeds := uint64(10)
+	if testing.Short() {
+		seeds = 2
+	}
 	for _, text := range []string{
 		"nodes 3\nuntil 10m\nat 0s lose 50%\nexpect all agree",
 		"nodes 3\nblocks every 15s\nuntil 10m\nat 0s lose 50%\nexpect all agree",
 		"nodes 3\nuntil 10m\nat 0s lose 30%\nexpect nothing 6 deep is undone",
 	} {
-		for seed := range uint64(10) {
+		for seed := range seeds {
 			if r := judgedReport(t, runScenario(t, text, seed, nil)); r.Verdict != judge.Pass {
 				t.Errorf("seed %d: %s: %+v", seed, text, r.Checks)
 			}

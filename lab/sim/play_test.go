@@ -11,12 +11,15 @@ func TestBuiltInScenariosPassWithSeveralSeeds(t *testing.T) {
 	if testing.Short() {
 		seeds = seeds[:1]
 	}
-	for _, name := range []string{
+	for i, name := range []string{
 		"partition", "asymmetric-partition", "flapping-partition", "lossy-messengers",
 		"clock-skew", "crash-storm", "churn", "late-joiner", "generals", "51-percent", "double-spend", "censorship",
 		"eclipse", "equivocation", "selfish-mining", "spam", "withholding", "finality-partition", "finality-minority",
 		"finality-51-percent", "finality-traitors",
 	} {
+		if testing.Short() && i%3 != 0 {
+			continue
+		}
 		s := builtin(t, name)
 		seeds := seeds
 		if name == "lossy-messengers" {

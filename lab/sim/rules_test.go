@@ -11,6 +11,9 @@ import (
 )
 
 func TestJudgeBlamesNoCorrectNodeUnderOtherRules(t *testing.T) {
+	if testing.Short() {
+		t.Skip("simulates many runs")
+	}
 	const head = "nodes ann ben cat eve\nlinks 400ms\nuntil 150s\nat 5s ann pays ben 1 as LETTER\nexpect all agree\n" +
 		"expect LETTER is 2 deep on all\n"
 	for _, rules := range []string{

@@ -64,6 +64,9 @@ func TestNodesWithoutPathAreNotBlamedForDisagreeing(t *testing.T) {
 // On slow links, ties last long. The nodes also seldom adopt a recent block of a distant node, so the histories do not
 // show how slow the links are.
 func TestJudgeBlamesNoNodeOnSlowLinks(t *testing.T) {
+	if testing.Short() {
+		t.Skip("simulates many runs")
+	}
 	for links, says := range map[string]string{"1s": "need", "2s": "need", "10s": "too long to expect agreement"} {
 		s := parseAgreeing(t, "nodes 5; blocks every 1s; topology ring; until 3m; links "+links)
 		for seed := range uint64(5) {
