@@ -219,7 +219,9 @@ func (d *draft) addCoinbaseOutputs(values ...chain.Amount) {
 // setCoinbaseKind replaces the first byte of the coinbase, also for the merkle root.
 func (d *draft) setCoinbaseKind(kind byte) {
 	coinbase := append([]byte{kind}, d.Coinbase.Bytes()[1:]...)
-	d.rooted = func() { d.Header.Root, _ = chain.MerkleRoot(append([]chain.Hash{chain.SumHash(coinbase)}, d.Leaves()[1:]...)) }
+	d.rooted = func() {
+		d.Header.Root, _ = chain.MerkleRoot(append([]chain.Hash{chain.SumHash(coinbase)}, d.Leaves()[1:]...))
+	}
 	d.encode = func(raw []byte) []byte {
 		raw[chain.HeaderSize+1] = kind
 		return raw
