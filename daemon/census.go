@@ -5,6 +5,7 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/libp2p/go-libp2p/core/peer"
@@ -22,11 +23,13 @@ const keyCensus = "roster" // key in the store
 type censusKeeper struct {
 	d   *Daemon
 	all *census.Census // owned by the event loop
+
+	closing sync.Once // Daemon.Close can be called again, also concurrently
 }
 
 // newCensusKeeper reads the census from the store. A damaged one does not prevent the node from starting.
 func newCensusKeeper(d *Daemon, self node.Peer, n *node.Node) *censusKeeper {
-	k := &censusKeeper{d, census.New(self, n, d.isInLab())}
+	k := &censusKeeper{d: d, all: census.New(self, n, d.isInLab())}
 	raw, found, err := d.cfg.Store.Get(keyCensus)
 	if err == nil && found {
 		err = k.all.Restore(d.loadedAt, raw, parsePeerName)
@@ -172,9 +175,11 @@ func (k *censusKeeper) tick() {
 
 // close saves the census. The event loop must have ended.
 func (k *censusKeeper) close() {
-	if k.d.diskFullError() == nil {
-		k.write(k.all.Save(k.d.now(), true, peerName))
-	}
+	k.closing.Do(func() {
+		if k.d.diskFullError() == nil {
+			k.write(k.all.Save(k.d.now(), true, peerName))
+		}
+	})
 }
 
 func (k *censusKeeper) write(raw []byte, err error) {
