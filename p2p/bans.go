@@ -321,7 +321,6 @@ func (n *Network) disconnectForAWhile(p peer.ID, why string) {
 		return
 	}
 	n.notifyBan(p, why, n.cfg.Pace.Cooldown)
-	n.misbehaviour.forgive(p) // forget earlier faults, because a single one after the cooldown would otherwise disconnect the peer again
 	n.log.Warn("a peer that you named broke the rules: disconnecting it for a while", "peer", p, "why", why, "for", n.cfg.Pace.Cooldown)
 	n.disconnect(p)
 }

@@ -210,3 +210,14 @@ func TestBanDurationSurvivesClockChange(t *testing.T) {
 	}
 	holds(b, "set back before a restart")
 }
+
+// Several answers of a peer can be in flight when it is banned. Their faults must not start further bans, which would
+// race with Unban.
+func TestFaultsCauseOnlyOneBan(t *testing.T) {
+	scores := newMisbehaviourScores()
+	for i := 1; i <= 2*maxFaults; i++ {
+		if got, want := scores.addFault("liar"), i%maxFaults == 0; got != want {
+			t.Errorf("fault %d: ban is %v, want %v", i, got, want)
+		}
+	}
+}

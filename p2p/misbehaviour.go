@@ -52,7 +52,8 @@ func (f fault) decayedCount() float64 {
 	return f.count * math.Exp2(-float64(time.Since(f.at))/float64(faultHalf))
 }
 
-// addFault counts another fault of p, and reports whether p must now be banned.
+// addFault counts another fault of p, and reports whether p must now be banned. The count then restarts. Otherwise, an
+// answer that was already being checked could renew a ban that the user has just lifted.
 func (l *misbehaviourScores) addFault(p peer.ID) (tooMany bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -60,8 +61,12 @@ func (l *misbehaviourScores) addFault(p peer.ID) (tooMany bool) {
 		l.evictLeastFaulty()
 	}
 	f := fault{count: l.faults[p].decayedCount() + 1, at: time.Now()}
+	if f.count > maxFaults-forgiven {
+		delete(l.faults, p)
+		return true
+	}
 	l.faults[p] = f
-	return f.count > maxFaults-forgiven
+	return false
 }
 
 // evictLeastFaulty forgets the peers whose faults have expired. If there are none, it forgets the peer with the fewest
