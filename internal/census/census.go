@@ -43,6 +43,10 @@ type Record struct {
 	Work    chain.Work `json:"work,omitzero"`
 	Counter uint64     `json:"counter,omitempty"` // counter of its last claim
 
+	// when this node, or the sender of a report, started after an orderly shutdown of more than timeouts.Absence, if that
+	// was since Heard; otherwise 0
+	Resumed chain.Time `json:"resumed,omitempty"`
+
 	// for a node that was dismissed while it was stuck, the height from which it must follow our chain to count again
 	Rejoin uint64 `json:"rejoin,omitempty"`
 
@@ -87,7 +91,6 @@ type Census struct {
 
 	met     bool       // whether another node has been heard since the start
 	changed bool       // whether the state of a record has changed since the last save
-	resumed chain.Time // when this node last started after an orderly shutdown of more than timeouts.Absence
 	updated chain.Time // time of the last update
 	saved   chain.Time // time of the last save
 }
@@ -145,6 +148,9 @@ func (c *Census) accept(r *Record, t *node.TipClaim, tip chain.Hash, made chain.
 	}
 	if t.Counter+uint64(timeouts.ClaimLife) < r.report.Claim.Counter { // the author's clock was set back
 		r.report = Report{}
+	}
+	if r.Resumed-made <= timeouts.Absence {
+		r.Resumed = 0
 	}
 	r.Absent, r.Hearsay = 0, false
 	r.Tip, r.Height, r.Work, r.Counter, r.Heard, r.restored = tip, t.Height, t.Work, t.Counter, made, false

@@ -126,7 +126,7 @@ func (o *observer) wantCounted(t *testing.T, want ...node.Peer) {
 
 func cardOf(p node.Peer, now chain.Time, rate uint64) Report {
 	sig := make([]byte, sigBytes)
-	return Report{now, claimAt(p, 1, now), sig, Card{uint64(now), &rate, "cairn(" + string(p) + ")"}, sig, 0}
+	return Report{now, claimAt(p, 1, now), sig, Card{uint64(now), &rate, "cairn(" + string(p) + ")"}, sig, 0, 0}
 }
 
 func TestFreshClaimsAreThoseOfConverge(t *testing.T) {
@@ -215,6 +215,43 @@ func TestPaceLeavesOutOnlyALongShutdown(t *testing.T) {
 		if pace := o.member("ann").Pace; pace == 0 || (pace < 5) != slow {
 			t.Errorf("the pace is %d after %d ms", pace, o.now-start)
 		}
+	}
+}
+
+// A student who joins in the next lesson must assume the same about an absent miner as the class does.
+func TestPaceIsHandedOver(t *testing.T) {
+	const week = 7 * 24 * 3_600_000
+	teacher := newObserver("teacher")
+	teacher.hear("ann", 1)
+	teacher.Merge(teacher.now, cardOf("ann", teacher.now, 5))
+	for _, pause := range []chain.Time{week, timeouts.Absence - 1000} {
+		nodes := []*observer{teacher.restarted(t, pause), newObserver("newcomer"), newObserver("later")}
+		nodes[0].run(timeouts.ClaimLife)
+		for i, o := range nodes {
+			o.now, o.height = nodes[0].now, 600
+			if i > 0 {
+				nodes[i-1].handOver(t, o)
+			}
+			if got, want := o.member("ann").Pace, nodes[0].member("ann").Pace; got != want || (got >= 5) != (pause == week) {
+				t.Errorf("after a pause of %d ms, %s has the pace %d, and the teacher %d", pause, o.self, got, want)
+			}
+		}
+	}
+}
+
+// After a long shutdown, a miner that others have heard recently may have mined for all the time since.
+func TestPaceCountsFromAClaimDuringTheShutdown(t *testing.T) {
+	const night = 8 * 3_600_000
+	o, witness := newObserver("self"), newObserver("witness")
+	o.hear("ann", 1)
+	o = o.restarted(t, night)
+	witness.now = o.now - timeouts.Absence/2
+	witness.hear("ann", 1)
+	witness.Merge(witness.now, cardOf("ann", witness.now, 5))
+	witness.now, witness.height, o.height = o.now, 600, 600
+	witness.handOver(t, o)
+	if got, want := o.member("ann").Pace, witness.member("ann").Pace; got != want || got == 0 {
+		t.Errorf("the pace is %d, and %d on the node that kept running", got, want)
 	}
 }
 

@@ -105,7 +105,7 @@ func (c *Census) Members(now chain.Time) (list []Member) {
 // pace returns Member.Pace. Unlike stated rates, it cannot be inflated by a liar, and it is low if our side was idle
 // while the silent node may have mined. It allows for two more blocks, because few blocks prove little.
 //
-// Only a long shutdown of this node is left out, or no class could begin its next lesson with a student absent.
+// Only a long shutdown is left out, or no class could begin its next lesson with a student absent.
 func (c *Census) pace(now chain.Time, r *Record) uint64 {
 	if r.IsFresh(now) {
 		return 0
@@ -116,7 +116,7 @@ func (c *Census) pace(now chain.Time, r *Record) uint64 {
 		work = work.Plus(best.Work.Minus(r.Work))
 	}
 	rate := work.Times(1000).Big()
-	rate.Quo(rate, big.NewInt(int64(max(now-max(r.Heard, c.resumed), timeouts.ClaimFresh))))
+	rate.Quo(rate, big.NewInt(int64(max(now-max(r.Heard, r.Resumed), timeouts.ClaimFresh))))
 	if !rate.IsUint64() {
 		return math.MaxUint64
 	}

@@ -48,11 +48,13 @@ type Report struct {
 	Card     Card
 	CardSig  []byte     // empty if there is no card, as for a node of an earlier release
 	Absent   chain.Time // as in the sender's Record; not signed
+	Pause    chain.Time // time from Made to Resumed in the sender's Record, or 0; not signed
 }
 
 // Append appends the encoding of the report to b.
 func (r *Report) Append(b []byte, now chain.Time) []byte {
 	b = chain.AppendVarint(chain.AppendVarint(b, uint64(max(now-r.Made, 0))), uint64(max(r.Absent, 0)))
+	b = chain.AppendVarint(b, uint64(max(r.Pause, 0)))
 	b = append(r.Claim.Append(b), r.ClaimSig...)
 	if r.Card.Counter == 0 {
 		return append(b, 0)
@@ -69,6 +71,7 @@ func DecodeReports(raw []byte, now chain.Time) (list []Report, err error) {
 		}
 		r := Report{Made: now - chain.Time(min(in.Varint(), uint64(2*timeouts.Farewell)))}
 		r.Absent = chain.Time(min(in.Varint(), uint64(timeouts.Absence)))
+		r.Pause = chain.Time(min(in.Varint(), uint64(now-r.Made)))
 		r.Claim, r.ClaimSig = node.ReadTipClaim(in), slices.Clone(in.Take(sigBytes))
 		if readFlag(in) {
 			r.Card = readCard(in)
@@ -123,8 +126,9 @@ func (c *Census) Reports(now chain.Time) (list []Report) {
 			state = Gone
 		}
 		if r.State == state && r.report.Claim.Peer != "" && !r.report.isOutdated(now) && len(list) < MaxRecords {
-			list = append(list, r.report)
-			list[len(list)-1].Absent = r.Absent
+			report := r.report
+			report.Absent, report.Pause = r.Absent, max(r.Resumed-report.Made, 0)
+			list = append(list, report)
 		}
 	}
 	return list
@@ -182,6 +186,9 @@ func (c *Census) Merge(now chain.Time, news Report) bool {
 		}
 		c.accept(r, &news.Claim, news.Claim.Header.ID(), news.Made)
 		r.Absent, r.Hearsay = min(news.Absent, timeouts.Absence), true
+		if r.Resumed == 0 && news.Pause > timeouts.Absence { // a newcomer to the next lesson has not seen the class stop
+			r.Resumed = news.Made + news.Pause
+		}
 	}
 	if tip || news.Claim.Counter > r.report.Claim.Counter {
 		r.report.Claim, r.report.ClaimSig, r.report.Made = news.Claim, news.ClaimSig, news.Made

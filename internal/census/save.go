@@ -15,9 +15,7 @@ type savedRecord struct {
 	Report []byte     `json:"report,omitempty"`
 	Made   chain.Time `json:"made,omitempty"` // as in Report
 
-	// These describe the saving node, and are the same in all records.
-	Stopped chain.Time `json:"stopped,omitempty"` // when it shut down in order; 0 if it is still running
-	Resumed chain.Time `json:"resumed,omitempty"` // as in Census
+	Stopped chain.Time `json:"stopped,omitempty"` // when the saving node shut down in order; 0 if it is still running
 }
 
 // Save encodes the records. It returns nil if the last result is recent enough, unless this node is stopping. name
@@ -33,7 +31,7 @@ func (c *Census) Save(now chain.Time, stopping bool, name func(node.Peer) string
 		if r == nil || r.State != Active && now-r.Heard > timeouts.Farewell && !c.isNamed(p) {
 			continue
 		}
-		s := savedRecord{Name: name(p), Record: *r, Addrs: c.addrsOf(p), Resumed: c.resumed}
+		s := savedRecord{Name: name(p), Record: *r, Addrs: c.addrsOf(p)}
 		if stopping {
 			s.Stopped = now
 		}
@@ -53,12 +51,11 @@ func (c *Census) Restore(now chain.Time, raw []byte, parse func(string) node.Pee
 	}
 	c.updated, c.changed = now, true // a crash must not look like the last orderly shutdown
 	for _, s := range list {
-		c.resumed = min(s.Resumed, now)
-		if s.Stopped != 0 && now-s.Stopped > timeouts.Absence {
-			c.resumed = now
-		}
 		p, r := parse(s.Name), &s.Record
-		r.Heard = min(r.Heard, now) // the clock may have been set back
+		r.Heard, r.Resumed = min(r.Heard, now), min(r.Resumed, now) // the clock may have been set back
+		if s.Stopped != 0 && now-s.Stopped > timeouts.Absence {
+			r.Resumed = now
+		}
 		r.lost, r.restored = now, true
 		if reports, err := DecodeReports(s.Report, min(s.Made, now)); err == nil && len(reports) == 1 {
 			r.report = reports[0]

@@ -139,7 +139,7 @@ func (p price) explain(subject string, own, goal, needed int64) string {
 	}
 	proviso := ""
 	if slices.ContainsFunc(p.away, func(n Node) bool { return n.LongAgo && n.rate() > 0 }) {
-		proviso = ", assuming no mining elsewhere while this node was shut down"
+		proviso = ", assuming no mining elsewhere during the last shutdown"
 	}
 	switch {
 	case needed > goal:

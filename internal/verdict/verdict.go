@@ -21,7 +21,7 @@ type Node struct {
 	Against int64 // if the depth is converge.Off, the depth of the block that excludes the payment or block; 0 if unknown
 
 	Height  uint64  // height of its tip
-	LongAgo bool    // whether it was last heard so long ago that Pace may leave out a shutdown of this node
+	LongAgo bool    // whether it was last heard so long ago that Pace may leave out a shutdown
 	Rate    *uint64 // hash rate that it has stated; nil if unknown
 	Pace    uint64  // for a silent node, the hash rate that our chain has proven since it was heard; 0 if there is no proof
 }

@@ -105,7 +105,7 @@ func TestOfTrustsNoHashRateThatTheChainContradicts(t *testing.T) {
 func TestOfStatesItsAssumptionAboutMinerThatLeftLongAgo(t *testing.T) {
 	f := parse("10@15 !0@1", Basis{})
 	f.Nodes[1].LongAgo = true
-	if v := Of(f, Usual); !strings.HasSuffix(v.Away, "assuming no mining elsewhere while this node was shut down") {
+	if v := Of(f, Usual); !strings.HasSuffix(v.Away, "assuming no mining elsewhere during the last shutdown") {
 		t.Errorf("%+v", v)
 	}
 }
