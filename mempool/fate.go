@@ -1,6 +1,10 @@
 package mempool
 
-import "cairn/chain"
+import (
+	"slices"
+
+	"cairn/chain"
+)
 
 // Reason says why a transaction was added to the pool or removed from it.
 type Reason string
@@ -138,7 +142,12 @@ func (j *journal) changesSince(seq uint64, most int) (changes []Change, next uin
 	if seq > j.end || seq < j.end-uint64(len(j.ring)) {
 		return nil, j.end, true
 	}
-	for next = seq; next < j.end && (most < 1 || len(changes) < most); next++ {
+	count := int(j.end - seq)
+	if most > 0 {
+		count = min(count, most)
+	}
+	changes = slices.Grow(changes, count)
+	for next = seq; len(changes) < count; next++ {
 		changes = append(changes, *j.slot(next))
 	}
 	return changes, next, false

@@ -107,9 +107,9 @@ func BenchmarkCostOfFaults(b *testing.B) {
 		"censoring":       "at 1s turn node1 censoring node2; at 5s node2 pays node3 1",
 		"eclipsing":       "at 1s turn node1 eclipsing node2",
 	}
-	faults := map[string]string{
+	faults := map[string]string{ // the case "payments" has as many payments as the probes of the cut
 		"cut":            "at 2m cut node1; at 5m heal",
-		"payments":       "every 1s from 2m until 5m node2 pays node3 0.001", // as many as one side of the cut makes
+		"payments":       "every 1s from 2m until 5m node1 pays node3 0.001; every 1s from 2m until 5m node2 pays node3 0.001",
 		"random-payment": "links exponential 50ms; at 1m node2 pays node3 1",
 		"rate":           "links 50ms rate 20Mbit/s",
 		"loss":           "at 2m lose 10%; at 5m heal",
