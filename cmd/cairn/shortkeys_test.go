@@ -93,6 +93,7 @@ func TestShortKeyLeavesOtherMeaningsAlone(t *testing.T) {
 		{"listen", "29431", "node", "[29431]", "lab play", "127.0.0.1:0", false},
 		{"label", "shop=dcrn1", "node", "[shop=dcrn1]", "wallet request", "", false},
 		{"wait", "6", "send", "6", "lab heal", "false", false},
+		{"all", "true", "lab run", "true", "send", "false", false},
 		{"until", "6", "watch", "6", "sim replay", "0s", false},
 	} {
 		check := func(values map[string]string, warnings string) {

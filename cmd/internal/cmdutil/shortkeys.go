@@ -16,7 +16,7 @@ type shortKey struct {
 
 // shortKeys lists every name that means different things to different commands. A test checks that it is complete.
 var shortKeys = map[string]shortKey{
-	"all":        {owners: []string{"lab-run"}},
+	"all":        {owners: []string{"lab-run"}, theirs: regexp.MustCompile(`.`)}, // it would make `cairn send` empty the wallet
 	"csv":        {owners: []string{"sim-sweep"}},
 	"depth":      {owners: []string{"risk", "sim-race"}},
 	"label":      {owners: []string{"node", "lab-node"}, theirs: regexp.MustCompile(`=`)},

@@ -172,6 +172,9 @@ func (o *sendOptions) buildPayment(s *spender, args []string) (*payment, error) 
 	if err != nil {
 		return nil, err
 	}
+	if from := s.env.Origin("all"); o.all && from != cmdutil.FromCommandLine && (len(args) > 1 || order.Amount > 0) {
+		return nil, cmdutil.Usagef("the %s sets --all, but the payment has an amount: remove that setting, or add --all=false", from)
+	}
 	rewards := someRewards
 	if o.all {
 		rewards = allRewards

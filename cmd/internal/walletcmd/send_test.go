@@ -98,6 +98,23 @@ func TestSendAllSpendsWholeBalance(t *testing.T) {
 	f.Run(t, "send", cmdtest.OtherAddress(), "--all").ExpectAbsent(t, "--all instead")
 }
 
+func TestSendNeverLetsASettingOverrideTheAmount(t *testing.T) {
+	to := cmdtest.OtherAddress()
+	for _, args := range [][]string{{"send", to, "5"}, {"send", "cairn:" + to + "?amount=5"}} {
+		f, _ := cmdtest.NewFakeNodeWithCoins(t, cmdtest.Coin("a", 30))
+		acceptPayment(t, f)
+		t.Setenv("CAIRN_SEND_ALL", "true")
+		f.Run(t, args...).Expect(t, cmdutil.ExitFailure, "the environment sets --all", "--all=false")
+		expectSent(t, f, 0)
+
+		t.Setenv("CAIRN_SEND_ALL", "")
+		t.Setenv("CAIRN_ALL", "true") // for `cairn lab run`
+		if got := cmdtest.DecodeOK[payment](t, f.Run(t, append(args, "--json")...)); got.Amount != 500_000_000 {
+			t.Errorf("%q sends %v", args, got.Amount)
+		}
+	}
+}
+
 // A miner with more coins than one payment can spend sends all of them at once.
 func TestSendAllSplitsManyCoinsIntoSeveralPayments(t *testing.T) {
 	coins := make([]rpc.Coin, 1500)
