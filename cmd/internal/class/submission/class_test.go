@@ -94,7 +94,10 @@ func TestAccount(t *testing.T) {
 		"all.zip/Ann Lee_12_assignsubmission_file/ben_1_234_a.txt": "Ann Lee_12",
 		"leeann_LATE_12_345_a_1_678_b.txt":                         "leeann_12",
 		"LATE_anon_x7Kq2_link.html":                                "anon_x7Kq2",
-		"T_ben_attempt_2026-01-02-03-04-05_n.zip":                  "T_ben",
+		"T_ben_attempt_2026-01-02-03-04-05_n.zip":                  "ben",
+		"group_1_2026_autumn/ann.txt":                              "",
+		"lesson_27_12_2026_monday.zip/ann.txt":                     "",
+		"group_1_2026_autumn/leeann_12_20260_a.txt":                "leeann_12",
 		"cairn_2026_12_27_ann.txt":                                 "",
 		"ann/cairn-ann.txt":                                        "",
 	} {

@@ -14,8 +14,9 @@ var platformPrefix = regexp.MustCompile(`^(?:` + strings.Join([]string{
 	// Blackboard: TASK_USER_attempt_TIME_.
 	`(.+_attempt_\d{4}(?:-\d\d){5})_?`,
 	// Canvas (lib/content_zipper.rb): name_[LATE_]ID_ or [LATE_]anon_ID_, and then the file's id, unless it is a text or a
-	// link. The name has no capitals. An id of three digits or more keeps a date from matching.
-	`((?:LATE_)?anon_[[:alnum:]]+|[\p{Ll}\p{Lm}\p{Lo}\pM\pN_]*?(?:_LATE)?_\d+)_(?:[1-9]\d\d+_|(?:text|link)\.html$)`,
+	// link. The name has no capitals. So that no date matches, the file's id has three digits or more, and is not 20xx.
+	`((?:LATE_)?anon_[[:alnum:]]+|[\p{Ll}\p{Lm}\p{Lo}\pM\pN_]*?(?:_LATE)?_\d+)_` +
+		`(?:(?:[1-9]\d\d|[13-9]\d{3}|2[1-9]\d\d|[1-9]\d{4,})_|(?:text|link)\.html$)`,
 }, "|") + `)`)
 
 // cutPlatformPrefix splits a file's name into the student that a learning platform has named, if any, and the rest.
@@ -27,15 +28,16 @@ func cutPlatformPrefix(name string) (student, rest string) {
 	return cmp.Or(m[1:]...), name[len(m[0]):]
 }
 
-// attemptSuffix matches the parts of a student's prefix that differ between hand-ins.
-var attemptSuffix = regexp.MustCompile(`^LATE_|_LATE|_attempt_[\d-]+$`)
+// attemptParts matches the parts of a student's prefix that differ between hand-ins. Blackboard's TASK ends at the
+// first underscore: a later one may be part of USER, and cutting there would merge students.
+var attemptParts = regexp.MustCompile(`^LATE_|_LATE|^(?:[^_]*_)?(.+)_attempt_[\d-]+$`)
 
 // Account returns the account from which a file was handed in to a learning platform, or "" if its path does not say.
 // The outermost name counts, because the student chooses the inner ones.
 func Account(path string) string {
 	for name := range strings.SplitSeq(path, "/") {
 		if student, _ := cutPlatformPrefix(name); student != "" {
-			return attemptSuffix.ReplaceAllString(student, "")
+			return attemptParts.ReplaceAllString(student, "$1")
 		}
 	}
 	return ""
