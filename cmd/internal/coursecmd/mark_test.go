@@ -81,6 +81,40 @@ func TestMarkLosesNothingToLateFilesAndOtherClasses(t *testing.T) {
 	}
 }
 
+func TestMarkKeepsTheFailureOfEachMark(t *testing.T) {
+	inFolderWith(t, map[string]string{
+		"class/ann/" + commandFile: "python3 node.py", "class/ann/node.py": pythonNode(t, `"block": on_block, `, ""),
+		"tuesday/ann/" + commandFile: "no-such-language",
+	})
+	markClass(t, "none").Expect(t, 0)
+	first := testfile.Text(t, "results/failures/ann", failureFile)
+	testfile.Write(t, "class/ann/"+commandFile, "not-installed")
+	for _, class := range []string{"tuesday", "class", "tuesday"} {
+		cmdtest.Run(t, "course", "mark", class, "results", "--sandbox", "none", "--seeds", "1", "--timeout", "0").Expect(t, 0)
+		if got := testfile.Text(t, "results/failures/ann", failureFile); got != first {
+			t.Errorf("marking %s has replaced the failure with\n%s", class, got)
+		}
+	}
+	rows := testfile.Table(t, "results", marksFile)
+	folders, _ := os.ReadDir("results/failures")
+	if len(rows) != 2 || len(folders) != 2 || rows[1]["folder in failures"] != folders[1].Name() {
+		t.Errorf("the folders are %v for %v", folders, rows)
+	}
+}
+
+func TestMarkIntoResultsOfOldVersion(t *testing.T) {
+	const same = "ann,0,unknown,files,\"no command.txt: ask for the whole folder, as a ZIP file\","
+	inFolderWith(t, map[string]string{
+		"class/ann/node.py": "", "class/ben/node.py": "",
+		"results/" + marksFile: "student,stages,result,next,why,seeds\n" + same + "7\nben,7,oral,,,7\n",
+	})
+	r := markClass(t, "none")
+	r.Expect(t, 0, "has 3 rows", "another row for ben")
+	r.ExpectAbsent(t, "another row for ann")
+	wantMarks(t, same+"1,,../class/ann,", "\nben,7,oral,,,7,", "\nben,0,unknown,")
+	markClass(t, "none").Expect(t, 0, "has 3 rows")
+}
+
 func TestMarkStopsIfSandboxIsBroken(t *testing.T) {
 	need(t, "sh")
 	for name, script := range map[string]string{
