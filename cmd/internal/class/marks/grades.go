@@ -51,7 +51,7 @@ func sameGrades(was, now cells) bool {
 }
 
 // MergeGrades derives the grades from a List, and merges them into a table of Grades. It returns the
-// students whose rows differ from those grades. Students who are not in this list stay.
+// students whose rows differ from those grades. The rows from other lists stay.
 func (t *Table) MergeGrades(list *Table) (kept []string) {
 	name := filepath.Base(list.path)
 	if len(t.rows) == 0 {
@@ -88,7 +88,7 @@ func (s *Student) grades(list string) cells {
 		marked := r != nil && r.HasMark()
 		c[name] = point(marked && r.Result == exercise.Solved, marked)
 	}
-	id := digest(cmp.Or(s.Account, nameKey(s.Name)))
+	id := digest(list, cmp.Or(s.Account, nameKey(s.Name)))
 	if s.Number != nil {
 		id += "n" + digest(strconv.FormatUint(*s.Number, 10))
 	}

@@ -29,7 +29,7 @@ var List = &Layout{
 	matches: []func(was, now cells) bool{
 		func(was, now cells) bool { return was[file] == now[file] && was[fingerprint] == now[fingerprint] },
 		func(was, now cells) bool { return was[file] == now[file] && sameID(was, now) },
-		func(was, now cells) bool { return sameID(was, now) && was.owner().is(now.owner()) }, // a copy has the same id
+		func(was, now cells) bool { return sameID(was, now) && sameOwner(was, now) }, // a copy has the same id
 		func(was, now cells) bool { return sameAttempt(was, now) && repeatsMark(was, now) },
 		func(was, now cells) bool { return sameAttempt(was, now) && was[result] == now[result] },
 		func(was, now cells) bool {
@@ -54,6 +54,8 @@ func forEachChapter(title string) (titles []string) {
 	}
 	return titles
 }
+
+func sameOwner(was, now cells) bool { return new(was.row()).owner().is(new(now.row()).owner()) }
 
 func repeatsMark(was, now cells) bool {
 	return was[result] == now[result] && strings.Contains(now[why], was[why])
@@ -144,7 +146,7 @@ func (r *Row) readCount(c cells, title string, most int) (n int, ok bool) {
 	return int(x), true
 }
 
-func (c cells) owner() owner { return owner{c[student], c[account]} }
+func (c cells) owner() owner { return owner{name: c[student], account: c[account]} }
 
 // IsTable reports whether a file is a List or a table of Grades, possibly edited, and contains no work.
 func IsTable(name string, data []byte) bool {

@@ -22,18 +22,25 @@ type Student struct {
 	namesake bool // whether another Student has the same owner
 }
 
-// owner says who has handed in a piece of work.
-type owner struct{ name, account string }
+// owner says who has handed in a piece of work. See Row for the fields.
+type owner struct {
+	name, account string
+	number        *uint64
+}
 
-func (r *Row) owner() owner     { return owner{r.Student, r.Account} }
-func (s *Student) owner() owner { return owner{s.Name, s.Account} }
+func (r *Row) owner() owner     { return owner{r.Student, r.Account, r.Number} }
+func (s *Student) owner() owner { return owner{name: s.Name, account: s.Account} }
 
-// is compares the accounts if both are known, because students can type any name.
+// is compares the accounts if both are known, because students can type any name. Moodle gives a student another id in
+// each assignment, so the id may differ for the same work, if the rest of the account contains the student's name.
 func (o owner) is(other owner) bool {
-	if o.account != "" && other.account != "" {
-		return o.account == other.account
+	sameWork := o.number != nil && other.number != nil && *o.number == *other.number
+	if o.account == "" || other.account == "" {
+		return nameKey(o.name) == nameKey(other.name)
 	}
-	return nameKey(o.name) == nameKey(other.name)
+	holder := strings.TrimRight(o.account, "0123456789")
+	return o.account == other.account || sameWork && strings.HasSuffix(holder, "_") &&
+		holder == strings.TrimRight(other.account, "0123456789") && o.name != "" && strings.Contains(nameKey(holder), nameKey(o.name))
 }
 
 // nameKey is the same for all ways to type one name.
@@ -44,9 +51,9 @@ func nameKey(name string) string { return strings.ToLower(norm.NFC.String(name))
 func Students(rows []Row) (list []*Student) {
 	for _, r := range rows {
 		r = r.Plain()
-		o := owner{cmp.Or(r.Student, r.File), r.Account}
+		o := owner{cmp.Or(r.Student, r.File), r.Account, r.Number}
 		i := slices.IndexFunc(list, func(s *Student) bool {
-			return (s.Number == nil || r.Number == nil || *s.Number == *r.Number) && s.owner().is(o)
+			return (s.Number == nil || r.Number == nil || *s.Number == *r.Number) && owner{s.Name, s.Account, s.Number}.is(o)
 		})
 		if i < 0 {
 			i, list = len(list), append(list, &Student{Name: o.name})

@@ -1,0 +1,116 @@
+package marks
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"cairn/cmd/internal/class/lesson"
+	"cairn/cmd/internal/class/submission"
+	"cairn/lab/exercise"
+)
+
+// folder contains the texts of a teacher's tables by their names.
+type folder map[string]string
+
+// mark merges results into a list, and the list into grades.csv.
+func (f folder) mark(t *testing.T, name string, results ...Row) {
+	t.Helper()
+	list, err := List.parse(name, []byte(f[name]))
+	if err != nil {
+		t.Fatal(err)
+	}
+	grades, err := Grades.parse("grades.csv", []byte(f["grades.csv"]))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for i := range results {
+		results[i].Account = submission.Account(results[i].File)
+	}
+	list.MergeRows(Arrange(results))
+	grades.MergeGrades(list)
+	f[name], f["grades.csv"] = string(list.csv()), string(grades.csv())
+}
+
+func (f folder) edit(t *testing.T, name, old, with string) {
+	t.Helper()
+	if !strings.Contains(f[name], old) {
+		t.Fatalf("%s lacks %q:\n%s", name, old, f[name])
+	}
+	f[name] = strings.ReplaceAll(f[name], old, with)
+}
+
+// wantGrades checks that grades.csv has one row for each text, which begins with that text.
+func (f folder) wantGrades(t *testing.T, want ...string) {
+	t.Helper()
+	rows := strings.Split(strings.TrimSpace(f["grades.csv"]), "\n")[1:]
+	for i := range want {
+		if len(rows) != len(want) || !strings.HasPrefix(rows[i], want[i]) {
+			t.Fatalf("got\n%s\nwant\n%s", strings.Join(rows, "\n"), strings.Join(want, "\n"))
+		}
+	}
+}
+
+// lessonRows returns the rows of a student who has finished the first chapters, and answered their questions rightly.
+// safe is the result of that exercise, or "".
+func lessonRows(name string, number uint64, file string, chapters int, safe exercise.Outcome) []Row {
+	w := &work{Work: lesson.Work{Name: name, Student: number}, file: file}
+	p := &Progress{Finished: chapters, Closing: map[string]bool{}}
+	var left []string
+	for i, c := range lesson.Chapters {
+		if i < chapters {
+			p.Closing[c.Name] = true
+		} else {
+			left = append(left, fmt.Sprint(i+1))
+		}
+	}
+	w.addRow(Row{Exercise: Lesson, Result: exercise.NotSolved, Why: "chapters left: " + strings.Join(left, ", "), Progress: p})
+	if safe != "" {
+		w.addRow(Row{Exercise: Safe, Try: 1, Result: safe})
+	}
+	return w.rows
+}
+
+// The cells of grades.csv between the name and the exercise safe.
+const (
+	noLesson    = ",,,,,,,,,,,,,"
+	oneChapter  = ",1,1,1,1,,,,,,,,,"
+	twoChapters = ",2,2,2,1,1,,,,,,,,"
+)
+
+func TestMergeGradesKeepsListsApart(t *testing.T) {
+	f, healed := folder{}, row("Ana", exercise.Solved, "", "week2.txt")
+	healed.Exercise = "heal"
+	for range 2 {
+		f.mark(t, "monday.csv", ana, bo)
+		f.mark(t, "tuesday.csv", healed, row("Bo", exercise.Solved, "", "other.txt"))
+		f.wantGrades(t, "Ana"+noLesson+"1,,,,,,monday", "Bo"+noLesson+"0,", "Ana"+noLesson+",1,,,,,tuesday", "Bo"+noLesson+"1,")
+	}
+}
+
+func TestMergeRecognisesStudentInTwoAssignments(t *testing.T) {
+	const moodle, blackboard = "_assignsubmission_file/a.txt", "_attempt_2026-01-02-03-04-05_a.txt"
+	for _, c := range []struct {
+		first, second string
+		same          bool
+	}{
+		{"Week 1_dwu" + blackboard, "Week 2_dwu" + blackboard, true},
+		{"Di Wu_7" + moodle, "Di Wu_31" + moodle, true},
+		{"Week 1_di_wu" + blackboard, "Week 1_li_wu" + blackboard, false},
+		{"Di Wu_7" + moodle, "Di Li_8" + moodle, false},
+		{"Participant_7" + moodle, "Participant_8" + moodle, false},
+	} {
+		first, second := lessonRows("Di", 4, c.first, 1, ""), lessonRows("Di", 4, c.second, 2, "")
+		inTurn, atOnce := folder{}, folder{}
+		inTurn.mark(t, "marks.csv", first...)
+		inTurn.mark(t, "marks.csv", second...)
+		atOnce.mark(t, "marks.csv", first[0], second[0])
+		for _, f := range []folder{inTurn, atOnce} {
+			if c.same {
+				f.wantGrades(t, "Di"+twoChapters+",,,,,")
+			} else {
+				f.wantGrades(t, "Di"+oneChapter+",,,,versions", "Di"+twoChapters+",,,,versions")
+			}
+		}
+	}
+}
