@@ -58,10 +58,14 @@ func (t *Table) MergeGrades(list *Table) (kept []string) {
 		t.separator = list.separator
 	}
 	var rows []Row
-	for _, s := range list.savedRows() {
+	saved := list.savedRows()
+	for _, s := range saved {
 		r := s.was.row()
 		if r.HasMark() && r.Exercise != Lesson && !slices.Contains(gradedExercises, r.Exercise) {
 			r.unread = append(r.unread, fmt.Sprintf("the exercise %q in the list has no column here", r.Exercise))
+		}
+		if !s.intact && slices.ContainsFunc(saved, func(o savedRow) bool { return o.intact && o.was[fingerprint] == s.was[fingerprint] }) {
+			r.typed = "" // the teacher has added a student by copying a row
 		}
 		if r.Result != "" || r.Exercise != "" { // other rows are the teacher's, such as a total
 			rows = append(rows, r)

@@ -71,6 +71,16 @@ func lessonRows(name string, number uint64, file string, chapters int, safe exer
 	return w.rows
 }
 
+// oldFolder returns the tables of 0.5.0 for some results, with the given rows in grades.csv.
+func oldFolder(grades string, results ...Row) folder {
+	list := strings.TrimSpace(header) + ",fingerprint\n"
+	for _, r := range results {
+		texts := []string{r.Student, r.Exercise, fmt.Sprint(r.Try), string(r.Result), r.Why, r.File}
+		list += fmt.Sprintf("%s,%s,%s,%s,%q,%s,f%s-%s\n", texts[0], texts[1], texts[2], texts[3], r.Why, r.File, r.id, digest(texts...))
+	}
+	return folder{"marks.csv": list, "grades.csv": strings.Join(gradeTitles, ",") + "\n" + grades + "\n"}
+}
+
 // The cells of grades.csv between the name and the exercise safe.
 const (
 	noLesson    = ",,,,,,,,,,,,,"
@@ -86,6 +96,35 @@ func TestMergeGradesKeepsListsApart(t *testing.T) {
 		f.mark(t, "tuesday.csv", healed, row("Bo", exercise.Solved, "", "other.txt"))
 		f.wantGrades(t, "Ana"+noLesson+"1,,,,,,monday", "Bo"+noLesson+"0,", "Ana"+noLesson+",1,,,,,tuesday", "Bo"+noLesson+"1,")
 	}
+}
+
+func TestMergeRecognisesStudentWithCorrectedName(t *testing.T) {
+	first := append(lessonRows("Di", 4, "1.zip/a.txt", 1, ""), ana)
+	current, old := folder{}, oldFolder("", first...)
+	current.mark(t, "marks.csv", first...)
+	for _, f := range []folder{current, old} {
+		f.edit(t, "marks.csv", "Di,", "Diana,")
+		f.edit(t, "marks.csv", "Ana,", "Anna,")
+		delete(f, "grades.csv")
+		for _, archive := range []string{"2.zip", "3.zip"} {
+			f.mark(t, "marks.csv", append(lessonRows("Di", 4, archive+"/a.txt", 1, exercise.Solved), row("Ana", ana.Result, "", archive))...)
+			if got := f["grades.csv"]; strings.Count(got, "\n") != 3 || !strings.Contains(got, "Diana"+oneChapter+"1,,,,,") {
+				t.Fatalf("want two students without notes:\n%s", got)
+			}
+		}
+		f.mark(t, "marks.csv", lessonRows("Copier", 4, "late.txt", 1, "")...)
+		if got := f["grades.csv"]; !strings.Contains(got, "Copier"+oneChapter+",,,,versions of the same work") {
+			t.Errorf("the copy is not reported:\n%s", got)
+		}
+	}
+}
+
+func TestMergeGradesCountsCopiedRowAsAnotherStudent(t *testing.T) {
+	f := folder{}
+	f.mark(t, "marks.csv", lessonRows("Di", 4, "a.txt", 1, "")...)
+	f["marks.csv"] += "Partner" + strings.SplitAfter(f["marks.csv"], "\n")[1][2:]
+	f.mark(t, "marks.csv", lessonRows("Di", 4, "a.txt", 1, "")...)
+	f.wantGrades(t, "Di"+oneChapter, "Partner"+oneChapter)
 }
 
 func TestMergeRecognisesStudentInTwoAssignments(t *testing.T) {

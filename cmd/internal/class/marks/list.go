@@ -55,7 +55,16 @@ func forEachChapter(title string) (titles []string) {
 	return titles
 }
 
-func sameOwner(was, now cells) bool { return new(was.row()).owner().is(new(now.row()).owner()) }
+// sameOwner reports whether two rows with one id are from the same student, even if the teacher has corrected the name.
+// The id of a link includes the typed name. For a lesson, the fingerprints of 0.5.0 have it only in their checksum.
+func sameOwner(was, now cells) bool {
+	a, b := was.row(), now.row()
+	sum := func(c cells) string { return digest(now[student], c[task], c[try], c[result], c[why], was[file]) }
+	if b.Number == nil || strings.HasSuffix(was[fingerprint], sum(was)) || strings.HasSuffix(was[fingerprint], sum(now)) {
+		a.Student = b.Student
+	}
+	return a.owner().is(b.owner())
+}
 
 func repeatsMark(was, now cells) bool {
 	return was[result] == now[result] && strings.Contains(now[why], was[why])
@@ -95,6 +104,7 @@ func (r Row) cells() cells {
 	}
 	if r.Number != nil {
 		c[number] = fmt.Sprintf("#%d", *r.Number) // as text, which no spreadsheet rounds
+		r.id += "-" + digest(nameKey(r.Student))  // see Row.typed
 	}
 	if r.Progress != nil {
 		c.setProgress(r.Progress, "closing answer")
@@ -115,6 +125,9 @@ func (c cells) row() Row {
 	r := Row{
 		Student: c[student], Account: c[account], Exercise: strings.ToLower(c[task]), Result: exercise.Outcome(strings.ToLower(c[result])),
 		Why: c[why], File: c[file], OtherAnswers: c[otherAnswers], id: c.id(),
+	}
+	if parts := strings.Split(c[fingerprint], "-"); len(parts) == 3 {
+		r.typed = parts[1]
 	}
 	r.Try, _ = r.readCount(c, try, 1<<30)
 	if n, err := strconv.ParseUint(strings.TrimPrefix(c[number], "#"), 10, 64); err == nil {

@@ -35,6 +35,7 @@ type Row struct {
 
 	fileExtent []int // how much work the row's whole lesson contains; see Row.progressCounts
 
+	typed  string   // hash of the name in the lesson's file, if the row comes from a List, where Student may be corrected
 	copies int      // number of files like SameAs
 	unread []string // notes about the cells that could not be read, if the row comes from a List
 }

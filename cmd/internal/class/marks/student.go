@@ -19,16 +19,17 @@ type Student struct {
 	Number  *uint64 // see Row.Number; nil if the student has handed in only links
 	Rows    []Row
 
-	namesake bool // whether another Student has the same owner
+	typed    string // see Row.typed
+	namesake bool   // whether another Student has the same owner
 }
 
 // owner says who has handed in a piece of work. See Row for the fields.
 type owner struct {
-	name, account string
-	number        *uint64
+	name, account, typed string
+	number               *uint64
 }
 
-func (r *Row) owner() owner     { return owner{r.Student, r.Account, r.Number} }
+func (r *Row) owner() owner     { return owner{r.Student, r.Account, r.typed, r.Number} }
 func (s *Student) owner() owner { return owner{name: s.Name, account: s.Account} }
 
 // is compares the accounts if both are known, because students can type any name. Moodle gives a student another id in
@@ -36,7 +37,7 @@ func (s *Student) owner() owner { return owner{name: s.Name, account: s.Account}
 func (o owner) is(other owner) bool {
 	sameWork := o.number != nil && other.number != nil && *o.number == *other.number
 	if o.account == "" || other.account == "" {
-		return nameKey(o.name) == nameKey(other.name)
+		return nameKey(o.name) == nameKey(other.name) || sameWork && o.typed != "" && o.typed == other.typed
 	}
 	holder := strings.TrimRight(o.account, "0123456789")
 	return o.account == other.account || sameWork && strings.HasSuffix(holder, "_") &&
@@ -51,9 +52,9 @@ func nameKey(name string) string { return strings.ToLower(norm.NFC.String(name))
 func Students(rows []Row) (list []*Student) {
 	for _, r := range rows {
 		r = r.Plain()
-		o := owner{cmp.Or(r.Student, r.File), r.Account, r.Number}
+		o := owner{cmp.Or(r.Student, r.File), r.Account, r.typed, r.Number}
 		i := slices.IndexFunc(list, func(s *Student) bool {
-			return (s.Number == nil || r.Number == nil || *s.Number == *r.Number) && owner{s.Name, s.Account, s.Number}.is(o)
+			return (s.Number == nil || r.Number == nil || *s.Number == *r.Number) && owner{s.Name, s.Account, s.typed, s.Number}.is(o)
 		})
 		if i < 0 {
 			i, list = len(list), append(list, &Student{Name: o.name})
@@ -62,6 +63,7 @@ func Students(rows []Row) (list []*Student) {
 		if len(s.Rows) > 0 && s.Name == s.Rows[0].File {
 			s.Name = cmp.Or(r.Student, s.Name)
 		}
+		s.typed = cmp.Or(s.typed, r.typed)
 		s.Account, s.Number, s.Rows = cmp.Or(s.Account, r.Account), cmp.Or(s.Number, r.Number), append(s.Rows, r)
 	}
 	for _, s := range list {
