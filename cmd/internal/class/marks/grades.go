@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"cairn/cmd/internal/class/lesson"
 	"cairn/lab/exercise"
 )
 
@@ -35,36 +36,72 @@ var Grades = &Layout{
 	matches: []func(was, now cells) bool{
 		sameID,
 		func(was, now cells) bool { return was[fingerprint] == "" && sameGrades(was, now) },
-		func(was, now cells) bool { // the id changes when the student's number or account becomes known
-			return (was[fingerprint] == "" || was[source] == now[source]) && was.owner().is(now.owner())
-		},
+		// The id changes when the student's number or account becomes known.
+		func(was, now cells) bool { return was[source] == now[source] && was.owner().is(now.owner()) },
 		func(was, now cells) bool { // the teacher has corrected the name in the list
 			_, before, _ := strings.Cut(was.id(), "n")
 			return was[source] == now[source] && before != "" && strings.HasSuffix(now.id(), "n"+before)
 		},
 	},
-	repeats: sameGrades,
 }
 
-func sameGrades(was, now cells) bool {
-	return !slices.ContainsFunc(gradeTitles, func(title string) bool { return was[title] != now[title] })
+func sameGrades(was, now cells) bool { return agrees(was, now, now) && agrees(now, was, was) }
+
+// agrees reports whether each grade in a row is empty, or equals that in one of two other rows.
+func agrees(row, a, b cells) bool {
+	return !slices.ContainsFunc(gradeTitles, func(t string) bool { return row[t] != "" && row[t] != a[t] && row[t] != b[t] })
+}
+
+// gradesLayout returns Grades with the rules for the rows of 0.5.0. Such a row belongs to a student who was in the list
+// before the merge. It counts as unedited if that list or the new result accounts for each of its cells.
+func gradesLayout(earlier []*Student) *Layout {
+	find := func(c cells) int {
+		return slices.IndexFunc(earlier, func(s *Student) bool { return s.owner().is(c.owner()) })
+	}
+	l := *Grades
+	l.matches = append(slices.Clip(l.matches), func(was, now cells) bool {
+		return was[fingerprint] == "" && was.owner().is(now.owner()) && find(was) >= 0
+	})
+	l.repeats = func(was, now cells) bool {
+		i := find(was)
+		return sameGrades(was, now) || i >= 0 && agrees(was, now, earlier[i].oldGrades(was))
+	}
+	l.outranks = func(was, now cells) bool { // until the student's files are marked again, the list lacks answers and account
+		return now[finished] == "" && (was[finished] != "" || was[fingerprint]+now[account] == "" && !l.repeats(was, now))
+	}
+	return &l
 }
 
 // MergeGrades derives the grades from a List, and merges them into a table of Grades. It returns the
 // students whose rows differ from those grades. The rows from other lists stay.
 func (t *Table) MergeGrades(list *Table) (kept []string) {
-	name := filepath.Base(list.path)
 	if len(t.rows) == 0 {
 		t.separator = list.separator
 	}
+	for i, s := range list.before {
+		if !s.intact && s.now != nil {
+			list.before[i].was = s.now // 0.5.0 ignored corrections
+		}
+	}
+	t.layout = gradesLayout(studentsIn(list.before))
+	var results []cells
+	for _, s := range studentsIn(list.savedRows()) {
+		if s.HasMarks() || s.Account != "" || s.Rows[0].Student != "" {
+			results = append(results, s.grades(filepath.Base(list.path)))
+		}
+	}
+	return t.merge(results, nil)
+}
+
+// studentsIn returns the students in the rows of a List.
+func studentsIn(list []savedRow) []*Student {
 	var rows []Row
-	saved := list.savedRows()
-	for _, s := range saved {
+	for _, s := range list {
 		r := s.was.row()
 		if r.HasMark() && r.Exercise != Lesson && !slices.Contains(gradedExercises, r.Exercise) {
 			r.unread = append(r.unread, fmt.Sprintf("the exercise %q in the list has no column here", r.Exercise))
 		}
-		if !s.intact && slices.ContainsFunc(saved, func(o savedRow) bool { return o.intact && o.was[fingerprint] == s.was[fingerprint] }) {
+		if !s.intact && slices.ContainsFunc(list, func(o savedRow) bool { return o.intact && o.was[fingerprint] == s.was[fingerprint] }) {
 			r.typed = "" // the teacher has added a student by copying a row
 		}
 		if r.Result != "" || r.Exercise != "" { // other rows are the teacher's, such as a total
@@ -72,13 +109,21 @@ func (t *Table) MergeGrades(list *Table) (kept []string) {
 		}
 	}
 	findCopies(rows)
-	var results []cells
-	for _, s := range Students(rows) {
-		if s.HasMarks() || s.Account != "" || s.Rows[0].Student != "" {
-			results = append(results, s.grades(name))
-		}
+	return Students(rows)
+}
+
+// oldGrades returns the grades that 0.5.0 has derived. Its list has no closing answers, so their sums are those of row.
+func (s *Student) oldGrades(row cells) cells {
+	c, points := s.grades(""), ""
+	for _, title := range forEachChapter("question") {
+		points += row[title]
 	}
-	return t.merge(results, nil)
+	c[rightAnswers], c[allAnswers] = strconv.Itoa(strings.Count(points, "1")), strconv.Itoa(len(points))
+	if r := s.Best(Lesson); r != nil {
+		_, left, _ := strings.Cut(r.Why, "chapters left:")
+		c[finished] = strconv.Itoa(len(lesson.Chapters) - len(strings.Fields(left)))
+	}
+	return c
 }
 
 func (s *Student) grades(list string) cells {

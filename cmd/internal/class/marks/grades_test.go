@@ -98,6 +98,45 @@ func TestMergeGradesKeepsListsApart(t *testing.T) {
 	}
 }
 
+func TestMergeGradesUpdatesUneditedRowsOfOldVersion(t *testing.T) {
+	const path = "Di Wu_7_assignsubmission_file/a.txt"
+	for _, lateFirst := range []bool{false, true} {
+		first := append(lessonRows("Di", 4, path, 1, exercise.NotSolved), bo)
+		f := oldFolder("Di"+oneChapter+"0,,,,\nBo"+noLesson+"0,,,,", first...)
+		f.edit(t, "marks.csv", `not solved,"too deep: 4 is enough"`, "solved,oral exam")
+		want := []string{"Di" + twoChapters + "1,,,,,Di Wu_7,marks.csv", "Bo" + noLesson + "1,"}
+		if lateFirst {
+			f.mark(t, "marks.csv", cy)
+			f.wantGrades(t, "Di"+oneChapter+"0,", "Bo", "Cy")
+			want = append(want, "Cy")
+		}
+		f.mark(t, "marks.csv", append(lessonRows("Di", 4, path, 2, exercise.Solved), bo)...)
+		f.wantGrades(t, want...)
+	}
+}
+
+func TestMergeGradesKeepsEditedRowsOfOldVersion(t *testing.T) {
+	const path = "Di Wu_7_assignsubmission_file/a.txt"
+	for _, edited := range []string{
+		"Di,0,1,1,1,,,,,,,,,1,,,,", "Di,0,1,1,0,,,,,,,,,1,,,,", "Di,1,1,0,1,,,,,,,,,1,,,,",
+		"Di" + oneChapter + "0,,,,", "Di" + oneChapter + "1,,,,ask her",
+	} {
+		f := oldFolder(edited, lessonRows("Di", 4, path, 1, exercise.Solved)...)
+		f.mark(t, "marks.csv", cy)
+		for range 2 {
+			f.mark(t, "marks.csv", lessonRows("Di", 4, path, 2, exercise.Solved)...)
+			f.wantGrades(t, edited+",Di Wu_7,marks.csv", "Cy")
+		}
+	}
+}
+
+func TestMergeGradesLeavesOldRowToItsOwnList(t *testing.T) {
+	f := oldFolder("Bo"+noLesson+"0,,,,", bo)
+	f.mark(t, "tuesday.csv", row("Bo", exercise.Solved, "", "other.txt"))
+	f.mark(t, "marks.csv", bo)
+	f.wantGrades(t, "Bo"+noLesson+"0,,,,,,marks.csv", "Bo"+noLesson+"1,,,,,,tuesday.csv")
+}
+
 func TestMergeRecognisesStudentWithCorrectedName(t *testing.T) {
 	first := append(lessonRows("Di", 4, "1.zip/a.txt", 1, ""), ana)
 	current, old := folder{}, oldFolder("", first...)

@@ -43,7 +43,7 @@ var List = &Layout{
 	outranks: func(was, now cells) bool {
 		a, b := was.row(), now.row()
 		further := a.File != b.File && (a.Progress == nil) == (b.Progress == nil) && compareWork(&a, &b) > 0
-		return a.HasMark() && b.Result == exercise.Uncheckable || further
+		return was[fingerprint] != "" && (a.HasMark() && b.Result == exercise.Uncheckable || further)
 	},
 }
 

@@ -20,6 +20,7 @@ func (t *Table) merge(results []cells, obsolete func(cells) bool) (kept []string
 	}
 	t.addColumns(fingerprint)
 	saved := t.savedRows()
+	t.before = saved
 	for _, now := range t.layout.pair(saved, results) {
 		saved = append(saved, savedRow{row: make([]string, len(t.header)), now: now, intact: true})
 	}
@@ -69,10 +70,10 @@ func (t *Table) savedRows() (list []savedRow) {
 // update writes a result into its row, as far as that loses nothing. It reports whether the row then equals the result.
 func (t *Table) update(s savedRow) (equal bool) {
 	l := t.layout
-	if s.intact && s.was != nil && l.outranks != nil && l.outranks(s.was, s.now) {
+	if (s.intact || s.was[fingerprint] == "") && s.was != nil && l.outranks(s.was, s.now) {
 		return false
 	}
-	replace := s.intact || s.was[fingerprint] == "" && l.repeats != nil && l.repeats(s.was, s.now)
+	replace := s.intact || s.was[fingerprint] == "" && l.repeats(s.was, s.now)
 	extend := !l.usesAdded(s.was) // an earlier version has written the row
 	equal = true
 	for _, title := range append(l.allTitles(), fingerprint) {

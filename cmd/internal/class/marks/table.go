@@ -36,9 +36,9 @@ type Layout struct {
 
 	// matches lists the ways in which a saved row can belong to a result, from the most to the least certain.
 	matches []func(was, now cells) bool
-	// repeats reports whether a result contains all that a row without a fingerprint says. It may be nil.
+	// repeats reports whether a result contains all that a row without a fingerprint says.
 	repeats func(was, now cells) bool
-	// outranks reports whether an unedited row counts instead of its result. It may be nil.
+	// outranks reports whether a row that is unedited or has no fingerprint counts instead of its result.
 	outranks func(was, now cells) bool
 }
 
@@ -83,6 +83,7 @@ type Table struct {
 	above     [][]string // rows above the header
 	header    []string
 	rows      [][]string
+	before    []savedRow // the rows that the last merge has found
 }
 
 // ErrOtherData is wrapped by the error for a file that is not a table with the expected layout.
