@@ -49,8 +49,10 @@ func TestRegtestIsBenchmarkedAgainstBtcd(t *testing.T) {
 				ask[[]string](n, "generate", min(left, 1000))
 			}
 		}
-		compare(fmt.Sprintf("savestate and revertstate with %d blocks", ask[int](nodes[1], "getblockcount")), 1, func(n *node) {
-			ask[any](n, "revertstate", ask[int](n, "savestate"))
+		compare(fmt.Sprintf("10 × savestate and revertstate with %d blocks", ask[int](nodes[1], "getblockcount")), 1, func(n *node) {
+			for range 10 { // one call costs about as much as a garbage collection, which may or may not fall into it
+				ask[any](n, "revertstate", ask[int](n, "savestate"))
+			}
 		})
 	}
 	saveAndRevertAt(300)
