@@ -46,6 +46,7 @@ type Record struct {
 	// when this node, or the sender of a report, started after an orderly shutdown of more than timeouts.Absence, if that
 	// was since Heard; otherwise 0
 	Resumed chain.Time `json:"resumed,omitempty"`
+	Told    bool       `json:"told,omitempty"` // whether Resumed is from a report, and so may be a lie
 
 	// for a node that was dismissed while it was stuck, the height from which it must follow our chain to count again
 	Rejoin uint64 `json:"rejoin,omitempty"`
@@ -150,7 +151,7 @@ func (c *Census) accept(r *Record, t *node.TipClaim, tip chain.Hash, made chain.
 		r.report = Report{}
 	}
 	if r.Resumed-made <= timeouts.Absence {
-		r.Resumed = 0
+		r.Resumed, r.Told = 0, false
 	}
 	r.Absent, r.Hearsay = 0, false
 	r.Tip, r.Height, r.Work, r.Counter, r.Heard, r.restored = tip, t.Height, t.Work, t.Counter, made, false

@@ -239,6 +239,26 @@ func TestPaceIsHandedOver(t *testing.T) {
 	}
 }
 
+func TestPaceSurvivesALieAboutAPause(t *testing.T) {
+	for _, lieFirst := range []bool{true, false} {
+		o := newObserver("self")
+		o.height = 600
+		truth := cardOf("ann", o.now-timeouts.Absence/3, 5)
+		lie := truth
+		lie.Made, lie.Pause = o.now-timeouts.Absence-1000, timeouts.Absence+1000
+		reports := []Report{truth, lie}
+		if lieFirst {
+			reports = []Report{lie, truth, lie}
+		}
+		for _, r := range reports {
+			o.Merge(o.now, r)
+		}
+		if pace := o.member("ann").Pace; pace != 1 {
+			t.Errorf("with the lie first (%v), the pace is %d", lieFirst, pace)
+		}
+	}
+}
+
 // After a long shutdown, a miner that others have heard recently may have mined for all the time since.
 func TestPaceCountsFromAClaimDuringTheShutdown(t *testing.T) {
 	const night = 8 * 3_600_000

@@ -159,7 +159,8 @@ func (c *Census) compare(now chain.Time, news *Report) (tip, card bool) {
 	}
 	farewell := news.Claim.IsFarewell()
 	later := news.Claim.Counter > r.Counter && (news.Made > r.Heard-timeouts.ClaimFresh || r.Hearsay && !farewell)
-	cautious := news.Absent+timeouts.Card < r.Absent || r.State == Active && news.Made+timeouts.ClaimLife < r.Heard
+	cautious := news.Absent+timeouts.Card < r.Absent || r.State == Active && news.Made+timeouts.ClaimLife < r.Heard ||
+		r.Told && news.Pause == 0
 	corrects := r.Hearsay && r.State != Dismissed && !farewell && news.Claim.Counter == r.Counter && cautious
 	tip = corrects || later && (r.State != Active || !r.IsFresh(now) || r.Hearsay || farewell)
 	counter, old := r.Counter, &r.report.Card
@@ -184,11 +185,9 @@ func (c *Census) Merge(now chain.Time, news Report) bool {
 		if news.Claim.Counter == r.Counter {
 			news.Made, news.Absent = min(news.Made, r.Heard), min(news.Absent, r.Absent)
 		}
+		r.mergePause(&news)
 		c.accept(r, &news.Claim, news.Claim.Header.ID(), news.Made)
 		r.Absent, r.Hearsay = min(news.Absent, timeouts.Absence), true
-		if r.Resumed == 0 && news.Pause > timeouts.Absence { // a newcomer to the next lesson has not seen the class stop
-			r.Resumed = news.Made + news.Pause
-		}
 	}
 	if tip || news.Claim.Counter > r.report.Claim.Counter {
 		r.report.Claim, r.report.ClaimSig, r.report.Made = news.Claim, news.ClaimSig, news.Made
@@ -198,6 +197,17 @@ func (c *Census) Merge(now chain.Time, news Report) bool {
 		r.report.Card, r.report.CardSig, r.Agent = news.Card, news.CardSig, news.Card.Agent
 	}
 	return true
+}
+
+// mergePause lets a newcomer to the next lesson assume what the class assumes about an absent node. The pause may be a
+// lie, so only the first report on a node can state one, and any report without one revokes it.
+func (r *Record) mergePause(news *Report) {
+	switch {
+	case r.Heard == 0 && news.Pause > 0:
+		r.Resumed, r.Told = news.Made+news.Pause, true
+	case r.Told && news.Pause == 0:
+		r.Resumed, r.Told = 0, false
+	}
 }
 
 // Reported records that a peer has handed over its reports, or lacks the protocol for that.

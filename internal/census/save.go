@@ -54,7 +54,7 @@ func (c *Census) Restore(now chain.Time, raw []byte, parse func(string) node.Pee
 		p, r := parse(s.Name), &s.Record
 		r.Heard, r.Resumed = min(r.Heard, now), min(r.Resumed, now) // the clock may have been set back
 		if s.Stopped != 0 && now-s.Stopped > timeouts.Absence {
-			r.Resumed = now
+			r.Resumed, r.Told = now, false
 		}
 		r.lost, r.restored = now, true
 		if reports, err := DecodeReports(s.Report, min(s.Made, now)); err == nil && len(reports) == 1 {
