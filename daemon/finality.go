@@ -107,7 +107,8 @@ const keyFinalEpoch = "final-epoch"
 func (d *Daemon) areVotesOutdated() bool {
 	raw, found, err := d.cfg.Store.Get(keyFinalEpoch)
 	g, damaged := finality.Open(finality.New(d.p), nil, voteFolder(d.cfg.Votes))
-	return found && err == nil && damaged == nil && g.Final().Epoch > 0 && chain.NewReader(raw).Varint() > g.Final().Epoch
+	files, _ := os.ReadDir(d.cfg.Votes) // an empty folder is a case for Config.GuardLostVotes
+	return found && err == nil && damaged == nil && len(files) > 0 && chain.NewReader(raw).Varint() > g.Final().Epoch
 }
 
 // saveFinalEpoch notes the final link for areVotesOutdated, if it is new. The folder Votes contains it already.

@@ -71,6 +71,13 @@ func TestValidatorListensIfItsVotesAreAnOlderCopy(t *testing.T) {
 				t.Errorf("the validator abstains because %q", why)
 			}
 		}
+		ann.Close()
+		ann.cfg.Votes = t.TempDir() // a backup from before the first vote
+		testfile.Write(t, filepath.Join(ann.cfg.Votes, finality.RecordKey), string(finality.UnusedRecord(key.Public())))
+		v.nodes[0] = ann.restart()
+		if v.nodes[0].Node.(rpc.Finalizer).Finality().Abstains == "" {
+			t.Error("the validator takes its key for unused")
+		}
 	})
 }
 
