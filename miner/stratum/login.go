@@ -12,7 +12,7 @@ const minAddress = 40
 
 // Payee is an optional interface of a Chain whose own address may change while the server runs.
 type Payee interface {
-	// PayoutAddress returns the address that replaces Config.Pay for new logins, if there is one.
+	// PayoutAddress returns the address that replaces Config.Pay in new jobs, if there is one.
 	PayoutAddress() (chain.Address, bool)
 }
 

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -55,6 +56,34 @@ func TestLoggedInMinerFindsBlockAndBuildsOnIt(t *testing.T) {
 	}
 	_ = c.conn.Close()
 	workersOf(s, func(list []Worker) bool { return list[0].Connections == 0 })
+}
+
+// payingNode is a node whose own address can change.
+type payingNode struct {
+	*fakeNode
+	pay atomic.Value
+}
+
+func (n *payingNode) PayoutAddress() (chain.Address, bool) {
+	pay, ok := n.pay.Load().(chain.Address)
+	return pay, ok
+}
+
+func TestConnectedMinerFollowsNodesAddressUnlessItNamesOne(t *testing.T) {
+	wallet := chaintest.Address(3)
+	for name, want := range map[string]chain.Address{"rig": wallet, chaintest.Easy().FormatAddress(node): node} {
+		w := &payingNode{fakeNode: newFakeNode()}
+		s := open(t, w.fakeNode, func(s *Server) { s.cfg.Chain = w })
+		c := dial(t, s).login(name)
+		c.want("mining.notify")
+		w.pay.Store(wallet)
+		w.rival()
+		c.mustShare(name, c.want("mining.notify").Params, "00000000")
+		worker := workersOf(s, func(list []Worker) bool { return list[0].Blocks == 1 })[0]
+		if got := w.found()[0].Coinbase.Outputs[0].To; got != want || worker.Pay != want {
+			t.Errorf("%s pays %x, and its status says %x; want %x", name, got, worker.Pay, want)
+		}
+	}
 }
 
 // A miner loses no blocks on a chain whose difficulty has fallen below vardiff's first

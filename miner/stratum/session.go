@@ -44,7 +44,7 @@ type session struct {
 	mu          sync.Mutex // guards the fields below; also held while work is sent, so that the lines stay in order
 	subscribed  bool
 	names       map[string]bool // login names that have been accepted
-	pay         chain.Address   // payout address for the session's jobs; set by the first login
+	pay         chain.Address   // payout address for the session's jobs
 	mask        uint32          // version bits that the miner may change
 	vardiff     vardiff
 	lastLevel   *Level       // level in the last set_difficulty message; nil if none was sent since the miner subscribed
@@ -240,6 +240,19 @@ func (c *session) addLoginName(name string, pay chain.Address) *protocolError {
 	return nil
 }
 
+// followPayee switches to the node's new address, unless a login name is an address. The caller must hold c.mu.
+func (c *session) followPayee() {
+	pay := c.pay
+	for name := range c.names {
+		var refused *protocolError
+		if pay, refused = c.s.payoutAddress(name); refused != nil || pay == c.pay {
+			return
+		}
+	}
+	c.pay = pay
+	c.s.workers.setPay(c.names, pay)
+}
+
 // ready reports whether the miner is subscribed and logged in. The caller must hold c.mu.
 func (c *session) ready() bool { return c.subscribed && len(c.names) > 0 }
 
@@ -313,6 +326,7 @@ func (c *session) sendJob(w *work) {
 	} else if len(c.jobs) >= maxJobs {
 		c.jobs = slices.Clone(c.jobs[1:])
 	}
+	c.followPayee()
 	j := newJob(c.s.nextJobID(), w, c.pay, c.shareLevel(w))
 	c.jobs = append(c.jobs, j)
 	if c.lastLevel == nil || *c.lastLevel != j.level {

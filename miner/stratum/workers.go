@@ -61,6 +61,17 @@ func (ws *workers) login(name string, pay chain.Address, now time.Time) bool {
 	return true
 }
 
+// setPay changes the payout address of login names.
+func (ws *workers) setPay(names map[string]bool, pay chain.Address) {
+	ws.mu.Lock()
+	defer ws.mu.Unlock()
+	for name := range names {
+		if r := ws.m[name]; r != nil { // a session can get a last job after its logout
+			r.Pay = pay
+		}
+	}
+}
+
 // evictOldest evicts the login name that has been disconnected longest. It returns false if all names are connected.
 func (ws *workers) evictOldest() bool {
 	var oldest *workerRecord
