@@ -189,7 +189,7 @@ func runNode(env *cmdutil.Env, o nodeOptions) error {
 	if err != nil {
 		return err
 	}
-	o.own = &userWallet{path: path, network: p.Name}
+	o.own = &userWallet{path: existingWallet(path, dir, logs.logger(logNode)), network: p.Name}
 	cfg, err := o.daemonConfig(p, dir)
 	if err != nil {
 		return err
@@ -413,7 +413,7 @@ func (o nodeOptions) prepareDataDir(cfg *daemon.Config, dir string) (err error) 
 	if cfg.Network.Key, err = p2p.LoadKey(filepath.Join(dir, cmdutil.HostKeyFile)); err != nil || o.mineTo != "" {
 		return err
 	}
-	cfg.Payee, err = o.own.payee()
+	cfg.Payee, err = o.own.payee(cfg.Logger)
 	return err
 }
 

@@ -3,9 +3,12 @@ package nodecmd
 import (
 	"errors"
 	"fmt"
+	"log/slog"
 	"os"
+	"path/filepath"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
@@ -22,6 +25,18 @@ type userWallet struct {
 	mu     sync.Mutex
 	file   os.FileInfo    // state of the file when it was last read; guarded by mu
 	wallet *wallet.Wallet // last usable contents of the file; guarded by mu
+}
+
+// existingWallet returns path, unless that is missing and the data directory has a wallet. The rewards would otherwise
+// go to a public key.
+func existingWallet(path, dataDir string, log *slog.Logger) string {
+	usual := filepath.Join(dataDir, cmdutil.WalletFile)
+	_, noUsual := os.Stat(usual)
+	if _, err := os.Stat(path); err == nil || noUsual != nil {
+		return path
+	}
+	log.Warn("the selected wallet is missing, so the node uses another until its next start", "missing", path, "wallet", usual)
+	return usual
 }
 
 // open returns the wallet, and reads its file again if that has changed. If the file has become unusable, open returns
@@ -45,14 +60,14 @@ func (u *userWallet) open() (*wallet.Wallet, error) {
 
 // current returns the user's wallet, or nil if there is none yet.
 func (u *userWallet) current() *wallet.Wallet {
-	w, _ := u.open() // checkRewards has reported an unusable file
+	w, _ := u.open() // payee reports an unusable file
 	return w
 }
 
 // payee returns a function for daemon.Config.Payee. A wallet that exists at the start receives the rewards at a new
 // address. A later one receives them at its first address, because handing out a new one would wait for the wallet's
 // lock.
-func (u *userWallet) payee() (func() (chain.Address, bool), error) {
+func (u *userWallet) payee(log *slog.Logger) (func() (chain.Address, bool), error) {
 	var first, fresh chain.Address
 	if w := u.current(); w != nil {
 		var err error
@@ -63,8 +78,12 @@ func (u *userWallet) payee() (func() (chain.Address, bool), error) {
 			return nil, err
 		}
 	}
+	var warned atomic.Value // text of the last error that was logged
 	return func() (chain.Address, bool) {
-		w := u.current()
+		w, err := u.open()
+		if err != nil && !errors.Is(err, wallet.ErrMissing) && warned.Swap(err.Error()) != err.Error() {
+			log.Warn("the wallet cannot receive rewards", "err", err)
+		}
 		if w == nil {
 			return chain.Address{}, false
 		}
@@ -94,12 +113,9 @@ func (o nodeOptions) checkRewards(cfg *daemon.Config) (err error) {
 	case missing && o.mine && !cfg.HasPay:
 		return errors.New("--mine needs an address for the rewards: create a wallet with `cairn wallet create`, " +
 			"or name an address with --mine-to")
-	case missing || err == nil:
-		return nil
-	case o.mine || o.stratum != "":
+	case !missing && err != nil && (o.mine || o.stratum != ""):
 		return fmt.Errorf("no wallet for the rewards: %w", err)
 	}
-	cfg.Logger.Warn("the wallet cannot receive rewards", "err", err)
 	return nil
 }
 

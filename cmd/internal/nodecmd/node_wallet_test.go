@@ -1,0 +1,39 @@
+package nodecmd
+
+import (
+	"log/slog"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"cairn/cmd/internal/cmdutil"
+	"cairn/internal/testfile"
+)
+
+func TestExistingWalletPrefersOwnWalletToPublicKey(t *testing.T) {
+	var out strings.Builder
+	dir, log := t.TempDir(), slog.New(slog.NewTextHandler(&out, nil))
+	named, usual := filepath.Join(dir, "named.json"), filepath.Join(dir, cmdutil.WalletFile)
+	for _, step := range []struct{ created, want string }{{"other.json", named}, {cmdutil.WalletFile, usual}, {"named.json", named}} {
+		out.Reset()
+		testfile.Write(t, filepath.Join(dir, step.created), "{}")
+		if got := existingWallet(named, dir, log); got != step.want || strings.Contains(out.String(), "named.json") != (got == usual) {
+			t.Errorf("with %s, the node uses %s, and logs %q", step.created, got, out.String())
+		}
+	}
+}
+
+func TestPayeeWarnsOnceOfWalletThatAppearsDamaged(t *testing.T) {
+	var out strings.Builder
+	u := &userWallet{path: filepath.Join(t.TempDir(), cmdutil.WalletFile), network: "dev"}
+	payee, err := u.payee(slog.New(slog.NewTextHandler(&out, nil)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, warnings := range []int{0, 1, 1} {
+		if _, ok := payee(); ok || strings.Count(out.String(), "cannot receive rewards") != warnings {
+			t.Errorf("has an address: %v; want %d warnings in %q", ok, warnings, out.String())
+		}
+		testfile.Write(t, u.path, "damaged")
+	}
+}
