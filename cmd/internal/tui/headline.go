@@ -155,6 +155,9 @@ func narrateTips(s *scene, t *timeline) headline {
 	if len(heard) < len(s.Nodes) {
 		return headline{fmt.Sprintf("%d nodes of %d agree up to block %s.", len(heard), len(s.Nodes), formatHeight(low)), note, strongStyle}
 	}
+	if len(heard) == 2 {
+		return headline{fmt.Sprintf("Both nodes agree up to block %s.", formatHeight(low)), note, goodStyle}
+	}
 	return headline{fmt.Sprintf("All %d nodes agree up to block %s.", len(heard), formatHeight(low)), note, goodStyle}
 }
 

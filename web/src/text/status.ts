@@ -104,7 +104,9 @@ function agreementStatus(reporting: PeerState[], all: number, note: string, part
           t('Not all nodes answer.'),
         ]
       : [
-          tn('The node is at block {height}.', 'All {n} nodes agree up to block {height}.', n, { height: low }),
+          n === 2
+            ? t('Both nodes agree up to block {height}.', { height: low })
+            : tn('The node is at block {height}.', 'All {n} nodes agree up to block {height}.', n, { height: low }),
           t('All nodes agree.'),
         ]
   return {
