@@ -31,7 +31,6 @@ DURATION ?= 3m
 REPORTS  ?= bin/reports
 BENCH    ?= .
 SEEDS    ?= 1..40
-JOBS     ?= 8
 COMMITS  ?= HEAD
 export CHROMIUM ?= /usr/bin/chromium
 
@@ -226,9 +225,9 @@ netns: go ## test in network namespaces: links that are down, slow or reset, and
 	@scripts/require.sh netns
 	$(TEST) -v -run Namespaces ./test/lab -netns
 
-nemesis: go ## check all answers of real nodes under random faults: SEEDS=1..40, JOBS=8 at a time; PROGRAM=FILE tests another cairn, OLD=FILE mixes one in (root)
+nemesis: go ## check all answers of real nodes under random faults: SEEDS=1..40, JOBS at a time; PROGRAM=FILE tests another cairn, OLD=FILE mixes one in (root)
 	@scripts/require.sh netns
-	$(UNTIMED) -v -run '^TestNemesis$$' ./test/nemesis -seeds '$(SEEDS)' -jobs '$(JOBS)' $(OUT) \
+	$(UNTIMED) -v -run '^TestNemesis$$' ./test/nemesis -seeds '$(SEEDS)' $(if $(JOBS),-jobs '$(JOBS)') $(OUT) \
 		-program '$(abspath $(PROGRAM))' -old '$(abspath $(OLD))'
 
 slurm: build ## run a sweep as ten tasks of a real Slurm, one of which is killed (root, slurm-wlm)

@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/signal"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strconv"
 	"strings"
@@ -16,6 +17,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"golang.org/x/sync/semaphore"
 
 	"cairn/cmd/cairn/cairntest"
 	"cairn/internal/testproc"
@@ -25,7 +28,7 @@ import (
 var (
 	seedsFlag    = flag.String("seeds", "", "run these `SEEDS` on real nodes, such as 1..40 or 3,17 (root only)")
 	oldFlag      = flag.String("old", "", "run this `FILE`, an earlier release, on one or two nodes of each network")
-	jobsFlag     = flag.Int("jobs", 8, "the number of seeds that run at the same time")
+	jobsFlag     = flag.Int("jobs", 2*runtime.NumCPU(), "the number of small networks that run at the same time")
 	outFlag      = flag.String("out", os.TempDir(), "keep the logs of failed seeds below this `DIRECTORY`")
 	keepFlag     = flag.Bool("keep", false, "also keep the logs of seeds that pass")
 	logLevelFlag = flag.String("log-level", "info", "the nodes' log level")
@@ -68,14 +71,14 @@ func TestNemesis(t *testing.T) {
 
 	total := summary{claims: map[string]int{}, failed: map[string][]uint64{}}
 	var running sync.WaitGroup
-	jobs := make(chan struct{}, *jobsFlag)
+	jobs := semaphore.NewWeighted(int64(*jobsFlag))
 	for _, seed := range seeds {
-		jobs <- struct{}{}
-		if ctx.Err() != nil {
+		weight := int64(min(max(len(drawPlan(seed).Power)/4, 1), *jobsFlag)) // on an overloaded machine, repairs take too long
+		if jobs.Acquire(ctx, weight) != nil {
 			break
 		}
 		running.Go(func() {
-			defer func() { <-jobs }()
+			defer jobs.Release(weight)
 			t.Run(fmt.Sprint("seed", seed), func(t *testing.T) { runSeed(ctx, t, seed, program, &total) })
 		})
 		pause(ctx, 2*time.Second) // starting a network costs more CPU time than running it
