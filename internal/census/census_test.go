@@ -376,6 +376,7 @@ func TestRestatePublishesDangerousChangesAtOnce(t *testing.T) {
 		rate  *uint64
 		after chain.Time
 	}{
+		{nil, 1000},
 		{new(uint64(0)), 1000},
 		{new(uint64(0)), timeouts.Claim},
 		{nil, 1000},

@@ -222,6 +222,7 @@ type ownCard struct {
 	Card
 	at       chain.Time
 	repeated bool // whether its rate has been published twice, in case a message was lost
+	measured bool // whether any card since the start has stated a rate
 }
 
 // Card returns the card that this node has last published.
@@ -229,10 +230,11 @@ func (c *Census) Card() Card { return c.own.Card }
 
 // Restate reports whether this node must publish a new card, given its present hash rate, which is nil if unknown. If
 // so, it calls issue for the card's counter and agent. A rate that would understate a risk is corrected at once.
+// The first rate is also published at once, because a node that vanishes without one stops all waits.
 func (c *Census) Restate(now chain.Time, rate *uint64, issue func() Card) (due bool) {
 	old, same, wait := c.own.Rate, isSimilar(c.own.Rate, rate), timeouts.Card
 	switch {
-	case c.own.at == 0, old != nil && (rate == nil || *rate/2 > *old):
+	case c.own.at == 0, !c.own.measured && rate != nil, old != nil && (rate == nil || *rate/2 > *old):
 		wait = 0
 	case !c.own.repeated, old == nil && rate != nil:
 		wait = timeouts.Claim
@@ -242,7 +244,7 @@ func (c *Census) Restate(now chain.Time, rate *uint64, issue func() Card) (due b
 	if now-c.own.at < wait {
 		return false
 	}
-	c.own = ownCard{Card: issue(), at: now, repeated: c.own.at != 0 && (same || wait != 0)}
+	c.own = ownCard{Card: issue(), at: now, repeated: c.own.at != 0 && (same || wait != 0), measured: c.own.measured || rate != nil}
 	c.own.Rate = rate
 	return true
 }

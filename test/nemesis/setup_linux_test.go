@@ -22,6 +22,8 @@ const (
 	networkFile = "../club.json" // relative to a node's home
 	blockHashes = 256            // average number of hashes for a block of real miners
 	coins       = 4              // number of rewards with which each client begins
+
+	measuring = 8 * time.Second // twice the time that a miner needs to measure and state its hash rate
 )
 
 // setUp creates the computers, the network file and the wallets, and starts the nodes.
@@ -188,5 +190,6 @@ func (r *run) fund() {
 	if r.plan.Miners { // a node that has mined on request does not know its hash rate
 		r.nodes[0].quit()
 		r.nodes[0].start()
+		r.pause(measuring)
 	}
 }
