@@ -229,7 +229,7 @@ func (r *Running) applyProcessAction(a scenario.Action, i int) error {
 		if r.isRunning(i) {
 			return fmt.Errorf("%s is already running", name)
 		}
-		if err := r.startNode(i); err != nil {
+		if err := r.startNode(i, r.labelArguments()); err != nil {
 			return err
 		}
 		return r.saveDescription(stateFile)
@@ -251,7 +251,7 @@ func (r *Running) applyProcessAction(a scenario.Action, i int) error {
 	if a != scenario.Wipe {
 		return nil
 	}
-	return errors.Join(wipe(r.Nodes[i].Dir), r.startNode(i), r.saveDescription(stateFile))
+	return errors.Join(wipe(r.Nodes[i].Dir), r.startNode(i, r.labelArguments()), r.saveDescription(stateFile))
 }
 
 func (p *process) exited() bool {

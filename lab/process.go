@@ -30,8 +30,9 @@ type process struct {
 	behaviour string // Byzantine behaviour, guarded by Running.mu; "" if the node is honest, as it is after every start
 }
 
-// startNode starts a node. The caller must hold mu, unless no other goroutine can access r yet.
-func (r *Running) startNode(i int) error {
+// startNode starts a node, with the result of labelArguments. The caller must hold mu, unless no other goroutine can
+// access r yet.
+func (r *Running) startNode(i int, labels []string) error {
 	n := &r.Nodes[i]
 	if err := os.Remove(filepath.Join(n.Dir, datadir.Peers)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err // do not start the node: it could dial the peer addresses in this file directly, and so bypass the lab's links
@@ -41,7 +42,7 @@ func (r *Running) startNode(i int) error {
 		return err
 	}
 	defer log.Close() // the process gets its own copy
-	p := &process{cmd: exec.Command(r.cfg.Program[0], r.nodeArguments(i)...), done: make(chan struct{})}
+	p := &process{cmd: exec.Command(r.cfg.Program[0], append(r.nodeArguments(i), labels...)...), done: make(chan struct{})}
 	p.cmd.Stdout, p.cmd.Stderr = log, log
 	if p.stdin, err = p.cmd.StdinPipe(); err != nil {
 		return err
@@ -70,6 +71,12 @@ func (r *Running) nodeArguments(i int) []string {
 			args = append(args, "--peer", fmt.Sprintf("/ip4/127.0.0.1/tcp/%d/p2p/%s", port, r.Nodes[j].Peer))
 		}
 	}
+	return args
+}
+
+// labelArguments returns the flags that name the addresses of all nodes. It reads every wallet, so nodes that start
+// together should share its result.
+func (r *Running) labelArguments() (args []string) {
 	for j, named := range r.Nodes {
 		args = append(args, "--label", named.Name+"="+named.Address, "--label", named.Name+"="+r.purses.Address(j))
 		if _, err := wallet.Open(named.Wallet); err == nil { // a lost wallet must not keep the nodes from starting

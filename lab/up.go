@@ -64,11 +64,12 @@ func (l *Lab) Up(cfg Config) (*Running, error) {
 	}
 	r.mu.Lock() // necessary because the control server is already running, and its requests may access r
 	defer r.mu.Unlock()
+	labels := r.labelArguments()
 	for i := range l.Nodes {
 		if s.Nodes[i].Absent {
 			continue
 		}
-		if err := r.startNode(i); err != nil {
+		if err := r.startNode(i, labels); err != nil {
 			return r, err
 		}
 	}
