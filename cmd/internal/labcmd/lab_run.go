@@ -52,6 +52,9 @@ func labRunCommand() *cobra.Command {
 }
 
 func (o *labRunOptions) run(env *cmdutil.Env, args []string) error {
+	if len(args) > 0 && env.Origin("all") != cmdutil.FromCommandLine {
+		o.all = false // the command line overrides a setting
+	}
 	switch {
 	case o.all && len(args) > 0:
 		return cmdutil.Usagef("--all runs every scenario: leave out %q", args[0])

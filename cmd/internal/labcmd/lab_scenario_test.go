@@ -33,3 +33,9 @@ func TestScenarioIncludesStrategyFile(t *testing.T) {
 	cmdtest.Run(t, "lab", "explain", plan).Expect(t, cmdutil.ExitOK, "at 0s turn eve following 0 w m / 1 w o\n")
 	cmdtest.Run(t, "sim", "run", plan, "--seeds", "1").Expect(t, cmdutil.ExitOK, "eve was following: it withheld a block")
 }
+
+func TestNamedScenarioOverridesTheSettingAll(t *testing.T) {
+	t.Setenv("CAIRN_ALL", "true")
+	cmdtest.Run(t, "lab", "run", "missing.scenario").Expect(t, cmdutil.ExitUsage, "open missing.scenario")
+	cmdtest.Run(t, "lab", "run", "--all", "partition").Expect(t, cmdutil.ExitUsage, "--all runs every scenario")
+}
