@@ -28,6 +28,7 @@ PACKAGES ?= ./...
 ROUNDS   ?= 200
 DISK     ?= 1030
 DURATION ?= 3m
+RATES    ?= 20,400,800
 REPORTS  ?= bin/reports
 BENCH    ?= .
 SEEDS    ?= 1..40
@@ -297,6 +298,9 @@ first-run: go ## measure the CPU time of make run with an empty build cache; COM
 
 soak: go ## run five nodes under load for DURATION=3m, and write their use of resources to REPORTS/soak.csv
 	$(UNTIMED) -v -run '^TestSoak' ./test/crash -soak $(DURATION) $(OUT)
+
+load: go ## measure three mining nodes at RATES=20,400,800 payments per second, each for DURATION=3m; PROGRAM=FILE measures another cairn
+	$(UNTIMED) -v -run '^TestLoad' ./test/crash -load $(DURATION) -rates '$(RATES)' -program '$(abspath $(PROGRAM))'
 
 growth: go ## measure commands and calls on data of one size and ten times that; PROGRAM=FILE measures an older cairn first
 	$(if $(PROGRAM),$(UNTIMED) -v -run '^TestGrowth' ./test/crash -growth -program '$(abspath $(PROGRAM))')

@@ -31,13 +31,14 @@ type lane struct {
 // newPayer splits each prefunded coin into pieces. The caller must submit the returned transactions first.
 func newPayer(p *chain.Params, pieces int) (y *payer, cuts []*chain.Tx) {
 	y = &payer{p: p, acked: map[chain.Hash]*chain.Tx{}}
+	cutFee := fee * chain.Amount(1+pieces/100)
 	for i := range 10 {
 		coin := chaintest.Funds(p, i)
 		var outs []chain.Output
 		for range pieces - 1 {
-			outs = append(outs, chain.Output{Value: (coin.Value - fee) / chain.Amount(pieces), To: coin.Owner})
+			outs = append(outs, chain.Output{Value: (coin.Value - cutFee) / chain.Amount(pieces), To: coin.Owner})
 		}
-		tx := chaintest.Pay(p, coin, chaintest.Key(i), fee, outs...)
+		tx := chaintest.Pay(p, coin, chaintest.Key(i), cutFee, outs...)
 		for _, c := range chaintest.Outs(tx, 0) {
 			y.lanes = append(y.lanes, lane{owner: i, coin: c})
 		}

@@ -2,7 +2,6 @@ package crash_test
 
 import (
 	"bytes"
-	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -119,19 +118,6 @@ func (n *preloadedNode) offer(txs []*chain.Tx) {
 	if err := errors.Join(errs...); err != nil {
 		n.t.Fatal(err)
 	}
-}
-
-// submit sends transactions in one request.
-func (n *preloadedNode) submit(txs []*chain.Tx) error {
-	calls := make([]rpc.BatchCall, len(txs))
-	for i, tx := range txs {
-		calls[i] = rpc.BatchCall{Method: "sendrawtransaction", Params: []any{hexOf(tx)}}
-	}
-	err := n.CallBatch(n.t.Context(), calls)
-	for _, call := range calls {
-		err = cmp.Or(err, call.Err)
-	}
-	return err
 }
 
 // mnemonic returns the words of a test wallet.

@@ -1,0 +1,130 @@
+package crash_test
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"cairn/chain"
+	"cairn/chain/chaintest"
+	"cairn/chain/schnorr"
+	"cairn/internal/testproc"
+	"cairn/rpc"
+)
+
+const (
+	trafficOwners = 5   // the traffic spends the last prefunded coins, and leaves the others to wallets
+	trafficPieces = 800 // lanes of each prefunded coin
+	trafficAmount = chain.CRN / 1000
+	trafficTick   = 20 * time.Millisecond // payments that become due within one tick are submitted as a batch
+)
+
+// A traffic submits payments of one input and two outputs at a steady rate. Each node receives its own lanes, so a
+// payment never arrives before its parent.
+type traffic struct {
+	p     *chain.Params
+	peers []*peer
+	lanes []lane
+	keys  map[int]schnorr.PrivateKey
+
+	mu   sync.Mutex
+	sent map[chain.Hash]time.Time // when each acknowledged payment was submitted; guarded by mu
+}
+
+// newTraffic splits prefunded coins, and waits until all nodes have confirmed that. One of the nodes must be mining.
+func newTraffic(p *chain.Params, peers ...*peer) *traffic {
+	first := peers[0]
+	first.t.Helper()
+	payer, cuts := newPayer(p, trafficPieces)
+	cuts = cuts[len(cuts)-trafficOwners:]
+	f := &traffic{
+		p: p, peers: peers, lanes: payer.lanes[len(payer.lanes)-trafficOwners*trafficPieces:],
+		keys: map[int]schnorr.PrivateKey{}, sent: map[chain.Hash]time.Time{},
+	}
+	for l := range slices.Chunk(f.lanes, trafficPieces) {
+		f.keys[l[0].owner] = chaintest.Key(l[0].owner)
+	}
+	testproc.Until(first.t, "the genesis coins are mature", func() bool { return ask[uint64](first, "getblockcount") >= p.Maturity })
+	payer.fund(first, cuts)
+	for _, to := range peers {
+		for _, tx := range cuts {
+			testproc.Until(first.t, "the coins are split", func() bool { return ask[any](to, "gettxout", tx.ID(), 0, false) != nil })
+		}
+	}
+	return f
+}
+
+// start begins to submit so many payments per second. stop ends that, and fails the test if a payment was refused.
+func (f *traffic) start(rate int) (stop func()) {
+	t := f.peers[0].t
+	ctx, cancel := context.WithCancel(t.Context())
+	began, errs := time.Now(), make([]error, len(f.peers))
+	var all sync.WaitGroup
+	for i := range f.peers {
+		all.Go(func() { errs[i] = f.feed(ctx, i, began, rate) })
+	}
+	stop = sync.OnceFunc(func() {
+		cancel()
+		all.Wait()
+		if err := errors.Join(errs...); err != nil {
+			t.Error(err)
+		}
+	})
+	t.Cleanup(stop)
+	return stop
+}
+
+// feed submits one node's share of the payments until ctx ends. The nodes take turns at the numbers of the payments.
+func (f *traffic) feed(ctx context.Context, node int, began time.Time, rate int) error {
+	lanes := len(f.lanes) - len(f.lanes)%len(f.peers)
+	for next := node; ctx.Err() == nil; time.Sleep(trafficTick) {
+		var txs []*chain.Tx
+		for due := int(time.Since(began).Seconds() * float64(rate)); next < due && len(txs) < rpc.MaxBatch; next += len(f.peers) {
+			txs = append(txs, f.pay(&f.lanes[next%lanes]))
+		}
+		if err := f.submit(f.peers[node], txs); err != nil {
+			return fmt.Errorf("%s: %w", f.peers[node].name, err)
+		}
+	}
+	return nil
+}
+
+// pay returns the next payment of a lane.
+func (f *traffic) pay(l *lane) *chain.Tx {
+	tx := chaintest.Pay(f.p, l.coin, f.keys[l.owner], fee, chain.Output{Value: trafficAmount, To: l.coin.Owner})
+	l.coin = chaintest.Outs(tx, 0)[1]
+	return tx
+}
+
+func (f *traffic) submit(to *peer, txs []*chain.Tx) error {
+	if len(txs) == 0 {
+		return nil
+	}
+	at := time.Now()
+	if err := to.submit(txs); err != nil {
+		return err
+	}
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	for _, tx := range txs {
+		f.sent[tx.ID()] = at
+	}
+	return nil
+}
+
+// submit sends transactions in one request.
+func (p *peer) submit(txs []*chain.Tx) error {
+	calls := make([]rpc.BatchCall, len(txs))
+	for i, tx := range txs {
+		calls[i] = rpc.BatchCall{Method: "sendrawtransaction", Params: []any{hexOf(tx)}}
+	}
+	err := p.CallBatch(p.t.Context(), calls)
+	for _, call := range calls {
+		err = cmp.Or(err, call.Err)
+	}
+	return err
+}
