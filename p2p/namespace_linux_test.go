@@ -1,6 +1,8 @@
 package p2p
 
 import (
+	"bytes"
+	"fmt"
 	"os"
 	"runtime"
 	"syscall"
@@ -9,6 +11,7 @@ import (
 	"unsafe"
 
 	"cairn/chain"
+	"cairn/internal/testenv"
 )
 
 // alone is set in a process with its own network namespace.
@@ -30,7 +33,9 @@ func TestPeersOnTheLocalNetworkFindEachOther(t *testing.T) {
 	stranger := startPeer(t, other)
 	a, b := startPeer(t, cfg), startPeer(t, cfg)
 	eventually(t, "the search failed", func() bool { return log.count("cannot look for peers") == 3 })
-	loopbackOn(t, syscall.IFF_MULTICAST)
+	if err := loopbackOn(syscall.IFF_MULTICAST); err != nil {
+		t.Fatal(err)
+	}
 	awaitGossip(t, a, b)
 	if log.count("cannot look for peers") != 3 {
 		t.Error("the failure was logged more than once")
@@ -52,7 +57,8 @@ func TestPeersOnTheLocalNetworkFindEachOther(t *testing.T) {
 func inOwnNetwork(t *testing.T, loopbackFlags uint16) bool {
 	t.Helper()
 	if os.Getenv(alone) != "" {
-		loopbackOn(t, loopbackFlags)
+		// Ubuntu lets a process create a user namespace, but grants it no capabilities there.
+		testenv.Need(t, "user namespaces with capabilities", loopbackOn(loopbackFlags))
 		return true
 	}
 	cmd := rerun(t, t.Name(), alone+"=yes")
@@ -62,21 +68,22 @@ func inOwnNetwork(t *testing.T, loopbackFlags uint16) bool {
 		GidMappings: []syscall.SysProcIDMap{{ContainerID: 0, HostID: os.Getgid(), Size: 1}},
 	}
 	out, err := cmd.CombinedOutput()
-	if err != nil && cmd.Process == nil {
-		t.Skipf("no network namespace can be made here: %v", err)
-	}
-	if err != nil {
+	switch {
+	case cmd.Process == nil:
+		testenv.Need(t, "user namespaces", err)
+	case err != nil:
 		t.Fatalf("in its own network: %v\n%s", err, out)
+	case bytes.Contains(out, []byte("--- SKIP")):
+		t.Skipf("in its own network:\n%s", out)
 	}
 	return false
 }
 
 // loopbackOn brings the loopback device up with additional flags.
-func loopbackOn(t *testing.T, more uint16) {
-	t.Helper()
+func loopbackOn(more uint16) error {
 	s, err := syscall.Socket(syscall.AF_INET, syscall.SOCK_DGRAM, 0)
 	if err != nil {
-		t.Fatal(err)
+		return err
 	}
 	defer func() { _ = syscall.Close(s) }()
 	request := struct { // struct ifreq of netdevice(7)
@@ -88,8 +95,9 @@ func loopbackOn(t *testing.T, more uint16) {
 	_, _, errno := syscall.Syscall(syscall.SYS_IOCTL, uintptr(s), syscall.SIOCSIFFLAGS, uintptr(unsafe.Pointer(&request)))
 	runtime.KeepAlive(&request)
 	if errno != 0 {
-		t.Fatalf("switch lo on: %v", errno)
+		return fmt.Errorf("switch lo on: %w", errno)
 	}
+	return nil
 }
 
 // Without a router that answers, a node with Config.NAT runs and ends like any other.

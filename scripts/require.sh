@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Usage: require.sh go|compiler|npm|chromium|tmux|netns|slurm|wine|clients|recorders|kubernetes|prometheus|sandbox|emulator
+# Usage: require.sh go|compiler|npm|chromium|tmux|curl|netns|slurm|wine|clients|recorders|kubernetes|prometheus|sandbox|emulator
 # Checks for a prerequisite of the Makefile. As root on a system with apt, it installs a missing one, except Go.
 set -euo pipefail
 
@@ -28,6 +28,7 @@ has_npm() { has npm; }
 has_node() { has npm && node -e "process.exit(process.versions.node.localeCompare('$node_version', 'en', {numeric: true}) < 0 ? 1 : 0)"; }
 has_chromium() { [ -x "$CHROMIUM" ]; }
 has_tmux() { has tmux; }
+has_curl() { has curl; }
 has_prometheus() { has prometheus && has promtool; }
 has_netns() { has ip && has tc && has nft && has conntrack && has vde_switch && has wirefilter; }
 has_sandbox() { has bwrap && [ -x /usr/bin/python3 ]; }
@@ -63,6 +64,9 @@ chromium)
 tmux)
 	provide has_tmux --no-install-recommends tmux || fail 'missing: tmux, in which the terminal is compared with the page (Debian: apt-get install tmux)'
 	;;
+curl)
+	provide has_curl --no-install-recommends curl || fail 'missing: curl, which the examples in the manual use (Debian: apt-get install curl)'
+	;;
 recorders)
 	provide has_recorders --no-install-recommends ffmpeg tmux fonts-dejavu-core || fail 'missing: ffmpeg or tmux (Debian: apt-get install ffmpeg tmux)'
 	;;
@@ -80,7 +84,7 @@ netns)
 	;;
 sandbox)
 	provide has_sandbox --no-install-recommends bubblewrap python3 ||
-		echo 'missing: bubblewrap or Python 3 (Debian: apt-get install bubblewrap python3). The tests of cairn course that need them are skipped.' >&2
+		echo 'missing: bubblewrap or Python 3 (Debian: apt-get install bubblewrap python3). Some tests of cairn course need them.' >&2
 	;;
 emulator)
 	provide has_emulator --no-install-recommends qemu-user ||

@@ -13,6 +13,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"cairn/chain/chaintest"
+	"cairn/internal/testenv"
 )
 
 // The logs never grow beyond the blocks that were allocated for them.
@@ -132,9 +133,8 @@ func tables(t *testing.T, c Config) int {
 func smallDisk(t *testing.T, size int) string {
 	t.Helper()
 	dir := t.TempDir()
-	if err := unix.Mount("tmpfs", dir, "tmpfs", 0, fmt.Sprintf("size=%d", size)); err != nil {
-		t.Skipf("cannot mount a file system: %v", err)
-	}
+	testenv.Root(t)
+	testenv.Need(t, "the right to mount", unix.Mount("tmpfs", dir, "tmpfs", 0, fmt.Sprintf("size=%d", size)))
 	t.Cleanup(func() { do(t, unix.Unmount(dir, unix.MNT_DETACH)) })
 	return dir
 }

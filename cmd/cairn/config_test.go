@@ -146,7 +146,6 @@ func TestConfigTemplateHasEveryKey(t *testing.T) {
 }
 
 func TestNodeAddressSourcesApplyInOrderOfPrecedence(t *testing.T) {
-	t.Setenv("HOME", t.TempDir())
 	running, stopped := t.TempDir(), t.TempDir()
 	testfile.Write(t, filepath.Join(running, cmdutil.RPCAddrFile), "127.0.0.1:1234\n")
 	configures := t.TempDir()

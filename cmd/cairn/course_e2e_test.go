@@ -5,11 +5,11 @@ package main_test
 import (
 	"io"
 	"os"
-	"os/exec"
 	"strings"
 	"syscall"
 	"testing"
 
+	"cairn/internal/testenv"
 	"cairn/internal/testproc"
 	"cairn/lab"
 )
@@ -55,10 +55,8 @@ func TestCourseTestLeavesNoProcess(t *testing.T) {
 }
 
 func TestCourseJoinFollowsCutAndHeal(t *testing.T) {
-	if _, err := exec.LookPath("python3"); err != nil {
-		t.Skip(err)
-	}
 	u := newSlowUser(t, "waits for the blocks of a real lab")
+	testenv.Program(t, "python3")
 	dir := u.path("lab")
 	// With so little hash power in the lab, the guest finds many of the blocks even on a busy machine.
 	u.background("lab", "up", "--nodes", "3", "--hashrate", "10000", "--dir", dir, "--no-watch")

@@ -16,6 +16,7 @@ import (
 	"cairn/chain"
 	"cairn/chain/chaintest"
 	"cairn/cmd/internal/cmdtest"
+	"cairn/internal/testenv"
 	"cairn/internal/testfile"
 	"cairn/rpc"
 )
@@ -232,9 +233,8 @@ func compacts(t *testing.T, data string) bool {
 func smallDisk(t *testing.T, size string) string {
 	t.Helper()
 	dir := t.TempDir()
-	if err := syscall.Mount("tmpfs", dir, "tmpfs", 0, size); err != nil {
-		t.Skipf("no file system of our own: %v", err)
-	}
+	testenv.Root(t)
+	testenv.Need(t, "the right to mount", syscall.Mount("tmpfs", dir, "tmpfs", 0, size))
 	t.Cleanup(func() {
 		if err := syscall.Unmount(dir, syscall.MNT_DETACH); err != nil {
 			t.Error(err)

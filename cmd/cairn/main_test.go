@@ -4,29 +4,27 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
-	"time"
 
 	"github.com/rogpeppe/go-internal/testscript"
 
 	"cairn/cmd/cairn/cairntest"
 	"cairn/cmd/internal/cmdtest"
+	"cairn/internal/testenv"
 	"cairn/internal/testproc"
 )
 
 // TestMain lets test scripts run this test binary as cairn.
 func TestMain(m *testing.M) {
-	time.Local = time.UTC // tests compare printed times
-	_ = os.Setenv("TZ", "UTC")
 	cmdtest.NewTree, completionPatience = rootCommand, testproc.Patience
 	testscript.Main(tidy{m}, map[string]func(){"cairn": main})
 }
 
-// tidy removes the program that tests built.
+// tidy isolates the tests, and removes the program that tests built.
 type tidy struct{ *testing.M }
 
 func (m tidy) Run() int {
 	defer cairntest.Clean()
-	return m.M.Run()
+	return testenv.Run(m.M)
 }
 
 // TestCommandLineScriptsInTestdataPass runs the command lines in testdata/script.
@@ -34,9 +32,9 @@ func TestCommandLineScriptsInTestdataPass(t *testing.T) {
 	testscript.Run(t, testscript.Params{
 		Dir: "testdata/script",
 		Setup: func(e *testscript.Env) error {
-			e.Setenv("HOME", filepath.Join(e.WorkDir, "home"))
-			e.Setenv("USERPROFILE", filepath.Join(e.WorkDir, "home"))
-			return os.MkdirAll(filepath.Join(e.WorkDir, "home"), 0o700)
+			home := filepath.Join(e.WorkDir, "home")
+			e.Vars = append(e.Vars, testenv.HomeVariables(home)...)
+			return os.MkdirAll(home, 0o700)
 		},
 	})
 }

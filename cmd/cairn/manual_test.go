@@ -6,13 +6,13 @@ import (
 	"encoding/hex"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
 
 	"cairn/chain"
+	"cairn/internal/testenv"
 	"cairn/internal/testfile"
 	"cairn/internal/testproc"
 	"cairn/wallet"
@@ -81,9 +81,10 @@ const stopJobsAtExit = "trap 'kill $(jobs -p) 2>/dev/null || true; wait' EXIT"
 func (u *user) runBlocks(t *testing.T, env []string, blocks ...string) string {
 	t.Helper()
 	script := strings.Join(blocks, "\n")
-	for _, tool := range []string{"bash", "curl", "awk"} {
-		if _, err := exec.LookPath(tool); err != nil && (tool == "bash" || strings.Contains(script, tool+" ")) {
-			t.Skipf("%s is not installed", tool)
+	testenv.Program(t, "bash")
+	for _, tool := range []string{"curl", "awk"} {
+		if strings.Contains(script, tool+" ") {
+			testenv.Program(t, tool)
 		}
 	}
 	c := testproc.Command(t.Context(), u.home, "bash", "-euo", "pipefail", "-c", script)
@@ -136,9 +137,6 @@ func TestProgrammingGuideExamplesSucceed(t *testing.T) {
 	blocks := append([]string{stopJobsAtExit}, codeBlocks(t, text, "sh")...)
 	blocks = append(blocks, fmt.Sprintf("cd %q", root), fmt.Sprintf("go run %q/main.go", dir), fmt.Sprintf("go test -v %q/shop_test.go", dir))
 	env := []string{"CAIRN_NODE_RPC=127.0.0.1:0", "CAIRN_NODE_LISTEN=/ip4/127.0.0.1/tcp/0"}
-	for _, name := range []string{"GOPATH", "GOCACHE", "GOMODCACHE"} { // these are in the real home directory
-		env = append(env, name+"="+strings.TrimSpace(testproc.Output(t, exec.Command("go", "env", name))))
-	}
 	out := u.runBlocks(t, env, blocks...)
 	expectText(t, out, "block_connected", "paid ", "height ", `"result":1`, "PASS: TestShop")
 }

@@ -10,6 +10,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/internal/testenv"
 	"cairn/internal/testfile"
 	"cairn/wallet"
 )
@@ -94,9 +95,7 @@ func TestTextFilesMayContainTypographicPunctuation(t *testing.T) {
 
 // Shells expand ~ only in some places.
 func TestPathFlagsExpandTilde(t *testing.T) {
-	home := t.TempDir()
-	t.Setenv("HOME", home)
-	t.Setenv("USERPROFILE", home)
+	home := testenv.NewHome(t)
 	testfile.Write(t, filepath.Join(home, "cairn.toml"), "wallet = \"~/file.json\"\n")
 	t.Setenv("CAIRN_COOKIE", "~/cookie")
 	cmd, err := cmdtest.Configure(t, "send", "--config=~/cairn.toml", "--data-dir=~", "--passphrase-file=~other/secret")

@@ -12,6 +12,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"cairn/internal/testenv"
 )
 
 // Program is the file that cairntest.Program returns instead of building one, if it is not "".
@@ -42,7 +44,7 @@ func Until(t testing.TB, what string, holds func() bool) {
 // Command returns a command that runs a program with the given home directory.
 func Command(ctx context.Context, home, program string, args ...string) *exec.Cmd {
 	c := exec.CommandContext(ctx, program, args...)
-	c.Env = append(os.Environ(), "HOME="+home, "USERPROFILE="+home)
+	c.Env = append(os.Environ(), testenv.HomeVariables(home)...)
 	return c
 }
 

@@ -18,6 +18,7 @@ import (
 	"cairn/chain/chaintest"
 	"cairn/chain/schnorr"
 	"cairn/daemon"
+	"cairn/internal/testenv"
 	"cairn/internal/testfile"
 	"cairn/p2p"
 	"cairn/rpc"
@@ -116,16 +117,6 @@ func dashboard(t *testing.T) (exprs []string) {
 	return exprs
 }
 
-// promtool returns the path of that program. `make race` does not start without it.
-func promtool(t *testing.T) string {
-	t.Helper()
-	tool, err := exec.LookPath("promtool")
-	if err != nil {
-		t.Skip("promtool is missing: make prometheus")
-	}
-	return tool
-}
-
 // recording is the content of rules/recorded.json: what a real Prometheus scraped from a lab during `make alerts`.
 type recording struct {
 	Interval int // seconds
@@ -173,17 +164,18 @@ func TestAlertRulesFitRecordedFaults(t *testing.T) {
 	test := filepath.Join(dir, "test.yml")
 	testfile.Write(t, test, file)
 	testfile.Write(t, filepath.Join(dir, "cairn.yml"), testfile.Read(t, "rules/cairn.yml"))
-	if out, err := exec.Command(promtool(t), "test", "rules", test).CombinedOutput(); err != nil {
+	testenv.Program(t, "promtool")
+	if out, err := exec.Command("promtool", "test", "rules", test).CombinedOutput(); err != nil {
 		t.Errorf("%v\n%s", err, out)
 	}
 }
 
 func TestAlertRulesPassPromtool(t *testing.T) {
-	tool := promtool(t)
-	if out, err := exec.Command(tool, "check", "rules", "rules/cairn.yml").CombinedOutput(); err != nil {
+	testenv.Program(t, "promtool")
+	if out, err := exec.Command("promtool", "check", "rules", "rules/cairn.yml").CombinedOutput(); err != nil {
 		t.Errorf("rules: %v\n%s", err, out)
 	}
-	if out, err := exec.Command(tool, "test", "rules", "rules/cairn_test.yml").CombinedOutput(); err != nil {
+	if out, err := exec.Command("promtool", "test", "rules", "rules/cairn_test.yml").CombinedOutput(); err != nil {
 		t.Errorf("unit tests of the rules: %v\n%s", err, out)
 	}
 	s, err := rpc.ServeMetrics("127.0.0.1:0", node(t), slog.New(slog.DiscardHandler))
@@ -200,7 +192,7 @@ func TestAlertRulesPassPromtool(t *testing.T) {
 	if err != nil || answer.StatusCode != http.StatusOK {
 		t.Fatalf("status %d: %v", answer.StatusCode, err)
 	}
-	check := exec.Command(tool, "check", "metrics")
+	check := exec.Command("promtool", "check", "metrics")
 	check.Stdin = strings.NewReader(string(text))
 	if out, err := check.CombinedOutput(); err != nil {
 		t.Errorf("metrics: %v\n%s", err, out)

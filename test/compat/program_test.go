@@ -11,13 +11,14 @@ import (
 	"testing"
 
 	"cairn/cmd/cairn/cairntest"
+	"cairn/internal/testenv"
 	"cairn/internal/testproc"
 )
 
 func TestMain(m *testing.M) {
 	testproc.DefineProgramFlag()
 	defer cairntest.Clean()
-	m.Run()
+	testenv.Run(m)
 }
 
 // A node is a data directory, and the program that runs on it.

@@ -5,6 +5,7 @@ package crash_test
 import (
 	"flag"
 	"fmt"
+	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
@@ -12,6 +13,7 @@ import (
 	"testing"
 	"text/tabwriter"
 
+	"cairn/internal/testenv"
 	"cairn/internal/testproc"
 )
 
@@ -36,13 +38,12 @@ func TestCrashTestsDetectMutations(t *testing.T) {
 	if err != nil || len(list) == 0 {
 		t.Fatalf("no bugs: %v", err)
 	}
-	if _, err := exec.LookPath("git"); err != nil {
-		t.Skip("needs git")
-	}
-	root := command(t, ".", "git", "rev-parse", "--show-toplevel")
+	testenv.Program(t, "git")
+	root := filepath.Join(bugs, "../../../..")
 	for _, bug := range list {
 		c := exec.CommandContext(t.Context(), "git", "apply", "--check", bug)
 		c.Dir = root
+		c.Env = append(os.Environ(), "GIT_CEILING_DIRECTORIES="+filepath.Dir(root)) // an archive may be inside another repository
 		if out, err := c.CombinedOutput(); err != nil {
 			t.Fatalf("%s no longer applies: add its bug to the code by hand, and save it with git diff\n%s", bug, out)
 		}

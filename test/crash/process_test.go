@@ -18,6 +18,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/cairn/cairntest"
+	"cairn/internal/testenv"
 	"cairn/internal/testproc"
 	"cairn/rpc"
 )
@@ -30,7 +31,7 @@ func TestMain(m *testing.M) {
 		return
 	}
 	defer cairntest.Clean()
-	m.Run()
+	testenv.Run(m)
 }
 
 // A peer is a node whose directory and ports outlive its processes.

@@ -17,6 +17,8 @@ import (
 	"unsafe"
 
 	"golang.org/x/sys/unix"
+
+	"cairn/internal/testenv"
 )
 
 // A traced process stops at each system call that could change the data on disk, and its tracer decides what happens. A
@@ -110,8 +112,25 @@ type tracee struct {
 // canTrace skips the test if processes cannot be traced.
 func canTrace(t *testing.T) {
 	t.Helper()
-	if raw, err := os.ReadFile("/proc/sys/kernel/yama/ptrace_scope"); err == nil && strings.TrimSpace(string(raw)) == "3" {
-		t.Skip("tracing is disabled (ptrace_scope is 3)")
+	testenv.Need(t, "ptrace", probeTracing())
+}
+
+// probeTracing starts the test binary as a tracee, which stops before its first instruction, and kills it.
+func probeTracing() error {
+	runtime.LockOSThread() // the tracee would run if the thread that traces it ended
+	defer runtime.UnlockOSThread()
+	pid, err := syscall.ForkExec("/proc/self/exe", []string{"probe"}, &syscall.ProcAttr{Sys: &syscall.SysProcAttr{Ptrace: true}})
+	if err != nil {
+		return err
+	}
+	if err := syscall.Kill(pid, syscall.SIGKILL); err != nil {
+		return err
+	}
+	for {
+		var state syscall.WaitStatus
+		if _, err := syscall.Wait4(pid, &state, unix.WALL, nil); err != nil || !state.Stopped() {
+			return err
+		}
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"cairn/cmd/cairn/cairntest"
+	"cairn/internal/testenv"
 	"cairn/internal/testproc"
 	"cairn/lab/judge"
 	"cairn/test/lab/labtest"
@@ -19,7 +20,7 @@ func TestMain(m *testing.M) {
 		panic(err)
 	}
 	defer cairntest.Clean()
-	m.Run()
+	testenv.Run(m)
 }
 
 // This test runs short scenarios with real processes, disks and connections. The judge's rules must always hold. A

@@ -11,6 +11,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"cairn/internal/testenv"
 )
 
 func TestSimulatorIsRebuiltWhenASourceChanges(t *testing.T) {
@@ -58,7 +60,9 @@ func TestLintVetsTheSimulator(t *testing.T) {
 }
 
 func TestVersionDependsOnlyOnTheCommit(t *testing.T) {
+	testenv.Program(t, "git")
 	w := newTree(t)
+	w.provide("git")
 	w.installGo()
 	check := func(when, want string) {
 		t.Helper()

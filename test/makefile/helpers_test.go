@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"cairn/internal/testenv"
 )
 
 const (
@@ -27,7 +29,9 @@ type tree struct {
 func newTree(t *testing.T) tree {
 	t.Helper()
 	w := tree{t, filepath.Join(t.TempDir(), "tree"), t.TempDir()}
-	w.provide("bash", "dirname", "find", "git", "id", "install", "make", "rm", "rmdir", "sed", "sh")
+	testenv.Program(t, "bash")
+	testenv.Program(t, "make")
+	w.provide("bash", "dirname", "find", "id", "install", "make", "rm", "rmdir", "sed", "sh")
 	for _, name := range []string{
 		"Makefile", ".gitignore", "go.mod", "go.sum", "LICENSE", "THIRD-PARTY.txt", "README.md", "CHANGELOG.md", "CITATION.cff",
 		"packaging/uninstall.sh", "packaging/compose.yaml", "packaging/kubernetes.yaml",
@@ -54,9 +58,7 @@ func (w tree) provide(programs ...string) {
 	w.Helper()
 	for _, name := range programs {
 		tool, err := exec.LookPath(name)
-		if err != nil {
-			w.Skipf("%s is not installed", name)
-		}
+		testenv.Need(w, name, err)
 		if err := os.Symlink(tool, filepath.Join(w.path, name)); err != nil {
 			w.Fatal(err)
 		}
@@ -130,9 +132,7 @@ func (w tree) outdateProgram() {
 // makeInRepository runs make in the real repository, without the options of the make that may be running this test.
 func makeInRepository(t *testing.T, args ...string) string {
 	t.Helper()
-	if _, err := exec.LookPath("make"); err != nil {
-		t.Skip("make is not installed")
-	}
+	testenv.Program(t, "make")
 	c := exec.CommandContext(t.Context(), "make", append([]string{"--no-print-directory"}, args...)...)
 	c.Dir, c.Env = root, append(os.Environ(), "MAKEFLAGS=")
 	out, err := c.CombinedOutput()

@@ -11,13 +11,14 @@ import (
 	"testing"
 
 	"cairn/cmd/cairn/cairntest"
+	"cairn/internal/testenv"
 	"cairn/internal/testfile"
 	"cairn/internal/testproc"
 )
 
 func TestMain(m *testing.M) {
 	defer cairntest.Clean()
-	m.Run()
+	testenv.Run(m)
 }
 
 // root is the root of the module.

@@ -21,6 +21,7 @@ import (
 	"golang.org/x/sync/semaphore"
 
 	"cairn/cmd/cairn/cairntest"
+	"cairn/internal/testenv"
 	"cairn/internal/testproc"
 	"cairn/test/lab/labtest"
 )
@@ -44,7 +45,7 @@ const (
 func TestMain(m *testing.M) {
 	testproc.DefineProgramFlag()
 	defer cairntest.Clean()
-	m.Run()
+	testenv.Run(m)
 }
 
 func TestNemesis(t *testing.T) {

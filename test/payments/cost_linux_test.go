@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"cairn/cmd/cairn/cairntest"
+	"cairn/internal/testenv"
 	"cairn/internal/testproc"
 )
 
@@ -27,7 +28,7 @@ const (
 func TestMain(m *testing.M) {
 	testproc.DefineProgramFlag()
 	defer cairntest.Clean()
-	m.Run()
+	testenv.Run(m)
 }
 
 // contender is a program under test. It runs as one node without peers, and as three nodes in a line.

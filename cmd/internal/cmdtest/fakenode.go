@@ -19,6 +19,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/converge"
+	"cairn/internal/testenv"
 	"cairn/lab"
 	"cairn/rpc"
 	"cairn/wallet"
@@ -48,7 +49,7 @@ func NewFakeNode(t *testing.T) *FakeNode {
 	); err != nil {
 		t.Fatal(err)
 	}
-	t.Setenv("HOME", t.TempDir())
+	testenv.NewHome(t)
 	return f
 }
 

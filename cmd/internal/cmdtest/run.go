@@ -14,6 +14,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/internal/testenv"
 	"cairn/internal/testproc"
 )
 
@@ -43,10 +44,10 @@ const Version = "0.0.0-test"
 // NewTree returns the command tree that the helpers run. Main sets it.
 var NewTree func() *cobra.Command
 
-// Main runs the tests of a package, whose helpers then use trees from newTree. Times are printed in UTC.
+// Main runs the tests of a package with testenv.Run. The helpers then use trees from newTree.
 func Main(m *testing.M, newTree func() *cobra.Command) {
-	NewTree, time.Local = newTree, time.UTC
-	m.Run()
+	NewTree = newTree
+	testenv.Run(m)
 }
 
 // Tree returns a command tree that has only the given commands.
@@ -152,10 +153,7 @@ func ExpectFailures(t *testing.T, run func(args ...string) Result, list []Failur
 // InEmptyHome returns a function that runs commands in an empty home directory without a node.
 func InEmptyHome(t *testing.T) func(args ...string) Result {
 	t.Helper()
-	home := t.TempDir()
-	t.Setenv("HOME", home)
-	t.Setenv("USERPROFILE", home)
-	t.Chdir(home)
+	t.Chdir(testenv.NewHome(t))
 	return func(args ...string) Result { return Run(t, args...) }
 }
 

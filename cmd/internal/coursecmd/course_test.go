@@ -13,6 +13,7 @@ import (
 
 	"cairn/cmd/internal/cmdtest"
 	"cairn/docs"
+	"cairn/internal/testenv"
 	"cairn/internal/testfile"
 )
 
@@ -20,15 +21,9 @@ func TestMain(m *testing.M) {
 	cmdtest.Main(m, func() *cobra.Command { return cmdtest.Tree(Command()) })
 }
 
-func need(t *testing.T, program string) {
-	if _, err := exec.LookPath(program); err != nil {
-		t.Skip(err)
-	}
-}
-
 // pythonNode returns the reference node, after replacing each old text with the new one that follows it.
 func pythonNode(t *testing.T, oldNew ...string) string {
-	need(t, "python3")
+	testenv.Program(t, "python3")
 	text := testfile.Text(t, "../class/course/testdata/python/node.py")
 	for i := 0; i < len(oldNew); i += 2 {
 		if !strings.Contains(text, oldNew[i]) {
@@ -58,10 +53,10 @@ func TestStartersFailStageOneUntilOneLineIsChanged(t *testing.T) {
 			"for (byte b : sha256(sha256(Arrays.copyOf(genesis, 80)))) tip = HEX.toHexDigits(b) + tip;"},
 	} {
 		t.Run(c.language, func(t *testing.T) {
-			need(t, c.program)
 			if c.language == "java" && testing.Short() {
 				t.Skip("compiles for seconds")
 			}
+			testenv.Program(t, c.program)
 			t.Chdir(t.TempDir())
 			cmdtest.Run(t, "course", "init", c.language, "my node").Expect(t, 0, "cd 'my node'")
 			cmdtest.Run(t, "course", "init", c.language, "my node").Expect(t, 64, "choose a new folder")
@@ -133,7 +128,7 @@ func TestCommandFromWindowsRunsElsewhere(t *testing.T) {
 }
 
 func TestFailedBuildShowsItsOutput(t *testing.T) {
-	need(t, "sh")
+	testenv.Program(t, "sh")
 	inFolderWith(t, map[string]string{commandFile: "sh -c 'echo syntax error; exit 3'\n./x"})
 	cmdtest.Run(t, "course", "test").Expect(t, 1, "failed (exit status 3)", "your log  syntax error")
 }

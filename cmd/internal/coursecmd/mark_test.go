@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"cairn/cmd/internal/cmdtest"
+	"cairn/internal/testenv"
 	"cairn/internal/testfile"
 )
 
@@ -19,7 +20,7 @@ func markClass(t *testing.T, sandbox string) cmdtest.Result {
 }
 
 func TestMarkWritesOneRowForEachStudent(t *testing.T) {
-	need(t, "sh")
+	testenv.Program(t, "sh")
 	node := pythonNode(t, "block.work > best.work", "block.parent is best")
 	inFolderWith(t, map[string]string{
 		"class/ann/src/" + commandFile: "cp 'my node.txt' node.py\npython3 node.py", "class/ann/src/my node.txt": node,
@@ -116,7 +117,7 @@ func TestMarkIntoResultsOfOldVersion(t *testing.T) {
 }
 
 func TestMarkStopsIfSandboxIsBroken(t *testing.T) {
-	need(t, "sh")
+	testenv.Program(t, "sh")
 	for name, script := range map[string]string{
 		"never works":      "echo no namespaces >&2; exit 1",
 		"drops the input":  `exec "$@" </dev/null`,
@@ -153,9 +154,8 @@ print("limits", [resource.getrlimit(r)[1] for r in (resource.RLIMIT_CPU, resourc
 `
 
 func TestMarkInBubblewrap(t *testing.T) {
-	if out, err := exec.Command("bwrap", "--unshare-all", "--ro-bind", "/", "/", "/usr/bin/python3", "-V").CombinedOutput(); err != nil {
-		t.Skipf("needs bubblewrap, user namespaces and /usr/bin/python3: %v %s", err, out)
-	}
+	probe := exec.Command("bwrap", "--unshare-all", "--ro-bind", "/", "/", "/usr/bin/python3", "-V")
+	testenv.Need(t, "bubblewrap, user namespaces and /usr/bin/python3", testenv.Probe(probe))
 	server, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)

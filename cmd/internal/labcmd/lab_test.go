@@ -8,7 +8,6 @@ import (
 )
 
 func TestLabAcceptsDataDirFlag(t *testing.T) {
-	t.Setenv("HOME", t.TempDir())
 	one, other := t.TempDir(), t.TempDir()
 	cmdtest.Run(t, "lab", "status", "--data-dir", one).Expect(t, cmdutil.ExitFailure, one)
 	cmdtest.Run(t, "lab", "status", "--data-dir", one, "--dir", other).Expect(t, cmdutil.ExitFailure, other)

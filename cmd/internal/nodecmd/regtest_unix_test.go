@@ -46,7 +46,6 @@ func TestRegtestReturnsCommandExitCode(t *testing.T) {
 
 // Printed commands can be copied into a shell, even if a path contains a space.
 func TestSuggestedCommandsQuotePaths(t *testing.T) {
-	t.Setenv("HOME", t.TempDir())
 	dir := filepath.Join(t.TempDir(), "Network Lab")
 	wait, _, err := cmdtest.NewTree().Find([]string{"wait"})
 	if err := errors.Join(err, wait.ParseFlags([]string{"--data-dir", dir}), os.Mkdir(dir, 0o700)); err != nil {

@@ -25,7 +25,6 @@ func sameNineDigits(a, b float64) bool { return math.Abs(a-b) <= 5e-10*math.Abs(
 // runRisk runs `cairn risk` with a data directory that has no node.
 func runRisk(t *testing.T, args ...string) cmdtest.Result {
 	t.Helper()
-	t.Setenv("HOME", t.TempDir())
 	return cmdtest.Run(t, append([]string{"risk", "--data-dir", t.TempDir()}, args...)...)
 }
 

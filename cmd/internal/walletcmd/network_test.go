@@ -25,6 +25,7 @@ import (
 	"cairn/chain/chaintest"
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/internal/testenv"
 	"cairn/internal/testfile"
 	"cairn/internal/testproc"
 	"cairn/regtest"
@@ -52,7 +53,7 @@ type network struct {
 }
 
 func newNetwork(t *testing.T) *network {
-	t.Setenv("HOME", t.TempDir())
+	testenv.NewHome(t)
 	p := chain.Regtest()
 	n := &network{
 		T: t, p: p, dir: filepath.Join(t.TempDir(), "node"),

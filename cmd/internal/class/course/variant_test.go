@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"cairn/internal/testenv"
 	"cairn/internal/testfile"
 )
 
@@ -39,9 +40,7 @@ var findPython = sync.OnceValues(exec.Command("python3", "-c", "import sys; prin
 
 func python(t *testing.T) string {
 	path, err := findPython()
-	if err != nil {
-		t.Skipf("needs python3: %v", err)
-	}
+	testenv.Need(t, "python3", err)
 	return strings.TrimSpace(string(path))
 }
 
