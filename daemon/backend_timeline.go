@@ -13,21 +13,43 @@ import (
 	"cairn/rpc"
 )
 
+// timelineCursor contains the sequence numbers of the next records that a client gets.
+type timelineCursor struct{ blocks, moves, txs, conflicts uint64 }
+
+// cursorFormat follows the timeline's life in the text of a cursor.
+const cursorFormat = ".%d.%d.%d.%d"
+
+// parseCursor returns the position of a cursor. If the cursor is invalid, or the client has missed records that it
+// needs, whole is true, and the position is that of the oldest records. The caller must hold mu.
+func (c *timeline) parseCursor(text string, needsAllTxs bool) (at timelineCursor, whole bool) {
+	_, err := fmt.Sscanf(text, c.life+cursorFormat, &at.blocks, &at.moves, &at.txs, &at.conflicts)
+	missedTxs := needsAllTxs && !c.txs.hasAllFrom(at.txs)
+	if err != nil || missedTxs || !c.blocks.hasAllFrom(at.blocks) || !c.moves.hasAllFrom(at.moves) {
+		return timelineCursor{c.blocks.first, c.moves.first, c.txs.first, c.conflicts.first}, true
+	}
+	return at, false
+}
+
 // Timeline returns the blocks, payments and tip changes that were recorded since an earlier call, which returned the
 // given cursor.
 func (r nodeBackend) Timeline(cursor string) (rpc.Timeline, error) {
+	t := r.timelineSince(cursor, true)
+	t.Conflicts = nil
+	return t, nil
+}
+
+// timelineSince returns all records since a cursor. If needsAllTxs is false, it counts the payments that are no longer
+// recorded as omitted, instead of returning the whole timeline.
+func (r nodeBackend) timelineSince(cursor string, needsAllTxs bool) rpc.Timeline {
 	c := r.d.timeline
 	t := rpc.Timeline{Now: int64(r.d.now())}
-	var b, m, x uint64 // sequence numbers of the next block, tip change and transaction
-	read, _ := fmt.Sscanf(cursor, c.life+".%d.%d.%d", &b, &m, &x)
 	c.mu.Lock()
 	c.recordQueuedTxs()
-	if t.Whole = read != 3 || !c.blocks.hasAllFrom(b) || !c.moves.hasAllFrom(m) || !c.txs.hasAllFrom(x); t.Whole {
-		b, m, x = c.blocks.first, c.moves.first, c.txs.first
-	}
-	t.Cursor = fmt.Sprintf("%s.%d.%d.%d", c.life, c.blocks.nextSeq(), c.moves.nextSeq(), c.txs.nextSeq())
-	t.First = b
-	blocks, moves, txs := c.blocks.copyFrom(b), c.moves.copyFrom(m), c.txs.copyFrom(x)
+	from, whole := c.parseCursor(cursor, needsAllTxs)
+	t.Cursor = fmt.Sprintf(c.life+cursorFormat, c.blocks.nextSeq(), c.moves.nextSeq(), c.txs.nextSeq(), c.conflicts.nextSeq())
+	t.Whole, t.First, t.Omitted = whole, from.blocks, int(c.txs.first-min(from.txs, c.txs.first))
+	t.Conflicts = c.conflicts.copyLatest(from.conflicts, keptConflicts)
+	blocks, moves, txs := c.blocks.copyFrom(from.blocks), c.moves.copyFrom(from.moves), c.txs.copyLatest(from.txs, keptTxs)
 	tips := make([]int64, len(moves))
 	for i, m := range moves {
 		tips[i] = c.blockSeq(m.Tip)
@@ -43,7 +65,7 @@ func (r nodeBackend) Timeline(cursor string) (rpc.Timeline, error) {
 	if t.Whole {
 		t.Labels = r.d.cfg.Labels
 	}
-	return t, nil
+	return t
 }
 
 // AddressLabels returns the labels of addresses, by address.

@@ -15,11 +15,13 @@ import (
 
 // Limits of the timeline. In a small network, they are sufficient for several hours.
 const (
-	keptBlocks = 1 << 14
-	keptMoves  = 1 << 16
-	keptTxs    = 1 << 14
-	firstLook  = 500  // maximum number of blocks that a search goes back from a tip
-	leavesWait = 1000 // minimum time in milliseconds between two searches for blocks on side branches
+	keptBlocks    = 1 << 14
+	keptMoves     = 1 << 16
+	keptTxs       = 1 << 14
+	keptConflicts = 1 << 8
+	firstLook     = 500            // maximum number of blocks that a search goes back from a tip
+	longestGap    = keptBlocks / 4 // the same for the best chain of a running node, so that long forks are recorded whole
+	leavesWait    = 1000           // minimum time in milliseconds between two searches for blocks on side branches
 
 	noteWait = 10_000 // time in milliseconds for which payments are queued before they are recorded
 )
@@ -35,16 +37,19 @@ type timeline struct {
 	// arrived at this node
 	agree func(quorum bool, after chain.Time)
 
-	mu      sync.Mutex // guards the fields below; never held during I/O, except to read headers
-	blocks  ring[blockRecord]
-	numbers map[chain.Hash]uint64 // sequence numbers of the recorded blocks, by block id
-	moves   ring[moveRecord]
-	txs     ring[txRecord]
-	seen    map[chain.Hash]chain.Time // arrival times of the recorded transactions
-	aside   []txRecords               // payments that have arrived but are not recorded yet, oldest first
-	waiting int                       // number of payments that have arrived but are not recorded yet
-	follows map[node.Peer]chain.Hash  // current tip of each peer
-	leaves  chain.Time                // time of the last search for blocks on side branches
+	own ownAddresses
+
+	mu        sync.Mutex // guards the fields below; never held during I/O, except to read headers
+	blocks    ring[blockRecord]
+	numbers   map[chain.Hash]uint64 // sequence numbers of the recorded blocks, by block id
+	moves     ring[moveRecord]
+	txs       ring[txRecord]
+	conflicts ring[rpc.TimelineConflict]
+	seen      map[chain.Hash]chain.Time // arrival times of the recorded transactions
+	aside     []txRecords               // payments that have arrived but are not recorded yet, oldest first
+	waiting   int                       // number of payments that have arrived but are not recorded yet
+	follows   map[node.Peer]chain.Hash  // current tip of each peer
+	leaves    chain.Time                // time of the last search for blocks on side branches
 }
 
 // blockRecord records when a block reached this node, more than half of the nodes, and all nodes. The method
@@ -56,6 +61,8 @@ type blockRecord struct {
 	Seen     chain.Time // when the block arrived at this node; 0 if that was before the node started
 	All      chain.Time // when the last of the nodes adopted the block; 0 if some have not
 	Quorum   chain.Time // when more than half of the nodes had adopted the block; 0 if fewer have
+
+	Payments *int // number of payments in this block and its recorded ancestors; nil until paymentsUpTo has counted them
 }
 
 // moveRecord records that a node switched to another tip.
@@ -81,7 +88,8 @@ func newTimeline(p *chain.Params) *timeline {
 		p:    p,
 		life: strings.ToLower(rand.Text()[:8]), agree: func(bool, chain.Time) {},
 		blocks: ring[blockRecord]{most: keptBlocks}, moves: ring[moveRecord]{most: keptMoves}, txs: ring[txRecord]{most: keptTxs},
-		numbers: map[chain.Hash]uint64{}, seen: map[chain.Hash]chain.Time{}, follows: map[node.Peer]chain.Hash{},
+		conflicts: ring[rpc.TimelineConflict]{most: keptConflicts},
+		numbers:   map[chain.Hash]uint64{}, seen: map[chain.Hash]chain.Time{}, follows: map[node.Peer]chain.Hash{},
 	}
 }
 
@@ -110,11 +118,17 @@ func (r *ring[T]) hasAllFrom(seq uint64) bool { return seq >= r.first && seq <= 
 // copyFrom returns a copy of these elements. It requires hasAllFrom(seq).
 func (r *ring[T]) copyFrom(seq uint64) []T { return slices.Clone(r.list[seq-r.first:]) }
 
+// copyLatest returns a copy of the last elements from a sequence number onwards, up to the given number.
+func (r *ring[T]) copyLatest(seq uint64, most int) []T {
+	end := r.nextSeq()
+	return r.copyFrom(max(min(seq, end), r.first, end-min(end, uint64(most))))
+}
+
 // recordStoredBlocks records the blocks that were in the store when the node started. Their arrival times are unknown.
 func (c *timeline) recordStoredBlocks(n *node.Node) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.recordBranch(n, n.Best().ID, 0)
+	c.recordBranch(n, n.Best().ID, 0, firstLook)
 	c.recordSideBranches(n, 0)
 }
 
@@ -123,7 +137,7 @@ func (c *timeline) recordStoredBlocks(n *node.Node) {
 func (c *timeline) recordChanges(now chain.Time, n *node.Node, claims []node.Claim, counted []node.Peer) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.recordBranch(n, n.Best().ID, now)
+	c.recordBranch(n, n.Best().ID, now, longestGap)
 	if now-c.leaves >= leavesWait {
 		c.leaves = now
 		c.recordSideBranches(n, now)
@@ -260,10 +274,10 @@ func (c *timeline) recordTipChange(now chain.Time, who node.Peer, tip chain.Hash
 }
 
 // recordBranch records the blocks of the branch with the given tip. It starts at the tip, and stops at the first block
-// that is already recorded.
-func (c *timeline) recordBranch(n *node.Node, tip chain.Hash, now chain.Time) {
+// that is already recorded, or after the given number of blocks.
+func (c *timeline) recordBranch(n *node.Node, tip chain.Hash, now chain.Time, most int) {
 	var way []blockRecord
-	for id := tip; len(way) < firstLook; {
+	for id := tip; len(way) < most; {
 		e, ok := n.Entry(id)
 		if _, known := c.numbers[id]; known || !ok {
 			break
@@ -280,7 +294,7 @@ func (c *timeline) recordBranch(n *node.Node, tip chain.Hash, now chain.Time) {
 func (c *timeline) recordSideBranches(n *node.Node, now chain.Time) {
 	for _, e := range n.Leaves() {
 		if n.Best().Height-min(n.Best().Height, e.State.Height) < keptBlocks/4 {
-			c.recordBranch(n, e.State.ID, now)
+			c.recordBranch(n, e.State.ID, now, firstLook)
 		}
 	}
 }
@@ -337,11 +351,10 @@ func sharedHeight(n *node.Node, best chain.State, tip chain.Hash, known map[chai
 func (c *timeline) markAdoptedUpTo(n *node.Node, best chain.Hash, height uint64, when func(*blockRecord) *chain.Time, now chain.Time) {
 	id, ok := n.Ancestor(best, height)
 	for ok {
-		number, known := c.numbers[id]
-		if !known {
+		b := c.blockRecord(id)
+		if b == nil {
 			return
 		}
-		b := &c.blocks.list[number-c.blocks.first]
 		t := when(b)
 		if *t != 0 {
 			return
@@ -362,6 +375,19 @@ func (c *timeline) recordPaymentArrivals(now chain.Time, events []rpc.Event) {
 	for _, e := range events {
 		if tx, ok := e.Value.(rpc.TxEvent); ok {
 			c.queueTxs([]chain.Hash{tx.ID}, now)
+			c.recordConflict(tx)
 		}
 	}
+}
+
+// recordConflict records that a payment has lost to another one, if the event says so. It omits the payment's
+// descendants, whose events follow and name the same winner.
+func (c *timeline) recordConflict(e rpc.TxEvent) {
+	if e.By == nil {
+		return
+	}
+	if list := c.conflicts.list; len(list) > 0 && list[len(list)-1].By == *e.By {
+		return
+	}
+	c.conflicts.add(rpc.TimelineConflict{ID: e.ID, By: *e.By})
 }

@@ -25,6 +25,7 @@ const (
 	maxPart     = 1024             // maximum number of events per write
 	takeTimeout = 10 * time.Second // time limit for sending events to a client
 	heartbeat   = 15 * time.Second
+	maxEvery    = time.Minute // maximum of the query parameter every
 )
 
 // Names of the events, each with the type of its data.
@@ -238,8 +239,19 @@ func (f *Feed) resumePointAndGreeting(lastID string) (seq uint64, greeting []byt
 	return uint64(n + 1), greeting
 }
 
-// stream sends events to a client until ctx ends, or until the client disconnects or reads too slowly.
-func (f *Feed) stream(ctx context.Context, w http.ResponseWriter, lastID string) {
+// skipToLatest returns the number of the latest event if a client has not received it yet, and otherwise seq.
+func (f *Feed) skipToLatest(seq uint64) uint64 {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if seq < f.next {
+		return f.next - 1
+	}
+	return seq
+}
+
+// stream sends events to a client until ctx ends, or until the client disconnects or reads too slowly. If every is not
+// 0, it sends only the latest event, and then pauses for that long.
+func (f *Feed) stream(ctx context.Context, w http.ResponseWriter, lastID string, every time.Duration) {
 	control := http.NewResponseController(w)
 	send := func(b []byte) bool {
 		deadline(control.SetWriteDeadline, takeTimeout)
@@ -253,12 +265,16 @@ func (f *Feed) stream(ctx context.Context, w http.ResponseWriter, lastID string)
 	beat := time.NewTicker(f.beat)
 	defer beat.Stop()
 	for ctx.Err() == nil {
+		if every > 0 {
+			seq = f.skipToLatest(seq)
+		}
 		out, next, more := f.encodedEventsFrom(seq)
 		if len(out) > 0 {
 			if !send(out) {
 				return
 			}
 			seq = next
+			pause(ctx, every)
 			continue
 		}
 		select {
@@ -273,6 +289,27 @@ func (f *Feed) stream(ctx context.Context, w http.ResponseWriter, lastID string)
 	}
 }
 
+// pause returns after a duration, or when ctx ends.
+func pause(ctx context.Context, d time.Duration) {
+	if d == 0 {
+		return
+	}
+	select {
+	case <-ctx.Done():
+	case <-time.After(d):
+	}
+}
+
+// parseEvery reads the query parameter every, which is in milliseconds. Without it, the result is 0.
+func parseEvery(r *http.Request) (every time.Duration, ok bool) {
+	query := r.URL.Query()
+	if !query.Has("every") {
+		return 0, true
+	}
+	ms, err := strconv.ParseInt(query.Get("every"), 10, 64)
+	return time.Duration(ms) * time.Millisecond, err == nil && ms >= 1 && ms <= maxEvery.Milliseconds()
+}
+
 func (s *Server) serveEvents(w http.ResponseWriter, r *http.Request) {
 	if r.Method != http.MethodGet {
 		w.Header().Set("Allow", http.MethodGet)
@@ -280,6 +317,11 @@ func (s *Server) serveEvents(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	if !s.authorize(w, r) {
+		return
+	}
+	every, ok := parseEvery(r)
+	if !ok {
+		refuse(w, http.StatusBadRequest, "The parameter every must be between 1 and 60000 milliseconds. Omit it to get all events.")
 		return
 	}
 	select {
@@ -298,5 +340,5 @@ func (s *Server) serveEvents(w http.ResponseWriter, r *http.Request) {
 	b := s.backend.Load()
 	ctx, done := b.withLifetimeContext(r.Context())
 	defer done()
-	b.Events.stream(ctx, w, r.Header.Get("Last-Event-ID"))
+	b.Events.stream(ctx, w, r.Header.Get("Last-Event-ID"), every)
 }

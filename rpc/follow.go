@@ -28,9 +28,20 @@ const (
 // the reason why it stopped. The parameter last is the id of the event after which to resume. If it is "", Follow
 // starts with the next event.
 func (c *Client) Follow(ctx context.Context, last string, tell func(StreamEvent)) error {
+	return c.follow(ctx, eventsPath, last, tell)
+}
+
+// FollowLatest is like Follow, but the node sends only its latest event, and then pauses for the given time, which must
+// be between a millisecond and a minute. It suits clients that use events only as a signal to poll. Nodes before
+// version 0.7.0 send all events.
+func (c *Client) FollowLatest(ctx context.Context, every time.Duration, tell func(StreamEvent)) error {
+	return c.follow(ctx, fmt.Sprintf("%s?every=%d", eventsPath, every.Milliseconds()), "", tell)
+}
+
+func (c *Client) follow(ctx context.Context, path, last string, tell func(StreamEvent)) error {
 	ctx, leave := context.WithCancelCause(ctx)
 	defer leave(nil)
-	resp, err := c.openEventStream(ctx, last)
+	resp, err := c.openEventStream(ctx, path, last)
 	if err != nil {
 		return err
 	}
@@ -56,8 +67,8 @@ func (c *Client) Follow(ctx context.Context, last string, tell func(StreamEvent)
 	return errors.Join(context.Cause(ctx), lines.Err(), fmt.Errorf("the node at %s closed the event stream", c.addr))
 }
 
-func (c *Client) openEventStream(ctx context.Context, last string) (*http.Response, error) {
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+c.addr+eventsPath, nil)
+func (c *Client) openEventStream(ctx context.Context, path, last string) (*http.Response, error) {
+	req, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+c.addr+path, nil)
 	if err != nil {
 		return nil, fmt.Errorf("address %q of the node: write HOST:PORT: %w", c.addr, err)
 	}

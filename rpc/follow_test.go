@@ -4,7 +4,9 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"slices"
 	"testing"
+	"time"
 )
 
 func TestFollowReceivesEvents(t *testing.T) {
@@ -59,5 +61,30 @@ func TestFollowReportsClosedStreamAndFailedConnection(t *testing.T) {
 	s = serveEvents(t, NewFeed())
 	if err := Dial(s.Addr(), Password(testUser, "guess")).Follow(t.Context(), "", nil); !errors.Is(err, ErrDenied) {
 		t.Error(err)
+	}
+}
+
+func TestFollowLatestSkipsToNewestEvent(t *testing.T) {
+	f := NewFeed()
+	s := serveEvents(t, f)
+	ctx, stop := context.WithCancel(t.Context())
+	defer stop()
+	var heights []uint64
+	_ = dial(s).FollowLatest(ctx, time.Millisecond, func(e StreamEvent) {
+		if e.Name != "" {
+			heights = append(heights, fromJSON[TipEvent](t, string(e.Data)).Height)
+		}
+		if len(heights) == 2 {
+			stop()
+			return
+		}
+		first := uint64(10 * len(heights))
+		f.Tell(Event{EventTip, TipEvent{Height: first}}, Event{EventTip, TipEvent{Height: first + 1}})
+	})
+	if !slices.Equal(heights, []uint64{1, 11}) {
+		t.Errorf("heard %v", heights)
+	}
+	for _, every := range []time.Duration{0, time.Hour} {
+		errorContains(t, dial(s).FollowLatest(t.Context(), every, nil), "400 Bad Request")
 	}
 }

@@ -34,6 +34,32 @@ type Timeline struct {
 	// Labels maps payment addresses to the names that the web page displays for them. It is only present if Whole is
 	// true.
 	Labels map[string]string `json:"labels,omitempty"`
+
+	Omitted int `json:"omitted,omitempty"` // number of transactions that the parameter txs has left out
+	// the newest double spends, oldest first; only with the parameter txs
+	Conflicts []TimelineConflict `json:"conflicts,omitempty"`
+	Traffic   *Traffic           `json:"traffic,omitempty"` // only with the parameter txs
+}
+
+// TimelineConflict says that a transaction has lost its place in the mempool or on the best chain to another one.
+type TimelineConflict struct {
+	ID chain.Hash `json:"txid"`
+	By chain.Hash `json:"by"` // spends the same coin as the transaction or one of its ancestors
+}
+
+// Traffic counts the payments in the mempool and on the best chain. It includes the blocks that the node has received
+// since it started, and up to 500 earlier ones.
+type Traffic struct {
+	Waiting    int `json:"waiting"`    // payments in the mempool
+	Confirming int `json:"confirming"` // payments in blocks that are not yet 6 deep on all counted nodes
+	Confirmed  int `json:"confirmed"`  // payments in the blocks below these
+}
+
+// TimelineLimiter is an optional interface for a Node whose timeline can leave out transactions.
+type TimelineLimiter interface {
+	// LimitedTimeline is like Node.Timeline, but returns only the given number of the newest transactions, and as many
+	// from or to the user's wallet. It adds the double spends and the traffic.
+	LimitedTimeline(cursor string, txs int) (Timeline, error)
 }
 
 // TimelineNode is this node, a connected or vanished peer, a peer added with --peer or addnode, or another node that
@@ -69,6 +95,7 @@ type TimelineMove [3]int64
 type TimelineTx struct {
 	ID   chain.Hash `json:"txid"`
 	Seen int64      `json:"seen"`
+	Own  bool       `json:"own,omitempty"` // whether it is from or to the wallet of the node's user; only with the parameter txs
 }
 
 // TxDepths is an element of the result of getdepths. It contains a transaction's number of confirmations on the
@@ -97,13 +124,20 @@ type ReorgRecord struct {
 const (
 	maxDepthTxs  = 64
 	maxDepthTips = 512
+
+	// MaxTimelineTxs is the maximum of gettimeline's parameter txs.
+	MaxTimelineTxs = 1 << 14
 )
 
 func timelineMethods() []method {
 	return []method{
 		define("gettimeline",
 			"Returns when recent blocks and transactions were received, and which node followed which tip, for the last hours.", getTimeline,
-			param{name: "cursor", kind: text, optional: true, doc: "cursor of the previous result, to get only later events"}),
+			param{name: "cursor", kind: text, optional: true, doc: "cursor of the previous result, to get only later events"},
+			param{
+				name: "txs", kind: number, optional: true,
+				doc: "return only this many of the newest transactions, and as many of the user's own, and sum up the traffic; at most 16384",
+			}),
 		define("getdepths", "Returns the confirmations of transactions under current or former tips.", getDepths,
 			param{name: "txids", kind: idList, doc: "up to 64 ids; unknown ones are omitted from the result"},
 			param{name: "tips", kind: idList, doc: "up to 512 ids of blocks"}),
@@ -116,12 +150,23 @@ func timelineMethods() []method {
 }
 
 func getTimeline(c *call) (*Timeline, error) {
-	t, err := c.Node.Timeline(argOr(c, 0, ""))
+	t, err := readTimeline(c)
 	t.Nodes, t.Blocks, t.Moves, t.Txs = list(t.Nodes), list(t.Blocks), list(t.Moves), list(t.Txs)
 	for i := range t.Nodes {
 		t.Nodes[i].Agent = Clean(t.Nodes[i].Agent)
 	}
 	return &t, err
+}
+
+func readTimeline(c *call) (Timeline, error) {
+	cursor, txs := argOr(c, 0, ""), argOr(c, 1, int64(0))
+	if txs < 0 || txs > MaxTimelineTxs {
+		return Timeline{}, Errorf(InvalidParameter, "txs must be between 0 and %d", MaxTimelineTxs)
+	}
+	if limiter, ok := c.Node.(TimelineLimiter); ok && c.args[1] != nil {
+		return limiter.LimitedTimeline(cursor, int(txs))
+	}
+	return c.Node.Timeline(cursor)
 }
 
 func getDepths(c *call) ([]TxDepths, error) {

@@ -47,7 +47,7 @@ func (w *EventWaiter) followNodeEvents(ctx context.Context, dial func() (*rpc.Cl
 			continue
 		}
 		greeted := false
-		_ = node.Follow(ctx, "", func(rpc.StreamEvent) {
+		_ = node.FollowLatest(ctx, eventGap, func(rpc.StreamEvent) {
 			if !greeted {
 				greeted = true
 				w.following.Add(1)

@@ -833,6 +833,9 @@ export interface RpcTimeline {
   moves: [number, number, number][]
   txs: RpcTimelineTx[]
   labels?: { [key: string]: string }
+  omitted?: number
+  conflicts?: RpcTimelineConflict[]
+  traffic?: RpcTraffic
 }
 
 export interface RpcTimelineBlock {
@@ -841,6 +844,11 @@ export interface RpcTimelineBlock {
   height: number
   time: number
   seen: number
+}
+
+export interface RpcTimelineConflict {
+  txid: string
+  by: string
 }
 
 export interface RpcTimelineNode {
@@ -859,6 +867,7 @@ export interface RpcTimelineNode {
 export interface RpcTimelineTx {
   txid: string
   seen: number
+  own?: boolean
 }
 
 export interface RpcTip {
@@ -868,6 +877,12 @@ export interface RpcTip {
   status: string
   chainwork: string
   time: number
+}
+
+export interface RpcTraffic {
+  waiting: number
+  confirming: number
+  confirmed: number
 }
 
 export interface RpcTransfer {
