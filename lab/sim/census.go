@@ -26,7 +26,7 @@ var noSignature = make([]byte, 64)
 
 // start restores the census after the host's process has started.
 func (c *hostCensus) start() {
-	if !hasCensus || c == nil {
+	if c == nil {
 		return
 	}
 	c.all = census.New(c.h.name, c.h.node, false)
@@ -111,27 +111,27 @@ func (c *hostCensus) send(l *link, reports []census.Report, isHandover bool) {
 }
 
 func (c *hostCensus) joined(peer *host) {
-	if hasCensus && c != nil {
+	if c != nil {
 		c.all.Joined(c.h.now(), peer.name)
 		c.send(c.h.n.linkBetween(c.h.id, peer.id), append(c.all.Reports(c.h.now()), c.ownReport()), true)
 	}
 }
 
 func (c *hostCensus) left(peer *host) {
-	if hasCensus && c != nil {
+	if c != nil {
 		c.all.Left(c.h.now(), peer.name, true)
 	}
 }
 
 func (c *hostCensus) attest(t *node.TipClaim) {
-	if hasCensus && c != nil {
+	if c != nil {
 		c.all.Attest(c.h.now(), *t, noSignature)
 	}
 }
 
 // sayGoodbye hands a farewell to the peers that the host can reach, which publish it.
 func (c *hostCensus) sayGoodbye() {
-	if !hasCensus || c == nil || !c.h.isAwake() {
+	if c == nil || !c.h.isAwake() {
 		return
 	}
 	farewell := new(c.h.node.OurTip(c.h.now())).Farewell()

@@ -24,7 +24,7 @@ func TestSimulatorIsRebuiltWhenASourceChanges(t *testing.T) {
 	for changed, want := range map[string]bool{
 		"lab/scenario/builtin/partition.scenario": true,
 		"spelling/spelling.go":                    true,
-		"cmd/cairnwasm/build/bytepoints.go.txt":   true,
+		"cmd/cairnwasm/build/main.go":             true,
 		"cmd/cairnwasm/exports.go":                true,
 		"go.sum":                                  true,
 		"store/keys.go":                           false,

@@ -27,38 +27,15 @@ func main() {
 	}
 }
 
-// work is the directory for temporary files. It is inside the main module, but the go command ignores it, because its
-// name begins with a dot.
-const work = "bin/.simulator"
-
-// small lists packages that are compiled without inlining. This makes the download 4 % smaller. It hardly slows the
-// simulator, which spends little time in these packages.
-var small = []string{
-	"cairn/cmd/cairnwasm", "cairn/cmd/internal/class/lesson", "cairn/converge", "cairn/finality", "cairn/lab/byzantine",
-	"cairn/lab/exercise", "cairn/lab/history", "cairn/lab/judge", "cairn/lab/purse", "cairn/lab/scenario",
-	"cairn/netsync", "cairn/spelling",
-	"bufio", "bytes", "encoding/base64", "encoding/json", "fmt", "internal/poll", "internal/strconv", "io", "math/big",
-	"os", "reflect", "sort", "strconv", "strings", "sync", "syscall", "time",
-}
-
 func build(file string) error {
-	if err := os.RemoveAll(work); err != nil {
-		return err
-	}
-	defer os.RemoveAll(work) //nolint:errcheck // if this fails, the next build removes the directory
-	modfile, err := slim(work)
+	work, err := os.MkdirTemp("", "cairnwasm-")
 	if err != nil {
 		return err
 	}
+	defer os.RemoveAll(work)
 	raw := filepath.Join(work, "raw.wasm")
-	args := []string{
-		"build", "-modfile", modfile, "-trimpath", "-buildvcs=false", "-buildmode=c-shared",
-		"-ldflags=-s -w -buildid=", "-o", raw,
-	}
-	for _, p := range small {
-		args = append(args, "-gcflags="+p+"=-l")
-	}
-	compile := exec.Command("go", append(args, "./cmd/cairnwasm")...)
+	compile := exec.Command("go", "build", "-trimpath", "-buildvcs=false", "-buildmode=c-shared",
+		"-ldflags=-s -w -buildid=", "-o", raw, "./cmd/cairnwasm")
 	compile.Env = append(os.Environ(), "GOOS=wasip1", "GOARCH=wasm", "GOFLAGS=", "CGO_ENABLED=0")
 	compile.Stderr = os.Stderr
 	if err := compile.Run(); err != nil {
@@ -68,7 +45,7 @@ func build(file string) error {
 	if err != nil {
 		return err
 	}
-	if program, err = rewrite(program); err != nil {
+	if program, err = exportGlobals(program); err != nil {
 		return fmt.Errorf("%s: %w", raw, err)
 	}
 	var packed bytes.Buffer
@@ -89,13 +66,12 @@ func build(file string) error {
 const (
 	sectionGlobals = 6
 	sectionExports = 7
-	sectionData    = 11
 )
 
 var errNoModule = errors.New("this is no WebAssembly module")
 
-// rewrite exports the global variables of a module, and merges its data segments.
-func rewrite(module []byte) (_ []byte, err error) {
+// exportGlobals returns a copy of a module that also exports its global variables.
+func exportGlobals(module []byte) ([]byte, error) {
 	const header = 8 // length of the magic number and the version
 	if len(module) < header || string(module[:4]) != "\x00asm" {
 		return nil, errNoModule
@@ -114,11 +90,6 @@ func rewrite(module []byte) (_ []byte, err error) {
 			globals, _ = binary.Uvarint(body)
 		case sectionExports:
 			body = withGlobals(body, globals)
-		case sectionData:
-			body, err = mergeSegments(body)
-		}
-		if err != nil {
-			return nil, err
 		}
 		out = append(binary.AppendUvarint(append(out, rest[0]), uint64(len(body))), body...)
 		rest = rest[end:]

@@ -95,11 +95,11 @@ test('decodeRun reverses encodeRun', { skip }, async () => {
   assert.deepEqual(await decodeRun(await encodeRun(run)), run)
 })
 
-test('the compressed page and simulator total at most 2.4 MB', { skip }, () => {
+test('the compressed page and simulator total at most 4 MB', { skip }, () => {
   const dist = file('rpc/web/dist')
   const page = readdirSync(dist, { recursive: true, withFileTypes: true })
     .filter((f) => f.isFile())
     .map((f) => gzipSync(readFileSync(join(f.parentPath, f.name))).length)
   const all = page.reduce((sum, size) => sum + size, readFileSync(program).length)
-  assert.ok(all <= 2_400_000, `${all} bytes`)
+  assert.ok(all <= 4_000_000, `${all} bytes`)
 })

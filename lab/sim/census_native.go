@@ -1,5 +1,0 @@
-//go:build !wasip1
-
-package sim
-
-const hasCensus = true
