@@ -3,7 +3,15 @@ import assert from 'node:assert/strict'
 import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { test, type TestContext } from 'node:test'
-import { assertAccessible, assertNoErrors, assertNoHorizontalScroll, laptop, screenshot } from '../helpers/browser'
+import {
+  assertAccessible,
+  assertNoErrors,
+  assertNoHorizontalScroll,
+  laptop,
+  phone,
+  resize,
+  screenshot,
+} from '../helpers/browser'
 import type { TestPage } from '../helpers/browser'
 import { cairn } from '../helpers/cairn'
 import { drawStudent, handIn, marksOf, studentAt } from '../helpers/lesson'
@@ -118,13 +126,25 @@ test('a partial translation from right to left is shown as text, with English fo
   await screenshot(page, 'ar-mine')
   const directionOf = (part: string) => page.locator(part).evaluate((e) => getComputedStyle(e).direction)
   assert.deepEqual([await directionOf('.lesson-card'), await directionOf('svg.tree')], ['rtl', 'ltr'])
-  await page.evaluate(() => {
-    const chapters = { split: { step: 0, done: true, part: 'dial' } }
-    localStorage['cairn lesson 1'] = JSON.stringify({ format: 1, name: '', student: 1, chapters, exercises: {} })
-    dispatchEvent(new Event('storage'))
-    location.hash = '#/lesson/split'
-  })
+  const resume = (name: string, work: object) =>
+    page.evaluate(
+      ({ name, work }) => {
+        const saved = { format: 1, name: '', student: 1, chapters: { [name]: work }, exercises: {} }
+        localStorage['cairn lesson 1'] = JSON.stringify(saved)
+        dispatchEvent(new Event('storage'))
+        location.hash = '#/lesson/' + name
+      },
+      { name, work },
+    )
+  await resume('split', { step: 0, done: true, part: 'dial' })
   assert.equal(await directionOf('.settings'), 'ltr', 'the dial has the sides of the drawing')
+  await resume('traitors', { step: 1 })
+  assert.equal(await directionOf('.lesson-card .council'), 'ltr', 'the votes on the left are on the left')
+  await resize(page, phone.viewport)
+  await resume('split', { step: 0, done: true, part: 'closing' })
+  const xOf = async (answer: string) => (await page.getByLabel(answer).boundingBox())!.x
+  assert.ok((await xOf('nearly always the left')) < (await xOf('nearly always the right')))
+  await screenshot(page, 'ar-closing')
   await assertNoHorizontalScroll(page)
   assertNoErrors(page)
 })
