@@ -106,24 +106,24 @@ func (r *Request) selectLargestFirst(coins []chain.Coin, due chain.Amount) ([]ch
 // tooManyCoinsError returns the error for a payment that needs more coins than fit into one transaction. It says how
 // much the n largest coins, which do fit, can pay.
 func (r *Request) tooManyCoinsError(coins []chain.Coin, n int, due chain.Amount) error {
-	have, all := chain.Amount(0), r.Unlisted
-	for i, c := range coins {
-		sum, ok := all.Plus(c.Value)
-		if !ok {
-			all = chain.MaxAmount
-			break
-		}
-		all = sum
-		if i < n {
-			have = sum
+	fee := r.feeForSize(r.txSize(n, len(r.To)))
+	if all := cappedSum(r.Unlisted, coins); !r.All && all < due {
+		return &NotEnough{Have: all, Need: due + fee}
+	}
+	fitting := cappedSum(0, coins[:n])
+	return fmt.Errorf("%w of %d bytes: the largest %d of them pay at most %v CRN; pay that, then the rest",
+		ErrTooManyCoins, MaxSize, n, fitting-min(fitting, fee))
+}
+
+// cappedSum returns sum plus the value of the coins, or chain.MaxAmount if that overflows.
+func cappedSum(sum chain.Amount, coins []chain.Coin) chain.Amount {
+	for _, c := range coins {
+		var ok bool
+		if sum, ok = sum.Plus(c.Value); !ok {
+			return chain.MaxAmount
 		}
 	}
-	if !r.All && all < due {
-		return &NotEnough{Have: all, Need: due + r.feeForSize(r.txSize(n, len(r.To)))}
-	}
-	most := have - min(have, r.feeForSize(r.txSize(n, len(r.To))))
-	return fmt.Errorf("too many coins for one transaction of %d bytes: the largest %d of them pay at most %v CRN; "+
-		"pay that, then the rest", MaxSize, n, most)
+	return sum
 }
 
 // coinSearch is a branch and bound search (Erhardt 2016, "An Evaluation of Coin Selection Strategies", section 4.2).

@@ -75,7 +75,7 @@ func (w *Wallet) Record(list ...Record) (err error) {
 		}
 		text = append(append(text, line...), '\n')
 	}
-	if err := w.withLock(func() error { return appendTo(w.path+journalTail, text) }); err != nil {
+	if err := w.withLock(func() error { return appendTo(w.JournalPath(), text) }); err != nil {
 		return fmt.Errorf("record a payment: %w", err)
 	}
 	return nil
@@ -129,7 +129,7 @@ func (w *Wallet) Records() (list []Record, err error) {
 }
 
 func (w *Wallet) readJournal() ([]byte, error) {
-	text, err := os.ReadFile(w.path + journalTail)
+	text, err := os.ReadFile(w.JournalPath())
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("read the journal of payments: %w", err)
 	}

@@ -65,6 +65,9 @@ type Summary struct {
 // ErrNotEnough is wrapped by *NotEnough, so that errors.Is can match it.
 var ErrNotEnough = errors.New("not enough coins")
 
+// ErrTooManyCoins is wrapped by the error for a payment that needs more coins than fit into one transaction.
+var ErrTooManyCoins = errors.New("too many coins for one transaction")
+
 // NotEnough is returned if the coins do not cover a payment. All amounts are in grains.
 type NotEnough struct {
 	Have     chain.Amount // value of the coins that can be spent now

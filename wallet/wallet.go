@@ -107,6 +107,9 @@ const cacheTail = ".cache"
 // CachePath returns the path of the file in which the cairn program caches the wallet's addresses and coins.
 func (w *Wallet) CachePath() string { return w.path + cacheTail }
 
+// JournalPath returns the path of the wallet's journal.
+func (w *Wallet) JournalPath() string { return w.path + journalTail }
+
 // Gap returns the number of addresses after the last known one at which the wallet expects payments. It is large for
 // a restored wallet, which does not know how many addresses were handed out.
 func (w *Wallet) Gap() uint32 { return min(max(w.file.Gap, Gap), RestoreGap) }

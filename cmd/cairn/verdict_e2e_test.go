@@ -94,7 +94,7 @@ func TestVerdictGivesNoRiskWhileOneNodeIsMissing(t *testing.T) {
 	far.generate(20)
 	paid := own.run("send", own.run("wallet", "address"), "7", "--quiet")
 	block := own.generate(10)
-	lines := []string{"wait " + paid + " --nodes 2", "tx " + paid, "block " + block, "explain " + paid, "wallet history --limit 11"}
+	lines := []string{"wait " + paid + " --nodes 2", "tx " + paid, "block " + block, "explain " + paid, "wallet history"}
 	for _, line := range lines {
 		own.expect(line, cmdutil.ExitOK, "isk unknown: ", "!<0.001 %", "!20 %")
 	}

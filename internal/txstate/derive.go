@@ -36,12 +36,29 @@ const maxAncestors = 1000
 
 // Of returns the state of a payment or a block reward.
 func Of(l Ledger, id chain.Hash) (State, error) {
+	state, _, err := Explain(l, id)
+	return state, err
+}
+
+// Exclusions lists every reason why the best chain excludes a payment. A State names only one of each kind, but any of
+// them can rule the payment out.
+type Exclusions struct {
+	Rivals  []chain.Hash // confirmed transactions that spend a coin of the payment or of one of its ancestors
+	Rewards []chain.Hash // rewards of abandoned blocks that the payment descends from
+}
+
+// Explain is like Of, but also returns all reasons why the best chain excludes the payment.
+func Explain(l Ledger, id chain.Hash) (State, Exclusions, error) {
 	s := search{Ledger: l, states: map[chain.Hash]State{}}
 	state, err := s.cachedStateOf(id)
+	if state.Live() {
+		return state, Exclusions{}, err
+	}
 	if state.Name == Lost && l.Behind() {
 		state.Name = Unknown
 	}
-	return state, err
+	s.found.Rewards = slices.DeleteFunc(s.found.Rewards, func(reward chain.Hash) bool { return reward == id })
+	return state, s.found, err
 }
 
 // search derives the states of a transaction and its ancestors, each only once.
@@ -49,6 +66,7 @@ type search struct {
 	Ledger
 	states   map[chain.Hash]State
 	examined int
+	found    Exclusions
 }
 
 func (s *search) cachedStateOf(id chain.Hash) (State, error) {
@@ -73,6 +91,7 @@ func (s *search) computeState(id chain.Hash) (State, error) {
 	case err != nil:
 		return State{}, err
 	case tx == nil && place.Abandoned:
+		s.found.Rewards = append(s.found.Rewards, id)
 		return State{Name: Undone, Reward: &id}, nil
 	case tx == nil:
 		return State{Name: Lost, Obstacle: Missing}, nil
@@ -138,6 +157,9 @@ func (s *search) stateFromInput(id chain.Hash, tx *chain.Tx, in chain.Input) (St
 // stateIfDoubleSpent returns the state of a transaction whose coin another transaction spends.
 func (s *search) stateIfDoubleSpent(tx *chain.Tx, coin Coin) (State, error) {
 	state := State{Name: Replaced, By: coin.Spender, RivalConfirmed: coin.Confirmed}
+	if coin.Confirmed && !slices.Contains(s.found.Rivals, *coin.Spender) {
+		s.found.Rivals = append(s.found.Rivals, *coin.Spender)
+	}
 	rival, err := s.Tx(*coin.Spender)
 	sent := s.Owns(tx.Inputs[0].Owner)
 	switch {

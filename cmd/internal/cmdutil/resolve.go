@@ -68,6 +68,27 @@ func (env *Env) ResolveID(s string) (chain.Hash, error) {
 	return chain.ParseHash(found[0])
 }
 
+// ResolveIDs calls ResolveID for each argument.
+func (env *Env) ResolveIDs(args []string) (ids []chain.Hash, err error) {
+	for _, arg := range args {
+		id, err := env.ResolveID(arg)
+		if err != nil {
+			return nil, err
+		}
+		ids = append(ids, id)
+	}
+	return ids, nil
+}
+
+// JoinIDs formats ids as the arguments of a command.
+func JoinIDs(ids []chain.Hash) string {
+	words := make([]string, len(ids))
+	for i, id := range ids {
+		words[i] = id.String()
+	}
+	return strings.Join(words, " ")
+}
+
 // someOf lists up to fewCandidates ids, and says how many others there are.
 func someOf(found []string) string {
 	more := ""

@@ -39,7 +39,7 @@ type WaitOptions struct {
 func WaitCommand() *cobra.Command {
 	var o WaitOptions
 	cmd := cmdutil.WithNodeFlags(&cobra.Command{
-		Use: "wait TXID", Short: "Wait until a transaction is confirmed on several nodes",
+		Use: "wait TXID…", Short: "Wait until a transaction is confirmed on several nodes",
 		Long: "Waits until a transaction or a block has a number of confirmations on all nodes, on more\n" +
 			"than half of them, or on a given number of them. The nodes are the queried one, its\n" +
 			"connected peers that report a tip, and the peers that it is configured to stay connected\n" +
@@ -49,11 +49,12 @@ func WaitCommand() *cobra.Command {
 			"It is ruled out once its rival, such as a payment of the same coin, has that many\n" +
 			"confirmations on that many nodes, or is final. Neither result is given while the queried\n" +
 			"node knows of a heavier branch, or of votes for another one.\n\n" +
-			"With --final, waits until the validators have made it final, or its rival.\n\n" +
+			"With --final, waits until the validators have made it final, or its rival. With several\n" +
+			"ids, the result is that of the first one that fails, or else of the last one.\n\n" +
 			"Exit codes: 0 the nodes agree, 1 it is ruled out, 2 timed out, interrupted or unknown,\n" +
 			"64 usage error.",
 		Example: "  cairn wait TXID --confirmations 3 --nodes all --timeout 1m\n  cairn wait TXID --final",
-		Args:    cmdutil.ExactArgs("TXID"),
+		Args:    cmdutil.MinArgs("TXID"),
 		RunE:    cmdutil.RunE(o.run),
 	})
 	f := cmd.Flags()
@@ -65,7 +66,7 @@ func WaitCommand() *cobra.Command {
 }
 
 func (o *WaitOptions) run(env *cmdutil.Env, args []string) error {
-	id, err := env.ResolveID(args[0])
+	ids, err := env.ResolveIDs(args)
 	if err != nil {
 		return err
 	}
@@ -73,18 +74,18 @@ func (o *WaitOptions) run(env *cmdutil.Env, args []string) error {
 	if err != nil {
 		return err
 	}
-	w.ID, w.Dial = id, env.Dial
+	w.Dial = env.Dial
 	if err := w.CheckFinal(env.Context()); err != nil {
 		return err
 	}
 	var down func()
 	w.updates, down = cmdutil.WaitForEvents(env.Context(), w.Dial)
 	defer down()
-	result, err := w.Run(env.Context())
+	result, err := w.RunEach(env.Context(), ids)
 	if err != nil {
 		return cmdutil.Unknown(err)
 	}
-	result.NextCommand = o.CommandLine(env, id)
+	result.NextCommand = o.CommandLine(env, ids...)
 	if err := env.Show(result, result.Print); err != nil {
 		return err
 	}
@@ -245,10 +246,10 @@ func (w *Waiter) printStatusChanges(last, now *WaitResult) {
 
 // RunEach waits for several transactions, one after another. It stops at the first one that does not reach the
 // requested depth. It returns the result for the last transaction that it waited for.
-func (w *Waiter) RunEach(ctx context.Context, txs []*chain.Tx) (end WaitResult, err error) {
+func (w *Waiter) RunEach(ctx context.Context, ids []chain.Hash) (end WaitResult, err error) {
 	one, began := *w, time.Now()
-	for _, tx := range txs {
-		one.ID = tx.ID()
+	for _, id := range ids {
+		one.ID = id
 		if w.Timeout > 0 {
 			one.Timeout = max(w.Timeout-time.Since(began), 1) // at least 1, because 0 would mean unlimited
 		}
@@ -456,10 +457,10 @@ func DepthLabels(n cmdutil.PeerNames, rows []converge.Row) []string {
 	return list
 }
 
-// CommandLine returns a command line that waits for a payment with these options, on the same node as the current
+// CommandLine returns a command line that waits for payments with these options, on the same node as the current
 // command. With the zero WaitOptions, it uses the defaults of `cairn wait`.
-func (o *WaitOptions) CommandLine(env *cmdutil.Env, id chain.Hash) string {
-	line := fmt.Sprintf("cairn wait %v", id)
+func (o *WaitOptions) CommandLine(env *cmdutil.Env, ids ...chain.Hash) string {
+	line := "cairn wait " + cmdutil.JoinIDs(ids)
 	if o.Final {
 		return env.ToSameNode(line + " --final")
 	}

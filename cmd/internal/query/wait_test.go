@@ -157,7 +157,7 @@ func TestWaitRejectsInvalidArguments(t *testing.T) {
 	for _, args := range [][]string{
 		{},
 		{"abc"},
-		{cmdtest.ID("a").String(), cmdtest.ID("b").String()},
+		{cmdtest.ID("a").String(), "6"},
 		{cmdtest.ID("a").String(), "--nodes", "most"},
 		{cmdtest.ID("a").String(), "--nodes", "0"},
 		{cmdtest.ID("a").String(), "--confirmations", "-2"},

@@ -160,11 +160,21 @@ func (s *spender) replacementParams(old *chain.Tx, state txstate.State) (wallet.
 		return wallet.Replacement{}, err
 	}
 	r, err := s.newPaymentRequest(someRewards)
-	back, _ := s.findChangeOutput(old)
 	return wallet.Replacement{
-		Tx: old, Back: back, Leaving: chain.Amount(entry.Fees.Descendant), Step: chain.Amount(max(info.Increment, info.RelayFee)),
+		Tx: old, Back: s.outputThatPaysFee(old),
+		Leaving: chain.Amount(entry.Fees.Descendant), Step: chain.Amount(max(info.Increment, info.RelayFee)),
 		FeeRate: r.FeeRate, Coins: r.Coins, Height: r.Height, Params: r.Params, Change: r.Change, Draw: r.Draw,
 	}, err
+}
+
+// outputThatPaysFee returns the index of the output from which a replacement takes its higher fee, or −1 if there is
+// none. That is the change, or the only output of a payment that combines the wallet's coins.
+func (s *spender) outputThatPaysFee(tx *chain.Tx) int {
+	if len(tx.Outputs) == 1 && s.Owns(tx.Outputs[0].To) {
+		return 0
+	}
+	i, _ := s.findChangeOutput(tx)
+	return i
 }
 
 // buildReplacement returns the unsigned replacement and its description. It returns an error if the wallet has too few

@@ -121,8 +121,8 @@ func TestSendSpendsOwnUnconfirmedChange(t *testing.T) {
 	}
 }
 
-// A payment to ourselves spends all coins. They are available for a higher fee, and the error does not
-// also count them as pending.
+// A payment to ourselves spends all coins. They are available for a higher fee, and the error for a fee above their
+// value does not also count them as pending.
 func TestFeeBumpDoesNotCountOwnInputsTwice(t *testing.T) {
 	f, _ := cmdtest.NewFakeNodeWithCoins(t, cmdtest.Coin("large", 20))
 	tx := acceptPayment(t, f)
@@ -133,7 +133,7 @@ func TestFeeBumpDoesNotCountOwnInputsTwice(t *testing.T) {
 	spent.SpentBy = new(old.ID())
 	back.Tx, back.Index, back.Confirmations, back.Height = old.ID(), 0, 0, 0
 	f.AnswerFor(t, "getaddresscoins", cmdtest.FirstAddress(), []rpc.Coin{spent, back})
-	s := f.Run(t, "bump", old.ID().String())
+	s := f.Run(t, "bump", old.ID().String(), "--fee-rate", "50000000000")
 	s.Expect(t, cmdutil.ExitFailure, "not enough coins: 20.00000000 CRN can be spent")
 	s.ExpectAbsent(t, "payments spend another", "once they are confirmed")
 }

@@ -12,6 +12,7 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/query"
 	"cairn/cmd/internal/walletview"
+	"cairn/internal/english"
 	"cairn/internal/txstate"
 	"cairn/internal/verdict"
 	"cairn/rpc"
@@ -44,12 +45,13 @@ func walletHistoryCommand() *cobra.Command {
 			"mempool at present; lost if the node will not send it again; and unknown if the node is\n" +
 			"behind. A payment in any of these states may still be confirmed, so paying again may pay\n" +
 			"twice, until it is ruled out: its rival is 6 deep on all nodes, or final.\n\n" +
-			"Payments that are neither confirmed nor ruled out are always listed. Rewards do not count\n" +
-			"against --limit, and successive ones share a line.",
+			"Without --limit, it lists the newest 20 payments, the rewards among the newest 20 entries,\n" +
+			"and all payments that are neither confirmed nor ruled out. Successive rewards share a line,\n" +
+			"and so do older payments that may belong to another chain.",
 		RunE: cmdutil.RunE(o.run),
 	})
 	o.AddFlag(cmd)
-	cmd.Flags().IntVar(&o.limit, "limit", defaultLimit, "show the newest `N` payments; 0 shows all")
+	cmd.Flags().IntVar(&o.limit, "limit", defaultLimit, "show only the newest `N` entries; 0 shows all")
 	return cmd
 }
 
@@ -79,9 +81,11 @@ type historyEntry struct {
 	Undone   int         `json:"undone,omitempty"` // number of blocks on side branches that contain the transaction
 	// on the last entry of a list that is cut short: "rewards" if it lacks only rewards, otherwise "payments"
 	Omitted string `json:"omitted,omitempty"`
+	// on the same entry, the number of omitted payments that are neither confirmed nor ruled out
+	OmittedOpen int `json:"omitted_open,omitempty"`
 
 	rewards int    // number of older rewards whose amounts the text adds to this one
-	lowest  uint64 // height of the oldest of them
+	lowest  uint64 // height of the oldest of them, if they are confirmed
 	state   txstate.State
 	verdict verdict.Verdict
 	advice  string // how to send a lost payment again
@@ -103,13 +107,16 @@ func (o *historyOptions) run(env *cmdutil.Env, _ []string) error {
 	if err != nil {
 		return err
 	}
+	if env.IsSet("limit") && o.limit > 0 {
+		h = h.Newest(o.limit)
+	}
 	list := make([]*historyEntry, len(h.Entries))
 	for i, e := range h.Entries {
 		list[i] = describeEntry(v, e)
 		list[i].advice = o.resendAdvice(env, v, e)
 	}
 	if h.Omitted != "" {
-		list[len(list)-1].Omitted = h.Omitted
+		list[len(list)-1].Omitted, list[len(list)-1].OmittedOpen = h.Omitted, h.Open
 	}
 	return env.Show(list, func(out io.Writer) {
 		if len(list) == 0 && v.Incomplete != "" {
@@ -117,8 +124,10 @@ func (o *historyOptions) run(env *cmdutil.Env, _ []string) error {
 		} else if len(list) == 0 {
 			fmt.Fprintf(out, "no payments yet: `%s` makes a payment request\n", o.suggestedCommand(env, "cairn wallet request"))
 		}
-		sayHistory(out, foldRewards(list))
-		cmdutil.WrapNote(out, "", omissionNotes[h.Omitted])
+		shown, foreign := withoutOldForeignPayments(list, o.limit)
+		sayHistory(out, foldRewards(shown))
+		cmdutil.WrapNote(out, "", foreignNote(foreign, v.Wallet.JournalPath()))
+		cmdutil.WrapNote(out, "", omissionNote(h))
 		query.PrintMissing(env, v.Node, out)
 	})
 }
@@ -160,23 +169,68 @@ func (o *historyOptions) resendAdvice(env *cmdutil.Env, v *walletview.View, e *w
 	return "to send it again: " + o.suggestedCommand(env, fmt.Sprint("cairn bump ", e.Tx))
 }
 
-var omissionNotes = map[string]string{
-	walletview.OmittedRewards:  "older rewards are left out, but no payments; --limit 0 shows all",
-	walletview.OmittedPayments: "older entries are left out, all of them confirmed or ruled out; --limit 0 shows all",
+// omissionNote says what a history leaves out, or returns "" if it is complete.
+func omissionNote(h walletview.History) string {
+	switch {
+	case h.Open > 0:
+		open := english.Plural(h.Open, "payment", "payments")
+		return "older entries are left out, among them " + open + " that may still be confirmed; --limit 0 shows all"
+	case h.Omitted == walletview.OmittedPayments:
+		return "older entries are left out, all of them confirmed or ruled out; --limit 0 shows all"
+	case h.Omitted == walletview.OmittedRewards:
+		return "older rewards are left out, but no payments; --limit 0 shows all"
+	}
+	return ""
 }
 
-// foldRewards returns a list with one entry for each run of confirmed rewards. Final ones form their own run.
-func foldRewards(list []*historyEntry) (folded []*historyEntry) {
-	mined := func(d *historyEntry) bool { return d.Kind == kindMined && d.Fate == txstate.Confirmed }
+// withoutOldForeignPayments removes the payments whose coins the node has never seen, except among the newest limit
+// entries, and returns their number. They can never be ruled out, so a wallet that has outlived a chain would list them
+// forever.
+func withoutOldForeignPayments(list []*historyEntry, limit int) (kept []*historyEntry, removed int) {
 	for i, d := range list {
-		if i == 0 || !mined(d) || !mined(list[i-1]) || d.Final != list[i-1].Final {
+		if limit > 0 && i >= limit && d.state.Obstacle == txstate.Missing {
+			removed++
+			continue
+		}
+		kept = append(kept, d)
+	}
+	return kept, removed
+}
+
+// foreignNote describes the n payments that withoutOldForeignPayments has removed, or returns "" if there are none.
+func foreignNote(n int, journal string) string {
+	if n == 0 {
+		return ""
+	}
+	return fmt.Sprintf("not shown: %s whose coins this node has never seen; --limit 0 shows all. Such payments may belong to "+
+		"another chain, and may still be confirmed there. If that chain is gone, delete %s to forget them",
+		english.Plural(n, "older payment", "older payments"), journal)
+}
+
+// foldRewards returns a list with one entry for each run of rewards that are all confirmed, all final or all undone.
+func foldRewards(list []*historyEntry) (folded []*historyEntry) {
+	for i, d := range list {
+		if i == 0 || !d.continuesRun(list[i-1]) {
 			folded = append(folded, new(*d))
 			continue
 		}
 		run := folded[len(folded)-1]
-		run.Received, run.rewards, run.lowest = run.Received+d.Received, run.rewards+1, *d.Height
+		run.Received += d.Received
+		run.rewards++
+		if d.Height != nil {
+			run.lowest = *d.Height
+		}
 	}
 	return folded
+}
+
+// continuesRun reports whether the entry shares a line with the next newer one.
+func (d *historyEntry) continuesRun(newer *historyEntry) bool {
+	if d.Kind != kindMined || newer.Kind != kindMined {
+		return false
+	}
+	foldable := d.Fate == txstate.Confirmed || d.Fate == txstate.Undone
+	return foldable && d.Fate == newer.Fate && d.Final == newer.Final
 }
 
 func sayHistory(out io.Writer, list []*historyEntry) {
@@ -197,6 +251,10 @@ func sayHistory(out io.Writer, list []*historyEntry) {
 func (d *historyEntry) print(out io.Writer, width int) {
 	when := cmdutil.LocalTime("2006-01-02 15:04:05", time.Unix(d.Time, 0))
 	cmdutil.Wrap(out, fmt.Sprintf("%s  %-8s  %*s CRN  ", when, d.Kind, width, d.netAmount()), d.describeState())
+	if d.rewards > 0 && d.Fate == txstate.Undone {
+		fmt.Fprintf(out, "  %d such rewards; the time is that of the newest\n", d.rewards+1)
+		return
+	}
 	if d.rewards > 0 {
 		fmt.Fprintf(out, "  %d rewards at heights %d to %d; time and depth are those of the newest\n", d.rewards+1, d.lowest, *d.Height)
 		return

@@ -28,6 +28,7 @@ type payment struct {
 	Waited  *query.WaitResult `json:"waited,omitempty"`
 
 	Incomplete string `json:"incomplete,omitempty"` // with --all, why the wallet may have further coins
+	remainder
 
 	txs   []*chain.Tx
 	sent  bool
@@ -84,7 +85,13 @@ func (p *payment) markSent() {
 	}
 }
 
-func (p *payment) lastTxID() chain.Hash { return p.txs[len(p.txs)-1].ID() }
+func (p *payment) txIDs() []chain.Hash {
+	ids := make([]chain.Hash, len(p.txs))
+	for i, tx := range p.txs {
+		ids[i] = tx.ID()
+	}
+	return ids
+}
 
 // partialSendError returns the error for a payment of which not all transactions could be sent. i is the number of
 // transactions that were sent. Unless it is 0, the error contains this number, and the command line that lists them.
@@ -134,6 +141,7 @@ func (p *payment) print(out io.Writer) {
 	if p.dust.Coins > 0 {
 		fmt.Fprintf(out, "  not spent: %v\n", p.dust)
 	}
+	p.remainder.print(out, p.To)
 	if p.Incomplete != "" {
 		fmt.Fprintf(out, "  the wallet may have further coins: %s\n", p.Incomplete)
 	}

@@ -329,14 +329,41 @@ func (u *user) checkHistory() []historyEntry {
 			u.fault("missing "+states[0], "the history lacks %s (+%v -%v)", id.Short(), received, spent)
 		}
 	}
-	u.checkShortHistory(list)
+	u.checkDefaultHistory(list)
+	u.checkLimitedHistory(list)
 	return list
 }
 
-// checkShortHistory checks that a short history has the newest payments and all open ones, and says if it lacks any.
-func (u *user) checkShortHistory(all []historyEntry) {
+// checkLimitedHistory checks that --limit lists exactly the newest entries, and counts the open payments that it omits.
+func (u *user) checkLimitedHistory(all []historyEntry) {
 	const limit = 4
 	short := result[[]historyEntry](u.network, "wallet", "history", "--limit", fmt.Sprint(limit))
+	newest, older := all[:min(limit, len(all))], all[min(limit, len(all)):]
+	same := func(a, b historyEntry) bool { return a.ID == b.ID && a.Received == b.Received && a.Spent == b.Spent }
+	if !slices.EqualFunc(short, newest, same) {
+		u.fault("limit", "%+v, want %+v", short, newest)
+		return
+	}
+	open, omitted := 0, ""
+	for _, e := range older {
+		if e.Kind == kindMined {
+			omitted = cmp.Or(omitted, "rewards")
+			continue
+		}
+		omitted = "payments"
+		if e.Height == nil && !e.Dead {
+			open++
+		}
+	}
+	if last := len(short) - 1; last >= 0 && (short[last].Omitted != omitted || short[last].OmittedOpen != open) {
+		u.fault("omitted", "%q and %d open, want %q and %d", short[last].Omitted, short[last].OmittedOpen, omitted, open)
+	}
+}
+
+// checkDefaultHistory checks that the default list has the newest payments and all open ones, and says if it lacks any.
+func (u *user) checkDefaultHistory(all []historyEntry) {
+	const limit = defaultLimit
+	short := result[[]historyEntry](u.network, "wallet", "history")
 	payments, omitted := 0, ""
 	for i, e := range all {
 		if e.Kind != kindMined {

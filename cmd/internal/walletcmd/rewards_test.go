@@ -46,11 +46,11 @@ func TestHistoryKeepsPaymentsAmongRewards(t *testing.T) {
 	}
 }
 
-// A payment stays in the list until it is confirmed or ruled out, and returns to it after a deep reorganisation.
-func TestHistoryAlwaysListsOpenPayments(t *testing.T) {
+// A payment counts as open until it is confirmed or ruled out, and again after a deep reorganisation.
+func TestHistoryNeverOmitsOpenPaymentsSilently(t *testing.T) {
 	n := newNetwork(t)
 	n.generate(5, n.address())
-	lost := n.pay(swallow, "200").ID()
+	n.pay(swallow, "200")
 	newer := func() {
 		for _, coin := range call[[]rpc.Coin](n, "getaddresscoins", n.p.FormatAddress(chaintest.Address(stranger)))[:2] {
 			c := chain.Coin{OutPoint: chain.OutPoint{Tx: coin.Tx, Index: coin.Index}, Value: chain.Amount(coin.Amount)}
@@ -59,11 +59,11 @@ func TestHistoryAlwaysListsOpenPayments(t *testing.T) {
 		}
 		n.generate(7, chaintest.Address(stranger))
 	}
-	listed := func(when string, want bool) {
+	open := func(when string, want int) {
 		t.Helper()
 		for range 2 { // the second time with what the first has cached
 			list := result[[]historyEntry](n, "wallet", "history", "--limit", "1")
-			if slices.ContainsFunc(list, func(e historyEntry) bool { return e.ID == lost }) != want || list[len(list)-1].Omitted != "payments" {
+			if len(list) != 1 || list[0].OmittedOpen != want || list[0].Omitted != "payments" {
 				t.Errorf("%s: %+v", when, list)
 			}
 		}
@@ -71,15 +71,16 @@ func TestHistoryAlwaysListsOpenPayments(t *testing.T) {
 	n.generate(2, chaintest.Address(stranger))
 	call[any](n, "setmocktime", result[[]historyEntry](n, "wallet", "history")[0].Time+60)
 	newer()
-	listed("while it is lost", true)
+	open("while it is lost", 1)
 	n.pay(deliver, "--all")
 	n.generate(1, chaintest.Address(stranger))
 	rival := call[chain.Hash](n, "getbestblockhash")
-	listed("while its rival is 1 deep", true)
+	open("while its rival is 1 deep", 1)
 	newer()
-	listed("once it is ruled out", false)
+	open("once it is ruled out", 0)
 	call[any](n, "invalidateblock", rival)
-	listed("after its rival was undone", true)
+	open("after its rival was undone", 3) // with the rival, and the older of the two payments that followed it
+	n.use("wallet", "history", "--limit", "1").Expect(t, cmdutil.ExitOK, "among them 3 payments")
 }
 
 func (n *network) submit(tx *chain.Tx) {
@@ -187,7 +188,6 @@ func TestSumOfRewardsMatchesListOfCoins(t *testing.T) {
 		}
 	}
 	have := result[balance](n, "wallet", "balance").Confirmed
-	n.use("send", own, "50000").Expect(t, cmdutil.ExitFailure, "too many coins")
 	n.use("send", own, "900000").Expect(t, cmdutil.ExitFailure, "not enough coins")
 	if all := result[payment](n, "send", own, "--all", "--dry-run"); all.Amount+all.Fee != have {
 		t.Errorf("--all sends %v of %v CRN", all.Amount+all.Fee, have)

@@ -74,8 +74,8 @@ func (o *sendOptions) run(env *cmdutil.Env, args []string) error {
 		return err
 	}
 	if pay.sent {
-		pay.next = o.wait.CommandLine(env, pay.lastTxID())
-		pay.watch = env.ToSameNode(fmt.Sprintf("cairn watch %v --until 6", pay.lastTxID()))
+		pay.next = o.wait.CommandLine(env, pay.txIDs()...)
+		pay.watch = env.ToSameNode("cairn watch " + cmdutil.JoinIDs(pay.txIDs()) + " --until 6")
 	}
 	pay.quiet = o.quiet
 	switch {
@@ -185,21 +185,40 @@ func (o *sendOptions) buildPayment(s *spender, args []string) (*payment, error) 
 	}
 	request.To, request.All, request.Memo = []chain.Output{{Value: order.amount, To: order.to}}, o.all, []byte(o.memo)
 	list, err := s.buildUnsignedPayments(request)
-	if short := (*wallet.NotEnough)(nil); !o.all && errors.As(err, &short) && short.Have >= order.amount {
-		err = fmt.Errorf("%w; to send everything minus the fee, give --all instead of an amount", err)
-	}
 	if err != nil {
-		return nil, err
+		return nil, o.withRemedy(s, err, order.amount)
 	}
 	pay := &payment{To: order.Address, Label: rpc.Clean(order.Label), FeeRate: uint64(request.FeeRate), Memo: o.memo, Network: s.Params.Name}
 	pay.addTxs(list)
 	if o.all {
 		pay.Incomplete = s.Incomplete
 	}
+	if o.all && !s.Owns(order.to) {
+		pay.remainder = s.remainderAfter(pay.txs)
+	}
 	if o.all && request.Unlisted > 0 {
 		pay.Incomplete = fmt.Sprintf("%v CRN in rewards remain; run the command again", request.Unlisted)
 	}
 	return pay, s.finaliseChangeAddress(list[0].Tx, request.Change, list[0].Change) // several payments have no change
+}
+
+// withRemedy adds to the error for a payment that could not be built how --all helps, if it does.
+func (o *sendOptions) withRemedy(s *spender, err error, amount chain.Amount) error {
+	short, isShort := errors.AsType[*wallet.NotEnough](err)
+	switch {
+	case o.all:
+		return err
+	case isShort && short.Have >= amount:
+		return fmt.Errorf("%w; to send everything minus the fee, give --all instead of an amount", err)
+	case errors.Is(err, wallet.ErrTooManyCoins):
+		own, failed := s.Wallet.Address(wallet.Receive, 0)
+		if failed != nil {
+			return errors.Join(err, failed)
+		}
+		combine := o.suggestedCommand(s.env, "cairn send "+s.Params.FormatAddress(own)+" --all --wait 1")
+		return fmt.Errorf("%w, or first combine the coins with `%s`", err, combine)
+	}
+	return err
 }
 
 // buildUnsignedPayments returns an unsigned payment. With --all, it returns several payments if there are more coins
@@ -225,7 +244,7 @@ func buildPayments(r wallet.Request) ([]wallet.Payment, error) {
 // waitForDepth waits until the payment has the requested depth. Then it prints the payment and the outcome of the
 // wait.
 func waitForDepth(env *cmdutil.Env, w *query.Waiter, pay *payment) error {
-	result, err := w.RunEach(env.Context(), pay.txs)
+	result, err := w.RunEach(env.Context(), pay.txIDs())
 	if err != nil {
 		return cmdutil.Unknown(fmt.Errorf("%v was sent, but: %w", result.ID, err))
 	}

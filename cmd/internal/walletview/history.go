@@ -30,12 +30,30 @@ type Entry struct {
 type History struct {
 	Entries []*Entry
 	Omitted string // "", OmittedRewards or OmittedPayments
+	Open    int    // number of omitted payments that are neither confirmed nor ruled out
+}
+
+// Newest returns the history cut to its newest n entries.
+func (h History) Newest(n int) History {
+	n = min(n, len(h.Entries))
+	for _, e := range h.Entries[n:] {
+		if e.IsReward() {
+			h.Omitted = cmp.Or(h.Omitted, OmittedRewards)
+			continue
+		}
+		h.Omitted = OmittedPayments
+		if e.State.Name != txstate.Confirmed && !e.Verdict.Dead {
+			h.Open++
+		}
+	}
+	h.Entries = h.Entries[:n]
+	return h
 }
 
 // What a History leaves out.
 const (
 	OmittedRewards  = "rewards"  // only rewards
-	OmittedPayments = "payments" // older payments that are confirmed or ruled out, and perhaps rewards
+	OmittedPayments = "payments" // older payments, and perhaps rewards
 )
 
 // maxPage is the maximum number of confirmed transactions in a result of getaddresshistory.
@@ -340,31 +358,53 @@ func (l *Ledger) journalDisconnectedTxs() error {
 	if err != nil {
 		return err
 	}
-	examined, read := map[chain.Hash]bool{}, false
+	examined := map[chain.Hash]bool{}
 	for _, id := range v.examined {
 		examined[id] = true
 	}
 	v.examined = nil
-	var fresh []wallet.Record
+	var unread []chain.Hash
 	for _, r := range slices.Backward(reorgs) {
 		v.examined = append(v.examined, r.Undone...)
 		for _, id := range slices.Backward(r.Undone) {
-			if examined[id] {
-				continue
+			if !examined[id] {
+				examined[id], unread = true, append(unread, id)
 			}
-			b, err := cmdutil.Call[*chain.Block](l.ctx, v.Node, "getblock", id, 0)
-			if err != nil {
-				return err
-			}
-			examined[id], read, fresh = true, true, append(fresh, l.unrecordedTxs(b)...)
 		}
 	}
-	if err := v.Wallet.Record(fresh...); err != nil || !read {
+	if len(unread) == 0 {
+		return nil
+	}
+	fresh, err := l.unrecordedTxsOfBlocks(unread)
+	if err != nil {
+		return err
+	}
+	if err := v.Wallet.Record(fresh...); err != nil {
 		return err
 	}
 	v.saveCache()
 	l.journal, err = v.Wallet.Journal()
 	return err
+}
+
+// blocksPerBatch is the number of blocks that one batch of calls requests. Even full blocks fit into its answer.
+const blocksPerBatch = 25
+
+// unrecordedTxsOfBlocks requests blocks, and calls unrecordedTxs for each.
+func (l *Ledger) unrecordedTxsOfBlocks(ids []chain.Hash) (list []wallet.Record, err error) {
+	for part := range slices.Chunk(ids, blocksPerBatch) {
+		blocks, calls := make([]*chain.Block, len(part)), make([]rpc.BatchCall, len(part))
+		for i, id := range part {
+			calls[i] = rpc.BatchCall{Method: "getblock", Params: []any{id, 0}, Out: &blocks[i]}
+		}
+		if err := callAll(l.ctx, l.view.Node, calls); err != nil {
+			return nil, err
+		}
+		for _, b := range blocks {
+			list = append(list, l.unrecordedTxs(b)...)
+		}
+	}
+	return list, nil
 }
 
 // unrecordedTxs returns records for the transactions in a block that concern the wallet, and are not in its journal.

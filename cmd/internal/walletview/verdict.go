@@ -64,26 +64,39 @@ func (l *Ledger) fetchTxFacts(id chain.Hash) (verdict.Facts, error) {
 	return k.Facts, nil
 }
 
-// StateOf returns the state of a payment and, if the best chain excludes it, its verdict. The node may have forgotten
-// the payment, so StateOf asks about its rival, or about the reward that it needs.
-func (l *Ledger) StateOf(id chain.Hash) (s txstate.State, v verdict.Verdict, err error) {
-	s, err = txstate.Of(l, id)
-	var f verdict.Facts
-	switch {
-	case err != nil:
-	case s.RivalConfirmed:
-		f, err = l.fetchTxFacts(*s.By)
-		f = f.Opposite()
-	case s.Reward != nil && *s.Reward != id:
-		f, err = l.fetchTxFacts(*s.Reward)
+// StateOf returns the state of a payment and, if the best chain excludes it, its verdict.
+func (l *Ledger) StateOf(id chain.Hash) (txstate.State, verdict.Verdict, error) {
+	s, why, err := txstate.Explain(l, id)
+	if err != nil {
+		return s, verdict.Verdict{}, err
 	}
-	if judged := verdict.Of(f, verdict.Usual); judged.Note != "" {
-		v = judged
-	}
+	v, err := l.judgeExclusions(why)
 	if v.Dead {
 		s = s.Dead()
 	}
 	return s, v, err
+}
+
+// judgeExclusions returns the verdict of the first reason that rules a payment out, or else that of the first reason.
+// The node may have forgotten the payment, so it is asked about the rivals, and about the rewards that the payment
+// needs.
+func (l *Ledger) judgeExclusions(why txstate.Exclusions) (first verdict.Verdict, err error) {
+	for i, id := range slices.Concat(why.Rivals, why.Rewards) {
+		f, err := l.fetchTxFacts(id)
+		if err != nil {
+			return verdict.Verdict{}, err
+		}
+		if i < len(why.Rivals) {
+			f = f.Opposite()
+		}
+		switch v := verdict.Of(f, verdict.Usual); {
+		case v.Dead:
+			return v, nil
+		case v.Note != "" && first.Note == "":
+			first = v
+		}
+	}
+	return first, nil
 }
 
 // addConfirmedVerdicts adds the verdicts of the confirmed entries. A node that has a payment has all older ones.

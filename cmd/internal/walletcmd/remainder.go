@@ -1,0 +1,67 @@
+package walletcmd
+
+import (
+	"fmt"
+	"io"
+
+	"cairn/chain"
+	"cairn/cmd/internal/cmdutil"
+	"cairn/internal/english"
+	"cairn/rpc"
+)
+
+// remainder describes what `cairn send --all` cannot move to another wallet yet.
+type remainder struct {
+	Immature    rpc.Amount `json:"immature,omitempty"`     // value of the rewards that cannot be spent yet
+	Unconfirmed rpc.Amount `json:"unconfirmed,omitempty"`  // value of the coins from payments that are not in a block yet
+	StillMining bool       `json:"still_mining,omitempty"` // whether the node mines for this wallet
+}
+
+// remainderAfter returns what stays in the wallet once the given transactions are sent.
+func (s *spender) remainderAfter(txs []*chain.Tx) (r remainder) {
+	spent := map[chain.OutPoint]bool{}
+	for _, tx := range txs {
+		for _, in := range tx.Inputs {
+			spent[in.Prev] = true
+		}
+	}
+	for _, c := range s.Coins {
+		switch {
+		case c.SpentBy != nil || spent[c.OutPoint]:
+		case !c.Confirmed:
+			r.Unconfirmed += rpc.Amount(c.Value)
+		case !s.Mature(c):
+			r.Immature += rpc.Amount(c.Value)
+		}
+	}
+	r.StillMining = s.nodeMinesForWallet()
+	return r
+}
+
+// nodeMinesForWallet reports whether the node's miner is running, and pays this wallet. It returns false if the node
+// does not say.
+func (s *spender) nodeMinesForWallet() bool {
+	m, err := miningInfo(s.env)
+	if err != nil || !m.Mining.On {
+		return false
+	}
+	payee, err := s.Params.ParseAddress(m.Pay)
+	return err == nil && s.Owns(payee)
+}
+
+// print prints the remainder, if there is one. recipient is the address that has received the other coins.
+func (r remainder) print(out io.Writer, recipient string) {
+	var parts []string
+	if r.Immature > 0 {
+		parts = append(parts, fmt.Sprintf("%v CRN in immature rewards", r.Immature))
+	}
+	if r.Unconfirmed > 0 {
+		parts = append(parts, fmt.Sprintf("%v CRN in unconfirmed payments", r.Unconfirmed))
+	}
+	if len(parts) > 0 {
+		cmdutil.Wrap(out, "  ", english.List(parts)+" stay in this wallet: run the command again after some more blocks")
+	}
+	if r.StillMining {
+		cmdutil.Wrap(out, "  ", "the node goes on mining for this wallet; to mine for the recipient, restart it with --mine-to "+recipient)
+	}
+}
