@@ -4,10 +4,11 @@ import (
 	"sync"
 
 	"cairn/chain"
+	"cairn/node"
 	"cairn/rpc"
 )
 
-// pace measures how fast the best chain grows, to estimate how long a sync will take.
+// pace measures how fast blocks arrive, to estimate how long a sync will take.
 type pace struct {
 	mu      sync.Mutex
 	samples []paceSample // measurements of the progress, one for each tick, oldest first; guarded by mu
@@ -15,18 +16,23 @@ type pace struct {
 
 type paceSample struct {
 	at          chain.Time
-	blocks, txs uint64 // number of blocks and transactions connected since the node started
+	blocks, txs uint64 // number of blocks downloaded, and of transactions connected, since the node started
 }
 
 const paceSamples = 11 // number of samples that are kept; the oldest and the newest are ten ticks apart
 
-// sampleThroughput records how many blocks and transactions the node has connected so far.
+// maxSecondsLeft limits the estimate to a year, because a peer can claim any height.
+const maxSecondsLeft = 365 * 24 * 3600
+
+func paceOf(now chain.Time, n *node.Node) paceSample {
+	_, txs := n.Connected()
+	return paceSample{at: now, blocks: n.Downloaded(), txs: txs}
+}
+
+// sampleThroughput records how far the node has come.
 func (d *Daemon) sampleThroughput() {
 	var s paceSample
-	err := d.loop.callReadOnly(d.life, func(now chain.Time) {
-		s.at = now
-		s.blocks, s.txs = d.loop.node.Connected()
-	})
+	err := d.loop.callReadOnly(d.life, func(now chain.Time) { s = paceOf(now, d.loop.node) })
 	if err == nil {
 		d.pace.addSample(s)
 	}
@@ -40,7 +46,7 @@ func (p *pace) addSample(s paceSample) {
 	}
 }
 
-// rate returns how many blocks and transactions were connected per second between the oldest sample and the given one.
+// rate returns how many blocks and transactions were added per second between the oldest sample and the given one.
 // If there is no earlier sample, both are 0.
 func (p *pace) rate(s paceSample) (blocks, txs float64) {
 	p.mu.Lock()
@@ -53,26 +59,26 @@ func (p *pace) rate(s paceSample) (blocks, txs float64) {
 	return float64(s.blocks-first.blocks) / seconds, float64(s.txs-first.txs) / seconds
 }
 
-// Sync returns how far the node has synced towards the heaviest known branch, or nil if the node is already on that
-// branch.
+// Sync returns how far the node has synced towards a heavier branch, or nil if it is not syncing.
 func (d *Daemon) Sync() *rpc.Sync {
-	var at rpc.Sync
+	var p node.Progress
 	var s paceSample
-	var behind bool
+	var syncing bool
 	err := d.loop.callReadOnly(d.life, func(now chain.Time) {
-		n := d.loop.node
-		at.Height, s.at = n.Best().Height, now
-		s.blocks, s.txs = n.Connected()
-		at.Target, behind = n.Syncing()
+		p, syncing = d.loop.node.Progress()
+		s = paceOf(now, d.loop.node)
 	})
-	if err != nil || !behind {
+	if err != nil || !syncing {
 		return nil
 	}
-	at.Blocks, at.Txs = d.pace.rate(s)
-	if at.Blocks > 0 && at.Target >= at.Height {
-		at.Left = new(int64(float64(at.Target-at.Height) / at.Blocks))
+	at := &rpc.Sync{Phase: string(p.Phase), Height: p.Height, Target: p.Target, Percent: int(100 * p.Done / p.Total)}
+	if p.Phase != node.PhaseBlocks {
+		return at
 	}
-	return &at
+	if at.Blocks, at.Txs = d.pace.rate(s); at.Blocks > 0 {
+		at.Left = new(int64(min(float64(at.Target-at.Height)/at.Blocks, maxSecondsLeft)))
+	}
+	return at
 }
 
 func (b nodeBackend) Sync() *rpc.Sync { return b.d.Sync() }

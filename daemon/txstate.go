@@ -97,7 +97,12 @@ func (l ledger) Coin(in chain.Input) (c txstate.Coin, err error) {
 	return c, err
 }
 
-func (l ledger) Behind() bool { return l.d.Sync() != nil }
+func (l ledger) Behind() bool {
+	return read(l.d, func(n *node.Node) bool {
+		_, behind := n.Syncing()
+		return behind
+	})
+}
 
 // Owns returns false, because a node does not know its users' wallets.
 func (ledger) Owns(chain.Address) bool { return false }

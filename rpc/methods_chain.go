@@ -56,7 +56,7 @@ type ChainInfo struct {
 	MedianTime uint32     `json:"mediantime"`
 	Progress   float64    `json:"verificationprogress"`
 	Syncing    bool       `json:"initialblockdownload"`
-	Sync       *Sync      `json:"sync,omitempty"` // progress towards the known branch with the most work
+	Sync       *Sync      `json:"sync,omitempty"` // progress towards a heavier branch; absent if there is none
 	Work       chain.Work `json:"chainwork"`
 	Disk       int64      `json:"size_on_disk"` // size of the database in bytes
 	Pruned     bool       `json:"pruned"`
@@ -68,7 +68,7 @@ type ChainInfo struct {
 }
 
 func getBlockchainInfo(c *call, v *view) (*ChainInfo, error) {
-	best, err := v.heaviestHeader()
+	sync, err := c.syncState(v)
 	if err != nil {
 		return nil, err
 	}
@@ -78,9 +78,9 @@ func getBlockchainInfo(c *call, v *view) (*ChainInfo, error) {
 	}
 	s := v.tip.State
 	return &ChainInfo{
-		Chain: c.Params.Name, Blocks: s.Height, Headers: best.Height, Best: s.ID,
+		Chain: c.Params.Name, Blocks: s.Height, Headers: sync.headers, Best: s.ID,
 		Bits: s.Bits, Target: target(s.Bits), Difficulty: Difficulty(s.Bits), Time: s.Time, MedianTime: median,
-		Progress: progress(s.Height, best.Height), Syncing: best.ID != s.ID, Sync: c.Node.Sync(), Work: s.Work, Disk: diskBytes(c.Control),
+		Progress: sync.fraction, Syncing: sync.syncing, Sync: sync.progress, Work: s.Work, Disk: diskBytes(c.Control),
 		Genesis: c.Params.GenesisID(), Prefix: c.Params.Prefix, Maturity: c.Params.Maturity, Spacing: c.Params.Spacing,
 		Warnings: warning(c.Control),
 	}, nil
@@ -92,13 +92,6 @@ func diskBytes(control Control) int64 {
 		return disk.DiskBytes()
 	}
 	return 0
-}
-
-func progress(blocks, headers uint64) float64 {
-	if headers <= blocks {
-		return 1
-	}
-	return float64(blocks) / float64(headers)
 }
 
 func target(b chain.Bits) string {

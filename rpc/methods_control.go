@@ -36,7 +36,7 @@ type Status struct {
 	Bits     chain.Bits     `json:"bits"`
 	Headers  uint64         `json:"headers"`        // height of the known branch with the most work
 	Syncing  bool           `json:"syncing"`        // whether the node knows a branch with more work than the best chain
-	Sync     *Sync          `json:"sync,omitempty"` // progress towards the known branch with the most work
+	Sync     *Sync          `json:"sync,omitempty"` // progress towards a heavier branch; absent if there is none
 	Peers    int            `json:"peers"`
 	Active   bool           `json:"network_active"`
 	Listen   []string       `json:"listen"` // multiaddrs at which peers can reach the node
@@ -49,16 +49,6 @@ type Status struct {
 
 	Finality *finality.Status `json:"finality,omitempty"` // state of the validators' votes; absent on a network without validators
 	FinalityInfo
-}
-
-// Sync describes the progress towards the known branch with the most work. The rates are averages over the last few
-// seconds.
-type Sync struct {
-	Height uint64  `json:"height"`
-	Target uint64  `json:"target"` // height of the known branch with the most work
-	Blocks float64 `json:"blocks_per_second"`
-	Txs    float64 `json:"transactions_per_second"` // transactions per second in the blocks that the node adds to its chain
-	Left   *int64  `json:"seconds_left,omitempty"`  // estimated time left in seconds, at the current rate; absent if there is no progress
 }
 
 // StatusPool summarises the mempool.
@@ -78,7 +68,7 @@ type Due struct {
 }
 
 func getStatus(c *call, v *view) (*Status, error) {
-	best, err := v.heaviestHeader()
+	sync, err := c.syncState(v)
 	if err != nil {
 		return nil, err
 	}
@@ -87,7 +77,7 @@ func getStatus(c *call, v *view) (*Status, error) {
 	return &Status{
 		Network: c.Params.Name, Version: c.Control.Version(), ID: local.ID, Uptime: int64(c.Control.Uptime().Seconds()),
 		Height: s.Height, Tip: s.ID, Work: s.Work, Time: s.Time, Bits: s.Bits,
-		Headers: best.Height, Syncing: best.ID != s.ID, Sync: c.Node.Sync(),
+		Headers: sync.headers, Syncing: sync.syncing, Sync: sync.progress,
 		Peers: len(c.Network.Peers()), Active: local.Active, Listen: list(local.Listen),
 		Pool: StatusPool{Count: pool.Count, Bytes: pool.Bytes}, Due: c.Control.Due(),
 		Mining: c.miningStatus(s), Stratum: c.stratumStatus(s), Reorgs: c.Control.Reorgs(), Warnings: warnings(c.Control),

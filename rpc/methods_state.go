@@ -48,19 +48,19 @@ type ChainState struct {
 }
 
 func getChainStates(c *call, v *view) (*ChainStates, error) {
-	best, err := v.heaviestHeader()
+	sync, err := c.syncState(v)
 	if err != nil {
 		return nil, err
 	}
 	tip := v.tip.State
 	s := ChainState{
 		Blocks: tip.Height, Best: tip.ID, Difficulty: Difficulty(tip.Bits),
-		Progress: progress(tip.Height, best.Height), Validated: true,
+		Progress: sync.fraction, Validated: true,
 	}
 	if due := c.Control.Due(); due != nil {
 		s.TipCache = due.Bytes
 	}
-	return &ChainStates{Headers: best.Height, States: []ChainState{s}}, nil
+	return &ChainStates{Headers: sync.headers, States: []ChainState{s}}, nil
 }
 
 // Deployments is the result of getdeploymentinfo.

@@ -481,7 +481,7 @@ func TestControlMethodsReportStatusAndStopNode(t *testing.T) {
 	equal(t, "reorgs", st.Reorgs.Deepest, 2)
 	contains(t, "the status", getJSON(t, s, "getstatus"),
 		`"mempool":{"count":2,"bytes":`, `"mining":{"on":false,"hashrate":1234,"threads":2`,
-		`"work":"0000`, `"sync":{"height":5,"target":105,"blocks_per_second":5,"transactions_per_second":12.5,"seconds_left":20}`,
+		`"work":"0000`, `"sync":{"height":5,"target":105,"percent":0,"blocks_per_second":5,"transactions_per_second":12.5,"seconds_left":20}`,
 	)
 	equal(t, "uptime", get[int](t, s, "uptime"), 90)
 	equal(t, "load", getJSON(t, s, "getload"), `{"goroutines":7,"heap":1048576,"lock_wait":0.5,"longest_step":0.025}`)

@@ -816,8 +816,10 @@ export interface RpcStratumWorker {
 }
 
 export interface RpcSync {
+  phase?: string
   height: number
   target: number
+  percent: number
   blocks_per_second: number
   transactions_per_second: number
   seconds_left?: number

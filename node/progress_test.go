@@ -1,0 +1,47 @@
+package node_test
+
+import (
+	"testing"
+
+	"cairn/chain/chaintest"
+	"cairn/node"
+)
+
+// progress checks the node's progress. An empty phase means that it is not syncing.
+func (s *harness) progress(phase node.Phase, height, target uint64) {
+	s.Helper()
+	if p, ok := s.n.Progress(); ok != (phase != "") || p.Phase != phase || p.Height != height || p.Target != target {
+		s.Fatalf("progress %+v, %v; want %q, %d of %d", p, ok, phase, height, target)
+	}
+}
+
+func TestProgressAimsAtTheClaimedHeightAndCountsBlocksOfARivalBranch(t *testing.T) {
+	s := newHarness(t, chaintest.Easy())
+	s.extend("0", "a1", "a2", "a3")
+	s.Fork("0", numbered("b", 1, 9)...)
+	s.meet("peer", "b9")
+	s.progress("", 0, 0)
+	s.done(s.n.Headers(s.now, "peer", s.headers(numbered("b", 1, 5)...)))
+	s.progress(node.PhaseBlocks, 0, 9)
+	s.give("b1", "b2")
+	s.tip("a3")
+	s.progress(node.PhaseBlocks, 2, 9)
+	s.n.Left(s.now, "peer")
+	s.progress(node.PhaseBlocks, 2, 5)
+	s.give("b3", "b4", "b5")
+	s.progress("", 0, 0)
+}
+
+func TestProgressForgetsAFalseClaimWhichNeverCountsAsSyncing(t *testing.T) {
+	s := newHarness(t, chaintest.Easy())
+	s.Fork("0", "a1")
+	h := s.helloOf("a1")
+	h.Tip.Height = 1 << 40
+	s.done(s.n.Hello(s.now, "liar", h))
+	s.progress(node.PhaseHeaders, 0, 1<<40)
+	if _, yes := s.n.Syncing(); yes {
+		t.Error("a claim counts as a heavier branch")
+	}
+	s.done(s.n.Headers(s.now, "liar", nil))
+	s.progress("", 0, 0)
+}

@@ -1,0 +1,67 @@
+package rpc
+
+import (
+	"fmt"
+
+	"cairn/chain"
+	"cairn/node"
+)
+
+// Sync describes the progress towards a branch with more work than the best chain. The rates are averages over the last
+// few seconds.
+type Sync struct {
+	// "headers" while the node checks whether a branch that peers claim is heavier, "blocks" while it downloads a heavier
+	// branch, and "switch" during a long reorganisation
+	Phase   string  `json:"phase,omitempty"`
+	Height  uint64  `json:"height"`  // height of the branch's last downloaded block; in the phase "headers", of its last checked header
+	Target  uint64  `json:"target"`  // height at which the branch ends, according to its headers and the claims of connected peers
+	Percent int     `json:"percent"` // how much of the phase is done, from 0 to 100
+	Blocks  float64 `json:"blocks_per_second"`
+	Txs     float64 `json:"transactions_per_second"` // transactions per second in the blocks that the node adds to its chain
+	Left    *int64  `json:"seconds_left,omitempty"`  // estimated time left in seconds, at the current rate; absent if there is no progress
+}
+
+// String describes the progress in words that can follow "this node is".
+func (s *Sync) String() string {
+	switch node.Phase(s.Phase) {
+	case node.PhaseHeaders:
+		return fmt.Sprintf("checking a branch that peers claim is heavier: header %d of %d", s.Height, s.Target)
+	case node.PhaseSwitch:
+		return fmt.Sprintf("switching to a heavier branch of height %d: %d %% done", s.Target, s.Percent)
+	}
+	return fmt.Sprintf("catching up: block %d of %d", s.Height, s.Target)
+}
+
+// syncState is what the results of several methods say about a sync.
+type syncState struct {
+	headers  uint64  // height of the known branch with the most work
+	syncing  bool    // whether a branch is proven to have more work than the best chain; never depends on claims
+	fraction float64 // share of the blocks that the node has
+	progress *Sync
+}
+
+func (c *call) syncState(v *view) (syncState, error) {
+	best, err := v.heaviestHeader()
+	if err != nil {
+		return syncState{}, err
+	}
+	return newSyncState(v.tip.State, best, c.Node.Sync()), nil
+}
+
+func newSyncState(tip, heaviest chain.State, p *Sync) syncState {
+	s := syncState{headers: heaviest.Height, syncing: heaviest.ID != tip.ID, fraction: progress(tip.Height, heaviest.Height), progress: p}
+	if p == nil {
+		return s
+	}
+	if phase := node.Phase(p.Phase); phase == node.PhaseBlocks || phase == node.PhaseSwitch {
+		s.syncing, s.fraction = true, progress(p.Height, p.Target)
+	}
+	return s
+}
+
+func progress(blocks, target uint64) float64 {
+	if target <= blocks {
+		return 1
+	}
+	return float64(blocks) / float64(target)
+}
