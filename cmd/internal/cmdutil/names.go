@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"context"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 
+	"cairn/internal/nodename"
 	"cairn/rpc"
 )
 
@@ -18,15 +18,15 @@ const Offline = "not connected"
 // that several peers use is omitted.
 type PeerNames map[string]string
 
-// nameInAgent matches the name of a node in its user agent. As in BIP14, the name is in parentheses:
-// cairn/1.0(node1).
-var nameInAgent = regexp.MustCompile(`\(([^)]{1,24})\)`)
+// nameOf returns the name in a user agent as screens show it.
+func nameOf(agent string) string { return rpc.Clean(nodename.Shown(agent)) }
 
-func nameOf(agent string) string {
-	if m := nameInAgent.FindStringSubmatch(agent); m != nil {
-		return rpc.Clean(m[1])
+// hasName reports whether the user means a node's name, in full or as screens show it. word has passed Sanitize.
+func hasName(agent, word string) bool {
+	if word == "" {
+		return false
 	}
-	return ""
+	return word == Sanitize(nodename.Full(agent)) || strings.ReplaceAll(word, "...", "…") == Sanitize(nameOf(agent))
 }
 
 // NamesOf returns the names of the queried node and its peers.

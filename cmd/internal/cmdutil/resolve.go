@@ -190,7 +190,7 @@ func (env *Env) ResolvePeer(node *rpc.Client, s string) (string, error) {
 	end := strings.TrimPrefix(strings.ReplaceAll(word, "...", "…"), "…")
 	var found []string
 	for _, o := range info.Peers {
-		if nameOf(o.Agent) == word || len(end) >= fewestDigits && strings.HasSuffix(o.Peer, end) {
+		if hasName(o.Agent, word) || len(end) >= fewestDigits && strings.HasSuffix(o.Peer, end) {
 			found = append(found, rpc.Clean(o.Peer))
 		}
 	}
