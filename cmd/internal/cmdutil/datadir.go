@@ -122,14 +122,26 @@ func sameRules(dir string, held, asked *chain.Params) error {
 	if held.GenesisID() != asked.GenesisID() {
 		return &store.GenesisError{Dir: dir, Network: held.Name, Have: held.GenesisID(), Want: asked.GenesisID()}
 	}
-	before, now := RulesOf(held), RulesOf(asked)
-	for _, rule := range slices.Sorted(maps.Keys(now)) {
+	return compareRules(dir, RulesOf(held), RulesOf(asked))
+}
+
+func compareRules(dir string, before, now map[string]any) error {
+	all := maps.Clone(before) // either may lack an optional rule
+	maps.Copy(all, now)
+	for _, rule := range slices.Sorted(maps.Keys(all)) {
 		if !reflect.DeepEqual(before[rule], now[rule]) {
 			return fmt.Errorf("the chain in %s was made under other rules: %s was %v and is now %v; use the old rules, "+
-				"or another directory", dir, rule, before[rule], now[rule])
+				"or another directory", dir, rule, ruleValue(before, rule), ruleValue(now, rule))
 		}
 	}
 	return nil
+}
+
+func ruleValue(rules map[string]any, rule string) any {
+	if value, isSet := rules[rule]; isSet {
+		return value
+	}
+	return "not set"
 }
 
 // RulesOf returns the rules of a network, with the keys of a network file. It omits settings that may differ between
