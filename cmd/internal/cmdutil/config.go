@@ -236,7 +236,8 @@ func (s source) fillFlag(cmd *cobra.Command, f *pflag.Flag) error {
 }
 
 // resolve returns the path that a key means: a relative one starts in the config file's folder. Up to version 0.5.0, it
-// started in the current folder, so a file that exists there is still used, with a warning.
+// started in the current folder, so a file that exists there is still used, with a warning. A path that exists in
+// neither folder gets a warning too.
 func (s source) resolve(cmd *cobra.Command, flag, key, path string) string {
 	if s.folder == "" || path == "" || path == "-" || path[0] == '~' || os.IsPathSeparator(path[0]) || filepath.IsAbs(path) {
 		return path
@@ -252,6 +253,9 @@ func (s source) resolve(cmd *cobra.Command, flag, key, path string) string {
 		return filepath.Join(dir, path) // as on the command line
 	case flag == "strategy" && !exists(beside):
 		return path // the name of a built-in one
+	case !exists(beside) && !sameFile(s.folder, "."):
+		fmt.Fprintf(cmd.ErrOrStderr(), "warning: %s = %q means %s, beside that file, and not in the current folder; "+
+			"it does not exist yet\n", s.name(key), path, beside)
 	}
 	return beside
 }
