@@ -33,8 +33,19 @@ type DamageError struct {
 	Maybe bool
 }
 
+// Parts of DamageError.What.
+const (
+	wholeFolder = "the folder"
+	isMissing   = " is missing"
+)
+
 // Error describes the problem and how to solve it.
 func (e *DamageError) Error() string {
+	if e.What == wholeFolder+isMissing {
+		return fmt.Sprintf("the chain in %s is missing: put that folder back or, to start over, delete %s too; "+
+			"the node then begins at block 0, and downloads the chain of its peers if they have one",
+			filepath.Join(e.Dir, databaseFolder), filepath.Join(e.Dir, markFile))
+	}
 	what := e.What
 	if e.Err != nil {
 		what += ": " + e.Err.Error()
@@ -56,7 +67,7 @@ func (e *DamageError) Unwrap() error { return e.Err }
 // instead, because users might otherwise delete an undamaged chain.
 func damage(dir, what string, err error) error {
 	if errors.Is(err, fs.ErrNotExist) {
-		return &DamageError{Dir: dir, What: what + " is missing"}
+		return &DamageError{Dir: dir, What: what + isMissing}
 	}
 	if system, ok := errors.AsType[syscall.Errno](err); ok && system != syscall.EIO || salvage.Refusal(err) != 0 {
 		return fmt.Errorf("open the chain in %s: %s: %w", filepath.Join(dir, databaseFolder), what, err)
@@ -129,7 +140,7 @@ func recreateFolder(folder string) error {
 // read a table.
 func (l *databaseCheck) run(o badger.Options) error {
 	if err := l.listFiles(); err != nil {
-		return damage(l.dir, "the folder", err)
+		return damage(l.dir, wholeFolder, err)
 	}
 	if err := checkOpenable(l.folder); err != nil {
 		return damage(l.dir, "its files", err)
