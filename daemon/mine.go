@@ -194,3 +194,6 @@ func try(ctx context.Context, b *chain.Block, left *uint64) (*chain.Block, error
 
 // SetHashRate sets the miner's maximum hash rate, in hashes per second; 0 means no limit.
 func (d *Daemon) SetHashRate(r float64) { d.miner.SetHashRate(r) }
+
+// LimitHashRate implements rpc.HashRateLimiter.
+func (m nodeBackend) LimitHashRate(limit uint64) { m.d.SetHashRate(float64(limit)) }

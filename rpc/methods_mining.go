@@ -19,6 +19,8 @@ func miningMethods() []method {
 		blocking(define("setgenerate", "Starts or stops mining on this node.", setGenerate,
 			param{name: "generate", kind: boolean, doc: "whether to mine"},
 			param{name: "genproclimit", kind: number, optional: true, doc: "number of threads; default: unchanged"})),
+		blocking(define("sethashrate", "Limits the hash rate of this node's miner until the node stops. It does not start mining.", setHashRate,
+			param{name: "limit", kind: number, doc: "hashes per second of all threads together; 0 means no limit"})),
 		blocking(define("generate", "Mines blocks immediately that pay to the node's own address, and returns their ids.", generate,
 			param{name: "nblocks", kind: number, doc: "number of blocks"},
 			param{name: "maxtries", kind: number, optional: true, doc: "maximum number of hashes in total; default: no limit"})),
@@ -162,6 +164,25 @@ func setGenerate(c *call) (any, error) {
 		return nil, Errorf(InvalidParameter, "genproclimit: %d threads are too many: the maximum is %d", threads, maxThreads)
 	}
 	return nil, c.Node.StartMining(c.ctx, int(threads))
+}
+
+// HashRateLimiter is an optional interface for a Node whose miner's limit can change while it runs. The limit is in
+// hashes per second; 0 means no limit.
+type HashRateLimiter interface {
+	LimitHashRate(limit uint64)
+}
+
+func setHashRate(c *call) (any, error) {
+	limit := arg[int64](c, 0)
+	if limit < 0 {
+		return nil, Errorf(InvalidParameter, "limit: %d is negative: give hashes per second, or 0 for no limit", limit)
+	}
+	miner, ok := c.Node.(HashRateLimiter)
+	if !ok {
+		return nil, Errorf(Misc, "this node cannot change the limit of its miner")
+	}
+	miner.LimitHashRate(uint64(limit))
+	return nil, nil
 }
 
 // maxGenerate is the maximum number of blocks that one call can mine.

@@ -19,6 +19,7 @@ var shortKeys = map[string]shortKey{
 	"all":        {owners: []string{"lab-run"}, theirs: regexp.MustCompile(`.`)}, // it would make `cairn send` empty the wallet
 	"csv":        {owners: []string{"sim-sweep"}},
 	"depth":      {owners: []string{"risk", "sim-race"}},
+	"hashrate":   {owners: []string{"node", "lab-node", "lab-up"}, theirs: regexp.MustCompile(`.`)}, // `cairn mine start` keeps the limit
 	"label":      {owners: []string{"node", "lab-node"}, theirs: regexp.MustCompile(`=`)},
 	"listen":     {owners: []string{"node", "lab-node"}, theirs: regexp.MustCompile(`/|^[^:]*$`)},
 	"nodes":      {owners: []string{"wait", "send"}},

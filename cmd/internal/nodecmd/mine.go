@@ -32,31 +32,6 @@ func MineCommand() *cobra.Command {
 		mineGenerateCommand(), mineBenchCommand())
 }
 
-type mineStartOptions struct {
-	threads int
-}
-
-func mineStartCommand() *cobra.Command {
-	var o mineStartOptions
-	cmd := cmdutil.ClientCommand("start", "Start mining", cmdutil.ExactArgs(), o.run)
-	cmd.Flags().IntVar(&o.threads, "threads", 0, "the number of mining `THREADS` (default unchanged)")
-	return cmd
-}
-
-func (o *mineStartOptions) run(env *cmdutil.Env, node *rpc.Client, _ []string) error {
-	if err := checkThreads(o.threads); err != nil {
-		return err
-	}
-	params := []any{true}
-	if o.threads != 0 {
-		params = append(params, o.threads)
-	}
-	if err := node.Call(env.Context(), "setgenerate", nil, params...); err != nil {
-		return err
-	}
-	return env.PrintDone("mining is on")
-}
-
 func mineStatus(env *cmdutil.Env, node *rpc.Client, _ []string) error {
 	raw, m, err := cmdutil.CallRaw[rpc.MiningInfo](env.Context(), node, "getmininginfo")
 	if err != nil {
