@@ -31,6 +31,7 @@ type Client struct {
 	last atomic.Uint64 // id of the last JSON-RPC request
 
 	advice func() string // returns the advice to add to the error if no node answers; nil means the default advice
+	denial func() error  // see ExplainDenial; may be nil
 }
 
 // Dial returns a client for the node at addr (host:port). The client connects when its first method is called.
@@ -63,6 +64,10 @@ func repeatable(name string) bool {
 // which the client adds to the error. If the result is "", the client adds its default advice. Call Advise before any
 // other method.
 func (c *Client) Advise(advice func() string) { c.advice = advice }
+
+// ExplainDenial registers a function that the client calls if the node rejects its credentials. The client returns the
+// function's error instead of ErrDenied, unless that is nil. Call ExplainDenial before the first call to the node.
+func (c *Client) ExplainDenial(explain func() error) { c.denial = explain }
 
 // Addr returns the node's address as host:port.
 func (c *Client) Addr() string { return c.addr }
@@ -193,6 +198,11 @@ func cause(err error) error {
 }
 
 func (c *Client) deniedError(unread error) error {
+	if c.denial != nil {
+		if err := c.denial(); err != nil {
+			return err
+		}
+	}
 	switch {
 	case errors.Is(unread, fs.ErrNotExist):
 		return fmt.Errorf("%w: there is no cookie at %s: use the --data-dir of the node at %s, or --rpc-user", ErrDenied, c.auth.path, c.addr)

@@ -22,6 +22,7 @@ const (
 	Peers        = "peers.json"
 	Bans         = "bans.json"
 	Network      = "network.json" // rules of the network to which the directory belongs
+	LastStart    = "start.json"   // the node's ports, and the flags of its last start
 	ValidatorKey = "validator.key"
 	Votes        = "votes"         // folder for the votes of a network with validators
 	Log          = "log"           // output of a node in a lab
@@ -33,7 +34,7 @@ const (
 func Patterns() []string {
 	return []string{
 		Cookie + "*", RPCAddr, Wallet + "*", HostKey + "*", Peers + "*", Bans + "*", Network + "*",
-		Config, Log, History, ValidatorKey + "*", Votes,
+		Config, Log, History, ValidatorKey + "*", Votes, LastStart + "*",
 	}
 }
 

@@ -49,7 +49,27 @@ func (env *Env) Dial() (*rpc.Client, error) {
 	}
 	node := rpc.Dial(addr, env.Auth(dir))
 	node.Advise(env.unreachableNodeAdvice)
+	node.ExplainDenial(func() error { return env.strangerError(dir, addr) })
 	return node, nil
+}
+
+// strangerError returns an error if the node at addr has denied access because it is not the data directory's node,
+// which is not running. It returns nil if the user has chosen the address or the credentials.
+func (env *Env) strangerError(dir, addr string) error {
+	if env.namesRPCAddress() || env.flagValue("rpc-user") != "" || env.flagValue("cookie") != "" {
+		return nil
+	}
+	if _, err := env.announcedAddress(dir); !errors.Is(err, fs.ErrNotExist) && !errors.Is(err, rpc.ErrNoNode) {
+		return nil
+	}
+	return fmt.Errorf("%w in %s: your node is not running; start it with `%s`, or give the --data-dir of the other node at %s",
+		rpc.ErrNoNode, dir, env.startCommand(), addr)
+}
+
+// namesRPCAddress reports whether --rpc selects the node. In the config file, it is only the default for a node that
+// has not announced its address.
+func (env *Env) namesRPCAddress() bool {
+	return env.flagValue("rpc") != "" && env.Origin("rpc") != FromFile
 }
 
 // FixedNode returns a function that always returns the given client. Use it to pass an existing client to code that
@@ -66,7 +86,7 @@ func (env *Env) NodeAddress(dir string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	if from := env.Origin("rpc"); given != "" && from != FromFile {
+	if given != "" && env.namesRPCAddress() {
 		return ConnectableAddress(given), nil
 	}
 	announced, err := env.announcedAddress(dir)

@@ -84,7 +84,7 @@ func (env *Env) unreachableNodeAdvice() string {
 	if name := env.FirstLabNode("data-dir", "network", "network-file", "rpc"); name != "" {
 		return fmt.Sprintf("a lab is running: add --node %s, or start a single node with `cairn node`", name)
 	}
-	return env.WithSameNode("start one with `cairn node`, or name another with --rpc")
+	return fmt.Sprintf("start one with `%s`, or name another with --rpc", env.startCommand())
 }
 
 // FirstLabNode returns the name of the first node in the running lab, or "" if no lab is running. It also returns "" if

@@ -48,8 +48,10 @@ type nodeOptions struct {
 	record                    string
 	version                   string
 	wallet                    walletcmd.Selection
-	own                       *userWallet   // the wallet that --wallet selects
-	faults                    FaultInjector // nil if the node does not belong to a lab
+	own                       *userWallet         // the wallet that --wallet selects
+	faults                    FaultInjector       // nil if the node does not belong to a lab
+	startFlags                map[string][]string // the flags as the user gave them, for cmdutil.LastStart
+	ports                     nodePorts
 	logs                      *logs
 	bar                       *catchUp // shows the progress of a sync if standard error is a terminal
 }
@@ -72,9 +74,12 @@ func NodeCommand(faults FaultInjector) *cobra.Command {
 		Short: "Run a node: follow the chain, serve peers, and optionally mine",
 		Long: "Runs a node until Ctrl-C. With --mine, it pays the rewards to your wallet, also if you\n" +
 			"create the wallet later. A second node on this machine needs its own --data-dir, and the\n" +
-			"first node's port as --peer; on dev and regtest, it finds free ports for itself. To use\n" +
-			"that node or its wallet, give other commands the same --data-dir. An address is PORT\n" +
-			"(on this machine only), HOST:PORT, or a multiaddr such as /ip4/192.0.2.1/tcp/29421.",
+			"first node's port as --peer; on dev and regtest, it finds free ports for itself, and\n" +
+			"keeps them when it restarts. To use that node or its wallet, give other commands the same\n" +
+			"--data-dir. An address is PORT (on this machine only), HOST:PORT, or a multiaddr such as\n" +
+			"/ip4/192.0.2.1/tcp/29421.\n\n" +
+			"To start over, stop all nodes, and delete chain and store.json in each data directory.\n" +
+			"The wallets keep their addresses, but their coins are gone with the chain.",
 		Example: `  cairn node --mine --name ann
   cairn node --data-dir ben --name ben --peer 29421
   cairn node --mine --invite
@@ -155,6 +160,7 @@ func checkThreads(n int) error {
 }
 
 func (o *nodeOptions) run(env *cmdutil.Env, _ []string) error {
+	o.startFlags = env.StartFlags() // before checkFlags rewrites the addresses
 	if err := o.checkFlags(env); err != nil {
 		return err
 	}
@@ -190,6 +196,7 @@ func runNode(env *cmdutil.Env, o nodeOptions) error {
 		return err
 	}
 	o.own = &userWallet{path: existingWallet(path, dir, logs.logger(logNode)), network: p.Name}
+	o.ports = o.choosePorts(p, cmdutil.ReadLastStart(dir))
 	cfg, err := o.daemonConfig(p, dir)
 	if err != nil {
 		return err
@@ -247,6 +254,7 @@ func serveNode(ctx context.Context, env *cmdutil.Env, o nodeOptions, dir string,
 	}
 	defer closeRPC(server, cfg.Logger)
 	warnIfRPCIsRemote(cfg.Logger, server.Addr())
+	o.recordStart(dir, cfg.Logger)
 	removeAddr, err := announceRPC(dir, server.Addr())
 	if err != nil {
 		return err
@@ -413,8 +421,8 @@ func (o nodeOptions) prepareDataDir(cfg *daemon.Config, dir string) (err error) 
 	if cfg.Network.Key, err = p2p.LoadKey(filepath.Join(dir, cmdutil.HostKeyFile)); err != nil || o.mineTo != "" {
 		return err
 	}
-	cfg.Payee, err = o.own.payee(cfg.Logger)
-	return err
+	cfg.Payee = o.own.payee(o.startsMining(), cfg.Logger)
+	return nil
 }
 
 // userAgent returns the user agent that the node sends to its peers. It consists of the program and its version,

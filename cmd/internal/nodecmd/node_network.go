@@ -7,14 +7,11 @@ import (
 	"fmt"
 	"net"
 	"path/filepath"
-	"slices"
 	"strings"
-	"syscall"
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/daemon"
-	"cairn/internal/oserr"
 	"cairn/p2p"
 	"cairn/rpc"
 )
@@ -35,7 +32,7 @@ func (o nodeOptions) p2pConfig(p *chain.Params, dir string) (p2p.Config, error) 
 		AddrBook: p2p.FileStorage(filepath.Join(dir, cmdutil.PeersFile)), Bans: p2p.FileStorage(filepath.Join(dir, cmdutil.BansFile)),
 	}
 	if len(cfg.Listen) == 0 {
-		cfg.Listen, cfg.IfFree = defaultListen(p, p.Ports, o.invitesOrJoins())
+		cfg.Listen, cfg.IfFree = defaultListen(p, p.Ports.P2P, o.invitesOrJoins())
 	}
 	switch o.nat {
 	case "auto":
@@ -58,15 +55,15 @@ func public(p *chain.Params) bool { return p.Name == "main" || p.Name == "test" 
 // defaultListen returns two lists of addresses at which the node listens by default. It needs those in the first list,
 // and skips those in the second one if they are in use. If open is set, peers on other computers can connect even if
 // the network is not public.
-func defaultListen(p *chain.Params, at chain.Ports, open bool) (listen, ifFree []string) {
+func defaultListen(p *chain.Params, port int, open bool) (listen, ifFree []string) {
 	if open || public(p) {
-		return tcpAndQUIC("/ip4/0.0.0.0", at.P2P), tcpAndQUIC("/ip6/::", at.P2P)
+		return tcpAndQUIC("/ip4/0.0.0.0", port), tcpAndQUIC("/ip6/::", port)
 	}
 	const loopback = "/ip4/127.0.0.1"
-	if former, ok := p.FormerPorts(); ok && at == p.Ports {
+	if former, ok := p.FormerPorts(); ok && port == p.Ports.P2P {
 		ifFree = tcpAndQUIC(loopback, former.P2P)
 	}
-	return tcpAndQUIC(loopback, at.P2P), ifFree
+	return tcpAndQUIC(loopback, port), ifFree
 }
 
 func tcpAndQUIC(ip string, port int) []string {
@@ -119,69 +116,44 @@ func listenMultiaddrs(value string) ([]string, error) {
 // usualPeer returns the address at which the first node on this machine accepts peers.
 func usualPeer(p *chain.Params) string { return fmt.Sprint("127.0.0.1:", p.Ports.P2P) }
 
-// defaultPorts returns the ports that the node tries in turn if the user has chosen none. On dev and regtest, the
-// network's ports are followed by those 10, 20, … 90 higher, which a restarted node is likely to get again, and then by
-// any free ones. Ports of a peer on this machine are left to that peer, which may start later.
-func (o nodeOptions) defaultPorts(p *chain.Params) (list []chain.Ports) {
-	if !forTesting(p) {
-		return []chain.Ports{p.Ports}
+// openNetwork returns the function for daemon.Config.Open.
+func (o nodeOptions) openNetwork(p *chain.Params) func(context.Context, p2p.Config, p2p.Handler) (*p2p.Network, error) {
+	if o.ports.peer == nil {
+		return p2p.New
 	}
-	for shift := 0; shift < 100; shift += 10 {
-		at := p.Ports
-		at.P2P, at.RPC = at.P2P+shift, at.RPC+shift
-		if !slices.ContainsFunc(o.peers, func(peer string) bool { return isLocalPort(peer, at.P2P) }) {
-			list = append(list, at)
-		}
+	return func(ctx context.Context, cfg p2p.Config, h p2p.Handler) (network *p2p.Network, err error) {
+		err = o.ports.peer.listen(func(port int) (err error) {
+			cfg.Listen, cfg.IfFree = defaultListen(p, port, o.invitesOrJoins())
+			network, err = p2p.New(ctx, cfg, h)
+			return err
+		})
+		return network, err
 	}
-	return append(list, chain.Ports{})
 }
 
-// isLocalPort reports whether a peer's address is the given port on loopback.
-func isLocalPort(peer string, port int) bool {
-	peer, _, _ = strings.Cut(peer, "/p2p/")
-	addr, _ := cmdutil.HostPort("peer", peer)
-	return addr == fmt.Sprint("127.0.0.1:", port) || addr == fmt.Sprint("localhost:", port)
-}
-
-// onFreePorts calls listen with each of the ports in turn, until it no longer fails because a port is in use.
-func onFreePorts[T any](ports []chain.Ports, listen func(chain.Ports) (T, error)) (server T, err error) {
-	for _, at := range ports {
-		if server, err = listen(at); !oserr.Is(err, syscall.EADDRINUSE) {
-			break
-		}
+func (o nodeOptions) startRPC(p *chain.Params, dir string, d *daemon.Daemon) (server *rpc.Server, err error) {
+	start := func(port int) (err error) {
+		cfg := o.rpcConfig(p, port, dir)
+		cfg.Metrics = d.Metrics()
+		server, err = rpc.Start(cfg, d.Backend())
+		return err
+	}
+	if o.ports.rpc == nil {
+		err = start(0)
+	} else {
+		err = o.ports.rpc.listen(start)
 	}
 	return server, err
 }
 
-// openNetwork returns the function for daemon.Config.Open.
-func (o nodeOptions) openNetwork(p *chain.Params) func(context.Context, p2p.Config, p2p.Handler) (*p2p.Network, error) {
-	if len(o.listen) > 0 {
-		return p2p.New
-	}
-	return func(ctx context.Context, cfg p2p.Config, h p2p.Handler) (*p2p.Network, error) {
-		return onFreePorts(o.defaultPorts(p), func(at chain.Ports) (*p2p.Network, error) {
-			cfg.Listen, cfg.IfFree = defaultListen(p, at, o.invitesOrJoins())
-			return p2p.New(ctx, cfg, h)
-		})
-	}
-}
-
-func (o nodeOptions) startRPC(p *chain.Params, dir string, d *daemon.Daemon) (*rpc.Server, error) {
-	return onFreePorts(o.defaultPorts(p), func(at chain.Ports) (*rpc.Server, error) {
-		cfg := o.rpcConfig(p, at, dir)
-		cfg.Metrics = d.Metrics()
-		return rpc.Start(cfg, d.Backend())
-	})
-}
-
-// rpcConfig returns the configuration of the RPC server. The given ports apply unless --rpc is set.
-func (o nodeOptions) rpcConfig(p *chain.Params, at chain.Ports, dir string) rpc.Config {
+// rpcConfig returns the configuration of the RPC server. The given port applies unless --rpc is set.
+func (o nodeOptions) rpcConfig(p *chain.Params, port int, dir string) rpc.Config {
 	listen, ifFree := o.rpc, []string(nil)
 	if listen == "" {
-		listen = fmt.Sprintf("127.0.0.1:%d", at.RPC)
+		listen = fmt.Sprintf("127.0.0.1:%d", port)
 		// Also listen on ::1, because some programs that connect to localhost try only this address.
-		ifFree = []string{fmt.Sprintf("[::1]:%d", at.RPC)}
-		if former, ok := p.FormerPorts(); ok && at == p.Ports {
+		ifFree = []string{fmt.Sprintf("[::1]:%d", port)}
+		if former, ok := p.FormerPorts(); ok && port == p.Ports.RPC {
 			ifFree = append(ifFree, fmt.Sprintf("127.0.0.1:%d", former.RPC))
 		}
 	}

@@ -66,7 +66,7 @@ func TestNodeAlsoListensOnLegacyRegtestPorts(t *testing.T) {
 		if len(cfg.IfFree) != c.peers || c.peers > 0 && cfg.IfFree[0] != "/ip4/127.0.0.1/tcp/39421" {
 			t.Errorf("%s: peers may use %q", c.p.Name, cfg.IfFree)
 		}
-		if got := c.o.rpcConfig(c.p, c.p.Ports, t.TempDir()).IfFree; !slices.Equal(got, c.rpc) {
+		if got := c.o.rpcConfig(c.p, c.p.Ports.RPC, t.TempDir()).IfFree; !slices.Equal(got, c.rpc) {
 			t.Errorf("%s: callers may use %q, want %q", c.p.Name, got, c.rpc)
 		}
 	}

@@ -35,6 +35,9 @@ func (m *startMessage) print(w io.Writer) {
 		fmt.Fprintf(w, "  config   %s\n", note)
 	}
 	fmt.Fprintf(w, "  peer     %s\n  rpc      %s\n%s", strings.Join(m.peerAddresses(), ", "), m.rpcAddr, m.servers)
+	for _, note := range m.ports.movedNotes(m.peerAddresses()) {
+		fmt.Fprintf(w, "  moved    %s\n", note)
+	}
 	sayRole(w, m.cfg)
 	if own := m.own.current(); own != nil && m.faults == nil {
 		if a, err := own.Address(wallet.Receive, 0); err == nil {
@@ -42,14 +45,21 @@ func (m *startMessage) print(w io.Writer) {
 		}
 	}
 	if m.cfg.Mine {
-		fmt.Fprintf(w, "  mining   %s%s\n", m.rewardWords(),
-			cmdutil.Unless(m.cfg.HashRate == 0, ", at up to "+cmdutil.FormatHashRate(uint64(m.cfg.HashRate))))
+		m.printMining(w)
 	}
 	if m.faults == nil {
 		fmt.Fprintln(w, "Next, in another terminal (each node needs its own):")
 		for _, line := range m.nextCommands() {
 			fmt.Fprintf(w, "  %s\n", line)
 		}
+	}
+}
+
+func (m *startMessage) printMining(w io.Writer) {
+	limit := uint64(m.cfg.HashRate)
+	fmt.Fprintf(w, "  mining   %s%s\n", m.rewardWords(), cmdutil.Unless(limit == 0, ", at up to "+cmdutil.FormatHashRate(limit)))
+	if limit > 0 && m.faults == nil {
+		fmt.Fprintf(w, "           `%s` lifts the limit\n", m.env.InOtherTerminal(cmdutil.LiftLimit))
 	}
 }
 

@@ -64,19 +64,34 @@ func (u *userWallet) current() *wallet.Wallet {
 	return w
 }
 
-// payee returns a function for daemon.Config.Payee. A wallet that exists at the start receives the rewards at a new
-// address. A later one receives them at its first address, because handing out a new one would wait for the wallet's
-// lock.
-func (u *userWallet) payee(log *slog.Logger) (func() (chain.Address, bool), error) {
+// startsMining reports whether the node is started to find blocks, with its own miner or external ones.
+func (o nodeOptions) startsMining() bool { return o.mine || o.stratum != "" }
+
+// reserveAddress hands out a new address for rewards, which changes the wallet's files. It returns this address, and
+// the wallet's first one. Both are zero if there is no wallet, or if it cannot be changed.
+func (u *userWallet) reserveAddress(log *slog.Logger) (first, fresh chain.Address) {
+	w := u.current()
+	if w == nil {
+		return first, fresh
+	}
+	first, err := w.Address(wallet.Receive, 0)
+	if err == nil {
+		fresh, err = walletcmd.MiningAddress(w)
+	}
+	if err != nil {
+		log.Warn("the wallet cannot hand out a new address, so its first one receives the rewards", "err", err)
+		return chain.Address{}, chain.Address{}
+	}
+	return first, fresh
+}
+
+// payee returns a function for daemon.Config.Payee. If reserve is set, a wallet that exists now receives the rewards at
+// a new address. Otherwise, and in a later wallet, the first address does, because handing out a new one would wait for
+// the wallet's lock.
+func (u *userWallet) payee(reserve bool, log *slog.Logger) func() (chain.Address, bool) {
 	var first, fresh chain.Address
-	if w := u.current(); w != nil {
-		var err error
-		if first, err = w.Address(wallet.Receive, 0); err == nil {
-			fresh, err = walletcmd.MiningAddress(w)
-		}
-		if err != nil {
-			return nil, err
-		}
+	if reserve {
+		first, fresh = u.reserveAddress(log)
 	}
 	var warned atomic.Value // text of the last error that was logged
 	return func() (chain.Address, bool) {
@@ -92,7 +107,7 @@ func (u *userWallet) payee(log *slog.Logger) (func() (chain.Address, bool), erro
 			a = fresh
 		}
 		return a, err == nil
-	}, nil
+	}
 }
 
 // checkRewards sets the address that receives the block rewards unless a wallet does. It returns an error if the node
@@ -113,7 +128,7 @@ func (o nodeOptions) checkRewards(cfg *daemon.Config) (err error) {
 	case missing && o.mine && !cfg.HasPay:
 		return errors.New("--mine needs an address for the rewards: create a wallet with `cairn wallet create`, " +
 			"or name an address with --mine-to")
-	case !missing && err != nil && (o.mine || o.stratum != ""):
+	case !missing && err != nil && o.startsMining():
 		return fmt.Errorf("no wallet for the rewards: %w", err)
 	}
 	return nil

@@ -26,10 +26,7 @@ func TestExistingWalletPrefersOwnWalletToPublicKey(t *testing.T) {
 func TestPayeeWarnsOnceOfWalletThatAppearsDamaged(t *testing.T) {
 	var out strings.Builder
 	u := &userWallet{path: filepath.Join(t.TempDir(), cmdutil.WalletFile), network: "dev"}
-	payee, err := u.payee(slog.New(slog.NewTextHandler(&out, nil)))
-	if err != nil {
-		t.Fatal(err)
-	}
+	payee := u.payee(true, slog.New(slog.NewTextHandler(&out, nil)))
 	for _, warnings := range []int{0, 1, 1} {
 		if _, ok := payee(); ok || strings.Count(out.String(), "cannot receive rewards") != warnings {
 			t.Errorf("has an address: %v; want %d warnings in %q", ok, warnings, out.String())
