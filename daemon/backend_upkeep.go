@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"cairn/rpc"
+	"cairn/store"
 )
 
 // Logs enables and disables categories of debug messages in the log.
@@ -46,12 +47,14 @@ func (u controlBackend) Due() *rpc.Due {
 }
 
 func (u controlBackend) DiskBytes() int64 {
-	s, ok := u.d.unwrappedStore().(sized)
-	if !ok {
-		return 0
+	switch s := u.d.unwrappedStore().(type) {
+	case sized:
+		is := s.Stats()
+		return is.TreeBytes + is.LogBytes
+	case *store.Memory:
+		return s.Size()
 	}
-	is := s.Stats()
-	return is.TreeBytes + is.LogBytes
+	return 0
 }
 
 func (u controlBackend) Logged() map[string]bool {

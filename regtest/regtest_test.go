@@ -154,6 +154,18 @@ func TestTemporaryNodeHasNoDatabaseButLocksItsFolder(t *testing.T) {
 	}
 }
 
+func TestTemporaryNodeReportsSizeOfItsChain(t *testing.T) {
+	node := start(t).Client()
+	size := func() int64 { return call[rpc.ChainInfo](t, node, "getblockchaininfo").Disk }
+	empty, state := size(), call[int64](t, node, "savestate")
+	call[[]chain.Hash](t, node, "generate", 3)
+	grown := size()
+	call[any](t, node, "revertstate", state)
+	if reverted := size(); empty <= 0 || grown <= empty || reverted != empty {
+		t.Errorf("size_on_disk is %d at first, %d after three blocks, and %d after the revert", empty, grown, reverted)
+	}
+}
+
 // Revert neither removes nor restores the user's own files in the data directory.
 func TestRevertLeavesUserFilesUntouched(t *testing.T) {
 	n := start(t)

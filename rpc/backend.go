@@ -210,7 +210,7 @@ type Dismisser interface {
 
 // Disk is an optional interface for a Control that knows the size of the database.
 type Disk interface {
-	DiskBytes() int64 // returns the total size of the database's files
+	DiskBytes() int64 // returns the total size of the database's files, or of its data if it is in memory
 }
 
 // Control gives access to the running program: its state, log and disk.

@@ -32,9 +32,12 @@ func (m *Memory) Clone() *Memory {
 	m.memoryFiles.mu.Lock()
 	defer m.memoryFiles.mu.Unlock()
 	t := &tree{}
-	t.latest.Store(&treeSnapshot{*m.kv.(*tree).snapshot().Copy()})
+	t.latest.Store(m.kv.(*tree).snapshot().clone())
 	return newMemory(m.params, t, maps.Clone(m.all))
 }
+
+// Size returns the number of bytes in the keys and values of the database.
+func (m *Memory) Size() int64 { return m.kv.(*tree).snapshot().size }
 
 func newMemory(p *chain.Params, t *tree, files map[string][]byte) *Memory {
 	b, err := newChainDB(p, t, flushLimits{})
@@ -53,7 +56,10 @@ type tree struct {
 // treeDegree is a quarter of the library's default, because every write copies the nodes that it changes.
 const treeDegree = 8
 
-type treeSnapshot struct{ btree.Map[string, []byte] }
+type treeSnapshot struct {
+	btree.Map[string, []byte]
+	size int64 // bytes in all keys and values
+}
 
 func (t *tree) batchLimit() batchSize { return batchSize{math.MaxInt64, math.MaxInt64} }
 
@@ -65,7 +71,7 @@ func (t *tree) snapshot() *treeSnapshot {
 	if s := t.latest.Load(); s != nil {
 		return s
 	}
-	return &treeSnapshot{*btree.NewMap[string, []byte](treeDegree)}
+	return &treeSnapshot{Map: *btree.NewMap[string, []byte](treeDegree)}
 }
 
 func (t *tree) view(f func(snapshot) error) error { return f(t.snapshot()) }
@@ -75,18 +81,30 @@ func (t *tree) hold() (snapshot, func()) { return t.snapshot(), func() {} }
 func (t *tree) write(b *batch) error {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	next := &treeSnapshot{*t.snapshot().Copy()}
-	_ = b.each(func(k, value []byte) error {
-		key := string(k)
-		if value == nil {
-			next.Delete(key)
-		} else {
-			next.Set(key, value)
-		}
+	next := t.snapshot().clone()
+	_ = b.each(func(key, value []byte) error {
+		next.change(string(key), value)
 		return nil
 	})
 	t.latest.Store(next)
 	return nil
+}
+
+func (s *treeSnapshot) clone() *treeSnapshot { return &treeSnapshot{*s.Copy(), s.size} }
+
+// change sets the value of a key, or deletes the key if the value is nil.
+func (s *treeSnapshot) change(key string, value []byte) {
+	var old []byte
+	var existed bool
+	if value == nil {
+		old, existed = s.Delete(key)
+	} else {
+		old, existed = s.Set(key, value)
+		s.size += int64(len(key) + len(value))
+	}
+	if existed {
+		s.size -= int64(len(key) + len(old))
+	}
 }
 
 func (s *treeSnapshot) get(key []byte) ([]byte, error) {

@@ -46,6 +46,13 @@ func randomKey(rnd *rand.Rand) string {
 
 func compareTree(t *testing.T, rnd *rand.Rand, root *treeSnapshot, naive map[string]string) {
 	t.Helper()
+	size := 0
+	for key, value := range naive {
+		size += len(key) + len(value)
+	}
+	if root.size != int64(size) {
+		t.Fatalf("the size is %d, want %d", root.size, size)
+	}
 	prefix := randomKey(rnd)
 	s := span{prefix: []byte(prefix), backward: rnd.IntN(2) == 0}
 	if rnd.IntN(2) == 0 {
