@@ -19,8 +19,8 @@
 // Some formats have recordings beside their parsers: scenarios in lab/scenario, links in lab/exercise, translations in
 // cmd/internal/class/catalogue, and join codes in cmd/internal/nodecmd.
 //
-// With -short, only the data of the newest release is tested, and no release is built. Releases with an older libp2p
-// are built only with -all-programs.
+// With -short, only the data of the newest release is tested, and no release is built. Otherwise, the two newest
+// releases are built, and the others only with -all-programs.
 //
 // To add a release, append it to releases in releases_test.go, record its Go API, save lesson.txt from its page, and
 // run

@@ -42,7 +42,7 @@ func TestRecordBaselineOfInvalidRequestOutcomes(t *testing.T) {
 		t.Skip("only with -record")
 	}
 	outcomes := read[map[string]string](t, failuresFile)
-	for _, r := range since(firstBuilt) {
+	for _, r := range usuallyBuilt {
 		n := nodeWithBlocks(t, r.program(t))
 		for _, request := range n.invalidRequests() {
 			if outcomes[request] == "" {

@@ -20,16 +20,23 @@ type release struct{ version, commit string }
 
 // The newest release comes last.
 var releases = []release{
-	{"0.1.0", "ae89b7e"}, {"0.2.0", "196bbda"}, {"0.3.0", "c85e8a79"}, {"0.4.0", "a7051373"}, {"0.5.0", "270e0e46"},
+	{"0.1.0", "ae89b7e"},
+	{"0.2.0", "196bbda"},
+	{"0.3.0", "c85e8a79"},
+	{"0.4.0", "a7051373"},
+	{"0.5.0", "270e0e46"},
+	{"0.6.0", "087be063"},
 }
 
 const (
 	firstWithFiles  = "0.4.0" // first release with validators and the lesson; see files_test.go
 	firstWithCourse = "0.5.0"
-	firstBuilt      = "0.4.0" // older releases need another libp2p, which takes minutes to compile
 )
 
-var allPrograms = flag.Bool("all-programs", false, "also build the releases before "+firstBuilt)
+// usuallyBuilt lists the releases whose programs CI builds. Their number is fixed, because each takes a minute.
+var usuallyBuilt = releases[len(releases)-2:]
+
+var allPrograms = flag.Bool("all-programs", false, "build all releases, and not only the two newest")
 
 // since returns the releases from the given version on.
 func since(version string) []release {
@@ -52,7 +59,7 @@ func eachBuilt(t *testing.T, list []release, test func(*testing.T, release)) {
 		t.Skip("builds the earlier releases")
 	}
 	each(t, list, func(t *testing.T, r release) {
-		if !*allPrograms && !slices.Contains(since(firstBuilt), r) {
+		if !*allPrograms && !slices.Contains(usuallyBuilt, r) {
 			t.Skip("only with -all-programs")
 		}
 		test(t, r)
@@ -98,7 +105,9 @@ func (r release) program(t *testing.T) string {
 	tree := filepath.Join(source, "tree.tar")
 	testproc.Output(t, exec.Command("git", "-C", root, "archive", "-o", tree, r.commit))
 	testproc.Output(t, exec.Command("tar", "-xf", tree, "-C", source))
-	testproc.Output(t, exec.Command("go", "build", "-C", source, "-buildvcs=false", "-trimpath", "-o", program+".new", "./cmd/cairn"))
+	build := exec.Command("go", "build", "-buildvcs=false", "-trimpath", "-ldflags=-s -w", "-o", program+".new", "./cmd/cairn")
+	build.Dir = source
+	testproc.Output(t, build)
 	if err := os.Rename(program+".new", program); err != nil {
 		t.Fatal(err)
 	}
