@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"cairn/chain"
+	"cairn/internal/stall"
 	"cairn/mempool"
 	"cairn/node"
 	"cairn/p2p"
@@ -371,9 +372,9 @@ func (c controlBackend) Warnings() (list []string) {
 		list = append(list, why.Error())
 	}
 	if c.d.networkDisabled.Load() {
-		list = append(list, "the network is switched off: `cairn peers on` (setnetworkactive true) switches it on")
+		list = append(list, stall.NetworkOffText)
 	}
-	return slices.Concat(list, c.d.validatorWarnings(), c.d.unusablePeerWarnings(), c.d.stalledGossipWarnings())
+	return slices.Concat(list, c.d.validatorWarnings(), c.d.unusablePeerWarnings(), c.d.stalledGossipWarnings(), c.d.invalidBranchWarnings())
 }
 
 // unusablePeerWarnings returns a warning for each persistent peer that answers, but cannot be used, for example because

@@ -141,6 +141,10 @@ type Daemon struct {
 	contributions contributions
 	census        *censusKeeper
 	workRequested atomic.Int64 // when a block was last requested for a search outside the miner, as a chain.Time
+
+	progress       progressWatch // owned by the event loop
+	templateServed atomic.Int64  // when an external miner last got a template, as a chain.Time
+	generating     atomic.Int32  // number of running calls of Generate
 }
 
 const maxLoads = 4 // maximum number of answers that are read from disk at the same time, because each can use many megabytes of memory

@@ -112,6 +112,8 @@ func (d *Daemon) submitBlockIfTip(ctx context.Context, b *chain.Block, tip *chai
 func (m nodeBackend) Generate(ctx context.Context, n int, pay chain.Address, tries uint64) ([]chain.Hash, error) {
 	ctx, end := m.d.contextUntilStop(ctx)
 	defer end()
+	m.d.generating.Add(1)
+	defer m.d.generating.Add(-1)
 	left, solve := tries, m.d.miner.Solve
 	if tries > 0 {
 		solve = func(ctx context.Context, b *chain.Block) (*chain.Block, error) { return try(ctx, b, &left) }

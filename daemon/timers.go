@@ -26,6 +26,7 @@ func (d *Daemon) runPeriodicTasks() {
 	var absences absenceLog
 	var clocks clockLog
 	var finalHeight uint64
+	var loggedInvalid chain.Hash
 	for ticks := 1; ; ticks++ {
 		select {
 		case <-d.life.Done():
@@ -43,6 +44,7 @@ func (d *Daemon) runPeriodicTasks() {
 		absences.logChanges(d.log, votes)
 		d.saveFinalEpoch(votes, &finalHeight)
 		d.census.tick()
+		d.watchProgress(&loggedInvalid)
 		d.sampleThroughput()
 	}
 }

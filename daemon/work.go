@@ -34,6 +34,7 @@ func (w work) Submit(ctx context.Context, b *chain.Block) error { return w.d.sub
 // this address with the miner's.
 func (n nodeBackend) Template(ctx context.Context) (*chain.Block, error) {
 	n.d.workRequested.Store(int64(n.d.now()))
+	n.d.templateServed.Store(int64(n.d.now()))
 	pay, _ := n.d.payoutAddress()
 	return n.d.newBlockTemplate(ctx, pay)
 }

@@ -44,6 +44,8 @@ type peer struct {
 	nextPoolLook   chain.Time   // when to request the peer's mempool again
 	lastPoolLook   chain.Time   // when the peer's mempool was last requested
 	branchEnds     []chain.Hash // tips of the peer's side branches whose headers have not been requested yet
+
+	refusedHeader *chain.Header // see recordRefusedHeader
 }
 
 // Claim is the latest claim by a peer about its tip.

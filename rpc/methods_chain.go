@@ -225,7 +225,7 @@ func getBlock(c *call, v *view) (any, error) {
 	}
 	body, err := v.body(e.State.ID)
 	if err != nil {
-		return nil, err
+		return nil, c.explainMissingBody(e.State.ID, err)
 	}
 	level := argOr(c, 1, int64(1))
 	if level <= 0 {

@@ -46,6 +46,7 @@ type Status struct {
 	Stratum  *StratumStatus `json:"stratum,omitempty"`
 	Reorgs   Reorgs         `json:"reorgs"`
 	Warnings []string       `json:"warnings"`
+	Stall    *Stall         `json:"stall,omitempty"` // main reason why the node makes no progress; absent if there is none
 
 	Finality *finality.Status `json:"finality,omitempty"` // state of the validators' votes; absent on a network without validators
 	FinalityInfo
@@ -81,7 +82,7 @@ func getStatus(c *call, v *view) (*Status, error) {
 		Peers: len(c.Network.Peers()), Active: local.Active, Listen: list(local.Listen),
 		Pool: StatusPool{Count: pool.Count, Bytes: pool.Bytes}, Due: c.Control.Due(),
 		Mining: c.miningStatus(s), Stratum: c.stratumStatus(s), Reorgs: c.Control.Reorgs(), Warnings: warnings(c.Control),
-		Finality: votes, FinalityInfo: final,
+		Stall: c.stallOfNode(s.ID), Finality: votes, FinalityInfo: final,
 	}, nil
 }
 

@@ -37,6 +37,11 @@ type ConvergenceInfo struct {
 	// validators
 	Final *bool `json:"final,omitempty"`
 	FinalityInfo
+
+	// main reason why it does not reach 6 confirmations on all nodes or, without an id, why the node makes no progress;
+	// absent if there is none
+	Stall      *Stall      `json:"stall,omitempty"`
+	Conditions *Conditions `json:"conditions,omitempty"` // what else the field stall depends on
 }
 
 func getConvergence(c *call, v *view) (*ConvergenceInfo, error) {
@@ -53,6 +58,14 @@ func getConvergence(c *call, v *view) (*ConvergenceInfo, error) {
 		info.Final = new(info.Verdict.Outcome == verdict.Final)
 	}
 	_, info.FinalityInfo = c.finalityStatus(v)
+	if info.Conditions, err = c.conditions(info.ID); err != nil {
+		return nil, err
+	}
+	if c.args[0] == nil {
+		info.Stall = info.StallOfNode()
+	} else {
+		info.Stall = info.StallOfWait(verdict.Usual, false)
+	}
 	return info, nil
 }
 

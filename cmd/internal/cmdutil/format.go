@@ -7,6 +7,7 @@ import (
 
 	"cairn/chain"
 	"cairn/internal/english"
+	"cairn/internal/nodename"
 	"cairn/rpc"
 )
 
@@ -30,14 +31,7 @@ func ShortOr(h *chain.Hash, otherwise string) string {
 
 // ShortPeer returns the last characters of a peer's id, for use in tables. The first characters are the same for all
 // peers.
-func ShortPeer(id string) string {
-	const tail = 8
-	id = rpc.Clean(id)
-	if len(id) <= tail+1 {
-		return id
-	}
-	return "…" + id[len(id)-tail:]
-}
+func ShortPeer(id string) string { return nodename.ShortID(rpc.Clean(id)) }
 
 // FormatDepth formats a number of confirmations. For an unknown number, it returns "?".
 func FormatDepth(d *int64) string {

@@ -3,7 +3,6 @@ package cmdutil
 import (
 	"cmp"
 	"context"
-	"maps"
 	"slices"
 	"strings"
 
@@ -31,14 +30,14 @@ func hasName(agent, word string) bool {
 
 // NamesOf returns the names of the queried node and its peers.
 func NamesOf(a *rpc.Agreement) PeerNames {
-	names, givers := PeerNames{}, map[string]int{}
-	for _, o := range append([]rpc.Opinion{a.Self}, a.Peers...) {
-		if name := nameOf(o.Agent); name != "" {
-			names[rpc.Clean(o.Peer)] = name
-			givers[name]++
-		}
+	agents := map[string]string{rpc.Clean(a.Self.Peer): a.Self.Agent}
+	for _, o := range a.Peers {
+		agents[rpc.Clean(o.Peer)] = o.Agent
 	}
-	maps.DeleteFunc(names, func(_, name string) bool { return givers[name] > 1 })
+	names := nodename.Unique(agents)
+	for id, name := range names {
+		names[id] = rpc.Clean(name)
+	}
 	return names
 }
 

@@ -39,7 +39,7 @@ func mineStatus(env *cmdutil.Env, node *rpc.Client, _ []string) error {
 	}
 	return env.Show(raw, func(out io.Writer) {
 		var t cmdutil.Table
-		query.AddMiningRows(&t, &m.Mining, m.Stratum)
+		query.AddMiningRows(env, &t, &m.Mining, m.Stratum)
 		if len(m.Mining.Rates) > 1 {
 			t.Row("threads", threadWords(m.Mining.Rates))
 		}

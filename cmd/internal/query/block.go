@@ -42,7 +42,7 @@ func BlockCommand() *cobra.Command {
 			}
 			return env.Show(raw, func(out io.Writer) {
 				sayBlock(out, &b, v)
-				PrintMissing(env, node, out)
+				PrintStall(env, node, out)
 			})
 		})
 	return cmdutil.RefuseNegative(cmd, "height %q is negative: the first block has height 0")
@@ -144,8 +144,7 @@ type txView struct {
 	Judged
 	Tx          *rpc.Tx              `json:"tx"` // the transaction itself; null if neither a block nor the mempool contains it
 	Convergence *rpc.ConvergenceInfo `json:"convergence"`
-
-	missing string // see MissingNote
+	Stall       *rpc.Stall           `json:"stall,omitempty"` // main reason why it does not reach 6 confirmations on all nodes
 }
 
 // findTx requests a transaction and its confirmations from the node. If the transaction was never confirmed and has
@@ -169,7 +168,7 @@ func findTx(env *cmdutil.Env, node *rpc.Client, id chain.Hash) (*txView, error) 
 		}
 		s.Depth, s.Final, s.Convergence = info.Self.Depth, info.Final, &info.ConvergenceInfo
 		s.Judged = JudgedBy(info.Judge(verdict.Usual))
-		s.missing = MissingNote(&info.Agreement, DismissCommandLine(env))
+		s.Stall = LocalStall(env, info.StallOfWait(verdict.Usual, false))
 	}
 	return s, nil
 }
@@ -192,7 +191,7 @@ func (s *txView) print(out io.Writer) {
 	}
 	fmt.Fprintln(out)
 	sayAgreement(out, s.Convergence, *s.Verdict)
-	cmdutil.WrapNote(out, "", s.missing)
+	cmdutil.WrapNote(out, "", textOf(s.Stall))
 	cmdutil.WrapNote(out, "", s.Convergence.FinalityNote)
 }
 

@@ -74,44 +74,61 @@ func peerLabels(names cmdutil.PeerNames, ids []string) []string {
 	return labels
 }
 
-// PrintMissing prints the MissingNote of a node and its note about finality, if there are any. It prints nothing if the
-// node does not answer.
-func PrintMissing(env *cmdutil.Env, node *rpc.Client, out io.Writer) {
-	if info, err := cmdutil.Call[rpc.ConvergenceInfo](env.Context(), node, "getconvergence"); err == nil {
-		cmdutil.WrapNote(out, "", MissingNote(&info.Agreement, DismissCommandLine(env)))
-		cmdutil.WrapNote(out, "", info.FinalityNote)
+// sayVanished lists the missing nodes that the user has not added, and says for how long each still counts.
+func sayVanished(out io.Writer, a *rpc.Agreement) {
+	names := cmdutil.NamesOf(a)
+	for _, o := range cmdutil.PeersByName(a) {
+		if o.Missing() && o.Expires != 0 {
+			minutes := (time.Duration(o.Expires) + time.Minute - 1) / time.Minute
+			fmt.Fprintf(out, "not connected, but counts for up to %d min: %s\n", minutes, names.Label(o.Peer))
+		}
 	}
 }
 
 func dismissCommand() *cobra.Command {
-	cmd := cmdutil.ClientCommand("dismiss [PEER]", "Stop counting nodes that are missing or stuck", cmdutil.RangeArgs(0, "PEER"), dismissPeers)
+	cmd := cmdutil.ClientCommand("dismiss [PEER…]", "Stop counting nodes that are missing or stuck", cmdutil.MinArgs(), dismissPeers)
 	cmd.Long = "A node that is missing or stuck raises every risk by its hash rate, because its branch may\n" +
 		"undo payments. If that rate is unknown or too large, `cairn wait` cannot end. This command\n" +
 		"ignores such a node until it returns, or follows the chain again. Use it only if the node\n" +
 		"does not mine. PEER is a name, an id or a multiaddress, as `cairn peers` and `cairn wait`\n" +
 		"print it. Without PEER, all missing nodes are dismissed."
-	cmd.Example = "  cairn peers dismiss\n  cairn peers dismiss node3"
+	cmd.Example = "  cairn peers dismiss\n  cairn peers dismiss node3 node4"
 	return cmd
 }
 
 func dismissPeers(env *cmdutil.Env, node *rpc.Client, args []string) error {
-	var params []any
-	for _, arg := range args {
-		peer, err := env.ResolvePeer(node, arg)
-		if err != nil {
-			return err
-		}
-		params = append(params, peer)
-	}
 	names := cmdutil.FetchNames(env.Context(), node)
-	ids, err := cmdutil.Call[[]string](env.Context(), node, "dismisspeer", params...)
+	ids, err := dismissEach(env, node, args)
 	switch {
-	case errors.Is(err, rpc.NotAdded.Err()):
-		return fmt.Errorf("%q is not a missing peer, and not behind: `%s` names the missing ones", args[0], env.ToSameNode("cairn peers"))
+	case err != nil && len(ids) > 0:
+		return fmt.Errorf("dismissed %s, but %w", english.List(peerLabels(names, ids)), err)
 	case err != nil:
 		return err
 	case len(ids) == 0:
 		return env.PrintDone("no peer is missing")
 	}
 	return env.PrintDone("dismissed " + english.List(peerLabels(names, ids)))
+}
+
+// dismissEach dismisses the given peers or, if there are none, all missing ones. It returns the ids of those that it
+// dismissed. A peer that has returned in the meantime does not keep the others from being dismissed.
+func dismissEach(env *cmdutil.Env, node *rpc.Client, args []string) (ids []string, refusal error) {
+	if len(args) == 0 {
+		return cmdutil.Call[[]string](env.Context(), node, "dismisspeer")
+	}
+	for _, arg := range args {
+		peer, err := env.ResolvePeer(node, arg)
+		if err != nil {
+			return ids, err
+		}
+		dismissed, err := cmdutil.Call[[]string](env.Context(), node, "dismisspeer", peer)
+		switch {
+		case errors.Is(err, rpc.NotAdded.Err()):
+			refusal = fmt.Errorf("%q is not a missing peer, and not behind: `cairn peers` names the missing ones", arg)
+		case err != nil:
+			return ids, err
+		}
+		ids = append(ids, dismissed...)
+	}
+	return ids, refusal
 }

@@ -9,19 +9,18 @@ import (
 	"cairn/rpc"
 )
 
-// The vanished peer is named even if enough other nodes have confirmed the payment.
 func TestOutputNamesPeerThatDisappeared(t *testing.T) {
 	f := cmdtest.NewFakeNode(t)
 	f.AnswerDepths("6 6 vanished")
 	f.Answer("getrawtransaction", rpc.Tx{})
-	f.Answer("getstatus", rpc.Status{})
 	f.Answer("getpeerinfo", []rpc.Peer{{}})
 	f.Answer("getaddednodeinfo", []rpc.AddedNode{})
 	id := cmdtest.ID("tx").String()
-	named := []string{"…ooWpeerC is not connected, but still counts for up to 29 min", "`cairn peers dismiss --data-dir " + f.Dir + "`"}
-	for _, args := range [][]string{{"status"}, {"peers"}, {"tx", id}, {"wait", id, "--nodes", "quorum"}} {
-		f.Run(t, args...).Expect(t, cmdutil.ExitOK, named...)
-	}
+	named := []string{"…ooWpeerC is not connected", "`cairn peers dismiss 12D3KooWpeerC --data-dir " + f.Dir + "`"}
+	f.Run(t, "tx", id).Expect(t, cmdutil.ExitOK, named...)
+	f.Run(t, "peers").Expect(t, cmdutil.ExitOK, append(named, "not connected, but counts for up to 29 min: …ooWpeerC")...)
+	// A quorum does not need the peer, but the risk does.
+	f.Run(t, "wait", id, "--nodes", "quorum").Expect(t, cmdutil.ExitOK, "risk unknown: there is no recent word from …ooWpeerC")
 }
 
 func TestWaitNamesAMissingPeerOnce(t *testing.T) {
@@ -41,7 +40,7 @@ func TestWaitExplainsThePriceOfAMissingMiner(t *testing.T) {
 	f.Answer("getconvergence", rpc.ConvergenceInfo{Agreement: a})
 	s := f.Run(t, "wait", cmdtest.ID("tx").String(), "--timeout", "1s")
 	s.Expect(t, cmdutil.ExitUnknown, "but that is not enough", "1 of 3 miners is away, so 10 confirmations are needed instead of 6")
-	if strings.Contains(s.Out+s.Err, "dismiss") {
+	if strings.Contains(s.Err, "dismiss") || !strings.Contains(s.Out, "dismiss") { // the price is small, so only the timeout suggests it
 		t.Errorf("stderr:\n%s\nstdout:\n%s", s.Err, s.Out)
 	}
 }
@@ -51,6 +50,8 @@ func TestPeersDismissForgetsMissingPeers(t *testing.T) {
 	f.AnswerDepths("6 vanished")
 	f.Answer("dismisspeer", []string{"12D3KooWpeerB", "/ip4/127.0.0.1/tcp/1"})
 	f.Run(t, "peers", "dismiss").Expect(t, cmdutil.ExitOK, "dismissed …ooWpeerB and /ip4/127.0.0.1/tcp/1")
+	f.Answer("dismisspeer", []string{"12D3KooWpeerB"})
+	f.Run(t, "peers", "dismiss", "ann", "bob").Expect(t, cmdutil.ExitOK, "dismissed …ooWpeerB and …ooWpeerB")
 	f.Answer("dismisspeer", []string{})
 	f.Run(t, "peers", "dismiss").Expect(t, cmdutil.ExitOK, "no peer is missing")
 	f.Answer("dismisspeer", rpc.Errorf(rpc.NotAdded, "No missing peer"))

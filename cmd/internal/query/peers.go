@@ -67,7 +67,8 @@ func listPeers(env *cmdutil.Env, node *rpc.Client, _ []string) error {
 			return err
 		}
 	}
-	names := cmdutil.FetchNames(env.Context(), node)
+	known, _ := cmdutil.Call[rpc.ConvergenceInfo](env.Context(), node, "getconvergence") // without it, peers have no names
+	names := cmdutil.NamesOf(&known.Agreement)
 	return env.Show(raw, func(out io.Writer) {
 		switch {
 		case len(peers) > 0:
@@ -78,7 +79,8 @@ func listPeers(env *cmdutil.Env, node *rpc.Client, _ []string) error {
 			fmt.Fprintf(out, "no peers, because the node is disconnected: `%s` reconnects it\n", env.ToSameNode("cairn peers on"))
 		}
 		sayUnreached(out, added, names)
-		PrintMissing(env, node, out)
+		sayVanished(out, &known.Agreement)
+		PrintStall(env, node, out)
 	})
 }
 

@@ -2,6 +2,7 @@ package query
 
 import (
 	"cmp"
+	"encoding/json"
 	"fmt"
 	"io"
 	"slices"
@@ -23,20 +24,72 @@ func StatusCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return env.Show(raw, func(out io.Writer) {
-				for i, warning := range s.Warnings {
-					s.Warnings[i] = env.WithSameNode(warning)
-				}
-				sayStatus(out, &s, env.ToSameNode("cairn peers on"))
-				sayDoors(env, out)
-				PrintMissing(env, node, out)
-			})
+			if raw, err = withLocalStall(env, raw, s.Stall); err != nil {
+				return err
+			}
+			return env.Show(raw, func(out io.Writer) { sayStatus(env, out, &s) })
 		}))
 }
 
-// sayDoors prints the node's RPC address, and the link to its web page. The link contains a secret from the cookie
+// withLocalStall replaces the cause in a node's answer by that of LocalStall. It keeps all other fields, also unknown
+// ones, but sorts them.
+func withLocalStall(env *cmdutil.Env, raw json.RawMessage, s *rpc.Stall) (json.RawMessage, error) {
+	if s == nil {
+		return raw, nil
+	}
+	var fields map[string]json.RawMessage
+	err := json.Unmarshal(raw, &fields)
+	if err != nil {
+		return nil, err
+	}
+	if fields["stall"], err = json.Marshal(LocalStall(env, s)); err != nil {
+		return nil, err
+	}
+	return json.Marshal(fields)
+}
+
+// sayStatus prints the node's status. Problems come last, where the user looks first.
+func sayStatus(env *cmdutil.Env, out io.Writer, s *rpc.Status) {
+	var t cmdutil.Table
+	addChainRows(&t, s)
+	t.Row("peers", fmt.Sprintf("%d%s", s.Peers, cmdutil.Unless(s.Active, ", disconnected")))
+	t.Row("mempool", fmt.Sprintf("%s, %d bytes", cmdutil.Plural(s.Pool.Count, "transaction", "transactions"), s.Pool.Bytes))
+	if due := s.Due; due != nil && due.Blocks >= sayDueFrom {
+		t.Row("indexes",
+			fmt.Sprintf("those of the last %d blocks are not on disk yet, and use %.1f MB of memory", due.Blocks, float64(due.Bytes)/1e6))
+	}
+	AddMiningRows(env, &t, &s.Mining, s.Stratum)
+	t.Row("reorgs", reorgWords(&s.Reorgs))
+	t.Row("node",
+		fmt.Sprintf("%s, version %s, up %s", rpc.Clean(s.ID), rpc.Clean(s.Version), cmdutil.FormatDuration(time.Duration(s.Uptime)*time.Second)))
+	for _, l := range s.Listen {
+		t.Row("listens", rpc.Clean(l))
+	}
+	addAddressRows(env, &t)
+	for _, warning := range OtherWarnings(env, s) {
+		t.Row("warning", warning)
+	}
+	if s.Stall != nil {
+		t.Row("held up", StallNote(env, s.Stall))
+	}
+	t.Print(out, "")
+	cmdutil.WrapNote(out, "", s.FinalityNote)
+}
+
+func addChainRows(t *cmdutil.Table, s *rpc.Status) {
+	t.Row("network", s.Network)
+	t.Row("height", fmt.Sprintf("%d%s", s.Height, syncWords(s)))
+	t.Row("tip", fmt.Sprintf("%v, of %s", s.Tip, cmdutil.FormatTime(s.Time)))
+	if f := s.Finality; f != nil {
+		t.Row("final", fmt.Sprintf("height %d, block %s; %d of these validators must vote: %s", f.Final.Height,
+			cmdutil.Short(f.Final.Block), f.Quorum, english.List(f.Validators)))
+	}
+	t.Row("work", shortWork(s.Work))
+}
+
+// addAddressRows adds the node's RPC address, and the link to its web page. The link contains a secret from the cookie
 // file, so it is omitted if that file cannot be read.
-func sayDoors(env *cmdutil.Env, out io.Writer) {
+func addAddressRows(env *cmdutil.Env, t *cmdutil.Table) {
 	dir, err := env.DataDir()
 	if err != nil {
 		return
@@ -45,55 +98,23 @@ func sayDoors(env *cmdutil.Env, out io.Writer) {
 	if err != nil {
 		return
 	}
-	var t cmdutil.Table
-	t.Row("rpc    ", addr)
+	t.Row("rpc", addr)
 	if link, err := rpc.PageLink(addr, env.Auth(dir)); err == nil {
 		t.Row("page", link)
 	}
-	t.Print(out, "")
 }
 
-// sayStatus prints the node's status. If the node is disconnected from the network, sayStatus suggests the given
-// command, which reconnects it.
-func sayStatus(out io.Writer, s *rpc.Status, heal string) {
-	var t cmdutil.Table
-	t.Row("network", s.Network)
-	t.Row("height", fmt.Sprintf("%d%s", s.Height, behind(s)))
-	t.Row("tip", fmt.Sprintf("%v, of %s", s.Tip, cmdutil.FormatTime(s.Time)))
-	if f := s.Finality; f != nil {
-		t.Row("final", fmt.Sprintf("height %d, block %s; %d of these validators must vote: %s", f.Final.Height,
-			cmdutil.Short(f.Final.Block), f.Quorum, english.List(f.Validators)))
-	}
-	t.Row("work", shortWork(s.Work))
-	t.Row("peers", fmt.Sprintf("%d%s", s.Peers, cmdutil.Unless(s.Active, ", disconnected: `"+heal+"` reconnects it")))
-	t.Row("mempool", fmt.Sprintf("%s, %d bytes", cmdutil.Plural(s.Pool.Count, "transaction", "transactions"), s.Pool.Bytes))
-	if due := s.Due; due != nil && due.Blocks >= sayDueFrom {
-		t.Row("indexes",
-			fmt.Sprintf("those of the last %d blocks are not on disk yet, and use %.1f MB of memory", due.Blocks, float64(due.Bytes)/1e6))
-	}
-	AddMiningRows(&t, &s.Mining, s.Stratum)
-	t.Row("reorgs", reorgWords(&s.Reorgs))
-	t.Row("node",
-		fmt.Sprintf("%s, version %s, up %s", rpc.Clean(s.ID), rpc.Clean(s.Version), cmdutil.FormatDuration(time.Duration(s.Uptime)*time.Second)))
-	for _, l := range s.Listen {
-		t.Row("listens", rpc.Clean(l))
-	}
-	for _, w := range s.Warnings {
-		t.Row("warning", rpc.Clean(w))
-	}
-	t.Print(out, "")
-}
-
-func behind(s *rpc.Status) string {
-	if !s.Syncing {
+func syncWords(s *rpc.Status) string {
+	switch {
+	case s.Sync == nil && s.Syncing:
+		return fmt.Sprintf(" of %d, catching up", s.Headers)
+	case s.Sync == nil:
 		return ""
+	case s.Sync.Left == nil:
+		return ", " + s.Sync.String()
 	}
-	words := fmt.Sprintf(" of %d, catching up", s.Headers)
-	if s.Sync == nil || s.Sync.Left == nil {
-		return words
-	}
-	return words + fmt.Sprintf(": %.0f blocks/s, %.0f transactions/s, %s left",
-		s.Sync.Blocks, s.Sync.Txs, cmdutil.FormatDuration(time.Duration(*s.Sync.Left)*time.Second))
+	return fmt.Sprintf(", %v, %.0f blocks/s, %.0f transactions/s, %s left",
+		s.Sync, s.Sync.Blocks, s.Sync.Txs, cmdutil.FormatDuration(time.Duration(*s.Sync.Left)*time.Second))
 }
 
 // sayDueFrom is the smallest number of blocks for which `cairn status` mentions that their indexes are not on disk
@@ -105,8 +126,8 @@ func shortWork(w chain.Work) string { return "0x" + w.Big().Text(16) }
 
 // AddMiningRows adds a row about the node's built-in miner to a table. If the node has a Stratum server, AddMiningRows
 // also adds rows about the external miners.
-func AddMiningRows(t *cmdutil.Table, m *rpc.MiningStatus, miners *rpc.StratumStatus) {
-	t.Row("mining", miningWords(m))
+func AddMiningRows(env *cmdutil.Env, t *cmdutil.Table, m *rpc.MiningStatus, miners *rpc.StratumStatus) {
+	t.Row("mining", env.WithSameNode(miningWords(m)))
 	if miners == nil {
 		return
 	}
@@ -160,7 +181,7 @@ func miningWords(m *rpc.MiningStatus) string {
 	s := fmt.Sprintf("on, %s with %s%s", cmdutil.FormatHashRate(m.Hashrate),
 		cmdutil.Plural(m.Threads, "thread", "threads"), foundWords(m.Found, m.Stale, m.Expected))
 	if m.Limit > 0 {
-		s += ", at most " + cmdutil.FormatHashRate(m.Limit)
+		s += ", " + cmdutil.LimitWords(m.Limit)
 	}
 	if m.Why != "" {
 		s += "; paused: " + rpc.Clean(m.Why)

@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"slices"
 	"strings"
 	"time"
 
@@ -45,7 +44,8 @@ func WaitCommand() *cobra.Command {
 			"connected peers that report a tip, and the peers that it is configured to stay connected\n" +
 			"to. A silent node counts with the depth that it last had. If that is not enough, its hash\n" +
 			"rate is added to the attacker's, and more confirmations are needed. If that rate is\n" +
-			"unknown or too large, the wait continues; see `cairn peers dismiss`.\n\n" +
+			"unknown or too large, the wait continues. Whenever something holds the wait up, the command\n" +
+			"names the cause, and what removes it.\n\n" +
 			"It is ruled out once its rival, such as a payment of the same coin, has that many\n" +
 			"confirmations on that many nodes, or is final. Neither result is given while the queried\n" +
 			"node knows of a heavier branch, or of votes for another one.\n\n" +
@@ -94,7 +94,7 @@ func (o *WaitOptions) run(env *cmdutil.Env, args []string) error {
 
 // NewWaiter checks the options, and returns a Waiter for them. name is the name of the flag that sets Depth.
 func (o *WaitOptions) NewWaiter(env *cmdutil.Env, name string) (*Waiter, error) {
-	w := &Waiter{Depth: o.Depth, Timeout: o.Timeout, Note: env.Notes(), dismiss: DismissCommandLine(env), history: historyCommandLine(env)}
+	w := &Waiter{Depth: o.Depth, Timeout: o.Timeout, Note: env.Notes(), env: env, history: historyCommandLine(env)}
 	if w.Depth < 0 {
 		return nil, cmdutil.Usagef("--%s %d: must not be negative", name, w.Depth)
 	}
@@ -125,9 +125,9 @@ type Waiter struct {
 	Timeout   time.Duration        // maximum duration of the wait; 0 means unlimited
 	updates   *cmdutil.EventWaiter // wakes the command when a node reports an event; may be nil
 	Note      func(string)
-	voteDepth int64  // depth at which validators vote on a block; set by CheckFinal
-	dismiss   string // command line that dismisses missing peers
-	history   string // command line that lists the wallet's payments
+	voteDepth int64        // depth at which validators vote on a block; set by CheckFinal
+	env       *cmdutil.Env // supplies the flags of suggested commands
+	history   string       // command line that lists the wallet's payments
 }
 
 // Possible outcomes of waiting for a transaction.
@@ -159,14 +159,16 @@ type WaitResult struct {
 	Stopped  bool        `json:"interrupted,omitempty"` // whether the user interrupted the wait
 	Trouble  string      `json:"trouble,omitempty"`     // why the last query failed; the depths are then those of an earlier one
 	Final    *bool       `json:"final,omitempty"`       // whether it is final on the queried node; absent on a network without validators
+	Stall    *rpc.Stall  `json:"stall,omitempty"`       // main reason why the wait has no result; absent if there is none
 	rpc.FinalityInfo
 
-	forFinal    bool  // whether the user waits for finality
-	voteDepth   int64 // as in Waiter
-	names       cmdutil.PeerNames
-	missingNote string
-	history     string // command line that lists the wallet's payments
-	NextCommand string `json:"-"` // command line that continues to wait, which is suggested after a timeout
+	forFinal       bool  // whether the user waits for finality
+	voteDepth      int64 // as in Waiter
+	names          cmdutil.PeerNames
+	against        int64      // depth of the rival on the queried node
+	stallAtTimeout *rpc.Stall // replaces Stall if the wait times out now
+	history        string     // command line that lists the wallet's payments
+	NextCommand    string     `json:"-"` // command line that continues to wait, which is suggested after a timeout
 }
 
 // Run queries the node until the transaction is agreed or ruled out, or until the time limit is reached. If the first
@@ -175,17 +177,19 @@ func (w *Waiter) Run(ctx context.Context) (end WaitResult, err error) {
 	began, user := time.Now(), ctx
 	ctx, cancel := w.withTimeLimit(ctx)
 	defer cancel()
-	last, said := WaitResult{ID: w.ID, Result: unseen, Confirmations: w.Depth}, ""
+	last, progress := WaitResult{ID: w.ID, Result: unseen, Confirmations: w.Depth}, progressPrinter{note: w.Note}
 	defer func() {
 		end.Seconds, end.history = rpc.Seconds(time.Since(began)), w.history
 		end.Stopped = user.Err() != nil && (end.Result == pending || end.Result == unseen)
+		if !end.Stopped {
+			end.Stall = end.stallAtTimeout
+		}
 	}()
 	for asked := false; ; {
 		sent := time.Now()
 		now, err := w.queryNode(ctx)
 		switch {
 		case err == nil:
-			w.printStatusChanges(&last, &now)
 			last, asked = now, true
 		case cmdutil.IsRefusal(err), !asked && ctx.Err() == nil:
 			return last, err
@@ -197,13 +201,8 @@ func (w *Waiter) Run(ctx context.Context) (end WaitResult, err error) {
 		if last.Result == Agreed || last.Result == ruledOut || last.Result == halted {
 			return last, nil
 		}
-		news := last.progressMessage(nil)
-		if err != nil {
-			news = "trouble" // do not compare the error's text: it contains a different port each time, so the message would be repeated constantly
-		}
-		if news != said && ctx.Err() == nil {
-			w.Note(last.progressMessage(err))
-			said = news
+		if ctx.Err() == nil {
+			progress.print(&last, err)
 		}
 		if !w.updates.Wait(ctx, waitEvery, waitSeldom) {
 			return last, nil
@@ -213,7 +212,7 @@ func (w *Waiter) Run(ctx context.Context) (end WaitResult, err error) {
 
 // recordQueryFailure records that a query has failed. The earlier depths remain, but they support no verdict.
 func (w *WaitResult) recordQueryFailure(trouble string) {
-	w.Trouble = rpc.Clean(trouble)
+	w.Trouble, w.Stall, w.stallAtTimeout = rpc.Clean(trouble), nil, nil
 	if w.Result == unseen {
 		return
 	}
@@ -229,19 +228,6 @@ func (w *Waiter) withTimeLimit(ctx context.Context) (context.Context, context.Ca
 		return context.WithCancel(ctx)
 	}
 	return context.WithTimeout(ctx, w.Timeout)
-}
-
-// printStatusChanges tells the user about missing peers and about finality, if that has changed since the last query.
-func (w *Waiter) printStatusChanges(last, now *WaitResult) {
-	if now.Result != pending {
-		return
-	}
-	if len(now.Missing) > 0 && !slices.Equal(now.Missing, last.Missing) {
-		w.Note(now.missingNote)
-	}
-	if news := FinalityNews(last.FinalityNote, now.FinalityNote); news != "" {
-		w.Note(news)
-	}
 }
 
 // RunEach waits for several transactions, one after another. It stops at the first one that does not reach the
@@ -273,18 +259,21 @@ func (w *Waiter) queryNode(ctx context.Context) (WaitResult, error) {
 	if err != nil {
 		return WaitResult{}, err
 	}
-	return w.newWaitResult(k), nil
+	r := w.newWaitResult(k)
+	r.Stall, r.stallAtTimeout = LocalStall(w.env, r.Stall), LocalStall(w.env, r.stallAtTimeout)
+	return r, nil
 }
 
 // newWaitResult presents the verdict on the node's answer.
 func (w *Waiter) newWaitResult(k *cmdutil.Knowledge) WaitResult {
-	v, rows := k.Judge(verdict.Goal{Depth: w.Depth, Who: w.who, Final: w.Final}), CountedRows(k.Agreement)
+	goal := verdict.Goal{Depth: w.Depth, Who: w.who, Final: w.Final}
+	v, rows := k.Judge(goal), CountedRows(k.Agreement)
 	r := WaitResult{
 		ID: k.ID, Result: pending, Confirmations: w.Depth, count: v.Count, Judged: JudgedBy(v),
 		Depths: rows, Depth: k.Self.Depth, Conflict: k.Conflict, State: rpc.Clean(k.State), Reason: rpc.Clean(k.Reason),
 		Final: k.Final, FinalityInfo: k.FinalityInfo, forFinal: w.Final, names: cmdutil.NamesOf(&k.Agreement),
 	}
-	r.voteDepth = w.voteDepth
+	r.voteDepth, r.against = w.voteDepth, k.Self.Against
 	r.Yes, r.Nodes = v.Met, converge.Summarize(rows).Nodes
 	if r.Reason == r.Note {
 		r.Reason = "" // omit the reason, because Note already contains it
@@ -292,7 +281,7 @@ func (w *Waiter) newWaitResult(k *cmdutil.Knowledge) WaitResult {
 	if w.Final { // votes prove a block final to every node, so the peers do not matter
 		r.Note = ""
 	} else {
-		r.Missing, r.missingNote = MissingPeers(&k.Agreement), MissingNote(&k.Agreement, w.dismiss)
+		r.Missing = MissingPeers(&k.Agreement)
 	}
 	switch {
 	case v.Met:
@@ -301,6 +290,11 @@ func (w *Waiter) newWaitResult(k *cmdutil.Knowledge) WaitResult {
 		r.Result = ruledOut
 	case w.Final && k.Facts.Void():
 		r.Result = halted
+	default:
+		if w.Final {
+			goal.Depth = max(goal.Depth, w.voteDepth)
+		}
+		r.Stall, r.stallAtTimeout = k.StallOfWait(goal, false), k.StallOfWait(goal, true)
 	}
 	return r
 }
@@ -316,51 +310,6 @@ func CountedRows(a rpc.Agreement) (rows []converge.Row) {
 // DepthRow returns the depth on one node. fresh says whether the node's last message is recent.
 func DepthRow(o rpc.Opinion, fresh bool) converge.Row {
 	return converge.Row{Name: rpc.Clean(o.Peer), Fresh: fresh, Depth: DepthOf(o.Depth)}
-}
-
-// progressSummary describes the state of the wait in a few words. If the last query failed, it describes the given
-// error instead.
-func (w *WaitResult) progressSummary(trouble error) string {
-	switch {
-	case trouble != nil:
-		return fmt.Sprintf("the node does not answer, retrying: %v", trouble)
-	case w.Result == unseen:
-		return "the node does not know it"
-	case w.forFinal:
-		return w.finalityProgressSummary()
-	}
-	return fmt.Sprintf("depth %d on %d of %s", w.Confirmations, w.Have, cmdutil.Plural(len(w.Nodes), "node", "nodes"))
-}
-
-// fewNodes is the maximum number of nodes that a progress message lists.
-const fewNodes = 8
-
-// progressMessage returns the progress message for the user: its summary and, unless there are too many nodes, the
-// transaction's depth on each of them. A second line describes a state in which it cannot be confirmed at present.
-func (w *WaitResult) progressMessage(trouble error) string {
-	s := w.progressSummary(trouble)
-	if trouble != nil {
-		return s
-	}
-	if !w.forFinal && len(w.Depths) >= 2 && len(w.Depths) <= fewNodes {
-		s += ": " + strings.Join(DepthLabels(w.names, w.Depths), ", ")
-	}
-	if w.Reason != "" {
-		s += "\n  " + cmdutil.ShortIDs(w.Reason)
-	}
-	if w.Verdict != nil && w.Verdict.Note != "" {
-		s += "\n  " + w.Verdict.Note
-	}
-	switch {
-	case w.voteNote() != "":
-		s += "\n  " + w.voteNote()
-	case w.forFinal || w.Verdict == nil:
-	case w.Have >= w.Need && w.Doubt != "": // the depths alone do not explain why the wait continues
-		s += "\n  " + w.Doubt
-	case w.Verdict.Needed > 0 && (w.Have >= w.Need || len(w.Missing) > 0):
-		s += "\n  " + w.Verdict.Away
-	}
-	return s
 }
 
 // ExitError returns the error that sets the exit code for the result, or nil if the nodes agree.
@@ -394,6 +343,7 @@ func (w *WaitResult) Print(out io.Writer) {
 		w.printDepthOutcome(out, over, after)
 	}
 	cmdutil.WrapNote(out, "  ", w.FinalityNote)
+	cmdutil.WrapNote(out, "  ", textOf(w.Stall))
 	if w.Result == pending && w.NextCommand != "" {
 		fmt.Fprintf(out, "  to continue waiting: %s\n", w.NextCommand)
 	}
@@ -425,9 +375,6 @@ func (w *WaitResult) printDepthOutcome(out io.Writer, over, after string) {
 			*w.Depth, FormatChance(UsualShare), FormatRisk(v, DepthOf(w.Depth), UsualShare), PlainAttack))
 	default:
 		cmdutil.WrapNote(out, "  ", cmp.Or(v.Doubt, v.Note))
-	}
-	if w.Result == pending || w.Doubt != "" {
-		cmdutil.WrapNote(out, "  ", w.missingNote)
 	}
 	if w.Note != "" {
 		fmt.Fprintf(out, "  %s\n", w.Note)

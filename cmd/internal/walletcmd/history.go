@@ -128,7 +128,7 @@ func (o *historyOptions) run(env *cmdutil.Env, _ []string) error {
 		sayHistory(out, foldRewards(shown))
 		cmdutil.WrapNote(out, "", foreignNote(foreign, v.Wallet.JournalPath()))
 		cmdutil.WrapNote(out, "", omissionNote(h))
-		query.PrintMissing(env, v.Node, out)
+		query.PrintStall(env, v.Node, out)
 	})
 }
 

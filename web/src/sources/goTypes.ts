@@ -496,6 +496,8 @@ export interface RpcConvergenceInfo {
   final_height?: number
   finality_note?: string
   finality_halted?: boolean
+  stall?: StallCause
+  conditions?: StallConditions
 }
 
 export interface RpcDue {
@@ -781,6 +783,7 @@ export interface RpcStatus {
   stratum?: RpcStratumStatus
   reorgs: RpcReorgs
   warnings: string[]
+  stall?: StallCause
   finality?: FinalityStatus
   final_height?: number
   finality_note?: string
@@ -1081,6 +1084,65 @@ export interface SimWaiting {
   since: number
   own: boolean
   ancestors: number
+}
+
+export interface StallCause {
+  code: string
+  text: string
+  commands: string[]
+  peers?: string[]
+}
+
+export interface StallConditions {
+  starting?: boolean
+  network_off?: boolean
+  disk?: string
+  clock?: string
+  height: number
+  sync?: string
+  sync_time?: number
+  on_demand?: boolean
+  spacing: number
+  clock_skew: number
+  idle: number
+  last_gap: number
+  block_work: number
+  miner: StallMiner
+  trouble?: { [key: string]: StallTrouble }
+  queue?: StallQueue
+}
+
+export interface StallInvalid {
+  block: string
+  height: number
+  rule?: string
+  by_user?: boolean
+}
+
+export interface StallMiner {
+  on: boolean
+  hashrate: number
+  limit?: number
+  paused?: string
+  no_payee?: boolean
+  external?: boolean
+}
+
+export interface StallQueue {
+  ahead: number
+  passed: number
+  waited: number
+}
+
+export interface StallTrouble {
+  lag?: number
+  gaining?: boolean
+  offset?: number
+  invalid?: StallInvalid
+  address?: string
+  other_network?: boolean
+  far_clock?: boolean
+  refusal?: string
 }
 
 export interface SummarySentence {

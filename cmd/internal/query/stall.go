@@ -1,0 +1,62 @@
+package query
+
+import (
+	"io"
+	"slices"
+	"strings"
+
+	"cairn/cmd/internal/cmdutil"
+	"cairn/rpc"
+)
+
+// LocalStall returns a copy of a cause whose commands reach the same node as the current command. The cause may be nil.
+func LocalStall(env *cmdutil.Env, s *rpc.Stall) *rpc.Stall {
+	if s == nil {
+		return nil
+	}
+	local := *s
+	local.Text, local.Commands = env.WithSameNode(rpc.Clean(s.Text)), []string{}
+	for _, line := range s.Commands {
+		if strings.HasPrefix(line, "cairn ") {
+			local.Commands = append(local.Commands, env.ToSameNode(line))
+		}
+	}
+	return &local
+}
+
+// StallNote returns the sentence of LocalStall, or "" if there is no cause.
+func StallNote(env *cmdutil.Env, s *rpc.Stall) string { return textOf(LocalStall(env, s)) }
+
+func textOf(s *rpc.Stall) string {
+	if s == nil {
+		return ""
+	}
+	return s.Text
+}
+
+// OtherWarnings returns a node's warnings, except those that its stall repeats, or that are about the same peers.
+func OtherWarnings(env *cmdutil.Env, s *rpc.Status) (list []string) {
+	for _, warning := range s.Warnings {
+		if !isCovered(warning, s.Stall) {
+			list = append(list, env.WithSameNode(rpc.Clean(warning)))
+		}
+	}
+	return list
+}
+
+func isCovered(warning string, s *rpc.Stall) bool {
+	if s == nil {
+		return false
+	}
+	isNamed := func(peer string) bool { return strings.Contains(warning, peer) }
+	return strings.Contains(s.Text, warning) || slices.ContainsFunc(s.Peers, isNamed)
+}
+
+// PrintStall prints why a node makes no progress, and its note about finality, if there are any. It prints nothing if
+// the node does not answer.
+func PrintStall(env *cmdutil.Env, node *rpc.Client, out io.Writer) {
+	if info, err := cmdutil.Call[rpc.ConvergenceInfo](env.Context(), node, "getconvergence"); err == nil {
+		cmdutil.WrapNote(out, "", StallNote(env, info.StallOfNode()))
+		cmdutil.WrapNote(out, "", info.FinalityNote)
+	}
+}

@@ -1,0 +1,65 @@
+package query
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"cairn/cmd/internal/cmdtest"
+	"cairn/cmd/internal/cmdutil"
+	"cairn/converge"
+	"cairn/internal/stall"
+	"cairn/internal/verdict"
+	"cairn/rpc"
+)
+
+func TestStatusShowsStallOnceWithWorkingCommand(t *testing.T) {
+	f := cmdtest.NewFakeNode(t)
+	f.Answer("getstatus", rpc.Status{
+		Warnings: []string{stall.NetworkOffText, "no gossip from 12D3KooWben", "something else"},
+		Stall: &rpc.Stall{
+			Code: stall.NetworkOff, Text: stall.NetworkOffText, Commands: []string{"cairn peers on"}, Peers: []string{"12D3KooWben"},
+		},
+	})
+	command := "cairn peers on --data-dir " + f.Dir
+	s := f.Run(t, "status")
+	s.Expect(t, cmdutil.ExitOK, "held up  the network is switched off: `"+command+"`", "warning  something else")
+	if strings.Count(s.Out, "peers on") != 1 || strings.Contains(s.Out, "no gossip") {
+		t.Errorf("stdout:\n%s", s.Out)
+	}
+	got := cmdtest.Decode[rpc.Status](t, f.Run(t, "status", "--json"))
+	if len(got.Warnings) != 3 || got.Stall.Code != stall.NetworkOff || !slices.Equal(got.Stall.Commands, []string{command}) {
+		t.Errorf("warnings %q, stall %+v", got.Warnings, got.Stall)
+	}
+}
+
+func TestWaitNamesCauseAtTimeout(t *testing.T) {
+	f, a := cmdtest.NewFakeNode(t), cmdtest.Agreement("0 0")
+	a.Basis, a.Peers[0].Hashrate = &rpc.Basis{}, new(uint64(0))
+	f.Answer("getconvergence", rpc.ConvergenceInfo{Agreement: a, Conditions: &rpc.Conditions{Spacing: 2, Idle: 3}})
+	got := cmdtest.Decode[WaitResult](t, f.Run(t, "wait", cmdtest.ID("tx").String(), "--timeout", "1s", "--json"))
+	want := []string{"cairn mine start --data-dir " + f.Dir}
+	if got.Stall == nil || got.Stall.Code != stall.NoMiner || !slices.Equal(got.Stall.Commands, want) {
+		t.Errorf("stall: %+v", got.Stall)
+	}
+}
+
+// One of three miners is away, and the price moves with every measurement of the others.
+func TestProgressPrinterRepeatsOnlyNoticeableChanges(t *testing.T) {
+	var lines []string
+	p := progressPrinter{note: func(line string) { lines = append(lines, line) }}
+	for depth := range int64(300) {
+		row := converge.Row{Fresh: true, Depth: converge.Depth{N: depth, Known: true}}
+		w := WaitResult{Result: pending, Confirmations: 6, Depths: []converge.Row{row, row}, Missing: []string{"cat"}}
+		w.Judged = JudgedBy(verdict.Verdict{Needed: 330 + depth%7, Away: fmt.Sprintf("so %d confirmations are needed", 330+depth%7)})
+		if depth >= 100 {
+			w.Stall = &rpc.Stall{Code: stall.PeerAway, Text: fmt.Sprint("cat is away for ", depth)}
+		}
+		p.print(&w, nil)
+	}
+	// Depths 0 to 6; 12, 24, 48, 96 and 192; the message without the price, and the cause that replaces the price.
+	if len(lines) != 7+5+2 || lines[12] != "cat is away for 100" {
+		t.Errorf("%d lines:\n%s", len(lines), strings.Join(lines, "\n"))
+	}
+}

@@ -1,0 +1,119 @@
+package query
+
+import (
+	"fmt"
+	"math/bits"
+	"regexp"
+	"strings"
+
+	"cairn/cmd/internal/cmdutil"
+	"cairn/rpc"
+)
+
+// A progressPrinter tells the user how a wait is going. It prints only noticeable changes.
+type progressPrinter struct {
+	note     func(string)
+	state    string     // result of progressState for the last message
+	stall    *rpc.Stall // last cause that was printed
+	finality string     // last note about finality
+}
+
+// print prints what has changed. trouble is the error of the last query, or nil.
+func (p *progressPrinter) print(w *WaitResult, trouble error) {
+	state := w.progressState()
+	if trouble != nil {
+		state = "trouble" // the error's text contains a different port each time
+	}
+	if state != p.state {
+		p.note(w.progressMessage(trouble))
+		p.state = state
+	}
+	if trouble != nil || w.Result != pending {
+		return
+	}
+	if w.Stall != nil && !w.Stall.Same(p.stall) {
+		p.note(w.Stall.Text)
+		p.stall = w.Stall
+	}
+	if news := FinalityNews(p.finality, w.FinalityNote); news != "" {
+		p.note(news)
+	}
+	p.finality = w.FinalityNote
+}
+
+var figures = regexp.MustCompile(`[0-9][0-9.,]*`)
+
+// progressState returns a text that changes only if the progress message changes noticeably. It leaves out the figures
+// in the remarks, which move with every measurement of a hash rate.
+func (w *WaitResult) progressState() string {
+	state := fmt.Sprint(w.Result, w.Have, len(w.Nodes), w.coarseDepth(w.against))
+	for i, row := range w.Depths {
+		if i == 0 || w.listsDepths() {
+			state += fmt.Sprint(" ", row.Fresh, row.Depth.Known, w.coarseDepth(row.Depth.N))
+		}
+	}
+	return state + figures.ReplaceAllString(strings.Join(w.progressRemarks(), "\n"), "")
+}
+
+// coarseDepth tells apart all depths up to the requested one. Beyond that, it changes only when the depth has doubled.
+func (w *WaitResult) coarseDepth(depth int64) int64 {
+	goal := max(w.Confirmations, w.voteDepth, 1)
+	if depth <= goal {
+		return depth
+	}
+	return goal + int64(bits.Len64(uint64(depth/goal))) - 1
+}
+
+// progressSummary describes the state of the wait in a few words. If the last query failed, it describes the given
+// error instead.
+func (w *WaitResult) progressSummary(trouble error) string {
+	switch {
+	case trouble != nil:
+		return fmt.Sprintf("the node does not answer, retrying: %v", trouble)
+	case w.Result == unseen:
+		return "the node does not know it"
+	case w.forFinal:
+		return w.finalityProgressSummary()
+	}
+	return fmt.Sprintf("depth %d on %d of %s", w.Confirmations, w.Have, cmdutil.Plural(len(w.Nodes), "node", "nodes"))
+}
+
+// fewNodes is the maximum number of nodes that a progress message lists.
+const fewNodes = 8
+
+func (w *WaitResult) listsDepths() bool {
+	return !w.forFinal && len(w.Depths) >= 2 && len(w.Depths) <= fewNodes
+}
+
+// progressMessage returns the progress message for the user: its summary and, unless there are too many nodes, the
+// transaction's depth on each of them. Remarks follow on further lines.
+func (w *WaitResult) progressMessage(trouble error) string {
+	s := w.progressSummary(trouble)
+	if trouble != nil {
+		return s
+	}
+	if w.listsDepths() {
+		s += ": " + strings.Join(DepthLabels(w.names, w.Depths), ", ")
+	}
+	return strings.Join(append([]string{s}, w.progressRemarks()...), "\n  ")
+}
+
+// progressRemarks says why the transaction cannot be confirmed at present, unless the depths or the stall explain that.
+func (w *WaitResult) progressRemarks() (lines []string) {
+	if w.Reason != "" {
+		lines = append(lines, cmdutil.ShortIDs(w.Reason))
+	}
+	if w.Verdict != nil && w.Verdict.Note != "" {
+		lines = append(lines, w.Verdict.Note)
+	}
+	switch {
+	case w.voteNote() != "":
+		lines = append(lines, w.voteNote())
+	case w.forFinal, w.Verdict == nil, w.Stall != nil:
+	case w.Have >= w.Need && w.Doubt != "":
+		lines = append(lines, w.Doubt)
+	case w.Verdict.Needed > 0 && (w.Have >= w.Need || len(w.Missing) > 0):
+		lines = append(lines, w.Verdict.Away)
+	}
+	return lines
+}

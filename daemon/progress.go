@@ -1,0 +1,107 @@
+package daemon
+
+import (
+	"cairn/chain"
+	"cairn/internal/stall"
+	"cairn/internal/timeouts"
+	"cairn/node"
+)
+
+// progressWatch measures for how long the tip has not changed, the node has been downloading, and each other node has
+// lacked a block of our chain. It is owned by the event loop. The zero value is ready to use.
+type progressWatch struct {
+	tip       chain.State
+	tipSince  chain.Time
+	arrivals  []chain.Time // when the last blocks were first observed, oldest first
+	syncSince chain.Time   // 0 if the node is not downloading a branch with more work
+	lagging   map[node.Peer]laggard
+}
+
+// A laggard is a node whose last claim lacks a block of our chain.
+type laggard struct {
+	lacks    chain.State // our tip when the node was first seen without it
+	since    chain.Time
+	height   uint64     // height of its last claim
+	advanced chain.Time // when it last claimed a higher block of our chain; 0 if it has not
+}
+
+// progressSource is the part of a node.Node that a progressWatch reads.
+type progressSource interface {
+	Best() chain.State
+	Progress() (p node.Progress, syncing bool)
+	Claims() []node.Claim
+	Ancestor(tip chain.Hash, height uint64) (chain.Hash, bool)
+}
+
+// observe must be called about once a second, and before the watch is read.
+func (w *progressWatch) observe(now chain.Time, n progressSource) {
+	w.observeTip(now, n.Best())
+	if _, syncing := n.Progress(); !syncing {
+		w.syncSince = 0
+	} else if w.syncSince == 0 {
+		w.syncSince = now
+	}
+	lagging := map[node.Peer]laggard{}
+	for _, claim := range n.Claims() {
+		if l, lags := w.observeClaim(now, n, &claim); lags {
+			lagging[claim.Peer] = l
+		}
+	}
+	w.lagging = lagging
+}
+
+func (w *progressWatch) observeTip(now chain.Time, tip chain.State) {
+	if tip.ID == w.tip.ID {
+		return
+	}
+	if w.tipSince != 0 && tip.Height > w.tip.Height {
+		for range min(tip.Height-w.tip.Height, stall.MaxPassed) {
+			w.arrivals = append(w.arrivals, now)
+		}
+		w.arrivals = w.arrivals[max(len(w.arrivals)-stall.MaxPassed, 0):]
+	}
+	w.tip, w.tipSince = tip, now
+}
+
+func (w *progressWatch) observeClaim(now chain.Time, n progressSource, claim *node.Claim) (l laggard, lags bool) {
+	theirs := chain.State{ID: claim.ID, Height: claim.Height, Work: claim.Work, Bits: claim.Header.Bits}
+	contains := func(tip, block chain.State) bool {
+		id, _ := n.Ancestor(tip.ID, block.Height)
+		return id == block.ID
+	}
+	l, lagged := w.lagging[claim.Peer]
+	switch {
+	case now-claim.Made >= timeouts.ClaimFresh: // a silent node starts afresh when it returns
+		return l, false
+	case contains(theirs, w.tip):
+		return l, false
+	case !w.tip.Beats(theirs) && !theirs.Beats(w.tip): // in a tie, both nodes are right to stay
+		return l, false
+	case !lagged, contains(theirs, l.lacks), !contains(w.tip, l.lacks):
+		return laggard{lacks: w.tip, since: now, height: theirs.Height}, true
+	case theirs.Height > l.height && contains(w.tip, theirs):
+		l.advanced = now
+	}
+	l.height = theirs.Height
+	return l, true
+}
+
+// lagOf returns for how long a node had lacked a block when it made its last claim, and whether it is catching up.
+// Measuring up to the claim, and not up to now, keeps a late claim from making its author look stuck.
+func (w *progressWatch) lagOf(now chain.Time, claim *node.Claim) (lag chain.Time, gaining bool) {
+	l, lags := w.lagging[claim.Peer]
+	if !lags {
+		return 0, false
+	}
+	return max(claim.Made-l.since, 0), l.advanced != 0 && now-l.advanced < timeouts.ClaimFresh
+}
+
+// blocksSince returns the number of blocks that have arrived since a time, up to stall.MaxPassed.
+func (w *progressWatch) blocksSince(t chain.Time) (blocks int) {
+	for _, at := range w.arrivals {
+		if at > t {
+			blocks++
+		}
+	}
+	return blocks
+}

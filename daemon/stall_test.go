@@ -1,0 +1,78 @@
+package daemon_test
+
+import (
+	"strings"
+	"testing"
+
+	"cairn/chain"
+	"cairn/internal/stall"
+	"cairn/internal/verdict"
+	"cairn/rpc"
+)
+
+// causeAtTimeout returns the cause that a wait for a block would name if it timed out now.
+func (p *testNode) causeAtTimeout(id chain.Hash) stall.Cause {
+	p.t.Helper()
+	a, err := p.Backend.Node.BlockAgreement(id)
+	if err != nil {
+		p.t.Fatal(err)
+	}
+	info := rpc.ConvergenceInfo{ID: id, Agreement: a}
+	if info.Conditions, err = p.Backend.Node.(rpc.Diagnoser).Conditions(id); err != nil {
+		p.t.Fatal(err)
+	}
+	if cause := info.StallOfWait(verdict.Usual, true); cause != nil {
+		return *cause
+	}
+	return stall.Cause{}
+}
+
+func TestNodeSaysWhyItRejectsItsPeersChain(t *testing.T) {
+	const rule = "bad-cb-amount"
+	stingy := *chain.Regtest()
+	stingy.InitialSubsidy = chain.CRN
+	a := start(t, chain.Regtest())
+	first := a.generate(3)[0]
+	b := start(t, checked(t, &stingy), a)
+	blamesRules := func() bool { return b.causeAtTimeout(b.tip().ID).Code == stall.OtherRules }
+	until(t, "b blames the rules", blamesRules)
+	if why := b.Backend.Node.(rpc.Diagnoser).WhyInvalid(first); !strings.Contains(why, "block 1 breaks a rule of this node ("+rule) {
+		t.Errorf("the block is invalid, because %q", why)
+	}
+
+	a.generate(5) // b refuses these headers, so it does not know a's tip
+	until(t, "b hears of the new tip", func() bool { return b.peers()[0].Height == 8 })
+	until(t, "b still blames the rules", blamesRules)
+	if w := b.Control.Warnings(); len(w) != 1 || !strings.Contains(w[0], rule) {
+		t.Errorf("warnings: %q", w)
+	}
+	until(t, "b logs the rule", func() bool { return strings.Contains(b.log.String(), "a block breaks a rule") })
+	if log := b.log.String(); strings.Count(log, rule) != 1 {
+		t.Errorf("log: %s", log)
+	}
+}
+
+func TestCauseNamesInvalidatedBlockUntilItIsReconsidered(t *testing.T) {
+	a, b := startPair(t, config(t, chain.Regtest()))
+	ids := a.generate(2)
+	until(t, "b follows a", sameTip(a, b))
+	b.invalidate(ids[1])
+	until(t, "b names the block", func() bool {
+		cause := b.causeAtTimeout(ids[0])
+		return cause.Code == stall.Invalidated && cause.Commands[0] == "cairn rpc reconsiderblock "+ids[1].String()
+	})
+	b.reconsider(ids[1])
+	if cause := b.causeAtTimeout(ids[0]); cause.Code != stall.OnDemand || len(b.Control.Warnings()) != 0 {
+		t.Errorf("cause %+v, warnings %q", cause, b.Control.Warnings())
+	}
+}
+
+func TestCauseNamesPeerOfOtherNetwork(t *testing.T) {
+	other := start(t, chain.Dev())
+	a := start(t, chain.Regtest(), other)
+	until(t, "a names the other network", func() bool { return a.causeAtTimeout(a.tip().ID).Code == stall.OtherNetwork })
+	a.forgetNode(strings.TrimPrefix(a.causeAtTimeout(a.tip().ID).Commands[0], "cairn peers forget "))
+	if cause := a.causeAtTimeout(a.tip().ID); cause.Code != stall.OnDemand {
+		t.Errorf("cause: %+v", cause)
+	}
+}

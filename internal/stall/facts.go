@@ -1,0 +1,90 @@
+package stall
+
+import (
+	"cairn/chain"
+	"cairn/internal/verdict"
+)
+
+// Facts contains all that is needed to find a cause.
+type Facts struct {
+	Conditions
+	Peers  []Peer        // the nodes that a verdict takes into account, except this one
+	Depths verdict.Facts // depths of the subject, or of the tip if there is none; the nodes are named by their ids
+
+	Subject  *chain.Hash // payment or block that the user waits for; nil for the node as a whole
+	Goal     verdict.Goal
+	TimedOut bool // whether the wait has ended without a result
+}
+
+// Peer describes another node.
+type Peer struct {
+	ID        string // its address if it was never reached
+	Name      string // name that it has chosen; empty if it has none, or shares it
+	Connected bool
+	Missing   bool // whether it counts although it is not connected, or is a distant node that has fallen silent
+	Fresh     bool // whether it has claimed a tip recently
+	Height    uint64
+	Rate      *uint64 // hash rate that it has stated; nil if unknown
+}
+
+// Conditions is what a node observes about itself, its chain and its peers, apart from depths and hash rates. Times are
+// in seconds. The zero value stands for a node that does not report its conditions.
+type Conditions struct {
+	Starting   bool   `json:"starting,omitempty"`    // whether the node has just started, and may still be connecting
+	NetworkOff bool   `json:"network_off,omitempty"` // whether the user has switched the network off
+	Disk       string `json:"disk,omitempty"`        // the warning, if the disk is too full to accept blocks
+	Clock      string `json:"clock,omitempty"`       // the warning, if the clock is too far from those of most peers to mine
+
+	Height   uint64 `json:"height"`
+	Sync     string `json:"sync,omitempty"`      // progress of the download of a branch with more work
+	SyncTime int64  `json:"sync_time,omitempty"` // seconds for which it has been downloading
+
+	OnDemand  bool    `json:"on_demand,omitempty"` // whether blocks are mined only on request
+	Spacing   int64   `json:"spacing"`             // intended seconds between blocks
+	ClockSkew int64   `json:"clock_skew"`          // seconds by which a block may be ahead of a node's clock
+	Idle      int64   `json:"idle"`                // seconds since the tip last changed, or the node started
+	LastGap   int64   `json:"last_gap"`            // seconds between the last two blocks; 0 if there are no two mined blocks
+	BlockWork float64 `json:"block_work"`          // hashes that the next block takes on average
+
+	Miner   Miner              `json:"miner"`
+	Trouble map[string]Trouble `json:"trouble,omitempty"` // by peer, as in the field peers; most peers have none
+	Queue   *Queue             `json:"queue,omitempty"`   // only for a payment in the mempool
+}
+
+// Miner describes the mining on this node.
+type Miner struct {
+	On       bool   `json:"on"`
+	Rate     uint64 `json:"hashrate"`           // hashes per second; 0 if the miner is off, or has just started
+	Limit    uint64 `json:"limit,omitempty"`    // maximum hashes per second; absent if there is no limit
+	Paused   string `json:"paused,omitempty"`   // why the miner is on, but not searching
+	NoPayee  bool   `json:"no_payee,omitempty"` // whether the node lacks an address for rewards
+	External bool   `json:"external,omitempty"` // whether an external miner or a request to generate blocks is at work
+}
+
+// Trouble describes what is wrong with one peer.
+type Trouble struct {
+	Lag     int64    `json:"lag,omitempty"`     // seconds for which its claims have lacked a block of this node's chain
+	Gaining bool     `json:"gaining,omitempty"` // whether it is behind on this node's chain, and has advanced recently
+	Offset  int64    `json:"offset,omitempty"`  // seconds by which its clock is ahead of this node's; negative if behind
+	Invalid *Invalid `json:"invalid,omitempty"` // first block of its branch that this node rejects
+
+	Address      string `json:"address,omitempty"`       // address under which the user has named it, if it is not connected
+	OtherNetwork bool   `json:"other_network,omitempty"` // whether the node at that address belongs to another network
+	FarClock     bool   `json:"far_clock,omitempty"`     // whether the clocks differ too much for a connection
+	Refusal      string `json:"refusal,omitempty"`       // any other known reason why there is no connection
+}
+
+// Invalid describes a block that this node rejects.
+type Invalid struct {
+	Block  chain.Hash `json:"block"`
+	Height uint64     `json:"height"`
+	Rule   string     `json:"rule,omitempty"`    // rule that it breaks; absent if that was found before the last restart
+	ByUser bool       `json:"by_user,omitempty"` // whether the user has invalidated it
+}
+
+// Queue describes a payment's place in the mempool.
+type Queue struct {
+	Ahead  float64 `json:"ahead"`  // number of blocks that the payments with at least its fee rate fill
+	Passed int     `json:"passed"` // number of blocks since it entered the mempool, up to 10
+	Waited int64   `json:"waited"` // seconds since it entered the mempool
+}

@@ -1,0 +1,96 @@
+package rpc
+
+import (
+	"cairn/chain"
+	"cairn/internal/nodename"
+	"cairn/internal/stall"
+	"cairn/internal/verdict"
+)
+
+// Stall is the main reason why a node, or the wait for a payment, makes no progress. Its fields are Code, which is
+// stable; Text, one sentence; Commands, which remove the cause; and Peers, the ids of the nodes that it is about.
+type Stall = stall.Cause
+
+// Conditions is what a node observes about itself, its chain and its peers in order to find the cause of a stall.
+type Conditions = stall.Conditions
+
+// Diagnoser is an optional interface for a Node that can say why it makes no progress.
+type Diagnoser interface {
+	// Conditions returns the node's conditions. If the id is that of a payment in the mempool, they include its place.
+	Conditions(id chain.Hash) (*Conditions, error)
+	// WhyInvalid says why a block is invalid. It returns "" if the block is not known to be invalid.
+	WhyInvalid(id chain.Hash) string
+}
+
+// StallOfNode returns the main reason why the node as a whole makes no progress, or nil if there is none.
+func (info *ConvergenceInfo) StallOfNode() *Stall { return findStall(info.stallFacts()) }
+
+// StallOfWait returns the main reason why the transaction or block does not reach a goal, or nil if there is none. If
+// the wait has timed out, milder causes count too.
+func (info *ConvergenceInfo) StallOfWait(goal verdict.Goal, timedOut bool) *Stall {
+	f := info.stallFacts()
+	f.Subject, f.Goal, f.TimedOut = &info.ID, goal, timedOut
+	return findStall(f)
+}
+
+// findStall escapes the sentence, because it may contain text from peers.
+func findStall(f stall.Facts) *Stall {
+	s := stall.Of(f)
+	if s != nil {
+		s.Text = Clean(s.Text)
+	}
+	return s
+}
+
+func (info *ConvergenceInfo) stallFacts() stall.Facts {
+	f := stall.Facts{Depths: info.Facts(func(id string) string { return id }), Goal: verdict.Usual}
+	if info.Conditions != nil {
+		f.Conditions = *info.Conditions
+	}
+	agents := map[string]string{info.Self.Peer: info.Self.Agent}
+	for _, o := range info.Peers {
+		agents[o.Peer] = o.Agent
+	}
+	names := nodename.Unique(agents)
+	for _, o := range info.Peers {
+		if o.Counted || o.Distant {
+			f.Peers = append(f.Peers, stall.Peer{
+				ID: o.Peer, Name: names[o.Peer], Connected: o.Connected, Missing: o.Missing(), Fresh: o.Recent(),
+				Height: o.Height, Rate: o.Hashrate,
+			})
+		}
+	}
+	return f
+}
+
+// conditions returns nil if the node does not report its conditions.
+func (c *call) conditions(id chain.Hash) (*Conditions, error) {
+	if d, ok := c.Node.(Diagnoser); ok {
+		return d.Conditions(id)
+	}
+	return nil, nil
+}
+
+// stallOfNode returns nil if the node cannot be examined, because getstatus must also answer while it is stopping.
+func (c *call) stallOfNode(tip chain.Hash) *Stall {
+	conditions, err := c.conditions(tip)
+	if conditions == nil || err != nil {
+		return nil
+	}
+	info, err := agreement(tip, KindBlock, c.Node.BlockAgreement)
+	if err != nil {
+		return nil
+	}
+	info.Conditions = conditions
+	return info.StallOfNode()
+}
+
+// explainMissingBody replaces the error for a block without a body, if the node has dropped the body as invalid.
+func (c *call) explainMissingBody(id chain.Hash, err error) error {
+	if d, ok := c.Node.(Diagnoser); ok {
+		if why := d.WhyInvalid(id); why != "" {
+			return Errorf(Misc, "Block is invalid: %s", Clean(why))
+		}
+	}
+	return err
+}
