@@ -9,4 +9,36 @@
 //
 // The driver signs and verifies reports; this package only stores the signatures. Package daemon drives it in real
 // time, and package lab/sim in virtual time.
+//
+// # Transitions
+//
+// A record begins as Forgotten. Only these events change its State; a dash means no change:
+//
+//		event                              | Active    | Gone      | Dismissed  | Forgotten
+//		-----------------------------------+-----------+-----------+------------+----------
+//		a new claim, heard or reported     | -         | Active    | Active (1) | Active
+//		a farewell, heard or reported      | Gone      | -         | Gone       | Gone
+//		Left, if the peer has not vanished | Forgotten | -         | -          | -
+//		absent for timeouts.Absence (2)    | Forgotten | -         | -          | -
+//		Dismiss, if missing or stuck (3)   | Dismissed | Dismissed | -          | Dismissed
+//
+//	 1. A node that was dismissed while it was stuck must also be on our chain, at the height Rejoin or above.
+//	 2. This does not apply to a named peer, and the time stands still for all records while a named peer is missing.
+//	 3. Only a node that is taken into account can be dismissed. Unless it is Active, that is a named peer.
+//
+// A verdict takes every Active record into account. A wait also asks for the depth of those that are not Distant, and
+// of named peers; see Census.counts. The other fields of a record change as follows:
+//
+//	field   | set by                                   | cleared by
+//	--------+------------------------------------------+-----------------------------------------
+//	Distant | becoming Active without a connection, or | a claim while connected
+//	        | a claim long after the last connection   |
+//	Hearsay | a claim from a report                    | a claim that this node hears
+//	Rejoin  | Dismiss of a stuck node                  | becoming Active
+//	Resumed | Restore after a long, orderly shutdown,  | a claim that was not made long before it
+//	        | or a first report that states a pause    |
+//	Told    | a first report that states a pause       | a report without one, or as for Resumed
+//
+// record.go defines a record, and census.go applies the events. room.go bounds the number of records, and members.go
+// lists them for a verdict. card.go and report.go define what a node publishes, and merge.go what it believes.
 package census

@@ -22,12 +22,16 @@ type Member struct {
 	Expires   chain.Time // running time until a missing node is forgotten; 0 if it is not missing, or is named
 	Rate      *uint64    // hash rate that it has stated, in hashes per second; nil if unknown
 
-	// for a silent node, the hash rate that our chain's work proves since the node was heard; 0 if that says nothing
-	Pace uint64
+	// For a silent node, Pace and MinPace are a generous and a cautious measure of the hash rate that our chain's work
+	// proves since the node was heard. Each is 0 if that says nothing.
+	Pace, MinPace uint64
 }
 
 // Missing reports whether the node counts although it is not connected, or is a distant node that has fallen silent.
 func (m *Member) Missing() bool { return !m.Connected && (m.Counted || m.Expires != 0) }
+
+// isWeighed reports whether a verdict takes the node into account.
+func (m *Member) isWeighed() bool { return m.Counted || m.Distant }
 
 // SetNamed sets the peers that the user has named, by address. An id is empty if it is unknown; the peer is then taken
 // to be the one that last answered at that address. A named peer counts from the start, and is never forgotten.
@@ -57,17 +61,20 @@ func (c *Census) addrsOf(p node.Peer) (addrs []string) {
 	return addrs
 }
 
-// counts is the only definition of which nodes count towards agreement. r may be nil.
-func (c *Census) counts(p node.Peer, r *Record) bool {
-	switch {
-	case r != nil && r.State == Active && !r.Distant:
+// counts is the only definition of which nodes count towards agreement.
+func (c *Census) counts(p node.Peer) bool {
+	switch r := c.lookUp(p); {
+	case r.State == Active && !r.Distant: // a peer, connected or vanished
 		return true
-	case !c.isNamed(p):
+	case !c.isNamed(p): // the other cases are exceptions for named peers
 		return false
-	case r == nil || r.State == Active || r.State == Forgotten || r.State == Gone && c.awaitsNamed:
+	case r.State == Active, r.State == Forgotten: // even if it is distant, was dropped, or was never reached
 		return true
+	case r.State == Gone && c.awaitsNamed:
+		return true
+	default: // after a restart, a node that hears nobody cannot tell whether the peer has returned
+		return r.restored && !c.met
 	}
-	return r.restored && !c.met // a node that hears nobody cannot tell whether the peer has returned
 }
 
 // candidates returns every node that may be a member, sorted by id.
@@ -80,54 +87,84 @@ func (c *Census) candidates() []node.Peer {
 
 // Counted returns the nodes that count towards agreement, sorted by id.
 func (c *Census) Counted() []node.Peer {
-	return slices.DeleteFunc(c.candidates(), func(p node.Peer) bool { return !c.counts(p, c.records[p]) })
+	return slices.DeleteFunc(c.candidates(), func(p node.Peer) bool { return !c.counts(p) })
 }
 
 // Members returns the members, sorted by id.
 func (c *Census) Members(now chain.Time) (list []Member) {
 	for _, p := range c.candidates() {
-		r := cmp.Or(c.records[p], &Record{State: Forgotten})
-		m := Member{Record: *r, Peer: p, Addrs: c.addrsOf(p), Connected: c.links[p] != nil, Counted: c.counts(p, r)}
-		m.Distant = r.State == Active && !m.Counted
-		if c.isAbsent(now, p, r) && m.Addrs == nil {
-			m.Expires = max(timeouts.Absence-r.Absent, 1)
-		}
-		if r.State != Gone && r.report.Card.holdsAt(r.Counter) { // a node that has returned may mine at any rate
-			m.Rate, m.Pace = r.report.Card.Rate, c.pace(now, r)
-		}
-		if m.Connected || m.Counted || m.Distant || r.State == Dismissed && r.IsFresh(now) {
+		switch m := c.member(now, p); {
+		case m.Connected, m.isWeighed():
+			list = append(list, m)
+		case m.State == Dismissed && m.IsFresh(now): // the user can see that it is still stuck
 			list = append(list, m)
 		}
 	}
 	return list
 }
 
-// pace returns Member.Pace. Unlike stated rates, it cannot be inflated by a liar, and it is low if our side was idle
-// while the silent node may have mined. It allows for two more blocks, because few blocks prove little.
+func (c *Census) member(now chain.Time, p node.Peer) Member {
+	r := c.lookUp(p)
+	m := Member{Record: *r, Peer: p, Addrs: c.addrsOf(p), Connected: c.isConnected(p), Counted: c.counts(p)}
+	m.Distant = r.State == Active && !m.Counted
+	if c.isAbsent(now, p) && !c.isNamed(p) {
+		m.Expires = max(timeouts.Absence-r.Absent, 1)
+	}
+	switch {
+	case r.State == Gone: // it counts only if it may have returned, and then it may mine at any rate
+		return m
+	case !r.report.Card.holdsAt(r.Counter):
+		return m
+	}
+	m.Rate = r.report.Card.Rate
+	if !r.IsFresh(now) {
+		m.Pace = c.pace(now, r)
+		m.MinPace = c.minPace(now, r)
+	}
+	return m
+}
+
+// pace returns Member.Pace, which caps the stated rates of our side. It is low if our side was idle while the silent
+// node may have mined. It allows for two more blocks, because few blocks prove little.
 //
 // Only a long shutdown is left out, or no class could begin its next lesson with a student absent.
 func (c *Census) pace(now chain.Time, r *Record) uint64 {
-	if r.IsFresh(now) {
-		return 0
+	work := c.leadOver(r).Plus(c.chain.Best().Bits.Work().Times(2))
+	return max(hashRate(work, now-max(r.Heard, r.Resumed)), 1)
+}
+
+// minPace returns Member.MinPace, which stands in for unknown rates of our side. So it makes no allowances.
+func (c *Census) minPace(now chain.Time, r *Record) uint64 {
+	return hashRate(c.leadOver(r), now-r.Heard)
+}
+
+// leadOver returns how much more work our chain has than the last tip of a node.
+func (c *Census) leadOver(r *Record) chain.Work {
+	if ours := c.chain.Best().Work; ours.Cmp(r.Work) > 0 {
+		return ours.Minus(r.Work)
 	}
-	best := c.chain.Best()
-	work := best.Bits.Work().Times(2)
-	if best.Work.Cmp(r.Work) > 0 {
-		work = work.Plus(best.Work.Minus(r.Work))
-	}
+	return chain.Work{}
+}
+
+// hashRate returns the hashes per second that do some work in the given time, or in timeouts.ClaimFresh if that is
+// longer.
+func hashRate(work chain.Work, in chain.Time) uint64 {
 	rate := work.Times(1000).Big()
-	rate.Quo(rate, big.NewInt(int64(max(now-max(r.Heard, r.Resumed), timeouts.ClaimFresh))))
+	rate.Quo(rate, big.NewInt(int64(max(in, timeouts.ClaimFresh))))
 	if !rate.IsUint64() {
 		return math.MaxUint64
 	}
-	return max(rate.Uint64(), 1)
+	return rate.Uint64()
 }
 
 // Uninformed reports whether a peer that has just connected has yet to hand over its reports. It may know of missing
 // nodes.
 func (c *Census) Uninformed(now chain.Time) bool {
 	for p, l := range c.links {
-		if !l.reported && now-l.since < timeouts.ClaimFresh && c.counts(p, c.records[p]) {
+		switch {
+		case l.reported:
+		case now-l.since >= timeouts.ClaimFresh: // a peer that withholds its reports must not stop all waits
+		case c.counts(p): // a connection without a claim may not be a node at all
 			return true
 		}
 	}

@@ -21,26 +21,51 @@ type savedRecord struct {
 // Save encodes the records. It returns nil if the last result is recent enough, unless this node is stopping. name
 // returns the text form of an id.
 func (c *Census) Save(now chain.Time, stopping bool, name func(node.Peer) string) ([]byte, error) {
-	if !c.changed && (len(c.records) == 0 || !stopping && now-c.saved < timeouts.ClaimLife) {
+	if !c.isSaveDue(now, stopping) {
 		return nil, nil
 	}
-	c.changed, c.saved = false, now
+	c.changed = false
+	c.saved = now
 	list := []savedRecord{}
 	for _, p := range c.candidates() {
-		r := c.records[p]
-		if r == nil || r.State != Active && now-r.Heard > timeouts.Farewell && !c.isNamed(p) {
+		if !c.isWorthSaving(now, p) {
 			continue
 		}
+		r := c.records[p]
 		s := savedRecord{Name: name(p), Record: *r, Addrs: c.addrsOf(p)}
 		if stopping {
 			s.Stopped = now
 		}
-		if r.report.Claim.Peer != "" {
-			s.Report, s.Made = r.report.Append(nil, r.report.Made), r.report.Made
+		if r.hasSignedClaim() {
+			s.Report = r.report.Append(nil, r.report.Made)
+			s.Made = r.report.Made
 		}
 		list = append(list, s)
 	}
 	return json.Marshal(list)
+}
+
+func (c *Census) isSaveDue(now chain.Time, stopping bool) bool {
+	switch {
+	case c.changed:
+		return true
+	case len(c.records) == 0:
+		return false
+	case stopping: // Restore needs the time of an orderly shutdown
+		return true
+	}
+	return now-c.saved >= timeouts.ClaimLife // tips and times change constantly, so they are saved only now and then
+}
+
+func (c *Census) isWorthSaving(now chain.Time, p node.Peer) bool {
+	switch r := c.records[p]; {
+	case r == nil:
+		return false
+	case r.State == Active, c.isNamed(p):
+		return true
+	default: // its record keeps out older reports for as long as peers hand over farewells
+		return now-r.Heard <= timeouts.Farewell
+	}
 }
 
 // Restore adds saved records. Their nodes are missing until they return. parse is the inverse of the argument of Save.
@@ -49,22 +74,31 @@ func (c *Census) Restore(now chain.Time, raw []byte, parse func(string) node.Pee
 	if err := json.Unmarshal(raw, &list); err != nil {
 		return err
 	}
-	c.updated, c.changed = now, true // a crash must not look like the last orderly shutdown
+	c.updated = now
+	c.changed = true // a crash must not look like the last orderly shutdown
 	for _, s := range list {
-		p, r := parse(s.Name), &s.Record
-		r.Heard, r.Resumed = min(r.Heard, now), min(r.Resumed, now) // the clock may have been set back
-		if s.Stopped != 0 && now-s.Stopped > timeouts.Absence {
-			r.Resumed, r.Told = now, false
-		}
-		r.lost, r.restored = now, true
-		if reports, err := DecodeReports(s.Report, min(s.Made, now)); err == nil && len(reports) == 1 {
-			r.report = reports[0]
-		}
+		p := parse(s.Name)
 		for _, addr := range s.Addrs {
 			c.named[addr] = p
 		}
-		c.records[p] = r
+		c.records[p] = s.restore(now)
 		c.mergeIfFull(p)
 	}
 	return nil
+}
+
+// restore returns the record for a node that starts at the given time.
+func (s *savedRecord) restore(now chain.Time) *Record {
+	r := s.Record
+	r.Heard = min(r.Heard, now) // the clock may have been set back
+	r.Resumed = min(r.Resumed, now)
+	if s.Stopped != 0 && now-s.Stopped > timeouts.Absence {
+		r.setResumed(now, false)
+	}
+	r.lost = now
+	r.restored = true
+	if reports, err := DecodeReports(s.Report, min(s.Made, now)); err == nil && len(reports) == 1 {
+		r.report = reports[0]
+	}
+	return &r
 }

@@ -1,0 +1,117 @@
+package census
+
+import (
+	"encoding/binary"
+
+	"cairn/chain"
+	"cairn/internal/timeouts"
+	"cairn/node"
+)
+
+// Card is what a node states about itself, besides its tip.
+type Card struct {
+	Counter uint64  // counter of the author's claim at that time; 0 if there is no card
+	Rate    *uint64 // hashes per second; nil if unknown
+	Agent   string
+}
+
+// holdsAt reports whether a card is current, given the counter of its author's last claim. Counters follow the author's
+// clock in milliseconds. Cards stop arriving if only an earlier release relays the claims.
+func (c *Card) holdsAt(counter uint64) bool {
+	const life = uint64(2*timeouts.Card + timeouts.ClaimLife) // one card may get lost
+	return c.Counter != 0 && distance(counter, c.Counter) <= life
+}
+
+// Append appends the encoding of the card, which its author signs, to b.
+func (c *Card) Append(b []byte) []byte {
+	b = chain.AppendBytes(binary.LittleEndian.AppendUint64(b, c.Counter), []byte(c.Agent))
+	if c.Rate == nil {
+		return append(b, 0)
+	}
+	return binary.LittleEndian.AppendUint64(append(b, 1), *c.Rate)
+}
+
+func readCard(in *chain.Reader) Card {
+	c := Card{Counter: in.Uint64(), Agent: string(in.Bytes(node.MaxAgent))}
+	if readFlag(in) {
+		c.Rate = new(in.Uint64())
+	}
+	if c.Counter == 0 {
+		in.Fail("a card without a counter")
+	}
+	return c
+}
+
+// ForgetRates makes the hash rates of all other nodes unknown, until their cards arrive again. The driver calls it
+// while the user has cut this node off: that is an experiment, in which the other side is likely to start mining.
+func (c *Census) ForgetRates() {
+	for _, r := range c.records {
+		if r.report.Card.Counter != 0 {
+			r.setCard(Card{}, nil)
+			c.changed = true
+		}
+	}
+}
+
+// ownCard is the card that this node has last published.
+type ownCard struct {
+	Card
+	at       chain.Time
+	urgent   bool // whether it was published at once
+	measured bool // whether any card since the start has stated a rate
+}
+
+// Card returns the card that this node has last published.
+func (c *Census) Card() Card { return c.own.Card }
+
+// Restate reports whether this node must publish a new card, given its present hash rate, which is nil if unknown. If
+// so, it calls issue for the card's counter and agent.
+func (c *Census) Restate(now chain.Time, rate *uint64, issue func() Card) (due bool) {
+	delay := c.own.delay(rate)
+	if now-c.own.at < delay {
+		return false
+	}
+	c.own = ownCard{Card: issue(), at: now, urgent: delay == 0, measured: c.own.measured || rate != nil}
+	c.own.Rate = rate
+	return true
+}
+
+// delay returns the time after this card at which the next one is due, given the present hash rate.
+func (o *ownCard) delay(rate *uint64) chain.Time {
+	switch {
+	case o.at == 0: // the first card
+		return 0
+	case rate != nil && !o.measured: // a node that vanishes without a rate stops all waits
+		return 0
+	case understates(o.Rate, rate): // the others would understate a risk
+		return 0
+	case o.urgent: // it is repeated, in case the message was lost
+		return timeouts.Claim
+	case rate != nil && o.Rate == nil: // the rate is known again
+		return timeouts.Claim
+	case !isSimilar(o.Rate, rate):
+		return timeouts.ClaimLife
+	}
+	return timeouts.Card
+}
+
+// understates reports whether the real rate may be more than twice the stated one.
+func understates(stated, actual *uint64) bool {
+	switch {
+	case stated == nil:
+		return false
+	case actual == nil:
+		return true
+	}
+	return *actual/2 > *stated
+}
+
+// isSimilar reports whether two rates are both unknown, or differ by at most a fifth.
+func isSimilar(a, b *uint64) bool {
+	if a == nil || b == nil {
+		return a == b
+	}
+	return distance(*a, *b) <= max(*a, *b)/5
+}
+
+func distance(a, b uint64) uint64 { return max(a, b) - min(a, b) }

@@ -1,0 +1,101 @@
+package census
+
+import (
+	"cairn/chain"
+	"cairn/internal/timeouts"
+	"cairn/node"
+)
+
+// State says whether a node may be extending a branch.
+type State string
+
+// The states of a record.
+const (
+	Active    State = ""          // the node may be mining, even if it is silent
+	Gone      State = "gone"      // it said goodbye as it shut down
+	Dismissed State = "dismissed" // the user has declared it harmless
+	Forgotten State = "forgotten" // we dropped it, it has been absent for too long, or it has not claimed a tip yet
+)
+
+// Record describes another node. Its JSON form can read the entries that version 0.5.0 has saved.
+type Record struct {
+	State   State      `json:"state,omitempty"`
+	Distant bool       `json:"distant,omitempty"` // whether it is known only through other nodes
+	Agent   string     `json:"agent,omitempty"`
+	Heard   chain.Time `json:"heard"`            // when it made its last claim; 0 if it has made none
+	Absent  chain.Time `json:"absent,omitempty"` // for how long this node has run without it
+
+	Tip     chain.Hash `json:"tip,omitzero"` // zero if unknown
+	Height  uint64     `json:"height,omitempty"`
+	Work    chain.Work `json:"work,omitzero"`
+	Counter uint64     `json:"counter,omitempty"` // counter of its last claim
+
+	// when this node, or the sender of a report, started after an orderly shutdown of more than timeouts.Absence, if that
+	// was since Heard; otherwise 0
+	Resumed chain.Time `json:"resumed,omitempty"`
+	Told    bool       `json:"told,omitempty"` // whether Resumed is from a report, and so may be a lie
+
+	// for a node that was dismissed while it was stuck, the height from which it must follow our chain to count again
+	Rejoin uint64 `json:"rejoin,omitempty"`
+
+	Hearsay bool `json:"hearsay,omitempty"` // whether its last claim came in a report, whose times are not signed
+
+	quiet    chain.Time // time from which gossip may deliver a whole burst of reports on it again
+	report   Report     // its last signed claim and card
+	lost     chain.Time // when the last connection to it ended, or this node started
+	restored bool       // whether nothing has happened to it since it was read from disk
+}
+
+// IsFresh reports whether the node has made a claim recently. Otherwise, it is silent.
+func (r *Record) IsFresh(now chain.Time) bool {
+	return r.Heard != 0 && now-r.Heard < timeouts.ClaimFresh
+}
+
+// isRevivedBy reports whether a claim makes the record active again, whatever its counter. A lower counter is a replay,
+// or the author's clock was set back. So such a claim may only add to our caution.
+func (r *Record) isRevivedBy(claim *node.Claim) bool {
+	switch {
+	case r.State == Active: // a replay must not replace its tip
+		return false
+	case claim.IsFarewell():
+		return false
+	}
+	return claim.Made-r.Heard > timeouts.ClaimLife // otherwise it may be a last claim that its farewell has overtaken
+}
+
+// setClaim stores a node's newest claim, and drops what that makes obsolete.
+func (r *Record) setClaim(t *node.TipClaim, tip chain.Hash, made chain.Time) {
+	if t.Counter+uint64(timeouts.ClaimLife) < r.report.Claim.Counter { // the author's clock was set back
+		r.report = Report{}
+	}
+	if r.Resumed-made <= timeouts.Absence { // no long shutdown has ended since the claim
+		r.setResumed(0, false)
+	}
+	r.Tip = tip
+	r.Height = t.Height
+	r.Work = t.Work
+	r.Counter = t.Counter
+	r.Heard = made
+	r.Absent = 0
+	r.Hearsay = false
+	r.restored = false
+}
+
+func (r *Record) setResumed(at chain.Time, told bool) {
+	r.Resumed = at
+	r.Told = told
+}
+
+// setSignedClaim stores the claim that is handed over to peers.
+func (r *Record) setSignedClaim(t node.TipClaim, sig []byte, made chain.Time) {
+	r.report.Claim = t
+	r.report.ClaimSig = sig
+	r.report.Made = made
+}
+
+func (r *Record) hasSignedClaim() bool { return r.report.Claim.Peer != "" }
+
+func (r *Record) setCard(card Card, sig []byte) {
+	r.report.Card = card
+	r.report.CardSig = sig
+}
