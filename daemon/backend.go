@@ -302,10 +302,7 @@ func (n networkBackend) Connect(ctx context.Context, address string) error {
 func (n networkBackend) Disconnect(peer string) error { return n.d.net.Disconnect(peer) }
 
 func (n networkBackend) SetActive(_ context.Context, on bool) error {
-	if n.d.networkDisabled.Swap(!on) == on {
-		n.d.log.Info(map[bool]string{true: "the network is switched on", false: "the network is switched off"}[on])
-	}
-	n.d.net.SetActive(on)
+	n.d.census.switchNetwork(on)
 	return nil
 }
 

@@ -24,7 +24,8 @@ type censusKeeper struct {
 	d   *Daemon
 	all *census.Census // owned by the event loop
 
-	closing sync.Once // Daemon.Close can be called again, also concurrently
+	switching sync.Mutex // held while the network is being switched on or off
+	closing   sync.Once  // Daemon.Close can be called again, also concurrently
 }
 
 // newCensusKeeper reads the census from the store. A damaged one does not prevent the node from starting.
@@ -73,6 +74,9 @@ func (k *censusKeeper) prepareUpdate() func(now chain.Time) []node.Claim {
 	}
 	return func(now chain.Time) []node.Claim {
 		k.all.SetNamed(named)
+		if k.d.networkDisabled.Load() { // see switchNetwork
+			k.all.ForgetRates()
+		}
 		current := k.all.Update(now)
 		for p, agent := range agents {
 			k.all.SetAgent(p, agent)
@@ -99,7 +103,7 @@ func (k *censusKeeper) countedPeers() (list []node.Peer) {
 func opinionOf(now chain.Time, m *census.Member) rpc.Opinion {
 	o := rpc.Opinion{
 		Peer: peerName(m.Peer), Agent: m.Agent, Connected: m.Connected, Counted: m.Counted, Distant: m.Distant,
-		Height: m.Height, Expires: seconds(m.Expires), Hashrate: m.Rate, Pace: m.Pace,
+		Height: m.Height, Expires: seconds(m.Expires), Hashrate: m.Rate, Pace: m.Pace, MinPace: m.MinPace,
 	}
 	if m.Heard != 0 {
 		o.Age = seconds(max(now-m.Heard, 1))
@@ -122,7 +126,7 @@ func (k *censusKeeper) timelineNodes(moved map[node.Peer]bool) (list []rpc.Timel
 			o := opinionOf(now, &m)
 			list = append(list, rpc.TimelineNode{
 				ID: o.Peer, Agent: o.Agent, Connected: o.Connected, Counted: o.Counted, Distant: o.Distant,
-				Ping: rpc.Seconds(pings[m.Peer]), Tip: o.Tip, Height: o.Height, Hashrate: o.Hashrate, Pace: o.Pace,
+				Ping: rpc.Seconds(pings[m.Peer]), Tip: o.Tip, Height: o.Height, Hashrate: o.Hashrate, Pace: o.Pace, MinPace: o.MinPace,
 			})
 		}
 		slices.SortFunc(list, func(a, b rpc.TimelineNode) int { return cmp.Compare(a.ID, b.ID) })
@@ -156,21 +160,30 @@ func (b networkBackend) Dismiss(peer string) []string {
 
 // tick publishes the node's card and saves the census, if either is due. A crash loses the changes since the last call.
 func (k *censusKeeper) tick() {
+	k.restate()
+	if k.d.diskFullError() != nil {
+		return
+	}
 	var raw []byte
 	var err error
-	rate, hasRoom, restated := k.d.statedHashRate(), k.d.diskFullError() == nil, false
+	_ = k.call(k.d.life, func(now chain.Time) { raw, err = k.all.Save(now, false, peerName) })
+	k.write(raw, err)
+}
+
+// restate updates the census, and publishes the node's card if that is due.
+func (k *censusKeeper) restate() {
+	rate, due := k.d.statedHashRate(), false
 	_ = k.read(func(now chain.Time) {
-		restated = k.all.Restate(now, rate, func() census.Card {
+		if k.d.networkDisabled.Load() { // it was switched off while this call was waiting for the event loop
+			rate = nil
+		}
+		due = k.all.Restate(now, rate, func() census.Card {
 			return census.Card{Counter: k.ourTip(now).Counter, Agent: k.d.cfg.Network.Agent}
 		})
-		if hasRoom {
-			raw, err = k.all.Save(now, false, peerName)
-		}
 	})
-	if restated {
+	if due {
 		k.publishCard()
 	}
-	k.write(raw, err)
 }
 
 // close saves the census. The event loop must have ended.

@@ -23,13 +23,20 @@ func (d *Daemon) statedHashRate() *uint64 {
 	const warmUp = 3 * time.Second // an earlier measurement is too low
 	s, asked := d.miner.Status(), chain.Time(d.workRequested.Load())
 	switch {
-	case d.p.OnDemand, d.isInLab(), d.stratum.Load() != nil, asked != 0 && d.now()-asked < timeouts.Absence:
+	case d.neverStatesHashRate():
+		return nil
+	case d.networkDisabled.Load(): // see switchNetwork
+		return nil
+	case d.stratum.Load() != nil, asked != 0 && d.now()-asked < timeouts.Absence: // it serves other miners than its own
 		return nil
 	case s.On && (s.HashRate < 1 || time.Since(s.Since) < warmUp):
 		return nil
 	}
 	return new(uint64(s.HashRate))
 }
+
+// neverStatesHashRate reports whether blocks can appear at any rate, whatever the node's miner does at present.
+func (d *Daemon) neverStatesHashRate() bool { return d.p.OnDemand || d.isInLab() }
 
 // ourTip returns a new claim about our tip. It runs in the event loop.
 func (k *censusKeeper) ourTip(now chain.Time) node.TipClaim {

@@ -117,16 +117,65 @@ func TestStuckDistantNodeCanBeDismissed(t *testing.T) {
 
 func TestAbsentNodeThatDoesNotMineCostsNothing(t *testing.T) {
 	inStar(t, chain.Dev(), func(s *star) {
-		s.bob.online(false)
+		s.bob.Daemon.Network().SetActive(false) // without notice, like a pulled cable
 		block := s.confirm(s.hub, 6, s.hub, s.ann)
-		if v := s.verdict(s.ann, block); v.Needed != 0 || !strings.HasSuffix(v.Away, "is away, but does not mine") {
+		if v := s.verdict(s.ann, block); v.Needed != 0 || !strings.HasSuffix(v.Away, "is away, but was not mining when last heard") {
 			t.Errorf("%+v", v)
 		}
-		s.hub.online(false) // its blocks were generated on request, so its rate is unknown
+		s.hub.Daemon.Network().SetActive(false) // its blocks were generated on request, so its rate is unknown
 		time.Sleep(time.Minute)
 		if v := s.verdict(s.ann, s.ann.generate(10)[0]); v.Outcome != verdict.NotYet || v.Risk != nil {
 			t.Errorf("without the hub: %+v", v)
 		}
+	})
+}
+
+// wantNoRisk mines blocks, and checks for a minute that the given nodes give the first one no risk.
+func (s *star) wantNoRisk(miner *testNode, on ...*testNode) chain.Hash {
+	s.Helper()
+	block := miner.generate(10)[0]
+	for range 12 {
+		time.Sleep(5 * time.Second)
+		for _, n := range on {
+			if v := s.verdict(n, block); v.Outcome != verdict.NotYet || v.Risk != nil {
+				s.Fatalf("%+v", v)
+			}
+		}
+	}
+	return block
+}
+
+func TestSwitchedOffNodeHasUnknownRate(t *testing.T) {
+	inStar(t, chain.Dev(), func(s *star) {
+		s.bob.online(false)
+		s.wantNoRisk(s.hub, s.hub, s.ann)
+
+		s.bob.online(true)
+		s.confirm(s.hub, 6, s.hub, s.ann, s.bob)
+		s.bob.Daemon.Network().SetActive(false) // it has stated its rate again, so a pulled cable costs nothing
+		s.confirm(s.hub, 6, s.hub, s.ann)
+	})
+}
+
+func TestSwitchedOffNodeWithdrawsItsRateDespiteRateLimit(t *testing.T) {
+	inStar(t, chain.Dev(), func(s *star) {
+		s.floodWithCards(s.bob, s.hub)
+		s.bob.online(false)
+		s.wantNoRisk(s.hub, s.hub)
+	})
+}
+
+func TestSwitchedOffNodeTrustsNoRateUntilItHearsItAgain(t *testing.T) {
+	inStar(t, chain.Dev(), func(s *star) {
+		s.hub.online(false)
+		block := s.wantNoRisk(s.hub, s.hub)
+		s.down.Store(true)
+		s.hub.online(true)
+		if v := s.verdict(s.hub, block); v.Risk != nil {
+			t.Errorf("before the peers are back: %+v", v)
+		}
+		s.down.Store(false)
+		s.confirm(s.hub, 6, s.hub)
 	})
 }
 
@@ -155,19 +204,24 @@ func TestNewcomerLearnsOfSplitBeforeItShowsRisk(t *testing.T) {
 	})
 }
 
+// floodWithCards delivers 50 new cards of one node to another, and returns how many of them it relays.
+func (s *star) floodWithCards(author, to *testNode) (relayed int) {
+	raw, _ := author.Daemon.Reports(context.Background())
+	list, _ := census.DecodeReports(raw, 0)
+	own := list[len(list)-1]
+	for range 50 {
+		own.Card.Counter++
+		own.CardSig, _ = author.Daemon.Network().Sign("cairn/card", own.Card.Append(nil))
+		if to.Daemon.GossipReport(context.Background(), s.hub.self, own.Append(nil, 0)) == node.Accept {
+			relayed++
+		}
+	}
+	return relayed
+}
+
 func TestGossipReportLimitsEachAuthor(t *testing.T) {
 	inStar(t, chain.Regtest(), func(s *star) {
-		raw, _ := s.bob.Daemon.Reports(context.Background())
-		list, _ := census.DecodeReports(raw, 0)
-		own, relayed := list[len(list)-1], 0
-		for range 50 {
-			own.Card.Counter++
-			own.CardSig, _ = s.bob.Daemon.Network().Sign("cairn/card", own.Card.Append(nil))
-			if s.ann.Daemon.GossipReport(context.Background(), s.hub.self, own.Append(nil, 0)) == node.Accept {
-				relayed++
-			}
-		}
-		if relayed < 1 || relayed > 4 {
+		if relayed := s.floodWithCards(s.bob, s.ann); relayed < 1 || relayed > 4 {
 			t.Errorf("%d of 50 cards were relayed", relayed)
 		}
 	})

@@ -76,6 +76,7 @@ type TimelineNode struct {
 	Height   uint64      `json:"height,omitempty"`   // as in getconvergence
 	Hashrate *uint64     `json:"hashrate,omitempty"` // as in getconvergence
 	Pace     uint64      `json:"pace,omitempty"`     // as in getconvergence
+	MinPace  uint64      `json:"min_pace,omitempty"` // as in getconvergence
 }
 
 // TimelineBlock is a block on any branch.

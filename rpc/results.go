@@ -231,6 +231,9 @@ type Opinion struct {
 	Hashrate *uint64 `json:"hashrate,omitempty"` // hashes per second that the node has stated; absent if unknown
 	// for a silent node, the hashes per second that this node's chain has proven since that node was heard
 	Pace uint64 `json:"pace,omitempty"`
+	// like pace, but without its allowances for luck and for a long shutdown; it stands in for the unknown hash rates of
+	// nodes that are present
+	MinPace uint64 `json:"min_pace,omitempty"`
 }
 
 // Recent reports whether the peer's tip is recent. Otherwise, the peer is silent, and the tip is the last one it had.

@@ -33,9 +33,11 @@ func (a *Agreement) Facts(label func(peer string) string) verdict.Facts {
 }
 
 func (o Opinion) node(label func(peer string) string, fresh bool) verdict.Node {
-	n := verdict.Node{Row: converge.Row{Name: label(o.Peer), Fresh: fresh}, Against: o.Against}
-	n.Height, n.Rate, n.Pace = o.Height, o.Hashrate, o.Pace
-	n.LongAgo = o.Age >= Seconds(time.Duration(timeouts.Absence)*time.Millisecond)
+	n := verdict.Node{
+		Row:     converge.Row{Name: label(o.Peer), Fresh: fresh},
+		Against: o.Against, Height: o.Height, Rate: o.Hashrate, Pace: o.Pace, MinPace: o.MinPace,
+		LongAgo: o.Age >= Seconds(time.Duration(timeouts.Absence)*time.Millisecond),
+	}
 	if o.Depth != nil {
 		n.Depth = converge.Depth{N: *o.Depth, Known: true}
 	}

@@ -7,4 +7,8 @@
 //   - Silence has a price: the hash rate of the nodes that may be mining a branch without the payment is added to the
 //     attacker's. A silent node that has the payment may instead count with the depth that it last had.
 //   - There is no risk if that hash rate is unknown or too large, or if the node knows of a better branch.
+//
+// facts.go defines the input, and verdict.go the decision. price.go divides the nodes into present and away, share.go
+// compares their hash rates, and reasons.go words the result. The sentences state only what is known about the payment,
+// and never give advice.
 package verdict

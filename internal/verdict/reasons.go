@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
-	"cairn/converge"
 	"cairn/internal/english"
 )
 
@@ -21,17 +21,19 @@ func (f Facts) Doubt() string {
 	case f.Outvoted && !f.Final:
 		return "the validators have voted for a block that is not on this node's chain. Once it is final, this node will follow it"
 	}
-	_, lacking, _ := f.sides()
-	prices, _ := f.prices()
-	if why := f.describeAway(f.subject(), lacking, len(prices) > 0); why != "" {
-		return why + ". If another branch has more work, this node will undo its own blocks"
+	why := f.describeNews()
+	if prices, _ := f.prices(); len(prices) == 0 {
+		why = f.describeUnpriced(f.subject(), f.sides().lacking)
 	}
-	return ""
+	if why == "" {
+		return ""
+	}
+	return why + ". If another branch has more work, this node will undo its own blocks"
 }
 
 // subject names what the deciding block confirms.
 func (f Facts) subject() string {
-	if f.localDepth().N == converge.Off {
+	if f.isExcluded() {
 		return "the rival"
 	}
 	return "it"
@@ -41,69 +43,158 @@ func (f Facts) subject() string {
 // Unlike for a doubt, even a silent node that has the deciding block matters: it may have added better blocks to it.
 // The argument names what the deciding block confirms.
 func (f Facts) Blindness(subject string) string {
-	_, lacking, silent := f.sides()
-	_, complete := f.prices()
-	return f.describeAway(subject, slices.Concat(lacking, silent), complete)
+	if _, complete := f.prices(); complete {
+		return f.describeNews()
+	}
+	s := f.sides()
+	return f.describeUnpriced(subject, slices.Concat(s.lacking, s.silent))
 }
 
-// describeAway says why the given nodes are away, unless their price is known. Otherwise it gives any other reason why
-// the node may be on the wrong branch.
-func (f Facts) describeAway(subject string, away []Node, priced bool) string {
+// describeNews names the news that the node is receiving, and that may change its best chain. It returns "" if there is
+// none.
+func (b Basis) describeNews() string {
 	switch {
-	case !priced:
-	case f.Outweighed:
+	case b.Outweighed:
 		return "this node is downloading a branch with more work"
-	case f.Uninformed:
+	case b.Uninformed:
 		return "a new peer has not yet said which nodes it knows"
-	default:
-		return ""
 	}
+	return ""
+}
+
+// describeUnpriced says why the given nodes are away, and why they have no price.
+func (f Facts) describeUnpriced(subject string, away []Node) string {
 	var silent, unseen, late, apart []string
 	distant := f.oriented(f.Distant)
-	for _, r := range away {
+	for _, n := range away {
 		switch {
-		case !r.Fresh:
-			silent = append(silent, r.Name)
-		case !r.Depth.Known:
-			unseen = append(unseen, r.Name)
-		case r.Depth.N == 0 && slices.Contains(distant, r): // in a large network, the claims of distant nodes lag
-			late = append(late, r.Name)
+		case !n.Fresh:
+			silent = append(silent, n.Name)
+		case !n.Depth.Known:
+			unseen = append(unseen, n.Name)
+		case n.Depth.N == 0 && slices.Contains(distant, n): // in a large network, the claims of distant nodes lag
+			late = append(late, n.Name)
 		default:
-			apart = append(apart, r.Name)
+			apart = append(apart, n.Name)
 		}
 	}
 	var why []string
-	if len(silent) > 0 {
-		why = append(why, "there is no recent word from "+english.List(silent))
+	add := func(before string, names []string, after string) {
+		if len(names) > 0 {
+			why = append(why, before+english.List(names)+after)
+		}
 	}
-	if len(unseen) > 0 {
-		why = append(why, "this node has not received the latest blocks of "+english.List(unseen))
+	add("there is no recent word from ", silent, "")
+	add("this node has not received the latest blocks of ", unseen, "")
+	add("there is no word yet that ", late, " confirmed "+subject)
+	add("", apart, " did not confirm "+subject)
+	return strings.Join(why, ", and ") + describeExcess(away, f.sides().present)
+}
+
+// describeExcess returns a clause on why the hash rate of the nodes that are away is too large for a price. It returns
+// "" if that rate is unknown, or not too large.
+func describeExcess(away, present []Node) string {
+	stated := shareOf(statedRate(away), statedRate(present))
+	switch _, ok := AwayShare(away, present); {
+	case ok, hasUnknownRate(away):
+		return ""
+	case hasUnknownRate(present): // any percentage would be a guess
+		return ", which may leave out too much of the hash rate"
+	case isTolerable(stated): // the pace is too low, not the stated rates
+		return ", which may have mined while this node was asleep or its chain stood still"
 	}
-	if len(late) > 0 {
-		why = append(why, "there is no word yet that "+english.List(late)+" confirmed "+subject)
+	return fmt.Sprintf(", which leaves out %.0f %% of the hash rate", 100*stated)
+}
+
+// describeNeed says in one line that the price requires the depth needed in place of goal.
+func (p price) describeNeed(subject string, goal, needed int64) string {
+	return fmt.Sprintf("%s, so %s confirmations are needed instead of %d%s",
+		p.describeAway(subject), FormatNeeded(needed, goal), goal, p.proviso())
+}
+
+// FormatNeeded formats the number of confirmations that are needed in place of goal. A large number changes with every
+// measurement of a hash rate, so it is rounded down to one digit, as in "at least 300".
+func FormatNeeded(needed, goal int64) string {
+	unit := int64(1)
+	for needed/unit >= 10 {
+		unit *= 10
 	}
-	if len(apart) > 0 {
-		why = append(why, english.List(apart)+" did not confirm "+subject)
+	rounded := needed / unit * unit
+	if needed < 100 || rounded <= goal {
+		return strconv.FormatInt(needed, 10)
 	}
-	present, _, _ := f.sides()
-	if share, ok := AwayShare(away, present); share > 0 && !ok {
-		return fmt.Sprintf("%s, which leaves out %.0f %% of the hash rate", strings.Join(why, ", and "), 100*share)
+	return fmt.Sprintf("at least %d", rounded)
+}
+
+// describeRisk says in one line how the price affects the risk at a depth on this node. It returns "" if no node is
+// away.
+func (p price) describeRisk(own int64) string {
+	switch {
+	case p.share > 0, p.start > 0:
+		return p.describeAway("it") + ", which raises the risk" + p.proviso()
+	case p.limit.Depth.N < own:
+		return fmt.Sprintf("%s is away, so the risk is that of its last depth, %d", p.limit.Name, p.limit.Depth.N)
+	case len(p.away) == 0:
+		return ""
 	}
-	return strings.Join(why, ", and ")
+	return fmt.Sprintf("%s, but %s not mining when last heard", p.describeAway("it"), inflect(len(p.away), "was", "were"))
+}
+
+// describeAway returns a clause such as "1 of 16 miners is away". If any of these nodes mine, it omits the others.
+func (p price) describeAway(subject string) string {
+	nodes := minersAmong(p.away)
+	var who string
+	switch {
+	case len(nodes) == 0:
+		nodes = p.away
+		who = listNames(nodes)
+	case hasUnknownRate(p.all): // the number of miners is unknown
+		who = listNames(nodes)
+	default:
+		who = fmt.Sprintf("%d of %d miners", len(nodes), len(minersAmong(p.all)))
+	}
+	if slices.ContainsFunc(p.away, func(n Node) bool { return n.Fresh }) {
+		return fmt.Sprintf("%s %s not confirmed %s", who, inflect(len(nodes), "has", "have"), subject)
+	}
+	return fmt.Sprintf("%s %s away", who, inflect(len(nodes), "is", "are"))
+}
+
+// proviso states the assumption on which the price of a miner rests if its pace leaves out a shutdown.
+func (p price) proviso() string {
+	if slices.ContainsFunc(minersAmong(p.away), func(n Node) bool { return n.LongAgo }) {
+		return ", assuming no mining elsewhere during the last shutdown"
+	}
+	return ""
+}
+
+func listNames(nodes []Node) string {
+	var names []string
+	for _, n := range nodes {
+		names = append(names, n.Name)
+	}
+	return english.List(names)
+}
+
+// inflect returns the form of a verb whose subject is n nodes.
+func inflect(n int, one, many string) string {
+	if n == 1 {
+		return one
+	}
+	return many
 }
 
 // describeExclusion describes a payment or block that the best chain excludes, given the verdict on its rival.
-func (f Facts) describeExclusion(g Goal, rival Verdict, ruledOut bool) string {
-	s := fmt.Sprintf("not ruled out yet: its rival is %d deep on this node, and must be ", max(f.Nodes[0].Against, 1))
+func (f Facts) describeExclusion(g Goal, rival Verdict) string {
+	s := fmt.Sprintf("not ruled out yet: its rival is %d deep on this node, and must be ", f.rivalDepth())
 	switch {
-	case ruledOut:
+	case g.Final: // the peers do not matter
+		return s + "final"
+	case rival.Met:
 		s = fmt.Sprintf("ruled out: its rival is at least %d deep on %s", g.Depth, f.describeNodeCount(rival.Count.Have))
-	case g.Final:
-		s += "final"
 	default:
 		s += fmt.Sprintf("%d deep on %s", g.Depth, f.describeNodeCount(rival.Count.Need))
 	}
-	if why := cmp.Or(f.Doubt(), rival.Away); why != "" && !g.Final {
+	if why := cmp.Or(f.Doubt(), rival.Away); why != "" {
 		s += "; " + why
 	}
 	return s

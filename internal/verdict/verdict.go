@@ -8,42 +8,6 @@ import (
 	"cairn/converge"
 )
 
-// Facts contains all that a node knows about one payment or block.
-type Facts struct {
-	Nodes   []Node // counted nodes, beginning with the node itself
-	Distant []Node // nodes whose tips only peers relay; they cannot confirm anything, but can raise a doubt
-	Basis
-}
-
-// Node describes the payment or block on one node's branch. Its name is the one that users see.
-type Node struct {
-	converge.Row
-	Against int64 // if the depth is converge.Off, the depth of the block that excludes the payment or block; 0 if unknown
-
-	Height  uint64  // height of its tip
-	LongAgo bool    // whether it was last heard so long ago that Pace may leave out a shutdown
-	Rate    *uint64 // hash rate that it has stated; nil if unknown
-	Pace    uint64  // for a silent node, the hash rate that our chain has proven since it was heard; 0 if there is no proof
-}
-
-// Basis describes the deciding block: the block of the node's best chain that confirms the payment or block, or that
-// excludes it.
-type Basis struct {
-	Final bool `json:"final,omitempty"` // whether the votes have made the deciding block final on this node
-	// whether the node has the headers of a branch with more work that lacks the deciding block
-	Outweighed bool `json:"outweighed,omitempty"`
-	// whether the validators have chosen a block on a branch that lacks the deciding block, or that the node has not
-	// received
-	Outvoted bool `json:"outvoted,omitempty"`
-	Halted   bool `json:"halted,omitempty"`   // whether two conflicting blocks are final
-	Betrayed bool `json:"betrayed,omitempty"` // whether enough validators are convicted to make conflicting blocks final
-	// whether a peer has just connected, and has not yet told the node about other nodes
-	Uninformed bool `json:"uninformed,omitempty"`
-}
-
-// Void reports whether the node has proof that final blocks cannot be trusted.
-func (b Basis) Void() bool { return b.Halted || b.Betrayed }
-
 // Goal is the evidence that a user asks for.
 type Goal struct {
 	Depth int64        // number of confirmations
@@ -101,160 +65,120 @@ func (v Verdict) RiskAt(share float64, depth int64) float64 {
 
 // Of returns the verdict on a payment or block.
 func Of(f Facts, g Goal) Verdict {
-	own := f.localDepth()
-	if own.N == converge.Off {
+	if f.isExcluded() {
 		return f.judgeExcluded(g)
 	}
-	v := f.weigh(g, own.N)
-	final := own.Reaches(1) && f.isFinal()
-	if g.Final {
-		v.Met = final
-	}
+	own := f.localDepth().N
+	v := f.weigh(g, own)
 	switch {
-	case final:
-		return Verdict{Outcome: Final, Risk: new(0.0), Met: v.Met, Count: v.Count}
-	case v.Met && own.Reaches(1):
-		v.Outcome = Confirmed
-	}
-	if !own.Reaches(1) {
+	case own == 0: // there is no deciding block, so there is nothing to undo
 		return v
+	case f.isFinal():
+		return Verdict{Outcome: Final, Risk: new(0.0), Met: v.Met, Count: v.Count}
+	case v.Met:
+		v.Outcome = Confirmed
 	}
 	if why := f.Doubt(); why != "" {
 		return Verdict{Outcome: v.Outcome, Doubt: "risk unknown: " + why, Met: v.Met, Count: v.Count}
 	}
+	return f.withRisk(v, own)
+}
+
+// withRisk adds the lowest risk of all prices to a verdict. There must be no doubt, so that there is a price.
+func (f Facts) withRisk(v Verdict, own int64) Verdict {
 	prices, _ := f.prices()
-	p := slices.MinFunc(prices, func(a, b price) int { return cmp.Compare(a.risk(own.N), b.risk(own.N)) })
-	v.Risk, v.AwayShare, v.Away = new(p.risk(own.N)), p.share, cmp.Or(v.Away, p.explain("it", own.N, 0, 0))
-	if p.depth(own.N) < own.N {
-		v.RiskDepth = p.depth(own.N)
+	p := slices.MinFunc(prices, func(a, b price) int { return cmp.Compare(a.risk(own), b.risk(own)) })
+	v.Risk = new(p.risk(own))
+	v.AwayShare = p.share
+	v.Away = cmp.Or(v.Away, p.describeRisk(own))
+	if p.depth(own) < own {
+		v.RiskDepth = p.depth(own)
 	}
 	return v
 }
 
 // weigh returns a verdict without a risk, which says whether the deciding block, at the given depth, meets the goal.
-//
-// A wait for all nodes does without a silent one if its price can be paid: this node must then be deep enough for the
-// risk that the goal would have with no node away.
 func (f Facts) weigh(g Goal, own int64) Verdict {
-	v, counted := Verdict{Outcome: NotYet}, f.oriented(f.Nodes)
-	safe := f.isFinal() || !f.Outweighed && !f.Outvoted
-	if g.Who == converge.All && own > 0 && g.Depth > 0 && !f.isFinal() {
-		p, needed, ok := f.priceFor(g.Depth)
-		safe = safe && ok && own >= needed && !f.Uninformed
-		counted = slices.DeleteFunc(counted, func(n Node) bool { return !n.Fresh && slices.Contains(p.away, n) })
-		if needed > g.Depth && !g.Final {
-			v.Needed, v.Away = needed, p.explain(f.subject(), own, g.Depth, needed)
-		}
+	v := Verdict{Outcome: NotYet}
+	q := f.quoteFor(g, own)
+	if q.needed > g.Depth && !g.Final { // no depth helps a wait for finality
+		v.Needed = q.needed
+		v.Away = q.describeNeed(f.subject(), g.Depth, q.needed)
 	}
-	rows := make([]converge.Row, len(counted))
-	for i, n := range counted {
-		rows[i] = n.Row
-		rows[i].Fresh = n.Fresh || i > 0 && n.Depth.Reaches(1) // an honest node only extends its last tip
-	}
-	v.Count = converge.Agreed(rows, g.Depth, g.Who)
-	if len(rows) < len(f.Nodes) {
-		v.Count.Note = "" // peers were counted, although they are away
-	}
-	v.Met = v.Count.Yes && f.localDepth().Known && (g.Depth == 0 || own > 0 && safe)
+	v.Count = f.count(g, q.away)
+	v.Met = f.meets(g, own, v.Count, q)
 	return v
 }
 
-// priceFor returns the price that needs the least depth for a goal, and that depth. ok is false if there is none.
-func (f Facts) priceFor(goal int64) (_ price, needed int64, ok bool) {
-	prices, _ := f.prices()
-	for _, p := range prices {
-		if needed, ok = p.needed(goal); ok {
-			return p, needed, true
+// count counts the nodes that have the goal's depth. It omits the silent nodes among those whose price is paid.
+func (f Facts) count(g Goal, paidFor []Node) converge.Verdict {
+	var rows []converge.Row
+	for i, n := range f.oriented(f.Nodes) {
+		switch {
+		case i == 0: // the node itself must answer
+		case n.Fresh: // a peer that answers must have the depth, whatever its price
+		case slices.Contains(paidFor, n):
+			continue
+		case n.Depth.Reaches(1): // an honest node only extends its last tip, so its last depth still holds
+			n.Fresh = true
 		}
+		rows = append(rows, n.Row)
 	}
-	return price{}, 0, false
+	count := converge.Agreed(rows, g.Depth, g.Who)
+	if len(rows) < len(f.Nodes) {
+		count.Note = "" // peers were counted, although they are away
+	}
+	return count
+}
+
+// meets reports whether the deciding block, at the given depth on this node, meets the goal.
+func (f Facts) meets(g Goal, own int64, count converge.Verdict, q quote) bool {
+	switch {
+	case g.Final: // votes prove a block final to every node, so the peers do not matter
+		return own > 0 && f.isFinal()
+	case !count.Yes:
+		return false
+	case g.Depth == 0: // the user only asks whether it is still possible
+		return f.localDepth().Known
+	case own == 0: // the peers' word does not replace this node's own check
+		return false
+	case f.isFinal(): // no other branch can win
+		return true
+	case f.Outweighed, f.Outvoted: // this node is about to leave its branch
+		return false
+	case g.Who != converge.All: // the user has chosen to do without the other nodes
+		return true
+	case f.Uninformed: // a new peer may know of nodes that are away
+		return false
+	}
+	return q.payable && own >= q.needed
 }
 
 // judgeExcluded returns the verdict on a payment or block that the node's best chain excludes.
 func (f Facts) judgeExcluded(g Goal) Verdict {
-	rows := make([]converge.Row, len(f.Nodes))
-	for i, n := range f.Nodes {
-		rows[i] = n.Row
-	}
-	v := Verdict{Outcome: NotYet, Count: converge.Agreed(rows, g.Depth, g.Who)}
+	v := Verdict{Outcome: NotYet, Count: converge.Agreed(rowsOf(f.Nodes), g.Depth, g.Who)}
 	if f.isFinal() {
-		v.Outcome, v.Dead, v.Note = RuledOut, true, "ruled out by a final block"
-		return v
+		return Verdict{Outcome: RuledOut, Note: "ruled out by a final block", Dead: true, Count: v.Count}
 	}
 	g.Depth = max(g.Depth, 1)
-	depth := max(f.Nodes[0].Against, 1)
-	rival := f.weigh(g, depth)
-	if rival.Met && !g.Final {
-		v.Outcome, v.Dead = RuledOut, f.Doubt() == "" && f.weigh(Usual, depth).Met
+	rival := f.weigh(g, f.rivalDepth())
+	if rival.Met {
+		v.Outcome = RuledOut
+		v.Dead = f.isSafeToPayAgain()
 	}
-	v.Note = f.describeExclusion(g, rival, v.Outcome == RuledOut)
+	v.Note = f.describeExclusion(g, rival)
 	return v
 }
 
-// localDepth returns the depth on the node itself. If it is unknown, its number is 0.
-func (f Facts) localDepth() converge.Depth {
-	if len(f.Nodes) == 0 || !f.Nodes[0].Fresh || !f.Nodes[0].Depth.Known {
-		return converge.Depth{}
-	}
-	return f.Nodes[0].Depth
-}
+// rivalDepth returns the depth of the deciding block of an excluded payment or block on the node itself.
+func (f Facts) rivalDepth() int64 { return max(f.Nodes[0].Against, 1) }
 
-func (f Facts) isFinal() bool { return f.Final && !f.Void() }
-
-// oriented returns a copy of the nodes with the depth of the deciding block's side: that of the rival, if our best
-// chain excludes the payment or block.
-func (f Facts) oriented(nodes []Node) []Node {
-	nodes = slices.Clone(nodes)
-	for i, n := range nodes {
-		switch {
-		case f.localDepth().N != converge.Off || n.Depth.N == 0:
-		case n.Depth.N == converge.Off:
-			nodes[i].Depth.N = max(n.Against, 1)
-		default:
-			nodes[i].Depth.N = converge.Off
-		}
-	}
-	return nodes
-}
+// isSafeToPayAgain reports whether the rival meets the usual goal without a doubt. A lower goal of the user does not
+// suffice: if the first payment returned, the user would have paid twice.
+func (f Facts) isSafeToPayAgain() bool { return f.Doubt() == "" && f.weigh(Usual, f.rivalDepth()).Met }
 
 // risk returns the risk at a depth. It is rounded to twelve digits, because the last ones depend on the processor.
 func risk(share float64, depth int64) float64 {
 	p, _ := strconv.ParseFloat(strconv.FormatFloat(converge.Reversal(share, int(depth)), 'g', 12, 64), 64)
 	return p
-}
-
-// Older returns the facts about a payment that was confirmed a number of blocks before the one that f describes. They
-// understate its depth on a node that has only the older payment.
-func (f Facts) Older(blocks int64) Facts {
-	f.Nodes, f.Distant = slices.Clone(f.Nodes), slices.Clone(f.Distant)
-	for _, nodes := range [][]Node{f.Nodes, f.Distant} {
-		for i := range nodes {
-			if nodes[i].Depth.Reaches(1) {
-				nodes[i].Depth.N += blocks
-			}
-		}
-	}
-	return f
-}
-
-// IsEverywhere reports whether every node has confirmed the payment or block, at its last claim.
-func (f Facts) IsEverywhere() bool {
-	return !slices.ContainsFunc(slices.Concat(f.Nodes, f.Distant), func(n Node) bool { return !n.Depth.Reaches(1) })
-}
-
-// Opposite returns the facts about a payment whose rival is described by f. The payment's depth on a node that has not
-// confirmed the rival is taken to be 0.
-func (f Facts) Opposite() Facts {
-	return Facts{opposite(f.Nodes), opposite(f.Distant), f.Basis}
-}
-
-func opposite(nodes []Node) (others []Node) {
-	for _, n := range nodes {
-		n.Against, n.Depth.N = max(n.Depth.N, 0), 0
-		if n.Against > 0 {
-			n.Depth.N = converge.Off
-		}
-		others = append(others, n)
-	}
-	return others
 }

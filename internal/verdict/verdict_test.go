@@ -14,11 +14,13 @@ import (
 )
 
 // parse reads the depths on the nodes a, b, c and so on. -3 is a rival that is 3 deep, ? an unknown depth, and ! marks
-// an outdated claim. A hash rate may follow after @. The deciding block has the height 100.
+// an outdated claim. A hash rate may follow after @, and then MinPace and Pace, as in !0@1~14-16. The deciding block
+// has the height 100.
 func parse(depths string, b Basis) Facts {
 	f := Facts{Basis: b}
 	for i, word := range strings.Fields(depths) {
 		word, stale := strings.CutPrefix(word, "!")
+		word, paces, _ := strings.Cut(word, "~")
 		word, stated, _ := strings.Cut(word, "@")
 		depth, err := strconv.ParseInt(word, 10, 64)
 		n := Node{Row: converge.Row{Name: string(rune('a' + i)), Fresh: !stale, Depth: converge.Depth{N: depth, Known: err == nil}}}
@@ -26,6 +28,7 @@ func parse(depths string, b Basis) Facts {
 		if rate, err := strconv.ParseUint(stated, 10, 64); err == nil {
 			n.Rate = &rate
 		}
+		_, _ = fmt.Sscanf(paces, "%d-%d", &n.MinPace, &n.Pace) // both stay 0 without a range
 		if depth < 0 {
 			n.Depth.N, n.Against = converge.Off, -depth
 		}
@@ -59,7 +62,7 @@ func TestOfJudgesKnownSituations(t *testing.T) {
 		{"a silent node had it", "100 !100", Basis{}, Usual, Confirmed, "risk 2"},
 		{"a silent node had it, but shallow", "100 !2", Basis{}, Usual, NotYet, "the risk is that of its last depth, 2risk 0.056"},
 		{"a silent node had the rival", "-9 !-7", Basis{}, Usual, RuledOut, "on all 2 nodes dead"},
-		{"an idle node is away", "6@5 !0@0", Basis{}, Usual, Confirmed, "b is away, but does not minerisk 0.0005914"},
+		{"an idle node is away", "6@5 !0@0", Basis{}, Usual, Confirmed, "b is away, but was not mining when last heardrisk 0.0005914"},
 		{"a miner is away", "9@8 9@7 !0@1", Basis{}, Usual, NotYet, "1 of 3 miners is away, so 10 confirmations are needed instead of 6"},
 		{"its price is paid", "10@15 !0@1", Basis{}, Usual, Confirmed, "instead of 6risk 0.000568"},
 		{"two are away", "17@14 !0@1 !3@1", Basis{}, Usual, Confirmed, "2 of 3 miners are away, so 17 confirmations"},
@@ -69,7 +72,7 @@ func TestOfJudgesKnownSituations(t *testing.T) {
 		{"too much is away", "999@3 !0@2", Basis{}, Usual, NotYet, "from b, which leaves out 40 % of the hash rate"},
 		{"a rate is unknown", "999@99 !0@1 !0", Basis{}, Usual, NotYet, "no recent word from b and c"},
 		{"silent nodes do not dilute the share", "99@1 !99@98 !0@1", Basis{}, Usual, NotYet, "50 % of the hash rate"},
-		{"a peer that answers must have it", "99@99 0@0", Basis{}, Usual, NotYet, "b has not confirmed it, but does not mine"},
+		{"a peer that answers must have it", "99@99 0@0", Basis{}, Usual, NotYet, "b has not confirmed it, but was not mining when last heard"},
 		{"a rival pays the price", "-9@15 !0@1", Basis{}, Usual, NotYet, "so 10 confirmations are needed"},
 		{"a rival has paid it", "-10@15 !0@1", Basis{}, Usual, RuledOut, "instead of 6 dead"},
 		{"a new peer may know more", "9 9", Basis{Uninformed: true}, Usual, NotYet, "a new peer has not yet said"},

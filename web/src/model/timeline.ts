@@ -24,7 +24,8 @@ export interface Peer {
   connected: boolean
   counted: boolean
   distant?: boolean // true if only peers relay its tip; it does not count, but can make a risk unknown
-  stated?: { tip?: string; height?: number; hashrate?: number; pace?: number } // from its last claim and card
+  // from its last claim and card
+  stated?: { tip?: string; height?: number; hashrate?: number; pace?: number; min_pace?: number }
   ping: number // round-trip time in seconds
   own: boolean // true if the source gets this node's tip from the node itself, so it is never stale
   tipChanges: TipChange[] // oldest first

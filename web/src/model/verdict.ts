@@ -15,6 +15,7 @@ export interface NodeFacts {
   height?: number
   rate?: number // hash rate that it has stated
   pace?: number // as in getconvergence
+  minPace?: number // as in getconvergence
 }
 
 export interface Facts {
@@ -43,12 +44,16 @@ function reversal(q: number, z: number): number {
   return Math.min(1, 2 * sum)
 }
 
-/** Returns the share of the hash rate that is away, or undefined if it is unknown or too large. */
+/** Returns the share of the hash rate that is away, or undefined if it is unknown or too large, as in share.go. */
 function awayShare(away: NodeFacts[], present: NodeFacts[]): number | undefined {
   if (away.some((n) => n.rate === undefined)) return undefined
+  const miners = away.filter((n) => n.rate)
+  if (miners.length === 0) return 0
   const sum = (nodes: NodeFacts[]) => nodes.reduce((all, n) => all + (n.rate ?? 0), 0)
-  const ours = Math.min(sum(present), ...away.map((n) => (n.rate && n.pace ? paceSlack * n.pace : Infinity)))
-  const share = sum(away) && sum(away) / (sum(away) + ours)
+  const floor = present.some((n) => n.rate === undefined) ? Math.min(...miners.map((n) => n.minPace ?? 0)) : 0
+  const ceiling = Math.min(...miners.map((n) => (n.pace ? paceSlack * n.pace : Infinity)))
+  const ours = Math.min(Math.max(sum(present), floor), ceiling)
+  const share = sum(miners) / (sum(miners) + ours)
   return usualShare + share < 0.5 ? share : undefined
 }
 
@@ -106,7 +111,8 @@ export function paymentVerdict(store: Store, id: string): Verdict {
     const stated = store.view.at === 'live' ? p.stated : undefined // past hash rates are not recorded
     const last = known ? tip : (timeline.byID.get(stated?.tip ?? '') ?? lastReported)
     const depth = last && !timeline.lost && (known || p !== own) ? depthAt(last) : null
-    return { depth, silent: !known, height: last?.height ?? stated?.height, rate: stated?.hashrate, pace: stated?.pace }
+    const rates = { rate: stated?.hashrate, pace: stated?.pace, minPace: stated?.min_pace }
+    return { depth, silent: !known, height: last?.height ?? stated?.height, ...rates }
   }
   const nodes = [own, ...timeline.nodes().filter((p) => p !== own)].map(factsOn)
   const [tip, deciding] = [timeline.tip(own, at), Math.abs(nodes[0].depth ?? 0)]

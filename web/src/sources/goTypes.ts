@@ -606,6 +606,7 @@ export interface RpcOpinion {
   expires?: number
   hashrate?: number
   pace?: number
+  min_pace?: number
 }
 
 export interface RpcOutput {
@@ -867,6 +868,7 @@ export interface RpcTimelineNode {
   height?: number
   hashrate?: number
   pace?: number
+  min_pace?: number
 }
 
 export interface RpcTimelineTx {
