@@ -106,6 +106,8 @@ test: go ## run the short tests of all packages; needs only Go
 	@scripts/steps.sh short-unit short-system
 
 # The steps that mostly wait come first, so that the compilers and linters beside them can use the time.
+# A test that would skip itself for lack of a program or facility fails here: see internal/testenv.
+test-long: export TEST_ALL_FACILITIES := 1
 test-long: go ## run all other checks that a change must pass; as root on Debian, it installs what they need
 	@scripts/steps.sh prepare nemesis-short e2e web-test-short web-test-long web-check web-lint test-modules test-plain race \
 		--beside race-build format vet staticcheck cross-check vuln
@@ -144,7 +146,7 @@ short-system: go
 
 # Installs and builds what several steps share, before they run side by side.
 prepare: go
-	@$(MAKE) --keep-going compiler npm chromium tmux prometheus sandbox emulator netns-if-possible tools build
+	@$(MAKE) --keep-going compiler npm chromium tmux curl prometheus sandbox emulator netns-if-possible tools build
 
 e2e: go sandbox
 	@$(TEST) $(OVERLAP) $(SYSTEM_PACKAGES)
@@ -238,6 +240,10 @@ slurm: build ## run a sweep as ten tasks of a real Slurm, one of which is killed
 kubernetes: build ## run the manifests on a real Kubernetes API server, at the level "restricted" (root, micromamba)
 	@scripts/require.sh kubernetes
 	PATH="$$PATH:$(CURDIR)/bin/kubernetes/bin" unshare --net cmd/cairn/testdata/kubernetes.sh bin/cairn
+
+hostile: go ## run make test as a user with unusual settings, a running miner and broken programs; ONLY='./lab ./p2p' selects packages (root)
+	@scripts/require.sh hostile
+	scripts/hostile.sh $(ONLY)
 
 wine: go ## test the program for Windows under Wine: a lab of three nodes, and error messages
 	@scripts/require.sh wine
@@ -339,7 +345,7 @@ picture: build npm chromium ## the animation and screenshots in docs, from real 
 
 # Prerequisites.
 
-go compiler npm chromium tmux prometheus sandbox emulator:
+go compiler npm chromium tmux curl prometheus sandbox emulator:
 	@scripts/require.sh $@
 
 # Without root or these tools, the test that needs them skips itself.

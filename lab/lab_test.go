@@ -211,6 +211,7 @@ func TestConsensusParametersUseScenarioBlockInterval(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	defer end(t, l)
 	if p := network(t, l); p.Spacing != 4 || p.Ahead != 48 || p.HalfLife < 1<<30 {
 		t.Errorf("%+v", p)
 	}

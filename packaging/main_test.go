@@ -12,6 +12,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -22,6 +23,9 @@ import (
 // packed returns an archive of two files, which differ in time and mode from call to call.
 func packed(t *testing.T, name string) []byte {
 	t.Helper()
+	if runtime.GOOS == "windows" {
+		t.Skip("files have no executable bit on Windows")
+	}
 	t.Setenv("SOURCE_DATE_EPOCH", "1798099358")
 	dir, file := t.TempDir(), filepath.Join(t.TempDir(), name)
 	err := errors.Join(

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Usage: require.sh go|compiler|npm|chromium|tmux|curl|netns|slurm|wine|clients|recorders|kubernetes|prometheus|sandbox|emulator
+# Usage: require.sh go|compiler|npm|chromium|tmux|curl|netns|slurm|hostile|wine|clients|recorders|kubernetes|prometheus|sandbox|emulator
 # Checks for a prerequisite of the Makefile. As root on a system with apt, it installs a missing one, except Go.
 set -euo pipefail
 
@@ -37,6 +37,7 @@ has_slurm() { has slurmctld; }
 has_recorders() { has ffmpeg && has tmux; }
 has_kubernetes() { PATH=$PATH:bin/kubernetes/bin type etcd kube-apiserver kube-controller-manager kubectl >/dev/null 2>&1; }
 has_pod_tools() { has jq && has openssl && has ip; }
+has_hostile() { has ip && has setpriv && [ -e /usr/share/i18n/locales/de_DE ] && [ -e /usr/share/zoneinfo/Pacific/Auckland ]; }
 has_wine() { has wine && has wineserver && has x86_64-w64-mingw32-ld; }
 has_bitcoinlib() { /usr/bin/python3 -c 'import bitcoin.rpc' 2>/dev/null || python3 -c 'import bitcoin.rpc' 2>/dev/null; }
 
@@ -100,6 +101,11 @@ kubernetes)
 			fail 'missing: etcd, kube-apiserver, kube-controller-manager or kubectl. Put them on the PATH, or install micromamba, with which make downloads them from conda-forge.'
 		micromamba create -q -y -p "$PWD/bin/kubernetes" --override-channels -c conda-forge etcd kubernetes-server kubernetes-client
 	fi
+	;;
+hostile)
+	[ "$(id -u)" -eq 0 ] || fail 'missing: root, which is needed to run the tests as another user'
+	provide has_hostile --no-install-recommends iproute2 locales tzdata util-linux ||
+		fail 'missing: ip, setpriv, locales or time zones (Debian: apt-get install iproute2 locales tzdata util-linux)'
 	;;
 wine)
 	provide has_wine --no-install-recommends wine wine64 binutils-mingw-w64-x86-64 ||

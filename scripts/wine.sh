@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Builds the program for Windows, and runs the tests in test/windows under Wine, in a temporary Wine installation.
+# The job for Windows in .github/workflows/ci.yml runs the same tests.
 set -euo pipefail
 
 work=$(mktemp -d)

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -14,6 +15,7 @@ import (
 // The store stops writing below the free space that the database needs, opens read-only below the space that
 // a node needs, and continues once space is available.
 func TestStoreStopsWritingOnLowDiskSpaceAndResumes(t *testing.T) {
+	needReadOnlyMode(t)
 	p, dir := chaintest.Easy(), t.TempDir()
 	var left atomic.Int64
 	left.Store(LeastRoom)
@@ -75,6 +77,7 @@ func TestStoreStopsWritingOnLowDiskSpaceAndResumes(t *testing.T) {
 // A node that was killed on a full disk can start there. All acknowledged data is readable, and is indexed
 // once space is available.
 func TestCrashedStoreOpensOnFullDiskWithoutDataLoss(t *testing.T) {
+	needReadOnlyMode(t)
 	p, dir := chaintest.Easy(), killedFolder(t)
 	left := uint64(0)
 	s := openWith(t, Config{Dir: dir, Params: p, Free: func(string) (uint64, error) { return left, nil }})
@@ -163,5 +166,12 @@ func TestStatsReportDiskUsage(t *testing.T) {
 	}
 	if more := s.Stats().LogBytes - before.LogBytes; more < 4*valueThreshold || more > 1<<20 {
 		t.Errorf("a value of %d bytes takes %d in the value log", 4*valueThreshold, more)
+	}
+}
+
+func needReadOnlyMode(t *testing.T) {
+	t.Helper()
+	if runtime.GOOS == "windows" {
+		t.Skip("Badger has no read-only mode on Windows")
 	}
 }

@@ -23,19 +23,28 @@ jobs:
       - run: git config --system --add safe.directory "$PWD"
       - run: .ci/run
 
-  short:
-    strategy:
-      fail-fast: false
-      matrix:
-        os: [macos-latest, windows-latest]
-    runs-on: ${{ matrix.os }}
+  macos:
+    runs-on: macos-latest
     timeout-minutes: 30
     steps:
-      - run: git config --global core.autocrlf false # tests compare files byte by byte
       - uses: actions/checkout@v6
       - uses: actions/setup-go@v6
         with:
           go-version-file: go.mod
-      - run: go test -short ./...
-        env:
-          CGO_ENABLED: 0
+      - run: make test
+
+  # These are the tests of scripts/wine.sh, so make wine can check them before a push.
+  windows:
+    runs-on: windows-latest
+    timeout-minutes: 30
+    env:
+      CGO_ENABLED: 0
+    steps:
+      - run: git config --global core.autocrlf false # the program embeds text files
+      - uses: actions/checkout@v6
+      - uses: actions/setup-go@v6
+        with:
+          go-version-file: go.mod
+      - run: go build -o bin/cairn.exe ./cmd/cairn
+      - run: go test -v ./cmd/internal/class/proctree
+      - run: go test -v ./test/windows -program '${{ github.workspace }}\bin\cairn.exe'

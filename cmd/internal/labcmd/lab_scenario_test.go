@@ -2,6 +2,7 @@ package labcmd
 
 import (
 	"path/filepath"
+	"syscall"
 	"testing"
 
 	"cairn/cmd/internal/cmdtest"
@@ -17,7 +18,7 @@ func TestLabExplainDescribesScenariosAndTerms(t *testing.T) {
 	cmdtest.Run(t, "lab", "explain", "reorg").Expect(t, cmdutil.ExitOK, "In a reorganisation,", "cairn lab up --detach")
 	cmdtest.Run(t, "lab", "explain", "finalty").Expect(t, cmdutil.ExitUsage, `did you mean "finality"?`)
 	cmdtest.Run(t, "lab", "explain", "selfish-minin").Expect(t, cmdutil.ExitUsage, `did you mean "selfish-mining"?`)
-	cmdtest.Run(t, "lab", "explain", "./fork").Expect(t, cmdutil.ExitUsage, "no such file")
+	cmdtest.Run(t, "lab", "explain", "./fork").Expect(t, cmdutil.ExitUsage, syscall.ENOENT.Error())
 }
 
 // A scenario names a strategy file relative to its own folder, and the command copies the strategy into the scenario.

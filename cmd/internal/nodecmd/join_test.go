@@ -62,9 +62,10 @@ func TestJoinCodesOfEarlierVersionsStillDecode(t *testing.T) {
 func TestInvitationMentionsCustomNetworkFile(t *testing.T) {
 	club := chain.Dev()
 	club.Name, club.Maturity = "club", club.Maturity+1
+	file := cmdutil.ShellQuote("my club.json")
 	for want, p := range map[string]*chain.Params{
-		"cairn node --join 9Q0AG-08MQJ ":                         chain.Dev(),
-		"cairn node --network-file 'my club.json' --join 9Q0AG-": club,
+		"cairn node --join 9Q0AG-08MQJ ":                       chain.Dev(),
+		"cairn node --network-file " + file + " --join 9Q0AG-": club,
 	} {
 		var out strings.Builder
 		sayInvitation(&out, p, filepath.Join("files", "my club.json"), []string{"/ip4/192.168.1.20/tcp/29421"})
