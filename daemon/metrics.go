@@ -369,11 +369,19 @@ func (g gauges) countPeersByTipPosition(counted []node.Peer) (stances map[string
 		agreed = best.Height
 		for _, who := range counted {
 			shared := sharedHeight(n, best, tips[who], known)
+			if shared == 0 && descendsFrom(n, tips[who], best) { // the tip is further ahead than sharedHeight searches
+				shared = best.Height
+			}
 			agreed = min(agreed, shared)
 			stances[stance(n, best, tips[who], shared)]++
 		}
 	})
 	return stances, agreed
+}
+
+func descendsFrom(n *node.Node, tip chain.Hash, ancestor chain.State) bool {
+	id, ok := n.Ancestor(tip, ancestor.Height)
+	return ok && id == ancestor.ID
 }
 
 func stance(n *node.Node, best chain.State, tip chain.Hash, shared uint64) string {
@@ -452,12 +460,12 @@ func (g gauges) emitDisk(tell teller) {
 	for level, n := range s.Tables {
 		tell.gauge("store_tables", "Files of the database's LSM tree.", float64(n), "level", strconv.Itoa(level))
 	}
-	tell.counter("store_cache_hits_total", "Reads answered by a cache.", float64(s.BlockHits), "cache", "block")
-	tell.counter("store_cache_hits_total", "Reads answered by a cache.", float64(s.IndexHits), "cache", "index")
-	tell.counter("store_cache_misses_total", "Reads not answered by a cache.", float64(s.BlockMiss), "cache", "block")
-	tell.counter("store_cache_misses_total", "Reads not answered by a cache.", float64(s.IndexMiss), "cache", "index")
-	tell.gauge("store_cache_bytes", "Size of the cached data.", float64(s.BlockBytes), "cache", "block")
-	tell.gauge("store_cache_bytes", "Size of the cached data.", float64(s.IndexSize), "cache", "index")
+	const unused = "Always 0: the database has no read cache of its own."
+	for _, cache := range []string{"block", "index"} { // dashboards may still query these
+		tell.counter("store_cache_hits_total", unused, 0, "cache", cache)
+		tell.counter("store_cache_misses_total", unused, 0, "cache", cache)
+		tell.gauge("store_cache_bytes", unused, 0, "cache", cache)
+	}
 }
 
 func (g gauges) emitUnflushed(tell teller, s store.FlushStats) {

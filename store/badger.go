@@ -290,8 +290,9 @@ func badgerOptions(c Config) badger.Options {
 		WithValueLogFileSize(valueLogSize).
 		WithNumMemtables(2).
 		WithCompression(options.None). // keys and signatures do not compress
-		WithBlockCacheSize(64 << 20).
-		WithIndexCacheSize(32 << 20).
+		// Uncompressed blocks are read directly from the mapped table. Badger would count each one in its cache with the
+		// rest of that file, evict it at once, and warn about that every minute.
+		WithBlockCacheSize(0).
 		WithNumCompactors(2).
 		WithBaseTableSize(8 << 20).
 		WithBaseLevelSize(32 << 20).

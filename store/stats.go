@@ -6,13 +6,13 @@ import (
 	"cairn/store/salvage"
 )
 
-// Stats contains statistics about the disk usage and the caches of a store on disk.
+// Stats contains statistics about the disk usage of a store on disk.
 type Stats struct {
-	TreeBytes, LogBytes   int64  // disk usage in bytes: of the LSM tree, which contains keys and small values, and of the value log
-	Tables                []int  // number of tables on each level of the LSM tree
-	BlockHits, BlockMiss  uint64 // hits and misses of the block cache since the store was opened
-	IndexHits, IndexMiss  uint64 // hits and misses of the cache for table indexes and bloom filters
-	BlockBytes, IndexSize uint64 // sizes of the block cache and the index cache in bytes
+	TreeBytes, LogBytes int64 // disk usage in bytes: of the LSM tree, which contains keys and small values, and of the value log
+	Tables              []int // number of tables on each level of the LSM tree
+
+	// Deprecated: These are always 0, because the operating system caches the tables, and Badger does not.
+	BlockHits, BlockMiss, IndexHits, IndexMiss, BlockBytes, IndexSize uint64
 }
 
 // Stats returns statistics about the database. After Close, they are all zero.
@@ -22,12 +22,6 @@ func (b *Badger) Stats() (s Stats) {
 		s.TreeBytes, s.LogBytes = databaseSize(db.Opts().Dir)
 		for _, level := range db.Levels() {
 			s.Tables = append(s.Tables, level.NumTables)
-		}
-		if m := db.BlockCacheMetrics(); m != nil {
-			s.BlockHits, s.BlockMiss, s.BlockBytes = m.Hits(), m.Misses(), m.CostAdded()-m.CostEvicted()
-		}
-		if m := db.IndexCacheMetrics(); m != nil {
-			s.IndexHits, s.IndexMiss, s.IndexSize = m.Hits(), m.Misses(), m.CostAdded()-m.CostEvicted()
 		}
 		return nil
 	})
