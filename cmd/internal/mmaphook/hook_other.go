@@ -2,5 +2,5 @@
 
 package mmaphook
 
-// Install does nothing, because disk blocks are allocated ahead of writes only on Linux.
+// Install does nothing, because only Linux needs and supports the hook.
 func Install(func(fd int)) {}
