@@ -102,11 +102,22 @@ func getAddressCoins(c *call) ([]Coin, error) {
 	if err != nil {
 		return nil, err
 	}
-	found, err := v.Owned(owner)
+	var found []chain.Coin
+	err = v.eachOwned(owner, func(c chain.Coin) bool {
+		found = append(found, c)
+		return len(found) <= v.maxCoins
+	})
 	if err != nil {
 		return nil, err
 	}
+	if len(found) > v.maxCoins {
+		return nil, v.tooManyCoinsError("getaddresssummary returns old rewards as one sum, and getaddresshistory returns pages")
+	}
 	return v.describeCoins(c.Params, owner, found, waiting, least), nil
+}
+
+func (v *view) tooManyCoinsError(instead string) error {
+	return Errorf(Misc, "the address has more than %d unspent outputs, which are too many to list: %s", v.maxCoins, instead)
 }
 
 // describeCoins returns those of an address's confirmed and waiting coins that have enough confirmations, oldest first.

@@ -107,6 +107,9 @@ func getAddressSummary(c *call) (*AddressSummary, error) {
 	if err := cmp.Or(s.eachUnspent(touched, s.list), s.listRewards(min(list, int64(s.Rewards.Count)))); err != nil {
 		return nil, err
 	}
+	if s.listsTooMany() {
+		return nil, v.tooManyCoinsError("getaddresshistory returns its transactions in pages")
+	}
 	s.AddressSummary.Coins = v.describeCoins(c.Params, owner, slices.Collect(maps.Values(s.listed)), waiting, 0)
 	return &s.AddressSummary, nil
 }
@@ -135,7 +138,7 @@ func (s *summariser) summarise(p *chain.Params, earlier RewardSum) error {
 		err = s.apply(changes, earlier)
 	} else {
 		s.Rewards.Height = height
-		err = s.eachOwned(s.owner, func(c chain.Coin) bool { s.add(c); return true })
+		err = s.eachOwned(s.owner, func(c chain.Coin) bool { s.add(c); return !s.listsTooMany() })
 	}
 	if err != nil {
 		return err
@@ -228,6 +231,8 @@ func (s *summariser) add(c chain.Coin) {
 
 func (s *summariser) list(c chain.Coin) { s.listed[c.OutPoint] = c }
 
+func (s *summariser) listsTooMany() bool { return len(s.listed) > s.maxCoins }
+
 // listRewards lists n further rewards of the sum.
 func (s *summariser) listRewards(n int64) error {
 	if n <= 0 {
@@ -238,7 +243,7 @@ func (s *summariser) listRewards(n int64) error {
 		if s.Rewards.Covers(c) {
 			s.list(c)
 		}
-		return len(s.listed) < want
+		return len(s.listed) < want && !s.listsTooMany()
 	})
 }
 

@@ -2,6 +2,7 @@ package rpc
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -34,15 +35,21 @@ func verifyChain(c *call, v *view) (bool, error) {
 	if top := v.tip.State.Height; n == 0 || uint64(n) > top {
 		n = int64(top)
 	}
-	if err := a.run(c.ctx, n); err != nil {
-		if c.ctx.Err() != nil {
-			return false, c.ctx.Err()
-		}
+	switch err := a.run(c.ctx, n); {
+	case err == nil:
+		return true, nil
+	case c.ctx.Err() != nil:
+		return false, c.ctx.Err()
+	case errors.Is(err, errTooManyUndone):
+		return false, Errorf(Misc, "these blocks change more than %d coins, which are too many to undo in memory: "+
+			"verify fewer blocks, use checklevel 2, or stop the node and run `cairn db verify`", v.maxCoins)
+	default:
 		c.log.Error("verifychain: the chain on disk is damaged: stop the node, move the database away and download the chain again", "err", err)
 		return false, nil
 	}
-	return true, nil
 }
+
+var errTooManyUndone = errors.New("too many coins are undone")
 
 // chainVerifier verifies the last blocks of the best chain again, for verifychain.
 type chainVerifier struct {
@@ -50,6 +57,8 @@ type chainVerifier struct {
 	v     *view
 	level int64
 	coins chain.Overlay // the UTXO set without the effects of the blocks that the verifier has disconnected
+
+	undone int // number of coins that those blocks created or spent
 }
 
 // run verifies the last n blocks, starting at the tip. From level 3 on, it also disconnects them in memory. At level
@@ -64,13 +73,15 @@ func (a *chainVerifier) run(ctx context.Context, n int64) error {
 		if err := a.verifyBlock(e); err != nil {
 			return fmt.Errorf("block %v at height %d: %w", e.State.ID, e.State.Height, err)
 		}
-		below = append(below, e)
+		if a.level == 4 {
+			below = append(below, e)
+		}
 		if e, err = a.v.Entry(e.Header.Prev); err != nil {
 			return err
 		}
 	}
 	for _, next := range slices.Backward(below) {
-		if err := ctx.Err(); err != nil || a.level < 4 {
+		if err := ctx.Err(); err != nil {
 			return err
 		}
 		if err := a.verifyReconnect(e.State, next); err != nil {
@@ -124,6 +135,9 @@ func recheck(p *chain.Params, b *chain.Block) error {
 // verifyDisconnect disconnects a block in memory: it reverses the block's changes to the UTXO set. It returns an error
 // if the coins that the block created or spent do not match the set.
 func (a *chainVerifier) verifyDisconnect(d chain.Diff) error {
+	if a.undone += len(d.Created) + len(d.Spent); a.undone > a.v.maxCoins {
+		return errTooManyUndone
+	}
 	created, err := a.coins.Find(points(d.Created), a.v.Coins)
 	if err != nil {
 		return err

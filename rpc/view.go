@@ -15,7 +15,13 @@ type view struct {
 	final *uint64 // height up to which the best chain is final; nil if the network has no validators
 
 	void func() bool // reports whether final blocks can no longer be trusted; set together with final
+
+	maxCoins int // maximum number of coins that the call may keep in memory
 }
+
+// maxCallCoins limits the memory of calls whose work grows with the chain. A miner on dev collects so many coins in ten
+// weeks. Their list would be longer than maxAnswer.
+const maxCallCoins = 3_000_000
 
 func openView(open func() (Snapshot, error)) (*view, error) {
 	s, err := open()
@@ -27,7 +33,7 @@ func openView(open func() (Snapshot, error)) (*view, error) {
 		s.Close()
 		return nil, err
 	}
-	return &view{Snapshot: s, tip: tip}, nil
+	return &view{Snapshot: s, tip: tip, maxCoins: maxCallCoins}, nil
 }
 
 // blockEntryByID returns the entry of a block on any branch. If the block is unknown, it returns the same error as
