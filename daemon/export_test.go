@@ -14,3 +14,24 @@ func (d *Daemon) Gossiping() (n int) {
 	})
 	return n
 }
+
+// LimitTimeline lowers the number of blocks, tip changes and payments that the timeline keeps. It returns a function
+// that counts the entries in its indexes.
+func (d *Daemon) LimitTimeline(most int) (indexed func() int) {
+	c := d.timeline
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.blocks.most, c.moves.most, c.txs.most = most, most, most
+	return func() int {
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		return len(c.numbers) + len(c.seen)
+	}
+}
+
+// LimitSlots lowers the number of database values for the user's payments.
+func (d *Daemon) LimitSlots(most int) {
+	d.saver.lock <- struct{}{}
+	defer d.saver.lock.release()
+	d.saver.maxSlots = most
+}

@@ -64,6 +64,7 @@ type mempoolSaver struct {
 
 	lock     semaphore // guards the fields below; not a mutex, because it is held while waiting for the event loop
 	slots    []slot
+	maxSlots int
 	nextSlot int // last slot that findFreePaymentSlot looked at
 	saved    map[chain.Hash]bool
 }
@@ -77,7 +78,7 @@ type slot struct {
 func newMempoolSaver(d *Daemon, l *loop) *mempoolSaver {
 	return &mempoolSaver{
 		p: d.p, store: d.cfg.Store, loop: l, log: d.log, life: d.life, daemon: d,
-		saveNow: make(chan chan error), lock: make(semaphore, 1), saved: map[chain.Hash]bool{},
+		saveNow: make(chan chan error), lock: make(semaphore, 1), saved: map[chain.Hash]bool{}, maxSlots: maxValues,
 	}
 }
 

@@ -65,11 +65,18 @@ func (m *mempoolSaver) fillSlot(i int, s slot) {
 	}
 }
 
-// findFreePaymentSlot returns a slot for a new value. It looks for a slot whose payments are all settled, but checks at
-// most eight. If it finds none, it returns a new slot. Only blocks settle payments, so it skips slots that are not due
-// at the given height of the best chain.
+// slotTries is the number of slots that findFreePaymentSlot checks before it adds one.
+const slotTries = 8
+
+// findFreePaymentSlot returns a slot for a new value. It looks for a slot whose payments are all settled, but checks
+// only a few unless no slot can be added. If it finds none, it returns a new slot. Only blocks settle payments, so it
+// skips slots that are not due at the given height of the best chain.
 func (m *mempoolSaver) findFreePaymentSlot(height uint64) (int, error) {
-	for range min(8, len(m.slots)) {
+	full, tries := len(m.slots) >= m.maxSlots, len(m.slots)
+	if !full {
+		tries = min(tries, slotTries)
+	}
+	for range tries {
 		m.nextSlot = (m.nextSlot + 1) % len(m.slots)
 		if height < m.slots[m.nextSlot].due {
 			continue
@@ -80,8 +87,9 @@ func (m *mempoolSaver) findFreePaymentSlot(height uint64) (int, error) {
 		}
 		m.slots[m.nextSlot].due = height + 1
 	}
-	if len(m.slots) == maxValues {
-		return 0, errors.New("too many of the node's own payments are unconfirmed")
+	if full {
+		return 0, fmt.Errorf("the node already keeps %d submissions until they are %d blocks deep: "+
+			"wait for further blocks, or submit payments in batches", m.maxSlots, reuseDepth)
 	}
 	return len(m.slots), nil
 }
