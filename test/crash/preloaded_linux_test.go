@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"net/http"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -161,17 +160,6 @@ func (n *preloadedNode) replaceOne(name string) {
 	out := n.run("send", n.p.FormatAddress(chaintest.Address(9)), "1", "--json", "--wallet", n.beside(name))
 	sent := testproc.Decode[struct{ TxID chain.Hash }](n.t, out)
 	n.run("bump", sent.TxID.String(), "--wallet", n.beside(name))
-}
-
-// onData returns a command of the program for the node's data directory.
-func (n *preloadedNode) onData(args []string) *exec.Cmd {
-	return n.command(append(args, "--network", "regtest", "--data-dir", n.dir)...)
-}
-
-// run runs a command that must succeed.
-func (n *preloadedNode) run(args ...string) string {
-	n.t.Helper()
-	return testproc.Output(n.t, n.onData(args))
 }
 
 // timeCommand measures a command's time and the node's peak memory.

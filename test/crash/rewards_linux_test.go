@@ -19,7 +19,6 @@ import (
 	"cairn/chain/chaintest"
 	"cairn/internal/testfile"
 	"cairn/internal/testproc"
-	"cairn/store"
 )
 
 var chainsFlag = flag.String("chains", "", "keep the miner's chains of -growth in this `FOLDER`, and reuse them")
@@ -71,7 +70,7 @@ func newMinersNode(g *growth, t *testing.T, miner chain.Address, blocks int) *pr
 	n := &preloadedNode{peer: newPeer(t, filepath.Join(t.TempDir(), "node"), "regtest"), p: chain.Regtest()}
 	kept := filepath.Join(cmp.Or(*chainsFlag, t.TempDir()), fmt.Sprint(blocks))
 	if _, err := os.Stat(kept); err != nil {
-		n.writeRewards(n.beside("chain.cairn"), miner, blocks)
+		writeChain(t, n.beside("chain.cairn"), n.p, blocks, func(chain.State) chaintest.Plan { return chaintest.Plan{Pay: miner, Gap: 2} })
 		load := n.command("db", "import", n.beside("chain.cairn"), "--network", "regtest", "--data-dir", kept)
 		testproc.Output(t, load)
 		g.notes = append(g.notes, fmt.Sprintf("db import of %d blocks: %.1f s", blocks, usageOf(load).time.Seconds()))
@@ -82,28 +81,6 @@ func newMinersNode(g *growth, t *testing.T, miner chain.Address, blocks int) *pr
 	g.notes = append(g.notes, fmt.Sprintf("%d blocks take %.0f MB on disk", blocks, sizeOfFiles(t, n.dir)/1e6))
 	n.up()
 	return n
-}
-
-// writeRewards writes an archive of empty blocks.
-func (n *preloadedNode) writeRewards(file string, miner chain.Address, blocks int) {
-	n.t.Helper()
-	out, err := os.Create(file)
-	if err != nil {
-		n.t.Fatal(err)
-	}
-	header := store.ArchiveHeader{Network: n.p.Name, Genesis: n.p.GenesisID(), Blocks: uint64(blocks)}
-	err = store.WriteArchive(out, header, func(yield func(store.Raw, error) bool) {
-		for tip := n.p.GenesisState(); tip.Height < header.Blocks; {
-			b := chaintest.Block(n.p, tip, chaintest.Plan{Pay: miner, Gap: 2})
-			tip = chaintest.After(n.p, tip, b)
-			if !yield(store.Raw{Bytes: b.Bytes()}, nil) {
-				return
-			}
-		}
-	})
-	if err = cmp.Or(err, out.Close()); err != nil {
-		n.t.Fatal(err)
-	}
 }
 
 func sizeOfFiles(t *testing.T, dir string) (bytes float64) {

@@ -1,3 +1,3 @@
-// Package payments measures how much CPU time a node spends on payments and on regtest blocks, and compares it with
-// btcd. The package contains only tests, which `make bench-btcd` runs on Linux. All nodes run on loopback.
+// Package payments measures how much CPU time a node spends on payments, on regtest blocks and on a sync, and compares
+// it with btcd. The package contains only tests, which `make bench-btcd` runs on Linux. All nodes run on loopback.
 package payments

@@ -22,10 +22,10 @@ var client = &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: client
 
 // node is a running process of Cairn or btcd.
 type node struct {
-	t   *testing.T
-	pid int
-	url string // of the RPC server, with the password
-	p2p string // port
+	t       *testing.T
+	process *testproc.Process
+	url     string // of the RPC server, with the password
+	p2p     string // port
 }
 
 func start(t *testing.T, k kind, program string) *node {
@@ -34,9 +34,8 @@ func start(t *testing.T, k kind, program string) *node {
 	n := &node{t: t, url: "http://" + user + ":" + password + "@127.0.0.1:" + rpc, p2p: cairntest.FreePort(t)}
 	cmd := testproc.Command(t.Context(), dir, program, k.args(dir, rpc, n.p2p)...)
 	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
-	p := testproc.Start(t, cmd)
-	n.pid = cmd.Process.Pid
-	p.Until("it has started", func() bool {
+	n.process = testproc.Start(t, cmd)
+	n.process.Until("it has started", func() bool {
 		var a answer
 		return n.post(request("getblockcount"), &a) == nil && a.Error == nil
 	})
@@ -50,7 +49,7 @@ func must(t *testing.T, err error) {
 	}
 }
 
-func (n *node) cpu() time.Duration { return testproc.CPUTime(n.t, n.pid) }
+func (n *node) cpu() time.Duration { return testproc.CPUTime(n.t, n.process.Cmd.Process.Pid) }
 
 type answer struct {
 	Result json.RawMessage

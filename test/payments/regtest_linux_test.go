@@ -16,7 +16,7 @@ func startRegtest(t *testing.T, program string) *node {
 	p := testproc.Background(t, cmd)
 	p.AwaitOutput("}\n")
 	url := testproc.Decode[struct{ URL string }](t, p.Log.String()).URL
-	return &node{t: t, pid: cmd.Process.Pid, url: strings.TrimSuffix(url, "/")}
+	return &node{t: t, process: p, url: strings.TrimSuffix(url, "/")}
 }
 
 // The programs take turns at what a developer's test suite waits for. The columns are medians.

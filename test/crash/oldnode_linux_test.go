@@ -1,0 +1,77 @@
+package crash_test
+
+import (
+	"path/filepath"
+	"regexp"
+	"strings"
+	"syscall"
+	"testing"
+
+	"cairn/chain"
+	"cairn/internal/testproc"
+)
+
+// This test runs the commands of the README on nodes that have mined for hours and were restarted, while others pay.
+// Warnings that take a minute are left to TestReopenedStoreLogsNoWarnings in package store.
+func TestOldNodesRunReadmeCommandsWithoutWarnings(t *testing.T) {
+	if testing.Short() {
+		t.Skip("waits for ten blocks of dev")
+	}
+	t.Parallel()
+	const blocks, rate = 5_000, 20
+	dir := t.TempDir()
+	ann := newPeer(t, filepath.Join(dir, "ann"), "dev", "--name", "ann")
+	ben := newPeer(t, filepath.Join(dir, "ben"), "dev", "--name", "ben", "--peer", ann.addr())
+	ann.importOldChain(chain.Dev(), blocks, ann.createWallet())
+	ben.createWallet()
+	ann.up()
+	ben.up()
+	ben.awaitHeight(blocks)
+	stopInOrder(t, ben, ann)
+
+	ann.args = append(ann.args, "--mine", "--threads", "1", "--hashrate", oldHashrate)
+	ann.up()
+	ben.up()
+	stop := newTraffic(chain.Dev(), ann, ben).start(rate)
+	ann.runWithoutWarning("sent ", "send", strings.TrimSpace(ben.run("wallet", "address")), "5", "--yes")
+	ann.runWithoutWarning("", "watch", "--until", "6")
+	ben.runWithoutWarning(" 5.00000000  CRN  on dev", "wallet", "balance")
+	ben.runWithoutWarning("peers    1", "status")
+	stop()
+	stopInOrder(t, ben, ann)
+
+	for _, p := range []*peer{ann, ben} {
+		if found := loggedWarning.FindAllString(p.log(), 5); found != nil {
+			t.Errorf("%s has logged:\n%s", p.name, strings.Join(found, "\n"))
+		}
+	}
+}
+
+var loggedWarning = regexp.MustCompile(`.*\b(WARN|ERROR)\b.*`)
+
+// createWallet gives the node a wallet, and returns its first address.
+func (p *peer) createWallet() chain.Address {
+	p.t.Helper()
+	created := testproc.Decode[struct{ Address string }](p.t, p.run("wallet", "create", "--no-passphrase", "--json"))
+	a, err := chain.Dev().ParseAddress(created.Address)
+	if err != nil {
+		p.t.Fatal(err)
+	}
+	return a
+}
+
+func (p *peer) runWithoutWarning(want string, args ...string) {
+	p.t.Helper()
+	r := testproc.Try(p.t, p.onData(args))
+	r.Expect(p.t, 0, want)
+	r.ExpectAbsent(p.t, "warning")
+}
+
+func stopInOrder(t *testing.T, peers ...*peer) {
+	t.Helper()
+	for _, p := range peers {
+		if code := p.end(syscall.SIGTERM); code != 0 {
+			t.Fatalf("%s: SIGTERM ended it with exit code %d", p.name, code)
+		}
+	}
+}
