@@ -15,6 +15,26 @@ type progressWatch struct {
 	arrivals  []chain.Time // when the last blocks were first observed, oldest first
 	syncSince chain.Time   // 0 if the node is not downloading a branch with more work
 	lagging   map[node.Peer]laggard
+
+	settings      settings
+	settingsSince chain.Time
+}
+
+// settings are the switches of a running node that take some time to have their effect.
+type settings struct {
+	networkOff, mining bool
+	limit              uint64
+}
+
+// settleTime is the time in milliseconds that a node may take to connect to its peers, and to measure a hash rate.
+const settleTime = 10_000
+
+// observeSettings reports whether the node has just started, or its settings have just changed.
+func (w *progressWatch) observeSettings(now chain.Time, s settings) (settling bool) {
+	if w.settingsSince == 0 || s != w.settings {
+		w.settings, w.settingsSince = s, now
+	}
+	return now-w.settingsSince < settleTime
 }
 
 // A laggard is a node whose last claim lacks a block of our chain.

@@ -84,3 +84,22 @@ func TestProgressWatchTimesBlocksAndDownloads(t *testing.T) {
 		t.Errorf("%+v", w)
 	}
 }
+
+func TestProgressWatchLetsNewSettingsSettle(t *testing.T) {
+	var w progressWatch
+	for _, step := range []struct {
+		now      chain.Time
+		settings settings
+		settling bool
+	}{
+		{1_000, settings{}, true},
+		{10_999, settings{}, true},
+		{11_000, settings{}, false},
+		{20_000, settings{limit: 5}, true},
+		{30_000, settings{limit: 5}, false},
+	} {
+		if got := w.observeSettings(step.now, step.settings); got != step.settling {
+			t.Errorf("%+v: got %v", step, got)
+		}
+	}
+}

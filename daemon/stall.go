@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"math/big"
-	"time"
 
 	"cairn/chain"
 	"cairn/internal/stall"
@@ -14,18 +13,15 @@ import (
 	"cairn/rpc"
 )
 
-const (
-	startUp       = 10 * time.Second    // time that a node may take to connect to its peers, and hear their hash rates
-	minerWarmUp   = 3 * time.Second     // time after which the miner's measured hash rate can be trusted
-	templateUsage = chain.Time(120_000) // time for which an external miner may work on one template, in milliseconds
-)
+// templateUsage is the time for which an external miner may work on one template, in milliseconds.
+const templateUsage = chain.Time(120_000)
 
 // Conditions implements rpc.Diagnoser.
 func (b nodeBackend) Conditions(id chain.Hash) (*rpc.Conditions, error) {
 	d := b.d
 	c := &stall.Conditions{
-		Starting: time.Since(d.start) < startUp, NetworkOff: d.networkDisabled.Load(),
-		OnDemand: d.p.OnDemand, Spacing: d.p.Spacing, ClockSkew: d.p.Ahead,
+		NetworkOff: d.networkDisabled.Load(),
+		OnDemand:   d.p.OnDemand, Spacing: d.p.Spacing, ClockSkew: d.p.Ahead,
 		Miner: b.minerConditions(), Trouble: d.unconnectedPeerTrouble(),
 	}
 	if why := d.diskFullError(); why != nil {
@@ -38,6 +34,7 @@ func (b nodeBackend) Conditions(id chain.Hash) (*rpc.Conditions, error) {
 	err := d.loop.callReadOnly(d.life, func(now chain.Time) {
 		n := d.loop.node
 		d.progress.observe(now, n)
+		c.Settling = d.progress.observeSettings(now, settings{c.NetworkOff, c.Miner.On, c.Miner.Limit})
 		d.addChainConditions(now, c)
 		d.addClaimTrouble(now, c.Trouble)
 		c.Queue, wrongClock = d.placeInMempool(now, id), n.Late() || n.Early()
@@ -54,11 +51,9 @@ func (b nodeBackend) Conditions(id chain.Hash) (*rpc.Conditions, error) {
 func (b nodeBackend) minerConditions() stall.Miner {
 	s, stratum, asked := b.MiningStatus(), b.StratumStatus(), chain.Time(b.d.templateServed.Load())
 	m := stall.Miner{On: s.On, Rate: s.Hashrate, Limit: s.Limit, Paused: s.Why, NoPayee: s.Pay == nil}
-	switch {
-	case stratum != nil && stratum.Connections > 0, asked != 0 && b.d.now()-asked < templateUsage, b.d.generating.Load() > 0:
-		m.External = true
-	}
-	if s.Why != "" || time.Since(b.d.miner.Status().Since) < minerWarmUp {
+	hasWorkers, hasServed := stratum != nil && stratum.Connections > 0, asked != 0 && b.d.now()-asked < templateUsage
+	m.External = hasWorkers || hasServed || b.d.generating.Load() > 0
+	if s.Why != "" { // the average still includes the time before the pause
 		m.Rate = 0
 	}
 	return m
@@ -175,8 +170,10 @@ func (d *Daemon) invalidBranchWarnings() (list []string) {
 // several such blocks, it logs only the last, so that peers cannot flood the log.
 func (d *Daemon) watchProgress(logged *chain.Hash) {
 	var bad *node.InvalidBlock
+	mining := d.miner.Status()
 	_ = d.loop.callReadOnly(d.life, func(now chain.Time) {
 		d.progress.observe(now, d.loop.node)
+		d.progress.observeSettings(now, settings{d.networkDisabled.Load(), mining.On, uint64(mining.Cap)})
 		bad = d.loop.node.LastInvalid()
 	})
 	if bad != nil && bad.ID != *logged {

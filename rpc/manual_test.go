@@ -193,7 +193,7 @@ func (m *manual) object(t reflect.Type) {
 		} else if f.Type.Kind() == reflect.Pointer {
 			kind += " or null"
 		}
-		m.line("| `%s` | %s | %s |", f.key, kind, cell(m.comments[f.owner.Name()+"."+f.Name]))
+		m.line("| `%s` | %s | %s |", f.key, kind, cell(m.comments[f.owner.String()+"."+f.Name]))
 	}
 	m.line("")
 }
@@ -225,7 +225,7 @@ func fieldComments(t *testing.T) map[string]string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, name := range append(files, "../internal/verdict/verdict.go") {
+	for _, name := range append(files, "../internal/verdict/verdict.go", "../internal/stall/stall.go", "../internal/stall/facts.go") {
 		file, err := parser.ParseFile(token.NewFileSet(), name, nil, parser.ParseComments)
 		if err != nil {
 			t.Fatal(err)
@@ -238,7 +238,8 @@ func fieldComments(t *testing.T) map[string]string {
 			if s, ok := spec.Type.(*ast.StructType); ok {
 				for _, f := range s.Fields.List {
 					for _, id := range f.Names {
-						found[spec.Name.Name+"."+id.Name] = strings.Join(strings.Fields(cmp.Or(f.Comment.Text(), f.Doc.Text())), " ")
+						about := strings.Fields(cmp.Or(f.Comment.Text(), f.Doc.Text()))
+						found[file.Name.Name+"."+spec.Name.Name+"."+id.Name] = strings.Join(about, " ")
 					}
 				}
 			}

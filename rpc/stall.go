@@ -53,11 +53,14 @@ func (info *ConvergenceInfo) stallFacts() stall.Facts {
 	}
 	names := nodename.Unique(agents)
 	for _, o := range info.Peers {
-		if o.Counted || o.Distant {
+		switch {
+		case o.Counted, o.Distant:
 			f.Peers = append(f.Peers, stall.Peer{
 				ID: o.Peer, Name: names[o.Peer], Connected: o.Connected, Missing: o.Missing(), Fresh: o.Recent(),
 				Height: o.Height, Rate: o.Hashrate,
 			})
+		case o.Connected:
+			f.Ignored++
 		}
 	}
 	return f

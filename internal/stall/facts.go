@@ -8,8 +8,9 @@ import (
 // Facts contains all that is needed to find a cause.
 type Facts struct {
 	Conditions
-	Peers  []Peer        // the nodes that a verdict takes into account, except this one
-	Depths verdict.Facts // depths of the subject, or of the tip if there is none; the nodes are named by their ids
+	Peers   []Peer        // the nodes that a verdict takes into account, except this one
+	Ignored int           // number of further peers that are connected, such as dismissed ones
+	Depths  verdict.Facts // depths of the subject, or of the tip if there is none; the nodes are named by their ids
 
 	Subject  *chain.Hash // payment or block that the user waits for; nil for the node as a whole
 	Goal     verdict.Goal
@@ -30,12 +31,13 @@ type Peer struct {
 // Conditions is what a node observes about itself, its chain and its peers, apart from depths and hash rates. Times are
 // in seconds. The zero value stands for a node that does not report its conditions.
 type Conditions struct {
-	Starting   bool   `json:"starting,omitempty"`    // whether the node has just started, and may still be connecting
+	// whether the node has just started, or its network or miner has just been switched
+	Settling   bool   `json:"settling,omitempty"`
 	NetworkOff bool   `json:"network_off,omitempty"` // whether the user has switched the network off
 	Disk       string `json:"disk,omitempty"`        // the warning, if the disk is too full to accept blocks
 	Clock      string `json:"clock,omitempty"`       // the warning, if the clock is too far from those of most peers to mine
 
-	Height   uint64 `json:"height"`
+	Height   uint64 `json:"height"`              // height of the best chain
 	Sync     string `json:"sync,omitempty"`      // progress of the download of a branch with more work
 	SyncTime int64  `json:"sync_time,omitempty"` // seconds for which it has been downloading
 
@@ -46,14 +48,14 @@ type Conditions struct {
 	LastGap   int64   `json:"last_gap"`            // seconds between the last two blocks; 0 if there are no two mined blocks
 	BlockWork float64 `json:"block_work"`          // hashes that the next block takes on average
 
-	Miner   Miner              `json:"miner"`
+	Miner   Miner              `json:"miner"`             // mining on this node
 	Trouble map[string]Trouble `json:"trouble,omitempty"` // by peer, as in the field peers; most peers have none
 	Queue   *Queue             `json:"queue,omitempty"`   // only for a payment in the mempool
 }
 
 // Miner describes the mining on this node.
 type Miner struct {
-	On       bool   `json:"on"`
+	On       bool   `json:"on"`                 // whether the built-in miner is on
 	Rate     uint64 `json:"hashrate"`           // hashes per second; 0 if the miner is off, or has just started
 	Limit    uint64 `json:"limit,omitempty"`    // maximum hashes per second; absent if there is no limit
 	Paused   string `json:"paused,omitempty"`   // why the miner is on, but not searching

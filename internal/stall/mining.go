@@ -92,7 +92,7 @@ func (f Facts) noMining(h hashPower) *Cause {
 		return newCause(NoMiner, "%s, and no node is known to mine: run %s", idle, f.startMining())
 	case !f.hasConnection():
 		return newCause(Alone, "%s, because this node has no peers and does not mine: connect it to a miner, or run %s", idle, f.startMining())
-	case len(group(f.Peers).where(f.follows)) < len(f.Peers):
+	case f.Ignored > 0, len(group(f.Peers).where(f.follows)) < len(f.Peers):
 		return newCause(NoMiner, "%s, because no node on this chain mines: run %s", idle, f.startMining())
 	}
 	return newCause(NoMiner, "%s, because no node mines: run %s", idle, f.startMining())

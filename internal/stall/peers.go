@@ -179,7 +179,7 @@ func (f Facts) describeAbsence(p Peer) string {
 }
 
 func (f Facts) hasConnection() bool {
-	return slices.ContainsFunc(f.Peers, func(p Peer) bool { return p.Connected })
+	return f.Ignored > 0 || slices.ContainsFunc(f.Peers, func(p Peer) bool { return p.Connected })
 }
 
 // lag returns the cause for peers that do not follow this node's chain for no known reason.

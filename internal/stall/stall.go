@@ -126,7 +126,7 @@ func patience[T any](f Facts, usual, timedOut T) T {
 }
 
 // isSettling reports whether it is too early to blame peers or miners.
-func (f Facts) isSettling() bool { return f.Starting && !f.TimedOut }
+func (f Facts) isSettling() bool { return f.Settling && !f.TimedOut }
 
 // A command is a command line that a sentence suggests.
 type command string

@@ -87,7 +87,7 @@ func goal(g verdict.Goal) change            { return func(w *world) { w.Goal = g
 func paidAt(depth int64) change             { return func(w *world) { w.Subject, w.depth = &chain.Hash{}, depth } }
 
 func alone(w *world)    { w.Peers = nil }
-func starting(w *world) { w.Starting = true }
+func starting(w *world) { w.Settling = true }
 func timedOut(w *world) { w.TimedOut = true }
 func regtest(w *world)  { w.OnDemand, w.Miner, w.Peers[0].Rate = true, Miner{}, nil }
 
@@ -213,6 +213,7 @@ func TestOfFindsCauseInMining(t *testing.T) {
 		{"nobody mines, at a timeout", []change{nobodyMines, paidAt(0), timedOut}, NoMiner, "no node mines", start},
 		{"unknown rate", []change{off, hidesRate("ben"), idle(30)}, NoMiner, "no node is known to mine", start},
 		{"lone node", []change{off, alone, idle(600)}, Alone, "10 min, because this node has no peers", start},
+		{"only a dismissed peer", []change{off, alone, func(w *world) { w.Ignored = 1 }, idle(10)}, NoMiner, "on this chain", start},
 		{"no wallet", []change{nobodyMines, miner(Miner{NoPayee: true}), idle(10)}, NoMiner, "and then", "cairn wallet create; " + start},
 		{"limit too low to resume", []change{nobodyMines, work(160e6), idle(10)}, NoMiner, "no node mines", start + " --hashrate 80M"},
 		{

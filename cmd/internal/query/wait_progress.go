@@ -13,6 +13,7 @@ import (
 // A progressPrinter tells the user how a wait is going. It prints only noticeable changes.
 type progressPrinter struct {
 	note     func(string)
+	message  string     // last message
 	state    string     // result of progressState for the last message
 	stall    *rpc.Stall // last cause that was printed
 	finality string     // last note about finality
@@ -24,9 +25,10 @@ func (p *progressPrinter) print(w *WaitResult, trouble error) {
 	if trouble != nil {
 		state = "trouble" // the error's text contains a different port each time
 	}
-	if state != p.state {
-		p.note(w.progressMessage(trouble))
-		p.state = state
+	message := w.progressMessage(trouble)
+	if state != p.state && message != p.message {
+		p.note(message)
+		p.state, p.message = state, message
 	}
 	if trouble != nil || w.Result != pending {
 		return

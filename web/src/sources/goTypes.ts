@@ -1096,7 +1096,7 @@ export interface StallCause {
 }
 
 export interface StallConditions {
-  starting?: boolean
+  settling?: boolean
   network_off?: boolean
   disk?: string
   clock?: string
