@@ -308,6 +308,9 @@ soak: go ## run five nodes under load for DURATION=3m, and write their use of re
 load: go ## measure three mining nodes at RATES=20,400,800 payments per second, each for DURATION=3m; PROGRAM=FILE measures another cairn
 	$(UNTIMED) -v -run '^TestLoad' ./test/crash -load $(DURATION) -rates '$(RATES)' -program '$(abspath $(PROGRAM))'
 
+watch-load: go ## check `cairn watch` on three mining nodes at 1, 20 and 400 payments per second; OLD=FILE compares its CPU time
+	$(UNTIMED) -v -run '^TestWatch' ./test/crash -watch 1m -rates 1,20,400 -old-watch '$(abspath $(OLD))'
+
 growth: go ## measure commands and calls on data of one size and ten times that; PROGRAM=FILE measures an older cairn first
 	$(if $(PROGRAM),$(UNTIMED) -v -run '^TestGrowth' ./test/crash -growth -program '$(abspath $(PROGRAM))')
 	$(UNTIMED) -v -run '^TestGrowth' ./test/crash -growth

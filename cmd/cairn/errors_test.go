@@ -318,7 +318,7 @@ func TestOutputEscapesControlCharacters(t *testing.T) {
 	ruledOut.Self.Agent, ruledOut.Peers[0].Agent = cmdtest.Hostile, cmdtest.Hostile
 	f.Answer("getconvergence", ruledOut)
 	f.Answer("getnetworkparams", chain.Dev())
-	f.Answer("getrawmempool", []chain.Hash{cmdtest.ID("old")})
+	f.Answer("gettimeline", rpc.Timeline{})
 	now := uint32(time.Now().Unix())
 	f.Answer("getpeerinfo", []rpc.Peer{{ID: cmdtest.Hostile, Address: cmdtest.Hostile, Agent: cmdtest.Hostile, Tip: new(cmdtest.ID("tip"))}})
 	f.Answer("getaddednodeinfo", []rpc.AddedNode{{Address: cmdtest.Hostile, Until: int64(now) + 60, Reason: cmdtest.Hostile}})

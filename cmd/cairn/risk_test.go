@@ -64,6 +64,8 @@ func TestReversalRiskIsHiddenUnlessAllNodesConfirm(t *testing.T) {
 		rpc.FullBlock{Header: rpc.Header{Hash: cmdtest.ID("block"), Height: 41, Confirmations: 30}, Body: []*rpc.Tx{{ID: tx.ID()}}})
 	cmdtest.AnswerHistory(t, f,
 		[]rpc.Account{{Tx: tx.ID(), Received: 7, Height: new(uint64(41)), Position: new(uint32(1)), Confirmations: 30}})
+	f.Answer("getstatus", rpc.Status{})
+	f.Answer("gettimeline", rpc.Timeline{})
 	f.Answer("getrawmempool", []chain.Hash{})
 	f.Answer("getblockheader", rpc.Header{Confirmations: 1})
 	name := tx.ID().String()

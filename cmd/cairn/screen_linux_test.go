@@ -32,6 +32,8 @@ func (u *user) watchOnTerminal(c *exec.Cmd) string {
 	return rest()
 }
 
+func (y *typist) height() int { return testproc.Decode[int](y, y.enter("cairn rpc getblockcount")) }
+
 func TestReadmeOnRealNodes(t *testing.T) {
 	y := newTypist(newSlowUser(t, "waits for ten blocks of a real miner"), chain.Dev())
 	steps := transcript(t, testfile.Text(t, filepath.Join("..", "..", "README.md")))
@@ -42,7 +44,10 @@ func TestReadmeOnRealNodes(t *testing.T) {
 		line, output := strings.ReplaceAll(s.command, "29421", y.port), ""
 		if strings.HasPrefix(line, "cairn watch") {
 			y.until("the nodes are connected", func() bool { return strings.Contains(y.enter("cairn peers"), "12D3") })
+			paidAt := y.height()
 			output = y.watchOnTerminal(y.shell(line))
+			y.until("ten blocks have followed the payment", func() bool { return y.height() >= paidAt+10 })
+			expectText(t, y.enter(line), "already confirmed at the start") // in a pipe
 		} else {
 			output = y.enter(line)
 		}

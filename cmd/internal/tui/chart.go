@@ -2,10 +2,9 @@ package tui
 
 import (
 	"cmp"
+	"context"
 	"fmt"
-	"math"
 	"slices"
-	"sort"
 	"strconv"
 	"time"
 
@@ -15,7 +14,7 @@ import (
 )
 
 const (
-	samples  = 240 // number of times at which a chart with a full time axis has a depth
+	periods  = 240 // number of parts of the time axis; within one, only the peaks and the last depth are drawn
 	maxMarks = 32
 )
 
@@ -24,8 +23,14 @@ type chart struct {
 	ID     chain.Hash
 	Height uint64 // of the block; 0 for a payment
 	timeAxis
-	Series [][]converge.Depth // for each node, the depth at each sample of the axis
+	Series [][]step // for each node, oldest first; the last step is its depth now
 	Marks  []mark
+}
+
+// step is the depth on a node from a time on.
+type step struct {
+	At time.Time
+	converge.Depth
 }
 
 // mark is an event of a lab, such as a cut.
@@ -58,45 +63,59 @@ func (a timeAxis) position(at time.Time, places int) int {
 	return int(at.Sub(a.Since).Seconds() / a.Span.Seconds() * float64(places))
 }
 
-// tips returns a node's tip at each sample. The last one is its current tip.
-func (a timeAxis) tips(t *timeline, key string) (list []*block) {
-	for i := range min(a.position(a.Now, samples), samples-1) {
-		list = append(list, t.tipAt(key, a.Since.Add(a.Span/samples*time.Duration(i))))
-	}
-	if moves := t.moves[key]; len(moves) > 0 {
-		return append(list, moves[len(moves)-1].tip)
-	}
-	return append(list, nil)
-}
+// moves returns the moves of a node that the axis can show.
+func (a timeAxis) moves(t *timeline, key string) []move { return t.turns(key, a.Since, a.Span/periods) }
 
 // newChart returns a chart with the depths that a function gives for the nodes' tips.
 func (o *observer) newChart(s *scene, since time.Time, depthBelow func(*block) converge.Depth) chart {
 	c := chart{timeAxis: o.axisFrom(s, since), Marks: slices.Clone(o.marks)}
 	depths := map[*block]converge.Depth{nil: {}}
 	for _, n := range s.Nodes {
-		var series []converge.Depth
-		for _, tip := range c.tips(o.timeline, n.Key) {
-			if _, known := depths[tip]; !known {
-				depths[tip] = depthBelow(tip)
+		var series []step
+		for _, m := range c.moves(o.timeline, n.Key) {
+			if _, known := depths[m.tip]; !known {
+				depths[m.tip] = depthBelow(m.tip)
 			}
-			series = append(series, depths[tip])
+			series = append(series, step{m.at, depths[m.tip]})
 		}
 		c.Series = append(c.Series, series)
 	}
 	return c
 }
 
-func (o *observer) paymentChart(s *scene, p *payment) chart {
-	rivals := o.payments.rivals(p)
-	c := o.newChart(s, p.seen, func(tip *block) converge.Depth {
-		answer, _ := p.depthBelow(tip, rivals)
+// addChart adds the chart of a payment or, if that is nil, of a block.
+func (o *observer) addChart(ctx context.Context, s *scene, p *payment) error {
+	if p == nil {
+		s.Chart = o.blockChart(s)
+		return nil
+	}
+	if err := o.chartDepths(s, p).send(ctx); err != nil {
+		return err
+	}
+	s.Chart = o.newChart(s, p.seen, func(tip *block) converge.Depth {
+		answer, _ := p.depthBelow(tip)
 		return converge.Depth{N: answer.depth.N, Known: answer.depth.Known || answer.stranger && s.Sides != nil}
 	})
-	c.ID = p.id
+	s.Chart.ID = p.id
 	for i, cell := range s.tx(p.id).Cells { // the lines end at the depths in the table
-		c.Series[i][len(c.Series[i])-1] = converge.Depth{N: cell.Depth.N, Known: cell.Depth.Known && cell.Fresh}
+		now := converge.Depth{N: cell.Depth.N, Known: cell.Depth.Known && cell.Fresh}
+		s.Chart.Series[i] = append(s.Chart.Series[i], step{s.At, now})
 	}
-	return c
+	return nil
+}
+
+// chartDepths lists the depths that the chart of a payment needs, including those of its rivals.
+func (o *observer) chartDepths(s *scene, charted *payment) depthQueries {
+	qs, axis := newDepthQueries(o.timeline), o.axisFrom(s, charted.seen)
+	related := slices.DeleteFunc(append(slices.Clone(charted.rivals), charted), func(p *payment) bool { return !p.listed })
+	for _, n := range s.Nodes {
+		for _, m := range axis.moves(o.timeline, n.Key) {
+			for _, p := range related {
+				qs.want(p, m.tip, cmp.Or(n.client, s.Nodes[s.Viewpoint].client), false)
+			}
+		}
+	}
+	return qs
 }
 
 // blockChart stands in while there is no payment. It follows every tenth block until the next such block is 2 deep.
@@ -116,66 +135,53 @@ func (o *observer) blockChart(s *scene) chart {
 }
 
 // depthScale assigns depths to levels, which are the rows of the chart from the bottom. Level 0 is for excluded, and 1
-// for unconfirmed. The depths up to the usual one get two thirds of the other levels, however deep the payment is.
+// for unconfirmed. The steps are equal, and the top one stands for all greater depths.
 type depthScale struct {
-	top          int64 // greatest depth
-	lower, upper int64 // number of levels for the depths from 1 to the usual one, and for greater ones
+	depths, levels int64 // a step of so many depths is so many levels high
+	top            int64
 }
 
-func newDepthScale(deepest int64, levels int) depthScale {
-	s := depthScale{top: verdict.UsualDepth + 2}
-	for step := int64(0); s.top < min(deepest, math.MaxInt32); step++ {
-		s.top += s.top / (2 + step%2)
+// roomyTop is the lowest top of a scale whose steps are several levels high.
+const roomyTop = verdict.UsualDepth + 2
+
+func newDepthScale(levels int) depthScale {
+	above := int64(levels - 2) // levels above depth 0
+	if above < verdict.UsualDepth {
+		return depthScale{depths: 2, levels: 1, top: 2 * above}
 	}
-	positive := int64(levels - 2)
-	s.lower = min(positive-1, max((2*positive+1)/3, verdict.UsualDepth*positive/s.top))
-	if s.lower > verdict.UsualDepth {
-		s.lower -= s.lower % verdict.UsualDepth // steps of equal height
-	}
-	s.upper = positive - s.lower
-	return s
+	high := max(1, above/roomyTop)
+	return depthScale{depths: 1, levels: high, top: above / high}
 }
 
 func (s depthScale) level(depth int64) int {
-	switch {
-	case depth <= 0:
-		return int(1 + depth)
-	case depth < verdict.UsualDepth && s.lower < verdict.UsualDepth: // only the usual depth is on its level
-		return int(1 + (depth*(s.lower-1)+verdict.UsualDepth-2)/(verdict.UsualDepth-1))
-	case depth <= verdict.UsualDepth:
-		return int(1 + depth*s.lower/verdict.UsualDepth)
+	if depth < 0 {
+		return 0
 	}
-	over := s.top - verdict.UsualDepth
-	depth = min(depth, s.top)
-	return int(1 + s.lower + ((depth-verdict.UsualDepth)*s.upper+over-1)/over)
+	return int(1 + min(depth, s.top)/s.depths*s.levels)
 }
 
 // labels returns the depths on each level that has any.
 func (s depthScale) labels() map[int]string {
-	labels, least := map[int]string{0: excludedGlyph}, int64(0)
-	for least <= s.top {
-		level := s.level(least)
-		most := least + int64(sort.Search(int(s.top-least), func(i int) bool { return s.level(least+int64(i)+1) > level }))
-		labels[level] = strconv.FormatInt(least, 10)
-		if most > least {
-			labels[level] += fmt.Sprintf("–%d", most)
+	labels := map[int]string{0: excludedGlyph, s.level(s.top): fmt.Sprintf("%d+", s.top)}
+	for least := int64(0); least < s.top; least += s.depths {
+		labels[s.level(least)] = strconv.FormatInt(least, 10)
+		if s.depths > 1 {
+			labels[s.level(least)] += fmt.Sprintf("–%d", least+s.depths-1)
 		}
-		least = most + 1
 	}
 	return labels
 }
 
-// leastChart is the minimum height of the chart: its heading, five levels and the time axis.
-const leastChart = 7
+// Heights of the chart, with its heading and the time axis.
+const (
+	leastChart = 7  // two depths share a level
+	fineChart  = 10 // each depth up to the usual one has its own level
+)
 
 // chartLines draws the chart. Nodes that agree share a line, so the lines part at a cut, and join after the heal.
 func (s *screen) chartLines(width, height int) []string {
-	c, levels := &s.now.Chart, height-2
-	var deepest int64
-	for _, series := range c.Series {
-		deepest = max(deepest, slices.MaxFunc(series, func(a, b converge.Depth) int { return cmp.Compare(a.N, b.N) }).N)
-	}
-	scale := newDepthScale(deepest, levels)
+	c, scale := &s.now.Chart, newDepthScale(height-2)
+	levels := scale.level(scale.top) + 1
 	labels, margin, legend := scale.labels(), 4, min(22, width/5)
 	for _, label := range labels {
 		margin = max(margin, 1+columns(label))
@@ -221,34 +227,61 @@ func (s *screen) chartLines(width, height int) []string {
 // drawSeries draws a node's line up to a column, and returns its last level, or −1. If the depth at that column is
 // unknown, current is false.
 func (c *chart) drawSeries(g grid, node, end int, scale depthScale, isViewpoint bool) (level int, current bool) {
-	level = -1
-	series, places, row := c.Series[node], len(g[0])-1, -1
-	for x := 1; x <= end; x++ {
-		d := series[len(series)-1]
-		if x < end {
-			d = series[min(x*samples/places, len(series)-1)]
-		}
-		if !d.Known {
-			row = -1
-			continue
-		}
-		tone := warnStyle
-		if isViewpoint {
-			tone = fairStyle
-		}
-		level = scale.level(d.N)
-		y := len(g) - 1 - level
-		if row >= 0 {
-			g.horizontal(x-1, x, row, tone)
-			g.vertical(x, row, y, tone)
-		}
-		g.mark(x, y, east, tone)
-		if isViewpoint {
-			g[y][x].tone = tone
-		}
-		row = y
+	series, places := c.Series[node], len(g[0])-1
+	pen := chartPen{g: g, tone: warnStyle, level: -1, leads: isViewpoint}
+	if isViewpoint {
+		pen.tone = fairStyle
 	}
-	return level, row >= 0
+	for x := 1; x <= end; x++ {
+		pen.advance(x)
+		for len(series) > 0 && (x == end || c.position(series[0].At, places) < x) {
+			pen.moveTo(x, scale.level(series[0].N), series[0].Known)
+			series = series[1:]
+		}
+	}
+	if pen.down {
+		g.mark(end, pen.row(), east, pen.tone) // leads to the names
+	}
+	return pen.level, pen.down
+}
+
+// chartPen draws the line of one node.
+type chartPen struct {
+	g     grid
+	tone  style
+	leads bool // whether its colour prevails where lines meet
+	level int  // the last known level; −1 before the first
+	down  bool // whether the depth is known
+}
+
+func (p *chartPen) row() int { return len(p.g) - 1 - p.level }
+
+// advance extends the line to the next column.
+func (p *chartPen) advance(x int) {
+	if p.down {
+		p.g.horizontal(x-1, x, p.row(), p.tone)
+		p.colour(x)
+	}
+}
+
+// moveTo draws a change of the depth within a column. An unknown depth interrupts the line.
+func (p *chartPen) moveTo(x, level int, known bool) {
+	from, wasDown := p.row(), p.down
+	p.down = known
+	if !known {
+		return
+	}
+	p.level = level
+	if wasDown {
+		p.g.vertical(x, from, p.row(), p.tone)
+	}
+	p.colour(x)
+}
+
+func (p *chartPen) colour(x int) {
+	if p.leads {
+		p.g[p.row()][x].tone = p.tone
+	}
 }
 
 // axisLine returns the line below the chart, with the lab's events and the time since the chart began.

@@ -1,6 +1,7 @@
 // Package tui contains the command watch, and the live screen that it shares with `cairn lab up`.
 //
-// A sceneSource polls one node (node.go) or a whole lab (lab.go). Both keep a timeline of blocks and tips, follow the
-// latest payments, and return a scene: plain data with a headline, a chart and the branches. The screen keeps the state
-// between polls, handles keys, and draws the scene as panels. All depths come from the nodes.
+// A sceneSource polls one node (node.go) or a whole lab (lab.go). Both keep a timeline of blocks and tips, list the
+// latest payments (payments.go), follow one of them (following.go), and return a scene: plain data with a headline, a
+// chart and the branches. The screen keeps the state between polls, handles keys, and draws the scene as panels.
+// Without a terminal, a reporter prints the same scenes as lines or JSON. All depths come from the nodes.
 package tui

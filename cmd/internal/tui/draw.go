@@ -6,7 +6,9 @@ import (
 	"strings"
 	"time"
 
+	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/internal/stall"
 	"cairn/internal/verdict"
 )
 
@@ -39,6 +41,9 @@ func (s *screen) lastPicture() string {
 	width := max(s.width, 60)
 	lines := slices.Concat(s.wrap(" ", s.now.Headline.Text), []string{""}, s.paymentLines(width), []string{""},
 		s.chartLines(width, chartHeight))
+	if note := s.until.earlyNote(); note != "" {
+		lines = slices.Concat(lines, []string{""}, s.wrap(" ", capitalise(note)+"."))
+	}
 	if !s.until.ruledOut {
 		lines = append(lines, "", fmt.Sprintf(" Confirmed: at least %s deep.", blocks(uint64(s.until.depth))), " "+riskCaption)
 	}
@@ -62,12 +67,22 @@ func (s *screen) titleLine() string {
 	return spread(words, s.width)
 }
 
+// After a longer time without a block, the title shows that time, because the average no longer describes the chain.
+const (
+	idleIntervals = 5
+	leastIdle     = 10 * time.Second
+)
+
 func (s *scene) statistics() []string {
 	words := []string{"block " + formatHeight(s.tip().Height)}
 	if final := s.Status.FinalHeight; final != nil {
 		words = append(words, "final up to "+formatHeight(*final))
 	}
-	if s.Interval > 0 {
+	switch idle := s.At.Sub(time.Unix(int64(s.tip().Time), 0)); {
+	case s.Interval == 0:
+	case idle > max(idleIntervals*s.Interval, leastIdle):
+		words = append(words, "found "+brief(idle)+" ago")
+	default:
 		words = append(words, "one every "+cmdutil.FormatDuration(s.Interval))
 	}
 	switch own := s.Status.Mining; {
@@ -109,6 +124,9 @@ func (s *screen) keysLine() string {
 	case s.lab != nil && s.now != nil:
 		keys = []string{"p pay", "d spend twice", "c " + cutEvent(s.now, s.node), "o page", "↑↓ select", "enter details", "tab panel"}
 	}
+	if s.page == mainPage && s.chosen != (chain.Hash{}) {
+		keys = slices.Insert(keys, 0, "f follow")
+	}
 	last := []string{"? help", "q quit"}
 	for len(keys) > 0 && columns(strings.Join(slices.Concat(keys, last), "  ")) >= s.width {
 		keys = keys[:len(keys)-1]
@@ -147,26 +165,45 @@ func (s *screen) headlineLines() (sentence, detail, notes []string) {
 	if columns(explanation) >= s.width && s.hint() != "" {
 		explanation = s.hint()
 	}
-	if tx := s.selectedTx(); tx != nil && tx.Verdict.Away != "" {
-		for _, line := range s.wrap(" ", capitalise(tx.Verdict.Away)+".") {
-			notes = append(notes, warnStyle.paint(line))
-		}
-	}
 	if explanation == "" && len(s.now.Txs) > 0 {
 		explanation = riskCaption
 	}
-	for _, note := range s.now.Notes {
+	if s.now.Stall == nil || s.now.Reorg != nil { // otherwise the cause of the stall is the explanation
+		detail = fit(s.wrap(" ", firstSentences(explanation, s.width-1)), 1)
+	}
+	for _, note := range append([]string{s.mainNote()}, s.now.Notes...) {
 		for _, line := range s.wrap(" ", note) {
 			notes = append(notes, warnStyle.paint(line))
 		}
 	}
-	return sentence, fit(s.wrap(" ", explanation), 1), notes
+	return sentence, detail, notes
+}
+
+// mainNote returns the cause of a stall or, if there is none, how missing nodes affect the selected payment.
+func (s *screen) mainNote() string {
+	switch cause, tx := s.now.Stall, s.selectedTx(); {
+	case cause != nil && cause.Code == stall.CatchingUp && s.now.isCatchingUp(): // the headline says so
+	case cause != nil:
+		return capitalise(cause.Text) + "."
+	case tx != nil && tx.Verdict.Away != "":
+		return capitalise(tx.Verdict.Away) + "."
+	}
+	return ""
+}
+
+// summaryLine sums up all payments, with fewer words if the screen is narrow.
+func (s *screen) summaryLine() string {
+	text := summary(s.now.Traffic)
+	if columns(text) >= s.width {
+		text = strings.TrimSuffix(text, " on all nodes")
+	}
+	return " " + text
 }
 
 const (
 	roomy      = 22  // minimum height of a screen with the link to the page
 	twoColumns = 130 // minimum width at which the nodes and the events are side by side
-	mostChart  = 22  // height of a chart with two rows for each depth up to the usual one
+	mostChart  = 20  // height of a chart with two rows for each depth
 )
 
 // panel is a part of the main page. Its first line is its heading, and the user can scroll through the others.
@@ -198,7 +235,7 @@ func (b *budget) grow(p *panel, least, most int) {
 
 // mainPanels contains the panels of the main page, from top to bottom.
 type mainPanels struct {
-	sentence, detail, notes, payments, chart, tree, nodes, events panel
+	sentence, detail, notes, payments, summary, chart, tree, nodes, events panel
 
 	gaps [5]panel // the empty lines above the payments and each later panel
 }
@@ -210,7 +247,7 @@ func (s *screen) mainPageLines(height int) []string {
 		half = s.width / 2
 	}
 	m := mainPanels{
-		payments: panel{lines: s.paymentLines(s.width), picked: s.cursor + 1}, chart: panel{lines: make([]string, max(height, leastChart))},
+		payments: panel{lines: s.paymentLines(s.width), picked: s.cursor + 1}, chart: panel{lines: make([]string, max(height, fineChart))},
 		tree: panel{lines: s.treeLines(s.width)}, nodes: panel{lines: s.nodeLines(half - 2), picked: s.node + 1},
 		events: panel{lines: s.eventLines()},
 	}
@@ -218,18 +255,19 @@ func (s *screen) mainPageLines(height int) []string {
 	for i := range m.gaps {
 		m.gaps[i].lines = []string{""}
 	}
-	s.share(&m, budget(height), half < s.width)
+	m = s.layOut(m, budget(height), half < s.width)
 	if m.chart.height >= leastChart {
 		m.chart.lines = s.chartLines(s.width, m.chart.height)
+	}
+	if m.tree.height == s.now.essentialBranches() { // the fork needs no heading
+		m.tree.lines = m.tree.lines[1:]
 	}
 	if m.events.height == 1 { // the newest event needs no heading
 		m.events.lines = m.events.lines[min(1, len(m.events.lines)-1):]
 	}
 	lines := slices.Concat(m.sentence.visible(), m.detail.visible(), m.notes.visible())
-	for i, p := range []*panel{&m.payments, &m.chart, &m.tree} {
-		lines = slices.Concat(lines, m.gaps[i].visible(), p.visible())
-	}
-	lines = append(lines, m.gaps[3].visible()...)
+	lines = slices.Concat(lines, m.gaps[0].visible(), m.payments.visible(), m.summary.visible())
+	lines = slices.Concat(lines, m.gaps[1].visible(), m.chart.visible(), m.gaps[2].visible(), m.tree.visible(), m.gaps[3].visible())
 	if half == s.width {
 		return slices.Concat(lines, m.nodes.visible(), m.gaps[4].visible(), m.events.visible())
 	}
@@ -240,48 +278,73 @@ func (s *screen) mainPageLines(height int) []string {
 	return lines
 }
 
-// share sets the heights of the panels. After the sentence and the payments, the chart is the last to go, unless the
-// user has moved the focus to another panel. If the nodes are beside the events, they get the same height.
-func (s *screen) share(m *mainPanels, b budget, sideBySide bool) {
-	total, followed := int(b), 1+len(slices.DeleteFunc(slices.Clone(s.now.Branches), func(b branch) bool { return len(b.Nodes) == 0 }))
-	nodes := &m.nodes
-	if sideBySide {
-		nodes, m.events.lines = &m.events, fit(m.events.lines, max(len(m.events.lines), len(m.nodes.lines)))
+// layOut returns the panels with their heights. If not all unsettled payments get a row, it adds their summary.
+func (s *screen) layOut(m mainPanels, b budget, sideBySide bool) mainPanels {
+	plain := m
+	s.share(&plain, b, sideBySide)
+	if s.now.unsettled() <= max(plain.payments.height-1, leastRows) {
+		return plain
 	}
+	m.summary.lines = []string{s.summaryLine()}
+	s.share(&m, b, sideBySide)
+	return m
+}
+
+// leastRows is the number of payments that the table shows, unless the screen is very small: those of a double spend.
+const leastRows = 2
+
+// shareEssentials gives lines to the parts that must be seen. After the sentence and the payments, a fork that the
+// sentence names is the last to go, and then the chart, unless the user has moved the focus to another panel.
+func (s *screen) shareEssentials(m *mainPanels, b *budget, nodes *panel) {
+	total, branches := int(*b), s.now.essentialBranches()
 	b.grow(&m.sentence, 1, total)
-	b.grow(&m.payments, 1, 3)
+	b.grow(&m.payments, 1, 2)
+	b.grow(&m.summary, 1, 1)
+	b.grow(&m.notes, 1, 3)
 	switch s.focus {
 	case nodesPanel:
 		b.grow(nodes, 2, total/3)
 	case eventsPanel:
 		b.grow(&m.events, 2, total/3)
 	}
-	b.grow(&m.notes, 1, 2)
+	if branches > 1 && s.now.spentOnBothSides() == nil {
+		b.grow(&m.tree, 2, min(branches, 3))
+	}
 	b.grow(&m.chart, leastChart, leastChart)
 	b.grow(&m.payments, 1, 4)
-	b.grow(&m.tree, min(followed, 3), min(followed, 5))
+	b.grow(&m.tree, min(branches+1, 3), min(branches+1, 5))
 	b.grow(&m.detail, 1, 1)
 	b.grow(&m.notes, 1, 6)
+	b.grow(&m.chart, fineChart, fineChart)
+}
+
+// share sets the heights of the panels. If the nodes are beside the events, they get the same height.
+func (s *screen) share(m *mainPanels, b budget, sideBySide bool) {
+	total := int(b)
+	nodes := &m.nodes
+	if sideBySide {
+		nodes, m.events.lines = &m.events, fit(m.events.lines, max(len(m.events.lines), len(m.nodes.lines)))
+	}
+	s.shareEssentials(m, &b, nodes)
 	for i, p := range []*panel{&m.payments, &m.chart, &m.tree} {
 		b.grow(&m.gaps[i], 1, min(p.height, 1))
 	}
 	b.grow(&m.tree, 2, 3)
-	b.grow(&m.chart, leastChart, leastChart+1)
 	b.grow(&m.events, 1, min(1, len(s.events)))
 	b.grow(&m.payments, 1, total/4+1)
 	b.grow(&m.gaps[3], 1, min(m.events.height, 1))
-	b.grow(&m.chart, leastChart, max(12, total/3))
-	b.grow(&m.tree, 2, max(followed, 5))
+	b.grow(&m.chart, fineChart, max(12, total/3))
+	b.grow(&m.tree, 2, max(s.now.essentialBranches()+1, 5))
 	b.grow(&m.events, 3, 4)
 	if least := min(4, len(m.nodes.lines)); int(b) > least {
 		b.grow(nodes, least, min(len(m.nodes.lines), total/5, int(b)-1))
 	}
 	b.grow(&m.gaps[4], 1, min(m.nodes.height, m.events.height, 1))
-	b.grow(&m.chart, leastChart, mostChart)
+	b.grow(&m.chart, fineChart, mostChart)
 	for _, p := range []*panel{&m.payments, &m.events, nodes} {
 		b.grow(p, 3, total)
 	}
-	b.grow(&m.chart, leastChart, total)
+	b.grow(&m.chart, fineChart, total)
 }
 
 // eventLines returns the events, newest first, from the one to which the user has scrolled.

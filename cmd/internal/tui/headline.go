@@ -5,11 +5,11 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 	"unicode"
 	"unicode/utf8"
 
 	"cairn/internal/english"
+	"cairn/node"
 	"cairn/rpc"
 )
 
@@ -20,10 +20,8 @@ type headline struct {
 	Tone         style
 }
 
-const (
-	reorgLifetime = 45 * time.Second // how long a reorganisation stays in the headline
-	mostNamed     = 4                // a sentence counts more nodes than this, instead of naming them
-)
+// mostNamed is the number of nodes that a sentence names. It counts more, instead of naming them.
+const mostNamed = 4
 
 // narrate returns the headline of a scene that is otherwise complete.
 func narrate(s *scene, t *timeline) headline {
@@ -38,22 +36,19 @@ func narrate(s *scene, t *timeline) headline {
 	if isCalm && s.Sides == nil && slices.ContainsFunc(s.Nodes, func(n sceneNode) bool { return n.Silent && n.Tip != nil }) {
 		tips = narrateSilence(s, t)
 	}
-	if h, recent := narrateReorg(s, tips); recent {
-		return h
+	if s.Reorg != nil {
+		return narrateReorg(s, tips)
 	}
 	return tips
 }
 
 // narrateCut describes a lab's partition: the length of each side's branch, or a coin that is spent on both sides.
 func narrateCut(s *scene, t *timeline) headline {
-	for _, tx := range s.Txs {
-		rivalHolds := slices.ContainsFunc(s.Txs, func(o sceneTx) bool { return slices.Contains(tx.Rivals, o.ID) && o.isConfirmedSomewhere() })
+	if tx := s.spentOnBothSides(); tx != nil {
 		from, _ := tx.parties()
-		if rivalHolds && tx.isConfirmedSomewhere() {
-			return headline{
-				fmt.Sprintf("The network is split, and %s coin is spent on both sides.", possessive(from)),
-				"Neither side hears the other, so each believes its own payment.", badStyle,
-			}
+		return headline{
+			fmt.Sprintf("The network is split, and %s coin is spent on both sides.", possessive(from)),
+			"Neither side hears the other, so each believes its own payment.", badStyle,
 		}
 	}
 	root, built := branchLengths(s, t, s.Sides)
@@ -67,6 +62,23 @@ func narrateCut(s *scene, t *timeline) headline {
 		fmt.Sprintf("The network is split: %s on one side, %d on the other.", blocks(built[0]), built[1]),
 		sharedBlocks(root) + " Payments on one side are unknown on the other.", badStyle,
 	}
+}
+
+// spentOnBothSides returns a payment that one side of a lab's cut has confirmed, and another its rival, or nil.
+func (s *scene) spentOnBothSides() *sceneTx {
+	for i, tx := range s.Txs {
+		rivalHolds := slices.ContainsFunc(s.Txs, func(o sceneTx) bool { return slices.Contains(tx.Rivals, o.ID) && o.isConfirmedSomewhere() })
+		if len(s.Sides) > 1 && rivalHolds && tx.isConfirmedSomewhere() {
+			return &s.Txs[i]
+		}
+	}
+	return nil
+}
+
+// isCatchingUp reports whether the queried node has more to do than to fetch the latest blocks.
+func (s *scene) isCatchingUp() bool {
+	sync := s.Status.Sync
+	return s.Sides == nil && sync != nil && (sync.Phase == string(node.PhaseSwitch) || sync.Target > sync.Height+maxLag)
 }
 
 // branchLengths returns the last block that the highest tips of some groups of nodes share, and the number of blocks
@@ -98,7 +110,8 @@ func narrateSilence(s *scene, t *timeline) headline {
 	silent := s.nodesWhere(func(n *sceneNode) bool { return n.Silent && n.Tip != nil })
 	root, built := branchLengths(s, t, [][]int{heard, silent})
 	few, state := silent, []string{"seems", "seem"}
-	if len(heard) < len(silent) {
+	isUs := len(heard) < len(silent) || !s.Status.Active // a node knows that it has switched its network off
+	if isUs {
 		few = heard
 	}
 	if slices.ContainsFunc(silent, func(i int) bool { return t.tipAt(s.Nodes[i].Key, s.At) == nil }) {
@@ -113,10 +126,10 @@ func narrateSilence(s *scene, t *timeline) headline {
 		}
 		since := " since block " + formatHeight(root.Height) + "."
 		others = s.listNodes(heard, mostNamed) + " " + verb(heard, "has", "have") + " built " + count + since
-		if len(heard) < len(silent) {
+		if isUs {
 			about, others = verb(heard, "has", "have")+" built "+count+" alone"+since, s.listNodes(silent, mostNamed)+" "+lastHeard
 		}
-	} else if len(heard) < len(silent) {
+	} else if isUs {
 		about = verb(heard, "is", "are") + " at block " + formatHeight(s.highestTip(heard).Height) + "."
 	}
 	text := fmt.Sprintf("%s %s cut off. %s %s", s.listNodes(few, mostNamed), verb(few, state[0], state[1]), verb(few, "It", "They"), about)
@@ -139,8 +152,8 @@ func narrateTips(s *scene, t *timeline) headline {
 		}
 	}
 	switch {
-	case s.Sides == nil && s.Status.Headers > s.tip().Height+maxLag:
-		return headline{fmt.Sprintf("This node is catching up: it has block %s of %s.", height, formatHeight(s.Status.Headers)), note, warnStyle}
+	case s.isCatchingUp():
+		return headline{fmt.Sprintf("This node is %v.", s.Status.Sync), note, warnStyle}
 	case len(s.Nodes) == 1:
 		return headline{fmt.Sprintf("This node stands at block %s, alone.", height), "With no peer there is nobody to agree with.", strongStyle}
 	case len(heard) == 1:
@@ -148,17 +161,44 @@ func narrateTips(s *scene, t *timeline) headline {
 	case len(groups) > 1:
 		return narrateFork(s, t, groups, note)
 	}
-	low := s.tip().Height
+	return narrateAgreement(s, t, heard, note)
+}
+
+// narrateAgreement describes nodes on one branch. Distant nodes count too, although the table has no column for them.
+func narrateAgreement(s *scene, t *timeline, heard []int, note string) headline {
+	low, agreeing, all := s.tip().Height, len(heard), len(s.Nodes)+len(s.Distant)
 	for _, i := range heard {
 		low = min(low, s.Nodes[i].Tip.Height)
 	}
-	if len(heard) < len(s.Nodes) {
-		return headline{fmt.Sprintf("%d nodes of %d agree up to block %s.", len(heard), len(s.Nodes), formatHeight(low)), note, strongStyle}
+	for _, n := range s.Distant {
+		if t.contains(s.tip(), n.Tip) || t.contains(n.Tip, s.tip()) {
+			low, agreeing = min(low, n.Tip.Height), agreeing+1
+		}
 	}
-	if len(heard) == 2 {
+	note = strings.TrimSpace(note + " " + distantNote(s.Distant))
+	switch {
+	case agreeing < all:
+		return headline{fmt.Sprintf("%d nodes of %d agree up to block %s.", agreeing, all, formatHeight(low)), note, strongStyle}
+	case all == 2:
 		return headline{fmt.Sprintf("Both nodes agree up to block %s.", formatHeight(low)), note, goodStyle}
 	}
-	return headline{fmt.Sprintf("All %d nodes agree up to block %s.", len(heard), formatHeight(low)), note, goodStyle}
+	return headline{fmt.Sprintf("All %d nodes agree up to block %s.", all, formatHeight(low)), note, goodStyle}
+}
+
+func distantNote(nodes []sceneNode) string {
+	var names []string
+	for _, n := range nodes {
+		names = append(names, n.Name)
+	}
+	switch {
+	case len(names) == 0:
+		return ""
+	case len(names) == 1:
+		return names[0] + " is heard only through peers."
+	case len(names) > mostNamed:
+		return fmt.Sprintf("%d nodes are heard only through peers.", len(names))
+	}
+	return english.List(names) + " are heard only through peers."
 }
 
 // narrateFork describes groups of nodes on different branches.
@@ -194,27 +234,20 @@ func narrateFork(s *scene, t *timeline, groups [][]int, note string) headline {
 	return headline{text, sharedBlocks(root), warnStyle}
 }
 
-// narrateReorg describes the deepest recent reorganisation, unless it is routine: one block, and no payment undone.
-func narrateReorg(s *scene, tips headline) (h headline, recent bool) {
-	if len(s.Reorgs) == 0 {
-		return h, false
-	}
-	r := slices.MaxFunc(s.Reorgs, func(a, b reorg) int { return cmp.Or(cmp.Compare(a.Undone, b.Undone), a.At.Compare(b.At)) })
-	lost := slices.IndexFunc(s.Txs, func(tx sceneTx) bool { return slices.Contains(tx.UndoneOn, r.Nodes[0]) })
-	if r.Undone < 2 && lost < 0 {
-		return h, false
-	}
+// narrateReorg describes the scene's reorganisation.
+func narrateReorg(s *scene, tips headline) (h headline) {
+	r := s.Reorg
 	winner := "more work"
 	if r.Applied <= r.Undone && s.Nodes[r.Nodes[0]].IsFinal(r.Root.Height+1) {
 		winner = "the final block"
 	}
 	h.Text = fmt.Sprintf("The branch with %s won, %d blocks to %d.", winner, r.Applied, r.Undone)
-	if lost >= 0 {
-		h.Text += " " + s.Txs[lost].undoneSentence()
+	if lost := s.undoneBy(r); lost != nil {
+		h.Text += " " + lost.undoneSentence()
 	}
 	h.Detail = fmt.Sprintf("%s gave up %s. %s", s.listNodes(r.Nodes, 3), blocks(r.Undone), tips.Text)
 	h.Tone = strongStyle
-	return h, true
+	return h
 }
 
 func (tx *sceneTx) undoneSentence() string {

@@ -16,6 +16,8 @@ import (
 type headlineCase struct {
 	Lab                  bool
 	Cut, Branches, Nodes []string
+	Distant              []string
+	Off                  bool
 	Payments             []struct{ From, To, Coin, Block string }
 	Text                 string
 }
@@ -29,6 +31,10 @@ func (c *headlineCase) world(t *testing.T) *world {
 		}
 	}
 	w := newWorld(t, c.Lab, names...)
+	for _, n := range w.nodes {
+		n.distant = slices.Contains(c.Distant, n.name)
+	}
+	w.nodes[0].off = c.Off
 	for _, b := range c.Branches {
 		w.grow(b)
 	}

@@ -1,6 +1,7 @@
 package tui
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -34,7 +35,7 @@ func WatchLab(ctx context.Context, l *lab.Lab, pay LabPayer) error {
 
 func watchLab(ctx context.Context, l *lab.Lab, pay LabPayer, s *screen, named []chain.Hash) error {
 	v := labview.NewPoller(l)
-	s.source = &labSource{observer: newObserver(named), v: v}
+	s.source = &labSource{observer: newObserver(named, maxShown), v: v}
 	s.lab = &controls{
 		pay:   func() error { return pay(ctx, l) },
 		apply: func(event string) error { return l.Ask(ctx, event) },
@@ -61,7 +62,7 @@ type labSource struct {
 	basis   verdict.Basis
 }
 
-func (l *labSource) next(ctx context.Context, selected chain.Hash) (*scene, error) {
+func (l *labSource) next(ctx context.Context, c choice) (*scene, error) {
 	network, err := l.v.Lab.Describe(ctx, l.changed)
 	if err != nil { // the lab is shutting down, or an earlier version runs it
 		network.Faults = *l.v.Faults(ctx)
@@ -85,7 +86,7 @@ func (l *labSource) next(ctx context.Context, selected chain.Hash) (*scene, erro
 	}
 	ctx, cancel := context.WithTimeout(ctx, cmdutil.NodeTimeout) // a node may have been paused since it answered
 	defer cancel()
-	return s, l.complete(ctx, s, selected, l.readTx)
+	return s, l.complete(ctx, s, c, l.readTx)
 }
 
 // noNodeError says what to do if no node answers.
@@ -99,16 +100,21 @@ func (l *labSource) noNodeError(labAnswers bool) error {
 
 // addNodes requests the timelines of the nodes that answer, and adds all nodes to the scene.
 func (l *labSource) addNodes(ctx context.Context, s *scene, views []labview.Node) {
-	updates, cursors := make([]*rpc.Timeline, len(views)), make([]string, len(views))
+	updates, feeds := make([]*rpc.Timeline, len(views)), make([]*feed, len(views))
 	times := make([]time.Time, len(views))
 	for i, n := range views {
-		cursors[i] = l.timeline.feedOf(n.Name).cursor
+		feeds[i] = l.timeline.feedOf(n.Name)
 	}
+	first := slices.IndexFunc(views, func(n labview.Node) bool { return n.Trouble == "" })
 	l.v.Each(ctx, func(ctx context.Context, i int) {
-		if views[i].Trouble == "" {
-			updates[i], _ = cmdutil.Call[*rpc.Timeline](ctx, l.v.Clients[i], "gettimeline", cursors[i]) // after an error, the node is silent
-			times[i] = l.now()
+		// All arrivals are needed, to show where a payment is not seen. After an error, the node is silent.
+		switch {
+		case i == first: // one node suffices to count the traffic
+			updates[i], _ = feeds[i].fetch(ctx, l.v.Clients[i], rpc.MaxTimelineTxs)
+		case views[i].Trouble == "":
+			updates[i], _ = feeds[i].fetchAll(ctx, l.v.Clients[i])
 		}
+		times[i] = l.now()
 	})
 	s.At = l.now()
 	for i := range views {
@@ -118,7 +124,7 @@ func (l *labSource) addNodes(ctx context.Context, s *scene, views []labview.Node
 		} else {
 			l.timeline.add(n.Key, updates[i], times[i], false)
 			l.payments.addArrivals(n.Key, updates[i], times[i])
-			n.client = l.v.Clients[i]
+			n.client, s.Traffic = l.v.Clients[i], cmp.Or(s.Traffic, updates[i].Traffic)
 		}
 		n.Tip = l.timeline.feedOf(n.Key).tip
 		n.Silent = n.client == nil || n.Tip == nil
@@ -185,11 +191,10 @@ func (l *labSource) readTx(ctx context.Context, s *scene, p *payment, tx *sceneT
 	}
 	tx.Facts.Halted, tx.Facts.Betrayed = tx.Facts.Halted || l.basis.Halted, tx.Facts.Betrayed || l.basis.Betrayed
 	tx.Unknown = k == nil && p.tx == nil
-	rivals := l.payments.rivals(p)
 	for i := range s.Nodes {
 		n := &s.Nodes[i]
 		var against int64
-		tx.Cells[i], against = l.cellOn(n, p, rivals)
+		tx.Cells[i], against = l.cellOn(n, p)
 		against = max(against, rivalDepthAt(k, n.Tip))
 		deciding := max(tx.Cells[i].Depth.N, against)
 		final := deciding > 0 && n.IsFinal(n.Tip.Height+1-uint64(deciding))
@@ -210,10 +215,10 @@ func (l *labSource) readTx(ctx context.Context, s *scene, p *payment, tx *sceneT
 
 // cellOn returns a payment's depth on a node, and that of its rival. While the node cannot answer for its newest block
 // yet, the depths are those at the parent.
-func (l *labSource) cellOn(n *sceneNode, p *payment, rivals []*payment) (c cell, against int64) {
-	answer, against := p.depthBelow(n.Tip, rivals)
+func (l *labSource) cellOn(n *sceneNode, p *payment) (c cell, against int64) {
+	answer, against := p.depthBelow(n.Tip)
 	if answer == (nodeAnswer{}) && n.Tip != nil {
-		answer, against = p.depthBelow(l.timeline.parent(n.Tip), rivals)
+		answer, against = p.depthBelow(l.timeline.parent(n.Tip))
 	}
 	c.Row = converge.Row{Name: n.Name, Fresh: !n.Silent, Depth: answer.depth}
 	c.Depth.Known = c.Depth.Known || answer.stranger

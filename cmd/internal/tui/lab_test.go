@@ -78,7 +78,7 @@ func TestLabShowsLastDepthOfStoppedNode(t *testing.T) {
 		t.Errorf("%+v", tx)
 	}
 	w.follow("-", 1, 2)
-	if _, err := w.source.next(t.Context(), chain.Hash{}); err == nil {
+	if _, err := w.source.next(t.Context(), choice{}); err == nil {
 		t.Error("no error although no node answers")
 	}
 }
@@ -104,7 +104,7 @@ func TestLabTakesNoFinalityFromAnotherBranch(t *testing.T) {
 
 func TestLabShowsDepthOfNamedBlock(t *testing.T) {
 	w := story(t, true, 3, split)
-	w.source.(*labSource).payments = newPaymentList([]chain.Hash{w.nodes[2].tip.ID})
+	w.source.(*labSource).payments = newPaymentList([]chain.Hash{w.nodes[2].tip.ID}, maxShown)
 	if c := w.poll().Txs[0].Cells; c[0].Depth.N != converge.Off || c[2].Depth.N != 1 {
 		t.Errorf("%+v", c)
 	}

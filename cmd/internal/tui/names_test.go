@@ -36,7 +36,7 @@ func TestNodeNamesAppearInAllCommands(t *testing.T) {
 	}
 	f.Answer("getnetworkinfo", rpc.NetworkInfo{Active: true})
 	f.Run(t, "peers").Expect(t, cmdutil.ExitOK, "keeps trying: node3, /ip4/127.0.0.1/tcp/3")
-	s := (&nodeSource{observer: newObserver(nil)}).countedNodes(&rpc.ConvergenceInfo{Agreement: a})
+	s := (&nodeSource{observer: newObserver(nil, maxShown)}).countedNodes(&rpc.ConvergenceInfo{Agreement: a})
 	if len(s) != 5 || s[2].Name != "node3" || s[2].Away != cmdutil.Offline || s[1].Away != "" {
 		t.Errorf("%+v", s)
 	}

@@ -16,27 +16,28 @@ import (
 // nodeSource provides the live screen with the state of the whole network, as far as one node knows it.
 type nodeSource struct {
 	observer
-	dial    func() (*rpc.Client, error)
-	link    func() string // returns the link to the node's page
-	dismiss string        // command line that dismisses missing peers
+	dial func() (*rpc.Client, error)
+	link func() string // returns the link to the node's page
+	env  *cmdutil.Env  // makes the commands in notes reach this node
 
 	// nil before the first poll and after a failed one; the next poll then connects again, because the node may use
 	// another port after a restart
 	node    *rpc.Client
 	page    string
 	spacing time.Duration // target block interval
+	tip     *block        // of the last scene
 }
 
 // maxLag is the number of blocks, and of block intervals, by which a silent peer lags before it seems cut off.
 const maxLag = 3
 
-func (l *nodeSource) next(ctx context.Context, selected chain.Hash) (s *scene, err error) {
+func (l *nodeSource) next(ctx context.Context, c choice) (s *scene, err error) {
 	if l.node == nil {
 		if err := l.connect(ctx); err != nil {
 			return nil, err
 		}
 	}
-	if s, err = l.fetchScene(ctx, selected); err != nil {
+	if s, err = l.fetchScene(ctx, c); err != nil {
 		l.node = nil
 	}
 	return s, err
@@ -52,38 +53,96 @@ func (l *nodeSource) connect(ctx context.Context) error {
 		return err
 	}
 	l.node, l.page, l.spacing = node, l.link(), time.Duration(rules.Spacing)*time.Second
+	l.timeline.feedOf(selfKey).isOld = false // it may have been upgraded
 	return nil
 }
 
-func (l *nodeSource) fetchScene(ctx context.Context, selected chain.Hash) (*scene, error) {
-	const self = "self"
-	s := &scene{Link: l.page}
-	var tips rpc.ConvergenceInfo
-	var update rpc.Timeline
-	calls := []rpc.BatchCall{
-		{Method: "getstatus", Out: &s.Status},
-		{Method: "getconvergence", Out: &tips},
-		{Method: "gettimeline", Params: []any{l.timeline.feedOf(self).cursor}, Out: &update},
-	}
+// selfKey identifies the queried node in the timeline.
+const selfKey = "self"
+
+func (l *nodeSource) fetchScene(ctx context.Context, c choice) (*scene, error) {
+	s := &scene{Link: l.page, Tips: &rpc.ConvergenceInfo{}}
+	calls := []rpc.BatchCall{{Method: "getstatus", Out: &s.Status}, {Method: "getconvergence", Out: s.Tips}}
 	if err := l.node.CallBatch(ctx, calls); err != nil {
 		return nil, err
 	}
-	if err := cmp.Or(calls[0].Err, calls[1].Err, calls[2].Err); err != nil {
+	if err := cmp.Or(calls[0].Err, calls[1].Err); err != nil {
 		return nil, err
 	}
-	s.At = l.now()
-	l.timeline.add(self, &update, s.At, true)
+	if err := l.updateTimeline(ctx, s); err != nil {
+		return nil, err
+	}
+	s.Nodes, s.Distant = l.countedNodes(s.Tips), l.distantNodes(&s.Tips.Agreement)
+	s.Nodes[0].Key, s.Nodes[0].FinalityInfo = selfKey, s.Status.FinalityInfo
+	if err := l.complete(ctx, s, c, l.txReader(s, c)); err != nil {
+		return nil, err
+	}
+	l.addNotes(s)
+	return s, l.countBlocks(ctx, s)
+}
+
+// updateTimeline requests the node's new blocks, moves and payments, and sets the scene's time and traffic.
+func (l *nodeSource) updateTimeline(ctx context.Context, s *scene) error {
+	update, err := l.timeline.feedOf(selfKey).fetch(ctx, l.node, l.payments.wantedArrivals())
+	if err != nil {
+		return err
+	}
+	s.At, s.Traffic = l.now(), update.Traffic
+	if update.Whole && l.tip != nil && !slices.ContainsFunc(update.Blocks, func(b block) bool { return b.ID == l.tip.ID }) {
+		l.timeline = newTimeline() // its chain may have been deleted, which is no reorganisation
+	}
+	l.timeline.add(selfKey, update, s.At, true)
 	if len(l.payments.named) > 0 {
 		update.Txs = slices.DeleteFunc(update.Txs, func(tx rpc.TimelineTx) bool { return !slices.Contains(l.payments.named, tx.ID) })
+		update.Conflicts = nil
 	}
-	l.payments.addArrivals(self, &update, s.At)
-	s.Nodes = l.countedNodes(&tips)
-	s.Nodes[0].Key, s.Nodes[0].FinalityInfo = self, s.Status.FinalityInfo
-	s.Notes = []string{query.MissingNote(&tips.Agreement, l.dismiss), s.Status.FinalityNote}
-	for _, warning := range s.Status.Warnings {
-		s.Notes = append(s.Notes, rpc.Clean(warning))
+	l.payments.addArrivals(selfKey, update, s.At)
+	return nil
+}
+
+// countBlocks counts the blocks that have left and joined the best chain since the last scene. Both counts stay 0 if
+// the node no longer knows its previous tip.
+func (l *nodeSource) countBlocks(ctx context.Context, s *scene) error {
+	root, err := l.rootOfMove(ctx, s, 0, l.tip, s.tip())
+	if err != nil {
+		return err
 	}
-	return s, l.complete(ctx, s, selected, l.readTx)
+	if root != nil {
+		s.Undone, s.Came = l.tip.Height-root.Height, s.tip().Height-root.Height
+	}
+	l.tip = s.tip()
+	return nil
+}
+
+// addNotes adds the one cause of a stall, and the warnings that it does not cover.
+func (l *nodeSource) addNotes(s *scene) {
+	cause := s.Status.Stall
+	if p := l.payments.current; p != nil {
+		if k := s.tx(p.id).Knowledge; k != nil && k.ID == p.id {
+			cause = cmp.Or(k.Stall, cause)
+		}
+	}
+	s.Stall = query.LocalStall(l.env, cause)
+	s.Notes = append([]string{s.Status.FinalityNote}, query.OtherWarnings(l.env, &s.Status)...)
+}
+
+// distantNodes returns the nodes whose recent tips only peers relay.
+func (l *nodeSource) distantNodes(a *rpc.Agreement) (list []sceneNode) {
+	names := cmdutil.NamesOf(a)
+	for _, o := range cmdutil.PeersByName(a) {
+		if o.Distant && o.Recent() {
+			list = append(list, sceneNode{Key: rpc.Clean(o.Peer), Name: names.Label(o.Peer), Tip: l.tipOf(o)})
+		}
+	}
+	return list
+}
+
+// tipOf returns nil if a node's tip is unknown.
+func (l *nodeSource) tipOf(o rpc.Opinion) *block {
+	if o.Tip == nil {
+		return nil
+	}
+	return cmp.Or(l.timeline.blocks[*o.Tip], &block{ID: *o.Tip, Height: o.Height})
 }
 
 // countedNodes returns the nodes that count towards agreement, beginning with the queried one.
@@ -91,10 +150,7 @@ func (l *nodeSource) countedNodes(tips *rpc.ConvergenceInfo) (list []sceneNode) 
 	names := cmdutil.NamesOf(&tips.Agreement)
 	tips.Self.Tip, tips.Self.Connected = &tips.ID, true
 	for _, o := range cmdutil.CountedNodes(&tips.Agreement) {
-		n := sceneNode{Key: rpc.Clean(o.Peer), Name: names.Label(o.Peer), Note: rpc.Clean(o.Agent), client: l.node}
-		if o.Tip != nil {
-			n.Tip = cmp.Or(l.timeline.blocks[*o.Tip], &block{ID: *o.Tip, Height: o.Height})
-		}
+		n := sceneNode{Key: rpc.Clean(o.Peer), Name: names.Label(o.Peer), Tip: l.tipOf(o), Note: rpc.Clean(o.Agent), client: l.node}
 		age := time.Duration(o.Age)
 		lags := o.Height+maxLag <= tips.Self.Height && age >= maxLag*l.spacing
 		if n.Silent = lags || !o.Recent(); n.Silent && n.Tip != nil {
@@ -113,13 +169,26 @@ func (l *nodeSource) countedNodes(tips *rpc.ConvergenceInfo) (list []sceneNode) 
 // thisNode stands for a queried node that has no name.
 const thisNode = "this node"
 
-// readTx takes a payment's depths from the same answer as `cairn tx`.
-func (l *nodeSource) readTx(ctx context.Context, s *scene, p *payment, tx *sceneTx) error {
-	k, err := cmdutil.FetchKnowledge(ctx, l.node, p.id)
-	if err != nil {
-		tx.Unknown = true
+// txReader returns the reader for one poll. It takes a payment's depths from the same answer as `cairn tx`.
+func (l *nodeSource) txReader(s *scene, c choice) txReader {
+	shared := knowledgeReader{l.node, l.timeline, s.At, &s.Tips.Agreement, map[chain.Hash]*cmdutil.Knowledge{}}
+	return func(ctx context.Context, s *scene, p *payment, tx *sceneTx) (err error) {
+		var k *cmdutil.Knowledge
+		if p == l.payments.current || p.id == c.selected || l.payments.isNamed(p) { // its details may be shown
+			k, err = cmdutil.FetchKnowledge(ctx, l.node, p.id)
+		} else {
+			k, err = shared.read(ctx, p)
+		}
+		tx.Unknown = err != nil
+		if err == nil {
+			tx.addCells(s, k)
+		}
 		return err
 	}
+}
+
+// addCells adds the depths on the queried node and its peers.
+func (tx *sceneTx) addCells(s *scene, k *cmdutil.Knowledge) {
 	tx.Facts = k.Facts
 	tx.addKnowledge(k)
 	for i, row := range query.CountedRows(k.Agreement) {
@@ -131,5 +200,4 @@ func (l *nodeSource) readTx(ctx context.Context, s *scene, p *payment, tx *scene
 			tx.Cells[i] = cell{Row: row, Final: i == 0 && query.IsFinal(k.Final)}
 		}
 	}
-	return nil
 }

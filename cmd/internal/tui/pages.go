@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/query"
 	"cairn/converge"
@@ -31,6 +32,7 @@ func (s *screen) pageLines() []string {
 const helpText = `
  KEYS
   ↑ ↓ k j   select a payment      enter   show its details
+  f         follow new payments again
   o         open the page         space   pause and resume
   tab       go to nodes, events   ← → h l scroll the columns
   PgUp PgDn g G  scroll further   esc q   go back, quit
@@ -53,6 +55,8 @@ const helpText = `
  DEPTH
   The selected payment over time. Nodes that agree share a
   line. The dashed line is depth 6, and × means excluded.
+  Unless you select one, a payment stays until its verdict.
+  Your own payment or a double spend takes over at once.
 
  CHAIN
   A row for each branch: ○ block, ● a node's tip, ■ final,
@@ -65,7 +69,7 @@ func (s *screen) txDetailLines() []string {
 	if tx == nil {
 		return []string{" no payment is selected"}
 	}
-	lines := []string{"", heading("PAYMENT", false) + " " + tx.title(), " id   " + tx.ID.String()}
+	lines := append([]string{"", heading("PAYMENT", false) + " " + tx.title()}, s.idLines("id", tx.ID)...)
 	if tx.Tx != nil && tx.Tx.Fee != nil {
 		lines = append(lines, " fee  "+formatAmount(*tx.Tx.Fee))
 	}
@@ -73,18 +77,30 @@ func (s *screen) txDetailLines() []string {
 		lines = append(lines, " memo "+rpc.Clean(tx.Tx.MemoText))
 	}
 	for _, id := range tx.Rivals {
-		lines = append(lines, " it spends the same coin as", "      "+id.String())
+		lines = slices.Concat(lines, []string{" it spends the same coin as"}, s.idLines("", id))
 	}
 	for _, line := range s.wrap(" ", cmdutil.ShortIDs(tx.Reason)) {
 		lines = append(lines, badStyle.paint(line))
 	}
 	lines = slices.Concat(lines, []string{""}, s.riskLines(tx), []string{""}, s.depthPerNodeLines(tx), []string{""})
-	for _, m := range tx.Reached {
+	if tx.Knowledge == nil {
+		return lines
+	}
+	for _, m := range tx.Knowledge.Reached {
 		if m.All != nil {
 			lines = append(lines, fmt.Sprintf(" depth %d on all nodes after %s", m.Depth, cmdutil.FormatDuration(time.Duration(*m.All))))
 		}
 	}
 	return lines
+}
+
+// idLines returns a whole id after a label. If it does not fit, each half gets a line.
+func (s *screen) idLines(label string, id chain.Hash) []string {
+	start, text := " "+left(label, len("memo ")), id.String()
+	if columns(start+text) <= s.width {
+		return []string{start + text}
+	}
+	return []string{start + text[:len(text)/2], left("", columns(start)) + text[len(text)/2:]}
 }
 
 func (s *screen) riskLines(tx *sceneTx) []string {
@@ -102,7 +118,7 @@ func (s *screen) riskLines(tx *sceneTx) []string {
 			enough = fmt.Sprintf("; below %s at %d", query.FormatChance(query.WantedRisk), z)
 		}
 		lines = append(lines, fmt.Sprintf(" %12s by an attacker with %s of the hash rate%s",
-			query.FormatChance(v.RiskAt(q, d.N)), query.FormatChance(q), enough))
+			query.FormatRisk(v, d, q), query.FormatChance(q), enough))
 	}
 	return slices.Concat(lines, s.wrap(" ", query.PlainAttack), s.wrap(" ", v.Remark()))
 }

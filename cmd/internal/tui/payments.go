@@ -2,23 +2,23 @@ package tui
 
 import (
 	"context"
-	"maps"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
-	"cairn/cmd/internal/query"
-	"cairn/converge"
 	"cairn/rpc"
 )
 
 const (
-	maxShown     = 24           // maximum number of payments on the screen if the user specifies none
-	maxQueued    = 4 * maxShown // of a larger burst, only the last payments are considered
-	keptArrivals = 1024         // number of ids that are remembered, so that a payment's arrival at another node is no news
-	keptDepths   = 4096         // maximum number of tips at which a payment's depth is remembered
+	maxShown     = 24   // maximum number of payments on the screen or in lines, if the user specifies none
+	maxReported  = 1024 // the same for JSON; at 20 payments per second, it suffices for 50 s without a verdict
+	queuedPerRow = 4    // of a burst, only so many times the payments that fit are considered
+	keptArrivals = 1024 // number of ids that are remembered, so that a payment's arrival at another node is no news
+
+	ownLifetime = time.Minute // how long after its arrival the user's own payment may displace an unsettled one
 )
 
 // payment is a payment that a node has reported.
@@ -26,124 +26,217 @@ type payment struct {
 	id       chain.Hash
 	seen     time.Time // first arrival at a queried node; zero if it is unknown
 	seenBy   map[string]bool
+	conflict *chain.Hash // a conflicting payment that a node has named
+	own      bool        // whether it is from or to the user's wallet
+	byKey    bool        // whether the user has made it with a key of the screen
+	probe    bool        // whether it is a probe or spam of a lab, which is not shown
+	queued   bool
+	listing
+}
+
+// listing is the part of a payment that is only kept while it is in the list.
+type listing struct {
+	listed   bool
+	listedAt uint64                // height of the viewpoint when the payment entered the list
 	tx       *rpc.Tx               // nil until a node has described it
 	depths   map[*block]nodeAnswer // by tip
-	conflict *chain.Hash           // a conflicting payment that a node has named
-	followed bool
+	rivals   []*payment            // the listed payments that conflict with it
+	last     lastAnswer
 	waits    bool // whether it is unconfirmed on the viewpoint
-	probe    bool // whether it is a probe or spam of a lab, which is not shown
-	settled  bool // whether its state will probably not change any more
+
+	settled     bool      // whether it has its verdict, or is overdue
+	unsettledAt time.Time // time of the poll that found it settled, or of the latest one; zero if it was always settled
 }
 
-// nodeAnswer is what a node has said about a payment's depth below a tip.
-type nodeAnswer struct {
-	depth    converge.Depth
-	stranger bool // whether the node did not know the payment
-}
-
-// paymentList selects the payments that the screen shows, and remembers their depths.
+// paymentList selects the payments that a scene contains, and remembers their depths.
 type paymentList struct {
 	named    []chain.Hash // if there are any, only these are shown
-	followed []*payment   // oldest first
-	queue    []*payment   // the latest arrivals, which are not followed yet; oldest first
+	capacity int          // maximum number of other payments in the list
+	listed   []*payment   // oldest first
+	queue    []*payment   // the latest arrivals, which are not listed yet; oldest first
 	arrived  []*payment   // oldest first
 	byID     map[chain.Hash]*payment
+	started  bool // whether admit has been called
+
+	current *payment  // the payment that the chart shows; nil if there is none
+	paidAt  time.Time // the last key press whose payment the chart has shown
 }
 
-func newPaymentList(named []chain.Hash) *paymentList {
-	l := &paymentList{byID: map[chain.Hash]*payment{}}
+func newPaymentList(named []chain.Hash, capacity int) *paymentList {
+	l := &paymentList{capacity: capacity, byID: map[chain.Hash]*payment{}}
 	for _, id := range named {
 		if l.byID[id] == nil {
 			l.named = append(l.named, id)
-			l.follow(l.create(id))
+			l.list(l.get(id))
 		}
 	}
 	return l
 }
 
-func (l *paymentList) create(id chain.Hash) *payment {
-	l.byID[id] = &payment{id: id, seenBy: map[string]bool{}}
-	l.arrived = append(l.arrived, l.byID[id])
+// get returns the payment with an id, and creates it if it is new.
+func (l *paymentList) get(id chain.Hash) *payment {
+	if l.byID[id] == nil {
+		l.byID[id] = &payment{id: id, seenBy: map[string]bool{}}
+		l.arrived = append(l.arrived, l.byID[id])
+	}
 	return l.byID[id]
 }
 
-func (l *paymentList) follow(p *payment) {
-	p.followed, p.depths = true, map[*block]nodeAnswer{}
-	l.followed = append(l.followed, p)
+func (l *paymentList) list(p *payment) {
+	p.listed, p.depths = true, map[*block]nodeAnswer{}
+	l.listed = append(l.listed, p)
 }
+
+func (l *paymentList) maxQueued() int { return queuedPerRow * l.capacity }
 
 func (l *paymentList) enqueue(p *payment) {
-	if !p.followed && !p.probe && !slices.Contains(l.queue, p) {
-		l.queue = append(l.queue[max(0, len(l.queue)-maxQueued+1):], p)
+	if p.listed || p.probe || p.queued {
+		return
 	}
+	if len(l.queue) == l.maxQueued() {
+		l.queue[0].queued, l.queue = false, l.queue[1:]
+	}
+	p.queued, l.queue = true, append(l.queue, p)
 }
 
-// addArrivals records the payments in a node's answer to gettimeline. Of a burst, only the last ones can be followed.
+// wantedArrivals returns how many of the newest payments the next answer to gettimeline should contain. Of those from
+// before the start, the list takes no more than a screen.
+func (l *paymentList) wantedArrivals() int {
+	if !l.started {
+		return maxShown
+	}
+	return l.capacity
+}
+
+// addArrivals records the payments in a node's answer to gettimeline. Of a burst, only the last ones can be listed.
 func (l *paymentList) addArrivals(key string, u *rpc.Timeline, now time.Time) {
-	local := clockOf(u, now)
+	local, considered := clockOf(u, now), queuedPerRow*l.wantedArrivals()
 	for i, tx := range u.Txs {
-		p := l.byID[tx.ID]
-		if p == nil && i < len(u.Txs)-maxQueued {
+		isNew := l.byID[tx.ID] == nil
+		if isNew && i < len(u.Txs)-considered {
 			continue
 		}
-		if p == nil {
-			p = l.create(tx.ID)
+		p := l.get(tx.ID)
+		if isNew {
 			l.enqueue(p)
 		}
-		p.seenBy[key] = true
+		p.seenBy[key], p.own = true, p.own || tx.Own
 		if at := local(tx.Seen); tx.Seen > 0 && (p.seen.IsZero() || at.Before(p.seen)) {
 			p.seen = at
 		}
 	}
+	if !u.Whole { // otherwise the double spends may be hours old
+		l.addConflicts(u.Conflicts, now)
+	}
 }
 
-// addWaiting considers the payments in the viewpoint's mempool, if there is room and some of them are not followed.
+// addConflicts considers both payments of each double spend, also if the node has omitted their arrival.
+func (l *paymentList) addConflicts(conflicts []rpc.TimelineConflict, now time.Time) {
+	for _, c := range conflicts {
+		loser, winner := l.get(c.ID), l.get(c.By)
+		loser.conflict, winner.conflict = &winner.id, &loser.id
+		for _, p := range []*payment{loser, winner} {
+			if p.seen.IsZero() && !p.listed {
+				p.seen = now
+			}
+			p.last = lastAnswer{}
+			l.enqueue(p)
+		}
+	}
+}
+
+// addWaiting considers the payments in the viewpoint's mempool, if there is room and some of them are not listed. After
+// the start, it leaves the room to new arrivals.
 func (l *paymentList) addWaiting(ctx context.Context, s *scene) error {
-	waiting := len(slices.DeleteFunc(slices.Clone(l.followed), func(p *payment) bool { return !p.waits }))
-	if len(l.named) > 0 || len(l.queue) > 0 || s.Status.Pool.Count <= waiting || !l.hasRoom() {
+	waiting := len(slices.DeleteFunc(slices.Clone(l.listed), func(p *payment) bool { return !p.waits }))
+	if len(l.named) > 0 || l.started && len(l.queue) > 0 || s.Status.Pool.Count <= waiting {
+		return nil
+	}
+	if l.isFull() && l.placeFor(ordinaryRank, s.At, choice{}) == nil {
 		return nil
 	}
 	ids, err := cmdutil.Call[[]chain.Hash](ctx, s.Nodes[s.Viewpoint].client, "getrawmempool")
-	for _, id := range ids[:min(len(ids), maxQueued)] {
-		if l.byID[id] == nil {
-			l.create(id).seenBy[s.Nodes[s.Viewpoint].Key] = true
-		}
-		l.enqueue(l.byID[id])
+	for _, id := range ids[:min(len(ids), l.maxQueued()-len(l.queue))] {
+		l.get(id).seenBy[s.Nodes[s.Viewpoint].Key] = true
+		l.enqueue(l.get(id))
 	}
 	return err
 }
 
-func (l *paymentList) isReplaceable(p *payment) bool { return p.settled && !l.isNamed(p) }
+func (l *paymentList) isFull() bool { return len(l.listed) >= l.capacity+len(l.named) }
 
-func (l *paymentList) hasRoom() bool {
-	return len(l.followed) < maxShown+len(l.named) || slices.ContainsFunc(l.followed, l.isReplaceable)
+// placeFor returns the listed payment that makes way for one of the given rank: the oldest finished one, or else the
+// oldest of a lower rank. It returns nil if there is none.
+func (l *paymentList) placeFor(r rank, now time.Time, c choice) (place *payment) {
+	for _, p := range l.listed {
+		switch {
+		case l.isNamed(p), p.id == c.selected:
+		case p.isFinished(now):
+			return p
+		case place == nil && p != l.current && p.expectedRank(now) < r:
+			place = p
+		}
+	}
+	return place
 }
 
-// admit follows the queued payments, newest first. If there are too many payments, they replace the oldest settled
-// ones.
-func (l *paymentList) admit(ctx context.Context, s *scene) error {
+// expectedRank returns the rank with which a payment competes for a place, before its rivals are listed.
+func (p *payment) expectedRank(now time.Time) rank {
+	switch {
+	case p.conflict != nil:
+		return topRank
+	case p.rank() == ownRank && now.Sub(p.seen) > ownLifetime:
+		return ordinaryRank
+	}
+	return p.rank()
+}
+
+// admit lists the queued payments, newest first, as far as there is a place for them.
+func (l *paymentList) admit(ctx context.Context, s *scene, c choice) error {
 	slices.SortStableFunc(l.queue, bySeen)
+	leastRank := ordinaryRank // lower ranks have found no place
 	admitted := false
-	for ; len(l.queue) > 0 && l.hasRoom(); l.queue = l.queue[:len(l.queue)-1] {
-		p := l.queue[len(l.queue)-1]
-		if err := p.describe(ctx, s); err != nil {
-			return err
-		}
-		if p.tx == nil || p.probe {
-			p.tx = nil
+	for _, p := range slices.Backward(l.queue) {
+		r := p.expectedRank(s.At)
+		if r < leastRank {
 			continue
 		}
-		if len(l.followed) >= maxShown+len(l.named) {
-			l.drop(l.followed[slices.IndexFunc(l.followed, l.isReplaceable)])
+		if l.isFull() && l.placeFor(r, s.At, c) == nil {
+			leastRank = r + 1
+			continue
 		}
-		l.follow(p)
-		admitted = true
+		if err := l.admitOne(ctx, s, p, c); err != nil {
+			return err
+		}
+		admitted = admitted || p.listed
 	}
-	if admitted { // the others are older; those that still wait are found in the mempool
-		l.queue = nil
-	}
-	slices.SortStableFunc(l.followed[len(l.named):], bySeen)
+	l.queue = slices.DeleteFunc(l.queue, func(p *payment) bool {
+		p.queued = p.queued && !admitted // the others are older; those that still wait are found in the mempool
+		return !p.queued
+	})
+	slices.SortStableFunc(l.listed[len(l.named):], bySeen)
+	l.started = true
 	l.forgetOld()
+	return nil
+}
+
+// admitOne lists a queued payment for which there is a place, unless it is a probe or no node knows it any more.
+func (l *paymentList) admitOne(ctx context.Context, s *scene, p *payment, c choice) error {
+	if p.listed { // a poll has failed after listing it
+		return nil
+	}
+	r := p.expectedRank(s.At)
+	if err := p.describe(ctx, s); err != nil {
+		return err
+	}
+	if p.tx == nil || p.probe {
+		p.tx, p.queued = nil, false
+		return nil
+	}
+	if l.isFull() {
+		l.drop(l.placeFor(r, s.At, c))
+	}
+	l.list(p)
 	return nil
 }
 
@@ -153,7 +246,7 @@ func (l *paymentList) forgetOld() {
 	if len(l.arrived) > 2*keptArrivals {
 		l.arrived = slices.Clone(l.arrived[len(l.arrived)-keptArrivals:])
 		clear(l.byID)
-		for _, p := range slices.Concat(l.arrived, l.followed, l.queue) {
+		for _, p := range slices.Concat(l.arrived, l.listed, l.queue) {
 			l.byID[p.id] = p
 		}
 	}
@@ -161,17 +254,17 @@ func (l *paymentList) forgetOld() {
 
 func (l *paymentList) isNamed(p *payment) bool { return slices.Contains(l.named, p.id) }
 
-// drop stops following a payment, unless the user has specified it.
+// drop removes a payment from the list, unless the user has specified it.
 func (l *paymentList) drop(p *payment) {
 	if !l.isNamed(p) {
-		p.tx, p.depths, p.followed, p.settled = nil, nil, false, false
-		l.followed = slices.DeleteFunc(l.followed, func(o *payment) bool { return o == p })
+		p.listing = listing{}
+		l.listed = slices.DeleteFunc(l.listed, func(o *payment) bool { return o == p })
 	}
 }
 
-// shown returns the payments on the screen: newest first, unless the user has specified them.
+// shown returns the payments of the scene: newest first, unless the user has specified them.
 func (l *paymentList) shown() []*payment {
-	list := slices.Clone(l.followed)
+	list := slices.Clone(l.listed)
 	if len(l.named) > 0 {
 		return slices.DeleteFunc(list, func(p *payment) bool { return !l.isNamed(p) })
 	}
@@ -189,6 +282,7 @@ func (p *payment) describe(ctx context.Context, s *scene) error {
 		return nil
 	}
 	p.tx, p.probe = tx, tx != nil && s.Sides != nil && isProbe(tx)
+	p.own = p.own || tx != nil && isOwn(tx.Transfer)
 	return err
 }
 
@@ -211,115 +305,46 @@ func (p *payment) witness(nodes []sceneNode, suits func(*sceneNode) bool) (clien
 	return client
 }
 
-// rivals returns the followed payments that spend one of p's coins.
-func (l *paymentList) rivals(p *payment) (list []*payment) {
-	for _, o := range l.followed {
-		if o != p && (p.conflict != nil && *p.conflict == o.id || p.tx != nil && o.tx != nil && shareCoin(p.tx, o.tx)) {
-			list = append(list, o)
+// linkRivals finds the listed payments that spend the same coin, or that a node has called conflicting.
+func (l *paymentList) linkRivals() {
+	spenders := map[chain.OutPoint][]*payment{}
+	for _, p := range l.listed {
+		p.rivals = nil
+	}
+	for _, p := range l.listed {
+		for _, coin := range p.coins() {
+			for _, other := range spenders[coin] {
+				link(p, other)
+			}
+			spenders[coin] = append(spenders[coin], p)
+		}
+		if p.conflict != nil {
+			link(p, l.byID[*p.conflict])
+		}
+	}
+}
+
+// link makes two payments rivals, unless the second is nil or not listed.
+func link(a, b *payment) {
+	if b != nil && b != a && b.listed && !slices.Contains(a.rivals, b) {
+		a.rivals, b.rivals = append(a.rivals, b), append(b.rivals, a)
+	}
+}
+
+// coins returns the coins that the payment spends, if it has been described.
+func (p *payment) coins() (list []chain.OutPoint) {
+	if p.tx == nil {
+		return nil
+	}
+	for _, in := range p.tx.Inputs {
+		if in.Tx != nil && in.Index != nil {
+			list = append(list, chain.OutPoint{Tx: *in.Tx, Index: *in.Index})
 		}
 	}
 	return list
 }
 
-func shareCoin(a, b *rpc.Tx) bool {
-	coins := map[chain.OutPoint]bool{}
-	for _, in := range slices.Concat(a.Inputs, b.Inputs) {
-		if in.Tx != nil && in.Index != nil {
-			coin := chain.OutPoint{Tx: *in.Tx, Index: *in.Index}
-			if coins[coin] {
-				return true
-			}
-			coins[coin] = true
-		}
-	}
-	return false
-}
-
-// depthBelow returns a payment's depth below a tip, and that of its deepest rival. Nodes that have never received the
-// payment cannot say that their branch excludes it, but they do report the depth of the rival.
-func (p *payment) depthBelow(tip *block, rivals []*payment) (answer nodeAnswer, against int64) {
-	answer = p.depths[tip]
-	for _, r := range rivals {
-		against = max(against, r.depths[tip].depth.N)
-	}
-	if against > 0 {
-		answer = nodeAnswer{depth: converge.Depth{N: converge.Off, Known: true}}
-	}
-	return answer, against
-}
-
-// depthQueries collects questions about depths, so that each node gets a single call.
-type depthQueries struct {
-	tree   converge.Tree
-	byNode map[*rpc.Client]*depthQuery
-}
-
-type depthQuery struct {
-	payments map[chain.Hash]*payment
-	tips     map[*block]bool
-}
-
-// want adds a question, unless its answer is known. A node is asked again about its current tip until it knows the
-// payment.
-func (qs depthQueries) want(p *payment, tip *block, node *rpc.Client, current bool) {
-	if known := p.depths[tip]; tip == nil || node == nil || known.depth.Known || known.stranger && !current {
-		return
-	}
-	if len(p.depths) > keptDepths {
-		clear(p.depths)
-	}
-	if _, _, _, isBlock := qs.tree.Header(p.id); isBlock { // the user has specified a block
-		p.depths[tip] = nodeAnswer{depth: converge.OfBlock(qs.tree, tip.ID, p.id)}
-		return
-	}
-	if qs.byNode[node] == nil {
-		qs.byNode[node] = &depthQuery{map[chain.Hash]*payment{}, map[*block]bool{}}
-	}
-	qs.byNode[node].payments[p.id], qs.byNode[node].tips[tip] = p, true
-}
-
-// maxTipsPerCall is the limit of getdepths.
-const maxTipsPerCall = 512
-
-func (qs depthQueries) send(ctx context.Context) error {
-	for node, q := range qs.byNode {
-		for tips := range slices.Chunk(slices.Collect(maps.Keys(q.tips)), maxTipsPerCall) {
-			for ids := range slices.Chunk(slices.Collect(maps.Keys(q.payments)), maxShown) {
-				if err := q.ask(ctx, node, ids, tips); err != nil {
-					return err
-				}
-			}
-		}
-	}
-	return nil
-}
-
-func (q *depthQuery) ask(ctx context.Context, node *rpc.Client, ids []chain.Hash, tips []*block) error {
-	var tipIDs []chain.Hash
-	for _, tip := range tips {
-		tipIDs = append(tipIDs, tip.ID)
-	}
-	found, err := cmdutil.Call[[]rpc.TxDepths](ctx, node, "getdepths", ids, tipIDs)
-	if err != nil {
-		return err
-	}
-	for _, id := range ids {
-		p, at := q.payments[id], slices.IndexFunc(found, func(d rpc.TxDepths) bool { return d.ID == id })
-		if at >= 0 && found[at].Conflict != nil {
-			p.conflict = found[at].Conflict
-		}
-		for i, tip := range tips {
-			switch {
-			case p.depths[tip].depth.Known:
-			case at < 0:
-				p.depths[tip] = nodeAnswer{stranger: true}
-			case i < len(found[at].Depths):
-				p.depths[tip] = nodeAnswer{depth: query.DepthOf(found[at].Depths[i])}
-			}
-		}
-	}
-	return nil
-}
+func formatCount(n int) string { return groupDigits(strconv.Itoa(n)) }
 
 // formatAmount formats an amount for a glance, such as 9,000 CRN. It omits only zeros.
 func formatAmount(a rpc.Amount) string {

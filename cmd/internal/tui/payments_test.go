@@ -25,6 +25,10 @@ func TestPaymentListReplacesOnlySettledPayments(t *testing.T) {
 	}
 	w.mine(6, "waits3", 0, 1)
 	w.poll()
+	if w.poll().tx(cmdtest.ID("waits3")) == nil {
+		t.Error("the settled payment was replaced before it could be seen")
+	}
+	w.now = w.now.Add(settledTime)
 	if s := w.poll(); s.Txs[0].ID != cmdtest.ID("late") || s.tx(cmdtest.ID("waits3")) != nil {
 		t.Errorf("the first payment is %v", s.Txs[0].ID)
 	}
@@ -33,7 +37,7 @@ func TestPaymentListReplacesOnlySettledPayments(t *testing.T) {
 func TestPaymentListShowsOnlyNamedPayments(t *testing.T) {
 	for _, isLab := range []bool{true, false} {
 		w := story(t, isLab, 3, split)
-		named := newPaymentList([]chain.Hash{cmdtest.ID("unseen"), cmdtest.ID("near")})
+		named := newPaymentList([]chain.Hash{cmdtest.ID("unseen"), cmdtest.ID("near")}, maxShown)
 		switch source := w.source.(type) {
 		case *labSource:
 			source.payments, source.timeline = named, newTimeline()
@@ -67,18 +71,18 @@ func TestPaymentListFindsOldPaymentInMempool(t *testing.T) {
 	w := newWorld(t, false, "ann")
 	w.follow("g", 0)
 	w.pay("cheap", "ann", "ben", "cheap", 1, 0)
-	for i := range maxQueued {
+	for i := range queuedPerRow * maxShown {
 		w.pay(fmt.Sprint("fast", i), "ann", "ben", fmt.Sprint(i), 1, 0).blocks = []chain.Hash{cmdtest.ID("1")}
 	}
 	w.mine(6, "", 0)
 	w.poll()
-	if s := w.poll(); s.tx(cmdtest.ID("cheap")) == nil || s.tx(cmdtest.ID(fmt.Sprint("fast", maxQueued-1))) == nil {
+	if s := w.poll(); s.tx(cmdtest.ID("cheap")) == nil || s.tx(cmdtest.ID(fmt.Sprint("fast", queuedPerRow*maxShown-1))) == nil {
 		t.Errorf("the waiting payment or the newest one is missing:\n%s", w.screen(80, 60).text())
 	}
 }
 
 func TestPaymentListIsBoundedUnderFlood(t *testing.T) {
-	l := newPaymentList(nil)
+	l := newPaymentList(nil, maxShown)
 	for round := range 100 {
 		u := &rpc.Timeline{}
 		for i := range 150 {
@@ -87,7 +91,7 @@ func TestPaymentListIsBoundedUnderFlood(t *testing.T) {
 		l.addArrivals("node1", u, time.UnixMilli(0))
 		l.forgetOld()
 	}
-	if len(l.queue) != maxQueued || len(l.byID) > 2*keptArrivals+maxQueued {
+	if len(l.queue) != l.maxQueued() || len(l.byID) > 2*keptArrivals+l.maxQueued() {
 		t.Errorf("%d queued, %d remembered", len(l.queue), len(l.byID))
 	}
 }

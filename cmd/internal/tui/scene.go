@@ -32,6 +32,17 @@ type scene struct {
 	Chart     chart
 	Branches  []branch
 	Reorgs    []reorg // those of the last reorgLifetime
+	Reorg     *reorg  // the one among them that the headline names; nil if there is none
+
+	Distant []sceneNode  // nodes that do not count, because only peers relay their tips
+	Traffic *rpc.Traffic // nil if the user has specified the payments, or the node does not count them
+	Busy    bool         // whether more payments are unsettled than a screen lists
+	Stall   *rpc.Stall   // why the charted payment or the node makes no progress; nil if both do, and in a lab
+
+	// what the queried node knows about its tip; nil in a lab
+	Tips *rpc.ConvergenceInfo
+	// number of blocks that have left and joined the queried node's best chain since the previous scene
+	Undone, Came uint64
 
 	Status   rpc.Status    // of the viewpoint
 	Interval time.Duration // average of the latest block intervals; 0 if there are none
@@ -55,18 +66,18 @@ type sceneNode struct {
 
 // sceneTx contains the data that the screen shows about a payment.
 type sceneTx struct {
-	ID       chain.Hash
-	Seen     time.Time
-	Tx       *rpc.Tx // nil if the user has specified a block, or an unknown id
-	Unknown  bool    // whether the user has specified it, but no node knows it
-	Cells    []cell  // for each node
-	Rivals   []chain.Hash
-	UndoneOn []int // nodes on which a recent reorganisation has replaced it with a rival
-	Facts    verdict.Facts
-	Verdict  verdict.Verdict
-	State    string // its state on the viewpoint, such as "replaced"
-	Reason   string // why the viewpoint has neither confirmed it nor keeps it waiting
-	Reached  []rpc.Milestone
+	ID        chain.Hash
+	Seen      time.Time
+	Tx        *rpc.Tx // nil if the user has specified a block, or an unknown id
+	Unknown   bool    // whether the user has specified it, but no node knows it
+	Cells     []cell  // for each node
+	Rivals    []chain.Hash
+	UndoneOn  []int // nodes on which a recent reorganisation has replaced it with a rival
+	Facts     verdict.Facts
+	Verdict   verdict.Verdict
+	State     string             // its state on the viewpoint, such as "replaced"
+	Reason    string             // why the viewpoint has neither confirmed it nor keeps it waiting
+	Knowledge *cmdutil.Knowledge // the viewpoint's answer; nil if it does not know the payment
 }
 
 // cell is a payment's depth on one node.
@@ -77,20 +88,28 @@ type cell struct {
 }
 
 // sceneSource provides the data for the live screen. Each call of next polls the nodes once, and is never concurrent
-// with another. The scene's chart shows the selected payment or, if there is none, the first.
+// with another. The screen, the lines and JSON all show its scenes.
 type sceneSource interface {
-	next(ctx context.Context, selected chain.Hash) (*scene, error)
+	next(ctx context.Context, c choice) (*scene, error)
 }
 
-// txVerdictFacts returns the input of the verdict on each payment, or nil if the scene is nil.
-func (s *scene) txVerdictFacts() (list []verdict.Facts) {
-	if s == nil {
-		return nil
+// unsettled returns the number of all payments, listed or not, that are not yet confirmed on all nodes.
+func (s *scene) unsettled() int {
+	if s.Traffic == nil {
+		return 0
 	}
-	for _, tx := range s.Txs {
-		list = append(list, tx.Facts)
+	return s.Traffic.Waiting + s.Traffic.Confirming
+}
+
+// busyRest is the pause after a poll while more payments arrive than a screen lists. Each of them would trigger a poll.
+const busyRest = 400 * time.Millisecond
+
+// rest returns the minimum pause before the next poll. The scene may be nil.
+func (s *scene) rest() time.Duration {
+	if s != nil && s.Busy {
+		return busyRest
 	}
-	return list
+	return 0
 }
 
 // tx returns nil if the scene does not contain the payment.
@@ -188,7 +207,7 @@ func (tx *sceneTx) isConfirmedSomewhere() bool {
 
 // addKnowledge adds what the viewpoint knows about the payment besides its depths.
 func (tx *sceneTx) addKnowledge(k *cmdutil.Knowledge) {
-	tx.State, tx.Reached = rpc.Clean(k.State), k.Reached
+	tx.State, tx.Knowledge = rpc.Clean(k.State), k
 	if k.Self.Depth != nil && *k.Self.Depth <= 0 && k.State != "waiting" && k.State != "returned" {
 		tx.Reason = rpc.Clean(k.Reason)
 	}
@@ -200,49 +219,64 @@ func formatHeight(height uint64) string { return groupDigits(strconv.FormatUint(
 type observer struct {
 	timeline *timeline
 	payments *paymentList
-	statuses map[chain.Hash]string // of the tips that no node follows, according to getchaintips
-	marks    []mark                // a lab's latest events
+	statuses map[chain.Hash]string    // of the tips that no node follows, according to getchaintips
+	roots    map[[2]chain.Hash]*block // answers of fetchRoot, by the tips before and after a move
+	marks    []mark                   // a lab's latest events
 	now      func() time.Time
+	textOnly bool // whether the scenes need no chart and no branches
 }
 
-func newObserver(named []chain.Hash) observer {
-	return observer{timeline: newTimeline(), payments: newPaymentList(named), statuses: map[chain.Hash]string{}, now: time.Now}
+// newObserver returns an observer of the named payments or, if there are none, of at most so many others.
+func newObserver(named []chain.Hash, capacity int) observer {
+	return observer{
+		timeline: newTimeline(), payments: newPaymentList(named, capacity), now: time.Now,
+		statuses: map[chain.Hash]string{}, roots: map[[2]chain.Hash]*block{},
+	}
 }
 
 // txReader completes a payment with its depths and the facts of its verdict.
 type txReader func(ctx context.Context, s *scene, p *payment, tx *sceneTx) error
 
-// complete adds everything else to a scene that contains the nodes.
-func (o *observer) complete(ctx context.Context, s *scene, selected chain.Hash, read txReader) error {
-	s.Interval = o.timeline.meanInterval(s.tip())
+// complete adds everything else to a scene that contains the nodes and the traffic.
+func (o *observer) complete(ctx context.Context, s *scene, c choice, read txReader) error {
+	s.Interval, s.Busy = o.timeline.meanInterval(s.tip()), s.unsettled() > maxShown
+	if len(o.payments.named) > 0 {
+		s.Traffic = nil
+	}
 	o.timeline.keepOnly(s.Nodes, s.At)
-	s.Reorgs = o.timeline.reorgsSince(s.Nodes, s.At.Add(-reorgLifetime))
-	if err := o.addBranches(ctx, s); err != nil {
+	if err := o.addReorgs(ctx, s); err != nil {
 		return err
 	}
-	if err := o.addPayments(ctx, s, selected, read); err != nil {
+	if err := o.addPayments(ctx, s, c, read); err != nil {
+		return err
+	}
+	charted := o.payments.choose(c, s.At)
+	if o.textOnly {
+		return nil
+	}
+	s.Reorg = notableReorg(s)
+	if err := cmp.Or(o.addChart(ctx, s, charted), o.addBranches(ctx, s)); err != nil {
 		return err
 	}
 	s.Headline = narrate(s, o.timeline)
 	return nil
 }
 
-func (o *observer) addPayments(ctx context.Context, s *scene, selected chain.Hash, read txReader) error {
-	if err := cmp.Or(o.payments.addWaiting(ctx, s), o.payments.admit(ctx, s)); err != nil {
+func (o *observer) addPayments(ctx context.Context, s *scene, c choice, read txReader) error {
+	if err := cmp.Or(o.payments.addWaiting(ctx, s), o.payments.admit(ctx, s, c)); err != nil {
 		return err
 	}
 	shown := o.payments.shown()
-	var charted *payment
-	if len(shown) > 0 {
-		charted = shown[max(0, slices.IndexFunc(shown, func(p *payment) bool { return p.id == selected }))]
-	}
-	if err := o.neededDepths(s, charted).send(ctx); err != nil {
-		return err
-	}
 	for _, p := range shown {
 		if err := p.describe(ctx, s); err != nil {
 			return err
 		}
+	}
+	if err := o.tableDepths(s).send(ctx); err != nil {
+		return err
+	}
+	o.payments.linkRivals()
+	for _, p := range shown {
 		tx := sceneTx{ID: p.id, Seen: p.seen, Tx: p.tx, Cells: make([]cell, len(s.Nodes))}
 		if err := read(ctx, s, p, &tx); cmdutil.IsNotFound(err) && !o.payments.isNamed(p) {
 			o.payments.drop(p)
@@ -250,22 +284,20 @@ func (o *observer) addPayments(ctx context.Context, s *scene, selected chain.Has
 		} else if err != nil && !cmdutil.IsNotFound(err) {
 			return err
 		}
-		o.addOutcome(s, p, &tx)
+		addOutcome(s, p, &tx)
 		s.Txs = append(s.Txs, tx)
-	}
-	if charted != nil && s.tx(charted.id) != nil {
-		s.Chart = o.paymentChart(s, charted)
-	} else {
-		s.Chart = o.blockChart(s)
 	}
 	return nil
 }
 
-// neededDepths lists the depths that the scene needs: at the tips that were just given up, at the tips in the chart,
-// and in a lab at the current tips.
-func (o *observer) neededDepths(s *scene, charted *payment) depthQueries {
-	qs := depthQueries{o.timeline, map[*rpc.Client]*depthQuery{}}
-	for _, p := range o.payments.followed {
+// tableDepths lists the depths that the table of payments needs: at the tips that were just given up, and in a lab at
+// the current tips.
+func (o *observer) tableDepths(s *scene) depthQueries {
+	qs := newDepthQueries(o.timeline)
+	if o.textOnly {
+		return qs
+	}
+	for _, p := range o.payments.listed {
 		for _, r := range s.Reorgs {
 			qs.want(p, r.From, s.Nodes[r.Nodes[0]].client, false)
 		}
@@ -275,27 +307,16 @@ func (o *observer) neededDepths(s *scene, charted *payment) depthQueries {
 			}
 		}
 	}
-	if charted == nil {
-		return qs
-	}
-	axis, related := o.axisFrom(s, charted.seen), append(o.payments.rivals(charted), charted)
-	for _, n := range s.Nodes {
-		for _, tip := range slices.Compact(axis.tips(o.timeline, n.Key)) {
-			for _, p := range related {
-				qs.want(p, tip, cmp.Or(n.client, s.Nodes[s.Viewpoint].client), false)
-			}
-		}
-	}
 	return qs
 }
 
 // addOutcome adds the verdict to a payment with its depths, and says where it has been undone.
-func (o *observer) addOutcome(s *scene, p *payment, tx *sceneTx) {
+func addOutcome(s *scene, p *payment, tx *sceneTx) {
 	tx.Verdict = verdict.Of(tx.Facts, verdict.Usual)
 	own := tx.Cells[s.Viewpoint]
 	p.waits = own.Depth.N == 0 && !own.Unseen && tx.Reason == ""
-	p.settled = tx.Verdict.Outcome != verdict.NotYet || own.Depth.N == converge.Off || own.Depth.N >= verdict.UsualDepth || tx.Reason != ""
-	for _, rival := range o.payments.rivals(p) {
+	p.updateSettled(tx.Verdict.Outcome != verdict.NotYet, s.tip().Height, s.At)
+	for _, rival := range p.rivals {
 		tx.Rivals = append(tx.Rivals, rival.id)
 	}
 	for _, r := range s.Reorgs {

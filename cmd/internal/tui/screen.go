@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strconv"
 	"time"
 
@@ -64,6 +65,9 @@ type screen struct {
 	ticket        int           // number of the latest tick; all earlier ones are ignored
 	events        []event       // entries of the event log, newest first
 
+	chosen chain.Hash // the payment that the user has selected; zero while the cursor is on the followed one
+	paidAt time.Time  // when the user last pressed a key that pays
+
 	page, focus, pageScroll int
 	cursor, node, event     int // the selected payment, the selected node, and the first visible event
 	column                  int // the first visible column of depths
@@ -95,12 +99,12 @@ func (s *screen) pollNow() tea.Cmd {
 		return nil
 	}
 	s.looking = true
-	selected := s.wantedChart()
+	wanted := choice{s.wantedChart(), s.paidAt}
 	return func() tea.Msg {
 		ctx, cancel := context.WithTimeout(s.ctx, pollTimeout)
 		defer cancel()
 		began := time.Now()
-		scene, err := s.source.next(ctx, selected)
+		scene, err := s.source.next(ctx, wanted)
 		return lookedMsg{scene, err, time.Now(), time.Since(began)}
 	}
 }
@@ -112,7 +116,7 @@ func (s *screen) schedulePoll() tea.Cmd {
 	mine := tickMsg(s.ticket)
 	// Wait at least as long as the last poll took. Otherwise, the events of many nodes would trigger polls without a
 	// pause.
-	rest := max(s.lookTime, s.rest)
+	rest := max(s.lookTime, s.rest, s.now.rest())
 	return func() tea.Msg {
 		cmdutil.Sleep(s.ctx, rest)
 		s.updates.Wait(s.ctx, screenEvery, screenClock)
@@ -154,7 +158,8 @@ func (s *screen) handlePollResult(m lookedMsg) tea.Cmd {
 	} else {
 		s.setSceneAndLogChanges(m.scene)
 	}
-	if s.until.recordPollAndCheckDone(m.scene.txVerdictFacts(), m.err) {
+	s.until.record(m.scene, m.err)
+	if s.until.decided {
 		return tea.Quit
 	}
 	if s.paused {
@@ -185,17 +190,14 @@ func (s *screen) setSceneAndLogChanges(now *scene) {
 		s.lastError = ""
 		s.logEvents(event{now.At, goodStyle, "the node answers again"})
 	}
-	before, picked := s.now, s.selectedTx()
+	before, wanted := s.now, s.wantedChart()
 	s.now = now
 	s.logEvents(eventsBetween(before, now)...)
 	s.node = min(s.node, len(now.Nodes)-1)
-	stays := s.cursor > 0 || s.page == txPage // otherwise the cursor stays on the first row, and thus on the newest payment
-	s.cursor = max(0, min(s.cursor, len(now.Txs)-1))
-	for i := range now.Txs {
-		if stays && picked != nil && now.Txs[i].ID == picked.ID {
-			s.cursor = i
-		}
+	if now.tx(wanted) == nil {
+		s.chosen, wanted = chain.Hash{}, now.Chart.ID
 	}
+	s.cursor = max(0, slices.IndexFunc(now.Txs, func(tx sceneTx) bool { return tx.ID == wanted }))
 }
 
 // selectedTx returns the transaction at the cursor, or nil if there is none.
@@ -206,12 +208,12 @@ func (s *screen) selectedTx() *sceneTx {
 	return &s.now.Txs[s.cursor]
 }
 
-// wantedChart returns the id of the payment that the chart should show, or zero for the first one.
+// wantedChart returns the id of the payment that the chart must show, or zero if the user has not chosen one.
 func (s *screen) wantedChart() chain.Hash {
-	if tx := s.selectedTx(); tx != nil && s.cursor > 0 {
+	if tx := s.selectedTx(); tx != nil && s.page == txPage {
 		return tx.ID
 	}
-	return chain.Hash{}
+	return s.chosen
 }
 
 // isChartOutdated reports whether the user has selected another payment since the last poll began.
@@ -264,6 +266,8 @@ func (s *screen) handleKey(k string) tea.Cmd {
 		s.togglePage(helpPage)
 	case "enter":
 		s.togglePage(txPage)
+	case "f":
+		s.chosen = chain.Hash{}
 	case "o":
 		if s.now != nil && s.now.Link != "" {
 			link := s.now.Link
@@ -304,16 +308,23 @@ func (s *screen) handleLabKey(k string) tea.Cmd {
 	apply := func(event string) tea.Cmd { return s.act(event, func() error { return s.lab.apply(event) }) }
 	switch {
 	case k == "p":
+		s.followNextPayment()
 		return s.act("paying", s.lab.pay)
 	case k == "c":
 		return apply(cutEvent(now, s.node))
 	case k == "h" && s.layOutTable(s.width).first == 0: // otherwise it scrolls
 		return apply("heal")
 	case k == "d" && !s.acting:
-		s.acting, s.cursor = true, 0
+		s.acting = true
+		s.followNextPayment()
 		return s.act("spending one coin twice", func() error { return s.lab.spendTwice(now) })
 	}
 	return nil
+}
+
+// followNextPayment makes the chart show the payment that a key is about to make.
+func (s *screen) followNextPayment() {
+	s.chosen, s.paidAt = chain.Hash{}, time.Now().Truncate(time.Millisecond) // nodes report whole milliseconds
 }
 
 // togglePage shows the given page. If the screen already shows it, togglePage returns to the main page.
@@ -369,6 +380,9 @@ func (s *screen) scrollBy(by int) {
 		s.pageScroll = max(0, min(s.pageScroll+by, len(s.pageLines())-1))
 	case s.focus == paymentsPanel:
 		s.cursor = max(0, min(s.cursor+by, len(s.now.Txs)-1))
+		if tx := s.selectedTx(); tx != nil {
+			s.chosen = tx.ID
+		}
 	case s.focus == nodesPanel:
 		s.node = max(0, min(s.node+by, len(s.now.Nodes)-1))
 	default:

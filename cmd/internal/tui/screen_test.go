@@ -14,9 +14,9 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
-	"cairn/chain"
 	"cairn/cmd/internal/cmdtest"
 	"cairn/converge"
+	"cairn/internal/stall"
 	"cairn/internal/testfile"
 	"cairn/internal/verdict"
 	"cairn/rpc"
@@ -54,7 +54,7 @@ func TestScreenMatchesGoldenFiles(t *testing.T) {
 		"lab_nodes":    {true, 3, split, []string{"tab"}, [][2]int{usual}},
 		"node_alone":   {false, 1, calm, nil, [][2]int{usual}},
 		"node_healed":  {false, 3, healed, nil, [][2]int{usual}},
-		"node_details": {false, 3, healed, []string{"down", "enter"}, [][2]int{usual}},
+		"node_details": {false, 3, healed, []string{"home", "down", "enter"}, [][2]int{usual}},
 		"node_help":    {false, 3, calm, []string{"?"}, [][2]int{{60, 40}}},
 	} {
 		w := story(t, c.lab, c.nodes, c.chapter)
@@ -117,7 +117,7 @@ func TestScreenNeverCutsOffEssentials(t *testing.T) {
 			for _, size := range [][2]int{{60, 15}, {66, 19}, {80, 24}, {131, 22}, {200, 50}} {
 				s := w.screen(size[0], size[1])
 				text := strings.Join(strings.Fields(s.text()), " ")
-				wanted := []string{s.now.Headline.Text, "9,000 CRN", "× excluded", "6 ┤", "q quit", "× ruled out"}
+				wanted := []string{s.now.Headline.Text, "9,000 CRN", "× excluded", "╌╌╌", "q quit", "× ruled out"}
 				if chapter == split {
 					wanted = append(wanted[:5], "■■···· 2", "not yet")
 				}
@@ -134,21 +134,6 @@ func TestBarNeverCutsOffDepth(t *testing.T) {
 		c.Depth = converge.Depth{N: 123456, Known: true}
 		if bar := c.bar(narrowCell); columns(bar) > narrowCell || strings.Contains(bar, "1") && !strings.Contains(bar, "123456") {
 			t.Error(bar)
-		}
-	}
-}
-
-func TestDepthScaleKeepsOrderAndLevelOfUsualDepth(t *testing.T) {
-	for levels := leastChart - 2; levels < 50; levels++ {
-		for _, deepest := range []int64{0, 8, 9, 13, 40, 300} {
-			s := newDepthScale(deepest, levels)
-			for d := int64(0); d <= s.top; d++ {
-				below, level := s.level(d-1), s.level(d)
-				distinct := d <= 1 || d == verdict.UsualDepth || d == verdict.UsualDepth+1
-				if level < below || level >= levels || distinct && level == below || s.labels()[level] == "" {
-					t.Fatalf("%d levels up to depth %d: depth %d is on level %d, after %d", levels, deepest, d, level, below)
-				}
-			}
 		}
 	}
 }
@@ -214,9 +199,43 @@ func TestScreenEscapesTextOfPeers(t *testing.T) {
 	}
 }
 
+func TestScreenWrapsIDOnNarrowTerminal(t *testing.T) {
+	s := story(t, false, 3, healed).screen(60, 40)
+	press(s, "enter")
+	text := strings.Join(strings.Fields(s.text()), "")
+	if !strings.Contains(text, cmdtest.ID("far").String()) || !strings.Contains(text, cmdtest.ID("near").String()) {
+		t.Error(s.text())
+	}
+}
+
+func TestScreenShowsNoRiskWithExponent(t *testing.T) {
+	w := story(t, false, 2, calm)
+	w.mine(40, "", 0, 1)
+	w.poll()
+	s := w.screen(80, 24)
+	press(s, "enter")
+	if text := s.text(); strings.Contains(text, "e-") || !strings.Contains(text, "<0.001 % by an attacker") {
+		t.Error(text)
+	}
+}
+
+func TestScreenShowsOneHeadlineAndOneNoteWhenSwitchedOff(t *testing.T) {
+	w := newWorld(t, false, "ann", "ben")
+	w.follow("g", 0, 1)
+	w.mine(3, "", 0, 1)
+	w.nodes[0].off, w.nodes[0].stall = true, &rpc.Stall{Code: stall.NetworkOff, Text: "the network is off: run `cairn peers on`"}
+	w.follow("-", 1)
+	w.pay("tx", "ann", "ben", "coin", 5, 0)
+	w.mine(7, "tx", 0)
+	w.now = w.now.Add(40 * time.Second)
+	w.poll()
+	golden(t, "node_off_80x24", w.screen(80, 24))
+}
+
 func TestScreenRespondsToKeyPresses(t *testing.T) {
 	w := story(t, false, 3, healed)
 	s := w.screen(80, 24)
+	s.Update(press(s, "home")())
 	s.Update(press(s, "j", "down", "k")())
 	if s.selectedTx().ID != cmdtest.ID("near") || s.now.Chart.ID != cmdtest.ID("near") {
 		t.Errorf("cursor %d, chart of %v", s.cursor, s.now.Chart.ID)
@@ -255,7 +274,7 @@ func TestScreenRespondsToKeyPresses(t *testing.T) {
 // fakeSource is a sceneSource that the test controls.
 type fakeSource func() (*scene, error)
 
-func (e fakeSource) next(context.Context, chain.Hash) (*scene, error) { return e() }
+func (e fakeSource) next(context.Context, choice) (*scene, error) { return e() }
 
 func TestScreenPollsNeverOverlap(t *testing.T) {
 	looks := 0
@@ -343,11 +362,12 @@ func TestScreenClosesAtRequestedConfirmationDepth(t *testing.T) {
 func TestNodeSourceContinuesAfterNodeRestart(t *testing.T) {
 	w := story(t, false, 2, calm)
 	w.follow("-", 0)
-	if _, err := w.source.next(t.Context(), chain.Hash{}); err == nil {
+	if _, err := w.source.next(t.Context(), choice{}); err == nil {
 		t.Fatal("no error although the node is down")
 	}
 	again := newWorld(t, false, "node1", "node2")
 	again.now = w.now.Add(time.Minute)
+	again.nodes[0].Answer("getblockheader", rpc.Errorf(rpc.NotFound, "Block not found"))
 	again.grow("g x1 x2")
 	again.follow("x2", 0, 1)
 	source := w.source.(*nodeSource)
@@ -365,6 +385,15 @@ func TestTimelineCorrectsWrongClock(t *testing.T) {
 	line.add("ann", &rpc.Timeline{Now: ahead, Blocks: []block{{Height: 7}}, Moves: []rpc.TimelineMove{{ahead - 1000, 0, 0}}}, now, false)
 	if line.tipAt("ann", now.Add(-time.Second)) == nil || line.tipAt("ann", now.Add(-2*time.Second)) != nil {
 		t.Errorf("%+v", line.moves)
+	}
+}
+
+func TestFirstSentencesNeverEndsWithinSentence(t *testing.T) {
+	const text = "ann gave up 2 blocks. Both nodes agree."
+	for width, want := range map[int]string{39: text, 38: "ann gave up 2 blocks.", 5: "ann gave up 2 blocks."} {
+		if got := firstSentences(text, width); got != want {
+			t.Errorf("%d columns: %q, want %q", width, got, want)
+		}
 	}
 }
 

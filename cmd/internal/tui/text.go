@@ -127,6 +127,18 @@ func fitting(list string, width int) string {
 	return list
 }
 
+// firstSentences shortens a text to the given width, by removing sentences from the end. It keeps the first one.
+func firstSentences(text string, width int) string {
+	for columns(text) > width {
+		end := strings.LastIndex(text, ". ")
+		if end < 0 {
+			break
+		}
+		text = text[:end+1]
+	}
+	return text
+}
+
 // brief formats a duration in its largest unit, without decimal places.
 func brief(d time.Duration) string {
 	switch {

@@ -2,12 +2,15 @@ package tui
 
 import (
 	"cmp"
+	"context"
+	"errors"
 	"maps"
 	"slices"
 	"sort"
 	"time"
 
 	"cairn/chain"
+	"cairn/cmd/internal/cmdutil"
 	"cairn/rpc"
 )
 
@@ -42,6 +45,25 @@ type feed struct {
 	cursor  string
 	numbers map[int64]*block // the node refers to blocks by number
 	tip     *block           // the node's own tip
+	isOld   bool             // whether the node is from before version 0.7.0, and cannot limit the payments
+}
+
+// fetch requests a node's timeline since the last answer, with at most about so many payments, and the traffic.
+func (f *feed) fetch(ctx context.Context, node *rpc.Client, txs int) (*rpc.Timeline, error) {
+	if f.isOld {
+		return f.fetchAll(ctx, node)
+	}
+	u, err := cmdutil.Call[*rpc.Timeline](ctx, node, "gettimeline", f.cursor, txs)
+	if errors.Is(err, rpc.Misc.Err()) { // the code for too many parameters
+		u, err = f.fetchAll(ctx, node)
+		f.isOld = err == nil
+	}
+	return u, err
+}
+
+// fetchAll is like fetch, but returns all payments, and no traffic.
+func (f *feed) fetchAll(ctx context.Context, node *rpc.Client) (*rpc.Timeline, error) {
+	return cmdutil.Call[*rpc.Timeline](ctx, node, "gettimeline", f.cursor)
 }
 
 func newTimeline() *timeline {
@@ -126,6 +148,24 @@ func (t *timeline) movesSince(key string, since time.Time) []move {
 	return list[max(0, after-1):]
 }
 
+// turns returns the moves of a node that a chart needs, so that no peak is lost: the last one in each period, and those
+// before and after each change of branches. Between these, a depth only moves in one direction.
+func (t *timeline) turns(key string, since time.Time, period time.Duration) (list []move) {
+	moves := t.movesSince(key, since)
+	for i, m := range moves {
+		isPassed := i > 0 && i+1 < len(moves) && m.at.Truncate(period).Equal(moves[i+1].at.Truncate(period))
+		if !isPassed || !t.extends(m.tip, moves[i-1].tip) || !t.extends(moves[i+1].tip, m.tip) {
+			list = append(list, m)
+		}
+	}
+	return list
+}
+
+// extends reports whether a tip builds on an earlier one. Either may be nil.
+func (t *timeline) extends(tip, earlier *block) bool {
+	return tip != nil && earlier != nil && t.contains(tip, earlier)
+}
+
 // tipAt returns a node's tip at a time, or nil if it is unknown.
 func (t *timeline) tipAt(key string, at time.Time) *block {
 	if list := t.movesSince(key, at); len(list) > 0 && !list[0].at.After(at) {
@@ -186,35 +226,4 @@ func (t *timeline) meanInterval(tip *block) time.Duration {
 		n++
 	}
 	return time.Duration(max(0, int64(tip.Time)-int64(first.Time))) * time.Second / time.Duration(max(n, 1))
-}
-
-// reorg is a reorganisation of one or more nodes that gave up the same blocks.
-type reorg struct {
-	At              time.Time
-	Nodes           []int // indexes in scene.Nodes
-	From, Root, To  *block
-	Undone, Applied uint64
-}
-
-// reorgsSince returns the nodes' reorganisations after a time.
-func (t *timeline) reorgsSince(nodes []sceneNode, since time.Time) (list []reorg) {
-	for i, n := range nodes {
-		var from *block
-		for _, m := range t.movesSince(n.Key, since) {
-			if root := t.forkPoint(from, m.tip); root != nil && root != from && root != m.tip {
-				list = mergeReorg(list, reorg{m.at, []int{i}, from, root, m.tip, from.Height - root.Height, m.tip.Height - root.Height})
-			}
-			from = cmp.Or(m.tip, from)
-		}
-	}
-	return list
-}
-
-func mergeReorg(list []reorg, r reorg) []reorg {
-	i := slices.IndexFunc(list, func(o reorg) bool { return o.From == r.From && o.Root == r.Root })
-	if i < 0 {
-		return append(list, r)
-	}
-	list[i].Nodes = append(list[i].Nodes, r.Nodes...)
-	return list
 }

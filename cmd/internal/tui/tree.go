@@ -27,6 +27,7 @@ type branch struct {
 	On     int    // index of the branch that contains Root
 	Nodes  []int  // the nodes whose tips are on it; none if it is abandoned
 	Status string // of an abandoned branch, according to getchaintips
+	Lost   bool   // whether the reorganisation in the headline has abandoned it
 }
 
 // addBranches adds the branches that nodes follow, however old they are, and then the recently abandoned ones.
@@ -46,6 +47,7 @@ func (o *observer) addBranches(ctx context.Context, s *scene) error {
 		slices.Sort(b.Nodes)
 	}
 	slices.SortStableFunc(s.Branches, func(a, b branch) int { return a.Nodes[0] - b.Nodes[0] }) // rows keep their order
+	o.addLost(s)
 	err := o.addAbandoned(ctx, s)
 	for i := range s.Branches {
 		b := &s.Branches[i]
@@ -61,6 +63,25 @@ func (o *observer) addBranches(ctx context.Context, s *scene) error {
 	return err
 }
 
+// addLost adds the branch that the reorganisation in the headline has abandoned, however long it is, unless another
+// node still follows it.
+func (o *observer) addLost(s *scene) {
+	r := s.Reorg
+	if r == nil || slices.ContainsFunc(s.Branches, func(b branch) bool { return o.timeline.contains(b.Tip, r.From) }) {
+		return
+	}
+	winner := slices.IndexFunc(s.Branches, func(b branch) bool { return slices.Contains(b.Nodes, r.Nodes[0]) })
+	s.Branches = append(s.Branches, branch{Tip: r.From, Root: r.Root, On: max(winner, 0), Lost: true})
+}
+
+// isEssential reports whether the drawing must show a branch: a node follows it, or the headline names it.
+func (b *branch) isEssential() bool { return len(b.Nodes) > 0 || b.Lost }
+
+// essentialBranches returns the number of branches that the drawing must show. They come first.
+func (s *scene) essentialBranches() int {
+	return len(slices.DeleteFunc(slices.Clone(s.Branches), func(b branch) bool { return !b.isEssential() }))
+}
+
 // contains reports whether a block is on the branch that ends at tip.
 func (t *timeline) contains(tip, b *block) bool {
 	id, ok := t.Ancestor(tip.ID, b.Height)
@@ -70,7 +91,7 @@ func (t *timeline) contains(tip, b *block) bool {
 // addAbandoned adds the latest branches that no node follows. It omits valid blocks on top of a node's tip, which are
 // about to be connected.
 func (o *observer) addAbandoned(ctx context.Context, s *scene) error {
-	t, followed := o.timeline, len(s.Branches)
+	t, essential := o.timeline, len(s.Branches)
 	recent, inner := t.order[max(0, len(t.order)-recentBlocks):], map[chain.Hash]bool{}
 	for _, b := range recent {
 		inner[b.Prev] = true
@@ -82,8 +103,8 @@ func (o *observer) addAbandoned(ctx context.Context, s *scene) error {
 		if err := o.fetchStatus(ctx, s, b); err != nil {
 			return err
 		}
-		ahead := slices.ContainsFunc(s.Branches[:followed], func(row branch) bool { return t.contains(b, row.Tip) })
-		if status := o.statuses[b.ID]; (!ahead || status == invalid) && len(s.Branches) < followed+maxAbandoned {
+		ahead := slices.ContainsFunc(s.Branches, func(row branch) bool { return len(row.Nodes) > 0 && t.contains(b, row.Tip) })
+		if status := o.statuses[b.ID]; (!ahead || status == invalid) && len(s.Branches) < essential+maxAbandoned {
 			s.Branches = append(s.Branches, branch{Tip: b, Status: status})
 		}
 	}
@@ -130,13 +151,13 @@ func (s *scene) position(n *sceneNode) (string, style) {
 // elided stands for the heights between two columns of the drawing.
 const elided = ^uint64(0)
 
-// treeColumns selects the heights that the drawing shows in the given number of columns: those at which a followed
-// branch forks or a node has its tip, and as many of the highest as fit. All heights from `whole` on are shown.
+// treeColumns selects the heights that the drawing shows in the given number of columns: those at which an essential
+// branch forks or ends, or a node has its tip, and as many of the highest as fit. All from `whole` on are shown.
 func (s *scene) treeColumns(room int) (heights []uint64, whole uint64) {
 	var needed []uint64
 	for _, b := range s.Branches {
-		if len(b.Nodes) > 0 && b.Root != nil {
-			needed = append(needed, b.Root.Height-min(b.Root.Height, 1), b.Root.Height, b.Root.Height+1)
+		if b.isEssential() && b.Root != nil {
+			needed = append(needed, b.Root.Height-min(b.Root.Height, 1), b.Root.Height, b.Root.Height+1, b.Tip.Height)
 		}
 		for _, i := range b.Nodes {
 			needed = append(needed, s.Nodes[i].Tip.Height)
@@ -177,6 +198,9 @@ func withElisions(heights []uint64) (list []uint64) {
 // treeLines draws the chain, with a row for each branch and a column for each height.
 func (s *screen) treeLines(width int) []string {
 	labelWidth := min(max(24, width/2), 56)
+	if s.now.Reorg != nil {
+		labelWidth = max(labelWidth, len(" 10,000  abandoned, fork after 9,000"))
+	}
 	heights, whole := s.now.treeColumns(max(1, (width-2-labelWidth)/blockWidth))
 	g, rowOf := newGrid(len(heights)*blockWidth, len(s.now.Branches)), map[int]int{}
 	var drawn []*branch
@@ -184,7 +208,8 @@ func (s *screen) treeLines(width int) []string {
 		b := &s.now.Branches[i]
 		on, rooted := rowOf[b.On]
 		rooted = rooted && b.Root != nil && slices.Contains(heights, b.Root.Height)
-		if len(b.Nodes) == 0 && (!rooted || b.Tip.Height < whole || !slices.Contains(heights, b.Tip.Height)) {
+		isRecent := b.Lost || b.Tip.Height >= whole
+		if len(b.Nodes) == 0 && (!rooted || !isRecent || !slices.Contains(heights, b.Tip.Height)) {
 			continue
 		}
 		y, tone := len(drawn), b.tone(i)
@@ -209,7 +234,7 @@ func (b *branch) tone(index int) style {
 	switch {
 	case b.Status == invalid:
 		return badStyle
-	case len(b.Nodes) == 0:
+	case !b.isEssential():
 		return faintStyle
 	case index == 0:
 		return fairStyle
@@ -254,11 +279,17 @@ func (s *scene) blockGlyph(b *branch, height uint64) rune {
 
 // branchLabel names the nodes on a branch, and gives their share of the hash rate if others follow another branch.
 func (s *scene) branchLabel(b *branch, width int) string {
+	if b.Lost {
+		return warnStyle.paint(fitting("abandoned, fork after "+formatHeight(b.Root.Height), width))
+	}
 	if len(b.Nodes) == 0 {
 		return b.tone(0).paint(cmp.Or(cmdutil.Unless(b.Status != invalid, invalid), "abandoned"))
 	}
 	lags := func(i int) bool { return s.Nodes[i].Tip.Height+maxLag <= b.Tip.Height }
 	words := []string{s.label(slices.DeleteFunc(slices.Clone(b.Nodes), lags), min(width, 24))}
+	if s.Reorg != nil && slices.Contains(b.Nodes, s.Reorg.Nodes[0]) {
+		words = append(words, goodStyle.paint("won"))
+	}
 	if behind := slices.DeleteFunc(slices.Clone(b.Nodes), func(i int) bool { return !lags(i) }); len(behind) > 0 {
 		words = append(words, warnStyle.paint(s.label(behind, 12)+" behind"))
 	}

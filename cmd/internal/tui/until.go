@@ -2,7 +2,9 @@ package tui
 
 import (
 	"fmt"
+	"slices"
 
+	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/internal/verdict"
 )
@@ -10,9 +12,13 @@ import (
 // condition is the flag --until, and what the last poll has shown of it.
 type condition struct {
 	depth int64 // depth that all transactions must have on all nodes; 0 means that there is no condition
+	named bool  // whether the user has specified the transactions
 
+	// the transactions that had the depth, or were ruled out, at the first poll; nil before that poll
+	early    map[chain.Hash]bool
 	decided  bool  // whether each transaction has the depth or is ruled out
 	ruledOut bool  // whether one of them is ruled out
+	wasEarly bool  // whether they all were decided at the first poll
 	trouble  error // why the last poll failed; nil if it succeeded
 }
 
@@ -23,20 +29,59 @@ func (c *condition) goal() verdict.Goal {
 	return verdict.Goal{Depth: c.depth}
 }
 
-// recordPollAndCheckDone records the result of a poll, and reports whether the command is done.
-func (c *condition) recordPollAndCheckDone(txs []verdict.Facts, trouble error) bool {
-	c.decided = c.depth > 0 && len(txs) > 0 && trouble == nil
-	c.ruledOut = false
-	c.trouble = trouble
-	for _, facts := range txs {
-		switch v := verdict.Of(facts, c.goal()); {
-		case v.Outcome == verdict.RuledOut:
-			c.ruledOut = true
-		case !v.Met:
-			c.decided = false
+// record records the result of a poll: a scene, or the error.
+func (c *condition) record(s *scene, trouble error) {
+	c.decided, c.ruledOut, c.wasEarly, c.trouble = false, false, true, trouble
+	if trouble != nil {
+		return
+	}
+	if c.early == nil {
+		c.findEarly(s)
+	}
+	awaited := c.awaited(s)
+	c.decided = c.depth > 0 && len(awaited) > 0
+	for _, tx := range awaited {
+		v := verdict.Of(tx.Facts, c.goal())
+		c.decided = c.decided && isDecided(v)
+		c.ruledOut = c.ruledOut || v.Outcome == verdict.RuledOut
+		c.wasEarly = c.wasEarly && c.early[tx.ID]
+	}
+}
+
+func isDecided(v verdict.Verdict) bool { return v.Met || v.Outcome == verdict.RuledOut }
+
+func (c *condition) findEarly(first *scene) {
+	c.early = map[chain.Hash]bool{}
+	for _, tx := range first.Txs {
+		if isDecided(verdict.Of(tx.Facts, c.goal())) {
+			c.early[tx.ID] = true
 		}
 	}
-	return c.decided
+}
+
+// awaited returns the transactions that decide the condition. Unless the user has specified them, those that were
+// decided before the start count only if there is no other, not even in the mempool.
+func (c *condition) awaited(s *scene) []sceneTx {
+	later := slices.DeleteFunc(slices.Clone(s.Txs), func(tx sceneTx) bool { return c.early[tx.ID] })
+	if c.named || len(later) == 0 && s.Status.Pool.Count == 0 {
+		return s.Txs
+	}
+	return later
+}
+
+// earlyNote says that the condition was decided before the command started, or returns "".
+func (c *condition) earlyNote() string {
+	if !c.decided || !c.wasEarly {
+		return ""
+	}
+	note := "this was already confirmed when watch started"
+	if c.ruledOut {
+		note = "this was already ruled out when watch started"
+	}
+	if c.named {
+		return note
+	}
+	return note + "; to await a later payment, give its id"
 }
 
 // exitError returns the error with which the command ends, given the error that has ended it, if any. If there is a

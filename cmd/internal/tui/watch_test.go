@@ -2,7 +2,6 @@ package tui
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"strings"
@@ -16,110 +15,162 @@ import (
 	"cairn/rpc"
 )
 
+// watchScript runs the command in a pipe. The first poll finds the world as it is, and each later one takes a step.
+func (w *world) watchScript(args string, steps ...func()) cmdtest.Result {
+	w.script = append([]func(){func() {}}, steps...)
+	return w.nodes[0].Run(w.t, strings.Fields("watch "+args)...)
+}
+
+func changesOf(t *testing.T, r cmdtest.Result) (list []change) {
+	for line := range strings.Lines(r.Out) {
+		list = append(list, testproc.Decode[change](t, line))
+	}
+	return list
+}
+
+// pair returns two nodes that agree on the first block.
+func pair(t *testing.T) *world {
+	w := newWorld(t, false, "ann", "ben")
+	w.follow("g", 0, 1)
+	return w
+}
+
 func TestWatchReportsEveryChange(t *testing.T) {
-	// root ┬ a1 ─ a2
-	//      └ b1 ─ b2 ─ b3
-	f := cmdtest.NewFakeNode(t)
-	heights := map[string]uint64{"root": 0, "a1": 1, "a2": 2, "b1": 1, "b2": 2, "b3": 3}
-	parents := map[string]string{"a1": "root", "a2": "a1", "b1": "root", "b2": "b1", "b3": "b2"}
-	scenes := []struct{ tip, depths string }{{"a1", "0 0"}, {"a2", "1 0"}, {"a2", "1 0"}, {"b3", "2 0"}, {"b3", "2 2"}}
-	at := -1
-	f.Answers["getconvergence"] = func(params []json.RawMessage) any {
-		if len(params) == 0 {
-			at = min(at+1, len(scenes)-1)
-			info := rpc.ConvergenceInfo{ID: cmdtest.ID(scenes[at].tip), Kind: rpc.KindBlock, Agreement: cmdtest.Agreement("1 0")}
-			info.Self.Tip, info.Self.Height = &info.ID, heights[scenes[at].tip]
-			return info
-		}
-		return rpc.ConvergenceInfo{ID: cmdtest.ID("tx"), Kind: rpc.KindTx, Agreement: cmdtest.Agreement(scenes[at].depths)}
+	// g ┬ a1 ─ a2 (tx)
+	//   └ b1 ─ b2 (tx) ─ b3
+	watch := func(args string) cmdtest.Result {
+		w := pair(t)
+		w.grow("g a1 a2")
+		w.grow("g b1 b2 b3")
+		w.follow("a1", 0)
+		w.pay("tx", "ann", "ben", "coin", 5, 0).blocks = []chain.Hash{cmdtest.ID("a2"), cmdtest.ID("b2")}
+		return w.watchScript(args, func() { w.follow("a2", 0) }, func() {}, func() { w.follow("b3", 0) }, func() { w.follow("b3", 1) })
 	}
-	f.Answer("getrawmempool", []chain.Hash{cmdtest.ID("tx")})
-	f.Answers["getblockheader"] = func(params []json.RawMessage) any {
-		for name, parent := range parents {
-			if string(params[0]) == cmdtest.QuotedJSON(t, cmdtest.ID(name)) {
-				h := rpc.Header{Hash: cmdtest.ID(name), Confirmations: -1, Previous: new(cmdtest.ID(parent))}
-				if name[0] == scenes[at].tip[0] {
-					h.Confirmations = 1
-				}
-				return h
-			}
-		}
-		return rpc.Header{Hash: cmdtest.ID("root"), Confirmations: 4}
-	}
-	s := f.Run(t, "watch", "--until", "2", "--json")
-	s.Expect(t, cmdutil.ExitOK)
 	var changes []string
-	for line := range strings.Lines(s.Out) {
-		c := testproc.Decode[change](t, line)
+	for _, c := range changesOf(t, watch("--until 2 --json")) {
 		changes = append(changes, fmt.Sprintf("%v -%d +%d", c.Tip, c.Undone, c.Came))
 	}
 	want := fmt.Sprintf("%v -0 +0, %v -0 +1, %v -2 +3, %[3]v -0 +0", cmdtest.ID("a1"), cmdtest.ID("a2"), cmdtest.ID("b3"))
 	if got := strings.Join(changes, ", "); got != want {
 		t.Errorf("%s, want %s", got, want)
 	}
-
-	at = -1
-	f.Run(t, "watch", "--until", "2").Expect(t, cmdutil.ExitOK, "height 1 …"+cmdtest.ID("a1").Short(),
-		"reorganisation: 2 blocks undone, 3 applied",
-		"tx …"+cmdtest.ID("tx").Short()+
-			"  depth this node (…ooWpeerA) 2, …ooWpeerB 2  risk 5.6 % with 10 % of the hash rate, without mining in advance\n")
+	watch("--until 2").Expect(t, cmdutil.ExitOK, "height 1 …"+cmdtest.ID("a1").Short(), "reorganisation: 2 blocks undone, 3 applied",
+		"tx …"+cmdtest.ID("tx").Short()+"  depth this node (ann) 2, ben 2  risk 5.6 % with 10 % of the hash rate, without mining in advance\n")
 }
 
-func TestWatchSurvivesDeletedChain(t *testing.T) {
-	f := cmdtest.NewFakeNode(t)
-	f.Answer("getrawmempool", []chain.Hash{})
-	f.Answer("getblockheader", rpc.Errorf(rpc.NotFound, "Block not found"))
-	polls := 0
-	f.Answers["getconvergence"] = func(params []json.RawMessage) any {
-		if len(params) == 0 {
-			polls++
+func TestWatchReportsEveryPaymentThatWasMinedBetweenTwoPolls(t *testing.T) {
+	w := pair(t)
+	r := w.watchScript("--until 6 --json", func() {
+		w.payMany(5 * maxShown)
+		w.mineWaiting(0, 1)
+	}, func() { w.mine(5, "", 0, 1) })
+	r.Expect(t, cmdutil.ExitOK)
+	changes := changesOf(t, r)
+	confirmed := 0
+	for _, tx := range changes[len(changes)-1].Txs {
+		if tx.Verdict.Outcome == verdict.Confirmed && !tx.Already {
+			confirmed++
 		}
-		return rpc.ConvergenceInfo{ID: cmdtest.ID(fmt.Sprint("tip", min(polls, 2))), Agreement: cmdtest.Agreement(fmt.Sprintf("%d 3", polls))}
 	}
-	f.Run(t, "watch", cmdtest.ID("tx").String(), "--until", "3").Expect(t, cmdutil.ExitOK,
-		"…"+cmdtest.ID("tip1").Short(), "…"+cmdtest.ID("tip2").Short())
+	if confirmed != 5*maxShown {
+		t.Errorf("%d payments are reported as confirmed", confirmed)
+	}
+}
+
+func TestWatchSumsUpPaymentsThatGetNoLine(t *testing.T) {
+	w := pair(t)
+	w.payMany(2 * maxShown)
+	w.watchScript("--until 1", func() { w.mineWaiting(0, 1) }).Expect(t, cmdutil.ExitOK, "In all: 48 waiting, 0 on their way")
+}
+
+func TestWatchSaysThatPaymentWasConfirmedAtStart(t *testing.T) {
+	w := story(t, false, 2, calm)
+	w.watchScript("--until 6").Expect(t, cmdutil.ExitOK, "already confirmed at the start")
+	w.watchScript("--until 6 --json").Expect(t, cmdutil.ExitOK, `"already":true`)
+	r := w.watchScript("--until 8", func() { w.mine(1, "", 0, 1) })
+	r.Expect(t, cmdutil.ExitOK, "node2 8")
+	if strings.Contains(r.Out, "already") {
+		t.Error(r.Out)
+	}
+}
+
+func TestWatchIgnoresOldDoubleSpendIfThereIsNewPayment(t *testing.T) {
+	w := story(t, false, 3, healed)
+	w.watchScript("--until 6").Expect(t, cmdutil.ExitFailure, "already ruled out at the start")
+	w.pay("new", "ann", "ben", "new", 1, 0)
+	w.watchScript("--until 6", func() { w.mine(6, "new", 0, 1, 2) }).Expect(t, cmdutil.ExitOK)
+}
+
+func TestWatchPrintsCauseOfStallOnce(t *testing.T) {
+	w := pair(t)
+	w.pay("tx", "ann", "ben", "coin", 5, 0)
+	stalled := func(seconds int) func() {
+		return func() {
+			w.nodes[0].stall = &rpc.Stall{Code: "no_miner", Text: fmt.Sprintf("no block for %d s", seconds)}
+		}
+	}
+	r := w.watchScript("--until 1", stalled(40), stalled(41), func() { w.mine(1, "tx", 0, 1) })
+	r.Expect(t, cmdutil.ExitOK, "no block for 40 s")
+	if strings.Count(r.Out, "no block") != 1 || strings.Count(r.Out, "height") != 3 {
+		t.Error(r.Out)
+	}
+}
+
+func TestWatchCountsNoUndoneBlocksOfDeletedChain(t *testing.T) {
+	w := pair(t)
+	w.mine(3, "", 0, 1)
+	w.nodes[0].Answer("getblockheader", rpc.Errorf(rpc.NotFound, "Block not found"))
+	r := w.watchScript("--until 1", func() {
+		genesis := *w.block("g")
+		w.tree, w.moves, w.life = newTimeline(), nil, w.life+1
+		w.tree.addBlock(genesis)
+		w.grow("g x1")
+		w.pay("tx", "ann", "ben", "coin", 5, 0).blocks = []chain.Hash{cmdtest.ID("x1")}
+		w.follow("x1", 0, 1)
+	})
+	r.Expect(t, cmdutil.ExitOK, "height 3 ", "height 1 ")
+	if strings.Contains(r.Out, "reorganisation") {
+		t.Error(r.Out)
+	}
 }
 
 func TestWatchExitsOnConflictingTransaction(t *testing.T) {
-	f := cmdtest.NewFakeNode(t)
-	f.Answer("getrawmempool", []chain.Hash{})
-	f.Answer("getblockheader", rpc.Header{Confirmations: 1})
-	f.AnswerDepths("1 1", "-3 0", "1 1", "-3 -3") // the tip and the transaction, in turns
-	f.Run(t, "watch", cmdtest.ID("tx").String(), "--until", "3").Expect(t, cmdutil.ExitFailure,
-		"…ooWpeerA) -1", "not ruled out yet", "at least 3 deep on all 2 nodes")
+	w := pair(t)
+	w.pay("tx", "ann", "ben", "coin", 5, 0)
+	w.pay("rival", "ann", "cat", "coin", 5)
+	w.mine(3, "rival", 0)
+	w.watchScript(cmdtest.ID("tx").String()+" --until 3", func() { w.follow("3", 1) }).Expect(t, cmdutil.ExitFailure,
+		"(ann) -1", "not ruled out yet", "at least 3 deep on all 2 nodes")
 }
 
 func TestWatchFailsIfInterruptedBeforeItsConditionHolds(t *testing.T) {
 	for _, c := range []struct {
-		depths, until string
-		code          int
-		says          string
+		tx, until string
+		code      int
+		says      string
 	}{
-		{"2 2", "6", cmdutil.ExitUnknown, "interrupted before all transactions had depth 6"},
+		{"tx", "6", cmdutil.ExitUnknown, "interrupted before all transactions had depth 6"},
 		{"never seen", "6", cmdutil.ExitUnknown, "the node does not know it"},
-		{"2 2", "0", cmdutil.ExitOK, "risk 5.6 %"},
+		{"tx", "0", cmdutil.ExitOK, "risk 5.6 %"},
 	} {
-		f := cmdtest.NewFakeNode(t)
+		w := pair(t)
+		w.pay("tx", "ann", "ben", "coin", 5, 0)
+		w.mine(2, "tx", 0, 1)
 		ctx, interrupt := context.WithCancel(t.Context())
-		f.AnswerDepths("1 1", c.depths, "1 1")
-		f.Answers["getrawmempool"] = func([]json.RawMessage) any {
-			if f.Calls["getrawmempool"] > 1 {
-				interrupt()
-			}
-			return []chain.Hash{}
-		}
-		cmdtest.RunContext(t, ctx, "--data-dir", f.Dir, "watch", cmdtest.ID("tx").String(), "--until", c.until).Expect(t, c.code, c.says)
+		w.script = []func(){func() {}, interrupt}
+		cmdtest.RunContext(t, ctx, "--data-dir", w.nodes[0].Dir, "watch", cmdtest.ID(c.tx).String(), "--until", c.until).Expect(t, c.code, c.says)
 		interrupt()
 	}
 }
 
 func TestConditionFailsIfTheLastPollFailed(t *testing.T) {
-	a, c := cmdtest.Agreement("6 6"), condition{depth: 6}
-	deep := []verdict.Facts{a.Facts(rpc.Clean)}
-	if c.recordPollAndCheckDone(deep, errors.New("connection refused")) || !strings.Contains(fmt.Sprint(c.exitError(nil)), "does not answer") {
+	deep, c := story(t, false, 2, calm).poll(), condition{depth: 6}
+	c.record(deep, errors.New("connection refused"))
+	if c.decided || !strings.Contains(fmt.Sprint(c.exitError(nil)), "does not answer") {
 		t.Errorf("after a failed poll: %v", c.exitError(nil))
 	}
-	if !c.recordPollAndCheckDone(deep, nil) || c.exitError(nil) != nil {
+	c.record(deep, nil)
+	if !c.decided || c.exitError(nil) != nil || !strings.Contains(c.earlyNote(), "already confirmed") {
 		t.Errorf("after a successful poll: %v", c.exitError(nil))
 	}
 }

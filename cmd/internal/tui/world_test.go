@@ -18,21 +18,26 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/labview"
 	"cairn/converge"
+	"cairn/internal/verdict"
 	"cairn/lab"
 	"cairn/rpc"
 )
 
 // world is a network of fake nodes with a common history, in virtual time. Blocks and payments have names.
 type world struct {
-	t      *testing.T
-	now    time.Time
-	tree   *timeline // all blocks
-	nodes  []*worldNode
-	txs    map[chain.Hash]*worldTx
-	moves  []rpc.TimelineMove // the node is an index in nodes
-	lab    lab.Network
-	source sceneSource
-	polled []*scene
+	t         *testing.T
+	now       time.Time
+	tree      *timeline // all blocks
+	nodes     []*worldNode
+	txs       map[chain.Hash]*worldTx
+	spenders  map[string][]*worldTx  // by coin
+	moves     []rpc.TimelineMove     // the node is an index in nodes
+	conflicts []rpc.TimelineConflict // the next answer to gettimeline reports them
+	lab       lab.Network
+	source    sceneSource
+	polled    []*scene
+	life      int      // number of restarts, which make cursors invalid
+	script    []func() // steps that the next calls of getstatus take, one each
 }
 
 type worldNode struct {
@@ -42,6 +47,9 @@ type worldNode struct {
 	silent   bool
 	final    *uint64
 	arrivals []rpc.TimelineTx
+	distant  bool // whether the other nodes hear of it only through peers
+	off      bool // whether it has switched its network off
+	stall    *rpc.Stall
 }
 
 type worldTx struct {
@@ -53,6 +61,7 @@ type worldTx struct {
 // newWorld starts fake nodes whose tip is the block "g". The screen's source is a lab, or the first node.
 func newWorld(t *testing.T, isLab bool, names ...string) *world {
 	w := &world{t: t, now: time.Date(2026, 11, 23, 12, 0, 0, 0, time.UTC).Local(), tree: newTimeline(), txs: map[chain.Hash]*worldTx{}}
+	w.spenders = map[string][]*worldTx{}
 	w.tree.addBlock(block{ID: cmdtest.ID("g"), Time: uint32(w.now.Unix())})
 	var fakes []*cmdtest.FakeNode
 	for i, name := range names {
@@ -68,11 +77,11 @@ func newWorld(t *testing.T, isLab bool, names ...string) *world {
 }
 
 func (w *world) watch(isLab bool, fakes []*cmdtest.FakeNode) {
-	o := newObserver(nil)
+	o := newObserver(nil, maxShown)
 	o.now = func() time.Time { return w.now }
 	if !isLab {
 		client := rpc.Dial(fakes[0].Addr, rpc.Cookie(filepath.Join(fakes[0].Dir, cmdutil.CookieFile)))
-		w.source = &nodeSource{observer: o, dial: cmdutil.FixedNode(client), link: func() string { return "" }, dismiss: "cairn peers dismiss"}
+		w.source = &nodeSource{observer: o, dial: cmdutil.FixedNode(client), link: func() string { return "" }, env: watchEnv(w.t)}
 		return
 	}
 	server := httptest.NewServer(http.HandlerFunc(func(out http.ResponseWriter, req *http.Request) {
@@ -132,15 +141,35 @@ func (w *world) mine(count int, payment string, nodes ...int) {
 	}
 }
 
+// mineWaiting lets nodes add a block with all payments that wait on the first of them.
+func (w *world) mineWaiting(nodes ...int) {
+	for _, id := range w.mempool(nodes[0]) {
+		w.txs[id].blocks = append(w.txs[id].blocks, cmdtest.ID(strconv.Itoa(len(w.tree.order))))
+	}
+	w.mine(1, "", nodes...)
+}
+
+// payMany makes some payments between strangers, which the first node receives.
+func (w *world) payMany(count int) {
+	for range count {
+		name := fmt.Sprint("payment ", len(w.txs))
+		w.now = w.now.Add(time.Millisecond - payTime)
+		w.pay(name, "dan", "eve", name, chain.Amount(len(w.txs)+1), 0)
+	}
+}
+
+// payTime is the time that pay takes.
+const payTime = 300 * time.Millisecond
+
 // pay makes a payment that some nodes receive.
 func (w *world) pay(name, from, to, coin string, crn chain.Amount, nodes ...int) *worldTx {
-	w.now = w.now.Add(300 * time.Millisecond)
+	w.now = w.now.Add(payTime)
 	tx := &worldTx{coin: coin, Tx: rpc.Tx{
 		ID: cmdtest.ID(name), Fee: new(rpc.Amount(224)), Inputs: []rpc.Input{{Tx: new(cmdtest.ID(coin)), Index: new(uint32(0)), Address: from}},
 		Outputs:  []rpc.Output{{Script: rpc.Script{Address: to}}},
 		Transfer: &rpc.Transfer{From: from, To: []string{to}, Amount: rpc.Amount(crn * chain.CRN)},
 	}}
-	w.txs[tx.ID] = tx
+	w.txs[tx.ID], w.spenders[coin] = tx, append(w.spenders[coin], tx)
 	for _, i := range nodes {
 		w.receive(tx.ID, i)
 	}
@@ -181,9 +210,9 @@ func (t wholeTree) Header(id chain.Hash) (parent chain.Hash, height uint64, comp
 
 func (w *world) where(id chain.Hash) converge.Where {
 	where := converge.Where{Blocks: w.txs[id].blocks}
-	for _, rival := range w.txs {
+	for _, rival := range w.spenders[w.txs[id].coin] {
 		for _, b := range rival.blocks {
-			if rival.ID != id && rival.coin == w.txs[id].coin {
+			if rival.ID != id {
 				where.Conflicts = append(where.Conflicts, converge.Conflict{Block: b, By: rival.ID})
 			}
 		}
@@ -212,17 +241,24 @@ func (w *world) serve(i int) {
 	n.Answer("getnetworkparams", chain.Dev())
 	n.Answer("getchaintips", []rpc.Tip{{Hash: cmdtest.ID("bad"), Status: invalid}})
 	n.Answers["getstatus"] = func([]json.RawMessage) any {
+		if len(w.script) > 0 {
+			w.script[0]()
+			w.script = w.script[1:]
+		}
 		if n.silent {
 			return cmdtest.HangUp
 		}
 		return rpc.Status{
+			Active: !n.off, Stall: n.stall,
 			Height: n.tip.Height, Tip: n.tip.ID, Peers: len(w.nodes) - 1, Pool: rpc.StatusPool{Count: len(w.mempool(i))},
 			FinalityInfo: rpc.FinalityInfo{FinalHeight: n.final},
 			Mining:       rpc.MiningStatus{On: true, Hashrate: 333_400, Found: 5},
 		}
 	}
 	n.Answers["getrawmempool"] = func([]json.RawMessage) any { return w.mempool(i) }
-	n.Answers["gettimeline"] = func(p []json.RawMessage) any { return w.timelineOf(i, param[string](t, p, 0)) }
+	n.Answers["gettimeline"] = func(p []json.RawMessage) any {
+		return w.limit(i, w.timelineOf(i, param[string](t, p, 0)), param[*int](t, p, 1))
+	}
 	n.Answers["getconvergence"] = func(p []json.RawMessage) any { return w.convergenceOn(i, param[*chain.Hash](t, p, 0)) }
 	n.Answers["getrawtransaction"] = func(p []json.RawMessage) any {
 		if id := param[chain.Hash](t, p, 0); w.knows(i, id) {
@@ -254,10 +290,10 @@ func (w *world) mempool(i int) (ids []chain.Hash) {
 
 func (w *world) timelineOf(i int, cursor string) rpc.Timeline {
 	var b, m, x int
-	read, _ := fmt.Sscan(cursor, &b, &m, &x)
+	read, _ := fmt.Sscanf(cursor, fmt.Sprint(w.life, " %d %d %d"), &b, &m, &x)
 	n := w.nodes[i]
 	u := rpc.Timeline{
-		Cursor: fmt.Sprint(len(w.tree.order), len(w.moves), len(n.arrivals)), Whole: read == 0, Now: w.now.UnixMilli(),
+		Cursor: fmt.Sprint(w.life, len(w.tree.order), len(w.moves), len(n.arrivals)), Whole: read == 0, Now: w.now.UnixMilli(),
 		First: uint64(b), Txs: n.arrivals[x:],
 	}
 	for _, block := range w.tree.order[b:] {
@@ -275,21 +311,58 @@ func (w *world) timelineOf(i int, cursor string) rpc.Timeline {
 	return u
 }
 
+// limit applies the parameter txs of gettimeline, which may be nil.
+func (w *world) limit(i int, u rpc.Timeline, txs *int) rpc.Timeline {
+	if txs == nil {
+		return u
+	}
+	all := u.Txs
+	u.Txs, u.Traffic = nil, &rpc.Traffic{}
+	for j, tx := range all {
+		if tx.Own = isOwn(w.txs[tx.ID].Transfer); tx.Own || j >= len(all)-*txs {
+			u.Txs = append(u.Txs, tx)
+		}
+	}
+	u.Conflicts, w.conflicts = w.conflicts, nil
+	for _, tx := range w.nodes[i].arrivals {
+		switch depth := w.depth(tx.ID, w.nodes[i].tip).N; {
+		case depth == 0:
+			u.Traffic.Waiting++
+		case depth >= verdict.UsualDepth:
+			u.Traffic.Confirmed++
+		case depth > 0:
+			u.Traffic.Confirming++
+		}
+	}
+	return u
+}
+
 func (w *world) convergenceOn(i int, id *chain.Hash) any {
 	info := rpc.ConvergenceInfo{ID: w.nodes[i].tip.ID}
-	if id != nil && !w.knows(i, *id) {
+	if id != nil {
+		info.ID = *id
+	}
+	isBlock := w.tree.blocks[info.ID] != nil
+	if !isBlock && !w.knows(i, info.ID) {
 		return rpc.Errorf(rpc.NotFound, "No such transaction or block")
 	}
 	info.Basis = &rpc.Basis{}
 	for j, n := range w.nodes {
 		o := rpc.Opinion{Peer: n.name, Agent: "cairn/1.0(" + n.name + ")", Connected: !n.silent, Counted: true}
+		if n.distant {
+			o.Connected, o.Counted, o.Distant = false, false, true
+		}
 		if n.tip != nil {
 			o.Tip, o.Height = &n.tip.ID, n.tip.Height
 		}
 		if n.silent {
 			o.Age = rpc.Seconds(time.Minute)
 		}
-		if id != nil && n.tip != nil {
+		switch {
+		case n.tip == nil:
+		case isBlock:
+			o.Depth = new(converge.OfBlock(w.tree, n.tip.ID, info.ID).N)
+		default:
 			o.Depth, o.Against = new(w.depth(*id, n.tip).N), converge.TxAgainst(w.tree, n.tip.ID, w.where(*id))
 		}
 		if j == i {
@@ -298,13 +371,16 @@ func (w *world) convergenceOn(i int, id *chain.Hash) any {
 			info.Peers = append(info.Peers, o)
 		}
 	}
+	if !isBlock && *info.Self.Depth == 0 {
+		info.State = "waiting"
+	}
 	return info
 }
 
 // poll returns the next scene.
 func (w *world) poll() *scene {
 	w.t.Helper()
-	s, err := w.source.next(w.t.Context(), chain.Hash{})
+	s, err := w.source.next(w.t.Context(), choice{})
 	if err != nil {
 		w.t.Fatal(err)
 	}
@@ -373,4 +449,13 @@ func story(t *testing.T, isLab bool, nodes, chapter int) *world {
 // text returns a screen without colours, and without spaces at the ends of its lines.
 func (s *screen) text() string {
 	return regexp.MustCompile(" +\n").ReplaceAllString(sgr.ReplaceAllString(s.render(), "")+"\n", "\n")
+}
+
+// watchEnv returns the environment of `cairn watch` without flags.
+func watchEnv(t *testing.T) *cmdutil.Env {
+	cmd, err := cmdtest.Configure(t, "watch")
+	if err != nil {
+		t.Fatal(err)
+	}
+	return cmdutil.NewEnv(cmd)
 }

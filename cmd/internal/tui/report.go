@@ -1,0 +1,248 @@
+package tui
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"time"
+
+	"cairn/chain"
+	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/query"
+	"cairn/converge"
+	"cairn/internal/verdict"
+	"cairn/rpc"
+)
+
+const (
+	reportEvery  = 300 * time.Millisecond // time between two polls of a node that does not report events
+	reportSeldom = 5 * time.Second        // time between two polls of a node that reports events
+)
+
+// reporter turns the scenes of a node into changes, which are printed as lines or as JSON.
+type reporter struct {
+	source  *nodeSource
+	until   condition
+	updates *cmdutil.EventWaiter
+
+	last change // of the last successful poll
+	said []byte // last reported change as JSON, without the parts that are no news, for comparison with the next one
+}
+
+// change contains the state of the network at one poll, and the difference from the previous poll.
+type change struct {
+	Time    time.Time    `json:"time,omitzero"`
+	Height  uint64       `json:"height"`
+	Tip     chain.Hash   `json:"tip"`
+	Undone  int          `json:"undone"` // number of blocks that left the best chain since the previous poll
+	Came    int          `json:"came"`   // number of blocks that were added to the best chain since the previous poll
+	Waiting int          `json:"waiting"`
+	Nodes   []nodeTip    `json:"nodes"` // tips of the nodes, beginning with the queried node
+	Txs     []watched    `json:"txs"`
+	Unknown []chain.Hash `json:"unknown,omitempty"` // transactions that the user has specified, but that the node does not know
+	Missing []string     `json:"missing,omitempty"` // peers that count although they are not connected
+	Trouble string       `json:"trouble,omitempty"`
+	Stall   *rpc.Stall   `json:"stall,omitempty"`
+	Traffic *rpc.Traffic `json:"traffic,omitempty"` // counts all payments, also those that do not fit into Txs
+	rpc.FinalityInfo
+
+	names        cmdutil.PeerNames
+	summary      string // set only if more payments are unsettled than lines are printed
+	stallNews    string // set only if Stall differs from the previous poll
+	finalityNews string // set only if FinalityNote differs from the previous poll
+}
+
+type nodeTip struct {
+	Node   string      `json:"node"` // peer id
+	Name   string      `json:"name,omitempty"`
+	Height uint64      `json:"height"`
+	Tip    *chain.Hash `json:"tip"`
+}
+
+// watched contains the depth of a transaction on each node.
+type watched struct {
+	ID      chain.Hash      `json:"txid"`
+	Depths  []converge.Row  `json:"depths"`
+	Verdict verdict.Verdict `json:"verdict"`
+	Risk    *float64        `json:"risk,omitempty"`  // as in Verdict
+	Doubt   string          `json:"doubt,omitempty"` // as in Verdict
+	Reason  string          `json:"reason,omitempty"`
+	Final   *bool           `json:"final,omitempty"`   // whether it is final on the queried node; absent on a network without validators
+	Already bool            `json:"already,omitempty"` // whether it was already confirmed or ruled out when the command started
+}
+
+// run polls the node, and calls the given function for each change. It returns when ctx ends, or when all
+// transactions have the depth that --until sets.
+func (r *reporter) run(ctx context.Context, tell func(*change) error) error {
+	for first := true; ; first = false {
+		s, err := r.source.next(ctx, choice{})
+		switch {
+		case cmdutil.Interrupted(ctx):
+			return nil
+		case err != nil && (first || cmdutil.IsRefusal(err)):
+			return err
+		}
+		r.until.record(s, err)
+		if err := r.reportIfChanged(r.changeOf(s, err), tell); err != nil {
+			return err
+		}
+		if r.until.decided || !cmdutil.Sleep(ctx, s.rest()) || !r.updates.Wait(ctx, reportEvery, reportSeldom) {
+			return nil
+		}
+	}
+}
+
+// reportIfChanged calls the given function if the state differs from the last reported one.
+func (r *reporter) reportIfChanged(c *change, tell func(*change) error) error {
+	state := *c
+	state.Undone, state.Came = 0, 0 // the next poll resets these counts, which must not count as a change
+	if state.Trouble != "" {
+		// do not compare the error's text: it contains a different port each time, so the error would be reported constantly
+		state.Trouble = "trouble"
+	}
+	if state.Stall != nil { // its text contains a time
+		state.Stall = &rpc.Stall{Code: c.Stall.Code, Peers: c.Stall.Peers}
+	}
+	now, err := json.Marshal(&state)
+	if err != nil || bytes.Equal(now, r.said) {
+		return err
+	}
+	c.Time, r.said = time.Now(), now
+	return tell(c)
+}
+
+// changeOf describes the result of a poll: a scene, or the error.
+func (r *reporter) changeOf(s *scene, trouble error) *change {
+	if trouble != nil {
+		return &change{Height: r.last.Height, Tip: r.last.Tip, Trouble: trouble.Error()}
+	}
+	a := &s.Tips.Agreement
+	c := &change{
+		Height: a.Self.Height, Tip: s.Tips.ID, Undone: int(s.Undone), Came: int(s.Came), Waiting: s.Status.Pool.Count,
+		Nodes: nodeTips(a), Txs: []watched{}, Missing: query.MissingPeers(a), Stall: s.Stall, Traffic: s.Traffic,
+		FinalityInfo: s.Tips.FinalityInfo, names: cmdutil.NamesOf(a),
+	}
+	c.finalityNews = query.FinalityNews(r.last.FinalityNote, c.FinalityNote)
+	if c.Stall != nil && !c.Stall.Same(r.last.Stall) {
+		c.stallNews = c.Stall.Text
+	}
+	if s.Busy && s.Traffic != nil {
+		c.summary = summary(s.Traffic)
+	}
+	r.addTxs(c, s)
+	r.last = *c
+	return c
+}
+
+// addTxs adds the scene's transactions: oldest first, or in the order in which the user has specified them.
+func (r *reporter) addTxs(c *change, s *scene) {
+	txs, list := slices.Clone(s.Txs), r.source.payments
+	if len(list.named) == 0 {
+		slices.Reverse(txs)
+	}
+	for _, tx := range txs {
+		k := tx.Knowledge
+		if k == nil {
+			c.Unknown = append(c.Unknown, tx.ID)
+			continue
+		}
+		v := k.Judge(r.until.goal())
+		c.Txs = append(c.Txs, watched{
+			ID: tx.ID, Depths: query.CountedRows(k.Agreement), Verdict: v, Risk: v.Risk, Doubt: v.Doubt, Reason: exclusion(k),
+			Final: k.Final, Already: r.until.early[tx.ID] && isDecided(v),
+		})
+		if r.isLastReport(&tx, v) {
+			list.drop(list.byID[tx.ID])
+		}
+	}
+}
+
+// isLastReport reports whether a transaction needs no further reports: it is confirmed, and final if there are
+// validators, or it is ruled out for good and does not decide the exit code.
+func (r *reporter) isLastReport(tx *sceneTx, v verdict.Verdict) bool {
+	k := tx.Knowledge
+	last := k.Judge(verdict.Goal{Depth: max(r.until.depth, verdict.UsualDepth), Final: k.Final != nil})
+	return last.Met && v.Met || last.Dead && (r.until.depth == 0 || r.until.early[tx.ID])
+}
+
+func nodeTips(a *rpc.Agreement) (list []nodeTip) {
+	names := cmdutil.NamesOf(a)
+	for _, o := range cmdutil.CountedNodes(a) {
+		id := rpc.Clean(o.Peer)
+		list = append(list, nodeTip{id, names[id], o.Height, o.Tip})
+	}
+	return list
+}
+
+// exclusion says why the queried node's chain excludes a transaction. If it does not, exclusion returns "".
+func exclusion(k *cmdutil.Knowledge) string {
+	if d := k.Self.Depth; d != nil && *d == converge.Off {
+		return rpc.Clean(k.Reason)
+	}
+	return ""
+}
+
+func (c *change) print(out io.Writer) {
+	at := c.Time.Format(time.TimeOnly)
+	indent := strings.Repeat(" ", len(at))
+	if c.Trouble != "" {
+		fmt.Fprintf(out, "%s  the node does not answer: %s\n", at, c.Trouble)
+		return
+	}
+	final := ""
+	if c.FinalHeight != nil {
+		final = fmt.Sprintf("  final %d", *c.FinalHeight)
+	}
+	fmt.Fprintf(out, "%s  height %d %s%s  %s  %d waiting\n", at, c.Height, cmdutil.Short(c.Tip), final, peersWords(c), c.Waiting)
+	cmdutil.WrapNote(out, indent+"  ", c.stallNews)
+	cmdutil.WrapNote(out, indent+"  ", c.finalityNews)
+	if c.Undone > 0 {
+		fmt.Fprintf(out, "%s  reorganisation: %s undone, %d applied\n", indent, cmdutil.Plural(c.Undone, "block", "blocks"), c.Came)
+	}
+	for _, id := range c.Unknown {
+		fmt.Fprintf(out, "%s  tx %s  the node does not know it: check the id and the network\n", indent, cmdutil.Short(id))
+	}
+	for _, tx := range c.Txs {
+		tx.print(out, indent, c.names)
+	}
+	cmdutil.WrapNote(out, indent+"  ", c.summary)
+}
+
+func (tx *watched) print(out io.Writer, indent string, names cmdutil.PeerNames) {
+	risk := ""
+	switch {
+	case tx.Verdict.Outcome == verdict.Final:
+		risk = "  " + query.FinalMark
+	case tx.Risk != nil:
+		risk = fmt.Sprintf("  risk %s with %s of the hash rate, without mining in advance",
+			query.FormatRisk(tx.Verdict, tx.Depths[0].Depth, query.UsualShare), query.FormatChance(query.UsualShare))
+	}
+	fmt.Fprintf(out, "%s  tx %s  depth %s%s\n", indent, cmdutil.Short(tx.ID), strings.Join(query.DepthLabels(names, tx.Depths), ", "), risk)
+	already := cmdutil.Unless(!tx.Already, "already "+tx.Verdict.Outcome+" at the start")
+	for _, more := range []string{cmdutil.ShortIDs(tx.Reason), tx.Verdict.Remark(), already} {
+		cmdutil.WrapNote(out, indent+"    ", more)
+	}
+}
+
+// peersWords summarises the tips of the node's peers.
+func peersWords(c *change) string {
+	if len(c.Nodes) < 2 {
+		return "no peers"
+	}
+	list := make([]string, len(c.Nodes)-1)
+	for i, n := range c.Nodes[1:] {
+		switch {
+		case n.Tip == nil:
+			list[i] = c.names.Label(n.Node) + " ?"
+		case *n.Tip == c.Tip:
+			list[i] = c.names.Label(n.Node) + " same"
+		default:
+			list[i] = fmt.Sprintf("%s %d %s", c.names.Label(n.Node), n.Height, cmdutil.Short(*n.Tip))
+		}
+	}
+	return "peers " + strings.Join(list, ", ")
+}

@@ -1,0 +1,50 @@
+package tui
+
+import (
+	"fmt"
+	"regexp"
+	"strings"
+	"testing"
+
+	"cairn/cmd/internal/cmdtest"
+	"cairn/rpc"
+)
+
+// forked returns two nodes that have just agreed again. After block 5, ann had built so many blocks, and ben 4 more.
+func forked(t *testing.T, blocks int) *world {
+	w := newWorld(t, false, "ann", "ben")
+	w.follow("g", 0, 1)
+	w.mine(5, "", 0, 1)
+	w.pay("tx", "ann", "ben", "coin", 5, 0)
+	w.mine(blocks, "", 0)
+	w.mine(blocks+4, "", 1)
+	w.follow(fmt.Sprint(len(w.tree.order)-1), 0)
+	return w
+}
+
+func TestTreeDrawsForkThatHeadlineNames(t *testing.T) {
+	for _, blocks := range []int{2, 20, 2000} {
+		w := forked(t, blocks)
+		w.poll()
+		lost, won := formatHeight(uint64(5+blocks)), formatHeight(uint64(9+blocks))
+		fork := regexp.MustCompile(`○┬─○.*● ` + won + `  ann ben   won\n +╰─○.*○ ` + lost + `  abandoned, fork after 5\n`)
+		for _, size := range [][2]int{{60, 15}, {80, 24}, {200, 50}} {
+			if text := w.screen(size[0], size[1]).text(); !fork.MatchString(text) {
+				t.Errorf("a fork of %d blocks is not drawn:\n%s", blocks, text)
+			}
+		}
+	}
+}
+
+// After a restart, a node's timeline has only the last blocks of its branch.
+func TestTreeDrawsForkBelowTimeline(t *testing.T) {
+	w := forked(t, 20)
+	w.block("10").Prev = cmdtest.ID("forgotten")
+	w.nodes[0].Answer("getblockheader", rpc.Header{Confirmations: -1})
+	w.nodes[0].Answer("getchaintips", []rpc.Tip{{Hash: cmdtest.ID("25"), Height: 25, Branch: 20}})
+	w.poll()
+	text := w.screen(80, 24).text()
+	if !strings.Contains(text, "won, 24 blocks to 20") || !strings.Contains(text, "25  abandoned, fork after 5") {
+		t.Error(text)
+	}
+}

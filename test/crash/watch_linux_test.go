@@ -1,0 +1,176 @@
+package crash_test
+
+import (
+	"encoding/json"
+	"flag"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"cairn/chain"
+	"cairn/internal/testenv"
+	"cairn/internal/testproc"
+	"cairn/rpc"
+)
+
+var (
+	watchFlag    = flag.Duration("watch", 0, "how long the test of `cairn watch` runs at each rate; 0 skips it")
+	oldWatchFlag = flag.String("old-watch", "", "an earlier `program`, whose screen runs beside the current one")
+)
+
+const (
+	leastClimbs  = 3  // payments per minute that the screen must show converge
+	completeRate = 20 // payments per second up to which JSON must report every payment
+	framePeriod  = 500 * time.Millisecond
+)
+
+// This test watches three mining nodes under steady payments, on terminals of 80 × 24. The current program watches ann,
+// and the earlier one ben. The cost of their queries is what these nodes use beyond cat, whose work is otherwise equal.
+func TestWatchShowsConvergenceAtSteadyRates(t *testing.T) {
+	if *watchFlag == 0 {
+		t.Skip("takes some minutes: make watch-load")
+	}
+	testenv.Program(t, "tmux")
+	peers := startMiners(t, "ann", "ben", "cat")
+	f := newTraffic(chain.Dev(), peers...)
+	for field := range strings.SplitSeq(*ratesFlag, ",") {
+		rate, err := strconv.Atoi(field)
+		if err != nil || rate < 1 {
+			t.Fatalf("-rates: %q is not a positive number of payments per second", field)
+		}
+		t.Run(field, func(t *testing.T) { watchAtRate(t, f, rate) })
+	}
+}
+
+func watchAtRate(t *testing.T, f *traffic, rate int) {
+	program, idle := f.peers[0].process.Cmd.Path, f.peers[2]
+	screens := []*watchScreen{openWatchScreen(t, program, f.peers[0])}
+	if *oldWatchFlag != "" {
+		screens = append(screens, openWatchScreen(t, *oldWatchFlag, f.peers[1]))
+	}
+	var report *testproc.Process
+	if rate <= completeRate {
+		report = testproc.Background(t, testproc.Command(t.Context(), t.TempDir(), program, "watch", "--json", "--data-dir", idle.dir))
+		report.AwaitOutput("height")
+	}
+	began, stop := time.Now(), f.start(rate)
+	idleBefore := testproc.CPUTime(t, idle.pid())
+	observe(screens, *watchFlag)
+	baseline := testproc.CPUTime(t, idle.pid()) - idleBefore
+	stop()
+	for _, s := range screens {
+		fmt.Printf("%d payments per second, %s: %d payments climbed to depth 6; watch took %v", rate, s.program, s.climbs, s.cpu)
+		if report == nil { // otherwise cat has answered queries too
+			fmt.Printf(", and its node %v, against %v without queries", s.nodeCPU, baseline)
+		}
+		fmt.Printf("\n%s\n", s.frame)
+	}
+	if want := int(leastClimbs * watchFlag.Minutes()); screens[0].climbs < want {
+		t.Errorf("the screen showed %d payments converge, want %d", screens[0].climbs, want)
+	}
+	if report != nil {
+		expectAllConfirmed(report, f, began)
+	}
+}
+
+// expectAllConfirmed waits until the JSON of watch has called every payment since a time confirmed.
+func expectAllConfirmed(report *testproc.Process, f *traffic, since time.Time) {
+	open := map[chain.Hash]bool{}
+	for id, at := range f.sent {
+		if at.After(since) {
+			open[id] = true
+		}
+	}
+	sent, read := len(open), 0
+	report.Until("watch has reported every payment", func() bool {
+		for line := range strings.Lines(report.Log.String()[read:]) {
+			var change struct {
+				Txs []struct {
+					ID      chain.Hash `json:"txid"`
+					Verdict rpc.Verdict
+				}
+			}
+			if !strings.HasSuffix(line, "\n") || json.Unmarshal([]byte(line), &change) != nil {
+				break
+			}
+			read += len(line)
+			for _, tx := range change.Txs {
+				if tx.Verdict.Outcome == "confirmed" {
+					delete(open, tx.ID)
+				}
+			}
+		}
+		return len(open) == 0
+	})
+	fmt.Printf("--json reported all %d payments as confirmed\n", sent)
+}
+
+// A watchScreen is `cairn watch` in a terminal of tmux.
+type watchScreen struct {
+	t               *testing.T
+	program, socket string
+	node            *peer
+	pid             int
+
+	frame        string // the latest capture
+	isClimbing   bool   // whether the selected payment was seen at the start of its climb
+	climbs       int
+	cpu, nodeCPU time.Duration
+}
+
+func openWatchScreen(t *testing.T, program string, node *peer) *watchScreen {
+	s := &watchScreen{t: t, program: program, socket: filepath.Join(t.TempDir(), "s"), node: node}
+	pid := s.tmux("new", "-d", "-P", "-F", "#{pane_pid}", "-x", "80", "-y", "24", program, "watch", "--data-dir", node.dir)
+	t.Cleanup(func() { s.tmux("kill-server") })
+	s.pid, _ = strconv.Atoi(strings.TrimSpace(pid))
+	testproc.Until(t, "the screen is drawn", func() bool { return strings.Contains(s.tmux("capture-pane", "-p"), "PAYMENTS") })
+	return s
+}
+
+func (s *watchScreen) tmux(args ...string) string {
+	c := exec.Command("tmux", append([]string{"-u", "-S", s.socket}, args...)...)
+	c.Env = append(os.Environ(), "LC_ALL=C.UTF-8")
+	out, err := c.CombinedOutput()
+	if err != nil {
+		s.t.Fatalf("%v: %v: %s", c, err, out)
+	}
+	return string(out)
+}
+
+// observe captures the screens for a duration, and measures their CPU time and that of their nodes.
+func observe(screens []*watchScreen, d time.Duration) {
+	for _, s := range screens {
+		s.cpu, s.nodeCPU = -testproc.CPUTime(s.t, s.pid), -testproc.CPUTime(s.t, s.node.pid())
+	}
+	for end := time.Now().Add(d); time.Now().Before(end); time.Sleep(framePeriod) {
+		for _, s := range screens {
+			s.capture()
+		}
+	}
+	for _, s := range screens {
+		s.cpu += testproc.CPUTime(s.t, s.pid)
+		s.nodeCPU += testproc.CPUTime(s.t, s.node.pid())
+	}
+}
+
+// Rows of the selected payment: at most 2 deep on a node, and at least 6 deep on all three.
+var (
+	shallowRow = regexp.MustCompile(`(?m)^›.*···· `)
+	deepRow    = regexp.MustCompile(`(?m)^›(.*■ ([6-9]|\d\d)\b){3}`)
+)
+
+func (s *watchScreen) capture() {
+	switch s.frame = s.tmux("capture-pane", "-p"); {
+	case shallowRow.MatchString(s.frame):
+		s.isClimbing = true
+	case s.isClimbing && deepRow.MatchString(s.frame):
+		s.isClimbing = false
+		s.climbs++
+	}
+}
