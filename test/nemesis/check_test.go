@@ -22,6 +22,11 @@ const (
 	crashed      = "a node ended by itself"
 	stalled      = "finality did not resume"
 	convicted    = "an honest validator was convicted"
+	moved        = "a restarted node had another port"
+	unexplained  = "a wait timed out without a cause"
+	falseCause   = "a command named a cause that was not true"
+	badAdvice    = "a command that a wait printed failed"
+	endless      = "a wait did not end, although the user followed its advice"
 )
 
 // shopWallet is the name of the wallet that only receives payments.
@@ -68,6 +73,9 @@ func check(h *history) report {
 			r.checkBalance(h, a)
 		}
 	}
+	for i := range h.Diagnoses {
+		r.checkDiagnosis(h, &h.Diagnoses[i])
+	}
 	return r
 }
 
@@ -81,6 +89,8 @@ func (r *report) checkClaim(h *history, a *answer, c claim) {
 	rule, evidence, holds := undone, []string{c.ID}, h.depth(c.ID, h.Final) > 0
 	if c.Kind == ruledOut {
 		rule, evidence, holds = revived, h.rivals(c.ID, c.Rival), !holds
+	} else if h.User { // a user does not spend twice, so an undone payment returns in another block
+		holds = h.depth(h.blockOf(c.ID, a.Node, a.To), h.Final) > 0
 	}
 	if !holds && h.Final != "" {
 		r.add(h, a, rule, c.Kind, said+", but the final chain contradicts it")

@@ -18,6 +18,16 @@
 //     dismisses only a node that is stuck, or that has vanished with an unknown hash rate.
 //   - In the end, all nodes have the same coins.
 //
+// The seeds u1, u2, … do what a user does instead, through the commands, with two or three nodes on one computer that
+// choose their own ports: `peers off`, start and stop mining, change the limit, restart in any order, recreate a data
+// directory. After each episode, the user pays and waits on every node. Further rules apply:
+//
+//   - A restarted node has the same port.
+//   - A cause that `wait` or `status` names is true, by what the test has done to the nodes (see scene.bearsOut). A wait
+//     that times out without a miner names one.
+//   - The commands that a wait prints succeed, and a later wait ends. The test dismisses an absent node only if it
+//     cannot be mining; otherwise, it starts or reconnects the node, as the sentence says.
+//
 // A seed determines the plan and the clients' choices, but not the timing of real processes. So a failure may need
 // several runs of its seed to appear again.
 package nemesis

@@ -8,16 +8,18 @@ import (
 // A history contains all that the test has observed in one run. Times count from the start of the run, and each list is
 // in the order in which its entries were recorded.
 type history struct {
-	Miners   bool             // as in plan
-	Blocks   map[string]block // every block that was on a node's best chain, by id
-	Tips     []tip
-	Links    []link // between connected nodes
-	Goodbyes []goodbye
-	Faults   []period
-	Answers  []answer
-	Repairs  []repair
-	Troubles []trouble
-	Final    string // tip on which all nodes agreed at the end; "" if they did not
+	Miners    bool             // as in plan
+	User      bool             // as in plan
+	Blocks    map[string]block // every block that was on a node's best chain, by id
+	Tips      []tip
+	Links     []link // between connected nodes
+	Goodbyes  []goodbye
+	Faults    []period
+	Answers   []answer
+	Diagnoses []diagnosis
+	Repairs   []repair
+	Troubles  []trouble
+	Final     string // tip on which all nodes agreed at the end; "" if they did not
 }
 
 type block struct {
@@ -104,6 +106,22 @@ func (h *history) depth(id, top string) int {
 		}
 		top = b.Parent
 	}
+}
+
+// blockOf returns the block that contained a transaction on a node's chain at a time, or id if there was none.
+func (h *history) blockOf(id string, node int, at time.Duration) string {
+	top := ""
+	for _, t := range h.Tips {
+		if t.Node == node && t.At <= at {
+			top = t.ID
+		}
+	}
+	for ; top != ""; top = h.Blocks[top].Parent {
+		if slices.Contains(h.Blocks[top].Txs, id) {
+			return top
+		}
+	}
+	return id
 }
 
 // reached reports whether a transaction or block ever had a depth on a node, up to the given time. Tips are recorded

@@ -27,7 +27,7 @@ import (
 )
 
 var (
-	seedsFlag    = flag.String("seeds", "", "run these `SEEDS` on real nodes, such as 1..40 or 3,17 (root only)")
+	seedsFlag    = flag.String("seeds", "", "run these `SEEDS` on real nodes, such as 1..40 or 3,17; u1..40 are those of a user (root only)")
 	oldFlag      = flag.String("old", "", "run this `FILE`, an earlier release, on one or two nodes of each network")
 	jobsFlag     = flag.Int("jobs", 2*runtime.NumCPU(), "the number of small networks that run at the same time")
 	outFlag      = flag.String("out", os.TempDir(), "keep the logs of failed seeds below this `DIRECTORY`")
@@ -42,6 +42,9 @@ const (
 	longestLimit = 30 * time.Second
 )
 
+// usersPerJob is the number of a user's seeds that run beside each job. They are idle most of the time.
+const usersPerJob = 3
+
 func TestMain(m *testing.M) {
 	testproc.DefineProgramFlag()
 	defer cairntest.Clean()
@@ -52,7 +55,7 @@ func TestNemesis(t *testing.T) {
 	if *seedsFlag == "" {
 		t.Skip("takes minutes and root: make nemesis")
 	}
-	seeds, err := parseSeeds(*seedsFlag)
+	plans, err := parseSeeds(*seedsFlag)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -70,17 +73,20 @@ func TestNemesis(t *testing.T) {
 	ctx, stop := signal.NotifyContext(t.Context(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
 
-	total := summary{claims: map[string]int{}, failed: map[string][]uint64{}}
+	total := summary{claims: map[string]int{}, failed: map[string][]string{}}
 	var running sync.WaitGroup
-	jobs := semaphore.NewWeighted(int64(*jobsFlag))
-	for _, seed := range seeds {
-		weight := int64(min(max(len(drawPlan(seed).Power)/4, 1), *jobsFlag)) // on an overloaded machine, repairs take too long
+	networks, users := semaphore.NewWeighted(int64(*jobsFlag)), semaphore.NewWeighted(int64(usersPerJob**jobsFlag))
+	for _, p := range plans {
+		jobs, weight := networks, int64(min(max(len(p.Power)/4, 1), *jobsFlag)) // on an overloaded machine, repairs take too long
+		if p.User {
+			jobs = users
+		}
 		if jobs.Acquire(ctx, weight) != nil {
 			break
 		}
 		running.Go(func() {
 			defer jobs.Release(weight)
-			t.Run(fmt.Sprint("seed", seed), func(t *testing.T) { runSeed(ctx, t, seed, program, &total) })
+			t.Run("seed"+p.label(), func(t *testing.T) { runPlan(ctx, t, p, program, &total) })
 		})
 		pause(ctx, 2*time.Second) // starting a network costs more CPU time than running it
 	}
@@ -88,34 +94,46 @@ func TestNemesis(t *testing.T) {
 	total.print(t)
 }
 
-// parseSeeds reads a list such as 1..40,77.
-func parseSeeds(text string) (seeds []uint64, err error) {
+// parseSeeds reads a list such as 1..40,77,u1..5, and draws the plan of each seed.
+func parseSeeds(text string) (plans []plan, err error) {
 	for part := range strings.SplitSeq(text, ",") {
-		from, to, isRange := strings.Cut(strings.TrimSpace(part), "..")
+		part, isUser := strings.CutPrefix(strings.TrimSpace(part), userPrefix)
+		from, to, isRange := strings.Cut(part, "..")
 		if !isRange {
 			to = from
 		}
 		first, err1 := strconv.ParseUint(from, 10, 20)
-		last, err2 := strconv.ParseUint(to, 10, 20)
+		last, err2 := strconv.ParseUint(strings.TrimPrefix(to, userPrefix), 10, 20)
 		if err1 != nil || err2 != nil || first > last {
-			return nil, fmt.Errorf("seeds %q: write numbers below a million or ranges, such as 7 or 1..40 or 3,17", text)
+			return nil, fmt.Errorf("seeds %q: write numbers below a million or ranges, such as 7 or 1..40 or 3,17 or u1..40", text)
+		}
+		draw := drawPlan
+		if isUser {
+			draw = drawUserPlan
 		}
 		for seed := first; seed <= last; seed++ {
-			seeds = append(seeds, seed)
+			plans = append(plans, draw(seed))
 		}
 	}
-	return seeds, nil
+	return plans, nil
 }
 
-func runSeed(ctx context.Context, t *testing.T, seed uint64, program string, total *summary) {
-	r := &run{t: t, ctx: ctx, plan: drawPlan(seed), began: time.Now()}
-	r.history = history{Miners: r.plan.Miners, Blocks: map[string]block{}}
+func runPlan(ctx context.Context, t *testing.T, p plan, program string, total *summary) {
+	if p.User && *oldFlag != "" {
+		t.Skip("the nodes of one user run one program")
+	}
+	r := &run{t: t, ctx: ctx, plan: p, began: time.Now()}
+	r.history = history{Miners: p.Miners, User: p.User, Blocks: map[string]block{}}
 	r.must(os.MkdirAll(*outFlag, 0o755))
-	logs, err := os.MkdirTemp(*outFlag, fmt.Sprintf("nemesis-seed%d-", seed))
+	logs, err := os.MkdirTemp(*outFlag, "nemesis-seed"+p.label()+"-")
 	r.must(err)
 	r.logs = logs
 	t.Cleanup(func() { r.conclude(total) }) // runs after the nodes have ended
 	r.note(r.plan.String())
+	if p.User {
+		r.playUser(program)
+		return
+	}
 	r.setUp(program, *oldFlag)
 	r.play()
 }
@@ -136,7 +154,7 @@ func (r *run) conclude(total *summary) {
 		}
 	}
 	slow := slices.ContainsFunc(r.history.Repairs, func(p repair) bool { return p.Took > longestLimit && !*ciFlag })
-	total.add(r.plan.Seed, rules, &result, r.history.Repairs)
+	total.add(r.plan.label(), rules, &result, r.history.Repairs)
 	if !r.t.Failed() && !slow && !*keepFlag {
 		_ = os.RemoveAll(r.logs)
 		return
@@ -144,11 +162,11 @@ func (r *run) conclude(total *summary) {
 	text, err := json.MarshalIndent(&r.history, "", " ")
 	r.must(err)
 	r.must(os.WriteFile(filepath.Join(r.logs, "history.json"), text, 0o644))
-	r.t.Logf("seed %d: %v\nlogs and history: %s\nrepeat: %s", r.plan.Seed, &r.plan, r.logs, repeatCommand(r.plan.Seed))
+	r.t.Logf("seed %s: %v\nlogs and history: %s\nrepeat: %s", r.plan.label(), &r.plan, r.logs, repeatCommand(r.plan.label()))
 }
 
-func repeatCommand(seed uint64) string {
-	command := fmt.Sprint("make nemesis SEEDS=", seed)
+func repeatCommand(seed string) string {
+	command := "make nemesis SEEDS=" + seed
 	if testproc.Program != "" {
 		command += fmt.Sprintf(" PROGRAM=%q", testproc.Program)
 	}
@@ -170,11 +188,11 @@ func (r *run) note(text string) {
 type summary struct {
 	mu      sync.Mutex
 	claims  map[string]int
-	failed  map[string][]uint64 // the seeds with each title of a violation
+	failed  map[string][]string // the seeds with each title of a violation
 	repairs []repair
 }
 
-func (s *summary) add(seed uint64, violated []string, r *report, repairs []repair) {
+func (s *summary) add(seed string, violated []string, r *report, repairs []repair) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for kind, n := range r.Claims {
@@ -184,7 +202,7 @@ func (s *summary) add(seed uint64, violated []string, r *report, repairs []repai
 		s.failed[rule] = append(s.failed[rule], seed)
 	}
 	for _, p := range repairs {
-		p.After = fmt.Sprintf("seed %d, %s", seed, p.After)
+		p.After = fmt.Sprintf("seed %s, %s", seed, p.After)
 		s.repairs = append(s.repairs, p)
 	}
 }
@@ -194,7 +212,7 @@ func (s *summary) print(t *testing.T) {
 		t.Logf("%5d claims that something %s", s.claims[kind], kind)
 	}
 	for _, rule := range slices.Sorted(maps.Keys(s.failed)) {
-		t.Errorf("%s: seeds %v", rule, slices.Sorted(slices.Values(s.failed[rule])))
+		t.Errorf("%s: seeds %s", rule, strings.Join(s.failed[rule], ","))
 	}
 	if len(s.repairs) == 0 {
 		return

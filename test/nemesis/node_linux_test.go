@@ -1,6 +1,7 @@
 package nemesis_test
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -19,7 +20,7 @@ import (
 const (
 	p2pPort     = 29421
 	rpcAddress  = "127.0.0.1:29422"
-	rpcUser     = "nemesis" // also the password
+	rpcUser     = "nemesis" // the password is the node's name, so that no call reaches another node on its port
 	callTimeout = 20 * time.Second
 )
 
@@ -59,6 +60,12 @@ func (n *node) command(ctx context.Context, args ...string) *exec.Cmd {
 func (n *node) prepare(args ...string) string {
 	n.run.t.Helper()
 	return n.MustOutput(n.command(n.run.ctx, args...))
+}
+
+// commonArgs returns the beginning of every node's command line.
+func (n *node) commonArgs() []string {
+	self := name(n.number)
+	return []string{"node", n.run.network, "--name", self, "--log-level", *logLevelFlag, "--rpc-user", rpcUser, "--rpc-password", self}
 }
 
 func (n *node) logFile() string { return filepath.Join(n.run.logs, name(n.number)+".log") }
@@ -119,7 +126,12 @@ func (n *node) suspend() (resume func()) {
 func (n *node) call(result any, method string, params ...any) error {
 	ctx, cancel := context.WithTimeout(n.run.ctx, callTimeout)
 	defer cancel()
-	return labtest.Call(ctx, n.client, "http://"+rpcUser+":"+rpcUser+"@"+rpcAddress, result, method, params...)
+	address, err := os.ReadFile(filepath.Join(n.home, "data", "rpc.addr"))
+	if err != nil {
+		return err
+	}
+	url := fmt.Sprintf("http://%s:%s@%s", rpcUser, name(n.number), bytes.TrimSpace(address))
+	return labtest.Call(ctx, n.client, url, result, method, params...)
 }
 
 type status struct {
@@ -128,6 +140,8 @@ type status struct {
 	Tip         string
 	Peers       int
 	Warnings    []string
+	Listen      []string
+	Stall       *cause
 	FinalHeight int    `json:"final_height"`
 	Note        string `json:"finality_note"`
 	Finality    struct {

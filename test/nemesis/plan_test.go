@@ -20,6 +20,9 @@ type plan struct {
 	Validators int     // the nodes below this number vote
 	Unused     int     // number of addresses that the shop hands out without being paid
 	Rounds     []round
+
+	User     bool // whether the nodes share a computer, and their user causes Episodes instead of Rounds
+	Episodes []episode
 }
 
 // A round applies its faults one after another, repairs them together, and waits until the nodes agree.
@@ -223,7 +226,18 @@ func (p *plan) length() (sum time.Duration) {
 	return sum
 }
 
+// label returns the plan's seed as the flag -seeds accepts it.
+func (p *plan) label() string {
+	if p.User {
+		return fmt.Sprint(userPrefix, p.Seed)
+	}
+	return fmt.Sprint(p.Seed)
+}
+
 func (p *plan) String() string {
+	if p.User {
+		return p.describeUser()
+	}
 	how := "--peer"
 	if p.Invite {
 		how = "--join"

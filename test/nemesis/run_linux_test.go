@@ -313,6 +313,13 @@ func (r *run) trouble(rule, text string) {
 	r.record(func(h *history) { h.Troubles = append(h.Troubles, trouble{r.now(), rule, text}) })
 }
 
+func (r *run) hasTrouble(rule string) (has bool) {
+	r.record(func(h *history) {
+		has = slices.ContainsFunc(h.Troubles, func(t trouble) bool { return t.Rule == rule })
+	})
+	return has
+}
+
 func (r *run) must(err error) {
 	r.t.Helper()
 	if err != nil {

@@ -29,17 +29,10 @@ const (
 // setUp creates the computers, the network file and the wallets, and starts the nodes.
 func (r *run) setUp(program, old string) {
 	dir := r.t.TempDir()
-	for i, host := range labtest.NewLAN(r.t, labtest.PrivateSubnet, len(r.plan.Peers)) {
-		n := &node{Host: host, run: r, number: i, program: program, home: filepath.Join(dir, name(i))}
-		n.client = &http.Client{Transport: &http.Transport{DialContext: host.DialContext, MaxIdleConnsPerHost: 4}}
-		r.must(os.Mkdir(n.home, 0o755))
-		r.nodes = append(r.nodes, n)
-		r.t.Cleanup(func() {
-			n.stop(syscall.SIGKILL)
-			n.client.CloseIdleConnections()
-		})
-	}
 	r.program, r.isMixed = program, old != ""
+	for _, host := range labtest.NewLAN(r.t, labtest.PrivateSubnet, len(r.plan.Peers)) {
+		r.addNode(host, dir)
+	}
 	if old != "" {
 		r.downgrade(old)
 	}
@@ -51,6 +44,19 @@ func (r *run) setUp(program, old string) {
 		n.start()
 		n.verdicts = strings.Contains(n.prepare("block", "0", "--json"), `"verdict"`)
 	}
+}
+
+// addNode adds a node that is not running yet, with its home below dir.
+func (r *run) addNode(host *labtest.Host, dir string) {
+	number := len(r.nodes)
+	n := &node{Host: host, run: r, number: number, program: r.program, home: filepath.Join(dir, name(number))}
+	n.client = &http.Client{Transport: &http.Transport{DialContext: host.DialContext, MaxIdleConnsPerHost: 4}}
+	r.must(os.Mkdir(n.home, 0o755))
+	r.nodes = append(r.nodes, n)
+	r.t.Cleanup(func() {
+		n.stop(syscall.SIGKILL)
+		n.client.CloseIdleConnections()
+	})
 }
 
 // downgrade gives the old program to one node, and to a second one if the two are not connected. The faults of an old
@@ -125,8 +131,7 @@ func (r *run) createShop() {
 
 // nodeArgs returns a node's command line. The nodes that it connects to must be running.
 func (r *run) nodeArgs(n *node) []string {
-	args := []string{"node", r.network, "--name", name(n.number), "--log-level", *logLevelFlag}
-	args = append(args, "--rpc", rpcAddress, "--rpc-user", rpcUser, "--rpc-password", rpcUser)
+	args := append(n.commonArgs(), "--rpc", rpcAddress)
 	for _, address := range r.multiaddrs("0.0.0.0") {
 		args = append(args, "--listen", address)
 	}
