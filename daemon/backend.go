@@ -309,7 +309,7 @@ func (n networkBackend) SetActive(_ context.Context, on bool) error {
 func (m nodeBackend) MiningStatus() rpc.MiningStatus {
 	s := m.d.miner.Status()
 	status := rpc.MiningStatus{
-		On: s.On, Hashrate: uint64(s.HashRate), Threads: s.Threads, Limit: uint64(s.Cap), Found: s.Blocks, Why: s.Waiting,
+		On: s.On, Hashrate: uint64(s.Current), Threads: s.Threads, Limit: uint64(s.Cap), Found: s.Blocks, Why: s.Waiting,
 		Stale: s.Stale, Hashes: s.Hashes,
 	}
 	for _, r := range s.Rates {

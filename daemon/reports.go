@@ -29,10 +29,10 @@ func (d *Daemon) statedHashRate() *uint64 {
 		return nil
 	case d.stratum.Load() != nil, asked != 0 && d.now()-asked < timeouts.Absence: // it serves other miners than its own
 		return nil
-	case s.On && (s.HashRate < 1 || time.Since(s.Since) < warmUp):
+	case s.On && (s.Current < 1 || s.Period < warmUp):
 		return nil
 	}
-	return new(uint64(s.HashRate))
+	return new(uint64(s.Current))
 }
 
 // neverStatesHashRate reports whether blocks can appear at any rate, whatever the node's miner does at present.

@@ -102,6 +102,20 @@ func TestNapLastsOnlyWhileBlockIsUnlikely(t *testing.T) {
 	}
 }
 
+func TestStatusCurrentForgetsEarlierLimit(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		m := newFakeNode(never).miner(t, 2, 5000)
+		m.Start()
+		time.Sleep(2 * time.Second)
+		m.SetHashRate(500)
+		time.Sleep(3 * time.Second)
+		if st := m.Status(); st.Current < 400 || st.Current > 600 || st.Period != 3*time.Second {
+			t.Errorf("status %+v", st)
+		}
+		m.Close()
+	})
+}
+
 // A thread that sleeps for a quarter of an hour reacts to a new cap immediately.
 func TestHashRateCapChangeWakesSleepingThread(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

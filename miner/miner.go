@@ -212,6 +212,10 @@ type Status struct {
 	Hashes   uint64    // number of hashes since New, including those of Solve
 	Since    time.Time // time of the last Start; zero while the miner is off
 	Waiting  string    // why the miner is on but not searching; "" while it is searching
+
+	// Current is the sum of Rates. Unlike HashRate, it does not include the time before a change of the limit.
+	Current float64
+	Period  time.Duration // time over which Rates were measured
 }
 
 // Status returns the miner's current state.
@@ -221,6 +225,8 @@ func (m *Miner) Status() Status {
 	st := Status{Threads: m.threads, Cap: m.rate, Rates: make([]float64, len(m.searching))}
 	for i, meter := range m.searching {
 		st.Rates[i] = meter.rate(now)
+		st.Current += st.Rates[i]
+		st.Period = meter.period(now)
 	}
 	s := m.session
 	m.mu.Unlock()
