@@ -37,6 +37,7 @@ func TestCheckHoldsCausesAgainstWhatUserDid(t *testing.T) {
 		"usual limit":                {cutScene(), 2, &cause{Code: "difficulty"}, falseCause},
 		"nobody has set a clock":     {cutScene(), 0, &cause{Code: "clock"}, falseCause},
 		"silence without a miner":    {cutScene(), 0, nil, unexplained},
+		"silence with a slow miner":  {slow, 2, nil, unexplained},
 		"silence after bad luck":     {cutScene(), 2, nil, ""},
 	} {
 		got := ""

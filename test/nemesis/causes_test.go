@@ -70,8 +70,13 @@ func (s scene) find(peer string) int {
 	return slices.IndexFunc(s, func(n nodeState) bool { return n.ID == peer || n.Addr == peer })
 }
 
-// slowBlock is the average time for a block, in seconds, from which the difficulty may be called too high.
-const slowBlock = 2
+// Average times for a block, in seconds, from which a command may call the difficulty too high, and from which it must.
+const slowBlock, verySlowBlock = 2, 8
+
+// isSlowerThan reports whether a node's next block takes at least so many seconds on average, or never comes.
+func (s scene) isSlowerThan(node int, seconds float64) bool {
+	return s[node].BlockWork >= seconds*float64(s.rate(node))
+}
 
 // bearsOut reports whether a cause that a node has named is true. Users cause no other stalls than these.
 func (s scene) bearsOut(node int, c *cause) bool {
@@ -96,21 +101,21 @@ func (s scene) bearsOut(node int, c *cause) bool {
 	case "no_miner":
 		return s.rate(node) == 0
 	case "difficulty":
-		return s.rate(node) > 0 && self.BlockWork >= slowBlock*float64(s.rate(node))
+		return s.rate(node) > 0 && s.isSlowerThan(node, slowBlock)
 	}
 	return false
 }
 
-// checkDiagnosis checks that a named cause is true, and that a cause is named if no block can come. Other waits may
-// time out by bad luck; the run limits how often.
+// checkDiagnosis checks that a named cause is true, and that a cause is named if blocks are missing or very rare.
+// Other waits may time out by bad luck; the run limits how often.
 func (r *report) checkDiagnosis(h *history, d *diagnosis) {
 	fail := func(rule, text string) {
 		text += fmt.Sprintf("\n  before: %+v\n  after: %+v", d.Before, d.After)
 		r.Violations = append(r.Violations, violation{trouble: trouble{d.At, rule, text}, Faults: h.faultsDuring(d.At, d.At)})
 	}
 	if d.Cause == nil {
-		if d.Before.rate(d.Node) == 0 && d.After.rate(d.Node) == 0 {
-			fail(unexplained, name(d.Node)+" named no cause, although no miner was connected to it")
+		if d.Before.isSlowerThan(d.Node, verySlowBlock) && d.After.isSlowerThan(d.Node, verySlowBlock) {
+			fail(unexplained, name(d.Node)+" named no cause, although its side had no miner, or only a very slow one")
 		}
 		return
 	}

@@ -24,7 +24,7 @@
 //
 //   - A restarted node has the same port.
 //   - A cause that `wait` or `status` names is true, by what the test has done to the nodes (see scene.bearsOut). A wait
-//     that times out without a miner names one.
+//     that times out without a miner, or with a very slow one, names a cause.
 //   - The commands that a wait prints succeed, and a later wait ends. The test dismisses an absent node only if it
 //     cannot be mining; otherwise, it starts or reconnects the node, as the sentence says.
 //

@@ -59,21 +59,24 @@ func drawUserPlan(seed uint64) plan {
 	miners := r.Perm(n)
 	p.Power[miners[0]] = 3
 	p.Power[miners[1]] = pick(r, 0, 0, 1)
+	kinds := []string{"fork", "fork", "off", "no miner", "new miner", "slow", "restart", "restart", "stop", "stop", "recreate", "refuse"}
 	for length := time.Duration(0); length < userPlanLength; {
-		e := p.drawEpisode(r)
+		kind := pick(r, kinds...)
+		kinds = slices.DeleteFunc(kinds, func(other string) bool { return other == kind })
+		e := p.drawEpisode(r, kind)
 		p.Episodes = append(p.Episodes, e)
 		length += e.Timeout
 	}
 	return p
 }
 
-func (p *plan) drawEpisode(r *rand.Rand) episode {
+func (p *plan) drawEpisode(r *rand.Rand, kind string) episode {
 	nodes := r.Perm(len(p.Peers))
 	struck := nodes[0]
 	e := episode{Observer: pick(r, nodes...), Timeout: shortWait, ForGood: r.IntN(2) == 0}
 	main := slices.Index(p.Power, slices.Max(p.Power))
 	other := pick(r, slices.DeleteFunc(slices.Clone(nodes), func(n int) bool { return n == main })...)
-	switch pick(r, "fork", "fork", "off", "no miner", "new miner", "slow", "restart", "restart", "stop", "stop", "recreate", "refuse") {
+	switch kind {
 	case "fork":
 		e.Steps = []step{{peersOff, pick(r, main, other)}, {mineMore, other}}
 		e.Timeout, e.ForGood = longWait, false
