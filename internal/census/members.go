@@ -93,7 +93,7 @@ func (c *Census) Counted() []node.Peer {
 // Members returns the members, sorted by id.
 func (c *Census) Members(now chain.Time) (list []Member) {
 	for _, p := range c.candidates() {
-		switch m := c.member(now, p); {
+		switch m := c.newMember(now, p); {
 		case m.Connected, m.isWeighed():
 			list = append(list, m)
 		case m.State == Dismissed && m.IsFresh(now): // the user can see that it is still stuck
@@ -103,7 +103,7 @@ func (c *Census) Members(now chain.Time) (list []Member) {
 	return list
 }
 
-func (c *Census) member(now chain.Time, p node.Peer) Member {
+func (c *Census) newMember(now chain.Time, p node.Peer) Member {
 	r := c.lookUp(p)
 	m := Member{Record: *r, Peer: p, Addrs: c.addrsOf(p), Connected: c.isConnected(p), Counted: c.counts(p)}
 	m.Distant = r.State == Active && !m.Counted

@@ -138,7 +138,7 @@ func (c *Census) mergeCard(r *Record, news *Report) {
 // lie, so only the first report on a node can state one, and any report without one revokes it.
 func (r *Record) mergePause(news *Report) {
 	switch {
-	case r.Heard == 0 && news.Pause > 0:
+	case r.Heard == 0: // setClaim drops a pause that is short, or absent
 		r.setResumed(news.Made+news.Pause, true)
 	case r.isPauseRevokedBy(news):
 		r.setResumed(0, false)

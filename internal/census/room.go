@@ -58,7 +58,7 @@ func (c *Census) mergeIfFull(p node.Peer) {
 	switch {
 	case len(c.records) <= MaxRecords:
 		return
-	case p == Others, c.isPinned(p):
+	case c.isPinned(p):
 		return
 	case c.evict():
 		return

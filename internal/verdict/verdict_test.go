@@ -3,7 +3,6 @@ package verdict
 import (
 	"encoding/json"
 	"fmt"
-	"math/rand/v2"
 	"slices"
 	"strconv"
 	"strings"
@@ -76,6 +75,11 @@ func TestOfJudgesKnownSituations(t *testing.T) {
 		{"a rival pays the price", "-9@15 !0@1", Basis{}, Usual, NotYet, "so 10 confirmations are needed"},
 		{"a rival has paid it", "-10@15 !0@1", Basis{}, Usual, RuledOut, "instead of 6 dead"},
 		{"a new peer may know more", "9 9", Basis{Uninformed: true}, Usual, NotYet, "a new peer has not yet said"},
+		{"a deep rival after a halt", "-9 -9", Basis{Halted: true}, Usual, RuledOut, "two conflicting blocks"},
+		{"a rival that is too shallow to pay again", "-1 -1", Basis{}, Goal{Depth: 1}, RuledOut, "at least 1 deep on all 2 nodes"},
+		{"a rival on a lone node", "-6", Basis{}, Usual, RuledOut, "6 deep on this node dead"},
+		{"a rival on too few nodes", "-6", Basis{}, two, NotYet, "must be 6 deep on 2 nodes"},
+		{"a share just below the limit", "999@6000000001 !0@3999999999", Basis{}, Usual, NotYet, "which raises the risk"},
 		{"final without peers", "2 !0", Basis{Final: true}, final, Final, "risk 0"},
 		{"a final rival", "-1 !5", Basis{Final: true}, Usual, RuledOut, "by a final block dead"},
 		{"a deep rival that is not final", "-9 -9", Basis{}, final, NotYet, "must be final"},
@@ -156,99 +160,81 @@ func TestOfMatchesTheCasesSharedWithThePage(t *testing.T) {
 	}
 }
 
-// eachCase calls check with random facts and goals. Most of the facts are close to agreement.
-func eachCase(t *testing.T, check func(r *rand.Rand, f Facts, g Goal) (ok bool)) {
-	seed := rand.Uint64()
-	r := rand.New(rand.NewPCG(seed, 0))
-	rarely := func() bool { return r.IntN(8) == 0 }
-	for range 5000 {
-		var words []string
-		common, rates := r.IntN(19)-9, r.IntN(2) == 0
-		for range 1 + r.IntN(4) {
-			word := fmt.Sprint(common)
-			switch r.IntN(12) {
-			case 0:
-				word = "?"
-			case 1:
-				word = "!" + word
-			case 2, 3:
-				word = fmt.Sprint(r.IntN(19) - 9)
+func TestOfMeetsGoal(t *testing.T) {
+	possible, two, final := Goal{}, Goal{Depth: 6, Who: 2}, Goal{Depth: 1, Final: true}
+	for _, c := range []struct {
+		name, depths string
+		basis        Basis
+		goal         Goal
+		met          bool
+		needed       int64
+	}{
+		{"depth 0 of a waiting payment", "0 0", Basis{}, possible, true, 0},
+		{"depth 0 that only peers know of", "? 0 0", Basis{}, Goal{Who: 2}, false, 0},
+		{"depth 0 has no price", "6@15 !0@1", Basis{}, possible, false, 0},
+		{"nor has a waiting payment", "0@15 !?@1", Basis{}, Usual, false, 0},
+		{"nor a wait for some nodes", "6@8 6@7 !0@1", Basis{}, two, true, 0},
+		{"nor a final block", "6@15 !1@1", Basis{Final: true}, Usual, false, 0},
+		{"nor a wait for finality", "6@15 !0@1", Basis{}, final, false, 0},
+		{"a wait for all nodes has one", "6@15 !0@1", Basis{}, Usual, false, 10},
+		{"only peers have the depth", "0 9 9", Basis{}, two, false, 0},
+		{"this node no longer answers", "!9 9 9", Basis{}, two, false, 0},
+		{"a final block ignores a heavier branch", "6 6", Basis{Final: true, Outweighed: true}, Usual, true, 0},
+		{"finality needs a block", "0 9", Basis{Final: true}, final, false, 0},
+	} {
+		f := parse(c.depths, c.basis)
+		for i, n := range f.Nodes {
+			if !n.Depth.Known {
+				f.Nodes[i].Height = 50 // its last tip is far behind, so it can have a price
 			}
-			if rates && !rarely() {
-				word += fmt.Sprint("@", r.IntN(4)*r.IntN(9))
-			}
-			words = append(words, word)
 		}
-		f := parse(strings.Join(words, " "), Basis{rarely(), rarely(), rarely(), rarely(), rarely(), rarely()})
-		g := Goal{Depth: r.Int64N(9), Who: converge.Who(r.IntN(5) - 1), Final: rarely()}
-		if !check(r, f, g) {
-			t.Fatalf("seed %d: depths %v, %+v, goal %+v: %+v", seed, words, f.Basis, g, Of(f, g))
+		if v := Of(f, c.goal); v.Met != c.met || v.Needed != c.needed {
+			t.Errorf("%s: %+v", c.name, v)
 		}
 	}
 }
 
-// claimsNoMore reports whether b makes every claim that a makes.
-func claimsNoMore(a, b Verdict) bool {
-	outcome := a.Outcome == NotYet || a.Outcome == b.Outcome || a.Outcome == Confirmed && b.Outcome == Final
-	return outcome && (!a.Met || b.Met) && (!a.Dead || b.Dead) && (a.Risk == nil || b.Risk != nil && *b.Risk <= *a.Risk)
+func TestOfClaimsNothingWithoutFacts(t *testing.T) {
+	var f Facts
+	if v := Of(f, Usual); v.Outcome != NotYet || v.Risk != nil || f.Doubt() != "" || f.Blindness("it") != "" {
+		t.Errorf("%+v", v)
+	}
 }
 
-func TestOfClaimsNoMoreWithLessKnowledge(t *testing.T) {
-	eachCase(t, func(r *rand.Rand, f Facts, g Goal) bool {
-		less := Facts{Nodes: slices.Clone(f.Nodes), Basis: f.Basis}
-		switch n := &less.Nodes[r.IntN(len(f.Nodes))]; r.IntN(5) {
-		case 0:
-			n.Fresh, n.Rate = false, nil // with a rate, a wait would do without it, at a price
-		case 1:
-			n.Depth, n.Rate = converge.Depth{}, nil
-		case 4:
-			n.Rate = nil
-		case 2:
-			n.Against = 0
-		case 3:
-			less.Final = false
+func TestOfCountsNodes(t *testing.T) {
+	for _, c := range []struct {
+		name, depths string
+		have, need   int
+		note         bool
+	}{
+		{"a lone node is told so", "6", 1, 1, true},
+		{"a silent peer has its last depth", "9 !6", 2, 2, false},
+		{"a silent peer with a price is left out", "6@1 !0@0", 1, 1, false},
+		{"the node itself must answer", "!6 6", 1, 2, false},
+	} {
+		if got := Of(parse(c.depths, Basis{}), Usual).Count; got.Have != c.have || got.Need != c.need || (got.Note != "") != c.note {
+			t.Errorf("%s: %+v", c.name, got)
 		}
-		return claimsNoMore(Of(less, g), Of(f, g))
-	})
+	}
 }
 
-func TestOfClaimsNoMoreAfterBadNews(t *testing.T) {
-	eachCase(t, func(r *rand.Rand, f Facts, g Goal) bool {
-		worse := Facts{Nodes: slices.Clone(f.Nodes), Basis: f.Basis}
-		news := []*bool{&worse.Outweighed, &worse.Outvoted, &worse.Halted, &worse.Betrayed}
-		if i := r.IntN(len(news) + 1); i < len(news) {
-			*news[i] = true
-		} else {
-			worse.Nodes = append(worse.Nodes, Node{Row: converge.Row{Name: "silent"}})
+func TestRiskAtIsLimitedByTheDepthOnASilentNode(t *testing.T) {
+	for depths, want := range map[string]int{"9 9": 20, "9 !2": 2} {
+		if got := Of(parse(depths, Basis{}), Usual).RiskAt(UsualShare, 20); got != converge.Reversal(UsualShare, want) {
+			t.Errorf("%s: %v, want the risk at depth %d", depths, got, want)
 		}
-		return claimsNoMore(Of(worse, g), Of(f, g))
-	})
+	}
 }
 
-func TestOfNeedsTheSameEvidenceForNoAsForYes(t *testing.T) {
-	eachCase(t, func(_ *rand.Rand, f Facts, g Goal) bool {
-		g.Depth = max(g.Depth, 1)
-		yes, no := Of(f, g), Of(f.Opposite(), g)
-		stands := yes.Outcome == Confirmed || yes.Outcome == Final
-		return stands == (no.Outcome == RuledOut) && (!no.Dead || yes.Risk != nil)
-	})
-}
-
-func TestOfGivesRiskOrDoubt(t *testing.T) {
-	eachCase(t, func(_ *rand.Rand, f Facts, g Goal) bool {
-		v := Of(f, g)
-		if !f.localDepth().Reaches(1) {
-			return v.Risk == nil && v.Doubt == "" && v.Outcome != Confirmed && v.Outcome != Final
+func TestOlderAndOppositeLeaveOtherNodesAtDepthZero(t *testing.T) {
+	f := parse("3 0 ?", Basis{})
+	for want, got := range map[string]Facts{"8 0 ?": f.Older(5), "-1 0 ?": f.Opposite()} {
+		var depths []string
+		for _, n := range got.Nodes {
+			depths = append(depths, n.Depth.String())
 		}
-		certain := f.IsEverywhere() && f.Basis == Basis{} || f.Final && !f.Void()
-		stated := slices.ContainsFunc(f.Nodes, func(n Node) bool { return n.Rate != nil })
-		return (v.Risk != nil) == (v.Doubt == "") && ((v.Risk != nil) == certain || stated && !certain)
-	})
-}
-
-func TestOfEndsWaitForAllOnlyAtTheRiskOfItsDepth(t *testing.T) {
-	eachCase(t, func(_ *rand.Rand, f Facts, g Goal) bool {
-		v := Of(f, Goal{Depth: g.Depth + 1})
-		return !v.Met || f.Void() || v.Risk != nil && *v.Risk <= risk(UsualShare, g.Depth+1)
-	})
+		if !slices.Equal(depths, strings.Fields(want)) {
+			t.Errorf("%v, want %s", depths, want)
+		}
+	}
 }

@@ -2,20 +2,12 @@ package mutation_test
 
 import (
 	"flag"
-	"os/exec"
-	"path"
-	"strings"
 	"testing"
 )
 
 var finalityFlag = flag.Bool("finality", false, "remove each rule of finality, and check that a test notices")
 
-// missingRules contains, for each rule of finality, an edit that removes it, and the test that must then fail. The
-// test is in the package of the edited file.
-var missingRules = []struct {
-	rule, test string
-	edit
-}{
+var finalityRules = []missingRule{
 	{"a quorum is over two thirds", "TestQuorum", edit{"finality/committee.go", "2*len(c.Members)/3 + 1", "(2*len(c.Members) + 2) / 3"}},
 	{"propose a block that descends", "TestActProposes", edit{"finality/vote.go", " && contains(on, &parent.Link) {", " {"}},
 	{"vote once per epoch", "TestActSaves", edit{"finality/vote.go", "g.voted.Epoch >= epoch", "false"}},
@@ -57,18 +49,4 @@ var missingRules = []struct {
 }
 
 // Without -finality, this test only checks that the edits still fit the code.
-func TestFinalityTestsDetectMissingRules(t *testing.T) {
-	for _, m := range missingRules {
-		t.Run(m.rule, func(t *testing.T) {
-			overlay := bug{m.rule, []edit{m.edit}}.overlay(t)
-			if !*finalityFlag {
-				return
-			}
-			out, _ := exec.CommandContext(t.Context(), "go", "test", "-trimpath", "-vet=off", "-overlay",
-				overlay, "-run", m.test, "cairn/"+path.Dir(m.file)).CombinedOutput()
-			if !strings.Contains(string(out), "--- FAIL: ") {
-				t.Errorf("%s does not fail:\n%s", m.test, out)
-			}
-		})
-	}
-}
+func TestFinalityTestsDetectMissingRules(t *testing.T) { checkRules(t, finalityRules, *finalityFlag) }

@@ -1,0 +1,96 @@
+package census
+
+import (
+	"slices"
+	"testing"
+
+	"cairn/chain"
+	"cairn/internal/timeouts"
+)
+
+func TestRateIsUnknownOnceCardsStopArriving(t *testing.T) {
+	o := newObserver("self")
+	o.Merge(o.now, cardOf("ann", o.now, 0))
+	for _, known := range []bool{true, true, false} {
+		o.run(timeouts.Card)
+		o.hear("ann", 1)
+		if m := o.member("ann"); (m.Rate != nil) != known {
+			t.Errorf("after %d ms: %+v", o.now-start, m)
+		}
+	}
+}
+
+func TestRestatePublishesDangerousChangesAtOnce(t *testing.T) {
+	c, now := newObserver("self").Census, start
+	for i, step := range []struct {
+		rate  *uint64
+		after chain.Time
+	}{
+		{nil, 1000},
+		{new(uint64(0)), 1000},
+		{new(uint64(0)), timeouts.Claim},
+		{nil, 1000},
+		{new(uint64(100)), timeouts.Claim},
+		{new(uint64(110)), timeouts.Card},
+		{new(uint64(70)), timeouts.ClaimLife},
+		{new(uint64(150)), 1000},
+	} {
+		began := now
+		for now += 1000; !c.Restate(now, step.rate, func() Card { return Card{Counter: 1} }); {
+			now += 1000
+		}
+		if now-began != step.after || c.Card().Rate != step.rate {
+			t.Errorf("step %d: published after %d ms, want %d", i, now-began, step.after)
+		}
+	}
+}
+
+func TestRestatePublishesKnownRateSoonAfterUnknownOne(t *testing.T) {
+	c := newObserver("self").Census
+	c.own = ownCard{at: start, measured: true}
+	issue := func() Card { return Card{Counter: 1} }
+	if c.Restate(start+timeouts.Card-1, nil, issue) || !c.Restate(start+timeouts.Claim, new(uint64(5)), issue) {
+		t.Error("an unknown rate was repeated early, or a known one was late")
+	}
+}
+
+func TestRestateRepeatsTheFirstCard(t *testing.T) {
+	c := newObserver("self").Census
+	var published []chain.Time
+	for now := start; now < start+timeouts.Card; now += 1000 {
+		if c.Restate(now, nil, func() Card { return Card{Counter: 1} }) {
+			published = append(published, now-start)
+		}
+	}
+	if !slices.Equal(published, []chain.Time{0, timeouts.Claim}) {
+		t.Errorf("published after %v ms", published)
+	}
+}
+
+// The clock of a simulation starts near 0, where the counter of a missing card is close to that of any claim.
+func TestCardWithoutCounterNeverHolds(t *testing.T) {
+	if new(Card).holdsAt(1) {
+		t.Error("a missing card holds")
+	}
+}
+
+func TestForgetRatesLastsUntilTheNextCard(t *testing.T) {
+	o := newObserver("self")
+	card := cardOf("ann", longAgo, 0)
+	o.Merge(o.now, card)
+	o.saves(false)
+	for _, changed := range []bool{true, false} {
+		o.ForgetRates()
+		if o.saves(false) != changed {
+			t.Errorf("a save is due: %v", !changed)
+		}
+	}
+	o = o.restarted(t, 1)
+	if m := o.member("ann"); !m.Missing() || m.Rate != nil || m.Agent != "cairn(ann)" {
+		t.Errorf("after a restart: %+v", m)
+	}
+	o.Merge(o.now, card)
+	if m := o.member("ann"); m.Rate == nil {
+		t.Errorf("after a handover: %+v", m)
+	}
+}
