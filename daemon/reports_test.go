@@ -124,8 +124,12 @@ func TestAbsentNodeThatDoesNotMineCostsNothing(t *testing.T) {
 		}
 		s.hub.Daemon.Network().SetActive(false) // its blocks were generated on request, so its rate is unknown
 		time.Sleep(time.Minute)
-		if v := s.verdict(s.ann, s.ann.generate(10)[0]); v.Outcome != verdict.NotYet || v.Risk != nil {
+		a, _ := s.ann.Node.BlockAgreement(s.ann.generate(10)[0])
+		if v := a.Verdict; v.Outcome != verdict.NotYet || v.Risk != nil {
 			t.Errorf("without the hub: %+v", v)
+		}
+		if bob := a.Facts(rpc.Clean).Distant[0]; bob.MinPace == 0 || bob.MinPace >= bob.Pace {
+			t.Errorf("the growth of the chain is not measured: %+v", bob)
 		}
 	})
 }

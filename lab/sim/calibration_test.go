@@ -116,6 +116,23 @@ func (x *trial) accept(payment *block) (v Verdict, depth int64) {
 	return v, depth
 }
 
+// riskByPace returns the risk that the seller would show now if no node of its side had stated a rate. It returns nil
+// if there is none, or if no miner is away, so that the rates do not matter.
+func (x *trial) riskByPace(payment *block) *float64 {
+	f := x.hosts[0].factsAbout(payment.id)
+	for _, nodes := range [][]rule.Node{f.Nodes, f.Distant} {
+		for i, n := range nodes {
+			if n.Fresh && n.Depth.Reaches(1) {
+				nodes[i].Rate = nil
+			}
+		}
+	}
+	if v := rule.Of(f, rule.Usual); v.AwayShare > 0 {
+		return v.Risk
+	}
+	return nil
+}
+
 // isUndone lets the race run, and heals the network as soon as a branch without the payment is heavier. The attacker
 // gives up at 12 blocks behind, or after 100 blocks.
 func (x *trial) isUndone(payment *block) bool {
@@ -179,7 +196,7 @@ func TestStatedRiskIsCalibrated(t *testing.T) {
 	if testing.Short() {
 		runs = 10
 	}
-	stated, naive, accepted := newBands(), newBands(), 0
+	stated, naive, paced, accepted := newBands(), newBands(), newBands(), 0
 	for seed := range uint64(runs) {
 		x := newTrial(t, seed)
 		payment := x.pay()
@@ -187,7 +204,11 @@ func TestStatedRiskIsCalibrated(t *testing.T) {
 			continue
 		}
 		if v, depth := x.accept(payment); v.Risk != nil {
+			byPace := x.riskByPace(payment)
 			undone := x.isUndone(payment)
+			if byPace != nil {
+				paced.add(*byPace, undone)
+			}
 			stated.add(*v.Risk, undone)
 			naive.add(v.RiskAt(rule.UsualShare-v.AwayShare, depth), undone)
 			accepted++
@@ -196,6 +217,10 @@ func TestStatedRiskIsCalibrated(t *testing.T) {
 	t.Logf("%d of %d runs stated a risk", accepted, runs)
 	if !stated.isCalibrated(t) || accepted < runs/3 {
 		t.Error("more payments were undone than stated, or too few had a risk")
+	}
+	t.Log("with the pace in place of the rates of the seller's side:")
+	if !paced.isCalibrated(t) {
+		t.Error("more payments were undone than stated")
 	}
 	t.Log("without the share of the missing nodes:")
 	if naive.isCalibrated(t) && runs >= 1000 {

@@ -149,6 +149,11 @@ func (n *Network) Verdict(host int, block chain.Hash) (Verdict, error) {
 	if h.census == nil || !h.isAwake() {
 		return Verdict{}, errors.New("sim: only a running node with a census has a verdict")
 	}
+	return rule.Of(h.factsAbout(block), rule.Usual), nil
+}
+
+// factsAbout returns what a running host with a census knows about a block.
+func (h *host) factsAbout(block chain.Hash) rule.Facts {
 	now, best, all := h.now(), h.node.Best(), h.census.all
 	nodeAt := func(name string, tip chain.Hash, height uint64, fresh bool) rule.Node {
 		row := converge.Row{Name: name, Fresh: fresh, Depth: converge.OfBlock(h.node, tip, block)}
@@ -160,12 +165,14 @@ func (n *Network) Verdict(host int, block chain.Hash) (Verdict, error) {
 	_, f.Outweighed = h.node.Syncing()
 	for _, m := range all.Members(now) {
 		other := nodeAt(cmp.Or(m.Agent, string(m.Peer)), m.Tip, m.Height, m.IsFresh(now))
-		other.Rate, other.Pace = m.Rate, m.Pace
+		other.Rate = m.Rate
+		other.Pace = m.Pace
+		other.MinPace = m.MinPace
 		if m.Counted {
 			f.Nodes = append(f.Nodes, other)
 		} else if m.Distant {
 			f.Distant = append(f.Distant, other)
 		}
 	}
-	return rule.Of(f, rule.Usual), nil
+	return f
 }
