@@ -89,21 +89,23 @@ func (o *ownCard) delay(rate *uint64) chain.Time {
 		return timeouts.Claim
 	case rate != nil && o.Rate == nil: // the rate is known again
 		return timeouts.Claim
+	case understates(rate, o.Rate): // it has fallen below half, so the others would expect blocks that do not come
+		return timeouts.Claim
 	case !isSimilar(o.Rate, rate):
 		return timeouts.ClaimLife
 	}
 	return timeouts.Card
 }
 
-// understates reports whether the real rate may be more than twice the stated one.
-func understates(stated, actual *uint64) bool {
+// understates reports whether the rate b may be more than twice the rate a, and a is known.
+func understates(a, b *uint64) bool {
 	switch {
-	case stated == nil:
+	case a == nil:
 		return false
-	case actual == nil:
+	case b == nil:
 		return true
 	}
-	return *actual/2 > *stated
+	return *b/2 > *a
 }
 
 // isSimilar reports whether two rates are both unknown, or differ by at most a fifth.

@@ -34,6 +34,8 @@ func TestRestatePublishesDangerousChangesAtOnce(t *testing.T) {
 		{new(uint64(110)), timeouts.Card},
 		{new(uint64(70)), timeouts.ClaimLife},
 		{new(uint64(150)), 1000},
+		{new(uint64(150)), timeouts.Claim},
+		{new(uint64(0)), timeouts.Claim},
 	} {
 		began := now
 		for now += 1000; !c.Restate(now, step.rate, func() Card { return Card{Counter: 1} }); {
