@@ -86,7 +86,7 @@ func getBlockchainInfo(c *call, v *view) (*ChainInfo, error) {
 	}, nil
 }
 
-// diskBytes returns the size of the database in bytes, or 0 if the database is in memory.
+// diskBytes returns the size of the database in bytes, or 0 if it is unknown.
 func diskBytes(control Control) int64 {
 	if disk, ok := control.(Disk); ok {
 		return disk.DiskBytes()

@@ -9,6 +9,28 @@ import (
 )
 
 // Verdict says whether a transaction or block is confirmed, final or ruled out, and gives its risk.
+// The example of package daemon waits for one. Its field Outcome is one of these strings:
+//
+//   - "final": the validators have made its block final
+//   - "confirmed": it has the requested confirmations on the requested nodes; in an Agreement, 6 on all counted nodes
+//   - "ruled out": a rival has them instead, or is final
+//   - "not yet": none of these holds
+//
+// Its other fields are:
+//
+//   - Risk (*float64): the probability that an attacker with 10 % of all work ever undoes it; 0 if it is final; nil
+//     if it is not on the best chain, or if there is a doubt
+//   - Doubt (string): why the risk is unknown, although it is on the best chain
+//   - Note (string): how firmly the best chain excludes it, and what is missing to rule it out
+//   - Dead (bool): whether paying again is safe
+//   - Away (string): how nodes that are away affect the risk
+//   - AwayShare (float64): the share of the hash rate that the risk adds to the attacker's
+//   - RiskDepth (int64): the depth for which the risk holds, if that is less than the depth on this node
+//   - Needed (int64): the confirmations that this node needs, if nodes that are away make it more than requested
+//   - Met (bool): whether the requested confirmations or finality are reached; not sent over RPC
+//   - Count (converge.Verdict): how many nodes have the requested confirmations; not sent over RPC
+//
+// Its method Remark returns the sentence that must accompany the outcome, or "".
 type Verdict = verdict.Verdict
 
 // Basis describes the block of the best chain that confirms or excludes a transaction or block.
