@@ -68,7 +68,7 @@ func NewHome(t testing.TB) string {
 
 // keepGoCaches names the go command's caches and settings explicitly, because they are in the real home directory.
 func keepGoCaches() error {
-	out, err := exec.Command("go", "env", "-json", "GOENV", "GOPATH", "GOCACHE", "GOMODCACHE").Output()
+	out, err := exec.Command("go", "env", "-json", "GOENV", "GOPATH", "GOCACHE", "GOMODCACHE", "GOTELEMETRYDIR").Output()
 	if errors.Is(err, exec.ErrNotFound) { // the tests were compiled elsewhere, as for Wine
 		return nil
 	}
@@ -79,6 +79,9 @@ func keepGoCaches() error {
 	if err := json.Unmarshal(out, &values); err != nil {
 		return fmt.Errorf("go env: %w", err)
 	}
+	// With a new telemetry folder, the go command would start a background process that writes there after the test.
+	// GOTELEMETRYDIR is read-only, and this is the variable that sets it.
+	values["TEST_TELEMETRY_DIR"] = values["GOTELEMETRYDIR"]
 	for name, value := range values {
 		if err := os.Setenv(name, value); err != nil {
 			return err

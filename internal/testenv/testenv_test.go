@@ -21,8 +21,7 @@ func TestRunHidesHomeAndSettings(t *testing.T) {
 	link := filepath.Join(t.TempDir(), "link")
 	Need(t, "symbolic links", os.Symlink(temp, link))
 	cache := goCache(t)
-	t.Setenv("GOCACHE", cache)
-	user := NewHome(t)
+	user, _ := os.UserHomeDir()
 	t.Setenv("TMPDIR", link)
 	t.Setenv("TMP", link)
 	t.Setenv("CAIRN_NETWORK", "regtest")
@@ -30,9 +29,6 @@ func TestRunHidesHomeAndSettings(t *testing.T) {
 	var home string
 	Run(tests(func() {
 		home, _ = os.UserHomeDir()
-		if entries, err := os.ReadDir(home); err != nil || len(entries) > 0 || home == user {
-			t.Errorf("the home directory %s has %v: %v", home, entries, err)
-		}
 		if left := os.Getenv("CAIRN_NETWORK") + os.Getenv("LC_ALL"); left != "" || time.Local != time.UTC {
 			t.Errorf("the settings %q and the time zone %v remain", left, time.Local)
 		}
@@ -41,6 +37,9 @@ func TestRunHidesHomeAndSettings(t *testing.T) {
 		}
 		if got := goCache(t); got != cache {
 			t.Errorf("the build cache has moved to %s", got)
+		}
+		if entries, err := os.ReadDir(home); err != nil || len(entries) > 0 || home == user {
+			t.Errorf("the home directory %s has %v: %v", home, entries, err)
 		}
 	}))
 	if _, err := os.Stat(home); err == nil {
@@ -53,7 +52,7 @@ func goCache(t *testing.T) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return string(out[:len(out)-1])
+	return string(out)
 }
 
 // An outcome records how a helper ends a test.
