@@ -31,6 +31,9 @@ func TestExportedAPIIsCompatible(t *testing.T) {
 	if len(recordings) == 0 {
 		t.Fatal("no release is recorded")
 	}
+	if testing.Short() {
+		recordings = recordings[len(recordings)-1:] // the newest API contains the earlier ones
+	}
 	for _, recording := range recordings {
 		for name, files := range readPackages(t, recording) {
 			for _, change := range incompatibleChanges(current, name, files) {
