@@ -36,7 +36,7 @@ func TestWatchShowsConvergenceAtSteadyRates(t *testing.T) {
 	if *watchFlag == 0 {
 		t.Skip("takes some minutes: make watch-load")
 	}
-	testenv.Program(t, "tmux")
+	testenv.Need(t, "tmux", testenv.Probe(exec.Command("tmux", "-V")))
 	peers := startMiners(t, "ann", "ben", "cat")
 	f := newTraffic(chain.Dev(), peers...)
 	for field := range strings.SplitSeq(*ratesFlag, ",") {
