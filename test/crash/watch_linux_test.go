@@ -54,10 +54,13 @@ func watchAtRate(t *testing.T, f *traffic, rate int) {
 	if *oldWatchFlag != "" {
 		screens = append(screens, openWatchScreen(t, *oldWatchFlag, f.peers[1]))
 	}
-	var report *testproc.Process
+	var report *testproc.Buffer
 	if rate <= completeRate {
-		report = testproc.Background(t, testproc.Command(t.Context(), t.TempDir(), program, "watch", "--json", "--data-dir", idle.dir))
-		report.AwaitOutput("height")
+		c := testproc.Command(t.Context(), t.TempDir(), program, "watch", "--json", "--data-dir", idle.dir)
+		report = new(testproc.Buffer)
+		c.Stdout, c.Stderr = report, os.Stderr
+		testproc.Start(t, c)
+		testproc.Until(t, "watch has begun", func() bool { return report.String() != "" })
 	}
 	began, stop := time.Now(), f.start(rate)
 	idleBefore := testproc.CPUTime(t, idle.pid())
@@ -75,12 +78,12 @@ func watchAtRate(t *testing.T, f *traffic, rate int) {
 		t.Errorf("the screen showed %d payments converge, want %d", screens[0].climbs, want)
 	}
 	if report != nil {
-		expectAllConfirmed(report, f, began)
+		expectAllConfirmed(t, report, f, began)
 	}
 }
 
 // expectAllConfirmed waits until the JSON of watch has called every payment since a time confirmed.
-func expectAllConfirmed(report *testproc.Process, f *traffic, since time.Time) {
+func expectAllConfirmed(t *testing.T, report *testproc.Buffer, f *traffic, since time.Time) {
 	open := map[chain.Hash]bool{}
 	for id, at := range f.sent {
 		if at.After(since) {
@@ -88,8 +91,8 @@ func expectAllConfirmed(report *testproc.Process, f *traffic, since time.Time) {
 		}
 	}
 	sent, read := len(open), 0
-	report.Until("watch has reported every payment", func() bool {
-		for line := range strings.Lines(report.Log.String()[read:]) {
+	testproc.Until(t, "watch has reported every payment", func() bool {
+		for line := range strings.Lines(report.String()[read:]) {
 			var change struct {
 				Txs []struct {
 					ID      chain.Hash `json:"txid"`
@@ -159,10 +162,10 @@ func observe(screens []*watchScreen, d time.Duration) {
 	}
 }
 
-// Rows of the selected payment: at most 2 deep on a node, and at least 6 deep on all three.
+// Rows of the selected payment: at most 2 deep on a node, and with the verdict that it is 6 deep on all nodes.
 var (
 	shallowRow = regexp.MustCompile(`(?m)^›.*···· `)
-	deepRow    = regexp.MustCompile(`(?m)^›(.*■ ([6-9]|\d\d)\b){3}`)
+	deepRow    = regexp.MustCompile(`(?m)^›.*■■■■■■ .*✓`)
 )
 
 func (s *watchScreen) capture() {

@@ -248,7 +248,7 @@ func (s *screen) mainPageLines(height int) []string {
 	}
 	m := mainPanels{
 		payments: panel{lines: s.paymentLines(s.width), picked: s.cursor + 1}, chart: panel{lines: make([]string, max(height, fineChart))},
-		tree: panel{lines: s.treeLines(s.width)}, nodes: panel{lines: s.nodeLines(half - 2), picked: s.node + 1},
+		tree: panel{lines: s.treeLines(s.width, len(s.now.Branches))}, nodes: panel{lines: s.nodeLines(half - 2), picked: s.node + 1},
 		events: panel{lines: s.eventLines()},
 	}
 	m.sentence.lines, m.detail.lines, m.notes.lines = s.headlineLines()
@@ -259,8 +259,11 @@ func (s *screen) mainPageLines(height int) []string {
 	if m.chart.height >= leastChart {
 		m.chart.lines = s.chartLines(s.width, m.chart.height)
 	}
-	if m.tree.height == s.now.essentialBranches() { // the fork needs no heading
-		m.tree.lines = m.tree.lines[1:]
+	switch rows := m.tree.height; {
+	case rows == s.now.essentialBranches(): // the fork needs no heading
+		m.tree.lines = s.treeLines(s.width, rows)[1:]
+	case rows > 0 && rows < len(m.tree.lines): // no line may lead to a row that is cut off
+		m.tree.lines = s.treeLines(s.width, rows-1)
 	}
 	if m.events.height == 1 { // the newest event needs no heading
 		m.events.lines = m.events.lines[min(1, len(m.events.lines)-1):]
@@ -300,7 +303,7 @@ func (s *screen) shareEssentials(m *mainPanels, b *budget, nodes *panel) {
 	b.grow(&m.sentence, 1, total)
 	b.grow(&m.payments, 1, 2)
 	b.grow(&m.summary, 1, 1)
-	b.grow(&m.notes, 1, 3)
+	b.grow(&m.notes, 1, max(2, len(s.wrap(" ", s.mainNote())))) // a command that is cut off would be useless
 	switch s.focus {
 	case nodesPanel:
 		b.grow(nodes, 2, total/3)

@@ -77,7 +77,7 @@ func (l *nodeSource) fetchScene(ctx context.Context, c choice) (*scene, error) {
 	if err := l.complete(ctx, s, c, l.txReader(s, c)); err != nil {
 		return nil, err
 	}
-	l.addNotes(s)
+	l.addNotes(s, c)
 	return s, l.countBlocks(ctx, s)
 }
 
@@ -114,10 +114,11 @@ func (l *nodeSource) countBlocks(ctx context.Context, s *scene) error {
 	return nil
 }
 
-// addNotes adds the one cause of a stall, and the warnings that it does not cover.
-func (l *nodeSource) addNotes(s *scene) {
+// addNotes adds the one cause of a stall, and the warnings that it does not cover. The cause may lie in the charted
+// payment, if that is the user's concern: a stranger's low fee is not.
+func (l *nodeSource) addNotes(s *scene, c choice) {
 	cause := s.Status.Stall
-	if p := l.payments.current; p != nil {
+	if p := l.payments.current; p != nil && (p.own || p.id == c.selected || l.payments.isNamed(p)) {
 		if k := s.tx(p.id).Knowledge; k != nil && k.ID == p.id {
 			cause = cmp.Or(k.Stall, cause)
 		}

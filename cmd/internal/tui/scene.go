@@ -176,7 +176,7 @@ func (tx *sceneTx) parties() (from, to string) {
 	}
 	t := tx.Tx.Transfer
 	to = rpc.Clean(english.List(t.To))
-	if t.AtMost || len(t.To) > 2 {
+	if len(t.To) > 2 || t.AtMost && len(t.To) > 1 {
 		to = fmt.Sprintf("%d addresses", len(t.To))
 	}
 	return rpc.Clean(cmp.Or(t.From, "newly made")), to

@@ -232,6 +232,20 @@ func TestScreenShowsOneHeadlineAndOneNoteWhenSwitchedOff(t *testing.T) {
 	golden(t, "node_off_80x24", w.screen(80, 24))
 }
 
+func TestScreenShowsWholeCauseOfUsersPaymentOnly(t *testing.T) {
+	for payer, shown := range map[string]bool{rpc.OwnLabel: true, "dan": false} {
+		w := newWorld(t, false, "ann")
+		w.follow("g", 0)
+		tx := w.pay("tx", payer, "ben", "coin", 5, 0)
+		tx.stall = &rpc.Stall{Text: strings.Repeat("its fee is too low, ", 5) + "so run `cairn bump " + tx.ID.String() + "`"}
+		w.poll()
+		text := w.screen(60, 15).text()
+		if strings.Contains(strings.Join(strings.Fields(text), ""), tx.ID.String()) != shown {
+			t.Errorf("a payment by %s:\n%s", payer, text)
+		}
+	}
+}
+
 func TestScreenRespondsToKeyPresses(t *testing.T) {
 	w := story(t, false, 3, healed)
 	s := w.screen(80, 24)

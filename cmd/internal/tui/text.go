@@ -95,13 +95,29 @@ func window(lines []string, from, height int) []string {
 }
 
 // wrap breaks a text into indented lines that fit the screen. An empty text has no lines.
-func (s *screen) wrap(indent, text string) []string {
+func (s *screen) wrap(indent, text string) (lines []string) {
 	if text == "" {
 		return nil
 	}
 	p := &cmdutil.OutputBuffer{Width: s.width}
 	cmdutil.Wrap(p, indent, text)
-	return strings.Split(strings.TrimRight(p.String(), "\n"), "\n")
+	for line := range strings.SplitSeq(strings.TrimRight(p.String(), "\n"), "\n") {
+		lines = append(lines, breakLine(line, s.width)...)
+	}
+	return lines
+}
+
+// breakLine splits a line without styles that is too wide, such as one with a long command.
+func breakLine(line string, width int) (parts []string) {
+	for columns(line) > width {
+		head := cut(line, width)
+		rest, isPrefix := strings.CutPrefix(line, head)
+		if head == "" || !isPrefix {
+			break
+		}
+		parts, line = append(parts, head), rest
+	}
+	return append(parts, line)
 }
 
 // spread joins texts into one line, and omits those for which there is not enough space.

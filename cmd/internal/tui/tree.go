@@ -195,8 +195,8 @@ func withElisions(heights []uint64) (list []uint64) {
 	return list
 }
 
-// treeLines draws the chain, with a row for each branch and a column for each height.
-func (s *screen) treeLines(width int) []string {
+// treeLines draws the chain, with a column for each height, and a row for each of the first so many branches.
+func (s *screen) treeLines(width, rows int) []string {
 	labelWidth := min(max(24, width/2), 56)
 	if s.now.Reorg != nil {
 		labelWidth = max(labelWidth, len(" 10,000  abandoned, fork after 9,000"))
@@ -205,6 +205,9 @@ func (s *screen) treeLines(width int) []string {
 	g, rowOf := newGrid(len(heights)*blockWidth, len(s.now.Branches)), map[int]int{}
 	var drawn []*branch
 	for i := range s.now.Branches {
+		if len(drawn) == rows {
+			break
+		}
 		b := &s.now.Branches[i]
 		on, rooted := rowOf[b.On]
 		rooted = rooted && b.Root != nil && slices.Contains(heights, b.Root.Height)

@@ -36,6 +36,19 @@ func TestTreeDrawsForkThatHeadlineNames(t *testing.T) {
 	}
 }
 
+func TestTreeDrawsNoForkWithoutItsRow(t *testing.T) {
+	w, _ := busyWorld(t)
+	w.mine(4, "", 0, 1, 2)
+	w.grow("2 stale")
+	w.poll()
+	for height := 15; height < 30; height++ {
+		text := w.screen(80, height).text()
+		if strings.Contains(text, "○┬") != strings.Contains(text, "abandoned") {
+			t.Error(text)
+		}
+	}
+}
+
 // After a restart, a node's timeline has only the last blocks of its branch.
 func TestTreeDrawsForkBelowTimeline(t *testing.T) {
 	w := forked(t, 20)

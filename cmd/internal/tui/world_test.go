@@ -55,6 +55,7 @@ type worldNode struct {
 type worldTx struct {
 	rpc.Tx
 	coin   string
+	stall  *rpc.Stall
 	blocks []chain.Hash
 }
 
@@ -372,7 +373,7 @@ func (w *world) convergenceOn(i int, id *chain.Hash) any {
 		}
 	}
 	if !isBlock && *info.Self.Depth == 0 {
-		info.State = "waiting"
+		info.State, info.Stall = "waiting", w.txs[info.ID].stall
 	}
 	return info
 }
