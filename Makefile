@@ -29,6 +29,7 @@ ROUNDS   ?= 200
 DISK     ?= 1030
 DURATION ?= 3m
 RATES    ?= 20,400,800
+BLOCKS   ?= 432000
 REPORTS  ?= bin/reports
 BENCH    ?= .
 SEEDS    ?= 1..40
@@ -288,7 +289,7 @@ ifeq ($(BENCH),.)
 	CAIRN_VIRTUAL_NODES=100 $(UNTIMED) -v -run '^TestVirtual' ./daemon
 endif
 
-bench-btcd: go ## compare the CPU time of payments with btcd, whose program is BTCD=FILE; OLD=FILE adds an earlier cairn (Linux)
+bench-btcd: go ## compare the CPU time of payments and of a sync with btcd, whose program is BTCD=FILE; OLD=FILE adds an earlier cairn (Linux)
 	@[ -n '$(BTCD)' ] || { echo 'usage: make bench-btcd BTCD=FILE; go install github.com/btcsuite/btcd@v0.26.2 builds that file' >&2; exit 64; }
 	$(UNTIMED) -v ./test/payments -btcd '$(abspath $(BTCD))' -old '$(abspath $(OLD))'
 
@@ -310,6 +311,9 @@ load: go ## measure three mining nodes at RATES=20,400,800 payments per second, 
 
 watch-load: go ## check `cairn watch` on three mining nodes at 1, 20 and 400 payments per second; OLD=FILE compares its CPU time
 	$(UNTIMED) -v -run '^TestWatch' ./test/crash -watch 1m -rates 1,20,400 -old-watch '$(abspath $(OLD))'
+
+wear: go ## measure what old nodes write in DURATION=3m, and what joining BLOCKS=432000 costs; PROGRAM=FILE measures another cairn
+	$(UNTIMED) -v -run '^TestWear' ./test/crash -wear $(DURATION) -join $(BLOCKS) -program '$(abspath $(PROGRAM))'
 
 growth: go ## measure commands and calls on data of one size and ten times that; PROGRAM=FILE measures an older cairn first
 	$(if $(PROGRAM),$(UNTIMED) -v -run '^TestGrowth' ./test/crash -growth -program '$(abspath $(PROGRAM))')
