@@ -28,6 +28,7 @@ type plan struct {
 
 	unflushed *unflushedState     // state of the write-back cache; nil if the commit must write all index changes itself
 	fresh     map[chain.Hash]bool // new blocks that the current step connects
+	marked    bool                // whether the flush marker is known to exist after the changes planned so far
 	moves     []move              // moves to record in the write-back cache
 	movesUpTo []int               // for each batch, the number of moves in this and all previous batches
 }
@@ -273,6 +274,10 @@ func (p *plan) writeTip(s chain.State, prev chain.Hash, d chain.Diff) error {
 // writeDiff writes the undo data of a block. If the block was connected before, its undo data is already on disk, and
 // writeDiff only checks that it is the same.
 func (p *plan) writeDiff(id chain.Hash, d chain.Diff) error {
+	if p.fresh[id] { // a new block has no undo data, and the search for it would slow down a sync
+		p.step.putNew(keyDiff(id), encodeDiff(id, d))
+		return nil
+	}
 	before, err := p.diff(id)
 	switch {
 	case errors.Is(err, node.ErrUnknown):
@@ -288,11 +293,17 @@ func (p *plan) writeDiff(id chain.Hash, d chain.Diff) error {
 // all index entries are on disk. It is written in the same transaction as the next block, whose index entries will be
 // written later.
 func (p *plan) writeFlushMarker(tip chain.Hash) error {
-	marked, err := p.get(keyFlushed)
-	if err != nil || marked != nil {
+	if p.marked {
+		return nil
+	}
+	marker, err := p.get(keyFlushed)
+	if err != nil {
 		return err
 	}
-	p.step.putNew(keyFlushed, bytes.Clone(tip[:]))
+	if marker == nil {
+		p.step.putNew(keyFlushed, bytes.Clone(tip[:]))
+	}
+	p.marked = true
 	return nil
 }
 
@@ -313,6 +324,7 @@ func (p *plan) deferDisconnectIndexes(old, next chain.State, d chain.Diff) error
 		}
 		if string(marked) == string(next.ID[:]) && !p.unflushed.flushing { // no marker is needed, because there are no unflushed blocks left
 			p.step.remove(keyFlushed)
+			p.marked = false
 		}
 	}
 	return p.addMove(move{kind: disconnected, block: unflushedBlock{id: old.ID, height: old.Height}, diff: d, tip: next.ID})
