@@ -38,3 +38,23 @@ func TestMemoryIsReleasedOccasionallyUnderConstantLoad(t *testing.T) {
 		t.Fatalf("gave back %d times in 100 minutes", times)
 	}
 }
+
+func TestGCPercentAllowsMoreGarbageOnlyForPointers(t *testing.T) {
+	const mib = 1 << 20
+	for name, c := range map[string]struct {
+		most          int
+		live, scanned uint64 // MiB
+		want          int
+	}{
+		"before the first collection": {50, 0, 0, 50},
+		"an idle node":                {50, 95, 8, 50},
+		"a node of a lab":             {20, 95, 8, 20},
+		"Badger writes a table":       {50, 240, 20, 20},
+		"a large mempool":             {50, 500, 400, 40},
+		"a huge write-back cache":     {50, 8000, 20, 1},
+	} {
+		if got := gcPercentFor(c.most, c.live*mib, c.scanned*mib); got != c.want {
+			t.Errorf("%s: %d %%, want %d %%", name, got, c.want)
+		}
+	}
+}
