@@ -16,6 +16,10 @@
 // surface.json lists the commands, flags, metrics, routes and RPC methods of the newest release, which has those of
 // all earlier ones. failures.json lists the outcomes of invalid requests.
 //
+// behaviour_test.go runs scripts with the previous release and with this tree, and compares their exit codes, JSON
+// values and changed files. Its list of exceptions gives the reason for each difference. With -previous VERSION and
+// -program FILE, it compares two other programs.
+//
 // Some formats have recordings beside their parsers: scenarios in lab/scenario, links in lab/exercise, translations in
 // cmd/internal/class/catalogue, and join codes in cmd/internal/nodecmd.
 //

@@ -1,0 +1,135 @@
+//go:build unix
+
+package compat_test
+
+import (
+	"flag"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"testing"
+
+	"cairn/cmd/cairn/cairntest"
+)
+
+var previous = flag.String("previous", releases[len(releases)-1].version, "compare the behaviour of scripts with that of this `release`")
+
+// rewards is the number of blocks that separate the old payments from the new ones. It exceeds a page of the RPC
+// methods, and the limits of all lists.
+const rewards = 2000
+
+var scripts = []script{
+	{name: "queries", lines: slices.Concat([]string{"node"}, queries)},
+	{name: "limits", lines: []string{
+		"node", "wallet history --limit 1", "wallet history --limit 3", "wallet history --limit 50", "wallet history --limit 0",
+		"rpc getaddresshistory $a 2", "rpc getaddresshistory $b", "rpc getreorgs 1", "rpc getaddresssummary $a",
+	}},
+	{name: "failures", lines: []string{
+		"status", "wallet balance", "node", "wait $loser --timeout 1m", "block 99999", "tx $tip",
+		"send $b 1e9 --yes", "bump $undone --yes", "wallet create --no-passphrase", "db verify",
+	}},
+	{name: "payment", creates: true, lines: []string{
+		"node", "send $b 3 --dry-run", "send $b 3 --memo hello --yes", "bump $txid --fee-rate 9000 --yes", "mine generate 6",
+		"wait $txid --timeout 1m", "wallet balance", "wallet history", "stop", "node", "wait $txid --confirmations 6 --timeout 1m",
+		"wallet balance --wallet $dir/b/wallet.json", "wallet history --wallet $dir/b/wallet.json",
+	}},
+	{name: "reorganisation", creates: true, lines: []string{
+		"node", "rpc invalidateblock $paid", "rpc getblockcount", "wallet balance", "wallet history", "mine generate 1",
+		"rpc reconsiderblock $paid", "rpc getblockcount", "rpc getreorgs", "wallet balance",
+	}},
+	{name: "wallet of a node that does not mine", lines: []string{"CAIRN_WALLET=$dir/spare.json", "node", "status", "mine status"}},
+	{name: "wallet that is created after the node", creates: true, lines: []string{
+		"CAIRN_DATA_DIR=$dir/shop", "node", "wallet create --no-passphrase", "rpc generate 1", "wallet balance",
+	}},
+	{name: "relative path in a config file", lines: []string{
+		"CAIRN_DATA_DIR=", "CAIRN_CONFIG=conf/n1.toml", "node", "rpc getblockcount",
+	}},
+	{name: "temporary node", lines: []string{"regtest -- $cairn rpc getblockchaininfo", "regtest -- $cairn wallet balance"}},
+	{name: "database", lines: []string{
+		"db verify", "db export $dir/again.cairn", "db import $dir/again.cairn --data-dir $dir/c", "wallet list", "wallet address",
+		"config init",
+	}},
+}
+
+// An exception is a difference from a release that breaks no promise. Added JSON fields need none. A changed result
+// may be listed only if the earlier one was wrong.
+type exception struct {
+	pattern string // regular expression for "SCRIPT: DIFFERENCE"
+	reason  string
+}
+
+// exceptions lists the differences between a release and this tree. A new release starts with an empty list.
+var exceptions = map[string][]exception{
+	"0.6.0": {
+		{`file .*/start\.json: it was untouched, and is created`, "a new file keeps the node's ports and flags"},
+		{`^temporary node: .*\.size_on_disk: false was promised`, "a chain in memory wrongly had the size 0"},
+		{`^limits: wallet history --limit (1|3|50): result: \d+ items were promised`, "the list wrongly exceeded the user's limit"},
+		{
+			`^wallet of a node that does not mine: (file spare\.json: it was changed, and is untouched|mine status: result\.pay:)`,
+			"such a node wrongly reserved an address in the user's wallet, and failed if that was read-only",
+		},
+	},
+}
+
+// The same scripts run with the previous release and with this program, on copies of one folder. They must get the
+// same exit codes and values, and change the same files.
+func TestScriptsBehaveAsInPreviousRelease(t *testing.T) {
+	if testing.Short() {
+		t.Skip("builds the previous release")
+	}
+	if !slices.ContainsFunc(releases, func(r release) bool { return r.version == *previous }) {
+		t.Fatalf("-previous %s: the releases are %v", *previous, releases)
+	}
+	before, now := since(*previous)[0].program(t), cairntest.Program(t)
+	initial := createOldChain(t, before)
+	allowed, used := exceptions[*previous], map[exception]bool{}
+	for _, s := range scripts {
+		for _, difference := range s.differences(s.run(t, before, initial), s.run(t, now, initial)) {
+			difference = s.name + ": " + difference
+			i := slices.IndexFunc(allowed, func(e exception) bool { return regexp.MustCompile(e.pattern).MatchString(difference) })
+			if i < 0 {
+				t.Error(difference)
+				continue
+			}
+			used[allowed[i]] = true
+		}
+	}
+	for _, e := range allowed {
+		if !used[e] {
+			t.Errorf("the exception %q matches no difference, although %s", e.pattern, e.reason)
+		}
+	}
+}
+
+// createOldChain returns the folder in which scripts start. Node a has lost a fork with a payment, mined many rewards,
+// confirmed another payment, and has side branches and waiting payments.
+func createOldChain(t *testing.T, program string) initialData {
+	root, names := t.TempDir(), map[string]string{}
+	file := func(name string) string { return filepath.Join(root, name) }
+	a, b := newNode(t, program, file("a")), newNode(t, program, file("b"))
+	names["a"] = field(t, a.ask("wallet", "create", "--no-passphrase"), "address")
+	names["b"] = field(t, b.ask("wallet", "create", "--no-passphrase"), "address")
+	a.ask("wallet", "create", "--no-passphrase", "--wallet", file("spare.json"))
+	a.start()
+	b.start()
+	splitAndHeal(a, b, names)
+	a.ask("mine", "generate", strconv.Itoa(rewards))
+	a.ask("send", names["b"], "7", "--yes")
+	a.ask("mine", "generate", "1")
+	names["paid"] = a.tip()
+	addBranches(a, names)
+	follows(b, a, "blocks")
+	addPayments(a, b, names)
+	save(t, file("proof.txt"), a.try("proof", names["undone"], "--headers", file("chain.headers")).Out)
+	save(t, file("conf/n1.toml"), "data-dir = \"n1\"\n")
+	b.stop() // first, so that it says goodbye, and a does not wait for it
+	a.awaitPeers("b has left", 0)
+	a.ask("peers", "forget", "/ip4/127.0.0.1/tcp/"+b.p2p)
+	a.stop()
+	if err := os.RemoveAll(file("b/chain")); err != nil { // scripts need only its wallet
+		t.Fatal(err)
+	}
+	return initialData{root, names, fingerprints(t, root)}
+}
