@@ -51,6 +51,8 @@ PLAIN_PACKAGES  := $$(go list ./... | grep -vE '$(SYSTEM)|$(CONCURRENT)'; go lis
 
 # The tests of SYSTEM wait for real nodes, so more of them run at once than a small machine has cores.
 OVERLAP := -p 4 -parallel 4
+# They share one program, because linking it takes seconds.
+WITH_PROGRAM := CAIRN_TEST_PROGRAM='$(CURDIR)/bin/test/cairn'
 # make lint runs go vet, so the tests need not.
 SHORT   := go test -vet=off -short -timeout 20m
 TEST    := go test -vet=off -count=1 -timeout 20m
@@ -142,15 +144,15 @@ help-measure: ## list the benchmarks and other measurements
 short-unit: go
 	@$(SHORT) $(UNIT_PACKAGES)
 
-short-system: go
-	@$(SHORT) -count=1 $(OVERLAP) $(SYSTEM_PACKAGES)
+short-system: test-program
+	@$(WITH_PROGRAM) $(SHORT) -count=1 $(OVERLAP) $(SYSTEM_PACKAGES)
 
 # Installs and builds what several steps share, before they run side by side.
 prepare: go
 	@$(MAKE) --keep-going compiler npm chromium tmux curl prometheus sandbox emulator netns-if-possible tools build
 
-e2e: go sandbox
-	@$(TEST) $(OVERLAP) $(SYSTEM_PACKAGES)
+e2e: test-program sandbox
+	@$(WITH_PROGRAM) $(TEST) $(OVERLAP) $(SYSTEM_PACKAGES)
 
 test-plain: go
 	@$(TEST) $(PLAIN_PACKAGES)
@@ -358,6 +360,9 @@ go compiler npm chromium tmux curl prometheus sandbox emulator:
 # Without root or these tools, the test that needs them skips itself.
 netns-if-possible:
 	@scripts/require.sh netns || true
+
+test-program: go
+	@go build -ldflags=-w -o bin/test/cairn ./cmd/cairn
 
 # The tools have their own module, so that the program does not depend on what they need.
 tools: go

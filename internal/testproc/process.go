@@ -16,13 +16,14 @@ import (
 	"cairn/internal/testenv"
 )
 
-// Program is the file that cairntest.Program returns instead of building one, if it is not "".
-var Program string
+// Program is the file that cairntest.Program returns instead of building one, if it is not "". make builds it
+// once for all packages.
+var Program = os.Getenv("CAIRN_TEST_PROGRAM")
 
 // DefineProgramFlag lets the flag -program set Program. Tests call it, because other modules can import cairntest, and
 // may have such a flag themselves.
 func DefineProgramFlag() {
-	flag.StringVar(&Program, "program", "", "test this `FILE` instead of a program built from the sources")
+	flag.StringVar(&Program, "program", Program, "test this `FILE` instead of a program built from the sources")
 }
 
 // Patience limits how long a test waits for an event that must happen.
