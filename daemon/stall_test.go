@@ -3,6 +3,7 @@ package daemon_test
 import (
 	"strings"
 	"testing"
+	"time"
 
 	"cairn/chain"
 	"cairn/internal/stall"
@@ -74,5 +75,39 @@ func TestCauseNamesPeerOfOtherNetwork(t *testing.T) {
 	a.forgetNode(strings.TrimPrefix(a.causeAtTimeout(a.tip().ID).Commands[0], "cairn peers forget "))
 	if cause := a.causeAtTimeout(a.tip().ID); cause.Code != stall.OnDemand {
 		t.Errorf("cause: %+v", cause)
+	}
+}
+
+func TestCauseNamesWrongClockOnBothSides(t *testing.T) {
+	if testing.Short() {
+		t.Skip("waits until a peer has lagged for some seconds")
+	}
+	p := quick(t)
+	a, b := startPair(t, config(t, p))
+	late := startWith(t, newClock(-30*time.Minute).drive(config(t, p, a, b)))
+	linked(t, 2, late)
+	first := a.generate(1)[0]
+	until(t, "the late node blames its clock", func() bool { return late.causeAtTimeout(p.GenesisID()).Code == stall.Clock })
+	until(t, "its peer blames that clock", func() bool { return a.causeAtTimeout(first).Code == stall.PeerClock })
+	if cause := a.causeAtTimeout(first); !strings.Contains(cause.Text, "30 min behind") {
+		t.Errorf("cause: %+v", cause)
+	}
+}
+
+func TestConditionsGivePlaceInMempool(t *testing.T) {
+	p := chain.Regtest()
+	a := start(t, p)
+	cheap, dear := pay(p, 0, 1000, 5), pay(p, 1, 9000, 5)
+	a.submit(cheap)
+	a.submit(dear)
+	ahead := func(tx *chain.Tx) float64 {
+		c, err := a.Backend.Node.(rpc.Diagnoser).Conditions(tx.ID())
+		if err != nil || c.Queue == nil {
+			t.Fatalf("conditions %+v, error %v", c, err)
+		}
+		return c.Queue.Ahead
+	}
+	if want := float64(len(dear.Bytes())) / float64(p.MaxBlock); ahead(cheap) != want || ahead(dear) != 0 {
+		t.Errorf("%v blocks are ahead of the cheap payment, want %v; %v of the other", ahead(cheap), want, ahead(dear))
 	}
 }

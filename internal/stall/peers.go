@@ -114,7 +114,7 @@ func (f Facts) rejectedBranch(apart group) *Cause {
 // String says which rule the block breaks.
 func (b *Invalid) String() string {
 	if b.Rule == "" {
-		return fmt.Sprintf("block %d breaks a rule of this node", b.Height)
+		return fmt.Sprintf("block %d breaks a rule of this node (the log of an earlier run names it)", b.Height)
 	}
 	return fmt.Sprintf("block %d breaks a rule of this node (%s)", b.Height, b.Rule)
 }

@@ -188,7 +188,7 @@ func TestOfFindsPeerThatDoesNotFollow(t *testing.T) {
 		{"clock ahead", []change{has("ben", Trouble{Lag: 15, Offset: 25})}, PeerClock, "the clock of ben is 25 s ahead", dismiss},
 		{"tolerated offset", []change{has("ben", Trouble{Lag: 15, Offset: -24})}, PeerStuck, "ben has", dismiss},
 		{"broken rule", []change{rejected(Invalid{Height: 1, Rule: "pays 51"})}, OtherRules, "rule of this node (pays 51)", dismiss},
-		{"rule from before a restart", []change{rejected(Invalid{Height: 1})}, OtherRules, "of this node: compare network.json", dismiss},
+		{"rule from before a restart", []change{rejected(Invalid{Height: 1})}, OtherRules, "names it): compare network.json", dismiss},
 		{"invalidated", []change{rejected(Invalid{Height: 7, ByUser: true})}, Invalidated, "block 7", "cairn rpc reconsiderblock " + zeroID},
 	})
 }

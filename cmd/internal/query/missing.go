@@ -14,9 +14,6 @@ import (
 	"cairn/rpc"
 )
 
-// DismissCommandLine returns the command line that dismisses the missing peers of the queried node.
-func DismissCommandLine(env *cmdutil.Env) string { return env.ToSameNode("cairn peers dismiss") }
-
 // MissingPeers returns the ids of the peers that count although they are not connected.
 func MissingPeers(a *rpc.Agreement) (ids []string) {
 	for _, o := range cmdutil.PeersByName(a) {
@@ -25,41 +22,6 @@ func MissingPeers(a *rpc.Agreement) (ids []string) {
 		}
 	}
 	return ids
-}
-
-// MissingNote names the missing peers, and says how long they count. Only if they prevent a risk from being known does
-// it suggest the given command line, which dismisses them. If no peer is missing, it returns "".
-func MissingNote(a *rpc.Agreement, dismiss string) string {
-	ids := MissingPeers(a)
-	if len(ids) == 0 {
-		return ""
-	}
-	who := english.List(peerLabels(cmdutil.NamesOf(a), ids))
-	if share, ok := a.MissingShare(); ok {
-		return fmt.Sprintf("not connected: %s. Risks allow for the missing %.0f %% of the hash rate%s", who, 100*share, timeLeft(a))
-	}
-	if len(ids) == 1 {
-		return fmt.Sprintf("%s is not connected, but still counts%s, because it may be on another branch. If it is switched off, run `%s`",
-			who, timeLeft(a), dismiss)
-	}
-	return fmt.Sprintf("%s are not connected, but still count%s, because they may be on another branch. "+
-		"If they are switched off, run `%s`", who, timeLeft(a), dismiss)
-}
-
-// timeLeft says how long it takes until no missing peer counts any more. It returns "" if one of them is a persistent
-// peer, which counts without a time limit.
-func timeLeft(a *rpc.Agreement) string {
-	var longest time.Duration
-	for _, o := range a.Peers {
-		if !o.Missing() {
-			continue
-		}
-		if o.Expires == 0 {
-			return ""
-		}
-		longest = max(longest, time.Duration(o.Expires))
-	}
-	return fmt.Sprintf(" for up to %d min", (longest+time.Minute-1)/time.Minute)
 }
 
 // peerLabels returns the label of each peer. A peer that was never reached is known only by its address.
