@@ -111,9 +111,8 @@ func (d *Daemon) verdictBasis(tip chain.State, depth int64) *verdict.Basis {
 	}
 	deciding, _ := n.Ancestor(tip.ID, tip.Height+1-uint64(depth))
 	if _, behind := n.Syncing(); behind {
-		b.Outweighed = slices.ContainsFunc(n.Leaves(), func(e node.Entry) bool {
-			wins := e.Status != node.Condemned && e.State.Beats(tip) && n.Allowed(e.State.ID)
-			return wins && !converge.OfBlock(n, e.State.ID, deciding).Reaches(1)
+		b.Outweighed = slices.ContainsFunc(heavierBranches(n, tip), func(id chain.Hash) bool {
+			return !converge.OfBlock(n, id, deciding).Reaches(1)
 		})
 	}
 	if d.gadget != nil {
@@ -123,6 +122,17 @@ func (d *Daemon) verdictBasis(tip chain.State, depth int64) *verdict.Basis {
 		})
 	}
 	return b
+}
+
+// heavierBranches returns the last known block of each branch that beats a tip, and that the node may follow.
+func heavierBranches(n *node.Node, tip chain.State) []chain.Hash {
+	ids := n.Rivals()
+	for _, e := range n.Leaves() {
+		if e.Status != node.Condemned && e.State.Beats(tip) && n.Allowed(e.State.ID) {
+			ids = append(ids, e.State.ID)
+		}
+	}
+	return ids
 }
 
 // view collects how deep one transaction or block is buried on each node.

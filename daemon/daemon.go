@@ -94,6 +94,7 @@ type Config struct {
 type Daemon struct {
 	cfg     Config
 	p       *chain.Params
+	disk    *freezableStore // cfg.Store
 	loop    *loop
 	net     *p2p.Network // set once by New, before networkUp is closed; see the method waitForNetwork
 	miner   *miner.Miner
@@ -178,7 +179,8 @@ func New(cfg Config) (*Daemon, error) {
 	d.initAdmissionQueues()
 	d.counters.registry.MustRegister(gauges{d})
 	d.timeline.agree = d.counters.recordAdoptionTime
-	d.cfg.Store = timed{cfg.Store, d.counters.commits}
+	d.disk = &freezableStore{Store: timed{cfg.Store, d.counters.commits}}
+	d.cfg.Store = d.disk
 	if d.cfg.Network.Metrics == nil {
 		d.cfg.Network.Metrics = d.counters.registry
 	}
@@ -234,13 +236,7 @@ func (d *Daemon) newLoop() (*loop, error) {
 		return nil, err
 	}
 	l := newLoop(d.cfg.Clock)
-	n, err := node.New(chain.Time(d.cfg.Clock().UnixMilli()), node.Config{
-		Params: d.p, Store: &loopStore{
-			chainReader: d.cfg.Store, disk: d.cfg.Store, loop: l, room: d.diskFullError,
-			closes: d.closing, record: d.cfg.Record,
-		}, Pool: d.cfg.Pool,
-		Peer: node.Peer(name), Agent: d.cfg.Network.Agent, Salt: rand.Uint64(), TieSeed: rand.Uint64(), RuledOut: ruledOut, Final: final,
-	})
+	n, err := d.newNode(l, node.Config{Peer: node.Peer(name), RuledOut: ruledOut, Final: final})
 	if err != nil {
 		return nil, err
 	}
@@ -272,6 +268,20 @@ func (d *Daemon) newLoop() (*loop, error) {
 		Outbound: func(p node.Peer) bool { return d.networkReady() && d.net.Chose(p) },
 	})
 	return l, nil
+}
+
+// newNode completes the configuration, and starts the node that the loop will own.
+func (d *Daemon) newNode(l *loop, c node.Config) (n *node.Node, err error) {
+	if c.Interrupted, err = d.loadInterruptedReorg(); err != nil {
+		return nil, err
+	}
+	c.Params, c.Pool, c.Agent = d.p, d.cfg.Pool, d.cfg.Network.Agent
+	c.Salt, c.TieSeed = rand.Uint64(), rand.Uint64()
+	c.Store = &loopStore{
+		chainReader: d.disk, disk: d.disk, loop: l, room: d.diskFullError,
+		closes: d.closing, record: d.cfg.Record, log: d.log, saveMempool: d.saveMempoolInLoop,
+	}
+	return node.New(chain.Time(d.cfg.Clock().UnixMilli()), c)
 }
 
 // Close stops the node and waits until all of its goroutines have ended. Everything that the node has acknowledged is

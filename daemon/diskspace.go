@@ -30,8 +30,8 @@ func (d *Daemon) watchDisk() {
 	d.miner.Renew()
 }
 
-// unwrappedStore returns the store that was passed to New, without the wrapper that measures commits.
-func (d *Daemon) unwrappedStore() Store { return d.cfg.Store.(timed).Store }
+// unwrappedStore returns the store that was passed to New, without the daemon's wrappers.
+func (d *Daemon) unwrappedStore() Store { return d.disk.Store.(timed).Store }
 
 // asyncStore is a store that writes in the background, so a write can fail even if no commit is running.
 type asyncStore interface {

@@ -55,7 +55,7 @@ func (d *Daemon) publishEvents() {
 			return
 		}
 		for _, r := range d.events.lived {
-			d.log.Info("switched to another branch", "undone", len(r.Undone), "applied", len(r.Applied), "above", r.Fork.Height)
+			d.logReorg(&r)
 		}
 		d.timeline.recordPaymentArrivals(at, list)
 		d.writeReorgs(gone, fresh)
@@ -64,6 +64,14 @@ func (d *Daemon) publishEvents() {
 		if more {
 			signal(d.eventsPending)
 		}
+	}
+}
+
+func (d *Daemon) logReorg(r *node.Reorg) {
+	d.log.Info("switched to another branch", "undone", r.Depth(), "applied", r.Length(), "above", r.Fork.Height)
+	if r.NoRoom > 0 {
+		d.log.Warn("the old branch had more payments than the node can keep: `cairn wallet history` shows which of yours are undone",
+			"dropped", r.NoRoom)
 	}
 }
 
@@ -100,7 +108,10 @@ func (h *eventPublisher) reorgEvents(n *node.Node, list []rpc.Event) []rpc.Event
 	reorgs, next := n.Reorgs(h.reorgs)
 	h.reorgs, h.lived = next, reorgs
 	for _, r := range reorgs {
-		if way, ok := h.blocksSinceLastTip(n, r.From.ID); ok {
+		if len(r.Undone) < r.Depth() || len(r.Applied) < r.Length() {
+			list = append(list, gapOf("a reorganisation replaced too many blocks to list: read the chain again"))
+			h.tip = r.To.ID
+		} else if way, ok := h.blocksSinceLastTip(n, r.From.ID); ok {
 			list = blockEvents(n, list, rpc.EventConnected, way)
 			list = blockEvents(n, list, rpc.EventDisconnected, r.Undone)
 			list = blockEvents(n, list, rpc.EventConnected, r.Applied)
@@ -173,14 +184,15 @@ func (h *eventPublisher) tipEvents(claims []node.Claim, list []rpc.Event) []rpc.
 
 func reorgOf(r node.Reorg) rpc.ReorgEvent {
 	e := rpc.ReorgEvent{
-		Depth: len(r.Undone), Ancestor: rpc.BlockName{ID: r.Fork.ID, Height: r.Fork.Height},
-		Undone: r.Undone, Applied: r.Applied, More: max(0, len(r.Fates)-rpc.MaxFates),
+		Depth: r.Depth(), Ancestor: rpc.BlockName{ID: r.Fork.ID, Height: r.Fork.Height},
+		Undone: r.Undone, Applied: r.Applied,
 	}
 	if e.Applied == nil {
 		// not nil, so that it becomes [] in JSON; it is empty if the operator invalidated a branch and no blocks replaced it
 		e.Applied = []chain.Hash{}
 	}
-	e.Txs = fatesOf(r.Fates[:len(r.Fates)-e.More])
+	e.Txs = fatesOf(r.Fates[:min(len(r.Fates), rpc.MaxFates)])
+	e.More = r.OmittedFates + len(r.Fates) - len(e.Txs)
 	return e
 }
 

@@ -3,6 +3,7 @@ package daemon
 import (
 	"context"
 	"errors"
+	"log/slog"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -89,14 +90,17 @@ func (l *loop) serveReadsDuring(work func() error) error {
 }
 
 // loopStore is the node's store. While a commit waits for the disk, the event loop still runs functions that only
-// read. They then read the state before the commit, which is consistent with the node's state in memory.
+// read. They then read the state before the commit, which is consistent with the node's state in memory. During
+// a long reorganisation, they read the state before its first commit; see longreorg.go.
 type loopStore struct {
 	chainReader // reads from the disk or, during a commit, from a snapshot taken before it; owned by the event loop
-	disk        Store
+	disk        *freezableStore
 	loop        *loop
 	room        func() error    // returns an error if the disk is too full for a commit
 	closes      <-chan struct{} // closed when the node is shutting down
 	record      *recorder.Recorder
+	log         *slog.Logger
+	saveMempool func()
 }
 
 // A chainReader provides the read operations of node.Store.
@@ -112,6 +116,22 @@ type chainReader interface {
 
 // Commit writes the steps, and returns once they are on disk.
 func (s *loopStore) Commit(steps ...node.Step) error {
+	if err := s.write(func() error { return s.disk.Commit(steps...) }); err != nil {
+		return err
+	}
+	s.record.Committed(steps)
+	return nil
+}
+
+// write calls a function that writes to the disk, and runs the functions that only read in the meantime.
+func (s *loopStore) write(f func() error) error {
+	return s.withSnapshot(func() error {
+		return s.loop.serveReadsDuring(func() error { return s.writeWhenDiskHasRoom(f) })
+	})
+}
+
+// withSnapshot calls f. Until f returns, the node reads the state that other readers of the store see now.
+func (s *loopStore) withSnapshot(f func() error) error {
 	before, err := s.disk.Reader()
 	if err != nil {
 		return err
@@ -121,20 +141,16 @@ func (s *loopStore) Commit(steps ...node.Step) error {
 		s.chainReader = s.disk
 		before.Close()
 	}()
-	if err := s.loop.serveReadsDuring(func() error { return s.commitWhenDiskHasRoom(steps) }); err != nil {
-		return err
-	}
-	s.record.Committed(steps)
-	return nil
+	return f()
 }
 
-// commitWhenDiskHasRoom commits the steps. If the disk is too full, it waits until there is enough space, and then
-// tries again. During that time, the event loop only runs functions that read.
-func (s *loopStore) commitWhenDiskHasRoom(steps []node.Step) error {
+// writeWhenDiskHasRoom calls write. If the disk is too full, it waits until there is enough space, and then tries
+// again. During that time, the event loop only runs functions that read.
+func (s *loopStore) writeWhenDiskHasRoom(write func() error) error {
 	retry := time.NewTicker(time.Second)
 	defer retry.Stop()
 	for {
-		err := s.disk.Commit(steps...)
+		err := write()
 		if _, full := errors.AsType[*store.FullError](err); !full {
 			return err
 		}

@@ -141,10 +141,11 @@ func (d *Daemon) reorgRecords() (list []rpc.ReorgRecord, err error) {
 	return list, err
 }
 
-// recordOf returns the record of a reorganisation. Unlike the event, it lists all undone transactions.
+// recordOf returns the record of a reorganisation. Unlike the event, it lists all undone transactions whose
+// fate the node knows.
 func recordOf(r node.Reorg) rpc.ReorgRecord {
 	e := reorgOf(r)
-	e.Txs, e.More = fatesOf(r.Fates), 0
+	e.Txs, e.More = fatesOf(r.Fates), r.OmittedFates
 	return rpc.ReorgRecord{
 		At: int64(r.Time), ReorgEvent: e,
 		From: rpc.BlockName{ID: r.From.ID, Height: r.From.Height}, To: rpc.BlockName{ID: r.To.ID, Height: r.To.Height},

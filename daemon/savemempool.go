@@ -9,6 +9,8 @@ import (
 	"io/fs"
 	"log/slog"
 	"slices"
+	"sync"
+	"sync/atomic"
 	"time"
 
 	"cairn/chain"
@@ -58,9 +60,12 @@ type mempoolSaver struct {
 	}
 
 	saveNow   chan chan error // requests to write the mempool; each is a channel for the result, with a buffer of one
-	oldValues int             // number of database values in which an older version saved the mempool; owned by run
-	seq       uint64          // sequence number of the last mempool change that the file includes; owned by run
 	unchecked int             // number of slots that run has yet to check, from the last to the first
+
+	// guards the mempool's file and the next two fields; the event loop writes the file too, after a long reorganisation
+	file      sync.Mutex
+	oldValues int           // number of database values in which an older version saved the mempool
+	seq       atomic.Uint64 // sequence number of the last mempool change that the file includes; may be read without the lock
 
 	lock     semaphore // guards the fields below; not a mutex, because it is held while waiting for the event loop
 	slots    []slot
@@ -97,7 +102,7 @@ func (m *mempoolSaver) run() {
 			m.lock <- struct{}{} // never released: no payment may be written once Close has returned
 			<-m.loop.ended       // once the event loop has ended, this goroutine may access the node
 			if m.daemon.Err() == nil {
-				if p := m.loop.node.Mempool(); p.Seq() != m.seq {
+				if p := m.loop.node.Mempool(); p.Seq() != m.seq.Load() {
 					_ = m.writeMempool(entriesToSave(m.loop.node), p.Seq())
 				}
 			}
@@ -118,11 +123,11 @@ func (m *mempoolSaver) saveMempool() error {
 	var all []mempool.Entry
 	var seq uint64
 	err := m.loop.callAndWait(m.life, func(chain.Time) {
-		if seq = m.loop.node.Mempool().Seq(); seq != m.seq {
+		if seq = m.loop.node.Mempool().Seq(); seq != m.seq.Load() {
 			all = entriesToSave(m.loop.node)
 		}
 	})
-	if err == nil && seq != m.seq {
+	if err == nil && seq != m.seq.Load() {
 		err = m.writeMempool(all, seq)
 	}
 	return err
@@ -130,10 +135,11 @@ func (m *mempoolSaver) saveMempool() error {
 
 // entriesToSave returns the content of the mempool's file: the mempool, followed by the user's payments that are kept
 // out of it by other transactions. Without this order, such a payment could replace its rival at the next start.
+// Deferred payments are included too, because they have no slot.
 func entriesToSave(n *node.Node) []mempool.Entry {
 	all := n.Mempool().All()
 	for _, tx := range n.OwnTxs() {
-		if !n.Awaits(tx.ID()) {
+		if !n.Awaits(tx.ID()) || n.Deferred(tx.ID()) {
 			all = append(all, mempool.Entry{Tx: tx, Own: true})
 		}
 	}
@@ -143,6 +149,11 @@ func entriesToSave(n *node.Node) []mempool.Entry {
 // writeMempool replaces the mempool's file. It also deletes the database values in which an older version saved the
 // mempool. It deletes the last value first, so that the others are still numbered consecutively after a crash.
 func (m *mempoolSaver) writeMempool(all []mempool.Entry, seq uint64) error {
+	m.file.Lock()
+	defer m.file.Unlock()
+	if seq < m.seq.Load() { // a newer state was written in the meantime
+		return nil
+	}
 	var raw []byte
 	for _, e := range all {
 		raw = appendSavedTx(raw, e.Tx, e.Own)
@@ -157,7 +168,7 @@ func (m *mempoolSaver) writeMempool(all []mempool.Entry, seq uint64) error {
 		m.log.Warn("the mempool was not written to disk", "err", err)
 		return err
 	}
-	m.seq = seq
+	m.seq.Store(seq)
 	return nil
 }
 
@@ -306,6 +317,11 @@ func (m *mempoolSaver) splitConfirmed(all []savedTx) (left, confirmed []savedTx,
 func (m *mempoolSaver) resubmitSavedTxs(n *node.Node, self node.Peer, all []savedTx) error {
 	now := chain.Time(m.loop.time.clock().UnixMilli())
 	checked := m.filterValidSavedTxs(all)
+	for _, k := range checked {
+		if k.own && !m.saved[k.tx.ID()] { // without a slot, nothing would make the node forget it
+			n.Defer(k.tx)
+		}
+	}
 	for came := true; came && len(checked) > 0; {
 		came = false
 		var again []recheckedTx

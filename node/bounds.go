@@ -35,3 +35,27 @@ const (
 	maxSkips   = 1 << 16
 	maxPoolTxs = 2 << 20 // maximum size in bytes of an answer to WantPoolTxs, not counting its last transaction
 )
+
+// limits contains the limits that only very long forks reach, so that tests can lower them.
+type limits struct {
+	fullAnswer int    // number of headers in an answer from which on the peer probably has more
+	rivalAhead uint64 // number of blocks by which the headers of a rival branch may be ahead of its bodies
+
+	shortBlocks uint64 // maximum number of blocks that one commit disconnects, and that it connects
+	shortBytes  int    // maximum size of the bodies that the node reads from the store for one commit
+	stride      uint64 // maximum number of blocks in one commit of a long reorg
+	strideBytes int    // size of the bodies at which such a commit is full
+
+	listed        int // maximum number of blocks that a Reorg lists for each branch
+	deferredBytes int // maximum total size of the transactions that the node defers after long reorgs
+}
+
+var defaultLimits = limits{
+	fullAnswer: MaxHeaders, rivalAhead: maxAhead,
+	shortBlocks: window, shortBytes: 32 << 20, stride: 512, strideBytes: 4 << 20,
+	listed: 10_000, deferredBytes: 2 << 20,
+}
+
+func (l *limits) fillsStride(blocks, bytes int) bool {
+	return uint64(blocks) >= l.stride || bytes >= l.strideBytes
+}

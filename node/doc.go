@@ -30,4 +30,6 @@
 //   - If Outcome.Moved is set, wake the watchers, which call Since, and give the miner a new template.
 //   - Call Tick about once a second, or at the time that Due returns.
 //   - If a method returns an error, stop the node: the fault is in its disk or its logic, not with a peer.
+//
+// A node resolves forks of any length. It needs bounded memory for that only if its Store is an Isolator.
 package node

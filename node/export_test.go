@@ -21,6 +21,26 @@ const (
 	ClaimLife     = claimLife
 )
 
+// Lowered limits, with which a fork of a few dozen blocks is long.
+const (
+	FewHeaders  = 4
+	FewAhead    = 8
+	ShortStride = 4
+	FewListed   = 10
+)
+
+// LowerLimits makes reorgs long if they replace more than the given number of blocks, and lowers the related limits.
+func (c *Config) LowerLimits(shortBlocks uint64) {
+	c.limits = new(defaultLimits)
+	l := c.limits
+	l.fullAnswer, l.rivalAhead, l.shortBlocks, l.stride, l.listed = FewHeaders, FewAhead, shortBlocks, ShortStride, FewListed
+}
+
+// LowerByteLimits lowers the limits on sizes. LowerLimits must have been called.
+func (c *Config) LowerByteLimits(short, stride, deferred int) {
+	c.limits.shortBytes, c.limits.strideBytes, c.limits.deferredBytes = short, stride, deferred
+}
+
 // Most sets the maximum number of entries in memory.
 func (n *Node) Most(entries int) { n.maxEntries = entries }
 

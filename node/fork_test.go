@@ -547,6 +547,20 @@ func TestForkChoiceMatchesBruteForceWhenBodiesComeInBatches(t *testing.T) {
 	}
 }
 
+// TestForkChoiceMatchesBruteForceWhenMostReorgsAreLong repeats the first of these tests with an Isolator.
+func TestForkChoiceMatchesBruteForceWhenMostReorgsAreLong(t *testing.T) {
+	for seed := range uint64(100) {
+		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
+			r := rand.New(rand.NewPCG(seed, 3))
+			s, names := shuffledTree(t, seed, r)
+			s.isolate(1 + seed%3)
+			for _, name := range names {
+				s.randomly(r, name)
+			}
+		})
+	}
+}
+
 // shuffledTree returns a node with one peer, and the blocks of a random tree in random order.
 func shuffledTree(t *testing.T, seed uint64, r *rand.Rand) (s *harness, names []string) {
 	s = newHarness(t, alternating(seed+1))

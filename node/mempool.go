@@ -31,7 +31,7 @@ func (n *Node) addToMempool(now chain.Time, from Peer, tx chain.CheckedTx, out *
 	if n.pool.Has(tx.ID()) && from != Self || n.isConfirmed(tx.ID()) {
 		return ErrKnown
 	}
-	found, err := n.checkTxInputs(n.pool, tx)
+	found, err := n.checkTxInputs(n.pool, n.tip.State, tx)
 	if err != nil {
 		return err
 	}
@@ -55,9 +55,9 @@ func (n *Node) isConfirmed(id chain.Hash) bool {
 	return ok && f.Reason == mempool.Confirmed
 }
 
-// checkTxInputs checks whether the next block could include tx after the transactions in the given pool. It returns the
-// coins that tx spends, in the order of its inputs.
-func (n *Node) checkTxInputs(pool *mempool.Pool, tx chain.CheckedTx) ([]*chain.Coin, error) {
+// checkTxInputs checks whether the block after tip could include tx after the transactions in the given pool. It
+// returns the coins that tx spends, in the order of its inputs.
+func (n *Node) checkTxInputs(pool *mempool.Pool, tip chain.State, tx chain.CheckedTx) ([]*chain.Coin, error) {
 	want := make([]chain.OutPoint, len(tx.Tx().Inputs))
 	for i := range want {
 		want[i] = tx.Tx().Inputs[i].Prev
@@ -66,14 +66,14 @@ func (n *Node) checkTxInputs(pool *mempool.Pool, tx chain.CheckedTx) ([]*chain.C
 	if err != nil {
 		return nil, err
 	}
-	_, err = chain.Admit(n.p, n.tip.State, tx, found)
+	_, err = chain.Admit(n.p, tip, tx, found)
 	return found, err
 }
 
 // unspentCoins returns those of the wanted coins that are unspent at the tip. It reads them from the store unless the
-// mempool has cached them.
+// mempool has cached them. During a long reorg, that cache does not describe the store's tip.
 func (n *Node) unspentCoins(want []chain.OutPoint) ([]*chain.Coin, error) {
-	if n.pool.Len() == 0 {
+	if n.pool.Len() == 0 || n.switching != nil {
 		return n.cfg.Store.Coins(want)
 	}
 	return n.findCoins(want, n.pool.Recall)
@@ -162,27 +162,32 @@ func (n *Node) updateMempool(now chain.Time, p *reorgPlan, from *entry, out *Out
 	for _, s := range p.applySteps() {
 		n.pool.Confirm(s.Bodies[0])
 	}
-	if err := n.recheckMempool(now, len(p.undone) > 0, n.tip.State.Height < from.State.Height); err != nil {
+	if err := n.recheckMempool(now, n.tip.State, len(p.undone) > 0, n.tip.State.Height < from.State.Height); err != nil {
 		return nil, err
 	}
 	n.waiting.keepRemovedOwnTxs()
-	n.waiting.keepUndoneAdoptedTxs(now, p)
-	if err := n.waiting.retryOwnTxs(now, p, out); err != nil {
-		return nil, err
-	}
-	var fates []mempool.Fate
-	for _, s := range slices.Backward(p.undoSteps()) {
-		for _, tx := range s.Bodies[0].Txs() {
-			fates = append(fates, n.fateOfUndoneTx(tx))
+	undone := bodiesOf(p.undoSteps())
+	slices.Reverse(undone)
+	n.waiting.keepUndoneAdoptedTxs(now, undone)
+	if !n.waiting.isEmpty() {
+		if err := n.waiting.retryOwnTxs(now, idsOf(bodiesOf(p.applySteps())), out); err != nil {
+			return nil, err
 		}
 	}
-	return fates, nil
+	return n.fatesOfUndoneTxs(undone), nil
 }
 
-func idsOf(steps []Step) map[chain.Hash]bool {
-	ids := map[chain.Hash]bool{}
+func bodiesOf(steps []Step) (bodies []chain.CheckedBlock) {
 	for _, s := range steps {
-		for _, tx := range s.Bodies[0].Txs() {
+		bodies = append(bodies, s.Bodies[0])
+	}
+	return bodies
+}
+
+func idsOf(blocks []chain.CheckedBlock) map[chain.Hash]bool {
+	ids := map[chain.Hash]bool{}
+	for _, b := range blocks {
+		for _, tx := range b.Txs() {
 			ids[tx.ID()] = true
 		}
 	}
@@ -191,10 +196,10 @@ func idsOf(steps []Step) map[chain.Hash]bool {
 
 // recheckMempool checks the transactions from disconnected blocks again. If the chain became shorter, it checks the
 // whole mempool, because coinbases may have become immature.
-func (n *Node) recheckMempool(now chain.Time, undone, shorter bool) error {
+func (n *Node) recheckMempool(now chain.Time, tip chain.State, undone, shorter bool) error {
 	var fault error
 	admit := func(tx chain.CheckedTx) error {
-		_, err := n.checkTxInputs(n.pool, tx)
+		_, err := n.checkTxInputs(n.pool, tip, tx)
 		if isInternal(err) {
 			fault = err
 		}
@@ -207,6 +212,15 @@ func (n *Node) recheckMempool(now chain.Time, undone, shorter bool) error {
 		n.pool.Recheck(now, admit)
 	}
 	return fault
+}
+
+func (n *Node) fatesOfUndoneTxs(undone []chain.CheckedBlock) (fates []mempool.Fate) {
+	for _, b := range undone {
+		for _, tx := range b.Txs() {
+			fates = append(fates, n.fateOfUndoneTx(tx))
+		}
+	}
+	return fates
 }
 
 // fateOfUndoneTx returns what happened to a transaction from a disconnected block.

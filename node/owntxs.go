@@ -47,3 +47,17 @@ func (n *Node) OwnTx(id chain.Hash) (tx chain.CheckedTx, waits bool) { return n.
 // Forget stops the node from trying a user's payment again. Call it if no reorg is expected to change whether the
 // payment is confirmed.
 func (n *Node) Forget(id chain.Hash) { n.waiting.forget(id) }
+
+// Defer makes the node treat a transaction as a user's payment until it is confirmed, or one of its coins is gone. It
+// needs no call of Forget. A long reorg defers the disconnected transactions for which the mempool has no room. The
+// driver should save them, and defer them again at the next start.
+func (n *Node) Defer(tx chain.CheckedTx) {
+	if !n.Deferred(tx.ID()) {
+		set(&n.waiting.deferred, tx.ID(), tx.Size())
+		n.waiting.deferredBytes += tx.Size()
+	}
+	n.Keep(tx)
+}
+
+// Deferred reports whether a transaction is deferred; see Defer.
+func (n *Node) Deferred(id chain.Hash) bool { return n.waiting.deferred[id] > 0 }

@@ -1,5 +1,10 @@
 package node
 
+import (
+	"maps"
+	"slices"
+)
+
 // Phase is a step on the way to a heavier branch.
 type Phase string
 
@@ -22,15 +27,53 @@ type Progress struct {
 
 // Progress returns the progress of the sync. If the node is not syncing, ok is false. Progress changes nothing.
 func (n *Node) Progress() (p Progress, ok bool) {
+	if n.switching != nil {
+		return *n.switching, true
+	}
 	claimed := n.claimedHeight()
 	if head := n.heaviestHeader(); head.State.Beats(n.tip.State) {
 		return progressOf(PhaseBlocks, n.tree.completeHeight(head), max(head.State.Height, claimed)), true
 	}
-	if claimed > n.tip.State.Height+maxBehind { // a smaller lead is normal, because claims can overtake their blocks
+	switch r := n.heaviestRival(); {
+	case r != nil && n.beatsTip(r):
+		return progressOf(PhaseBlocks, n.downloadedHeight(r), max(r.end.Height, claimed)), true
+	case r != nil:
+		return progressOf(PhaseHeaders, r.end.Height, claimed), true
+	case claimed > n.tip.State.Height+maxBehind: // a smaller lead is normal, because claims can overtake their blocks
 		return progressOf(PhaseHeaders, n.tip.State.Height, claimed), true
 	}
 	return Progress{}, false
 }
+
+// heaviestRival returns the rival branch with the most proven work that the node may follow, or nil.
+func (n *Node) heaviestRival() (best *rival) {
+	for _, name := range slices.Sorted(maps.Keys(n.fetch.rivals)) {
+		r := n.fetch.rivals[name]
+		if !n.mayFollow(r) || !n.needsHeadersOf(n.fetch.findPeer(name)) {
+			continue
+		}
+		if best == nil || r.end.Work.Cmp(best.end.Work) > 0 {
+			best = r
+		}
+	}
+	return best
+}
+
+// downloadedHeight returns the height of the last complete block of a rival branch, or 0 if that is unknown.
+func (n *Node) downloadedHeight(r *rival) uint64 {
+	if e, err := n.tree.get(r.checkpoints[r.known]); err == nil && e != nil {
+		return n.tree.completeHeight(e)
+	}
+	return 0
+}
+
+// switchProgress returns the progress at the beginning of a long reorg.
+func switchProgress(target *entry) *Progress {
+	return &Progress{Phase: PhaseSwitch, Height: target.State.Height, Target: target.State.Height, Total: 1}
+}
+
+// advance adds to the work that is done. The way back from an invalid block is not part of Total.
+func (p *Progress) advance(by uint64) { p.Done = min(p.Done+by, p.Total) }
 
 func progressOf(phase Phase, height, target uint64) Progress {
 	target = max(target, height, 1)

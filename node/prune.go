@@ -22,6 +22,41 @@ func (n *Node) removeUnstoredBranch(e *entry, keep chain.Hash) {
 	}
 }
 
+// windowStart returns the lowest height whose entries must stay in memory.
+func (n *Node) windowStart() uint64 {
+	return n.tip.State.Height - min(n.tip.State.Height, n.cfg.Window)
+}
+
+// evictSideEntries keeps long side branches from filling the memory, after the given steps have stored blocks on them.
+func (n *Node) evictSideEntries(stored []Step) error {
+	if len(n.candidates) > 0 { // they must stay in memory, where the marks of invalid blocks reach them
+		return nil
+	}
+	for _, s := range stored {
+		if len(s.Bodies) == 0 || s.Entries[0].State.Height%n.limits.shortBlocks != 0 {
+			continue
+		}
+		if err := n.evictSideAncestors(n.tree.m[s.Bodies[0].ID()]); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// evictSideAncestors removes those ancestors of e that are neither on the best chain nor within a short reorg of e.
+func (n *Node) evictSideAncestors(e *entry) error {
+	for old := e; old != nil; old = n.tree.m[old.parentID()] {
+		if old.State.Height+n.limits.shortBlocks > e.State.Height {
+			continue
+		}
+		if best, err := n.tree.isOnBestChain(old); err != nil || best {
+			return err
+		}
+		n.tree.remove(old)
+	}
+	return nil
+}
+
 // evictOldEntries removes entries far below the tip from memory, once enough have accumulated. Stored entries can be
 // read again. Entries that are not stored are lost along with their branch. Branches with more work than ours are kept,
 // because they may still be syncing.

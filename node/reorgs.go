@@ -12,20 +12,28 @@ type Reorg struct {
 	Time     chain.Time
 	From, To chain.State    // the tips before and after the reorg
 	Fork     chain.State    // the last block that both branches have in common
-	Undone   []chain.Hash   // disconnected blocks, newest first
-	Applied  []chain.Hash   // connected blocks, oldest first
+	Undone   []chain.Hash   // disconnected blocks, newest first; with an Isolator, at most 10,000
+	Applied  []chain.Hash   // connected blocks, oldest first; with an Isolator, at most 10,000
 	Fates    []mempool.Fate // what happened to each transaction in a disconnected block, oldest first
+
+	OmittedFates int // number of the oldest disconnected transactions that Fates omits, because a long reorg had too many
+	NoRoom       int // number of disconnected transactions that are still payable, but for which a long reorg found no room
 }
 
-func (n *Node) recordReorg(now chain.Time, from *entry, p *reorgPlan, fates []mempool.Fate) {
-	r := Reorg{Time: now, From: from.State, To: n.tip.State, Fork: p.fork.State, Fates: fates}
+// Depth returns the number of disconnected blocks.
+func (r *Reorg) Depth() int { return int(r.From.Height - r.Fork.Height) }
+
+// Length returns the number of connected blocks.
+func (r *Reorg) Length() int { return int(r.To.Height - r.Fork.Height) }
+
+// listBlocks sets Undone and Applied to the blocks of a plan.
+func (r *Reorg) listBlocks(p *reorgPlan) {
 	for _, e := range p.undone {
 		r.Undone = append(r.Undone, e.id())
 	}
 	for _, e := range p.applied {
 		r.Applied = append(r.Applied, e.id())
 	}
-	n.reorgs.add(r, n.cfg.Reorgs, n.cfg.Fates)
 }
 
 // Reorgs returns the reorgs starting with sequence number seq, oldest first, and the number to pass to the next call.
@@ -53,7 +61,7 @@ type reorgLog struct {
 
 // add appends a reorg, and removes the oldest ones beyond the limits. The newest may exceed maxFates on its own.
 func (l *reorgLog) add(r Reorg, maxReorgs, maxFates int) {
-	l.stats = ReorgStats{Count: l.stats.Count + 1, Deepest: max(l.stats.Deepest, len(r.Undone)), Last: r.Time}
+	l.stats = ReorgStats{Count: l.stats.Count + 1, Deepest: max(l.stats.Deepest, r.Depth()), Last: r.Time}
 	l.latest = append(l.latest, r)
 	l.fates += len(r.Fates)
 	for len(l.latest) > maxReorgs || l.fates > maxFates && len(l.latest) > 1 {

@@ -26,7 +26,7 @@ func (n *Node) admitToScratchPool(scratch *mempool.Pool, now chain.Time, tx chai
 	if scratch.Has(tx.ID()) || n.isConfirmed(tx.ID()) {
 		return ErrKnown
 	}
-	if _, err := n.checkTxInputs(scratch, tx); err != nil {
+	if _, err := n.checkTxInputs(scratch, n.tip.State, tx); err != nil {
 		return err
 	}
 	_, err := scratch.Add(now, tx, false)

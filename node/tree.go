@@ -209,12 +209,16 @@ func (t *tree) isOnBestChain(e *entry) (bool, error) {
 	return err == nil && id == e.id(), err
 }
 
-// commonAncestor returns the last block that two branches have in common.
-func (t *tree) commonAncestor(a, b *entry) (*entry, error) {
+// commonAncestor returns the last block that two branches have in common. If that block is below the height lowest, the
+// error is errLong.
+func (t *tree) commonAncestor(a, b *entry, lowest uint64) (*entry, error) {
 	var err error
 	for a.id() != b.id() {
 		if a.State.Height < b.State.Height {
 			a, b = b, a
+		}
+		if a.State.Height <= lowest {
+			return nil, errLong
 		}
 		if a, err = t.requireEntry(a.parentID()); err != nil {
 			return nil, err
@@ -245,6 +249,33 @@ func (t *tree) entriesBetween(fork, end *entry) ([]*entry, error) {
 	}
 	slices.Reverse(list)
 	return list, nil
+}
+
+// newestIDs returns the ids of the last count blocks of the branch that ends at e, newest first.
+func (t *tree) newestIDs(e *entry, count int) (ids []chain.Hash, err error) {
+	for err == nil && len(ids) < count {
+		ids = append(ids, e.id())
+		e, err = t.requireEntry(e.parentID())
+	}
+	return ids, err
+}
+
+// oldestAncestorInMemory returns the oldest block, not below the given height, from which a path in memory leads to e.
+func (t *tree) oldestAncestorInMemory(e *entry, lowest uint64) *entry {
+	for e.State.Height > lowest {
+		parent := t.m[e.parentID()]
+		if parent == nil || !slices.Contains(parent.children, e) {
+			break
+		}
+		e = parent
+	}
+	return e
+}
+
+// keep adds an entry to memory unless its block is already there, and returns the entry in memory.
+func (t *tree) keep(e *entry) *entry {
+	t.putBranch([]*entry{e})
+	return t.m[e.id()]
 }
 
 // holdBody keeps a body in memory.

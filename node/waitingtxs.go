@@ -21,6 +21,10 @@ type waitingTxs struct {
 	own     []chain.CheckedTx   // payments by our own users that are neither confirmed nor in the mempool
 	adopted map[chain.Hash]bool // confirmed payments by our own users that the mempool may not remember as such
 
+	// size of each unconfirmed transaction that is treated as an own payment after a long reorg, and their total size
+	deferred      map[chain.Hash]int
+	deferredBytes int
+
 	pool     *mempool.Pool
 	admitter interface {
 		addToMempool(now chain.Time, from Peer, tx chain.CheckedTx, out *Outcome) error
@@ -31,7 +35,7 @@ type waitingTxs struct {
 // moves. It tries the others when the tip moves again.
 const maxOwnTries = 1000
 
-func (w *waitingTxs) isEmpty() bool { return len(w.orphans)+len(w.own) == 0 }
+func (w *waitingTxs) isEmpty() bool { return len(w.orphans)+len(w.own)+len(w.deferred) == 0 }
 
 func (w *waitingTxs) findOwn(id chain.Hash) (tx chain.CheckedTx, found bool) {
 	i := slices.IndexFunc(w.own, func(tx chain.CheckedTx) bool { return tx.ID() == id })
@@ -82,10 +86,10 @@ func (w *waitingTxs) keepRemovedOwnTxs() {
 }
 
 // keepUndoneAdoptedTxs keeps the adopted payments that a reorg has disconnected, or marks them as own if they have
-// returned to the mempool.
-func (w *waitingTxs) keepUndoneAdoptedTxs(now chain.Time, p *reorgPlan) {
-	for _, s := range slices.Backward(p.undoSteps()) {
-		for _, tx := range s.Bodies[0].Txs() {
+// returned to the mempool. The disconnected blocks must be sorted, oldest first.
+func (w *waitingTxs) keepUndoneAdoptedTxs(now chain.Time, undone []chain.CheckedBlock) {
+	for _, b := range undone {
+		for _, tx := range b.Txs() {
 			switch {
 			case !w.adopted[tx.ID()]:
 			case w.pool.Has(tx.ID()):
@@ -105,13 +109,8 @@ func (w *waitingTxs) hasMempoolConflict(tx chain.CheckedTx) bool {
 	})
 }
 
-// retryOwnTxs tries the payments in w.own again after the tip has moved. It also tries the orphan transactions that
-// spend outputs in the new blocks.
-func (w *waitingTxs) retryOwnTxs(now chain.Time, p *reorgPlan, out *Outcome) error {
-	if w.isEmpty() {
-		return nil
-	}
-	arrived := idsOf(p.applySteps())
+// removeConfirmed removes the transactions that new blocks have confirmed.
+func (w *waitingTxs) removeConfirmed(arrived map[chain.Hash]bool) {
 	w.orphans = slices.DeleteFunc(w.orphans, func(l orphanTx) bool { return arrived[l.tx.ID()] })
 	for _, tx := range w.own {
 		if arrived[tx.ID()] {
@@ -119,6 +118,15 @@ func (w *waitingTxs) retryOwnTxs(now chain.Time, p *reorgPlan, out *Outcome) err
 		}
 	}
 	w.own = slices.DeleteFunc(w.own, func(tx chain.CheckedTx) bool { return arrived[tx.ID()] })
+	for id := range arrived {
+		w.endDeferral(id)
+	}
+}
+
+// retryOwnTxs tries the payments in w.own again after the tip has moved. It also tries the orphan transactions that
+// spend outputs of the transactions in the new blocks, which are those in arrived.
+func (w *waitingTxs) retryOwnTxs(now chain.Time, arrived map[chain.Hash]bool, out *Outcome) error {
+	w.removeConfirmed(arrived)
 	later := slices.Clone(w.own[min(len(w.own), maxOwnTries):])
 	w.own = w.own[:len(w.own)-len(later)]
 	err := w.admitOwnTxs(now, func(chain.CheckedTx) bool { return true }, arrived, out)
@@ -147,11 +155,27 @@ func (w *waitingTxs) admitOwnTxs(now chain.Time, try func(chain.CheckedTx) bool,
 		case isInternal(err):
 			w.own = append(w.own, waiting[i:]...)
 			return err
+		case w.isDeferredInVain(tx, err):
+			w.endDeferral(tx.ID())
 		case !errors.Is(err, ErrKnown) && chain.KindOf(err) != mempool.Known:
 			w.own = append(w.own, tx)
 		}
 	}
 	return nil
+}
+
+// isDeferredInVain reports whether a transaction is deferred, and the reason for its rejection shows that it can no
+// longer be confirmed.
+func (w *waitingTxs) isDeferredInVain(tx chain.CheckedTx, why error) bool {
+	if w.deferred[tx.ID()] == 0 || chain.KindOf(why) != chain.MissingCoin {
+		return false
+	}
+	return !slices.ContainsFunc(tx.Tx().Inputs, func(in chain.Input) bool { return w.deferred[in.Prev.Tx] > 0 })
+}
+
+func (w *waitingTxs) endDeferral(id chain.Hash) {
+	w.deferredBytes -= w.deferred[id]
+	delete(w.deferred, id)
 }
 
 // retryOwnTxsAfterReplace tries the payments in w.own that spend the same coins as transactions that have just been

@@ -52,12 +52,19 @@ func (w *walk) descendTo(height uint64) error {
 		if w.left--; w.left < 0 {
 			return errFar
 		}
-		if w.at, err = w.tree.requireEntry(w.nextAncestorID(height)); err != nil {
+		if err := w.stepTo(w.nextAncestorID(height)); err != nil {
 			return err
 		}
-		w.cacheSkips()
 	}
 	return nil
+}
+
+// stepTo moves to an ancestor of the current block.
+func (w *walk) stepTo(id chain.Hash) (err error) {
+	if w.at, err = w.tree.requireEntry(id); err == nil {
+		w.cacheSkips()
+	}
+	return err
 }
 
 // jumpOnBestChain moves directly to the block at the given height on the best chain.

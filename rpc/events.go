@@ -53,8 +53,8 @@ type BlockEvent struct {
 type ReorgEvent struct {
 	Depth    int          `json:"depth"` // number of disconnected blocks
 	Ancestor BlockName    `json:"ancestor"`
-	Undone   []chain.Hash `json:"undone"`       // ids of the disconnected blocks, newest first
-	Applied  []chain.Hash `json:"applied"`      // ids of the connected blocks, oldest first
+	Undone   []chain.Hash `json:"undone"`       // ids of the disconnected blocks, newest first; at most 10,000
+	Applied  []chain.Hash `json:"applied"`      // ids of the connected blocks, oldest first; at most 10,000
 	Txs      []TxFate     `json:"transactions"` // transactions in the disconnected blocks, oldest first; at most 1000
 	More     int          `json:"more,omitempty"`
 }

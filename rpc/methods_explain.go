@@ -347,7 +347,7 @@ func (t *storyBuilder) addReorgs(id chain.Hash, blocks []chain.Hash) {
 
 func (t *storyBuilder) summariseReorg(r ReorgRecord) StoryReorg {
 	return StoryReorg{
-		At: r.At, Ancestor: r.Ancestor, From: r.From, To: r.To, Undone: len(r.Undone), Applied: len(r.Applied),
+		At: r.At, Ancestor: r.Ancestor, From: r.From, To: r.To, Undone: r.Depth, Applied: int(r.To.Height - r.Ancestor.Height),
 		LostWork: r.LostWork, WonWork: r.WonWork, Txs: len(r.Txs), Final: t.v.forkUndoesFinalBlock(r.Ancestor.Height),
 	}
 }

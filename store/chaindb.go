@@ -142,7 +142,7 @@ func (b *chainDB) commit(steps []node.Step) error {
 		return err
 	}
 	p, err := b.planCommit(steps, behind)
-	if err == nil && len(condemnedBlocks(steps)) > 0 {
+	if err == nil && b.condemnsNewBranch(steps) {
 		// A condemned block stays condemned, and if a damaged table lacks a coin, a valid block that spends it seems invalid.
 		err = b.kv.verify()
 	}
@@ -208,6 +208,26 @@ func (b *chainDB) condemnsUnflushed(steps []node.Step) bool {
 		_, unflushed := b.filterOf(id)
 		return unflushed || undo || bodies[id]
 	})
+}
+
+// condemnsNewBranch reports whether the steps condemn a block whose parent is not condemned before it. Only such a
+// decision depends on the coins.
+func (b *chainDB) condemnsNewBranch(steps []node.Step) bool {
+	var previous chain.Hash
+	for _, id := range condemnedBlocks(steps) {
+		var e, parent node.Entry
+		err := b.viewLatest(func(s snapshot) (err error) {
+			if e, err = entryOf(s, id); err == nil {
+				parent, err = entryOf(s, e.Header.Prev)
+			}
+			return err
+		})
+		if err != nil || parent.Status != node.Condemned && parent.State.ID != previous {
+			return true
+		}
+		previous = id
+	}
+	return false
 }
 
 func condemnedBlocks(steps []node.Step) (ids []chain.Hash) {

@@ -25,6 +25,28 @@ func (b *chainDB) Reader() (*Reader, error) {
 	return r, nil
 }
 
+// Clone returns another Reader for the same snapshot. The caller must close it.
+func (r *Reader) Clone() (*Reader, error) {
+	c := &Reader{book: r.book}
+	c.queries = queries{c.withSnapshot}
+	if err := r.withSnapshot(func(snapshot) error {
+		c.hold = r.hold
+		r.book.latest.share(c.hold)
+		r.book.readers.add(c)
+		return nil
+	}); err != nil {
+		return nil, err
+	}
+	return c, nil
+}
+
+// share adds a user to a snapshot that has one already. That user must release it.
+func (s *latestSnapshot) share(h *sharedSnapshot) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	h.users++
+}
+
 func (r *Reader) withSnapshot(f func(snapshot) error) error {
 	return r.book.whileOpen(func() error {
 		r.busy.RLock()

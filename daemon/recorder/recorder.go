@@ -28,6 +28,7 @@ type Recorder struct {
 	tip   chain.Hash
 	begun bool // whether Start was called; earlier commits are not recorded, because Start records their result
 	lost  error
+	held  *history.Record // net move of the tip since HoldMoves; nil if moves are recorded immediately
 }
 
 // Open opens the file with the history of a node. If the file exists, new records are appended to it.
@@ -173,21 +174,61 @@ func (r *Recorder) Committed(steps []node.Step) {
 	if !r.begun {
 		return
 	}
-	move := &history.Record{Kind: history.Tip}
+	move := r.held
+	if move == nil {
+		move = &history.Record{Kind: history.Tip}
+		defer r.writeMove(move)
+	}
 	for i := range steps {
 		for _, b := range steps[i].Bodies {
 			r.recordBlock(b)
 		}
 		switch {
 		case steps[i].Undo:
-			move.Undo = append(move.Undo, r.tip)
+			move.Undo, move.Apply = addStep(move.Undo, move.Apply, r.tip)
 		case steps[i].Tip != r.tip:
-			move.Apply = append(move.Apply, steps[i].Tip)
+			move.Apply, move.Undo = addStep(move.Apply, move.Undo, steps[i].Tip)
 		}
 		r.tip = steps[i].Tip
 	}
+}
+
+// addStep adds a block to the disconnected or the connected blocks of a move, unless that merely reverts the last step
+// in the opposite list.
+func addStep(list, opposite []chain.Hash, id chain.Hash) (newList, newOpposite []chain.Hash) {
+	if last := len(opposite) - 1; last >= 0 && opposite[last] == id {
+		return list, opposite[:last]
+	}
+	return append(list, id), opposite
+}
+
+func (r *Recorder) writeMove(move *history.Record) {
 	if len(move.Undo)+len(move.Apply) > 0 {
 		r.write(move)
+	}
+}
+
+// HoldMoves makes the following commits count as one move of the tip, which ReleaseMoves records. The node never
+// follows the tips between the commits of a long reorganisation, so they do not belong in its history.
+func (r *Recorder) HoldMoves() {
+	if r == nil {
+		return
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.held = &history.Record{Kind: history.Tip}
+}
+
+// ReleaseMoves records the move of the tip since HoldMoves, if there was one.
+func (r *Recorder) ReleaseMoves() {
+	if r == nil {
+		return
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.held != nil {
+		r.writeMove(r.held)
+		r.held = nil
 	}
 }
 

@@ -116,3 +116,33 @@ func TestOpenRejectsFilesThatAreNotHistories(t *testing.T) {
 		}
 	}
 }
+
+// A long reorganisation disconnects a2 and a1, and connects b1. It then returns to a1, and connects c2.
+func TestHeldMovesAreRecordedAsTheirNetEffect(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "history.jsonl")
+	r, err := Open(path, "ann")
+	if err != nil {
+		t.Fatal(err)
+	}
+	root, a1, a2, b1, c2 := chain.Hash{1}, chain.Hash{2}, chain.Hash{3}, chain.Hash{4}, chain.Hash{5}
+	r.tip, r.begun = a2, true
+	r.HoldMoves()
+	r.Committed([]node.Step{{Tip: a1, Undo: true}, {Tip: root, Undo: true}, {Tip: b1}})
+	r.Committed([]node.Step{{Tip: root, Undo: true}, {Tip: a1}})
+	r.Committed([]node.Step{{Tip: c2}})
+	r.ReleaseMoves()
+	if _, err := r.file.Seek(0, 0); err != nil {
+		t.Fatal(err)
+	}
+	var moves [][]chain.Hash
+	err = history.Read(r.file, func(line *history.Record) error {
+		moves = append(moves, line.Undo, line.Apply)
+		return nil
+	})
+	if err != nil || !slices.EqualFunc(moves, [][]chain.Hash{{a2}, {c2}}, slices.Equal) {
+		t.Errorf("the moves are %v; %v", moves, err)
+	}
+	if err := r.Close(); err != nil {
+		t.Fatal(err)
+	}
+}

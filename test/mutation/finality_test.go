@@ -44,7 +44,7 @@ var finalityRules = []missingRule{
 		edit{"node/forkchoice.go", "!n.prefersToTip(e) || !n.containsFinalBlock(e)", "!n.prefersToTip(e)"},
 	},
 	{"keep it after a restart", "TestFinalizeOverrides", edit{"node/node.go", "cfg.Final != (chain.Hash{})", "false"}},
-	{"download it, however far behind", "TestFinalizeDownloads", edit{"node/acceptblock.go", " && !n.leadsToPendingFinal(last)", ""}},
+	{"download it, however far behind", "TestFinalizeDownloads", edit{"node/headers.go", " && !n.leadsToPendingFinal(last)", ""}},
 	{"ask for missed votes", "TestMachineRequestsMissedVotes", edit{"netsync/votes.go", "from != node.Self && (", "false && ("}},
 }
 

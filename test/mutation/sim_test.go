@@ -37,8 +37,8 @@ var simulatorBugs = []bug{
 	}}},
 	{"undo drops a coin", []edit{{
 		"node/forkchoice.go",
-		"\t\tv.Apply(d.Inverse())\n",
-		"\t\tback := d.Inverse()\n\t\tback.Created = back.Created[:max(0, len(back.Created)-1)]\n\t\tv.Apply(back)\n",
+		"\tv.Apply(d.Inverse())\n",
+		"\tback := d.Inverse()\n\tback.Created = back.Created[:max(0, len(back.Created)-1)]\n\tv.Apply(back)\n",
 	}}},
 	{"a branch forgets its own coins", []edit{{
 		"node/forkchoice.go",

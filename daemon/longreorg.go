@@ -1,0 +1,108 @@
+package daemon
+
+import (
+	"fmt"
+	"slices"
+	"sync"
+
+	"cairn/chain"
+	"cairn/node"
+	"cairn/store"
+)
+
+// keyLongReorg is a store key. While a long reorganisation runs, its value contains the ids of the old and the new tip.
+const keyLongReorg = "daemon/long-reorg"
+
+// loadInterruptedReorg returns the long reorganisation that the last run did not finish, or nil.
+func (d *Daemon) loadInterruptedReorg() (*node.PendingReorg, error) {
+	const idSize = len(chain.Hash{})
+	raw, found, err := d.cfg.Store.Get(keyLongReorg)
+	switch {
+	case err != nil || !found:
+		return nil, err
+	case len(raw) != 2*idSize:
+		return nil, fmt.Errorf("the record of a long reorganisation has %d bytes instead of %d: run `cairn db verify`", len(raw), 2*idSize)
+	}
+	d.log.Info("the last run ended during a long reorganisation: returning to the old chain, to start it again")
+	return &node.PendingReorg{From: chain.Hash(raw[:idSize]), To: chain.Hash(raw[idSize:])}, nil
+}
+
+// freezableStore is a Store whose readers can be held at one state of the chain, while commits continue.
+type freezableStore struct {
+	Store
+	mu     sync.Mutex
+	frozen *store.Reader // state that new readers see; nil means the latest; guarded by mu
+}
+
+// Reader returns a reader of the frozen state, or of the latest one if the store is not frozen.
+func (s *freezableStore) Reader() (*store.Reader, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.frozen != nil {
+		return s.frozen.Clone()
+	}
+	return s.Store.Reader()
+}
+
+func (s *freezableStore) freeze() (err error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.frozen, err = s.Store.Reader()
+	return err
+}
+
+func (s *freezableStore) unfreeze() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.frozen != nil {
+		s.frozen.Close()
+		s.frozen = nil
+	}
+}
+
+// BeginReorg implements node.Isolator.
+func (s *loopStore) BeginReorg(p node.PendingReorg) error {
+	s.log.Info("a long reorganisation begins: until it ends, queries see the old chain, and new payments and blocks wait")
+	if err := s.write(func() error { return s.disk.Put(keyLongReorg, slices.Concat(p.From[:], p.To[:])) }); err != nil {
+		return err
+	}
+	s.record.HoldMoves()
+	return s.disk.freeze()
+}
+
+// Yield implements node.Isolator. It runs the waiting functions that only read. If the node is shutting down, it ends
+// the reorganisation with ErrStopped, and the next start repeats it.
+func (s *loopStore) Yield() error {
+	select {
+	case <-s.closes:
+		return ErrStopped
+	default:
+	}
+	return s.withSnapshot(func() error {
+		for range len(s.loop.looks) {
+			look := <-s.loop.looks
+			look(s.loop.now())
+		}
+		return nil
+	})
+}
+
+// EndReorg implements node.Isolator. If the program crashes before the record is deleted, the next start repeats the
+// reorganisation, and with it returns the payments of the old branch to the mempool again.
+func (s *loopStore) EndReorg() error {
+	s.disk.unfreeze()
+	s.record.ReleaseMoves()
+	s.saveMempool()
+	return s.write(func() error { return s.disk.Put(keyLongReorg, nil) })
+}
+
+// saveMempoolInLoop writes the mempool to disk. It runs in the event loop. While the node starts, it does nothing,
+// because the mempool of the last run is not loaded yet.
+func (d *Daemon) saveMempoolInLoop() {
+	if d.saver == nil {
+		return
+	}
+	n := d.loop.node
+	all, seq := entriesToSave(n), n.Mempool().Seq()
+	_ = d.loop.serveReadsDuring(func() error { return d.saver.writeMempool(all, seq) }) // writeMempool logs its errors
+}

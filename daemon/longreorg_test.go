@@ -1,0 +1,101 @@
+package daemon_test
+
+import (
+	"strings"
+	"sync"
+	"testing"
+
+	"cairn/chain"
+	"cairn/chain/chaintest"
+	"cairn/node"
+	"cairn/store"
+)
+
+// storeWithChain returns a store with a chain of the given length, whose fourth block contains the transactions.
+func storeWithChain(t *testing.T, p *chain.Params, name string, blocks int, txs ...*chain.Tx) *store.Memory {
+	ledger, steps := chaintest.Open(p), make([]node.Step, blocks)
+	for i := range steps {
+		plan := chaintest.Plan{Name: name, Gap: -1, Pay: chaintest.Address(9)}
+		if i == 3 {
+			plan.Txs = txs
+		}
+		b := chaintest.Check(p, chaintest.Block(p, ledger.State, plan))
+		diff := ledger.Connect(b)
+		entry := node.Entry{Header: b.Header(), State: ledger.State, Status: node.Complete}
+		steps[i] = node.Step{Entries: []node.Entry{entry}, Bodies: []chain.CheckedBlock{b}, Tip: b.ID(), Diff: diff}
+	}
+	s := store.NewMemory(p)
+	if err := s.Commit(steps...); err != nil {
+		t.Fatal(err)
+	}
+	return s
+}
+
+// pausingStore pauses after the first commit that disconnects the block at height 4.
+type pausingStore struct {
+	*store.Memory
+	once           sync.Once
+	paused, resume chan struct{}
+}
+
+func (s *pausingStore) Commit(steps ...node.Step) error {
+	err := s.Memory.Commit(steps...)
+	for _, step := range steps {
+		if step.Undo && step.Bodies[0].Block().Coinbase.Height == 4 {
+			s.once.Do(func() {
+				close(s.paused)
+				<-s.resume
+			})
+		}
+	}
+	return err
+}
+
+// Two nodes meet after more than 4,000 blocks. The loser has confirmed a chain of 30 payments, five more than fit into
+// the mempool. A copy of its store from the middle of the reorganisation stands for kill -9.
+func TestLongReorgHidesItsStridesAndSurvivesACrash(t *testing.T) {
+	if testing.Short() {
+		t.Skip("needs 8,000 blocks")
+	}
+	p := chain.Regtest()
+	var txs []*chain.Tx
+	for coin := chaintest.Funds(p, 0); len(txs) < 30; coin = chaintest.Outs(txs[len(txs)-1], 4)[0] {
+		txs = append(txs, chaintest.Pay(p, coin, chaintest.Key(0), 500))
+	}
+	disk := &pausingStore{Memory: storeWithChain(t, p, "a", 4100, txs...), paused: make(chan struct{}), resume: make(chan struct{})}
+	loser, winner := startOn(t, p, disk), startOn(t, p, storeWithChain(t, p, "b", 4110))
+	resume := sync.OnceFunc(func() { close(disk.resume) })
+	t.Cleanup(resume)
+	old, heavier := loser.tip(), winner.tip()
+	loser.connect(winner)
+	finish(t, "the reorganisation has disconnected the payments", func() { <-disk.paused })
+	if tip, s := loser.tip(), loser.Sync(); tip != old || s == nil || s.Phase != "switch" || s.Percent == 0 {
+		t.Errorf("during the reorganisation, the tip is at height %d, and the progress is %+v", tip.Height, s)
+	}
+	crashed := disk.Clone()
+	resume()
+
+	wantPayments := func(n *testNode, when string) {
+		until(t, when+", the node has switched", func() bool { return n.tip().Work.Cmp(old.Work) > 0 && n.Sync() == nil })
+		_, pooled := n.Node.PoolTx(txs[24].ID())
+		if _, held := n.Node.OwnTx(txs[29].ID()); !pooled || !held {
+			t.Errorf("%s: the 25th payment is in the mempool: %v; the last one is held: %v", when, pooled, held)
+		}
+	}
+	wantPayments(loser, "without a crash")
+	if loser.tip() != heavier {
+		t.Errorf("the tip is at height %d", loser.tip().Height)
+	}
+	again := startOn(t, p, crashed)
+	wantPayments(again, "after a crash, without peers")
+	until(t, "the reorganisation is logged", func() bool { return strings.Contains(again.log.String(), "undone=4100") })
+	last := startOn(t, p, crashed.Clone())
+	wantPayments(last, "after a second crash")
+	if strings.Contains(last.log.String(), "long reorganisation") {
+		t.Errorf("the reorganisation is repeated: %s", last.log)
+	}
+	last.generate(1)
+	if _, pooled := last.Node.PoolTx(txs[29].ID()); !pooled {
+		t.Error("the held payments do not follow the confirmed ones")
+	}
+}

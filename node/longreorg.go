@@ -1,0 +1,256 @@
+package node
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+
+	"cairn/chain"
+)
+
+// A reorg that is too long for one commit is a transaction of many commits, which are called strides. The node first
+// moves the store to the new tip, then updates the mempool, and only then changes its own tip. Until then, an Isolator
+// shows the old chain to all readers. If a block is invalid or the program crashes, the store returns to the old tip.
+
+// Isolator is a Store that lets a node reorganise at any depth in bounded memory. With other stores, the node reads
+// both branches into memory, and writes them in one commit.
+type Isolator interface {
+	// BeginReorg records the reorg durably; the driver must pass it to New in Config.Interrupted until EndReorg has
+	// returned. Until EndReorg, readers other than the current call of the node must not see further commits.
+	BeginReorg(PendingReorg) error
+	// Yield is called regularly during a reorg. In Yield and in Commit, the driver may call those methods of the node
+	// that change nothing, and the store must then answer their reads as it would have before BeginReorg.
+	Yield() error
+	// EndReorg shows the commits to all readers, saves the mempool, and then deletes the record of the reorg. It is also
+	// called without BeginReorg, to delete the record of Config.Interrupted.
+	EndReorg() error
+}
+
+// PendingReorg names the tips before and after a long reorg.
+type PendingReorg struct{ From, To chain.Hash }
+
+// errLong is returned by planReorg for a reorg that needs several commits.
+var errLong = errors.New("the reorg is too long for one commit")
+
+// reorgInStrides is like moveTip, for a long reorg.
+func (n *Node) reorgInStrides(now chain.Time, target *entry, out *Outcome) (moved bool, err error) {
+	if err := n.storeSideAndInvalidBlocks(); err != nil {
+		return false, err
+	}
+	if err := n.isolator.BeginReorg(PendingReorg{From: n.tip.id(), To: target.id()}); err != nil {
+		return false, fmt.Errorf("begin a long reorg: %w", err)
+	}
+	n.switching = switchProgress(target)
+	if moved, err = n.followRoute(now, target, out); err != nil {
+		return false, err
+	}
+	return moved, n.endLongReorg()
+}
+
+func (n *Node) endLongReorg() error {
+	n.switching = nil
+	if err := n.isolator.EndReorg(); err != nil {
+		return fmt.Errorf("end a long reorg: %w", err)
+	}
+	return nil
+}
+
+// followRoute moves the store, the mempool and the tip to target. If a block on the way is invalid, it marks that block
+// and leaves all three unchanged.
+func (n *Node) followRoute(now chain.Time, target *entry, out *Outcome) (moved bool, err error) {
+	r, err := n.findRoute(n.tip, target)
+	if err != nil {
+		return false, err
+	}
+	n.switching.Total = max(1, (storeEffort+1)*r.length())
+	switch bad := r.up.invalid; {
+	case bad == nil:
+	case bad.Status == Condemned: // a crash has interrupted the marking of its descendants
+		return false, n.condemnDescendants(r, bad, &chain.RuleError{Kind: chain.BadParent, Detail: "already marked as invalid"})
+	default:
+		n.markInvalidated(n.tree.oldestAncestorInMemory(target, bad.State.Height))
+		return false, nil
+	}
+	s := &stride{n: n, tip: n.tip}
+	err = s.follow(r)
+	if rule, broken := errors.AsType[*chain.RuleError](err); broken {
+		return false, n.abandonRoute(r, s, rule)
+	}
+	if err != nil {
+		return false, err
+	}
+	return true, n.completeLongReorg(now, r, out)
+}
+
+// abandonRoute returns the store to the tip after a stride has found an invalid block, and marks that block and its
+// descendants.
+func (n *Node) abandonRoute(r route, s *stride, why error) error {
+	if err := n.restoreStore(s.tip, n.tip); err != nil {
+		return err
+	}
+	parent, err := n.tree.requireEntry(s.checking.parentID())
+	if err != nil {
+		return err
+	}
+	if parent.State.Beats(n.tip.State) { // it may have left the memory, and with it the candidates
+		n.candidates = append(n.candidates, n.tree.keep(parent))
+	}
+	n.markInvalid(s.checking, why)
+	if err := n.storeSideAndInvalidBlocks(); err != nil {
+		return err
+	}
+	return n.condemnDescendants(r, s.checking, why)
+}
+
+// restoreStore moves the store from the block at which it is to a block that has been the tip before.
+func (n *Node) restoreStore(at, tip *entry) error {
+	back, err := n.findRoute(at, tip)
+	if err == nil {
+		err = (&stride{n: n, tip: at}).follow(back)
+	}
+	if err != nil {
+		return fmt.Errorf("return to block %v: %w", tip.id(), err)
+	}
+	return nil
+}
+
+// condemnDescendants marks the blocks after bad on the route's new branch as invalid, one stride at a time.
+func (n *Node) condemnDescendants(r route, bad *entry, why error) error {
+	bytes := 0
+	err := n.climb(r.fork, r.up, func(e *entry) error {
+		if e.State.Height <= bad.State.Height || e.Status == Condemned {
+			return nil
+		}
+		b, err := n.tree.body(e)
+		if err != nil {
+			return fmt.Errorf("mark block %v as invalid: %w", e.id(), err)
+		}
+		n.condemn(e, why)
+		if bytes += b.Size(); !n.limits.fillsStride(len(n.unstoredInvalid), bytes) {
+			return nil
+		}
+		bytes = 0
+		return n.storeSideAndInvalidBlocks()
+	})
+	if err != nil {
+		return err
+	}
+	return n.storeSideAndInvalidBlocks()
+}
+
+// rollBack returns the store to the tip that it had before a crash interrupted a long reorg. It ignores blocks that the
+// store has lost since then, for example in a repair.
+func (n *Node) rollBack(p PendingReorg) error {
+	from, err := n.tree.get(p.From)
+	if err != nil {
+		return err
+	}
+	if from != nil && from.hasAllBodies() {
+		n.switching = switchProgress(from)
+		if err := n.restoreStore(n.tip, from); err != nil {
+			return err
+		}
+		n.tip = n.tree.keep(from)
+	}
+	to, err := n.tree.get(p.To)
+	if to != nil {
+		n.tree.keep(to) // the fork choice considers only entries in memory
+	}
+	return err
+}
+
+// postponeLongReorg reports whether New must leave the fork choice to the first Tick. By then, the driver answers
+// queries, and has restored the mempool.
+func (n *Node) postponeLongReorg() bool {
+	if n.isolator == nil {
+		return false
+	}
+	best := cmp.Or(n.heaviestCandidate(), n.tip)
+	if _, err := n.findFork(best); n.cfg.Interrupted == nil && !errors.Is(err, errLong) {
+		return false
+	}
+	n.switching = switchProgress(best)
+	return true
+}
+
+// runPostponedReorg applies the fork choice if New has postponed that.
+func (n *Node) runPostponedReorg(now chain.Time, out *Outcome) error {
+	if n.switching == nil {
+		return nil
+	}
+	if err := n.activateBestChain(now, out); err != nil || n.switching == nil {
+		return err
+	}
+	return n.endLongReorg() // the reorg was short after all, so the record of the interrupted one is still there
+}
+
+// storeEffort is how many times as long it takes to move the store by a block as to update the mempool for it.
+const storeEffort = 4
+
+// A stride collects the steps of a long reorg for the next commit.
+type stride struct {
+	n        *Node
+	tip      *entry // tip of the store
+	last     *entry // tip of the store once the steps are committed
+	checking *entry // block that was planned last; if follow returns a rule error, it is the invalid one
+	plan     reorgPlan
+	coins    chain.Overlay
+}
+
+// follow moves the store along a route.
+func (s *stride) follow(r route) error {
+	for e := r.down.end; e.id() != r.fork.id(); {
+		if err := s.n.planBlockDisconnect(&s.plan, e, &s.coins); err != nil {
+			return err
+		}
+		parent, err := s.n.tree.requireEntry(e.parentID())
+		if err != nil {
+			return err
+		}
+		if err := s.reach(parent); err != nil {
+			return err
+		}
+		e = parent
+	}
+	if err := s.n.climb(r.fork, r.up, s.connect); err != nil {
+		return err
+	}
+	return s.commit()
+}
+
+func (s *stride) connect(e *entry) error {
+	s.checking = e
+	if err := s.n.planCheckedConnect(&s.plan, e, &s.coins); err != nil {
+		return err
+	}
+	return s.reach(e)
+}
+
+// reach records that the last planned step leads to e, and commits the stride if it is full.
+func (s *stride) reach(e *entry) error {
+	s.last = e
+	s.n.switching.advance(storeEffort)
+	if !s.n.limits.fillsStride(len(s.plan.steps), s.plan.loaded) {
+		return nil
+	}
+	return s.commit()
+}
+
+// commit writes the planned steps. A crash leaves a valid chain somewhere on the route, which New rolls back.
+func (s *stride) commit() error {
+	if len(s.plan.steps) == 0 {
+		return nil
+	}
+	if err := s.n.cfg.Store.Commit(s.plan.steps...); err != nil {
+		return fmt.Errorf("commit %d blocks of a long reorg: %w", len(s.plan.steps), err)
+	}
+	for _, step := range s.plan.steps {
+		if step.Undo {
+			s.n.sideBytes += step.Bodies[0].Size()
+		} else {
+			s.n.sideBytes -= step.Bodies[0].Size()
+		}
+	}
+	s.tip, s.plan, s.coins = s.last, reorgPlan{}, chain.Overlay{}
+	return nil
+}

@@ -1,0 +1,246 @@
+package node
+
+import (
+	"errors"
+	"maps"
+	"slices"
+
+	"cairn/chain"
+)
+
+// A rival is a long branch of one peer, whose first headers have less work than the best chain. Such headers may be
+// cheap, so the node must not keep them, but only all of them together show whether the branch is heavier. The node
+// therefore downloads them twice, like Bitcoin Core's headers presync:
+//
+//  1. It checks the headers and sums their work, and keeps only the id at the end of each answer, a checkpoint.
+//  2. Once the sum exceeds the work of the best chain, it requests the headers again. An answer enters the tree only if
+//     it leads from one checkpoint to the next. The headers stay a bounded distance ahead of their bodies, which are
+//     stored as a side branch.
+//
+// When the last checkpoint is in the tree, the branch is an ordinary heavier one, and the rival is deleted.
+type rival struct {
+	checkpoints []chain.Hash // oldest first; the first is the block after which the peer's first answer began
+	end         chain.State  // state at the last checkpoint
+	known       int          // index of the last checkpoint that is in the tree; see seekCheckpoint
+	hasFinal    bool         // whether the branch contains a final block that the node was downloading
+	refused     bool         // whether the last answer contained an invalid block, or built on one
+	misses      int          // number of consecutive answers that did not continue the branch
+}
+
+// maxMisses is the number of useless answers after which a peer has evidently left its rival branch. One is not
+// enough, because the answer to a request that timed out may still arrive.
+const maxMisses = 3
+
+// startRival starts the first pass, after a full answer from a peer has entered the tree. last is its last header.
+func (n *Node) startRival(from Peer, first chain.Header, last *entry) {
+	set(&n.fetch.rivals, from, &rival{checkpoints: []chain.Hash{first.Prev, last.id()}, end: last.State, known: 1})
+}
+
+// isProven reports whether the first pass has shown that the branch is worth its download. The result changes back if
+// the best chain grows beyond the last checkpoint, and the first pass then continues.
+func (n *Node) isProven(r *rival) bool {
+	return r.end.Work.Cmp(n.tip.State.Work) > 0 || r.hasFinal && n.isFetchingFinalBlock()
+}
+
+// Proved reports whether a peer has shown that its long branch is worth downloading, although the first headers of
+// that branch have less work than the best chain.
+func (n *Node) Proved(name Peer) bool {
+	r := n.fetch.rivals[name]
+	return r != nil && n.isProven(r)
+}
+
+// seekCheckpoint returns the entry of the last checkpoint that is in the tree, or nil if there is none. That checkpoint
+// also changes when other peers send the same headers, and when headers are evicted.
+func (t *tree) seekCheckpoint(r *rival) (*entry, error) {
+	e, err := t.get(r.checkpoints[r.known])
+	for err == nil && e == nil && r.known > 0 {
+		r.known--
+		e, err = t.get(r.checkpoints[r.known])
+	}
+	for err == nil && e != nil && r.known+1 < len(r.checkpoints) {
+		next, err := t.get(r.checkpoints[r.known+1])
+		if err != nil || next == nil {
+			return e, err
+		}
+		e = next
+		r.known++
+	}
+	return e, err
+}
+
+// acceptRivalHeaders accepts an answer with headers from a peer that has a rival branch.
+func (n *Node) acceptRivalHeaders(now chain.Time, from Peer, r *rival, hs []chain.Header, out *Outcome) error {
+	at, err := n.tree.seekCheckpoint(r)
+	if err != nil {
+		return err
+	}
+	r.misses++
+	var advanced bool
+	switch {
+	case at == nil || len(hs) == 0:
+	case !at.valid():
+		err = n.addRivalHeaders(now, from, r, childOf(at, hs), out)
+	case n.isProven(r):
+		err = n.addRivalHeaders(now, from, r, r.provenPart(hs), out)
+		advanced = r.misses == 0 && out.Verdict == Accept
+	default:
+		advanced, err = n.weighHeaders(now, r, hs, out)
+	}
+	if err != nil {
+		return err
+	}
+	if err := n.fetch.recordHeadersAnswer(now, from, advanced); err != nil {
+		return err
+	}
+	return n.continueRival(now, from, out)
+}
+
+// weighHeaders checks an answer in the first pass, and makes its last header a checkpoint.
+func (n *Node) weighHeaders(now chain.Time, r *rival, hs []chain.Header, out *Outcome) (advanced bool, err error) {
+	if hs[0].Prev != r.end.ID {
+		return false, nil
+	}
+	state, hasFinal := r.end, false
+	for _, h := range hs {
+		if state, err = chain.ConnectHeader(n.p, state, h); err != nil {
+			return false, out.setVerdictFromError(err)
+		}
+		if !n.isHeaderTimeAllowed(now, h) {
+			return false, out.setVerdictFromError(ErrFuture)
+		}
+		hasFinal = hasFinal || n.isFetchingFinalBlock() && state.ID == n.final.sought
+	}
+	r.end, r.hasFinal, r.misses = state, hasFinal, 0
+	r.checkpoints = append(r.checkpoints, state.ID)
+	if len(hs) < n.limits.fullAnswer && !n.isProven(r) { // the peer has no more headers, so its claim was false
+		r.misses = maxMisses
+		return false, nil
+	}
+	return true, nil
+}
+
+// provenPart returns the first headers of an answer if they lead from one checkpoint to the next, and otherwise nil.
+// Each id commits to all earlier headers, so these are the headers that the first pass has checked.
+func (r *rival) provenPart(hs []chain.Header) []chain.Header {
+	start := slices.Index(r.checkpoints[:len(r.checkpoints)-1], hs[0].Prev)
+	if start < 0 {
+		return nil
+	}
+	id := hs[0].Prev
+	for i, h := range hs {
+		if h.Prev != id {
+			return nil
+		}
+		if id = h.ID(); id == r.checkpoints[start+1] {
+			return hs[:i+1]
+		}
+	}
+	return nil
+}
+
+// childOf returns the first header of an answer if it builds on e, and otherwise nil.
+func childOf(e *entry, hs []chain.Header) []chain.Header {
+	if hs[0].Prev != e.id() {
+		return nil
+	}
+	return hs[:1]
+}
+
+// addRivalHeaders adds headers that continue a rival branch to the tree. If they are invalid, the rival stays, so that
+// the node does not repeat the first pass for as long as the peer follows that branch.
+func (n *Node) addRivalHeaders(now chain.Time, from Peer, r *rival, hs []chain.Header, out *Outcome) error {
+	if len(hs) == 0 {
+		return nil
+	}
+	_, _, err := n.addHeaders(now, from, hs, out)
+	r.misses = 0
+	r.refused = errors.Is(out.Why, ErrKnown) || chain.KindOf(out.Why) == chain.BadParent
+	return err
+}
+
+// continueRivals calls continueRival for all rival branches.
+func (n *Node) continueRivals(now chain.Time, out *Outcome) error {
+	if len(n.fetch.rivals) == 0 {
+		return nil
+	}
+	for _, name := range slices.Sorted(maps.Keys(n.fetch.rivals)) {
+		if err := n.continueRival(now, name, out); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// continueRival requests the next headers of a peer's rival branch when they are needed, or deletes the rival.
+func (n *Node) continueRival(now chain.Time, name Peer, out *Outcome) error {
+	r, p := n.fetch.rivals[name], n.fetch.findPeer(name)
+	at, err := n.tree.seekCheckpoint(r)
+	switch {
+	case err != nil:
+		return err
+	case at == nil || r.misses >= maxMisses || !n.needsHeadersOf(p):
+		delete(n.fetch.rivals, name)
+	case !at.valid(): // the answer shows whether the peer still follows the branch
+		n.askRivalHeaders(now, p, at.id(), out)
+	case !n.isProven(r):
+		n.askRivalHeaders(now, p, r.end.ID, out)
+	case at.id() == r.end.ID:
+		delete(n.fetch.rivals, name)
+		return n.maybeRequestMoreHeaders(now, name, at, true, out)
+	case at.State.Height-n.tree.completeHeight(at) < n.limits.rivalAhead:
+		n.askRivalHeaders(now, p, at.id(), out)
+	}
+	return nil
+}
+
+// needsHeadersOf reports whether a peer claims an unknown tip whose branch the node might follow. p may be nil.
+func (n *Node) needsHeadersOf(p *peer) bool {
+	if p == nil {
+		return false
+	}
+	if _, known := n.Entry(p.tip); known {
+		return false
+	}
+	return n.isBranchWorthFetching(p.claim.Work) || n.isFetchingFinalBlock()
+}
+
+// askRivalHeaders requests the headers that follow a checkpoint on the peer's best chain.
+func (n *Node) askRivalHeaders(now chain.Time, p *peer, after chain.Hash, out *Outcome) {
+	if p.connected && p.canAskHeaders(now) {
+		p.askHeaders(now, []chain.Hash{after}, p.tip, out)
+	}
+}
+
+// provenHeads returns the last headers in the tree of those rival branches whose missing bodies the node wants.
+func (n *Node) provenHeads() (heads []*entry) {
+	for _, r := range n.fetch.rivals {
+		if e := n.tree.m[r.checkpoints[r.known]]; e != nil && e.Status == HeaderOnly && n.isProven(r) {
+			heads = append(heads, e)
+		}
+	}
+	return heads
+}
+
+// mayFollow reports whether nothing is known so far that would keep the fork choice from following a rival branch.
+func (n *Node) mayFollow(r *rival) bool {
+	if r.refused {
+		return false
+	}
+	e, err := n.tree.get(r.checkpoints[r.known])
+	return err == nil && (e == nil || e.valid() && n.containsFinalBlock(e))
+}
+
+// beatsTip reports whether the first pass has shown that a rival branch wins, provided that its blocks are valid.
+func (n *Node) beatsTip(r *rival) bool { return r.end.Beats(n.tip.State) && n.mayFollow(r) }
+
+// Rivals returns a block of each long branch that is proven to beat the tip, but whose last headers are not in the tree
+// yet. Leaves does not show that these branches are heavier. The block is the newest one that is known to be on it.
+func (n *Node) Rivals() (ids []chain.Hash) {
+	for _, r := range n.fetch.rivals {
+		if n.beatsTip(r) {
+			ids = append(ids, r.checkpoints[r.known])
+		}
+	}
+	slices.SortFunc(ids, chain.Hash.Compare)
+	return slices.Compact(ids)
+}
