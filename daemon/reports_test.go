@@ -134,11 +134,19 @@ func TestAbsentNodeThatDoesNotMineCostsNothing(t *testing.T) {
 	})
 }
 
-// wantNoRisk mines blocks, and checks for a minute that the given nodes give the first one no risk.
+// statingRates returns a network whose nodes state their hash rates, and whose blocks take almost no work.
+func statingRates() *chain.Params {
+	p := chain.Regtest()
+	p.OnDemand = false
+	p.Spacing, p.HalfLife = 2, 60
+	return p
+}
+
+// wantNoRisk mines blocks, and checks that the given nodes give the first one no risk, also once the others are silent.
 func (s *star) wantNoRisk(miner *testNode, on ...*testNode) chain.Hash {
 	s.Helper()
 	block := miner.generate(10)[0]
-	for range 12 {
+	for range 7 {
 		time.Sleep(5 * time.Second)
 		for _, n := range on {
 			if v := s.verdict(n, block); v.Outcome != verdict.NotYet || v.Risk != nil {
@@ -150,7 +158,7 @@ func (s *star) wantNoRisk(miner *testNode, on ...*testNode) chain.Hash {
 }
 
 func TestSwitchedOffNodeHasUnknownRate(t *testing.T) {
-	inStar(t, chain.Dev(), func(s *star) {
+	inStar(t, statingRates(), func(s *star) {
 		s.bob.online(false)
 		s.wantNoRisk(s.hub, s.hub, s.ann)
 
@@ -162,7 +170,8 @@ func TestSwitchedOffNodeHasUnknownRate(t *testing.T) {
 }
 
 func TestSwitchedOffNodeWithdrawsItsRateDespiteRateLimit(t *testing.T) {
-	inStar(t, chain.Dev(), func(s *star) {
+	inStar(t, statingRates(), func(s *star) {
+		time.Sleep(20 * time.Second) // after a full burst, the hub drops reports for longest
 		s.floodWithCards(s.bob, s.hub)
 		s.bob.online(false)
 		s.wantNoRisk(s.hub, s.hub)
@@ -170,7 +179,7 @@ func TestSwitchedOffNodeWithdrawsItsRateDespiteRateLimit(t *testing.T) {
 }
 
 func TestSwitchedOffNodeTrustsNoRateUntilItHearsItAgain(t *testing.T) {
-	inStar(t, chain.Dev(), func(s *star) {
+	inStar(t, statingRates(), func(s *star) {
 		s.hub.online(false)
 		block := s.wantNoRisk(s.hub, s.hub)
 		s.down.Store(true)

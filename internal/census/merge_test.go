@@ -60,6 +60,7 @@ func TestIsNewsIfClaimIsNewerOrItsTimesMoreCautious(t *testing.T) {
 	sameFarewell := new(claim(counter - 1)).Farewell()
 	silent, fresh := Record{Heard: longAgo}, Record{Heard: recently}
 	reported := Record{Heard: longAgo, Hearsay: true, Absent: absent}
+	told := Record{Heard: longAgo, Hearsay: true, Told: true}
 	in := func(s State, r Record) Record {
 		r.State = s
 		return r
@@ -85,8 +86,8 @@ func TestIsNewsIfClaimIsNewerOrItsTimesMoreCautious(t *testing.T) {
 		"of a node that has stopped":       {in(Gone, reported), Report{Claim: sameFarewell, Made: longAgo}, false},
 		"a much greater age":               {reported, Report{Claim: same, Made: longAgo - 2*minute, Absent: absent}, true},
 		"of a node that we have forgotten": {in(Forgotten, reported), Report{Claim: same, Made: longAgo - 2*minute, Absent: absent}, false},
-		"no pause, where one was reported": {Record{Heard: longAgo, Hearsay: true, Told: true}, Report{Claim: same, Made: longAgo}, true},
-		"the same pause":                   {Record{Heard: longAgo, Hearsay: true, Told: true}, Report{Claim: same, Made: longAgo, Pause: 1}, false},
+		"no pause, where one was reported": {told, Report{Claim: same, Made: longAgo}, true},
+		"the same pause":                   {told, Report{Claim: same, Made: longAgo, Pause: 1}, false},
 	} {
 		c.Counter = counter
 		if got := knowing(c.Record).IsNews(start, &c.Report); got != c.news {
