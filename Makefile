@@ -224,6 +224,9 @@ mutation-judge: go ## check that the judge detects a faulty node for each of its
 mutation-finality: go ## check that a test notices the removal of each rule of finality
 	$(UNTIMED) -v -run '^TestFinality' ./test/mutation -finality
 
+mutation-verdict: go ## check that a test notices the removal of each term of each condition of the census and the verdict
+	$(UNTIMED) -v -run '^TestVerdict' ./test/mutation -verdict -terms
+
 mutation-course: go sandbox ## check that the stages of cairn course fail mechanical mutants of the Python node
 	$(UNTIMED) -v -run '^TestMutantsFail' ./cmd/internal/class/course -mutant-seeds 1
 
