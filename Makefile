@@ -331,6 +331,9 @@ network-cost: go ## measure an idle node, 24 nodes in a full mesh, and a lab of 
 web-cost: npm chromium ## measure how much data and CPU time the page uses with 20 nodes and 5,000 blocks
 	$(NPM) cost
 
+web-traffic: go npm chromium ## watch a node's page at 1, 20 and 400 payments per second; PROGRAM=FILE measures another cairn
+	$(UNTIMED) -v -run '^TestLoad' ./test/crash -load 1m -rates 1,20,400 -program '$(abspath $(PROGRAM))' | $(NPM) cost:traffic
+
 tab-cost: build npm chromium ## measure the lesson and a simulated network in Chromium, with PAYMENTS=10 per block, for HOURS=6
 	$(NPM) cost:sim
 
