@@ -3,7 +3,6 @@ import type { ComponentChildren } from 'preact'
 import { useContext, useState } from 'preact/hooks'
 import { ConnectionBanner } from './components/ConnectionBanner'
 import { HelpDialog } from './components/HelpDialog'
-import { MissingPeersBanner } from './components/MissingPeersBanner'
 import { SearchBox, useSearchShortcut } from './components/SearchBox'
 import { ShareMenu } from './components/ShareMenu'
 import { ThemeToggle } from './components/ThemeToggle'
@@ -93,7 +92,7 @@ export function App() {
         <HelpDialog />
         <ThemeToggle />
       </header>
-      {!inLesson && (timeline.lost ? <ConnectionBanner /> : <MissingPeersBanner />)}
+      {!inLesson && timeline.lost && <ConnectionBanner />}
       <main id="content" tabIndex={-1} {...(isDetail && { lang: 'en', dir: 'ltr' })}>
         {isDetail && (
           <div class="details">

@@ -6,13 +6,17 @@ import type { Beliefs } from '../model/beliefs'
 import { branchesOf } from '../model/branches'
 import { paymentText } from '../model/payments'
 import { ownLabel } from '../model/transaction'
+import { storyRange, timeRange } from '../model/treeRange'
 import { t } from '../text/catalogue'
 import { Tree } from './Tree'
 
-const maxHeights = 2000
+interface Props {
+  beliefs: Beliefs
+  marked?: string[] // IDs of the payments whose blocks get a note, in addition to the picked payment
+  named?: number[] // heights of the blocks that the heading is about
+}
 
-/** `marked` lists the IDs of the payments whose blocks get a note, in addition to the picked payment. */
-export function ForkTree({ beliefs, marked = [] }: { beliefs: Beliefs; marked?: string[] }) {
+export function ForkTree({ beliefs, marked = [], named = [] }: Props) {
   const store = useStore()
   const { timeline, picked } = store
   const box = useRef<HTMLDivElement>(null)
@@ -23,15 +27,11 @@ export function ForkTree({ beliefs, marked = [] }: { beliefs: Beliefs; marked?: 
       return [id, memo || (from === ownLabel ? `you pay ${to}` : t('{from} pays {to}', { from, to }))]
     }),
   )
-  // A report, or a view that the user has zoomed, shows all blocks of the visible time range.
-  const inRange = store.zoomed || store.source.run ? timeline.blocksBetween(store.leftEdge(), store.time()) : []
-  const required = [...inRange.slice(0, 1), ...beliefs.moment.blocksWith(picked)]
-  const since = required.length > 0 ? Math.min(...required.map((b) => b.height - 1)) : undefined
-  const wanted = since === undefined ? 0 : (beliefs.lead?.height ?? 0) - since + 1
-  const branches = branchesOf(beliefs, { notes, heights: Math.min(maxHeights, Math.max(100, wanted)) })
+  const { heights, ...range } =
+    store.zoomed || store.source.run ? timeRange(store, beliefs) : storyRange(store, beliefs, named)
   return (
     <div class="draggable" ref={box}>
-      <Tree branches={branches} since={since} links />
+      <Tree branches={branchesOf(beliefs, { notes, heights })} {...range} links />
     </div>
   )
 }

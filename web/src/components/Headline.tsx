@@ -6,14 +6,23 @@ import { paymentText } from '../model/payments'
 import { conflictedBy, findReorgs, wonByVote, type Reorg } from '../model/reorg'
 import type { Store } from '../model/store'
 import { paymentVerdict } from '../model/verdict'
-import { formatDuration, formatHashRate, formatList, formatTime, plural, shortId } from '../text/format'
+import {
+  formatDuration,
+  formatHashRate,
+  formatList,
+  formatSignificant,
+  formatTime,
+  plural,
+  shortId,
+} from '../text/format'
 import { chainStatus } from '../text/status'
 import { describeSwitch, invalidStatus } from '../text/validity'
 import { Votes } from './Votes'
+import { Warnings } from './Warnings'
 
 const reorgLifetime = 60_000 // how long a reorganisation stays listed, in ms
 
-export function Headline({ beliefs }: { beliefs: Beliefs }) {
+export function Headline({ beliefs, reorgs }: { beliefs: Beliefs; reorgs: Reorg[] }) {
   const store = useStore()
   const { timeline } = store
   const { status, mining } = timeline
@@ -46,14 +55,14 @@ export function Headline({ beliefs }: { beliefs: Beliefs }) {
         {detail}
       </p>
       <Votes beliefs={beliefs} />
-      {notableReorgs(store, at).map((reorg) => (
+      {reorgs.map((reorg) => (
         <ReorgNotice key={reorg.at + reorg.from.id} store={store} reorg={reorg} />
       ))}
       {live && !run && status && mining && (
         <p class="facts">
           <span>{blockInterval(store)}</span>
           <span>{formatHashRate(mining.networkhashps)}</span>
-          <span>difficulty {mining.difficulty.toPrecision(3)}</span>
+          <span>difficulty {formatSignificant(mining.difficulty, 3)}</span>
           <a href="#/waiting">{plural(status.mempool.count, 'payment waits', 'payments wait')}</a>
           <a href="#/reorganisations">
             {plural(status.reorgs.count, 'reorganisation', 'reorganisations')} here
@@ -61,18 +70,14 @@ export function Headline({ beliefs }: { beliefs: Beliefs }) {
           </a>
         </p>
       )}
-      {live &&
-        status?.warnings.map((w) => (
-          <p class="warning" key={w}>
-            {w}
-          </p>
-        ))}
+      <Warnings heading={text} />
     </header>
   )
 }
 
 /** Returns the two latest reorganisations, or the two deepest when the end of a finished run is selected. */
-function notableReorgs(store: Store, at: number): Reorg[] {
+export function notableReorgs(store: Store): Reorg[] {
+  const at = store.time()
   const { run } = store.source
   const whole = run && store.view.at === 'live'
   const list = findReorgs(store, whole ? run.zero : at - reorgLifetime, at)

@@ -6,6 +6,7 @@ import { formatTime } from '../text/format'
 import type { Narration } from '../text/narration'
 import { describeReplay, type Replay } from '../hooks/useReplay'
 import { TextWithTerms } from './TextWithTerms'
+import { Warnings } from './Warnings'
 
 interface Props {
   narration: Narration
@@ -58,11 +59,7 @@ export function NarrationHeader({
           </button>
         )}
       </p>
-      {timeline.status?.warnings.map((w) => (
-        <p class="warning" key={w}>
-          {w}
-        </p>
-      ))}
+      <Warnings heading={text} />
     </header>
   )
 }

@@ -27,8 +27,16 @@ function conditionOf({ stopped, behaviour, skew }: NodeMoment): string {
   return [behaviour, clock].filter(Boolean).join(', ')
 }
 
-/** Breaks a name such as "this node" or "192.0.2.1:29421" into two lines. */
-const linesOf = (name: string): string[] => /^(.+)[ :](.+)$/.exec(name)?.slice(1) ?? [name]
+const maxLine = 15 // in characters, as in an IPv4 address
+
+/** Breaks a name such as "this node" or "192.0.2.1:29421" into two lines. Of a long name, it returns the two ends. */
+function linesOf(name: string): string[] {
+  const lines = /^(.+)[ :](.+)$/.exec(name)?.slice(1) ?? [name]
+  const letters = [...name]
+  return lines.every((line) => line.length <= maxLine)
+    ? lines
+    : [letters.slice(0, 7).join(''), '…' + letters.slice(-6).join('')]
+}
 
 export function NodeMarker({ index, beliefs, layout, focus, ring }: Props & { focus?: Focus; ring?: string }) {
   const { name, face, tip, order, turned } = beliefs.nodes[index]

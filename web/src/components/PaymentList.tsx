@@ -4,12 +4,13 @@ import { useContext, useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { pageScale, StoreContext, useNarrow, useStore } from '../hooks/common'
 import { faceOf, type Beliefs } from '../model/beliefs'
 import { contains } from '../model/moment'
-import { latestDoubleSpend, paymentName, paymentText, userPayments } from '../model/payments'
+import { latestDoubleSpend, maxListed, paymentName, paymentText, userPayments } from '../model/payments'
 import type { Store } from '../model/store'
 import { type Depth, type Payment, type Peer } from '../model/timeline'
 import { paymentVerdict, usualDepth } from '../model/verdict'
+import type { Traffic } from '../sources/rpcTypes'
 import { rich, t, tn } from '../text/catalogue'
-import { describeDepth, formatDepth, formatDepthState, formatList } from '../text/format'
+import { describeDepth, describeTraffic, formatDepth, formatDepthState, formatList } from '../text/format'
 import { depthClass } from './colour'
 import { NodeName } from './Face'
 
@@ -19,6 +20,7 @@ interface Props {
   sides: Peer[][] // has several entries while the network is partitioned
   respend?: (payment: string) => void // spends the payment's coin again; undefined if the network is read-only
   selected: string // ID of the payment that the chart shows, or ''
+  followed: string // ID of the payment that stays listed until it is settled, or ''
   children?: (cramped: boolean) => ComponentChildren // drawn above the payments
 }
 
@@ -51,7 +53,7 @@ function useRowCount(box: { current: HTMLElement | null }, payments: number, nod
   return narrow ? 8 : rows
 }
 
-export function PaymentList({ peers, beliefs, sides, selected, respend, children }: Props) {
+export function PaymentList({ peers, beliefs, sides, selected, followed, respend, children }: Props) {
   const store = useStore()
   const box = useRef<HTMLElement>(null)
   const payments = userPayments(store)
@@ -60,10 +62,11 @@ export function PaymentList({ peers, beliefs, sides, selected, respend, children
   const others = payments.filter((p) => !pair?.includes(p.id))
   const rows = useRowCount(box, others.length, peers.length)
   const room = Math.max(pair ? 0 : 1, rows)
-  const listed = others.filter((p, i) => i < room || p.id === selected)
+  const listed = listedPayments(others, room, followed, selected)
   const longNames = peers.some((p) => p.name.length > 5)
   const newest = payments.find((p) => paymentName(store.timeline, p.id))
-  const all = others.length > room && <a href="#/payments">{t('All payments ({count})', { count: payments.length })}</a>
+  const all = others.length > room && <LinkToAll count={payments.length} />
+  const traffic = overflowingTraffic(store, listed.length + (pair?.length ?? 0))
   return (
     <section ref={box} class="pay" aria-label={t('Payments')}>
       {children?.(rows === cramped)}
@@ -75,6 +78,7 @@ export function PaymentList({ peers, beliefs, sides, selected, respend, children
           {all}
         </header>
       )}
+      {traffic && <p class="traffic soft">{describeTraffic(traffic)}</p>}
       {payments.length === 0 && <NoPayments canPay={!!respend} />}
       {others.length > 0 && room > 0 && (
         <div
@@ -91,6 +95,7 @@ export function PaymentList({ peers, beliefs, sides, selected, respend, children
               key={p.id}
               {...{ payment: p, peers, beliefs, selected, sides: groups }}
               respend={p === newest ? respend : undefined}
+              namesFinder={!traffic}
             />
           ))}
         </div>
@@ -105,6 +110,23 @@ export function PaymentList({ peers, beliefs, sides, selected, respend, children
     </section>
   )
 }
+
+/** Returns the payments that get a row. If not all fit, the followed one comes first, so that it keeps its place. */
+function listedPayments(payments: Payment[], room: number, followed: string, selected: string): Payment[] {
+  if (payments.length <= room) return payments
+  const leads = (p: Payment) => p.id === followed && (room > 1 || p.id === selected)
+  const ordered = [...payments.filter(leads), ...payments.filter((p) => !leads(p))]
+  return ordered.filter((p, i) => i < room || p.id === selected)
+}
+
+/** Returns the node's count of all payments, if more of them are unconfirmed than are shown. */
+function overflowingTraffic({ timeline: { traffic }, view }: Store, shown: number): Traffic | undefined {
+  return traffic && view.at === 'live' && traffic.waiting + traffic.confirming > shown ? traffic : undefined
+}
+
+const LinkToAll = ({ count }: { count: number }) => (
+  <a href="#/payments">{count < maxListed ? t('All payments ({count})', { count }) : t('Latest payments')}</a>
+)
 
 function NoPayments({ canPay }: { canPay: boolean }) {
   const { network } = useContext(StoreContext)!.source
@@ -186,7 +208,7 @@ function useDepths(id: string, peers: Peer[]): Depth[] {
 }
 
 /** Shows whether a payment is waiting or conflicted, or links to the block that contains it. */
-function PaymentStatus({ id, depths }: { id: string; depths: Depth[] }) {
+function PaymentStatus({ id, depths, namesFinder }: { id: string; depths: Depth[]; namesFinder: boolean }) {
   const store = useStore()
   const { timeline } = store
   const tips = timeline.nodes().map((p) => timeline.tip(p, store.time()))
@@ -197,7 +219,7 @@ function PaymentStatus({ id, depths }: { id: string; depths: Depth[] }) {
     return <>{depths.includes(-1) ? t('excluded for now') : t('on its way')}</>
   const block = blocks.findLast((b) => tips.some((tip) => contains(tip, b)))
   if (!block) return <>{t('waiting')}</>
-  const finder = timeline.finder(block)
+  const finder = namesFinder && timeline.finder(block)
   const link = <a href={`#/block/${block.id}`}>{t('block {height}', { height: block.height })}</a>
   return (
     <>
@@ -214,9 +236,10 @@ interface RowProps {
   sides: Peer[][]
   selected: string
   respend?: (payment: string) => void
+  namesFinder: boolean // false on a busy network, because a block's miner comes with the IDs of all its payments
 }
 
-function Row({ payment: { id }, peers, beliefs, sides, selected, respend }: RowProps) {
+function Row({ payment: { id }, peers, beliefs, sides, selected, respend, namesFinder }: RowProps) {
   const store = useStore()
   const depths = useDepths(id, peers)
   const text = paymentText(store.timeline, id)
@@ -235,7 +258,7 @@ function Row({ payment: { id }, peers, beliefs, sides, selected, respend }: RowP
         </Select>
         <small>
           {text.memo && <>{text.sum} · </>}
-          <PaymentStatus id={id} depths={depths} />
+          <PaymentStatus {...{ id, depths, namesFinder }} />
           {respend && (
             <>
               {' '}

@@ -3,7 +3,7 @@ import { Component } from 'preact'
 import { useState } from 'preact/hooks'
 import { pageScale, useNarrow, useWidth } from '../hooks/common'
 import type { Branch, Stone } from '../model/branches'
-import { layOutTree, type PlacedBranch, type TreeLayout } from '../model/treeLayout'
+import { columnOf, layOutTree, type Columns, type PlacedBranch, type TreeLayout } from '../model/treeLayout'
 import { t, tn } from '../text/catalogue'
 import { formatNumber, shortId } from '../text/format'
 import { depthClass } from './colour'
@@ -11,26 +11,36 @@ import { FaceShape } from './Face'
 
 interface Props {
   branches: Branch[]
-  since?: number // a height that must be visible
+  since?: number // as in TreeRoom
+  keep?: number[] // as in TreeRoom
   links?: boolean // true if the stones link to their blocks' pages
 }
 
-export function Tree(props: Props) {
+export function Tree({ branches, since, keep, links }: Props) {
   const [box, pixels] = useWidth<HTMLDivElement>()
   const narrow = useNarrow()
+  const width = pixels / pageScale()
+  const layout = layOutTree(branches, { width: width - margin(narrow), step: narrow ? 46 : 72, since, keep })
+  const drawn = { layout, links, width, narrow }
   return (
     <div class="tree-box" ref={box}>
-      {pixels > 0 && <Drawing json={JSON.stringify(props)} {...props} pixels={pixels} narrow={narrow} />}
+      {pixels > 0 && <Drawing json={JSON.stringify(drawn)} {...drawn} />}
     </div>
   )
 }
 
-type DrawingProps = Props & { json: string; pixels: number; narrow: boolean }
+interface DrawingProps {
+  layout: TreeLayout
+  links?: boolean
+  width: number // in SVG units
+  narrow: boolean
+  json: string // the other properties
+}
 
 /** Skips the many renders in which time passes but no block changes. */
 class Drawing extends Component<DrawingProps> {
-  override shouldComponentUpdate({ json, pixels, narrow }: DrawingProps): boolean {
-    return json !== this.props.json || pixels !== this.props.pixels || narrow !== this.props.narrow
+  override shouldComponentUpdate({ json }: DrawingProps): boolean {
+    return json !== this.props.json
   }
 
   override render() {
@@ -44,20 +54,22 @@ interface Grid {
   y: (lane: number) => number
   step: number
   gap: number // between two lanes
+  columns: Columns
   forks: number[] // heights from which a line leads down
   size: number // of a stone; 1 is the largest
   width: number
   narrow: boolean
 }
 
-function gridOf({ branches, first, step, lanes }: TreeLayout, width: number, height: number, narrow: boolean): Grid {
+function gridOf({ branches, columns, step, lanes }: TreeLayout, width: number, height: number, narrow: boolean): Grid {
   const gap = Math.min(narrow ? 40 : 46, (height - (narrow ? 36 : 62)) / Math.max(1, lanes - 1))
   const top = (height - gap * (lanes - 1)) / 2 + 1
   return {
-    x: (h) => margin(narrow) + (h - first) * step,
+    x: (h) => margin(narrow) + columnOf(columns, h) * step,
     y: (lane) => top + lane * gap,
     size: Math.max(0.12, Math.min(narrow ? 0.9 : 1, step / 42, gap / 32)),
     forks: branches.flatMap((b) => (b.parentLane === undefined ? [] : b.stones[0].height - 1)),
+    columns,
     gap,
     step,
     width,
@@ -67,10 +79,9 @@ function gridOf({ branches, first, step, lanes }: TreeLayout, width: number, hei
 
 const margin = (narrow: boolean): number => (narrow ? 24 : 34)
 
-function Svg({ branches, since, links, pixels, narrow }: DrawingProps) {
+function Svg({ layout, links, width, narrow }: DrawingProps) {
   const [focused, focus] = useState('')
-  const [width, height] = [pixels / pageScale(), narrow ? 92 : 135]
-  const layout = layOutTree(branches, { width: width - margin(narrow), step: narrow ? 46 : 72, since })
+  const height = narrow ? 92 : 135
   const grid = gridOf(layout, width, height, narrow)
   const stones = layout.branches.flatMap((b) => b.stones)
   const tabStop = stones.find((s) => s.id === focused) ?? layout.branches[0]?.stones.at(-1)
@@ -98,6 +109,7 @@ function Svg({ branches, since, links, pixels, narrow }: DrawingProps) {
       {layout.branches.map((b, i) => (
         <g key={i}>
           <Stones branch={b} grid={grid} tabStop={links ? tabStop : undefined} />
+          <Gaps branch={b} grid={grid} />
           <Labels branch={b} grid={grid} />
         </g>
       ))}
@@ -106,17 +118,14 @@ function Svg({ branches, since, links, pixels, narrow }: DrawingProps) {
 }
 
 function describe({ branches }: TreeLayout): string {
-  const sentences = branches.flatMap(({ stones, label, lane }) => {
+  const sentences = branches.flatMap(({ stones, length, label, lane }) => {
     const final = stones.findLast((s) => s.final)
     if (lane && !label) return []
     const { height } = stones.at(-1)!
     const end = lane
-      ? tn(
-          'A branch of {n} block ends at block {height}',
-          'A branch of {n} blocks ends at block {height}',
-          stones.length,
-          { height },
-        )
+      ? tn('A branch of {n} block ends at block {height}', 'A branch of {n} blocks ends at block {height}', length, {
+          height,
+        })
       : t('The chain ends at block {height}', { height })
     const facts = final ? `${end}, ${t('final up to block {height}', { height: final.height })}` : end
     return label ? `${facts}: ${label}.` : `${facts}.`
@@ -170,6 +179,22 @@ function FinalBand({ branch: { stones, lane }, others, grid }: BranchProps & { o
         </text>
       )}
     </g>
+  )
+}
+
+/** Marks the stretches of a branch that are left out, each with its number of blocks. */
+function Gaps({ branch: { stones, lane }, grid: { x, y, columns, gap, narrow } }: BranchProps) {
+  const crossed = columns.gaps.filter(({ from, to }) => stones[0].height < from && to < stones.at(-1)!.height)
+  return (
+    <>
+      {crossed.map(({ from, to }) => (
+        <g key={from} class="left-out" transform={`translate(${x(from)} ${y(lane)})`}>
+          <rect x={-11} y={-4} width={22} height={8} />
+          <path d="M-6 0h0M0 0h0M6 0h0" />
+          {gap >= 32 && !narrow && <text y={21}>{tn('{n} block', '{n} blocks', to - from + 1)}</text>}
+        </g>
+      ))}
+    </>
   )
 }
 
@@ -283,14 +308,15 @@ function onArrowKey(e: KeyboardEvent, { branches }: TreeLayout): void {
   if (!at || !e.key.startsWith('Arrow')) return
   e.preventDefault()
   e.stopPropagation()
-  const find = (lane: number | undefined, height: number) => stones.find((s) => s.lane === lane && s.height === height)
   const nearest = (lane: number) =>
     stones
       .filter((s) => s.lane === lane)
       .sort((a, b) => Math.abs(a.height - at.height) - Math.abs(b.height - at.height))
+  const own = branches.find((b) => b.stones.some((s) => s.id === at.id))!.stones
+  const isLower = (s: Stone) => s.height < at.height
   const to = {
-    ArrowLeft: find(at.lane, at.height - 1) ?? find(at.parentLane, at.height - 1),
-    ArrowRight: find(at.lane, at.height + 1),
+    ArrowLeft: own.findLast(isLower) ?? stones.filter((s) => s.lane === at.parentLane).findLast(isLower),
+    ArrowRight: own.find((s) => s.height > at.height),
     ArrowUp: nearest(at.lane - 1)[0],
     ArrowDown: nearest(at.lane + 1)[0],
   }[e.key]

@@ -7,6 +7,7 @@ import type { Convergence, NodeDepth, Tx } from '../sources/rpcTypes'
 import { describeDepth, formatCoins, formatDepth, formatDuration, shortId } from '../text/format'
 import { depthClass } from './colour'
 import { Table } from './Table'
+import { TextWithCommands } from './Warnings'
 
 export function Panel({ title, children, note }: { title: string; note?: string; children: ComponentChildren }) {
   useTitle(title)
@@ -87,6 +88,11 @@ export function NodeDepths({ c }: { c: Convergence }) {
         </p>
       )}
       {remark && <p class="reason">{peers.reduce((text, o) => text.replaceAll(o.peer, name(o.peer)), remark)}</p>}
+      {c.stall && !store.source.network && (
+        <p class="warning">
+          <TextWithCommands text={c.stall.text} />
+        </p>
+      )}
       {c.reached && c.reached.length > 0 && <Milestones c={c} />}
     </>
   )

@@ -33,11 +33,13 @@ export function branchesOf(beliefs: Beliefs, { notes = {}, open, heights = 100 }
   const hiding = moment.nodes.filter((n) => withholdsBlocks(n.behaviour))
   // A block above the end of a followed branch is not abandoned: no node has reported it as its tip yet.
   const followed = [lead, ...leavesOf(tipsOf(moment.nodes))]
+  const parents = new Set(moment.blocks.map((b) => b.parent))
+  const isLostTip = (b: ChainBlock) => b.height > lowest && !parents.has(b) && !followed.some((tip) => contains(b, tip))
   const ends: [Stone['look'], ChainBlock[]][] = [
     ['common', [lead]],
     ['rival', tipsOf(moment.nodes.filter((n) => !hiding.includes(n)))],
     ['secret', tipsOf(hiding)],
-    ['lost', moment.blocks.filter((b) => b.height > lowest && !followed.some((tip) => contains(b, tip))).reverse()],
+    ['lost', moment.blocks.filter(isLostTip).reverse()],
   ]
   const finals = new Set(moment.nodes.map((n) => n.finality?.final.hash))
   const noted = new Map(Object.entries(notes).flatMap(([id, text]) => moment.blocksWith(id).map((b) => [b, text])))

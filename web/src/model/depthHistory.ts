@@ -10,6 +10,7 @@ export const topDepth = 10
 // Only this many block intervals after the payment and before the selected time are examined, which bounds the work.
 const examinedBlocks = 450
 const maxIdleBlocks = 5 // a longer time without a change is drawn as long as this many block intervals
+const instant = 1 / 1024 // in ms; separates changes within one ms, so that a brief peak is drawn
 const minBlocks = 9 // the time axis is at least this many block intervals long
 
 /** The nodes on which the payment has one depth. */
@@ -88,7 +89,8 @@ function stepsOf(store: Store, id: string, peer: Peer, begin: number, end: numbe
       if (reported === undefined) continue // still loading
       const depth = reported === null ? null : Math.min(reported, topDepth)
       const [last, silent] = [steps.at(-1), !known && !!lastReported]
-      if (last?.depth !== depth || last.silent !== silent) steps.push({ at, depth, silent })
+      if (last?.depth === depth && last.silent === silent) continue
+      steps.push({ at: Math.max(at, (last?.at ?? -Infinity) + instant), depth, silent })
     }
   }
   return steps
@@ -124,7 +126,7 @@ function silences(steps: Step[][]): PartitionPeriod[] {
 
 /** Places the periods on the time axis. It shortens long ones, so that the changes stay visible after hours. */
 function placePeriods(periods: Period[], end: number, spacing: number): Pick<DepthHistory, 'end' | 'place'> {
-  const durations = periods.map((p, i) => (periods[i + 1]?.at ?? end) - p.at)
+  const durations = periods.map((p, i) => Math.max(0, (periods[i + 1]?.at ?? end) - p.at))
   const lengths = durations.map((d) => Math.min(d, maxIdleBlocks * spacing))
   const used = lengths.reduce((sum, n) => sum + n, 0)
   const whole = Math.max(used, minBlocks * spacing)

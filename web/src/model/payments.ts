@@ -5,21 +5,31 @@ import type { Payment, Timeline } from './timeline'
 import { ownLabel, transferOf, type TxSummary } from './transaction'
 
 const maxScanned = 2000 // limits the search, because a spamming node makes hundreds of payments
-const maxListed = 80
+export const maxListed = 80
+const maxNotable = 20
 
 /** Reports whether a payment has no memo and pays only its sender. The lab's probes and spam look like this. */
 const isSelfTransfer = (summary: TxSummary): boolean =>
   !summary.memo && summary.to.every((o) => summary.from.includes(o.address))
 
-/** Returns the latest payments up to the selected time, newest first, without probes and spam. */
+/**
+ * Returns the latest payments up to the selected time, newest first, without probes and spam. However many have arrived
+ * since, it includes the followed and the picked payment, and the latest notable ones.
+ */
 export function userPayments(store: Store): Payment[] {
-  const { timeline } = store
+  const { timeline, picked, followed } = store
   const at = store.time()
   const found: Payment[] = []
   const all = timeline.payments
-  for (let i = all.length - 1; i >= Math.max(0, all.length - maxScanned) && found.length < maxListed; i--) {
-    const summary = all[i].seen <= at && timeline.summary(all[i].id)
-    if (summary && !isSelfTransfer(summary)) found.push(all[i])
+  let notable = 0
+  for (let i = all.length - 1; i >= 0; i--) {
+    const payment = all[i]
+    if (payment.seen > at) continue
+    if (payment.notable) notable++
+    const isRecent = found.length < maxListed && i >= all.length - maxScanned
+    const isKept = (payment.notable && notable <= maxNotable) || payment.id === picked || payment.id === followed.id
+    const summary = (isRecent || isKept) && timeline.summary(payment.id)
+    if (summary && !isSelfTransfer(summary)) found.push(payment)
   }
   return found
 }
@@ -75,15 +85,11 @@ export function markedPayments(store: Store): string[] {
   return [...pair, ...recent.filter((id) => paymentText(store.timeline, id).memo && !pair.includes(id)).slice(-4)]
 }
 
-/** Returns the ID of the newest payment from or to the user's wallet, else of the newest of all, else ''. */
-export function newestOwnPayment(store: Store): string {
-  const { timeline } = store
-  const payments = userPayments(store)
-  const own = payments.find(({ id }) => {
-    const { from, to } = transferOf(timeline.summary(id)!, timeline.labels)
-    return from === ownLabel || to.includes(ownLabel)
-  })
-  return (own ?? payments.at(0))?.id ?? ''
+/** Reports whether a payment is from or to the user's wallet. */
+export function isOwnPayment(timeline: Timeline, id: string): boolean {
+  const summary = timeline.summary(id)
+  const addresses = summary ? [...summary.from, ...summary.to.map((o) => o.address)] : []
+  return addresses.some((address) => timeline.labels.get(address) === ownLabel)
 }
 
 /** Returns the ID of the payment that the user has picked, or '' if there is none or it did not exist at that time. */

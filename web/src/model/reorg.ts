@@ -35,6 +35,13 @@ function addReorg(list: Reorg[], peer: Peer, at: number, from: Block, to: Block)
   else list.push({ at, peers: [peer], from, to, undone: from.height - root.height, applied: to.height - root.height })
 }
 
+/** Returns the heights at which the abandoned branch forks, begins and ends. */
+export const heightsOf = ({ from, undone }: Reorg): number[] => [
+  from.height - undone,
+  from.height - undone + 1,
+  from.height,
+]
+
 /** Reports whether a branch with no more blocks won because it contains a final block. */
 export function wonByVote(store: Store, { peers, to, applied, undone }: Reorg): boolean {
   const final = store.timeline.finalityAt(peers[0], store.time())?.final

@@ -26,6 +26,7 @@ export class Store {
   view: View = { at: 'live', width: 90_000, playing: 0, from: '' }
   sessionExpired = false
   picked = '' // ID of the highlighted payment, or ''
+  followed = { id: '', unsettledAt: -Infinity } // the followed payment, and when it was last seen unsettled, in ms
   zoomed = false // true once the user has chosen the visible range
   lastNotified = 0 // time of the last call to notify, by performance.now()
   private bets = new Map<string, string>()

@@ -1,8 +1,10 @@
 // The page's copy of the network's history: blocks, payments, and every change of each node's tip. A payment's depth
 // depends only on the tip, so the tip changes are enough to reconstruct the state at any past time.
-import type { Finality, MiningInfo, Status, TimelineUpdate, Tx, TxDepths } from '../sources/rpcTypes'
+import type { Finality, MiningInfo, Status, TimelineUpdate, Traffic, Tx, TxDepths } from '../sources/rpcTypes'
 import { RpcError, type RpcCall, type Source } from '../sources/source'
 import { logFinality, type FinalityLog } from './finalityLog'
+import { byName, displayName } from './nodeName'
+import { PaymentQuota } from './paymentQuota'
 import { learnLabels, summarizeTx, type TxSummary } from './transaction'
 
 export interface Block {
@@ -49,6 +51,7 @@ export interface NodeState {
 export interface Payment {
   id: string
   seen: number
+  notable?: boolean // true if the source has marked it as the user's own, or as part of a double spend
 }
 
 /** Confirmation depth: 0 if unconfirmed, -1 if conflicted, null if the source does not know, undefined if loading. */
@@ -64,20 +67,7 @@ const maxPayments = 16_384
 const maxFinders = 2000
 export const maxLag = 3 // a silent peer's tip counts as stale once it is this many blocks behind
 const maxCachedDepths = 160 // number of payments in the LRU cache of depths
-const minBlockGap = 60 // minimum distance between a block and its parent on the time axis, in ms
-
-const collator = new Intl.Collator(undefined, { numeric: true })
-
-/** Returns a node's display name. The user agent contains it in parentheses, as in BIP 14: "cairn/1.0(node1)". */
-function displayName(id: string, agent: string | undefined, self: boolean): string {
-  const given = agent?.match(/\(([^)]{1,24})\)/)?.[1]
-  if (given) return given
-  return self
-    ? 'this node'
-    : id.startsWith('/')
-      ? id.replace(/^\/(?:ip4|dns4?)\/([^/]+)\/\w+\/(\d+).*/, '$1:$2')
-      : '…' + id.slice(-5)
-}
+const minBlockGap = 60 // distance between a block and its parent on the time axis if their times are closer, in ms
 
 export class Timeline {
   blocks = new Map<number, Block>()
@@ -88,12 +78,14 @@ export class Timeline {
   labels = new Map<string, string>() // display names by address
   status?: Status
   mining?: MiningInfo
+  traffic?: Traffic // counts all payments, also those that the source has left out
   spacing = 2 // target block interval in seconds
   ahead = 0 // how far the node's clock is ahead of the source's, in ms
   startTime = 0 // earliest time in the timeline, in ms
   version = 0 // incremented on every change, for cache invalidation
 
   private cursor = ''
+  private quota = new PaymentQuota()
   private depths = new Map<string, Map<number, number | null>>()
   private pendingDepths = new Map<string, Set<number>>()
   private orphans: Block[] = []
@@ -117,7 +109,8 @@ export class Timeline {
 
   /** Fetches and applies the changes since the last update. */
   async update(): Promise<void> {
-    const calls: RpcCall[] = [['gettimeline', this.cursor], ['getstatus'], ['getmininginfo']]
+    const limit = this.source.limitsPayments ? [this.quota.available(this.source.now())] : []
+    const calls: RpcCall[] = [['gettimeline', this.cursor, ...limit], ['getstatus'], ['getmininginfo']]
     if (!this.cursor) calls.push(['getblockchaininfo'])
     const answers = await this.source.call(calls).catch((e: unknown) => {
       this.lost = true
@@ -144,16 +137,28 @@ export class Timeline {
     const own = this.status?.finality
     for (const [at, node, status] of update.finality ?? (own ? [[update.now, 0, own] as const] : []))
       logFinality(index[node].finality, at, status)
-    for (const { txid, seen } of update.txs) {
-      this.payments.push({ id: txid, seen })
-      this.seen.set(txid, seen)
-    }
+    this.addPayments(update)
     for (const [address, name] of Object.entries({ ...update.labels, ...this.source.network?.labels }))
       this.labels.set(address, name)
     if (!this.startTime)
       this.startTime = Math.min(update.now, ...this.peers.flatMap((p) => p.tipChanges.slice(0, 1).map((m) => m.at)))
     this.prune()
     this.version++
+  }
+
+  private addPayments({ txs, conflicts = [], traffic, whole, now }: TimelineUpdate): void {
+    const rivals = new Set(conflicts.flatMap(({ txid, by }) => [txid, by]))
+    // A rival that the source has left out is older than the payments that it has sent.
+    const leftOut = [...rivals].filter((id) => !txs.some((tx) => tx.txid === id))
+    const arrivals: typeof txs = [...leftOut.map((txid) => ({ txid, seen: txs.at(0)?.seen ?? now })), ...txs]
+    for (const { txid, seen, own } of arrivals) {
+      if (this.seen.has(txid)) continue
+      this.payments.push({ id: txid, seen, notable: own })
+      this.seen.set(txid, seen)
+    }
+    if (rivals.size > 0) for (const p of this.payments) p.notable ||= rivals.has(p.id)
+    if (!whole) this.quota.spend(txs.length)
+    this.traffic = traffic
   }
 
   /** Removes the `n` oldest payments. */
@@ -229,7 +234,7 @@ export class Timeline {
     })
     if (p.name && (!n.agent || n.agent === p.agent)) return p
     // Peers choose their names freely, but the drawings identify a node by its name.
-    const name = displayName(n.id, n.agent, self)
+    const name = displayName(n.id, n.agent ?? '', self)
     const taken = this.peers.some((o) => o !== p && o.name === name && o.counted)
     Object.assign(p, { agent: n.agent ?? '', name: taken ? `${name} …${n.id.slice(-5)}` : name })
     return p
@@ -248,7 +253,8 @@ export class Timeline {
 
   private linkToParent(b: Block): boolean {
     b.parent = this.byID.get(b.prev)
-    if (b.parent) b.at = Math.max(b.at, b.parent.at + minBlockGap)
+    // The gaps of many quick blocks must not add up to a time after their arrival.
+    if (b.parent) b.at = Math.max(b.at, b.parent.at, Math.min(b.parent.at + minBlockGap, b.seen || this.now()))
     return !!b.parent || b.height === 0 || this.orphans.length > 2000
   }
 
@@ -272,7 +278,6 @@ export class Timeline {
   private sortNodes(): Peer[] {
     const [self, ...others] = this.peers
     if (!self) return []
-    const byName = (a: Peer, b: Peer) => collator.compare(a.name, b.name)
     const list = others.filter((p) => p.counted).sort(byName)
     return self.name === 'this node' ? [self, ...list] : [self, ...list].sort(byName)
   }
@@ -330,17 +335,20 @@ export class Timeline {
   /** Returns a node's state at `from`, followed by each change of its state before `to`. */
   statesBetween(p: Peer, from: number, to: number): (NodeState & { at: number })[] {
     const list = [{ at: from, ...this.stateAt(p, from) }]
+    const brief: typeof list = [] // tips that the node gave up within the same ms
     const times: number[] = []
     for (let i = Math.max(0, lastBefore(p.tipChanges, from)); i < p.tipChanges.length && p.tipChanges[i].at < to; i++) {
       const stale = this.staleFrom(p, i)
-      times.push(p.tipChanges[i].at, stale)
-      if (stale < Infinity || !this.blocks.has(p.tipChanges[i].tip))
-        for (const b of this.inferredBranch(p, i + 1, this.stateAt(p, p.tipChanges[i].at).lastReported))
-          times.push(b.at)
+      const [{ at }, tip] = [p.tipChanges[i], this.blocks.get(p.tipChanges[i].tip)]
+      times.push(at, stale)
+      if (tip && at > from && at === p.tipChanges[i + 1]?.at)
+        brief.push({ at, known: true, tip, lastReported: tip, since: at })
+      if (stale < Infinity || !tip)
+        for (const b of this.inferredBranch(p, i + 1, this.stateAt(p, at).lastReported)) times.push(b.at)
     }
     for (const at of times.sort((a, b) => a - b))
       if (at > from && at < to && at > list[list.length - 1].at) list.push({ at, ...this.stateAt(p, at) })
-    return list
+    return [...brief, ...list].sort((a, b) => a.at - b.at)
   }
 
   /**
@@ -452,9 +460,11 @@ export class Timeline {
     return this.peers.find((p) => p.id === first)?.name
   }
 
-  private storeFinder(id: string, answer: unknown): void {
-    const { finder, tx } = answer instanceof RpcError ? {} : (answer as { finder?: string; tx?: Tx[] })
-    const reward = tx?.find((t) => t.vin[0]?.coinbase !== undefined)?.vout[0]
+  /** Stores the miner of a block. A node sends only the IDs of the transactions, so this requests the coinbase. */
+  private async storeFinder(id: string, answer: unknown): Promise<void> {
+    const { finder, tx = [] } = answer instanceof RpcError ? {} : (answer as { finder?: string; tx?: (Tx | string)[] })
+    const bodies = typeof tx[0] === 'string' ? await this.source.call([['getrawtransaction', tx[0], 1, id]]) : tx
+    const reward = (bodies as Partial<Tx>[]).find((t) => t.vin?.[0]?.coinbase !== undefined)?.vout?.[0]
     const paid = reward && (reward.label ?? this.labels.get(reward.scriptPubKey.address))
     this.finders.set(id, this.peers.find((p) => p.id === finder)?.name ?? paid ?? (this.source.time ? undefined : ''))
     for (const old of [...this.finders.keys()].slice(0, Math.max(0, this.finders.size - maxFinders)))
@@ -495,10 +505,8 @@ export class Timeline {
       return { tx, list: list.sort((a, b) => a.height - b.height).slice(0, 256) }
     })
     this.pendingDepths.clear()
-    for (const id of summaries) {
-      this.pendingSummaries.delete(id)
-      this.summaries.set(id, undefined)
-    }
+    this.pendingSummaries.clear() // the next render repeats the requests that are still needed
+    for (const id of summaries) this.summaries.set(id, undefined)
     for (const id of found) {
       this.pendingFinders.delete(id)
       this.finders.set(id, undefined)
@@ -507,7 +515,7 @@ export class Timeline {
     const answers = await this.source.call([
       ...depths,
       ...summaries.map((id): RpcCall => ['getrawtransaction', id, 1]),
-      ...found.map((id): RpcCall => ['getblock', id, 2]),
+      ...found.map((id): RpcCall => ['getblock', id, 1]),
     ])
     queries.forEach((q, i) => this.storeDepths(q.tx, q.list, answers[i]))
     summaries.forEach((id, i) => {
@@ -516,7 +524,7 @@ export class Timeline {
         setTimeout(() => this.summaries.delete(id), 4000) // retry later: the node may not have it yet
       else this.storeSummary(id, body as Tx)
     })
-    found.forEach((id, i) => this.storeFinder(id, answers[queries.length + summaries.length + i]))
+    await Promise.all(found.map((id, i) => this.storeFinder(id, answers[queries.length + summaries.length + i])))
     for (const tx of [...this.depths.keys()].slice(0, Math.max(0, this.depths.size - maxCachedDepths)))
       this.depths.delete(tx)
     this.version++

@@ -4,16 +4,18 @@ import { useState } from 'preact/hooks'
 import { DepthMatrix, gridAttributes, visiblePayments } from '../components/DepthMatrix'
 import { NodeName } from '../components/Face'
 import { ForkTree } from '../components/ForkTree'
-import { Headline } from '../components/Headline'
+import { Headline, notableReorgs } from '../components/Headline'
 import { ReportDetails, ReportHeader } from '../components/Report'
 import { SpaceTimeDiagram } from '../components/SpaceTimeDiagram'
 import { handleTimeKey, TimeControls } from '../components/TimeControls'
 import { usePendingRequests, useRpc, useStore, useWidth } from '../hooks/common'
 import { faceOf, type Beliefs } from '../model/beliefs'
+import { heightsOf } from '../model/reorg'
 import { currentBeliefs } from '../model/storeMoment'
 import type { Peer } from '../model/timeline'
 import type { RiskCurve } from '../sources/rpcTypes'
 import { formatDuration, formatNumber, formatTime, timeOrigin } from '../text/format'
+import { chainStatus } from '../text/status'
 import { describePosition } from '../text/validity'
 
 export function AgreementPage() {
@@ -24,12 +26,13 @@ export function AgreementPage() {
   const payments = visiblePayments(store, peers, rows)
   const risk = useRpc<RiskCurve[]>(0, 'getrisk', 60).value
   const beliefs = currentBeliefs(store)
+  const reorgs = notableReorgs(store)
   store.fit(width)
   usePendingRequests(store)
   return (
     <>
       {store.source.run && <ReportHeader run={store.source.run} />}
-      <Headline beliefs={beliefs} />
+      <Headline beliefs={beliefs} reorgs={reorgs} />
       <section
         {...gridAttributes(peers.length)}
         aria-label="Agreement over time"
@@ -37,7 +40,7 @@ export function AgreementPage() {
         onKeyDown={(e) => handleTimeKey(e, store)}
       >
         <div class="stage blocks">
-          <ForkTree beliefs={beliefs} />
+          <ForkTree beliefs={beliefs} named={[...(chainStatus(store).heights ?? []), ...reorgs.flatMap(heightsOf)]} />
           <Legend peers={peers} beliefs={beliefs} />
         </div>
         <TimeControls />

@@ -8,8 +8,9 @@ import { TimePanel } from '../components/TimePanel'
 import { Votes } from '../components/Votes'
 import { useNarrow, usePendingRequests, useStore } from '../hooks/common'
 import { faceOf } from '../model/beliefs'
+import { followPayment } from '../model/follow'
 import { starLayout } from '../model/layout'
-import { markedPayments, newestOwnPayment, pickedPayment } from '../model/payments'
+import { markedPayments, pickedPayment } from '../model/payments'
 import { currentBeliefs } from '../model/storeMoment'
 import { narrate } from '../text/narration'
 
@@ -19,19 +20,21 @@ export function NodePage() {
   usePendingRequests(store)
   const [self, peers] = [store.timeline.peers.at(0), store.timeline.nodes()]
   const beliefs = currentBeliefs(store)
-  const selected = pickedPayment(store) || newestOwnPayment(store)
+  const narration = narrate(store)
+  const followed = followPayment(store)
+  const selected = pickedPayment(store) || followed
   const layout = starLayout(beliefs.nodes.length, peers.indexOf(self!), narrow || !!selected)
   const heard = peers.filter((p) => faceOf(beliefs, p.name) !== 'silent')
   const sides = [heard, peers.filter((p) => !heard.includes(p))].filter((side) => side.length > 0)
   return (
     <div class="play read-only">
-      <NarrationHeader narration={narrate(store)} />
+      <NarrationHeader narration={narration} />
       <NetworkArea layout={layout} chart={selected && <DepthChart id={selected} beliefs={beliefs} />}>
         <NetworkDiagram beliefs={beliefs} layout={layout} you={self?.name} />
       </NetworkArea>
       <Votes beliefs={beliefs} />
-      <PaymentList {...{ peers, beliefs, sides, selected }} />
-      <TimePanel beliefs={beliefs} partitions={[]} markedPayments={markedPayments(store)} />
+      <PaymentList {...{ peers, beliefs, sides, selected, followed }} />
+      <TimePanel beliefs={beliefs} partitions={[]} markedPayments={markedPayments(store)} named={narration.heights} />
     </div>
   )
 }

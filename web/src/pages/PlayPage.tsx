@@ -17,6 +17,7 @@ import { useControls, type Controls, type PendingPayment } from '../hooks/useCon
 import { useNextFrame, useReplayTime, type Replay } from '../hooks/useReplay'
 import { ExercisePanel } from '../lesson/ExerciseCard'
 import type { Beliefs } from '../model/beliefs'
+import { followPayment } from '../model/follow'
 import { ringLayout, type Layout } from '../model/layout'
 import { markedPayments, paymentText, pickedPayment } from '../model/payments'
 import { getSetting } from '../model/storage'
@@ -58,7 +59,12 @@ export function PlayPage() {
       <NetworkPanel {...{ network, controls, beliefs, replay }} endReplay={() => setReplay(undefined)} />
       <Votes beliefs={beliefs} />
       <SidePanel network={network} controls={controls} beliefs={beliefs} />
-      <TimePanel beliefs={beliefs} partitions={partitionPeriods(network)} markedPayments={markedPayments(store)} />
+      <TimePanel
+        beliefs={beliefs}
+        partitions={partitionPeriods(network)}
+        markedPayments={markedPayments(store)}
+        named={narration.heights}
+      />
     </div>
   )
 }
@@ -166,6 +172,7 @@ function SidePanel({
       peers={peers}
       beliefs={beliefs}
       selected={pickedPayment(store)}
+      followed={followPayment(store)}
       sides={sides.map((s) => s.flatMap((i) => peers.find((p) => p.id === network.nodes[i].peer) ?? []))}
       respend={applyEvents && ((id) => startPayment(paymentText(timeline, id).from, id))}
     >

@@ -3,7 +3,7 @@ import { Table } from '../components/Table'
 import { IdCell, IdLink, Loading, Panel, refreshInterval } from '../components/details'
 import { useRpc, useStore, useThrottled } from '../hooks/common'
 import type { RpcReorgRecord } from '../sources/goTypes'
-import { formatList, formatNumber, formatTime, plural } from '../text/format'
+import { formatList, formatNumber, formatSignificant, formatTime, plural } from '../text/format'
 
 type ReorgLogEntry = RpcReorgRecord & { node?: string } // a lab adds the name of the node that reorganised
 
@@ -79,7 +79,7 @@ function ReorgDetails({ r }: { r: ReorgLogEntry & { nodes: string[] } }) {
       <p class="aside">
         The branches part above block <IdLink to="block" id={r.ancestor.hash} /> at height{' '}
         {formatNumber(r.ancestor.height)}.{' '}
-        {won > lost && lost > 0 && `The winning one carries ${(won / lost).toPrecision(3)} times the work.`}
+        {won > lost && lost > 0 && `The winning one carries ${formatSignificant(won / lost, 3)} times the work.`}
       </p>
       <div class="diff">
         <BlockList class="undone" label="Undone" ids={r.undone.toReversed()} />

@@ -9,6 +9,9 @@ import { useRpc, useWidth } from '../hooks/common'
 import type { RiskCurve } from '../sources/rpcTypes'
 import { formatProbability } from '../text/format'
 
+const leastOdds = 1e-9 // the bottom of the chart
+const formatOdds = (p: number): string => formatProbability(p, leastOdds)
+
 export function RiskPage() {
   const curves = useRpc<RiskCurve[]>(0, 'getrisk', 40)
   const [box, width] = useWidth<HTMLDivElement>()
@@ -50,7 +53,7 @@ function RiskTable({ curves }: { curves: RiskCurve[] }) {
           <th scope="row">{d}</th>
           {curves.map((c) => (
             <td key={c.adversary} class={c.enough != null && d >= c.enough ? 'enough' : ''}>
-              {formatProbability(c.odds[d])}
+              {formatOdds(c.odds[d])}
             </td>
           ))}
         </tr>
@@ -75,15 +78,15 @@ function RiskChart({ curves, width }: { curves: RiskCurve[]; width: number }) {
         width,
         height: Math.min(380, width * 0.55),
         legend: { show: true },
-        scales: { x: { time: false }, y: { distr: 3, range: [1e-9, 1] } },
+        scales: { x: { time: false }, y: { distr: 3, range: [leastOdds, 1] } },
         axes: [
           { ...axis, incrs: [1, 2, 5, 10] },
           {
             ...axis,
-            size: 64,
+            size: 96,
             filter: tens,
             grid: { ...axis.grid, filter: tens },
-            values: (_, ticks) => ticks.map((t) => (t == null ? '' : formatProbability(t))),
+            values: (_, ticks) => ticks.map((t) => (t == null ? '' : formatOdds(t))),
           },
         ],
         series: [
@@ -93,7 +96,7 @@ function RiskChart({ curves, width }: { curves: RiskCurve[]; width: number }) {
             stroke: cssColour(['d-5', 'rival-edge', 'd-off'][i]),
             width: 2.5,
             points: { show: false },
-            value: (_: uPlot, v: number | null) => (v == null ? '' : formatProbability(v)),
+            value: (_: uPlot, v: number | null) => (v == null ? '' : formatOdds(v)),
           })),
         ],
       },

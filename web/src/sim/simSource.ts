@@ -349,7 +349,6 @@ export class SimSource implements Source {
         network: 'simulated',
         version: '',
         height: n.height,
-        headers: n.height,
         peers: n.peers,
         syncing: false,
         warnings: [],

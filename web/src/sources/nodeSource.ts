@@ -2,7 +2,17 @@
 import { encodeCall, request, resultOf, type Reply } from './jsonRpc'
 import type { RpcCall, Source } from './source'
 
-const eventNames = ['block_connected', 'block_disconnected', 'reorg', 'tx_accepted', 'tx_removed', 'tip', 'gap']
+const eventNames = [
+  'block_connected',
+  'block_disconnected',
+  'reorg',
+  'tx_accepted',
+  'tx_removed',
+  'tip',
+  'finality',
+  'gap',
+]
+const eventInterval = 250 // in ms; an event only causes an update, so the latest one of each interval is enough
 
 async function call(calls: RpcCall[]): Promise<unknown[]> {
   const answer = await request('/', JSON.stringify(calls.map(encodeCall)))
@@ -14,7 +24,7 @@ function subscribe(onChange: () => void, state: (connected: boolean) => void): (
   let events: EventSource
   let retry = 0
   const open = () => {
-    events = new EventSource('/events')
+    events = new EventSource(`/events?every=${eventInterval}`)
     events.onopen = () => {
       state(true)
       onChange()
@@ -33,4 +43,4 @@ function subscribe(onChange: () => void, state: (connected: boolean) => void): (
   }
 }
 
-export const nodeSource: Source = { call, subscribe, now: () => Date.now() }
+export const nodeSource: Source = { call, subscribe, now: () => Date.now(), limitsPayments: true }

@@ -4,6 +4,8 @@ import type * as Go from './goTypes'
 
 export type RiskCurve = Go.RpcRiskCurve
 export type TxDepths = Go.RpcTxDepths
+export type Stall = Go.StallCause
+export type Traffic = Go.RpcTraffic
 export type MiningInfo = Pick<Go.RpcMiningInfo, 'difficulty' | 'networkhashps'>
 export type NodeDepth = Omit<Go.RpcOpinion, 'connected'>
 
@@ -32,5 +34,15 @@ export interface Finality extends Pick<Go.FinalityStatus, 'validators' | 'stall'
 
 export type Status = Pick<
   Go.RpcStatus,
-  'network' | 'version' | 'height' | 'peers' | 'syncing' | 'headers' | 'mempool' | 'reorgs' | 'warnings' | 'finality'
+  | 'network'
+  | 'version'
+  | 'height'
+  | 'peers'
+  | 'syncing'
+  | 'network_active'
+  | 'mempool'
+  | 'reorgs'
+  | 'warnings'
+  | 'finality'
+  | 'stall'
 > & { mining: Pick<Go.RpcMiningStatus, 'on' | 'hashrate'> }

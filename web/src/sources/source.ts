@@ -17,6 +17,8 @@ export interface Source {
   now(): number
   /** Reports whether the source implements an RPC method. If this member is absent, it implements all of them. */
   supports?(method: string): boolean
+  /** True if gettimeline takes a limit on the number of payments, and then sums up the traffic. */
+  limitsPayments?: boolean
   /** Peer ID of the node that answers calls whose result differs between nodes. The store sets it. */
   viewpoint?: string
   /** The nodes, links and faults. The source replaces the object on every change. */

@@ -27,11 +27,11 @@ export const translationCredit = translation?.credit ?? ''
 
 const numbers = new Intl.NumberFormat(language, { maximumFractionDigits: 8, numberingSystem: 'latn' })
 
-/** Formats a number with the language's decimal mark, and thin spaces between thousands. */
+/** Formats a number with the language's decimal mark, and thin no-break spaces between thousands. */
 export const formatNumber = (n: number): string =>
   numbers
     .formatToParts(n)
-    .map((part) => (part.type === 'group' ? '\u2009' : part.value))
+    .map((part) => (part.type === 'group' ? '\u202f' : part.value))
     .join('')
 
 /** Splits a text at its placeholders, and replaces them. Values are inserted as they are, never searched again. */

@@ -1,4 +1,5 @@
 // Formats numbers, amounts, times and IDs for display.
+import type { Traffic } from '../sources/rpcTypes'
 import { formatNumber, language, t, tn } from './catalogue'
 
 export { formatNumber }
@@ -9,14 +10,21 @@ export const shortId = (id: string): string => '…' + id.slice(-8)
 /** Replaces the point of a formatted number with the language's decimal mark. */
 const localised = (number: string | number): string => String(number).replace('.', formatNumber(0.5)[1])
 
+/** Rounds a number to some significant digits. Unlike toPrecision, it never writes an exponent. */
+export const formatSignificant = (n: number, digits: number): string =>
+  localised(n.toLocaleString('en', { maximumSignificantDigits: digits, useGrouping: false }))
+
 /** Counts things in English. Texts that are translated use `tn` instead. */
 export const plural = (n: number, one: string, many: string): string => `${formatNumber(n)} ${n === 1 ? one : many}`
 
 export const capitalise = (text: string): string => text[0].toUpperCase() + text.slice(1)
 
+/** Turns a message of the program, which has neither a capital nor a full stop, into a sentence. */
+export const sentence = (message: string): string => `${capitalise(message)}.`
+
 export function formatDuration(ms: number): string {
   const s = Math.max(0, ms) / 1000
-  if (s > 0 && s < 0.1) return `${localised((s * 1000).toPrecision(2))} ms`
+  if (s > 0 && s < 0.1) return `${formatSignificant(s * 1000, 2)} ms`
   if (s < 10) return `${localised(s.toFixed(1))} s`
   if (s < 100) return `${Math.round(s)} s`
   if (s < 6000) return `${Math.round(s / 60)} min`
@@ -51,15 +59,11 @@ export const formatCoins = (n: number): string => `${n.toFixed(8).replace(/\.?0+
 /** Formats an amount rounded to four decimals, or to two from 100 CRN upwards. */
 export const formatAmount = (n: number): string => `${formatNumber(Number(n.toFixed(n < 100 ? 4 : 2)))} CRN`
 
-export function formatHashRate(n: number): string {
-  for (const [unit, size] of [
-    ['GH/s', 1e9],
-    ['MH/s', 1e6],
-    ['kH/s', 1e3],
-  ] as const) {
-    if (n >= size) return `${(n / size).toPrecision(3)} ${unit}`
-  }
-  return `${Math.round(n)} H/s`
+export function formatHashRate(hashes: number): string {
+  const units = ['', 'k', 'M', 'G', 'T']
+  let [n, unit] = [Math.round(hashes), 0]
+  for (; n >= 999.5 && unit < units.length - 1; unit++) n /= 1000 // 999.5 would be rounded to four digits
+  return `${formatSignificant(n, 3)} ${units[unit]}H/s`
 }
 
 export function formatBytes(n: number): string {
@@ -67,16 +71,14 @@ export function formatBytes(n: number): string {
   return n < 1e6 ? `${(n / 1e3).toFixed(1)} kB` : `${(n / 1e6).toFixed(1)} MB`
 }
 
-/** Formats a probability as a percentage, using powers of ten for tiny values. */
-export function formatProbability(p: number): string {
-  if (p >= 1) return '100 %'
-  if (p >= 0.00001 || p === 0) return `${localised(Number((p * 100).toPrecision(2)))} %`
-  const [digit, power] = (p * 100).toExponential(0).split('e-')
-  return `${digit === '1' ? '' : digit + ' · '}10⁻${[...power].map((c) => '⁰¹²³⁴⁵⁶⁷⁸⁹'[+c]).join('')} %`
+/** Formats a probability as a percentage. Of one that is below `least`, it says only that. */
+export function formatProbability(p: number, least: number): string {
+  const percent = (p: number) => `${formatSignificant(Math.min(1, p) * 100, 2)} %`
+  return p < least ? `<${percent(least)}` : percent(p)
 }
 
 /** Formats a probability as a percentage, showing tiny values as "<0.001 %". */
-export const formatRisk = (p: number): string => (p < 0.00001 ? `<${localised(0.001)} %` : formatProbability(p))
+export const formatRisk = (p: number): string => formatProbability(p, 0.00001)
 
 /** Returns a node's name for display. The lesson calls the student's node "you". */
 export const formatName = (name: string): string => (name === 'you' ? t('you') : name)
@@ -104,3 +106,7 @@ export function formatDepthState(d: number): string {
   if (d === Infinity) return `✓ ${t('final')}`
   return d === 0 ? t('waiting') : tn('{n} deep', '{n} deep', d)
 }
+
+/** Sums up a node's payments in the words of the terminal. Only a single node counts them, so this is not translated. */
+export const describeTraffic = ({ waiting, confirming, confirmed }: Traffic): string =>
+  `In all: ${formatNumber(waiting)} waiting, ${formatNumber(confirming)} on their way, ${formatNumber(confirmed)} confirmed on all nodes`

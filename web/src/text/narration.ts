@@ -2,23 +2,25 @@
 // The terminal has the same sentences. Both must pass cmd/internal/tui/testdata/headlines.json.
 import { withheldBy, withholdsBlocks } from '../model/moment'
 import { latestDoubleSpend, paymentText, userPayments, type PaymentText } from '../model/payments'
-import { conflictedBy, findReorgs, wonByVote, type Reorg } from '../model/reorg'
+import { conflictedBy, findReorgs, heightsOf, wonByVote, type Reorg } from '../model/reorg'
 import type { Store } from '../model/store'
 import { momentOf } from '../model/storeMoment'
-import { ancestor, forkPoint, maxLag, type Peer } from '../model/timeline'
+import { ancestor, forkPoint, type Peer } from '../model/timeline'
 import { behaviourOf, faultsAt, partitionPeriods, sidesOf } from '../model/topology'
 import { ownLabel } from '../model/transaction'
 import { triggerFor, type Trigger } from '../model/triggers'
 import type { Faults, Network } from '../sources/source'
 import { t, tn } from './catalogue'
-import { formatHashRate, formatNumber, plural } from './format'
-import { chainStatus, conflictStatus, names, sharedBlocks } from './status'
+import { formatHashRate, formatNumber, plural, sentence } from './format'
+import { chainStatus, conflictStatus, distantNote, names, sharedBlocks } from './status'
+import { currentStall } from './warnings'
 
 export interface Narration {
   text: string
   brief?: string // see ChainStatus
   detail: string
   severity: 'calm' | 'fork' | 'split' | 'quiet' | 'watch'
+  heights?: number[] // see ChainStatus
   /** A button to show after the explanation. */
   action?:
     | { kind: 'travel'; block: string }
@@ -66,18 +68,17 @@ export function narrate(store: Store, network?: Network): Narration {
 
 /** Describes what a single node knows. These sentences are not translated, because only a lab has a translation. */
 function narrateNode(store: Store): Narration {
+  const stall = currentStall(store)
+  if (stall?.code === 'catching_up') return { text: sentence(stall.text), detail: '', severity: 'quiet' }
   const base = chainStatus(store)
   if (base.severity === 'split') return base
-  const { status } = store.timeline
-  if (status && store.view.at === 'live' && status.headers > status.height + maxLag) {
-    const text = `This node is catching up: it has block ${formatNumber(status.height)} of ${formatNumber(status.headers)}.`
-    return { text, detail: '', severity: 'quiet' }
-  }
-  const work = status?.mining.on
-    ? `This node mines at ${formatHashRate(status.mining.hashrate)}.`
-    : 'This node does not mine.'
-  const detail = base.severity === 'calm' && store.view.at === 'live' ? work : base.detail
-  return narrateReorg(store, undefined, store.time()) ?? { ...base, detail }
+  const reorg = narrateReorg(store, undefined, store.time())
+  if (reorg) return { ...reorg, detail: `${reorg.detail} ${distantNote(store)}`.trim() }
+  if (base.severity !== 'calm' || store.view.at !== 'live') return base
+  if (stall) return { ...base, detail: distantNote(store), severity: 'quiet' }
+  const mining = store.timeline.status?.mining
+  const work = mining?.on ? `This node mines at ${formatHashRate(mining.hashrate)}.` : 'This node does not mine.'
+  return { ...base, detail: `${distantNote(store)} ${work}`.trim() }
 }
 
 /** Describes a partition: the length of each side's branch, or a coin that is spent on both sides. */
@@ -245,6 +246,7 @@ function narrateReorg(store: Store, network: Network | undefined, at: number): N
     text: loss ? `${won} ${loss}` : won,
     detail: [change, harder, others].filter(Boolean).join(' '),
     severity: 'calm',
+    heights: heightsOf(deepest),
     action: { kind: 'again', at: Math.min(deepest.at, healed ?? Infinity) - 1 },
   }
 }

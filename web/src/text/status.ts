@@ -1,13 +1,16 @@
 // Generates a sentence that says whether the nodes agree at the selected time.
+import { contains } from '../model/moment'
+import { byName } from '../model/nodeName'
 import type { Store } from '../model/store'
 import { ancestor, forkPoint, type Block, type NodeState, type Peer } from '../model/timeline'
 import { t, tn } from './catalogue'
-import { capitalise, formatList, formatNumber, plural } from './format'
+import { formatList, formatNumber, plural, sentence } from './format'
 
 export interface ChainStatus {
   text: string
   brief?: string // the text without the height that changes with every block, for screen readers
   detail: string
+  heights?: number[] // of the blocks that the text is about, which the tree must draw
   severity: 'calm' | 'fork' | 'split' | 'quiet'
 }
 
@@ -47,7 +50,7 @@ export function conflictStatus(store: Store): ChainStatus | undefined {
     .sort((a, b) => (b.convicted?.length ?? 0) - (a.convicted?.length ?? 0))
   return (
     halted && {
-      text: `${capitalise(halted.stall!)}.`,
+      text: sentence(halted.stall!),
       detail: 'No node gives up a final block. Only people can repair this split.',
       severity: 'split',
     }
@@ -77,7 +80,7 @@ function tipStatus(store: Store): ChainStatus {
       detail: 'With no peer there is nobody to agree with.',
       severity: 'quiet',
     }
-  if (silent.length > 0) return isolationStatus(reporting, silent, note)
+  if (silent.length > 0) return isolationStatus(reporting, silent, note, isSwitchedOff(store))
   if (reporting.length === 1)
     return {
       text: t('Only {node} is heard of, at block {height}.', { node: first.peer.name, height: first.tip!.height }),
@@ -86,7 +89,33 @@ function tipStatus(store: Store): ChainStatus {
     }
   const parts = groupByBranch(reporting.map((s) => ({ tip: s.tip!, peers: [s.peer] })))
   if (parts.length > 1) return forkStatus(parts, note)
-  return agreementStatus(reporting, all.length, note, !!timeline.source.run?.left_out)
+  const distant = distantStates(store)
+  const agreeing = distant.filter((s) => contains(s.tip, parts[0].tip) || contains(parts[0].tip, s.tip!))
+  const status = agreementStatus(
+    [...reporting, ...agreeing],
+    all.length + distant.length,
+    note,
+    !!timeline.source.run?.left_out,
+  )
+  return { ...status, detail: `${distantNote(store)} ${status.detail}`.trim() }
+}
+
+const isSwitchedOff = ({ view, timeline }: Store): boolean =>
+  view.at === 'live' && timeline.status?.network_active === false
+
+/** Returns the nodes that are no peers, but whose recent tips the peers have relayed. */
+function distantStates(store: Store): PeerState[] {
+  const { timeline } = store
+  const states = timeline.peers.flatMap((peer) =>
+    peer.distant ? { peer, ...timeline.stateAt(peer, store.time()) } : [],
+  )
+  return states.filter((s) => s.known).sort((a, b) => byName(a.peer, b.peer))
+}
+
+/** Names the distant nodes, which no drawing shows. Returns '' if there are none. */
+export function distantNote(store: Store): string {
+  const peers = peersOf(distantStates(store))
+  return peers.length > 0 ? `${names(peers)} ${verb(peers, 'is', 'are')} heard only through peers.` : ''
 }
 
 function agreementStatus(reporting: PeerState[], all: number, note: string, partial: boolean): ChainStatus {
@@ -142,9 +171,9 @@ function forkStatus(parts: Side[], note: string): ChainStatus {
   }
 }
 
-/** Describes a network in which some peers are silent. The smaller group is described as cut off. */
-function isolationStatus(reporting: PeerState[], silent: PeerState[], note: string): ChainStatus {
-  const [few, many] = reporting.length < silent.length ? [reporting, silent] : [silent, reporting]
+/** Describes a network with silent peers. This node is cut off if it is switched off, and else the smaller group. */
+function isolationStatus(reporting: PeerState[], silent: PeerState[], note: string, switchedOff: boolean): ChainStatus {
+  const [few, many] = switchedOff || reporting.length < silent.length ? [reporting, silent] : [silent, reporting]
   const top = (side: PeerState[]) => side.map((s) => s.tip ?? s.lastReported!).sort((a, b) => b.height - a.height)[0]
   const root = forkPoint(top(few), top(many))
   const built = (side: PeerState[], it: string): string => {
@@ -160,6 +189,7 @@ function isolationStatus(reporting: PeerState[], silent: PeerState[], note: stri
   return {
     text: `${who} ${sure ? verb(peersOf(few), 'is', 'are') : verb(peersOf(few), 'seems', 'seem')} cut off. ${built(few, few.length === 1 ? 'It' : 'They')}`,
     detail: [built(many, names(peersOf(many))), note].filter(Boolean).join(' '),
+    heights: root && [root.height],
     severity: 'split',
   }
 }

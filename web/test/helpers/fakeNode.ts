@@ -4,7 +4,7 @@ import { readFile } from 'node:fs/promises'
 import { createServer, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { extname } from 'node:path'
-import type { TimelineUpdate } from '../../src/sources/rpcTypes'
+import type { Status, TimelineUpdate } from '../../src/sources/rpcTypes'
 
 const dist = new URL('../../../rpc/web/dist/', import.meta.url)
 const types: Record<string, string> = {
@@ -27,7 +27,7 @@ class World {
   txs: TimelineUpdate['txs'] = []
   heights = new Map<string, number>() // by block ID
   confirmedAt = new Map<string, number>() // height of each payment's block
-  vanished = new Set<number>() // indexes of the peers that are not connected
+  trouble: Pick<Status, 'stall' | 'warnings'> = { warnings: [] }
 
   constructor(
     readonly nodes: number,
@@ -69,7 +69,7 @@ const methodsOf = (w: World): Record<string, (...params: never[]) => unknown> =>
       nodes: Array.from({ length: w.nodes }, (_, i) => ({
         id: 'node' + i,
         agent: `cairn/1(node${i + 1})`,
-        connected: !w.vanished.has(i),
+        connected: true,
         counted: true,
         ping: 0.001,
       })),
@@ -103,11 +103,10 @@ const methodsOf = (w: World): Record<string, (...params: never[]) => unknown> =>
     height: w.height,
     peers: w.nodes - 1,
     syncing: false,
-    headers: w.height,
     mempool: { count: 3, bytes: 900 },
     mining: { on: true, hashrate: 1e6 },
     reorgs: { count: 0, deepest: 0 },
-    warnings: [],
+    ...w.trouble,
   }),
   getmininginfo: () => ({ difficulty: 0.0005, networkhashps: 1e6 }),
   getblockchaininfo: () => ({ spacing: spacing / 1000 }),
@@ -126,7 +125,7 @@ export async function startFakeNode({ nodes = 3, blocks = 1, payments = 2 }) {
   const methods = methodsOf(w)
   let events: ServerResponse | undefined
   const server = createServer(async (request, response) => {
-    if (request.url === '/events') {
+    if (request.url!.startsWith('/events')) {
       response.writeHead(200, { 'Content-Type': 'text/event-stream' })
       response.write('retry: 3000\n\n')
       events = response

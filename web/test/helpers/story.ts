@@ -2,12 +2,14 @@
 // cmd/internal/tui/testdata/headlines.json explains the notation.
 import { Store } from '../../src/model/store'
 import { noFaults } from '../../src/model/topology'
-import type { TimelineUpdate } from '../../src/sources/rpcTypes'
+import type { Status, TimelineUpdate } from '../../src/sources/rpcTypes'
 import type { Network, RpcCall } from '../../src/sources/source'
 
 export interface Story {
   lab?: boolean
+  off?: boolean
   cut?: string[]
+  distant?: string[]
   branches: string[]
   nodes: string[]
   payments?: { from: string; to: string; coin: string; block: string }[]
@@ -64,10 +66,14 @@ export function storeOfStory(story: Story): Store {
     now: () => now,
     network: story.lab ? networkOf(story, names) : undefined,
   })
+  if (story.off) store.timeline.status = { network_active: false } as Status
   const number = (tip: string) => blocks.findIndex((b) => b.hash === tip)
   store.timeline.apply({
     ...{ cursor: '', whole: true, now, first: 0, blocks },
-    nodes: names.map((id) => ({ id, agent: `(${id})`, connected: true, counted: true, ping: 0, own: story.lab })),
+    nodes: names.map((id) => {
+      const distant = story.distant?.includes(id)
+      return { id, agent: `(${id})`, connected: !distant, counted: !distant, distant, ping: 0, own: story.lab }
+    }),
     moves: nodes.flatMap(([, ...tips], node) =>
       tips.map((tip, i): [number, number, number] => [storyStart + 1000 * i, node, number(tip)]),
     ),

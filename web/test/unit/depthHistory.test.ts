@@ -52,3 +52,14 @@ test('depthHistory keeps the first confirmations visible after thousands of bloc
   assert.ok(periods[topDepth].x >= 0.2 && periods[topDepth].shortened)
   assert.equal(end, 1)
 })
+
+test('depthHistory keeps a peak that lasts less than a millisecond', async () => {
+  const store = storeOfStory({ branches, payments: payments.slice(0, 1), nodes: ['ann 1 a2 a4 b2'] })
+  const [, , peak, fall] = store.timeline.peers[0].tipChanges
+  peak.at = fall.at
+  const { periods } = await settled(store, () => depthHistory(store, '0'))
+  assert.deepEqual(
+    periods.map((p) => p.levels[0].depth),
+    [0, 1, 3, 0],
+  )
+})

@@ -4,7 +4,7 @@ import { Tree } from '../../components/Tree'
 import { useNarrow } from '../../hooks/common'
 import type { LessonDepths, LessonShop, SimRaceScore } from '../../sources/goTypes'
 import { t, tn } from '../../text/catalogue'
-import { formatProbability } from '../../text/format'
+import { formatRisk } from '../../text/format'
 import { Frame } from '../Frame'
 import { Action, Bet, Learnt, Onward, Outcome, Rows, Sentence, type Row } from '../parts'
 import { useChapter, useFinish } from '../useChapter'
@@ -81,7 +81,7 @@ function narrate({ share, safe, risks }: LessonShop, races: SimRaceScore[], dept
   const attacker = t('The attacker does {share} % of the mining, and has a head start of one block.', { share })
   if (!depth)
     return { headline: t('An attacker pays you 100 times, and tries to undo each payment.'), detail: attacker }
-  const risk = formatProbability(risks[depth - 1])
+  const risk = formatRisk(risks[depth - 1])
   const mood = depth < safe ? ('two' as const) : ('calm' as const)
   const won = winsOf(races)
   if (answer !== depth) {
@@ -159,7 +159,7 @@ function riskRows({ risks, safe }: LessonShop, tried: number[]): Row[] {
       {t('{depth} deep', { depth })} <span class="soft">{t('in {seconds} s', { seconds: depth * blockInterval })}</span>
     </>,
     <>
-      {t('risk {risk}', { risk: formatProbability(risks[depth - 1]) })}{' '}
+      {t('risk {risk}', { risk: formatRisk(risks[depth - 1]) })}{' '}
       {depth < safe ? <b class="bad">{t('too high')}</b> : <b class="good">{t('safe')}</b>}
     </>,
   ])

@@ -1,0 +1,32 @@
+// Tests the formatting of numbers and names.
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { displayName } from '../../src/model/nodeName'
+import { formatDuration, formatHashRate, formatProbability, formatRisk, formatSignificant } from '../../src/text/format'
+
+test('formatted numbers have no exponent', () => {
+  assert.deepEqual([0, 999.4, 999_499, 999_700, 1_254_000, 3e15].map(formatHashRate), [
+    '0 H/s',
+    '999 H/s',
+    '999 kH/s',
+    '1 MH/s',
+    '1.25 MH/s',
+    '3000 TH/s',
+  ])
+  assert.equal(formatDuration(99.7), '100 ms')
+  assert.equal(formatSignificant(4.6565e-10, 3), '0.000000000466')
+  assert.deepEqual([1.2, 0.996, 0.00059, 1e-7].map(formatRisk), ['100 %', '100 %', '0.059 %', '<0.001 %'])
+  assert.equal(formatProbability(3.14e-9, 1e-9), '0.00000031 %')
+})
+
+test('displayName shortens a long name, as package nodename does', () => {
+  for (const [agent, name] of [
+    ['cairn/1(student-laptop-room-101-)', 'student-laptop-room-101-'],
+    ['cairn/1(student-laptop-room-101-a)', 'student-lapt…-room-101-a'],
+    ['cairn/1(ann (laptop))', 'ann (laptop)'],
+    ['cairn/1(cut off', 'cut off'],
+    [`cairn/1(${'🪨'.repeat(25)})`, `${'🪨'.repeat(12)}…${'🪨'.repeat(11)}`],
+    ['cairn/1', '…45678'],
+  ])
+    assert.equal(displayName('12345678', agent, false), name)
+})
