@@ -32,7 +32,7 @@ RATES    ?= 20,400,800
 BLOCKS   ?= 432000
 REPORTS  ?= bin/reports
 BENCH    ?= .
-SEEDS    ?= 1..40
+SEEDS    ?= 1..40,u1..40
 COMMITS  ?= HEAD
 export CHROMIUM ?= /usr/bin/chromium
 
@@ -195,7 +195,7 @@ test-modules: go
 	go test -tags purego ./miner/sha256d
 
 nemesis-short: build netns-if-possible
-	$(TEST) -v -run '^TestNemesis$$' ./test/nemesis -ci -seeds 16,20 -program '$(CURDIR)/bin/cairn' $(OUT)
+	$(TEST) -v -run '^TestNemesis$$' ./test/nemesis -ci -seeds 16,20,u27 -program '$(CURDIR)/bin/cairn' $(OUT)
 
 web-test-long: tmux
 web-test-short web-test-long: build npm chromium
@@ -234,7 +234,7 @@ netns: go ## test in network namespaces: links that are down, slow or reset, and
 	@scripts/require.sh netns
 	$(TEST) -v -run Namespaces ./test/lab -netns
 
-nemesis: go ## check all answers of real nodes under random faults: SEEDS=1..40, JOBS at a time; PROGRAM=FILE tests another cairn, OLD=FILE mixes one in (root)
+nemesis: go ## check all answers of real nodes under random faults: SEEDS=1..40,u1..40 (u: what users do), JOBS at a time; PROGRAM=FILE tests another cairn, OLD=FILE mixes one in (root)
 	@scripts/require.sh netns
 	$(UNTIMED) -v -run '^TestNemesis$$' ./test/nemesis -seeds '$(SEEDS)' $(if $(JOBS),-jobs '$(JOBS)') $(OUT) \
 		-program '$(abspath $(PROGRAM))' -old '$(abspath $(OLD))'

@@ -75,7 +75,8 @@ func TestFortyUserSeedsDrawEveryStep(t *testing.T) {
 			}
 		}
 	}
-	for _, want := range []string{peersOff, mineStop, mineMore, mineLess, ctrlC, kill, startAgain, startIdle, newDirectory, newChain, refuseTip} {
+	kinds := []string{peersOff, mineStop, mineMore, mineLess, ctrlC, kill, startAgain, startIdle, newDirectory, newChain, refuseTip}
+	for _, want := range kinds {
 		if !drawn[want] {
 			t.Errorf("no seed draws %q", want)
 		}

@@ -23,8 +23,8 @@
 // directory. After each episode, the user pays and waits on every node. Further rules apply:
 //
 //   - A restarted node has the same port.
-//   - A cause that `wait` or `status` names is true, by what the test has done to the nodes (see scene.bearsOut). A wait
-//     that times out without a miner, or with a very slow one, names a cause.
+//   - A cause that `wait` or `status` names is true, by what the test has done to the nodes (see scene.bearsOut). A
+//     wait that times out without a miner, or with a very slow one, names a cause.
 //   - The commands that a wait prints succeed, and a later wait ends. The test dismisses an absent node only if it
 //     cannot be mining; otherwise, it starts or reconnects the node, as the sentence says.
 //
