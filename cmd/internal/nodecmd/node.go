@@ -421,7 +421,7 @@ func (o nodeOptions) prepareDataDir(cfg *daemon.Config, dir string) (err error) 
 	if cfg.Network.Key, err = p2p.LoadKey(filepath.Join(dir, cmdutil.HostKeyFile)); err != nil || o.mineTo != "" {
 		return err
 	}
-	cfg.Payee = o.own.payee(o.startsMining(), cfg.Logger)
+	cfg.Payee = o.own.payee(o.reservesAddress(dir), cfg.Logger)
 	return nil
 }
 

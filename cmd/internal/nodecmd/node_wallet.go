@@ -67,6 +67,12 @@ func (u *userWallet) current() *wallet.Wallet {
 // startsMining reports whether the node is started to find blocks, with its own miner or external ones.
 func (o nodeOptions) startsMining() bool { return o.mine || o.stratum != "" }
 
+// reservesAddress reports whether the node takes a new address for rewards at its start. Unless it mines, it changes
+// only the wallet of its own data directory.
+func (o nodeOptions) reservesAddress(dir string) bool {
+	return o.startsMining() || filepath.Clean(o.own.path) == filepath.Join(dir, cmdutil.WalletFile)
+}
+
 // reserveAddress hands out a new address for rewards, which changes the wallet's files. It returns this address, and
 // the wallet's first one. Both are zero if there is no wallet, or if it cannot be changed.
 func (u *userWallet) reserveAddress(log *slog.Logger) (first, fresh chain.Address) {
