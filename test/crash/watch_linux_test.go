@@ -63,19 +63,22 @@ func watchAtRate(t *testing.T, f *traffic, rate int) {
 		testproc.Until(t, "watch has begun", func() bool { return report.String() != "" })
 	}
 	began, stop := time.Now(), f.start(rate)
-	idleBefore := testproc.CPUTime(t, idle.pid())
+	idleBefore, height := testproc.CPUTime(t, idle.pid()), ask[int](idle, "getblockcount")
 	observe(screens, *watchFlag)
 	baseline := testproc.CPUTime(t, idle.pid()) - idleBefore
+	blocks := ask[int](idle, "getblockcount") - height
 	stop()
 	for _, s := range screens {
-		fmt.Printf("%d payments per second, %s: %d payments climbed to depth 6; watch took %v", rate, s.program, s.climbs, s.cpu)
+		fmt.Printf("%d payments per second, %s: %d payments climbed to depth 6 in %d blocks; watch took %v",
+			rate, s.program, s.climbs, blocks, s.cpu)
 		if report == nil { // otherwise cat has answered queries too
 			fmt.Printf(", and its node %v, against %v without queries", s.nodeCPU, baseline)
 		}
 		fmt.Printf("\n%s\n", s.frame)
 	}
 	if want := int(leastClimbs * watchFlag.Minutes()); screens[0].climbs < want {
-		t.Errorf("the screen showed %d payments converge, want %d", screens[0].climbs, want)
+		t.Errorf("the screen showed %d payments converge, want %d; each needs about 8 blocks, which a busy machine may not find",
+			screens[0].climbs, want)
 	}
 	if report != nil {
 		expectAllConfirmed(t, report, f, began)
