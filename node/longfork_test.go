@@ -271,6 +271,25 @@ func TestSecondPassAcceptsOnlyTheProvenHeaders(t *testing.T) {
 	f.tip("a40")
 }
 
+// The headers of the second pass are not charged to the peer, so it must not be able to send the same ones endlessly.
+func TestSecondPassBacksOffFromAPeerThatRepeatsItself(t *testing.T) {
+	f := newLongFork(t, onePayment)
+	f.Fork("r3", numbered("b", 1, 44)...)
+	f.withholds = "liar"
+	f.connect("liar", numbered("b", 1, 44)...)
+	f.run(1)
+	f.giveTogether(numbered("b", 1, 8)...)
+	asked := 0
+	for range 60 {
+		for f.wait(1000); len(f.asked(node.WantHeaders)) > 0 && asked < 100; asked++ {
+			f.done(f.n.Headers(f.now, "liar", f.harness.headers(numbered("b", 1, 4)...)))
+		}
+	}
+	if asked == 0 || asked > 6 {
+		t.Errorf("%d requests in a minute", asked)
+	}
+}
+
 func TestLongForkResolvesAlthoughAHeavierBranchIsWithheld(t *testing.T) {
 	f := newLongFork(t, onePayment)
 	f.Fork("r3", numbered("x", 1, 50)...)

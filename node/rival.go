@@ -79,10 +79,11 @@ func (n *Node) acceptRivalHeaders(now chain.Time, from Peer, r *rival, hs []chai
 	switch {
 	case at == nil || len(hs) == 0:
 	case !at.valid():
-		err = n.addRivalHeaders(now, from, r, childOf(at, hs), out)
+		_, err = n.addRivalHeaders(now, from, r, childOf(at, hs), out)
 	case n.isProven(r):
-		err = n.addRivalHeaders(now, from, r, r.provenPart(hs), out)
-		advanced = r.misses == 0 && out.Verdict == Accept
+		var reached uint64
+		reached, err = n.addRivalHeaders(now, from, r, r.provenPart(hs), out)
+		advanced = reached > at.State.Height && out.Verdict == Accept
 	default:
 		advanced, err = n.weighHeaders(now, r, hs, out)
 	}
@@ -146,16 +147,20 @@ func childOf(e *entry, hs []chain.Header) []chain.Header {
 	return hs[:1]
 }
 
-// addRivalHeaders adds headers that continue a rival branch to the tree. If they are invalid, the rival stays, so that
-// the node does not repeat the first pass for as long as the peer follows that branch.
-func (n *Node) addRivalHeaders(now chain.Time, from Peer, r *rival, hs []chain.Header, out *Outcome) error {
+// addRivalHeaders adds headers that continue a rival branch to the tree, and returns the height of the last accepted
+// one, or 0. If they are invalid, the rival stays, so that the node does not repeat the first pass for as long as the
+// peer follows that branch.
+func (n *Node) addRivalHeaders(now chain.Time, from Peer, r *rival, hs []chain.Header, out *Outcome) (height uint64, err error) {
 	if len(hs) == 0 {
-		return nil
+		return 0, nil
 	}
-	_, _, err := n.addHeaders(now, from, hs, out)
+	last, _, err := n.addHeaders(now, from, hs, out)
 	r.misses = 0
 	r.refused = errors.Is(out.Why, ErrKnown) || chain.KindOf(out.Why) == chain.BadParent
-	return err
+	if last != nil {
+		height = last.State.Height
+	}
+	return height, err
 }
 
 // continueRivals calls continueRival for all rival branches.
