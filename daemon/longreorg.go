@@ -1,6 +1,7 @@
 package daemon
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"sync"
@@ -58,6 +59,16 @@ func (s *freezableStore) unfreeze() {
 		s.frozen.Close()
 		s.frozen = nil
 	}
+}
+
+// ForkHeight implements rpc.ForkFinder. It searches in short steps, between which the event loop does other work.
+func (m *moment) ForkHeight(id chain.Hash) (height uint64, err error) {
+	at := chain.State{ID: id}
+	for found := false; !found && err == nil; {
+		stopped := m.d.loop.callReadOnly(m.d.life, func(chain.Time) { at, found, err = m.d.loop.node.TowardFork(at.ID) })
+		err = cmp.Or(stopped, err)
+	}
+	return at.Height, err
 }
 
 // BeginReorg implements node.Isolator.

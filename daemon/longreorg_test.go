@@ -8,6 +8,7 @@ import (
 	"cairn/chain"
 	"cairn/chain/chaintest"
 	"cairn/node"
+	"cairn/rpc"
 	"cairn/store"
 )
 
@@ -85,6 +86,9 @@ func TestLongReorgHidesItsStridesAndSurvivesACrash(t *testing.T) {
 	wantPayments(loser, "without a crash")
 	if loser.tip() != heavier {
 		t.Errorf("the tip is at height %d", loser.tip().Height)
+	}
+	if fork, err := loser.snapshot().(rpc.ForkFinder).ForkHeight(old.ID); fork != 0 || err != nil {
+		t.Errorf("the old branch forks at height %d; %v", fork, err)
 	}
 	again := startOn(t, p, crashed)
 	wantPayments(again, "after a crash, without peers")

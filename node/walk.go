@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"errors"
 	"math"
 
@@ -114,4 +115,49 @@ func (t *tree) ancestor(e *entry, height uint64) (*entry, error) {
 	w := t.newWalk(e, math.MaxInt)
 	err := w.descendTo(height)
 	return w.at, err
+}
+
+// forkSteps is the number of steps that one call of TowardFork may take.
+const forkSteps = 2048
+
+// TowardFork searches for the last block that a block's branch has in common with the best chain. Its work is bounded:
+// if found is false, it returns an ancestor from which the search can continue. The error is ErrUnknown or comes from
+// the store.
+func (n *Node) TowardFork(id chain.Hash) (at chain.State, found bool, err error) {
+	e, err := n.tree.get(id)
+	if err != nil || e == nil {
+		return at, false, cmp.Or(err, ErrUnknown)
+	}
+	if best, err := n.tree.isOnBestChain(e); err != nil || best {
+		return e.State, best, err
+	}
+	w := n.tree.newWalk(e, forkSteps)
+	for _, stride := range append(strides[:], 1) {
+		switch err := w.descendBesideBestChain(stride); {
+		case errors.Is(err, errFar):
+			return w.at.State, false, nil
+		case err != nil:
+			return at, false, err
+		}
+	}
+	if err := w.stepTo(w.at.parentID()); err != nil {
+		return at, false, err
+	}
+	return w.at.State, true, nil
+}
+
+// descendBesideBestChain moves down a side branch to its lowest block whose height is a multiple of stride, if there is
+// one below the current block. If the error is errFar, the walk has come part of the way.
+func (w *walk) descendBesideBestChain(stride uint64) error {
+	for {
+		next := *w
+		if err := next.descendTo((w.at.State.Height - 1) / stride * stride); err != nil {
+			*w = next
+			return err
+		}
+		if best, err := w.tree.isOnBestChain(next.at); err != nil || best {
+			return err
+		}
+		*w = next
+	}
 }

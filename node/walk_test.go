@@ -168,3 +168,29 @@ func TestAncestorLookupWithSkipCacheMatchesNaiveWalk(t *testing.T) {
 		}
 	}
 }
+
+func TestTowardForkFindsTheForkOfALongBranchInBoundedSteps(t *testing.T) {
+	l := settle(chain.Regtest())
+	l.best = l.grow(l.best[0], 5000)
+	for _, fork := range []int{0, 64, 4095, 4096, 4999} {
+		side := l.grow(l.best[fork], 20_000)
+		n := l.node()
+		search := func() (reads int) {
+			at := chain.State{ID: side[len(side)-1]}
+			for found := false; !found; reads += l.reads {
+				var err error
+				l.reads = 0
+				if at, found, err = n.TowardFork(at.ID); err != nil || l.reads > 4*forkSteps {
+					t.Fatalf("%d reads in one call; %v", l.reads, err)
+				}
+			}
+			if at.ID != l.best[fork] {
+				t.Fatalf("the fork is at height %d, not %d", fork, at.Height)
+			}
+			return reads
+		}
+		if first, second := search(), search(); second > first/10 {
+			t.Errorf("the first search takes %d reads, the second %d", first, second)
+		}
+	}
+}

@@ -129,6 +129,15 @@ func (v *view) medianTime(e node.Entry) (uint32, error) {
 	return times[len(times)/2], nil
 }
 
+// ForkFinder is a Snapshot that can find the beginning of a long side branch without reading all of its blocks.
+type ForkFinder interface {
+	// ForkHeight returns the height of the last block that a block's branch has in common with the best chain.
+	ForkHeight(chain.Hash) (uint64, error)
+}
+
+// longBranch is the number of blocks after which branchLength asks a ForkFinder.
+const longBranch = 256
+
 // branchLength returns the number of blocks between the best chain and e, including e. It returns 0 if e is on the
 // best chain.
 func (v *view) branchLength(e node.Entry) (n uint64, err error) {
@@ -136,6 +145,10 @@ func (v *view) branchLength(e node.Entry) (n uint64, err error) {
 		depth, err := v.confirmationsIfOnBest(e.State)
 		if err != nil || depth > 0 {
 			return n, err
+		}
+		if finder, ok := v.Snapshot.(ForkFinder); ok && n == longBranch {
+			fork, err := finder.ForkHeight(e.State.ID)
+			return n + e.State.Height - fork, err
 		}
 		if e, err = v.Entry(e.Header.Prev); err != nil {
 			return n, err
