@@ -30,6 +30,7 @@ DISK     ?= 1030
 DURATION ?= 3m
 RATES    ?= 20,400,800
 BLOCKS   ?= 432000
+DEPTHS   ?= 40000,400000
 REPORTS  ?= bin/reports
 BENCH    ?= .
 SEEDS    ?= 1..40,u1..40
@@ -297,6 +298,9 @@ endif
 bench-btcd: go ## compare the CPU time of payments and of a sync with btcd, whose program is BTCD=FILE; OLD=FILE adds an earlier cairn (Linux)
 	@[ -n '$(BTCD)' ] || { echo 'usage: make bench-btcd BTCD=FILE; go install github.com/btcsuite/btcd@v0.26.2 builds that file' >&2; exit 64; }
 	$(UNTIMED) -v ./test/payments -btcd '$(abspath $(BTCD))' -old '$(abspath $(OLD))'
+
+bench-fork: go ## resolve forks of DEPTHS=40000,400000 blocks; OLD=FILE adds an earlier cairn, and CHAINS=DIR keeps the chains (Linux)
+	$(UNTIMED) -v ./test/deepfork -depths '$(DEPTHS)' -chains '$(abspath $(CHAINS))' -old '$(abspath $(OLD))'
 
 bench-sim: go ## compare the simulator with SimBlock, of which SIMBLOCK=DIR is a clone; needs a JDK
 	@[ -n '$(SIMBLOCK)' ] || { echo 'usage: make bench-sim SIMBLOCK=DIR, where DIR is a clone of https://github.com/dsg-titech/simblock' >&2; exit 64; }
