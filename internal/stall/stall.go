@@ -108,8 +108,8 @@ func (f Facts) inMempool() *Cause {
 	bump := command("cairn bump " + f.Subject.String())
 	switch {
 	case q.Ahead >= 1 && q.Passed >= patience(f, outbidBlocks, 1):
-		return newCause(LowFee, "its fee is too low, because payments that pay at least as much fill the next %s: its sender can run %s",
-			english.Plural(int(q.Ahead), "block", "blocks"), bump)
+		return newCause(LowFee, "its fee is too low, because payments that pay at least as much fill %s ahead of it: its sender can run %s",
+			english.PluralInWords(int(q.Ahead), "block", "blocks"), bump)
 	case q.Passed >= MaxPassed && q.Waited >= relayTime:
 		return newCause(LeftOut, "the miners have left it out for %s, and may want a higher fee: its sender can run %s",
 			duration(q.Waited), bump)

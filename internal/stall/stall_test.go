@@ -237,7 +237,7 @@ func TestOfFindsCauseInMining(t *testing.T) {
 func TestOfFindsCauseInMempool(t *testing.T) {
 	bump := "cairn bump " + zeroID
 	checkCauses(t, []causeCase{
-		{"outbid", []change{paidAt(0), queued(Queue{Ahead: 4.5, Passed: 3})}, LowFee, "fill the next 4 blocks", bump},
+		{"outbid", []change{paidAt(0), queued(Queue{Ahead: 4.5, Passed: 3})}, LowFee, "fill 4 blocks ahead", bump},
 		{"outbid, at a timeout", []change{paidAt(0), queued(Queue{Ahead: 1, Passed: 1}), timedOut}, LowFee, "fee is too low", bump},
 		{"left out", []change{paidAt(0), queued(Queue{Passed: 10, Waited: 60})}, LeftOut, "for 60 s", bump},
 		{"no miners either", []change{paidAt(0), queued(Queue{Ahead: 4, Passed: 3}), nobodyMines, idle(10)}, NoMiner, "", "cairn mine start"},
