@@ -77,7 +77,7 @@ func TestCommandsSayThatTheNodeIsBehind(t *testing.T) {
 	n.entry(tx.ID())
 	call[any](n, "revertstate", state)
 	n.submitHeaders(blocks)
-	const warning = "the node is behind, at height 1 of 3"
+	const warning = "the node is catching up: block 1 of 3"
 	unwrapped(n.use("wallet", "history")).Expect(t, cmdutil.ExitOK, warning, "unknown: the node is catching up")
 	n.use("wallet", "balance").Expect(t, cmdutil.ExitOK, warning, "may be out of date")
 	n.use("send", n.p.FormatAddress(other), "1", "--dry-run").Expect(t, cmdutil.ExitOK, warning)

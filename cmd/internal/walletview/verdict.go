@@ -3,7 +3,6 @@ package walletview
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"slices"
 	"sort"
 
@@ -12,13 +11,17 @@ import (
 	"cairn/converge"
 	"cairn/internal/txstate"
 	"cairn/internal/verdict"
+	"cairn/rpc"
 )
 
 // whyIncomplete returns the reason why the node may lack coins and payments, or "". It asks about a block below the
 // tip, because peers also differ about the last few blocks on a healthy network.
-func (v *View) whyIncomplete(ctx context.Context) (string, error) {
-	if v.Behind {
-		return fmt.Sprintf("the node is behind, at height %d of %d", v.Height, v.Target), nil
+func (v *View) whyIncomplete(ctx context.Context, progress *rpc.Sync) (string, error) {
+	switch {
+	case v.Behind && progress != nil:
+		return "the node is " + progress.String(), nil
+	case v.Behind:
+		return "the node is behind", nil
 	}
 	id, err := cmdutil.Call[chain.Hash](ctx, v.Node, "getblockhash", v.Height-min(v.Height, verdict.UsualDepth-1))
 	if cmdutil.IsRefusal(err) { // the chain has just become shorter

@@ -19,8 +19,7 @@ type View struct {
 	Wallet *wallet.Wallet
 	Params *chain.Params
 	Height uint64 // height of the node's best chain
-	Target uint64 // height of the known branch with the most work
-	Behind bool   // whether that branch has more work than the best chain
+	Behind bool   // whether the node knows a branch with more work than its best chain
 	Coins  []Coin // without most old rewards: see UnlistedRewards
 
 	// Incomplete says why the node may lack coins and payments, or is "" if it has no reason to think so.
@@ -65,9 +64,9 @@ func Load(ctx context.Context, node *rpc.Client, w *wallet.Wallet, o Options) (v
 	if err != nil {
 		return nil, err
 	}
-	v.Height, v.Target, v.Behind = status.Height, status.Headers, status.Syncing
+	v.Height, v.Behind = status.Height, status.Syncing
 	v.FinalityInfo, v.trust = status.FinalityInfo, verdict.Basis{Halted: status.Halted, Betrayed: status.Finality.Betrayed()}
-	if v.Incomplete, err = v.whyIncomplete(ctx); err != nil {
+	if v.Incomplete, err = v.whyIncomplete(ctx, status.Sync); err != nil {
 		return nil, err
 	}
 	if o.Gap == 0 {
