@@ -30,13 +30,15 @@ var variables = []struct {
 	pattern     *regexp.Regexp
 	placeholder string
 }{
+	{regexp.MustCompile(`\bdcrn1\w+`), "ADDRESS"},
+	{regexp.MustCompile(`…?\b12D3KooW\w+`), "PEER"},
 	{regexp.MustCompile(`…?\b[0-9a-f]{8,}\b`), "ID"},
 	{regexp.MustCompile(`(\d[\d.]* [kM]?H/s|–|-) +(\d+ +\d+)\n`), "RATE $2\n"},
 	{regexp.MustCompile(`\d[\d.]* [kM]?H/s`), "RATE"},
 	{regexp.MustCompile(`\b(\d+m|\d+ min )?\d[\d.]*( |m)?s\b`), "TIME"},
 	{regexp.MustCompile(`\bnode(\d)\b`), "node_$1"}, // keeps the digit from the next pattern
 	{regexp.MustCompile(`\b\d+(\.\d+)?`), "N"},
-	{regexp.MustCompile(`\bN (block|payment)s\b`), "N $1"},
+	{regexp.MustCompile(`\bN (block|payment|thread)s\b`), "N $1"},
 	{regexp.MustCompile(` +`), " "},
 }
 
@@ -86,6 +88,9 @@ func TestHasShape(t *testing.T) {
 var hiddenSteps = map[string]string{
 	// node3 has stopped mining, so this decides which branch wins.
 	"cairn lab heal --wait": "cairn rpc waitforblockheight $(($(cairn rpc getblockcount --node node3) + 3)) --node node1",
+	// Ann's payment in the fork must spend a reward that ben's branch has too.
+	"cairn wallet create --no-passphrase --data-dir ben": "cairn rpc waitforblockheight 4",
+	"cairn peers off": `cairn wait "$(cairn rpc getblockhash 1)" --confirmations 4 --nodes 2`,
 }
 
 // runSteps runs a transcript in one shell, after the given setup, and compares each command's output with the page.

@@ -1,0 +1,108 @@
+//go:build unix
+
+package main_test
+
+import (
+	"regexp"
+	"strconv"
+	"strings"
+	"testing"
+
+	"cairn/chain"
+	"cairn/internal/testproc"
+)
+
+// A reader types the commands of a guide's transcript, and compares their output with the page. Each node has its own
+// terminal.
+type reader struct {
+	*typist
+	nodes map[string]*testproc.Process // running nodes, by the value of --data-dir
+	ids   []string                     // pairs of a payment's id on the page, and its id in this run
+	code  int                          // exit code of the last command
+}
+
+var (
+	// queries matches the commands that change nothing. A reader who types slowly gives the nodes time to reach the state
+	// that the page shows, so the test repeats these commands until they have.
+	queries     = regexp.MustCompile(`^cairn (status|tips|tx|explain|mine status|wallet balance|wallet history|peers( --|$))`)
+	dataDirFlag = regexp.MustCompile(`--data-dir \S+`)
+	sentID      = regexp.MustCompile(`(?m)^(?:sent|  by) ([0-9a-f]{64})$`)
+	logLine     = regexp.MustCompile(`(?m)^time=.*\n`)
+	buildCommit = regexp.MustCompile(`(?m)^(cairn \d+\.\d+\.\d+)\S*`)
+)
+
+// follow types a transcript. A command may fail only if the next one asks for its exit code.
+func (r *reader) follow(steps []step) {
+	for i, s := range steps {
+		if hidden, ok := hiddenSteps[s.command]; ok {
+			r.enter(hidden)
+		}
+		line := strings.NewReplacer(append(r.ids, "29421", r.port)...).Replace(s.command)
+		output := r.typeUntilSettled(line, s.output)
+		r.Logf("\n$ %s\n%s", s.command, output)
+		if !hasShape(output, s.output) {
+			r.Errorf("for `%s`, the page shows:\n%s", s.command, s.output)
+		}
+		if s.command == "echo $?" && output != s.output {
+			r.Errorf("the exit code is %s", output)
+		}
+		if r.code != 0 && (i+1 == len(steps) || steps[i+1].command != "echo $?") {
+			r.Fatalf("`%s` exits with %d", s.command, r.code)
+		}
+		shown, sent := sentID.FindStringSubmatch(s.output), sentID.FindStringSubmatch(output)
+		if shown != nil && sent != nil {
+			r.ids = append(r.ids, shown[1], sent[1], shown[1][:8], sent[1][:8])
+		}
+	}
+}
+
+// typeUntilSettled types a line, and repeats a query until its output has the shape that the page shows.
+func (r *reader) typeUntilSettled(line, shown string) string {
+	output := r.typeLine(line)
+	if !queries.MatchString(line) {
+		return output
+	}
+	defer func() {
+		if !hasShape(output, shown) {
+			r.Logf("\n$ %s\n%s", line, output)
+		}
+	}()
+	r.until("`"+line+"` prints what the page shows", func() bool {
+		if !hasShape(output, shown) {
+			output = r.typeLine(line)
+		}
+		return hasShape(output, shown)
+	})
+	return output
+}
+
+// typeLine types a line, and returns both of its output streams.
+func (r *reader) typeLine(line string) (output string) {
+	dir, last := dataDirFlag.FindString(line), r.code
+	r.code = 0
+	switch {
+	case line == "echo $?":
+		return strconv.Itoa(last) + "\n"
+	case strings.HasPrefix(line+" ", "cairn node "):
+		r.nodes[dir] = testproc.Background(r, r.shell(line))
+		r.nodes[dir].AwaitOutput("Next, in another terminal (each node needs its own):\n  cairn ")
+		output = logLine.ReplaceAllString(r.nodes[dir].Log.String(), "")
+	default:
+		result := testproc.Try(r, r.shell(line+" 2>&1"))
+		output, r.code = result.Out, result.Code
+	}
+	if strings.HasPrefix(line, "cairn rpc stop") {
+		r.nodes[dir].Wait()
+	}
+	return strings.ReplaceAll(buildCommit.ReplaceAllString(output, "$1"), r.home, "/home/ann")
+}
+
+func TestGuidesOnRealNodes(t *testing.T) {
+	for _, name := range []string{"wallet.md", "mining.md", "networks.md", "operating.md"} {
+		t.Run(name, func(t *testing.T) {
+			y := newTypist(newSlowUser(t, "types dozens of commands, and waits for real miners"), chain.Dev())
+			r := reader{typist: y, nodes: map[string]*testproc.Process{}}
+			r.follow(transcript(t, page(t, name)))
+		})
+	}
+}
