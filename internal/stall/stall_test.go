@@ -290,3 +290,12 @@ func TestSameIgnoresOnlyFigures(t *testing.T) {
 		t.Errorf("causes: %+v, %+v, %+v, %+v", early, late, ben, cat)
 	}
 }
+
+// The node between this one and the only miner has just stopped.
+func TestOfNamesDistantMinerOnceThereIsNoConnection(t *testing.T) {
+	distant := func(w *world) { w.peer("ben").Connected = false }
+	c := causeAfter([]change{miner(Miner{}), distant, paidAt(0), idle(15), timedOut})
+	if c == nil || c.Code != PeerAway {
+		t.Errorf("%+v", c)
+	}
+}
