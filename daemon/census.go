@@ -75,7 +75,7 @@ func (k *censusKeeper) prepareUpdate() func(now chain.Time) []node.Claim {
 	return func(now chain.Time) []node.Claim {
 		k.all.SetNamed(named)
 		if k.d.networkDisabled.Load() { // see switchNetwork
-			k.all.ForgetRates()
+			k.all.ForgetRates(now)
 		}
 		current := k.all.Update(now)
 		for p, agent := range agents {

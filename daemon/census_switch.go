@@ -29,7 +29,11 @@ func (k *censusKeeper) switchNetwork(on bool) {
 	if k.d.networkDisabled.Swap(!on) == on {
 		k.d.log.Info(map[bool]string{true: "the network is switched on", false: "the network is switched off"}[on])
 	}
-	if !on && !k.d.neverStatesHashRate() {
+	switch {
+	case k.d.neverStatesHashRate():
+	case on:
+		k.restate() // for the handover to peers: gossip loses a card that is published while they are connecting
+	default:
 		k.withdrawRate()
 	}
 	k.d.net.SetActive(on)

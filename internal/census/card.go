@@ -42,13 +42,29 @@ func readCard(in *chain.Reader) Card {
 	return c
 }
 
-// ForgetRates makes the hash rates of all other nodes unknown, until their cards arrive again. The driver calls it
+// ForgetRates makes the hash rates of all other nodes unknown, until each is heard again. The driver calls it
 // while the user has cut this node off: that is an experiment, in which the other side is likely to start mining.
-func (c *Census) ForgetRates() {
+func (c *Census) ForgetRates(now chain.Time) {
 	for _, r := range c.records {
+		r.cutOff = now
 		if r.report.Card.Counter != 0 {
 			r.setCard(Card{}, nil)
 			c.changed = true
+		}
+	}
+}
+
+// hasWithdrawnRate reports whether the node's card states no hash rate, as it does before `cairn peers off`.
+func (r *Record) hasWithdrawnRate() bool {
+	return r.report.Card.Counter != 0 && r.report.Card.Rate == nil
+}
+
+// cutOffDistant makes the hash rates of the distant nodes unknown until each is heard again, because a peer that may
+// have relayed their claims has cut itself off. It leaves alone those that were already silent.
+func (c *Census) cutOffDistant(now chain.Time) {
+	for _, r := range c.records {
+		if r.Distant && r.IsFresh(now) {
+			r.cutOff = now
 		}
 	}
 }

@@ -82,7 +82,7 @@ func TestForgetRatesLastsUntilTheNextCard(t *testing.T) {
 	o.Merge(o.now, card)
 	o.saves(false)
 	for _, changed := range []bool{true, false} {
-		o.ForgetRates()
+		o.ForgetRates(o.now)
 		if o.saves(false) != changed {
 			t.Errorf("a save is due: %v", !changed)
 		}
@@ -94,5 +94,39 @@ func TestForgetRatesLastsUntilTheNextCard(t *testing.T) {
 	o.Merge(o.now, card)
 	if m := o.member("ann"); m.Rate == nil {
 		t.Errorf("after a handover: %+v", m)
+	}
+}
+
+func TestForgetRatesIgnoresOldCardUntilItsAuthorIsHeard(t *testing.T) {
+	o := newObserver("self")
+	card := cardOf("ann", recently, 0)
+	o.Merge(o.now, card)
+	o.ForgetRates(o.now)
+	o.Merge(o.now, card)
+	if m := o.member("ann"); m.Rate != nil {
+		t.Errorf("after a handover: %+v", m)
+	}
+	o.hear("ann", 1)
+	if m := o.member("ann"); m.Rate == nil {
+		t.Errorf("after a claim: %+v", m)
+	}
+}
+
+// self ── hub ── ann; ben was silent before.
+func TestLeftDistrustsRatesBehindPeerThatCutsItselfOff(t *testing.T) {
+	for _, withdrawn := range []bool{true, false} {
+		o := newObserver("self")
+		o.meet("hub", 1)
+		hub := cardOf("hub", o.now, 5)
+		if withdrawn {
+			hub.Card.Rate = nil
+		}
+		for _, r := range []Report{hub, cardOf("ann", recently, 0), cardOf("ben", longAgo, 0)} {
+			o.Merge(o.now, r)
+		}
+		o.Left(o.now, "hub", true)
+		if ann, ben := o.member("ann").Rate, o.member("ben").Rate; (ann == nil) != withdrawn || ben == nil {
+			t.Errorf("hub has withdrawn its rate: %v; ann has %v, and ben %v", withdrawn, ann, ben)
+		}
 	}
 }

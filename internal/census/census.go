@@ -216,8 +216,12 @@ func (c *Census) Left(now chain.Time, p node.Peer, vanished bool) {
 	}
 	r.lost = now
 	c.changed = true
-	if r.State == Active && !vanished {
+	switch {
+	case r.State != Active:
+	case !vanished:
 		r.State = Forgotten
+	case r.hasWithdrawnRate():
+		c.cutOffDistant(now)
 	}
 	c.mergeIfFull(p)
 }

@@ -38,6 +38,7 @@
 //	Resumed | Restore after a long, orderly shutdown,  | a claim that was not made long before it
 //	        | or a first report that states a pause    |
 //	Told    | a first report that states a pause       | a report without one, or as for Resumed
+//	cutOff  | `peers off`, here or on a relaying peer  | a later claim
 //
 // record.go defines a record, and census.go applies the events. room.go bounds the number of records, and members.go
 // lists them for a verdict. card.go and report.go define what a node publishes, and merge.go what it believes.

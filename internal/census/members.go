@@ -115,6 +115,8 @@ func (c *Census) newMember(now chain.Time, p node.Peer) Member {
 		return m
 	case !r.report.Card.holdsAt(r.Counter):
 		return m
+	case r.Heard < r.cutOff: // a card that a peer hands over may be from before the cut
+		return m
 	}
 	m.Rate = r.report.Card.Rate
 	if !r.IsFresh(now) {

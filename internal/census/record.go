@@ -43,6 +43,7 @@ type Record struct {
 	quiet    chain.Time // time from which gossip may deliver a whole burst of reports on it again
 	report   Report     // its last signed claim and card
 	lost     chain.Time // when the last connection to it ended, or this node started
+	cutOff   chain.Time // when `cairn peers off` last separated it from this node; its rate is unknown until it is heard again
 	restored bool       // whether nothing has happened to it since it was read from disk
 }
 
