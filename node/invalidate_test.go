@@ -95,6 +95,27 @@ func TestInvalidatedBlocksCannotBeExtended(t *testing.T) {
 	s.tip("a5")
 }
 
+// The node has refused the peer's headers, so it has paused its requests to that peer.
+func TestReconsiderRequestsRefusedHeadersAtOnce(t *testing.T) {
+	s := newHarness(t, chaintest.Easy())
+	s.Fork("0", "a1", "a2", "a3")
+	s.give("a1")
+	s.ruleOut("a1")
+	s.meet("peer", "a3")
+	s.done(s.n.Headers(s.now, "peer", []chain.Header{s.blocks["a2"].Header(), s.blocks["a3"].Header()}))
+	asks := func() bool {
+		s.done(s.n.Tick(s.now))
+		return len(s.asked(node.WantHeaders)) > 0
+	}
+	if asks() {
+		t.Fatal("the node requests the refused headers again")
+	}
+	s.reconsider("a1")
+	if !asks() {
+		t.Error("the node does not request the headers")
+	}
+}
+
 // Payments of an invalidated block return to the mempool.
 func TestInvalidateReturnsTransactionsToMempool(t *testing.T) {
 	p := chaintest.Easy()
