@@ -98,7 +98,7 @@ func median(n *preloadedNode, once func(round int) (cost, error)) (v cost, err e
 	n.t.Helper()
 	var times []time.Duration
 	for round := 0; round < growthRounds && err == nil && v.time < quick; round++ {
-		n.idle()
+		n.awaitRest(restTime)
 		peak := v.memory
 		v, err = once(round)
 		v.memory = max(v.memory, peak)

@@ -81,6 +81,7 @@ func (p *peer) awaitHeight(height int) {
 	for now := 0; now < height; {
 		before := now
 		p.process.Until(p.name+" has more blocks", func() bool {
+			time.Sleep(100 * time.Millisecond) // frequent calls would add to the node's CPU time
 			now = ask[int](p, "getblockcount")
 			return now > before
 		})

@@ -184,16 +184,6 @@ func (n *preloadedNode) timed(do func() error) (cost, error) {
 	return cost{time: time.Since(began), memory: n.memory("VmHWM")}, err
 }
 
-// idle waits until the node has finished its background work.
-func (n *preloadedNode) idle() {
-	n.t.Helper()
-	testproc.Until(n.t, "the node rests", func() bool {
-		before := testproc.CPUTime(n.t, n.pid())
-		time.Sleep(restTime)
-		return testproc.CPUTime(n.t, n.pid())-before < 15*time.Millisecond
-	})
-}
-
 // restart measures the time until a node answers.
 func (n *preloadedNode) restart(int) (cost, error) {
 	n.t.Helper()

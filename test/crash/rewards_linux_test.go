@@ -54,7 +54,7 @@ func TestGrowthOfMinersCommandsIsMeasuredAtTenfoldRewards(t *testing.T) {
 			}
 			g.add(n, name+", so many rewards", size, func(int) (cost, error) {
 				ask[any](n.peer, "generatetoaddress", 30, n.p.FormatAddress(miner))
-				n.idle()
+				n.awaitRest(restTime)
 				return n.commandCPU(runToEnd, append(args, "--wallet", file(0))...)
 			})
 		}

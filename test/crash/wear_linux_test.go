@@ -1,10 +1,12 @@
 package crash_test
 
 import (
+	"context"
 	"encoding/json"
 	"flag"
 	"fmt"
 	"path/filepath"
+	"sync"
 	"syscall"
 	"testing"
 	"time"
@@ -131,18 +133,10 @@ func TestWearOfJoiningIsMeasured(t *testing.T) {
 	source := newMinersNode(&growth{}, t, chaintest.Address(0), *joinFlag)
 	joiner := newPeer(t, source.beside("joiner"), "regtest", "--peer", source.addr())
 	joiner.up()
-	var peak float64
-	for quiet := 0; quiet < int(compactionDelay/restTime); {
-		before := testproc.CPUTime(t, joiner.pid())
-		peak = max(peak, joiner.peakMemory(restTime))
-		quiet++
-		if testproc.CPUTime(t, joiner.pid())-before > restTime/10 {
-			quiet = 0
-		}
-	}
-	if height := ask[int](joiner, "getblockcount"); height != *joinFlag {
-		t.Fatalf("the node rests at height %d", height)
-	}
+	stopSampling := joiner.sampleMemory()
+	joiner.awaitHeight(*joinFlag)
+	joiner.awaitRest(compactionDelay)
+	peak := stopSampling()
 	written, cpu := joiner.written(), testproc.CPUTime(t, joiner.pid())
 	joiner.end(syscall.SIGTERM)
 	stored := sizeOfFiles(t, joiner.dir)
@@ -150,10 +144,31 @@ func TestWearOfJoiningIsMeasured(t *testing.T) {
 		*joinFlag, written/1e6, stored/1e6, written/stored, peak/1e6, cpu.Seconds())
 }
 
-// peakMemory samples the anonymous memory of the process for some time, and returns the maximum in bytes.
-func (p *peer) peakMemory(span time.Duration) (peak float64) {
-	for end := time.Now().Add(span); time.Now().Before(end); time.Sleep(20 * time.Millisecond) {
-		peak = max(peak, p.memory("RssAnon"))
+// sampleMemory samples the anonymous memory of the process, until stop returns the maximum in bytes. Linux records a
+// peak only together with mapped files.
+func (p *peer) sampleMemory() (stop func() float64) {
+	ctx, cancel := context.WithCancel(p.t.Context())
+	var peak float64
+	var sampler sync.WaitGroup
+	sampler.Go(func() {
+		for ; ctx.Err() == nil; time.Sleep(20 * time.Millisecond) {
+			peak = max(peak, p.memory("RssAnon"))
+		}
+	})
+	p.t.Cleanup(sampler.Wait)
+	return func() float64 {
+		cancel()
+		sampler.Wait()
+		return peak
 	}
-	return peak
+}
+
+// awaitRest waits until the node has used less than a twentieth of a core for some time.
+func (p *peer) awaitRest(span time.Duration) {
+	p.t.Helper()
+	p.process.Until(p.name+" rests", func() bool {
+		before := testproc.CPUTime(p.t, p.pid())
+		time.Sleep(span)
+		return testproc.CPUTime(p.t, p.pid())-before < span/20
+	})
 }
