@@ -294,7 +294,9 @@ func badgerOptions(c Config) badger.Options {
 		// rest of that file, evict it at once, and warn about that every minute.
 		WithBlockCacheSize(0).
 		WithNumCompactors(2).
-		WithBaseTableSize(8 << 20).
+		// The buffers for a new table start at twice this size, and double. With 8 MiB, flushing a memory table took 112 MiB
+		// of them instead of 60.
+		WithBaseTableSize(2 << 20).
 		WithBaseLevelSize(32 << 20).
 		WithMetricsEnabled(false). // Badger's metrics are shared by all databases of a process
 		WithChecksumVerificationMode(options.OnBlockRead).
