@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"cairn/chain"
 	"cairn/chain/chaintest"
 )
 
@@ -44,3 +45,32 @@ func errorOf[T any](method func(*call) (T, error)) func(*call) error {
 }
 
 func verifyOpenChain(c *call) (bool, error) { return verifyChain(c, c.open) }
+
+// longChain is a best chain of any length, whose blocks have two transactions.
+type longChain struct {
+	Snapshot
+	lowest uint64 // lowest height whose transactions were counted
+}
+
+func (*longChain) At(height uint64) (chain.Hash, error) {
+	return chain.Hash{1, byte(height), byte(height >> 8)}, nil
+}
+
+func (c *longChain) TxCount(id chain.Hash) (int, error) {
+	c.lowest = min(c.lowest, uint64(id[1])|uint64(id[2])<<8)
+	return 2, nil
+}
+
+func TestTxCountsOfLongChainAreContinuedFromMarks(t *testing.T) {
+	var counts txCounts
+	for _, c := range []struct{ height, from uint64 }{
+		{2*markEvery + 5, 0},
+		{2*markEvery + 9, 2*markEvery + 1},
+		{markEvery + 1, markEvery + 1},
+		{markEvery - 1, 1},
+	} {
+		long := &longChain{lowest: c.height}
+		equal(t, "transactions", must(counts.countUpTo(t.Context(), long, c.height)), 2*(c.height+1))
+		equal(t, "first height that was read", long.lowest, c.from)
+	}
+}
