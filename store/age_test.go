@@ -27,14 +27,13 @@ func TestReopenedStoreLogsNoWarnings(t *testing.T) {
 			}
 		}}
 		b := openWith(t, c)
-		commit(t, b, emptySteps(c.Params, blocks)...)
+		steps := emptySteps(c.Params, blocks)
+		commit(t, b, steps...)
 		do(t, b.Close())
 
 		b = openWith(t, c)
-		for height := range uint64(blocks) {
-			id, err := b.At(height)
-			do(t, err)
-			_, err = b.Entry(id)
+		for _, s := range steps { // the table is sorted by id, so these reads jump around in it
+			_, err := b.Body(s.Tip)
 			do(t, err)
 			time.Sleep(3 * time.Minute / blocks)
 		}
