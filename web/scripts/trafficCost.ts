@@ -10,6 +10,7 @@ import { parseDepths } from '../test/helpers/homePage'
 
 const nodes = 3
 const sampleInterval = 200 // in ms
+const margin = 3000 // in ms; a measurement must end before its rate does, because the nodes stop after the last one
 
 /** Returns the payment in the chart, and its lowest depth, or undefined if the depth on some node is not shown. */
 async function readChart(page: TestPage): Promise<{ id: string; depth: number } | undefined> {
@@ -24,9 +25,9 @@ async function readChart(page: TestPage): Promise<{ id: string; depth: number } 
 }
 
 /** Counts the payments that the chart shows first on their way, and then at the usual depth. */
-async function countClimbs(page: TestPage, seconds: number): Promise<number> {
+async function countClimbs(page: TestPage, until: number): Promise<number> {
   const [begun, climbed] = [new Set<string>(), new Set<string>()]
-  for (const end = Date.now() + seconds * 1000; Date.now() < end; await setTimeout(sampleInterval)) {
+  for (; Date.now() < until; await setTimeout(sampleInterval)) {
     const shown = await readChart(page)
     if (shown && shown.depth <= usualDepth / 2) begun.add(shown.id)
     if (shown && shown.depth >= usualDepth && begun.has(shown.id)) climbed.add(shown.id)
@@ -34,7 +35,7 @@ async function countClimbs(page: TestPage, seconds: number): Promise<number> {
   return climbed.size
 }
 
-async function measure(link: string, rate: string, seconds: number): Promise<void> {
+async function measure(link: string, rate: string, until: number): Promise<void> {
   const page = await open(browser, { ...laptop, reducedMotion: 'no-preference' })
   const cdp = await page.context().newCDPSession(page)
   await cdp.send('Performance.enable', { timeDomain: 'threadTicks' })
@@ -42,7 +43,8 @@ async function measure(link: string, rate: string, seconds: number): Promise<voi
   await page.goto(link)
   let bytes = 0 // of the answers and events, without the page's own files
   cdp.on('Network.dataReceived', (e) => (bytes += e.dataLength))
-  const climbs = await countClimbs(page, seconds)
+  const seconds = (until - Date.now()) / 1000
+  const climbs = await countClimbs(page, until)
   const { metrics } = await cdp.send('Performance.getMetrics')
   const cores = metrics.find((m) => m.name === 'TaskDuration')!.value / seconds
   console.log(
@@ -63,8 +65,8 @@ for await (const line of createInterface({ input: process.stdin })) {
     link = /http:\S+token=\w+/.exec((await promisify(execFile)(program, ['status', '--data-dir', dir])).stdout)![0]
   const [, rate, hours = 0, minutes = 0, seconds] =
     /^(\d+) payments per second, for (?:(\d+)h)?(?:(\d+)m)?([\d.]+)s/.exec(line) ?? []
-  // The last seconds are left out, because the nodes stop after the last rate.
-  if (rate) await measure(link, rate, 3600 * Number(hours) + 60 * Number(minutes) + Number(seconds) - 5)
+  const duration = 1000 * (3600 * Number(hours) + 60 * Number(minutes) + Number(seconds))
+  if (rate) await measure(link, rate, Date.now() + duration - margin)
   if (line.startsWith('FAIL')) process.exitCode = 1
 }
 await browser.close()

@@ -17,7 +17,8 @@ const isSelfTransfer = (summary: TxSummary): boolean =>
  * since, it includes the followed and the picked payment, and the latest notable ones.
  */
 export function userPayments(store: Store): Payment[] {
-  const { timeline, picked, followed } = store
+  const { source, timeline, picked, followed } = store
+  const hasProbes = source.network || source.run // on a single node, a payment to oneself is an ordinary one
   const at = store.time()
   const found: Payment[] = []
   const all = timeline.payments
@@ -29,7 +30,7 @@ export function userPayments(store: Store): Payment[] {
     const isRecent = found.length < maxListed && i >= all.length - maxScanned
     const isKept = (payment.notable && notable <= maxNotable) || payment.id === picked || payment.id === followed.id
     const summary = (isRecent || isKept) && timeline.summary(payment.id)
-    if (summary && !isSelfTransfer(summary)) found.push(payment)
+    if (summary && !(hasProbes && isSelfTransfer(summary))) found.push(payment)
   }
   return found
 }

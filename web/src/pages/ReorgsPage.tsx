@@ -60,12 +60,12 @@ const work = (hex: string): number => Number(BigInt('0x' + hex.replace(/^0x/, ''
 function ReorgDetails({ r }: { r: ReorgLogEntry & { nodes: string[] } }) {
   const store = useStore()
   const [won, lost] = [work(r.wonwork), work(r.lostwork)]
+  const applied = r.to.height - r.ancestor.height // the lists of a very deep reorganisation are incomplete
   return (
     <article class="reorg">
       <h2>
         {r.nodes.length > 0 && `On ${formatList(r.nodes.sort())}: `}
-        {plural(r.depth, 'block', 'blocks')} undone, {formatNumber(r.applied.length)} came{' '}
-        <small>{formatTime(r.at)}</small>
+        {plural(r.depth, 'block', 'blocks')} undone, {formatNumber(applied)} came <small>{formatTime(r.at)}</small>
         <button
           class="quiet"
           onClick={() => {
@@ -82,15 +82,15 @@ function ReorgDetails({ r }: { r: ReorgLogEntry & { nodes: string[] } }) {
         {won > lost && lost > 0 && `The winning one carries ${formatSignificant(won / lost, 3)} times the work.`}
       </p>
       <div class="diff">
-        <BlockList class="undone" label="Undone" ids={r.undone.toReversed()} />
-        <BlockList class="applied" label="Applied" ids={r.applied} />{' '}
+        <BlockList class="undone" label="Undone" ids={r.undone.toReversed()} count={r.depth} />
+        <BlockList class="applied" label="Applied" ids={r.applied} count={applied} />{' '}
       </div>
       {r.transactions.length > 0 && <Fates transactions={r.transactions} />}
     </article>
   )
 }
 
-function BlockList({ class: kind, label, ids }: { class: string; label: string; ids: string[] }) {
+function BlockList({ class: kind, label, ids, count }: { class: string; label: string; ids: string[]; count: number }) {
   return (
     <ol class={kind} aria-label={label}>
       {ids.slice(0, 12).map((id) => (
@@ -98,7 +98,7 @@ function BlockList({ class: kind, label, ids }: { class: string; label: string; 
           <IdLink to="block" id={id} />
         </li>
       ))}
-      {ids.length > 12 && <li>and {ids.length - 12} more</li>}
+      {count > 12 && <li>and {formatNumber(count - 12)} more</li>}
     </ol>
   )
 }

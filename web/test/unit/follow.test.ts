@@ -113,6 +113,14 @@ test('userPayments keeps the followed, the picked, own payments and double spend
   assert.deepEqual(latestDoubleSpend(store, listed)?.toSorted(), ['0', '1'])
 })
 
+test('userPayments lists a payment to oneself on a single node, but not in a lab, where it is a probe', async () => {
+  for (const lab of [false, true]) {
+    const payments = [{ from: 'ann', to: 'ann', coin: 'c', block: 'a1' }]
+    const store = storeOfStory({ lab, branches: ['g a1'], nodes: ['ann a1'], payments })
+    assert.equal((await settled(store, () => userPayments(store))).length, lab ? 0 : 1)
+  }
+})
+
 test('PaymentQuota admits a burst, and then about eight payments a second', () => {
   const quota = new PaymentQuota()
   const admitted = Array.from({ length: 241 }, (_, i) => {
