@@ -67,6 +67,7 @@ const maxPayments = 16_384
 const maxFinders = 2000
 export const maxLag = 3 // a silent peer's tip counts as stale once it is this many blocks behind
 const maxCachedDepths = 160 // number of payments in the LRU cache of depths
+const maxNewRows = 4 // number of the newest payments whose depths are requested together with their summaries
 const minBlockGap = 60 // distance between a block and its parent on the time axis if their times are closer, in ms
 
 export class Timeline {
@@ -495,8 +496,10 @@ export class Timeline {
 
   /** Sends the queued requests for depths, summaries and miners in one batch. Returns false if none were queued. */
   async fetchPending(): Promise<boolean> {
-    const wanted = [...this.pendingDepths].filter(([, tips]) => tips.size > 0).slice(0, 48)
     const summaries = [...this.pendingSummaries].slice(0, 48)
+    // On a busy network, a row would be replaced before a second request has brought its depths.
+    for (const id of summaries.slice(0, maxNewRows)) for (const p of this.nodes()) this.depthOn(id, p, this.now())
+    const wanted = [...this.pendingDepths].filter(([, tips]) => tips.size > 0).slice(0, 48)
     const found = [...this.pendingFinders].slice(0, 24)
     if (wanted.length + summaries.length + found.length === 0) return false
     const queries = wanted.map(([tx, tips]) => {
