@@ -159,3 +159,28 @@ func TestOnlyReplacementIsRelayedOnceMissingInputArrives(t *testing.T) {
 		t.Errorf("the node relays %v", s.out.Relay)
 	}
 }
+
+// The node tries at most 1,000 waiting payments for each block.
+func TestMoreWaitingPaymentsThanAreTriedAtOnceAreAllConfirmed(t *testing.T) {
+	if testing.Short() {
+		t.Skip("signs a thousand payments")
+	}
+	s := newFunded(t)
+	txs := paymentChain(s, chaintest.Funds(s.p, 0), 1050)
+	for _, tx := range slices.Backward(txs) {
+		s.n.Defer(chaintest.CheckTx(s.p, tx))
+	}
+	for range 2 + len(txs)/mempool.DefaultMaxAncestors {
+		b, err := s.n.Template(s.now, chaintest.Address(9))
+		if err != nil {
+			t.Fatal(err)
+		}
+		chaintest.Mine(s.p, b)
+		if _, err := s.n.Block(s.now, node.Self, chaintest.Check(s.p, b)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if _, confirmed := s.n.Connected(); confirmed != uint64(len(txs)) || len(s.n.OwnTxs()) > 0 {
+		t.Errorf("%d payments are confirmed, and %d wait", confirmed, len(s.n.OwnTxs()))
+	}
+}
