@@ -35,3 +35,6 @@ func (d *Daemon) LimitSlots(most int) {
 	defer d.saver.lock.release()
 	d.saver.maxSlots = most
 }
+
+// Closing returns a channel that is closed when Close has been called.
+func (d *Daemon) Closing() <-chan struct{} { return d.closing }

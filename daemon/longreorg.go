@@ -52,6 +52,12 @@ func (s *freezableStore) freeze() (err error) {
 	return err
 }
 
+func (s *freezableStore) isFrozen() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.frozen != nil
+}
+
 func (s *freezableStore) unfreeze() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -71,9 +77,10 @@ func (m *moment) ForkHeight(id chain.Hash) (height uint64, err error) {
 	return at.Height, err
 }
 
-// BeginReorg implements node.Isolator.
+// BeginReorg implements node.Isolator. It saves the mempool, which the reorganisation is about to take apart.
 func (s *loopStore) BeginReorg(p node.PendingReorg) error {
 	s.log.Info("a long reorganisation begins: until it ends, queries see the old chain, and new payments and blocks wait")
+	s.saveMempool()
 	if err := s.write(func() error { return s.disk.Put(keyLongReorg, slices.Concat(p.From[:], p.To[:])) }); err != nil {
 		return err
 	}
@@ -116,4 +123,18 @@ func (d *Daemon) saveMempoolInLoop() {
 	n := d.loop.node
 	all, seq := entriesToSave(n), n.Mempool().Seq()
 	_ = d.loop.serveReadsDuring(func() error { return d.saver.writeMempool(all, seq) }) // writeMempool logs its errors
+}
+
+// watchSideBranches warns once if the node has stopped storing stale blocks. A long fork exceeds that limit only until
+// the node has switched to the new branch.
+func (d *Daemon) watchSideBranches(logged *bool) {
+	full := !*logged && read(d, func(n *node.Node) bool {
+		_, syncing := n.Syncing()
+		return n.SideBranchesFull() && !syncing
+	})
+	if full {
+		*logged = true
+		d.log.Warn("the node has stored 1 GiB of stale blocks since its start, and downloads no more of them: " +
+			"it still follows the heaviest chain, but `cairn explain` misses conflicts in new stale blocks until you restart it")
+	}
 }

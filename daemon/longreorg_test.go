@@ -103,3 +103,48 @@ func TestLongReorgHidesItsStridesAndSurvivesACrash(t *testing.T) {
 		t.Error("the held payments do not follow the confirmed ones")
 	}
 }
+
+// stoppingStore waits at the read of a block until the node is shutting down.
+type stoppingStore struct {
+	*store.Memory
+	block           chain.Hash
+	reads           int
+	reached, resume chan struct{}
+}
+
+// Body pauses at the second read of the block. The first connects it, and the second updates the mempool.
+func (s *stoppingStore) Body(id chain.Hash) (chain.CheckedBlock, error) {
+	if id == s.block {
+		if s.reads++; s.reads == 2 {
+			close(s.reached)
+			<-s.resume
+		}
+	}
+	return s.Memory.Body(id)
+}
+
+// A payment in the mempool spends an output of the old branch, and is set aside when the node is stopped.
+func TestLongReorgKeepsTheMempoolIfTheNodeIsStopped(t *testing.T) {
+	p := chain.Regtest()
+	parent := chaintest.Pay(p, chaintest.Funds(p, 0), chaintest.Key(0), 500)
+	child := chaintest.Pay(p, chaintest.Outs(parent, 4)[0], chaintest.Key(0), 500)
+	rival := storeWithChain(t, p, "b", 111)
+	disk := &stoppingStore{Memory: storeWithChain(t, p, "a", 110, parent), reached: make(chan struct{}), resume: make(chan struct{})}
+	disk.block, _ = rival.At(1)
+	loser := startOn(t, p, disk)
+	if loser.GossipTx(t.Context(), "another node", child) != node.Accept {
+		t.Fatal("the payment is not accepted")
+	}
+	loser.connect(startOn(t, p, rival))
+	finish(t, "the reorganisation updates the mempool", func() { <-disk.reached })
+	go func() {
+		<-loser.Closing()
+		close(disk.resume)
+	}()
+	loser.Close()
+	again := startOn(t, p, disk.Memory)
+	until(t, "the node has switched", func() bool { return again.tip().Height == 111 && again.Sync() == nil })
+	if _, pooled := again.Node.PoolTx(child.ID()); !pooled {
+		t.Error("the payment is lost")
+	}
+}

@@ -154,6 +154,7 @@ func (s *loopStore) writeWhenDiskHasRoom(write func() error) error {
 		if _, full := errors.AsType[*store.FullError](err); !full {
 			return err
 		}
+		s.log.Warn("the node waits for free disk space, and continues when there is enough", "err", err)
 		for err != nil {
 			select {
 			case <-s.closes:

@@ -49,7 +49,7 @@ type savedTx struct {
 // mempoolSaver writes the mempool to disk.
 type mempoolSaver struct {
 	p      *chain.Params
-	store  Store
+	store  *freezableStore
 	loop   *loop
 	log    *slog.Logger
 	life   context.Context
@@ -82,7 +82,7 @@ type slot struct {
 
 func newMempoolSaver(d *Daemon, l *loop) *mempoolSaver {
 	return &mempoolSaver{
-		p: d.p, store: d.cfg.Store, loop: l, log: d.log, life: d.life, daemon: d,
+		p: d.p, store: d.disk, loop: l, log: d.log, life: d.life, daemon: d,
 		saveNow: make(chan chan error), lock: make(semaphore, 1), saved: map[chain.Hash]bool{}, maxSlots: maxValues,
 	}
 }
@@ -99,9 +99,9 @@ func (m *mempoolSaver) run() {
 		}
 		select {
 		case <-m.life.Done():
-			m.lock <- struct{}{} // never released: no payment may be written once Close has returned
-			<-m.loop.ended       // once the event loop has ended, this goroutine may access the node
-			if m.daemon.Err() == nil {
+			m.lock <- struct{}{}                              // never released: no payment may be written once Close has returned
+			<-m.loop.ended                                    // once the event loop has ended, this goroutine may access the node
+			if m.daemon.Err() == nil && !m.store.isFrozen() { // in the middle of a long reorganisation, the mempool is incomplete
 				if p := m.loop.node.Mempool(); p.Seq() != m.seq.Load() {
 					_ = m.writeMempool(entriesToSave(m.loop.node), p.Seq())
 				}

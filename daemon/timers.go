@@ -27,6 +27,7 @@ func (d *Daemon) runPeriodicTasks() {
 	var clocks clockLog
 	var finalHeight uint64
 	var loggedInvalid chain.Hash
+	var loggedSideLimit bool
 	for ticks := 1; ; ticks++ {
 		select {
 		case <-d.life.Done():
@@ -45,6 +46,7 @@ func (d *Daemon) runPeriodicTasks() {
 		d.saveFinalEpoch(votes, &finalHeight)
 		d.census.tick()
 		d.watchProgress(&loggedInvalid)
+		d.watchSideBranches(&loggedSideLimit)
 		d.sampleThroughput()
 	}
 }

@@ -43,6 +43,7 @@ type limits struct {
 
 	shortBlocks uint64 // maximum number of blocks that one commit disconnects, and that it connects
 	shortBytes  int    // maximum size of the bodies that the node reads from the store for one commit
+	settled     int    // number of blocks above a payment from which on the driver may have called Forget for it
 	stride      uint64 // maximum number of blocks in one commit of a long reorg
 	strideBytes int    // size of the bodies at which such a commit is full
 
@@ -52,7 +53,7 @@ type limits struct {
 
 var defaultLimits = limits{
 	fullAnswer: MaxHeaders, rivalAhead: maxAhead,
-	shortBlocks: window, shortBytes: 32 << 20, stride: 512, strideBytes: 4 << 20,
+	shortBlocks: window, shortBytes: 32 << 20, settled: 100, stride: 512, strideBytes: 4 << 20,
 	listed: 10_000, deferredBytes: 2 << 20,
 }
 

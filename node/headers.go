@@ -33,7 +33,7 @@ func (n *Node) acceptHeaders(now chain.Time, from Peer, hs []chain.Header, out *
 		return err
 	}
 	switch {
-	case more && n.beginsRival(from, last):
+	case more && n.beginsRival(from, hs[0], last):
 		n.startRival(from, hs[0], last)
 		return n.continueRival(now, from, out)
 	case more && !grew && n.fetch.awaitsAnyHeaders(now):
@@ -65,12 +65,15 @@ func (n *Node) addHeaders(now chain.Time, from Peer, hs []chain.Header, out *Out
 	return last, len(n.tree.m) > had, nil
 }
 
-// beginsRival reports whether a full answer that ends with the header last begins a rival branch: it does not outweigh
-// the best chain, but the node has a reason to look at the rest of the branch.
-func (n *Node) beginsRival(from Peer, last *entry) bool {
+// beginsRival reports whether a full answer begins a rival branch: it does not outweigh the best chain, but the node
+// has a reason to look at the rest of the branch.
+func (n *Node) beginsRival(from Peer, first chain.Header, last *entry) bool {
 	p := n.fetch.findPeer(from)
 	if last.heavier(n.tip) || !n.needsHeadersOf(p) {
 		return false
+	}
+	if id, _ := n.At(last.State.Height); id == last.id() && first.Prev == p.askedAfter {
+		return false // the peer has not left our chain: another one has merely sent these blocks sooner
 	}
 	return p.claimsMoreWork(n.tip) || n.isFetchingFinalBlock() && !n.Holds(n.final.sought)
 }

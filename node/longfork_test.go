@@ -84,6 +84,9 @@ func newLongFork(t *testing.T, txs func(*harness) []*chain.Tx) *longFork {
 	s.giveTogether("r1", "r2", "r3")
 	s.giveTogether(numbered("a", 1, 40)...)
 	f.fillSide()
+	if !f.n.SideBranchesFull() {
+		t.Fatal("the node has room for side branches")
+	}
 	return f
 }
 
@@ -230,6 +233,37 @@ func TestLongForkResolvesWhileOurChainGrows(t *testing.T) {
 	f.withholds = ""
 	f.run(120)
 	f.tip("b60")
+}
+
+// The peer's clock is ahead, so its newest block is always in the future.
+func TestLongForkResolvesAlthoughItsLastHeaderIsInTheFuture(t *testing.T) {
+	f := newLongFork(t, onePayment)
+	f.Fork("r3", numbered("b", 1, 42)...)
+	f.Block("b42", chaintest.Plan{Name: "b43", Gap: f.now.Seconds() + f.p.Ahead + 5000 - int64(f.states["b42"].Time)})
+	f.connect("ann", numbered("b", 1, 43)...)
+	f.run(20)
+	f.tip("b42")
+}
+
+func TestLongForkResolvesIfTheFirstAnswersLieOnOurChain(t *testing.T) {
+	f := newLongFork(t, onePayment)
+	f.extend("a40", numbered("a", 41, 75)...)
+	f.Fork("a34", numbered("b", 35, 80)...)
+	f.connect("ann", slices.Concat(numbered("a", 1, 34), numbered("b", 35, 80))...)
+	f.run(20)
+	f.tip("b80")
+}
+
+func TestSlowPeerOnOurChainIsNoRival(t *testing.T) {
+	f := newLongFork(t, onePayment)
+	f.Fork("a40", numbered("a", 41, 70)...)
+	f.connect("slow", numbered("a", 1, 70)...)
+	f.giveTogether(numbered("a", 41, 60)...) // from a faster peer
+	f.run(3)
+	f.tip("a70")
+	if slices.Contains(f.phases, node.PhaseHeaders) {
+		t.Errorf("the phases were %q", f.phases)
+	}
 }
 
 func TestLongBranchOfCheapHeadersIsNotKept(t *testing.T) {
@@ -449,6 +483,41 @@ func TestLongReorgKeepsPaymentsThatDoNotFitTheMempool(t *testing.T) {
 	s.extend("b13", "b14")
 	if s.n.Mempool().Len()+len(s.n.OwnTxs()) > 0 || s.n.Deferred(txs[59].ID()) {
 		t.Errorf("%d payments wait, although their coin is spent", len(s.n.OwnTxs()))
+	}
+}
+
+// Each batch pays higher fees than the one before, and the mempool holds three of the six payments.
+func TestLongReorgKeepsPaymentsThatLaterBatchesEvict(t *testing.T) {
+	s := newFunded(t)
+	s.Fork("r3", "a0")
+	for i := range 6 {
+		tx := s.sweep(chaintest.Funds(s.p, i), chain.Amount(1000*(i+1)))
+		s.cfg.Pool.MaxBytes, s.cfg.Pool.MaxTxSize = 3*tx.Size(), tx.Size()
+		s.Block(fmt.Sprint("a", i), chaintest.Plan{Name: fmt.Sprint("a", i+1), Txs: []*chain.Tx{tx.Tx()}})
+	}
+	s.isolate(100)
+	s.cfg.LowerByteLimits(200, 100, 1<<20)
+	s.give(numbered("a", 0, 6)...)
+	s.extend("r3", numbered("b", 0, 7)...)
+	if pooled, kept := s.n.Mempool().Len(), len(s.n.OwnTxs()); pooled != 3 || kept != 3 {
+		t.Errorf("%d payments are in the mempool, and %d wait", pooled, kept)
+	}
+}
+
+// The driver forgets its user's payments once 100 blocks lie above them.
+func TestReorgIsLongIfItDisconnectsForgottenPayments(t *testing.T) {
+	for above, kept := range map[int]int{99: 0, 100: 5} {
+		s := newFunded(t)
+		d := s.isolate(1000)
+		s.confirm("r3", "a0", paymentChain(s, chaintest.Funds(s.p, 0), 30)...)
+		s.Fork("a0", numbered("a", 1, above)...)
+		s.Fork("r3", numbered("b", 0, above+1)...)
+		s.giveTogether(numbered("a", 1, above)...)
+		s.offer("peer", numbered("b", 0, above+1)...)
+		s.giveTogether(numbered("b", 0, above+1)...)
+		if len(s.n.OwnTxs()) != kept || (d.begun > 0) != (kept > 0) {
+			t.Errorf("%d blocks above them: %d payments wait after %d long reorgs", above, len(s.n.OwnTxs()), d.begun)
+		}
 	}
 }
 

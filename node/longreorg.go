@@ -29,7 +29,7 @@ type Isolator interface {
 // PendingReorg names the tips before and after a long reorg.
 type PendingReorg struct{ From, To chain.Hash }
 
-// errLong is returned by planReorg for a reorg that needs several commits.
+// errLong is returned by planReorg for a reorg that needs several commits, or that disconnects old payments.
 var errLong = errors.New("the reorg is too long for one commit")
 
 // reorgInStrides is like moveTip, for a long reorg.

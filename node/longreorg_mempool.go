@@ -26,6 +26,11 @@ func (n *Node) completeLongReorg(now chain.Time, r route, out *Outcome) error {
 	if err := n.settlePayments(&reorg, batch, true); err != nil {
 		return err
 	}
+	if len(batch) > 0 { // only now, because each batch may have evicted transactions of earlier ones
+		if err := n.deferPayments(r, &reorg); err != nil {
+			return err
+		}
+	}
 	if reorg.Undone, err = n.tree.newestIDs(n.tip, min(reorg.Depth(), n.limits.listed)); err != nil {
 		return err
 	}
@@ -116,14 +121,19 @@ func (n *Node) settlePayments(reorg *Reorg, batch []chain.CheckedBlock, last boo
 	}
 	n.waiting.keepRemovedOwnTxs()
 	n.waiting.keepUndoneAdoptedTxs(reorg.Time, batch)
-	for _, b := range batch {
+	return nil
+}
+
+// deferPayments defers those transactions of the old branch that have not returned to the mempool, but still could.
+func (n *Node) deferPayments(r route, reorg *Reorg) error {
+	return n.climbBodies(r.fork, r.down, func(b chain.CheckedBlock) error {
 		for _, tx := range b.Txs() {
 			if err := n.deferIfPayable(tx, reorg); err != nil {
 				return err
 			}
 		}
-	}
-	return nil
+		return nil
+	})
 }
 
 // deferIfPayable defers a transaction of the old branch that is not in the mempool although its coins exist, usually

@@ -45,6 +45,7 @@ type peer struct {
 	lastPoolLook   chain.Time   // when the peer's mempool was last requested
 	branchEnds     []chain.Hash // tips of the peer's side branches whose headers have not been requested yet
 
+	askedAfter    chain.Hash    // first id in the locator of the last request for headers
 	refusedHeader *chain.Header // see recordRefusedHeader
 }
 

@@ -128,3 +128,7 @@ func leastWorth(a, b *entry) int {
 	}
 	return cmp.Or(a.State.Work.Cmp(b.State.Work), a.id().Compare(b.id()))
 }
+
+// SideBranchesFull reports whether the node has stored so many blocks beside the best chain since its start that it no
+// longer downloads those of lighter branches.
+func (n *Node) SideBranchesFull() bool { return n.sideBytes >= maxSide }

@@ -98,16 +98,16 @@ func (n *Node) acceptRivalHeaders(now chain.Time, from Peer, r *rival, hs []chai
 
 // weighHeaders checks an answer in the first pass, and makes its last header a checkpoint.
 func (n *Node) weighHeaders(now chain.Time, r *rival, hs []chain.Header, out *Outcome) (advanced bool, err error) {
-	if hs[0].Prev != r.end.ID {
+	if future := slices.IndexFunc(hs, func(h chain.Header) bool { return !n.isHeaderTimeAllowed(now, h) }); future >= 0 {
+		hs = hs[:future] // the branch ends here for now, and may be heavier already
+	}
+	if len(hs) == 0 || hs[0].Prev != r.end.ID {
 		return false, nil
 	}
 	state, hasFinal := r.end, false
 	for _, h := range hs {
 		if state, err = chain.ConnectHeader(n.p, state, h); err != nil {
 			return false, out.setVerdictFromError(err)
-		}
-		if !n.isHeaderTimeAllowed(now, h) {
-			return false, out.setVerdictFromError(ErrFuture)
 		}
 		hasFinal = hasFinal || n.isFetchingFinalBlock() && state.ID == n.final.sought
 	}
