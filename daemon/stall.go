@@ -109,6 +109,7 @@ func (d *Daemon) addClaimTrouble(now chain.Time, all map[string]stall.Trouble) {
 		name := peerName(claim.Peer)
 		t := all[name]
 		t.Lag, t.Gaining, t.Offset, t.Invalid = lag.Seconds(), gaining, claim.Ahead.Seconds(), invalid
+		t.Heavier = claim.Work.Cmp(n.Best().Work) > 0
 		all[name] = t
 	}
 }

@@ -67,6 +67,7 @@ type Miner struct {
 type Trouble struct {
 	Lag     int64    `json:"lag,omitempty"`     // seconds for which its claims have lacked a block of this node's chain
 	Gaining bool     `json:"gaining,omitempty"` // whether it is behind on this node's chain, and has advanced recently
+	Heavier bool     `json:"heavier,omitempty"` // whether its branch has more work than this node's chain
 	Offset  int64    `json:"offset,omitempty"`  // seconds by which its clock is ahead of this node's; negative if behind
 	Invalid *Invalid `json:"invalid,omitempty"` // first block of its branch that this node rejects
 

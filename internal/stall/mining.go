@@ -110,10 +110,15 @@ func (f Facts) highDifficulty(h hashPower) *Cause {
 	const forever = 1 << 53
 	why := fmt.Sprintf("the difficulty is too high for the present miners, which need about %s for a block instead of %s",
 		duration(int64(min(expected, forever))), duration(f.Spacing))
-	if f.Miner.On && !f.isThrottled() {
-		return newCause(Difficulty, "%s: start more miners, or wait, because each slow block lowers it", why)
+	const orWait = ", or wait, because each slow block lowers the difficulty"
+	switch {
+	case !f.Miner.On:
+		return newCause(Difficulty, "%s: run %s"+orWait, why, f.startMining())
+	case f.isThrottled():
+		return newCause(Difficulty, "%s: raise this node's limit of %s hashes a second with %s"+orWait,
+			why, rateFlag(float64(f.Miner.Limit)), f.startMining())
 	}
-	return newCause(Difficulty, "%s: wait, because each slow block lowers it, or run %s", why, f.startMining())
+	return newCause(Difficulty, "%s: start more miners"+orWait, why)
 }
 
 // neededRate returns the hash rate that finds blocks at the intended spacing.

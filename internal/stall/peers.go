@@ -58,7 +58,7 @@ func (f Facts) inPeers() *Cause {
 		apart = nil
 	}
 	away = f.costliest(away)
-	return cmp.Or(f.rejectedBranch(apart), f.wrongClock(apart, away), f.otherNetwork(away), f.absence(away), f.lag(apart))
+	return cmp.Or(f.rejectedBranch(apart), f.wrongClock(apart, away), f.otherNetwork(away), f.absence(away), f.lead(apart), f.lag(apart))
 }
 
 // wouldEndWithout reports whether the goal would be met at a small price, if all nodes but the given ones went on
@@ -190,6 +190,18 @@ func (f Facts) describeAbsence(p Peer) string {
 
 func (f Facts) hasConnection() bool {
 	return f.Ignored > 0 || slices.ContainsFunc(f.Peers, func(p Peer) bool { return p.Connected })
+}
+
+// lead returns the cause if this node lacks a peer's heavier branch. To dismiss that peer would confirm payments that
+// its branch may undo.
+func (f Facts) lead(apart group) *Cause {
+	for _, p := range apart {
+		if t := f.Trouble[p.ID]; t.Heavier {
+			return newCause(CatchingUp, "%s has a heavier branch at height %d, but this node has not received its blocks for %s: "+
+				"wait, or restart this node", group{p}, p.Height, duration(t.Lag))
+		}
+	}
+	return nil
 }
 
 // lag returns the cause for peers that do not follow this node's chain for no known reason.

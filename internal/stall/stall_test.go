@@ -180,6 +180,7 @@ func TestOfFindsPeerThatDoesNotFollow(t *testing.T) {
 	rejected := func(b Invalid) change { return has("ben", Trouble{Invalid: &b}) }
 	checkCauses(t, []causeCase{
 		{"stuck", []change{stuck}, PeerStuck, "ben has not followed this node's chain for 15 s", dismiss},
+		{"heavier", []change{has("ben", Trouble{Lag: 104, Heavier: true})}, CatchingUp, "has not received its blocks for 104 s", ""},
 		{"stuck without mining", []change{mines("ben", 0), paidAt(50), stuck}, PeerStuck, "ben has", dismiss},
 		{"short lag, at a timeout", []change{paidAt(6), has("ben", Trouble{Lag: 5}), timedOut}, PeerStuck, "for 5 s", dismiss},
 		{"a cheap absence is not named", []change{joins("cat", 1), vanishes("cat"), stuck}, PeerStuck, "ben has", dismiss},
@@ -227,6 +228,7 @@ func TestOfFindsCauseInMining(t *testing.T) {
 		{"regtest", []change{regtest, paidAt(2), idle(10)}, OnDemand, "only on request", "cairn mine generate 4"},
 		{"regtest, at a timeout", []change{regtest, paidAt(0), timedOut}, OnDemand, "only on request", "cairn mine generate 6"},
 		{"throttled", []change{throttled, work(300e6), idle(10)}, Difficulty, "3 min", start + " --hashrate 150M"},
+		{"names the limit", []change{throttled, work(300e6), idle(10)}, Difficulty, "limit of 1M hashes", start + " --hashrate 150M"},
 		{"full speed", []change{miner(Miner{On: true, Rate: 500e3}), work(20e6), lateBlock}, Difficulty, "20 s for a block instead of 2 s", ""},
 		{"slower than its limit", []change{work(20e6), idle(10)}, Difficulty, "start more miners", ""},
 		{"slow peer", []change{off, mines("ben", 10e3), idle(10)}, Difficulty, "3 min", start},

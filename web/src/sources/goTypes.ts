@@ -1139,6 +1139,7 @@ export interface StallQueue {
 export interface StallTrouble {
   lag?: number
   gaining?: boolean
+  heavier?: boolean
   offset?: number
   invalid?: StallInvalid
   address?: string
