@@ -20,6 +20,8 @@ var previous = flag.String("previous", releases[len(releases)-1].version, "compa
 // methods, and the limits of all lists.
 const rewards = 2000
 
+// Scripts that create blocks do not list a's history, because the order of its new entries depends on the second in
+// which each is made.
 var scripts = []script{
 	{name: "queries", lines: slices.Concat([]string{"node"}, queries)},
 	{name: "limits", lines: []string{
@@ -32,12 +34,12 @@ var scripts = []script{
 	}},
 	{name: "payment", creates: true, lines: []string{
 		"node", "send $b 3 --dry-run", "send $b 3 --memo hello --yes", "bump $txid --fee-rate 9000 --yes", "mine generate 6",
-		"wait $txid --timeout 1m", "wallet balance", "wallet history", "stop", "node", "wait $txid --confirmations 6 --timeout 1m",
+		"wait $txid --timeout 1m", "wallet balance", "stop", "node", "wait $txid --confirmations 6 --timeout 1m",
 		"wallet balance --wallet $dir/b/wallet.json", "wallet history --wallet $dir/b/wallet.json",
 	}},
 	{name: "reorganisation", creates: true, lines: []string{
-		"node", "rpc invalidateblock $paid", "rpc getblockcount", "wallet balance", "wallet history", "mine generate 1",
-		"rpc reconsiderblock $paid", "rpc getblockcount", "rpc getreorgs", "wallet balance",
+		"node", "rpc invalidateblock $paid", "rpc getblockcount", "wallet balance", "tx $waiting", "mine generate 1", "tx $waiting",
+		"rpc reconsiderblock $paid", "rpc getblockcount", "rpc getreorgs", "wallet balance", "tx $waiting",
 	}},
 	{name: "wallet of a node that does not mine", lines: []string{"CAIRN_WALLET=$dir/spare.json", "node", "status", "mine status"}},
 	{name: "wallet that is created after the node", creates: true, lines: []string{
