@@ -402,6 +402,25 @@ func TestLongForkEndsOnBestValidChainAfterCrashAtEachCommit(t *testing.T) {
 	}
 }
 
+// The node crashes between storing the heavier branch and a reorg that is long only by its size.
+func TestLongReorgNeverRunsBeforeTheFirstTick(t *testing.T) {
+	s := newFunded(t)
+	s.isolate(100)
+	s.cfg.LowerByteLimits(100, 100, 1<<20)
+	s.Fork("r3", "b1", "b2")
+	s.extend("r3", "a1")
+	s.give("b1")
+	b2 := node.Entry{Header: s.blocks["b2"].Header(), State: s.states["b2"], Status: node.Complete}
+	step := node.Step{Tip: s.n.Best().ID, Entries: []node.Entry{b2}, Bodies: []chain.CheckedBlock{s.blocks["b2"]}}
+	if err := s.disk.Memory.Commit(step); err != nil {
+		t.Fatal(err)
+	}
+	s.start()
+	s.tip("a1")
+	s.wait(1000)
+	s.tip("b2")
+}
+
 func TestLongForkRespectsFinality(t *testing.T) {
 	t.Run("a heavier branch without the final block loses", func(t *testing.T) {
 		f := newLongFork(t, onePayment)

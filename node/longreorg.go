@@ -166,8 +166,10 @@ func (n *Node) postponeLongReorg() bool {
 		return false
 	}
 	best := cmp.Or(n.heaviestCandidate(), n.tip)
-	if _, err := n.findFork(best); n.cfg.Interrupted == nil && !errors.Is(err, errLong) {
-		return false
+	if n.cfg.Interrupted == nil {
+		if _, _, err := n.planReorg(best); !errors.Is(err, errLong) { // the fork choice will meet any other error again
+			return false
+		}
 	}
 	n.switching = switchProgress(best)
 	return true
