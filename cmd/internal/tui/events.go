@@ -101,7 +101,7 @@ func (n *news) addForks() {
 	}
 	for _, r := range s.Reorgs {
 		if !slices.ContainsFunc(n.before.Reorgs, func(o reorg) bool { return o.From == r.From && o.Root == r.Root }) {
-			n.add(warnStyle, "reorganisation: %s gave up %s for %d", s.listNodes(r.Nodes, mostNamed), blocks(r.Undone), r.Applied)
+			n.add(warnStyle, "reorganisation: %s gave up %s for %s", s.listNodes(r.Nodes, mostNamed), blocks(r.Undone), formatHeight(r.Applied))
 		}
 	}
 }

@@ -59,7 +59,7 @@ func narrateCut(s *scene, t *timeline) headline {
 		return headline{"The network is cut in two.", "Neither side hears the other. Each goes on alone with its next block.", badStyle}
 	}
 	return headline{
-		fmt.Sprintf("The network is split: %s on one side, %d on the other.", blocks(built[0]), built[1]),
+		fmt.Sprintf("The network is split: %s on one side, %s on the other.", blocks(built[0]), formatHeight(built[1])),
 		sharedBlocks(root) + " Payments on one side are unknown on the other.", badStyle,
 	}
 }
@@ -241,7 +241,7 @@ func narrateReorg(s *scene, tips headline) (h headline) {
 	if r.Applied <= r.Undone && s.Nodes[r.Nodes[0]].IsFinal(r.Root.Height+1) {
 		winner = "the final block"
 	}
-	h.Text = fmt.Sprintf("The branch with %s won, %d blocks to %d.", winner, r.Applied, r.Undone)
+	h.Text = fmt.Sprintf("The branch with %s won, %s to %s.", winner, blocks(r.Applied), formatHeight(r.Undone))
 	if lost := s.undoneBy(r); lost != nil {
 		h.Text += " " + lost.undoneSentence()
 	}
@@ -275,7 +275,12 @@ func sharedBlocks(root *block) string {
 	return fmt.Sprintf("They share the blocks up to %s.", formatHeight(root.Height))
 }
 
-func blocks(n uint64) string { return english.Plural(n, "block", "blocks") }
+func blocks(n uint64) string {
+	if n == 1 {
+		return "1 block"
+	}
+	return formatHeight(n) + " blocks"
+}
 
 // verb returns the form of a word that suits the number of nodes.
 func verb(nodes []int, one, many string) string {

@@ -48,8 +48,9 @@ const helpText = `
   ■■···· (2)   the last known depth on a silent node
   ✓ final      made final by the votes of validators
   Nodes that agree may share a column, with the least depth.
-  The verdict is ✓ at depth 6 on all nodes, and × once a
-  rival is that deep. The risk is the probability that an
+  The verdict is ✓ if it is final or confirmed: 6 deep on
+  all nodes, or deeper while a miner is away. It is × once a
+  rival is confirmed. The risk is the probability that an
   attacker with 10 % of the hash rate ever undoes it.
 
  DEPTH

@@ -139,7 +139,7 @@ func (s *scene) position(n *sceneNode) (string, style) {
 		if later.Root == nil {
 			return "?", faintStyle
 		}
-		return fmt.Sprintf("fork at %d", later.Root.Height), badStyle
+		return "fork at " + formatHeight(later.Root.Height), badStyle
 	case n.Tip.Height < own.Tip.Height:
 		return fmt.Sprintf("behind %d", own.Tip.Height-n.Tip.Height), warnStyle
 	case n.Tip.Height > own.Tip.Height:
