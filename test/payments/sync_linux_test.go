@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"cairn/cmd/cairn/cairntest"
-	"cairn/internal/testproc"
 )
 
 var blocksFlag = flag.Int("blocks", 43_200, "the number of empty blocks that new nodes download")
