@@ -112,7 +112,11 @@ func (u *userRun) start(n *node, mine bool) {
 		n.args = append(n.args, "--mine")
 	}
 	n.start()
-	addr := tcpAddress.FindString(strings.Join(n.status().Listen, " "))
+	var addr string
+	u.await(func() bool { // the status of a node that has just started may lack its addresses
+		addr = tcpAddress.FindString(strings.Join(n.status().Listen, " "))
+		return addr != ""
+	})
 	if s.Addr == "" {
 		s.Addr = addr
 	}
