@@ -85,9 +85,12 @@ function chooseColumns(branches: Branch[], room: TreeRoom): Columns {
   const fits = (columns: Columns) => stepOf(branches, columns, room) >= tightest * room.step
   const whole = { first, gaps: [] }
   if (!room.keep || fits(whole)) return whole
+  // The band of final blocks is labelled with its last visible one, so that must be the true end.
+  const finals = branches.flatMap((b) => b.stones.findLast((s) => s.final)?.height ?? [])
+  const kept = [...required, ...finals.filter((height) => height > Math.min(...required))]
   let context = 0
-  while (context < maxContext && fits(columnsAround(required, context + 1))) context++
-  return columnsAround(required, context)
+  while (context < maxContext && fits(columnsAround(kept, context + 1))) context++
+  return columnsAround(kept, context)
 }
 
 /** Returns the columns from the lowest of some heights on, with gaps where none is within `context` blocks. */

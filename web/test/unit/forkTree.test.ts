@@ -1,7 +1,7 @@
 // Tests that the tree draws the fork that the heading describes.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { branchesOf } from '../../src/model/branches'
+import { branchesOf, stonesOf } from '../../src/model/branches'
 import { currentBeliefs } from '../../src/model/storeMoment'
 import { columnOf, layOutTree } from '../../src/model/treeLayout'
 import { storyRange } from '../../src/model/treeRange'
@@ -52,4 +52,11 @@ test('branchesOf draws an abandoned branch in one piece, also if its tip arrived
     branchesOf(beliefs).map((b) => b.stones.length),
     [5, 3],
   )
+})
+
+test('layOutTree does not leave out the last final block', () => {
+  const stones = stonesOf(0, 97, 'common').map((s) => ({ ...s, final: s.height <= 54 }))
+  const { branches, columns } = layOutTree([{ stones }], { ...rooms.laptop, keep: [10] })
+  assert.equal(columns.gaps.length, 2)
+  assert.equal(branches[0].stones.findLast((s) => s.final)!.height, 54)
 })
