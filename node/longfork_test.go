@@ -266,6 +266,24 @@ func TestSlowPeerOnOurChainIsNoRival(t *testing.T) {
 	}
 }
 
+func TestLongSideBranchGetsSkipsWhileItIsStored(t *testing.T) {
+	s := newHarness(t, chaintest.Easy())
+	s.isolate(64)
+	s.Fork("0", numbered("a", 1, 256)...)
+	s.Fork("0", numbered("b", 1, 256)...)
+	s.giveTogether(numbered("a", 1, 256)...)
+	s.offer("peer", numbered("b", 1, 256)...)
+	s.giveTogether(numbered("b", 1, 256)...)
+	reads := 0
+	s.disk.readFails = func(string) bool {
+		reads++
+		return false
+	}
+	if id, _ := s.n.Ancestor(s.states["b256"].ID, 64); s.name(id) != "b64" || reads > 20 {
+		t.Errorf("found %s with %d reads", s.name(id), reads)
+	}
+}
+
 func TestLongBranchOfCheapHeadersIsNotKept(t *testing.T) {
 	f := newLongFork(t, onePayment)
 	f.Fork("r3", numbered("b", 1, 39)...)

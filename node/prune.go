@@ -43,8 +43,15 @@ func (n *Node) evictSideEntries(stored []Step) error {
 	return nil
 }
 
-// evictSideAncestors removes those ancestors of e that are neither on the best chain nor within a short reorg of e.
+// evictSideAncestors removes those ancestors of e that are neither on the best chain nor within a short reorg of e. It
+// first caches skips across them. Otherwise, the first search for an ancestor would read the whole branch in one call.
 func (n *Node) evictSideAncestors(e *entry) error {
+	if e == nil {
+		return nil
+	}
+	if _, err := n.tree.ancestor(e, e.State.Height-min(e.State.Height, n.limits.shortBlocks+2*strides[0])); err != nil {
+		return err
+	}
 	for old := e; old != nil; old = n.tree.m[old.parentID()] {
 		if old.State.Height+n.limits.shortBlocks > e.State.Height {
 			continue
