@@ -168,7 +168,10 @@ export class Driver {
     if (this.queued || !this.engine || !this.speed || from >= this.until) {
       this.last = began
       this.actualSpeed = 0
-      if (this.stale && !this.queued) this.judge()
+      if (this.stale && !this.queued) {
+        this.report() // otherwise the page would stop at the last periodic report, before the scenario's end
+        this.judge()
+      }
       return idleDelay
     }
     while (this.at < goal && this.clock() - began < timeSlice) this.advance(Math.min(goal, this.at + virtualStep))
