@@ -83,7 +83,9 @@ func (cairn) fund(n *node, count int) (all []payment) {
 }
 
 // btcd runs on simnet. Its payments are Taproot key spends, whose signatures are of the same kind as Cairn's.
-type btcd struct{}
+type btcd struct {
+	regtest bool // use that network instead, because simnet's difficulty rises after each 2,016 blocks
+}
 
 // minerKey is the number of the key that receives btcd's block rewards.
 const minerKey = -1
@@ -94,11 +96,15 @@ func taproot(i int) (key *btcec.PrivateKey, script []byte) {
 	return key, append([]byte{0x51, 32}, bip340.SerializePubKey(pub)...)
 }
 
-func (btcd) args(dir, rpc, p2p string) []string {
+func (b btcd) args(dir, rpc, p2p string) []string {
+	network, params := "--simnet", &chaincfg.SimNetParams
+	if b.regtest {
+		network, params = "--regtest", &chaincfg.RegressionNetParams
+	}
 	_, script := taproot(minerKey)
-	miner, _ := address.NewAddressTaproot(script[2:], &chaincfg.SimNetParams) // fails only for another length
+	miner, _ := address.NewAddressTaproot(script[2:], params) // fails only for another length
 	return []string{
-		"--simnet", "--notls", "--nodnsseed", "--datadir", dir + "/data", "--logdir", dir + "/log",
+		network, "--notls", "--nodnsseed", "--datadir", dir + "/data", "--logdir", dir + "/log",
 		"--rpclisten", "127.0.0.1:" + rpc, "--listen", "127.0.0.1:" + p2p, "--rpcuser", user, "--rpcpass", password,
 		"--miningaddr", miner.String(), "--rpcmaxclients", "100", "--trickleinterval", "100ms",
 	}

@@ -11,17 +11,17 @@ import (
 	"cairn/cmd/cairn/cairntest"
 )
 
-var blocksFlag = flag.Int("blocks", 43_200, "the number of empty blocks that new nodes download")
+var blocksFlag = flag.Int("blocks", 20_000, "the number of empty blocks that new nodes download")
 
 // New nodes of each program take turns at downloading empty blocks from a node of their kind.
 func TestSyncIsBenchmarkedAgainstBtcd(t *testing.T) {
 	if *btcdFlag == "" {
 		t.Skip("run make bench-btcd")
 	}
-	theirs, ours := startWithBlocks(t, btcd{}, *btcdFlag), startWithBlocks(t, cairn{}, cairntest.Program(t))
+	theirs, ours := startWithBlocks(t, btcd{regtest: true}, *btcdFlag), startWithBlocks(t, cairn{}, cairntest.Program(t))
 	var ratios, oldRatios []float64
 	for range *roundsFlag {
-		btcdCost, cost := syncCost(t, btcd{}, *btcdFlag, theirs), syncCost(t, cairn{}, cairntest.Program(t), ours)
+		btcdCost, cost := syncCost(t, btcd{regtest: true}, *btcdFlag, theirs), syncCost(t, cairn{}, cairntest.Program(t), ours)
 		ratios = append(ratios, btcdCost/cost)
 		fmt.Printf("sync, µs of CPU time per empty block:  btcd %.0f  Cairn %.0f", btcdCost, cost)
 		if *oldFlag != "" {
