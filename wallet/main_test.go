@@ -1,0 +1,9 @@
+package wallet_test
+
+import (
+	"testing"
+
+	"cairn/internal/testenv"
+)
+
+func TestMain(m *testing.M) { testenv.Run(m) }
