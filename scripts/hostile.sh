@@ -62,9 +62,11 @@ start_miner() {
 	done
 }
 
-# list_home describes the files in the home directory, except for those of the go command and the miner.
+# list_home describes the files in the home directory, except for those of the go command and the miner, and for the
+# folder in which make builds.
 list_home() {
 	find "$home" -mindepth 1 \( -path "$home/go" -o -path "$home/.cache/go-build" -o -path "$home/.config/go" \) -prune -o \
+		-path "$source/bin" -prune -o \
 		\( -path "$home/.cairn/dev/*" ! -name 'wallet*' ! -name '*.toml' \) -o \
 		-type d -printf '%P/\n' -o -printf '%P %m %s %T@\n' | sort
 }
