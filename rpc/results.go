@@ -239,7 +239,7 @@ type Opinion struct {
 // Recent reports whether the peer's tip is recent. Otherwise, the peer is silent, and the tip is the last one it had.
 func (o Opinion) Recent() bool { return o.Tip != nil && time.Duration(o.Age) < converge.Fresh }
 
-// Missing reports whether the node counts although it is not connected, or is a distant node that has fallen silent.
+// Missing reports whether the node counts although it is not connected, or is a distant node that is no longer heard.
 func (o Opinion) Missing() bool { return !o.Connected && (o.Counted || o.Expires != 0) }
 
 // Agreement is the state of a transaction or block on all known nodes.

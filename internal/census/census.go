@@ -185,6 +185,8 @@ func (c *Census) isAbsent(now chain.Time, p node.Peer) bool {
 	switch r := c.lookUp(p); {
 	case r.State != Active, c.isConnected(p):
 		return false
+	case len(c.links) == 0: // the last claim of a distant node may be recent, but no further one can arrive
+		return true
 	case r.Distant: // it has no connection to lose, so only its silence shows that it has left
 		return !r.IsFresh(now)
 	}

@@ -49,7 +49,7 @@ func TestReplayedClaimsChangeNothing(t *testing.T) {
 }
 
 func TestDismissedStuckNodeCountsOnceItFollowsAgain(t *testing.T) {
-	o := newObserver("self")
+	o := newObserver("self").relayed()
 	o.height = 50
 	o.hear("ann", 50)
 	if o.Dismiss(o.now, o.member("ann")) {
@@ -186,10 +186,11 @@ func TestUpdateCountsTheTimeOfAbsentNodesOnly(t *testing.T) {
 		absent bool
 	}{
 		"a vanished peer":            {knowing(Record{Heard: longAgo}), true},
-		"one that is still relayed":  {knowing(Record{Heard: recently}), true},
+		"one that is still relayed":  {knowing(Record{Heard: recently}).relayed(), true},
 		"a silent, connected peer":   {knowing(Record{Heard: longAgo}).connected(), false},
-		"a distant node":             {knowing(Record{Heard: recently, Distant: true}), false},
-		"a silent, distant node":     {knowing(Record{Heard: longAgo, Distant: true}), true},
+		"a distant node":             {knowing(Record{Heard: recently, Distant: true}).relayed(), false},
+		"one without a relay":        {knowing(Record{Heard: recently, Distant: true}), true},
+		"a silent, distant node":     {knowing(Record{Heard: longAgo, Distant: true}).relayed(), true},
 		"the named peer is missing":  {naming(Record{Heard: longAgo}, false), false},
 		"the named peer is silent":   {naming(Record{Heard: longAgo}, true), true},
 		"the named peer is relayed":  {naming(Record{Heard: recently}, false), true},
@@ -222,6 +223,7 @@ func TestUpdateNeverForgetsNamedPeer(t *testing.T) {
 func TestDismissAcceptsOnlyMissingAndStuckNodes(t *testing.T) {
 	const refused = -1
 	current, behind := Record{Heard: recently, Tip: blockAt(50)}, Record{Heard: recently, Tip: blockAt(9)}
+	distant := Record{Heard: recently, Tip: blockAt(50), Distant: true}
 	for name, c := range map[string]struct {
 		*observer
 		rejoin int
@@ -231,6 +233,8 @@ func TestDismissAcceptsOnlyMissingAndStuckNodes(t *testing.T) {
 		"a stuck peer":              {knowing(behind).connected(), 50},
 		"a silent peer":             {knowing(Record{Heard: longAgo}).connected(), 0},
 		"a peer that has just left": {knowing(behind), 0},
+		"a distant node":            {knowing(distant).relayed(), refused},
+		"one whose relay has left":  {knowing(distant), 0},
 	} {
 		got := refused
 		if c.Dismiss(c.now, c.member("ann")) {

@@ -147,6 +147,12 @@ func (o *observer) connected() *observer {
 	return o
 }
 
+// relayed opens a connection to bob, through which distant nodes can be heard.
+func (o *observer) relayed() *observer {
+	o.Joined(o.now, "bob")
+	return o
+}
+
 // receive delivers a claim as it is, and updates the census.
 func (o *observer) receive(c node.Claim) {
 	o.claims[c.Peer] = c

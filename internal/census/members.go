@@ -27,7 +27,7 @@ type Member struct {
 	Pace, MinPace uint64
 }
 
-// Missing reports whether the node counts although it is not connected, or is a distant node that has fallen silent.
+// Missing reports whether the node counts although it is not connected, or is a distant node that is no longer heard.
 func (m *Member) Missing() bool { return !m.Connected && (m.Counted || m.Expires != 0) }
 
 // isWeighed reports whether a verdict takes the node into account.

@@ -22,7 +22,7 @@ type Peer struct {
 	ID        string // its address if it was never reached
 	Name      string // name that it has chosen; empty if it has none, or shares it
 	Connected bool
-	Missing   bool // whether it counts although it is not connected, or is a distant node that has fallen silent
+	Missing   bool // whether it counts although it is not connected, or is a distant node that is no longer heard
 	Fresh     bool // whether it has claimed a tip recently
 	Height    uint64
 	Rate      *uint64 // hash rate that it has stated; nil if unknown

@@ -20,16 +20,6 @@ const (
 
 func (p Peer) isAway() bool { return p.Missing || !p.Fresh }
 
-// unheard returns the peers as they are for a node without connections. The claims of distant ones are still recent,
-// but no further one can arrive.
-func unheard(peers []Peer) []Peer {
-	peers = slices.Clone(peers)
-	for i := range peers {
-		peers[i].Fresh = false
-	}
-	return peers
-}
-
 // isApart reports whether a peer is heard, but does not follow this node's chain.
 func (f Facts) isApart(p Peer) bool {
 	t := f.Trouble[p.ID]

@@ -53,9 +53,6 @@ func Of(f Facts) *Cause {
 	if f.isDecided() {
 		return nil
 	}
-	if !f.hasConnection() && f.Ignored == 0 {
-		f.Peers = unheard(f.Peers)
-	}
 	for _, find := range []func() *Cause{f.inNode, f.inPeers, f.inMining, f.inMempool} {
 		if c := find(); c != nil {
 			return c
