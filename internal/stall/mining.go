@@ -19,7 +19,8 @@ const (
 	// Multiples of the spacing from which the expected time for a block is too long: usually, and after a timeout.
 	verySlow, slow = 10, 3
 
-	// longGap is the multiple of the spacing that a gap must have reached to bear out a long expected time.
+	// longGap is the multiple of the spacing that a gap must have reached to bear out a long expected time or, after a
+	// timeout, that nodes with an unknown rate do not mine.
 	longGap = 5
 )
 
@@ -54,10 +55,10 @@ func (f Facts) inMining() *Cause {
 		return f.awaitedRequest()
 	case f.Spacing == 0: // the node does not report its conditions
 		return nil
-	case h.unknown && f.Idle < unlikelyGap*f.Spacing:
-		return nil
 	case h.rate == 0:
 		return f.noMining(h)
+	case h.unknown && f.Idle < unlikelyGap*f.Spacing: // the known miners may be the smaller part
+		return nil
 	}
 	return f.highDifficulty(h)
 }
@@ -81,6 +82,8 @@ func (f Facts) noMining(h hashPower) *Cause {
 	idle := "no block for " + duration(f.Idle)
 	switch {
 	case f.Idle < patience[int64](f, shortIdle, 0):
+		return nil
+	case h.unknown && f.Idle < patience[int64](f, unlikelyGap, longGap)*f.Spacing:
 		return nil
 	case f.Miner.On && f.Miner.NoPayee:
 		return newCause(MinerPaused, "%s, because the miner has no address for its rewards: run %s", idle, command("cairn wallet create"))

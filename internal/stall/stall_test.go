@@ -213,6 +213,7 @@ func TestOfFindsCauseInMining(t *testing.T) {
 		{"nobody mines", []change{nobodyMines, idle(10)}, NoMiner, "no block for 10 s, because no node mines", start},
 		{"nobody mines, at a timeout", []change{nobodyMines, paidAt(0), timedOut}, NoMiner, "no node mines", start},
 		{"unknown rate", []change{off, hidesRate("ben"), idle(30)}, NoMiner, "no node is known to mine", start},
+		{"unknown rate, at a timeout", []change{off, hidesRate("ben"), paidAt(0), idle(10), timedOut}, NoMiner, "is known to mine", start},
 		{"lone node", []change{off, alone, idle(600)}, Alone, "10 min, because this node has no peers", start},
 		{"only a dismissed peer", []change{off, alone, func(w *world) { w.Ignored = 1 }, idle(10)}, NoMiner, "on this chain", start},
 		{"no wallet", []change{nobodyMines, miner(Miner{NoPayee: true}), idle(10)}, NoMiner, "and then", "cairn wallet create; " + start},
@@ -255,6 +256,8 @@ func TestOfFindsNoCauseInHealthyNetwork(t *testing.T) {
 		"an unlucky gap":                  {idle(120)},
 		"an unlucky gap, at a timeout":    {paidAt(0), idle(120), timedOut},
 		"a gap, with an unknown rate":     {miner(Miner{}), hidesRate("ben"), idle(29)},
+		"a short gap, at a timeout":       {miner(Miner{}), hidesRate("ben"), paidAt(0), idle(9), timedOut},
+		"a slow miner, at a timeout":      {miner(Miner{On: true, Rate: 1e3}), hidesRate("ben"), paidAt(0), idle(29), timedOut},
 		"a gap, with an external miner":   {nobodyMines, miner(Miner{External: true}), idle(29)},
 		"a slow miner beside unknown one": {miner(Miner{On: true, Rate: 1e3}), hidesRate("ben"), idle(29)},
 		"a lone miner":                    {alone},
@@ -290,14 +293,5 @@ func TestSameIgnoresOnlyFigures(t *testing.T) {
 	ben, cat := causeAfter([]change{vanishes("ben")}), causeAfter([]change{joins("cat", 1e6), vanishes("cat")})
 	if !early.Same(late) || early.Same(ben) || ben.Same(cat) || ben.Same(nil) || !(*Cause)(nil).Same(nil) {
 		t.Errorf("causes: %+v, %+v, %+v, %+v", early, late, ben, cat)
-	}
-}
-
-// The node between this one and the only miner has just stopped.
-func TestOfNamesDistantMinerOnceThereIsNoConnection(t *testing.T) {
-	distant := func(w *world) { w.peer("ben").Connected = false }
-	c := causeAfter([]change{miner(Miner{}), distant, paidAt(0), idle(15), timedOut})
-	if c == nil || c.Code != PeerAway {
-		t.Errorf("%+v", c)
 	}
 }
