@@ -45,13 +45,23 @@ func (y *typist) shell(line string) *exec.Cmd {
 	return c
 }
 
+var logLine = regexp.MustCompile(`(?m)^time=.*\n`)
+
+// startNode types a line that starts a node. It returns the start message without the lines of the log, because a peer
+// can connect before the node prints that message.
+func (y *typist) startNode(line string) (p *testproc.Process, message string) {
+	y.Helper()
+	p = testproc.Background(y, y.shell(line))
+	p.AwaitOutput("Next, in another terminal (each node needs its own):\n  cairn ")
+	return p, logLine.ReplaceAllString(p.Log.String(), "")
+}
+
 // enter types a line that must succeed, and returns its output. A node keeps running.
 func (y *typist) enter(line string) string {
 	y.Helper()
 	if strings.HasPrefix(line+" ", "cairn node ") {
-		p := testproc.Background(y, y.shell(line))
-		p.AwaitOutput("Next, in another terminal (each node needs its own):\n  cairn ")
-		return p.Log.String()
+		_, message := y.startNode(line)
+		return message
 	}
 	if strings.HasPrefix(line, "cairn watch") && !strings.Contains(line, "--until") {
 		testproc.Background(y, y.shell(line)).AwaitOutput("height ")

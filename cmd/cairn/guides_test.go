@@ -27,7 +27,6 @@ var (
 	queries     = regexp.MustCompile(`^cairn (status|tips|tx|explain|mine status|wallet balance|wallet history|peers( --|$))`)
 	dataDirFlag = regexp.MustCompile(`--data-dir \S+`)
 	sentID      = regexp.MustCompile(`(?m)^(?:sent|  by) ([0-9a-f]{64})$`)
-	logLine     = regexp.MustCompile(`(?m)^time=.*\n`)
 	buildCommit = regexp.MustCompile(`(?m)^(cairn \d+\.\d+\.\d+)\S*`)
 )
 
@@ -84,9 +83,7 @@ func (r *reader) typeLine(line string) (output string) {
 	case line == "echo $?":
 		return strconv.Itoa(last) + "\n"
 	case strings.HasPrefix(line+" ", "cairn node "):
-		r.nodes[dir] = testproc.Background(r, r.shell(line))
-		r.nodes[dir].AwaitOutput("Next, in another terminal (each node needs its own):\n  cairn ")
-		output = logLine.ReplaceAllString(r.nodes[dir].Log.String(), "")
+		r.nodes[dir], output = r.startNode(line)
 	default:
 		result := testproc.Try(r, r.shell(line+" 2>&1"))
 		output, r.code = result.Out, result.Code

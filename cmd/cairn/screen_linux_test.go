@@ -52,7 +52,7 @@ func TestReadmeOnRealNodes(t *testing.T) {
 			output = y.enter(line)
 		}
 		t.Logf("\n$ %s\n%s", s.command, output)
-		output = regexp.MustCompile(`(?m)^(cairn \d+\.\d+\.\d+)\S*`).ReplaceAllString(output, "$1") // the commit of this build
+		output = buildCommit.ReplaceAllString(output, "$1")
 		if !hasShape(luck.ReplaceAllString(output, ""), luck.ReplaceAllString(s.output, "")) {
 			t.Errorf("for `%s`, the README shows:\n%s", s.command, s.output)
 		}
