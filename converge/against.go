@@ -1,6 +1,7 @@
 package converge
 
 import (
+	"math/bits"
 	"sort"
 
 	"cairn/chain"
@@ -35,10 +36,23 @@ func BlockAgainst(t Tree, tip, block chain.Hash) int64 {
 	}
 	_, height, _, _ := t.Header(tip)
 	_, at, _, _ := t.Header(block)
-	first := sort.Search(int(min(height, at)), func(h int) bool {
+	lower := min(height, at)
+	// On a long side branch, the search for an ancestor is a walk, which is shortest between round heights. So the range
+	// is a power of two, and each step continues from the lowest blocks that are known to differ.
+	first := sort.Search(1<<bits.Len64(lower), func(h int) bool {
+		if uint64(h) >= lower {
+			return true
+		}
 		ours, known := t.Ancestor(tip, uint64(h))
 		theirs, alsoKnown := t.Ancestor(block, uint64(h))
-		return !known || !alsoKnown || ours != theirs
+		switch {
+		case !known, !alsoKnown:
+			return true
+		case ours == theirs:
+			return false
+		}
+		tip, block = ours, theirs
+		return true
 	})
 	return int64(height) - int64(first) + 1
 }

@@ -2,7 +2,9 @@ package converge
 
 import (
 	"encoding/json"
+	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	"cairn/chain"
@@ -97,6 +99,23 @@ func TestAgainstCountsFromTheFirstBlockThatExcludes(t *testing.T) {
 		got, depth := TxAgainst(tree, id(c.tip), c.w), OfTx(tree, id(c.tip), c.w)
 		if got != c.want || (depth.N == Off) != (c.want > 0) {
 			t.Errorf("%s: against %d at depth %v, want %d", c.name, got, depth, c.want)
+		}
+	}
+}
+
+func TestBlockAgainstFindsAForkAtEveryHeight(t *testing.T) {
+	const length = 9
+	var trunk []string
+	for height := 1; height <= length; height++ {
+		trunk = append(trunk, fmt.Sprint("a", height))
+	}
+	for fork, parent := range append([]string{"root"}, trunk[:length-1]...) {
+		side := strings.Fields("b c d e f g h i j k")
+		tree := newTestTree(strings.Join(trunk, " "), parent+" < "+strings.Join(side, " "))
+		for _, block := range side {
+			if got := BlockAgainst(tree, id(trunk[length-1]), id(block)); got != int64(length-fork) {
+				t.Errorf("block %s of a branch after %s: %d blocks against it", block, parent, got)
+			}
 		}
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"cairn/chain"
+	"cairn/converge"
 )
 
 // countingStore is a store that only has entries, and counts its reads.
@@ -191,6 +192,27 @@ func TestTowardForkFindsTheForkOfALongBranchInBoundedSteps(t *testing.T) {
 		}
 		if first, second := search(), search(); second > first/10 {
 			t.Errorf("the first search takes %d reads, the second %d", first, second)
+		}
+	}
+}
+
+// Every query of the status asks how far the best chain has advanced against the tip of each side branch.
+func TestBlockAgainstReadsLittleOfALongBranch(t *testing.T) {
+	l := settle(chain.Regtest())
+	l.best = l.grow(l.best[0], 30_000)
+	for _, fork := range []int{0, 1, 63, 64, 4095, 4096, 12_345} {
+		for _, length := range []int{1, 2, 20_000, 50_000} {
+			side := l.grow(l.best[fork], length)
+			n := l.node()
+			for range 2 { // the first search caches skips
+				l.reads = 0
+				if got := converge.BlockAgainst(n, n.tip.id(), side[length]); got != int64(30_000-fork) {
+					t.Errorf("%d blocks after height %d: %d blocks against them", length, fork, got)
+				}
+			}
+			if l.reads > 1000 {
+				t.Errorf("%d blocks after height %d: %d reads", length, fork, l.reads)
+			}
 		}
 	}
 }
