@@ -121,9 +121,8 @@ func (n *Node) OurHello(now chain.Time) Hello {
 	}
 }
 
-// cachedSideBranchTips returns the tips of the side branches. It caches the list, because finding them takes a search
-// of the whole tree, and repeated requests must not keep the node busy. The larger the tree, the longer the list is
-// reused.
+// cachedSideBranchTips returns the tips of the side branches. It caches the list, because a large tree can have
+// many leaves, and repeated requests must not keep the node busy. The larger the tree, the longer the list is reused.
 func (n *Node) cachedSideBranchTips(now chain.Time) []chain.Hash {
 	if now-n.branchEnds.at >= chain.Time(len(n.tree.m)/walkedPerMilli) {
 		n.branchEnds = listing{ids: n.sideBranchTips(), at: now}
@@ -135,8 +134,8 @@ func (n *Node) cachedSideBranchTips(now chain.Time) []chain.Hash {
 // disconnected while other nodes followed these branches can then request them.
 func (n *Node) sideBranchTips() []chain.Hash {
 	var ends []*entry
-	for _, e := range n.tree.m {
-		if e.hasAllBodies() && e.stored && len(e.children) == 0 && e != n.tip && !n.tooFarBehind(e) {
+	for _, e := range n.tree.leaves {
+		if e.hasAllBodies() && e.stored && e != n.tip && !n.tooFarBehind(e) {
 			ends = append(ends, e)
 		}
 	}

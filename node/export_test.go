@@ -120,6 +120,11 @@ func (n *Node) soundTree() error {
 			return fmt.Errorf("head %v is not in memory, or not in its place", e.id())
 		}
 	}
+	for id, e := range n.tree.leaves {
+		if n.tree.m[id] != e {
+			return fmt.Errorf("leaf %v is not in memory", id)
+		}
+	}
 	return nil
 }
 
@@ -135,6 +140,8 @@ func (n *Node) soundEntry(e *entry) error {
 	switch {
 	case head != (e.Status == HeaderOnly && open):
 		return fmt.Errorf("status %d, open %v, head %v", e.Status, open, head)
+	case (n.tree.leaves[e.id()] != nil) != (len(e.children) == 0):
+		return fmt.Errorf("%d children, leaf %v", len(e.children), n.tree.leaves[e.id()] != nil)
 	case e.Status == Complete && !e.stored:
 		return fmt.Errorf("complete and not stored")
 	case e.Status != HeaderOnly && e.body != nil:

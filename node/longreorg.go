@@ -71,7 +71,7 @@ func (n *Node) followRoute(now chain.Time, target *entry, out *Outcome) (moved b
 		n.markInvalidated(n.tree.oldestAncestorInMemory(target, bad.State.Height))
 		return false, nil
 	}
-	s := &stride{n: n, tip: n.tip}
+	s := n.newStride(n.tip)
 	err = s.follow(r)
 	if rule, broken := errors.AsType[*chain.RuleError](err); broken {
 		return false, n.abandonRoute(r, s, rule)
@@ -106,7 +106,7 @@ func (n *Node) abandonRoute(r route, s *stride, why error) error {
 func (n *Node) restoreStore(at, tip *entry) error {
 	back, err := n.findRoute(at, tip)
 	if err == nil {
-		err = (&stride{n: n, tip: at}).follow(back)
+		err = n.newStride(at).follow(back)
 	}
 	if err != nil {
 		return fmt.Errorf("return to block %v: %w", tip.id(), err)
@@ -199,6 +199,8 @@ type stride struct {
 	coins    chain.Overlay
 }
 
+func (n *Node) newStride(tip *entry) *stride { return &stride{n: n, tip: tip, last: tip} }
+
 // follow moves the store along a route.
 func (s *stride) follow(r route) error {
 	for e := r.down.end; e.id() != r.fork.id(); {
@@ -222,7 +224,7 @@ func (s *stride) follow(r route) error {
 
 func (s *stride) connect(e *entry) error {
 	s.checking = e
-	if err := s.n.planCheckedConnect(&s.plan, e, &s.coins); err != nil {
+	if err := s.n.planCheckedConnect(&s.plan, s.last, e, &s.coins); err != nil {
 		return err
 	}
 	return s.reach(e)

@@ -32,7 +32,7 @@ func (n *Node) Progress() (p Progress, ok bool) {
 	}
 	claimed := n.claimedHeight()
 	if head := n.heaviestHeader(); head.State.Beats(n.tip.State) {
-		return progressOf(PhaseBlocks, n.tree.completeHeight(head), max(head.State.Height, claimed)), true
+		return progressOf(PhaseBlocks, n.fetch.completeHeight(head), max(head.State.Height, claimed)), true
 	}
 	switch r := n.heaviestRival(); {
 	case r != nil && n.beatsTip(r):
@@ -62,7 +62,7 @@ func (n *Node) heaviestRival() (best *rival) {
 // downloadedHeight returns the height of the last complete block of a rival branch, or 0 if that is unknown.
 func (n *Node) downloadedHeight(r *rival) uint64 {
 	if e, err := n.tree.get(r.checkpoints[r.known]); err == nil && e != nil {
-		return n.tree.completeHeight(e)
+		return n.fetch.completeHeight(e)
 	}
 	return 0
 }
@@ -95,9 +95,12 @@ func (n *Node) claimedHeight() (height uint64) {
 }
 
 // completeHeight returns the height of the last complete block on the branch that ends at e.
-func (t *tree) completeHeight(e *entry) uint64 {
+func (f *fetcher) completeHeight(e *entry) uint64 {
+	if path := withoutComplete(f.paths[e.id()]); len(path) > 0 { // this saves a walk past all headers that are ahead
+		e = path[0]
+	}
 	for !e.hasAllBodies() {
-		parent := t.m[e.parentID()]
+		parent := f.tree.m[e.parentID()]
 		if parent == nil { // only complete entries leave the memory before their children
 			return e.State.Height - 1
 		}

@@ -92,7 +92,7 @@ func (n *Node) makeRoomForEntries(work chain.Work, entries int, parent chain.Has
 		return true
 	}
 	var ends []*entry
-	for _, e := range n.tree.m {
+	for _, e := range n.tree.leaves {
 		if e.prunableLeaf() && (!e.valid() || work.Cmp(e.State.Work) > 0) {
 			ends = append(ends, e)
 		}

@@ -192,7 +192,7 @@ func (n *Node) continueRival(now chain.Time, name Peer, out *Outcome) error {
 	case at.id() == r.end.ID:
 		delete(n.fetch.rivals, name)
 		return n.maybeRequestMoreHeaders(now, name, at, true, out)
-	case at.State.Height-n.tree.completeHeight(at) < n.limits.rivalAhead:
+	case at.State.Height-n.fetch.completeHeight(at) < n.limits.rivalAhead:
 		n.askRivalHeaders(now, p, at.id(), out)
 	}
 	return nil

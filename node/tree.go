@@ -90,16 +90,17 @@ func (e *entry) prunableLeaf() bool {
 type tree struct {
 	store    Store
 	m        map[chain.Hash]*entry
-	heads    []*entry            // entries that are not complete and have no valid children in memory, in no particular order
-	bytes    int                 // total size of the bodies in memory
-	skips    map[skip]chain.Hash // cached jumps down side branches, each across many blocks
+	leaves   map[chain.Hash]*entry // entries of m that have no children
+	heads    []*entry              // entries that are not complete and have no valid children in memory, in no particular order
+	bytes    int                   // total size of the bodies in memory
+	skips    map[skip]chain.Hash   // cached jumps down side branches, each across many blocks
 	maxSkips int
 
 	invalidated map[chain.Hash]bool // stored entries that the user invalidated, and their known descendants
 }
 
 func newTree(s Store, recent []Entry, maxSkips int) tree {
-	t := tree{store: s, maxSkips: maxSkips, m: map[chain.Hash]*entry{}}
+	t := tree{store: s, maxSkips: maxSkips, m: map[chain.Hash]*entry{}, leaves: map[chain.Hash]*entry{}}
 	for _, e := range recent {
 		t.put(storedEntry(e, false))
 	}
@@ -150,6 +151,7 @@ func (t *tree) findWithParent(h chain.Header, id chain.Hash) (parent, e *entry, 
 // put adds an entry to memory.
 func (t *tree) put(e *entry) {
 	t.m[e.id()] = e
+	t.updateLeafMembership(e)
 	t.updateHeadMembership(e)
 	t.linkParent(e)
 }
@@ -170,7 +172,17 @@ func (t *tree) putBranch(branch []*entry) {
 func (t *tree) linkParent(e *entry) {
 	if p := t.m[e.parentID()]; p != nil && !slices.Contains(p.children, e) {
 		p.children = append(p.children, e)
+		t.updateLeafMembership(p)
 		t.updateHeadMembership(p)
+	}
+}
+
+// updateLeafMembership adds an entry in memory to the leaves or removes it, after a change of its children.
+func (t *tree) updateLeafMembership(e *entry) {
+	if len(e.children) == 0 {
+		t.leaves[e.id()] = e
+	} else {
+		delete(t.leaves, e.id())
 	}
 }
 
@@ -303,9 +315,11 @@ func (t *tree) body(e *entry) (chain.CheckedBlock, error) {
 func (t *tree) remove(e *entry) {
 	t.dropBody(e)
 	delete(t.m, e.id())
+	delete(t.leaves, e.id())
 	t.removeHead(e)
 	if p := t.m[e.parentID()]; p != nil {
 		p.children = slices.DeleteFunc(p.children, func(c *entry) bool { return c == e })
+		t.updateLeafMembership(p)
 		t.updateHeadMembership(p)
 	}
 }
