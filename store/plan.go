@@ -21,6 +21,7 @@ func logicError(format string, args ...any) error {
 // stored chain.
 type plan struct {
 	base    snapshot
+	read    map[string][]byte // values that were read from base; consecutive steps need the same entries
 	limit   batchSize
 	batches []*batch                          // batches in the order in which they are written; each contains one or more complete steps
 	step    *batch                            // changes of the current step
@@ -41,7 +42,10 @@ type unflushedState struct {
 }
 
 func newPlan(base snapshot, room batchSize) *plan {
-	return &plan{base: base, limit: room, bodies: map[chain.Hash]chain.CheckedBlock{}, fresh: map[chain.Hash]bool{}}
+	return &plan{
+		base: base, limit: room,
+		read: map[string][]byte{}, bodies: map[chain.Hash]chain.CheckedBlock{}, fresh: map[chain.Hash]bool{},
+	}
 }
 
 // get returns the value that a key will have after the changes planned so far.
@@ -54,7 +58,14 @@ func (p *plan) get(key []byte) ([]byte, error) {
 			return c.value, nil
 		}
 	}
-	return p.base.get(key)
+	if value, ok := p.read[string(key)]; ok {
+		return value, nil
+	}
+	value, err := p.base.get(key)
+	if value != nil && err == nil { // a key that is missing is usually about to be written
+		p.read[string(key)] = value
+	}
+	return value, err
 }
 
 // addStep plans a step. It adds the step's changes to the previous batch if both fit into one transaction, and
