@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"io/fs"
 	"iter"
 	"maps"
 	"os"
@@ -134,6 +135,9 @@ func (r *Rebuild) scanOldDatabase() (err error) {
 		}
 		return nil
 	})
+	if errors.Is(err, fs.ErrNotExist) {
+		return damage(r.cfg.Dir, wholeFolder, err)
+	}
 	if err != nil {
 		return err
 	}
