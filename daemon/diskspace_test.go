@@ -156,6 +156,7 @@ func TestCommitWaitsForDiskSpace(t *testing.T) {
 			t.Errorf("at height %d", tip.Height)
 		}
 	})
+	until(t, "the node logs why it waits", func() bool { return strings.Contains(a.log.String(), "waits for free disk space") })
 	s.fail.Store(false)
 	if err := <-found; err != nil {
 		t.Fatal(err)
