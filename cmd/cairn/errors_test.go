@@ -11,6 +11,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/dirlock"
 	"cairn/internal/testfile"
 	"cairn/rpc"
 	"cairn/wallet"
@@ -142,6 +143,24 @@ func TestCommandsFailClearlyWhenNoNodeRuns(t *testing.T) {
 		{"wallet balance --wallet peers.json", cmdutil.ExitFailure, []string{"not a Cairn wallet: peers.json; it was not changed"}},
 		{"status --data-dir file", cmdutil.ExitFailure, []string{"file is not a directory: name another one with --data-dir"}},
 		{"wallet address", cmdutil.ExitFailure, []string{"no wallet there", "cairn wallet create", "cairn wallet restore"}},
+	})
+}
+
+// A node that returns from an interrupted long reorganisation holds its data directory for minutes before it answers.
+func TestCommandsDoNotAdviseStartingANodeThatIsStarting(t *testing.T) {
+	run := cmdtest.InEmptyHome(t)
+	for _, dir := range []string{"stopped", "crashed"} {
+		lock, err := dirlock.Acquire(dir)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer lock.Release()
+	}
+	testfile.Write(t, filepath.Join("crashed", cmdutil.RPCAddrFile), "127.0.0.1:1\n")
+	cmdtest.ExpectFailures(t, run, []cmdtest.Failure{
+		{"status --data-dir stopped", cmdutil.ExitFailure, []string{"no node answers in stopped: the data directory is in use"}},
+		{"status --data-dir crashed", cmdutil.ExitFailure, []string{"no node answers at 127.0.0.1:1: the data directory is in use"}},
+		{"status --data-dir stopped --rpc 127.0.0.1:1", cmdutil.ExitFailure, []string{"start one with"}},
 	})
 }
 

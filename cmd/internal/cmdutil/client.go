@@ -122,6 +122,17 @@ func (env *Env) announcedAddress(dir string) (string, error) {
 	return ConnectableAddress(strings.TrimSpace(string(raw))), nil
 }
 
+// isDataDirBusy reports whether a process holds the data directory of the command's node. After a crash during a long
+// reorganisation, a node can take minutes until it answers.
+func (env *Env) isDataDirBusy() bool {
+	dir, err := env.DataDir()
+	if err != nil || env.namesRPCAddress() {
+		return false
+	}
+	_, held := dirlock.Holder(dir)
+	return held
+}
+
 func (env *Env) noNodeIn(dir string) error {
 	return fmt.Errorf("%w in %s: %s", rpc.ErrNoNode, dir, env.unreachableNodeAdvice())
 }

@@ -71,8 +71,8 @@ func pin(flags *pflag.FlagSet, l *lab.Lab, n *lab.Node) error {
 	return nil
 }
 
-// unreachableNodeAdvice returns advice for a command that cannot reach its node: start the node, or query a node of the
-// running lab.
+// unreachableNodeAdvice returns advice for a command that cannot reach its node: wait for the node, start it, or query
+// a node of the running lab.
 func (env *Env) unreachableNodeAdvice() string {
 	if name := env.flagValue("node"); name != "" {
 		start := "cairn lab start " + name
@@ -80,6 +80,9 @@ func (env *Env) unreachableNodeAdvice() string {
 			start += LabFlag(env.flagValue("dir"))
 		}
 		return fmt.Sprintf("if %s is not running, start it with `%s`", name, start)
+	}
+	if env.isDataDirBusy() {
+		return "the data directory is in use, so the node is probably starting or stopping: see its log, and try again later"
 	}
 	if name := env.FirstLabNode("data-dir", "network", "network-file", "rpc"); name != "" {
 		return fmt.Sprintf("a lab is running: add --node %s, or start a single node with `cairn node`", name)
