@@ -26,8 +26,8 @@ func (s *Sync) String() string {
 	switch node.Phase(s.Phase) {
 	case node.PhaseHeaders:
 		return fmt.Sprintf("checking a branch that peers claim is heavier: header %d of %d", s.Height, s.Target)
-	case node.PhaseSwitch:
-		return fmt.Sprintf("switching to a heavier branch of height %d: %d %% done", s.Target, s.Percent)
+	case node.PhaseSwitch: // after invalidateblock, the branch is the lighter one
+		return fmt.Sprintf("switching to a branch of height %d: %d %% done", s.Target, s.Percent)
 	}
 	return fmt.Sprintf("catching up: block %d of %d", s.Height, s.Target)
 }

@@ -76,7 +76,7 @@ func describePhase(s *rpc.Sync) (text, unit string, done, total int64) {
 	case node.PhaseHeaders:
 		return fmt.Sprintf("header %d of %d", s.Height, s.Target), "headers", done, total
 	case node.PhaseSwitch:
-		return "switching to the heavier branch", "%", int64(s.Percent), 100
+		return "switching to another branch", "%", int64(s.Percent), 100
 	}
 	return fmt.Sprintf("height %d of %d, %.0f tx/s", s.Height, s.Target, s.Txs), "blocks", done, total
 }

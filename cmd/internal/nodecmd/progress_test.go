@@ -31,9 +31,9 @@ func TestSyncProgressBarShowsEachPhaseOfALongFork(t *testing.T) {
 		t.Errorf("a false claim ends with %q", out.String())
 	}
 	for want, s := range map[string]*rpc.Sync{
-		"header 4000 of 9000":             {Phase: "headers", Height: 4000, Target: 9000},
-		"height 1000 of 9000":             downloading(1000, 9000, 0),
-		"switching to the heavier branch": {Phase: "switch", Height: 9000, Target: 9000, Percent: 40},
+		"header 4000 of 9000":         {Phase: "headers", Height: 4000, Target: 9000},
+		"height 1000 of 9000":         downloading(1000, 9000, 0),
+		"switching to another branch": {Phase: "switch", Height: 9000, Target: 9000, Percent: 40},
 	} {
 		c.showProgress(s, start)
 		if _, err := c.Write(nil); err != nil || !strings.Contains(out.String(), want) {
