@@ -113,7 +113,7 @@ test: go ## run the short tests of all packages; needs only Go
 # A test that would skip itself for lack of a program or facility fails here: see internal/testenv.
 test-long: export TEST_ALL_FACILITIES := 1
 test-long: go ## run all other checks that a change must pass; as root on Debian, it installs what they need
-	@scripts/steps.sh prepare nemesis-short e2e web-test-short web-test-long web-check web-lint test-modules test-plain race \
+	@scripts/steps.sh prepare nemesis-short e2e web-test-short web-test-long web-check web-lint test-modules test-plain mutation-verdict race \
 		--beside race-build format vet staticcheck cross-check vuln
 
 lint: format vet staticcheck web-lint ## run gofumpt -extra, go vet, staticcheck, prettier, eslint and tsc
@@ -195,6 +195,9 @@ test-modules: go
 	go -C miner/sha256d/gen test ./...
 	go test -tags purego ./miner/sha256d
 
+mutation-verdict: go
+	$(TEST) -v -run '^TestVerdict' ./test/mutation -verdict -terms
+
 nemesis-short: build netns-if-possible
 	$(TEST) -v -run '^TestNemesis$$' ./test/nemesis -ci -seeds 16,20,u27 -program '$(CURDIR)/bin/cairn' $(OUT)
 
@@ -224,9 +227,6 @@ mutation-judge: go ## check that the judge detects a faulty node for each of its
 
 mutation-finality: go ## check that a test notices the removal of each rule of finality
 	$(UNTIMED) -v -run '^TestFinality' ./test/mutation -finality
-
-mutation-verdict: go ## check that a test notices the removal of each term of each condition of the census and the verdict
-	$(UNTIMED) -v -run '^TestVerdict' ./test/mutation -verdict -terms
 
 mutation-course: go sandbox ## check that the stages of cairn course fail mechanical mutants of the Python node
 	$(UNTIMED) -v -run '^TestMutantsFail' ./cmd/internal/class/course -mutant-seeds 1

@@ -6,6 +6,7 @@ import (
 
 	"cairn/chain"
 	"cairn/internal/timeouts"
+	"cairn/node"
 )
 
 func TestRateIsUnknownOnceCardsStopArriving(t *testing.T) {
@@ -112,21 +113,31 @@ func TestForgetRatesIgnoresOldCardUntilItsAuthorIsHeard(t *testing.T) {
 	}
 }
 
-// self ── hub ── ann; ben was silent before.
+// Ann and ben are behind the hub, but ben was silent before. Cyd is another peer.
 func TestLeftDistrustsRatesBehindPeerThatCutsItselfOff(t *testing.T) {
-	for _, withdrawn := range []bool{true, false} {
+	for name, c := range map[string]struct {
+		card    *Card // the hub's
+		unknown []node.Peer
+	}{
+		"the hub has withdrawn its rate": {&Card{Counter: uint64(start)}, []node.Peer{"ann"}},
+		"it states a rate":               {&Card{Counter: uint64(start), Rate: new(uint64(5))}, nil},
+		"it has never sent a card":       {nil, nil},
+	} {
 		o := newObserver("self")
 		o.meet("hub", 1)
-		hub := cardOf("hub", o.now, 5)
-		if withdrawn {
-			hub.Card.Rate = nil
-		}
-		for _, r := range []Report{hub, cardOf("ann", recently, 0), cardOf("ben", longAgo, 0)} {
+		o.meet("cyd", 1)
+		for _, r := range []Report{cardOf("ann", recently, 0), cardOf("ben", longAgo, 0), cardOf("cyd", o.now, 0)} {
 			o.Merge(o.now, r)
 		}
-		o.Left(o.now, "hub", true)
-		if ann, ben := o.member("ann").Rate, o.member("ben").Rate; (ann == nil) != withdrawn || ben == nil {
-			t.Errorf("hub has withdrawn its rate: %v; ann has %v, and ben %v", withdrawn, ann, ben)
+		if c.card != nil {
+			hub := cardOf("hub", o.now, 0)
+			hub.Card = *c.card
+			o.Merge(o.now, hub)
+		}
+		o.Left(o.now+1, "hub", true)
+		unknown := slices.DeleteFunc([]node.Peer{"ann", "ben", "cyd"}, func(p node.Peer) bool { return o.member(p).Rate != nil })
+		if !slices.Equal(unknown, c.unknown) {
+			t.Errorf("%s: the rates of %q are unknown, want %q", name, unknown, c.unknown)
 		}
 	}
 }
