@@ -24,7 +24,7 @@ func TestHelpPrintsEveryTopicWithoutMarkup(t *testing.T) {
 			t.Errorf("the topic %s hides a command", topic.name)
 		}
 	}
-	cmdtest.Run(t, "help", "scenarios").Expect(t, cmdutil.ExitOK, "expect WHEN: CLAIM", "`cut ann ben | cat dan`\n      splits")
+	cmdtest.Run(t, "help", "scenarios").Expect(t, cmdutil.ExitOK, "expect WHEN: WHAT", "`cut ann ben | cat dan`\n      splits")
 	cmdtest.Run(t, "help", "exit", "codes").Expect(t, cmdutil.ExitOK, "Exit codes\n---", "  64\n")
 }
 

@@ -72,7 +72,7 @@ until    60m
 		Lesson: phrase.Mark("A crashed node falls silent. A Byzantine node may break any rule, and still look as if it worked. " +
 			"Only its behaviour over time gives it away."),
 		Solution: "Look for a block that its finder kept secret. " +
-			"In the past, the finder then has a higher block number than all others for many seconds.",
+			"Drag the time line back: that node is ahead of all others for many seconds.",
 		Asks: []Field{Node, Proof}, Start: 300_000, Secret: true,
 		scenarios: []string{selfishTraitor},
 		rules:     traitorRules,
