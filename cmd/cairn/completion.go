@@ -33,7 +33,7 @@ func addCompletion(root *cobra.Command) {
 		}
 	})
 	_ = root.RegisterFlagCompletionFunc("network", networks)
-	_ = root.RegisterFlagCompletionFunc("node", cmdutil.CompleteLabNodes)
+	_ = root.RegisterFlagCompletionFunc("node", cmdutil.CompleteNodes)
 	_ = root.MarkPersistentFlagDirname("data-dir")
 	_ = root.MarkPersistentFlagDirname("dir")
 }

@@ -55,7 +55,7 @@ func TestNodeFlagSelectsLabNode(t *testing.T) {
 	cmdtest.Run(t, "wallet", "create", "--no-passphrase", "--node=node2").Expect(t, cmdutil.ExitOK,
 		"A wallet for lab: "+filepath.Join(f.Dir, cmdutil.WalletFile))
 	for typed, words := range map[string]string{
-		"status --node node9":               `no node "node9": the lab has node1, node2`,
+		"status --node node9":               `no node "node9": your nodes are node1, node2`,
 		"status --node node2 --dir /none":   "no lab is running in /none",
 		"status --node node2 --data-dir x":  "--node node2 and --data-dir conflict",
 		"status --node node2 --network dev": "--node node2 and --network conflict",

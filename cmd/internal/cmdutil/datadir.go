@@ -3,11 +3,8 @@ package cmdutil
 import (
 	"bytes"
 	"encoding/json"
-	"errors"
 	"fmt"
-	"io/fs"
 	"maps"
-	"os"
 	"path/filepath"
 	"reflect"
 	"slices"
@@ -15,6 +12,7 @@ import (
 
 	"cairn/atomicfile"
 	"cairn/chain"
+	"cairn/cmd/internal/localnode"
 	"cairn/store"
 )
 
@@ -33,7 +31,7 @@ func (env *Env) Params() (*chain.Params, error) {
 	if err != nil {
 		return asked, nil //nolint:nilerr // ignore the error, because commands that need the data directory report it
 	}
-	held, err := recordedNetwork(dir)
+	held, err := localnode.RecordedNetwork(dir)
 	switch {
 	case err != nil:
 		return nil, err
@@ -85,30 +83,13 @@ func (env *Env) NamedNetwork() (*chain.Params, error) {
 	return p, nil
 }
 
-// recordedNetwork returns the network that is recorded in a data directory, or nil if none is recorded.
-func recordedNetwork(dir string) (*chain.Params, error) {
-	path := filepath.Join(dir, NetworkFile)
-	raw, err := os.ReadFile(path)
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil, nil
-	}
-	if err != nil {
-		return nil, err
-	}
-	p, err := chain.ParseParams(raw)
-	if err != nil {
-		return nil, fmt.Errorf("%s, written by the node: %w", path, err)
-	}
-	return p, nil
-}
-
 // RecordNetwork records a network in a data directory.
 func RecordNetwork(dir string, p *chain.Params) error {
 	raw, err := json.MarshalIndent(p, "", "  ")
 	if err != nil {
 		return err
 	}
-	if held, err := recordedNetwork(dir); err == nil && held != nil {
+	if held, err := localnode.RecordedNetwork(dir); err == nil && held != nil {
 		if same, err := json.MarshalIndent(held, "", "  "); err == nil && bytes.Equal(same, raw) {
 			return nil // do not rewrite the file: it already describes this network, and the user may have written it
 		}
@@ -186,12 +167,12 @@ func resolveDataDir(dir, network string) (string, error) {
 	if dir != "" {
 		return dir, nil
 	}
-	home, err := os.UserHomeDir()
+	root, err := localnode.Root()
 	if err != nil {
 		return "", fmt.Errorf("%w: name a directory with --data-dir", err)
 	}
 	if network == "" || network != filepath.Base(network) || strings.Trim(network, ".") == "" {
 		return "", fmt.Errorf("network %q cannot be a directory name: name a directory with --data-dir", network)
 	}
-	return filepath.Join(home, ".cairn", network), nil
+	return filepath.Join(root, network), nil
 }

@@ -2,6 +2,7 @@ package cmdutil
 
 import (
 	"fmt"
+	"maps"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -9,14 +10,14 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"cairn/cmd/internal/localnode"
 	"cairn/lab"
 )
 
 // fromNodeFlag is recorded as the source of a flag's value if --node has determined the value (see comesFrom).
 const fromNodeFlag = "node"
 
-// chooseNode applies the flag --node, which selects a node of the running lab. It sets the flags for the data
-// directory, the network and the RPC address to the values of this node.
+// chooseNode applies the flag --node, which selects one of the user's nodes or one of the running lab.
 func chooseNode(cmd *cobra.Command) error {
 	name := NewEnv(cmd).flagValue("node")
 	if name == "" {
@@ -31,7 +32,7 @@ func chooseNode(cmd *cobra.Command) error {
 		return Usagef("%s does not accept --node: only commands that query a node do, like `cairn status --node %s`",
 			cmd.CommandPath(), name)
 	}
-	for _, other := range []string{"data-dir", "network", "network-file", "rpc", "cookie"} {
+	for _, other := range []string{"data-dir", "rpc", "cookie"} {
 		if NewEnv(cmd).Origin(other) == FromCommandLine {
 			return Usagef("--node %s and --%s conflict: use only one of them", name, other)
 		}
@@ -39,15 +40,46 @@ func chooseNode(cmd *cobra.Command) error {
 	if err := expandHome(cmd); err != nil {
 		return err
 	}
-	l, err := NewEnv(cmd).OpenLab()
+	return NewEnv(cmd).selectNode(name)
+}
+
+// selectNode sets the flags that locate the node with a name.
+func (env *Env) selectNode(name string) error {
+	n, err := env.FindNode(name)
 	if err != nil {
 		return err
 	}
-	n, err := l.Find(name)
+	for _, flag := range []string{"network", "network-file"} {
+		if env.Origin(flag) != FromCommandLine {
+			continue
+		}
+		if p, err := env.NamedNetwork(); err != nil || !n.IsOn(p) {
+			return Usagef("--node %s and --%s conflict: use only one of them", name, flag)
+		}
+	}
+	if n.Kind != localnode.InLab {
+		return env.pinNode(n)
+	}
+	l, err := env.OpenLab()
 	if err != nil {
 		return err
 	}
-	return pin(cmd.Flags(), l, &n)
+	inLab, err := l.Find(n.Name)
+	if err != nil {
+		return err
+	}
+	return pinLabNode(env.flags, l, &inLab)
+}
+
+// pinNode sets the flags that locate a node outside a lab. Its directory has its network, address and cookie.
+func (env *Env) pinNode(n localnode.Node) error {
+	values := map[string]string{"data-dir": n.Dir, "rpc": "", "cookie": "", "rpc-user": "", "wallet": n.Wallet}
+	if n.Params != nil {
+		values["network"] = n.Params.Name
+		values["network-file"] = filepath.Join(n.Dir, NetworkFile)
+	}
+	maps.DeleteFunc(values, func(flag, _ string) bool { return env.Origin(flag) == FromCommandLine })
+	return pin(env.flags, values)
 }
 
 // ofLabOrSim reports whether a command line concerns a whole lab or simulation.
@@ -55,12 +87,17 @@ func ofLabOrSim(line string) bool {
 	return strings.HasPrefix(line+" ", "cairn lab ") || strings.HasPrefix(line+" ", "cairn sim ")
 }
 
-// pin sets the flags that locate the node. These values take precedence over the environment and the config file.
-func pin(flags *pflag.FlagSet, l *lab.Lab, n *lab.Node) error {
+// pinLabNode sets the flags that locate a node of a lab.
+func pinLabNode(flags *pflag.FlagSet, l *lab.Lab, n *lab.Node) error {
 	values := map[string]string{"data-dir": n.Dir, "network-file": l.Network, "rpc": n.RPC, "cookie": filepath.Join(n.Dir, CookieFile)}
 	if p, err := l.Params(); err == nil {
 		values["network"] = p.Name
 	}
+	return pin(flags, values)
+}
+
+// pin sets flags to values that take precedence over the environment and the config file.
+func pin(flags *pflag.FlagSet, values map[string]string) error {
 	for flag, value := range values {
 		if f := flags.Lookup(flag); f != nil {
 			if err := set(f, value, fromNodeFlag); err != nil {
@@ -110,7 +147,7 @@ func (env *Env) DefaultToLab() error {
 	if err != nil || env.flagValue("node") != "" || env.FirstLabNode("data-dir", "network", "network-file", "rpc") == "" {
 		return nil //nolint:nilerr // without a lab, the flags select the node as usual
 	}
-	return pin(env.flags, l, &l.Nodes[0])
+	return pinLabNode(env.flags, l, &l.Nodes[0])
 }
 
 // CompleteLabNodes completes a node's name with those of the running lab's nodes.

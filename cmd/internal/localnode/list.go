@@ -1,0 +1,129 @@
+package localnode
+
+import (
+	"crypto/sha256"
+	"encoding/hex"
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"cairn/atomicfile"
+	"cairn/chain"
+	"cairn/internal/datadir"
+)
+
+const (
+	namedFolder     = "nodes"
+	elsewhereFolder = namedFolder + "/.elsewhere"
+)
+
+// Root returns the path of ~/.cairn.
+func Root() (string, error) {
+	home, err := os.UserHomeDir()
+	if err != nil {
+		return "", err
+	}
+	return filepath.Abs(filepath.Join(home, ".cairn"))
+}
+
+// NamedDir returns the data directory for a new node with a name.
+func NamedDir(name string) (string, error) {
+	if err := CheckName(name); err != nil {
+		return "", err
+	}
+	root, err := Root()
+	return filepath.Join(root, namedFolder, name), err
+}
+
+// Nodes is a list of nodes.
+type Nodes []Node
+
+// List returns all nodes that this user has started and not deleted, except those of labs. The usual ones come first.
+// It reads a few small files for each node.
+func List() (nodes Nodes) {
+	root, err := Root()
+	if err != nil {
+		return nil
+	}
+	var elsewhere []string
+	for _, entry := range pathsIn(filepath.Join(root, elsewhereFolder)) {
+		elsewhere = append(elsewhere, registeredDir(entry))
+	}
+	slices.Sort(elsewhere)
+	seen := map[string]bool{}
+	for _, dir := range slices.Concat(pathsIn(root), pathsIn(filepath.Join(root, namedFolder)), elsewhere) {
+		target, err := filepath.EvalSymlinks(dir)
+		if err == nil && !seen[target] && hasStarted(dir) {
+			seen[target] = true
+			nodes = append(nodes, At(dir))
+		}
+	}
+	return nodes
+}
+
+// hasStarted reports whether a node has run in a directory. Only a node writes a key there.
+func hasStarted(dir string) bool {
+	_, err := os.Stat(filepath.Join(dir, datadir.HostKey))
+	return err == nil && filepath.IsAbs(dir)
+}
+
+// IsNew reports whether the node has never run.
+func (n Node) IsNew() bool { return !hasStarted(n.Dir) }
+
+func pathsIn(folder string) (paths []string) {
+	entries, _ := os.ReadDir(folder) // a folder that cannot be read has no usable nodes
+	for _, e := range entries {
+		paths = append(paths, filepath.Join(folder, e.Name()))
+	}
+	return paths
+}
+
+// registeredDir returns the path in a file that Register has written, or "" if it cannot be read.
+func registeredDir(entry string) string {
+	text, _ := readText(entry)
+	return strings.TrimSuffix(text, "\n")
+}
+
+// Register makes List find a node whose directory is elsewhere. It also forgets the directories that have been deleted.
+// Each node has its own file, so concurrent starts need no lock.
+func (n Node) Register() error {
+	root, err := Root()
+	if err != nil || n.Kind != Elsewhere {
+		return err
+	}
+	folder := filepath.Join(root, elsewhereFolder)
+	if err := os.MkdirAll(folder, 0o700); err != nil {
+		return err
+	}
+	for _, entry := range pathsIn(folder) {
+		dir := registeredDir(entry)
+		if _, err := os.Stat(dir); dir != "" && errors.Is(err, fs.ErrNotExist) {
+			_ = os.Remove(entry) // List skips it anyway
+		}
+	}
+	sum := sha256.Sum256([]byte(n.Dir))
+	return atomicfile.Write(filepath.Join(folder, hex.EncodeToString(sum[:8])), []byte(n.Dir+"\n"))
+}
+
+// Where returns the nodes for which keep returns true.
+func (nodes Nodes) Where(keep func(Node) bool) Nodes {
+	return slices.DeleteFunc(slices.Clone(nodes), func(n Node) bool { return !keep(n) })
+}
+
+// On returns the nodes of a network.
+func (nodes Nodes) On(p *chain.Params) Nodes {
+	return nodes.Where(func(n Node) bool { return n.IsOn(p) })
+}
+
+// IsOn reports whether the node belongs to a network.
+func (n Node) IsOn(p *chain.Params) bool {
+	return n.Params != nil && n.Params.Name == p.Name && n.Params.GenesisID() == p.GenesisID()
+}
+
+// Except returns the nodes other than that of a data directory.
+func (nodes Nodes) Except(dir string) Nodes {
+	return nodes.Where(func(n Node) bool { return !n.Is(dir) })
+}

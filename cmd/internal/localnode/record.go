@@ -1,0 +1,123 @@
+package localnode
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"cairn/atomicfile"
+	"cairn/chain"
+	"cairn/internal/datadir"
+	"cairn/internal/sheet"
+)
+
+// Start is what a data directory remembers about the last start of its node, in start.json.
+type Start struct {
+	// The ports that the node chose at its first start, and tries first at later ones; 0 if it has never chosen one.
+	PeerPort uint16 `json:"peer_port,omitempty"`
+	RPCPort  uint16 `json:"rpc_port,omitempty"`
+
+	// Flags has the flags from the command line and the environment, with absolute paths. It omits the password, and
+	// the flags that select the data directory and its network.
+	Flags Flags `json:"flags,omitempty"`
+	// Complete is false in the records of version 0.7.0, whose Flags lack --wallet, --rpc and others.
+	Complete bool `json:"complete,omitempty"`
+	// Password reports whether the command line or the environment had an RPC password.
+	Password bool `json:"password,omitempty"`
+
+	// What the node used, whether a flag, the config file or a default chose it.
+	Name       string `json:"name,omitempty"`
+	Wallet     string `json:"wallet,omitempty"`    // relative if it is in the data directory, which may be moved or copied
+	PeerAddr   string `json:"peer_addr,omitempty"` // IP:PORT at which nodes on this computer reach it
+	PeerID     string `json:"peer_id,omitempty"`
+	Background bool   `json:"background,omitempty"`
+}
+
+// Flags has the values of flags by their names.
+type Flags map[string][]string
+
+// Value returns the last value of a flag, or "" if it is not set.
+func (f Flags) Value(name string) string {
+	if values := f[name]; len(values) > 0 {
+		return values[len(values)-1]
+	}
+	return ""
+}
+
+// Args returns the flags as arguments for a process, sorted by name.
+func (f Flags) Args() (args []string) {
+	for _, name := range slices.Sorted(maps.Keys(f)) {
+		for _, value := range f[name] {
+			args = append(args, "--"+name+"="+value)
+		}
+	}
+	return args
+}
+
+// ReadStart reads the record in a data directory. A missing one is empty.
+func ReadStart(dir string) (s Start, err error) {
+	path := filepath.Join(dir, datadir.LastStart)
+	text, err := readText(path)
+	if errors.Is(err, fs.ErrNotExist) {
+		return Start{}, nil
+	}
+	if err == nil {
+		err = json.Unmarshal([]byte(text), &s)
+	}
+	if err != nil {
+		return Start{}, fmt.Errorf("%s cannot be read: %w", path, err)
+	}
+	return s, nil
+}
+
+// Write replaces the record in a data directory.
+func (s Start) Write(dir string) error {
+	raw, err := json.MarshalIndent(s, "", "  ")
+	if err != nil {
+		return err
+	}
+	return atomicfile.Write(filepath.Join(dir, datadir.LastStart), append(raw, '\n'))
+}
+
+// maxRecord is the maximum size of a record in bytes.
+const maxRecord = 1 << 20
+
+// readText reads a small file that the user may have saved with an editor.
+func readText(path string) (string, error) {
+	f, err := os.Open(path)
+	if err != nil {
+		return "", err
+	}
+	defer f.Close()
+	raw, err := io.ReadAll(io.LimitReader(f, maxRecord+1))
+	if err != nil {
+		return "", err
+	}
+	if len(raw) > maxRecord {
+		return "", fmt.Errorf("it is larger than %d MB", maxRecord>>20)
+	}
+	return sheet.Decode(raw)
+}
+
+// RecordedNetwork returns the network that is recorded in a data directory, or nil if none is recorded.
+func RecordedNetwork(dir string) (*chain.Params, error) {
+	path := filepath.Join(dir, datadir.Network)
+	raw, err := os.ReadFile(path)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	p, err := chain.ParseParams(raw)
+	if err != nil {
+		return nil, fmt.Errorf("%s, written by the node: %w", path, err)
+	}
+	return p, nil
+}
