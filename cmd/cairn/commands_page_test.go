@@ -42,10 +42,7 @@ func commandsPage(root *cobra.Command) string {
 	}
 	w := commandsPageWriter{asker: asker}
 	w.WriteString(commandsHead)
-	for _, g := range root.Groups() {
-		w.line("\n**%s**\n\n| command | |\n|---|---|", strings.TrimSuffix(g.Title, ":"))
-		w.contents(root, g.ID)
-	}
+	w.contents(root)
 	w.line("\n## Flags of every command\n")
 	w.flags(root.PersistentFlags())
 	w.line("\n## Flags that find a node\n\nCommands that query a node also have these flags:\n")
@@ -56,8 +53,19 @@ func commandsPage(root *cobra.Command) string {
 	return w.String()
 }
 
-// contents writes table rows that link to the commands of a group.
-func (w *commandsPageWriter) contents(parent *cobra.Command, group string) {
+// contents links to a command's subcommands, with a table for each group.
+func (w *commandsPageWriter) contents(parent *cobra.Command) {
+	if len(parent.Groups()) == 0 {
+		w.table(parent, "")
+	}
+	for _, g := range parent.Groups() {
+		w.line("\n**%s**", strings.TrimSuffix(g.Title, ":"))
+		w.table(parent, g.ID)
+	}
+}
+
+func (w *commandsPageWriter) table(parent *cobra.Command, group string) {
+	w.line("\n| command | |\n|---|---|")
 	for _, c := range parent.Commands() {
 		if c.IsAvailableCommand() && !cmdutil.IsBuiltIn(c) && c.GroupID == group {
 			w.line("| [%s](#%s) | %s |", c.Name(), strings.ReplaceAll(c.CommandPath(), " ", "-"), cell(c.Short))
@@ -82,8 +90,7 @@ func (w *commandsPageWriter) command(c *cobra.Command) {
 	}
 	w.ownFlags(c)
 	if c.HasAvailableSubCommands() {
-		w.line("\n| command | |\n|---|---|")
-		w.contents(c, "")
+		w.contents(c)
 	}
 	for _, sub := range c.Commands() {
 		w.command(sub)

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
@@ -36,6 +37,27 @@ func TestHelpExamplesAreValid(t *testing.T) {
 			t.Errorf("a guide to %q, which is no command", path)
 		}
 	}
+	for path := range jsonFields {
+		if !paths[path] {
+			t.Errorf("JSON fields of %q, which is no command", path)
+		}
+	}
+}
+
+// pflag takes the first backticks in a flag's description for the name of its value.
+func TestHelpNamesFlagValuesWithOneWord(t *testing.T) {
+	cmdutil.EachCommand(rootCommand(), func(cmd *cobra.Command) {
+		cmd.Flags().VisitAll(func(f *pflag.Flag) {
+			value, _ := pflag.UnquoteUsage(f)
+			if strings.Contains(value, " ") || value != "" && f.Value.Type() == "bool" {
+				t.Errorf("the help of %s shows --%s %s", cmd.CommandPath(), f.Name, value)
+			}
+		})
+	})
+}
+
+func TestHelpGroupsLabCommands(t *testing.T) {
+	cmdtest.Run(t, "lab", "--help").Expect(t, cmdutil.ExitOK, "Start, use and stop a lab:\n  down ", "Inject faults:\n  cut ")
 }
 
 // typeable fails the test unless a command line is valid.

@@ -27,12 +27,21 @@ import (
 // run as `cairn send`.
 func LabCommand(newRoot func() *cobra.Command) *cobra.Command {
 	send := sender(newRoot)
-	commands := []*cobra.Command{
-		labUpCommand(send), labDownCommand(), labStatusCommand(), labSendCommand(send), labNodeCommand(),
-		labRunCommand(), labListCommand(), labExplainCommand(), labCheckCommand(), labJudgeCommand(), labGeneralsCommand(),
-		labPlayCommand(), labPageCommand(), labMarkCommand(),
+	cmd := cmdutil.Group("lab", "Run a network of real nodes on this machine, and inject faults", labNodeCommand())
+	addSection(cmd, "Start, use and stop a lab:", labUpCommand(send), labDownCommand(), labStatusCommand(), labSendCommand(send))
+	addSection(cmd, "Inject faults:", eventCommands()...)
+	addSection(cmd, "Run scenarios:", labRunCommand(), labListCommand(), labExplainCommand(), labCheckCommand(), labJudgeCommand())
+	addSection(cmd, "Teach a class:", labPlayCommand(), labPageCommand(), labMarkCommand(), labGeneralsCommand())
+	return cmd
+}
+
+// addSection adds subcommands, which the parent's help lists below a title.
+func addSection(parent *cobra.Command, title string, commands ...*cobra.Command) {
+	parent.AddGroup(&cobra.Group{ID: title, Title: title})
+	for _, cmd := range commands {
+		cmd.GroupID = title
 	}
-	return cmdutil.Group("lab", "Run a network of real nodes on this machine, and inject faults", append(commands, eventCommands()...)...)
+	parent.AddCommand(commands...)
 }
 
 // inLab adds a flag to a command: --dir, which selects the lab to use.
@@ -92,7 +101,7 @@ func labUpCommand(send sender) *cobra.Command {
 		"make this `NUMBER` of nodes validators, whose votes make blocks final; by default, the lab has at least that many nodes")
 	f.StringVar(&o.hashrate, "hashrate", "1M", "the total hashes per second of all nodes")
 	f.BoolVar(&o.noWatch, "no-watch", false, "run the nodes until Ctrl-C, without showing them")
-	f.BoolVar(&o.detach, "detach", false, "run the nodes in the background until `cairn lab down`")
+	f.BoolVar(&o.detach, "detach", false, "run the nodes in the background, until \"cairn lab down\"")
 	f.BoolVar(&o.resume, "continue", false, "continue the previous lab in this folder, with its chains, wallets and node names")
 	return cmd
 }

@@ -1,0 +1,58 @@
+package main
+
+import (
+	"cmp"
+
+	"github.com/spf13/cobra"
+
+	"cairn/cmd/internal/cmdutil"
+)
+
+// jsonFields describes the output of --json, by the full name of the command.
+var jsonFields = map[string]string{
+	"cairn block":   "the fields of `getblock`, `risk` and `verdict`." + verdictFields,
+	"cairn explain": "the fields of `getstory`.",
+	"cairn lab status": "`page` and `dir` of the lab; active `faults`; `told`, a list of sentences\n" +
+		"about what Byzantine nodes are doing; and `nodes`, each with `name`, `height`, `tip`,\n" +
+		"`peers`, `mempool`, `hashrate`, `reorgs`, `rpc`, `data_dir`, `wallet`, `address`, `page`,\n" +
+		"and `away` if it is cut off.",
+	"cairn mempool":     "the fields of `getmempoolinfo`, and `transactions`.",
+	"cairn mine status": "the fields of `getmininginfo`.",
+	"cairn peers":       "the fields of `getpeerinfo`.",
+	"cairn risk": "`rows`, each with `probability` (the plain attack), `in_advance` and `bound`;\n" +
+		"`wait`, each with `depth`, `safe_depth` and `depth_against_false_times`.",
+	"cairn send": "`txid`, `to`, `amount`, `fee`, `change`, `fee_rate` (grains per 1000 bytes),\n" +
+		"`size`, `network`; `hex` with `--sign-only`. If `--all` made several payments, `payments`\n" +
+		"lists the `txid` or `hex` of each, and the amounts are totals. `immature`, `unconfirmed`\n" +
+		"and `still_mining` say what `--all` leaves behind.",
+	"cairn status": "the fields of `getstatus`.",
+	"cairn tips":   "the fields of `getchaintips`.",
+	"cairn tx": "`depth`, `risk`, `verdict`, and `tx`, the result of `getrawtransaction`;\n" +
+		"`stall` if something holds it up." + verdictFields,
+	"cairn wait": "`result`, `agreed`, `have` and `need` (numbers of nodes), `depth` on the\n" +
+		"queried node, `depths` on all nodes, `risk`, `verdict`; `trouble` if its last query\n" +
+		"failed; `stall` if something holds it up." + verdictFields,
+	"cairn wallet address": "`address`.",
+	"cairn wallet balance": "`confirmed`, `dust`, `immature`, `unconfirmed`, `total`, `coins`, `height`;\n" +
+		"`syncing` and `incomplete` if coins may be missing.",
+	"cairn wallet history": "a list with `txid`, `kind` (`mined`, `received`, `sent`, or `moved` between\n" +
+		"your own addresses), `fate` (`confirmed`, `waiting`, or why it was undone),\n" +
+		"`confirmations`, `received`, `spent`, `fee`, `height`, `blockhash`, `time`, `to`, `memo`,\n" +
+		"and `by`, the payment that replaced it. Each reward has its own entry. If the list is cut\n" +
+		"short, its last entry has `omitted`: `rewards` if no payment is missing, otherwise\n" +
+		"`payments`; and `omitted_open`, the number of those that may still be confirmed.",
+	"cairn wallet request": "`address`, `uri` and `amount`.",
+	"cairn watch":          "each payment in `txs` has its `verdict`." + verdictFields,
+}
+
+const verdictFields = "\nA `verdict` has `outcome`, `risk`, `doubt`, `note`, and `dead` if paying again is safe.\n" +
+	"`risk` is that of the plain attack, or null if `doubt` says why it is unknown."
+
+// addJSONFields appends the entries of jsonFields to the descriptions of their commands.
+func addJSONFields(root *cobra.Command) {
+	cmdutil.EachCommand(root, func(cmd *cobra.Command) {
+		if fields, ok := jsonFields[cmd.CommandPath()]; ok {
+			cmd.Long = cmp.Or(cmd.Long, cmd.Short+".") + "\n\nWith --json: " + fields
+		}
+	})
+}
