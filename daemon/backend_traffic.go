@@ -123,6 +123,9 @@ func (d *Daemon) lastConfirmedBlock(now chain.Time, tip chain.State) chain.Hash 
 			shared = min(shared, sharedHeight(d.loop.node, tip, m.Tip, known))
 		}
 	}
+	if before, isolated := sharedBeforeIsolation(d.census.all, d.loop.node, tip); isolated {
+		shared = min(shared, before)
+	}
 	if shared < verdict.UsualDepth {
 		return chain.Hash{}
 	}

@@ -74,9 +74,7 @@ func (k *censusKeeper) prepareUpdate() func(now chain.Time) []node.Claim {
 	}
 	return func(now chain.Time) []node.Claim {
 		k.all.SetNamed(named)
-		if k.d.networkDisabled.Load() { // see switchNetwork
-			k.all.ForgetRates(now)
-		}
+		k.all.SetOff(now, k.d.networkDisabled.Load())
 		current := k.all.Update(now)
 		for p, agent := range agents {
 			k.all.SetAgent(p, agent)

@@ -6,6 +6,7 @@ import (
 
 	"cairn/chain"
 	"cairn/converge"
+	"cairn/internal/census"
 	"cairn/internal/txstate"
 	"cairn/internal/verdict"
 	"cairn/node"
@@ -95,8 +96,20 @@ func (a nodeBackend) newView(at *store.Reader, s subject, then func(*node.Node))
 		}
 		v.out.Basis = a.d.verdictBasis(tip.State, max(v.own.N, v.out.Self.Against))
 		v.out.Basis.Uninformed = all.Uninformed(now)
+		v.out.Basis.SharedHeight, v.out.Basis.Isolated = sharedBeforeIsolation(all, n, tip.State)
 		then(n)
 	})
+}
+
+// sharedBeforeIsolation returns the height of the last block up to tip that another node had, if this one is
+// isolated.
+func sharedBeforeIsolation(all *census.Census, n *node.Node, tip chain.State) (height uint64, isolated bool) {
+	tips, isolated := all.Isolated()
+	known := map[chain.Hash]uint64{}
+	for _, theirs := range tips {
+		height = max(height, sharedHeight(n, tip, theirs, known))
+	}
+	return height, isolated
 }
 
 // verdictBasis describes the deciding block, which has the given depth below a tip. The depth is 0 if there is no such

@@ -48,6 +48,10 @@ type Status struct {
 	Warnings []string       `json:"warnings"`
 	Stall    *Stall         `json:"stall,omitempty"` // main reason why the node makes no progress; absent if there is none
 
+	// while the switched-off network keeps the node from hearing its former peers, the height of its last block that
+	// another node had; later blocks confirm nothing
+	SharedHeight *uint64 `json:"shared_height,omitempty"`
+
 	Finality *finality.Status `json:"finality,omitempty"` // state of the validators' votes; absent on a network without validators
 	FinalityInfo
 }
@@ -75,6 +79,7 @@ func getStatus(c *call, v *view) (*Status, error) {
 	}
 	s, local, pool := v.tip.State, c.Network.Local(), c.Node.PoolInfo()
 	votes, final := c.finalityStatus(v)
+	cause, shared := c.diagnose(s.ID)
 	return &Status{
 		Network: c.Params.Name, Version: c.Control.Version(), ID: local.ID, Uptime: int64(c.Control.Uptime().Seconds()),
 		Height: s.Height, Tip: s.ID, Work: s.Work, Time: s.Time, Bits: s.Bits,
@@ -82,7 +87,7 @@ func getStatus(c *call, v *view) (*Status, error) {
 		Peers: len(c.Network.Peers()), Active: local.Active, Listen: list(local.Listen),
 		Pool: StatusPool{Count: pool.Count, Bytes: pool.Bytes}, Due: c.Control.Due(),
 		Mining: c.miningStatus(s), Stratum: c.stratumStatus(s), Reorgs: c.Control.Reorgs(), Warnings: warnings(c.Control),
-		Stall: c.stallOfNode(s.ID), Finality: votes, FinalityInfo: final,
+		Stall: cause, SharedHeight: shared, Finality: votes, FinalityInfo: final,
 	}, nil
 }
 

@@ -74,18 +74,22 @@ func (c *call) conditions(id chain.Hash) (*Conditions, error) {
 	return nil, nil
 }
 
-// stallOfNode returns nil if the node cannot be examined, because getstatus must also answer while it is stopping.
-func (c *call) stallOfNode(tip chain.Hash) *Stall {
+// diagnose returns the fields Stall and SharedHeight of a Status. Both are nil if the node cannot be examined, because
+// getstatus must also answer while it is stopping.
+func (c *call) diagnose(tip chain.Hash) (cause *Stall, sharedHeight *uint64) {
 	conditions, err := c.conditions(tip)
 	if conditions == nil || err != nil {
-		return nil
+		return nil, nil
 	}
 	info, err := agreement(tip, KindBlock, c.Node.BlockAgreement)
 	if err != nil {
-		return nil
+		return nil, nil
 	}
 	info.Conditions = conditions
-	return info.StallOfNode()
+	if info.Basis != nil && info.Basis.Isolated {
+		sharedHeight = &info.Basis.SharedHeight
+	}
+	return info.StallOfNode(), sharedHeight
 }
 
 // explainMissingBody replaces the error for a block without a body, if the node has dropped the body as invalid.

@@ -23,6 +23,7 @@ import (
 //   - Doubt (string): why the risk is unknown, although it is on the best chain
 //   - Note (string): how firmly the best chain excludes it, and what is missing to rule it out
 //   - Dead (bool): whether paying again is safe
+//   - Alone (bool): whether it is confirmed or ruled out by the confirmations on a single node
 //   - Away (string): how nodes that are away affect the risk
 //   - AwayShare (float64): the share of the hash rate that the risk adds to the attacker's
 //   - RiskDepth (int64): the depth for which the risk holds, if that is less than the depth on this node

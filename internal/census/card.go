@@ -42,9 +42,9 @@ func readCard(in *chain.Reader) Card {
 	return c
 }
 
-// ForgetRates makes the hash rates of all other nodes unknown, until each is heard again. The driver calls it
+// forgetRates makes the hash rates of all other nodes unknown, until each is heard again. It is called
 // while the user has cut this node off: that is an experiment, in which the other side is likely to start mining.
-func (c *Census) ForgetRates(now chain.Time) {
+func (c *Census) forgetRates(now chain.Time) {
 	for _, r := range c.records {
 		r.cutOff = now
 		if r.report.Card.Counter != 0 {

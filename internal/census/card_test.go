@@ -83,7 +83,7 @@ func TestForgetRatesLastsUntilTheNextCard(t *testing.T) {
 	o.Merge(o.now, card)
 	o.saves(false)
 	for _, changed := range []bool{true, false} {
-		o.ForgetRates(o.now)
+		o.forgetRates(o.now)
 		if o.saves(false) != changed {
 			t.Errorf("a save is due: %v", !changed)
 		}
@@ -102,7 +102,7 @@ func TestForgetRatesIgnoresOldCardUntilItsAuthorIsHeard(t *testing.T) {
 	o := newObserver("self")
 	card := cardOf("ann", recently, 0)
 	o.Merge(o.now, card)
-	o.ForgetRates(o.now)
+	o.forgetRates(o.now)
 	o.Merge(o.now, card)
 	if m := o.member("ann"); m.Rate != nil {
 		t.Errorf("after a handover: %+v", m)

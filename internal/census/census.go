@@ -45,6 +45,8 @@ type Census struct {
 	named   map[string]node.Peer // the peers that the user has named, by address; see SetNamed
 	own     ownCard
 
+	isolation isolation
+
 	// whether a named peer counts even after its goodbye, as in a lab, which waits for all its nodes
 	awaitsNamed bool
 
@@ -88,6 +90,7 @@ func (c *Census) Update(now chain.Time) (current []node.Claim) {
 	}
 	if step := now - c.updated; step > 0 && step <= maxStep {
 		c.addAbsence(now, step)
+		c.isolation.advance(step)
 	}
 	c.updated = now
 	return current
@@ -155,7 +158,7 @@ func (c *Census) isOnOurChain(tip chain.Hash, height uint64) bool {
 
 // addAbsence adds running time to the absent nodes, and forgets those whose time is up.
 func (c *Census) addAbsence(now, step chain.Time) {
-	if c.missesNamedPeer(now) { // this node may be the one that is cut off
+	if c.isolation.off || c.missesNamedPeer(now) { // this node may be the one that is cut off
 		return
 	}
 	for p, r := range c.records {

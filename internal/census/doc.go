@@ -23,8 +23,8 @@
 //		Dismiss, if missing or stuck (3)   | Dismissed | Dismissed | -          | Dismissed
 //
 //	 1. A node that was dismissed while it was stuck must also be on our chain, at the height Rejoin or above.
-//	 2. This does not apply to a named peer, and the time stands still for all records while a named peer is missing.
-//	 3. Only a node that is taken into account can be dismissed. Unless it is Active, that is a named peer.
+//	 2. This does not apply to a named peer. The time stands still while a named peer is missing, or the network is off.
+//	 3. Only a node that is taken into account can be dismissed. Unless it is Active, it is named or hidden.
 //
 // A verdict takes every Active record into account. A wait also asks for the depth of those that are not Distant, and
 // of named peers; see Census.counts. The other fields of a record change as follows:
@@ -42,4 +42,5 @@
 //
 // record.go defines a record, and census.go applies the events. room.go bounds the number of records, and members.go
 // lists them for a verdict. card.go and report.go define what a node publishes, and merge.go what it believes.
+// isolation.go covers the time in which the user has switched the network off.
 package census

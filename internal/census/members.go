@@ -19,6 +19,7 @@ type Member struct {
 	Addrs     []string  // addresses under which the user has named it
 	Connected bool
 	Counted   bool       // whether it is a peer whose depth a wait asks for; otherwise, see Distant
+	Hidden    bool       // whether this node is isolated from it; see Census.Isolated
 	Expires   chain.Time // running time until a missing node is forgotten; 0 if it is not missing, or is named
 	Rate      *uint64    // hash rate that it has stated, in hashes per second; nil if unknown
 
@@ -27,11 +28,12 @@ type Member struct {
 	Pace, MinPace uint64
 }
 
-// Missing reports whether the node counts although it is not connected, or is a distant node that is no longer heard.
-func (m *Member) Missing() bool { return !m.Connected && (m.Counted || m.Expires != 0) }
+// Missing reports whether the node counts although it is not connected, is hidden, or is a distant node that is no
+// longer heard.
+func (m *Member) Missing() bool { return !m.Connected && (m.Counted || m.Hidden || m.Expires != 0) }
 
 // isWeighed reports whether a verdict takes the node into account.
-func (m *Member) isWeighed() bool { return m.Counted || m.Distant }
+func (m *Member) isWeighed() bool { return m.Counted || m.Distant || m.Hidden }
 
 // SetNamed sets the peers that the user has named, by address. An id is empty if it is unknown; the peer is then taken
 // to be the one that last answered at that address. A named peer counts from the start, and is never forgotten.
@@ -107,6 +109,7 @@ func (c *Census) newMember(now chain.Time, p node.Peer) Member {
 	r := c.lookUp(p)
 	m := Member{Record: *r, Peer: p, Addrs: c.addrsOf(p), Connected: c.isConnected(p), Counted: c.counts(p)}
 	m.Distant = r.State == Active && !m.Counted
+	m.Hidden = c.isolation.hides(r)
 	if c.isAbsent(now, p) && !c.isNamed(p) {
 		m.Expires = max(timeouts.Absence-r.Absent, 1)
 	}

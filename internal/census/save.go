@@ -26,9 +26,9 @@ func (c *Census) Save(now chain.Time, stopping bool, name func(node.Peer) string
 	}
 	c.changed = false
 	c.saved = now
-	list := []savedRecord{}
+	list, lastHeard := []savedRecord{}, c.lastHeard()
 	for _, p := range c.candidates() {
-		if !c.isWorthSaving(now, p) {
+		if !c.isWorthSaving(now, lastHeard, p) {
 			continue
 		}
 		r := c.records[p]
@@ -57,11 +57,21 @@ func (c *Census) isSaveDue(now chain.Time, stopping bool) bool {
 	return now-c.saved >= timeouts.ClaimLife // tips and times change constantly, so they are saved only now and then
 }
 
-func (c *Census) isWorthSaving(now chain.Time, p node.Peer) bool {
+// lastHeard returns the time of the newest claim of any node.
+func (c *Census) lastHeard() (last chain.Time) {
+	for _, r := range c.records {
+		last = max(last, r.Heard)
+	}
+	return last
+}
+
+func (c *Census) isWorthSaving(now, lastHeard chain.Time, p node.Peer) bool {
 	switch r := c.records[p]; {
 	case r == nil:
 		return false
 	case r.State == Active, c.isNamed(p):
+		return true
+	case r.hasLeft() && r.Heard == lastHeard: // it shows that this node has had a peer
 		return true
 	default: // its record keeps out older reports for as long as peers hand over farewells
 		return now-r.Heard <= timeouts.Farewell

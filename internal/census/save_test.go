@@ -64,10 +64,12 @@ func TestSaveOmitsRecordsThatNoLongerMatter(t *testing.T) {
 		"a missing node":            {knowing(Record{Heard: ancient}), true},
 		"a recent farewell":         {knowing(Record{State: Gone, Heard: longAgo}), true},
 		"an outdated farewell":      {knowing(Record{State: Gone, Heard: ancient}), false},
+		"an outdated dismissal":     {knowing(Record{State: Dismissed, Heard: ancient}), false},
 		"that of a named peer":      {knowing(Record{State: Gone, Heard: ancient}).named(), true},
 		"a connection without tips": {knowing(Record{State: Forgotten}).connected(), false},
 	} {
 		c.Joined(c.now, "bob")
+		c.records["cat"] = &Record{Heard: recently}
 		if next := c.restarted(t, 1); (next.records["ann"] != nil) != c.kept || next.records["bob"] != nil {
 			t.Errorf("%s: %v", name, next.records)
 		}

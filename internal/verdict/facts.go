@@ -40,6 +40,11 @@ type Basis struct {
 	Betrayed bool `json:"betrayed,omitempty"` // whether enough validators are convicted to make conflicting blocks final
 	// whether a peer has just connected, and has not yet told the node about other nodes
 	Uninformed bool `json:"uninformed,omitempty"`
+
+	// whether the node has had peers that it cannot hear, because its network is switched off or was a moment ago
+	Isolated bool `json:"isolated,omitempty"`
+	// if it is isolated, the height of the last block of its best chain that another node had before
+	SharedHeight uint64 `json:"shared_height,omitempty"`
 }
 
 // Void reports whether the node has proof that final blocks cannot be trusted.
@@ -61,6 +66,22 @@ func (f Facts) localDepth() converge.Depth {
 
 // isExcluded reports whether the deciding block confirms a rival.
 func (f Facts) isExcluded() bool { return f.localDepth().N == converge.Off }
+
+// sharedDepth returns the depth that the deciding block had on another node before this one was isolated.
+func (f Facts) sharedDepth() int64 {
+	own := f.oriented(f.Nodes)[0]
+	return max(own.Depth.N-int64(own.Height)+int64(f.SharedHeight), 0)
+}
+
+// unheard returns the stand-in for the nodes that an isolated node cannot hear, with the depth of the deciding block.
+// However they left, they may have returned, and may be mining at any rate.
+func (f Facts) unheard() []Node {
+	if !f.Isolated {
+		return nil
+	}
+	depth := converge.Depth{N: f.sharedDepth(), Known: true}
+	return []Node{{Row: converge.Row{Name: "the rest of the network", Depth: depth}, Height: f.SharedHeight}}
+}
 
 // oriented returns a copy of the nodes with the depth of the deciding block's side: that of the rival, if our best
 // chain excludes the payment or block.
@@ -105,7 +126,7 @@ func (f Facts) Older(blocks int64) Facts {
 
 // IsEverywhere reports whether every node has confirmed the payment or block, at its last claim.
 func (f Facts) IsEverywhere() bool {
-	return !slices.ContainsFunc(slices.Concat(f.Nodes, f.Distant), func(n Node) bool { return !n.Depth.Reaches(1) })
+	return !slices.ContainsFunc(slices.Concat(f.Nodes, f.Distant, f.unheard()), func(n Node) bool { return !n.Depth.Reaches(1) })
 }
 
 // Opposite returns the facts about a payment whose rival is described by f. The payment's depth on a node that has not

@@ -16,7 +16,7 @@ type sides struct {
 }
 
 func (f Facts) sides() (s sides) {
-	for i, n := range f.oriented(slices.Concat(f.Nodes, f.Distant)) {
+	for i, n := range slices.Concat(f.oriented(f.Nodes), f.oriented(f.Distant), f.unheard()) {
 		switch {
 		case i == 0:
 			s.present = append(s.present, n)

@@ -33,7 +33,8 @@ func eachCase(t *testing.T, check func(r *rand.Rand, f Facts, g Goal) (ok bool))
 			}
 			words = append(words, word)
 		}
-		f := parse(strings.Join(words, " "), Basis{rarely(), rarely(), rarely(), rarely(), rarely(), rarely()})
+		f := parse(strings.Join(words, " "), Basis{rarely(), rarely(), rarely(), rarely(), rarely(), rarely(), rarely(), 0})
+		f.SharedHeight = f.Nodes[0].Height - r.Uint64N(9)
 		g := Goal{Depth: r.Int64N(9), Who: converge.Who(r.IntN(5) - 1), Final: rarely()}
 		if !check(r, f, g) {
 			t.Fatalf("seed %d: depths %v, %+v, goal %+v: %+v", seed, words, f.Basis, g, Of(f, g))
@@ -69,7 +70,7 @@ func TestOfClaimsNoMoreWithLessKnowledgeOnRandomFacts(t *testing.T) {
 func TestOfClaimsNoMoreAfterBadNewsOnRandomFacts(t *testing.T) {
 	eachCase(t, func(r *rand.Rand, f Facts, g Goal) bool {
 		worse := Facts{Nodes: slices.Clone(f.Nodes), Basis: f.Basis}
-		news := []*bool{&worse.Outweighed, &worse.Outvoted, &worse.Halted, &worse.Betrayed}
+		news := []*bool{&worse.Outweighed, &worse.Outvoted, &worse.Halted, &worse.Betrayed, &worse.Isolated}
 		if i := r.IntN(len(news) + 1); i < len(news) {
 			*news[i] = true
 		} else {
@@ -94,7 +95,7 @@ func TestOfGivesRiskOrDoubtOnRandomFacts(t *testing.T) {
 		if !f.localDepth().Reaches(1) {
 			return v.Risk == nil && v.Doubt == "" && v.Outcome != Confirmed && v.Outcome != Final
 		}
-		certain := f.IsEverywhere() && f.Basis == Basis{} || f.Final && !f.Void()
+		certain := f.IsEverywhere() && f.Basis == Basis{Isolated: f.Isolated, SharedHeight: f.SharedHeight} || f.Final && !f.Void()
 		stated := slices.ContainsFunc(f.Nodes, func(n Node) bool { return n.Rate != nil })
 		return (v.Risk != nil) == (v.Doubt == "") && ((v.Risk != nil) == certain || stated && !certain)
 	})

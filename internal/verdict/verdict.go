@@ -50,6 +50,8 @@ type Verdict struct {
 	// whether paying again is safe: it is ruled out by a final block, or by at least 6 confirmations on all nodes and
 	// without a doubt
 	Dead bool `json:"dead,omitempty"`
+	// whether it is confirmed or ruled out by the confirmations on a single node
+	Alone bool `json:"alone,omitempty"`
 
 	Met   bool             `json:"-"` // whether the goal is reached; a final payment may still lack the requested confirmations
 	Count converge.Verdict `json:"-"` // how many nodes have the requested confirmations
@@ -77,9 +79,10 @@ func Of(f Facts, g Goal) Verdict {
 		return Verdict{Outcome: Final, Risk: new(0.0), Met: v.Met, Count: v.Count}
 	case v.Met:
 		v.Outcome = Confirmed
+		v.Alone = v.Count.Have == 1
 	}
 	if why := f.Doubt(); why != "" {
-		return Verdict{Outcome: v.Outcome, Doubt: "risk unknown: " + why, Met: v.Met, Count: v.Count}
+		return Verdict{Outcome: v.Outcome, Doubt: "risk unknown: " + why, Alone: v.Alone, Met: v.Met, Count: v.Count}
 	}
 	return f.withRisk(v, own)
 }
@@ -146,6 +149,10 @@ func (f Facts) meets(g Goal, own int64, count converge.Verdict, q quote) bool {
 		return true
 	case f.Outweighed, f.Outvoted: // this node is about to leave its branch
 		return false
+	case g.Who == 1: // the user asks for no other node's word
+		return true
+	case f.Isolated && f.sharedDepth() < g.Depth: // a node that does not listen cannot even tell what a quorum is
+		return false
 	case g.Who != converge.All: // the user has chosen to do without the other nodes
 		return true
 	case f.Uninformed: // a new peer may know of nodes that are away
@@ -164,6 +171,7 @@ func (f Facts) judgeExcluded(g Goal) Verdict {
 	rival := f.weigh(g, f.rivalDepth())
 	if rival.Met {
 		v.Outcome = RuledOut
+		v.Alone = rival.Count.Have == 1
 		v.Dead = f.isSafeToPayAgain()
 	}
 	v.Note = f.describeExclusion(g, rival)

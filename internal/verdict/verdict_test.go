@@ -139,6 +139,8 @@ func TestOfMatchesTheCasesSharedWithThePage(t *testing.T) {
 		Final, Losing, Void, HasRisk bool
 		Outcome                      string
 		AwayRisk                     float64
+		Unshared                     *uint64
+		Alone                        *bool
 	}
 	if err := json.Unmarshal(testfile.Read(t, "testdata/usual.json"), &cases); err != nil || len(cases) == 0 {
 		t.Fatalf("no cases: %v", err)
@@ -152,7 +154,13 @@ func TestOfMatchesTheCasesSharedWithThePage(t *testing.T) {
 		} {
 			f := parse(depths, b)
 			f.Distant = parse(words(fmt.Sprintf("%s", c.Distant)), b).Nodes
+			if c.Unshared != nil {
+				f.Isolated, f.SharedHeight = true, f.Nodes[0].Height-*c.Unshared
+			}
 			v := Of(f, Usual)
+			if c.Alone != nil && v.Alone != *c.Alone {
+				t.Errorf("depths %s: alone is %v", depths, v.Alone)
+			}
 			if v.Outcome != c.Outcome || (v.Risk != nil) != c.HasRisk || c.AwayRisk > 0 && fmt.Sprintf("%.3g", *v.Risk) != fmt.Sprint(c.AwayRisk) {
 				t.Errorf("depths %s, %+v: %+v", depths, b, v)
 			}
