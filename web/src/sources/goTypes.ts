@@ -785,6 +785,7 @@ export interface RpcStatus {
   reorgs: RpcReorgs
   warnings: string[]
   stall?: StallCause
+  shared_height?: number
   finality?: FinalityStatus
   final_height?: number
   finality_note?: string
@@ -1161,6 +1162,8 @@ export interface VerdictBasis {
   halted?: boolean
   betrayed?: boolean
   uninformed?: boolean
+  isolated?: boolean
+  shared_height?: number
 }
 
 export interface VerdictVerdict {
@@ -1173,6 +1176,7 @@ export interface VerdictVerdict {
   risk_depth?: number
   needed?: number
   dead?: boolean
+  alone?: boolean
 }
 
 export interface WebOutline {
