@@ -130,18 +130,21 @@ func (u *user) until(what string, holds func() bool) {
 	testproc.Until(u, what, holds)
 }
 
-// A node is a data directory, and the process that runs on it. Its methods add --data-dir to commands.
+// A node is one of a user's nodes. Its methods add --data-dir to commands.
 type node struct {
 	*user
-	dir, port string // the port is for peers; with "0", the node chooses one at its start
-	process   *testproc.Process
+	*testproc.Node
+	dir, port string            // Dir, and Port once the node has answered
+	process   *testproc.Process // a test may start it from nodeCommand, and then call awaitAnswer
 }
 
 var onRegtest = []string{"--network", "regtest"}
 
 // newNode prepares a node without starting it.
 func (u *user) newNode(dir string) *node {
-	return &node{user: u, dir: dir, port: "0"}
+	n := &node{user: u, Node: testproc.NewNode(u, u.program, dir), dir: dir}
+	n.Home = u.home
+	return n
 }
 
 // node starts a regtest node and waits until it answers.
@@ -152,39 +155,33 @@ func (u *user) node(dir string, flags ...string) *node {
 	return n
 }
 
-func (n *node) address() string { return "/ip4/127.0.0.1/tcp/" + n.port }
+func (n *node) address() string { return n.Address() }
 
-// nodeCommand returns the command that runs the node.
-func (n *node) nodeCommand(flags ...string) *exec.Cmd {
-	args := []string{"node", "--data-dir", n.dir, "--rpc", "127.0.0.1:0", "--listen", n.address()}
-	return n.command(context.Background(), append(args, flags...)...)
-}
+func (n *node) nodeCommand(flags ...string) *exec.Cmd { return n.NodeCommand(flags...) }
 
 // start starts the node and waits until it answers.
 func (n *node) start(flags ...string) {
 	n.Helper()
-	n.process = testproc.Background(n, n.nodeCommand(flags...))
-	n.awaitAnswer()
+	n.Start(flags...)
+	n.process, n.port = n.Process, n.Port
 }
 
 func (n *node) awaitAnswer() {
 	n.Helper()
-	var s rpc.Status
-	n.process.Until("the node answers", func() bool {
-		return json.Unmarshal([]byte(n.try("status", "--json").Out), &s) == nil && len(s.Listen) > 0
-	})
-	n.port = strings.Split(s.Listen[0], "/")[4] // /ip4/HOST/tcp/PORT/p2p/ID
+	n.Process = n.process
+	n.AwaitAnswer()
+	n.port = n.Port
 }
 
 func (n *node) try(args ...string) cmdtest.Result {
 	n.Helper()
-	return n.user.try(append(args, "--data-dir", n.dir)...)
+	return n.user.try(n.Args(args...)...)
 }
 
 // run runs a command that must succeed, and returns its output without surrounding space.
 func (n *node) run(args ...string) string {
 	n.Helper()
-	return strings.TrimSpace(n.user.run(append(args, "--data-dir", n.dir)...))
+	return strings.TrimSpace(n.user.run(n.Args(args...)...))
 }
 
 // mine mines blocks, and returns the output of the command.
@@ -193,11 +190,11 @@ func (n *node) mine(blocks int) string {
 	return n.run("mine", "generate", fmt.Sprint(blocks))
 }
 
-func (n *node) tip() string { return ask[string](n, "rpc", "getbestblockhash") }
+func (n *node) tip() string { return testproc.Ask[string](n, "getbestblockhash") }
 
-func (n *node) height() int { return ask[int](n, "rpc", "getblockcount") }
+func (n *node) height() int { return testproc.Ask[int](n, "getblockcount") }
 
-func (n *node) status() rpc.Status { return ask[rpc.Status](n, "rpc", "getstatus") }
+func (n *node) status() rpc.Status { return testproc.Ask[rpc.Status](n, "getstatus") }
 
 type labNode struct {
 	Name, RPC, Tip string

@@ -13,7 +13,6 @@ import (
 	"testing"
 	"time"
 
-	"cairn/cmd/cairn/cairntest"
 	"cairn/internal/testproc"
 	"cairn/miner"
 	"cairn/miner/sha256d"
@@ -26,7 +25,7 @@ var cpuminer = flag.String("cpuminer", "", "path of cpuminer-opt, for BenchmarkN
 // runs after each round. Rates are in wall-clock time, so the machine must be idle, except for those per CPU-second.
 func BenchmarkNodeAgainstBestKernel(b *testing.B) {
 	w := &miningWorld{user: newUser(b), life: b.Context()}
-	w.miner = w.start("miner", cairntest.FreePort(b), "--mine", "--threads", "1", "--hashrate", "0")
+	w.miner = w.start("miner", "--mine", "--threads", "1", "--hashrate", "0")
 	time.Sleep(time.Minute)
 	rates := map[string][]float64{}
 	add := func(unit string, value float64) { rates[unit] = append(rates[unit], value) }
@@ -91,8 +90,8 @@ func (h *hashing) run(b *testing.B, k sha256d.Kernel) {
 // whilePaused calls do while the process of the mining node is paused, and returns how long that took. Turning the
 // miner off instead would make its thread forget which kernel is the fastest.
 func (w *miningWorld) whilePaused(do func()) time.Duration {
-	w.miner.process.Signal(syscall.SIGSTOP)
-	defer w.miner.process.Signal(syscall.SIGCONT)
+	w.miner.Process.Signal(syscall.SIGSTOP)
+	defer w.miner.Process.Signal(syscall.SIGCONT)
 	began := time.Now()
 	do()
 	return time.Since(began)

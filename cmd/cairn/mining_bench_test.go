@@ -51,35 +51,29 @@ func BenchmarkWholeNode(b *testing.B) {
 // mines too.
 type miningWorld struct {
 	*user
-	miner, rival *miningNode
-	others       []*miningNode
+	miner, rival *testproc.Node
+	others       []*testproc.Node
 	clock        *stopwatch
 	life         context.Context
 	finish       context.CancelFunc
 	all          sync.WaitGroup
 }
 
-type miningNode struct {
-	*rpc.Client
-	process   *testproc.Process
-	addr, dir string
-}
-
 func newMiningWorld(b *testing.B) *miningWorld {
 	w := &miningWorld{user: newUser(b), clock: newStopwatch()}
 	w.life, w.finish = context.WithCancel(context.Background())
-	stratumAddr, home := "127.0.0.1:"+cairntest.FreePort(b), cairntest.FreePort(b)
-	w.miner = w.start("miner", home, "--stratum", stratumAddr)
-	w.rival = w.start("rival", cairntest.FreePort(b), "--peer", "/ip4/127.0.0.1/tcp/"+home, "--threads", "1", "--hashrate", "20M")
+	stratumAddr := "127.0.0.1:" + cairntest.FreePort(b)
+	w.miner = w.start("miner", "--stratum", stratumAddr)
+	w.rival = w.start("rival", "--peer", w.miner.Address(), "--threads", "1", "--hashrate", "20M")
 	for i := range 3 {
-		w.others = append(w.others, w.start(fmt.Sprint("peer", i), cairntest.FreePort(b), "--peer", "/ip4/127.0.0.1/tcp/"+home))
+		w.others = append(w.others, w.start(fmt.Sprint("peer", i), "--peer", w.miner.Address()))
 	}
 	w.until("all are linked", func() bool {
 		var peers []any
-		return w.miner.Call(w.life, "getpeerinfo", &peers) == nil && len(peers) >= 4
+		return w.miner.Client().Call(w.life, "getpeerinfo", &peers) == nil && len(peers) >= 4
 	})
-	w.call(w.miner, "setgenerate", nil, true)
-	w.call(w.rival, "setgenerate", nil, true)
+	testproc.Ask[any](w.miner, "setgenerate", true)
+	testproc.Ask[any](w.rival, "setgenerate", true)
 	w.until("the difficulty has come near the hash rate", w.settled)
 	w.all.Go(w.payments)
 	w.all.Go(w.questions)
@@ -91,62 +85,45 @@ func newMiningWorld(b *testing.B) *miningWorld {
 }
 
 // start starts a node of network dev and waits until it answers.
-func (w *miningWorld) start(name, port string, more ...string) *miningNode {
-	n := &miningNode{dir: filepath.Join(w.home, name), addr: "127.0.0.1:" + cairntest.FreePort(w)}
-	n.process = w.background(append([]string{
-		"node", "--network", "dev", "--data-dir", n.dir, "--rpc", n.addr, "--log-level", "error",
-		"--listen", "/ip4/127.0.0.1/tcp/" + port,
-	}, more...)...)
-	n.Client = rpc.Dial(n.addr, rpc.Cookie(filepath.Join(n.dir, ".cookie")))
-	w.until(name+" answers", func() bool { return n.Call(w.life, "uptime", nil) == nil })
+func (w *miningWorld) start(name string, flags ...string) *testproc.Node {
+	n := testproc.NewNode(w, w.program, w.path(name), "--network", "dev", "--log-level", "error")
+	n.Start(flags...)
 	return n
-}
-
-// call makes a call that must succeed.
-func (w *miningWorld) call(n *miningNode, method string, out any, params ...any) {
-	w.Helper()
-	if err := n.Call(w.life, method, out, params...); err != nil {
-		w.Fatal(err)
-	}
 }
 
 // settled reports whether the latest ten blocks took at least six seconds. At first, the
 // network finds dozens of blocks per second.
 func (w *miningWorld) settled() bool {
 	var height uint64
-	if err := w.miner.Call(w.life, "getblockcount", &height); err != nil || height < 50 {
+	if err := w.miner.Client().Call(w.life, "getblockcount", &height); err != nil || height < 50 {
 		return false
 	}
 	return w.timeOf(height)-w.timeOf(height-10) >= 6
 }
 
 func (w *miningWorld) timeOf(height uint64) (unix int64) {
-	var id chain.Hash
-	var header struct{ Time int64 }
-	w.call(w.miner, "getblockhash", &id, height)
-	w.call(w.miner, "getblockheader", &header, id)
-	return header.Time
+	id := testproc.Ask[chain.Hash](w.miner, "getblockhash", height)
+	return testproc.Ask[struct{ Time int64 }](w.miner, "getblockheader", id).Time
 }
 
 // nodeRate returns the node's hash rate in millions per CPU-second of its mining threads.
 func (w *miningWorld) nodeRate(d time.Duration) float64 {
-	w.call(w.miner, "setgenerate", nil, true)
-	defer w.call(w.miner, "setgenerate", nil, false)
-	time.Sleep(100 * time.Millisecond) // until the mining threads have started
+	before := w.hashes()
+	testproc.Ask[any](w.miner, "setgenerate", true)
+	defer testproc.Ask[any](w.miner, "setgenerate", false)
+	w.until("the mining threads have started", func() bool { return w.hashes() > before })
 	hashes, cpu := w.hashes(), w.cpu()
 	time.Sleep(d)
 	return float64(w.hashes()-hashes) / (w.cpu() - cpu).Seconds() / 1e6
 }
 
 func (w *miningWorld) hashes() uint64 {
-	var s rpc.Status
-	w.call(w.miner, "getstatus", &s)
-	return s.Mining.Hashes
+	return testproc.Ask[rpc.Status](w.miner, "getstatus").Mining.Hashes
 }
 
 // cpu returns the CPU time of the node's mining threads.
 func (w *miningWorld) cpu() (sum time.Duration) {
-	tasks, err := filepath.Glob(fmt.Sprintf("/proc/%d/task/*", w.miner.process.Cmd.Process.Pid))
+	tasks, err := filepath.Glob(fmt.Sprintf("/proc/%d/task/*", w.miner.PID()))
 	if err != nil {
 		w.Fatal(err)
 	}
@@ -198,11 +175,11 @@ func (w *miningWorld) payments() {
 	const fee = 100_000
 	out := slices.Repeat([]chain.Output{{Value: chain.CRN, To: key.Public()}}, 1000)
 	split := chaintest.Pay(p, chaintest.Funds(p, 0), key, 10*fee, out...)
-	if err := w.miner.Call(w.life, "sendrawtransaction", nil, fmt.Sprintf("%x", split.Bytes()), 0); err != nil {
+	if err := w.miner.Client().Call(w.life, "sendrawtransaction", nil, fmt.Sprintf("%x", split.Bytes()), 0); err != nil {
 		w.Error(err)
 		return
 	}
-	peers := append([]*miningNode{w.rival}, w.others...)
+	peers := append([]*testproc.Node{w.rival}, w.others...)
 	tick := time.NewTicker(100 * time.Millisecond)
 	defer tick.Stop()
 	for i, coin := range chaintest.Outs(split, 0)[:len(out)] {
@@ -212,7 +189,7 @@ func (w *miningWorld) payments() {
 		case <-tick.C:
 		}
 		tx := chaintest.Pay(p, coin, key, fee, chain.Output{Value: coin.Value - fee, To: chaintest.Address(1)})
-		err := peers[i%len(peers)].Call(w.life, "sendrawtransaction", nil, fmt.Sprintf("%x", tx.Bytes()))
+		err := peers[i%len(peers)].Client().Call(w.life, "sendrawtransaction", nil, fmt.Sprintf("%x", tx.Bytes()))
 		if err != nil && w.life.Err() == nil && i >= 50 { // at first the coins may not have reached all peers
 			w.Errorf("payment %d: %v", i, err)
 		}
@@ -221,23 +198,24 @@ func (w *miningWorld) payments() {
 
 // questions measures the latency of small RPC calls to the miner.
 func (w *miningWorld) questions() {
+	client := w.miner.Client()
 	tick := time.NewTicker(20 * time.Millisecond)
 	defer tick.Stop()
 	for w.life.Err() == nil {
 		<-tick.C
 		began := time.Now()
-		if err := w.miner.Call(w.life, "getblockcount", nil); err == nil {
+		if err := client.Call(w.life, "getblockcount", nil); err == nil {
 			w.clock.took("rpc", time.Since(began))
 		}
 	}
 }
 
 // blocks records when a node reports a new tip.
-func (w *miningWorld) blocks(n *miningNode) {
+func (w *miningWorld) blocks(n *testproc.Node) {
 	for w.life.Err() == nil {
 		var tip struct{ Hash chain.Hash }
-		if err := n.Call(w.life, "waitfornewblock", &tip); err == nil {
-			w.clock.has(filepath.Base(n.dir), tip.Hash)
+		if err := n.Client().Call(w.life, "waitfornewblock", &tip); err == nil {
+			w.clock.has(n.String(), tip.Hash)
 		}
 	}
 }
@@ -247,7 +225,7 @@ func (w *miningWorld) templates() {
 	var last rpc.BlockTemplate
 	for w.life.Err() == nil {
 		ask := map[string]any{"capabilities": []string{"coinbasetxn", "longpoll"}, "longpollid": last.Poll}
-		if err := w.miner.Call(w.life, "getblocktemplate", &last, ask); err == nil {
+		if err := w.miner.Client().Call(w.life, "getblocktemplate", &last, ask); err == nil {
 			w.clock.has("longpoll", last.Previous)
 		}
 	}

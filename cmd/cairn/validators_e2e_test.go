@@ -48,7 +48,8 @@ func newClubWithEpoch(t *testing.T, epoch time.Duration, validators ...string) *
 // named returns a node, which need not be running.
 func (c *club) named(name string) *node {
 	if c.members[name] == nil {
-		c.members[name] = &node{user: c.user, dir: c.path(name), port: cairntest.FreePort(c)} // peers need the port before its start
+		c.members[name] = c.newNode(c.path(name))
+		c.members[name].ReservePorts(cairntest.FreePort) // peers need the port before its start
 	}
 	return c.members[name]
 }
@@ -58,7 +59,7 @@ func (c *club) up(name string, peers ...string) *testproc.Process {
 	c.Helper()
 	flags := []string{"--network-file", c.path("club.json"), "--discover", "none"}
 	for _, peer := range peers {
-		flags = append(flags, "--peer", "127.0.0.1:"+c.named(peer).port)
+		flags = append(flags, "--peer", "127.0.0.1:"+c.named(peer).Port)
 	}
 	n := c.named(name)
 	n.start(flags...)

@@ -20,7 +20,7 @@ type Result struct {
 }
 
 // Expect fails the test unless the run has this exit code and printed all these texts.
-func (s Result) Expect(t *testing.T, code int, words ...string) {
+func (s Result) Expect(t testing.TB, code int, words ...string) {
 	t.Helper()
 	if s.Code != code {
 		t.Errorf("exit code %d, want %d", s.Code, code)
@@ -36,7 +36,7 @@ func (s Result) Expect(t *testing.T, code int, words ...string) {
 }
 
 // ExpectAbsent fails the test if the run printed one of these texts.
-func (s Result) ExpectAbsent(t *testing.T, words ...string) {
+func (s Result) ExpectAbsent(t testing.TB, words ...string) {
 	t.Helper()
 	for _, w := range words {
 		if strings.Contains(s.Out+s.Err, w) {
@@ -46,7 +46,7 @@ func (s Result) ExpectAbsent(t *testing.T, words ...string) {
 }
 
 // ExpectEscaped fails the test if text from peers is printed without escaping.
-func (s Result) ExpectEscaped(t *testing.T) {
+func (s Result) ExpectEscaped(t testing.TB) {
 	t.Helper()
 	s.ExpectAbsent(t, "\x1b", "\u202e")
 }

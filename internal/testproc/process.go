@@ -1,4 +1,4 @@
-// Package testproc runs commands and background processes for tests, reads their output, and measures them.
+// Package testproc runs commands, nodes and other processes for tests, reads their output, and measures them.
 package testproc
 
 import (
@@ -83,25 +83,29 @@ type Process struct {
 // Start starts a command. At the end of the test, it stops the command with SIGTERM.
 func Start(t testing.TB, c *exec.Cmd) *Process {
 	t.Helper()
-	return new(Process).start(t, c)
+	return new(Process).start(t, c, (*exec.Cmd).Start)
 }
 
 // Background is like Start, but collects the command's output, and logs it if the test fails.
 func Background(t testing.TB, c *exec.Cmd) *Process {
 	t.Helper()
 	p := new(Process)
+	p.collectOutput(t, c)
+	return p.start(t, c, (*exec.Cmd).Start)
+}
+
+func (p *Process) collectOutput(t testing.TB, c *exec.Cmd) {
 	c.Stdout, c.Stderr = &p.Log, &p.Log
 	t.Cleanup(func() {
 		if t.Failed() {
 			t.Logf("output of %v:\n%s", c, &p.Log)
 		}
 	})
-	return p.start(t, c)
 }
 
-func (p *Process) start(t testing.TB, c *exec.Cmd) *Process {
+func (p *Process) start(t testing.TB, c *exec.Cmd, spawn func(*exec.Cmd) error) *Process {
 	t.Helper()
-	if err := c.Start(); err != nil {
+	if err := spawn(c); err != nil {
 		t.Fatal(err)
 	}
 	p.Cmd, p.t, p.ended = c, t, make(chan struct{})

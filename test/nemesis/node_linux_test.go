@@ -1,19 +1,16 @@
 package nemesis_test
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
 	"fmt"
 	"maps"
-	"net/http"
-	"os"
 	"os/exec"
-	"path/filepath"
 	"sync/atomic"
 	"syscall"
 	"time"
 
+	"cairn/internal/testproc"
 	"cairn/test/lab/labtest"
 )
 
@@ -32,22 +29,15 @@ type node struct {
 	program  string
 	verdicts bool   // whether the program reports verdicts
 	home     string // working directory, which contains the wallets and the data directory
-	client   *http.Client
+	daemon   *testproc.Node
 	awake    atomic.Bool // whether the node is running, and not suspended
 
 	abandoned map[string]bool // recorded tips of abandoned branches; only follow uses it
 
 	// Only the test's goroutine uses these.
 	args    []string
-	id      string // peer id
-	process *process
-}
-
-// A process is one life of a node.
-type process struct {
-	*os.Process
-	expected atomic.Bool // whether the test has ended it
-	ended    chan struct{}
+	id      string       // peer id
+	stopped *atomic.Bool // whether the test has ended the latest process
 }
 
 func (n *node) command(ctx context.Context, args ...string) *exec.Cmd {
@@ -68,56 +58,38 @@ func (n *node) commonArgs() []string {
 	return []string{"node", n.run.network, "--name", self, "--log-level", *logLevelFlag, "--rpc-user", rpcUser, "--rpc-password", self}
 }
 
-func (n *node) logFile() string { return filepath.Join(n.run.logs, name(n.number)+".log") }
-
-// start starts the node, and waits until it answers.
+// start starts the node, and waits until it answers. The node is killed at the end of the test.
 func (n *node) start() {
 	n.run.t.Helper()
-	log, err := os.OpenFile(n.logFile(), os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o644)
-	n.run.must(err)
-	defer log.Close()
-	c := n.command(context.Background(), n.args...)
-	c.Stdout, c.Stderr = log, log
-	n.run.must(n.Start(c))
-	p := &process{Process: c.Process, ended: make(chan struct{})}
-	n.process = p
+	n.daemon.Launch(n.command(context.Background(), n.args...))
+	p, stopped := n.daemon.Process, new(atomic.Bool)
+	n.stopped = stopped
+	n.run.t.Cleanup(func() { n.stop(syscall.SIGKILL) })
 	go func() {
-		defer close(p.ended)
-		err := c.Wait()
-		if !p.expected.Load() && n.run.ctx.Err() == nil {
-			n.run.trouble(crashed, fmt.Sprintf("%s ended: %v", name(n.number), err))
+		p.Wait()
+		if !stopped.Load() && n.run.ctx.Err() == nil {
+			n.run.trouble(crashed, fmt.Sprintf("%s ended: %v", name(n.number), p.Cmd.ProcessState))
 		}
 	}()
-	answers := n.run.await(func() bool {
-		n.id = n.status().ID
-		return n.id != ""
-	})
-	if !answers {
-		n.run.t.Fatalf("%s does not answer after its start", name(n.number))
-	}
+	n.daemon.AwaitAnswer()
+	n.id = testproc.Ask[status](n.daemon, "getstatus").ID
 	n.awake.Store(true)
 }
 
-// stop ends the node with a signal, and waits for it.
+// stop ends the node with a signal if it is running, and waits for it.
 func (n *node) stop(signal syscall.Signal) {
 	n.awake.Store(false)
-	if n.process == nil {
-		return
-	}
-	n.process.expected.Store(true)
-	_ = n.process.Signal(signal)
-	select {
-	case <-n.process.ended:
-	case <-time.After(patience):
-		n.run.t.Fatalf("%s still runs %v after the signal %q", name(n.number), patience, signal)
+	if p := n.daemon.Process; p != nil && p.Running() {
+		n.stopped.Store(true)
+		p.Stop(signal)
 	}
 }
 
 func (n *node) suspend() (resume func()) {
 	n.awake.Store(false)
-	_ = n.process.Signal(syscall.SIGSTOP)
+	_ = n.daemon.Process.Cmd.Process.Signal(syscall.SIGSTOP)
 	return func() {
-		_ = n.process.Signal(syscall.SIGCONT)
+		_ = n.daemon.Process.Cmd.Process.Signal(syscall.SIGCONT)
 		n.awake.Store(true)
 	}
 }
@@ -126,12 +98,7 @@ func (n *node) suspend() (resume func()) {
 func (n *node) call(result any, method string, params ...any) error {
 	ctx, cancel := context.WithTimeout(n.run.ctx, callTimeout)
 	defer cancel()
-	address, err := os.ReadFile(filepath.Join(n.home, "data", "rpc.addr"))
-	if err != nil {
-		return err
-	}
-	url := fmt.Sprintf("http://%s:%s@%s", rpcUser, name(n.number), bytes.TrimSpace(address))
-	return labtest.Call(ctx, n.client, url, result, method, params...)
+	return n.daemon.Client().Call(ctx, method, result, params...)
 }
 
 type status struct {

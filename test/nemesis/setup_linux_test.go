@@ -3,13 +3,12 @@ package nemesis_test
 import (
 	"encoding/json"
 	"fmt"
-	"net/http"
+	"net/url"
 	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
-	"syscall"
 	"time"
 
 	"cairn/chain"
@@ -50,13 +49,13 @@ func (r *run) setUp(program, old string) {
 func (r *run) addNode(host *labtest.Host, dir string) {
 	number := len(r.nodes)
 	n := &node{Host: host, run: r, number: number, program: r.program, home: filepath.Join(dir, name(number))}
-	n.client = &http.Client{Transport: &http.Transport{DialContext: host.DialContext, MaxIdleConnsPerHost: 4}}
+	n.daemon = testproc.NewNode(r.t, r.program, filepath.Join(n.home, "data"))
+	n.daemon.Login = url.UserPassword(rpcUser, name(number))
+	n.daemon.LogFile = filepath.Join(r.logs, name(number)+".log")
+	n.daemon.Port = "" // n.args selects the addresses for peers
+	n.daemon.RunOn(host)
 	r.must(os.Mkdir(n.home, 0o755))
 	r.nodes = append(r.nodes, n)
-	r.t.Cleanup(func() {
-		n.stop(syscall.SIGKILL)
-		n.client.CloseIdleConnections()
-	})
 }
 
 // downgrade gives the old program to one node, and to a second one if the two are not connected. The faults of an old
@@ -174,7 +173,7 @@ func (r *run) multiaddrs(ip string) (list []string) {
 // joinCode returns the last code that the first node has printed.
 func (r *run) joinCode() (code string) {
 	printed := r.await(func() bool {
-		text, _ := os.ReadFile(r.nodes[0].logFile())
+		text, _ := os.ReadFile(r.nodes[0].daemon.LogFile)
 		for _, found := range regexp.MustCompile(`--join (\S+)`).FindAllSubmatch(text, -1) {
 			code = string(found[1])
 		}

@@ -2,10 +2,7 @@
 package labtest
 
 import (
-	"bytes"
 	"context"
-	"encoding/json"
-	"fmt"
 	"net/http"
 	"testing"
 
@@ -31,27 +28,5 @@ func Report(t *testing.T, program string, args ...string) *judge.Report {
 
 // Call calls an RPC method through an HTTP client, which may dial into a namespace. The URL includes the credentials.
 func Call(ctx context.Context, client *http.Client, url string, result any, method string, params ...any) error {
-	body, err := json.Marshal(map[string]any{"jsonrpc": "2.0", "id": 1, "method": method, "params": append([]any{}, params...)})
-	if err != nil {
-		return err
-	}
-	request, err := http.NewRequestWithContext(ctx, http.MethodPost, url, bytes.NewReader(body))
-	if err != nil {
-		return err
-	}
-	request.Header.Set("Content-Type", "application/json")
-	response, err := client.Do(request)
-	if err != nil {
-		return err
-	}
-	defer response.Body.Close()
-	reply := struct {
-		Result any
-		Error  *struct{ Message string }
-	}{Result: result}
-	err = json.NewDecoder(response.Body).Decode(&reply)
-	if err == nil && reply.Error != nil {
-		return fmt.Errorf("%s: %s", method, reply.Error.Message)
-	}
-	return err
+	return testproc.Client{HTTP: client, URL: url}.Call(ctx, method, result, params...)
 }
