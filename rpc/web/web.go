@@ -1,9 +1,9 @@
 // Package web contains the web page that a node serves. The page shows how many confirmations each payment has on
 // every node, now and in the past.
 //
-// The sources are in /web (TypeScript, Preact). `make web` builds them into dist, which is committed and embedded in
-// the program, so that building the program does not require npm. The page only connects to its own node, through
-// JSON-RPC and /events, and also works offline.
+// The sources are in /web (TypeScript, Preact). `make web-build` builds them into dist, which is committed and
+// embedded in the program, so that building the program does not require npm. The page only connects to its own node,
+// through JSON-RPC and /events, and also works offline.
 package web
 
 import (
