@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"sync/atomic"
 	"time"
 
 	"cairn/chain"
@@ -30,16 +31,20 @@ type Backend struct {
 	log       *slog.Logger
 	used      context.Context // ends when the server no longer uses this backend, set by the server
 	replaced  context.CancelFunc
+	current   *atomic.Pointer[Backend] // the backend that the server uses now, set by the server
 }
+
+// errReplaced ends the calls that wait for a backend that the server no longer uses.
+var errReplaced = errors.New("the node has restarted, as it does for revertstate: read its chain and mempool again")
 
 // withLifetimeContext returns a copy of ctx that also ends when the server no longer uses this backend. After that,
 // calls that wait for the node would wait forever. The caller must call done.
 func (b *Backend) withLifetimeContext(ctx context.Context) (_ context.Context, done func()) {
-	ctx, cancel := context.WithCancel(ctx)
-	stop := context.AfterFunc(b.used, cancel)
+	ctx, cancel := context.WithCancelCause(ctx)
+	stop := context.AfterFunc(b.used, func() { cancel(errReplaced) })
 	return ctx, func() {
 		stop()
-		cancel()
+		cancel(nil)
 	}
 }
 

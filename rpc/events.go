@@ -3,6 +3,7 @@ package rpc
 import (
 	"context"
 	"crypto/rand"
+	"errors"
 	"fmt"
 	"math"
 	"net/http"
@@ -253,15 +254,16 @@ func (f *Feed) skipToLatest(seq uint64) uint64 {
 // 0, it sends only the latest event, and then pauses for that long.
 func (f *Feed) stream(ctx context.Context, w http.ResponseWriter, lastID string, every time.Duration) {
 	control := http.NewResponseController(w)
-	send := func(b []byte) bool {
+	ctx, disconnect := context.WithCancel(ctx)
+	defer disconnect()
+	send := func(b []byte) {
 		deadline(control.SetWriteDeadline, takeTimeout)
-		_, err := w.Write(b)
-		return err == nil && control.Flush() == nil
+		if _, err := w.Write(b); err != nil || control.Flush() != nil {
+			disconnect()
+		}
 	}
 	seq, greeting := f.resumePointAndGreeting(lastID)
-	if !send(greeting) {
-		return
-	}
+	send(greeting)
 	beat := time.NewTicker(f.beat)
 	defer beat.Stop()
 	for ctx.Err() == nil {
@@ -269,34 +271,30 @@ func (f *Feed) stream(ctx context.Context, w http.ResponseWriter, lastID string,
 			seq = f.skipToLatest(seq)
 		}
 		out, next, more := f.encodedEventsFrom(seq)
-		if len(out) > 0 {
-			if !send(out) {
-				return
-			}
-			seq = next
-			pause(ctx, every)
-			continue
-		}
-		select {
-		case <-ctx.Done():
-			return
-		case <-more:
-		case <-beat.C:
-			if !send([]byte(":\n\n")) {
-				return
-			}
+		seq = next
+		switch {
+		case len(out) == 0:
+			beatUntil(ctx, more, beat, send)
+		case every == 0:
+			send(out)
+		default:
+			send(out)
+			beatUntil(ctx, time.After(every), beat, send)
 		}
 	}
 }
 
-// pause returns after a duration, or when ctx ends.
-func pause(ctx context.Context, d time.Duration) {
-	if d == 0 {
-		return
-	}
-	select {
-	case <-ctx.Done():
-	case <-time.After(d):
+// beatUntil sends heartbeats until a channel is ready, or ctx ends.
+func beatUntil[T any](ctx context.Context, ready <-chan T, beat *time.Ticker, send func([]byte)) {
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-ready:
+			return
+		case <-beat.C:
+			send([]byte(":\n\n"))
+		}
 	}
 }
 
@@ -337,8 +335,18 @@ func (s *Server) serveEvents(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("Content-Type", "text/event-stream")
 	w.Header().Set("Cache-Control", "no-store")
 	w.Header().Set("X-Content-Type-Options", "nosniff")
-	b := s.backend.Load()
-	ctx, done := b.withLifetimeContext(r.Context())
-	defer done()
-	b.Events.stream(ctx, w, r.Header.Get("Last-Event-ID"), every)
+	s.streamAcrossRestarts(r.Context(), w, r.Header.Get("Last-Event-ID"), every)
+}
+
+// streamAcrossRestarts streams the events of the current backend, and of each one that replaces it.
+func (s *Server) streamAcrossRestarts(ctx context.Context, w http.ResponseWriter, lastID string, every time.Duration) {
+	for b := s.backend.Load(); b.Events != nil; b = s.backend.Load() {
+		life, done := b.withLifetimeContext(ctx)
+		b.Events.stream(life, w, lastID, every)
+		done()
+		if !errors.Is(context.Cause(life), errReplaced) {
+			return
+		}
+		lastID = "restart" // no feed has this id, so the client gets a gap event
+	}
 }

@@ -2,10 +2,12 @@ package rpc
 
 import (
 	"bufio"
+	"context"
 	"errors"
 	"fmt"
 	"io"
 	"net/http"
+	"net/http/httptest"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -167,7 +169,7 @@ func TestEventStreamReportsGapForUnavailableEvents(t *testing.T) {
 }
 
 // When the backend is replaced, event streams and waiting calls end: the former node reports nothing any more.
-func TestReplacingBackendEndsEventStreams(t *testing.T) {
+func TestReplaceSendsGapAndEndsLongPolls(t *testing.T) {
 	w := newFakeNode(t)
 	b := w.backend()
 	b.Events = NewFeed()
@@ -178,14 +180,35 @@ func TestReplacingBackendEndsEventStreams(t *testing.T) {
 	w.listen(asked)
 	go func() {
 		defer close(answered)
-		get[Awaited](t, s, "waitforblockheight", 99)
+		contains(t, "the error", wantError(t, s, Misc, "waitforblockheight", 99), "revertstate")
 	}()
 	<-asked
-	if err := s.Replace(w.backend()); err != nil {
+	b.Events = NewFeed()
+	if err := s.Replace(b); err != nil {
 		t.Fatal(err)
 	}
-	equal(t, "the stream", stream.next().name, "end")
+	equal(t, "the stream", stream.next().name, EventGap)
+	publishEvents(b.Events, 0, 2)
+	stream.expect(0, 2)
 	<-answered
+}
+
+func TestStreamSendsHeartbeatsDuringPause(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f, w := NewFeed(), httptest.NewRecorder()
+		before := f.lastID()
+		publishEvents(f, 0, 1)
+		ctx, cancel := context.WithTimeout(t.Context(), maxEvery-time.Second)
+		defer cancel()
+		f.stream(ctx, w, before, maxEvery)
+		equal(t, "heartbeats", strings.Count(w.Body.String(), "\n:\n"), 3)
+	})
+}
+
+func TestEventsPathMayFollowURLWithSlash(t *testing.T) {
+	answer := send(t, http.MethodGet, "http://"+serveEvents(t, NewFeed()).Addr()+"//events", "", withPassword)
+	greeted(t, answer)
+	equal(t, "the path after redirects", answer.Request.URL.Path, "//events")
 }
 
 func TestEventBufferIsBoundedInBytes(t *testing.T) {

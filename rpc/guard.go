@@ -4,35 +4,40 @@ import (
 	"net"
 	"net/http"
 	"net/netip"
+	"slices"
 	"strings"
 )
 
 // hosts checks the Host header of requests. This prevents DNS rebinding, in which a web page makes the browser call
 // this server under the page's own domain name.
 type hosts struct {
-	name string // host name or address that the server listens on
-	any  bool   // whether the server listens on all addresses; then any IP address is accepted, but no host name except localhost
+	names []string // host names and addresses that the operator has chosen
+	any   bool     // whether the server listens on all addresses; then any IP address is accepted
 }
 
-func newHosts(listen string) hosts {
+// newHosts accepts the host on which a server listens, and further ones.
+func newHosts(listen string, further ...string) hosts {
 	name, _, _ := net.SplitHostPort(listen)
 	ip, err := netip.ParseAddr(name)
-	return hosts{name: name, any: name == "" || err == nil && ip.IsUnspecified()}
+	return hosts{names: append([]string{name, "localhost"}, further...), any: name == "" || err == nil && ip.IsUnspecified()}
 }
 
 // allowsHostHeader reports whether a Host header is accepted. It ignores the port, which may be different if the caller
 // uses a tunnel.
 func (h hosts) allowsHostHeader(header string) bool {
-	name := header
-	if n, _, err := net.SplitHostPort(header); err == nil {
-		name = n
+	name := hostOf(header)
+	if ip, err := netip.ParseAddr(name); err == nil && (ip.IsLoopback() || h.any) {
+		return true
 	}
-	name = strings.TrimSuffix(strings.TrimPrefix(name, "["), "]")
-	ip, err := netip.ParseAddr(name)
-	if err == nil {
-		return ip.IsLoopback() || h.any || name == h.name
+	return name != "" && slices.ContainsFunc(h.names, func(allowed string) bool { return strings.EqualFold(name, hostOf(allowed)) })
+}
+
+// hostOf removes the port from an address, if it has one.
+func hostOf(address string) string {
+	if host, _, err := net.SplitHostPort(address); err == nil {
+		return host
 	}
-	return strings.EqualFold(name, "localhost") || name != "" && strings.EqualFold(name, h.name)
+	return strings.TrimSuffix(strings.TrimPrefix(address, "["), "]")
 }
 
 // rejectCrossSite rejects requests that a browser sends on behalf of other web sites.
@@ -41,7 +46,7 @@ func (h hosts) rejectCrossSite(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if !h.allowsHostHeader(r.Host) {
 			refuse(w, http.StatusForbidden,
-				"The Host header must be the node's own address: call localhost or 127.0.0.1, or let the node listen on the host name that you use.")
+				"The Host header must be the node's own address: call localhost or 127.0.0.1, or start the node with --rpc-host NAME.")
 			return
 		}
 		if err := origin.Check(r); err != nil {

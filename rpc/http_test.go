@@ -89,6 +89,14 @@ func TestAllowedHostHeadersDependOnListenAddress(t *testing.T) {
 	}
 }
 
+func TestServerAcceptsOnlyChosenHostNames(t *testing.T) {
+	_, s := serveFakeNode(t, func(c *Config) { c.Hosts = []string{"node1"} })
+	for host, want := range map[string]int{"Node1:9": http.StatusOK, "node2": http.StatusForbidden, "node1.example": http.StatusForbidden} {
+		answer := send(t, http.MethodPost, "http://"+s.Addr(), `{"method": "uptime"}`, withPassword, func(r *http.Request) { r.Host = host })
+		equal(t, host, answer.StatusCode, want)
+	}
+}
+
 func TestHealthEndpointReportsHealthyNode(t *testing.T) {
 	s := serve(t, newFakeNode(t))
 	answer, body := fetch(t, http.MethodGet, "http://"+s.Addr()+"/healthz", "")

@@ -76,12 +76,22 @@ func waitForBlockHeight(c *call) (*Awaited, error) {
 	return c.waitForMatchingTip(1, func(tip chain.State) bool { return int64(tip.Height) >= want })
 }
 
+// currentTip returns the tip of a new snapshot.
+func currentTip(open func() (Snapshot, error)) (chain.State, error) {
+	v, err := openView(open)
+	if err != nil {
+		return chain.State{}, err
+	}
+	defer v.Close()
+	return v.tip.State, nil
+}
+
 // maxWait is a hundred years in milliseconds. Timeouts of at least this length are treated as no timeout.
 const maxWait = int64(100 * 365 * 24 * time.Hour / time.Millisecond)
 
 // waitForMatchingTip waits until the function met returns true for the current tip, and returns that tip. If the server
 // stops, the caller disconnects or the timeout expires, it returns the tip at that time. The parameter timeout is the
-// index of the method's argument that contains the timeout.
+// index of the method's argument that contains the timeout. If the backend is replaced, the new tip must match at once.
 func (c *call) waitForMatchingTip(timeout int, met func(chain.State) bool) (*Awaited, error) {
 	limit := argOr(c, timeout, int64(0))
 	if limit < 0 {
@@ -95,14 +105,17 @@ func (c *call) waitForMatchingTip(timeout int, met func(chain.State) bool) (*Awa
 		defer cancel()
 	}
 	for {
-		moved := c.Node.Moved()    // get the channel before checking the tip, because a change in between would otherwise be missed
-		v, err := openView(c.Open) // take a new snapshot, because the one for this call may be older
-		if err != nil {
-			return nil, err
+		moved := c.Node.Moved() // get the channel before checking the tip, because a change in between would otherwise be missed
+		open, ended := c.Open, context.Cause(ctx)
+		if errors.Is(ended, errReplaced) {
+			open = c.current.Load().Open
 		}
-		tip := v.tip.State
-		v.Close()
-		if met(tip) || ctx.Err() != nil {
+		switch tip, err := currentTip(open); {
+		case err != nil:
+			return nil, err
+		case errors.Is(ended, errReplaced) && !met(tip):
+			return nil, errReplaced
+		case ended != nil, met(tip):
 			return &Awaited{Hash: tip.ID, Height: tip.Height}, nil
 		}
 		select {

@@ -9,6 +9,7 @@ import (
 	"net"
 	"net/http"
 	"runtime"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -24,6 +25,7 @@ import (
 type Config struct {
 	Listen   string       // host:port to listen on; port 0 means any free port
 	IfFree   []string     // additional addresses to listen on; the server skips those that are in use
+	Hosts    []string     // host names under which clients may call the server, in addition to localhost and that in Listen
 	Cookie   string       // path of the cookie file; if empty, the server writes none
 	User     string       // user name that the server accepts in addition to the cookie
 	Password string       // password of that user; if both are empty, only the cookie is accepted
@@ -93,6 +95,7 @@ func Start(cfg Config, b Backend) (*Server, error) {
 	if err != nil {
 		return nil, fmt.Errorf("listen for RPC on %s: %w", cfg.Listen, err)
 	}
+	cfg.Hosts = append([]string{listener.Addr().String()}, cfg.Hosts...) // the result of Addr, if Listen has a name
 	s := newServer(cfg, b, listener)
 	if cfg.Cookie != "" {
 		if s.cookie, err = writeCookie(cfg.Cookie); err != nil {
@@ -146,7 +149,7 @@ func (c *Config) check() error {
 func newServer(cfg Config, b Backend, listener net.Listener) *Server {
 	ctx, stop := context.WithCancel(context.Background())
 	s := &Server{
-		cfg: cfg, log: cmp.Or(cfg.Log, slog.Default()), hosts: newHosts(cfg.Listen), listener: listener, stop: stop,
+		cfg: cfg, log: cmp.Or(cfg.Log, slog.Default()), hosts: newHosts(cfg.Listen, cfg.Hosts...), listener: listener, stop: stop,
 		blocking: make(chan struct{}, maxBlocking),
 		running:  newActiveCalls(), pages: web.Handler(),
 		served: make(chan struct{}), watchers: make(chan struct{}, maxWatchers),
@@ -177,13 +180,14 @@ func (s *Server) setBackend(b Backend) {
 		b.workCache = newWorkCache(b.Params, b.Node)
 	}
 	b.used, b.replaced = context.WithCancel(context.Background())
+	b.current = &s.backend
 	if old := s.backend.Swap(&b); old != nil {
 		old.replaced()
 	}
 }
 
 // Replace makes the server use b for all new calls, for example after the node has restarted. b must belong to the
-// same node. Calls in progress may fail, and event streams end, so that their clients connect again.
+// same node. Calls in progress may fail. Event streams get the event gap, and continue with the events of b.
 func (s *Server) Replace(b Backend) error {
 	if err := b.check(); err != nil {
 		return err
@@ -215,7 +219,20 @@ func (s *Server) routes(events bool) http.Handler {
 	for path, h := range s.cfg.Handle {
 		mux.Handle(path, s.hosts.rejectCrossSite(h))
 	}
-	return s.withDeadlines(mux)
+	return s.withDeadlines(withSingleSlash(mux))
+}
+
+// withSingleSlash serves a path such as //events like /events. It results from appending a path to the node's URL, and
+// many clients would not follow a redirect.
+func withSingleSlash(next http.Handler) http.Handler {
+	stripped := http.StripPrefix("/", next)
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if strings.HasPrefix(r.URL.Path, "//") {
+			stripped.ServeHTTP(w, r)
+			return
+		}
+		next.ServeHTTP(w, r)
+	})
 }
 
 // serve runs the HTTP server until Close is called.
@@ -234,7 +251,13 @@ func (s *Server) serve() {
 }
 
 // Addr returns the address that the server listens on.
-func (s *Server) Addr() string { return s.listener.Addr().String() }
+func (s *Server) Addr() string {
+	bound := s.listener.Addr().String()
+	if host, port, _ := net.SplitHostPort(bound); host == "::" && hostOf(s.cfg.Listen) != "::" {
+		return net.JoinHostPort("0.0.0.0", port) // Go reports this address as [::], even if no interface has IPv6
+	}
+	return bound
+}
 
 // Close stops accepting calls and aborts those that wait for an event. The other calls can continue until ctx ends;
 // then Close closes their connections. Close also removes the cookie file.

@@ -125,6 +125,9 @@ func (d *workCache) awaitNewTipTemplate(ctx context.Context, prev chain.Hash) (*
 		case <-enough.C:
 			return d.currentTemplate(ctx)
 		case <-ctx.Done():
+			if errors.Is(context.Cause(ctx), errReplaced) {
+				return nil, errReplaced
+			}
 			return nil, errors.New("the node is stopping, or the caller has disconnected")
 		}
 	}
