@@ -37,28 +37,36 @@ func (n *Node) Template(now chain.Time, pay chain.Address) (*chain.Block, error)
 	case time > math.MaxUint32:
 		return nil, fmt.Errorf("the clock shows %d s, but headers can hold at most %d s: set it", time, uint32(math.MaxUint32))
 	}
-	txs := n.pool.Select(n.p.MaxBlock - reserve)
-	b := &chain.Block{Coinbase: n.newCoinbase(parent.Height+1, txs, pay)}
+	return NewTemplate(n.p, parent, uint32(time), n.cfg.Salt, pay, n.pool.Select(TemplateRoom(n.p))), nil
+}
+
+// TemplateRoom returns the number of bytes that a template has for payments.
+func TemplateRoom(p *chain.Params) int { return p.MaxBlock - reserve }
+
+// NewTemplate is like Node.Template, for any parent, timestamp and payments. The salt distinguishes its coinbase from
+// those of other miners that pay the same address.
+func NewTemplate(p *chain.Params, parent chain.State, time uint32, salt uint64, pay chain.Address, txs []chain.CheckedTx) *chain.Block {
+	b := &chain.Block{Coinbase: newCoinbase(p, parent.Height+1, salt, txs, pay)}
 	for _, t := range txs {
 		b.Txs = append(b.Txs, t.Tx())
 	}
 	root, _ := chain.MerkleRoot(leaves(b.Coinbase, txs))
 	b.Header = chain.Header{
 		Version: chain.HeaderVersion, Prev: parent.ID, Root: root,
-		Time: uint32(time), Bits: chain.NextBits(n.p, parent),
+		Time: time, Bits: chain.NextBits(p, parent),
 	}
-	return b, nil
+	return b
 }
 
-func (n *Node) newCoinbase(height uint64, txs []chain.CheckedTx, pay chain.Address) *chain.Coinbase {
-	reward := n.p.Subsidy(height)
+func newCoinbase(p *chain.Params, height, salt uint64, txs []chain.CheckedTx, pay chain.Address) *chain.Coinbase {
+	reward := p.Subsidy(height)
 	for _, t := range txs {
 		if sum, ok := reward.Plus(t.Fee()); ok {
 			reward = sum
 		}
 	}
 	extra := make([]byte, ExtraNonce, chain.MaxExtra)
-	extra = binary.LittleEndian.AppendUint64(extra, n.cfg.Salt)
+	extra = binary.LittleEndian.AppendUint64(extra, salt)
 	extra = append(extra, tag...)
 	cb := &chain.Coinbase{Height: height, Extra: extra}
 	if reward > 0 {

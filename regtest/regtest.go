@@ -1,5 +1,5 @@
 // Package regtest runs a node on the regtest network, for the tests of other programs. The node needs no fixed port
-// or folder, mines blocks on demand, and can return to an earlier state.
+// or folder, mines blocks and reorganisations on demand, and can return to an earlier state.
 package regtest
 
 import (
@@ -46,6 +46,7 @@ type Node struct {
 
 	mu      sync.Mutex     // guards the fields below, and ensures that the node is only started, stopped or copied by one goroutine at a time
 	memory  *store.Memory  // chain of a temporary node; nil if the chain is in Config.Dir
+	disk    *store.Badger  // chain in Config.Dir; nil if the chain is in memory
 	release func() error   // closes the store, and unlocks the data directory
 	daemon  *daemon.Daemon // nil while the node is stopped
 	server  *rpc.Server
@@ -136,6 +137,7 @@ func (n *Node) openStore() (_ daemon.Store, release func() error, _ error) {
 	if err != nil {
 		return nil, nil, err
 	}
+	n.disk = s
 	return s, s.Close, nil
 }
 
@@ -239,14 +241,19 @@ func (n *Node) Close() error {
 
 var errClosed = errors.New("the node is closed")
 
-// restartWithChange stops the node, calls the function change, which can modify the node's files, and starts the node
-// again with the same addresses.
-func (n *Node) restartWithChange(change func() error) error {
+// whileRunning calls f with mu held, unless the node has stopped.
+func (n *Node) whileRunning(f func() error) error {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	if n.closed {
-		return errClosed
+	if n.daemon == nil {
+		return cmp.Or(n.failed, errClosed)
 	}
+	return f()
+}
+
+// restart stops the node, calls the function change, which can modify the node's files, and starts the node again with
+// the same addresses and the given settings. The caller must hold mu.
+func (n *Node) restart(s settings, change func() error) error {
 	changed := n.stopDaemon()
 	if changed == nil {
 		changed = change()
@@ -256,5 +263,5 @@ func (n *Node) restartWithChange(change func() error) error {
 		n.end()
 		return errors.Join(changed, n.failed)
 	}
-	return errors.Join(changed, n.server.Replace(n.backend()))
+	return errors.Join(changed, s.applyTo(n.daemon), n.server.Replace(n.backend()))
 }

@@ -26,7 +26,7 @@ func start(t *testing.T) *Node {
 	return startIn(t, "")
 }
 
-func startIn(t *testing.T, dir string) *Node {
+func startIn(t testing.TB, dir string) *Node {
 	t.Helper()
 	n, err := Start(Config{Dir: dir})
 	if err != nil {
@@ -43,7 +43,7 @@ func startIn(t *testing.T, dir string) *Node {
 	return n
 }
 
-func call[T any](t *testing.T, node *rpc.Client, method string, params ...any) (out T) {
+func call[T any](t testing.TB, node *rpc.Client, method string, params ...any) (out T) {
 	t.Helper()
 	if err := node.Call(context.Background(), method, &out, params...); err != nil {
 		t.Fatalf("%s: %v", method, err)
@@ -250,10 +250,13 @@ func TestStopRPCSignalsThatNodeHasEnded(t *testing.T) {
 	<-n.Ended()
 }
 
-// If the node cannot be restarted, for example after savestate, Err says why.
+// If the node cannot be restarted, for example after revertstate, Err says why.
 func TestErrExplainsWhyNodeCouldNotRestart(t *testing.T) {
 	n := start(t)
-	err := n.restartWithChange(func() error { return os.WriteFile(n.path(datadir.HostKey), []byte("no key"), 0o600) })
+	if err := os.WriteFile(n.path(datadir.HostKey), []byte("no key"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	err := n.Revert(call[int64](t, n.Client(), "savestate"))
 	<-n.Ended()
 	if failed := n.Err(); failed == nil || err == nil || failed.Error() != err.Error() {
 		t.Errorf("Err returns %v after %v", failed, err)

@@ -1,6 +1,7 @@
 package regtest
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -27,46 +28,69 @@ func (n *Node) SetClock(t time.Time) error {
 		n.ahead.Store(int64(ahead))
 		return nil
 	}
-	return n.restartWithChange(func() error {
-		n.ahead.Store(int64(ahead))
-		return nil
+	return n.whileRunning(func() error {
+		return n.restart(settingsOf(n.daemon), func() error {
+			n.ahead.Store(int64(ahead))
+			return nil
+		})
 	})
 }
 
 // savedState is the part of a saved state that is not in files.
 type savedState struct {
-	ahead  int64         // value of Node.ahead
-	memory *store.Memory // nil if the chain is on disk
+	ahead    int64         // value of Node.ahead
+	memory   *store.Memory // nil if the chain is on disk
+	settings settings
 }
 
-// Save saves the node's chain, mempool, wallet and clock. To return to this state, call Revert with the returned
-// number.
+// Save saves the node's chain, mempool, wallet and clock, and the settings of its miner and network. The node keeps
+// running. To return to this state, call Revert with the returned number.
 func (n *Node) Save() (id int64, err error) {
-	err = n.restartWithChange(func() error {
+	err = n.whileRunning(func() error {
 		id = int64(len(n.states)) + 1
 		kept := n.savedStateDir(id)
-		if err := copyDir(kept, n.cfg.Dir); err != nil {
+		if err := n.saveFiles(kept); err != nil {
 			return errors.Join(fmt.Errorf("save the state: %w", err), os.RemoveAll(kept))
 		}
-		n.states = append(n.states, savedState{n.ahead.Load(), n.memory.Clone()})
+		s := settingsOf(n.daemon)
+		s.peers = nil // after a revert, they would send the later blocks again
+		n.states = append(n.states, savedState{n.ahead.Load(), n.memory.Clone(), s})
 		return nil
 	})
 	return id, err
 }
 
+// saveFiles copies the files of the running node. The mempool is saved before the chain, so that a payment that is
+// confirmed in between is not lost.
+func (n *Node) saveFiles(dir string) error {
+	if _, err := n.daemon.Backend().Control.SavePool(context.Background()); err != nil {
+		return err
+	}
+	if n.disk != nil {
+		if err := n.disk.CopyTo(dir); err != nil {
+			return err
+		}
+	}
+	return copyDir(dir, n.cfg.Dir, isStateBesideStore)
+}
+
 // Revert returns the node to a saved state. id is the number that Save returned for this state, which can be used
-// several times. Files in the data directory that the node did not create stay as they are.
+// several times. Files in the data directory that the node did not create stay as they are. Peers are disconnected and
+// forgotten, event streams get the event gap, and long polls end.
 func (n *Node) Revert(id int64) error {
-	return n.restartWithChange(func() error {
+	return n.whileRunning(func() error {
 		if id < 1 || id > int64(len(n.states)) {
 			return fmt.Errorf("there is no state %d: %d states are saved", id, len(n.states))
 		}
-		if err := clearDir(n.cfg.Dir); err != nil {
-			return err
-		}
-		n.ahead.Store(n.states[id-1].ahead)
-		n.memory = n.states[id-1].memory.Clone()
-		return copyDir(n.cfg.Dir, n.savedStateDir(id))
+		state := n.states[id-1]
+		return n.restart(state.settings, func() error {
+			if err := clearDir(n.cfg.Dir); err != nil {
+				return err
+			}
+			n.ahead.Store(state.ahead)
+			n.memory = state.memory.Clone()
+			return copyDir(n.cfg.Dir, n.savedStateDir(id), isState)
+		})
 	})
 }
 
@@ -76,8 +100,10 @@ func (n *Node) savedStateDir(id int64) string {
 
 // isState reports whether a file or folder in the data directory is part of the node's state. The files of the RPC
 // server are not, because it keeps running. Neither are the user's files, such as other wallets.
-func isState(name string) bool {
-	return store.Owns(name) || name == datadir.Network || name == datadir.HostKey || slices.Contains(wallet.Files(datadir.Wallet), name)
+func isState(name string) bool { return store.Owns(name) || isStateBesideStore(name) }
+
+func isStateBesideStore(name string) bool {
+	return name == datadir.Network || name == datadir.HostKey || slices.Contains(wallet.Files(datadir.Wallet), name)
 }
 
 // clearDir removes the node's state from the data directory.
@@ -91,11 +117,11 @@ func clearDir(dir string) error {
 	return err
 }
 
-// copyDir copies the node's state from a data directory. Unlike os.CopyFS, it keeps the permissions of the
+// copyDir copies the selected entries of a data directory. Unlike os.CopyFS, it keeps the permissions of the
 // files, because the wallet must stay private.
-func copyDir(to, from string) error {
+func copyDir(to, from string, selected func(name string) bool) error {
 	return fs.WalkDir(os.DirFS(from), ".", func(name string, entry fs.DirEntry, err error) error {
-		if top, _, _ := strings.Cut(name, "/"); err != nil || name != "." && !isState(top) {
+		if top, _, _ := strings.Cut(name, "/"); err != nil || name != "." && !selected(top) {
 			if err == nil && entry.IsDir() {
 				return fs.SkipDir
 			}

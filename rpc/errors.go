@@ -5,7 +5,7 @@ import "fmt"
 // Code is a JSON-RPC error code, as in Bitcoin Core (src/rpc/protocol.h).
 type Code int
 
-// The error codes of Bitcoin Core, followed by those of the JSON-RPC specification.
+// The error codes of Bitcoin Core, followed by Cairn's own and those of the JSON-RPC specification.
 const (
 	Misc             Code = -1  // an error without a more specific code, such as a wrong number of parameters
 	WrongType        Code = -3  // a parameter has the wrong type
@@ -19,6 +19,8 @@ const (
 	TxInChain        Code = -27 // the transaction is already confirmed
 	NotConnected     Code = -29 // the peer is not connected
 	InvalidSubnet    Code = -30 // the ban's subject is not a peer id, IP address or subnet, or it is not banned
+
+	UnknownCursor Code = -40 // the cursor of getdeposits is damaged, or the node does not have its block
 
 	InvalidRequest Code = -32600 // valid JSON, but not a valid request
 	UnknownMethod  Code = -32601 // unknown method; the message names an alternative if there is one

@@ -13,9 +13,10 @@ func regtestMethods() []method {
 				doc: "seconds since 1970, at most 4294967295; 0 restores the machine's clock", example: "1900000000",
 			}),
 		onTestNode("savestate", "Saves the whole state of a node started by `cairn regtest`: chain, mempool, clock, "+
-			"and wallets in its data directory. Returns the number of the saved state.", saveState),
+			"wallet, and the settings of its miner and network. The node keeps running. Returns the number of the saved state.", saveState),
 		onTestNode("revertstate",
-			"Restores a saved state of a node started by `cairn regtest`. A state can be restored several times.", revertState,
+			"Restores a saved state of a node started by `cairn regtest`. A state can be restored several times. "+
+				"Peers are disconnected and forgotten, event streams get the event gap, and long polls end.", revertState,
 			param{name: "state", kind: number, doc: "the number returned by savestate", example: "1"}),
 	}
 }

@@ -98,7 +98,7 @@ var (
 
 func init() {
 	methods = slices.Concat(
-		group("Chain", chainMethods(), coinMethods(), summaryMethods(), changeMethods(), scanMethods()),
+		group("Chain", chainMethods(), coinMethods(), summaryMethods(), changeMethods(), depositMethods(), scanMethods()),
 		group("Chain", branchMethods(), historyMethods(), verifyMethods(), proofMethods(), stateMethods()),
 		group("Transactions", txMethods()),
 		group("Pool", poolMethods(), feeMethods()),
@@ -106,7 +106,7 @@ func init() {
 		group("Mining", miningMethods(), workMethods()),
 		group("Convergence", convergenceMethods(), timelineMethods(), explainMethods(), finalityMethods()),
 		group("Control", controlMethods(), adminMethods(), processMethods(), discoverMethods()),
-		group("Tests", regtestMethods()),
+		group("Tests", regtestMethods(), reorgMethods()),
 	)
 	for i := range methods {
 		byName[methods[i].name] = &methods[i]

@@ -22,8 +22,9 @@ var unsupported = []unsupportedMethods{
 		"the node holds no keys: `cairn wallet balance` shows the balance of yours",
 	},
 	{"sendtoaddress sendmany send sendall", "the node holds no keys: `cairn send ADDRESS AMOUNT` signs and submits a payment"},
+	{"listsinceblock", "the node holds no keys: getdeposits lists the new and undone payments to any addresses"},
 	{
-		"listtransactions listsinceblock gettransaction",
+		"listtransactions gettransaction",
 		"the node holds no keys: `cairn wallet history` lists your payments, and getrawtransaction shows any transaction",
 	},
 	{"listunspent", "the node holds no keys: getaddresscoins lists the unspent outputs of an address"},

@@ -64,18 +64,28 @@ func (r queries) History(a chain.Address, below Place, most int) (items []Histor
 	if !ok || most <= 0 {
 		return nil, nil
 	}
-	prefix := keysHistory(a)
-	span := span{prefix: prefix, from: keyHistory(a, last), backward: true}
-	err = r.view(func(s snapshot) error {
-		return enough(s.each(span, func(key, value []byte) error {
-			item, err := decodeItem(readPlace(key[len(prefix):]), value)
-			if items = append(items, item); err == nil && len(items) == most {
-				err = errEnough
+	err = r.eachItem(span{prefix: keysHistory(a), from: keyHistory(a, last), backward: true}, func(item HistoryItem) bool {
+		items = append(items, item)
+		return len(items) < most
+	})
+	return items, err
+}
+
+// EachHistoryItem visits the history of an address from a height on, oldest first, until visit returns false.
+func (r queries) EachHistoryItem(a chain.Address, from uint64, visit func(HistoryItem) (more bool)) error {
+	return r.eachItem(span{prefix: keysHistory(a), from: keyHistory(a, Place{Height: from})}, visit)
+}
+
+func (r queries) eachItem(keys span, visit func(HistoryItem) (more bool)) error {
+	return r.view(func(s snapshot) error {
+		return enough(s.each(keys, func(key, value []byte) error {
+			item, err := decodeItem(readPlace(key[len(keys.prefix):]), value)
+			if err == nil && !visit(item) {
+				return errEnough
 			}
 			return err
 		}))
 	})
-	return items, err
 }
 
 func enough(err error) error {
