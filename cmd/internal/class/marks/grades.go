@@ -55,8 +55,9 @@ func agrees(row, a, b cells) bool {
 // gradesLayout returns Grades with the rules for the rows of 0.5.0. Such a row belongs to a student who was in the list
 // before the merge. It counts as unedited if that list or the new result accounts for each of its cells.
 func gradesLayout(earlier []*Student) *Layout {
+	byOwner := newIndex(earlier, func(s *Student) []string { return s.owner().keys() })
 	find := func(c cells) int {
-		return slices.IndexFunc(earlier, func(s *Student) bool { return s.owner().is(c.owner()) })
+		return byOwner.first(c.owner().keys(), func(i int) bool { return earlier[i].owner().is(c.owner()) })
 	}
 	l := *Grades
 	l.matches = append(slices.Clip(l.matches), func(was, now cells) bool {
@@ -95,13 +96,19 @@ func (t *Table) MergeGrades(list *Table) (kept []string) {
 
 // studentsIn returns the students in the rows of a List.
 func studentsIn(list []savedRow) []*Student {
+	intact := map[string]bool{} // by fingerprint
+	for _, s := range list {
+		if s.intact {
+			intact[s.was[fingerprint]] = true
+		}
+	}
 	var rows []Row
 	for _, s := range list {
 		r := s.was.row()
 		if r.HasMark() && r.Exercise != Lesson && !slices.Contains(gradedExercises, r.Exercise) {
 			r.unread = append(r.unread, fmt.Sprintf("the exercise %q in the list has no column here", r.Exercise))
 		}
-		if !s.intact && slices.ContainsFunc(list, func(o savedRow) bool { return o.intact && o.was[fingerprint] == s.was[fingerprint] }) {
+		if !s.intact && intact[s.was[fingerprint]] {
 			r.typed = "" // the teacher has added a student by copying a row
 		}
 		if r.Result != "" || r.Exercise != "" { // other rows are the teacher's, such as a total

@@ -83,15 +83,21 @@ func sameAttempt(was, now cells) bool {
 // MergeRows merges results into a List, and returns the students whose rows differ from their results. It removes the
 // rows of replaced hand-ins, and of errors in files that can now be read.
 func (t *Table) MergeRows(rows []Row) (kept []string) {
+	type handIn struct{ id, file string }
 	var results []cells
+	read, replaced := map[string]bool{}, map[handIn]bool{} // read has each file, and the folders and archives around it
 	for _, r := range rows {
-		results = append(results, r.cells())
+		now := r.cells()
+		results = append(results, now)
+		for end := len(now[file]); end >= 0; end = strings.LastIndex(now[file][:end], "/") {
+			read[now[file][:end]] = true
+		}
+		for _, name := range r.Replaces {
+			replaced[handIn{r.id, sheet.Guard(oneLine(name, 1000))}] = true
+		}
 	}
 	return t.merge(results, func(was cells) bool {
-		readAgain := func(now cells) bool { return strings.HasPrefix(now[file]+"/", was[file]+"/") }
-		isFile := func(name string) bool { return sheet.Guard(oneLine(name, 1000)) == was[file] }
-		replaces := func(r Row) bool { return was.id() == r.id && slices.ContainsFunc(r.Replaces, isFile) }
-		return was[result] == string(exercise.Unreadable) && slices.ContainsFunc(results, readAgain) || slices.ContainsFunc(rows, replaces)
+		return was[result] == string(exercise.Unreadable) && read[was[file]] || replaced[handIn{was.id(), was[file]}]
 	})
 }
 

@@ -25,12 +25,14 @@ func (t *Table) merge(results []cells, obsolete func(cells) bool) (kept []string
 		saved = append(saved, savedRow{row: make([]string, len(t.header)), now: now, intact: true})
 	}
 	t.rows = nil
+	named := map[string]bool{}
 	for _, s := range saved {
 		if s.now == nil && s.intact && !s.annotated && obsolete != nil && obsolete(s.was) {
 			continue
 		}
 		name := cmp.Or(s.now[student], s.now[file])
-		if s.now != nil && !t.update(s) && !slices.Contains(kept, name) {
+		if s.now != nil && !t.update(s) && !named[name] {
+			named[name] = true
 			kept = append(kept, name)
 		}
 		t.rows = append(t.rows, s.row)
@@ -91,7 +93,8 @@ func (t *Table) update(s savedRow) (equal bool) {
 // pair finds the result that belongs to each saved row, and returns the results that belong to none. Intact rows choose
 // first, because a teacher may have added a row by copying one.
 func (l *Layout) pair(saved []savedRow, results []cells) []cells {
-	results = slices.Clone(results)
+	results = slices.Clone(results) // a result becomes nil once it has a row
+	candidates := newIndex(results, cells.keys)
 	for _, belongs := range l.matches {
 		for _, intact := range []bool{true, false} {
 			for i := range saved {
@@ -99,14 +102,23 @@ func (l *Layout) pair(saved []savedRow, results []cells) []cells {
 				if s.now != nil || s.intact != intact {
 					continue
 				}
-				if k := slices.IndexFunc(results, func(now cells) bool { return belongs(s.was, now) }); k >= 0 {
-					s.now = results[k]
-					results = slices.Delete(results, k, k+1)
+				k := candidates.first(s.was.keys(), func(k int) bool { return results[k] != nil && belongs(s.was, results[k]) })
+				if k >= 0 {
+					s.now, results[k] = results[k], nil
 				}
 			}
 		}
 	}
-	return results
+	return slices.DeleteFunc(results, func(now cells) bool { return now == nil })
+}
+
+// keys returns the row's keys in an index: its id, its owner and, in a table of Grades, the number of the work.
+func (c cells) keys() []string {
+	keys := append(c.owner().keys(), "id "+c.id())
+	if _, work, found := strings.Cut(c.id(), "n"); found {
+		keys = append(keys, "work "+work)
+	}
+	return keys
 }
 
 func sameID(was, now cells) bool { return was.id() == now.id() }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"crypto/sha256"
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -123,18 +124,33 @@ func findCopies(rows []Row) {
 			byID[r.id] = append(byID[r.id], r)
 		}
 	}
-	for i := range rows {
-		r, seen := &rows[i], map[string]bool{}
-		for _, other := range byID[r.id] {
-			differs := other.File != r.File
-			if r.Number != nil {
-				differs = !r.owner().is(other.owner())
-			}
-			if differs {
-				seen[other.File], r.SameAs = true, cmp.Or(r.SameAs, other.File)
-			}
+	for _, sameWork := range byID {
+		if len(sameWork) > 1 {
+			countCopies(sameWork)
 		}
-		r.copies = len(seen)
+	}
+}
+
+// countCopies sets SameAs and copies in rows that have the same id.
+func countCopies(rows []*Row) {
+	byFile := newIndex(rows, func(r *Row) []string { return []string{r.File} })
+	byOwner := newIndex(rows, func(r *Row) []string { return r.owner().keys() })
+	for _, r := range rows {
+		isCopy := func(other *Row) bool { return other.File != r.File }
+		ownFiles := map[string]bool{r.File: true}
+		if r.Number != nil {
+			isCopy = func(other *Row) bool { return !r.owner().is(other.owner()) }
+			for _, i := range byOwner.all(r.owner().keys()) {
+				ownFiles[rows[i].File] = true
+			}
+			maps.DeleteFunc(ownFiles, func(name string, _ bool) bool {
+				return slices.ContainsFunc(byFile[name], func(i int) bool { return isCopy(rows[i]) })
+			})
+		}
+		r.copies = len(byFile) - len(ownFiles)
+		if r.copies > 0 {
+			r.SameAs = cmp.Or(r.SameAs, rows[slices.IndexFunc(rows, isCopy)].File)
+		}
 	}
 }
 

@@ -39,10 +39,28 @@ func (o owner) is(other owner) bool {
 	if o.account == "" || other.account == "" {
 		return nameKey(o.name) == nameKey(other.name) || sameWork && o.typed != "" && o.typed == other.typed
 	}
-	holder := strings.TrimRight(o.account, "0123456789")
+	holder := o.holder()
 	return o.account == other.account || sameWork && strings.HasSuffix(holder, "_") &&
-		holder == strings.TrimRight(other.account, "0123456789") && o.name != "" && strings.Contains(nameKey(holder), nameKey(o.name))
+		holder == other.holder() && o.name != "" && strings.Contains(nameKey(holder), nameKey(o.name))
 }
+
+// keys returns the owner's keys in an index. Two owners share a key if the method is accepts them.
+func (o owner) keys() []string {
+	keys := []string{"name " + nameKey(o.name)}
+	if o.account != "" {
+		keys = append(keys, "account "+o.account)
+	}
+	if o.number != nil && o.account != "" {
+		keys = append(keys, fmt.Sprintf("holder %d %s", *o.number, o.holder()))
+	}
+	if o.number != nil && o.typed != "" {
+		keys = append(keys, fmt.Sprintf("typed %d %s", *o.number, o.typed))
+	}
+	return keys
+}
+
+// holder returns the account without the id at its end.
+func (o owner) holder() string { return strings.TrimRight(o.account, "0123456789") }
 
 // nameKey is the same for all ways to type one name.
 func nameKey(name string) string { return strings.ToLower(norm.NFC.String(name)) }
@@ -50,10 +68,12 @@ func nameKey(name string) string { return strings.ToLower(norm.NFC.String(name))
 // Students groups rows by their owner. Lessons with different numbers are from different students. A link has no
 // number, so it belongs to the first student of its owner.
 func Students(rows []Row) (list []*Student) {
+	byOwner := index{}
 	for _, r := range rows {
 		r = r.Plain()
 		o := owner{cmp.Or(r.Student, r.File), r.Account, r.typed, r.Number}
-		i := slices.IndexFunc(list, func(s *Student) bool {
+		i := byOwner.first(o.keys(), func(i int) bool {
+			s := list[i]
 			return (s.Number == nil || r.Number == nil || *s.Number == *r.Number) && owner{s.Name, s.Account, s.typed, s.Number}.is(o)
 		})
 		if i < 0 {
@@ -65,9 +85,10 @@ func Students(rows []Row) (list []*Student) {
 		}
 		s.typed = cmp.Or(s.typed, r.typed)
 		s.Account, s.Number, s.Rows = cmp.Or(s.Account, r.Account), cmp.Or(s.Number, r.Number), append(s.Rows, r)
+		byOwner.add(owner{s.Name, s.Account, s.typed, s.Number}.keys(), i)
 	}
 	for _, s := range list {
-		s.namesake = slices.ContainsFunc(list, func(other *Student) bool { return other != s && s.owner().is(other.owner()) })
+		s.namesake = byOwner.first(s.owner().keys(), func(i int) bool { return list[i] != s && s.owner().is(list[i].owner()) }) >= 0
 	}
 	return list
 }
@@ -138,18 +159,22 @@ func (s *Student) Notes() (notes []string) {
 // withoutReplaced returns the rows that count. Of the marks that one student has for one exercise of a lesson, that is
 // the one for the furthest work. Rows without a mark always remain, because the teacher must look at them.
 func withoutReplaced(rows []Row) (counted []Row) {
+	byOwner := index{}
 	for _, r := range rows {
-		i := slices.IndexFunc(counted, func(c Row) bool {
+		keys := r.owner().keys()
+		i := byOwner.first(keys, func(i int) bool {
+			c := &counted[i]
 			return c.id == r.id && c.HasMark() && c.owner().is(r.owner())
 		})
 		switch {
 		case r.Number == nil || !r.HasMark() || i < 0:
-			counted = append(counted, r)
+			i, counted = len(counted), append(counted, r)
 		case r.supersedes(&counted[i]):
 			counted[i] = r.withReplacedRow(counted[i])
 		default:
 			counted[i] = counted[i].withReplacedRow(r)
 		}
+		byOwner.add(keys, i)
 	}
 	return counted
 }

@@ -35,6 +35,7 @@ type Layout struct {
 	required int      // number of the first titles by which a table is recognised
 
 	// matches lists the ways in which a saved row can belong to a result, from the most to the least certain.
+	// Only rows that share one of their keys are compared.
 	matches []func(was, now cells) bool
 	// repeats reports whether a result contains all that a row without a fingerprint says.
 	repeats func(was, now cells) bool
