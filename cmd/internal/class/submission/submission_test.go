@@ -186,7 +186,7 @@ func TestReadGivesEachSubmissionItsOwnEntries(t *testing.T) {
 		"all.zip": zipped(
 			"ana/", "", "ana/two.txt", link("Ana")+"\n"+link("Ann"), "bo/cut.docx", zipMagic, "cy/copy.txt", link("Ana"),
 			"dee/sorry.txt", "sorry", "encrypted.txt", "?", "eve/film.mp4", strings.Repeat("\x00", MaxFileSize+1),
-			"fay/own.zip", zipped("a.txt", link("Fay"), "b.txt", ""), `gus\M`+"\x81ller.txt", link("Gus")+" "+link("Hal")[:75],
+			"fay/own.zip", zipped("a.txt", link("Fay"), "b.txt", ""), `gus\M`+"\x81ller.txt", link("Gus")+" "+adasLink[:75],
 			"__MACOSX/ana/._two.txt", "\x00\x05", "marks.csv", "marks",
 		),
 		"class.mbox":  "From ana Mon\n" + attached(link("Ana")) + "\nFrom bo Tue\n" + attached("sorry"),
