@@ -25,8 +25,8 @@ type Params struct {
 	Ports   Ports  `json:"ports"`
 	Genesis *Block `json:"genesis"`
 
-	// NeedsFinality is set by NewParams if the network has validators. Older versions refuse a network file at its first
-	// unknown key, and quote this key in their error, so it tells their users what to do.
+	// whether the network has validators, as set by NewParams. The key is a message: versions before 0.4.0 refuse a
+	// network file at its first unknown key, and quote that key in their error.
 	NeedsFinality bool        `json:"validators need cairn 0.4.0 or later,omitempty"`
 	Validators    *Validators `json:"validators,omitempty"` // nil if no block ever becomes final
 
@@ -109,7 +109,7 @@ func ParseParams(text []byte) (*Params, error) {
 	d := json.NewDecoder(bytes.NewReader(text))
 	d.DisallowUnknownFields() // otherwise, a misspelt key would be ignored
 	if err := d.Decode(p); err != nil {
-		return nil, fmt.Errorf("network file: %w", withLine(text, d.InputOffset(), err))
+		return nil, fmt.Errorf("network file: %w", withLine(text, err))
 	}
 	if d.More() {
 		return nil, errors.New("network file: unexpected data after the network")
@@ -117,17 +117,24 @@ func ParseParams(text []byte) (*Params, error) {
 	return NewParams(p)
 }
 
-// withLine adds the line number to a JSON error. If a value has the wrong type, the new error names the key instead of
-// Go types.
-func withLine(text []byte, at int64, err error) error {
+// withLine adds the line number to a JSON error, if it is known. If a value has the wrong type, the new error names the
+// key instead of Go types.
+func withLine(text []byte, err error) error {
+	at, message := -1, strings.TrimPrefix(err.Error(), "json: ")
 	if syntax, ok := errors.AsType[*json.SyntaxError](err); ok {
-		at = syntax.Offset
+		at = int(syntax.Offset)
 	}
 	if kind, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
-		at, err = kind.Offset, fmt.Errorf("%s cannot be a JSON %s", cmp.Or(kind.Field, "the network"), kind.Value)
+		at, message = int(kind.Offset), fmt.Sprintf("%s cannot be a JSON %s", cmp.Or(kind.Field, "the network"), kind.Value)
 	}
-	line := 1 + bytes.Count(text[:min(int(at), len(text))], []byte("\n"))
-	return fmt.Errorf("line %d: %s", line, strings.TrimPrefix(err.Error(), "json: "))
+	// The error for an unknown key has neither a type nor an offset.
+	if key, ok := strings.CutPrefix(message, "unknown field "); ok && bytes.Count(text, []byte(key)) == 1 {
+		at = bytes.Index(text, []byte(key))
+	}
+	if at < 0 {
+		return errors.New(message)
+	}
+	return fmt.Errorf("line %d: %s", 1+bytes.Count(text[:min(at, len(text))], []byte("\n")), message)
 }
 
 // NewParams checks p, computes its genesis id, and returns p.

@@ -156,7 +156,7 @@ func TestNetworkFileWithMalformedJSONIsRejected(t *testing.T) {
 		"the network cannot be a JSON array": "[" + text + "]",
 		"unexpected EOF":                     text[:len(text)-1],
 		"unexpected data":                    text + "{}",
-		`unknown field "halflife"`:           strings.Replace(text, `"half_life"`, `"halflife"`, 1),
+		`line 2: unknown field "halflife"`:   strings.Replace(text, `"half_life"`, "\n\"halflife\"\n", 1),
 		"write eight hex digits":             strings.Replace(text, `"207fffff"`, `"0x207fff"`, 1),
 		"spacing cannot be a JSON string":    strings.Replace(text, `"spacing":2`, `"spacing":"2 s"`, 1),
 		"block: encoding/hex":                strings.Replace(text, `"genesis":"01`, `"genesis":"0x01`, 1),
