@@ -16,6 +16,7 @@ import (
 	"cairn/internal/datadir"
 	"cairn/internal/english"
 	"cairn/internal/oserr"
+	"cairn/internal/smallfile"
 	"cairn/lab/scenario"
 )
 
@@ -116,7 +117,7 @@ func Open(dir string) (*Lab, error) {
 func read(path string) (*Lab, error) {
 	var raw []byte
 	err := oserr.RetryWhileOpen(func() (err error) {
-		raw, err = os.ReadFile(path)
+		raw, err = smallfile.Read(path)
 		return err
 	})
 	if err != nil {

@@ -15,6 +15,7 @@ import (
 	"cairn/chain"
 	"cairn/chain/schnorr"
 	"cairn/internal/datadir"
+	"cairn/internal/smallfile"
 	"cairn/internal/validatorkey"
 	"cairn/lab/purse"
 	"cairn/lab/scenario"
@@ -160,7 +161,7 @@ func (l *Lab) purseSecret(i int) (key [32]byte, err error) {
 
 // Params reads the consensus parameters from the lab's network file.
 func (l *Lab) Params() (*chain.Params, error) {
-	raw, err := os.ReadFile(l.Network)
+	raw, err := smallfile.Read(l.Network)
 	if err != nil {
 		return nil, err
 	}

@@ -9,7 +9,6 @@ import (
 	"maps"
 	"math"
 	"math/rand/v2"
-	"os"
 	"slices"
 	"strings"
 	"sync"
@@ -21,6 +20,7 @@ import (
 	manet "github.com/multiformats/go-multiaddr/net"
 
 	"cairn/atomicfile"
+	"cairn/internal/smallfile"
 )
 
 // Storage persists the address book or the ban list between runs. The data is JSON.
@@ -34,7 +34,7 @@ type FileStorage string
 
 // Load implements Storage.
 func (f FileStorage) Load() ([]byte, error) {
-	raw, err := os.ReadFile(string(f))
+	raw, err := smallfile.Read(string(f))
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}

@@ -5,12 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"os"
 
 	"github.com/libp2p/go-libp2p/core/crypto"
 	"github.com/libp2p/go-libp2p/core/crypto/pb"
 
 	"cairn/atomicfile"
+	"cairn/internal/smallfile"
 )
 
 // NewKey generates an Ed25519 key, which identifies a node.
@@ -22,7 +22,7 @@ func NewKey() (crypto.PrivKey, error) {
 // LoadKey reads the node's identity from a file. If the file does not exist, LoadKey generates a new identity and
 // writes it to a file that only its owner can read.
 func LoadKey(path string) (crypto.PrivKey, error) {
-	raw, err := os.ReadFile(path)
+	raw, err := smallfile.Read(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return createKey(path)
 	}

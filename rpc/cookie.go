@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"cairn/atomicfile"
+	"cairn/internal/smallfile"
 )
 
 // cookieUser is the user name for the password in the cookie file, as in Bitcoin Core.
@@ -37,7 +38,7 @@ func writeCookie(path string) (*cookie, error) {
 
 // remove deletes the cookie file, unless another node has replaced it.
 func (c *cookie) remove() error {
-	found, err := os.ReadFile(c.path)
+	found, err := smallfile.Read(c.path)
 	if errors.Is(err, fs.ErrNotExist) || err == nil && string(found) != c.text {
 		return nil
 	}
@@ -80,7 +81,7 @@ func (a Auth) loadCredentials() (user, password string, err error) {
 	if a.path == "" {
 		return a.user, a.password, nil
 	}
-	raw, err := os.ReadFile(a.path)
+	raw, err := smallfile.Read(a.path)
 	if err != nil {
 		return "", "", err
 	}

@@ -13,6 +13,7 @@ import (
 	"cairn/atomicfile"
 	"cairn/chain"
 	"cairn/dirlock"
+	"cairn/internal/smallfile"
 )
 
 // Names of the store's files in a data folder.
@@ -188,7 +189,7 @@ func isExpected(patterns []string, name string) bool {
 // mark writes the file instead. This happens before the database is created. If a crash interrupts that, the next
 // open recognizes the folder by the file, and creates the database.
 func mark(c Config) (marker, error) {
-	raw, err := os.ReadFile(filepath.Join(c.Dir, markFile))
+	raw, err := smallfile.Read(filepath.Join(c.Dir, markFile))
 	if errors.Is(err, fs.ErrNotExist) {
 		m := marker{Format: format, Network: c.Params.Name, Genesis: c.Params.GenesisID(), Beginning: true}
 		return m, writeMark(c, m)

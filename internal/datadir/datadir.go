@@ -10,6 +10,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"cairn/internal/smallfile"
 )
 
 // Names of files and folders in a data directory.
@@ -44,7 +46,7 @@ func Patterns() []string {
 // prints, and the given ones, which the user has named in flags.
 func Expected(dir string, given ...string) []string {
 	var network struct{ Genesis string }
-	if raw, err := os.ReadFile(filepath.Join(dir, Network)); err == nil && json.Unmarshal(raw, &network) == nil && network.Genesis != "" {
+	if raw, err := smallfile.Read(filepath.Join(dir, Network)); err == nil && json.Unmarshal(raw, &network) == nil && network.Genesis != "" {
 		return []string{"*"}
 	}
 	var named []os.FileInfo

@@ -12,6 +12,7 @@ import (
 	"cairn/atomicfile"
 	"cairn/chain/schnorr"
 	"cairn/finality"
+	"cairn/internal/smallfile"
 )
 
 // File is the name of the key's file in a data directory. The key has no flag of its own, so that it stays with the
@@ -42,7 +43,7 @@ func Create(dir string) (*schnorr.PrivateKey, error) {
 // Load reads the key in a data directory. If there is none, the error wraps fs.ErrNotExist.
 func Load(dir string) (*schnorr.PrivateKey, error) {
 	path := filepath.Join(dir, File)
-	text, err := os.ReadFile(path)
+	text, err := smallfile.Read(path)
 	if err != nil {
 		return nil, err
 	}

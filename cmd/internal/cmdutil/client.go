@@ -8,7 +8,6 @@ import (
 	"io/fs"
 	"net"
 	"net/netip"
-	"os"
 	"path/filepath"
 	"strings"
 	"time"
@@ -16,6 +15,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"cairn/dirlock"
+	"cairn/internal/smallfile"
 	"cairn/rpc"
 )
 
@@ -110,11 +110,11 @@ func (env *Env) NodeAddress(dir string) (string, error) {
 // announcedAddress returns the RPC address that a running node keeps in its data directory. If the directory's lock is
 // free, the file was left by a crash, or was copied and leads to the original's node.
 func (env *Env) announcedAddress(dir string) (string, error) {
-	raw, err := os.ReadFile(filepath.Join(dir, RPCAddrFile))
+	raw, err := smallfile.Read(filepath.Join(dir, RPCAddrFile))
 	if err != nil {
 		return "", err
 	}
-	if _, err := os.ReadFile(filepath.Join(dir, dirlock.File)); err == nil {
+	if _, err := smallfile.Read(filepath.Join(dir, dirlock.File)); err == nil {
 		if _, held := dirlock.Holder(dir); !held {
 			return "", env.noNodeIn(dir)
 		}

@@ -64,10 +64,7 @@ func Configure(cmd *cobra.Command) error {
 	if err != nil {
 		return unreadable(path, err)
 	}
-	table, err := ParseTyped(text, func(text string) (table map[string]any, err error) {
-		err = toml.Unmarshal([]byte(text), &table)
-		return table, err
-	})
+	table, err := ParseTyped(text, decodeConfig)
 	if err != nil {
 		return notTOML(path, text, err)
 	}

@@ -1,6 +1,8 @@
 package query
 
 import (
+	"bufio"
+	"bytes"
 	"context"
 	"encoding/hex"
 	"errors"
@@ -164,6 +166,7 @@ func (o *verifyProofOptions) run(env *cmdutil.Env, args []string) error {
 	if err != nil {
 		return err
 	}
+	defer headers.Close()
 	v, err := checkProof(p, headers, proof, txs)
 	if err != nil {
 		return err
@@ -193,14 +196,14 @@ func readProof(env *cmdutil.Env, from string) (*chain.MerkleProof, error) {
 
 // headersFor returns the headers against which the command checks the proof, and the network to which they belong.
 // It reads them from the file at path or, if path is empty, requests them from the node.
-func headersFor(env *cmdutil.Env, path string) (*chain.Params, []byte, error) {
+func headersFor(env *cmdutil.Env, path string) (*chain.Params, io.ReadCloser, error) {
 	if path != "" {
 		p, err := env.Params()
 		if err != nil {
 			return nil, nil, err
 		}
-		raw, err := os.ReadFile(path)
-		return p, raw, err
+		f, err := os.Open(path)
+		return p, f, err
 	}
 	node, err := env.Dial()
 	if err != nil {
@@ -211,7 +214,7 @@ func headersFor(env *cmdutil.Env, path string) (*chain.Params, []byte, error) {
 		return nil, nil, err
 	}
 	raw, err := askHeaders(env.Context(), node, p)
-	return p, raw, err
+	return p, io.NopCloser(bytes.NewReader(raw)), err
 }
 
 // proofVerdict is the result of `cairn verify-proof`.
@@ -233,15 +236,15 @@ type proofRisk struct {
 }
 
 // checkProof validates the headers, and checks that the proof's block is among them.
-func checkProof(p *chain.Params, raw []byte, proof *chain.MerkleProof, txs []chain.Hash) (*proofVerdict, error) {
+func checkProof(p *chain.Params, headers io.Reader, proof *chain.MerkleProof, txs []chain.Hash) (*proofVerdict, error) {
 	block := proof.Header.ID()
-	tip, at, err := walkHeaders(p, raw, block)
+	tip, at, err := walkHeaders(p, bufio.NewReader(headers), block)
 	if err != nil {
 		return nil, err
 	}
 	if at == nil {
 		return nil, cmdutil.Unknown(fmt.Errorf("the proof is valid, but its block %v is not among the %d headers: "+
-			"it is on another branch, or newer than they are", block, len(raw)/chain.HeaderSize))
+			"it is on another branch, or newer than they are", block, tip.Height+1))
 	}
 	v := &proofVerdict{
 		Txs: txs, Block: block, Height: *at, Depth: tip.Height - *at + 1, Tip: tip.ID, Work: tip.Work, Genesis: p.GenesisID(),
@@ -258,12 +261,18 @@ func checkProof(p *chain.Params, raw []byte, proof *chain.MerkleProof, txs []cha
 
 // walkHeaders validates all headers, beginning with the genesis block. It returns the state of the chain after the
 // last header, and the height of the given block. The height is nil if the block is not among the headers.
-func walkHeaders(p *chain.Params, raw []byte, block chain.Hash) (tip chain.State, at *uint64, err error) {
-	if len(raw) == 0 || len(raw)%chain.HeaderSize != 0 {
-		return tip, nil, cmdutil.NegativeResult(fmt.Errorf("%d bytes of headers: expected a multiple of %d", len(raw), chain.HeaderSize))
-	}
-	for i := 0; i < len(raw); i += chain.HeaderSize {
-		h, err := chain.DecodeHeader(raw[i : i+chain.HeaderSize])
+func walkHeaders(p *chain.Params, headers io.Reader, block chain.Hash) (tip chain.State, at *uint64, err error) {
+	raw := make([]byte, chain.HeaderSize)
+	for i := 0; ; i += chain.HeaderSize {
+		switch n, err := io.ReadFull(headers, raw); {
+		case errors.Is(err, io.EOF) && i > 0:
+			return tip, at, nil
+		case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF):
+			return tip, nil, cmdutil.NegativeResult(fmt.Errorf("%d bytes of headers: expected a multiple of %d", i+n, chain.HeaderSize))
+		case err != nil:
+			return tip, nil, err
+		}
+		h, err := chain.DecodeHeader(raw)
 		switch {
 		case err != nil:
 		case i == 0 && h.ID() != p.GenesisID():
@@ -282,7 +291,6 @@ func walkHeaders(p *chain.Params, raw []byte, block chain.Hash) (tip chain.State
 			at = new(tip.Height)
 		}
 	}
-	return tip, at, nil
 }
 
 func (v *proofVerdict) print(out io.Writer) {

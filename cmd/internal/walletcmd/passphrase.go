@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"cairn/cmd/internal/cmdutil"
+	"cairn/internal/smallfile"
 	"cairn/wallet"
 )
 
@@ -94,7 +95,7 @@ func (o *passphraseOptions) readLegacyPassphrase() (string, bool) {
 	if path == "" || path == "-" {
 		return "", false
 	}
-	raw, err := os.ReadFile(path)
+	raw, err := smallfile.Read(path)
 	return strings.TrimRight(string(raw), "\r\n"), err == nil && len(raw) <= maxSecret
 }
 
