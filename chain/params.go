@@ -12,7 +12,7 @@ import (
 // Params defines a network: its name, its rules and its genesis block. Create it only with functions in this package,
 // such as ParseParams and NewParams, which check the values and compute the genesis id.
 type Params struct {
-	Name     string `json:"name"`
+	Name     string `json:"name"`      // name of the network
 	Prefix   string `json:"prefix"`    // prefix of addresses
 	Spacing  int64  `json:"spacing"`   // intended average time between blocks in seconds
 	HalfLife int64  `json:"half_life"` // time in seconds by which a block must be late or early to double or halve the target
@@ -22,8 +22,8 @@ type Params struct {
 	MaxBlock int    `json:"max_block"` // maximum size of a block in bytes
 	// how far a block's timestamp may be ahead of a node's clock, in seconds; a node policy, not a consensus rule
 	Ahead   int64  `json:"ahead"`
-	Ports   Ports  `json:"ports"`
-	Genesis *Block `json:"genesis"`
+	Ports   Ports  `json:"ports"`   // default ports
+	Genesis *Block `json:"genesis"` // block 0
 
 	// whether the network has validators, as set by NewParams. The key is a message: versions before 0.4.0 refuse a
 	// network file at its first unknown key, and quote that key in their error.
@@ -45,9 +45,9 @@ type Params struct {
 
 // Ports are the TCP and UDP ports on which a node of this network listens by default.
 type Ports struct {
-	P2P     int `json:"p2p"`
-	RPC     int `json:"rpc"`
-	Stratum int `json:"stratum"`
+	P2P     int `json:"p2p"`     // port for peers
+	RPC     int `json:"rpc"`     // port for RPC and the page
+	Stratum int `json:"stratum"` // port for external miners
 }
 
 // The subsidy starts at firstSubsidy by default, is halved at regular intervals, and is 0 after the last halving.

@@ -18,8 +18,8 @@ type Validators struct {
 
 // Validator is a member of the committee.
 type Validator struct {
-	Name string    `json:"name"`
-	Key  PublicKey `json:"key"`
+	Name string    `json:"name"` // name of the validator
+	Key  PublicKey `json:"key"`  // x-only public key
 }
 
 // Limits for the values in Validators.

@@ -8,7 +8,7 @@ import (
 
 // Absence describes a validator whose votes do not reach this node.
 type Absence struct {
-	Validator string `json:"validator"`
+	Validator string `json:"validator"`     // name of the validator
 	Why       string `json:"why,omitempty"` // absent if the node cannot tell: the validator may be down or cut off
 }
 

@@ -67,10 +67,10 @@ const evidenceFormat = "cairn-evidence/1"
 
 // Evidence is the content of an evidence file, which is stored as JSON.
 type Evidence struct {
-	Format    string            `json:"format"`
-	Genesis   chain.Hash        `json:"genesis"`
-	Committee *chain.Validators `json:"committee"`
-	Votes     string            `json:"votes"` // one message, in hexadecimal
+	Format    string            `json:"format"`    // always cairn-evidence/1
+	Genesis   chain.Hash        `json:"genesis"`   // id of the genesis block
+	Committee *chain.Validators `json:"committee"` // the network's validators
+	Votes     string            `json:"votes"`     // one message, in hexadecimal
 }
 
 // Evidence returns the proofs of the final block and of a conflicting one, and the votes of convicted validators.

@@ -13,34 +13,34 @@ import (
 
 // Status describes the state of finality on one node, for users.
 type Status struct {
-	Validators []string     `json:"validators"`
-	Quorum     int          `json:"quorum"`
-	Depth      uint64       `json:"depth"` // confirmations that a block needs before validators vote for it
-	Epoch      uint64       `json:"epoch"` // current epoch by the node's clock
-	Leader     string       `json:"leader"`
-	Final      Ballot       `json:"final"`
-	Votes      *Ballot      `json:"votes,omitempty"` // newest proposal that has a quorum or whose epoch is over
-	Stall      string       `json:"stall,omitempty"` // why finality does not advance; "" if it does
-	Rival      *Ballot      `json:"rival,omitempty"` // final block that conflicts with Final
-	Convicted  []Conviction `json:"convicted,omitempty"`
-	Absent     []Absence    `json:"absent,omitempty"`   // validators whose votes have not reached this node for several rounds
-	Abstains   string       `json:"abstains,omitempty"` // why this node's validator may not vote now, and what to do
+	Validators []string     `json:"validators"`          // number of validators
+	Quorum     int          `json:"quorum"`              // number of votes that a proposal needs
+	Depth      uint64       `json:"depth"`               // confirmations that a block needs before validators vote for it
+	Epoch      uint64       `json:"epoch"`               // current epoch by the node's clock
+	Leader     string       `json:"leader"`              // validator that proposes in the current epoch
+	Final      Ballot       `json:"final"`               // the final block, and the votes for it
+	Votes      *Ballot      `json:"votes,omitempty"`     // newest proposal that has a quorum or whose epoch is over
+	Stall      string       `json:"stall,omitempty"`     // why finality does not advance; "" if it does
+	Rival      *Ballot      `json:"rival,omitempty"`     // final block that conflicts with Final
+	Convicted  []Conviction `json:"convicted,omitempty"` // validators that have broken the rules
+	Absent     []Absence    `json:"absent,omitempty"`    // validators whose votes have not reached this node for several rounds
+	Abstains   string       `json:"abstains,omitempty"`  // why this node's validator may not vote now, and what to do
 }
 
 // Ballot describes a link: the block that it names, and the validators that voted for it.
 type Ballot struct {
-	Epoch  uint64     `json:"epoch"`
-	Length uint64     `json:"length"`
-	Height uint64     `json:"height"`
-	Block  chain.Hash `json:"hash"`
-	Voters []string   `json:"voters"`
+	Epoch  uint64     `json:"epoch"`  // epoch of the proposal
+	Length uint64     `json:"length"` // number of links since the root link
+	Height uint64     `json:"height"` // height of the block
+	Block  chain.Hash `json:"hash"`   // id of the block
+	Voters []string   `json:"voters"` // validators that voted for it
 }
 
 // Conviction describes two votes that no honest validator casts.
 type Conviction struct {
-	Validator string  `json:"validator"`
-	Why       string  `json:"why"` // completes a sentence that starts with the validator's name
-	Votes     [2]Vote `json:"votes"`
+	Validator string  `json:"validator"` // name of the validator
+	Why       string  `json:"why"`       // completes a sentence that starts with the validator's name
+	Votes     [2]Vote `json:"votes"`     // the two votes
 }
 
 // Vote is a link with the signature of one validator.

@@ -36,6 +36,8 @@ type manual struct {
 	comments map[string]string // comments of fields
 	codes    []string          // rows of the table of error codes
 	objects  []reflect.Type    // objects in results, described after the methods
+
+	undescribed []string // fields without a comment
 }
 
 func (m *manual) line(format string, args ...any) { fmt.Fprintf(m, format+"\n", args...) }
@@ -177,15 +179,20 @@ func (m *manual) typeName(t reflect.Type) string {
 	if !slices.Contains(m.objects, t) {
 		m.objects = append(m.objects, t)
 	}
-	return fmt.Sprintf("[%s](#%s)", t.Name(), m.anchorOf(t))
+	return fmt.Sprintf("[%s](#%s-object)", m.objectName(t), anchor(m.objectName(t)))
 }
 
-// anchorOf returns the anchor of an object, which differs from that of a method with the
-// same name.
-func (m *manual) anchorOf(t reflect.Type) string { return strings.ToLower(t.Name()) + "-object" }
+// objectName returns the name of one of the objects. It includes the package if an earlier object has the same name.
+func (m *manual) objectName(t reflect.Type) string {
+	first := slices.IndexFunc(m.objects, func(other reflect.Type) bool { return other.Name() == t.Name() })
+	if m.objects[first] != t {
+		return t.String()
+	}
+	return t.Name()
+}
 
 func (m *manual) object(t reflect.Type) {
-	m.line("### %s object\n\n| field | type | |\n|---|---|---|", t.Name())
+	m.line("### %s object\n\n| field | type | |\n|---|---|---|", m.objectName(t))
 	for _, f := range jsonFields(t) {
 		kind := m.typeName(f.Type)
 		if strings.HasPrefix(f.options, "omit") {
@@ -193,7 +200,11 @@ func (m *manual) object(t reflect.Type) {
 		} else if f.Type.Kind() == reflect.Pointer {
 			kind += " or null"
 		}
-		m.line("| `%s` | %s | %s |", f.key, kind, cell(m.comments[f.owner.String()+"."+f.Name]))
+		name := f.owner.String() + "." + f.Name
+		if m.comments[name] == "" {
+			m.undescribed = append(m.undescribed, name)
+		}
+		m.line("| `%s` | %s | %s |", f.key, kind, cell(m.comments[name]))
 	}
 	m.line("")
 }
@@ -217,15 +228,22 @@ func errorCodes(t *testing.T) (rows []string) {
 	return rows
 }
 
-// fieldComments returns the comments of all struct fields in this package, by type and
-// field.
+// resultSources returns the Go files of the packages whose types appear in results.
+func resultSources(t *testing.T) (names []string) {
+	for _, folder := range []string{".", "../chain", "../finality", "../internal/stall", "../internal/verdict"} {
+		files, err := filepath.Glob(folder + "/*.go")
+		if err != nil {
+			t.Fatal(err)
+		}
+		names = append(names, files...)
+	}
+	return names
+}
+
+// fieldComments returns the comments of struct fields, by package, type and field.
 func fieldComments(t *testing.T) map[string]string {
 	found := map[string]string{}
-	files, err := filepath.Glob("*.go")
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, name := range append(files, "../internal/verdict/verdict.go", "../internal/stall/stall.go", "../internal/stall/facts.go") {
+	for _, name := range resultSources(t) {
 		file, err := parser.ParseFile(token.NewFileSet(), name, nil, parser.ParseComments)
 		if err != nil {
 			t.Fatal(err)

@@ -40,8 +40,8 @@ const (
 
 // IndexState is the state of an index in the result of getindexinfo.
 type IndexState struct {
-	Synced bool   `json:"synced"`
-	Height uint64 `json:"best_block_height"`
+	Synced bool   `json:"synced"`            // always true
+	Height uint64 `json:"best_block_height"` // height of the tip
 }
 
 func getIndexInfo(c *call, v *view) (map[string]IndexState, error) {
@@ -53,13 +53,13 @@ func getIndexInfo(c *call, v *view) (map[string]IndexState, error) {
 
 // RPCInfo is the result of getrpcinfo.
 type RPCInfo struct {
-	Active []ActiveCall `json:"active_commands"`
-	Log    string       `json:"logpath"` // always empty: the node writes its log to standard error
+	Active []ActiveCall `json:"active_commands"` // calls in progress
+	Log    string       `json:"logpath"`         // always empty: the node writes its log to standard error
 }
 
 // ActiveCall is a method call in progress.
 type ActiveCall struct {
-	Method   string `json:"method"`
+	Method   string `json:"method"`   // name of the method
 	Duration int64  `json:"duration"` // microseconds since the call started
 }
 

@@ -45,26 +45,26 @@ func chainMethods() []method {
 
 // ChainInfo is the result of getblockchaininfo.
 type ChainInfo struct {
-	Chain      string     `json:"chain"` // name of the network
-	Blocks     uint64     `json:"blocks"`
-	Headers    uint64     `json:"headers"` // height of the known branch with the most work
-	Best       chain.Hash `json:"bestblockhash"`
-	Bits       chain.Bits `json:"bits"`
-	Target     string     `json:"target"`
-	Difficulty float64    `json:"difficulty"` // difficulty of the tip, relative to Bitcoin's minimum difficulty
-	Time       uint32     `json:"time"`
-	MedianTime uint32     `json:"mediantime"`
-	Progress   float64    `json:"verificationprogress"`
-	Syncing    bool       `json:"initialblockdownload"`
-	Sync       *Sync      `json:"sync,omitempty"` // progress towards a heavier branch; absent if there is none
-	Work       chain.Work `json:"chainwork"`
-	Disk       int64      `json:"size_on_disk"` // size of the database in bytes
-	Pruned     bool       `json:"pruned"`
-	Genesis    chain.Hash `json:"genesis"`
-	Prefix     string     `json:"prefix"`   // prefix of the network's addresses
-	Maturity   uint64     `json:"maturity"` // number of confirmations after which a coinbase can be spent
-	Spacing    int64      `json:"spacing"`  // target interval between blocks in seconds
-	Warnings   string     `json:"warnings"`
+	Chain      string     `json:"chain"`                // name of the network
+	Blocks     uint64     `json:"blocks"`               // height of the tip
+	Headers    uint64     `json:"headers"`              // height of the known branch with the most work
+	Best       chain.Hash `json:"bestblockhash"`        // id of the tip
+	Bits       chain.Bits `json:"bits"`                 // the target in compact form
+	Target     string     `json:"target"`               // highest hash that the tip could have
+	Difficulty float64    `json:"difficulty"`           // difficulty of the tip, relative to Bitcoin's minimum difficulty
+	Time       uint32     `json:"time"`                 // timestamp of the tip
+	MedianTime uint32     `json:"mediantime"`           // median timestamp of the last 11 blocks
+	Progress   float64    `json:"verificationprogress"` // progress of the sync, from 0 to 1
+	Syncing    bool       `json:"initialblockdownload"` // whether the node is catching up with a heavier branch
+	Sync       *Sync      `json:"sync,omitempty"`       // progress towards a heavier branch; absent if there is none
+	Work       chain.Work `json:"chainwork"`            // total work of the best chain
+	Disk       int64      `json:"size_on_disk"`         // size of the database in bytes
+	Pruned     bool       `json:"pruned"`               // always false: the node keeps every block
+	Genesis    chain.Hash `json:"genesis"`              // id of the genesis block
+	Prefix     string     `json:"prefix"`               // prefix of the network's addresses
+	Maturity   uint64     `json:"maturity"`             // number of confirmations after which a coinbase can be spent
+	Spacing    int64      `json:"spacing"`              // target interval between blocks in seconds
+	Warnings   string     `json:"warnings"`             // problems that the operator should know of
 }
 
 func getBlockchainInfo(c *call, v *view) (*ChainInfo, error) {
@@ -113,26 +113,26 @@ func getBlockHash(c *call, v *view) (chain.Hash, error) {
 
 // Header is the result of getblockheader.
 type Header struct {
-	Hash          chain.Hash `json:"hash"`
+	Hash          chain.Hash `json:"hash"`          // id of the block
 	Confirmations int64      `json:"confirmations"` // −1 if the block is not on the best chain
 	// whether the block is final on this node, and final blocks can be trusted; absent on a network without validators
 	Final *bool `json:"final,omitempty"`
 	// whether final blocks can no longer be trusted, because two of them conflict or too many validators are convicted
 	Void       bool        `json:"finality_void,omitempty"`
-	Height     uint64      `json:"height"`
-	Version    uint32      `json:"version"`
-	VersionHex chain.Bits  `json:"versionHex"`
-	Root       chain.Hash  `json:"merkleroot"`
-	Time       uint32      `json:"time"`
-	MedianTime uint32      `json:"mediantime"`
-	Nonce      uint32      `json:"nonce"`
-	Bits       chain.Bits  `json:"bits"`
-	Target     string      `json:"target"`
-	Difficulty float64     `json:"difficulty"`
-	Work       chain.Work  `json:"chainwork"`
-	Txs        int         `json:"nTx"` // number of transactions; 0 if they are not available
-	Previous   *chain.Hash `json:"previousblockhash,omitempty"`
-	Next       *chain.Hash `json:"nextblockhash,omitempty"`
+	Height     uint64      `json:"height"`                      // height of the block
+	Version    uint32      `json:"version"`                     // version field of the header
+	VersionHex chain.Bits  `json:"versionHex"`                  // the same in hexadecimal
+	Root       chain.Hash  `json:"merkleroot"`                  // root of the merkle tree of the transactions
+	Time       uint32      `json:"time"`                        // timestamp of the block
+	MedianTime uint32      `json:"mediantime"`                  // median timestamp of the block and the ten before it
+	Nonce      uint32      `json:"nonce"`                       // the number that miners vary
+	Bits       chain.Bits  `json:"bits"`                        // the target in compact form
+	Target     string      `json:"target"`                      // highest hash that the block may have
+	Difficulty float64     `json:"difficulty"`                  // relative to Bitcoin's minimum difficulty
+	Work       chain.Work  `json:"chainwork"`                   // total work of the chain that ends with the block
+	Txs        int         `json:"nTx"`                         // number of transactions; 0 if they are not available
+	Previous   *chain.Hash `json:"previousblockhash,omitempty"` // id of the parent
+	Next       *chain.Hash `json:"nextblockhash,omitempty"`     // id of the next block on the best chain
 }
 
 func getBlockHeader(c *call, v *view) (any, error) {
@@ -197,9 +197,9 @@ type Block struct {
 	Header
 	Size     int          `json:"size"`         // size in bytes
 	Stripped int          `json:"strippedsize"` // the same as size
-	Weight   int          `json:"weight"`
-	Coinbase Coinbase     `json:"coinbase"`
-	IDs      []chain.Hash `json:"tx"` // transaction ids, starting with the coinbase
+	Weight   int          `json:"weight"`       // four times the size
+	Coinbase Coinbase     `json:"coinbase"`     // the miner's own data
+	IDs      []chain.Hash `json:"tx"`           // transaction ids, starting with the coinbase
 }
 
 // FullBlock is the result of getblock with verbosity 2 or 3.
@@ -207,14 +207,14 @@ type FullBlock struct {
 	Header
 	Size     int      `json:"size"`         // size in bytes
 	Stripped int      `json:"strippedsize"` // the same as size
-	Weight   int      `json:"weight"`
-	Coinbase Coinbase `json:"coinbase"`
-	Body     []*Tx    `json:"tx"` // transactions, starting with the coinbase
+	Weight   int      `json:"weight"`       // four times the size
+	Coinbase Coinbase `json:"coinbase"`     // the miner's own data
+	Body     []*Tx    `json:"tx"`           // transactions, starting with the coinbase
 }
 
 // Coinbase contains the fields of a block's coinbase that other transactions do not have.
 type Coinbase struct {
-	Extra Hex    `json:"extra"`
+	Extra Hex    `json:"extra"`          // bytes that the miner has chosen
 	Text  string `json:"text,omitempty"` // the field extra as text, if it is printable
 }
 
@@ -267,12 +267,12 @@ func leaves(b chain.CheckedBlock) []chain.Hash {
 
 // Tip is an element of the result of getchaintips.
 type Tip struct {
-	Height uint64     `json:"height"`
-	Hash   chain.Hash `json:"hash"`
+	Height uint64     `json:"height"`    // height of the block
+	Hash   chain.Hash `json:"hash"`      // id of the block
 	Branch uint64     `json:"branchlen"` // number of the branch's blocks that are not on the best chain
 	Status string     `json:"status"`    // active, valid-fork, valid-headers, headers-only or invalid
-	Work   chain.Work `json:"chainwork"`
-	Time   uint32     `json:"time"`
+	Work   chain.Work `json:"chainwork"` // total work of the chain that ends with the block
+	Time   uint32     `json:"time"`      // timestamp of the block
 }
 
 func getChainTips(_ *call, v *view) ([]Tip, error) {

@@ -13,11 +13,11 @@ func discoverMethods() []method {
 
 // OpenRPC is the result of rpc.discover: an OpenRPC document that describes all methods.
 type OpenRPC struct {
-	Version    string       `json:"openrpc"`
-	Info       openInfo     `json:"info"`
-	Servers    []openServer `json:"servers,omitempty"`
-	Methods    []openMethod `json:"methods"`
-	Components *components  `json:"components"`
+	Version    string       `json:"openrpc"`           // version of the OpenRPC specification
+	Info       openInfo     `json:"info"`              // title and version of the API
+	Servers    []openServer `json:"servers,omitempty"` // where to send calls
+	Methods    []openMethod `json:"methods"`           // parameters and result of each method
+	Components *components  `json:"components"`        // schemas that methods refer to
 }
 
 type openInfo struct {

@@ -27,10 +27,10 @@ type ChainTxStats struct {
 	Time uint32 `json:"time"` // timestamp of the last block in the window, seconds since 1970
 	// total number of transactions from the genesis block to the last block in the window, including coinbases
 	Txs         uint64     `json:"txcount"`
-	Final       chain.Hash `json:"window_final_block_hash"`
-	FinalHeight uint64     `json:"window_final_block_height"`
-	Blocks      uint64     `json:"window_block_count"`
-	WindowTxs   *uint64    `json:"window_tx_count,omitempty"`
+	Final       chain.Hash `json:"window_final_block_hash"`   // id of the last block in the window
+	FinalHeight uint64     `json:"window_final_block_height"` // its height
+	Blocks      uint64     `json:"window_block_count"`        // number of blocks in the window
+	WindowTxs   *uint64    `json:"window_tx_count,omitempty"` // number of transactions in the window
 	// duration of the window in seconds: the difference between the median times of its last block and of the block before
 	// the window
 	Interval *int64   `json:"window_interval,omitempty"`

@@ -33,29 +33,29 @@ func miningMethods() []method {
 
 // MiningInfo is the result of getmininginfo.
 type MiningInfo struct {
-	Blocks      uint64         `json:"blocks"`
-	Bits        chain.Bits     `json:"bits"`
-	Target      string         `json:"target"`
-	Difficulty  float64        `json:"difficulty"`
-	NetworkRate float64        `json:"networkhashps"` // estimated hash rate of the network in hashes per second, from the last 120 blocks
-	Pooled      int            `json:"pooledtx"`
-	Chain       string         `json:"chain"`
-	Next        NextBlock      `json:"next"`
-	Generate    bool           `json:"generate"`
-	Threads     int            `json:"genproclimit"`
-	Rate        uint64         `json:"hashespersec"`
-	Mining      MiningStatus   `json:"mining"`
-	Stratum     *StratumStatus `json:"stratum,omitempty"`
-	Pay         string         `json:"pay,omitempty"` // address that receives the rewards for this node's blocks
-	Warnings    string         `json:"warnings"`
+	Blocks      uint64         `json:"blocks"`            // height of the tip
+	Bits        chain.Bits     `json:"bits"`              // the target in compact form
+	Target      string         `json:"target"`            // highest hash that the tip could have
+	Difficulty  float64        `json:"difficulty"`        // relative to Bitcoin's minimum difficulty
+	NetworkRate float64        `json:"networkhashps"`     // estimated hash rate of the network in hashes per second, from the last 120 blocks
+	Pooled      int            `json:"pooledtx"`          // number of transactions in the mempool
+	Chain       string         `json:"chain"`             // name of the network
+	Next        NextBlock      `json:"next"`              // requirements for the next block
+	Generate    bool           `json:"generate"`          // the same as mining.on
+	Threads     int            `json:"genproclimit"`      // the same as mining.threads
+	Rate        uint64         `json:"hashespersec"`      // the same as mining.hashrate
+	Mining      MiningStatus   `json:"mining"`            // state of the node's own miner
+	Stratum     *StratumStatus `json:"stratum,omitempty"` // state of the Stratum server, if it is on
+	Pay         string         `json:"pay,omitempty"`     // address that receives the rewards for this node's blocks
+	Warnings    string         `json:"warnings"`          // problems that the operator should know of
 }
 
 // NextBlock describes the requirements for the block after the tip.
 type NextBlock struct {
-	Height     uint64     `json:"height"`
-	Bits       chain.Bits `json:"bits"`
-	Target     string     `json:"target"`
-	Difficulty float64    `json:"difficulty"`
+	Height     uint64     `json:"height"`     // height of the block
+	Bits       chain.Bits `json:"bits"`       // the target in compact form
+	Target     string     `json:"target"`     // highest hash that the block may have
+	Difficulty float64    `json:"difficulty"` // relative to Bitcoin's minimum difficulty
 }
 
 func getMiningInfo(c *call, v *view) (*MiningInfo, error) {

@@ -59,23 +59,24 @@ func parseDescriptor(p *chain.Params, text string) (owner chain.Address, err err
 
 // Scan is the result of scantxoutset.
 type Scan struct {
-	Success bool       `json:"success"` // always true: if a scan fails, the method returns an error
-	Outputs int        `json:"txouts"`  // number of outputs examined: only those of the given addresses, because the node has an address index
-	Height  uint64     `json:"height"`
-	Best    chain.Hash `json:"bestblock"`
-	Unspent []Unspent  `json:"unspents"` // unspent outputs, oldest first
-	Total   Amount     `json:"total_amount"`
+	Success bool `json:"success"` // always true: if a scan fails, the method returns an error
+	// number of outputs examined: only those of the given addresses, because the node has an address index
+	Outputs int        `json:"txouts"`
+	Height  uint64     `json:"height"`       // height of the tip
+	Best    chain.Hash `json:"bestblock"`    // id of the tip
+	Unspent []Unspent  `json:"unspents"`     // unspent outputs, oldest first
+	Total   Amount     `json:"total_amount"` // total value of the outputs
 }
 
 // Unspent is an output in the result of scantxoutset.
 type Unspent struct {
-	Tx       chain.Hash `json:"txid"`
-	Index    uint32     `json:"vout"`
+	Tx       chain.Hash `json:"txid"`         // id of the transaction
+	Index    uint32     `json:"vout"`         // index of the output in its transaction
 	Script   Hex        `json:"scriptPubKey"` // x-only public key that owns the output
-	Desc     string     `json:"desc"`
-	Amount   Amount     `json:"amount"`
-	Coinbase bool       `json:"coinbase"`
-	Height   uint64     `json:"height"`
+	Desc     string     `json:"desc"`         // output descriptor of the address
+	Amount   Amount     `json:"amount"`       // value of the output
+	Coinbase bool       `json:"coinbase"`     // whether a coinbase created the output
+	Height   uint64     `json:"height"`       // height of the transaction's block
 }
 
 func scanTxOutSet(c *call) (any, error) {

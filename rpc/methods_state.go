@@ -32,16 +32,16 @@ func processMethods() []method {
 
 // ChainStates is the result of getchainstates.
 type ChainStates struct {
-	Headers uint64       `json:"headers"` // height of the known branch with the most work
-	States  []ChainState `json:"chainstates"`
+	Headers uint64       `json:"headers"`     // height of the known branch with the most work
+	States  []ChainState `json:"chainstates"` // one element, for the best chain
 }
 
 // ChainState describes the best chain. It is the only element of ChainStates.
 type ChainState struct {
-	Blocks     uint64     `json:"blocks"`
-	Best       chain.Hash `json:"bestblockhash"`
-	Difficulty float64    `json:"difficulty"`
-	Progress   float64    `json:"verificationprogress"`
+	Blocks     uint64     `json:"blocks"`                // height of the tip
+	Best       chain.Hash `json:"bestblockhash"`         // id of the tip
+	Difficulty float64    `json:"difficulty"`            // relative to Bitcoin's minimum difficulty
+	Progress   float64    `json:"verificationprogress"`  // progress of the sync, from 0 to 1
 	DBCache    int64      `json:"coins_db_cache_bytes"`  // always 0: the size of this cache is not measured separately
 	TipCache   int64      `json:"coins_tip_cache_bytes"` // approximate size in bytes of the index entries that are not yet on disk
 	Validated  bool       `json:"validated"`             // always true: the node never starts from a snapshot of the UTXO set
@@ -65,15 +65,15 @@ func getChainStates(c *call, v *view) (*ChainStates, error) {
 
 // Deployments is the result of getdeploymentinfo.
 type Deployments struct {
-	Hash        chain.Hash            `json:"hash"`
-	Height      uint64                `json:"height"`
+	Hash        chain.Hash            `json:"hash"`        // id of the block
+	Height      uint64                `json:"height"`      // height of the block
 	Deployments map[string]Deployment `json:"deployments"` // always empty: the consensus rules of a network never change
 }
 
 // Deployment describes a change to the consensus rules, as in Bitcoin Core. Results never contain one.
 type Deployment struct {
-	Type   string `json:"type"`
-	Active bool   `json:"active"`
+	Type   string `json:"type"`   // in Bitcoin Core, how a soft fork is activated
+	Active bool   `json:"active"` // in Bitcoin Core, whether its rules apply
 }
 
 func getDeploymentInfo(c *call, v *view) (*Deployments, error) {
@@ -83,18 +83,18 @@ func getDeploymentInfo(c *call, v *view) (*Deployments, error) {
 
 // MemoryInfo is the result of getmemoryinfo.
 type MemoryInfo struct {
-	Locked LockedMemory `json:"locked"`
-	Heap   HeapMemory   `json:"heap"`
+	Locked LockedMemory `json:"locked"` // Bitcoin Core's locked memory; Cairn locks none
+	Heap   HeapMemory   `json:"heap"`   // size of Go's heap
 }
 
 // LockedMemory contains only zeros, because the node does not lock memory.
 type LockedMemory struct {
-	Used       uint64 `json:"used"`
-	Free       uint64 `json:"free"`
-	Total      uint64 `json:"total"`
-	Locked     uint64 `json:"locked"`
-	ChunksUsed uint64 `json:"chunks_used"`
-	ChunksFree uint64 `json:"chunks_free"`
+	Used       uint64 `json:"used"`        // always 0
+	Free       uint64 `json:"free"`        // always 0
+	Total      uint64 `json:"total"`       // always 0
+	Locked     uint64 `json:"locked"`      // always 0
+	ChunksUsed uint64 `json:"chunks_used"` // always 0
+	ChunksFree uint64 `json:"chunks_free"` // always 0
 }
 
 // HeapMemory describes Go's heap, in bytes.
@@ -114,7 +114,7 @@ func getMemoryInfo(c *call) (*MemoryInfo, error) {
 
 // ZMQ is the element type of the result of getzmqnotifications, which is always an empty list.
 type ZMQ struct {
-	Type    string `json:"type"`
-	Address string `json:"address"`
-	Most    int    `json:"hwm"`
+	Type    string `json:"type"`    // in Bitcoin Core, the kind of notification; Cairn has /events instead
+	Address string `json:"address"` // in Bitcoin Core, the address of the publisher
+	Most    int    `json:"hwm"`     // in Bitcoin Core, the limit of queued messages
 }

@@ -11,38 +11,38 @@ import (
 // BlockStats is the result of getblockstats. Amounts are in grains, fee rates in grains per byte, and sizes in bytes.
 // Averages and medians are rounded down.
 type BlockStats struct {
-	Height      uint64       `json:"height"`
-	Block       chain.Hash   `json:"blockhash"`
-	Time        uint32       `json:"time"`
-	MedianTime  uint32       `json:"mediantime"`
-	Txs         int          `json:"txs"` // number of transactions, including the coinbase
-	Ins         int          `json:"ins"`
-	Outs        int          `json:"outs"` // number of outputs, including those of the coinbase
-	Subsidy     chain.Amount `json:"subsidy"`
-	TotalFee    chain.Amount `json:"totalfee"`
-	TotalOut    chain.Amount `json:"total_out"`
-	TotalSize   int          `json:"total_size"`
-	AvgFee      chain.Amount `json:"avgfee"`
-	MinFee      chain.Amount `json:"minfee"`
-	MedianFee   chain.Amount `json:"medianfee"`
-	MaxFee      chain.Amount `json:"maxfee"`
-	AvgRate     chain.Amount `json:"avgfeerate"`
-	MinRate     chain.Amount `json:"minfeerate"`
-	MaxRate     chain.Amount `json:"maxfeerate"`
+	Height      uint64       `json:"height"`              // height of the block
+	Block       chain.Hash   `json:"blockhash"`           // id of the block
+	Time        uint32       `json:"time"`                // timestamp of the block
+	MedianTime  uint32       `json:"mediantime"`          // median timestamp of the block and the ten before it
+	Txs         int          `json:"txs"`                 // number of transactions, including the coinbase
+	Ins         int          `json:"ins"`                 // number of inputs, without the coinbase
+	Outs        int          `json:"outs"`                // number of outputs, including those of the coinbase
+	Subsidy     chain.Amount `json:"subsidy"`             // new money in grains
+	TotalFee    chain.Amount `json:"totalfee"`            // sum of the fees in grains
+	TotalOut    chain.Amount `json:"total_out"`           // sum of the outputs in grains, without the coinbase
+	TotalSize   int          `json:"total_size"`          // size of the transactions, without the coinbase
+	AvgFee      chain.Amount `json:"avgfee"`              // mean fee in grains
+	MinFee      chain.Amount `json:"minfee"`              // lowest fee in grains
+	MedianFee   chain.Amount `json:"medianfee"`           // median fee in grains
+	MaxFee      chain.Amount `json:"maxfee"`              // highest fee in grains
+	AvgRate     chain.Amount `json:"avgfeerate"`          // totalfee divided by total_size
+	MinRate     chain.Amount `json:"minfeerate"`          // lowest fee rate in grains per byte
+	MaxRate     chain.Amount `json:"maxfeerate"`          // highest fee rate in grains per byte
 	Percentiles [5]uint64    `json:"feerate_percentiles"` // fee rates at the 10th, 25th, 50th, 75th and 90th percentile, weighted by size
-	AvgSize     int          `json:"avgtxsize"`
-	MinSize     int          `json:"mintxsize"`
-	MedianSize  int          `json:"mediantxsize"`
-	MaxSize     int          `json:"maxtxsize"`
-	Increase    int          `json:"utxo_increase"` // number of outputs created in the block minus number of outputs spent
+	AvgSize     int          `json:"avgtxsize"`           // mean size of a transaction
+	MinSize     int          `json:"mintxsize"`           // size of the smallest transaction
+	MedianSize  int          `json:"mediantxsize"`        // median size of a transaction
+	MaxSize     int          `json:"maxtxsize"`           // size of the largest transaction
+	Increase    int          `json:"utxo_increase"`       // number of outputs created in the block minus number of outputs spent
 	// change in the size of the UTXO set, measured like bogosize in the result of gettxoutsetinfo
 	SizeIncrease int `json:"utxo_size_inc"`
-	TotalWeight  int `json:"total_weight"` // four times total_size
-	WitnessTxs   int `json:"swtxs"`        // always 0, like swtotal_size and swtotal_weight: there is no separate witness data
-	WitnessSize  int `json:"swtotal_size"`
-	WitnessWt    int `json:"swtotal_weight"`
+	TotalWeight  int `json:"total_weight"`         // four times total_size
+	WitnessTxs   int `json:"swtxs"`                // always 0, like swtotal_size and swtotal_weight: there is no separate witness data
+	WitnessSize  int `json:"swtotal_size"`         // always 0
+	WitnessWt    int `json:"swtotal_weight"`       // always 0
 	Actual       int `json:"utxo_increase_actual"` // equal to utxo_increase, because all outputs are spendable
-	ActualSize   int `json:"utxo_size_inc_actual"`
+	ActualSize   int `json:"utxo_size_inc_actual"` // equal to utxo_size_inc
 }
 
 func getBlockStats(c *call, v *view) (any, error) {

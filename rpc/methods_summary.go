@@ -34,9 +34,9 @@ func readRewardSum(_ *chain.Params, name string, raw json.RawMessage) (r RewardS
 // validators.
 type RewardSum struct {
 	Height uint64 `json:"height"` // usually 100 blocks below the tip
-	Count  int    `json:"count"`
-	Total  Amount `json:"total"`
-	Least  Amount `json:"least"` // none of the rewards is worth less
+	Count  int    `json:"count"`  // number of rewards
+	Total  Amount `json:"total"`  // their total value
+	Least  Amount `json:"least"`  // none of the rewards is worth less
 	// the block at that height, or that of the address's newest payment if it is higher; a later call can continue the
 	// sum while this block is on the best chain
 	Anchor chain.Hash `json:"anchor"`
@@ -49,7 +49,7 @@ func (r *RewardSum) Covers(c chain.Coin) bool {
 
 // AddressSummary is the result of getaddresssummary.
 type AddressSummary struct {
-	Rewards RewardSum `json:"rewards"`
+	Rewards RewardSum `json:"rewards"` // sum of the address's old, unspent rewards
 	// unspent outputs, including those in the mempool; of the rewards in the sum, only those that the mempool spends, and
 	// as many others as requested
 	Coins []Coin `json:"coins"`

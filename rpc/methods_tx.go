@@ -41,28 +41,28 @@ func txMethods() []method {
 // Tx is a transaction in the results of getrawtransaction, decoderawtransaction and getblock. The fields about its
 // block are absent if it is not in a block.
 type Tx struct {
-	ID       chain.Hash  `json:"txid"`
-	Hash     chain.Hash  `json:"hash"` // the same as the transaction id, because the id covers the signatures
-	Version  int         `json:"version"`
-	Size     int         `json:"size"`     // size in bytes
-	VSize    int         `json:"vsize"`    // the same as size
-	Weight   int         `json:"weight"`   // four times the size, as for Bitcoin transactions without witness data
-	LockTime uint32      `json:"locktime"` // always 0: transactions have no lock time
-	Fee      *Amount     `json:"fee,omitempty"`
-	Inputs   []Input     `json:"vin"`
-	Outputs  []Output    `json:"vout"`
-	Memo     Hex         `json:"memo,omitempty"`
-	MemoText string      `json:"memo_text,omitempty"` // the memo as text, if it is printable
-	Hex      Hex         `json:"hex"`
-	Active   *bool       `json:"in_active_chain,omitempty"`
-	Block    *chain.Hash `json:"blockhash,omitempty"`
-	Height   *uint64     `json:"blockheight,omitempty"`
+	ID       chain.Hash  `json:"txid"`                      // id of the transaction
+	Hash     chain.Hash  `json:"hash"`                      // the same as the transaction id, because the id covers the signatures
+	Version  int         `json:"version"`                   // 1, or 2 for a coinbase
+	Size     int         `json:"size"`                      // size in bytes
+	VSize    int         `json:"vsize"`                     // the same as size
+	Weight   int         `json:"weight"`                    // four times the size, as for Bitcoin transactions without witness data
+	LockTime uint32      `json:"locktime"`                  // always 0: transactions have no lock time
+	Fee      *Amount     `json:"fee,omitempty"`             // value of the inputs minus that of the outputs
+	Inputs   []Input     `json:"vin"`                       // inputs
+	Outputs  []Output    `json:"vout"`                      // outputs
+	Memo     Hex         `json:"memo,omitempty"`            // the payer's note
+	MemoText string      `json:"memo_text,omitempty"`       // the memo as text, if it is printable
+	Hex      Hex         `json:"hex"`                       // the encoded transaction
+	Active   *bool       `json:"in_active_chain,omitempty"` // whether the transaction's block is on the best chain
+	Block    *chain.Hash `json:"blockhash,omitempty"`       // id of the transaction's block
+	Height   *uint64     `json:"blockheight,omitempty"`     // height of that block
 	// number of confirmations on the best chain; 0 if the transaction is unconfirmed, −1 if it conflicts with the best
 	// chain
 	Confirmations *int64       `json:"confirmations,omitempty"`
-	Time          uint32       `json:"time,omitempty"`
-	BlockTime     uint32       `json:"blocktime,omitempty"`
-	Blocks        []chain.Hash `json:"blocks,omitempty"` // ids of all blocks on any branch that contain the transaction
+	Time          uint32       `json:"time,omitempty"`      // the same as blocktime
+	BlockTime     uint32       `json:"blocktime,omitempty"` // timestamp of the transaction's block
+	Blocks        []chain.Hash `json:"blocks,omitempty"`    // ids of all blocks on any branch that contain the transaction
 
 	Transfer *Transfer `json:"transfer,omitempty"` // who pays whom how much; only from getrawtransaction
 }
@@ -70,33 +70,33 @@ type Tx struct {
 // Input is an input of a Tx. A coinbase transaction has a single input, in which only the fields coinbase, height and
 // sequence are present.
 type Input struct {
-	Coinbase  *Hex        `json:"coinbase,omitempty"`
-	Height    uint64      `json:"height,omitempty"` // height of the block; only present in the input of a coinbase
-	Tx        *chain.Hash `json:"txid,omitempty"`
-	Index     *uint32     `json:"vout,omitempty"`
-	Value     *Amount     `json:"value,omitempty"`
-	Address   string      `json:"address,omitempty"`
-	Signature Hex         `json:"signature,omitempty"`
-	ScriptSig *ScriptSig  `json:"scriptSig,omitempty"`
+	Coinbase  *Hex        `json:"coinbase,omitempty"`  // bytes that the miner has chosen
+	Height    uint64      `json:"height,omitempty"`    // height of the block; only present in the input of a coinbase
+	Tx        *chain.Hash `json:"txid,omitempty"`      // transaction that created the spent output
+	Index     *uint32     `json:"vout,omitempty"`      // index of the output in its transaction
+	Value     *Amount     `json:"value,omitempty"`     // value of the output
+	Address   string      `json:"address,omitempty"`   // owner of the output
+	Signature Hex         `json:"signature,omitempty"` // BIP340 signature of the owner
+	ScriptSig *ScriptSig  `json:"scriptSig,omitempty"` // for clients of Bitcoin Core: inputs have no script
 	// 4294967293, which means in Bitcoin that the transaction can be replaced, or 4294967295 for a coinbase
 	Sequence uint32   `json:"sequence"`
-	Prevout  *Prevout `json:"prevout,omitempty"`
-	Label    string   `json:"label,omitempty"` // as for an output
+	Prevout  *Prevout `json:"prevout,omitempty"` // the spent output; only at the highest verbosity
+	Label    string   `json:"label,omitempty"`   // as for an output
 }
 
 // ScriptSig exists only for clients of Bitcoin Core. It is always empty, because inputs contain a signature instead
 // of a script.
 type ScriptSig struct {
-	Asm string `json:"asm"`
-	Hex Hex    `json:"hex"`
+	Asm string `json:"asm"` // always empty
+	Hex Hex    `json:"hex"` // always empty
 }
 
 // Prevout is the output that an input spends.
 type Prevout struct {
-	Generated bool   `json:"generated"` // whether a coinbase created the output
-	Height    uint64 `json:"height"`
-	Value     Amount `json:"value"`
-	Script    Script `json:"scriptPubKey"`
+	Generated bool   `json:"generated"`    // whether a coinbase created the output
+	Height    uint64 `json:"height"`       // height of the block that created the output
+	Value     Amount `json:"value"`        // value of the output
+	Script    Script `json:"scriptPubKey"` // owner of the output
 }
 
 // Bitcoin's sequence numbers (BIP125) for inputs of final transactions and of transactions that can be replaced.
@@ -107,9 +107,9 @@ const (
 
 // Output is an output of a Tx.
 type Output struct {
-	Value  Amount `json:"value"`
-	Index  int    `json:"n"`
-	Script Script `json:"scriptPubKey"`
+	Value  Amount `json:"value"`        // value of the output
+	Index  int    `json:"n"`            // index of the output in its transaction
+	Script Script `json:"scriptPubKey"` // owner of the output
 	// name of the address: "you" for the wallet of the node's user, or a name from --label; never sent by the REST
 	// interface
 	Label  string `json:"label,omitempty"`
@@ -119,11 +119,11 @@ type Output struct {
 // Script describes the owner of an output. Results contain it in place of a Bitcoin script, because each output
 // belongs to a single key.
 type Script struct {
-	Asm     Hex    `json:"asm"`  // x-only public key
-	Desc    string `json:"desc"` // output descriptor, which can be passed to scantxoutset
-	Hex     Hex    `json:"hex"`  // x-only public key
-	Type    string `json:"type"`
-	Address string `json:"address"`
+	Asm     Hex    `json:"asm"`     // x-only public key
+	Desc    string `json:"desc"`    // output descriptor, which can be passed to scantxoutset
+	Hex     Hex    `json:"hex"`     // x-only public key
+	Type    string `json:"type"`    // always pubkey
+	Address string `json:"address"` // address of the key
 }
 
 // perByte is the weight of each byte in Bitcoin transactions, except for witness data (BIP141).
@@ -479,18 +479,18 @@ func refusal(err error) error {
 
 // Tried is an element of the result of testmempoolaccept.
 type Tried struct {
-	ID      chain.Hash `json:"txid"`
-	WTxID   chain.Hash `json:"wtxid"` // the same as the transaction id
-	Allowed bool       `json:"allowed"`
-	VSize   int        `json:"vsize,omitempty"`
-	Fees    *TriedFees `json:"fees,omitempty"`
-	Reason  string     `json:"reject-reason,omitempty"`
-	Details string     `json:"reject-details,omitempty"`
+	ID      chain.Hash `json:"txid"`                     // id of the transaction
+	WTxID   chain.Hash `json:"wtxid"`                    // the same as the transaction id
+	Allowed bool       `json:"allowed"`                  // whether the mempool would accept the transaction
+	VSize   int        `json:"vsize,omitempty"`          // size in bytes
+	Fees    *TriedFees `json:"fees,omitempty"`           // its fee, if it is allowed
+	Reason  string     `json:"reject-reason,omitempty"`  // short name of the reason for a refusal
+	Details string     `json:"reject-details,omitempty"` // the reason in full
 }
 
 // TriedFees contains the fees of a transaction that testmempoolaccept would accept.
 type TriedFees struct {
-	Base     Amount        `json:"base"`
+	Base     Amount        `json:"base"`               // fee of the transaction
 	Rate     Amount        `json:"effective-feerate"`  // fee rate in CRN per 1000 bytes
 	Includes [1]chain.Hash `json:"effective-includes"` // ids of the transactions from which the fee rate was calculated: only this one
 }
@@ -556,12 +556,12 @@ func (c *call) mempoolAcceptResult(tx *chain.Tx, rate chain.Amount, refused erro
 
 // AddressInfo is the result of validateaddress.
 type AddressInfo struct {
-	Valid   bool   `json:"isvalid"`
-	Address string `json:"address,omitempty"`
+	Valid   bool   `json:"isvalid"`                // whether it is an address of this network
+	Address string `json:"address,omitempty"`      // the address, if it is valid
 	Script  *Hex   `json:"scriptPubKey,omitempty"` // x-only public key
 	IsHash  *bool  `json:"isscript,omitempty"`     // always false: an address stands for a public key, not for a script
 	Witness *bool  `json:"iswitness,omitempty"`    // always false: there is no separate witness data
-	Error   string `json:"error,omitempty"`
+	Error   string `json:"error,omitempty"`        // why it is invalid
 }
 
 func validateAddress(c *call) (*AddressInfo, error) {

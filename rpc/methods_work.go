@@ -69,41 +69,41 @@ func (c *call) requireWorkCache() (*workCache, error) {
 
 // BlockTemplate is the result of getblocktemplate (BIP22, BIP23). Miners must not change the coinbase.
 type BlockTemplate struct {
-	Capabilities []string     `json:"capabilities"`
-	Version      uint32       `json:"version"`
-	Rules        []string     `json:"rules"`
-	Available    struct{}     `json:"vbavailable"`
-	Required     uint32       `json:"vbrequired"`
-	Previous     chain.Hash   `json:"previousblockhash"`
-	Txs          []TemplateTx `json:"transactions"` // transactions for the block in this order, without the coinbase
-	Aux          struct{}     `json:"coinbaseaux"`
-	Coinbase     TemplateTx   `json:"coinbasetxn"`
-	Poll         string       `json:"longpollid"`
+	Capabilities []string     `json:"capabilities"`      // always coinbasetxn, longpoll and proposal
+	Version      uint32       `json:"version"`           // version field of the header
+	Rules        []string     `json:"rules"`             // always empty: there are no soft forks
+	Available    struct{}     `json:"vbavailable"`       // always empty: version bits signal nothing
+	Required     uint32       `json:"vbrequired"`        // always 0
+	Previous     chain.Hash   `json:"previousblockhash"` // id of the parent
+	Txs          []TemplateTx `json:"transactions"`      // transactions for the block in this order, without the coinbase
+	Aux          struct{}     `json:"coinbaseaux"`       // always empty
+	Coinbase     TemplateTx   `json:"coinbasetxn"`       // the coinbase, which must not be changed
+	Poll         string       `json:"longpollid"`        // pass it back to wait for the next template
 	// maximum value of the block's hash: the target encoded in the field bits, or a lower value on networks where blocks
 	// are mined on demand, such as regtest
 	Target  string   `json:"target"`
-	MinTime uint32   `json:"mintime"`
-	Mutable []string `json:"mutable"`
-	Nonces  string   `json:"noncerange"`
+	MinTime uint32   `json:"mintime"`    // earliest timestamp that the block may have
+	Mutable []string `json:"mutable"`    // what a miner may change: only time
+	Nonces  string   `json:"noncerange"` // always 00000000ffffffff
 	// the same as sizelimit: signatures are not limited separately, and a block has fewer signatures than bytes
 	MaxSigOps int        `json:"sigoplimit"`
-	MaxSize   int        `json:"sizelimit"`
+	MaxSize   int        `json:"sizelimit"`   // maximum size of the block
 	MaxWeight int        `json:"weightlimit"` // four times sizelimit
-	Time      uint32     `json:"curtime"`
-	Bits      chain.Bits `json:"bits"`
-	Height    uint64     `json:"height"`
+	Time      uint32     `json:"curtime"`     // suggested timestamp
+	Bits      chain.Bits `json:"bits"`        // bits field of the header
+	Height    uint64     `json:"height"`      // height of the block
 }
 
 // TemplateTx is a transaction in a BlockTemplate.
 type TemplateTx struct {
-	Data Hex        `json:"data"`
-	ID   chain.Hash `json:"txid"`
+	Data Hex        `json:"data"` // the encoded transaction
+	ID   chain.Hash `json:"txid"` // id of the transaction
 	Hash chain.Hash `json:"hash"` // the same as the transaction id, because the id covers the signatures
 	// the other transactions whose outputs this one spends, by number; the first transaction in the template has number 1
 	Depends []int        `json:"depends"`
 	Fee     chain.Amount `json:"fee"`    // fee in grains; for the coinbase, the sum of the fees that it collects
 	SigOps  int          `json:"sigops"` // number of signatures
-	Weight  int          `json:"weight"`
+	Weight  int          `json:"weight"` // four times the size
 }
 
 func getBlockTemplate(c *call) (any, error) {

@@ -12,11 +12,13 @@ import (
 type Sync struct {
 	// "headers" while the node checks whether a branch that peers claim is heavier, "blocks" while it downloads a heavier
 	// branch, and "switch" during a long reorganisation
-	Phase   string  `json:"phase,omitempty"`
-	Height  uint64  `json:"height"`  // height of the branch's last downloaded block; in the phase "headers", of its last checked header
-	Target  uint64  `json:"target"`  // height at which the branch ends, according to its headers and the claims of connected peers
-	Percent int     `json:"percent"` // how much of the phase is done, from 0 to 100
-	Blocks  float64 `json:"blocks_per_second"`
+	Phase string `json:"phase,omitempty"`
+	// height of the branch's last downloaded block; in the phase "headers", of its last checked header
+	Height uint64 `json:"height"`
+	// height at which the branch ends, according to its headers and the claims of connected peers
+	Target  uint64  `json:"target"`
+	Percent int     `json:"percent"`                 // how much of the phase is done, from 0 to 100
+	Blocks  float64 `json:"blocks_per_second"`       // average over the last few seconds
 	Txs     float64 `json:"transactions_per_second"` // transactions per second in the blocks that the node adds to its chain
 	Left    *int64  `json:"seconds_left,omitempty"`  // estimated time left in seconds, at the current rate; absent if there is no progress
 }

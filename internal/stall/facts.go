@@ -79,8 +79,8 @@ type Trouble struct {
 
 // Invalid describes a block that this node rejects.
 type Invalid struct {
-	Block  chain.Hash `json:"block"`
-	Height uint64     `json:"height"`
+	Block  chain.Hash `json:"block"`             // id of the block
+	Height uint64     `json:"height"`            // height of the block
 	Rule   string     `json:"rule,omitempty"`    // rule that it breaks; absent if that was found before the last restart
 	ByUser bool       `json:"by_user,omitempty"` // whether the user has invalidated it
 }
