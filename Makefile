@@ -248,7 +248,7 @@ kubernetes: build ## run the manifests on a real Kubernetes API server, at the l
 	@scripts/require.sh kubernetes
 	PATH="$$PATH:$(CURDIR)/bin/kubernetes/bin" unshare --net cmd/cairn/testdata/kubernetes.sh bin/cairn
 
-hostile: go ## run make test as a user with unusual settings, a running miner and broken programs; ONLY='./lab ./p2p' selects packages (root)
+hostile: go ## run make test as a user with the newest Go, unusual settings, a running miner and broken programs; ONLY='./lab ./p2p' selects packages, TOOLCHAIN=local your Go (root)
 	@scripts/require.sh hostile
 	scripts/hostile.sh $(ONLY)
 

@@ -5,7 +5,7 @@ set -euo pipefail
 
 for target; do
 	export GOOS=${target%/*} GOARCH=${target#*/}
-	program=bin/cross/cairn-$GOOS-$GOARCH$(go env GOEXE)
+	program=bin/cross/cairn-$GOOS-$GOARCH
 	echo "$program"
 	scripts/build.sh "$program"
 done

@@ -21,7 +21,7 @@ pack() {
 	rm -rf bin/stage bin/image
 	scripts/install.sh bin/stage >/dev/null
 	rm bin/stage/bin/cairn
-	GOOS=$os GOARCH=$arch scripts/build.sh bin/stage/bin/
+	GOOS=$os GOARCH=$arch scripts/build.sh bin/stage/bin/cairn
 	case $os in
 	linux)
 		for kind in deb rpm; do

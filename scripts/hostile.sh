@@ -3,7 +3,8 @@
 # Runs make test, or the short tests of some packages, as a user whose computer differs from ours in every way that has
 # broken them before. It fails if a test fails, or changes the user's home directory. It needs Linux and root.
 #
-# The user gets a copy of our build cache, so run make test first: then nothing is compiled again.
+# The user has the newest release of Go, unless TOOLCHAIN names another one, such as go1.26.6 or local. The user gets a
+# copy of our build cache, so whatever we have compiled with that release is not compiled again.
 set -euo pipefail
 
 user=65534 # nobody
@@ -11,6 +12,9 @@ optional_programs=(bwrap cc chromium curl docker-compose gcc git java javac node
 
 # The namespaces keep the default ports and the mounts private, and end all processes with this script.
 if [ $$ -ne 1 ]; then
+	toolchain=${TOOLCHAIN:-$(go list -m -f '{{.Version}}' toolchain@latest)}
+	goroot=$(GOTOOLCHAIN=$toolchain go env GOROOT)
+	export PATH=$goroot/bin:$PATH GOROOT=$goroot GOTOOLCHAIN=local
 	go mod download # the user has no network
 	work=$(mktemp -d)
 	trap 'rm -rf "$work"' EXIT
@@ -43,9 +47,19 @@ set_up_system() {
 	done
 }
 
+# check_out copies the sources, with uncommitted changes, as Git for Windows would clone them. It leaves no .git.
+check_out() {
+	git init -q "$work/origin"
+	git ls-files -z --cached --others --exclude-standard | tar -c --null --ignore-failed-read -T - | tar -x -C "$work/origin"
+	git -C "$work/origin" add --force .
+	git -C "$work/origin" -c user.name=test -c user.email=test@example.com commit -q --no-gpg-sign -m sources
+	git clone -q -c core.autocrlf=true "$work/origin" "$source"
+	rm -rf "$source/.git"
+}
+
 set_up_home() {
 	mkdir -p "$source" "$home"/{.cache,go/pkg/mod,shop,.cairn/regtest}
-	git ls-files -z --cached --others --exclude-standard | tar -c --null --ignore-failed-read -T - | tar -x -C "$source"
+	check_out
 	cp -R --reflink=auto "$(go env GOCACHE)" "$home/.cache/go-build"
 	printf 'network = "regtest"\nfee-rate = 9000\njson = true\n' | tee "$home/shop/cairn.toml" >"$home/.cairn/regtest/cairn.toml"
 	chown -R $user:$user "$home"
@@ -74,6 +88,7 @@ list_home() {
 set_up_system
 set_up_home
 cd "$source"
+as_user go version
 start_miner
 list_home >"$work/before"
 

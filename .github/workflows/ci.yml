@@ -23,6 +23,17 @@ jobs:
       - run: git config --system --add safe.directory "$PWD"
       - run: .ci/run
 
+  # The job for macOS has the oldest supported Go.
+  newest-go:
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v6
+      - uses: actions/setup-go@v6
+        with:
+          go-version: stable
+      - run: make test
+
   macos:
     runs-on: macos-latest
     timeout-minutes: 30
@@ -40,11 +51,8 @@ jobs:
     env:
       CGO_ENABLED: 0
     steps:
-      - run: git config --global core.autocrlf false # the program embeds text files
       - uses: actions/checkout@v6
       - uses: actions/setup-go@v6
         with:
           go-version-file: go.mod
-      - run: go build -o bin/cairn.exe ./cmd/cairn
-      - run: go test -v ./cmd/internal/class/proctree
-      - run: go test -v ./test/windows -program '${{ github.workspace }}\bin\cairn.exe'
+      - run: go test -v ./test/windows ./cmd/internal/class/proctree

@@ -122,7 +122,7 @@ func (t topic) show(env *cmdutil.Env) error {
 
 func (t topic) markdown() (string, error) {
 	page, err := docs.Pages.ReadFile(t.page)
-	text := strings.ReplaceAll(string(page), "\r\n", "\n") // git may convert line ends on Windows
+	text := string(page)
 	if err != nil || t.section == "" {
 		return text, err
 	}

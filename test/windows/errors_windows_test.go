@@ -33,6 +33,10 @@ func TestNodeExplainsPortInUseAndDeniedAccess(t *testing.T) {
 	wantFailure(t, "close other programs that use it", node...)
 }
 
+func TestLabPageNamesBuildCommandsWithoutMake(t *testing.T) {
+	wantFailure(t, "go install -tags simulator ./cmd/cairn", "lab", "page", tempDir(t))
+}
+
 func TestRefusalRecognisesWindowsCodesAndTheirTexts(t *testing.T) {
 	for code, want := range map[syscall.Errno]syscall.Errno{
 		windows.ERROR_DISK_FULL:           syscall.ENOSPC,

@@ -2,25 +2,29 @@ package windows
 
 import (
 	"context"
-	"flag"
 	"os"
 	"os/exec"
 	"strings"
 	"testing"
 	"time"
+
+	"cairn/cmd/cairn/cairntest"
+	"cairn/internal/testproc"
 )
 
-var program = flag.String("program", "", "the cairn.exe to test")
+func TestMain(m *testing.M) {
+	testproc.DefineProgramFlag()
+	defer cairntest.Clean()
+	m.Run()
+}
 
 // command returns a command that runs the program, and kills it if it hangs.
 func command(t *testing.T, args ...string) *exec.Cmd {
 	t.Helper()
-	if *program == "" {
-		t.Skip("needs -program")
-	}
+	program := cairntest.Program(t)
 	ctx, cancel := context.WithTimeout(context.Background(), 3*time.Minute) // not t.Context, because cleanups run commands too
 	t.Cleanup(cancel)
-	return exec.CommandContext(ctx, *program, args...)
+	return exec.CommandContext(ctx, program, args...)
 }
 
 // run runs the program, which must succeed, and returns its standard output.

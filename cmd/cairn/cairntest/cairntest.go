@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"strconv"
 	"sync"
 	"testing"
@@ -25,6 +26,9 @@ var built = sync.OnceValues(func() (string, error) {
 	}
 	workshop = dir
 	path := filepath.Join(dir, "cairn")
+	if runtime.GOOS == "windows" {
+		path += ".exe"
+	}
 	out, err := exec.Command("go", "build", "-trimpath", "-ldflags=-w", "-o", path, "cairn/cmd/cairn").CombinedOutput()
 	if err != nil {
 		return "", fmt.Errorf("build: %w: %s", err, out)

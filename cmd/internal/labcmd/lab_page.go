@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"time"
 
@@ -196,13 +197,21 @@ func (o *playOptions) run(env *cmdutil.Env, args []string) error {
 	return nil
 }
 
+// buildAdvice says how to build the program with the simulator on an operating system. Windows has no make.
+func buildAdvice(system string) string {
+	if system == "windows" {
+		return "in the folder of the sources, run `go run ./cmd/cairnwasm/build cmd/internal/labcmd/simulator.bin`, " +
+			"and then `go install -tags simulator ./cmd/cairn`"
+	}
+	return "if `make run` has just started, try again in a minute; otherwise build it with `make build`"
+}
+
 // simulation returns the page that simulates a scenario. If args is not empty, its first element is the name of the
 // scenario. Otherwise the page opens with the lesson, and offers defaultScenario for free play.
 // seed applies only if the user has set --seed.
 func simulation(env *cmdutil.Env, seed uint64, args []string) (web.Simulation, error) {
 	if len(simulator) == 0 {
-		return web.Simulation{}, errors.New("this build of cairn does not include the browser simulator: " +
-			"if `make run` has just started, try again in a minute; otherwise build it with `make build`")
+		return web.Simulation{}, errors.New("this build of cairn does not include the browser simulator: " + buildAdvice(runtime.GOOS))
 	}
 	s, err := scenario.Parse(defaultScenario)
 	if err == nil && len(args) > 0 {

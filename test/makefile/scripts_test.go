@@ -1,0 +1,64 @@
+//go:build unix
+
+package makefile_test
+
+import (
+	"fmt"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"cairn/internal/testenv"
+	"cairn/internal/testfile"
+)
+
+func TestVulnFailsUnlessEachAdvisoryIsAccepted(t *testing.T) {
+	const accepted = "Vulnerability #1: GO-2024-3218\n"
+	w := newTree(t)
+	w.provide("grep")
+	for _, c := range []struct {
+		output string
+		code   int
+		passes bool
+	}{
+		{"No vulnerabilities found.", 0, true},
+		{accepted, 3, true},
+		{accepted + "Vulnerability #2: GO-2099-0001", 3, false},
+		{accepted + "govulncheck: out of memory", 1, false},
+		{"findings in another format", 3, false},
+		{"govulncheck: fetching vulnerabilities: no such host", 1, true},
+	} {
+		w.write(filepath.Join(w.dir, "check"), fmt.Sprintf("echo '%s'; exit %d", c.output, c.code))
+		if out, err := w.run("bash", "scripts/vuln.sh", "sh", "check"); (err == nil) != c.passes {
+			t.Errorf("exit code %d: %v\n%s", c.code, err, out)
+		}
+	}
+}
+
+func TestBuildAddsExtensionForWindows(t *testing.T) {
+	w := newTree(t)
+	w.write(filepath.Join(w.path, "go"), "#!/bin/sh\nif [ \"$*\" = 'env GOEXE' ]; then echo .exe; else echo \"$*\"; fi\n")
+	if out, err := w.run("bash", "scripts/build.sh", "bin/cairn"); err != nil || !strings.Contains(out, " -o bin/cairn.exe ") {
+		t.Errorf("%v: %s", err, out)
+	}
+}
+
+func TestCloneKeepsLineEndsWithAutocrlf(t *testing.T) {
+	testenv.Program(t, "git")
+	w := newTree(t)
+	w.provide("git")
+	files := map[string]string{
+		".gitattributes": testfile.Text(t, root, ".gitattributes"), "a.sh": "a\n", "p/a.js": "a\n", "p/testdata/excel.csv": "a\r\n",
+	}
+	w.git("init")
+	for name, text := range files {
+		w.write(filepath.Join(w.dir, name), text)
+	}
+	w.git("-c core.autocrlf=true add .gitattributes a.sh p")
+	w.git("-c core.autocrlf=true checkout-index --all --prefix=clone/")
+	for name, want := range files {
+		if got := w.read("clone/" + name); got != want {
+			t.Errorf("%s has %q, want %q", name, got, want)
+		}
+	}
+}
