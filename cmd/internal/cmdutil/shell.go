@@ -22,6 +22,14 @@ func ShellQuote(word string) string {
 	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
 }
 
+// ShellExport returns the command that sets an environment variable to a path: on Windows, for PowerShell.
+func ShellExport(name, path string) string {
+	if runtime.GOOS == "windows" {
+		return "$env:" + name + " = '" + strings.ReplaceAll(path, "'", "''") + "'"
+	}
+	return "export " + name + "=" + ShellQuote(path)
+}
+
 // ShellJoin returns a command line that consists of the given words, each quoted by ShellQuote.
 func ShellJoin(words []string) string {
 	quoted := make([]string, len(words))

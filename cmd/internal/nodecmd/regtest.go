@@ -118,8 +118,8 @@ func (r *readyNode) printConnectionInfo(out io.Writer) error {
 		return err
 	}
 	_, err = fmt.Fprintf(out, "a regtest node is running\n  rpc    %s\n  peer   %s\n  page   %s\nto use it in another terminal:\n"+
-		"  export CAIRN_DATA_DIR=%s\nCtrl-C or `cairn rpc stop` stops it\n",
-		r.URL, r.Peer, page, cmdutil.ShellQuote(r.Dir))
+		"  %s\nCtrl-C or `cairn rpc stop` stops it\n",
+		r.URL, r.Peer, page, cmdutil.ShellExport("CAIRN_DATA_DIR", r.Dir))
 	return err
 }
 
