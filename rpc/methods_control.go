@@ -25,28 +25,28 @@ func controlMethods() []method {
 
 // Status is the result of getstatus.
 type Status struct {
-	Network  string         `json:"network"`
-	Version  string         `json:"version"`
-	ID       string         `json:"peer_id"`
-	Uptime   int64          `json:"uptime"` // time since the node started, in seconds
-	Height   uint64         `json:"height"`
-	Tip      chain.Hash     `json:"tip"`
-	Work     chain.Work     `json:"work"`
-	Time     uint32         `json:"time"` // timestamp of the tip, seconds since 1970
-	Bits     chain.Bits     `json:"bits"`
-	Headers  uint64         `json:"headers"`        // height of the known branch with the most work
-	Syncing  bool           `json:"syncing"`        // whether the node knows a branch with more work than the best chain
-	Sync     *Sync          `json:"sync,omitempty"` // progress towards a heavier branch; absent if there is none
-	Peers    int            `json:"peers"`
-	Active   bool           `json:"network_active"`
-	Listen   []string       `json:"listen"` // multiaddrs at which peers can reach the node
-	Pool     StatusPool     `json:"mempool"`
-	Due      *Due           `json:"due,omitempty"`
-	Mining   MiningStatus   `json:"mining"`
-	Stratum  *StratumStatus `json:"stratum,omitempty"`
-	Reorgs   Reorgs         `json:"reorgs"`
-	Warnings []string       `json:"warnings"`
-	Stall    *Stall         `json:"stall,omitempty"` // main reason why the node makes no progress; absent if there is none
+	Network  string         `json:"network"`           // name of the network
+	Version  string         `json:"version"`           // version of the program
+	ID       string         `json:"peer_id"`           // this node's libp2p peer id
+	Uptime   int64          `json:"uptime"`            // time since the node started, in seconds
+	Height   uint64         `json:"height"`            // height of the tip
+	Tip      chain.Hash     `json:"tip"`               // id of the tip
+	Work     chain.Work     `json:"work"`              // total work of the best chain
+	Time     uint32         `json:"time"`              // timestamp of the tip, seconds since 1970
+	Bits     chain.Bits     `json:"bits"`              // the tip's target in compact form
+	Headers  uint64         `json:"headers"`           // height of the known branch with the most work
+	Syncing  bool           `json:"syncing"`           // whether the node knows a branch with more work than the best chain
+	Sync     *Sync          `json:"sync,omitempty"`    // progress towards a heavier branch; absent if there is none
+	Peers    int            `json:"peers"`             // number of connected peers
+	Active   bool           `json:"network_active"`    // false after `cairn peers off`
+	Listen   []string       `json:"listen"`            // multiaddrs at which peers can reach the node
+	Pool     StatusPool     `json:"mempool"`           // size of the mempool
+	Due      *Due           `json:"due,omitempty"`     // state of the write-back cache of the indexes
+	Mining   MiningStatus   `json:"mining"`            // state of the node's own miner
+	Stratum  *StratumStatus `json:"stratum,omitempty"` // state of the Stratum server, if it is on
+	Reorgs   Reorgs         `json:"reorgs"`            // reorganisations since the start
+	Warnings []string       `json:"warnings"`          // problems that the operator should know of
+	Stall    *Stall         `json:"stall,omitempty"`   // main reason why the node makes no progress; absent if there is none
 
 	// while the switched-off network keeps the node from hearing its former peers, the height of its last block that
 	// another node had; later blocks confirm nothing
@@ -58,14 +58,14 @@ type Status struct {
 
 // StatusPool summarises the mempool.
 type StatusPool struct {
-	Count int `json:"count"`
-	Bytes int `json:"bytes"`
+	Count int `json:"count"` // number of transactions
+	Bytes int `json:"bytes"` // their total size
 }
 
 // Due describes the write-back cache of the indexes: the blocks whose index entries are not yet on disk, and how
 // often and how long the cache was written to disk since the node started.
 type Due struct {
-	Blocks   int     `json:"blocks"`
+	Blocks   int     `json:"blocks"`   // number of blocks whose index entries are not yet on disk
 	Bytes    int64   `json:"bytes"`    // approximate size in bytes of the index entries that are not yet on disk
 	Flushes  uint64  `json:"flushes"`  // number of times that the cache was written to disk
 	Failures uint64  `json:"failures"` // number of failed writes
@@ -106,9 +106,9 @@ func warning(control Control) string { return strings.Join(warnings(control), ";
 
 // Load is the result of getload.
 type Load struct {
-	Goroutines int     `json:"goroutines"`
-	Heap       uint64  `json:"heap"`      // size of Go's heap objects in bytes, including garbage
-	LockWait   float64 `json:"lock_wait"` // total time that goroutines have spent waiting for locks since the start, in seconds
+	Goroutines int     `json:"goroutines"` // number of goroutines
+	Heap       uint64  `json:"heap"`       // size of Go's heap objects in bytes, including garbage
+	LockWait   float64 `json:"lock_wait"`  // total time that goroutines have spent waiting for locks since the start, in seconds
 	// duration in seconds of the event loop's longest step in the current and the previous minute; the node handles
 	// nothing else during a step
 	Longest float64 `json:"longest_step"`
