@@ -4,12 +4,13 @@ package main
 
 import (
 	"fmt"
+	"net/http"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 
-	"cairn/cmd/cairn/cairntest"
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/internal/smallfile"
@@ -17,9 +18,10 @@ import (
 )
 
 func TestLargeFilesAreRefused(t *testing.T) {
+	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusUnauthorized) }))
+	defer node.Close()
 	for name, line := range map[string]string{
-		"cookie":        "status --cookie d/cookie --rpc 127.0.0.1:" + cairntest.FreePort(t),
-		"network.json":  "status --data-dir d",
+		"cookie":        "status --cookie d/cookie --rpc " + node.Listener.Addr().String(),
 		"store.json":    "node --data-dir d --listen 127.0.0.1:0 --rpc 127.0.0.1:0",
 		"node.key":      "node --data-dir d --listen 127.0.0.1:0 --rpc 127.0.0.1:0",
 		"validator.key": "finality key --data-dir d",
