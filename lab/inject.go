@@ -349,14 +349,11 @@ func (r *Running) submit(ctx context.Context, tx *chain.Tx, via int, line *histo
 	return r.appendHistory(line)
 }
 
-// partitionGroups returns the groups of nodes that the current partition separates, or nil if there is none.
-func (r *Running) partitionGroups() [][]int {
+// currentCut returns the event that started the current partition, or nil.
+func (r *Running) currentCut() *scenario.Event {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.cut == nil {
-		return nil
-	}
-	return r.cut.Sides()
+	return r.cut
 }
 
 // submitProbePayment submits a payment that is not part of the scenario, to test whether the node still accepts

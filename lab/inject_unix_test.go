@@ -124,8 +124,8 @@ func TestStateListsAllActiveFaults(t *testing.T) {
 		if state := asJSON(t, r.State()); !strings.Contains(state, c.want) {
 			t.Errorf("%s: state %s, want %s", c.fault, state, c.want)
 		}
-		if cut := strings.HasPrefix(c.fault, "cut "); cut != (len(r.partitionGroups()) == 2) {
-			t.Errorf("%s: the network has the sides %v", c.fault, r.partitionGroups())
+		if cut := strings.HasPrefix(c.fault, "cut "); cut != (r.currentCut() != nil && len(r.currentCut().Sides()) == 2) {
+			t.Errorf("%s: the network has the cut %+v", c.fault, r.currentCut())
 		}
 		do(c.end)
 		if state := asJSON(t, r.State()); state != noFaults {

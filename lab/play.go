@@ -11,6 +11,7 @@ import (
 
 	"cairn/internal/datadir"
 	"cairn/lab/history"
+	"cairn/lab/purse"
 	"cairn/lab/scenario"
 	"cairn/rpc"
 )
@@ -84,7 +85,7 @@ func (r *Running) Play(ctx context.Context, s *scenario.Scenario, show Playing) 
 	if err := r.appendHistory(&history.Record{Kind: history.Zero}); err != nil {
 		return err
 	}
-	p := &play{r: r, zero: time.Now(), show: show}
+	p := &play{r: r, s: s, zero: time.Now(), show: show}
 	// Payments are submitted in the background, so that a node that does not answer cannot delay the next events.
 	defer p.payments.Wait()
 	r.mu.Lock()
@@ -116,10 +117,11 @@ func (r *Running) Play(ctx context.Context, s *scenario.Scenario, show Playing) 
 // play is the state of a running scenario.
 type play struct {
 	r        *Running
+	s        *scenario.Scenario
 	zero     time.Time
 	show     Playing
 	payments sync.WaitGroup
-	probes   int
+	probes   purse.ProbeSchedule
 }
 
 func (p *play) applyEvent(ctx context.Context, e *scenario.Event) error {
@@ -139,8 +141,8 @@ func (p *play) applyEvent(ctx context.Context, e *scenario.Event) error {
 	return nil
 }
 
-// waitAndProbeUntil waits until the scenario reaches the given time. During a partition, it submits a payment on each
-// side every second, to measure availability in the sense of the CAP theorem.
+// waitAndProbeUntil waits until the scenario reaches the given time. During a partition, it submits probes on each
+// side, to measure availability in the sense of the CAP theorem.
 func (p *play) waitAndProbeUntil(ctx context.Context, at time.Duration) error {
 	end := time.NewTimer(time.Until(p.zero.Add(at)))
 	defer end.Stop()
@@ -161,9 +163,9 @@ func (p *play) waitAndProbeUntil(ctx context.Context, at time.Duration) error {
 }
 
 func (p *play) submitProbePayments(ctx context.Context) {
-	p.probes++
-	for _, group := range p.r.partitionGroups() {
-		i := group[p.probes%len(group)]
+	sides, turn := p.probes.Tick(p.s, p.r.currentCut())
+	for _, group := range sides {
+		i := group[turn%len(group)]
 		p.payments.Go(func() {
 			if err := p.r.submitProbePayment(ctx, i); err != nil {
 				p.show.Trouble(time.Since(p.zero), "a payment by the lab", err)

@@ -26,3 +26,26 @@ func (m *Machine) SkipExchange(now chain.Time, p node.Peer, arrival chain.Time, 
 	s.link = measured
 	return true
 }
+
+// Suspend lets a simulator omit the periodic claims and requests for mempools, while it knows that they bring no news.
+func (m *Machine) Suspend() {
+	m.periodic.suspended = true
+	m.node.SuspendPolls()
+}
+
+// Resume ends the effect of Suspend, if any. The next periodic messages are due when they would have been without it.
+func (m *Machine) Resume(now chain.Time) ([]Action, error) {
+	return m.Run(now, Step{func(now chain.Time) {
+		m.node.ResumePolls(now)
+		if every := m.claimInterval(); m.periodic.lapsed != 0 {
+			m.repeatTipClaim(every - (now-m.periodic.lapsed)%every)
+		}
+		m.periodic = periodicClaims{}
+	}})
+}
+
+// periodicClaims is the state of Suspend.
+type periodicClaims struct {
+	suspended bool
+	lapsed    chain.Time // time of the first omitted claim, after which no timer runs; 0 if there was none
+}

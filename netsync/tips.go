@@ -30,9 +30,15 @@ func (m *Machine) scheduleTipClaim(now chain.Time) {
 	}
 }
 
-// repeatTipClaim repeats the claim about our tip periodically, because peers forget old claims.
-func (m *Machine) repeatTipClaim(chain.Time) {
-	m.scheduleAfter(cmp.Or(m.cfg.ClaimEvery, claimEvery), func(now chain.Time) {
+func (m *Machine) claimInterval() chain.Time { return cmp.Or(m.cfg.ClaimEvery, claimEvery) }
+
+// repeatTipClaim repeats the claim about our tip after a delay and then periodically, because peers forget old claims.
+func (m *Machine) repeatTipClaim(after chain.Time) {
+	m.scheduleAfter(after, func(now chain.Time) {
+		if m.periodic.suspended {
+			m.periodic.lapsed = now
+			return
+		}
 		m.relayed.due = true
 		switch {
 		case !m.tip.soon && now >= m.tip.rest:
@@ -40,7 +46,7 @@ func (m *Machine) repeatTipClaim(chain.Time) {
 		case m.relayed.outdated:
 			m.scheduleTipClaim(now)
 		}
-		m.repeatTipClaim(now)
+		m.repeatTipClaim(m.claimInterval())
 	})
 }
 

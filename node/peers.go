@@ -146,7 +146,7 @@ func (p *peer) resetForNewConnection() {
 // messages, so without this, a node would never receive a transaction whose message was lost. Messages are lost on
 // bad links, and shortly after two nodes have connected, while gossip is still building its mesh.
 func (n *Node) pollMempools(now chain.Time) (asks []Ask) {
-	if n.Joining() {
+	if n.Joining() || n.fetch.suspended {
 		return nil
 	}
 	for _, p := range n.fetch.peersByName() {
@@ -164,6 +164,29 @@ func (n *Node) pollMempool(p Peer) []Ask {
 		return nil
 	}
 	return []Ask{{From: p, Request: Request{Want: WantPool}}}
+}
+
+// SuspendPolls lets a simulator omit the periodic requests for mempools. Until ResumePolls, Due ignores them and the
+// expiry of claims.
+func (n *Node) SuspendPolls() {
+	if !n.fetch.suspended {
+		n.fetch.suspended = true
+		n.fetch.recheckPeers()
+	}
+}
+
+// ResumePolls ends the effect of SuspendPolls, if any. The next requests are due when they would have been without it.
+func (n *Node) ResumePolls(now chain.Time) {
+	if !n.fetch.suspended {
+		return
+	}
+	n.fetch.suspended = false
+	n.fetch.recheckPeers()
+	for _, p := range n.fetch.peersByName() {
+		if p.nextPoolLook < now {
+			p.nextPoolLook = now + n.cfg.PoolEvery - (now-p.nextPoolLook)%n.cfg.PoolEvery
+		}
+	}
 }
 
 // Missed makes the node request a peer's mempool earlier than planned, but not immediately, and at most once every
@@ -301,6 +324,9 @@ func (f *fetcher) nextDue(now chain.Time, tip *entry) chain.Time {
 	case f.claimsDue == 0:
 		f.claimsDue = now + claimLife
 	}
+	if f.suspended {
+		return f.peersDue
+	}
 	return min(f.peersDue, f.claimsDue)
 }
 
@@ -314,7 +340,7 @@ func (f *fetcher) nextPeerDeadlines(now chain.Time, tip *entry) (peers, claims c
 		if p.seen != 0 {
 			claims = now + claimLife
 		}
-		if p.connected {
+		if p.connected && !f.suspended {
 			peers = min(peers, p.nextPoolLook)
 		}
 	}

@@ -25,8 +25,7 @@ type Partition struct {
 	Deepest int `json:"deepest_undone"`
 }
 
-// Side describes how the nodes on one side of a partition handled the payments that the lab submitted to them, one
-// per second.
+// Side describes how the nodes on one side of a partition handled the payments that the lab submitted to them.
 type Side struct {
 	Nodes   []string `json:"nodes"`
 	Served  int      `json:"served"`

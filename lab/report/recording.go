@@ -196,7 +196,7 @@ func (r *recording) addTipChanges(t *judge.Trace, places map[int]int64, from int
 }
 
 // addPayments adds up to maxPayments payments to the recording. Payments that have a name or are double-spent take
-// precedence. It omits the payments that the lab makes every second during a partition to measure availability,
+// precedence. It omits the payments that the lab makes during a partition to measure availability,
 // because the table of partitions contains their number.
 func (r *recording) addPayments(t *judge.Trace, from int64) {
 	spent := map[chain.OutPoint]int{}

@@ -27,24 +27,60 @@ var simBlock = flag.String("simblock", "", "folder with the source of SimBlock (
 // average number of connections that a node opens.
 const simBlockModel = "nodes %d; blocks every 10m; links simblock; topology random 9; until %d blocks"
 
+// Further lines for simBlockModel, which SimBlock cannot simulate.
+const (
+	withPayment = "; at 30m node1 pays node2 5"
+	withKill    = "; at 30m kill node7"
+	withCut     = "; at 60m cut node1; at 70m heal"
+)
+
+// rounds is the number of runs of which a benchmark takes the median.
+const rounds = 3
+
+// TestSimulatorIsBenchmarkedWithSlowBlocks measures what events, more blocks and more nodes add to SimBlock's model.
+func TestSimulatorIsBenchmarkedWithSlowBlocks(t *testing.T) {
+	if *simBlock == "" {
+		t.Skip("make bench-sim runs it")
+	}
+	program, calm := buildProgram(t), fmt.Sprintf(simBlockModel, 600, 30)
+	compareCosts(t, program, calm, calm+withPayment, calm+withKill, calm+withCut, calm+"; at 60m cut node1; at 240m heal")
+	const all = simBlockModel + withPayment + withKill + withCut
+	compareCosts(t, program, fmt.Sprintf(all, 600, 30), fmt.Sprintf(all, 600, 300), fmt.Sprintf(all, 6000, 30))
+}
+
+// compareCosts runs scenarios in turn, and prints the cost of each, with its processor time divided by the first's.
+func compareCosts(t *testing.T, program string, texts ...string) {
+	costs := make([][]cost, len(texts))
+	for range rounds {
+		for i, text := range texts {
+			costs[i] = append(costs[i], measureSimRun(t, program, text))
+		}
+	}
+	for i, text := range texts {
+		c := median(costs[i])
+		fmt.Printf("%s\n  %v, ratio %.1f\n", text, c, ratio(c.processor, median(costs[0]).processor))
+	}
+}
+
 // TestSimulatorIsBenchmarkedAgainstSimBlock runs SimBlock and `cairn sim run` in turn. `make bench-sim` calls it.
 func TestSimulatorIsBenchmarkedAgainstSimBlock(t *testing.T) {
 	if *simBlock == "" {
 		t.Skip("make bench-sim SIMBLOCK=DIR races with SimBlock")
 	}
 	program := buildProgram(t)
-	const rounds = 3
 	for _, c := range [][2]int{{600, 100}, {6000, 20}} {
 		java := buildSimBlock(t, *simBlock, c[0], c[1])
-		var theirs, ours []cost
+		var theirs, ours, eventful []cost
 		for range rounds {
 			theirs = append(theirs, measure(t, java, "java", "-cp", "classes"+string(os.PathListSeparator)+"conf", "simblock.simulator.Main"))
 			ours = append(ours, measureSimRun(t, program, fmt.Sprintf(simBlockModel, c[0], c[1])))
+			eventful = append(eventful, measureSimRun(t, program, fmt.Sprintf(simBlockModel+withPayment+withKill, c[0], c[1])))
 		}
 		a, b := median(theirs), median(ours)
 		fmt.Printf("%d nodes x %d blocks, median of %d:\n  SimBlock  %v\n  Cairn     %v\n  SimBlock / Cairn: "+
 			"time %.1f, processor %.1f, memory %.1f\n",
 			c[0], c[1], rounds, a, b, ratio(a.elapsed, b.elapsed), ratio(a.processor, b.processor), ratio(a.memory, b.memory))
+		fmt.Printf("  Cairn with a payment and a kill  %v\n", median(eventful))
 	}
 }
 
