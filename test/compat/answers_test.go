@@ -8,7 +8,6 @@ import (
 	"maps"
 	"net/http"
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
@@ -102,7 +101,7 @@ func (n *node) runPhase(replies map[string]reply, when string, was recording) {
 		}
 		text := os.Expand(question, func(name string) string {
 			if name == "dir" {
-				return filepath.Dir(n.dir)
+				return n.Home
 			}
 			return was.Names[name]
 		})
@@ -111,9 +110,9 @@ func (n *node) runPhase(replies map[string]reply, when string, was recording) {
 			args = append(args, "--network", "regtest")
 		}
 		if !strings.Contains(text, "--data-dir") {
-			args = append(args, "--data-dir", n.dir)
+			args = append(args, "--data-dir", n.Dir)
 		}
-		got := testproc.Try(n, command(n, filepath.Dir(n.dir), n.program, args...))
+		got := testproc.Try(n, command(n, n.Home, n.Program, args...))
 		r := reply{Code: got.Code}
 		if when != "refused" {
 			_ = json.Unmarshal([]byte(got.Out), &r.JSON)
@@ -218,12 +217,12 @@ func (n *node) get(route string, authenticated bool) *http.Response {
 
 func (n *node) request(method, route, body string, authenticated bool) *http.Response {
 	n.Helper()
-	request, err := http.NewRequest(method, "http://"+n.rpc+route, strings.NewReader(body))
+	request, err := http.NewRequest(method, "http://"+n.RPC+route, strings.NewReader(body))
 	if err != nil {
 		n.Fatal(err)
 	}
 	if authenticated {
-		request.SetBasicAuth(testproc.Cookie(n, n.dir))
+		request.SetBasicAuth(testproc.Cookie(n, n.Dir))
 	}
 	response, err := http.DefaultClient.Do(request)
 	if err != nil {

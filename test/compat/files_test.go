@@ -153,19 +153,19 @@ func TestNodeWrittenForOldCoursePassesAllStages(t *testing.T) {
 // clubNode returns a node of the network in the file club.json of a folder.
 func clubNode(t *testing.T, program, root, name string) *node {
 	n := newNode(t, program, filepath.Join(root, name))
-	n.network = "--network-file=" + filepath.Join(root, "club.json")
+	n.Network = "--network-file=" + filepath.Join(root, "club.json")
 	return n
 }
 
 // foundClub gives the validators keys and wallets. The program of the first one writes the file of their network.
 func foundClub(validators ...*node) {
 	line := "finality network club.json --epoch 1s"
-	first, root := validators[0], filepath.Dir(validators[0].dir)
+	first, root := validators[0], validators[0].Home
 	for _, n := range validators {
-		name := filepath.Base(n.dir)
-		line += " " + name + "=" + field(n, answer(n, n.program, root, "finality key --data-dir "+name), "key")
+		name := n.String()
+		line += " " + name + "=" + field(n, answer(n, n.Program, root, "finality key --data-dir "+name), "key")
 	}
-	run(first, first.program, root, line)
+	run(first, first.Program, root, line)
 	for _, n := range validators {
 		n.ask("wallet", "create", "--no-passphrase")
 	}

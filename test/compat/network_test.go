@@ -27,7 +27,7 @@ func agrees(t *testing.T, r release) {
 				address[n] = field(t, n.ask("wallet", "create", "--no-passphrase"), "address")
 				n.start()
 			}
-			a.ask("peers", "add", "/ip4/127.0.0.1/tcp/"+b.p2p)
+			a.ask("peers", "add", b.Address())
 			a.awaitPeers("they are connected", 1)
 			for _, side := range [][2]*node{{a, b}, {b, a}} {
 				side[0].ask("mine", "generate", "3")
@@ -81,9 +81,8 @@ func opensKilled(t *testing.T, r release) {
 	n.start()
 	n.ask("mine", "generate", "7")
 	tip := n.tip()
-	n.process.Stop(os.Kill)
-	n.process = nil
-	n.program = cairntest.Program(t)
+	n.Stop(os.Kill)
+	n.Program = cairntest.Program(t)
 	n.start()
 	if now := n.tip(); now != tip {
 		t.Errorf("the tip was %s, in this version it is %s", tip, now)
@@ -97,7 +96,7 @@ func TestOldAndNewValidatorsFinaliseTogether(t *testing.T) {
 		old, current := clubNode(t, r.program(t), root, "old"), clubNode(t, cairntest.Program(t), root, "new")
 		foundClub(old, current)
 		old.start()
-		current.start("--peer", "/ip4/127.0.0.1/tcp/"+old.p2p)
+		current.start("--peer", old.Address())
 		current.awaitPeers("they are connected", 1)
 		for _, side := range [][2]*node{{old, current}, {current, old}} {
 			block := side[0].finaliseBlock()

@@ -4,9 +4,7 @@ package compat_test
 
 import (
 	"context"
-	"net"
 	"os/exec"
-	"path/filepath"
 	"syscall"
 	"testing"
 
@@ -21,28 +19,18 @@ func TestMain(m *testing.M) {
 	testenv.Run(m)
 }
 
-// A node is a data directory, and the program that runs on it.
+// A node runs one release's program. Its methods use that program's commands.
 type node struct {
 	testing.TB
-	program, dir string
-	network      string            // flag that selects the network
-	p2p          string            // port
-	rpc          string            // HOST:PORT
-	process      *testproc.Process // nil while the node is stopped
+	*testproc.Node
+	p2p string // Port
 }
 
 func newNode(t testing.TB, program, dir string) *node {
-	return &node{TB: t, program: program, dir: dir, network: "--network=regtest", p2p: reservePort(t), rpc: "127.0.0.1:" + reservePort(t)}
-}
-
-// reservePort returns a port that is free for TCP. It holds the same UDP port until the test ends, so that
-// lab.FreePorts in other processes skips the port while no node listens on it.
-func reservePort(t testing.TB) string {
-	port := cairntest.FreePort(t)
-	if held, err := net.ListenPacket("udp", "127.0.0.1:"+port); err == nil { // the node needs only TCP
-		t.Cleanup(func() { _ = held.Close() })
-	}
-	return port
+	n := testproc.NewNode(t, program, dir, "--discover", "none", "--nat", "off")
+	n.Network = "--network=regtest"
+	n.ReservePorts(cairntest.FreePort)
+	return &node{TB: t, Node: n, p2p: n.Port}
 }
 
 // command returns a command that runs in its home directory, and is killed if it hangs.
@@ -56,7 +44,7 @@ func command(t testing.TB, home, program string, args ...string) *exec.Cmd {
 
 // command returns a command for the node's data directory.
 func (n *node) command(args ...string) *exec.Cmd {
-	return command(n, filepath.Dir(n.dir), n.program, append(args, n.network, "--data-dir", n.dir)...)
+	return command(n, n.Home, n.Program, n.Args(args...)...)
 }
 
 func (n *node) try(args ...string) testproc.Result { return testproc.Try(n, n.command(args...)) }
@@ -81,31 +69,22 @@ func field(t testing.TB, object any, name string) string {
 // start runs the node until the test ends, and waits until it answers. Peer discovery is off.
 func (n *node) start(more ...string) {
 	n.Helper()
-	args := append([]string{
-		"node", n.network, "--data-dir", n.dir, "--discover", "none", "--nat", "off",
-		"--rpc", n.rpc, "--listen", "/ip4/127.0.0.1/tcp/" + n.p2p,
-	}, more...)
-	n.process = testproc.Background(n, testproc.Command(context.Background(), filepath.Dir(n.dir), n.program, args...))
+	n.Start(more...)
 	n.Cleanup(n.stop)
-	n.process.Until("the node answers", func() bool { return n.try("rpc", "getblockcount").Code == 0 })
 }
 
 // stop shuts the node down with SIGTERM, if it is running.
 func (n *node) stop() {
 	n.Helper()
-	if n.process == nil {
-		return
+	if code := n.Stop(syscall.SIGTERM); code != 0 {
+		n.Errorf("the node at %s ended with exit code %d", n.String(), code)
 	}
-	if code := n.process.Stop(syscall.SIGTERM); code != 0 {
-		n.Errorf("the node at %s ended with exit code %d", filepath.Base(n.dir), code)
-	}
-	n.process = nil
 }
 
 // until polls until the condition holds.
 func (n *node) until(what string, holds func() bool) {
 	n.Helper()
-	testproc.Until(n, filepath.Base(n.dir)+": "+what, holds)
+	testproc.Until(n, n.String()+": "+what, holds)
 }
 
 // awaitPeers waits until the node has this many connections.

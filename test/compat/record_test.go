@@ -136,19 +136,19 @@ func createData(t *testing.T, r release) recording {
 	b.stop()
 	a.ask("db", "export", "--side-branches", file("chain.cairn"))
 	a.ask("config", "init")
-	defaults := testfile.Text(t, filepath.Join(a.dir, "cairn.toml"))
-	save(t, filepath.Join(a.dir, "cairn.toml"), strings.ReplaceAll(defaults, "# fee-rate = 2000", feeRate))
+	defaults := testfile.Text(t, filepath.Join(a.Dir, "cairn.toml"))
+	save(t, filepath.Join(a.Dir, "cairn.toml"), strings.ReplaceAll(defaults, "# fee-rate = 2000", feeRate))
 	save(t, file("cut.scenario"), cut)
 	testproc.Output(t, command(t, root, program, "lab", "run", "cut.scenario", "--dir", "run", "--seed", "7"))
 	r.pack(t, "data.tar.gz", root)
-	return recording{Names: names, Peer: b.p2p, Answers: map[string]reply{}}
+	return recording{Names: names, Peer: b.Port, Answers: map[string]reply{}}
 }
 
 // splitAndHeal disconnects a from b, so that a loses two blocks with a payment when they reconnect.
 func splitAndHeal(a, b *node, names map[string]string) {
 	a.Helper()
 	a.ask("mine", "generate", "8")
-	a.ask("peers", "add", "/ip4/127.0.0.1/tcp/"+b.p2p)
+	a.ask("peers", "add", b.Address())
 	b.until("b follows", func() bool { return b.tip() == a.tip() })
 	a.ask("peers", "off")
 	b.awaitPeers("b is alone", 0)
@@ -211,12 +211,12 @@ func unpack(t *testing.T, r release, program string, was recording) (a, b *node)
 	root := r.extract(t, "data.tar.gz")
 	a, b = newNode(t, program, filepath.Join(root, "a")), newNode(t, program, filepath.Join(root, "b"))
 	for from, to := range map[*node]*node{a: b, b: a} {
-		path := filepath.Join(from.dir, "peers.json")
+		path := filepath.Join(from.Dir, "peers.json")
 		text, err := os.ReadFile(path)
 		if err != nil && from == a {
 			t.Fatal(err)
 		}
-		save(t, path, strings.ReplaceAll(string(text), "/tcp/"+was.Peer+"/", "/tcp/"+to.p2p+"/"))
+		save(t, path, strings.ReplaceAll(string(text), "/tcp/"+was.Peer+"/", "/tcp/"+to.Port+"/"))
 	}
 	return a, b
 }

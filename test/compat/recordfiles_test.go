@@ -74,14 +74,14 @@ func createValidator(t *testing.T, program, root string) (final string, metrics 
 	ann, peer := clubNode(t, program, root, "ann"), clubNode(t, program, root, "peer")
 	foundClub(ann)
 	ann.start()
-	peer.start("--peer", "/ip4/127.0.0.1/tcp/"+ann.p2p)
+	peer.start("--peer", ann.Address())
 	final = ann.finaliseBlock()
 	peer.awaitFinal(final)
 	counts := func() bool { return ann.object("rpc", "getconvergence")["counted"] == 2.0 }
 	ann.until("the peer counts", counts)
 	ann.stop()
 	peer.stop()
-	for _, name := range []string{peer.dir, filepath.Join(ann.dir, "peers.json")} { // another program may get that port
+	for _, name := range []string{peer.Dir, filepath.Join(ann.Dir, "peers.json")} { // another program may get that port
 		if err := os.RemoveAll(name); err != nil {
 			t.Fatal(err)
 		}
