@@ -313,20 +313,20 @@ first-run: go ## measure the CPU time of make run with an empty build cache; COM
 	@scripts/first-run.sh $(COMMITS)
 
 soak: go ## run five nodes under load for DURATION=3m, and write their use of resources to REPORTS/soak.csv
-	$(UNTIMED) -v -run '^TestSoak' ./test/crash -soak $(DURATION) $(OUT)
+	$(UNTIMED) -v -run '^TestSoak' ./test/load -soak $(DURATION) $(OUT)
 
 load: go ## measure three mining nodes at RATES=20,400,800 payments per second, each for DURATION=3m; PROGRAM=FILE measures another cairn
-	$(UNTIMED) -v -run '^TestLoad' ./test/crash -load $(DURATION) -rates '$(RATES)' -program '$(abspath $(PROGRAM))'
+	$(UNTIMED) -v -run '^TestLoad' ./test/load -load $(DURATION) -rates '$(RATES)' -program '$(abspath $(PROGRAM))'
 
 watch-load: go ## check `cairn watch` on three mining nodes at 1, 20 and 400 payments per second; OLD=FILE compares its CPU time
-	$(UNTIMED) -v -run '^TestWatch' ./test/crash -watch 1m -rates 1,20,400 -old-watch '$(abspath $(OLD))'
+	$(UNTIMED) -v -run '^TestWatch' ./test/load -watch 1m -rates 1,20,400 -old-watch '$(abspath $(OLD))'
 
 wear: go ## measure what old nodes write in DURATION=3m, and what joining BLOCKS=432000 costs; PROGRAM=FILE measures another cairn
-	$(UNTIMED) -v -run '^TestWear' ./test/crash -wear $(DURATION) -join $(BLOCKS) -program '$(abspath $(PROGRAM))'
+	$(UNTIMED) -v -run '^TestWear' ./test/load -wear $(DURATION) -join $(BLOCKS) -program '$(abspath $(PROGRAM))'
 
 growth: go ## measure commands and calls on data of one size and ten times that; PROGRAM=FILE measures an older cairn first
-	$(if $(PROGRAM),$(UNTIMED) -v -run '^TestGrowth' ./test/crash -growth -program '$(abspath $(PROGRAM))')
-	$(UNTIMED) -v -run '^TestGrowth' ./test/crash -growth
+	$(if $(PROGRAM),$(UNTIMED) -v -run '^TestGrowth' ./test/load -growth -program '$(abspath $(PROGRAM))')
+	$(UNTIMED) -v -run '^TestGrowth' ./test/load -growth
 
 network-cost: go ## measure an idle node, 24 nodes in a full mesh, and a lab of 64; PROGRAM=FILE measures another cairn (root)
 	@scripts/require.sh netns
@@ -336,7 +336,7 @@ web-cost: npm chromium ## measure how much data and CPU time the page uses with 
 	$(NPM) cost
 
 web-traffic: go npm chromium ## watch a node's page at 1, 20 and 400 payments per second; PROGRAM=FILE measures another cairn
-	$(UNTIMED) -v -run '^TestLoad' ./test/crash -load 1m -rates 1,20,400 -program '$(abspath $(PROGRAM))' | $(NPM) cost:traffic
+	$(UNTIMED) -v -run '^TestLoad' ./test/load -load 1m -rates 1,20,400 -program '$(abspath $(PROGRAM))' | $(NPM) cost:traffic
 
 tab-cost: build npm chromium ## measure the lesson and a simulated network in Chromium, with PAYMENTS=10 per block, for HOURS=6
 	$(NPM) cost:sim

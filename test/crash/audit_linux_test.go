@@ -16,14 +16,15 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
+	"cairn/internal/testpeer"
 	"cairn/node"
 	"cairn/store"
 )
 
 // contents is what a data directory holds, after it has been checked against its block bodies.
 type contents struct {
-	*replayed                           // the best chain
-	entries   map[chain.Hash]node.Entry // all stored blocks, on any branch
+	*testpeer.Chain                           // the best chain
+	entries         map[chain.Hash]node.Entry // all stored blocks, on any branch
 }
 
 // audit checks a copy of a data directory, because opening it may repair it. It connects the bodies again from the
@@ -92,7 +93,7 @@ func sizes(dir string) string {
 
 func readStore(t *testing.T, p *chain.Params, s *store.Badger) *contents {
 	t.Helper()
-	f := &contents{replayed: openReplay(p), entries: map[chain.Hash]node.Entry{}}
+	f := &contents{Chain: testpeer.NewChain(p), entries: map[chain.Hash]node.Entry{}}
 	list, err := s.Recent(1 << 30)
 	if err != nil {
 		t.Fatal(err)
@@ -113,7 +114,7 @@ func readStore(t *testing.T, p *chain.Params, s *store.Badger) *contents {
 		if err != nil {
 			t.Fatalf("body of %v at height %d: %v", id, h, err)
 		}
-		f.connect(t, raw)
+		f.Connect(t, raw)
 	}
 	if f.State != tip.State {
 		t.Fatalf("replay ends at %+v, the tip is %+v", f.State, tip.State)
@@ -137,11 +138,11 @@ func (f *contents) body(t *testing.T, s *store.Badger, id chain.Hash) chain.Chec
 	if id == f.Params.GenesisID() {
 		return chain.CheckedBlock{}
 	}
-	b, err := checkedBlocks.check(f.Params, raw)
+	b, err := testpeer.CheckBlock(f.Params, raw)
 	if err != nil || b.ID() != id {
 		t.Fatalf("body of %v is %v, %v", id, b.ID(), err)
 	}
-	f.bodies[id] = b
+	f.Bodies[id] = b
 	return b
 }
 
@@ -150,7 +151,7 @@ func (f *contents) refill(t *testing.T, s *store.Badger) {
 	t.Helper()
 	l := chaintest.Open(f.Params)
 	best := map[chain.Hash]bool{l.State.ID: true}
-	for _, b := range f.blocks {
+	for _, b := range f.Blocks {
 		best[b.ID()] = true
 		diff := l.Connect(b)
 		f.commit(t, s, node.Step{Entries: []node.Entry{f.entries[b.ID()]}, Bodies: []chain.CheckedBlock{b}, Tip: b.ID(), Diff: diff})
@@ -158,7 +159,7 @@ func (f *contents) refill(t *testing.T, s *store.Badger) {
 	side := slices.SortedFunc(maps.Values(f.entries), func(a, b node.Entry) int { return int(a.State.Height) - int(b.State.Height) })
 	for _, e := range side {
 		if id := e.State.ID; !best[id] {
-			f.commit(t, s, node.Step{Entries: []node.Entry{e}, Bodies: []chain.CheckedBlock{f.bodies[id]}, Tip: l.State.ID})
+			f.commit(t, s, node.Step{Entries: []node.Entry{e}, Bodies: []chain.CheckedBlock{f.Bodies[id]}, Tip: l.State.ID})
 		}
 	}
 }

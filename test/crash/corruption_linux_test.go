@@ -18,6 +18,7 @@ import (
 	"cairn/chain"
 	"cairn/chain/chaintest"
 	"cairn/cmd/cairn/cairntest"
+	"cairn/internal/testpeer"
 	"cairn/internal/testproc"
 	"cairn/node"
 )
@@ -116,7 +117,7 @@ func TestVerifyDetectsCorruptFiles(t *testing.T) {
 			outcomes[fmt.Sprintf("%s\t%s\t%s", file, r.name, verify(t, dir, tip))]++
 		}
 	}
-	w := tabwriter.NewWriter(printed(t, "corruption.txt"), 0, 0, 2, ' ', 0)
+	w := tabwriter.NewWriter(testpeer.Printed(t, "corruption.txt"), 0, 0, 2, ' ', 0)
 	fmt.Fprintln(w, "file\tdamage\tcairn db verify")
 	for _, line := range slices.Sorted(maps.Keys(outcomes)) {
 		fmt.Fprintln(w, line)
@@ -134,7 +135,7 @@ func killedStore(t *testing.T) (dir string, tip chain.State) {
 	for range 3 {
 		s := openStore(t, p, run)
 		for range 3 {
-			tx := chaintest.Pay(p, coin, chaintest.Key(9), fee, outs...)
+			tx := chaintest.Pay(p, coin, chaintest.Key(9), testpeer.Fee, outs...)
 			b := chaintest.Check(p, chaintest.Block(p, l.State, chaintest.Plan{Pay: chaintest.Address(3), Txs: []*chain.Tx{tx}}))
 			step := node.Step{Entries: []node.Entry{{Header: b.Header(), Status: node.Complete}}, Bodies: []chain.CheckedBlock{b}, Tip: b.ID()}
 			step.Diff = l.Connect(b)

@@ -17,6 +17,8 @@ import (
 	"text/tabwriter"
 
 	"cairn/chain"
+	"cairn/internal/testfile"
+	"cairn/internal/testpeer"
 	"cairn/internal/testproc"
 	"cairn/store"
 )
@@ -52,7 +54,7 @@ func TestDiskErrorsLoseNoAcknowledgedData(t *testing.T) {
 			t.Fatalf("%s %s (call %d), %v, %s: %s", f.op.name, f.op.path, f.nth, f.action.fail, meaning, outcome)
 		}
 	}
-	out := printed(t, "faults.txt")
+	out := testpeer.Printed(t, "faults.txt")
 	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(w, "call\tfile\tfails\tthe node then\ttimes")
 	for _, line := range slices.Sorted(maps.Keys(outcomes)) {
@@ -78,15 +80,15 @@ func faultBase(t *testing.T) string {
 	t.Helper()
 	v := newVictim(t, filepath.Join(t.TempDir(), "base"), "regtest")
 	v.up()
-	ask[any](v.peer, "generate", 3)
+	testproc.Ask[any](v, "generate", 3)
 	v.killNow()
-	return v.dir
+	return v.Dir
 }
 
 // A workload records what a node has acknowledged.
 type workload struct {
 	blocks []chain.Hash
-	payer  *payer
+	payer  *testpeer.Payer
 	cuts   []*chain.Tx
 }
 
@@ -94,12 +96,12 @@ type workload struct {
 func (l *workload) run(v *victim) {
 	for i := range 4 {
 		var ids []chain.Hash
-		if v.try("generate", &ids, 1) != nil {
+		if v.Call("generate", &ids, 1) != nil {
 			return
 		}
 		l.blocks = append(l.blocks, ids...)
-		if v.try("sendrawtransaction", nil, hexOf(l.cuts[i])) == nil {
-			l.payer.acked[l.cuts[i].ID()] = l.cuts[i]
+		if v.Call("sendrawtransaction", nil, testpeer.Hex(l.cuts[i])) == nil {
+			l.payer.Acked[l.cuts[i].ID()] = l.cuts[i]
 		}
 	}
 	_ = syscall.Kill(v.tr.pid, syscall.SIGTERM)
@@ -107,7 +109,7 @@ func (l *workload) run(v *victim) {
 }
 
 func newWorkload() *workload {
-	y, cuts := newPayer(chain.Regtest(), 3)
+	y, cuts := testpeer.NewPayer(chain.Regtest(), 3)
 	return &workload{payer: y, cuts: cuts}
 }
 
@@ -149,15 +151,15 @@ func failOnce(t *testing.T, base string, f failedCall) (outcome string) {
 	state := v.awaitExit()
 	outcome = "goes on"
 	if code := state.ExitStatus(); code != 0 {
-		outcome = fmt.Sprintf("ends with %d: %s", code, lastLogLine(v.log()))
+		outcome = fmt.Sprintf("ends with %d: %s", code, lastLogLine(testfile.Text(v.T, v.LogFile)))
 	}
 	t.Logf("call %d, %s %s: %v (done: %v): %s", f.nth, f.op.name, f.op.path, f.action.fail, f.action.done, outcome)
 	v.losePower(rand.New(rand.NewPCG(uint64(f.nth), 3)))
-	if refusedAsDamaged(t, v.dir) {
+	if refusedAsDamaged(t, v.Dir) {
 		outcome += "; the next start is refused, and cairn db reindex helps"
-		testproc.Output(t, v.command("db", "reindex", "--network", "regtest", "--data-dir", v.dir))
+		v.Run("db", "reindex")
 	}
-	left := audit(t, chain.Regtest(), v.dir)
+	left := audit(t, chain.Regtest(), v.Dir)
 	for _, id := range l.blocks {
 		if _, ok := left.entries[id]; !ok {
 			t.Errorf("block %v was acknowledged and is lost", id)
@@ -183,10 +185,10 @@ func refusedAsDamaged(t *testing.T, dir string) bool {
 func (l *workload) restart(t *testing.T, v *victim) {
 	t.Helper()
 	v.up()
-	for _, id := range l.payer.lost(v.peer) {
+	for _, id := range l.payer.Lost(v.Node) {
 		t.Errorf("the payment %v was acknowledged and is lost", id)
 	}
-	ask[any](v.peer, "generate", 1)
+	testproc.Ask[any](v, "generate", 1)
 	v.killNow()
 }
 

@@ -19,6 +19,7 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
+	"cairn/internal/testpeer"
 	"cairn/internal/testproc"
 )
 
@@ -32,11 +33,11 @@ type killTest struct {
 	t       *testing.T
 	p       *chain.Params
 	v       *victim
-	rival   *peer
-	payer   *payer
+	rival   *testproc.Node
+	payer   *testpeer.Payer
 	rnd     *rand.Rand
 	acked   map[chain.Hash]bool // blocks that a call or an event has acknowledged
-	last    *replayed           // the victim's chain at the last check
+	last    *testpeer.Chain     // the victim's chain at the last check
 	invalid *chain.Hash         // a block that the victim may have invalidated
 	side    chain.State         // the tip of a side branch that wins with one more block
 	tally   map[string]*tally
@@ -100,24 +101,24 @@ func TestKillLosesNoAcknowledgedData(t *testing.T) {
 		}
 	}
 	k.check()
-	k.table(printed(t, "kill.txt"))
+	k.table(testpeer.Printed(t, "kill.txt"))
 }
 
 func newKillTest(t *testing.T) *killTest {
 	t.Helper()
 	dir := t.TempDir()
 	p := chain.Regtest()
-	payer, cuts := newPayer(p, 5)
+	payer, cuts := testpeer.NewPayer(p, 5)
 	k := &killTest{
 		t: t, p: p, payer: payer, rnd: rand.New(rand.NewPCG(*seedFlag, 7)),
 		acked: map[chain.Hash]bool{}, tally: map[string]*tally{},
 	}
-	k.rival = newPeer(t, filepath.Join(dir, "rival"), "regtest")
-	k.rival.up()
-	k.v = newVictim(t, filepath.Join(dir, "victim"), "regtest", "--peer", k.rival.addr())
+	k.rival = testpeer.New(t, filepath.Join(dir, "rival"), "regtest")
+	k.rival.Start()
+	k.v = newVictim(t, filepath.Join(dir, "victim"), "regtest", "--peer", k.rival.Address())
 	k.begin(nil)
 	k.generate(4)
-	payer.fund(k.v.peer, cuts)
+	payer.Fund(k.v.Node, cuts)
 	k.check()
 	return k
 }
@@ -125,7 +126,7 @@ func newKillTest(t *testing.T) *killTest {
 // generate mines blocks on the victim, which acknowledges them.
 func (k *killTest) generate(blocks int) {
 	k.t.Helper()
-	for _, id := range ask[[]chain.Hash](k.v.peer, "generate", blocks) {
+	for _, id := range testproc.Ask[[]chain.Hash](k.v, "generate", blocks) {
 		k.acked[id] = true
 	}
 }
@@ -165,7 +166,7 @@ func (k *killTest) round(at killPoint, n int) {
 	}
 	k.begin(again)
 	if k.invalid != nil { // an invalidation persists across restarts
-		ask[any](k.v.peer, "reconsiderblock", *k.invalid)
+		testproc.Ask[any](k.v, "reconsiderblock", *k.invalid)
 		k.invalid = nil
 	}
 	k.check()
@@ -186,7 +187,7 @@ func (k *killTest) after() (o outcome) {
 	} else if err := k.v.image.adopt(); err != nil {
 		k.t.Fatal(err)
 	}
-	left := audit(k.t, k.p, k.v.dir)
+	left := audit(k.t, k.p, k.v.Dir)
 	o.after = left.State
 	for id := range k.acknowledged() {
 		if _, ok := left.entries[id]; !ok {
@@ -208,21 +209,21 @@ func (k *killTest) acknowledged() map[chain.Hash]bool {
 // and it accepts new blocks.
 func (k *killTest) check() {
 	k.t.Helper()
-	k.last = replay(k.t, k.v.peer)
-	info := ask[struct {
+	k.last = testpeer.Replay(k.v.Node)
+	info := testproc.Ask[struct {
 		Hash *chain.Hash `json:"hash_serialized_3"`
 		Best chain.Hash  `json:"bestblock"`
-	}](k.v.peer, "gettxoutsetinfo")
-	if info.Best == k.last.State.ID && *info.Hash != k.last.digest() {
-		k.t.Errorf("the node's coins are not those of its blocks: %v, replay %v", info.Hash, k.last.digest())
+	}](k.v, "gettxoutsetinfo")
+	if info.Best == k.last.State.ID && *info.Hash != k.last.Digest() {
+		k.t.Errorf("the node's coins are not those of its blocks: %v, replay %v", info.Hash, k.last.Digest())
 	}
 	for id := range k.acknowledged() {
-		ask[string](k.v.peer, "getblock", id, 0)
+		testproc.Ask[string](k.v, "getblock", id, 0)
 	}
 	k.checkPool()
 	k.generate(1)
 	k.agree()
-	k.last = replay(k.t, k.v.peer)
+	k.last = testpeer.Replay(k.v.Node)
 }
 
 // agree waits until both nodes follow one chain.
@@ -230,12 +231,12 @@ func (k *killTest) agree() {
 	k.t.Helper()
 	defer func() {
 		if k.t.Failed() {
-			for _, p := range []*peer{k.v.peer, k.rival} {
-				k.t.Logf("%s: %s\npeers %s", p.name, ask[json.RawMessage](p, "getstatus"), ask[json.RawMessage](p, "getpeerinfo"))
+			for _, p := range []*testproc.Node{k.v.Node, k.rival} {
+				k.t.Logf("%s: %s\npeers %s", p, testproc.Ask[json.RawMessage](p, "getstatus"), testproc.Ask[json.RawMessage](p, "getpeerinfo"))
 			}
 		}
 	}()
-	converge(k.v.peer, k.rival)
+	testpeer.Converge(k.v.Node, k.rival)
 }
 
 // checkPool checks that each acknowledged payment is in the mempool or confirmed. It retries a few times, because a
@@ -244,7 +245,7 @@ func (k *killTest) checkPool() {
 	k.t.Helper()
 	var lost []chain.Hash
 	for range 3 {
-		lost = k.payer.lost(k.v.peer)
+		lost = k.payer.Lost(k.v.Node)
 		if len(lost) == 0 {
 			return
 		}
@@ -262,12 +263,12 @@ func (k *killTest) prepare(at killPoint) {
 	}
 	switch at.name {
 	case "fetching from a peer":
-		ask[any](k.v.peer, "setnetworkactive", false)
-		ask[any](k.rival, "generate", 1+k.rnd.IntN(6))
+		testproc.Ask[any](k.v, "setnetworkactive", false)
+		testproc.Ask[any](k.rival, "generate", 1+k.rnd.IntN(6))
 	case "a peer's branch that wins":
-		ask[any](k.v.peer, "setnetworkactive", false)
+		testproc.Ask[any](k.v, "setnetworkactive", false)
 		k.generate(2)
-		ask[any](k.rival, "generate", 3+k.rnd.IntN(2))
+		testproc.Ask[any](k.rival, "generate", 3+k.rnd.IntN(2))
 	case "a branch that wins":
 		k.grow()
 	case "writing behind the tip":
@@ -278,8 +279,8 @@ func (k *killTest) prepare(at killPoint) {
 // grow submits a branch that has as much work as the best chain.
 func (k *killTest) grow() {
 	k.t.Helper()
-	back := 1 + k.rnd.IntN(min(3, len(k.last.blocks)))
-	at := k.last.states[len(k.last.blocks)-back]
+	back := 1 + k.rnd.IntN(min(3, len(k.last.Blocks)))
+	at := k.last.States[len(k.last.Blocks)-back]
 	for range back {
 		at = k.submit(at)
 	}
@@ -305,7 +306,7 @@ func (k *killTest) submit(at chain.State) chain.State {
 func (k *killTest) mine() error {
 	var ids []chain.Hash
 	for range 3 {
-		if err := k.v.try("generate", &ids, 1); err != nil {
+		if err := k.v.Call("generate", &ids, 1); err != nil {
 			return err
 		}
 		k.acked[ids[0]] = true
@@ -316,7 +317,7 @@ func (k *killTest) mine() error {
 // branch submits the block that makes the side branch win.
 func (k *killTest) branch() error {
 	b := k.blockOn(k.side)
-	err := k.v.try("submitblock", nil, hexOf(b))
+	err := k.v.Call("submitblock", nil, testpeer.Hex(b))
 	if err == nil {
 		k.acked[b.ID()] = true
 	}
@@ -325,8 +326,8 @@ func (k *killTest) branch() error {
 
 // pay submits a payment from a random lane. The node may no longer know its parent.
 func (k *killTest) pay() error {
-	err := k.payer.offer(k.rnd.IntN(len(k.payer.lanes)), k.v.peer)
-	if refused(err) {
+	err := k.payer.Offer(k.rnd.IntN(len(k.payer.Lanes)), k.v.Node)
+	if testpeer.Refused(err) {
 		err = nil
 	}
 	return err
@@ -334,22 +335,22 @@ func (k *killTest) pay() error {
 
 // invalidate invalidates a block below the tip, and reconsiders it.
 func (k *killTest) invalidate() error {
-	id := k.last.blocks[len(k.last.blocks)-1-k.rnd.IntN(min(3, len(k.last.blocks)))].ID()
+	id := k.last.Blocks[len(k.last.Blocks)-1-k.rnd.IntN(min(3, len(k.last.Blocks)))].ID()
 	k.invalid = &id
-	if err := k.v.try("invalidateblock", nil, id); err != nil {
+	if err := k.v.Call("invalidateblock", nil, id); err != nil {
 		return err
 	}
-	return k.v.try("reconsiderblock", nil, id)
+	return k.v.Call("reconsiderblock", nil, id)
 }
 
 // fetch reconnects the nodes, so that the victim downloads its peer's blocks.
 func (k *killTest) fetch() error {
-	if err := k.v.try("setnetworkactive", nil, true); err != nil {
+	if err := k.v.Call("setnetworkactive", nil, true); err != nil {
 		return err
 	}
 	testproc.Until(k.t, "the nodes agree, or one is dead", func() bool {
 		var a, b string
-		return !k.v.alive() || k.v.try("getbestblockhash", &a) == nil && k.rival.try("getbestblockhash", &b) == nil && a == b
+		return !k.v.alive() || k.v.Call("getbestblockhash", &a) == nil && k.rival.Call("getbestblockhash", &b) == nil && a == b
 	})
 	return nil
 }
@@ -429,5 +430,5 @@ func (k *killTest) table(out io.Writer) {
 	fmt.Fprintf(out, "inside a commit: %d, of these inside a reorganisation: %d; inside a flush: %d; in other places: %d; seed %d\n",
 		sum[inCommit]+sum[inReorganisation], sum[inReorganisation], sum[inFlush], sum[elsewhere], *seedFlag)
 	fmt.Fprintf(out, "%d blocks and %d payments were acknowledged; none is lost; height %d\n", len(k.acked),
-		len(k.payer.acked), k.last.State.Height)
+		len(k.payer.Acked), k.last.State.Height)
 }

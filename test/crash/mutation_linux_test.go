@@ -14,6 +14,7 @@ import (
 	"text/tabwriter"
 
 	"cairn/internal/testenv"
+	"cairn/internal/testpeer"
 	"cairn/internal/testproc"
 )
 
@@ -57,7 +58,7 @@ func TestCrashTestsDetectMutations(t *testing.T) {
 
 func runSuites(t *testing.T, root string, bugs []string) {
 	t.Helper()
-	out := printed(t, "mutations.txt")
+	out := testpeer.Printed(t, "mutations.txt")
 	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
 	for _, bug := range bugs {
 		tree := copyTree(t, root, bug)
@@ -113,6 +114,6 @@ func runSuite(t *testing.T, tree, args string) (what string, found bool) {
 			}
 		}
 	}
-	t.Fatalf("go test %s: %v\n%s", args, err, tail(string(out)))
+	t.Fatalf("go test %s: %v\n%s", args, err, testpeer.Tail(string(out)))
 	return "", false
 }

@@ -11,6 +11,8 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
+	"cairn/internal/testpeer"
+	"cairn/internal/testproc"
 )
 
 // One database transaction holds the changes of about two blocks with this many outputs.
@@ -41,7 +43,7 @@ func TestKillDuringLongReorganisationRecovers(t *testing.T) {
 	for n := range rounds {
 		l.round(n)
 	}
-	out := printed(t, "reorganisation.txt")
+	out := testpeer.Printed(t, "reorganisation.txt")
 	fmt.Fprintf(out, "%d kills at a sync of one reorganisation over %d full blocks, or of what follows, "+
 		"%d of them on time; power lost too: %d; tip where it was: %d, between the branches: %d, at the other one's end: %d\n",
 		rounds, len(l.light)+len(l.heavy), l.hit, l.power, l.left["before"], l.left["between"], l.left["after"])
@@ -55,7 +57,7 @@ func newLongReorg(t *testing.T) *longReorg {
 	l.v.up()
 	l.light = l.branch(2, 1)
 	l.heavy = l.branch(3, 2)
-	if tip := ask[chain.Hash](l.v.peer, "getbestblockhash"); tip != l.heavy[2].ID {
+	if tip := testproc.Ask[chain.Hash](l.v, "getbestblockhash"); tip != l.heavy[2].ID {
 		t.Fatalf("the tip is %v, want %v", tip, l.heavy[2].ID)
 	}
 	return l
@@ -68,7 +70,7 @@ func (l *longReorg) branch(n, owner int) (states []chain.State) {
 	at, coin := l.p.GenesisState(), chaintest.Funds(l.p, 9)
 	outs := slices.Repeat([]chain.Output{{Value: 1000, To: chaintest.Address(owner)}}, outputsEach)
 	for range n {
-		tx := chaintest.Pay(l.p, coin, chaintest.Key(9), fee, outs...)
+		tx := chaintest.Pay(l.p, coin, chaintest.Key(9), testpeer.Fee, outs...)
 		b := chaintest.Block(l.p, at, chaintest.Plan{Pay: chaintest.Address(owner), Txs: []*chain.Tx{tx}})
 		l.v.submitBlock(b)
 		at = chaintest.After(l.p, at, b)
@@ -82,12 +84,12 @@ func (l *longReorg) round(n int) {
 	l.t.Helper()
 	way, from, to := "invalidateblock", l.heavy[2], l.light[1]
 	if n%2 == 1 {
-		ask[any](l.v.peer, way, l.heavy[0].ID)
+		testproc.Ask[any](l.v, way, l.heavy[0].ID)
 		way, from, to = "reconsiderblock", to, from
 	}
 	tp := &trap{on: onSync, nth: 1 + l.rnd.IntN(40), action: action{kill: true}}
 	l.v.arm(tp)
-	_ = l.v.try(way, nil, l.heavy[0].ID) // the node may be killed during the call
+	_ = l.v.Call(way, nil, l.heavy[0].ID) // the node may be killed during the call
 	l.v.pause()
 	l.v.killNow()
 	if tp.hit != nil {
@@ -97,7 +99,7 @@ func (l *longReorg) round(n int) {
 		l.power++
 		l.v.losePower(l.rnd)
 	}
-	switch left := audit(l.t, l.p, l.v.dir); left.State {
+	switch left := audit(l.t, l.p, l.v.Dir); left.State {
 	case from:
 		l.left["before"]++
 	case to:
@@ -106,8 +108,8 @@ func (l *longReorg) round(n int) {
 		l.left["between"]++
 	}
 	l.v.up()
-	ask[any](l.v.peer, "reconsiderblock", l.heavy[0].ID)
-	if now := replay(l.t, l.v.peer); now.State != l.heavy[2] {
+	testproc.Ask[any](l.v, "reconsiderblock", l.heavy[0].ID)
+	if now := testpeer.Replay(l.v.Node); now.State != l.heavy[2] {
 		l.t.Errorf("round %d: the node did not complete the reorganisation: it is at %v", n, now.State)
 	}
 }

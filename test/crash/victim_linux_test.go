@@ -12,14 +12,15 @@ import (
 	"time"
 
 	"cairn/chain"
-	"cairn/cmd/cairn/cairntest"
+	"cairn/internal/testfile"
+	"cairn/internal/testpeer"
 	"cairn/internal/testproc"
 	"cairn/rpc"
 )
 
 // A victim is a traced node that can be killed at a chosen system call.
 type victim struct {
-	*peer
+	*testproc.Node
 	tr *tracee
 
 	mu       sync.Mutex
@@ -40,7 +41,7 @@ type trap struct {
 func newVictim(t *testing.T, dir, network string, more ...string) *victim {
 	t.Helper()
 	canTrace(t)
-	v := &victim{peer: newPeer(t, dir, network, more...), eventLog: eventLog{blocks: map[chain.Hash]bool{}}}
+	v := &victim{Node: testpeer.New(t, dir, network, more...), eventLog: eventLog{blocks: map[chain.Hash]bool{}}}
 	v.image = newImage(dir, dir+".image")
 	if err := v.image.adopt(); err != nil {
 		t.Fatal(err)
@@ -51,31 +52,31 @@ func newVictim(t *testing.T, dir, network string, more ...string) *victim {
 
 // start starts the process. The trap may be nil.
 func (v *victim) start(tp *trap) {
-	v.t.Helper()
+	v.T.Helper()
 	v.arm(tp)
-	log := v.openLog()
+	log := v.OpenLog()
 	defer log.Close()
-	tr, err := traceProcess(v.dir, cairntest.Program(v.t), v.args, log, v.watch)
+	tr, err := traceProcess(v.Dir, v.Program, v.NodeCommand().Args[1:], log, v.watch)
 	if err != nil {
-		v.t.Fatal(err)
+		v.T.Fatal(err)
 	}
 	v.tr = tr
 }
 
 // up starts the process without a trap, and waits until it answers.
 func (v *victim) up() {
-	v.t.Helper()
+	v.T.Helper()
 	v.start(nil)
 	if !v.waitUp() {
-		v.t.Fatalf("the node did not start: %s", lastLogLine(v.log()))
+		v.T.Fatalf("the node did not start: %s", lastLogLine(testfile.Text(v.T, v.LogFile)))
 	}
 }
 
 // losePower simulates a power failure after the process has exited.
 func (v *victim) losePower(rnd *rand.Rand) {
-	v.t.Helper()
+	v.T.Helper()
 	if err := v.image.losePower(rnd); err != nil {
-		v.t.Fatal(err)
+		v.T.Fatal(err)
 	}
 }
 
@@ -115,12 +116,12 @@ func (v *victim) killNow() {
 
 // awaitExit waits until the process has exited.
 func (v *victim) awaitExit() syscall.WaitStatus {
-	v.t.Helper()
+	v.T.Helper()
 	select {
 	case <-v.tr.ended:
 	case <-time.After(testproc.Patience):
 		_ = syscall.Kill(v.tr.pid, syscall.SIGKILL)
-		v.t.Error("the node did not end")
+		v.T.Error("the node did not end")
 		<-v.tr.ended
 	}
 	state, err := v.tr.state, v.tr.err
@@ -129,7 +130,7 @@ func (v *victim) awaitExit() syscall.WaitStatus {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	if err != nil || v.imageErr != nil {
-		v.t.Fatalf("trace: %v, image: %v", err, v.imageErr)
+		v.T.Fatalf("trace: %v, image: %v", err, v.imageErr)
 	}
 	v.trap = nil
 	return state
@@ -147,9 +148,9 @@ func (v *victim) alive() bool {
 
 // waitUp waits until the node answers or exits, and reports whether it answered.
 func (v *victim) waitUp() (up bool) {
-	v.t.Helper()
-	testproc.Until(v.t, "the node answers or is dead", func() bool {
-		up = v.try("uptime", nil) == nil
+	v.T.Helper()
+	testproc.Until(v.T, "the node answers or is dead", func() bool {
+		up = v.Call("uptime", nil) == nil
 		return up || !v.alive()
 	})
 	return up
@@ -164,10 +165,10 @@ type eventLog struct {
 
 // listen records the node's events until it exits.
 func (v *victim) listen() {
-	v.t.Helper()
-	answer, err := http.Get(v.url("/events"))
+	v.T.Helper()
+	answer, err := http.Get(v.URL().String() + "/events")
 	if err != nil {
-		v.t.Fatal(err)
+		v.T.Fatal(err)
 	}
 	v.eventLog.all.Go(func() {
 		defer answer.Body.Close()
@@ -183,5 +184,13 @@ func (h *eventLog) take(name string, data []byte) {
 	var e rpc.BlockEvent
 	if name == rpc.EventConnected && json.Unmarshal(data, &e) == nil {
 		h.blocks[e.ID] = true
+	}
+}
+
+// submitBlock submits a block that must be valid. It may be on a side branch.
+func (v *victim) submitBlock(b *chain.Block) {
+	v.T.Helper()
+	if why := testproc.Ask[*string](v, "submitblock", testpeer.Hex(b)); why != nil && *why != "inconclusive" {
+		v.T.Fatalf("a block was refused: %s", *why)
 	}
 }

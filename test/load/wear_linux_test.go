@@ -1,4 +1,4 @@
-package crash_test
+package load_test
 
 import (
 	"context"
@@ -31,7 +31,7 @@ const wearBlocks = 8_000
 const compactionDelay = 12 * time.Second
 
 // written returns how many bytes the process has caused to be written to disk, without the file system's journal.
-func (p *peer) written() float64 { return testproc.ProcNumber(p.t, p.pid(), "io", "\nwrite_bytes:") }
+func (p *peer) written() float64 { return testproc.ProcNumber(p.T, p.PID(), "io", "\nwrite_bytes:") }
 
 func skipUnlessWear(t *testing.T) {
 	if *wearFlag == 0 {
@@ -55,7 +55,7 @@ func TestWearOfValidatorsIsMeasured(t *testing.T) {
 	committee := &chain.Validators{Depth: 2, Epoch: 2000}
 	for _, name := range []string{"ann", "ben", "cat", "dan"} {
 		p := newPeer(t, filepath.Join(dir, name), "")
-		key, err := validatorkey.Create(p.dir)
+		key, err := validatorkey.Create(p.Dir)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -64,7 +64,7 @@ func TestWearOfValidatorsIsMeasured(t *testing.T) {
 	file := filepath.Join(dir, "club.json")
 	params := writeNetwork(t, file, committee)
 	for _, p := range peers {
-		p.args[1], p.args[2] = "--network-file", file
+		p.Network = "--network-file=" + file
 	}
 	bytes, blocks := measureWear(params, peers[0], peers[1:]...)
 	if !isFinalAbove(peers[1], wearBlocks+int(blocks)/2) {
@@ -75,7 +75,7 @@ func TestWearOfValidatorsIsMeasured(t *testing.T) {
 }
 
 func isFinalAbove(p *peer, height int) bool {
-	return ask[rpc.Status](p, "getstatus").Finality.Final.Height > uint64(height)
+	return testproc.Ask[rpc.Status](p, "getstatus").Finality.Final.Height > uint64(height)
 }
 
 // writeNetwork writes the file of a network like dev, with validators.
@@ -100,23 +100,23 @@ func writeNetwork(t *testing.T, file string, v *chain.Validators) *chain.Params 
 // average, and how many blocks are mined meanwhile.
 func measureWear(params *chain.Params, source *peer, peers ...*peer) (bytes, blocks float64) {
 	source.importOldChain(params, wearBlocks, chaintest.Address(0))
-	source.up()
+	source.Start()
 	miner := peers[0]
-	miner.args = append(miner.args, "--threads", "1", "--hashrate", oldHashrate, "--mine-to", params.FormatAddress(chaintest.Address(0)))
+	miner.Flags = append(miner.Flags, "--threads", "1", "--hashrate", oldHashrate, "--mine-to", params.FormatAddress(chaintest.Address(0)))
 	for i, p := range peers {
 		for _, other := range append(peers[:i:i], source) {
-			p.args = append(p.args, "--peer", other.addr())
+			p.Flags = append(p.Flags, "--peer", other.Address())
 		}
-		p.up()
+		p.Start()
 		p.awaitHeight(wearBlocks)
 	}
-	ask[any](miner, "setgenerate", true)
+	testproc.Ask[any](miner, "setgenerate", true)
 	miner.awaitHeight(wearBlocks + 5) // by then, the indexes of the received blocks are written
 	totals := func() (bytes, blocks float64) {
 		for _, p := range peers {
 			bytes += p.written() / float64(len(peers))
 		}
-		return bytes, ask[float64](miner, "getblockcount")
+		return bytes, testproc.Ask[float64](miner, "getblockcount")
 	}
 	bytesBefore, blocksBefore := totals()
 	time.Sleep(*wearFlag)
@@ -131,15 +131,15 @@ func TestWearOfJoiningIsMeasured(t *testing.T) {
 		t.Skip("takes some minutes: make wear")
 	}
 	source := newMinersNode(&growth{}, t, chaintest.Address(0), *joinFlag)
-	joiner := newPeer(t, source.beside("joiner"), "regtest", "--peer", source.addr())
-	joiner.up()
+	joiner := newPeer(t, source.beside("joiner"), "regtest", "--peer", source.Address())
+	joiner.Start()
 	stopSampling := joiner.sampleMemory()
 	joiner.awaitHeight(*joinFlag)
 	joiner.awaitRest(compactionDelay)
 	peak := stopSampling()
-	written, cpu := joiner.written(), testproc.CPUTime(t, joiner.pid())
-	joiner.end(syscall.SIGTERM)
-	stored := sizeOfFiles(t, joiner.dir)
+	written, cpu := joiner.written(), testproc.CPUTime(t, joiner.PID())
+	joiner.Stop(syscall.SIGTERM)
+	stored := sizeOfFiles(t, joiner.Dir)
 	fmt.Printf("joining %d blocks: %.0f MB written ÷ %.0f MB stored = %.1f; at most %.0f MB of memory; %.1f s of CPU time\n",
 		*joinFlag, written/1e6, stored/1e6, written/stored, peak/1e6, cpu.Seconds())
 }
@@ -147,7 +147,7 @@ func TestWearOfJoiningIsMeasured(t *testing.T) {
 // sampleMemory samples the anonymous memory of the process, until stop returns the maximum in bytes. Linux records a
 // peak only together with mapped files.
 func (p *peer) sampleMemory() (stop func() float64) {
-	ctx, cancel := context.WithCancel(p.t.Context())
+	ctx, cancel := context.WithCancel(p.T.Context())
 	var peak float64
 	var sampler sync.WaitGroup
 	sampler.Go(func() {
@@ -155,7 +155,7 @@ func (p *peer) sampleMemory() (stop func() float64) {
 			peak = max(peak, p.memory("RssAnon"))
 		}
 	})
-	p.t.Cleanup(sampler.Wait)
+	p.T.Cleanup(sampler.Wait)
 	return func() float64 {
 		cancel()
 		sampler.Wait()
@@ -165,10 +165,10 @@ func (p *peer) sampleMemory() (stop func() float64) {
 
 // awaitRest waits until the node has used less than a twentieth of a core for some time.
 func (p *peer) awaitRest(span time.Duration) {
-	p.t.Helper()
-	p.process.Until(p.name+" rests", func() bool {
-		before := testproc.CPUTime(p.t, p.pid())
+	p.T.Helper()
+	p.Process.Until(p.String()+" rests", func() bool {
+		before := testproc.CPUTime(p.T, p.PID())
 		time.Sleep(span)
-		return testproc.CPUTime(p.t, p.pid())-before < span/20
+		return testproc.CPUTime(p.T, p.PID())-before < span/20
 	})
 }

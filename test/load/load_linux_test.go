@@ -1,4 +1,4 @@
-package crash_test
+package load_test
 
 import (
 	"flag"
@@ -32,7 +32,7 @@ func TestLoadIsMeasuredAtSteadyRates(t *testing.T) {
 		t.Skip("takes some minutes: make load")
 	}
 	peers := startMiners(t, "ann", "ben", "cat")
-	fmt.Printf("To watch the nodes, run: %s watch --data-dir %s\n", peers[0].process.Cmd.Path, peers[0].dir)
+	fmt.Printf("To watch the nodes, run: %s watch --data-dir %s\n", peers[0].Program, peers[0].Dir)
 	f := newTraffic(chain.Dev(), peers...)
 	w := tabwriter.NewWriter(os.Stdout, 0, 0, 2, ' ', 0)
 	defer w.Flush()
@@ -48,7 +48,7 @@ func TestLoadIsMeasuredAtSteadyRates(t *testing.T) {
 			testproc.Median(r.waits).Seconds(), testproc.Median(r.delays).Milliseconds(), r.cores, len(r.delays), r.stale)
 	}
 	for _, p := range peers {
-		p.end(syscall.SIGTERM)
+		p.Stop(syscall.SIGTERM)
 	}
 }
 
@@ -59,9 +59,9 @@ func startMiners(t *testing.T, names ...string) (peers []*peer) {
 	for _, name := range names {
 		p := newPeer(t, filepath.Join(dir, name), "dev", "--name", name, "--mine", "--threads", "1", "--hashrate", loadHashrate)
 		for _, other := range peers {
-			p.args = append(p.args, "--peer", other.addr())
+			p.Flags = append(p.Flags, "--peer", other.Address())
 		}
-		p.up()
+		p.Start()
 		peers = append(peers, p)
 	}
 	return peers
@@ -84,9 +84,9 @@ func measureLoad(f *traffic, rate int) (r loadResult) {
 	time.Sleep(*loadFlag)
 	r.took = time.Since(began)
 	r.cores = (totalCPU(f.peers) - before).Seconds() / r.took.Seconds() / float64(len(f.peers))
-	r.backlog = ask[rpc.Status](first, "getstatus").Pool.Count
+	r.backlog = testproc.Ask[rpc.Status](first, "getstatus").Pool.Count
 	stop()
-	testproc.Until(first.t, "the backlog is confirmed", func() bool { return ask[rpc.Status](first, "getstatus").Pool.Count == 0 })
+	testproc.Until(first.T, "the backlog is confirmed", func() bool { return testproc.Ask[rpc.Status](first, "getstatus").Pool.Count == 0 })
 	converge(f.peers...)
 	for id, times := range arrivals(f.peers) {
 		if found := slices.MinFunc(times, time.Time.Compare); found.After(began) && found.Before(began.Add(r.took)) {
@@ -94,13 +94,13 @@ func measureLoad(f *traffic, rate int) (r loadResult) {
 		}
 	}
 	if len(r.waits) == 0 {
-		first.t.Fatalf("no payment was confirmed in %v: measure for longer", *loadFlag)
+		first.T.Fatalf("no payment was confirmed in %v: measure for longer", *loadFlag)
 	}
 	return r
 }
 
 func (r *loadResult) addBlock(f *traffic, id chain.Hash, found, everywhere time.Time) {
-	block := ask[struct {
+	block := testproc.Ask[struct {
 		Confirmations int
 		Tx            []chain.Hash
 	}](f.peers[0], "getblock", id)
@@ -120,7 +120,7 @@ func (r *loadResult) addBlock(f *traffic, id chain.Hash, found, everywhere time.
 func arrivals(peers []*peer) map[chain.Hash][]time.Time {
 	times := map[chain.Hash][]time.Time{}
 	for _, p := range peers {
-		for _, b := range ask[rpc.Timeline](p, "gettimeline").Blocks {
+		for _, b := range testproc.Ask[rpc.Timeline](p, "gettimeline").Blocks {
 			times[b.ID] = append(times[b.ID], time.UnixMilli(b.Seen))
 		}
 	}
@@ -129,7 +129,7 @@ func arrivals(peers []*peer) map[chain.Hash][]time.Time {
 
 func totalCPU(peers []*peer) (sum time.Duration) {
 	for _, p := range peers {
-		sum += testproc.CPUTime(p.t, p.pid())
+		sum += testproc.CPUTime(p.T, p.PID())
 	}
 	return sum
 }

@@ -1,4 +1,4 @@
-package crash_test
+package load_test
 
 import (
 	"bufio"
@@ -53,13 +53,13 @@ func TestGrowthOfMinersCommandsIsMeasuredAtTenfoldRewards(t *testing.T) {
 				args = append(args, n.p.FormatAddress(chaintest.Address(1)), "70")
 			}
 			g.add(n, name+", so many rewards", size, func(int) (cost, error) {
-				ask[any](n.peer, "generatetoaddress", 30, n.p.FormatAddress(miner))
+				testproc.Ask[any](n, "generatetoaddress", 30, n.p.FormatAddress(miner))
 				n.awaitRest(restTime)
 				return n.commandCPU(runToEnd, append(args, "--wallet", file(0))...)
 			})
 		}
 		g.add(n, "start of watch, so many rewards", size, func(int) (cost, error) { return n.commandCPU(runToFirstLine, "watch") })
-		n.end(syscall.SIGTERM)
+		n.Stop(syscall.SIGTERM)
 	}
 	t.Logf("CPU time; memory of the node + the command\n%s", g.table())
 }
@@ -71,15 +71,16 @@ func newMinersNode(g *growth, t *testing.T, miner chain.Address, blocks int) *pr
 	kept := filepath.Join(cmp.Or(*chainsFlag, t.TempDir()), fmt.Sprint(blocks))
 	if _, err := os.Stat(kept); err != nil {
 		writeChain(t, n.beside("chain.cairn"), n.p, blocks, func(chain.State) chaintest.Plan { return chaintest.Plan{Pay: miner, Gap: 2} })
-		load := n.command("db", "import", n.beside("chain.cairn"), "--network", "regtest", "--data-dir", kept)
+		load := testproc.Command(t.Context(), n.Home, n.Program,
+			"db", "import", n.beside("chain.cairn"), "--network", "regtest", "--data-dir", kept)
 		testproc.Output(t, load)
 		g.notes = append(g.notes, fmt.Sprintf("db import of %d blocks: %.1f s", blocks, usageOf(load).time.Seconds()))
 	}
-	if err := os.CopyFS(n.dir, os.DirFS(kept)); err != nil {
+	if err := os.CopyFS(n.Dir, os.DirFS(kept)); err != nil {
 		t.Fatal(err)
 	}
-	g.notes = append(g.notes, fmt.Sprintf("%d blocks take %.0f MB on disk", blocks, sizeOfFiles(t, n.dir)/1e6))
-	n.up()
+	g.notes = append(g.notes, fmt.Sprintf("%d blocks take %.0f MB on disk", blocks, sizeOfFiles(t, n.Dir)/1e6))
+	n.Start()
 	return n
 }
 
@@ -99,18 +100,18 @@ func sizeOfFiles(t *testing.T, dir string) (bytes float64) {
 
 // commandCPU measures the CPU time of a command and of the node together, and the peak memory of each.
 func (n *preloadedNode) commandCPU(run func(*exec.Cmd) error, args ...string) (cost, error) {
-	n.t.Helper()
+	n.T.Helper()
 	debug.FreeOSMemory() // the peak of a child process starts at that of its parent
 	if err := os.WriteFile("/proc/self/clear_refs", []byte("5"), 0); err != nil {
-		n.t.Fatal(err)
+		n.T.Fatal(err)
 	}
-	cmd, before := n.onData(args), testproc.CPUTime(n.t, n.pid())
+	cmd, before := n.Command(args...), testproc.CPUTime(n.T, n.PID())
 	node, err := n.timed(func() error { return run(cmd) })
 	if err != nil {
 		return node, err
 	}
 	c := usageOf(cmd)
-	c.time, c.memory = c.time+testproc.CPUTime(n.t, n.pid())-before, node.memory
+	c.time, c.memory = c.time+testproc.CPUTime(n.T, n.PID())-before, node.memory
 	return c, nil
 }
 

@@ -1,4 +1,4 @@
-package crash_test
+package load_test
 
 import (
 	"encoding/json"
@@ -49,24 +49,24 @@ func TestWatchShowsConvergenceAtSteadyRates(t *testing.T) {
 }
 
 func watchAtRate(t *testing.T, f *traffic, rate int) {
-	program, idle := f.peers[0].process.Cmd.Path, f.peers[2]
+	program, idle := f.peers[0].Program, f.peers[2]
 	screens := []*watchScreen{openWatchScreen(t, program, f.peers[0])}
 	if *oldWatchFlag != "" {
 		screens = append(screens, openWatchScreen(t, *oldWatchFlag, f.peers[1]))
 	}
 	var report *testproc.Buffer
 	if rate <= completeRate {
-		c := testproc.Command(t.Context(), t.TempDir(), program, "watch", "--json", "--data-dir", idle.dir)
+		c := testproc.Command(t.Context(), t.TempDir(), program, "watch", "--json", "--data-dir", idle.Dir)
 		report = new(testproc.Buffer)
 		c.Stdout, c.Stderr = report, os.Stderr
 		testproc.Start(t, c)
 		testproc.Until(t, "watch has begun", func() bool { return report.String() != "" })
 	}
 	began, stop := time.Now(), f.start(rate)
-	idleBefore, height := testproc.CPUTime(t, idle.pid()), ask[int](idle, "getblockcount")
+	idleBefore, height := testproc.CPUTime(t, idle.PID()), testproc.Ask[int](idle, "getblockcount")
 	observe(screens, *watchFlag)
-	baseline := testproc.CPUTime(t, idle.pid()) - idleBefore
-	blocks := ask[int](idle, "getblockcount") - height
+	baseline := testproc.CPUTime(t, idle.PID()) - idleBefore
+	blocks := testproc.Ask[int](idle, "getblockcount") - height
 	stop()
 	for _, s := range screens {
 		fmt.Printf("%d payments per second, %s: %d payments climbed to depth 6 in %d blocks; watch took %v",
@@ -132,7 +132,7 @@ type watchScreen struct {
 
 func openWatchScreen(t *testing.T, program string, node *peer) *watchScreen {
 	s := &watchScreen{t: t, program: program, socket: filepath.Join(t.TempDir(), "s"), node: node}
-	pid := s.tmux("new", "-d", "-P", "-F", "#{pane_pid}", "-x", "80", "-y", "24", program, "watch", "--data-dir", node.dir)
+	pid := s.tmux("new", "-d", "-P", "-F", "#{pane_pid}", "-x", "80", "-y", "24", program, "watch", "--data-dir", node.Dir)
 	t.Cleanup(func() { s.tmux("kill-server") })
 	s.pid, _ = strconv.Atoi(strings.TrimSpace(pid))
 	testproc.Until(t, "the screen is drawn", func() bool { return strings.Contains(s.tmux("capture-pane", "-p"), "PAYMENTS") })
@@ -152,7 +152,7 @@ func (s *watchScreen) tmux(args ...string) string {
 // observe captures the screens for a duration, and measures their CPU time and that of their nodes.
 func observe(screens []*watchScreen, d time.Duration) {
 	for _, s := range screens {
-		s.cpu, s.nodeCPU = -testproc.CPUTime(s.t, s.pid), -testproc.CPUTime(s.t, s.node.pid())
+		s.cpu, s.nodeCPU = -testproc.CPUTime(s.t, s.pid), -testproc.CPUTime(s.t, s.node.PID())
 	}
 	for end := time.Now().Add(d); time.Now().Before(end); time.Sleep(framePeriod) {
 		for _, s := range screens {
@@ -161,7 +161,7 @@ func observe(screens []*watchScreen, d time.Duration) {
 	}
 	for _, s := range screens {
 		s.cpu += testproc.CPUTime(s.t, s.pid)
-		s.nodeCPU += testproc.CPUTime(s.t, s.node.pid())
+		s.nodeCPU += testproc.CPUTime(s.t, s.node.PID())
 	}
 }
 

@@ -1,10 +1,11 @@
-package crash_test
+package load_test
 
 import (
 	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"path/filepath"
 	"slices"
 	"sync"
 	"time"
@@ -12,6 +13,7 @@ import (
 	"cairn/chain"
 	"cairn/chain/chaintest"
 	"cairn/chain/schnorr"
+	"cairn/internal/testpeer"
 	"cairn/internal/testproc"
 	"cairn/rpc"
 )
@@ -28,7 +30,7 @@ const (
 type traffic struct {
 	p     *chain.Params
 	peers []*peer
-	lanes []lane
+	lanes []testpeer.Lane
 	keys  map[int]schnorr.PrivateKey
 
 	mu   sync.Mutex
@@ -38,21 +40,21 @@ type traffic struct {
 // newTraffic splits prefunded coins, and waits until all nodes have confirmed that. One of the nodes must be mining.
 func newTraffic(p *chain.Params, peers ...*peer) *traffic {
 	first := peers[0]
-	first.t.Helper()
-	payer, cuts := newPayer(p, trafficPieces)
+	first.T.Helper()
+	payer, cuts := testpeer.NewPayer(p, trafficPieces)
 	cuts = cuts[len(cuts)-trafficOwners:]
 	f := &traffic{
-		p: p, peers: peers, lanes: payer.lanes[len(payer.lanes)-trafficOwners*trafficPieces:],
+		p: p, peers: peers, lanes: payer.Lanes[len(payer.Lanes)-trafficOwners*trafficPieces:],
 		keys: map[int]schnorr.PrivateKey{}, sent: map[chain.Hash]time.Time{},
 	}
 	for l := range slices.Chunk(f.lanes, trafficPieces) {
-		f.keys[l[0].owner] = chaintest.Key(l[0].owner)
+		f.keys[l[0].Owner] = chaintest.Key(l[0].Owner)
 	}
-	testproc.Until(first.t, "the genesis coins are mature", func() bool { return ask[uint64](first, "getblockcount") >= p.Maturity })
-	payer.fund(first, cuts)
+	testproc.Until(first.T, "the genesis coins are mature", func() bool { return testproc.Ask[uint64](first, "getblockcount") >= p.Maturity })
+	payer.Fund(first.Node, cuts)
 	for _, to := range peers {
 		for _, tx := range cuts {
-			testproc.Until(first.t, "the coins are split", func() bool { return ask[any](to, "gettxout", tx.ID(), 0, false) != nil })
+			testproc.Until(first.T, "the coins are split", func() bool { return testproc.Ask[any](to, "gettxout", tx.ID(), 0, false) != nil })
 		}
 	}
 	return f
@@ -60,7 +62,7 @@ func newTraffic(p *chain.Params, peers ...*peer) *traffic {
 
 // start begins to submit so many payments per second. stop ends that, and fails the test if a payment was refused.
 func (f *traffic) start(rate int) (stop func()) {
-	t := f.peers[0].t
+	t := f.peers[0].T
 	ctx, cancel := context.WithCancel(t.Context())
 	began, errs := time.Now(), make([]error, len(f.peers))
 	var all sync.WaitGroup
@@ -87,16 +89,16 @@ func (f *traffic) feed(ctx context.Context, node int, began time.Time, rate int)
 			txs = append(txs, f.pay(&f.lanes[next%lanes]))
 		}
 		if err := f.submit(f.peers[node], txs); err != nil {
-			return fmt.Errorf("%s: %w", f.peers[node].name, err)
+			return fmt.Errorf("%s: %w", f.peers[node], err)
 		}
 	}
 	return nil
 }
 
 // pay returns the next payment of a lane.
-func (f *traffic) pay(l *lane) *chain.Tx {
-	tx := chaintest.Pay(f.p, l.coin, f.keys[l.owner], fee, chain.Output{Value: trafficAmount, To: l.coin.Owner})
-	l.coin = chaintest.Outs(tx, 0)[1]
+func (f *traffic) pay(l *testpeer.Lane) *chain.Tx {
+	tx := chaintest.Pay(f.p, l.Coin, f.keys[l.Owner], testpeer.Fee, chain.Output{Value: trafficAmount, To: l.Coin.Owner})
+	l.Coin = chaintest.Outs(tx, 0)[1]
 	return tx
 }
 
@@ -120,9 +122,9 @@ func (f *traffic) submit(to *peer, txs []*chain.Tx) error {
 func (p *peer) submit(txs []*chain.Tx) error {
 	calls := make([]rpc.BatchCall, len(txs))
 	for i, tx := range txs {
-		calls[i] = rpc.BatchCall{Method: "sendrawtransaction", Params: []any{hexOf(tx)}}
+		calls[i] = rpc.BatchCall{Method: "sendrawtransaction", Params: []any{testpeer.Hex(tx)}}
 	}
-	err := p.CallBatch(p.t.Context(), calls)
+	err := rpc.Dial(p.RPC, rpc.Cookie(filepath.Join(p.Dir, ".cookie"))).CallBatch(p.T.Context(), calls)
 	for _, call := range calls {
 		err = cmp.Or(err, call.Err)
 	}

@@ -1,10 +1,8 @@
-package crash_test
+package load_test
 
 import (
 	"cmp"
 	"os"
-	"os/exec"
-	"slices"
 	"testing"
 	"time"
 
@@ -15,7 +13,7 @@ import (
 )
 
 // writeChain writes an archive of blocks. plan returns the plan of the child of a block.
-func writeChain(t *testing.T, file string, p *chain.Params, blocks int, plan func(parent chain.State) chaintest.Plan) {
+func writeChain(t testing.TB, file string, p *chain.Params, blocks int, plan func(parent chain.State) chaintest.Plan) {
 	t.Helper()
 	out, err := os.Create(file)
 	if err != nil {
@@ -42,14 +40,14 @@ const oldHashrate = "4k"
 // importOldChain gives a stopped node a chain with the rules of dev that ends at the present time. To make the chain
 // cheap to mine, its timestamps first lower the difficulty to the minimum, and raise it to oldHashrate near the end.
 func (p *peer) importOldChain(params *chain.Params, blocks int, miner chain.Address) {
-	p.t.Helper()
+	p.T.Helper()
 	const (
 		easing  = 25      // late blocks, each of which halves the difficulty
 		rising  = 12 * 30 // simultaneous blocks; thirty of them double the difficulty
 		settled = 150     // punctual blocks, from which nodes estimate the hash rate
 	)
-	file := p.dir + ".cairn"
-	writeChain(p.t, file, params, blocks, func(parent chain.State) chaintest.Plan {
+	file := p.Dir + ".cairn"
+	writeChain(p.T, file, params, blocks, func(parent chain.State) chaintest.Plan {
 		plan := chaintest.Plan{Pay: miner}
 		switch left := int64(blocks) - int64(parent.Height); {
 		case parent.Height < easing:
@@ -61,28 +59,17 @@ func (p *peer) importOldChain(params *chain.Params, blocks int, miner chain.Addr
 		}
 		return plan
 	})
-	p.run("db", "import", file)
-}
-
-// run runs a command that must succeed, with the node's network and data directory.
-func (p *peer) run(args ...string) string {
-	p.t.Helper()
-	return testproc.Output(p.t, p.onData(args))
-}
-
-// onData returns a command of the program for the node's network and data directory.
-func (p *peer) onData(args []string) *exec.Cmd {
-	return p.command(slices.Concat(args, p.args[1:5])...)
+	p.Run("db", "import", file)
 }
 
 // awaitHeight waits until the node's chain has a height. Unlike testproc.Until, it waits as long as the chain grows.
 func (p *peer) awaitHeight(height int) {
-	p.t.Helper()
+	p.T.Helper()
 	for now := 0; now < height; {
 		before := now
-		p.process.Until(p.name+" has more blocks", func() bool {
+		p.Process.Until(p.String()+" has more blocks", func() bool {
 			time.Sleep(100 * time.Millisecond) // frequent calls would add to the node's CPU time
-			now = ask[int](p, "getblockcount")
+			now = testproc.Ask[int](p, "getblockcount")
 			return now > before
 		})
 	}

@@ -1,12 +1,12 @@
-//go:build linux
-
-package crash_test
+package load_test
 
 import (
 	"fmt"
 	"io"
 	"text/tabwriter"
 	"time"
+
+	"cairn/internal/testpeer"
 )
 
 // A resource is a quantity that must not grow without bound.
@@ -33,10 +33,10 @@ var resources = []resource{
 func (s *soak) checkResources() {
 	s.t.Helper()
 	warm := min(int(*soakFlag/time.Second)/3, 600)
-	out := printed(s.t, "soak.txt")
+	out := testpeer.Printed(s.t, "soak.txt")
 	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
 	fmt.Fprintf(out, "%v; %d payments acknowledged; faults: %v; height %v; judged from second %d on\n",
-		*soakFlag, len(s.payer.acked), s.faults, s.rows[len(s.rows)-1].height, warm)
+		*soakFlag, len(s.payer.Acked), s.faults, s.rows[len(s.rows)-1].height, warm)
 	fmt.Fprintln(w, "need\tnode\tat first\tat last\tmost\tgrowth in an hour\tallowed")
 	for node := restarted + 1; node <= soakNodes; node++ {
 		for _, n := range resources {

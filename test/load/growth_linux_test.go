@@ -1,4 +1,4 @@
-package crash_test
+package load_test
 
 import (
 	"flag"
@@ -49,7 +49,7 @@ func TestGrowthOfCallCostIsMeasuredAtTenfoldData(t *testing.T) {
 			for _, size := range []int{c.size, timesTheSize * c.size} {
 				n := newPreloadedNode(t)
 				c.measure(g, n, size)
-				n.end(syscall.SIGTERM)
+				n.Stop(syscall.SIGTERM)
 			}
 		})
 	}
@@ -79,13 +79,13 @@ type cost struct {
 
 // add takes a measurement, and adds it to its row.
 func (g *growth) add(n *preloadedNode, what string, size int, once func(round int) (cost, error)) {
-	n.t.Helper()
+	n.T.Helper()
 	v, err := median(n, once)
 	v.size = size
 	if err != nil {
 		v.failed, g.notes = true, append(g.notes, fmt.Sprintf("%s, %d: %v", what, size, err))
 	}
-	n.t.Logf("%s, %d: %s, %s", what, size, v.seconds(), v.megabytes())
+	n.T.Logf("%s, %d: %s, %s", what, size, v.seconds(), v.megabytes())
 	i := slices.IndexFunc(g.rows, func(r *growthRow) bool { return r.what == what })
 	if i < 0 {
 		i, g.rows = len(g.rows), append(g.rows, &growthRow{what: what})
@@ -95,7 +95,7 @@ func (g *growth) add(n *preloadedNode, what string, size int, once func(round in
 
 // median repeats fast measurements, and returns the median time and the peak memory.
 func median(n *preloadedNode, once func(round int) (cost, error)) (v cost, err error) {
-	n.t.Helper()
+	n.T.Helper()
 	var times []time.Duration
 	for round := 0; round < growthRounds && err == nil && v.time < quick; round++ {
 		n.awaitRest(restTime)
@@ -147,8 +147,8 @@ func (g *growth) table() string {
 // restarts the node. The node also stores the payments that were submitted to it; a node that imported the same chain
 // shows what this costs.
 func measureUnrelatedPayments(g *growth, n *preloadedNode, size int) {
-	words := mnemonic(n.t, 1)
-	n.coins(walletAddress(n.t, words), 1)
+	words := mnemonic(n.T, 1)
+	n.coins(walletAddress(n.T, words), 1)
 	n.offer(payEach(n.coins(chaintest.Address(0), size)))
 	n.restore("small.json", words)
 	g.add(n, "wallet balance (CPU time), so many payments of strangers wait", size, func(int) (cost, error) {
@@ -157,16 +157,16 @@ func measureUnrelatedPayments(g *growth, n *preloadedNode, size int) {
 	n.bury(deep)
 	n.restart(0)
 	g.add(n, "node start, so many own payments confirmed long ago", size, n.restart)
-	n.end(syscall.SIGTERM)
+	n.Stop(syscall.SIGTERM)
 	other := n.importedCopy()
 	g.add(other, "node start, the same payments by others", size, other.restart)
-	other.end(syscall.SIGTERM)
+	other.Stop(syscall.SIGTERM)
 }
 
 // measureHistory restores a wallet that has made many payments, in full blocks. The wallet then makes one more payment,
 // and replaces it.
 func measureHistory(g *growth, n *preloadedNode, size int) {
-	n.confirm(payments(size, walletAddress(n.t, mnemonic(n.t, 1)))...)
+	n.confirm(payments(size, walletAddress(n.T, mnemonic(n.T, 1)))...)
 	n.restore("busy.json", wallet.PrefundedMnemonic)
 	n.replaceOne("busy.json")
 	g.add(n, "wallet history, 20 lines, one replaced, so many payments before", size, func(int) (cost, error) {
@@ -181,8 +181,8 @@ func measureHistory(g *growth, n *preloadedNode, size int) {
 func measureSendAll(g *growth, n *preloadedNode, size int) {
 	to := n.p.FormatAddress(chaintest.Address(1))
 	for round := range growthRounds {
-		words := mnemonic(n.t, round)
-		n.coins(walletAddress(n.t, words), size)
+		words := mnemonic(n.T, round)
+		n.coins(walletAddress(n.T, words), size)
 		n.restore(fmt.Sprintf("full%d.json", round), words)
 	}
 	g.add(n, "send --all, so many coins", size, func(round int) (cost, error) {
@@ -196,14 +196,14 @@ func measureBusyAddress(g *growth, n *preloadedNode, size int) {
 	a := chaintest.Address(0)
 	n.offer(payEach(n.coins(a, size)))
 	g.add(n, "getaddresscoins A 0, so many coins and payments that wait", size, func(int) (cost, error) {
-		return n.timed(func() error { return n.try("getaddresscoins", nil, n.p.FormatAddress(a), 0) })
+		return n.timed(func() error { return n.Call("getaddresscoins", nil, n.p.FormatAddress(a), 0) })
 	})
 }
 
 // measureSlowReaders requests a full block with all transactions, and reads no answer until the last one has arrived.
 func measureSlowReaders(g *growth, n *preloadedNode, size int) {
 	n.confirm(payEach(n.coins(chaintest.Address(0), fullBlock))...)
-	tip := ask[chain.Hash](n.peer, "getbestblockhash")
+	tip := testproc.Ask[chain.Hash](n, "getbestblockhash")
 	later := 0
 	g.add(n, "getblock 2 of a full block, so many slow readers", size, func(int) (cost, error) {
 		return n.timed(func() (err error) {

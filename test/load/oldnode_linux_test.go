@@ -1,4 +1,4 @@
-package crash_test
+package load_test
 
 import (
 	"path/filepath"
@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"cairn/chain"
+	"cairn/internal/testfile"
 	"cairn/internal/testproc"
 )
 
@@ -21,19 +22,19 @@ func TestOldNodesRunReadmeCommandsWithoutWarnings(t *testing.T) {
 	const blocks, rate = 5_000, 20
 	dir := t.TempDir()
 	ann := newPeer(t, filepath.Join(dir, "ann"), "dev", "--name", "ann")
-	ben := newPeer(t, filepath.Join(dir, "ben"), "dev", "--name", "ben", "--peer", ann.addr())
+	ben := newPeer(t, filepath.Join(dir, "ben"), "dev", "--name", "ben", "--peer", ann.Address())
 	ann.importOldChain(chain.Dev(), blocks, ann.createWallet())
 	ben.createWallet()
-	ann.up()
-	ben.up()
+	ann.Start()
+	ben.Start()
 	ben.awaitHeight(blocks)
 	stopInOrder(t, ben, ann)
 
-	ann.args = append(ann.args, "--mine", "--threads", "1", "--hashrate", oldHashrate)
-	ann.up()
-	ben.up()
+	ann.Flags = append(ann.Flags, "--mine", "--threads", "1", "--hashrate", oldHashrate)
+	ann.Start()
+	ben.Start()
 	stop := newTraffic(chain.Dev(), ann, ben).start(rate)
-	ann.runWithoutWarning("sent ", "send", strings.TrimSpace(ben.run("wallet", "address")), "5", "--yes")
+	ann.runWithoutWarning("sent ", "send", strings.TrimSpace(ben.Run("wallet", "address")), "5", "--yes")
 	ann.runWithoutWarning("", "watch", "--until", "6")
 	ben.runWithoutWarning(" 5.00000000  CRN  on dev", "wallet", "balance")
 	ben.runWithoutWarning("peers    1", "status")
@@ -41,8 +42,8 @@ func TestOldNodesRunReadmeCommandsWithoutWarnings(t *testing.T) {
 	stopInOrder(t, ben, ann)
 
 	for _, p := range []*peer{ann, ben} {
-		if found := loggedWarning.FindAllString(p.log(), 5); found != nil {
-			t.Errorf("%s has logged:\n%s", p.name, strings.Join(found, "\n"))
+		if found := loggedWarning.FindAllString(testfile.Text(p.T, p.LogFile), 5); found != nil {
+			t.Errorf("%s has logged:\n%s", p, strings.Join(found, "\n"))
 		}
 	}
 }
@@ -51,27 +52,27 @@ var loggedWarning = regexp.MustCompile(`.*\b(WARN|ERROR)\b.*`)
 
 // createWallet gives the node a wallet, and returns its first address.
 func (p *peer) createWallet() chain.Address {
-	p.t.Helper()
-	created := testproc.Decode[struct{ Address string }](p.t, p.run("wallet", "create", "--no-passphrase", "--json"))
+	p.T.Helper()
+	created := testproc.Decode[struct{ Address string }](p.T, p.Run("wallet", "create", "--no-passphrase", "--json"))
 	a, err := chain.Dev().ParseAddress(created.Address)
 	if err != nil {
-		p.t.Fatal(err)
+		p.T.Fatal(err)
 	}
 	return a
 }
 
 func (p *peer) runWithoutWarning(want string, args ...string) {
-	p.t.Helper()
-	r := testproc.Try(p.t, p.onData(args))
-	r.Expect(p.t, 0, want)
-	r.ExpectAbsent(p.t, "warning")
+	p.T.Helper()
+	r := testproc.Try(p.T, p.Command(args...))
+	r.Expect(p.T, 0, want)
+	r.ExpectAbsent(p.T, "warning")
 }
 
 func stopInOrder(t *testing.T, peers ...*peer) {
 	t.Helper()
 	for _, p := range peers {
-		if code := p.end(syscall.SIGTERM); code != 0 {
-			t.Fatalf("%s: SIGTERM ended it with exit code %d", p.name, code)
+		if code := p.Stop(syscall.SIGTERM); code != 0 {
+			t.Fatalf("%s: SIGTERM ended it with exit code %d", p, code)
 		}
 	}
 }

@@ -1,6 +1,4 @@
-//go:build linux
-
-package crash_test
+package load_test
 
 import (
 	"cmp"
@@ -8,7 +6,6 @@ import (
 	"errors"
 	"flag"
 	"fmt"
-	"io"
 	"io/fs"
 	"math/rand/v2"
 	"os"
@@ -21,6 +18,7 @@ import (
 	"time"
 
 	"cairn/chain"
+	"cairn/internal/testpeer"
 	"cairn/internal/testproc"
 	"cairn/rpc"
 )
@@ -48,7 +46,7 @@ type soak struct {
 	t      *testing.T
 	peers  []*peer
 	lives  []int
-	payer  *payer
+	payer  *testpeer.Payer
 	rnd    *rand.Rand
 	began  time.Time
 	rows   []sample
@@ -84,7 +82,7 @@ func TestSoakUsesBoundedResources(t *testing.T) {
 func newSoak(t *testing.T) *soak {
 	t.Helper()
 	dir := t.TempDir()
-	payer, cuts := newPayer(chain.Dev(), lanesEach)
+	payer, cuts := testpeer.NewPayer(chain.Dev(), lanesEach)
 	s := &soak{
 		t: t, payer: payer, rnd: rand.New(rand.NewPCG(soakSeed, 1)),
 		began: time.Now(), lives: make([]int, soakNodes), faults: map[string]int{},
@@ -96,39 +94,18 @@ func newSoak(t *testing.T) *soak {
 	for i, p := range s.peers {
 		for j, other := range s.peers {
 			if i != j {
-				p.args = append(p.args, "--peer", other.addr())
+				p.Flags = append(p.Flags, "--peer", other.Address())
 			}
 		}
-		p.up()
+		p.Start()
 	}
 	testproc.Until(t, "the genesis coins are mature", func() bool {
-		return ask[uint64](s.peers[0], "getblockcount") >= chain.Dev().Maturity
+		return testproc.Ask[uint64](s.peers[0], "getblockcount") >= chain.Dev().Maturity
 	})
-	payer.fund(s.peers[0], cuts)
-	s.table = csv.NewWriter(report(t, "soak.csv"))
+	payer.Fund(s.peers[0].Node, cuts)
+	s.table = csv.NewWriter(testpeer.Report(t, "soak.csv"))
 	s.write(sampleHead)
 	return s
-}
-
-// printed is like report, but also writes to standard output.
-func printed(t *testing.T, name string) io.Writer { return io.MultiWriter(os.Stdout, report(t, name)) }
-
-// report creates a file in the folder of -out. Without that flag, the report is discarded.
-func report(t *testing.T, name string) io.Writer {
-	t.Helper()
-	if *outFlag == "" {
-		return io.Discard
-	}
-	err := os.MkdirAll(*outFlag, 0o755)
-	if err != nil {
-		t.Fatal(err)
-	}
-	f, err := os.Create(filepath.Join(*outFlag, name))
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = f.Close() })
-	return f
 }
 
 // running returns the nodes that are neither stopped nor suspended.
@@ -141,14 +118,14 @@ func (s *soak) running() (list []*peer) {
 	return list
 }
 
-func (s *soak) awake(p *peer) bool { return p.process != nil && p != s.asleep }
+func (s *soak) awake(p *peer) bool { return p.Process != nil && p != s.asleep }
 
 // pay submits a payment to a random node, which may refuse it if its parent has not arrived there yet.
 func (s *soak) pay() {
 	list := s.running()
-	to, i := list[s.rnd.IntN(len(list))], s.rnd.IntN(len(s.payer.lanes))
-	if err := s.payer.offer(i, to); err != nil && !refused(err) {
-		s.t.Fatalf("%s: %v", to.name, err)
+	to, i := list[s.rnd.IntN(len(list))], s.rnd.IntN(len(s.payer.Lanes))
+	if err := s.payer.Offer(i, to.Node); err != nil && !testpeer.Refused(err) {
+		s.t.Fatalf("%s: %v", to, err)
 	}
 }
 
@@ -184,9 +161,9 @@ func (s *soak) sleep(p *peer) {
 	}
 	s.faults["asleep"]++
 	s.asleep = p
-	p.process.Signal(syscall.SIGSTOP)
+	p.Process.Signal(syscall.SIGSTOP)
 	s.later = append(s.later, task{time.Now().Add(sleepTime * time.Second), func() {
-		p.process.Signal(syscall.SIGCONT)
+		p.Process.Signal(syscall.SIGCONT)
 		s.asleep = nil
 	}})
 }
@@ -197,11 +174,11 @@ func (s *soak) restart(how string, i int, signal syscall.Signal) {
 		return
 	}
 	s.faults[how]++
-	if code := p.end(signal); signal == syscall.SIGTERM && code != 0 {
-		s.t.Errorf("%s: SIGTERM ended it with exit code %d", p.name, code)
+	if code := p.Stop(signal); signal == syscall.SIGTERM && code != 0 {
+		s.t.Errorf("%s: SIGTERM ended it with exit code %d", p, code)
 	}
 	s.lives[i]++
-	s.later = append(s.later, task{time.Now().Add(downTime * time.Second), p.up})
+	s.later = append(s.later, task{time.Now().Add(downTime * time.Second), func() { p.Start() }})
 }
 
 func (s *soak) split(p *peer) {
@@ -209,7 +186,7 @@ func (s *soak) split(p *peer) {
 		return
 	}
 	s.faults["split"]++
-	ask[any](p, "setnetworkactive", false)
+	testproc.Ask[any](p, "setnetworkactive", false)
 	s.later = append(s.later, task{time.Now().Add(splitTime * time.Second), func() {
 		s.link(p)
 	}})
@@ -221,8 +198,8 @@ func (s *soak) link(p *peer) {
 	switch {
 	case p == s.asleep:
 		s.later = append(s.later, task{time.Now().Add(time.Second), func() { s.link(p) }})
-	case p.process != nil:
-		ask[any](p, "setnetworkactive", true)
+	case p.Process != nil:
+		testproc.Ask[any](p, "setnetworkactive", true)
 	}
 }
 
@@ -240,21 +217,21 @@ func (s *soak) heal() {
 func (s *soak) settle() {
 	s.t.Helper()
 	testproc.Until(s.t, "no payment waits", func() bool {
-		return !slices.ContainsFunc(s.peers, func(p *peer) bool { return ask[rpc.Status](p, "getstatus").Pool.Count > 0 })
+		return !slices.ContainsFunc(s.peers, func(p *peer) bool { return testproc.Ask[rpc.Status](p, "getstatus").Pool.Count > 0 })
 	})
 	for _, p := range s.peers {
-		ask[any](p, "setgenerate", false)
+		testproc.Ask[any](p, "setgenerate", false)
 	}
 	converge(s.peers...)
 	var sums []string
 	for _, p := range s.peers {
-		sums = append(sums, ask[struct {
+		sums = append(sums, testproc.Ask[struct {
 			Hash string `json:"hash_serialized_3"`
 		}](p, "gettxoutsetinfo").Hash)
-		l := replay(s.t, p)
-		for id := range s.payer.acked {
-			if !l.txs[id] {
-				s.t.Errorf("%s: the payment %v was acknowledged and is on no block", p.name, id)
+		l := testpeer.Replay(p.Node)
+		for id := range s.payer.Acked {
+			if !l.Txs[id] {
+				s.t.Errorf("%s: the payment %v was acknowledged and is on no block", p, id)
 			}
 		}
 	}
@@ -292,10 +269,10 @@ func (s *soak) measure() {
 		if !s.awake(p) {
 			continue
 		}
-		load, status := ask[rpc.Load](p, "getload"), ask[rpc.Status](p, "getstatus")
+		load, status := testproc.Ask[rpc.Load](p, "getload"), testproc.Ask[rpc.Status](p, "getstatus")
 		v := sample{
 			second: second, node: i + 1, life: s.lives[i],
-			memory: p.memory("RssAnon"), disk: allocated(p.dir), files: openFiles(p), heap: float64(load.Heap),
+			memory: p.memory("RssAnon"), disk: allocated(p.Dir), files: openFiles(p), heap: float64(load.Heap),
 			goroutines: float64(load.Goroutines), longest: load.Longest, locks: load.LockWait,
 			height: float64(status.Height), pool: float64(status.Pool.Count),
 		}
@@ -315,11 +292,11 @@ func (s *soak) write(row []string) {
 // memory returns a figure from /proc/PID/status, in bytes. RssAnon excludes mapped files; VmHWM is the peak, including
 // them.
 func (p *peer) memory(kind string) float64 {
-	return 1024 * testproc.ProcNumber(p.t, p.pid(), "status", kind+":")
+	return 1024 * testproc.ProcNumber(p.T, p.PID(), "status", kind+":")
 }
 
 func openFiles(p *peer) float64 {
-	files, _ := os.ReadDir(fmt.Sprintf("/proc/%d/fd", p.pid()))
+	files, _ := os.ReadDir(fmt.Sprintf("/proc/%d/fd", p.PID()))
 	return float64(len(files))
 }
 

@@ -1,4 +1,4 @@
-package crash_test
+package load_test
 
 import (
 	"bytes"
@@ -18,6 +18,7 @@ import (
 	"cairn/chain"
 	"cairn/chain/chaintest"
 	"cairn/internal/testfile"
+	"cairn/internal/testpeer"
 	"cairn/internal/testproc"
 	"cairn/rpc"
 	"cairn/wallet"
@@ -46,30 +47,30 @@ func newPreloadedNode(t *testing.T) *preloadedNode {
 		peer: newPeer(t, filepath.Join(t.TempDir(), "node"), "regtest"),
 		p:    p, ledger: chaintest.Open(p), funds: chaintest.Funds(p, 9),
 	}
-	n.up()
+	n.Start()
 	return n
 }
 
 // confirm puts transactions on the chain, in as few blocks as possible.
 func (n *preloadedNode) confirm(txs ...*chain.Tx) {
-	n.t.Helper()
+	n.T.Helper()
 	for len(txs) > 0 {
 		room, i := n.p.MaxBlock-1000, 0 // leaves room for the header and the coinbase
 		for ; i < len(txs) && txs[i].Size() <= room; i++ {
 			room -= txs[i].Size()
 		}
 		b := n.ledger.Add(chaintest.Plan{Pay: chaintest.Address(8), Txs: txs[:i]})
-		ask[any](n.peer, "submitblock", hexOf(b.Block()))
+		testproc.Ask[any](n, "submitblock", testpeer.Hex(b.Block()))
 		txs = txs[i:]
 	}
 }
 
 // coins pays count coins to an address.
 func (n *preloadedNode) coins(to chain.Address, count int) (made []chain.Coin) {
-	n.t.Helper()
+	n.T.Helper()
 	for len(made) < count {
 		outs := slices.Repeat([]chain.Output{{Value: coinValue, To: to}}, min(count-len(made), coinsOfOne))
-		tx := chaintest.Pay(n.p, n.funds, chaintest.Key(9), 100*fee, outs...)
+		tx := chaintest.Pay(n.p, n.funds, chaintest.Key(9), 100*testpeer.Fee, outs...)
 		n.confirm(tx)
 		all := chaintest.Outs(tx, n.ledger.State.Height)
 		made, n.funds = append(made, all[:len(outs)]...), all[len(outs)]
@@ -81,7 +82,7 @@ func (n *preloadedNode) coins(to chain.Address, count int) (made []chain.Coin) {
 func payEach(coins []chain.Coin) (txs []*chain.Tx) {
 	p, key := chain.Regtest(), chaintest.Key(0)
 	for _, c := range coins {
-		txs = append(txs, chaintest.Pay(p, c, key, fee, chain.Output{Value: coinValue / 2, To: c.Owner}))
+		txs = append(txs, chaintest.Pay(p, c, key, testpeer.Fee, chain.Output{Value: coinValue / 2, To: c.Owner}))
 	}
 	return txs
 }
@@ -94,7 +95,7 @@ func payments(count int, to chain.Address) (txs []*chain.Tx) {
 	}
 	for i := range count {
 		lane := i % len(lanes)
-		tx := chaintest.Pay(p, lanes[lane], chaintest.Key(lane), fee, chain.Output{Value: coinValue, To: to})
+		tx := chaintest.Pay(p, lanes[lane], chaintest.Key(lane), testpeer.Fee, chain.Output{Value: coinValue, To: to})
 		txs, lanes[lane] = append(txs, tx), chaintest.Outs(tx, 0)[1]
 	}
 	return txs
@@ -103,7 +104,7 @@ func payments(count int, to chain.Address) (txs []*chain.Tx) {
 // offer submits transactions concurrently. The node writes each one to disk before it answers, and batches concurrent
 // ones.
 func (n *preloadedNode) offer(txs []*chain.Tx) {
-	n.t.Helper()
+	n.T.Helper()
 	errs := make([]error, senders)
 	var all sync.WaitGroup
 	for i := range senders {
@@ -115,12 +116,12 @@ func (n *preloadedNode) offer(txs []*chain.Tx) {
 	}
 	all.Wait()
 	if err := errors.Join(errs...); err != nil {
-		n.t.Fatal(err)
+		n.T.Fatal(err)
 	}
 }
 
 // mnemonic returns the words of a test wallet.
-func mnemonic(t *testing.T, number int) string {
+func mnemonic(t testing.TB, number int) string {
 	t.Helper()
 	words, err := wallet.Mnemonic(bytes.Repeat([]byte{byte(number)}, 16))
 	if err != nil {
@@ -130,7 +131,7 @@ func mnemonic(t *testing.T, number int) string {
 }
 
 // walletAddress returns the first address of a wallet.
-func walletAddress(t *testing.T, words string) chain.Address {
+func walletAddress(t testing.TB, words string) chain.Address {
 	t.Helper()
 	keys, err := wallet.Derive(words, "regtest")
 	if err != nil {
@@ -144,28 +145,28 @@ func walletAddress(t *testing.T, words string) chain.Address {
 }
 
 // beside returns a path next to the node's data directory.
-func (n *preloadedNode) beside(name string) string { return filepath.Join(filepath.Dir(n.dir), name) }
+func (n *preloadedNode) beside(name string) string { return filepath.Join(filepath.Dir(n.Dir), name) }
 
 // restore creates a wallet file from its words.
 func (n *preloadedNode) restore(name, words string) {
-	n.t.Helper()
+	n.T.Helper()
 	file := n.beside("words.txt")
-	testfile.Write(n.t, file, words)
-	n.run("wallet", "restore", "--no-passphrase", "--mnemonic-file", file, "--wallet", n.beside(name))
+	testfile.Write(n.T, file, words)
+	n.Run("wallet", "restore", "--no-passphrase", "--mnemonic-file", file, "--wallet", n.beside(name))
 }
 
 // replaceOne makes a payment, and replaces it.
 func (n *preloadedNode) replaceOne(name string) {
-	n.t.Helper()
-	out := n.run("send", n.p.FormatAddress(chaintest.Address(9)), "1", "--json", "--wallet", n.beside(name))
-	sent := testproc.Decode[struct{ TxID chain.Hash }](n.t, out)
-	n.run("bump", sent.TxID.String(), "--wallet", n.beside(name))
+	n.T.Helper()
+	out := n.Run("send", n.p.FormatAddress(chaintest.Address(9)), "1", "--json", "--wallet", n.beside(name))
+	sent := testproc.Decode[struct{ TxID chain.Hash }](n.T, out)
+	n.Run("bump", sent.TxID.String(), "--wallet", n.beside(name))
 }
 
 // timeCommand measures a command's time and the node's peak memory.
 func (n *preloadedNode) timeCommand(args ...string) (cost, error) {
 	return n.timed(func() error {
-		if r := testproc.Try(n.t, n.onData(args)); r.Code != 0 {
+		if r := testproc.Try(n.T, n.Command(args...)); r.Code != 0 {
 			return fmt.Errorf("exit status %d: %s", r.Code, strings.TrimSpace(r.Err))
 		}
 		return nil
@@ -174,10 +175,10 @@ func (n *preloadedNode) timeCommand(args ...string) (cost, error) {
 
 // timed measures a function's time and the node's peak memory.
 func (n *preloadedNode) timed(do func() error) (cost, error) {
-	n.t.Helper()
+	n.T.Helper()
 	// This resets the peak: see clear_refs in proc(5).
-	if err := os.WriteFile(fmt.Sprintf("/proc/%d/clear_refs", n.pid()), []byte("5"), 0); err != nil {
-		n.t.Fatal(err)
+	if err := os.WriteFile(fmt.Sprintf("/proc/%d/clear_refs", n.PID()), []byte("5"), 0); err != nil {
+		n.T.Fatal(err)
 	}
 	began := time.Now()
 	err := do()
@@ -186,13 +187,13 @@ func (n *preloadedNode) timed(do func() error) (cost, error) {
 
 // restart measures the time until a node answers.
 func (n *preloadedNode) restart(int) (cost, error) {
-	n.t.Helper()
-	n.end(syscall.SIGTERM)
+	n.T.Helper()
+	n.Stop(syscall.SIGTERM)
 	began := time.Now()
-	n.start()
-	for n.try("uptime", nil) != nil {
+	n.Launch(n.NodeCommand())
+	for n.Call("uptime", nil) != nil {
 		if time.Since(began) > testproc.Patience {
-			n.t.Fatal("the node does not answer")
+			n.T.Fatal("the node does not answer")
 		}
 		time.Sleep(time.Millisecond)
 	}
@@ -201,34 +202,34 @@ func (n *preloadedNode) restart(int) (cost, error) {
 
 // importedCopy returns a node that has imported this node's chain from a file.
 func (n *preloadedNode) importedCopy() *preloadedNode {
-	n.t.Helper()
+	n.T.Helper()
 	file := n.beside("chain.cairn")
-	n.run("db", "export", file)
-	other := &preloadedNode{peer: newPeer(n.t, n.dir+"-twin", "regtest"), p: n.p}
-	other.run("db", "import", file)
-	other.up()
+	n.Run("db", "export", file)
+	other := &preloadedNode{peer: newPeer(n.T, n.Dir+"-twin", "regtest"), p: n.p}
+	other.Run("db", "import", file)
+	other.Start()
 	return other
 }
 
 // bury mines until the mempool is empty, and then the given number of further blocks.
 func (n *preloadedNode) bury(deep int) {
-	n.t.Helper()
+	n.T.Helper()
 	pay := n.p.FormatAddress(chaintest.Address(8))
-	for ask[rpc.Status](n.peer, "getstatus").Pool.Count > 0 {
-		ask[any](n.peer, "generatetoaddress", 1, pay)
+	for testproc.Ask[rpc.Status](n, "getstatus").Pool.Count > 0 {
+		testproc.Ask[any](n, "generatetoaddress", 1, pay)
 	}
-	ask[any](n.peer, "generatetoaddress", deep, pay)
+	testproc.Ask[any](n, "generatetoaddress", deep, pay)
 }
 
 // readSlowly makes the same call on many connections, and reads only the beginning of each answer until all have
 // arrived. It returns how many calls were told to try again later.
 func (n *preloadedNode) readSlowly(readers int, method string, params ...any) (later int, err error) {
-	n.t.Helper()
+	n.T.Helper()
 	body, err := json.Marshal(map[string]any{"id": 1, "method": method, "params": params})
 	if err != nil {
-		n.t.Fatal(err)
+		n.T.Fatal(err)
 	}
-	address := n.url("/")
+	address := n.URL().String()
 	answers, errs := make([]*http.Response, readers), make([]error, readers)
 	var all sync.WaitGroup
 	for i := range readers {
