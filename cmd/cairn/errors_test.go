@@ -137,9 +137,9 @@ func TestCommandsFailClearlyWhenNoNodeRuns(t *testing.T) {
 	cmdtest.ExpectFailures(t, run, []cmdtest.Failure{
 		{
 			"status --rpc 127.0.0.1:1", cmdutil.ExitFailure,
-			[]string{"no node answers at 127.0.0.1:1: start one with `cairn node`, or name another with --rpc"},
+			[]string{"no node answers at 127.0.0.1:1: start one with `cairn node start`, or name another with --rpc"},
 		},
-		{"status --data-dir empty", cmdutil.ExitFailure, []string{"no node answers in empty: start one with `cairn node --data-dir empty`"}},
+		{"status --data-dir empty", cmdutil.ExitFailure, []string{"no node answers in empty: start one with `cairn node start --data-dir "}},
 		{"wallet balance --wallet peers.json", cmdutil.ExitFailure, []string{"not a Cairn wallet: peers.json; it was not changed"}},
 		{"status --data-dir file", cmdutil.ExitFailure, []string{"file is not a directory: name another one with --data-dir"}},
 		{"wallet address", cmdutil.ExitFailure, []string{"no wallet there", "cairn wallet create", "cairn wallet restore"}},

@@ -18,10 +18,17 @@ var jsonFields = map[string]string{
 		"and `away` if it is cut off.",
 	"cairn mempool":     "the fields of `getmempoolinfo`, and `transactions`.",
 	"cairn mine status": "the fields of `getmininginfo`.",
-	"cairn peers":       "the fields of `getpeerinfo`.",
+	"cairn node list": "a list with `name`, `network`, `state`, `height` (null unless it runs), `peers`,\n" +
+		"`mining`, `data_dir`, `wallet`, `flags`; `pid`, `rpc` and `page` if it runs.",
+	"cairn node logs":  "one object for each `line`.",
+	"cairn node reset": "the nodes, as in `cairn node list`.",
+	"cairn node start": "the node, as in `cairn node list`; `started` unless it was running; the flags\n" +
+		"`added` and `removed`; `warnings`; `tried`, each with `peer`, `connected` and `reason`.",
+	"cairn node stop": "the nodes, as in `cairn node list`.",
+	"cairn peers":     "the fields of `getpeerinfo`.",
 	"cairn risk": "`rows`, each with `probability` (the plain attack), `in_advance` and `bound`;\n" +
 		"`wait`, each with `depth`, `safe_depth` and `depth_against_false_times`.",
-	"cairn send": "`txid`, `to`, `amount`, `fee`, `change`, `fee_rate` (grains per 1000 bytes),\n" +
+	"cairn send": "`txid`, `to`, `name`, `amount`, `fee`, `change`, `fee_rate` (grains per 1000 bytes),\n" +
 		"`size`, `network`; `hex` with `--sign-only`. If `--all` made several payments, `payments`\n" +
 		"lists the `txid` or `hex` of each, and the amounts are totals. `immature`, `unconfirmed`\n" +
 		"and `still_mining` say what `--all` leaves behind.",

@@ -27,7 +27,8 @@ const (
 	LastStart    = "start.json"   // the node's ports, and the flags of its last start
 	ValidatorKey = "validator.key"
 	Votes        = "votes"         // folder for the votes of a network with validators
-	Log          = "log"           // output of a node in a lab
+	Log          = "log"           // output of a node in the background or in a lab
+	OlderLog     = "log.1"         // the lines before those of Log
 	History      = "history.jsonl" // history of a node in a lab
 )
 
@@ -36,7 +37,7 @@ const (
 func Patterns() []string {
 	return []string{
 		Cookie + "*", RPCAddr, Wallet + "*", HostKey + "*", Peers + "*", Bans + "*", Network + "*",
-		Config, Log, History, ValidatorKey + "*", Votes, LastStart + "*",
+		Config, Log, OlderLog + "*", History, ValidatorKey + "*", Votes, LastStart + "*",
 	}
 }
 

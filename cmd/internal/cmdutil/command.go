@@ -30,7 +30,7 @@ func NewRoot(version string) *cobra.Command {
 	f.String("network-file", "", "read the network's rules and genesis from this `FILE`")
 	f.String("data-dir", "", "the node's data `DIRECTORY` (default ~/.cairn/NETWORK)")
 	f.String("config", "", "the config `FILE` (default cairn.toml in the data directory)")
-	f.String("node", "", "query this `NODE` of the running lab, like node3, instead of the one in --data-dir")
+	f.String("node", "", "use this `NODE` of yours or of the running lab, like ben, instead of the one in --data-dir")
 	f.String("dir", "", "the `DIRECTORY` of the lab for --node (default ~/.cairn/lab)")
 	root.SetFlagErrorFunc(FlagError)
 	markUsageErrors(root)

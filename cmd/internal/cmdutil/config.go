@@ -184,6 +184,9 @@ func keysOf(cmd *cobra.Command, f *pflag.Flag) []string {
 
 // section returns the name of a command's section in the config file, such as lab-up.
 func section(cmd *cobra.Command) string {
+	if cmd.Annotations[parentSection] != "" {
+		return section(cmd.Parent())
+	}
 	_, words, _ := strings.Cut(cmd.CommandPath(), " ")
 	return strings.ReplaceAll(words, " ", "-")
 }
@@ -319,7 +322,9 @@ func isPath(f *pflag.Flag) bool {
 
 // settable reports whether a flag can be set in the environment and the config file. That is impossible for --node,
 // because the section of `cairn node` is named [node].
-func settable(f *pflag.Flag) bool { return f.Name != "help" && f.Name != "version" && f.Name != "node" }
+func settable(f *pflag.Flag) bool {
+	return !slices.Contains([]string{"help", "version", "node"}, f.Name) && f.Annotations[commandLineOnly] == nil
+}
 
 // set sets a flag to a value from the environment or the config file. In the environment, the elements of a list are
 // separated by commas.

@@ -130,7 +130,7 @@ func named(name string) func(*pflag.Flag) bool {
 
 // ownFlags returns the flags of a command, without those that all commands have.
 func ownFlags(cmd *cobra.Command) []*pflag.Flag {
-	if IsBuiltIn(cmd) {
+	if IsBuiltIn(cmd) || cmd.Annotations[parentSection] != "" {
 		return nil
 	}
 	shared := func(f *pflag.Flag) bool { return cmd.Root().PersistentFlags().Lookup(f.Name) != nil }

@@ -107,6 +107,20 @@ func RefuseNegative(cmd *cobra.Command, words string) *cobra.Command {
 	return cmd
 }
 
+// Keys of the annotations that CommandLineOnly and WithParentSection set.
+const commandLineOnly, parentSection = "command line only", "parent section"
+
+// CommandLineOnly keeps the environment and the config file from setting a flag of a command.
+func CommandLineOnly(cmd *cobra.Command, flag string) {
+	cmd.Flags().Lookup(flag).Annotations = map[string][]string{commandLineOnly: {"true"}}
+}
+
+// WithParentSection makes a command read the settings of its parent, whose flags it shares.
+func WithParentSection(cmd *cobra.Command) *cobra.Command {
+	cmd.Annotations = map[string]string{parentSection: "true"}
+	return cmd
+}
+
 // NegativeAmount is the format string of the error for payments with a negative amount.
 const NegativeAmount = "amount %q is negative: give a number of CRN above 0"
 

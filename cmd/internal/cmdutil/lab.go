@@ -111,18 +111,20 @@ func pin(flags *pflag.FlagSet, values map[string]string) error {
 // unreachableNodeAdvice returns advice for a command that cannot reach its node: wait for the node, start it, or query
 // a node of the running lab.
 func (env *Env) unreachableNodeAdvice() string {
-	if name := env.flagValue("node"); name != "" {
-		start := "cairn lab start " + name
-		if env.Origin("dir") == FromCommandLine {
-			start += LabFlag(env.flagValue("dir"))
-		}
-		return fmt.Sprintf("if %s is not running, start it with `%s`", name, start)
+	if n, err := env.Node(); err == nil && n.Kind == localnode.InLab {
+		return fmt.Sprintf("if %v is not running, start it with `%s`", n, NodeCommand("start", n))
 	}
 	if env.isDataDirBusy() {
 		return "the data directory is in use, so the node is probably starting or stopping: see its log, and try again later"
 	}
-	if name := env.FirstLabNode("data-dir", "network", "network-file", "rpc"); name != "" {
-		return fmt.Sprintf("a lab is running: add --node %s, or start a single node with `cairn node`", name)
+	if name := env.FirstLabNode("node", "data-dir", "network", "network-file", "rpc"); name != "" {
+		return fmt.Sprintf("a lab is running: add --node %s, or start a single node with `cairn node start`", name)
+	}
+	if env.IsSet("node") {
+		return fmt.Sprintf("start it with `%s`", env.startCommand())
+	}
+	if running := localnode.List().Where(localnode.Node.IsRunning); len(running) > 0 && !env.IsSet("data-dir") && !env.namesRPCAddress() {
+		return fmt.Sprintf("start one with `%s`, or add%s", env.startCommand(), NodeFlags(running[0]))
 	}
 	return fmt.Sprintf("start one with `%s`, or name another with --rpc", env.startCommand())
 }
@@ -177,7 +179,7 @@ func LabFlag(dir string) string {
 	if usual, err := lab.DefaultDir(); err == nil && usual == filepath.Clean(dir) {
 		return ""
 	}
-	return " --dir " + ShellQuote(dir)
+	return " --dir " + ShellQuote(AbsolutePath(dir))
 }
 
 // OpenLab opens the running lab that the flags select.

@@ -3,10 +3,12 @@ package cmdutil
 import (
 	"errors"
 	"fmt"
+	"os"
 	"path/filepath"
 
 	"github.com/spf13/cobra"
 
+	"cairn/chain"
 	"cairn/cmd/internal/localnode"
 	"cairn/lab"
 )
@@ -55,7 +57,7 @@ func (env *Env) FindNode(name string) (localnode.Node, error) {
 	if env.Origin("dir") == FromCommandLine {
 		nodes = inLab
 	}
-	if p, err := env.NamedNetwork(); err == nil {
+	if p, err := env.preferredNetwork(); err == nil {
 		if n, err := nodes.On(p).Find(name); err == nil {
 			return n, nil
 		}
@@ -65,6 +67,14 @@ func (env *Env) FindNode(name string) (localnode.Node, error) {
 		err = fmt.Errorf("%w %q, and %w", localnode.ErrUnknown, name, noLab)
 	}
 	return n, err
+}
+
+// preferredNetwork is like NamedNetwork, but also works before Configure has read the environment.
+func (env *Env) preferredNetwork() (*chain.Params, error) {
+	if name := os.Getenv(EnvName("network")); name != "" && !env.IsSet("network") && !env.IsSet("network-file") {
+		return chain.Network(name)
+	}
+	return env.NamedNetwork()
 }
 
 // FindOnNetwork returns the node that a name means as a peer: one of the user's own, on the command's network. If no
@@ -118,6 +128,40 @@ func NodeCommand(verb string, n localnode.Node) string {
 		return "cairn node " + verb + " " + ShellQuote(n.Name)
 	}
 	return "cairn node " + verb + " --data-dir " + ShellQuote(n.Dir)
+}
+
+// startCommand returns the command that starts the selected node.
+func (env *Env) startCommand() string {
+	n, err := env.Node()
+	if err != nil {
+		return "cairn node start"
+	}
+	if !n.IsNew() {
+		return NodeCommand("start", n)
+	}
+	line := "cairn node start" // the directory does not know its network yet
+	for _, flag := range []string{"network", "network-file", "data-dir", "config"} {
+		if env.Origin(flag) != FromCommandLine {
+			continue
+		}
+		value := env.flagValue(flag)
+		if isPath(env.flags.Lookup(flag)) {
+			value = AbsolutePath(value)
+		}
+		line += " --" + flag + " " + ShellQuote(value)
+	}
+	return line
+}
+
+// PayeeAddress is like nodes.Address for a word that the user has typed or pasted.
+func PayeeAddress(nodes localnode.Nodes, p *chain.Params, word string) (chain.Address, error) {
+	a, err := nodes.Address(p, Sanitize(word))
+	if missing, ok := errors.AsType[*localnode.NoWalletError](err); ok {
+		if n, unknown := nodes.On(p).Find(missing.Name); unknown == nil && n.Is(filepath.Dir(missing.Path)) {
+			err = fmt.Errorf("%w: create it with `%s`", err, "cairn wallet create"+NodeFlags(n))
+		}
+	}
+	return a, err
 }
 
 // isSelectedByName reports whether the name of a node outside a lab is enough to select it. A node that is elsewhere

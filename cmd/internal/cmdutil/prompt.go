@@ -49,6 +49,12 @@ func (env *Env) ReadLine(prompt string) (string, error) {
 	return strings.TrimSpace(typed), err
 }
 
+// Confirm asks a question, and reports whether the user has answered yes.
+func (env *Env) Confirm(question string) bool {
+	typed, err := env.ReadLine(question + " [y/N] ")
+	return err == nil && (strings.EqualFold(typed, "y") || strings.EqualFold(typed, "yes"))
+}
+
 // exitOnInterrupt makes the program exit if the user presses Ctrl-C at a prompt. This is necessary because reading
 // from a terminal cannot be cancelled. Call the returned function after the prompt.
 func (env *Env) exitOnInterrupt(restore func()) func() bool {

@@ -12,7 +12,10 @@ import (
 
 // alsoCalled lists, for some commands, the names of similar commands in other programs.
 var alsoCalled = map[string][]string{
-	"cairn node":          {"start", "run", "daemon", "up"},
+	"cairn node start":    {"run", "daemon", "up", "restart"},
+	"cairn node stop":     {"down", "restart"},
+	"cairn node list":     {"ls", "ps", "nodes"},
+	"cairn node logs":     {"log"},
 	"cairn lab up":        {"start", "run"},
 	"cairn lab status":    {"ls", "ps", "nodes", "logs", "log"},
 	"cairn lab heal":      {"join", "unsplit"},

@@ -1,16 +1,11 @@
 package labcmd
 
 import (
-	"errors"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
-	"strings"
-	"time"
 
 	"cairn/cmd/internal/cmdutil"
-	"cairn/cmd/internal/labview"
 	"cairn/lab"
 )
 
@@ -23,10 +18,6 @@ func detachLab(env *cmdutil.Env, dir string) error {
 	if old, err := lab.Open(dir); err == nil {
 		return occupied(&lab.UpError{Dir: dir, PID: old.PID})
 	}
-	program, err := os.Executable()
-	if err != nil {
-		return err
-	}
 	if err := os.MkdirAll(filepath.Dir(filepath.Clean(dir)), 0o700); err != nil {
 		return err
 	}
@@ -38,37 +29,20 @@ func detachLab(env *cmdutil.Env, dir string) error {
 	defer log.Close()
 	args := append([]string{"lab", "up", "--no-watch"}, env.CommandLineFlags("detach", "no-watch", "json")...)
 	fmt.Fprintln(log, "cairn", cmdutil.ShellJoin(args))
-	keeper := exec.Command(program, args...)
-	keeper.Stdout, keeper.Stderr = log, log
-	lab.Detach(keeper)
-	if err := keeper.Start(); err != nil {
+	keeper, err := cmdutil.NewDetached(log, args...)
+	if err != nil {
 		return err
 	}
-	ended := make(chan error, 1)
-	go func() { ended <- keeper.Wait() }()
 	fmt.Fprintf(env.Err, "starting in the background …\n")
-	for {
-		l, err := lab.Open(dir)
-		if err == nil && l.Ready && l.PID == keeper.Process.Pid {
-			defer fmt.Fprintf(env.Err, "watch it with `%s`, and shut it down with `%s`\n",
-				"cairn watch"+cmdutil.LabFlag(dir), "cairn lab down"+cmdutil.LabFlag(dir))
-			return newView(l).showStatus(env)
-		}
-		select {
-		case err := <-ended:
-			return errors.Join(fmt.Errorf("the lab stopped: %s", lastLine(path)), err)
-		case <-env.Context().Done():
-			return env.Context().Err()
-		case <-time.After(labview.PollInterval):
-		}
-	}
-}
-
-func lastLine(path string) string {
-	text, err := os.ReadFile(path)
+	var l *lab.Lab
+	err = keeper.RunUntil(env.Context(), func() bool {
+		l, _ = lab.Open(dir) // it fails until the lab has written its state
+		return l != nil && l.Ready && l.PID == keeper.Process.Pid
+	})
 	if err != nil {
-		return err.Error()
+		return fmt.Errorf("the lab stopped: %w", err)
 	}
-	lines := strings.Split(strings.TrimSpace(string(text)), "\n")
-	return strings.TrimPrefix(lines[len(lines)-1], "cairn: ")
+	defer fmt.Fprintf(env.Err, "watch it with `%s`, and shut it down with `%s`\n",
+		"cairn watch"+cmdutil.LabFlag(dir), "cairn lab down"+cmdutil.LabFlag(dir))
+	return newView(l).showStatus(env)
 }

@@ -15,6 +15,7 @@ import (
 	"cairn/chain"
 	"cairn/internal/datadir"
 	"cairn/internal/sheet"
+	"cairn/internal/smallfile"
 )
 
 // Start is what a data directory remembers about the last start of its node, in start.json.
@@ -32,11 +33,12 @@ type Start struct {
 	Password bool `json:"password,omitempty"`
 
 	// What the node used, whether a flag, the config file or a default chose it.
-	Name       string `json:"name,omitempty"`
-	Wallet     string `json:"wallet,omitempty"`    // relative if it is in the data directory, which may be moved or copied
-	PeerAddr   string `json:"peer_addr,omitempty"` // IP:PORT at which nodes on this computer reach it
-	PeerID     string `json:"peer_id,omitempty"`
-	Background bool   `json:"background,omitempty"`
+	Name       string   `json:"name,omitempty"`
+	Wallet     string   `json:"wallet,omitempty"`    // relative if it is in the data directory, which may be moved or copied
+	PeerAddr   string   `json:"peer_addr,omitempty"` // IP:PORT at which nodes on this computer reach it
+	PeerID     string   `json:"peer_id,omitempty"`
+	Labels     []string `json:"labels,omitempty"`
+	Background bool     `json:"background,omitempty"`
 }
 
 // Flags has the values of flags by their names.
@@ -108,7 +110,7 @@ func readText(path string) (string, error) {
 // RecordedNetwork returns the network that is recorded in a data directory, or nil if none is recorded.
 func RecordedNetwork(dir string) (*chain.Params, error) {
 	path := filepath.Join(dir, datadir.Network)
-	raw, err := os.ReadFile(path)
+	raw, err := smallfile.Read(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}

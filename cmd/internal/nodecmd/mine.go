@@ -13,6 +13,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/query"
 	"cairn/cmd/internal/walletcmd"
 	"cairn/rpc"
@@ -70,7 +71,7 @@ func mineGenerateCommand() *cobra.Command {
 	o.wallet.AddFlag(cmd)
 	cmdutil.RefuseNegative(cmd, "%q is not a valid number of blocks: give 1 or more")
 	cmd.Flags().StringVar(&o.to, "to", "",
-		"pay the rewards to this `ADDRESS` (default the wallet's; without a wallet, the first prefunded address if the network has one)")
+		"pay the rewards to this `ADDRESS` or name (default the wallet's; without one, the first prefunded address if the network has one)")
 	return cmd
 }
 
@@ -79,11 +80,9 @@ func (o *generateOptions) run(env *cmdutil.Env, node *rpc.Client, args []string)
 	if err != nil || n < 1 {
 		return cmdutil.Usagef("%q is not a valid number of blocks: give 1 or more", args[0])
 	}
-	to := cmdutil.Sanitize(o.to)
-	if to == "" {
-		if to, err = o.defaultRewardAddress(env, node); err != nil {
-			return err
-		}
+	to, err := o.rewardAddress(env, node)
+	if err != nil {
+		return err
 	}
 	ids, err := generate(env, node, n, to)
 	result := map[string]any{"blocks": ids, "to": to}
@@ -115,6 +114,23 @@ func generate(env *cmdutil.Env, node *rpc.Client, n int, to string) (ids []chain
 		some = min(max(1, int(barInterval/each)), 2*some, n-len(ids))
 	}
 	return ids, nil
+}
+
+// rewardAddress returns the address that --to means. The node checks what is not a name.
+func (o *generateOptions) rewardAddress(env *cmdutil.Env, node *rpc.Client) (string, error) {
+	to := cmdutil.Sanitize(o.to)
+	if to == "" {
+		return o.defaultRewardAddress(env, node)
+	}
+	if !localnode.IsName(to) {
+		return to, nil
+	}
+	p, err := node.Network(env.Context())
+	if err != nil {
+		return "", err
+	}
+	a, err := cmdutil.PayeeAddress(env.Nodes(), p, to)
+	return p.FormatAddress(a), err
 }
 
 // defaultRewardAddress returns the address that receives the rewards for generated blocks if the user specifies none.

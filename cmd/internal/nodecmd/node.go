@@ -19,6 +19,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/compactors"
+	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/walletcmd"
 	"cairn/daemon"
 	"cairn/daemon/recorder"
@@ -39,6 +40,7 @@ type nodeOptions struct {
 	mineTo, hashrate, name    string
 	labels                    []string // names for addresses, each in the form NAME=ADDRESS
 	rpc, rpcUser, rpcPassword string
+	rpcHosts                  []string
 	stratum, metrics          string
 	discover                  []string
 	nat                       string
@@ -48,9 +50,14 @@ type nodeOptions struct {
 	record                    string
 	version                   string
 	wallet                    walletcmd.Selection
-	own                       *userWallet         // the wallet that --wallet selects
-	faults                    FaultInjector       // nil if the node does not belong to a lab
-	startFlags                map[string][]string // the flags as the user gave them, for cmdutil.LastStart
+	own                       *userWallet     // the wallet that --wallet selects
+	faults                    FaultInjector   // nil if the node does not belong to a lab
+	background                bool            // whether `cairn node start` has started this process
+	newWallet                 bool            // whether to create a missing wallet
+	startFlags                localnode.Flags // the flags as the user gave them
+	passwordGiven             bool            // whether the password is from the command line or the environment
+	self                      localnode.Node  // as it was before this start
+	others                    localnode.Nodes // the user's other nodes on the network
 	ports                     nodePorts
 	logs                      *logs
 	bar                       *catchUp // shows the progress of a sync if standard error is a terminal
@@ -70,25 +77,38 @@ type FaultInjector interface {
 func NodeCommand(faults FaultInjector) *cobra.Command {
 	o := &nodeOptions{faults: faults}
 	c := &cobra.Command{
-		Use:   "node",
-		Short: "Run a node: follow the chain, serve peers, and optionally mine",
-		Long: "Runs a node until Ctrl-C. With --mine, it pays the rewards to your wallet, also if you\n" +
-			"create the wallet later. A second node on this machine needs its own --data-dir, and the\n" +
-			"first node's port as --peer; on dev and regtest, it finds free ports for itself, and\n" +
-			"keeps them when it restarts. To use that node or its wallet, give other commands the same\n" +
-			"--data-dir. An address is PORT (on this machine only), HOST:PORT, or a multiaddr such as\n" +
-			"/ip4/192.0.2.1/tcp/29421.\n\n" +
-			"To start over, stop all nodes, and delete chain and store.json in each data directory.\n" +
-			"The wallets keep their addresses, but their coins are gone with the chain.",
-		Example: `  cairn node --mine --name ann
-  cairn node --data-dir ben --name ben --peer 29421
-  cairn node --mine --invite
-  cairn node --network test --discover none --peer 192.0.2.1:19421`,
-		Args: cmdutil.ExactArgs(),
+		Use:   "node [COMMAND]",
+		Short: "Start, list and stop your nodes, or run one in the foreground",
+		Long: "`cairn node start` runs a node in the background, under a name that other commands take.\n\n" +
+			"Without a command, the node runs in the foreground until Ctrl-C, as services and\n" +
+			"containers need it. It then uses only the flags that you give, and creates no wallet.\n" +
+			"With --mine, it pays the rewards to your wallet, also if you create that later. An\n" +
+			"address is PORT (on this machine only), HOST:PORT, or a multiaddr such as\n" +
+			"/ip4/192.0.2.1/tcp/29421.",
+		Example: `  cairn node start --mine
+  cairn node start ben
+  cairn node list
+  cairn node stop --all
+  cairn node --network test --data-dir /var/lib/cairn --peer 192.0.2.1:19421`,
+		Args: cmdutil.NoArgs,
 		RunE: cmdutil.RunE(o.run),
 	}
 	o.addFlags(c)
+	if faults == nil {
+		o.addBackgroundFlags(c)
+		c.AddCommand(nodeStartCommand(), nodeListCommand(), nodeStopCommand(), nodeLogsCommand(), nodeResetCommand())
+	}
 	return c
+}
+
+// addBackgroundFlags adds the flags that only `cairn node start` passes.
+func (o *nodeOptions) addBackgroundFlags(c *cobra.Command) {
+	c.Flags().BoolVar(&o.background, "background", false, "bound the log on standard error, and print the start message as JSON")
+	c.Flags().BoolVar(&o.newWallet, "new-wallet", false, "create a wallet without a passphrase if there is none")
+	for _, flag := range []string{"background", "new-wallet"} {
+		cmdutil.CommandLineOnly(c, flag)
+		c.Flags().Lookup(flag).Hidden = true
+	}
 }
 
 func (o *nodeOptions) addFlags(c *cobra.Command) {
@@ -96,7 +116,7 @@ func (o *nodeOptions) addFlags(c *cobra.Command) {
 	f := c.Flags()
 	f.StringArrayVar(&o.listen, "listen", nil, "accept peers at `HOST:PORT` (default TCP and QUIC on the network's port: "+
 		"on all interfaces on main and test, and with --invite or --join; otherwise on loopback)")
-	f.StringArrayVar(&o.peers, "peer", nil, "stay connected to the peer at `HOST:PORT`")
+	f.StringArrayVar(&o.peers, "peer", nil, "stay connected to the peer at `HOST:PORT`, to your node of this name, or to all that run")
 	f.BoolVar(&o.invite, "invite", false, "accept peers from other computers, and print a short code with which they can join")
 	f.StringVar(&o.join, "join", "", "join the network of the node that printed this `CODE` for --invite")
 	f.StringVar(&o.name, "name", "", "the `NAME` under which screens show this node; sent to peers, and not verified")
@@ -109,13 +129,14 @@ func (o *nodeOptions) addFlags(c *cobra.Command) {
 		"`MB` of index updates to cache in memory: more makes sync faster, 0 writes each update immediately")
 	f.BoolVar(&o.mine, "mine", false, "mine blocks")
 	f.StringArrayVar(&o.labels, "label", nil, "show an address under a name, as in `NAME=ADDRESS`; a wallet file names all its addresses")
-	f.StringVar(&o.mineTo, "mine-to", "", "pay mining rewards to this `ADDRESS` (default your wallet; "+
+	f.StringVar(&o.mineTo, "mine-to", "", "pay mining rewards to this `ADDRESS` or name (default your wallet; "+
 		"until there is one, on dev and regtest, the first prefunded address)")
 	f.IntVar(&o.threads, "threads", 0, "mining threads (default one per core)")
 	f.IntVar(&o.nice, "nice", 5, "priority of the mining threads: 0 is normal, 19 the lowest (Linux only)")
 	f.StringVar(&o.hashrate, "hashrate", "",
 		"`LIMIT` mining to this many hashes per second, like 500k or 1M; 0 is unlimited (default 1M on dev, otherwise 0)")
 	f.StringVar(&o.rpc, "rpc", "", "serve RPC at `HOST:PORT` (default the network's port on loopback)")
+	f.StringArrayVar(&o.rpcHosts, "rpc-host", nil, "also accept RPC calls to this host `NAME`, such as that of a container")
 	f.StringVar(&o.rpcUser, "rpc-user", "", "accept this user name for RPC, in addition to the cookie")
 	f.StringVar(&o.rpcPassword, "rpc-password", "",
 		"the password for --rpc-user; setting the environment variable CAIRN_RPC_PASSWORD is safer")
@@ -160,7 +181,7 @@ func checkThreads(n int) error {
 }
 
 func (o *nodeOptions) run(env *cmdutil.Env, _ []string) error {
-	o.startFlags = env.StartFlags() // before checkFlags rewrites the addresses
+	o.startFlags, o.passwordGiven = o.flagsToRemember(env), env.IsGiven("rpc-password") && o.rpcPassword != ""
 	if err := o.checkFlags(env); err != nil {
 		return err
 	}
@@ -174,7 +195,7 @@ func runNode(env *cmdutil.Env, o nodeOptions) error {
 	defer cmdutil.LimitStop(ctx)()
 	collectSooner(o.faults != nil)
 	env.Unblock()
-	o.bar = &catchUp{out: env.Err}
+	o.bar = &catchUp{out: o.logWriter(env)}
 	logs, err := newLogs(o.logLevel, o.logFormat, o.bar)
 	if err != nil {
 		return err
@@ -196,7 +217,11 @@ func runNode(env *cmdutil.Env, o nodeOptions) error {
 		return err
 	}
 	o.own = &userWallet{path: existingWallet(path, dir, logs.logger(logNode)), network: p.Name}
-	o.ports = o.choosePorts(p, cmdutil.ReadLastStart(dir))
+	o.findNodes(env, p, dir)
+	o.ports = o.choosePorts(p) // before names become addresses: a named peer may only have borrowed this node's port
+	if err := o.resolveNames(env, p); err != nil {
+		return err
+	}
 	cfg, err := o.daemonConfig(p, dir)
 	if err != nil {
 		return err
@@ -214,6 +239,14 @@ func runNode(env *cmdutil.Env, o nodeOptions) error {
 	}
 	cfg.Store, cfg.Room, cfg.Stop = db, db.Room, stop
 	return runDaemon(ctx, env, o, cfg)
+}
+
+// logWriter returns the destination of the node's log.
+func (o nodeOptions) logWriter(env *cmdutil.Env) io.Writer {
+	if !o.background {
+		return env.Err
+	}
+	return &localnode.BoundedLog{Node: localnode.At(env.DataDirOnCommandLine()), File: os.Stderr, Limit: localnode.MaxLog}
 }
 
 // runDaemon starts the daemon on an open database, and serves it until it stops.
@@ -254,8 +287,8 @@ func serveNode(ctx context.Context, env *cmdutil.Env, o nodeOptions, dir string,
 	}
 	defer closeRPC(server, cfg.Logger)
 	warnIfRPCIsRemote(cfg.Logger, server.Addr())
-	o.recordStart(dir, cfg.Logger)
-	removeAddr, err := announceRPC(dir, server.Addr())
+	o.recordStart(d.Network(), cfg.Logger)
+	removeAddr, err := announceRPC(dir, cmdutil.ConnectableAddress(server.Addr()))
 	if err != nil {
 		return err
 	}
@@ -274,9 +307,8 @@ func serveNode(ctx context.Context, env *cmdutil.Env, o nodeOptions, dir string,
 		return cmdutil.AdviseOnListenError(err, "--metrics")
 	}
 	defer closeMetrics()
-	var text bytes.Buffer // written at once, so that no log line interrupts it
-	(&startMessage{o, env, cfg, d.Network().Addrs(), server.Addr(), others.String()}).print(&text)
-	if _, err := text.WriteTo(env.Out); err != nil {
+	message := startMessage{o, env, cfg, d.Network().Addrs(), server.Addr(), others.String()}
+	if err := message.send(); err != nil {
 		return err
 	}
 	return runUntilStopped(ctx, d, cfg.Logger, o.bar)
@@ -417,6 +449,11 @@ func (o nodeOptions) daemonConfig(p *chain.Params, dir string) (daemon.Config, e
 func (o nodeOptions) prepareDataDir(cfg *daemon.Config, dir string) (err error) {
 	if err := cmdutil.RecordNetwork(dir, cfg.Params); err != nil {
 		return err
+	}
+	if o.newWallet {
+		if err := o.own.createIfMissing(); err != nil {
+			return err
+		}
 	}
 	if cfg.Network.Key, err = p2p.LoadKey(filepath.Join(dir, cmdutil.HostKeyFile)); err != nil || o.mineTo != "" {
 		return err

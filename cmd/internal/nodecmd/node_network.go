@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"cairn/chain"
@@ -124,11 +125,20 @@ func (o nodeOptions) openNetwork(p *chain.Params) func(context.Context, p2p.Conf
 	return func(ctx context.Context, cfg p2p.Config, h p2p.Handler) (network *p2p.Network, err error) {
 		err = o.ports.peer.listen(func(port int) (err error) {
 			cfg.Listen, cfg.IfFree = defaultListen(p, port, o.invitesOrJoins())
+			if !hasUDP() {
+				cfg.Listen = slices.DeleteFunc(cfg.Listen, func(addr string) bool { return strings.Contains(addr, "/udp/") })
+			}
 			network, err = p2p.New(ctx, cfg, h)
 			return err
 		})
 		return network, err
 	}
+}
+
+// hasUDP reports whether the system can open a UDP socket, which Wine 8 cannot. TCP is enough for a node.
+func hasUDP() bool {
+	c, err := net.ListenPacket("udp4", "127.0.0.1:0")
+	return err == nil && c.Close() == nil
 }
 
 func (o nodeOptions) startRPC(p *chain.Params, dir string, d *daemon.Daemon) (server *rpc.Server, err error) {
@@ -159,7 +169,7 @@ func (o nodeOptions) rpcConfig(p *chain.Params, port int, dir string) rpc.Config
 	}
 	return rpc.Config{
 		Listen: listen, IfFree: ifFree, Cookie: filepath.Join(dir, cmdutil.CookieFile),
-		User: o.rpcUser, Password: o.rpcPassword, Log: o.logs.logger(logRPC),
+		Hosts: o.rpcHosts, User: o.rpcUser, Password: o.rpcPassword, Log: o.logs.logger(logRPC),
 	}
 }
 

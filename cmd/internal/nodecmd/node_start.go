@@ -1,123 +1,253 @@
 package nodecmd
 
 import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
-	"path/filepath"
+	"os"
+	"regexp"
 	"slices"
 	"strings"
+	"time"
 
-	"cairn/chain"
+	"github.com/spf13/cobra"
+
 	"cairn/cmd/internal/cmdutil"
-	"cairn/daemon"
-	"cairn/wallet"
+	"cairn/cmd/internal/localnode"
+	"cairn/internal/english"
+	"cairn/rpc"
 )
 
-// startMessage is what a node prints once it answers: where it can be reached, and the commands to type next.
-type startMessage struct {
-	nodeOptions
-	env     *cmdutil.Env
-	cfg     daemon.Config
-	addrs   []string // multiaddresses at which the node accepts peers
-	rpcAddr string
-	servers string // lines about the page, the other servers and join codes
+const (
+	// peerPatience limits the wait for a new node's first attempt to reach each peer.
+	peerPatience = 15 * time.Second
+	// slowNote is the time after which a command says what it is waiting for.
+	slowNote = 10 * time.Second
+)
+
+type startOptions struct{ nodeOptions }
+
+func nodeStartCommand() *cobra.Command {
+	var o startOptions
+	cmd := &cobra.Command{
+		Use: "start [NAME]", Short: "Start a node in the background", Args: cmdutil.RangeArgs(0, "NAME"),
+		Long: "Starts a node, and returns once it answers and has tried its peers. Without NAME, it is\n" +
+			"the node that commands use by default, called home. Other commands take the names:\n" +
+			"`cairn send ben 5`, `cairn status --node ben`.\n\n" +
+			"Without flags, a node starts as it last did. Flags replace all remembered ones, so\n" +
+			"--mine=false gives a plain node. A password is never remembered.\n\n" +
+			"On dev and regtest, a new node gets a wallet without a passphrase, and connects to your\n" +
+			"other nodes, unless you give --peer, --join or --discover none.",
+		Example: "  cairn node start --mine\n  cairn node start ben\n  cairn node start cat --mine --peer ben\n" +
+			"  cairn node start tester --network regtest",
+		PersistentPreRunE: selectNodeToStart, RunE: cmdutil.RunE(o.run), ValidArgsFunction: cmdutil.CompleteNodes,
+	}
+	o.addFlags(cmd)
+	return cmdutil.WithParentSection(cmd)
 }
 
-func (m *startMessage) print(w io.Writer) {
-	p := m.cfg.Params
-	fmt.Fprintf(w, "cairn %s on %s%s\n", m.version, p.Name, cmdutil.Unless(m.name == "", ", as "+cmdutil.Printable(m.name)))
-	place, err := filepath.Abs(m.cfg.Place)
-	if err != nil {
-		place = m.cfg.Place
+// selectNodeToStart sets --data-dir from the name, before the config file in that directory is read.
+func selectNodeToStart(cmd *cobra.Command, args []string) error {
+	if len(args) == 0 {
+		return cmdutil.Configure(cmd)
 	}
-	fmt.Fprintf(w, "  data     %s\n", place)
-	for _, note := range m.env.ConfigNotes() {
-		fmt.Fprintf(w, "  config   %s\n", note)
+	env := cmdutil.NewEnv(cmd)
+	if err := checkOneSelection(env, args[0]); err != nil {
+		return err
 	}
-	fmt.Fprintf(w, "  peer     %s\n  rpc      %s\n%s", strings.Join(m.peerAddresses(), ", "), m.rpcAddr, m.servers)
-	for _, note := range m.ports.movedNotes(m.peerAddresses()) {
-		fmt.Fprintf(w, "  moved    %s\n", note)
-	}
-	sayRole(w, m.cfg)
-	if own := m.own.current(); own != nil && m.faults == nil {
-		if a, err := own.Address(wallet.Receive, 0); err == nil {
-			fmt.Fprintf(w, "  wallet   %s\n", p.FormatAddress(a))
-		}
-	}
-	if m.cfg.Mine {
-		m.printMining(w)
-	}
-	if m.faults == nil {
-		fmt.Fprintln(w, "Next, in another terminal (each node needs its own):")
-		for _, line := range m.nextCommands() {
-			fmt.Fprintf(w, "  %s\n", line)
-		}
-	}
-}
-
-func (m *startMessage) printMining(w io.Writer) {
-	limit := uint64(m.cfg.HashRate)
-	fmt.Fprintf(w, "  mining   %s%s\n", m.rewardWords(), cmdutil.Unless(limit == 0, ", at up to "+cmdutil.FormatHashRate(limit)))
-	if limit > 0 && m.faults == nil {
-		fmt.Fprintf(w, "           `%s` lifts the limit\n", m.env.InOtherTerminal(cmdutil.LiftLimit))
-	}
-}
-
-// peerAddresses returns the node's TCP addresses as HOST:PORT, or its multiaddresses if it has none.
-func (m *startMessage) peerAddresses() (list []string) {
-	for _, addr := range m.addrs {
-		addr, _, _ = strings.Cut(addr, "/p2p/")
-		if at, err := cmdutil.HostPort("listen", addr); err == nil {
-			list = append(list, at)
-		}
-	}
-	if len(list) == 0 {
-		return m.addrs
-	}
-	return list
-}
-
-func (m *startMessage) rewardWords() string {
+	n, err := env.FindNode(args[0])
 	switch {
-	case m.mineTo != "":
-		return "for " + m.cfg.Params.FormatAddress(m.cfg.Pay)
-	case m.own.current() != nil:
-		return "for this wallet"
+	case strings.EqualFold(args[0], localnode.Home) && (err != nil || env.IsSet("network") || env.IsSet("network-file")):
+		n.Dir, err = "", nil // the usual directory of the selected network
+	case errors.Is(err, localnode.ErrUnknown):
+		n.Dir, err = localnode.NamedDir(args[0])
 	}
-	return "for your wallet as soon as you have one"
+	if err != nil {
+		return err
+	}
+	if err := cmd.Flags().Set("data-dir", n.Dir); err != nil {
+		return err
+	}
+	return cmdutil.Configure(cmd)
 }
 
-// nextCommands returns the steps that are still missing for a payment between two nodes: a wallet, a peer, a miner.
-func (m *startMessage) nextCommands() (lines []string) {
-	p := m.cfg.Params
-	if m.mineTo == "" && m.own.current() == nil {
-		lines = append(lines, m.env.InOtherTerminal("cairn wallet create"+cmdutil.Unless(!forTesting(p), " --no-passphrase")))
-	}
-	if !forTesting(p) || len(m.peers) > 0 || m.invite {
-		return append(lines, m.env.InOtherTerminal("cairn watch"))
-	}
-	usual, at := usualPeer(p), m.peerAddresses()
-	if len(m.listen) == 0 && !slices.Contains(at, usual) { // probably, another node has the usual port
-		lines = append(lines, m.env.InOtherTerminal("cairn peers add "+usual))
-	} else if len(at) > 0 {
-		lines = append(lines, m.secondNode(cmdutil.ConnectableAddress(at[0])))
-	}
-	return lines
+// startResult is the result of `cairn node start`.
+type startResult struct {
+	nodeState
+	Started  bool            `json:"started"` // false if the node was already running
+	Added    localnode.Flags `json:"added,omitempty"`
+	Removed  localnode.Flags `json:"removed,omitempty"`
+	Tried    []triedPeer     `json:"tried,omitempty"`
+	Warnings []string        `json:"warnings,omitempty"`
+	Message  string          `json:"message,omitempty"` // the node's start message
 }
 
-// secondNode returns the command that starts another node, which connects to the given address.
-func (m *startMessage) secondNode(peer string) string {
-	name := "ben" // as in the program's help
-	if filepath.Base(m.cfg.Place) == name || m.name == name {
-		name = "cat"
-	}
-	network := cmdutil.Unless(m.cfg.Params.Name == cmdutil.DefaultNetwork, " --network "+m.cfg.Params.Name)
-	if file := m.env.NetworkFile(); file != "" {
-		network = " --network-file " + cmdutil.ShellQuote(file)
-	}
-	mine := cmdutil.Unless(m.cfg.Mine || m.cfg.Params.OnDemand, " --mine")
-	return fmt.Sprintf("cairn node%s%s --data-dir %s --name %s --peer %s", network, mine, name, name, peer)
+// triedPeer is a peer that a new node has dialled.
+type triedPeer struct {
+	Peer      string `json:"peer"` // its name if it is one of the user's nodes, and otherwise its address
+	Connected bool   `json:"connected"`
+	Reason    string `json:"reason,omitempty"`
 }
 
-// forTesting reports whether a network is one of the built-in ones whose nodes usually share a machine.
-func forTesting(p *chain.Params) bool { return p.Name == "dev" || p.Name == "regtest" }
+func (o *startOptions) run(env *cmdutil.Env, _ []string) error {
+	o.startFlags = o.flagsToRemember(env)
+	if err := o.applyJoinCode(env); err != nil { // it may select another network, and so another directory
+		return err
+	}
+	note := env.Notes()
+	slow := time.AfterFunc(slowNote, func() { note("still starting: `cairn node list` and `cairn node logs` show more") })
+	defer slow.Stop()
+	if lock, err := localnode.LockStarts(env.Context()); err == nil { // without it, the directory still admits only one node
+		defer lock.Close()
+	}
+	n, err := env.Node()
+	if err := cmp.Or(env.Context().Err(), err, refuseLabNode(n, "start")); err != nil {
+		return err
+	}
+	if n.IsRunning() {
+		return o.showRunning(env, n)
+	}
+	plan, err := o.plan(env, n)
+	if err != nil {
+		return err
+	}
+	result, err := plan.launch(env)
+	if err != nil {
+		return fmt.Errorf("%v did not start: %w", n, err)
+	}
+	return env.ShowDone(result, result.print)
+}
+
+func (o *startOptions) showRunning(env *cmdutil.Env, n localnode.Node) error {
+	result := startResult{nodeState: fetchState(env, n)}
+	if result.State != stateRunning {
+		return fmt.Errorf("process %d holds %s, but does not answer: it may be starting or stopping, so try again later", result.PID, n.Dir)
+	}
+	return env.Show(result, func(out io.Writer) {
+		fmt.Fprintf(out, "%v is already running, so nothing has changed\n", n)
+		if env.HasStartFlags() {
+			fmt.Fprintf(out, "Its flags are: %s\nTo change them, first run `%s`\n",
+				cmp.Or(flagWords(n.Last.Flags), "none"), cmdutil.NodeCommand("stop", n))
+		}
+	})
+}
+
+// launch starts the node. If its first start fails, launch leaves no files of its own behind.
+func (plan *startPlan) launch(env *cmdutil.Env) (r startResult, err error) {
+	n := plan.node
+	_, noDir := os.Stat(n.Dir)
+	_, noLog := os.Stat(n.LogPath())
+	if _, err := makeDataDir(env); err != nil {
+		return r, err
+	}
+	if !n.IsNew() {
+		r.Added, r.Removed = flagsOnlyIn(plan.flags, n.Last.Flags), flagsOnlyIn(n.Last.Flags, plan.flags)
+	}
+	if r.Message, err = plan.runDetached(env.Context()); err != nil {
+		if n.IsNew() && noLog != nil {
+			_ = os.Remove(n.LogPath())
+		}
+		if noDir != nil {
+			_ = os.Remove(n.Dir) // only if it is empty
+		}
+		return r, err
+	}
+	r.Tried = awaitPeers(env, n)
+	r.Started, r.Warnings, r.nodeState = true, plan.warnings, fetchState(env, localnode.At(n.Dir))
+	if !n.IsRunning() {
+		return r, fmt.Errorf("it has stopped again: see `%s`", cmdutil.NodeCommand("logs", n))
+	}
+	return r, nil
+}
+
+// loggedWarning matches a warning or an error in a log of either format, without its time.
+var loggedWarning = regexp.MustCompile(`(?m)^\S+? ?"?level"?[=:]"?(?:WARN|ERROR)"?[ ,]"?msg"?[=:](.*)$`)
+
+// runDetached runs the node until it has sent its start message through its standard output, as a JSON string. It adds
+// what the node has warned of by then to the plan's warnings.
+func (plan *startPlan) runDetached(ctx context.Context) (string, error) {
+	log, err := plan.node.OpenLog()
+	if err != nil {
+		return "", err
+	}
+	defer log.Close()
+	process, err := cmdutil.NewDetached(log, plan.args()...)
+	if err != nil {
+		return "", err
+	}
+	process.Dir, process.Env, process.Stdout = plan.node.Dir, plan.environment(), nil
+	out, err := process.StdoutPipe()
+	if err != nil {
+		return "", err
+	}
+	messages := make(chan string, 1)
+	go func() {
+		var message string
+		if json.NewDecoder(out).Decode(&message) == nil {
+			messages <- message
+		}
+	}()
+	if err := process.RunUntil(ctx, func() bool { return len(messages) > 0 }); err != nil {
+		return "", err
+	}
+	for _, match := range loggedWarning.FindAllStringSubmatch(process.Logged(), -1) {
+		plan.warnings = append(plan.warnings, match[1])
+	}
+	return <-messages, nil
+}
+
+// awaitPeers waits until a node is connected to each of its peers, or knows why not.
+func awaitPeers(env *cmdutil.Env, n localnode.Node) (tried []triedPeer) {
+	client, _, err := cmdutil.DialNode(n)
+	if err != nil {
+		return nil
+	}
+	names := map[string]string{}
+	for _, other := range env.Nodes() {
+		if addr, err := other.PeerAddress(); err == nil {
+			names[addr] = other.Name
+		}
+	}
+	ctx, cancel := context.WithTimeout(env.Context(), peerPatience)
+	defer cancel()
+	for ; ; time.Sleep(cmdutil.PollInterval) {
+		added, err := cmdutil.Call[[]rpc.AddedNode](ctx, client, "getaddednodeinfo")
+		if err != nil {
+			return tried
+		}
+		tried = nil
+		for _, a := range added {
+			tried = append(tried, triedPeer{cmp.Or(names[a.Address], a.Address), a.Connected, a.Reason})
+		}
+		if !slices.ContainsFunc(tried, func(p triedPeer) bool { return !p.Connected && p.Reason == "" }) {
+			return tried
+		}
+	}
+}
+
+func (r startResult) print(out io.Writer) {
+	fmt.Fprint(out, r.Message)
+	row := func(title, text string) {
+		if text != "" {
+			cmdutil.Wrap(out, fmt.Sprintf("  %-9s", title), text)
+		}
+	}
+	row("flags", flagWords(r.Flags))
+	row("added", flagWords(r.Added))
+	row("removed", flagWords(r.Removed))
+	var connected []string
+	for _, p := range r.Tried {
+		if p.Connected {
+			connected = append(connected, p.Peer)
+		} else {
+			row("warning", fmt.Sprintf("%s is not connected: %s", p.Peer, cmp.Or(p.Reason, "it has not answered yet")))
+		}
+	}
+	for _, warning := range r.Warnings {
+		row("warning", warning)
+	}
+	fmt.Fprintf(out, "%v runs in the background%s\n", r.node, cmdutil.Unless(connected == nil, ", connected to "+english.List(connected)))
+}

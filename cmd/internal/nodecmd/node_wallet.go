@@ -1,6 +1,7 @@
 package nodecmd
 
 import (
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -62,6 +63,22 @@ func (u *userWallet) open() (*wallet.Wallet, error) {
 func (u *userWallet) current() *wallet.Wallet {
 	w, _ := u.open() // payee reports an unusable file
 	return w
+}
+
+// createIfMissing creates the wallet, without a passphrase, unless its file exists.
+func (u *userWallet) createIfMissing() error {
+	if _, err := u.open(); !errors.Is(err, wallet.ErrMissing) {
+		return nil
+	}
+	words, err := wallet.NewMnemonic(rand.Reader)
+	if err != nil {
+		return err
+	}
+	w, err := wallet.Create(u.path, u.network, words, "", wallet.Options{NoPassphrase: true})
+	if err == nil {
+		_, err = w.NextAddress(wallet.Receive) // as `cairn wallet create` does
+	}
+	return err
 }
 
 // startsMining reports whether the node is started to find blocks, with its own miner or external ones.

@@ -43,7 +43,13 @@ func RPCCommand() *cobra.Command {
 				return err
 			}
 			var raw json.RawMessage
-			if err := node.CallRaw(env.Context(), args[0], &raw, params); err != nil {
+			call := func() error { return node.CallRaw(env.Context(), args[0], &raw, params) }
+			if args[0] == "stop" {
+				err = env.AwaitStop(call)
+			} else {
+				err = call()
+			}
+			if err != nil {
 				return err
 			}
 			return env.Show(raw, func(out io.Writer) { sayRaw(out, raw) })

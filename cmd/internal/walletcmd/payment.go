@@ -16,6 +16,7 @@ import (
 type payment struct {
 	paymentTx
 	To     string     `json:"to"`
+	Name   string     `json:"name,omitempty"`  // name of the user's node or label that was paid
 	Label  string     `json:"label,omitempty"` // name of the recipient according to the payment request
 	Change rpc.Amount `json:"change"`
 	// with --all, total value of the coins that were not spent, because they cost more to spend than they are worth
@@ -102,8 +103,11 @@ func (p *payment) partialSendError(i int, history string, err error) error {
 	return fmt.Errorf("sent %d of %d payments, which `%s` lists; run the same command again to send the rest: %w", i, len(p.txs), history, err)
 }
 
+// recipient returns the address, after the name that the user gave for it.
+func (p *payment) recipient() string { return cmdutil.Unless(p.Name == "", p.Name+", ") + p.To }
+
 func (p *payment) confirmationPrompt() string {
-	to := p.To
+	to := p.recipient()
 	if p.Label != "" {
 		to = fmt.Sprintf("%s (%s)", to, p.Label)
 	}
@@ -131,7 +135,7 @@ func (p *payment) print(out io.Writer) {
 		}
 	}
 	var t cmdutil.Table
-	t.Row("amount", p.Amount, "CRN to "+p.To)
+	t.Row("amount", p.Amount, "CRN to "+p.recipient())
 	t.Row("fee", p.Fee, fmt.Sprintf("CRN to the miner, for %d bytes", p.Size))
 	t.Row("change", p.Change, "CRN back to this wallet")
 	t.Print(out, "  ")

@@ -8,6 +8,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/query"
 	"cairn/converge"
 	"cairn/rpc"
@@ -27,10 +28,10 @@ func SendCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "send ADDRESS {AMOUNT | --all}", Short: "Send a payment",
 		Long: "Asks the node for the wallet's coins, builds and signs the payment, and sends it to the\n" +
-			"node. The node never sees the keys. ADDRESS may be a payment request (cairn:…), which\n" +
-			"may include the amount. --all sends several payments if the wallet has more coins than\n" +
-			"one payment can spend.",
-		Example: "  cairn send \"$(cairn wallet address --data-dir ben)\" 5\n" +
+			"node. The node never sees the keys. ADDRESS may be the name of one of your nodes or of a\n" +
+			"--label, or a payment request (cairn:…), which may include the amount. --all sends\n" +
+			"several payments if the wallet has more coins than one payment can spend.",
+		Example: "  cairn send ben 5\n  cairn send home 2 --node ben\n" +
 			"  cairn send dcrn1… 12.5 --memo \"for the stones\" --wait 3\n" +
 			"  cairn send 'cairn:dcrn1…?amount=12.5&label=Rosa'",
 		Args: func(cmd *cobra.Command, args []string) error {
@@ -130,18 +131,25 @@ func (o *sendOptions) send(s *spender, args []string) (*payment, error) {
 // paymentOrder contains the recipient and the amount that the user has specified.
 type paymentOrder struct {
 	invoice
+	name   string // what the user typed instead of an address
 	to     chain.Address
 	amount chain.Amount // amount to pay; 0 with --all
 }
 
-// readOrder parses the arguments ADDRESS and AMOUNT. The first argument may also be a payment request, which may
-// include the amount.
-func readOrder(p *chain.Params, args []string, all bool) (o paymentOrder, err error) {
+// readOrder parses the arguments ADDRESS and AMOUNT. The first argument may also be a name, or a payment request,
+// which may include the amount.
+func readOrder(p *chain.Params, nodes func() localnode.Nodes, args []string, all bool) (o paymentOrder, err error) {
 	o.invoice = invoice{Address: cmdutil.Sanitize(args[0])}
 	if request := sanitizeRequest(args[0]); isURI(request) {
 		if o.invoice, err = parseURI(request); err != nil {
 			return o, cmdutil.Usagef("%w", err)
 		}
+	} else if _, err := p.ParseAddress(o.Address); err != nil {
+		to, err := cmdutil.PayeeAddress(nodes(), p, o.Address)
+		if err != nil {
+			return o, cmdutil.Usagef("%w", err)
+		}
+		o.name, o.Address = o.Address, p.FormatAddress(to)
 	}
 	if o.to, err = p.ParseAddress(o.Address); err != nil {
 		return o, cmdutil.Usagef("%w", err)
@@ -168,7 +176,7 @@ func readOrder(p *chain.Params, args []string, all bool) (o paymentOrder, err er
 
 // buildPayment builds the payment without signing it.
 func (o *sendOptions) buildPayment(s *spender, args []string) (*payment, error) {
-	order, err := readOrder(s.Params, args, o.all)
+	order, err := readOrder(s.Params, s.env.Nodes, args, o.all)
 	if err != nil {
 		return nil, err
 	}
@@ -189,6 +197,7 @@ func (o *sendOptions) buildPayment(s *spender, args []string) (*payment, error) 
 		return nil, o.withRemedy(s, err, order.amount)
 	}
 	pay := &payment{To: order.Address, Label: rpc.Clean(order.Label), FeeRate: uint64(request.FeeRate), Memo: o.memo, Network: s.Params.Name}
+	pay.Name = order.name
 	pay.addTxs(list)
 	if o.all {
 		pay.Incomplete = s.Incomplete

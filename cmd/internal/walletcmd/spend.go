@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -148,8 +147,7 @@ func (s *spender) askToConfirm(question string) error {
 	if _, ok := s.env.Terminal(); !ok || s.yes {
 		return nil
 	}
-	typed, err := s.env.ReadLine(question + " [y/N] ")
-	if t := strings.ToLower(typed); err == nil && (t == "y" || t == "yes") {
+	if s.env.Confirm(question) {
 		return nil
 	}
 	return errors.New("nothing was sent")

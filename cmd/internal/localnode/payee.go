@@ -1,0 +1,98 @@
+package localnode
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"cairn/chain"
+	"cairn/internal/english"
+	"cairn/wallet"
+)
+
+// payee is a name that can be paid.
+type payee struct {
+	name   string
+	target string // an address, or the path of a wallet
+}
+
+// payees returns the nodes, and the values of their --label.
+func (nodes Nodes) payees() (list []payee) {
+	for _, n := range nodes {
+		list = append(list, payee{n.Name, n.Wallet})
+		if n.Kind == Usual {
+			list = append(list, payee{Home, n.Wallet})
+		}
+		for _, label := range n.Last.Labels {
+			name, target, _ := strings.Cut(label, "=")
+			list = append(list, payee{name, target})
+		}
+	}
+	return slices.DeleteFunc(list, func(p payee) bool { return p.name == "" })
+}
+
+// address returns the address to pay. For a wallet, that is its first one: no payment request contains it, so a payment
+// by name is never mistaken for a customer's, and the wallet's files need not change.
+func (to payee) address(p *chain.Params) (chain.Address, error) {
+	if a, err := p.ParseAddress(to.target); err == nil {
+		return a, nil
+	}
+	w, err := wallet.Open(to.target)
+	if errors.Is(err, wallet.ErrMissing) {
+		return chain.Address{}, &NoWalletError{to.name, to.target}
+	}
+	if err == nil {
+		err = w.For(p.Name)
+	}
+	if err != nil {
+		return chain.Address{}, fmt.Errorf("%s cannot be paid: %w", to.name, err)
+	}
+	return w.Address(wallet.Receive, 0)
+}
+
+// NoWalletError is returned by Address if the wallet that a name means does not exist.
+type NoWalletError struct{ Name, Path string }
+
+func (e *NoWalletError) Error() string {
+	return fmt.Sprintf("%s cannot be paid, because there is no wallet %s", e.Name, e.Path)
+}
+
+// Address returns the address that a word means on a network: the word itself, or that of the node or label with this
+// name. What a peer calls itself never counts.
+func (nodes Nodes) Address(p *chain.Params, word string) (chain.Address, error) {
+	a, notAddress := p.ParseAddress(word)
+	if notAddress == nil {
+		return a, nil
+	}
+	var names []string
+	var found []payee
+	for _, to := range nodes.On(p).payees() {
+		names = append(names, to.name)
+		if strings.EqualFold(strings.Join(strings.Fields(to.name), ""), word) { // commands remove spaces from an address
+			found = append(found, to)
+		}
+	}
+	switch {
+	case len(found) > 0:
+		return onlyAddress(p, found)
+	case !IsName(word):
+		return a, notAddress
+	case len(names) == 0:
+		return a, fmt.Errorf("%w, and you have no named nodes on %s", notAddress, p.Name)
+	}
+	slices.Sort(names)
+	return a, fmt.Errorf("%q is not an address, nor one of your names on %s: %s", word, p.Name, english.CommaList(slices.Compact(names)))
+}
+
+// onlyAddress returns the address of payees that share a name, if they all have the same.
+func onlyAddress(p *chain.Params, found []payee) (chain.Address, error) {
+	first, err := found[0].address(p)
+	for _, other := range found[1:] {
+		if a, _ := other.address(p); a != first { // the address is zero after an error
+			return chain.Address{}, fmt.Errorf("the name %s means both %s and %s: give an address instead",
+				other.name, found[0].target, other.target)
+		}
+	}
+	return first, err
+}

@@ -1,0 +1,140 @@
+package nodecmd
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"sync"
+
+	"github.com/spf13/cobra"
+
+	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/localnode"
+	"cairn/rpc"
+)
+
+// States of a node.
+const (
+	stateRunning = "running"
+	stateBusy    = "busy"
+	stateStopped = "stopped"
+	stateKilled  = "killed"
+)
+
+// nodeState describes a node in the results of `cairn node list`, start, stop and reset.
+type nodeState struct {
+	Name    string          `json:"name"`
+	Network string          `json:"network"`
+	State   string          `json:"state"`
+	Height  *uint64         `json:"height"` // nil unless the node is running
+	Peers   int             `json:"peers"`
+	Mining  bool            `json:"mining"`
+	Dir     string          `json:"data_dir"`
+	Wallet  string          `json:"wallet"`
+	Flags   localnode.Flags `json:"flags,omitempty"`
+	PID     int             `json:"pid,omitempty"`
+	RPC     string          `json:"rpc,omitempty"`
+	Page    string          `json:"page,omitempty"`
+
+	node  localnode.Node
+	isOff bool // whether its network is switched off
+}
+
+func nodeListCommand() *cobra.Command {
+	return &cobra.Command{
+		Use: "list", Short: "List your nodes", Args: cmdutil.ExactArgs(), RunE: cmdutil.RunE(listNodes),
+		Long: "Lists the nodes that you have started on this computer, and those of the running lab. A\n" +
+			"node is running, stopped, killed (by a signal, a crash or a power failure; it starts as\n" +
+			"usual), or busy: a process holds its folder, but does not answer. To remove a stopped\n" +
+			"node, delete its folder, which contains its wallet.",
+		Example: "  cairn node list\n  cairn node list --network regtest --json",
+	}
+}
+
+func listNodes(env *cmdutil.Env, _ []string) error {
+	nodes, err := onTypedNetwork(env, env.Nodes())
+	if err != nil {
+		return err
+	}
+	states := fetchStates(env, nodes)
+	return env.Show(states, func(out io.Writer) { printStates(out, states) })
+}
+
+// fetchStates queries nodes concurrently, so that the timeouts of suspended ones do not add up.
+func fetchStates(env *cmdutil.Env, nodes localnode.Nodes) []nodeState {
+	states := make([]nodeState, len(nodes))
+	var wg sync.WaitGroup
+	for i, n := range nodes {
+		wg.Go(func() { states[i] = fetchState(env, n) })
+	}
+	wg.Wait()
+	return states
+}
+
+func fetchState(env *cmdutil.Env, n localnode.Node) nodeState {
+	s := nodeState{Name: n.Name, State: stateStopped, Dir: n.Dir, Wallet: n.Wallet, Flags: n.Last.Flags, node: n}
+	if n.Params != nil {
+		s.Network = n.Params.Name
+	}
+	if !n.IsRunning() {
+		if n.WasKilled() {
+			s.State = stateKilled
+		}
+		return s
+	}
+	s.State, s.PID = stateBusy, n.Process().PID
+	client, addr, err := cmdutil.DialNode(n)
+	if err != nil {
+		return s
+	}
+	ctx, cancel := context.WithTimeout(env.Context(), cmdutil.NodeTimeout)
+	defer cancel()
+	status, err := cmdutil.Call[rpc.Status](ctx, client, "getstatus")
+	if err != nil {
+		return s
+	}
+	s.State, s.RPC, s.Height = stateRunning, addr, &status.Height
+	s.Peers, s.Mining, s.isOff = status.Peers, status.Mining.On, !status.Active
+	s.Page, _ = rpc.PageLink(addr, rpc.Cookie(filepath.Join(n.Dir, cmdutil.CookieFile))) // the call has just read the cookie
+	return s
+}
+
+func printStates(out io.Writer, states []nodeState) {
+	if len(states) == 0 {
+		fmt.Fprintln(out, "you have no nodes yet: `cairn node start --mine` starts one")
+		return
+	}
+	var table, pages cmdutil.Table
+	table.Row("NAME", "NETWORK", "STATE", "HEIGHT", "PEERS", "MINING", "FOLDER")
+	for _, s := range states {
+		name, height, peers, mining := cmp.Or(s.Name, "-"), "-", "-", "-"
+		if s.State == stateRunning {
+			height, peers, mining = fmt.Sprint(*s.Height), fmt.Sprint(s.Peers), "no"
+			pages.Row(name, s.Page)
+		}
+		if s.Mining {
+			mining = "yes"
+		}
+		if s.isOff {
+			peers = "off"
+		}
+		table.Row(name, cmp.Or(s.Network, "?"), s.State, height, peers, mining, belowHome(s.Dir))
+	}
+	table.Print(out, "")
+	if len(pages) > 0 {
+		fmt.Fprintln(out, "\nPAGES")
+		pages.Print(out, "")
+	}
+}
+
+// belowHome abbreviates the home directory in a path as ~, which flags accept on every system.
+func belowHome(path string) string {
+	home, _ := os.UserHomeDir() // without one, Rel fails
+	if rest, err := filepath.Rel(home, path); err == nil && filepath.IsLocal(rest) {
+		return filepath.Join("~", rest)
+	}
+	return path
+}

@@ -1,0 +1,167 @@
+package nodecmd
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/localnode"
+	"cairn/dirlock"
+	"cairn/internal/english"
+	"cairn/store"
+)
+
+type resetOptions struct {
+	nodeSelection
+	yes bool
+}
+
+func nodeResetCommand() *cobra.Command {
+	var o resetOptions
+	cmd := &cobra.Command{
+		Use: "reset [NAME… | --all]", Short: "Start over: delete the chains of stopped nodes", RunE: cmdutil.RunE(o.run),
+		Long: "Deletes the blocks and waiting payments of stopped nodes. Their names, flags and wallets\n" +
+			"remain, but the coins are gone with the chain. Any node that still has the chain brings\n" +
+			"it back when they connect.",
+		Example: "  cairn node stop --all\n  cairn node reset --all\n  cairn node reset ben --yes",
+	}
+	o.addFlag(cmd, "reset all your nodes on dev and regtest, or those of --network")
+	cmd.Flags().BoolVar(&o.yes, "yes", false, "delete without asking")
+	cmdutil.CommandLineOnly(cmd, "yes") // as a setting, it is meant for payments
+	return cmd
+}
+
+func (o *resetOptions) run(env *cmdutil.Env, names []string) error {
+	nodes, err := o.nodes(env, names)
+	if err != nil {
+		return err
+	}
+	if o.all && !hasTypedNetwork(env) {
+		nodes = onlyForTesting(env, nodes)
+	}
+	if err := o.checkStopped(nodes); err != nil {
+		return err
+	}
+	nodes = nodes.Where(hasChain)
+	warnOfOtherCopies(env, nodes)
+	if err := o.confirm(env, nodes); err != nil {
+		return err
+	}
+	if err := deleteChains(nodes); err != nil {
+		return err
+	}
+	return env.ShowDone(fetchStates(env, nodes), func(out io.Writer) {
+		if len(nodes) == 0 {
+			fmt.Fprintln(out, "there is no chain to delete")
+		}
+		for _, n := range nodes {
+			fmt.Fprintf(out, "deleted the chain of %v, and kept its wallet\n", n)
+		}
+	})
+}
+
+func hasChain(n localnode.Node) bool { return store.Exists(n.Dir) }
+
+// onlyForTesting leaves out the nodes whose chains may have a value, and says so.
+func onlyForTesting(env *cmdutil.Env, nodes localnode.Nodes) (testing localnode.Nodes) {
+	for _, n := range nodes {
+		if n.Params != nil && forTesting(n.Params) {
+			testing = append(testing, n)
+		} else if hasChain(n) {
+			fmt.Fprintln(env.Err, cmdutil.Printable(fmt.Sprintf("%v is not on dev or regtest, so it keeps its chain: `%s` deletes it",
+				n, cmdutil.NodeCommand("reset", n))))
+		}
+	}
+	return testing
+}
+
+func (o *resetOptions) checkStopped(nodes localnode.Nodes) error {
+	for _, n := range nodes {
+		if err := refuseLabNode(n, "wipe"); err != nil {
+			return err
+		}
+		if !n.IsRunning() {
+			continue
+		}
+		stop := cmdutil.NodeCommand("stop", n)
+		if o.all {
+			stop = "cairn node stop --all"
+		}
+		return fmt.Errorf("%v is running, so nothing was deleted: first run `%s`", n, stop)
+	}
+	return nil
+}
+
+// warnOfOtherCopies names the nodes that would bring a deleted chain back.
+func warnOfOtherCopies(env *cmdutil.Env, nodes localnode.Nodes) {
+	others := env.Nodes().Where(hasChain)
+	for _, n := range nodes {
+		others = others.Except(n.Dir)
+	}
+	var keepers []string
+	for _, other := range others {
+		if other.Params != nil && len(nodes.On(other.Params)) > 0 {
+			keepers = append(keepers, other.String())
+		}
+	}
+	for _, n := range nodes {
+		if mayHaveRemotePeers(n) {
+			keepers = append(keepers, fmt.Sprint("a peer of ", n, " on another computer"))
+		}
+	}
+	if len(keepers) > 0 {
+		fmt.Fprintf(env.Err, "warning: %s can bring the chain back: to start over, reset all nodes of the network\n",
+			cmdutil.Printable(english.List(keepers)))
+	}
+}
+
+func mayHaveRemotePeers(n localnode.Node) bool {
+	flags := n.Last.Flags
+	if flags.Value("invite") == "true" || flags.Value("join") != "" {
+		return true
+	}
+	isRemote := func(peer string) bool {
+		return strings.ContainsAny(peer, ":/") && !strings.Contains(peer, "127.0.0.1") && !strings.Contains(peer, "localhost")
+	}
+	return slices.ContainsFunc(flags["peer"], isRemote) || n.Params != nil && public(n.Params)
+}
+
+func (o *resetOptions) confirm(env *cmdutil.Env, nodes localnode.Nodes) error {
+	if o.yes || len(nodes) == 0 {
+		return nil
+	}
+	if _, ok := env.Terminal(); !ok {
+		return errors.New("nothing was deleted, because there is no terminal to ask you: add --yes")
+	}
+	var table cmdutil.Table
+	for _, n := range nodes {
+		table.Row(n.Name, belowHome(n.Dir))
+	}
+	table.Print(env.Err, "  ")
+	if !env.Confirm("Delete the blocks in these folders, and with them all coins?") {
+		return errors.New("nothing was deleted")
+	}
+	return nil
+}
+
+// deleteChains locks all directories before it deletes a chain, because a node may have started during the question.
+func deleteChains(nodes localnode.Nodes) error {
+	for _, n := range nodes {
+		lock, err := dirlock.Acquire(n.Dir)
+		if err != nil {
+			return fmt.Errorf("nothing was deleted: %w", err)
+		}
+		defer lock.Release()
+	}
+	for _, n := range nodes {
+		if err := store.Remove(n.Dir); err != nil {
+			return fmt.Errorf("delete the chain of %v: %w", n, err)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,84 @@
+package nodecmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"sync"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/localnode"
+)
+
+type stopOptions struct{ nodeSelection }
+
+func nodeStopCommand() *cobra.Command {
+	var o stopOptions
+	cmd := &cobra.Command{
+		Use: "stop [NAME… | --all]", Short: "Stop nodes", RunE: cmdutil.RunE(o.run),
+		Long: "Stops nodes, also those in another terminal, and returns when their processes have ended.\n" +
+			"Each keeps its chain, wallet and flags for `cairn node start`.",
+		Example: "  cairn node stop ben\n  cairn node stop --all",
+	}
+	o.addFlag(cmd, "stop all your nodes, or those of --network; a lab keeps running")
+	return cmd
+}
+
+func (o *stopOptions) run(env *cmdutil.Env, names []string) error {
+	nodes, err := o.nodes(env, names)
+	for _, n := range nodes {
+		err = errors.Join(err, refuseLabNode(n, "stop"))
+	}
+	if err != nil {
+		return err
+	}
+	if o.all {
+		nodes = nodes.Where(localnode.Node.IsRunning)
+	}
+	note := env.Notes()
+	slow := time.AfterFunc(slowNote, func() { note("still stopping …") })
+	defer slow.Stop()
+	lines, failures := make([]string, len(nodes)), make([]error, len(nodes))
+	var wg sync.WaitGroup
+	for i, n := range nodes {
+		wg.Go(func() { lines[i], failures[i] = stopNode(env, n) })
+	}
+	wg.Wait()
+	shown := env.ShowDone(fetchStates(env, nodes), func(out io.Writer) {
+		if len(nodes) == 0 {
+			fmt.Fprintln(out, "none of your nodes was running")
+		}
+		for i, n := range nodes {
+			fmt.Fprintln(out, n, lines[i])
+		}
+		if l, err := env.OpenLab(); err == nil && o.all {
+			fmt.Fprintf(out, "the lab keeps running: `%s` stops it\n", "cairn lab down"+cmdutil.LabFlag(l.Dir))
+		}
+	})
+	return errors.Join(append(failures, shown)...)
+}
+
+// stopNode stops a node, and describes the outcome. It waits for a node that is still starting. It sends no signal,
+// because the id in the directory's lock may be that of a process in a container.
+func stopNode(env *cmdutil.Env, n localnode.Node) (outcome string, err error) {
+	if !n.IsRunning() {
+		return "was not running", nil
+	}
+	process := n.Process()
+	ctx, cancel := context.WithTimeout(env.Context(), cmdutil.StopPatience)
+	defer cancel()
+	for ; n.IsRunning() && ctx.Err() == nil; time.Sleep(cmdutil.PollInterval) {
+		if client, _, err := cmdutil.DialNode(n); err == nil && client.Call(ctx, "stop", nil) == nil {
+			break
+		}
+	}
+	if process.Wait(ctx) != nil {
+		return "is still running", fmt.Errorf("process %d of %v has not ended: try again, or kill it; its next start recovers the chain",
+			process.PID, n)
+	}
+	return "has stopped", nil
+}
