@@ -22,7 +22,7 @@ func TestCallsRefuseTooManyCoinsAndNameAlternative(t *testing.T) {
 	}{
 		{"getaddresscoins", errorOf(getAddressCoins), []any{miner, nil}, 6, "getaddresssummary"},
 		{"getaddresssummary", errorOf(getAddressSummary), []any{miner, nil, nil}, 6, "getaddresshistory"},
-		{"verifychain 3 2", errorOf(verifyOpenChain), []any{int64(3), int64(2)}, 2, "cairn db verify"},
+		{"getaddresscoins with minconf", errorOf(getAddressCoins), []any{miner, int64(5)}, 2, "getaddresssummary"},
 	} {
 		for _, limit := range []int{c.coins, c.coins - 1} {
 			v := must(openView(w.open))
@@ -44,7 +44,42 @@ func errorOf[T any](method func(*call) (T, error)) func(*call) error {
 	}
 }
 
-func verifyOpenChain(c *call) (bool, error) { return verifyChain(c, c.open) }
+// Block 1 creates three coins. Blocks 2 and 3 spend two of them, and an older one.
+func TestSpentCoinsFindDamageWithAnyRoom(t *testing.T) {
+	coin := func(i uint32, height uint64, value chain.Amount) chain.Coin {
+		return chain.Coin{OutPoint: chain.OutPoint{Index: i}, Height: height, Value: value}
+	}
+	a, b, left, old := coin(0, 1, 5), coin(1, 1, 5), coin(2, 1, 5), coin(3, 0, 5)
+	for name, spent := range map[string][]chain.Coin{
+		"sound": {b}, "missing": {}, "other value": {coin(1, 1, 6)}, "other height": {coin(1, 0, 5)},
+		"spent twice": {a, b}, "still unspent": {b, left}, "spent early": {b, coin(4, 3, 5)},
+	} {
+		for room := range 5 {
+			s := newSpentCoins(&view{Snapshot: onlyCoin{coin: left}, maxCoins: room}, 1)
+			err := errors.Join(s.undo(chain.Diff{Spent: []chain.Coin{a, old}}, 3), s.undo(chain.Diff{Spent: spent}, 2),
+				s.undo(chain.Diff{Created: []chain.Coin{a, b, left}}, 1), s.finish())
+			if (err == nil) != (name == "sound") || len(s.listed) > room {
+				t.Errorf("%s, with room for %d coins: %v", name, room, err)
+			}
+		}
+	}
+}
+
+// onlyCoin is a chain with one unspent coin.
+type onlyCoin struct {
+	Snapshot
+	coin chain.Coin
+}
+
+func (s onlyCoin) Coins(want []chain.OutPoint) ([]*chain.Coin, error) {
+	found := make([]*chain.Coin, len(want))
+	for i, at := range want {
+		if at == s.coin.OutPoint {
+			found[i] = &s.coin
+		}
+	}
+	return found, nil
+}
 
 // longChain is a best chain of any length, whose blocks have two transactions.
 type longChain struct {

@@ -104,7 +104,9 @@ func getAddressCoins(c *call) ([]Coin, error) {
 	}
 	var found []chain.Coin
 	err = v.eachOwned(owner, func(c chain.Coin) bool {
-		found = append(found, c)
+		if v.confirmations(c.Height) >= least {
+			found = append(found, c)
+		}
 		return len(found) <= v.maxCoins
 	})
 	if err != nil {

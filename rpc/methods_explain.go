@@ -16,6 +16,7 @@ func explainMethods() []method {
 			"what conflicts with it, and why the winning branch won. Without an id it describes the last reorganisation and the side branches.",
 			getStory,
 			param{name: "id", kind: thing, optional: true, doc: "id of a transaction or block"}),
+		ancestryMethod(),
 	}
 }
 
@@ -118,7 +119,7 @@ type StoryNodes struct {
 
 func getStory(c *call, v *view) (*Story, error) {
 	t := storyBuilder{
-		call: c, v: v, past: c.Node.ReorgRecords(),
+		call: c, v: v, past: c.Node.ReorgRecords(), branches: ancestry{v, map[[2]chain.Hash]bool{}},
 		Story: &Story{Tip: nameOf(v.tip), Blocks: []StoryBlock{}, Reorgs: []StoryReorg{}},
 	}
 	if c.args[0] == nil {
@@ -143,6 +144,8 @@ type storyBuilder struct {
 	v    *view
 	ends []Branch      // tips of all branches; nil until they are needed
 	past []ReorgRecord // past reorganisations, newest first
+
+	branches ancestry
 }
 
 func nameOf(e node.Entry) BlockName { return BlockName{ID: e.State.ID, Height: e.State.Height} }
@@ -170,13 +173,21 @@ func (t *storyBuilder) explainTx(id chain.Hash) error {
 		}
 	}
 	slices.SortFunc(t.Blocks, func(a, b StoryBlock) int { return int(int64(a.Height) - int64(b.Height)) })
-	t.addReorgs(id, blocks)
+	if slices.ContainsFunc(t.Blocks, isOldSideBlock) {
+		t.Seen = nil // the node has only received it again
+	}
+	if err := t.addReorgs(id); err != nil {
+		return err
+	}
 	t.State = a.State
 	if a.State != "" && !(txstate.State{Name: a.State}).Live() {
 		t.Reason = Clean(a.Reason)
 	}
 	return t.addNodeAgreement(a, failed)
 }
+
+// isOldSideBlock reports whether a block is on a side branch, and is older than the node's records of arrivals.
+func isOldSideBlock(b StoryBlock) bool { return b.Depth < 1 && b.Seen == nil }
 
 func (t *storyBuilder) explainBlock(id chain.Hash) error {
 	e, err := t.v.Entry(id)
@@ -187,7 +198,9 @@ func (t *storyBuilder) explainBlock(id chain.Hash) error {
 	if err := t.addBlock(e); err != nil {
 		return err
 	}
-	t.addReorgs(id, []chain.Hash{id})
+	if err := t.addReorgs(id); err != nil {
+		return err
+	}
 	return t.addNodeAgreement(t.Node.BlockAgreement(id))
 }
 
@@ -258,7 +271,11 @@ func (t *storyBuilder) addBlock(e node.Entry) error {
 		if b.Duel, err = t.compareBranches(e); err != nil {
 			return err
 		}
-		b.Status = branchStatus(Branch{Entry: e, Connected: t.wasOnBestChain(e.State.ID)}, 1)
+		connected, err := t.wasOnBestChain(nameOf(e))
+		if err != nil {
+			return err
+		}
+		b.Status = branchStatus(Branch{Entry: e, Connected: connected}, 1)
 	}
 	t.Blocks = append(t.Blocks, b)
 	return nil
@@ -266,8 +283,13 @@ func (t *storyBuilder) addBlock(e node.Entry) error {
 
 // wasOnBestChain reports whether a block on a side branch was once on the best chain. In that case, one of the past
 // reorganisations disconnected it.
-func (t *storyBuilder) wasOnBestChain(id chain.Hash) bool {
-	return slices.ContainsFunc(t.past, func(r ReorgRecord) bool { return slices.Contains(r.Undone, id) })
+func (t *storyBuilder) wasOnBestChain(block BlockName) (bool, error) {
+	for _, r := range t.past {
+		if undone, err := t.branches.contains(r.From, r.Ancestor.Height, block); undone || err != nil {
+			return undone, err
+		}
+	}
+	return false, nil
 }
 
 func (t *storyBuilder) branchTips() (ends []Branch, err error) {
@@ -287,7 +309,7 @@ func (t *storyBuilder) compareBranches(e node.Entry) (*Duel, error) {
 	heaviest := e
 	for _, end := range ends {
 		if end.Status != node.Condemned && end.State.Work.Cmp(heaviest.State.Work) > 0 {
-			if through, err := t.isOnBranch(end.Entry, e); err != nil {
+			if through, err := t.branches.contains(nameOf(end.Entry), 0, nameOf(e)); err != nil {
 				return nil, err
 			} else if through {
 				heaviest = end.Entry
@@ -309,30 +331,27 @@ func (t *storyBuilder) compareBranches(e node.Entry) (*Duel, error) {
 	}, nil
 }
 
-// isOnBranch reports whether a side branch contains the given block. The parameter end is the last block
-// of that branch.
-func (t *storyBuilder) isOnBranch(end, block node.Entry) (bool, error) {
-	for end.State.Height > block.State.Height {
-		depth, err := t.v.confirmationsIfOnBest(end.State)
-		if err != nil || depth > 0 {
-			return false, err
-		}
-		if end, err = t.v.Entry(end.Header.Prev); err != nil {
-			return false, err
+// hasBlockBetween reports whether one of the Story's blocks is on the branch from an ancestor to a tip.
+func (t *storyBuilder) hasBlockBetween(ancestor, tip BlockName) (bool, error) {
+	for _, b := range t.Blocks {
+		if found, err := t.branches.contains(tip, ancestor.Height, BlockName{ID: b.ID, Height: b.Height}); found || err != nil {
+			return found, err
 		}
 	}
-	return end.State.ID == block.State.ID, nil
+	return false, nil
 }
 
-// addReorgs adds past reorganisations to the Story: those that disconnected or connected one of the given blocks, and
+// addReorgs adds past reorganisations to the Story: those that disconnected or connected one of its blocks, and
 // those that disconnected the transaction with this id.
-func (t *storyBuilder) addReorgs(id chain.Hash, blocks []chain.Hash) {
-	in := func(list []chain.Hash) bool {
-		return slices.ContainsFunc(blocks, func(b chain.Hash) bool { return slices.Contains(list, b) })
-	}
+func (t *storyBuilder) addReorgs(id chain.Hash) (err error) {
 	for _, r := range slices.Backward(t.past) {
 		s := t.summariseReorg(r)
-		s.Lost, s.Won = in(r.Undone), in(r.Applied)
+		if s.Lost, err = t.hasBlockBetween(r.Ancestor, r.From); err != nil {
+			return err
+		}
+		if s.Won, err = t.hasBlockBetween(r.Ancestor, r.To); err != nil {
+			return err
+		}
 		for i := range r.Txs {
 			if f := r.Txs[i]; f.ID == id {
 				f.Why = Clean(f.Why)
@@ -343,11 +362,12 @@ func (t *storyBuilder) addReorgs(id chain.Hash, blocks []chain.Hash) {
 			t.Reorgs = append(t.Reorgs, s)
 		}
 	}
+	return nil
 }
 
 func (t *storyBuilder) summariseReorg(r ReorgRecord) StoryReorg {
 	return StoryReorg{
 		At: r.At, Ancestor: r.Ancestor, From: r.From, To: r.To, Undone: r.Depth, Applied: int(r.To.Height - r.Ancestor.Height),
-		LostWork: r.LostWork, WonWork: r.WonWork, Txs: len(r.Txs), Final: t.v.forkUndoesFinalBlock(r.Ancestor.Height),
+		LostWork: r.LostWork, WonWork: r.WonWork, Txs: len(r.Txs) + r.More, Final: t.v.forkUndoesFinalBlock(r.Ancestor.Height),
 	}
 }

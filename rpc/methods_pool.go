@@ -31,7 +31,34 @@ func poolMethods() []method {
 		define("gettxspendingprevout", "Returns the transactions in the mempool that spend given outputs.", getTxSpendingPrevout,
 			param{name: "outputs", kind: places, doc: `list of {"txid": …, "vout": …}, at least one`}),
 		define("getmempoolinfo", "Returns the state of the mempool.", getMempoolInfo),
+		define("getheldtransactions", "Returns the transactions that this node will add to its mempool when it can, parents first. "+
+			"Their coins are unspent, but they have too many unconfirmed ancestors, spend an immature reward, or found the mempool full.",
+			getHeldTransactions),
 	}
+}
+
+// HeldLister is a Node that lists the transactions that wait for their turn to enter the mempool.
+type HeldLister interface {
+	HeldTxs() ([]chain.CheckedTx, error)
+}
+
+// HeldTx is an element of the result of getheldtransactions.
+type HeldTx struct {
+	ID  chain.Hash `json:"txid"` // id of the transaction
+	Hex Hex        `json:"hex"` // the encoded transaction
+}
+
+func getHeldTransactions(c *call) ([]HeldTx, error) {
+	held := []HeldTx{}
+	lister, ok := c.Node.(HeldLister)
+	if !ok {
+		return held, nil
+	}
+	txs, err := lister.HeldTxs()
+	for _, tx := range txs {
+		held = append(held, HeldTx{ID: tx.ID(), Hex: tx.Tx().Append(nil)})
+	}
+	return held, err
 }
 
 // PoolEntry is the result of getmempoolentry. Sizes are in bytes. The numbers and sizes of ancestors and descendants

@@ -2,7 +2,6 @@ package rpc
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 
@@ -40,60 +39,43 @@ func verifyChain(c *call, v *view) (bool, error) {
 		return true, nil
 	case c.ctx.Err() != nil:
 		return false, c.ctx.Err()
-	case errors.Is(err, errTooManyUndone):
-		return false, Errorf(Misc, "these blocks change more than %d coins, which are too many to undo in memory: "+
-			"verify fewer blocks, use checklevel 2, or stop the node and run `cairn db verify`", v.maxCoins)
 	default:
 		c.log.Error("verifychain: the chain on disk is damaged: stop the node, move the database away and download the chain again", "err", err)
 		return false, nil
 	}
 }
 
-var errTooManyUndone = errors.New("too many coins are undone")
-
 // chainVerifier verifies the last blocks of the best chain again, for verifychain.
 type chainVerifier struct {
 	p     *chain.Params
 	v     *view
 	level int64
-	coins chain.Overlay // the UTXO set without the effects of the blocks that the verifier has disconnected
-
-	undone int // number of coins that those blocks created or spent
+	spent *spentCoins
 }
 
-// run verifies the last n blocks, starting at the tip. From level 3 on, it also disconnects them in memory. At level
-// 4, it then connects them again.
+// run verifies the last n blocks, starting at the tip.
 func (a *chainVerifier) run(ctx context.Context, n int64) error {
-	e, err := a.v.tip, error(nil)
-	var below []node.Entry
+	e := a.v.tip
+	a.spent = newSpentCoins(a.v, e.State.Height+1-uint64(n))
 	for range n {
 		if err := ctx.Err(); err != nil {
 			return err
 		}
-		if err := a.verifyBlock(e); err != nil {
+		parent, err := a.v.Entry(e.Header.Prev)
+		if err != nil {
+			return err
+		}
+		if err := a.verifyBlock(parent.State, e); err != nil {
 			return fmt.Errorf("block %v at height %d: %w", e.State.ID, e.State.Height, err)
 		}
-		if a.level == 4 {
-			below = append(below, e)
-		}
-		if e, err = a.v.Entry(e.Header.Prev); err != nil {
-			return err
-		}
+		e = parent
 	}
-	for _, next := range slices.Backward(below) {
-		if err := ctx.Err(); err != nil {
-			return err
-		}
-		if err := a.verifyReconnect(e.State, next); err != nil {
-			return fmt.Errorf("block %v at height %d: %w", next.State.ID, next.State.Height, err)
-		}
-		e = next
-	}
-	return nil
+	return a.spent.finish()
 }
 
-// verifyBlock verifies one block. From level 3 on, it also disconnects the block in memory.
-func (a *chainVerifier) verifyBlock(e node.Entry) error {
+// verifyBlock verifies one block. From level 3 on, it also undoes the block's changes to the coins. At level 4, it
+// connects the block again.
+func (a *chainVerifier) verifyBlock(parent chain.State, e node.Entry) error {
 	if at, err := a.v.At(e.State.Height); err != nil || at != e.State.ID {
 		return fmt.Errorf("the best chain has %v at this height (%v)", at, err)
 	}
@@ -116,7 +98,10 @@ func (a *chainVerifier) verifyBlock(e node.Entry) error {
 	if err != nil || a.level < 3 {
 		return err
 	}
-	return a.verifyDisconnect(diff)
+	if err := a.spent.undo(diff, e.State.Height); err != nil || a.level < 4 {
+		return err
+	}
+	return a.verifyReconnect(parent, e, body, diff)
 }
 
 // recheck repeats the checks that the node made when it received the block.
@@ -132,50 +117,16 @@ func recheck(p *chain.Params, b *chain.Block) error {
 	return err
 }
 
-// verifyDisconnect disconnects a block in memory: it reverses the block's changes to the UTXO set. It returns an error
-// if the coins that the block created or spent do not match the set.
-func (a *chainVerifier) verifyDisconnect(d chain.Diff) error {
-	if a.undone += len(d.Created) + len(d.Spent); a.undone > a.v.maxCoins {
-		return errTooManyUndone
-	}
-	created, err := a.coins.Find(points(d.Created), a.v.Coins)
-	if err != nil {
-		return err
-	}
-	for i, c := range d.Created {
-		if created[i] == nil || *created[i] != c {
-			return fmt.Errorf("the coin %v that it created is missing or different", c.OutPoint)
-		}
-	}
-	spent, err := a.coins.Find(points(d.Spent), a.v.Coins)
-	if err != nil {
-		return err
-	}
-	for _, c := range spent {
-		if c != nil {
-			return fmt.Errorf("the coin %v that it spent is still unspent", c.OutPoint)
-		}
-	}
-	a.coins.Apply(d.Inverse())
-	return nil
-}
-
-// verifyReconnect connects a block again, and returns an error if the resulting state or changes differ from those on
-// disk.
-func (a *chainVerifier) verifyReconnect(parent chain.State, e node.Entry) error {
-	body, err := a.v.Body(e.State.ID)
-	if err != nil {
-		return err
-	}
-	found, err := a.coins.Find(body.Needs(), a.v.Coins)
+// verifyReconnect connects a block again, with the coins that undoing it restores. It returns an error if the resulting
+// state or changes differ from those on disk.
+func (a *chainVerifier) verifyReconnect(parent chain.State, e node.Entry, body chain.CheckedBlock, kept chain.Diff) error {
+	var restored chain.Overlay
+	restored.Apply(kept.Inverse())
+	found, err := restored.Find(body.Needs(), a.v.Coins)
 	if err != nil {
 		return err
 	}
 	state, diff, err := chain.Connect(a.p, parent, body, found)
-	if err != nil {
-		return err
-	}
-	kept, err := a.v.Diff(body)
 	switch {
 	case err != nil:
 		return err
@@ -184,7 +135,6 @@ func (a *chainVerifier) verifyReconnect(parent chain.State, e node.Entry) error 
 	case !slices.Equal(ordered(diff.Spent), ordered(kept.Spent)) || !slices.Equal(ordered(diff.Created), ordered(kept.Created)):
 		return fmt.Errorf("its changes to the coins differ from those on disk")
 	}
-	a.coins.Apply(diff)
 	return nil
 }
 
