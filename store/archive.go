@@ -10,6 +10,7 @@ import (
 	"hash"
 	"io"
 	"iter"
+	"slices"
 
 	"cairn/chain"
 )
@@ -226,14 +227,30 @@ func CutBlocks(chunk []byte) ([]Raw, error) {
 // block and condemned blocks.
 func (r queries) Chain(side bool) (n uint64, blocks iter.Seq2[Raw, error], err error) {
 	ids, err := query(r, func(s snapshot) ([]chain.Hash, error) { return idsByHeight(s, side) })
-	return uint64(len(ids)), func(yield func(Raw, error) bool) {
+	return uint64(len(ids)), r.rawBlocks(ids), err
+}
+
+// Branch is like Chain, for the given block and its ancestors, which need not be on the best chain.
+func (r queries) Branch(tip chain.Hash) (n uint64, blocks iter.Seq2[Raw, error], err error) {
+	var ids []chain.Hash
+	e, err := r.Entry(tip)
+	for err == nil && e.State.Height > 0 {
+		ids = append(ids, e.State.ID)
+		e, err = r.Entry(e.Header.Prev)
+	}
+	slices.Reverse(ids)
+	return uint64(len(ids)), r.rawBlocks(ids), err
+}
+
+func (r queries) rawBlocks(ids []chain.Hash) iter.Seq2[Raw, error] {
+	return func(yield func(Raw, error) bool) {
 		for _, id := range ids {
 			raw, err := r.verifiedBodyBytes(id)
 			if !yield(Raw{id, raw}, err) || err != nil {
 				return
 			}
 		}
-	}, err
+	}
 }
 
 // verifiedBodyBytes returns the encoded body of a block. It returns an error if the body does not match the block's id.

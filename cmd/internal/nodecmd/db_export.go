@@ -14,6 +14,7 @@ import (
 	"cairn/atomicfile"
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/node"
 	"cairn/store"
 )
 
@@ -65,15 +66,12 @@ func (o *exportOptions) run(env *cmdutil.Env, args []string) error {
 		return err
 	}
 	err = withStore(c, func(s *store.Badger) error {
-		if err := returnToFinal(p, c.Dir, s); err != nil {
-			return err
-		}
-		tip, err := s.Tip()
+		tip, err := exportedTip(env, p, c.Dir, s)
 		if err != nil {
 			return err
 		}
 		x.Height, x.Tip = tip.State.Height, tip.State.ID
-		n, blocks, err := s.Chain(o.sideBranches)
+		n, blocks, err := o.blocksUpTo(s, tip)
 		if err != nil {
 			return err
 		}
@@ -93,6 +91,28 @@ func (o *exportOptions) run(env *cmdutil.Env, args []string) error {
 		fmt.Fprintf(out, "exported %s up to height %d, %d bytes, to %s\n", cmdutil.Plural(int(x.Blocks), "block", "blocks"),
 			x.Height, x.Bytes, x.destination())
 	})
+}
+
+// exportedTip returns the tip of the chain that the node follows.
+func exportedTip(env *cmdutil.Env, p *chain.Params, dir string, s *store.Badger) (node.Entry, error) {
+	if tip, pending, err := nodeTip(env, p, dir, s); pending || err != nil {
+		return tip, err
+	}
+	if err := returnToFinal(p, dir, s); err != nil {
+		return node.Entry{}, err
+	}
+	return s.Tip()
+}
+
+func (o *exportOptions) blocksUpTo(s *store.Badger, tip node.Entry) (n uint64, blocks iter.Seq2[store.Raw, error], err error) {
+	stored, err := s.Tip()
+	switch {
+	case err != nil:
+		return 0, nil, err
+	case o.sideBranches, stored.State.ID == tip.State.ID:
+		return s.Chain(o.sideBranches)
+	}
+	return s.Branch(tip.State.ID)
 }
 
 // newExportWriter returns a function that writes the exported chain to a file or, if path is "-", to standard output.

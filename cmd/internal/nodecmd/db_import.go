@@ -61,6 +61,11 @@ func dbImport(env *cmdutil.Env, args []string) error {
 		if err := cmdutil.RecordNetwork(dir, p); err != nil {
 			return err
 		}
+		pending, err := store.ReadPendingReorg(s)
+		if err != nil {
+			return err
+		}
+		notePendingReorg(env, pending)
 		return x.importBlocks(env, p, dir, s, f)
 	})
 	if err = explainInterrupt(env.Context(), err, "the imported blocks are kept; run the same command again to continue"); err != nil {

@@ -92,6 +92,10 @@ func reindex(env *cmdutil.Env, p *chain.Params, dir string, r *store.Rebuild) (x
 	old, known := r.Tip()
 	x.Blocks, x.Added, x.Height, x.Tip = r.Found+r.Lost-x.Lost, b.Added(), tip.Height, tip.ID
 	x.SameTip = known && old == tip.ID
+	if pending, err := r.PendingReorg(); err == nil && pending != nil { // a damaged record must not prevent the repair
+		notePendingReorg(env, pending)
+		x.SameTip = tip.ID == pending.From || tip.ID == pending.To
+	}
 	aside, err := r.Finish(time.Now(), len(x.Broken) > 0 || x.Lost > 0)
 	x.Aside = filepath.Join(dir, aside)
 	if _, err := os.Readlink(x.Aside); err == nil {

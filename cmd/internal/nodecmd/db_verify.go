@@ -32,7 +32,7 @@ func dbVerifyCommand() *cobra.Command {
 			var v verifyResult
 			if err = store.CheckFiles(c); err == nil {
 				err = withStore(c, func(s *store.Badger) (err error) {
-					v, err = verify(env, p, s)
+					v, err = verify(env, p, c.Dir, s)
 					return err
 				})
 			}
@@ -62,7 +62,7 @@ type verifyResult struct {
 	Next    string      `json:"next,omitempty"`
 }
 
-func verify(env *cmdutil.Env, p *chain.Params, s *store.Badger) (v verifyResult, err error) {
+func verify(env *cmdutil.Env, p *chain.Params, dir string, s *store.Badger) (v verifyResult, err error) {
 	if full := (*store.FullError)(nil); errors.As(s.Settle(), &full) {
 		return v, full // not a fault of the store: the disk is too full to write the indexes of the newest blocks
 	}
@@ -83,7 +83,7 @@ func verify(env *cmdutil.Env, p *chain.Params, s *store.Badger) (v verifyResult,
 	if err := a.Finish(); err != nil {
 		return v, err
 	}
-	if tip, err := s.Tip(); err == nil {
+	if tip, _, err := nodeTip(env, p, dir, s); err == nil {
 		v.Height, v.Tip = tip.State.Height, tip.State.ID
 	}
 	list, more := a.Faults()
