@@ -121,7 +121,7 @@ func (m *moment) Tips() ([]rpc.Branch, error) {
 		if l.Status, err = m.branchStatus(l); err != nil {
 			return nil, err
 		}
-		undone := func(r rpc.ReorgRecord) bool { return slices.Contains(r.Undone, l.State.ID) }
+		undone := func(r rpc.ReorgRecord) bool { return r.From.ID == l.State.ID }
 		tips = append(tips,
 			rpc.Branch{Entry: l, Connected: l.State.ID == best || slices.ContainsFunc(lived, undone), Excluded: excluded[l.State.ID]})
 	}
@@ -195,6 +195,16 @@ func (p nodeBackend) OwnTx(id chain.Hash) (tx chain.CheckedTx, ok bool) {
 	defer now.Close()
 	state, err := p.d.txState(now, id)
 	return tx, err == nil && state.By == nil
+}
+
+var _ rpc.HeldLister = nodeBackend{}
+
+// HeldTxs implements rpc.HeldLister.
+func (p nodeBackend) HeldTxs() (txs []chain.CheckedTx, err error) {
+	if stopped := p.d.loop.callReadOnly(p.d.life, func(chain.Time) { txs, err = p.d.loop.node.HeldTxs() }); stopped != nil {
+		return nil, stopped
+	}
+	return txs, err
 }
 
 func (p nodeBackend) PoolTxs() []mempool.Entry {

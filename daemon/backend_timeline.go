@@ -161,7 +161,7 @@ func (r nodeBackend) Past(id chain.Hash) (p rpc.Past) {
 	}
 	r.d.timeline.mu.Lock()
 	defer r.d.timeline.mu.Unlock()
-	if at, ok := r.d.timeline.txArrivalTime(id); ok && at > 0 { // the transaction arrived in a block, so no peer is recorded
+	if at, ok := r.d.timeline.txArrivalTime(id); ok { // the transaction arrived in a block, so no peer is recorded
 		p.Seen = &rpc.Sighting{At: int64(at)}
 	}
 	return p

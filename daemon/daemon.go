@@ -151,7 +151,11 @@ type Daemon struct {
 const maxLoads = 4 // maximum number of answers that are read from disk at the same time, because each can use many megabytes of memory
 
 // New starts a node, which runs until Close is called. If cfg.Mine is set, the node also mines.
-func New(cfg Config) (*Daemon, error) {
+func New(cfg Config) (*Daemon, error) { return NewContext(context.Background(), cfg) }
+
+// NewContext is like New, but returns ErrStopped if ctx ends during the start. The start can take long, or wait for
+// disk space, if the last run ended in a long reorganisation. Once NewContext has returned, ctx has no effect.
+func NewContext(ctx context.Context, cfg Config) (*Daemon, error) {
 	if cfg.Params == nil || cfg.Store == nil || cfg.Network.Key == nil {
 		return nil, errors.New("daemon: Params, Store and Network.Key are required")
 	}
@@ -185,7 +189,12 @@ func New(cfg Config) (*Daemon, error) {
 		d.cfg.Network.Metrics = d.counters.registry
 	}
 	d.life, d.cancel = context.WithCancelCause(context.Background())
-	if err := d.open(); err != nil {
+	detach := context.AfterFunc(ctx, d.beginClose)
+	err := d.open()
+	if !detach() && err == nil {
+		err = ErrStopped
+	}
+	if err != nil {
 		d.Close()
 		return nil, err
 	}
@@ -287,12 +296,7 @@ func (d *Daemon) newNode(l *loop, c node.Config) (n *node.Node, err error) {
 // Close stops the node and waits until all of its goroutines have ended. Everything that the node has acknowledged is
 // then on disk. The event loop ends last, because the miner and the network still use it while they are closing.
 func (d *Daemon) Close() {
-	d.mu.Lock()
-	if !d.closed {
-		d.closed = true
-		close(d.closing) // end a commit that waits for free disk space, so that it does not delay the shutdown
-	}
-	d.mu.Unlock()
+	d.beginClose()
 	if d.miner != nil {
 		d.miner.Close()
 	}
@@ -304,6 +308,17 @@ func (d *Daemon) Close() {
 	d.all.Wait()
 	if d.net != nil {
 		d.census.close()
+	}
+}
+
+// beginClose ends a long reorganisation, and a commit that waits for disk space, so that they do not delay the
+// shutdown.
+func (d *Daemon) beginClose() {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if !d.closed {
+		d.closed = true
+		close(d.closing)
 	}
 }
 

@@ -2,8 +2,6 @@ package daemon
 
 import (
 	"cmp"
-	"fmt"
-	"slices"
 	"sync"
 
 	"cairn/chain"
@@ -11,21 +9,13 @@ import (
 	"cairn/store"
 )
 
-// keyLongReorg is a store key. While a long reorganisation runs, its value contains the ids of the old and the new tip.
-const keyLongReorg = "daemon/long-reorg"
-
 // loadInterruptedReorg returns the long reorganisation that the last run did not finish, or nil.
 func (d *Daemon) loadInterruptedReorg() (*node.PendingReorg, error) {
-	const idSize = len(chain.Hash{})
-	raw, found, err := d.cfg.Store.Get(keyLongReorg)
-	switch {
-	case err != nil || !found:
-		return nil, err
-	case len(raw) != 2*idSize:
-		return nil, fmt.Errorf("the record of a long reorganisation has %d bytes instead of %d: run `cairn db verify`", len(raw), 2*idSize)
+	p, err := store.ReadPendingReorg(d.cfg.Store)
+	if p != nil {
+		d.log.Info("the last run ended during a long reorganisation: returning to the old chain, to start it again")
 	}
-	d.log.Info("the last run ended during a long reorganisation: returning to the old chain, to start it again")
-	return &node.PendingReorg{From: chain.Hash(raw[:idSize]), To: chain.Hash(raw[idSize:])}, nil
+	return p, err
 }
 
 // freezableStore is a Store whose readers can be held at one state of the chain, while commits continue.
@@ -81,7 +71,7 @@ func (m *moment) ForkHeight(id chain.Hash) (height uint64, err error) {
 func (s *loopStore) BeginReorg(p node.PendingReorg) error {
 	s.log.Info("a long reorganisation begins: until it ends, queries see the old chain, and new payments and blocks wait")
 	s.saveMempool()
-	if err := s.write(func() error { return s.disk.Put(keyLongReorg, slices.Concat(p.From[:], p.To[:])) }); err != nil {
+	if err := s.write(func() error { return store.WritePendingReorg(s.disk, &p) }); err != nil {
 		return err
 	}
 	s.record.HoldMoves()
@@ -111,18 +101,21 @@ func (s *loopStore) EndReorg() error {
 	s.disk.unfreeze()
 	s.record.ReleaseMoves()
 	s.saveMempool()
-	return s.write(func() error { return s.disk.Put(keyLongReorg, nil) })
+	return s.write(func() error { return store.WritePendingReorg(s.disk, nil) })
 }
 
-// saveMempoolInLoop writes the mempool to disk. It runs in the event loop. While the node starts, it does nothing,
-// because the mempool of the last run is not loaded yet.
+// saveMempoolInLoop writes the mempool and the rescued payments to disk. It runs in the event loop. While the node
+// starts, it does nothing, because the mempool of the last run is not loaded yet.
 func (d *Daemon) saveMempoolInLoop() {
 	if d.saver == nil {
 		return
 	}
 	n := d.loop.node
-	all, seq := entriesToSave(n), n.Mempool().Seq()
-	_ = d.loop.serveReadsDuring(func() error { return d.saver.writeMempool(all, seq) }) // writeMempool logs its errors
+	all, seq, rescued := entriesToSave(n), n.Mempool().Seq(), n.TakeRescued()
+	_ = d.loop.serveReadsDuring(func() error {
+		d.saver.queueForSlots(rescued)
+		return d.saver.writeMempool(all, seq) // logs its errors
+	})
 }
 
 // watchSideBranches warns once if the node has stopped storing stale blocks. A long fork exceeds that limit only until

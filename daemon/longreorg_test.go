@@ -1,12 +1,15 @@
 package daemon_test
 
 import (
+	"context"
+	"errors"
 	"strings"
 	"sync"
 	"testing"
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
+	"cairn/daemon"
 	"cairn/node"
 	"cairn/rpc"
 	"cairn/store"
@@ -146,5 +149,33 @@ func TestLongReorgKeepsTheMempoolIfTheNodeIsStopped(t *testing.T) {
 	until(t, "the node has switched", func() bool { return again.tip().Height == 111 && again.Sync() == nil })
 	if _, pooled := again.Node.PoolTx(child.ID()); !pooled {
 		t.Error("the payment is lost")
+	}
+}
+
+// neverRoom is a store on a full disk. It calls a function at each commit.
+type neverRoom struct {
+	*store.Memory
+	tried func()
+}
+
+func (s neverRoom) Commit(...node.Step) error {
+	s.tried()
+	return &store.FullError{}
+}
+
+func TestNewContextEndsWhileTheReturnToTheOldChainWaitsForSpace(t *testing.T) {
+	p := chain.Regtest()
+	disk := storeWithChain(t, p, "a", 3)
+	tip, err := disk.At(3)
+	if err := errors.Join(err, store.WritePendingReorg(disk, &node.PendingReorg{From: p.GenesisID(), To: tip})); err != nil {
+		t.Fatal(err)
+	}
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	cfg := config(t, p)
+	cfg.Store = neverRoom{disk, cancel}
+	finish(t, "the start ends", func() { _, err = daemon.NewContext(ctx, cfg) })
+	if pending, _ := store.ReadPendingReorg(disk); !errors.Is(err, daemon.ErrStopped) || pending == nil {
+		t.Errorf("error %v, pending reorganisation %v", err, pending)
 	}
 }

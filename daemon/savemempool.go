@@ -60,12 +60,14 @@ type mempoolSaver struct {
 	}
 
 	saveNow   chan chan error // requests to write the mempool; each is a channel for the result, with a buffer of one
+	slotNow   chan struct{}   // signals that unslotted has grown
 	unchecked int             // number of slots that run has yet to check, from the last to the first
 
-	// guards the mempool's file and the next two fields; the event loop writes the file too, after a long reorganisation
+	// guards the mempool's file and the next three fields; the event loop writes the file too, after a long reorganisation
 	file      sync.Mutex
-	oldValues int           // number of database values in which an older version saved the mempool
-	seq       atomic.Uint64 // sequence number of the last mempool change that the file includes; may be read without the lock
+	unslotted []chain.CheckedTx // own payments that wait for a slot; until then, the file contains them
+	oldValues int               // number of database values in which an older version saved the mempool
+	seq       atomic.Uint64     // sequence number of the last mempool change that the file includes; may be read without the lock
 
 	lock     semaphore // guards the fields below; not a mutex, because it is held while waiting for the event loop
 	slots    []slot
@@ -83,7 +85,8 @@ type slot struct {
 func newMempoolSaver(d *Daemon, l *loop) *mempoolSaver {
 	return &mempoolSaver{
 		p: d.p, store: d.disk, loop: l, log: d.log, life: d.life, daemon: d,
-		saveNow: make(chan chan error), lock: make(semaphore, 1), saved: map[chain.Hash]bool{}, maxSlots: maxValues,
+		saveNow: make(chan chan error), slotNow: make(chan struct{}, 1),
+		lock: make(semaphore, 1), saved: map[chain.Hash]bool{}, maxSlots: maxValues,
 	}
 }
 
@@ -109,11 +112,14 @@ func (m *mempoolSaver) run() {
 			return
 		case done := <-m.saveNow:
 			done <- m.saveMempool()
+		case <-m.slotNow:
+			m.assignSlots()
 		case lock <- struct{}{}:
 			m.clearSlotIfSettled()
 			lock.release()
 		case <-every.C:
 			m.unchecked = maxValues // clearSlotIfSettled reduces it to the number of slots
+			m.assignSlots()
 			_ = m.saveMempool()
 		}
 	}
@@ -135,11 +141,10 @@ func (m *mempoolSaver) saveMempool() error {
 
 // entriesToSave returns the content of the mempool's file: the mempool, followed by the user's payments that are kept
 // out of it by other transactions. Without this order, such a payment could replace its rival at the next start.
-// Deferred payments are included too, because they have no slot.
 func entriesToSave(n *node.Node) []mempool.Entry {
 	all := n.Mempool().All()
 	for _, tx := range n.OwnTxs() {
-		if !n.Awaits(tx.ID()) || n.Deferred(tx.ID()) {
+		if !n.Awaits(tx.ID()) {
 			all = append(all, mempool.Entry{Tx: tx, Own: true})
 		}
 	}
@@ -157,6 +162,9 @@ func (m *mempoolSaver) writeMempool(all []mempool.Entry, seq uint64) error {
 	var raw []byte
 	for _, e := range all {
 		raw = appendSavedTx(raw, e.Tx, e.Own)
+	}
+	for _, tx := range m.unslotted {
+		raw = appendSavedTx(raw, tx, true)
 	}
 	err := m.store.WriteFile(store.MempoolFile, sealSaved(raw))
 	for err == nil && m.oldValues > 0 {
@@ -236,6 +244,28 @@ func (m *mempoolSaver) loadMempool(n *node.Node, self node.Peer) error {
 		m.fillSlot(i, slot{ids: ids})
 		all = append(all, list...)
 	}
+	m.queueForSlots(m.withoutSlot(all))
+	if err := m.restoreSavedTxs(n, self, all); err != nil {
+		return err
+	}
+	if rescued := n.TakeRescued(); len(rescued) > 0 { // a final block has forced a long reorganisation in node.New
+		m.queueForSlots(rescued)
+		_ = m.writeMempool(entriesToSave(n), n.Mempool().Seq()) // logs its errors
+	}
+	return nil
+}
+
+// withoutSlot returns the own payments that only the mempool's file contains.
+func (m *mempoolSaver) withoutSlot(all []savedTx) (txs []chain.CheckedTx) {
+	own := slices.DeleteFunc(slices.Clone(all), func(k savedTx) bool { return !k.own || m.saved[k.tx.ID()] })
+	for _, k := range m.filterValidSavedTxs(own) {
+		txs = append(txs, k.tx)
+	}
+	return txs
+}
+
+// restoreSavedTxs submits the unconfirmed transactions to the node, and makes it adopt the confirmed own payments.
+func (m *mempoolSaver) restoreSavedTxs(n *node.Node, self node.Peer, all []savedTx) error {
 	all, confirmed, err := m.splitConfirmed(all)
 	for _, k := range confirmed {
 		if k.own {
@@ -317,11 +347,6 @@ func (m *mempoolSaver) splitConfirmed(all []savedTx) (left, confirmed []savedTx,
 func (m *mempoolSaver) resubmitSavedTxs(n *node.Node, self node.Peer, all []savedTx) error {
 	now := chain.Time(m.loop.time.clock().UnixMilli())
 	checked := m.filterValidSavedTxs(all)
-	for _, k := range checked {
-		if k.own && !m.saved[k.tx.ID()] { // without a slot, nothing would make the node forget it
-			n.Defer(k.tx)
-		}
-	}
 	for came := true; came && len(checked) > 0; {
 		came = false
 		var again []recheckedTx

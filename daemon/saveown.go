@@ -35,7 +35,38 @@ func (m *mempoolSaver) saveOwnPayments(txs []chain.CheckedTx, height uint64) (sa
 	return saved, nil
 }
 
-// writePaymentSlot writes encoded payments to a free slot. None of them is confirmed at the given height.
+// queueForSlots makes run save own payments that no user is waiting for. The event loop cannot write slots itself,
+// because the holder of m.lock may be waiting for the loop.
+func (m *mempoolSaver) queueForSlots(txs []chain.CheckedTx) {
+	m.file.Lock()
+	defer m.file.Unlock()
+	m.unslotted = append(m.unslotted, txs...)
+	signal(m.slotNow)
+}
+
+// assignSlots writes the queued payments to slots. After a crash, the next start finds them in the mempool's file, and
+// queues them again.
+func (m *mempoolSaver) assignSlots() {
+	m.file.Lock()
+	txs := m.unslotted
+	m.file.Unlock()
+	if len(txs) == 0 {
+		return
+	}
+	var height uint64
+	if m.loop.callAndWait(m.life, func(chain.Time) { height = m.loop.node.Best().Height }) != nil {
+		return
+	}
+	saved, err := m.saveOwnPayments(txs, height)
+	if err != nil && m.life.Err() == nil {
+		m.log.Warn("payments from disconnected blocks were not written to the database; the node tries again later", "err", err)
+	}
+	m.file.Lock()
+	defer m.file.Unlock()
+	m.unslotted = slices.Clone(m.unslotted[saved:])
+}
+
+// writePaymentSlot writes encoded payments to a free slot. height is that of the best chain.
 func (m *mempoolSaver) writePaymentSlot(raw []byte, ids []chain.Hash, height uint64) error {
 	if len(ids) == 0 {
 		return nil
@@ -145,10 +176,7 @@ const (
 func (m *mempoolSaver) refreshSlotState(i int) (slotState, error) {
 	state := slotSettled
 	for _, id := range slices.Backward(m.slots[i].ids) { // children first
-		one, err := m.slotStateForPayment(id)
-		if err == nil && one == slotSettled {
-			err = m.loop.callAndWait(m.life, func(chain.Time) { m.loop.node.Forget(id) })
-		}
+		one, err := m.refreshPaymentState(id)
 		if err != nil || one == slotNeeded {
 			return slotNeeded, err
 		}
@@ -157,14 +185,14 @@ func (m *mempoolSaver) refreshSlotState(i int) (slotState, error) {
 	return state, nil
 }
 
-// slotStateForPayment returns the state of a slot that contains only the given payment. A payment stays on disk as long
+// refreshPaymentState is like refreshSlotState, for a slot with only the given payment. A payment stays on disk as long
 // as the node keeps one of its children, because the state of the child depends on it.
-func (m *mempoolSaver) slotStateForPayment(id chain.Hash) (slotState, error) {
+func (m *mempoolSaver) refreshPaymentState(id chain.Hash) (slotState, error) {
 	var pooled, kept, parent bool
-	var best uint64
+	var best, reorgs uint64
 	err := m.loop.callAndWait(m.life, func(chain.Time) {
 		n := m.loop.node
-		pooled, best = n.Mempool().Has(id), n.Best().Height
+		pooled, best, reorgs = n.Mempool().Has(id), n.Best().Height, n.ReorgStats().Count
 		if _, kept = n.OwnTx(id); kept {
 			parent = slices.ContainsFunc(n.OwnTxs(), func(tx chain.CheckedTx) bool {
 				return slices.ContainsFunc(tx.Tx().Inputs, func(in chain.Input) bool { return in.Prev.Tx == id })
@@ -179,11 +207,24 @@ func (m *mempoolSaver) slotStateForPayment(id chain.Hash) (slotState, error) {
 	case err != nil:
 		return slotNeeded, err
 	case decided && best >= height+reuseDepth:
-		return slotSettled, nil
+		return m.forgetPayment(id, reorgs)
 	case decided, kept:
 		return slotNeeded, nil
 	}
 	return slotAbsent, nil
+}
+
+// forgetPayment makes the node forget a payment that was settled after the given number of reorganisations. If another
+// one has happened since, it may have disconnected the payment, so the slot is still needed.
+func (m *mempoolSaver) forgetPayment(id chain.Hash, reorgs uint64) (slotState, error) {
+	state := slotNeeded
+	err := m.loop.callAndWait(m.life, func(chain.Time) {
+		if m.loop.node.ReorgStats().Count == reorgs {
+			m.loop.node.Forget(id)
+			state = slotSettled
+		}
+	})
+	return state, err
 }
 
 // paymentDecisionHeight returns the height at which the best chain contains a payment. If the node keeps the payment

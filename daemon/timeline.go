@@ -9,6 +9,7 @@ import (
 
 	"cairn/chain"
 	"cairn/converge"
+	"cairn/mempool"
 	"cairn/node"
 	"cairn/rpc"
 )
@@ -45,7 +46,7 @@ type timeline struct {
 	moves     ring[moveRecord]
 	txs       ring[txRecord]
 	conflicts ring[rpc.TimelineConflict]
-	seen      map[chain.Hash]chain.Time // arrival times of the recorded transactions
+	seen      map[chain.Hash]chain.Time // arrival times of the recorded transactions; 0 if unknown
 	aside     []txRecords               // payments that have arrived but are not recorded yet, oldest first
 	waiting   int                       // number of payments that have arrived but are not recorded yet
 	follows   map[node.Peer]chain.Hash  // current tip of each peer
@@ -240,8 +241,8 @@ func (c *timeline) recordQueuedTxs() {
 // txArrivalTime returns when a payment arrived. If that was not recorded, known is false. The caller must hold mu.
 func (c *timeline) txArrivalTime(id chain.Hash) (at chain.Time, known bool) {
 	c.recordQueuedTxs()
-	at, known = c.seen[id]
-	return at, known
+	at = c.seen[id]
+	return at, at != 0
 }
 
 func (c *timeline) recordTxArrival(id chain.Hash, now chain.Time) {
@@ -374,9 +375,22 @@ func (c *timeline) recordPaymentArrivals(now chain.Time, events []rpc.Event) {
 	defer c.mu.Unlock()
 	for _, e := range events {
 		if tx, ok := e.Value.(rpc.TxEvent); ok {
-			c.queueTxs([]chain.Hash{tx.ID}, now)
+			c.recordTxEvent(tx, now)
 			c.recordConflict(tx)
 		}
+	}
+}
+
+// recordTxEvent records the payment of an event. Unless the event adds it to the mempool for the first time, the node
+// has had it before, so its arrival time is either recorded or unknown.
+func (c *timeline) recordTxEvent(e rpc.TxEvent, now chain.Time) {
+	if e.Reason == string(mempool.Added) {
+		c.queueTxs([]chain.Hash{e.ID}, now)
+		return
+	}
+	if _, known := c.txArrivalTime(e.ID); !known {
+		c.recordTxArrival(e.ID, now) // so that watchers learn of it
+		c.seen[e.ID] = 0
 	}
 }
 

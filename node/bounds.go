@@ -34,6 +34,9 @@ const (
 	// maximum number of cached skips, which are jumps across many blocks of a side branch; default of Config.Skips
 	maxSkips   = 1 << 16
 	maxPoolTxs = 2 << 20 // maximum size in bytes of an answer to WantPoolTxs, not counting its last transaction
+
+	maxKeptBytes = 8 << 20 // size of the own payments outside the mempool at which long reorgs add no more to them
+	maxPayable   = 1 << 18 // maximum number of payments whose descendants Reorg.NoRoom counts
 )
 
 // limits contains the limits that only very long forks reach, so that tests can lower them.
@@ -47,14 +50,14 @@ type limits struct {
 	stride      uint64 // maximum number of blocks in one commit of a long reorg
 	strideBytes int    // size of the bodies at which such a commit is full
 
-	listed        int // maximum number of blocks that a Reorg lists for each branch
-	deferredBytes int // maximum total size of the transactions that the node defers after long reorgs
+	listed       int // maximum number of blocks that a Reorg lists for each branch
+	rescuedBytes int // maximum size of the held payments that one long reorg rescues, and of the other ones
 }
 
 var defaultLimits = limits{
 	fullAnswer: MaxHeaders, rivalAhead: maxAhead,
 	shortBlocks: window, shortBytes: 32 << 20, settled: 100, stride: 512, strideBytes: 4 << 20,
-	listed: 10_000, deferredBytes: 2 << 20,
+	listed: 10_000, rescuedBytes: 2 << 20,
 }
 
 func (l *limits) fillsStride(blocks, bytes int) bool {

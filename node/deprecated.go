@@ -1,5 +1,7 @@
 package node
 
+import "cairn/chain"
+
 // Former names, kept so that programs written for earlier versions still compile.
 
 // Player is the former name of Behaviour.
@@ -31,3 +33,19 @@ var ErrEarly = ErrClockAhead
 //
 // Deprecated: use BlockRange.
 type Way = BlockRange
+
+// Defer is like Keep.
+//
+// Deprecated: use Keep, and Forget.
+func (n *Node) Defer(tx chain.CheckedTx) {
+	n.Adopt(tx.ID())
+	n.Keep(tx)
+}
+
+// Deferred reports whether a payment that was passed to Defer, or that a long reorg has disconnected, is unconfirmed.
+//
+// Deprecated: use TakeRescued to find the payments that the driver must save.
+func (n *Node) Deferred(id chain.Hash) bool {
+	_, kept := n.OwnTx(id)
+	return n.waiting.adopted[id] && (kept || n.pool.Has(id))
+}

@@ -37,8 +37,8 @@ func (c *Config) LowerLimits(shortBlocks uint64) {
 }
 
 // LowerByteLimits lowers the limits on sizes. LowerLimits must have been called.
-func (c *Config) LowerByteLimits(short, stride, deferred int) {
-	c.limits.shortBytes, c.limits.strideBytes, c.limits.deferredBytes = short, stride, deferred
+func (c *Config) LowerByteLimits(short, stride, rescued int) {
+	c.limits.shortBytes, c.limits.strideBytes, c.limits.rescuedBytes = short, stride, rescued
 }
 
 // Most sets the maximum number of entries in memory.
@@ -69,23 +69,23 @@ func (n *Node) Run() int { return n.fetch.bodiesPerRequest() }
 func (n *Node) Flying() int { return len(n.fetch.requested) }
 
 // Side returns the size in bytes of the bodies off the best chain, stored since the start.
-func (n *Node) Side() int { return n.sideBytes }
+func (n *Node) Side() int { return n.side.bytes }
 
 // FillSide makes the node believe that its storage for side branches
 // is full. It returns by how many bytes it increased the count.
 func (n *Node) FillSide() (more int) {
-	more = maxSide + 1 - n.sideBytes
-	n.sideBytes += more
+	more = maxSide + 1 - n.side.bytes
+	n.side.bytes += more
 	return more
 }
 
 // FreeSide reverts FillSide.
-func (n *Node) FreeSide(bytes int) { n.sideBytes -= bytes }
+func (n *Node) FreeSide(bytes int) { n.side.bytes -= bytes }
 
 // Sound returns an error if the node's state is inconsistent.
 func (n *Node) Sound() error {
-	if len(n.unstored)+len(n.unstoredInvalid) > 0 {
-		return fmt.Errorf("%d blocks and %d marks of invalid blocks are not stored", len(n.unstored), len(n.unstoredInvalid))
+	if len(n.side.complete)+len(n.side.invalid) > 0 {
+		return fmt.Errorf("%d blocks and %d marks of invalid blocks are not stored", len(n.side.complete), len(n.side.invalid))
 	}
 	for id := range n.fetch.partial {
 		if n.fetch.requested[id] == nil {

@@ -13,18 +13,25 @@ import (
 )
 
 // isolatingDisk is a disk that supports long reorgs. Whenever a driver could answer a query, it checks that the node
-// still shows its old tip, and says that it is behind.
+// still shows its old tip and mempool, and says that it is behind.
 type isolatingDisk struct {
 	*disk
 	s       *harness
 	running bool // whether the running node has begun a reorg that has not ended
 	begun   int
+	before  string // result of unconfirmed at the beginning of the reorg
 }
 
 func (d *isolatingDisk) BeginReorg(p node.PendingReorg) error {
 	d.s.cfg.Interrupted, d.running = &p, true
 	d.begun++
+	d.before = d.unconfirmed()
 	return nil
+}
+
+func (d *isolatingDisk) unconfirmed() string {
+	pool := d.s.n.Mempool()
+	return fmt.Sprint(pool.IDs(1000), pool.Seq(), pool.Fees(), len(d.s.n.OwnTxs()))
 }
 
 func (d *isolatingDisk) Yield() error {
@@ -35,6 +42,9 @@ func (d *isolatingDisk) Yield() error {
 	p, _ := n.Progress()
 	if _, behind := n.Syncing(); n.Best().ID != d.s.cfg.Interrupted.From || !behind || p.Phase != node.PhaseSwitch || p.Done > p.Total {
 		d.s.Fatalf("during a long reorg: tip %s, behind %v, progress %+v", d.s.name(n.Best().ID), behind, p)
+	}
+	if now := d.unconfirmed(); now != d.before {
+		d.s.Fatalf("during a long reorg, queries see %s instead of %s", now, d.before)
 	}
 	return nil
 }
@@ -512,14 +522,20 @@ func TestLongReorgKeepsPaymentsThatDoNotFitTheMempool(t *testing.T) {
 	if r[0].OmittedFates == 0 || r[0].OmittedFates+len(r[0].Fates) != 62 {
 		t.Errorf("%d fates, %d are omitted", len(r[0].Fates), r[0].OmittedFates)
 	}
+	if held, err := s.n.HeldTxs(); len(held) != 35 || held[0].ID() != txs[25].ID() || err != nil {
+		t.Errorf("%d payments are held; %v", len(held), err)
+	}
+	if rescued := s.n.TakeRescued(); len(rescued) < len(txs) || len(s.n.TakeRescued()) > 0 {
+		t.Errorf("%d payments are rescued", len(rescued))
+	}
 	s.confirm("b11", "b12", txs[:25]...)
 	if pool := s.n.Mempool(); pool.Len() != 25 || !pool.Has(txs[49].ID()) {
 		t.Fatalf("%d payments are in the mempool after the first 25 are confirmed", pool.Len())
 	}
 	s.confirm("b12", "b13", s.sweep(chaintest.Outs(txs[24], 1)[0], 900).Tx())
 	s.extend("b13", "b14")
-	if s.n.Mempool().Len()+len(s.n.OwnTxs()) > 0 || s.n.Deferred(txs[59].ID()) {
-		t.Errorf("%d payments wait, although their coin is spent", len(s.n.OwnTxs()))
+	if held, err := s.n.HeldTxs(); s.n.Mempool().Len()+len(held) > 0 || err != nil {
+		t.Errorf("%d payments wait, although their coin is spent; %v", len(held), err)
 	}
 }
 
@@ -564,7 +580,7 @@ func TestLongReorgCountsPaymentsForWhichItHasNoRoom(t *testing.T) {
 	f.Fork("r3", numbered("b", 1, 41)...)
 	f.connect("ann", numbered("b", 1, 41)...)
 	f.run(20)
-	if r, _ := f.n.Reorgs(0); len(f.n.OwnTxs()) != 2 || r[0].NoRoom == 0 {
+	if r, _ := f.n.Reorgs(0); len(f.n.OwnTxs()) != 2 || r[0].NoRoom != 3 {
 		t.Errorf("%d payments wait, %d found no room", len(f.n.OwnTxs()), r[0].NoRoom)
 	}
 }

@@ -21,13 +21,55 @@ type Isolator interface {
 	// Yield is called regularly during a reorg. In Yield and in Commit, the driver may call those methods of the node
 	// that change nothing, and the store must then answer their reads as it would have before BeginReorg.
 	Yield() error
-	// EndReorg shows the commits to all readers, saves the mempool, and then deletes the record of the reorg. It is also
-	// called without BeginReorg, to delete the record of Config.Interrupted.
+	// EndReorg shows the commits to all readers, saves the mempool and the result of TakeRescued, and then deletes the
+	// record of the reorg. It is also called without BeginReorg, to delete the record of Config.Interrupted.
 	EndReorg() error
 }
 
 // PendingReorg names the tips before and after a long reorg.
 type PendingReorg struct{ From, To chain.Hash }
+
+// reorgState says whether a long reorg is under way.
+type reorgState uint8
+
+const (
+	noReorg        reorgState = iota
+	reorgPostponed            // New has left the fork choice to the first Tick
+	reorgRunning              // the store's tip may differ from the node's
+)
+
+// longReorg is the state of a node's long reorgs.
+type longReorg struct {
+	isolator Isolator // the store, if it supports long reorgs; otherwise nil
+	state    reorgState
+	target   uint64   // height of the new tip, unless the state is noReorg
+	progress Progress // only for display
+
+	shown   *unconfirmed      // what queries see while the reorg updates the mempool; otherwise nil
+	rescued []chain.CheckedTx // result of the next call of TakeRescued
+}
+
+// enter changes the state, and restarts the progress.
+func (l *longReorg) enter(state reorgState, target *entry) {
+	l.state, l.target = state, target.State.Height
+	l.progress = Progress{Phase: PhaseSwitch, Height: l.target, Target: l.target, Total: 1}
+}
+
+func (l *longReorg) begin(tip, target *entry) error {
+	if err := l.isolator.BeginReorg(PendingReorg{From: tip.id(), To: target.id()}); err != nil {
+		return fmt.Errorf("begin a long reorg: %w", err)
+	}
+	l.enter(reorgRunning, target)
+	return nil
+}
+
+func (l *longReorg) end() error {
+	l.state, l.shown = noReorg, nil
+	if err := l.isolator.EndReorg(); err != nil {
+		return fmt.Errorf("end a long reorg: %w", err)
+	}
+	return nil
+}
 
 // errLong is returned by planReorg for a reorg that needs several commits, or that disconnects old payments.
 var errLong = errors.New("the reorg is too long for one commit")
@@ -37,22 +79,13 @@ func (n *Node) reorgInStrides(now chain.Time, target *entry, out *Outcome) (move
 	if err := n.storeSideAndInvalidBlocks(); err != nil {
 		return false, err
 	}
-	if err := n.isolator.BeginReorg(PendingReorg{From: n.tip.id(), To: target.id()}); err != nil {
-		return false, fmt.Errorf("begin a long reorg: %w", err)
+	if err := n.long.begin(n.tip, target); err != nil {
+		return false, err
 	}
-	n.switching = switchProgress(target)
 	if moved, err = n.followRoute(now, target, out); err != nil {
 		return false, err
 	}
-	return moved, n.endLongReorg()
-}
-
-func (n *Node) endLongReorg() error {
-	n.switching = nil
-	if err := n.isolator.EndReorg(); err != nil {
-		return fmt.Errorf("end a long reorg: %w", err)
-	}
-	return nil
+	return moved, n.long.end()
 }
 
 // followRoute moves the store, the mempool and the tip to target. If a block on the way is invalid, it marks that block
@@ -62,7 +95,7 @@ func (n *Node) followRoute(now chain.Time, target *entry, out *Outcome) (moved b
 	if err != nil {
 		return false, err
 	}
-	n.switching.Total = max(1, (storeEffort+1)*r.length())
+	n.long.progress.Total = max(1, (storeEffort+1)*r.length())
 	switch bad := r.up.invalid; {
 	case bad == nil:
 	case bad.Status == Condemned: // a crash has interrupted the marking of its descendants
@@ -126,7 +159,7 @@ func (n *Node) condemnDescendants(r route, bad *entry, why error) error {
 			return fmt.Errorf("mark block %v as invalid: %w", e.id(), err)
 		}
 		n.condemn(e, why)
-		if bytes += b.Size(); !n.limits.fillsStride(len(n.unstoredInvalid), bytes) {
+		if bytes += b.Size(); !n.limits.fillsStride(len(n.side.invalid), bytes) {
 			return nil
 		}
 		bytes = 0
@@ -146,7 +179,7 @@ func (n *Node) rollBack(p PendingReorg) error {
 		return err
 	}
 	if from != nil && from.hasAllBodies() {
-		n.switching = switchProgress(from)
+		n.long.enter(reorgRunning, from)
 		if err := n.restoreStore(n.tip, from); err != nil {
 			return err
 		}
@@ -162,7 +195,7 @@ func (n *Node) rollBack(p PendingReorg) error {
 // postponeLongReorg reports whether New must leave the fork choice to the first Tick. By then, the driver answers
 // queries, and has restored the mempool.
 func (n *Node) postponeLongReorg() bool {
-	if n.isolator == nil {
+	if n.long.isolator == nil {
 		return false
 	}
 	best := cmp.Or(n.heaviestCandidate(), n.tip)
@@ -171,19 +204,19 @@ func (n *Node) postponeLongReorg() bool {
 			return false
 		}
 	}
-	n.switching = switchProgress(best)
+	n.long.enter(reorgPostponed, best)
 	return true
 }
 
 // runPostponedReorg applies the fork choice if New has postponed that.
 func (n *Node) runPostponedReorg(now chain.Time, out *Outcome) error {
-	if n.switching == nil {
+	if n.long.state != reorgPostponed {
 		return nil
 	}
-	if err := n.activateBestChain(now, out); err != nil || n.switching == nil {
+	if err := n.activateBestChain(now, out); err != nil || n.long.state != reorgPostponed {
 		return err
 	}
-	return n.endLongReorg() // the reorg was short after all, so the record of the interrupted one is still there
+	return n.long.end() // the reorg was short after all, so the record of the interrupted one is still there
 }
 
 // storeEffort is how many times as long it takes to move the store by a block as to update the mempool for it.
@@ -233,7 +266,7 @@ func (s *stride) connect(e *entry) error {
 // reach records that the last planned step leads to e, and commits the stride if it is full.
 func (s *stride) reach(e *entry) error {
 	s.last = e
-	s.n.switching.advance(storeEffort)
+	s.n.long.progress.advance(storeEffort)
 	if !s.n.limits.fillsStride(len(s.plan.steps), s.plan.loaded) {
 		return nil
 	}
@@ -248,13 +281,7 @@ func (s *stride) commit() error {
 	if err := s.n.cfg.Store.Commit(s.plan.steps...); err != nil {
 		return fmt.Errorf("commit %d blocks of a long reorg: %w", len(s.plan.steps), err)
 	}
-	for _, step := range s.plan.steps {
-		if step.Undo {
-			s.n.sideBytes += step.Bodies[0].Size()
-		} else {
-			s.n.sideBytes -= step.Bodies[0].Size()
-		}
-	}
+	s.n.side.countMoves(s.plan.steps)
 	s.tip, s.plan, s.coins = s.last, reorgPlan{}, chain.Overlay{}
 	return nil
 }

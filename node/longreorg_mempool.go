@@ -8,6 +8,27 @@ import (
 	"cairn/mempool"
 )
 
+// unconfirmed is a copy of the mempool, and of the own payments outside it.
+type unconfirmed struct {
+	pool *mempool.Pool
+	own  []chain.CheckedTx
+}
+
+// yield lets the driver answer queries. Like the chain that they see, the mempool is that from before the long reorg.
+func (n *Node) yield() error {
+	if n.long.shown != nil {
+		n.swapUnconfirmed(n.long.shown)
+		defer n.swapUnconfirmed(n.long.shown)
+	}
+	return n.long.isolator.Yield()
+}
+
+func (n *Node) swapUnconfirmed(other *unconfirmed) {
+	n.pool, other.pool = other.pool, n.pool
+	n.waiting.own, other.own = other.own, n.waiting.own
+	n.waiting.pool = n.pool
+}
+
 // completeLongReorg updates the mempool and the tip once the store has reached the end of a route.
 //
 // It returns the transactions of the old branch to the mempool in batches, oldest first, so that parents precede their
@@ -15,6 +36,7 @@ import (
 // batches, the node cannot tell a conflict from another reason to drop a transaction, so the Reorg omits their fates.
 func (n *Node) completeLongReorg(now chain.Time, r route, out *Outcome) error {
 	reorg := Reorg{Time: now, From: n.tip.State, To: r.up.end.State, Fork: r.fork.State}
+	n.long.shown = &unconfirmed{n.pool.Snapshot(), n.OwnTxs()}
 	batch, err := n.returnOlderPayments(r, &reorg)
 	if err != nil {
 		return err
@@ -27,7 +49,7 @@ func (n *Node) completeLongReorg(now chain.Time, r route, out *Outcome) error {
 		return err
 	}
 	if len(batch) > 0 { // only now, because each batch may have evicted transactions of earlier ones
-		if err := n.deferPayments(r, &reorg); err != nil {
+		if err := n.rescuePayments(r, &reorg); err != nil {
 			return err
 		}
 	}
@@ -60,10 +82,10 @@ func (n *Node) climbBodies(fork *entry, of branch, visit func(chain.CheckedBlock
 		if err != nil {
 			return fmt.Errorf("read block %v: %w", e.id(), err)
 		}
-		n.switching.advance(1)
+		n.long.progress.advance(1)
 		if bytes += b.Size(); bytes >= n.limits.strideBytes {
 			bytes = 0
-			if err := n.isolator.Yield(); err != nil {
+			if err := n.yield(); err != nil {
 				return err
 			}
 		}
@@ -121,45 +143,5 @@ func (n *Node) settlePayments(reorg *Reorg, batch []chain.CheckedBlock, last boo
 	}
 	n.waiting.keepRemovedOwnTxs()
 	n.waiting.keepUndoneAdoptedTxs(reorg.Time, batch)
-	return nil
-}
-
-// deferPayments defers those transactions of the old branch that have not returned to the mempool, but still could.
-func (n *Node) deferPayments(r route, reorg *Reorg) error {
-	return n.climbBodies(r.fork, r.down, func(b chain.CheckedBlock) error {
-		for _, tx := range b.Txs() {
-			if err := n.deferIfPayable(tx, reorg); err != nil {
-				return err
-			}
-		}
-		return nil
-	})
-}
-
-// deferIfPayable defers a transaction of the old branch that is not in the mempool although its coins exist, usually
-// because it has too many unconfirmed ancestors. After so many blocks, the node no longer knows whether it is a payment
-// by its own user, and no other node may have a copy.
-func (n *Node) deferIfPayable(tx chain.CheckedTx, reorg *Reorg) error {
-	if n.pool.Has(tx.ID()) || tx.Size() > n.pool.Config().MaxTxSize {
-		return nil
-	}
-	if f, _ := n.pool.Fate(tx.ID()); f.Reason == mempool.Confirmed {
-		return nil
-	}
-	var want []chain.OutPoint
-	for _, in := range tx.Tx().Inputs {
-		if !n.Deferred(in.Prev.Tx) {
-			want = append(want, in.Prev)
-		}
-	}
-	found, err := n.findCoins(want, n.pool.Coin)
-	switch {
-	case err != nil || slices.Contains(found, nil):
-		return err
-	case n.waiting.deferredBytes+tx.Size() > n.limits.deferredBytes:
-		reorg.NoRoom++
-	default:
-		n.Defer(tx)
-	}
 	return nil
 }

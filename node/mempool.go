@@ -42,10 +42,11 @@ func (n *Node) addToMempool(now chain.Time, from Peer, tx chain.CheckedTx, out *
 		return err
 	}
 	n.pool.Learn(tx, found)
-	n.firstSeen.record(tx.ID(), now, from, n.cfg.Sights)
 	out.Fees = true
 	if kept {
 		n.waiting.removeOwnTx(tx.ID())
+	} else {
+		n.firstSeen.record(tx.ID(), now, from, n.cfg.Sights)
 	}
 	return n.waiting.retryOwnTxsAfterReplace(now, replaced, out)
 }
@@ -73,7 +74,7 @@ func (n *Node) checkTxInputs(pool *mempool.Pool, tip chain.State, tx chain.Check
 // unspentCoins returns those of the wanted coins that are unspent at the tip. It reads them from the store unless the
 // mempool has cached them. During a long reorg, that cache does not describe the store's tip.
 func (n *Node) unspentCoins(want []chain.OutPoint) ([]*chain.Coin, error) {
-	if n.pool.Len() == 0 || n.switching != nil {
+	if n.pool.Len() == 0 || n.long.state == reorgRunning {
 		return n.cfg.Store.Coins(want)
 	}
 	return n.findCoins(want, n.pool.Recall)

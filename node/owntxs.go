@@ -48,16 +48,50 @@ func (n *Node) OwnTx(id chain.Hash) (tx chain.CheckedTx, waits bool) { return n.
 // payment is confirmed.
 func (n *Node) Forget(id chain.Hash) { n.waiting.forget(id) }
 
-// Defer makes the node treat a transaction as a user's payment until it is confirmed, or one of its coins is gone. It
-// needs no call of Forget. A long reorg defers the disconnected transactions for which the mempool has no room. The
-// driver should save them, and defer them again at the next start.
-func (n *Node) Defer(tx chain.CheckedTx) {
-	if !n.Deferred(tx.ID()) {
-		set(&n.waiting.deferred, tx.ID(), tx.Size())
-		n.waiting.deferredBytes += tx.Size()
+// HeldTxs returns those of OwnTxs that only wait for their turn, parents first: their coins exist, and neither the
+// mempool nor another payment in the list spends them. It changes nothing.
+func (n *Node) HeldTxs() (list []chain.CheckedTx, err error) {
+	listed, spent := map[chain.Hash]bool{}, map[chain.OutPoint]bool{}
+	for _, tx := range parentsFirst(n.waiting.own) {
+		inputs := tx.Tx().Inputs
+		if n.waiting.hasMempoolConflict(tx) || slices.ContainsFunc(inputs, func(in chain.Input) bool { return spent[in.Prev] }) {
+			continue
+		}
+		exist, err := n.coinsExist(tx, listed)
+		if err != nil {
+			return nil, err
+		}
+		if !exist {
+			continue
+		}
+		list, listed[tx.ID()] = append(list, tx), true
+		for _, in := range inputs {
+			spent[in.Prev] = true
+		}
 	}
-	n.Keep(tx)
+	return list, nil
 }
 
-// Deferred reports whether a transaction is deferred; see Defer.
-func (n *Node) Deferred(id chain.Hash) bool { return n.waiting.deferred[id] > 0 }
+// parentsFirst returns the transactions in their order, except that each follows its parents.
+func parentsFirst(txs []chain.CheckedTx) (sorted []chain.CheckedTx) {
+	unsorted := map[chain.Hash]chain.CheckedTx{}
+	for _, tx := range txs {
+		unsorted[tx.ID()] = tx
+	}
+	var visit func(chain.Hash)
+	visit = func(id chain.Hash) {
+		tx, found := unsorted[id]
+		if !found {
+			return
+		}
+		delete(unsorted, id)
+		for _, in := range tx.Tx().Inputs {
+			visit(in.Prev.Tx)
+		}
+		sorted = append(sorted, tx)
+	}
+	for _, tx := range txs {
+		visit(tx.ID())
+	}
+	return sorted
+}

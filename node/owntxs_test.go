@@ -168,7 +168,7 @@ func TestMoreWaitingPaymentsThanAreTriedAtOnceAreAllConfirmed(t *testing.T) {
 	s := newFunded(t)
 	txs := paymentChain(s, chaintest.Funds(s.p, 0), 1050)
 	for _, tx := range slices.Backward(txs) {
-		s.n.Defer(chaintest.CheckTx(s.p, tx))
+		s.n.Keep(chaintest.CheckTx(s.p, tx))
 	}
 	for range 2 + len(txs)/mempool.DefaultMaxAncestors {
 		b, err := s.n.Template(s.now, chaintest.Address(9))

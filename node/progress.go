@@ -27,8 +27,8 @@ type Progress struct {
 
 // Progress returns the progress of the sync. If the node is not syncing, ok is false. Progress changes nothing.
 func (n *Node) Progress() (p Progress, ok bool) {
-	if n.switching != nil {
-		return *n.switching, true
+	if n.long.state != noReorg {
+		return n.long.progress, true
 	}
 	claimed := n.claimedHeight()
 	if head := n.heaviestHeader(); head.State.Beats(n.tip.State) {
@@ -65,11 +65,6 @@ func (n *Node) downloadedHeight(r *rival) uint64 {
 		return n.fetch.completeHeight(e)
 	}
 	return 0
-}
-
-// switchProgress returns the progress at the beginning of a long reorg.
-func switchProgress(target *entry) *Progress {
-	return &Progress{Phase: PhaseSwitch, Height: target.State.Height, Target: target.State.Height, Total: 1}
 }
 
 // advance adds to the work that is done. The way back from an invalid block is not part of Total.

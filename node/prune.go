@@ -49,7 +49,7 @@ func (n *Node) evictSideAncestors(e *entry) error {
 	if e == nil {
 		return nil
 	}
-	if _, err := n.tree.ancestor(e, e.State.Height-min(e.State.Height, n.limits.shortBlocks+2*strides[0])); err != nil {
+	if _, err := n.tree.ancestor(e, e.State.Height-min(e.State.Height, n.limits.shortBlocks+2*skipLengths[0])); err != nil {
 		return err
 	}
 	for old := e; old != nil; old = n.tree.m[old.parentID()] {
@@ -138,4 +138,4 @@ func leastWorth(a, b *entry) int {
 
 // SideBranchesFull reports whether the node has stored so many blocks beside the best chain since its start that it no
 // longer downloads those of lighter branches.
-func (n *Node) SideBranchesFull() bool { return n.sideBytes >= maxSide }
+func (n *Node) SideBranchesFull() bool { return n.side.isFull() }

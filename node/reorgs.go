@@ -7,7 +7,8 @@ import (
 	"cairn/mempool"
 )
 
-// Reorg describes a reorganisation of this node's best chain.
+// Reorg describes a reorganisation of this node's best chain. Undone and Applied may be cut short: to visit all blocks,
+// walk from From and To down to Fork.
 type Reorg struct {
 	Time     chain.Time
 	From, To chain.State    // the tips before and after the reorg

@@ -46,7 +46,7 @@ func (n *Node) addToBranch(b *branch, e *entry) error {
 		return nil
 	}
 	b.stops = append(b.stops, e.id())
-	return n.isolator.Yield()
+	return n.yield()
 }
 
 // length returns the number of blocks on both branches.
@@ -72,7 +72,7 @@ func (n *Node) climb(fork *entry, b branch, visit func(*entry) error) error {
 				return err
 			}
 		}
-		if err := n.isolator.Yield(); err != nil {
+		if err := n.yield(); err != nil {
 			return err
 		}
 		below = stop

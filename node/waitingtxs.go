@@ -19,11 +19,7 @@ import (
 type waitingTxs struct {
 	orphans []orphanTx          // transactions from peers that spend an unknown coin
 	own     []chain.CheckedTx   // payments by our own users that are neither confirmed nor in the mempool
-	adopted map[chain.Hash]bool // confirmed payments by our own users that the mempool may not remember as such
-
-	// size of each unconfirmed transaction that is treated as an own payment after a long reorg, and their total size
-	deferred      map[chain.Hash]int
-	deferredBytes int
+	adopted map[chain.Hash]bool // payments by our own users that the mempool may not remember as such
 
 	pool     *mempool.Pool
 	admitter interface {
@@ -35,7 +31,7 @@ type waitingTxs struct {
 // moves. It tries the others when the tip moves again.
 const maxOwnTries = 1000
 
-func (w *waitingTxs) isEmpty() bool { return len(w.orphans)+len(w.own)+len(w.deferred) == 0 }
+func (w *waitingTxs) isEmpty() bool { return len(w.orphans)+len(w.own) == 0 }
 
 func (w *waitingTxs) findOwn(id chain.Hash) (tx chain.CheckedTx, found bool) {
 	i := slices.IndexFunc(w.own, func(tx chain.CheckedTx) bool { return tx.ID() == id })
@@ -43,6 +39,13 @@ func (w *waitingTxs) findOwn(id chain.Hash) (tx chain.CheckedTx, found bool) {
 		return tx, false
 	}
 	return w.own[i], true
+}
+
+func (w *waitingTxs) ownBytes() (sum int) {
+	for _, tx := range w.own {
+		sum += tx.Size()
+	}
+	return sum
 }
 
 // keepOwn implements Node.Keep.
@@ -93,12 +96,17 @@ func (w *waitingTxs) keepUndoneAdoptedTxs(now chain.Time, undone []chain.Checked
 			switch {
 			case !w.adopted[tx.ID()]:
 			case w.pool.Has(tx.ID()):
-				_, _ = w.pool.Add(now, tx, true) // the error only says that the mempool already contains tx
+				w.markOwn(now, tx)
 			default:
 				w.keepOwn(tx)
 			}
 		}
 	}
+}
+
+// markOwn marks a transaction in the mempool as an own payment.
+func (w *waitingTxs) markOwn(now chain.Time, tx chain.CheckedTx) {
+	_, _ = w.pool.Add(now, tx, true) // the error only says that the mempool already contains tx
 }
 
 // hasMempoolConflict reports whether another transaction in the mempool spends a coin that tx spends.
@@ -118,9 +126,6 @@ func (w *waitingTxs) removeConfirmed(arrived map[chain.Hash]bool) {
 		}
 	}
 	w.own = slices.DeleteFunc(w.own, func(tx chain.CheckedTx) bool { return arrived[tx.ID()] })
-	for id := range arrived {
-		w.endDeferral(id)
-	}
 }
 
 // retryOwnTxs tries the payments in w.own again after the tip has moved. It also tries the orphan transactions that
@@ -155,27 +160,11 @@ func (w *waitingTxs) admitOwnTxs(now chain.Time, try func(chain.CheckedTx) bool,
 		case isInternal(err):
 			w.own = append(w.own, waiting[i:]...)
 			return err
-		case w.isDeferredInVain(tx, err):
-			w.endDeferral(tx.ID())
 		case !errors.Is(err, ErrKnown) && chain.KindOf(err) != mempool.Known:
 			w.own = append(w.own, tx)
 		}
 	}
 	return nil
-}
-
-// isDeferredInVain reports whether a transaction is deferred, and the reason for its rejection shows that it can no
-// longer be confirmed.
-func (w *waitingTxs) isDeferredInVain(tx chain.CheckedTx, why error) bool {
-	if w.deferred[tx.ID()] == 0 || chain.KindOf(why) != chain.MissingCoin {
-		return false
-	}
-	return !slices.ContainsFunc(tx.Tx().Inputs, func(in chain.Input) bool { return w.deferred[in.Prev.Tx] > 0 })
-}
-
-func (w *waitingTxs) endDeferral(id chain.Hash) {
-	w.deferredBytes -= w.deferred[id]
-	delete(w.deferred, id)
 }
 
 // retryOwnTxsAfterReplace tries the payments in w.own that spend the same coins as transactions that have just been

@@ -16,22 +16,22 @@ import (
 // that the next one can use.
 var errFar = errors.New("a block is far from the best chain")
 
-// strides are the possible lengths of a skip in blocks, longest first. Each is a multiple of the next.
-var strides = [...]uint64{4096, 64}
+// skipLengths are the possible lengths of a skip in blocks, longest first. Each is a multiple of the next.
+var skipLengths = [...]uint64{4096, 64}
 
 // skip identifies a cached jump. The jump leads from a block that is not on the best chain to the ancestor that is
-// stride blocks lower.
+// the given number of blocks lower.
 type skip struct {
 	from   chain.Hash
-	stride uint64
+	length uint64
 }
 
 // walk moves from a block toward the genesis along its branch.
 type walk struct {
 	tree   *tree
 	at     *entry
-	left   int                  // number of remaining steps
-	passed [len(strides)]*entry // for each stride, the last visited block whose height is a multiple of it
+	left   int                      // number of remaining steps
+	passed [len(skipLengths)]*entry // for each length, the last visited block whose height is a multiple of it
 }
 
 func (t *tree) newWalk(from *entry, most int) *walk {
@@ -81,9 +81,9 @@ func (w *walk) jumpOnBestChain(height uint64) error {
 // height.
 func (w *walk) nextAncestorID(height uint64) chain.Hash {
 	here := w.at.State.Height
-	for _, stride := range strides {
-		if here%stride == 0 && here >= height+stride {
-			if id, ok := w.tree.skips[skip{w.at.id(), stride}]; ok {
+	for _, length := range skipLengths {
+		if here%length == 0 && here >= height+length {
+			if id, ok := w.tree.skips[skip{w.at.id(), length}]; ok {
 				return id
 			}
 		}
@@ -95,15 +95,15 @@ func (w *walk) nextAncestorID(height uint64) chain.Hash {
 // unused ones do not stay forever.
 func (w *walk) cacheSkips() {
 	here := w.at.State.Height
-	for i, stride := range strides {
-		if here%stride != 0 {
+	for i, length := range skipLengths {
+		if here%length != 0 {
 			continue
 		}
-		if last := w.passed[i]; last != nil && last.State.Height == here+stride {
+		if last := w.passed[i]; last != nil && last.State.Height == here+length {
 			if len(w.tree.skips) >= w.tree.maxSkips {
 				clear(w.tree.skips)
 			}
-			set(&w.tree.skips, skip{last.id(), stride}, w.at.id())
+			set(&w.tree.skips, skip{last.id(), length}, w.at.id())
 		}
 		w.passed[i] = w.at
 	}
@@ -132,8 +132,8 @@ func (n *Node) TowardFork(id chain.Hash) (at chain.State, found bool, err error)
 		return e.State, best, err
 	}
 	w := n.tree.newWalk(e, forkSteps)
-	for _, stride := range append(strides[:], 1) {
-		switch err := w.descendBesideBestChain(stride); {
+	for _, length := range append(skipLengths[:], 1) {
+		switch err := w.descendBesideBestChain(length); {
 		case errors.Is(err, errFar):
 			return w.at.State, false, nil
 		case err != nil:
@@ -146,12 +146,12 @@ func (n *Node) TowardFork(id chain.Hash) (at chain.State, found bool, err error)
 	return w.at.State, true, nil
 }
 
-// descendBesideBestChain moves down a side branch to its lowest block whose height is a multiple of stride, if there is
+// descendBesideBestChain moves down a side branch to its lowest block whose height is a multiple of length, if there is
 // one below the current block. If the error is errFar, the walk has come part of the way.
-func (w *walk) descendBesideBestChain(stride uint64) error {
+func (w *walk) descendBesideBestChain(length uint64) error {
 	for {
 		next := *w
-		if err := next.descendTo((w.at.State.Height - 1) / stride * stride); err != nil {
+		if err := next.descendTo((w.at.State.Height - 1) / length * length); err != nil {
 			*w = next
 			return err
 		}

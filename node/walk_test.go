@@ -151,7 +151,7 @@ func TestAncestorLookupWithSkipCacheMatchesNaiveWalk(t *testing.T) {
 	for i := range 400 {
 		if i%100 == 99 {
 			for j := range maxSkips - len(n.tree.skips) {
-				set(&n.tree.skips, skip{stride: uint64(j)}, chain.Hash{})
+				set(&n.tree.skips, skip{length: uint64(j)}, chain.Hash{})
 			}
 		}
 		from := l.all[all[r.IntN(len(all))]]
