@@ -1,6 +1,7 @@
 package walletcmd
 
 import (
+	"errors"
 	"fmt"
 	"io"
 
@@ -9,6 +10,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/walletview"
+	"cairn/rpc"
 	"cairn/wallet"
 )
 
@@ -54,16 +56,18 @@ func (s *Selection) receiveAddress(env *cmdutil.Env, fresh bool) (string, error)
 }
 
 // ReceiveAddress returns the wallet's newest receiving address. If fresh is set, or if there is none yet, it creates
-// a new address. It never returns an address that a restored wallet might not find. When it runs out of others, it
-// asks the node which addresses have been paid since; if that does not help, it repeats an address and says so.
+// a new address, after all those that the node knows to be paid. It never returns an address that a restored wallet
+// might not find. When it runs out of others, it repeats an address and says so.
 func ReceiveAddress(env *cmdutil.Env, w *wallet.Wallet, fresh bool) (chain.Address, error) {
 	fresh = fresh || w.Next(wallet.Receive) == 0
 	safe := func() bool {
 		next := w.Next(wallet.Receive)
 		return next < w.ReceiveLimit() || !fresh && next == w.ReceiveLimit()
 	}
-	if !safe() {
-		if _, err := loadView(env, w, 0); err != nil {
+	if fresh || !safe() {
+		err := skipPaidAddresses(env, w)
+		offline := errors.Is(err, rpc.ErrNoNode) && safe() // a wallet needs no node for a new address
+		if err != nil && !offline {
 			fmt.Fprintf(env.Err, "could not ask the node which addresses have been paid: %v\n", err)
 		}
 	}
@@ -76,6 +80,16 @@ func ReceiveAddress(env *cmdutil.Env, w *wallet.Wallet, fresh bool) (chain.Addre
 		return w.NextAddress(wallet.Receive)
 	}
 	return w.Address(wallet.Receive, w.Next(wallet.Receive)-1)
+}
+
+// skipPaidAddresses advances the wallet's counters past the addresses that the node knows to be used. The file may be
+// an old copy, or have been restored without a node.
+func skipPaidAddresses(env *cmdutil.Env, w *wallet.Wallet) error {
+	if _, err := miningInfo(env); err != nil && !cmdutil.IsRefusal(err) { // unlike the search, this call has a time limit
+		return err
+	}
+	_, err := loadView(env, w, 0)
+	return err
 }
 
 // MiningAddress returns a new address for the rewards of a node's miner. Starts without a block leave such addresses

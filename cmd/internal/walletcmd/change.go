@@ -48,7 +48,7 @@ func (s *spender) pendingChangeCoins(next uint64) (change []chain.Coin, err erro
 		return nil, err
 	}
 	for _, c := range s.Coins {
-		if c.Confirmed || c.SpentBy != nil {
+		if c.Confirmed || c.Held || c.SpentBy != nil {
 			continue
 		}
 		parent, err := ledger.Tx(c.Tx)

@@ -31,7 +31,8 @@ const (
 
 type historyOptions struct {
 	Selection
-	limit int
+	limit    int
+	payments bool
 }
 
 func walletHistoryCommand() *cobra.Command {
@@ -52,6 +53,7 @@ func walletHistoryCommand() *cobra.Command {
 	})
 	o.AddFlag(cmd)
 	cmd.Flags().IntVar(&o.limit, "limit", defaultLimit, "show only the newest `N` entries; 0 shows all")
+	cmd.Flags().BoolVar(&o.payments, "payments", false, "leave out rewards, so that --limit N shows the newest N payments")
 	return cmd
 }
 
@@ -106,6 +108,9 @@ func (o *historyOptions) run(env *cmdutil.Env, _ []string) error {
 	h, err := ledger.History(o.limit)
 	if err != nil {
 		return err
+	}
+	if o.payments {
+		h = h.WithoutRewards()
 	}
 	if env.IsSet("limit") && o.limit > 0 {
 		h = h.Newest(o.limit)

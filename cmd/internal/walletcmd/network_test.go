@@ -52,14 +52,16 @@ type network struct {
 	states map[chain.Hash]chain.State
 }
 
-func newNetwork(t *testing.T) *network {
+func newNetwork(t *testing.T) *network { return newNetworkWith(t, (*network).startNode) }
+
+func newNetworkWith(t *testing.T, startNode func(*network) (addr string)) *network {
 	testenv.NewHome(t)
 	p := chain.Regtest()
 	n := &network{
 		T: t, p: p, dir: filepath.Join(t.TempDir(), "node"),
 		blocks: map[chain.Hash]*chain.Block{}, states: map[chain.Hash]chain.State{p.GenesisID(): p.GenesisState()},
 	}
-	addr := n.startNode()
+	addr := startNode(n)
 	n.node = rpc.Dial(addr, rpc.Cookie(filepath.Join(n.dir, cmdutil.CookieFile)))
 	forward := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: addr})
 	forward.ErrorLog = log.New(io.Discard, "", 0) // cairn wait ends its event stream abruptly
@@ -158,17 +160,24 @@ func (n *network) address(flags ...string) chain.Address {
 // mine adds a block with the current time to the best chain, and returns it.
 func (n *network) mine(miner chain.Address, txs ...*chain.Tx) *chain.Block {
 	n.Helper()
-	parent := n.states[call[chain.Hash](n, "getbestblockhash")]
+	b, why := n.mineOn(call[chain.Hash](n, "getbestblockhash"), miner, txs...)
+	if why != nil {
+		n.Fatalf("the node rejects the block: %s", *why)
+	}
+	return b
+}
+
+// mineOn submits a block with the given parent, and also returns the result of submitblock.
+func (n *network) mineOn(id chain.Hash, miner chain.Address, txs ...*chain.Tx) (*chain.Block, *string) {
+	n.Helper()
+	parent := n.states[id]
 	plan := chaintest.Plan{Name: fmt.Sprint(len(n.blocks)), Pay: miner, Txs: txs, Gap: -1}
 	if gap := time.Now().Unix() - int64(parent.Time); gap > 0 {
 		plan.Gap = gap
 	}
 	b := chaintest.Block(n.p, parent, plan)
 	n.blocks[b.ID()], n.states[b.ID()] = b, chaintest.After(n.p, parent, b)
-	if why := call[*string](n, "submitblock", hex.EncodeToString(b.Bytes())); why != nil {
-		n.Fatalf("the node rejects the block: %s", *why)
-	}
-	return b
+	return b, call[*string](n, "submitblock", hex.EncodeToString(b.Bytes()))
 }
 
 // submitHeaders gives the node the headers of blocks, but not their bodies.
@@ -197,7 +206,7 @@ type proxy struct {
 
 	mu       sync.Mutex
 	fault    fault
-	old      bool        // whether to hide getchangedaddresses, which the node of 0.3.0 lacks
+	old      bool        // whether to hide getchangedaddresses and getbranch, which the node of 0.3.0 lacks
 	noSums   bool        // whether to hide getaddresssummary, which the node of 0.5.0 lacks
 	bytes    int         // size of the node's answers
 	payments []*chain.Tx // payments that commands have tried to send
@@ -240,7 +249,7 @@ func (p *proxy) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	var refusal *rpc.Error
 	p.with(func() {
 		p.calls += bytes.Count(body, []byte(`"method"`))
-		if c.Method == "getchangedaddresses" && p.old {
+		if p.old && (c.Method == "getchangedaddresses" || c.Method == "getbranch") {
 			refusal = rpc.Errorf(rpc.UnknownMethod, "Method not found")
 		}
 		if c.Method != "sendrawtransaction" {

@@ -20,9 +20,9 @@ import (
 )
 
 var (
-	firstSeed = flag.Uint64("seed", 6, "first seed of TestWalletMatchesModelUnderRandomOperations")
-	seedCount = flag.Uint64("seeds", 0, "number of its seeds; default 1 with -short, otherwise 12")
-	stepCount = flag.Int("steps", 50, "number of its steps for each seed")
+	firstSeed = flag.Uint64("seed", 6, "first seed of the random tests")
+	seedCount = flag.Uint64("seeds", 0, "number of their seeds; default 1 with -short, otherwise a few")
+	stepCount = flag.Int("steps", 50, "number of steps for each seed of TestWalletMatchesModelUnderRandomOperations")
 )
 
 // TestWalletMatchesModelUnderRandomOperations makes payments, bumps, refusals, reorganisations, restarts and restores
@@ -39,7 +39,7 @@ func TestWalletMatchesModelUnderRandomOperations(t *testing.T) {
 	}
 	keys := walletKeys(t)
 	for seed := *firstSeed; seed < *firstSeed+count; seed++ {
-		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) { newUser(t, seed, keys).play() })
+		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) { newUser(newNetwork(t), seed, keys).play() })
 	}
 }
 
@@ -73,9 +73,9 @@ type user struct {
 	reported map[string]bool // kinds of faults that have been reported
 }
 
-func newUser(t *testing.T, seed uint64, keys map[chain.Address]schnorr.PrivateKey) *user {
+func newUser(n *network, seed uint64, keys map[chain.Address]schnorr.PrivateKey) *user {
 	u := &user{
-		network: newNetwork(t), rand: rand.New(rand.NewPCG(seed, 0)), keys: keys, recorded: map[chain.Hash]bool{}, reported: map[string]bool{},
+		network: n, rand: rand.New(rand.NewPCG(seed, 0)), keys: keys, recorded: map[chain.Hash]bool{}, reported: map[string]bool{},
 		model: model{
 			own: map[chain.Address]bool{}, txs: map[chain.Hash]*chain.Tx{}, mined: map[chain.Hash]bool{},
 			accepted: map[chain.Hash]bool{},
@@ -150,14 +150,18 @@ func (u *user) mempool() (txs []*chain.Tx) {
 
 func (u *user) block(miner chain.Address, txs ...*chain.Tx) *chain.Block {
 	b := u.mine(miner, txs...)
+	u.addBlock(b)
+	return b
+}
+
+func (u *user) addBlock(b *chain.Block) {
 	u.add(b.Coinbase.ID(), &chain.Tx{Outputs: b.Coinbase.Outputs})
-	for _, tx := range txs {
+	for _, tx := range b.Txs {
 		u.add(tx.ID(), tx)
 	}
 	for _, id := range b.Leaves() {
 		u.mined[id] = true
 	}
-	return b
 }
 
 // shop returns an address that no transaction in the model pays.

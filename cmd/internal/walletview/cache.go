@@ -17,7 +17,7 @@ import (
 type cache struct {
 	tip       chain.Hash   // block up to which the addresses that are not stale are described
 	addresses [2][]address // by branch and index
-	examined  []chain.Hash // disconnected blocks whose transactions have been copied to the journal
+	examined  []chain.Hash // keys of the disconnected branches whose transactions have been copied to the journal
 	// checksums of the journal's payments that are confirmed or ruled out while the block settledBy is on the best chain
 	settled   []uint64
 	settledBy chain.Hash
@@ -64,7 +64,7 @@ func (c *cache) allAddresses() []*address {
 }
 
 // The file consists of a header, the tip, settledBy, and six lists: the receiving addresses, the change addresses, the
-// coins, the examined blocks, the settled payments, and the payments of all addresses in turn. Each list starts with
+// coins, the examined keys, the settled payments, and the payments of all addresses in turn. Each list starts with
 // its size in bytes, and has elements of a fixed size. A CRC-32 follows.
 const (
 	hashSize    = len(chain.Hash{})

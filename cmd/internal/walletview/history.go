@@ -2,6 +2,7 @@ package walletview
 
 import (
 	"cmp"
+	"errors"
 	"maps"
 	"math"
 	"slices"
@@ -47,6 +48,15 @@ func (h History) Newest(n int) History {
 		}
 	}
 	h.Entries = h.Entries[:n]
+	return h
+}
+
+// WithoutRewards returns the history with only its payments.
+func (h History) WithoutRewards() History {
+	h.Entries = slices.DeleteFunc(slices.Clone(h.Entries), (*Entry).IsReward)
+	if h.Omitted == OmittedRewards {
+		h.Omitted = ""
+	}
 	return h
 }
 
@@ -350,8 +360,8 @@ func (l *Ledger) fillDetails(e *Entry) (err error) {
 	return err
 }
 
-// journalDisconnectedTxs adds the wallet's rewards and payments in disconnected blocks to the journal. It reads each
-// block once.
+// journalDisconnectedTxs adds the wallet's rewards and payments in disconnected blocks to the journal. It reads the
+// blocks of each reorganisation once.
 func (l *Ledger) journalDisconnectedTxs() error {
 	v := l.view
 	reorgs, err := cmdutil.Call[[]rpc.ReorgRecord](l.ctx, v.Node, "getreorgs")
@@ -364,11 +374,19 @@ func (l *Ledger) journalDisconnectedTxs() error {
 	}
 	v.examined = nil
 	var unread []chain.Hash
+	queued := map[chain.Hash]bool{}
 	for _, r := range slices.Backward(reorgs) {
-		v.examined = append(v.examined, r.Undone...)
-		for _, id := range slices.Backward(r.Undone) {
-			if !examined[id] {
-				examined[id], unread = true, append(unread, id)
+		key := chain.SumHash(slices.Concat(r.From.ID[:], r.Ancestor.ID[:]))
+		if v.examined = append(v.examined, key); examined[key] {
+			continue
+		}
+		undone, err := l.undoneBlocks(&r)
+		if err != nil {
+			return err
+		}
+		for _, id := range slices.Backward(undone) {
+			if !queued[id] {
+				queued[id], unread = true, append(unread, id)
 			}
 		}
 	}
@@ -385,6 +403,34 @@ func (l *Ledger) journalDisconnectedTxs() error {
 	v.saveCache()
 	l.journal, err = v.Wallet.Journal()
 	return err
+}
+
+// undoneBlocks returns the ids of all blocks that a reorganisation has disconnected, newest first. Its record lists
+// only the newest ones.
+func (l *Ledger) undoneBlocks(r *rpc.ReorgRecord) ([]chain.Hash, error) {
+	ids := r.Undone
+	for 0 < len(ids) && len(ids) < r.Depth {
+		older, err := l.someAncestors(ids[len(ids)-1], r.Ancestor.Height)
+		if err != nil || len(older) == 0 {
+			return ids, err
+		}
+		ids = append(ids, older...)
+	}
+	return ids, nil
+}
+
+// someAncestors returns the nearest ancestors of a block above a height, newest first. Of a node without getbranch, it
+// requests only the parent.
+func (l *Ledger) someAncestors(id chain.Hash, above uint64) ([]chain.Hash, error) {
+	ids, err := cmdutil.Call[[]chain.Hash](l.ctx, l.view.Node, "getbranch", id, above)
+	if !errors.Is(err, rpc.UnknownMethod.Err()) {
+		return ids[min(1, len(ids)):], err
+	}
+	header, err := cmdutil.Call[rpc.Header](l.ctx, l.view.Node, "getblockheader", id)
+	if err != nil || header.Previous == nil {
+		return nil, err
+	}
+	return []chain.Hash{*header.Previous}, nil
 }
 
 // blocksPerBatch is the number of blocks that one batch of calls requests. Even full blocks fit into its answer.

@@ -32,15 +32,17 @@ type View struct {
 
 	cache
 	positions map[chain.Address]wallet.Position
-	savable   bool // whether the node's best chain still contained the tip after all queries
-	oldNode   bool // whether the node has turned out to lack getaddresssummary
+	held      []*chain.Tx // payments that the node will add to its mempool, parents first
+	savable   bool        // whether the node's best chain still contained the tip after all queries
+	oldNode   bool        // whether the node has turned out to lack getaddresssummary
 }
 
 // Coin is a coin of the wallet that no confirmed payment spends.
 type Coin struct {
 	chain.Coin
 	Confirmed bool
-	SpentBy   *chain.Hash // payment in the mempool that spends the coin; nil if there is none
+	SpentBy   *chain.Hash // held payment, or payment in the mempool, that spends the coin; nil if there is none
+	Held      bool        // whether a held payment creates the coin, so that the mempool admits no payment that spends it
 }
 
 // Options contains the options of Load. The zero value is suitable for normal use.
@@ -74,6 +76,9 @@ func Load(ctx context.Context, node *rpc.Client, w *wallet.Wallet, o Options) (v
 	}
 	cached := v.addressCount()
 	v.indexAddresses()
+	if err := v.fetchHeld(ctx); err != nil {
+		return nil, err
+	}
 	if err := v.markStaleAddresses(ctx, status.Pool.Count); err != nil {
 		return nil, err
 	}
@@ -89,7 +94,7 @@ func Load(ctx context.Context, node *rpc.Client, w *wallet.Wallet, o Options) (v
 		v.tip = status.Tip
 		v.saveCache()
 	}
-	return v, nil
+	return v, v.countHeld(ctx)
 }
 
 func (v *View) indexAddresses() {
@@ -294,7 +299,7 @@ func (v *View) update(a *address, answer *rpc.AddressSummary, past []rpc.Account
 			OutPoint: chain.OutPoint{Tx: c.Tx, Index: c.Index}, Value: chain.Amount(c.Amount),
 			Owner: a.key, Height: c.Height, Coinbase: c.Coinbase,
 		}
-		v.Coins = append(v.Coins, Coin{coin, c.Confirmations > 0, c.SpentBy})
+		v.Coins = append(v.Coins, Coin{Coin: coin, Confirmed: c.Confirmations > 0, SpentBy: c.SpentBy})
 		a.recordUse(c.Confirmations > 0, rpc.Place{Height: c.Height})
 	}
 	for _, item := range past {
@@ -338,7 +343,7 @@ func (v *View) ListRewards(ctx context.Context, n int) error {
 			n -= r.Count
 		}
 	}
-	return nil
+	return v.countHeld(ctx)
 }
 
 // placeOf returns the position of a transaction on the best chain, or the zero Place if it is unconfirmed.
