@@ -267,6 +267,8 @@ func (d *Daemon) newLoop() (*loop, error) {
 	if err := d.reorgs.load(d.cfg.Store); err != nil {
 		return nil, err
 	}
+	atStart, _ := n.Reorgs(0)
+	d.writeReorgs(d.reorgs.addNew(atStart))
 	l.node, l.player = n, n
 	if d.cfg.Player != nil {
 		l.player = d.cfg.Player(n)

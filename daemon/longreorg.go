@@ -104,15 +104,19 @@ func (s *loopStore) EndReorg() error {
 	return s.write(func() error { return store.WritePendingReorg(s.disk, nil) })
 }
 
-// saveMempoolInLoop writes the mempool and the rescued payments to disk. It runs in the event loop. While the node
-// starts, it does nothing, because the mempool of the last run is not loaded yet.
+// saveMempoolInLoop writes the mempool and the rescued payments to disk, and the unpublished reorganisations, through
+// which wallets find the other undone payments. It runs in the event loop. While the node starts, it does nothing,
+// because the mempool of the last run is not loaded yet.
 func (d *Daemon) saveMempoolInLoop() {
 	if d.saver == nil {
 		return
 	}
 	n := d.loop.node
 	all, seq, rescued := entriesToSave(n), n.Mempool().Seq(), n.TakeRescued()
+	untold, _ := n.Reorgs(d.events.reorgs)
+	records := d.reorgs.preview(untold)
 	_ = d.loop.serveReadsDuring(func() error {
+		d.writeReorgs(records, records) // their slots may still contain older records
 		d.saver.queueForSlots(rescued)
 		return d.saver.writeMempool(all, seq) // logs its errors
 	})

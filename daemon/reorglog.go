@@ -60,10 +60,8 @@ func (s *reorgLog) load(from Store) error {
 // addNew adds records for new reorganisations. If there are too many records, it removes the oldest. It returns the
 // records that must be deleted from disk, and those that must be written.
 func (s *reorgLog) addNew(lived []node.Reorg) (gone, fresh []reorgRecord) {
-	for _, r := range lived {
-		s.list = append(s.list, reorgRecord{s.next, recordOf(r)})
-		s.next++
-	}
+	s.list = append(s.list, s.preview(lived)...)
+	s.next += len(lived)
 	undone := 0
 	for _, t := range s.list {
 		undone += len(t.Reorg.Txs)
@@ -73,6 +71,14 @@ func (s *reorgLog) addNew(lived []node.Reorg) (gone, fresh []reorgRecord) {
 		gone, s.list = append(gone, s.list[0]), slices.Clone(s.list[1:])
 	}
 	return gone, slices.Clone(s.list[max(0, len(s.list)-len(lived)):])
+}
+
+// preview returns the records that addNew will create for the given reorganisations.
+func (s *reorgLog) preview(lived []node.Reorg) (list []reorgRecord) {
+	for i, r := range lived {
+		list = append(list, reorgRecord{s.next + i, recordOf(r)})
+	}
+	return list
 }
 
 // writeReorgs deletes old records from disk, and then writes new ones.
