@@ -3,9 +3,11 @@ package daemon
 import (
 	"cmp"
 	"context"
+	"log/slog"
 	"maps"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/libp2p/go-libp2p/core/peer"
@@ -19,24 +21,43 @@ import (
 
 const keyCensus = "roster" // key in the store
 
-// censusKeeper connects the census to the network and the store. It is safe for concurrent use.
+// censusKeeper connects the census.Machine to the network and the store. It is safe for concurrent use.
 type censusKeeper struct {
-	d   *Daemon
-	all *census.Census // owned by the event loop
+	all     *census.Machine // owned by the event loop
+	loop    *loop
+	life    context.Context
+	log     *slog.Logger
+	store   *freezableStore
+	off     *atomic.Bool  // whether the user has switched the network off
+	changed chan struct{} // signals that the members may have changed
+	host    censusHost
 
 	switching sync.Mutex // held while the network is being switched on or off
 	closing   sync.Once  // Daemon.Close can be called again, also concurrently
 }
 
+// censusHost is the node whose census is kept.
+type censusHost interface {
+	Network() *p2p.Network
+	waitForNetwork() bool
+	recordPeerViolation(node.Peer, error)
+	statedHashRate() *uint64
+	neverStatesHashRate() bool
+	diskFullError() error
+	now() chain.Time
+	sleep(time.Duration) bool
+}
+
 // newCensusKeeper reads the census from the store. A damaged one does not prevent the node from starting.
-func newCensusKeeper(d *Daemon, self node.Peer, n *node.Node) *censusKeeper {
-	k := &censusKeeper{d: d, all: census.New(self, n, d.isInLab())}
-	raw, found, err := d.cfg.Store.Get(keyCensus)
+func newCensusKeeper(d *Daemon, l *loop, self node.Peer, n *node.Node) *censusKeeper {
+	k := &censusKeeper{loop: l, life: d.life, log: d.log, store: d.disk, off: &d.networkDisabled, changed: d.eventsPending, host: d}
+	k.all = census.NewMachine(census.New(self, n, d.isInLab()), d.cfg.Network.Agent, k.ourTip)
+	raw, found, err := k.store.Get(keyCensus)
 	if err == nil && found {
 		err = k.all.Restore(d.loadedAt, raw, parsePeerName)
 	}
 	if err != nil {
-		d.log.Warn("the peers from before the restart cannot be read, so they count only once they reconnect", "err", err)
+		k.log.Warn("the peers from before the restart cannot be read, so they count only once they reconnect", "err", err)
 	}
 	return k
 }
@@ -62,31 +83,34 @@ func parsePeerName(name string) node.Peer {
 
 // call runs f in the event loop, even during a commit. It fails only if ctx ends, or the node is stopping.
 func (k *censusKeeper) call(ctx context.Context, f func(now chain.Time)) error {
-	return k.d.loop.callReadOnly(ctx, f)
+	return k.loop.callReadOnly(ctx, f)
 }
 
-// prepareUpdate reads the network's lists of peers, which the event loop must not wait for. It returns a function that
-// updates the census in the event loop, and returns the result of census.Update.
-func (k *censusKeeper) prepareUpdate() func(now chain.Time) []node.Claim {
-	named, agents := map[string]node.Peer{}, k.d.net.Agents()
-	for _, w := range k.d.net.PersistentPeers() {
+// sleep waits, and reports whether the node is still running.
+func (k *censusKeeper) sleep(t chain.Time) bool {
+	return k.host.sleep(time.Duration(t) * time.Millisecond)
+}
+
+// readNetwork reads the network's lists of peers, which the event loop must not wait for. The event loop calls the
+// result, because the network may be switched off in the meantime.
+func (k *censusKeeper) readNetwork() func() census.Network {
+	named, agents := map[string]node.Peer{}, k.host.Network().Agents()
+	for _, w := range k.host.Network().PersistentPeers() {
 		named[w.Addr] = w.Peer
 	}
-	return func(now chain.Time) []node.Claim {
-		k.all.SetNamed(named)
-		k.all.SetOff(now, k.d.networkDisabled.Load())
-		current := k.all.Update(now)
-		for p, agent := range agents {
-			k.all.SetAgent(p, agent)
-		}
-		return current
-	}
+	return func() census.Network { return census.Network{Named: named, Agents: agents, Off: k.off.Load()} }
+}
+
+// prepareUpdate returns a function that calls census.Machine.Observe in the event loop.
+func (k *censusKeeper) prepareUpdate() func(now chain.Time) []node.Claim {
+	network := k.readNetwork()
+	return func(now chain.Time) []node.Claim { return k.all.Observe(now, network()) }
 }
 
 // read updates the census, and then runs f in the event loop.
 func (k *censusKeeper) read(f func(now chain.Time)) error {
 	update := k.prepareUpdate()
-	return k.call(k.d.life, func(now chain.Time) {
+	return k.call(k.life, func(now chain.Time) {
 		update(now)
 		f(now)
 	})
@@ -115,7 +139,7 @@ func opinionOf(now chain.Time, m *census.Member) rpc.Opinion {
 // timelineNodes describes the members, sorted by name, followed by those of the given nodes that are not members.
 func (k *censusKeeper) timelineNodes(moved map[node.Peer]bool) (list []rpc.TimelineNode) {
 	pings := map[node.Peer]time.Duration{}
-	for _, p := range k.d.net.Peers() {
+	for _, p := range k.host.Network().Peers() {
 		pings[p.Peer] = p.Latency
 	}
 	_ = k.read(func(now chain.Time) {
@@ -144,7 +168,7 @@ func (k *censusKeeper) dismiss(selected func(*census.Member) bool) (names []stri
 			}
 		}
 	})
-	signal(k.d.eventsPending)
+	signal(k.changed)
 	slices.Sort(names)
 	return names
 }
@@ -159,45 +183,35 @@ func (b networkBackend) Dismiss(peer string) []string {
 // tick publishes the node's card and saves the census, if either is due. A crash loses the changes since the last call.
 func (k *censusKeeper) tick() {
 	k.restate()
-	if k.d.diskFullError() != nil {
+	if k.host.diskFullError() != nil {
 		return
 	}
 	var raw []byte
 	var err error
-	_ = k.call(k.d.life, func(now chain.Time) { raw, err = k.all.Save(now, false, peerName) })
+	_ = k.call(k.life, func(now chain.Time) { raw, err = k.all.Save(now, false, peerName) })
 	k.write(raw, err)
 }
 
 // restate updates the census, and publishes the node's card if that is due.
 func (k *censusKeeper) restate() {
-	rate, due := k.d.statedHashRate(), false
-	_ = k.read(func(now chain.Time) {
-		if k.d.networkDisabled.Load() { // it was switched off while this call was waiting for the event loop
-			rate = nil
-		}
-		due = k.all.Restate(now, rate, func() census.Card {
-			return census.Card{Counter: k.ourTip(now).Counter, Agent: k.d.cfg.Network.Agent}
-		})
-	})
-	if due {
-		k.publishCard()
-	}
+	rate, network := k.host.statedHashRate(), k.readNetwork()
+	k.publishResult(func(now chain.Time) []census.Report { return k.all.Tick(now, network(), rate) })
 }
 
 // close saves the census. The event loop must have ended.
 func (k *censusKeeper) close() {
 	k.closing.Do(func() {
-		if k.d.diskFullError() == nil {
-			k.write(k.all.Save(k.d.now(), true, peerName))
+		if k.host.diskFullError() == nil {
+			k.write(k.all.Save(k.host.now(), true, peerName))
 		}
 	})
 }
 
 func (k *censusKeeper) write(raw []byte, err error) {
 	if raw != nil {
-		err = k.d.cfg.Store.Put(keyCensus, raw)
+		err = k.store.Put(keyCensus, raw)
 	}
 	if err != nil {
-		k.d.log.Warn("the list of counted peers was not written to disk", "err", err)
+		k.log.Warn("the list of counted peers was not written to disk", "err", err)
 	}
 }

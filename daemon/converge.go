@@ -103,7 +103,7 @@ func (a nodeBackend) newView(at *store.Reader, s subject, then func(*node.Node))
 
 // sharedBeforeIsolation returns the height of the last block up to tip that another node had, if this one is
 // isolated.
-func sharedBeforeIsolation(all *census.Census, n *node.Node, tip chain.State) (height uint64, isolated bool) {
+func sharedBeforeIsolation(all *census.Machine, n *node.Node, tip chain.State) (height uint64, isolated bool) {
 	tips, isolated := all.Isolated()
 	known := map[chain.Hash]uint64{}
 	for _, theirs := range tips {
@@ -115,37 +115,21 @@ func sharedBeforeIsolation(all *census.Census, n *node.Node, tip chain.State) (h
 // verdictBasis describes the deciding block, which has the given depth below a tip. The depth is 0 if there is no such
 // block. It runs in the event loop.
 func (d *Daemon) verdictBasis(tip chain.State, depth int64) *verdict.Basis {
-	n, b := d.loop.node, &verdict.Basis{}
-	if d.gadget != nil {
-		b.Halted, b.Betrayed = d.gadget.Halted(), d.gadget.Betrayed()
+	n := d.loop.node
+	b := &verdict.Basis{Outweighed: census.Outweighed(n, tip, depth)}
+	if d.gadget == nil {
+		return b
 	}
+	b.Halted, b.Betrayed = d.gadget.Halted(), d.gadget.Betrayed()
 	if depth < 1 {
 		return b
 	}
 	deciding, _ := n.Ancestor(tip.ID, tip.Height+1-uint64(depth))
-	if _, behind := n.Syncing(); behind {
-		b.Outweighed = slices.ContainsFunc(heavierBranches(n, tip), func(id chain.Hash) bool {
-			return !converge.OfBlock(n, id, deciding).Reaches(1)
-		})
-	}
-	if d.gadget != nil {
-		b.Final = converge.OfBlock(n, n.Final().ID, deciding).Reaches(1)
-		b.Outvoted = slices.ContainsFunc(d.gadget.Chosen(), func(chosen chain.Hash) bool {
-			return !converge.OfBlock(n, chosen, deciding).Reaches(0)
-		})
-	}
+	b.Final = converge.OfBlock(n, n.Final().ID, deciding).Reaches(1)
+	b.Outvoted = slices.ContainsFunc(d.gadget.Chosen(), func(chosen chain.Hash) bool {
+		return !converge.OfBlock(n, chosen, deciding).Reaches(0)
+	})
 	return b
-}
-
-// heavierBranches returns the last known block of each branch that beats a tip, and that the node may follow.
-func heavierBranches(n *node.Node, tip chain.State) []chain.Hash {
-	ids := n.Rivals()
-	for _, e := range n.Leaves() {
-		if e.Status != node.Condemned && e.State.Beats(tip) && n.Allowed(e.State.ID) {
-			ids = append(ids, e.State.ID)
-		}
-	}
-	return ids
 }
 
 // view collects how deep one transaction or block is buried on each node.

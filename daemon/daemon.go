@@ -263,7 +263,7 @@ func (d *Daemon) newLoop() (*loop, error) {
 	d.events.record = d.cfg.Record
 	d.finalHeight.Store(n.Final().Height)
 	d.timeline.recordStoredBlocks(n)
-	d.census = newCensusKeeper(d, node.Peer(name), n)
+	d.census = newCensusKeeper(d, l, node.Peer(name), n)
 	if err := d.reorgs.load(d.cfg.Store); err != nil {
 		return nil, err
 	}

@@ -80,11 +80,9 @@ func (d *Daemon) Joined(p node.Peer) {
 	d.cfg.Record.Peer(p2p.Name(p), history.Joined)
 	d.contributions.addPeer(p)
 	d.callAndRunActions(func(m *netsync.Machine, now chain.Time) ([]netsync.Action, error) {
-		d.census.all.Joined(now, p)
-		actions, err := m.Joined(now, p)
-		session, _ := m.Session(p)
-		d.spawn(func() { d.census.fetchReports(p, session) })
-		return actions, err
+		request := d.census.all.Joined(now, p)
+		d.spawn(func() { d.census.fetchReports(request) })
+		return m.Joined(now, p)
 	})
 }
 

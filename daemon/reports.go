@@ -25,7 +25,7 @@ func (d *Daemon) statedHashRate() *uint64 {
 	switch {
 	case d.neverStatesHashRate():
 		return nil
-	case d.networkDisabled.Load(): // see switchNetwork
+	case d.networkDisabled.Load(): // see census.Network.Off
 		return nil
 	case d.stratum.Load() != nil, asked != 0 && d.now()-asked < timeouts.Absence: // it serves other miners than its own
 		return nil
@@ -40,105 +40,113 @@ func (d *Daemon) neverStatesHashRate() bool { return d.p.OnDemand || d.isInLab()
 
 // ourTip returns a new claim about our tip. It runs in the event loop.
 func (k *censusKeeper) ourTip(now chain.Time) node.TipClaim {
-	if s, ok := k.d.loop.player.(node.Speaker); ok {
+	if s, ok := k.loop.player.(node.Speaker); ok {
 		return s.OurTip(now)
 	}
-	return k.d.loop.node.OurTip(now)
+	return k.loop.node.OurTip(now)
 }
 
-// encodeReports returns the report on this node and, if all is true, those on the others.
-func (k *censusKeeper) encodeReports(ctx context.Context, all bool) (raw []byte, err error) {
-	var own census.Report
-	var others []census.Report
-	err = k.call(ctx, func(now chain.Time) {
-		own = census.Report{Made: now, Claim: k.ourTip(now), Card: k.all.Card()}
-		if all {
-			k.all.Update(now)
-			others = k.all.Reports(now)
+// encode encodes reports, and signs the one on this node.
+func (k *censusKeeper) encode(list ...census.Report) (raw []byte, err error) {
+	net, now := k.host.Network(), k.host.now()
+	for _, r := range list {
+		if r.Claim.Peer == net.ID() {
+			if r.ClaimSig, err = net.Sign(tipTag, r.Claim.Append(nil)); err != nil {
+				return nil, err
+			}
+			if r.CardSig, err = net.Sign(cardTag, r.Card.Append(nil)); err != nil {
+				return nil, err
+			}
 		}
-	})
-	if err == nil {
-		own.ClaimSig, err = k.d.net.Sign(tipTag, own.Claim.Append(nil))
+		raw = r.Append(raw, now)
 	}
-	if err == nil {
-		own.CardSig, err = k.d.net.Sign(cardTag, own.Card.Append(nil))
-	}
-	for _, r := range append(others, own) {
-		raw = r.Append(raw, own.Made)
-	}
-	return raw, err
+	return raw, nil
 }
 
-func (k *censusKeeper) publishCard() {
-	if raw, err := k.encodeReports(k.d.life, false); err == nil {
-		_ = k.d.net.PublishReport(raw) // fails only while the node is stopping
+func (k *censusKeeper) isForged(r census.Report) bool {
+	by, net := r.Claim.Peer, k.host.Network()
+	if !net.Verify(by, tipTag, r.Claim.Append(nil), r.ClaimSig) {
+		return true
 	}
+	return r.Card.Counter != 0 && !net.Verify(by, cardTag, r.Card.Append(nil), r.CardSig)
+}
+
+func (k *censusKeeper) publish(list []census.Report) {
+	for _, r := range list {
+		if raw, err := k.encode(r); err == nil {
+			_ = k.host.Network().PublishReport(raw) // fails only while the node is stopping
+		}
+	}
+}
+
+// publishResult runs f in the event loop, publishes its reports, and returns whether there were any.
+func (k *censusKeeper) publishResult(f func(now chain.Time) []census.Report) bool {
+	var list []census.Report
+	if k.call(k.life, func(now chain.Time) { list = f(now) }) != nil {
+		return false
+	}
+	k.publish(list)
+	return len(list) > 0
+}
+
+// handOver returns the encoded answer to a peer's request.
+func (k *censusKeeper) handOver(ctx context.Context) ([]byte, error) {
+	var list []census.Report
+	if err := k.call(ctx, func(now chain.Time) { list = k.all.Handover(now) }); err != nil {
+		return nil, err
+	}
+	return k.encode(list...)
 }
 
 // prepareGoodbye sends a last claim, so that the farewell is newer than all hellos and reports.
 func (k *censusKeeper) prepareGoodbye() {
 	var last node.TipClaim
-	if k.call(k.d.life, func(now chain.Time) { last = k.ourTip(now) }) == nil {
-		_ = k.d.net.SendTip(last, false) // without it, some nodes may treat us as vanished
+	if k.call(k.life, func(now chain.Time) { last = k.ourTip(now) }) == nil {
+		_ = k.host.Network().SendTip(last, false) // without it, some nodes may treat us as vanished
 	}
 }
 
-// merge adds those reports to the census that are news, and returns them. valid is false if a signature was wrong.
-func (k *censusKeeper) merge(ctx context.Context, from node.Peer, list []census.Report, gossip bool) (news []census.Report, valid bool) {
-	floods := func(now chain.Time) bool { return gossip && k.all.IsFlooding(now, list[0].Claim.Peer) }
-	err := k.call(ctx, func(now chain.Time) {
-		if floods(now) {
-			list = nil
-			return
-		}
-		k.all.Update(now)
-		list = slices.DeleteFunc(list, func(r census.Report) bool { return !k.all.IsNews(now, &r) })
-	})
-	if err != nil || len(list) == 0 || !k.d.waitForNetwork() {
-		return nil, true
+// verify returns those reports of a delivery that are news and correctly signed. valid is false if one was forged.
+func (k *censusKeeper) verify(ctx context.Context, from node.Peer, d census.Delivery) (news census.Delivery, valid bool) {
+	if !k.host.waitForNetwork() || k.call(ctx, func(now chain.Time) { news = k.all.Screen(now, d) }) != nil {
+		return census.Delivery{}, true
 	}
-	k.d.net.Charge(from, 2*len(list)) // a peer over its budget is throttled elsewhere, and a handover is bounded
-	signed := slices.DeleteFunc(slices.Clone(list), func(r census.Report) bool {
-		by, net := r.Claim.Peer, k.d.net
-		return !net.Verify(by, tipTag, r.Claim.Append(nil), r.ClaimSig) ||
-			r.Card.Counter != 0 && !net.Verify(by, cardTag, r.Card.Append(nil), r.CardSig)
-	})
-	valid = len(signed) == len(list)
-	_ = k.call(ctx, func(now chain.Time) {
-		news = slices.DeleteFunc(signed, func(r census.Report) bool { return floods(now) || !k.all.Merge(now, r) })
-	})
-	signal(k.d.eventsPending)
-	return news, valid
+	screened := len(news.Reports)
+	k.host.Network().Charge(from, 2*screened) // a peer over its budget is throttled elsewhere, and a handover is bounded
+	news.Reports = slices.DeleteFunc(news.Reports, k.isForged)
+	return news, len(news.Reports) == screened
 }
 
-// fetchReports fetches the reports of a peer that has connected, and relays those that are news. It tries again for as
-// long as the session lasts.
-func (k *censusKeeper) fetchReports(p node.Peer, session int) {
-	d := k.d
-	for pause, done := 250*time.Millisecond, false; d.waitForNetwork(); pause = min(2*pause, time.Minute) {
-		raw, err := d.net.FetchReports(d.life, p)
-		list, malformed := census.DecodeReports(raw, d.now())
-		if malformed != nil {
-			d.recordPeerViolation(p, malformed)
+// accept adds verified reports to the census, and returns those to relay.
+func (k *censusKeeper) accept(ctx context.Context, d census.Delivery) (relay []census.Report) {
+	if k.call(ctx, func(now chain.Time) { relay = k.all.Accept(now, d) }) == nil {
+		signal(k.changed)
+	}
+	return relay
+}
+
+// fetchReports sends a request, and its repetitions if it fails.
+func (k *censusKeeper) fetchReports(r *census.Request) {
+	for r != nil && k.sleep(r.After) && k.host.waitForNetwork() {
+		if raw, err := k.host.Network().FetchReports(k.life, r.Peer); err == nil {
+			k.receiveHandover(r, raw)
 			return
 		}
-		var news []census.Report
-		if err == nil {
-			news, _ = k.merge(d.life, p, list, false) // the peer has not verified the claims that their authors sent to it
-		}
-		_ = k.call(d.life, func(chain.Time) {
-			current, _ := d.loop.sync.Session(p)
-			if done = err == nil || current != session; done && current == session {
-				k.all.Reported(p)
-			}
-		})
-		for _, r := range news {
-			_ = d.net.PublishReport(r.Append(nil, d.now())) // fails only while the node is stopping
-		}
-		if done || !d.sleep(pause) {
+		if k.call(k.life, func(chain.Time) { r = k.all.Retry(r) }) != nil {
 			return
 		}
 	}
+}
+
+func (k *censusKeeper) receiveHandover(r *census.Request, raw []byte) {
+	list, err := census.DecodeReports(raw, k.host.now())
+	if err != nil {
+		k.host.recordPeerViolation(r.Peer, err)
+		return
+	}
+	// a forgery is not the peer's fault, because it has not verified the claims that their authors sent to it
+	news, _ := k.verify(k.life, r.Peer, census.Delivery{Reports: list, Answers: r})
+	k.publish(k.accept(k.life, news))
 }
 
 // Reports implements p2p.CensusHandler.
@@ -146,7 +154,7 @@ func (d *Daemon) Reports(ctx context.Context) ([]byte, error) {
 	if !d.waitForNetwork() {
 		return nil, ErrStopped
 	}
-	return d.census.encodeReports(ctx, true)
+	return d.census.handOver(ctx)
 }
 
 // GossipReport implements p2p.CensusHandler. The node relays a report only if it is news.
@@ -155,10 +163,12 @@ func (d *Daemon) GossipReport(ctx context.Context, from node.Peer, raw []byte) n
 	if err != nil || len(list) != 1 {
 		return node.Reject
 	}
-	switch news, valid := d.census.merge(ctx, from, list, true); {
+	switch news, valid := d.census.verify(ctx, from, census.Delivery{Reports: list}); {
 	case !valid:
 		return node.Reject
-	case len(news) == 0:
+	case len(news.Reports) == 0:
+		return node.Ignore
+	case len(d.census.accept(ctx, news)) == 0:
 		return node.Ignore
 	}
 	return node.Accept

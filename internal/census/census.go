@@ -196,7 +196,7 @@ func (c *Census) isAbsent(now chain.Time, p node.Peer) bool {
 	return true
 }
 
-// Joined records that a peer has connected. The driver must then fetch the peer's reports, and call Reported.
+// Joined records that a peer has connected. Reported must follow.
 func (c *Census) Joined(now chain.Time, p node.Peer) { c.links[p] = &link{since: now} }
 
 // Goodbye records the farewell that a peer sends as it shuts down. Left must follow.

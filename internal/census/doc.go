@@ -7,8 +7,15 @@
 // Records are state, not events. They are saved, because a restart does not end a partition, and peers hand them over
 // as signed reports when they connect. A newcomer thereby learns who is missing, and a returning node who has left.
 //
-// The driver signs and verifies reports; this package only stores the signatures. Package daemon drives it in real
-// time, and package lab/sim in virtual time.
+// # Drivers
+//
+// Machine runs the protocol. Package daemon drives it in real time, and package lab/sim in virtual time. A driver must:
+//
+//   - call Restore at the start, Tick and Save every second, and Observe before it reads the census;
+//   - report connections with Joined, Goodbye and Left, and signed claims with Attest;
+//   - send each Request, call Retry if it fails, and answer those of peers with Handover;
+//   - pass incoming reports to Screen, verify the signatures of the rest, and pass the valid ones to Accept;
+//   - publish the reports that Tick, Accept and Withdraw return, and sign those on its own node.
 //
 // # Transitions
 //
@@ -43,4 +50,5 @@
 // record.go defines a record, and census.go applies the events. room.go bounds the number of records, and members.go
 // lists them for a verdict. card.go and report.go define what a node publishes, and merge.go what it believes.
 // isolation.go covers the time in which the user has switched the network off.
+// outweighed.go finds heavier branches of other nodes that are still being downloaded.
 package census

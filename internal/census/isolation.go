@@ -28,7 +28,7 @@ func (i *isolation) advance(step chain.Time) {
 	}
 }
 
-// SetOff records whether the user has switched the network off. The driver calls it before each Update.
+// SetOff records whether the user has switched the network off. Machine.Observe calls it.
 func (c *Census) SetOff(now chain.Time, off bool) {
 	c.isolation.off = off
 	if !off {

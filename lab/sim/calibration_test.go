@@ -11,6 +11,7 @@ import (
 	"cairn/converge"
 	rule "cairn/internal/verdict"
 	"cairn/lab/scenario"
+	"cairn/node"
 )
 
 var calibrationRuns = flag.Int("calibrate", 100, "the number of runs of TestStatedRiskIsCalibrated")
@@ -55,8 +56,21 @@ func newTrial(t *testing.T, seed uint64) *trial {
 		Links: scenario.Links{Delays: scenario.Uniform}, Limits: Limits{Window: 256, Sights: 16, PoolEvery: 1 << 40},
 	})
 	x.must(err)
+	if seed%2 == 1 {
+		x.namePeers()
+	}
 	x.Mine(blockWork / trialSpacing)
 	return x
+}
+
+// namePeers lets each host name its neighbours, as --peer does.
+func (x *trial) namePeers() {
+	for _, h := range x.hosts {
+		h.census.network.Named = map[string]node.Peer{}
+		for _, id := range h.near {
+			h.census.network.Named[x.hosts[id].Name] = x.hosts[id].name
+		}
+	}
 }
 
 func (x *trial) must(err error) {

@@ -7,6 +7,7 @@ import (
 	"cairn/chain"
 	"cairn/converge"
 	"cairn/internal/census"
+	"cairn/internal/timeouts"
 	rule "cairn/internal/verdict"
 	"cairn/node"
 )
@@ -14,12 +15,13 @@ import (
 // Verdict says whether a block is confirmed or ruled out, and gives its risk.
 type Verdict = rule.Verdict
 
-// hostCensus drives the census of a host, as package daemon does. Simulated nodes cannot forge, so reports have empty
-// signatures. Its methods do nothing on a nil receiver, which a host has unless Config.Census is set.
+// hostCensus connects the census.Machine of a host to its links and its disk. Simulated nodes cannot forge, so reports
+// have empty signatures. Its methods do nothing on a nil receiver, which a host has unless Config.Census is set.
 type hostCensus struct {
-	h     *host
-	all   *census.Census
-	saved []byte // outlives the process
+	h       *host
+	all     *census.Machine
+	network census.Network
+	saved   []byte // outlives the process
 }
 
 var noSignature = make([]byte, 64)
@@ -29,7 +31,7 @@ func (c *hostCensus) start() {
 	if c == nil {
 		return
 	}
-	c.all = census.New(c.h.name, c.h.node, false)
+	c.all = census.NewMachine(census.New(c.h.name, c.h.node, false), c.h.Name, c.h.node.OurTip)
 	if c.saved != nil {
 		c.check(c.all.Restore(c.h.now(), c.saved, func(name string) node.Peer { return node.Peer(name) }))
 	}
@@ -53,10 +55,7 @@ func (c *hostCensus) tick(life int32) {
 		return
 	}
 	now := h.now()
-	c.all.Update(now)
-	if c.all.Restate(now, new(h.statedRate()), func() census.Card { return census.Card{Counter: uint64(now), Agent: h.Name} }) {
-		c.publish(c.ownReport())
-	}
+	c.publish(c.all.Tick(now, c.network, new(h.statedRate()))...)
 	raw, err := c.all.Save(now, false, func(p node.Peer) string { return string(p) })
 	c.check(err)
 	if raw != nil {
@@ -76,45 +75,58 @@ func (h *host) statedRate() uint64 {
 	return uint64(h.n.hashes * h.Power / max(all, 1))
 }
 
-func (c *hostCensus) ownReport() census.Report {
-	now := c.h.now()
-	return census.Report{Made: now, Claim: c.h.node.OurTip(now), ClaimSig: noSignature, Card: c.all.Card(), CardSig: noSignature}
-}
+// passes reports whether a message can arrive over this direction of a link.
+func (w *way) passes() bool { return w.alive && !w.cut && w.lose < 100 }
 
-func (c *hostCensus) publish(r census.Report) {
+// publish sends reports to the peers that the host can reach.
+func (c *hostCensus) publish(reports ...census.Report) {
+	n, sent := c.h.n, c.h.now()
 	for _, l := range c.h.links {
-		c.send(l, []census.Report{r}, false)
+		w := l.directionFrom(c.h.id)
+		if len(reports) == 0 || !w.passes() {
+			continue
+		}
+		to, epoch := n.hosts[w.to], w.epoch
+		n.scheduleAfter(n.roundTrip(l)/2, func() {
+			if w.epoch == epoch && to.isAwake() {
+				to.census.receive(reports, sent, nil)
+			}
+		})
 	}
 }
 
-// send delivers reports over a link, unless it is cut. The receiver publishes those that are news.
-func (c *hostCensus) send(l *link, reports []census.Report, isHandover bool) {
-	n, w, sent := c.h.n, l.directionFrom(c.h.id), c.h.now()
-	to, epoch := n.hosts[w.to], w.epoch
-	if !w.alive || w.cut || w.lose == 100 {
-		return
+// receive delivers reports that were sent at the given time of the sender's clock.
+func (c *hostCensus) receive(reports []census.Report, sent chain.Time, answers *census.Request) {
+	now, d := c.h.now(), census.Delivery{Answers: answers}
+	for _, r := range reports {
+		r.Made += now - sent
+		r.ClaimSig, r.CardSig = noSignature, noSignature
+		d.Reports = append(d.Reports, r)
 	}
-	n.scheduleAfter(n.roundTrip(l)/2, func() {
-		if w.epoch != epoch || !to.isAwake() {
-			return
-		}
-		for _, r := range reports {
-			r.Made += to.now() - sent
-			if to.census.all.Merge(to.now(), r) {
-				to.census.publish(r)
-			}
-		}
-		if isHandover {
-			to.census.all.Reported(c.h.name)
-		}
-	})
+	c.publish(c.all.Accept(now, c.all.Screen(now, d))...)
 }
 
 func (c *hostCensus) joined(peer *host) {
 	if c != nil {
-		c.all.Joined(c.h.now(), peer.name)
-		c.send(c.h.n.linkBetween(c.h.id, peer.id), append(c.all.Reports(c.h.now()), c.ownReport()), true)
+		c.fetch(peer, c.all.Joined(c.h.now(), peer.name))
 	}
+}
+
+// fetch sends a request, and its repetitions if it fails.
+func (c *hostCensus) fetch(peer *host, r *census.Request) {
+	if r == nil {
+		return
+	}
+	h, life, l := c.h, c.h.life, c.h.n.linkBetween(c.h.id, peer.id)
+	h.n.scheduleAfter(r.After+h.n.roundTrip(l), func() {
+		switch {
+		case h.life != life:
+		case h.paused, !peer.isAwake(), !l.directionFrom(h.id).passes(), !l.directionFrom(peer.id).passes():
+			c.fetch(peer, c.all.Retry(r))
+		default:
+			c.receive(peer.census.all.Handover(peer.now()), peer.now(), r)
+		}
+	})
 }
 
 func (c *hostCensus) left(peer *host) {
@@ -136,9 +148,9 @@ func (c *hostCensus) sayGoodbye() {
 	}
 	farewell := new(c.h.node.OurTip(c.h.now())).Farewell()
 	for _, w := range c.h.ways {
-		if peer := c.h.n.hosts[w.to]; w.alive && !w.cut && w.lose < 100 && peer.isAwake() {
+		if peer := c.h.n.hosts[w.to]; w.passes() && peer.isAwake() {
 			peer.census.all.Goodbye(peer.now(), farewell, noSignature)
-			peer.census.publish(census.Report{Made: peer.now(), Claim: farewell, ClaimSig: noSignature})
+			peer.census.publish(census.Report{Made: peer.now(), Claim: farewell})
 		}
 	}
 }
@@ -159,15 +171,16 @@ func (h *host) factsAbout(block chain.Hash) rule.Facts {
 		row := converge.Row{Name: name, Fresh: fresh, Depth: converge.OfBlock(h.node, tip, block)}
 		return rule.Node{Row: row, Against: converge.BlockAgainst(h.node, tip, block), Height: height}
 	}
-	all.Update(now)
+	all.Observe(now, h.census.network)
 	f := rule.Facts{Nodes: []rule.Node{nodeAt(h.Name, best.ID, best.Height, true)}}
 	f.Nodes[0].Rate, f.Uninformed = all.Card().Rate, all.Uninformed(now)
-	_, f.Outweighed = h.node.Syncing()
+	f.Outweighed = census.Outweighed(h.node, best, max(f.Nodes[0].Depth.N, f.Nodes[0].Against))
 	for _, m := range all.Members(now) {
 		other := nodeAt(cmp.Or(m.Agent, string(m.Peer)), m.Tip, m.Height, m.IsFresh(now))
 		other.Rate = m.Rate
 		other.Pace = m.Pace
 		other.MinPace = m.MinPace
+		other.LongAgo = m.Heard != 0 && now-m.Heard >= timeouts.Absence
 		if m.Counted {
 			f.Nodes = append(f.Nodes, other)
 		} else if m.Distant {
