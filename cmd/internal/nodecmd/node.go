@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"log/slog"
@@ -260,7 +261,11 @@ func runDaemon(ctx context.Context, env *cmdutil.Env, o nodeOptions, cfg daemon.
 	if o.faults != nil {
 		cfg.Clock, cfg.Player = o.faults.Clock, o.faults.Wrap
 	}
-	d, err := daemon.New(cfg)
+	d, err := daemon.NewContext(ctx, cfg)
+	if errors.Is(err, daemon.ErrStopped) {
+		cfg.Logger.Info("stopping")
+		return nil
+	}
 	if err != nil {
 		return cmdutil.AdviseOnListenError(err, "--listen")
 	}
