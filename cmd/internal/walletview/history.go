@@ -377,11 +377,12 @@ func (l *Ledger) journalDisconnectedTxs() error {
 	queued := map[chain.Hash]bool{}
 	for _, r := range slices.Backward(reorgs) {
 		key := chain.SumHash(slices.Concat(r.From.ID[:], r.Ancestor.ID[:]))
-		if v.examined = append(v.examined, key); examined[key] {
+		v.examined = append(v.examined, key)
+		if examined[key] {
 			continue
 		}
 		undone, err := l.undoneBlocks(&r)
-		if err != nil {
+		if err != nil && !cmdutil.IsNotFound(err) {
 			return err
 		}
 		for _, id := range slices.Backward(undone) {
@@ -443,11 +444,16 @@ func (l *Ledger) unrecordedTxsOfBlocks(ids []chain.Hash) (list []wallet.Record, 
 		for i, id := range part {
 			calls[i] = rpc.BatchCall{Method: "getblock", Params: []any{id, 0}, Out: &blocks[i]}
 		}
-		if err := callAll(l.ctx, l.view.Node, calls); err != nil {
+		if err := l.view.Node.CallBatch(l.ctx, calls); err != nil {
 			return nil, err
 		}
-		for _, b := range blocks {
-			list = append(list, l.unrecordedTxs(b)...)
+		for i, c := range calls {
+			switch {
+			case c.Err == nil:
+				list = append(list, l.unrecordedTxs(blocks[i])...)
+			case !cmdutil.IsNotFound(c.Err): // a repair of the database may have lost the block
+				return nil, c.Err
+			}
 		}
 	}
 	return list, nil
