@@ -75,7 +75,7 @@ type Evidence struct {
 
 // Evidence returns the proofs of the final block and of a conflicting one, and the votes of convicted validators.
 func (g *Gadget) Evidence() Evidence {
-	list := slices.Concat(g.final, g.rival, g.convictions.tallies(nil))
+	list := slices.Concat(g.final, g.conflict, g.convictions.tallies(nil))
 	return Evidence{evidenceFormat, g.Genesis, g.Validators, hex.EncodeToString(Encode(list...))}
 }
 

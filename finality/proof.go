@@ -40,7 +40,7 @@ func (g *Gadget) processFinalityProof(on Chain, p proof) {
 		}
 	case contains(on, &ours):
 		if id, known := on.At(l.Height); known && id != l.Block { // a block that cannot be read proves no conflict
-			g.rival, g.next = p, nil
+			g.conflict, g.next = p, nil
 		}
 	}
 }
@@ -76,7 +76,7 @@ func (g *Gadget) Decide(descends bool) error {
 	if descends {
 		g.final, g.next = g.next, nil
 	} else {
-		g.rival, g.next = g.next, nil
+		g.conflict, g.next = g.next, nil
 	}
 	return g.save()
 }
@@ -94,9 +94,9 @@ func (g *Gadget) Review(on Chain) error {
 	if g.Halted() == halted {
 		return nil
 	}
-	for i, t := range g.rival { // its links may have been pruned
+	for i, t := range g.conflict { // its links may have been pruned
 		if held := find(g.held, t.id); held != nil {
-			g.rival[i] = held
+			g.conflict[i] = held
 		} else {
 			g.held = append(g.held, t)
 		}
@@ -105,4 +105,4 @@ func (g *Gadget) Review(on Chain) error {
 }
 
 // Halted reports whether the node has seen two conflicting final blocks. It then signs and finalises nothing more.
-func (g *Gadget) Halted() bool { return g.rival != nil }
+func (g *Gadget) Halted() bool { return g.conflict != nil }

@@ -64,7 +64,7 @@ func (g *Gadget) Status(now chain.Time, on Chain) Status {
 		s.Votes = new(g.summariseTally(t))
 	}
 	if g.Halted() {
-		s.Rival = new(g.summariseTally(g.rival.finalLink()))
+		s.Rival = new(g.summariseTally(g.conflict.finalLink()))
 	}
 	return s
 }

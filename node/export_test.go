@@ -33,7 +33,7 @@ const (
 func (c *Config) LowerLimits(shortBlocks uint64) {
 	c.limits = new(defaultLimits)
 	l := c.limits
-	l.fullAnswer, l.rivalAhead, l.shortBlocks, l.stride, l.listed = FewHeaders, FewAhead, shortBlocks, ShortStride, FewListed
+	l.fullAnswer, l.headersAhead, l.shortBlocks, l.stride, l.listed = FewHeaders, FewAhead, shortBlocks, ShortStride, FewListed
 }
 
 // LowerByteLimits lowers the limits on sizes. LowerLimits must have been called.

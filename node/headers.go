@@ -6,8 +6,8 @@ import "cairn/chain"
 func (n *Node) Headers(now chain.Time, from Peer, hs []chain.Header) (Outcome, error) {
 	var out Outcome
 	var err error
-	if r := n.fetch.rivals[from]; r != nil {
-		err = n.acceptRivalHeaders(now, from, r, hs, &out)
+	if r := n.fetch.longBranches[from]; r != nil {
+		err = n.acceptBranchHeaders(now, from, r, hs, &out)
 	} else {
 		err = n.acceptHeaders(now, from, hs, &out)
 	}
@@ -21,7 +21,7 @@ func (n *Node) Headers(now chain.Time, from Peer, hs []chain.Header) (Outcome, e
 	return out, err
 }
 
-// acceptHeaders accepts an answer with headers from a peer that has no rival branch.
+// acceptHeaders accepts an answer with headers from a peer that has no long branch.
 func (n *Node) acceptHeaders(now chain.Time, from Peer, hs []chain.Header, out *Outcome) error {
 	last, grew, err := n.addHeaders(now, from, hs, out)
 	if err != nil {
@@ -33,9 +33,9 @@ func (n *Node) acceptHeaders(now chain.Time, from Peer, hs []chain.Header, out *
 		return err
 	}
 	switch {
-	case more && n.beginsRival(from, hs[0], last):
-		n.startRival(from, hs[0], last)
-		return n.continueRival(now, from, out)
+	case more && n.beginsLongBranch(from, hs[0], last):
+		n.startLongBranch(from, hs[0], last)
+		return n.continueLongBranch(now, from, out)
 	case more && !grew && n.fetch.awaitsAnyHeaders(now):
 		return nil // do not request more headers from this peer while another one is sending them
 	}
@@ -65,9 +65,9 @@ func (n *Node) addHeaders(now chain.Time, from Peer, hs []chain.Header, out *Out
 	return last, len(n.tree.m) > had, nil
 }
 
-// beginsRival reports whether a full answer begins a rival branch: it does not outweigh the best chain, but the node
-// has a reason to look at the rest of the branch.
-func (n *Node) beginsRival(from Peer, first chain.Header, last *entry) bool {
+// beginsLongBranch reports whether a full answer begins a long branch: it does not outweigh the best chain, but the
+// node has a reason to look at the rest of the branch.
+func (n *Node) beginsLongBranch(from Peer, first chain.Header, last *entry) bool {
 	p := n.fetch.findPeer(from)
 	if last.heavier(n.tip) || !n.needsHeadersOf(p) {
 		return false

@@ -264,7 +264,7 @@ func TestLongForkResolvesIfTheFirstAnswersLieOnOurChain(t *testing.T) {
 	f.tip("b80")
 }
 
-func TestSlowPeerOnOurChainIsNoRival(t *testing.T) {
+func TestSlowPeerOnOurChainIsNoLongBranch(t *testing.T) {
 	f := newLongFork(t, onePayment)
 	f.Fork("a40", numbered("a", 41, 70)...)
 	f.connect("slow", numbered("a", 1, 70)...)

@@ -34,34 +34,34 @@ func (n *Node) Progress() (p Progress, ok bool) {
 	if head := n.heaviestHeader(); head.State.Beats(n.tip.State) {
 		return progressOf(PhaseBlocks, n.fetch.completeHeight(head), max(head.State.Height, claimed)), true
 	}
-	switch r := n.heaviestRival(); {
-	case r != nil && n.beatsTip(r):
-		return progressOf(PhaseBlocks, n.downloadedHeight(r), max(r.end.Height, claimed)), true
-	case r != nil:
-		return progressOf(PhaseHeaders, r.end.Height, claimed), true
+	switch b := n.heaviestLongBranch(); {
+	case b != nil && n.beatsTip(b):
+		return progressOf(PhaseBlocks, n.downloadedHeight(b), max(b.end.Height, claimed)), true
+	case b != nil:
+		return progressOf(PhaseHeaders, b.end.Height, claimed), true
 	case claimed > n.tip.State.Height+maxBehind: // a smaller lead is normal, because claims can overtake their blocks
 		return progressOf(PhaseHeaders, n.tip.State.Height, claimed), true
 	}
 	return Progress{}, false
 }
 
-// heaviestRival returns the rival branch with the most proven work that the node may follow, or nil.
-func (n *Node) heaviestRival() (best *rival) {
-	for _, name := range slices.Sorted(maps.Keys(n.fetch.rivals)) {
-		r := n.fetch.rivals[name]
-		if !n.mayFollow(r) || !n.needsHeadersOf(n.fetch.findPeer(name)) {
+// heaviestLongBranch returns the long branch with the most proven work that the node may follow, or nil.
+func (n *Node) heaviestLongBranch() (best *longBranch) {
+	for _, name := range slices.Sorted(maps.Keys(n.fetch.longBranches)) {
+		b := n.fetch.longBranches[name]
+		if !n.mayFollow(b) || !n.needsHeadersOf(n.fetch.findPeer(name)) {
 			continue
 		}
-		if best == nil || r.end.Work.Cmp(best.end.Work) > 0 {
-			best = r
+		if best == nil || b.end.Work.Cmp(best.end.Work) > 0 {
+			best = b
 		}
 	}
 	return best
 }
 
-// downloadedHeight returns the height of the last complete block of a rival branch, or 0 if that is unknown.
-func (n *Node) downloadedHeight(r *rival) uint64 {
-	if e, err := n.tree.get(r.checkpoints[r.known]); err == nil && e != nil {
+// downloadedHeight returns the height of the last complete block of a long branch, or 0 if that is unknown.
+func (n *Node) downloadedHeight(b *longBranch) uint64 {
+	if e, err := n.tree.get(b.checkpoints[b.known]); err == nil && e != nil {
 		return n.fetch.completeHeight(e)
 	}
 	return 0

@@ -15,7 +15,7 @@ func (s *harness) progress(phase node.Phase, height, target uint64) {
 	}
 }
 
-func TestProgressAimsAtTheClaimedHeightAndCountsBlocksOfARivalBranch(t *testing.T) {
+func TestProgressAimsAtTheClaimedHeightAndCountsBlocksOfALongBranch(t *testing.T) {
 	s := newHarness(t, chaintest.Easy())
 	s.extend("0", "a1", "a2", "a3")
 	s.Fork("0", numbered("b", 1, 9)...)

@@ -45,7 +45,7 @@ type HeldLister interface {
 // HeldTx is an element of the result of getheldtransactions.
 type HeldTx struct {
 	ID  chain.Hash `json:"txid"` // id of the transaction
-	Hex Hex        `json:"hex"` // the encoded transaction
+	Hex Hex        `json:"hex"`  // the encoded transaction
 }
 
 func getHeldTransactions(c *call) ([]HeldTx, error) {
@@ -81,7 +81,8 @@ type PoolEntry struct {
 	SpentBy         []chain.Hash `json:"spentby"`
 	Replaceable     bool         `json:"bip125-replaceable"` // always true: any transaction can be replaced by one with a higher fee
 	Unbroadcast     bool         `json:"unbroadcast"`        // always false: gossip does not confirm whether peers have received a transaction
-	// whether the transaction was submitted to this node; if so, the node announces it repeatedly until it is confirmed
+	// whether the transaction was submitted to this node, or returned by a long reorganisation; if so, the node announces
+	// it repeatedly until it is confirmed
 	Own bool `json:"own"`
 }
 

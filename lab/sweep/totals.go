@@ -115,7 +115,7 @@ func staleTheory(s *scenario.Scenario, blocks []judge.TracedBlock) (stale float6
 
 // lag returns the mean time in milliseconds from the first block of a height until another node has any block of that
 // height, weighted by the node's hash rate. Only during this time does the node waste its work. The delay of one
-// particular block is longer, because nodes that have a rival are late to fetch and relay it.
+// particular block is longer, because nodes that have a sibling of it are late to fetch and relay it.
 func lag(blocks []judge.TracedBlock, powers []float64) float64 {
 	var heights [][]judge.Arrival // for each height, the arrivals of all its blocks; the first is that at the first finder
 	for _, b := range blocks {

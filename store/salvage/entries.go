@@ -248,9 +248,9 @@ func logEntry(f io.ReaderAt, at, size int64) (r Entry, next int64, err error) {
 // resync finds the next valid entry after damage in a log. It returns the entry's offset, or the size of the log if
 // there is none.
 func resync(f *os.File, at, size int64, kinds []byte) int64 {
-	const stride, ahead = 1 << 20, 64
-	window, nothing := make([]byte, stride+ahead), make([]byte, stride+ahead)
-	for at = nextData(f, at, size); at < size; at = nextData(f, at+stride, size) {
+	const chunk, ahead = 1 << 20, 64
+	window, nothing := make([]byte, chunk+ahead), make([]byte, chunk+ahead)
+	for at = nextData(f, at, size); at < size; at = nextData(f, at+chunk, size) {
 		n, err := f.ReadAt(window[:min(int64(len(window)), size-at)], at)
 		if err != nil && n == 0 {
 			return size
@@ -258,7 +258,7 @@ func resync(f *os.File, at, size int64, kinds []byte) int64 {
 		if bytes.Equal(window[:n], nothing[:n]) {
 			continue
 		}
-		for i := range min(n, stride) {
+		for i := range min(n, chunk) {
 			if !plausible(window[i:n], kinds) {
 				continue
 			}

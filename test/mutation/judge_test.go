@@ -67,7 +67,7 @@ var faultyNodes = []faultyNode{
 	{
 		bug{"never asks for missing parents", []edit{{
 			"node/fetch.go",
-			"if p == nil || !p.canAskHeaders(now) || f.rivals[from] != nil {\n\t\treturn nil\n\t}\n\tids, err",
+			"if p == nil || !p.canAskHeaders(now) || f.longBranches[from] != nil {\n\t\treturn nil\n\t}\n\tids, err",
 			"if p == nil || now > 0 {\n\t\treturn nil\n\t}\n\tids, err",
 		}}},
 		"rule: after the last heal", "partition", judgedByOriginal,

@@ -21,7 +21,7 @@ import (
 
 var (
 	firstSeed = flag.Uint64("seed", 6, "first seed of the random tests")
-	seedCount = flag.Uint64("seeds", 0, "number of their seeds; default 1 with -short, otherwise a few")
+	seedCount = flag.Uint64("seeds", 0, "number of their seeds; default 1, or 12 of random operations without -short")
 	stepCount = flag.Int("steps", 50, "number of steps for each seed of TestWalletMatchesModelUnderRandomOperations")
 )
 

@@ -33,7 +33,7 @@ type Failure struct {
 	Invalid map[chain.Hash]error `json:"-"`
 
 	block   *block
-	rival   *block // the block that the picture shows beside the program's tip
+	beside  *block // the block that the picture shows beside the program's tip
 	arrived int    // the turn in which the program last received block; 0 if it never did
 	slow    bool   // the failure is a timeout, which may not happen on a faster machine
 	missing bool   // the command was not found, which may be the fault of the machine
@@ -102,8 +102,8 @@ func (g *guest) fail(f *Failure) {
 		}
 	}
 	switch {
-	case f.rival != nil && g.tree.connected(f.rival):
-		f.Chain = drawBranches(g.tip, f.rival)
+	case f.beside != nil && g.tree.connected(f.beside):
+		f.Chain = drawBranches(g.tip, f.beside)
 	case len(g.recent) > 1 && g.recent[len(g.recent)-1].event.Turn == f.Turn:
 		f.Messages = drawTurns(g.name, g.recent)
 	}

@@ -146,7 +146,7 @@ func (g *guest) checkTip(text string) {
 	}
 	switch root := g.received.oldestInvalidOrOrphan(tip); {
 	case g.received.valid[id] == nil && root.invalid != nil:
-		f := &Failure{What: "your node follows a chain with an invalid block", block: root, Rule: root.invalid.Error(), rival: best}
+		f := &Failure{What: "your node follows a chain with an invalid block", block: root, Rule: root.invalid.Error(), beside: best}
 		if root != tip {
 			f.Hint = "your tip descends from this block, and is therefore invalid too"
 		}
@@ -156,7 +156,7 @@ func (g *guest) checkTip(text string) {
 	case g.isFutureBlock(tip):
 		rule := fmt.Errorf("time-too-new: %d, allowed %d", tip.header.Time, g.event.Now+g.setup.Ahead)
 		g.fail(&Failure{
-			What: "your node follows a block from the future", block: tip, rival: best,
+			What: "your node follows a block from the future", block: tip, beside: best,
 			Rule: rule.Error(), Invalid: map[chain.Hash]error{id: rule},
 		})
 	case best.state.Beats(tip.state):
@@ -165,7 +165,7 @@ func (g *guest) checkTip(text string) {
 		g.fail(&Failure{
 			What:  "your node does not follow a valid block",
 			Rule:  "follow the best valid chain: the longest or, from stage 4, the one with the most work",
-			block: b, rival: best, Hint: cmp.Or(g.hint, factsHint(b)),
+			block: b, beside: best, Hint: cmp.Or(g.hint, factsHint(b)),
 		})
 	}
 }
@@ -239,7 +239,7 @@ func (g *guest) checkSentBlock(b *block, tip string) {
 	case !known:
 		g.fail(&Failure{What: "your node sent a block that it never received, and it was not asked to mine", block: b})
 	case b.invalid != nil && g.event.Type != typeGet && b.id.String() != tip:
-		g.fail(&Failure{What: "your node relayed an invalid block", block: b, Rule: b.invalid.Error(), rival: b})
+		g.fail(&Failure{What: "your node relayed an invalid block", block: b, Rule: b.invalid.Error(), beside: b})
 	}
 }
 
@@ -247,7 +247,7 @@ func (g *guest) checkMined(b *block, tip string) {
 	g.recordReceivedBlock(b)
 	switch {
 	case b.invalid != nil:
-		g.fail(&Failure{What: "your node mined an invalid block", block: b, Rule: b.invalid.Error(), rival: b})
+		g.fail(&Failure{What: "your node mined an invalid block", block: b, Rule: b.invalid.Error(), beside: b})
 		if g.tree.connected(b) && b.id.String() == tip {
 			g.recordNewTip(b, g.now())
 		}

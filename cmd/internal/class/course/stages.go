@@ -87,7 +87,7 @@ func difficulty(s *script) {
 // digit of a coefficient matters.
 func exactFactor(s *script) { sendGaps(s, slices.Repeat([]uint32{42385}, 14)) }
 
-// sendGaps sends a block for each gap, each after a rival that has kept its parent's bits.
+// sendGaps sends a block for each gap, each after a sibling that has kept its parent's bits.
 func sendGaps(s *script, gaps []uint32) {
 	for _, gap := range gaps {
 		next, at := s.buildBlocksOn(s.tip, 1, gap)[0], s.tip.state
@@ -185,7 +185,7 @@ func undo(s *script) {
 	s.beginCase("an ordinary block")
 	s.sendNewBlocksOnTip(5)
 	for _, depth := range shuffled(s.rand, []int{1, 2, 5}) {
-		rivalBranches(s, depth)
+		competingBranches(s, depth)
 	}
 	s.beginCase("a block spends a coinbase that has just matured")
 	s.sendNewBlocksOnTip(5)
@@ -199,8 +199,8 @@ func undo(s *script) {
 	s.sendBlocks(s.sealCaseBlock(s.newDraft(good[1], s.newPayment(missing))), good[1], good[0])
 }
 
-// rivalBranches sends a branch a of the given length, then a longer branch b, and then makes a the longest again.
-func rivalBranches(s *script, depth int) {
+// competingBranches sends a branch a of the given length, then a longer branch b, and then makes a the longest again.
+func competingBranches(s *script, depth int) {
 	c := s.spendableCoins(s.tip)
 	onlyA, onlyB, both, brief := s.newPayment(c[0]), s.newPayment(c[0]), s.newPayment(c[1]), s.newPayment(c[3])
 	s.beginCase("a block with four payments")
@@ -259,12 +259,12 @@ func mempoolAcrossBranches(s *script, c []chain.Coin) {
 	s.expectGuestMines(kept, heir)
 	s.beginCase("a longer branch undoes three blocks, and rules out one of their payments; " +
 		"the others come before the mempool, which has a child")
-	rival := s.newDraft(s.tip.ancestor(2), s.newPayment(c[0])).mineAndAddToTree()
+	sibling := s.newDraft(s.tip.ancestor(2), s.newPayment(c[0])).mineAndAddToTree()
 	child := s.newPayment(firstCoin(b))
 	grandchild := s.newPayment(firstCoin(child))
 	s.sendBlocks(s.newDraft(s.tip, child).mineAndAddToTree())
 	s.sendPayments(grandchild)
-	s.tip = s.sendBlocks(s.buildBranchFrom(rival, 3)...)
+	s.tip = s.sendBlocks(s.buildBranchFrom(sibling, 3)...)
 	s.expectGuestMines(b, kept, child, grandchild)
 	s.beginCase("your node found no block with the one nonce that it could try, and must still have its payment")
 	tx := s.newPayment(c[3])

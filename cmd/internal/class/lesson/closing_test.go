@@ -146,11 +146,11 @@ func TestResultsDoNotRewardGuessing(t *testing.T) {
 // The page lets the student choose the traitors among seven validators, as long as each side keeps an honest one.
 func TestTraitorsWinExactlyIfBothSidesHaveAQuorum(t *testing.T) {
 	const validators, quorum = 7, 5
-	stride := 5
+	interval := 5
 	if testing.Short() {
-		stride = 31
+		interval = 31
 	}
-	for set := 0; set < 1<<validators; set += stride {
+	for set := 0; set < 1<<validators; set += interval {
 		k := Case{Validators: validators}
 		for seat := range validators {
 			if set>>seat&1 == 1 {

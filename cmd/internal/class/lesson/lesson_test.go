@@ -45,13 +45,13 @@ func TestSeedsGiveWhatTheChaptersSay(t *testing.T) {
 func TestAdvanceEndsAStepAtTheSameTimeAtAnySpeed(t *testing.T) {
 	var hashes [2]string
 	var ends [2]int64
-	for i, stride := range []int64{7, math.MaxInt32} {
+	for i, interval := range []int64{7, math.MaxInt32} {
 		r, err := Start(Split, 0, 1)
 		for err == nil && !(r.Last() && r.Waiting) {
 			if r.Waiting {
 				err = r.Next()
 			} else {
-				err = r.Advance(r.Now() + stride)
+				err = r.Advance(r.Now() + interval)
 			}
 		}
 		if err != nil {
