@@ -24,6 +24,8 @@ type Ban struct {
 	Since time.Time `json:"since"`
 	Until time.Time `json:"until"`
 	Why   string    `json:"why,omitempty"` // how the peer violated the protocol; empty if the user banned it
+
+	Agent string `json:"agent,omitempty"` // the peer's user agent when it was banned, which contains its name; may be empty
 }
 
 // Errors returned by Ban and Unban.
@@ -223,7 +225,11 @@ func (b *banList) load(raw []byte) (err error) {
 // target is a peer id, an IP address or a subnet. If Config.Bans is set, the ban survives a restart. Ban fails with
 // ErrNoTarget, ErrBannedYet or ErrManyBans.
 func (n *Network) Ban(who string, until time.Time) error {
-	if err := n.bans.add(Ban{Who: who, Since: time.Now(), Until: until}); err != nil {
+	ban := Ban{Who: who, Since: time.Now(), Until: until}
+	if p, err := peer.Decode(who); err == nil {
+		ban.Agent = n.peerUserAgent(p)
+	}
+	if err := n.bans.add(ban); err != nil {
 		return err
 	}
 	n.saveBans()
@@ -299,7 +305,7 @@ func (n *Network) ban(p peer.ID, why string) {
 		return
 	}
 	now := time.Now()
-	err := n.bans.add(Ban{Who: p.String(), Since: now, Until: now.Add(n.cfg.Pace.Ban), Why: why})
+	err := n.bans.add(Ban{Who: p.String(), Since: now, Until: now.Add(n.cfg.Pace.Ban), Why: why, Agent: n.peerUserAgent(p)})
 	switch {
 	case errors.Is(err, ErrBannedYet):
 		return
@@ -317,7 +323,8 @@ func (n *Network) ban(p peer.ID, why string) {
 // be our only connection to the network.
 func (n *Network) disconnectForAWhile(p peer.ID, why string) {
 	now := time.Now()
-	if !n.gater.startCooldown(p, Ban{Who: p.String(), Since: now, Until: now.Add(n.cfg.Pace.Cooldown), Why: why}) {
+	cooldown := Ban{Who: p.String(), Since: now, Until: now.Add(n.cfg.Pace.Cooldown), Why: why, Agent: n.peerUserAgent(p)}
+	if !n.gater.startCooldown(p, cooldown) {
 		return
 	}
 	n.notifyBan(p, why, n.cfg.Pace.Cooldown)

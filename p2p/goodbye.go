@@ -81,8 +81,11 @@ func (n *Network) receiveGoodbye(s network.Stream) {
 		h.Goodbye(claim, message[len(message)-tipSigBytes:])
 		n.tasks.leave()
 	}
-	if goodbye(message[0]) == shuttingDown {
+	switch goodbye(message[0]) {
+	case shuttingDown:
 		n.connected.expectDisconnect(p)
+	case dropping: // it is dialled again only if it is a persistent peer
+		n.addrBook.removeBySuffix("/p2p/" + p.String())
 	}
 	n.addrBook.setDialBackAddrs(p, nil)
 	n.closePeer(p)

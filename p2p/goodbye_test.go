@@ -76,3 +76,18 @@ func TestPeerThatKeepsRunningHasVanished(t *testing.T) {
 		})
 	}
 }
+
+func TestPeerThatDropsUsLeavesTheAddressBook(t *testing.T) {
+	a, b := startPeer(t, dev()), startPeer(t, dev())
+	if err := b.Connect(t.Context(), a.Addrs()[0]); err != nil {
+		t.Fatal(err)
+	}
+	eventually(t, "the address is remembered", func() bool { return len(b.Known()) == 1 })
+	if err := a.Disconnect(Name(next(t, a.joined))); err != nil {
+		t.Fatal(err)
+	}
+	next(t, b.left)
+	if known := b.Known(); len(known) > 0 {
+		t.Errorf("%v would be dialled again", known)
+	}
+}
