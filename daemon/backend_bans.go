@@ -13,7 +13,9 @@ import (
 func (b networkBackend) Bans() []rpc.Ban {
 	var list []rpc.Ban
 	for _, ban := range b.d.net.KeptOut() {
-		list = append(list, rpc.Ban{Address: ban.Who, Created: wholeSeconds(ban.Since), Until: wholeSeconds(ban.Until), Reason: ban.Why})
+		list = append(list, rpc.Ban{
+			Address: ban.Who, Created: wholeSeconds(ban.Since), Until: wholeSeconds(ban.Until), Reason: ban.Why, Agent: ban.Agent,
+		})
 	}
 	return list
 }

@@ -2,6 +2,7 @@ package daemon
 
 import (
 	"cmp"
+	"context"
 	"errors"
 
 	"cairn/chain"
@@ -42,6 +43,7 @@ func (b networkBackend) AddedNodes() (list []rpc.AddedNode) {
 	}
 	for _, w := range b.d.net.PersistentPeers() {
 		a := rpc.AddedNode{Address: w.Addr, Connected: w.Connected, Reason: cmp.Or(w.Why, w.Unreached), Until: unix(w.CooldownEnd)}
+		a.ID = p2p.Name(w.Peer)
 		if w.Trouble != nil {
 			a.Reason = w.Trouble.Error()
 		}
@@ -58,4 +60,10 @@ func (b networkBackend) KnownNodes() (list []rpc.KnownNode) {
 		list = append(list, rpc.KnownNode{Multiaddr: k.Addr, Time: unix(k.Seen)})
 	}
 	return list
+}
+
+var _ rpc.PeerFinder = networkBackend{}
+
+func (b networkBackend) PeerAt(ctx context.Context, address string) string {
+	return p2p.Name(b.d.net.PeerAt(ctx, address))
 }

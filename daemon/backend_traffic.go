@@ -24,7 +24,44 @@ func (r nodeBackend) LimitedTimeline(cursor string, most int) (rpc.Timeline, err
 	t.Txs, t.Conflicts = kept, t.Conflicts[max(0, len(t.Conflicts)-most):]
 	traffic, err := r.traffic()
 	t.Traffic = &traffic
+	if t.Whole && t.Omitted == 0 { // otherwise newer payments fill the list
+		t.Earlier = newestAndOwn(r.earlierTxs(t.Blocks), most)
+	}
 	return t, err
+}
+
+// earlierTxs returns the newest payments in those of the blocks that were stored before the node started, and are on
+// the best chain. It skips blocks that cannot be read, so that the screens of a damaged node still open.
+func (r nodeBackend) earlierTxs(blocks []rpc.TimelineBlock) (txs []rpc.TimelineTx) {
+	now, err := r.d.cfg.Store.Reader()
+	if err != nil {
+		return nil
+	}
+	defer now.Close()
+	var bodies []*chain.Tx
+	for _, b := range slices.Backward(blocks) {
+		if b.Seen != 0 || len(txs) >= maxOwnSearch {
+			continue
+		}
+		for _, tx := range slices.Backward(confirmedTxs(now, b)) {
+			txs, bodies = append(txs, rpc.TimelineTx{ID: tx.ID(), Seen: int64(b.Time) * 1000}), append(bodies, tx.Tx())
+		}
+	}
+	r.d.timeline.own.mark(r.d.p, r.AddressLabels(), txs, bodies)
+	slices.Reverse(txs)
+	return txs
+}
+
+// confirmedTxs returns the payments of a block, or none if it is not on the best chain or cannot be read.
+func confirmedTxs(now *store.Reader, b rpc.TimelineBlock) []chain.CheckedTx {
+	if id, err := now.At(b.Height); err != nil || id != b.ID {
+		return nil
+	}
+	body, err := now.Body(b.ID)
+	if err != nil {
+		return nil
+	}
+	return body.Txs()
 }
 
 // newestAndOwn returns the given number of the last payments, preceded by as many earlier ones of the user.
@@ -45,13 +82,7 @@ func (r nodeBackend) markOwnTxs(txs []rpc.TimelineTx) {
 		}
 		return list
 	})
-	own := &r.d.timeline.own
-	own.mu.Lock()
-	defer own.mu.Unlock()
-	own.update(r.d.p, r.AddressLabels())
-	for i, body := range bodies {
-		txs[i].Own = body != nil && own.involves(body)
-	}
+	r.d.timeline.own.mark(r.d.p, r.AddressLabels(), txs, bodies)
 }
 
 // ownAddresses contains the addresses with the label rpc.OwnLabel, so that a payment can be checked without formatting
@@ -60,6 +91,16 @@ type ownAddresses struct {
 	mu     sync.Mutex      // guards the fields below
 	parsed map[string]bool // the labelled addresses that update has seen
 	set    map[chain.Address]bool
+}
+
+// mark sets the field Own of each payment, given its body, which may be nil.
+func (o *ownAddresses) mark(p *chain.Params, labels map[string]rpc.Label, txs []rpc.TimelineTx, bodies []*chain.Tx) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	o.update(p, labels)
+	for i, body := range bodies {
+		txs[i].Own = body != nil && o.involves(body)
+	}
 }
 
 // update adds the new addresses. An address never loses or changes its label.

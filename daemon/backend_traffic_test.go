@@ -74,3 +74,25 @@ func TestLimitedTimelineSumsUpTrafficOnAllNodes(t *testing.T) {
 		return slices.Contains(a.limitedTimeline("", 8).Conflicts, rpc.TimelineConflict{ID: undone.ID(), By: rival.ID()})
 	})
 }
+
+func TestLimitedTimelineListsPaymentsFromBeforeTheStart(t *testing.T) {
+	p := chain.Regtest()
+	cfg := config(t, p)
+	cfg.AllLabels = func() map[string]rpc.Label {
+		return map[string]rpc.Label{p.FormatAddress(chain.Prefunded()[0]): {Name: rpc.OwnLabel}}
+	}
+	a := startWith(t, cfg)
+	own, last := pay(p, 0, 1000, 9), pay(p, 2, 1000, 9)
+	for _, tx := range []*chain.Tx{own, pay(p, 1, 1000, 9), last} {
+		a.submit(tx)
+		a.generate(1)
+	}
+	a = a.restart()
+	got := a.limitedTimeline("", 1)
+	if e := got.Earlier; len(e) != 2 || e[0].ID != own.ID() || !e[0].Own || e[1].ID != last.ID() || len(got.Txs) > 0 {
+		t.Errorf("earlier %+v, and new %+v", e, got.Txs)
+	}
+	if again := a.limitedTimeline(got.Cursor, 1); len(again.Earlier) > 0 {
+		t.Errorf("the timeline repeats itself: %+v", again.Earlier)
+	}
+}

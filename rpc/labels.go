@@ -29,6 +29,8 @@ type Transfer struct {
 	Amount Amount   `json:"amount"` // what these recipients get together
 	// whether one of the recipients may be the payer's change address, so that the amount is only an upper limit
 	AtMost bool `json:"atmost,omitempty"`
+	// if atmost is true, the smallest output, which the true recipients get at least
+	AtLeast Amount `json:"atleast,omitempty"`
 }
 
 // addLabels sets the labels of the transactions' inputs and outputs. They reveal which coins are the user's, so REST
@@ -84,6 +86,9 @@ func transferOf(t *Tx) *Transfer {
 			listed[name], transfer.To = true, append(transfer.To, name)
 		}
 		transfer.Amount += o.Value
+	}
+	if transfer.AtMost {
+		transfer.AtLeast = slices.MinFunc(paid, func(a, b Output) int { return cmp.Compare(a.Value, b.Value) }).Value
 	}
 	transfer.To = list(transfer.To)
 	return transfer

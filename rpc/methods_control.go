@@ -52,6 +52,8 @@ type Status struct {
 	// another node had; later blocks confirm nothing
 	SharedHeight *uint64 `json:"shared_height,omitempty"`
 
+	NodeFlags string `json:"node_flags,omitempty"` // flags that make a command on its computer select this node, after a space
+
 	Finality *finality.Status `json:"finality,omitempty"` // state of the validators' votes; absent on a network without validators
 	FinalityInfo
 }
@@ -86,8 +88,8 @@ func getStatus(c *call, v *view) (*Status, error) {
 		Headers: sync.headers, Syncing: sync.syncing, Sync: sync.progress,
 		Peers: len(c.Network.Peers()), Active: local.Active, Listen: list(local.Listen),
 		Pool: StatusPool{Count: pool.Count, Bytes: pool.Bytes}, Due: c.Control.Due(),
-		Mining: c.miningStatus(s), Stratum: c.stratumStatus(s), Reorgs: c.Control.Reorgs(), Warnings: warnings(c.Control),
-		Stall: cause, SharedHeight: shared, Finality: votes, FinalityInfo: final,
+		Mining: c.miningStatus(s), Stratum: c.stratumStatus(s), Reorgs: c.Control.Reorgs(), Warnings: c.statusWarnings(),
+		Stall: c.selectThisNode(cause), SharedHeight: shared, NodeFlags: c.nodeFlags(), Finality: votes, FinalityInfo: final,
 	}, nil
 }
 

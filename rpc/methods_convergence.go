@@ -63,9 +63,9 @@ func getConvergence(c *call, v *view) (*ConvergenceInfo, error) {
 		return nil, err
 	}
 	if c.args[0] == nil {
-		info.Stall = info.StallOfNode()
+		info.Stall = c.selectThisNode(info.StallOfNode())
 	} else {
-		info.Stall = info.StallOfWait(verdict.Usual, false)
+		info.Stall = c.selectThisNode(info.StallOfWait(verdict.Usual, false))
 	}
 	return info, nil
 }

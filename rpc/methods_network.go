@@ -1,6 +1,7 @@
 package rpc
 
 import (
+	"context"
 	"errors"
 	"net"
 	"net/netip"
@@ -21,8 +22,9 @@ func networkMethods() []method {
 			return nil, nil
 		}),
 		define("getnetworkinfo", "Returns this node's own side of the network: addresses, protocol and number of connections.", getNetworkInfo),
-		blocking(define("disconnectnode", "Closes the connection to a peer.", disconnectNode,
-			param{name: "address", kind: text, optional: true, doc: "multiaddr or peer id, as returned by getpeerinfo"},
+		blocking(define("disconnectnode", "Closes the connection to a peer. If the peer has added this node, it reconnects; "+
+			"setnetworkactive and setban prevent that.", disconnectNode,
+			param{name: "address", kind: text, optional: true, doc: "peer id, or an address as in addnode or getpeerinfo"},
 			param{name: "nodeid", kind: number, optional: true, doc: "or the number returned there as id"})),
 		blocking(define("setban", "Bans a peer, an IP address or a subnet, or lifts a ban.", setBan,
 			param{name: "subnet", kind: text, doc: "a peer id as returned by getpeerinfo, an IP address, or a subnet such as 192.0.2.0/24"},
@@ -219,6 +221,12 @@ func versionNumber(version string) int {
 	return number
 }
 
+// PeerFinder is an optional interface for a Network that recognises its peers by the addresses that Connect accepts.
+type PeerFinder interface {
+	// PeerAt returns the id of the connected peer at an address, or "" if there is none.
+	PeerAt(ctx context.Context, address string) string
+}
+
 func disconnectNode(c *call) (any, error) {
 	address, number := argOr(c, 0, ""), argOr(c, 1, int64(-1))
 	if (address == "") == (c.args[1] == nil) {
@@ -227,6 +235,11 @@ func disconnectNode(c *call) (any, error) {
 	for _, p := range c.Network.Peers() {
 		if int64(p.Number) == number || address != "" && (p.Address == address || p.ID == address) {
 			return nil, c.Network.Disconnect(p.ID)
+		}
+	}
+	if finder, ok := c.Network.(PeerFinder); ok {
+		if id := finder.PeerAt(c.ctx, address); id != "" {
+			return nil, c.Network.Disconnect(id)
 		}
 	}
 	return nil, Errorf(NotConnected, "Node not found in connected nodes")
@@ -272,7 +285,7 @@ func listBanned(c *call) ([]Ban, error) {
 	now := time.Now().Unix()
 	for i := range bans {
 		b := &bans[i]
-		b.Address, b.Reason = Clean(b.Address), Clean(b.Reason)
+		b.Address, b.Reason, b.Agent = Clean(b.Address), Clean(b.Reason), Clean(b.Agent)
 		b.Duration, b.Remaining = b.Until-b.Created, b.Until-now
 	}
 	return bans, nil

@@ -82,6 +82,8 @@ type AddedNode struct {
 	// end of the time for which this node refuses the peer after a protocol violation, seconds since 1970
 	Until  int64  `json:"kept_out_until,omitempty"`
 	Reason string `json:"reason,omitempty"` // why this node refuses the peer, or why the peer is not connected
+
+	ID string `json:"peer_id,omitempty"` // peer that has last answered at this address; absent if none has
 }
 
 // AddedAddress describes the connection to an AddedNode.
@@ -119,6 +121,7 @@ type Ban struct {
 	Duration  int64  `json:"ban_duration"`
 	Remaining int64  `json:"time_remaining"`
 	Reason    string `json:"reason,omitempty"` // why the node banned the peer; empty for bans by the operator
+	Agent     string `json:"agent,omitempty"`  // user agent of the peer when it was banned
 }
 
 // PoolInfo is the result of getmempoolinfo.

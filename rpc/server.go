@@ -39,6 +39,10 @@ type Config struct {
 	// but does not authenticate the callers. A handler must respond within writeTimeout or set another deadline.
 	Handle map[string]http.Handler
 
+	// Suggest completes a command line that the node suggests, such as `cairn peers on`. It must append the flags that
+	// select this node last. It is called concurrently, and may be nil.
+	Suggest func(line string) string
+
 	HeaderTimeout time.Duration // time limit for receiving the headers of a request; 0 means 10 s
 	BodyTimeout   time.Duration // time limit for receiving the body of a request after the headers; 0 means 30 s
 
@@ -176,6 +180,7 @@ func newServer(cfg Config, b Backend, listener net.Listener) *Server {
 // setBackend makes the server use b for all new calls.
 func (s *Server) setBackend(b Backend) {
 	b.running, b.txCounts, b.bodies, b.log = s.running, new(txCounts), new(bodyCache), s.log
+	b.suggest = s.cfg.Suggest
 	if b.Work {
 		b.workCache = newWorkCache(b.Params, b.Node)
 	}

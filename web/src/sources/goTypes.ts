@@ -786,6 +786,7 @@ export interface RpcStatus {
   warnings: string[]
   stall?: StallCause
   shared_height?: number
+  node_flags?: string
   finality?: FinalityStatus
   final_height?: number
   finality_note?: string
@@ -843,6 +844,7 @@ export interface RpcTimeline {
   omitted?: number
   conflicts?: RpcTimelineConflict[]
   traffic?: RpcTraffic
+  earlier?: RpcTimelineTx[]
 }
 
 export interface RpcTimelineBlock {
@@ -898,6 +900,7 @@ export interface RpcTransfer {
   to: string[]
   amount: number
   atmost?: boolean
+  atleast?: number
 }
 
 export interface RpcTried {
