@@ -16,12 +16,12 @@ func LegacyLocale() bool {
 }
 
 // asciiSymbols lists the symbols that Cairn prints, each followed by an ASCII character with the same meaning.
-var asciiSymbols = strings.Fields(`… ~  – -  — -  − -  × x  ‹ <  › >  ← <  → >  ↑ ^  ↓ v  ▸ >
+var asciiSymbols = strings.Fields(`… ~  – -  — -  − -  × x  ‹ <  › >  ← <  → >  ↑ ^  ↓ v  ▸ >  ≥ >
 	─ -  │ |  ├ +  ┤ +  ┬ +  ┼ +  ╮ +  ╰ +  ■ #  █ #  ○ o  ● *  ╭ +  ╯ +  ┴ +  ╌ .  ┊ :  · .  ✓ +  ’ '`)
 
 var (
 	asciiScreen = strings.NewReplacer(asciiSymbols...)
-	asciiText   = strings.NewReplacer(append([]string{"…", "...", "≤", "<="}, asciiSymbols...)...)
+	asciiText   = strings.NewReplacer(append([]string{"…", "...", "≤", "<=", "≥", ">="}, asciiSymbols...)...)
 )
 
 // TextForLocale replaces Cairn's symbols by ASCII if the locale is not UTF-8. Letters remain, because they are the

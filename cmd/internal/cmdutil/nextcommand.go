@@ -5,61 +5,146 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
+	"time"
+
+	"cairn/cmd/internal/localnode"
+	"cairn/internal/advice"
 )
 
-// placeFlags select the node or the data directory that a command uses.
-var placeFlags = []string{"network", "network-file", "data-dir", "node"}
+// Every suggested command gets its node here, so that it works as pasted, in any folder.
 
-// ToSameNode adds flags to a suggested command line, so that it uses the same node and wallet as the current command.
-// It adds only flags that the suggested command accepts, and none if the line already selects a node.
-func (env *Env) ToSameNode(line string) string { return env.addFlags(line, env.flagValue) }
+var (
+	placeFlags  = []string{"network", "network-file", "data-dir"}           // lead to a data directory
+	accessFlags = []string{"config", "rpc", "cookie", "rpc-user", "wallet"} // are no part of a node's identity
 
-// InOtherTerminal is like ToSameNode, but makes paths absolute, because another terminal may be in another folder.
-func (env *Env) InOtherTerminal(line string) string {
-	return env.addFlags(line, func(flag string) string {
-		value := env.flagValue(flag)
-		if path, err := filepath.Abs(value); err == nil && isPath(env.flags.Lookup(flag)) {
-			return path
+	// completeLine matches the commands that name their node, or need none.
+	completeLine = regexp.MustCompile(`^cairn (help|node (start|stop|logs|reset|list))\b| --(network|data-dir|node|dir|help)\b`)
+	walletLine   = regexp.MustCompile(`^cairn (wallet|bump) `)
+)
+
+// ToNode returns the function with which a running node completes its suggestions, for rpc.Config.Suggest.
+func ToNode(n localnode.Node) func(line string) string {
+	flags := &cachedFlags{node: n}
+	return func(line string) string {
+		if completeLine.MatchString(line) {
+			return line
 		}
-		if flag == "rpc" && env.cmd.Name() == "node" { // commands find the node through its data directory
-			return ""
+		if walletLine.MatchString(line) && n.Wallet != filepath.Join(n.Dir, WalletFile) {
+			line += " --wallet " + ShellQuote(n.Wallet)
 		}
-		return value
-	})
+		return line + flags.get()
+	}
 }
 
-// addFlags implements ToSameNode. It omits a flag if value returns "" for it.
-func (env *Env) addFlags(line string, value func(flag string) string) string {
-	words := strings.Fields(line)
-	has := func(flag string) bool { return slices.Contains(words, "--"+flag) }
-	target, _, err := env.cmd.Root().Find(words[1:])
-	known := err == nil && target.HasParent() // a test's tree may lack the command
-	if slices.ContainsFunc(placeFlags, has) || has("help") || known && IsBuiltIn(target) {
-		return line
-	}
-	flags := slices.Concat(placeFlags, []string{"dir", "config", "rpc", "cookie", "rpc-user", "wallet"})
-	switch from := env.cmd.CommandPath(); {
-	case known && target.CommandPath() == "cairn node":
-		flags = []string{"network", "network-file", "data-dir", "config", "wallet"}
-	case ofLabOrSim(line) && !ofLabOrSim(from): // a lab must not be started in a node's directory
-		flags = []string{"dir"}
-	case !ofLabOrSim(line) && ofLabOrSim(from):
-		return line
-	}
-	for _, flag := range flags {
-		if env.Origin(flag) == FromCommandLine && !has(flag) && value(flag) != "" && (!known || target.Flag(flag) != nil) {
-			line += " --" + flag + " " + ShellQuote(value(flag))
-		}
-	}
-	return line
+// cachedFlags keeps the result of NodeFlags for a second. It reads files, and changes if another node takes the name.
+type cachedFlags struct {
+	node localnode.Node
+
+	mu   sync.Mutex // guards the fields below
+	text string
+	at   time.Time
 }
 
-var quotedCommand = regexp.MustCompile("`cairn [^`\n]+`")
+func (c *cachedFlags) get() string {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if time.Since(c.at) > time.Second {
+		c.text, c.at = NodeFlags(c.node), time.Now()
+	}
+	return c.text
+}
+
+// ToSameNode completes a suggested command line, so that it uses the same node and wallet as the current command. It
+// adds nothing if the line already selects a node, or if the shell's environment does.
+func (env *Env) ToSameNode(line string) string { return suggester{env, false}.complete(line) }
+
+// InOtherTerminal is like ToSameNode, for a shell that may lack this one's environment variables.
+func (env *Env) InOtherTerminal(line string) string { return suggester{env, true}.complete(line) }
 
 // WithSameNode applies ToSameNode to each command in backticks in a message. PrintError does so for every error, so
 // packages that know nothing of flags can suggest commands.
-func (env *Env) WithSameNode(message string) string {
-	return quotedCommand.ReplaceAllStringFunc(message, func(quoted string) string {
-		return "`" + env.ToSameNode(strings.Trim(quoted, "`")) + "`"
-	})
+func (env *Env) WithSameNode(message string) string { return advice.Rewrite(message, env.ToSameNode) }
+
+// A suggester completes the commands that the current command suggests.
+type suggester struct {
+	*Env
+	otherShell bool
+}
+
+func (s suggester) complete(line string) string {
+	words := strings.Fields(line)
+	target, _, err := s.cmd.Root().Find(words[1:])
+	known := err == nil && target.HasParent() // a test's tree may lack the command
+	accepted := func(flags ...string) []string {
+		return slices.DeleteFunc(slices.Clone(flags), func(flag string) bool {
+			return slices.Contains(words, "--"+flag) || known && target.Flag(flag) == nil
+		})
+	}
+	switch fromLab := ofLabOrSim(s.cmd.CommandPath()); {
+	case completeLine.MatchString(line), known && IsBuiltIn(target):
+		return line
+	case fromLab && ofLabOrSim(line):
+		return line + s.repeat(placeFlags...) + s.repeat(accepted("dir", "config")...)
+	case fromLab:
+		return line
+	case ofLabOrSim(line): // a lab must not be started in a node's directory
+		return line + s.repeat(accepted("dir")...)
+	case known && target.CommandPath() == "cairn node": // it does not accept --node
+		return line + s.repeat(placeFlags...) + s.repeat(accepted("config", "wallet")...)
+	case s.cmd.Name() == "node": // its --rpc and --rpc-user configure the server
+		return line + s.nodeFlags() + s.repeat(accepted("config", "wallet")...)
+	}
+	return line + s.nodeFlags() + s.repeat(accepted(accessFlags...)...)
+}
+
+// nodeFlags returns the flags that select the current command's node.
+func (s suggester) nodeFlags() string {
+	if !s.isNeeded("data-dir") { // the usual node of a network
+		return s.repeat(placeFlags...)
+	}
+	n, err := s.Node()
+	switch {
+	case err != nil, n.Params == nil: // it has no identity before its first start
+		return s.repeat(placeFlags...)
+	case s.isNeeded("rpc"), s.isNeeded("cookie"): // these conflict with --node
+		return s.repeat("data-dir")
+	}
+	return NodeFlags(n)
+}
+
+// isNeeded reports whether a command that lacks a flag could get another value for it than the current one.
+func (s suggester) isNeeded(flag string) bool {
+	if s.flagValue(flag) == "" {
+		return false
+	}
+	switch s.Origin(flag) {
+	case FromCommandLine:
+		return true
+	case FromEnvironment:
+		return s.otherShell || s.isRelativePath(flag)
+	case fromNodeFlag: // the other flags follow from the directory
+		return flag == "data-dir"
+	}
+	return false
+}
+
+func (s suggester) isRelativePath(flag string) bool {
+	value := s.flagValue(flag)
+	return isPath(s.flags.Lookup(flag)) && value != "-" && !filepath.IsAbs(value)
+}
+
+// repeat returns those of the current command's flags that are needed, with absolute paths.
+func (s suggester) repeat(flags ...string) (text string) {
+	for _, flag := range flags {
+		if !s.isNeeded(flag) {
+			continue
+		}
+		value := s.flagValue(flag)
+		if path, err := filepath.Abs(value); err == nil && s.isRelativePath(flag) {
+			value = path
+		}
+		text += " --" + flag + " " + ShellQuote(value)
+	}
+	return text
 }

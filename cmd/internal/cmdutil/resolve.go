@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/netip"
 	"slices"
 	"strings"
 
@@ -169,36 +168,4 @@ func callAll(ctx context.Context, node *rpc.Client, calls []rpc.BatchCall) error
 		err = errors.Join(err, c.Err)
 	}
 	return err
-}
-
-// ResolvePeer returns the id or address of the peer that an argument specifies. The argument may also be the name of
-// a peer, or the last characters of its id.
-func (env *Env) ResolvePeer(node *rpc.Client, s string) (string, error) {
-	if at, err := netip.ParseAddrPort(strings.TrimSpace(s)); err == nil { // Sanitize would remove the first bracket of [::1]:29421
-		return at.String(), nil
-	}
-	word := Sanitize(s)
-	_, notAddress := netip.ParseAddr(word)
-	_, notSubnet := netip.ParsePrefix(word)
-	if notAddress == nil || notSubnet == nil || strings.Contains(word, "/") || strings.HasPrefix(word, "12D3KooW") {
-		return word, nil
-	}
-	info, err := Call[rpc.ConvergenceInfo](env.Context(), node, "getconvergence")
-	if err != nil {
-		return word, nil //nolint:nilerr // ignore the error, because the command's own call to the node will report it
-	}
-	end := strings.TrimPrefix(strings.ReplaceAll(word, "...", "…"), "…")
-	var found []string
-	for _, o := range info.Peers {
-		if hasName(o.Agent, word) || len(end) >= fewestDigits && strings.HasSuffix(o.Peer, end) {
-			found = append(found, rpc.Clean(o.Peer))
-		}
-	}
-	switch len(found) {
-	case 0:
-		return PeerAddress(word), nil
-	case 1:
-		return found[0], nil
-	}
-	return "", Usagef("%s is ambiguous, it may be %s: give the id", s, someOf(found))
 }

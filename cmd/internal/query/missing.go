@@ -82,7 +82,8 @@ func dismissEach(env *cmdutil.Env, node *rpc.Client, args []string) (ids []strin
 	for _, arg := range args {
 		peer, err := env.ResolvePeer(node, arg)
 		if err != nil {
-			return ids, err
+			refusal = err
+			continue
 		}
 		dismissed, err := cmdutil.Call[[]string](env.Context(), node, "dismisspeer", peer)
 		switch {

@@ -51,9 +51,9 @@ func TestPeersDismissForgetsMissingPeers(t *testing.T) {
 	f.Answer("dismisspeer", []string{"12D3KooWpeerB", "/ip4/127.0.0.1/tcp/1"})
 	f.Run(t, "peers", "dismiss").Expect(t, cmdutil.ExitOK, "dismissed …ooWpeerB and /ip4/127.0.0.1/tcp/1")
 	f.Answer("dismisspeer", []string{"12D3KooWpeerB"})
-	f.Run(t, "peers", "dismiss", "ann", "bob").Expect(t, cmdutil.ExitOK, "dismissed …ooWpeerB and …ooWpeerB")
+	f.Run(t, "peers", "dismiss", "peerB", "12D3KooWpeerB").Expect(t, cmdutil.ExitOK, "dismissed …ooWpeerB and …ooWpeerB")
 	f.Answer("dismisspeer", []string{})
 	f.Run(t, "peers", "dismiss").Expect(t, cmdutil.ExitOK, "no peer is missing")
 	f.Answer("dismisspeer", rpc.Errorf(rpc.NotAdded, "No missing peer"))
-	f.Run(t, "peers", "dismiss", "bob").Expect(t, cmdutil.ExitFailure, `"bob" is not a missing peer`)
+	f.Run(t, "peers", "dismiss", "peerB").Expect(t, cmdutil.ExitFailure, `"peerB" is not a missing peer`)
 }

@@ -102,7 +102,7 @@ func TestPeersSubcommandsCallRPC(t *testing.T) {
 		`setban["12D3KooWone","remove"] setnetworkactive[false] setnetworkactive[true]`
 	f.ExpectCalls(t, want, methods...)
 	f.Answer("disconnectnode", rpc.Errorf(rpc.NotConnected, "Node not found in connected nodes"))
-	f.Run(t, "peers", "drop", "nobody").Expect(t, cmdutil.ExitFailure, `no peer has the id or address "nobody"`, "cairn peers")
+	f.Run(t, "peers", "drop", "nobody").Expect(t, cmdutil.ExitFailure, `no connected peer has the name, id or address "nobody"`, "cairn peers")
 	f.Answer("listbanned", []rpc.Ban{})
 	f.Run(t, "peers", "banned").Expect(t, cmdutil.ExitOK, "no bans")
 	f.Answer("listbanned",

@@ -56,11 +56,12 @@ func TestResolvePeerAcceptsNames(t *testing.T) {
 	a := cmdtest.Agreement("2 2 0")
 	a.Peers[0].Agent, a.Peers[1].Agent = "cairn/1.0(node2)", "cairn/1.0(node3)"
 	f.Answer("getconvergence", rpc.ConvergenceInfo{Agreement: a})
+	f.Run(t, "peers", "ban", "node9").Expect(t, cmdutil.ExitFailure, `no peer is called "node9" (the node knows node2 and node3)`)
 	var banned string
 	f.Answers["setban"] = func(params []json.RawMessage) any { banned = string(params[0]); return nil }
 	for typed, want := range map[string]string{
 		"node3": a.Peers[1].Peer, "…" + a.Peers[0].Peer[8:]: a.Peers[0].Peer, "192.0.2.0/24": "192.0.2.0/24",
-		"192.0.2.7": "192.0.2.7", "node9": "node9",
+		"192.0.2.7": "192.0.2.7",
 	} {
 		f.Run(t, "peers", "ban", typed).Expect(t, cmdutil.ExitOK, "banned "+typed+" for")
 		if banned != `"`+want+`"` {

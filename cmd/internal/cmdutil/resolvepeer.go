@@ -1,0 +1,101 @@
+package cmdutil
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"net/netip"
+	"slices"
+	"strings"
+
+	"cairn/cmd/internal/localnode"
+	"cairn/internal/english"
+	"cairn/rpc"
+)
+
+// ResolvePeer returns the id or address of the peer that an argument specifies. The argument may also be the last
+// characters of an id, or a name: that of a peer, of a banned one, or of one of the user's nodes.
+func (env *Env) ResolvePeer(node *rpc.Client, s string) (string, error) {
+	if at, err := netip.ParseAddrPort(strings.TrimSpace(s)); err == nil { // Sanitize would remove the first bracket of [::1]:29421
+		return at.String(), nil
+	}
+	word := Sanitize(s)
+	_, notAddress := netip.ParseAddr(word)
+	if notAddress == nil || strings.Contains(word, "/") || IsPeerID(word) {
+		return word, nil
+	}
+	agents, err := env.knownAgents(node)
+	if err != nil {
+		return word, nil //nolint:nilerr // ignore the error, because the command's own call to the node will report it
+	}
+	found := peersCalled(agents, word)
+	own, notOwn := env.FindOnNetwork(word)
+	_, isKnown := agents[own.Last.PeerID]
+	switch {
+	case isKnown: // any peer can claim the name of the user's node
+		return own.Last.PeerID, nil
+	case len(found) == 1:
+		return found[0], nil
+	case len(found) > 1:
+		return "", Usagef("%s is ambiguous, it may be %s: give the id", s, someOf(found))
+	case !localnode.IsName(word):
+		return PeerAddress(word), nil
+	case errors.Is(notOwn, localnode.ErrUnknown):
+		return "", fmt.Errorf("no peer is called %q%s, and %w", word, listNames(agents), notOwn)
+	case notOwn != nil:
+		return "", notOwn
+	case own.Last.PeerID == "": // an earlier version has started it
+		return own.PeerAddress()
+	}
+	return own.Last.PeerID, nil
+}
+
+// IsPeerID reports whether a word looks like the id of a Cairn node.
+func IsPeerID(word string) bool { return strings.HasPrefix(word, "12D3KooW") }
+
+// knownAgents returns the user agents of the peers that a node knows or has banned, by id.
+func (env *Env) knownAgents(node *rpc.Client) (map[string]string, error) {
+	info, err := Call[rpc.ConvergenceInfo](env.Context(), node, "getconvergence")
+	if err != nil {
+		return nil, err
+	}
+	agents := map[string]string{}
+	bans, _ := Call[[]rpc.Ban](env.Context(), node, "listbanned") // without them, a banned peer needs its id
+	for _, b := range bans {
+		if IsPeerID(b.Address) {
+			agents[b.Address] = b.Agent
+		}
+	}
+	for _, o := range info.Peers {
+		if agents[o.Peer] == "" {
+			agents[o.Peer] = o.Agent
+		}
+	}
+	return agents, nil
+}
+
+// peersCalled returns the ids of the peers that have a name, or whose ids end with it.
+func peersCalled(agents map[string]string, word string) (found []string) {
+	end := strings.TrimPrefix(strings.ReplaceAll(word, "...", "…"), "…")
+	for _, id := range slices.Sorted(maps.Keys(agents)) {
+		if hasName(agents[id], word) || len(end) >= fewestDigits && strings.HasSuffix(id, end) {
+			found = append(found, rpc.Clean(id))
+		}
+	}
+	return found
+}
+
+// listNames returns the names of the peers in parentheses, or "" if none has a name.
+func listNames(agents map[string]string) string {
+	var names []string
+	for _, agent := range agents {
+		if name := nameOf(agent); localnode.IsName(name) { // any other could pose as a command
+			names = append(names, name)
+		}
+	}
+	if len(names) == 0 {
+		return ""
+	}
+	slices.Sort(names)
+	return " (the node knows " + english.List(slices.Compact(names)) + ")"
+}

@@ -1,0 +1,137 @@
+package query
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"cairn/cmd/internal/cmdutil"
+	"cairn/rpc"
+)
+
+// peerChange is a change of a node's connection to one peer. Its methods return the confirmation.
+type peerChange struct {
+	env   *cmdutil.Env
+	node  *rpc.Client
+	typed string // the argument
+	peer  string // the id or address that it stands for
+}
+
+// peerCommand returns a command whose argument is a peer.
+func peerCommand(use, short string, change func(peerChange) (string, error)) *cobra.Command {
+	cmd := cmdutil.ClientCommand(use, short, cmdutil.ExactArgs("PEER"), func(env *cmdutil.Env, node *rpc.Client, args []string) error {
+		peer, err := env.ResolvePeer(node, args[0])
+		if err != nil {
+			return err
+		}
+		done, err := change(peerChange{env, node, args[0], peer})
+		if err != nil {
+			return err
+		}
+		return env.PrintDone(done)
+	})
+	cmd.ValidArgsFunction = cmdutil.CompleteNodes
+	return cmd
+}
+
+func (c peerChange) call(method string, params ...any) error {
+	return c.node.Call(c.env.Context(), method, nil, params...)
+}
+
+func (c peerChange) add() (string, error) {
+	addr, err := c.address()
+	if err != nil {
+		return "", err
+	}
+	next := c.env.WithSameNode("the node dials it until it answers; `cairn peers` shows whether it is connected")
+	return "added " + c.typed + ": " + next, c.call("addnode", addr, "add")
+}
+
+// address returns where the peer accepts connections.
+func (c peerChange) address() (string, error) {
+	if !cmdutil.IsPeerID(c.peer) {
+		return c.peer, nil
+	}
+	for _, n := range c.env.Nodes() {
+		if n.Last.PeerID == c.peer {
+			return n.PeerAddress()
+		}
+	}
+	known, err := cmdutil.Call[[]rpc.KnownNode](c.env.Context(), c.node, "getnodeaddresses", 0)
+	if err != nil {
+		return "", err
+	}
+	if i := slices.IndexFunc(known, func(k rpc.KnownNode) bool { return strings.HasSuffix(k.Multiaddr, c.peer) }); i >= 0 {
+		return known[i].Multiaddr, nil
+	}
+	return "", fmt.Errorf("the node knows no address of %s: give its HOST:PORT", c.typed)
+}
+
+// forget removes an address, or all addresses under which a peer has been added.
+func (c peerChange) forget() (string, error) {
+	done := "forgot " + c.typed
+	if !cmdutil.IsPeerID(c.peer) {
+		return done, c.call("addnode", c.peer, "remove")
+	}
+	added, err := cmdutil.Call[[]rpc.AddedNode](c.env.Context(), c.node, "getaddednodeinfo")
+	if err != nil {
+		return "", err
+	}
+	added = slices.DeleteFunc(added, func(a rpc.AddedNode) bool { return a.ID != c.peer })
+	if len(added) == 0 {
+		return "", fmt.Errorf("this node has not added %s, so there is nothing to forget: `cairn peers ban %s` keeps it away",
+			c.typed, cmdutil.ShellQuote(c.typed))
+	}
+	for _, a := range added {
+		err = errors.Join(err, c.call("addnode", a.Address, "remove"))
+	}
+	return done, err
+}
+
+func (c peerChange) drop() (string, error) {
+	err := c.call("disconnectnode", c.peer)
+	if errors.Is(err, rpc.NotConnected.Err()) {
+		err = fmt.Errorf("no connected peer has the name, id or address %q: `cairn peers` lists them", c.typed)
+	}
+	return "dropped " + c.typed, err
+}
+
+func (c peerChange) unban() (string, error) {
+	err := c.call("setban", c.peer, "remove")
+	if errors.Is(err, rpc.InvalidSubnet.Err()) {
+		err = fmt.Errorf("%s is not banned: `cairn peers banned` lists the bans", c.typed)
+	}
+	return "unbanned " + c.typed, err
+}
+
+func banCommand() *cobra.Command {
+	var lasts time.Duration
+	cmd := peerCommand("ban {NAME | PEER-ID | ADDRESS}", "Disconnect and ban a peer, an IP address or a subnet",
+		func(c peerChange) (string, error) {
+			lasts = max(lasts, time.Second) // setban counts in seconds, and treats 0 as its default
+			return "banned " + c.typed + " for " + cmdutil.FormatDuration(lasts), c.call("setban", c.peer, "add", int64(lasts.Seconds()))
+		})
+	cmd.Example = "  cairn peers ban ben --for 10m\n  cairn peers ban 192.0.2.0/24"
+	cmd.Flags().DurationVar(&lasts, "for", 24*time.Hour, "the duration of the ban")
+	cmd.PreRunE = func(*cobra.Command, []string) error {
+		if lasts <= 0 {
+			return cmdutil.Usagef("--for %v: give a positive duration, such as 10m", lasts)
+		}
+		return nil
+	}
+	return cmd
+}
+
+// switchCommand returns the command that switches a node's network on or off.
+func switchCommand(use, short string, on bool, done string) *cobra.Command {
+	return cmdutil.ClientCommand(use, short, cmdutil.ExactArgs(), func(env *cmdutil.Env, node *rpc.Client, _ []string) error {
+		if err := node.Call(env.Context(), "setnetworkactive", nil, on); err != nil {
+			return err
+		}
+		return env.PrintDone(env.WithSameNode(done))
+	})
+}
