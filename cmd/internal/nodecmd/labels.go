@@ -8,19 +8,21 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"time"
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/localnode"
 	"cairn/daemon"
 	"cairn/rpc"
 	"cairn/wallet"
 )
 
-// setLabels configures the names of addresses: those from the values of --label, and rpc.OwnLabel for the wallet at
-// the path own, which need not exist yet.
+// setLabels configures the names of addresses: those from the values of --label, rpc.OwnLabel for the wallet at the
+// path own, which need not exist yet, and the names of the user's other nodes for their wallets.
 func setLabels(cfg *daemon.Config, flags []string, own string) error {
 	cfg.Labels = map[string]string{}
-	book := &addressBook{params: cfg.Params, labels: map[string]rpc.Label{}}
+	book := &addressBook{params: cfg.Params, dir: cfg.Place, labels: map[string]rpc.Label{}}
 	for _, flag := range flags {
 		name, text, _ := strings.Cut(flag, "=")
 		address, err := cfg.Params.ParseAddress(cmdutil.Sanitize(text))
@@ -39,8 +41,7 @@ func setLabels(cfg *daemon.Config, flags []string, own string) error {
 			return fmt.Errorf("--label %q is not NAME=ADDRESS or NAME=WALLETFILE: %w", flag, err)
 		}
 	}
-	file := &userWallet{path: own, network: cfg.Params.Name}
-	book.wallets = append(book.wallets, &labelledWallet{name: book.nameOf(file), file: file, lookAhead: true})
+	book.addWallet(rpc.OwnLabel, own)
 	cfg.AllLabels = book.currentLabels
 	return nil
 }
@@ -48,28 +49,51 @@ func setLabels(cfg *daemon.Config, flags []string, own string) error {
 // addressBook names addresses, including those of wallets. It derives them from the public part of each wallet file,
 // so it needs no passphrase. An address keeps the first name that it gets.
 type addressBook struct {
-	params  *chain.Params
-	mu      sync.Mutex
+	params *chain.Params
+	dir    string // data directory of this node
+
+	mu      sync.Mutex // guards the fields below
+	listed  time.Time  // when addOtherNodes has last listed the nodes
 	wallets []*labelledWallet
 	labels  map[string]rpc.Label // by address; replaced instead of changed, because callers still read it
 }
 
-// nameOf returns the label of the user's wallet: rpc.OwnLabel, unless --label has named the same account. With two
-// names, its change would look like a payment.
-func (b *addressBook) nameOf(own *userWallet) string {
-	for _, l := range b.wallets {
-		named, w := l.file.current(), own.current()
+// addWallet names one of the user's wallets. An account that has a name already keeps it: with two names, its change
+// would look like a payment.
+func (b *addressBook) addWallet(name, path string) {
+	file := &userWallet{path: path, network: b.params.Name}
+	for _, l := range slices.Backward(b.wallets) {
+		named, w := l.file.current(), file.current()
 		if named != nil && w != nil && named.Account().String() == w.Account().String() {
-			return l.name
+			name = l.name
 		}
 	}
-	return rpc.OwnLabel
+	b.wallets = append(b.wallets, &labelledWallet{name: name, file: file, lookAhead: true})
+}
+
+// listInterval is the minimum time between two searches for new nodes. Starting a node and paying it takes longer.
+const listInterval = 200 * time.Millisecond
+
+// addOtherNodes names the wallets of the user's other nodes on this network, unless two of them share the name.
+func (b *addressBook) addOtherNodes() {
+	if time.Since(b.listed) < listInterval {
+		return
+	}
+	others := localnode.List().On(b.params).Except(b.dir)
+	for _, name := range others.Names() {
+		n, err := others.Find(name)
+		if err == nil && !slices.ContainsFunc(b.wallets, func(l *labelledWallet) bool { return l.file.path == n.Wallet }) {
+			b.addWallet(name, n.Wallet)
+		}
+	}
+	b.listed = time.Now()
 }
 
 // currentLabels returns the labels by address, after reading the wallet files that have appeared or changed.
 func (b *addressBook) currentLabels() map[string]rpc.Label {
 	b.mu.Lock()
 	defer b.mu.Unlock()
+	b.addOtherNodes()
 	added := map[string]rpc.Label{}
 	for _, w := range slices.Backward(b.wallets) {
 		w.addNewLabels(added, b.params)

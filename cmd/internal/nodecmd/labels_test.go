@@ -2,13 +2,19 @@ package nodecmd
 
 import (
 	"crypto/rand"
+	"errors"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 
 	"cairn/chain"
+	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/localnode"
 	"cairn/daemon"
+	"cairn/internal/testenv"
+	"cairn/internal/testfile"
+	"cairn/internal/testproc"
 	"cairn/rpc"
 	"cairn/wallet"
 )
@@ -90,4 +96,22 @@ func TestSetLabelsRejectsBadValues(t *testing.T) {
 			t.Errorf("--label %s: %v", flag, err)
 		}
 	}
+}
+
+func TestSetLabelsNamesWalletOfNodeThatStartsLater(t *testing.T) {
+	testenv.NewHome(t)
+	cfg := daemon.Config{Params: chain.Regtest()}
+	if err := setLabels(&cfg, nil, ""); err != nil || len(cfg.AllLabels()) > 0 {
+		t.Fatal(cfg.AllLabels(), err)
+	}
+	dir, err := localnode.NamedDir("ben")
+	if err := errors.Join(err, os.MkdirAll(dir, 0o700), cmdutil.RecordNetwork(dir, cfg.Params)); err != nil {
+		t.Fatal(err)
+	}
+	testfile.Write(t, filepath.Join(dir, cmdutil.HostKeyFile), "")
+	a, err := createWalletToLabel(t, filepath.Join(dir, cmdutil.WalletFile), cfg.Params.Name).Address(wallet.Receive, wallet.Gap-1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	testproc.Until(t, "the address is ben's", func() bool { return cfg.AllLabels()[cfg.Params.FormatAddress(a)].Name == "ben" })
 }
