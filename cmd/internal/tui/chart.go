@@ -45,9 +45,9 @@ type timeAxis struct {
 	Span       time.Duration
 }
 
-// axisFrom returns an axis that begins shortly before a time or, if that is zero, when the viewpoint started.
+// axisFrom returns an axis that begins shortly before a time or, if that is later, when the viewpoint started.
 func (o *observer) axisFrom(s *scene, since time.Time) timeAxis {
-	if moves := o.timeline.moves[s.Nodes[s.Viewpoint].Key]; since.IsZero() && len(moves) > 0 {
+	if moves := o.timeline.moves[s.Nodes[s.Viewpoint].Key]; len(moves) > 0 && since.Before(moves[0].at) {
 		since = moves[0].at
 	}
 	elapsed := min(max(0, s.At.Sub(since)), 24*time.Hour)

@@ -45,7 +45,8 @@ func (s *screen) lastPicture() string {
 		lines = slices.Concat(lines, []string{""}, s.wrap(" ", capitalise(note)+"."))
 	}
 	if !s.until.ruledOut {
-		lines = append(lines, "", fmt.Sprintf(" Confirmed: at least %s deep.", blocks(uint64(s.until.depth))), " "+riskCaption)
+		where := cmdutil.Unless(!s.until.alone, ", on this node only")
+		lines = append(lines, "", fmt.Sprintf(" Confirmed: at least %s deep%s.", blocks(uint64(s.until.depth)), where), " "+riskCaption(width))
 	}
 	for i, line := range lines {
 		lines[i] = strings.TrimRight(sgr.ReplaceAllString(cut(line, width), ""), " ")
@@ -153,9 +154,16 @@ func (s *screen) hint() string {
 	return ""
 }
 
-const riskCaption = "The risk is the chance that an attacker with 10 % of the mining undoes it."
+// riskCaption explains the risk in one line of at least 60 columns.
+func riskCaption(width int) string {
+	const whole = "The risk is the chance that an attacker with 10 % of the mining undoes it."
+	if len(whole) < width {
+		return whole
+	}
+	return "Risk: that an attacker with 10 % of the mining undoes it."
+}
 
-// headlineLines returns the sentence, which is never cut off, then one line of explanation, and the notes.
+// headlineLines returns the sentence, which is never cut off, then a short explanation, and the notes.
 func (s *screen) headlineLines() (sentence, detail, notes []string) {
 	h := s.now.Headline
 	for _, line := range s.wrap(" ", h.Text) {
@@ -166,10 +174,11 @@ func (s *screen) headlineLines() (sentence, detail, notes []string) {
 		explanation = s.hint()
 	}
 	if explanation == "" && len(s.now.Txs) > 0 {
-		explanation = riskCaption
+		explanation = riskCaption(s.width)
 	}
 	if s.now.Stall == nil || s.now.Reorg != nil { // otherwise the cause of the stall is the explanation
-		detail = fit(s.wrap(" ", firstSentences(explanation, s.width-1)), 1)
+		detail = s.wrap(" ", firstSentences(explanation, s.width-1))
+		detail = fit(detail, max(1, len(detail)))
 	}
 	for _, note := range append([]string{s.mainNote()}, s.now.Notes...) {
 		for _, line := range s.wrap(" ", note) {
@@ -316,7 +325,7 @@ func (s *screen) shareEssentials(m *mainPanels, b *budget, nodes *panel) {
 	b.grow(&m.chart, leastChart, leastChart)
 	b.grow(&m.payments, 1, 4)
 	b.grow(&m.tree, min(branches+1, 3), min(branches+1, 5))
-	b.grow(&m.detail, 1, 1)
+	b.grow(&m.detail, total, total) // whole or not at all
 	b.grow(&m.notes, 1, 6)
 	b.grow(&m.chart, fineChart, fineChart)
 }

@@ -164,18 +164,19 @@ func narrateTips(s *scene, t *timeline) headline {
 	return narrateAgreement(s, t, heard, note)
 }
 
-// narrateAgreement describes nodes on one branch. Distant nodes count too, although the table has no column for them.
+// narrateAgreement describes nodes on one branch. Distant nodes count too, unless they are silent.
 func narrateAgreement(s *scene, t *timeline, heard []int, note string) headline {
-	low, agreeing, all := s.tip().Height, len(heard), len(s.Nodes)+len(s.Distant)
+	distant := slices.DeleteFunc(slices.Clone(s.Distant), func(n sceneNode) bool { return n.Silent })
+	low, agreeing, all := s.tip().Height, len(heard), len(s.Nodes)+len(distant)
 	for _, i := range heard {
 		low = min(low, s.Nodes[i].Tip.Height)
 	}
-	for _, n := range s.Distant {
+	for _, n := range distant {
 		if t.contains(s.tip(), n.Tip) || t.contains(n.Tip, s.tip()) {
 			low, agreeing = min(low, n.Tip.Height), agreeing+1
 		}
 	}
-	note = strings.TrimSpace(note + " " + distantNote(s.Distant))
+	note = strings.TrimSpace(note + " " + distantNote(distant))
 	switch {
 	case agreeing < all:
 		return headline{fmt.Sprintf("%d nodes of %d agree up to block %s.", agreeing, all, formatHeight(low)), note, strongStyle}

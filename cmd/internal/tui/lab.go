@@ -35,7 +35,8 @@ func WatchLab(ctx context.Context, l *lab.Lab, pay LabPayer) error {
 
 func watchLab(ctx context.Context, l *lab.Lab, pay LabPayer, s *screen, named []chain.Hash) error {
 	v := labview.NewPoller(l)
-	s.source = &labSource{observer: newObserver(named, maxShown), v: v}
+	source := &labSource{observer: newObserver(named, maxShown), v: v}
+	s.source, source.payments.onlyNew = source, s.until.onlyNew
 	s.lab = &controls{
 		pay:   func() error { return pay(ctx, l) },
 		apply: func(event string) error { return l.Ask(ctx, event) },

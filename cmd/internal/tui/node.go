@@ -10,6 +10,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/query"
+	"cairn/converge"
 	"cairn/rpc"
 )
 
@@ -24,6 +25,7 @@ type nodeSource struct {
 	// another port after a restart
 	node    *rpc.Client
 	page    string
+	payWith string
 	spacing time.Duration // target block interval
 	tip     *block        // of the last scene
 }
@@ -53,6 +55,7 @@ func (l *nodeSource) connect(ctx context.Context) error {
 		return err
 	}
 	l.node, l.page, l.spacing = node, l.link(), time.Duration(rules.Spacing)*time.Second
+	l.payWith = l.env.ToSameNode("cairn send")
 	l.timeline.feedOf(selfKey).isOld = false // it may have been upgraded
 	return nil
 }
@@ -61,7 +64,7 @@ func (l *nodeSource) connect(ctx context.Context) error {
 const selfKey = "self"
 
 func (l *nodeSource) fetchScene(ctx context.Context, c choice) (*scene, error) {
-	s := &scene{Link: l.page, Tips: &rpc.ConvergenceInfo{}}
+	s := &scene{Link: l.page, PayWith: l.payWith, Tips: &rpc.ConvergenceInfo{}}
 	calls := []rpc.BatchCall{{Method: "getstatus", Out: &s.Status}, {Method: "getconvergence", Out: s.Tips}}
 	if err := l.node.CallBatch(ctx, calls); err != nil {
 		return nil, err
@@ -94,7 +97,7 @@ func (l *nodeSource) updateTimeline(ctx context.Context, s *scene) error {
 	l.timeline.add(selfKey, update, s.At, true)
 	if len(l.payments.named) > 0 {
 		update.Txs = slices.DeleteFunc(update.Txs, func(tx rpc.TimelineTx) bool { return !slices.Contains(l.payments.named, tx.ID) })
-		update.Conflicts = nil
+		update.Conflicts, update.Earlier = nil, nil
 	}
 	l.payments.addArrivals(selfKey, update, s.At)
 	return nil
@@ -127,12 +130,12 @@ func (l *nodeSource) addNotes(s *scene, c choice) {
 	s.Notes = append([]string{s.Status.FinalityNote}, query.OtherWarnings(l.env, &s.Status)...)
 }
 
-// distantNodes returns the nodes whose recent tips only peers relay.
+// distantNodes returns the nodes whose tips only peers relay.
 func (l *nodeSource) distantNodes(a *rpc.Agreement) (list []sceneNode) {
 	names := cmdutil.NamesOf(a)
 	for _, o := range cmdutil.PeersByName(a) {
-		if o.Distant && o.Recent() {
-			list = append(list, sceneNode{Key: rpc.Clean(o.Peer), Name: names.Label(o.Peer), Tip: l.tipOf(o)})
+		if o.Distant && o.Tip != nil {
+			list = append(list, l.nodeOf(o, names, a.Self.Height))
 		}
 	}
 	return list
@@ -151,20 +154,29 @@ func (l *nodeSource) countedNodes(tips *rpc.ConvergenceInfo) (list []sceneNode) 
 	names := cmdutil.NamesOf(&tips.Agreement)
 	tips.Self.Tip, tips.Self.Connected = &tips.ID, true
 	for _, o := range cmdutil.CountedNodes(&tips.Agreement) {
-		n := sceneNode{Key: rpc.Clean(o.Peer), Name: names.Label(o.Peer), Tip: l.tipOf(o), Note: rpc.Clean(o.Agent), client: l.node}
-		age := time.Duration(o.Age)
-		lags := o.Height+maxLag <= tips.Self.Height && age >= maxLag*l.spacing
-		if n.Silent = lags || !o.Recent(); n.Silent && n.Tip != nil {
-			n.Note = fmt.Sprintf("last heard %s ago", brief(age))
-		}
-		if !o.Connected {
-			n.Away = cmdutil.Offline
-			n.Silent = n.Silent || l.timeline.tipAt(n.Key, l.now()) == nil // its claims may still arrive through other peers
-		}
-		list = append(list, n)
+		list = append(list, l.nodeOf(o, names, tips.Self.Height))
 	}
 	list[0].Name = cmp.Or(names[list[0].Key], thisNode)
 	return list
+}
+
+// nodeOf describes a node, given the height of the queried one.
+func (l *nodeSource) nodeOf(o rpc.Opinion, names cmdutil.PeerNames, height uint64) sceneNode {
+	n := sceneNode{Key: rpc.Clean(o.Peer), Name: names.Label(o.Peer), Tip: l.tipOf(o), Note: rpc.Clean(o.Agent), client: l.node}
+	age := time.Duration(o.Age)
+	lags := o.Height+maxLag <= height && age >= maxLag*l.spacing
+	isCutOff := !o.Connected && l.timeline.tipAt(n.Key, l.now()) == nil // otherwise its claims arrive through other peers
+	n.Silent = lags || isCutOff || !o.Recent()
+	switch {
+	case n.Silent && n.Tip != nil:
+		n.Note = fmt.Sprintf("last heard %s ago", brief(age))
+	case o.Distant:
+		n.Note = "heard through peers"
+	}
+	if !o.Connected && !o.Distant {
+		n.Away = cmdutil.Offline
+	}
+	return n
 }
 
 // thisNode stands for a queried node that has no name.
@@ -192,7 +204,7 @@ func (l *nodeSource) txReader(s *scene, c choice) txReader {
 func (tx *sceneTx) addCells(s *scene, k *cmdutil.Knowledge) {
 	tx.Facts = k.Facts
 	tx.addKnowledge(k)
-	for i, row := range query.CountedRows(k.Agreement) {
+	for i, row := range append(query.CountedRows(k.Agreement), distantRows(&k.Agreement)...) {
 		if i > 0 {
 			i = slices.IndexFunc(s.Nodes, func(n sceneNode) bool { return n.Key == row.Name })
 		}
@@ -201,4 +213,14 @@ func (tx *sceneTx) addCells(s *scene, k *cmdutil.Knowledge) {
 			tx.Cells[i] = cell{Row: row, Final: i == 0 && query.IsFinal(k.Final)}
 		}
 	}
+}
+
+// distantRows returns the depths on the nodes whose tips only peers relay.
+func distantRows(a *rpc.Agreement) (rows []converge.Row) {
+	for _, o := range cmdutil.PeersByName(a) {
+		if o.Distant {
+			rows = append(rows, query.DepthRow(o, o.Recent()))
+		}
+	}
+	return rows
 }

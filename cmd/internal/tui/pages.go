@@ -52,6 +52,8 @@ const helpText = `
   all nodes, or deeper while a miner is away. It is × once a
   rival is confirmed. The risk is the probability that an
   attacker with 10 % of the hash rate ever undoes it.
+  "1 node only": no other node bears the verdict out.
+  ≥ marks an amount if the node cannot tell the change.
 
  DEPTH
   The selected payment over time. Nodes that agree share a

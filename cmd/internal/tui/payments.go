@@ -29,7 +29,8 @@ type payment struct {
 	conflict *chain.Hash // a conflicting payment that a node has named
 	own      bool        // whether it is from or to the user's wallet
 	byKey    bool        // whether the user has made it with a key of the screen
-	probe    bool        // whether it is a probe or spam of a lab, which is not shown
+	earlier  bool        // whether it was confirmed before the node started
+	hidden   bool        // whether it is a probe or spam of a lab, or too old for onlyNew
 	queued   bool
 	listing
 }
@@ -52,6 +53,7 @@ type listing struct {
 type paymentList struct {
 	named    []chain.Hash // if there are any, only these are shown
 	capacity int          // maximum number of other payments in the list
+	onlyNew  bool         // whether the payments from before the first poll are left out
 	listed   []*payment   // oldest first
 	queue    []*payment   // the latest arrivals, which are not listed yet; oldest first
 	arrived  []*payment   // oldest first
@@ -76,7 +78,7 @@ func newPaymentList(named []chain.Hash, capacity int) *paymentList {
 // get returns the payment with an id, and creates it if it is new.
 func (l *paymentList) get(id chain.Hash) *payment {
 	if l.byID[id] == nil {
-		l.byID[id] = &payment{id: id, seenBy: map[string]bool{}}
+		l.byID[id] = &payment{id: id, seenBy: map[string]bool{}, hidden: l.onlyNew && !l.started}
 		l.arrived = append(l.arrived, l.byID[id])
 	}
 	return l.byID[id]
@@ -90,7 +92,7 @@ func (l *paymentList) list(p *payment) {
 func (l *paymentList) maxQueued() int { return queuedPerRow * l.capacity }
 
 func (l *paymentList) enqueue(p *payment) {
-	if p.listed || p.probe || p.queued {
+	if p.listed || p.hidden || p.queued {
 		return
 	}
 	if len(l.queue) == l.maxQueued() {
@@ -111,13 +113,18 @@ func (l *paymentList) wantedArrivals() int {
 // addArrivals records the payments in a node's answer to gettimeline. Of a burst, only the last ones can be listed.
 func (l *paymentList) addArrivals(key string, u *rpc.Timeline, now time.Time) {
 	local, considered := clockOf(u, now), queuedPerRow*l.wantedArrivals()
-	for i, tx := range u.Txs {
+	txs := u.Txs
+	if !l.started {
+		txs = slices.Concat(u.Earlier, txs)
+	}
+	for i, tx := range txs {
 		isNew := l.byID[tx.ID] == nil
-		if isNew && i < len(u.Txs)-considered {
+		if isNew && i < len(txs)-considered {
 			continue
 		}
 		p := l.get(tx.ID)
 		if isNew {
+			p.earlier = i < len(txs)-len(u.Txs)
 			l.enqueue(p)
 		}
 		p.seenBy[key], p.own = true, p.own || tx.Own
@@ -149,7 +156,10 @@ func (l *paymentList) addConflicts(conflicts []rpc.TimelineConflict, now time.Ti
 // the start, it leaves the room to new arrivals.
 func (l *paymentList) addWaiting(ctx context.Context, s *scene) error {
 	waiting := len(slices.DeleteFunc(slices.Clone(l.listed), func(p *payment) bool { return !p.waits }))
-	if len(l.named) > 0 || l.started && len(l.queue) > 0 || s.Status.Pool.Count <= waiting {
+	if len(l.named) > 0 || l.onlyNew {
+		return nil
+	}
+	if l.started && len(l.queue) > 0 || s.Status.Pool.Count <= waiting {
 		return nil
 	}
 	if l.isFull() && l.placeFor(ordinaryRank, s.At, choice{}) == nil {
@@ -229,7 +239,7 @@ func (l *paymentList) admitOne(ctx context.Context, s *scene, p *payment, c choi
 	if err := p.describe(ctx, s); err != nil {
 		return err
 	}
-	if p.tx == nil || p.probe {
+	if p.tx == nil || p.hidden {
 		p.tx, p.queued = nil, false
 		return nil
 	}
@@ -281,7 +291,7 @@ func (p *payment) describe(ctx context.Context, s *scene) error {
 	if cmdutil.IsNotFound(err) {
 		return nil
 	}
-	p.tx, p.probe = tx, tx != nil && s.Sides != nil && isProbe(tx)
+	p.tx, p.hidden = tx, tx != nil && s.Sides != nil && isProbe(tx)
 	p.own = p.own || tx != nil && isOwn(tx.Transfer)
 	return err
 }
@@ -350,6 +360,15 @@ func formatCount(n int) string { return groupDigits(strconv.Itoa(n)) }
 func formatAmount(a rpc.Amount) string {
 	whole, fraction, _ := strings.Cut(a.String(), ".")
 	return strings.TrimSuffix(groupDigits(whole)+"."+strings.TrimRight(fraction, "0"), ".") + " CRN"
+}
+
+// roundDown keeps three significant digits of an amount.
+func roundDown(a rpc.Amount) rpc.Amount {
+	unit := rpc.Amount(1)
+	for a/unit >= 1000 {
+		unit *= 10
+	}
+	return a / unit * unit
 }
 
 // groupDigits inserts a comma before each group of three digits.

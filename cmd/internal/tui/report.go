@@ -73,6 +73,11 @@ type watched struct {
 	Reason  string          `json:"reason,omitempty"`
 	Final   *bool           `json:"final,omitempty"`   // whether it is final on the queried node; absent on a network without validators
 	Already bool            `json:"already,omitempty"` // whether it was already confirmed or ruled out when the command started
+
+	Transfer *rpc.Transfer  `json:"transfer,omitempty"` // who pays whom how much; absent for a block
+	Distant  []converge.Row `json:"distant,omitempty"`  // in a small network, depths on the nodes that are heard only through peers
+
+	title string // set only in its first report
 }
 
 // run polls the node, and calls the given function for each change. It returns when ctx ends, or when all
@@ -144,6 +149,10 @@ func (r *reporter) addTxs(c *change, s *scene) {
 	if len(list.named) == 0 {
 		slices.Reverse(txs)
 	}
+	reported := map[chain.Hash]bool{}
+	for _, tx := range r.last.Txs {
+		reported[tx.ID] = tx.Transfer != nil
+	}
 	for _, tx := range txs {
 		k := tx.Knowledge
 		if k == nil {
@@ -151,10 +160,17 @@ func (r *reporter) addTxs(c *change, s *scene) {
 			continue
 		}
 		v := k.Judge(r.until.goal())
-		c.Txs = append(c.Txs, watched{
+		w := watched{
 			ID: tx.ID, Depths: query.CountedRows(k.Agreement), Verdict: v, Risk: v.Risk, Doubt: v.Doubt, Reason: exclusion(k),
 			Final: k.Final, Already: r.until.early[tx.ID] && isDecided(v),
-		})
+		}
+		if len(s.Nodes) > len(c.Nodes) {
+			w.Distant = distantRows(&k.Agreement)
+		}
+		if tx.Tx != nil {
+			w.Transfer, w.title = tx.Tx.Transfer, cmdutil.Unless(reported[tx.ID], tx.title())
+		}
+		c.Txs = append(c.Txs, w)
 		if r.isLastReport(&tx, v) {
 			list.drop(list.byID[tx.ID])
 		}
@@ -221,9 +237,11 @@ func (tx *watched) print(out io.Writer, indent string, names cmdutil.PeerNames) 
 		risk = fmt.Sprintf("  risk %s with %s of the hash rate, without mining in advance",
 			query.FormatRisk(tx.Verdict, tx.Depths[0].Depth, query.UsualShare), query.FormatChance(query.UsualShare))
 	}
-	fmt.Fprintf(out, "%s  tx %s  depth %s%s\n", indent, cmdutil.Short(tx.ID), strings.Join(query.DepthLabels(names, tx.Depths), ", "), risk)
+	depths := query.DepthLabels(names, slices.Concat(tx.Depths, tx.Distant))
+	fmt.Fprintf(out, "%s  tx %s  depth %s%s\n", indent, cmdutil.Short(tx.ID), strings.Join(depths, ", "), risk)
 	already := cmdutil.Unless(!tx.Already, "already "+tx.Verdict.Outcome+" at the start")
-	for _, more := range []string{cmdutil.ShortIDs(tx.Reason), tx.Verdict.Remark(), already} {
+	alone := cmdutil.Unless(!tx.Verdict.Alone, tx.Verdict.Outcome+" on this node only")
+	for _, more := range []string{tx.title, cmdutil.ShortIDs(tx.Reason), tx.Verdict.Remark(), alone, already} {
 		cmdutil.WrapNote(out, indent+"    ", more)
 	}
 }

@@ -24,6 +24,7 @@ type scene struct {
 	Headline  headline
 	Notes     []string    // warnings, and sentences about Byzantine nodes
 	Link      string      // link to the web page that shows the same
+	PayWith   string      // command that pays from the queried node
 	Nodes     []sceneNode // outside a lab, the queried node is the first
 	Viewpoint int         // index of the node that gives the verdicts and statistics
 	Sides     [][]int     // groups of nodes that a lab's cuts separate; nil outside a lab
@@ -34,7 +35,7 @@ type scene struct {
 	Reorgs    []reorg // those of the last reorgLifetime
 	Reorg     *reorg  // the one among them that the headline names; nil if there is none
 
-	Distant []sceneNode  // nodes that do not count, because only peers relay their tips
+	Distant []sceneNode  // nodes that do not count, because only peers relay their tips; if they are few, Nodes ends with them
 	Traffic *rpc.Traffic // nil if the user has specified the payments, or the node does not count them
 	Busy    bool         // whether more payments are unsettled than a screen lists
 	Stall   *rpc.Stall   // why the charted payment or the node makes no progress; nil if both do, and in a lab
@@ -70,6 +71,7 @@ type sceneTx struct {
 	Seen      time.Time
 	Tx        *rpc.Tx // nil if the user has specified a block, or an unknown id
 	Unknown   bool    // whether the user has specified it, but no node knows it
+	Earlier   bool    // whether it was confirmed before the node started
 	Cells     []cell  // for each node
 	Rivals    []chain.Hash
 	UndoneOn  []int // nodes on which a recent reorganisation has replaced it with a rival
@@ -176,8 +178,11 @@ func (tx *sceneTx) parties() (from, to string) {
 	}
 	t := tx.Tx.Transfer
 	to = rpc.Clean(english.List(t.To))
-	if len(t.To) > 2 || t.AtMost && len(t.To) > 1 {
+	switch {
+	case len(t.To) > 2:
 		to = fmt.Sprintf("%d addresses", len(t.To))
+	case len(t.To) == 2 && t.AtMost: // either may be the change
+		to = "someone"
 	}
 	return rpc.Clean(cmp.Or(t.From, "newly made")), to
 }
@@ -195,7 +200,11 @@ func (tx *sceneTx) amount() string {
 	if tx.Tx == nil || tx.Tx.Transfer == nil {
 		return ""
 	}
-	return cmdutil.Unless(!tx.Tx.Transfer.AtMost, "up to ") + formatAmount(tx.Tx.Transfer.Amount)
+	t := tx.Tx.Transfer
+	if t.AtMost {
+		return cmdutil.Unless(t.AtLeast == 0, "≥ "+formatAmount(roundDown(t.AtLeast)))
+	}
+	return formatAmount(t.Amount)
 }
 
 // title returns a text such as "node1 → node2, 5 CRN".
@@ -237,15 +246,22 @@ func newObserver(named []chain.Hash, capacity int) observer {
 // txReader completes a payment with its depths and the facts of its verdict.
 type txReader func(ctx context.Context, s *scene, p *payment, tx *sceneTx) error
 
+// mostWithDistant is the size of a network up to which distant nodes are drawn. The page has the same limit.
+const mostWithDistant = 8
+
 // complete adds everything else to a scene that contains the nodes and the traffic.
 func (o *observer) complete(ctx context.Context, s *scene, c choice, read txReader) error {
 	s.Interval, s.Busy = o.timeline.meanInterval(s.tip()), s.unsettled() > maxShown
 	if len(o.payments.named) > 0 {
 		s.Traffic = nil
 	}
-	o.timeline.keepOnly(s.Nodes, s.At)
+	o.timeline.keepOnly(slices.Concat(s.Nodes, s.Distant), s.At)
 	if err := o.addReorgs(ctx, s); err != nil {
 		return err
+	}
+	counted := s.Nodes
+	if len(counted)+len(s.Distant) <= mostWithDistant {
+		s.Nodes = slices.Concat(counted, s.Distant)
 	}
 	if err := o.addPayments(ctx, s, c, read); err != nil {
 		return err
@@ -258,7 +274,9 @@ func (o *observer) complete(ctx context.Context, s *scene, c choice, read txRead
 	if err := cmp.Or(o.addChart(ctx, s, charted), o.addBranches(ctx, s)); err != nil {
 		return err
 	}
-	s.Headline = narrate(s, o.timeline)
+	narrated := *s
+	narrated.Nodes = s.Nodes[:len(counted)]
+	s.Headline = narrate(&narrated, o.timeline)
 	return nil
 }
 
@@ -277,7 +295,7 @@ func (o *observer) addPayments(ctx context.Context, s *scene, c choice, read txR
 	}
 	o.payments.linkRivals()
 	for _, p := range shown {
-		tx := sceneTx{ID: p.id, Seen: p.seen, Tx: p.tx, Cells: make([]cell, len(s.Nodes))}
+		tx := sceneTx{ID: p.id, Seen: p.seen, Tx: p.tx, Earlier: p.earlier, Cells: make([]cell, len(s.Nodes))}
 		if err := read(ctx, s, p, &tx); cmdutil.IsNotFound(err) && !o.payments.isNamed(p) {
 			o.payments.drop(p)
 			continue

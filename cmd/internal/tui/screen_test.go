@@ -55,7 +55,7 @@ func TestScreenMatchesGoldenFiles(t *testing.T) {
 		"node_alone":   {false, 1, calm, nil, [][2]int{usual}},
 		"node_healed":  {false, 3, healed, nil, [][2]int{usual}},
 		"node_details": {false, 3, healed, []string{"home", "down", "enter"}, [][2]int{usual}},
-		"node_help":    {false, 3, calm, []string{"?"}, [][2]int{{60, 40}}},
+		"node_help":    {false, 3, calm, []string{"?"}, [][2]int{{60, 42}}},
 	} {
 		w := story(t, c.lab, c.nodes, c.chapter)
 		for _, size := range c.sizes {

@@ -14,6 +14,7 @@ import (
 
 const (
 	excludedGlyph = "×"
+	aloneMark     = "1 node only" // beside a verdict that no other node bears out
 
 	cellWidth    = len("node1 node2")
 	verdictWidth = len("x risk <0.001 %")
@@ -70,13 +71,18 @@ type table struct {
 	hidden              int // number of nodes in the columns that do not fit
 	first               int // index of the first visible column
 	narrow              bool
+	isCut               bool // whether the routes leave no room for a column
 }
 
-// layOutTable returns a narrow table only if that shows more columns.
+// layOutTable returns a narrow table only if that shows more columns, or more of a route.
 func (s *screen) layOutTable(width int) table {
-	wide, narrow := s.fitColumns(width, cellWidth, verdictWidth), s.fitColumns(width, narrowCell, narrowVerdict)
+	long, short := verdictWidth, narrowVerdict
+	if slices.ContainsFunc(s.now.Txs, func(tx sceneTx) bool { return tx.Verdict.Alone }) {
+		long, short = long+len(aloneMark+", "), len("x "+aloneMark)
+	}
+	wide, narrow := s.fitColumns(width, cellWidth, long), s.fitColumns(width, narrowCell, short)
 	narrow.narrow = true
-	if wide.hidden > 0 && len(narrow.columns) > len(wide.columns) {
+	if wide.isCut || wide.hidden > 0 && len(narrow.columns) > len(wide.columns) {
 		return narrow
 	}
 	return wide
@@ -89,6 +95,7 @@ func (s *screen) fitColumns(width, cell, verdict int) table {
 	}
 	const spaces = 5
 	free := width - spaces - t.amount - verdict - min(max(0, len(s.now.Sides)-1), 4) // less the dotted lines
+	t.isCut = t.route > free-cell-1
 	t.route = min(t.route, max(len("PAYMENTS"), free-cell-1))
 	free -= t.route
 	room := max(1, free/(cell+1))
@@ -118,9 +125,12 @@ func (t *table) row(start string, cellOf func(column) string, end string) string
 // paymentLines returns the table of payments, with a bar for the depth on each node.
 func (s *screen) paymentLines(width int) []string {
 	if len(s.now.Txs) == 0 {
-		how := "pay with `cairn send`"
-		if s.lab != nil {
+		how := "pay with `" + s.now.PayWith + "`"
+		switch {
+		case s.lab != nil:
 			how = "press p to pay"
+		case columns(" PAYMENTS  none yet: "+how) > width: // a command that is cut off would reach another node
+			how = "send one"
 		}
 		return []string{heading("PAYMENTS", false) + faintStyle.paint("  none yet: "+how)}
 	}
@@ -189,6 +199,10 @@ func (c cell) bar(width int) string {
 func (s *scene) verdictCell(tx *sceneTx, narrow bool) string {
 	v, own := tx.Verdict, tx.Cells[s.Viewpoint].Depth
 	switch {
+	case v.Alone && v.Outcome == verdict.RuledOut:
+		return badStyle.paint(excludedGlyph + " " + aloneMark + cmdutil.Unless(narrow, ", ruled out"))
+	case v.Alone:
+		return warnStyle.paint("✓ " + aloneMark + cmdutil.Unless(narrow, ", risk "+query.FormatRisk(v, own, query.UsualShare)))
 	case narrow:
 		return map[string]style{verdict.Final: goodStyle, verdict.Confirmed: goodStyle, verdict.RuledOut: badStyle}[v.Outcome].paint(v.Outcome)
 	case v.Outcome == verdict.Final:

@@ -134,6 +134,8 @@ func (s *scene) position(n *sceneNode) (string, style) {
 	switch {
 	case n.Tip == nil:
 		return "?", faintStyle
+	case n.Silent && n.Branch == own.Branch: // it may be far ahead by now
+		return "not heard", warnStyle
 	case n.Branch != own.Branch:
 		later := s.Branches[max(n.Branch, own.Branch)]
 		if later.Root == nil {
@@ -151,19 +153,33 @@ func (s *scene) position(n *sceneNode) (string, style) {
 // elided stands for the heights between two columns of the drawing.
 const elided = ^uint64(0)
 
-// treeColumns selects the heights that the drawing shows in the given number of columns: those at which an essential
-// branch forks or ends, or a node has its tip, and as many of the highest as fit. All from `whole` on are shown.
-func (s *scene) treeColumns(room int) (heights []uint64, whole uint64) {
-	var needed []uint64
+// notableHeights returns the heights at which an essential branch forks or ends. The wanted ones, most important first,
+// are the first blocks of these branches, the tips of the nodes, and the blocks before the forks.
+func (s *scene) notableHeights() (needed, wanted []uint64) {
+	var firsts, tips, before []uint64
 	for _, b := range s.Branches {
+		isRejectedNext := b.Status == invalid && b.Root == s.tip() && b.Tip.Height == b.Root.Height+1
+		if b.isEssential() || isRejectedNext {
+			needed = append(needed, b.Tip.Height)
+		}
 		if b.isEssential() && b.Root != nil {
-			needed = append(needed, b.Root.Height-min(b.Root.Height, 1), b.Root.Height, b.Root.Height+1, b.Tip.Height)
+			root := b.Root.Height
+			needed, firsts, before = append(needed, root), append(firsts, root+1), append(before, root-min(root, 1))
 		}
 		for _, i := range b.Nodes {
-			needed = append(needed, s.Nodes[i].Tip.Height)
+			tips = append(tips, s.Nodes[i].Tip.Height)
 		}
-		if b.Status == invalid && b.Root != nil && b.Tip.Height == b.Root.Height+1 && b.Root == s.tip() {
-			needed = append(needed, b.Tip.Height)
+	}
+	return needed, slices.Concat(firsts, tips, before)
+}
+
+// treeColumns selects the heights that the drawing shows in the given number of columns: the notable ones, and as many
+// of the highest as fit. All from `whole` on are shown.
+func (s *scene) treeColumns(room int) (heights []uint64, whole uint64) {
+	needed, wanted := s.notableHeights()
+	for _, h := range wanted {
+		if more := append(needed, h); len(withElisions(more)) <= room {
+			needed = more
 		}
 	}
 	whole = slices.Max(needed)
@@ -198,7 +214,7 @@ func withElisions(heights []uint64) (list []uint64) {
 // treeLines draws the chain, with a column for each height, and a row for each of the first so many branches.
 func (s *screen) treeLines(width, rows int) []string {
 	labelWidth := min(max(24, width/2), 56)
-	if s.now.Reorg != nil {
+	if s.now.Reorg != nil || slices.ContainsFunc(s.now.Nodes, func(n sceneNode) bool { return n.Silent }) {
 		labelWidth = max(labelWidth, len(" 10,000  abandoned, fork after 9,000"))
 	}
 	heights, whole := s.now.treeColumns(max(1, (width-2-labelWidth)/blockWidth))
@@ -280,6 +296,21 @@ func (s *scene) blockGlyph(b *branch, height uint64) rune {
 	return '○'
 }
 
+// nodesOn divides the nodes of a branch into those at or near its tip, those that lag, and silent ones below the tip.
+func (s *scene) nodesOn(b *branch) (current, behind, unheard []int) {
+	for _, i := range b.Nodes {
+		switch n := &s.Nodes[i]; {
+		case n.Silent && n.Tip.Height < b.Tip.Height:
+			unheard = append(unheard, i)
+		case n.Tip.Height+maxLag <= b.Tip.Height:
+			behind = append(behind, i)
+		default:
+			current = append(current, i)
+		}
+	}
+	return current, behind, unheard
+}
+
 // branchLabel names the nodes on a branch, and gives their share of the hash rate if others follow another branch.
 func (s *scene) branchLabel(b *branch, width int) string {
 	if b.Lost {
@@ -288,12 +319,15 @@ func (s *scene) branchLabel(b *branch, width int) string {
 	if len(b.Nodes) == 0 {
 		return b.tone(0).paint(cmp.Or(cmdutil.Unless(b.Status != invalid, invalid), "abandoned"))
 	}
-	lags := func(i int) bool { return s.Nodes[i].Tip.Height+maxLag <= b.Tip.Height }
-	words := []string{s.label(slices.DeleteFunc(slices.Clone(b.Nodes), lags), min(width, 24))}
+	current, behind, unheard := s.nodesOn(b)
+	words := []string{s.label(current, min(width, 24))}
 	if s.Reorg != nil && slices.Contains(b.Nodes, s.Reorg.Nodes[0]) {
 		words = append(words, goodStyle.paint("won"))
 	}
-	if behind := slices.DeleteFunc(slices.Clone(b.Nodes), func(i int) bool { return !lags(i) }); len(behind) > 0 {
+	if len(unheard) > 0 {
+		words = append(words, warnStyle.paint(s.label(unheard, 12)+" last heard at "+formatHeight(s.highestTip(unheard).Height)))
+	}
+	if len(behind) > 0 {
 		words = append(words, warnStyle.paint(s.label(behind, 12)+" behind"))
 	}
 	if n := &s.Nodes[b.Nodes[0]]; len(b.Nodes) == 1 && n.Away != "" {

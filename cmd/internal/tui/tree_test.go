@@ -61,3 +61,25 @@ func TestTreeDrawsForkBelowTimeline(t *testing.T) {
 		t.Error(text)
 	}
 }
+
+func TestTreeDrawsForkWhilePeerLags(t *testing.T) {
+	w := forked(t, 20)
+	w.mine(2, "", 0)
+	w.poll()
+	w.screen(60, 24).expect(t, "○┬─○", "25  abandoned, fork after 5")
+}
+
+func TestTreeDoesNotCallSilentPeerBehind(t *testing.T) {
+	w := pair(t)
+	w.mine(5, "", 0, 1)
+	w.follow("-", 1)
+	w.mine(8, "", 0)
+	w.poll()
+	for _, width := range []int{60, 80, 120} {
+		s := w.screen(width, 40)
+		s.expect(t, "ann   ben last heard at 5", "not heard")
+		if strings.Contains(s.text(), "behind") {
+			t.Error(s.text())
+		}
+	}
+}

@@ -11,11 +11,16 @@ import (
 
 // condition is the flag --until, and what the last poll has shown of it.
 type condition struct {
-	depth int64 // depth that all transactions must have on all nodes; 0 means that there is no condition
-	named bool  // whether the user has specified the transactions
+	depth   int64 // depth that all transactions must have on all nodes; 0 means that there is no condition
+	named   bool  // whether the user has specified the transactions
+	onlyNew bool  // the flag --new
 
 	// the transactions that had the depth, or were ruled out, at the first poll; nil before that poll
-	early    map[chain.Hash]bool
+	early map[chain.Hash]bool
+	// those from before the start of the node that had the depth on it at the first poll; they decide nothing
+	old map[chain.Hash]bool
+
+	alone    bool  // whether a verdict rests on the queried node alone
 	decided  bool  // whether each transaction has the depth or is ruled out
 	ruledOut bool  // whether one of them is ruled out
 	wasEarly bool  // whether they all were decided at the first poll
@@ -31,7 +36,7 @@ func (c *condition) goal() verdict.Goal {
 
 // record records the result of a poll: a scene, or the error.
 func (c *condition) record(s *scene, trouble error) {
-	c.decided, c.ruledOut, c.wasEarly, c.trouble = false, false, true, trouble
+	c.decided, c.ruledOut, c.alone, c.wasEarly, c.trouble = false, false, false, true, trouble
 	if trouble != nil {
 		return
 	}
@@ -44,6 +49,7 @@ func (c *condition) record(s *scene, trouble error) {
 		v := verdict.Of(tx.Facts, c.goal())
 		c.decided = c.decided && isDecided(v)
 		c.ruledOut = c.ruledOut || v.Outcome == verdict.RuledOut
+		c.alone = c.alone || v.Alone
 		c.wasEarly = c.wasEarly && c.early[tx.ID]
 	}
 }
@@ -51,8 +57,9 @@ func (c *condition) record(s *scene, trouble error) {
 func isDecided(v verdict.Verdict) bool { return v.Met || v.Outcome == verdict.RuledOut }
 
 func (c *condition) findEarly(first *scene) {
-	c.early = map[chain.Hash]bool{}
+	c.early, c.old = map[chain.Hash]bool{}, map[chain.Hash]bool{}
 	for _, tx := range first.Txs {
+		c.old[tx.ID] = tx.Earlier && tx.Cells[first.Viewpoint].Depth.Reaches(c.depth)
 		if isDecided(verdict.Of(tx.Facts, c.goal())) {
 			c.early[tx.ID] = true
 		}
@@ -62,9 +69,10 @@ func (c *condition) findEarly(first *scene) {
 // awaited returns the transactions that decide the condition. Unless the user has specified them, those that were
 // decided before the start count only if there is no other, not even in the mempool.
 func (c *condition) awaited(s *scene) []sceneTx {
-	later := slices.DeleteFunc(slices.Clone(s.Txs), func(tx sceneTx) bool { return c.early[tx.ID] })
+	all := slices.DeleteFunc(slices.Clone(s.Txs), func(tx sceneTx) bool { return c.old[tx.ID] })
+	later := slices.DeleteFunc(slices.Clone(all), func(tx sceneTx) bool { return c.early[tx.ID] })
 	if c.named || len(later) == 0 && s.Status.Pool.Count == 0 {
-		return s.Txs
+		return all
 	}
 	return later
 }
@@ -81,7 +89,7 @@ func (c *condition) earlyNote() string {
 	if c.named {
 		return note
 	}
-	return note + "; to await a later payment, give its id"
+	return note + "; to await a later payment, give its id, or add --new"
 }
 
 // exitError returns the error with which the command ends, given the error that has ended it, if any. If there is a

@@ -3,6 +3,7 @@ package tui
 import (
 	"bytes"
 	"errors"
+	"fmt"
 	"io"
 	"os"
 
@@ -15,9 +16,10 @@ import (
 )
 
 type watchOptions struct {
-	lines bool
-	until int64
-	pay   LabPayer
+	lines   bool
+	onlyNew bool
+	until   int64
+	pay     LabPayer
 }
 
 // WatchCommand returns the command `cairn watch`. In a lab, its key p calls pay.
@@ -34,13 +36,15 @@ func WatchCommand(pay LabPayer) *cobra.Command {
 			"a conflicting transaction. Without a TXID, the command follows the latest 24\n" +
 			"payments (1024 with --json), and sums up the rest. It ends on Ctrl-C, or at the depth\n" +
 			"given by --until. Payments that had this depth at the start are marked, and end the\n" +
-			"command only if there is no other. Set NO_COLOR to turn off colours.\n\n" +
+			"command only if there is no other; --new ignores all earlier payments. Set NO_COLOR\n" +
+			"to turn off colours.\n\n" +
 			"Exit codes with --until: 0 all transactions have the depth, 1 one is ruled out as in\n" +
 			"`cairn wait`, 2 the command ended before that.",
 		Example: "  cairn watch\n  cairn watch TXID --until 6\n  cairn watch --json | jq .txs",
 		RunE:    cmdutil.RunE(o.run),
 	})
 	cmd.Flags().BoolVar(&o.lines, "lines", false, "print lines, also on a terminal")
+	cmd.Flags().BoolVar(&o.onlyNew, "new", false, "without a TXID, ignore the payments that reached the node before this command started")
 	cmd.Flags().Int64Var(&o.until, "until", 0, "exit when all transactions have this `DEPTH` on all nodes, or are ruled out")
 	return cmd
 }
@@ -61,7 +65,7 @@ func (o *watchOptions) run(env *cmdutil.Env, args []string) error {
 	if o.until < 0 {
 		return cmdutil.Usagef("--until %d: give a depth of 0 or more; 0 never exits", o.until)
 	}
-	until := condition{depth: o.until, named: len(ids) > 0}
+	until := condition{depth: o.until, named: len(ids) > 0, onlyNew: o.onlyNew && len(ids) == 0}
 	if o.lines || !onScreen(env) {
 		return reportNode(env, until, ids)
 	}
@@ -83,7 +87,7 @@ func reportNode(env *cmdutil.Env, until condition, named []chain.Hash) error {
 		capacity = maxReported
 	}
 	r := reporter{source: newNodeSource(env, named, capacity), until: until}
-	r.source.textOnly = true
+	r.source.textOnly, r.source.payments.onlyNew = true, until.onlyNew
 	var down func()
 	r.updates, down = cmdutil.WaitForEvents(env.Context(), env.Dial)
 	defer down()
@@ -96,6 +100,9 @@ func reportNode(env *cmdutil.Env, until condition, named []chain.Hash) error {
 		_, err := io.WriteString(env.Out, cmdutil.Printable(b.String()))
 		return err
 	})
+	if note := r.until.earlyNote(); note != "" && !until.named {
+		fmt.Fprintln(env.Err, "warning:", note)
+	}
 	return r.until.exitError(err)
 }
 
@@ -132,7 +139,8 @@ func labToWatch(env *cmdutil.Env) (*lab.Lab, error) {
 
 // watchNode shows the live screen of a node. If the node does not answer the first query, it returns an error instead.
 func watchNode(env *cmdutil.Env, s *screen, named []chain.Hash) error {
-	s.source = newNodeSource(env, named, maxShown)
+	source := newNodeSource(env, named, maxShown)
+	s.source, source.payments.onlyNew = source, s.until.onlyNew
 	var down func()
 	s.updates, down = cmdutil.WaitForEvents(env.Context(), env.Dial)
 	defer down()

@@ -174,3 +174,38 @@ func TestConditionFailsIfTheLastPollFailed(t *testing.T) {
 		t.Errorf("after a successful poll: %v", c.exitError(nil))
 	}
 }
+
+func TestWatchWarnsIfEarlierPaymentEndsIt(t *testing.T) {
+	w := story(t, false, 2, calm)
+	if r := w.watchScript("--until 6"); !strings.Contains(r.Err, "give its id, or add --new") {
+		t.Errorf("standard error: %q", r.Err)
+	}
+	if r := w.watchScript("--until 6 " + cmdtest.ID("early").String()); r.Err != "" {
+		t.Errorf("with an id: %q", r.Err)
+	}
+}
+
+// expectToAwaitNext checks that the command ends only with a payment that is made after six more blocks.
+func (w *world) expectToAwaitNext(args string) {
+	w.watchScript(args,
+		func() { w.mineWaiting(0, 1); w.mine(5, "", 0, 1) },
+		func() { w.pay("next", "cat", "ann", "next", 2, 0); w.mine(6, "next", 0, 1) },
+	).Expect(w.t, cmdutil.ExitOK, "cat → ann, 2 CRN")
+}
+
+func TestWatchWithNewIgnoresEarlierPayments(t *testing.T) {
+	w := story(t, false, 2, calm)
+	w.pay("waiting", "ann", "ben", "waiting", 1, 0)
+	w.expectToAwaitNext("--until 6 --new")
+}
+
+func TestWatchShowsPaymentFromBeforeRestart(t *testing.T) {
+	w := pair(t)
+	w.pay("tx", rpc.OwnLabel, "ben", "coin", 5, 0)
+	w.mine(3, "tx", 0, 1)
+	w.nodes[0].earlier = 1
+	w.poll()
+	w.screen(80, 24).expect(t, "you → ben  5 CRN  ■■■··· 3")
+	w.watchScript("--until 6", func() { w.mine(3, "", 0, 1) }).Expect(t, cmdutil.ExitOK, "ben 6")
+	w.expectToAwaitNext("--until 6") // by now, it is too deep to be the awaited one
+}

@@ -47,6 +47,7 @@ type worldNode struct {
 	silent   bool
 	final    *uint64
 	arrivals []rpc.TimelineTx
+	earlier  int  // number of arrivals from before its last start
 	distant  bool // whether the other nodes hear of it only through peers
 	off      bool // whether it has switched its network off
 	stall    *rpc.Stall
@@ -323,6 +324,9 @@ func (w *world) limit(i int, u rpc.Timeline, txs *int) rpc.Timeline {
 		if tx.Own = isOwn(w.txs[tx.ID].Transfer); tx.Own || j >= len(all)-*txs {
 			u.Txs = append(u.Txs, tx)
 		}
+	}
+	if n := w.nodes[i].earlier; u.Whole {
+		u.Earlier, u.Txs = u.Txs[:n], u.Txs[n:]
 	}
 	u.Conflicts, w.conflicts = w.conflicts, nil
 	for _, tx := range w.nodes[i].arrivals {
