@@ -26,7 +26,7 @@ func (c *call) selectThisNode(s *Stall) *Stall {
 	if s == nil {
 		return nil
 	}
-	s.Text = advice.Rewrite(s.Text, c.suggested)
+	s.Text, s.NodeFlags = advice.Rewrite(s.Text, c.suggested), c.nodeFlags()
 	for i, line := range s.Commands {
 		s.Commands[i] = c.suggested(line)
 	}

@@ -38,6 +38,8 @@ type Cause struct {
 	// commands that remove the cause, in order; empty if the remedy lies outside Cairn, or is to wait
 	Commands []string `json:"commands"`
 	Peers    []string `json:"peers,omitempty"` // ids of the peers that the sentence is about
+	// flags with which the commands for this node end, to select it on its own computer; remote callers replace them
+	NodeFlags string `json:"node_flags,omitempty"`
 }
 
 // Same reports whether two causes differ at most in their figures. Either may be nil.

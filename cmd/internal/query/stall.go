@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"cairn/cmd/internal/cmdutil"
+	"cairn/internal/advice"
 	"cairn/rpc"
 )
 
@@ -15,14 +16,17 @@ func LocalStall(env *cmdutil.Env, s *rpc.Stall) *rpc.Stall {
 		return nil
 	}
 	local := *s
-	local.Text, local.Commands = env.WithSameNode(rpc.Clean(s.Text)), []string{}
+	local.Text, local.Commands, local.NodeFlags = env.WithSameNode(rpc.Clean(bareText(s))), []string{}, ""
 	for _, line := range s.Commands {
 		if strings.HasPrefix(line, "cairn ") {
-			local.Commands = append(local.Commands, env.ToSameNode(line))
+			local.Commands = append(local.Commands, env.ToSameNode(strings.TrimSuffix(line, s.NodeFlags)))
 		}
 	}
 	return &local
 }
+
+// bareText returns a cause's sentence without the flags that the node has added, which work only on its computer.
+func bareText(s *rpc.Stall) string { return advice.WithoutFlags(s.Text, s.NodeFlags) }
 
 // StallNote returns the sentence of LocalStall, or "" if there is no cause.
 func StallNote(env *cmdutil.Env, s *rpc.Stall) string { return textOf(LocalStall(env, s)) }
@@ -49,7 +53,7 @@ func isCovered(warning string, s *rpc.Stall) bool {
 		return false
 	}
 	isNamed := func(peer string) bool { return strings.Contains(warning, peer) }
-	return strings.Contains(s.Text, warning) || slices.ContainsFunc(s.Peers, isNamed)
+	return strings.Contains(bareText(s), warning) || slices.ContainsFunc(s.Peers, isNamed)
 }
 
 // PrintStall prints why a node makes no progress, and its note about finality, if there are any. It prints nothing if
