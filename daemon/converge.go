@@ -132,6 +132,12 @@ func (d *Daemon) verdictBasis(tip chain.State, depth int64) *verdict.Basis {
 	return b
 }
 
+// isOutvoted reports whether the validators have chosen a block that the node lacks, or that excludes its tip. It runs
+// in the event loop.
+func (d *Daemon) isOutvoted() bool {
+	return d.gadget != nil && d.verdictBasis(d.loop.node.Best(), 1).Outvoted
+}
+
 // view collects how deep one transaction or block is buried on each node.
 type view struct {
 	out  rpc.Agreement

@@ -61,6 +61,10 @@ type Config struct {
 	// template, from several goroutines
 	Payee func() (chain.Address, bool)
 
+	// returns the user's other nodes on this computer, for advice; if probe is true, with their fields Off and Ban; may be
+	// nil; called often, from several goroutines
+	Neighbours func(probe bool) []rpc.Neighbour
+
 	// enables and disables log categories at run time; nil if there are none
 	Logs Logs
 

@@ -63,15 +63,16 @@ func (p *pace) rate(s paceSample) (blocks, txs float64) {
 func (d *Daemon) Sync() *rpc.Sync {
 	var p node.Progress
 	var s paceSample
-	var syncing bool
+	var syncing, outvoted bool
 	err := d.loop.callReadOnly(d.life, func(now chain.Time) {
 		p, syncing = d.loop.node.Progress()
+		outvoted = syncing && d.isOutvoted()
 		s = paceOf(now, d.loop.node)
 	})
 	if err != nil || !syncing {
 		return nil
 	}
-	at := &rpc.Sync{Phase: string(p.Phase), Height: p.Height, Target: p.Target, Percent: int(100 * p.Done / p.Total)}
+	at := &rpc.Sync{Phase: string(p.Phase), Height: p.Height, Target: p.Target, Percent: int(100 * p.Done / p.Total), Chosen: outvoted}
 	if p.Phase != node.PhaseBlocks {
 		return at
 	}

@@ -31,16 +31,21 @@ func (b nodeBackend) Conditions(id chain.Hash) (*rpc.Conditions, error) {
 		c.Sync = sync.String()
 	}
 	var wrongClock bool
+	var absent absentees
 	err := d.loop.callReadOnly(d.life, func(now chain.Time) {
 		n := d.loop.node
 		d.progress.observe(now, n)
 		c.Settling = d.progress.observeSettings(now, settings{c.NetworkOff, c.Miner.On, c.Miner.Limit})
 		d.addChainConditions(now, c)
 		d.addClaimTrouble(now, c.Trouble)
+		absent = absenteesOf(now, d.census.all)
 		c.Queue, wrongClock = d.placeInMempool(now, id), n.Late() || n.Early()
 	})
 	if err != nil {
 		return nil, err
+	}
+	if d.networkReady() {
+		absent.addTo(c, d.net, d.cfg.Neighbours)
 	}
 	if wrongClock {
 		c.Clock = d.measureClockSkew().String()
@@ -63,6 +68,7 @@ func (b nodeBackend) minerConditions() stall.Miner {
 func (d *Daemon) addChainConditions(now chain.Time, c *stall.Conditions) {
 	tip := d.loop.node.Best()
 	c.Height, c.Idle = tip.Height, (now - d.progress.tipSince).Seconds()
+	c.Outvoted = d.isOutvoted()
 	c.BlockWork, _ = new(big.Float).SetInt(chain.NextBits(d.p, tip).Work().Big()).Float64()
 	if tip.Height >= 2 { // block 1 may be mined years after the genesis block
 		c.LastGap = int64(tip.Gap)
@@ -79,7 +85,7 @@ func (d *Daemon) unconnectedPeerTrouble() map[string]stall.Trouble {
 		return all
 	}
 	for _, w := range d.net.PersistentPeers() {
-		t := stall.Trouble{Address: w.Addr, Refusal: w.Unreached}
+		t := stall.Trouble{Address: w.Addr, Refusal: w.Unreached, NoPeer: w.NoPeer, Refused: w.Refused}
 		switch {
 		case w.Connected:
 			continue

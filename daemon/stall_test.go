@@ -1,6 +1,7 @@
 package daemon_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -8,6 +9,7 @@ import (
 	"cairn/chain"
 	"cairn/internal/stall"
 	"cairn/internal/verdict"
+	"cairn/p2p"
 	"cairn/rpc"
 )
 
@@ -109,5 +111,22 @@ func TestConditionsGivePlaceInMempool(t *testing.T) {
 	}
 	if want := float64(len(dear.Bytes())) / float64(p.MaxBlock); ahead(cheap) != want || ahead(dear) != 0 {
 		t.Errorf("%v blocks are ahead of the cheap payment, want %v; %v of the other", ahead(cheap), want, ahead(dear))
+	}
+}
+
+func TestCauseNamesOwnBan(t *testing.T) {
+	a := start(t, chain.Regtest())
+	b := start(t, chain.Regtest(), a)
+	a.generate(1)
+	until(t, "b follows a", sameTip(a, b))
+	for _, target := range []string{p2p.Name(a.self), "127.0.0.0/8"} {
+		if err := b.Daemon.Network().Ban(target, time.Now().Add(time.Hour)); err != nil {
+			t.Fatal(err)
+		}
+		block := b.generate(1)[0]
+		until(t, "b names its ban", func() bool {
+			return slices.Equal(b.causeAtTimeout(block).Commands, []string{"cairn peers unban " + target})
+		})
+		b.Daemon.Network().ClearBans()
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"syscall"
 
 	ma "github.com/multiformats/go-multiaddr"
+	"github.com/multiformats/go-multistream"
 
 	"cairn/internal/oserr"
 )
@@ -42,8 +43,34 @@ func causeOf(err error) string {
 	return ""
 }
 
-// causeSlowLink is the likely cause if a peer's computer accepts a connection, but the handshake does not finish.
-const causeSlowLink = "the link is very slow or loses packets, or the node there is paused"
+// Likely causes of a failed dial.
+const (
+	causeRefused  = "no node accepts peers there: it has stopped, or accepts only peers on its own computer"
+	causeNoPeer   = "a program answers there, but not as a peer: the port may be that of a node's RPC"
+	causeSlowLink = "the link is very slow or loses packets, or the node there is paused" // the handshake does not finish
+)
+
+var errOtherProtocol = errors.New("the answer is in another protocol")
+
+// greetingChecker fails a read if the first byte is not that of libp2p's greeting. That tells another program from a
+// node that closes the connection, because it is switched off.
+type greetingChecker struct {
+	net.Conn
+	checked bool
+}
+
+func (c *greetingChecker) Read(b []byte) (int, error) {
+	n, err := c.Conn.Read(b)
+	if n == 0 || c.checked {
+		return n, err
+	}
+	c.checked = true
+	if int(b[0]) != len(multistream.ProtocolID+"\n") { // the greeting begins with its length
+		_ = c.Close() // or the next read would wait for the rest of a message
+		return 0, errOtherProtocol
+	}
+	return n, err
+}
 
 // explainDial adds the likely cause to an error that occurred when we dialled the given address.
 func explainDial(addr ma.Multiaddr, err error) error {
@@ -53,6 +80,8 @@ func explainDial(addr ma.Multiaddr, err error) error {
 			own, _ := net.InterfaceAddrs() // ignore an error, because some causes can be named without these addresses
 			failed.cause = dialCause(to.AddrPort().Addr().Unmap(), subnets(own), err)
 		}
+	} else if errors.Is(err, errOtherProtocol) {
+		failed.cause = causeNoPeer
 	} else if plainTCP(addr) && (errors.Is(err, context.DeadlineExceeded) || errors.Is(err, os.ErrDeadlineExceeded)) {
 		failed.cause = causeSlowLink
 	}
@@ -65,7 +94,7 @@ func dialCause(ip netip.Addr, own []netip.Prefix, err error) string {
 	near := func(p netip.Prefix) bool { return p.Contains(ip) }
 	switch {
 	case oserr.Is(err, syscall.ECONNREFUSED):
-		return "no node accepts peers there: it has stopped, or accepts only peers on its own computer"
+		return causeRefused
 	case isLocal(ip) && !slices.ContainsFunc(own, near):
 		return fmt.Sprintf("this computer is on another network (%s): connect both computers to the same Wi-Fi", subnetList(own))
 	default:

@@ -2,6 +2,9 @@ package p2p
 
 import (
 	"errors"
+	"net"
+	"net/http"
+	"net/http/httptest"
 	"net/netip"
 	"os"
 	"strings"
@@ -39,5 +42,21 @@ func TestOnlyDialErrorsGetConnectivityExplanation(t *testing.T) {
 	}
 	if causeOf(nil) != "" || causeOf(errStranger) != "" {
 		t.Error("a cause was named for another error")
+	}
+}
+
+func TestFetchPeerIDTellsAnotherProtocolFromAClosedConnection(t *testing.T) {
+	for want, closes := range map[string]bool{causeNoPeer: false, "": true} {
+		server := httptest.NewUnstartedServer(http.NotFoundHandler())
+		if closes {
+			server.Config.ConnState = func(c net.Conn, _ http.ConnState) { _ = c.Close() }
+		}
+		server.Start()
+		addr := ma.StringCast(multiaddrOf(server.Listener.Addr().String()))
+		_, err := fetchPeerID(t.Context(), addr)
+		server.Close()
+		if got := causeOf(explainDial(addr, err)); err == nil || got != want {
+			t.Errorf("error %v has the cause %q, want %q", err, got, want)
+		}
 	}
 }

@@ -95,7 +95,7 @@ func fetchPeerID(ctx context.Context, addr ma.Multiaddr) (peer.ID, error) {
 	defer conn.Close()
 	stop := context.AfterFunc(ctx, func() { _ = conn.SetDeadline(time.Unix(1, 0)) })
 	defer stop()
-	if err := multistream.SelectProtoOrFail(noise.ID, conn); err != nil {
+	if err := multistream.SelectProtoOrFail(noise.ID, &greetingChecker{Conn: conn}); err != nil {
 		return "", fmt.Errorf("no libp2p peer there: %w", err)
 	}
 	key, err := NewKey() // a temporary identity for this handshake

@@ -20,6 +20,8 @@ type PersistentPeer struct {
 	Why         string    // how the peer violated the protocol; empty if CooldownEnd is zero
 	Trouble     error     // why the peer at this address is useless: ErrOtherNetwork, ErrNoSync or ErrClock; nil if no reason is known
 	Unreached   string    // likely reason why the last dial failed; empty if it succeeded or the reason is unknown
+	Refused     bool      // whether that reason is a closed port
+	NoPeer      bool      // whether that reason is a program that answers in another protocol
 }
 
 // Reasons why a peer is useless to us although it answers.
@@ -44,6 +46,7 @@ func (n *Network) PersistentPeers() []PersistentPeer {
 		w := PersistentPeer{Addr: t.text, Peer: node.Peer(id), Connected: connected, CooldownEnd: onClock(away.Until, time.Now()), Why: away.Why}
 		if !connected {
 			w.Trouble, w.Unreached = t.trouble, t.unreached
+			w.Refused, w.NoPeer = t.unreached == causeRefused, t.unreached == causeNoPeer
 		}
 		if n.connected.isIdentifyOverdue(id) {
 			w.Unreached = causeSlowLink

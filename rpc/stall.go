@@ -1,6 +1,8 @@
 package rpc
 
 import (
+	"time"
+
 	"cairn/chain"
 	"cairn/internal/nodename"
 	"cairn/internal/stall"
@@ -13,6 +15,9 @@ type Stall = stall.Cause
 
 // Conditions is what a node observes about itself, its chain and its peers in order to find the cause of a stall.
 type Conditions = stall.Conditions
+
+// Neighbour describes another node of the same user on this computer, which the advice in a Stall can refer to.
+type Neighbour = stall.Neighbour
 
 // Diagnoser is an optional interface for a Node that can say why it makes no progress.
 type Diagnoser interface {
@@ -30,6 +35,14 @@ func (info *ConvergenceInfo) StallOfNode() *Stall { return findStall(info.stallF
 func (info *ConvergenceInfo) StallOfWait(goal verdict.Goal, timedOut bool) *Stall {
 	f := info.stallFacts()
 	f.Subject, f.Goal, f.TimedOut = &info.ID, goal, timedOut
+	return findStall(f)
+}
+
+// StallOfDelivery returns the main reason why a transaction or block may not have reached the node, or nil if there is
+// none. info must describe the tip.
+func (info *ConvergenceInfo) StallOfDelivery(timedOut bool) *Stall {
+	f := info.stallFacts()
+	f.Unseen, f.TimedOut = true, timedOut
 	return findStall(f)
 }
 
@@ -57,7 +70,7 @@ func (info *ConvergenceInfo) stallFacts() stall.Facts {
 		case o.Counted, o.Distant:
 			f.Peers = append(f.Peers, stall.Peer{
 				ID: o.Peer, Name: names[o.Peer], Connected: o.Connected, Missing: o.Missing(), Fresh: o.Recent(),
-				Height: o.Height, Rate: o.Hashrate,
+				Distant: o.Distant, Age: int64(time.Duration(o.Age).Seconds()), Height: o.Height, Rate: o.Hashrate,
 			})
 		case o.Connected:
 			f.Ignored++

@@ -21,12 +21,16 @@ type Sync struct {
 	Blocks  float64 `json:"blocks_per_second"`       // average over the last few seconds
 	Txs     float64 `json:"transactions_per_second"` // transactions per second in the blocks that the node adds to its chain
 	Left    *int64  `json:"seconds_left,omitempty"`  // estimated time left in seconds, at the current rate; absent if there is no progress
+	Chosen  bool    `json:"chosen,omitempty"`        // whether the validators have chosen another branch, which need not be heavier
 }
 
 // String describes the progress in words that can follow "this node is".
 func (s *Sync) String() string {
 	switch node.Phase(s.Phase) {
 	case node.PhaseHeaders:
+		if s.Chosen {
+			return fmt.Sprintf("looking for the branch that the validators have chosen: header %d of %d", s.Height, s.Target)
+		}
 		return fmt.Sprintf("checking a branch that peers claim is heavier: header %d of %d", s.Height, s.Target)
 	case node.PhaseSwitch: // after invalidateblock, the branch is the lighter one
 		return fmt.Sprintf("switching to a branch of height %d: %d %% done", s.Target, s.Percent)

@@ -100,7 +100,7 @@ func TestWatchAndWaitSurviveNodeRestart(t *testing.T) {
 	watch := u.background("watch", "--lines", "--data-dir", dir)
 	wait := u.background("wait", first, "--confirmations", "3", "--data-dir", dir)
 	watch.AwaitOutput("height 1 ")
-	wait.AwaitOutput("depth 3 on 0 of 1 node")
+	wait.AwaitOutput("0 of 1 node reached depth 3")
 	n.process.Stop(os.Interrupt)
 	watch.AwaitOutput("does not answer")
 	wait.AwaitOutput("does not answer, retrying")

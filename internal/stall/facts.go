@@ -15,6 +15,7 @@ type Facts struct {
 	Subject  *chain.Hash // payment or block that the user waits for; nil for the node as a whole
 	Goal     verdict.Goal
 	TimedOut bool // whether the wait has ended without a result
+	Unseen   bool // whether the user waits for an id that the node does not know; Subject is then nil
 }
 
 // Peer describes another node.
@@ -22,8 +23,10 @@ type Peer struct {
 	ID        string // its address if it was never reached
 	Name      string // name that it has chosen; empty if it has none, or shares it
 	Connected bool
-	Missing   bool // whether it counts although it is not connected, or is a distant node that is no longer heard
-	Fresh     bool // whether it has claimed a tip recently
+	Missing   bool  // whether it counts although it is not connected, or is a distant node that is no longer heard
+	Fresh     bool  // whether it has claimed a tip recently
+	Distant   bool  // whether only peers have relayed its claims
+	Age       int64 // seconds since its last claim
 	Height    uint64
 	Rate      *uint64 // hash rate that it has stated; nil if unknown
 }
@@ -40,6 +43,7 @@ type Conditions struct {
 	Height   uint64 `json:"height"`              // height of the best chain
 	Sync     string `json:"sync,omitempty"`      // progress of the download of a branch with more work
 	SyncTime int64  `json:"sync_time,omitempty"` // seconds for which it has been downloading
+	Outvoted bool   `json:"outvoted,omitempty"`  // whether the validators have chosen a block that is not on its chain
 
 	OnDemand  bool    `json:"on_demand,omitempty"` // whether blocks are mined only on request
 	Spacing   int64   `json:"spacing"`             // intended seconds between blocks
@@ -51,6 +55,30 @@ type Conditions struct {
 	Miner   Miner              `json:"miner"`             // mining on this node
 	Trouble map[string]Trouble `json:"trouble,omitempty"` // by peer, as in the field peers; most peers have none
 	Queue   *Queue             `json:"queue,omitempty"`   // only for a payment in the mempool
+
+	Former []FormerPeer `json:"former,omitempty"` // the last few nodes that have left, and no longer count
+	// the user's other nodes on this computer; only if the node has no peer, or misses one
+	Neighbours []Neighbour `json:"neighbours,omitempty"`
+}
+
+// FormerPeer describes a node that has said goodbye, or that this node has dropped or forgotten.
+type FormerPeer struct {
+	ID   string  `json:"peer"`
+	Name string  `json:"name,omitempty"`
+	Age  int64   `json:"age"`                // seconds since its last claim
+	Rate *uint64 `json:"hashrate,omitempty"` // hashes per second that it has stated; absent if unknown
+}
+
+// Neighbour describes another node of the same user and network on this computer.
+type Neighbour struct {
+	ID       string `json:"peer,omitempty"`
+	Name     string `json:"name,omitempty"`
+	Address  string `json:"address"`  // HOST:PORT at which it accepts peers
+	Start    string `json:"start"`    // command that starts it
+	Selector string `json:"selector"` // flags that make a command reach it, with a leading space
+	Running  bool   `json:"running"`
+	Off      bool   `json:"off,omitempty"` // whether its network is known to be switched off
+	Ban      string `json:"ban,omitempty"` // peer id or subnet by which its user has banned this node
 }
 
 // Miner describes the mining on this node.
@@ -75,6 +103,9 @@ type Trouble struct {
 	OtherNetwork bool   `json:"other_network,omitempty"` // whether the node at that address belongs to another network
 	FarClock     bool   `json:"far_clock,omitempty"`     // whether the clocks differ too much for a connection
 	Refusal      string `json:"refusal,omitempty"`       // any other known reason why there is no connection
+	NoPeer       bool   `json:"no_peer,omitempty"`       // whether a program answers at that address, but not as a peer
+	Refused      bool   `json:"refused,omitempty"`       // whether the port at that address is closed
+	Ban          string `json:"ban,omitempty"`           // peer id or subnet by which the user has banned it
 }
 
 // Invalid describes a block that this node rejects.

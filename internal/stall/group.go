@@ -57,7 +57,7 @@ func (g group) verb(one, many string) string {
 func (p Peer) label() string {
 	switch {
 	case strings.HasPrefix(p.ID, "/"):
-		return p.ID
+		return hostPort(p.ID)
 	case p.Name == "", strings.Contains(p.Name, "`"):
 		return nodename.ShortID(p.ID)
 	}
@@ -74,6 +74,12 @@ func (p Peer) argument() string {
 	}
 	return p.ID
 }
+
+// lastResort is the format of the clause that offers a dismissal. It ends a sentence that has named the cure.
+const lastResort = "the last resort is %s, after which confirmed payments may be undone"
+
+// listPeers shows whether a cure outside this node has worked.
+const listPeers command = "cairn peers"
 
 // dismiss returns the command that dismisses the peers.
 func (f Facts) dismiss(g group) command {

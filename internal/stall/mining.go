@@ -1,6 +1,7 @@
 package stall
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"strconv"
@@ -91,10 +92,20 @@ func (f Facts) noMining(h hashPower) *Cause {
 		return newCause(MinerPaused, "%s, because the miner is paused: %s", idle, f.Miner.Paused)
 	case f.Miner.On: // its rate is not measured yet
 		return nil
+	}
+	// A new miner would begin a branch of its own, so reaching the existing ones comes first.
+	formerMiners := f.formerPeers().where(func(p Peer) bool { return !p.isIdle() })
+	return cmp.Or(f.ownBan(formerMiners), f.unconnected(), f.noMiner(h, idle))
+}
+
+// noMiner returns the cause whose cure is to mine on this node. idle says for how long there has been no block.
+func (f Facts) noMiner(h hashPower, idle string) *Cause {
+	switch {
 	case h.unknown:
 		return newCause(NoMiner, "%s, and no node is known to mine: run %s", idle, f.startMining())
 	case !f.hasConnection():
-		return newCause(Alone, "%s, because this node has no peers and does not mine: connect it to a miner, or run %s", idle, f.startMining())
+		return newCause(Alone, "%s, because this node has no peers and does not mine: connect it to a miner, or mine alone with %s",
+			idle, f.startMining())
 	case f.Ignored > 0, len(group(f.Peers).where(f.follows)) < len(f.Peers):
 		return newCause(NoMiner, "%s, because no node on this chain mines: run %s", idle, f.startMining())
 	}

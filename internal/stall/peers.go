@@ -48,7 +48,38 @@ func (f Facts) inPeers() *Cause {
 		apart = nil
 	}
 	away = f.costliest(away)
-	return cmp.Or(f.rejectedBranch(apart), f.wrongClock(apart, away), f.otherNetwork(away), f.absence(away), f.lead(apart), f.lag(apart))
+	return f.blame(away, apart)
+}
+
+// blame returns the most specific reason why peers are away, or do not follow this node's chain.
+func (f Facts) blame(away, apart group) *Cause {
+	return cmp.Or(
+		f.rejectedBranch(apart), f.wrongClock(apart, away),
+		f.otherNetwork(away), f.ownBan(slices.Concat(away, f.lostLinks(away))), f.wrongAddress(away), f.absence(away),
+		f.lostVote(apart), f.lead(apart), f.lag(apart),
+	)
+}
+
+// inDelivery returns the reason why a payment may not have reached this node.
+func (f Facts) inDelivery() *Cause {
+	if f.isSettling() {
+		return nil
+	}
+	if f.hasConnection() {
+		return cmp.Or(f.inPeers(), f.ownBan(f.formerPeers()))
+	}
+	return cmp.Or(f.blame(group(f.Peers).where(Peer.isAway), nil), f.ownBan(f.formerPeers()), f.unconnected(),
+		newCause(Alone, "this node has no peers, so no payment from another node can reach it: connect it to the sender's node"))
+}
+
+// inReconnection returns the cause if only the recent isolation of the node holds up the verdict.
+func (f Facts) inReconnection() *Cause {
+	heard := f
+	heard.Depths.Isolated = false
+	if !heard.isDecided() {
+		return nil
+	}
+	return newCause(Reconnecting, "the network has just been switched on, and former peers may still reconnect: wait a moment")
 }
 
 // wouldEndWithout reports whether the goal would be met at a small price, if all nodes but the given ones went on
@@ -122,19 +153,20 @@ func (b *Invalid) String() string {
 // wrongClock returns the cause if a peer's clock differs so much that one side rejects the other's new blocks, or
 // refuses the connection.
 func (f Facts) wrongClock(apart, away group) *Cause {
-	const remedy = ": set the clock that is wrong; if it is not this node's, you can also run %s"
+	const remedy = ": set the clock that is wrong, and check with %s; " + lastResort
 	for _, p := range apart {
 		g, offset := group{p}, f.Trouble[p.ID].Offset
 		switch {
 		case offset > f.ClockSkew:
 			return newCause(PeerClock, "the clock of %s is %s ahead, so this node accepts none of its new blocks"+remedy,
-				g, duration(offset), f.dismiss(g))
+				g, duration(offset), listPeers, f.dismiss(g))
 		case -offset > f.ClockSkew:
-			return newCause(PeerClock, "the clock of %s is %s behind, so it accepts no new blocks"+remedy, g, duration(-offset), f.dismiss(g))
+			return newCause(PeerClock, "the clock of %s is %s behind, so it accepts no new blocks"+remedy,
+				g, duration(-offset), listPeers, f.dismiss(g))
 		}
 	}
 	if g := away.where(func(p Peer) bool { return f.Trouble[p.ID].FarClock }); len(g) > 0 {
-		return newCause(PeerClock, "%s cannot connect, because the clocks differ by more than an hour"+remedy, g, f.dismiss(g))
+		return newCause(PeerClock, "%s cannot connect, because the clocks differ by more than an hour"+remedy, g, listPeers, f.dismiss(g))
 	}
 	return nil
 }
@@ -143,43 +175,20 @@ func (f Facts) wrongClock(apart, away group) *Cause {
 func (f Facts) otherNetwork(away group) *Cause {
 	for _, p := range away {
 		if t := f.Trouble[p.ID]; t.OtherNetwork {
-			c := newCause(OtherNetwork, "the node at %s belongs to another network: start both with the same --network, or run %s",
-				t.Address, command("cairn peers forget "+t.Address))
-			c.Peers = []string{p.ID}
-			return c
+			return newCause(OtherNetwork, "the node at %s belongs to another network: start both with the same --network, or run %s",
+				t.Address, command("cairn peers forget "+t.Address)).about(p)
 		}
 	}
 	return nil
 }
 
-// absence returns the cause for peers that are not connected, or silent.
-func (f Facts) absence(away group) *Cause {
-	switch {
-	case len(away) == 0:
+// lostVote returns the cause if this node's branch is the wrong one, however heavy it is. The peers are then right not
+// to follow it.
+func (f Facts) lostVote(apart group) *Cause {
+	if !f.Outvoted || len(apart) == 0 {
 		return nil
-	case len(away) > 1 && !f.hasConnection(): // it is more likely that this node is cut off than that all others are
-		return newCause(Alone, "this node has no connection, and %s may be mining another branch: check the network and start them; "+
-			"if they are off for good, run %s", away, f.dismiss(away))
-	case len(away) > 1:
-		return newCause(PeerAway, "%s are away, and may be mining another branch: start or reconnect them; if they are off for good, run %s",
-			away, f.dismiss(away))
 	}
-	return newCause(PeerAway, "%s is %s, and may be mining another branch: start or reconnect it; if it is off for good, run %s",
-		away, f.describeAbsence(away[0]), f.dismiss(away))
-}
-
-func (f Facts) describeAbsence(p Peer) string {
-	switch why := f.Trouble[p.ID].Refusal; {
-	case p.Connected:
-		return "silent"
-	case why != "":
-		return "not connected (" + why + ")"
-	}
-	return "not connected"
-}
-
-func (f Facts) hasConnection() bool {
-	return f.Ignored > 0 || slices.ContainsFunc(f.Peers, func(p Peer) bool { return p.Connected })
+	return newCause(CatchingUp, "the validators have chosen another branch: wait until this node has fetched it, and it is final")
 }
 
 // lead returns the cause if this node lacks a peer's heavier branch. To dismiss that peer would confirm payments that
@@ -202,10 +211,9 @@ func (f Facts) lag(apart group) *Cause {
 		return nil
 	case len(stuck) == 0:
 		lowest := slices.MinFunc(apart, func(a, b Peer) int { return cmp.Compare(a.Height, b.Height) })
-		return newCause(PeerBehind, "%s %s catching up, from height %d to %d: wait, or go on without %s with %s",
-			apart, apart.verb("is", "are"), lowest.Height, f.Height, apart.verb("it", "them"), f.dismiss(apart))
+		return newCause(PeerBehind, "%s %s catching up, from height %d to %d: wait, and check with %s; "+lastResort,
+			apart, apart.verb("is", "are"), lowest.Height, f.Height, listPeers, f.dismiss(apart))
 	}
-	return newCause(PeerStuck, "%s %s not followed this node's chain for %s: see what %s status says, or go on without %s with %s",
-		stuck, stuck.verb("has", "have"), duration(f.Trouble[stuck[0].ID].Lag), stuck.verb("its", "their"),
-		stuck.verb("it", "them"), f.dismiss(stuck))
+	return newCause(PeerStuck, "%s %s not followed this node's chain for %s: see what %s status says, and check with %s; "+lastResort,
+		stuck, stuck.verb("has", "have"), duration(f.Trouble[stuck[0].ID].Lag), stuck.verb("its", "their"), listPeers, f.dismiss(stuck))
 }

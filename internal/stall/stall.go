@@ -1,6 +1,7 @@
 package stall
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -18,11 +19,14 @@ const (
 	OtherRules   = "other_rules"
 	PeerClock    = "peer_clock"
 	OtherNetwork = "other_network"
+	Banned       = "banned"
+	WrongPort    = "wrong_port"
 	Alone        = "alone"
 	PeerAway     = "peer_away"
 	PeerStuck    = "peer_stuck"
 	PeerBehind   = "peer_behind"
 	TooFewNodes  = "too_few_nodes"
+	Reconnecting = "reconnecting"
 	OnDemand     = "on_demand"
 	MinerPaused  = "miner_paused"
 	NoMiner      = "no_miner"
@@ -35,7 +39,8 @@ const (
 type Cause struct {
 	Code string `json:"code"` // stable name of the cause, such as no_miner; the manual lists all codes
 	Text string `json:"text"` // one sentence with the cause and the remedy; it contains the commands in backticks
-	// commands that remove the cause, in order; empty if the remedy lies outside Cairn, or is to wait
+	// commands that remove the cause, in order; empty if the remedy lies outside Cairn, or is to wait; a final
+	// `cairn peers dismiss` is a last resort, after which confirmed payments may be undone
 	Commands []string `json:"commands"`
 	Peers    []string `json:"peers,omitempty"` // ids of the peers that the sentence is about
 	// flags with which the commands for this node end, to select it on its own computer; remote callers replace them
@@ -55,7 +60,10 @@ func Of(f Facts) *Cause {
 	if f.isDecided() {
 		return nil
 	}
-	for _, find := range []func() *Cause{f.inNode, f.inPeers, f.inMining, f.inMempool} {
+	if f.Unseen {
+		return cmp.Or(f.inNode(), f.inDelivery())
+	}
+	for _, find := range []func() *Cause{f.inNode, f.inPeers, f.inReconnection, f.inMining, f.inMempool} {
 		if c := find(); c != nil {
 			return c
 		}
@@ -161,6 +169,12 @@ func newCause(code, format string, args ...any) *Cause {
 			c.Peers = arg.ids()
 		}
 	}
+	return c
+}
+
+// about sets the peer of a cause whose sentence names only its address.
+func (c *Cause) about(p Peer) *Cause {
+	c.Peers = []string{p.ID}
 	return c
 }
 

@@ -124,7 +124,11 @@ func checkCauses(t *testing.T, cases []causeCase) {
 			if got == nil || got.Code != c.code || !strings.Contains(got.Text, c.text) || strings.Join(got.Commands, "; ") != c.commands {
 				t.Fatalf("got %+v, want %s with %q and the commands %q", got, c.code, c.text, c.commands)
 			}
-			if quotes := strings.Count(got.Text, "`"); quotes != 2*len(got.Commands) {
+			text := got.Text
+			if !strings.Contains(c.commands, "dismiss") {
+				text, _, _ = strings.Cut(text, "the last resort is `cairn peers dismiss")
+			}
+			if quotes := strings.Count(text, "`"); quotes != 2*len(got.Commands) {
 				t.Errorf("%q does not quote exactly its commands", got.Text)
 			}
 		})
@@ -144,7 +148,7 @@ func TestOfFindsCauseInThisNode(t *testing.T) {
 }
 
 func TestOfFindsAbsentPeer(t *testing.T) {
-	const dismiss = "cairn peers dismiss ben"
+	const dismiss = "cairn peers; cairn peers dismiss ben"
 	silent := func(w *world) { leavesBehind(w, "ben").Fresh = false }
 	class := func(w *world) {
 		for _, name := range []string{"cat", "dan", "eve"} {
@@ -161,8 +165,8 @@ func TestOfFindsAbsentPeer(t *testing.T) {
 		{"known reason", []change{vanishes("ben"), has("ben", Trouble{Refusal: "banned"})}, PeerAway, "not connected (banned)", dismiss},
 		{"the only miner", []change{miner(Miner{}), idle(60), vanishes("ben")}, PeerAway, "start or reconnect it", dismiss},
 		{"an idle node is not named", []change{joins("cat", 0), vanishes("ben"), vanishes("cat")}, PeerAway, "ben is", dismiss},
-		{"several", []change{class}, PeerAway, "cat, dan and eve are away", "cairn peers dismiss cat dan eve"},
-		{"all are gone", []change{class, vanishes("ben")}, Alone, "this node has no connection", "cairn peers dismiss"},
+		{"several", []change{class}, PeerAway, "cat, dan and eve are away", "cairn peers; cairn peers dismiss cat dan eve"},
+		{"all are gone", []change{class, vanishes("ben")}, Alone, "this node has no connection", "cairn peers; cairn peers dismiss"},
 		{"at the start, after a timeout", []change{vanishes("ben"), paidAt(0), starting, timedOut}, PeerAway, "ben is", dismiss},
 		{"far clock", []change{vanishes("ben"), has("ben", Trouble{FarClock: true})}, PeerClock, "more than an hour", dismiss},
 		{
@@ -175,12 +179,14 @@ func TestOfFindsAbsentPeer(t *testing.T) {
 }
 
 func TestOfFindsPeerThatDoesNotFollow(t *testing.T) {
-	const dismiss = "cairn peers dismiss ben"
+	const dismiss = "cairn peers; cairn peers dismiss ben"
+	const ignore = "cairn peers dismiss ben" // a branch that this node rejects can undo nothing
 	stuck := has("ben", Trouble{Lag: 15})
 	rejected := func(b Invalid) change { return has("ben", Trouble{Invalid: &b}) }
 	checkCauses(t, []causeCase{
 		{"stuck", []change{stuck}, PeerStuck, "ben has not followed this node's chain for 15 s", dismiss},
 		{"heavier", []change{has("ben", Trouble{Lag: 104, Heavier: true})}, CatchingUp, "has not received its blocks for 104 s", ""},
+		{"on the lighter, final branch", []change{stuck, func(w *world) { w.Outvoted = true }}, CatchingUp, "validators have chosen", ""},
 		{"stuck without mining", []change{mines("ben", 0), paidAt(50), stuck}, PeerStuck, "ben has", dismiss},
 		{"short lag, at a timeout", []change{paidAt(6), has("ben", Trouble{Lag: 5}), timedOut}, PeerStuck, "for 5 s", dismiss},
 		{"a cheap absence is not named", []change{joins("cat", 1), vanishes("cat"), stuck}, PeerStuck, "ben has", dismiss},
@@ -188,16 +194,16 @@ func TestOfFindsPeerThatDoesNotFollow(t *testing.T) {
 		{"clock behind", []change{has("ben", Trouble{Lag: 15, Offset: -3500})}, PeerClock, "the clock of ben is 58 min behind", dismiss},
 		{"clock ahead", []change{has("ben", Trouble{Lag: 15, Offset: 25})}, PeerClock, "the clock of ben is 25 s ahead", dismiss},
 		{"tolerated offset", []change{has("ben", Trouble{Lag: 15, Offset: -24})}, PeerStuck, "ben has", dismiss},
-		{"broken rule", []change{rejected(Invalid{Height: 1, Rule: "pays 51"})}, OtherRules, "rule of this node (pays 51)", dismiss},
-		{"rule from before a restart", []change{rejected(Invalid{Height: 1})}, OtherRules, "names it): compare network.json", dismiss},
+		{"broken rule", []change{rejected(Invalid{Height: 1, Rule: "pays 51"})}, OtherRules, "rule of this node (pays 51)", ignore},
+		{"rule from before a restart", []change{rejected(Invalid{Height: 1})}, OtherRules, "names it): compare network.json", ignore},
 		{"invalidated", []change{rejected(Invalid{Height: 7, ByUser: true})}, Invalidated, "block 7", "cairn rpc reconsiderblock " + zeroID},
 	})
 }
 
 func TestOfKeepsNamesOutOfCommands(t *testing.T) {
-	const byID = "cairn peers dismiss 12D3KooW-id-of-ben"
+	const byID = "cairn peers; cairn peers dismiss 12D3KooW-id-of-ben"
 	checkCauses(t, []causeCase{
-		{"letters", []change{named("José_2"), vanishes("ben")}, PeerAway, "José_2 is", "cairn peers dismiss José_2"},
+		{"letters", []change{named("José_2"), vanishes("ben")}, PeerAway, "José_2 is", "cairn peers; cairn peers dismiss José_2"},
 		{"no name", []change{named(""), vanishes("ben")}, PeerAway, "…d-of-ben is", byID},
 		{"shell", []change{named("a; rm $HOME"), vanishes("ben")}, PeerAway, "a; rm $HOME is", byID},
 		{"flag", []change{named("--help"), vanishes("ben")}, PeerAway, "--help is", byID},
@@ -250,37 +256,40 @@ func TestOfFindsCauseInMempool(t *testing.T) {
 func TestOfFindsNoCauseInHealthyNetwork(t *testing.T) {
 	final := goal(verdict.Goal{Depth: 2, Final: true})
 	for name, changes := range map[string][]change{
-		"two miners":                      nil,
-		"a new payment":                   {paidAt(0), queued(Queue{})},
-		"a timeout that was too short":    {paidAt(2), timedOut},
-		"an unlucky gap":                  {idle(120)},
-		"an unlucky gap, at a timeout":    {paidAt(0), idle(120), timedOut},
-		"a gap, with an unknown rate":     {miner(Miner{}), hidesRate("ben"), idle(29)},
-		"a short gap, at a timeout":       {miner(Miner{}), hidesRate("ben"), paidAt(0), idle(9), timedOut},
-		"a slow miner, at a timeout":      {miner(Miner{On: true, Rate: 1e3}), hidesRate("ben"), paidAt(0), idle(29), timedOut},
-		"a gap, with an external miner":   {nobodyMines, miner(Miner{External: true}), idle(29)},
-		"a slow miner beside unknown one": {miner(Miner{On: true, Rate: 1e3}), hidesRate("ben"), idle(29)},
-		"a lone miner":                    {alone},
-		"a miner that has just started":   {nobodyMines, miner(Miner{On: true}), idle(600)},
-		"a miner that has just stopped":   {nobodyMines, idle(9)},
-		"a low rate, but timely blocks":   {work(200e6), idle(9)},
-		"somewhat slow blocks":            {work(19e6), idle(60)},
-		"a node that has just started":    {starting, nobodyMines, hidesRate("ben"), vanishes("ben"), idle(10)},
-		"a block that is on its way":      {func(w *world) { w.Sync, w.SyncTime = "catching up", 4 }},
-		"a peer that lags briefly":        {paidAt(6), has("ben", Trouble{Lag: 14, Offset: 3000})},
-		"an absent node that was idle":    {mines("ben", 0), vanishes("ben")},
-		"an absent miner at small price":  {mines("ben", 50e3), paidAt(7), vanishes("ben")},
-		"a quorum without the absent one": {joins("cat", 1), paidAt(1), goal(verdict.Goal{Depth: 6, Who: converge.Quorum}), vanishes("ben")},
-		"finality without the absent one": {paidAt(1), final, vanishes("ben")},
-		"deep enough for votes":           {paidAt(2), final, nobodyMines, idle(60)},
-		"a confirmed payment":             {paidAt(6), nobodyMines, idle(600), func(w *world) { w.NetworkOff = true }},
-		"regtest at rest":                 {regtest, idle(3600)},
-		"regtest between two requests":    {regtest, paidAt(1), idle(9)},
-		"regtest with a running miner":    {regtest, miner(Miner{On: true}), paidAt(1), timedOut},
-		"a short burst of payments":       {paidAt(0), queued(Queue{Ahead: 2, Passed: 2})},
-		"a payment that fits":             {paidAt(0), queued(Queue{Ahead: 0.9, Passed: 9, Waited: 600})},
-		"a payment that is being relayed": {paidAt(0), queued(Queue{Passed: 10, Waited: 59})},
-		"a node of an older version":      {func(w *world) { w.Conditions = Conditions{} }, mines("ben", 0), paidAt(0), timedOut},
+		"two miners":                       nil,
+		"a new payment":                    {paidAt(0), queued(Queue{})},
+		"a timeout that was too short":     {paidAt(2), timedOut},
+		"an unlucky gap":                   {idle(120)},
+		"an unlucky gap, at a timeout":     {paidAt(0), idle(120), timedOut},
+		"a gap, with an unknown rate":      {miner(Miner{}), hidesRate("ben"), idle(29)},
+		"a short gap, at a timeout":        {miner(Miner{}), hidesRate("ben"), paidAt(0), idle(9), timedOut},
+		"a slow miner, at a timeout":       {miner(Miner{On: true, Rate: 1e3}), hidesRate("ben"), paidAt(0), idle(29), timedOut},
+		"a gap, with an external miner":    {nobodyMines, miner(Miner{External: true}), idle(29)},
+		"a slow miner beside unknown one":  {miner(Miner{On: true, Rate: 1e3}), hidesRate("ben"), idle(29)},
+		"a lone miner beside another node": {alone, nearby("ann", running)},
+		"a wrong id":                       {unseen, nobodyMines, idle(600), timedOut},
+		"a ban that holds nothing up":      {left("cat", 0), bans("cat")},
+		"a lone miner":                     {alone},
+		"a miner that has just started":    {nobodyMines, miner(Miner{On: true}), idle(600)},
+		"a miner that has just stopped":    {nobodyMines, idle(9)},
+		"a low rate, but timely blocks":    {work(200e6), idle(9)},
+		"somewhat slow blocks":             {work(19e6), idle(60)},
+		"a node that has just started":     {starting, nobodyMines, hidesRate("ben"), vanishes("ben"), idle(10)},
+		"a block that is on its way":       {func(w *world) { w.Sync, w.SyncTime = "catching up", 4 }},
+		"a peer that lags briefly":         {paidAt(6), has("ben", Trouble{Lag: 14, Offset: 3000})},
+		"an absent node that was idle":     {mines("ben", 0), vanishes("ben")},
+		"an absent miner at small price":   {mines("ben", 50e3), paidAt(7), vanishes("ben")},
+		"a quorum without the absent one":  {joins("cat", 1), paidAt(1), goal(verdict.Goal{Depth: 6, Who: converge.Quorum}), vanishes("ben")},
+		"finality without the absent one":  {paidAt(1), final, vanishes("ben")},
+		"deep enough for votes":            {paidAt(2), final, nobodyMines, idle(60)},
+		"a confirmed payment":              {paidAt(6), nobodyMines, idle(600), func(w *world) { w.NetworkOff = true }},
+		"regtest at rest":                  {regtest, idle(3600)},
+		"regtest between two requests":     {regtest, paidAt(1), idle(9)},
+		"regtest with a running miner":     {regtest, miner(Miner{On: true}), paidAt(1), timedOut},
+		"a short burst of payments":        {paidAt(0), queued(Queue{Ahead: 2, Passed: 2})},
+		"a payment that fits":              {paidAt(0), queued(Queue{Ahead: 0.9, Passed: 9, Waited: 600})},
+		"a payment that is being relayed":  {paidAt(0), queued(Queue{Passed: 10, Waited: 59})},
+		"a node of an older version":       {func(w *world) { w.Conditions = Conditions{} }, mines("ben", 0), paidAt(0), timedOut},
 	} {
 		if got := causeAfter(changes); got != nil {
 			t.Errorf("%s: got %+v", name, got)

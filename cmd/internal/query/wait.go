@@ -13,6 +13,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/converge"
+	"cairn/internal/stall"
 	"cairn/internal/verdict"
 	"cairn/rpc"
 )
@@ -254,7 +255,7 @@ func (w *Waiter) queryNode(ctx context.Context) (WaitResult, error) {
 	}
 	k, err := cmdutil.FetchKnowledge(ctx, node, w.ID)
 	if cmdutil.IsNotFound(err) {
-		return WaitResult{ID: w.ID, Result: unseen, Confirmations: w.Depth}, nil
+		return w.newUnseenResult(ctx, node), nil
 	}
 	if err != nil {
 		return WaitResult{}, err
@@ -262,6 +263,17 @@ func (w *Waiter) queryNode(ctx context.Context) (WaitResult, error) {
 	r := w.newWaitResult(k)
 	r.Stall, r.stallAtTimeout = LocalStall(w.env, r.Stall), LocalStall(w.env, r.stallAtTimeout)
 	return r, nil
+}
+
+// newUnseenResult returns the result for an id that the node does not know, with the reason if it is cut off.
+func (w *Waiter) newUnseenResult(ctx context.Context, node *rpc.Client) WaitResult {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), time.Second) // the last query of a wait needs its cause too
+	defer cancel()
+	r := WaitResult{ID: w.ID, Result: unseen, Confirmations: w.Depth}
+	if tip, err := cmdutil.Call[rpc.ConvergenceInfo](ctx, node, "getconvergence"); err == nil {
+		r.Stall, r.stallAtTimeout = LocalStall(w.env, tip.StallOfDelivery(false)), LocalStall(w.env, tip.StallOfDelivery(true))
+	}
+	return r
 }
 
 // newWaitResult presents the verdict on the node's answer.
@@ -335,6 +347,8 @@ func (w *WaitResult) Print(out io.Writer) {
 		if w.Result == pending {
 			fmt.Fprintf(out, "  at its last answer, the depth on it was %s\n", cmdutil.FormatDepth(w.Depth))
 		}
+	case w.Result == unseen && w.Stall != nil && w.Stall.Code != stall.Alone: // a single node is often alone on purpose
+		fmt.Fprintf(out, "%s %s: the node does not know %v, which may not have reached it\n", over, after, w.ID)
 	case w.Result == unseen:
 		fmt.Fprintf(out, "%s %s: %s\n", over, after, notKnown(w.ID, w.history))
 	case w.forFinal:

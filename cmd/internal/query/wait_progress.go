@@ -30,12 +30,15 @@ func (p *progressPrinter) print(w *WaitResult, trouble error) {
 		p.note(message)
 		p.state, p.message = state, message
 	}
-	if trouble != nil || w.Result != pending {
+	if trouble != nil {
 		return
 	}
 	if w.Stall != nil && !w.Stall.Same(p.stall) {
 		p.note(w.Stall.Text)
 		p.stall = w.Stall
+	}
+	if w.Result != pending {
+		return
 	}
 	if news := FinalityNews(p.finality, w.FinalityNote); news != "" {
 		p.note(news)
@@ -77,7 +80,11 @@ func (w *WaitResult) progressSummary(trouble error) string {
 	case w.forFinal:
 		return w.finalityProgressSummary()
 	}
-	return fmt.Sprintf("depth %d on %d of %s", w.Confirmations, w.Have, cmdutil.Plural(len(w.Nodes), "node", "nodes"))
+	nodes := fmt.Sprintf("%d of %s", w.Have, cmdutil.Plural(len(w.Nodes), "node", "nodes"))
+	if w.Result == Agreed {
+		return fmt.Sprintf("depth %d on %s", w.Confirmations, nodes)
+	}
+	return fmt.Sprintf("%s reached depth %d", nodes, w.Confirmations)
 }
 
 // fewNodes is the maximum number of nodes that a progress message lists.

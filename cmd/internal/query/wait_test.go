@@ -57,7 +57,7 @@ func TestWaitEndsWhenAllNodesAgree(t *testing.T) {
 	f.AnswerDepths("never seen", "0 0 ?", cmdtest.HangUp, "1 1 0", "2 2 2", "3 3 2", "3 3 3")
 	s := f.Run(t, "wait", cmdtest.ID("tx").String(), "--confirmations", "3")
 	s.Expect(t, cmdutil.ExitOK, "depth 3 on 3 of 3 nodes after", "this node (…ooWpeerA) 3", "…ooWpeerC 3",
-		"does not know it", "does not answer", "depth 3 on 2 of 3 nodes")
+		"does not know it", "does not answer", "2 of 3 nodes reached depth 3")
 	if f.Calls["getconvergence"] < 7 {
 		t.Errorf("asked %d times", f.Calls["getconvergence"])
 	}
@@ -140,7 +140,7 @@ func TestWaitTimesOut(t *testing.T) {
 	f := cmdtest.NewFakeNode(t)
 	f.AnswerDepths("2 1 ?")
 	s := f.Run(t, "wait", cmdtest.ID("tx").String(), "--confirmations", "2", "--timeout", "300ms")
-	s.Expect(t, cmdutil.ExitUnknown, "timed out after", "depth 2 on 1 of 3 nodes, 3 needed", "…ooWpeerC ? (no recent message)",
+	s.Expect(t, cmdutil.ExitUnknown, "timed out after", "1 of 3 nodes reached depth 2, 3 needed", "…ooWpeerC ? (no recent message)",
 		"to continue waiting: cairn wait "+cmdtest.ID("tx").String()+" --confirmations 2 --data-dir "+f.Dir)
 }
 

@@ -1,0 +1,60 @@
+package daemon
+
+import (
+	"cmp"
+	"slices"
+
+	"cairn/chain"
+	"cairn/internal/census"
+	"cairn/internal/nodename"
+	"cairn/internal/stall"
+	"cairn/p2p"
+	"cairn/rpc"
+)
+
+// maxFormer is the maximum number of former peers in a node's conditions.
+const maxFormer = 8
+
+// absentees are the nodes whose absence may explain a stall.
+type absentees struct {
+	at        chain.Time
+	missing   []census.Member
+	former    []census.Member // the peers that have left most recently
+	connected bool            // whether the node has any peer
+}
+
+func absenteesOf(now chain.Time, all *census.Machine) absentees {
+	a := absentees{at: now}
+	for _, m := range all.Members(now) {
+		a.connected = a.connected || m.Connected
+		if m.Missing() {
+			a.missing = append(a.missing, m)
+		}
+	}
+	a.former = slices.DeleteFunc(all.Former(now), func(m census.Member) bool { return m.Counted || m.Connected })
+	slices.SortStableFunc(a.former, func(a, b census.Member) int { return cmp.Compare(b.Heard, a.Heard) })
+	a.former = a.former[:min(len(a.former), maxFormer)]
+	return a
+}
+
+// addTo adds the former peers, the user's bans and the neighbours. It may wait for the network and the disk, so it must
+// not run in the event loop. neighbours may be nil.
+func (a absentees) addTo(c *stall.Conditions, net *p2p.Network, neighbours func(probe bool) []rpc.Neighbour) {
+	agents := map[string]string{}
+	for _, m := range slices.Concat(a.missing, a.former) {
+		id := peerName(m.Peer)
+		agents[id] = rpc.Clean(m.Agent)
+		t := c.Trouble[id]
+		if t.Ban = net.UserBanOn(m.Peer, m.Addrs); t.Ban != "" {
+			c.Trouble[id] = t
+		}
+	}
+	names := nodename.Unique(agents)
+	for _, m := range a.former {
+		id := peerName(m.Peer)
+		c.Former = append(c.Former, stall.FormerPeer{ID: id, Name: names[id], Age: (a.at - m.Heard).Seconds(), Rate: m.Rate})
+	}
+	if neighbours != nil && (len(a.missing) > 0 || !a.connected) {
+		c.Neighbours = neighbours(len(a.missing) > 0)
+	}
+}

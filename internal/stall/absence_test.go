@@ -1,0 +1,88 @@
+package stall
+
+import "testing"
+
+const (
+	idPrefix = "12D3KooW-id-of-"
+	addAnn   = "cairn peers add 127.0.0.1:29421"
+)
+
+var running = Neighbour{Running: true}
+
+func nearby(name string, n Neighbour) change {
+	n.ID, n.Name, n.Address = idPrefix+name, name, "127.0.0.1:29421"
+	n.Start, n.Selector = "cairn node start "+name, " --node "+name
+	return func(w *world) { w.Neighbours = append(w.Neighbours, n) }
+}
+
+func left(name string, secondsAgo int64) change {
+	return func(w *world) {
+		w.Former = append(w.Former, FormerPeer{ID: idPrefix + name, Name: name, Age: secondsAgo})
+	}
+}
+
+func bans(name string) change {
+	return func(w *world) { w.Trouble[idPrefix+name] = Trouble{Ban: "192.0.2.0/24"} }
+}
+
+// dialsInVain adds a named peer that was never reached.
+func dialsInVain(address string, t Trouble) change {
+	t.Address = address
+	return func(w *world) {
+		w.Peers = append(w.Peers, Peer{ID: address, Missing: true})
+		w.Trouble[address] = t
+	}
+}
+
+func unseen(w *world) { w.Unseen = true }
+
+func TestOfNamesCureForAbsentPeer(t *testing.T) {
+	const check, unban = "cairn peers; cairn peers dismiss ben", "cairn peers unban 192.0.2.0/24"
+	gone := vanishes("ben")
+	refused := func(ip string) change {
+		return has("ben", Trouble{Refused: true, Address: "/ip4/" + ip + "/tcp/29421"})
+	}
+	far := func(w *world) { w.peer("ben").Distant = true }
+	checkCauses(t, []causeCase{
+		{"the risk of giving up", []change{gone}, PeerAway, "confirmed payments may be undone", check},
+		{"stopped", []change{gone, nearby("ben", Neighbour{})}, PeerAway, "because it has stopped", "cairn node start ben"},
+		{"off", []change{gone, nearby("ben", Neighbour{Running: true, Off: true})}, PeerAway, "switched off", "cairn peers on --node ben"},
+		{"its ban", []change{gone, nearby("ben", Neighbour{Running: true, Ban: "us"})}, PeerAway, "banned", "cairn peers unban us --node ben"},
+		{"running", []change{gone, nearby("ben", running)}, PeerAway, "runs on this computer", addAnn},
+		{"already dialled", []change{gone, refused("127.0.0.1"), nearby("ben", running)}, PeerAway, "start or reconnect it", check},
+		{"no --invite", []change{gone, refused("192.0.2.1")}, PeerAway, "start ben with --invite", check},
+		{"our ban", []change{gone, bans("ben")}, Banned, "has banned ben", unban},
+		{"the middle stopped", []change{gone, far, left("cat", 5)}, PeerAway, "start or reconnect cat", check},
+		{"the middle was killed", []change{gone, far, joins("cat", 0), vanishes("cat")}, PeerAway, "start or reconnect cat", check},
+		{"the middle is here", []change{gone, far, left("cat", 5), nearby("cat", Neighbour{})}, PeerAway, "cat has", "cairn node start cat"},
+		{"the far end is here", []change{gone, far, left("cat", 5), nearby("ben", running)}, PeerAway, "link through cat", addAnn},
+		{"the middle is banned", []change{gone, far, left("cat", 5), bans("cat")}, Banned, "has banned cat", unban},
+		{"another left long before", []change{gone, far, left("cat", 31)}, PeerAway, "start or reconnect it", check},
+		{"a direct peer has no middle", []change{gone, left("cat", 5)}, PeerAway, "start or reconnect it", check},
+		{"no --peer", []change{nobodyMines, alone, idle(10), nearby("ann", running)}, Alone, "ann runs on this computer", addAnn},
+		{"the other is stopped", []change{nobodyMines, alone, idle(10), nearby("ann", Neighbour{})}, Alone, "alone", "cairn mine start"},
+		{"the miner is banned", []change{nobodyMines, idle(10), left("cat", 9), bans("cat")}, Banned, "has banned cat", unban},
+		{"just switched on", []change{alone, paidAt(6), func(w *world) { w.Depths.Isolated = true }}, Reconnecting, "wait", ""},
+	})
+}
+
+func TestOfNamesWrongPort(t *testing.T) {
+	const forget = "cairn peers forget 127.0.0.1:"
+	rpcPort := dialsInVain("/ip4/127.0.0.1/tcp/29422", Trouble{NoPeer: true})
+	closed := func(port string) change { return dialsInVain("/ip4/127.0.0.1/tcp/"+port, Trouble{Refused: true}) }
+	checkCauses(t, []causeCase{
+		{"RPC port", []change{alone, rpcPort}, WrongPort, "may be an RPC port", addAnn + "; " + forget + "29422"},
+		{"after the right one was added", []change{rpcPort}, WrongPort, "127.0.0.1:29422 answers", forget + "29422"},
+		{"closed port", []change{alone, closed("2942"), nearby("ann", running)}, WrongPort, "no node listens", addAnn + "; " + forget + "2942"},
+		{"not started yet", []change{alone, closed("29421"), nearby("ann", Neighbour{})}, PeerAway, "stopped", "cairn node start ann"},
+	})
+}
+
+func TestOfSaysWhyPaymentHasNotArrived(t *testing.T) {
+	checkCauses(t, []causeCase{
+		{"off", []change{unseen, func(w *world) { w.NetworkOff = true }}, NetworkOff, "switched off", "cairn peers on"},
+		{"a lone miner", []change{unseen, alone}, Alone, "no payment from another node", ""},
+		{"beside another node", []change{unseen, alone, nearby("ann", running)}, Alone, "ann runs", addAnn},
+		{"an idle sender", []change{unseen, mines("ben", 0), vanishes("ben"), nearby("ben", running)}, PeerAway, "ben is", addAnn},
+	})
+}
