@@ -3,6 +3,7 @@ package nemesis_test
 import (
 	"encoding/json"
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
@@ -17,7 +18,10 @@ const timedOut = 2
 func (u *userRun) payAndWait(e episode) {
 	subjects := map[*node]string{}
 	for _, n := range u.nodes {
-		if u.state[n.number].Running {
+		switch s := u.state[n.number]; {
+		case s.Mistake != "": // it has no coins, and waits as a recipient
+			subjects[n] = subjects[u.nodes[0]]
+		case s.Running:
 			subjects[n] = u.pay(n)
 		}
 	}
@@ -88,21 +92,42 @@ func (u *userRun) recordDiagnosis(d *diagnosis) {
 	u.record(func(h *history) { h.Diagnoses = append(h.Diagnoses, *d) })
 }
 
-// follow types the commands that a wait has printed. Those for absent peers apply only if the peers are gone for good;
-// otherwise, the sentence asks the user to bring them back.
+// follow types the first command that a wait has printed, without a thought. Only if that merely lists the peers, the
+// user reads the sentence, and brings them back or gives up on them.
 func (u *userRun) follow(e episode, d *diagnosis) {
-	aboutAbsence := len(d.Cause.Peers) > 0 && (d.Cause.Code == "peer_away" || d.Cause.Code == "alone")
-	if aboutAbsence && !areGoneForGood(e, d) {
+	lines := d.Cause.Commands
+	if len(lines) == 0 {
+		return
+	}
+	n, args := u.parseCommand(d, lines[0])
+	isLook := slices.Equal(args, []string{"peers"})
+	switch isAbsence := d.Cause.Code == "peer_away" || d.Cause.Code == "alone"; {
+	case isLook && isAbsence && !areGoneForGood(e, d):
 		for _, n := range u.nodes {
 			u.reconnect(n)
 		}
 		return
+	case isLook:
+		n, args = u.parseCommand(d, lines[len(lines)-1])
+	case slices.Equal(args, []string{"node", "start"}) && !u.state[n.number].Running: // the test must own the process
+		u.reconnect(n)
+		return
 	}
-	for _, line := range d.Cause.Commands {
-		if err := u.typeCommand(u.nodes[d.Node], strings.Fields(line)[1:]); err != nil {
-			u.trouble(badAdvice, fmt.Sprintf("%s said: %s\n  %v", name(d.Node), d.Cause.Text, err))
+	if err := u.typeCommand(n, args); err != nil {
+		u.trouble(badAdvice, fmt.Sprintf("%s said: %s\n  %v", name(d.Node), d.Cause.Text, err))
+	}
+}
+
+// parseCommand returns the node that a suggested command selects, and its other arguments.
+func (u *userRun) parseCommand(d *diagnosis, line string) (*node, []string) {
+	line, dir, _ := strings.Cut(line, " --data-dir ")
+	args := strings.Fields(line)[1:]
+	for _, n := range u.nodes {
+		if dir == filepath.Join(n.home, "data") {
+			return n, args
 		}
 	}
+	return u.nodes[d.Node], args
 }
 
 // areGoneForGood reports whether the user may dismiss the peers that a cause names. Dismissing a side that mines would

@@ -35,6 +35,8 @@ func TestCheckHoldsCausesAgainstWhatUserDid(t *testing.T) {
 		"the miner sees none":        {cutScene(), 2, &cause{Code: "no_miner"}, falseCause},
 		"low limit":                  {slow, 2, &cause{Code: "difficulty"}, ""},
 		"usual limit":                {cutScene(), 2, &cause{Code: "difficulty"}, falseCause},
+		"nobody is banned":           {cutScene(), 0, &cause{Code: "banned", Peers: []string{"three"}}, falseCause},
+		"the port is right":          {cutScene(), 0, &cause{Code: "wrong_port"}, falseCause},
 		"nobody has set a clock":     {cutScene(), 0, &cause{Code: "clock"}, falseCause},
 		"silence without a miner":    {cutScene(), 0, nil, unexplained},
 		"silence with a slow miner":  {slow, 2, nil, unexplained},
@@ -76,6 +78,7 @@ func TestFortyUserSeedsDrawEveryStep(t *testing.T) {
 		}
 	}
 	kinds := []string{peersOff, mineStop, mineMore, mineLess, ctrlC, kill, startAgain, startIdle, newDirectory, newChain, refuseTip}
+	kinds = append(kinds, mineSome, ban, wrongPort, noPeer, shortPause, longPause)
 	for _, want := range kinds {
 		if !drawn[want] {
 			t.Errorf("no seed draws %q", want)

@@ -30,6 +30,9 @@ type nodeState struct {
 	// What the user has done to the node.
 	Running  bool
 	Off      bool   // whether its network is switched off
+	WasOff   bool   // whether it has been since the node started
+	Banned   string // id of the peer that it has banned
+	Mistake  string // wrongPort or noPeer, if it was started so
 	Mines    bool   // whether its miner is on
 	Limit    int    // hashes per second
 	Refused  string // block that the user has invalidated on it
@@ -88,6 +91,12 @@ func (s scene) bearsOut(node int, c *cause) bool {
 	switch c.Code {
 	case "network_off":
 		return self.Off
+	case "reconnecting":
+		return self.WasOff && !self.Off
+	case "banned":
+		return slices.Equal(c.Peers, []string{self.Banned})
+	case "wrong_port":
+		return self.Mistake == wrongPort
 	case "alone":
 		return len(side) == 1
 	case "peer_away":

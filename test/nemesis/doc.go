@@ -20,13 +20,15 @@
 //
 // The seeds u1, u2, … do what a user does instead, through the commands, with two or three nodes on one computer that
 // choose their own ports: `peers off`, start and stop mining, change the limit, restart in any order, recreate a data
-// directory. After each episode, the user pays and waits on every node. Further rules apply:
+// directory, stop the peers before `peers off`, leave a fork alone, stop the middle of a line, ban a peer, and give a
+// wrong --peer or none. After each episode, the user pays and waits on every node. Further rules apply:
 //
 //   - A restarted node has the same port.
 //   - A cause that `wait` or `status` names is true, by what the test has done to the nodes (see scene.bearsOut). A
 //     wait that times out without a miner, or with a very slow one, names a cause.
-//   - The commands that a wait prints succeed, and a later wait ends. The test dismisses an absent node only if it
-//     cannot be mining; otherwise, it starts or reconnects the node, as the sentence says.
+//   - The test types the first command that a wait prints, whatever it is. The command succeeds, a later wait ends, and
+//     no verdict turns out false. If the cure has no command, the test starts or reconnects the absent node, as the
+//     sentence says, or dismisses it if it cannot be mining.
 //
 // A seed determines the plan and the clients' choices, but not the timing of real processes. So a failure may need
 // several runs of its seed to appear again.

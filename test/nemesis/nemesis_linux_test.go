@@ -33,6 +33,7 @@ var (
 	outFlag      = flag.String("out", os.TempDir(), "keep the logs of failed seeds below this `DIRECTORY`")
 	keepFlag     = flag.Bool("keep", false, "also keep the logs of seeds that pass")
 	logLevelFlag = flag.String("log-level", "info", "the nodes' log level")
+	pauseFlag    = flag.Duration("pause", silence, "how long a user leaves a fork alone; nodes forget a missing peer after 30m")
 	ciFlag       = flag.Bool("ci", false, "skip the test without namespaces, and do not limit the times until the nodes agree")
 )
 

@@ -1,6 +1,7 @@
 package nemesis_test
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -42,7 +43,7 @@ type node struct {
 
 func (n *node) command(ctx context.Context, args ...string) *exec.Cmd {
 	c := exec.CommandContext(ctx, n.program, append(args, "--data-dir", "data")...)
-	c.Dir, c.Env = n.home, []string{"HOME=" + n.home}
+	c.Dir, c.Env = n.home, []string{"HOME=" + cmp.Or(n.run.account, n.home)}
 	return c
 }
 

@@ -21,8 +21,9 @@ type plan struct {
 	Unused     int     // number of addresses that the shop hands out without being paid
 	Rounds     []round
 
-	User     bool // whether the nodes share a computer, and their user causes Episodes instead of Rounds
-	Episodes []episode
+	User       bool // whether the nodes share a computer, and their user causes Episodes instead of Rounds
+	OneAccount bool // whether a user's nodes share a home directory, and so know of each other
+	Episodes   []episode
 }
 
 // A round applies its faults one after another, repairs them together, and waits until the nodes agree.

@@ -26,6 +26,7 @@ type run struct {
 	began   time.Time
 	program string // the program under test
 	network string // flag that selects the network
+	account string // home directory of all nodes; "" if each has its own
 	nodes   []*node
 	shop    string // address that the clients pay
 	rewards string // address of the miners

@@ -56,6 +56,9 @@ func (u *userRun) setUp(program string) {
 	for range u.plan.Peers {
 		u.addNode(computer, dir)
 	}
+	if u.plan.OneAccount {
+		u.account = dir
+	}
 	u.createNetwork()
 	first := u.nodes[0]
 	u.canSetLimits = strings.Contains(first.prepare("mine", "start", "--help"), "--hashrate")
@@ -101,13 +104,29 @@ func (u *userRun) usualLimit(n *node) int {
 	return int(usualRate * u.plan.share(n.number))
 }
 
-// start starts a node with the same command as always, apart from --mine, and checks that it keeps its port.
-func (u *userRun) start(n *node, mine bool) {
+// start starts a node with the same command as always, apart from --mine.
+func (u *userRun) start(n *node, mine bool) { u.startWith(n, mine, "") }
+
+// peerFlags returns the --peer flags of a node, with a mistake unless that is "".
+func (u *userRun) peerFlags(n *node, mistake string) (flags []string) {
+	for _, peer := range u.plan.Peers[n.number] {
+		port, err := strconv.Atoi(filepath.Base(u.state[peer].Addr))
+		u.must(err)
+		switch mistake {
+		case "":
+			flags = append(flags, "--peer", fmt.Sprint(port))
+		case wrongPort:
+			flags = append(flags, "--peer", fmt.Sprint(port+1))
+		}
+	}
+	return flags
+}
+
+// startWith starts a node, and checks that it keeps its port.
+func (u *userRun) startWith(n *node, mine bool, mistake string) {
 	s := &u.state[n.number]
 	n.args = append(n.commonArgs(), "--mine-to", u.rewards, "--threads", "1", "--hashrate", fmt.Sprint(u.usualLimit(n)))
-	for _, peer := range u.plan.Peers[n.number] {
-		n.args = append(n.args, "--peer", filepath.Base(u.state[peer].Addr))
-	}
+	n.args = append(n.args, u.peerFlags(n, mistake)...)
 	if mine {
 		n.args = append(n.args, "--mine")
 	}
@@ -123,7 +142,7 @@ func (u *userRun) start(n *node, mine bool) {
 	if addr != s.Addr {
 		u.trouble(moved, fmt.Sprintf("%s listened at %s, and now at %s", name(n.number), s.Addr, addr))
 	}
-	*s = nodeState{Running: true, Mines: mine, Limit: u.usualLimit(n), Refused: s.Refused, ID: n.id, Addr: s.Addr}
+	*s = nodeState{Running: true, Mines: mine, Limit: u.usualLimit(n), Refused: s.Refused, Mistake: mistake, ID: n.id, Addr: s.Addr}
 }
 
 var tcpAddress = regexp.MustCompile(`/ip4/127\.0\.0\.1/tcp/294\d\d`)
@@ -191,19 +210,35 @@ func (u *userRun) take(s step) {
 		u.recreate(n, "chain", "store.json")
 	case refuseTip:
 		u.mustType(n, "rpc", "invalidateblock", n.status().Tip)
+	case mineSome:
+		u.mineAt(n, usualRate*3/4)
+	case ban:
+		u.mustType(n, "peers", "ban", u.state[u.plan.Peers[s.Node][0]].ID)
+	case wrongPort, noPeer:
+		u.unwanted = append(u.unwanted, n.id)
+		u.deleteData(n, ".")
+		u.startWith(n, false, s.Kind)
+	case shortPause:
+		u.pause(shortWait)
+	case longPause:
+		u.pause(*pauseFlag)
 	}
 }
 
 // recreate deletes files of a stopped node, and starts it. It mines only once it has the others' chain, because a node
 // without --peer cannot know that there is one.
 func (u *userRun) recreate(n *node, files ...string) {
+	u.deleteData(n, files...)
+	u.start(n, false)
+	u.catchUp(n)
+	u.restoreMiner(n)
+}
+
+func (u *userRun) deleteData(n *node, files ...string) {
 	u.record(func(h *history) { h.Goodbyes = append(h.Goodbyes, goodbye{u.now(), n.number, true}) })
 	for _, file := range files {
 		u.must(os.RemoveAll(filepath.Join(n.home, "data", file)))
 	}
-	u.start(n, false)
-	u.catchUp(n)
-	u.restoreMiner(n)
 }
 
 func (u *userRun) mineAt(n *node, limit int) {
@@ -228,7 +263,11 @@ func (u *userRun) typeCommand(n *node, args []string) error {
 	s, typed := &u.state[n.number], &answer{Args: args}
 	switch {
 	case typed.is("peers", "off"), typed.is("peers", "on"):
-		s.Off = args[1] == "off"
+		s.Off, s.WasOff = args[1] == "off", true
+	case typed.is("peers", "ban"):
+		s.Banned = args[2]
+	case typed.is("peers", "unban"):
+		s.Banned = ""
 	case typed.is("mine", "start"), typed.is("mine", "stop"):
 		s.Mines = args[1] == "start"
 	case typed.is("rpc", "invalidateblock"):
@@ -245,13 +284,15 @@ func (u *userRun) typeCommand(n *node, args []string) error {
 	return err
 }
 
-// reconnect starts a node if it is stopped, and switches its network on.
+// reconnect starts a node if it is stopped, switches its network on, and lifts its ban.
 func (u *userRun) reconnect(n *node) {
 	switch s := u.state[n.number]; {
 	case !s.Running:
 		u.start(n, u.plan.Power[n.number] > 0)
 	case s.Off:
 		u.mustType(n, "peers", "on")
+	case s.Banned != "":
+		u.mustType(n, "peers", "unban", s.Banned)
 	}
 }
 
@@ -268,6 +309,9 @@ func (u *userRun) restoreMiner(n *node) {
 // restore undoes all that the user has done, and reports whether every node then confirms a new block.
 func (u *userRun) restore(after string) bool {
 	for _, n := range u.nodes {
+		if u.state[n.number].Mistake != "" {
+			u.stop(n, syscall.SIGTERM)
+		}
 		u.reconnect(n)
 		if block := u.state[n.number].Refused; block != "" {
 			u.mustType(n, "rpc", "reconsiderblock", block)

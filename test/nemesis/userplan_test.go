@@ -38,6 +38,12 @@ const (
 	newDirectory = "start in a new directory"
 	newChain     = "start with a deleted chain"
 	refuseTip    = "invalidateblock"
+	mineSome     = "moderate limit"
+	ban          = "ban of the --peer"
+	wrongPort    = "start in a new directory with an RPC port as --peer"
+	noPeer       = "start in a new directory without --peer"
+	shortPause   = "short pause"
+	longPause    = "long pause"
 )
 
 const (
@@ -60,6 +66,14 @@ func drawUserPlan(seed uint64) plan {
 	p.Power[miners[0]] = 3
 	p.Power[miners[1]] = pick(r, 0, 0, 1)
 	kinds := []string{"fork", "fork", "off", "no miner", "new miner", "slow", "restart", "restart", "stop", "stop", "recreate", "refuse"}
+	kinds = append(kinds, "recreate", "return", "return", "long fork", "ban", "ban", "wrong port")
+	if p.Shape == "chain" && n == 3 {
+		kinds = append(kinds, "line", "line", "line", "line")
+	}
+	p.OneAccount = r.IntN(3) > 0
+	if p.OneAccount { // otherwise, a node without peers cannot know that there are others
+		kinds = append(kinds, "no peer", "no peer")
+	}
 	for length := time.Duration(0); length < userPlanLength; {
 		kind := pick(r, kinds...)
 		kinds = slices.DeleteFunc(kinds, func(other string) bool { return other == kind })
@@ -75,7 +89,8 @@ func (p *plan) drawEpisode(r *rand.Rand, kind string) episode {
 	struck := nodes[0]
 	e := episode{Observer: pick(r, nodes...), Timeout: shortWait, ForGood: r.IntN(2) == 0}
 	main := slices.Index(p.Power, slices.Max(p.Power))
-	other := pick(r, slices.DeleteFunc(slices.Clone(nodes), func(n int) bool { return n == main })...)
+	others := slices.DeleteFunc(slices.Clone(nodes), func(n int) bool { return n == main })
+	other, last := pick(r, others...), len(nodes)-1
 	switch kind {
 	case "fork":
 		e.Steps = []step{{peersOff, pick(r, main, other)}, {mineMore, other}}
@@ -97,6 +112,21 @@ func (p *plan) drawEpisode(r *rand.Rand, kind string) episode {
 		e.Steps = []step{{pick(r, ctrlC, kill), struck}, {pick(r, newDirectory, newDirectory, newChain), struck}}
 	case "refuse":
 		e.Steps = []step{{mineStop, other}, {refuseTip, other}}
+	case "return": // the peers leave in order, and return while the main miner does not listen
+		e.Steps = slices.Concat(onEach(ctrlC, others), []step{{peersOff, main}}, onEach(startAgain, others), []step{{mineMore, other}})
+		e.Observer, e.Timeout, e.ForGood = main, longWait, false
+	case "long fork":
+		e.Steps = []step{{peersOff, main}, {mineMore, other}, {longPause, main}}
+		e.Observer, e.ForGood = main, false
+	case "line": // both ends mine, and have stated their rates when the node between them stops
+		e.Observer = pick(r, 0, last)
+		e.Steps = []step{{mineStop, 1}, {mineSome, e.Observer}, {mineMore, last - e.Observer}, {shortPause, 1}, {pick(r, ctrlC, ctrlC, kill), 1}}
+	case "ban":
+		e.Steps = []step{{ban, max(struck, 1)}}
+	case "wrong port":
+		e.Steps, e.Observer = []step{{ctrlC, last}, {wrongPort, last}}, last
+	case "no peer":
+		e.Steps, e.Observer = []step{{ctrlC, last}, {noPeer, last}}, last
 	}
 	return e
 }
@@ -127,6 +157,9 @@ func (e episode) String() string {
 
 func (p *plan) describeUser() string {
 	s := fmt.Sprintf("a %s of %d nodes on one computer, hash rates %v", p.Shape, len(p.Peers), p.Power)
+	if !p.OneAccount {
+		s += ", each in its own account"
+	}
 	for _, e := range p.Episodes {
 		s += fmt.Sprintf("\n  %v; follow the advice of %s", e, name(e.Observer))
 	}
