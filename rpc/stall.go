@@ -46,6 +46,12 @@ func (info *ConvergenceInfo) StallOfDelivery(timedOut bool) *Stall {
 	return findStall(f)
 }
 
+// StallOfBlocks returns the main reason why the node's chain will not grow by some blocks, or nil if there is none.
+// info must describe the tip.
+func (info *ConvergenceInfo) StallOfBlocks(blocks int64) *Stall {
+	return info.StallOfWait(verdict.Goal{Depth: 1 + blocks, Who: 1}, true)
+}
+
 // findStall escapes the sentence, because it may contain text from peers.
 func findStall(f stall.Facts) *Stall {
 	s := stall.Of(f)

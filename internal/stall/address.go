@@ -33,13 +33,14 @@ func (f Facts) wrongAddress(away group) *Cause {
 // rightAddress returns the address that the user probably meant. It is "" if that is unknown, or the node has a peer.
 func (f Facts) rightAddress(t Trouble) string {
 	stem, isLikeRPCPort := strings.CutSuffix(hostPort(t.Address), "2") // the usual ports are 29421 and 29422, and so on
+	_, isKnown := f.findNeighbour(func(n Neighbour) bool { return isLikeRPCPort && n.Address == stem+"1" })
 	switch n, found := f.strayNeighbour(); {
 	case f.hasConnection():
 		return ""
+	case found && isLoopback(t.Address) && !isKnown:
+		return n.Address
 	case t.NoPeer && isLikeRPCPort:
 		return stem + "1"
-	case found && isLoopback(t.Address):
-		return n.Address
 	}
 	return ""
 }

@@ -36,6 +36,7 @@ type payment struct {
 	dust  wallet.Dust // number and total value of the coins that were not spent, because they cost more to spend than they are worth
 	next  string      // command line that waits until the payment is confirmed
 	watch string      // command line that shows its depth on all nodes
+	waits bool // whether the command goes on to wait for confirmations
 	quiet bool        // whether to print nothing but the ids of the transactions
 }
 
@@ -117,6 +118,12 @@ func (p *payment) confirmationPrompt() string {
 	return fmt.Sprintf("Send %v CRN to %s, fee %v CRN?", p.Amount, to, p.Fee)
 }
 
+func (p *payment) printOutcome(out io.Writer) {
+	if !p.quiet {
+		p.Waited.Print(out)
+	}
+}
+
 func (p *payment) print(out io.Writer) {
 	if p.quiet && p.sent {
 		for _, tx := range p.txs {
@@ -149,9 +156,7 @@ func (p *payment) print(out io.Writer) {
 	if p.Incomplete != "" {
 		fmt.Fprintf(out, "  the wallet may have further coins: %s\n", p.Incomplete)
 	}
-	if p.Waited != nil {
-		p.Waited.Print(out)
-	} else if p.sent {
+	if p.sent && !p.waits {
 		fmt.Fprintf(out, "To wait for confirmations: %s\nTo watch them on every node: %s\n", p.next, p.watch)
 	}
 }

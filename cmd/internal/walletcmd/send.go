@@ -211,10 +211,12 @@ func (o *sendOptions) buildPayment(s *spender, args []string) (*payment, error) 
 	return pay, s.finaliseChangeAddress(list[0].Tx, request.Change, list[0].Change) // several payments have no change
 }
 
-// withRemedy adds to the error for a payment that could not be built how --all helps, if it does.
+// withRemedy adds to the error for a payment that could not be built the command that helps, if there is one.
 func (o *sendOptions) withRemedy(s *spender, err error, amount chain.Amount) error {
 	short, isShort := errors.AsType[*wallet.NotEnough](err)
 	switch {
+	case isShort && needsImmatureCoins(short, amount):
+		return s.withSourceOfBlocks(err, short.Wait)
 	case o.all:
 		return err
 	case isShort && short.Have >= amount:
@@ -226,6 +228,24 @@ func (o *sendOptions) withRemedy(s *spender, err error, amount chain.Amount) err
 		}
 		combine := o.suggestedCommand(s.env, "cairn send "+s.Params.FormatAddress(own)+" --all --wait 1")
 		return fmt.Errorf("%w, or first combine the coins with `%s`", err, combine)
+	}
+	return err
+}
+
+// needsImmatureCoins reports whether immature coins would make up for more than the fee. amount is 0 with --all.
+func needsImmatureCoins(short *wallet.NotEnough, amount chain.Amount) bool {
+	lacksOnlyFee := amount > 0 && short.Have >= amount
+	return !lacksOnlyFee && short.Immature > 0 && short.Have+short.Immature >= short.Need
+}
+
+// withSourceOfBlocks adds to the advice to wait for some blocks why they will not come, if the node knows a reason.
+func (s *spender) withSourceOfBlocks(err error, blocks uint64) error {
+	tip, failed := cmdutil.Call[rpc.ConvergenceInfo](s.env.Context(), s.Node, "getconvergence")
+	if failed != nil {
+		return err
+	}
+	if why := query.StallNote(s.env, tip.StallOfBlocks(int64(blocks))); why != "" {
+		return fmt.Errorf("%w; but %s", err, why)
 	}
 	return err
 }
@@ -250,16 +270,22 @@ func buildPayments(r wallet.Request) ([]wallet.Payment, error) {
 	return []wallet.Payment{{Tx: tx, Summary: sum}}, err
 }
 
-// waitForDepth waits until the payment has the requested depth. Then it prints the payment and the outcome of the
-// wait.
+// waitForDepth prints the payment, waits until it has the requested depth, and prints the outcome. With --json, it
+// prints both at the end, as one object.
 func waitForDepth(env *cmdutil.Env, w *query.Waiter, pay *payment) error {
+	pay.waits = true
+	if !env.JSON {
+		if err := env.ShowDone(pay, pay.print); err != nil {
+			return err
+		}
+	}
 	result, err := w.RunEach(env.Context(), pay.txIDs())
 	if err != nil {
 		return cmdutil.Unknown(fmt.Errorf("%v was sent, but: %w", result.ID, err))
 	}
 	result.NextCommand = pay.next
 	pay.Waited = &result
-	if err := env.ShowDone(pay, pay.print); err != nil {
+	if err := env.ShowDone(pay, pay.printOutcome); err != nil {
 		return err
 	}
 	return result.ExitError()

@@ -62,7 +62,7 @@ func Load(ctx context.Context, node *rpc.Client, w *wallet.Wallet, o Options) (v
 	if err := w.For(v.Params.Name); err != nil {
 		return nil, err
 	}
-	status, err := cmdutil.Call[rpc.Status](ctx, node, "getstatus")
+	status, err := fetchStatus(ctx, node)
 	if err != nil {
 		return nil, err
 	}
