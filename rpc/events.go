@@ -52,12 +52,12 @@ type BlockEvent struct {
 
 // ReorgEvent reports a reorganisation of this node's best chain.
 type ReorgEvent struct {
-	Depth    int          `json:"depth"` // number of disconnected blocks
-	Ancestor BlockName    `json:"ancestor"`
-	Undone   []chain.Hash `json:"undone"`       // ids of the disconnected blocks, newest first; at most 10,000
-	Applied  []chain.Hash `json:"applied"`      // ids of the connected blocks, oldest first; at most 10,000
-	Txs      []TxFate     `json:"transactions"` // transactions in the disconnected blocks, oldest first; at most 1000
-	More     int          `json:"more,omitempty"`
+	Depth    int          `json:"depth"`          // number of disconnected blocks
+	Ancestor BlockName    `json:"ancestor"`       // last block that both branches share
+	Undone   []chain.Hash `json:"undone"`         // ids of the disconnected blocks, newest first; at most 10,000
+	Applied  []chain.Hash `json:"applied"`        // ids of the connected blocks, oldest first; at most 10,000
+	Txs      []TxFate     `json:"transactions"`   // transactions in the disconnected blocks, oldest first; at most 1000
+	More     int          `json:"more,omitempty"` // number of transactions that the list omits
 }
 
 // MaxFates is the maximum number of transactions in a ReorgEvent. Its field More is the number of transactions that
@@ -66,17 +66,17 @@ const MaxFates = 1000
 
 // BlockName identifies a block by its id and height.
 type BlockName struct {
-	ID     chain.Hash `json:"hash"`
-	Height uint64     `json:"height"`
+	ID     chain.Hash `json:"hash"`   // id of the block
+	Height uint64     `json:"height"` // height of the block
 }
 
 // TxFate describes what happened to a transaction whose block was disconnected.
 type TxFate struct {
-	ID    chain.Hash  `json:"txid"`
+	ID    chain.Hash  `json:"txid"`            // id of the transaction
 	Fate  string      `json:"fate"`            // returned (to the mempool), confirmed, replaced, conflicted, evicted, expired or dropped
 	By    *chain.Hash `json:"by,omitempty"`    // the transaction that replaced this one or conflicts with it
 	Block *chain.Hash `json:"block,omitempty"` // the block that contains this transaction or the conflicting one
-	Why   string      `json:"why,omitempty"`
+	Why   string      `json:"why,omitempty"`   // further explanation, for people
 }
 
 // TxEvent reports that a transaction entered or left the mempool.

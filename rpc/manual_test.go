@@ -23,6 +23,9 @@ func TestManualIsUpToDate(t *testing.T) {
 	m := manual{comments: fieldComments(t), codes: errorCodes(t)}
 	text := m.write()
 	testfile.Golden(t, manualFile, text, "run `make rpc-docs`")
+	for _, field := range m.undescribed {
+		t.Errorf("the result field %s has no comment", field)
+	}
 	for i := range methods {
 		if !strings.Contains(text, "\n### "+methods[i].name+"\n") {
 			t.Errorf("%s is missing", methods[i].name)

@@ -57,8 +57,8 @@ func unknownBlock(err error) error {
 // Awaited is the result of waitfornewblock, waitforblock and waitforblockheight. It contains the current tip, even if
 // the call timed out.
 type Awaited struct {
-	Hash   chain.Hash `json:"hash"`
-	Height uint64     `json:"height"`
+	Hash   chain.Hash `json:"hash"`   // id of the tip
+	Height uint64     `json:"height"` // height of the tip
 }
 
 func waitForNewBlock(c *call, v *view) (*Awaited, error) {

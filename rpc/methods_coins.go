@@ -37,11 +37,11 @@ func coinMethods() []method {
 
 // TxOut is the result of gettxout.
 type TxOut struct {
-	Best          chain.Hash `json:"bestblock"`
+	Best          chain.Hash `json:"bestblock"`     // id of the tip
 	Confirmations int64      `json:"confirmations"` // number of confirmations; 0 if the transaction is in the mempool
-	Value         Amount     `json:"value"`
-	Script        Script     `json:"scriptPubKey"`
-	Coinbase      bool       `json:"coinbase"`
+	Value         Amount     `json:"value"`         // value of the output
+	Script        Script     `json:"scriptPubKey"`  // owner of the output
+	Coinbase      bool       `json:"coinbase"`      // whether a coinbase created the output
 }
 
 func getTxOut(c *call) (*TxOut, error) {
@@ -84,11 +84,12 @@ func getTxOut(c *call) (*TxOut, error) {
 
 // Coin is an element of the result of getaddresscoins.
 type Coin struct {
-	Tx            chain.Hash  `json:"txid"`
-	Index         uint32      `json:"vout"`
-	Amount        Amount      `json:"amount"`
-	Height        uint64      `json:"height"` // height of the block that contains the transaction; 0 if the transaction is in the mempool
-	Coinbase      bool        `json:"coinbase"`
+	Tx     chain.Hash `json:"txid"`   // id of the transaction
+	Index  uint32     `json:"vout"`   // index of the output in its transaction
+	Amount Amount     `json:"amount"` // value of the output
+	// height of the block that contains the transaction; 0 if the transaction is in the mempool
+	Height        uint64      `json:"height"`
+	Coinbase      bool        `json:"coinbase"`          // whether a coinbase created the output
 	Confirmations int64       `json:"confirmations"`     // number of confirmations; 0 if the transaction is in the mempool
 	Mature        bool        `json:"mature"`            // whether the coin can be spent in the next block
 	SpentBy       *chain.Hash `json:"spentby,omitempty"` // id of the transaction in the mempool that spends the coin
@@ -179,15 +180,15 @@ func byAge(a, b chain.Coin) int {
 // Account is an element of the result of getaddresshistory. It describes how a transaction changed the balance of the
 // address.
 type Account struct {
-	Tx            chain.Hash `json:"txid"`
-	Received      Amount     `json:"received"` // total value of the transaction's outputs to the address
-	Spent         Amount     `json:"spent"`    // total value of the transaction's inputs from the address
-	Confirmations int64      `json:"confirmations"`
+	Tx            chain.Hash `json:"txid"`          // id of the transaction
+	Received      Amount     `json:"received"`      // total value of the transaction's outputs to the address
+	Spent         Amount     `json:"spent"`         // total value of the transaction's inputs from the address
+	Confirmations int64      `json:"confirmations"` // 0 if the transaction is in the mempool
 	// timestamp of the transaction's block, or when the transaction entered the mempool; seconds since 1970
 	Time     int64       `json:"time"`
-	Block    *chain.Hash `json:"blockhash,omitempty"`
-	Height   *uint64     `json:"height,omitempty"`
-	Position *uint32     `json:"position,omitempty"` // position of the transaction in its block; the coinbase has position 0
+	Block    *chain.Hash `json:"blockhash,omitempty"` // id of the transaction's block
+	Height   *uint64     `json:"height,omitempty"`    // height of that block
+	Position *uint32     `json:"position,omitempty"`  // position of the transaction in its block; the coinbase has position 0
 }
 
 const (
@@ -279,9 +280,9 @@ func accountOf(w mempool.Entry, owner chain.Address) Account {
 
 // TxOutSet is the result of gettxoutsetinfo.
 type TxOutSet struct {
-	Height  uint64     `json:"height"`
-	Best    chain.Hash `json:"bestblock"`
-	Outputs int        `json:"txouts"`
+	Height  uint64     `json:"height"`    // height of the tip
+	Best    chain.Hash `json:"bestblock"` // id of the tip
+	Outputs int        `json:"txouts"`    // number of unspent outputs
 	// estimated size of the set in bytes, only useful for comparisons, as in Bitcoin Core
 	Bogo int `json:"bogosize"`
 	// SHA-256d hash of all coins in a fixed order; nodes with the same UTXO set have the same hash
@@ -289,7 +290,7 @@ type TxOutSet struct {
 	Older *chain.Hash `json:"hash_serialized_2,omitempty"` // the same as hash_serialized_3, for older clients
 	Txs   int         `json:"transactions"`                // number of transactions with unspent outputs
 	Disk  int         `json:"disk_size"`                   // the same as bogosize
-	Total Amount      `json:"total_amount"`
+	Total Amount      `json:"total_amount"`                // total value of the outputs
 }
 
 // bogo is the contribution of one output to bogosize, as Bitcoin Core calculates it: 50 bytes plus the script, which

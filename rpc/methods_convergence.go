@@ -31,7 +31,7 @@ const (
 
 // ConvergenceInfo is the result of getconvergence.
 type ConvergenceInfo struct {
-	ID   chain.Hash `json:"id"`
+	ID   chain.Hash `json:"id"`   // id of the transaction or block
 	Kind string     `json:"kind"` // tx or block
 	Agreement
 	// whether the transaction or block is final on this node, and final blocks can be trusted; absent on a network without

@@ -27,9 +27,9 @@ const KindFork = "fork"
 // Story is the result of getstory: what happened to a transaction or block since the node started. It includes
 // earlier events only if they were reorganisations or are evident from the chain.
 type Story struct {
-	ID   *chain.Hash `json:"id,omitempty"`
-	Kind string      `json:"kind"` // tx, block or fork
-	Tip  BlockName   `json:"tip"`  // tip of the best chain
+	ID   *chain.Hash `json:"id,omitempty"` // id of the transaction or block
+	Kind string      `json:"kind"`         // tx, block or fork
+	Tip  BlockName   `json:"tip"`          // tip of the best chain
 	// when this node first received the transaction or block; null if the node does not remember it
 	Seen  *Sighting `json:"seen"`
 	Waits bool      `json:"waits"` // whether the transaction is in the mempool
@@ -61,28 +61,28 @@ type Sighting struct {
 
 // StoryBlock is a block in a Story.
 type StoryBlock struct {
-	ID     chain.Hash `json:"hash"`
-	Height uint64     `json:"height"`
-	Time   uint32     `json:"time"`   // timestamp in the block's header, seconds since 1970
-	Status string     `json:"status"` // as in getchaintips: active, valid-fork, valid-headers, headers-only or invalid
-	Depth  int64      `json:"depth"`  // number of confirmations; −1 if the block is not on the best chain
-	Seen   *Sighting  `json:"seen"`
+	ID     chain.Hash `json:"hash"`           // id of the block
+	Height uint64     `json:"height"`         // height of the block
+	Time   uint32     `json:"time"`           // timestamp in the block's header, seconds since 1970
+	Status string     `json:"status"`         // as in getchaintips: active, valid-fork, valid-headers, headers-only or invalid
+	Depth  int64      `json:"depth"`          // number of confirmations; −1 if the block is not on the best chain
+	Seen   *Sighting  `json:"seen"`           // when this node first received the block, if it remembers that
 	Duel   *Duel      `json:"duel,omitempty"` // if the block is on a side branch, a comparison of that branch with the best chain
 }
 
 // Duel compares the best chain with a side branch, from their common ancestor on.
 type Duel struct {
-	Fork      BlockName  `json:"ancestor"`
-	Ours      BlockName  `json:"ours"` // tip of the best chain
-	Other     BlockName  `json:"other"`
-	OurWork   chain.Work `json:"ourwork"` // total work of the blocks on the best chain after the common ancestor
-	OtherWork chain.Work `json:"otherwork"`
+	Fork      BlockName  `json:"ancestor"`        // last block that both branches share
+	Ours      BlockName  `json:"ours"`            // tip of the best chain
+	Other     BlockName  `json:"other"`           // tip of the side branch
+	OurWork   chain.Work `json:"ourwork"`         // total work of the blocks on the best chain after the common ancestor
+	OtherWork chain.Work `json:"otherwork"`       // the same for the side branch
 	Final     bool       `json:"final,omitempty"` // whether the side branch lacks a final block, so that it cannot win with any amount of work
 }
 
 // StoryRival is a transaction on the best chain that conflicts with the transaction described by a Story.
 type StoryRival struct {
-	Tx    chain.Hash `json:"txid"`
+	Tx    chain.Hash `json:"txid"`  // id of the transaction
 	Block *BlockName `json:"block"` // block that contains the conflicting transaction
 }
 
@@ -94,18 +94,18 @@ type StoryFate struct {
 
 // StoryReorg is a reorganisation in a Story.
 type StoryReorg struct {
-	At       int64      `json:"timemillis"` // when the reorganisation happened, milliseconds since 1970
-	Ancestor BlockName  `json:"ancestor"`
-	From     BlockName  `json:"from"` // tip of the best chain before the reorganisation
-	To       BlockName  `json:"to"`
-	Undone   int        `json:"undone"`   // number of disconnected blocks
-	Applied  int        `json:"applied"`  // number of connected blocks
-	LostWork chain.Work `json:"lostwork"` // total work of the disconnected blocks
-	WonWork  chain.Work `json:"wonwork"`
-	Txs      int        `json:"transactions"` // number of transactions in the disconnected blocks
-	Lost     bool       `json:"lost"`         // whether the reorganisation disconnected the block, or a block that contains the transaction
-	Won      bool       `json:"won"`          // whether the reorganisation connected the block, or a block that contains the transaction
-	Fate     *TxFate    `json:"fate,omitempty"`
+	At       int64      `json:"timemillis"`      // when the reorganisation happened, milliseconds since 1970
+	Ancestor BlockName  `json:"ancestor"`        // last block that both branches share
+	From     BlockName  `json:"from"`            // tip of the best chain before the reorganisation
+	To       BlockName  `json:"to"`              // tip of the best chain after the reorganisation
+	Undone   int        `json:"undone"`          // number of disconnected blocks
+	Applied  int        `json:"applied"`         // number of connected blocks
+	LostWork chain.Work `json:"lostwork"`        // total work of the disconnected blocks
+	WonWork  chain.Work `json:"wonwork"`         // total work of the connected blocks
+	Txs      int        `json:"transactions"`    // number of transactions in the disconnected blocks
+	Lost     bool       `json:"lost"`            // whether the reorganisation disconnected the block, or a block that contains the transaction
+	Won      bool       `json:"won"`             // whether the reorganisation connected the block, or a block that contains the transaction
+	Fate     *TxFate    `json:"fate,omitempty"`  // what the reorganisation did to the transaction
 	Final    bool       `json:"final,omitempty"` // whether a block above the ancestor is final by now
 }
 

@@ -107,22 +107,22 @@ func networkOf(multiaddr string) string {
 
 // NetTotals is the result of getnettotals.
 type NetTotals struct {
-	Received uint64 `json:"totalbytesrecv"`
-	Sent     uint64 `json:"totalbytessent"`
-	Time     int64  `json:"timemillis"` // current time, milliseconds since 1970
+	Received uint64 `json:"totalbytesrecv"` // bytes received from peers since the start
+	Sent     uint64 `json:"totalbytessent"` // bytes sent to peers since the start
+	Time     int64  `json:"timemillis"`     // current time, milliseconds since 1970
 
-	Target UploadTarget `json:"uploadtarget"`
+	Target UploadTarget `json:"uploadtarget"` // Bitcoin Core's upload limit; Cairn has none
 }
 
 // UploadTarget describes the upload limit of a Bitcoin Core node. This node has no such limit, so most fields are
 // zero.
 type UploadTarget struct {
-	Timeframe int64  `json:"timeframe"` // length of the measurement period in seconds
-	Target    uint64 `json:"target"`    // limit in bytes; 0 means no limit
-	Reached   bool   `json:"target_reached"`
-	Historic  bool   `json:"serve_historical_blocks"`
-	BytesLeft uint64 `json:"bytes_left_in_cycle"`
-	TimeLeft  int64  `json:"time_left_in_cycle"` // time left in the measurement period in seconds
+	Timeframe int64  `json:"timeframe"`               // length of the measurement period in seconds
+	Target    uint64 `json:"target"`                  // limit in bytes; 0 means no limit
+	Reached   bool   `json:"target_reached"`          // always false
+	Historic  bool   `json:"serve_historical_blocks"` // always true
+	BytesLeft uint64 `json:"bytes_left_in_cycle"`     // always 0
+	TimeLeft  int64  `json:"time_left_in_cycle"`      // time left in the measurement period in seconds
 }
 
 func getNetTotals(c *call) (*NetTotals, error) {
@@ -140,32 +140,32 @@ const (
 
 // NetworkInfo is the result of getnetworkinfo.
 type NetworkInfo struct {
-	Version   int      `json:"version"` // version of the program as a number: 10000 × major + 100 × minor + patch
-	Agent     string   `json:"subversion"`
-	Protocol  int      `json:"protocolversion"`
-	Services  string   `json:"localservices"`
-	Names     []string `json:"localservicesnames"`
-	Relay     bool     `json:"localrelay"`
-	Offset    int64    `json:"timeoffset"` // median difference between the peers' clocks and this node's clock, in seconds
-	Active    bool     `json:"networkactive"`
-	Peers     int      `json:"connections"`
-	In        int      `json:"connections_in"`
-	Out       int      `json:"connections_out"`
-	RelayFee  Amount   `json:"relayfee"` // minimum relay fee in CRN per 1000 bytes
-	Increment Amount   `json:"incrementalfee"`
-	ID        string   `json:"peer_id"`
-	Listen    []string `json:"listen"` // multiaddrs at which peers can reach this node
+	Version   int      `json:"version"`            // version of the program as a number: 10000 × major + 100 × minor + patch
+	Agent     string   `json:"subversion"`         // this node's program and name
+	Protocol  int      `json:"protocolversion"`    // version of the protocol between nodes
+	Services  string   `json:"localservices"`      // always 0: there are no service flags
+	Names     []string `json:"localservicesnames"` // always empty
+	Relay     bool     `json:"localrelay"`         // always true: every node relays transactions
+	Offset    int64    `json:"timeoffset"`         // median difference between the peers' clocks and this node's clock, in seconds
+	Active    bool     `json:"networkactive"`      // false after `cairn peers off`
+	Peers     int      `json:"connections"`        // number of connected peers
+	In        int      `json:"connections_in"`     // those that dialled this node
+	Out       int      `json:"connections_out"`    // those that this node dialled
+	RelayFee  Amount   `json:"relayfee"`           // minimum relay fee in CRN per 1000 bytes
+	Increment Amount   `json:"incrementalfee"`     // as incrementalrelayfee in getmempoolinfo
+	ID        string   `json:"peer_id"`            // this node's libp2p peer id
+	Listen    []string `json:"listen"`             // multiaddrs at which peers can reach this node
 	// always empty: Bitcoin Core lists here which kinds of network are enabled, and Cairn has no such settings
 	Networks  []string       `json:"networks"`
-	Addresses []LocalAddress `json:"localaddresses"`
-	Warnings  string         `json:"warnings"`
+	Addresses []LocalAddress `json:"localaddresses"` // the hosts and ports of listen
+	Warnings  string         `json:"warnings"`       // problems that the operator should know of
 }
 
 // LocalAddress is an address at which peers can reach this node.
 type LocalAddress struct {
-	Address string `json:"address"`
-	Port    int    `json:"port"`
-	Score   int    `json:"score"`
+	Address string `json:"address"` // host, without the port
+	Port    int    `json:"port"`    // TCP or UDP port
+	Score   int    `json:"score"`   // always 1: Bitcoin Core ranks its addresses with this
 }
 
 func getNetworkInfo(c *call) (*NetworkInfo, error) {

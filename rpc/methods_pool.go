@@ -64,21 +64,21 @@ func getHeldTransactions(c *call) ([]HeldTx, error) {
 // PoolEntry is the result of getmempoolentry. Sizes are in bytes. The numbers and sizes of ancestors and descendants
 // cover only transactions in the mempool, and include this transaction itself.
 type PoolEntry struct {
-	VSize  int    `json:"vsize"`
-	Size   int    `json:"size"` // the same as vsize; the fields size and fee exist for older clients
-	Weight int    `json:"weight"`
-	Fee    Amount `json:"fee"`
-	Time   int64  `json:"time"` // when the transaction entered the mempool, seconds since 1970
+	VSize  int    `json:"vsize"`  // size in bytes
+	Size   int    `json:"size"`   // the same as vsize; the fields size and fee exist for older clients
+	Weight int    `json:"weight"` // four times the size
+	Fee    Amount `json:"fee"`    // fee of the transaction
+	Time   int64  `json:"time"`   // when the transaction entered the mempool, seconds since 1970
 	// height of the best chain when the transaction entered the mempool, estimated from block timestamps
 	Height          uint64       `json:"height"`
-	DescendantCount int          `json:"descendantcount"`
-	DescendantSize  int          `json:"descendantsize"`
-	AncestorCount   int          `json:"ancestorcount"`
-	AncestorSize    int          `json:"ancestorsize"`
-	WTxID           chain.Hash   `json:"wtxid"` // the same as the transaction id
-	Fees            PoolFees     `json:"fees"`
-	Depends         []chain.Hash `json:"depends"`
-	SpentBy         []chain.Hash `json:"spentby"`
+	DescendantCount int          `json:"descendantcount"`    // number of its descendants in the mempool, including itself
+	DescendantSize  int          `json:"descendantsize"`     // their total size
+	AncestorCount   int          `json:"ancestorcount"`      // number of its ancestors in the mempool, including itself
+	AncestorSize    int          `json:"ancestorsize"`       // their total size
+	WTxID           chain.Hash   `json:"wtxid"`              // the same as the transaction id
+	Fees            PoolFees     `json:"fees"`               // its fee, alone and with its relatives
+	Depends         []chain.Hash `json:"depends"`            // ids of its parents in the mempool
+	SpentBy         []chain.Hash `json:"spentby"`            // ids of its children in the mempool
 	Replaceable     bool         `json:"bip125-replaceable"` // always true: any transaction can be replaced by one with a higher fee
 	Unbroadcast     bool         `json:"unbroadcast"`        // always false: gossip does not confirm whether peers have received a transaction
 	// whether the transaction was submitted to this node, or returned by a long reorganisation; if so, the node announces
@@ -88,10 +88,10 @@ type PoolEntry struct {
 
 // PoolFees contains the fees in a PoolEntry, in CRN.
 type PoolFees struct {
-	Base       Amount `json:"base"`
-	Modified   Amount `json:"modified"`
-	Ancestor   Amount `json:"ancestor"`
-	Descendant Amount `json:"descendant"`
+	Base       Amount `json:"base"`       // fee of the transaction
+	Modified   Amount `json:"modified"`   // the same as base: there are no priorities
+	Ancestor   Amount `json:"ancestor"`   // base plus the fees of its ancestors in the mempool
+	Descendant Amount `json:"descendant"` // base plus the fees of its descendants in the mempool
 }
 
 func poolEntry(w mempool.Entry, height uint64) *PoolEntry {
@@ -224,8 +224,8 @@ func getMempoolInfo(c *call) (PoolInfo, error) {
 
 // Spent is an element of the result of gettxspendingprevout.
 type Spent struct {
-	Tx    chain.Hash  `json:"txid"`
-	Index uint32      `json:"vout"`
+	Tx    chain.Hash  `json:"txid"`                   // id of the transaction
+	Index uint32      `json:"vout"`                   // index of the output in its transaction
 	By    *chain.Hash `json:"spendingtxid,omitempty"` // transaction in the mempool that spends the output; absent if there is none
 }
 

@@ -25,12 +25,12 @@ type Timeline struct {
 	Cursor string `json:"cursor"` // argument for the next call of gettimeline, which then returns only later events
 	// whether the result contains everything that the node remembers, and not only the events since the cursor
 	Whole  bool            `json:"whole"`
-	Now    int64           `json:"now"`
-	Nodes  []TimelineNode  `json:"nodes"` // nodes in this result, starting with this node
-	First  uint64          `json:"first"` // number of the first element of blocks; moves refer to blocks by number
-	Blocks []TimelineBlock `json:"blocks"`
-	Moves  []TimelineMove  `json:"moves"`
-	Txs    []TimelineTx    `json:"txs"`
+	Now    int64           `json:"now"`    // current time, milliseconds since 1970
+	Nodes  []TimelineNode  `json:"nodes"`  // nodes in this result, starting with this node
+	First  uint64          `json:"first"`  // number of the first element of blocks; moves refer to blocks by number
+	Blocks []TimelineBlock `json:"blocks"` // blocks on any branch
+	Moves  []TimelineMove  `json:"moves"`  // changes of tips, each with the time, the index in nodes and the block's number
+	Txs    []TimelineTx    `json:"txs"`    // transactions that this node has received
 	// Labels maps payment addresses to the names that the web page displays for them. It is only present if Whole is
 	// true.
 	Labels map[string]string `json:"labels,omitempty"`
@@ -46,8 +46,8 @@ type Timeline struct {
 
 // TimelineConflict says that a transaction has lost its place in the mempool or on the best chain to another one.
 type TimelineConflict struct {
-	ID chain.Hash `json:"txid"`
-	By chain.Hash `json:"by"` // spends the same coin as the transaction or one of its ancestors
+	ID chain.Hash `json:"txid"` // id of the transaction
+	By chain.Hash `json:"by"`   // spends the same coin as the transaction or one of its ancestors
 }
 
 // Traffic counts the payments in the mempool and on the best chain. It includes the blocks that the node has received
@@ -68,11 +68,11 @@ type TimelineLimiter interface {
 // TimelineNode is this node, a connected or vanished peer, a peer added with --peer or addnode, or another node that
 // has changed its tip.
 type TimelineNode struct {
-	ID        string  `json:"id"` // libp2p peer id, or the node's address if it was never reached
-	Agent     string  `json:"agent,omitempty"`
-	Connected bool    `json:"connected"`
-	Counted   bool    `json:"counted"` // whether this is one of the nodes that getconvergence counts
-	Ping      Seconds `json:"ping"`
+	ID        string  `json:"id"`              // libp2p peer id, or the node's address if it was never reached
+	Agent     string  `json:"agent,omitempty"` // the node's program and name
+	Connected bool    `json:"connected"`       // whether this node is connected to it
+	Counted   bool    `json:"counted"`         // whether this is one of the nodes that getconvergence counts
+	Ping      Seconds `json:"ping"`            // round-trip time in seconds
 
 	Distant  bool        `json:"distant,omitempty"`  // as in getconvergence
 	Tip      *chain.Hash `json:"tip,omitempty"`      // as in getconvergence
@@ -84,11 +84,11 @@ type TimelineNode struct {
 
 // TimelineBlock is a block on any branch.
 type TimelineBlock struct {
-	ID     chain.Hash `json:"hash"`
-	Prev   chain.Hash `json:"prev"`
-	Height uint64     `json:"height"`
-	Time   uint32     `json:"time"` // timestamp in the block's header, seconds since 1970
-	Seen   int64      `json:"seen"` // when this node received the block; 0 if that was before its start
+	ID     chain.Hash `json:"hash"`   // id of the block
+	Prev   chain.Hash `json:"prev"`   // id of the parent
+	Height uint64     `json:"height"` // height of the block
+	Time   uint32     `json:"time"`   // timestamp in the block's header, seconds since 1970
+	Seen   int64      `json:"seen"`   // when this node received the block; 0 if that was before its start
 }
 
 // TimelineMove says that a node changed its tip. The elements are the time, the index of the node in Nodes, and the
@@ -97,15 +97,15 @@ type TimelineMove [3]int64
 
 // TimelineTx says when this node received a transaction.
 type TimelineTx struct {
-	ID   chain.Hash `json:"txid"`
-	Seen int64      `json:"seen"`
+	ID   chain.Hash `json:"txid"`          // id of the transaction
+	Seen int64      `json:"seen"`          // when this node received it, milliseconds since 1970
 	Own  bool       `json:"own,omitempty"` // whether it is from or to the wallet of the node's user; only with the parameter txs
 }
 
 // TxDepths is an element of the result of getdepths. It contains a transaction's number of confirmations on the
 // branch of each given tip.
 type TxDepths struct {
-	ID chain.Hash `json:"txid"`
+	ID chain.Hash `json:"txid"` // id of the transaction
 	// when this node received the transaction, milliseconds since 1970; 0 if the node does not remember it
 	Seen   int64        `json:"seen"`
 	Blocks []chain.Hash `json:"blocks"` // blocks on any branch that contain the transaction
@@ -119,8 +119,8 @@ type TxDepths struct {
 type ReorgRecord struct {
 	At int64 `json:"at"` // when the reorganisation happened, milliseconds since 1970
 	ReorgEvent
-	From     BlockName  `json:"from"` // tip of the best chain before the reorganisation
-	To       BlockName  `json:"to"`
+	From     BlockName  `json:"from"`     // tip of the best chain before the reorganisation
+	To       BlockName  `json:"to"`       // tip of the best chain after the reorganisation
 	LostWork chain.Work `json:"lostwork"` // total work of the disconnected blocks
 	WonWork  chain.Work `json:"wonwork"`  // total work of the connected blocks
 }

@@ -11,26 +11,26 @@ import (
 // Peer is an element of the result of getpeerinfo: a connected peer. The server escapes the strings that come from
 // the peer.
 type Peer struct {
-	Number    int         `json:"id"`      // number of this connection, counted since the node started
-	ID        string      `json:"peer_id"` // libp2p peer id
-	Address   string      `json:"addr"`    // multiaddr of the peer
-	Bind      string      `json:"addrbind,omitempty"`
-	Agent     string      `json:"subver"`
-	Inbound   bool        `json:"inbound"`
-	Named     bool        `json:"named"`    // whether the peer was added with --peer or addnode
-	Since     int64       `json:"conntime"` // when the connection was opened, seconds since 1970
-	Ping      Seconds     `json:"pingtime"`
-	Sent      uint64      `json:"bytessent"`
-	Received  uint64      `json:"bytesrecv"`
-	Offset    Seconds     `json:"clock_offset"` // difference between the peer's clock and this node's clock, in seconds
-	Whole     int64       `json:"timeoffset"`   // the same as clock_offset, in whole seconds
-	Tip       *chain.Hash `json:"tip"`          // last tip that the peer announced; null if it has not announced any
-	Height    uint64      `json:"height"`
-	Work      chain.Work  `json:"work"`
-	Age       Seconds     `json:"age"` // time since the peer announced its last tip, in seconds
-	Score     float64     `json:"score"`
-	Transport string      `json:"transport"`      // tcp or quic
-	Note      string      `json:"note,omitempty"` // description of a problem with the peer, if there is one
+	Number    int         `json:"id"`                 // number of this connection, counted since the node started
+	ID        string      `json:"peer_id"`            // libp2p peer id
+	Address   string      `json:"addr"`               // multiaddr of the peer
+	Bind      string      `json:"addrbind,omitempty"` // this node's end of the connection
+	Agent     string      `json:"subver"`             // the peer's program and name
+	Inbound   bool        `json:"inbound"`            // whether the peer dialled this node
+	Named     bool        `json:"named"`              // whether the peer was added with --peer or addnode
+	Since     int64       `json:"conntime"`           // when the connection was opened, seconds since 1970
+	Ping      Seconds     `json:"pingtime"`           // round-trip time in seconds
+	Sent      uint64      `json:"bytessent"`          // bytes sent to the peer
+	Received  uint64      `json:"bytesrecv"`          // bytes received from the peer
+	Offset    Seconds     `json:"clock_offset"`       // difference between the peer's clock and this node's clock, in seconds
+	Whole     int64       `json:"timeoffset"`         // the same as clock_offset, in whole seconds
+	Tip       *chain.Hash `json:"tip"`                // last tip that the peer announced; null if it has not announced any
+	Height    uint64      `json:"height"`             // height of that tip
+	Work      chain.Work  `json:"work"`               // total work that the peer claims for it
+	Age       Seconds     `json:"age"`                // time since the peer announced its last tip, in seconds
+	Score     float64     `json:"score"`              // the peer's score in gossipsub
+	Transport string      `json:"transport"`          // tcp or quic
+	Note      string      `json:"note,omitempty"`     // description of a problem with the peer, if there is one
 
 	LastSend  int64 `json:"lastsend"`         // when data was last sent to the peer, seconds since 1970
 	LastRecv  int64 `json:"lastrecv"`         // when data was last received from the peer, seconds since 1970
@@ -43,25 +43,25 @@ type Peer struct {
 // PeerFixed contains the fields of getpeerinfo that clients of Bitcoin Core require, but that a Network does not
 // provide. The server sets them. Most have the same value for every peer.
 type PeerFixed struct {
-	Network      string   `json:"network"`       // ipv4, ipv6 or not_publicly_routable
-	Services     string   `json:"services"`      // always 0: there are no service flags
-	ServiceNames []string `json:"servicesnames"` // always empty: there are no service flags
-	RelayTxs     bool     `json:"relaytxes"`     // always true: every node relays transactions
-	Version      int      `json:"version"`       // version of the protocol between nodes
-	CompactTo    bool     `json:"bip152_hb_to"`  // always false: gossip determines which peers receive a block first
-	CompactFrom  bool     `json:"bip152_hb_from"`
+	Network      string   `json:"network"`        // ipv4, ipv6 or not_publicly_routable
+	Services     string   `json:"services"`       // always 0: there are no service flags
+	ServiceNames []string `json:"servicesnames"`  // always empty: there are no service flags
+	RelayTxs     bool     `json:"relaytxes"`      // always true: every node relays transactions
+	Version      int      `json:"version"`        // version of the protocol between nodes
+	CompactTo    bool     `json:"bip152_hb_to"`   // always false: gossip determines which peers receive a block first
+	CompactFrom  bool     `json:"bip152_hb_from"` // always false
 	// always −1: the node does not record the peer's height at the start of the connection
 	StartHeight   int64 `json:"startingheight"`
 	Presynced     int64 `json:"presynced_headers"` // always −1: there is no presynchronisation of headers
 	SyncedHeaders int64 `json:"synced_headers"`    // height of the peer's tip; −1 if this node does not know that block
 	// height of the last block that the peer's branch shares with the best chain; −1 if unknown
 	SyncedBlocks  int64    `json:"synced_blocks"`
-	InFlight      []uint64 `json:"inflight"` // heights of the blocks that this node is downloading from the peer
-	AddrRelay     bool     `json:"addr_relay_enabled"`
-	AddrProcessed int      `json:"addr_processed"`
-	AddrLimited   int      `json:"addr_rate_limited"`
-	Permissions   []string `json:"permissions"`  // always empty: no peer has special permissions
-	MinFeeFilter  Amount   `json:"minfeefilter"` // always 0: peers do not announce a minimum fee rate
+	InFlight      []uint64 `json:"inflight"`           // heights of the blocks that this node is downloading from the peer
+	AddrRelay     bool     `json:"addr_relay_enabled"` // always false: there are no addr messages
+	AddrProcessed int      `json:"addr_processed"`     // always 0
+	AddrLimited   int      `json:"addr_rate_limited"`  // always 0
+	Permissions   []string `json:"permissions"`        // always empty: no peer has special permissions
+	MinFeeFilter  Amount   `json:"minfeefilter"`       // always 0: peers do not announce a minimum fee rate
 	// total number of bytes sent to the peer, as a single entry with the name *other*
 	SentPerType map[string]uint64 `json:"bytessent_per_msg"`
 	// total number of bytes received from the peer, as a single entry with the name *other*
@@ -76,7 +76,7 @@ type PeerFixed struct {
 // the state of its connection.
 type AddedNode struct {
 	Address   string `json:"addednode"` // the address as passed to --peer or addnode
-	Connected bool   `json:"connected"`
+	Connected bool   `json:"connected"` // whether this node is connected to it
 	// the connection to the peer as the only element; empty if there is no connection
 	Addresses []AddedAddress `json:"addresses"`
 	// end of the time for which this node refuses the peer after a protocol violation, seconds since 1970
@@ -94,12 +94,12 @@ type AddedAddress struct {
 
 // KnownNode is an element of the result of getnodeaddresses: an address from the address book.
 type KnownNode struct {
-	Time      int64  `json:"time"`     // when this node was last connected to this address, seconds since 1970; 0 for never
-	Services  int    `json:"services"` // always 0: there are no service flags
-	Address   string `json:"address"`  // IP address or DNS name, without the port
-	Port      int    `json:"port"`
-	Network   string `json:"network"` // ipv4, ipv6 or dns
-	Multiaddr string `json:"multiaddr"`
+	Time      int64  `json:"time"`      // when this node was last connected to this address, seconds since 1970; 0 for never
+	Services  int    `json:"services"`  // always 0: there are no service flags
+	Address   string `json:"address"`   // IP address or DNS name, without the port
+	Port      int    `json:"port"`      // TCP or UDP port
+	Network   string `json:"network"`   // ipv4, ipv6 or dns
+	Multiaddr string `json:"multiaddr"` // the whole address as a multiaddr
 }
 
 // Local describes this node's own side of the peer-to-peer network: its identity, its addresses and its traffic.
@@ -115,22 +115,22 @@ type Local struct {
 
 // Ban is an element of the result of listbanned. Times are in seconds since 1970, durations in seconds.
 type Ban struct {
-	Address   string `json:"address"` // peer id or subnet
-	Created   int64  `json:"ban_created"`
-	Until     int64  `json:"banned_until"`
-	Duration  int64  `json:"ban_duration"`
-	Remaining int64  `json:"time_remaining"`
+	Address   string `json:"address"`          // peer id or subnet
+	Created   int64  `json:"ban_created"`      // when the ban began
+	Until     int64  `json:"banned_until"`     // when it ends
+	Duration  int64  `json:"ban_duration"`     // its length in seconds
+	Remaining int64  `json:"time_remaining"`   // seconds until it ends
 	Reason    string `json:"reason,omitempty"` // why the node banned the peer; empty for bans by the operator
 	Agent     string `json:"agent,omitempty"`  // user agent of the peer when it was banned
 }
 
 // PoolInfo is the result of getmempoolinfo.
 type PoolInfo struct {
-	Loaded   bool   `json:"loaded"` // always true: the node loads the saved mempool before it accepts calls
-	Count    int    `json:"size"`
-	Bytes    int    `json:"bytes"` // total size of all transactions in bytes
-	Usage    int    `json:"usage"` // the same as bytes: memory use is not measured separately
-	Fees     Amount `json:"total_fee"`
+	Loaded   bool   `json:"loaded"`        // always true: the node loads the saved mempool before it accepts calls
+	Count    int    `json:"size"`          // number of transactions
+	Bytes    int    `json:"bytes"`         // total size of all transactions in bytes
+	Usage    int    `json:"usage"`         // the same as bytes: memory use is not measured separately
+	Fees     Amount `json:"total_fee"`     // sum of their fees
 	Max      int    `json:"maxmempool"`    // maximum total size of all transactions, in bytes
 	MinFee   Amount `json:"mempoolminfee"` // minimum fee rate for new transactions at present, in CRN per 1000 bytes
 	RelayFee Amount `json:"minrelaytxfee"` // minimum fee rate for new transactions while the mempool is not full, in CRN per 1000 bytes
@@ -146,9 +146,9 @@ type PoolInfo struct {
 
 // MiningStatus describes the state of this node's miner.
 type MiningStatus struct {
-	On       bool           `json:"on"`
-	Hashrate uint64         `json:"hashrate"` // current hash rate in hashes per second
-	Threads  int            `json:"threads"`
+	On       bool           `json:"on"`                         // whether the miner is switched on
+	Hashrate uint64         `json:"hashrate"`                   // current hash rate in hashes per second
+	Threads  int            `json:"threads"`                    // number of mining threads
 	Rates    []uint64       `json:"thread_hashrates,omitempty"` // hash rate of each thread in hashes per second
 	Limit    uint64         `json:"limit,omitempty"`            // maximum hash rate in hashes per second; 0 means no limit
 	Pay      *chain.Address `json:"-"`                          // address that receives the block rewards
@@ -162,36 +162,36 @@ type MiningStatus struct {
 
 // StratumStatus describes the state of the Stratum server, which serves external miners.
 type StratumStatus struct {
-	Listen      string `json:"listen"`
-	Connections int    `json:"connections"`
-	Hashrate    uint64 `json:"hashrate"` // total hash rate of all workers in hashes per second, estimated from their shares
-	Shares      Shares `json:"shares"`
-	Found       uint64 `json:"found"` // number of blocks that the workers found and the node accepted
-	Lost        uint64 `json:"lost"`  // number of found blocks that were stale or rejected
+	Listen      string `json:"listen"`      // address of the server
+	Connections int    `json:"connections"` // number of open connections
+	Hashrate    uint64 `json:"hashrate"`    // total hash rate of all workers in hashes per second, estimated from their shares
+	Shares      Shares `json:"shares"`      // numbers of submitted shares
+	Found       uint64 `json:"found"`       // number of blocks that the workers found and the node accepted
+	Lost        uint64 `json:"lost"`        // number of found blocks that were stale or rejected
 	// average time in seconds until one of the workers finds a block, at the current hash rate
 	Expected float64         `json:"expected_time,omitempty"`
-	Workers  []StratumWorker `json:"workers"`
+	Workers  []StratumWorker `json:"workers"` // statistics for each login name
 }
 
 // Shares contains the numbers of accepted and rejected shares that workers have submitted.
 type Shares struct {
-	Accepted  uint64 `json:"accepted"`
-	Stale     uint64 `json:"stale"` // number of shares that were rejected because their job had expired
-	Duplicate uint64 `json:"duplicate"`
-	Low       uint64 `json:"low"`     // number of shares that were rejected because their hash did not meet the share target
-	Invalid   uint64 `json:"invalid"` // number of shares that were rejected for other reasons
+	Accepted  uint64 `json:"accepted"`  // number of valid shares
+	Stale     uint64 `json:"stale"`     // number of shares that were rejected because their job had expired
+	Duplicate uint64 `json:"duplicate"` // number of shares that were submitted again
+	Low       uint64 `json:"low"`       // number of shares that were rejected because their hash did not meet the share target
+	Invalid   uint64 `json:"invalid"`   // number of shares that were rejected for other reasons
 }
 
 // StratumWorker contains statistics since the node started about one worker: all connections with the same login
 // name.
 type StratumWorker struct {
-	Name        string  `json:"name"` // login name
-	Pay         string  `json:"pay"`  // address that receives the worker's block rewards
-	Connections int     `json:"connections"`
-	Hashrate    uint64  `json:"hashrate"` // hash rate in hashes per second, estimated from the worker's shares
-	Shares      Shares  `json:"shares"`
-	Found       uint64  `json:"found"`
-	Lost        uint64  `json:"lost"`
+	Name        string  `json:"name"`           // login name
+	Pay         string  `json:"pay"`            // address that receives the worker's block rewards
+	Connections int     `json:"connections"`    // number of open connections
+	Hashrate    uint64  `json:"hashrate"`       // hash rate in hashes per second, estimated from the worker's shares
+	Shares      Shares  `json:"shares"`         // numbers of submitted shares
+	Found       uint64  `json:"found"`          // number of its blocks that the node accepted
+	Lost        uint64  `json:"lost"`           // number of its blocks that were stale or rejected
 	Difficulty  float64 `json:"difficulty"`     // difficulty of the worker's last share, relative to Bitcoin's minimum difficulty
 	Last        int64   `json:"last,omitempty"` // time of the worker's last share, seconds since 1970
 }
@@ -207,19 +207,19 @@ func (s *Shares) Add(t Shares) {
 
 // Reorgs contains statistics about reorganisations of this node's best chain since the start.
 type Reorgs struct {
-	Count   int   `json:"count"`
+	Count   int   `json:"count"`          // number of reorganisations
 	Deepest int   `json:"deepest"`        // largest number of blocks that a single reorganisation disconnected
 	Last    int64 `json:"last,omitempty"` // time of the last reorganisation, seconds since 1970
 }
 
 // Opinion is the state of a transaction or block on one node, as far as this node knows it.
 type Opinion struct {
-	Peer      string      `json:"peer"` // libp2p peer id
-	Agent     string      `json:"agent,omitempty"`
-	Connected bool        `json:"connected"`
-	Counted   bool        `json:"counted"` // whether this is one of the counted nodes
-	Tip       *chain.Hash `json:"tip"`     // last tip that the node announced; null if unknown
-	Height    uint64      `json:"height"`
+	Peer      string      `json:"peer"`            // libp2p peer id
+	Agent     string      `json:"agent,omitempty"` // the node's program and name
+	Connected bool        `json:"connected"`       // whether this node is connected to it
+	Counted   bool        `json:"counted"`         // whether this is one of the counted nodes
+	Tip       *chain.Hash `json:"tip"`             // last tip that the node announced; null if unknown
+	Height    uint64      `json:"height"`          // height of that tip
 	// number of confirmations on that node; 0 if the transaction or block can still be confirmed there, −1 if it conflicts
 	// with the node's branch, null if unknown
 	Depth *int64  `json:"depth"`
@@ -247,8 +247,8 @@ func (o Opinion) Missing() bool { return !o.Connected && (o.Counted || o.Expires
 
 // Agreement is the state of a transaction or block on all known nodes.
 type Agreement struct {
-	Self  Opinion   `json:"self"`
-	Peers []Opinion `json:"peers"`
+	Self  Opinion   `json:"self"`  // its state on this node
+	Peers []Opinion `json:"peers"` // its state on each other node
 	// number of counted nodes: this node, the peers added with --peer or addnode, and the connected or vanished peers that
 	// have announced a tip
 	Counted int `json:"counted"`
@@ -279,9 +279,9 @@ type Agreement struct {
 // half of them. The times are in seconds after this node received the transaction. They are null if the nodes do not
 // have that many confirmations at present.
 type Milestone struct {
-	Depth  int      `json:"depth"`
-	All    *Seconds `json:"all"`
-	Quorum *Seconds `json:"quorum"`
+	Depth  int      `json:"depth"`  // number of confirmations
+	All    *Seconds `json:"all"`    // seconds from its receipt until all counted nodes had them; null if they do not now
+	Quorum *Seconds `json:"quorum"` // the same for more than half of the counted nodes
 }
 
 // Place is the position of a transaction on the best chain.
