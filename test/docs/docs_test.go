@@ -78,13 +78,14 @@ func TestMakeTargetsMentionedInDocsExist(t *testing.T) {
 	}
 }
 
-// A path counts as a source path if it starts with one of the repository's folders, other than bin.
+// A path counts as a source path if it starts with one of the repository's folders, and is not the result of a build.
 func TestSourcePathsMentionedInDocsExist(t *testing.T) {
 	for name, text := range documents(t) {
 		for _, file := range inCode(sourcePath, text) {
 			file = strings.TrimSuffix(file, "/...")
 			folder, _, _ := strings.Cut(file, "/")
-			if folder != "bin" && exists(folder) && !exists(file) && !exists(path.Join(path.Dir(name), file)) {
+			built := folder == "bin" || file == "cmd/internal/labcmd/simulator.bin"
+			if !built && exists(folder) && !exists(file) && !exists(path.Join(path.Dir(name), file)) {
 				t.Errorf("%s: there is no file %s", name, file)
 			}
 		}

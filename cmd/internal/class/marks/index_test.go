@@ -29,7 +29,7 @@ func TestIndexFindsTheSameOwnerAsAScan(t *testing.T) {
 	}
 }
 
-// markTwoClasses merges two classes into one list and its grades. If copied is true, all have handed in the same lesson.
+// markTwoClasses merges two classes into one list and its grades. If copied is true, a class hands in one lesson.
 func markTwoClasses(t testing.TB, students int, copied bool) {
 	list, grades := &Table{layout: List}, &Table{layout: Grades}
 	for class := range 2 {
