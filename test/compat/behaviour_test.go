@@ -73,6 +73,7 @@ var exceptions = map[string][]exception{
 			"such a node wrongly reserved an address in the user's wallet, and failed if that was read-only",
 		},
 	},
+	"0.7.0": {},
 }
 
 // The same scripts run with the previous release and with this program, on copies of one folder. They must get the
