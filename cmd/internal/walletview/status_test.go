@@ -24,6 +24,7 @@ func TestFetchStatusWaitsOnlyForBlockOnItsWay(t *testing.T) {
 		var next atomic.Pointer[rpc.Status]
 		next.Store(&c.first)
 		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			w.Header().Set("Content-Type", "application/json")
 			var call struct{ ID any }
 			_ = json.NewDecoder(r.Body).Decode(&call)
 			_ = json.NewEncoder(w).Encode(map[string]any{"jsonrpc": "2.0", "id": call.ID, "result": next.Swap(&rpc.Status{})})
