@@ -238,6 +238,9 @@ func runNode(env *cmdutil.Env, o nodeOptions) error {
 	if err := o.prepareDataDir(&cfg, dir); err != nil {
 		return err
 	}
+	if o.faults == nil { // the node of a lab must not learn of its faults
+		cfg.Neighbours = (&neighbourhood{params: p, dir: dir}).list
+	}
 	cfg.Store, cfg.Room, cfg.Stop = db, db.Room, stop
 	return runDaemon(ctx, env, o, cfg)
 }
