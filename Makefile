@@ -235,10 +235,10 @@ netns: go ## test in network namespaces: links that are down, slow or reset, and
 	@scripts/require.sh netns
 	$(TEST) -v -run Namespaces ./test/lab -netns
 
-nemesis: go ## check all answers of real nodes under random faults: SEEDS=1..40,u1..40 (u: what users do), JOBS at a time; PROGRAM=FILE tests another cairn, OLD=FILE mixes one in (root)
+nemesis: go ## check all answers of real nodes under random faults: SEEDS=1..40,u1..40 (u: what users do, who leave a fork alone for PAUSE=32s), JOBS at a time; PROGRAM=FILE tests another cairn, OLD=FILE mixes one in (root)
 	@scripts/require.sh netns
 	$(UNTIMED) -v -run '^TestNemesis$$' ./test/nemesis -seeds '$(SEEDS)' $(if $(JOBS),-jobs '$(JOBS)') $(OUT) \
-		-program '$(abspath $(PROGRAM))' -old '$(abspath $(OLD))'
+		$(if $(PAUSE),-pause '$(PAUSE)') -program '$(abspath $(PROGRAM))' -old '$(abspath $(OLD))'
 
 slurm: build ## run a sweep as ten tasks of a real Slurm, one of which is killed (root, slurm-wlm)
 	@scripts/require.sh slurm
