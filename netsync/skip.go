@@ -37,7 +37,8 @@ func (m *Machine) Suspend() {
 func (m *Machine) Resume(now chain.Time) ([]Action, error) {
 	return m.Run(now, Step{func(now chain.Time) {
 		m.node.ResumePolls(now)
-		if every := m.claimInterval(); m.periodic.lapsed != 0 {
+		if m.periodic.lapsed != 0 {
+			every := m.claimInterval()
 			m.repeatTipClaim(every - (now-m.periodic.lapsed)%every)
 		}
 		m.periodic = periodicClaims{}

@@ -49,7 +49,8 @@ func TestQuietHostsResumeOnTime(t *testing.T) {
 		for seed := range uint64(3) {
 			quick, whole := playSeed(t, s, seed), playRun(t, s, Run{Seed: seed, NoSkip: true})
 			if !reflect.DeepEqual(arrivals(quick), arrivals(whole)) || quick.Events >= whole.Events {
-				t.Errorf("%s, seed %d: %d events and %v, instead of %d and %v", name, seed, quick.Events, arrivals(quick), whole.Events, arrivals(whole))
+				t.Errorf("%s, seed %d: %d events and %v, instead of %d and %v",
+					name, seed, quick.Events, arrivals(quick), whole.Events, arrivals(whole))
 			}
 		}
 	}
