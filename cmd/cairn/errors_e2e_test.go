@@ -44,7 +44,8 @@ func TestErrorsExplainConflictsWithRunningNode(t *testing.T) {
 		"this machine does not have that address: choose one of its own with --listen")
 	u.refused(1, second+"/ip4/192.0.2.1 --rpc 127.0.0.1:0", `listen address "/ip4/192.0.2.1": write it like /ip4/127.0.0.1/tcp/29421`)
 	u.refused(1, second+"/ip4/127.0.0.1/tcp/0 --rpc 192.0.2.1:29422", "choose one of its own with --rpc")
-	u.refused(1, second+any+" --peer nonsense", `peer address "nonsense": write it like`)
+	u.refused(1, second+any+" --peer non.sense", `peer address "non.sense": write it like`)
+	u.refused(1, second+any+" --peer nonsense", `no node "nonsense": your nodes are one`)
 	u.refused(1, second+any+" --mine-to nonsense", `"nonsense" is not an address`)
 
 	for _, bad := range []string{"nonsense", "/ip4/127.0.0.1", "/ip4/127.0.0.1/tcp/seven"} {

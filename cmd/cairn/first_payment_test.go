@@ -36,6 +36,7 @@ func newTypist(u *user, p *chain.Params) *typist {
 	own.Ports.RPC, _ = strconv.Atoi(cairntest.FreePort(u))
 	testfile.Write(u, u.path("ports.json"), cmdtest.QuotedJSON(u.TB.(*testing.T), &own))
 	y.env = []string{"CAIRN_NETWORK_FILE=" + u.path("ports.json"), "PATH=" + filepath.Dir(u.program) + ":" + os.Getenv("PATH")}
+	u.Cleanup(func() { u.run("node", "stop", "--all") })
 	return y
 }
 
@@ -45,6 +46,8 @@ func (y *typist) shell(line string) *exec.Cmd {
 	return c
 }
 
+var foregroundNode = regexp.MustCompile(`^cairn node( --|$)`)
+
 var logLine = regexp.MustCompile(`(?m)^time=.*\n`)
 
 // startNode types a line that starts a node. It returns the start message without the lines of the log, because a peer
@@ -52,14 +55,14 @@ var logLine = regexp.MustCompile(`(?m)^time=.*\n`)
 func (y *typist) startNode(line string) (p *testproc.Process, message string) {
 	y.Helper()
 	p = testproc.Background(y, y.shell(line))
-	p.AwaitOutput("Next, in another terminal (each node needs its own):\n  cairn ")
+	p.AwaitOutput("Next, in another terminal:\n  cairn ")
 	return p, logLine.ReplaceAllString(p.Log.String(), "")
 }
 
 // enter types a line that must succeed, and returns its output. A node keeps running.
 func (y *typist) enter(line string) string {
 	y.Helper()
-	if strings.HasPrefix(line+" ", "cairn node ") {
+	if foregroundNode.MatchString(line) {
 		_, message := y.startNode(line)
 		return message
 	}
@@ -74,23 +77,21 @@ func (y *typist) enter(line string) string {
 	return r.Out
 }
 
-// The six commands in the program's help work without a pause, in whatever order the nodes and wallets are created.
-func TestHelpLeadsToWatchedPaymentInAnyOrder(t *testing.T) {
+// Nodes in the foreground work without a pause, in whatever order they and their wallets are created.
+func TestForegroundNodesLeadToWatchedPaymentInAnyOrder(t *testing.T) {
 	for _, order := range []string{"0123", "3210", "2031"} {
 		t.Run(order, func(t *testing.T) {
 			y := newTypist(newSlowUser(t, "waits for ten blocks of a real miner"), chain.Dev())
-			lines := regexp.MustCompile(`(?m)^    (cairn .*?) +#`).FindAllStringSubmatch(y.enter("cairn --help"), -1)
-			if len(lines) != 6 {
-				t.Fatalf("the help has these commands: %q", lines)
+			lines := []string{
+				"cairn node --mine --name ann", "cairn wallet create --no-passphrase",
+				"cairn node --data-dir ben --name ben --peer " + y.port, "cairn wallet create --no-passphrase --data-dir ben",
 			}
-			var printed [4]string
 			for _, digit := range order {
-				printed[digit-'0'] = y.enter(strings.ReplaceAll(lines[digit-'0'][1], "29421", y.port))
+				y.enter(lines[digit-'0'])
 			}
-			address := regexp.MustCompile(`dcrn1\w+`).FindString(printed[3])
-			id := strings.Fields(y.enter(strings.ReplaceAll(lines[4][1], "ADDRESS", address)))[1]
+			id := strings.Fields(y.enter("cairn send ben 5"))[1]
 			y.until("the nodes are connected", func() bool { return strings.Contains(y.enter("cairn peers"), "12D3") })
-			seen := y.enter(strings.ReplaceAll(lines[5][1], "TXID", id))
+			seen := y.enter("cairn watch --until 6 " + id)
 			if !regexp.MustCompile(`\(ann\) ([6-9]|\d\d), ben ([6-9]|\d\d)`).MatchString(seen) {
 				t.Errorf("the payment is not 6 deep on both nodes:\n%s", seen)
 			}
@@ -175,7 +176,7 @@ func prepare(t *testing.T, steps []string) (y *typist, suggested []string) {
 	}
 	for _, m := range suggestion.FindAllStringSubmatch(said, -1) {
 		line := m[1] + m[2]
-		followed := slices.Contains(steps, "node &") && strings.HasPrefix(line, "cairn node --data-dir 'my coins'")
+		followed := slices.Contains(steps, "node &") && strings.HasPrefix(line, "cairn node start ")
 		if !needsMore.MatchString(line) && !followed {
 			suggested = append(suggested, line)
 		}
@@ -199,7 +200,7 @@ func TestSuggestedCommandsWorkAsPrinted(t *testing.T) {
 				t.Log(suggested[i])
 				more = i+1 < len(suggested)
 				y.enter(suggested[i])
-				if _, err := os.Stat(y.path(".cairn")); err == nil {
+				if _, err := os.Stat(y.path(".cairn", "regtest")); err == nil {
 					t.Errorf("%s used the default directory", suggested[i])
 				}
 			})

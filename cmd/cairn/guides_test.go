@@ -12,20 +12,17 @@ import (
 	"cairn/internal/testproc"
 )
 
-// A reader types the commands of a guide's transcript, and compares their output with the page. Each node has its own
-// terminal.
+// A reader types the commands of a guide's transcript, and compares their output with the page.
 type reader struct {
 	*typist
-	nodes map[string]*testproc.Process // running nodes, by the value of --data-dir
-	ids   []string                     // pairs of a payment's id on the page, and its id in this run
-	code  int                          // exit code of the last command
+	ids  []string // pairs of a payment's id on the page, and its id in this run
+	code int      // exit code of the last command
 }
 
 var (
 	// queries matches the commands that change nothing. A reader who types slowly gives the nodes time to reach the state
 	// that the page shows, so the test repeats these commands until they have.
-	queries     = regexp.MustCompile(`^cairn (status|tips|tx|explain|mine status|wallet balance|wallet history|peers( --|$))`)
-	dataDirFlag = regexp.MustCompile(`--data-dir \S+`)
+	queries     = regexp.MustCompile(`^cairn (node list|status|tips|tx|explain|mine status|wallet balance|wallet history|peers( --|$))`)
 	sentID      = regexp.MustCompile(`(?m)^(?:sent|  by) ([0-9a-f]{64})$`)
 	buildCommit = regexp.MustCompile(`(?m)^(cairn \d+\.\d+\.\d+)\S*`)
 )
@@ -77,19 +74,16 @@ func (r *reader) typeUntilSettled(line, shown string) string {
 
 // typeLine types a line, and returns both of its output streams.
 func (r *reader) typeLine(line string) (output string) {
-	dir, last := dataDirFlag.FindString(line), r.code
+	last := r.code
 	r.code = 0
 	switch {
 	case line == "echo $?":
 		return strconv.Itoa(last) + "\n"
-	case strings.HasPrefix(line+" ", "cairn node "):
-		r.nodes[dir], output = r.startNode(line)
+	case foregroundNode.MatchString(line):
+		_, output = r.startNode(line)
 	default:
 		result := testproc.Try(r, r.shell(line+" 2>&1"))
 		output, r.code = result.Out, result.Code
-	}
-	if strings.HasPrefix(line, "cairn rpc stop") {
-		r.nodes[dir].Wait()
 	}
 	return strings.ReplaceAll(buildCommit.ReplaceAllString(output, "$1"), r.home, "/home/ann")
 }
@@ -98,7 +92,7 @@ func TestGuidesOnRealNodes(t *testing.T) {
 	for _, name := range []string{"wallet.md", "mining.md", "networks.md", "operating.md"} {
 		t.Run(name, func(t *testing.T) {
 			y := newTypist(newSlowUser(t, "types dozens of commands, and waits for real miners"), chain.Dev())
-			r := reader{typist: y, nodes: map[string]*testproc.Process{}}
+			r := reader{typist: y}
 			r.follow(transcript(t, page(t, name)))
 		})
 	}

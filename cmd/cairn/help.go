@@ -17,13 +17,12 @@ type guide struct{ long, example string }
 // guides contains the long description and the examples of each command that does not set them itself. The key is the
 // full name of the command, such as "cairn db".
 var guides = map[string]guide{
-	"cairn": {example: `  Mine, pay and watch. Each node keeps running, so it needs its own terminal:
-    cairn node --mine --name ann                        # a miner
-    cairn wallet create --no-passphrase                 # gets its rewards
-    cairn node --data-dir ben --name ben --peer 29421   # a second node
-    cairn wallet create --no-passphrase --data-dir ben  # prints ADDRESS
-    cairn send ADDRESS 5                                # prints TXID
-    cairn watch TXID --until 6                          # depth on both nodes
+	"cairn": {example: `  Mine, pay and watch, from any folder:
+    cairn node start --mine   # your node, in the background, with a wallet
+    cairn node start ben      # a second one, which connects to the first
+    cairn send ben 5          # waits for your first reward
+    cairn watch --until 6     # the payment's depth on both nodes
+    cairn node stop --all     # they keep their chains and flags
 
   Or start three nodes with wallets, and the screen that shows them:
     cairn lab up`},
@@ -56,7 +55,7 @@ var guides = map[string]guide{
 	},
 	"cairn peers add": {
 		"Connects to a peer, and reconnects whenever the connection is lost, until the node stops.\n" +
-			"To connect at every start, set `cairn node --peer`, or peer in cairn.toml.",
+			"To connect at every start, set `cairn node start --peer`, or peer in cairn.toml.",
 		"  cairn peers add 192.0.2.1:29421\n  cairn peers add /ip4/192.0.2.1/udp/29421/quic-v1/p2p/12D3KooW…",
 	},
 	"cairn peers banned": {example: "  cairn peers banned"},
@@ -65,13 +64,16 @@ var guides = map[string]guide{
 	"cairn peers off": {
 		"Closes all connections and opens no new ones until `cairn peers on`. The node continues\n" +
 			"to mine and to accept payments, like a node that a network partition has isolated.",
-		"  cairn peers off && sleep 60 && cairn peers on",
+		"  cairn peers off && sleep 60 && cairn peers on\n\n" +
+			"  Ben spends his only coin on both sides of a fork:\n" +
+			"    cairn peers off --node ben\n    cairn send cat 4 --wallet ~/.cairn/nodes/ben/wallet.json\n" +
+			"    cairn send home 4 --node ben\n    cairn peers on --node ben",
 	},
 	"cairn peers on":    {example: "  cairn peers on"},
 	"cairn peers unban": {example: "  cairn peers unban 192.0.2.0/24"},
 	"cairn status": {
 		"Shows the node's best chain, peers, transaction pool, mining and warnings.",
-		"  cairn status\n  cairn status --data-dir ben\n  cairn status --rpc 127.0.0.1:29422 --json",
+		"  cairn status\n  cairn status --node ben\n  cairn status --rpc 127.0.0.1:29422 --json",
 	},
 	"cairn sim": {example: "  cairn sim run partition"},
 	"cairn tips": {
@@ -92,8 +94,8 @@ var guides = map[string]guide{
 	"cairn version": {example: "  cairn version --json\n  cairn version --licences"},
 	"cairn wallet": {
 		"Each data directory has its own wallet, which gets the rewards of the node there. Only\n" +
-			"balance and history need a running node. For a second node's wallet, add its --data-dir.",
-		"  cairn wallet create\n  cairn wallet balance\n  cairn wallet address --data-dir ben\n  cairn wallet request 12.5 --label Rosa",
+			"balance and history need a running node. For a second node's wallet, add --node NAME.",
+		"  cairn wallet create\n  cairn wallet balance\n  cairn wallet address --node ben\n  cairn wallet request 12.5 --label Rosa",
 	},
 	"cairn wallet address": {example: "  cairn wallet address\n  cairn wallet address --new"},
 	"cairn wallet balance": {
@@ -104,7 +106,7 @@ var guides = map[string]guide{
 		"  cairn wallet balance\n  cairn wallet balance --wallet savings.json --json",
 	},
 	"cairn wallet create": {
-		example: "  cairn wallet create\n  cairn wallet create --no-passphrase --data-dir ben\n" +
+		example: "  cairn wallet create\n  cairn wallet create --no-passphrase --node ben\n" +
 			"  cairn wallet create --network regtest --wallet play.json --no-passphrase",
 	},
 	"cairn wallet history": {example: "  cairn wallet history\n  cairn wallet history --limit 0 --json"},

@@ -14,8 +14,8 @@ import (
 
 var (
 	escapes = regexp.MustCompile("\x1b(\\[[0-9;?<=>$]*[ -/]*[@-~]|\\][^\a]*\a)|\r")
-	// the lines of a chart and the end of an address differ from run to run, and so does the depth after a slow start
-	luck = regexp.MustCompile(`(?m)^.* [┤│].*\n|→ …\w{5}|<`)
+	// the lines of a chart differ from run to run, and so does the depth after a slow start
+	luck = regexp.MustCompile(`(?m)^.* [┤│].*\n|<`)
 )
 
 // watchOnTerminal runs a command that ends by itself, and returns what remains on the terminal after its screen.
@@ -34,29 +34,60 @@ func (u *user) watchOnTerminal(c *exec.Cmd) string {
 
 func (y *typist) height() int { return testproc.Decode[int](y, y.enter("cairn rpc getblockcount")) }
 
-func TestReadmeOnRealNodes(t *testing.T) {
+var commentedCommand = regexp.MustCompile(`(?m)^ *(cairn .*?)(?: +#.*)?$`)
+
+// readmeExample returns the five commands of the README, which are also those of the program's help, and the screen
+// that the README shows for them.
+func (y *typist) readmeExample(t *testing.T) (lines []string, screen string) {
+	_, text, _ := strings.Cut(testfile.Text(t, filepath.Join("..", "..", "README.md")), "## Mine, pay, watch")
+	blocks := codeBlocks(t, text, "")
+	for _, m := range commentedCommand.FindAllStringSubmatch(blocks[0], -1) {
+		lines = append(lines, m[1])
+	}
+	if len(lines) != 5 {
+		t.Fatalf("the README has these commands: %q", lines)
+	}
+	expectText(t, y.enter("cairn --help"), lines...)
+	return lines, blocks[1]
+}
+
+func TestReadmeOnTerminal(t *testing.T) {
 	y := newTypist(newSlowUser(t, "waits for ten blocks of a real miner"), chain.Dev())
-	steps := transcript(t, testfile.Text(t, filepath.Join("..", "..", "README.md")))
-	if len(steps) != 6 {
-		t.Fatalf("the README has these commands: %q", steps)
-	}
-	for _, s := range steps {
-		line, output := strings.ReplaceAll(s.command, "29421", y.port), ""
+	lines, screen := y.readmeExample(t)
+	for _, line := range lines {
+		c := y.shell(line)
+		c.Dir = t.TempDir()
 		if strings.HasPrefix(line, "cairn watch") {
-			y.until("the nodes are connected", func() bool { return strings.Contains(y.enter("cairn peers"), "12D3") })
-			paidAt := y.height()
-			output = y.watchOnTerminal(y.shell(line))
-			y.until("ten blocks have followed the payment", func() bool { return y.height() >= paidAt+10 })
-			expectText(t, y.enter(line), "already confirmed at the start") // in a pipe
-		} else {
-			output = y.enter(line)
+			output := y.watchOnTerminal(c)
+			t.Log("\n" + output)
+			if !hasShape(luck.ReplaceAllString(output, ""), luck.ReplaceAllString(screen, "")) {
+				t.Errorf("the README shows:\n%s", screen)
+			}
+			continue
 		}
-		t.Logf("\n$ %s\n%s", s.command, output)
-		output = buildCommit.ReplaceAllString(output, "$1")
-		if !hasShape(luck.ReplaceAllString(output, ""), luck.ReplaceAllString(s.output, "")) {
-			t.Errorf("for `%s`, the README shows:\n%s", s.command, s.output)
+		term, p := y.terminal(c)
+		if strings.HasPrefix(line, "cairn send") {
+			term.sees("CRN to ben, dcrn1", 1)
+			term.press("y\n")
 		}
+		expectExit(t, p, 0)
 	}
+	expectText(t, y.enter("cairn node stop --all"), "none of your nodes was running")
+}
+
+func TestReadmeInPipe(t *testing.T) {
+	y := newTypist(newSlowUser(t, "waits for ten blocks of a real miner"), chain.Dev())
+	lines, _ := y.readmeExample(t)
+	expectText(t, y.enter(lines[0]), "home runs in the background")
+	expectText(t, y.enter(lines[1]), "connected to home")
+	expectText(t, y.enter(lines[2]), "CRN to ben, dcrn1")
+	paidAt := y.height()
+	if seen := y.enter(lines[3]); !regexp.MustCompile(`\(home\) ([6-9]|\d\d), ben ([6-9]|\d\d)`).MatchString(seen) {
+		t.Errorf("the payment is not 6 deep on both nodes:\n%s", seen)
+	}
+	y.until("ten blocks have followed the payment", func() bool { return y.height() >= paidAt+10 })
+	expectText(t, y.enter(lines[3]), "already confirmed at the start")
+	expectText(t, y.enter(lines[4]), "home has stopped", "ben has stopped")
 }
 
 // The screen of a new lab shows a payment without a key, and single keys tell the rest of the story.

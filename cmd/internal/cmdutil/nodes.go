@@ -139,18 +139,17 @@ func (env *Env) startCommand() string {
 	if !n.IsNew() {
 		return NodeCommand("start", n)
 	}
-	line := "cairn node start" // the directory does not know its network yet
-	for _, flag := range []string{"network", "network-file", "data-dir", "config"} {
-		if env.Origin(flag) != FromCommandLine {
-			continue
-		}
-		value := env.flagValue(flag)
-		if isPath(env.flags.Lookup(flag)) {
-			value = AbsolutePath(value)
-		}
-		line += " --" + flag + " " + ShellQuote(value)
+	s := suggester{Env: env} // the directory does not know its network yet
+	return "cairn node start" + s.repeat(placeFlags...) + s.repeat("config")
+}
+
+// MinerAdvice returns the commands, in backticks, that start the selected node and mine. A node that has run before gets
+// no flags, because they would replace its own.
+func (env *Env) MinerAdvice(p *chain.Params) string {
+	if n, err := env.Node(); err == nil && !n.IsNew() {
+		return fmt.Sprintf("`%s`, and then `%s`", env.startCommand(), env.ToSameNode(fmt.Sprint("cairn mine generate ", p.Maturity+1)))
 	}
-	return line
+	return "`" + env.startCommand() + " --mine" + suggester{Env: env}.repeat("wallet") + "`"
 }
 
 // PayeeAddress is like nodes.Address for a word that the user has typed or pasted.

@@ -10,6 +10,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/localnode"
 	"cairn/daemon"
 	"cairn/wallet"
 )
@@ -64,7 +65,7 @@ func (m *startMessage) print(w io.Writer) {
 		m.printMining(w)
 	}
 	if m.faults == nil && !m.background {
-		fmt.Fprintln(w, "Next, in another terminal (each node needs its own):")
+		fmt.Fprintln(w, "Next, in another terminal:")
 		for _, line := range m.nextCommands() {
 			fmt.Fprintf(w, "  %s\n", line)
 		}
@@ -118,26 +119,27 @@ func (m *startMessage) nextCommands() (lines []string) {
 		return append(lines, m.env.InOtherTerminal("cairn watch"))
 	}
 	usual, at := usualPeer(p), m.peerAddresses()
-	if len(m.listen) == 0 && !slices.Contains(at, usual) { // probably, another node has the usual port
+	if running := m.others.Where(localnode.Node.IsRunning).Names(); len(running) > 0 {
+		lines = append(lines, m.env.InOtherTerminal("cairn peers add "+running[0]))
+	} else if len(m.listen) == 0 && !slices.Contains(at, usual) { // probably, another node has the usual port
 		lines = append(lines, m.env.InOtherTerminal("cairn peers add "+usual))
 	} else if len(at) > 0 {
-		lines = append(lines, m.secondNode(cmdutil.ConnectableAddress(at[0])))
+		lines = append(lines, m.secondNode())
 	}
 	return lines
 }
 
-// secondNode returns the command that starts another node, which connects to the given address.
-func (m *startMessage) secondNode(peer string) string {
-	name := "ben" // as in the program's help
-	if filepath.Base(m.cfg.Place) == name || m.name == name {
-		name = "cat"
+// secondNode returns the command that starts another node, which connects to this one.
+func (m *startMessage) secondNode() string {
+	name, nodes := "ben", m.env.Nodes() // as in the program's help
+	for i := 2; slices.ContainsFunc(nodes, func(n localnode.Node) bool { return n.HasName(name) }); i++ {
+		name = fmt.Sprint("ben", i)
 	}
 	network := cmdutil.Unless(m.cfg.Params.Name == cmdutil.DefaultNetwork, " --network "+m.cfg.Params.Name)
-	if file := m.env.NetworkFile(); file != "" {
-		network = " --network-file " + cmdutil.ShellQuote(file)
+	if m.env.NetworkFile() != "" {
+		network = " --network-file " + cmdutil.ShellQuote(filepath.Join(m.self.Dir, cmdutil.NetworkFile))
 	}
-	mine := cmdutil.Unless(m.cfg.Mine || m.cfg.Params.OnDemand, " --mine")
-	return fmt.Sprintf("cairn node%s%s --data-dir %s --name %s --peer %s", network, mine, name, name, peer)
+	return "cairn node start " + name + network + cmdutil.Unless(m.cfg.Mine || m.cfg.Params.OnDemand, " --mine")
 }
 
 // forTesting reports whether a network is one of the built-in ones whose nodes usually share a machine.

@@ -42,6 +42,9 @@ func (o *startOptions) plan(env *cmdutil.Env, n localnode.Node) (plan startPlan,
 	case damaged != nil:
 		err = fmt.Errorf("%w: correct it, or give the node's flags again", damaged)
 	default:
+		if !n.Last.Password && env.Origin("rpc-password") == cmdutil.FromEnvironment { // it is meant for another node
+			plan.password = ""
+		}
 		err = plan.repeatLastStart(o.rpcPassword)
 	}
 	if err != nil {
@@ -86,7 +89,10 @@ func (o *startOptions) withDefaults(env *cmdutil.Env, n localnode.Node, p *chain
 // repeatLastStart takes the remembered flags. password is the one that is available now, or "".
 func (plan *startPlan) repeatLastStart(password string) error {
 	n, last := plan.node, plan.node.Last
-	plan.flags = last.Flags
+	plan.flags = maps.Clone(last.Flags)
+	if n.Kind == localnode.Named && last.Flags.Value("name") != "" { // the user may have renamed the folder
+		plan.flags["name"] = []string{n.Name}
+	}
 	switch {
 	case last.Password && password == "":
 		return fmt.Errorf("%v last ran with an RPC password, which is never stored: set CAIRN_RPC_PASSWORD, or give new flags", n)
@@ -96,9 +102,6 @@ func (plan *startPlan) repeatLastStart(password string) error {
 	case !last.Complete:
 		plan.warnings = append(plan.warnings, "not all flags of the last start were recorded: if the node had others, such as "+
 			"--wallet or --rpc, stop it, and give its flags once more")
-	}
-	if !last.Password {
-		plan.password = ""
 	}
 	return nil
 }

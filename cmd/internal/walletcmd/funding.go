@@ -21,7 +21,7 @@ func fundingAdvice(env *cmdutil.Env, w *wallet.Wallet) string {
 	m, err := miningInfo(env)
 	switch {
 	case errors.Is(err, rpc.ErrNoNode):
-		return fmt.Sprintf("to mine some, run `%s`", env.ToSameNode("cairn node --mine"))
+		return fmt.Sprintf("to mine some, run %s", env.MinerAdvice(p))
 	case err != nil:
 		return ""
 	case p.OnDemand && !m.Mining.On:

@@ -5,10 +5,12 @@ import (
 	"fmt"
 	"io"
 	"path/filepath"
+	"slices"
 
 	"github.com/spf13/cobra"
 
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/localnode"
 	"cairn/wallet"
 )
 
@@ -24,8 +26,8 @@ type walletEntry struct {
 func walletListCommand() *cobra.Command {
 	return &cobra.Command{
 		Use: "list", Short: "List the wallets in the data directory", Args: cmdutil.ExactArgs(),
-		Long: "Lists the wallet files in the data directory. To use one of them, or a file in another\n" +
-			"directory, pass --wallet FILE. The default is wallet.json.",
+		Long: "Lists the wallet files in the data directory and, without --json, in the current folder.\n" +
+			"To use one of them, or any other file, pass --wallet FILE. The default is wallet.json.",
 		RunE: cmdutil.RunE(func(env *cmdutil.Env, _ []string) error {
 			dir, err := env.DataDir()
 			if err != nil {
@@ -35,7 +37,7 @@ func walletListCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return env.Show(list, func(out io.Writer) { sayWallets(env, out, dir, list) })
+			return env.Show(list, func(out io.Writer) { sayWallets(env, out, dir, list, walletsHere(dir)) })
 		}),
 	}
 }
@@ -57,12 +59,22 @@ func listWallets(dir string) ([]walletEntry, error) {
 	return list, err
 }
 
-func sayWallets(env *cmdutil.Env, out io.Writer, dir string, list []walletEntry) {
+// walletsHere lists the wallets in the current folder, where `cairn wallet create --wallet FILE` puts them, unless that
+// is the data directory. A file that cannot be read there is probably another program's.
+func walletsHere(dataDir string) []walletEntry {
+	if (localnode.Node{Dir: dataDir}).Is(".") {
+		return nil
+	}
+	list, _ := listWallets(".") // the pattern is valid
+	return slices.DeleteFunc(list, func(w walletEntry) bool { return w.Error != "" })
+}
+
+func sayWallets(env *cmdutil.Env, out io.Writer, dir string, list, here []walletEntry) {
 	if len(list) == 0 {
 		fmt.Fprintf(out, "no wallet in %s: create one with `%s`\n", dir, env.ToSameNode("cairn wallet create"))
 	}
 	var t cmdutil.Table
-	for _, w := range list {
+	for _, w := range append(list, here...) {
 		keys := "keys unencrypted"
 		if w.Sealed {
 			keys = "needs a passphrase"

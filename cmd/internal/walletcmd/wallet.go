@@ -71,7 +71,7 @@ func (s *Selection) Open(env *cmdutil.Env) (*wallet.Wallet, error) {
 		if name := env.FirstLabNode("wallet", "node", "data-dir", "network", "network-file"); name != "" {
 			err = fmt.Errorf("%w. A lab is up: add --node %s to use that node's wallet", err, name)
 		} else if !env.IsSet("data-dir") && !env.IsSet("wallet") {
-			err = fmt.Errorf("%w. If you gave your node a --data-dir, give this command the same", err)
+			err = fmt.Errorf("%w. If you gave your node a --data-dir, give this command the same; if a name, add --node NAME", err)
 		}
 	}
 	return w, err
