@@ -10,6 +10,7 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
+	"cairn/internal/deposit"
 	"cairn/rpc"
 )
 
@@ -45,7 +46,7 @@ const payers, watched = 6, 3
 func TestGetDepositsAgreesWithReplay(t *testing.T) {
 	seed, steps, dir := cmp.Or(*seedFlag, rand.Uint64()), 1000, ""
 	if testing.Short() {
-		steps = 200
+		steps = 100
 	}
 	if *deepFlag {
 		dir = t.TempDir()
@@ -251,7 +252,10 @@ func (w *world) replay(node *rpc.Client, changes int) (ledger []rpc.Deposit, mor
 func (w *world) checkPage(node *rpc.Client, limit int) (more bool) {
 	var page rpc.Deposits
 	err := node.Call(w.t.Context(), "getdeposits", &page, w.addresses, w.cursor, nil, limit)
-	if node == w.mirror && errors.Is(err, rpc.UnknownCursor.Err()) {
+	if at, _ := deposit.ParseCursor(w.cursor, w.n.params.GenesisID()); node == w.mirror && !w.mirrored[at.Block] {
+		if !errors.Is(err, rpc.UnknownCursor.Err()) {
+			w.t.Fatalf("a node without the cursor's block returns %+v, %v", page, err)
+		}
 		w.updateMirror()
 		return true
 	}

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"net"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -153,13 +154,18 @@ func TestNodeAddressSourcesApplyInOrderOfPrecedence(t *testing.T) {
 	both := t.TempDir()
 	testfile.Write(t, filepath.Join(both, cmdutil.RPCAddrFile), "[::]:4321\n")
 	testfile.Write(t, filepath.Join(both, cmdutil.ConfigFile), "rpc = \"127.0.0.1:0\"\n")
+	loopback := "127.0.0.1"
+	if l, err := net.Listen("tcp", "[::1]:0"); err == nil {
+		defer l.Close()
+		loopback = "[::1]"
+	}
 	for _, c := range []struct{ args, want string }{
 		{"", "127.0.0.1:29422"},
 		{"--network regtest", "127.0.0.1:32422"},
 		{"--rpc 192.0.2.1:9 --data-dir " + running, "192.0.2.1:9"},
 		{"--data-dir " + running, "127.0.0.1:1234"},
 		{"--data-dir " + configures, "127.0.0.1:5678"},
-		{"--data-dir " + both, "[::1]:4321"},
+		{"--data-dir " + both, loopback + ":4321"},
 		{"--data-dir " + stopped, ""},
 		{"--network nowhere", ""},
 	} {

@@ -82,7 +82,7 @@ func (u *user) runBlocks(t *testing.T, env []string, blocks ...string) string {
 	t.Helper()
 	script := strings.Join(blocks, "\n")
 	testenv.Program(t, "bash")
-	for _, tool := range []string{"curl", "awk"} {
+	for _, tool := range []string{"curl", "awk", "python3"} {
 		if strings.Contains(script, tool+" ") {
 			testenv.Program(t, tool)
 		}
@@ -134,9 +134,11 @@ func TestProgrammingGuideExamplesSucceed(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	blocks := append([]string{stopJobsAtExit}, codeBlocks(t, text, "sh")...)
+	saveWatcher := "cat > watch.py <<'END'\n" + codeBlocks(t, text, "python")[0] + "END"
+	blocks := append([]string{stopJobsAtExit, saveWatcher}, codeBlocks(t, text, "sh")...)
 	blocks = append(blocks, fmt.Sprintf("cd %q", root), fmt.Sprintf("go run %q/main.go", dir), fmt.Sprintf("go test -v %q/shop_test.go", dir))
 	env := []string{"CAIRN_NODE_RPC=127.0.0.1:0", "CAIRN_NODE_LISTEN=/ip4/127.0.0.1/tcp/0"}
 	out := u.runBlocks(t, env, blocks...)
 	expectText(t, out, "block_connected", "paid ", "height ", `"result":1`, "PASS: TestShop")
+	expectText(t, regexp.MustCompile(`[0-9a-f]{64}`).ReplaceAllString(out, "…"), codeBlocks(t, text, "text")[0])
 }

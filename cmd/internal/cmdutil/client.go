@@ -146,12 +146,18 @@ func ConnectableAddress(addr string) string {
 	}
 	ip, err := netip.ParseAddr(host)
 	switch {
-	case host == "", err == nil && ip == netip.IPv4Unspecified():
+	case host == "", err == nil && ip == netip.IPv4Unspecified(), ip.IsUnspecified() && !hasIPv6Loopback():
 		return net.JoinHostPort("127.0.0.1", port)
 	case err == nil && ip.IsUnspecified():
 		return net.JoinHostPort("::1", port)
 	}
 	return addr
+}
+
+// hasIPv6Loopback reports whether ::1 exists. In many containers it does not, although servers report [::].
+func hasIPv6Loopback() bool {
+	l, err := net.Listen("tcp", "[::1]:0")
+	return err == nil && l.Close() == nil
 }
 
 // Auth returns the credentials that the flags select. The default is the cookie in the given data directory.

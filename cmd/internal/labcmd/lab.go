@@ -15,10 +15,10 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/invoice"
 	"cairn/cmd/internal/nodecmd"
 	"cairn/cmd/internal/query"
 	"cairn/cmd/internal/tui"
-	"cairn/cmd/internal/walletcmd"
 	"cairn/lab"
 	"cairn/rpc"
 )
@@ -274,7 +274,7 @@ func labSendCommand(send sender) *cobra.Command {
 			if len(args) > 0 {
 				p.amount = args[0]
 			}
-			if _, err := walletcmd.ParseAmount(p.amount); err != nil {
+			if _, err := invoice.ParseAmount(p.amount); err != nil {
 				return err
 			}
 			return send.pay(env.Context(), l, p, env.Out, env.Err)

@@ -7,13 +7,14 @@ import (
 
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/query"
+	"cairn/cmd/internal/walletcmd"
 )
 
 func TestMain(m *testing.M) {
 	cmdtest.Main(m, func() *cobra.Command {
 		return cmdtest.Tree(
 			NodeCommand(nil), DBCommand(), MineCommand(), RegtestCommand(),
-			query.StatusCommand(), query.ProofCommand(), query.WaitCommand(),
+			query.StatusCommand(), query.ProofCommand(), query.WaitCommand(), walletcmd.SendCommand(),
 		)
 	})
 }

@@ -30,7 +30,7 @@ func MineCommand() *cobra.Command {
 			return env.PrintDone("mining is off")
 		}),
 		cmdutil.ClientCommand("status", "Show the hash rates of the node and the network", cmdutil.ExactArgs(), mineStatus),
-		mineGenerateCommand(), mineBenchCommand())
+		mineGenerateCommand(), mineReorgCommand(), mineBenchCommand())
 }
 
 func mineStatus(env *cmdutil.Env, node *rpc.Client, _ []string) error {
@@ -68,11 +68,15 @@ type generateOptions struct {
 func mineGenerateCommand() *cobra.Command {
 	var o generateOptions
 	cmd := cmdutil.ClientCommand("generate N", "Mine N blocks now", cmdutil.ExactArgs("N"), o.run)
-	o.wallet.AddFlag(cmd)
+	o.addFlags(cmd)
 	cmdutil.RefuseNegative(cmd, "%q is not a valid number of blocks: give 1 or more")
+	return cmd
+}
+
+func (o *generateOptions) addFlags(cmd *cobra.Command) {
+	o.wallet.AddFlag(cmd)
 	cmd.Flags().StringVar(&o.to, "to", "",
 		"pay the rewards to this `ADDRESS` or name (default the wallet's; without one, the first prefunded address if the network has one)")
-	return cmd
 }
 
 func (o *generateOptions) run(env *cmdutil.Env, node *rpc.Client, args []string) error {

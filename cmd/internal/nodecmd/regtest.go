@@ -36,8 +36,8 @@ func RegtestCommand() *cobra.Command {
 			"password. The exit code is COMMAND's. Without COMMAND, it prints the node's addresses,\n" +
 			"and the node runs until Ctrl-C or `cairn rpc stop`. With --json, it always prints the\n" +
 			"addresses, as one line of JSON.\n\n" +
-			"Tests can call the RPC methods generatetoaddress to mine blocks, savestate and\n" +
-			"revertstate to save and restore the node's state, and setmocktime to set its clock.",
+			"Tests can run `cairn mine generate` and `cairn mine reorg`, and call the RPC methods\n" +
+			"savestate, revertstate and setmocktime.",
 		Example: "  cairn regtest -- make test\n  cairn regtest --json",
 		Args:    cobra.ArbitraryArgs,
 		RunE:    cmdutil.RunE(o.run),

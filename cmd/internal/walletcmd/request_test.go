@@ -1,71 +1,23 @@
 package walletcmd
 
 import (
-	"net/url"
 	"path/filepath"
 	"strings"
 	"testing"
 
-	"pgregory.net/rapid"
-
 	"cairn/chain"
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/invoice"
 	"cairn/internal/testfile"
 	"cairn/rpc"
 	"cairn/wallet"
 )
 
-// A request survives encoding and parsing, and other URI parsers can read it.
-func TestRequestURIRoundTrip(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
-		v := invoice{
-			Address: cmdtest.OtherAddress(),
-			Amount:  rpc.Amount(rapid.Uint64Range(0, uint64(chain.MaxAmount)).Draw(t, "amount")),
-			Label:   rapid.String().Draw(t, "label"), Message: rapid.String().Draw(t, "message"),
-		}
-		uri := v.uri()
-		got, err := parseURI(uri)
-		if err != nil || got != v {
-			t.Fatalf("%s reads %+v, %v; want %+v", uri, got, err, v)
-		}
-		if u, err := url.Parse(uri); err != nil || u.Scheme != "cairn" || strings.ContainsAny(uri, "+ ") {
-			t.Fatalf("%q: %v", uri, err)
-		}
-	})
-}
-
-func TestParseURI(t *testing.T) {
-	a := cmdtest.OtherAddress()
-	for uri, want := range map[string]invoice{
-		"cairn:" + a:                             {Address: a},
-		"CAIRN:" + a + "?amount=50":              {Address: a, Amount: rpc.Amount(50 * chain.CRN)},
-		"cairn:" + a + "?label=a+b&somethingnew": {Address: a, Label: "a+b"},
-	} {
-		if got, err := parseURI(uri); err != nil || got != want {
-			t.Errorf("%s: %+v, %v", uri, got, err)
-		}
-	}
-	for uri, says := range map[string]string{
-		"cairn:":                             "invalid payment request",
-		"cairn://" + a:                       "invalid payment request",
-		"cairn:" + a + "?amount=-1":          "negative",
-		"cairn:" + a + "?amount=0":           "must be above 0",
-		"cairn:" + a + "?amount=0.123456789": "decimals",
-		"cairn:" + a + "?amount=1&amount=2":  "2 times",
-		"cairn:" + a + "?req-escrow=1":       "req-escrow",
-		"cairn:" + a + "?label=%zz":          "mistyped",
-	} {
-		if _, err := parseURI(uri); err == nil || !strings.Contains(err.Error(), says) {
-			t.Errorf("%s: %v, want it to say %q", uri, err, says)
-		}
-	}
-}
-
 func TestSendPaysPaymentRequestURI(t *testing.T) {
 	f, _ := cmdtest.NewFakeNodeWithCoins(t, cmdtest.Coin("a", 20))
 	tx := acceptPayment(t, f)
-	uri := invoice{Address: cmdtest.OtherAddress(), Amount: rpc.Amount(7 * chain.CRN), Label: "Rosa\x1b[2J"}.uri()
+	uri := invoice.Request{Address: cmdtest.OtherAddress(), Amount: rpc.Amount(7 * chain.CRN), Label: "Rosa\x1b[2J"}.URI()
 	got := cmdtest.DecodeOK[payment](t, f.Run(t, "send", uri, "--json"))
 	if got.Amount != rpc.Amount(7*chain.CRN) || got.To != cmdtest.OtherAddress() || got.Label != `Rosa\x1b[2J` {
 		t.Errorf("%+v of %+v", got, tx)
@@ -89,7 +41,7 @@ func TestPaymentRequestPrintsQRCode(t *testing.T) {
 		return cmdtest.Run(t, append([]string{"wallet", "request", "--data-dir", dir}, args...)...)
 	}
 	first, second := ask("1.5", "--json"), ask("--label", "Rosa", "--json")
-	one, two := cmdtest.Decode[invoice](t, first), cmdtest.Decode[invoice](t, second)
+	one, two := cmdtest.Decode[invoice.Request](t, first), cmdtest.Decode[invoice.Request](t, second)
 	if one.Address == two.Address || one.Amount != 150_000_000 || two.Amount != 0 || two.Label != "Rosa" {
 		t.Errorf("%+v, %+v", one, two)
 	}

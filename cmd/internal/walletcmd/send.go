@@ -8,6 +8,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/invoice"
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/query"
 	"cairn/converge"
@@ -35,7 +36,7 @@ func SendCommand() *cobra.Command {
 			"  cairn send dcrn1… 12.5 --memo \"for the stones\" --wait 3\n" +
 			"  cairn send 'cairn:dcrn1…?amount=12.5&label=Rosa'",
 		Args: func(cmd *cobra.Command, args []string) error {
-			if o.all || len(args) == 1 && isURI(args[0]) {
+			if o.all || len(args) == 1 && invoice.IsURI(args[0]) {
 				return cmdutil.ExactArgs("ADDRESS")(cmd, args)
 			}
 			return cmdutil.ExactArgs("ADDRESS", "AMOUNT")(cmd, args)
@@ -130,7 +131,7 @@ func (o *sendOptions) send(s *spender, args []string) (*payment, error) {
 
 // paymentOrder contains the recipient and the amount that the user has specified.
 type paymentOrder struct {
-	invoice
+	invoice.Request
 	name   string // what the user typed instead of an address
 	to     chain.Address
 	amount chain.Amount // amount to pay; 0 with --all
@@ -139,12 +140,10 @@ type paymentOrder struct {
 // readOrder parses the arguments ADDRESS and AMOUNT. The first argument may also be a name, or a payment request,
 // which may include the amount.
 func readOrder(p *chain.Params, nodes func() localnode.Nodes, args []string, all bool) (o paymentOrder, err error) {
-	o.invoice = invoice{Address: cmdutil.Sanitize(args[0])}
-	if request := sanitizeRequest(args[0]); isURI(request) {
-		if o.invoice, err = parseURI(request); err != nil {
-			return o, cmdutil.Usagef("%w", err)
-		}
-	} else if _, err := p.ParseAddress(o.Address); err != nil {
+	if o.Request, err = invoice.FromArgs(args); err != nil {
+		return o, err
+	}
+	if _, err := p.ParseAddress(o.Address); err != nil && !invoice.IsURI(cmdutil.Sanitize(args[0])) {
 		to, err := cmdutil.PayeeAddress(nodes(), p, o.Address)
 		if err != nil {
 			return o, cmdutil.Usagef("%w", err)
@@ -154,22 +153,12 @@ func readOrder(p *chain.Params, nodes func() localnode.Nodes, args []string, all
 	if o.to, err = p.ParseAddress(o.Address); err != nil {
 		return o, cmdutil.Usagef("%w", err)
 	}
-	asked := chain.Amount(o.Amount)
 	switch {
 	case all:
-		return o, nil
-	case len(args) == 1 && asked == 0:
+	case o.Amount == 0:
 		return o, cmdutil.Usagef("AMOUNT is missing: the payment request does not include one")
-	case len(args) == 1:
-		o.amount = asked
-		return o, nil
-	}
-	if o.amount, err = ParseAmount(args[1]); err != nil {
-		return o, err
-	}
-	if asked > 0 && asked != o.amount {
-		return o,
-			cmdutil.Usagef("the payment request asks for %v CRN, not for %v: omit AMOUNT, or pay to its address %s", asked, o.amount, o.Address)
+	default:
+		o.amount = chain.Amount(o.Amount)
 	}
 	return o, nil
 }
@@ -180,7 +169,7 @@ func (o *sendOptions) buildPayment(s *spender, args []string) (*payment, error) 
 	if err != nil {
 		return nil, err
 	}
-	if from := s.env.Origin("all"); o.all && from != cmdutil.FromCommandLine && (len(args) > 1 || order.Amount > 0) {
+	if from := s.env.Origin("all"); o.all && from != cmdutil.FromCommandLine && order.Amount > 0 {
 		return nil, cmdutil.Usagef("the %s sets --all, but the payment has an amount: remove that setting, or add --all=false", from)
 	}
 	rewards := someRewards

@@ -1,0 +1,141 @@
+// Package invoice reads and writes payment requests, for the commands that make, pay and await them.
+package invoice
+
+import (
+	"errors"
+	"fmt"
+	"net/url"
+	"slices"
+	"strings"
+
+	"cairn/chain"
+	"cairn/cmd/internal/cmdutil"
+	"cairn/rpc"
+)
+
+const uriScheme = "cairn"
+
+// Request contains the data of a payment request. Its text form is a BIP21 URI with the scheme cairn.
+type Request struct {
+	Address string     `json:"address"`
+	Amount  rpc.Amount `json:"amount,omitempty"` // requested amount; 0 if the payer chooses it
+	Label   string     `json:"label,omitempty"`  // name of the recipient
+	Message string     `json:"message,omitempty"`
+}
+
+// URI returns the payment request as a URI.
+func (v Request) URI() string {
+	q := url.Values{}
+	if v.Amount > 0 {
+		q.Set("amount", strings.TrimSuffix(strings.TrimRight(v.Amount.String(), "0"), "."))
+	}
+	if v.Label != "" {
+		q.Set("label", v.Label)
+	}
+	if v.Message != "" {
+		q.Set("message", v.Message)
+	}
+	s := uriScheme + ":" + v.Address
+	if len(q) == 0 {
+		return s
+	}
+	return s + "?" + strings.ReplaceAll(q.Encode(), "+", "%20") // in BIP21, a plus sign does not stand for a space
+}
+
+// IsURI reports whether a text begins like a payment request.
+func IsURI(s string) bool {
+	scheme, _, ok := strings.Cut(s, ":")
+	return ok && strings.EqualFold(scheme, uriScheme)
+}
+
+// parseURI parses a payment request. If it contains an unknown parameter whose name begins with "req-", parseURI
+// returns an error, as BIP21 requires.
+func parseURI(s string) (v Request, err error) {
+	u, err := url.Parse(s)
+	if err != nil || u.Opaque == "" {
+		return v, fmt.Errorf("invalid payment request %.80q: expected a URI like %s:ADDRESS?amount=1.5", s, uriScheme)
+	}
+	v.Address = u.Opaque
+	q, err := url.ParseQuery(strings.ReplaceAll(u.RawQuery, "+", "%2B"))
+	if err != nil {
+		return v, fmt.Errorf("the payment request %.80q is mistyped or incomplete: %w", s, err)
+	}
+	for key, values := range q {
+		if err := v.setURIParam(key, values); err != nil {
+			return v, err
+		}
+	}
+	return v, nil
+}
+
+func (v *Request) setURIParam(key string, values []string) error {
+	switch {
+	case len(values) > 1 && slices.Contains([]string{"amount", "label", "message"}, key):
+		return fmt.Errorf("the payment request sets %q %d times: ask the recipient for a new one", key, len(values))
+	case key == "amount":
+		amount, err := chain.ParseAmount(values[0])
+		if err == nil && amount == 0 {
+			err = errors.New("the amount must be above 0")
+		}
+		if err != nil {
+			return fmt.Errorf("the payment request: %w", err)
+		}
+		v.Amount = rpc.Amount(amount)
+	case key == "label":
+		v.Label = values[0]
+	case key == "message":
+		v.Message = values[0]
+	case strings.HasPrefix(key, "req-"):
+		return fmt.Errorf("the payment request requires %q, which this program does not support: nothing was paid; "+
+			"ask the recipient for a request without it", rpc.Clean(key))
+	}
+	return nil
+}
+
+// FromArgs parses a command's argument ADDRESS, which may be a payment request, and the optional AMOUNT after it. It
+// does not check the address.
+func FromArgs(args []string) (v Request, err error) {
+	v.Address = cmdutil.Sanitize(args[0])
+	if uri := sanitizeRequest(args[0]); IsURI(uri) {
+		if v, err = parseURI(uri); err != nil {
+			return v, cmdutil.Usagef("%w", err)
+		}
+	}
+	if len(args) == 1 {
+		return v, nil
+	}
+	amount, err := ParseAmount(args[1])
+	if err != nil {
+		return v, err
+	}
+	if v.Amount > 0 && v.Amount != rpc.Amount(amount) {
+		return v, cmdutil.Usagef("the payment request asks for %v CRN, not for %v: omit AMOUNT, or give its address %s",
+			v.Amount, amount, v.Address)
+	}
+	v.Amount = rpc.Amount(amount)
+	return v, nil
+}
+
+// ParseAmount parses an amount, and returns an error if it is 0.
+func ParseAmount(s string) (chain.Amount, error) {
+	amount, err := chain.ParseAmount(sanitizeAmount(s))
+	if err != nil {
+		return 0, cmdutil.Usagef("%w", err)
+	}
+	if amount == 0 {
+		return 0, cmdutil.Usagef("the amount must be above 0")
+	}
+	return amount, nil
+}
+
+// sanitizeAmount cleans up an amount that the user has copied from a text. It removes surrounding spaces and the unit.
+func sanitizeAmount(s string) string {
+	s = strings.TrimSpace(s)
+	return strings.TrimSpace(strings.TrimSuffix(s, "CRN"))
+}
+
+// sanitizeRequest cleans up a payment request that the user has copied from a message. It removes line breaks, but not
+// spaces, because the label may contain some.
+func sanitizeRequest(s string) string {
+	return strings.TrimSpace(strings.NewReplacer("\r", "", "\n", "").Replace(s))
+}

@@ -1,0 +1,155 @@
+package nodecmd
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"cairn/chain"
+	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/walletcmd"
+	"cairn/internal/reorg"
+	"cairn/rpc"
+)
+
+type reorgOptions struct {
+	generateOptions
+	drop, doubleSpend []string
+	refunder          walletcmd.Refunder
+}
+
+const invalidDepth = "%q is not a valid depth: give the number of blocks to undo, 1 or more"
+
+func mineReorgCommand() *cobra.Command {
+	var o reorgOptions
+	cmd := cmdutil.ClientCommand("reorg DEPTH", "Undo the newest blocks by mining a heavier branch", cmdutil.ExactArgs("DEPTH"), o.run)
+	cmd.Long = "Replaces the newest DEPTH blocks by a heavier branch, so that you can test a program against\n" +
+		"a real reorganisation. Their payments are mined again at the same heights, unless they are\n" +
+		"dropped, double-spent, or spend a coin that the new branch lacks, such as an undone reward.\n\n" +
+		"It refuses final blocks, and the networks main and test. If other nodes mine, it races\n" +
+		"them without a limit on its hash rate, and fails if it loses."
+	cmd.Example = "  cairn mine reorg 6\n  cairn mine reorg 6 --double-spend TXID"
+	o.addFlags(cmd)
+	o.refunder.AddFlags(cmd)
+	cmdutil.RefuseNegative(cmd, invalidDepth)
+	cmd.Flags().StringArrayVar(&o.drop, "drop", nil, "leave the payment `TXID` unconfirmed, until the next block")
+	cmd.Flags().StringArrayVar(&o.doubleSpend, "double-spend", nil, "pay the coins of the payment `TXID` back to the wallet that sent it")
+	return cmd
+}
+
+func (o *reorgOptions) run(env *cmdutil.Env, node *rpc.Client, args []string) error {
+	depth, err := strconv.ParseInt(args[0], 10, 64)
+	if err != nil || depth < 1 {
+		return cmdutil.Usagef(invalidDepth, args[0])
+	}
+	drop, err := env.ResolveIDs(o.drop)
+	if err != nil {
+		return err
+	}
+	to, err := o.rewardAddress(env, node)
+	if err != nil {
+		return err
+	}
+	rivals, confirmed, err := o.signRivals(env, node)
+	if err != nil {
+		return err
+	}
+	var result rpc.GeneratedReorg
+	err = withSpinner(env, "mining a heavier branch", func() error {
+		// The double-spent payments are dropped too, so that the node checks that the depth reaches them.
+		return node.Call(env.Context(), "generatereorg", &result, depth, append(drop, confirmed...), rivals, to)
+	})
+	if errors.Is(err, rpc.UnknownMethod.Err()) {
+		return errors.New("the node is older than version 0.8.0: restart it with this program")
+	}
+	if err != nil {
+		return err
+	}
+	return env.ShowDone(result, func(out io.Writer) { printReorg(env, out, &result) })
+}
+
+// signRivals returns a rival for each payment of --double-spend, and the ids of those payments that are in a block.
+func (o *reorgOptions) signRivals(env *cmdutil.Env, node *rpc.Client) (rivals []rpc.Hex, confirmed []chain.Hash, err error) {
+	ids, err := env.ResolveIDs(o.doubleSpend)
+	if err != nil || len(ids) == 0 {
+		return nil, nil, err
+	}
+	slices.SortFunc(ids, chain.Hash.Compare)
+	var payments []*chain.Tx
+	for _, id := range slices.Compact(ids) {
+		tx, confirmations, err := fetchPayment(env, node, id)
+		if err != nil {
+			return nil, nil, fmt.Errorf("--double-spend %v: %w", id, err)
+		}
+		payments = append(payments, tx)
+		if confirmations > 0 {
+			confirmed = append(confirmed, id)
+		}
+	}
+	signed, err := o.refunder.Sign(env, o.wallet, payments)
+	for _, tx := range signed {
+		rivals = append(rivals, tx.Bytes())
+	}
+	return rivals, confirmed, err
+}
+
+func fetchPayment(env *cmdutil.Env, node *rpc.Client, id chain.Hash) (_ *chain.Tx, confirmations int64, _ error) {
+	var found struct {
+		Hex           rpc.Hex
+		Confirmations int64
+	}
+	if err := node.Call(env.Context(), "getrawtransaction", &found, id, 1); err != nil {
+		return nil, 0, err
+	}
+	switch tx, err := chain.DecodeTx(found.Hex); {
+	case err != nil:
+		return nil, 0, errors.New("it is a mining reward, which is undone with its block: omit the flag")
+	case found.Confirmations < 0:
+		return nil, 0, errors.New("the best chain already excludes it")
+	default:
+		return tx, found.Confirmations, nil
+	}
+}
+
+// withSpinner shows the elapsed time at a terminal until work returns.
+func withSpinner(env *cmdutil.Env, what string, work func() error) error {
+	if !cmdutil.IsTerminal(env.Err) {
+		return work()
+	}
+	bar, done := cmdutil.NewBar(env.Err, -1, what, ""), make(chan error)
+	go func() { done <- work() }()
+	for {
+		select {
+		case err := <-done:
+			_, _ = bar.Finish(), bar.Clear()
+			return err
+		case <-time.After(barInterval):
+			_ = bar.Add(1)
+		}
+	}
+}
+
+func printReorg(env *cmdutil.Env, out io.Writer, r *rpc.GeneratedReorg) {
+	fmt.Fprintf(out, "replaced %s above height %d by %d, and mined %s again\n",
+		cmdutil.Plural(int(r.Depth), "block", "blocks"), r.Ancestor.Height, len(r.Blocks), cmdutil.Plural(r.Remined, "payment", "payments"))
+	var t cmdutil.Table
+	for _, tx := range r.Omitted {
+		t.Row(rpc.Clean(tx.Reason), tx.ID)
+		if tx.By != nil {
+			t.Row("  by", tx.By)
+		}
+	}
+	t.Print(out, "  ")
+	if slices.ContainsFunc(r.Omitted, func(tx rpc.OmittedTx) bool { return tx.Reason == reorg.MissingCoin }) {
+		fmt.Fprintln(out, "A missing coin is an undone reward, or an output of another payment in this list.")
+	}
+	if len(r.Lagging) > 0 {
+		fmt.Fprintf(out, "%s not followed yet, so the old branch may still win: see `%s`\n",
+			cmdutil.Plural(len(r.Lagging), "peer has", "peers have"), env.ToSameNode("cairn peers"))
+	}
+}
