@@ -108,7 +108,7 @@ func (n Node) PeerAddress() (string, error) {
 	case err == nil:
 		return fmt.Sprintf("/ip6/%s/tcp/%d/p2p/%s", at.Addr(), at.Port(), n.Last.PeerID), nil
 	case n.Last.PeerPort != 0:
-		return fmt.Sprint("127.0.0.1:", n.Last.PeerPort), nil
+		return fmt.Sprint("/ip4/127.0.0.1/tcp/", n.Last.PeerPort), nil
 	}
 	return "", fmt.Errorf("%v has not recorded where it accepts peers: restart it, or give its HOST:PORT", n)
 }

@@ -128,10 +128,11 @@ func (o *nodeOptions) applyJoinCode(env *cmdutil.Env) error {
 
 // sayInvitation prints a join code for each address at which other computers can reach the node. The addresses are
 // multiaddresses. If the network is not built in, its file, which the other computers need too, has the given name.
-func sayInvitation(out io.Writer, p *chain.Params, file string, addrs []string) {
-	join := "cairn node --join"
+// The others start their nodes in the background if this one is.
+func sayInvitation(out io.Writer, background bool, p *chain.Params, file string, addrs []string) {
+	start := "cairn node" + cmdutil.Unless(!background, " start")
 	if known, err := chain.Network(p.Name); err != nil || !reflect.DeepEqual(cmdutil.RulesOf(known), cmdutil.RulesOf(p)) {
-		join = fmt.Sprintf("cairn node --network-file %s --join", cmdutil.ShellQuote(filepath.Base(file)))
+		start += " --network-file " + cmdutil.ShellQuote(filepath.Base(file))
 	}
 	none := true
 	for _, addr := range addrs {
@@ -141,7 +142,7 @@ func sayInvitation(out io.Writer, p *chain.Params, file string, addrs []string) 
 		}
 		if at, err := netip.ParseAddrPort(part[2] + ":" + part[4]); err == nil && !at.Addr().IsLoopback() {
 			none = false
-			fmt.Fprintf(out, "  join     %s %s   (on computers that can reach %s)\n", join, joinCode{networkByte(p), at}, at.Addr())
+			fmt.Fprintf(out, "  join     %s --join %s   (on computers that can reach %s)\n", start, joinCode{networkByte(p), at}, at.Addr())
 		}
 	}
 	if none {

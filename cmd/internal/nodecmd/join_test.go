@@ -68,7 +68,7 @@ func TestInvitationMentionsCustomNetworkFile(t *testing.T) {
 		"cairn node --network-file " + file + " --join 9Q0AG-": club,
 	} {
 		var out strings.Builder
-		sayInvitation(&out, p, filepath.Join("files", "my club.json"), []string{"/ip4/192.168.1.20/tcp/29421"})
+		sayInvitation(&out, false, p, filepath.Join("files", "my club.json"), []string{"/ip4/192.168.1.20/tcp/29421"})
 		if !strings.Contains(out.String(), want) {
 			t.Errorf("%q does not contain %q", out.String(), want)
 		}

@@ -303,7 +303,7 @@ func serveNode(ctx context.Context, env *cmdutil.Env, o nodeOptions, dir string,
 	defer removeAddr()
 	var others bytes.Buffer // join codes, and the addresses of the page and the other servers; printed after the node's own addresses
 	if o.invite {
-		sayInvitation(&others, cfg.Params, cmp.Or(env.NetworkFile(), cmdutil.NetworkFile), d.Network().Addrs())
+		sayInvitation(&others, o.background, cfg.Params, cmp.Or(env.NetworkFile(), cmdutil.NetworkFile), d.Network().Addrs())
 	}
 	link, err := rpc.PageLink(cmdutil.ConnectableAddress(server.Addr()), rpc.Cookie(filepath.Join(dir, cmdutil.CookieFile)))
 	if err == nil {

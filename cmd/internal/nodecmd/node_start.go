@@ -115,6 +115,9 @@ func (o *startOptions) run(env *cmdutil.Env, _ []string) error {
 		return err
 	}
 	result, err := plan.launch(env)
+	if env.Context().Err() != nil {
+		return cmdutil.Unknown(fmt.Errorf("interrupted, but %v continues to start: `%s` stops it", n, cmdutil.NodeCommand("stop", n)))
+	}
 	if err != nil {
 		return fmt.Errorf("%v did not start: %w", n, err)
 	}
@@ -147,6 +150,9 @@ func (plan *startPlan) launch(env *cmdutil.Env) (r startResult, err error) {
 		r.Added, r.Removed = flagsOnlyIn(plan.flags, n.Last.Flags), flagsOnlyIn(n.Last.Flags, plan.flags)
 	}
 	if r.Message, err = plan.runDetached(env.Context()); err != nil {
+		if env.Context().Err() != nil { // the node is still using its files
+			return r, err
+		}
 		if n.IsNew() && noLog != nil {
 			_ = os.Remove(n.LogPath())
 		}

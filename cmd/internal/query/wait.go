@@ -55,7 +55,7 @@ func WaitCommand() *cobra.Command {
 			"Exit codes: 0 the nodes agree, 1 it is ruled out, 2 timed out, interrupted or unknown,\n" +
 			"64 usage error.",
 		Example: "  cairn wait TXID --confirmations 3 --nodes all --timeout 1m\n  cairn wait TXID --final",
-		Args:    cmdutil.MinArgs("TXID"),
+		Args:    needsID,
 		RunE:    cmdutil.RunE(o.run),
 	})
 	f := cmd.Flags()
@@ -64,6 +64,14 @@ func WaitCommand() *cobra.Command {
 	f.BoolVar(&o.Final, "final", false, "wait until it is final, instead of counting confirmations; the network must have validators")
 	f.DurationVar(&o.Timeout, "timeout", WaitTimeout, "the maximum time to wait; 0 is unlimited")
 	return cmd
+}
+
+// needsID refuses to choose a payment, because a script whose variable is empty would then wait for another one.
+func needsID(cmd *cobra.Command, args []string) error {
+	if err := cmdutil.MinArgs("TXID")(cmd, args); err != nil {
+		return fmt.Errorf("%w; without one, `cairn watch --until 6` follows the newest payments", err)
+	}
+	return nil
 }
 
 func (o *WaitOptions) run(env *cmdutil.Env, args []string) error {
