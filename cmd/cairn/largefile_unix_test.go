@@ -22,6 +22,7 @@ func TestLargeFilesAreRefused(t *testing.T) {
 	defer node.Close()
 	for name, line := range map[string]string{
 		"cookie":        "status --cookie d/cookie --rpc " + node.Listener.Addr().String(),
+		"network.json":  "wallet create --no-passphrase --data-dir d",
 		"store.json":    "node --data-dir d --listen 127.0.0.1:0 --rpc 127.0.0.1:0",
 		"node.key":      "node --data-dir d --listen 127.0.0.1:0 --rpc 127.0.0.1:0",
 		"validator.key": "finality key --data-dir d",
