@@ -135,6 +135,9 @@ func didYouMean(word string, known []string, before string) string {
 	var similar []string
 	word = strings.ToLower(word)
 	for _, k := range known {
+		if len(word) > len(k)+typoDistance {
+			continue // a word from a file may be huge
+		}
 		if strings.HasPrefix(k, word) || spelling.Distance(word, k) <= typoDistance {
 			similar = append(similar, before+k)
 		}
