@@ -49,7 +49,7 @@ var jsonFields = map[string]string{
 		"short, its last entry has `omitted`: `rewards` if no payment is missing, otherwise\n" +
 		"`payments`; and `omitted_open`, the number of those that may still be confirmed.",
 	"cairn wallet request": "`address`, `uri` and `amount`.",
-	"cairn watch":          "each payment in `txs` has its `verdict`." + verdictFields,
+	"cairn watch":          "each payment in `txs` has its `transfer` and its `verdict`." + verdictFields,
 }
 
 const verdictFields = "\nA `verdict` has `outcome`, `risk`, `doubt`, `note`, and `dead` if paying again is safe.\n" +

@@ -177,7 +177,7 @@ interface End {
 function endsOf(store: Store, id: string): End[] {
   const { timeline } = store
   const groups = new Map<number | null, Peer[]>()
-  for (const peer of timeline.nodes()) {
+  for (const peer of timeline.shownNodes()) {
     const { known } = timeline.stateAt(peer, store.time())
     const depth = depthOrZero(timeline.depthOn(id, peer, store.time()), peer, known) ?? null
     groups.set(depth, [...(groups.get(depth) ?? []), peer])

@@ -199,7 +199,10 @@ function Row({ store, payment, peers, width, risk }: RowProps) {
         )
       })}
       <td class="sum">{formatDepth(all)}</td>
-      <td class="sum risk">{riskText(store, payment.id, depths, risk?.[0]?.odds)}</td>
+      <td class="sum risk">
+        {riskText(store, payment.id, depths, risk?.[0]?.odds)}
+        {paymentVerdict(store, payment.id).alone && <small>1 node only</small>}
+      </td>
     </tr>
   )
 }

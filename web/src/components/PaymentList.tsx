@@ -4,7 +4,7 @@ import { useContext, useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { pageScale, StoreContext, useNarrow, useStore } from '../hooks/common'
 import { faceOf, type Beliefs } from '../model/beliefs'
 import { contains } from '../model/moment'
-import { latestDoubleSpend, maxListed, paymentName, paymentText, userPayments } from '../model/payments'
+import { latestDoubleSpend, listedPayments, maxListed, paymentName, paymentText, userPayments } from '../model/payments'
 import type { Store } from '../model/store'
 import { type Depth, type Payment, type Peer } from '../model/timeline'
 import { paymentVerdict, usualDepth } from '../model/verdict'
@@ -62,7 +62,7 @@ export function PaymentList({ peers, beliefs, sides, selected, followed, respend
   const others = payments.filter((p) => !pair?.includes(p.id))
   const rows = useRowCount(box, others.length, peers.length)
   const room = Math.max(pair ? 0 : 1, rows)
-  const listed = listedPayments(others, room, followed, selected)
+  const listed = listedPayments(store, others, room, followed, selected)
   const longNames = peers.some((p) => p.name.length > 5)
   const newest = payments.find((p) => paymentName(store.timeline, p.id))
   const all = others.length > room && <LinkToAll count={payments.length} />
@@ -111,14 +111,6 @@ export function PaymentList({ peers, beliefs, sides, selected, followed, respend
   )
 }
 
-/** Returns the payments that get a row. If not all fit, the followed one comes first, so that it keeps its place. */
-function listedPayments(payments: Payment[], room: number, followed: string, selected: string): Payment[] {
-  if (payments.length <= room) return payments
-  const leads = (p: Payment) => p.id === followed && (room > 1 || p.id === selected)
-  const ordered = [...payments.filter(leads), ...payments.filter((p) => !leads(p))]
-  return ordered.filter((p, i) => i < room || p.id === selected)
-}
-
 /** Returns the node's count of all payments, if more of them are unconfirmed than are shown. */
 function overflowingTraffic({ timeline: { traffic }, view }: Store, shown: number): Traffic | undefined {
   return traffic && view.at === 'live' && traffic.waiting + traffic.confirming > shown ? traffic : undefined
@@ -129,12 +121,13 @@ const LinkToAll = ({ count }: { count: number }) => (
 )
 
 function NoPayments({ canPay }: { canPay: boolean }) {
-  const { network } = useContext(StoreContext)!.source
+  const { source, timeline } = useContext(StoreContext)!
   if (canPay) return <p class="soft">{t('None yet. Send one, and see how many blocks deep it lies on each node.')}</p>
-  if (network) return <p class="soft">{t('None yet.')}</p>
+  if (source.network) return <p class="soft">{t('None yet.')}</p>
   return (
     <p class="soft">
-      None yet. Send one with <code>cairn send</code>, and see how many blocks deep it lies on each node.
+      None yet. Send one with <code>cairn send{timeline.status?.node_flags}</code>, and see how many blocks deep it lies
+      on each node.
     </p>
   )
 }
@@ -213,8 +206,8 @@ function PaymentStatus({ id, depths, namesFinder }: { id: string; depths: Depth[
   const { timeline } = store
   const tips = timeline.nodes().map((p) => timeline.tip(p, store.time()))
   const blocks = timeline.placement(id).blocks.flatMap((b) => timeline.byID.get(b) ?? [])
-  const { outcome } = paymentVerdict(store, id)
-  if (outcome === 'ruled out') return <>{t('ruled out')}</>
+  const { outcome, alone } = paymentVerdict(store, id)
+  if (outcome === 'ruled out') return <>{alone ? t('ruled out on this node only') : t('ruled out')}</>
   if (depths.length > 0 && depths.every((d) => (d ?? -1) < 0))
     return <>{depths.includes(-1) ? t('excluded for now') : t('on its way')}</>
   const block = blocks.findLast((b) => tips.some((tip) => contains(tip, b)))
@@ -224,6 +217,7 @@ function PaymentStatus({ id, depths, namesFinder }: { id: string; depths: Depth[
   return (
     <>
       {outcome === 'final' && <b>{t('final')}, </b>}
+      {alone && <b>{t('confirmed on this node only')}, </b>}
       {finder ? rich('found by {node} in {block}', { node: finder, block: link }) : rich('in {block}', { block: link })}
     </>
   )
@@ -387,7 +381,9 @@ const whichLasts = (store: Store): string =>
 
 /** The column heading for one payment of a double spend. It is struck through once the payment has lost. */
 function Contender({ id, side, lost, selected }: { id: string; side: 'l' | 'r'; lost: boolean; selected: string }) {
-  const { from, to, memo, sum } = paymentText(useStore().timeline, id)
+  const store = useStore()
+  const { from, to, memo, sum } = paymentText(store.timeline, id)
+  const { outcome, alone } = paymentVerdict(store, id)
   const parties = `${from} → ${to}`
   return (
     <div class={`${side} head`}>
@@ -396,6 +392,7 @@ function Contender({ id, side, lost, selected }: { id: string; side: 'l' | 'r'; 
       </Select>
       <span class="soft">
         {memo} {sum}
+        {alone && outcome === 'confirmed' && <b>, {t('confirmed on this node only')}</b>}
       </span>
     </div>
   )

@@ -54,9 +54,9 @@ function isFinal(timeline: Timeline, { peer, depth, tip }: NodeDepth): boolean {
 export function NodeDepths({ c }: { c: Convergence }) {
   const store = useStore()
   const name = (id: string) => store.timeline.peers.find((p) => p.id === id)?.name ?? '…' + id.slice(-5)
-  const order = store.timeline.nodes().map((p) => p.id)
+  const order = store.timeline.shownNodes().map((p) => p.id)
   const peers = [c.self, ...c.peers]
-    .filter((o) => o.counted)
+    .filter((o) => o.counted || (o.distant && order.includes(o.peer)))
     .sort((a, b) => order.indexOf(a.peer) - order.indexOf(b.peer))
   const remark = c.verdict?.doubt ?? c.verdict?.note
   return (
@@ -88,6 +88,7 @@ export function NodeDepths({ c }: { c: Convergence }) {
         </p>
       )}
       {remark && <p class="reason">{peers.reduce((text, o) => text.replaceAll(o.peer, name(o.peer)), remark)}</p>}
+      {c.verdict?.alone && <p class="warning">It is {c.verdict.outcome} on this node only.</p>}
       {c.stall && !store.source.network && (
         <p class="warning">
           <TextWithCommands text={c.stall.text} />

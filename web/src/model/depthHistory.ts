@@ -51,7 +51,7 @@ export function depthHistory(store: Store, id: string): DepthHistory {
   const { timeline, source } = store
   const end = store.time()
   const begin = Math.min(end, Math.max(firstTrace(store, id), timeline.startTime))
-  const peers = timeline.nodes()
+  const peers = timeline.shownNodes()
   const steps = peers.map((p) => stepsOf(store, id, p, begin, end))
   const cuts = (source.network ? partitionPeriods(source.network) : silences(steps)).filter(
     ({ from, until = end }) => from < end && until > begin,

@@ -6,6 +6,7 @@ import type { Payment } from './timeline'
 import { paymentVerdict } from './verdict'
 
 const holdTime = 2000 // how long a payment is followed after it has settled, in ms
+const newsTime = 5000 // in ms
 const patience = 20 // after this many blocks, a low fee or an absent peer no longer holds the page on one payment
 
 export interface Candidate {
@@ -34,7 +35,9 @@ export function followPayment(store: Store): string {
   const payments = userPayments(store)
   const settledFor = (p: Payment): number | undefined => {
     const progress = progressOf(store, p)
-    if (p.id !== followed.id) return progress === 'unsettled' ? undefined : Infinity // none is chosen while it loads
+    // A payment whose depths are loading may be settled, so it is chosen only if it is notable and has just arrived.
+    const isNews = progress === 'loading' && p.notable && now - p.seen < newsTime
+    if (p.id !== followed.id) return progress === 'unsettled' || isNews ? undefined : Infinity
     if (progress === 'unsettled') followed.unsettledAt = now
     return progress === 'settled' ? Math.abs(now - followed.unsettledAt) : undefined
   }

@@ -1,5 +1,5 @@
 // Selects and describes the payments that the page lists, and finds double spends among them.
-import { formatAmount, formatList } from '../text/format'
+import { formatAmount, formatLeastAmount, formatList } from '../text/format'
 import type { Store } from './store'
 import type { Payment, Timeline } from './timeline'
 import { ownLabel, transferOf, type TxSummary } from './transaction'
@@ -7,6 +7,7 @@ import { ownLabel, transferOf, type TxSummary } from './transaction'
 const maxScanned = 2000 // limits the search, because a spamming node makes hundreds of payments
 export const maxListed = 80
 const maxNotable = 20
+const ownLifetime = 60_000 // for so many ms, the user's own payment is listed before newer ones, as in the terminal
 
 /** Reports whether a payment has no memo and pays only its sender. The lab's probes and spam look like this. */
 const isSelfTransfer = (summary: TxSummary): boolean =>
@@ -35,6 +36,25 @@ export function userPayments(store: Store): Payment[] {
   return found
 }
 
+/**
+ * Returns the payments that get a row. If not all fit, the followed one comes first, so that it keeps its place, and
+ * then the user's recent ones.
+ */
+export function listedPayments(
+  store: Store,
+  payments: Payment[],
+  room: number,
+  followed: string,
+  selected: string,
+): Payment[] {
+  if (payments.length <= room) return payments
+  const rankOf = ({ id, seen }: Payment): number => {
+    if (id === followed && (room > 1 || id === selected)) return 2
+    return store.time() - seen < ownLifetime && isOwnPayment(store.timeline, id) ? 1 : 0
+  }
+  return payments.toSorted((a, b) => rankOf(b) - rankOf(a)).filter((p, i) => i < room || p.id === selected)
+}
+
 /** Returns the name by which scenario events refer to a payment, such as "P1", or '' if it has none. */
 export const paymentName = (timeline: Timeline, id: string): string =>
   /^[A-Z][A-Z0-9]*$/.exec(timeline.summary(id)?.memo ?? '')?.[0] ?? ''
@@ -60,11 +80,12 @@ export interface PaymentText {
 export function paymentText(timeline: Timeline, id: string): PaymentText {
   const summary = timeline.summary(id)
   if (!summary) return { from: '?', to: '?', sum: '', memo: '' }
-  const { from, to, amount, atmost } = transferOf(summary, timeline.labels)
+  const { from, to, amount, atleast } = transferOf(summary, timeline.labels)
+  const few = atleast && to.length > 1 ? 'someone' : formatList(to) // of two outputs, either may be the change
   return {
     from: from || 'newly made',
-    to: to.length > (atmost ? 1 : 2) ? `${to.length} addresses` : formatList(to),
-    sum: (atmost ? 'up to ' : '') + formatAmount(amount),
+    to: to.length > 2 ? `${to.length} addresses` : few,
+    sum: atleast ? formatLeastAmount(atleast) : formatAmount(amount),
     memo: /^P\d+$/.test(summary.memo) ? '' : summary.memo,
   }
 }

@@ -13,7 +13,7 @@ export function momentOf(store: Store, now = store.time()): Moment {
   const { timeline, source, view } = store
   const { network } = source
   const faults = (network && faultsAt(network, view.at)) ?? noFaults
-  const peers = timeline.nodes()
+  const peers = timeline.shownNodes()
   const nameOf = (id: string) => peers.find((p) => p.id === id)?.name ?? id
   const listed = network?.nodes.map((n) => ({ name: n.name, peer: peers.find((p) => p.id === n.peer) }))
   return {
@@ -33,12 +33,20 @@ export function momentOf(store: Store, now = store.time()): Moment {
   }
 }
 
-/** Returns the links of a single node. It knows only its own, and counts that to a silent peer as cut. */
+/**
+ * Returns the links of a single node. It knows only its own, and counts that to a silent peer as cut. A distant node has
+ * a link only if there is just one peer through which it can be heard.
+ */
 function ownLinks({ timeline }: Store, peers: Peer[], now: number): Link[] {
-  const self = peers.indexOf(timeline.peers[0])
+  const self = timeline.peers[0]
+  const direct = peers.filter((p) => p !== self && !p.distant)
+  const relay = direct.length === 1 ? direct[0] : undefined
   return peers.flatMap((p, i): Link[] => {
-    const ends: Link['ends'] = [Math.min(self, i), Math.max(self, i)]
-    return i === self ? [] : [{ ends, state: timeline.stateAt(p, now).known ? 'whole' : 'cut' }]
+    const from = p.distant ? relay : self
+    const { known } = timeline.stateAt(p, now)
+    if (p === self || !from || (p.distant && !known)) return []
+    const other = peers.indexOf(from)
+    return [{ ends: [Math.min(other, i), Math.max(other, i)], state: known ? 'whole' : 'cut' }]
   })
 }
 

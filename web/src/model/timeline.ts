@@ -64,6 +64,7 @@ export const finalDepth = Infinity
 const maxLiveDelay = 3000
 const maxBlocks = 20_000
 const maxPayments = 16_384
+const maxWithDistant = 8 // size of a network up to which the depths on distant nodes are shown, as in the terminal
 const maxFinders = 2000
 export const maxLag = 3 // a silent peer's tip counts as stale once it is this many blocks behind
 const maxCachedDepths = 160 // number of payments in the LRU cache of depths
@@ -147,11 +148,15 @@ export class Timeline {
     this.version++
   }
 
-  private addPayments({ txs, conflicts = [], traffic, whole, now }: TimelineUpdate): void {
+  private addPayments({ txs, earlier = [], conflicts = [], traffic, whole, now }: TimelineUpdate): void {
     const rivals = new Set(conflicts.flatMap(({ txid, by }) => [txid, by]))
     // A rival that the source has left out is older than the payments that it has sent.
     const leftOut = [...rivals].filter((id) => !txs.some((tx) => tx.txid === id))
-    const arrivals: typeof txs = [...leftOut.map((txid) => ({ txid, seen: txs.at(0)?.seen ?? now })), ...txs]
+    const arrivals: typeof txs = [
+      ...earlier,
+      ...leftOut.map((txid) => ({ txid, seen: txs.at(0)?.seen ?? now })),
+      ...txs,
+    ]
     for (const { txid, seen, own } of arrivals) {
       if (this.seen.has(txid)) continue
       this.payments.push({ id: txid, seen, notable: own })
@@ -274,6 +279,13 @@ export class Timeline {
     if (this.sortedNodes?.version !== this.version)
       this.sortedNodes = { version: this.version, peers: this.sortNodes() }
     return this.sortedNodes.peers
+  }
+
+  /** Returns the nodes whose depths are shown: those that count and, in a small network, the distant ones. */
+  shownNodes(): Peer[] {
+    const distant = this.peers.filter((p) => p.distant)
+    const fit = distant.length > 0 && this.nodes().length + distant.length <= maxWithDistant
+    return fit ? [...this.nodes(), ...distant.sort(byName)] : this.nodes()
   }
 
   private sortNodes(): Peer[] {

@@ -38,7 +38,7 @@ export function transferOf(summary: TxSummary, labels: Map<string, string>): Rpc
     from,
     to: [...new Set(paid.map((o) => name(o.address)))],
     amount: paid.reduce((grains, o) => grains + Math.round(o.value * 1e8), 0) / 1e8,
-    ...(atmost && { atmost }),
+    ...(atmost && { atmost, atleast: Math.min(...paid.map((o) => o.value)) }),
   }
 }
 

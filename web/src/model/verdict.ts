@@ -23,12 +23,14 @@ export interface Facts {
   distant?: NodeFacts[] // nodes whose depth a wait does not ask for
   final?: boolean // the block that confirms or excludes the payment is final on the viewpoint
   losing?: boolean // a branch without that block has more work, or the votes
+  unshared?: number // while the viewpoint is switched off: its latest blocks that no other node is known to have
   void?: boolean // final blocks cannot be trusted
 }
 
 export interface Verdict {
   outcome: 'final' | 'confirmed' | 'not yet' | 'ruled out'
   hasRisk: boolean // the payment is confirmed, and there is no reason to doubt its risk
+  alone?: boolean // it is confirmed or ruled out, but only the viewpoint has the depth
   awayRisk?: number // the risk, if a node is silent or lacks the payment
 }
 
@@ -73,19 +75,26 @@ function pricedRisk([own, ...others]: NodeFacts[], depth: (n: NodeFacts) => numb
   return risk
 }
 
+/** Returns a node that stands for all that the viewpoint cannot hear while it is switched off. */
+function unheardNodes({ nodes: [own], unshared }: Facts): NodeFacts[] {
+  if (unshared === undefined || !own.depth) return []
+  return [{ depth: Math.sign(own.depth) * Math.max(0, Math.abs(own.depth) - unshared), silent: true }]
+}
+
 export function verdictOf(facts: Facts): Verdict {
   const side = Math.sign(facts.nodes[0]?.depth ?? 0)
   if (side === 0) return { outcome: 'not yet', hasRisk: false }
   if (facts.final && !facts.void) return { outcome: side > 0 ? 'final' : 'ruled out', hasRisk: side > 0 }
   const depth = (n: NodeFacts) => (n.depth ?? 0) * side
-  const all = [...facts.nodes, ...(facts.distant ?? [])]
+  const all = [...facts.nodes, ...(facts.distant ?? []), ...unheardNodes(facts)]
   const risk = facts.losing ? undefined : pricedRisk(all, depth)
   const deep = facts.nodes.every((n) => n.silent || depth(n) >= usualDepth)
   const met = deep && risk !== undefined && risk <= reversal(usualShare, usualDepth)
   const decided = side > 0 ? 'confirmed' : 'ruled out'
   const hasRisk = side > 0 && risk !== undefined && !facts.void
   const anyAway = all.some((n) => n.silent || depth(n) < 1)
-  return { outcome: met ? decided : 'not yet', hasRisk, awayRisk: hasRisk && anyAway ? risk : undefined }
+  const alone = met && facts.nodes.filter((n) => depth(n) >= usualDepth).length === 1
+  return { outcome: met ? decided : 'not yet', hasRisk, alone, awayRisk: hasRisk && anyAway ? risk : undefined }
 }
 
 /** Reports whether a node has proof that final blocks cannot be trusted. */
@@ -120,8 +129,10 @@ export function paymentVerdict(store: Store, id: string): Verdict {
   const votes = timeline.finalityAt(own, at)?.votes
   const voted = votes && timeline.byID.get(votes.hash)
   const outvoted = !!block && !!voted && ancestor(voted, block.height) !== ancestor(block, voted.height)
+  const shared = store.source.network ? undefined : timeline.status?.shared_height
   return verdictOf({
     nodes,
+    unshared: tip && shared !== undefined ? Math.max(0, tip.height - shared) : undefined,
     distant: timeline.peers.filter((p) => p.distant).map(factsOn),
     final: timeline.markFinal(deciding, own, at) === finalDepth,
     losing: outvoted || (store.view.at === 'live' && timeline.status?.syncing && !store.source.network),

@@ -22,7 +22,7 @@ export function AgreementPage() {
   const store = useStore()
   const [box, width] = useWidth<HTMLDivElement>()
   const [rows, setRows] = useState(8)
-  const peers = store.timeline.nodes()
+  const peers = store.timeline.shownNodes()
   const payments = visiblePayments(store, peers, rows)
   const risk = useRpc<RiskCurve[]>(0, 'getrisk', 60).value
   const beliefs = currentBeliefs(store)

@@ -5,7 +5,15 @@ import { useRpc, useStore } from '../hooks/common'
 import { learnLabels, summarizeTx, transferOf } from '../model/transaction'
 import type { RpcFullBlock } from '../sources/goTypes'
 import type { Convergence, Tx } from '../sources/rpcTypes'
-import { formatBytes, formatCoins, formatDateTime, formatNumber, plural, shortId } from '../text/format'
+import {
+  formatBytes,
+  formatCoins,
+  formatLeastAmount,
+  formatDateTime,
+  formatNumber,
+  plural,
+  shortId,
+} from '../text/format'
 
 type BlockDetails = Pick<RpcFullBlock, 'hash' | 'height' | 'confirmations' | 'time'> &
   Partial<Omit<RpcFullBlock, 'tx'>> & { finder?: string; tx: Tx[] }
@@ -116,6 +124,6 @@ function HeaderFields({ block: b }: { block: BlockDetails }) {
 
 function amountOf(tx: Tx, labels: Map<string, string>): string {
   learnLabels(tx, labels)
-  const { amount, atmost } = transferOf(summarizeTx(tx), labels)
-  return (atmost ? 'up to ' : '') + formatCoins(amount)
+  const { amount, atleast } = transferOf(summarizeTx(tx), labels)
+  return atleast ? formatLeastAmount(atleast) : formatCoins(amount)
 }

@@ -18,7 +18,7 @@ export function NodePage() {
   const store = useStore()
   const narrow = useNarrow()
   usePendingRequests(store)
-  const [self, peers] = [store.timeline.peers.at(0), store.timeline.nodes()]
+  const [self, peers] = [store.timeline.peers.at(0), store.timeline.shownNodes()]
   const beliefs = currentBeliefs(store)
   const narration = narrate(store)
   const followed = followPayment(store)

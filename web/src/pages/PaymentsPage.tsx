@@ -10,7 +10,7 @@ export function PaymentsPage() {
   const store = useStore()
   const [box, width] = useWidth<HTMLDivElement>()
   const [rows, setRows] = useState(20)
-  const peers = store.timeline.nodes()
+  const peers = store.timeline.shownNodes()
   const all = userPayments(store)
   const payments = all.slice(0, rows)
   const risk = useRpc<RiskCurve[]>(0, 'getrisk', 60).value

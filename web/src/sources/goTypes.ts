@@ -1097,6 +1097,7 @@ export interface StallCause {
   text: string
   commands: string[]
   peers?: string[]
+  node_flags?: string
 }
 
 export interface StallConditions {

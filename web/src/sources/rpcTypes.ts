@@ -45,4 +45,6 @@ export type Status = Pick<
   | 'warnings'
   | 'finality'
   | 'stall'
+  | 'node_flags'
+  | 'shared_height'
 > & { mining: Pick<Go.RpcMiningStatus, 'on' | 'hashrate'> }

@@ -59,6 +59,13 @@ export const formatCoins = (n: number): string => `${n.toFixed(8).replace(/\.?0+
 /** Formats an amount rounded to four decimals, or to two from 100 CRN upwards. */
 export const formatAmount = (n: number): string => `${formatNumber(Number(n.toFixed(n < 100 ? 4 : 2)))} CRN`
 
+/** Formats the lower limit of an amount, rounded down to three significant digits. */
+export function formatLeastAmount(n: number): string {
+  const grains = String(Math.round(n * 1e8))
+  const least = Number(grains.slice(0, 3).padEnd(grains.length, '0')) / 1e8
+  return `≥ ${least < 100 ? formatCoins(least) : formatAmount(least)}`
+}
+
 export function formatHashRate(hashes: number): string {
   const units = ['', 'k', 'M', 'G', 'T']
   let [n, unit] = [Math.round(hashes), 0]

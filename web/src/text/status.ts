@@ -112,7 +112,7 @@ function distantStates(store: Store): PeerState[] {
   return states.filter((s) => s.known).sort((a, b) => byName(a.peer, b.peer))
 }
 
-/** Names the distant nodes, which no drawing shows. Returns '' if there are none. */
+/** Names the distant nodes. Returns '' if there are none. */
 export function distantNote(store: Store): string {
   const peers = peersOf(distantStates(store))
   return peers.length > 0 ? `${names(peers)} ${verb(peers, 'is', 'are')} heard only through peers.` : ''

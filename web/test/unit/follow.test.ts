@@ -4,7 +4,7 @@ import { readFile } from 'node:fs/promises'
 import { test } from 'node:test'
 import { followPayment, nextFollowed } from '../../src/model/follow'
 import { PaymentQuota } from '../../src/model/paymentQuota'
-import { latestDoubleSpend, maxListed, userPayments } from '../../src/model/payments'
+import { latestDoubleSpend, listedPayments, maxListed, paymentText, userPayments } from '../../src/model/payments'
 import type { Store } from '../../src/model/store'
 import { paymentVerdict } from '../../src/model/verdict'
 import type { TimelineUpdate, Traffic } from '../../src/sources/rpcTypes'
@@ -91,6 +91,42 @@ test('followPayment shows each followed payment at depth 6, and then takes the n
 test('followPayment takes an own payment at once', async () => {
   const store = busyStore({ own: 2 })
   assert.equal(await followedBySecond(store, 5), '0 0 2 2 2')
+})
+
+test('followPayment takes a new own payment before its depths have loaded', async () => {
+  const store = busyStore({ own: 2 })
+  await followedBySecond(store, 2)
+  const others = Array.from({ length: 9 }, (_, i) => ({ txid: String(10 + i), seen: store.time() }))
+  announce(store, { txs: [{ txid: '2', seen: store.time(), own: true }, ...others] })
+  await settled(store, () => userPayments(store))
+  assert.equal(followPayment(store), '2')
+})
+
+test('listedPayments keeps an own payment that is not followed before newer ones', async () => {
+  const store = busyStore({ own: 2 })
+  await followedBySecond(store, 9)
+  const listed = listedPayments(store, userPayments(store), 3, '0', '0')
+  assert.deepEqual(
+    listed.map((p) => p.id),
+    ['0', '2', '8'],
+  )
+})
+
+test('userPayments lists payments from before the start of the node', async () => {
+  const store = busyStore({})
+  announce(store, { earlier: [{ txid: '0', seen: storyStart - 60_000 }] })
+  assert.equal((await settled(store, () => userPayments(store))).length, 1)
+})
+
+test('paymentText gives the lower limit if the change is unknown', async () => {
+  const store = busyStore({})
+  const summary = await settled(store, () => store.timeline.summary('0'))
+  summary!.to = [
+    { address: 'first', value: 9999.79999552 },
+    { address: 'second', value: 0.10009999 },
+  ]
+  const { to, sum } = paymentText(store.timeline, '0')
+  assert.deepEqual([to, sum], ['someone', '≥ 0.1 CRN'])
 })
 
 test('followPayment gives up a payment that 20 blocks have left out', async () => {

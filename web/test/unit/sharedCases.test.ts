@@ -62,6 +62,7 @@ test('verdicts are those of package verdict', async () => {
     const got = verdictOf({ ...c, nodes: c.depths.map(parse), distant: c.distant?.map(parse) })
     const awayRisk = got.awayRisk && Number(got.awayRisk.toPrecision(3))
     assert.deepEqual([got.outcome, got.hasRisk, awayRisk], [c.outcome, c.hasRisk, c.awayRisk], JSON.stringify(c))
+    if (c.alone !== undefined) assert.equal(got.alone, c.alone, JSON.stringify(c))
   }
 })
 
