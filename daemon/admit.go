@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"cairn/chain"
+	"cairn/daemon/internal/chansync"
+	"cairn/daemon/internal/eventloop"
 	"cairn/netsync"
 	"cairn/node"
 )
@@ -19,8 +21,8 @@ const (
 )
 
 func (d *Daemon) initAdmissionQueues() {
-	d.gossiped = &groupQueue{process: d.admitPeerPayments, linger: gossipLinger, turn: make(semaphore, 1)}
-	d.submitted = &groupQueue{process: d.admitOwnPayments, linger: ownLinger, closedLoop: true, turn: make(semaphore, 1)}
+	d.gossiped = &groupQueue{process: d.admitPeerPayments, linger: gossipLinger, turn: make(chansync.Semaphore, 1)}
+	d.submitted = &groupQueue{process: d.admitOwnPayments, linger: ownLinger, closedLoop: true, turn: make(chansync.Semaphore, 1)}
 }
 
 // GossipTx processes a transaction that a peer published by gossip.
@@ -86,7 +88,7 @@ func (d *Daemon) admitOwnPayments(ctx context.Context, members []*admission) err
 	var accepted []chain.CheckedTx
 	for i, r := range results {
 		if r.kept {
-			if _, held := (nodeBackend{d}).OwnTx(r.tx.ID()); held { // the node will send it when it can
+			if _, held := (nodeBackend{backend{d: d}}).OwnTx(r.tx.ID()); held { // the node will send it when it can
 				results[i].out = node.Outcome{Verdict: node.Accept}
 			}
 		}
@@ -94,7 +96,7 @@ func (d *Daemon) admitOwnPayments(ctx context.Context, members []*admission) err
 			accepted = append(accepted, r.tx)
 		}
 	}
-	saved, err := d.saver.saveOwnPayments(accepted, height)
+	saved, err := d.saver.SaveOwnPayments(accepted, height)
 	for i, r := range results {
 		if r.out.Verdict != node.Accept {
 			continue
@@ -123,8 +125,8 @@ func (d *Daemon) admitPaymentGroup(ctx context.Context, members []*admission) (r
 		return nil, 0, ErrStopped
 	}
 	results = d.checkPaymentsStateless(members)
-	_, err = d.callInLoop(ctx, func(m *netsync.Machine, now chain.Time) ([]netsync.Action, error) {
-		height = d.loop.node.Best().Height
+	_, err = d.callInLoop(ctx, func(t eventloop.Turn) ([]netsync.Action, error) {
+		height = t.Node().Best().Height
 		rest := results
 		for _, a := range members {
 			own := rest[:len(a.txs)]
@@ -133,7 +135,7 @@ func (d *Daemon) admitPaymentGroup(ctx context.Context, members []*admission) (r
 				continue
 			}
 			for i := range own {
-				if err := d.admitPayment(m, now, a.from, &own[i]); err != nil {
+				if err := d.admitPayment(t, a.from, &own[i]); err != nil {
 					return nil, err
 				}
 			}
@@ -152,7 +154,7 @@ func (d *Daemon) checkPaymentsStateless(members []*admission) []admitted {
 	}
 	began := time.Now()
 	checked, errs := chain.CheckEach(d.p, txs)
-	d.counters.recordCheckTime("transaction", began, len(txs))
+	d.metrics.RecordCheckTime("transaction", began, len(txs))
 	results := make([]admitted, len(txs))
 	for i, err := range errs {
 		results[i] = admitted{tx: checked[i], out: netsync.Refusal(err)}
@@ -160,24 +162,34 @@ func (d *Daemon) checkPaymentsStateless(members []*admission) []admitted {
 	return results
 }
 
-// admitPayment passes a payment to the node unless it is invalid, and completes its result. It runs in the event loop.
-func (d *Daemon) admitPayment(m *netsync.Machine, now chain.Time, from node.Peer, r *admitted) (err error) {
+// admitPayment passes a payment to the node unless it is invalid, and completes its result.
+func (d *Daemon) admitPayment(t eventloop.Turn, from node.Peer, r *admitted) (err error) {
 	if r.out.Why != nil {
 		return nil
 	}
 	if from == node.Self {
-		r.out, r.actions, err = m.SubmitTx(now, r.tx)
+		r.out, r.actions, err = t.Sync().SubmitTx(t.Now(), r.tx)
 	} else {
-		r.out, r.actions, err = m.JudgeTx(now, from, r.tx)
+		r.out, r.actions, err = t.Sync().JudgeTx(t.Now(), from, r.tx)
 	}
-	r.actions = d.startActions(now, r.actions)
+	r.actions = d.startActions(t.View(), r.actions)
 	if from != node.Self || r.out.Verdict == node.Accept {
 		return err
 	}
-	if d.loop.node.Mempool().Has(r.tx.ID()) { // the user repeats a payment, or submits one that a peer has sent
+	if t.Node().Mempool().Has(r.tx.ID()) { // the user repeats a payment, or submits one that a peer has sent
 		r.out = node.Outcome{Verdict: node.Accept}
 	} else {
-		_, r.kept = d.loop.node.OwnTx(r.tx.ID())
+		_, r.kept = t.Node().OwnTx(r.tx.ID())
 	}
 	return err
+}
+
+// resubmit submits a saved payment of the user again.
+func (d *Daemon) resubmit(tx chain.CheckedTx) {
+	d.callAndRunActions(func(t eventloop.Turn) ([]netsync.Action, error) {
+		_, actions, err := t.Sync().Do(t.Now(), func(_ node.Behaviour, now chain.Time) (node.Outcome, error) {
+			return t.Node().Resubmit(now, tx)
+		})
+		return actions, err
+	})
 }

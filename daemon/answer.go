@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"cairn/chain"
+	"cairn/daemon/internal/chansync"
+	"cairn/daemon/internal/eventloop"
 	"cairn/netsync"
 	"cairn/node"
 )
@@ -17,11 +19,11 @@ func (d *Daemon) Answer(ctx context.Context, from node.Peer, q node.Request) (no
 		return node.Answer{Txs: txs}, nil
 	}
 	var a node.Answer
-	_, err := d.callInLoop(ctx, func(m *netsync.Machine, now chain.Time) (_ []netsync.Action, err error) {
-		a, err = m.Answer(now, from, q)
+	_, err := d.callInLoop(ctx, func(t eventloop.Turn) (_ []netsync.Action, err error) {
+		a, err = t.Sync().Answer(t.Now(), from, q)
 		return nil, err
 	})
-	if err == nil && a.After > 0 && !d.sleep(time.Duration(a.After)*time.Millisecond) {
+	if err == nil && a.After > 0 && !chansync.Sleep(d.life, time.Duration(a.After)*time.Millisecond) {
 		err = ErrStopped
 	}
 	if err == nil && a.Way != (node.BlockRange{}) {
@@ -55,10 +57,10 @@ func (d *Daemon) blockTxsFromMemory(ctx context.Context, from node.Peer, q node.
 		return nil, false
 	}
 	reply := make(chan []*chain.Tx, 1)
-	err := d.loop.callReadOnly(ctx, func(now chain.Time) {
+	err := d.loop.LookContext(ctx, func(v eventloop.View) {
 		var actions []netsync.Action
-		actions, shared = d.loop.sync.Share(now, from, q, func(txs []*chain.Tx) { reply <- txs })
-		d.startActions(now, actions)
+		actions, shared = v.Peers().Share(v.Now(), from, q, func(txs []*chain.Tx) { reply <- txs })
+		d.startActions(v, actions)
 	})
 	if err != nil || !shared {
 		return nil, false
@@ -74,16 +76,16 @@ func (d *Daemon) blockTxsFromMemory(ctx context.Context, from node.Peer, q node.
 // cacheBlock keeps a block in memory, because other peers will probably request its transactions as well.
 func (d *Daemon) cacheBlock(ctx context.Context, raw chain.RawBlock) {
 	if b, err := chain.DecodeBlock(raw); err == nil {
-		_ = d.loop.callReadOnly(ctx, func(chain.Time) { d.loop.sync.Keep(b) })
+		_ = d.loop.LookContext(ctx, func(v eventloop.View) { v.Peers().Keep(b) })
 	}
 }
 
 // readHeaders adds to an answer those headers that are no longer in memory and must be read from disk.
 func (d *Daemon) readHeaders(ctx context.Context, a *node.Answer) error {
-	if err := d.readSlots.acquire(ctx); err != nil {
+	if err := d.readSlots.Acquire(ctx); err != nil {
 		return err
 	}
-	defer d.readSlots.release()
+	defer d.readSlots.Release()
 	now, err := d.cfg.Store.Reader()
 	if err != nil {
 		return err
@@ -98,10 +100,10 @@ func (d *Daemon) readHeaders(ctx context.Context, a *node.Answer) error {
 // loadBodies reads block bodies from disk until their total size reaches node.MaxBodyBytes. It skips invalid and
 // unreadable blocks.
 func (d *Daemon) loadBodies(ctx context.Context, ids []chain.Hash) (bodies []chain.RawBlock, err error) {
-	if err := d.readSlots.acquire(ctx); err != nil {
+	if err := d.readSlots.Acquire(ctx); err != nil {
 		return nil, err
 	}
-	defer d.readSlots.release()
+	defer d.readSlots.Release()
 	size := 0
 	for _, id := range ids {
 		if size >= node.MaxBodyBytes {

@@ -5,7 +5,7 @@ import (
 	"context"
 	"errors"
 
-	"cairn/chain"
+	"cairn/daemon/internal/eventloop"
 	"cairn/internal/census"
 	"cairn/node"
 	"cairn/p2p"
@@ -23,17 +23,20 @@ func (b networkBackend) AddNode(address string) error {
 // ForgetNode also dismisses the peer if it has vanished.
 func (b networkBackend) ForgetNode(address string) error {
 	k, named := b.d.census, map[node.Peer]bool{}
-	_ = k.read(func(now chain.Time) {
-		for _, m := range k.all.Members(now) {
+	err := k.Look(func(v eventloop.View) {
+		for _, m := range k.In(v).Members(v.Now()) {
 			named[m.Peer] = m.Addrs != nil
 		}
 	})
-	err := b.d.net.RemovePersistent(address)
-	k.dismiss(func(m *census.Member) bool { return m.Missing() && named[m.Peer] && m.Addrs == nil })
+	if err != nil {
+		return err
+	}
+	err = b.d.net.RemovePersistent(address)
+	_, stopped := k.Dismiss(func(m *census.Member) bool { return m.Missing() && named[m.Peer] && m.Addrs == nil })
 	if errors.Is(err, p2p.ErrGone) {
 		err = rpc.Errorf(rpc.NotAdded, "Error: Node could not be removed. It has not been added previously.")
 	}
-	return err
+	return cmp.Or(err, stopped)
 }
 
 func (b networkBackend) AddedNodes() (list []rpc.AddedNode) {
@@ -61,8 +64,6 @@ func (b networkBackend) KnownNodes() (list []rpc.KnownNode) {
 	}
 	return list
 }
-
-var _ rpc.PeerFinder = networkBackend{}
 
 func (b networkBackend) PeerAt(ctx context.Context, address string) string {
 	return p2p.Name(b.d.net.PeerAt(ctx, address))

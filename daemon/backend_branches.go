@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"cairn/chain"
+	"cairn/daemon/internal/eventloop"
 	"cairn/lab/history"
 	"cairn/node"
 )
@@ -53,10 +54,10 @@ func (b nodeBackend) Reconsider(ctx context.Context, id chain.Hash) error {
 func (b nodeBackend) overrideBlockValidity(
 	ctx context.Context, id chain.Hash, order string, f func(*node.Node, chain.Time, chain.Hash) (node.Outcome, error),
 ) error {
-	out, err := b.d.callNodeInLoop(ctx, func(_ node.Behaviour, now chain.Time) (node.Outcome, error) {
-		n := b.d.loop.node
+	out, err := b.d.callNodeInLoop(ctx, func(t eventloop.Turn) (node.Outcome, error) {
+		n := t.Node()
 		b.d.cfg.Record.Order(order, id)
-		out, err := f(n, now, id)
+		out, err := f(n, t.Now(), id)
 		if err == nil && out.Why == nil {
 			err = b.d.saveRuledOutBlocks(n.RuledOut())
 		}
@@ -75,9 +76,9 @@ func (b nodeBackend) overrideBlockValidity(
 // another branch is heavier by at least half a block. The choice survives a restart, because the tip is stored on
 // disk.
 func (b nodeBackend) Prefer(ctx context.Context, id chain.Hash) error {
-	out, err := b.d.callNodeInLoop(ctx, func(_ node.Behaviour, now chain.Time) (node.Outcome, error) {
+	out, err := b.d.callNodeInLoop(ctx, func(t eventloop.Turn) (node.Outcome, error) {
 		b.d.cfg.Record.Order(history.Prefer, id)
-		return b.d.loop.node.Prefer(now, id)
+		return t.Node().Prefer(t.Now(), id)
 	})
 	return cmp.Or(err, out.Why)
 }
@@ -88,8 +89,8 @@ func (b nodeBackend) SubmitHeader(ctx context.Context, h chain.Header) error {
 	if err := chain.CheckHeader(b.d.p, h); err != nil {
 		return err
 	}
-	out, err := b.d.callNodeInLoop(ctx, func(p node.Behaviour, now chain.Time) (node.Outcome, error) {
-		return p.Headers(now, node.Self, []chain.Header{h})
+	out, err := b.d.callNodeInLoop(ctx, func(t eventloop.Turn) (node.Outcome, error) {
+		return t.Player().Headers(t.Now(), node.Self, []chain.Header{h})
 	})
 	return cmp.Or(err, out.Why)
 }

@@ -92,7 +92,7 @@ func TestNetworkingCanBeDisabledAndEnabledAgain(t *testing.T) {
 	a, b := startPair(t, config(t, p))
 	a.online(false)
 	linked(t, 0, a, b)
-	if a.Backend.Network.Local().Active || len(a.Control.Warnings()) != 1 || !strings.Contains(a.Control.Warnings()[0], "setnetworkactive") {
+	if a.Backend.Network.Local().Active || len(a.Control.Warnings()) != 1 || !strings.Contains(a.Control.Warnings()[0], "cairn peers on") {
 		t.Errorf("warnings with the network disabled: %q", a.Control.Warnings())
 	}
 	a.generate(2) // mining does not need peers

@@ -3,6 +3,7 @@ package daemon
 import (
 	"context"
 
+	"cairn/daemon/internal/metrics"
 	"cairn/rpc"
 	"cairn/store"
 )
@@ -14,20 +15,7 @@ type Logs interface {
 }
 
 func (u controlBackend) SavePool(ctx context.Context) (path string, err error) {
-	done := make(chan error, 1)
-	select {
-	case u.d.saver.saveNow <- done:
-	case <-u.d.life.Done():
-		return "", ErrStopped
-	case <-ctx.Done():
-		return "", context.Cause(ctx)
-	}
-	select {
-	case err = <-done:
-	case <-u.d.life.Done():
-		err = ErrStopped
-	}
-	return u.d.cfg.Place, err
+	return u.d.cfg.Place, u.d.saver.Save(ctx)
 }
 
 func (u controlBackend) Refuses() error {
@@ -38,7 +26,7 @@ func (u controlBackend) Refuses() error {
 }
 
 func (u controlBackend) Due() *rpc.Due {
-	s, ok := u.d.unwrappedStore().(due)
+	s, ok := u.d.unwrappedStore().(metrics.Flusher)
 	if !ok {
 		return nil
 	}
@@ -48,7 +36,7 @@ func (u controlBackend) Due() *rpc.Due {
 
 func (u controlBackend) DiskBytes() int64 {
 	switch s := u.d.unwrappedStore().(type) {
-	case sized:
+	case metrics.Sizer:
 		is := s.Stats()
 		return is.TreeBytes + is.LogBytes
 	case *store.Memory:

@@ -10,6 +10,8 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
+	"cairn/daemon/internal/chansync"
+	"cairn/daemon/internal/metrics"
 )
 
 // payments returns n payments, at most 2500, each of which spends one coin.
@@ -32,7 +34,7 @@ func payments(p *chain.Params, n int) (txs []*chain.Tx) {
 func BenchmarkCheckTxs(b *testing.B) {
 	p := chain.Regtest()
 	txs := payments(p, 1000)
-	d := &Daemon{p: p, life: b.Context(), checkSlots: make(semaphore, runtime.GOMAXPROCS(0)), counters: newCounters()}
+	d := &allCores{p: p, life: b.Context(), slots: make(chansync.Semaphore, runtime.GOMAXPROCS(0)), metrics: metrics.New()}
 	verify := rawVerifier(b, p, txs)
 	verify()
 	var ours, raw time.Duration

@@ -13,25 +13,27 @@ func (d *Daemon) diskFullError() error {
 	return d.cfg.Room()
 }
 
-// watchDisk logs one message when the disk becomes nearly full, and another one when there is enough space again.
-func (d *Daemon) watchDisk() {
+// watchDisk reports whether the disk is nearly full, and logs a message if that has changed.
+func (d *Daemon) watchDisk(wasFull bool) (full bool) {
 	if d.life.Err() != nil {
-		return
+		return wasFull
 	}
 	why := d.diskFullError()
-	if full := why != nil; full == d.loggedDiskFull {
-		return
-	}
-	if d.loggedDiskFull = why != nil; d.loggedDiskFull {
+	full = why != nil
+	switch {
+	case full == wasFull:
+		return full
+	case full:
 		d.log.Warn("no room: this node accepts no blocks or payments and does not mine until there is disk space", "why", why)
-	} else {
+	default:
 		d.log.Info("there is room on the disk again: this node continues")
 	}
 	d.miner.Renew()
+	return full
 }
 
-// unwrappedStore returns the store that was passed to New, without the daemon's wrappers.
-func (d *Daemon) unwrappedStore() Store { return d.disk.Store.(timed).Store }
+// unwrappedStore returns the store that was passed to New, without the daemon's wrapper.
+func (d *Daemon) unwrappedStore() Store { return d.cfg.Store.(isolatedStore).Store }
 
 // asyncStore is a store that writes in the background, so a write can fail even if no commit is running.
 type asyncStore interface {

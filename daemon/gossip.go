@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"cairn/chain"
+	"cairn/daemon/internal/eventloop"
 	"cairn/lab/history"
 	"cairn/netsync"
 	"cairn/node"
@@ -16,15 +17,15 @@ import (
 // the block's transactions.
 func (d *Daemon) GossipBlock(ctx context.Context, from node.Peer, b *chain.CompactBlock) node.Verdict {
 	if err := chain.CheckCompactBlock(d.p, b); err != nil {
-		return d.counters.countVerdict("block", netsync.Refusal(err))
+		return d.metrics.CountVerdict("block", netsync.Refusal(err))
 	}
 	msg, v := d.validateGossip(ctx, "block", b.Header.ID(), from,
-		func(m *netsync.Machine, now chain.Time, msg *netsync.Message) ([]netsync.Action, error) {
-			return m.GossipBlock(now, msg, b)
+		func(t eventloop.Turn, msg *netsync.Message) ([]netsync.Action, error) {
+			return t.Sync().GossipBlock(t.Now(), msg, b)
 		})
 	if v == node.Accept {
 		a := msg.Announcement.Announcement()
-		d.counters.travel.Observe(max(0, d.cfg.Clock().Sub(time.Unix(int64(a.Header.Time), 0)).Seconds()))
+		d.metrics.RecordPropagation(d.cfg.Clock().Sub(time.Unix(int64(a.Header.Time), 0)))
 	}
 	return v
 }
@@ -38,11 +39,11 @@ func (d *Daemon) GossipTip(ctx context.Context, from node.Peer, t node.TipClaim)
 // first, the verdict is node.Ignore.
 func (d *Daemon) validateGossip(
 	ctx context.Context, what string, id chain.Hash, from node.Peer,
-	f func(*netsync.Machine, chain.Time, *netsync.Message) ([]netsync.Action, error),
+	f func(eventloop.Turn, *netsync.Message) ([]netsync.Action, error),
 ) (*netsync.Message, node.Verdict) {
 	verdict := make(chan node.Outcome, 1)
 	msg := &netsync.Message{From: from, Judge: func(out node.Outcome) { verdict <- out }}
-	beside, err := d.callInLoop(ctx, func(m *netsync.Machine, now chain.Time) ([]netsync.Action, error) { return f(m, now, msg) })
+	beside, err := d.callInLoop(ctx, func(t eventloop.Turn) ([]netsync.Action, error) { return f(t, msg) })
 	if err != nil {
 		return msg, node.Ignore
 	}
@@ -53,7 +54,7 @@ func (d *Daemon) validateGossip(
 	case <-d.life.Done():
 		return msg, node.Ignore
 	case <-ctx.Done():
-		d.callAndRunActions(func(m *netsync.Machine, now chain.Time) ([]netsync.Action, error) { return m.GiveUp(now, msg) })
+		d.callAndRunActions(func(t eventloop.Turn) ([]netsync.Action, error) { return t.Sync().GiveUp(t.Now(), msg) })
 		select {
 		case out = <-verdict: // use the verdict if it arrived at the moment when ctx ended
 		default:
@@ -72,24 +73,24 @@ func (d *Daemon) recordGossipVerdict(what string, id chain.Hash, from node.Peer,
 	if out.Verdict == node.Accept {
 		d.contributions.recordDelivery(from, what)
 	}
-	return d.counters.countVerdict(what, out)
+	return d.metrics.CountVerdict(what, out)
 }
 
 // Joined is called when a peer has connected. It starts the handshake.
 func (d *Daemon) Joined(p node.Peer) {
 	d.cfg.Record.Peer(p2p.Name(p), history.Joined)
 	d.contributions.addPeer(p)
-	d.callAndRunActions(func(m *netsync.Machine, now chain.Time) ([]netsync.Action, error) {
-		request := d.census.all.Joined(now, p)
-		d.spawn(func() { d.census.fetchReports(request) })
-		return m.Joined(now, p)
+	d.callAndRunActions(func(t eventloop.Turn) ([]netsync.Action, error) {
+		request := d.census.In(t.View()).Joined(t.Now(), p)
+		d.spawn(func() { d.census.FetchReports(request) })
+		return t.Sync().Joined(t.Now(), p)
 	})
 }
 
 // Settled is called once a peer can receive our gossip messages. It repeats the handshake, because the peer has
 // missed all messages that were published since the first handshake.
 func (d *Daemon) Settled(p node.Peer) {
-	d.callAndRunActions(func(m *netsync.Machine, now chain.Time) ([]netsync.Action, error) { return m.Settled(now, p) })
+	d.callAndRunActions(func(t eventloop.Turn) ([]netsync.Action, error) { return t.Sync().Settled(t.Now(), p) })
 }
 
 // Left is called when a peer has said goodbye as it shut down, or when we have dropped it.
@@ -101,9 +102,9 @@ func (d *Daemon) Vanished(p node.Peer) { d.endSession(p, true) }
 func (d *Daemon) endSession(p node.Peer, vanished bool) {
 	d.cfg.Record.Peer(p2p.Name(p), history.Left)
 	d.contributions.removePeer(p)
-	d.callAndRunActions(func(m *netsync.Machine, now chain.Time) ([]netsync.Action, error) {
-		d.census.all.Left(now, p, vanished)
-		return m.Left(now, p)
+	d.callAndRunActions(func(t eventloop.Turn) ([]netsync.Action, error) {
+		d.census.In(t.View()).Left(t.Now(), p, vanished)
+		return t.Sync().Left(t.Now(), p)
 	})
 }
 
@@ -115,5 +116,5 @@ func (d *Daemon) Banned(p node.Peer, why string, lasts time.Duration) {
 // Missed is called when transactions from a peer were dropped unread, because too many arrived at once. The node then
 // requests the peer's mempool earlier than planned.
 func (d *Daemon) Missed(p node.Peer) {
-	d.callAndRunActions(func(m *netsync.Machine, now chain.Time) ([]netsync.Action, error) { return m.Missed(now, p) })
+	d.callAndRunActions(func(t eventloop.Turn) ([]netsync.Action, error) { return t.Sync().Missed(t.Now(), p) })
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"cairn/chain"
+	"cairn/daemon/internal/chansync"
 	"cairn/netsync"
 	"cairn/node"
 )
@@ -55,7 +56,7 @@ type groupQueue struct {
 	// only for as many members as there were callers.
 	closedLoop bool
 
-	turn semaphore // held while a group lingers or is processed
+	turn chansync.Semaphore // held while a group lingers or is processed
 
 	mu      sync.Mutex
 	open    *group    // the group that new admissions join; nil if there is none; guarded by mu, like the fields below
@@ -105,7 +106,7 @@ func (q *groupQueue) join(a *admission) (g *group, first bool) {
 		q.open = nil
 	}
 	if q.isGroupComplete(g) {
-		signal(g.grown)
+		chansync.Signal(g.grown)
 	}
 	return g, first
 }
@@ -118,7 +119,7 @@ func (q *groupQueue) isGroupComplete(g *group) bool {
 // awaitTurnAndProcess waits for the group's turn, and processes it.
 func (q *groupQueue) awaitTurnAndProcess(ctx context.Context, g *group) error {
 	defer close(g.done)
-	if err := q.turn.acquire(ctx); err != nil {
+	if err := q.turn.Acquire(ctx); err != nil {
 		q.closeGroup(g)
 		return err
 	}
@@ -165,5 +166,5 @@ func (q *groupQueue) endTurn(g *group) {
 		present = max(present, q.callers-1-q.callers/16)
 	}
 	q.callers, q.ended = present, time.Now()
-	q.turn.release()
+	q.turn.Release()
 }

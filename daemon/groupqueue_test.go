@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"cairn/chain"
+	"cairn/daemon/internal/chansync"
 	"cairn/internal/testproc"
 	"cairn/node"
 )
@@ -25,7 +26,7 @@ type testQueue struct {
 const testLinger = time.Second
 
 func newTestQueue(t *testing.T) *testQueue {
-	q := &testQueue{t: t, groupQueue: groupQueue{linger: testLinger, turn: make(semaphore, 1)}}
+	q := &testQueue{t: t, groupQueue: groupQueue{linger: testLinger, turn: make(chansync.Semaphore, 1)}}
 	q.process = func(ctx context.Context, members []*admission) error {
 		if q.before != nil {
 			if err := q.before(ctx); err != nil {

@@ -1,10 +1,12 @@
 package daemon_test
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 
 	"cairn/chain"
@@ -177,5 +179,53 @@ func TestNewContextEndsWhileTheReturnToTheOldChainWaitsForSpace(t *testing.T) {
 	finish(t, "the start ends", func() { _, err = daemon.NewContext(ctx, cfg) })
 	if pending, _ := store.ReadPendingReorg(disk); !errors.Is(err, daemon.ErrStopped) || pending == nil {
 		t.Errorf("error %v, pending reorganisation %v", err, pending)
+	}
+}
+
+// watchedStore passes each mempool file to a function.
+type watchedStore struct {
+	*store.Memory
+	written func(file []byte)
+}
+
+func (s watchedStore) WriteFile(name string, data []byte) error {
+	if name == store.MempoolFile {
+		s.written(data)
+	}
+	return s.Memory.WriteFile(name, data)
+}
+
+// The user saves the mempool again and again. The reorganisation sets a child aside, and then changes the mempool,
+// because the new branch confirms another payment. A file from that moment would lack the child.
+func TestLongReorgNeverSavesAnIncompleteMempool(t *testing.T) {
+	p := chain.Regtest()
+	parent, other := chaintest.Pay(p, chaintest.Funds(p, 0), chaintest.Key(0), 500), pay(p, 1, 500, 2)
+	child := chaintest.Pay(p, chaintest.Outs(parent, 4)[0], chaintest.Key(0), 500)
+	var files atomic.Int32
+	loser := startOn(t, p, watchedStore{storeWithChain(t, p, "a", 110, parent), func(file []byte) {
+		files.Add(1)
+		if !bytes.Contains(file, child.Append(nil)) {
+			t.Error("a mempool file lacks the child")
+		}
+	}})
+	for _, tx := range []*chain.Tx{child, other} {
+		if loser.GossipTx(t.Context(), "another node", tx) != node.Accept {
+			t.Fatal("a payment is not accepted")
+		}
+	}
+	ctx, stop := context.WithCancel(t.Context())
+	var user sync.WaitGroup
+	defer user.Wait()
+	defer stop()
+	user.Go(func() {
+		for ctx.Err() == nil {
+			_, _ = loser.Control.SavePool(ctx) // fails only when the test ends
+		}
+	})
+	loser.connect(startOn(t, p, storeWithChain(t, p, "b", 111, other)))
+	until(t, "the node has switched", func() bool { return loser.tip().Height == 111 && loser.Sync() == nil })
+	loser.savePool()
+	if _, pooled := loser.Node.PoolTx(other.ID()); pooled || files.Load() < 2 {
+		t.Errorf("%d files were written; the confirmed payment is in the mempool: %v", files.Load(), pooled)
 	}
 }

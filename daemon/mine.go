@@ -6,22 +6,35 @@ import (
 	"fmt"
 	"math"
 	"sync"
+	"sync/atomic"
 
 	"cairn/chain"
+	"cairn/daemon/internal/eventloop"
 	"cairn/netsync"
 	"cairn/node"
 )
 
-// source provides block templates to the miner.
-type source struct{ d *Daemon }
+// miningState describes the searches for blocks outside the built-in miner, and what its template depends on.
+type miningState struct {
+	stratum        atomic.Pointer[StratumServer]
+	workRequested  atomic.Int64                  // when a block was last requested for a search outside the miner, as a chain.Time
+	templateServed atomic.Int64                  // when an external miner last got a template, as a chain.Time
+	generating     atomic.Int32                  // number of running calls of Generate
+	lastPayee      atomic.Pointer[chain.Address] // last result of Config.Payee
+	feesChanged    chan struct{}                 // signals that the mempool changed
+}
 
-// Template builds a block template in the event loop.
-func (s source) Template(ctx context.Context) (*chain.Block, error) {
-	pay, ok := s.d.payoutAddress()
+// templateFunc implements miner.Source.
+type templateFunc func(context.Context) (*chain.Block, error)
+
+func (f templateFunc) Template(ctx context.Context) (*chain.Block, error) { return f(ctx) }
+
+func (d *Daemon) templateForMiner(ctx context.Context) (*chain.Block, error) {
+	pay, ok := d.payoutAddress()
 	if !ok {
 		return nil, errors.New(noPayoutAddress)
 	}
-	return s.d.newBlockTemplate(ctx, pay)
+	return d.newBlockTemplate(ctx, pay)
 }
 
 const noPayoutAddress = "there is no address for block rewards: run `cairn wallet create`, or restart the node with --mine-to ADDRESS"
@@ -31,7 +44,7 @@ const noPayoutAddress = "there is no address for block rewards: run `cairn walle
 func (d *Daemon) payoutAddress() (chain.Address, bool) {
 	if d.cfg.Payee != nil {
 		if pay, ok := d.cfg.Payee(); ok {
-			if last := d.lastPayee.Swap(&pay); last == nil || *last != pay {
+			if last := d.mining.lastPayee.Swap(&pay); last == nil || *last != pay {
 				d.miner.Renew()
 			}
 			return pay, true
@@ -48,7 +61,7 @@ func (d *Daemon) newBlockTemplate(ctx context.Context, pay chain.Address) (*chai
 	var fault error
 	// The timestamp comes from the machine's clock and not from the node's clock, which can be ahead of it. The
 	// reason is that peers compare the timestamps of our blocks with their own clocks.
-	err := d.loop.callAndWait(ctx, func(chain.Time) { b, fault = d.loop.player.Template(d.loop.time.wallTime(), pay) })
+	err := d.loop.DoContext(ctx, func(t eventloop.Turn) { b, fault = t.Player().Template(d.loop.Clock().WallTime(), pay) })
 	return b, errors.Join(err, fault)
 }
 
@@ -73,11 +86,11 @@ var errTipMoved = errors.New("the tip has moved")
 // block, and returns errTipMoved.
 func (d *Daemon) submitBlockIfTip(ctx context.Context, b *chain.Block, tip *chain.Hash) error {
 	named := chain.Names(b.Txs)
-	txs, err := d.checkedInMempool(ctx, named)
+	txs, err := d.checker.checkedInMempool(ctx, named)
 	if err != nil {
 		return err
 	}
-	if err := d.checkTxsNotInMempool(named, txs); err != nil {
+	if err := d.checker.checkTxsNotInMempool(named, txs); err != nil {
 		return err
 	}
 	checked, err := chain.CheckBlock(d.p, b.Header, b.Coinbase, txs)
@@ -86,10 +99,10 @@ func (d *Daemon) submitBlockIfTip(ctx context.Context, b *chain.Block, tip *chai
 	}
 	var out node.Outcome
 	var moved bool
-	beside, err := d.callInLoop(ctx, func(m *netsync.Machine, now chain.Time) (actions []netsync.Action, err error) {
-		moved = tip != nil && *tip != d.loop.node.Best().ID
+	beside, err := d.callInLoop(ctx, func(t eventloop.Turn) (actions []netsync.Action, err error) {
+		moved = tip != nil && *tip != t.Node().Best().ID
 		if !moved {
-			out, actions, err = m.SubmitBlock(now, checked)
+			out, actions, err = t.Sync().SubmitBlock(t.Now(), checked)
 		}
 		return actions, err
 	})
@@ -112,8 +125,8 @@ func (d *Daemon) submitBlockIfTip(ctx context.Context, b *chain.Block, tip *chai
 func (m nodeBackend) Generate(ctx context.Context, n int, pay chain.Address, tries uint64) ([]chain.Hash, error) {
 	ctx, end := m.d.contextUntilStop(ctx)
 	defer end()
-	m.d.generating.Add(1)
-	defer m.d.generating.Add(-1)
+	m.d.mining.generating.Add(1)
+	defer m.d.mining.generating.Add(-1)
 	left, solve := tries, m.d.miner.Solve
 	if tries > 0 {
 		solve = func(ctx context.Context, b *chain.Block) (*chain.Block, error) { return try(ctx, b, &left) }
@@ -138,9 +151,12 @@ type solver func(context.Context, *chain.Block) (*chain.Block, error)
 // mineOnTip mines one block on the tip of the best chain. It returns errTipMoved as soon as another block has arrived
 // first, and nil if solve gives up.
 func (d *Daemon) mineOnTip(ctx context.Context, pay chain.Address, solve solver) (*chain.Block, error) {
-	d.workRequested.Store(int64(d.now()))
+	d.mining.workRequested.Store(int64(d.now()))
 	moved := d.loop.Moved()
-	tip := read(d, func(n *node.Node) chain.Hash { return n.Best().ID })
+	tip, err := eventloop.Read(d.loop, func(v eventloop.View) chain.Hash { return v.Chain().Best().ID })
+	if err != nil {
+		return nil, err
+	}
 	b, err := d.newBlockTemplate(ctx, pay)
 	if err != nil {
 		return nil, err
@@ -161,16 +177,6 @@ func (d *Daemon) mineOnTip(ctx context.Context, pay chain.Address, solve solver)
 		return nil, err
 	}
 	return b, d.submitBlockIfTip(ctx, b, &tip)
-}
-
-// contextUntilStop returns a context that ends when ctx ends or the node stops.
-func (d *Daemon) contextUntilStop(ctx context.Context) (context.Context, context.CancelFunc) {
-	ctx, cancel := context.WithCancelCause(ctx)
-	stop := context.AfterFunc(d.life, func() { cancel(ErrStopped) })
-	return ctx, func() {
-		stop()
-		cancel(nil)
-	}
 }
 
 // try searches for a nonce that gives the block a valid proof of work. It returns nil if it finds none. It tries at
@@ -199,3 +205,11 @@ func (d *Daemon) SetHashRate(r float64) { d.miner.SetHashRate(r) }
 
 // LimitHashRate implements rpc.HashRateLimiter.
 func (m nodeBackend) LimitHashRate(limit uint64) { m.d.SetHashRate(float64(limit)) }
+
+// Solve implements rpc.Solver.
+func (m nodeBackend) Solve(ctx context.Context, b *chain.Block) (*chain.Block, error) {
+	m.d.mining.generating.Add(1)
+	defer m.d.mining.generating.Add(-1)
+	m.d.mining.workRequested.Store(int64(m.d.now()))
+	return m.d.miner.Solve(ctx, b)
+}

@@ -4,6 +4,7 @@ import (
 	"sync"
 
 	"cairn/chain"
+	"cairn/daemon/internal/eventloop"
 	"cairn/node"
 	"cairn/rpc"
 )
@@ -24,7 +25,7 @@ const paceSamples = 11 // number of samples that are kept; the oldest and the ne
 // maxSecondsLeft limits the estimate to a year, because a peer can claim any height.
 const maxSecondsLeft = 365 * 24 * 3600
 
-func paceOf(now chain.Time, n *node.Node) paceSample {
+func paceOf(now chain.Time, n eventloop.Chain) paceSample {
 	_, txs := n.Connected()
 	return paceSample{at: now, blocks: n.Downloaded(), txs: txs}
 }
@@ -32,7 +33,7 @@ func paceOf(now chain.Time, n *node.Node) paceSample {
 // sampleThroughput records how far the node has come.
 func (d *Daemon) sampleThroughput() {
 	var s paceSample
-	err := d.loop.callReadOnly(d.life, func(now chain.Time) { s = paceOf(now, d.loop.node) })
+	err := d.loop.Look(func(v eventloop.View) { s = paceOf(v.Now(), v.Chain()) })
 	if err == nil {
 		d.pace.addSample(s)
 	}
@@ -60,26 +61,22 @@ func (p *pace) rate(s paceSample) (blocks, txs float64) {
 }
 
 // Sync returns how far the node has synced towards a heavier branch, or nil if it is not syncing.
-func (d *Daemon) Sync() *rpc.Sync {
-	var p node.Progress
-	var s paceSample
-	var syncing, outvoted bool
-	err := d.loop.callReadOnly(d.life, func(now chain.Time) {
-		p, syncing = d.loop.node.Progress()
-		outvoted = syncing && d.isOutvoted()
-		s = paceOf(now, d.loop.node)
-	})
-	if err != nil || !syncing {
+func (d *Daemon) Sync() *rpc.Sync { return nodeBackend{backend{d: d}}.Sync() }
+
+func (p *pace) syncOf(v eventloop.View) *rpc.Sync {
+	done, syncing := v.Chain().Progress()
+	if !syncing {
 		return nil
 	}
-	at := &rpc.Sync{Phase: string(p.Phase), Height: p.Height, Target: p.Target, Percent: int(100 * p.Done / p.Total), Chosen: outvoted}
-	if p.Phase != node.PhaseBlocks {
+	at := &rpc.Sync{Phase: string(done.Phase), Height: done.Height, Target: done.Target, Percent: int(100 * done.Done / done.Total)}
+	at.Chosen = isOutvoted(v)
+	if done.Phase != node.PhaseBlocks {
 		return at
 	}
-	if at.Blocks, at.Txs = d.pace.rate(s); at.Blocks > 0 {
+	if at.Blocks, at.Txs = p.rate(paceOf(v.Now(), v.Chain())); at.Blocks > 0 {
 		at.Left = new(int64(min(float64(at.Target-at.Height)/at.Blocks, maxSecondsLeft)))
 	}
 	return at
 }
 
-func (b nodeBackend) Sync() *rpc.Sync { return b.d.Sync() }
+func (b nodeBackend) Sync() *rpc.Sync { return query(b.backend, b.d.pace.syncOf) }

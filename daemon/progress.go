@@ -8,7 +8,7 @@ import (
 )
 
 // progressWatch measures for how long the tip has not changed, the node has been downloading, and each other node has
-// lacked a block of our chain. It is owned by the event loop. The zero value is ready to use.
+// lacked a block of our chain. The zero value is ready to use.
 type progressWatch struct {
 	tip       chain.State
 	tipSince  chain.Time

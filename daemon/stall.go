@@ -3,10 +3,11 @@ package daemon
 import (
 	"cmp"
 	"errors"
-	"fmt"
 	"math/big"
 
 	"cairn/chain"
+	"cairn/daemon/internal/eventloop"
+	"cairn/daemon/internal/rpcvalue"
 	"cairn/internal/stall"
 	"cairn/node"
 	"cairn/p2p"
@@ -20,7 +21,7 @@ const templateUsage = chain.Time(120_000)
 func (b nodeBackend) Conditions(id chain.Hash) (*rpc.Conditions, error) {
 	d := b.d
 	c := &stall.Conditions{
-		NetworkOff: d.networkDisabled.Load(),
+		NetworkOff: d.census.IsOff(),
 		OnDemand:   d.p.OnDemand, Spacing: d.p.Spacing, ClockSkew: d.p.Ahead,
 		Miner: b.minerConditions(), Trouble: d.unconnectedPeerTrouble(),
 	}
@@ -30,16 +31,18 @@ func (b nodeBackend) Conditions(id chain.Hash) (*rpc.Conditions, error) {
 	if sync := d.Sync(); sync != nil {
 		c.Sync = sync.String()
 	}
-	var wrongClock bool
 	var absent absentees
-	err := d.loop.callReadOnly(d.life, func(now chain.Time) {
-		n := d.loop.node
-		d.progress.observe(now, n)
-		c.Settling = d.progress.observeSettings(now, settings{c.NetworkOff, c.Miner.On, c.Miner.Limit})
-		d.addChainConditions(now, c)
-		d.addClaimTrouble(now, c.Trouble)
-		absent = absenteesOf(now, d.census.all)
-		c.Queue, wrongClock = d.placeInMempool(now, id), n.Late() || n.Early()
+	err := d.loop.Look(func(v eventloop.View) {
+		n := v.Chain()
+		d.progress.In(v).observe(v.Now(), n)
+		c.Settling = d.progress.In(v).observeSettings(v.Now(), settings{c.NetworkOff, c.Miner.On, c.Miner.Limit})
+		d.addChainConditions(v, c)
+		d.addClaimTrouble(v, c.Trouble)
+		absent = absenteesOf(v.Now(), d.census.In(v))
+		c.Queue = d.placeInMempool(v, id)
+		if n.Late() || n.Early() {
+			c.Clock = d.measureClockSkew(v).String()
+		}
 	})
 	if err != nil {
 		return nil, err
@@ -47,34 +50,30 @@ func (b nodeBackend) Conditions(id chain.Hash) (*rpc.Conditions, error) {
 	if d.networkReady() {
 		absent.addTo(c, d.net, d.cfg.Neighbours)
 	}
-	if wrongClock {
-		c.Clock = d.measureClockSkew().String()
-	}
 	return c, nil
 }
 
 func (b nodeBackend) minerConditions() stall.Miner {
-	s, stratum, asked := b.MiningStatus(), b.StratumStatus(), chain.Time(b.d.templateServed.Load())
+	s, stratum, asked := b.MiningStatus(), b.StratumStatus(), chain.Time(b.d.mining.templateServed.Load())
 	m := stall.Miner{On: s.On, Rate: s.Hashrate, Limit: s.Limit, Paused: s.Why, NoPayee: s.Pay == nil}
 	hasWorkers, hasServed := stratum != nil && stratum.Connections > 0, asked != 0 && b.d.now()-asked < templateUsage
-	m.External = hasWorkers || hasServed || b.d.generating.Load() > 0
+	m.External = hasWorkers || hasServed || b.d.mining.generating.Load() > 0
 	if s.Why != "" { // the average still includes the time before the pause
 		m.Rate = 0
 	}
 	return m
 }
 
-// addChainConditions runs in the event loop.
-func (d *Daemon) addChainConditions(now chain.Time, c *stall.Conditions) {
-	tip := d.loop.node.Best()
-	c.Height, c.Idle = tip.Height, (now - d.progress.tipSince).Seconds()
-	c.Outvoted = d.isOutvoted()
+func (d *Daemon) addChainConditions(v eventloop.View, c *stall.Conditions) {
+	tip := v.Chain().Best()
+	c.Height, c.Idle = tip.Height, (v.Now() - d.progress.In(v).tipSince).Seconds()
+	c.Outvoted = isOutvoted(v)
 	c.BlockWork, _ = new(big.Float).SetInt(chain.NextBits(d.p, tip).Work().Big()).Float64()
 	if tip.Height >= 2 { // block 1 may be mined years after the genesis block
 		c.LastGap = int64(tip.Gap)
 	}
-	if since := d.progress.syncSince; since != 0 {
-		c.SyncTime = (now - since).Seconds()
+	if since := d.progress.In(v).syncSince; since != 0 {
+		c.SyncTime = (v.Now() - since).Seconds()
 	}
 }
 
@@ -98,21 +97,21 @@ func (d *Daemon) unconnectedPeerTrouble() map[string]stall.Trouble {
 		case w.Why != "":
 			t.Refusal = "banned, because it broke the rules: " + w.Why
 		}
-		all[peerName(cmp.Or(w.Peer, node.Peer(w.Addr)))] = t
+		all[rpcvalue.PeerName(cmp.Or(w.Peer, node.Peer(w.Addr)))] = t
 	}
 	return all
 }
 
-// addClaimTrouble adds the nodes whose last claim is not on our tip. It runs in the event loop.
-func (d *Daemon) addClaimTrouble(now chain.Time, all map[string]stall.Trouble) {
-	n := d.loop.node
+// addClaimTrouble adds the nodes whose last claim is not on our tip.
+func (d *Daemon) addClaimTrouble(v eventloop.View, all map[string]stall.Trouble) {
+	n := v.Chain()
 	for _, claim := range n.Claims() {
-		lag, gaining := d.progress.lagOf(now, &claim)
+		lag, gaining := d.progress.In(v).lagOf(v.Now(), &claim)
 		invalid := describeInvalid(n.InvalidBranchOf(claim.Peer))
 		if lag.Seconds() == 0 && invalid == nil {
 			continue
 		}
-		name := peerName(claim.Peer)
+		name := rpcvalue.PeerName(claim.Peer)
 		t := all[name]
 		t.Lag, t.Gaining, t.Offset, t.Invalid = lag.Seconds(), gaining, claim.Ahead.Seconds(), invalid
 		t.Heavier = claim.Work.Cmp(n.Best().Work) > 0
@@ -120,21 +119,20 @@ func (d *Daemon) addClaimTrouble(now chain.Time, all map[string]stall.Trouble) {
 	}
 }
 
-// placeInMempool returns nil if the mempool does not contain the payment. It runs in the event loop.
-func (d *Daemon) placeInMempool(now chain.Time, id chain.Hash) *stall.Queue {
-	n := d.loop.node
-	e, ok := n.Mempool().Get(id)
+// placeInMempool returns nil if the mempool does not contain the payment.
+func (d *Daemon) placeInMempool(v eventloop.View, id chain.Hash) *stall.Queue {
+	e, ok := v.Pool().Get(id)
 	if !ok {
 		return nil
 	}
 	ahead := -e.Tx.Size()
-	for rate, size := range n.Mempool().BytesByRate() {
+	for rate, size := range v.Pool().BytesByRate() {
 		if rate >= e.Ancestors.Rate() {
 			ahead += size
 		}
 	}
 	return &stall.Queue{
-		Ahead: float64(max(ahead, 0)) / float64(d.p.MaxBlock), Passed: d.progress.blocksSince(e.Time), Waited: (now - e.Time).Seconds(),
+		Ahead: float64(max(ahead, 0)) / float64(d.p.MaxBlock), Passed: d.progress.In(v).blocksSince(e.Time), Waited: (v.Now() - e.Time).Seconds(),
 	}
 }
 
@@ -151,7 +149,7 @@ func describeInvalid(b *node.InvalidBlock) *stall.Invalid {
 
 // WhyInvalid implements rpc.Diagnoser.
 func (b nodeBackend) WhyInvalid(id chain.Hash) string {
-	bad := describeInvalid(read(b.d, func(n *node.Node) *node.InvalidBlock { return n.FirstInvalid(id) }))
+	bad := describeInvalid(query(b.backend, func(v eventloop.View) *node.InvalidBlock { return v.Chain().FirstInvalid(id) }))
 	switch {
 	case bad == nil || bad.ByUser:
 		return ""
@@ -161,27 +159,15 @@ func (b nodeBackend) WhyInvalid(id chain.Hash) string {
 	return bad.String()
 }
 
-// invalidBranchWarnings returns a warning for each counted peer that follows a branch that breaks a rule.
-func (d *Daemon) invalidBranchWarnings() (list []string) {
-	_ = d.loop.callReadOnly(d.life, func(chain.Time) {
-		for _, p := range d.census.all.Counted() {
-			if bad := describeInvalid(d.loop.node.InvalidBranchOf(p)); bad != nil && !bad.ByUser {
-				list = append(list, fmt.Sprintf("the peer %s follows a branch whose %s: compare the network files", peerName(p), bad))
-			}
-		}
-	})
-	return list
-}
-
 // watchProgress observes the chain and the peers, and logs a block that has broken a rule since the last call. Of
 // several such blocks, it logs only the last, so that peers cannot flood the log.
 func (d *Daemon) watchProgress(logged *chain.Hash) {
 	var bad *node.InvalidBlock
 	mining := d.miner.Status()
-	_ = d.loop.callReadOnly(d.life, func(now chain.Time) {
-		d.progress.observe(now, d.loop.node)
-		d.progress.observeSettings(now, settings{d.networkDisabled.Load(), mining.On, uint64(mining.Cap)})
-		bad = d.loop.node.LastInvalid()
+	_ = d.loop.Look(func(v eventloop.View) {
+		d.progress.In(v).observe(v.Now(), v.Chain())
+		d.progress.In(v).observeSettings(v.Now(), settings{d.census.IsOff(), mining.On, uint64(mining.Cap)})
+		bad = v.Chain().LastInvalid()
 	})
 	if bad != nil && bad.ID != *logged {
 		*logged = bad.ID

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"cairn/chain"
+	"cairn/daemon/internal/rpcvalue"
 	"cairn/internal/census"
 	"cairn/internal/nodename"
 	"cairn/internal/stall"
@@ -42,7 +43,7 @@ func absenteesOf(now chain.Time, all *census.Machine) absentees {
 func (a absentees) addTo(c *stall.Conditions, net *p2p.Network, neighbours func(probe bool) []rpc.Neighbour) {
 	agents := map[string]string{}
 	for _, m := range slices.Concat(a.missing, a.former) {
-		id := peerName(m.Peer)
+		id := rpcvalue.PeerName(m.Peer)
 		agents[id] = rpc.Clean(m.Agent)
 		t := c.Trouble[id]
 		if t.Ban = net.UserBanOn(m.Peer, m.Addrs); t.Ban != "" {
@@ -51,7 +52,7 @@ func (a absentees) addTo(c *stall.Conditions, net *p2p.Network, neighbours func(
 	}
 	names := nodename.Unique(agents)
 	for _, m := range a.former {
-		id := peerName(m.Peer)
+		id := rpcvalue.PeerName(m.Peer)
 		c.Former = append(c.Former, stall.FormerPeer{ID: id, Name: names[id], Age: (a.at - m.Heard).Seconds(), Rate: m.Rate})
 	}
 	if neighbours != nil && (len(a.missing) > 0 || !a.connected) {

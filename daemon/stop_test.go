@@ -16,6 +16,7 @@ import (
 	"cairn/daemon"
 	"cairn/node"
 	"cairn/p2p"
+	"cairn/rpc"
 	"cairn/store"
 )
 
@@ -255,4 +256,27 @@ func TestRestartedNodeResumesFromStoredChain(t *testing.T) {
 	a.generate(1)
 	b := start(t, p, a)
 	until(t, "b has the chain of both lives", func() bool { return b.tip().Height == 6 && sameTip(a, b)() })
+}
+
+// Several methods of the backend cannot return an error. Their zero values must not reach a client as answers.
+func TestStoppedNodeAnswersCallsWithItsError(t *testing.T) {
+	p := chain.Regtest()
+	n, tx := start(t, p), pay(p, 0, 500, 1)
+	n.submit(tx)
+	client := rpc.Dial(n.serve().Addr(), rpc.Password(rpcUser, rpcPassword))
+	calls := map[string][]any{
+		"getrawmempool": nil, "getmempoolinfo": nil, "getmempoolentry": {tx.ID()}, "getrawtransaction": {tx.ID()},
+		"getpeerinfo": nil, "getreorgs": nil, "gettimeline": nil,
+	}
+	for method, params := range calls {
+		if err := client.Call(t.Context(), method, new(any), params...); err != nil {
+			t.Errorf("%s on the running node: %v", method, err)
+		}
+	}
+	n.Close()
+	for method, params := range calls {
+		if err := client.Call(t.Context(), method, new(any), params...); err == nil || !strings.Contains(err.Error(), "is stopping") {
+			t.Errorf("%s on the stopped node: %v", method, err)
+		}
+	}
 }

@@ -6,8 +6,10 @@ import (
 	"time"
 
 	"cairn/chain"
+	"cairn/daemon/internal/chansync"
+	"cairn/daemon/internal/eventloop"
+	"cairn/finality"
 	"cairn/netsync"
-	"cairn/node"
 )
 
 // time to wait after a change of the mempool before the miner gets a new template, so that the template includes
@@ -18,8 +20,8 @@ const feeDelay = 100 * time.Millisecond
 // compare the clocks. A clock that only drifts would otherwise go unnoticed for as long as the connections last.
 const compareClocksEvery = 600
 
-// runPeriodicTasks runs the node's periodic tasks once per second.
-func (d *Daemon) runPeriodicTasks() {
+// runPeriodicTasks runs the node's periodic tasks once per second. diskFull is the last result of watchDisk.
+func (d *Daemon) runPeriodicTasks(diskFull bool) {
 	t := time.NewTicker(time.Second)
 	defer t.Stop()
 	d.sampleThroughput()
@@ -34,17 +36,22 @@ func (d *Daemon) runPeriodicTasks() {
 			return
 		case <-t.C:
 		}
-		d.watchDisk()
-		d.callAndRunActions((*netsync.Machine).Tick)
-		_ = d.loop.callReadOnly(d.life, func(chain.Time) { d.initialSync.Store(d.loop.node.Joining()) })
+		diskFull = d.watchDisk(diskFull)
+		d.stepSync((*netsync.Machine).Tick)
 		d.checkClockAgainstPeers(&clocks)
-		if d.gadget != nil && ticks%compareClocksEvery == 0 {
-			d.callAndRunActions((*netsync.Machine).Greet)
+		if d.committee != nil && ticks%compareClocksEvery == 0 {
+			d.stepSync((*netsync.Machine).Greet)
 		}
-		votes := d.finalityStatus()
+		votes, err := eventloop.Read(d.loop, func(v eventloop.View) *finality.Status {
+			d.initialSync.Store(v.Chain().Joining())
+			return v.Finality()
+		})
+		if err != nil {
+			return
+		}
 		absences.logChanges(d.log, votes)
 		d.saveFinalEpoch(votes, &finalHeight)
-		d.census.tick()
+		d.census.Tick()
 		d.watchProgress(&loggedInvalid)
 		d.watchSideBranches(&loggedSideLimit)
 		d.sampleThroughput()
@@ -54,12 +61,11 @@ func (d *Daemon) runPeriodicTasks() {
 // checkClockAgainstPeers logs a message when our clock starts to deviate from our peers' clocks, or agrees with them
 // again. If our clock was set, checkClockAgainstPeers also repeats the handshakes, which compare the clocks.
 func (d *Daemon) checkClockAgainstPeers(l *clockLog) {
-	l.logLag(d.log, d.loop.time.leadOverWallClock())
-	if d.loop.time.detectWallClockJump(time.Now()) {
-		d.callAndRunActions((*netsync.Machine).Greet)
+	l.logLag(d.log, d.loop.Clock().LeadOverWallClock())
+	if d.loop.Clock().DetectWallClockJump(time.Now()) {
+		d.stepSync((*netsync.Machine).Greet)
 	}
-	off := d.measureClockSkew()
-	if d.life.Err() == nil {
+	if off, err := eventloop.Read(d.loop, d.measureClockSkew); err == nil {
 		l.logSkew(d.log, off)
 	}
 }
@@ -70,7 +76,7 @@ type clockLog struct {
 	setBack bool
 }
 
-func (l *clockLog) logSkew(log *slog.Logger, off clockOff) {
+func (l *clockLog) logSkew(log *slog.Logger, off clockSkew) {
 	switch off.kind {
 	case l.skew:
 	case clockAgrees:
@@ -118,17 +124,15 @@ const (
 	clockDiffers           // our clock differs from that of our only peer, so either may be wrong
 )
 
-// clockOff is the difference between our clock and our peers' clocks.
-type clockOff struct {
+// clockSkew is the difference between our clock and our peers' clocks.
+type clockSkew struct {
 	kind   clockKind
 	by     chain.Time // absolute difference in milliseconds
 	margin chain.Time // see toleratedClockSkew
 }
 
-func (d *Daemon) measureClockSkew() (off clockOff) {
-	var behind chain.Time
-	peers := 0
-	_ = d.loop.callReadOnly(d.life, func(chain.Time) { behind, peers = d.loop.node.Behind(), d.loop.node.Clocks() })
+func (d *Daemon) measureClockSkew(v eventloop.View) (off clockSkew) {
+	behind, peers := v.Chain().Behind(), v.Chain().Clocks()
 	off.by, off.margin = max(behind, -behind), d.toleratedClockSkew()
 	switch {
 	case off.by < off.margin:
@@ -144,7 +148,7 @@ func (d *Daemon) measureClockSkew() (off clockOff) {
 }
 
 // String returns a warning for the operator.
-func (o clockOff) String() string {
+func (o clockSkew) String() string {
 	if o.kind != clockAgrees && o.by < noticeable {
 		how := map[clockKind]string{clockBehind: "behind your peers'", clockAhead: "ahead of your peers'", clockDiffers: "off your peer's"}
 		return fmt.Sprintf("your clock seems to be %.1f s %s, but votes need clocks within %g s: "+
@@ -165,8 +169,8 @@ func (o clockOff) String() string {
 // tipSecondsInFuture returns by how many seconds the best block's timestamp is ahead of the machine's clock. If the
 // rules allow the difference, tipSecondsInFuture returns 0. A greater difference means that the clock was wrong when
 // the block was accepted, or is wrong now.
-func (d *Daemon) tipSecondsInFuture() int64 {
-	seconds := int64(read(d, (*node.Node).Best).Time) - d.loop.time.wallTime().Seconds()
+func (d *Daemon) tipSecondsInFuture(v eventloop.View) int64 {
+	seconds := int64(v.Chain().Best().Time) - d.loop.Clock().WallTime().Seconds()
 	if seconds <= d.p.Ahead {
 		return 0
 	}
@@ -175,28 +179,21 @@ func (d *Daemon) tipSecondsInFuture() int64 {
 
 // renewTemplateOnFees gives the miner a new template when new transactions offer higher fees.
 func (d *Daemon) renewTemplateOnFees() {
-	for d.awaitSignal(d.feesChanged, feeDelay) {
+	for chansync.Await(d.life, d.mining.feesChanged, feeDelay) {
 		d.miner.Renew()
 	}
 }
 
-// awaitSignal waits for a signal on c, and then for a delay in which further changes accumulate. It returns false if
-// the node stops first.
-func (d *Daemon) awaitSignal(c <-chan struct{}, delay time.Duration) bool {
-	select {
-	case <-d.life.Done():
-		return false
-	case <-c:
-		return d.sleep(delay)
-	}
-}
-
-// sleep waits for the given duration. If the node stops in the meantime, sleep returns false immediately.
-func (d *Daemon) sleep(t time.Duration) bool {
-	select {
-	case <-d.life.Done():
-		return false
-	case <-time.After(t):
-		return true
+// watchSideBranches warns once if the node has stopped storing stale blocks. A long fork exceeds that limit only until
+// the node has switched to the new branch.
+func (d *Daemon) watchSideBranches(logged *bool) {
+	full, err := eventloop.Read(d.loop, func(v eventloop.View) bool {
+		_, syncing := v.Chain().Syncing()
+		return v.Chain().SideBranchesFull() && !syncing
+	})
+	if err == nil && full && !*logged {
+		*logged = true
+		d.log.Warn("the node has stored 1 GiB of stale blocks since its start, and downloads no more of them: " +
+			"it still follows the heaviest chain, but `cairn explain` misses conflicts in new stale blocks until you restart it")
 	}
 }

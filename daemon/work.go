@@ -16,7 +16,7 @@ func (d *Daemon) Work() interface {
 	Submit(context.Context, *chain.Block) error
 	Moved() <-chan struct{}
 } {
-	return work{nodeBackend{d}}
+	return work{nodeBackend{backend{d: d}}}
 }
 
 // StratumServer is a server for external miners.
@@ -25,7 +25,7 @@ type StratumServer interface {
 }
 
 // SetStratum sets the Stratum server whose status the node reports. Call it before Backend.
-func (d *Daemon) SetStratum(s StratumServer) { d.stratum.Store(&s) }
+func (d *Daemon) SetStratum(s StratumServer) { d.mining.stratum.Store(&s) }
 
 // Submit checks a block from an external miner, in the same way as a block from a peer, and publishes it.
 func (w work) Submit(ctx context.Context, b *chain.Block) error { return w.d.submitBlock(ctx, b) }
@@ -33,8 +33,8 @@ func (w work) Submit(ctx context.Context, b *chain.Block) error { return w.d.sub
 // Template returns a block template that pays the node's own address, if there is one. The Stratum server replaces
 // this address with the miner's.
 func (n nodeBackend) Template(ctx context.Context) (*chain.Block, error) {
-	n.d.workRequested.Store(int64(n.d.now()))
-	n.d.templateServed.Store(int64(n.d.now()))
+	n.d.mining.workRequested.Store(int64(n.d.now()))
+	n.d.mining.templateServed.Store(int64(n.d.now()))
 	pay, _ := n.d.payoutAddress()
 	return n.d.newBlockTemplate(ctx, pay)
 }
@@ -45,8 +45,10 @@ func (n nodeBackend) SubmitBlock(ctx context.Context, b *chain.Block) error {
 }
 
 // StratumStatus returns the status of the Stratum server, or nil if there is none.
-func (n nodeBackend) StratumStatus() *rpc.StratumStatus {
-	server := n.d.stratum.Load()
+func (n nodeBackend) StratumStatus() *rpc.StratumStatus { return n.d.mining.stratumStatus() }
+
+func (m *miningState) stratumStatus() *rpc.StratumStatus {
+	server := m.stratum.Load()
 	if server == nil || *server == nil {
 		return nil
 	}

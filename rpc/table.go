@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 )
 
 // method is a row in the table of methods. It is used to dispatch calls, to write help texts and to parse command
@@ -157,6 +158,8 @@ func (c *call) releaseSnapshot() {
 
 // invokeForEach calls a method once for each list of parameters, and returns the finished calls.
 func (b *Backend) invokeForEach(ctx context.Context, m *method, params ...json.RawMessage) []*call {
+	var failure atomic.Pointer[error]
+	b = b.reportingTo(func(err error) { failure.Store(&err) })
 	var calls, valid []*call
 	for _, raw := range params {
 		c := &call{Backend: b, ctx: ctx, method: m}
@@ -168,6 +171,11 @@ func (b *Backend) invokeForEach(ctx context.Context, m *method, params ...json.R
 		}
 	}
 	m.run(valid)
+	if err := failure.Load(); err != nil {
+		for _, c := range valid {
+			c.result, c.err = nil, *err
+		}
+	}
 	return calls
 }
 

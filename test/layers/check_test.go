@@ -96,6 +96,11 @@ func rowOf(folder string) (found row, known bool) {
 	return found, known
 }
 
+func topFolder(folder string) string {
+	top, _, _ := strings.Cut(folder, "/")
+	return top
+}
+
 // under reports whether name is folder or is inside it.
 func under(name, folder string) bool {
 	return name == folder || strings.HasPrefix(name, folder+"/")
@@ -219,8 +224,8 @@ func (s *source) internal(spec *ast.ImportSpec, name string, test bool) {
 		s.violation(spec.Pos(), "%s imports %s: both are in layer %d", s.folder, name, target.layer)
 	case target.layer > s.row.layer:
 		s.violation(spec.Pos(), "%s (layer %d) imports %s (layer %d): imports go down", s.folder, s.row.layer, name, target.layer)
-	case !test && forbidden[s.row.dir][target.dir] != "":
-		s.violation(spec.Pos(), "%s imports %s: below, but not allowed: %s", s.folder, name, forbidden[s.row.dir][target.dir])
+	case !test && forbidden[topFolder(s.folder)][target.dir] != "":
+		s.violation(spec.Pos(), "%s imports %s: below, but not allowed: %s", s.folder, name, forbidden[topFolder(s.folder)][target.dir])
 	}
 }
 

@@ -54,9 +54,9 @@ var faultyNodes = []faultyNode{
 	},
 	{
 		bug{"acknowledges payments that are not on disk", []edit{{
-			"daemon/saveown.go",
-			"m.store.Put(fmt.Sprintf(keyOwn, i), sealSaved(raw))",
-			"m.store.Put(fmt.Sprintf(keyOwn, i), sealSaved(raw[:0]))",
+			"daemon/internal/savedpool/slots.go",
+			"m.cfg.Store.Put(fmt.Sprintf(keyOwn, i), sealSaved(raw))",
+			"m.cfg.Store.Put(fmt.Sprintf(keyOwn, i), sealSaved(raw[:0]))",
 		}}},
 		"rule: what was acknowledged", "../lab/testdata/killed.scenario", judgedOnRealNodes,
 	},

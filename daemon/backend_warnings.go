@@ -1,0 +1,106 @@
+package daemon
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"slices"
+
+	"cairn/daemon/internal/eventloop"
+	"cairn/daemon/internal/rpcvalue"
+	"cairn/finality"
+	"cairn/internal/stall"
+	"cairn/p2p"
+)
+
+func (c controlBackend) Warnings() (list []string) {
+	if c.d.life.Err() != nil {
+		return []string{context.Cause(c.d.life).Error()}
+	}
+	var off clockSkew
+	var ahead int64
+	var votes *finality.Status
+	var peers []string
+	err := c.d.loop.Look(func(v eventloop.View) {
+		off, ahead, votes = c.d.measureClockSkew(v), c.d.tipSecondsInFuture(v), v.Finality()
+		peers = slices.Concat(stalledGossipWarnings(v), c.d.invalidBranchWarnings(v))
+	})
+	if err != nil {
+		return []string{err.Error()}
+	}
+	if off.kind != clockAgrees {
+		list = append(list, off.String())
+	}
+	if ahead > 0 {
+		list = append(list, fmt.Sprintf("the best block is %d s in the future: a clock was ahead when it was accepted; "+
+			"this node finds no blocks until then, unless peers have a heavier chain", ahead))
+	}
+	if back := c.d.loop.Clock().LeadOverWallClock(); back > jump {
+		list = append(list, fmt.Sprintf("the clock went back by %d s: restart the node to use the new time immediately", back.Seconds()))
+	}
+	if n := c.d.unreadable.count(); n > 0 {
+		list = append(list,
+			fmt.Sprintf("%d blocks cannot be read from disk, so peers do not get them: stop the node and run `cairn db verify`", n))
+	}
+	if why := c.d.diskFullError(); why != nil {
+		list = append(list, why.Error())
+	}
+	if c.d.census.IsOff() {
+		list = append(list, stall.NetworkOffText)
+	}
+	return slices.Concat(list, c.d.validatorWarnings(votes), c.d.unusablePeerWarnings(), peers)
+}
+
+// unusablePeerWarnings returns a warning for each persistent peer that answers, but cannot be used, for example because
+// it belongs to another network.
+func (d *Daemon) unusablePeerWarnings() (list []string) {
+	if !d.networkReady() {
+		return nil
+	}
+	for _, w := range d.net.PersistentPeers() {
+		switch {
+		case errors.Is(w.Trouble, p2p.ErrOtherNetwork):
+			list = append(list, fmt.Sprintf("%s belongs to another network than this node, which is on %s: "+
+				"start the node with that network's --network, or drop the peer with `cairn peers forget`", w.Addr, d.p.Name))
+		case w.Trouble != nil:
+			list = append(list, fmt.Sprintf("%s: %v", w.Addr, w.Trouble))
+		}
+	}
+	return list
+}
+
+// stalledGossipWarnings returns a warning for each connected peer whose gossip has stopped.
+func stalledGossipWarnings(v eventloop.View) (list []string) {
+	for _, p := range v.Peers().SilentPeers(v.Now()) {
+		list = append(list,
+			fmt.Sprintf("no gossip arrives from the connected peer %s: the node asks it for its tip, and will reconnect", p2p.Name(p)))
+	}
+	return list
+}
+
+// invalidBranchWarnings returns a warning for each counted peer that follows a branch that breaks a rule.
+func (d *Daemon) invalidBranchWarnings(v eventloop.View) (list []string) {
+	for _, p := range d.census.In(v).Counted() {
+		if bad := describeInvalid(v.Chain().InvalidBranchOf(p)); bad != nil && !bad.ByUser {
+			list = append(list, fmt.Sprintf("the peer %s follows a branch whose %s: compare the network files", rpcvalue.PeerName(p), bad))
+		}
+	}
+	return list
+}
+
+// validatorWarnings returns warnings if the node has evidence against validators, or if its own validator abstains to
+// avoid that.
+func (d *Daemon) validatorWarnings(s *finality.Status) (list []string) {
+	if s == nil {
+		return nil
+	}
+	if s.Rival != nil || len(s.Convicted) > 0 {
+		file := filepath.Join(d.cfg.Votes, evidenceFile)
+		list = append(list, "validators have broken the rules: `cairn finality verify` checks the evidence in "+file)
+	}
+	if s.Abstains != "" {
+		list = append(list, s.Abstains)
+	}
+	return list
+}

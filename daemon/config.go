@@ -1,0 +1,100 @@
+package daemon
+
+import (
+	"context"
+	"log/slog"
+	"time"
+
+	"cairn/chain"
+	"cairn/chain/schnorr"
+	"cairn/daemon/recorder"
+	"cairn/mempool"
+	"cairn/node"
+	"cairn/p2p"
+	"cairn/rpc"
+	"cairn/store"
+)
+
+// Store is the storage that a daemon needs. Reads may run concurrently with commits.
+type Store interface {
+	node.Store
+	BodyBytes(chain.Hash) ([]byte, error) // returns the encoded body of a complete block, or node.ErrUnknown for any other block
+	Reader() (*store.Reader, error)
+	Get(name string) (value []byte, ok bool, err error)
+	Put(name string, value []byte) error
+	ReadFile(name string) ([]byte, error)     // returns fs.ErrNotExist if the file does not exist
+	WriteFile(name string, data []byte) error // replaces the file atomically
+}
+
+// Config configures a daemon. The daemon does not close Store: the caller must do so after closing the daemon.
+type Config struct {
+	Params   *chain.Params
+	Store    Store
+	Network  p2p.Config // configures the peer-to-peer network; New sets the fields Genesis, MaxBlock and Validators, and shortens Agent
+	Pool     mempool.Config
+	Pay      chain.Address // address that receives the block rewards if HasPay is set
+	HasPay   bool
+	Mine     bool    // whether to start mining immediately
+	Threads  int     // number of mining threads; 0 means one per core
+	Nice     int     // niceness of the miner's threads, 0 to 19; on Linux only
+	HashRate float64 // maximum hash rate of the miner in hashes per second; 0 means no limit
+	Version  string
+	Labels   map[string]string // names that the web page shows instead of addresses, by address
+	Logger   *slog.Logger
+
+	// returns the labels for transactions in RPC results: Labels, and those of wallets, which grow; may be nil
+	AllLabels func() map[string]rpc.Label
+
+	// returns an address that receives the block rewards instead of Pay, once there is one; may be nil; called for every
+	// template, from several goroutines
+	Payee func() (chain.Address, bool)
+
+	// returns the user's other nodes on this computer, for advice; if probe is true, with their fields Off and Ban; may be
+	// nil; called often, from several goroutines
+	Neighbours func(probe bool) []rpc.Neighbour
+
+	// enables and disables log categories at run time; nil if there are none
+	Logs Logs
+
+	// path of the data directory, which is shown in messages; may be empty
+	Place string
+
+	Clock func() time.Time // returns the current time; nil means time.Now
+
+	// wraps the node to simulate Byzantine behaviour; nil for an honest node
+	Player func(*node.Node) node.Behaviour
+
+	Open func(context.Context, p2p.Config, p2p.Handler) (*p2p.Network, error) // opens the network; nil means p2p.New; replaced in tests
+
+	// returns an error if the disk is too full to accept blocks; nil disables this check
+	Room func() error
+
+	Record *recorder.Recorder // records the node's history; nil disables recording
+
+	// called when an RPC client requests a shutdown; nil disables such requests
+	Stop func()
+
+	Votes     string              // folder for the votes; required on a network with validators, and must outlive the chain in Store
+	Validator *schnorr.PrivateKey // key with which the node votes; nil if it is not a validator
+
+	// GuardLostVotes makes a validator without votes in that folder listen until it can vote safely, unless the folder
+	// has finality.UnusedRecord. Otherwise its key is taken to be new. Set it if the key can outlive the folder.
+	GuardLostVotes bool
+}
+
+// withDefaults completes a configuration.
+func (cfg Config) withDefaults() Config {
+	if cfg.Logger == nil {
+		cfg.Logger = slog.New(slog.DiscardHandler)
+	}
+	if cfg.Clock == nil {
+		cfg.Clock = time.Now
+	}
+	if cfg.Open == nil {
+		cfg.Open = p2p.New
+	}
+	cfg.Network.Genesis, cfg.Network.MaxBlock = cfg.Params.GenesisID(), cfg.Params.MaxBlock
+	cfg.Network.Validators = cfg.Params.Validators != nil
+	cfg.Network.Agent = p2p.CutAgent(cfg.Network.Agent) // peers ban a node whose hello contains a longer one
+	return cfg
+}

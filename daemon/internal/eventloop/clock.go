@@ -1,0 +1,71 @@
+package eventloop
+
+import (
+	"sync"
+	"time"
+
+	"cairn/chain"
+)
+
+// Clock is the node's clock. It never goes back, even if the machine's clock is set back. It never stops
+// either, because requests would then not time out, and payments would not be resent. Instead, it runs at half speed
+// until the machine's clock has caught up, like adjtime (RFC 5905 §11.3).
+type Clock struct {
+	clock func() time.Time
+
+	mu    sync.Mutex // guards the fields below
+	last  chain.Time
+	slow  bool       // whether this clock runs at half speed, because the machine's clock was set back
+	from  chain.Time // time that this clock showed when the machine's clock was set back
+	since time.Time  // when the machine's clock was set back; only the monotonic reading is used
+
+	start time.Time     // when this clock was created
+	set   time.Duration // difference between the machine's clock and the monotonic clock, at start or after the last jump
+}
+
+// DetectWallClockJump reports whether the machine's clock was set or the machine slept since the last call. In both
+// cases, the wall clock and the monotonic clock have advanced by different amounts.
+func (t *Clock) DetectWallClockJump(moment time.Time) bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	set := time.Duration(t.WallTime())*time.Millisecond - moment.Sub(t.start)
+	if (set - t.set).Abs() < leap {
+		return false
+	}
+	t.set = set
+	return true
+}
+
+// leap is the smallest change of the machine's clock that DetectWallClockJump reports.
+const leap = time.Second
+
+// now returns the node's time. The argument is the current time, of which only the monotonic reading is used.
+func (t *Clock) now(moment time.Time) chain.Time {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	clock := t.WallTime()
+	if clock >= t.last {
+		t.last, t.slow = clock, false
+		return clock
+	}
+	if !t.slow {
+		t.slow, t.from, t.since = true, t.last, moment
+	}
+	t.last = max(t.last, t.from+chain.Time(moment.Sub(t.since).Milliseconds()/2))
+	return t.last
+}
+
+// LeadOverWallClock returns how far the node's clock is ahead of the machine's clock. The result is 0 unless the
+// machine's clock was set back.
+func (t *Clock) LeadOverWallClock() chain.Time {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return max(0, t.last-t.WallTime())
+}
+
+// WallTime returns the time of the machine's clock, which may have been set back.
+func (t *Clock) WallTime() chain.Time { return chain.Time(t.clock().UnixMilli()) }
+
+// Now returns the node's time. All recorded events use it, so an event never has an earlier time than the one before
+// it, even if the machine's clock is set back.
+func (t *Clock) Now() chain.Time { return t.now(time.Now()) }

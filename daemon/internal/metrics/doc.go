@@ -1,0 +1,2 @@
+// Package metrics provides a node's metrics for Prometheus.
+package metrics

@@ -1,0 +1,2 @@
+// Package rpcvalue converts the node's values to the form in which RPC results contain them.
+package rpcvalue

@@ -1,0 +1,192 @@
+package savedpool
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"slices"
+
+	"cairn/chain"
+	"cairn/daemon/internal/conflicts"
+	"cairn/daemon/internal/eventloop"
+	"cairn/node"
+	"cairn/store"
+)
+
+// Load adds the saved transactions to the mempool when the node starts.
+func (m *Saver) Load(t eventloop.Turn, self node.Peer) error {
+	n := t.Node()
+	all, err := m.readMempoolFile()
+	if err != nil {
+		return err
+	}
+	pool, err := m.readSavedTxsFromStore(keyPool)
+	if err != nil {
+		return err
+	}
+	own, err := m.readSavedTxsFromStore(keyOwn)
+	if err != nil {
+		return err
+	}
+	m.oldValues = len(pool)
+	for _, list := range pool {
+		all = append(all, list...)
+	}
+	m.unchecked = len(own)
+	for i, list := range own {
+		var ids []chain.Hash
+		for _, k := range list {
+			ids = append(ids, k.tx.ID())
+		}
+		m.fillSlot(i, slot{ids: ids})
+		all = append(all, list...)
+	}
+	m.queueForSlots(m.withoutSlot(all))
+	if err := m.restoreSavedTxs(n, self, all); err != nil {
+		return err
+	}
+	if rescued := n.TakeRescued(); len(rescued) > 0 { // a final block has forced a long reorganisation in node.New
+		m.queueForSlots(rescued)
+		_ = m.writeMempool(entriesToSave(n), n.Mempool().Seq()) // logs its errors
+	}
+	return nil
+}
+
+// withoutSlot returns the own payments that only the mempool's file contains.
+func (m *Saver) withoutSlot(all []savedTx) (txs []chain.CheckedTx) {
+	own := slices.DeleteFunc(slices.Clone(all), func(k savedTx) bool { return !k.own || m.saved[k.tx.ID()] })
+	for _, k := range m.filterValidSavedTxs(own) {
+		txs = append(txs, k.tx)
+	}
+	return txs
+}
+
+// restoreSavedTxs submits the unconfirmed transactions to the node, and makes it adopt the confirmed own payments.
+func (m *Saver) restoreSavedTxs(n *node.Node, self node.Peer, all []savedTx) error {
+	all, confirmed, err := m.splitConfirmed(all)
+	for _, k := range confirmed {
+		if k.own {
+			n.Adopt(k.tx.ID())
+		}
+	}
+	if err != nil || len(all) == 0 {
+		return err
+	}
+	err = m.resubmitSavedTxs(n, self, all)
+	m.cfg.Log.Info("restored the mempool", "kept", len(all), "waiting", n.Mempool().Len())
+	return err
+}
+
+// readMempoolFile returns the transactions in the mempool's file. If the file does not exist, there are none.
+func (m *Saver) readMempoolFile() ([]savedTx, error) {
+	raw, err := m.cfg.Store.ReadFile(store.MempoolFile)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, fmt.Errorf("read the mempool of the last run: %w", err)
+	}
+	list := m.decodeSavedTxsOrWarn(store.MempoolFile, raw)
+	for i := range list {
+		list[i].yields = true
+	}
+	return list, nil
+}
+
+// decodeSavedTxsOrWarn is like decodeSaved, but if the data is damaged, it logs a warning and returns nil.
+func (m *Saver) decodeSavedTxsOrWarn(name string, raw []byte) []savedTx {
+	list, err := decodeSaved(raw)
+	if err != nil {
+		m.cfg.Log.Warn("saved payments are damaged, so the node starts without them", "value", name, "err", err)
+	}
+	return list
+}
+
+func (m *Saver) readSavedTxsFromStore(key string) (values [][]savedTx, err error) {
+	for i := range maxValues {
+		raw, ok, err := m.cfg.Store.Get(fmt.Sprintf(key, i))
+		if err != nil {
+			return nil, fmt.Errorf("read the saved payments: %w", err)
+		}
+		if !ok {
+			break
+		}
+		values = append(values, m.decodeSavedTxsOrWarn(fmt.Sprintf(key, i), raw))
+	}
+	return values, nil
+}
+
+// splitConfirmed separates the transactions that can return to the mempool from those that are in the best chain.
+func (m *Saver) splitConfirmed(all []savedTx) (left, confirmed []savedTx, err error) {
+	if len(all) == 0 {
+		return nil, nil, nil
+	}
+	s, err := m.cfg.Loop.Reader()
+	if err != nil {
+		return nil, nil, err
+	}
+	defer s.Close()
+	for _, k := range all {
+		switch _, in, err := conflicts.ConfirmedAt(s, k.tx.ID()); {
+		case err != nil:
+			return nil, nil, fmt.Errorf("look up the saved payments in the chain: %w", err)
+		case in:
+			confirmed = append(confirmed, k)
+		default:
+			left = append(left, k)
+		}
+	}
+	return left, confirmed, nil
+}
+
+// resubmitSavedTxs submits saved transactions to the node. A transaction may come before its parent, so those with a
+// missing parent are submitted again after the others.
+func (m *Saver) resubmitSavedTxs(n *node.Node, self node.Peer, all []savedTx) error {
+	now := m.cfg.Loop.Clock().WallTime()
+	checked := m.filterValidSavedTxs(all)
+	for came := true; came && len(checked) > 0; {
+		came = false
+		var again []recheckedTx
+		for _, k := range checked {
+			if k.own && k.yields {
+				n.Keep(k.tx) // Resubmit does not let a kept payment replace another one
+			}
+			take := func() (node.Outcome, error) { return n.Tx(now, self, k.tx) }
+			if k.own {
+				take = func() (node.Outcome, error) { return n.Resubmit(now, k.tx) }
+			}
+			out, err := take()
+			if err != nil {
+				return fmt.Errorf("restore the mempool: %w", err)
+			}
+			came = came || out.Verdict == node.Accept
+			if chain.KindOf(out.Why) == chain.MissingCoin {
+				again = append(again, k)
+			}
+		}
+		checked = again
+	}
+	return nil
+}
+
+// recheckedTx is a saved transaction that turned out to be valid.
+type recheckedTx struct {
+	tx          chain.CheckedTx
+	own, yields bool // as in savedTx
+}
+
+func (m *Saver) filterValidSavedTxs(all []savedTx) (sound []recheckedTx) {
+	for part := range slices.Chunk(all, checkBatch) {
+		txs := make([]*chain.Tx, len(part))
+		for i := range part {
+			txs[i] = part[i].tx
+		}
+		checked, errs := chain.CheckEach(m.cfg.Params, txs)
+		for i, k := range part {
+			if errs[i] == nil {
+				sound = append(sound, recheckedTx{checked[i], k.own, k.yields})
+			}
+		}
+	}
+	return sound
+}

@@ -1,0 +1,77 @@
+package timeline
+
+import (
+	"slices"
+
+	"cairn/chain"
+	"cairn/daemon/internal/eventloop"
+	"cairn/node"
+)
+
+// recordAdoptions records which blocks of this node's best chain have now been adopted by more than half of the nodes,
+// or by all of them.
+func (c *Timeline) recordAdoptions(now chain.Time, n eventloop.Chain, counted []node.Peer, tips map[node.Peer]chain.Hash) {
+	best := n.Best()
+	shared := []uint64{best.Height} // for each node that counts towards agreement, the height up to which its chain is the same as ours
+	known := map[chain.Hash]uint64{}
+	for _, who := range counted {
+		shared = append(shared, SharedHeight(n, best, tips[who], known))
+	}
+	slices.Sort(shared)
+	slices.Reverse(shared)
+	c.markAdoptedUpTo(n, best.ID, shared[len(shared)/2], func(b *blockRecord) *chain.Time { return &b.Quorum }, now)
+	c.markAdoptedUpTo(n, best.ID, shared[len(shared)-1], func(b *blockRecord) *chain.Time { return &b.All }, now)
+}
+
+// SharedHeight returns the height up to which our best chain and the chain that ends in tip are the same, or 0 if
+// that is unknown. It caches the results in the given map, because many peers may follow the same branch, and each
+// step of the search can require a disk read.
+func SharedHeight(n eventloop.Chain, best chain.State, tip chain.Hash, known map[chain.Hash]uint64) (height uint64) {
+	var way []chain.Hash
+	for len(way) < firstLook {
+		if h, ok := known[tip]; ok {
+			height = h
+			break
+		}
+		e, ok := n.Entry(tip)
+		if !ok {
+			break
+		}
+		if at, ok := n.Ancestor(best.ID, e.State.Height); ok && at == tip {
+			height = e.State.Height
+			break
+		}
+		way, tip = append(way, tip), e.Header.Prev
+	}
+	// the search reached its limit: cache the result only for the tip, because a search that starts at an ancestor may
+	// succeed
+	if len(way) == firstLook {
+		way = way[:1]
+	}
+	for _, id := range way {
+		known[id] = height
+	}
+	return height
+}
+
+// markAdoptedUpTo records that more than half of the nodes, or all of them, have adopted the block at the given height.
+// They have then adopted its ancestors as well. The given function selects the field for the time:
+// Quorum or All. markAdoptedUpTo stops at the first block that already has a time in this field.
+func (c *Timeline) markAdoptedUpTo(n eventloop.Chain, best chain.Hash, height uint64, when func(*blockRecord) *chain.Time, now chain.Time) {
+	id, ok := n.Ancestor(best, height)
+	for ok {
+		b := c.blockRecord(id)
+		if b == nil {
+			return
+		}
+		t := when(b)
+		if *t != 0 {
+			return
+		}
+		*t = now
+		if b.Seen != 0 {
+			c.agree(t == &b.Quorum, now-b.Seen)
+		}
+		id = b.Prev
+	}
+}

@@ -1,0 +1,164 @@
+package daemon
+
+import (
+	"context"
+	"fmt"
+	"math"
+	"math/rand/v2"
+	"runtime"
+
+	"github.com/libp2p/go-libp2p/core/peer"
+
+	"cairn/chain"
+	"cairn/daemon/internal/censuskeeper"
+	"cairn/daemon/internal/chansync"
+	"cairn/daemon/internal/conflicts"
+	"cairn/daemon/internal/eventloop"
+	"cairn/daemon/internal/events"
+	"cairn/daemon/internal/metrics"
+	"cairn/daemon/internal/reorglog"
+	"cairn/daemon/internal/savedpool"
+	"cairn/daemon/internal/timeline"
+	"cairn/finality"
+	"cairn/miner"
+	"cairn/netsync"
+	"cairn/node"
+	"cairn/p2p"
+	"cairn/rpc"
+	"cairn/store"
+)
+
+const maxLoads = 4 // maximum number of answers that are read from disk at the same time, because each can use many megabytes of memory
+
+// newDaemon creates the parts that need neither the disk nor the network.
+func newDaemon(cfg Config) *Daemon {
+	d := &Daemon{
+		cfg: cfg, p: cfg.Params, log: cfg.Logger, lifetime: newLifetime(), committee: finality.New(cfg.Params),
+		networkUp: make(chan struct{}), outbox: newOutbox(),
+		readSlots: make(chansync.Semaphore, maxLoads), unreadable: unreadableBlocks{of: map[chain.Hash]bool{}},
+		mining:  miningState{feesChanged: make(chan struct{}, 1)},
+		metrics: metrics.New(), feed: rpc.NewFeed(), eventsPending: make(chan struct{}, 1),
+	}
+	d.loop = eventloop.New(d.life, eventloop.Config{
+		Store: cfg.Store, Clock: cfg.Clock, Room: d.diskFullError, Closing: d.closing,
+		Committed: d.metrics.RecordCommit, Record: cfg.Record, Log: d.log,
+	})
+	d.cfg.Store = isolatedStore{cfg.Store, d.loop}
+	d.timeline = timeline.New(d.p, d.metrics.RecordAdoptionTime)
+	d.checker = &allCores{
+		p: d.p, life: d.life, loop: d.loop, store: d.cfg.Store, metrics: d.metrics,
+		slots: make(chansync.Semaphore, runtime.GOMAXPROCS(0)),
+	}
+	d.initAdmissionQueues()
+	if d.cfg.Network.Metrics == nil {
+		d.cfg.Network.Metrics = d.metrics.Registerer()
+	}
+	return d
+}
+
+// isolatedStore is a Store whose readers never see a long reorganisation half done.
+type isolatedStore struct {
+	Store
+	loop *eventloop.Loop
+}
+
+func (s isolatedStore) Reader() (*store.Reader, error) { return s.loop.Reader() }
+
+// open starts the event loop, the miner, the network and the background tasks, in this order.
+func (d *Daemon) open() (err error) {
+	if err := d.openLoop(); err != nil {
+		return err
+	}
+	d.all.Go(d.loop.Run)
+	d.miner, err = miner.New(miner.Config{
+		Params: d.p, Source: templateFunc(d.templateForMiner), Found: d.submitMinedBlock,
+		Threads: d.cfg.Threads, Nice: d.cfg.Nice, HashRate: d.cfg.HashRate, Log: d.log,
+	})
+	if err != nil {
+		return err
+	}
+	diskFull := d.watchDisk(false)
+	if d.net, err = d.cfg.Open(d.life, d.cfg.Network, d); err != nil {
+		return err
+	}
+	close(d.networkUp)
+	d.metrics.Registerer().MustRegister(metrics.Gauges{
+		Params: d.p, Loop: d.loop, Network: d.net, Store: d.unwrappedStore(),
+		Miner: d.miner.Status, Stratum: d.mining.stratumStatus, Counted: d.census.CountedPeers,
+	})
+	d.all.Go(func() { d.runPeriodicTasks(diskFull) })
+	for _, f := range []func(){d.renewTemplateOnFees, d.publishBlocks, d.publishTxs, d.saver.Run, d.publishEvents} {
+		d.all.Go(f)
+	}
+	d.stepSync((*netsync.Machine).Start)
+	if s, ok := d.unwrappedStore().(asyncStore); ok {
+		d.all.Go(func() { d.watchStoreErrors(s) })
+	}
+	if d.cfg.Mine {
+		d.miner.Start()
+	}
+	return nil
+}
+
+// openLoop creates the state machines that the event loop owns.
+func (d *Daemon) openLoop() error {
+	self, err := peer.IDFromPrivateKey(d.cfg.Network.Key)
+	if err != nil {
+		return fmt.Errorf("host key: %w", err)
+	}
+	c := node.Config{
+		Peer: node.Peer(self), Params: d.p, Pool: d.cfg.Pool, Agent: d.cfg.Network.Agent, Salt: rand.Uint64(), TieSeed: rand.Uint64(),
+	}
+	if c.RuledOut, err = d.loadRuledOutBlocks(); err != nil {
+		return err
+	}
+	var gadget *finality.Gadget
+	if d.committee != nil {
+		if gadget, err = d.cfg.openVotes(d.committee); err != nil {
+			return err
+		}
+		c.Final = gadget.Final().Block
+	}
+	return d.loop.Open(eventloop.Machines{
+		Node: c, Player: d.cfg.Player,
+		Sync: netsync.Config{
+			Repeat: true, WatchClaims: true, LimitReach: true, RoundTrip: d.roundTripTime,
+			Budget: budget{d.networkReady, d.Network}, Seed: rand.Uint64(), Full: d.diskFullError, Finality: gadget,
+			Outbound: func(p node.Peer) bool { return d.networkReady() && d.net.Chose(p) },
+		},
+		Restore: func(t eventloop.Turn) error { return d.openParts(t, c.Peer) },
+		Checkpoint: func(t eventloop.Turn) {
+			d.reorgs.Checkpoint(t)
+			d.saver.Checkpoint(t)
+		},
+	})
+}
+
+// openParts opens the parts that start from the node's stored state.
+func (d *Daemon) openParts(t eventloop.Turn, self node.Peer) (err error) {
+	v := t.View()
+	d.conflicts = conflicts.Finder{Params: d.p, Loop: d.loop, PeerTips: func(v eventloop.View) []chain.Hash { return d.census.Tips(v) }}
+	d.saver = savedpool.New(d.life, savedpool.Config{
+		Params: d.p, Store: d.cfg.Store, Loop: d.loop, Conflicts: d.conflicts, Resubmit: d.resubmit, Log: d.log,
+	})
+	if err := d.saver.Load(t, self); err != nil {
+		return err
+	}
+	if d.cfg.Record != nil {
+		if err := d.cfg.Record.Start(p2p.Name(self), d.p, d.cfg.Store, t.Node().Mempool().IDs(math.MaxInt)); err != nil {
+			return err
+		}
+	}
+	d.loadedAt = d.loop.Clock().WallTime()
+	d.events = events.NewCursor(v, d.cfg.Record)
+	d.finalHeight.Store(v.Chain().Final().Height)
+	d.timeline.RecordStoredBlocks(v.Chain())
+	*d.asks.In(v) = map[*netsync.Ask]context.CancelFunc{}
+	d.census = censuskeeper.Open(d.life, v, censuskeeper.Config{
+		Self: self, Agent: d.cfg.Network.Agent, InLab: d.isInLab(), NeverStatesRate: d.neverStatesHashRate(),
+		Loop: d.loop, Store: d.cfg.Store, Log: d.log, Changed: d.eventsPending,
+		AwaitNetwork: d.waitForNetwork, Network: d.Network, Blame: d.recordPeerViolation, HashRate: d.statedHashRate, Room: d.diskFullError,
+	})
+	d.reorgs, err = reorglog.Open(v, d.loop, d.cfg.Store, d.log)
+	return err
+}
