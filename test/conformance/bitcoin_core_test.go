@@ -17,11 +17,11 @@ func TestBitcoinCoreClientCallsEveryMethod(t *testing.T) {
 		t.Skip("not installed: run `npm ci` in this folder, or `make conformance`")
 	}
 	s := newFixture(t)
-	client, wait := s.talkTo("node", "bitcoin_core.js", "http://"+s.addr, user, password)
+	client, wait := s.talkTo("node", "bitcoin_core.js", "http://"+s.RPC, user, password)
 	s.special(client)
 	known, byName := s.talk(client, "bitcoin-core")
 	wait()
-	s.quit()
+	s.awaitExit()
 	fmt.Printf("bitcoin-core: %d calls through functions of its own, by name: %s\n", known, strings.Join(byName, ", "))
 }
 

@@ -24,7 +24,7 @@ func python(t *testing.T) string {
 func TestBitcoinlibCallsEveryMethod(t *testing.T) {
 	program := python(t)
 	s := newFixture(t)
-	client, wait := s.talkTo(program, "bitcoinlib.py", fmt.Sprintf("http://%s:%s@%s", user, password, s.addr))
+	client, wait := s.talkTo(program, "bitcoinlib.py", fmt.Sprintf("http://%s:%s@%s", user, password, s.RPC))
 	for _, try := range []struct {
 		method string
 		args   []any
@@ -41,6 +41,6 @@ func TestBitcoinlibCallsEveryMethod(t *testing.T) {
 	}
 	known, byName := s.talk(client, "bitcoinlib")
 	wait()
-	s.quit()
+	s.awaitExit()
 	fmt.Printf("bitcoinlib: %d calls through functions of its own, through RawProxy: %s\n", known, strings.Join(byName, ", "))
 }

@@ -29,7 +29,7 @@ func TestBtcctlCallsEveryMethod(t *testing.T) {
 			show(t, cut(what), answer)
 		}
 	}
-	s.quit()
+	s.awaitExit()
 	fmt.Printf("btcctl: %d calls answered; it knows no %s\n", len(known), strings.Join(strange, ", "))
 	if len(known) < 30 {
 		t.Errorf("only %d calls were answered", len(known))
@@ -58,7 +58,7 @@ func words(q question) []string {
 
 // config creates an empty configuration file. Without one, btcctl would write its own.
 func (s *fixture) config() string {
-	path := filepath.Join(s.dir, "btcctl.conf")
+	path := filepath.Join(s.Dir, "btcctl.conf")
 	if err := os.WriteFile(path, nil, 0o600); err != nil {
 		s.Fatal(err)
 	}
@@ -68,11 +68,11 @@ func (s *fixture) config() string {
 func (s *fixture) btcctl(q question) (string, error) {
 	s.Helper()
 	args := append([]string{
-		"--configfile=" + s.config(), "--notls", "--rpcserver=" + s.addr, "--rpcuser=" + user,
+		"--configfile=" + s.config(), "--notls", "--rpcserver=" + s.RPC, "--rpcuser=" + user,
 		"--rpcpass=" + password,
 	}, words(q)...)
 	c := exec.Command(program(s.T, "btcctl"), args...)
-	c.Env = append(os.Environ(), "HOME="+s.dir)
+	c.Env = append(os.Environ(), "HOME="+s.Dir)
 	out, err := c.CombinedOutput()
 	return string(out), err
 }

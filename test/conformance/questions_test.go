@@ -3,6 +3,8 @@ package conformance
 import (
 	"strings"
 	"testing"
+
+	"cairn/internal/testproc"
 )
 
 // question is a call, and a text that its result must contain.
@@ -19,8 +21,8 @@ func (s *fixture) questions() []question {
 	b2, b4 := s.blocks[1], s.blocks[3]
 	paid, parent, child := s.paid.ID().String(), s.parent.ID().String(), s.child.ID().String()
 	fresh := s.fresh.ID().String()
-	proof := ask[string](s.node, "gettxoutproof", []string{paid})
-	header := ask[string](s.node, "getblockheader", b4, false)
+	proof := testproc.Ask[string](s.node, "gettxoutproof", []string{paid})
+	header := testproc.Ask[string](s.node, "getblockheader", b4, false)
 	return []question{
 		q("help", "getblockcount"),
 		q("help", "verbosity", "getblock"),
@@ -126,12 +128,12 @@ func TestSuiteCoversEveryMethodSharedWithBitcoinCore(t *testing.T) {
 	for _, q := range s.questions() {
 		asked[q.method] = true
 	}
-	for line := range strings.Lines(ask[string](s.node, "help")) {
+	for line := range strings.Lines(testproc.Ask[string](s.node, "help")) {
 		name, _, _ := strings.Cut(strings.TrimSpace(line), " ")
 		if name != "" && name != "==" && !asked[name] {
 			t.Errorf("no client calls %s", name)
 		}
 	}
-	ask[string](s.node, "stop")
-	s.quit()
+	testproc.Ask[string](s.node, "stop")
+	s.awaitExit()
 }

@@ -35,7 +35,7 @@ type call struct {
 func TestRPCClientCallsEveryMethod(t *testing.T) {
 	s := newFixture(t)
 	c, err := rpcclient.New(&rpcclient.ConnConfig{
-		Host: s.addr, User: user, Pass: password, HTTPPostMode: true, DisableTLS: true,
+		Host: s.RPC, User: user, Pass: password, HTTPPostMode: true, DisableTLS: true,
 	}, nil)
 	if err != nil {
 		t.Fatal(err)
@@ -57,7 +57,7 @@ func TestRPCClientCallsEveryMethod(t *testing.T) {
 			show(t, "rpcclient "+call.name, string(b))
 		}
 	}
-	s.quit()
+	s.awaitExit()
 	fmt.Printf("rpcclient: %d calls answered\n", answered)
 }
 

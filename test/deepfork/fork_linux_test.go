@@ -1,13 +1,10 @@
 package deepfork
 
 import (
-	"bytes"
 	"cmp"
-	"encoding/json"
 	"flag"
-	"fmt"
-	"net/http"
 	"os"
+	"path/filepath"
 	"strconv"
 	"strings"
 	"syscall"
@@ -26,8 +23,6 @@ var (
 )
 
 const (
-	user, password = "user", "password-for-measuring"
-
 	queryEvery = 50 * time.Millisecond
 	oldLimit   = 250_000 // releases up to 0.6.0 never resolve deeper forks
 )
@@ -59,17 +54,17 @@ func TestDeepForkIsMeasured(t *testing.T) {
 
 // resolve connects a node to a peer with a heavier chain, and queries it until it follows that chain. It fails if an
 // answer names a tip from the middle of the reorganisation.
-func resolve(t *testing.T, n, peer *process) {
-	from, to := n.status(), peer.status()
-	began, cpu := time.Now(), testproc.CPUTime(t, n.pid)
-	n.call(nil, "addnode", "127.0.0.1:"+peer.port, "add")
+func resolve(t *testing.T, n, peer *testproc.Node) {
+	from, to := testproc.Ask[status](n, "getstatus"), testproc.Ask[status](peer, "getstatus")
+	began, cpu := time.Now(), testproc.CPUTime(t, n.PID())
+	testproc.Ask[any](n, "addnode", "127.0.0.1:"+peer.Port, "add")
 	var longest time.Duration
 	var memory float64
 	for s := from; s.Tip != to.Tip; time.Sleep(queryEvery) {
 		asked, phase := time.Now(), s.Sync.Phase
-		s = n.status()
+		s = testproc.Ask[status](n, "getstatus")
 		longest = max(longest, time.Since(asked))
-		memory = max(memory, testproc.ProcNumber(t, n.pid, "status", "RssAnon:"))
+		memory = max(memory, testproc.ProcNumber(t, n.PID(), "status", "RssAnon:"))
 		if s.Sync.Phase != phase {
 			t.Logf("after %.0f s: phase %q, height %d of %d", time.Since(began).Seconds(), s.Sync.Phase, s.Sync.Height, s.Sync.Target)
 		}
@@ -78,28 +73,18 @@ func resolve(t *testing.T, n, peer *process) {
 		}
 	}
 	t.Logf("undid %d blocks and connected %d in %.0f s: CPU time %.1f s, peak anonymous memory %.0f MB, longest wait of a query %.2f s",
-		from.Height, to.Height, time.Since(began).Seconds(), (testproc.CPUTime(t, n.pid) - cpu).Seconds(), memory/1024, longest.Seconds())
-}
-
-// process is a running node.
-type process struct {
-	t    *testing.T
-	pid  int
-	url  string // of the RPC server, with the password
-	port string // for peers
+		from.Height, to.Height, time.Since(began).Seconds(), (testproc.CPUTime(t, n.PID()) - cpu).Seconds(), memory/1024, longest.Seconds())
 }
 
 // start runs a node on a copy of a data directory.
-func start(t *testing.T, program, original string) *process {
-	home, rpc := t.TempDir(), cairntest.FreePort(t)
-	must(t, os.CopyFS(home+"/data", os.DirFS(original)))
-	n := &process{t: t, url: fmt.Sprintf("http://%s:%s@127.0.0.1:%s/", user, password, rpc), port: cairntest.FreePort(t)}
-	cmd := testproc.Command(t.Context(), home, program, "node", "--network", "regtest", "--data-dir", home+"/data", "--discover", "none",
-		"--rpc", "127.0.0.1:"+rpc, "--rpc-user", user, "--rpc-password", password, "--listen", "/ip4/127.0.0.1/tcp/"+n.port)
+func start(t *testing.T, program, original string) *testproc.Node {
+	n := testproc.NewNode(t, program, filepath.Join(t.TempDir(), "data"), "--network", "regtest", "--discover", "none")
+	must(t, os.CopyFS(n.Dir, os.DirFS(original)))
+	cmd := n.NodeCommand()
 	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
-	running := testproc.Start(t, cmd)
-	n.pid = cmd.Process.Pid
-	running.Until("it has started", func() bool { return n.try(nil, "getblockcount") == nil })
+	n.Launch(cmd)
+	t.Cleanup(func() { n.Stop(os.Kill) })
+	n.AwaitAnswer()
 	return n
 }
 
@@ -110,37 +95,4 @@ type status struct {
 		Phase          string
 		Height, Target int
 	}
-}
-
-func (n *process) status() (s status) {
-	n.call(&s, "getstatus")
-	return s
-}
-
-func (n *process) call(result any, method string, params ...any) {
-	n.t.Helper()
-	must(n.t, n.try(result, method, params...))
-}
-
-func (n *process) try(result any, method string, params ...any) error {
-	body, err := json.Marshal(map[string]any{"jsonrpc": "1.0", "id": 1, "method": method, "params": append([]any{}, params...)})
-	if err != nil {
-		return err
-	}
-	res, err := http.Post(n.url, "application/json", bytes.NewReader(body))
-	if err != nil {
-		return err
-	}
-	defer res.Body.Close()
-	answer := struct {
-		Result any
-		Error  *struct{ Message string }
-	}{Result: result}
-	if err := json.NewDecoder(res.Body).Decode(&answer); err != nil {
-		return err
-	}
-	if answer.Error != nil {
-		return fmt.Errorf("%s: %s", method, answer.Error.Message)
-	}
-	return nil
 }

@@ -72,7 +72,7 @@ var steps = []func(c *contender, round []payment){
 		c.measure(gossip, c.middle, len(txs), func() {
 			c.measure(published, c.first, len(txs), func() {
 				c.first.inBatches("sendrawtransaction", txs, nil)
-				testproc.Until(c.last.t, "all payments have arrived", func() bool { return c.last.pooled() == want })
+				testproc.Until(c.last.T, "all payments have arrived", func() bool { return c.last.pooled() == want })
 			})
 		})
 		c.relaying += time.Since(began)
@@ -151,7 +151,7 @@ func TestOlderPeersKeepUpWithPublishedPayments(t *testing.T) {
 			before = got
 			time.Sleep(2 * time.Second) // nothing reports a dropped message, so wait until no more arrive
 		}
-		bans := len(ask[[]any](n, "listbanned"))
+		bans := len(testproc.Ask[[]any](n, "listbanned"))
 		fmt.Printf("older node %d: %d dropped, %d bans\n", i+1, len(txs)-got, bans)
 		if got != len(txs) || bans > 0 {
 			t.Fail()

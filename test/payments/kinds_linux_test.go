@@ -16,6 +16,7 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/schnorr"
+	"cairn/internal/testproc"
 	"cairn/wallet"
 )
 
@@ -52,7 +53,7 @@ func (cairn) fund(n *node, count int) (all []payment) {
 	keys := map[chain.Address]schnorr.PrivateKey{rich.Public(): rich}
 	spend := func(in chain.Input, outs ...chain.Output) *chain.Tx {
 		tx := &chain.Tx{Inputs: []chain.Input{in}, Outputs: outs}
-		must(n.t, tx.Sign(p.GenesisID(), keys))
+		must(n.T, tx.Sign(p.GenesisID(), keys))
 		return tx
 	}
 	first := p.Genesis.Coinbase.Outputs[0]
@@ -61,7 +62,7 @@ func (cairn) fund(n *node, count int) (all []payment) {
 		var outs []chain.Output
 		for i := range splitSize {
 			key, err := schnorr.NewPrivateKey(secret(len(all) + i))
-			must(n.t, err)
+			must(n.T, err)
 			to := chain.Address(key.Public())
 			keys[to], outs = key.Unchecked(), append(outs, chain.Output{Value: part, To: to})
 		}
@@ -69,8 +70,8 @@ func (cairn) fund(n *node, count int) (all []payment) {
 		split := spend(coin, append(outs, change)...)
 		id := split.ID()
 		coin.Prev, coin.Value = chain.OutPoint{Tx: id, Index: splitSize}, change.Value
-		ask[string](n, "sendrawtransaction", hex.EncodeToString(split.Bytes()))
-		ask[[]string](n, "generatetoaddress", 1, p.FormatAddress(coin.Owner))
+		testproc.Ask[string](n, "sendrawtransaction", hex.EncodeToString(split.Bytes()))
+		testproc.Ask[[]string](n, "generatetoaddress", 1, p.FormatAddress(coin.Owner))
 		for i, o := range outs {
 			tx := spend(chain.Input{Prev: chain.OutPoint{Tx: id, Index: uint32(i)}, Value: part, Owner: o.To},
 				chain.Output{Value: part / 4, To: outs[(i+1)%splitSize].To}, chain.Output{Value: part - part/4 - 1000, To: o.To})
@@ -112,13 +113,13 @@ func (b btcd) args(dir, rpc, p2p string) []string {
 
 func (btcd) fund(n *node, count int) (all []payment) {
 	const part = 4_000_000
-	ids := ask[[]string](n, "generate", 400) // activates SegWit and Taproot
+	ids := testproc.Ask[[]string](n, "generate", 400) // activates SegWit and Taproot
 	rich, _ := taproot(minerKey)
 	for ; len(all) < count; ids = ids[1:] {
-		raw, err := hex.DecodeString(ask[string](n, "getblock", ids[0], 0))
-		must(n.t, err)
+		raw, err := hex.DecodeString(testproc.Ask[string](n, "getblock", ids[0], 0))
+		must(n.T, err)
 		var block wire.MsgBlock
-		must(n.t, block.Deserialize(bytes.NewReader(raw)))
+		must(n.T, block.Deserialize(bytes.NewReader(raw)))
 		reward := block.Transactions[0]
 		var keys []*btcec.PrivateKey
 		var outs []*wire.TxOut
@@ -127,23 +128,23 @@ func (btcd) fund(n *node, count int) (all []payment) {
 			keys, outs = append(keys, key), append(outs, wire.NewTxOut(part, script))
 		}
 		change := wire.NewTxOut(reward.TxOut[0].Value-splitSize*part-100_000, reward.TxOut[0].PkScript)
-		split := keySpend(n.t, wire.OutPoint{Hash: reward.TxHash()}, reward.TxOut[0], rich, append(outs, change)...)
+		split := keySpend(n.T, wire.OutPoint{Hash: reward.TxHash()}, reward.TxOut[0], rich, append(outs, change)...)
 		id := split.TxHash()
-		ask[string](n, "sendrawtransaction", hexOf(n.t, split))
-		ask[[]string](n, "generate", 1)
+		testproc.Ask[string](n, "sendrawtransaction", hexOf(n.T, split))
+		testproc.Ask[[]string](n, "generate", 1)
 		for i, o := range outs {
-			tx := keySpend(n.t, wire.OutPoint{Hash: id, Index: uint32(i)}, o, keys[i],
+			tx := keySpend(n.T, wire.OutPoint{Hash: id, Index: uint32(i)}, o, keys[i],
 				wire.NewTxOut(part/4, outs[(i+1)%splitSize].PkScript), wire.NewTxOut(part-part/4-1000, o.PkScript))
-			valid := hexOf(n.t, tx)
+			valid := hexOf(n.T, tx)
 			tx.TxIn[0].Witness[0][63] ^= 1
-			all = append(all, payment{valid, hexOf(n.t, tx)})
+			all = append(all, payment{valid, hexOf(n.T, tx)})
 		}
 	}
 	return all
 }
 
 // keySpend signs a transaction with one input, as BIP341 specifies for SIGHASH_DEFAULT.
-func keySpend(t *testing.T, prev wire.OutPoint, coin *wire.TxOut, key *btcec.PrivateKey, outs ...*wire.TxOut) *wire.MsgTx {
+func keySpend(t testing.TB, prev wire.OutPoint, coin *wire.TxOut, key *btcec.PrivateKey, outs ...*wire.TxOut) *wire.MsgTx {
 	tx := &wire.MsgTx{Version: 2, TxIn: []*wire.TxIn{wire.NewTxIn(&prev, nil, nil)}, TxOut: outs}
 	var outputs bytes.Buffer
 	for _, o := range outs {
@@ -165,7 +166,7 @@ func keySpend(t *testing.T, prev wire.OutPoint, coin *wire.TxOut, key *btcec.Pri
 	return tx
 }
 
-func hexOf(t *testing.T, tx *wire.MsgTx) string {
+func hexOf(t testing.TB, tx *wire.MsgTx) string {
 	var raw bytes.Buffer
 	must(t, tx.Serialize(&raw))
 	return hex.EncodeToString(raw.Bytes())

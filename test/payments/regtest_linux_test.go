@@ -2,7 +2,7 @@ package payments
 
 import (
 	"fmt"
-	"strings"
+	"net/url"
 	"testing"
 
 	"cairn/cmd/cairn/cairntest"
@@ -11,12 +11,15 @@ import (
 
 // startRegtest runs `cairn regtest` with a temporary data directory.
 func startRegtest(t *testing.T, program string) *node {
-	cmd := testproc.Command(t.Context(), t.TempDir(), program, "regtest", "--json")
+	n := testproc.NewNode(t, program, t.TempDir())
+	cmd := testproc.Command(t.Context(), n.Dir, program, "regtest", "--json")
 	cmd.Env = append(cmd.Env, "TMPDIR="+t.TempDir()) // the process is killed, and cannot remove its files
-	p := testproc.Background(t, cmd)
-	p.AwaitOutput("}\n")
-	url := testproc.Decode[struct{ URL string }](t, p.Log.String()).URL
-	return &node{t: t, process: p, url: strings.TrimSuffix(url, "/")}
+	n.Launch(cmd)
+	n.Process.AwaitOutput("}\n")
+	server, err := url.Parse(testproc.Decode[struct{ URL string }](t, n.Process.Log.String()).URL)
+	must(t, err)
+	n.RPC, n.Login = server.Host, server.User
+	return &node{n}
 }
 
 // The programs take turns at what a developer's test suite waits for. The columns are medians.
@@ -45,17 +48,17 @@ func TestRegtestIsBenchmarkedAgainstBtcd(t *testing.T) {
 	}
 	saveAndRevertAt := func(height int) {
 		for _, n := range nodes[1:] {
-			for left := height - ask[int](n, "getblockcount"); left > 0; left -= 1000 {
-				ask[[]string](n, "generate", min(left, 1000))
+			for left := height - testproc.Ask[int](n, "getblockcount"); left > 0; left -= 1000 {
+				testproc.Ask[[]string](n, "generate", min(left, 1000))
 			}
 		}
-		compare(fmt.Sprintf("10 × savestate and revertstate with %d blocks", ask[int](nodes[1], "getblockcount")), 1, func(n *node) {
+		compare(fmt.Sprintf("10 × savestate and revertstate with %d blocks", testproc.Ask[int](nodes[1], "getblockcount")), 1, func(n *node) {
 			for range 10 { // one call costs about as much as a garbage collection, which may or may not fall into it
-				ask[any](n, "revertstate", ask[int](n, "savestate"))
+				testproc.Ask[any](n, "revertstate", testproc.Ask[int](n, "savestate"))
 			}
 		})
 	}
 	saveAndRevertAt(300)
-	compare("generate 1000", 0, func(n *node) { ask[[]string](n, "generate", 1000) })
+	compare("generate 1000", 0, func(n *node) { testproc.Ask[[]string](n, "generate", 1000) })
 	saveAndRevertAt(10_000)
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"cairn/cmd/cairn/cairntest"
+	"cairn/internal/testproc"
 )
 
 var blocksFlag = flag.Int("blocks", 20_000, "the number of empty blocks that new nodes download")
@@ -44,7 +45,7 @@ func printRatios(what string, ratios []float64) {
 func startWithBlocks(t *testing.T, k kind, program string) *node {
 	n := start(t, k, program)
 	for left := *blocksFlag; left > 0; left -= 1000 {
-		ask[[]string](n, "generate", min(left, 1000))
+		testproc.Ask[[]string](n, "generate", min(left, 1000))
 	}
 	return n
 }
@@ -53,16 +54,16 @@ func startWithBlocks(t *testing.T, k kind, program string) *node {
 // counts the whole life of the process, because both programs postpone some writes until they stop.
 func syncCost(t *testing.T, k kind, program string, peer *node) float64 {
 	n := start(t, k, program)
-	ask[any](n, "addnode", "127.0.0.1:"+peer.p2p, "add")
+	testproc.Ask[any](n, "addnode", "127.0.0.1:"+peer.Port, "add")
 	for height := 0; height < *blocksFlag; {
 		before := height
-		n.process.Until("it has more blocks", func() bool {
+		n.Process.Until("it has more blocks", func() bool {
 			time.Sleep(200 * time.Millisecond) // frequent calls would add to the cost
-			height = ask[int](n, "getblockcount")
+			height = testproc.Ask[int](n, "getblockcount")
 			return height > before
 		})
 	}
-	n.process.Stop(syscall.SIGTERM)
-	ended := n.process.Cmd.ProcessState
+	n.Process.Stop(syscall.SIGTERM)
+	ended := n.Process.Cmd.ProcessState
 	return float64((ended.UserTime() + ended.SystemTime()).Microseconds()) / float64(*blocksFlag)
 }
