@@ -25,11 +25,13 @@ func TestWaitBlocksWhileLinkBetweenNamespacesIsDown(t *testing.T) {
 	}
 
 	waits := []*waitCommand{c.startWait(0, c.payOneself(0), "before"), c.startWait(1, c.payOneself(1), "before")}
-	repair := c.all[1].Unplug()
+	repair, outage := c.all[1].Unplug(), time.After(2*time.Minute)
 	apart := []string{c.payOneself(0), c.payOneself(1)} // pay now: later, a payment could spend the reward for a block that will be undone
-	time.Sleep(time.Minute)                             // the connection times out after 40 s
+	for i := range 2 {
+		c.until("the connection has timed out", func() bool { return c.ask(i, "getconnectioncount") == "0" })
+	}
 	waits = append(waits, c.startWait(0, apart[0], "during"), c.startWait(1, apart[1], "during"))
-	time.Sleep(time.Minute)
+	<-outage
 	for _, w := range waits {
 		c.run(w.node, "wait", w.tx, "--confirmations", waitDepth, "--nodes", "1", "--timeout", "2m")
 	}
