@@ -32,6 +32,9 @@ var resources = []resource{
 // minutes.
 func (s *soak) checkResources() {
 	s.t.Helper()
+	if len(s.rows) == 0 {
+		s.t.Fatalf("no sample was taken in %v: run for longer", *soakFlag)
+	}
 	warm := min(int(*soakFlag/time.Second)/3, 600)
 	out := testpeer.Printed(s.t, "soak.txt")
 	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
