@@ -19,6 +19,7 @@ import (
 	"cairn/chain"
 	"cairn/daemon"
 	"cairn/dirlock"
+	"cairn/internal/advice"
 	"cairn/internal/datadir"
 	"cairn/p2p"
 	"cairn/rpc"
@@ -101,7 +102,15 @@ func (n *Node) startDaemonAndRPC() error {
 	if err := n.writeDataDir(); err != nil {
 		return err
 	}
-	n.server, err = rpc.Start(rpc.Config{Listen: n.cfg.RPC, Cookie: n.path(datadir.Cookie), Log: n.cfg.Logger}, n.backend())
+	dir, err := filepath.Abs(n.path("."))
+	if err != nil {
+		return err
+	}
+	server := rpc.Config{
+		Listen: n.cfg.RPC, Cookie: n.path(datadir.Cookie), Log: n.cfg.Logger,
+		Suggest: func(line string) string { return line + " --data-dir " + advice.Quote(dir) },
+	}
+	n.server, err = rpc.Start(server, n.backend())
 	if err != nil {
 		return err
 	}

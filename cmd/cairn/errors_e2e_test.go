@@ -48,7 +48,8 @@ func TestErrorsExplainConflictsWithRunningNode(t *testing.T) {
 	u.refused(1, second+any+" --peer nonsense", `no node "nonsense": your nodes are one`)
 	u.refused(1, second+any+" --mine-to nonsense", `"nonsense" is not an address`)
 
-	for _, bad := range []string{"nonsense", "/ip4/127.0.0.1", "/ip4/127.0.0.1/tcp/seven"} {
+	u.refused(1, "peers add nonsense --data-dir one", `no peer is called "nonsense"`)
+	for _, bad := range []string{"non.sense", "/ip4/127.0.0.1", "/ip4/127.0.0.1/tcp/seven"} {
 		u.refused(1, "peers add "+bad+" --data-dir one", fmt.Sprintf("peer address %q: ", bad))
 	}
 	// no node listens there yet
@@ -57,7 +58,7 @@ func TestErrorsExplainConflictsWithRunningNode(t *testing.T) {
 	u.run("peers", "forget", closed, "--data-dir", "one")
 	u.refused(1, "peers forget "+closed+" --data-dir one", "has not been added")
 	u.refused(1, "peers drop 12D3KooWnobody --data-dir one",
-		`no peer has the id or address "12D3KooWnobody": `+"`cairn peers --data-dir one` lists")
+		`no connected peer has the name, id or address "12D3KooWnobody": `+"`cairn peers --data-dir "+u.path("one")+"` lists")
 	none := strings.Repeat("0", 63) + "7"
 	u.refused(2, "tx "+none+" --data-dir one", "the node does not know "+none)
 	u.refused(2, "block "+none+" --data-dir one", "the node has no block "+none)

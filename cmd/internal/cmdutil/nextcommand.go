@@ -141,8 +141,11 @@ func (s suggester) repeat(flags ...string) (text string) {
 			continue
 		}
 		value := s.flagValue(flag)
-		if path, err := filepath.Abs(value); err == nil && s.isRelativePath(flag) {
-			value = path
+		if flag == "wallet" {
+			value, _ = s.WalletPath(value) // fails only for an empty value
+		}
+		if s.isRelativePath(flag) {
+			value = AbsolutePath(value)
 		}
 		text += " --" + flag + " " + ShellQuote(value)
 	}

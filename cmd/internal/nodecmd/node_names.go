@@ -17,6 +17,16 @@ func (o *nodeOptions) findNodes(env *cmdutil.Env, p *chain.Params, dir string) {
 	}
 }
 
+// identity returns this node with the name and the wallet of this start.
+func (o nodeOptions) identity() localnode.Node {
+	n := o.self
+	if o.faults != nil {
+		n.Kind = localnode.InLab
+	}
+	n.Name, n.Wallet = n.NameWith(o.name), cmdutil.AbsolutePath(o.own.path)
+	return n
+}
+
 // resolveNames replaces the names in --peer and --mine-to with addresses.
 func (o *nodeOptions) resolveNames(env *cmdutil.Env, p *chain.Params) error {
 	var peers []string

@@ -144,7 +144,7 @@ func hasUDP() bool {
 func (o nodeOptions) startRPC(p *chain.Params, dir string, d *daemon.Daemon) (server *rpc.Server, err error) {
 	start := func(port int) (err error) {
 		cfg := o.rpcConfig(p, port, dir)
-		cfg.Metrics = d.Metrics()
+		cfg.Metrics, cfg.Suggest = d.Metrics(), cmdutil.ToNode(o.identity())
 		server, err = rpc.Start(cfg, d.Backend())
 		return err
 	}

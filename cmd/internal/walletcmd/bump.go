@@ -133,7 +133,7 @@ func (s *spender) findReplaceable(id chain.Hash) (tx *chain.Tx, state txstate.St
 		err = fmt.Errorf("%v already has %d confirmations and cannot be replaced", id, ledger.Confirmations(id))
 	case tx == nil && state.Name != txstate.Undone:
 		err = fmt.Errorf("neither the node nor this wallet's journal has transaction %v: `%s` lists the known payments",
-			id, s.suggestedCommand(s.env, "cairn wallet history"))
+			id, s.env.ToSameNode("cairn wallet history"))
 	case v.Note != "":
 		err = fmt.Errorf("%v cannot be bumped or canceled; it is %v. It is %s", id, state, v.Note)
 	case state.By != nil, state.Obstacle != txstate.None, state.Name == txstate.Undone:

@@ -114,7 +114,7 @@ func (o *createOptions) run(env *cmdutil.Env, words func(*cmdutil.Env) (string, 
 		}
 	}
 	// Check the path before prompting the user. wallet.Create checks it again.
-	if exists(path) {
+	if cmdutil.Exists(path) {
 		return fmt.Errorf("%w: %s; it was not changed: name another file with --wallet", wallet.ErrExists, path)
 	}
 	p, err := env.Params()
@@ -178,13 +178,13 @@ func (o *createOptions) findUsedAddresses(env *cmdutil.Env, w *wallet.Wallet) *f
 		if o.gap > wallet.RestoreGap {
 			again += fmt.Sprint(" --gap ", o.gap)
 		}
-		fmt.Fprintf(env.Err, "could not search for used addresses; `%s` searches again: %v\n", o.suggestedCommand(env, again), err)
+		fmt.Fprintf(env.Err, "could not search for used addresses; `%s` searches again: %v\n", env.ToSameNode(again), err)
 		return nil
 	}
 	b := balanceOf(v, 0)
 	return &foundCoins{
 		Addresses: int(w.Next(wallet.Receive) + w.Next(wallet.Change)), Coins: b.Coins, Total: b.Total, Incomplete: v.Incomplete,
-		gap: o.gap, more: o.suggestedCommand(env, fmt.Sprint("cairn wallet balance --gap ", min(10*o.gap, maxGap))),
+		gap: o.gap, more: env.ToSameNode(fmt.Sprint("cairn wallet balance --gap ", min(10*o.gap, maxGap))),
 	}
 }
 

@@ -127,7 +127,7 @@ func (o *historyOptions) run(env *cmdutil.Env, _ []string) error {
 		if len(list) == 0 && v.Incomplete != "" {
 			fmt.Fprintln(out, "this node knows of no payments, but it may lack some")
 		} else if len(list) == 0 {
-			fmt.Fprintf(out, "no payments yet: `%s` makes a payment request\n", o.suggestedCommand(env, "cairn wallet request"))
+			fmt.Fprintf(out, "no payments yet: `%s` makes a payment request\n", env.ToSameNode("cairn wallet request"))
 		}
 		shown, foreign := withoutOldForeignPayments(list, o.limit)
 		sayHistory(out, foldRewards(shown))
@@ -171,7 +171,7 @@ func (o *historyOptions) resendAdvice(env *cmdutil.Env, v *walletview.View, e *w
 	case !v.Made(e.Payment):
 		return "the sender can send it again"
 	}
-	return "to send it again: " + o.suggestedCommand(env, fmt.Sprint("cairn bump ", e.Tx))
+	return "to send it again: " + env.ToSameNode(fmt.Sprint("cairn bump ", e.Tx))
 }
 
 // omissionNote says what a history leaves out, or returns "" if it is complete.

@@ -122,7 +122,7 @@ func (o *sendOptions) send(s *spender, args []string) (*payment, error) {
 	}
 	for i, tx := range pay.txs {
 		if err := s.journalAndBroadcast(tx, nil); err != nil {
-			return nil, pay.partialSendError(i, o.suggestedCommand(s.env, "cairn wallet history"), err)
+			return nil, pay.partialSendError(i, s.env.ToSameNode("cairn wallet history"), err)
 		}
 	}
 	pay.markSent()
@@ -215,7 +215,7 @@ func (o *sendOptions) withRemedy(s *spender, err error, amount chain.Amount) err
 		if failed != nil {
 			return errors.Join(err, failed)
 		}
-		combine := o.suggestedCommand(s.env, "cairn send "+s.Params.FormatAddress(own)+" --all --wait 1")
+		combine := s.env.ToSameNode("cairn send "+s.Params.FormatAddress(own)+" --all --wait 1")
 		return fmt.Errorf("%w, or first combine the coins with `%s`", err, combine)
 	}
 	return err

@@ -133,7 +133,7 @@ func (s *spender) explainShortfall(err error, counted func(walletview.Coin) bool
 	}
 	if busy > 0 {
 		err = fmt.Errorf("%w; unconfirmed payments spend another %v CRN: `%s` shows them", err, busy,
-			s.suggestedCommand(s.env, "cairn wallet history"))
+			s.env.ToSameNode("cairn wallet history"))
 	}
 	if coming > 0 {
 		err = fmt.Errorf("%w; another %v CRN can be spent once they are confirmed", err, coming)
@@ -208,7 +208,7 @@ func (s *spender) broadcast(tx *chain.Tx) error {
 		return fmt.Errorf("the node rejected the payment: %w", err)
 	case err != nil:
 		return cmdutil.Unknown(fmt.Errorf("the node may or may not have accepted the payment %v; check with `%s`: %w",
-			tx.ID(), s.suggestedCommand(s.env, "cairn wallet history"), err))
+			tx.ID(), s.env.ToSameNode("cairn wallet history"), err))
 	case id != tx.ID():
 		return fmt.Errorf("the node returned id %v instead of the payment's id %v: do not trust this node", id, tx.ID())
 	}

@@ -1,11 +1,8 @@
 package walletcmd
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
-	"os"
-	"path/filepath"
 
 	"github.com/spf13/cobra"
 
@@ -31,34 +28,8 @@ func (s *Selection) AddFlag(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&s.Path, "wallet", "", "the wallet `FILE` (default wallet.json in the data directory)")
 }
 
-// suggestedCommand adds flags to a suggested command line, so that it uses the same wallet and node as the current
-// command.
-func (s *Selection) suggestedCommand(env *cmdutil.Env, line string) string {
-	if env.Origin("wallet") == cmdutil.FromCommandLine {
-		line += " --wallet " + cmdutil.ShellQuote(s.Path)
-	}
-	return env.ToSameNode(line)
-}
-
-// File returns the path of the user's wallet, which need not exist. If --wallet contains only a file name, File first
-// looks for this file in the working directory, and then in the data directory.
-func (s *Selection) File(env *cmdutil.Env) (string, error) {
-	path := s.Path
-	if path != "" && (filepath.Base(path) != path || exists(path)) {
-		return path, nil
-	}
-	dir, err := env.DataDir()
-	kept := filepath.Join(dir, cmp.Or(path, cmdutil.WalletFile))
-	if path == "" || err == nil && exists(kept) {
-		return kept, err
-	}
-	return path, nil
-}
-
-func exists(path string) bool {
-	_, err := os.Lstat(path)
-	return err == nil
-}
+// File returns the path of the user's wallet, which need not exist.
+func (s *Selection) File(env *cmdutil.Env) (string, error) { return env.WalletPath(s.Path) }
 
 // Open opens the wallet that --wallet selects.
 func (s *Selection) Open(env *cmdutil.Env) (*wallet.Wallet, error) {
