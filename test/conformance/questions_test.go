@@ -109,9 +109,10 @@ func (s *fixture) questions() []question {
 
 // own lists the methods that Bitcoin Core does not have.
 var own = []string{
-	"dismisspeer", "getaddresscoins", "getaddresshistory", "getaddresssummary", "getchangedaddresses", "getconvergence", "getdeposits",
-	"getdepths", "getevidence", "getload", "getnetworkparams", "getreorgs", "getrisk", "getstatus", "getstory", "gettimeline",
-	"resumevoting", "revertstate", "savestate", "sethashrate",
+	"dismisspeer", "generatereorg", "getaddresscoins", "getaddresshistory", "getaddresssummary", "getbranch",
+	"getchangedaddresses", "getconvergence", "getdeposits", "getdepths", "getevidence", "getheldtransactions", "getload",
+	"getnetworkparams", "getreorgs", "getrisk", "getstatus", "getstory", "gettimeline", "resumevoting", "revertstate",
+	"savestate", "sethashrate",
 }
 
 // TestSuiteCoversEveryMethodSharedWithBitcoinCore checks that questions contains every method of the node that Bitcoin
