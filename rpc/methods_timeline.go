@@ -146,7 +146,7 @@ func timelineMethods() []method {
 			param{name: "txids", kind: idList, doc: "up to 64 ids; unknown ones are omitted from the result"},
 			param{name: "tips", kind: idList, doc: "up to 512 ids of blocks"}),
 		define("getreorgs", "Returns the reorganisations that this node remembers, also from before a restart, "+
-			"newest first, with the fate of each transaction.", getReorgs),
+			"newest first, with the fate of each transaction. getbranch lists the blocks beyond the first 10,000.", getReorgs),
 		define("getrisk", "Returns the probability that an attacker ever reverses a transaction, "+
 			"by number of confirmations and the attacker's share of the hash rate.", getRisk,
 			param{name: "depth", kind: number, optional: true, doc: "maximum number of confirmations; default 12, at most 200"}),
@@ -197,8 +197,9 @@ func getDepths(c *call) ([]TxDepths, error) {
 func getReorgs(c *call) ([]ReorgRecord, error) {
 	reorgs := list(c.Node.ReorgRecords())
 	for i := range reorgs {
-		reorgs[i].More = max(0, len(reorgs[i].Txs)-MaxFates)
-		reorgs[i].Txs = slices.Clone(reorgs[i].Txs[:len(reorgs[i].Txs)-reorgs[i].More])
+		listed := min(len(reorgs[i].Txs), MaxFates)
+		reorgs[i].More += len(reorgs[i].Txs) - listed
+		reorgs[i].Txs = slices.Clone(reorgs[i].Txs[:listed])
 		for j := range reorgs[i].Txs {
 			reorgs[i].Txs[j].Why = Clean(reorgs[i].Txs[j].Why)
 		}
