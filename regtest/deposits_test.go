@@ -167,11 +167,8 @@ func TestGetDepositsRefusesBadArguments(t *testing.T) {
 // BenchmarkGetDeposits calls a node on disk, each of whose blocks pays one of 1,000 addresses.
 func BenchmarkGetDeposits(b *testing.B) {
 	var addresses []string
-	for i := 0; len(addresses) < 1000; i++ {
-		text := chain.Regtest().FormatAddress(chain.Address(chain.SumHash(fmt.Append(nil, i))))
-		if _, err := chain.Regtest().ParseAddress(text); err == nil {
-			addresses = append(addresses, text)
-		}
+	for i := range 1000 {
+		addresses = append(addresses, chain.Regtest().FormatAddress(chain.Address(chain.SumHash(fmt.Append(nil, i)))))
 	}
 	for _, blocks := range []int{4000, 40_000} {
 		n := startIn(b, b.TempDir())

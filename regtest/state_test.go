@@ -33,6 +33,31 @@ func TestSaveKeepsStreamsAndRevertSendsGap(t *testing.T) {
 	}
 }
 
+// The copy of a running store needs several transactions, and the indexes of its newest blocks may be unflushed.
+func TestRevertOnDiskRestoresCoinsAndIndexes(t *testing.T) {
+	if testing.Short() {
+		t.Skip("writes 600 blocks to disk")
+	}
+	n := startIn(t, t.TempDir())
+	node := n.Client()
+	submit(t, node, payFunds(1, 0))
+	call[any](t, node, "generate", 600)
+	if err := n.disk.Settle(); err != nil {
+		t.Fatal(err)
+	}
+	call[any](t, node, "generatereorg", 5)
+	state := call[int64](t, node, "savestate")
+	describe := func() string {
+		return fmt.Sprint(call[any](t, node, "gettxoutsetinfo"), call[any](t, node, "getdeposits", address(0), "", 1))
+	}
+	want := describe()
+	call[any](t, node, "generatereorg", 9)
+	call[any](t, node, "revertstate", state)
+	if got := describe(); got != want {
+		t.Errorf("the state is %.300s, want %.300s", got, want)
+	}
+}
+
 func TestSettingsSurviveSaveSetClockAndRevert(t *testing.T) {
 	node := start(t).Client()
 	call[any](t, node, "setnetworkactive", false)

@@ -205,7 +205,7 @@ func TestRequestErrorsSuggestFix(t *testing.T) {
 			fine, withoutPassword, 401,
 			"those in the file .cookie of the node's data directory",
 		},
-		"a foreign host": {fine, func(r *http.Request) { r.Host = "evil.example" }, 403, "call localhost or 127.0.0.1, or start the node with --rpc-host"},
+		"a foreign host": {fine, func(r *http.Request) { r.Host = "evil.example" }, 403, "127.0.0.1, or start the node with --rpc-host"},
 		"a foreign page": {fine, func(r *http.Request) { r.Header.Set("Origin", "https://evil.example") }, 403, "use a program"},
 		"a large body":   {strings.Repeat(" ", MaxBody) + fine, unchanged, 413, "send several smaller ones"},
 		"a large batch":  {"[" + strings.Repeat(fine+",", MaxBatch) + fine + "]", unchanged, 400, "send several requests"},

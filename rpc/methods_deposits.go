@@ -100,7 +100,7 @@ func getDeposits(c *call, v *view) (*Deposits, error) {
 	}
 	if held := judge.held; held != nil {
 		held.Conditions, err = c.conditions(held.ID)
-		result.Held, result.Stall = judge.why, held.StallOfWait(judge.goal, false)
+		result.Held, result.Stall = judge.why, c.selectThisNode(held.StallOfWait(judge.goal, false))
 	}
 	return result, err
 }

@@ -4,7 +4,6 @@ import (
 	"time"
 
 	"cairn/chain"
-	"cairn/internal/nodename"
 	"cairn/internal/stall"
 	"cairn/internal/verdict"
 )
@@ -66,11 +65,7 @@ func (info *ConvergenceInfo) stallFacts() stall.Facts {
 	if info.Conditions != nil {
 		f.Conditions = *info.Conditions
 	}
-	agents := map[string]string{info.Self.Peer: info.Self.Agent}
-	for _, o := range info.Peers {
-		agents[o.Peer] = o.Agent
-	}
-	names := nodename.Unique(agents)
+	names := info.names()
 	for _, o := range info.Peers {
 		switch {
 		case o.Counted, o.Distant:

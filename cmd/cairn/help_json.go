@@ -17,6 +17,7 @@ var jsonFields = map[string]string{
 		"`peers`, `mempool`, `hashrate`, `reorgs`, `rpc`, `data_dir`, `wallet`, `address`, `page`,\n" +
 		"and `away` if it is cut off.",
 	"cairn mempool":     "the fields of `getmempoolinfo`, and `transactions`.",
+	"cairn mine reorg":  "the fields of `generatereorg`.",
 	"cairn mine status": "the fields of `getmininginfo`.",
 	"cairn node list": "a list with `name`, `network`, `state`, `height` (null unless it runs), `peers`,\n" +
 		"`mining`, `data_dir`, `wallet`, `flags`; `pid`, `rpc` and `page` if it runs.",
@@ -38,7 +39,8 @@ var jsonFields = map[string]string{
 		"`stall` if something holds it up." + verdictFields,
 	"cairn wait": "`result`, `agreed`, `have` and `need` (numbers of nodes), `depth` on the\n" +
 		"queried node, `depths` on all nodes, `risk`, `verdict`; `trouble` if its last query\n" +
-		"failed; `stall` if something holds it up." + verdictFields,
+		"failed; `stall` if something holds it up. For an address, these describe `txid`, the\n" +
+		"payment that completes the `amount`; `payments` lists those up to it, with their `total`." + verdictFields,
 	"cairn wallet address": "`address`.",
 	"cairn wallet balance": "`confirmed`, `dust`, `immature`, `unconfirmed`, `total`, `coins`, `height`;\n" +
 		"`syncing` and `incomplete` if coins may be missing.",

@@ -39,7 +39,7 @@ type WaitOptions struct {
 func WaitCommand() *cobra.Command {
 	var o WaitOptions
 	cmd := cmdutil.WithNodeFlags(&cobra.Command{
-		Use: "wait TXID…", Short: "Wait until a transaction is confirmed on several nodes",
+		Use: "wait {TXID… | ADDRESS [AMOUNT]}", Short: "Wait until a transaction is confirmed on several nodes",
 		Long: "Waits until a transaction or a block has a number of confirmations on all nodes, on more\n" +
 			"than half of them, or on a given number of them. The nodes are the queried one, its\n" +
 			"connected peers that report a tip, and the peers that it is configured to stay connected\n" +
@@ -52,9 +52,11 @@ func WaitCommand() *cobra.Command {
 			"node knows of a heavier branch, or of votes for another one.\n\n" +
 			"With --final, waits until the validators have made it final, or its rival. With several\n" +
 			"ids, the result is that of the first one that fails, or else of the last one.\n\n" +
+			"With an ADDRESS or a payment request, waits until it has received AMOUNT, or anything, in\n" +
+			"payments that are confirmed in this way. Earlier payments, parts and mining rewards count.\n\n" +
 			"Exit codes: 0 the nodes agree, 1 it is ruled out, 2 timed out, interrupted or unknown,\n" +
 			"64 usage error.",
-		Example: "  cairn wait TXID --confirmations 3 --nodes all --timeout 1m\n  cairn wait TXID --final",
+		Example: "  cairn wait TXID --confirmations 3 --nodes all --timeout 1m\n  cairn wait TXID --final\n  cairn wait dcrn1… 12.5",
 		Args:    needsID,
 		RunE:    cmdutil.RunE(o.run),
 	})
@@ -75,20 +77,17 @@ func needsID(cmd *cobra.Command, args []string) error {
 }
 
 func (o *WaitOptions) run(env *cmdutil.Env, args []string) error {
+	if isRecipient(args[0]) {
+		return o.waitForAddress(env, args)
+	}
 	ids, err := env.ResolveIDs(args)
 	if err != nil {
 		return err
 	}
-	w, err := o.NewWaiter(env, "confirmations")
+	w, down, err := o.startWaiter(env)
 	if err != nil {
 		return err
 	}
-	w.Dial = env.Dial
-	if err := w.CheckFinal(env.Context()); err != nil {
-		return err
-	}
-	var down func()
-	w.updates, down = cmdutil.WaitForEvents(env.Context(), w.Dial)
 	defer down()
 	result, err := w.RunEach(env.Context(), ids)
 	if err != nil {
@@ -99,6 +98,19 @@ func (o *WaitOptions) run(env *cmdutil.Env, args []string) error {
 		return err
 	}
 	return result.ExitError()
+}
+
+// startWaiter returns a Waiter that follows the events of the selected node until down is called.
+func (o *WaitOptions) startWaiter(env *cmdutil.Env) (w *Waiter, down func(), err error) {
+	if w, err = o.NewWaiter(env, "confirmations"); err != nil {
+		return nil, nil, err
+	}
+	w.Dial = env.Dial
+	if err := w.CheckFinal(env.Context()); err != nil {
+		return nil, nil, err
+	}
+	w.updates, down = cmdutil.WaitForEvents(env.Context(), w.Dial)
+	return w, down, nil
 }
 
 // NewWaiter checks the options, and returns a Waiter for them. name is the name of the flag that sets Depth.
@@ -177,12 +189,16 @@ type WaitResult struct {
 	against        int64      // depth of the rival on the queried node
 	stallAtTimeout *rpc.Stall // replaces Stall if the wait times out now
 	history        string     // command line that lists the wallet's payments
+	shortfall      string     // in a wait for an address, why there is no transaction to wait for
 	NextCommand    string     `json:"-"` // command line that continues to wait, which is suggested after a timeout
 }
 
 // Run queries the node until the transaction is agreed or ruled out, or until the time limit is reached. If the first
 // query fails, Run returns an error. If a later query fails, Run tries again, unless the node answered with an error.
-func (w *Waiter) Run(ctx context.Context) (end WaitResult, err error) {
+func (w *Waiter) Run(ctx context.Context) (WaitResult, error) { return w.repeat(ctx, w.queryNode) }
+
+// repeat implements Run for any query.
+func (w *Waiter) repeat(ctx context.Context, query func(context.Context) (WaitResult, error)) (end WaitResult, err error) {
 	began, user := time.Now(), ctx
 	ctx, cancel := w.withTimeLimit(ctx)
 	defer cancel()
@@ -196,7 +212,7 @@ func (w *Waiter) Run(ctx context.Context) (end WaitResult, err error) {
 	}()
 	for asked := false; ; {
 		sent := time.Now()
-		now, err := w.queryNode(ctx)
+		now, err := query(ctx)
 		switch {
 		case err == nil:
 			last, asked = now, true
@@ -355,6 +371,8 @@ func (w *WaitResult) Print(out io.Writer) {
 		if w.Result == pending {
 			fmt.Fprintf(out, "  at its last answer, the depth on it was %s\n", cmdutil.FormatDepth(w.Depth))
 		}
+	case w.shortfall != "":
+		fmt.Fprintf(out, "%s %s: %s\n", over, after, w.shortfall)
 	case w.Result == unseen && w.Stall != nil && w.Stall.Code != stall.Alone: // a single node is often alone on purpose
 		fmt.Fprintf(out, "%s %s: the node does not know %v, which may not have reached it\n", over, after, w.ID)
 	case w.Result == unseen:
@@ -429,7 +447,11 @@ func DepthLabels(n cmdutil.PeerNames, rows []converge.Row) []string {
 // CommandLine returns a command line that waits for payments with these options, on the same node as the current
 // command. With the zero WaitOptions, it uses the defaults of `cairn wait`.
 func (o *WaitOptions) CommandLine(env *cmdutil.Env, ids ...chain.Hash) string {
-	line := "cairn wait " + cmdutil.JoinIDs(ids)
+	return o.commandLine(env, cmdutil.JoinIDs(ids))
+}
+
+func (o *WaitOptions) commandLine(env *cmdutil.Env, args string) string {
+	line := "cairn wait " + args
 	if o.Final {
 		return env.ToSameNode(line + " --final")
 	}

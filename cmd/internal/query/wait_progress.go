@@ -51,7 +51,7 @@ var figures = regexp.MustCompile(`[0-9][0-9.,]*`)
 // progressState returns a text that changes only if the progress message changes noticeably. It leaves out the figures
 // in the remarks, which move with every measurement of a hash rate.
 func (w *WaitResult) progressState() string {
-	state := fmt.Sprint(w.Result, w.Have, len(w.Nodes), w.coarseDepth(w.against))
+	state := fmt.Sprint(w.Result, w.shortfall, w.Have, len(w.Nodes), w.coarseDepth(w.against))
 	for i, row := range w.Depths {
 		if i == 0 || w.listsDepths() {
 			state += fmt.Sprint(" ", row.Fresh, row.Depth.Known, w.coarseDepth(row.Depth.N))
@@ -75,6 +75,8 @@ func (w *WaitResult) progressSummary(trouble error) string {
 	switch {
 	case trouble != nil:
 		return fmt.Sprintf("the node does not answer, retrying: %v", trouble)
+	case w.shortfall != "":
+		return w.shortfall
 	case w.Result == unseen:
 		return "the node does not know it"
 	case w.forFinal:

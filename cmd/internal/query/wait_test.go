@@ -164,7 +164,7 @@ func TestWaitRejectsInvalidArguments(t *testing.T) {
 		{cmdtest.ID("a").String(), "--confirmations", "deep"},
 		{cmdtest.ID("a").String(), "--for", "3"},
 	} {
-		f.Run(t, append([]string{"wait"}, args...)...).Expect(t, cmdutil.ExitUsage, "Usage: cairn wait TXID", "`cairn wait --help`")
+		f.Run(t, append([]string{"wait"}, args...)...).Expect(t, cmdutil.ExitUsage, "Usage: cairn wait {TXID", "`cairn wait --help`")
 	}
 	if len(f.Calls) != 0 {
 		t.Error(f.Calls)

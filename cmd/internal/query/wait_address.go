@@ -1,0 +1,222 @@
+package query
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"regexp"
+	"slices"
+
+	"cairn/chain"
+	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/invoice"
+	"cairn/rpc"
+)
+
+// addressPattern matches the addresses of all networks, also mistyped ones, but no id: a prefix, the separator 1, the
+// version q, which is not a hex digit, and more.
+var addressPattern = regexp.MustCompile(`(?i)^[a-z]+1q`)
+
+// isRecipient reports whether an argument of `cairn wait` is an address or a payment request.
+func isRecipient(arg string) bool {
+	arg = cmdutil.Sanitize(arg)
+	return invoice.IsURI(arg) || addressPattern.MatchString(arg)
+}
+
+// addressResult is the result of `cairn wait ADDRESS`. It embeds the state of the deciding payment, the one that
+// completes the amount. Its confirmations also confirm the earlier ones.
+type addressResult struct {
+	WaitResult
+	Outcome  string        `json:"result"` // like Result, but pending instead of unseen
+	Deciding *chain.Hash   `json:"txid"`   // nil while the payments do not reach the amount
+	Address  string        `json:"address"`
+	Amount   rpc.Amount    `json:"amount,omitempty"` // 0 if any amount suffices
+	Payments []rpc.Account `json:"payments"`         // oldest first, up to the deciding one
+	Total    rpc.Amount    `json:"total"`            // their sum, which is confirmed only if the result is Agreed
+}
+
+// addressWaiter finds the deciding payment again for each query of a Waiter, because payments can be replaced or
+// undone.
+type addressWaiter struct {
+	waiter *Waiter
+	result addressResult
+	shown  []rpc.Account // payments of the last query
+}
+
+func (o *WaitOptions) waitForAddress(env *cmdutil.Env, args []string) error {
+	request, err := readRecipient(env, args)
+	if err != nil {
+		return err
+	}
+	w, down, err := o.startWaiter(env)
+	if err != nil {
+		return err
+	}
+	defer down()
+	a := &addressWaiter{waiter: w, result: addressResult{Address: request.Address, Amount: request.Amount, Payments: []rpc.Account{}}}
+	end, err := w.repeat(env.Context(), a.query)
+	if err != nil {
+		return cmdutil.Unknown(err)
+	}
+	r := &a.result
+	r.WaitResult = end
+	r.NextCommand = o.commandLine(env, r.Address+cmdutil.Unless(r.Amount == 0, " "+r.Amount.String()))
+	r.Outcome = r.Result
+	if r.Result == unseen {
+		r.Outcome = pending
+	}
+	if err := env.Show(r, r.print); err != nil {
+		return err
+	}
+	return r.ExitError()
+}
+
+// readRecipient parses the arguments ADDRESS and AMOUNT.
+func readRecipient(env *cmdutil.Env, args []string) (r invoice.Request, err error) {
+	if len(args) > 2 || len(args) == 2 && isRecipient(args[1]) {
+		return r, cmdutil.Usagef("give one address or payment request, and at most an AMOUNT after it")
+	}
+	if r, err = invoice.FromArgs(args); err != nil {
+		return r, err
+	}
+	node, err := env.Dial()
+	if err != nil {
+		return r, cmdutil.Unknown(err)
+	}
+	ctx, cancel := context.WithTimeout(env.Context(), cmdutil.NodeTimeout)
+	defer cancel()
+	p, err := node.Network(ctx)
+	if err != nil {
+		return r, nil //nolint:nilerr // the wait reports a node that does not answer
+	}
+	if _, err := p.ParseAddress(r.Address); err != nil {
+		return r, cmdutil.Usagef("%w", err)
+	}
+	return r, nil
+}
+
+// historyPage is the maximum number of confirmed transactions in a result of getaddresshistory.
+const historyPage = 1000
+
+// query reads the address's history backwards, until the payments so far confirm the amount or there are no more.
+func (a *addressWaiter) query(ctx context.Context) (WaitResult, error) {
+	node, err := a.waiter.Dial()
+	if err != nil {
+		return WaitResult{}, err
+	}
+	var received []rpc.Account // newest first
+	var last rpc.Account
+	for {
+		page, err := cmdutil.Call[[]rpc.Account](ctx, node, "getaddresshistory", a.result.Address, historyPage, last.Height, last.Position)
+		if err != nil {
+			return WaitResult{}, err
+		}
+		for _, last = range page {
+			if last.Received > 0 {
+				received = append(received, last)
+			}
+		}
+		next := a.result.withPayments(received)
+		state, err := a.judge(ctx, node, &next)
+		if err != nil {
+			return WaitResult{}, err
+		}
+		if state.Result == Agreed || len(page) < historyPage || last.Block == nil {
+			a.result = next
+			a.showChanges(received)
+			return state, nil
+		}
+	}
+}
+
+// withPayments returns a result that counts the oldest of the given payments, as many as the amount needs.
+func (r *addressResult) withPayments(newestFirst []rpc.Account) addressResult {
+	next := addressResult{Address: r.Address, Amount: r.Amount, Payments: []rpc.Account{}}
+	for _, p := range slices.Backward(newestFirst) {
+		next.Payments = append(next.Payments, p)
+		if next.Total += p.Received; next.Total >= next.Amount {
+			next.Deciding = &p.Tx
+			break
+		}
+	}
+	return next
+}
+
+// judge returns the state of the deciding payment.
+func (a *addressWaiter) judge(ctx context.Context, node *rpc.Client, r *addressResult) (WaitResult, error) {
+	if r.Deciding == nil {
+		state := a.waiter.newUnseenResult(ctx, node)
+		state.shortfall = r.describeShortfall()
+		return state, nil
+	}
+	a.waiter.ID = *r.Deciding
+	state, err := a.waiter.queryNode(ctx)
+	if err != nil {
+		return state, err
+	}
+	current := state.Result != ruledOut
+	if state.Result == Agreed && a.waiter.Depth > 0 {
+		current, err = isOnBestChain(ctx, node, r.Payments[len(r.Payments)-1].Block)
+	}
+	if !current { // the chain has changed since the history was read
+		state.Result, state.Yes = pending, false
+	}
+	return state, err
+}
+
+func isOnBestChain(ctx context.Context, node *rpc.Client, block *chain.Hash) (bool, error) {
+	if block == nil {
+		return false, nil
+	}
+	header, err := cmdutil.Call[rpc.Header](ctx, node, "getblockheader", block)
+	return header.Confirmations > 0, err
+}
+
+// showChanges prints the payments that have disappeared or appeared since the last query.
+func (a *addressWaiter) showChanges(received []rpc.Account) {
+	if len(a.shown) < historyPage { // otherwise, this query may just have read fewer pages
+		a.show("replaced or undone", without(a.shown, received))
+	}
+	a.show("incoming", without(received, a.shown))
+	a.shown = received
+}
+
+// fewPayments is the maximum number of payments that are printed at a time.
+const fewPayments = 10
+
+func (a *addressWaiter) show(what string, newestFirst []rpc.Account) {
+	if n := len(newestFirst) - fewPayments; n > 0 {
+		a.waiter.Note(fmt.Sprintf("%s: %s, and then", what, cmdutil.Plural(n, "earlier payment", "earlier payments")))
+		newestFirst = newestFirst[:fewPayments]
+	}
+	for _, p := range slices.Backward(newestFirst) {
+		isReward := p.Position != nil && *p.Position == 0
+		a.waiter.Note(fmt.Sprintf("%s: %v CRN in %v%s", what, p.Received, p.Tx, cmdutil.Unless(!isReward, " (mining reward)")))
+	}
+}
+
+func without(list, others []rpc.Account) []rpc.Account {
+	listed := map[chain.Hash]bool{}
+	for _, p := range others {
+		listed[p.Tx] = true
+	}
+	return slices.DeleteFunc(slices.Clone(list), func(p rpc.Account) bool { return listed[p.Tx] })
+}
+
+func (r *addressResult) describeShortfall() string {
+	if r.Total == 0 {
+		return "no payment to the address has arrived"
+	}
+	return fmt.Sprintf("%v of %v CRN are still missing", r.Amount-r.Total, r.Amount)
+}
+
+func (r *addressResult) print(out io.Writer) {
+	sum := fmt.Sprintf("%v CRN in %s", r.Total, cmdutil.Plural(len(r.Payments), "payment", "payments"))
+	switch {
+	case r.Result == Agreed:
+		fmt.Fprintf(out, "received %s\n", sum)
+	case r.Deciding != nil:
+		fmt.Fprintf(out, "not confirmed yet: %s\n", sum)
+	}
+	r.WaitResult.Print(out)
+}
