@@ -1,0 +1,18 @@
+package walletcmd
+
+import (
+	"testing"
+
+	"cairn/cmd/internal/cmdtest"
+	"cairn/cmd/internal/cmdutil"
+	"cairn/internal/testfile"
+)
+
+func TestWalletListPrintsWalletsInCurrentFolder(t *testing.T) {
+	run := cmdtest.InEmptyHome(t)
+	run("wallet", "create", "--no-passphrase", "--wallet", "rosa.json").Expect(t, cmdutil.ExitOK)
+	testfile.Write(t, "package.json", "{")
+	list := run("wallet", "list")
+	list.Expect(t, cmdutil.ExitOK, "\nrosa.json")
+	list.ExpectAbsent(t, "package.json")
+}
