@@ -143,8 +143,8 @@ func (env *Env) startCommand() string {
 	return "cairn node start" + s.repeat(placeFlags...) + s.repeat("config")
 }
 
-// MinerAdvice returns the commands, in backticks, that start the selected node and mine. A node that has run before gets
-// no flags, because they would replace its own.
+// MinerAdvice returns the commands, in backticks, that start the selected node and mine. A node that has run before
+// gets no flags, because they would replace its own.
 func (env *Env) MinerAdvice(p *chain.Params) string {
 	if n, err := env.Node(); err == nil && !n.IsNew() {
 		return fmt.Sprintf("`%s`, and then `%s`", env.startCommand(), env.ToSameNode(fmt.Sprint("cairn mine generate ", p.Maturity+1)))
