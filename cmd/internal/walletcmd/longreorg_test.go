@@ -302,7 +302,7 @@ func TestNewAddressOfABackupSkipsPaidAddresses(t *testing.T) {
 		paid := u.address("--new")
 		u.block(paid)
 		u.wallet = backup
-		if got := cmdtest.DecodeOK[invoice](t, u.use(append(args, "--json")...)); got.Address == u.p.FormatAddress(paid) {
+		if got := cmdtest.DecodeOK[struct{ Address string }](t, u.use(append(args, "--json")...)); got.Address == u.p.FormatAddress(paid) {
 			t.Errorf("%v shows an address that has been paid", args)
 		}
 	}
