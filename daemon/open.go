@@ -159,6 +159,6 @@ func (d *Daemon) openParts(t eventloop.Turn, self node.Peer) (err error) {
 		Loop: d.loop, Store: d.cfg.Store, Log: d.log, Changed: d.eventsPending,
 		AwaitNetwork: d.waitForNetwork, Network: d.Network, Blame: d.recordPeerViolation, HashRate: d.statedHashRate, Room: d.diskFullError,
 	})
-	d.reorgs, err = reorglog.Open(v, d.loop, d.cfg.Store, d.log)
+	d.reorgs, err = reorglog.Open(t, d.loop, d.cfg.Store, d.log)
 	return err
 }

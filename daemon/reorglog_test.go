@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"cairn/chain"
+	"cairn/chain/chaintest"
 	"cairn/daemon"
 	"cairn/node"
 	"cairn/rpc"
@@ -98,6 +99,28 @@ func TestNodeStartsAfterFullDiskTruncatedRecord(t *testing.T) {
 	}
 	cfg.Store = readOnly{cfg.Store}
 	if list := startWith(t, cfg).Node.ReorgRecords(); len(list) != 0 {
+		t.Errorf("the records are %+v", list)
+	}
+}
+
+// The last run has stored a heavier branch, but was killed before it switched.
+func TestReorgDuringTheStartIsRecorded(t *testing.T) {
+	p := chain.Regtest()
+	disk, ledger := storeWithChain(t, p, "a", 2), chaintest.Open(p)
+	old, _ := disk.At(2)
+	side := node.Step{Tip: old}
+	for range 3 {
+		b := chaintest.Check(p, chaintest.Block(p, ledger.State, chaintest.Plan{Name: "b"}))
+		ledger.Connect(b)
+		side.Entries = append(side.Entries, node.Entry{Header: b.Header(), State: ledger.State, Status: node.Complete})
+		side.Bodies = append(side.Bodies, b)
+	}
+	if err := disk.Commit(side); err != nil {
+		t.Fatal(err)
+	}
+	n := startOn(t, p, disk)
+	until(t, "the switch is logged", func() bool { return n.moves() == 1 })
+	if list := n.restart().Node.ReorgRecords(); len(list) != 1 || list[0].From.ID != old {
 		t.Errorf("the records are %+v", list)
 	}
 }

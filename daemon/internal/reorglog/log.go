@@ -23,11 +23,14 @@ type Log struct {
 	records eventloop.Local[records]
 }
 
-// Open reads the records of earlier runs.
-func Open(v eventloop.View, loop *eventloop.Loop, s Store, log *slog.Logger) (*Log, error) {
+// Open reads the records of earlier runs, and adds the reorganisations of the start, which have no events.
+func Open(t eventloop.Turn, loop *eventloop.Loop, s Store, log *slog.Logger) (*Log, error) {
 	l := &Log{loop: loop, store: s, log: log}
-	_, l.records.In(v).seq = v.Chain().Reorgs(0)
-	return l, l.records.In(v).load(s)
+	if err := l.records.In(t.View()).load(s); err != nil {
+		return nil, err
+	}
+	l.Write(l.Collect(t))
+	return l, nil
 }
 
 // A Batch contains new reorganisations, whose records are not on disk yet.
