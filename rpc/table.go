@@ -51,6 +51,8 @@ type call struct {
 	open   *view
 	result any
 	err    error
+
+	reported atomic.Pointer[error] // see Fallible
 }
 
 // define returns a row for the table of methods. The result type of the method is the one that its handler returns.
@@ -158,11 +160,10 @@ func (c *call) releaseSnapshot() {
 
 // invokeForEach calls a method once for each list of parameters, and returns the finished calls.
 func (b *Backend) invokeForEach(ctx context.Context, m *method, params ...json.RawMessage) []*call {
-	var failure atomic.Pointer[error]
-	b = b.reportingTo(func(err error) { failure.Store(&err) })
 	var calls, valid []*call
 	for _, raw := range params {
-		c := &call{Backend: b, ctx: ctx, method: m}
+		c := &call{ctx: ctx, method: m}
+		c.Backend = b.reportingTo(func(err error) { c.reported.Store(&err) })
 		defer c.releaseSnapshot()
 		c.args, c.err = m.parseArguments(b, raw)
 		calls = append(calls, c)
@@ -171,8 +172,8 @@ func (b *Backend) invokeForEach(ctx context.Context, m *method, params ...json.R
 		}
 	}
 	m.run(valid)
-	if err := failure.Load(); err != nil {
-		for _, c := range valid {
+	for _, c := range valid {
+		if err := c.reported.Load(); err != nil {
 			c.result, c.err = nil, *err
 		}
 	}
