@@ -115,7 +115,7 @@ func TestNodeNamesInPaymentsPeersAndReset(t *testing.T) {
 	y.fails("cairn node start ben --hashrate fast", `ben did not start: --hashrate "fast"`)
 	y.fails("cairn node start ../ben", "cannot be a node's name")
 	y.enter("cairn node start")
-	expectText(t, y.enter("cairn node start ben"), "connected to home\n")
+	expectText(t, y.enter("env CAIRN_WALLET='"+y.listed()["home"].Wallet+"' cairn node start ben"), "connected to home\n")
 	expectText(t, y.enter("cairn node start cat --peer ben --mine-to ben"), "connected to ben\n")
 	y.enter("cairn mine generate 101 --to home")
 	y.fails("cairn send bob 5", "ben, cat, home")

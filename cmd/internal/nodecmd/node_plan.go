@@ -77,6 +77,9 @@ func (o *startOptions) withDefaults(env *cmdutil.Env, n localnode.Node, p *chain
 	if n.Kind == localnode.Named && env.Origin("name") == cmdutil.FromCommandLine && !n.HasName(o.name) {
 		return nil, cmdutil.Usagef("the node's name is %s: omit --name", n.Name)
 	}
+	if n.Kind == localnode.Named {
+		maps.DeleteFunc(flags, func(flag string, _ []string) bool { return isForAnotherNode(env, flag) })
+	}
 	if n.Kind == localnode.Named || o.name == "" && n.Name != "" {
 		flags["name"] = []string{n.Name}
 	}
@@ -84,6 +87,12 @@ func (o *startOptions) withDefaults(env *cmdutil.Env, n localnode.Node, p *chain
 		flags["peer"] = []string{localnode.All}
 	}
 	return flags, nil
+}
+
+// isForAnotherNode reports whether the environment sets a flag for the commands that name no node. A named node that
+// took it over would share their wallet or port.
+func isForAnotherNode(env *cmdutil.Env, flag string) bool {
+	return slices.Contains([]string{"wallet", "rpc", "cookie"}, flag) && env.Origin(flag) == cmdutil.FromEnvironment
 }
 
 // repeatLastStart takes the remembered flags. password is the one that is available now, or "".

@@ -4,6 +4,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -48,6 +50,11 @@ func (o *resetOptions) run(env *cmdutil.Env, names []string) error {
 		return err
 	}
 	nodes = nodes.Where(hasChain)
+	for _, n := range nodes {
+		if err := checkResettable(n); err != nil {
+			return fmt.Errorf("nothing was deleted: %w", err)
+		}
+	}
 	warnOfOtherCopies(env, nodes)
 	if err := o.confirm(env, nodes); err != nil {
 		return err
@@ -93,6 +100,19 @@ func (o *resetOptions) checkStopped(nodes localnode.Nodes) error {
 			stop = "cairn node stop --all"
 		}
 		return fmt.Errorf("%v is running, so nothing was deleted: first run `%s`", n, stop)
+	}
+	return nil
+}
+
+// checkResettable refuses a node for which deleting the chain's folder would not be a new start.
+func checkResettable(n localnode.Node) error {
+	if n.Params != nil && n.Params.Validators != nil {
+		return fmt.Errorf("%v is on a network with validators, whose votes would still name the deleted blocks: "+
+			"to start over, create another network (`cairn finality network --help`)", n)
+	}
+	link := filepath.Join(n.Dir, "chain")
+	if target, err := os.Readlink(link); err == nil {
+		return fmt.Errorf("%s is a link to %s: delete both yourself, and repeat the command", link, target)
 	}
 	return nil
 }
