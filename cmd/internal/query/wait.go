@@ -13,6 +13,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/converge"
+	"cairn/internal/english"
 	"cairn/internal/stall"
 	"cairn/internal/verdict"
 	"cairn/rpc"
@@ -186,6 +187,7 @@ type WaitResult struct {
 	forFinal       bool  // whether the user waits for finality
 	voteDepth      int64 // as in Waiter
 	names          cmdutil.PeerNames
+	distant        []string   // names of the nodes that only peers hear
 	against        int64      // depth of the rival on the queried node
 	stallAtTimeout *rpc.Stall // replaces Stall if the wait times out now
 	history        string     // command line that lists the wallet's payments
@@ -310,6 +312,9 @@ func (w *Waiter) newWaitResult(k *cmdutil.Knowledge) WaitResult {
 		Final: k.Final, FinalityInfo: k.FinalityInfo, forFinal: w.Final, names: cmdutil.NamesOf(&k.Agreement),
 	}
 	r.voteDepth, r.against = w.voteDepth, k.Self.Against
+	for _, n := range k.Facts.Distant {
+		r.distant = append(r.distant, n.Name)
+	}
 	r.Yes, r.Nodes = v.Met, converge.Summarize(rows).Nodes
 	if r.Reason == r.Note {
 		r.Reason = "" // omit the reason, because Note already contains it
@@ -406,6 +411,9 @@ func (w *WaitResult) printDepthOutcome(out io.Writer, over, after string) {
 		cmdutil.WrapNote(out, "  ", cmdutil.ShortIDs(w.Reason))
 	}
 	fmt.Fprintf(out, "  counted: %s\n", strings.Join(DepthLabels(w.names, w.Depths), ", "))
+	if len(w.distant) > 0 {
+		cmdutil.Wrap(out, "  ", "known only through peers, and so part of the risk, but not counted: "+english.List(w.distant))
+	}
 	switch v := *w.Verdict; {
 	case v.Outcome == verdict.Final:
 		cmdutil.Wrap(out, "  ", FinalNote)
