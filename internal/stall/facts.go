@@ -63,22 +63,22 @@ type Conditions struct {
 
 // FormerPeer describes a node that has said goodbye, or that this node has dropped or forgotten.
 type FormerPeer struct {
-	ID   string  `json:"peer"`
-	Name string  `json:"name,omitempty"`
+	ID   string  `json:"peer"`               // peer id
+	Name string  `json:"name,omitempty"`     // name that it has chosen
 	Age  int64   `json:"age"`                // seconds since its last claim
 	Rate *uint64 `json:"hashrate,omitempty"` // hashes per second that it has stated; absent if unknown
 }
 
 // Neighbour describes another node of the same user and network on this computer.
 type Neighbour struct {
-	ID       string `json:"peer,omitempty"`
-	Name     string `json:"name,omitempty"`
-	Address  string `json:"address"`  // HOST:PORT at which it accepts peers
-	Start    string `json:"start"`    // command that starts it
-	Selector string `json:"selector"` // flags that make a command reach it, with a leading space
-	Running  bool   `json:"running"`
-	Off      bool   `json:"off,omitempty"` // whether its network is known to be switched off
-	Ban      string `json:"ban,omitempty"` // peer id or subnet by which its user has banned this node
+	ID       string `json:"peer,omitempty"` // peer id
+	Name     string `json:"name,omitempty"` // its name in commands
+	Address  string `json:"address"`        // HOST:PORT at which it accepts peers
+	Start    string `json:"start"`          // command that starts it
+	Selector string `json:"selector"`       // flags that make a command reach it, with a leading space
+	Running  bool   `json:"running"`        // whether a process holds its data directory
+	Off      bool   `json:"off,omitempty"`  // whether its network is known to be switched off
+	Ban      string `json:"ban,omitempty"`  // peer id or subnet by which its user has banned this node
 }
 
 // Miner describes the mining on this node.

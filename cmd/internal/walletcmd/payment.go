@@ -36,7 +36,7 @@ type payment struct {
 	dust  wallet.Dust // number and total value of the coins that were not spent, because they cost more to spend than they are worth
 	next  string      // command line that waits until the payment is confirmed
 	watch string      // command line that shows its depth on all nodes
-	waits bool // whether the command goes on to wait for confirmations
+	waits bool        // whether the command goes on to wait for confirmations
 	quiet bool        // whether to print nothing but the ids of the transactions
 }
 

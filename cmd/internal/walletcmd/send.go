@@ -215,7 +215,7 @@ func (o *sendOptions) withRemedy(s *spender, err error, amount chain.Amount) err
 		if failed != nil {
 			return errors.Join(err, failed)
 		}
-		combine := s.env.ToSameNode("cairn send "+s.Params.FormatAddress(own)+" --all --wait 1")
+		combine := s.env.ToSameNode("cairn send " + s.Params.FormatAddress(own) + " --all --wait 1")
 		return fmt.Errorf("%w, or first combine the coins with `%s`", err, combine)
 	}
 	return err

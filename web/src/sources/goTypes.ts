@@ -829,6 +829,7 @@ export interface RpcSync {
   blocks_per_second: number
   transactions_per_second: number
   seconds_left?: number
+  chosen?: boolean
 }
 
 export interface RpcTimeline {
@@ -1108,6 +1109,7 @@ export interface StallConditions {
   height: number
   sync?: string
   sync_time?: number
+  outvoted?: boolean
   on_demand?: boolean
   spacing: number
   clock_skew: number
@@ -1117,6 +1119,15 @@ export interface StallConditions {
   miner: StallMiner
   trouble?: { [key: string]: StallTrouble }
   queue?: StallQueue
+  former?: StallFormerPeer[]
+  neighbours?: StallNeighbour[]
+}
+
+export interface StallFormerPeer {
+  peer: string
+  name?: string
+  age: number
+  hashrate?: number
 }
 
 export interface StallInvalid {
@@ -1135,6 +1146,17 @@ export interface StallMiner {
   external?: boolean
 }
 
+export interface StallNeighbour {
+  peer?: string
+  name?: string
+  address: string
+  start: string
+  selector: string
+  running: boolean
+  off?: boolean
+  ban?: string
+}
+
 export interface StallQueue {
   ahead: number
   passed: number
@@ -1151,6 +1173,9 @@ export interface StallTrouble {
   other_network?: boolean
   far_clock?: boolean
   refusal?: string
+  no_peer?: boolean
+  refused?: boolean
+  ban?: string
 }
 
 export interface SummarySentence {
