@@ -1,6 +1,7 @@
 package tui
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strconv"
@@ -25,6 +26,7 @@ const (
 type payment struct {
 	id       chain.Hash
 	seen     time.Time // first arrival at a queried node; zero if it is unknown
+	number   int       // orders the payments that arrived at the same time
 	seenBy   map[string]bool
 	conflict *chain.Hash // a conflicting payment that a node has named
 	own      bool        // whether it is from or to the user's wallet
@@ -58,6 +60,7 @@ type paymentList struct {
 	queue    []*payment   // the latest arrivals, which are not listed yet; oldest first
 	arrived  []*payment   // oldest first
 	byID     map[chain.Hash]*payment
+	count    int  // number of payments so far
 	started  bool // whether admit has been called
 
 	current *payment  // the payment that the chart shows; nil if there is none
@@ -78,7 +81,8 @@ func newPaymentList(named []chain.Hash, capacity int) *paymentList {
 // get returns the payment with an id, and creates it if it is new.
 func (l *paymentList) get(id chain.Hash) *payment {
 	if l.byID[id] == nil {
-		l.byID[id] = &payment{id: id, seenBy: map[string]bool{}, hidden: l.onlyNew && !l.started}
+		l.count++
+		l.byID[id] = &payment{id: id, number: l.count, seenBy: map[string]bool{}, hidden: l.onlyNew && !l.started}
 		l.arrived = append(l.arrived, l.byID[id])
 	}
 	return l.byID[id]
@@ -250,7 +254,7 @@ func (l *paymentList) admitOne(ctx context.Context, s *scene, p *payment, c choi
 	return nil
 }
 
-func bySeen(a, b *payment) int { return a.seen.Compare(b.seen) }
+func bySeen(a, b *payment) int { return cmp.Or(a.seen.Compare(b.seen), a.number-b.number) }
 
 func (l *paymentList) forgetOld() {
 	if len(l.arrived) > 2*keptArrivals {

@@ -82,6 +82,9 @@ func (s *screen) layOutTable(width int) table {
 	}
 	wide, narrow := s.fitColumns(width, cellWidth, long), s.fitColumns(width, narrowCell, short)
 	narrow.narrow = true
+	if tight := s.fitColumns(width, narrowCell, long); len(tight.columns) > len(wide.columns) {
+		wide = tight
+	}
 	if wide.isCut || wide.hidden > 0 && len(narrow.columns) > len(wide.columns) {
 		return narrow
 	}

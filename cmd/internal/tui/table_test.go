@@ -19,14 +19,15 @@ func (s *screen) expect(t *testing.T, texts ...string) {
 }
 
 func TestTableShowsWhatIsKnownOfStrangersPayment(t *testing.T) {
-	w := pair(t)
+	w := newWorld(t, false, "ann", "ben", "cat")
+	w.follow("g", 0, 1, 2)
 	w.pay("tx", "dan", "eve", "coin", 1, 0).Transfer = &rpc.Transfer{
 		From: "…zccdv", To: []string{"…86xe8", "…a81fq"}, Amount: 999_989_999_552, AtMost: true, AtLeast: 10_009_999,
 	}
-	w.mine(7, "tx", 0, 1)
+	w.mine(7, "tx", 0, 1, 2)
 	w.poll()
 	w.screen(60, 24).expect(t, "…zccdv → someone  ≥ 0.1 CRN", "risk 0.02 %", "undoes it.")
-	w.screen(80, 24).expect(t, "■■■■■■ 7         ■■■■■■ 7")
+	w.screen(80, 24).expect(t, "■■■■■■ 7   ■■■■■■ 7   ■■■■■■ 7   ✓ risk")
 }
 
 func TestTableGivesUpRiskBeforeRecipient(t *testing.T) {

@@ -325,7 +325,8 @@ func (w *world) limit(i int, u rpc.Timeline, txs *int) rpc.Timeline {
 			u.Txs = append(u.Txs, tx)
 		}
 	}
-	if n := w.nodes[i].earlier; u.Whole {
+	if u.Whole {
+		n := w.nodes[i].earlier
 		u.Earlier, u.Txs = u.Txs[:n], u.Txs[n:]
 	}
 	u.Conflicts, w.conflicts = w.conflicts, nil
