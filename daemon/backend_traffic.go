@@ -30,7 +30,7 @@ func (r nodeBackend) LimitedTimeline(cursor string, most int) (rpc.Timeline, err
 	traffic, err := r.traffic()
 	t.Traffic = &traffic
 	if t.Whole && t.Omitted == 0 { // otherwise newer payments fill the list
-		t.Earlier = newestAndOwn(r.earlierTxs(t.Blocks), most)
+		t.Earlier = newestAndOwn(append(r.earlierTxs(t.Blocks), r.restoredTxs(t.Txs)...), most)
 	}
 	return t, err
 }
@@ -48,12 +48,34 @@ func (r nodeBackend) earlierTxs(blocks []rpc.TimelineBlock) (txs []rpc.TimelineT
 		if b.Seen != 0 || len(txs) >= maxOwnSearch {
 			continue
 		}
+		seen := min(int64(b.Time)*1000, int64(r.d.loadedAt)) // blocks that are mined in a burst have future times
 		for _, tx := range slices.Backward(confirmedTxs(now, b)) {
-			txs, bodies = append(txs, rpc.TimelineTx{ID: tx.ID(), Seen: int64(b.Time) * 1000}), append(bodies, tx.Tx())
+			txs, bodies = append(txs, rpc.TimelineTx{ID: tx.ID(), Seen: seen}), append(bodies, tx.Tx())
 		}
 	}
 	r.d.timeline.MarkOwn(r.AddressLabels(), txs, bodies)
 	slices.Reverse(txs)
+	return txs
+}
+
+// restoredTxs returns payments that wait in the mempool, but are not among the arrivals since the start.
+func (r nodeBackend) restoredTxs(arrivals []rpc.TimelineTx) []rpc.TimelineTx {
+	arrived := map[chain.Hash]bool{}
+	for _, tx := range arrivals {
+		arrived[tx.ID] = true
+	}
+	txs := query(r.backend, func(v eventloop.View) (list []rpc.TimelineTx) {
+		for id := range v.Pool().Held() {
+			if len(list) == maxOwnSearch {
+				break
+			}
+			if !arrived[id] {
+				list = append(list, rpc.TimelineTx{ID: id, Seen: int64(r.d.loadedAt)})
+			}
+		}
+		return list
+	})
+	r.markOwnTxs(txs)
 	return txs
 }
 

@@ -84,8 +84,8 @@ func TestLimitedTimelineListsPaymentsFromBeforeTheStart(t *testing.T) {
 	a := startWith(t, cfg)
 	own, last := pay(p, 0, 1000, 9), pay(p, 2, 1000, 9)
 	for _, tx := range []*chain.Tx{own, pay(p, 1, 1000, 9), last} {
-		a.submit(tx)
 		a.generate(1)
+		a.submit(tx) // the last one still waits
 	}
 	a = a.restart()
 	got := a.limitedTimeline("", 1)

@@ -39,8 +39,8 @@ type Timeline struct {
 	// the newest double spends, oldest first; only with the parameter txs
 	Conflicts []TimelineConflict `json:"conflicts,omitempty"`
 	Traffic   *Traffic           `json:"traffic,omitempty"` // only with the parameter txs
-	// transactions in the best chain's latest blocks from before the node's start, oldest first, with the times of these
-	// blocks; only with the parameter txs, which limits them too, and if whole is true
+	// transactions from before the node's start, in the best chain's latest blocks and then in the mempool; only with the
+	// parameter txs, which limits them too, and if whole is true
 	Earlier []TimelineTx `json:"earlier,omitempty"`
 }
 

@@ -31,7 +31,7 @@ type payment struct {
 	conflict *chain.Hash // a conflicting payment that a node has named
 	own      bool        // whether it is from or to the user's wallet
 	byKey    bool        // whether the user has made it with a key of the screen
-	earlier  bool        // whether it was confirmed before the node started
+	earlier  bool        // whether the node had it before its start
 	hidden   bool        // whether it is a probe or spam of a lab, or too old for onlyNew
 	queued   bool
 	listing

@@ -71,7 +71,7 @@ type sceneTx struct {
 	Seen      time.Time
 	Tx        *rpc.Tx // nil if the user has specified a block, or an unknown id
 	Unknown   bool    // whether the user has specified it, but no node knows it
-	Earlier   bool    // whether it was confirmed before the node started
+	Earlier   bool    // whether the node had it before its start
 	Cells     []cell  // for each node
 	Rivals    []chain.Hash
 	UndoneOn  []int // nodes on which a recent reorganisation has replaced it with a rival

@@ -1,6 +1,8 @@
 package eventloop
 
 import (
+	"iter"
+
 	"cairn/chain"
 	"cairn/finality"
 	"cairn/mempool"
@@ -58,6 +60,7 @@ type Pool interface {
 	Fate(id chain.Hash) (mempool.Fate, bool)
 	Spender(op chain.OutPoint) (chain.Hash, bool)
 	All() []mempool.Entry
+	Held() iter.Seq[chain.Hash]
 	ByAddress(a chain.Address) []mempool.Entry
 
 	Config() mempool.Config

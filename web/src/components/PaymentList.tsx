@@ -212,7 +212,7 @@ function PaymentStatus({ id, depths, namesFinder }: { id: string; depths: Depth[
     return <>{depths.includes(-1) ? t('excluded for now') : t('on its way')}</>
   const block = blocks.findLast((b) => tips.some((tip) => contains(tip, b)))
   if (!block) return <>{t('waiting')}</>
-  const finder = namesFinder && timeline.finder(block)
+  const finder = namesFinder && !alone && timeline.finder(block)
   const link = <a href={`#/block/${block.id}`}>{t('block {height}', { height: block.height })}</a>
   return (
     <>

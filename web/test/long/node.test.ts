@@ -131,6 +131,7 @@ test('an isolated node confirms its side of a double spend', async () => {
     'the loser, on its own side; of the other nothing is known',
   )
   await headline('node3 is cut off. It has built')
+  await page.getByText(`cairn peers on --node node3 --dir ${lab}`).waitFor()
   await screenshot(page, 'split')
   const { height } = await cairnJson('status', ...dir('node3'))
   while ((await cairnJson('status', ...dir('node1'))).height < height + 2)

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { assertNoErrors, launchForTests, open } from '../helpers/browser'
+import { assertNoErrors, launchForTests, open, phone } from '../helpers/browser'
 import { startFakeNode } from '../helpers/fakeNode'
 
 const browser = await launchForTests()
@@ -26,5 +26,16 @@ test('the page states the cause of a stall once, as text, until it ends', async 
   node.world.trouble = { warnings: [] }
   node.grow()
   await page.getByRole('heading', { name: 'All 3 nodes agree' }).waitFor()
+  assertNoErrors(page)
+})
+
+test('a phone shows the chain above the payments, and marks a verdict of one node', async (t) => {
+  const node = await startFakeNode({ nodes: 1, blocks: 12 })
+  t.after(node.close)
+  const page = await open(browser, phone)
+  await page.goto(node.url)
+  await page.getByText('confirmed on this node only').first().waitFor()
+  const top = async (selector: string) => (await page.locator(selector).boundingBox())!.y
+  assert.ok((await top('.play > .time')) < (await top('.pay')))
   assertNoErrors(page)
 })

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict'
 import { readFile } from 'node:fs/promises'
 import { test } from 'node:test'
+import { depthHistory } from '../../src/model/depthHistory'
 import { followPayment, nextFollowed } from '../../src/model/follow'
 import { PaymentQuota } from '../../src/model/paymentQuota'
 import { latestDoubleSpend, listedPayments, maxListed, paymentText, userPayments } from '../../src/model/payments'
@@ -169,4 +170,12 @@ test('PaymentQuota admits a burst, and then about eight payments a second', () =
     admitted.slice(1).reduce((sum, n) => sum + n),
     8 * 60,
   )
+})
+
+test('the chart of the followed payment includes a distant node', async () => {
+  const payments = [{ from: 'you', to: 'cat', coin: 'c', block: 'a1' }]
+  const store = storeOfStory({ branches: ['g a1'], nodes: ['ann a1', 'ben a1', 'cat a1'], distant: ['cat'], payments })
+  const { periods } = await settled(store, () => depthHistory(store, '0'))
+  const [{ depth, peers }] = periods.at(-1)!.levels
+  assert.deepEqual([depth, peers.map((p) => p.name)], [1, ['ann', 'ben', 'cat']])
 })
