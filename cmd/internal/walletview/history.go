@@ -176,8 +176,16 @@ func (l *Ledger) addJournalEntries(entries map[chain.Hash]*Entry, n int) (settle
 	for _, r := range l.journal.Rewards(func(uint64) bool { rewards--; return rewards >= 0 }) {
 		add(r, 0)
 	}
-	for sum, r := range l.journal.Payments(func(sum uint64) bool { n--; return n >= 0 || !settled[sum] }) {
+	// Payments with the same time, such as those of one block, are sorted by id, so the newest n may be any of them.
+	oldest, enough := int64(math.MaxInt64), false
+	for sum, r := range l.journal.Payments(func(sum uint64) bool { return !enough || !settled[sum] }) {
 		add(r, sum)
+		switch {
+		case n > 0:
+			n, oldest = n-1, min(oldest, r.Time)
+		case r.Time < oldest:
+			enough = true
+		}
 	}
 	return settled, nil
 }
