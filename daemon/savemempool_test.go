@@ -6,6 +6,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -430,5 +431,25 @@ func TestConfirmedPaymentsAreNotRevalidatedAtStartup(t *testing.T) {
 	b := startWith(t, cfg) // as if a had been killed, so the payments are still saved
 	if strings.Contains(b.log.String(), "kept=") {
 		t.Errorf("confirmed payments are taken up: %s", b.log)
+	}
+}
+
+// No transaction conflicts with a payment that spends a stale reward, but the block that has replaced the reward does.
+func TestPaymentOfStaleRewardLeavesSavedMempool(t *testing.T) {
+	p := chain.Regtest()
+	a := start(t, p)
+	mined := chaintest.Next(p, p.GenesisState(), chaintest.Address(0))
+	a.submitBlock(mined)
+	a.generate(int(p.Maturity))
+	coins, err := a.snapshot().Owned(chaintest.Address(0))
+	if err != nil {
+		t.Fatal(err)
+	}
+	reward := coins[slices.IndexFunc(coins, func(c chain.Coin) bool { return c.Height == 1 })]
+	a.submit(payAll(p, reward, 0, 1000, 1))
+	a.invalidate(mined.ID())
+	a.generate(101)
+	if left := a.restart().kept(0, 0); left != 0 {
+		t.Errorf("%d bytes are left", left)
 	}
 }

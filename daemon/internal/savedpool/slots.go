@@ -10,6 +10,7 @@ import (
 	"cairn/daemon/internal/conflicts"
 	"cairn/daemon/internal/eventloop"
 	"cairn/node"
+	"cairn/store"
 )
 
 // SaveOwnPayments writes payments by the node's own user to disk, in as few database values as possible. height is that
@@ -229,8 +230,8 @@ func (m *Saver) forgetPayment(id chain.Hash, reorgs uint64) (slotState, error) {
 }
 
 // paymentDecisionHeight returns the height at which the best chain contains a payment. If the node keeps the payment
-// outside the mempool, it returns the height of a transaction that rules it out instead. If there is neither, ok is
-// false.
+// outside the mempool, it returns the height of a transaction that rules it out instead, or of a stale reward from
+// which it descends. If there is neither, ok is false.
 func (m *Saver) paymentDecisionHeight(id chain.Hash, kept bool) (height uint64, ok bool, err error) {
 	now, err := m.cfg.Loop.Reader()
 	if err != nil {
@@ -249,10 +250,30 @@ func (m *Saver) paymentDecisionHeight(id chain.Hash, kept bool) (height uint64, 
 	}
 	for _, c := range s.Where.Conflicts {
 		if height, ok, err = conflicts.ConfirmedAt(now, c.By); ok || err != nil {
-			break
+			return height, ok, err
 		}
 	}
-	return height, ok, err
+	for _, blocks := range s.Where.Rewards {
+		if height, ok, err = replacedAt(now, blocks); ok || err != nil {
+			return height, ok, err
+		}
+	}
+	return 0, false, nil
+}
+
+// replacedAt returns the height of the blocks that contain one reward. If one is on the best chain, ok is false.
+func replacedAt(now *store.Reader, blocks []chain.Hash) (height uint64, ok bool, err error) {
+	for _, id := range blocks {
+		e, err := now.Entry(id)
+		if err != nil {
+			return 0, false, err
+		}
+		if best, err := conflicts.IsOnBestChain(now, e); best || err != nil {
+			return 0, false, err
+		}
+		height = e.State.Height
+	}
+	return height, true, nil
 }
 
 // resubmitSlot submits the payments in a slot to the node again, in the same way as after a restart.
