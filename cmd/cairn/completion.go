@@ -81,7 +81,9 @@ func argumentWords(cmd *cobra.Command) cobra.CompletionFunc {
 	case strings.Contains(cmd.Use, "TXID"):
 		return firstOnly(fromNode(waitingTxs))
 	case strings.Contains(cmd.Use, "PEER-ID"):
-		return firstOnly(fromNode(peerIDs))
+		return firstOnly(namesAndPeerIDs)
+	case strings.Contains(cmd.Use, "NAME | HOST:PORT"):
+		return firstOnly(cmdutil.CompleteNodes)
 	case strings.Contains(cmd.Use, "FILE"), strings.Contains(cmd.Use, "DIRECTORY"):
 		return nil
 	}
@@ -116,6 +118,12 @@ func waitingTxs(ctx context.Context, node *rpc.Client) (list []string, err error
 		list = append(list, id.String())
 	}
 	return list, err
+}
+
+func namesAndPeerIDs(cmd *cobra.Command, args []string, begun string) ([]cobra.Completion, cobra.ShellCompDirective) {
+	names, _ := cmdutil.CompleteNodes(cmd, args, begun)
+	ids, directive := fromNode(peerIDs)(cmd, args, begun)
+	return append(names, ids...), directive
 }
 
 func peerIDs(ctx context.Context, node *rpc.Client) (list []string, err error) {

@@ -64,7 +64,8 @@ func TestSuggestedCommandOfPageSwitchesItsOwnNodeOn(t *testing.T) {
 		shell := testproc.Command(t.Context(), u.home, "sh", "-c", `"$0"`+strings.TrimPrefix(line, "cairn"), u.program)
 		shell.Dir = t.TempDir()
 		shell.Env = append(shell.Env, "CAIRN_DATA_DIR="+shell.Dir) // a command without flags must not dial the usual port
-		if r := testproc.Try(t, shell); !ask[rpc.Status](u, "status", "--data-dir", dir).Active {
+		r := testproc.Try(t, shell)
+		if !ask[rpc.Status](u, "status", "--data-dir", dir).Active {
 			t.Errorf("%s has not reached %s: %s%s", line, dir, r.Out, r.Err)
 		}
 	}

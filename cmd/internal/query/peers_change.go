@@ -23,7 +23,7 @@ type peerChange struct {
 
 // peerCommand returns a command whose argument is a peer.
 func peerCommand(use, short string, change func(peerChange) (string, error)) *cobra.Command {
-	cmd := cmdutil.ClientCommand(use, short, cmdutil.ExactArgs("PEER"), func(env *cmdutil.Env, node *rpc.Client, args []string) error {
+	return cmdutil.ClientCommand(use, short, cmdutil.ExactArgs("PEER"), func(env *cmdutil.Env, node *rpc.Client, args []string) error {
 		peer, err := env.ResolvePeer(node, args[0])
 		if err != nil {
 			return err
@@ -34,8 +34,6 @@ func peerCommand(use, short string, change func(peerChange) (string, error)) *co
 		}
 		return env.PrintDone(done)
 	})
-	cmd.ValidArgsFunction = cmdutil.CompleteNodes
-	return cmd
 }
 
 func (c peerChange) call(method string, params ...any) error {

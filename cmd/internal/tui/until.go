@@ -13,7 +13,7 @@ import (
 type condition struct {
 	depth   int64 // depth that all transactions must have on all nodes; 0 means that there is no condition
 	named   bool  // whether the user has specified the transactions
-	onlyNew bool  // the flag --new
+	onlyNew bool  // the flag --only-new
 
 	// the transactions that had the depth, or were ruled out, at the first poll; nil before that poll
 	early map[chain.Hash]bool
@@ -89,7 +89,7 @@ func (c *condition) earlyNote() string {
 	if c.named {
 		return note
 	}
-	return note + "; to await a later payment, give its id, or add --new"
+	return note + "; to await a later payment, give its id, or add --only-new"
 }
 
 // exitError returns the error with which the command ends, given the error that has ended it, if any. If there is a

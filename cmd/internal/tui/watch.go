@@ -36,7 +36,7 @@ func WatchCommand(pay LabPayer) *cobra.Command {
 			"a conflicting transaction. Without a TXID, the command follows the latest 24\n" +
 			"payments (1024 with --json), and sums up the rest. It ends on Ctrl-C, or at the depth\n" +
 			"given by --until. Payments that had this depth at the start are marked, and end the\n" +
-			"command only if there is no other; --new ignores all earlier payments. Set NO_COLOR\n" +
+			"command only if there is no other; --only-new ignores earlier payments. Set NO_COLOR\n" +
 			"to turn off colours.\n\n" +
 			"Exit codes with --until: 0 all transactions have the depth, 1 one is ruled out as in\n" +
 			"`cairn wait`, 2 the command ended before that.",
@@ -44,7 +44,7 @@ func WatchCommand(pay LabPayer) *cobra.Command {
 		RunE:    cmdutil.RunE(o.run),
 	})
 	cmd.Flags().BoolVar(&o.lines, "lines", false, "print lines, also on a terminal")
-	cmd.Flags().BoolVar(&o.onlyNew, "new", false, "without a TXID, ignore the payments that reached the node before this command started")
+	cmd.Flags().BoolVar(&o.onlyNew, "only-new", false, "without a TXID, ignore the payments that reached the node before this command started")
 	cmd.Flags().Int64Var(&o.until, "until", 0, "exit when all transactions have this `DEPTH` on all nodes, or are ruled out")
 	return cmd
 }

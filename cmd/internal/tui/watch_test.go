@@ -177,7 +177,7 @@ func TestConditionFailsIfTheLastPollFailed(t *testing.T) {
 
 func TestWatchWarnsIfEarlierPaymentEndsIt(t *testing.T) {
 	w := story(t, false, 2, calm)
-	if r := w.watchScript("--until 6"); !strings.Contains(r.Err, "give its id, or add --new") {
+	if r := w.watchScript("--until 6"); !strings.Contains(r.Err, "give its id, or add --only-new") {
 		t.Errorf("standard error: %q", r.Err)
 	}
 	if r := w.watchScript("--until 6 " + cmdtest.ID("early").String()); r.Err != "" {
@@ -196,7 +196,7 @@ func (w *world) expectToAwaitNext(args string) {
 func TestWatchWithNewIgnoresEarlierPayments(t *testing.T) {
 	w := story(t, false, 2, calm)
 	w.pay("waiting", "ann", "ben", "waiting", 1, 0)
-	w.expectToAwaitNext("--until 6 --new")
+	w.expectToAwaitNext("--until 6 --only-new")
 }
 
 func TestWatchShowsPaymentFromBeforeRestart(t *testing.T) {
