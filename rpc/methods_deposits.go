@@ -29,7 +29,7 @@ func depositMethods() []method {
 			"A cursor survives reorganisations and restarts, and is valid on every node that has its block.", getDeposits,
 			param{
 				name: "addresses", kind: watched,
-				doc: "at most 10000; add an address before it is first paid, because deposits before the cursor are not reported",
+				doc: "at most 10000; add an address before it is first paid, and keep it while its deposits may be taken back",
 			},
 			param{name: "cursor", kind: text, optional: true, doc: "cursor of the previous result; default empty, the beginning of the chain"},
 			param{name: "confirmations", kind: number, optional: true, doc: "confirmations that a deposit needs on all nodes; default 6"},
