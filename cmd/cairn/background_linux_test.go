@@ -142,6 +142,11 @@ func TestNodeNamesInPaymentsPeersAndReset(t *testing.T) {
 			t.Errorf("after the reset: %+v", n)
 		}
 	}
+
+	y.enter("cairn node stop ben cat")
+	y.fails("cairn node start --all --mine", "with its last flags")
+	expectText(t, y.enter("cairn node start --all"), "home is already running\n", "ben runs in", "cat runs in")
+	expectText(t, y.enter("cairn mine status --node cat"), paid.To)
 }
 
 func TestNodeStartOnOwnNetworkAddsNoWalletOrPeer(t *testing.T) {

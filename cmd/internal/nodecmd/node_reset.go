@@ -68,6 +68,9 @@ func (o *resetOptions) run(env *cmdutil.Env, names []string) error {
 		}
 		for _, n := range nodes {
 			fmt.Fprintf(out, "deleted the chain of %v, and kept its wallet\n", n)
+			if _, err := os.Stat(n.Wallet + ".journal"); err == nil {
+				fmt.Fprintf(out, "  it lists its old payments as lost until you delete %s.journal\n", belowHome(n.Wallet))
+			}
 		}
 	})
 }

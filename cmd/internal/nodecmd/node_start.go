@@ -28,12 +28,15 @@ const (
 	slowNote = 10 * time.Second
 )
 
-type startOptions struct{ nodeOptions }
+type startOptions struct {
+	nodeOptions
+	selection nodeSelection
+}
 
 func nodeStartCommand() *cobra.Command {
 	var o startOptions
 	cmd := &cobra.Command{
-		Use: "start [NAME]", Short: "Start a node in the background", Args: cmdutil.RangeArgs(0, "NAME"),
+		Use: "start [NAME | --all]", Short: "Start a node in the background",
 		Long: "Starts a node, and returns once it answers and has tried its peers. Without NAME, it is\n" +
 			"the node that commands use by default, called home. Other commands take the names:\n" +
 			"`cairn send ben 5`, `cairn status --node ben`.\n\n" +
@@ -43,9 +46,11 @@ func nodeStartCommand() *cobra.Command {
 			"other nodes, unless you give --peer, --join or --discover none.",
 		Example: "  cairn node start --mine\n  cairn node start ben\n  cairn node start cat --mine --peer ben\n" +
 			"  cairn node start tester --network regtest",
-		PersistentPreRunE: selectNodeToStart, RunE: cmdutil.RunE(o.run), ValidArgsFunction: cmdutil.CompleteNodes,
+		PersistentPreRunE: selectNodeToStart, RunE: cmdutil.RunE(o.run),
 	}
 	o.addFlags(cmd)
+	o.selection.addFlag(cmd, "start all your nodes as they last ran, or those of --network")
+	cmd.Args = cmdutil.RangeArgs(0, "NAME")
 	return cmdutil.WithParentSection(cmd)
 }
 
@@ -92,7 +97,10 @@ type triedPeer struct {
 	Reason    string `json:"reason,omitempty"`
 }
 
-func (o *startOptions) run(env *cmdutil.Env, _ []string) error {
+func (o *startOptions) run(env *cmdutil.Env, names []string) error {
+	if o.selection.all {
+		return o.startAll(env, names)
+	}
 	o.startFlags = o.flagsToRemember(env)
 	if err := o.applyJoinCode(env); err != nil { // it may select another network, and so another directory
 		return err

@@ -1,0 +1,76 @@
+package nodecmd
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+
+	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/localnode"
+	"cairn/internal/english"
+)
+
+// startAll starts each node as it last ran. A node that fails does not hold up the others.
+func (o *startOptions) startAll(env *cmdutil.Env, names []string) error {
+	if env.HasStartFlags() {
+		return cmdutil.Usagef("--all starts each node with its last flags: to change them, start that node by its name")
+	}
+	nodes, err := o.selection.nodes(env, names)
+	if err != nil {
+		return err
+	}
+	if len(nodes) == 0 {
+		return errors.New("you have no such nodes yet: `cairn node start --mine` starts the first")
+	}
+	results := []startResult{}
+	var failed []string
+	for _, n := range nodes {
+		if r, err := startInOwnProcess(env, n); err == nil {
+			results = append(results, r)
+		} else {
+			failed = append(failed, n.String())
+		}
+	}
+	err = env.ShowDone(results, func(out io.Writer) {
+		for _, r := range results {
+			r.printLine(out)
+		}
+	})
+	if len(failed) > 0 {
+		return fmt.Errorf("%s did not start", english.List(failed))
+	}
+	return err
+}
+
+// startInOwnProcess runs `cairn node start` for one node, because a command reads only one node's config file. That
+// process prints its own error.
+func startInOwnProcess(env *cmdutil.Env, n localnode.Node) (r startResult, err error) {
+	program, err := os.Executable()
+	if err != nil {
+		return r, err
+	}
+	start := exec.CommandContext(env.Context(), program, "node", "start", "--json", "--data-dir="+n.Dir)
+	start.Stderr = env.Err
+	out, err := start.Output()
+	if err != nil {
+		return r, err
+	}
+	r.node = n
+	err = json.Unmarshal(out, &r)
+	return r, err
+}
+
+// printLine omits the peers, because they may start later.
+func (r startResult) printLine(out io.Writer) {
+	if !r.Started {
+		fmt.Fprintf(out, "%v is already running\n", r.node)
+		return
+	}
+	fmt.Fprintf(out, "%v runs in the background\n", r.node)
+	for _, warning := range r.Warnings {
+		cmdutil.Wrap(out, "  warning  ", warning)
+	}
+}
