@@ -41,6 +41,7 @@ func (w *progressWatch) observeSettings(now chain.Time, s settings) (settling bo
 type laggard struct {
 	lacks    chain.State // our tip when the node was first seen without it
 	since    chain.Time
+	heard    chain.Time // when it made its last claim
 	height   uint64     // height of its last claim
 	advanced chain.Time // when it last claimed a higher block of our chain; 0 if it has not
 }
@@ -90,6 +91,7 @@ func (w *progressWatch) observeClaim(now chain.Time, n progressSource, claim *no
 		return id == block.ID
 	}
 	l, lagged := w.lagging[claim.Peer]
+	wasCutOff := claim.Made-l.heard > timeouts.Claim*3/2 // a claim is missing, so blocks could not pass either
 	switch {
 	case now-claim.Made >= timeouts.ClaimFresh: // a silent node starts afresh when it returns
 		return l, false
@@ -97,12 +99,12 @@ func (w *progressWatch) observeClaim(now chain.Time, n progressSource, claim *no
 		return l, false
 	case !w.tip.Beats(theirs) && !theirs.Beats(w.tip): // in a tie, both nodes are right to stay
 		return l, false
-	case !lagged, contains(theirs, l.lacks), !contains(w.tip, l.lacks):
-		return laggard{lacks: w.tip, since: now, height: theirs.Height}, true
+	case !lagged, wasCutOff, contains(theirs, l.lacks), !contains(w.tip, l.lacks):
+		return laggard{lacks: w.tip, since: now, heard: claim.Made, height: theirs.Height}, true
 	case theirs.Height > l.height && contains(w.tip, theirs):
 		l.advanced = now
 	}
-	l.height = theirs.Height
+	l.heard, l.height = claim.Made, theirs.Height
 	return l, true
 }
 

@@ -55,6 +55,7 @@ func TestProgressWatchMeasuresLag(t *testing.T) {
 		"no longer catching up":    {"aaaaa/a aaaaa/aa aaaaa/aa aaaaa/aa aaaaa/aa", "40 false"},
 		"its next claim is late":   {"aa/a aaa/- aaaa/-", "0 false"},
 		"back after a silence":     {"aa/a aa/- aa/- aa/- aa/a", "0 false"},
+		"back after a short cut":   {"aa/a aaa/- aaaa/abbbb", "0 false"},
 		"we have changed branches": {"aa/a aa/a abb/a", "0 false"},
 	} {
 		w, n, now := progressWatch{}, &drawnNode{}, chain.Time(0)

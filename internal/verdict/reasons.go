@@ -196,6 +196,9 @@ func (f Facts) describeExclusion(g Goal, rival Verdict) string {
 		s = fmt.Sprintf("ruled out: its rival is at least %d deep on %s", g.Depth, f.describeNodeCount(rival.Count.Have))
 	default:
 		s += fmt.Sprintf("%d deep on %s", g.Depth, f.describeNodeCount(rival.Count.Need))
+		if rival.Needed <= f.rivalDepth() { // the price is paid, so only the depth on other nodes is missing
+			rival.Away = ""
+		}
 	}
 	if why := cmp.Or(f.Doubt(), rival.Away); why != "" {
 		s += "; " + why

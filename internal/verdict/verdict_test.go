@@ -246,3 +246,9 @@ func TestOlderAndOppositeLeaveOtherNodesAtDepthZero(t *testing.T) {
 		}
 	}
 }
+
+func TestOfDoesNotAskForConfirmationsThatTheRivalHas(t *testing.T) {
+	if v := Of(parse("-47@15 0@1", Basis{}), Usual); !strings.HasSuffix(v.Note, "must be 6 deep on all 2 nodes") {
+		t.Errorf("%+v", v)
+	}
+}
