@@ -111,7 +111,7 @@ func (all interfaces) typeOf(t types.Type) string {
 	switch t.String() {
 	case "encoding/json.Number":
 		return "number"
-	case "encoding/json.RawMessage":
+	case "encoding/json.RawMessage", "encoding/json/jsontext.Value": // since Go 1.27, the first is an alias of the second
 		return "unknown"
 	}
 	switch u := t.Underlying().(type) {
