@@ -12,6 +12,8 @@ const OwnLabel = "you"
 type Label struct {
 	Name   string
 	Change bool // whether the owner's wallet uses the address for change
+
+	Node string // if Name is empty, the name of the user's other node whose wallet has the address
 }
 
 // Labeller is an optional interface for a Node that knows the names of some addresses.
@@ -44,12 +46,40 @@ func (c *call) addLabels(txs ...*Tx) {
 	for _, t := range txs {
 		for i := range t.Inputs {
 			t.Inputs[i].Label = Clean(labels[t.Inputs[i].Address].Name)
+			t.addNodeName(t.Inputs[i].Address, labels)
 		}
 		for i := range t.Outputs {
 			label := labels[t.Outputs[i].Script.Address]
 			t.Outputs[i].Label, t.Outputs[i].Change = Clean(label.Name), label.Change
+			t.addNodeName(t.Outputs[i].Script.Address, labels)
 		}
 	}
+}
+
+func (t *Tx) addNodeName(address string, labels map[string]Label) {
+	name := labels[address].Node
+	if name == "" {
+		return
+	}
+	if t.NodeNames == nil {
+		t.NodeNames = map[string]string{}
+	}
+	t.NodeNames[address] = Clean(name)
+}
+
+// namedTransferOf returns the value of Tx.NamedTransfer.
+func namedTransferOf(t *Tx) *Transfer {
+	if len(t.NodeNames) == 0 {
+		return nil
+	}
+	named := &Tx{Inputs: slices.Clone(t.Inputs), Outputs: slices.Clone(t.Outputs)}
+	for i, in := range t.Inputs {
+		named.Inputs[i].Label = cmp.Or(in.Label, t.NodeNames[in.Address])
+	}
+	for i, o := range t.Outputs {
+		named.Outputs[i].Label = cmp.Or(o.Label, t.NodeNames[o.Script.Address])
+	}
+	return transferOf(named)
 }
 
 // transferOf returns who pays whom how much. It never guesses which output is the change. The page's version in

@@ -71,3 +71,12 @@ func TestLabelsNeedThePassword(t *testing.T) {
 		}
 	}
 }
+
+func TestLabelsOfNodesLeaveTransferUnchanged(t *testing.T) {
+	w := newFakeNode(t)
+	b, payer := w.backend(), w.p.FormatAddress(w.paid.Inputs[0].Owner)
+	b.Node = labellingNode{b.Node, map[string]Label{payer: {Node: "ben"}}}
+	s, call := serveBackend(t, b), fmt.Sprintf(`{"id":1,"method":"getrawtransaction","params":["%v",1]}`, w.paid.ID())
+	checkPost(t, s, call, http.StatusOK, `"transfer":{"from":"`+partyName("", payer))
+	checkPost(t, s, call, http.StatusOK, `"node_names":{"`+payer+`":"ben"},"named_transfer":{"from":"ben"`)
+}

@@ -65,6 +65,11 @@ type Tx struct {
 	Blocks        []chain.Hash `json:"blocks,omitempty"`    // ids of all blocks on any branch that contain the transaction
 
 	Transfer *Transfer `json:"transfer,omitempty"` // who pays whom how much; only from getrawtransaction
+
+	// by address, the names of the user's other nodes whose wallets have an input or output without a label
+	NodeNames map[string]string `json:"node_names,omitempty"`
+	// like transfer, with these names as further labels; absent if there are none
+	NamedTransfer *Transfer `json:"named_transfer,omitempty"`
 }
 
 // Input is an input of a Tx. A coinbase transaction has a single input, in which only the fields coinbase, height and
@@ -271,7 +276,7 @@ func getRawTransaction(c *call) (any, error) {
 		return t.Hex, nil
 	}
 	c.addLabels(t)
-	t.Transfer = transferOf(t)
+	t.Transfer, t.NamedTransfer = transferOf(t), namedTransferOf(t)
 	return t, nil
 }
 

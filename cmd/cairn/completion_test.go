@@ -32,7 +32,7 @@ func TestShellCompletionSuggestsWords(t *testing.T) {
 		"rpc getblockc|":                      {"getblockchaininfo", "getblockcount"},
 		"wallet his|":                         {"history"},
 		"send --fee-|":                        {"--fee-rate"},
-		"mine |":                              {"bench", "generate", "start", "status", "stop"},
+		"mine |":                              {"bench", "generate", "reorg", "start", "status", "stop"},
 		"wait --rpc 127.0.0.1:1 |":            {},
 		"mine generate --to |":                {mine},
 		"node --mine-to |":                    {mine},

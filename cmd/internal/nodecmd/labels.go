@@ -3,7 +3,6 @@ package nodecmd
 import (
 	"errors"
 	"fmt"
-	"maps"
 	"os"
 	"slices"
 	"strings"
@@ -47,7 +46,7 @@ func setLabels(cfg *daemon.Config, flags []string, own string) error {
 }
 
 // addressBook names addresses, including those of wallets. It derives them from the public part of each wallet file,
-// so it needs no passphrase. An address keeps the first name that it gets.
+// so it needs no passphrase. An address keeps the first name that it gets, unless that is a node's.
 type addressBook struct {
 	params *chain.Params
 	dir    string // data directory of this node
@@ -60,7 +59,7 @@ type addressBook struct {
 
 // addWallet names one of the user's wallets. An account that has a name already keeps it: with two names, its change
 // would look like a payment.
-func (b *addressBook) addWallet(name, path string) {
+func (b *addressBook) addWallet(name, path string) *labelledWallet {
 	file := &userWallet{path: path, network: b.params.Name}
 	for _, l := range slices.Backward(b.wallets) {
 		named, w := l.file.current(), file.current()
@@ -68,7 +67,9 @@ func (b *addressBook) addWallet(name, path string) {
 			name = l.name
 		}
 	}
-	b.wallets = append(b.wallets, &labelledWallet{name: name, file: file, lookAhead: true})
+	added := &labelledWallet{name: name, file: file, lookAhead: true}
+	b.wallets = append(b.wallets, added)
+	return added
 }
 
 // listInterval is the minimum time between two searches for new nodes. Starting a node and paying it takes longer.
@@ -83,7 +84,7 @@ func (b *addressBook) addOtherNodes() {
 	for _, name := range others.Names() {
 		n, err := others.Find(name)
 		if err == nil && !slices.ContainsFunc(b.wallets, func(l *labelledWallet) bool { return l.file.path == n.Wallet }) {
-			b.addWallet(name, n.Wallet)
+			b.addWallet(name, n.Wallet).ofNode = true
 		}
 	}
 	b.listed = time.Now()
@@ -99,7 +100,11 @@ func (b *addressBook) currentLabels() map[string]rpc.Label {
 		w.addNewLabels(added, b.params)
 	}
 	if len(added) > 0 {
-		maps.Copy(added, b.labels)
+		for address, old := range b.labels {
+			if old.Name != "" || added[address].Name == "" {
+				added[address] = old
+			}
+		}
 		b.labels = added
 	}
 	return b.labels
@@ -111,6 +116,7 @@ const maxNewAddresses = 5000
 // labelledWallet is a wallet file whose addresses have a name.
 type labelledWallet struct {
 	name      string
+	ofNode    bool // whether it is the wallet of another node, which gives it its name
 	file      *userWallet
 	lookAhead bool           // whether to include the gap of unused addresses, which a restored wallet may have handed out
 	read      *wallet.Wallet // the file's contents at the last call
@@ -136,9 +142,16 @@ func (l *labelledWallet) addNewLabels(labels map[string]rpc.Label, p *chain.Para
 		}
 		for i := max(l.derived[branch], end-min(end, maxNewAddresses)); i < end; i++ {
 			if a, err := w.Address(branch, i); err == nil {
-				labels[p.FormatAddress(a)] = rpc.Label{Name: l.name, Change: branch == wallet.Change}
+				labels[p.FormatAddress(a)] = l.label(branch)
 			}
 		}
 		l.derived[branch] = end
 	}
+}
+
+func (l *labelledWallet) label(branch wallet.Branch) rpc.Label {
+	if l.ofNode {
+		return rpc.Label{Node: l.name}
+	}
+	return rpc.Label{Name: l.name, Change: branch == wallet.Change}
 }

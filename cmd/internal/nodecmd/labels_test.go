@@ -113,5 +113,5 @@ func TestSetLabelsNamesWalletOfNodeThatStartsLater(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	testproc.Until(t, "the address is ben's", func() bool { return cfg.AllLabels()[cfg.Params.FormatAddress(a)].Name == "ben" })
+	testproc.Until(t, "the address is ben's", func() bool { return cfg.AllLabels()[cfg.Params.FormatAddress(a)].Node == "ben" })
 }

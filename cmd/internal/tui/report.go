@@ -168,7 +168,7 @@ func (r *reporter) addTxs(c *change, s *scene) {
 			w.Distant = distantRows(&k.Agreement)
 		}
 		if tx.Tx != nil {
-			w.Transfer, w.title = tx.Tx.Transfer, cmdutil.Unless(reported[tx.ID], tx.title())
+			w.Transfer, w.title = tx.transfer(), cmdutil.Unless(reported[tx.ID], tx.title())
 		}
 		c.Txs = append(c.Txs, w)
 		if r.isLastReport(&tx, v) {

@@ -171,12 +171,20 @@ func (s *scene) highestTip(nodes []int) (top *block) {
 	return top
 }
 
+// transfer returns who pays whom how much, with the names of the user's nodes, or nil if no node has said so.
+func (tx *sceneTx) transfer() *rpc.Transfer {
+	if tx.Tx == nil {
+		return nil
+	}
+	return cmp.Or(tx.Tx.NamedTransfer, tx.Tx.Transfer)
+}
+
 // parties returns the payer and the recipients, which are "" if no node has said who they are.
 func (tx *sceneTx) parties() (from, to string) {
-	if tx.Tx == nil || tx.Tx.Transfer == nil {
+	t := tx.transfer()
+	if t == nil {
 		return "", ""
 	}
-	t := tx.Tx.Transfer
 	to = rpc.Clean(english.List(t.To))
 	switch {
 	case len(t.To) > 2:
@@ -197,10 +205,10 @@ func (tx *sceneTx) route() string {
 
 // amount returns what the recipients get, or "" if that is unknown.
 func (tx *sceneTx) amount() string {
-	if tx.Tx == nil || tx.Tx.Transfer == nil {
+	t := tx.transfer()
+	if t == nil {
 		return ""
 	}
-	t := tx.Tx.Transfer
 	if t.AtMost {
 		return cmdutil.Unless(t.AtLeast == 0, "≥ "+formatAmount(roundDown(t.AtLeast)))
 	}

@@ -49,7 +49,7 @@ func TestTableShowsDepthOnDistantNode(t *testing.T) {
 	w := newWorld(t, false, "ann", "ben", "cat")
 	w.nodes[2].distant = true
 	w.follow("g", 0, 1, 2)
-	w.pay("tx", rpc.OwnLabel, "cat", "coin", 5, 0)
+	w.pay("tx", rpc.OwnLabel, "…86xe8", "coin", 5, 0).NamedTransfer = &rpc.Transfer{From: rpc.OwnLabel, To: []string{"cat"}, Amount: 5e8}
 	w.mine(2, "tx", 0, 1, 2)
 	w.mine(1, "", 0, 1)
 	w.poll()

@@ -117,6 +117,7 @@ const Milestones = ({ c }: { c: Convergence }) => (
 /** Shows a transaction's inputs and outputs. */
 export function TxFlow({ tx }: { tx: Tx }) {
   const { labels } = useStore().timeline
+  const nameOf = (address: string) => tx.node_names?.[address] ?? labels.get(address)
   return (
     <div class="flow">
       <div>
@@ -131,7 +132,7 @@ export function TxFlow({ tx }: { tx: Tx }) {
                   <span>{formatCoins(i.value ?? 0)}</span>
                   {i.address && (
                     <>
-                      {i.label ?? labels.get(i.address)} <IdLink to="address" id={i.address} />
+                      {i.label ?? nameOf(i.address)} <IdLink to="address" id={i.address} />
                     </>
                   )}
                   {i.txid && (
@@ -154,7 +155,7 @@ export function TxFlow({ tx }: { tx: Tx }) {
           {tx.vout.map((o) => (
             <li key={o.n}>
               <span>{formatCoins(o.value)}</span>
-              {o.label ?? labels.get(o.scriptPubKey.address)} <IdLink to="address" id={o.scriptPubKey.address} />
+              {o.label ?? nameOf(o.scriptPubKey.address)} <IdLink to="address" id={o.scriptPubKey.address} />
             </li>
           ))}
         </ul>

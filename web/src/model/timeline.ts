@@ -477,8 +477,10 @@ export class Timeline {
   private async storeFinder(id: string, answer: unknown): Promise<void> {
     const { finder, tx = [] } = answer instanceof RpcError ? {} : (answer as { finder?: string; tx?: (Tx | string)[] })
     const bodies = typeof tx[0] === 'string' ? await this.source.call([['getrawtransaction', tx[0], 1, id]]) : tx
-    const reward = (bodies as Partial<Tx>[]).find((t) => t.vin?.[0]?.coinbase !== undefined)?.vout?.[0]
-    const paid = reward && (reward.label ?? this.labels.get(reward.scriptPubKey.address))
+    const coinbase = (bodies as Partial<Tx>[]).find((t) => t.vin?.[0]?.coinbase !== undefined)
+    const reward = coinbase?.vout?.[0]
+    const address = reward?.scriptPubKey.address ?? ''
+    const paid = reward?.label ?? coinbase?.node_names?.[address] ?? this.labels.get(address)
     this.finders.set(id, this.peers.find((p) => p.id === finder)?.name ?? paid ?? (this.source.time ? undefined : ''))
     for (const old of [...this.finders.keys()].slice(0, Math.max(0, this.finders.size - maxFinders)))
       this.finders.delete(old)

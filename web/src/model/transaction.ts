@@ -22,6 +22,7 @@ export const ownLabel = 'you'
 
 /** Adds the labels that a node has sent with a transaction. */
 export function learnLabels(tx: Tx, labels: Map<string, string>): void {
+  for (const [address, name] of Object.entries(tx.node_names ?? {})) labels.set(address, name)
   for (const { address, label } of tx.vin) if (address && label) labels.set(address, label)
   for (const { scriptPubKey, label } of tx.vout) if (label) labels.set(scriptPubKey.address, label)
 }

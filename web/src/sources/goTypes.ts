@@ -942,6 +942,8 @@ export interface RpcTx {
   blocktime?: number
   blocks?: string[]
   transfer?: RpcTransfer
+  node_names?: { [key: string]: string }
+  named_transfer?: RpcTransfer
 }
 
 export interface RpcTxDepths {

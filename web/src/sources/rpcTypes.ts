@@ -11,7 +11,10 @@ export type NodeDepth = Omit<Go.RpcOpinion, 'connected'>
 
 export type Convergence = Omit<Go.RpcConvergenceInfo, 'id' | 'self' | 'peers'> & { self: NodeDepth; peers: NodeDepth[] }
 
-export type Tx = Pick<Go.RpcTx, 'txid' | 'size' | 'fee' | 'memo_text' | 'blocks' | 'blockhash' | 'blocktime'> & {
+export type Tx = Pick<
+  Go.RpcTx,
+  'txid' | 'size' | 'fee' | 'memo_text' | 'blocks' | 'blockhash' | 'blocktime' | 'node_names'
+> & {
   vin: Pick<Go.RpcInput, 'coinbase' | 'txid' | 'vout' | 'value' | 'address' | 'label'>[]
   vout: (Pick<Go.RpcOutput, 'value' | 'n' | 'label' | 'ischange'> & { scriptPubKey: Pick<Go.RpcScript, 'address'> })[]
 }
