@@ -13,7 +13,7 @@ import (
 
 // Status describes the state of finality on one node, for users.
 type Status struct {
-	Validators []string     `json:"validators"`          // number of validators
+	Validators []string     `json:"validators"`          // names of the validators
 	Quorum     int          `json:"quorum"`              // number of votes that a proposal needs
 	Depth      uint64       `json:"depth"`               // confirmations that a block needs before validators vote for it
 	Epoch      uint64       `json:"epoch"`               // current epoch by the node's clock
