@@ -121,7 +121,9 @@ func (m *Machine) Accept(now chain.Time, d Delivery) (relay []Report) {
 }
 
 func (m *Machine) withinRateLimit(now chain.Time, d Delivery) []Report {
-	return slices.DeleteFunc(slices.Clone(d.Reports), func(r Report) bool { return d.Answers == nil && m.IsFlooding(now, r.Claim.Peer) })
+	return slices.DeleteFunc(slices.Clone(d.Reports), func(r Report) bool {
+		return d.Answers == nil && m.IsFlooding(now, r.Claim.Peer) && !m.isUrgent(now, &r)
+	})
 }
 
 // Withdrawal repeats a card without a hash rate until the peers have it, before the node cuts itself off: gossip has no

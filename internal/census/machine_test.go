@@ -87,6 +87,23 @@ func TestScreenLimitsGossipButNotHandovers(t *testing.T) {
 	}
 }
 
+func TestScreenAdmitsOneHigherRateDuringAFlood(t *testing.T) {
+	m := newObserver("self").machine()
+	passes := func(r Report) bool { return m.Accept(start, m.Screen(start, Delivery{Reports: []Report{r}})) != nil }
+	for i := range chain.Time(reportBurst) {
+		passes(cardOf("ann", start+i, 0))
+	}
+	if passes(Report{Made: start, Claim: claimAt("ann", 1, start+10)}) {
+		t.Error("a report without a card escapes the limit")
+	}
+	if !passes(cardOf("ann", start+11, 100)) {
+		t.Error("the news that ann mines is dropped")
+	}
+	if passes(cardOf("ann", start+12, 1000)) {
+		t.Error("rising rates escape the limit")
+	}
+}
+
 func TestWithdrawRepeatsWhileAPeerHasOurRate(t *testing.T) {
 	withdrawn := cardOf("self", start, 0)
 	withdrawn.Card.Rate = nil

@@ -18,6 +18,18 @@ func (c *Census) IsFlooding(now chain.Time, p node.Peer) bool {
 	return c.lookUp(p).quiet-now > (reportBurst-1)*reportEvery
 }
 
+// isUrgent reports whether gossip must deliver a report despite IsFlooding: without its card, we would understate a
+// risk. That applies once per interval.
+func (c *Census) isUrgent(now chain.Time, news *Report) bool {
+	r := c.lookUp(news.Claim.Peer)
+	if _, card := c.compare(now, news); !card {
+		return false
+	}
+	return now-r.raised >= reportEvery && r.isRaisedBy(&news.Card)
+}
+
+func (r *Record) isRaisedBy(card *Card) bool { return understates(r.report.Card.Rate, card.Rate) }
+
 // IsNews reports whether Merge would learn anything from a report. Other reports need not be verified or relayed.
 func (c *Census) IsNews(now chain.Time, news *Report) bool {
 	tip, card := c.compare(now, news)
@@ -109,7 +121,7 @@ func (c *Census) Merge(now chain.Time, news Report) bool {
 		r.setSignedClaim(news.Claim, news.ClaimSig, news.Made)
 	}
 	if card {
-		c.mergeCard(r, &news)
+		c.mergeCard(now, r, &news)
 	}
 	return true
 }
@@ -126,7 +138,10 @@ func (c *Census) mergeTip(r *Record, news Report) {
 	r.setSignedClaim(news.Claim, news.ClaimSig, news.Made)
 }
 
-func (c *Census) mergeCard(r *Record, news *Report) {
+func (c *Census) mergeCard(now chain.Time, r *Record, news *Report) {
+	if r.isRaisedBy(&news.Card) {
+		r.raised = now
+	}
 	if !isSimilar(r.report.Card.Rate, news.Card.Rate) {
 		c.changed = true
 	}

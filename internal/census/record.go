@@ -41,6 +41,7 @@ type Record struct {
 	Hearsay bool `json:"hearsay,omitempty"` // whether its last claim came in a report, whose times are not signed
 
 	quiet    chain.Time // time from which gossip may deliver a whole burst of reports on it again
+	raised   chain.Time // when a card last doubled or withdrew its hash rate
 	report   Report     // its last signed claim and card
 	lost     chain.Time // when the last connection to it ended, or this node started
 	cutOff   chain.Time // when `cairn peers off` last separated it from this node; its rate is unknown until it is heard again
