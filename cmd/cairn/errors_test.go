@@ -216,7 +216,8 @@ func TestNodeWithInvalidFlagCreatesNoDirectory(t *testing.T) {
 		{"node --label node1", cmdutil.ExitFailure, []string{"NAME=ADDRESS"}},
 		{"node --nat perhaps", cmdutil.ExitFailure, []string{"choose auto, on or off"}},
 		{"node --discover moon", cmdutil.ExitFailure, []string{"choose lan, dht or none"}},
-		{"node --peer nonsense", cmdutil.ExitFailure, []string{`peer address "nonsense"`}},
+		{"node --peer nonsense", cmdutil.ExitFailure, []string{`has no node "nonsense"`, "like 192.0.2.1:29421"}},
+		{"node --peer /nonsense", cmdutil.ExitFailure, []string{`peer address "/nonsense"`}},
 		{"node --listen nonsense", cmdutil.ExitFailure, []string{`--listen "nonsense": expected HOST:PORT`}},
 		{"node --stratum miners", cmdutil.ExitFailure, []string{"expected HOST:PORT"}},
 	})

@@ -33,6 +33,7 @@ var variables = []struct {
 	{regexp.MustCompile(`\bdcrn1\w+`), "ADDRESS"},
 	{regexp.MustCompile(`…?\b12D3KooW\w+`), "PEER"},
 	{regexp.MustCompile(`…?\b[0-9a-f]{8,}\b`), "ID"},
+	{regexp.MustCompile(` \(deepest \d+\)\n`), "\n"}, // follows the number of reorganisations, which chance can raise from 0
 	{regexp.MustCompile(`(\d[\d.]* [kM]?H/s|–|-) +(\d+ +\d+)\n`), "RATE $2\n"},
 	{regexp.MustCompile(`\d[\d.]* [kM]?H/s`), "RATE"},
 	{regexp.MustCompile(`\b(\d+m|\d+ min )?\d[\d.]*( |m)?s\b`), "TIME"},
