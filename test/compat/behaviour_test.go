@@ -73,7 +73,13 @@ var exceptions = map[string][]exception{
 			"such a node wrongly reserved an address in the user's wallet, and failed if that was read-only",
 		},
 	},
-	"0.7.0": {},
+	"0.7.0": {
+		{`file \.cairn/nodes/\.elsewhere/\w+: it was untouched, and is created`, "a new file lets cairn node list find the node"},
+		{
+			`^reorganisation: tx \$waiting: result\.convergence\.(since_)?seen: promised, and gone`,
+			"the time of a reorganisation was wrongly given as that of the payment's arrival, which is unknown",
+		},
+	},
 }
 
 // The same scripts run with the previous release and with this program, on copies of one folder. They must get the

@@ -50,7 +50,7 @@ func missing(at string, promised, now any) []string {
 		for _, name := range slices.Sorted(maps.Keys(promised)) {
 			if value, there := fields[name]; there {
 				lost = append(lost, missing(at+"."+name, promised[name], value)...)
-			} else {
+			} else if name != "settling" { // present only in a node's first ten seconds
 				lost = append(lost, fmt.Sprintf("%s.%s: promised, and gone", at, name))
 			}
 		}

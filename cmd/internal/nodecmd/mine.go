@@ -120,7 +120,7 @@ func generate(env *cmdutil.Env, node *rpc.Client, n int, to string) (ids []chain
 	return ids, nil
 }
 
-// rewardAddress returns the address that --to means. The node checks what is not a name.
+// rewardAddress returns the address that --to means. The node checks any word that is not a name.
 func (o *generateOptions) rewardAddress(env *cmdutil.Env, node *rpc.Client) (string, error) {
 	to := cmdutil.Sanitize(o.to)
 	if to == "" {
