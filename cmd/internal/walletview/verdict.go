@@ -51,8 +51,8 @@ func (v *View) Vouches(height uint64) bool {
 	return v.IsFinal(height) && v.localVerdictAt(height, 1).Outcome == verdict.Final
 }
 
-// fetchTxFacts returns what the node knows about a transaction, which is nothing if it has forgotten it.
-func (l *Ledger) fetchTxFacts(id chain.Hash) (verdict.Facts, error) {
+// fetchFacts returns what the node knows about a transaction or block, which is nothing if it has forgotten it.
+func (l *Ledger) fetchFacts(id chain.Hash) (verdict.Facts, error) {
 	if f, asked := l.known[id]; asked {
 		return f, nil
 	}
@@ -85,7 +85,7 @@ func (l *Ledger) StateOf(id chain.Hash) (txstate.State, verdict.Verdict, error) 
 // needs.
 func (l *Ledger) judgeExclusions(why txstate.Exclusions) (first verdict.Verdict, err error) {
 	for i, id := range slices.Concat(why.Rivals, why.Rewards) {
-		f, err := l.fetchTxFacts(id)
+		f, err := l.fetchFacts(id)
 		if err != nil {
 			return verdict.Verdict{}, err
 		}
@@ -102,8 +102,9 @@ func (l *Ledger) judgeExclusions(why txstate.Exclusions) (first verdict.Verdict,
 	return first, nil
 }
 
-// addConfirmedVerdicts adds the verdicts of the confirmed entries. A node that has a payment has all older ones.
-// Therefore a binary search with a few queries is enough.
+// addConfirmedVerdicts adds the verdicts of the confirmed entries. A node that has a block has all older ones.
+// Therefore a binary search with a few queries is enough. These must be about blocks: a payment can be on both sides of
+// a fork, while an older one is not.
 func (l *Ledger) addConfirmedVerdicts(list []*Entry) (err error) {
 	var open []*Entry // entries whose risk depends on the peers
 	for _, e := range list {
@@ -117,7 +118,7 @@ func (l *Ledger) addConfirmedVerdicts(list []*Entry) (err error) {
 	}
 	slices.SortStableFunc(open, func(a, b *Entry) int { return cmp.Compare(*b.Height, *a.Height) })
 	facts := func(i int) verdict.Facts {
-		f, failed := l.fetchTxFacts(open[i].Tx)
+		f, failed := l.fetchFacts(*cmp.Or(open[i].Block, &open[i].Tx)) // the field is optional
 		err = cmp.Or(err, failed)
 		return f
 	}
