@@ -229,6 +229,7 @@ func TestStatusReportsValidatorWithWrongClock(t *testing.T) {
 	dir := c.path("lab")
 	c.background("lab", "up", "--validators", "4", "--no-watch", "--hashrate", "10k", "--dir", dir)
 	for _, name := range []string{"node1", "node4"} {
+		c.members["lab/"+name] = c.newNode(c.path("lab", name)) // the lab chooses its ports
 		c.until(name+" answers", func() bool { return c.try("status", "--node", name, "--dir", dir).Code == 0 })
 	}
 	c.run("lab", "skew", "node4", "by", "+2500ms", "--dir", dir)

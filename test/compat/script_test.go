@@ -216,6 +216,7 @@ func (s script) comparable(field string, v any) any {
 	}
 	switch v := v.(type) {
 	case map[string]any:
+		delete(v, "stall") // a node names most causes only after its first ten seconds
 		for name, value := range v {
 			v[name] = s.comparable(name, value)
 		}

@@ -72,7 +72,7 @@ var simulatorBugs = []bug{
 // excessReward changes both validation and mining, so that nodes accept each other's blocks.
 var excessReward = []edit{
 	{"chain/connect.go", "if paid > allowed {", "if paid > allowed+1 {"},
-	{"node/template.go", "reward := n.p.Subsidy(height)", "reward := n.p.Subsidy(height) + 1"},
+	{"node/template.go", "reward := p.Subsidy(height)", "reward := p.Subsidy(height) + 1"},
 }
 
 var dropUndonePayments = edit{"mempool/reorg.go", "for _, l := range a.list() {", "for _, l := range a.list()[:0] {"}
