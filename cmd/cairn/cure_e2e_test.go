@@ -85,7 +85,8 @@ func TestAdviceCuresSwitchAndBanOnEitherSide(t *testing.T) {
 func TestAdviceBridgesStoppedNodeInTheMiddle(t *testing.T) {
 	ann, ben := annAndBen(t)
 	cat := ann.named("cat", "--peer", ben.address())
-	cat.until("cat has heard of ann", func() bool { return len(testproc.Ask[rpc.ConvergenceInfo](cat, "getconvergence").Peers) == 2 })
+	// ann's name is on her first card, which can arrive after her tip
+	cat.until("cat knows ann by name", func() bool { return strings.Contains(cat.run("rpc", "getconvergence"), "(ann)") })
 	expectText(t, cat.run("wait", ann.tip(), "--confirmations", "1"), "not counted: ann")
 	ben.process.Stop(os.Interrupt)
 	id := ann.mine(1)
