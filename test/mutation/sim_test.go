@@ -29,6 +29,10 @@ var simulatorBugs = []bug{
 		"node/tree.go",
 		"{ return e.State.Work.Cmp(o.State.Work) > 0 }",
 		"{ return e.State.Height > o.State.Height }",
+	}, {
+		"node/ties.go",
+		"return e.State.Beats(n.tip.State) ||",
+		"return e.heavier(n.tip) ||",
 	}}},
 	{"maturity off by one", []edit{{
 		"chain/state.go",
