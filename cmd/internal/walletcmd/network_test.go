@@ -145,8 +145,8 @@ func (n *network) restore(flags ...string) createdWallet {
 		append([]string{"wallet", "restore", "--no-passphrase", "--mnemonic-file", filepath.Join(dir, "words")}, flags...)...)
 }
 
-// restart restarts the node, which is a side effect of savestate.
-func (n *network) restart() { call[int64](n, "savestate") }
+// restart restarts the node, which is a side effect of revertstate.
+func (n *network) restart() { call[any](n, "revertstate", call[int64](n, "savestate")) }
 
 // address returns the result of `cairn wallet address`.
 func (n *network) address(flags ...string) chain.Address {
