@@ -135,7 +135,7 @@ func createOldChain(t *testing.T, program string) initialData {
 	save(t, file("conf/n1.toml"), "data-dir = \"n1\"\n")
 	b.stop() // first, so that it says goodbye, and a does not wait for it
 	a.awaitPeers("b has left", 0)
-	a.ask("peers", "forget", "/ip4/127.0.0.1/tcp/"+b.p2p)
+	a.ask("peers", "forget", b.Address())
 	a.stop()
 	if err := os.RemoveAll(file("b/chain")); err != nil { // scripts need only its wallet
 		t.Fatal(err)

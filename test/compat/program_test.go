@@ -23,14 +23,13 @@ func TestMain(m *testing.M) {
 type node struct {
 	testing.TB
 	*testproc.Node
-	p2p string // Port
 }
 
 func newNode(t testing.TB, program, dir string) *node {
 	n := testproc.NewNode(t, program, dir, "--discover", "none", "--nat", "off")
 	n.Network = "--network=regtest"
 	n.ReservePorts(cairntest.FreePort)
-	return &node{TB: t, Node: n, p2p: n.Port}
+	return &node{TB: t, Node: n}
 }
 
 // command returns a command that runs in its home directory, and is killed if it hangs.
