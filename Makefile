@@ -52,7 +52,9 @@ PLAIN_PACKAGES  := $$(go list ./... | grep -vE '$(SYSTEM)|$(CONCURRENT)'; go lis
 
 # The tests of SYSTEM wait for real nodes, so more of them run at once than a small machine has cores.
 OVERLAP := -p 4 -parallel 4
-# They share one program, because linking it takes seconds.
+# Unit tests wait too, for sockets and disks, so one more package runs than there are cores.
+SPARE   := -p $$(($$(getconf _NPROCESSORS_ONLN) + 1))
+# The tests of SYSTEM share one program, because linking it takes seconds.
 WITH_PROGRAM := CAIRN_TEST_PROGRAM='$(CURDIR)/bin/test/cairn'
 # make lint runs go vet, so the tests need not.
 SHORT   := go test -vet=off -short -timeout 20m
@@ -113,8 +115,8 @@ test: go ## run the short tests of all packages; needs only Go
 # A test that would skip itself for lack of a program or facility fails here: see internal/testenv.
 test-long: export TEST_ALL_FACILITIES := 1
 test-long: go ## run all other checks that a change must pass; as root on Debian, it installs what they need
-	@scripts/steps.sh prepare nemesis-short e2e web-test-short web-test-long web-check web-lint test-modules test-plain mutation-verdict race \
-		--beside race-build format vet staticcheck cross-check vuln
+	@scripts/steps.sh prepare nemesis-short e2e web-test-short web-test-long web-check test-modules test-plain mutation-verdict race \
+		--beside race-build format vet staticcheck web-lint cross-check vuln
 
 lint: format vet staticcheck web-lint ## run gofumpt -extra, go vet, staticcheck, prettier, eslint and tsc
 
@@ -127,8 +129,8 @@ compat: go ## test against the programs, data and Go API of all earlier releases
 	$(TEST) ./test/compat/api
 
 race: go compiler prometheus ## test the packages that use goroutines with the race detector, at full length
-	@# the two slowest packages start first, so that neither runs alone at the end
-	CGO_ENABLED=1 $(TEST) -race ./store ./daemon $(RACE_PACKAGES)
+	@# the slowest packages start first, so that none runs alone at the end
+	CGO_ENABLED=1 $(TEST) -race ./store ./daemon ./p2p $(RACE_PACKAGES)
 	@# lab/ahead runs functions of the simulator on several cores
 	CGO_ENABLED=1 $(TEST) -race -run '^TestHistoryIsIndependentOfCoreCount$$' ./lab/sim
 
@@ -143,7 +145,7 @@ help-measure: ## list the benchmarks and other measurements
 # The steps of make test and make test-long. CONTRIBUTING.md describes them.
 
 short-unit: go
-	@$(SHORT) $(UNIT_PACKAGES)
+	@$(SHORT) $(SPARE) $(UNIT_PACKAGES)
 
 short-system: test-program
 	@$(WITH_PROGRAM) $(SHORT) -count=1 $(OVERLAP) $(SYSTEM_PACKAGES)
@@ -156,7 +158,8 @@ e2e: test-program sandbox
 	@$(WITH_PROGRAM) $(TEST) $(OVERLAP) $(SYSTEM_PACKAGES)
 
 test-plain: go
-	@$(TEST) $(PLAIN_PACKAGES)
+	@# the slowest package starts first, so that it does not run alone at the end
+	@$(TEST) $(SPARE) ./lab/sim $(PLAIN_PACKAGES)
 
 race-build: go compiler
 	@CGO_ENABLED=1 go build -race $(RACE_PACKAGES) ./lab/sim
