@@ -3,8 +3,9 @@ package sim
 import "encoding/binary"
 
 // A host is quiet while it has the same tip and mempool as all its peers, over undisturbed links. Its periodic claims
-// and requests for mempools would then bring no news, so Config.skipsQuiet suspends them. All other messages and timers
-// run as usual. Every change that can begin or end this state schedules a review of all hosts.
+// and requests for mempools would then bring no news, so Config.skipsQuiet suspends them, along with claims about
+// blocks that it has announced. All other messages and timers run as usual. Every change that can begin or end this
+// state schedules a review of all hosts.
 
 // reviewAfter is the time from a change to its review, in milliseconds. Gossip has usually reached all hosts by then,
 // and they stay quiet. If not, they have missed that much of their periodic messages.
@@ -20,6 +21,7 @@ type standing struct {
 // quietState is what the reviews know about the process of a host.
 type quietState struct {
 	standing
+	suspended bool   // whether the last review found the host quiet
 	poolSum   uint64 // sum of the ids in the mempool, which is equal for equal mempools
 	summedSeq uint64 // sequence number of the mempool for which poolSum holds
 }
@@ -54,8 +56,10 @@ func (n *Network) review() {
 		switch {
 		case !h.isAwake():
 		case h.isQuiet():
+			h.quiet.suspended = true
 			h.sync.Suspend()
 		default:
+			h.quiet.suspended = false
 			h.performActions(h.sync.Resume(h.now()))
 		}
 	}
