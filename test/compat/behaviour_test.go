@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strconv"
 	"testing"
+	"time"
 
 	"cairn/cmd/cairn/cairntest"
 )
@@ -131,6 +132,7 @@ func createOldChain(t *testing.T, program string) initialData {
 	addBranches(a, names)
 	follows(b, a, "blocks")
 	addPayments(a, b, names)
+	paidAt := time.Now().Unix()
 	save(t, file("proof.txt"), a.try("proof", names["undone"], "--headers", file("chain.headers")).Out)
 	save(t, file("conf/n1.toml"), "data-dir = \"n1\"\n")
 	b.stop() // first, so that it says goodbye, and a does not wait for it
@@ -140,5 +142,7 @@ func createOldChain(t *testing.T, program string) initialData {
 	if err := os.RemoveAll(file("b/chain")); err != nil { // scripts need only its wallet
 		t.Fatal(err)
 	}
+	// A history dates waiting payments by the node's start, and cancelled ones by their creation. A tie changes its order.
+	a.until("the second of the last payment has ended", func() bool { return time.Now().Unix() > paidAt })
 	return initialData{root, names, fingerprints(t, root)}
 }
