@@ -126,10 +126,10 @@ func TestTwoMiningNodesConvergeOnOneChain(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	// Two branches with the same work may coexist until the next block, so one node breaks a tie.
+	// Two branches with about the same work may coexist until the next block, so one node breaks a tie.
 	until(t, "the nodes agree once one of them mines on", func() bool {
 		ours, theirs := a.tip(), b.tip()
-		if ours != theirs && ours.Work == theirs.Work {
+		if ours != theirs && !ours.Beats(theirs) && !theirs.Beats(ours) {
 			a.generate(1)
 		}
 		return ours == theirs
