@@ -16,7 +16,7 @@ import (
 // Warnings that take a minute are left to TestReopenedStoreLogsNoWarnings in package store.
 func TestOldNodesRunReadmeCommandsWithoutWarnings(t *testing.T) {
 	if testing.Short() {
-		t.Skip("waits for ten blocks of dev")
+		t.Skip("waits for a dozen blocks of dev")
 	}
 	t.Parallel()
 	const blocks, rate = 5_000, 20
@@ -34,11 +34,17 @@ func TestOldNodesRunReadmeCommandsWithoutWarnings(t *testing.T) {
 	ann.Start()
 	ben.Start()
 	stop := newTraffic(chain.Dev(), ann, ben).start(rate)
-	ann.runWithoutWarning("sent ", "send", strings.TrimSpace(ben.Run("wallet", "address")), "5", "--yes")
-	ann.runWithoutWarning("", "watch", "--until", "6")
+	address := strings.TrimSpace(ben.Run("wallet", "address"))
+	ann.runWithoutWarning("sent ", "send", address, "5", "--yes")
+	watch := testproc.Background(t, ann.Command("watch", "--until", "6"))
+	ben.runWithoutWarning("received 5.0", "wait", address, "5")
 	ben.runWithoutWarning(" 5.00000000  CRN  on dev", "wallet", "balance")
 	ben.runWithoutWarning("peers    1", "status")
-	stop()
+	stop() // watch waits for the payments of the others too
+	testproc.Until(t, "watch ends", func() bool { return !watch.Running() })
+	watched := testproc.Result{Code: watch.Wait(), Out: watch.Log.String()}
+	watched.Expect(t, 0)
+	watched.ExpectAbsent(t, "warning")
 	stopInOrder(t, ben, ann)
 
 	for _, p := range []*peer{ann, ben} {
