@@ -111,11 +111,18 @@ export async function assertNoHorizontalScroll(page: Page): Promise<void> {
   assert.ok(used <= width, `the page is ${used} pixels wide in a viewport of ${width}`)
 }
 
-/** Asserts that axe finds no accessibility violations. `label` identifies the page's state in a failure. */
-export async function assertAccessible(page: Page, label: string): Promise<void> {
+/** Loads axe into the current document, unless it is there already. */
+async function loadAxe(page: Page): Promise<void> {
+  if (await page.evaluate(() => 'axe' in window)) return
   const axe = await readFile(new URL('../../node_modules/axe-core/axe.min.js', import.meta.url), 'utf8')
   await page.evaluate(`${axe}; 0`) // unlike a script element, this is exempt from the page's CSP
-  const { violations } = await page.evaluate(() => window.axe.run())
+}
+
+/** Asserts that axe finds no accessibility violations. `label` identifies the page's state in a failure. */
+export async function assertAccessible(page: Page, label: string): Promise<void> {
+  await loadAxe(page)
+  // All rules run, but axe does not describe the elements that pass, which is slow.
+  const violations = await page.evaluate(async () => (await window.axe.run({ resultTypes: ['violations'] })).violations)
   assert.deepEqual(
     violations.map(
       (v) =>

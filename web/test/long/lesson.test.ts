@@ -1,4 +1,4 @@
-// Completes the lesson by mouse, keyboard and touch, hands it in, and restores it in another browser.
+// Completes the lesson by mouse, hands it in, and restores it in another browser.
 import assert from 'node:assert/strict'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -6,25 +6,18 @@ import { test, type TestContext } from 'node:test'
 import { fileURLToPath } from 'node:url'
 import { gzipSync } from 'node:zlib'
 import type { BrowserContextOptions } from 'playwright-core'
-import { assertAccessible, assertNoErrors, laptop, phone, screenshot, type TestPage } from '../helpers/browser'
+import { assertAccessible, assertNoErrors, laptop, screenshot, type TestPage } from '../helpers/browser'
 import { cairn } from '../helpers/cairn'
 import { assertNothingCutOff, drawStudent, handIn, marksOf, ready, studentAt } from '../helpers/lesson'
-import { layoutFaults, showsHeadline } from '../helpers/layout'
 import { startSite } from '../helpers/site'
 import { walkLesson } from '../helpers/walks'
 
 const site = await startSite()
 
-async function visit(
-  t: TestContext,
-  options: BrowserContextOptions,
-  route = '',
-  student = 0,
-  file = 'network.html',
-): Promise<TestPage> {
+async function visit(t: TestContext, options: BrowserContextOptions, route = '', student = 0): Promise<TestPage> {
   const page = await site.open(t, options)
   await drawStudent(page, student)
-  await page.goto(site.file(file) + route)
+  await page.goto(site.file('network.html') + route)
   return page
 }
 
@@ -51,28 +44,6 @@ test('the lesson can be completed by mouse, survives reloads, and is marked and 
   for (const part of ['.tiles', '.marks'])
     assert.equal(await other.locator(part).innerText(), await page.locator(part).innerText())
 })
-
-for (const [language, input] of [
-  ['en', 'touch'],
-  ['pseudo', 'keyboard'],
-] as const)
-  test(`every state of the lesson is readable in small windows, in the language ${language}, by ${input}`, async (t) => {
-    if (language !== 'en') await cairn('lab', 'page', join(site.folder, language), '--language', language)
-    const options = input === 'touch' ? { ...phone, isMobile: false, viewport: { width: 360, height: 640 } } : laptop
-    const page = await visit(t, options, '', 10, language === 'en' ? 'network.html' : `${language}/network.html`)
-    const faults: string[] = []
-    const inspect = async (picture: string) => {
-      const found = await layoutFaults(page, (size) => screenshot(page, `${language}-${size}-${picture}`, true))
-      faults.push(...found.map((fault) => `${picture} at ${fault}`))
-    }
-    const acted = async (action: string) => {
-      if (input === 'touch' && !(await showsHeadline(page)))
-        faults.push(`after "${action}", the headline is outside the window`)
-    }
-    await walkLesson(page, { input, inspect, acted })
-    assert.deepEqual(faults, [])
-    assertNoErrors(page)
-  })
 
 /** Runs in the browser. A new student answers every closing question with the given choices, and opens the overview. */
 async function answerBlindly({ student, choices }: { student: number; choices: number[] }): Promise<number> {

@@ -1,0 +1,36 @@
+// Completes the lesson by touch and by keyboard, and checks the layout of every state in small windows.
+import assert from 'node:assert/strict'
+import { join } from 'node:path'
+import { test } from 'node:test'
+import { assertNoErrors, laptop, phone, screenshot } from '../helpers/browser'
+import { cairn } from '../helpers/cairn'
+import { layoutFaults, showsHeadline } from '../helpers/layout'
+import { drawStudent } from '../helpers/lesson'
+import { startSite } from '../helpers/site'
+import { walkLesson } from '../helpers/walks'
+
+const site = await startSite()
+
+for (const [language, input] of [
+  ['en', 'touch'],
+  ['pseudo', 'keyboard'],
+] as const)
+  test(`every state of the lesson is readable in small windows, in the language ${language}, by ${input}`, async (t) => {
+    if (language !== 'en') await cairn('lab', 'page', join(site.folder, language), '--language', language)
+    const options = input === 'touch' ? { ...phone, isMobile: false, viewport: { width: 360, height: 640 } } : laptop
+    const page = await site.open(t, options)
+    await drawStudent(page, 10)
+    await page.goto(site.file(language === 'en' ? 'network.html' : `${language}/network.html`))
+    const faults: string[] = []
+    const inspect = async (picture: string) => {
+      const found = await layoutFaults(page, (size) => screenshot(page, `${language}-${size}-${picture}`, true))
+      faults.push(...found.map((fault) => `${picture} at ${fault}`))
+    }
+    const acted = async (action: string) => {
+      if (input === 'touch' && !(await showsHeadline(page)))
+        faults.push(`after "${action}", the headline is outside the window`)
+    }
+    await walkLesson(page, { input, inspect, acted })
+    assert.deepEqual(faults, [])
+    assertNoErrors(page)
+  })
