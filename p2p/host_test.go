@@ -80,10 +80,13 @@ func TestAllPeersCanRequestConcurrently(t *testing.T) {
 	}
 }
 
+// stderr is read before the tests start, because `go test -json` then replaces os.Stderr.
+var stderr = os.Stderr
+
 // The standard log belongs to the program, which may be a test that runs a node.
 func TestStartingHostLeavesStandardLoggerUnchanged(t *testing.T) {
 	startPeer(t, dev())
-	if log.Writer() != os.Stderr {
+	if log.Writer() != stderr {
 		t.Error("the standard log no longer writes to stderr")
 	}
 }
