@@ -93,8 +93,14 @@ func TestReadmeInPipe(t *testing.T) {
 // The screen of a new lab shows a payment without a key, and single keys tell the rest of the story.
 func TestLabScreenTellsStoryOfDoubleSpend(t *testing.T) {
 	u := newSlowUser(t, "waits for the blocks of a real lab")
-	term, p := u.terminal(u.command(t.Context(), "lab", "up", "--hashrate", "30k"))
+	up := u.command(t.Context(), "lab", "up", "--hashrate", "30k")
+	up.Env = append(up.Env, "GOMAXPROCS=1") // so that a queued message is late, unless the command waits for it
+	term, p := u.terminal(up)
 	term.sees("node1 → node2", 1)
+	before, _, _ := strings.Cut(term.shown.String(), "\x1b")
+	if !regexp.MustCompile(`the whole lab  \S+\r\n$`).MatchString(before) {
+		t.Errorf("the screen has opened before the line with the link was complete: %q", before)
+	}
 	term.press("d")
 	term.sees("same coin as", 1) // the terminal receives only what changes, so each text has a new place or colour
 	term.sees("excluded", 1)

@@ -61,7 +61,7 @@ func (env *Env) exitOnInterrupt(restore func()) func() bool {
 	return context.AfterFunc(env.Context(), func() {
 		restore()
 		fmt.Fprintln(env.Err)
-		env.flushOutput()
+		env.FlushOutput()
 		os.Exit(ExitFailure)
 	})
 }

@@ -202,8 +202,9 @@ func (env *Env) OnDropped(report func(lines int)) {
 	}
 }
 
-// flushOutput waits until the queued output of a command has been written. Call it before the program exits.
-func (env *Env) flushOutput() {
+// FlushOutput waits until the queued output of a command has been written. Call it before something else uses the
+// terminal, such as the live screen.
+func (env *Env) FlushOutput() {
 	if s, ok := env.Err.(*stream); ok {
 		s.by.flush()
 	}

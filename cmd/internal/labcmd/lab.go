@@ -176,6 +176,7 @@ func (o *upOptions) runStartedLab(env *cmdutil.Env, r *lab.Running, v *labView) 
 		return keepUp(ctx, env, v)
 	case cmdutil.IsTerminal(env.Out):
 		fmt.Fprintf(env.Err, "the whole lab  %s\n", v.Lab.PageLink())
+		env.FlushOutput()
 		return tui.WatchLab(ctx, v.Lab, v.send.payOneCoin)
 	}
 	return runDemo(ctx, env, v)

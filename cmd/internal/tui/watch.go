@@ -69,6 +69,7 @@ func (o *watchOptions) run(env *cmdutil.Env, args []string) error {
 	if o.lines || !onScreen(env) {
 		return reportNode(env, until, ids)
 	}
+	env.FlushOutput()
 	s := &screen{until: until, title: "watch", result: env.Out}
 	if running != nil {
 		return watchLab(env.Context(), running, o.pay, s, ids)
