@@ -35,6 +35,16 @@ func TestInvariantsHoldAfterAllPeersWerePaused(t *testing.T) {
 	wantNoViolations(t, CheckConfig{}, 175)
 }
 
+// Small networks lose the most messages. In these, paused nodes resume just when the losses begin.
+func TestInvariantsHoldForLossesAfterPauses(t *testing.T) {
+	if testing.Short() {
+		t.Skip("needs networks with all their blocks")
+	}
+	for _, seed := range []uint64{143, 499, 503, 979} {
+		wantNoViolations(t, CheckConfig{Nodes: 5}, seed)
+	}
+}
+
 func wantNoViolations(t *testing.T, cfg CheckConfig, seed uint64) Coverage {
 	t.Helper()
 	r, err := Check(t.Context().Err, cfg, seed)
