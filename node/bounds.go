@@ -20,7 +20,6 @@ const (
 	maxReorgs = 256     // maximum number of reorgs that are remembered; default of Config.Reorgs
 	maxFates  = 10_000  // maximum number of transactions in remembered reorgs; default of Config.Fates
 	maxSights = 1 << 15 // maximum number of transactions and blocks whose first arrival is remembered; default of Config.Sights
-	poolEvery = 30_000  // interval in milliseconds between requests for a peer's mempool; default of Config.PoolEvery
 
 	maxOrphans = 256 // maximum number of queued orphan blocks; also limits the blocks with a timestamp in the future
 	// maximum total size in bytes of the queued orphan blocks; also limits the blocks with a timestamp in the future

@@ -166,32 +166,6 @@ func (n *Node) pollMempool(p Peer) []Ask {
 	return []Ask{{From: p, Request: Request{Want: WantPool}}}
 }
 
-// SuspendPolls lets a simulator omit the periodic requests for mempools. Until ResumePolls, the claims of connected
-// peers count as repeated, and Due returns only the times at which the node retries another request.
-func (n *Node) SuspendPolls() {
-	if !n.fetch.suspended {
-		n.fetch.suspended = true
-		n.fetch.recheckPeers()
-	}
-}
-
-// ResumePolls ends the effect of SuspendPolls, if any. The next requests are due when they would have been without it.
-func (n *Node) ResumePolls(now chain.Time) {
-	if !n.fetch.suspended {
-		return
-	}
-	n.fetch.suspended = false
-	n.fetch.recheckPeers()
-	for _, p := range n.fetch.peersByName() {
-		if p.seen != 0 {
-			p.seen = max(p.seen, now)
-		}
-		if p.nextPoolLook < now {
-			p.nextPoolLook = now + n.cfg.PoolEvery - (now-p.nextPoolLook)%n.cfg.PoolEvery
-		}
-	}
-}
-
 // Missed makes the node request a peer's mempool earlier than planned, but not immediately, and at most once every
 // poolAgain. It must be called when transactions from the peer were dropped unread.
 func (n *Node) Missed(now chain.Time, from Peer) {
@@ -337,11 +311,10 @@ func (f *fetcher) nextDue(now chain.Time, tip *entry) chain.Time {
 func (f *fetcher) nextPeerDeadlines(now chain.Time, tip *entry) (peers, claims chain.Time) {
 	peers, claims = never, never
 	for _, p := range f.peers {
-		ahead := p.claimsMoreWork(tip)
-		if len(p.branchEnds) > 0 || ahead && !f.suspended {
+		if len(p.branchEnds) > 0 {
 			return 0, now + claimLife
 		}
-		if ahead && f.tree.m[p.tip] == nil {
+		if p.claimsMoreWork(tip) && f.tree.m[p.tip] == nil {
 			peers = min(peers, p.pausedUntil)
 		}
 		if p.seen != 0 {

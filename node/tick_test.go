@@ -38,6 +38,21 @@ func TestTickHasNoEffectBeforeDeadline(t *testing.T) {
 	}
 }
 
+// Only the parents of the node's own orphans are requested again.
+func TestOrphanNeedsTicksOnlyIfItIsOwn(t *testing.T) {
+	for from, want := range map[node.Peer]bool{"peer": false, node.Self: true} {
+		s := newHarness(t, chaintest.Easy())
+		s.Fork("0", "a1", "a2", "a3")
+		s.give("a1")
+		s.meet("peer", "a1")
+		s.done(s.n.Block(s.now, from, s.deliver("a3")...))
+		s.wait(5000)
+		if soon := s.n.Due(s.now) == s.now+1000; soon != want {
+			t.Errorf("after an orphan from %q, the next Tick is due at once: %t", from, soon)
+		}
+	}
+}
+
 // Config limits the stored reorgs and first sights, for processes with many nodes.
 func TestConfigLimitsStoredReorgAndFirstSeenRecords(t *testing.T) {
 	s := newHarness(t, chaintest.Easy())

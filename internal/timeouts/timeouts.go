@@ -21,6 +21,9 @@ const (
 	// ShortestReply is the timeout for a reply on a fast link.
 	ShortestReply chain.Time = 5_000
 
+	// PoolPoll is the interval at which a node requests the ids in each peer's mempool, unless it is configured.
+	PoolPoll chain.Time = 30_000
+
 	// LossMemory is the time for which a node expects further losses after a lost message.
 	LossMemory chain.Time = 120_000
 )

@@ -72,6 +72,12 @@ func New(n *node.Node, write func(*history.Record)) *Player {
 // Behaviour returns the current behaviour.
 func (p *Player) Behaviour() scenario.Behaviour { return p.kind }
 
+// Withholds reports whether the node has announced a block, but refuses to send its contents.
+func (p *Player) Withholds(block chain.Hash) bool {
+	w, withholds := p.role.(*withholding)
+	return withholds && w.kept[block]
+}
+
 var roles = map[scenario.Behaviour]func(honest, Role) role{
 	scenario.Honest:         func(h honest, _ Role) role { return h },
 	scenario.Selfish:        newSelfish,

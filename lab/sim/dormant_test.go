@@ -17,6 +17,7 @@ var dormantSeeds = flag.Uint64("dormant.seeds", 0, "number of seeds in TestDorma
 func TestDormantHostsCauseNoEvents(t *testing.T) {
 	for _, fault := range []string{
 		"lose 5%", "pause node2", "slow all > all by 100ms", "cut node2 > all", "turn node1 selfish", "turn node1 censoring node2",
+		"turn node1 withholding", "turn node1 eclipsing node2",
 	} {
 		const network = "nodes 6; power 2 1 1 1 1 0; links simblock; until 4 blocks; at 0s "
 		short := playSeed(t, parseAgreeing(t, network+fault+"; blocks every 20m"), 1)
@@ -34,7 +35,7 @@ func TestHostsStayActiveUntilBlockCrossesLossyLink(t *testing.T) {
 	played(t, s, 1, func(cfg *Config) { cfg.skipsQuiet = true }, func(p *play) {
 		miner, other := p.n.hosts[0], p.n.hosts[1]
 		p.reached = func(at time.Duration) {
-			if miner.disk.tip == other.disk.tip || p.n.now-max(miner.quiet.changed, other.quiet.changed) <= dormantAfter+2*reviewAfter {
+			if miner.disk.tip == other.disk.tip || p.n.now-max(miner.quiet.changed, other.quiet.changed) <= longestTimer+2*reviewAfter {
 				return
 			}
 			late++
@@ -45,6 +46,29 @@ func TestHostsStayActiveUntilBlockCrossesLossyLink(t *testing.T) {
 	})
 	if late == 0 {
 		t.Error("no block was late")
+	}
+}
+
+// The traitor turns honest when its blocks are stale, so no claim mentions them. A node gets them only by asking its
+// peers in turn, one a minute.
+func TestDormantHostsFetchBodyThatOnePeerHas(t *testing.T) {
+	s := parseAgreeing(t, "nodes 12; links 50ms; blocks every 10h; until 12 blocks; at 0s power node1 11; at 0s turn node1 withholding; "+
+		"at 3 blocks power node1 0; at 11 blocks turn node1 honest")
+	late := 0
+	for seed := range uint64(3) {
+		trace := playSeed(t, s, seed).Report.Trace()
+		for _, b := range trace.Blocks {
+			if b.Best {
+				continue
+			}
+			late++
+			if len(b.Taken) != len(trace.Nodes) {
+				t.Errorf("seed %d: %d nodes have the stale block at height %d", seed, len(b.Taken), b.Height)
+			}
+		}
+	}
+	if late == 0 {
+		t.Error("no block is stale")
 	}
 }
 
@@ -83,8 +107,10 @@ func TestDormantHostsKeepStatistics(t *testing.T) {
 		"selfish-lose-20": usual + "turn node1 selfish; at 0s lose 20%",
 		"double-spending": usual + "turn node1 double-spending; at 15m node1 pays node2 5 as P via node2; " +
 			"at 15m node1 pays node1 5 with the coin of P via node1",
-		"congested": "nodes 3; topology ring; links 50ms rate 64kbit/s; block-size 11kB; blocks every 2m; until 12 blocks; " +
-			"every 100ms from 1s until 25s node1 pays node2 1",
+		"withholding-many-peers": "nodes 12; links simblock; blocks every 10m; until 20 blocks; at 0s power node1 5; " +
+			"at 0s turn node1 withholding; at 8 blocks cut node2; at 12 blocks heal; at 14 blocks turn node1 honest",
+		"congested": "nodes 3; topology edges 0-1 1-2; links 50ms rate 64kbit/s; block-size 11kB; blocks every 61s; until 20m; " +
+			"every 100ms from 1s until 60s node1 pays node2 1",
 	} {
 		t.Run(name, func(t *testing.T) {
 			s, values, shifts := parseAgreeing(t, text), samples{}, samples{}

@@ -2,6 +2,7 @@ package sim
 
 import (
 	"encoding/binary"
+	"slices"
 
 	"cairn/chain"
 	"cairn/internal/timeouts"
@@ -18,8 +19,9 @@ const (
 	// A quiet host has the same tip and mempool as all its peers, over undisturbed links. It stays quiet while gossip
 	// reaches it in time.
 	quiet
-	// A host beside a fault or a traitor is dormant if nothing has changed for it or its peers for dormantAfter. The next
-	// change wakes it, and so does the approach of an event.
+	// A host beside a fault or a traitor is dormant if nothing has changed for it or its peers for longer than the timers
+	// that the change has started. It also omits requests for bodies that no peer would send. The next change wakes it,
+	// and so does the approach of an event.
 	dormant
 )
 
@@ -28,8 +30,10 @@ const (
 	// and they stay quiet. If not, they have missed that much of their periodic messages.
 	reviewAfter = 1000
 
-	// dormantAfter exceeds the protocol's longest timer, so that a node's state no longer depends on the last change.
-	dormantAfter = timeouts.LossMemory + timeouts.Claim
+	// Within periodicRound, every periodic message is sent at least once.
+	periodicRound = timeouts.PoolPoll + timeouts.Claim
+	// longestTimer is the time after which a node's state no longer depends on a fault or a lost message.
+	longestTimer = timeouts.LossMemory + timeouts.Claim
 
 	forever chain.Time = 1 << 62
 )
@@ -37,6 +41,7 @@ const (
 // standing is the part of a node's state whose changes cause a review.
 type standing struct {
 	tip     *block
+	beside  int // number of blocks on side branches, which peers may request
 	poolSeq uint64
 	settled bool
 }
@@ -65,7 +70,7 @@ func (h *host) trackStanding() {
 	if !h.n.cfg.skipsQuiet {
 		return
 	}
-	if now := (standing{h.disk.tip, h.node.Mempool().Seq(), h.node.Settled()}); now != h.quiet.standing {
+	if now := (standing{h.disk.tip, len(h.disk.beside), h.node.Mempool().Seq(), h.node.Settled()}); now != h.quiet.standing {
 		h.quiet.standing, h.quiet.changed = now, h.n.now
 		h.n.scheduleReview()
 	}
@@ -77,11 +82,11 @@ func (n *Network) trackFault() {
 	n.scheduleReview()
 }
 
-// wakeBefore wakes the dormant hosts dormantAfter before the next event of the scenario, so that the event meets the
+// wakeBefore wakes the dormant hosts longestTimer before the next event of the scenario, so that the event meets the
 // usual timers and messages in transit. For example, losses make nodes compare their mempools more often. It must be
 // called every second.
 func (n *Network) wakeBefore(event chain.Time) {
-	if from := event - dormantAfter; n.reviews.fault < from && from <= n.now {
+	if from := event - longestTimer; n.reviews.fault < from && from <= n.now {
 		n.trackFault()
 	}
 }
@@ -146,7 +151,17 @@ func (h *host) setActivity(a activity) {
 		h.sync.Suspend()
 	case dormant:
 		h.sync.Sleep(h.now())
+		h.performActions(nil, h.node.SuspendRetries(h.noPeerWouldSend))
 	}
+}
+
+// noPeerWouldSend reports whether each of the host's peers lacks or withholds a block.
+func (h *host) noPeerWouldSend(id chain.Hash) bool {
+	b := h.n.world.blocks[id]
+	return !slices.ContainsFunc(h.near, func(i int32) bool {
+		peer := h.n.hosts[i]
+		return peer.disk.hasBlock(b) && (peer.player == nil || !peer.player.Withholds(id))
+	})
 }
 
 func (h *host) sumMempool() {
@@ -180,7 +195,7 @@ func (w *way) isImpaired() bool { return w.lose > 0 || w.extra > 0 }
 
 // dormantFrom returns when the host becomes dormant if nothing changes, or forever.
 func (h *host) dormantFrom() chain.Time {
-	last := max(h.n.reviews.fault, h.quiet.changed)
+	last, wait := h.quiet.changed, periodicRound
 	for i := range h.ways {
 		w, peer := &h.ways[i], h.n.hosts[h.near[i]]
 		if !w.alive {
@@ -190,12 +205,15 @@ func (h *host) dormantFrom() chain.Time {
 		if h.n.isCongestedBy(&peer.quiet) || h.mayHaveNewsFor(peer, loss) {
 			return forever
 		}
+		if loss > 0 {
+			wait = longestTimer
+		}
 		if loss > 0 && !h.n.reviews.lost { // the judge needs a lost message as proof of the fault
 			last = h.n.now
 		}
 		last = max(last, peer.quiet.changed)
 	}
-	return last + dormantAfter
+	return max(last+wait, h.n.reviews.fault+longestTimer)
 }
 
 // mayHaveNewsFor reports whether periodic messages between two connected hosts can still change one of them, although
