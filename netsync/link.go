@@ -41,9 +41,9 @@ func (l *link) recordRoundTrip(now, sent chain.Time) {
 	l.roundTrip += (took - l.roundTrip) / 8
 }
 
-// isOutdatedBy reports whether both a new measurement and the driver's pings are far below roundTrip. It then stems from
-// a pause, a cut or a delay that has ended. Smoothing it away would take dozens of replies, and lost requests would not
-// be repeated in the meantime.
+// isOutdatedBy reports whether both a new measurement and the driver's pings are far below roundTrip. It then stems
+// from a pause, a cut or a delay that has ended. Smoothing it away would take dozens of replies, and lost requests
+// would not be repeated in the meantime.
 func (l *link) isOutdatedBy(took chain.Time) bool {
 	return outdatedFactor*max(took, 8*l.pinged) < l.roundTrip
 }

@@ -214,6 +214,21 @@ func TestTipAnnouncementFloodCausesFewRequests(t *testing.T) {
 	}
 }
 
+// Peers with as much work may be on another branch, and lack all of its bodies.
+func TestArrivalOfFirstBodyEndsBackoffOfBranch(t *testing.T) {
+	s := newHarness(t, chaintest.Easy())
+	names := numbered("a", 1, 6)
+	s.Fork("0", names...)
+	s.offer("peer", names...)
+	s.failBodyRequests(s.out.Ask)
+	s.failBodyRequests(s.out.Ask)
+	s.failBodyRequests(s.wait(4000).Ask)
+	s.done(s.n.Block(s.now, "peer", s.deliver("a1")...))
+	if got := s.asked(node.WantBodies)["peer"]; !slices.Equal(got, names[1:]) {
+		t.Errorf("the node requests %v, want %v", got, names[1:])
+	}
+}
+
 // A body that no peer has sent for a long time is requested from a new peer immediately. A
 // peer that reconnects again and again under new identities must not cause many such requests.
 func TestNewPeersGetRequestsForWithheldBodies(t *testing.T) {

@@ -40,7 +40,7 @@ func TestInvariantsHoldForLossesAfterPauses(t *testing.T) {
 	if testing.Short() {
 		t.Skip("needs networks with all their blocks")
 	}
-	for _, seed := range []uint64{143, 499, 503, 979} {
+	for _, seed := range []uint64{143, 499, 503, 979, 6147} {
 		wantNoViolations(t, CheckConfig{Nodes: 5}, seed)
 	}
 }
