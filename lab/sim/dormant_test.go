@@ -49,6 +49,16 @@ func TestHostsStayActiveUntilBlockCrossesLossyLink(t *testing.T) {
 	}
 }
 
+// A block needs longer than the timeout of its request, so the censor asks for it again and again.
+func TestHostsStayActiveWhileTraitorFetchesBlock(t *testing.T) {
+	s := parseAgreeing(t, "nodes 3; topology edges 0-1 1-2; links 50ms rate 64kbit/s; block-size 250kB full; blocks every 20m; "+
+		"until 10 blocks; at 0s turn node2 censoring node1; at 1m node1 pays node3 1")
+	quick, whole := playSeed(t, s, 1), playRun(t, s, Run{Seed: 1, NoSkip: true})
+	if got, want := meanDelay(quick), meanDelay(whole); math.Abs(got-want) > want/5 {
+		t.Errorf("blocks take %.0f ms, and %.0f ms without skipping", got, want)
+	}
+}
+
 // The traitor turns honest when its blocks are stale, so no claim mentions them. A node gets them only by asking its
 // peers in turn, one a minute.
 func TestDormantHostsFetchBodyThatOnePeerHas(t *testing.T) {
@@ -72,9 +82,11 @@ func TestDormantHostsFetchBodyThatOnePeerHas(t *testing.T) {
 	}
 }
 
-// One link loses so few messages that none may be lost in the minutes after each of a few blocks.
+// One link loses so few messages that none may be lost in the minutes after each of a few blocks. The losses on the
+// other link prove nothing about it.
 func TestDormantHostsKeepProofOfRareLosses(t *testing.T) {
-	s := parseAgreeing(t, "nodes 2; links 50ms; blocks every 2h; until 1 block; at 0s lose 1% node1 > node2")
+	s := parseAgreeing(t, "nodes 3; topology edges 0-1 1-2; links 50ms; blocks every 2h; until 1 block; "+
+		"at 0s lose 20% node1 > node2; at 0s lose 1% node2 > node3")
 	for seed := range uint64(3) {
 		for _, c := range playSeed(t, s, seed).Report.Checks {
 			if strings.Contains(c.Detail, "had no effect") {

@@ -62,7 +62,6 @@ type reviews struct {
 	pending bool       // whether a review is scheduled
 	waiting bool       // whether a review is planned for the time at which a host becomes dormant
 	fault   chain.Time // time of the last call of trackFault
-	lost    bool       // whether a message was lost since the last event
 }
 
 // trackStanding must be called whenever the host's node has acted.
@@ -155,13 +154,14 @@ func (h *host) setActivity(a activity) {
 	}
 }
 
-// noPeerWouldSend reports whether each of the host's peers lacks or withholds a block.
-func (h *host) noPeerWouldSend(id chain.Hash) bool {
-	b := h.n.world.blocks[id]
-	return !slices.ContainsFunc(h.near, func(i int32) bool {
-		peer := h.n.hosts[i]
-		return peer.disk.hasBlock(b) && (peer.player == nil || !peer.player.Withholds(id))
-	})
+func (h *host) noPeerWouldSend(block chain.Hash) bool {
+	return !slices.ContainsFunc(h.near, func(i int32) bool { return h.n.hosts[i].wouldSend(block) })
+}
+
+// wouldSend reports whether the host has a block, and does not withhold it.
+func (h *host) wouldSend(block chain.Hash) bool {
+	withholds := h.player != nil && h.player.Withholds(block)
+	return !withholds && h.disk.hasBlock(h.n.world.blocks[block])
 }
 
 func (h *host) sumMempool() {
@@ -195,39 +195,45 @@ func (w *way) isImpaired() bool { return w.lose > 0 || w.extra > 0 }
 
 // dormantFrom returns when the host becomes dormant if nothing changes, or forever.
 func (h *host) dormantFrom() chain.Time {
-	last, wait := h.quiet.changed, periodicRound
-	for i := range h.ways {
-		w, peer := &h.ways[i], h.n.hosts[h.near[i]]
-		if !w.alive {
-			continue
+	from := max(h.n.reviews.fault+longestTimer, h.quiet.changed+periodicRound)
+	for _, l := range h.links {
+		if l.alive() {
+			from = max(from, h.n.idleFrom(l))
 		}
-		loss := max(w.lose, h.links[i].directionTo(h.id).lose)
-		if h.n.isCongestedBy(&peer.quiet) || h.mayHaveNewsFor(peer, loss) {
-			return forever
-		}
-		if loss > 0 {
-			wait = longestTimer
-		}
-		if loss > 0 && !h.n.reviews.lost { // the judge needs a lost message as proof of the fault
-			last = h.n.now
-		}
-		last = max(last, peer.quiet.changed)
 	}
-	return max(last+wait, h.n.reviews.fault+longestTimer)
+	return from
 }
 
-// mayHaveNewsFor reports whether periodic messages between two connected hosts can still change one of them, although
-// they have not done so for long. The parameter loss is the percentage of lost messages in the worse direction.
-func (h *host) mayHaveNewsFor(peer *host, loss int8) bool {
+// idleFrom returns from when the periodic messages on a link can be omitted if nothing changes, or forever.
+func (n *Network) idleFrom(l *link) chain.Time {
+	a, b := n.hosts[l.ends[0]], n.hosts[l.ends[1]]
+	loss, changed := max(l.ways[0].lose, l.ways[1].lose), max(a.quiet.changed, b.quiet.changed)
 	switch {
-	case !h.onlyReacts() || !peer.onlyReacts():
-		return true
-	case peer.paused, loss == 100:
-		return false
-	case loss == 0 && (h.behaviour() != scenario.Honest || peer.behaviour() != scenario.Honest):
-		return false // the two differ because the traitor wants them to
+	case n.isCongestedBy(&a.quiet), n.isCongestedBy(&b.quiet), mayExchangeNews(a, b, loss):
+		return forever
+	case l.ways[0].lacksProofOfLoss(), l.ways[1].lacksProofOfLoss():
+		return n.now + longestTimer
+	case loss > 0:
+		return changed + longestTimer
 	}
-	return h.quiet.poolSum != peer.quiet.poolSum || !h.hasTipOf(peer) || !peer.hasTipOf(h)
+	return changed + periodicRound
+}
+
+// lacksProofOfLoss reports whether the judge would still say that the way's `lose` event had no effect.
+func (w *way) lacksProofOfLoss() bool { return w.lose > 0 && !*w.lost }
+
+// mayExchangeNews reports whether periodic messages between two connected hosts can still change one of them, although
+// they have not done so for long. The parameter loss is the percentage of lost messages in the worse direction.
+func mayExchangeNews(a, b *host, loss int8) bool {
+	switch {
+	case !a.onlyReacts() || !b.onlyReacts():
+		return true
+	case a.paused, b.paused, loss == 100:
+		return false
+	case loss == 0 && (a.behaviour() != scenario.Honest || b.behaviour() != scenario.Honest):
+		return a.isFetchingTipOf(b) || b.isFetchingTipOf(a) // otherwise, the two differ because the traitor wants them to
+	}
+	return a.quiet.poolSum != b.quiet.poolSum || !a.hasTipOf(b) || !b.hasTipOf(a)
 }
 
 func (h *host) hasTipOf(peer *host) bool {
@@ -236,6 +242,13 @@ func (h *host) hasTipOf(peer *host) bool {
 	}
 	_, _, complete, _ := h.node.Header(peer.disk.tip.id)
 	return complete
+}
+
+// isFetchingTipOf reports whether the host has only the header of a peer's tip, and the peer would send the body. On a
+// slow link, requests can fail for minutes, and each claim then causes another one.
+func (h *host) isFetchingTipOf(peer *host) bool {
+	_, _, complete, known := h.node.Header(peer.disk.tip.id)
+	return known && !complete && peer.wouldSend(peer.disk.tip.id)
 }
 
 // onlyReacts reports whether the host's behaviour acts only after a message or a block, and never just because time has
