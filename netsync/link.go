@@ -27,13 +27,13 @@ type link struct {
 
 // recordRoundTrip records the time from a request to the first byte of its reply, as RFC 6298 does. It ignores a reply
 // that was queued behind another answer, and one that was read after its timeout, because this process was paused.
-func (l *link) recordRoundTrip(now, sent chain.Time) {
+func (l *link) recordRoundTrip(now, sent chain.Time, lossy bool) {
 	queued := l.receiving > 0 || l.idleSince > sent
 	if queued || now-sent > timeouts.Reply(l.pinged) {
 		return
 	}
 	took := 8 * min(max(now-sent, 1), timeouts.LongestRoundTrip)
-	if l.roundTrip == 0 || l.isOutdatedBy(took) {
+	if l.roundTrip == 0 || lossy && l.isOutdatedBy(took) {
 		l.roundTrip, l.deviation = took, took/4
 		return
 	}
@@ -41,9 +41,9 @@ func (l *link) recordRoundTrip(now, sent chain.Time) {
 	l.roundTrip += (took - l.roundTrip) / 8
 }
 
-// isOutdatedBy reports whether both a new measurement and the driver's pings are far below roundTrip. It then stems
-// from a pause, a cut or a delay that has ended. Smoothing it away would take dozens of replies, and lost requests
-// would not be repeated in the meantime.
+// isOutdatedBy reports whether a new measurement, and the driver's pings if any, are far below roundTrip. It then
+// probably stems from a pause, a cut or a delay that has ended. Smoothing it away takes dozens of replies, during which
+// lost requests are repeated too late. Without losses, it is better kept, because the link may just be congested.
 func (l *link) isOutdatedBy(took chain.Time) bool {
 	return outdatedFactor*max(took, 8*l.pinged) < l.roundTrip
 }

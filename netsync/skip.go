@@ -18,7 +18,7 @@ func (m *Machine) SkipExchange(now chain.Time, p node.Peer, arrival chain.Time, 
 		return false
 	}
 	measured := s.link
-	measured.recordRoundTrip(arrival, now)
+	measured.recordRoundTrip(arrival, now, m.hasRecentLoss(now))
 	before, after := s.link.replyTimeout(), measured.replyTimeout()
 	if arrival-now >= min(before, after) || before != after && !reliable {
 		return false
