@@ -34,8 +34,11 @@ const (
 	withCut     = "; at 60m cut node1; at 70m heal"
 )
 
-// rounds is the number of runs of which a benchmark takes the median.
-const rounds = 3
+// Numbers of runs of which a benchmark takes the median. The time of a run under a second varies most.
+const (
+	rounds      = 3
+	shortRounds = 15
+)
 
 // TestSimulatorIsBenchmarkedWithSlowBlocks measures what events, more blocks and more nodes add to SimBlock's model.
 func TestSimulatorIsBenchmarkedWithSlowBlocks(t *testing.T) {
@@ -43,9 +46,9 @@ func TestSimulatorIsBenchmarkedWithSlowBlocks(t *testing.T) {
 		t.Skip("make bench-sim runs it")
 	}
 	program, calm := buildProgram(t), fmt.Sprintf(simBlockModel, 600, 30)
-	compareCosts(t, program, calm, calm+withPayment, calm+withKill, calm+withCut, calm+"; at 60m cut node1; at 240m heal")
+	compareCosts(t, program, rounds, calm, calm+withPayment, calm+withKill, calm+withCut, calm+"; at 60m cut node1; at 240m heal")
 	const all = simBlockModel + withPayment + withKill + withCut
-	compareCosts(t, program, fmt.Sprintf(all, 600, 30), fmt.Sprintf(all, 600, 300), fmt.Sprintf(all, 6000, 30))
+	compareCosts(t, program, rounds, fmt.Sprintf(all, 600, 30), fmt.Sprintf(all, 600, 300), fmt.Sprintf(all, 6000, 30))
 }
 
 // TestSimulatorIsBenchmarkedBesideFaults measures what lasting faults, and traitors with 30 % of the hash rate, add to
@@ -64,14 +67,14 @@ func TestSimulatorIsBenchmarkedBesideFaults(t *testing.T) {
 		texts = append(texts, calm+"; at 0s "+fault)
 		slower = append(slower, strings.Replace(calm, "10m", "100m", 1)+"; at 0s "+fault)
 	}
-	compareCosts(t, program, append(texts, slower...)...)
-	compareCosts(t, program, fmt.Sprintf(simBlockModel, 600, 1008)+"; at 0s power node1 257; at 0s turn node1 selfish")
+	compareCosts(t, program, shortRounds, append(texts, slower...)...)
+	compareCosts(t, program, rounds, fmt.Sprintf(simBlockModel, 600, 1008)+"; at 0s power node1 257; at 0s turn node1 selfish")
 }
 
 // compareCosts runs scenarios in turn, and prints the cost of each, with its processor time divided by the first's.
-func compareCosts(t *testing.T, program string, texts ...string) {
+func compareCosts(t *testing.T, program string, turns int, texts ...string) {
 	costs := make([][]cost, len(texts))
-	for range rounds {
+	for range turns {
 		for i, text := range texts {
 			costs[i] = append(costs[i], measureSimRun(t, program, text))
 		}
