@@ -49,36 +49,21 @@ func TestHostsStayActiveUntilBlockCrossesLossyLink(t *testing.T) {
 	}
 }
 
-// A block needs longer than the timeout of its request, so the censor asks for it again and again.
-func TestHostsStayActiveWhileTraitorFetchesBlock(t *testing.T) {
-	s := parseAgreeing(t, "nodes 3; topology edges 0-1 1-2; links 50ms rate 64kbit/s; block-size 250kB full; blocks every 20m; "+
-		"until 10 blocks; at 0s turn node2 censoring node1; at 1m node1 pays node3 1")
-	quick, whole := playSeed(t, s, 1), playRun(t, s, Run{Seed: 1, NoSkip: true})
-	if got, want := meanDelay(quick), meanDelay(whole); math.Abs(got-want) > want/5 {
-		t.Errorf("blocks take %.0f ms, and %.0f ms without skipping", got, want)
-	}
-}
+const releasesWithheldBlocks = "nodes 12; links simblock; blocks every 10m; until 20 blocks; at 0s power node1 5; " +
+	"at 0s turn node1 withholding; at 8 blocks cut node2; at 12 blocks heal; at 14 blocks turn node1 honest"
 
-// The traitor turns honest when its blocks are stale, so no claim mentions them. A node gets them only by asking its
-// peers in turn, one a minute.
-func TestDormantHostsFetchBodyThatOnePeerHas(t *testing.T) {
-	s := parseAgreeing(t, "nodes 12; links 50ms; blocks every 10h; until 12 blocks; at 0s power node1 11; at 0s turn node1 withholding; "+
-		"at 3 blocks power node1 0; at 11 blocks turn node1 honest")
-	late := 0
-	for seed := range uint64(3) {
-		trace := playSeed(t, s, seed).Report.Trace()
-		for _, b := range trace.Blocks {
-			if b.Best {
-				continue
-			}
-			late++
-			if len(b.Taken) != len(trace.Nodes) {
-				t.Errorf("seed %d: %d nodes have the stale block at height %d", seed, len(b.Taken), b.Height)
-			}
+// Each claim causes another request for a missing body, and so decides when the body arrives.
+func TestHostsStayActiveWhileRequestsForBodyFail(t *testing.T) {
+	for name, text := range map[string]string{
+		"the body is released later": releasesWithheldBlocks,
+		"the requests time out": "nodes 3; topology edges 0-1 1-2; links 50ms rate 64kbit/s; block-size 250kB full; blocks every 20m; " +
+			"until 10 blocks; at 0s turn node2 censoring node1; at 1m node1 pays node3 1",
+	} {
+		s := parseAgreeing(t, text)
+		quick, whole := playSeed(t, s, 1), playRun(t, s, Run{Seed: 1, NoSkip: true})
+		if got, want := meanDelay(quick), meanDelay(whole); math.Abs(got-want) > want/100 {
+			t.Errorf("%s: blocks take %.0f ms, and %.0f ms without skipping", name, got, want)
 		}
-	}
-	if late == 0 {
-		t.Error("no block is stale")
 	}
 }
 
@@ -119,10 +104,11 @@ func TestDormantHostsKeepStatistics(t *testing.T) {
 		"selfish-lose-20": usual + "turn node1 selfish; at 0s lose 20%",
 		"double-spending": usual + "turn node1 double-spending; at 15m node1 pays node2 5 as P via node2; " +
 			"at 15m node1 pays node1 5 with the coin of P via node1",
-		"withholding-many-peers": "nodes 12; links simblock; blocks every 10m; until 20 blocks; at 0s power node1 5; " +
-			"at 0s turn node1 withholding; at 8 blocks cut node2; at 12 blocks heal; at 14 blocks turn node1 honest",
+		"released": releasesWithheldBlocks,
+		"withholding-for-good": "nodes 12; links simblock; blocks every 10m; until 15 blocks; at 0s power node1 5; " +
+			"at 0s turn node1 withholding; at 5 blocks pause node2; at 12 blocks resume node2; at 6 blocks node3 pays node2 1",
 		"congested": "nodes 3; topology edges 0-1 1-2; links 50ms rate 64kbit/s; block-size 11kB; blocks every 61s; until 20m; " +
-			"every 100ms from 1s until 60s node1 pays node2 1",
+			"every 50ms from 1s until 60s node1 pays node2 1",
 	} {
 		t.Run(name, func(t *testing.T) {
 			s, values, shifts := parseAgreeing(t, text), samples{}, samples{}

@@ -158,9 +158,10 @@ func (h *host) noPeerWouldSend(block chain.Hash) bool {
 	return !slices.ContainsFunc(h.near, func(i int32) bool { return h.n.hosts[i].wouldSend(block) })
 }
 
-// wouldSend reports whether the host has a block, and does not withhold it.
+// wouldSend reports whether the host has a block, and does not withhold it for good. If it is going to release the
+// block, the failed requests until then decide when each peer asks for it again.
 func (h *host) wouldSend(block chain.Hash) bool {
-	withholds := h.player != nil && h.player.Withholds(block)
+	withholds := h.keepsRole && h.player != nil && h.player.Withholds(block)
 	return !withholds && h.disk.hasBlock(h.n.world.blocks[block])
 }
 
