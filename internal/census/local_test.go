@@ -95,6 +95,14 @@ func TestMemberHasTheChainOfAStoppedNode(t *testing.T) {
 	}
 }
 
+func TestMembersListADismissedNodeByItsLastClaim(t *testing.T) {
+	withoutChain := LocalNode{Linked: true, Stopped: true}
+	o := knowing(Record{State: Dismissed, Heard: recently, Height: 7}).beside(withoutChain)
+	if all := o.Members(o.now); len(all) != 1 || all[0].Height != 7 || all[0].Counted {
+		t.Errorf("the members are %+v", all)
+	}
+}
+
 func TestMemberHasTheNameOfItsFolder(t *testing.T) {
 	if got := stranger().beside(stoppedAt(60)).member("ann").Agent; got != "cairn(ann)" {
 		t.Errorf("the agent is %q", got)

@@ -102,7 +102,7 @@ func (c *Census) newMember(now chain.Time, p node.Peer) Member {
 	if m.Agent == "" && local.Name != "" {
 		m.Agent = "cairn(" + local.Name + ")"
 	}
-	if local.Stopped {
+	if local.Stopped && r.State != Dismissed { // a dismissed node is listed only to show its last claim
 		m.describeStopped(local)
 		return m
 	}
