@@ -17,6 +17,9 @@ var alsoCalled = map[string][]string{
 	"cairn node rm":       {"remove", "delete"},
 	"cairn node list":     {"ls", "ps", "nodes"},
 	"cairn node logs":     {"log"},
+	"cairn network new":   {"create", "init", "add"},
+	"cairn network list":  {"ls"},
+	"cairn network rm":    {"remove", "delete"},
 	"cairn lab up":        {"start", "run"},
 	"cairn lab status":    {"ls", "ps", "nodes", "logs", "log"},
 	"cairn lab heal":      {"join", "unsplit"},
@@ -30,9 +33,14 @@ var alsoCalled = map[string][]string{
 }
 
 // meantCommands returns the commands that the user may have meant by an unknown subcommand. It looks for the given
-// name among all commands of cairn, the names of similar commands in other programs, and the RPC methods. If it finds
-// nothing, it returns the subcommands of cmd whose names are similar.
+// name among all commands of cairn, the names of similar commands in other programs, and the RPC methods. A subcommand
+// of cmd wins over all others. If it finds nothing, it returns the subcommands of cmd whose names are similar.
 func meantCommands(cmd *cobra.Command, word string) (list []string) {
+	for _, c := range cmd.Commands() {
+		if slices.Contains(alsoCalled[c.CommandPath()], word) {
+			return []string{c.CommandPath()}
+		}
+	}
 	EachCommand(cmd.Root(), func(c *cobra.Command) {
 		if c.HasParent() && !IsBuiltIn(c) && (c.Name() == word || slices.Contains(alsoCalled[c.CommandPath()], word)) {
 			list = append(list, c.CommandPath())
