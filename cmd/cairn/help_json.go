@@ -25,7 +25,7 @@ var jsonFields = map[string]string{
 	"cairn network list": "a list of networks, as in `cairn network show`.",
 	"cairn network new":  "the network, as in `cairn network show`.",
 	"cairn network rm":   "`name`, and `nodes`, as in `cairn node rm`.",
-	"cairn network show": "`name`, `genesis`, `spacing` (seconds), `difficulty` (hashes), `block_size`,\n" +
+	"cairn network show": "`name`, `genesis`, `prefix`, `spacing` (seconds), `difficulty` (hashes), `block_size`,\n" +
 		"`subsidy`, `halving`, `maturity`, `premine`, `supply`, `port`, `nodes`; `file` if it is\n" +
 		"named; `validators` and `quorum` if it has some.",
 	"cairn node list": "a list with `name`, `network`, `state`, `height` (null unless it runs), `peers`,\n" +

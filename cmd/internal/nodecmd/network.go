@@ -22,7 +22,7 @@ func NetworkCommand() *cobra.Command {
 	cmd.Long = "A network of your own has its own genesis block, so no other chain can replace its chain.\n" +
 		"--network NAME or CAIRN_NETWORK selects it, and its nodes behave as on dev. Other computers\n" +
 		"need only the code that --invite prints."
-	cmd.Example = "  cairn network new club --spacing 5 --subsidy 10 --halving 100 --premine 1000\n" +
+	cmd.Example = newNetworkExample +
 		"  export CAIRN_NETWORK=club\n  cairn node start --mine --invite\n  cairn node start kim\n  cairn send kim 5\n" +
 		"  cairn node stop --all\n  cairn network rm club"
 	return cmd
@@ -38,8 +38,9 @@ type networkInfo struct {
 	Name       string      `json:"name"`
 	Genesis    chain.Hash  `json:"genesis"`
 	File       string      `json:"file,omitempty"` // only for a named network
-	Spacing    int64       `json:"spacing"`        // in seconds; 0 if blocks are mined on request
-	Difficulty float64     `json:"difficulty"`     // hashes that each of the first blocks needs on average
+	Prefix     string      `json:"prefix"`
+	Spacing    int64       `json:"spacing"`    // in seconds; 0 if blocks are mined on request
+	Difficulty float64     `json:"difficulty"` // hashes that each of the first blocks needs on average
 	BlockSize  int         `json:"block_size"`
 	Subsidy    rpc.Amount  `json:"subsidy"`
 	Halving    uint64      `json:"halving"`
@@ -55,7 +56,7 @@ type networkInfo struct {
 // describeNetwork returns the description of a network, with those of the given nodes that belong to it.
 func describeNetwork(p *chain.Params, nodes localnode.Nodes) networkInfo {
 	info := networkInfo{
-		Name: p.Name, Genesis: p.GenesisID(), BlockSize: p.MaxBlock, Subsidy: rpc.Amount(p.Subsidy(0)),
+		Name: p.Name, Genesis: p.GenesisID(), Prefix: p.Prefix, BlockSize: p.MaxBlock, Subsidy: rpc.Amount(p.Subsidy(0)),
 		Halving: p.HalvingInterval(), Maturity: p.Maturity, Port: p.Ports.P2P, Nodes: append([]string{}, nodes.On(p).Names()...),
 	}
 	info.Difficulty, _ = chain.NextBits(p, p.GenesisState()).Work().Big().Float64()
@@ -96,6 +97,7 @@ func (n networkInfo) print(out io.Writer) {
 	if n.Validators != nil {
 		table.Row("finality", fmt.Sprintf("%d of the validators %s must agree", n.Quorum, english.List(n.Validators)))
 	}
+	table.Row("addresses", fmt.Sprintf("begin with %s1", n.Prefix))
 	table.Row("port", n.Port)
 	if n.File != "" {
 		table.Row("file", belowHome(n.File))

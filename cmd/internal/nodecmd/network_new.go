@@ -22,6 +22,9 @@ import (
 	"cairn/wallet"
 )
 
+// newNetworkExample creates a coin whose reward is halved about every two months.
+const newNetworkExample = "  cairn network new club --prefix club --spacing 5 --subsidy 10 --halving 1000000 --premine 1000\n"
+
 type newNetworkOptions struct {
 	rules      ruleOptions
 	votes      voteOptions
@@ -35,8 +38,7 @@ func networkNewCommand() *cobra.Command {
 		Long: "Creates a network with the rules of dev, except those that you set, and a wallet without a\n" +
 			"passphrase for its home. The rules can never change. Each validator becomes one of your\n" +
 			"nodes, unless you write NAME=KEY, with the public key from `cairn finality key`.",
-		Example: "  cairn network new club --spacing 5 --subsidy 10 --halving 100 --premine 1000\n" +
-			"  cairn network new senate --validators a,b,c,d",
+		Example: newNetworkExample + "  cairn network new senate --validators a,b,c,d",
 	}
 	o.rules.addFlags(cmd.Flags())
 	o.votes.addFlags(cmd.Flags())

@@ -3,8 +3,11 @@ package nodecmd
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"math"
+	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -68,6 +71,7 @@ var ruleFlags = []struct {
 	name, usage string
 	set         func(r *networkRules, value string) error
 }{
+	{"prefix", "the `LETTERS` that begin each address; networks with another prefix refuse it (default dcrn)", (*networkRules).setPrefix},
 	{"spacing", "the average `TIME` between blocks, in seconds or like 2m (default 2)", (*networkRules).setSpacing},
 	{"subsidy", "the `CRN` that each block creates before the first halving (default 50)", (*networkRules).setSubsidy},
 	{"halving", "the `BLOCKS` from one halving of the subsidy to the next (default 2102400)", (*networkRules).setHalving},
@@ -108,11 +112,35 @@ func (o ruleOptions) rules(env *cmdutil.Env, name string) (networkRules, error) 
 	return r, nil
 }
 
-func (r *networkRules) setSpacing(value string) error {
-	d, err := time.ParseDuration(value)
-	if err != nil {
-		d, err = time.ParseDuration(value + "s")
+// prefixLetters is stricter than bech32, which also allows digits and punctuation: --join accepts only letters.
+var prefixLetters = regexp.MustCompile(`^[a-z]{1,10}$`)
+
+func (r *networkRules) setPrefix(value string) error {
+	if !prefixLetters.MatchString(value) {
+		return errors.New("give 1 to 10 letters from a to z, like club")
 	}
+	if slices.Contains([]string{"bc", "tb", "bcrt"}, value) {
+		return errors.New("addresses of Bitcoin begin with it: choose another")
+	}
+	for _, name := range chain.Networks() {
+		if p, err := chain.Network(name); err == nil && p.Prefix == value && value != r.params.Prefix {
+			return fmt.Errorf("addresses of the network %s begin with it: choose another", name)
+		}
+	}
+	r.params.Prefix = value
+	return nil
+}
+
+// parseInterval parses a duration like 2m, or a number of seconds.
+func parseInterval(value string) (time.Duration, error) {
+	if _, err := strconv.ParseFloat(value, 64); err == nil {
+		value += "s"
+	}
+	return time.ParseDuration(value)
+}
+
+func (r *networkRules) setSpacing(value string) error {
+	d, err := parseInterval(value)
 	if err != nil || d < time.Second || d > maxSpacing || d%time.Second != 0 {
 		return fmt.Errorf("give whole seconds from 1 to %.0f, or a duration like 2m", maxSpacing.Seconds())
 	}

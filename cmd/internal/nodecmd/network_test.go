@@ -75,6 +75,25 @@ func TestNetworkNewSetsAndDerivesRules(t *testing.T) {
 	run("network", "list").Expect(t, cmdutil.ExitOK, "regtest", "club", "every 60 s", "plain")
 }
 
+func TestNetworkNewWithAPrefixHasAddressesOfItsOwn(t *testing.T) {
+	run := cmdtest.InEmptyHome(t)
+	club, dev, key := newNetwork(t, "club --prefix club"), chain.Dev(), chain.Prefunded()[0]
+	if got, err := club.ParseAddress(club.FormatAddress(key)); got != key || err != nil {
+		t.Errorf("club reads its own address as %v, %v", got, err)
+	}
+	for _, pair := range [][2]*chain.Params{{club, dev}, {dev, club}} {
+		if _, err := pair[0].ParseAddress(pair[1].FormatAddress(key)); err == nil {
+			t.Errorf("%s accepts an address of %s", pair[0].Name, pair[1].Name)
+		}
+	}
+	run("network", "show", "club").Expect(t, cmdutil.ExitOK, "begin with club1")
+	for _, words := range []string{"unset", "explicit --prefix dcrn"} {
+		if p := newNetwork(t, words); p.Prefix != dev.Prefix {
+			t.Errorf("%s has the prefix %s", words, p.Prefix)
+		}
+	}
+}
+
 func TestNetworkNewMakesValidatorsNodes(t *testing.T) {
 	cmdtest.InEmptyHome(t)
 	remote := chain.PublicKey(chain.Prefunded()[0])
@@ -105,6 +124,8 @@ func TestNetworkNewRefusesBadInputAndCreatesNothing(t *testing.T) {
 	for args, message := range map[string]string{
 		"club": "already have a network", "notes": "taken by the folder", "dev": "built-in", "nodes": "reserved", "lab": "reserved",
 		"../x": "cannot be a network's name", "Club": "a-z",
+		"x --prefix=": "1 to 10 letters", "x --prefix Club": "a to z", "x --prefix c1": "a to z", "x --prefix abcdefghijk": "1 to 10",
+		"x --prefix crn": "network main", "x --prefix rcrn": "network regtest", "x --prefix bc": "Bitcoin",
 		"x --spacing 0": "--spacing", "x --spacing 1.5": "from 1 to 86400", "x --spacing=": "--spacing",
 		"x --subsidy 0": "0.00000001 CRN to 10000 CRN", "x --subsidy 10001": "--subsidy", "x --premine -1": "--premine",
 		"x --halving 0": "--halving", "x --maturity soon": "--maturity", "x --block-size 1": "10081", "x --difficulty 2G": "--difficulty",
