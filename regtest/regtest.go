@@ -21,6 +21,7 @@ import (
 	"cairn/dirlock"
 	"cairn/internal/advice"
 	"cairn/internal/datadir"
+	"cairn/internal/notekeeper"
 	"cairn/p2p"
 	"cairn/rpc"
 	"cairn/store"
@@ -62,6 +63,9 @@ type Node struct {
 	states  []savedState   // the first state has the number 1
 	closed  bool
 	failed  error // if the node is stopped, the error that made it fail, or that prevented a restart
+
+	note     *notekeeper.Keeper // nil if the chain is in memory
+	unfollow func()             // see followChain
 }
 
 // Start starts a node. When Start returns, the node accepts RPC calls, and its data directory contains a wallet with
@@ -153,8 +157,25 @@ func (n *Node) openStore() (_ daemon.Store, release func() error, _ error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	n.disk = s
-	return s, s.Close, nil
+	note := notekeeper.Open(notekeeper.Config{Dir: n.cfg.Dir, Log: n.cfg.Logger}, s)
+	n.disk, n.note = s, note
+	return s, func() error {
+		note.Close()
+		return s.Close()
+	}, nil
+}
+
+// followChain shows a chain on disk to the user's other nodes, until unfollow is called. The caller must hold mu.
+func (n *Node) followChain() {
+	ctx, cancel := context.WithCancel(context.Background())
+	var following sync.WaitGroup
+	if note, d := n.note, n.daemon; note != nil {
+		following.Go(func() { note.Follow(ctx, d.Moved) })
+	}
+	n.unfollow = func() {
+		cancel()
+		following.Wait()
+	}
 }
 
 // startDaemon starts the node with the current contents of the data directory. The caller must hold mu.
@@ -176,6 +197,7 @@ func (n *Node) startDaemon() error {
 		return errors.Join(err, release())
 	}
 	n.release = release
+	n.followChain()
 	n.listen, _, _ = strings.Cut(n.daemon.Network().Addrs()[0], "/p2p/")
 	go func(d *daemon.Daemon) {
 		<-d.Done()
@@ -191,6 +213,7 @@ func (n *Node) stopDaemon() error {
 	if n.daemon == nil {
 		return nil
 	}
+	n.unfollow()
 	n.daemon.Close()
 	n.failed, n.daemon = n.daemon.Err(), nil
 	return n.release()

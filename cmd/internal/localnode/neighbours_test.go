@@ -1,7 +1,6 @@
 package localnode
 
 import (
-	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -32,11 +31,11 @@ func nodeWith(t *testing.T, words string) Node {
 
 func giveChain(t *testing.T, n Node, first string) {
 	t.Helper()
-	err := os.Mkdir(filepath.Join(n.Dir, chainFolder), 0o700)
+	err := os.Mkdir(filepath.Join(n.Dir, "chain"), 0o700)
 	if err == nil && first != "unknown" {
 		c := Chain{Height: 1}
 		copy(c.First[:], first)
-		err = n.UpdateChain(c)
+		err = c.Update(n.Dir)
 	}
 	if err != nil {
 		t.Fatal(err)
@@ -110,50 +109,10 @@ func TestNeighboursOfAForegroundNodeAreNotLinked(t *testing.T) {
 
 func TestNeighboursPutANewNodeIntoTheLatestClass(t *testing.T) {
 	lastTerm, thisTerm := nodeWith(t, "a join=X first=old"), nodeWith(t, "b join=Y first=new")
-	if err := lastTerm.UpdateChain(Chain{First: chain.Hash{1}, Height: 1, Stopped: true, StoppedAt: 1}); err != nil {
+	if err := (Chain{First: chain.Hash{1}, Height: 1, Stopped: true, StoppedAt: 1}).Update(lastTerm.Dir); err != nil {
 		t.Fatal(err)
 	}
 	if got := relations(t, Nodes{lastTerm, thisTerm, nodeWith(t, "c peer=all")}); got != "a|b a|c b=c" {
 		t.Errorf("got %q", got)
-	}
-}
-
-// branch returns a chain that leaves the main one above a height.
-func branch(name string, fork uint64) BlockAt {
-	return func(height uint64) (id chain.Hash, err error) {
-		if height <= fork {
-			copy(id[:], fmt.Sprint(height))
-		} else {
-			copy(id[:], fmt.Sprint(name, height))
-		}
-		return id, nil
-	}
-}
-
-func TestSharedHeightFollowsTheNotedBlocks(t *testing.T) {
-	n := nodeWith(t, "a first=home")
-	if got := n.SharedHeight(100, branch("m", 100)); got != 0 {
-		t.Errorf("without a note, the shared height is %d", got)
-	}
-	for _, c := range []struct{ fork, height, want uint64 }{{100, 40, 40}, {100, 90, 90}, {70, 300, 70}, {0, 5, 0}, {100, 200, 100}} {
-		if err := n.NoteBlocks(c.height, branch("x", c.fork)); err != nil {
-			t.Fatal(err)
-		}
-		if got := n.SharedHeight(100, branch("m", 100)); got != c.want {
-			t.Errorf("%+v: the shared height is %d", c, got)
-		}
-	}
-}
-
-func TestReadChainKnowsOnlyANotedOrAMissingChain(t *testing.T) {
-	if c, known := nodeWith(t, "a").ReadChain(); !known || !c.Stopped {
-		t.Errorf("without a database: %+v, %v", c, known)
-	}
-	n := nodeWith(t, "a first=unknown")
-	if err := os.WriteFile(filepath.Join(n.Dir, tipNote), []byte(`{"stopped": true, "height": "`), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	if c, known := n.ReadChain(); known || c.Stopped {
-		t.Errorf("with a damaged note: %+v, %v", c, known)
 	}
 }

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"iter"
-	"log/slog"
 	"os"
 
 	"github.com/spf13/cobra"
@@ -15,6 +14,7 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
 	"cairn/daemon"
+	"cairn/internal/notekeeper"
 	"cairn/node"
 	"cairn/store"
 )
@@ -68,7 +68,7 @@ func dbImport(env *cmdutil.Env, args []string) error {
 			return err
 		}
 		notePendingReorg(env, pending)
-		defer openChainNote(localnode.At(dir), s, slog.New(slog.DiscardHandler), false).close()
+		defer notekeeper.Open(notekeeper.Config{Dir: dir, Owner: localnode.At(dir)}, s).Close()
 		return x.importBlocks(env, p, dir, s, f)
 	})
 	if err = explainInterrupt(env.Context(), err, "the imported blocks are kept; run the same command again to continue"); err != nil {

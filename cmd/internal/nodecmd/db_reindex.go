@@ -12,7 +12,9 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/localnode"
 	"cairn/daemon"
+	"cairn/internal/notekeeper"
 	"cairn/store"
 )
 
@@ -96,7 +98,8 @@ func reindex(env *cmdutil.Env, p *chain.Params, dir string, r *store.Rebuild) (x
 		notePendingReorg(env, pending)
 		x.SameTip = tip.ID == pending.From || tip.ID == pending.To
 	}
-	aside, err := r.Finish(time.Now(), len(x.Broken) > 0 || x.Lost > 0)
+	note := notekeeper.Config{Dir: dir, Owner: localnode.At(dir)}
+	aside, err := notekeeper.FinishRebuild(note, r, time.Now(), len(x.Broken) > 0 || x.Lost > 0)
 	x.Aside = filepath.Join(dir, aside)
 	if _, err := os.Readlink(x.Aside); err == nil {
 		x.target, _ = filepath.EvalSymlinks(x.Aside)
