@@ -53,6 +53,9 @@ func (b networkBackend) AddedNodes() (list []rpc.AddedNode) {
 		if w.Trouble != nil {
 			a.Reason = w.Trouble.Error()
 		}
+		if w.Failed && a.Reason == "" {
+			a.Reason = "the connection was closed: its network may be switched off, or one node has banned the other"
+		}
 		if p, ok := here[w.Peer]; ok && w.Connected {
 			a.Addresses = []rpc.AddedAddress{{Address: p.Addr, Direction: map[bool]string{true: "inbound", false: "outbound"}[p.Inbound]}}
 		}

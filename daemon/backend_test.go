@@ -237,6 +237,18 @@ func TestSnapshotsAreConsistentWhileMining(t *testing.T) {
 	work.Wait()
 }
 
+// `cairn node start` waits until each peer is connected, or has a reason.
+func TestAddedNodeThatClosesConnectionsHasReason(t *testing.T) {
+	other := start(t, chain.Regtest())
+	address := other.addr()
+	other.Daemon.Network().SetActive(false)
+	a := start(t, chain.Regtest())
+	if err := a.Daemon.Network().AddPersistent(address); err != nil {
+		t.Fatal(err)
+	}
+	until(t, "the peer has a reason", func() bool { return strings.Contains(a.Backend.Network.AddedNodes()[0].Reason, "switched off") })
+}
+
 // The operator gets a warning about a persistent peer of another network, with the remedy.
 func TestNodeWarnsAboutPersistentPeerOnOtherNetwork(t *testing.T) {
 	other := start(t, chain.Dev())

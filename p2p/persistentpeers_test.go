@@ -32,7 +32,7 @@ func TestPersistentPeersAreListedWhileDown(t *testing.T) {
 	expect(t, a.joined, b.ID())
 	eventually(t, "a knows who answered", func() bool {
 		return slices.Equal(a.PersistentPeers(),
-			[]PersistentPeer{{Addr: nobody, Unreached: refused, Refused: true}, {Addr: bare, Peer: b.ID(), Connected: true}})
+			[]PersistentPeer{{Addr: nobody, Unreached: refused, Refused: true, Failed: true}, {Addr: bare, Peer: b.ID(), Connected: true}})
 	})
 	if list := b.PersistentPeers(); len(list) != 0 {
 		t.Errorf("b has persistent peers: %v", list)
@@ -82,7 +82,7 @@ func TestInboundPersistentPeerIsMatchedByAddress(t *testing.T) {
 	})
 	b.Close()
 	eventually(t, "a has lost it", func() bool {
-		return slices.Equal(a.PersistentPeers(), []PersistentPeer{{Addr: bare, Peer: b.ID(), Unreached: refused, Refused: true}})
+		return slices.Equal(a.PersistentPeers(), []PersistentPeer{{Addr: bare, Peer: b.ID(), Unreached: refused, Refused: true, Failed: true}})
 	})
 }
 
