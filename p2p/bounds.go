@@ -11,7 +11,6 @@ const (
 	maxHearsayFails       = 3    // number of failed dials after which an address is deleted, if we never reached a peer there
 
 	maxFaulty = 1024 // maximum number of peers whose faults are remembered
-	maxFaults = 5    // number of faults after which a peer is banned
 	maxBans   = 1024 // maximum number of bans
 )
 

@@ -112,7 +112,7 @@ func (p Pace) orDefaults() Pace {
 	p.Settle = cmp.Or(p.Settle, 3*time.Second)
 	p.Stranger = cmp.Or(p.Stranger, 5*time.Second)
 	p.Ban = cmp.Or(p.Ban, time.Hour)
-	p.Cooldown = cmp.Or(p.Cooldown, time.Minute)
+	p.Cooldown = cmp.Or(p.Cooldown, duration(timeouts.Cooldown))
 	p.Claim = cmp.Or(p.Claim, time.Second)
 	p.Grace = cmp.Or(p.Grace, 30*time.Second)
 	p.Return = cmp.Or(p.Return, 2*time.Minute)

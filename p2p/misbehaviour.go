@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/libp2p/go-libp2p/core/peer"
+
+	"cairn/internal/timeouts"
 )
 
 const (
@@ -15,7 +17,8 @@ const (
 	// below forgiven is treated as zero
 	forgiven = 0.1
 
-	faultHalf = 10 * time.Minute
+	maxFaults = timeouts.MaxFaults
+	faultHalf = time.Duration(timeouts.FaultHalfLife) * time.Millisecond
 )
 
 // misbehaviourScores counts the faults of each peer, and stores gossipsub's latest scores. The number of faults

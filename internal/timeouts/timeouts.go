@@ -40,6 +40,18 @@ func Silence(roundTrip chain.Time) chain.Time { return Ping + Reply(roundTrip) }
 // unnoticed, so a new one would not help: the peer is paused or busy, or the lab holds its messages back.
 func LocalSilence() chain.Time { return Silence(LongestRoundTrip) }
 
+// Limits on a peer that violates the protocol.
+const (
+	// MaxFaults is the number of faults after which a peer is banned.
+	MaxFaults = 5
+
+	// FaultHalfLife is the time in which a peer's number of faults halves.
+	FaultHalfLife chain.Time = 600_000
+
+	// Cooldown is the duration of a persistent peer's ban.
+	Cooldown chain.Time = 60_000
+)
+
 // Limits on the age of a node's claim about its tip.
 const (
 	// Claim is the interval at which a node repeats the claim of an unchanged tip.
