@@ -70,17 +70,37 @@ func (n *node) behaviourChangeIndex(e *event) int {
 }
 
 // eclipseHadEffect reports whether an eclipse attack had an effect: some blocks that other nodes found during the
-// attack must never have reached the victim. They would have reached it through any peer other than the attacker.
+// attack must not have reached the victim before it ended. They would have reached it through any peer other than the
+// attacker. The attack ends with the behaviour, or with an event that gives the victim another peer.
 func (j *Judge) eclipseHadEffect(e *event, while span) (bool, string) {
 	eve, victim := j.nodes[e.Nodes[0]], j.nodes[e.Others[0]]
+	periods := []span{while}
+	for _, end := range j.events {
+		if end.endsFault() && while.has(end.time) {
+			periods = append(periods, span{while.from, end.time - recordingMS})
+		}
+	}
+	for _, s := range periods {
+		if hidden, found := j.countHiddenBlocks(eve, victim, s); hidden > 0 {
+			return true, fmt.Sprintf("%s did not receive %d of the %d blocks that others found", victim.name, hidden, found)
+		}
+	}
+	_, found := j.countHiddenBlocks(eve, victim, while)
+	return false, fmt.Sprintf("%s received all %d blocks that others found: a cut must leave it no other peer", victim.name, found)
+}
+
+// recordingMS is the time in milliseconds by which an event may take effect before the lab records it.
+const recordingMS = 1000
+
+// countHiddenBlocks returns how many blocks third nodes found during a period, and how many of these the victim had not
+// heard of at its end. It ignores a block unless the victim ran for long enough to receive it.
+func (j *Judge) countHiddenBlocks(eve, victim *node, while span) (hidden, found int) {
 	heard := map[chain.Hash]bool{}
 	for id := range victim.blocksHeardOf(while) {
 		heard[id] = true
 	}
-	found, hidden := 0, 0
-	while.to -= settleMS // ignore the last blocks, which the victim may still receive after the attack
 	for _, b := range j.tree.blocksFoundIn(while) {
-		if m := j.finderOf(b); m == nil || m == eve || m == victim {
+		if m := j.finderOf(b); m == nil || m == eve || m == victim || victim.runningTime(b.found, while.to) <= settleMS {
 			continue
 		}
 		found++
@@ -88,8 +108,5 @@ func (j *Judge) eclipseHadEffect(e *event, while span) (bool, string) {
 			hidden++
 		}
 	}
-	if hidden == 0 {
-		return false, fmt.Sprintf("%s received all %d blocks that others found: a cut must leave it no other peer", victim.name, found)
-	}
-	return true, fmt.Sprintf("%s did not receive %d of the %d blocks that others found", victim.name, hidden, found)
+	return hidden, found
 }

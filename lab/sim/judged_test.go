@@ -153,6 +153,20 @@ func TestByzantineChecksPassOrAreUndecided(t *testing.T) {
 	}
 }
 
+// After the eclipse, the victim fetches all blocks. A victim that misses blocks because it is down was not eclipsed.
+func TestEclipseCountsAfterItHasEnded(t *testing.T) {
+	const attack = "nodes ann ben cat eve; until 90s; at 5s turn eve eclipsing ben; "
+	for events, want := range map[string]judge.Verdict{
+		"at 6s cut ben | ann cat; at 50s heal":                  judge.Pass,
+		"at 6s cut ben | ann; at 6s kill cat; at 50s start cat": judge.Pass,
+		"at 6s cut ben | ann; at 50s heal":                      judge.Unknown,
+		"at 20s kill ben; at 60s start ben":                     judge.Unknown,
+		"at 20s pause ben; at 60s resume ben":                   judge.Unknown,
+	} {
+		wantCheck(t, strings.ReplaceAll(attack+events, "; ", "\n"), "fault: turn eve eclipsing ben", want, "")
+	}
+}
+
 // A deviation that chance explains is not a failure, in either direction.
 func TestBlockShareCheckToleratesRandomVariation(t *testing.T) {
 	s := parse(t, "nodes ann ben cat dan\nuntil 4m\nexpect ann earns at most 35%")
