@@ -49,6 +49,27 @@ func TestHostsStayActiveUntilBlockCrossesLossyLink(t *testing.T) {
 	}
 }
 
+const paysOverLossyRing = "nodes 6; topology ring; links 150ms; blocks every 20m; until 4h; at 0s lose 25%; " +
+	"every 11m from 5m until 235m node1 pays node2 1"
+
+// A payment that gossip loses arrives with the next comparison of mempools, whose timing depends on the earlier losses.
+func TestHostsAreActiveAroundPaymentOnLossyLinks(t *testing.T) {
+	s := parseAgreeing(t, "nodes 4; topology ring; links 150ms; blocks every 2h; until 40m; at 0s lose 25%; at 30m node1 pays node2 1")
+	slept := false
+	played(t, s, 1, func(cfg *Config) { cfg.skipsQuiet = true }, func(p *play) {
+		p.reached = func(at time.Duration) {
+			rests := slices.ContainsFunc(p.n.hosts, func(h *host) bool { return h.quiet.activity != active })
+			if rests && at > 26*time.Minute && at < 32*time.Minute {
+				t.Fatalf("a host rests at %v", at)
+			}
+			slept = slept || rests
+		}
+	})
+	if !slept {
+		t.Error("no host ever rested")
+	}
+}
+
 const releasesWithheldBlocks = "nodes 12; links simblock; blocks every 10m; until 20 blocks; at 0s power node1 5; " +
 	"at 0s turn node1 withholding; at 8 blocks cut node2; at 12 blocks heal; at 14 blocks turn node1 honest"
 
@@ -104,7 +125,8 @@ func TestDormantHostsKeepStatistics(t *testing.T) {
 		"selfish-lose-20": usual + "turn node1 selfish; at 0s lose 20%",
 		"double-spending": usual + "turn node1 double-spending; at 15m node1 pays node2 5 as P via node2; " +
 			"at 15m node1 pays node1 5 with the coin of P via node1",
-		"released": releasesWithheldBlocks,
+		"released":   releasesWithheldBlocks,
+		"lossy-ring": paysOverLossyRing,
 		"withholding-for-good": "nodes 12; links simblock; blocks every 10m; until 15 blocks; at 0s power node1 5; " +
 			"at 0s turn node1 withholding; at 5 blocks pause node2; at 12 blocks resume node2; at 6 blocks node3 pays node2 1",
 		"congested": "nodes 3; topology edges 0-1 1-2; links 50ms rate 64kbit/s; block-size 11kB; blocks every 61s; until 20m; " +

@@ -34,6 +34,9 @@ const (
 	periodicRound = timeouts.PoolPoll + timeouts.Claim
 	// longestTimer is the time after which a node's state no longer depends on a fault or a lost message.
 	longestTimer = timeouts.LossMemory + timeouts.Claim
+	// wakeLead is the time that a dormant host needs to return to its usual timers. It first has to notice losses, and
+	// then compares mempools more often, which makes it notice further ones.
+	wakeLead = 2 * longestTimer
 
 	forever chain.Time = 1 << 62
 )
@@ -61,7 +64,7 @@ type quietState struct {
 type reviews struct {
 	pending bool       // whether a review is scheduled
 	waiting bool       // whether a review is planned for the time at which a host becomes dormant
-	fault   chain.Time // time of the last call of trackFault
+	fault   chain.Time // time of the latest fault or event, which is in the future after wakeBefore
 }
 
 // trackStanding must be called whenever the host's node has acted.
@@ -77,16 +80,16 @@ func (h *host) trackStanding() {
 
 // trackFault must be called whenever a link, a process or a behaviour changes, or a host blames a peer.
 func (n *Network) trackFault() {
-	n.reviews.fault = n.now
+	n.reviews.fault = max(n.reviews.fault, n.now)
 	n.scheduleReview()
 }
 
-// wakeBefore wakes the dormant hosts longestTimer before the next event of the scenario, so that the event meets the
-// usual timers and messages in transit. For example, losses make nodes compare their mempools more often. It must be
-// called every second.
+// wakeBefore wakes the dormant hosts wakeLead before the next event of the scenario, so that the event meets the usual
+// timers and messages in transit. They then stay awake as after a fault. It must be called every second.
 func (n *Network) wakeBefore(event chain.Time) {
-	if from := event - longestTimer; n.reviews.fault < from && from <= n.now {
-		n.trackFault()
+	if n.reviews.fault < event && event-wakeLead <= n.now {
+		n.reviews.fault = event
+		n.scheduleReview()
 	}
 }
 
