@@ -47,7 +47,10 @@ func (d *Daemon) openAutoMiner() (err error) {
 func (d *Daemon) runAutoMiner() {
 	ctx, cancel := context.WithCancel(d.life)
 	defer cancel()
-	d.all.Go(func() { d.auto.Run(ctx) })
+	d.all.Go(func() {
+		d.auto.Run(ctx)
+		d.auto.Close()
+	})
 	select {
 	case <-d.closing:
 	case <-ctx.Done():

@@ -7,12 +7,15 @@ import (
 )
 
 // burial follows each accepted payment until it has its confirmations, whichever miner confirms it. A payment that a
-// reorganisation returns to the mempool is not accepted again.
+// reorganisation returns to the mempool is not accepted again, also after a restart, so a test can see it unconfirmed.
 type burial struct {
 	depth   uint64              // 0 if payments cause no blocks
 	next    uint64              // number of the next change in the mempool's journal
 	waiting map[chain.Hash]bool // accepted payments that are in the mempool
 	goal    uint64              // height at which the confirmed ones are deep enough; 0 once it is reached
+
+	// payments that caused no blocks before the restart, whose restoration is no acceptance; nil after the first update
+	restored idSet
 }
 
 // isShallow reports whether a confirmed payment needs further blocks.
@@ -31,10 +34,11 @@ func (b *burial) update(n *node.Node, left withheld) {
 	if gap { // any payment may be new, and the tip may contain one
 		clear(b.waiting)
 		for id := range n.Mempool().Held() {
-			b.waiting[id] = true
+			b.accept(id)
 		}
 		b.confirmedAt(n.Best().Height)
 	}
+	b.restored = nil
 	for id := range left {
 		delete(b.waiting, id)
 	}
@@ -46,7 +50,7 @@ func (b *burial) update(n *node.Node, left withheld) {
 func (b *burial) apply(n *node.Node, c mempool.Change) {
 	switch {
 	case c.Reason == mempool.Added:
-		b.waiting[c.ID] = true
+		b.accept(c.ID)
 	case c.Reason == mempool.Confirmed && b.waiting[c.ID]:
 		delete(b.waiting, c.ID)
 		if e, ok := n.Entry(c.Block); ok {
@@ -55,6 +59,23 @@ func (b *burial) apply(n *node.Node, c mempool.Change) {
 	case c.Reason != mempool.Returned:
 		delete(b.waiting, c.ID)
 	}
+}
+
+func (b *burial) accept(id chain.Hash) {
+	if !b.restored[id] {
+		b.waiting[id] = true
+	}
+}
+
+// idle returns the payments in the mempool that cause no blocks, as of the last update.
+func (b *burial) idle(n *node.Node) idSet {
+	ids := idSet{}
+	for id := range n.Mempool().Held() {
+		if !b.waiting[id] {
+			ids[id] = true
+		}
+	}
+	return ids
 }
 
 func (b *burial) confirmedAt(height uint64) { b.goal = max(b.goal, height+b.depth-1) }

@@ -2,7 +2,10 @@ package automine
 
 import (
 	"context"
+	"errors"
+	"fmt"
 	"log/slog"
+	"maps"
 	"time"
 
 	"cairn/chain"
@@ -16,6 +19,9 @@ const (
 	peerDelay  = 100 * time.Millisecond
 	retryDelay = time.Second // time until the next attempt after an error
 )
+
+// keyIdle names the value that contains the ids of the payments in the mempool that cause no blocks.
+const keyIdle = "daemon/idle"
 
 // Config configures a Miner. All fields are required, except that Depth or Interval may be 0.
 type Config struct {
@@ -39,16 +45,50 @@ type Miner struct {
 	lock     chansync.Semaphore // held while blocks are mined, and during a pause; guards the fields below
 	burial   burial
 	withheld withheld
-	failing  bool // whether the last attempt has failed, so that its error is already in the log
+	idle     idSet // stored value of keyIdle
+	failing  bool  // whether the last attempt has failed, so that its error is already in the log
 }
 
-// New returns a miner, which treats the payments that the node has restored as accepted. The caller must call Run.
+// New returns a miner, which treats the payments that the node has restored as accepted, unless they caused no blocks
+// before the restart. The caller must call Run, and then Close.
 func New(cfg Config) (*Miner, error) {
-	left, err := loadWithheld(cfg.Store)
+	left, leftErr := loadIDs(cfg.Store, keyWithheld)
+	idle, idleErr := loadIDs(cfg.Store, keyIdle)
+	if err := errors.Join(leftErr, idleErr); err != nil {
+		return nil, fmt.Errorf("read the payments that cause no automatic blocks: %w", err)
+	}
 	return &Miner{
 		cfg: cfg, wake: make(chan struct{}, 1), lock: make(chansync.Semaphore, 1),
-		burial: burial{depth: cfg.Depth, waiting: map[chain.Hash]bool{}}, withheld: left,
-	}, err
+		burial: burial{depth: cfg.Depth, waiting: idSet{}, restored: idle}, withheld: left, idle: idle,
+	}, nil
+}
+
+// Close waits until the event loop has stopped, and then records which payments cause no blocks. After a crash, the
+// next start may mine them.
+func (m *Miner) Close() {
+	m.lock <- struct{}{}
+	defer m.lock.Release()
+	m.cfg.Loop.DoAfterStop(func(t eventloop.Turn) {
+		if err := m.saveIdlePayments(t); err != nil {
+			m.cfg.Log.Warn("the next start may mine blocks for undone payments", "err", err)
+		}
+	})
+}
+
+func (m *Miner) saveIdlePayments(t eventloop.Turn) error {
+	if m.cfg.Depth == 0 {
+		return nil
+	}
+	m.burial.update(t.Node(), m.withheld)
+	idle := m.burial.idle(t.Node())
+	if maps.Equal(idle, m.idle) {
+		return nil
+	}
+	if err := saveIDs(m.cfg.Store, keyIdle, idle); err != nil {
+		return fmt.Errorf("record the undone payments: %w", err)
+	}
+	m.idle = idle
+	return nil
 }
 
 // Run mines at the interval, and for the payments that no call of Bury has covered, until ctx ends.
@@ -89,10 +129,16 @@ func (m *Miner) Bury(ctx context.Context) {
 	}
 }
 
-// Pause waits for the blocks in progress, and prevents further ones until resume is called. The payments that are
-// passed to resume stay out of all automatic blocks, until another block has confirmed them.
+// Pause waits for the blocks in progress, and prevents further ones until resume is called. Meanwhile, a copy of the
+// store contains the miner's state. The payments that are passed to resume stay out of all automatic blocks, until
+// another block has confirmed them.
 func (m *Miner) Pause(ctx context.Context) (resume func(withhold []chain.Hash) error, err error) {
 	if err := m.lock.Acquire(ctx); err != nil {
+		return nil, err
+	}
+	stopped := m.cfg.Loop.DoContext(ctx, func(t eventloop.Turn) { err = m.saveIdlePayments(t) })
+	if err := errors.Join(stopped, err); err != nil {
+		m.lock.Release()
 		return nil, err
 	}
 	return func(withhold []chain.Hash) error {

@@ -11,29 +11,11 @@ import (
 	"cairn/node"
 )
 
-// Store keeps the withheld payments, so that they survive a restart, and belong to a saved state.
-type Store interface {
-	Get(name string) (value []byte, ok bool, err error)
-	Put(name string, value []byte) error
-}
-
-// keyWithheld names the value that contains the ids of the withheld payments, one after the other.
+// keyWithheld names the value that contains the ids of the withheld payments.
 const keyWithheld = "daemon/withheld"
 
 // withheld contains the ids of the payments that automatic blocks leave out.
-type withheld map[chain.Hash]bool
-
-func loadWithheld(s Store) (withheld, error) {
-	raw, _, err := s.Get(keyWithheld)
-	if err != nil {
-		return nil, fmt.Errorf("read the dropped payments: %w", err)
-	}
-	w, size := withheld{}, len(chain.Hash{})
-	for ; len(raw) >= size; raw = raw[size:] {
-		w[chain.Hash(raw)] = true
-	}
-	return w, nil
-}
+type withheld idSet
 
 // add withholds further payments. After a crash before the write, the next start mines them.
 func (w withheld) add(s Store, ids []chain.Hash) error {
@@ -43,11 +25,7 @@ func (w withheld) add(s Store, ids []chain.Hash) error {
 	for _, id := range ids {
 		w[id] = true
 	}
-	var raw []byte
-	for id := range w {
-		raw = append(raw, id[:]...)
-	}
-	if err := s.Put(keyWithheld, raw); err != nil {
+	if err := saveIDs(s, keyWithheld, w); err != nil {
 		return fmt.Errorf("record the dropped payments: %w", err)
 	}
 	return nil
