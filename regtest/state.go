@@ -8,8 +8,6 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"slices"
-	"strings"
 	"time"
 
 	"cairn/internal/datadir"
@@ -37,11 +35,12 @@ func (n *Node) SetClock(t time.Time) error {
 	})
 }
 
-// savedState is the part of a saved state that is not in files.
+// savedState is the part of a saved state that is not in the files of a store.
 type savedState struct {
 	ahead    int64         // value of Node.ahead
 	memory   *store.Memory // nil if the chain is on disk
 	settings settings
+	files    sharedFiles
 }
 
 // Save saves the node's chain, mempool, wallet and clock, and the settings of its miner and network. The node keeps
@@ -55,12 +54,13 @@ func (n *Node) Save() (id int64, err error) {
 		defer resume()
 		id = int64(len(n.states)) + 1
 		kept := n.savedStateDir(id)
-		if err := n.saveFiles(kept); err != nil {
+		files, err := n.saveFiles(kept)
+		if err != nil {
 			return errors.Join(fmt.Errorf("save the state: %w", err), os.RemoveAll(kept))
 		}
 		s := settingsOf(n.daemon)
 		s.peers = nil // after a revert, they would send the later blocks again
-		n.states = append(n.states, savedState{n.ahead.Load(), n.memory.Clone(), s})
+		n.states = append(n.states, savedState{n.ahead.Load(), n.memory.Clone(), s, files})
 		return nil
 	})
 	return id, err
@@ -73,23 +73,25 @@ func (n *Node) pauseAutomaticBlocks() (resume func(), err error) {
 
 // saveFiles copies the files of the running node. The mempool is saved before the chain, so that a payment that is
 // confirmed in between is not lost.
-func (n *Node) saveFiles(dir string) error {
+func (n *Node) saveFiles(dir string) (sharedFiles, error) {
 	if _, err := n.daemon.Backend().Control.SavePool(context.Background()); err != nil {
-		return err
+		return nil, err
 	}
 	if n.disk != nil {
 		if err := n.disk.CopyTo(dir); err != nil {
-			return err
+			return nil, err
 		}
 	}
-	return copyDir(dir, n.cfg.Dir, isStateBesideStore)
+	return readSharedFiles(n.cfg.Dir)
 }
 
 // Revert returns the node to a saved state. id is the number that Save returned for this state, which can be used
-// several times. Files in the data directory that the node did not create stay as they are. Revert waits for the
-// RPC calls in progress, and later ones wait for it. Peers are disconnected and forgotten, event streams get the event
-// gap, and long polls end.
+// several times. Files in the data directory that the node did not create stay as they are. Revert waits for a
+// payment that the wallet is making and for the RPC calls in progress, and later ones wait for it. Peers are
+// disconnected and forgotten, event streams get the event gap, and long polls end.
 func (n *Node) Revert(id int64) error {
+	unlock := n.lockWallet() // before the node stops, because the lock's holder may need its answers
+	defer unlock()
 	return n.whileRunning(func() error {
 		if id < 1 || id > int64(len(n.states)) {
 			return fmt.Errorf("there is no state %d: %d states are saved", id, len(n.states))
@@ -97,47 +99,56 @@ func (n *Node) Revert(id int64) error {
 		state := n.states[id-1]
 		return n.restart(func(s *settings) error {
 			*s = state.settings
-			if err := clearDir(n.cfg.Dir); err != nil {
-				return err
-			}
 			n.ahead.Store(state.ahead)
 			n.memory = state.memory.Clone()
-			return copyDir(n.cfg.Dir, n.savedStateDir(id), isState)
+			return errors.Join(state.files.restore(n.cfg.Dir), n.restoreStore(id))
 		})
 	})
+}
+
+// lockWallet keeps other programs from making payments with the wallet until unlock is called. If a test has removed
+// the wallet, or a program keeps it locked, the revert must still work, so errors are ignored.
+func (n *Node) lockWallet() (unlock func()) {
+	w, err := wallet.Open(n.path(datadir.Wallet))
+	if err != nil {
+		return func() {}
+	}
+	release, err := w.Lock(context.Background())
+	if err != nil {
+		return func() {}
+	}
+	return func() { _ = release() }
+}
+
+// restoreStore replaces the files of a chain on disk.
+func (n *Node) restoreStore(id int64) error {
+	if n.disk == nil {
+		return nil
+	}
+	if err := removeStore(n.cfg.Dir); err != nil {
+		return err
+	}
+	return copyDir(n.cfg.Dir, n.savedStateDir(id))
 }
 
 func (n *Node) savedStateDir(id int64) string {
 	return filepath.Join(n.temporary, fmt.Sprint("state-", id))
 }
 
-// isState reports whether a file or folder in the data directory is part of the node's state. The files of the RPC
-// server are not, because it keeps running. Neither are the user's files, such as other wallets.
-func isState(name string) bool { return store.Owns(name) || isStateBesideStore(name) }
-
-func isStateBesideStore(name string) bool {
-	return name == datadir.Network || name == datadir.HostKey || slices.Contains(wallet.Files(datadir.Wallet), name)
-}
-
-// clearDir removes the node's state from the data directory.
-func clearDir(dir string) error {
+func removeStore(dir string) error {
 	files, err := os.ReadDir(dir)
 	for _, f := range files {
-		if isState(f.Name()) {
+		if store.Owns(f.Name()) {
 			err = errors.Join(err, os.RemoveAll(filepath.Join(dir, f.Name())))
 		}
 	}
 	return err
 }
 
-// copyDir copies the selected entries of a data directory. Unlike os.CopyFS, it keeps the permissions of the
-// files, because the wallet must stay private.
-func copyDir(to, from string, selected func(name string) bool) error {
+// copyDir copies a directory. Unlike os.CopyFS, it keeps the permissions of the files.
+func copyDir(to, from string) error {
 	return fs.WalkDir(os.DirFS(from), ".", func(name string, entry fs.DirEntry, err error) error {
-		if top, _, _ := strings.Cut(name, "/"); err != nil || name != "." && !selected(top) {
-			if err == nil && entry.IsDir() {
-				return fs.SkipDir
-			}
+		if err != nil {
 			return err
 		}
 		source, target := filepath.Join(from, name), filepath.Join(to, name)

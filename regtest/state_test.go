@@ -5,7 +5,9 @@ import (
 	"testing"
 	"time"
 
+	"cairn/internal/datadir"
 	"cairn/rpc"
+	"cairn/wallet"
 )
 
 func TestSaveKeepsStreamsAndRevertSendsGap(t *testing.T) {
@@ -82,4 +84,34 @@ func TestSettingsSurviveSaveSetClockAndRevert(t *testing.T) {
 	call[any](t, node, "setgenerate", false)
 	call[any](t, node, "revertstate", state)
 	expect("revertstate", 0)
+}
+
+// The function pay does what `cairn send` does: it opens and locks the wallet, and then calls the node.
+func TestRevertWaitsForProgramThatUsesWallet(t *testing.T) {
+	for _, dir := range []string{"", t.TempDir()} {
+		n := startIn(t, dir)
+		node := n.Client()
+		pay := func(meanwhile func()) {
+			w, err := wallet.Open(n.path(datadir.Wallet))
+			if err != nil {
+				t.Fatal(err)
+			}
+			release, err := w.Lock(t.Context())
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer release()
+			meanwhile()
+			for range 20 {
+				call[any](t, node, "generate", 1)
+			}
+		}
+		pay(func() {})
+		state, reverted := call[int64](t, node, "savestate"), make(chan error)
+		pay(func() { go func() { reverted <- n.Revert(state) }() })
+		if err := <-reverted; err != nil {
+			t.Fatal(err)
+		}
+		wantHeight(t, node, 20, "the revert")
+	}
 }
