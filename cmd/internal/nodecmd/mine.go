@@ -23,14 +23,40 @@ import (
 // MineCommand returns the command `cairn mine`.
 func MineCommand() *cobra.Command {
 	return cmdutil.Group("mine", "Mine on a running node", mineStartCommand(),
-		cmdutil.ClientCommand("stop", "Stop mining", cmdutil.ExactArgs(), func(env *cmdutil.Env, node *rpc.Client, _ []string) error {
-			if err := node.Call(env.Context(), "setgenerate", nil, false); err != nil {
-				return err
-			}
-			return env.PrintDone("mining is off")
-		}),
+		cmdutil.ClientCommand("stop", "Stop mining", cmdutil.ExactArgs(), mineStop),
 		cmdutil.ClientCommand("status", "Show the hash rates of the node and the network", cmdutil.ExactArgs(), mineStatus),
 		mineGenerateCommand(), mineReorgCommand(), mineBenchCommand())
+}
+
+func mineStop(env *cmdutil.Env, node *rpc.Client, _ []string) error {
+	if err := node.Call(env.Context(), "setgenerate", nil, false); err != nil {
+		return err
+	}
+	const done = "mining is off"
+	m, err := cmdutil.Call[rpc.MiningInfo](env.Context(), node, "getmininginfo")
+	auto := query.AutomaticBlockWords(m.Mining.AutoMine, time.Duration(m.Mining.BlockTime))
+	if err != nil || auto == "" { // the miner has stopped, even if the node does not answer again
+		return env.PrintDone(done)
+	}
+	return env.ShowDone(map[string]string{"done": done, "automatic_blocks": auto}, func(out io.Writer) {
+		fmt.Fprintf(out, "%s, but the automatic blocks continue: %s\n", done, auto)
+		fmt.Fprintln(out, "to end them,", endAutomaticBlocksAdvice(env, &m.Mining))
+	})
+}
+
+func endAutomaticBlocksAdvice(env *cmdutil.Env, m *rpc.MiningStatus) string {
+	var flags []string
+	if m.AutoMine > 0 {
+		flags = append(flags, "--automine")
+	}
+	if m.BlockTime > 0 {
+		flags = append(flags, "--block-time")
+	}
+	if n, err := env.Node(); err == nil && n.Last.Background && !env.IsSet("rpc") {
+		// unlike --without, a 0 also overrides the config file
+		return fmt.Sprintf("run `%s %s 0`", cmdutil.NodeCommand("restart", n), strings.Join(flags, " 0 "))
+	}
+	return "start the node without " + strings.Join(flags, " and ")
 }
 
 func mineStatus(env *cmdutil.Env, node *rpc.Client, _ []string) error {

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"testing"
+	"time"
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdtest"
@@ -35,6 +36,15 @@ func TestMineSubcommandsCallMiningRPCs(t *testing.T) {
 	}})
 	f.Run(t, "mine", "status").Expect(t, cmdutil.ExitOK,
 		"on, 2.1 MH/s with 2 threads, 3 blocks found and 1 stale, one in 1 min 15 s expected", "threads", "1 MH/s, 1.1 MH/s")
+}
+
+func TestMineStopSaysThatAutomaticBlocksContinue(t *testing.T) {
+	f, _ := cmdtest.NewFakeNodeWithCoins(t)
+	f.Answer("setgenerate", nil)
+	f.Answer("getmininginfo", rpc.MiningInfo{Mining: rpc.MiningStatus{AutoMine: 6, BlockTime: rpc.Seconds(5 * time.Second)}})
+	f.Run(t, "mine", "stop").Expect(t, cmdutil.ExitOK,
+		"automatic blocks continue: 6 for each payment, and one every 5s", "without --automine and --block-time")
+	f.Run(t, "mine", "stop", "--json").Expect(t, cmdutil.ExitOK, `"mining is off"`, `"automatic_blocks"`)
 }
 
 // Blocks that were mined before an error are printed.
