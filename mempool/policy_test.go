@@ -581,3 +581,17 @@ func TestConfigCheckRejectsInvalidValues(t *testing.T) {
 		}
 	}
 }
+
+// More than a thousand children with high fees need parents that fill a block by themselves.
+func TestSelectFindsParentsBehindPackagesThatNoBlockHolds(t *testing.T) {
+	p := mempool.New(mempool.Config{})
+	var room int
+	for n := range uint32(1001) {
+		parent := pays(1, coin(n))
+		add(t, p, parent, pays(9, out(parent, 0)))
+		room = parent.Size()
+	}
+	if got := p.Select(room); len(got) != 1 {
+		t.Errorf("selected %d transactions, want one parent", len(got))
+	}
+}

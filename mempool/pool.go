@@ -33,7 +33,7 @@ const (
 // Config contains the limits of a pool. Fields that are zero have default values.
 type Config struct {
 	MaxBytes       int     // maximum total size of all transactions in bytes; default 20,000,000
-	MaxTxSize      int     // maximum size of a transaction in bytes; default 100,000
+	MaxTxSize      int     // maximum size of a transaction in bytes; default 100,000; see also ForNetwork
 	MinFeeRate     FeeRate // minimum fee rate of a transaction; default 1000 grains per 1000 bytes
 	MaxAncestors   int     // maximum number of unconfirmed ancestors, including the transaction itself; default 25
 	MaxDescendants int     // maximum number of descendants, including the transaction itself; default 25
@@ -62,7 +62,7 @@ const (
 func (c Config) withDefaults() Config {
 	return Config{
 		MaxBytes:       cmp.Or(c.MaxBytes, 20_000_000),
-		MaxTxSize:      cmp.Or(c.MaxTxSize, 100_000),
+		MaxTxSize:      cmp.Or(c.MaxTxSize, DefaultMaxTxSize),
 		MinFeeRate:     cmp.Or(c.MinFeeRate, 1000),
 		MaxAncestors:   cmp.Or(c.MaxAncestors, DefaultMaxAncestors),
 		MaxDescendants: cmp.Or(c.MaxDescendants, DefaultMaxDescendants),

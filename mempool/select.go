@@ -27,10 +27,13 @@ func (p *Pool) IDs(most int) []chain.Hash {
 	return ids(list[:max(0, min(most, len(list)))])
 }
 
-func (p *Pool) selectForBlock(room, most int) (chosen []*entry) {
-	q := p.blockCandidates()
+func (p *Pool) selectForBlock(maxBytes, most int) (chosen []*entry) {
+	q, room := p.blockCandidates(), maxBytes
 	for misses := 0; q.Len() > 0 && len(chosen) < most && misses < maxMisses; {
 		e := q.popTop()
+		if e.unpicked.Bytes > maxBytes { // no sign of a full block: its ancestors must be mined first
+			continue
+		}
 		if e.unpicked.Bytes > room {
 			misses++
 			continue

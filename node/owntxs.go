@@ -23,7 +23,8 @@ func (n *Node) Resubmit(now chain.Time, tx chain.CheckedTx) (out Outcome, err er
 }
 
 // Keep makes the node try a user's payment later. Of two payments that spend the same coin, it tries the one with the
-// higher fee rate first, because that one has replaced the other. Keep ignores payments that are in the mempool.
+// higher fee rate first, because that one has replaced the other. Keep ignores payments that are in the mempool,
+// or too large for it.
 func (n *Node) Keep(tx chain.CheckedTx) { n.waiting.keepOwn(tx) }
 
 // Adopt marks a confirmed transaction as a user's payment, so that the node keeps it if a reorg disconnects its block.

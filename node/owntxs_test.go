@@ -184,3 +184,28 @@ func TestMoreWaitingPaymentsThanAreTriedAtOnceAreAllConfirmed(t *testing.T) {
 		t.Errorf("%d payments are confirmed, and %d wait", confirmed, len(s.n.OwnTxs()))
 	}
 }
+
+// Earlier versions accepted and saved payments that no block of the network can hold.
+func TestOwnPaymentLargerThanABlockIsRefusedAndNotKept(t *testing.T) {
+	p := chaintest.Easy()
+	p.MaxBlock = chain.MinBlockLimit
+	s := newHarness(t, p)
+	s.extend("0", "r1", "r2", "r3")
+	payout := func(outputs int) chain.CheckedTx {
+		return chaintest.CheckTx(p, chaintest.Pay(p, chaintest.Funds(p, 0), chaintest.Key(0), 100_000,
+			slices.Repeat([]chain.Output{{Value: chain.CRN, To: chaintest.Address(1)}}, outputs)...))
+	}
+	most := 1
+	for payout(most+1).Size() <= node.TemplateRoom(p) {
+		most++
+	}
+
+	s.done(s.n.Resubmit(s.now, payout(most+1)))
+	if chain.KindOf(s.out.Why) != mempool.TooBig || len(s.n.OwnTxs()) > 0 {
+		t.Errorf("the outcome is %v, and the node keeps %d payments", s.out.Why, len(s.n.OwnTxs()))
+	}
+	s.tx(node.Self, payout(most))
+	if b, err := s.n.Template(s.now, chaintest.Address(1)); err != nil || len(b.Txs) != 1 || len(b.Bytes()) > p.MaxBlock {
+		t.Errorf("the largest payment is not in a valid template: %v", err)
+	}
+}

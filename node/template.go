@@ -6,15 +6,11 @@ import (
 	"math"
 
 	"cairn/chain"
+	"cairn/mempool"
 )
 
-const (
-	// ExtraNonce is the number of bytes at the start of the coinbase's Extra field that miners may change freely.
-	ExtraNonce = 8
-	// reserve is the number of bytes that a template leaves free for the header, the transaction count and the
-	// coinbase.
-	reserve = chain.HeaderSize + 9 + 256
-)
+// ExtraNonce is the number of bytes at the start of the coinbase's Extra field that miners may change freely.
+const ExtraNonce = 8
 
 // tag is the text at the end of the Extra field in the coinbases of our blocks.
 const tag = "cairn"
@@ -37,11 +33,12 @@ func (n *Node) Template(now chain.Time, pay chain.Address) (*chain.Block, error)
 	case time > math.MaxUint32:
 		return nil, fmt.Errorf("the clock shows %d s, but headers can hold at most %d s: set it", time, uint32(math.MaxUint32))
 	}
-	return NewTemplate(n.p, parent, uint32(time), n.cfg.Salt, pay, n.pool.Select(TemplateRoom(n.p))), nil
+	txs := n.pool.Select(TemplateRoom(n.p))
+	return NewTemplate(n.p, parent, uint32(time), n.cfg.Salt, pay, txs), nil
 }
 
 // TemplateRoom returns the number of bytes that a template has for payments.
-func TemplateRoom(p *chain.Params) int { return p.MaxBlock - reserve }
+func TemplateRoom(p *chain.Params) int { return mempool.BlockRoom(p) }
 
 // NewTemplate is like Node.Template, for any parent, timestamp and payments. The salt distinguishes its coinbase from
 // those of other miners that pay the same address.

@@ -50,6 +50,9 @@ func (w *waitingTxs) ownBytes() (sum int) {
 
 // keepOwn implements Node.Keep.
 func (w *waitingTxs) keepOwn(tx chain.CheckedTx) {
+	if tx.Size() > w.pool.Config().MaxTxSize { // the mempool will never admit it, so it would lock its coins forever
+		return
+	}
 	if _, kept := w.findOwn(tx.ID()); kept || w.pool.Has(tx.ID()) {
 		return
 	}

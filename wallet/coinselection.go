@@ -88,7 +88,7 @@ func (r *Request) selectLargestFirst(coins []chain.Coin, due chain.Amount) ([]ch
 	coins = r.coinsWorthSpending(coins)
 	for n := range coins {
 		sum, ok := have.Plus(coins[n].Value)
-		if !ok || r.txSize(n+1, len(r.To)+1) > MaxSize {
+		if !ok || r.txSize(n+1, len(r.To)+1) > r.maxSize() {
 			return nil, r.tooManyCoinsError(coins, n, due)
 		}
 		have = sum
@@ -112,7 +112,7 @@ func (r *Request) tooManyCoinsError(coins []chain.Coin, n int, due chain.Amount)
 	}
 	fitting := cappedSum(0, coins[:n])
 	return fmt.Errorf("%w of %d bytes: the largest %d of them pay at most %v CRN; pay that, then the rest",
-		ErrTooManyCoins, MaxSize, n, fitting-min(fitting, fee))
+		ErrTooManyCoins, r.maxSize(), n, fitting-min(fitting, fee))
 }
 
 // cappedSum returns sum plus the value of the coins, or chain.MaxAmount if that overflows.
@@ -195,7 +195,7 @@ func (s *coinSearch) saveIfBestOrPrune(at int, have chain.Amount) bool {
 		return true
 	}
 	_, reaches := s.overpayment(n+left, have+s.remaining[at])
-	return !reaches || left == 0 || s.r.txSize(n+1, len(s.r.To)) > MaxSize
+	return !reaches || left == 0 || s.r.txSize(n+1, len(s.r.To)) > s.r.maxSize()
 }
 
 // overpayment returns the amount by which a selection exceeds the payment and its fee. It also reports whether the

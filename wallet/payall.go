@@ -14,8 +14,8 @@ type Payment struct {
 }
 
 // BuildAll builds payments that send all coins to one address. It is like Build with Request.All, but creates several
-// transactions if the coins do not fit into one, since a transaction has room for about 700 coins. The transactions
-// spend only confirmed coins, and not each other's outputs, so all of them can be sent at once.
+// transactions if the coins do not fit into one, which has room for about 700 coins, or fewer if blocks are small.
+// The transactions spend only confirmed coins, and not each other's outputs, so all can be sent at once.
 func BuildAll(r Request) ([]Payment, error) {
 	r.All = true
 	if _, err := r.validateAndSumOutputs(); err != nil {
@@ -47,7 +47,7 @@ func BuildAll(r Request) ([]Payment, error) {
 // maxInputs returns the maximum number of inputs in a transaction that pays one address.
 func (r *Request) maxInputs() int {
 	// txSize counts 1 byte for the number of inputs, which can take 3 bytes, so reserve 2 more
-	return (MaxSize - r.txSize(0, len(r.To)+1) - 2) / inputSize
+	return (r.maxSize() - r.txSize(0, len(r.To)+1) - 2) / inputSize
 }
 
 // plus returns a summary of the coins in d and of the given ones.

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"cairn/chain"
+	"cairn/mempool"
 	"cairn/wallet"
 )
 
@@ -32,6 +33,20 @@ func TestBuildAllSpendsEveryCoinOnceAcrossTransactions(t *testing.T) {
 		if want := (n + 712) / 713; len(list) != want || len(spent) != n || paid != chain.Amount(n)*each {
 			t.Errorf("%d coins: %d payments, want %d; they spend %d coins and %v CRN", n, len(list), want, len(spent), paid)
 		}
+	}
+}
+
+func TestBuildAndBuildAllKeepToTheBlocksOfTheNetwork(t *testing.T) {
+	p := chain.Dev()
+	p.MaxBlock = 20_000
+	r := wallet.Request{Params: p, Coins: equalCoins(180, chain.CRN), To: pay(170 * chain.CRN), Change: change, FeeRate: 1000}
+	if _, _, err := wallet.Build(r); !errors.Is(err, wallet.ErrTooManyCoins) {
+		t.Errorf("170 coins: %v", err)
+	}
+	r.To = pay(0)
+	list, err := wallet.BuildAll(r)
+	if err != nil || len(list) != 2 || list[0].Size > mempool.BlockRoom(p) || list[0].Inputs+list[1].Inputs != 180 {
+		t.Errorf("all coins: %v, %d payments", err, len(list))
 	}
 }
 

@@ -11,10 +11,12 @@ import (
 	"cairn/chain"
 	"cairn/internal/english"
 	"cairn/internal/txstate"
+	"cairn/mempool"
 )
 
 // MaxSize is the maximum size in bytes of a transaction that Build creates. Mempools do not accept larger ones.
-const MaxSize = 100_000
+// The limit is lower on a network whose blocks have less room.
+const MaxSize = mempool.DefaultMaxTxSize
 
 // MaxFeeRate is the maximum fee rate that Build accepts, in grains per 1000 bytes. A rate above 1 CRN per byte must
 // be a mistake.
@@ -52,6 +54,14 @@ func (r *Request) coinbaseMaturity() uint64 {
 	return r.Params.Maturity
 }
 
+// maxSize returns the size in bytes of the largest transaction that the network's mempools accept.
+func (r *Request) maxSize() int {
+	if r.Params == nil {
+		return MaxSize
+	}
+	return mempool.Config{}.ForNetwork(r.Params).MaxTxSize
+}
+
 // Summary describes a transaction. All amounts are in grains.
 type Summary struct {
 	Sent   chain.Amount // total value of the requested outputs
@@ -72,10 +82,17 @@ var ErrTooManyCoins = errors.New("too many coins for one transaction")
 type NotEnough struct {
 	Have     chain.Amount // value of the coins that can be spent now
 	Need     chain.Amount // total value of the payment and its fee
-	Immature chain.Amount // value of the coins that cannot be spent yet
+	Immature chain.Amount // value of the coins that cannot be spent yet, without dust
 	Wait     uint64       // number of blocks until the first immature coin can be spent
 	Until    uint64       // height at which the first immature coin can be spent
 	Dust     Dust         // coins that are worth no more than the fee of spending them
+
+	ImmatureFee chain.Amount // amount by which Need grows if the payment spends the immature coins too
+}
+
+// WaitingHelps reports whether the payment can be made once the immature coins are mature.
+func (e *NotEnough) WaitingHelps() bool {
+	return e.Immature > 0 && e.Immature >= e.Need-min(e.Need, e.Have)+e.ImmatureFee
 }
 
 // Error returns a message with the available and the required amount. It advises waiting for immature coins only if
@@ -84,7 +101,7 @@ func (e *NotEnough) Error() string {
 	s := fmt.Sprintf("%v: %v CRN can be spent, %v CRN are needed with the fee", ErrNotEnough, e.Have, e.Need)
 	switch {
 	case e.Immature == 0:
-	case e.Immature < e.Need-min(e.Need, e.Have):
+	case !e.WaitingHelps():
 		s += fmt.Sprintf("; %v CRN more are immature, which is not enough either: send less", e.Immature)
 	default:
 		s += fmt.Sprintf("; %v CRN more are immature, the first of them for %s: wait for those",
@@ -112,6 +129,10 @@ func Build(r Request) (*chain.Tx, Summary, error) {
 	coins, err := r.selectCoins(usable, due)
 	if short, ok := errors.AsType[*NotEnough](err); ok {
 		short.Immature, short.Wait, short.Until, short.Dust = later.Immature, later.Wait, later.Until, later.Dust
+		short.ImmatureFee = later.ImmatureFee
+		if short.Have == 0 { // Need already includes the fee for one input
+			short.ImmatureFee -= min(short.ImmatureFee, r.feeForSize(inputSize))
+		}
 	}
 	if err != nil {
 		return nil, Summary{}, err
@@ -138,8 +159,8 @@ func (r *Request) validateAndSumOutputs() (due chain.Amount, err error) {
 		return 0, fmt.Errorf("a memo of %d bytes is too long: %d are allowed", len(r.Memo), chain.MaxMemo)
 	case r.FeeRate > MaxFeeRate:
 		return 0, fmt.Errorf("a fee rate of %d grains per 1000 bytes is above %d: give a lower one", r.FeeRate, MaxFeeRate)
-	case r.txSize(1, len(r.To)+1) > MaxSize:
-		return 0, fmt.Errorf("%d outputs do not fit into one transaction of %d bytes: make several payments", len(r.To), MaxSize)
+	case r.txSize(1, len(r.To)+1) > r.maxSize():
+		return 0, fmt.Errorf("%d outputs do not fit into one transaction of %d bytes: make several payments", len(r.To), r.maxSize())
 	}
 	return r.sumOutputs()
 }
@@ -172,12 +193,17 @@ func isValidKey(a chain.Address) bool {
 // spendableCoinsByValue returns the coins that can be spent now, without duplicates and sorted by value, largest first.
 // It also returns a NotEnough that describes the immature coins and the dust.
 func (r *Request) spendableCoinsByValue() (usable []chain.Coin, later NotEnough) {
-	for _, c := range distinct(r.Coins) {
+	coins := distinct(r.Coins)
+	for _, c := range coins {
 		mature := c.Height + r.coinbaseMaturity()
 		if !c.Coinbase || mature <= r.Height {
 			usable = append(usable, c)
 			continue
 		}
+		if !r.isWorthSpending(c) {
+			continue
+		}
+		later.ImmatureFee += r.feeForSize(inputSize)
 		if wait := mature - r.Height; later.Immature == 0 || wait < later.Wait {
 			later.Wait, later.Until = wait, mature
 		}
@@ -185,7 +211,7 @@ func (r *Request) spendableCoinsByValue() (usable []chain.Coin, later NotEnough)
 			later.Immature = sum
 		}
 	}
-	later.Dust = DustIn(usable, r.FeeRate)
+	later.Dust = DustIn(coins, r.FeeRate)
 	return usable, later
 }
 

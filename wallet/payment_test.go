@@ -132,6 +132,24 @@ func TestBuildSkipsImmatureCoins(t *testing.T) {
 	}
 }
 
+// Small rewards pay much of their value, or all of it, for their own inputs.
+func TestBuildAdvisesWaitingOnlyIfTheImmatureCoinsWillPay(t *testing.T) {
+	for _, reward := range []chain.Amount{100, 140, 141, 200, 1000} {
+		rewards := equalCoins(10, reward)
+		for i := range rewards {
+			rewards[i].Coinbase, rewards[i].Height = true, 10
+		}
+		for amount := chain.Amount(1); amount < 10*reward; amount += 37 {
+			r := wallet.Request{Coins: rewards, To: pay(amount), Change: change, FeeRate: 1000, Height: 11, Maturity: 5}
+			_, _, now := wallet.Build(r)
+			r.Height = 15
+			if _, _, later := wallet.Build(r); strings.Contains(now.Error(), "wait for those") != (later == nil) {
+				t.Fatalf("%v CRN from rewards of %v: first %q, then %v", amount, reward, now, later)
+			}
+		}
+	}
+}
+
 func TestInsufficientFundsErrorExplainsShortfall(t *testing.T) {
 	later := coin(9, 7*chain.CRN)
 	later.Coinbase, later.Height = true, 98

@@ -53,9 +53,9 @@ func Replace(r Replacement) (*chain.Tx, Summary, error) {
 		return nil, Summary{}, errors.New("the inputs of the transaction to replace overflow")
 	}
 	for n := range len(usable) + 1 {
-		if base.txSize(len(old)+n, len(base.To)+1) > MaxSize {
+		if base.txSize(len(old)+n, len(base.To)+1) > base.maxSize() {
 			return nil, Summary{}, fmt.Errorf("a replacement would need more coins than fit into one transaction of %d bytes: "+
-				"wait until the payment is confirmed, or cancel it", MaxSize)
+				"wait until the payment is confirmed, or cancel it", base.maxSize())
 		}
 		taken := append(slices.Clone(old), usable[:n]...)
 		if tx, change, ok := r.buildTx(&base, taken); ok {

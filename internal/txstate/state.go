@@ -53,6 +53,7 @@ const (
 	Immature           // the coin is a reward that needs more confirmations
 	Missing            // the transaction that creates the coin is neither in a block nor in the mempool
 	Abandoned          // the coin, or one that it descends from, exists only in a block that is not on the best chain
+	Oversized          // the payment is larger than the room in a block
 	TooDeep            // the search for obstacles reached its limit
 )
 
@@ -77,6 +78,8 @@ func (s State) String() string {
 		return "unconfirmed again: its block is not on the best chain"
 	case s.Name == Undone && s.Obstacle == None:
 		return "undone: it is the reward of a block on an abandoned branch"
+	case s.Obstacle == Oversized:
+		return s.Name + ": it is too large for the blocks of this network; its coins are free for smaller payments"
 	case s.dead:
 		return s.Name + ": " + s.whyNotInMempool() + payAgain
 	}

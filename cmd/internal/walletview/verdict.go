@@ -11,6 +11,7 @@ import (
 	"cairn/converge"
 	"cairn/internal/txstate"
 	"cairn/internal/verdict"
+	"cairn/mempool"
 	"cairn/rpc"
 )
 
@@ -73,11 +74,20 @@ func (l *Ledger) StateOf(id chain.Hash) (txstate.State, verdict.Verdict, error) 
 	if err != nil {
 		return s, verdict.Verdict{}, err
 	}
+	if s.Name == txstate.Lost && l.isOversized(id) {
+		s.Obstacle = txstate.Oversized
+	}
 	v, err := l.judgeExclusions(why)
 	if v.Dead {
 		s = s.Dead()
 	}
 	return s, v, err
+}
+
+// isOversized reports whether the journal has a payment that no block has room for. Earlier versions made them.
+func (l *Ledger) isOversized(id chain.Hash) bool {
+	r, found := l.journal.Find(id)
+	return found && r.Tx != nil && r.Tx.Size() > mempool.BlockRoom(l.view.Params)
 }
 
 // judgeExclusions returns the verdict of the first reason that rules a payment out, or else that of the first reason.
