@@ -18,6 +18,11 @@ import (
 // Mine returns a genesis block with the current time, which it mines on all cores. Its bits are also those of the
 // network's first blocks. Its coinbase has random bytes, so that no two networks have the same genesis block.
 func Mine(ctx context.Context, bits chain.Bits, memo string, funds []chain.Output) (*chain.Block, error) {
+	return MineCounting(ctx, bits, memo, funds, new(atomic.Uint64))
+}
+
+// MineCounting is like Mine. While it searches, it adds the number of its hashes to a counter.
+func MineCounting(ctx context.Context, bits chain.Bits, memo string, funds []chain.Output, hashes *atomic.Uint64) (*chain.Block, error) {
 	target, ok := bits.Target()
 	if !ok {
 		return nil, fmt.Errorf("bits %v do not encode a valid target", bits)
@@ -26,7 +31,7 @@ func Mine(ctx context.Context, bits chain.Bits, memo string, funds []chain.Outpu
 	_, _ = rand.Read(g.Coinbase.Extra) // never fails
 	g.Header.Root = g.Coinbase.ID()
 
-	s := search{header: g.Header, limit: target.LittleEndian()}
+	s := search{header: g.Header, limit: target.LittleEndian(), hashes: hashes}
 	var workers sync.WaitGroup
 	for range runtime.GOMAXPROCS(0) {
 		workers.Go(func() { s.run(ctx) })
@@ -39,8 +44,9 @@ func Mine(ctx context.Context, bits chain.Bits, memo string, funds []chain.Outpu
 	return g, nil
 }
 
-// batch is the number of nonces that a worker tries between two checks whether it should stop.
-const batch = 1 << 18
+// batchFor returns the number of nonces that a worker tries between two checks whether it should stop. It is a power of
+// two, and small for an easy target, because every hit in a batch is verified.
+func batchFor(bits chain.Bits) uint64 { return 1 << min(bits.Work().Big().BitLen(), 18) }
 
 // search is the state that the workers share.
 type search struct {
@@ -48,9 +54,11 @@ type search struct {
 	limit  [32]byte
 	next   atomic.Uint64 // first attempt that no worker has taken: seconds to add to the time, and then 32 bits of nonce
 	found  atomic.Pointer[chain.Header]
+	hashes *atomic.Uint64
 }
 
 func (s *search) run(ctx context.Context) {
+	batch := batchFor(s.header.Bits)
 	for ctx.Err() == nil && s.found.Load() == nil {
 		first := s.next.Add(batch) - batch
 		h := s.header
@@ -60,6 +68,7 @@ func (s *search) run(ctx context.Context) {
 			h.Nonce = hits[0]
 			s.found.Store(&h)
 		}
+		s.hashes.Add(batch)
 	}
 }
 

@@ -15,6 +15,7 @@ func TestMain(m *testing.M) {
 		return cmdtest.Tree(
 			NodeCommand(nil), NetworkCommand(), DBCommand(), MineCommand(), RegtestCommand(),
 			query.StatusCommand(), query.ProofCommand(), query.WaitCommand(), walletcmd.SendCommand(), walletcmd.WalletCommand(),
+			walletcmd.BumpCommand(), walletcmd.CancelCommand(),
 		)
 	})
 }

@@ -10,6 +10,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
+	"cairn/cmd/internal/walletcmd"
 	"cairn/finality"
 	"cairn/internal/english"
 	"cairn/rpc"
@@ -35,22 +36,26 @@ func CompleteNetworks(*cobra.Command, []string, string) ([]cobra.Completion, cob
 
 // networkInfo describes a network in the results of `cairn network`.
 type networkInfo struct {
-	Name       string      `json:"name"`
-	Genesis    chain.Hash  `json:"genesis"`
-	File       string      `json:"file,omitempty"` // only for a named network
-	Prefix     string      `json:"prefix"`
-	Spacing    int64       `json:"spacing"`    // in seconds; 0 if blocks are mined on request
-	Difficulty float64     `json:"difficulty"` // hashes that each of the first blocks needs on average
-	BlockSize  int         `json:"block_size"`
-	Subsidy    rpc.Amount  `json:"subsidy"`
-	Halving    uint64      `json:"halving"`
-	Maturity   uint64      `json:"maturity"`
-	Premine    rpc.Amount  `json:"premine"`
-	Supply     *rpc.Amount `json:"supply"` // nil if it is no valid amount
-	Validators []string    `json:"validators,omitempty"`
-	Quorum     int         `json:"quorum,omitempty"`
-	Port       int         `json:"port"`
-	Nodes      []string    `json:"nodes"`
+	Name        string      `json:"name"`
+	Genesis     chain.Hash  `json:"genesis"`
+	File        string      `json:"file,omitempty"` // only for a named network
+	Prefix      string      `json:"prefix"`
+	Spacing     int64       `json:"spacing"`    // in seconds; 0 if blocks are mined on request
+	Difficulty  float64     `json:"difficulty"` // hashes that each of the first blocks needs on average
+	BlockSize   int         `json:"block_size"`
+	Subsidy     rpc.Amount  `json:"subsidy"`
+	Halving     uint64      `json:"halving"`
+	Maturity    uint64      `json:"maturity"`
+	Premine     rpc.Amount  `json:"premine"`
+	Supply      *rpc.Amount `json:"supply"`       // nil if it is no valid amount
+	DustFrom    uint64      `json:"dust_from"`    // first block whose subsidy is not worth the usual fee of spending it
+	RewardsEnd  uint64      `json:"rewards_end"`  // first block without a subsidy
+	NextSubsidy rpc.Amount  `json:"next_subsidy"` // subsidy of the block after Height
+	Height      uint64      `json:"height"`       // greatest height that the user's nodes have noted
+	Validators  []string    `json:"validators,omitempty"`
+	Quorum      int         `json:"quorum,omitempty"`
+	Port        int         `json:"port"`
+	Nodes       []string    `json:"nodes"`
 }
 
 // describeNetwork returns the description of a network, with those of the given nodes that belong to it.
@@ -60,6 +65,9 @@ func describeNetwork(p *chain.Params, nodes localnode.Nodes) networkInfo {
 		Halving: p.HalvingInterval(), Maturity: p.Maturity, Port: p.Ports.P2P, Nodes: append([]string{}, nodes.On(p).Names()...),
 	}
 	info.Difficulty, _ = chain.NextBits(p, p.GenesisState()).Work().Big().Float64()
+	end := walletcmd.SubsidyEndOf(p)
+	info.DustFrom, info.RewardsEnd, info.Height = end.Dust, end.Zero, nodes.On(p).Height()
+	info.NextSubsidy = rpc.Amount(p.Subsidy(info.Height + 1))
 	if !p.OnDemand {
 		info.Spacing = p.Spacing
 	}
@@ -88,6 +96,13 @@ func (n networkInfo) print(out io.Writer) {
 	table.Row("blocks", fmt.Sprintf("%s, of up to %d bytes", n.pace(), n.BlockSize))
 	table.Row("work", fmt.Sprintf("at first %.0f hashes for a block", n.Difficulty))
 	table.Row("reward", fmt.Sprintf("%s, halved every %s, spendable after %s", inCRN(n.Subsidy), blocks(n.Halving), blocks(n.Maturity)))
+	if n.NextSubsidy != n.Subsidy {
+		table.Row("", fmt.Sprintf("%s for block %d", inCRN(n.NextSubsidy), n.Height+1))
+	}
+	if n.DustFrom < n.RewardsEnd {
+		table.Row("", "not worth a fee from "+n.when(n.DustFrom))
+	}
+	table.Row("", "ends at "+n.when(n.RewardsEnd))
 	if n.Premine > 0 {
 		table.Row("premine", fmt.Sprintf("%s, spendable after %s", inCRN(n.Premine), blocks(n.Maturity)))
 	}
@@ -113,6 +128,28 @@ func (n networkInfo) pace() string {
 		return "on request"
 	}
 	return fmt.Sprintf("every %d s", n.Spacing)
+}
+
+// when names a height, and the time that the chain needs from its start to reach it.
+func (n networkInfo) when(height uint64) string {
+	if n.Spacing == 0 {
+		return fmt.Sprintf("block %d", height)
+	}
+	return fmt.Sprintf("block %d, after about %s", height, roughTime(float64(height)*float64(n.Spacing)))
+}
+
+// roughTime formats a number of seconds in the largest unit of which it has at least two.
+func roughTime(seconds float64) string {
+	const day = 24 * 3600
+	for _, unit := range []struct {
+		seconds float64
+		name    string
+	}{{365.25 * day, "years"}, {day, "days"}, {3600, "h"}, {60, "min"}} {
+		if seconds >= 2*unit.seconds {
+			return fmt.Sprintf("%.0f %s", seconds/unit.seconds, unit.name)
+		}
+	}
+	return fmt.Sprintf("%.0f s", seconds)
 }
 
 func blocks(n uint64) string { return english.Plural(n, "block", "blocks") }
@@ -148,7 +185,7 @@ func listNetworks(env *cmdutil.Env, _ []string) error {
 			if n.File != "" {
 				kind = "named"
 			}
-			table.Row(n.Name, kind, n.pace(), inCRN(n.Subsidy), english.CommaList(n.Nodes))
+			table.Row(n.Name, kind, n.pace(), inCRN(n.NextSubsidy), english.CommaList(n.Nodes))
 		}
 		table.Print(out, "")
 	})

@@ -8,7 +8,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -146,10 +145,7 @@ func createNetwork(env *cmdutil.Env, rules networkRules) (p *chain.Params, err e
 		return nil, err
 	}
 	rules.params.Ports = portsForNetwork()
-	note := env.Notes()
-	slow := time.AfterFunc(2*time.Second, func() { note("mining the genesis block: a lower --difficulty takes less time") })
-	defer slow.Stop()
-	if p, err = rules.mine(env.Context(), owner); err != nil {
+	if p, err = rules.mineWithProgress(env, owner); err != nil {
 		return nil, explainInterrupt(env.Context(), err, "nothing was created")
 	}
 	return p, draft.Commit(p)

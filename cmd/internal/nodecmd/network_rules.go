@@ -2,7 +2,6 @@ package nodecmd
 
 import (
 	"cmp"
-	"context"
 	"errors"
 	"fmt"
 	"math"
@@ -10,20 +9,21 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/spf13/pflag"
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
-	"cairn/internal/genesis"
 )
 
 // networkRules is a network that has no genesis block yet.
 type networkRules struct {
 	params     *chain.Params
 	premine    chain.Amount
-	difficulty int64 // hashes that each of the first blocks needs on average
+	difficulty int64          // hashes that each of the first blocks needs on average
+	hashes     *atomic.Uint64 // number of hashes that the search for the genesis block has tried
 }
 
 const (
@@ -38,24 +38,7 @@ const (
 // devRules returns the rules of dev, without its prefunded coins.
 func devRules(name string) networkRules {
 	p := chain.DevLike(name, nil)
-	return networkRules{params: p, difficulty: p.Spacing * gentleHashes}
-}
-
-// mine completes the network with a new genesis block, which pays the premine to the given address.
-func (r networkRules) mine(ctx context.Context, owner chain.Address) (p *chain.Params, err error) {
-	memo := "the first stone of " + r.params.Name
-	if v := r.params.Validators; v != nil {
-		memo = v.Memo()
-	}
-	for p == nil || networkOf(networkByte(p)) != nil { // its join codes would mean that built-in network
-		if r.params.Genesis, err = genesis.Mine(ctx, genesis.BitsFor(r.difficulty), memo, r.funds(owner)); err != nil {
-			return nil, err
-		}
-		if p, err = chain.NewParams(r.params); err != nil {
-			return nil, err
-		}
-	}
-	return p, nil
+	return networkRules{params: p, difficulty: p.Spacing * gentleHashes, hashes: new(atomic.Uint64)}
 }
 
 func (r networkRules) funds(owner chain.Address) []chain.Output {

@@ -6,7 +6,10 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdtest"
@@ -161,6 +164,32 @@ func TestNetworkNewLeavesNothingIfInterrupted(t *testing.T) {
 	if files := filesOfUser(t); len(files) > 0 || !strings.Contains(result.Err, "nothing was created") {
 		t.Errorf("%q, and it left %q", result.Err, files)
 	}
+}
+
+func TestGenesisSearchReportsItsProgressOnlyIfItIsSlow(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		for lasts, want := range map[time.Duration]string{
+			time.Second:      "",
+			15 * time.Second: "  60M hashes in 12 s; on average, a block needs 600M, or 2 min 0 s",
+		} {
+			ctx, cancel := context.WithTimeout(t.Context(), lasts)
+			var hashes atomic.Uint64
+			hashes.Store(60e6)
+			last := ""
+			reportGenesisSearch(ctx, 600e6, &hashes, func(line string) { last = line })
+			cancel()
+			if last != want {
+				t.Errorf("after %v, the last line is %q", lasts, last)
+			}
+		}
+	})
+}
+
+func TestNetworkExampleHasRewardsForMoreThanAYear(t *testing.T) {
+	run := cmdtest.InEmptyHome(t)
+	newNetwork(t, strings.TrimPrefix(newNetworkExample, "  cairn network new "))
+	run("network", "show", "club").Expect(t, cmdutil.ExitOK,
+		"not worth a fee from block 22000000, after about 3 years", "ends at block 30000000, after about 5 years")
 }
 
 func TestNetworkNewRecoversFromACrashBeforeItsLastStep(t *testing.T) {

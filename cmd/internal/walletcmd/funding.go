@@ -9,6 +9,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
+	"cairn/internal/english"
 	"cairn/rpc"
 	"cairn/wallet"
 )
@@ -20,11 +21,17 @@ func fundingAdvice(env *cmdutil.Env, w *wallet.Wallet) string {
 		return ""
 	}
 	m, err := miningInfo(env)
-	switch {
-	case errors.Is(err, rpc.ErrNoNode):
-		return fmt.Sprintf("to mine some, run %s", env.MinerAdvice(p))
-	case err != nil:
+	isStopped := errors.Is(err, rpc.ErrNoNode)
+	if isStopped {
+		m.Blocks = env.Nodes().On(p).Height()
+	}
+	switch ended := EndedSubsidy(p, m.Blocks+1); {
+	case err != nil && !isStopped:
 		return ""
+	case ended != "":
+		return fmt.Sprintf("%s; ask somebody to pay the address that `%s` prints", ended, env.ToSameNode("cairn wallet address"))
+	case isStopped:
+		return fmt.Sprintf("to mine some, run %s", env.MinerAdvice(p))
 	case p.OnDemand && !m.Mining.On:
 		return fmt.Sprintf("to mine some, run `%s`", env.ToSameNode(fmt.Sprint("cairn mine generate ", p.Maturity+1)))
 	case !minesFor(m, p, w):
@@ -32,7 +39,11 @@ func fundingAdvice(env *cmdutil.Env, w *wallet.Wallet) string {
 	case !m.Mining.On:
 		return fmt.Sprintf("to mine some, run `%s`", env.ToSameNode("cairn mine start"))
 	}
-	return fmt.Sprintf("the node mines for it, and a reward can be spent once it is %d blocks deep", p.Maturity)
+	return fmt.Sprintf("the node mines for it, and a reward can be spent once it is %s", maturityWords(p))
+}
+
+func maturityWords(p *chain.Params) string {
+	return english.Plural(p.Maturity, "block", "blocks") + " deep"
 }
 
 func miningInfo(env *cmdutil.Env) (rpc.MiningInfo, error) {
@@ -85,7 +96,7 @@ func (o *spendOptions) withFirstReward(env *cmdutil.Env, do func(*spender) error
 			return err
 		}
 		if first {
-			env.Notes()(fmt.Sprintf("waiting until the wallet's first reward is %d blocks deep …", last.Params.Maturity))
+			env.Notes()(fmt.Sprintf("waiting until the wallet's first reward is %s …", maturityWords(last.Params)))
 		}
 		if !last.awaitBlock(began.Add(rewardPatience(last.Params))) {
 			return err
@@ -105,7 +116,8 @@ func (s *spender) awaitBlock(deadline time.Time) bool {
 func (s *spender) rewardWillCover(short *wallet.NotEnough) bool {
 	p := s.Params
 	soon := !p.OnDemand && float64(p.Maturity)*float64(p.Spacing) <= rewardPatience(p).Seconds()/6
-	if !soon || short.Have > 0 || short.Need > max(short.Immature, p.Subsidy(s.Height+1)) {
+	willCover := short.WaitingHelps() || short.Need <= p.Subsidy(s.Height+1)
+	if !soon || short.Have > 0 || !willCover {
 		return false
 	}
 	m, err := miningInfo(s.env)
