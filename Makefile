@@ -43,12 +43,16 @@ SYSTEM := ^cairn/(cmd/cairn|cmd/internal/(class/course|coursecmd)|packaging|test
 # make race tests the packages that match CONCURRENT, except those that match SEQUENTIAL, which start no goroutines.
 CONCURRENT := ^cairn/(store|p2p|miner|rpc|daemon|regtest|lab)(/|$$)
 SEQUENTIAL := ^cairn/(lab/(byzantine|exercise|generals|history|judge|purse|scenario|sim|summary|sweep|terms)|miner/sha256d)(/|$$)
+# The tests of PURE never wait for a real clock, so they can run at the lowest priority.
+PURE       := ^cairn/(chain|converge|finality|mempool|netsync|node)(/|$$)|$(SEQUENTIAL)
 
-# Each package is in one of the lists SYSTEM_PACKAGES, RACE_PACKAGES and PLAIN_PACKAGES.
+# Each package is in one of the lists SYSTEM_PACKAGES, RACE_PACKAGES, PURE_PACKAGES and PLAIN_PACKAGES, unless make test
+# has already run all its tests.
 SYSTEM_PACKAGES := $$(go list ./... | grep -E '$(SYSTEM)')
 UNIT_PACKAGES   := $$(go list ./... | grep -vE '$(SYSTEM)')
 RACE_PACKAGES   := $$(go list ./... | grep -E '$(CONCURRENT)' | grep -vE '$(SEQUENTIAL)')
-PLAIN_PACKAGES  := $$(go list ./... | grep -vE '$(SYSTEM)|$(CONCURRENT)'; go list ./... | grep -E '$(SEQUENTIAL)')
+PURE_PACKAGES   := $$(go list ./... | grep -E '$(PURE)' | scripts/shortened.sh)
+PLAIN_PACKAGES  := $$(go list ./... | grep -vE '$(SYSTEM)|$(CONCURRENT)|$(PURE)' | scripts/shortened.sh)
 
 # The tests of SYSTEM wait for real nodes, so more of them run at once than a small machine has cores.
 OVERLAP := -p 4 -parallel 4
@@ -56,6 +60,8 @@ OVERLAP := -p 4 -parallel 4
 SPARE   := -p $$(($$(getconf _NPROCESSORS_ONLN) + 1))
 # The tests of SYSTEM share one program, because linking it takes seconds.
 WITH_PROGRAM := CAIRN_TEST_PROGRAM='$(CURDIR)/bin/test/cairn'
+# Unit tests and the linker need a tenth less CPU time with fewer garbage collections.
+LAZY_GC := GOGC=400
 # make lint runs go vet, so the tests need not.
 SHORT   := go test -vet=off -short -timeout 20m
 TEST    := go test -vet=off -count=1 -timeout 20m
@@ -116,7 +122,7 @@ test: go ## run the short tests of all packages; needs only Go
 test-long: export TEST_ALL_FACILITIES := 1
 test-long: go ## run all other checks that a change must pass; as root on Debian, it installs what they need
 	@scripts/steps.sh prepare nemesis-short e2e web-test-short web-test-long web-check test-modules test-plain mutation-verdict race \
-		--beside race-build format vet staticcheck web-lint cross-check vuln
+		--beside test-pure race-build format vet staticcheck web-lint cross-check vuln
 
 lint: format vet staticcheck web-lint ## run gofumpt -extra, go vet, staticcheck, prettier, eslint and tsc
 
@@ -130,7 +136,7 @@ compat: go ## test against the programs, data and Go API of all earlier releases
 
 race: go compiler prometheus ## test the packages that use goroutines with the race detector, at full length
 	@# the slowest packages start first, so that none runs alone at the end
-	CGO_ENABLED=1 $(TEST) -race ./store ./daemon ./p2p $(RACE_PACKAGES)
+	CGO_ENABLED=1 $(LAZY_GC) $(TEST) -race ./store ./daemon ./p2p $(RACE_PACKAGES)
 	@# lab/ahead runs functions of the simulator on several cores
 	CGO_ENABLED=1 $(TEST) -race -run '^TestHistoryIsIndependentOfCoreCount$$' ./lab/sim
 
@@ -145,7 +151,7 @@ help-measure: ## list the benchmarks and other measurements
 # The steps of make test and make test-long. CONTRIBUTING.md describes them.
 
 short-unit: go
-	@$(SHORT) $(SPARE) $(UNIT_PACKAGES)
+	@$(LAZY_GC) $(SHORT) $(SPARE) $(UNIT_PACKAGES)
 
 short-system: test-program
 	@$(WITH_PROGRAM) $(SHORT) -count=1 $(OVERLAP) $(SYSTEM_PACKAGES)
@@ -158,8 +164,11 @@ e2e: test-program sandbox
 	@$(WITH_PROGRAM) $(TEST) $(OVERLAP) $(SYSTEM_PACKAGES)
 
 test-plain: go
+	@$(LAZY_GC) $(TEST) $(SPARE) $(PLAIN_PACKAGES)
+
+test-pure: go
 	@# the slowest package starts first, so that it does not run alone at the end
-	@$(TEST) $(SPARE) ./lab/sim $(PLAIN_PACKAGES)
+	@$(LAZY_GC) $(UNTIMED) ./lab/sim $(PURE_PACKAGES)
 
 race-build: go compiler
 	@CGO_ENABLED=1 go build -race $(RACE_PACKAGES) ./lab/sim
@@ -399,7 +408,7 @@ term-docs:
 	@echo 'docs/terms.md is no longer generated'
 
 test-short: test
-test-rest: e2e test-plain race
+test-rest: e2e test-plain test-pure race
 floors: layers
 page: web-check
 web: web-build

@@ -69,11 +69,17 @@ func TestShortTestsCoverEachPackageWithOnlyGo(t *testing.T) {
 	}
 }
 
-func TestLongTestsCoverEachPackageOnce(t *testing.T) {
+func TestLongTestsCoverEachShortenedPackageOnce(t *testing.T) {
 	w := newTreeForSteps(t)
 	w.write(filepath.Join(w.dir, "scripts", "require.sh"), "#!/bin/sh\n")
-	targets := []string{"e2e", "test-plain", "race"}
-	if got := w.testedPackages(somePackages, targets...); !slices.Equal(got, somePackages) {
+	for folder, text := range map[string]string{
+		"chain": "testing.Short()", "lab/sim": "testing.Short()", "cmd/cairnwasm": "testenv.Need(t)", "wallet": "", "node": "",
+	} {
+		w.write(filepath.Join(w.dir, folder, "some_test.go"), text)
+	}
+	targets := []string{"e2e", "test-plain", "test-pure", "race"}
+	withComplete := append(slices.Clone(somePackages), "cairn/node", "cairn/wallet")
+	if got := w.testedPackages(withComplete, targets...); !slices.Equal(got, somePackages) {
 		t.Errorf("%v test %v, want %v", targets, got, somePackages)
 	}
 }
