@@ -4,18 +4,14 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"io/fs"
-	"iter"
-	"maps"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 
-	"github.com/pelletier/go-toml/v2"
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/target"
 )
 
@@ -72,26 +68,12 @@ func Configure(cmd *cobra.Command) error {
 
 // fillFromFile sets flags to the values in a config file.
 func fillFromFile(cmd *cobra.Command, path string) error {
-	text, err := ReadText(path, cmd.InOrStdin())
+	file, err := readConfig(cmd, path)
 	if err != nil {
-		return unreadable(path, err)
-	}
-	table, err := ParseTyped(text, decodeConfig)
-	if err != nil {
-		return notTOML(path, text, err)
-	}
-	values := map[string]any{}
-	flatten(table, "", values)
-	at := func(key string) string { return fmt.Sprintf("%s, line %d", path, lineOf(text, key)) }
-	if key := unknownKey(cmd.Root(), values); key != "" {
-		return fmt.Errorf("%s: unknown key %q%s; `cairn config init --config FILE` writes a file with every key",
-			at(key), key, didYouMean(key, knownKeys(cmd.Root()), ""))
+		return err
 	}
 	_ = cmd.Flags().SetAnnotation("config", wasRead, []string{path}) // every command has this flag
-	return fill(cmd, source{
-		from: FromFile, folder: filepath.Dir(path),
-		value: func(key string) any { return values[key] }, name: func(key string) string { return at(key) + ": " + key },
-	})
+	return fill(cmd, file)
 }
 
 // source is the environment or the config file.
@@ -100,82 +82,6 @@ type source struct {
 	folder string                  // folder to which paths are relative; "" for the current one
 	value  func(key string) any    // returns nil if the key is not set
 	name   func(key string) string // returns the key as users write it in this source, for messages
-}
-
-// flatten adds all keys of a config file, with their values, to one map. If a key is in a section, the section's name
-// precedes it, as in wait.nodes. An empty section is added as if it were a value.
-func flatten(table map[string]any, section string, all map[string]any) {
-	for key, value := range table {
-		if inner, ok := value.(map[string]any); ok && len(inner) > 0 {
-			flatten(inner, section+key+".", all)
-		} else {
-			all[section+key] = value
-		}
-	}
-}
-
-// unreadable explains why a config file cannot be read.
-func unreadable(path string, err error) error {
-	if errors.Is(err, fs.ErrNotExist) {
-		return fmt.Errorf("there is no config file %s: `cairn config init --config %s` writes one", path, ShellQuote(path))
-	}
-	return fmt.Errorf("config file: %w", err)
-}
-
-// notTOML explains why a config file is not valid TOML, and on which line.
-func notTOML(path, text string, err error) error {
-	var where *toml.DecodeError
-	if !errors.As(err, &where) {
-		return fmt.Errorf("%s: %w", path, err)
-	}
-	row, column := where.Position()
-	// If a key or section is defined twice, the parser reports only the second line, so search for the first.
-	lines := map[string]int{}
-	for line, key := range definitions(text) {
-		name, section := strings.CutSuffix(key, ".")
-		first, twice := lines[name]
-		twice = twice && line == row
-		switch {
-		case twice && section:
-			return fmt.Errorf("%s, line %d: [%s] is already defined on line %d: merge the two sections", path, line, name, first)
-		case twice:
-			return fmt.Errorf("%s, line %d: %s is already set on line %d: remove one of the two", path, line, name, first)
-		}
-		lines[name] = line
-	}
-	return fmt.Errorf("%s, line %d, column %d: %w: write KEY = VALUE, with strings in quotes", path, row, column, err)
-}
-
-// lineOf returns the number of the line on which a config file defines a key or section. If the line is not found,
-// lineOf returns 1.
-func lineOf(text, key string) int {
-	for line, name := range definitions(text) {
-		if name == key || name == key+"." {
-			return line
-		}
-	}
-	return 1
-}
-
-// definitions yields all keys and sections that a config file defines, with their line numbers. A key has the form
-// "wait.nodes", and a section has the form "wait.". Dotted keys and multi-line values are not supported.
-func definitions(text string) iter.Seq2[int, string] {
-	return func(yield func(int, string) bool) {
-		section := ""
-		for i, line := range strings.Split(text, "\n") {
-			line = strings.TrimSpace(line)
-			name, _, isKey := strings.Cut(line, "=")
-			name = strings.Trim(strings.TrimSpace(name), `"'`)
-			if head, isSection := strings.CutPrefix(line, "["); isSection {
-				head, _, _ = strings.Cut(head, "]")
-				section = strings.TrimSpace(head) + "."
-				name, isKey = "", true
-			}
-			if isKey && line[0] != '#' && !yield(i+1, section+name) {
-				return
-			}
-		}
-	}
 }
 
 // configureFromEnvironment sets flags to the values of environment variables, and resolves the command's target. It
@@ -191,26 +97,6 @@ func configureFromEnvironment(cmd *cobra.Command) error {
 		return err
 	}
 	return NewEnv(cmd).resolveTarget()
-}
-
-// keysOf returns the two keys that set a flag in the config file. The first one is in the command's own section, and
-// takes precedence.
-func keysOf(cmd *cobra.Command, f *pflag.Flag) []string {
-	return []string{section(cmd) + "." + f.Name, f.Name}
-}
-
-// section returns the name of a command's section in the config file, such as lab-up.
-func section(cmd *cobra.Command) string {
-	if cmd.Annotations[parentSection] != "" {
-		return section(cmd.Parent())
-	}
-	_, words, _ := strings.Cut(cmd.CommandPath(), " ")
-	return strings.ReplaceAll(words, " ", "-")
-}
-
-// EnvName returns the environment variable for a key of the config file, such as CAIRN_WAIT_NODES for wait.nodes.
-func EnvName(key string) string {
-	return EnvPrefix + strings.ToUpper(strings.NewReplacer("-", "_", ".", "_").Replace(key))
 }
 
 // fill sets the flags that have no value yet to the values from one source. It also replaces a leading ~ in paths.
@@ -260,7 +146,7 @@ func (s source) resolve(cmd *cobra.Command, flag, key, path string) string {
 		return path
 	}
 	beside := filepath.Join(s.folder, path)
-	if exists(path) && !target.SameFile(path, beside) {
+	if exists(path) && !localnode.SameFile(path, beside) {
 		fmt.Fprintf(cmd.ErrOrStderr(), "warning: %s = %q means that of the current folder, because it exists; "+
 			"in other folders it means %s: write an absolute path\n", s.name(key), path, beside)
 		return path
@@ -271,7 +157,7 @@ func (s source) resolve(cmd *cobra.Command, flag, key, path string) string {
 		return filepath.Join(dir, path) // as on the command line
 	case flag == "strategy" && !exists(beside):
 		return path // the name of a built-in one
-	case !exists(beside) && !target.SameFile(s.folder, "."):
+	case !exists(beside) && !localnode.SameFile(s.folder, "."):
 		fmt.Fprintf(cmd.ErrOrStderr(), "warning: %s = %q means %s, beside that file, and not in the current folder; "+
 			"it does not exist yet\n", s.name(key), path, beside)
 	}
@@ -283,139 +169,23 @@ func exists(path string) bool {
 	return err == nil
 }
 
-// ConfigNotes returns lines that say which config file was read, and which of the user's settings have no effect.
-func (env *Env) ConfigNotes() (notes []string) {
-	read := strings.Join(env.flags.Lookup("config").Annotations[wasRead], "")
-	if read != "" {
-		notes = append(notes, read)
-	}
-	env.flags.VisitAll(func(f *pflag.Flag) {
-		if key := f.Annotations[overrides]; len(key) > 0 {
-			notes = append(notes, fmt.Sprintf("%s in %s has no effect: the %s sets --%s", key[0], read, env.Origin(f.Name), f.Name))
-		}
-	})
-	network := env.Target().Network
-	if p, err := env.Params(); err == nil && network.IsSet() && p.Name != network.Value {
-		notes = append(notes, fmt.Sprintf("network %q from the %s has no effect: the data directory or network file is for %s",
-			network.Value, network.From, p.Name))
-	}
-	if dir, err := env.DataDir(); err == nil {
-		own := filepath.Join(dir, ConfigFile)
-		if exists(own) && !target.SameFile(own, read) {
-			notes = append(notes, own+" is not read: only one file is, and --config selects it")
-		}
-	}
-	return notes
-}
-
-// settable reports whether a flag can be set in the environment and the config file. That is impossible for --node,
-// because the section of `cairn node` is named [node].
-func settable(f *pflag.Flag) bool {
-	return !slices.Contains([]string{"help", "version", "node"}, f.Name) && f.Annotations[commandLineOnly] == nil
-}
-
-// set sets a flag to a value from the environment or the config file. In the environment, the elements of a list are
-// separated by commas.
+// set sets a flag to a value from the environment or the config file.
 func set(f *pflag.Flag, value any, from target.Source) error {
-	list, isList := f.Value.(pflag.SliceValue)
-	values, given := value.([]any)
-	switch {
-	case given && !isList:
-		return errors.New("expected a single value, not a list")
-	case given:
-		texts := make([]string, len(values))
-		for i := range values {
-			texts[i] = fmt.Sprint(values[i])
-		}
-		if err := list.Replace(texts); err != nil {
-			return err
-		}
-	case isList:
-		if err := list.Replace(strings.Split(fmt.Sprint(value), ",")); err != nil {
-			return err
-		}
-	default:
-		if err := f.Value.Set(fmt.Sprint(value)); err != nil {
-			return fmt.Errorf("expected %s", flagFormat(f)) // this text is clearer than the error from strconv
-		}
+	texts, err := textsOf(f, value)
+	if err != nil {
+		return err
+	}
+	if list, isList := f.Value.(pflag.SliceValue); isList {
+		err = list.Replace(texts)
+	} else if f.Value.Set(texts[0]) != nil {
+		err = fmt.Errorf("expected %s", flagFormat(f)) // this text is clearer than the error from strconv
+	}
+	if err != nil {
+		return err
 	}
 	f.Changed = true
 	annotate(f, comesFrom, string(from))
 	return nil
-}
-
-// Origin returns the source of a flag's value, such as FromFile. If the target has replaced the value by that of its
-// node, the source is target.FromNode.
-func (env *Env) Origin(name string) target.Source {
-	f := env.flags.Lookup(name)
-	if f == nil {
-		return FromDefault
-	}
-	if t, isResolved := resolvedTarget(env.cmd); isResolved && t.Settings()[name] != nil {
-		return t.Settings()[name].From
-	}
-	return sourceOf(f)
-}
-
-func sourceOf(f *pflag.Flag) target.Source {
-	if !f.Changed {
-		return FromDefault
-	}
-	if from := f.Annotations[comesFrom]; len(from) > 0 {
-		return target.Source(from[0])
-	}
-	return FromCommandLine
-}
-
-// configPath returns the path of the config file, or "" if there is none.
-func (env *Env) configPath() (string, error) {
-	if path := env.Target().Config.Value; path != "" {
-		return path, nil
-	}
-	dir, err := env.DataDir()
-	if err != nil {
-		return "", nil // ignore this error, because commands that need the data directory report it
-	}
-	if at, err := os.Stat(dir); err == nil && !at.IsDir() {
-		return "", fmt.Errorf("%s is not a directory: name another one with --data-dir", dir)
-	}
-	path := filepath.Join(dir, ConfigFile)
-	if _, err := os.Stat(path); errors.Is(err, fs.ErrNotExist) {
-		return "", nil
-	}
-	return path, nil
-}
-
-// unknownKey returns a key in the config file that does not belong to any flag, or "" if there is none. Such a key is
-// probably a typo, so it must not be ignored. An empty section sets nothing, and may be that of a later version's
-// command.
-func unknownKey(root *cobra.Command, values map[string]any) string {
-	known := knownKeys(root)
-	for _, key := range slices.Sorted(maps.Keys(values)) {
-		if _, empty := values[key].(map[string]any); !empty && !slices.Contains(known, key) {
-			return key
-		}
-	}
-	return ""
-}
-
-// knownKeys returns all keys that the config file may contain.
-func knownKeys(root *cobra.Command) (keys []string) {
-	EachCommand(root, func(cmd *cobra.Command) {
-		for _, f := range Configurable(cmd) {
-			for _, key := range keysOf(cmd, f) {
-				if !slices.Contains(keys, key) {
-					keys = append(keys, key)
-				}
-			}
-		}
-	})
-	return keys
-}
-
-// Configurable returns those flags of a command that can be set in the config file.
-func Configurable(cmd *cobra.Command) []*pflag.Flag {
-	return configurableIn(cmd.LocalFlags(), cmd.InheritedFlags())
 }
 
 func configurableIn(sets ...*pflag.FlagSet) (list []*pflag.Flag) {
@@ -427,4 +197,22 @@ func configurableIn(sets ...*pflag.FlagSet) (list []*pflag.Flag) {
 		})
 	}
 	return list
+}
+
+// textsOf returns a value as a flag's values on a command line. In a string, commas separate the elements of a list.
+func textsOf(f *pflag.Flag, value any) (texts []string, err error) {
+	_, wantsList := f.Value.(pflag.SliceValue)
+	values, isList := value.([]any)
+	switch {
+	case isList && !wantsList:
+		return nil, errors.New("expected a single value, not a list")
+	case isList:
+		for _, v := range values {
+			texts = append(texts, fmt.Sprint(v))
+		}
+		return texts, nil
+	case wantsList:
+		return strings.Split(fmt.Sprint(value), ","), nil
+	}
+	return []string{fmt.Sprint(value)}, nil
 }

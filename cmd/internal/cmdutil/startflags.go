@@ -1,13 +1,14 @@
 package cmdutil
 
 import (
+	"cmp"
+	"maps"
 	"path/filepath"
 	"slices"
 
 	"github.com/spf13/pflag"
 
 	"cairn/cmd/internal/localnode"
-	"cairn/cmd/internal/target"
 )
 
 // notRemembered are the flags that select a node instead of configuring it, and the password.
@@ -18,10 +19,26 @@ func isRemembered(f *pflag.Flag) bool { return settable(f) && !slices.Contains(n
 // StartFlags returns the flags that configure a node as this command does, in any folder and environment. It names the
 // config file, unless that is the data directory's own, instead of its keys.
 func (env *Env) StartFlags() localnode.Flags {
+	flags := env.flagsWhere(func(f *pflag.Flag) bool { return isRemembered(f) && env.IsGiven(f.Name) })
+	dir, _ := env.DataDir() // the node reports an error
+	for _, read := range env.flags.Lookup("config").Annotations[wasRead] {
+		if !localnode.SameFile(read, filepath.Join(dir, ConfigFile)) {
+			flags["config"] = []string{AbsolutePath(read)}
+		}
+	}
+	return flags
+}
+
+// Settings returns the flags that are set on the command line, in the environment or in the config file.
+func (env *Env) Settings() localnode.Flags {
+	return env.flagsWhere(func(f *pflag.Flag) bool { return f.Changed })
+}
+
+func (env *Env) flagsWhere(keep func(*pflag.Flag) bool) localnode.Flags {
 	flags := localnode.Flags{}
 	env.flags.VisitAll(func(f *pflag.Flag) {
 		switch list, isList := f.Value.(pflag.SliceValue); {
-		case !isRemembered(f) || !env.IsGiven(f.Name):
+		case !keep(f):
 		case isList:
 			flags[f.Name] = slices.Clone(list.GetSlice())
 		case IsPath(f):
@@ -30,13 +47,24 @@ func (env *Env) StartFlags() localnode.Flags {
 			flags[f.Name] = []string{f.Value.String()}
 		}
 	})
-	dir, _ := env.DataDir() // the node reports an error
-	for _, read := range env.flags.Lookup("config").Annotations[wasRead] {
-		if !target.SameFile(read, filepath.Join(dir, ConfigFile)) {
-			flags["config"] = []string{AbsolutePath(read)}
-		}
-	}
 	return flags
+}
+
+// SettingsOfNode returns the Settings of a node's process that gets the given flags, and no variables. That process may
+// read another config file than this command has. It also reports the errors in that file, which are ignored here.
+func (env *Env) SettingsOfNode(n localnode.Node, flags localnode.Flags) localnode.Flags {
+	settings := localnode.Flags{}
+	if file, err := readConfig(env.cmd, cmp.Or(flags.Value("config"), filepath.Join(n.Dir, ConfigFile))); err == nil {
+		env.flags.VisitAll(func(f *pflag.Flag) {
+			for _, key := range slices.Backward(keysOf(env.cmd, f)) {
+				if value := file.value(key); value != nil {
+					settings[f.Name], _ = textsOf(f, value)
+				}
+			}
+		})
+	}
+	maps.Copy(settings, flags)
+	return settings
 }
 
 // HasStartFlags reports whether one of the StartFlags is on the command line.

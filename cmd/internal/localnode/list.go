@@ -59,11 +59,10 @@ func List() (nodes Nodes) {
 		}
 	}
 	slices.Sort(elsewhere)
-	seen := map[string]bool{}
+	var seen []identity
 	for _, dir := range slices.Concat(pathsIn(root), pathsIn(filepath.Join(root, namedFolder)), elsewhere) {
-		target, err := filepath.EvalSymlinks(dir)
-		if err == nil && !seen[target] && hasStarted(dir) {
-			seen[target] = true
+		if folder := identify(dir); hasStarted(dir) && !slices.ContainsFunc(seen, folder.equals) {
+			seen = append(seen, folder)
 			nodes = append(nodes, At(dir))
 		}
 	}
@@ -105,7 +104,7 @@ func (n Node) Register() error {
 		return err
 	}
 	folder := filepath.Join(root, elsewhereFolder)
-	if err := os.MkdirAll(folder, 0o700); err != nil {
+	if err := makeSharedDir(folder); err != nil {
 		return err
 	}
 	here := "." + shortHash(ThisComputer())
@@ -113,11 +112,12 @@ func (n Node) Register() error {
 	if err := atomicfile.Write(own, []byte(n.Dir+"\n")); err != nil {
 		return err
 	}
+	giveToOwnerOfFolder(own)
 	for _, entry := range pathsIn(folder) {
 		dir, computer := registeredDir(entry), filepath.Ext(entry) // version 0.8.0 named no computer
 		_, err := os.Stat(dir)
 		isDeleted := dir != "" && errors.Is(err, fs.ErrNotExist) && (computer == here || computer == "")
-		if isDeleted || dir == n.Dir && entry != own {
+		if isDeleted || n.Is(dir) && entry != own {
 			_ = os.Remove(entry) // List skips it anyway
 		}
 	}

@@ -39,37 +39,32 @@ func (n Node) Neighbours(others Nodes) []Neighbour {
 }
 
 func (n Node) isLinkedTo(other Node) bool {
+	own, theirs := n.Last.Role, other.Last.Role
 	switch {
 	case n.Kind == Elsewhere, other.Kind == Elsewhere:
 		return false
-	case n.ChoosesPeers(), other.ChoosesPeers():
+	case own.ChoosesPeers(), theirs.ChoosesPeers():
 		return false
-	case n.DialsAll():
+	case own.DialsAll():
 		return true
 	}
-	return other.DialsAll() && n.Last.Background // a node in the foreground may belong to a script
+	return theirs.DialsAll() && n.Last.Background // a node in the foreground may belong to a script
 }
 
-// DialsAll reports whether the node connects to the user's running nodes when it starts.
-func (n Node) DialsAll() bool { return slices.Contains(n.Last.Flags["peer"], All) }
-
-// ChoosesPeers reports whether the node's flags name its peers on this computer, or ask for none.
-func (n Node) ChoosesPeers() bool {
-	if n.DialsAll() {
+// IsAmongAll reports whether a node with --peer all dials this neighbour if it runs. After its first start, a node omits
+// the neighbours that choose their own peers, so that a restart does not turn a line of nodes into a ring.
+func (n Neighbour) IsAmongAll(isFirstStart bool) bool {
+	if n.Apart {
 		return false
 	}
-	return len(n.Last.Flags["peer"]) > 0 || n.Last.Flags.Value("discover") == "none"
+	return isFirstStart || !n.Last.Role.ChoosesPeers()
 }
 
-// MakesClass reports whether a start with --join or --invite makes the node's chain that of a class. A node that
-// invites from one of the usual folders shares the user's own chain.
-func (n Node) MakesClass(joins, invites bool) bool { return joins || invites && n.Kind == Elsewhere }
+// Mines reports whether the neighbour was mining when it stopped, or mines when it starts.
+func (n Neighbour) Mines() bool { return n.Chain.Mining || n.Last.Role.Mines }
 
-// IsInClass reports whether the node, with its note c, belongs to a class. The flags decide if it has no note.
-func (n Node) IsInClass(c Chain) bool {
-	flags := n.Last.Flags
-	return c.Class || n.MakesClass(flags.Value("join") != "", flags.Value("invite") == "true")
-}
+// IsInClass reports whether the node, with its note c, belongs to a class. Its role decides if it has no note.
+func (n Node) IsInClass(c Chain) bool { return c.Class || n.MakesClass() }
 
 // A side identifies a set of nodes that Cairn may connect automatically. The zero value is the user's own side.
 type side struct {

@@ -26,6 +26,7 @@ func nodeWith(t *testing.T, words string) Node {
 			n.Last.Flags[key] = []string{value}
 		}
 	}
+	n.Last.Role = RoleOf(n.Last.Flags)
 	return n
 }
 

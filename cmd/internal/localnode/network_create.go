@@ -11,6 +11,7 @@ import (
 	"cairn/atomicfile"
 	"cairn/chain"
 	"cairn/internal/datadir"
+	"cairn/internal/oserr"
 )
 
 // CheckNetworkIsFree returns an error unless a named network with this name and genesis id can be added. The id is zero
@@ -127,7 +128,7 @@ func moveDurably(from, to string) error {
 	if exists(to) {
 		return fmt.Errorf("%s: %w", to, fs.ErrExist)
 	}
-	err := os.Rename(from, to)
+	err := oserr.RetryWhileOpen(func() error { return os.Rename(from, to) })
 	atomicfile.SyncDir(filepath.Dir(to))
 	return err
 }
@@ -151,16 +152,20 @@ func firstNodes(p *chain.Params) (places map[string]string, err error) {
 func (d Draft) Discard() error {
 	p, err := RecordedNetwork(d.dir)
 	if err != nil || p == nil {
-		return os.RemoveAll(d.dir)
+		return removeAll(d.dir)
 	}
 	places, err := firstNodes(p)
 	for _, place := range places {
-		if n := At(place); n.IsOn(p) && !n.IsRunning() && !exists(filepath.Join(place, "chain")) {
-			err = errors.Join(err, os.RemoveAll(place))
+		if n := At(place); n.IsOn(p) && !n.IsRunning() && !n.hasDatabase() {
+			err = errors.Join(err, removeAll(place))
 		}
 	}
 	if err != nil {
 		return err
 	}
-	return os.RemoveAll(d.dir)
+	return removeAll(d.dir)
+}
+
+func removeAll(path string) error {
+	return oserr.RetryWhileOpen(func() error { return os.RemoveAll(path) })
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"net/netip"
-	"os"
 	"path/filepath"
 
 	"cairn/chain"
@@ -46,7 +45,7 @@ func At(dir string) Node {
 		n.Wallet = filepath.Join(dir, n.Wallet)
 	}
 	n.Kind = n.kind()
-	n.Name = n.NameWith(cmp.Or(n.Last.Name, n.Last.Flags.Value("name")))
+	n.Name = n.NameWith(n.Last.Name)
 	return n
 }
 
@@ -56,9 +55,9 @@ func (n Node) kind() Kind {
 	switch {
 	case err != nil:
 		return Elsewhere
-	case sameDir(parent, filepath.Join(root, namedFolder)) && IsName(folder):
+	case SameFile(parent, filepath.Join(root, namedFolder)) && IsName(folder):
 		return Named
-	case sameDir(parent, root) && (n.Params == nil || n.Params.Name == folder):
+	case SameFile(parent, root) && (n.Params == nil || n.Params.Name == folder):
 		return Usual
 	}
 	return Elsewhere
@@ -86,16 +85,9 @@ func (n Node) String() string {
 }
 
 // Is reports whether dir is the node's data directory.
-func (n Node) Is(dir string) bool { return sameDir(n.Dir, dir) }
+func (n Node) Is(dir string) bool { return SameFile(n.Dir, dir) }
 
-func sameDir(a, b string) bool {
-	first, errA := os.Stat(a)
-	second, errB := os.Stat(b)
-	if errA != nil || errB != nil {
-		return a == b
-	}
-	return os.SameFile(first, second)
-}
+func (n Node) hasDatabase() bool { return exists(filepath.Join(n.Dir, "chain")) }
 
 // IsRunning reports whether a process holds the node's data directory. It may still be starting.
 func (n Node) IsRunning() bool {

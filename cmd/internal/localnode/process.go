@@ -63,8 +63,12 @@ func LockStarts(ctx context.Context) (*os.File, error) {
 		return nil, err
 	}
 	folder := filepath.Join(root, namedFolder)
-	if err := os.MkdirAll(folder, 0o700); err != nil {
+	if err := makeSharedDir(folder); err != nil {
 		return nil, err
 	}
-	return filelock.Lock(ctx, filepath.Join(folder, ".starting"), 0o600)
+	path := filepath.Join(folder, ".starting")
+	if !exists(path) {
+		defer giveToOwnerOfFolder(path)
+	}
+	return filelock.Lock(ctx, path, 0o600)
 }

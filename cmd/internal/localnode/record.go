@@ -1,6 +1,7 @@
 package localnode
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -9,6 +10,7 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"reflect"
 	"slices"
 
 	"cairn/atomicfile"
@@ -25,7 +27,8 @@ type Start struct {
 	RPCPort  uint16 `json:"rpc_port,omitempty"`
 
 	// Flags has the flags from the command line and the environment, with absolute paths. It omits the password, and
-	// the flags that select the data directory and its network.
+	// the flags that select the data directory and its network. They are only repeated, edited and shown: decisions
+	// rest on the fields below, which include the config file.
 	Flags Flags `json:"flags,omitempty"`
 	// Complete is false in the records of version 0.7.0, whose Flags lack --wallet, --rpc and others.
 	Complete bool `json:"complete,omitempty"`
@@ -33,12 +36,14 @@ type Start struct {
 	Password bool `json:"password,omitempty"`
 
 	// What the node used, whether a flag, the config file or a default chose it.
-	Name       string   `json:"name,omitempty"`
-	Wallet     string   `json:"wallet,omitempty"`    // relative if it is in the data directory, which may be moved or copied
-	PeerAddr   string   `json:"peer_addr,omitempty"` // IP:PORT at which nodes on this computer reach it
-	PeerID     string   `json:"peer_id,omitempty"`
-	Labels     []string `json:"labels,omitempty"`
-	Background bool     `json:"background,omitempty"`
+	Role       Role        `json:"role,omitzero"`
+	Rules      RulesSource `json:"rules,omitempty"`
+	Name       string      `json:"name,omitempty"`
+	Wallet     string      `json:"wallet,omitempty"`    // relative if it is in the data directory, which may be moved or copied
+	PeerAddr   string      `json:"peer_addr,omitempty"` // IP:PORT at which nodes on this computer reach it
+	PeerID     string      `json:"peer_id,omitempty"`
+	Labels     []string    `json:"labels,omitempty"`
+	Background bool        `json:"background,omitempty"`
 
 	// Reserved is set once the node has run in the background. All other nodes then avoid its ports.
 	Reserved bool `json:"reserved,omitempty"`
@@ -82,6 +87,10 @@ func ReadStart(dir string) (s Start, err error) {
 	if err != nil {
 		return Start{}, fmt.Errorf("%s cannot be read: %w", path, err)
 	}
+	if reflect.ValueOf(s.Role).IsZero() { // versions before 0.10.0 have only the flags
+		s.Role = RoleOf(s.Flags)
+	}
+	s.Name = cmp.Or(s.Name, s.Flags.Value("name")) // version 0.7.0 has only the latter
 	s.moveTo(dir)
 	s.Reserved = s.Reserved || s.Background // version 0.8.0 has only the latter
 	return s, nil
@@ -132,3 +141,6 @@ func RecordedNetwork(dir string) (*chain.Params, error) {
 	}
 	return p, nil
 }
+
+// DamagedSuffix ends the name of the copy of a record that cannot be read.
+const DamagedSuffix = ".damaged"

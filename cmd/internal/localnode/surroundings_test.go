@@ -1,6 +1,7 @@
 package localnode
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
 	"reflect"
@@ -112,5 +113,20 @@ func TestHomeAsDataDirectoryGetsNoList(t *testing.T) {
 	started(t, ".cairn/nodes/ben", chain.Dev(), Start{})
 	if slices.Contains(datadir.Expected(home), ".cairn") {
 		t.Error("a home with nodes passes as an empty data directory")
+	}
+}
+
+func TestListHasAFolderWithTwoSpellingsOnce(t *testing.T) {
+	home := testenv.NewHome(t)
+	shop, alias := filepath.Join(home, "shop"), filepath.Join(home, "alias")
+	if err := errors.Join(os.Mkdir(shop, 0o700), os.Symlink(shop, alias)); err != nil {
+		t.Skip(err) // Windows needs a privilege
+	}
+	testfile.Write(t, filepath.Join(shop, datadir.HostKey), "")
+	if err := errors.Join(At(shop).Register(), At(alias).Register()); err != nil {
+		t.Fatal(err)
+	}
+	if nodes := List(); len(nodes) != 1 || !nodes[0].Is(shop) || !nodes[0].Is(alias) {
+		t.Errorf("the nodes are %v", nodes)
 	}
 }

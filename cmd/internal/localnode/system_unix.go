@@ -13,16 +13,11 @@ import (
 // redirect makes the descriptor of from refer to the file of to.
 func redirect(from, to *os.File) error { return unix.Dup2(int(to.Fd()), int(from.Fd())) }
 
-// HomeIsBorrowed reports whether root runs with the home directory of another user, as after sudo -E. That user could
-// not use the folders that root creates there.
-func HomeIsBorrowed() bool {
-	root, err := Root()
-	if err != nil || os.Geteuid() != 0 {
-		return false
+// giveToOwnerOfFolder gives a file that root has created to the owner of its folder. Root may run with the home directory
+// of another user, as after sudo -E or in a container, and that user must still be able to use ~/.cairn.
+func giveToOwnerOfFolder(path string) {
+	var folder syscall.Stat_t
+	if os.Geteuid() == 0 && syscall.Stat(filepath.Dir(path), &folder) == nil && folder.Uid != 0 {
+		_ = os.Lchown(path, int(folder.Uid), int(folder.Gid)) // root itself can use the file anyway
 	}
-	var info syscall.Stat_t
-	if syscall.Stat(root, &info) != nil && syscall.Stat(filepath.Dir(root), &info) != nil {
-		return false
-	}
-	return info.Uid != 0
 }

@@ -8,5 +8,5 @@ import (
 // redirect is not needed on Windows, where an open file can be neither deleted nor renamed.
 func redirect(_, _ *os.File) error { return errors.ErrUnsupported }
 
-// HomeIsBorrowed returns false, because new folders inherit the permissions of the home directory on Windows.
-func HomeIsBorrowed() bool { return false }
+// giveToOwnerOfFolder does nothing, because new files inherit the permissions of their folder on Windows.
+func giveToOwnerOfFolder(string) {}

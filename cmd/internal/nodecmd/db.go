@@ -13,6 +13,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/noderun"
 	"cairn/daemon"
 	"cairn/internal/validatorkey"
 	"cairn/node"
@@ -51,7 +52,7 @@ func existingChain(env *cmdutil.Env) (*chain.Params, store.Config, error) {
 // storeConfig returns the configuration of a database that logs only errors.
 func storeConfig(env *cmdutil.Env, p *chain.Params, dir string, given ...string) store.Config {
 	errs := slog.NewTextHandler(cmdutil.PrintableWriter{Writer: env.Err}, &slog.HandlerOptions{Level: slog.LevelError})
-	return storeIn(dir, p, slog.New(errs), append(env.GivenFiles(), given...)...)
+	return noderun.StoreConfig(dir, p, slog.New(errs), append(env.GivenFiles(), given...)...)
 }
 
 // newBuilder returns a Builder whose fork choice obeys the final block of the node in a data directory.

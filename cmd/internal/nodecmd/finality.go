@@ -16,9 +16,9 @@ import (
 
 	"cairn/atomicfile"
 	"cairn/chain"
+	"cairn/chain/schnorr"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/query"
-	"cairn/daemon"
 	"cairn/finality"
 	"cairn/internal/validatorkey"
 	"cairn/store"
@@ -132,40 +132,37 @@ func writeNetwork(env *cmdutil.Env, path string, v *chain.Validators) (*chain.Pa
 	return p, atomicfile.WriteShared(path, append(text, '\n'))
 }
 
-// setValidator adds the validator's key in a data directory to the configuration, if there is one.
-func setValidator(cfg *daemon.Config, dir string) error {
-	cfg.Votes = filepath.Join(dir, validatorkey.Votes)
+// loadValidator returns the validator's key in a data directory, or nil if there is none.
+func loadValidator(p *chain.Params, dir string) (*schnorr.PrivateKey, error) {
 	key, err := validatorkey.Load(dir)
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil
+		return nil, nil
 	}
-	cfg.Validator = key
-	cfg.GuardLostVotes = true
-	if err == nil && seatOf(*cfg) < 0 {
+	if err == nil && seatOf(p, key) < 0 {
 		err = fmt.Errorf("the key in %s is not that of a validator of network %s: give the right --network-file, "+
 			"or move the key away to run the node without voting",
-			filepath.Join(dir, validatorkey.File), cfg.Params.Name)
+			filepath.Join(dir, validatorkey.File), p.Name)
 	}
-	return err
+	return key, err
 }
 
-// seatOf returns the seat of the node's validator, or −1 if it has none.
-func seatOf(cfg daemon.Config) int {
-	if cfg.Validator == nil || cfg.Params.Validators == nil {
+// seatOf returns the seat of a validator's key, or −1 if it has none.
+func seatOf(p *chain.Params, key *schnorr.PrivateKey) int {
+	if key == nil || p.Validators == nil {
 		return -1
 	}
-	return slices.IndexFunc(cfg.Params.Validators.Members, func(m chain.Validator) bool { return m.Key == cfg.Validator.Public() })
+	return slices.IndexFunc(p.Validators.Members, func(m chain.Validator) bool { return m.Key == key.Public() })
 }
 
-// sayRole prints whether the node votes, if the network has validators.
-func sayRole(w io.Writer, cfg daemon.Config) {
-	v := cfg.Params.Validators
+// printVoting prints whether the node votes, if the network has validators.
+func printVoting(w io.Writer, p *chain.Params, key *schnorr.PrivateKey) {
+	v := p.Validators
 	if v == nil {
 		return
 	}
 	role := "observes"
-	if seat := seatOf(cfg); seat >= 0 {
+	if seat := seatOf(p, key); seat >= 0 {
 		role = "is validator " + v.Members[seat].Name
 	}
-	fmt.Fprintf(w, "  finality %s; %d of %d validators must agree\n", role, finality.New(cfg.Params).Quorum(), len(v.Members))
+	fmt.Fprintf(w, "  finality %s; %d of %d validators must agree\n", role, finality.New(p).Quorum(), len(v.Members))
 }

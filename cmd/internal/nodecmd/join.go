@@ -8,14 +8,12 @@ import (
 	"io"
 	"net/netip"
 	"path/filepath"
-	"reflect"
 	"slices"
 	"strings"
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
-	"cairn/cmd/internal/target"
 )
 
 // joinCode contains the address at which a node accepts peers, and its network. `cairn node --invite` prints the
@@ -79,7 +77,7 @@ func codeRemainder(digits string) (r int) {
 func parseJoinCode(text string) (c joinCode, err error) {
 	digits := strings.NewReplacer("-", "", "O", "0", "I", "1", "L", "1").Replace(strings.ToUpper(cmdutil.Sanitize(text)))
 	if len(digits) != shortCode && len(digits) != longCode || strings.Trim(digits, codeDigits) != "" || codeRemainder(digits) != 0 {
-		return c, fmt.Errorf("%q is not a code of `cairn node --invite`: compare each character", text)
+		return c, fmt.Errorf("%q is not a code that --invite has printed: compare each character", text)
 	}
 	var n uint64
 	for _, d := range digits[:len(digits)-2] {
@@ -107,7 +105,7 @@ func parseJoinCode(text string) (c joinCode, err error) {
 // for a built-in network, nor for a named one, whose rules they fetch unless the code means a built-in one.
 func needsFileToJoin(p *chain.Params) bool {
 	if builtIn := networkOf(networkByte(p)); builtIn != nil {
-		return !reflect.DeepEqual(target.RulesOf(builtIn), target.RulesOf(p))
+		return builtIn.GenesisID() != p.GenesisID() || localnode.RuleChange(builtIn, p) != ""
 	}
 	return !localnode.IsNamedNetwork(p)
 }

@@ -15,17 +15,17 @@ import (
 	"cairn/store"
 )
 
-// protectInviter finds out whether a node that starts with the given flags would replace the chain of the inviter in
+// protectInviter finds out whether a node that starts with the given settings would replace the chain of the inviter in
 // --join. If so, it asks on a terminal, and returns an error unless the user agrees. Without a terminal, it returns a
 // warning. The node may be running.
-func protectInviter(env *cmdutil.Env, n localnode.Node, flags localnode.Flags) (warnings []string, err error) {
-	own, inviter, replaces := compareWithInviter(env, n, flags.Value("join"))
+func protectInviter(env *cmdutil.Env, n localnode.Node, settings localnode.Flags) (warnings []string, err error) {
+	own, inviter, replaces := compareWithInviter(env, n, localnode.RoleOf(settings).Join)
 	if !replaces {
 		return nil, env.Context().Err()
 	}
 	danger := fmt.Sprintf("%v has a chain of its own with more work (height %d) than the inviter's (height %d)", n, own, inviter)
 	const effect = "the inviter's chain for everybody, and undoes its coins and payments"
-	cure := "join with a new node: `" + joinWithNewNode(env, n, flags) + "`"
+	cure := "join with a new node: `" + joinWithNewNode(env, n, settings) + "`"
 	if _, ok := env.Terminal(); !ok || !cmdutil.IsTerminal(env.Err) || cmdutil.InBackground(env.Err) {
 		return []string{fmt.Sprintf("%s, so it replaces %s; next time, %s", danger, effect, cure)}, nil
 	}
@@ -36,39 +36,22 @@ func protectInviter(env *cmdutil.Env, n localnode.Node, flags localnode.Flags) (
 	return nil, nil
 }
 
-// protectInviterInForeground applies protectInviter, unless `cairn node start` has done so.
-func (o *nodeOptions) protectInviterInForeground(env *cmdutil.Env) error {
-	if o.background || o.join == "" {
-		return nil
-	}
+// protectInviter is like the function for the node of a plan.
+func (plan *startPlan) protectInviter(env *cmdutil.Env) (warnings []string, err error) {
+	return protectInviter(env, plan.node, env.SettingsOfNode(plan.node, plan.flags))
+}
+
+// protectInviterInForeground applies protectInviter to the node that this command is.
+func protectInviterInForeground(env *cmdutil.Env) error {
 	n, err := env.Node()
 	if err != nil {
 		return err
 	}
-	warnings, err := protectInviter(env, n, withJoin(o.startFlags, o.join))
+	warnings, err := protectInviter(env, n, env.Settings())
 	for _, warning := range warnings {
 		fmt.Fprintln(env.Err, cmdutil.Printable("warning: "+warning))
 	}
 	return err
-}
-
-// protectInviterAtStart applies protectInviter to the flags with which `cairn node start` is about to start a node.
-func (o *startOptions) protectInviterAtStart(env *cmdutil.Env) (warnings []string, err error) {
-	n, err := env.Node()
-	switch {
-	case err != nil || n.IsRunning():
-		return nil, err
-	case env.HasStartFlags():
-		return protectInviter(env, n, withJoin(o.startFlags, o.join))
-	}
-	return protectInviter(env, n, withJoin(n.Last.Flags, o.join))
-}
-
-// withJoin adds a code from the config file to flags that have none.
-func withJoin(flags localnode.Flags, code string) localnode.Flags {
-	all := localnode.Flags{"join": {code}}
-	maps.Copy(all, flags)
-	return all
 }
 
 // compareWithInviter returns the heights of both chains, and reports whether the inviter would undo blocks for the
@@ -126,7 +109,7 @@ func joinWithNewNode(env *cmdutil.Env, n localnode.Node, flags localnode.Flags) 
 		return !slices.Contains([]string{"join", "mine", "hashrate", "threads"}, name)
 	})
 	wish := flags.Value("name")
-	if wish == "" || wish == localnode.Home {
+	if wish == "" || wish == localnode.Home || n.Kind == localnode.Named {
 		wish = "class"
 	}
 	line := fmt.Sprintf("cairn node start %s %s", freeName(env.Nodes(), wish), flagWords(kept))

@@ -16,6 +16,7 @@ import (
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
+	"cairn/cmd/internal/noderun"
 	"cairn/daemon"
 	"cairn/internal/datadir"
 	"cairn/internal/genesis"
@@ -47,7 +48,7 @@ func startInviter(t *testing.T, p, offered *chain.Params, tip node.TipClaim) joi
 		t.Fatal(err)
 	}
 	t.Cleanup(n.Close)
-	return joinCode{networkByte(p), netip.MustParseAddrPort(tcpAddresses(n.Addrs())[0])}
+	return joinCode{networkByte(p), netip.MustParseAddrPort(noderun.TCPAddresses(n.Addrs())[0])}
 }
 
 // networkWithByte returns a new network whose codes have the byte 7.
@@ -65,7 +66,7 @@ func networkWithByte(t *testing.T, name string) *chain.Params {
 func join(t *testing.T, code joinCode) (*chain.Params, error) {
 	t.Helper()
 	env := nodeEnv(t)
-	if err := (&nodeOptions{join: code.String()}).applyJoinCode(env); err != nil {
+	if err := selectNetworkOfCode(env, code); err != nil {
 		return nil, err
 	}
 	return env.Params()
@@ -244,5 +245,22 @@ func TestProtectInviterWarnsOnlyIfItsBlocksWouldBeUndone(t *testing.T) {
 		if want := "`cairn node start rosa --join " + code + " --mine`"; c.warnings > 0 && !strings.Contains(warnings[0], want) {
 			t.Errorf("%q lacks %s", warnings[0], want)
 		}
+	}
+}
+
+func TestJoinAdvisesDeletingAClassThatWasCreatedAnew(t *testing.T) {
+	anew := networkWithByte(t, "class")
+	code := startInviter(t, anew, anew, node.TipClaim{}).String()
+	for _, variables := range []string{"", "NETWORK=class", "DATA_DIR=.cairn/nodes/rosa"} {
+		t.Run(variables, func(t *testing.T) {
+			run := cmdtest.InEmptyHome(t)
+			stoppedNode(t, ".cairn/nodes/rosa", newNetwork(t, "class"), localnode.Start{})
+			setVariables(t, variables)
+			run("node", "start", "--join", code).Expect(t, cmdutil.ExitFailure, "created anew", "run `cairn network rm class`.")
+			run("network", "rm", "class", "--yes").Expect(t, cmdutil.ExitOK)
+			if s, _, err := setupOf(t, "--join", code); err != nil || s.Params.GenesisID() != anew.GenesisID() {
+				t.Errorf("after the cure: %v", err)
+			}
+		})
 	}
 }

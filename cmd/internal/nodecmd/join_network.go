@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"time"
 
@@ -18,17 +19,57 @@ import (
 // inviterPatience limits the wait for the inviter's answer to a question.
 const inviterPatience = 10 * time.Second
 
-// applyJoinCode adds the node in the code of --join to the peers. It also selects the code's network, unless the user
-// has selected one.
-func (o *nodeOptions) applyJoinCode(env *cmdutil.Env) error {
-	if o.join == "" {
+// selectNetworkToJoin selects the network of the code in --join, if there is one, and returns the flags to remember.
+// asksInviter is false if another process has already compared the inviter's network with the user's.
+func selectNetworkToJoin(env *cmdutil.Env, asksInviter bool) (localnode.Flags, error) {
+	given, join := flagsToRemember(env), localnode.RoleOf(env.Settings()).Join
+	if join == "" {
+		return given, nil
+	}
+	code, err := parseJoinCode(join)
+	if err != nil {
+		return nil, cmdutil.Usagef("--join: %w", err)
+	}
+	if asksInviter {
+		if err := refuseNamesake(env, code); err != nil {
+			return nil, err
+		}
+	}
+	if err := selectNetworkOfCode(env, code); err != nil {
+		return nil, err
+	}
+	if env.Origin("join") == cmdutil.FromFile { // the flags must name that file if the node now has another directory
+		return flagsToRemember(env), nil
+	}
+	return given, nil
+}
+
+// refuseNamesake returns an error if the inviter's network has the name of one of the user's, but is another one. That
+// happens when a teacher creates a class anew. Even the code can then be the same.
+func refuseNamesake(env *cmdutil.Env, code joinCode) error {
+	if networkOf(code.network) != nil || env.NetworkFile() != "" || len(localnode.NetworkNames()) == 0 {
 		return nil
 	}
-	code, err := parseJoinCode(o.join)
-	if err != nil {
-		return cmdutil.Usagef("--join: %w", err)
+	ctx, cancel := context.WithTimeout(env.Context(), inviterPatience/2)
+	defer cancel()
+	offered, err := p2p.FetchNetwork(ctx, code.at.String())
+	if err != nil || !slices.Contains(localnode.NetworkNames(), offered.Name) {
+		return nil //nolint:nilerr // the node's start reports a silent inviter
 	}
-	o.peers = append(o.peers, code.at.String())
+	own, err := localnode.Network(offered.Name)
+	if err != nil || own.GenesisID() == offered.GenesisID() {
+		return err
+	}
+	cure := fmt.Sprintf("`cairn network rm %s`", own.Name)
+	if slices.ContainsFunc(localnode.List().On(own), localnode.Node.IsRunning) {
+		cure = fmt.Sprintf("`cairn node stop --all --network %s`, and then %s", own.Name, cure)
+	}
+	return fmt.Errorf("--join: the inviter's network %s is not the one that you have: it may have been created anew. "+
+		"To delete yours, with its nodes and their wallets, run %s. Then repeat this command", own.Name, cure)
+}
+
+// selectNetworkOfCode selects the network of a code, unless the user has selected one.
+func selectNetworkOfCode(env *cmdutil.Env, code joinCode) error {
 	p, err := env.Params()
 	other := networkOf(code.network)
 	switch isSelected := env.Target().HasNetwork(); {

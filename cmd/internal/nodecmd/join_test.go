@@ -119,13 +119,8 @@ func TestJoinCodeSelectsNetwork(t *testing.T) {
 			[]string{"with its own rules", "--network-file"},
 		},
 	})
-	cmd, err := cmdtest.Configure(t, "node")
-	if err != nil {
-		t.Fatal(err)
-	}
-	o := &nodeOptions{join: code}
-	if err := o.applyJoinCode(cmdutil.NewEnv(cmd)); err != nil || cmd.Flag("network").Value.String() != "test" ||
-		!slices.Equal(o.peers, []string{"192.168.1.20:19421"}) {
-		t.Errorf("network %s, peers %q, %v", cmd.Flag("network").Value.String(), o.peers, err)
+	s, _, err := setupOf(t, "--join", code)
+	if err != nil || s.Params.Name != "test" || !slices.Equal(s.Network.Peers, []string{"192.168.1.20:19421"}) {
+		t.Errorf("%+v: %v", s, err)
 	}
 }

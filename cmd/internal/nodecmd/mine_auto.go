@@ -1,7 +1,6 @@
 package nodecmd
 
 import (
-	"errors"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -35,19 +34,6 @@ func (o autoOptions) check(p *chain.Params) error {
 		return cmdutil.Usagef("--automine and --block-time need a network with blocks on demand: add --network regtest, "+
 			"or use --mine instead, with which %s has a block about every %d s", p.Name, p.Spacing)
 	}
-	return nil
-}
-
-// configure checks the flags, and adds them to a configuration whose payout address is set.
-func (o autoOptions) configure(cfg *daemon.Config, hasWallet bool) error {
-	if err := o.check(cfg.Params); err != nil {
-		return err
-	}
-	if o.isOn() && !cfg.HasPay && !hasWallet {
-		return errors.New("--automine and --block-time need an address for the rewards: create a wallet with `cairn wallet create`, " +
-			"or name an address with --mine-to")
-	}
-	cfg.AutoMine, cfg.BlockTime = o.depth, o.interval
 	return nil
 }
 

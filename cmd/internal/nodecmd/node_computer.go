@@ -8,6 +8,7 @@ import (
 
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
+	"cairn/cmd/internal/target"
 )
 
 // takeover guards the commands that write to a node's directory. If computers share a home directory but not its locks,
@@ -27,29 +28,20 @@ func (t *takeover) confirmTakeover(env *cmdutil.Env, nodes ...localnode.Node) er
 			continue
 		}
 		_, canAsk := env.Terminal()
-		switch doubt := elsewhereError(n); {
+		switch doubt := target.MayRunElsewhere(n); {
 		case n.IsRunning():
-			return doubt
+			return errors.New(target.OtherComputerAdvice(n))
 		case t.force:
 		case !canAsk:
-			return fmt.Errorf("%w, or add --force if you know that it has ended", doubt)
+			return fmt.Errorf("%s: add --force if it has ended, or if this computer has a new name; otherwise, stop it there", doubt)
 		default:
-			fmt.Fprintln(env.Err, cmdutil.Printable(doubt.Error()))
+			fmt.Fprintln(env.Err, cmdutil.Printable(doubt))
 			if !env.Confirm("Two computers must not use one folder. Has the node ended there?") {
 				return errors.New("nothing has changed")
 			}
 		}
 	}
 	return nil
-}
-
-// elsewhereError describes a node that has an OtherComputer, and does not answer here.
-func elsewhereError(n localnode.Node) error {
-	runs := "may still run"
-	if n.IsRunning() {
-		runs = "runs"
-	}
-	return fmt.Errorf("%v %s on the computer %s: stop it there with `%s`", n, runs, n.OtherComputer(), cmdutil.NodeCommand("stop", n))
 }
 
 // claimForThisComputer records that a node is about to start here. The node itself does so only once it answers, and

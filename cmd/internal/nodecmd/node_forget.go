@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"log/slog"
 	"net/netip"
 	"path/filepath"
 	"slices"
@@ -38,8 +37,13 @@ func (r *removedNode) tellOthers(env *cmdutil.Env) {
 		}
 		last, restart := other.Last, cmdutil.NodeCommand("restart", other)
 		dropped := gone.dropFrom(&last)
-		if dropped["peer"] != nil && forTesting(other.Params) && keepApart(last.Flags) {
+		if dropped["peer"] != nil && forTesting(other.Params) && !last.Role.FindsPeers() {
+			// The user's other nodes would otherwise connect to this one, and its chain could replace theirs.
+			last.Flags["discover"], last.Role.Discover = []string{localnode.DiscoverNone}, []string{localnode.DiscoverNone}
 			warn("has no --peer left, and gets --discover none: `%s --without discover` connects it to your other nodes", restart)
+		}
+		if slices.ContainsFunc(last.Role.Peers, gone.isPeer) {
+			warn("still has %v as a peer: remove it from the config file", r.node)
 		}
 		if other.IsRunning() && dropped["mine-to"] != nil {
 			warn("pays it the rewards until `%s`", restart)
@@ -57,18 +61,6 @@ func (r *removedNode) tellOthers(env *cmdutil.Env) {
 			warn("may still look for it: %v", err)
 		}
 	}
-}
-
-// keepApart adds --discover none to flags that no longer choose any peer, and reports whether it did. The user's other
-// nodes would otherwise connect to this one, and its chain could replace theirs.
-func keepApart(flags localnode.Flags) bool {
-	for _, flag := range []string{"peer", "discover", "join", "invite"} {
-		if flags[flag] != nil {
-			return false
-		}
-	}
-	flags["discover"] = []string{discoverNone}
-	return true
 }
 
 func (g goneNode) hasName(word string) bool {
@@ -102,23 +94,7 @@ func (g goneNode) dropFrom(last *localnode.Start) localnode.Flags {
 			dropped[flag] = values
 		}
 	}
-	return dropped
-}
-
-// dropValues removes the matching values of a flag, and returns them. It deletes a flag that has no others.
-func dropValues(flags localnode.Flags, flag string, matches func(string) bool) (dropped []string) {
-	var kept []string
-	for _, value := range flags[flag] {
-		if matches(value) {
-			dropped = append(dropped, value)
-		} else {
-			kept = append(kept, value)
-		}
-	}
-	delete(flags, flag)
-	if len(kept) > 0 {
-		flags[flag] = kept
-	}
+	last.Role.Peers = slices.DeleteFunc(last.Role.Peers, func(peer string) bool { return slices.Contains(dropped["peer"], peer) })
 	return dropped
 }
 
@@ -162,27 +138,4 @@ func (g goneNode) dropFromAddressBook(other localnode.Node) error {
 		return err
 	}
 	return book.Save(raw)
-}
-
-// skipGone starts a node in the background without the remembered peers and labels that no longer exist. It still
-// remembers them, because they may be on a disk that is not mounted.
-func (o *nodeOptions) skipGone(env *cmdutil.Env, log *slog.Logger) {
-	skip := func(flag string, values []string, isGone func(string) bool) []string {
-		return slices.DeleteFunc(values, func(value string) bool {
-			if !o.background || !slices.Contains(o.self.Last.Flags[flag], value) || !isGone(value) {
-				return false
-			}
-			log.Warn(fmt.Sprintf("the remembered --%s %s is gone: `%s --without %s` drops it",
-				flag, value, cmdutil.NodeCommand("restart", o.self), cmdutil.ShellQuote(flag+"="+value)))
-			return true
-		})
-	}
-	o.peers = skip("peer", o.peers, func(peer string) bool {
-		_, err := env.FindOnNetwork(peer)
-		return localnode.IsName(peer) && errors.Is(err, localnode.ErrUnknown)
-	})
-	o.labels = skip("label", o.labels, func(label string) bool {
-		_, target, _ := strings.Cut(label, "=")
-		return filepath.IsAbs(target) && !cmdutil.Exists(target)
-	})
 }

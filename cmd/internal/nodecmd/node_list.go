@@ -82,7 +82,7 @@ func fetchState(env *cmdutil.Env, n localnode.Node) nodeState {
 		s.Network = n.Params.Name
 	}
 	switch s.Computer = n.OtherComputer(); {
-	case s.Computer != "":
+	case n.IsRunning() && s.Computer != "":
 		s.State = stateBusy
 	case n.IsRunning():
 		s.State, s.PID = stateBusy, n.Process().PID
@@ -129,7 +129,7 @@ func printStates(out io.Writer, states []nodeState) {
 			peers = "off"
 		}
 		if s.Computer != "" {
-			s.State = "on " + s.Computer
+			s.State = cmdutil.Unless(s.State != stateKilled, "killed, or ") + "on " + s.Computer
 		}
 		table.Row(name, cmp.Or(s.Network, "?"), s.State, height, peers, mining, belowHome(s.Dir))
 	}

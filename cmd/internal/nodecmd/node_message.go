@@ -1,83 +1,80 @@
 package nodecmd
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"io"
+	"log/slog"
 	"path/filepath"
 	"slices"
 	"strings"
 
-	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
-	"cairn/daemon"
+	"cairn/cmd/internal/noderun"
 	"cairn/internal/english"
+	"cairn/rpc"
 	"cairn/wallet"
 )
 
 // startMessage is what a node prints once it answers: where it can be reached, and the commands to type next.
 type startMessage struct {
-	nodeOptions
+	noderun.Setup
+	started noderun.Started
 	env     *cmdutil.Env
-	cfg     daemon.Config
-	addrs   []string // multiaddresses at which the node accepts peers
-	rpcAddr string
-	servers string // lines about the page, the other servers and join codes
+	log     *slog.Logger
 }
 
 // startReport is what a node in the background sends to `cairn node start`, through its standard output.
 type startReport struct{ Message, Error string }
 
 // send writes the message at once, so that no log line interrupts it. In the background, `cairn node start` reads it.
-func (m *startMessage) send() error {
+func (m startMessage) send() error {
 	var text strings.Builder
 	m.print(&text)
-	if m.background {
-		m.cfg.Logger.Info("started", "version", m.version, "peer", strings.Join(m.peerAddresses(), ","), "rpc", m.rpcAddr)
+	if m.Start.Background {
+		m.log.Info("started", "version", m.Version, "peer", strings.Join(m.peerAddresses(), ","), "rpc", m.started.RPC)
 		return json.NewEncoder(m.env.Out).Encode(startReport{Message: text.String()})
 	}
 	_, err := io.WriteString(m.env.Out, text.String())
 	return err
 }
 
-func (m *startMessage) print(w io.Writer) {
-	p := m.cfg.Params
-	fmt.Fprintf(w, "cairn %s on %s%s\n", m.version, p.Name, cmdutil.Unless(m.name == "", ", as "+cmdutil.Printable(m.name)))
-	place, err := filepath.Abs(m.cfg.Place)
-	if err != nil {
-		place = m.cfg.Place
-	}
-	fmt.Fprintf(w, "  data     %s\n", place)
+func (m startMessage) print(w io.Writer) {
+	p := m.Params
+	fmt.Fprintf(w, "cairn %s on %s%s\n", m.Version, p.Name, cmdutil.Unless(m.Start.Name == "", ", as "+cmdutil.Printable(m.Start.Name)))
+	fmt.Fprintf(w, "  data     %s\n", m.Before.Dir)
 	for _, note := range m.env.ConfigNotes() {
 		fmt.Fprintf(w, "  config   %s\n", note)
 	}
-	fmt.Fprintf(w, "  peer     %s\n  rpc      %s\n%s", strings.Join(m.peerAddresses(), ", "), m.rpcAddr, m.servers)
-	for _, note := range m.ports.movedNotes(m.peerAddresses()) {
+	fmt.Fprintf(w, "  peer     %s\n  rpc      %s\n", strings.Join(m.peerAddresses(), ", "), m.started.RPC)
+	m.printServers(w)
+	for _, note := range m.movedNotes() {
 		fmt.Fprintf(w, "  moved    %s\n", note)
 	}
-	if note := m.portNote(p); note != "" {
+	if note := m.portNote(m.env.Nodes().On(p).Except(m.Dir)); note != "" {
 		fmt.Fprintf(w, "  ports    %s\n", note)
 	}
-	sayRole(w, m.cfg)
-	if own := m.own.current(); own != nil && m.faults == nil {
+	printVoting(w, p, m.Validator)
+	if own := m.started.Wallet; own != nil && !m.InLab {
 		if a, err := own.Address(wallet.Receive, 0); err == nil {
 			fmt.Fprintf(w, "  wallet   %s\n           its first address, which payments by name go to\n", p.FormatAddress(a))
 		}
 	}
-	if m.cfg.Mine {
+	if m.Start.Role.Mines {
 		m.printMining(w)
 	}
-	if m.auto.isOn() {
-		fmt.Fprintf(w, "  blocks   %s\n", m.auto)
+	if auto := (autoOptions{m.Mining.AutoMine, m.Mining.BlockTime}); auto.isOn() {
+		fmt.Fprintf(w, "  blocks   %s\n", auto)
 	}
-	if m.faults == nil {
+	if !m.InLab {
 		m.printNeighbours(w)
 	}
-	if m.join != "" && localnode.IsNamedNetwork(p) {
-		fmt.Fprintf(w, "  use      %s\n", selectionAdvice(m.identity(), p.Name))
+	if m.Start.Role.Join != "" && localnode.IsNamedNetwork(p) {
+		fmt.Fprintf(w, "  use      %s\n", selectionAdvice(m.Node(), p.Name))
 	}
-	if m.faults == nil && !m.background {
+	if !m.InLab && !m.Start.Background {
 		fmt.Fprintln(w, "Next, in another terminal:")
 		for _, line := range m.nextCommands() {
 			fmt.Fprintf(w, "  %s\n", line)
@@ -85,12 +82,29 @@ func (m *startMessage) print(w io.Writer) {
 	}
 }
 
+// printServers prints the join codes, and the addresses of the page and the optional servers.
+func (m startMessage) printServers(w io.Writer) {
+	if m.Start.Role.Invites {
+		sayInvitation(w, m.Start.Background, m.Params, cmp.Or(m.env.NetworkFile(), cmdutil.NetworkFile), m.started.PeerAddrs)
+	}
+	link, err := rpc.PageLink(cmdutil.ConnectableAddress(m.started.RPC), rpc.Cookie(filepath.Join(m.Dir, cmdutil.CookieFile)))
+	if err == nil {
+		fmt.Fprintf(w, "  page     %s\n", link)
+	}
+	if m.started.Stratum != "" {
+		fmt.Fprintf(w, "  miners   stratum+tcp://%s\n", cmdutil.ConnectableAddress(m.started.Stratum))
+	}
+	if m.started.Metrics != "" {
+		fmt.Fprintf(w, "  metrics  http://%s/metrics\n", m.started.Metrics)
+	}
+}
+
 // printNeighbours names the user's nodes that this one stays apart from, and a stopped one that holds up its verdicts.
-func (m *startMessage) printNeighbours(w io.Writer) {
+func (m startMessage) printNeighbours(w io.Writer) {
 	var apart []string
-	var heaviest *neighbour
-	most, _ := m.self.ReadChain()
-	for _, n := range m.neighbours.current() {
+	var heaviest *noderun.Neighbour
+	most, _ := m.Before.ReadChain()
+	for _, n := range m.started.Neighbours {
 		switch {
 		case n.Apart:
 			apart = append(apart, cmdutil.Printable(n.String()))
@@ -107,57 +121,46 @@ func (m *startMessage) printNeighbours(w io.Writer) {
 	}
 }
 
-func (m *startMessage) printMining(w io.Writer) {
-	limit := uint64(m.cfg.HashRate)
+func (m startMessage) printMining(w io.Writer) {
+	limit := uint64(m.Mining.HashRate)
 	fmt.Fprintf(w, "  mining   %s%s\n", m.rewardWords(), cmdutil.Unless(limit == 0, ", at up to "+cmdutil.FormatHashRate(limit)))
-	if limit > 0 && m.faults == nil {
+	if limit > 0 && !m.InLab {
 		fmt.Fprintf(w, "           `%s` lifts the limit\n", m.env.InOtherTerminal(cmdutil.LiftLimit))
 	}
 }
 
 // peerAddresses returns the node's TCP addresses as HOST:PORT, or its multiaddresses if it has none.
-func (m *startMessage) peerAddresses() []string {
-	if list := tcpAddresses(m.addrs); len(list) > 0 {
+func (m startMessage) peerAddresses() []string {
+	if list := noderun.TCPAddresses(m.started.PeerAddrs); len(list) > 0 {
 		return list
 	}
-	return m.addrs
+	return m.started.PeerAddrs
 }
 
-// tcpAddresses returns the TCP addresses among multiaddresses, as HOST:PORT.
-func tcpAddresses(addrs []string) (list []string) {
-	for _, addr := range addrs {
-		addr, _, _ = strings.Cut(addr, "/p2p/")
-		if at, err := cmdutil.HostPort("listen", addr); err == nil {
-			list = append(list, at)
-		}
-	}
-	return list
-}
-
-func (m *startMessage) rewardWords() string {
+func (m startMessage) rewardWords() string {
 	switch {
-	case m.mineTo != "":
-		return "for " + m.cfg.Params.FormatAddress(m.cfg.Pay)
-	case m.own.current() != nil:
+	case m.Mining.To != nil:
+		return "for " + m.Params.FormatAddress(*m.Mining.To)
+	case m.started.Wallet != nil:
 		return "for this wallet"
 	}
 	return "for your wallet as soon as you have one"
 }
 
 // nextCommands returns the steps that are still missing for a payment between two nodes: a wallet, a peer, a miner.
-func (m *startMessage) nextCommands() (lines []string) {
-	p := m.cfg.Params
-	if m.mineTo == "" && m.own.current() == nil {
+func (m startMessage) nextCommands() (lines []string) {
+	p := m.Params
+	if m.Mining.To == nil && m.started.Wallet == nil {
 		lines = append(lines, m.env.InOtherTerminal("cairn wallet create"+cmdutil.Unless(!forTesting(p), " --no-passphrase")))
 	}
-	if !forTesting(p) || len(m.peers) > 0 || len(m.cfg.Network.AutomaticPeers) > 0 || m.invite {
+	if !forTesting(p) || len(m.Network.Peers)+len(m.started.Dialled) > 0 || m.Start.Role.Invites {
 		return append(lines, m.env.InOtherTerminal("cairn watch"))
 	}
-	usual, at := usualPeer(p), m.peerAddresses()
-	neighbours := m.neighbours.current()
-	if i := slices.IndexFunc(neighbours, func(n neighbour) bool { return n.running && !n.Apart && n.Name != "" }); i >= 0 {
+	usual, at := fmt.Sprint("127.0.0.1:", p.Ports.P2P), m.peerAddresses()
+	neighbours := m.started.Neighbours
+	if i := slices.IndexFunc(neighbours, func(n noderun.Neighbour) bool { return n.Running && !n.Apart && n.Name != "" }); i >= 0 {
 		lines = append(lines, m.env.InOtherTerminal("cairn peers add "+neighbours[i].Name))
-	} else if len(m.listen) == 0 && !slices.Contains(at, usual) { // probably, another node has the usual port
+	} else if len(m.Network.Listen) == 0 && !slices.Contains(at, usual) { // probably, another node has the usual port
 		lines = append(lines, m.env.InOtherTerminal("cairn peers add "+usual))
 	} else if len(at) > 0 {
 		lines = append(lines, m.secondNode())
@@ -166,14 +169,11 @@ func (m *startMessage) nextCommands() (lines []string) {
 }
 
 // secondNode returns the command that starts another node, which connects to this one.
-func (m *startMessage) secondNode() string {
+func (m startMessage) secondNode() string {
 	name := freeName(m.env.Nodes(), "ben") // as in the program's help
-	network := cmdutil.Unless(m.cfg.Params.Name == cmdutil.DefaultNetwork, " --network "+m.cfg.Params.Name)
+	network := cmdutil.Unless(m.Params.Name == cmdutil.DefaultNetwork, " --network "+m.Params.Name)
 	if m.env.NetworkFile() != "" {
-		network = " --network-file " + cmdutil.ShellQuote(filepath.Join(m.self.Dir, cmdutil.NetworkFile))
+		network = " --network-file " + cmdutil.ShellQuote(filepath.Join(m.Before.Dir, cmdutil.NetworkFile))
 	}
-	return "cairn node start " + name + network + cmdutil.Unless(m.cfg.Mine || m.cfg.Params.OnDemand, " --mine")
+	return "cairn node start " + name + network + cmdutil.Unless(m.Start.Role.Mines || m.Params.OnDemand, " --mine")
 }
-
-// forTesting is [localnode.IsForTesting].
-func forTesting(p *chain.Params) bool { return localnode.IsForTesting(p) }

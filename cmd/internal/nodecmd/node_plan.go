@@ -7,11 +7,6 @@ import (
 	"path/filepath"
 	"reflect"
 	"slices"
-	"strings"
-	"sync"
-
-	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
@@ -29,34 +24,39 @@ type startPlan struct {
 	warnings  []string
 }
 
+// startRequest is what the user has asked of `cairn node start` or `cairn node restart`.
+type startRequest struct {
+	env            *cmdutil.Env
+	given          localnode.Flags // from the command line and the environment
+	name, password string          // from any source
+}
+
 // newPlan returns a plan without flags, and the node's network.
-func (o *startOptions) newPlan(env *cmdutil.Env, n localnode.Node) (plan startPlan, p *chain.Params, err error) {
+func (r startRequest) newPlan(n localnode.Node) (plan startPlan, p *chain.Params, err error) {
 	plan = startPlan{node: n}
-	if env.IsGiven("rpc-password") {
-		plan.password = o.rpcPassword
+	if r.env.IsGiven("rpc-password") {
+		plan.password = r.password
 	}
-	p, plan.network, err = networkFlag(env, n)
+	p, plan.network, err = networkFlag(r.env, n)
 	return plan, p, err
 }
 
 // plan returns the plan for a node that is not running.
-func (o *startOptions) plan(env *cmdutil.Env, n localnode.Node) (startPlan, error) {
-	plan, p, err := o.newPlan(env, n)
+func (r startRequest) plan(n localnode.Node) (startPlan, error) {
+	plan, p, err := r.newPlan(n)
 	switch {
 	case err != nil:
-	case env.HasStartFlags() || n.IsNew():
+	case r.env.HasStartFlags() || n.IsNew():
 		plan.newWallet, plan.warnings = forTesting(p), warnOfNamesake(n)
-		plan.flags, err = o.withDefaults(env, n, p)
+		plan.flags, err = r.flagsWithName(n), r.checkName(n)
+		plan.addDefaultPeer(r.env, p)
 	default:
-		if !n.Last.Password && env.Origin("rpc-password") == cmdutil.FromEnvironment { // it is meant for another node
+		if !n.Last.Password && r.env.Origin("rpc-password") == cmdutil.FromEnvironment { // it is meant for another node
 			plan.password = ""
 		}
-		err = plan.repeatLastStart(o.rpcPassword != "")
-		plan.ignored = flagsOnlyIn(o.flagsForKnownNode(env, n), plan.flags)
-		if env.Origin("peer") == cmdutil.FromFile && slices.Equal(plan.flags["peer"], []string{localnode.All}) {
-			plan.warnings = append(plan.warnings, fmt.Sprintf("the remembered --peer all overrides peer in the config file: "+
-				"`%s --without peer` drops it", cmdutil.NodeCommand("restart", n)))
-		}
+		err = plan.repeatLastStart(r.password != "")
+		plan.ignored = flagsOnlyIn(r.flagsForKnownNode(n), plan.flags)
+		plan.warnOfOverriddenFile(r.env)
 	}
 	if err != nil {
 		return plan, err
@@ -78,7 +78,7 @@ func warnOfNamesake(n localnode.Node) []string {
 // networkFlag returns a node's network, and the flag that selects it. A node stays on its network, whatever the
 // environment says.
 func networkFlag(env *cmdutil.Env, n localnode.Node) (*chain.Params, string, error) {
-	p, err := n.Params, error(nil)
+	p, err := n.NextRules(), error(nil)
 	if p == nil || !n.Last.Complete || hasTypedNetwork(env) {
 		if p, err = env.Params(); err != nil {
 			return nil, "", err
@@ -93,51 +93,58 @@ func networkFlag(env *cmdutil.Env, n localnode.Node) (*chain.Params, string, err
 	return p, "--network-file=" + cmdutil.AbsolutePath(env.NetworkFile()), nil
 }
 
-// withDefaults returns the user's flags with those that make a node ready to use: its name and its peers.
-func (o *startOptions) withDefaults(env *cmdutil.Env, n localnode.Node, p *chain.Params) (localnode.Flags, error) {
-	flags := maps.Clone(o.startFlags)
-	if err := o.checkName(env, n); err != nil {
-		return nil, err
-	}
+// flagsWithName returns the user's flags with the node's name.
+func (r startRequest) flagsWithName(n localnode.Node) localnode.Flags {
+	flags := maps.Clone(r.given)
 	if n.Kind == localnode.Named {
-		maps.DeleteFunc(flags, func(flag string, _ []string) bool { return isForAnotherNode(env, flag) })
+		maps.DeleteFunc(flags, func(flag string, _ []string) bool { return isForAnotherNode(r.env, flag) })
 	}
-	if n.Kind == localnode.Named || o.name == "" && n.Name != "" {
+	if n.Kind == localnode.Named || r.name == "" && n.Name != "" {
 		flags["name"] = []string{n.Name}
 	}
-	o.addDefaultPeer(env, flags, p)
-	return flags, nil
+	return flags
 }
 
 // checkName refuses to rename a node whose folder determines its name.
-func (o *startOptions) checkName(env *cmdutil.Env, n localnode.Node) error {
-	if n.Kind == localnode.Named && env.Origin("name") == cmdutil.FromCommandLine && !n.HasName(o.name) {
+func (r startRequest) checkName(n localnode.Node) error {
+	if n.Kind == localnode.Named && r.env.Origin("name") == cmdutil.FromCommandLine && !n.HasName(r.name) {
 		return cmdutil.Usagef("the node's name is %s: omit --name", n.Name)
 	}
 	return nil
 }
 
+// role returns the role that the node's process will have.
+func (plan *startPlan) role(env *cmdutil.Env) localnode.Role {
+	return localnode.RoleOf(env.SettingsOfNode(plan.node, plan.flags))
+}
+
 // addDefaultPeer adds --peer all, unless the flags or the config file choose the node's peers.
-func (o *startOptions) addDefaultPeer(env *cmdutil.Env, flags localnode.Flags, p *chain.Params) {
-	setting := func(flag string, parsed ...string) []string {
-		if values, isSet := flags[flag]; isSet || env.Origin(flag) != cmdutil.FromFile {
-			return values
-		}
-		return parsed
+func (plan *startPlan) addDefaultPeer(env *cmdutil.Env, p *chain.Params) {
+	if forTesting(p) && plan.role(env).LeavesPeersOpen() {
+		plan.flags["peer"] = []string{localnode.All}
 	}
-	hasPeers := len(setting("peer", o.peers...)) > 0 || strings.Join(setting("join", o.join), "") != ""
-	if forTesting(p) && !hasPeers && !slices.Contains(setting("discover", o.discover...), discoverNone) {
-		flags["peer"] = []string{localnode.All}
+}
+
+func (plan *startPlan) hasDefaultPeer() bool {
+	return slices.Equal(plan.flags["peer"], []string{localnode.All})
+}
+
+// warnOfOverriddenFile warns if the config file has come to choose peers since the node got its default.
+func (plan *startPlan) warnOfOverriddenFile(env *cmdutil.Env) {
+	file := localnode.RoleOf(env.SettingsOfNode(plan.node, localnode.Flags{"config": plan.flags["config"]}))
+	if plan.hasDefaultPeer() && !file.LeavesPeersOpen() && !file.DialsAll() {
+		plan.warnings = append(plan.warnings, fmt.Sprintf("the remembered --peer all overrides the peers that the config file chooses: "+
+			"`%s --without peer` drops it", cmdutil.NodeCommand("restart", plan.node)))
 	}
 }
 
 // flagsForKnownNode returns the flags that the user gives to a node which has its own. It omits the variables with
 // which a shell selects another node, or logs in there.
-func (o *startOptions) flagsForKnownNode(env *cmdutil.Env, n localnode.Node) localnode.Flags {
-	flags := maps.Clone(o.startFlags)
+func (r startRequest) flagsForKnownNode(n localnode.Node) localnode.Flags {
+	flags := maps.Clone(r.given)
 	maps.DeleteFunc(flags, func(flag string, _ []string) bool {
-		isLogin := flag == env.Target().User.Flag && env.Origin(flag) == cmdutil.FromEnvironment
-		return isLogin || isForAnotherNode(env, flag) || flag == "name" && n.Kind == localnode.Named
+		isLogin := flag == r.env.Target().User.Flag && r.env.Origin(flag) == cmdutil.FromEnvironment
+		return isLogin || isForAnotherNode(r.env, flag) || flag == "name" && n.Kind == localnode.Named
 	})
 	return flags
 }
@@ -180,50 +187,4 @@ func checkWalletExists(path string) error {
 		return fmt.Errorf("--wallet: %w: create or restore that wallet, or give other flags", err)
 	}
 	return nil
-}
-
-func (plan *startPlan) args() []string {
-	args := []string{"node", "--background", "--data-dir=" + plan.node.Dir, plan.network}
-	if plan.newWallet {
-		args = append(args, "--new-wallet")
-	}
-	return append(args, plan.flags.Args()...)
-}
-
-// environment returns the node's environment. Its settings are in its arguments, except the password, which other users
-// could read there.
-func (plan *startPlan) environment() []string {
-	isSetting := func(entry string) bool { return strings.HasPrefix(strings.ToUpper(entry), cmdutil.EnvPrefix) }
-	return append(slices.DeleteFunc(os.Environ(), isSetting), cmdutil.EnvName("rpc-password")+"="+plan.password)
-}
-
-// nodeFlags returns the definitions of a node's own flags.
-var nodeFlags = sync.OnceValue(func() *pflag.FlagSet {
-	var cmd cobra.Command
-	new(nodeOptions).addFlags(&cmd)
-	return cmd.Flags()
-})
-
-// flagWords returns flags as users type them.
-func flagWords(flags localnode.Flags) string {
-	var words []string
-	for _, arg := range flags.Args() {
-		name, value, _ := strings.Cut(arg, "=")
-		switch f := nodeFlags().Lookup(strings.TrimPrefix(name, "--")); {
-		case f == nil || f.Value.Type() != "bool":
-			words = append(words, name, value)
-		case value == "true":
-			words = append(words, name)
-		default:
-			words = append(words, arg)
-		}
-	}
-	return cmdutil.ShellJoin(words)
-}
-
-// flagsOnlyIn returns the flags of a that b lacks, or has with other values.
-func flagsOnlyIn(a, b localnode.Flags) localnode.Flags {
-	only := maps.Clone(a)
-	maps.DeleteFunc(only, func(name string, values []string) bool { return slices.Equal(values, b[name]) })
-	return only
 }

@@ -5,8 +5,6 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"slices"
-	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -14,6 +12,7 @@ import (
 	"cairn/cmd/internal/localnode"
 	"cairn/dirlock"
 	"cairn/internal/english"
+	"cairn/internal/oserr"
 	"cairn/store"
 )
 
@@ -162,14 +161,7 @@ func warnOfOtherCopies(env *cmdutil.Env, nodes localnode.Nodes) {
 }
 
 func mayHaveRemotePeers(n localnode.Node) bool {
-	flags := n.Last.Flags
-	if flags.Value("invite") == "true" || flags.Value("join") != "" {
-		return true
-	}
-	isRemote := func(peer string) bool {
-		return strings.ContainsAny(peer, ":/") && !strings.Contains(peer, "127.0.0.1") && !strings.Contains(peer, "localhost")
-	}
-	return slices.ContainsFunc(flags["peer"], isRemote) || n.Params != nil && public(n.Params)
+	return n.Last.Role.HasRemotePeers() || n.Params != nil && public(n.Params)
 }
 
 func (o *resetOptions) confirm(env *cmdutil.Env, nodes localnode.Nodes) error {
@@ -187,12 +179,16 @@ func (o *resetOptions) confirm(env *cmdutil.Env, nodes localnode.Nodes) error {
 func deleteChains(nodes localnode.Nodes) error {
 	return whileLocked(nodes, func() error {
 		for _, n := range nodes {
-			if err := store.Remove(n.Dir); err != nil {
+			if err := removeChain(n); err != nil {
 				return fmt.Errorf("delete the chain of %v: %w", n, err)
 			}
 		}
 		return nil
 	})
+}
+
+func removeChain(n localnode.Node) error {
+	return oserr.RetryWhileOpen(func() error { return store.Remove(n.Dir) })
 }
 
 // whileLocked locks all directories before it calls remove, because a node may have started during a question.

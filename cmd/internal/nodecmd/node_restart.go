@@ -1,15 +1,10 @@
 package nodecmd
 
 import (
-	"bytes"
 	"cmp"
 	"context"
-	"encoding/json"
-	"errors"
 	"fmt"
 	"maps"
-	"os"
-	"os/exec"
 	"slices"
 	"strings"
 
@@ -38,7 +33,7 @@ func (o *restartOptions) command() *cobra.Command {
 		Args: cmdutil.RangeArgs(0, "NAME"), ValidArgsFunction: cmdutil.CompleteNodes,
 		PersistentPreRunE: selectNodeToStart, RunE: cmdutil.RunE(o.run),
 	}
-	o.addFlags(cmd)
+	new(nodeFlags).add(cmd)
 	o.addForceFlag(cmd)
 	cmd.Flags().StringArrayVar(&o.without, "without", nil, "drop this `FLAG`, or with FLAG=VALUE one of its values")
 	cmdutil.CommandLineOnly(cmd, "without")
@@ -46,7 +41,7 @@ func (o *restartOptions) command() *cobra.Command {
 }
 
 func (o *restartOptions) run(env *cmdutil.Env, names []string) error {
-	n, err := o.prepare(env, names)
+	request, n, err := o.prepare(env, names)
 	if err != nil {
 		return err
 	}
@@ -54,45 +49,45 @@ func (o *restartOptions) run(env *cmdutil.Env, names []string) error {
 		return fmt.Errorf("no node is called %s: `cairn node list` shows your nodes, and `%s` creates it",
 			n.Name, cmdutil.NodeCommand("start", n))
 	}
-	plan, err := o.planRestart(env, n)
+	plan, err := o.planRestart(request, n)
 	if err != nil {
 		return err
 	}
-	warnings, err := protectInviter(env, n, withJoin(plan.flags, o.join))
+	warnings, err := plan.protectInviter(env)
 	if err != nil {
 		return err
 	}
 	return withStartLock(env, func(n localnode.Node) error {
-		plan, err := o.planRestart(env, n) // another command may have changed the flags in the meantime
+		plan, err := o.planRestart(request, n) // another command may have changed the flags in the meantime
 		if err != nil {
 			return err
 		}
 		plan.warnings = append(plan.warnings, warnings...)
 		if n.IsRunning() {
-			return o.replaceProcess(env, &plan)
+			return o.replaceProcess(request, &plan)
 		}
 		return plan.launchAndShow(env)
 	})
 }
 
 // planRestart returns the plan of the last start, with the user's changes.
-func (o *restartOptions) planRestart(env *cmdutil.Env, n localnode.Node) (startPlan, error) {
+func (o *restartOptions) planRestart(r startRequest, n localnode.Node) (startPlan, error) {
 	if n.IsNew() {
-		return o.plan(env, n)
+		return r.plan(n)
 	}
-	given := o.flagsForKnownNode(env, n)
-	plan, p, err := o.newPlan(env, n)
-	if err := cmp.Or(err, o.checkName(env, n)); err != nil {
+	given := r.flagsForKnownNode(n)
+	plan, p, err := r.newPlan(n)
+	if err := cmp.Or(err, r.checkName(n)); err != nil {
 		return plan, err
 	}
 	needsPassword := n.Last.Password && !o.drops("rpc-user")
-	if !needsPassword && given["rpc-user"] == nil && env.Origin("rpc-password") == cmdutil.FromEnvironment {
+	if !needsPassword && given["rpc-user"] == nil && r.env.Origin("rpc-password") == cmdutil.FromEnvironment {
 		plan.password = "" // it is meant for another node
 	}
-	if err := plan.repeatLastStart(!needsPassword || o.rpcPassword != ""); err != nil {
+	if err := plan.repeatLastStart(!needsPassword || r.password != ""); err != nil {
 		return plan, err
 	}
-	hadDefaultPeer := slices.Equal(plan.flags["peer"], []string{localnode.All})
+	hadDefaultPeer := plan.hasDefaultPeer()
 	if err := o.dropFlags(n, plan.flags); err != nil {
 		return plan, err
 	}
@@ -101,13 +96,14 @@ func (o *restartOptions) planRestart(env *cmdutil.Env, n localnode.Node) (startP
 		plan.flags["name"] = []string{n.Name}
 	}
 	changes := func(flag string) bool { return given[flag] != nil || o.drops(flag) }
-	if given["peer"] == nil && slices.ContainsFunc([]string{"peer", "join", "discover"}, changes) {
+	if given["peer"] == nil && slices.ContainsFunc(localnode.PeerSettings, changes) {
 		if hadDefaultPeer {
 			delete(plan.flags, "peer")
 		}
-		o.addDefaultPeer(env, plan.flags, p)
+		plan.addDefaultPeer(r.env, p)
 	}
-	if o.drops("peer") && given["peer"] == nil && plan.flags.Value("peer") == localnode.All {
+	plan.warnOfOverriddenFile(r.env)
+	if o.drops("peer") && given["peer"] == nil && plan.hasDefaultPeer() {
 		plan.warnings = append(plan.warnings, fmt.Sprintf("without --peer, it connects to all your nodes: `%s --discover none` prevents that",
 			cmdutil.NodeCommand("restart", n)))
 	}
@@ -133,7 +129,7 @@ func (o *restartOptions) dropFlags(n localnode.Node, flags localnode.Flags) erro
 	for _, word := range o.without {
 		flag, value, hasValue := parseWithout(word)
 		dropped := dropValues(flags, flag, func(v string) bool { return !hasValue || v == value })
-		if len(dropped) == 0 && (len(flags[flag]) > 0 || nodeFlags().Lookup(flag) == nil && flag != "config") {
+		if len(dropped) == 0 && (len(flags[flag]) > 0 || flagDefinitions().Lookup(flag) == nil && flag != "config") {
 			return cmdutil.Usagef("--without %s: %v has no such flag; its flags are: %s", word, n, has)
 		}
 	}
@@ -141,12 +137,12 @@ func (o *restartOptions) dropFlags(n localnode.Node, flags localnode.Flags) erro
 }
 
 // replaceProcess stops a running node, and starts it with a plan. If that fails, it starts the node as before.
-func (o *restartOptions) replaceProcess(env *cmdutil.Env, plan *startPlan) error {
-	n := plan.node
+func (o *restartOptions) replaceProcess(r startRequest, plan *startPlan) error {
+	env, n := r.env, plan.node
 	if err := plan.check(env); err != nil {
 		return fmt.Errorf("%v keeps running with its old flags: %w", n, err)
 	}
-	if fetchState(env, n).Mining && !env.IsSet("mine") && !o.drops("mine") && plan.flags.Value("mine") != "true" {
+	if fetchState(env, n).Mining && !env.IsSet("mine") && !o.drops("mine") && !plan.role(env).Mines {
 		plan.warnings = append(plan.warnings, fmt.Sprintf("it was mining without the flag --mine, and has stopped that: `%s --mine` adds it",
 			cmdutil.NodeCommand("restart", n)))
 	}
@@ -162,7 +158,7 @@ func (o *restartOptions) replaceProcess(env *cmdutil.Env, plan *startPlan) error
 	if err == nil || slices.Equal(plan.flags.Args(), n.Last.Flags.Args()) {
 		return plan.show(env, result, err)
 	}
-	previous := startPlan{node: n, network: plan.network, flags: n.Last.Flags, password: cmdutil.Unless(!n.Last.Password, o.rpcPassword)}
+	previous := startPlan{node: n, network: plan.network, flags: n.Last.Flags, password: cmdutil.Unless(!n.Last.Password, r.password)}
 	if _, failed := previous.launch(env); failed != nil {
 		return fmt.Errorf("%v has stopped, and did not start: %w; nor did it with its old flags: %w", n, err, failed)
 	}
@@ -173,24 +169,4 @@ func (o *restartOptions) replaceProcess(env *cmdutil.Env, plan *startPlan) error
 func uninterrupted(env *cmdutil.Env, note string) (_ *cmdutil.Env, done func() bool) {
 	done = context.AfterFunc(env.Context(), func() { fmt.Fprintln(env.Err, cmdutil.Printable(note)) })
 	return env.WithContext(context.WithoutCancel(env.Context())), done
-}
-
-// check lets a process of the node check the flags, together with its config file, without opening its files or ports.
-func (plan *startPlan) check(env *cmdutil.Env) error {
-	program, err := os.Executable()
-	if err != nil {
-		return err
-	}
-	var printed bytes.Buffer
-	process := exec.CommandContext(env.Context(), program, append(plan.args(), "--check")...)
-	process.Dir, process.Env, process.Stderr = plan.node.Dir, plan.environment(), &printed
-	out, err := process.Output()
-	var report startReport
-	if json.Unmarshal(out, &report) == nil {
-		return errors.New(report.Error)
-	}
-	if _, text, found := strings.Cut(printed.String(), "cairn: "); found && err != nil { // it could not read its config file
-		return errors.New(strings.TrimSpace(text))
-	}
-	return err
 }

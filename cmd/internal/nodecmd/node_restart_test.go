@@ -24,11 +24,11 @@ func restartPlan(t *testing.T, args string) string {
 		t.Fatal(err)
 	}
 	env := cmdutil.NewEnv(cmd)
-	n, err := o.prepare(env, nil)
+	request, n, err := o.prepare(env, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
-	plan, err := o.planRestart(env, n)
+	plan, err := o.planRestart(request, n)
 	if err != nil {
 		return err.Error()
 	}

@@ -16,6 +16,7 @@ import (
 	"cairn/dirlock"
 	"cairn/finality"
 	"cairn/internal/datadir"
+	"cairn/internal/oserr"
 	"cairn/store"
 	"cairn/wallet"
 )
@@ -23,11 +24,11 @@ import (
 // deleteFiles deletes the files that Cairn has written for the node, whose directory the caller has locked. The node's
 // key and network are last: until then the node is listed, so the command can be repeated after a crash.
 func (r *removedNode) deleteFiles() error {
-	if err := store.Remove(r.Dir); err != nil {
+	if err := removeChain(r.node); err != nil {
 		return err
 	}
 	for _, folder := range ownFolders(r.node) {
-		if err := os.RemoveAll(filepath.Join(r.Dir, folder)); err != nil {
+		if err := oserr.RetryWhileOpen(func() error { return os.RemoveAll(filepath.Join(r.Dir, folder)) }); err != nil {
 			return err
 		}
 	}
@@ -40,7 +41,8 @@ func (r *removedNode) deleteFiles() error {
 	}
 	for _, path := range paths {
 		for _, file := range append(leftoversOf(path), path) {
-			if err := os.Remove(file); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			err := oserr.RetryWhileOpen(func() error { return os.Remove(file) })
+			if err != nil && !errors.Is(err, fs.ErrNotExist) {
 				return err
 			}
 		}
@@ -106,7 +108,7 @@ func ownFiles(n localnode.Node) []string {
 	if n.Kind != localnode.Elsewhere || n.Last.Reserved {
 		names = append(names, datadir.Log, datadir.OlderLog)
 	}
-	names = append(names, datadir.LastStart+damagedSuffix, datadir.LastStart, datadir.HostKey)
+	names = append(names, datadir.LastStart+localnode.DamagedSuffix, datadir.LastStart, datadir.HostKey)
 	if n.Kind != localnode.Elsewhere || wroteNetworkFile(n) {
 		names = append(names, datadir.Network)
 	}

@@ -11,6 +11,7 @@ import (
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
+	"cairn/cmd/internal/noderun"
 	"cairn/dirlock"
 	"cairn/internal/datadir"
 	"cairn/internal/testfile"
@@ -24,7 +25,7 @@ func nodeWithCoins(t *testing.T, folder string, p *chain.Params, last localnode.
 	n := stoppedNode(t, folder, p, last)
 	_, err := wallet.Create(n.Wallet, p.Name, wallet.PrefundedMnemonic, "", wallet.Options{NoPassphrase: true})
 	create := func(*store.Badger) error { return nil }
-	for _, err := range []error{err, store.Remove(n.Dir), withStore(storeIn(n.Dir, p, slog.New(slog.DiscardHandler)), create)} {
+	for _, err := range []error{err, store.Remove(n.Dir), withStore(noderun.StoreConfig(n.Dir, p, slog.New(slog.DiscardHandler)), create)} {
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -139,11 +140,16 @@ func TestNodeOnOtherComputerIsNamedAndProtected(t *testing.T) {
 	testfile.Write(t, filepath.Join(home.Dir, datadir.RPCAddr), "127.0.0.1:0\n")
 	writers := []string{"node start", "node restart", "node reset home --yes", "node rm home --yes"}
 	for _, line := range writers {
-		run(strings.Fields(line)...).Expect(t, cmdutil.ExitFailure, "home may still run on the computer pc-1", "--force")
+		run(strings.Fields(line)...).Expect(t, cmdutil.ExitFailure, "on the computer pc-1, and may still run there", "--force")
 	}
-	run("node", "list").Expect(t, cmdutil.ExitOK, "on pc-1")
-	run("status").Expect(t, cmdutil.ExitFailure, "pc-1")
-	run("node", "stop", "--all").Expect(t, cmdutil.ExitOK, "pc-1")
+	const wayOut = "`cairn node start home --force`"
+	run("node", "list").Expect(t, cmdutil.ExitOK, "killed, or on pc-1")
+	run("node", "list", "--json").Expect(t, cmdutil.ExitOK, `"state": "killed"`, `"computer": "pc-1"`)
+	run("status").Expect(t, cmdutil.ExitFailure, "pc-1", wayOut)
+	for _, selection := range []string{"--all", "home"} {
+		run("node", "stop", selection).Expect(t, cmdutil.ExitOK, "pc-1", wayOut)
+	}
+	run("node", "rm", "home", "--yes").Expect(t, cmdutil.ExitFailure, "may still run") // stopping has not cleared the doubt
 	run("node", "reset", "--yes", "--force").Expect(t, cmdutil.ExitOK, "deleted the chain of home")
 	run("node", "list").Expect(t, cmdutil.ExitOK, "stopped")
 

@@ -11,7 +11,6 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
-	"cairn/cmd/internal/target"
 	"cairn/internal/datadir"
 	"cairn/rpc"
 	"cairn/store"
@@ -54,7 +53,7 @@ func announceRemoval(env *cmdutil.Env, n localnode.Node, others localnode.Nodes)
 
 // reasonToKeep returns why a node's wallet must outlast it, or "".
 func reasonToKeep(n localnode.Node, w *wallet.Wallet, others localnode.Nodes) string {
-	sharing := slices.IndexFunc(others, func(other localnode.Node) bool { return target.SameFile(other.Wallet, n.Wallet) })
+	sharing := slices.IndexFunc(others, func(other localnode.Node) bool { return localnode.SameFile(other.Wallet, n.Wallet) })
 	linked, notLink := os.Readlink(n.Wallet)
 	switch {
 	case public(&chain.Params{Name: w.Network()}), n.Params != nil && w.Network() != n.Params.Name:

@@ -10,8 +10,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/spf13/cobra"
-
 	"cairn/chain"
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
@@ -64,7 +62,7 @@ func TestSettingsRelateNodesAsInTheTable(t *testing.T) {
 func startSolo(t *testing.T, source, flag, value string) (relation, args string) {
 	cmdtest.InEmptyHome(t)
 	home := stoppedNode(t, ".cairn/regtest", chain.Regtest(), localnode.Start{})
-	writeOldRecord(t, home.Dir, `"peer": ["all"]`, 1)
+	writeOldRecord(t, home.Dir, `"peer": ["all"]`, 32421)
 	dir := cmdutil.AbsolutePath(".cairn/nodes/solo")
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		t.Fatal(err)
@@ -80,81 +78,41 @@ func startSolo(t *testing.T, source, flag, value string) (relation, args string)
 	}
 	if source == "0.8.0" {
 		stoppedNode(t, dir, chain.Regtest(), localnode.Start{})
-		writeOldRecord(t, dir, fmt.Sprintf("%q: [%q]", flag, value), 2)
+		writeOldRecord(t, dir, fmt.Sprintf("%q: [%q]", flag, value), 32431)
 		return describeRelation(t, home.Dir, dir, false), ""
 	}
 	plan := planOfStart(t, typed)
 	t.Setenv(cmdutil.EnvName(flag), "") // the node's process does not inherit it
-	stoppedNode(t, dir, chain.Regtest(), recordOfProcess(t, plan.args()[1:]))
+	setup, _, err := setupOf(t, plan.args()[1:]...)
+	if err != nil {
+		t.Fatal(err)
+	}
+	stoppedNode(t, dir, chain.Regtest(), setup.Start)
 	return describeRelation(t, home.Dir, dir, flag == "join"), flagWords(plan.flags)
 }
 
 func writeOldRecord(t *testing.T, dir, flags string, port int) {
 	testfile.Write(t, filepath.Join(dir, datadir.LastStart),
-		fmt.Sprintf(`{"flags": {%s}, "complete": true, "background": true, "peer_addr": "127.0.0.1:%d"}`, flags, port))
+		fmt.Sprintf(`{"flags": {%s}, "complete": true, "background": true, "peer_port": %d}`, flags, port))
 }
 
-// configured parses the arguments of a command below `cairn node`, and applies the environment and the config file.
-func configured(t *testing.T, cmd *cobra.Command, args []string) (env *cmdutil.Env, names []string) {
-	t.Helper()
-	if err := cmd.ParseFlags(args); err != nil {
-		t.Fatal(err)
-	}
-	cmd.SetContext(t.Context())
-	names = cmd.Flags().Args()
-	if err := selectNodeToStart(cmd, names); err != nil {
-		t.Fatal(err)
-	}
-	return cmdutil.NewEnv(cmd), names
-}
-
-func planOfStart(t *testing.T, args []string) startPlan {
-	var o startOptions
-	cmd := &cobra.Command{Use: "start"}
-	o.addFlags(cmd)
-	cmdtest.Tree(cmdutil.Group("node", "", cmdutil.WithParentSection(cmd)))
-	env, names := configured(t, cmd, args)
-	n, err := o.prepare(env, names)
-	if err != nil {
-		t.Fatal(err)
-	}
-	plan, err := o.plan(env, n)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return plan
-}
-
-// recordOfProcess returns the record that `cairn node` would write.
-func recordOfProcess(t *testing.T, args []string) localnode.Start {
-	var o nodeOptions
-	cmd := &cobra.Command{Use: "node"}
-	o.addFlags(cmd)
-	o.addBackgroundFlags(cmd)
-	cmdtest.Tree(cmd)
-	env, _ := configured(t, cmd, args)
-	o.startFlags, o.own = o.flagsToRemember(env), new(userWallet)
-	return o.startRecord("", []string{"/ip4/127.0.0.1/tcp/2"})
-}
-
-// describeRelation lets both nodes run with different chains, and returns the words of the table that apply.
+// describeRelation gives the nodes different chains, and returns the words of the table that apply.
 func describeRelation(t *testing.T, homeDir, soloDir string, notesClass bool) string {
 	home, solo := localnode.At(homeDir), localnode.At(soloDir)
 	for _, n := range []localnode.Node{home, solo} {
 		if err := os.Mkdir(filepath.Join(n.Dir, "chain"), 0o700); err != nil {
 			t.Fatal(err)
 		}
-		if err := n.NoteChain(localnode.Chain{First: cmdtest.ID(n.Name), Height: 1, Class: notesClass && n.Is(soloDir)}); err != nil {
+		note := localnode.Chain{First: cmdtest.ID(n.Name), Height: 1, Class: notesClass && n.Is(soloDir)}
+		if err := note.Write(n.Dir); err != nil {
 			t.Fatal(err)
 		}
-		hold(t, n)
 	}
-	ofHome := &neighbourhood{self: home}
-	seen := ofHome.current()[0]
+	seen := home.Neighbours(localnode.Nodes{solo})[0]
 	home.Last = localnode.Start{}
 	seeks := solo.Neighbours(localnode.Nodes{home})[0].Linked
 	var words []string
-	for i, applies := range []bool{seen.Linked, seen.Apart, len(ofHome.addressesForAll(false)) > 0, seeks, seen.mines()} {
+	for i, applies := range []bool{seen.Linked, seen.Apart, seen.IsAmongAll(false), seeks, seen.Mines()} {
 		if applies {
 			words = append(words, []string{"linked", "apart", "dialled", "seeks", "mines"}[i])
 		}

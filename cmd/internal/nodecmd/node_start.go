@@ -3,16 +3,11 @@ package nodecmd
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
-	"os"
-	"regexp"
 	"slices"
 	"strings"
-	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -31,7 +26,6 @@ const (
 )
 
 type startOptions struct {
-	nodeOptions
 	takeover
 	selection nodeSelection
 }
@@ -51,7 +45,7 @@ func nodeStartCommand() *cobra.Command {
 			"  cairn node start tester --network regtest",
 		PersistentPreRunE: selectNodeToStart, RunE: cmdutil.RunE(o.run),
 	}
-	o.addFlags(cmd)
+	new(nodeFlags).add(cmd)
 	o.addForceFlag(cmd)
 	o.selection.addFlag(cmd, "start all your nodes as they last ran, or those of --network")
 	cmd.Args = cmdutil.RangeArgs(0, "NAME")
@@ -108,18 +102,21 @@ func (o *startOptions) run(env *cmdutil.Env, names []string) error {
 	if o.selection.all {
 		return o.startAll(env, names)
 	}
-	if _, err := o.prepare(env, names); err != nil {
-		return err
-	}
-	warnings, err := o.protectInviterAtStart(env)
+	request, n, err := o.prepare(env, names)
 	if err != nil {
 		return err
 	}
+	var warnings []string
+	if plan, err := request.plan(n); err == nil && !n.IsRunning() { // the second plan reports an error
+		if warnings, err = plan.protectInviter(env); err != nil {
+			return err
+		}
+	}
 	return withStartLock(env, func(n localnode.Node) error {
 		if n.IsRunning() {
-			return o.showRunning(env, n)
+			return request.showRunning(n)
 		}
-		plan, err := o.plan(env, n)
+		plan, err := request.plan(n) // another command may have changed the flags in the meantime
 		if err != nil {
 			return err
 		}
@@ -129,17 +126,19 @@ func (o *startOptions) run(env *cmdutil.Env, names []string) error {
 }
 
 // prepare reads the flags, and returns their node if this computer may start it.
-func (o *startOptions) prepare(env *cmdutil.Env, names []string) (n localnode.Node, err error) {
-	o.startFlags = o.flagsToRemember(env)
-	if err := o.applyJoinCode(env); err != nil { // it may select another network, and so another directory
-		return n, err
+func (o *startOptions) prepare(env *cmdutil.Env, names []string) (r startRequest, n localnode.Node, err error) {
+	given, err := selectNetworkToJoin(env, true) // another network has another directory
+	if err != nil {
+		return r, n, err
 	}
+	settings := env.Settings()
+	r = startRequest{env: env, given: given, name: settings.Value("name"), password: settings.Value("rpc-password")}
 	warnOfOtherNetwork(env, names)
 	n, err = env.Node()
 	if err := cmp.Or(err, refuseLabNode(n, "start")); err != nil {
-		return n, err
+		return r, n, err
 	}
-	return n, o.confirmTakeover(env, n)
+	return r, n, o.confirmTakeover(env, n)
 }
 
 // withStartLock calls start with the command's node. Other starts wait until it returns, so it must not ask the user.
@@ -157,25 +156,6 @@ func withStartLock(env *cmdutil.Env, start func(localnode.Node) error) error {
 	return start(n)
 }
 
-func (plan *startPlan) launchAndShow(env *cmdutil.Env) error {
-	result, err := plan.launch(env)
-	return plan.show(env, result, err)
-}
-
-// show reports the outcome of launch.
-func (plan *startPlan) show(env *cmdutil.Env, result startResult, err error) error {
-	switch n := plan.node; {
-	case env.Context().Err() != nil:
-		return cmdutil.Unknown(fmt.Errorf("interrupted, but %v continues to start: `%s` stops it", n, cmdutil.NodeCommand("stop", n)))
-	case err != nil && !env.HasStartFlags() && len(n.Last.Flags) > 0:
-		return fmt.Errorf("%v did not start: %w\nIt remembers the flags %s: `%s --without FLAG` drops one",
-			n, err, flagWords(n.Last.Flags), cmdutil.NodeCommand("restart", n))
-	case err != nil:
-		return fmt.Errorf("%v did not start: %w", n, err)
-	}
-	return env.ShowDone(result, result.print)
-}
-
 // warnOfOtherNetwork warns if the node that the user has named belongs to another network than the selected one. The
 // user may have meant a new node, but a name is unique across networks.
 func warnOfOtherNetwork(env *cmdutil.Env, names []string) {
@@ -189,83 +169,6 @@ func warnOfOtherNetwork(env *cmdutil.Env, names []string) {
 	}
 	fmt.Fprintln(env.Err, cmdutil.Printable(fmt.Sprintf("warning: %v is a node of %s, not of %s: for a new node, choose a free name, "+
 		"as in `cairn node start %s --network %[3]s`", n, n.Params.Name, selected.Name, freeName(env.Nodes(), n.Name))))
-}
-
-// launch starts the node. If its first start fails, launch leaves no files of its own behind.
-func (plan *startPlan) launch(env *cmdutil.Env) (r startResult, err error) {
-	n := plan.node
-	_, noDir := os.Stat(n.Dir)
-	_, noLog := os.Stat(n.LogPath())
-	if _, err := makeDataDir(env); err != nil {
-		return r, err
-	}
-	claimForThisComputer(n)
-	r.New = n.IsNew()
-	if !r.New {
-		r.Added, r.Removed = flagsOnlyIn(plan.flags, n.Last.Flags), flagsOnlyIn(n.Last.Flags, plan.flags)
-	}
-	if r.Message, err = plan.runDetached(env.Context()); err != nil {
-		if env.Context().Err() != nil { // the node is still using its files
-			return r, err
-		}
-		if n.IsNew() && noLog != nil {
-			_ = os.Remove(n.LogPath())
-		}
-		if noDir != nil {
-			_ = os.Remove(n.Dir) // only if it is empty
-		}
-		return r, err
-	}
-	r.Tried = awaitPeers(env, n)
-	r.Started, r.Warnings, r.nodeState = true, plan.warnings, fetchState(env, localnode.At(n.Dir))
-	if len(plan.ignored) > 0 {
-		r.Ignored, r.Restart = plan.ignored, restartCommand(r.node, plan.ignored)
-		r.Warnings = append(r.Warnings, "a start without flags repeats the last one, and ignores the environment: `"+r.Restart+"` applies it")
-	}
-	if !n.IsRunning() {
-		return r, fmt.Errorf("it has stopped again: see `%s`", cmdutil.NodeCommand("logs", n))
-	}
-	return r, nil
-}
-
-// loggedWarning matches a warning or an error in a log of either format, without its time.
-var loggedWarning = regexp.MustCompile(`(?m)^\S+? ?"?level"?[=:]"?(?:WARN|ERROR)"?[ ,]"?msg"?[=:](.*)$`)
-
-// runDetached runs the node until it has sent its start message. It adds what the node has warned of by then to the
-// plan's warnings.
-func (plan *startPlan) runDetached(ctx context.Context) (string, error) {
-	log, err := plan.node.OpenLog()
-	if err != nil {
-		return "", err
-	}
-	defer log.Close()
-	process, err := cmdutil.NewDetached(log, plan.args()...)
-	if err != nil {
-		return "", err
-	}
-	out, in, err := os.Pipe() // that of StdoutPipe would close before the error of an ended process is read
-	if err != nil {
-		return "", err
-	}
-	defer out.Close()
-	process.Dir, process.Env, process.Stdout = plan.node.Dir, plan.environment(), in
-	var report startReport
-	var isReady atomic.Bool
-	var reader sync.WaitGroup
-	reader.Go(func() { isReady.Store(json.NewDecoder(out).Decode(&report) == nil && report.Error == "") })
-	err = process.RunUntil(ctx, isReady.Load)
-	_ = in.Close()
-	if ctx.Err() != nil {
-		return "", ctx.Err()
-	}
-	reader.Wait()
-	if report.Error != "" {
-		return "", errors.New(report.Error)
-	}
-	for _, match := range loggedWarning.FindAllStringSubmatch(process.Logged(), -1) {
-		plan.warnings = append(plan.warnings, match[1])
-	}
-	return report.Message, err
 }
 
 // awaitPeers waits until a node is connected to each of its peers, or knows why not.

@@ -9,31 +9,31 @@ import (
 )
 
 // showRunning is the result of `cairn node start` for a node that already runs.
-func (o *startOptions) showRunning(env *cmdutil.Env, n localnode.Node) error {
-	result := startResult{nodeState: fetchState(env, n)}
+func (r startRequest) showRunning(n localnode.Node) error {
+	result := startResult{nodeState: fetchState(r.env, n)}
 	if result.State != stateRunning {
 		if err := checkCookie(n); err != nil {
 			return err
 		}
 		return fmt.Errorf("process %d holds %s, but does not answer: it may be starting or stopping, so try again later", result.PID, n.Dir)
 	}
-	given := o.flagsForKnownNode(env, n)
+	given := r.flagsForKnownNode(n)
 	result.Ignored = flagsOnlyIn(given, n.Last.Flags)
-	if given["mine"] != nil && o.mine != result.Mining { // `cairn mine` changes no flag
+	if given["mine"] != nil && localnode.RoleOf(given).Mines != result.Mining { // `cairn mine` changes no flag
 		result.Ignored["mine"] = given["mine"]
 	}
 	if len(result.Ignored) > 0 {
 		result.Restart = restartCommand(n, result.Ignored)
 	}
-	return env.Show(result, func(out io.Writer) {
+	return r.env.Show(result, func(out io.Writer) {
 		fmt.Fprintf(out, "%v is already running, so nothing has changed\n", n)
 		if result.Restart != "" {
 			fmt.Fprintf(out, "To apply these flags, and keep its others, run `%s`\n", result.Restart)
-		} else if result.Version != env.Version {
+		} else if result.Version != r.env.Version {
 			fmt.Fprintf(out, "To run it with this program, run `%s`\n", cmdutil.NodeCommand("restart", n))
 		}
-		if result.Version != env.Version {
-			fmt.Fprintf(out, "It has version %s, and this program %s\n", result.Version, env.Version)
+		if result.Version != r.env.Version {
+			fmt.Fprintf(out, "It has version %s, and this program %s\n", result.Version, r.env.Version)
 		}
 	})
 }

@@ -15,6 +15,7 @@ import (
 
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
+	"cairn/cmd/internal/target"
 )
 
 type stopOptions struct{ nodeSelection }
@@ -39,8 +40,9 @@ func (o *stopOptions) run(env *cmdutil.Env, names []string) error {
 	if err != nil {
 		return err
 	}
+	warnOfOtherComputers(env, nodes)
 	if o.all {
-		nodes = runningNodes(env, nodes)
+		nodes = nodes.Where(localnode.Node.IsRunning)
 	}
 	none := "none of your nodes was running"
 	if len(nodes) > 0 {
@@ -70,17 +72,14 @@ func (o *stopOptions) run(env *cmdutil.Env, names []string) error {
 	return errors.Join(append(failures, shown)...)
 }
 
-// runningNodes returns the nodes whose directories a process holds. It warns of those that may run on another computer
-// without holding them, but may also have been killed long ago.
-func runningNodes(env *cmdutil.Env, nodes localnode.Nodes) (running localnode.Nodes) {
+// warnOfOtherComputers names the nodes that may run on another computer without holding their directories. They may
+// also have been killed long ago.
+func warnOfOtherComputers(env *cmdutil.Env, nodes localnode.Nodes) {
 	for _, n := range nodes {
-		if n.IsRunning() {
-			running = append(running, n)
-		} else if n.OtherComputer() != "" {
-			fmt.Fprintln(env.Err, cmdutil.Printable(fmt.Sprint("warning: ", elsewhereError(n))))
+		if !n.IsRunning() && n.OtherComputer() != "" {
+			fmt.Fprintln(env.Err, cmdutil.Printable("warning: "+target.OtherComputerAdvice(n)))
 		}
 	}
-	return running
 }
 
 // checkCookie returns an error if the node runs as another user, so that this one cannot log in.
@@ -94,11 +93,11 @@ func checkCookie(n localnode.Node) error {
 // stopNode stops a node, and describes the outcome. It waits for a node that is still starting. It sends no signal,
 // because the id in the directory's lock may be that of a process in a container.
 func stopNode(env *cmdutil.Env, n localnode.Node) (outcome string, err error) {
-	if n.OtherComputer() != "" && fetchState(env, n).State != stateRunning {
-		return "was not stopped", elsewhereError(n)
-	}
 	if !n.IsRunning() {
 		return "was not running", nil
+	}
+	if n.OtherComputer() != "" && fetchState(env, n).State != stateRunning {
+		return "was not stopped", errors.New(target.OtherComputerAdvice(n))
 	}
 	if err := checkCookie(n); err != nil {
 		return "is still running", err

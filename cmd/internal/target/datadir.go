@@ -50,23 +50,32 @@ func (t Target) Params() (*chain.Params, error) {
 	if err != nil {
 		return asked, nil //nolint:nilerr // commands that need the data directory report the error
 	}
-	held, err := localnode.RecordedNetwork(dir)
-	dirDecides := !t.HasNetwork() || t.DataDir.outranks(t.Network) && t.DataDir.outranks(t.NetworkFile)
-	switch {
-	case err != nil:
-		return nil, err
-	case held == nil:
+	n := localnode.At(dir)
+	if n.Params == nil {
+		if _, damaged := localnode.RecordedNetwork(dir); damaged != nil {
+			return nil, damaged
+		}
 		return asked, nil
-	case held.Name != asked.Name && dirDecides:
-		return held, nil
 	}
-	return asked, sameRules(dir, held, asked)
+	dirDecides := !t.HasNetwork() || t.DataDir.outranks(t.Network) && t.DataDir.outranks(t.NetworkFile)
+	if n.Params.Name != asked.Name && dirDecides {
+		return n.NextRules(), nil
+	}
+	return asked, checkRules(dir, n, asked)
+}
+
+// SelectedFile returns the path of the file that NamedNetwork reads, or "" if a name selects the network.
+func (t Target) SelectedFile() string {
+	if t.Network.outranks(t.NetworkFile) {
+		return ""
+	}
+	return t.NetworkFile.Value
 }
 
 // NamedNetwork returns the network that --network or --network-file selects, or else the default one.
 func (t Target) NamedNetwork() (*chain.Params, error) {
-	path, name := t.NetworkFile.Value, t.Network.Value
-	if path == "" || t.Network.outranks(t.NetworkFile) {
+	path, name := t.SelectedFile(), t.Network.Value
+	if path == "" {
 		p, err := localnode.Network(name)
 		if errors.Is(err, localnode.ErrNoNetwork) {
 			err = Usagef("%w; create one with `cairn network new NAME`, name a node's directory with --data-dir, or give its --network-file", err)

@@ -64,5 +64,5 @@ func servesAt(n localnode.Node, rpc Setting) bool {
 
 // isCookieOf also recognises the cookie of a stopped node, which does not exist.
 func isCookieOf(n localnode.Node, path string) bool {
-	return SameFile(path, filepath.Join(n.Dir, datadir.Cookie)) || filepath.Base(path) == datadir.Cookie && n.Is(filepath.Dir(path))
+	return localnode.SameFile(path, filepath.Join(n.Dir, datadir.Cookie)) || filepath.Base(path) == datadir.Cookie && n.Is(filepath.Dir(path))
 }

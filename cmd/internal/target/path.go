@@ -18,10 +18,3 @@ func AbsolutePath(path string) string {
 	}
 	return path
 }
-
-// SameFile reports whether two paths name the same existing file.
-func SameFile(a, b string) bool {
-	first, errA := os.Stat(a)
-	second, errB := os.Stat(b)
-	return errA == nil && errB == nil && os.SameFile(first, second)
-}

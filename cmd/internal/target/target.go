@@ -39,7 +39,7 @@ func Resolve(r Request) (Target, error) {
 	if err != nil {
 		return t, err
 	}
-	if t.Lab.Value != "" && !SameFile(t.Lab.Value, l.Dir) {
+	if t.Lab.Value != "" && !localnode.SameFile(t.Lab.Value, l.Dir) {
 		t.warnf("%v is that of the lab in %s, although the %s names %s: add --dir to select that lab", n, l.Dir, t.Lab.From, t.Lab.Value)
 	}
 	return t.withLabNode(l, n), nil
@@ -70,6 +70,9 @@ func (t Target) withNode(n localnode.Node) Target {
 		t.Network.overrideUnlessTyped(n.Params.Name)
 		t.NetworkFile.override(filepath.Join(n.Dir, datadir.Network))
 	}
+	if n.FollowsOriginal() {
+		t.NetworkFile.override("")
+	}
 	return t
 }
 
@@ -84,7 +87,7 @@ func (t Target) withLabNode(l *Lab, n localnode.Node) Target {
 	if n.Params != nil {
 		t.Network.override(n.Params.Name)
 	}
-	if path, _ := t.WalletPath(); t.Wallet.Value != "" && !t.Wallet.IsTyped() && !SameFile(path, n.Wallet) {
+	if path, _ := t.WalletPath(); t.Wallet.Value != "" && !t.Wallet.IsTyped() && !localnode.SameFile(path, n.Wallet) {
 		t.warnf("the wallet is %s, from the %s, and not that of %v: add --wallet %s to use that", path, t.Wallet.From, n, advice.Quote(n.Wallet))
 	}
 	return t

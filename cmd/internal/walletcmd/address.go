@@ -9,7 +9,6 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
-	"cairn/cmd/internal/walletview"
 	"cairn/rpc"
 	"cairn/wallet"
 )
@@ -136,14 +135,4 @@ func skipPaidAddresses(env *cmdutil.Env, w *wallet.Wallet) error {
 	}
 	_, err := loadView(env, w, 0)
 	return err
-}
-
-// MiningAddress returns a new address for the rewards of a node's miner. Starts without a block leave such addresses
-// unused, so it returns the wallet's first address instead once its spare addresses are low. No payment request
-// contains that address.
-func MiningAddress(w *wallet.Wallet) (chain.Address, error) {
-	if walletview.LowOnAddresses(w) {
-		return w.Address(wallet.Receive, 0)
-	}
-	return w.NextRewardAddress()
 }

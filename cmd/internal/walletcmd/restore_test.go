@@ -8,6 +8,7 @@ import (
 	"cairn/chain"
 	"cairn/chain/chaintest"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/walletview"
 	"cairn/rpc"
 	"cairn/wallet"
 )
@@ -105,7 +106,7 @@ func TestMiningAddressStaysWithinGapLimit(t *testing.T) {
 	first, w := n.address(), n.openWallet()
 	n.must(w.Advance(wallet.Usage{Receive: wallet.RestoreGap/2 - 1}))
 	for start, wantFirst := range []bool{false, true, true} {
-		if a, err := MiningAddress(w); (a == first) != wantFirst || err != nil || w.Next(wallet.Receive) != wallet.RestoreGap/2 {
+		if a, err := walletview.MiningAddress(w); (a == first) != wantFirst || err != nil || w.Next(wallet.Receive) != wallet.RestoreGap/2 {
 			t.Errorf("start %d: %v, %v; %d addresses are used up", start, a, err, w.Next(wallet.Receive))
 		}
 	}

@@ -102,3 +102,13 @@ func (v *View) NeededGap() uint32 {
 	}
 	return needed
 }
+
+// MiningAddress returns a new address for the rewards of a node's miner. Starts without a block leave such addresses
+// unused, so it returns the wallet's first address instead once its spare addresses are low. No payment request
+// contains that address.
+func MiningAddress(w *wallet.Wallet) (chain.Address, error) {
+	if LowOnAddresses(w) {
+		return w.Address(wallet.Receive, 0)
+	}
+	return w.NextRewardAddress()
+}

@@ -1,4 +1,4 @@
-package nodecmd
+package noderun
 
 import (
 	"context"
@@ -29,25 +29,25 @@ type probeAnswer struct {
 }
 
 // addAnswers sets the fields Off and Ban in a list that describes the given nodes.
-func (c *probeCache) addAnswers(list []rpc.Neighbour, nodes []neighbour, self localnode.Node) {
+func (c *probeCache) addAnswers(list []rpc.Neighbour, nodes []Neighbour, self localnode.Node) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if time.Since(c.at) >= probesLast {
 		c.answers, c.at = askNeighbours(nodes, self), time.Now()
 	}
 	for i, n := range nodes {
-		if a := c.answers[n.Dir]; a != nil && n.running {
+		if a := c.answers[n.Dir]; a != nil && n.Running {
 			list[i].Off, list[i].Ban = a.off, a.ban
 		}
 	}
 }
 
-func askNeighbours(nodes []neighbour, self localnode.Node) map[string]*probeAnswer {
+func askNeighbours(nodes []Neighbour, self localnode.Node) map[string]*probeAnswer {
 	own, _ := localnode.ReadStart(self.Dir) // without it, a ban of this node's id goes unnoticed
 	answers := map[string]*probeAnswer{}
 	var probes sync.WaitGroup
 	for _, n := range nodes {
-		if n.running {
+		if n.Running {
 			a := &probeAnswer{}
 			answers[n.Dir] = a
 			probes.Go(func() { a.off, a.ban = askNeighbour(n.Node, own.PeerID) })

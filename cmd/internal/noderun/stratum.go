@@ -1,12 +1,9 @@
-package nodecmd
+package noderun
 
 import (
-	"fmt"
-	"io"
 	"time"
 
 	"cairn/chain"
-	"cairn/cmd/internal/cmdutil"
 	"cairn/daemon"
 	"cairn/miner/stratum"
 	"cairn/rpc"
@@ -49,14 +46,15 @@ type walletChain struct {
 
 func (c walletChain) PayoutAddress() (chain.Address, bool) { return c.payee() }
 
-// printAddress prints the address to which external miners can connect.
-func (d *stratumServer) printAddress(out io.Writer) {
-	if d != nil {
-		fmt.Fprintf(out, "  miners   stratum+tcp://%s\n", cmdutil.ConnectableAddress(d.server.Addr()))
+// close stops the server and disconnects all miners.
+// address returns the server's HOST:PORT, or "" if there is none.
+func (d *stratumServer) address() string {
+	if d == nil {
+		return ""
 	}
+	return d.server.Addr()
 }
 
-// close stops the server and disconnects all miners.
 func (d *stratumServer) close() {
 	if d != nil {
 		warn(d.cfg.Logger, "close stratum", d.server.Close())

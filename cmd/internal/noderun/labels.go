@@ -1,48 +1,32 @@
-package nodecmd
+package noderun
 
 import (
-	"errors"
-	"fmt"
-	"os"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
 	"cairn/chain"
-	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
 	"cairn/daemon"
 	"cairn/rpc"
 	"cairn/wallet"
 )
 
-// setLabels configures the names of addresses: those from the values of --label, rpc.OwnLabel for the wallet at the
-// path own, which need not exist yet, and the names of the user's other nodes for their wallets.
-func setLabels(cfg *daemon.Config, flags []string, own string) error {
+// setLabels configures the names of addresses: the user's labels, rpc.OwnLabel for the wallet at the path own, which
+// need not exist yet, and the names of the user's other nodes for their wallets.
+func setLabels(cfg *daemon.Config, labels []Label, own string) {
 	cfg.Labels = map[string]string{}
 	book := &addressBook{params: cfg.Params, dir: cfg.Place, labels: map[string]rpc.Label{}}
-	for _, flag := range flags {
-		name, text, _ := strings.Cut(flag, "=")
-		address, err := cfg.Params.ParseAddress(cmdutil.Sanitize(text))
-		if err == nil {
-			text = cfg.Params.FormatAddress(address)
-			cfg.Labels[text], book.labels[text] = name, rpc.Label{Name: name}
-		} else if _, missing := os.Stat(text); missing == nil {
-			file := &userWallet{path: text, network: cfg.Params.Name}
-			_, err = file.open()
-			book.wallets = append(book.wallets, &labelledWallet{name: name, file: file})
+	for _, l := range labels {
+		if l.Wallet != "" {
+			book.wallets = append(book.wallets, &labelledWallet{name: l.Name, file: &userWallet{path: l.Wallet, network: cfg.Params.Name}})
+			continue
 		}
-		if err == nil && name == "" {
-			err = errors.New("the name is missing")
-		}
-		if err != nil {
-			return fmt.Errorf("--label %q is not NAME=ADDRESS or NAME=WALLETFILE: %w", flag, err)
-		}
+		address := cfg.Params.FormatAddress(l.Address)
+		cfg.Labels[address], book.labels[address] = l.Name, rpc.Label{Name: l.Name}
 	}
 	book.addWallet(rpc.OwnLabel, own)
 	cfg.AllLabels = book.currentLabels
-	return nil
 }
 
 // addressBook names addresses, including those of wallets. It derives them from the public part of each wallet file,

@@ -1,26 +1,22 @@
-package nodecmd
+package noderun
 
 import (
 	"bytes"
 	"log"
+	"log/slog"
 	"strings"
 	"testing"
 
 	"cairn/cmd/internal/cmdtest"
 )
 
-func bufferedLogs(t *testing.T, level, format string) (*logs, *bytes.Buffer) {
-	t.Helper()
+func bufferedLogs(level slog.Level, asJSON bool) (*Logs, *bytes.Buffer) {
 	out := new(bytes.Buffer)
-	l, err := newLogs(level, format, out)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return l, out
+	return NewLogs(out, level, asJSON), out
 }
 
 func TestLogLevelsCanBeSetPerComponent(t *testing.T) {
-	l, out := bufferedLogs(t, "info", "text")
+	l, out := bufferedLogs(slog.LevelInfo, false)
 	net := l.logger(logP2P).With("peer", "x").WithGroup("of")
 	net.Debug("unheard")
 	if err := l.SetLogged(logP2P, true); err != nil {
@@ -43,19 +39,14 @@ func TestLogLevelsCanBeSetPerComponent(t *testing.T) {
 	if err := l.SetLogged("gossip", true); err == nil {
 		t.Error("a part that is none was set")
 	}
-	for _, bad := range [][2]string{{"loud", "text"}, {"info", "xml"}} {
-		if _, err := newLogs(bad[0], bad[1], out); err == nil {
-			t.Errorf("%v was taken", bad)
-		}
-	}
 }
 
 // Warnings that libraries write to the standard log are debug messages.
 func TestStandardLogOutputBecomesDebugMessages(t *testing.T) {
 	defer log.SetOutput(log.Writer())
 	defer log.SetFlags(log.Flags())
-	for level, want := range map[string]string{"info": "", "debug": "msg=\"a small buffer\""} {
-		l, out := bufferedLogs(t, level, "text")
+	for level, want := range map[slog.Level]string{slog.LevelInfo: "", slog.LevelDebug: "msg=\"a small buffer\""} {
+		l, out := bufferedLogs(level, false)
 		redirectStandardLog(l.logger(logP2P))
 		log.Print("a small buffer")
 		if got := out.String(); !strings.Contains(got, want) || (got == "") != (want == "") {
@@ -66,8 +57,8 @@ func TestStandardLogOutputBecomesDebugMessages(t *testing.T) {
 
 // Text from peers is also escaped in logs, in both formats.
 func TestLogsEscapeControlCharacters(t *testing.T) {
-	for _, format := range []string{"text", "json"} {
-		l, out := bufferedLogs(t, "info", format)
+	for _, asJSON := range []bool{false, true} {
+		l, out := bufferedLogs(slog.LevelInfo, asJSON)
 		l.logger(logP2P).Warn("a peer says "+cmdtest.Hostile+"\u009b1m", "agent", cmdtest.Hostile, cmdtest.Hostile, "x\r")
 		if s := out.String(); strings.ContainsAny(s, "\x1b\u202e\u009b\r") || strings.Count(s, "\n") != 1 {
 			t.Errorf("%q", s)

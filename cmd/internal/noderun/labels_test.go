@@ -1,11 +1,10 @@
-package nodecmd
+package noderun
 
 import (
 	"crypto/rand"
 	"errors"
 	"os"
 	"path/filepath"
-	"strings"
 	"testing"
 
 	"cairn/chain"
@@ -36,9 +35,7 @@ func TestSetLabelsFollowsWalletFiles(t *testing.T) {
 	dir, cfg := t.TempDir(), daemon.Config{Params: chain.Regtest()}
 	ann := createWalletToLabel(t, filepath.Join(dir, "ann.json"), cfg.Params.Name)
 	ben := cfg.Params.FormatAddress(chain.Prefunded()[1])
-	if err := setLabels(&cfg, []string{"ann=" + ann.Path(), "ben=" + ben}, filepath.Join(dir, "own.json")); err != nil {
-		t.Fatal(err)
-	}
+	setLabels(&cfg, []Label{{Name: "ann", Wallet: ann.Path()}, {Name: "ben", Address: chain.Prefunded()[1]}}, filepath.Join(dir, "own.json"))
 	expect := func(w *wallet.Wallet, branch wallet.Branch, index uint32, want string) {
 		t.Helper()
 		a, err := w.Address(branch, index)
@@ -68,9 +65,7 @@ func TestSetLabelsFollowsWalletFiles(t *testing.T) {
 func TestSetLabelsGivesOwnWalletOneName(t *testing.T) {
 	cfg := daemon.Config{Params: chain.Regtest()}
 	own := createWalletToLabel(t, filepath.Join(t.TempDir(), "own.json"), cfg.Params.Name)
-	if err := setLabels(&cfg, []string{"node1=" + own.Path()}, own.Path()); err != nil {
-		t.Fatal(err)
-	}
+	setLabels(&cfg, []Label{{Name: "node1", Wallet: own.Path()}}, own.Path())
 	labels := cfg.AllLabels()
 	for address, label := range labels {
 		if label.Name != "node1" {
@@ -82,27 +77,12 @@ func TestSetLabelsGivesOwnWalletOneName(t *testing.T) {
 	}
 }
 
-func TestSetLabelsRejectsBadValues(t *testing.T) {
-	dir := t.TempDir()
-	other := createWalletToLabel(t, filepath.Join(dir, "other.json"), "main")
-	notes := filepath.Join(dir, "notes")
-	if err := os.WriteFile(notes, []byte("hello"), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	p := chain.Regtest()
-	for _, flag := range []string{"ann", "ann=nowhere", "ann=" + other.Path(), "ann=" + notes, "=" + p.FormatAddress(chain.Prefunded()[0])} {
-		err := setLabels(&daemon.Config{Params: p}, []string{flag}, "")
-		if err == nil || !strings.Contains(err.Error(), "NAME=ADDRESS") {
-			t.Errorf("--label %s: %v", flag, err)
-		}
-	}
-}
-
 func TestSetLabelsNamesWalletOfNodeThatStartsLater(t *testing.T) {
 	testenv.NewHome(t)
 	cfg := daemon.Config{Params: chain.Regtest()}
-	if err := setLabels(&cfg, nil, ""); err != nil || len(cfg.AllLabels()) > 0 {
-		t.Fatal(cfg.AllLabels(), err)
+	setLabels(&cfg, nil, "")
+	if len(cfg.AllLabels()) > 0 {
+		t.Fatal(cfg.AllLabels())
 	}
 	dir, err := localnode.NamedDir("ben")
 	if err := errors.Join(err, os.MkdirAll(dir, 0o700), cmdutil.RecordNetwork(dir, cfg.Params)); err != nil {

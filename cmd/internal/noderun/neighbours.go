@@ -1,4 +1,4 @@
-package nodecmd
+package noderun
 
 import (
 	"cmp"
@@ -23,28 +23,29 @@ const (
 // A neighbourhood tells a running node about the user's other nodes on its network. It reads all their folders only
 // after a change, so that stopped nodes cost a verdict nothing. It is safe for concurrent use.
 type neighbourhood struct {
-	self localnode.Node // with the network and the flags of this start
+	self localnode.Node // with the network and the role of this start
 
 	mu       sync.Mutex // guards the fields below
 	revision string
 	readAt   time.Time
-	all      []neighbour
+	all      []Neighbour
 	facts    map[node.Peer]daemon.LocalNode // replaced instead of changed, because the census keeps it
 	advice   []rpc.Neighbour                // nil until it is needed
 
 	probes probeCache
 }
 
-type neighbour struct {
+// Neighbour is another of the user's nodes, with its state.
+type Neighbour struct {
 	localnode.Neighbour
 	id      node.Peer // empty if an early version has started it
-	running bool
+	Running bool
 }
 
 // refresh brings the neighbours up to date. The caller must hold mu.
 func (h *neighbourhood) refresh() {
 	revision := localnode.Revision()
-	wasKilled := func(n neighbour) bool { return n.running && !n.IsRunning() }
+	wasKilled := func(n Neighbour) bool { return n.Running && !n.IsRunning() }
 	if revision == h.revision && time.Since(h.readAt) < rereadEvery && !slices.ContainsFunc(h.all, wasKilled) {
 		h.refreshRunning()
 		return
@@ -53,7 +54,7 @@ func (h *neighbourhood) refresh() {
 	h.all, h.advice = nil, nil
 	for _, n := range h.self.Neighbours(localnode.List().On(h.self.Params).Except(h.self.Dir)) {
 		id, _ := p2p.ParsePeer(n.Last.PeerID)
-		h.all = append(h.all, neighbour{n, id, n.IsRunning()})
+		h.all = append(h.all, Neighbour{n, id, n.IsRunning()})
 	}
 	slices.SortStableFunc(h.all, byRelevance)
 	h.collectFacts()
@@ -63,7 +64,7 @@ func (h *neighbourhood) refresh() {
 func (h *neighbourhood) refreshRunning() {
 	changed := false
 	for i, n := range h.all {
-		if !n.running {
+		if !n.Running {
 			break
 		}
 		h.all[i].Chain, _ = n.ReadChain()
@@ -75,23 +76,21 @@ func (h *neighbourhood) refreshRunning() {
 }
 
 // byRelevance sorts the neighbours first that are most likely to end a stall.
-func byRelevance(a, b neighbour) int {
+func byRelevance(a, b Neighbour) int {
 	trueFirst := func(a, b bool) int {
 		rank := map[bool]int{true: -1}
 		return rank[a] - rank[b]
 	}
-	return cmp.Or(trueFirst(a.running, b.running), trueFirst(a.Linked, b.Linked), trueFirst(a.mines(), b.mines()),
+	return cmp.Or(trueFirst(a.Running, b.Running), trueFirst(a.Linked, b.Linked), trueFirst(a.Mines(), b.Mines()),
 		b.Chain.Work.Cmp(a.Chain.Work))
 }
-
-func (n neighbour) mines() bool { return n.Chain.Mining || n.Last.Flags.Value("mine") == "true" }
 
 func (h *neighbourhood) collectFacts() {
 	h.facts = make(map[node.Peer]daemon.LocalNode, len(h.all))
 	for _, n := range slices.Backward(h.all) { // of two copies of a folder, the more relevant one remains
 		h.facts[n.id] = daemon.LocalNode{
 			Name: n.Name, Linked: n.Linked, Apart: n.Apart,
-			Running: n.running && !n.Chain.Stopped, // a command such as `cairn db export` also locks the folder
+			Running: n.Running && !n.Chain.Stopped, // a command such as `cairn db export` also locks the folder
 			Stopped: n.Chain.Stopped, StoppedAt: n.Chain.StoppedAt,
 			Tip: n.Chain.Tip, Height: n.Chain.Height, Work: n.Chain.Work, SharedHeight: n.SharedHeight,
 		}
@@ -111,23 +110,18 @@ func (h *neighbourhood) localNodes() map[node.Peer]daemon.LocalNode {
 func (h *neighbourhood) isApart(p node.Peer) bool { return h.localNodes()[p].Apart }
 
 // current returns the neighbours, the most relevant first.
-func (h *neighbourhood) current() []neighbour {
+func (h *neighbourhood) current() []Neighbour {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.refresh()
 	return slices.Clone(h.all)
 }
 
-// addressesForAll returns the addresses for --peer all. It omits stopped nodes, which must dial it later. After
-// its first start, a node also omits those that choose their own peers, so that a restart does not turn a line of nodes
-// into a ring.
+// addressesForAll returns the addresses that a node with the role DialsAll dials. It omits stopped nodes, which must
+// dial it later.
 func (h *neighbourhood) addressesForAll(isFirstStart bool) (addrs []string) {
 	for _, n := range h.current() {
-		addr, err := n.PeerAddress()
-		switch {
-		case err != nil, !n.running, n.Apart:
-		case n.ChoosesPeers() && !isFirstStart:
-		default:
+		if addr, err := n.PeerAddress(); err == nil && n.Running && n.IsAmongAll(isFirstStart) {
 			addrs = append(addrs, addr)
 		}
 	}
@@ -144,19 +138,19 @@ func (h *neighbourhood) list(probe bool) []rpc.Neighbour {
 }
 
 // describe returns the most relevant neighbours for a stall, and the nodes that they stand for.
-func (h *neighbourhood) describe() ([]rpc.Neighbour, []neighbour) {
+func (h *neighbourhood) describe() ([]rpc.Neighbour, []Neighbour) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.refresh()
 	nodes := slices.Clone(h.all[:min(len(h.all), maxNeighbours)])
-	nodes = slices.DeleteFunc(nodes, func(n neighbour) bool { return n.Last.PeerAddr == "" && n.Last.PeerPort == 0 })
+	nodes = slices.DeleteFunc(nodes, func(n Neighbour) bool { return n.Last.PeerAddr == "" && n.Last.PeerPort == 0 })
 	if h.advice == nil {
 		selector := target.NewSelector()
 		for _, n := range nodes {
 			h.advice = append(h.advice, rpc.Neighbour{
 				ID: n.Last.PeerID, Name: n.Name, Address: cmp.Or(n.Last.PeerAddr, fmt.Sprint("127.0.0.1:", n.Last.PeerPort)),
 				Start: selector.Command("start", n.Node), Selector: selector.Flags(n.Node),
-				Running: n.running, Mines: n.mines(), Linked: n.Linked, Apart: n.Apart, DialsAll: n.DialsAll(),
+				Running: n.Running, Mines: n.Mines(), Linked: n.Linked, Apart: n.Apart, DialsAll: n.Last.Role.DialsAll(),
 			})
 		}
 	}

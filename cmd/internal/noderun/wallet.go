@@ -1,20 +1,15 @@
-package nodecmd
+package noderun
 
 import (
 	"crypto/rand"
 	"errors"
-	"fmt"
 	"log/slog"
 	"os"
-	"path/filepath"
-	"slices"
 	"sync"
 	"sync/atomic"
 
 	"cairn/chain"
-	"cairn/cmd/internal/cmdutil"
-	"cairn/cmd/internal/walletcmd"
-	"cairn/daemon"
+	"cairn/cmd/internal/walletview"
 	"cairn/wallet"
 )
 
@@ -26,18 +21,6 @@ type userWallet struct {
 	mu     sync.Mutex
 	file   os.FileInfo    // state of the file when it was last read; guarded by mu
 	wallet *wallet.Wallet // last usable contents of the file; guarded by mu
-}
-
-// existingWallet returns path, unless that is missing and the data directory has a wallet. The rewards would otherwise
-// go to a public key.
-func existingWallet(path, dataDir string, log *slog.Logger) string {
-	usual := filepath.Join(dataDir, cmdutil.WalletFile)
-	_, noUsual := os.Stat(usual)
-	if _, err := os.Stat(path); err == nil || noUsual != nil {
-		return path
-	}
-	log.Warn("the selected wallet is missing, so the node uses another until its next start", "missing", path, "wallet", usual)
-	return usual
 }
 
 // open returns the wallet, and reads its file again if that has changed. If the file has become unusable, open returns
@@ -65,29 +48,20 @@ func (u *userWallet) current() *wallet.Wallet {
 	return w
 }
 
-// createIfMissing creates the wallet, without a passphrase, unless its file exists.
-func (u *userWallet) createIfMissing() error {
-	if _, err := u.open(); !errors.Is(err, wallet.ErrMissing) {
+// CreateWallet creates a wallet without a passphrase, unless its file exists.
+func CreateWallet(path, network string) error {
+	if _, err := wallet.Open(path); !errors.Is(err, wallet.ErrMissing) {
 		return nil
 	}
 	words, err := wallet.NewMnemonic(rand.Reader)
 	if err != nil {
 		return err
 	}
-	w, err := wallet.Create(u.path, u.network, words, "", wallet.Options{NoPassphrase: true})
+	w, err := wallet.Create(path, network, words, "", wallet.Options{NoPassphrase: true})
 	if err == nil {
 		_, err = w.NextAddress(wallet.Receive) // as `cairn wallet create` does
 	}
 	return err
-}
-
-// startsMining reports whether the node is started to find blocks, with its own miner or external ones.
-func (o nodeOptions) startsMining() bool { return o.mine || o.stratum != "" }
-
-// reservesAddress reports whether the node takes a new address for rewards at its start. Unless it mines, it changes
-// only the wallet of its own data directory.
-func (o nodeOptions) reservesAddress(dir string) bool {
-	return o.startsMining() || filepath.Clean(o.own.path) == filepath.Join(dir, cmdutil.WalletFile)
 }
 
 // reserveAddress hands out a new address for rewards, which changes the wallet's files. It returns this address, and
@@ -99,7 +73,7 @@ func (u *userWallet) reserveAddress(log *slog.Logger) (first, fresh chain.Addres
 	}
 	first, err := w.Address(wallet.Receive, 0)
 	if err == nil {
-		fresh, err = walletcmd.MiningAddress(w)
+		fresh, err = walletview.MiningAddress(w)
 	}
 	if err != nil {
 		log.Warn("the wallet cannot hand out a new address, so its first one receives the rewards", "err", err)
@@ -131,35 +105,4 @@ func (u *userWallet) payee(reserve bool, log *slog.Logger) func() (chain.Address
 		}
 		return a, err == nil
 	}
-}
-
-// checkRewards sets the address that receives the block rewards unless a wallet does. It returns an error if the node
-// must mine, but has no address to pay.
-func (o nodeOptions) checkRewards(cfg *daemon.Config) (err error) {
-	p := cfg.Params
-	if o.mineTo != "" {
-		cfg.HasPay = true
-		cfg.Pay, err = p.ParseAddress(cmdutil.Sanitize(o.mineTo))
-		return err
-	}
-	if hasPrefundedCoins(p) {
-		cfg.Pay, cfg.HasPay = chain.Prefunded()[0], true
-	}
-	_, err = o.own.open()
-	missing := errors.Is(err, wallet.ErrMissing)
-	switch {
-	case missing && o.mine && !cfg.HasPay && !o.newWallet:
-		return errors.New("--mine needs an address for the rewards: create a wallet with `cairn wallet create`, " +
-			"or name an address with --mine-to")
-	case !missing && err != nil && o.startsMining():
-		return fmt.Errorf("no wallet for the rewards: %w", err)
-	}
-	return nil
-}
-
-// hasPrefundedCoins reports whether a network has coins for testing, whose keys are publicly known. The genesis block
-// creates these coins.
-func hasPrefundedCoins(p *chain.Params) bool {
-	first := chain.Prefunded()[0]
-	return slices.ContainsFunc(p.Genesis.Coinbase.Outputs, func(o chain.Output) bool { return o.To == first })
 }

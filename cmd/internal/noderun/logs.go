@@ -1,4 +1,4 @@
-package nodecmd
+package noderun
 
 import (
 	"context"
@@ -18,37 +18,36 @@ const (
 	logDatabase = "database"
 )
 
-// logs provides a logger for each log category. All loggers write to the same stream.
-type logs struct {
+// Logs provides a logger for each log category. All loggers write to the same stream.
+type Logs struct {
 	all   slog.Handler // writes records of any level; the loggers drop those below their own level
-	usual slog.Level   // level that --log-level sets for all categories
+	usual slog.Level   // level of all categories at the start
 	parts map[string]*slog.LevelVar
+	bar   *catchUp
 }
 
-func newLogs(level, format string, w io.Writer) (*logs, error) {
-	l := &logs{parts: map[string]*slog.LevelVar{}}
-	if err := l.usual.UnmarshalText([]byte(level)); err != nil {
-		return nil, fmt.Errorf("--log-level %q: choose debug, info, warn or error", level)
-	}
-	w = cmdutil.PrintableWriter{Writer: w}
+// NewLogs returns logs that write text or JSON to w, from the given level on. On a terminal, the progress of a sync is
+// shown below their last line.
+func NewLogs(w io.Writer, level slog.Level, asJSON bool) *Logs {
+	l := &Logs{usual: level, parts: map[string]*slog.LevelVar{}, bar: &catchUp{out: w}}
+	w = cmdutil.PrintableWriter{Writer: l.bar}
 	everything := &slog.HandlerOptions{Level: slog.LevelDebug}
-	switch format {
-	case "text":
-		l.all = slog.NewTextHandler(w, everything)
-	case "json":
+	l.all = slog.NewTextHandler(w, everything)
+	if asJSON {
 		l.all = slog.NewJSONHandler(w, everything)
-	default:
-		return nil, fmt.Errorf("--log-format %q: choose text or json", format)
 	}
 	for _, part := range []string{logNode, logP2P, logRPC, logDatabase} {
 		l.parts[part] = new(slog.LevelVar)
 		l.parts[part].Set(l.usual)
 	}
-	return l, nil
+	return l
 }
 
+// Node returns the logger for the node itself.
+func (l *Logs) Node() *slog.Logger { return l.logger(logNode) }
+
 // logger returns the logger for a log category.
-func (l *logs) logger(part string) *slog.Logger {
+func (l *Logs) logger(part string) *slog.Logger {
 	return slog.New(leveled{l.all, l.parts[part]})
 }
 
@@ -60,7 +59,7 @@ func redirectStandardLog(to *slog.Logger) {
 }
 
 // Logged reports for each log category whether its debug messages are enabled.
-func (l *logs) Logged() map[string]bool {
+func (l *Logs) Logged() map[string]bool {
 	on := map[string]bool{}
 	for part, level := range l.parts {
 		on[part] = level.Level() <= slog.LevelDebug
@@ -69,7 +68,7 @@ func (l *logs) Logged() map[string]bool {
 }
 
 // SetLogged enables or disables the debug messages of a log category.
-func (l *logs) SetLogged(part string, on bool) error {
+func (l *Logs) SetLogged(part string, on bool) error {
 	level, ok := l.parts[part]
 	switch {
 	case !ok:

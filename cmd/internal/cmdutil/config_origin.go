@@ -1,0 +1,60 @@
+package cmdutil
+
+import (
+	"fmt"
+	"path/filepath"
+	"strings"
+
+	"github.com/spf13/pflag"
+
+	"cairn/cmd/internal/localnode"
+	"cairn/cmd/internal/target"
+)
+
+// Origin returns the source of a flag's value, such as FromFile. If the target has replaced the value by that of its
+// node, the source is target.FromNode.
+func (env *Env) Origin(name string) target.Source {
+	f := env.flags.Lookup(name)
+	if f == nil {
+		return FromDefault
+	}
+	if t, isResolved := resolvedTarget(env.cmd); isResolved && t.Settings()[name] != nil {
+		return t.Settings()[name].From
+	}
+	return sourceOf(f)
+}
+
+func sourceOf(f *pflag.Flag) target.Source {
+	if !f.Changed {
+		return FromDefault
+	}
+	if from := f.Annotations[comesFrom]; len(from) > 0 {
+		return target.Source(from[0])
+	}
+	return FromCommandLine
+}
+
+// ConfigNotes returns lines that say which config file was read, and which of the user's settings have no effect.
+func (env *Env) ConfigNotes() (notes []string) {
+	read := strings.Join(env.flags.Lookup("config").Annotations[wasRead], "")
+	if read != "" {
+		notes = append(notes, read)
+	}
+	env.flags.VisitAll(func(f *pflag.Flag) {
+		if key := f.Annotations[overrides]; len(key) > 0 {
+			notes = append(notes, fmt.Sprintf("%s in %s has no effect: the %s sets --%s", key[0], read, env.Origin(f.Name), f.Name))
+		}
+	})
+	network := env.Target().Network
+	if p, err := env.Params(); err == nil && network.IsSet() && p.Name != network.Value {
+		notes = append(notes, fmt.Sprintf("network %q from the %s has no effect: the data directory or network file is for %s",
+			network.Value, network.From, p.Name))
+	}
+	if dir, err := env.DataDir(); err == nil {
+		own := filepath.Join(dir, ConfigFile)
+		if exists(own) && !localnode.SameFile(own, read) {
+			notes = append(notes, own+" is not read: only one file is, and --config selects it")
+		}
+	}
+	return notes
+}

@@ -1,0 +1,57 @@
+package localnode
+
+import (
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+)
+
+// SameFile is the only definition of "the same file" and "the same folder". Two paths can spell one differently: through
+// a link or a mount, or with another case on macOS and Windows. A missing file equals only its own path.
+func SameFile(a, b string) bool { return identify(a).equals(identify(b)) }
+
+// An identity lets a path be compared with many others at the cost of one call to the system.
+type identity struct {
+	path string
+	info os.FileInfo // nil if the file is missing
+}
+
+func identify(path string) identity {
+	info, _ := os.Stat(path)
+	return identity{path, info}
+}
+
+func (a identity) equals(b identity) bool {
+	if a.info == nil || b.info == nil {
+		return a.path == b.path && a.path != ""
+	}
+	return os.SameFile(a.info, b.info)
+}
+
+// MakeDir creates the node's data directory, unless it exists.
+func (n Node) MakeDir() error {
+	if n.Kind != Elsewhere {
+		if err := makeSharedDir(filepath.Dir(n.Dir)); err != nil {
+			return err
+		}
+	}
+	return os.MkdirAll(n.Dir, 0o700)
+}
+
+// makeSharedDir creates a folder that all of the user's nodes need, and its parents. See giveToOwnerOfFolder.
+func makeSharedDir(dir string) error {
+	if parent := filepath.Dir(dir); parent != dir && !exists(parent) {
+		if err := makeSharedDir(parent); err != nil {
+			return err
+		}
+	}
+	err := os.Mkdir(dir, 0o700)
+	if errors.Is(err, fs.ErrExist) {
+		return nil
+	}
+	if err == nil {
+		giveToOwnerOfFolder(dir)
+	}
+	return err
+}

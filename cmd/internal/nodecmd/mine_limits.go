@@ -1,0 +1,31 @@
+package nodecmd
+
+import (
+	"fmt"
+	"strconv"
+	"strings"
+
+	"cairn/cmd/internal/cmdutil"
+	"cairn/miner"
+)
+
+// ParseHashrate parses a hash rate in hashes per second, such as 250000, 250k, 1M or 1.5G. The unit may be in upper or
+// lower case.
+func ParseHashrate(s string) (float64, error) {
+	units := map[string]float64{"": 1, "k": 1e3, "m": 1e6, "g": 1e9}
+	digits := strings.TrimRight(s, "kmgKMG")
+	unit, known := units[strings.ToLower(strings.TrimPrefix(s, digits))]
+	rate, err := strconv.ParseFloat(digits, 64)
+	rate *= unit
+	if err != nil || !known || !(rate >= 0 && rate < 1e15) {
+		return 0, fmt.Errorf("--hashrate %q: give hashes per second, like 250000, 250k or 1M; 0 is unlimited", s)
+	}
+	return rate, nil
+}
+
+func checkThreads(n int) error {
+	if n < 0 || n > miner.MaxThreads {
+		return cmdutil.Usagef("--threads %d: give a number from 1 to %d, or 0 for one per core", n, miner.MaxThreads)
+	}
+	return nil
+}

@@ -1,0 +1,150 @@
+package nodecmd
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+
+	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/localnode"
+)
+
+func (plan *startPlan) launchAndShow(env *cmdutil.Env) error {
+	result, err := plan.launch(env)
+	return plan.show(env, result, err)
+}
+
+// show reports the outcome of launch.
+func (plan *startPlan) show(env *cmdutil.Env, result startResult, err error) error {
+	switch n := plan.node; {
+	case env.Context().Err() != nil:
+		return cmdutil.Unknown(fmt.Errorf("interrupted, but %v continues to start: `%s` stops it", n, cmdutil.NodeCommand("stop", n)))
+	case err != nil && !env.HasStartFlags() && len(n.Last.Flags) > 0:
+		return fmt.Errorf("%v did not start: %w\nIt remembers the flags %s: `%s --without FLAG` drops one",
+			n, err, flagWords(n.Last.Flags), cmdutil.NodeCommand("restart", n))
+	case err != nil:
+		return fmt.Errorf("%v did not start: %w", n, err)
+	}
+	return env.ShowDone(result, result.print)
+}
+
+// launch starts the node. If its first start fails, launch leaves no files of its own behind.
+func (plan *startPlan) launch(env *cmdutil.Env) (r startResult, err error) {
+	n := plan.node
+	_, noDir := os.Stat(n.Dir)
+	_, noLog := os.Stat(n.LogPath())
+	if _, err := makeDataDir(env); err != nil {
+		return r, err
+	}
+	claimForThisComputer(n)
+	r.New = n.IsNew()
+	if !r.New {
+		r.Added, r.Removed = flagsOnlyIn(plan.flags, n.Last.Flags), flagsOnlyIn(n.Last.Flags, plan.flags)
+	}
+	if r.Message, err = plan.runDetached(env.Context()); err != nil {
+		if env.Context().Err() != nil { // the node is still using its files
+			return r, err
+		}
+		if n.IsNew() && noLog != nil {
+			_ = os.Remove(n.LogPath())
+		}
+		if noDir != nil {
+			_ = os.Remove(n.Dir) // only if it is empty
+		}
+		return r, err
+	}
+	r.Tried = awaitPeers(env, n)
+	r.Started, r.Warnings, r.nodeState = true, plan.warnings, fetchState(env, localnode.At(n.Dir))
+	if len(plan.ignored) > 0 {
+		r.Ignored, r.Restart = plan.ignored, restartCommand(r.node, plan.ignored)
+		r.Warnings = append(r.Warnings, "a start without flags repeats the last one, and ignores the environment: `"+r.Restart+"` applies it")
+	}
+	if !n.IsRunning() {
+		return r, fmt.Errorf("it has stopped again: see `%s`", cmdutil.NodeCommand("logs", n))
+	}
+	return r, nil
+}
+
+// loggedWarning matches a warning or an error in a log of either format, without its time.
+var loggedWarning = regexp.MustCompile(`(?m)^\S+? ?"?level"?[=:]"?(?:WARN|ERROR)"?[ ,]"?msg"?[=:](.*)$`)
+
+// runDetached runs the node until it has sent its start message. It adds what the node has warned of by then to the
+// plan's warnings.
+func (plan *startPlan) runDetached(ctx context.Context) (string, error) {
+	log, err := plan.node.OpenLog()
+	if err != nil {
+		return "", err
+	}
+	defer log.Close()
+	process, err := cmdutil.NewDetached(log, plan.args()...)
+	if err != nil {
+		return "", err
+	}
+	out, in, err := os.Pipe() // that of StdoutPipe would close before the error of an ended process is read
+	if err != nil {
+		return "", err
+	}
+	defer out.Close()
+	process.Dir, process.Env, process.Stdout = plan.node.Dir, plan.environment(), in
+	var report startReport
+	var isReady atomic.Bool
+	var reader sync.WaitGroup
+	reader.Go(func() { isReady.Store(json.NewDecoder(out).Decode(&report) == nil && report.Error == "") })
+	err = process.RunUntil(ctx, isReady.Load)
+	_ = in.Close()
+	if ctx.Err() != nil {
+		return "", ctx.Err()
+	}
+	reader.Wait()
+	if report.Error != "" {
+		return "", errors.New(report.Error)
+	}
+	for _, match := range loggedWarning.FindAllStringSubmatch(process.Logged(), -1) {
+		plan.warnings = append(plan.warnings, match[1])
+	}
+	return report.Message, err
+}
+
+func (plan *startPlan) args() []string {
+	args := []string{"node", "--background", "--data-dir=" + plan.node.Dir, plan.network}
+	if plan.newWallet {
+		args = append(args, "--new-wallet")
+	}
+	return append(args, plan.flags.Args()...)
+}
+
+// environment returns the node's environment. Its settings are in its arguments, except the password, which other users
+// could read there.
+func (plan *startPlan) environment() []string {
+	isSetting := func(entry string) bool { return strings.HasPrefix(strings.ToUpper(entry), cmdutil.EnvPrefix) }
+	return append(slices.DeleteFunc(os.Environ(), isSetting), cmdutil.EnvName("rpc-password")+"="+plan.password)
+}
+
+// check lets a process of the node check the flags, together with its config file, without opening its files or ports.
+func (plan *startPlan) check(env *cmdutil.Env) error {
+	program, err := os.Executable()
+	if err != nil {
+		return err
+	}
+	var printed bytes.Buffer
+	process := exec.CommandContext(env.Context(), program, append(plan.args(), "--check")...)
+	process.Dir, process.Env, process.Stderr = plan.node.Dir, plan.environment(), &printed
+	out, err := process.Output()
+	var report startReport
+	if json.Unmarshal(out, &report) == nil {
+		return errors.New(report.Error)
+	}
+	if _, text, found := strings.Cut(printed.String(), "cairn: "); found && err != nil { // it could not read its config file
+		return errors.New(strings.TrimSpace(text))
+	}
+	return err
+}

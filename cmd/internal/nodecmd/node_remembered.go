@@ -1,0 +1,90 @@
+package nodecmd
+
+import (
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/localnode"
+)
+
+// flagsToRemember returns the flags that start the same node from any folder.
+func flagsToRemember(env *cmdutil.Env) localnode.Flags {
+	flags := env.StartFlags()
+	if path, err := env.Target().WalletPath(); err == nil && flags.Value("wallet") != "" {
+		flags["wallet"] = []string{cmdutil.AbsolutePath(path)}
+	}
+	if labels, isSet := flags["label"]; isSet {
+		flags["label"] = absoluteLabels(labels)
+	}
+	return flags
+}
+
+// absoluteLabels returns values of --label with absolute paths of wallets, and clean addresses.
+func absoluteLabels(labels []string) (list []string) {
+	for _, label := range labels {
+		name, target, _ := strings.Cut(label, "=")
+		if _, err := os.Stat(target); err == nil {
+			label = name + "=" + cmdutil.AbsolutePath(target)
+		} else if target != "" && !filepath.IsAbs(target) {
+			label = name + "=" + cmdutil.Sanitize(target)
+		}
+		list = append(list, label)
+	}
+	return list
+}
+
+// flagDefinitions returns the definitions of a node's own flags.
+var flagDefinitions = sync.OnceValue(func() *pflag.FlagSet {
+	var cmd cobra.Command
+	new(nodeFlags).add(&cmd)
+	return cmd.Flags()
+})
+
+// flagWords returns flags as users type them.
+func flagWords(flags localnode.Flags) string {
+	var words []string
+	for _, arg := range flags.Args() {
+		name, value, _ := strings.Cut(arg, "=")
+		switch f := flagDefinitions().Lookup(strings.TrimPrefix(name, "--")); {
+		case f == nil || f.Value.Type() != "bool":
+			words = append(words, name, value)
+		case value == "true":
+			words = append(words, name)
+		default:
+			words = append(words, arg)
+		}
+	}
+	return cmdutil.ShellJoin(words)
+}
+
+// flagsOnlyIn returns the flags of a that b lacks, or has with other values.
+func flagsOnlyIn(a, b localnode.Flags) localnode.Flags {
+	only := maps.Clone(a)
+	maps.DeleteFunc(only, func(name string, values []string) bool { return slices.Equal(values, b[name]) })
+	return only
+}
+
+// dropValues removes the matching values of a flag, and returns them. It deletes a flag that has no others.
+func dropValues(flags localnode.Flags, flag string, matches func(string) bool) (dropped []string) {
+	var kept []string
+	for _, value := range flags[flag] {
+		if matches(value) {
+			dropped = append(dropped, value)
+		} else {
+			kept = append(kept, value)
+		}
+	}
+	delete(flags, flag)
+	if len(kept) > 0 {
+		flags[flag] = kept
+	}
+	return dropped
+}

@@ -1,0 +1,133 @@
+package nodecmd
+
+import (
+	"cmp"
+	"fmt"
+	"log/slog"
+	"path/filepath"
+	"reflect"
+
+	"cairn/chain"
+	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/localnode"
+	"cairn/cmd/internal/noderun"
+	"cairn/cmd/internal/target"
+	"cairn/internal/datadir"
+)
+
+// A resolver has the inputs of one start of a node.
+type resolver struct {
+	env   *cmdutil.Env
+	flags nodeFlags       // with the values from the environment and the config file
+	given localnode.Flags // the flags to remember
+	inLab bool
+	log   *slog.Logger // for warnings
+}
+
+// resolve turns the flags, the environment, the config file and the record of the last start into the setup of this
+// start. It writes no file, so a start that fails because of a setting creates no data directory.
+func (r resolver) resolve() (s noderun.Setup, err error) {
+	if s, err = r.resolveNode(); err != nil {
+		return s, err
+	}
+	if s.Labels, err = parseLabels(s.Params, s.Start.Labels); err != nil {
+		return s, err
+	}
+	if s.Validator, err = loadValidator(s.Params, s.Dir); err != nil {
+		return s, err
+	}
+	if s.Network, s.RPC, err = r.resolveServers(s); err != nil {
+		return s, err
+	}
+	if s.Metrics, err = cmdutil.HostPort("metrics", r.flags.metrics); err != nil {
+		return s, err
+	}
+	if s.Mining, err = r.resolveMining(s); err != nil {
+		return s, err
+	}
+	return s, cmp.Or(s.P2PConfig().Check(), checkRewards(s))
+}
+
+// resolveNode returns the part of the setup that says which node starts: its files, network, name and role.
+func (r resolver) resolveNode() (s noderun.Setup, err error) {
+	s = noderun.Setup{
+		InLab: r.inLab, Version: r.env.Version, NewWallet: r.flags.newWallet,
+		History: r.flags.record, GivenFiles: append(r.env.GivenFiles(), r.flags.record),
+		Cache: cmp.Or(int64(r.flags.dbCache)<<20, -1),
+	}
+	if s.Params, err = r.env.Params(); err != nil {
+		return s, err
+	}
+	if s.Dir, err = r.env.DataDir(); err != nil {
+		return s, err
+	}
+	if s.Wallet, err = r.env.Target().WalletPath(); err != nil {
+		return s, err
+	}
+	s.Before, s.Wallet = localnode.At(s.Dir), existingWallet(s.Wallet, s.Dir, r.log)
+	s.Start = r.recordOf(s)
+	r.reportChangedRules(s)
+	return s, nil
+}
+
+// recordOf returns what the data directory will remember of this start.
+func (r resolver) recordOf(s noderun.Setup) localnode.Start {
+	f := r.flags
+	record := localnode.Start{
+		Complete: true, Password: r.env.IsGiven("rpc-password") && f.rpcPassword != "",
+		Role: localnode.RoleOf(r.env.Settings()), Rules: r.rulesSource(s), Name: f.name,
+		Wallet: cmdutil.AbsolutePath(s.Wallet), Labels: absoluteLabels(r.presentLabels(s.Before)),
+		Background: f.background, Reserved: f.background || s.Before.Last.Reserved,
+		Dir: s.Before.Dir, Computer: localnode.ThisComputer(),
+	}
+	if len(r.given) > 0 {
+		record.Flags = r.given
+	}
+	if s.Before.Is(filepath.Dir(record.Wallet)) {
+		record.Wallet = filepath.Base(record.Wallet)
+	}
+	return record
+}
+
+// rulesSource returns where the node has got its rules. Starting from the node's own copy does not change that.
+func (r resolver) rulesSource(s noderun.Setup) localnode.RulesSource {
+	file := r.env.Target().SelectedFile()
+	if file != "" && !localnode.SameFile(file, filepath.Join(s.Dir, datadir.Network)) {
+		return localnode.RulesFromFile
+	}
+	if byName, _ := localnode.Network(s.Params.Name); file == "" && reflect.DeepEqual(byName, s.Params) {
+		return localnode.RulesByName
+	}
+	return s.Before.Last.Rules
+}
+
+// reportChangedRules warns if the rules of the node's network have changed since its last start.
+func (r resolver) reportChangedRules(s noderun.Setup) {
+	n, original := s.Before, s.Before.Original()
+	if original == nil || n.IsNew() {
+		return
+	}
+	switch change := localnode.RuleChange(n.Params, original); {
+	case change == "":
+	case localnode.RuleChange(s.Params, original) == "":
+		r.log.Warn(fmt.Sprintf("%v has no chain, and so takes the changed rules of %s: %s", n, original.Name, change))
+	case hasChain(n):
+		r.log.Warn(fmt.Sprintf("%v keeps the old rules of its chain, although those of %s have changed: %s; %s",
+			n, original.Name, change, target.NewRulesAdvice(n)))
+	}
+}
+
+// othersOf returns the user's other nodes on the node's network.
+func (r resolver) othersOf(s noderun.Setup) localnode.Nodes {
+	if r.inLab { // a lab gives its nodes only addresses
+		return nil
+	}
+	return r.env.Nodes().On(s.Params).Except(s.Dir)
+}
+
+// public reports whether a network is meant for the internet. On other networks, nodes by default listen only on
+// loopback, and do not search for peers.
+func public(p *chain.Params) bool { return p.Name == "main" || p.Name == "test" }
+
+// forTesting is [localnode.IsForTesting].
+func forTesting(p *chain.Params) bool { return localnode.IsForTesting(p) }

@@ -1,0 +1,105 @@
+package nodecmd
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"cairn/chain"
+	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/localnode"
+	"cairn/cmd/internal/noderun"
+	"cairn/wallet"
+)
+
+// resolveMining returns how the node finds blocks, and whom they pay.
+func (r resolver) resolveMining(s noderun.Setup) (m noderun.Mining, err error) {
+	f := r.flags
+	m = noderun.Mining{Threads: f.threads, Nice: f.nice, AutoMine: f.auto.depth, BlockTime: f.auto.interval}
+	if m.HashRate, err = ParseHashrate(cmp.Or(f.hashrate, defaultHashrate(s.Params))); err != nil {
+		return m, err
+	}
+	if m.Stratum, err = cmdutil.HostPort("stratum", f.stratum); err != nil {
+		return m, err
+	}
+	if m.To, err = r.rewardAddress(s); err != nil {
+		return m, err
+	}
+	if hasPrefundedCoins(s.Params) {
+		m.Fallback = new(chain.Prefunded()[0])
+	}
+	return m, f.auto.check(s.Params)
+}
+
+// gentleRate is the default limit for the hash rate on dev and named networks. It keeps the load on a laptop low, but
+// is enough for their first difficulty.
+const gentleRate = "1M"
+
+func defaultHashrate(p *chain.Params) string {
+	if p.Name == cmdutil.DefaultNetwork || localnode.IsNamedNetwork(p) {
+		return gentleRate
+	}
+	return "0"
+}
+
+// rewardAddress returns the address that --mine-to means, or nil for the node's wallet.
+func (r resolver) rewardAddress(s noderun.Setup) (*chain.Address, error) {
+	word := r.flags.mineTo
+	if word == "" || s.NewWallet && s.Before.HasName(word) { // that wallet may not exist yet
+		return nil, nil
+	}
+	to, err := cmdutil.PayeeAddress(append(localnode.Nodes{s.Node()}, r.othersOf(s)...), s.Params, word)
+	return &to, err
+}
+
+// checkRewards returns an error if the node must mine, but has no address to pay.
+func checkRewards(s noderun.Setup) error {
+	if s.Mining.To != nil {
+		return nil
+	}
+	const cure = "create a wallet with `cairn wallet create`, or name an address with --mine-to"
+	err := checkWallet(s.Wallet, s.Params)
+	switch isAutomatic := s.Mining.AutoMine != 0 || s.Mining.BlockTime != 0; {
+	case err == nil:
+	case s.StartsMining() && !errors.Is(err, wallet.ErrMissing):
+		return fmt.Errorf("no wallet for the rewards: %w", err)
+	case s.NewWallet, s.Mining.Fallback != nil:
+	case s.Start.Role.Mines:
+		return errors.New("--mine needs an address for the rewards: " + cure)
+	case isAutomatic:
+		return errors.New("--automine and --block-time need an address for the rewards: " + cure)
+	}
+	return nil
+}
+
+// checkWallet returns an error unless a file is a wallet for the network.
+func checkWallet(path string, p *chain.Params) error {
+	w, err := wallet.Open(path)
+	if err != nil {
+		return err
+	}
+	return w.For(p.Name)
+}
+
+// existingWallet returns path, unless that is missing and the data directory has a wallet. The rewards would otherwise
+// go to a public key.
+func existingWallet(path, dataDir string, log *slog.Logger) string {
+	usual := filepath.Join(dataDir, cmdutil.WalletFile)
+	_, noUsual := os.Stat(usual)
+	if _, err := os.Stat(path); err == nil || noUsual != nil {
+		return path
+	}
+	log.Warn("the selected wallet is missing, so the node uses another until its next start", "missing", path, "wallet", usual)
+	return usual
+}
+
+// hasPrefundedCoins reports whether a network has coins for testing, whose keys are publicly known. The genesis block
+// creates these coins.
+func hasPrefundedCoins(p *chain.Params) bool {
+	first := chain.Prefunded()[0]
+	return slices.ContainsFunc(p.Genesis.Coinbase.Outputs, func(o chain.Output) bool { return o.To == first })
+}

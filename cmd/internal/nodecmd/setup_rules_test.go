@@ -1,0 +1,86 @@
+package nodecmd
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"cairn/chain"
+	"cairn/cmd/internal/cmdtest"
+	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/localnode"
+)
+
+// The node's copy has the maturity 77, which its network no longer has.
+func TestCopyOfRulesBindsOnlyWithChain(t *testing.T) {
+	const keeps, takes = "keeps the old rules", "takes the changed rules"
+	for _, c := range []struct {
+		network  string
+		source   localnode.RulesSource
+		hasChain bool
+		warning  string
+	}{
+		{"regtest", localnode.RulesByName, false, takes},
+		{"regtest", localnode.RulesByName, true, keeps},
+		{"regtest", localnode.RulesFromFile, false, ""},
+		{"regtest", "", false, ""}, // as version 0.9.0 has left it
+		{"club", localnode.RulesByName, false, takes},
+		{"club", localnode.RulesByName, true, keeps},
+		{"club", localnode.RulesFromFile, false, ""},
+		{"club", "", false, takes},
+	} {
+		t.Run(c.network+"/"+string(c.source), func(t *testing.T) {
+			run := cmdtest.InEmptyHome(t)
+			newNetwork(t, "club")
+			n := nodeWithOldRules(t, c.network, c.source, c.hasChain)
+			plan := planOfStart(t, []string{"kim"})
+			s, warnings, err := setupOf(t, plan.args()[1:]...)
+			if err != nil || (s.Params.Maturity == 77) == (c.warning == takes) {
+				t.Fatalf("starts with %+v: %v", s.Params, err)
+			}
+			if !strings.Contains(warnings, c.warning) || strings.Contains(warnings, "maturity was 77") != (c.warning != "") {
+				t.Errorf("warns %q", warnings)
+			}
+			if c.warning != keeps {
+				return
+			}
+			run("node", "start", "kim", "--network", c.network).Expect(t, cmdutil.ExitFailure, "maturity was 77", "`cairn node reset kim`")
+			run("node", "reset", "kim", "--yes").Expect(t, cmdutil.ExitOK)
+			if p := localnode.At(n.Dir).NextRules(); p.Maturity == 77 {
+				t.Error("the cure has not helped")
+			}
+		})
+	}
+}
+
+func nodeWithOldRules(t *testing.T, network string, source localnode.RulesSource, withChain bool) localnode.Node {
+	t.Helper()
+	current, err := localnode.Network(network)
+	if err != nil {
+		t.Fatal(err)
+	}
+	old := *current
+	old.Maturity = 77
+	n := stoppedNode(t, ".cairn/nodes/kim", &old, localnode.Start{Rules: source})
+	if withChain {
+		if err := os.Mkdir(filepath.Join(n.Dir, "chain"), 0o700); err != nil {
+			t.Fatal(err)
+		}
+	}
+	return n
+}
+
+func TestResolveRecordsWhereTheRulesAreFrom(t *testing.T) {
+	cmdtest.InEmptyHome(t)
+	if err := cmdutil.RecordNetwork(".", chain.Regtest()); err != nil {
+		t.Fatal(err)
+	}
+	for flag, want := range map[string]localnode.RulesSource{
+		"--network=regtest": localnode.RulesByName, "--network-file=network.json": localnode.RulesFromFile,
+	} {
+		if s, _, err := setupOf(t, flag); err != nil || s.Start.Rules != want {
+			t.Errorf("%s: %q, %v", flag, s.Start.Rules, err)
+		}
+	}
+}

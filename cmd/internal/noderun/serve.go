@@ -1,0 +1,177 @@
+package noderun
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"net/netip"
+	"os"
+	"path/filepath"
+	"time"
+
+	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/localnode"
+	"cairn/daemon"
+	"cairn/internal/datadir"
+	"cairn/rpc"
+	"cairn/wallet"
+)
+
+// Server identifies one of a node's servers.
+type Server int
+
+// The servers.
+const (
+	PeerServer Server = iota
+	RPCServer
+	StratumServer
+	MetricsServer
+)
+
+// ServerError is returned by Run if a server cannot start.
+type ServerError struct {
+	Server Server
+	Err    error
+}
+
+func (e *ServerError) Error() string { return e.Err.Error() }
+
+func (e *ServerError) Unwrap() error { return e.Err }
+
+// Started describes a node that has begun to answer.
+type Started struct {
+	PeerAddrs             []string // multiaddresses
+	RPC, Stratum, Metrics string   // HOST:PORT; "" if the server is off
+	PeerPort, RPCPort     int      // the candidates of the two Ports that were free
+
+	Wallet     *wallet.Wallet // nil if there is none yet; it must not be modified
+	Neighbours []Neighbour    // the most relevant first
+	Dialled    []string       // addresses of the user's nodes that the role has added to the peers
+}
+
+// serve runs the RPC, Stratum and metrics servers until the node stops.
+func (p *process) serve(ctx context.Context, d *daemon.Daemon, cfg daemon.Config) error {
+	miners, err := startStratum(p.Mining.Stratum, d, cfg)
+	if err != nil {
+		return &ServerError{StratumServer, err}
+	}
+	defer miners.close()
+	server, rpcPort, err := p.startRPC(d)
+	if err != nil {
+		return &ServerError{RPCServer, err}
+	}
+	defer closeRPC(server, p.log)
+	warnIfRPCIsRemote(p.log, server.Addr())
+	started := Started{
+		PeerAddrs: d.Network().Addrs(), RPC: server.Addr(), Stratum: miners.address(), PeerPort: p.peerPort, RPCPort: rpcPort,
+		Wallet: p.own.current(), Dialled: cfg.Network.AutomaticPeers,
+	}
+	if !p.InLab { // a lab chooses the ports and flags of its nodes
+		p.recordStart(d.Network(), started)
+		started.Neighbours = p.neighbours.current()
+	}
+	localnode.Announce()
+	removeAddr, err := announceRPC(p.Dir, cmdutil.ConnectableAddress(server.Addr()))
+	if err != nil {
+		return err
+	}
+	defer removeAddr()
+	if p.Metrics != "" {
+		metrics, err := rpc.ServeMetrics(p.Metrics, d.Metrics(), p.log)
+		if err != nil {
+			return &ServerError{MetricsServer, err}
+		}
+		defer metrics.Close()
+		started.Metrics = metrics.Addr()
+	}
+	if err := p.Ready(started); err != nil {
+		return err
+	}
+	return runUntilStopped(ctx, d, p.log, p.Logs.bar)
+}
+
+func (p *process) startRPC(d *daemon.Daemon) (server *rpc.Server, port int, err error) {
+	start := func(port int) (err error) {
+		cfg := p.rpcConfig(port)
+		cfg.Metrics, cfg.Suggest, cfg.Log = d.Metrics(), cmdutil.ToNode(p.Node()), p.Logs.logger(logRPC)
+		server, err = rpc.Start(cfg, d.Backend())
+		return err
+	}
+	if p.RPC.Listen != "" {
+		err = start(0)
+		return server, 0, err
+	}
+	port, err = p.RPC.Port.Listen(start)
+	return server, port, err
+}
+
+// rpcConfig returns the configuration of the RPC server. The given port applies unless the setup has an address.
+func (s Setup) rpcConfig(port int) rpc.Config {
+	cfg := rpc.Config{
+		Listen: s.RPC.Listen, Cookie: filepath.Join(s.Dir, datadir.Cookie),
+		Hosts: s.RPC.Hosts, User: s.RPC.User, Password: s.RPC.Password,
+	}
+	if cfg.Listen != "" {
+		return cfg
+	}
+	cfg.Listen = fmt.Sprintf("127.0.0.1:%d", port)
+	// Also listen on ::1, because some programs that connect to localhost try only this address.
+	cfg.IfFree = []string{fmt.Sprintf("[::1]:%d", port)}
+	if former, ok := s.Params.FormerPorts(); ok && port == s.Params.Ports.RPC {
+		cfg.IfFree = append(cfg.IfFree, fmt.Sprintf("127.0.0.1:%d", former.RPC))
+	}
+	return cfg
+}
+
+// closeRPC stops the RPC server. It gives calls in progress up to a second to finish.
+func closeRPC(s *rpc.Server, log *slog.Logger) {
+	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
+	defer cancel()
+	warn(log, "close RPC", s.Close(ctx))
+}
+
+// warnIfRPCIsRemote logs a warning if other machines can reach the RPC server, because the cookie and the password
+// are sent unencrypted.
+func warnIfRPCIsRemote(log *slog.Logger, addr string) {
+	if at, err := netip.ParseAddrPort(addr); err == nil && !at.Addr().IsLoopback() {
+		log.Warn("RPC is reachable from other machines, and its password is sent unencrypted: serve it on 127.0.0.1, and use a tunnel",
+			"addr", addr)
+	}
+}
+
+// announceRPC writes the node's RPC address to a file in the data directory, so that commands can find the node. Call
+// removeAddr to delete the file. Commands ignore a file that a crash has left.
+func announceRPC(dir, addr string) (removeAddr func(), err error) {
+	path := filepath.Join(dir, datadir.RPCAddr)
+	if err := os.WriteFile(path, []byte(addr+"\n"), 0o600); err != nil {
+		return nil, err
+	}
+	return func() { _ = os.Remove(path) }, nil
+}
+
+// runUntilStopped waits until the node stops. In the meantime, it shows the progress of a sync, and returns unused
+// memory to the operating system.
+func runUntilStopped(ctx context.Context, d *daemon.Daemon, log *slog.Logger, bar *catchUp) error {
+	var ticks <-chan time.Time // triggers updates of the progress bar; stays nil if standard error is not a terminal
+	if cmdutil.IsTerminal(bar.out) {
+		t := time.NewTicker(catchUpEvery)
+		defer t.Stop()
+		ticks = t.C
+	}
+	var releaser memoryReleaser
+	releases := time.NewTicker(releaseEvery)
+	defer releases.Stop()
+	for {
+		select {
+		case <-ctx.Done():
+			log.Info("stopping")
+			return nil
+		case <-d.Done():
+			return d.Err()
+		case <-ticks:
+			bar.pollProgress(d.Backend())
+		case <-releases.C:
+			releaser.releaseIfDue()
+		}
+	}
+}

@@ -1,0 +1,67 @@
+package target
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+
+	"cairn/cmd/internal/localnode"
+	"cairn/rpc"
+)
+
+// UnreachableAdvice returns advice for a command that cannot reach its node: wait for the node, start it, or query
+// another.
+func (t Target) UnreachableAdvice() string {
+	n, err := t.Node()
+	if err == nil && n.Kind == localnode.InLab {
+		return fmt.Sprintf("if %v is not running, start it with `%s`", n, NodeCommand("start", n))
+	}
+	if err == nil && !t.namesAddress() && n.OtherComputer() != "" {
+		return OtherComputerAdvice(n)
+	}
+	if err == nil && !t.namesAddress() && n.IsRunning() { // after a crash in a long reorganisation, a start takes minutes
+		return "the data directory is in use, so the node is probably starting or stopping: see its log, and try again later"
+	}
+	if l := t.LabInstead(t.RPC); l != nil {
+		return fmt.Sprintf("a lab is running: add --node %s, or start a single node with `cairn node start`", l.Nodes[0].Name)
+	}
+	if t.Name.IsSet() {
+		return fmt.Sprintf("start it with `%s`", t.StartCommand())
+	}
+	if running := localnode.List().Where(localnode.Node.IsRunning); len(running) > 0 && !t.DataDir.IsSet() && !t.namesAddress() {
+		return fmt.Sprintf("start one with `%s`, or add%s", t.StartCommand(), NodeFlags(running[0]))
+	}
+	return fmt.Sprintf("start one with `%s`, or name another with --rpc", t.StartCommand())
+}
+
+func (t Target) noNodeIn(dir string) error {
+	return fmt.Errorf("%w in %s: %s", rpc.ErrNoNode, dir, t.UnreachableAdvice())
+}
+
+// strangerError returns an error if the node at addr has denied access because it is not the data directory's node,
+// which is not running. It returns nil if the user has chosen the address or the credentials.
+func (t Target) strangerError(addr string) error {
+	if t.namesAddress() || t.User.Value != "" || t.Cookie.Value != "" {
+		return nil
+	}
+	dir, _ := t.Dir() // Dial has checked it
+	if _, err := AnnouncedAddress(dir); !errors.Is(err, fs.ErrNotExist) && !errors.Is(err, rpc.ErrNoNode) {
+		return nil
+	}
+	return fmt.Errorf("%w in %s: your node is not running; start it with `%s`, or give the --data-dir of the other node at %s",
+		rpc.ErrNoNode, dir, t.StartCommand(), addr)
+}
+
+// OtherComputerAdvice describes a node that has an OtherComputer, and does not answer here.
+func OtherComputerAdvice(n localnode.Node) string {
+	if n.IsRunning() {
+		return fmt.Sprintf("%v runs on the computer %s: use it there, or stop it there with `%s`", n, n.OtherComputer(), NodeCommand("stop", n))
+	}
+	return fmt.Sprintf("%s; if it has ended, or this computer has a new name, `%s --force` starts it here",
+		MayRunElsewhere(n), NodeCommand("start", n))
+}
+
+// MayRunElsewhere states the doubt about a node that has an OtherComputer, although no process holds its directory.
+func MayRunElsewhere(n localnode.Node) string {
+	return fmt.Sprintf("%v was not stopped on the computer %s, and may still run there", n, n.OtherComputer())
+}
