@@ -151,7 +151,7 @@ func (s source) resolve(cmd *cobra.Command, flag, key, path string) string {
 			"in other folders it means %s: write an absolute path\n", s.name(key), path, beside)
 		return path
 	}
-	t, _ := target.Resolve(NewEnv(cmd).request()) // earlier keys may have changed it; Configure reports an error
+	t, _ := target.Resolve(NewEnv(cmd).Request()) // earlier keys may have changed it; Configure reports an error
 	switch dir, _ := t.Dir(); {
 	case flag == "wallet" && filepath.Base(path) == path && exists(filepath.Join(dir, path)):
 		return filepath.Join(dir, path) // as on the command line

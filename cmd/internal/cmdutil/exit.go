@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/target"
 )
 
@@ -75,7 +76,7 @@ func PrintError(cmd *cobra.Command, err error) int {
 	}
 	w, silent := cmd.ErrOrStderr(), (*exitError)(nil)
 	if !errors.As(err, &silent) {
-		fmt.Fprintf(w, "cairn: %s\n", Printable(NewEnv(cmd).WithSameNode(err.Error())))
+		fmt.Fprintf(w, "cairn: %s\n", Printable(NewEnv(cmd).explain(err)))
 	}
 	usage := errors.Is(err, errUsage)
 	if usage {
@@ -94,6 +95,15 @@ func PrintError(cmd *cobra.Command, err error) int {
 		return ExitUnknown
 	}
 	return ExitFailure
+}
+
+// explain returns the text of an error, with the flags that make its advice work for this command.
+func (env *Env) explain(err error) string {
+	text := env.WithSameNode(err.Error())
+	if other, ok := errors.AsType[*localnode.OtherNetworkError](err); ok && !strings.HasPrefix(env.cmd.CommandPath(), target.Foreground) {
+		text = strings.Replace(text, other.Error(), other.Error()+": add"+env.Target().FlagsNear(other.Node), 1)
+	}
+	return text
 }
 
 // answersByCode reports whether exit code 1 is a regular result of a command, such as a negative verdict. So that

@@ -23,7 +23,7 @@ func (env *Env) Target() target.Target {
 	if t, isResolved := resolvedTarget(env.cmd); isResolved {
 		return t
 	}
-	r := env.request()
+	r := env.Request()
 	if name := os.Getenv(EnvName(r.Network.Flag)); name != "" && !r.HasNetwork() {
 		r.Network.Value, r.Network.From = name, FromEnvironment
 	}
@@ -45,8 +45,8 @@ func (env *Env) setTarget(t target.Target) {
 	env.cmd.SetContext(context.WithValue(ctx, targetKey{}, t))
 }
 
-// request returns the flags that select a node.
-func (env *Env) request() target.Request {
+// Request returns the flags that select a node, as the user has set them.
+func (env *Env) Request() target.Request {
 	r := target.Request{Command: env.cmd.CommandPath(), ReadNetwork: env.readNetwork}
 	for name, s := range r.Settings() {
 		s.Flag = name
@@ -59,7 +59,7 @@ func (env *Env) request() target.Request {
 
 // resolveTarget resolves the command's target from its flags as they are now.
 func (env *Env) resolveTarget() error {
-	t, err := target.Resolve(env.request())
+	t, err := target.Resolve(env.Request())
 	if err == nil {
 		env.setTarget(t)
 	}
@@ -68,7 +68,7 @@ func (env *Env) resolveTarget() error {
 
 // checkSelection refuses --node and --dir if the command would ignore them.
 func (env *Env) checkSelection() error {
-	r := env.request()
+	r := env.Request()
 	usesLab := env.cmd.LocalNonPersistentFlags().Lookup(r.Lab.Flag) != nil ||
 		slices.Contains([]string{"cairn course join", "cairn watch"}, r.Command)
 	switch {

@@ -96,7 +96,8 @@ func TestAddressComesOnlyFromOwnNodesAndLabelsOfNetwork(t *testing.T) {
 	started(t, ".cairn/nodes/dan", chain.Regtest(), Start{Wallet: ben.Wallet})
 	for word, want := range map[string]string{
 		"ben": p.FormatAddress(first), "rosa": rosa, rosa: rosa, rosa[:20]: "mistyped or truncated",
-		"cat": "means both", "dan": "your names on dev: Rosa, ben, cat, home", "home": "there is no wallet",
+		"dan": "dan is your node on regtest",
+		"cat": "means both", "eve": "your names on dev: Rosa, ben, cat, home", "home": "there is no wallet",
 	} {
 		a, err := List().Address(p, word)
 		got := p.FormatAddress(a)

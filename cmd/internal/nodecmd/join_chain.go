@@ -10,6 +10,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
+	"cairn/cmd/internal/target"
 	"cairn/p2p"
 	"cairn/rpc"
 	"cairn/store"
@@ -117,4 +118,17 @@ func joinWithNewNode(env *cmdutil.Env, n localnode.Node, flags localnode.Flags) 
 		line += " --network-file " + cmdutil.ShellQuote(filepath.Join(n.Dir, cmdutil.NetworkFile))
 	}
 	return line
+}
+
+// adviseOnSilentInviter returns a warning if a node that joins a class has not reached the inviter.
+func adviseOnSilentInviter(n localnode.Node, tried []triedPeer) []string {
+	code, err := parseJoinCode(n.Last.Role.Join)
+	isSilent := func(p triedPeer) bool {
+		addr, _ := cmdutil.HostPort("peer", p.Peer)
+		return !p.Connected && addr == code.at.String()
+	}
+	if err != nil || !slices.ContainsFunc(tried, isSilent) {
+		return nil
+	}
+	return []string{target.RejoinAdvice(n)}
 }

@@ -62,7 +62,7 @@ func listNodes(env *cmdutil.Env, _ []string) error {
 		return err
 	}
 	states := fetchStates(env, nodes)
-	return env.Show(states, func(out io.Writer) { printStates(out, states) })
+	return env.Show(states, func(out io.Writer) { printStates(out, states, env.Target().NetworkFlags()) })
 }
 
 // fetchStates queries nodes concurrently, so that the timeouts of suspended ones do not add up.
@@ -109,9 +109,10 @@ func fetchState(env *cmdutil.Env, n localnode.Node) nodeState {
 	return s
 }
 
-func printStates(out io.Writer, states []nodeState) {
+// printStates prints a table of nodes. network has the flags that have selected their network.
+func printStates(out io.Writer, states []nodeState, network string) {
 	if len(states) == 0 {
-		fmt.Fprintln(out, "you have no nodes yet: `cairn node start --mine` starts one")
+		fmt.Fprintf(out, "you have no nodes yet: `cairn node start%s --mine` starts one\n", network)
 		return
 	}
 	var table, pages cmdutil.Table

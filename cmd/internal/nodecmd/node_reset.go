@@ -39,11 +39,10 @@ func nodeResetCommand() *cobra.Command {
 }
 
 func (o *resetOptions) run(env *cmdutil.Env, names []string) error {
-	nodes, err := o.nodes(env, names)
+	nodes, err := o.toDelete(env, names)
 	if err != nil {
 		return err
 	}
-	nodes = o.keepToEnvironment(env, nodes)
 	if o.all && !hasTypedNetwork(env) {
 		nodes = onlyForTesting(env, nodes)
 	}
@@ -102,7 +101,7 @@ func (o *resetOptions) checkAllStopped(env *cmdutil.Env, nodes localnode.Nodes) 
 	for _, n := range nodes {
 		stop := cmdutil.NodeCommand("stop", n)
 		if o.all {
-			stop = "cairn node stop --all"
+			stop = "cairn node stop --all" + env.Target().NetworkFlags()
 		}
 		if err := checkStopped(n, stop); err != nil {
 			return err

@@ -60,7 +60,7 @@ func (o *removal) run(env *cmdutil.Env, names []string) error {
 	if len(names) == 0 && checkOneSelection(env, "") == nil { // the default node is never deleted by omission
 		return cmdutil.Usagef("NAME is missing: `cairn node list` shows your nodes")
 	}
-	nodes, err := new(nodeSelection).nodes(env, names)
+	nodes, err := new(nodeSelection).toDelete(env, names)
 	if err != nil {
 		return err
 	}
@@ -80,16 +80,17 @@ func (o *removal) remove(env *cmdutil.Env, nodes localnode.Nodes, question strin
 	if err := o.confirmTakeover(env, nodes...); err != nil {
 		return nil, err
 	}
-	others := localnode.List()
+	all := localnode.List()
+	remaining := all
 	for _, n := range nodes {
 		if err := cmp.Or(checkStopped(n, cmdutil.NodeCommand("stop", n)), checkRemovable(n)); err != nil {
 			return nil, err
 		}
-		others = others.Except(n.Dir)
+		remaining = remaining.Except(n.Dir)
 	}
 	removed := make([]removedNode, len(nodes))
 	for i, n := range nodes {
-		removed[i] = announceRemoval(env, n, others)
+		removed[i] = announceRemoval(env, n, all.Except(n.Dir), remaining)
 	}
 	if err := confirmDeletion(env, o.yes, question); err != nil {
 		return nil, err

@@ -1,6 +1,7 @@
 package nodecmd
 
 import (
+	"errors"
 	"log/slog"
 	"os"
 	"path/filepath"
@@ -158,4 +159,22 @@ func TestNodeOnOtherComputerIsNamedAndProtected(t *testing.T) {
 		run(strings.Fields(line+" --force")...).Expect(t, cmdutil.ExitFailure, "home runs on the computer pc-1")
 	}
 	run("node", "stop").Expect(t, cmdutil.ExitFailure, "home runs on the computer pc-1")
+}
+
+func TestRemoveLooksForCoinsOnHeavierChainOfStoppedNode(t *testing.T) {
+	run, p := cmdtest.InEmptyHome(t), chain.Regtest()
+	ben := stoppedNode(t, ".cairn/nodes/ben", p, localnode.Start{})
+	_, err := wallet.Create(ben.Wallet, p.Name, wallet.PrefundedMnemonic, "", wallet.Options{NoPassphrase: true})
+	if err := errors.Join(err, store.Remove(ben.Dir)); err != nil {
+		t.Fatal(err)
+	}
+	home := nodeWithCoins(t, ".cairn/regtest", p, localnode.Start{})
+	run("node", "rm", "ben").Expect(t, cmdutil.ExitFailure, "holds 100000.00000000 CRN at block 0 of home")
+
+	cat := nodeWithCoins(t, ".cairn/nodes/cat", p, localnode.Start{})
+	testfile.Write(t, filepath.Join(home.Dir, dirlock.File), "13\n") // as after a kill
+	run("node", "rm", "cat").Expect(t, cmdutil.ExitFailure, "at block 0 of cat", "the chain of home could not be read")
+	if !home.WasKilled() || !hasChain(cat) {
+		t.Error("the command has opened a killed node's folder, or deleted a chain")
+	}
 }

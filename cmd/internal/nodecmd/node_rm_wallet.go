@@ -18,7 +18,8 @@ import (
 )
 
 // announceRemoval decides whether a node's wallet is deleted with it, and tells the user what would be lost.
-func announceRemoval(env *cmdutil.Env, n localnode.Node, others localnode.Nodes) removedNode {
+// others are the user's other nodes, and remaining those of them that the command does not delete.
+func announceRemoval(env *cmdutil.Env, n localnode.Node, others, remaining localnode.Nodes) removedNode {
 	r := removedNode{Name: n.Name, Dir: n.Dir, Wallet: n.Wallet, node: n}
 	say := func(format string, args ...any) {
 		fmt.Fprintln(env.Err, cmdutil.Printable(fmt.Sprintf(format, args...)))
@@ -39,10 +40,15 @@ func announceRemoval(env *cmdutil.Env, n localnode.Node, others localnode.Nodes)
 	if held, err := largestHolding(env, n, w, others); err == nil {
 		r.Balance = &held.total
 		say("  its wallet holds %v CRN at block %d of %v", held.total, held.height, held.on)
+		if len(held.unread) > 0 {
+			warning := fmt.Sprintf("it may hold more: the chain of %v could not be read, and may be longer", held.unread)
+			r.Warnings = append(r.Warnings, warning)
+			say("  warning: %s", warning)
+		}
 	} else {
 		say("  the balance of its wallet is unknown: %v", err)
 	}
-	if reason := reasonToKeep(n, w, others); reason != "" {
+	if reason := reasonToKeep(n, w, remaining); reason != "" {
 		say("  the wallet is kept, because %s", reason)
 		return r
 	}
@@ -73,10 +79,11 @@ type holding struct {
 	total  rpc.Amount
 	height uint64
 	on     localnode.Node
+	unread localnode.Nodes // other nodes, on whose chains the wallet may hold more
 }
 
-// largestHolding reads the chain of a stopped node, and asks the running ones, because the wallet may have been paid
-// since its node stopped.
+// largestHolding reads the chain of a stopped node, and those of the others, because the wallet may have been paid since
+// its node stopped.
 func largestHolding(env *cmdutil.Env, n localnode.Node, w *wallet.Wallet, others localnode.Nodes) (holding, error) {
 	if n.Params == nil {
 		return holding{}, errors.New("the node's network is not recorded")
@@ -89,12 +96,40 @@ func largestHolding(env *cmdutil.Env, n localnode.Node, w *wallet.Wallet, others
 		return holding{}, err
 	}
 	largest, err := holdingOnDisk(env, n, addresses)
-	for _, other := range others.On(n.Params).Where(localnode.Node.IsRunning) {
-		if held, failed := askHolding(env, other, addresses); failed == nil && (err != nil || held.total > largest.total) {
+	readable, unread := chainsToCompare(n, others.On(n.Params))
+	for _, other := range readable {
+		read := holdingOnDisk
+		if other.IsRunning() {
+			read = askHolding
+		}
+		switch held, failed := read(env, other, addresses); {
+		case failed != nil:
+			unread = append(unread, other)
+		case err != nil, held.total > largest.total:
 			largest, err = held, nil
 		}
 	}
+	largest.unread = unread
 	return largest, err
+}
+
+// chainsToCompare returns the nodes that may know of more payments than n. A killed node's folder is never opened,
+// because the node may run on another computer. Of stopped nodes with the same tip, one is enough.
+func chainsToCompare(n localnode.Node, others localnode.Nodes) (readable, unread localnode.Nodes) {
+	own, _ := n.ReadChain()
+	tips := map[chain.Hash]bool{}
+	for _, other := range others.Where(hasChain) {
+		switch note, isKnown := other.ReadChain(); {
+		case other.IsRunning():
+			readable = append(readable, other)
+		case isKnown && note.Stopped && (tips[note.Tip] || note.Work.Cmp(own.Work) <= 0):
+		case other.WasKilled():
+			unread = append(unread, other)
+		default:
+			readable, tips[note.Tip] = append(readable, other), true
+		}
+	}
+	return readable, unread
 }
 
 func holdingOnDisk(env *cmdutil.Env, n localnode.Node, addresses []chain.Address) (holding, error) {
@@ -131,5 +166,5 @@ func askHolding(env *cmdutil.Env, n localnode.Node, addresses []chain.Address) (
 	ctx, cancel := context.WithTimeout(env.Context(), cmdutil.NodeTimeout)
 	defer cancel()
 	scan, err := cmdutil.Call[rpc.Scan](ctx, client, "scantxoutset", "start", descriptors)
-	return holding{scan.Total, scan.Height, n}, err
+	return holding{total: scan.Total, height: scan.Height, on: n}, err
 }

@@ -1,8 +1,9 @@
 package nodecmd
 
 import (
+	"errors"
 	"fmt"
-	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -37,8 +38,50 @@ func (s *nodeSelection) nodes(env *cmdutil.Env, names []string) (nodes localnode
 		}
 		return localnode.Nodes{n}, err
 	}
+	return findAll(env, names, env.FindNode)
+}
+
+// toDelete is like nodes for a command that deletes, and so must not guess. An empty flag selects no node, and the
+// settings limit --all and the name home, which every network has, to their network.
+func (s *nodeSelection) toDelete(env *cmdutil.Env, names []string) (localnode.Nodes, error) {
+	r := env.Request()
+	for _, flag := range []target.Setting{r.Name, r.DataDir} {
+		if flag.IsTyped() && flag.Value == "" {
+			return nil, cmdutil.Usagef("--%s is empty, so nothing was deleted: `cairn node list` shows your nodes", flag.Flag)
+		}
+	}
+	find := func(name string) (localnode.Node, error) { return findToDelete(env, name) }
+	switch {
+	case s.all:
+		nodes, err := s.nodes(env, names)
+		return environmentScope(env).withoutGuess().narrow(env, nodes), err
+	case len(names) > 0:
+		return findAll(env, names, find)
+	case isHome(r.Name.Value) && !r.DataDir.IsTyped():
+		n, err := find(r.Name.Value)
+		return localnode.Nodes{n}, err
+	}
+	return s.nodes(env, nil)
+}
+
+func isHome(name string) bool { return strings.EqualFold(name, localnode.Home) }
+
+func findToDelete(env *cmdutil.Env, name string) (localnode.Node, error) {
+	limit := scopeOf(env).withoutGuess()
+	if !isHome(name) || limit == nil {
+		return env.FindNode(name)
+	}
+	n, err := env.Nodes().Where(limit.contains).Find(name)
+	if errors.Is(err, localnode.ErrUnknown) {
+		err = fmt.Errorf("nothing was deleted, because %s, and you have no home there: `cairn node list` shows your nodes", limit.reason)
+	}
+	return n, err
+}
+
+// findAll returns the nodes with the given names, each once.
+func findAll(env *cmdutil.Env, names []string, find func(name string) (localnode.Node, error)) (nodes localnode.Nodes, err error) {
 	for _, name := range names {
-		n, err := env.FindNode(name)
+		n, err := find(name)
 		if err != nil {
 			return nil, err
 		}
@@ -48,42 +91,6 @@ func (s *nodeSelection) nodes(env *cmdutil.Env, names []string) (nodes localnode
 		return nil, cmdutil.Usagef("not all these nodes are on the network that you named: `cairn node list` shows their networks")
 	}
 	return nodes, checkOneSelection(env, names[0])
-}
-
-// keepToEnvironment narrows the nodes of --all to the network that the environment selects, so that a script's clean-up
-// does not reach the user's other networks. It names the nodes that it leaves out.
-func (s *nodeSelection) keepToEnvironment(env *cmdutil.Env, nodes localnode.Nodes) localnode.Nodes {
-	t := env.Target()
-	byNetwork, byNode := t.IsFromEnvironment(t.Network) || t.IsFromEnvironment(t.NetworkFile), t.IsFromEnvironment(t.DataDir)
-	if !s.all || hasTypedNetwork(env) || !byNetwork && !byNode {
-		return nodes
-	}
-	if n, err := env.Node(); err == nil && byNode && isUnlisted(n) {
-		sayLeftAlone(env, nodes, "the environment selects the separate node in "+n.Dir)
-		return nil
-	}
-	network := env.Params
-	if byNetwork {
-		network = env.NamedNetwork
-	}
-	p, err := network()
-	if err != nil { // a clean-up may already have deleted the network
-		sayLeftAlone(env, nodes, "the environment selects an unknown network: "+err.Error())
-		return nil
-	}
-	sayLeftAlone(env, nodes.Where(func(n localnode.Node) bool { return !n.IsOn(p) }), "the environment selects network "+p.Name)
-	return nodes.On(p)
-}
-
-// isUnlisted reports whether a node exists apart from the user's nodes, as that of `cairn regtest` or of a lab does.
-func isUnlisted(n localnode.Node) bool {
-	return n.Params != nil && !n.IsNew() && !slices.ContainsFunc(localnode.List(), func(own localnode.Node) bool { return own.Is(n.Dir) })
-}
-
-func sayLeftAlone(env *cmdutil.Env, nodes localnode.Nodes, reason string) {
-	if len(nodes) > 0 {
-		fmt.Fprintln(env.Err, cmdutil.Printable(fmt.Sprintf("left %v alone, because %s", nodes, reason)))
-	}
 }
 
 // checkOneSelection refuses a flag that selects a node, because the given word already does.

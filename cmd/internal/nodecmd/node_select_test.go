@@ -55,13 +55,15 @@ func setVariables(t *testing.T, list string) {
 func TestResetAllKeepsToNetworkOfEnvironment(t *testing.T) {
 	for _, c := range []struct{ env, flags, kept, note string }{
 		{"", "", "test", ""},
-		{"NETWORK=regtest", "", "home test", "left home and test alone, because the environment selects network regtest"},
+		{"NETWORK=regtest", "", "home test", "left home and test alone, because CAIRN_NETWORK selects network regtest"},
 		{"NETWORK_FILE=.cairn/nodes/tester/network.json", "", "home test", "left home and test alone"},
 		{"CONFIG=ci.toml", "", "home test", "left home and test alone"},
 		{"DATA_DIR=.cairn/nodes/tester", "", "home test", "left home and test alone"},
 		{"DATA_DIR=temporary", "", "home test tester", "left home, test and tester alone"},
 		{"DATA_DIR=temporary NETWORK=regtest", "", "home test tester", "the separate node in"},
-		{"NETWORK_FILE=deleted.json", "", "home test tester", "alone, because the environment selects an unknown network"},
+		{"NETWORK_FILE=deleted.json", "", "home test tester", "alone, because CAIRN_NETWORK_FILE selects an unknown network"},
+		{"DATA_DIR=empty", "", "home test tester", "empty, which has no node"},
+		{"DATA_DIR=empty NETWORK=regtest", "", "home test", "left home and test alone"},
 		{"NETWORK=regtest", "--network dev", "test tester", ""},
 		{"NETWORK=test", "", "home test tester", "test is not on dev, regtest"},
 	} {
@@ -87,4 +89,59 @@ func TestStopAllLeavesOtherNetworksRunning(t *testing.T) {
 	hold(t, stoppedNode(t, ".cairn/dev", chain.Dev(), localnode.Start{}))
 	t.Setenv("CAIRN_NETWORK", "regtest")
 	run("node", "stop", "--all").Expect(t, cmdutil.ExitOK, "no node was stopped", "left home alone")
+}
+
+func TestDeletingHomeKeepsToNetworkOfEnvironment(t *testing.T) {
+	for _, c := range []struct{ env, kept string }{
+		{"NETWORK=regtest", "dev"},
+		{"DATA_DIR=.cairn/nodes/tester", "dev"},
+		{"CONFIG=ci.toml", "dev"},
+		{"NETWORK=dev", "regtest"},
+		{"NETWORK=test", "dev regtest"},
+		{"DATA_DIR=temporary", "dev regtest"},
+		{"DATA_DIR=empty", "dev regtest"},
+	} {
+		for _, command := range []string{"rm home", "rm --node home", "reset HOME"} {
+			t.Run(c.env+" "+command, func(t *testing.T) {
+				run := cmdtest.InEmptyHome(t)
+				homes := localnode.Nodes{
+					stoppedNode(t, ".cairn/dev", chain.Dev(), localnode.Start{}), stoppedNode(t, ".cairn/regtest", chain.Regtest(), localnode.Start{}),
+				}
+				stoppedNode(t, ".cairn/nodes/tester", chain.Regtest(), localnode.Start{})
+				stoppedNode(t, "temporary", chain.Regtest(), localnode.Start{})
+				testfile.Write(t, "ci.toml", `network = "regtest"`)
+				setVariables(t, c.env)
+				for range 2 {
+					t.Log(run(strings.Fields("node " + command + " --yes")...).Err)
+				}
+				var kept []string
+				for _, n := range homes.Where(hasChain) {
+					kept = append(kept, n.Params.Name)
+				}
+				if got := strings.Join(kept, " "); got != c.kept {
+					t.Errorf("kept %q, want %q", got, c.kept)
+				}
+			})
+		}
+	}
+}
+
+func TestDeletingRefusesEmptyFlags(t *testing.T) {
+	run := cmdtest.InEmptyHome(t)
+	home := stoppedNode(t, ".cairn/dev", chain.Dev(), localnode.Start{})
+	for _, command := range []string{"rm", "reset"} {
+		for _, flag := range []string{"--node", "--data-dir"} {
+			run("node", command, flag, "", "--yes").Expect(t, cmdutil.ExitFailure, flag+" is empty", "Usage:")
+		}
+	}
+	if !hasChain(home) {
+		t.Error("the default node has lost its chain")
+	}
+}
+
+func TestResetAllAdvisesStoppingTheTypedNetwork(t *testing.T) {
+	run := cmdtest.InEmptyHome(t)
+	hold(t, stoppedNode(t, ".cairn/dev", chain.Dev(), localnode.Start{}))
+	t.Setenv("CAIRN_NETWORK", "regtest")
+	run("node", "reset", "--all", "--network", "dev").Expect(t, cmdutil.ExitFailure, "`cairn node stop --all --network dev`")
 }

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -63,7 +62,7 @@ func selectNodeToStart(cmd *cobra.Command, args []string) error {
 	}
 	n, err := env.FindNode(args[0])
 	switch {
-	case strings.EqualFold(args[0], localnode.Home) && (err != nil || env.Target().HasTypedNetwork()):
+	case isHome(args[0]) && (err != nil || env.Target().HasTypedNetwork()):
 		n.Dir, err = "", nil // the usual directory of the selected network
 	case errors.Is(err, localnode.ErrUnknown):
 		n.Dir, err = localnode.NamedDir(args[0])

@@ -2,7 +2,6 @@ package nodecmd
 
 import (
 	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -23,8 +22,9 @@ func (o *startOptions) startAll(env *cmdutil.Env, names []string) error {
 		return err
 	}
 	if len(nodes) == 0 {
-		return errors.New("you have no such nodes yet: `cairn node start --mine` starts the first")
+		return fmt.Errorf("you have no such nodes yet: `cairn node start%s --mine` starts the first", env.Target().NetworkFlags())
 	}
+	warnOfNodesBeyondScope(env, nodes)
 	results := []startResult{}
 	var failed []string
 	for _, n := range nodes {
@@ -43,6 +43,16 @@ func (o *startOptions) startAll(env *cmdutil.Env, names []string) error {
 		return fmt.Errorf("%s did not start", english.List(failed))
 	}
 	return err
+}
+
+// warnOfNodesBeyondScope names the nodes that are about to start, although `cairn node stop --all` would not reach them.
+func warnOfNodesBeyondScope(env *cmdutil.Env, nodes localnode.Nodes) {
+	limit := environmentScope(env)
+	beyond := nodes.Where(func(n localnode.Node) bool { return limit.excludes(n) && !n.IsRunning() })
+	if len(beyond) > 0 {
+		fmt.Fprintln(env.Err, cmdutil.Printable(fmt.Sprintf("warning: --all also starts %v, although %s; "+
+			"to stop all your nodes again, first unset %s", beyond, limit.reason, limit.variable)))
+	}
 }
 
 // startInOwnProcess runs `cairn node start` for one node, because a command reads only one node's config file. That

@@ -48,7 +48,9 @@ func (o *stopOptions) run(env *cmdutil.Env, names []string) error {
 	if len(nodes) > 0 {
 		none = "no node was stopped"
 	}
-	nodes = o.keepToEnvironment(env, nodes)
+	if o.all {
+		nodes = environmentScope(env).narrow(env, nodes)
+	}
 	note := env.Notes()
 	slow := time.AfterFunc(slowNote, func() { note("still stopping …") })
 	defer slow.Stop()

@@ -22,6 +22,7 @@ func configured(t *testing.T, cmd *cobra.Command, args []string) (env *cmdutil.E
 		t.Fatal(err)
 	}
 	cmd.SetContext(t.Context())
+	cmd.SetErr(t.Output())
 	names = cmd.Flags().Args()
 	if err := selectNodeToStart(cmd, names); err != nil {
 		t.Fatal(err)

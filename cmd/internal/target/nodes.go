@@ -1,6 +1,7 @@
 package target
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 
@@ -60,9 +61,10 @@ func (t Target) FindOnNetwork(name string) (localnode.Node, error) {
 	if err != nil {
 		return localnode.Node{}, err
 	}
-	n, err := t.Nodes().On(p).Find(name)
+	nodes := t.Nodes()
+	n, err := nodes.On(p).Find(name)
 	if errors.Is(err, localnode.ErrUnknown) {
-		err = fmt.Errorf("network %s has %w", p.Name, err)
+		err = cmp.Or(nodes.OnOtherNetwork(p, name), fmt.Errorf("network %s has %w", p.Name, err))
 	}
 	return n, err
 }

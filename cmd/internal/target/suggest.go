@@ -62,6 +62,9 @@ func (s Selector) Command(verb string, n localnode.Node) string {
 		group = "cairn lab "
 	}
 	name, flags := s.words(n)
+	if name == localnode.Home && (verb == "reset" || verb == "rm") { // the environment may limit that name to another network
+		name, flags = "", " --data-dir "+advice.Quote(n.Dir)
+	}
 	return group + strings.TrimSpace(verb+" "+name) + flags
 }
 
@@ -151,6 +154,14 @@ func (t Target) StartCommand() string {
 		return "cairn node start" + t.repeat(SameShell, append(t.Place(), t.Config)...)
 	}
 	return NodeCommand("start", n)
+}
+
+// NetworkFlags returns the flags of the command line that select a network, with a leading space.
+func (t Target) NetworkFlags() string {
+	if !t.HasTypedNetwork() {
+		return ""
+	}
+	return t.repeat(SameShell, t.Network, t.NetworkFile)
 }
 
 // StartMinerCommand is like StartCommand for a new node that mines into the target's wallet.

@@ -28,10 +28,22 @@ func (t Target) UnreachableAdvice() string {
 	if t.Name.IsSet() {
 		return fmt.Sprintf("start it with `%s`", t.StartCommand())
 	}
-	if running := localnode.List().Where(localnode.Node.IsRunning); len(running) > 0 && !t.DataDir.IsSet() && !t.namesAddress() {
-		return fmt.Sprintf("start one with `%s`, or add%s", t.StartCommand(), NodeFlags(running[0]))
+	if other := t.adviseOtherNode(); other != "" {
+		return fmt.Sprintf("%s; for the node that this command means, run `%s`", other, t.StartCommand())
+	}
+	if running := t.runningNodes(); len(running) > 0 && !t.DataDir.IsSet() && !t.namesAddress() {
+		return fmt.Sprintf("start one with `%s`, or add%s", t.StartCommand(), t.FlagsFor(running[0]))
 	}
 	return fmt.Sprintf("start one with `%s`, or name another with --rpc", t.StartCommand())
+}
+
+// runningNodes returns the user's running nodes that agree with the command line.
+func (t Target) runningNodes() localnode.Nodes {
+	nodes := localnode.List().Where(localnode.Node.IsRunning)
+	if p, err := t.NamedNetwork(); err == nil && t.HasTypedNetwork() {
+		return nodes.On(p)
+	}
+	return nodes
 }
 
 func (t Target) noNodeIn(dir string) error {
@@ -47,6 +59,9 @@ func (t Target) strangerError(addr string) error {
 	dir, _ := t.Dir() // Dial has checked it
 	if _, err := AnnouncedAddress(dir); !errors.Is(err, fs.ErrNotExist) && !errors.Is(err, rpc.ErrNoNode) {
 		return nil
+	}
+	if t.adviseOtherNode() != "" {
+		return t.noNodeIn(dir)
 	}
 	return fmt.Errorf("%w in %s: your node is not running; start it with `%s`, or give the --data-dir of the other node at %s",
 		rpc.ErrNoNode, dir, t.StartCommand(), addr)
@@ -64,4 +79,9 @@ func OtherComputerAdvice(n localnode.Node) string {
 // MayRunElsewhere states the doubt about a node that has an OtherComputer, although no process holds its directory.
 func MayRunElsewhere(n localnode.Node) string {
 	return fmt.Sprintf("%v was not stopped on the computer %s, and may still run there", n, n.OtherComputer())
+}
+
+// RejoinAdvice says what to do if a node that has joined a class does not reach its inviter.
+func RejoinAdvice(n localnode.Node) string {
+	return fmt.Sprintf("if the inviter has a new address, ask for the new code, and run `%s --join CODE`", NodeCommand("restart", n))
 }

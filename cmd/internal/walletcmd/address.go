@@ -9,6 +9,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/target"
 	"cairn/rpc"
 	"cairn/wallet"
 )
@@ -66,8 +67,25 @@ func (s *Selection) receiveAddress(env *cmdutil.Env, fresh bool) (shownAddress, 
 	if err != nil {
 		return shownAddress{}, err
 	}
+	sayWhereAddressBelongs(env, p)
 	a, repeated, err := newestAddress(env, w, fresh)
 	return shownAddress{p.FormatAddress(a), repeated, p.FormatAddress(first)}, err
+}
+
+// sayWhereAddressBelongs names the wallet's network if the user may have meant another, whose addresses look the same.
+// That network would accept the address, and its wallet would not see the coins.
+func sayWhereAddressBelongs(env *cmdutil.Env, p *chain.Params) {
+	t := env.Target()
+	own, err := t.Node()
+	others := t.Lookalikes(p)
+	if err != nil || len(others) == 0 {
+		return
+	}
+	own.Params = p
+	fmt.Fprintln(env.Err, cmdutil.Printable(fmt.Sprintf("This address is for %s only. You have nodes on other networks too:", target.Describe(own))))
+	for _, n := range others {
+		fmt.Fprintln(env.Err, cmdutil.Printable(fmt.Sprintf("  for %s, add%s", target.Describe(n), t.FlagsFor(n))))
+	}
 }
 
 // newestAddress returns the wallet's newest receiving address. If fresh is set, or if there is none yet, it creates a

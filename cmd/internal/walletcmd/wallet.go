@@ -9,6 +9,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
+	"cairn/cmd/internal/target"
 	"cairn/wallet"
 )
 
@@ -38,14 +39,27 @@ func (s *Selection) Open(env *cmdutil.Env) (*wallet.Wallet, error) {
 	}
 	w, err := wallet.Open(path)
 	if errors.Is(err, wallet.ErrMissing) {
-		t := env.Target()
-		if l := t.LabInstead(t.Wallet); l != nil {
-			err = fmt.Errorf("%w. A lab is up: add --node %s to use that node's wallet", err, l.Nodes[0].Name)
-		} else if !t.DataDir.IsSet() && !t.Wallet.IsSet() {
-			err = fmt.Errorf("%w. If you gave your node a --data-dir, give this command the same; if a name, add --node NAME", err)
-		}
+		err = adviseOnMissingWallet(env.Target(), path, err)
 	}
 	return w, err
+}
+
+// adviseOnMissingWallet adds to the error for a missing wallet which one the user may have meant.
+func adviseOnMissingWallet(t target.Target, path string, err error) error {
+	if l := t.LabInstead(t.Wallet); l != nil {
+		return fmt.Errorf("%w. A lab is up: add --node %s to use that node's wallet", err, l.Nodes[0].Name)
+	}
+	if t.Wallet.IsSet() {
+		return err
+	}
+	if n, found := t.Instead(func(n localnode.Node) bool { return target.Exists(n.Wallet) }); found {
+		return fmt.Errorf("%w: %s; your node %s has one: add%s; for a new wallet, run `cairn wallet create`",
+			wallet.ErrMissing, path, target.Describe(n), t.FlagsFor(n))
+	}
+	if !t.DataDir.IsSet() {
+		return fmt.Errorf("%w. If you gave your node a --data-dir, give this command the same; if a name, add --node NAME", err)
+	}
+	return err
 }
 
 // Params returns the network to which a wallet belongs. It does not query a node.
