@@ -85,6 +85,7 @@ var exceptions = map[string][]exception{
 		{`file \.cairn/nodes/\.elsewhere/`, "the name of a node's entry now includes its computer; both releases read either name"},
 		{`file \.cairn/nodes/\.changed: it was untouched, and is created`, "a new file tells running nodes of changes to the others"},
 	},
+	"0.9.0": {},
 }
 
 // The same scripts run with the previous release and with this program, on copies of one folder. They must get the

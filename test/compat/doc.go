@@ -12,7 +12,7 @@
 //   - lesson.txt: the file that a student handed in after the whole lesson
 //   - files.tar.gz: a validator, evidence, marks and grades, sweep tables, an edge list and a node of the course
 //   - files.json: commands on these files, with their results, and a validator's metrics
-//   - home.tar.gz: the home directory of a user with named nodes
+//   - home.tar.gz: the home directory of a user with named nodes, their chain notes, and a named network
 //   - home.json: commands on these nodes, with their results, and cursors of getdeposits
 //
 // surface.json lists the commands, flags, metrics, routes and RPC methods of the newest release, which has those of

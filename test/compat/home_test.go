@@ -24,11 +24,12 @@ type homeRecording struct {
 
 // These commands are used to record the next release. The block of the cursor $stale has left the best chain.
 var (
-	stoppedHomeQueries = []string{"node list", "wallet address --node ben"}
+	stoppedHomeQueries = []string{"node list", "wallet address --node ben", "network list", "network show club"}
 	runningHomeQueries = []string{
 		"rpc getbestblockhash --node shop", "wallet balance --node ben",
 		`rpc getdeposits ["$ben"] $kept 1 --node home`, `rpc getdeposits ["$ben"] $stale 1 --node home`,
 		`rpc getdeposits ["$ben"] $kept 1 --node ben`,
+		"rpc getbestblockhash --node kim", "wallet balance --node kim",
 	}
 )
 
@@ -79,12 +80,15 @@ func unanswered(lines []string) map[string]any {
 }
 
 // createNodes leaves three stopped nodes: the usual one, a named one, and one with its own --data-dir. ben has received
-// two payments, and a reorganisation has moved the second to another block.
+// two payments, and a reorganisation has moved the second to another block. A fourth node has a named network.
 func (u user) createNodes() {
-	const flags = " --network regtest --peer all --discover none --nat off --listen /ip4/127.0.0.1/tcp/0 --rpc 127.0.0.1:0"
+	const flags = " --peer all --discover none --nat off --listen /ip4/127.0.0.1/tcp/0 --rpc 127.0.0.1:0"
 	defer u.ask("node stop --all")
+	u.ask("network new club --subsidy 10 --halving 4 --difficulty 2")
+	u.ask("node start kim --network club" + flags)
+	u.ask("mine generate 9 --node kim")
 	for _, node := range []string{"", "ben", "--data-dir shop"} {
-		u.ask("node start " + node + flags)
+		u.ask("node start " + node + " --network regtest" + flags)
 	}
 	u.ask("mine generate 3 --node home")
 	u.names["ben"] = field(u, u.ask("wallet address --node ben"), "address")

@@ -72,6 +72,7 @@ func createResearch(t *testing.T, r release, root string) {
 // therefore still counts after a restart.
 func createValidator(t *testing.T, program, root string) (final string, metrics []string) {
 	ann, peer := clubNode(t, program, root, "ann"), clubNode(t, program, root, "peer")
+	peer.Home = t.TempDir() // a stopped node of the same user would be judged by its folder
 	foundClub(ann)
 	ann.start()
 	peer.start("--peer", ann.Address())
