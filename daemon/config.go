@@ -54,6 +54,10 @@ type Config struct {
 	// template, from several goroutines
 	Payee func() (chain.Address, bool)
 
+	// returns the address that the node offers to all others, once there is one; may be nil; called every second, from
+	// several goroutines
+	Offer func() (chain.Address, bool)
+
 	// returns the user's other nodes on this computer, for advice; if probe is true, with their fields Off and Ban; may be
 	// nil; called often, from several goroutines
 	Neighbours func(probe bool) []rpc.Neighbour

@@ -17,6 +17,7 @@ import (
 	"cairn/daemon/internal/eventloop"
 	"cairn/daemon/internal/events"
 	"cairn/daemon/internal/metrics"
+	"cairn/daemon/internal/offerkeeper"
 	"cairn/daemon/internal/reorglog"
 	"cairn/daemon/internal/savedpool"
 	"cairn/daemon/internal/timeline"
@@ -43,6 +44,8 @@ type Daemon struct {
 	conflicts conflicts.Finder
 	saver     *savedpool.Saver
 	census    *censuskeeper.Keeper
+	offers    *offerkeeper.Keeper
+	peerNames peerNameCache
 	reorgs    *reorglog.Log
 	timeline  *timeline.Timeline
 	metrics   *metrics.Counters

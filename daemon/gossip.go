@@ -85,6 +85,7 @@ func (d *Daemon) Joined(p node.Peer) {
 		d.spawn(func() { d.census.FetchReports(request) })
 		return t.Sync().Joined(t.Now(), p)
 	})
+	d.sendOffersTo(p)
 }
 
 // Settled is called once a peer can receive our gossip messages. It repeats the handshake, because the peer has
@@ -102,6 +103,7 @@ func (d *Daemon) Vanished(p node.Peer) { d.endSession(p, true) }
 func (d *Daemon) endSession(p node.Peer, vanished bool) {
 	d.cfg.Record.Peer(p2p.Name(p), history.Left)
 	d.contributions.removePeer(p)
+	d.offers.Left(p)
 	d.callAndRunActions(func(t eventloop.Turn) ([]netsync.Action, error) {
 		d.census.In(t.View()).Left(t.Now(), p, vanished)
 		return t.Sync().Left(t.Now(), p)

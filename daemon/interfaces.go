@@ -25,6 +25,7 @@ var (
 	_ rpc.TimelineLimiter    = nodeBackend{}
 	_ rpc.VoteResumer        = nodeBackend{}
 
+	_ rpc.ClassLister           = networkBackend{}
 	_ rpc.Dismisser             = networkBackend{}
 	_ rpc.Fallible[rpc.Network] = networkBackend{}
 	_ rpc.PeerFinder            = networkBackend{}
@@ -34,6 +35,7 @@ var (
 
 	_ p2p.BanWatcher    = (*Daemon)(nil)
 	_ p2p.CensusHandler = (*Daemon)(nil)
+	_ p2p.OfferHandler  = (*Daemon)(nil)
 	_ p2p.VanishWatcher = (*Daemon)(nil)
 	_ p2p.VoteHandler   = (*Daemon)(nil)
 

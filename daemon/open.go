@@ -156,6 +156,7 @@ func (d *Daemon) openParts(t eventloop.Turn, self node.Peer, whole Store) (err e
 		Loop: d.loop, Store: d.cfg.Store, Log: d.log, Changed: d.eventsPending, LocalNodes: d.cfg.LocalNodes,
 		AwaitNetwork: d.waitForNetwork, Network: d.Network, Blame: d.recordPeerViolation, HashRate: d.statedHashRate, Room: d.diskFullError,
 	})
+	d.openOffers(self)
 	d.reorgs, err = reorglog.Open(t, d.loop, d.cfg.Store, d.log)
 	return err
 }

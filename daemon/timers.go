@@ -52,6 +52,7 @@ func (d *Daemon) runPeriodicTasks(diskFull bool) {
 		absences.logChanges(d.log, votes)
 		d.saveFinalEpoch(votes, &finalHeight)
 		d.census.Tick()
+		d.offers.Tick()
 		d.watchProgress(&loggedInvalid)
 		d.watchSideBranches(&loggedSideLimit)
 		d.sampleThroughput()

@@ -128,7 +128,7 @@ func (v *virtual) clock() time.Time {
 func (v *virtual) open(ctx context.Context, c p2p.Config, h p2p.Handler) (*p2p.Network, error) {
 	link := simnet.LinkSettings{BitsPerSecond: linkRate}
 	host, err := libp2p.New(
-		libp2p.Identity(c.Key), libp2p.NoListenAddrs,
+		libp2p.Identity(c.Key), libp2p.UserAgent(c.Agent), libp2p.NoListenAddrs,
 		simlibp2p.QUICSimnet(v.net, simnet.NodeBiDiLinkSettings{Downlink: link, Uplink: link}),
 		libp2p.DisableIdentifyAddressDiscovery(), libp2p.DisableRelay(), libp2p.DisableMetrics(),
 		libp2p.ResourceManager(&network.NullResourceManager{}), libp2p.UDPBlackHoleSuccessCounter(nil), // as p2p.New does

@@ -176,7 +176,8 @@ func resources(cfg Config) (network.ResourceManager, error) {
 	scaling.AddServiceLimit(service, all, none)
 	scaling.AddServicePeerLimit(service, one, none)
 	required, withReceipts := syncProtocols(cfg)
-	for _, sync := range []protocol.ID{required, withReceipts, voteProtocol(cfg.Genesis), censusProtocol(cfg.Genesis)} {
+	g := cfg.Genesis
+	for _, sync := range []protocol.ID{required, withReceipts, voteProtocol(g), censusProtocol(g), offerProtocol(g)} {
 		scaling.AddProtocolLimit(sync, all, none)
 		scaling.AddProtocolPeerLimit(sync, one, none)
 	}

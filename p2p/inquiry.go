@@ -19,7 +19,7 @@ import (
 // An inquiry is one question to a node from a program that is no node yet. It has a temporary identity and offers no
 // protocols, so the node neither syncs with it nor remembers it.
 
-// ErrNotSupported is returned by FetchNetwork and FetchTip if a node answers, but not in the protocol of the question.
+// ErrNotSupported is returned by FetchNetwork, FetchTip and SendOffers if a node answers, but lacks the protocol.
 var ErrNotSupported = errors.New("the node does not answer this question")
 
 // FetchNetwork requests the network file of the node at a TCP address, given as HOST:PORT or as a multiaddress. Any

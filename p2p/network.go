@@ -169,6 +169,7 @@ func (n *Network) openProtocols() error {
 	if err := n.openCensus(); err != nil {
 		return err
 	}
+	n.openOffers()
 	if err := n.openRules(); err != nil {
 		return err
 	}

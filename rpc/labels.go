@@ -68,17 +68,14 @@ func (t *Tx) addNodeName(address string, labels map[string]Label) {
 	t.NodeNames[address] = Clean(name)
 }
 
-// namedTransferOf returns the value of Tx.NamedTransfer.
-func namedTransferOf(t *Tx, labels map[string]Label) *Transfer {
-	if len(t.NodeNames) == 0 {
-		return nil
-	}
+// namedTransferOf is like transferOf, with Tx.NodeNames and the given names of peers as further labels.
+func namedTransferOf(t *Tx, labels map[string]Label, peers map[string]string) *Transfer {
 	named := &Tx{Inputs: slices.Clone(t.Inputs), Outputs: slices.Clone(t.Outputs)}
 	for i, in := range t.Inputs {
-		named.Inputs[i].Label = cmp.Or(in.Label, t.NodeNames[in.Address])
+		named.Inputs[i].Label = cmp.Or(in.Label, t.NodeNames[in.Address], peers[in.Address])
 	}
 	for i, o := range t.Outputs {
-		named.Outputs[i].Label = cmp.Or(o.Label, t.NodeNames[o.Script.Address])
+		named.Outputs[i].Label = cmp.Or(o.Label, t.NodeNames[o.Script.Address], peers[o.Script.Address])
 		named.Outputs[i].Change = labels[o.Script.Address].Change
 	}
 	return transferOf(named)

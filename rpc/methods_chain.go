@@ -244,6 +244,7 @@ func getBlock(c *call, v *view) (any, error) {
 	}
 	txs := describeAll(c.Params, body)
 	c.addLabels(txs...)
+	c.addPeerNames(txs...)
 	if level > 2 {
 		err = addPrevouts(c.Params, v, body, txs...)
 	}

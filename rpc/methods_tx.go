@@ -70,6 +70,11 @@ type Tx struct {
 	NodeNames map[string]string `json:"node_names,omitempty"`
 	// like transfer, with these names as further labels; absent if there are none
 	NamedTransfer *Transfer `json:"named_transfer,omitempty"`
+
+	// by address, names such as peer:sam for the remaining inputs and outputs whose address exactly one other node offers
+	PeerNames map[string]string `json:"peer_names,omitempty"`
+	// like named_transfer, with these names too; absent if there are none
+	PeerTransfer *Transfer `json:"peer_transfer,omitempty"`
 }
 
 // Input is an input of a Tx. A coinbase transaction has a single input, in which only the fields coinbase, height and
@@ -276,7 +281,14 @@ func getRawTransaction(c *call) (any, error) {
 		return t.Hex, nil
 	}
 	labels := c.addLabels(t)
-	t.Transfer, t.NamedTransfer = transferOf(t), namedTransferOf(t, labels)
+	c.addPeerNames(t)
+	t.Transfer = transferOf(t)
+	if len(t.NodeNames) > 0 {
+		t.NamedTransfer = namedTransferOf(t, labels, nil)
+	}
+	if len(t.PeerNames) > 0 {
+		t.PeerTransfer = namedTransferOf(t, labels, t.PeerNames)
+	}
 	return t, nil
 }
 

@@ -106,7 +106,7 @@ func init() {
 		group("Chain", branchMethods(), historyMethods(), verifyMethods(), proofMethods(), stateMethods()),
 		group("Transactions", txMethods()),
 		group("Pool", poolMethods(), feeMethods()),
-		group("Network", networkMethods(), addNodeMethods()),
+		group("Network", networkMethods(), addNodeMethods(), classMethods()),
 		group("Mining", miningMethods(), workMethods()),
 		group("Convergence", convergenceMethods(), timelineMethods(), explainMethods(), finalityMethods()),
 		group("Control", controlMethods(), adminMethods(), processMethods(), discoverMethods()),

@@ -6,9 +6,8 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/btcsuite/btcd/btcec/v2"
-
 	"cairn/chain"
+	"cairn/chain/schnorr"
 	"cairn/internal/english"
 	"cairn/internal/txstate"
 	"cairn/mempool"
@@ -174,20 +173,14 @@ func (r *Request) sumOutputs() (due chain.Amount, err error) {
 		if due, ok = due.Plus(o.Value); !ok {
 			return 0, fmt.Errorf("the payment is above %v CRN, more than a transaction can hold", chain.MaxAmount)
 		}
-		if !isValidKey(o.To) {
+		if !schnorr.IsPublicKey(o.To) {
 			return 0, fmt.Errorf("output %d pays to %v, which is not a valid key: the coins could never be spent", i, o.To)
 		}
 	}
-	if !r.All && !isValidKey(r.Change) {
+	if !r.All && !schnorr.IsPublicKey(r.Change) {
 		return 0, fmt.Errorf("the change address %v is not a valid key: the coins could never be spent", r.Change)
 	}
 	return due, nil
-}
-
-// isValidKey reports whether an x-only key is the x coordinate of a point on the curve (BIP340, lift_x).
-func isValidKey(a chain.Address) bool {
-	_, err := btcec.ParsePubKey(append([]byte{2}, a[:]...))
-	return err == nil
 }
 
 // spendableCoinsByValue returns the coins that can be spent now, without duplicates and sorted by value, largest first.

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"cairn/chain"
+	"cairn/chain/schnorr"
 	"cairn/internal/txstate"
 )
 
@@ -41,7 +42,7 @@ func Replace(r Replacement) (*chain.Tx, Summary, error) {
 		return nil, Summary{},
 			fmt.Errorf("a fee rate of %d grains per 1000 bytes is above %d: give a lower one", max(r.FeeRate, r.Step), MaxFeeRate)
 	}
-	if !isValidKey(r.Change) {
+	if !schnorr.IsPublicKey(r.Change) {
 		return nil, Summary{}, fmt.Errorf("the change address %v is not a valid key: the coins could never be spent", r.Change)
 	}
 	base := r.toRequest()

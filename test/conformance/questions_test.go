@@ -111,7 +111,7 @@ func (s *fixture) questions() []question {
 var own = []string{
 	"dismisspeer", "generatereorg", "getaddresscoins", "getaddresshistory", "getaddresssummary", "getbranch",
 	"getchangedaddresses", "getconvergence", "getdeposits", "getdepths", "getevidence", "getheldtransactions", "getload",
-	"getnetworkparams", "getreorgs", "getrisk", "getstatus", "getstory", "gettimeline", "resumevoting", "revertstate",
+	"getnetworkparams", "getreorgs", "getrisk", "getstatus", "getstory", "gettimeline", "listclassmates", "resumevoting", "revertstate",
 	"savestate", "sethashrate",
 }
 

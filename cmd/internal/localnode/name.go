@@ -8,8 +8,6 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"golang.org/x/text/unicode/norm"
-
 	"cairn/internal/english"
 	"cairn/internal/nodename"
 	"cairn/rpc"
@@ -23,7 +21,6 @@ const (
 )
 
 var (
-	wellFormed    = regexp.MustCompile(`^\pL[\pL\pM\pN_-]*$`)
 	addressPrefix = regexp.MustCompile(`^[dtr]?crn1`)
 	windowsDevice = regexp.MustCompile(`^(con|prn|aux|nul|(com|lpt)\pN)$`)
 )
@@ -32,7 +29,7 @@ var (
 // be mistaken for a path, flag, port, address or id.
 func CheckName(word string) error {
 	switch lower := strings.ToLower(word); {
-	case !wellFormed.MatchString(word):
+	case !nodename.IsWellFormed(word):
 		return fmt.Errorf("%q cannot be a node's name: begin with a letter, and use only letters, digits, - and _", word)
 	case utf8.RuneCountInString(word) > nodename.MaxShown:
 		return fmt.Errorf("%q cannot be a node's name: use at most %d characters", word, nodename.MaxShown)
@@ -59,7 +56,7 @@ func (n Node) HasName(name string) bool {
 }
 
 // isSameName ignores case, and whether an accent is a character of its own.
-func isSameName(a, b string) bool { return strings.EqualFold(norm.NFC.String(a), norm.NFC.String(b)) }
+func isSameName(a, b string) bool { return nodename.Same(a, b) }
 
 // Find returns the only node with a name. Its error lists the names, or the folders of the nodes that share this one.
 func (nodes Nodes) Find(name string) (Node, error) {

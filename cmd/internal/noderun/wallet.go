@@ -21,6 +21,7 @@ type userWallet struct {
 	mu     sync.Mutex
 	file   os.FileInfo    // state of the file when it was last read; guarded by mu
 	wallet *wallet.Wallet // last usable contents of the file; guarded by mu
+	first  *chain.Address // first address of that wallet; nil until it is needed; guarded by mu
 }
 
 // open returns the wallet, and reads its file again if that has changed. If the file has become unusable, open returns
@@ -37,7 +38,7 @@ func (u *userWallet) open() (*wallet.Wallet, error) {
 		err = w.For(u.network)
 	}
 	if err == nil {
-		u.file, u.wallet = now, w
+		u.file, u.wallet, u.first = now, w, nil
 	}
 	return u.wallet, err
 }
@@ -46,6 +47,24 @@ func (u *userWallet) open() (*wallet.Wallet, error) {
 func (u *userWallet) current() *wallet.Wallet {
 	w, _ := u.open() // payee reports an unusable file
 	return w
+}
+
+// firstAddress returns the address that payments by name go to. It returns false unless the wallet's file is usable
+// now, because the keys of a deleted wallet may be lost.
+func (u *userWallet) firstAddress() (chain.Address, bool) {
+	if _, err := u.open(); err != nil {
+		return chain.Address{}, false
+	}
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	if u.first == nil {
+		a, err := u.wallet.Address(wallet.Receive, 0)
+		if err != nil {
+			return chain.Address{}, false
+		}
+		u.first = &a
+	}
+	return *u.first, true
 }
 
 // CreateWallet creates a wallet without a passphrase, unless its file exists.

@@ -225,6 +225,9 @@ func (s *txView) print(out io.Writer) {
 	cmdutil.WrapNote(out, "", s.Convergence.FinalityNote)
 }
 
+// inParentheses returns the name of an address as it follows the address, or "" if there is none.
+func inParentheses(name string) string { return cmdutil.Unless(name == "", " ("+rpc.Clean(name)+")") }
+
 func sayTx(out io.Writer, tx *rpc.Tx) {
 	var t cmdutil.Table
 	place := "none on the best chain"
@@ -240,12 +243,13 @@ func sayTx(out io.Writer, tx *rpc.Tx) {
 		case in.Coinbase != nil:
 			t.Row("from", "newly mined")
 		case in.Tx != nil && in.Index != nil && in.Value != nil:
-			t.Row("from", fmt.Sprintf("%v CRN of %s (%s:%d)", in.Value, in.Address, cmdutil.Short(*in.Tx), *in.Index))
+			t.Row("from", fmt.Sprintf("%v CRN of %s (%s:%d)%s", in.Value, in.Address, cmdutil.Short(*in.Tx), *in.Index,
+				inParentheses(tx.PeerNames[in.Address])))
 		}
 	}
 	for _, o := range tx.Outputs {
 		t.Row("to", fmt.Sprintf("%v CRN to %s%s", o.Value, o.Script.Address,
-			cmdutil.Unless(o.Label == "", " ("+rpc.Clean(o.Label)+")")))
+			inParentheses(cmp.Or(o.Label, tx.PeerNames[o.Script.Address]))))
 	}
 	if tx.Fee != nil {
 		t.Row("fee", fmt.Sprintf("%v CRN for %d bytes, %d grains per 1000 bytes", tx.Fee, tx.Size, PerKilobyte(*tx.Fee, tx.Size)))

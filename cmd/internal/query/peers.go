@@ -48,6 +48,7 @@ func listPeers(env *cmdutil.Env, node *rpc.Client, _ []string) error {
 	}
 	known, _ := cmdutil.Call[rpc.ConvergenceInfo](env.Context(), node, "getconvergence") // without it, peers have no names
 	names := cmdutil.NamesOf(&known.Agreement)
+	class, _ := cmdutil.Call[[]rpc.Classmate](env.Context(), node, "listclassmates") // earlier releases lack the method
 	return env.Show(raw, func(out io.Writer) {
 		switch {
 		case len(peers) > 0:
@@ -59,6 +60,7 @@ func listPeers(env *cmdutil.Env, node *rpc.Client, _ []string) error {
 		}
 		sayUnreached(out, added, names)
 		sayWhoCounts(out, &known.Agreement)
+		sayClass(out, class)
 		PrintStall(env, node, out)
 	})
 }

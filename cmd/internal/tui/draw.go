@@ -56,7 +56,11 @@ func (s *screen) lastPicture() string {
 
 // titleLine returns the first line, with as many statistics of the chain as fit.
 func (s *screen) titleLine() string {
-	words := []string{" " + strongStyle.paint("cairn "+s.title)}
+	title := "cairn " + s.title
+	if s.now != nil && s.now.Network != "" {
+		title += " on " + s.now.Network
+	}
+	words := []string{" " + strongStyle.paint(title)}
 	if s.paused {
 		words = append(words, warnStyle.paint("PAUSED"))
 	}

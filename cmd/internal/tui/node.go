@@ -75,6 +75,7 @@ func (l *nodeSource) fetchScene(ctx context.Context, c choice) (*scene, error) {
 	if err := l.updateTimeline(ctx, s); err != nil {
 		return nil, err
 	}
+	s.Network = rpc.Clean(s.Status.Network)
 	s.Nodes, s.Distant = l.countedNodes(s.Tips), l.distantNodes(&s.Tips.Agreement)
 	s.Nodes[0].Key, s.Nodes[0].FinalityInfo = selfKey, s.Status.FinalityInfo
 	markRejected(s.Nodes, s.Tips.Conditions)

@@ -54,6 +54,7 @@ const helpText = `
   attacker with 10 % of the hash rate ever undoes it.
   "1 node only": no other node bears the verdict out.
   ≥ marks an amount if the node cannot tell the change.
+  peer:sam is the address of a node that calls itself sam.
 
  DEPTH
   The selected payment over time. Nodes that agree share a

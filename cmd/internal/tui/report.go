@@ -2,6 +2,7 @@ package tui
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -36,6 +37,7 @@ type reporter struct {
 // change contains the state of the network at one poll, and the difference from the previous poll.
 type change struct {
 	Time    time.Time    `json:"time,omitzero"`
+	Network string       `json:"network,omitempty"`
 	Height  uint64       `json:"height"`
 	Tip     chain.Hash   `json:"tip"`
 	Undone  int          `json:"undone"` // number of blocks that left the best chain since the previous poll
@@ -52,6 +54,7 @@ type change struct {
 
 	names        cmdutil.PeerNames
 	summary      string // set only if more payments are unsettled than lines are printed
+	networkNews  string // set only if Network differs from the previous poll
 	stallNews    string // set only if Stall differs from the previous poll
 	finalityNews string // set only if FinalityNote differs from the previous poll
 }
@@ -76,6 +79,8 @@ type watched struct {
 
 	Transfer *rpc.Transfer  `json:"transfer,omitempty"` // who pays whom how much; absent for a block
 	Distant  []converge.Row `json:"distant,omitempty"`  // in a small network, depths on the nodes that are heard only through peers
+
+	PeerTransfer *rpc.Transfer `json:"peer_transfer,omitempty"` // like Transfer, with the names of classmates; absent if it has none
 
 	title string // set only in its first report
 }
@@ -129,8 +134,9 @@ func (r *reporter) changeOf(s *scene, trouble error) *change {
 	c := &change{
 		Height: a.Self.Height, Tip: s.Tips.ID, Undone: int(s.Undone), Came: int(s.Came), Waiting: s.Status.Pool.Count,
 		Nodes: nodeTips(a), Txs: []watched{}, Missing: query.MissingPeers(a), Stall: s.Stall, Traffic: s.Traffic,
-		FinalityInfo: s.Tips.FinalityInfo, names: cmdutil.NamesOf(a),
+		Network: s.Network, FinalityInfo: s.Tips.FinalityInfo, names: cmdutil.NamesOf(a),
 	}
+	c.networkNews = cmdutil.Unless(c.Network == r.last.Network, "on network "+c.Network)
 	c.finalityNews = query.FinalityNews(r.last.FinalityNote, c.FinalityNote)
 	if c.Stall != nil && !c.Stall.Same(r.last.Stall) {
 		c.stallNews = c.Stall.Text
@@ -168,7 +174,8 @@ func (r *reporter) addTxs(c *change, s *scene) {
 			w.Distant = distantRows(&k.Agreement)
 		}
 		if tx.Tx != nil {
-			w.Transfer, w.title = tx.transfer(), cmdutil.Unless(reported[tx.ID], tx.title())
+			w.Transfer, w.PeerTransfer = cmp.Or(tx.Tx.NamedTransfer, tx.Tx.Transfer), tx.Tx.PeerTransfer
+			w.title = cmdutil.Unless(reported[tx.ID], tx.title())
 		}
 		c.Txs = append(c.Txs, w)
 		if r.isLastReport(&tx, v) {
@@ -214,6 +221,7 @@ func (c *change) print(out io.Writer) {
 		final = fmt.Sprintf("  final %d", *c.FinalHeight)
 	}
 	fmt.Fprintf(out, "%s  height %d %s%s  %s  %d waiting\n", at, c.Height, cmdutil.Short(c.Tip), final, peersWords(c), c.Waiting)
+	cmdutil.WrapNote(out, indent+"  ", c.networkNews)
 	cmdutil.WrapNote(out, indent+"  ", c.stallNews)
 	cmdutil.WrapNote(out, indent+"  ", c.finalityNews)
 	if c.Undone > 0 {

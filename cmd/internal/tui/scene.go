@@ -12,6 +12,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/converge"
+	"cairn/internal/classmate"
 	"cairn/internal/english"
 	"cairn/internal/verdict"
 	"cairn/rpc"
@@ -21,6 +22,7 @@ import (
 // been escaped.
 type scene struct {
 	At        time.Time
+	Network   string // name of the queried node's network; "" in a lab
 	Headline  headline
 	Notes     []string    // warnings, and sentences about Byzantine nodes
 	Link      string      // link to the web page that shows the same
@@ -181,12 +183,12 @@ func (s *scene) highestTip(nodes []int) (top *block) {
 	return top
 }
 
-// transfer returns who pays whom how much, with the names of the user's nodes, or nil if no node has said so.
+// transfer returns who pays whom how much, with all known names, or nil if no node has said so.
 func (tx *sceneTx) transfer() *rpc.Transfer {
 	if tx.Tx == nil {
 		return nil
 	}
-	return cmp.Or(tx.Tx.NamedTransfer, tx.Tx.Transfer)
+	return cmp.Or(tx.Tx.PeerTransfer, tx.Tx.NamedTransfer, tx.Tx.Transfer)
 }
 
 // parties returns the payer and the recipients, which are "" if no node has said who they are.
@@ -197,6 +199,8 @@ func (tx *sceneTx) parties() (from, to string) {
 	}
 	to = rpc.Clean(english.List(t.To))
 	switch {
+	case len(t.To) > 2 && !slices.ContainsFunc(t.To, isNoClassmate):
+		to = fmt.Sprintf("%d classmates", len(t.To))
 	case len(t.To) > 2:
 		to = fmt.Sprintf("%d addresses", len(t.To))
 	case len(t.To) == 2 && t.AtMost: // either may be the change
@@ -204,6 +208,8 @@ func (tx *sceneTx) parties() (from, to string) {
 	}
 	return rpc.Clean(cmp.Or(t.From, "newly made")), to
 }
+
+func isNoClassmate(party string) bool { return !strings.HasPrefix(party, classmate.Prefix) }
 
 // route returns a text such as "node1 → node2".
 func (tx *sceneTx) route() string {

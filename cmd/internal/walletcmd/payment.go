@@ -16,7 +16,7 @@ import (
 type payment struct {
 	paymentTx
 	To     string     `json:"to"`
-	Name   string     `json:"name,omitempty"`  // name of the user's node or label that was paid
+	Name   string     `json:"name,omitempty"`  // the name that the user gave instead of an address
 	Label  string     `json:"label,omitempty"` // name of the recipient according to the payment request
 	Change rpc.Amount `json:"change"`
 	// with --all, total value of the coins that were not spent, because they cost more to spend than they are worth
@@ -30,6 +30,7 @@ type payment struct {
 
 	Incomplete string `json:"incomplete,omitempty"` // with --all, why the wallet may have further coins
 	remainder
+	classPayment
 
 	txs   []*chain.Tx
 	sent  bool
@@ -105,7 +106,12 @@ func (p *payment) partialSendError(i int, history string, err error) error {
 }
 
 // recipient returns the address, after the name that the user gave for it.
-func (p *payment) recipient() string { return cmdutil.Unless(p.Name == "", p.Name+", ") + p.To }
+func (p *payment) recipient() string {
+	if len(p.Peers) > 0 {
+		return p.classPayment.recipient()
+	}
+	return cmdutil.Unless(p.Name == "", p.Name+", ") + p.To
+}
 
 func (p *payment) confirmationPrompt() string {
 	to := p.recipient()

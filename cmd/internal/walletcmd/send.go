@@ -9,7 +9,6 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/invoice"
-	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/query"
 	"cairn/converge"
 	"cairn/rpc"
@@ -31,8 +30,11 @@ func SendCommand() *cobra.Command {
 		Long: "Asks the node for the wallet's coins, builds and signs the payment, and sends it to the\n" +
 			"node. The node never sees the keys. ADDRESS may be the name of one of your nodes or of a\n" +
 			"--label, or a payment request (cairn:…), which may include the amount. --all sends\n" +
-			"several payments if the wallet has more coins than one payment can spend.",
-		Example: "  cairn send ben 5\n  cairn send home 2 --node ben\n" +
+			"several payments if the wallet has more coins than one payment can spend.\n\n" +
+			"In a class, peer:NAME pays the node that calls itself NAME, and peer:all pays AMOUNT to\n" +
+			"each classmate who is heard now. Anybody can take any name, so the last eight characters\n" +
+			"of a node's id work too. `cairn peers` lists the classmates.",
+		Example: "  cairn send ben 5\n  cairn send home 2 --node ben\n  cairn send peer:sam 5\n  cairn send peer:all 20\n" +
 			"  cairn send dcrn1… 12.5 --memo \"for the stones\" --wait 3\n" +
 			"  cairn send 'cairn:dcrn1…?amount=12.5&label=Rosa'",
 		Args: func(cmd *cobra.Command, args []string) error {
@@ -105,6 +107,9 @@ func (o *sendOptions) send(s *spender, args []string) (*payment, error) {
 	if err := o.checkFee(pay.Fee, pay.Amount); err != nil {
 		return nil, err
 	}
+	if pay.toAll {
+		o.listClass(s, pay)
+	}
 	if o.dryRun {
 		pay.DryRun = true
 		return pay, nil
@@ -129,43 +134,24 @@ func (o *sendOptions) send(s *spender, args []string) (*payment, error) {
 	return pay, nil
 }
 
-// paymentOrder contains the recipient and the amount that the user has specified.
-type paymentOrder struct {
-	invoice.Request
-	name   string // what the user typed instead of an address
-	to     chain.Address
-	amount chain.Amount // amount to pay; 0 with --all
-}
-
-// readOrder parses the arguments ADDRESS and AMOUNT. The first argument may also be a name, or a payment request,
-// which may include the amount.
-func readOrder(p *chain.Params, nodes func() localnode.Nodes, args []string, all bool) (o paymentOrder, err error) {
-	if o.Request, err = invoice.FromArgs(args); err != nil {
-		return o, err
-	}
-	if _, err := p.ParseAddress(o.Address); err != nil && !invoice.IsURI(cmdutil.Sanitize(args[0])) {
-		to, err := cmdutil.PayeeAddress(nodes(), p, o.Address)
-		if err != nil {
-			return o, cmdutil.Usagef("%w", err)
-		}
-		o.name, o.Address = o.Address, p.FormatAddress(to)
-	}
-	if o.to, err = p.ParseAddress(o.Address); err != nil {
-		return o, cmdutil.Usagef("%w", err)
-	}
+// listClass lists the recipients of peer:all. The list is part of the question, if there is one, and never mixes with
+// output for programs.
+func (o *sendOptions) listClass(s *spender, pay *payment) {
+	each := pay.Amount / rpc.Amount(len(pay.Peers))
 	switch {
-	case all:
-	case o.Amount == 0:
-		return o, cmdutil.Usagef("AMOUNT is missing: the payment request does not include one")
+	case o.willAsk(s):
+		pay.printList(s.env.Err, each)
+	case s.env.JSON:
+	case o.quiet, o.signOnly:
+		pay.printList(s.env.Err, each)
 	default:
-		o.amount = chain.Amount(o.Amount)
+		pay.printList(s.env.Out, each)
 	}
-	return o, nil
 }
 
 // buildPayment builds the payment without signing it.
 func (o *sendOptions) buildPayment(s *spender, args []string) (*payment, error) {
-	order, err := readOrder(s.Params, s.env.Nodes, args, o.all)
+	order, err := o.readOrder(s, args)
 	if err != nil {
 		return nil, err
 	}
@@ -180,18 +166,18 @@ func (o *sendOptions) buildPayment(s *spender, args []string) (*payment, error) 
 	if err != nil {
 		return nil, err
 	}
-	request.To, request.All, request.Memo = []chain.Output{{Value: order.amount, To: order.to}}, o.all, []byte(o.memo)
+	request.To, request.All, request.Memo = order.outputs, o.all, []byte(o.memo)
 	list, err := s.buildUnsignedPayments(request)
 	if err != nil {
-		return nil, o.withRemedy(s, err, order.amount)
+		return nil, o.withRemedy(s, err, &order)
 	}
 	pay := &payment{To: order.Address, Label: rpc.Clean(order.Label), FeeRate: uint64(request.FeeRate), Memo: o.memo, Network: s.Params.Name}
-	pay.Name = order.name
+	pay.Name, pay.classPayment = order.name, order.class
 	pay.addTxs(list)
 	if o.all {
 		pay.Incomplete = s.Incomplete
 	}
-	if o.all && !s.Owns(order.to) {
+	if o.all && !s.Owns(order.outputs[0].To) {
 		pay.remainder = s.remainderAfter(pay.txs)
 	}
 	if o.all && request.Unlisted > 0 {
@@ -201,13 +187,16 @@ func (o *sendOptions) buildPayment(s *spender, args []string) (*payment, error) 
 }
 
 // withRemedy adds to the error for a payment that could not be built the command that helps, if there is one.
-func (o *sendOptions) withRemedy(s *spender, err error, amount chain.Amount) error {
+func (o *sendOptions) withRemedy(s *spender, err error, order *paymentOrder) error {
+	amount := order.total()
 	short, isShort := errors.AsType[*wallet.NotEnough](err)
 	switch {
 	case isShort && needsImmatureCoins(short, amount):
 		return s.withSourceOfBlocks(err, short.Wait)
 	case o.all:
 		return err
+	case isShort && order.class.toAll:
+		return fmt.Errorf("%v CRN for each of %s: %w", order.Amount, order.class.recipient(), err)
 	case isShort && short.Have >= amount:
 		return fmt.Errorf("%w; to send everything minus the fee, give --all instead of an amount", err)
 	case errors.Is(err, wallet.ErrTooManyCoins):

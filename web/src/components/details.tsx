@@ -118,7 +118,7 @@ const Milestones = ({ c }: { c: Convergence }) => (
 /** Shows a transaction's inputs and outputs. */
 export function TxFlow({ tx }: { tx: Tx }) {
   const { labels } = useStore().timeline
-  const nameOf = (address: string) => tx.node_names?.[address] ?? labels.get(address)
+  const nameOf = (address: string) => tx.node_names?.[address] ?? tx.peer_names?.[address] ?? labels.get(address)
   return (
     <div class="flow">
       <div>

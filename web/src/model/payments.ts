@@ -2,7 +2,7 @@
 import { formatAmount, formatLeastAmount, formatList } from '../text/format'
 import type { Store } from './store'
 import type { Payment, Timeline } from './timeline'
-import { ownLabel, transferOf, type TxSummary } from './transaction'
+import { isPeerName, ownLabel, transferOf, type TxSummary } from './transaction'
 
 const maxScanned = 2000 // limits the search, because a spamming node makes hundreds of payments
 export const maxListed = 80
@@ -84,7 +84,7 @@ export function paymentText(timeline: Timeline, id: string): PaymentText {
   const few = atleast && to.length > 1 ? 'someone' : formatList(to) // of two outputs, either may be the change
   return {
     from: from || 'newly made',
-    to: to.length > 2 ? `${to.length} addresses` : few,
+    to: to.length > 2 ? `${to.length} ${to.every(isPeerName) ? 'classmates' : 'addresses'}` : few,
     sum: atleast ? formatLeastAmount(atleast) : formatAmount(amount),
     memo: /^P\d+$/.test(summary.memo) ? '' : summary.memo,
   }

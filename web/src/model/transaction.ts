@@ -20,8 +20,17 @@ export const summarizeTx = (tx: Tx): TxSummary => ({
 /** The label of the addresses in the wallet of the node's user. */
 export const ownLabel = 'you'
 
-/** Adds the labels that a node has sent with a transaction. */
+/** Reports whether a name is a classmate's, such as "peer:sam", and not one that the user has given. */
+export const isPeerName = (name: string): boolean => name.startsWith('peer:')
+
+/** Adds the labels that a node has sent with a transaction. A classmate's name lasts only while the node sends it. */
 export function learnLabels(tx: Tx, labels: Map<string, string>): void {
+  const { from, to } = summarizeTx(tx)
+  for (const address of [...from, ...to.map((o) => o.address)]) {
+    if (isPeerName(labels.get(address) ?? '')) labels.delete(address)
+    const offered = tx.peer_names?.[address]
+    if (offered && !labels.has(address)) labels.set(address, offered)
+  }
   for (const [address, name] of Object.entries(tx.node_names ?? {})) labels.set(address, name)
   for (const { address, label } of tx.vin) if (address && label) labels.set(address, label)
   for (const { scriptPubKey, label } of tx.vout) if (label) labels.set(scriptPubKey.address, label)

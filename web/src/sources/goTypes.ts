@@ -948,6 +948,8 @@ export interface RpcTx {
   transfer?: RpcTransfer
   node_names?: { [key: string]: string }
   named_transfer?: RpcTransfer
+  peer_names?: { [key: string]: string }
+  peer_transfer?: RpcTransfer
 }
 
 export interface RpcTxDepths {

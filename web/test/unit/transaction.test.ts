@@ -1,6 +1,8 @@
 // Tests what the timeline derives from transactions.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { learnLabels } from '../../src/model/transaction'
+import type { Tx } from '../../src/sources/rpcTypes'
 import { readRecording, settled, storeOf } from '../helpers/recordings'
 
 test('Timeline.conflicts links the two payments of a double spend', async () => {
@@ -8,4 +10,14 @@ test('Timeline.conflicts links the two payments of a double spend', async () => 
   const { payments } = store.timeline
   const rivals = await settled(store, () => payments.map((p) => store.timeline.conflicts(p.id)))
   assert.deepEqual(rivals, [[], [payments[2].id], [payments[1].id]])
+})
+
+test("learnLabels keeps a classmate's name only while the node sends it, and prefers the user's labels", () => {
+  const vout = ['a', 'b'].map((address, n) => ({ n, value: 1, scriptPubKey: { address } }))
+  const tx: Tx = { txid: '1', size: 1, vin: [], vout }
+  const labels = new Map([['b', 'Grandma']])
+  learnLabels({ ...tx, peer_names: { a: 'peer:sam', b: 'peer:kim' } }, labels)
+  assert.deepEqual(Object.fromEntries(labels), { a: 'peer:sam', b: 'Grandma' })
+  learnLabels(tx, labels)
+  assert.deepEqual(Object.fromEntries(labels), { b: 'Grandma' })
 })

@@ -1,0 +1,104 @@
+package daemon
+
+import (
+	"sync"
+	"time"
+
+	"cairn/chain"
+	"cairn/daemon/internal/eventloop"
+	"cairn/daemon/internal/offerkeeper"
+	"cairn/internal/census"
+	"cairn/internal/classmate"
+	"cairn/internal/nodename"
+	"cairn/node"
+	"cairn/rpc"
+)
+
+func (d *Daemon) openOffers(self node.Peer) {
+	d.offers = offerkeeper.New(d.life, offerkeeper.Config{
+		Params: d.p, Self: self, Agent: d.cfg.Network.Agent, Own: d.cfg.Offer,
+		Now: d.now, Members: d.members, Network: d.Network, Spawn: d.spawn,
+	})
+}
+
+// members returns the members of the census, as it was last updated.
+func (d *Daemon) members() ([]census.Member, error) {
+	return eventloop.Read(d.loop, func(v eventloop.View) []census.Member { return d.census.In(v).Members(v.Now()) })
+}
+
+// sendOffersTo sends the offers to a peer that has just connected.
+func (d *Daemon) sendOffersTo(p node.Peer) {
+	d.offers.Joined(p)
+	d.spawn(func() {
+		if d.waitForNetwork() {
+			d.offers.Tick()
+		}
+	})
+}
+
+// Offers implements p2p.OfferHandler.
+func (d *Daemon) Offers(from node.Peer, raw []byte) node.Verdict {
+	switch {
+	case !d.waitForNetwork():
+		return node.Ignore
+	case d.p.Prefix == chain.Main().Prefix: // a name that anybody can take must not attract coins of value
+		return node.Accept
+	}
+	return d.offers.Receive(from, raw)
+}
+
+// Classmates implements rpc.ClassLister.
+func (b networkBackend) Classmates() []rpc.Classmate {
+	var members []census.Member
+	b.report(b.d.census.Look(func(v eventloop.View) { members = b.d.census.In(v).Members(v.Now()) }))
+	class := b.d.offers.Class(members)
+	class.SetPayees(b.d.payeeLabels().contains)
+	return class
+}
+
+// wordList contains names of the user's labels.
+type wordList map[string]bool
+
+func (l wordList) contains(word string) bool {
+	for name := range l {
+		if nodename.Same(name, word) {
+			return true
+		}
+	}
+	return false
+}
+
+// payeeLabels returns those of the user's labels that are spelled like a classmate.
+func (d *Daemon) payeeLabels() wordList {
+	list := wordList{}
+	if d.cfg.AllLabels == nil {
+		return list
+	}
+	for _, label := range d.cfg.AllLabels() {
+		if _, ok := classmate.CutPrefix(label.Name); ok {
+			list[label.Name] = true
+		}
+	}
+	return list
+}
+
+// peerNameCache keeps the result of PeerNames for a second, because screens ask for it with every transaction.
+type peerNameCache struct {
+	mu    sync.Mutex // guards the fields below
+	names map[string]string
+	at    time.Time
+}
+
+// PeerNames implements rpc.ClassLister.
+func (b networkBackend) PeerNames() map[string]string {
+	if !b.d.offers.HasOffers() {
+		return nil
+	}
+	c := &b.d.peerNames
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if time.Since(c.at) >= time.Second {
+		c.names, c.at = classmate.Class(b.Classmates()).PayeesByAddress(), time.Now()
+	}
+	return c.names
+}

@@ -1,0 +1,127 @@
+package daemon_test
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"cairn/chain"
+	"cairn/chain/chaintest"
+	"cairn/daemon"
+	"cairn/internal/offer"
+	"cairn/p2p"
+	"cairn/rpc"
+)
+
+// offering is an argument to join for a node with a name and an offer, which dials the given peers.
+func offering(name string, address chain.Address, peers ...*testNode) func(daemon.Config) daemon.Config {
+	return func(cfg daemon.Config) daemon.Config {
+		cfg.Network.Agent = "cairn/test(" + name + ")"
+		cfg.Offer = func() (chain.Address, bool) { return address, true }
+		return dialling(peers...)(cfg)
+	}
+}
+
+// classmate returns what the node knows about another one.
+func (p *testNode) classmate(other *testNode) rpc.Classmate {
+	class := p.Backend.Network.(rpc.ClassLister).Classmates()
+	if i := slices.IndexFunc(class, func(n rpc.Classmate) bool { return n.ID == p2p.Name(other.self) }); i >= 0 {
+		return class[i]
+	}
+	return rpc.Classmate{}
+}
+
+func (v *virtual) awaitOffer(on, of *testNode, payee string, address chain.Address) {
+	v.Helper()
+	v.within(20*time.Second, "the offer of "+payee+" arrives", func() bool {
+		n := on.classmate(of)
+		return n.Heard && n.Payee == payee && n.Address == v.p.FormatAddress(address)
+	})
+}
+
+// ann ── relay ── relay ── bob ── late
+func TestOfferCrossesNodesWithoutOffersAndFollowsRestarts(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
+		v := newVirtual(t, chain.Regtest())
+		ann := v.join(offering("ann", chaintest.Address(1)))
+		relay := v.join(dialling(v.join(dialling(ann))))
+		bob := v.join(offering("bob", chaintest.Address(2), relay))
+		v.awaitOffer(bob, ann, "peer:ann", chaintest.Address(1))
+		v.awaitOffer(ann, bob, "peer:bob", chaintest.Address(2))
+		late := v.join(dialling(bob))
+		v.awaitOffer(late, ann, "peer:ann", chaintest.Address(1))
+		if n := late.classmate(relay); !n.Heard || n.Address != "" {
+			t.Errorf("a node without an offer is listed as %+v", n)
+		}
+
+		ann.cfg = offering("anna", chaintest.Address(3), v.nodes[1])(ann.cfg)
+		v.nodes[0] = ann.restart()
+		v.awaitOffer(late, ann, "peer:anna", chaintest.Address(3))
+
+		v.nodes[0].cfg.Offer = nil
+		v.nodes[0] = v.nodes[0].restart()
+		v.within(20*time.Second, "the offer is withdrawn", func() bool { return late.classmate(ann).Heard && late.classmate(ann).Address == "" })
+
+		bob.online(false)
+		v.within(time.Minute, "a node that is cut off is not heard", func() bool { return !relay.classmate(bob).Heard })
+		for _, n := range v.nodes {
+			n.wantNoBlame()
+		}
+	})
+}
+
+func TestOfferThatWasChangedIsNotBelieved(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
+		v := newVirtual(t, chain.Regtest())
+		ann := v.join(offering("ann", chaintest.Address(1)))
+		relay := v.join(dialling(ann))
+		bob := v.join(dialling(relay))
+		v.awaitOffer(bob, ann, "peer:ann", chaintest.Address(1))
+		counter := uint64(1 << 62)
+		send := func(signer *testNode, signed, sent chain.Address) error {
+			counter++
+			o := offer.Offer{Author: ann.self, Counter: counter, Agent: ann.cfg.Network.Agent, Address: signed}
+			var err error
+			if o.Sig, err = signer.Daemon.Network().Sign("cairn/offer", o.Signed()); err != nil {
+				t.Fatal(err)
+			}
+			o.Address = sent
+			return relay.Daemon.Network().SendOffers(t.Context(), bob.self, offer.Encode([]offer.Offer{o}))
+		}
+		noKey := chain.Address{31: 5} // no point of the curve has this x coordinate
+		for name, err := range map[string]error{
+			"changed by the relay": send(ann, chaintest.Address(1), chaintest.Address(6)),
+			"signed by the relay":  send(relay, chaintest.Address(6), chaintest.Address(6)),
+			"with no valid key":    send(ann, noKey, noKey),
+		} {
+			if err == nil {
+				t.Errorf("an offer %s was accepted", name)
+			}
+		}
+		if got := bob.classmate(ann).Address; got != v.p.FormatAddress(chaintest.Address(1)) {
+			t.Errorf("bob would pay %s", got)
+		}
+		if err := send(ann, chaintest.Address(4), chaintest.Address(4)); err != nil {
+			t.Errorf("an unchanged offer was refused: %v", err)
+		}
+		v.within(time.Minute, "a relay that keeps changing offers is dropped", func() bool {
+			_ = send(ann, chaintest.Address(1), chaintest.Address(6))
+			return len(bob.peers()) == 0
+		})
+	})
+}
+
+func TestPeerNamesOmitAddressThatTwoNodesOffer(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
+		v := newVirtual(t, chain.Regtest())
+		hub := v.join(nil)
+		ann, bob := v.join(offering("ann", chaintest.Address(1), hub)), v.join(offering("bob", chaintest.Address(2), hub))
+		copycat := v.join(offering("cat", chaintest.Address(2), hub))
+		v.awaitOffer(hub, ann, "peer:ann", chaintest.Address(1))
+		v.awaitOffer(hub, bob, "peer:bob", chaintest.Address(2))
+		v.awaitOffer(hub, copycat, "peer:cat", chaintest.Address(2))
+		if names := hub.Backend.Network.(rpc.ClassLister).PeerNames(); len(names) != 1 || names[hub.classmate(ann).Address] != "peer:ann" {
+			t.Errorf("the names are %v", names)
+		}
+	})
+}

@@ -1,0 +1,5 @@
+// Package classmate decides which node a word such as peer:sam means, and which word pays a node.
+//
+// A name is only what a node calls itself, so a word that fits several nodes means none of them. Each node can also be
+// named by the end of its id, which it cannot choose.
+package classmate
