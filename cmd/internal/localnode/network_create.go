@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"cairn/atomicfile"
 	"cairn/chain"
@@ -29,7 +30,8 @@ func CheckNetworkIsFree(name string, genesis chain.Hash) error {
 		return err
 	}
 	home := At(dir)
-	if home.Params == nil && exists(dir) || home.Params != nil && home.Params.GenesisID() != genesis {
+	isPrepared := genesis != chain.Hash{} && hasOnlyConfig(dir) // such as the file with the code of --join
+	if home.Params == nil && exists(dir) && !isPrepared || home.Params != nil && home.Params.GenesisID() != genesis {
 		return fmt.Errorf("the name %s is taken by the folder %s", name, dir)
 	}
 	for _, n := range List() {
@@ -38,6 +40,11 @@ func CheckNetworkIsFree(name string, genesis chain.Hash) error {
 		}
 	}
 	return nil
+}
+
+// hasOnlyConfig reports whether a directory contains a config file and nothing else, as `cairn network rm` leaves it.
+func hasOnlyConfig(dir string) bool {
+	return slices.Equal(pathsIn(dir), []string{filepath.Join(dir, datadir.Config)})
 }
 
 // UsualDir returns the data directory of a network's home.

@@ -1,6 +1,8 @@
 package nodecmd
 
 import (
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -9,6 +11,7 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/noderun"
+	"cairn/internal/testfile"
 )
 
 // nodesOfUser creates nodes with wallets from words such as "dev/home club/kim+". A plus marks a running node.
@@ -89,5 +92,26 @@ func TestAddressSaysWhereItBelongsOnlyIfInDoubt(t *testing.T) {
 			t.Errorf("standard output has more than the result: %q", r.Out)
 		}
 		run("wallet", command, "--network", "dev").ExpectAbsent(t, "other networks")
+	}
+}
+
+func TestSendWithoutWalletNamesTheNetworkOfThePayee(t *testing.T) {
+	run := cmdtest.InEmptyHome(t)
+	nodesOfUser(t, "regtest/home+ club/kim")
+	run("send", "kim", "1").Expect(t, cmdutil.ExitFailure, "kim is your node on club", "add --node kim")
+}
+
+func TestOfferedNetworkIsKeptBesideOnlyAConfigFile(t *testing.T) {
+	cmdtest.InEmptyHome(t)
+	for file, isKept := range map[string]bool{"cairn.toml": true, "notes.txt": false} {
+		p := networkWithByte(t, strings.TrimSuffix(file, filepath.Ext(file))+"-club")
+		dir, _ := localnode.UsualDir(p.Name)
+		if err := os.MkdirAll(dir, 0o700); err != nil {
+			t.Fatal(err)
+		}
+		testfile.Write(t, filepath.Join(dir, file), "")
+		if err := localnode.KeepNetwork(p); (err == nil) != isKept {
+			t.Errorf("beside %s: %v", file, err)
+		}
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/invoice"
+	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/query"
 	"cairn/converge"
 	"cairn/rpc"
@@ -75,7 +76,7 @@ func (o *sendOptions) run(env *cmdutil.Env, args []string) error {
 		return err
 	})
 	if err != nil {
-		return err
+		return preferPayeesNetwork(env, args[0], err)
 	}
 	if pay.sent {
 		pay.next = o.wait.CommandLine(env, pay.txIDs()...)
@@ -97,6 +98,20 @@ func (o *sendOptions) run(env *cmdutil.Env, args []string) error {
 		return nil
 	}
 	return env.Show(pay, pay.print)
+}
+
+// preferPayeesNetwork replaces the error for a missing wallet or node if the payee is one of the user's nodes on another
+// network, because only the advice for that network lets the payment succeed.
+func preferPayeesNetwork(env *cmdutil.Env, payee string, failure error) error {
+	p, err := env.Params()
+	if err != nil || !errors.Is(failure, wallet.ErrMissing) && !errors.Is(failure, rpc.ErrNoNode) {
+		return failure
+	}
+	_, err = cmdutil.PayeeAddress(env.Nodes(), p, payee)
+	if _, isElsewhere := errors.AsType[*localnode.OtherNetworkError](err); isElsewhere {
+		return err
+	}
+	return failure
 }
 
 func (o *sendOptions) send(s *spender, args []string) (*payment, error) {
