@@ -229,7 +229,7 @@ func (m nodeBackend) MiningStatus() rpc.MiningStatus {
 	s := m.d.miner.Status()
 	status := rpc.MiningStatus{
 		On: s.On, Hashrate: uint64(s.Current), Threads: s.Threads, Limit: uint64(s.Cap), Found: s.Blocks, Why: s.Waiting,
-		Stale: s.Stale, Hashes: s.Hashes, AutoMine: m.d.cfg.AutoMine, BlockTime: rpc.Seconds(m.d.cfg.BlockTime),
+		Refused: s.Refused, Stale: s.Stale, Hashes: s.Hashes, AutoMine: m.d.cfg.AutoMine, BlockTime: rpc.Seconds(m.d.cfg.BlockTime),
 	}
 	for _, r := range s.Rates {
 		status.Rates = append(status.Rates, uint64(r))

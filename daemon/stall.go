@@ -55,7 +55,7 @@ func (b nodeBackend) Conditions(id chain.Hash) (*rpc.Conditions, error) {
 
 func (b nodeBackend) minerConditions() stall.Miner {
 	s, stratum, asked := b.MiningStatus(), b.StratumStatus(), chain.Time(b.d.mining.templateServed.Load())
-	m := stall.Miner{On: s.On, Rate: s.Hashrate, Limit: s.Limit, Paused: s.Why, NoPayee: s.Pay == nil}
+	m := stall.Miner{On: s.On, Rate: s.Hashrate, Limit: s.Limit, Paused: s.Why, Refused: s.Refused, NoPayee: s.Pay == nil}
 	hasWorkers, hasServed := stratum != nil && stratum.Connections > 0, asked != 0 && b.d.now()-asked < templateUsage
 	m.External = hasWorkers || hasServed || b.d.mining.generating.Load() > 0
 	if s.Why != "" { // the average still includes the time before the pause

@@ -212,6 +212,7 @@ type Status struct {
 	Hashes   uint64    // number of hashes since New, including those of Solve
 	Since    time.Time // time of the last Start; zero while the miner is off
 	Waiting  string    // why the miner is on but not searching; "" while it is searching
+	Refused  string    // why Found rejected the last block since Start; "" once it has accepted another one
 
 	// Current is the sum of Rates. Unlike HashRate, it does not include the time before a change of the limit.
 	Current float64
@@ -235,6 +236,9 @@ func (m *Miner) Status() Status {
 		st.On, st.Since = true, s.since
 		st.HashRate = s.meter.rate(now)
 		st.Waiting = s.shown.Load().why
+		if why := s.refusal.Load(); why != nil {
+			st.Refused = *why
+		}
 	}
 	return st
 }

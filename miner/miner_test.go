@@ -182,10 +182,17 @@ func TestMinerContinuesAfterRejectedBlock(t *testing.T) {
 		if st := m.Status(); st.Waiting != "disk is full" || st.Stale != 1 || st.Blocks != 0 {
 			t.Fatalf("status %+v", st)
 		}
-		w.set(func() { w.refuse = nil })
+		m.SetHashRate(1000)
+		w.set(func() { w.refuse, w.bits = nil, never })
 		time.Sleep(retry)
 		synctest.Wait()
-		if st := m.Status(); st.Stale != 1 || st.Blocks != 1 {
+		if st := m.Status(); st.Waiting != "" || st.Refused != "disk is full" {
+			t.Errorf("during the next search, status %+v", st)
+		}
+		w.set(func() { w.bits = easy })
+		m.Renew()
+		time.Sleep(retry / 2)
+		if st := m.Status(); st.Stale != 1 || st.Blocks != 1 || st.Refused != "" {
 			t.Errorf("status %+v", st)
 		}
 	})

@@ -31,6 +31,8 @@ type session struct {
 	warned map[string]bool      // faults that were logged and still persist; owned by the coordinator
 	renew  chan struct{}        // receives a signal for each call to Renew; has capacity 1, so that calls are coalesced
 	solved chan *chain.Block
+
+	refusal atomic.Pointer[string] // why Found rejected the last block; nil if it accepted it
 }
 
 // A show is published by the coordinator to the threads. It contains a job, or the reason why there is none.
@@ -129,10 +131,12 @@ func (s *session) submitIfCurrent(b *chain.Block) {
 	s.publishJob(nil, "for the block just found to become the tip")
 	if err := s.m.cfg.Found(s.m.life, b); err != nil {
 		s.m.stale.Add(1)
+		s.refusal.Store(new(err.Error()))
 		s.pauseAfterFault(refused, err)
 		return
 	}
 	delete(s.warned, refused)
+	s.refusal.Store(nil)
 	s.m.blocks.Add(1)
 	s.again.Reset(retry)
 }

@@ -159,6 +159,8 @@ type MiningStatus struct {
 	// average time in seconds until this miner finds a block, at its current hash rate; 0 if the hash rate is 0
 	Expected float64 `json:"expected_time,omitempty"`
 	Why      string  `json:"why,omitempty"` // if the miner is switched on but not running, the reason
+	// why the node has refused the miner's last block; absent once it has accepted another one
+	Refused string `json:"refused,omitempty"`
 
 	AutoMine  int     `json:"automine,omitempty"`   // number of confirmations that the node gives each accepted payment
 	BlockTime Seconds `json:"block_time,omitempty"` // interval in seconds at which the node mines a block

@@ -52,6 +52,8 @@ func (f Facts) inMining() *Cause {
 	switch {
 	case f.isSettling(), f.hasDepthForVotes():
 		return nil
+	case f.refusesOnlyMiner(h):
+		return newCause(MinerPaused, "no block for %s, because the node refuses the blocks of its miner: %s", duration(f.Idle), f.Miner.Refused)
 	case f.OnDemand:
 		return f.awaitedRequest()
 	case f.Spacing == 0: // the node does not report its conditions
@@ -62,6 +64,12 @@ func (f Facts) inMining() *Cause {
 		return nil
 	}
 	return f.highDifficulty(h)
+}
+
+// refusesOnlyMiner reports whether the chain has stopped because the node rejects the blocks of its own miner.
+func (f Facts) refusesOnlyMiner(h hashPower) bool {
+	othersMine := h.rate > float64(f.Miner.Rate)
+	return f.Miner.Refused != "" && !othersMine && f.Idle >= patience[int64](f, shortIdle, 0)
 }
 
 // hasDepthForVotes reports whether a wait for finality needs no further block. Its Goal.Depth is the depth at which

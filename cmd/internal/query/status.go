@@ -124,6 +124,9 @@ func shortWork(w chain.Work) string { return "0x" + w.Big().Text(16) }
 // also adds rows about the external miners.
 func AddMiningRows(env *cmdutil.Env, t *cmdutil.Table, m *rpc.MiningStatus, miners *rpc.StratumStatus) {
 	t.Row("mining", env.WithSameNode(miningWords(m)))
+	if m.Refused != "" {
+		t.Row("refused", rpc.Clean(m.Refused))
+	}
 	if words := AutomaticBlockWords(m.AutoMine, time.Duration(m.BlockTime)); words != "" {
 		t.Row("blocks", words)
 	}
@@ -196,7 +199,7 @@ func miningWords(m *rpc.MiningStatus) string {
 	if m.Limit > 0 {
 		s += ", " + cmdutil.LimitWords(m.Limit)
 	}
-	if m.Why != "" {
+	if m.Why != "" && m.Why != m.Refused {
 		s += "; paused: " + rpc.Clean(m.Why)
 	}
 	return s

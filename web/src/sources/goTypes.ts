@@ -584,6 +584,7 @@ export interface RpcMiningStatus {
   hashes: number
   expected_time?: number
   why?: string
+  refused?: string
   automine?: number
   block_time?: number
 }
@@ -1152,6 +1153,7 @@ export interface StallMiner {
   hashrate: number
   limit?: number
   paused?: string
+  refused?: string
   no_payee?: boolean
   external?: boolean
 }
