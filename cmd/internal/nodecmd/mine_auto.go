@@ -19,7 +19,7 @@ type autoOptions struct {
 
 func (o *autoOptions) addFlags(c *cobra.Command) {
 	c.Flags().IntVar(&o.depth, "automine", 0, "on regtest, give each payment `N` confirmations at once")
-	c.Flags().DurationVar(&o.interval, "block-time", 0, "on regtest, mine a block after each `INTERVAL`, like 5s")
+	c.Flags().Var((*interval)(&o.interval), "block-time", "on regtest, mine a block after each `INTERVAL`, like 5s")
 }
 
 func (o autoOptions) isOn() bool { return o != autoOptions{} }

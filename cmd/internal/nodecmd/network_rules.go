@@ -114,14 +114,6 @@ func (r *networkRules) setPrefix(value string) error {
 	return nil
 }
 
-// parseInterval parses a duration like 2m, or a number of seconds.
-func parseInterval(value string) (time.Duration, error) {
-	if _, err := strconv.ParseFloat(value, 64); err == nil {
-		value += "s"
-	}
-	return time.ParseDuration(value)
-}
-
 func (r *networkRules) setSpacing(value string) error {
 	d, err := parseInterval(value)
 	if err != nil || d < time.Second || d > maxSpacing || d%time.Second != 0 {

@@ -106,6 +106,7 @@ func TestWaitForNameCountsPaymentsToAllReceivingAddresses(t *testing.T) {
 func TestAutomaticBlockFlagsRefuseBadValuesAndNetworks(t *testing.T) {
 	run := cmdtest.InEmptyHome(t)
 	run("regtest", "--automine", "-1").Expect(t, cmdutil.ExitFailure, "from 1 to 1000")
+	run("regtest", "--block-time", "0.002").Expect(t, cmdutil.ExitFailure, "--block-time 2ms")
 	run("regtest", "--block-time", "1ms").Expect(t, cmdutil.ExitFailure, "at least 10ms")
 	run("node", "--automine", "1").Expect(t, cmdutil.ExitFailure, "--network regtest", "--mine")
 }
