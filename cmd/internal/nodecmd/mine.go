@@ -71,11 +71,23 @@ func mineStatus(env *cmdutil.Env, node *rpc.Client, _ []string) error {
 			t.Row("threads", threadWords(m.Mining.Rates))
 		}
 		t.Row("pays", cmp.Or(m.Pay, env.WithSameNode("no address yet: `cairn wallet create` makes one")))
+		if ended := endedSubsidy(env, node, m.Next.Height); ended != "" {
+			t.Row("", ended)
+		}
 		t.Row("network", fmt.Sprintf("%s in total, estimated from the latest blocks", cmdutil.FormatHashRate(uint64(m.NetworkRate))))
 		t.Row("next", fmt.Sprintf("height %d, bits %v, %s", m.Next.Height, m.Next.Bits,
 			cmdutil.Plural(m.Pooled, "transaction in the mempool", "transactions in the mempool")))
 		t.Print(out, "")
 	})
+}
+
+// endedSubsidy is walletcmd.EndedSubsidy for a node's network. It returns "" if the node does not state its rules.
+func endedSubsidy(env *cmdutil.Env, node *rpc.Client, height uint64) string {
+	p, err := node.Network(env.Context())
+	if err != nil {
+		return ""
+	}
+	return walletcmd.EndedSubsidy(p, height)
 }
 
 func threadWords(rates []uint64) string {

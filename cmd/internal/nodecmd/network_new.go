@@ -15,6 +15,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
+	"cairn/cmd/internal/noderun"
 	"cairn/internal/datadir"
 	"cairn/internal/validatorkey"
 	"cairn/p2p"
@@ -206,11 +207,11 @@ func draftWallet(draft localnode.Draft, network, name string) (dir string, w *wa
 	if dir, err = draft.NodeDir(name); err != nil {
 		return "", nil, err
 	}
-	own := userWallet{path: filepath.Join(dir, datadir.Wallet), network: network}
-	if err := own.createIfMissing(); err != nil {
+	path := filepath.Join(dir, datadir.Wallet)
+	if err := noderun.CreateWallet(path, network); err != nil {
 		return "", nil, err
 	}
-	w, err = own.open()
+	w, err = wallet.Open(path)
 	return dir, w, err
 }
 

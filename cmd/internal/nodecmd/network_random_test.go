@@ -41,7 +41,7 @@ func TestRandomNetworkFollowsItsRules(t *testing.T) {
 			c.checkAdviceOfNewWallet(c.newcomer)
 			stop := c.startNode()
 			c.checkAdviceOfSend()
-			c.mineRewards(1 + c.rand.IntN(250))
+			c.mineRewards([]int{1 + c.rand.IntN(100), 100 + c.rand.IntN(150), 250}[c.rand.IntN(3)]) // the smallest block holds 69 coins
 			c.checkBalance()
 			if c.rules.maturity <= 200 {
 				c.awaitMaturity()
@@ -51,6 +51,7 @@ func TestRandomNetworkFollowsItsRules(t *testing.T) {
 				c.sendEverything()
 			}
 			c.checkAdviceOfSend()
+			c.checkMineStatus()
 			c.ok("mine start --threads 1 --hashrate 1")
 			c.checkAdviceOfSend()
 			c.ok("mine stop")
@@ -352,6 +353,14 @@ func (c *coinOwner) checkDescription() {
 	count, _ := strconv.ParseFloat(m[1], 64)
 	if want := float64(end) * float64(c.rules.spacing) / secondsIn[m[2]]; math.Abs(count-want) > 0.5 {
 		c.Errorf("%s: want %.1f %s", m[0], want, m[2])
+	}
+}
+
+// checkMineStatus checks that a miner is told if its rewards are worthless.
+func (c *coinOwner) checkMineStatus() {
+	text := c.ok("mine status").Out
+	if subsidy := c.rules.subsidyAt(c.height + 1); strings.Contains(text, "the reward") != (subsidy <= inputFee) {
+		c.Errorf("the next subsidy is %v CRN, but:\n%s", subsidy, text)
 	}
 }
 

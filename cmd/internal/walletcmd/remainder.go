@@ -30,7 +30,7 @@ func (s *spender) remainderAfter(txs []*chain.Tx) (r remainder) {
 		case c.SpentBy != nil || spent[c.OutPoint]:
 		case !c.Confirmed:
 			r.Unconfirmed += rpc.Amount(c.Value)
-		case !s.Mature(c):
+		case !s.Mature(c) && !isUsualDust(c.Value):
 			r.Immature += rpc.Amount(c.Value)
 		}
 	}
