@@ -26,6 +26,7 @@ FUZZTIME ?= 20s
 EACH     ?= 3
 PACKAGES ?= ./...
 ROUNDS   ?= 200
+NETWORKS ?= 300
 DISK     ?= 1030
 DURATION ?= 3m
 RATES    ?= 20,400,800
@@ -90,6 +91,9 @@ build: go $(SIMULATOR) ## build bin/cairn
 
 run: go ## start three nodes, and show them in the terminal
 	@scripts/run.sh $(SIMULATOR)
+
+changed: go ## build bin/changed, after you have changed a rule as in docs/reading.md
+	scripts/build.sh bin/changed ''
 
 clean: ## remove everything that make has built
 	rm -rf bin $(SIMULATOR)
@@ -242,6 +246,9 @@ mutation-finality: go ## check that a test notices the removal of each rule of f
 
 mutation-course: go sandbox ## check that the stages of cairn course fail mechanical mutants of the Python node
 	$(UNTIMED) -v -run '^TestMutantsFail' ./cmd/internal/class/course -mutant-seeds 1
+
+networks: go ## mine, pay, bump and cancel on NETWORKS=300 networks with random rules; PROGRAM=FILE tests another cairn
+	$(UNTIMED) -run '^TestRandomNetwork' ./cmd/internal/nodecmd -networks $(NETWORKS) -program '$(abspath $(PROGRAM))'
 
 netns: go ## test in network namespaces: links that are down, slow or reset, and ten computers that join each other (root)
 	@scripts/require.sh netns
