@@ -101,7 +101,7 @@ func PrintError(cmd *cobra.Command, err error) int {
 func (env *Env) explain(err error) string {
 	text := env.WithSameNode(err.Error())
 	if other, ok := errors.AsType[*localnode.OtherNetworkError](err); ok && !strings.HasPrefix(env.cmd.CommandPath(), target.Foreground) {
-		text = strings.Replace(text, other.Error(), other.Error()+": add"+env.Target().FlagsNear(other.Node), 1)
+		text = strings.Replace(text, other.Error(), other.Error()+": "+env.Target().AdviseNetworkOf(other.Node), 1)
 	}
 	return text
 }

@@ -19,8 +19,8 @@ func (e *OtherNetworkError) Error() string {
 
 func (e *OtherNetworkError) Unwrap() error { return ErrUnknown }
 
-// OnOtherNetwork returns an *OtherNetworkError if exactly one of the nodes has a name, and is not on the network p.
-func (nodes Nodes) OnOtherNetwork(p *chain.Params, name string) error {
+// CheckNetworkOf returns an *OtherNetworkError if exactly one of the nodes has a name, and is not on the network p.
+func (nodes Nodes) CheckNetworkOf(name string, p *chain.Params) error {
 	if n, err := nodes.Find(name); err == nil && n.Params != nil && !n.IsOn(p) {
 		return &OtherNetworkError{n, p.Name}
 	}

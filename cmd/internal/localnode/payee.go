@@ -98,9 +98,11 @@ func (nodes Nodes) Address(p *chain.Params, word string) (chain.Address, error) 
 		return onlyAddress(p, found)
 	case !IsName(word):
 		return a, notAddress
-	case nodes.OnOtherNetwork(p, word) != nil:
-		return a, nodes.OnOtherNetwork(p, word)
-	case len(names) == 0:
+	}
+	if err := nodes.CheckNetworkOf(word, p); err != nil {
+		return a, err
+	}
+	if len(names) == 0 {
 		return a, fmt.Errorf("%w, and you have no named nodes on %s", notAddress, p.Name)
 	}
 	slices.Sort(names)

@@ -55,8 +55,10 @@ func (r Role) ChoosesPeers() bool {
 // InvitesOrJoins reports whether the node invites nodes on other computers, or joins one.
 func (r Role) InvitesOrJoins() bool { return r.Invites || r.Join != "" }
 
-// FindsPeers reports whether the node has any way to get a peer, or has been told to get none.
-func (r Role) FindsPeers() bool { return len(r.Peers) > 0 || len(r.Discover) > 0 || r.InvitesOrJoins() }
+// HasPeerSetting reports whether the user has said anything about the node's peers.
+func (r Role) HasPeerSetting() bool {
+	return len(r.Peers) > 0 || len(r.Discover) > 0 || r.InvitesOrJoins()
+}
 
 // HasRemotePeers reports whether the role connects the node to other computers.
 func (r Role) HasRemotePeers() bool {

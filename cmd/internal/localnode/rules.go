@@ -31,10 +31,14 @@ func (n Node) Original() *chain.Params {
 	return nil
 }
 
-// FollowsOriginal reports whether the node's next start replaces its copy of the rules with the Original. The copy
-// binds only while the node has a chain.
+// MayChangeRules reports whether the Original may replace the node's copy of the rules, which binds only while the node
+// has a chain.
+func (n Node) MayChangeRules() bool { return !n.hasDatabase() && n.Original() != nil }
+
+// FollowsOriginal reports whether the node's next start takes the Original without being asked to. A node that only an
+// earlier version has started does not, because it may have had a --network-file.
 func (n Node) FollowsOriginal() bool {
-	return !n.hasDatabase() && n.Original() != nil
+	return (n.Last.Rules == RulesByName || n.IsNew()) && n.MayChangeRules()
 }
 
 // NextRules returns the network with which the node starts next, or nil if it has recorded none.

@@ -84,11 +84,15 @@ func networkFlag(env *cmdutil.Env, n localnode.Node) (*chain.Params, string, err
 			return nil, "", err
 		}
 	}
-	switch byName, _ := localnode.Network(p.Name); {
-	case reflect.DeepEqual(p, byName):
+	byName, _ := localnode.Network(p.Name)
+	isFromFile := n.Last.Rules == localnode.RulesFromFile || n.Params == nil && env.Target().SelectedFile() != ""
+	switch {
+	case !isFromFile && reflect.DeepEqual(p, byName):
 		return p, "--network=" + p.Name, nil
 	case reflect.DeepEqual(p, n.Params):
 		return p, "--network-file=" + filepath.Join(n.Dir, cmdutil.NetworkFile), nil
+	case env.Target().SelectedFile() == "":
+		return p, "--network=" + p.Name, nil
 	}
 	return p, "--network-file=" + cmdutil.AbsolutePath(env.NetworkFile()), nil
 }

@@ -114,15 +114,18 @@ func largestHolding(env *cmdutil.Env, n localnode.Node, w *wallet.Wallet, others
 }
 
 // chainsToCompare returns the nodes that may know of more payments than n. A killed node's folder is never opened,
-// because the node may run on another computer. Of stopped nodes with the same tip, one is enough.
+// because the node may run on another computer.
 func chainsToCompare(n localnode.Node, others localnode.Nodes) (readable, unread localnode.Nodes) {
 	own, _ := n.ReadChain()
 	tips := map[chain.Hash]bool{}
 	for _, other := range others.Where(hasChain) {
-		switch note, isKnown := other.ReadChain(); {
+		note, isKnown := other.ReadChain()
+		isExact := isKnown && note.Stopped
+		switch {
 		case other.IsRunning():
 			readable = append(readable, other)
-		case isKnown && note.Stopped && (tips[note.Tip] || note.Work.Cmp(own.Work) <= 0):
+		case isExact && note.Work.Cmp(own.Work) <= 0: // its chain cannot replace that of n
+		case isExact && tips[note.Tip]: // another node has the same chain
 		case other.WasKilled():
 			unread = append(unread, other)
 		default:

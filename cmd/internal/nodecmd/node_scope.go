@@ -1,7 +1,6 @@
 package nodecmd
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 
@@ -14,10 +13,10 @@ import (
 // A scope is the network to which the environment or the config file limits a command, so that a script's clean-up does
 // not reach the user's other networks.
 type scope struct {
-	network  *chain.Params // nil if the settings select none of the user's nodes
-	isGuess  bool          // whether they name only a folder without a node, so that network is the default one
-	variable string        // the variable that selects it; "" for the config file in a data directory
-	reason   string
+	network   *chain.Params // nil if the settings select none of the user's nodes
+	isGuess   bool          // whether they name only a folder without a node, so that network is the default one
+	variables []string      // those that select a network or a node; none if only a config file does
+	reason    string
 }
 
 // scopeOf returns the scope of a command, or nil if nothing but its command line selects a network.
@@ -27,8 +26,11 @@ func scopeOf(env *cmdutil.Env) *scope {
 	if t.HasTypedNetwork() || !t.HasNetwork() && !namesFolder {
 		return nil
 	}
-	s := &scope{variable: selectingVariable(t.Request)}
-	source := cmp.Or(s.variable, "the config file")
+	s := &scope{variables: selectingVariables(t.Request)}
+	source := "the config file"
+	if len(s.variables) > 0 {
+		source = s.variables[0]
+	}
 	n, err := t.Node()
 	if err == nil && namesFolder && isUnlisted(n) {
 		s.reason = fmt.Sprintf("%s selects the separate node in %s", source, n.Dir)
@@ -49,25 +51,25 @@ func scopeOf(env *cmdutil.Env) *scope {
 	return s
 }
 
-// environmentScope is like scopeOf, but ignores the config file in a data directory.
+// environmentScope is like scopeOf, but ignores a config file that no variable names.
 func environmentScope(env *cmdutil.Env) *scope {
-	if s := scopeOf(env); s != nil && s.variable != "" {
+	if s := scopeOf(env); s != nil && len(s.variables) > 0 {
 		return s
 	}
 	return nil
 }
 
-// selectingVariable returns the name of the variable that selects a network or a node, or "" if none does.
-func selectingVariable(r target.Request) string {
+// selectingVariables returns the names of the variables that select a network or a node.
+func selectingVariables(r target.Request) (names []string) {
 	for _, s := range r.Place() {
-		if s.From == target.FromEnvironment {
-			return cmdutil.EnvName(s.Flag)
+		switch {
+		case s.From == target.FromEnvironment:
+			names = append(names, cmdutil.EnvName(s.Flag))
+		case r.IsFromEnvironment(s):
+			names = append(names, cmdutil.EnvName(r.Config.Flag))
 		}
 	}
-	if slices.ContainsFunc(r.Place(), r.IsFromEnvironment) {
-		return cmdutil.EnvName(r.Config.Flag)
-	}
-	return ""
+	return slices.Compact(names)
 }
 
 // isUnlisted reports whether a node exists apart from the user's nodes, as that of `cairn regtest` or of a lab does.
@@ -78,7 +80,7 @@ func isUnlisted(n localnode.Node) bool {
 // withoutGuess returns the scope for a command that deletes.
 func (s *scope) withoutGuess() *scope {
 	if s != nil && s.isGuess {
-		return &scope{variable: s.variable, reason: s.reason}
+		return &scope{reason: s.reason}
 	}
 	return s
 }

@@ -54,7 +54,11 @@ func (s *nodeSelection) toDelete(env *cmdutil.Env, names []string) (localnode.No
 	switch {
 	case s.all:
 		nodes, err := s.nodes(env, names)
-		return environmentScope(env).withoutGuess().narrow(env, nodes), err
+		limit := environmentScope(env)
+		if r.Config.IsTyped() {
+			limit = scopeOf(env)
+		}
+		return limit.withoutGuess().narrow(env, nodes), err
 	case len(names) > 0:
 		return findAll(env, names, find)
 	case isHome(r.Name.Value) && !r.DataDir.IsTyped():

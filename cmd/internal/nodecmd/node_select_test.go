@@ -62,6 +62,7 @@ func TestResetAllKeepsToNetworkOfEnvironment(t *testing.T) {
 		{"DATA_DIR=temporary", "", "home test tester", "left home, test and tester alone"},
 		{"DATA_DIR=temporary NETWORK=regtest", "", "home test tester", "the separate node in"},
 		{"NETWORK_FILE=deleted.json", "", "home test tester", "alone, because CAIRN_NETWORK_FILE selects an unknown network"},
+		{"", "--config ci.toml", "home test", "because the config file selects network regtest"},
 		{"DATA_DIR=empty", "", "home test tester", "empty, which has no node"},
 		{"DATA_DIR=empty NETWORK=regtest", "", "home test", "left home and test alone"},
 		{"NETWORK=regtest", "--network dev", "test tester", ""},

@@ -51,7 +51,7 @@ func warnOfNodesBeyondScope(env *cmdutil.Env, nodes localnode.Nodes) {
 	beyond := nodes.Where(func(n localnode.Node) bool { return limit.excludes(n) && !n.IsRunning() })
 	if len(beyond) > 0 {
 		fmt.Fprintln(env.Err, cmdutil.Printable(fmt.Sprintf("warning: --all also starts %v, although %s; "+
-			"to stop all your nodes again, first unset %s", beyond, limit.reason, limit.variable)))
+			"to stop all your nodes again, first unset %s", beyond, limit.reason, english.List(limit.variables))))
 	}
 }
 

@@ -111,8 +111,8 @@ func (r resolver) reportChangedRules(s noderun.Setup) {
 	case change == "":
 	case localnode.RuleChange(s.Params, original) == "":
 		r.log.Warn(fmt.Sprintf("%v has no chain, and so takes the changed rules of %s: %s", n, original.Name, change))
-	case hasChain(n):
-		r.log.Warn(fmt.Sprintf("%v keeps the old rules of its chain, although those of %s have changed: %s; %s",
+	default:
+		r.log.Warn(fmt.Sprintf("%v keeps the old rules, although those of %s have changed: %s; %s",
 			n, original.Name, change, target.NewRulesAdvice(n)))
 	}
 }

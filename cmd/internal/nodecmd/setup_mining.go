@@ -64,10 +64,10 @@ func checkRewards(s noderun.Setup) error {
 	const cure = "create a wallet with `cairn wallet create`, or name an address with --mine-to"
 	err := checkWallet(s.Wallet, s.Params)
 	switch isAutomatic := s.Mining.AutoMine != 0 || s.Mining.BlockTime != 0; {
-	case err == nil:
+	case err == nil: // the wallet receives the rewards
 	case s.StartsMining() && !errors.Is(err, wallet.ErrMissing):
 		return fmt.Errorf("no wallet for the rewards: %w", err)
-	case s.NewWallet, s.Mining.Fallback != nil:
+	case s.NewWallet, s.Mining.Fallback != nil: // a new wallet or a prefunded address does
 	case s.Start.Role.Mines:
 		return errors.New("--mine needs an address for the rewards: " + cure)
 	case isAutomatic:

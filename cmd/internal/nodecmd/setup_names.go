@@ -91,6 +91,9 @@ func (r resolver) peerAddress(self localnode.Node, peer string) (string, error) 
 		return "", fmt.Errorf("%s is this node: name another", peer)
 	}
 	n, err := r.env.FindOnNetwork(peer)
+	if other, ok := errors.AsType[*localnode.OtherNetworkError](err); ok {
+		return "", fmt.Errorf("%w: name another peer, or start a new node with --network %s", err, other.Node.Params.Name)
+	}
 	if err != nil {
 		return "", fmt.Errorf("%w; write another computer's address like 192.0.2.1:29421", err)
 	}

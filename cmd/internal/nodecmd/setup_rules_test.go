@@ -28,12 +28,12 @@ func TestCopyOfRulesBindsOnlyWithChain(t *testing.T) {
 		{"club", localnode.RulesByName, false, takes},
 		{"club", localnode.RulesByName, true, keeps},
 		{"club", localnode.RulesFromFile, false, ""},
-		{"club", "", false, takes},
+		{"club", "", false, keeps},
 	} {
 		t.Run(c.network+"/"+string(c.source), func(t *testing.T) {
 			run := cmdtest.InEmptyHome(t)
 			newNetwork(t, "club")
-			n := nodeWithOldRules(t, c.network, c.source, c.hasChain)
+			nodeWithOldRules(t, c.network, c.source, c.hasChain)
 			plan := planOfStart(t, []string{"kim"})
 			s, warnings, err := setupOf(t, plan.args()[1:]...)
 			if err != nil || (s.Params.Maturity == 77) == (c.warning == takes) {
@@ -45,16 +45,19 @@ func TestCopyOfRulesBindsOnlyWithChain(t *testing.T) {
 			if c.warning != keeps {
 				return
 			}
-			run("node", "start", "kim", "--network", c.network).Expect(t, cmdutil.ExitFailure, "maturity was 77", "`cairn node reset kim`")
+			if c.hasChain {
+				run("node", "start", "kim", "--network", c.network).Expect(t, cmdutil.ExitFailure, "maturity was 77", "`cairn node reset kim`")
+			}
 			run("node", "reset", "kim", "--yes").Expect(t, cmdutil.ExitOK)
-			if p := localnode.At(n.Dir).NextRules(); p.Maturity == 77 {
-				t.Error("the cure has not helped")
+			plan = planOfStart(t, []string{"kim", "--network", c.network})
+			if s, _, err := setupOf(t, plan.args()[1:]...); err != nil || s.Params.Maturity == 77 {
+				t.Errorf("the cure has not helped: %v", err)
 			}
 		})
 	}
 }
 
-func nodeWithOldRules(t *testing.T, network string, source localnode.RulesSource, withChain bool) localnode.Node {
+func nodeWithOldRules(t *testing.T, network string, source localnode.RulesSource, withChain bool) {
 	t.Helper()
 	current, err := localnode.Network(network)
 	if err != nil {
@@ -68,7 +71,6 @@ func nodeWithOldRules(t *testing.T, network string, source localnode.RulesSource
 			t.Fatal(err)
 		}
 	}
-	return n
 }
 
 func TestResolveRecordsWhereTheRulesAreFrom(t *testing.T) {
@@ -79,7 +81,8 @@ func TestResolveRecordsWhereTheRulesAreFrom(t *testing.T) {
 	for flag, want := range map[string]localnode.RulesSource{
 		"--network=regtest": localnode.RulesByName, "--network-file=network.json": localnode.RulesFromFile,
 	} {
-		if s, _, err := setupOf(t, flag); err != nil || s.Start.Rules != want {
+		plan := planOfStart(t, []string{"kim", flag})
+		if s, _, err := setupOf(t, plan.args()[1:]...); err != nil || s.Start.Rules != want {
 			t.Errorf("%s: %q, %v", flag, s.Start.Rules, err)
 		}
 	}

@@ -8,44 +8,61 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/localnode"
 	"cairn/internal/advice"
+	"cairn/internal/english"
 )
 
-// Instead returns the node that the user has probably meant, if a command finds no node or wallet where it looks. It
-// considers the user's nodes for which has returns true.
-func (t Target) Instead(has func(localnode.Node) bool) (n localnode.Node, found bool) {
+// ProbableNode returns the node that the user has probably meant, if a command finds no node or wallet where it looks.
+// It considers only the nodes for which isSuitable returns true.
+func (t Target) ProbableNode(isSuitable func(localnode.Node) bool) (n localnode.Node, found bool) {
 	own, err := t.Node()
-	if err != nil || t.Name.IsSet() || t.DataDir.IsTyped() || t.namesAddress() {
+	if err != nil || t.Name.IsSet() || t.DataDir.IsTyped() || t.namesAddress() { // the user has said exactly which node
 		return n, false
 	}
-	others := localnode.List().Except(own.Dir).Where(has).Where(func(n localnode.Node) bool { return n.Params != nil })
-	var near localnode.Nodes
+	hasNetwork := func(n localnode.Node) bool { return n.Params != nil }
+	candidates := t.alternatives(own, localnode.List().Except(own.Dir).Where(hasNetwork).Where(isSuitable))
+	if len(candidates) == 0 {
+		return n, false
+	}
+	return slices.MinFunc(candidates, byLikelihood), true
+}
+
+// alternatives returns those of the user's other nodes that a command may have been meant for.
+func (t Target) alternatives(own localnode.Node, others localnode.Nodes) localnode.Nodes {
+	var sameNetwork localnode.Nodes
 	if p, err := t.Params(); err == nil {
-		near = others.On(p)
+		sameNetwork = others.On(p)
+	}
+	if !own.IsNew() {
+		// A node that exists is meant, unless it is only the default, and the user has turned to another network.
+		isInUse := own.IsRunning() || slices.ContainsFunc(sameNetwork, localnode.Node.IsRunning)
+		if t.selectsNode() || isInUse {
+			return nil
+		}
+		return others.Where(localnode.Node.IsRunning)
 	}
 	switch {
-	case own.IsNew() && t.HasNetwork() && len(near) > 0:
-		others = near
 	case t.HasTypedNetwork():
-		others = nil
-	case own.IsNew():
-	case t.selectsNode(), own.IsRunning(), slices.ContainsFunc(near, localnode.Node.IsRunning):
-		others = nil
-	default: // the default node has stopped, and the user has turned to another network
-		others = others.Where(localnode.Node.IsRunning)
+		return sameNetwork
+	case t.HasNetwork() && len(sameNetwork) > 0:
+		return sameNetwork
 	}
-	if len(others) == 0 {
-		return n, false
-	}
-	return slices.MinFunc(others, byLikelihood), true
+	return others // a variable may be missing, or left over
 }
 
 // selectsNode reports whether any setting leads away from the default node.
 func (t Target) selectsNode() bool { return t.Name.IsSet() || t.DataDir.IsSet() || t.HasNetwork() }
 
-// byLikelihood sorts the nodes first that a user would choose: the running ones, and among them a network's home.
-func byLikelihood(a, b localnode.Node) int {
-	rank := func(isPreferred bool) int { return map[bool]int{true: -1}[isPreferred] }
-	return cmp.Or(rank(a.IsRunning())-rank(b.IsRunning()), rank(a.Kind == localnode.Usual)-rank(b.Kind == localnode.Usual))
+func byLikelihood(a, b localnode.Node) int { return likelihood(b) - likelihood(a) }
+
+// likelihood ranks the nodes as a user would choose them: a running one, and then a network's home.
+func likelihood(n localnode.Node) (rank int) {
+	if n.IsRunning() {
+		rank += 2
+	}
+	if n.Kind == localnode.Usual {
+		rank++
+	}
+	return rank
 }
 
 // FlagsFor returns the flags, with a leading space, that turn this command to another of the user's nodes.
@@ -72,7 +89,7 @@ func Describe(n localnode.Node) string {
 
 // adviseOtherNode returns the advice for a command that finds no node, if the user has probably meant another, or "".
 func (t Target) adviseOtherNode() string {
-	n, found := t.Instead(func(localnode.Node) bool { return true })
+	n, found := t.ProbableNode(func(localnode.Node) bool { return true })
 	switch {
 	case !found:
 		return ""
@@ -82,14 +99,23 @@ func (t Target) adviseOtherNode() string {
 	return fmt.Sprintf("your node %s is not running either: start it with `%s`, and add%s", Describe(n), NodeCommand("start", n), t.FlagsFor(n))
 }
 
-// FlagsNear returns the flags that turn this command to the network of a node, and if possible to another node there.
-func (t Target) FlagsNear(n localnode.Node) string {
+// AdviseNetworkOf says how to turn this command to the network of a node, if possible through another node there.
+func (t Target) AdviseNetworkOf(n localnode.Node) string {
 	if others := localnode.List().On(n.Params).Except(n.Dir); len(others) > 0 {
 		if best := slices.MinFunc(others, byLikelihood); best.IsRunning() || !n.IsRunning() {
 			n = best
 		}
 	}
-	return t.FlagsFor(n)
+	var typed []string
+	for _, s := range append(t.Place(), t.Name) {
+		if s.IsTyped() {
+			typed = append(typed, "--"+s.Flag)
+		}
+	}
+	if len(typed) > 0 {
+		return fmt.Sprintf("replace %s with%s", english.List(typed), t.FlagsFor(n))
+	}
+	return "add" + t.FlagsFor(n)
 }
 
 // Lookalikes returns a node of each other network whose addresses look like those of p, unless a setting selects the

@@ -64,7 +64,7 @@ func (t Target) FindOnNetwork(name string) (localnode.Node, error) {
 	nodes := t.Nodes()
 	n, err := nodes.On(p).Find(name)
 	if errors.Is(err, localnode.ErrUnknown) {
-		err = cmp.Or(nodes.OnOtherNetwork(p, name), fmt.Errorf("network %s has %w", p.Name, err))
+		err = cmp.Or(nodes.CheckNetworkOf(name, p), fmt.Errorf("network %s has %w", p.Name, err))
 	}
 	return n, err
 }

@@ -19,7 +19,7 @@ func checkRules(dir string, n localnode.Node, asked *chain.Params) error {
 	}
 	cure := "use the old rules, or another directory"
 	if original := n.Original(); original != nil && localnode.RuleChange(original, asked) == "" {
-		if n.FollowsOriginal() {
+		if n.MayChangeRules() {
 			return nil
 		}
 		cure = NewRulesAdvice(n)
@@ -32,6 +32,6 @@ func NewRulesAdvice(n localnode.Node) string {
 	if n.Params.Validators != nil { // their votes would still name the deleted blocks
 		return "a network with validators cannot start over, so undo that change, or create another network"
 	}
-	return fmt.Sprintf("to delete its chain, so that it starts with the new rules, run `%s`, and then `%s`",
-		NodeCommand("stop", n), NodeCommand("reset", n))
+	return fmt.Sprintf("to delete its chain, and start it with the new rules, run `%s`, then `%s`, and then `%s --network %s`",
+		NodeCommand("stop", n), NodeCommand("reset", n), NodeCommand("start", n), n.Params.Name)
 }

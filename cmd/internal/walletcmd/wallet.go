@@ -52,7 +52,7 @@ func adviseOnMissingWallet(t target.Target, path string, err error) error {
 	if t.Wallet.IsSet() {
 		return err
 	}
-	if n, found := t.Instead(func(n localnode.Node) bool { return target.Exists(n.Wallet) }); found {
+	if n, found := t.ProbableNode(func(n localnode.Node) bool { return target.Exists(n.Wallet) }); found {
 		return fmt.Errorf("%w: %s; your node %s has one: add%s; for a new wallet, run `cairn wallet create`",
 			wallet.ErrMissing, path, target.Describe(n), t.FlagsFor(n))
 	}
