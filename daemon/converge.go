@@ -91,15 +91,11 @@ func (a nodeBackend) newDepthReport(at *store.Reader, s subject, then func(event
 	r := &depthReport{}
 	r.out.Self = rpc.Opinion{Peer: p2p.Name(a.d.net.ID()), Agent: a.d.cfg.Network.Agent, Connected: true, Counted: true}
 	r.out.Self.Hashrate = a.d.statedHashRate()
-	forks := a.d.findForkPoints(at, tip.State)
 	return r, a.d.census.Look(func(v eventloop.View) {
 		n, all := v.Chain(), a.d.census.In(v)
 		r.addSelf(tip.State, s.Depth(n, tip.State.ID), s.Against(n, tip.State.ID))
 		for _, m := range all.Members(v.Now()) {
-			depth, against := s.Depth(n, m.Tip), s.Against(n, m.Tip)
-			if fork, found := forks[m.Tip]; found && !depth.Known {
-				depth, against = fork.depthOf(s, n)
-			}
+			depth, against := depthOn(&m, s, n)
 			r.addPeer(rpcvalue.Opinion(v.Now(), &m), depth, against)
 		}
 		r.out.Basis = verdictBasis(v, tip.State, max(r.own.N, r.out.Self.Against))

@@ -45,7 +45,8 @@ type Census struct {
 	links   map[node.Peer]*link
 	named   map[string]node.Peer // the peers that the user has named, by address; see SetNamed
 	local   map[node.Peer]LocalNode
-	banned  map[node.Peer]bool // the peers that the user has banned
+	forks   map[chain.Hash]Fork // by the tips of the heavier local nodes; see CompareChains
+	banned  map[node.Peer]bool  // the peers that the user has banned
 	own     ownCard
 
 	isolation isolation
@@ -132,6 +133,9 @@ func (c *Census) accept(r *Record, t *node.TipClaim, tip chain.Hash, made chain.
 	}
 	if c.isConnected(t.Peer) || made-r.lost > timeouts.Claim { // an earlier claim may still have been on its way
 		r.Off = false
+	}
+	if c.isDeleted(t.Peer) && !t.IsFarewell() { // it runs somewhere else
+		r.Local = false
 	}
 	r.setClaim(t, tip, made)
 	c.met = true

@@ -10,7 +10,7 @@ const (
 	Connected Reason = "connected" // it is a connected peer
 	Vanished  Reason = "vanished"  // it was a peer, and has left without a goodbye
 	Named     Reason = "named"     // the user has named it as a peer
-	Heavier   Reason = "heavier"   // it is a local node that has stopped with more work than this node has
+	Heavier   Reason = "heavier"   // it is a local node that does not run, and whose heavier chain could still win
 	Unheard   Reason = "unheard"   // it is a local node that runs, but whose claims do not arrive
 	Off       Reason = "off"       // it has announced `cairn peers off`, and this node hears no other miner
 	Banned    Reason = "banned"    // the user has banned it, and this node hears no other miner
@@ -20,11 +20,16 @@ func (c *Census) counts(p node.Peer) bool { return c.reason(p) != "" }
 
 // reason is the only definition of which nodes count towards agreement.
 func (c *Census) reason(p node.Peer) Reason {
+	if c.canWin(p) {
+		return Heavier
+	}
+	return c.reasonOfRecord(p)
+}
+
+// reasonOfRecord says why a node counts whatever chain it has noted.
+func (c *Census) reasonOfRecord(p node.Peer) Reason {
 	r, local := c.lookUp(p), c.factsOn(p)
 	if local.Stopped { // its chain is known, so goodbyes, cuts and timers do not matter
-		if r.State != Dismissed && local.Work.Cmp(c.chain.Best().Work) > 0 {
-			return Heavier
-		}
 		return ""
 	}
 	switch cut := c.chosenCut(p); {
@@ -62,7 +67,7 @@ func (c *Census) countsAsNamed(p node.Peer) bool {
 func (c *Census) chosenCut(p node.Peer) Reason {
 	var cut Reason
 	switch r := c.lookUp(p); {
-	case r.State == Dismissed, r.Heard == 0:
+	case r.State == Dismissed, r.Heard == 0, c.isDeleted(p):
 		return ""
 	case r.Off:
 		cut = Off

@@ -13,7 +13,7 @@
 //
 //   - call Restore at the start, Tick and Save every second, and Observe before it reads the census;
 //   - report connections with Joined, Goodbye, SwitchingOff and Left, and signed claims with Attest;
-//   - call SetLocal before Observe, if the user can have other nodes on the same computer;
+//   - call SetLocal and CompareChains before Observe, if the user can have other nodes on the same computer;
 //   - send each Request, call Retry if it fails, and answer those of peers with Handover;
 //   - pass incoming reports to Screen, verify the signatures of the rest, and pass the valid ones to Accept;
 //   - publish the reports that Tick, Accept and Withdraw return, and sign those on its own node.
@@ -51,8 +51,9 @@
 //	cutOff  | `peers off`, here or on a relaying peer  | a later claim
 //
 // record.go defines a record, and census.go applies the events. room.go bounds the number of records. counts.go
-// decides which nodes count, with the facts of local.go, and members.go lists them for a verdict. card.go and report.go
-// define what a node publishes, and merge.go what it believes.
+// decides which nodes count, and members.go lists them for a verdict. local.go has the facts about the user's other
+// nodes, folders.go chooses among the copies of a folder, and heavier.go finds out whether a noted chain can win.
+// card.go and report.go define what a node publishes, and merge.go what it believes.
 // isolation.go covers the time in which the user has switched the network off.
 // outweighed.go finds heavier branches of other nodes that are still being downloaded.
 package census

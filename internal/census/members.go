@@ -23,6 +23,7 @@ type Member struct {
 	Hidden    bool       // whether this node is isolated from it; see Census.Isolated
 	Expires   chain.Time // running time until a missing node is forgotten; 0 if it is not missing, or never is forgotten
 	Rate      *uint64    // hash rate that it has stated, in hashes per second; nil if unknown
+	Fork      Fork       // only for the reason Heavier
 
 	// For a silent node, Pace and MinPace are a generous and a cautious measure of the hash rate that our chain's work
 	// proves since the node was heard. Each is 0 if that says nothing.
@@ -64,10 +65,15 @@ func (c *Census) addrsOf(p node.Peer) (addrs []string) {
 	return addrs
 }
 
+// peers returns the nodes that have a record or a connection, or are named. The list is unsorted, and has duplicates.
+func (c *Census) peers() []node.Peer {
+	all := slices.Collect(maps.Keys(c.records))
+	return slices.AppendSeq(slices.AppendSeq(all, maps.Keys(c.links)), maps.Values(c.named))
+}
+
 // candidates returns every node that may be a member, sorted by id.
 func (c *Census) candidates() []node.Peer {
-	all := slices.Collect(maps.Keys(c.records))
-	all = slices.AppendSeq(slices.AppendSeq(all, maps.Keys(c.links)), maps.Values(c.named))
+	all := c.peers()
 	for p := range c.local {
 		if c.counts(p) { // a user may have hundreds of stopped nodes
 			all = append(all, p)
@@ -102,8 +108,9 @@ func (c *Census) newMember(now chain.Time, p node.Peer) Member {
 	if m.Agent == "" && local.Name != "" {
 		m.Agent = "cairn(" + local.Name + ")"
 	}
-	if local.Stopped && r.State != Dismissed { // a dismissed node is listed only to show its last claim
-		m.describeStopped(local)
+	if m.Reason == Heavier || local.Stopped && r.State != Dismissed { // a dismissed node is listed only to show its last claim
+		m.describeStopped(c.lastChainOf(p))
+		m.Fork = c.forks[m.Tip]
 		return m
 	}
 	m.Distant = r.State == Active && !m.Counted

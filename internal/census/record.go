@@ -40,7 +40,9 @@ type Record struct {
 
 	Hearsay bool `json:"hearsay,omitempty"` // whether its last claim came in a report, whose times are not signed
 	Off     bool `json:"off,omitempty"`     // whether it has announced `cairn peers off`, and has not returned since
-	Local   bool `json:"local,omitempty"`   // whether its data directory is among those of this user; see SetLocal
+	Local   bool `json:"local,omitempty"`   // whether its data directory is among those of this user, or was at its last claim
+
+	Folder string `json:"folder,omitempty"` // LocalNode.Folder at the last meeting
 
 	quiet    chain.Time // time from which gossip may deliver a whole burst of reports on it again
 	raised   chain.Time // when a card last doubled or withdrew its hash rate

@@ -88,6 +88,7 @@ func (f Facts) wouldEndWithout(left group) bool {
 	depth := max(own, f.Goal.Depth*patience[int64](f, smallPrice, 1), 1)
 	height := f.Depths.Nodes[0].Height + uint64(depth-own)
 	future := verdict.Facts{Nodes: slices.Clone(f.Depths.Nodes), Distant: slices.Clone(f.Depths.Distant)}
+	future.Final = own > 0 && f.Depths.Final && !f.Depths.Void()
 	for _, nodes := range [][]verdict.Node{future.Nodes, future.Distant} {
 		for i := range nodes {
 			n := &nodes[i]

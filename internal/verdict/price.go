@@ -118,9 +118,11 @@ func (f Facts) quoteFor(g Goal, own int64) quote {
 	switch {
 	case g.Who != converge.All: // the user has chosen to do without some nodes
 		return quote{}
-	case g.Depth == 0, own == 0: // there are no confirmations to protect
+	case own == 0: // there is no deciding block
 		return quote{}
-	case f.isFinal(): // no hash rate can undo the block
+	case f.isFinal(): // no hash rate can undo the block, so every silent node is free
+		return quote{price: price{away: f.shallowerThan(g.Depth)}}
+	case g.Depth == 0: // there are no confirmations to protect
 		return quote{}
 	}
 	prices, _ := f.prices()
@@ -130,4 +132,9 @@ func (f Facts) quoteFor(g Goal, own int64) quote {
 		}
 	}
 	return quote{}
+}
+
+// shallowerThan returns the counted nodes on which the deciding block is not known to have a depth.
+func (f Facts) shallowerThan(depth int64) []Node {
+	return slices.DeleteFunc(f.oriented(f.Nodes), func(n Node) bool { return n.Depth.Reaches(max(depth, 1)) })
 }

@@ -51,15 +51,15 @@ func TestProgressPrinterRepeatsOnlyNoticeableChanges(t *testing.T) {
 	p := progressPrinter{note: func(line string) { lines = append(lines, line) }}
 	for depth := range int64(300) {
 		row := converge.Row{Fresh: true, Depth: converge.Depth{N: depth, Known: true}}
-		w := WaitResult{Result: pending, Confirmations: 6, Depths: []converge.Row{row, row}, Missing: []string{"cat"}}
+		w := WaitResult{Result: pending, Confirmations: 6, Depth: &depth, Depths: []converge.Row{row, row}, Missing: []string{"cat"}}
 		w.Judged = JudgedBy(verdict.Verdict{Needed: 330 + depth%7, Away: fmt.Sprintf("so %d confirmations are needed", 330+depth%7)})
 		if depth >= 100 {
 			w.Stall = &rpc.Stall{Code: stall.PeerAway, Text: fmt.Sprint("cat is away for ", depth)}
 		}
 		p.print(&w, nil)
 	}
-	// Depths 0 to 6; 12, 24, 48, 96 and 192; the message without the price, and the cause that replaces the price.
-	if len(lines) != 7+5+2 || lines[12] != "cat is away for 100" {
+	// Depths 0 to 6; 12, 24, 48 and 96; the cause; and depth 192, still with the price.
+	if len(lines) != 7+4+2 || lines[11] != "cat is away for 100" || !strings.Contains(lines[12], "confirmations are needed") {
 		t.Errorf("%d lines:\n%s", len(lines), strings.Join(lines, "\n"))
 	}
 }

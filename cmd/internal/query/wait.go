@@ -44,13 +44,13 @@ func WaitCommand() *cobra.Command {
 	var o WaitOptions
 	cmd := cmdutil.WithNodeFlags(&cobra.Command{
 		Use: "wait {TXID… | ADDRESS [AMOUNT] | NAME [AMOUNT]}", Short: "Wait until a transaction is confirmed on several nodes",
-		Long: "Waits until a transaction or a block has a number of confirmations on all nodes, on more\n" +
-			"than half of them, or on a given number of them. The nodes are the queried one, its\n" +
-			"connected peers that report a tip, and the peers that it is configured to stay connected\n" +
-			"to. A silent node counts with the depth that it last had. If that is not enough, its hash\n" +
-			"rate is added to the attacker's, and more confirmations are needed. If that rate is\n" +
-			"unknown or too large, the wait continues. Whenever something holds the wait up, the command\n" +
-			"names the cause, and what removes it.\n\n" +
+		Long: "Waits until a transaction or a block has a number of confirmations on all nodes that count,\n" +
+			"on more than half of them, or on a given number of them. `cairn peers` shows who counts, and\n" +
+			"`cairn help operating` has the rules, under \"Who counts\". A silent node counts with the depth\n" +
+			"that it last had. If that is not enough, its hash rate is added to the attacker's, and more\n" +
+			"confirmations are needed. If that rate is unknown or too large, the wait continues, unless\n" +
+			"the transaction is final. Whenever something holds the wait up, the command names the cause,\n" +
+			"and what removes it.\n\n" +
 			"It is ruled out once its rival, such as a payment of the same coin, has that many\n" +
 			"confirmations on that many nodes, or is final. Neither result is given while the queried\n" +
 			"node knows of a heavier branch, or of votes for another one.\n\n" +
@@ -161,6 +161,7 @@ type Waiter struct {
 	updates   *cmdutil.EventWaiter // wakes the command when a node reports an event; may be nil
 	Note      func(string)
 	voteDepth int64        // depth at which validators vote on a block; set by CheckFinal
+	network   string       // name of the node's network; set by CheckFinal
 	env       *cmdutil.Env // supplies the flags of suggested commands
 	history   string       // command line that lists the wallet's payments
 }
@@ -301,6 +302,9 @@ func (w *Waiter) queryNode(ctx context.Context) (WaitResult, error) {
 	}
 	r := w.newWaitResult(k)
 	r.Stall, r.stallAtTimeout = LocalStall(w.env, r.Stall), LocalStall(w.env, r.stallAtTimeout)
+	if w.Final && r.Result == pending && r.FinalityNote != "" {
+		r.FinalityNote += adviseOnValidators(w.env.Nodes(), w.network)
+	}
 	return r, nil
 }
 

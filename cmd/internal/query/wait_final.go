@@ -64,7 +64,7 @@ func (w *Waiter) CheckFinal(ctx context.Context) error {
 	defer cancel()
 	s, err := cmdutil.Call[rpc.Status](ctx, node, "getstatus")
 	if s.Finality != nil {
-		w.voteDepth = int64(s.Finality.Depth)
+		w.voteDepth, w.network = int64(s.Finality.Depth), s.Network
 	}
 	if err != nil || s.FinalHeight != nil {
 		return err

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math/bits"
 	"regexp"
+	"slices"
 	"strings"
 
 	"cairn/cmd/internal/cmdutil"
@@ -48,16 +49,29 @@ func (p *progressPrinter) print(w *WaitResult, trouble error) {
 
 var figures = regexp.MustCompile(`[0-9][0-9.,]*`)
 
-// progressState returns a text that changes only if the progress message changes noticeably. It leaves out the figures
-// in the remarks, which move with every measurement of a hash rate.
+// progressState returns a text that changes only if the result gets nearer, or a remark changes. The wait first needs
+// blocks on this node, and then on the last of the nodes that must have them. The text leaves out the figures in the
+// remarks, which move with every measurement of a hash rate.
 func (w *WaitResult) progressState() string {
-	state := fmt.Sprint(w.Result, w.shortfall, w.Have, len(w.Nodes), w.coarseDepth(w.against))
-	for i, row := range w.Depths {
-		if i == 0 || w.listsDepths() {
-			state += fmt.Sprint(" ", row.Fresh, row.Depth.Known, w.coarseDepth(row.Depth.N))
-		}
+	own := DepthOf(w.Depth)
+	state := fmt.Sprint(w.Result, w.shortfall, own.Known, w.coarseDepth(own.N), w.coarseDepth(w.against))
+	if !w.forFinal && own.Reaches(w.Confirmations) {
+		state += fmt.Sprint(" ", w.agreedDepth())
 	}
 	return state + figures.ReplaceAllString(strings.Join(w.progressRemarks(), "\n"), "")
+}
+
+// agreedDepth returns the depth that the required number of nodes have had, up to the requested one.
+func (w *WaitResult) agreedDepth() int64 {
+	var depths []int64
+	for _, row := range w.Depths {
+		depths = append(depths, min(max(row.Depth.N, 0), w.Confirmations))
+	}
+	slices.Sort(depths)
+	if w.Need < 1 || w.Need > len(depths) {
+		return 0
+	}
+	return depths[len(depths)-w.Need]
 }
 
 // coarseDepth tells apart all depths up to the requested one. Beyond that, it changes only when the depth has doubled.
@@ -110,6 +124,7 @@ func (w *WaitResult) progressMessage(trouble error) string {
 }
 
 // progressRemarks says why the transaction cannot be confirmed at present, unless the depths or the stall explain that.
+// It always names a depth that absent nodes have raised.
 func (w *WaitResult) progressRemarks() (lines []string) {
 	if w.Reason != "" {
 		lines = append(lines, cmdutil.ShortIDs(w.Reason))
@@ -120,10 +135,10 @@ func (w *WaitResult) progressRemarks() (lines []string) {
 	switch {
 	case w.voteNote() != "":
 		lines = append(lines, w.voteNote())
-	case w.forFinal, w.Verdict == nil, w.Stall != nil:
-	case w.Have >= w.Need && w.Doubt != "":
+	case w.forFinal, w.Verdict == nil:
+	case w.Stall == nil && w.Have >= w.Need && w.Doubt != "":
 		lines = append(lines, w.Doubt)
-	case w.Verdict.Needed > 0 && (w.Have >= w.Need || len(w.Missing) > 0):
+	case w.Verdict.Needed > 0 && w.Verdict.Away != "" && (w.Have >= w.Need || len(w.Missing) > 0 || w.Stall != nil):
 		lines = append(lines, w.Verdict.Away)
 	}
 	return lines

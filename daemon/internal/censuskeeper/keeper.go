@@ -18,14 +18,16 @@ import (
 	"cairn/node"
 	"cairn/p2p"
 	"cairn/rpc"
+	"cairn/store"
 )
 
 const keyCensus = "roster" // key in the store
 
-// Store keeps the census.
+// Store keeps the census and the chain.
 type Store interface {
 	Get(name string) (value []byte, ok bool, err error)
 	Put(name string, value []byte) error
+	Reader() (*store.Reader, error)
 }
 
 // Config configures a Keeper.
@@ -108,16 +110,6 @@ func (k *Keeper) readNetwork() func() census.Network {
 	return func() census.Network {
 		return census.Network{Named: named, Agents: agents, Banned: banned, Off: k.off.Load()}
 	}
-}
-
-// readLocalNodes reads the user's other nodes from the disk, which the event loop must not wait for. The event loop
-// calls the result.
-func (k *Keeper) readLocalNodes() func(eventloop.View) {
-	if k.cfg.LocalNodes == nil {
-		return func(eventloop.View) {}
-	}
-	nodes := k.cfg.LocalNodes()
-	return func(v eventloop.View) { k.In(v).SetLocal(nodes) }
 }
 
 // PrepareUpdate returns a function that calls census.Machine.Observe in the event loop.
@@ -203,9 +195,15 @@ func (k *Keeper) restate() {
 // Close saves the census, once the event loop has ended.
 func (k *Keeper) Close() {
 	k.closing.Do(func() {
-		if k.cfg.Room() == nil {
-			k.cfg.Loop.LookAfterStop(func(v eventloop.View) { k.write(k.In(v).Save(v.Now(), true, rpcvalue.PeerName)) })
+		if k.cfg.Room() != nil {
+			return
 		}
+		k.cfg.Loop.LookAfterStop(func(v eventloop.View) {
+			if k.cfg.LocalNodes != nil { // it may have met a node since the last tick
+				k.In(v).SetLocal(k.cfg.LocalNodes())
+			}
+			k.write(k.In(v).Save(v.Now(), true, rpcvalue.PeerName))
+		})
 	})
 }
 
