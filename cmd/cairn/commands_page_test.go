@@ -47,7 +47,7 @@ func commandsPage(root *cobra.Command) string {
 	w.flags(root.PersistentFlags())
 	w.line("\n## Flags that find a node\n\nCommands that query a node also have these flags:\n")
 	w.flags(asker.LocalNonPersistentFlags())
-	for _, c := range root.Commands() {
+	for _, c := range cmdutil.SortedCommands(root) {
 		w.command(c)
 	}
 	return w.String()
@@ -92,7 +92,7 @@ func (w *commandsPageWriter) command(c *cobra.Command) {
 	if c.HasAvailableSubCommands() {
 		w.contents(c)
 	}
-	for _, sub := range c.Commands() {
+	for _, sub := range cmdutil.SortedCommands(c) {
 		w.command(sub)
 	}
 }
@@ -109,9 +109,13 @@ func (w *commandsPageWriter) ownFlags(c *cobra.Command) {
 			}
 		})
 	}
-	if own.HasAvailableFlags() {
+	lists := groupFlags(c, own)
+	for _, list := range lists {
+		if len(lists) > 1 {
+			w.line("\n**%s**", list.title)
+		}
 		w.line("")
-		w.flags(own)
+		w.flags(list.flags)
 	}
 	if asks {
 		w.line("\nIt also has the [flags that find a node](#flags-that-find-a-node).")

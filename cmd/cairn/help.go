@@ -1,11 +1,6 @@
 package main
 
 import (
-	"fmt"
-	"regexp"
-	"strings"
-	"text/tabwriter"
-
 	"github.com/spf13/cobra"
 
 	"cairn/cmd/internal/cmdutil"
@@ -126,25 +121,4 @@ func addGuides(root *cobra.Command) {
 			cmd.Example = g.example
 		}
 	})
-}
-
-func init() { cobra.AddTemplateFunc("withoutBoolValues", withoutBoolValues) }
-
-// shortenFlagLists makes the help list boolean flags as --json. The library pflag would print --json[=true|false].
-// On a terminal, the lists are wrapped.
-func shortenFlagLists(root *cobra.Command) {
-	root.SetUsageTemplate(strings.ReplaceAll(root.UsageTemplate(), ".FlagUsages", ".FlagUsages | withoutBoolValues"))
-	cmdutil.FitHelpToTerminal(root)
-}
-
-// flagAndGap matches a flag at the start of a line, and the spaces before its description.
-var flagAndGap = regexp.MustCompile(`(?m)^( +-.*?)(?:\[=true\|false\])?   +`)
-
-// withoutBoolValues removes [=true|false] from a list of flags, and aligns the descriptions again.
-func withoutBoolValues(list string) string {
-	var b strings.Builder
-	w := tabwriter.NewWriter(&b, 0, 0, 3, ' ', 0)
-	fmt.Fprint(w, flagAndGap.ReplaceAllString(list, "$1\t"))
-	_ = w.Flush() // writing to a strings.Builder does not fail
-	return b.String()
 }

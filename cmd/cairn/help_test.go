@@ -3,6 +3,7 @@ package main
 import (
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -68,7 +69,39 @@ func TestHelpShowsPathsOnlyForPathFlags(t *testing.T) {
 }
 
 func TestHelpGroupsLabCommands(t *testing.T) {
-	cmdtest.Run(t, "lab", "--help").Expect(t, cmdutil.ExitOK, "Start, use and stop a lab:\n  down ", "Inject faults:\n  cut ")
+	cmdtest.Run(t, "lab", "--help").Expect(t, cmdutil.ExitOK, "Start, use and stop a lab:\n  up ", "Inject faults:\n  cut ")
+}
+
+func TestHelpListsUsualCommandsFirst(t *testing.T) {
+	help := regexp.MustCompile(`(?m)^  (\S+) .*$`).ReplaceAllString(cmdtest.Run(t, "--help").Out, "$1")
+	for _, want := range []string{"Run nodes:\nnode\nmine\n", "settle:\nsend\nwatch\nwait\n"} {
+		if !strings.Contains(help, want) {
+			t.Errorf("the help lacks %q:\n%s", want, help)
+		}
+	}
+}
+
+func TestHelpGroupsFlagsOfNodeAndListsEachOnce(t *testing.T) {
+	seen := map[string]bool{}
+	for path := range flagGroups {
+		words := strings.Fields(path)[1:]
+		cmd, _, _ := rootCommand().Find(words)
+		result := cmdtest.Run(t, append(words, "--help")...)
+		result.Expect(t, cmdutil.ExitOK, "\n\nUsual flags:\n      --mine ", "\n\nMining:\n      --hashrate ")
+		cmd.LocalFlags().VisitAll(func(f *pflag.Flag) {
+			seen[f.Name] = true
+			if n := strings.Count(result.Out, "\n      --"+f.Name+" "); n != 1 && !f.Hidden {
+				t.Errorf("the help of %s lists --%s %d times", path, f.Name, n)
+			}
+		})
+	}
+	for _, g := range nodeFlagGroups {
+		for _, name := range g.names {
+			if !seen[name] {
+				t.Errorf("the group %q names --%s, which no command has", g.title, name)
+			}
+		}
+	}
 }
 
 // typeable fails the test unless a command line is valid.

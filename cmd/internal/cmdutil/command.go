@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -77,12 +78,17 @@ func Group(use, short string, cmds ...*cobra.Command) *cobra.Command {
 	return cmd
 }
 
-// EachCommand calls do for a command and all commands below it.
+// EachCommand calls do for a command and all commands below it, in alphabetical order.
 func EachCommand(cmd *cobra.Command, do func(*cobra.Command)) {
 	do(cmd)
-	for _, c := range cmd.Commands() {
+	for _, c := range SortedCommands(cmd) {
 		EachCommand(c, do)
 	}
+}
+
+// SortedCommands returns the subcommands of a command in alphabetical order. The help lists the usual ones first.
+func SortedCommands(parent *cobra.Command) []*cobra.Command {
+	return slices.SortedFunc(slices.Values(parent.Commands()), func(a, b *cobra.Command) int { return strings.Compare(a.Name(), b.Name()) })
 }
 
 // markUsageErrors marks the errors that a command returns for invalid arguments with errUsage.

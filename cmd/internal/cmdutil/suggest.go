@@ -53,7 +53,7 @@ func meantCommands(cmd *cobra.Command, word string) (list []string) {
 		return list
 	}
 	cmd.SuggestionsMinimumDistance = typoDistance
-	for _, name := range cmd.SuggestionsFor(word) {
+	for _, name := range slices.Sorted(slices.Values(cmd.SuggestionsFor(word))) {
 		list = append(list, cmd.CommandPath()+" "+name)
 	}
 	return list

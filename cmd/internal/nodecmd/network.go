@@ -25,7 +25,7 @@ func NetworkCommand() *cobra.Command {
 		"need only the code that --invite prints."
 	cmd.Example = newNetworkExample +
 		"  export CAIRN_NETWORK=club\n  cairn node start --mine --invite\n  cairn node start kim\n  cairn send kim 5\n" +
-		"  cairn node stop --all\n  cairn network rm club"
+		"  cairn node stop --all\n  cairn network rm club\n  unset CAIRN_NETWORK"
 	return cmd
 }
 
