@@ -140,7 +140,8 @@ func networkOfCode(env *cmdutil.Env, code joinCode) (*chain.Params, error) {
 	return offered, keepOfferedNetwork(env, offered, code)
 }
 
-// networkOfOlderInviter returns the candidate in whose protocol the inviter answers.
+// networkOfOlderInviter finds the network of an inviter that is too old to send its rules. It requests the inviter's
+// tip on each candidate network, and returns the first on which it gets an answer.
 func networkOfOlderInviter(ctx context.Context, code joinCode, candidates []*chain.Params) (*chain.Params, error) {
 	for _, p := range candidates {
 		if _, err := p2p.FetchTip(ctx, code.at.String(), p); err == nil {

@@ -23,7 +23,8 @@ type history struct {
 	newest   *rpc.Account  // newest confirmed transaction of any kind; nil if there is none
 }
 
-// firstPage is the number of confirmed transactions that are requested first. It usually reaches the previous call.
+// firstPage is the number of confirmed transactions that are requested first. That usually covers all
+// that are new since the previous call of read.
 const firstPage = 20
 
 // read returns the payments, newest first. A payment to several of the addresses is listed once.
