@@ -126,7 +126,8 @@ func sayInvitation(out io.Writer, background bool, p *chain.Params, file string,
 		}
 		if at, err := netip.ParseAddrPort(part[2] + ":" + part[4]); err == nil && !at.Addr().IsLoopback() {
 			none = false
-			fmt.Fprintf(out, "  join     %s --join %s   (on computers that can reach %s)\n", start, joinCode{networkByte(p), at}, at.Addr())
+			fmt.Fprintf(out, "  join     %s --join %s --name %s   (on computers that can reach %s)\n",
+				start, joinCode{networkByte(p), at}, namePlaceholder, at.Addr())
 		}
 	}
 	if none {

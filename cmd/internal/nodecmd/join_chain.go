@@ -122,13 +122,15 @@ func joinWithNewNode(env *cmdutil.Env, n localnode.Node, flags localnode.Flags) 
 
 // adviseOnSilentInviter returns a warning if a node that joins a class has not reached the inviter.
 func adviseOnSilentInviter(n localnode.Node, tried []triedPeer) []string {
-	code, err := parseJoinCode(n.Last.Role.Join)
-	isSilent := func(p triedPeer) bool {
-		addr, _ := cmdutil.HostPort("peer", p.Peer)
-		return !p.Connected && addr == code.at.String()
-	}
-	if err != nil || !slices.ContainsFunc(tried, isSilent) {
+	if !slices.ContainsFunc(tried, func(p triedPeer) bool { return !p.Connected && p.isInviterOf(n) }) {
 		return nil
 	}
 	return []string{target.RejoinAdvice(n)}
+}
+
+// isInviterOf reports whether the peer is at the address in a node's code.
+func (p triedPeer) isInviterOf(n localnode.Node) bool {
+	code, err := parseJoinCode(n.Last.Role.Join)
+	addr, _ := cmdutil.HostPort("peer", p.Peer)
+	return err == nil && addr == code.at.String()
 }

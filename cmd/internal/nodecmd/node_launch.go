@@ -65,6 +65,8 @@ func (plan *startPlan) launch(env *cmdutil.Env) (r startResult, err error) {
 	r.Tried = awaitPeers(env, n)
 	r.Started, r.Warnings, r.nodeState = true, plan.warnings, fetchState(env, localnode.At(n.Dir))
 	r.Warnings = append(r.Warnings, adviseOnSilentInviter(r.node, r.Tried)...)
+	r.meetClass(env)
+	r.Next = nextStep(env, r.node, r.New)
 	if len(plan.ignored) > 0 {
 		r.Ignored, r.Restart = plan.ignored, restartCommand(r.node, plan.ignored)
 		r.Warnings = append(r.Warnings, "a start without flags repeats the last one, and ignores the environment: `"+r.Restart+"` applies it")

@@ -59,7 +59,7 @@ func (m startMessage) print(w io.Writer) {
 	printVoting(w, p, m.Validator)
 	if own := m.started.Wallet; own != nil && !m.InLab {
 		if a, err := own.Address(wallet.Receive, 0); err == nil {
-			fmt.Fprintf(w, "  wallet   %s\n           its first address, which payments by name go to\n", p.FormatAddress(a))
+			fmt.Fprintf(w, "  wallet   %s\n", p.FormatAddress(a))
 		}
 	}
 	if m.Start.Role.Mines {
@@ -71,15 +71,25 @@ func (m startMessage) print(w io.Writer) {
 	if !m.InLab {
 		m.printNeighbours(w)
 	}
-	if m.Start.Role.Join != "" && localnode.IsNamedNetwork(p) {
-		fmt.Fprintf(w, "  use      %s\n", selectionAdvice(m.Node(), p.Name))
+	if m.Start.Role.Join != "" && forTesting(p) && isDefaultName(m.Start.Name) {
+		fmt.Fprintf(w, "  name     classmates pay you by name, but you have not chosen one: %s\n", m.renameAdvice())
 	}
 	if !m.InLab && !m.Start.Background {
+		if m.Start.Role.Join != "" && localnode.IsNamedNetwork(p) {
+			fmt.Fprintf(w, "  use      %s\n", selectionAdvice(m.Node(), p.Name))
+		}
 		fmt.Fprintln(w, "Next, in another terminal:")
 		for _, line := range m.nextCommands() {
 			fmt.Fprintf(w, "  %s\n", line)
 		}
 	}
+}
+
+func (m startMessage) renameAdvice() string {
+	if m.Start.Background {
+		return renameAdvice(m.Node())
+	}
+	return "start the node again with --name " + namePlaceholder
 }
 
 // printServers prints the join codes, and the addresses of the page and the optional servers.

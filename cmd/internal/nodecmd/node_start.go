@@ -88,6 +88,7 @@ type startResult struct {
 	Tried    []triedPeer     `json:"tried,omitempty"`
 	Warnings []string        `json:"warnings,omitempty"`
 	Message  string          `json:"message,omitempty"` // the node's start message
+	Next     string          `json:"next,omitempty"`    // what the user can do now
 }
 
 // triedPeer is a peer that a new node has dialled.
@@ -95,6 +96,9 @@ type triedPeer struct {
 	Peer      string `json:"peer"` // its name if it is one of the user's nodes, and otherwise its address
 	Connected bool   `json:"connected"`
 	Reason    string `json:"reason,omitempty"`
+	Name      string `json:"name,omitempty"` // for the inviter, what it calls itself
+
+	id string // "" if it has not answered
 }
 
 func (o *startOptions) run(env *cmdutil.Env, names []string) error {
@@ -142,13 +146,17 @@ func (o *startOptions) prepare(env *cmdutil.Env, names []string) (r startRequest
 
 // withStartLock calls start with the command's node. Other starts wait until it returns, so it must not ask the user.
 func withStartLock(env *cmdutil.Env, start func(localnode.Node) error) error {
-	note := env.Notes()
-	slow := time.AfterFunc(slowNote, func() { note("still starting: `cairn node list` and `cairn node logs` show more") })
+	before, err := env.Node()
+	if err != nil {
+		return err
+	}
+	note, logs := env.Notes(), cmdutil.NodeCommand("logs", before)
+	slow := time.AfterFunc(slowNote, func() { note("still starting: `cairn node list` and `" + logs + "` show more") })
 	defer slow.Stop()
 	if lock, err := localnode.LockStarts(env.Context()); err == nil { // without it, the directory still admits only one node
 		defer lock.Close()
 	}
-	n, err := env.Node()
+	n, err := env.Node() // another start may have changed it
 	if err := cmp.Or(env.Context().Err(), err); err != nil {
 		return err
 	}
@@ -191,7 +199,7 @@ func awaitPeers(env *cmdutil.Env, n localnode.Node) (tried []triedPeer) {
 		}
 		tried = nil
 		for _, a := range added {
-			tried = append(tried, triedPeer{cmp.Or(names[a.Address], a.Address), a.Connected, a.Reason})
+			tried = append(tried, triedPeer{Peer: cmp.Or(names[a.Address], a.Address), Connected: a.Connected, Reason: a.Reason, id: a.ID})
 		}
 		if !slices.ContainsFunc(tried, func(p triedPeer) bool { return !p.Connected && p.Reason == "" }) {
 			return tried
@@ -215,13 +223,14 @@ func (r startResult) print(out io.Writer) {
 	var connected []string
 	for _, p := range r.Tried {
 		if p.Connected {
-			connected = append(connected, p.Peer)
+			connected = append(connected, p.label(r.node))
 		} else {
-			row("warning", fmt.Sprintf("%s is not connected: %s", p.Peer, cmp.Or(p.Reason, "it has not answered yet")))
+			row("warning", fmt.Sprintf("%s is not connected: %s", p.label(r.node), cmp.Or(p.Reason, "it has not answered yet")))
 		}
 	}
 	for _, warning := range r.Warnings {
 		row("warning", warning)
 	}
 	fmt.Fprintf(out, "%v runs in the background%s\n", r.node, cmdutil.Unless(connected == nil, ", connected to "+english.List(connected)))
+	cmdutil.WrapNote(out, "Next: ", r.Next)
 }

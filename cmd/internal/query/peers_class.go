@@ -7,11 +7,15 @@ import (
 	"slices"
 
 	"cairn/cmd/internal/cmdutil"
+	"cairn/internal/classmate"
 	"cairn/rpc"
 )
 
 // sayClass lists the nodes that offer an address, with the word that pays each. It prints nothing outside a class.
 func sayClass(out io.Writer, class []rpc.Classmate) {
+	isNameTaken := slices.ContainsFunc(class, func(n rpc.Classmate) bool {
+		return n.Self && n.Address != "" && len(classmate.Class(class).Find(n.Name)) > 1
+	})
 	class = slices.DeleteFunc(class, func(n rpc.Classmate) bool { return n.Address == "" })
 	if len(class) == 0 {
 		return
@@ -24,6 +28,9 @@ func sayClass(out io.Writer, class []rpc.Classmate) {
 	}
 	fmt.Fprintln(out)
 	t.Print(out, "")
+	if isNameTaken {
+		cmdutil.Wrap(out, "", "Another node has this node's name, so neither can be paid by it: restart with another --name.")
+	}
 }
 
 func noteOn(n *rpc.Classmate) string {

@@ -1,6 +1,8 @@
 package walletcmd
 
 import (
+	"strings"
+
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/invoice"
@@ -74,7 +76,8 @@ func (o *sendOptions) resolveName(s *spender, order *paymentOrder) error {
 	case o.all:
 		order.class, err = s.classmateInstead(word, "--all", o.willAsk(s), err)
 	default:
-		order.class, err = s.classmateInstead(word, order.Amount.String(), o.willAsk(s), err)
+		amount := strings.TrimSuffix(strings.TrimRight(order.Amount.String(), "0"), ".") // it always has a point
+		order.class, err = s.classmateInstead(word, amount, o.willAsk(s), err)
 	}
 	if err == nil && !order.class.toAll {
 		order.Address = order.class.Peers[0].Address

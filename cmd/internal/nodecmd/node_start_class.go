@@ -1,0 +1,101 @@
+package nodecmd
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/localnode"
+	"cairn/internal/classmate"
+	"cairn/internal/nodename"
+	"cairn/rpc"
+)
+
+const (
+	// namePlaceholder stands for the student's name in an invitation.
+	namePlaceholder = "NAME"
+	// classPatience limits the wait for the inviter's list of nodes.
+	classPatience = 5 * time.Second
+)
+
+// meetClass names the inviter of a node that has just joined, and warns if the node's name is taken.
+func (r *startResult) meetClass(env *cmdutil.Env) {
+	i := slices.IndexFunc(r.Tried, func(p triedPeer) bool { return p.Connected && p.isInviterOf(r.node) })
+	if i < 0 {
+		return
+	}
+	class := awaitClass(env.Context(), r.node, r.Tried[i].id)
+	for _, n := range class {
+		switch {
+		case n.ID == r.Tried[i].id && nodename.IsPlain(n.Name):
+			r.Tried[i].Name = n.Name
+		case n.Self && n.Address != "" && !isDefaultName(n.Name) && len(class.Find(n.Name)) > 1:
+			r.Warnings = append(r.Warnings, fmt.Sprintf("another node is called %s too, so classmates can pay you only as %s: %s",
+				n.Name, n.Payee, renameAdvice(r.node)))
+		}
+	}
+}
+
+// label names a peer that a node has dialled.
+func (p triedPeer) label(n localnode.Node) string {
+	switch {
+	case !isDefaultName(p.Name):
+		return p.Name
+	case p.isInviterOf(n):
+		at, _ := cmdutil.HostPort("peer", p.Peer)
+		return "the inviter at " + at
+	}
+	return p.Peer
+}
+
+// awaitClass returns the nodes that a new node knows, once it has its inviter's reports.
+func awaitClass(ctx context.Context, n localnode.Node, inviter string) (class classmate.Class) {
+	client, _, err := cmdutil.DialNode(n)
+	if err != nil {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, classPatience)
+	defer cancel()
+	for {
+		var tip rpc.ConvergenceInfo
+		calls := []rpc.BatchCall{{Method: "getconvergence", Out: &tip}, {Method: "listclassmates", Out: &class}}
+		if client.CallBatch(ctx, calls) != nil {
+			return class
+		}
+		isHeard := slices.ContainsFunc(tip.Peers, func(o rpc.Opinion) bool { return o.Peer == inviter && o.Counted && o.Recent() })
+		if isHeard && (tip.Basis == nil || !tip.Basis.Uninformed) || !cmdutil.Sleep(ctx, cmdutil.PollInterval) {
+			return class
+		}
+	}
+}
+
+// isDefaultName reports whether the user of a node has not chosen its name.
+func isDefaultName(name string) bool {
+	return name == "" || name == namePlaceholder || strings.EqualFold(name, localnode.Home)
+}
+
+func renameAdvice(n localnode.Node) string {
+	return fmt.Sprintf("`%s --name %s` gives your node another name", cmdutil.NodeCommand("restart", n), namePlaceholder)
+}
+
+// nextStep returns the last line of the start message, or "" if the user has started this node before, and outside a
+// class.
+func nextStep(env *cmdutil.Env, n localnode.Node, isNew bool) string {
+	role, watch := n.Last.Role, env.ToSameNode("cairn watch")
+	switch {
+	case n.Params == nil:
+		return ""
+	case role.Join != "" && localnode.IsNamedNetwork(n.Params) && watch != "cairn watch":
+		return selectionAdvice(n, n.Params.Name)
+	case role.Invites && forTesting(n.Params):
+		return fmt.Sprintf("once the others have joined, `%s` pays each of them", env.ToSameNode("cairn send peer:all 1"))
+	case role.Join != "" && forTesting(n.Params):
+		return fmt.Sprintf("`%s` lists the classmates that you can pay", env.ToSameNode("cairn peers"))
+	case isNew:
+		return fmt.Sprintf("`%s` shows its blocks and payments", watch)
+	}
+	return ""
+}
