@@ -53,6 +53,13 @@ func TestCostOfFullMesh(t *testing.T) {
 	t.Logf("%d nodes, each connected to each, with a block every 2 s: %v", *meshFlag, c)
 }
 
+func TestCostOfIdleClass(t *testing.T) {
+	m := newMachine(t)
+	m.startMesh(*meshFlag, "--invite", "--new-wallet")
+	c := m.measure(func() { time.Sleep(*costFlag) })
+	t.Logf("%d idle nodes of a class, each connected to each: %v", *meshFlag, c)
+}
+
 func TestCostOfLab(t *testing.T) {
 	m := newMachine(t)
 	l := m.startLab(*labFlag)
@@ -106,15 +113,15 @@ func (m *machine) await(what string, holds func() bool) time.Duration {
 
 const firstRPCPort, firstPeerPort, password = 21000, 22000, "password-for-measuring"
 
-// startMesh starts regtest nodes, and connects each to each.
-func (m *machine) startMesh(nodes int) {
+// startMesh starts regtest nodes with further flags, and connects each to each.
+func (m *machine) startMesh(nodes int, flags ...string) {
 	var peers []string
 	for i := range nodes {
-		c := m.command(append([]string{
+		c := m.command(slices.Concat([]string{
 			"node", "--network", "regtest", "--data-dir", fmt.Sprint(m.home, "/", i), "--discover", "none", "--max-peers", "100",
 			"--listen", fmt.Sprint("/ip4/127.0.0.1/tcp/", firstPeerPort+i),
 			"--rpc", fmt.Sprint("127.0.0.1:", firstRPCPort+i), "--rpc-user", "user", "--rpc-password", password,
-		}, peers...)...)
+		}, flags, peers)...)
 		m.Launch(c)
 		m.pids, peers = append(m.pids, c.Process.Pid), append(peers, fmt.Sprint("--peer=127.0.0.1:", firstPeerPort+i))
 		m.await("the connections of a node", func() bool {
