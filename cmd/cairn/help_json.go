@@ -27,7 +27,9 @@ var jsonFields = map[string]string{
 	"cairn network rm":   "`name`, and `nodes`, as in `cairn node rm`.",
 	"cairn network show": "`name`, `genesis`, `prefix`, `spacing` (seconds), `difficulty` (hashes), `block_size`,\n" +
 		"`subsidy`, `halving`, `maturity`, `premine`, `supply`, `port`, `nodes`; `file` if it is\n" +
-		"named; `validators` and `quorum` if it has some.",
+		"named; `validators` and `quorum` if it has some. `dust_from` is the first block whose\n" +
+		"subsidy is not worth the usual fee, `rewards_end` the first without one, and `next_subsidy`\n" +
+		"that of the block after `height`, which your nodes have reached.",
 	"cairn node list": "a list with `name`, `network`, `state`, `height` (null unless it runs), `peers`,\n" +
 		"`mining`, `data_dir`, `wallet`, `flags`; `pid`, `version`, `rpc` and `page` if it runs;\n" +
 		"`computer` if it may be running on another one.",

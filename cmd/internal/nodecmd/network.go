@@ -194,7 +194,7 @@ func listNetworks(env *cmdutil.Env, _ []string) error {
 func networkShowCommand() *cobra.Command {
 	return &cobra.Command{
 		Use: "show [NAME]", Short: "Show a network's rules and its total supply", Args: cmdutil.RangeArgs(0, "NAME"),
-		Long:    "Shows the rules of a network. Without NAME, it is the one that commands use.",
+		Long:    "Shows the rules of a network, and when its rewards end. Without NAME, it is the one that\ncommands use.",
 		Example: "  cairn network show club\n  cairn network show --node ben --json",
 		RunE:    cmdutil.RunE(showNetwork), ValidArgsFunction: CompleteNetworks,
 	}
