@@ -31,7 +31,7 @@ func TestFinalityManualExamplesSucceed(t *testing.T) {
 			[]string{"final at depth", "finality is stalled: ", "exit code 2"},
 		},
 		"by hand": {
-			[]string{"trap 'cairn node stop --all' EXIT", blocks[2]},
+			[]string{stopNodesAtExit, blocks[2], afterRecipe(t)},
 			[]string{"final at depth", "3 of these validators must vote: v1, v2, v3 and v4"},
 		},
 	} {

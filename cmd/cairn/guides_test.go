@@ -4,6 +4,7 @@ package main_test
 
 import (
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -88,35 +89,69 @@ func (r *reader) typeLine(line string) (output string) {
 	return strings.ReplaceAll(buildCommit.ReplaceAllString(output, "$1"), r.home, "/home/ann")
 }
 
-// followReadme types the README's commands up to its payment, and leaves the nodes running.
-func (r *reader) followReadme(t *testing.T) {
+// readmeCommands returns the README's commands. Blocks on request save the wait for a mature reward, and most of the
+// wait for the payment's depth.
+func readmeCommands(t *testing.T) (lines []string) {
+	t.Helper()
 	_, text, _ := strings.Cut(page(t, "../README.md"), "## Mine, pay, watch")
 	for line := range strings.Lines(codeBlocks(t, text, "")[0]) {
-		if strings.HasPrefix(line, "cairn send") {
-			r.enter("cairn mine generate 3") // saves the wait for a mature reward
-			r.enter(line)
-			r.enter("cairn mine generate 1")
-			return
+		switch line = strings.TrimSpace(line); {
+		case strings.HasPrefix(line, "cairn send"):
+			lines = append(lines, "cairn mine generate 3", line, "cairn mine generate 1")
+		case strings.HasPrefix(line, "cairn watch"):
+			lines = append(lines, "cairn mine generate 4", line)
+		default:
+			lines = append(lines, line)
 		}
-		r.enter(line)
 	}
-	t.Fatal("the README has no payment")
+	return lines
 }
 
-// Each guide works after the README. Those that do not begin with its first command also run in an empty home.
+// followReadme types the README's commands up to its payment, and leaves the nodes running.
+func (r *reader) followReadme(t *testing.T) {
+	lines := readmeCommands(t)
+	paid := slices.Index(lines, "cairn mine generate 1")
+	if paid < 0 {
+		t.Fatal("the README has no payment")
+	}
+	for _, line := range lines[:paid+1] {
+		r.enter(line)
+	}
+}
+
+// afterRecipe returns a script that fails unless a recipe has ended where it began: no node runs, no variable selects
+// a node, and the README's commands work.
+func afterRecipe(t *testing.T) string {
+	t.Helper()
+	const unchanged = `test -z "${CAIRN_NETWORK-}${CAIRN_DATA_DIR-}${CAIRN_NODE-}" || { echo 'a variable is still set'; exit 1; }
+case $(cairn node list) in *' running '*) cairn node list; echo 'a node still runs'; exit 1; esac
+`
+	return unchanged + strings.Join(readmeCommands(t), "\n")
+}
+
+// Each guide works after the README, and the README after it. Those that do not begin with its first command also run
+// in an empty home.
 func TestGuidesOnRealNodes(t *testing.T) {
-	run := func(name, order string, prepare func(*reader, *testing.T)) {
-		t.Run(name+" "+order, func(t *testing.T) {
-			y := newTypist(newSlowUser(t, "types dozens of commands, and waits for real miners"), chain.Dev())
-			r := reader{typist: y}
-			prepare(&r, t)
-			r.follow(transcript(t, page(t, name)))
-		})
+	newReader := func(t *testing.T) *reader {
+		return &reader{typist: newTypist(newSlowUser(t, "types dozens of commands, and waits for real miners"), chain.Dev())}
 	}
 	for _, name := range []string{"wallet.md", "mining.md", "networks.md", "operating.md"} {
-		run(name, "after the README", (*reader).followReadme)
+		t.Run(name+" after the README", func(t *testing.T) {
+			r := newReader(t)
+			r.followReadme(t)
+			r.follow(transcript(t, page(t, name)))
+			r.runBlocks(t, r.env, afterRecipe(t))
+		})
 	}
 	for _, name := range []string{"wallet.md", "operating.md"} {
-		run(name, "alone", func(*reader, *testing.T) {})
+		t.Run(name+" alone", func(t *testing.T) { newReader(t).follow(transcript(t, page(t, name))) })
 	}
+}
+
+func TestGuideToOwnCoinEndsWhereItBegan(t *testing.T) {
+	u := newSlowUser(t, "starts four nodes")
+	_, text, _ := strings.Cut(page(t, "networks.md"), "## Your own coin\n")
+	text, _, _ = strings.Cut(text, "\n## ")
+	script := append([]string{stopNodesAtExit}, codeBlocks(t, text, "sh")...)
+	expectText(t, u.runBlocks(t, nil, append(script, afterRecipe(t))...), "on club", "on dev")
 }

@@ -77,6 +77,9 @@ func TestProtocolDocExampleMatchesTransactionEncoding(t *testing.T) {
 // stopJobsAtExit makes a script stop its background jobs when it ends. kill fails if they have all ended already.
 const stopJobsAtExit = "trap 'kill $(jobs -p) 2>/dev/null || true; wait' EXIT"
 
+// stopNodesAtExit makes a script stop its nodes when it ends, on all networks.
+const stopNodesAtExit = "trap 'unset CAIRN_NETWORK CAIRN_DATA_DIR; cairn node stop --all' EXIT"
+
 // runBlocks runs code blocks as one script, with the program in PATH and a separate home directory.
 func (u *user) runBlocks(t *testing.T, env []string, blocks ...string) string {
 	t.Helper()
@@ -136,8 +139,10 @@ func TestProgrammingGuideExamplesSucceed(t *testing.T) {
 	}
 	saveWatcher := "cat > watch.py <<'END'\n" + codeBlocks(t, text, "python")[0] + "END"
 	stopAtExit := strings.Replace(stopJobsAtExit, "kill", "cairn node stop --all; kill", 1)
-	blocks := append([]string{stopAtExit, saveWatcher}, codeBlocks(t, text, "sh")...)
+	examples, cleanUp, _ := strings.Cut(text, "\n## Clean up\n")
+	blocks := append([]string{stopAtExit, saveWatcher}, codeBlocks(t, examples, "sh")...)
 	blocks = append(blocks, fmt.Sprintf("cd %q", root), fmt.Sprintf("go run %q/main.go", dir), fmt.Sprintf("go test -v %q/shop_test.go", dir))
+	blocks = append(blocks, codeBlocks(t, cleanUp, "sh")[0], afterRecipe(t))
 	env := []string{"CAIRN_NODE_RPC=127.0.0.1:0", "CAIRN_NODE_LISTEN=/ip4/127.0.0.1/tcp/0"}
 	out := u.runBlocks(t, env, blocks...)
 	expectText(t, out, "block_connected", "paid ", "height ", `"result":1`, "PASS: TestShop")

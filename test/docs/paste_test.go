@@ -28,3 +28,22 @@ func TestCommandBlocksHaveNoComments(t *testing.T) {
 		}
 	}
 }
+
+var export = regexp.MustCompile(`(?m)^(?:\$ )?export (CAIRN_\w+)=`)
+
+// A variable that stays set sends the reader's later commands to another network. The nodes must stop first, because
+// the variable selects them.
+func TestRecipesStopTheirNodesAndUnsetTheirVariables(t *testing.T) {
+	for name, text := range documents(t) {
+		for _, at := range export.FindAllStringSubmatchIndex(text, -1) {
+			variable, rest := text[at[2]:at[3]], text[at[1]:]
+			if name != "docs/program.md" { // all its sections share one node
+				rest, _, _ = strings.Cut(rest, "\n## ")
+			}
+			recipe, _, unsets := strings.Cut(rest, "unset "+variable)
+			if !unsets || !strings.Contains(recipe, "cairn node stop --all") {
+				t.Errorf("%s: a recipe exports %s, but does not end with `cairn node stop --all` and `unset`", name, variable)
+			}
+		}
+	}
+}
