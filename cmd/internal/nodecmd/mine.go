@@ -34,7 +34,7 @@ func mineStop(env *cmdutil.Env, node *rpc.Client, _ []string) error {
 	}
 	const done = "mining is off"
 	m, err := cmdutil.Call[rpc.MiningInfo](env.Context(), node, "getmininginfo")
-	auto := query.AutomaticBlockWords(m.Mining.AutoMine, time.Duration(m.Mining.BlockTime))
+	auto := query.DescribeAutomaticBlocks(m.Mining.AutoMine, time.Duration(m.Mining.BlockTime))
 	if err != nil || auto == "" { // the miner has stopped, even if the node does not answer again
 		return env.PrintDone(done)
 	}

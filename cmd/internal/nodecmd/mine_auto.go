@@ -37,4 +37,4 @@ func (o autoOptions) check(p *chain.Params) error {
 	return nil
 }
 
-func (o autoOptions) String() string { return query.AutomaticBlockWords(o.depth, o.interval) }
+func (o autoOptions) String() string { return query.DescribeAutomaticBlocks(o.depth, o.interval) }

@@ -127,7 +127,7 @@ func AddMiningRows(env *cmdutil.Env, t *cmdutil.Table, m *rpc.MiningStatus, mine
 	if m.Refused != "" {
 		t.Row("refused", rpc.Clean(m.Refused))
 	}
-	if words := AutomaticBlockWords(m.AutoMine, time.Duration(m.BlockTime)); words != "" {
+	if words := DescribeAutomaticBlocks(m.AutoMine, time.Duration(m.BlockTime)); words != "" {
 		t.Row("blocks", words)
 	}
 	if miners == nil {
@@ -176,8 +176,8 @@ func foundWords(found, lost uint64, expected float64) string {
 	return words
 }
 
-// AutomaticBlockWords describes the values of --automine and --block-time. It returns "" if both are 0.
-func AutomaticBlockWords(depth int, interval time.Duration) string {
+// DescribeAutomaticBlocks describes the values of --automine and --block-time. It returns "" if both are 0.
+func DescribeAutomaticBlocks(depth int, interval time.Duration) string {
 	perPayment, timed := fmt.Sprintf("%d for each payment", depth), fmt.Sprintf("one every %v", interval)
 	switch {
 	case depth > 0 && interval > 0:
