@@ -66,6 +66,9 @@ type Config struct {
 	// called for every verdict, from several goroutines
 	LocalNodes func() map[node.Peer]LocalNode
 
+	// for a node that has joined a class, the clause that a stall adds if it has no connection; may be empty
+	RejoinAdvice string
+
 	// enables and disables log categories at run time; nil if there are none
 	Logs Logs
 

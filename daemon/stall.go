@@ -21,8 +21,8 @@ const templateUsage = chain.Time(120_000)
 func (b nodeBackend) Conditions(id chain.Hash) (*rpc.Conditions, error) {
 	d := b.d
 	c := &stall.Conditions{
-		NetworkOff: d.census.IsOff(),
-		OnDemand:   d.p.OnDemand, Timed: d.cfg.BlockTime > 0, Spacing: d.p.Spacing, ClockSkew: d.p.Ahead,
+		NetworkOff: d.census.IsOff(), Rejoin: d.cfg.RejoinAdvice,
+		OnDemand: d.p.OnDemand, Timed: d.cfg.BlockTime > 0, Spacing: d.p.Spacing, ClockSkew: d.p.Ahead,
 		Miner: b.minerConditions(), Trouble: d.unconnectedPeerTrouble(), Stored: d.brokenStoredBlock(),
 	}
 	if why := d.diskFullError(); why != nil {

@@ -22,10 +22,12 @@ type absentees struct {
 	missing   []census.Member
 	former    []census.Member // the peers that have left most recently
 	connected bool            // whether the node has any peer
+
+	strangers map[string]bool // the result of census.Strangers
 }
 
 func absenteesOf(now chain.Time, all *census.Machine) absentees {
-	a := absentees{at: now}
+	a := absentees{at: now, strangers: all.Strangers()}
 	for _, m := range all.Members(now) {
 		a.connected = a.connected || m.Connected
 		if m.Missing() {
@@ -46,7 +48,11 @@ func (a absentees) addTo(c *stall.Conditions, net *p2p.Network, neighbours func(
 		id := rpcvalue.PeerName(m.Peer)
 		agents[id] = rpc.Clean(m.Agent)
 		t := c.Trouble[id]
-		if t.Ban = net.UserBanOn(m.Peer, m.Addrs); t.Ban != "" {
+		t.Ban, t.Relayed = net.UserBanOn(m.Peer, m.Addrs), m.Relayed
+		if m.Reason == census.Heavier {
+			t.Fork = &stall.Fork{Undone: c.Height - min(m.Fork.SharedHeight, c.Height), Exact: m.Fork.Exact, Rejected: m.Fork.Rejected}
+		}
+		if t != (stall.Trouble{}) {
 			c.Trouble[id] = t
 		}
 	}
@@ -58,8 +64,9 @@ func (a absentees) addTo(c *stall.Conditions, net *p2p.Network, neighbours func(
 	if neighbours == nil {
 		return
 	}
-	c.Neighbours = neighbours(len(a.missing) > 0)
+	c.Neighbours = slices.Clone(neighbours(len(a.missing) > 0))
+	c.Neighbours = slices.DeleteFunc(c.Neighbours, func(n rpc.Neighbour) bool { return a.strangers[n.Folder] })
 	if a.connected && len(a.missing) == 0 { // only a stopped miner can then explain a stall
-		c.Neighbours = slices.DeleteFunc(slices.Clone(c.Neighbours), func(n rpc.Neighbour) bool { return n.Running || !n.Mines })
+		c.Neighbours = slices.DeleteFunc(c.Neighbours, func(n rpc.Neighbour) bool { return n.Running || !n.Mines })
 	}
 }

@@ -72,7 +72,7 @@ func (info *ConvergenceInfo) stallFacts() stall.Facts {
 			f.Peers = append(f.Peers, stall.Peer{
 				ID: o.Peer, Name: names[o.Peer], Connected: o.Connected, Missing: o.Missing(), Fresh: o.Recent(),
 				Distant: o.Distant, Age: int64(time.Duration(o.Age).Seconds()), Height: o.Height, Rate: o.Hashrate,
-				Heavier: o.isStopped(),
+				Heavier: o.isStopped(), Relayed: f.Trouble[o.Peer].Relayed,
 			})
 		case o.Connected:
 			f.Ignored++

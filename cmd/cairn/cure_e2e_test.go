@@ -74,8 +74,8 @@ func TestAdviceCuresSwitchAndBanOnEitherSide(t *testing.T) {
 		asked      *node
 		deed, text string
 	}{
-		{ben, "off", "the network is switched off"},
-		{ann, "off", "it is switched off"},
+		{ben, "off", "this node is cut off"},
+		{ann, "off", "it is cut off"},
 		{ben, "ban ann", "this node has banned ann"},
 		{ann, "ban ann", "it has banned this node"},
 	} {

@@ -12,6 +12,9 @@ import (
 	"cairn/node"
 )
 
+// inFlight is the time after the end of a connection in which the claims that were made before it may still arrive.
+const inFlight chain.Time = 1000
+
 // Member is a node that is connected, that a verdict must take into account, or that is heard although it is dismissed.
 type Member struct {
 	Record
@@ -19,6 +22,7 @@ type Member struct {
 	Addrs     []string  // addresses under which the user has named it
 	Connected bool
 	Counted   bool       // whether it is a peer whose depth a wait asks for; otherwise, see Distant
+	Relayed   bool       // whether it is heard although it is not connected
 	Reason    Reason     // why it is counted
 	Hidden    bool       // whether this node is isolated from it; see Census.Isolated
 	Expires   chain.Time // running time until a missing node is forgotten; 0 if it is not missing, or never is forgotten
@@ -115,6 +119,7 @@ func (c *Census) newMember(now chain.Time, p node.Peer) Member {
 	}
 	m.Distant = r.State == Active && !m.Counted
 	m.Hidden = c.isolation.hides(r)
+	m.Relayed = !m.Connected && r.isHeard(now) && r.Heard-r.lost > inFlight
 	if c.isAbsent(now, p) && c.canExpire(&m) {
 		m.Expires = max(timeouts.Absence-r.Absent, 1)
 	}

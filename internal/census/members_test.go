@@ -222,3 +222,23 @@ func TestUninformedUntilNewPeerHasReportedOrTakenTooLong(t *testing.T) {
 		}
 	}
 }
+
+func TestMemberIsRelayedOnlyByClaimsAfterItsConnection(t *testing.T) {
+	o := stranger().named()
+	o.meet("ann", 1)
+	wantRelayed := func(when string, want bool) {
+		t.Helper()
+		if m := o.member("ann"); m.Relayed != want {
+			t.Errorf("%s, the member is %+v", when, m)
+		}
+	}
+	wantRelayed("while it is connected", false)
+	o.Left(o.now, "ann", true)
+	o.hear("ann", 2)
+	wantRelayed("after a claim that was in flight", false)
+	o.run(2 * inFlight)
+	o.hear("ann", 3)
+	wantRelayed("after a later claim", true)
+	o.run(timeouts.ClaimFresh)
+	wantRelayed("once it is silent", false)
+}

@@ -14,13 +14,13 @@ func (f Facts) absence(away group) *Cause {
 	if len(away) > 1 && !f.hasConnection() { // it is more likely that this node is cut off than that all others are
 		code = Alone
 	}
-	if why, cure := f.cureOf(away); cure != nil {
-		// The dismissal is not among the commands, because a program runs all of them.
-		return newCause(code, "%s %s not connected, because %s: run %s; "+lastResort,
-			away, away.verb("is", "are"), why, cure, f.dismiss(away).String())
+	if c := f.cureOf(away); c.steps != nil {
+		// The alternatives are not among the commands, because a program runs all of them.
+		return newCause(code, "%s %s not connected, because %s: run %s%s; "+lastResort,
+			away, away.verb("is", "are"), c.why, c.steps, c.cost, f.dismiss(away).String())
 	}
 	return newCause(code, "%s %s, and may be mining another branch: %s, and check with %s; "+lastResort,
-		away, f.describeAbsence(away), f.manualCure(away), listPeers, f.dismiss(away))
+		away, f.describeAbsence(away), f.rejoinFirst()+f.manualCure(away), listPeers, f.dismiss(away))
 }
 
 func (f Facts) describeAbsence(away group) string {
@@ -43,8 +43,15 @@ func (f Facts) bringBack(n Neighbour) steps {
 	return steps{command(n.Start)}
 }
 
-// cureOf returns the commands that bring back one of the peers, and their reason. Both are empty if there are none.
-func (f Facts) cureOf(away group) (why string, cure steps) {
+// A cure brings back an absent peer.
+type cure struct {
+	why   string // why the peer is absent
+	steps steps
+	cost  string // clause that follows the steps; empty if they are harmless
+}
+
+// cureOf returns the cure for one of the peers. It has no steps if there is none.
+func (f Facts) cureOf(away group) cure {
 	link := f.lostLinks(away)
 	for _, p := range slices.Concat(away, link) {
 		n, found := f.neighbourOf(p)
@@ -55,21 +62,30 @@ func (f Facts) cureOf(away group) (why string, cure steps) {
 		switch {
 		case !found, p.Connected:
 		case !n.Running && p.Heavier:
-			return who + "has stopped with a heavier chain", f.bringBack(n)
+			return cure{who + "has stopped with a heavier chain", f.bringBack(n), f.costOfStart(n)}
 		case !n.Running:
-			return who + "has stopped", f.bringBack(n)
+			return cure{why: who + "has stopped", steps: f.bringBack(n)}
 		case n.Off:
-			return who + "is switched off", steps{command("cairn peers on" + n.Selector)}
+			return cure{why: who + "is cut off", steps: steps{command("cairn peers on" + n.Selector)}}
 		case n.Ban != "":
-			return who + "has banned this node", steps{command("cairn peers unban " + n.Ban + n.Selector)}
+			return cure{why: who + "has banned this node", steps: steps{command("cairn peers unban " + n.Ban + n.Selector)}}
 		case f.dials(n.Address):
 		case len(link) > 0:
-			return fmt.Sprintf("the link through %s is lost", link), steps{addPeer(n.Address)}
+			return cure{why: fmt.Sprintf("the link through %s is lost", link), steps: steps{addPeer(n.Address)}}
 		default:
-			return who + "runs on this computer without a link to this node", steps{addPeer(n.Address)}
+			return cure{why: who + "runs on this computer without a link to this node", steps: steps{addPeer(n.Address)}}
 		}
 	}
-	return "", nil
+	return cure{}
+}
+
+// rejoinFirst returns the advice for a student's node without any connection, to be followed by another cure. It has a
+// placeholder, and so is not among the commands.
+func (f Facts) rejoinFirst() string {
+	if f.Rejoin == "" || f.hasConnection() {
+		return ""
+	}
+	return f.Rejoin + "; otherwise, "
 }
 
 // manualCure says what the user must do outside this node to bring back the peers.

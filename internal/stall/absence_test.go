@@ -46,7 +46,7 @@ func TestOfNamesCureForAbsentPeer(t *testing.T) {
 	checkCauses(t, []causeCase{
 		{"the risk of giving up", []change{gone}, PeerAway, "confirmed payments may be undone", check},
 		{"stopped", []change{gone, nearby("ben", Neighbour{})}, PeerAway, "because it has stopped", "cairn node start ben"},
-		{"off", []change{gone, nearby("ben", Neighbour{Running: true, Off: true})}, PeerAway, "switched off", "cairn peers on --node ben"},
+		{"off", []change{gone, nearby("ben", Neighbour{Running: true, Off: true})}, PeerAway, "cut off", "cairn peers on --node ben"},
 		{"its ban", []change{gone, nearby("ben", Neighbour{Running: true, Ban: "us"})}, PeerAway, "banned", "cairn peers unban us --node ben"},
 		{"running", []change{gone, nearby("ben", running)}, PeerAway, "runs on this computer", addAnn},
 		{"already dialled", []change{gone, refused("127.0.0.1"), nearby("ben", running)}, PeerAway, "start or reconnect it", check},
@@ -97,9 +97,25 @@ func TestOfNamesWrongPort(t *testing.T) {
 
 func TestOfSaysWhyPaymentHasNotArrived(t *testing.T) {
 	checkCauses(t, []causeCase{
-		{"off", []change{unseen, func(w *world) { w.NetworkOff = true }}, NetworkOff, "switched off", "cairn peers on"},
+		{"off", []change{unseen, func(w *world) { w.NetworkOff = true }}, NetworkOff, "cut off", "cairn peers on"},
 		{"a lone miner", []change{unseen, alone}, Alone, "no payment from another node", ""},
 		{"beside another node", []change{unseen, alone, nearby("ann", running)}, Alone, "ann runs", addAnn},
 		{"an idle sender", []change{unseen, mines("ben", 0), vanishes("ben"), nearby("ben", running)}, PeerAway, "ben is", addAnn},
 	})
+}
+
+func TestOfAdvisesAStudentWithoutConnectionToRejoin(t *testing.T) {
+	joined := func(w *world) { w.Rejoin = "ask for the new code" }
+	const check = "cairn peers; cairn peers dismiss ben"
+	checkCauses(t, []causeCase{
+		{"no connection", []change{joined, vanishes("ben")}, PeerAway, "new code; otherwise, start or reconnect it", check},
+		{"another peer", []change{joined, vanishes("ben"), joins("cat", 0)}, PeerAway, "branch: start or reconnect it", check},
+	})
+}
+
+func TestOfDoesNotBlameAPeerWhoseClaimsAreRelayed(t *testing.T) {
+	relayed := func(w *world) { w.peer("ben").Relayed = true }
+	if c := causeAfter([]change{vanishes("ben"), relayed}); c != nil {
+		t.Errorf("%+v", c)
+	}
 }

@@ -24,6 +24,7 @@ type Peer struct {
 	Name      string // name that it has chosen; empty if it has none, or shares it
 	Connected bool
 	Missing   bool  // whether it counts although it is not connected, or is a distant node that is no longer heard
+	Relayed   bool  // as in Trouble
 	Fresh     bool  // whether it has claimed a tip recently
 	Distant   bool  // whether only peers have relayed its claims
 	Heavier   bool  // whether it is one of the user's nodes, and has stopped with more work than this node has
@@ -60,6 +61,8 @@ type Conditions struct {
 	Trouble map[string]Trouble `json:"trouble,omitempty"` // by peer, as in the field peers; most peers have none
 	Queue   *Queue             `json:"queue,omitempty"`   // only for a payment in the mempool
 
+	Rejoin string `json:"rejoin,omitempty"` // for a node that has joined a class, what to do if its inviter has a new address
+
 	Former []FormerPeer `json:"former,omitempty"` // the last few nodes that have left, and no longer count
 	// the user's other nodes on this computer; only stopped miners, unless the node has no peer or misses one
 	Neighbours []Neighbour `json:"neighbours,omitempty"`
@@ -75,20 +78,23 @@ type FormerPeer struct {
 
 // Neighbour describes another node of the same user and network on this computer.
 type Neighbour struct {
-	ID       string `json:"peer,omitempty"` // peer id
-	Name     string `json:"name,omitempty"` // its name in commands
-	Address  string `json:"address"`        // HOST:PORT at which it accepts peers
-	Start    string `json:"start"`          // command that starts it
-	Selector string `json:"selector"`       // flags that make a command reach it, with a leading space
-	Running  bool   `json:"running"`        // whether a process holds its data directory
-	Off      bool   `json:"off,omitempty"`  // whether its network is known to be switched off
-	Ban      string `json:"ban,omitempty"`  // peer id or subnet by which its user has banned this node
+	ID       string `json:"peer,omitempty"`  // peer id
+	Name     string `json:"name,omitempty"`  // its name in commands
+	Address  string `json:"address"`         // HOST:PORT at which it accepts peers
+	Start    string `json:"start"`           // command that starts it
+	Reset    string `json:"reset,omitempty"` // command that deletes its chain
+	Selector string `json:"selector"`        // flags that make a command reach it, with a leading space
+	Running  bool   `json:"running"`         // whether a process holds its data directory
+	Off      bool   `json:"off,omitempty"`   // whether its network is known to be switched off
+	Ban      string `json:"ban,omitempty"`   // peer id or subnet by which its user has banned this node
 
 	Mines  bool `json:"mines,omitempty"`  // whether it mines when it starts, or did when it stopped
 	Linked bool `json:"linked,omitempty"` // whether starting one of the two nodes connects them, so that they count each other
 	Apart  bool `json:"apart,omitempty"`  // whether they are kept apart, because one of them belongs to a class
 
 	DialsAll bool `json:"dials_all,omitempty"` // whether it connects to the user's running nodes when it starts
+
+	Folder string `json:"-"` // as in census.LocalNode
 }
 
 // Miner describes the mining on this node.
@@ -109,6 +115,7 @@ type Trouble struct {
 	Heavier bool     `json:"heavier,omitempty"` // whether its branch has more work than this node's chain
 	Offset  int64    `json:"offset,omitempty"`  // seconds by which its clock is ahead of this node's; negative if behind
 	Invalid *Invalid `json:"invalid,omitempty"` // first block of its branch that this node rejects
+	Fork    *Fork    `json:"fork,omitempty"`    // only for a stopped node of the same user with a heavier chain
 
 	Address      string `json:"address,omitempty"`       // address under which the user has named it, if it is not connected
 	OtherNetwork bool   `json:"other_network,omitempty"` // whether the node at that address belongs to another network
@@ -117,6 +124,7 @@ type Trouble struct {
 	NoPeer       bool   `json:"no_peer,omitempty"`       // whether a program answers at that address, but not as a peer
 	Refused      bool   `json:"refused,omitempty"`       // whether the port at that address is closed
 	Ban          string `json:"ban,omitempty"`           // peer id or subnet by which the user has banned it
+	Relayed      bool   `json:"relayed,omitempty"`       // whether other nodes still relay its claims, although it is not connected
 }
 
 // Invalid describes a block that this node rejects.

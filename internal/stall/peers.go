@@ -17,7 +17,7 @@ const (
 	longLag, shortLag = 15, 5
 )
 
-func (p Peer) isAway() bool { return p.Missing || !p.Fresh }
+func (p Peer) isAway() bool { return p.Missing && !p.Relayed || !p.Fresh }
 
 // isApart reports whether a peer is heard, but does not follow this node's chain.
 func (f Facts) isApart(p Peer) bool {

@@ -82,7 +82,7 @@ func (f Facts) isDecided() bool {
 }
 
 // NetworkOffText is the sentence of the cause NetworkOff, and also the node's warning.
-const NetworkOffText = "the network is switched off: `cairn peers on` switches it on"
+const NetworkOffText = "this node is cut off: `cairn peers on` reconnects it"
 
 // longSync is the time in seconds after which a download is more than the usual delay between a header and its block.
 const longSync = 5

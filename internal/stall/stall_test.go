@@ -142,7 +142,7 @@ func TestOfFindsCauseInThisNode(t *testing.T) {
 	off := func(w *world) { w.NetworkOff = true }
 	checkCauses(t, []causeCase{
 		{"full disk", []change{off, func(w *world) { w.Disk = "no room" }}, DiskFull, "no room", ""},
-		{"switched off, so ben is not to blame", []change{off, vanishes("ben")}, NetworkOff, "switched off", "cairn peers on"},
+		{"switched off, so ben is not to blame", []change{off, vanishes("ben")}, NetworkOff, "cut off", "cairn peers on"},
 		{"wrong clock", []change{func(w *world) { w.Clock = "set it" }, has("ben", Trouble{Lag: 60})}, Clock, "set it", ""},
 		{"long download", []change{func(w *world) { w.Sync, w.SyncTime = "catching up", 5 }}, CatchingUp, "this node is catching up", ""},
 	})

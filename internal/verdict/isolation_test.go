@@ -16,8 +16,8 @@ func TestOfDecidesNothingNewWhileIsolated(t *testing.T) {
 		goal          Goal
 		outcome, says string
 	}{
-		{"a new payment", "99@1", 99, false, Usual, NotYet, "since its network was switched off"},
-		{"a new rival", "-99@1", 50, false, Usual, NotYet, "since its network was switched off"},
+		{"a new payment", "99@1", 99, false, Usual, NotYet, "since it was cut off"},
+		{"a new rival", "-99@1", 50, false, Usual, NotYet, "since it was cut off"},
 		{"a quorum of one", "99", 104, false, quorum, NotYet, "its last depth, 5"},
 		{"one node suffices", "6", 99, false, one, Confirmed, "risk unknown"},
 		{"an old payment", "99", 105, false, Usual, Confirmed, "its last depth, 6"},

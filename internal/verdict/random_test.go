@@ -54,6 +54,7 @@ func TestOfClaimsNoMoreWithLessKnowledgeOnRandomFacts(t *testing.T) {
 		switch n := &less.Nodes[r.IntN(len(f.Nodes))]; r.IntN(5) {
 		case 0:
 			n.Fresh, n.Rate = false, nil // with a rate, a wait would do without it, at a price
+			less.Final = false           // with a final block, it would do so for free
 		case 1:
 			n.Depth, n.Rate = converge.Depth{}, nil
 		case 4:

@@ -65,7 +65,7 @@ func (b Basis) describeNews() string {
 // describeUnpriced says why the given nodes are away, and why they have no price.
 func (f Facts) describeUnpriced(subject string, away []Node) string {
 	if f.Isolated {
-		return "this node has had no word from other nodes since its network was switched off"
+		return "this node has had no word from other nodes since it was cut off"
 	}
 	var heavier, silent, unseen, late, apart []string
 	distant := f.oriented(f.Distant)

@@ -28,6 +28,7 @@ type neighbourhood struct {
 	mu       sync.Mutex // guards the fields below
 	revision string
 	readAt   time.Time
+	probedAt time.Time // see wasStarted
 	all      []Neighbour
 	facts    map[node.Peer]daemon.LocalNode // replaced instead of changed, because the census keeps it
 	advice   []rpc.Neighbour                // nil until it is needed
@@ -40,13 +41,17 @@ type Neighbour struct {
 	localnode.Neighbour
 	id      node.Peer // empty if an early version has started it
 	Running bool
+	Heavier bool // whether its chain holds up this node's verdicts; set only in Started
+
+	folder  string    // see folderKey
+	changed time.Time // see lastChange
 }
 
 // refresh brings the neighbours up to date. The caller must hold mu.
 func (h *neighbourhood) refresh() {
 	revision := localnode.Revision()
 	wasKilled := func(n Neighbour) bool { return n.Running && !n.IsRunning() }
-	if revision == h.revision && time.Since(h.readAt) < rereadEvery && !slices.ContainsFunc(h.all, wasKilled) {
+	if revision == h.revision && time.Since(h.readAt) < rereadEvery && !slices.ContainsFunc(h.all, wasKilled) && !h.wasStarted() {
 		h.refreshRunning()
 		return
 	}
@@ -54,7 +59,9 @@ func (h *neighbourhood) refresh() {
 	h.all, h.advice = nil, nil
 	for _, n := range h.self.Neighbours(localnode.List().On(h.self.Params).Except(h.self.Dir)) {
 		id, _ := p2p.ParsePeer(n.Last.PeerID)
-		h.all = append(h.all, Neighbour{n, id, n.IsRunning()})
+		h.all = append(h.all, Neighbour{
+			Neighbour: n, id: id, Running: n.IsRunning(), folder: folderKey(h.self, n.Node), changed: lastChange(n.Node),
+		})
 	}
 	slices.SortStableFunc(h.all, byRelevance)
 	h.collectFacts()
@@ -83,19 +90,6 @@ func byRelevance(a, b Neighbour) int {
 	}
 	return cmp.Or(trueFirst(a.Running, b.Running), trueFirst(a.Linked, b.Linked), trueFirst(a.Mines(), b.Mines()),
 		b.Chain.Work.Cmp(a.Chain.Work))
-}
-
-func (h *neighbourhood) collectFacts() {
-	h.facts = make(map[node.Peer]daemon.LocalNode, len(h.all))
-	for _, n := range slices.Backward(h.all) { // of two copies of a folder, the more relevant one remains
-		h.facts[n.id] = daemon.LocalNode{
-			Name: n.Name, Linked: n.Linked, Apart: n.Apart,
-			Running: n.Running && !n.Chain.Stopped, // a command such as `cairn db export` also locks the folder
-			Stopped: n.Chain.Stopped, StoppedAt: n.Chain.StoppedAt,
-			Tip: n.Chain.Tip, Height: n.Chain.Height, Work: n.Chain.Work, SharedHeight: n.SharedHeight,
-		}
-	}
-	delete(h.facts, "")
 }
 
 // localNodes implements daemon.Config.LocalNodes.
@@ -150,6 +144,7 @@ func (h *neighbourhood) describe() ([]rpc.Neighbour, []Neighbour) {
 			h.advice = append(h.advice, rpc.Neighbour{
 				ID: n.Last.PeerID, Name: n.Name, Address: cmp.Or(n.Last.PeerAddr, fmt.Sprint("127.0.0.1:", n.Last.PeerPort)),
 				Start: selector.Command("start", n.Node), Selector: selector.Flags(n.Node),
+				Reset: selector.Command("reset", n.Node), Folder: n.folder,
 				Running: n.Running, Mines: n.Mines(), Linked: n.Linked, Apart: n.Apart, DialsAll: n.Last.Role.DialsAll(),
 			})
 		}

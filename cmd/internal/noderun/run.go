@@ -11,6 +11,7 @@ import (
 
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
+	"cairn/cmd/internal/target"
 	"cairn/daemon"
 	"cairn/daemon/recorder"
 	"cairn/internal/datadir"
@@ -136,6 +137,9 @@ func (s Setup) reservesAddress() bool {
 func (p *process) joinNeighbourhood(cfg *daemon.Config, isFirstStart bool) {
 	p.neighbours = &neighbourhood{self: p.Node()}
 	cfg.Neighbours, cfg.LocalNodes, cfg.Network.Avoid = p.neighbours.list, p.neighbours.localNodes, p.neighbours.isApart
+	if p.Start.Role.Join != "" {
+		cfg.RejoinAdvice = target.RejoinAdvice(p.Node())
+	}
 	if p.Start.Role.DialsAll() {
 		cfg.Network.AutomaticPeers = p.neighbours.addressesForAll(isFirstStart)
 	}

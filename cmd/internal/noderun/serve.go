@@ -68,7 +68,7 @@ func (p *process) serve(ctx context.Context, d *daemon.Daemon, cfg daemon.Config
 	}
 	if !p.InLab { // a lab chooses the ports and flags of its nodes
 		p.recordStart(d.Network(), started)
-		started.Neighbours = p.neighbours.current()
+		started.Neighbours = markHeavier(p.neighbours.current(), d, cfg.Params.GenesisID())
 	}
 	localnode.Announce()
 	removeAddr, err := announceRPC(p.Dir, cmdutil.ConnectableAddress(server.Addr()))

@@ -24,7 +24,7 @@ func TestStatusShowsStallOnceWithWorkingCommand(t *testing.T) {
 	})
 	command := "cairn peers on --data-dir " + f.Dir
 	s := f.Run(t, "status")
-	s.Expect(t, cmdutil.ExitOK, "held up  the network is switched off: `"+command+"`", "warning  something else")
+	s.Expect(t, cmdutil.ExitOK, "held up  this node is cut off: `"+command+"`", "warning  something else")
 	if strings.Count(s.Out, "peers on") != 1 || strings.Contains(s.Out, "no gossip") {
 		t.Errorf("stdout:\n%s", s.Out)
 	}

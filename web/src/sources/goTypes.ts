@@ -1130,8 +1130,15 @@ export interface StallConditions {
   miner: StallMiner
   trouble?: { [key: string]: StallTrouble }
   queue?: StallQueue
+  rejoin?: string
   former?: StallFormerPeer[]
   neighbours?: StallNeighbour[]
+}
+
+export interface StallFork {
+  undone: number
+  exact?: boolean
+  rejected?: boolean
 }
 
 export interface StallFormerPeer {
@@ -1163,6 +1170,7 @@ export interface StallNeighbour {
   name?: string
   address: string
   start: string
+  reset?: string
   selector: string
   running: boolean
   off?: boolean
@@ -1185,6 +1193,7 @@ export interface StallTrouble {
   heavier?: boolean
   offset?: number
   invalid?: StallInvalid
+  fork?: StallFork
   address?: string
   other_network?: boolean
   far_clock?: boolean
@@ -1192,6 +1201,7 @@ export interface StallTrouble {
   no_peer?: boolean
   refused?: boolean
   ban?: string
+  relayed?: boolean
 }
 
 export interface SummarySentence {
