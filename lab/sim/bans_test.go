@@ -24,9 +24,10 @@ func TestBanEndsAfterAMinute(t *testing.T) {
 	}
 }
 
-func TestBanIsRenewedWhilePeerMisbehaves(t *testing.T) {
+func TestBanIsRenewedIfPeerMisbehavesAgain(t *testing.T) {
+	s := parseAgreeing(t, "nodes ann eve; until 75s; at 2s turn eve spamming; at 8s turn eve honest; at 66s turn eve spamming")
 	var times []int64
-	for _, e := range playSeed(t, parseAgreeing(t, "nodes ann eve; until 100s; at 2s turn eve spamming"), 1).Record[0] {
+	for _, e := range playSeed(t, s, 1).Record[0] {
 		if e.Is == history.Banned {
 			times = append(times, e.Time)
 		}
