@@ -7,8 +7,8 @@ import (
 	"path/filepath"
 )
 
-// SameFile is the only definition of "the same file" and "the same folder". Two paths can spell one differently: through
-// a link or a mount, or with another case on macOS and Windows. A missing file equals only its own path.
+// SameFile is the only definition of "the same file" and "the same folder". Two paths can spell one differently:
+// through a link or a mount, or with another case on macOS and Windows. A missing file equals only its own path.
 func SameFile(a, b string) bool { return identify(a).equals(identify(b)) }
 
 // An identity lets a path be compared with many others at the cost of one call to the system.

@@ -51,8 +51,8 @@ func (n Node) isLinkedTo(other Node) bool {
 	return theirs.DialsAll() && n.Last.Background // a node in the foreground may belong to a script
 }
 
-// IsAmongAll reports whether a node with --peer all dials this neighbour if it runs. After its first start, a node omits
-// the neighbours that choose their own peers, so that a restart does not turn a line of nodes into a ring.
+// IsAmongAll reports whether a node with --peer all dials this neighbour if it runs. After its first start, a node
+// omits the neighbours that choose their own peers, so that a restart does not turn a line of nodes into a ring.
 func (n Neighbour) IsAmongAll(isFirstStart bool) bool {
 	if n.Apart {
 		return false

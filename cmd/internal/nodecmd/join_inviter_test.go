@@ -264,3 +264,14 @@ func TestJoinAdvisesDeletingAClassThatWasCreatedAnew(t *testing.T) {
 		})
 	}
 }
+
+func TestJoinAcceptsANodeThatHasTheNamesakeFromAFile(t *testing.T) {
+	cmdtest.InEmptyHome(t)
+	newNetwork(t, "class")
+	anew := networkWithByte(t, "class")
+	stoppedNode(t, ".cairn/nodes/rosa", anew, localnode.Start{Rules: localnode.RulesFromFile})
+	plan := planOfStart(t, []string{"rosa", "--join", startInviter(t, anew, anew, node.TipClaim{}).String()})
+	if !strings.HasPrefix(plan.network, "--network-file=") {
+		t.Errorf("starts with %s", plan.network)
+	}
+}

@@ -56,6 +56,9 @@ func refuseNamesake(env *cmdutil.Env, code joinCode) error {
 	if err != nil || !slices.Contains(localnode.NetworkNames(), offered.Name) {
 		return nil //nolint:nilerr // the node's start reports a silent inviter
 	}
+	if n, err := env.Node(); err == nil && n.IsOn(offered) { // it has the inviter's network from a file
+		return nil
+	}
 	own, err := localnode.Network(offered.Name)
 	if err != nil || own.GenesisID() == offered.GenesisID() {
 		return err

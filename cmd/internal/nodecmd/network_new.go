@@ -230,7 +230,7 @@ func draftValidator(draft localnode.Draft, network string, m *chain.Validator) e
 		return err
 	}
 	flags := localnode.Flags{"name": {m.Name}, "peer": {localnode.All}}
-	return localnode.Start{Flags: flags, Complete: true, Name: m.Name, Background: true}.Write(dir)
+	return localnode.Start{Flags: flags, Complete: true, Rules: localnode.RulesByName, Name: m.Name, Background: true}.Write(dir)
 }
 
 // portsForNetwork returns default ports for a named network: below those of dev, and shared with as few of the user's

@@ -112,7 +112,7 @@ func fetchState(env *cmdutil.Env, n localnode.Node) nodeState {
 // printStates prints a table of nodes. network has the flags that have selected their network.
 func printStates(out io.Writer, states []nodeState, network string) {
 	if len(states) == 0 {
-		fmt.Fprintf(out, "you have no nodes yet: `cairn node start%s --mine` starts one\n", network)
+		fmt.Fprintf(out, "you have no nodes yet: `cairn node start --mine%s` starts one\n", network)
 		return
 	}
 	var table, pages cmdutil.Table

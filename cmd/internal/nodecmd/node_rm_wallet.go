@@ -82,8 +82,8 @@ type holding struct {
 	unread localnode.Nodes // other nodes, on whose chains the wallet may hold more
 }
 
-// largestHolding reads the chain of a stopped node, and those of the others, because the wallet may have been paid since
-// its node stopped.
+// largestHolding reads the chain of a stopped node, and those of the others, because the wallet may have been paid
+// since its node stopped.
 func largestHolding(env *cmdutil.Env, n localnode.Node, w *wallet.Wallet, others localnode.Nodes) (holding, error) {
 	if n.Params == nil {
 		return holding{}, errors.New("the node's network is not recorded")

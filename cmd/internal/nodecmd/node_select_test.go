@@ -106,7 +106,8 @@ func TestDeletingHomeKeepsToNetworkOfEnvironment(t *testing.T) {
 			t.Run(c.env+" "+command, func(t *testing.T) {
 				run := cmdtest.InEmptyHome(t)
 				homes := localnode.Nodes{
-					stoppedNode(t, ".cairn/dev", chain.Dev(), localnode.Start{}), stoppedNode(t, ".cairn/regtest", chain.Regtest(), localnode.Start{}),
+					stoppedNode(t, ".cairn/dev", chain.Dev(), localnode.Start{}),
+					stoppedNode(t, ".cairn/regtest", chain.Regtest(), localnode.Start{}),
 				}
 				stoppedNode(t, ".cairn/nodes/tester", chain.Regtest(), localnode.Start{})
 				stoppedNode(t, "temporary", chain.Regtest(), localnode.Start{})

@@ -22,7 +22,7 @@ func (o *startOptions) startAll(env *cmdutil.Env, names []string) error {
 		return err
 	}
 	if len(nodes) == 0 {
-		return fmt.Errorf("you have no such nodes yet: `cairn node start%s --mine` starts the first", env.Target().NetworkFlags())
+		return fmt.Errorf("you have no such nodes yet: `cairn node start --mine%s` starts the first", env.Target().NetworkFlags())
 	}
 	warnOfNodesBeyondScope(env, nodes)
 	results := []startResult{}
@@ -45,7 +45,7 @@ func (o *startOptions) startAll(env *cmdutil.Env, names []string) error {
 	return err
 }
 
-// warnOfNodesBeyondScope names the nodes that are about to start, although `cairn node stop --all` would not reach them.
+// warnOfNodesBeyondScope names the nodes that will start, although `cairn node stop --all` would not reach them.
 func warnOfNodesBeyondScope(env *cmdutil.Env, nodes localnode.Nodes) {
 	limit := environmentScope(env)
 	beyond := nodes.Where(func(n localnode.Node) bool { return limit.excludes(n) && !n.IsRunning() })

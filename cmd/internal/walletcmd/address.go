@@ -82,7 +82,7 @@ func sayWhereAddressBelongs(env *cmdutil.Env, p *chain.Params) {
 		return
 	}
 	own.Params = p
-	fmt.Fprintln(env.Err, cmdutil.Printable(fmt.Sprintf("This address is for %s only. You have nodes on other networks too:", target.Describe(own))))
+	fmt.Fprintf(env.Err, "This address is for %s only. You have nodes on other networks too:\n", cmdutil.Printable(target.Describe(own)))
 	for _, n := range others {
 		fmt.Fprintln(env.Err, cmdutil.Printable(fmt.Sprintf("  for %s, add%s", target.Describe(n), t.FlagsFor(n))))
 	}
