@@ -2,6 +2,7 @@ package main_test
 
 import (
 	"os"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -46,7 +47,7 @@ func TestWaitJudgesAKilledNodeByItsNote(t *testing.T) {
 	y.generate(8, "ben")
 	y.crash("ben", 18)
 
-	y.enter("cairn node start")
+	expectText(t, y.enter("cairn node start"), "ben has stopped with a heavier chain")
 	alone := y.generate(6, "home")[0]
 	y.expectOutcome(monday[9], "home", "confirmed")
 	expectText(t, y.stallOf(alone, "--node home"), "`cairn node start ben`, which undoes 6 blocks of this node", "`cairn node reset ben`")
@@ -73,6 +74,22 @@ func TestWaitIgnoresAStoppedNodeOnAnInvalidatedBranch(t *testing.T) {
 	y.expectOutcome(own, "home", "confirmed")
 	y.enter("cairn node start cat") // it has not invalidated that branch
 	expectText(t, y.enter("cairn peers"), "your node, stopped with a heavier chain")
+}
+
+func TestWaitIgnoresAStoppedNodeThatForksBelowTheFinalBlock(t *testing.T) {
+	y := newTypist(newSlowUser(t, "waits for finality"), chain.Regtest())
+	y.env = slices.DeleteFunc(y.env, func(v string) bool { return strings.HasPrefix(v, "CAIRN_NETWORK_FILE=") })
+	const ports = " --network senate --listen 127.0.0.1:0 --rpc 127.0.0.1:0"
+	y.enter("cairn network new senate --validators judge --difficulty 100")
+	y.enter("cairn node start ben" + ports)
+	y.generate(40, "ben")
+	y.enter("cairn node stop ben")
+	y.enter("cairn node start judge" + ports)
+	y.enter("cairn wait " + y.generate(6, "judge")[0] + " --final --node judge --timeout 1m")
+	y.enter("cairn wait " + y.generate(1, "judge")[0] + " --confirmations 1 --node judge --timeout 1m")
+	if peers := y.enter("cairn peers --node judge"); strings.Contains(peers, "ben") {
+		t.Errorf("ben still counts:\n%s", peers)
+	}
 }
 
 func TestWaitBelievesOnlyTheCopyThatItsNodeHasMet(t *testing.T) {

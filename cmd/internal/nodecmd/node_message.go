@@ -113,13 +113,12 @@ func (m startMessage) printServers(w io.Writer) {
 func (m startMessage) printNeighbours(w io.Writer) {
 	var apart []string
 	var heaviest *noderun.Neighbour
-	most, _ := m.Before.ReadChain()
 	for _, n := range m.started.Neighbours {
 		switch {
 		case n.Apart:
 			apart = append(apart, cmdutil.Printable(n.String()))
-		case n.Linked && n.Chain.Stopped && n.Chain.Work.Cmp(most.Work) > 0:
-			heaviest, most = &n, n.Chain
+		case n.Heavier && (heaviest == nil || n.Chain.Work.Cmp(heaviest.Chain.Work) > 0):
+			heaviest = &n
 		}
 	}
 	if len(apart) > 0 {
