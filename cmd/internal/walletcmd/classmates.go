@@ -82,7 +82,8 @@ func obstacle(n *rpc.Classmate) string {
 		return "is not heard now"
 	case n.Address == "":
 		program, _, _ := strings.Cut(n.Agent, "(")
-		return fmt.Sprintf("offers no address: it runs %s, and needs version 0.10.0 or later, a wallet, and --join or --invite", quote(program))
+		return fmt.Sprintf("offers no address: it runs %s, and needs version 0.10.0 or later, a wallet, and --join or --invite; "+
+			"nodes of earlier versions also do not relay its offer", quote(program))
 	}
 	return ""
 }
