@@ -100,7 +100,7 @@ func (o *sendOptions) run(env *cmdutil.Env, args []string) error {
 	return env.Show(pay, pay.print)
 }
 
-// preferPayeesNetwork replaces the error for a missing wallet or node if the payee is one of the user's nodes on another
+// preferPayeesNetwork replaces the error for a missing wallet or node if the payee is the user's node on another
 // network, because only the advice for that network lets the payment succeed.
 func preferPayeesNetwork(env *cmdutil.Env, payee string, failure error) error {
 	p, err := env.Params()
