@@ -120,7 +120,7 @@ func (u *userRun) parseCommand(d *diagnosis, line string) (*node, []string) {
 	line, dir, _ := strings.Cut(line, " --data-dir ")
 	args := strings.Fields(line)[1:]
 	for _, n := range u.nodes {
-		if dir == filepath.Join(n.home, "data") {
+		if strings.Trim(dir, "'") == filepath.Join(n.home, "data") {
 			return n, args
 		}
 	}

@@ -19,7 +19,7 @@ func splitHistory() *history {
 	grow := func(branch string, length int, first block) {
 		parent := "root"
 		for height := 1; height <= length; height++ {
-			first.Parent, first.Height = parent, height
+			first.Parent, first.Height, first.Work = parent, height, float64(height)
 			parent = branch + string(rune('0'+height))
 			h.Blocks[parent], first = first, block{}
 		}

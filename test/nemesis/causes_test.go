@@ -38,10 +38,6 @@ type nodeState struct {
 	Refused  string // block that the user has invalidated on it
 	ID, Addr string // peer id, and the multiaddress that others dial
 
-	// The same, only for named nodes.
-	Killed    bool  // whether its last process was killed
-	Dismissed []int // nodes that the user has dismissed on it
-
 	// What it reports about itself.
 	Connected []int // nodes to which it has a connection
 	Tip       string

@@ -25,11 +25,20 @@ const (
 	moved        = "a restarted node had another port"
 	unexplained  = "a wait timed out without a cause"
 	falseCause   = "a command named a cause that was not true"
-	badAdvice    = "a command that a wait printed failed"
+	badAdvice    = "a suggested command failed"
 	endless      = "a wait did not end, although the user followed its advice"
 	overruled    = "a confirmed payment was missing from the heavier chain of another named node"
 	needless     = "a wait stayed open, although no named node had a reason to hold it up"
 	newBranch    = "the first cure was to mine, although a stopped named node had a heavier chain"
+	overreach    = "a command deleted what its words and its environment did not name"
+	notDeleted   = "a command kept a stopped node that it was told to delete"
+	unannounced  = "a cure deleted files or undid blocks, and had not said so"
+	unparsed     = "a suggested command did not parse"
+	misdirected  = "a suggested command led to another node or network than its message was about"
+	uncured      = "a first cure was missing, or did not remove its cause"
+	refused      = "a correct command failed"
+	ignored      = "a node did not follow its settings"
+	unpaid       = "a confirmed payment to a name was missing from the balance of that node"
 )
 
 // timedOut is the exit code of a wait without a result.
@@ -84,6 +93,15 @@ func check(h *history) report {
 	}
 	for i := range h.NamedWaits {
 		r.checkNamedWait(h, &h.NamedWaits[i])
+	}
+	for i := range h.Commands {
+		if c := &h.Commands[i]; !c.Unchecked {
+			r.checkDeletions(c)
+			r.checkSuggestions(c)
+		}
+	}
+	for _, p := range h.NamedPayments {
+		r.checkNamedPayment(p)
 	}
 	return r
 }

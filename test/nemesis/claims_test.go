@@ -20,11 +20,13 @@ type claim struct {
 
 // The kinds of claims.
 const (
-	final     = "is final"
-	confirmed = "is confirmed on all nodes"
-	lowRisk   = "has a risk below 0.1 %"
-	ruledOut  = "is ruled out"
-	complete  = "is a complete balance"
+	final      = "is final"
+	confirmed  = "is confirmed on all nodes"
+	lowRisk    = "has a risk below 0.1 %"
+	ruledOut   = "is ruled out"
+	complete   = "is a complete balance"
+	reaches    = "is a command for the node in question"
+	paidByName = "is paid to a name"
 )
 
 const (

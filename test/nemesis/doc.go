@@ -30,15 +30,26 @@
 //     no verdict turns out false. If the cure has no command, the test starts or reconnects the absent node, as the
 //     sentence says, or dismisses it if it cannot be mining.
 //
-// The seeds n1, n2, … use up to four named nodes in one home directory, on regtest. The user starts, stops, kills and
-// resets them in any order, adds new ones, bans and dismisses them, switches them off, mines, pays and waits. Nothing
-// is repaired in between, except by pasting the first command of a wait. The rules are:
+// The seeds n1, n2, … use named nodes in one home directory: up to four that fork, on regtest or on a named network
+// that may have a validator, others on further networks, and students who join a teacher on a second computer. The
+// shell selects a network, a node, an empty folder or nothing. The user starts, stops, kills, resets, deletes and
+// reindexes nodes in any order, copies their folders, runs one with an earlier release, bans and dismisses them,
+// switches them off, invalidates blocks, mines, pays and waits. Commands are repeated, and get empty arguments. Each
+// setting comes from a flag, a variable or the config file. Nothing is repaired, except by pasting first cures.
 //
-//   - No wait succeeds while another node has a heavier chain without the payment at that depth, unless that node was
-//     killed or dismissed. If it has stopped, the first cure is not to mine.
-//   - No wait stays open if every running node is connected and has the depth, and every other one has stopped cleanly,
-//     with the depth or with no more work.
-//   - Each pasted command succeeds, and a later wait ends.
+// The rules rest on what the test has done and seen, and use none of Cairn's code for selecting or counting nodes:
+//
+//   - A command deletes only what its words and its environment name together, and does delete that if it has stopped.
+//   - Every suggested command parses, and reaches the node and network that its message is about.
+//   - A first cure succeeds as pasted, and removes its cause. It creates no node if the user has one. If it deletes
+//     files, or starts a node whose chain undoes blocks, its message has said so.
+//   - A node mines, invites and connects as its settings say, wherever they come from.
+//   - No wait succeeds while another node of the user has a heavier chain that lacks the payment at that depth, and can
+//     win. A killed node is no exception once its chain has stood for two seconds. The first cure is then not to mine.
+//   - No wait stays open if the connected nodes have the depth, and either the payment is final, or every other node
+//     is known to be harmless: it has stopped cleanly with the depth, with no more work, or with a chain that cannot
+//     win, or it is a stranger.
+//   - A confirmed payment to a name, such as ben or peer:rosa, appears in that node's balance.
 //
 // A seed determines the plan and the clients' choices, but not the timing of real processes. So a failure may need
 // several runs of its seed to appear again.

@@ -8,24 +8,29 @@ import (
 // A history contains all that the test has observed in one run. Times count from the start of the run, and each list is
 // in the order in which its entries were recorded.
 type history struct {
-	Miners     bool             // as in plan
-	User       bool             // as in plan
-	Blocks     map[string]block // every block that was on a node's best chain, by id
-	Tips       []tip
-	Links      []link // between connected nodes
-	Goodbyes   []goodbye
-	Faults     []period
-	Answers    []answer
-	Diagnoses  []diagnosis
-	NamedWaits []namedWait
-	Repairs    []repair
-	Troubles   []trouble
-	Final      string // tip on which all nodes agreed at the end; "" if they did not
+	Miners    bool             // as in plan
+	User      bool             // as in plan
+	Blocks    map[string]block // every block that was on a node's best chain, by id
+	Tips      []tip
+	Links     []link // between connected nodes
+	Goodbyes  []goodbye
+	Faults    []period
+	Answers   []answer
+	Diagnoses []diagnosis
+	Repairs   []repair
+	Troubles  []trouble
+	Final     string // tip on which all nodes agreed at the end; "" if they did not
+
+	// Only for named nodes.
+	Commands      []typedCommand
+	NamedWaits    []namedWait
+	NamedPayments []namedPayment
 }
 
 type block struct {
 	Parent string
 	Height int
+	Work   float64 // of the chain that ends with it
 	Txs    []string
 	Spends []spend
 	ToShop int64 // sum that the block pays to the shop, in grains
@@ -107,6 +112,17 @@ func (h *history) depth(id, top string) int {
 		}
 		top = b.Parent
 	}
+}
+
+// ancestor returns the block at a height on the chain that ends with the given block, or "" if that is shorter.
+func (h *history) ancestor(top string, height int) string {
+	for h.Blocks[top].Height > height {
+		top = h.Blocks[top].Parent
+	}
+	if h.Blocks[top].Height < height {
+		return ""
+	}
+	return top
 }
 
 // blockOf returns the block that contained a transaction on a node's chain at a time, or id if there was none.

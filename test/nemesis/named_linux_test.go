@@ -1,116 +1,164 @@
 package nemesis_test
 
 import (
-	"context"
-	"encoding/json"
-	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
-	"strings"
+	"strconv"
 	"syscall"
 	"time"
 
+	"cairn/dirlock"
 	"cairn/internal/testproc"
 	"cairn/test/lab/labtest"
 )
 
-// briefWait is the timeout of a wait that has a reason to stay open.
-const briefWait = 3 * time.Second
+// noteDelay is the time after which the folder of a running node must show its chain.
+const noteDelay = 2 * time.Second
 
-// A namedRun carries out the actions of a plan on regtest. Cairn starts and stops the processes, so the test learns
-// about them from `cairn node list`. Only the test's goroutine may call its methods.
+// A namedRun carries out the actions of a plan. Cairn starts and stops the processes, so the test learns about them
+// from the locks of their folders. Only the test's goroutine may call its methods.
 type namedRun struct {
 	*run
-	computer *labtest.Host
-	state    scene // as of the last look
+	old       string // program of an earlier release, or ""
+	computers []computer
+	shell     shell     // of the user; the teacher's has no variables
+	state     household // the folders as of the last command, and the rest as of the last look
+	tipSince  map[int]time.Time
+	code      string // the teacher's latest
 }
 
-// A listedNode is a row of `cairn node list`.
-type listedNode struct {
-	Name, State string
-	Dir         string `json:"data_dir"`
-	PID         int
+type computer struct {
+	*labtest.Host
+	home string
 }
 
-func (r *run) playNamed(program string) {
-	r.program, r.account = program, r.t.TempDir()
-	u := &namedRun{run: r, computer: labtest.NewLAN(r.t, labtest.PrivateSubnet, 1)[0]}
+func (r *run) playNamed(program, old string) {
+	r.program = program
+	u := &namedRun{run: r, old: old, state: newHousehold(r.plan.Network), tipSince: map[int]time.Time{}}
+	for _, host := range labtest.NewLAN(r.t, labtest.PrivateSubnet, 2) {
+		u.computers = append(u.computers, computer{host, r.t.TempDir()})
+	}
+	r.must(os.Mkdir(u.computers[0].expand(emptyFolder), 0o755))
+	for number, m := range u.state {
+		daemon := testproc.NewNode(r.t, program, u.dir(number))
+		daemon.RunOn(u.computers[m.Computer].Host)
+		r.nodes = append(r.nodes, &node{run: r, number: number, daemon: daemon, abandoned: map[string]bool{}})
+	}
 	r.t.Cleanup(u.tearDown)
 	for _, a := range r.plan.Actions {
-		u.note("→ " + a.String())
+		u.note("→ " + a.describe(u.state))
 		u.play(a)
 		u.look()
-		if u.hasTrouble(crashed) || u.hasTrouble(apart) || u.hasTrouble(endless) {
-			return
-		}
 	}
+}
+
+// giveUp records a trouble after which the rest of the plan would prove nothing, and ends the seed.
+func (u *namedRun) giveUp(rule, text string) {
+	u.trouble(rule, text+u.state.String())
+	u.t.FailNow()
+}
+
+func (u *namedRun) dir(node int) string {
+	return u.computers[u.state[node].Computer].expand(u.state[node].Dir)
 }
 
 // tearDown kills the nodes, which would outlive their namespace, and keeps their logs.
 func (u *namedRun) tearDown() {
-	for _, n := range u.list() {
-		if n.PID > 0 {
-			u.kill(n.Name)
+	for _, c := range u.computers {
+		for _, pattern := range []string{"~/*", "~/*/*", "~/.cairn/nodes/*"} { // a faulty command may start a node anywhere
+			dirs, _ := filepath.Glob(c.expand(pattern)) // the patterns are valid
+			for _, dir := range dirs {
+				u.killIn(dir)
+			}
 		}
-		if log, err := os.ReadFile(filepath.Join(n.Dir, "log")); err == nil {
-			u.must(os.WriteFile(filepath.Join(u.logs, n.Name+".log"), log, 0o644))
+	}
+	for node, m := range u.state {
+		if log, err := os.ReadFile(filepath.Join(u.dir(node), "log")); err == nil {
+			u.must(os.WriteFile(filepath.Join(u.logs, m.Name+"-"+m.Network+".log"), log, 0o644))
 		}
 	}
 }
 
-// command returns a command line of the user, whose environment selects regtest.
-func (u *namedRun) command(ctx context.Context, args ...string) *exec.Cmd {
-	c := exec.CommandContext(ctx, u.program, args...)
-	c.Dir, c.Env = u.account, []string{"HOME=" + u.account, "CAIRN_NETWORK=regtest"}
-	return c
+// killIn ends the node in a directory with SIGKILL, and waits until the directory is free.
+func (u *namedRun) killIn(dir string) {
+	if pid, _ := dirlock.Holder(dir); pid > 0 {
+		u.must(syscall.Kill(pid, syscall.SIGKILL))
+	}
+	testproc.Until(u.t, dir+" is free", func() bool { return !isHeld(dir) })
 }
 
-// try types a command line, without its first word. It outlasts Ctrl-C, so that tearDown finds a new node.
-func (u *namedRun) try(format string, args ...any) (string, error) {
-	line := fmt.Sprintf(format, args...)
-	u.note("cairn " + line)
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
-	defer cancel()
-	return u.computer.Output(u.command(ctx, strings.Fields(line)...))
-}
-
-func (u *namedRun) mustType(format string, args ...any) string {
-	u.t.Helper()
-	out, err := u.try(format, args...)
-	u.must(err)
-	return out
-}
-
-func (u *namedRun) list() []listedNode {
-	return testproc.Decode[[]listedNode](u.t, u.computer.MustOutput(u.command(context.Background(), "node", "list", "--json")))
+func isHeld(dir string) bool {
+	_, held := dirlock.Holder(dir)
+	return held
 }
 
 func (u *namedRun) play(a action) {
-	self, peer := nodeNames[a.Node], nodeNames[a.Peer]
 	switch a.Kind {
-	case startOne, stopOne:
-		u.mustType("%s %s", a.Kind, self)
-	case startAll, stopAll:
-		u.mustType("%s", a.Kind)
-	case kill:
-		u.state[a.Node].Killed = true
-		u.kill(self)
-	case reset:
-		u.mustType("node stop %s", self) // a cure may have started it
-		u.mustType("node reset %s --yes", self)
-		u.state[a.Node].Tip, u.state[a.Node].Height, u.state[a.Node].Running = "", 0, false
+	case export:
+		u.shell = a.Shell
+	case startOne:
+		u.start(a.Node)
+		u.repeat(a, func() { u.mustManage("start", a.Node) })
+	case startWith:
+		u.startWith(a.Node, a.Settings)
+	case startOld:
+		u.startOld(a.Node)
+	case startAll, stopAll, stopSelected, stopEverything:
+		u.manageAll(a)
+	case stopOne:
+		u.stop(a.Node)
+		u.repeat(a, func() { u.mustManage("stop", a.Node) })
+	case kill, killLater:
+		u.kill(a)
+	case reset, remove:
+		u.stop(a.Node)
+		verb := map[string]string{reset: "reset", remove: "rm"}[a.Kind]
+		u.cleanUp(append(u.state.nodeCommand(u.shell, verb, a.Node), "--yes"), a.Twice)
+	case cleanUp:
+		u.cleanUp(a.Line, a.Twice)
+	case reindex:
+		u.reindex(a.Node)
+	case lookAround:
+		u.lookAround(a.Line)
+	case copyFolders:
+		u.copyFolders()
+	case dropCopies:
+		u.dropCopies()
+	case newClass:
+		u.stop(teacher)
+		u.mustType(u.shellOf(teacher), "network", "rm", class, "--yes")
+	default:
+		u.start(a.Node)
+		u.playOnRunningNode(a)
+	}
+}
+
+func (u *namedRun) repeat(a action, command func()) {
+	if a.Twice && u.state[a.Node].Exists {
+		command()
+	}
+}
+
+func (u *namedRun) playOnRunningNode(a action) {
+	self, peer := &u.state[a.Node], &u.state[a.Peer]
+	switch a.Kind {
+	case stopOthers:
+		for _, other := range u.state.others(a.Node) {
+			u.stop(other)
+		}
 	case peersOff:
-		u.mustType("peers off --node %s", self)
+		u.mustUse(a.Node, "peers", "off")
 	case banPeer:
-		if !slices.Contains(u.bans(a.Node), u.state[a.Peer].ID) {
-			u.mustType("peers ban %s --node %s", peer, self)
+		if peer.Exists && peer.ID != "" && !slices.Contains(self.Bans, peer.ID) {
+			u.mustUse(a.Node, "peers", "ban", peer.Name)
 		}
 	case dismissPeer:
-		if _, err := u.try("peers dismiss %s --node %s", peer, self); err == nil { // it fails for a node that does not count
-			u.state[a.Node].Dismissed = append(slices.Clone(u.state[a.Node].Dismissed), a.Peer)
+		if peer.Exists && u.use(a.Node, "peers", "dismiss", peer.Name).Exit == 0 { // it fails for a node that does not count
+			self.Dismissed = with(self.Dismissed, a.Peer)
 		}
+	case invalidate:
+		u.invalidate(a.Node, a.Blocks)
 	case endCuts:
 		u.endCuts(a.Node)
 	case generate:
@@ -118,111 +166,64 @@ func (u *namedRun) play(a action) {
 	case payOnce:
 		u.wait(a.Node, u.pay(a))
 	case payAndCure:
-		u.followCures(a.Node, u.pay(a))
+		u.waitWithCures(a.Node, u.pay(a))
+	case payFinal:
+		u.waitUntilFinal(a.Node, u.pay(a))
+	case payByName:
+		u.payByName(a.Node, a.Peer)
 	}
 }
 
-// kill ends a node with SIGKILL, and waits until its directory is free.
-func (u *namedRun) kill(name string) {
-	find := func() listedNode {
-		all := u.list()
-		return all[slices.IndexFunc(all, func(n listedNode) bool { return n.Name == name })]
+// kill ends a node with SIGKILL. Its folder must show its chain if that has stood for noteDelay.
+func (u *namedRun) kill(a action) {
+	m := &u.state[a.Node]
+	if !m.Running {
+		return
 	}
-	if pid := find().PID; pid > 0 {
-		u.must(syscall.Kill(pid, syscall.SIGKILL))
+	if a.Kind == killLater {
+		u.pause(time.Until(u.tipSince[a.Node].Add(noteDelay)))
 	}
-	testproc.Until(u.t, name+" has ended", func() bool { return find().PID == 0 })
+	u.look()
+	hasStood := time.Since(u.tipSince[a.Node]) >= noteDelay
+	u.note("kill -9 of " + m.String())
+	u.killIn(u.dir(a.Node))
+	m.Running, m.Killed, m.Noted = false, true, hasStood && !m.Old
 }
 
-// endCuts switches a running node's network on, and lifts its bans.
+func (u *namedRun) reindex(node int) {
+	u.stop(node)
+	if m := &u.state[node]; m.HasChain && len(m.Invalidated) == 0 { // it keeps no verdicts on other branches
+		u.mustUse(node, "db", "reindex")
+	}
+}
+
+// invalidate makes a node refuse its last blocks, unless they may be final.
+func (u *namedRun) invalidate(node, blocks int) {
+	m := &u.state[node]
+	if m.Network == senate || m.Height == 0 {
+		return
+	}
+	block := testproc.Ask[string](u.nodes[node].daemon, "getblockhash", max(m.Height+1-blocks, 1))
+	u.mustUse(node, "rpc", "invalidateblock", block)
+	m.Invalidated = with(m.Invalidated, block)
+}
+
+// endCuts switches a running node's network on, lifts its bans, and lets it accept all blocks.
 func (u *namedRun) endCuts(node int) {
-	if u.state[node].Off {
-		u.mustType("peers on --node %s", nodeNames[node])
+	m := u.state[node]
+	if m.Off {
+		u.mustUse(node, "peers", "on")
 	}
-	for _, id := range u.bans(node) {
-		u.mustType("peers unban %s --node %s", id, nodeNames[node])
+	for _, id := range m.Bans {
+		u.mustUse(node, "peers", "unban", id)
 	}
-}
-
-// bans returns the ids of the peers that a running node has banned.
-func (u *namedRun) bans(node int) (ids []string) {
-	for _, ban := range testproc.Ask[[]struct{ Address string }](u.nodes[node].daemon, "listbanned") {
-		ids = append(ids, ban.Address)
+	for _, block := range m.Invalidated {
+		u.mustUse(node, "rpc", "reconsiderblock", block)
 	}
-	return ids
 }
 
 func (u *namedRun) generate(node, blocks int) {
 	if blocks > 0 {
-		u.mustType("mine generate %d --node %s", blocks, nodeNames[node])
-	}
-}
-
-// pay returns the id of a new payment, after which it has mined the action's blocks. An empty wallet first gets
-// a reward. If the wallet still refuses to pay, pay returns the id of the node's tip.
-func (u *namedRun) pay(a action) string {
-	send := func() (string, error) { return u.try("send home 0.1 --yes --quiet --node %s", nodeNames[a.Node]) }
-	id, err := send()
-	if err != nil {
-		u.generate(a.Node, 2)
-		id, err = send()
-	}
-	if err != nil {
-		u.note(err.Error())
-		id = u.nodes[a.Node].status().Tip
-	}
-	u.generate(a.Node, a.Blocks)
-	u.look()
-	return id
-}
-
-// wait waits for a payment or block, patiently if the wait must end. The caller must have called look.
-func (u *namedRun) wait(node int, subject string) *namedWait {
-	w := &namedWait{Subject: subject, Timeout: briefWait, Before: slices.Clone(u.state)}
-	u.record(func(h *history) {
-		if h.mustConfirm(u.state, node, subject) {
-			w.Timeout = patientWait
-		}
-	})
-	w.From, w.Node = u.now(), node
-	w.Args = []string{"wait", subject, "--timeout", w.Timeout.String(), "--node", nodeNames[node], "--json"}
-	var out, stderr strings.Builder
-	c := u.command(u.ctx, w.Args...)
-	c.Stdout, c.Stderr = &out, &stderr
-	_ = u.computer.Run(c)
-	w.To, w.Exit, w.Out, w.Err = u.now(), c.ProcessState.ExitCode(), out.String(), stderr.String()
-	var said struct{ Stall *cause }
-	_ = json.Unmarshal([]byte(w.Out), &said) // output that is not JSON names no cause
-	u.look()
-	w.Cause, w.After = said.Stall, slices.Clone(u.state)
-	u.note(fmt.Sprintf("cairn %s exits with %d: %+v %s%s", strings.Join(w.Args, " "), w.Exit, w.Cause, w.Err, w.After.describeNamed()))
-	u.record(func(h *history) { h.NamedWaits = append(h.NamedWaits, *w) })
-	return w
-}
-
-// followCures pastes the first command of each wait that times out, until one ends.
-func (u *namedRun) followCures(node int, subject string) {
-	for deadline := time.Now().Add(patience); ; u.look() {
-		w := u.wait(node, subject)
-		if w.Exit != timedOut {
-			return
-		}
-		if time.Now().After(deadline) {
-			u.trouble(endless, fmt.Sprintf("after %v, %s still says: %+v%s", patience, nodeNames[node], w.Cause, w.After.describeNamed()))
-			return
-		}
-		u.paste(w)
-	}
-}
-
-// paste types the first command of a wait, if there is one. Cairn knows all these nodes, so the user never has to read
-// the sentence.
-func (u *namedRun) paste(w *namedWait) {
-	line, isCommand := strings.CutPrefix(w.Cause.firstCommand(), "cairn ")
-	if !isCommand {
-		return
-	}
-	if _, err := u.try("%s", line); err != nil {
-		u.trouble(badAdvice, fmt.Sprintf("%s said: %s\n  %v", nodeNames[w.Node], w.Cause.Text, err))
+		u.mustUse(node, "mine", "generate", strconv.Itoa(blocks))
 	}
 }

@@ -10,100 +10,264 @@ import (
 // namedPrefix marks the seeds of drawNamedPlan, as in n7.
 const namedPrefix = "n"
 
-// nodeNames are the names of a user's nodes, by number. The first is the node that commands use by default.
-var nodeNames = []string{"home", "ben", "cat", "dan"}
-
-// An action is one thing that a user does with named nodes. Unlike an episode, it is not undone before the next.
+// An action is one thing that a user does with named nodes. Unlike an episode, it is not undone before the next. If it
+// needs a node that runs, or one that has stopped, the user first sees to that.
 type action struct {
-	Kind   string
-	Node   int
-	Peer   int // node that is banned or dismissed
-	Blocks int // number of blocks to mine; for a payment, after it
+	Kind     string
+	Node     int
+	Peer     int      // node that is banned, dismissed or paid
+	Blocks   int      // number of blocks to mine or to invalidate; for a payment, to mine after it
+	Settings settings // for startWith
+	Shell    shell    // for export
+	Line     words    // for cleanUp and lookAround
+	Twice    bool     // whether the user repeats the command
 }
 
 // The kinds of actions, besides kill and peersOff.
 const (
-	startOne    = "node start"
-	startAll    = "node start --all"
-	stopOne     = "node stop"
-	stopAll     = "node stop --all"
-	reset       = "node reset"
-	banPeer     = "peers ban"
-	dismissPeer = "peers dismiss"
-	endCuts     = "peers on and unban"
-	generate    = "mine generate"
-	payOnce     = "pay and wait"
-	payAndCure  = "pay, and paste the first cures"
+	startOne       = "node start"
+	startWith      = "node start with new settings"
+	startOld       = "node start with the earlier release"
+	startAll       = "node start --all"
+	stopOne        = "node stop"
+	stopAll        = "node stop --all"
+	stopSelected   = "node stop --all, without --network"
+	stopEverything = "node stop --all, in a shell without variables"
+	stopOthers     = "stop the others"
+	killLater      = "kill -9 after a pause"
+	reset          = "node reset"
+	remove         = "node rm"
+	reindex        = "db reindex"
+	banPeer        = "peers ban"
+	dismissPeer    = "peers dismiss"
+	invalidate     = "invalidateblock"
+	endCuts        = "peers on, unban and reconsiderblock"
+	generate       = "mine generate"
+	payOnce        = "pay and wait"
+	payAndCure     = "pay, and paste the first cures"
+	payByName      = "pay by name"
+	payFinal       = "pay, and wait until it is final"
+	copyFolders    = "copy the folders of home and ben"
+	dropCopies     = "delete the copies"
+	newClass       = "create the class anew"
+	export         = "export"
+	cleanUp        = "clean up"
+	lookAround     = "forget to select a node"
 )
 
-const namedPlanLength = 32 // actions
+const namedPlanLength = 44 // a plan gets further stories until it has so many actions
 
-// A sketch tracks which nodes exist and run while a plan is drawn. In the real run, cures may have started more.
-type sketch struct {
+// A storyteller draws short sequences of actions. Single actions alone would rarely lead to a fork that matters.
+type storyteller struct {
 	*rand.Rand
-	running []bool // by node; a node exists once it has been started
+	nodes household // none of them exists
 }
 
-// drawNamedPlan draws what a user does with up to four named nodes in one home directory. In the end, all nodes run.
+// drawNamedPlan draws what a user does in one home directory, beside a teacher on a second computer.
 func drawNamedPlan(seed uint64) plan {
-	s := sketch{Rand: rand.New(rand.NewPCG(seed, 2)), running: []bool{true, true}}
-	actions := []action{{Kind: startOne}, {Kind: generate, Blocks: 3}, {Kind: startOne, Node: 1}}
-	for len(actions) < namedPlanLength {
-		if a, ok := s.draw(); ok && a != actions[len(actions)-1] {
-			actions = append(actions, a)
+	r := rand.New(rand.NewPCG(seed, 2))
+	p := plan{Seed: seed, Network: pick(r, regtest, regtest, regtest, club, senate)}
+	s := storyteller{r, newHousehold(p.Network)}
+	p.Actions = []action{s.export(), s.start(pick(r, devHome, kim)), s.start(home), {Kind: generate, Blocks: 4}, s.start(ben)}
+	stories := []func() []action{
+		s.wander, s.wander, s.wander, s.runAhead, s.runAhead, s.runAhead, s.loseBranch, s.copyFixture,
+		s.cleanUp, s.cleanUp, s.lookAround, s.lookAround, s.lesson,
+	}
+	for _, i := range r.Perm(len(stories)) {
+		if len(p.Actions) < namedPlanLength {
+			p.Actions = append(p.Actions, stories[i]()...)
 		}
 	}
-	actions = append(actions, action{Kind: startAll}, action{Kind: payAndCure, Node: s.IntN(len(s.running))})
-	return plan{Seed: seed, Actions: actions}
-}
-
-// draw returns a random action, and whether it is possible now.
-func (s *sketch) draw() (a action, ok bool) {
-	a = action{Node: s.IntN(len(s.running)), Kind: pick(s.Rand,
-		startOne, startOne, startOne, startOne, startAll, stopOne, stopOne, stopOne, stopAll, stopAll, kill, reset,
-		peersOff, banPeer, banPeer, dismissPeer, endCuts, generate, generate, generate, payOnce, payOnce, payOnce, payOnce, payAndCure)}
-	ok = s.running[a.Node]
-	switch a.Kind {
-	case startOne:
-		if a.Node = s.IntN(min(len(s.running)+1, len(nodeNames))); a.Node == len(s.running) {
-			s.running = append(s.running, false)
-		}
-		ok, s.running[a.Node] = !s.running[a.Node], true
-	case startAll:
-		ok = ok && slices.Contains(s.running, false) // after stopAll, the user more often starts a single node
-		if ok {
-			s.running = slices.Repeat([]bool{true}, len(s.running))
-		}
-	case stopAll:
-		ok = slices.Contains(s.running, true)
-		clear(s.running)
-	case stopOne, kill:
-		s.running[a.Node] = false
-	case reset:
-		ok = !ok
-	case banPeer, dismissPeer:
-		a.Peer = s.IntN(len(s.running))
-		ok = ok && a.Peer != a.Node
-	case generate:
-		a.Blocks = pick(s.Rand, 1, 3, 10, 25)
-	case payOnce:
-		a.Blocks = safeDepth
-	case payAndCure:
-		a.Blocks = pick(s.Rand, 0, safeDepth)
+	p.Actions = append(p.Actions, action{Kind: startAll}, action{Kind: payAndCure, Node: pick(r, home, ben)})
+	for i := range p.Actions {
+		p.Actions[i].Twice = r.IntN(4) == 0
 	}
-	return a, ok
+	return p
 }
 
-func (a action) String() string {
+// two returns two different nodes of the plan's network.
+func (s storyteller) two() (a, b int) {
+	nodes := []int{home, home, home, ben, ben, ben, cat, cat, dan}
+	a = pick(s.Rand, nodes...)
+	return a, pick(s.Rand, without(nodes, a)...)
+}
+
+// start draws the settings of a node.
+func (s storyteller) start(node int) action {
+	a := action{Kind: startWith, Node: node}
+	give := func(flag, value string) {
+		a.Settings = append(a.Settings, setting{flag, value, pick(s.Rand, byFlag, byVariable, byFile)})
+	}
+	switch choice := s.IntN(8); {
+	case node == teacher:
+		give("invite", "true")
+	case node == rosa, node == sam:
+		give("join", theCode)
+	case choice < 3:
+		give("peer", "all")
+	case choice == 3 && node != home:
+		give("discover", "none")
+	case choice == 4 && (node == ben || node == cat || node == dan):
+		give("peer", "home")
+	case choice == 5:
+		give("invite", "true")
+	}
+	if s.nodes[node].Network != regtest && s.IntN(3) == 0 { // at this rate, it hardly ever finds a block
+		give("mine", "true")
+		give("hashrate", "1")
+	}
+	return a
+}
+
+func (s storyteller) export() action {
+	network, other := s.nodes[home].Network, s.nodes[kim].Network
+	return action{Kind: export, Shell: pick(s.Rand,
+		shell{}, shell{}, shell{Network: network}, shell{Network: network}, shell{Network: other}, shell{Network: other},
+		shell{DataDir: s.nodes[pick(s.Rand, home, ben, kim)].Dir}, shell{DataDir: emptyFolder})}
+}
+
+// pay draws a payment and its waits.
+func (s storyteller) pay(node int) action {
+	if s.IntN(3) > 0 {
+		return action{Kind: payOnce, Node: node, Blocks: safeDepth}
+	}
+	return action{Kind: payAndCure, Node: node, Blocks: pick(s.Rand, 0, safeDepth, safeDepth)}
+}
+
+// wander draws unrelated actions, and then a payment.
+func (s storyteller) wander() (actions []action) {
+	for range 5 {
+		node, peer := s.two()
+		a := action{Node: node, Peer: peer, Blocks: pick(s.Rand, 1, 3, 10), Kind: pick(s.Rand,
+			startOne, startWith, startWith, startAll, stopOne, stopOne, stopAll, kill, reset, remove, reindex,
+			peersOff, banPeer, dismissPeer, invalidate, endCuts, generate, generate, payByName, export)}
+		switch a.Kind {
+		case startWith:
+			a = s.start(node)
+		case export:
+			a = s.export()
+		}
+		actions = append(actions, a)
+	}
+	node, _ := s.two()
+	return append(actions, s.pay(node))
+}
+
+// runAhead lets one node mine alone and leave in some way, before another pays.
+func (s storyteller) runAhead() []action {
+	node, payer := s.two()
+	on := func(kinds ...string) (actions []action) {
+		for _, kind := range kinds {
+			actions = append(actions, action{Kind: kind, Node: node, Peer: payer, Blocks: 25})
+		}
+		return actions
+	}
+	return slices.Concat(
+		[]action{pick(s.Rand, s.start(payer), action{Kind: startOne, Node: payer})},
+		pick(s.Rand, on(stopOthers), on(stopOthers), on(stopOthers), on(peersOff), on(banPeer), on(startOld, peersOff)),
+		on(generate),
+		pick(s.Rand, nil, on(stopOne), on(killLater), on(killLater), on(reindex)),
+		[]action{s.pay(payer)},
+	)
+}
+
+// loseBranch lets a node stop with a heavier chain that cannot win, before another pays.
+func (s storyteller) loseBranch() []action {
+	node, payer := s.two()
+	if s.nodes[home].Network == senate {
+		node = pick(s.Rand, home, cat)
+		return []action{
+			{Kind: stopOthers, Node: node},
+			{Kind: generate, Node: node, Blocks: 25},
+			{Kind: stopOne, Node: node},
+			{Kind: payOnce, Node: ben, Blocks: safeDepth},
+			{Kind: stopAll},
+			{Kind: payFinal, Node: node, Blocks: safeDepth},
+		}
+	}
+	return slices.Concat(
+		[]action{{Kind: stopOthers, Node: payer}, {Kind: generate, Node: node, Blocks: 25}},
+		pick(s.Rand,
+			[]action{{Kind: stopOne, Node: node}, {Kind: invalidate, Node: payer, Blocks: 25}},
+			[]action{{Kind: banPeer, Node: payer, Peer: node}, {Kind: remove, Node: node}}),
+		[]action{{Kind: payOnce, Node: payer, Blocks: safeDepth}},
+	)
+}
+
+// copyFixture runs two nodes in copied folders, as a test suite does, and then returns to the originals.
+func (s storyteller) copyFixture() []action {
+	if s.nodes[home].Network == senate { // a validator must not run twice
+		return s.loseBranch()
+	}
+	ahead := pick(s.Rand, homeCopy, benCopy)
+	payer := homeCopy + benCopy - ahead
+	return []action{
+		{Kind: copyFolders},
+		{Kind: stopOthers, Node: ahead},
+		{Kind: generate, Node: ahead, Blocks: 25},
+		{Kind: stopOne, Node: ahead},
+		{Kind: payOnce, Node: payer, Blocks: safeDepth},
+		{Kind: stopOne, Node: payer},
+		{Kind: payOnce, Node: originals[payer], Blocks: safeDepth},
+		{Kind: dropCopies},
+	}
+}
+
+// cleanUp draws the end of a script, which may run in the wrong environment or with an empty variable.
+func (s storyteller) cleanUp() []action {
+	verb, network := pick(s.Rand, "rm", "rm", "reset"), pick(s.Rand, s.nodes[home].Network, s.nodes[kim].Network)
+	actions := []action{s.export(), {Kind: pick(s.Rand, stopSelected, stopEverything, stopEverything)}}
+	for range 2 {
+		line := pick(s.Rand,
+			words{"node", verb, "home"}, words{"node", verb, "home"}, words{"node", verb, "home", "--network", network},
+			words{"node", verb, pick(s.Rand, "ben", "kim", "")}, words{"node", verb, "--node", ""}, words{"node", verb, "--data-dir", ""},
+			words{"node", verb}, words{"node", "reset", "--all"}, words{"node", "reset", "--all", "--network", network},
+			words{"network", "rm", pick(s.Rand, club, senate)})
+		actions = append(actions, action{Kind: cleanUp, Line: append(line, "--yes")})
+	}
+	return actions
+}
+
+// lookAround draws a command in a new terminal, where the user's nodes may not be selected.
+func (s storyteller) lookAround() []action {
+	node := pick(s.Rand, ben, kim)
+	line := pick(s.Rand, words{"status"}, words{"wallet", "balance"}, words{"send", s.nodes[node].Name, "0.1", "--yes"})
+	return []action{{Kind: startOne, Node: node}, s.export(), {Kind: lookAround, Line: line}}
+}
+
+// lesson lets students join the teacher, who pays them, and may create the class anew for a second lesson.
+func (s storyteller) lesson() []action {
+	students := pick(s.Rand, []int{rosa}, []int{sam}, []int{rosa, sam}, []int{sam, rosa})
+	first, last := students[0], students[len(students)-1]
+	actions := []action{s.start(teacher), {Kind: generate, Node: teacher, Blocks: 5}}
+	for _, student := range students {
+		actions = append(actions, s.start(student))
+	}
+	actions = append(actions,
+		action{Kind: payByName, Node: teacher, Peer: last},
+		action{Kind: payByName, Node: last, Peer: pick(s.Rand, without([]int{teacher, first}, last)...)},
+		action{Kind: export, Shell: shell{Network: class}},
+		action{Kind: lookAround, Line: pick(s.Rand, words{"status"}, words{"wallet", "balance"})})
+	if s.IntN(2) == 0 {
+		actions = append(actions, action{Kind: newClass, Node: teacher}, s.start(teacher), s.start(first))
+	}
+	return actions
+}
+
+func (a action) describe(nodes household) string {
 	switch a.Kind {
-	case startAll, stopAll:
+	case export:
+		return fmt.Sprint("export ", a.Shell.variables())
+	case cleanUp, lookAround:
+		return a.Line.String()
+	case startAll, stopAll, stopSelected, stopEverything, copyFolders, dropCopies:
 		return a.Kind
-	case banPeer, dismissPeer:
-		return fmt.Sprintf("%s: %s %s", nodeNames[a.Node], a.Kind, nodeNames[a.Peer])
-	case generate:
-		return fmt.Sprintf("%s: %s %d", nodeNames[a.Node], a.Kind, a.Blocks)
+	case banPeer, dismissPeer, payByName:
+		return fmt.Sprintf("%s: %s %s", nodes[a.Node].Name, a.Kind, nodes[a.Peer].Name)
+	case generate, invalidate:
+		return fmt.Sprintf("%s: %s %d", nodes[a.Node].Name, a.Kind, a.Blocks)
 	}
-	return nodeNames[a.Node] + ": " + a.Kind
+	return nodes[a.Node].String() + ": " + a.Kind + a.Settings.String()
 }
 
 func (p *plan) isNamed() bool { return p.Actions != nil }
@@ -111,7 +275,7 @@ func (p *plan) isNamed() bool { return p.Actions != nil }
 func (p *plan) describeNamed() string {
 	var actions []string
 	for _, a := range p.Actions {
-		actions = append(actions, a.String())
+		actions = append(actions, a.describe(newHousehold(p.Network)))
 	}
-	return "named nodes in one home directory\n  " + strings.Join(actions, "; ")
+	return "named nodes in one home directory, which fork on " + p.Network + "\n  " + strings.Join(actions, "; ")
 }

@@ -2,79 +2,126 @@ package nemesis_test
 
 import (
 	"fmt"
+	"os"
+	"path/filepath"
 	"slices"
+	"time"
 
 	"cairn/internal/testproc"
 )
 
-// look updates the state of all nodes, once the connected ones have equally heavy chains.
-func (u *namedRun) look() {
-	for _, listed := range u.list() {
-		u.lookAtProcess(listed)
-	}
-	if !u.await(u.haveConverged) {
-		u.trouble(apart, fmt.Sprintf("connected nodes still differ after %v%s", patience, u.state.describeNamed()))
-	}
-}
-
-// lookAtProcess notes whether a node has started or stopped since the last look.
-func (u *namedRun) lookAtProcess(listed listedNode) {
-	number := slices.Index(nodeNames, listed.Name)
-	if number == len(u.nodes) {
-		daemon := testproc.NewNode(u.t, u.program, listed.Dir)
-		daemon.RunOn(u.computer)
-		u.nodes = append(u.nodes, &node{run: u.run, number: number, daemon: daemon, abandoned: map[string]bool{}})
-		u.state = append(u.state, nodeState{})
-	}
-	s := &u.state[number]
-	wasRunning := s.Running
-	s.Running, s.Off, s.Connected = listed.PID > 0, false, nil
-	switch {
-	case s.Running:
-		s.Killed, s.ID = false, testproc.Ask[status](u.nodes[number].daemon, "getstatus").ID
-	case s.Killed:
-	case listed.State == "killed":
-		u.trouble(crashed, listed.Name+" has ended without a stop")
-	case wasRunning: // it may have received blocks since the last look
-		stored := testproc.Decode[status](u.t, u.mustType("db verify --json --node %s", listed.Name))
-		s.Tip, s.Height = stored.Tip, stored.Height
-	}
-}
-
-// haveConverged reads the chains and connections of the running nodes, and reports whether no node has a peer with more
-// work.
-func (u *namedRun) haveConverged() bool {
-	for _, n := range u.nodes {
-		if u.state[n.number].Running {
-			u.lookAtChain(n)
+// lookAtFolders notes which nodes have appeared, started, stopped or lost files since the last command.
+func (u *namedRun) lookAtFolders() {
+	for node := range u.state {
+		m, dir := &u.state[node], u.dir(node)
+		was := *m
+		m.folder = folder{Exists: exists(dir, "node.key"), HasChain: exists(dir, "chain"), HasWallet: exists(dir, "wallet.json")}
+		m.Running, m.Connected = isHeld(dir), slices.DeleteFunc(slices.Clone(m.Connected), func(peer int) bool { return !isHeld(u.dir(peer)) })
+		switch {
+		case was.Exists && !m.Exists:
+			u.forget(node)
+		case was.HasChain && !m.HasChain:
+			m.Tip, m.Height, m.Final, m.Met, m.Invalidated = "", 0, "", nil, nil
+		case m.Running && !was.Running:
+			m.Killed, m.Old, m.Noted, m.NotedID = false, false, false, false
+		case was.Running && !m.Running:
+			u.noteStop(node)
 		}
 	}
-	return !slices.ContainsFunc(u.state, func(s nodeState) bool {
-		return slices.ContainsFunc(s.Connected, func(peer int) bool { return u.state[peer].Height > s.Height })
-	})
 }
 
-func (u *namedRun) lookAtChain(n *node) {
-	s := &u.state[n.number]
+// forget notes that a node has been deleted. Its config file goes too, because the next node would read it.
+func (u *namedRun) forget(node int) {
+	u.must(os.RemoveAll(filepath.Join(u.dir(node), configFile)))
+	_ = os.Remove(u.dir(node)) // only if it is empty
+	remains := u.state[node].folder
+	u.state[node] = newHousehold(u.plan.Network)[node]
+	u.state[node].folder, u.state[node].Deleted = remains, true
+	for other := range u.state {
+		m := &u.state[other]
+		m.Met, m.Dismissed = without(m.Met, node), without(m.Dismissed, node)
+	}
+}
+
+// noteStop notes that a node has stopped in order, and reads its chain if it may have received blocks since the last
+// look.
+func (u *namedRun) noteStop(node int) {
+	m := &u.state[node]
+	m.Off, m.Mines, m.Connected, m.Noted = false, false, nil, !m.Old
+	m.NotedID = m.Noted && len(u.state.where(func(other *member) bool { return other.Exists && other.Computer == m.Computer })) > 1
+	if !slices.ContainsFunc(u.state.others(node), func(other int) bool { return u.state[other].Tip != m.Tip }) {
+		return
+	}
+	verified := u.execute(input{shell: shell{Computer: m.Computer}, words: words{"db", "verify", "--json", "--data-dir", m.Dir}})
+	if verified.Exit != 0 {
+		u.giveUp(refused, fmt.Sprintf("the chain of %v cannot be verified: %s%s", m, verified.Out, verified.Err))
+	}
+	stored := testproc.Decode[status](u.t, verified.Out)
+	m.Tip, m.Height = stored.Tip, stored.Height
+}
+
+// look updates the state of the running nodes, once the connected ones agree as far as they can.
+func (u *namedRun) look() {
+	if !u.await(u.haveConverged) {
+		u.giveUp(apart, fmt.Sprintf("connected nodes still differ after %v", patience))
+	}
+}
+
+// haveConverged reads the chains and connections of the running nodes, and reports whether none of them is behind.
+func (u *namedRun) haveConverged() (converged bool) {
+	running := u.state.where(func(m *member) bool { return m.Running })
+	for _, node := range running {
+		if !isHeld(u.dir(node)) {
+			u.giveUp(crashed, u.state[node].String()+" has ended without a stop")
+		}
+		u.lookAtChain(node)
+	}
+	for _, node := range running {
+		u.lookAtPeers(node)
+	}
+	u.record(func(h *history) {
+		converged = !slices.ContainsFunc(running, func(node int) bool { return h.isBehind(u.state, node) })
+	})
+	return converged
+}
+
+func (u *namedRun) lookAtChain(node int) {
+	m, n := &u.state[node], u.nodes[node]
 	now := testproc.Ask[struct {
 		status
 		Active bool `json:"network_active"`
+		Mining struct{ On bool }
 	}](n.daemon, "getstatus")
-	if now.Tip != s.Tip {
+	if now.Tip != m.Tip {
 		u.must(n.recordTip(now.Tip))
+		u.tipSince[node] = time.Now()
 	}
-	s.Tip, s.Height, s.Off, s.Connected = now.Tip, now.Height, !now.Active, nil
+	m.ID, m.Tip, m.Height, m.Off, m.Mines, m.Final = now.ID, now.Tip, now.Height, !now.Active, now.Mining.On, ""
+	if now.FinalHeight > 0 {
+		u.record(func(h *history) { m.Final = h.ancestor(now.Tip, now.FinalHeight) })
+	}
+}
+
+func (u *namedRun) lookAtPeers(node int) {
+	m, daemon := &u.state[node], u.nodes[node].daemon
+	m.Bans, m.Connected = nil, nil
+	for _, ban := range testproc.Ask[[]struct{ Address string }](daemon, "listbanned") {
+		m.Bans = append(m.Bans, ban.Address)
+	}
 	for _, p := range testproc.Ask[[]struct {
 		ID  string `json:"peer_id"`
 		Tip string
-	}](n.daemon, "getpeerinfo") {
-		peer := u.state.find(p.ID)
-		if peer < 0 || !u.state[peer].Running {
+	}](daemon, "getpeerinfo") {
+		peer := u.state.first(func(other *member) bool { return other.Running && other.ID == p.ID })
+		if peer == nobody {
 			continue
 		}
-		s.Connected = append(s.Connected, peer)
-		if p.Tip == s.Tip { // a dismissal ends once the peer follows the chain again
-			s.Dismissed = slices.DeleteFunc(slices.Clone(s.Dismissed), func(node int) bool { return node == peer })
+		m.Connected, m.Known, u.state[peer].Known = append(m.Connected, peer), true, true
+		if p.Tip != "" {
+			m.Met = with(m.Met, peer)
+		}
+		if p.Tip == m.Tip { // a dismissal ends once the peer follows the chain again
+			m.Dismissed = without(m.Dismissed, peer)
 		}
 	}
 }

@@ -155,7 +155,7 @@ func (h *history) cannotWin(now household, node, other int) bool {
 	})
 }
 
-var undoneBlocks = regexp.MustCompile(`undo(?:es)? (?:up to |at most |all )?(\d+)`)
+var undoneBlocks = regexp.MustCompile(`undo(?:es)? (?:up to )?(\d+|one) block`)
 
 // silentlyUndone returns the blocks that a wait's first cure has undone on the waiting node, if the cure was to start a
 // node whose chain was known, and has not named so many. Otherwise, it returns 0.
@@ -169,7 +169,7 @@ func (h *history) silentlyUndone(w *namedWait, started int, after household) int
 		undone++
 	}
 	if found := undoneBlocks.FindStringSubmatch(w.Cause.Text); found != nil {
-		if said, _ := strconv.Atoi(found[1]); said >= undone {
+		if said, _ := strconv.Atoi(strings.Replace(found[1], "one", "1", 1)); said >= undone {
 			return 0
 		}
 	}

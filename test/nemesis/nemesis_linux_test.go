@@ -14,6 +14,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"testing"
 	"time"
@@ -28,7 +29,7 @@ import (
 
 var (
 	seedsFlag    = flag.String("seeds", "", "run these `SEEDS` on real nodes, such as 1..40 or 3,17 or u1..40 or n5 (root only)")
-	oldFlag      = flag.String("old", "", "run this `FILE`, an earlier release, on one or two nodes of each network")
+	oldFlag      = flag.String("old", "", "run this `FILE`, an earlier release, on some nodes of each network")
 	jobsFlag     = flag.Int("jobs", 2*runtime.NumCPU(), "the number of small networks that run at the same time")
 	outFlag      = flag.String("out", os.TempDir(), "keep the logs of failed seeds below this `DIRECTORY`")
 	keepFlag     = flag.Bool("keep", false, "also keep the logs of seeds that pass")
@@ -123,7 +124,7 @@ func parseSeeds(text string) (plans []plan, err error) {
 }
 
 func runPlan(ctx context.Context, t *testing.T, p plan, program string, total *summary) {
-	if (p.User || p.isNamed()) && *oldFlag != "" {
+	if p.User && *oldFlag != "" {
 		t.Skip("the nodes of one user run one program")
 	}
 	r := &run{t: t, ctx: ctx, plan: p, began: time.Now()}
@@ -136,7 +137,7 @@ func runPlan(ctx context.Context, t *testing.T, p plan, program string, total *s
 	r.note(r.plan.String())
 	switch {
 	case p.isNamed():
-		r.playNamed(program)
+		r.playNamed(program, *oldFlag)
 	case p.User:
 		r.playUser(program)
 	default:
@@ -161,6 +162,7 @@ func (r *run) conclude(total *summary) {
 		}
 	}
 	slow := slices.ContainsFunc(r.history.Repairs, func(p repair) bool { return p.Took > longestLimit && !*ciFlag })
+	total.commands.Add(r.commands.Load())
 	total.add(r.plan.label(), rules, &result, r.history.Repairs)
 	if !r.t.Failed() && !slow && !*keepFlag {
 		_ = os.RemoveAll(r.logs)
@@ -193,6 +195,8 @@ func (r *run) note(text string) {
 
 // A summary adds up the results of all seeds.
 type summary struct {
+	commands atomic.Int64
+
 	mu      sync.Mutex
 	claims  map[string]int
 	failed  map[string][]string // the seeds with each title of a violation
@@ -215,6 +219,7 @@ func (s *summary) add(seed string, violated []string, r *report, repairs []repai
 }
 
 func (s *summary) print(t *testing.T) {
+	t.Logf("%5d commands", s.commands.Load())
 	for _, kind := range slices.Sorted(maps.Keys(s.claims)) {
 		t.Logf("%5d claims that something %s", s.claims[kind], kind)
 	}

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"maps"
 	"os/exec"
+	"strconv"
 	"sync/atomic"
 	"syscall"
 	"time"
@@ -42,6 +43,7 @@ type node struct {
 }
 
 func (n *node) command(ctx context.Context, args ...string) *exec.Cmd {
+	n.run.commands.Add(1)
 	c := exec.CommandContext(ctx, n.program, append(args, "--data-dir", "data")...)
 	c.Dir, c.Env = n.home, []string{"HOME=" + cmp.Or(n.run.account, n.home)}
 	return c
@@ -194,6 +196,7 @@ func (n *node) block(id string) (block, error) {
 	var raw struct {
 		Parent string `json:"previousblockhash"`
 		Height int
+		Work   string `json:"chainwork"`
 		Tx     []struct {
 			TxID string
 			Vin  []coin
@@ -205,6 +208,7 @@ func (n *node) block(id string) (block, error) {
 	}
 	err := n.call(&raw, "getblock", id, 2)
 	b := block{Parent: raw.Parent, Height: raw.Height}
+	b.Work, _ = strconv.ParseFloat("0x"+raw.Work+"p0", 64) // it is 0 if the call has failed
 	for _, tx := range raw.Tx {
 		b.Txs = append(b.Txs, tx.TxID)
 		for _, in := range tx.Vin {

@@ -25,7 +25,9 @@ type plan struct {
 	OneAccount bool // whether a user's nodes share a home directory, and so know of each other
 	Episodes   []episode
 
-	Actions []action // what a user does with named nodes; such a plan has no other field but Seed
+	// A plan for named nodes has only Seed and these fields.
+	Network string // on which most of them are
+	Actions []action
 }
 
 // A round applies its faults one after another, repairs them together, and waits until the nodes agree.

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"testing"
 	"time"
@@ -32,6 +33,8 @@ type run struct {
 	rewards string // address of the miners
 	isMixed bool   // whether some nodes run an earlier release
 	workers sync.WaitGroup
+
+	commands atomic.Int64 // number of command lines that have run
 
 	// Only the test's goroutine uses these.
 	absent         *node // node that has left the network in this round; nil if there is none

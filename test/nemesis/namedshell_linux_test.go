@@ -1,0 +1,173 @@
+package nemesis_test
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+)
+
+// An input is a command line that the user enters.
+type input struct {
+	shell     shell
+	words     words
+	variables []string // for this command only
+	program   string   // "" for the program under test
+	advice    string   // as in typedCommand
+}
+
+// expand replaces the ~ at the start of a path, also after the name of a variable.
+func (c computer) expand(word string) string { return strings.Replace(word, "~/", c.home+"/", 1) }
+
+func (c computer) abbreviate(text string) string { return strings.ReplaceAll(text, c.home+"/", "~/") }
+
+// networks returns the named networks whose files the computer has.
+func (c computer) networks() []string {
+	return slices.DeleteFunc(slices.Clone(namedNetworks), func(name string) bool {
+		return !exists(c.expand("~/.cairn/networks/" + name + ".json"))
+	})
+}
+
+func exists(path ...string) bool {
+	_, err := os.Stat(filepath.Join(path...))
+	return err == nil
+}
+
+// execute runs a command without a terminal. It outlasts Ctrl-C, so that tearDown finds a new node.
+func (u *namedRun) execute(in input) answer {
+	u.pause(0)
+	c := u.computers[in.shell.Computer]
+	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	defer cancel()
+	process := exec.CommandContext(ctx, u.program)
+	if in.program != "" {
+		process = exec.CommandContext(ctx, in.program)
+	}
+	for _, word := range in.words {
+		process.Args = append(process.Args, c.expand(word))
+	}
+	for _, variable := range slices.Concat([]string{"HOME=" + c.home}, in.shell.variables(), in.variables) {
+		process.Env = append(process.Env, c.expand(variable))
+	}
+	var out, stderr strings.Builder
+	process.Dir, process.Stdout, process.Stderr = c.home, &out, &stderr
+	a := answer{From: u.now(), Args: in.words, Unchecked: in.program != ""}
+	u.commands.Add(1)
+	_ = c.Run(process)
+	a.To, a.Exit, a.Out, a.Err = u.now(), process.ProcessState.ExitCode(), c.abbreviate(out.String()), c.abbreviate(stderr.String())
+	return a
+}
+
+// enter runs a command, and records it with its effect on all folders.
+func (u *namedRun) enter(in input) *typedCommand {
+	computer := u.computers[in.shell.Computer]
+	networks := computer.networks()
+	c := &typedCommand{Shell: in.shell, Advice: in.advice, Before: slices.Clone(u.state)}
+	c.answer = u.execute(in)
+	c.Message = messageOf(&c.answer)
+	c.Removed = slices.DeleteFunc(networks, func(name string) bool { return slices.Contains(computer.networks(), name) })
+	line := strings.Join(slices.Concat(in.shell.variables(), in.variables, []string{in.words.String()}), " ")
+	u.note(fmt.Sprintf("%s\n  exit %d: %.1500s", line, c.Exit, c.Message))
+	u.lookAtFolders()
+	if c.words().is("rpc", "reconsiderblock") && c.Exit == 0 {
+		m := &u.state[u.state.reach(in.shell, in.words)[0]]
+		m.Invalidated = u.stillInvalid(m.Invalidated, in.words[2])
+	}
+	c.After = slices.Clone(u.state)
+	u.record(func(h *history) { h.Commands = append(h.Commands, *c) })
+	if !c.Unchecked {
+		u.parseSuggestions(c)
+	}
+	return c
+}
+
+// stillInvalid returns the blocks that are neither ancestors nor descendants of a reconsidered one.
+func (u *namedRun) stillInvalid(blocks []string, reconsidered string) []string {
+	return slices.DeleteFunc(slices.Clone(blocks), func(block string) bool {
+		return u.depth(block, reconsidered) > 0 || u.depth(reconsidered, block) > 0
+	})
+}
+
+// messageOf returns the text that a command has shown, in one line. Of JSON, that is only the sentence of a stall.
+func messageOf(a *answer) string {
+	text := a.Out
+	if json.Valid([]byte(a.Out)) {
+		text = ""
+		if stall := stallOf(a); stall != nil {
+			text = stall.Text
+		}
+	}
+	return strings.Join(strings.Fields(text+" "+a.Err), " ")
+}
+
+func stallOf(a *answer) *cause {
+	var said struct{ Stall *cause }
+	_ = json.Unmarshal([]byte(a.Out), &said) // output that is not JSON names no cause
+	return said.Stall
+}
+
+// parsed contains the forms of the suggested commands that have parsed in any seed.
+var parsed sync.Map
+
+var (
+	plainWord   = regexp.MustCompile(`^[a-z]+$`)
+	helpOfGroup = regexp.MustCompile(`Use "cairn ?([a-z ]*) \[command\] --help"`)
+)
+
+// parseSuggestions lets the program parse the commands in a message, with --help, so that they have no effect.
+func (u *namedRun) parseSuggestions(c *typedCommand) {
+	for _, w := range suggestions(c.Message) {
+		command := slices.DeleteFunc(slices.Clone(w.leading()), func(word string) bool { return !plainWord.MatchString(word) })
+		form := fmt.Sprint(command, slices.DeleteFunc(slices.Clone(w), func(word string) bool { return !isFlag(word) }))
+		if _, done := parsed.Load(form); done {
+			continue
+		}
+		help := u.execute(input{shell: c.Shell, words: append(w, "--help")})
+		group := helpOfGroup.FindStringSubmatch(help.Out)
+		if help.Exit != 0 || group != nil && group[1] != strings.Join(command, " ") && !w.is("help") {
+			u.trouble(unparsed, fmt.Sprintf("`%v` suggested `%v`: %s", c.words(), w, help.Err))
+			continue
+		}
+		parsed.Store(form, true)
+	}
+}
+
+// succeed ends the seed if a command has failed, and otherwise returns its output.
+func (u *namedRun) succeed(c *typedCommand) string {
+	if c.Exit != 0 {
+		u.giveUp(refused, fmt.Sprintf("with %v, `%v` exited with %d: %s", c.Shell.variables(), c.words(), c.Exit, c.Message))
+	}
+	return strings.TrimSpace(c.Out)
+}
+
+func (u *namedRun) mustType(s shell, w ...string) string {
+	return u.succeed(u.enter(input{shell: s, words: w}))
+}
+
+// shellOf returns the shell on a node's computer.
+func (u *namedRun) shellOf(node int) shell {
+	if computer := u.state[node].Computer; computer != u.shell.Computer {
+		return shell{Computer: computer}
+	}
+	return u.shell
+}
+
+// use types a command for a node.
+func (u *namedRun) use(node int, w ...string) *typedCommand {
+	s := u.shellOf(node)
+	return u.enter(input{shell: s, words: slices.Concat(w, u.state.selector(s, node))})
+}
+
+func (u *namedRun) mustUse(node int, w ...string) string { return u.succeed(u.use(node, w...)) }
+
+// mustManage types a subcommand of `cairn node` for a node.
+func (u *namedRun) mustManage(verb string, node int) {
+	s := u.shellOf(node)
+	u.mustType(s, u.state.nodeCommand(s, verb, node)...)
+}
