@@ -16,12 +16,13 @@ import (
 	"cairn/p2p"
 )
 
-// saveFinalEpoch notes the final link for areVotesOutdated, if it is new. The folder Votes contains it already.
-func (d *Daemon) saveFinalEpoch(s *finality.Status, saved *uint64) {
+// saveFinalHeight notes the final block for areVotesOutdated, if it is new. The folder Votes contains that block
+// already, but perhaps not its latest proof, so the proof's epoch would make a complete folder look old.
+func (d *Daemon) saveFinalHeight(s *finality.Status, saved *uint64) {
 	if s == nil || d.cfg.Validator == nil || s.Final.Height == *saved || d.diskFullError() != nil {
 		return
 	}
-	if d.cfg.Store.Put(keyFinalEpoch, chain.AppendVarint(nil, s.Final.Epoch)) == nil { // otherwise, the next call tries again
+	if d.cfg.Store.Put(keyFinalHeight, chain.AppendVarint(nil, s.Final.Height)) == nil { // otherwise, the next call tries again
 		*saved = s.Final.Height
 	}
 }

@@ -81,6 +81,27 @@ func TestValidatorListensIfItsVotesAreAnOlderCopy(t *testing.T) {
 	})
 }
 
+func TestValidatorVotesAgainWheneverItHasStopped(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
+		p, key := withValidator(t)
+		v, votes := newVirtual(t, p), t.TempDir()
+		ann := v.join(func(cfg daemon.Config) daemon.Config {
+			cfg.Votes, cfg.Validator = votes, key
+			return cfg
+		})
+		for run := 900 * time.Millisecond; run < 1200*time.Millisecond; run += 40 * time.Millisecond { // around its first tick
+			ann.generate(3)
+			time.Sleep(run)
+			ann.Close()
+			ann = ann.restart()
+			v.nodes[0] = ann
+			if why := ann.Node.(rpc.Finalizer).Finality().Abstains; why != "" {
+				t.Fatalf("after a run of %v, the validator abstains because %q", run, why)
+			}
+		}
+	})
+}
+
 // genesis ── 1 ── 2 (final) ── 3
 //
 //	╰── five blocks, which the observer ignores

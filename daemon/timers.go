@@ -50,7 +50,7 @@ func (d *Daemon) runPeriodicTasks(diskFull bool) {
 			return
 		}
 		absences.logChanges(d.log, votes)
-		d.saveFinalEpoch(votes, &finalHeight)
+		d.saveFinalHeight(votes, &finalHeight)
 		d.census.Tick()
 		d.offers.Tick()
 		d.watchProgress(&loggedInvalid)

@@ -86,15 +86,24 @@ func (cfg Config) openVotes(committee *finality.Committee) (*finality.Gadget, er
 	return gadget, nil
 }
 
-// keyFinalEpoch is the key in the chain's database for the epoch of a validator's final link.
-const keyFinalEpoch = "final-epoch"
+// Keys in the chain's database for a validator's final link.
+const (
+	keyFinalHeight = "final-height"
+	keyFinalEpoch  = "final-epoch" // what version 0.9.0 and earlier ones write instead
+)
 
 // areVotesOutdated reports whether the folder Votes is an older copy: the database has seen a later link become final.
 func (cfg Config) areVotesOutdated() bool {
-	raw, found, err := cfg.Store.Get(keyFinalEpoch)
 	g, damaged := finality.Open(finality.New(cfg.Params), nil, voteFolder(cfg.Votes))
 	files, _ := os.ReadDir(cfg.Votes) // an empty folder is a case for Config.GuardLostVotes
-	return found && err == nil && damaged == nil && len(files) > 0 && chain.NewReader(raw).Varint() > g.Final().Epoch
+	if damaged != nil || len(files) == 0 {
+		return false
+	}
+	exceeds := func(key string, inFolder uint64) bool {
+		raw, found, err := cfg.Store.Get(key)
+		return found && err == nil && chain.NewReader(raw).Varint() > inFolder
+	}
+	return exceeds(keyFinalHeight, g.Final().Height) || exceeds(keyFinalEpoch, g.Final().Epoch)
 }
 
 // FinalBlock returns the block that was final when a node last ran, given its Config.Votes. It returns the zero hash on
