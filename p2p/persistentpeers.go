@@ -22,7 +22,7 @@ type PersistentPeer struct {
 	Unreached   string    // likely reason why the last dial failed; empty if it succeeded or the reason is unknown
 	Refused     bool      // whether that reason is a closed port
 	NoPeer      bool      // whether that reason is a program that answers in another protocol
-	Failed      bool      // whether it is not connected, although the node has already dialled it
+	Failed      bool      // whether it is not connected, although the node has already dialled it, or because it has banned it
 }
 
 // Reasons why a peer is useless to us although it answers.
@@ -48,7 +48,7 @@ func (n *Network) PersistentPeers() []PersistentPeer {
 		if !connected {
 			w.Trouble, w.Unreached = t.trouble, t.unreached
 			w.Refused, w.NoPeer = t.unreached == causeRefused, t.unreached == causeNoPeer
-			w.Failed = t.failures > 0
+			w.Failed = t.failures > 0 || n.gater.banned(t.id, t.addr)
 		}
 		if n.connected.isIdentifyOverdue(id) {
 			w.Unreached = causeSlowLink
