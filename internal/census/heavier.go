@@ -44,11 +44,17 @@ func (c *Census) HeavierChains() (list []LocalNode) {
 // proof that final blocks can conflict.
 func (c *Census) CompareChains(t Tree, trustsFinal bool, noted map[chain.Hash]NotedBlocks) {
 	c.forks = map[chain.Hash]Fork{}
-	for tip, blocks := range noted {
+	for p := range c.local {
+		if !c.hasHeavierChain(p) {
+			continue
+		}
+		n := c.lastChainOf(p)
+		blocks := NotedBlocks{n.Height: [8]byte(n.Tip[:])} // of a later claim, only the tip is known
+		maps.Copy(blocks, noted[n.Tip])
 		f := c.findFork(blocks)
-		f.LacksFinal = trustsFinal && (!t.Allowed(tip) || c.contradicts(blocks, t.Final()))
+		f.LacksFinal = trustsFinal && (!t.Allowed(n.Tip) || c.contradicts(blocks, t.Final()))
 		f.Rejected = c.hasInvalidBlock(t, blocks)
-		c.forks[tip] = f
+		c.forks[n.Tip] = f
 	}
 }
 
@@ -111,11 +117,23 @@ func (c *Census) lastChainOf(p node.Peer) LocalNode {
 	if n.Stopped {
 		return n
 	}
-	if r.Heard >= n.NotedAt && r.Work.Cmp(n.Work) > 0 { // the node may have left the chain of an older claim
+	if c.supersedes(r, n) {
 		n.Tip, n.Height, n.Work = r.Tip, r.Height, r.Work
 	}
 	n.StoppedAt = max(n.NotedAt, r.Heard)
 	return n
+}
+
+// supersedes reports whether the last claim of a killed node says more about its chain than its note.
+func (c *Census) supersedes(r *Record, n LocalNode) bool {
+	switch {
+	case r.Heard < n.NotedAt: // the node may have left the chain of an older claim
+		return false
+	case r.Work.Cmp(n.Work) <= 0:
+		return false
+	}
+	_, known := c.chain.Ancestor(r.Tip, r.Height) // a tip without its headers shows no block
+	return known
 }
 
 // canWin reports whether a local node that does not run has a heavier chain that this node, or another one that counts,

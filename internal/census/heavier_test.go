@@ -142,8 +142,8 @@ func (c *countingTree) Invalid(chain.Hash) bool {
 }
 
 func TestCompareChainsSkipsValidBranches(t *testing.T) {
-	tree, id := &countingTree{forked: newForked(stranger(), 0, 0)}, blockAt(1)
-	tree.CompareChains(tree, true, map[chain.Hash]NotedBlocks{{}: {1: [8]byte(id[:])}})
+	tree, id := &countingTree{forked: newForked(stranger().beside(stoppedAt(60)), 0, 0)}, blockAt(1)
+	tree.CompareChains(tree, true, map[chain.Hash]NotedBlocks{blockAt(60): {1: [8]byte(id[:])}})
 	if tree.asked > 0 {
 		t.Error("each side branch costs a lookup for each noted block")
 	}
@@ -202,28 +202,44 @@ func TestReasonOfKilledNode(t *testing.T) {
 	}
 }
 
+// claiming returns an observer at the height 35, which has heard ann claim a block of the side branch.
+func claiming(height uint64, heard chain.Time) *observer {
+	o := knowing(Record{Heard: heard, Tip: sideBlockAt(height), Height: height, Work: chain.NewWork(1 + height)})
+	o.height = 35
+	return o
+}
+
 func TestMemberOfKilledNodeHasOnlyALaterAndHeavierClaim(t *testing.T) {
-	stopped := stoppedAt(60)
+	stopped := stoppedAt(43)
 	stopped.NotedAt = recently
 	for name, c := range map[string]struct {
-		local         LocalNode
-		heard         chain.Time
-		claimed, want uint64
+		*observer
+		local LocalNode
+		want  uint64
 	}{
-		"later and heavier": {killedAt(60), start, 61, 61},
-		"older":             {killedAt(60), longAgo, 61, 60},
-		"lighter":           {killedAt(60), start, 59, 60},
-		"a clean stop":      {stopped, start, 61, 60},
+		"later and heavier": {claiming(45, start), killedAt(43), 45},
+		"older":             {claiming(45, longAgo), killedAt(43), 43},
+		"lighter":           {claiming(45, start), killedAt(46), 46},
+		"an unknown tip":    {claiming(46, start), killedAt(43), 43},
+		"a clean stop":      {claiming(45, start), stopped, 43},
 	} {
-		r := Record{Heard: c.heard, Tip: blockAt(c.claimed), Height: c.claimed, Work: chain.NewWork(1 + c.claimed)}
-		if m := knowing(r).beside(c.local).member("ann"); m.Tip != blockAt(c.want) || m.Height != c.want || m.Expires != 0 {
+		m := newForked(c.beside(onSideBranch(c.local)), 0, 0).compare(true, 30).member("ann")
+		if m.Tip != sideBlockAt(c.want) || m.Height != c.want || m.Expires != 0 || (m.Fork.SharedHeight == 30) == (c.want == 45) {
 			t.Errorf("%s: the member is %+v", name, m)
 		}
 	}
 }
 
+func TestLaterClaimDoesNotHideThatAChainCannotWin(t *testing.T) {
+	for _, claimed := range []uint64{45, 46} { // this node knows only the first
+		o := claiming(claimed, start).beside(onSideBranch(killedAt(43)))
+		newForked(o, 0, 42).compare(true, 43).wantReason(t, "ann", Vanished)
+	}
+}
+
 func TestHeavierChainsOmitsHarmlessNodes(t *testing.T) {
-	if got := stranger().beside(killedAt(50)).HeavierChains(); len(got) != 0 {
-		t.Errorf("the driver must read %+v", got)
+	o := newForked(stranger().beside(killedAt(50)), 0, 0).compare(true)
+	if got := o.HeavierChains(); len(got) != 0 || len(o.forks) != 0 {
+		t.Errorf("the driver must read %+v, and the forks are %+v", got, o.forks)
 	}
 }

@@ -104,6 +104,9 @@ func TestWriteOfAStopOutlastsTheLeftoversOfACrash(t *testing.T) {
 func TestUpdateReusesItsFiles(t *testing.T) {
 	dir := newFolder(t)
 	must(t, Note{}.Write(dir))
+	if spare := testfile.Read(t, filepath.Join(dir, spareFile)); !json.Valid(spare) {
+		t.Errorf("before the first update, the spare has %q", spare)
+	}
 	first := filepath.Join(dir, "first")
 	if err := os.Link(filepath.Join(dir, tipFile), first); err != nil {
 		t.Skip("needs hard links: ", err)

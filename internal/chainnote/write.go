@@ -43,8 +43,12 @@ func (n Note) Write(dir string) error {
 	}
 	if err != nil {
 		_ = os.Remove(path) // the first error is the cause
+		return err
 	}
-	return err
+	if n.Stopped {
+		return nil
+	}
+	return atomicfile.Write(filepath.Join(dir, spareFile), raw) // a file that Update created could be empty after a power failure
 }
 
 // Update replaces the note of a running node, after a call of Write. It does not wait for the disk, so a power failure

@@ -42,6 +42,8 @@ type Keeper struct {
 	cfg  Config
 	db   *store.Badger
 	last chainnote.Note // as last written
+
+	isBehind bool // whether the last read or write has failed
 }
 
 // newKeeper writes nothing. A chain that has been a class's remains so, whatever the flags of this start, because its
@@ -82,7 +84,9 @@ func (k *Keeper) read() (note chainnote.Note, err error) {
 }
 
 func (k *Keeper) write(note chainnote.Note) {
-	k.report(note.Write(k.cfg.Dir))
+	err := note.Write(k.cfg.Dir)
+	k.report(err)
+	k.isBehind = err != nil
 	k.cfg.Owner.AnnounceChange()
 }
 
@@ -92,19 +96,22 @@ func (k *Keeper) Follow(ctx context.Context, moved func() <-chan struct{}) {
 		next := moved()
 		k.update()
 		pause := noteEvery
-		if k.last.Height == 0 { // the user's next command may already need block 1
+		if k.last.Height == 0 && !k.isBehind { // the user's next command may already need block 1
 			pause = 0
 		}
-		running = waitFor(ctx, time.After(pause)) && waitFor(ctx, next)
+		running = waitFor(ctx, time.After(pause)) && (k.isBehind || waitFor(ctx, next))
 	}
 }
 
 func (k *Keeper) update() {
 	note, err := k.read()
-	if err != nil || note == k.last {
+	if err == nil && (note != k.last || k.isBehind) {
+		err = note.Update(k.cfg.Dir)
+	}
+	k.report(err)
+	if k.isBehind = err != nil; k.isBehind {
 		return
 	}
-	k.report(note.Update(k.cfg.Dir))
 	if note.First != k.last.First { // it decides which nodes may connect
 		k.cfg.Owner.AnnounceChange()
 	}
