@@ -106,11 +106,11 @@ func (r *Request) selectLargestFirst(coins []chain.Coin, due chain.Amount) ([]ch
 // tooManyCoinsError returns the error for a payment that needs more coins than fit into one transaction. It says how
 // much the n largest coins, which do fit, can pay.
 func (r *Request) tooManyCoinsError(coins []chain.Coin, n int, due chain.Amount) error {
-	fee := r.feeForSize(r.txSize(n, len(r.To)))
-	if all := cappedSum(r.Unlisted, coins); !r.All && all < due {
-		return &NotEnough{Have: all, Need: due + fee}
+	need := due + r.feeForSize(r.txSize(len(coins), len(r.To))) // several payments cost at least as much
+	if all := cappedSum(r.Unlisted, coins); !r.All && all < need {
+		return &NotEnough{Have: all, Need: need}
 	}
-	fitting := cappedSum(0, coins[:n])
+	fitting, fee := cappedSum(0, coins[:n]), r.feeForSize(r.txSize(n, len(r.To)))
 	return fmt.Errorf("%w of %d bytes: the largest %d of them pay at most %v CRN; pay that, then the rest",
 		ErrTooManyCoins, r.maxSize(), n, fitting-min(fitting, fee))
 }

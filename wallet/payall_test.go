@@ -43,6 +43,10 @@ func TestBuildAndBuildAllKeepToTheBlocksOfTheNetwork(t *testing.T) {
 	if _, _, err := wallet.Build(r); !errors.Is(err, wallet.ErrTooManyCoins) {
 		t.Errorf("170 coins: %v", err)
 	}
+	r.To = pay(180*chain.CRN - 1)
+	if _, _, err := wallet.Build(r); !errors.Is(err, wallet.ErrNotEnough) {
+		t.Errorf("all coins, without their fees: %v", err)
+	}
 	r.To = pay(0)
 	list, err := wallet.BuildAll(r)
 	if err != nil || len(list) != 2 || list[0].Size > mempool.BlockRoom(p) || list[0].Inputs+list[1].Inputs != 180 {

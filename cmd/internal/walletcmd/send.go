@@ -228,7 +228,7 @@ func (o *sendOptions) withRemedy(s *spender, err error, order *paymentOrder) err
 // needsImmatureCoins reports whether immature coins would make up for more than the fee. amount is 0 with --all.
 func needsImmatureCoins(short *wallet.NotEnough, amount chain.Amount) bool {
 	lacksOnlyFee := amount > 0 && short.Have >= amount
-	return !lacksOnlyFee && short.Immature > 0 && short.Have+short.Immature >= short.Need
+	return !lacksOnlyFee && short.WaitingHelps()
 }
 
 // withSourceOfBlocks adds to the advice to wait for some blocks why they will not come, if the node knows a reason.
