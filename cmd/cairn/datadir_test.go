@@ -53,5 +53,5 @@ func TestDataDirDeterminesNetwork(t *testing.T) {
 	edited.Maturity, edited.InitialSubsidy = maturity, chain.CRN
 	write()
 	run("node", "--data-dir", dir, "--network-file", "network.json").Expect(t, cmdutil.ExitFailure,
-		"subsidy was 50.00000000 and is now 1.00000000")
+		"subsidy was 5000000000 and is now 100000000") // in grains, as in the file
 }

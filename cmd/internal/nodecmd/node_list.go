@@ -62,7 +62,7 @@ func listNodes(env *cmdutil.Env, _ []string) error {
 		return err
 	}
 	states := fetchStates(env, nodes)
-	return env.Show(states, func(out io.Writer) { printStates(out, states, env.Target().NetworkFlags()) })
+	return env.Show(states, func(out io.Writer) { printStates(out, states, firstStart(env)) })
 }
 
 // fetchStates queries nodes concurrently, so that the timeouts of suspended ones do not add up.
@@ -109,10 +109,15 @@ func fetchState(env *cmdutil.Env, n localnode.Node) nodeState {
 	return s
 }
 
-// printStates prints a table of nodes. network has the flags that have selected their network.
-func printStates(out io.Writer, states []nodeState, network string) {
+// firstStart returns the command for a user who has no nodes on the network of the command line.
+func firstStart(env *cmdutil.Env) string {
+	return "cairn node start --mine" + env.Target().NetworkFlags()
+}
+
+// printStates prints a table of nodes, or the given command if there are none.
+func printStates(out io.Writer, states []nodeState, start string) {
 	if len(states) == 0 {
-		fmt.Fprintf(out, "you have no nodes yet: `cairn node start --mine%s` starts one\n", network)
+		fmt.Fprintf(out, "you have no nodes yet: `%s` starts one\n", start)
 		return
 	}
 	var table, pages cmdutil.Table
