@@ -68,6 +68,9 @@ func (d *Daemon) addChainConditions(v eventloop.View, c *stall.Conditions) {
 	tip := v.Chain().Best()
 	c.Height, c.Idle = tip.Height, (v.Now() - d.progress.In(v).tipSince).Seconds()
 	c.Outvoted = isOutvoted(v)
+	if d.p.Validators != nil {
+		c.Unfinal = tip.Height - min(v.Chain().Final().Height, tip.Height)
+	}
 	c.BlockWork, _ = new(big.Float).SetInt(chain.NextBits(d.p, tip).Work().Big()).Float64()
 	if tip.Height >= 2 { // block 1 may be mined years after the genesis block
 		c.LastGap = int64(tip.Gap)

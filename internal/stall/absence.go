@@ -64,7 +64,7 @@ func (f Facts) cureOf(away group) cure {
 		case !n.Running && p.Heavier:
 			return cure{who + "has stopped with a heavier chain", f.bringBack(n), f.costOfStart(n)}
 		case !n.Running:
-			return cure{why: who + "has stopped", steps: f.bringBack(n)}
+			return cure{who + "has stopped", f.bringBack(n), f.costOfVotes()}
 		case n.Off:
 			return cure{why: who + "is cut off", steps: steps{command("cairn peers on" + n.Selector)}}
 		case n.Ban != "":

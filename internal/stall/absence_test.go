@@ -1,6 +1,9 @@
 package stall
 
-import "testing"
+import (
+	"strings"
+	"testing"
+)
 
 const (
 	idPrefix = "12D3KooW-id-of-"
@@ -117,5 +120,15 @@ func TestOfDoesNotBlameAPeerWhoseClaimsAreRelayed(t *testing.T) {
 	relayed := func(w *world) { w.peer("ben").Relayed = true }
 	if c := causeAfter([]change{vanishes("ben"), relayed}); c != nil {
 		t.Errorf("%+v", c)
+	}
+}
+
+func TestCostOfVotesNamesTheBlocksThatAreNotFinal(t *testing.T) {
+	for unfinal, want := range map[uint64]string{0: "", 41: ", which may undo up to 41 blocks"} {
+		f := Facts{Conditions: Conditions{Unfinal: unfinal}}
+		f.Neighbours = []Neighbour{{ID: "BEN", Start: "cairn node start ben"}}
+		if got := f.cureOf(group{{ID: "BEN"}}); got.steps == nil || !strings.HasPrefix(got.cost, want) || want == "" && got.cost != "" {
+			t.Errorf("with %d blocks that are not final, the cure is %+v", unfinal, got)
+		}
 	}
 }

@@ -46,6 +46,7 @@ type Conditions struct {
 	Sync     string `json:"sync,omitempty"`      // progress of the download of a branch with more work
 	SyncTime int64  `json:"sync_time,omitempty"` // seconds for which it has been downloading
 	Outvoted bool   `json:"outvoted,omitempty"`  // whether the validators have chosen a block that is not on its chain
+	Unfinal  uint64 `json:"unfinal,omitempty"`   // on a network with validators, the number of its blocks that are not final
 
 	Stored *Invalid `json:"stored_invalid,omitempty"` // block of its own chain that breaks its rules, which have changed
 

@@ -32,3 +32,13 @@ func (f Facts) costOfStart(n Neighbour) (clause string) {
 	}
 	return fmt.Sprintf("%s; if you no longer need its chain, run %s instead", clause, command(n.Reset))
 }
+
+// costOfVotes returns a clause on what starting a neighbour without a heavier chain can undo, or "". A final block
+// outranks work, and a node's note does not name its final block.
+func (f Facts) costOfVotes() string {
+	if f.Unfinal == 0 {
+		return ""
+	}
+	return fmt.Sprintf(", which may undo up to %s of this node if the validators have chosen another branch",
+		english.PluralInWords(int(f.Unfinal), "block", "blocks"))
+}

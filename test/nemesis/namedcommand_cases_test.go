@@ -36,6 +36,7 @@ func TestDeletionIsNamedByWordsAndEnvironmentTogether(t *testing.T) {
 		{shell{}, "node reset --all --yes", []int{home, ben, devHome, kim}},
 		{atBen, "node reset --all --yes", []int{home, ben}},
 		{atNothing, "node reset --all --yes", nil},
+		{atNothing, "node rm home --yes", nil},
 		{atNothing, "node reset --all --network club --yes", []int{kim}},
 		{onRegtest, "network rm club --yes", []int{otherHome, kim}},
 		{shell{}, "network rm class --yes", []int{rosa, sam}},

@@ -79,7 +79,9 @@ func (h household) namedForDeletion(s shell, w words) []int {
 		return nil
 	case w.is("node", "rm") && len(w.names()) == 0 && !w.has("--data-dir"):
 		return nil
-	case w.has("--all") && s.DataDir != "" && h.selectedNetwork(s, w) == "":
+	}
+	needsNetwork := w.has("--all") || slices.Contains(w.names(), "home")
+	if needsNetwork && s.DataDir != "" && h.selectedNetwork(s, w) == "" { // the variable names a folder without a node
 		return nil
 	}
 	return slices.DeleteFunc(h.reach(s, w), func(node int) bool {

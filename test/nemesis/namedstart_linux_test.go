@@ -48,6 +48,11 @@ func (u *namedRun) startWith(node int, wanted settings) {
 		u.start(home)
 		m.Known, u.state[home].Known = true, true
 	}
+	if !m.Exists && wanted.dialsAll() { // a first start also dials the nodes that ask for no peers, or are cut off
+		for _, other := range u.state.others(node) {
+			u.state[other].Known = u.state[other].Known || u.state[other].Running
+		}
+	}
 	m.Settings = wanted
 	before := slices.Clone(u.state)
 	started := u.enter(u.prepareStart(node, wanted))

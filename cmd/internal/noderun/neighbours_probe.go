@@ -12,7 +12,7 @@ import (
 )
 
 const (
-	probesLast   = 2 * time.Second        // time for which the answers of running neighbours are reused
+	probesLast   = time.Second            // time for which the answers of running neighbours are reused, even after a cure
 	probeTimeout = 500 * time.Millisecond // a paused neighbour must not hold up this node's status
 )
 

@@ -1119,6 +1119,7 @@ export interface StallConditions {
   sync?: string
   sync_time?: number
   outvoted?: boolean
+  unfinal?: number
   stored_invalid?: StallInvalid
   on_demand?: boolean
   timed?: boolean
