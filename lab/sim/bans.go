@@ -5,7 +5,6 @@ import (
 
 	"cairn/chain"
 	"cairn/internal/timeouts"
-	"cairn/lab/history"
 	"cairn/node"
 )
 
@@ -47,9 +46,9 @@ func (h *host) countPeerFault(p node.Peer, why error) {
 // ban disconnects a peer, and dials it again once the ban has ended.
 func (h *host) ban(peer *host, why error) {
 	h.faults[peer.id] = peerFaults{bannedUntil: h.n.now + timeouts.Cooldown}
-	h.addHistoryRecord(&history.Record{
-		Kind: history.Peer, Who: peer.Name, Is: history.Banned, Why: fmt.Sprint(why), Lasts: int64(timeouts.Cooldown),
-	})
+	if w := h.n.cfg.Watch; w != nil {
+		w.Banned(int(h.id), h.n.now, peer.Name, fmt.Sprint(why))
+	}
 	if l := h.n.linkBetween(h.id, peer.id); l != nil {
 		h.n.disconnect(l)
 		h.n.scheduleAfter(timeouts.Cooldown, func() { h.n.scheduleConnect(l) })
