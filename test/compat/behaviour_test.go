@@ -75,17 +75,21 @@ var exceptions = map[string][]exception{
 		},
 	},
 	"0.7.0": {
-		{`file \.cairn/nodes/\.elsewhere/[\w.]+: it was untouched, and is created`, "a new file lets cairn node list find the node"},
+		{`file \.cairn/nodes/\.elsewhere: it was untouched, and is created`, "a new file lets cairn node list find the node"},
 		{
 			`^reorganisation: tx \$waiting: result\.convergence\.(since_)?seen: promised, and gone`,
 			"the time of a reorganisation was wrongly given as that of the payment's arrival, which is unknown",
 		},
 	},
 	"0.8.0": {
-		{`file \.cairn/nodes/\.elsewhere/`, "the name of a node's entry now includes its computer; both releases read either name"},
 		{`file \.cairn/nodes/\.changed: it was untouched, and is created`, "a new file tells running nodes of changes to the others"},
 	},
-	"0.9.0": {},
+	"0.9.0": {
+		{
+			`^(queries|reorganisation): .*conditions\.neighbours: promised, and gone`,
+			"scripts run on a copy of the nodes, and the advice wrongly named the original, which the copy has never met",
+		},
+	},
 }
 
 // The same scripts run with the previous release and with this program, on copies of one folder. They must get the

@@ -129,8 +129,9 @@ func (sh *shell) stopNode() (r reply) {
 	return r
 }
 
-// databaseFile matches the path of a database's file, and captures its folder. How many files there are is no promise.
-var databaseFile = regexp.MustCompile(`^(.*/chain)/.*`)
+// internalFile matches the path of a file whose name is no promise, and captures its folder. Those are the files of a
+// database, and the entries in the list of nodes, which are named after a temporary path.
+var internalFile = regexp.MustCompile(`^(.*/chain|.*/\.elsewhere)/.*`)
 
 // fingerprints returns the permissions and a hash of each file below a folder. A database counts as one file.
 func fingerprints(t *testing.T, root string) map[string]string {
@@ -140,7 +141,7 @@ func fingerprints(t *testing.T, root string) map[string]string {
 			return err
 		}
 		sum := sha256.Sum256(testfile.Read(t, root, name))
-		found[databaseFile.ReplaceAllString(name, "$1")] += fmt.Sprintf("%v %x ", must(entry.Info()).Mode(), sum)
+		found[internalFile.ReplaceAllString(name, "$1")] += fmt.Sprintf("%v %x ", must(entry.Info()).Mode(), sum)
 		return nil
 	})
 	if err != nil {
