@@ -5,6 +5,7 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/schnorr"
+	"cairn/mempool"
 )
 
 // maxFilled is the maximum total size of the full blocks in a run, in bytes. They stay in memory with all their coins.
@@ -12,7 +13,7 @@ const maxFilled = 100_000_000
 
 // Sizes in bytes for the payments that fill a block.
 const (
-	maxFiller  = 100_000 // the largest payment that a mempool accepts
+	maxFiller  = mempool.DefaultMaxTxSize // the largest payment that a mempool accepts, unless blocks are smaller
 	outputSize = 40
 	longCount  = 2 // bytes by which the encoded number of outputs or payments can grow
 )
@@ -29,7 +30,7 @@ func (p *play) padBlockWithPayments(b *chain.Block) error {
 	cb.Outputs[0].Value += reward.Value % parts
 	room := p.params.MaxBlock - len(b.Bytes()) - longCount
 	for _, coin := range p.maturingCoins(b) {
-		tx := filler(coin, min(room, maxFiller), b.Header.Root)
+		tx := filler(coin, min(room, maxFiller, mempool.BlockRoom(p.params)), b.Header.Root)
 		if tx == nil {
 			break
 		}
