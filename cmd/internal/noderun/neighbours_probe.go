@@ -2,6 +2,7 @@ package noderun
 
 import (
 	"context"
+	"maps"
 	"net/netip"
 	"sync"
 	"time"
@@ -12,7 +13,7 @@ import (
 )
 
 const (
-	probesLast   = time.Second            // time for which the answers of running neighbours are reused, even after a cure
+	probesLast   = 2 * time.Second        // time for which the answer of a neighbour without a problem is reused
 	probeTimeout = 500 * time.Millisecond // a paused neighbour must not hold up this node's status
 )
 
@@ -34,12 +35,24 @@ func (c *probeCache) addAnswers(list []rpc.Neighbour, nodes []Neighbour, self lo
 	defer c.mu.Unlock()
 	if time.Since(c.at) >= probesLast {
 		c.answers, c.at = askNeighbours(nodes, self), time.Now()
+	} else if blamed := c.blamed(nodes); len(blamed) > 0 { // the user may just have applied the cure
+		maps.Copy(c.answers, askNeighbours(blamed, self))
 	}
 	for i, n := range nodes {
 		if a := c.answers[n.Dir]; a != nil && n.Running {
 			list[i].Off, list[i].Ban = a.off, a.ban
 		}
 	}
+}
+
+// blamed returns the nodes that were cut off, or had banned this one, when they last answered.
+func (c *probeCache) blamed(nodes []Neighbour) (blamed []Neighbour) {
+	for _, n := range nodes {
+		if a := c.answers[n.Dir]; a != nil && *a != (probeAnswer{}) {
+			blamed = append(blamed, n)
+		}
+	}
+	return blamed
 }
 
 func askNeighbours(nodes []Neighbour, self localnode.Node) map[string]*probeAnswer {
