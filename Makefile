@@ -126,7 +126,7 @@ test: go ## run the short tests of all packages; needs only Go
 test-long: export TEST_ALL_FACILITIES := 1
 test-long: go ## run all other checks that a change must pass; as root on Debian, it installs what they need
 	@scripts/steps.sh prepare nemesis-short e2e web-test-short web-test-long web-check test-modules test-plain mutation-verdict race \
-		--beside test-pure race-build format vet staticcheck web-lint cross-check vuln
+		--beside race-build test-pure format vet staticcheck web-lint cross-check vuln
 
 lint: format vet staticcheck web-lint ## run gofumpt -extra, go vet, staticcheck, prettier, eslint and tsc
 
