@@ -50,27 +50,32 @@ type Note struct {
 // Read returns the note in a data directory. known is false if there is a database without a readable note, as versions
 // before 0.9.0 leave it. If such a version has run the node since the note was written, Stopped is false.
 func Read(dir string) (n Note, known bool) {
-	path := filepath.Join(dir, tipFile)
-	if raw, err := readStable(path); err != nil || json.Unmarshal(raw, &n) != nil {
+	raw, written, err := readStable(dir)
+	if err != nil || json.Unmarshal(raw, &n) != nil {
 		_, err := os.Stat(filepath.Join(dir, chainFolder))
 		isEmpty := errors.Is(err, fs.ErrNotExist)
 		return Note{Stopped: isEmpty}, isEmpty
 	}
-	written := modified(dir, tipFile)
 	n.NotedAt = chain.Time(written.UnixMilli())
 	n.Stopped = n.Stopped && !hasRunSince(dir, written, n.StoppedAt)
 	return n, true
 }
 
-// readStable reads a file until two reads agree. Update reuses the files that it has replaced, so a reader that was
-// suspended for two updates could otherwise see a write in progress.
-func readStable(path string) (raw []byte, err error) {
+// IsCurrent reports whether Read would still return a note that it has returned, and costs much less. It is false for a
+// clean stop, which other files can outdate.
+func (n Note) IsCurrent(dir string) bool {
+	return !n.Stopped && n.NotedAt == chain.Time(modified(dir, tipFile).UnixMilli())
+}
+
+// readStable reads the note until two reads agree, and returns when it was written. Update reuses the files that it has
+// replaced, so a reader that was suspended for two updates could otherwise see a write in progress.
+func readStable(dir string) (raw []byte, written time.Time, err error) {
 	for {
-		again, err := smallfile.Read(path)
+		again, err := smallfile.Read(filepath.Join(dir, tipFile))
 		if err != nil || bytes.Equal(again, raw) {
-			return again, err
+			return again, written, err
 		}
-		raw = again
+		raw, written = again, modified(dir, tipFile)
 	}
 }
 

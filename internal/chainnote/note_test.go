@@ -101,6 +101,27 @@ func TestWriteOfAStopOutlastsTheLeftoversOfACrash(t *testing.T) {
 	}
 }
 
+func TestIsCurrentOnlyForTheLastNoteOfARunningNode(t *testing.T) {
+	dir, earlier := newFolder(t), time.Now().Add(-time.Second)
+	first := noteOf(branch("", 9), 1)
+	must(t, first.Write(dir))
+	must(t, os.Chtimes(filepath.Join(dir, tipFile), earlier, earlier))
+	read, _ := Read(dir)
+	if !read.IsCurrent(dir) {
+		t.Error("an unchanged note is read again")
+	}
+	second := noteOf(branch("", 9), 2)
+	must(t, second.Update(dir))
+	if read.IsCurrent(dir) {
+		t.Error("the update went unnoticed")
+	}
+	second.Stopped = true
+	must(t, second.Write(dir))
+	if read, _ = Read(dir); read.IsCurrent(dir) {
+		t.Error("a stop is believed without a look at the other files")
+	}
+}
+
 func TestUpdateReusesItsFiles(t *testing.T) {
 	dir := newFolder(t)
 	must(t, Note{}.Write(dir))

@@ -74,6 +74,9 @@ func (h *neighbourhood) refreshRunning() {
 		if !n.Running {
 			break
 		}
+		if n.Chain.IsCurrent(n.Dir) {
+			continue
+		}
 		h.all[i].Chain, _ = n.ReadChain()
 		changed = changed || h.all[i].Chain != n.Chain
 	}
