@@ -103,12 +103,11 @@ func (c *Census) hasInvalidBlock(t Tree, blocks NotedBlocks) bool {
 // hasHeavierChain reports whether a local node does not run, and has noted more work than this node has. The note of a
 // killed node is a lower bound.
 func (c *Census) hasHeavierChain(p node.Peer) bool {
-	switch n := c.factsOn(p); {
-	case n.Running, c.isConnected(p), c.lookUp(p).State == Dismissed:
+	if c.isConnected(p) || c.lookUp(p).State == Dismissed {
 		return false
-	default:
-		return n.Work.Cmp(c.chain.Best().Work) > 0
 	}
+	n := c.factsOn(p)
+	return !n.Running && n.Work.Cmp(c.chain.Best().Work) > 0
 }
 
 // lastChainOf returns a local node that does not run, with the last chain that it is known to have had.
