@@ -96,11 +96,13 @@ func (c *computers) writeNames() (file string) {
 	return file
 }
 
+// home returns a computer's home directory, which is also its data directory. Nodes that shared a home would take each
+// other for those of one user, and keep apart.
 func (c *computers) home(i int) string { return filepath.Join(c.dir, fmt.Sprint(i)) }
 
 func (c *computers) node(i int, args ...string) {
 	c.t.Helper()
-	c.stop[i] = launch(c.t, c.all[i], c.home(i)+".log", append([]string{"node", "--data-dir", c.home(i)}, args...))
+	c.stop[i] = launch(c.t, c.all[i], c.home(i), c.home(i)+".log", append([]string{"node", "--data-dir", c.home(i)}, args...))
 }
 
 // code returns the code that the first node prints.
@@ -121,7 +123,7 @@ func (c *computers) ask(i int, call ...string) string {
 	c.t.Helper()
 	ctx, cancel := context.WithTimeout(c.t.Context(), 20*time.Second)
 	defer cancel()
-	answer, _ := output(ctx, c.t, c.all[i], append([]string{"rpc", "--data-dir", c.home(i)}, call...))
+	answer, _ := output(ctx, c.t, c.all[i], c.home(i), append([]string{"rpc", "--data-dir", c.home(i)}, call...))
 	return answer
 }
 

@@ -9,7 +9,6 @@ import (
 	"flag"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"testing"
 	"time"
@@ -154,11 +153,11 @@ func (h *hosts) start(i int) {
 			args = append(args, "--peer", fmt.Sprintf("/ip4/%s/tcp/%d/p2p/%s", h.all[j].Address(), other.P2P, other.Peer))
 		}
 	}
-	launch(h.t, h.all[i], filepath.Join(n.Dir, "log"), args)
+	launch(h.t, h.all[i], n.Dir, filepath.Join(n.Dir, "log"), args)
 }
 
 // launch starts a node on a computer. It stops with the test, or when the caller calls stop.
-func launch(t *testing.T, on *labtest.Host, logFile string, args []string) (stop func()) {
+func launch(t *testing.T, on *labtest.Host, home, logFile string, args []string) (stop func()) {
 	t.Helper()
 	log, err := os.Create(logFile)
 	if err != nil {
@@ -171,14 +170,14 @@ func launch(t *testing.T, on *labtest.Host, logFile string, args []string) (stop
 			t.Logf("%s:\n%s", logFile, text[max(0, len(text)-1500):])
 		}
 	})
-	c := exec.Command(cairntest.Program(t), args...)
+	c := testproc.Command(context.Background(), home, cairntest.Program(t), args...)
 	c.Stdout, c.Stderr = log, log
 	return on.Launch(c)
 }
 
 // output runs a command on a computer, and returns its standard output.
-func output(ctx context.Context, t *testing.T, on *labtest.Host, args []string) (string, error) {
-	return on.Output(exec.CommandContext(ctx, cairntest.Program(t), args...))
+func output(ctx context.Context, t *testing.T, on *labtest.Host, home string, args []string) (string, error) {
+	return on.Output(testproc.Command(ctx, home, cairntest.Program(t), args...))
 }
 
 // ask calls a method of a node from inside its namespace.
@@ -186,7 +185,7 @@ func (h *hosts) ask(i int, out any, call ...string) error {
 	n := h.lab.Nodes[i]
 	ctx, cancel := context.WithTimeout(h.t.Context(), 20*time.Second)
 	defer cancel()
-	raw, err := output(ctx, h.t, h.all[i], append([]string{"rpc", "--json", "--data-dir", n.Dir, "--rpc", n.RPC}, call...))
+	raw, err := output(ctx, h.t, h.all[i], n.Dir, append([]string{"rpc", "--json", "--data-dir", n.Dir, "--rpc", n.RPC}, call...))
 	if err != nil {
 		return err
 	}

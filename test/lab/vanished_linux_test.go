@@ -92,7 +92,7 @@ func (c *computers) payOneself(i int) (id string) {
 // try runs a command on a computer, and returns its standard output.
 func (c *computers) try(i int, args ...string) (string, error) {
 	c.t.Helper()
-	return output(c.t.Context(), c.t, c.all[i], append(args, "--data-dir", c.home(i)))
+	return output(c.t.Context(), c.t, c.all[i], c.home(i), append(args, "--data-dir", c.home(i)))
 }
 
 // run is like try, but ends the test if the command fails.
