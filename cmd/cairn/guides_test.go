@@ -3,6 +3,8 @@
 package main_test
 
 import (
+	"encoding/json"
+	"fmt"
 	"regexp"
 	"slices"
 	"strconv"
@@ -11,6 +13,7 @@ import (
 
 	"cairn/chain"
 	"cairn/internal/testproc"
+	"cairn/rpc"
 )
 
 // A reader types the commands of a guide's transcript, and compares their output with the page.
@@ -31,8 +34,8 @@ var (
 // follow types a transcript. A command may fail only if the next one asks for its exit code.
 func (r *reader) follow(steps []step) {
 	for i, s := range steps {
-		if hidden, ok := hiddenSteps[s.command]; ok {
-			r.enter(hidden)
+		if s.command == "cairn peers on --node ben" {
+			r.awaitHeavierBranch("ben")
 		}
 		line := strings.NewReplacer(append(r.ids, "29421", r.port)...).Replace(s.command)
 		output := r.typeUntilSettled(line, s.output)
@@ -51,6 +54,22 @@ func (r *reader) follow(steps []step) {
 			r.ids = append(r.ids, shown[1], sent[1], shown[1][:8], sent[1][:8])
 		}
 	}
+}
+
+// awaitHeavierBranch waits until a node that is cut off has more work than home, and will keep its lead. On a busy
+// computer, all cores are no faster than home's throttled miner, so that miner stops first.
+func (r *reader) awaitHeavierBranch(node string) {
+	r.enter("cairn mine stop")
+	r.until(node+" has more work than home", func() bool { return r.work(node).Cmp(r.work("home")) > 0 })
+	// The stopped miner may still deliver a block that it had just found.
+	r.enter(fmt.Sprintf("cairn rpc waitforblockheight $(($(cairn rpc getblockcount --node %[1]s) + 2)) --node %[1]s", node))
+}
+
+// work returns the total work of a node's best chain.
+func (r *reader) work(node string) chain.Work {
+	var info rpc.ChainInfo
+	r.must(json.Unmarshal([]byte(r.enter("cairn rpc getblockchaininfo --node "+node)), &info))
+	return info.Work
 }
 
 // typeUntilSettled types a line, and repeats a query until its output has the shape that the page shows.

@@ -89,8 +89,6 @@ func TestHasShape(t *testing.T) {
 var hiddenSteps = map[string]string{
 	// node3 has stopped mining, so this decides which branch wins.
 	"cairn lab heal --wait": "cairn rpc waitforblockheight $(($(cairn rpc getblockcount --node node3) + 3)) --node node1",
-	// Ben's branch must have more work, also on a slow computer.
-	"cairn peers on --node ben": "cairn rpc waitforblockheight $(($(cairn rpc getblockcount) + 8)) --node ben",
 }
 
 // runSteps runs a transcript in one shell, after the given setup, and compares each command's output with the page.
