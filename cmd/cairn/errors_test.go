@@ -107,6 +107,7 @@ func TestInvalidConfigGivesClearErrors(t *testing.T) {
 	testfile.Write(t, "list.toml", "json = [true]\n")
 	testfile.Write(t, "broken.toml", "network = \"dev\"\nrpc = \n")
 	testfile.Write(t, "network.json", "words that are no network\n")
+	testfile.Write(t, "moon.toml", "json = false\nnetwork = \"moon\"\n")
 	cmdtest.ExpectFailures(t, run, []cmdtest.Failure{
 		{
 			"version --config none.toml", cmdutil.ExitFailure,
@@ -127,10 +128,15 @@ func TestInvalidConfigGivesClearErrors(t *testing.T) {
 			[]string{"broken.toml, line 2, column 7: ", "write KEY = VALUE, with strings in quotes"},
 		},
 		{"node --network-file network.json", cmdutil.ExitFailure, []string{"network.json", "a valid example"}},
+		{"status --config moon.toml", cmdutil.ExitFailure, []string{`moon.toml, line 2: network = moon: no network is called "moon"`}},
 	})
 	t.Setenv("CAIRN_THREADS", "x")
-	cmdtest.ExpectFailures(t, run,
-		[]cmdtest.Failure{{"mine start", cmdutil.ExitFailure, []string{"CAIRN_THREADS = x: expected a whole number"}}})
+	t.Setenv("CAIRN_NETWORK", "moon")
+	cmdtest.ExpectFailures(t, run, []cmdtest.Failure{
+		{"mine start", cmdutil.ExitFailure, []string{"CAIRN_THREADS = x: expected a whole number"}},
+		{"status", cmdutil.ExitFailure, []string{`CAIRN_NETWORK = moon: no network is called "moon"`}},
+		{"status --network mars", cmdutil.ExitFailure, []string{`cairn: no network is called "mars"`}},
+	})
 }
 
 func TestCommandsFailClearlyWhenNoNodeRuns(t *testing.T) {

@@ -62,7 +62,8 @@ func Read(dir string) (n Note, known bool) {
 }
 
 // IsCurrent reports whether Read would still return a note that it has returned, and costs much less. It is false for a
-// clean stop, which other files can outdate.
+// clean stop, which other files can outdate. It compares file times, and so misses a second update within their
+// resolution, which is 2 s on FAT: callers must also call Read from time to time.
 func (n Note) IsCurrent(dir string) bool {
 	return !n.Stopped && n.NotedAt == chain.Time(modified(dir, tipFile).UnixMilli())
 }

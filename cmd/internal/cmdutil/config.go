@@ -31,6 +31,8 @@ const (
 	// comesFrom is the key of a flag annotation, which contains the source of the flag's value. It is not set for values
 	// from the command line.
 	comesFrom = "comes-from"
+	// writtenAs is the key of a flag annotation, which contains target.Setting.Key.
+	writtenAs = "written-as"
 	// overrides is the key of a flag annotation, which is set if the config file has another value for the flag.
 	overrides = "overrides"
 	// wasRead is the key of an annotation of the flag --config, which contains the path of the file that was read.
@@ -132,6 +134,7 @@ func (s source) fillFlag(cmd *cobra.Command, f *pflag.Flag) error {
 			if err := set(f, v, s.from); err != nil {
 				return fmt.Errorf("%s = %v: %w", s.name(key), v, err)
 			}
+			annotate(f, writtenAs, s.name(key))
 		}
 		break
 	}

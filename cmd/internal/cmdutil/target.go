@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -52,6 +53,7 @@ func (env *Env) Request() target.Request {
 		s.Flag = name
 		if f := env.flags.Lookup(name); f != nil {
 			s.Value, s.From, s.IsPath = f.Value.String(), sourceOf(f), IsPath(f)
+			s.Key = strings.Join(f.Annotations[writtenAs], "")
 		}
 	}
 	return r

@@ -78,7 +78,8 @@ func (t Target) NamedNetwork() (*chain.Params, error) {
 	if path == "" {
 		p, err := localnode.Network(name)
 		if errors.Is(err, localnode.ErrNoNetwork) {
-			err = Usagef("%w; create one with `cairn network new NAME`, name a node's directory with --data-dir, or give its --network-file", err)
+			err = Usagef("%w; create one with `cairn network new NAME`, name a node's directory with --data-dir, or give its --network-file",
+				t.Network.blame(err))
 		}
 		return p, err
 	}

@@ -34,6 +34,7 @@ type Setting struct {
 	Value  string
 	From   Source
 	IsPath bool
+	Key    string // the variable, or the file's line and key, that has set the value; "" for other sources
 }
 
 // IsSet reports whether the value is not the default.
@@ -44,7 +45,15 @@ func (s Setting) IsTyped() bool { return s.From == FromCommandLine }
 
 func (s Setting) outranks(other Setting) bool { return s.From.precedence() > other.From.precedence() }
 
-func (s *Setting) override(value string) { s.Value, s.From = value, FromNode }
+// blame adds the setting's key to an error about its value, because the command line does not show that key.
+func (s Setting) blame(err error) error {
+	if s.Key == "" {
+		return err
+	}
+	return fmt.Errorf("%s = %s: %w", s.Key, s.Value, err)
+}
+
+func (s *Setting) override(value string) { s.Value, s.From, s.Key = value, FromNode, "" }
 
 func (s *Setting) overrideUnlessTyped(value string) {
 	if !s.IsTyped() {
