@@ -153,12 +153,13 @@ func load(t testing.TB, p *chain.Params, s testStore, seed uint64) *model {
 		if err != nil {
 			t.Fatalf("body of %v: %v", e.State.ID, err)
 		}
-		stone, err := w.connect(w.stones[e.Header.Prev], chaintest.Check(p, body.Block()))
+		checked := chaintest.Check(p, body.Block())
+		stone, err := w.connect(w.stones[e.Header.Prev], checked)
 		if err != nil {
 			t.Fatalf("stored block %v: %v", e.State.ID, err)
 		}
 		w.keep(stone)
-		w.txs = append(w.txs, body.Block().Txs...)
+		w.txs = append(w.txs, checked.Txs()...)
 	}
 	tip, err := s.Tip()
 	if err != nil {

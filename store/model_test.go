@@ -8,6 +8,7 @@ import (
 	"math/rand/v2"
 	"reflect"
 	"slices"
+	"sync"
 	"testing"
 
 	"cairn/chain"
@@ -68,7 +69,7 @@ type model struct {
 	stones map[chain.Hash]*modelBlock
 	order  []*modelBlock // as stored
 	tip    *modelBlock
-	txs    []*chain.Tx // ever made, to be put on several branches
+	txs    []chain.CheckedTx // ever made, to be put on several branches
 }
 
 func newModel(p *chain.Params, seed uint64) *model {
@@ -108,19 +109,26 @@ func (w *model) connect(parent *modelBlock, body chain.CheckedBlock) (*modelBloc
 func (w *model) grow(parent *modelBlock) *modelBlock {
 	scratch := maps.Clone(parent.coins)
 	height := parent.entry.State.Height + 1
-	var txs []*chain.Tx
+	var txs []chain.CheckedTx
 	for _, t := range w.txs[max(0, len(w.txs)-4):] { // what other branches hold
-		if w.spend(scratch, t, height) {
+		if w.spend(scratch, t.Tx(), height) {
 			txs = append(txs, t)
 		}
 	}
 	for range w.rnd.IntN(4) {
-		if t := w.payment(scratch, height); t != nil && w.spend(scratch, t, height) {
+		if t, ok := w.payment(scratch, height); ok && w.spend(scratch, t.Tx(), height) {
 			w.txs, txs = append(w.txs, t), append(txs, t)
 		}
 	}
-	plan := chaintest.Plan{Pay: w.anyone(), Name: string(rune('a' + w.rnd.IntN(26))), Txs: txs}
-	body := chaintest.Check(w.p, chaintest.Block(w.p, parent.entry.State, plan))
+	plan := chaintest.Plan{Pay: w.anyone(), Name: string(rune('a' + w.rnd.IntN(26)))}
+	for _, t := range txs {
+		plan.Txs = append(plan.Txs, t.Tx())
+	}
+	b := chaintest.Block(w.p, parent.entry.State, plan)
+	body, err := chain.CheckBlock(w.p, b.Header, b.Coinbase, txs)
+	if err != nil {
+		panic(err)
+	}
 	if known := w.stones[body.ID()]; known != nil {
 		return known
 	}
@@ -150,15 +158,30 @@ func (w *model) spend(coins chain.Coins, t *chain.Tx, height uint64) bool {
 	return true
 }
 
-func (w *model) payment(coins chain.Coins, height uint64) *chain.Tx {
+// payment spends a random mature coin. It reports false if there is none.
+func (w *model) payment(coins chain.Coins, height uint64) (chain.CheckedTx, bool) {
 	list := slices.DeleteFunc(sortedCoins(coins), func(c chain.Coin) bool { return !w.p.Mature(c, height) || c.Value < 100 })
 	if len(list) == 0 {
-		return nil
+		return chain.CheckedTx{}, false
 	}
-	c := list[w.rnd.IntN(len(list))]
-	owner := slices.Index(chain.Prefunded(), c.Owner)
-	outs := []chain.Output{{Value: c.Value / 3, To: w.anyone()}, {Value: c.Value / 4, To: w.anyone()}}
-	return chaintest.Pay(w.p, c, chaintest.Key(owner), 10, outs...)
+	return signedPayment(w.p, list[w.rnd.IntN(len(list))], w.anyone(), w.anyone()), true
+}
+
+// signedPayments caches the results of signedPayment. Many tests replay a seed, and would otherwise spend most of their
+// time on the same signatures.
+var signedPayments sync.Map
+
+// signedPayment returns a transaction that pays a third of a coin to one address, and a quarter to another.
+func signedPayment(p *chain.Params, c chain.Coin, first, second chain.Address) chain.CheckedTx {
+	key := [...]any{p.GenesisID(), c.OutPoint, first, second}
+	if tx, ok := signedPayments.Load(key); ok {
+		return tx.(chain.CheckedTx)
+	}
+	owner := chaintest.Key(slices.Index(chain.Prefunded(), c.Owner))
+	outs := []chain.Output{{Value: c.Value / 3, To: first}, {Value: c.Value / 4, To: second}}
+	tx := chaintest.CheckTx(p, chaintest.Pay(p, c, owner, 10, outs...))
+	signedPayments.Store(key, tx)
+	return tx
 }
 
 func sortedCoins(coins chain.Coins) []chain.Coin {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -14,7 +15,7 @@ import (
 
 // answers is all that can be asked about blocks, transactions and addresses, as
 // text.
-func answers(t *testing.T, s querier, blocks []*modelBlock, txs []*chain.Tx) string {
+func answers(t *testing.T, s querier, blocks []*modelBlock, txs []chain.CheckedTx) string {
 	t.Helper()
 	var all strings.Builder
 	note := func(answer any, err error) { fmt.Fprintf(&all, "%v %v\n", answer, err) }
@@ -33,8 +34,8 @@ func answers(t *testing.T, s querier, blocks []*modelBlock, txs []*chain.Tx) str
 	}
 	for _, tx := range txs {
 		note(s.TxBlocks(tx.ID()))
-		note(s.Spenders(tx.Inputs[0].Prev))
-		note(s.Coins([]chain.OutPoint{tx.Inputs[0].Prev}))
+		note(s.Spenders(tx.Tx().Inputs[0].Prev))
+		note(s.Coins([]chain.OutPoint{tx.Tx().Inputs[0].Prev}))
 	}
 	for i := range 10 {
 		note(s.Owned(chaintest.Address(i)))
@@ -53,7 +54,7 @@ func readsOneMoment(t *testing.T, _ *model, s testStore) {
 		for range 6 {
 			commit(t, s, w.act()...)
 		}
-		blocks, txs := append([]*modelBlock(nil), w.order...), append([]*chain.Tx(nil), w.txs...)
+		blocks, txs := slices.Clone(w.order), slices.Clone(w.txs)
 		want := answers(t, s, blocks, txs)
 		r := reader(t, s)
 		var meanwhile sync.WaitGroup
