@@ -13,6 +13,7 @@ import (
 
 	"cairn/atomicfile"
 	"cairn/internal/filelock"
+	"cairn/internal/oserr"
 	"cairn/store/salvage"
 )
 
@@ -69,5 +70,27 @@ func TestAtomicWriteKeepsOldFileIfReaderNeverCloses(t *testing.T) {
 	must(t, err)
 	if left := atomicfile.Leftovers(path); string(content) != "old" || len(left) > 0 {
 		t.Errorf("the file contains %q; temporary files: %v", content, left)
+	}
+}
+
+func TestRetryWhileOpenSucceedsOnceReaderHasClosed(t *testing.T) {
+	for name, change := range map[string]func(path string) error{
+		"move":   func(path string) error { return os.Rename(path, path+".moved") },
+		"delete": os.Remove,
+	} {
+		path := filepath.Join(tempDir(t), "file")
+		must(t, atomicfile.Write(path, []byte("text")))
+		reader, err := os.Open(path)
+		must(t, err)
+		var attempts []error
+		err = oserr.RetryWhileOpen(func() error {
+			defer reader.Close() // only the first attempt meets the reader
+			result := change(path)
+			attempts = append(attempts, result)
+			return result
+		})
+		if err != nil || attempts[0] == nil {
+			t.Errorf("%s: %v, after the attempts %v; only the first should fail", name, err, attempts)
+		}
 	}
 }
