@@ -167,7 +167,7 @@ func (w *model) payment(coins chain.Coins, height uint64) (chain.CheckedTx, bool
 	return signedPayment(w.p, list[w.rnd.IntN(len(list))], w.anyone(), w.anyone()), true
 }
 
-// signedPayments caches the results of signedPayment. Many tests replay a seed, and would otherwise spend most of their
+// signedPayments caches the results of signedPayment. Many tests replay a seed, and would otherwise spend much of their
 // time on the same signatures.
 var signedPayments sync.Map
 

@@ -135,6 +135,8 @@ func TestInvalidConfigGivesClearErrors(t *testing.T) {
 	cmdtest.ExpectFailures(t, run, []cmdtest.Failure{
 		{"mine start", cmdutil.ExitFailure, []string{"CAIRN_THREADS = x: expected a whole number"}},
 		{"status", cmdutil.ExitFailure, []string{`CAIRN_NETWORK = moon: no network is called "moon"`}},
+		{"wallet balance", cmdutil.ExitFailure, []string{"no wallet there", `CAIRN_NETWORK = moon: no network is called "moon"`}},
+		{"node rm home --yes", cmdutil.ExitFailure, []string{`CAIRN_NETWORK selects an unknown network: no network is called "moon"`}},
 		{"status --network mars", cmdutil.ExitFailure, []string{`cairn: no network is called "mars"`}},
 	})
 }

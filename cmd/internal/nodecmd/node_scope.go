@@ -31,6 +31,7 @@ func scopeOf(env *cmdutil.Env) *scope {
 	if len(s.variables) > 0 {
 		source = s.variables[0]
 	}
+	t.Network.Key = "" // the reason names the source, so its error need not
 	n, err := t.Node()
 	if err == nil && namesFolder && isUnlisted(n) {
 		s.reason = fmt.Sprintf("%s selects the separate node in %s", source, n.Dir)

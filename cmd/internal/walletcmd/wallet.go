@@ -52,9 +52,13 @@ func adviseOnMissingWallet(t target.Target, path string, err error) error {
 	if t.Wallet.IsSet() {
 		return err
 	}
+	next := "for a new wallet, run `cairn wallet create`"
+	if _, unknown := t.NamedNetwork(); errors.Is(unknown, localnode.ErrNoNetwork) { // that command would fail
+		next = unknown.Error()
+		err = fmt.Errorf("%w: %s; %s", wallet.ErrMissing, path, next)
+	}
 	if n, found := t.ProbableNode(func(n localnode.Node) bool { return target.Exists(n.Wallet) }); found {
-		return fmt.Errorf("%w: %s; your node %s has one: add%s; for a new wallet, run `cairn wallet create`",
-			wallet.ErrMissing, path, target.Describe(n), t.FlagsFor(n))
+		return fmt.Errorf("%w: %s; your node %s has one: add%s; %s", wallet.ErrMissing, path, target.Describe(n), t.FlagsFor(n), next)
 	}
 	if !t.DataDir.IsSet() {
 		return fmt.Errorf("%w. If you gave your node a --data-dir, give this command the same; if a name, add --node NAME", err)
