@@ -110,6 +110,7 @@ func (n *Node) startDaemonAndRPC() error {
 	if err := n.startDaemon(); err != nil {
 		return err
 	}
+	datadir.RemoveStaleRPCAddr(n.cfg.Dir)
 	if err := n.writeDataDir(); err != nil {
 		return err
 	}

@@ -2,10 +2,13 @@ package regtest
 
 import (
 	"fmt"
+	"path/filepath"
 	"testing"
 	"time"
 
+	"cairn/internal/chainnote"
 	"cairn/internal/datadir"
+	"cairn/internal/testfile"
 	"cairn/rpc"
 	"cairn/wallet"
 )
@@ -113,5 +116,29 @@ func TestRevertWaitsForProgramThatUsesWallet(t *testing.T) {
 			t.Fatal(err)
 		}
 		wantHeight(t, node, 20, "the revert")
+	}
+}
+
+func TestCommandsFindTheNodeAfterEachRestart(t *testing.T) {
+	for _, dir := range []string{"", t.TempDir()} {
+		n := startIn(t, dir)
+		node := n.Client()
+		for _, restart := range [][]any{{"revertstate", call[int64](t, node, "savestate")}, {"setmocktime", time.Now().Unix() - 600}} {
+			call[any](t, node, restart[0].(string), restart[1])
+			if addr := testfile.Text(t, n.path(datadir.RPCAddr)); addr != n.Addr()+"\n" {
+				t.Errorf("after %s, the announced address is %q, want %s", restart[0], addr, n.Addr())
+			}
+		}
+	}
+}
+
+func TestFailedStartLeavesNoAddressOfACrash(t *testing.T) {
+	dir := t.TempDir()
+	testfile.Write(t, filepath.Join(dir, datadir.RPCAddr), "127.0.0.1:1\n")
+	if _, err := Start(Config{Dir: dir, RPC: startIn(t, "").Addr()}); err == nil {
+		t.Fatal("two nodes have one port")
+	}
+	if note, _ := chainnote.Read(dir); !note.Stopped {
+		t.Errorf("the node passes for running or killed: %+v", note)
 	}
 }

@@ -89,12 +89,13 @@ func TestReadDistrustsAStopAfterWhichTheNodeHasRun(t *testing.T) {
 	}
 }
 
-func TestWriteOfAStopOutlastsTheLeftoversOfACrash(t *testing.T) {
+func TestWriteOfAStopDeletesOnlyItsOwnFiles(t *testing.T) {
 	dir := newFolder(t)
 	must(t, Note{}.Write(dir))
 	must(t, Note{Height: 1}.Update(dir))
 	testfile.Write(t, filepath.Join(dir, datadir.RPCAddr), "127.0.0.1:1")
 	must(t, Note{Height: 2, Stopped: true}.Write(dir))
+	must(t, os.Remove(filepath.Join(dir, datadir.RPCAddr))) // fails if Write has deleted it
 	files, _ := os.ReadDir(filepath.Join(dir, chainFolder))
 	if n, _ := Read(dir); !n.Stopped || len(files) != 1 {
 		t.Errorf("%+v, in %v", n, files)

@@ -8,7 +8,6 @@ import (
 	"path/filepath"
 
 	"cairn/atomicfile"
-	"cairn/internal/datadir"
 	"cairn/internal/oserr"
 )
 
@@ -29,11 +28,7 @@ func (n Note) encode() ([]byte, error) {
 // Write replaces the note, and waits for the disk. If that fails, it removes the old note. The caller must hold the
 // lock of the data directory.
 func (n Note) Write(dir string) error {
-	leftovers := []string{spareFile, replacedFile}
-	if n.Stopped { // a crash may have left the address, which Read would take for that of a later run
-		leftovers = append(leftovers, datadir.RPCAddr)
-	}
-	for _, name := range leftovers {
+	for _, name := range []string{spareFile, replacedFile} {
 		_ = os.Remove(filepath.Join(dir, name)) // it rarely exists
 	}
 	path := filepath.Join(dir, tipFile)

@@ -32,6 +32,12 @@ const (
 	History      = "history.jsonl" // history of a node in a lab
 )
 
+// RemoveStaleRPCAddr removes the address that a crash may have left, which would pass for that of a later run after the
+// next clean stop. The caller must hold the directory's lock, have renewed the note on its chain, and serve no RPC yet.
+func RemoveStaleRPCAddr(dir string) {
+	_ = os.Remove(filepath.Join(dir, RPCAddr)) // it rarely exists
+}
+
 // Patterns returns patterns (see path.Match) for the names above, and for the temporary files, locks and journals
 // beside them.
 func Patterns() []string {

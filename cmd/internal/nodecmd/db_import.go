@@ -14,6 +14,7 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
 	"cairn/daemon"
+	"cairn/internal/datadir"
 	"cairn/internal/notekeeper"
 	"cairn/node"
 	"cairn/store"
@@ -69,6 +70,7 @@ func dbImport(env *cmdutil.Env, args []string) error {
 		}
 		notePendingReorg(env, pending)
 		defer notekeeper.Open(notekeeper.Config{Dir: dir, Owner: localnode.At(dir)}, s).Close()
+		datadir.RemoveStaleRPCAddr(dir)
 		return x.importBlocks(env, p, dir, s, f)
 	})
 	if err = explainInterrupt(env.Context(), err, "the imported blocks are kept; run the same command again to continue"); err != nil {

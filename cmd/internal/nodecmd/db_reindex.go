@@ -14,6 +14,7 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
 	"cairn/daemon"
+	"cairn/internal/datadir"
 	"cairn/internal/notekeeper"
 	"cairn/store"
 )
@@ -100,6 +101,9 @@ func reindex(env *cmdutil.Env, p *chain.Params, dir string, r *store.Rebuild) (x
 	}
 	note := notekeeper.Config{Dir: dir, Owner: localnode.At(dir)}
 	aside, err := notekeeper.FinishRebuild(note, r, time.Now(), len(x.Broken) > 0 || x.Lost > 0)
+	if err == nil {
+		datadir.RemoveStaleRPCAddr(dir)
+	}
 	x.Aside = filepath.Join(dir, aside)
 	if _, err := os.Readlink(x.Aside); err == nil {
 		x.target, _ = filepath.EvalSymlinks(x.Aside)

@@ -72,6 +72,7 @@ func Run(ctx context.Context, s Setup, h Host) error {
 	if !s.InLab { // the node of a lab must not learn of its faults
 		p.note = notekeeper.Open(notekeeper.Config{Dir: s.Dir, Owner: s.Before, MakesClass: s.Node().MakesClass(), Log: p.log}, db)
 		defer p.note.Close()
+		datadir.RemoveStaleRPCAddr(s.Dir)
 		p.joinNeighbourhood(&cfg, isFirstStart)
 	}
 	return p.runDaemon(ctx, cfg)
