@@ -16,11 +16,11 @@ import (
 	"cairn/chain/schnorr"
 	"cairn/internal/datadir"
 	"cairn/internal/genesis"
+	"cairn/internal/hostkey"
 	"cairn/internal/smallfile"
 	"cairn/internal/validatorkey"
 	"cairn/lab/purse"
 	"cairn/lab/scenario"
-	"cairn/p2p"
 	"cairn/wallet"
 )
 
@@ -39,7 +39,7 @@ func (l *Lab) makeNodes() error {
 		if err := os.MkdirAll(node.Dir, 0o700); err != nil {
 			return err
 		}
-		key, err := p2p.LoadKey(filepath.Join(node.Dir, datadir.HostKey))
+		key, err := hostkey.Load(filepath.Join(node.Dir, datadir.HostKey))
 		if err != nil {
 			return err
 		}

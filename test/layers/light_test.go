@@ -3,16 +3,29 @@ package layers_test
 import (
 	"go/build"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 )
 
 // Every command's tests link cmdutil, and linking libp2p or Badger takes longer than most of these tests run.
 func TestCmdutilDependsOnNeitherLibp2pNorBadger(t *testing.T) {
+	forbidDependencies(t, "cmd/internal/cmdutil", "github.com/libp2p", "github.com/dgraph-io")
+}
+
+// The libp2p host doubles the time that a test program takes to link.
+func TestTestHelpersDoNotDependOnP2P(t *testing.T) {
+	forbidDependencies(t, "cmd/internal/cmdtest", module+"/p2p")
+	forbidDependencies(t, "cmd/cairn/cairntest", module+"/p2p")
+}
+
+// forbidDependencies fails the test if a package imports one of the others, also through further packages of this
+// module.
+func forbidDependencies(t *testing.T, start string, others ...string) {
 	seen := map[string]bool{}
 	var visit func(path, via string)
 	visit = func(path, via string) {
-		if under(path, "github.com/libp2p") || under(path, "github.com/dgraph-io") {
+		if slices.ContainsFunc(others, func(other string) bool { return under(path, other) }) {
 			t.Errorf("%s imports %s", via, path)
 		}
 		folder, isOwn := strings.CutPrefix(path, module+"/")
@@ -28,5 +41,5 @@ func TestCmdutilDependsOnNeitherLibp2pNorBadger(t *testing.T) {
 			visit(imported, via+" → "+folder)
 		}
 	}
-	visit(module+"/cmd/internal/cmdutil", "a command")
+	visit(module+"/"+start, "a test")
 }
