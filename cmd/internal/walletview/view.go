@@ -191,12 +191,16 @@ func (v *View) scanToGap(ctx context.Context, gap uint32, step func(int)) error 
 	}
 }
 
+// DeriveAddress derives the addresses that a View searches. Tests replace it with a table, because they open the same
+// account hundreds of times, each time without a cache.
+var DeriveAddress = (*wallet.Wallet).Address
+
 // deriveToGap derives the missing addresses up to gap addresses after the last known one, and returns them.
 func (v *View) deriveToGap(gap uint32) (added []*address, err error) {
 	for _, b := range branches {
 		first := len(v.addresses[b])
 		for i, end := uint32(first), max(v.Wallet.Next(b), v.indexAfterLastUsed(b))+cmp.Or(gap, v.defaultGapLimit(b)); i < end; i++ {
-			key, err := v.Wallet.Address(b, i)
+			key, err := DeriveAddress(v.Wallet, b, i)
 			if err != nil {
 				return nil, err
 			}
