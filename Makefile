@@ -40,7 +40,7 @@ export CHROMIUM ?= /usr/bin/chromium
 
 # The tests of SYSTEM build or run other programs. The go command does not notice changes to those, so it must not reuse
 # the results of these tests.
-SYSTEM := ^cairn/(cmd/cairn|cmd/internal/(class/course|coursecmd)|packaging|test)(/|$$)
+SYSTEM := ^cairn/(cmd/internal/(class/course|coursecmd)|packaging|test)(/|$$)
 # make race tests the packages that match CONCURRENT, except those that match SEQUENTIAL, which start no goroutines.
 CONCURRENT := ^cairn/(store|p2p|miner|rpc|daemon|regtest|lab)(/|$$)
 SEQUENTIAL := ^cairn/(lab/(byzantine|exercise|generals|history|judge|purse|scenario|sim|summary|sweep|terms)|miner/sha256d)(/|$$)
@@ -230,7 +230,7 @@ faults: go ## make each disk operation fail once, and damage every file; writes 
 	$(UNTIMED) -run '^(TestDiskErrors|TestVerify)' ./test/crash -faults 0 $(OUT)
 
 fulldisk: go ## test a node on a disk that fills up; DISK=1030 megabytes are free at first
-	$(UNTIMED) -v -run '^TestNodeSurvivesFullDisk$$' ./cmd/cairn -disk $(DISK)
+	$(UNTIMED) -v -run '^TestNodeSurvivesFullDisk$$' ./test/cli -disk $(DISK)
 
 mutation-store: go ## check that the crash tests find known bugs in the store; writes to REPORTS
 	$(UNTIMED) -run '^TestCrashTestsDetect' ./test/crash -mutate $(OUT)
@@ -261,11 +261,11 @@ nemesis: go ## check all answers of real nodes under random faults: SEEDS=1..40,
 
 slurm: build ## run a sweep as ten tasks of a real Slurm, one of which is killed (root, slurm-wlm)
 	@scripts/require.sh slurm
-	unshare --net cmd/cairn/testdata/slurm.sh bin/cairn
+	unshare --net test/cli/testdata/slurm.sh bin/cairn
 
 kubernetes: build ## run the manifests on a real Kubernetes API server, at the level "restricted" (root, micromamba)
 	@scripts/require.sh kubernetes
-	PATH="$$PATH:$(CURDIR)/bin/kubernetes/bin" unshare --net cmd/cairn/testdata/kubernetes.sh bin/cairn
+	PATH="$$PATH:$(CURDIR)/bin/kubernetes/bin" unshare --net test/cli/testdata/kubernetes.sh bin/cairn
 
 hostile: go ## run make test as a user with the newest Go, unusual settings, a running miner and broken programs; ONLY='./lab ./p2p' selects packages, TOOLCHAIN=local your Go (root)
 	@scripts/require.sh hostile
@@ -290,11 +290,11 @@ course: go sandbox ## run the reference nodes of cairn course with 100 seeds, an
 	$(UNTIMED) -v ./cmd/internal/class/course -reference-seeds 100 -bug-seeds 5
 
 lost-disks: go ## delete all files of a real validator except its key, 20 times, and let validators lose votes in 500 random runs
-	$(UNTIMED) -v -run '^TestValidatorVotesAgain' ./cmd/cairn -lost-disks 20
+	$(UNTIMED) -v -run '^TestValidatorVotesAgain' ./test/cli -lost-disks 20
 	$(UNTIMED) -v -run '^TestLostVotes' ./finality -mishaps 500
 
 alerts: go prometheus ## inject faults into a lab that a real Prometheus scrapes (25 minutes), and record the series for promtool
-	$(UNTIMED) -v -run '^TestAlertsFireInRealPrometheus$$' ./cmd/cairn -alerts -record-alerts
+	$(UNTIMED) -v -run '^TestAlertsFireInRealPrometheus$$' ./test/cli -alerts -record-alerts
 
 ebb-and-flow: go ## reproduce Figure 10 of "Ebb-and-Flow Protocols" with 100 simulated validators
 	$(UNTIMED) -v -run '^TestEbbAndFlow' ./lab/sim -finality
@@ -326,7 +326,7 @@ bench-sim: go ## measure the simulator with ten-minute blocks, and beside SimBlo
 	$(UNTIMED) -v -run '^TestSimulatorIsBenchmarked' ./lab/sim -simblock '$(abspath $(SIMBLOCK))'
 
 bench-mine: go ## compare a mining node with its best kernel, and with cpuminer-opt if CPUMINER=FILE names it
-	$(UNTIMED) -run '^$$' -bench NodeAgainstBestKernel -benchtime 5x ./cmd/cairn -cpuminer '$(abspath $(CPUMINER))'
+	$(UNTIMED) -run '^$$' -bench NodeAgainstBestKernel -benchtime 5x ./test/cli -cpuminer '$(abspath $(CPUMINER))'
 
 first-run: go ## measure the CPU time of make run with an empty build cache; COMMITS='OLD HEAD' compares commits
 	@scripts/first-run.sh $(COMMITS)

@@ -7,6 +7,7 @@ import (
 	"flag"
 	"os"
 	"os/exec"
+	"slices"
 	"strings"
 	"sync"
 	"syscall"
@@ -39,6 +40,19 @@ func Until(t testing.TB, what string, holds func() bool) {
 		if time.Now().After(deadline) {
 			t.Fatalf("timed out after %v waiting until %s", Patience, what)
 		}
+	}
+}
+
+// UntilAnswered calls run, which returns a command's output. On a busy machine, a short --timeout can end a wait before
+// the node has answered. UntilAnswered then repeats the call with twice the timeout.
+func UntilAnswered(args []string, run func(args []string) string) {
+	args, flag := slices.Clone(args), slices.Index(args, "--timeout")
+	for strings.Contains(run(args), "no answer for") && flag >= 0 {
+		timeout, err := time.ParseDuration(args[flag+1])
+		if err != nil || timeout > time.Minute {
+			return
+		}
+		args[flag+1] = (2 * timeout).String()
 	}
 }
 

@@ -20,6 +20,7 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/converge"
 	"cairn/internal/testenv"
+	"cairn/internal/testproc"
 	"cairn/lab"
 	"cairn/rpc"
 	"cairn/wallet"
@@ -87,7 +88,7 @@ func (f *FakeNode) ExpectCalls(t *testing.T, want string, methods ...string) {
 // Run runs the program against the fake node.
 func (f *FakeNode) Run(t *testing.T, args ...string) (r Result) {
 	t.Helper()
-	UntilAnswered(args, func(args []string) string {
+	testproc.UntilAnswered(args, func(args []string) string {
 		r = Run(t, append([]string{"--data-dir", f.Dir}, args...)...)
 		return r.Out
 	})

@@ -5,10 +5,8 @@ import (
 	"context"
 	"encoding/json"
 	"io"
-	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -89,19 +87,6 @@ func execute(t *testing.T, ctx context.Context, out io.Writer, args []string) (i
 	}
 	code := cmdutil.PrintError(cmd, failure)
 	return code, err.String()
-}
-
-// UntilAnswered calls run, which returns a command's output. On a busy machine, a short --timeout can end a wait before
-// the node has answered. UntilAnswered then repeats the call with twice the timeout.
-func UntilAnswered(args []string, run func(args []string) string) {
-	args, flag := slices.Clone(args), slices.Index(args, "--timeout")
-	for strings.Contains(run(args), "no answer for") && flag >= 0 {
-		timeout, err := time.ParseDuration(args[flag+1])
-		if err != nil || timeout > time.Minute {
-			return
-		}
-		args[flag+1] = (2 * timeout).String()
-	}
 }
 
 // DecodeOK is like Decode, but also fails the test unless the run succeeded.

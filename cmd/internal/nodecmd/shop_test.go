@@ -11,6 +11,7 @@ import (
 	"cairn/cmd/internal/localnode"
 	"cairn/internal/testenv"
 	"cairn/internal/testfile"
+	"cairn/internal/testproc"
 	"cairn/regtest"
 	"cairn/wallet"
 )
@@ -33,7 +34,7 @@ func newShop(t *testing.T, cfg regtest.Config) shop {
 func (s shop) run(code int, want string, args ...string) string {
 	s.Helper()
 	var r cmdtest.Result
-	cmdtest.UntilAnswered(append(args, "--data-dir", s.dir), func(args []string) string {
+	testproc.UntilAnswered(append(args, "--data-dir", s.dir), func(args []string) string {
 		r = cmdtest.Run(s.T, args...)
 		return r.Out
 	})

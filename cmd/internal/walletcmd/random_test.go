@@ -16,6 +16,7 @@ import (
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/query"
+	"cairn/internal/testproc"
 	"cairn/wallet"
 )
 
@@ -418,7 +419,7 @@ func (u *user) checkWait(list []historyEntry) {
 	}
 	var r cmdtest.Result
 	args := []string{"wait", e.ID.String(), "--confirmations", fmt.Sprint(max(depth, 0)), "--timeout", "5s", "--json"}
-	cmdtest.UntilAnswered(args, func(args []string) string {
+	testproc.UntilAnswered(args, func(args []string) string {
 		r = u.run(args...)
 		return r.Out
 	})

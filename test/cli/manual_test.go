@@ -1,0 +1,150 @@
+//go:build unix
+
+package cli_test
+
+import (
+	"encoding/hex"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"cairn/chain"
+	"cairn/internal/testenv"
+	"cairn/internal/testfile"
+	"cairn/internal/testproc"
+	"cairn/wallet"
+)
+
+// page reads a page of the docs.
+func page(t *testing.T, name string) string {
+	t.Helper()
+	return testfile.Text(t, filepath.Join("..", "..", "docs", name))
+}
+
+// codeBlocks returns a page's code blocks in one language, in order.
+func codeBlocks(t *testing.T, text, language string) (blocks []string) {
+	t.Helper()
+	for _, m := range regexp.MustCompile("(?ms)^```"+language+"\n(.*?)^```$").FindAllStringSubmatch(text, -1) {
+		blocks = append(blocks, m[1])
+	}
+	if len(blocks) == 0 {
+		t.Fatalf("the page has no block of %s", language)
+	}
+	return blocks
+}
+
+// TestProtocolDocExampleMatchesTransactionEncoding builds the payment whose bytes the page explains.
+func TestProtocolDocExampleMatchesTransactionEncoding(t *testing.T) {
+	p := chain.Regtest()
+	coin := p.GenesisCoins().Created[0]
+	tx := &chain.Tx{
+		Inputs:  []chain.Input{{Prev: coin.OutPoint, Value: coin.Value, Owner: coin.Owner}},
+		Outputs: []chain.Output{{Value: 12 * chain.CRN, To: chain.Prefunded()[1]}, {Value: 9987*chain.CRN + 99_999_000, To: coin.Owner}},
+		Memo:    []byte("stones"),
+	}
+	keys, err := wallet.Derive(wallet.PrefundedMnemonic, p.Name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := keys.Sign(tx, p.GenesisID()); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := chain.CheckTx(p, tx); err != nil {
+		t.Fatal(err)
+	}
+	text, shown := page(t, "protocol.md"), ""
+	for line := range strings.Lines(codeBlocks(t, text, "bytes")[0]) {
+		shown += strings.Fields(line)[0]
+	}
+	if want := hex.EncodeToString(tx.Bytes()); shown != want {
+		t.Errorf("the payment is\n%s, the page shows\n%s", want, shown)
+	}
+	signed, genesis := tx.SigHash(p.GenesisID()), p.GenesisID()
+	for what, want := range map[string]string{
+		"genesis id": genesis.String(), "genesis id as hashed": hex.EncodeToString(genesis[:]),
+		"txid": tx.ID().String(), "owner's address": chain.Main().FormatAddress(coin.Owner),
+		"signed digest": hex.EncodeToString(signed[:]), "size": fmt.Sprintf("%d bytes", tx.Size()),
+	} {
+		if !strings.Contains(text, want) {
+			t.Errorf("the page does not show the %s %s", what, want)
+		}
+	}
+}
+
+// stopJobsAtExit makes a script stop its background jobs when it ends. kill fails if they have all ended already.
+const stopJobsAtExit = "trap 'kill $(jobs -p) 2>/dev/null || true; wait' EXIT"
+
+// stopNodesAtExit makes a script stop its nodes when it ends, on all networks.
+const stopNodesAtExit = "trap 'unset CAIRN_NETWORK CAIRN_DATA_DIR; cairn node stop --all' EXIT"
+
+// runBlocks runs code blocks as one script, with the program in PATH and a separate home directory.
+func (u *user) runBlocks(t *testing.T, env []string, blocks ...string) string {
+	t.Helper()
+	script := strings.Join(blocks, "\n")
+	testenv.Program(t, "bash")
+	for _, tool := range []string{"curl", "awk", "python3"} {
+		if strings.Contains(script, tool+" ") {
+			testenv.Program(t, tool)
+		}
+	}
+	c := testproc.Command(t.Context(), u.home, "bash", "-euo", "pipefail", "-c", script)
+	c.Dir = t.TempDir()
+	c.Env = append(c.Env, "PATH="+filepath.Dir(u.program)+":"+os.Getenv("PATH"))
+	c.Env = append(c.Env, env...)
+	out, err := c.CombinedOutput()
+	if err != nil {
+		t.Fatalf("%v\n%s", err, out)
+	}
+	return string(out)
+}
+
+// TestGlossaryExampleCommandsSucceed runs the commands in the page's table in order. It skips scenarios, which start
+// their own nodes and have their own tests, and watch, which runs until Ctrl-C.
+func TestGlossaryExampleCommandsSucceed(t *testing.T) {
+	u := newSlowUser(t, "waits for the blocks of a real lab")
+	script := []string{"trap 'cairn lab down || true' EXIT", "cairn lab up --detach"}
+	elsewhere := regexp.MustCompile(`^cairn (lab run|sim|watch)\b`)
+	for _, cell := range regexp.MustCompile("`(cairn [^`]+)`").FindAllStringSubmatch(strings.SplitN(page(t, "terms.md"), "\n|---", 2)[1], -1) {
+		typed := strings.NewReplacer("TXID", "$TXID", "TERM", "partition").Replace(cell[1])
+		switch {
+		case elsewhere.MatchString(typed):
+			continue
+		case strings.HasPrefix(typed, "cairn lab send "):
+			typed = "TXID=$(" + typed + " --quiet)"
+		}
+		script = append(script, typed)
+	}
+	out := u.runBlocks(t, nil, script...)
+	expectText(t, out, "of 3 nodes after", "node2: clock 40s ahead\nnode3: spamming\n", "of work in total")
+}
+
+// TestProgrammingGuideExamplesSucceed runs the page's shell blocks as one script, and its Go program against the
+// node that they started.
+func TestProgrammingGuideExamplesSucceed(t *testing.T) {
+	u := newSlowUser(t, "compiles the Go program on the page")
+	text, dir := page(t, "program.md"), t.TempDir()
+	for _, block := range codeBlocks(t, text, "go") {
+		name := "main.go"
+		if strings.HasPrefix(block, "package shop_test") {
+			name = "shop_test.go"
+		}
+		testfile.Write(t, filepath.Join(dir, name), block)
+	}
+	root, err := filepath.Abs(filepath.Join("..", ".."))
+	if err != nil {
+		t.Fatal(err)
+	}
+	saveWatcher := "cat > watch.py <<'END'\n" + codeBlocks(t, text, "python")[0] + "END"
+	stopAtExit := strings.Replace(stopJobsAtExit, "kill", "cairn node stop --all; kill", 1)
+	examples, cleanUp, _ := strings.Cut(text, "\n## Clean up\n")
+	blocks := append([]string{stopAtExit, saveWatcher}, codeBlocks(t, examples, "sh")...)
+	blocks = append(blocks, fmt.Sprintf("cd %q", root), fmt.Sprintf("go run %q/main.go", dir), fmt.Sprintf("go test -v %q/shop_test.go", dir))
+	blocks = append(blocks, codeBlocks(t, cleanUp, "sh")[0], afterRecipe(t))
+	env := []string{"CAIRN_NODE_RPC=127.0.0.1:0", "CAIRN_NODE_LISTEN=/ip4/127.0.0.1/tcp/0"}
+	out := u.runBlocks(t, env, blocks...)
+	expectText(t, out, "block_connected", "paid ", "height ", `"result":1`, "PASS: TestShop")
+	expectText(t, regexp.MustCompile(`[0-9a-f]{64}`).ReplaceAllString(out, "…"), codeBlocks(t, text, "text")[0])
+}

@@ -1,0 +1,122 @@
+package cli_test
+
+import (
+	"os"
+	"slices"
+	"strings"
+	"syscall"
+	"testing"
+
+	"cairn/chain"
+	"cairn/dirlock"
+	"cairn/internal/chainnote"
+	"cairn/internal/testproc"
+	"cairn/internal/verdict"
+	"cairn/rpc"
+)
+
+// crash kills a node once its note has reached a height.
+func (y *typist) crash(name string, height uint64) {
+	y.Helper()
+	dir := y.path(".cairn", "nodes", name)
+	y.until("the note has the tip", func() bool { note, _ := chainnote.Read(dir); return note.Height == height })
+	y.must(syscall.Kill(y.listed()[name].PID, syscall.SIGKILL))
+	y.until("the node has ended", func() bool { _, held := dirlock.Holder(dir); return !held })
+}
+
+// stallOf returns the cause that a wait for a block would name at its timeout.
+func (y *typist) stallOf(block, flags string) string {
+	y.Helper()
+	info := testproc.Decode[rpc.ConvergenceInfo](y, y.enter("cairn rpc getconvergence "+block+" "+flags))
+	if cause := info.StallOfWait(verdict.Usual, true); cause != nil {
+		return cause.Text
+	}
+	return ""
+}
+
+// Ben is killed with a heavier chain, of which home has only the beginning:
+//
+//	monday (10) ─┬─ ben (8)
+//	             └─ home (6)
+func TestWaitJudgesAKilledNodeByItsNote(t *testing.T) {
+	y := newTypist(newSlowUser(t, "starts two nodes several times"), chain.Regtest())
+	y.enter("cairn node start")
+	y.enter("cairn node start ben")
+	monday := y.generate(10, "ben")
+	y.enter("cairn rpc waitforblockheight 10")
+	y.enter("cairn node stop")
+	y.generate(8, "ben")
+	y.crash("ben", 18)
+
+	expectText(t, y.enter("cairn node start"), "ben has stopped with a heavier chain")
+	alone := y.generate(6, "home")[0]
+	y.expectOutcome(monday[9], "home", "confirmed")
+	expectText(t, y.stallOf(alone, "--node home"), "`cairn node start ben`, which undoes 6 blocks of this node", "`cairn node reset ben`")
+
+	y.enter("cairn db reindex --node ben")
+	y.expectOutcome(monday[9], "home", "confirmed")
+	y.expectOutcome(alone, "home", "not yet")
+
+	y.generate(3, "home")
+	y.expectOutcome(alone, "home", "confirmed")
+	y.enter("cairn regtest --data-dir " + y.path(".cairn", "nodes", "ben") + " -- cairn mine generate 5")
+	y.until("the wait is held again", func() bool { return y.convergence(alone, "home").Verdict.Outcome == "not yet" })
+}
+
+func TestWaitIgnoresAStoppedNodeOnAnInvalidatedBranch(t *testing.T) {
+	y := newTypist(newSlowUser(t, "starts two nodes"), chain.Regtest())
+	y.enter("cairn node start")
+	y.enter("cairn node start ben")
+	blocks := y.generate(30, "ben")
+	y.enter("cairn rpc waitforblockheight 30")
+	y.enter("cairn node stop ben")
+	y.enter("cairn rpc invalidateblock " + blocks[2])
+	own := y.generate(6, "home")[0]
+	y.expectOutcome(own, "home", "confirmed")
+	y.enter("cairn node start cat") // it has not invalidated that branch
+	expectText(t, y.enter("cairn peers"), "your node, stopped with a heavier chain")
+}
+
+func TestWaitIgnoresAStoppedNodeThatForksBelowTheFinalBlock(t *testing.T) {
+	y := newTypist(newSlowUser(t, "waits for finality"), chain.Regtest())
+	y.env = slices.DeleteFunc(y.env, func(v string) bool { return strings.HasPrefix(v, "CAIRN_NETWORK_FILE=") })
+	const ports = " --network senate --listen 127.0.0.1:0 --rpc 127.0.0.1:0"
+	y.enter("cairn network new senate --validators judge --difficulty 100")
+	y.enter("cairn node start ben" + ports)
+	y.generate(40, "ben")
+	y.enter("cairn node stop ben")
+	y.enter("cairn node start judge" + ports)
+	y.enter("cairn wait " + y.generate(6, "judge")[0] + " --final --node judge --timeout 1m")
+	y.enter("cairn wait " + y.generate(1, "judge")[0] + " --confirmations 1 --node judge --timeout 1m")
+	if peers := y.enter("cairn peers --node judge"); strings.Contains(peers, "ben") {
+		t.Errorf("ben still counts:\n%s", peers)
+	}
+}
+
+func TestWaitBelievesOnlyTheCopyThatItsNodeHasMet(t *testing.T) {
+	y := newTypist(newSlowUser(t, "starts copies of two nodes"), chain.Regtest())
+	meet := func(suite, blocks string) {
+		y.enter("cairn node start --data-dir " + suite + "/a")
+		y.enter("cairn node start --data-dir " + suite + "/b")
+		y.enter("cairn wait $(cairn mine generate " + blocks + " --data-dir " + suite + "/a | tail -n 1) " +
+			"--confirmations 1 --nodes 2 --data-dir " + suite + "/a")
+	}
+	meet("fixture", "3")
+	y.enter("cairn node stop --all")
+	for _, test := range []string{"first", "second"} {
+		y.must(os.CopyFS(y.path(test), os.DirFS(y.path("fixture"))))
+	}
+	meet("first", "40")
+	y.enter("cairn node stop --all")
+
+	mine := func() string { return strings.Fields(y.enter("cairn mine generate 6 --data-dir second/a"))[0] }
+	meet("second", "1")
+	y.enter("cairn node stop --data-dir second/b")
+	y.enter("cairn wait " + mine() + " --data-dir second/a --timeout 1m")
+	y.enter("cairn node stop --data-dir second/a")
+	y.enter("cairn node start --data-dir second/b")
+	y.enter("cairn mine generate 20 --data-dir second/b")
+	y.enter("cairn node stop --data-dir second/b")
+	y.enter("cairn node start --data-dir second/a")
+	expectText(t, y.stallOf(mine(), "--data-dir second/a"), "heavier chain: run `cairn node start --data-dir "+y.path("second", "b")+"`")
+}
