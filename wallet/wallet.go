@@ -209,6 +209,10 @@ func (w *Wallet) takeAddress(b Branch, forRewards bool) (a chain.Address, err er
 // ReceiveLimit returns the index of the first receiving address that a restored wallet is not certain to find.
 func (w *Wallet) ReceiveLimit() uint32 { return w.file.Buried + RestoreGap }
 
+// LowOnAddresses reports whether the wallet has handed out half of the receiving addresses that it may hand out
+// without another payment.
+func (w *Wallet) LowOnAddresses() bool { return w.Next(Receive)+RestoreGap/2 >= w.ReceiveLimit() }
+
 // Usage contains what a search has found out about a wallet's addresses. Each field is the index after that of the
 // last address of its kind.
 type Usage struct {

@@ -7,6 +7,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/localnode"
 	"cairn/internal/testfile"
 )
 
@@ -16,7 +17,7 @@ func TestDataDirDeterminesNetwork(t *testing.T) {
 	dir := t.TempDir()
 	p := chain.DevLike("classroom", chain.Dev().Genesis)
 	p.Genesis = chain.Regtest().Genesis
-	if err := cmdutil.RecordNetwork(dir, p); err != nil {
+	if err := localnode.RecordNetwork(dir, p); err != nil {
 		t.Fatal(err)
 	}
 	run("wallet", "create", "--no-passphrase", "--data-dir", dir).Expect(t, cmdutil.ExitOK,

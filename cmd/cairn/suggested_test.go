@@ -16,6 +16,7 @@ import (
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
+	"cairn/cmd/internal/target"
 	"cairn/internal/testfile"
 	"cairn/rpc"
 )
@@ -40,7 +41,7 @@ func TestSuggestedResetSelectsItsNode(t *testing.T) {
 		self := localnode.At(n.Dir)
 		self.Kind = n.kind
 		for _, line := range resetCommands {
-			if got := cmdutil.ToNode(self)(line); got == line || got != line+cmdutil.NodeFlags(self) {
+			if got := target.ToNode(self)(line); got == line || got != line+cmdutil.NodeFlags(self) {
 				t.Errorf("for %s: %s", n.path, got)
 			}
 		}
@@ -87,7 +88,7 @@ func placeNodes(t *testing.T) (home string, nodes []placedNode) {
 		if n.kind == localnode.InLab {
 			p = chain.DevLike("lab", p.Genesis)
 		}
-		if err := errors.Join(os.CopyFS(dir, os.DirFS(n.Dir)), cmdutil.RecordNetwork(dir, p)); err != nil {
+		if err := errors.Join(os.CopyFS(dir, os.DirFS(n.Dir)), localnode.RecordNetwork(dir, p)); err != nil {
 			t.Fatal(err)
 		}
 		n.Dir = dir
@@ -103,7 +104,7 @@ func (n placedNode) stallOnPage() *rpc.Stall {
 	self.Kind = n.kind
 	s := &rpc.Stall{NodeFlags: cmdutil.NodeFlags(self)}
 	for _, line := range stallCommands {
-		s.Commands = append(s.Commands, cmdutil.ToNode(self)(line))
+		s.Commands = append(s.Commands, target.ToNode(self)(line))
 	}
 	return s
 }

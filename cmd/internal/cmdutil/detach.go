@@ -58,8 +58,8 @@ func (d *Detached) RunUntil(ctx context.Context, ready func() bool) error {
 	return nil
 }
 
-// Logged returns what the process has written to its log.
-func (d *Detached) Logged() string {
+// logged returns what the process has written to its log.
+func (d *Detached) logged() string {
 	f, err := os.Open(d.log)
 	if err != nil {
 		return ""
@@ -71,7 +71,7 @@ func (d *Detached) Logged() string {
 
 // failure returns the error that the process has printed with PrintError.
 func (d *Detached) failure() error {
-	_, text, found := strings.Cut("\n"+d.Logged(), "\ncairn: ")
+	_, text, found := strings.Cut("\n"+d.logged(), "\ncairn: ")
 	if !found {
 		return fmt.Errorf("its process ended with %v: see %s", d.ProcessState, d.log)
 	}

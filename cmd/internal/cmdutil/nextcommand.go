@@ -3,8 +3,6 @@ package cmdutil
 import (
 	"fmt"
 	"strings"
-	"sync"
-	"time"
 
 	"cairn/chain"
 	"cairn/cmd/internal/localnode"
@@ -52,27 +50,3 @@ func NodeCommand(verb string, n localnode.Node) string { return target.NodeComma
 
 // LabFlag returns the flag that selects the lab in a folder, with a leading space, or "" for the default folder.
 func LabFlag(dir string) string { return target.LabFlag(dir) }
-
-// ToNode returns the function with which a running node completes its suggestions, for rpc.Config.Suggest.
-func ToNode(n localnode.Node) func(line string) string {
-	flags := &cachedFlags{node: n}
-	return func(line string) string { return target.CompleteFor(n, flags.get(), line) }
-}
-
-// cachedFlags keeps the result of NodeFlags for a second. It reads files, and changes if another node takes the name.
-type cachedFlags struct {
-	node localnode.Node
-
-	mu   sync.Mutex // guards the fields below
-	text string
-	at   time.Time
-}
-
-func (c *cachedFlags) get() string {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if time.Since(c.at) > time.Second {
-		c.text, c.at = NodeFlags(c.node), time.Now()
-	}
-	return c.text
-}

@@ -3,28 +3,13 @@ package cmdutil
 import (
 	"context"
 	"fmt"
-	"os"
-	"path/filepath"
-	"strings"
 	"time"
 
-	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/target"
-	"cairn/rpc"
 )
 
 // StopPatience is how long a command waits for a node to end. A node that has begun to stop gives up sooner.
 const StopPatience = stopLimit + 10*time.Second
-
-// DialNode returns a client for a running node and its RPC address, whichever node the command's flags select.
-func DialNode(n localnode.Node) (client *rpc.Client, addr string, err error) {
-	raw, err := os.ReadFile(filepath.Join(n.Dir, RPCAddrFile))
-	if err != nil {
-		return nil, "", err
-	}
-	addr = ConnectableAddress(strings.TrimSpace(string(raw)))
-	return rpc.Dial(addr, rpc.Cookie(filepath.Join(n.Dir, CookieFile))), addr, nil
-}
 
 // AwaitStop calls stop, which asks the command's node to stop, and then waits until its process has ended. It cannot
 // wait for a node on another computer, or for one inside a program that keeps running, such as `cairn regtest`.

@@ -62,7 +62,7 @@ func makeNodes(t *testing.T) {
 // makeNode creates a data directory. Its node announces addr, unless that is empty.
 func makeNode(t *testing.T, dir string, p *chain.Params, addr string, last localnode.Start) {
 	must(t, os.MkdirAll(dir, 0o700))
-	must(t, RecordNetwork(dir, p))
+	must(t, localnode.RecordNetwork(dir, p))
 	must(t, last.Write(dir))
 	testfile.Write(t, filepath.Join(dir, HostKeyFile), "")
 	must(t, localnode.At(dir).Register())
@@ -78,12 +78,12 @@ func makeLab(t *testing.T, dir string, port int) {
 	for i, name := range []string{"node1", "node2"} {
 		own, addr := filepath.Join(dir, name), fmt.Sprint("127.0.0.1:", port+i+1)
 		must(t, os.MkdirAll(own, 0o700))
-		must(t, RecordNetwork(own, p))
+		must(t, localnode.RecordNetwork(own, p))
 		testfile.Write(t, filepath.Join(own, RPCAddrFile), addr)
 		testfile.Write(t, filepath.Join(own, WalletFile), "")
 		nodes = append(nodes, map[string]string{"name": name, "data_dir": own, "rpc": addr, "wallet": filepath.Join(own, WalletFile)})
 	}
-	must(t, RecordNetwork(dir, p))
+	must(t, localnode.RecordNetwork(dir, p))
 	state, err := json.Marshal(map[string]any{"dir": dir, "network_file": filepath.Join(dir, NetworkFile), "nodes": nodes})
 	must(t, err)
 	testfile.Write(t, filepath.Join(dir, "lab.json"), state)

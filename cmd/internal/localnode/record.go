@@ -1,6 +1,7 @@
 package localnode
 
 import (
+	"bytes"
 	"cmp"
 	"encoding/json"
 	"errors"
@@ -140,6 +141,20 @@ func RecordedNetwork(dir string) (*chain.Params, error) {
 		return nil, fmt.Errorf("%s, written by the node: %w", path, err)
 	}
 	return p, nil
+}
+
+// RecordNetwork records a network in a data directory.
+func RecordNetwork(dir string, p *chain.Params) error {
+	raw, err := json.MarshalIndent(p, "", "  ")
+	if err != nil {
+		return err
+	}
+	if held, err := RecordedNetwork(dir); err == nil && held != nil {
+		if same, err := json.MarshalIndent(held, "", "  "); err == nil && bytes.Equal(same, raw) {
+			return nil // do not rewrite the file: it already describes this network, and the user may have written it
+		}
+	}
+	return atomicfile.Write(filepath.Join(dir, datadir.Network), append(raw, '\n'))
 }
 
 // DamagedSuffix ends the name of the copy of a record that cannot be read.

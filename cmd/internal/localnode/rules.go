@@ -35,15 +35,15 @@ func (n Node) Original() *chain.Params {
 // has a chain.
 func (n Node) MayChangeRules() bool { return !n.hasDatabase() && n.Original() != nil }
 
-// FollowsOriginal reports whether the node's next start takes the Original without being asked to. A node that only an
-// earlier version has started does not, because it may have had a --network-file.
-func (n Node) FollowsOriginal() bool {
+// TakesCurrentRules reports whether the next start replaces the node's copy of the rules by the Original. A node that
+// only an earlier version has started keeps its copy, because it may have had a --network-file.
+func (n Node) TakesCurrentRules() bool {
 	return (n.Last.Rules == RulesByName || n.IsNew()) && n.MayChangeRules()
 }
 
 // NextRules returns the network with which the node starts next, or nil if it has recorded none.
 func (n Node) NextRules() *chain.Params {
-	if n.FollowsOriginal() {
+	if n.TakesCurrentRules() {
 		return n.Original()
 	}
 	return n.Params

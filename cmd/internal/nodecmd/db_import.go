@@ -61,7 +61,7 @@ func dbImport(env *cmdutil.Env, args []string) error {
 		return err
 	}
 	err = withStore(storeConfig(env, p, dir, x.File), func(s *store.Badger) error {
-		if err := cmdutil.RecordNetwork(dir, p); err != nil {
+		if err := localnode.RecordNetwork(dir, p); err != nil {
 			return err
 		}
 		pending, err := store.ReadPendingReorg(s)

@@ -16,10 +16,10 @@ import (
 	"cairn/store"
 )
 
-// protectInviter finds out whether a node that starts with the given settings would replace the chain of the inviter in
-// --join. If so, it asks on a terminal, and returns an error unless the user agrees. Without a terminal, it returns a
-// warning. The node may be running.
-func protectInviter(env *cmdutil.Env, n localnode.Node, settings localnode.Flags) (warnings []string, err error) {
+// checkInviterChain finds out whether a node that starts with the given settings would replace the chain of the
+// inviter in --join. If so, it asks on a terminal, and returns an error unless the user agrees. Without a terminal, it
+// returns a warning. The node may be running.
+func checkInviterChain(env *cmdutil.Env, n localnode.Node, settings localnode.Flags) (warnings []string, err error) {
 	own, inviter, replaces := compareWithInviter(env, n, localnode.RoleOf(settings).Join)
 	if !replaces {
 		return nil, env.Context().Err()
@@ -37,18 +37,18 @@ func protectInviter(env *cmdutil.Env, n localnode.Node, settings localnode.Flags
 	return nil, nil
 }
 
-// protectInviter is like the function for the node of a plan.
-func (plan *startPlan) protectInviter(env *cmdutil.Env) (warnings []string, err error) {
-	return protectInviter(env, plan.node, env.SettingsOfNode(plan.node, plan.flags))
+// checkInviterChain checks the start that the plan describes, with the node's config file.
+func (plan *startPlan) checkInviterChain(env *cmdutil.Env) (warnings []string, err error) {
+	return checkInviterChain(env, plan.node, env.SettingsOfNode(plan.node, plan.flags))
 }
 
-// protectInviterInForeground applies protectInviter to the node that this command is.
-func protectInviterInForeground(env *cmdutil.Env) error {
+// checkInviterChainInForeground checks the start of `cairn node`, and prints the warning.
+func checkInviterChainInForeground(env *cmdutil.Env) error {
 	n, err := env.Node()
 	if err != nil {
 		return err
 	}
-	warnings, err := protectInviter(env, n, env.Settings())
+	warnings, err := checkInviterChain(env, n, env.Settings())
 	for _, warning := range warnings {
 		fmt.Fprintln(env.Err, cmdutil.Printable("warning: "+warning))
 	}
@@ -90,7 +90,7 @@ func readStoppedChain(env *cmdutil.Env, n localnode.Node, height uint64) (tip ch
 
 // readRunningChain is like readStoppedChain for a running node. The tip has only its height, work and bits.
 func readRunningChain(env *cmdutil.Env, n localnode.Node, height uint64) (tip chain.State, at chain.Hash, err error) {
-	client, _, err := cmdutil.DialNode(n)
+	client, _, err := target.DialNode(n)
 	if err != nil {
 		return tip, at, err
 	}

@@ -130,7 +130,7 @@ func TestJoinGivesNoNameToANetworkFromAFile(t *testing.T) {
 	cmdtest.InEmptyHome(t)
 	p := networkWithByte(t, "volunteers")
 	dir, _ := localnode.NamedDir("seed")
-	if err := errors.Join(os.MkdirAll(dir, 0o700), cmdutil.RecordNetwork(dir, p)); err != nil {
+	if err := errors.Join(os.MkdirAll(dir, 0o700), localnode.RecordNetwork(dir, p)); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := p2p.LoadKey(filepath.Join(dir, datadir.HostKey)); err != nil {
@@ -215,7 +215,7 @@ func stoppedNodeWith(t *testing.T, env *cmdutil.Env, p *chain.Params, blocks []*
 			}
 		}
 		_, err = builder.Settle()
-		return errors.Join(err, cmdutil.RecordNetwork(dir, p))
+		return errors.Join(err, localnode.RecordNetwork(dir, p))
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -238,7 +238,7 @@ func TestProtectInviterWarnsOnlyIfItsBlocksWouldBeUndone(t *testing.T) {
 	} {
 		code := startInviter(t, p, nil, c.tip).String()
 		flags := localnode.Flags{"join": {code}, "mine": {"true"}, "name": {"rosa"}, "rpc": {"1234"}}
-		warnings, err := protectInviter(env, student, flags)
+		warnings, err := checkInviterChain(env, student, flags)
 		if err != nil || len(warnings) != c.warnings {
 			t.Fatalf("the inviter has %s: %q, %v", name, warnings, err)
 		}

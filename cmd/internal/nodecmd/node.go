@@ -37,6 +37,7 @@ func NodeCommand(faults noderun.FaultInjector) *cobra.Command {
 	o.add(c)
 	if faults == nil {
 		o.addBackgroundFlags(c)
+		o.reportEarlyErrors(c)
 		c.AddCommand(nodeStartCommand(), nodeRestartCommand(), nodeListCommand(), nodeStopCommand(), nodeLogsCommand(),
 			nodeResetCommand(), nodeRemoveCommand())
 	}
@@ -47,14 +48,30 @@ func NodeCommand(faults noderun.FaultInjector) *cobra.Command {
 type foreground struct {
 	nodeFlags
 	faults noderun.FaultInjector // nil unless the node belongs to a lab
+
+	bar      catchUp // below the log
+	warnings startWarnings
 }
 
-func (o *foreground) run(env *cmdutil.Env, _ []string) error {
-	err := o.runNode(env)
-	if err != nil && o.background { // on a full disk, the log cannot take the error
-		_ = json.NewEncoder(env.Out).Encode(startReport{Error: env.WithSameNode(err.Error())})
+func (o *foreground) run(env *cmdutil.Env, _ []string) error { return o.report(env, o.runNode(env)) }
+
+// report sends an error to the command that has started this process in the background, and returns it.
+func (o *foreground) report(env *cmdutil.Env, err error) error {
+	if err != nil && o.background {
+		_ = json.NewEncoder(env.Out).Encode(startReport{Error: env.WithSameNode(err.Error())}) // that command may have ended
 	}
 	return err
+}
+
+// reportEarlyErrors also reports the errors in the flags and the config file, which come before run.
+func (o *foreground) reportEarlyErrors(c *cobra.Command) {
+	c.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error {
+		return o.report(cmdutil.NewEnv(cmd), cmdutil.FlagError(cmd, err))
+	})
+	c.PersistentPreRunE = func(cmd *cobra.Command, args []string) error {
+		err := cmd.Root().PersistentPreRunE(cmd, args)
+		return o.report(cmdutil.NewEnv(cmd), err)
+	}
 }
 
 func (o *foreground) runNode(env *cmdutil.Env) error {
@@ -66,7 +83,7 @@ func (o *foreground) runNode(env *cmdutil.Env) error {
 		return err
 	}
 	if !o.background { // otherwise, `cairn node start` has done so
-		if err := protectInviterInForeground(env); err != nil {
+		if err := checkInviterChainInForeground(env); err != nil {
 			return err
 		}
 	}
@@ -81,8 +98,14 @@ func (o *foreground) runNode(env *cmdutil.Env) error {
 	if _, err := makeDataDir(env); err != nil {
 		return err
 	}
-	ready := func(started noderun.Started) error { return startMessage{setup, started, env, logs.Node()}.send() }
-	return adviseOnServerError(noderun.Run(env.Context(), setup, noderun.Host{Logs: logs, Faults: o.faults, Ready: ready}))
+	host := noderun.Host{Logs: logs, Faults: o.faults, LimitStop: cmdutil.LimitStop}
+	host.Ready = func(started noderun.Started) error {
+		return startMessage{setup, started, env, logs.Node()}.send(o.warnings.take())
+	}
+	if cmdutil.IsTerminal(o.bar.out) {
+		host.ShowProgress = o.bar.pollProgress
+	}
+	return adviseOnServerError(noderun.Run(env.Context(), setup, host))
 }
 
 // openLogs returns the node's logs. From then on, a full pipe no longer blocks the command's output.
@@ -95,11 +118,11 @@ func (o *foreground) openLogs(env *cmdutil.Env) (*noderun.Logs, error) {
 		return nil, fmt.Errorf("--log-format %q: choose text or json", o.logFormat)
 	}
 	env.Unblock()
-	out := env.Err
+	o.bar.out = env.Err
 	if o.background && !o.checkOnly {
-		out = localnode.At(env.DataDirOnCommandLine()).BoundLog(os.Stderr, localnode.MaxLog)
+		o.bar.out = localnode.At(env.DataDirOnCommandLine()).BoundLog(os.Stderr, localnode.MaxLog)
 	}
-	logs := noderun.NewLogs(out, level, o.logFormat == "json")
+	logs := noderun.NewLogs(cmdutil.PrintableWriter{Writer: &o.bar}, level, o.logFormat == "json", o.warnings.handler())
 	env.OnDropped(func(lines int) {
 		logs.Node().Warn("log lines were dropped, because they could not be written", "lines", lines)
 	})

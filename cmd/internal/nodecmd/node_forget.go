@@ -12,6 +12,7 @@ import (
 
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
+	"cairn/cmd/internal/target"
 	"cairn/internal/datadir"
 	"cairn/p2p"
 	"cairn/rpc"
@@ -81,8 +82,8 @@ func (g goneNode) isPeer(peer string) bool {
 }
 
 func (g goneNode) isLabel(label string) bool {
-	_, target, _ := strings.Cut(label, "=")
-	return g.wallet != "" && target == g.wallet
+	_, path, _ := strings.Cut(label, "=")
+	return g.wallet != "" && path == g.wallet
 }
 
 // dropFrom removes the node from the record of another one, and returns the flags that referred to it.
@@ -100,7 +101,7 @@ func (g goneNode) dropFrom(last *localnode.Start) localnode.Flags {
 
 // stopDials makes a running node remove the addresses of the deleted one.
 func (g goneNode) stopDials(env *cmdutil.Env, other localnode.Node) error {
-	client, _, err := cmdutil.DialNode(other)
+	client, _, err := target.DialNode(other)
 	if err != nil {
 		return err
 	}

@@ -1,14 +1,12 @@
 package nodecmd
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
 	"os/exec"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -77,9 +75,6 @@ func (plan *startPlan) launch(env *cmdutil.Env) (r startResult, err error) {
 	return r, nil
 }
 
-// loggedWarning matches a warning or an error in a log of either format, without its time.
-var loggedWarning = regexp.MustCompile(`(?m)^\S+? ?"?level"?[=:]"?(?:WARN|ERROR)"?[ ,]"?msg"?[=:](.*)$`)
-
 // runDetached runs the node until it has sent its start message. It adds what the node has warned of by then to the
 // plan's warnings.
 func (plan *startPlan) runDetached(ctx context.Context) (string, error) {
@@ -111,9 +106,7 @@ func (plan *startPlan) runDetached(ctx context.Context) (string, error) {
 	if report.Error != "" {
 		return "", errors.New(report.Error)
 	}
-	for _, match := range loggedWarning.FindAllStringSubmatch(process.Logged(), -1) {
-		plan.warnings = append(plan.warnings, match[1])
-	}
+	plan.warnings = append(plan.warnings, report.Warnings...)
 	return report.Message, err
 }
 
@@ -138,16 +131,12 @@ func (plan *startPlan) check(env *cmdutil.Env) error {
 	if err != nil {
 		return err
 	}
-	var printed bytes.Buffer
 	process := exec.CommandContext(env.Context(), program, append(plan.args(), "--check")...)
-	process.Dir, process.Env, process.Stderr = plan.node.Dir, plan.environment(), &printed
+	process.Dir, process.Env = plan.node.Dir, plan.environment()
 	out, err := process.Output()
 	var report startReport
 	if json.Unmarshal(out, &report) == nil {
 		return errors.New(report.Error)
-	}
-	if _, text, found := strings.Cut(printed.String(), "cairn: "); found && err != nil { // it could not read its config file
-		return errors.New(strings.TrimSpace(text))
 	}
 	return err
 }

@@ -13,6 +13,7 @@ import (
 
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
+	"cairn/cmd/internal/target"
 	"cairn/rpc"
 )
 
@@ -92,7 +93,7 @@ func fetchState(env *cmdutil.Env, n localnode.Node) nodeState {
 	if !n.IsRunning() {
 		return s
 	}
-	client, addr, err := cmdutil.DialNode(n)
+	client, addr, err := target.DialNode(n)
 	if err != nil {
 		return s
 	}

@@ -27,15 +27,18 @@ type startMessage struct {
 }
 
 // startReport is what a node in the background sends to `cairn node start`, through its standard output.
-type startReport struct{ Message, Error string }
+type startReport struct {
+	Message, Error string
+	Warnings       []string // what the node has logged before its message
+}
 
 // send writes the message at once, so that no log line interrupts it. In the background, `cairn node start` reads it.
-func (m startMessage) send() error {
+func (m startMessage) send(warnings []string) error {
 	var text strings.Builder
 	m.print(&text)
 	if m.Start.Background {
 		m.log.Info("started", "version", m.Version, "peer", strings.Join(m.peerAddresses(), ","), "rpc", m.started.RPC)
-		return json.NewEncoder(m.env.Out).Encode(startReport{Message: text.String()})
+		return json.NewEncoder(m.env.Out).Encode(startReport{Message: text.String(), Warnings: warnings})
 	}
 	_, err := io.WriteString(m.env.Out, text.String())
 	return err

@@ -53,7 +53,7 @@ func (o *restartOptions) run(env *cmdutil.Env, names []string) error {
 	if err != nil {
 		return err
 	}
-	warnings, err := plan.protectInviter(env)
+	warnings, err := plan.checkInviterChain(env)
 	if err != nil {
 		return err
 	}

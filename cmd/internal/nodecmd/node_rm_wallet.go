@@ -11,6 +11,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
+	"cairn/cmd/internal/target"
 	"cairn/internal/datadir"
 	"cairn/rpc"
 	"cairn/store"
@@ -158,7 +159,7 @@ func holdingOnDisk(env *cmdutil.Env, n localnode.Node, addresses []chain.Address
 }
 
 func askHolding(env *cmdutil.Env, n localnode.Node, addresses []chain.Address) (holding, error) {
-	client, _, err := cmdutil.DialNode(n)
+	client, _, err := target.DialNode(n)
 	if err != nil {
 		return holding{}, err
 	}

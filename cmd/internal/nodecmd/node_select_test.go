@@ -25,7 +25,7 @@ func stoppedNode(t *testing.T, folder string, p *chain.Params, last localnode.St
 	testfile.Write(t, filepath.Join(dir, datadir.HostKey), "key")
 	testfile.Write(t, filepath.Join(dir, "store.json"), "{}")
 	last.Complete = true
-	for _, err := range []error{cmdutil.RecordNetwork(dir, p), last.Write(dir)} {
+	for _, err := range []error{localnode.RecordNetwork(dir, p), last.Write(dir)} {
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -13,6 +13,7 @@ import (
 
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
+	"cairn/cmd/internal/target"
 	"cairn/internal/english"
 	"cairn/rpc"
 )
@@ -111,7 +112,7 @@ func (o *startOptions) run(env *cmdutil.Env, names []string) error {
 	}
 	var warnings []string
 	if plan, err := request.plan(n); err == nil && !n.IsRunning() { // the second plan reports an error
-		if warnings, err = plan.protectInviter(env); err != nil {
+		if warnings, err = plan.checkInviterChain(env); err != nil {
 			return err
 		}
 	}
@@ -180,7 +181,7 @@ func warnOfOtherNetwork(env *cmdutil.Env, names []string) {
 
 // awaitPeers waits until a node is connected to each of its peers, or knows why not.
 func awaitPeers(env *cmdutil.Env, n localnode.Node) (tried []triedPeer) {
-	client, _, err := cmdutil.DialNode(n)
+	client, _, err := target.DialNode(n)
 	if err != nil {
 		return nil
 	}

@@ -9,6 +9,7 @@ import (
 
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
+	"cairn/cmd/internal/target"
 	"cairn/internal/classmate"
 	"cairn/internal/nodename"
 	"cairn/rpc"
@@ -53,7 +54,7 @@ func (p triedPeer) label(n localnode.Node) string {
 
 // awaitClass returns the nodes that a new node knows, once it has its inviter's reports.
 func awaitClass(ctx context.Context, n localnode.Node, inviter string) (class classmate.Class) {
-	client, _, err := cmdutil.DialNode(n)
+	client, _, err := target.DialNode(n)
 	if err != nil {
 		return nil
 	}

@@ -108,7 +108,7 @@ func stopNode(env *cmdutil.Env, n localnode.Node) (outcome string, err error) {
 	ctx, cancel := context.WithTimeout(env.Context(), cmdutil.StopPatience)
 	defer cancel()
 	for ; n.IsRunning() && ctx.Err() == nil; time.Sleep(cmdutil.PollInterval) {
-		if client, _, err := cmdutil.DialNode(n); err == nil && client.Call(ctx, "stop", nil) == nil {
+		if client, _, err := target.DialNode(n); err == nil && client.Call(ctx, "stop", nil) == nil {
 			break
 		}
 	}

@@ -75,7 +75,7 @@ func nodeWithOldRules(t *testing.T, network string, source localnode.RulesSource
 
 func TestResolveRecordsWhereTheRulesAreFrom(t *testing.T) {
 	cmdtest.InEmptyHome(t)
-	if err := cmdutil.RecordNetwork(".", chain.Regtest()); err != nil {
+	if err := localnode.RecordNetwork(".", chain.Regtest()); err != nil {
 		t.Fatal(err)
 	}
 	for flag, want := range map[string]localnode.RulesSource{

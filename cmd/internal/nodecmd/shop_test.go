@@ -79,7 +79,7 @@ func TestWaitForNameCountsPaymentsToAllReceivingAddresses(t *testing.T) {
 		path = filepath.Join(dir, cmdutil.WalletFile)
 		s.run(0, "", "wallet", "create", "--no-passphrase", "--wallet", path)
 		testfile.Write(t, filepath.Join(dir, cmdutil.HostKeyFile), "")
-		if err := cmdutil.RecordNetwork(dir, chain.Regtest()); err != nil {
+		if err := localnode.RecordNetwork(dir, chain.Regtest()); err != nil {
 			t.Fatal(err)
 		}
 	}

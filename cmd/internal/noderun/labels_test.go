@@ -8,9 +8,9 @@ import (
 	"testing"
 
 	"cairn/chain"
-	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
 	"cairn/daemon"
+	"cairn/internal/datadir"
 	"cairn/internal/testenv"
 	"cairn/internal/testfile"
 	"cairn/internal/testproc"
@@ -85,11 +85,11 @@ func TestSetLabelsNamesWalletOfNodeThatStartsLater(t *testing.T) {
 		t.Fatal(cfg.AllLabels())
 	}
 	dir, err := localnode.NamedDir("ben")
-	if err := errors.Join(err, os.MkdirAll(dir, 0o700), cmdutil.RecordNetwork(dir, cfg.Params)); err != nil {
+	if err := errors.Join(err, os.MkdirAll(dir, 0o700), localnode.RecordNetwork(dir, cfg.Params)); err != nil {
 		t.Fatal(err)
 	}
-	testfile.Write(t, filepath.Join(dir, cmdutil.HostKeyFile), "")
-	a, err := createWalletToLabel(t, filepath.Join(dir, cmdutil.WalletFile), cfg.Params.Name).Address(wallet.Receive, wallet.Gap-1)
+	testfile.Write(t, filepath.Join(dir, datadir.HostKey), "")
+	a, err := createWalletToLabel(t, filepath.Join(dir, datadir.Wallet), cfg.Params.Name).Address(wallet.Receive, wallet.Gap-1)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -6,8 +6,6 @@ import (
 	"io"
 	"log"
 	"log/slog"
-
-	"cairn/cmd/internal/cmdutil"
 )
 
 // Log categories. The log level of each can be set separately.
@@ -23,19 +21,18 @@ type Logs struct {
 	all   slog.Handler // writes records of any level; the loggers drop those below their own level
 	usual slog.Level   // level of all categories at the start
 	parts map[string]*slog.LevelVar
-	bar   *catchUp
 }
 
-// NewLogs returns logs that write text or JSON to w, from the given level on. On a terminal, the progress of a sync is
-// shown below their last line.
-func NewLogs(w io.Writer, level slog.Level, asJSON bool) *Logs {
-	l := &Logs{usual: level, parts: map[string]*slog.LevelVar{}, bar: &catchUp{out: w}}
-	w = cmdutil.PrintableWriter{Writer: l.bar}
+// NewLogs returns logs that write text or JSON to w, from the given level on. Each record also goes to the other
+// handlers that accept its level.
+func NewLogs(w io.Writer, level slog.Level, asJSON bool, others ...slog.Handler) *Logs {
+	l := &Logs{usual: level, parts: map[string]*slog.LevelVar{}}
 	everything := &slog.HandlerOptions{Level: slog.LevelDebug}
 	l.all = slog.NewTextHandler(w, everything)
 	if asJSON {
 		l.all = slog.NewJSONHandler(w, everything)
 	}
+	l.all = slog.NewMultiHandler(append(others, l.all)...)
 	for _, part := range []string{logNode, logP2P, logRPC, logDatabase} {
 		l.parts[part] = new(slog.LevelVar)
 		l.parts[part].Set(l.usual)

@@ -6,8 +6,6 @@ import (
 	"log/slog"
 	"strings"
 	"testing"
-
-	"cairn/cmd/internal/cmdtest"
 )
 
 func bufferedLogs(level slog.Level, asJSON bool) (*Logs, *bytes.Buffer) {
@@ -52,17 +50,5 @@ func TestStandardLogOutputBecomesDebugMessages(t *testing.T) {
 		if got := out.String(); !strings.Contains(got, want) || (got == "") != (want == "") {
 			t.Errorf("at level %s, the log says %q", level, got)
 		}
-	}
-}
-
-// Text from peers is also escaped in logs, in both formats.
-func TestLogsEscapeControlCharacters(t *testing.T) {
-	for _, asJSON := range []bool{false, true} {
-		l, out := bufferedLogs(slog.LevelInfo, asJSON)
-		l.logger(logP2P).Warn("a peer says "+cmdtest.Hostile+"\u009b1m", "agent", cmdtest.Hostile, cmdtest.Hostile, "x\r")
-		if s := out.String(); strings.ContainsAny(s, "\x1b\u202e\u009b\r") || strings.Count(s, "\n") != 1 {
-			t.Errorf("%q", s)
-		}
-		t.Log(out.String())
 	}
 }

@@ -7,8 +7,8 @@ import (
 	"sync"
 	"time"
 
-	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
+	"cairn/cmd/internal/target"
 	"cairn/rpc"
 )
 
@@ -73,17 +73,18 @@ func askNeighbours(nodes []Neighbour, self localnode.Node) map[string]*probeAnsw
 // askNeighbour returns whether a node is switched off, and the user's ban there that applies to the given peer on this
 // computer. A node that does not answer has neither.
 func askNeighbour(n localnode.Node, peer string) (off bool, ban string) {
-	client, _, err := cmdutil.DialNode(n)
+	client, _, err := target.DialNode(n)
 	if err != nil {
 		return false, ""
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), probeTimeout)
 	defer cancel()
-	info, err := cmdutil.Call[rpc.NetworkInfo](ctx, client, "getnetworkinfo")
-	if err != nil {
+	var info rpc.NetworkInfo
+	if client.Call(ctx, "getnetworkinfo", &info) != nil {
 		return false, ""
 	}
-	bans, _ := cmdutil.Call[[]rpc.Ban](ctx, client, "listbanned")
+	var bans []rpc.Ban
+	_ = client.Call(ctx, "listbanned", &bans) // the switch is worth reporting without them
 	for _, b := range bans {
 		subnet, _ := netip.ParsePrefix(b.Address) // the zero prefix contains nothing
 		if b.Reason == "" && (b.Address == peer || subnet.Contains(netip.MustParseAddr("127.0.0.1"))) {

@@ -8,8 +8,8 @@ import (
 	"reflect"
 	"strings"
 
-	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
+	"cairn/cmd/internal/target"
 	"cairn/internal/datadir"
 	"cairn/p2p"
 )
@@ -60,7 +60,7 @@ func nearestAddress(addrs []string) (nearest string) {
 func TCPAddresses(addrs []string) (list []string) {
 	for _, addr := range addrs {
 		addr, _, _ = strings.Cut(addr, "/p2p/")
-		if at, err := cmdutil.HostPort("listen", addr); err == nil {
+		if at, err := target.HostPort("listen", addr); err == nil {
 			list = append(list, at)
 		}
 	}

@@ -9,7 +9,6 @@ import (
 	"sync"
 	"time"
 
-	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/target"
 	"cairn/daemon"
@@ -19,6 +18,7 @@ import (
 	"cairn/internal/validatorkey"
 	"cairn/node"
 	"cairn/p2p"
+	"cairn/rpc"
 	"cairn/store"
 )
 
@@ -27,6 +27,11 @@ type Host struct {
 	Logs   *Logs
 	Faults FaultInjector       // nil unless the node is in a lab
 	Ready  func(Started) error // called once the node answers; an error stops it
+
+	// LimitStop ends the program if done is not called soon after ctx has ended.
+	LimitStop func(ctx context.Context) (done func())
+	// ShowProgress is called regularly while the node runs, to show how far its sync is. It may be nil.
+	ShowProgress func(rpc.Backend)
 }
 
 // FaultInjector lets a lab inject faults into one of its nodes.
@@ -54,7 +59,7 @@ type process struct {
 func Run(ctx context.Context, s Setup, h Host) error {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
-	defer cmdutil.LimitStop(ctx)()
+	defer h.LimitStop(ctx)()
 	collectSooner(s.InLab)
 	redirectStandardLog(h.Logs.logger(logP2P))
 	p := &process{Setup: s, Host: h, log: h.Logs.Node(), own: &userWallet{path: s.Wallet, network: s.Params.Name}}
@@ -110,7 +115,7 @@ func (p *process) daemonConfig() daemon.Config {
 // prepareDataDir records the network in the data directory. It also adds the node's key to the configuration and, if a
 // wallet receives the block rewards, an address of this wallet.
 func (p *process) prepareDataDir(cfg *daemon.Config) (err error) {
-	if err := cmdutil.RecordNetwork(p.Dir, p.Params); err != nil {
+	if err := localnode.RecordNetwork(p.Dir, p.Params); err != nil {
 		return err
 	}
 	if p.NewWallet {

@@ -9,8 +9,8 @@ import (
 	"path/filepath"
 	"time"
 
-	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
+	"cairn/cmd/internal/target"
 	"cairn/daemon"
 	"cairn/internal/datadir"
 	"cairn/rpc"
@@ -71,7 +71,7 @@ func (p *process) serve(ctx context.Context, d *daemon.Daemon, cfg daemon.Config
 		started.Neighbours = markHeavier(p.neighbours.current(), d, cfg.Params.GenesisID())
 	}
 	localnode.Announce()
-	removeAddr, err := announceRPC(p.Dir, cmdutil.ConnectableAddress(server.Addr()))
+	removeAddr, err := announceRPC(p.Dir, target.ConnectableAddress(server.Addr()))
 	if err != nil {
 		return err
 	}
@@ -87,13 +87,13 @@ func (p *process) serve(ctx context.Context, d *daemon.Daemon, cfg daemon.Config
 	if err := p.Ready(started); err != nil {
 		return err
 	}
-	return runUntilStopped(ctx, d, p.log, p.Logs.bar)
+	return p.runUntilStopped(ctx, d)
 }
 
 func (p *process) startRPC(d *daemon.Daemon) (server *rpc.Server, port int, err error) {
 	start := func(port int) (err error) {
 		cfg := p.rpcConfig(port)
-		cfg.Metrics, cfg.Suggest, cfg.Log = d.Metrics(), cmdutil.ToNode(p.Node()), p.Logs.logger(logRPC)
+		cfg.Metrics, cfg.Suggest, cfg.Log = d.Metrics(), target.ToNode(p.Node()), p.Logs.logger(logRPC)
 		server, err = rpc.Start(cfg, d.Backend())
 		return err
 	}
@@ -149,12 +149,15 @@ func announceRPC(dir, addr string) (removeAddr func(), err error) {
 	return func() { _ = os.Remove(path) }, nil
 }
 
+// progressEvery is the time between two calls of Host.ShowProgress.
+const progressEvery = 500 * time.Millisecond
+
 // runUntilStopped waits until the node stops. In the meantime, it shows the progress of a sync, and returns unused
 // memory to the operating system.
-func runUntilStopped(ctx context.Context, d *daemon.Daemon, log *slog.Logger, bar *catchUp) error {
-	var ticks <-chan time.Time // triggers updates of the progress bar; stays nil if standard error is not a terminal
-	if cmdutil.IsTerminal(bar.out) {
-		t := time.NewTicker(catchUpEvery)
+func (p *process) runUntilStopped(ctx context.Context, d *daemon.Daemon) error {
+	var ticks <-chan time.Time // nil unless the host shows progress
+	if p.ShowProgress != nil {
+		t := time.NewTicker(progressEvery)
 		defer t.Stop()
 		ticks = t.C
 	}
@@ -164,12 +167,12 @@ func runUntilStopped(ctx context.Context, d *daemon.Daemon, log *slog.Logger, ba
 	for {
 		select {
 		case <-ctx.Done():
-			log.Info("stopping")
+			p.log.Info("stopping")
 			return nil
 		case <-d.Done():
 			return d.Err()
 		case <-ticks:
-			bar.pollProgress(d.Backend())
+			p.ShowProgress(d.Backend())
 		case <-releases.C:
 			releaser.releaseIfDue()
 		}

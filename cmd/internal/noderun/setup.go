@@ -5,8 +5,8 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/schnorr"
-	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
+	"cairn/cmd/internal/target"
 )
 
 // Setup is the resolved settings of one start of a node. All its values are valid, and nothing changes them.
@@ -81,7 +81,7 @@ func (s Setup) Node() localnode.Node {
 		n.Kind = localnode.InLab
 	}
 	n.Params, n.Last = s.Params, s.Start
-	n.Name, n.Wallet = n.NameWith(s.Start.Name), cmdutil.AbsolutePath(s.Wallet)
+	n.Name, n.Wallet = n.NameWith(s.Start.Name), target.AbsolutePath(s.Wallet)
 	return n
 }
 

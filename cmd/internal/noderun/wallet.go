@@ -9,7 +9,6 @@ import (
 	"sync/atomic"
 
 	"cairn/chain"
-	"cairn/cmd/internal/walletview"
 	"cairn/wallet"
 )
 
@@ -92,13 +91,23 @@ func (u *userWallet) reserveAddress(log *slog.Logger) (first, fresh chain.Addres
 	}
 	first, err := w.Address(wallet.Receive, 0)
 	if err == nil {
-		fresh, err = walletview.MiningAddress(w)
+		fresh, err = miningAddress(w)
 	}
 	if err != nil {
 		log.Warn("the wallet cannot hand out a new address, so its first one receives the rewards", "err", err)
 		return chain.Address{}, chain.Address{}
 	}
 	return first, fresh
+}
+
+// miningAddress returns a new address for the rewards of a node's miner. Starts without a block leave such addresses
+// unused, so it returns the wallet's first address instead once its spare addresses are low. No payment request
+// contains that address.
+func miningAddress(w *wallet.Wallet) (chain.Address, error) {
+	if w.LowOnAddresses() {
+		return w.Address(wallet.Receive, 0)
+	}
+	return w.NextRewardAddress()
 }
 
 // payee returns a function for daemon.Config.Payee. If reserve is set, a wallet that exists now receives the rewards at

@@ -1,6 +1,14 @@
 package target
 
-import "cairn/rpc"
+import (
+	"path/filepath"
+	"strings"
+
+	"cairn/cmd/internal/localnode"
+	"cairn/internal/datadir"
+	"cairn/internal/smallfile"
+	"cairn/rpc"
+)
 
 // Dial returns an RPC client for the node.
 func (t Target) Dial() (*rpc.Client, error) {
@@ -17,4 +25,14 @@ func (t Target) Dial() (*rpc.Client, error) {
 	node.Advise(t.UnreachableAdvice)
 	node.ExplainDenial(func() error { return t.strangerError(addr) })
 	return node, nil
+}
+
+// DialNode returns a client for a running node and its RPC address, whichever node the command's flags select.
+func DialNode(n localnode.Node) (client *rpc.Client, addr string, err error) {
+	raw, err := smallfile.Read(filepath.Join(n.Dir, datadir.RPCAddr))
+	if err != nil {
+		return nil, "", err
+	}
+	addr = ConnectableAddress(strings.TrimSpace(string(raw)))
+	return rpc.Dial(addr, rpc.Cookie(filepath.Join(n.Dir, datadir.Cookie))), addr, nil
 }

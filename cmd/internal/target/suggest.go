@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"time"
 
 	"cairn/cmd/internal/localnode"
 	"cairn/internal/advice"
@@ -219,4 +220,28 @@ func (t Target) repeat(shell Shell, settings ...Setting) (text string) {
 		text += " --" + s.Flag + " " + advice.Quote(value)
 	}
 	return text
+}
+
+// ToNode returns the function with which a running node completes its suggestions, for rpc.Config.Suggest.
+func ToNode(n localnode.Node) func(line string) string {
+	flags := &cachedFlags{node: n}
+	return func(line string) string { return CompleteFor(n, flags.get(), line) }
+}
+
+// cachedFlags keeps the result of NodeFlags for a second. It reads files, and changes if another node takes the name.
+type cachedFlags struct {
+	node localnode.Node
+
+	mu   sync.Mutex // guards the fields below
+	text string
+	at   time.Time
+}
+
+func (c *cachedFlags) get() string {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if time.Since(c.at) > time.Second {
+		c.text, c.at = NodeFlags(c.node), time.Now()
+	}
+	return c.text
 }

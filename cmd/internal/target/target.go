@@ -70,7 +70,7 @@ func (t Target) withNode(n localnode.Node) Target {
 		t.Network.overrideUnlessTyped(n.Params.Name)
 		t.NetworkFile.override(filepath.Join(n.Dir, datadir.Network))
 	}
-	if n.FollowsOriginal() {
+	if n.TakesCurrentRules() {
 		t.NetworkFile.override("")
 	}
 	return t

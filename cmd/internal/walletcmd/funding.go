@@ -56,7 +56,7 @@ func miningInfo(env *cmdutil.Env) (rpc.MiningInfo, error) {
 	return cmdutil.Call[rpc.MiningInfo](ctx, node, "getmininginfo")
 }
 
-// minesFor reports whether a node's block rewards go to a wallet. Only the addresses that MiningAddress has recently
+// minesFor reports whether a node's block rewards go to a wallet. Only the addresses that a node has recently
 // handed out, and the first one, are compared.
 func minesFor(m rpc.MiningInfo, p *chain.Params, w *wallet.Wallet) bool {
 	pays := func(i uint32) bool {

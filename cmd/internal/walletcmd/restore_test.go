@@ -8,7 +8,6 @@ import (
 	"cairn/chain"
 	"cairn/chain/chaintest"
 	"cairn/cmd/internal/cmdutil"
-	"cairn/cmd/internal/walletview"
 	"cairn/rpc"
 	"cairn/wallet"
 )
@@ -98,18 +97,6 @@ func TestRestoredWalletSeesPaymentsToEarlierRequests(t *testing.T) {
 	n.mine(addressAt(t, w, wallet.Receive, 1600))
 	n.use("wallet", "balance").Expect(t, cmdutil.ExitOK, " 50.00000000")
 	n.use("wallet", "balance", "--gap", "1100").Expect(t, cmdutil.ExitOK, "100.00000000", "only with --gap 1100")
-}
-
-// A node has started many times without finding a block.
-func TestMiningAddressStaysWithinGapLimit(t *testing.T) {
-	n := newNetwork(t)
-	first, w := n.address(), n.openWallet()
-	n.must(w.Advance(wallet.Usage{Receive: wallet.RestoreGap/2 - 1}))
-	for start, wantFirst := range []bool{false, true, true} {
-		if a, err := walletview.MiningAddress(w); (a == first) != wantFirst || err != nil || w.Next(wallet.Receive) != wallet.RestoreGap/2 {
-			t.Errorf("start %d: %v, %v; %d addresses are used up", start, a, err, w.Next(wallet.Receive))
-		}
-	}
 }
 
 // With its cache, a wallet with many addresses makes few calls. Without a usable one, it finds the same coins.

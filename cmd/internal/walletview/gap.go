@@ -44,17 +44,11 @@ func (v *View) simulateRestore(b wallet.Branch, gap uint32) (found, buried uint3
 	return found, buried
 }
 
-// LowOnAddresses reports whether a wallet has handed out half of the receiving addresses that it may hand out
-// without another payment.
-func LowOnAddresses(w *wallet.Wallet) bool {
-	return w.Next(wallet.Receive)+wallet.RestoreGap/2 >= w.ReceiveLimit()
-}
-
 // requiredCounters returns the values to which the wallet's counters must be raised. It includes Buried only if the
 // wallet needs it or is written anyway, so that commands that only read rarely need the wallet's lock.
 func (v *View) requiredCounters() wallet.Usage {
 	u := wallet.Usage{Receive: v.indexAfterLastUsed(wallet.Receive), Change: v.indexAfterLastUsed(wallet.Change)}
-	if LowOnAddresses(v.Wallet) || u.Receive > v.Wallet.Next(wallet.Receive) {
+	if v.Wallet.LowOnAddresses() || u.Receive > v.Wallet.Next(wallet.Receive) {
 		_, u.Buried = v.simulateRestore(wallet.Receive, wallet.RestoreGap)
 	}
 	return u
@@ -101,14 +95,4 @@ func (v *View) NeededGap() uint32 {
 		}
 	}
 	return needed
-}
-
-// MiningAddress returns a new address for the rewards of a node's miner. Starts without a block leave such addresses
-// unused, so it returns the wallet's first address instead once its spare addresses are low. No payment request
-// contains that address.
-func MiningAddress(w *wallet.Wallet) (chain.Address, error) {
-	if LowOnAddresses(w) {
-		return w.Address(wallet.Receive, 0)
-	}
-	return w.NextRewardAddress()
 }

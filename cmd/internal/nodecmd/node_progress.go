@@ -1,4 +1,4 @@
-package noderun
+package nodecmd
 
 import (
 	"fmt"
@@ -14,10 +14,8 @@ import (
 	"cairn/rpc"
 )
 
-const (
-	catchUpEvery = 500 * time.Millisecond // time between two updates of the progress bar
-	worthABar    = 50                     // number of blocks that the node must be behind before the progress bar appears
-)
+// worthABar is the number of blocks that the node must be behind before the progress bar appears.
+const worthABar = 50
 
 // catchUp shows a progress bar while a node is syncing. Log messages appear above the bar.
 type catchUp struct {

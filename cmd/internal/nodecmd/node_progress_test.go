@@ -1,4 +1,4 @@
-package noderun
+package nodecmd
 
 import (
 	"bytes"

@@ -1,0 +1,50 @@
+package nodecmd
+
+import (
+	"bytes"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/spf13/cobra"
+
+	"cairn/cmd/internal/cmdtest"
+	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/noderun"
+)
+
+// openTestLogs returns a node with logs in the given format, and its standard error.
+func openTestLogs(t *testing.T, format string) (*foreground, *noderun.Logs, *bytes.Buffer) {
+	t.Helper()
+	o, cmd, out := &foreground{nodeFlags: nodeFlags{logLevel: "info", logFormat: format}}, &cobra.Command{}, new(bytes.Buffer)
+	cmd.SetErr(out)
+	logs, err := o.openLogs(cmdutil.NewEnv(cmd))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return o, logs, out
+}
+
+func TestStartWarningsAreTheSameInBothLogFormats(t *testing.T) {
+	for _, format := range []string{"text", "json"} {
+		o, logs, out := openTestLogs(t, format)
+		logs.Node().Info("opened")
+		logs.Node().Warn("a file is damaged", "copy", "x")
+		o.warnings.take()
+		logs.Node().Warn("too late")
+		if got := o.warnings.take(); !slices.Equal(got, []string{`"a file is damaged" copy=x`}) || strings.Count(out.String(), "\n") != 3 {
+			t.Errorf("%s: %q; the log has %q", format, got, out)
+		}
+	}
+}
+
+// Text from peers is also escaped in logs, in both formats.
+func TestLogsEscapeControlCharacters(t *testing.T) {
+	for _, format := range []string{"text", "json"} {
+		_, l, out := openTestLogs(t, format)
+		l.Node().Warn("a peer says "+cmdtest.Hostile+"\u009b1m", "agent", cmdtest.Hostile, cmdtest.Hostile, "x\r")
+		if s := out.String(); strings.ContainsAny(s, "\x1b\u202e\u009b\r") || strings.Count(s, "\n") != 1 {
+			t.Errorf("%q", s)
+		}
+	}
+}
