@@ -82,23 +82,41 @@ func (d *Daemon) payeeLabels() wordList {
 	return list
 }
 
-// peerNameCache keeps the result of PeerNames for a second, because screens ask for it with every transaction.
+// classAddresses contains the results of PeerNames and OfferedAddresses.
+type classAddresses struct {
+	names   map[string]string
+	offered map[chain.Address]bool
+}
+
+// peerNameCache keeps the class's addresses for a second, because screens ask for them with every transaction.
 type peerNameCache struct {
 	mu    sync.Mutex // guards the fields below
-	names map[string]string
+	class classAddresses
 	at    time.Time
 }
 
 // PeerNames implements rpc.ClassLister.
-func (b networkBackend) PeerNames() map[string]string {
+func (b networkBackend) PeerNames() map[string]string { return b.classAddresses().names }
+
+// OfferedAddresses implements rpc.OfferLister.
+func (b networkBackend) OfferedAddresses() map[chain.Address]bool { return b.classAddresses().offered }
+
+func (b networkBackend) classAddresses() classAddresses {
 	if !b.d.offers.HasOffers() {
-		return nil
+		return classAddresses{}
 	}
 	c := &b.d.peerNames
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if time.Since(c.at) >= time.Second {
-		c.names, c.at = classmate.Class(b.Classmates()).PayeesByAddress(), time.Now()
+	if time.Since(c.at) < time.Second {
+		return c.class
 	}
-	return c.names
+	class, offered := classmate.Class(b.Classmates()), map[chain.Address]bool{}
+	for _, n := range class {
+		if a, err := b.d.p.ParseAddress(n.Address); err == nil { // otherwise, the node offers none
+			offered[a] = true
+		}
+	}
+	c.class, c.at = classAddresses{class.PayeesByAddress(), offered}, time.Now()
+	return c.class
 }

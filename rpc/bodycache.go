@@ -11,6 +11,8 @@ import (
 // hash that block for each of them.
 type bodyCache struct {
 	latest atomic.Pointer[chain.CheckedBlock]
+
+	payments paymentCache // from many blocks, for tracing change
 }
 
 // body returns a block, from the cache if it was the last one read.

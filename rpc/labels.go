@@ -35,6 +35,48 @@ type Transfer struct {
 	AtLeast Amount `json:"atleast,omitempty"`
 }
 
+// NameOf returns the name of an address in the transaction's inputs or outputs, or "" if it has none.
+func (t *Tx) NameOf(address string) string {
+	for _, o := range t.Outputs {
+		if o.Script.Address == address && o.Label != "" {
+			return o.Label
+		}
+	}
+	for _, in := range t.Inputs {
+		if in.Address == address && in.Label != "" {
+			return in.Label
+		}
+	}
+	return cmp.Or(t.NodeNames[address], t.PeerNames[address], t.TracedNames[address])
+}
+
+// FullTransfer returns the transfer with the most names, or nil if the transaction has none.
+func (t *Tx) FullTransfer() *Transfer {
+	return cmp.Or(t.TracedTransfer, t.PeerTransfer, t.NamedTransfer, t.Transfer)
+}
+
+// addNames names the transactions' addresses. An address gets only one name: its label, that of the user's node, that
+// of the classmate who offers it, or that of the classmate whose change it is. It returns the result of addLabels.
+func (c *call) addNames(txs ...*Tx) map[string]Label {
+	labels := c.addLabels(txs...)
+	c.addClassNames(txs, labels)
+	return labels
+}
+
+// addTransfers sets Transfer, and its variant for each kind of names that the transaction has.
+func (t *Tx) addTransfers(labels map[string]Label) {
+	t.Transfer = transferOf(t)
+	if len(t.NodeNames) > 0 {
+		t.NamedTransfer = namedTransferOf(t, labels, nil, nil)
+	}
+	if len(t.PeerNames) > 0 {
+		t.PeerTransfer = namedTransferOf(t, labels, t.PeerNames, nil)
+	}
+	if len(t.TracedNames) > 0 {
+		t.TracedTransfer = namedTransferOf(t, labels, t.PeerNames, t.TracedNames)
+	}
+}
+
 // addLabels sets the labels of the transactions' inputs and outputs. They reveal which coins are the user's, so REST
 // requests, which need no password, never get them. It returns the labels that the caller may know, by address.
 func (c *call) addLabels(txs ...*Tx) map[string]Label {
@@ -68,15 +110,17 @@ func (t *Tx) addNodeName(address string, labels map[string]Label) {
 	t.NodeNames[address] = Clean(name)
 }
 
-// namedTransferOf is like transferOf, with Tx.NodeNames and the given names of peers as further labels.
-func namedTransferOf(t *Tx, labels map[string]Label, peers map[string]string) *Transfer {
+// namedTransferOf is like transferOf, with Tx.NodeNames and the given names of peers and their change as further
+// labels.
+func namedTransferOf(t *Tx, labels map[string]Label, peers, change map[string]string) *Transfer {
 	named := &Tx{Inputs: slices.Clone(t.Inputs), Outputs: slices.Clone(t.Outputs)}
 	for i, in := range t.Inputs {
-		named.Inputs[i].Label = cmp.Or(in.Label, t.NodeNames[in.Address], peers[in.Address])
+		named.Inputs[i].Label = cmp.Or(in.Label, t.NodeNames[in.Address], peers[in.Address], change[in.Address])
 	}
 	for i, o := range t.Outputs {
-		named.Outputs[i].Label = cmp.Or(o.Label, t.NodeNames[o.Script.Address], peers[o.Script.Address])
-		named.Outputs[i].Change = labels[o.Script.Address].Change
+		address := o.Script.Address
+		named.Outputs[i].Label = cmp.Or(o.Label, t.NodeNames[address], peers[address], change[address])
+		named.Outputs[i].Change = labels[address].Change || change[address] != ""
 	}
 	return transferOf(named)
 }

@@ -88,7 +88,8 @@ func TestNamedTransferOmitsChangeOfNodeThatPaysItself(t *testing.T) {
 		Outputs:   []Output{{Value: 1, Script: Script{Address: "change"}}, {Value: 4, Script: Script{Address: "first"}}},
 		NodeNames: map[string]string{"first": "ben", "change": "ben"},
 	}
-	if got := namedTransferOf(tx, labels, nil); got.From != "ben" || !slices.Equal(got.To, []string{"ben"}) || got.Amount != 4 || got.AtMost {
+	got := namedTransferOf(tx, labels, nil, nil)
+	if got.From != "ben" || !slices.Equal(got.To, []string{"ben"}) || got.Amount != 4 || got.AtMost {
 		t.Errorf("got %+v", got)
 	}
 }

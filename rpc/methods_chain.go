@@ -243,8 +243,7 @@ func getBlock(c *call, v *view) (any, error) {
 		}, nil
 	}
 	txs := describeAll(c.Params, body)
-	c.addLabels(txs...)
-	c.addPeerNames(txs...)
+	c.addNames(txs...)
 	if level > 2 {
 		err = addPrevouts(c.Params, v, body, txs...)
 	}

@@ -1,6 +1,11 @@
 package rpc
 
-import "cairn/internal/classmate"
+import (
+	"cmp"
+
+	"cairn/chain"
+	"cairn/internal/classmate"
+)
 
 // Classmate is an element of the result of listclassmates.
 type Classmate = classmate.Classmate
@@ -13,6 +18,12 @@ type ClassLister interface {
 	// PeerNames returns the field Payee of other nodes, by the address that only they offer. The caller must not change
 	// the map.
 	PeerNames() map[string]string
+}
+
+// OfferLister is an optional interface for a ClassLister. With it, classmates keep their names when they spend change.
+type OfferLister interface {
+	// OfferedAddresses returns the addresses that any node offers, including this one. The caller must not change the map.
+	OfferedAddresses() map[chain.Address]bool
 }
 
 func classMethods() []method {
@@ -29,29 +40,69 @@ func listClassmates(c *call) ([]Classmate, error) {
 	return []Classmate{}, nil
 }
 
-// addPeerNames sets the transactions' field PeerNames. The labels must be set already, because they win.
-func (c *call) addPeerNames(txs ...*Tx) {
+// addClassNames sets the transactions' fields PeerNames and TracedNames, for the addresses without a label.
+func (c *call) addClassNames(txs []*Tx, labels map[string]Label) {
 	lister, ok := c.Network.(ClassLister)
 	if !ok || !httpRequestOf(c.ctx).authorized { // the gaps would reveal which addresses have labels
 		return
 	}
-	names := lister.PeerNames()
+	names := classNames{params: c.Params, labels: labels, peers: lister.PeerNames()}
+	if len(names.peers) == 0 {
+		return
+	}
+	var offered map[chain.Address]bool
+	if offers, ok := c.Network.(OfferLister); ok {
+		offered = offers.OfferedAddresses()
+	}
+	finder := &paymentFinder{call: c}
 	for _, t := range txs {
-		for _, in := range t.Inputs {
-			t.addPeerName(in.Address, in.Label, names)
-		}
-		for _, o := range t.Outputs {
-			t.addPeerName(o.Script.Address, o.Label, names)
+		t.PeerNames = names.ofOffers(t)
+		if tx, err := chain.DecodeTx(t.Hex); err == nil && len(offered) > 0 { // otherwise, it is a coinbase
+			t.TracedNames = names.ofChange(classmate.TraceChange(tx, offered, finder.find))
 		}
 	}
 }
 
-func (t *Tx) addPeerName(address, label string, names map[string]string) {
-	if names[address] == "" || label != "" || t.NodeNames[address] != "" {
-		return
+// classNames names the addresses of classmates. Both maps are by address.
+type classNames struct {
+	params *chain.Params
+	labels map[string]Label
+	peers  map[string]string
+}
+
+func (n classNames) hasLabel(address string) bool {
+	return n.labels[address].Name != "" || n.labels[address].Node != ""
+}
+
+// ofOffers returns the names of the offered addresses in a transaction.
+func (n classNames) ofOffers(t *Tx) map[string]string {
+	names := map[string]string{}
+	add := func(address string) {
+		if n.peers[address] != "" && !n.hasLabel(address) {
+			names[address] = n.peers[address]
+		}
 	}
-	if t.PeerNames == nil {
-		t.PeerNames = map[string]string{}
+	for _, in := range t.Inputs {
+		add(in.Address)
 	}
-	t.PeerNames[address] = names[address]
+	for _, o := range t.Outputs {
+		add(o.Script.Address)
+	}
+	return names
+}
+
+// ofChange gives each address in the result of classmate.TraceChange the name of its owner's offered address.
+func (n classNames) ofChange(owners map[chain.Address]chain.Address) map[string]string {
+	names := map[string]string{}
+	for change, owner := range owners {
+		address, offer := n.params.FormatAddress(change), n.params.FormatAddress(owner)
+		label := n.labels[offer]
+		switch name := cmp.Or(Clean(label.Name), n.peers[offer]); {
+		case n.hasLabel(address):
+		case label.Name == OwnLabel, label.Node != "": // the change of the user's wallets has labels, so this is none
+		case name != "":
+			names[address] = name
+		}
+	}
+	return names
 }

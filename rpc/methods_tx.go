@@ -20,11 +20,10 @@ func txMethods() []method {
 				doc: "0 returns hex, 1 an object, 2 also the outputs that it spends; default 0",
 			},
 			param{name: "blockhash", kind: id, optional: true, doc: "id of a block; searches only there"}),
-		define("decoderawtransaction", "Decodes a transaction.", func(c *call) (*Tx, error) {
-			return Describe(c.Params, arg[*chain.Tx](c, 0)), nil
-		},
+		define("decoderawtransaction", "Decodes a transaction.", decodeRawTransaction,
 			param{name: "hexstring", kind: rawTx, doc: "the transaction in hex"},
-			param{name: "iswitness", kind: boolean, optional: true, doc: "ignored: there is only one encoding"}),
+			param{name: "iswitness", kind: boolean, optional: true, doc: "ignored: there is only one encoding"},
+			param{name: "names", kind: boolean, optional: true, doc: "whether to name its addresses, as getrawtransaction does; default false"}),
 		defineGroup[chain.Hash]("sendrawtransaction", "Submits a transaction to the mempool and relays it to peers.", sendRawTransactions,
 			param{name: "hexstring", kind: rawTx, doc: "the signed transaction in hex"},
 			param{name: "maxfeerate", kind: coins, optional: true, doc: "maximum fee rate in CRN per 1000 bytes; 0 is no limit; default 0.1"},
@@ -75,6 +74,12 @@ type Tx struct {
 	PeerNames map[string]string `json:"peer_names,omitempty"`
 	// like named_transfer, with these names too; absent if there are none
 	PeerTransfer *Transfer `json:"peer_transfer,omitempty"`
+
+	// by address, the name of the classmate whose change each remaining input or output seems to be: the only output
+	// without an offered address, among several, of a payment that spends only this classmate's coins
+	TracedNames map[string]string `json:"traced_names,omitempty"`
+	// like peer_transfer, with these names too; absent if there are none
+	TracedTransfer *Transfer `json:"traced_transfer,omitempty"`
 }
 
 // Input is an input of a Tx. A coinbase transaction has a single input, in which only the fields coinbase, height and
@@ -280,14 +285,14 @@ func getRawTransaction(c *call) (any, error) {
 	if argOr(c, 1, int64(0)) <= 0 {
 		return t.Hex, nil
 	}
-	labels := c.addLabels(t)
-	c.addPeerNames(t)
-	t.Transfer = transferOf(t)
-	if len(t.NodeNames) > 0 {
-		t.NamedTransfer = namedTransferOf(t, labels, nil)
-	}
-	if len(t.PeerNames) > 0 {
-		t.PeerTransfer = namedTransferOf(t, labels, t.PeerNames)
+	t.addTransfers(c.addNames(t))
+	return t, nil
+}
+
+func decodeRawTransaction(c *call) (*Tx, error) {
+	t := Describe(c.Params, arg[*chain.Tx](c, 0))
+	if argOr(c, 2, false) {
+		c.addNames(t)
 	}
 	return t, nil
 }

@@ -55,11 +55,14 @@ func (c Class) Find(word string) (found Class) {
 	return found
 }
 
-// IsCalled reports whether a word is the node's name. It ignores spaces in the name, because commands remove them from
-// an address.
-func (n *Classmate) IsCalled(word string) bool {
-	return word != "" && nodename.Same(strings.Join(strings.Fields(n.Name), ""), word)
-}
+// word returns the node's name without spaces, because commands remove them from an address.
+func (n *Classmate) word() string { return strings.Join(strings.Fields(n.Name), "") }
+
+// IsCalled reports whether a word is the node's name, without its spaces.
+func (n *Classmate) IsCalled(word string) bool { return word != "" && nodename.Same(n.word(), word) }
+
+// IsNameTaken reports whether a node's name fits another node too.
+func (c Class) IsNameTaken(n *Classmate) bool { return len(c.Find(n.word())) > 1 }
 
 // SetPayees sets the field Payee of each node. isLabel reports whether the user has given a word another meaning.
 func (c Class) SetPayees(isLabel func(word string) bool) {
@@ -69,9 +72,9 @@ func (c Class) SetPayees(isLabel func(word string) bool) {
 }
 
 func (c Class) payeeOf(n *Classmate, isLabel func(word string) bool) string {
-	for _, word := range []string{n.Name, n.ID[max(0, len(n.ID)-idTail):]} {
+	for _, word := range []string{n.word(), n.ID[max(0, len(n.ID)-idTail):]} {
 		switch {
-		case word == n.Name && !nodename.IsPlain(word): // a shell or a screen could take it for something else
+		case word == n.word() && !nodename.IsPlain(word): // a shell or a screen could take it for something else
 		case IsAll(word), isLabel(Prefix + word):
 		case c.meansOnly(word, n):
 			return Prefix + word

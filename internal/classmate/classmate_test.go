@@ -18,6 +18,9 @@ func example() Class {
 		{ID: "node-88888888", Name: "k m; rm"},
 		{ID: "node-99999999", Name: "label"},
 		{ID: "node-00000000"},
+		{ID: "node-AAAAAAAA", Name: "Ana Maria"},
+		{ID: "node-BBBBBBBB", Name: "Jo Ann"},
+		{ID: "node-CCCCCCCC", Name: "joann"},
 	}
 }
 
@@ -37,10 +40,23 @@ func TestFind(t *testing.T) {
 	}
 }
 
+func TestIsNameTaken(t *testing.T) {
+	class, got := example(), ""
+	for _, n := range class {
+		if class.IsNameTaken(&n) {
+			got += n.ID[len(n.ID)-1:]
+		}
+	}
+	if got != "236BC" {
+		t.Errorf("the names of %s are taken", got)
+	}
+}
+
 func TestSetPayeesGivesEachNodeItsOwnWord(t *testing.T) {
 	class := example()
 	class.SetPayees(func(word string) bool { return word == "peer:label" })
-	want := strings.Fields("rosa 22222222 33333333 zoe\u0308 node-a5555555 66666666 77777777 88888888 99999999 00000000")
+	want := strings.Fields("rosa 22222222 33333333 zoe\u0308 node-a5555555 66666666 77777777 88888888 99999999 00000000 " +
+		"AnaMaria BBBBBBBB CCCCCCCC")
 	for i, n := range class {
 		word, _ := CutPrefix(n.Payee)
 		if found := class.Find(word); n.Payee != Prefix+want[i] || len(found) != 1 || found[0].ID != n.ID {

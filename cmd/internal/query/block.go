@@ -225,8 +225,8 @@ func (s *txView) print(out io.Writer) {
 	cmdutil.WrapNote(out, "", s.Convergence.FinalityNote)
 }
 
-// inParentheses returns the name of an address as it follows the address, or "" if there is none.
-func inParentheses(name string) string { return cmdutil.Unless(name == "", " ("+rpc.Clean(name)+")") }
+// InParentheses returns the name of an address as it follows the address, or "" if there is none.
+func InParentheses(name string) string { return cmdutil.Unless(name == "", " ("+rpc.Clean(name)+")") }
 
 func sayTx(out io.Writer, tx *rpc.Tx) {
 	var t cmdutil.Table
@@ -244,12 +244,11 @@ func sayTx(out io.Writer, tx *rpc.Tx) {
 			t.Row("from", "newly mined")
 		case in.Tx != nil && in.Index != nil && in.Value != nil:
 			t.Row("from", fmt.Sprintf("%v CRN of %s (%s:%d)%s", in.Value, in.Address, cmdutil.Short(*in.Tx), *in.Index,
-				inParentheses(tx.PeerNames[in.Address])))
+				InParentheses(tx.NameOf(in.Address))))
 		}
 	}
 	for _, o := range tx.Outputs {
-		t.Row("to", fmt.Sprintf("%v CRN to %s%s", o.Value, o.Script.Address,
-			inParentheses(cmp.Or(o.Label, tx.PeerNames[o.Script.Address]))))
+		t.Row("to", fmt.Sprintf("%v CRN to %s%s", o.Value, o.Script.Address, InParentheses(tx.NameOf(o.Script.Address))))
 	}
 	if tx.Fee != nil {
 		t.Row("fee", fmt.Sprintf("%v CRN for %d bytes, %d grains per 1000 bytes", tx.Fee, tx.Size, PerKilobyte(*tx.Fee, tx.Size)))

@@ -81,6 +81,8 @@ type watched struct {
 	Distant  []converge.Row `json:"distant,omitempty"`  // in a small network, depths on the nodes that are heard only through peers
 
 	PeerTransfer *rpc.Transfer `json:"peer_transfer,omitempty"` // like Transfer, with the names of classmates; absent if it has none
+	// like PeerTransfer, also with the names of classmates who spend or get their change; absent if it has none
+	TracedTransfer *rpc.Transfer `json:"traced_transfer,omitempty"`
 
 	title string // set only in its first report
 }
@@ -175,6 +177,7 @@ func (r *reporter) addTxs(c *change, s *scene) {
 		}
 		if tx.Tx != nil {
 			w.Transfer, w.PeerTransfer = cmp.Or(tx.Tx.NamedTransfer, tx.Tx.Transfer), tx.Tx.PeerTransfer
+			w.TracedTransfer = tx.Tx.TracedTransfer
 			w.title = cmdutil.Unless(reported[tx.ID], tx.title())
 		}
 		c.Txs = append(c.Txs, w)

@@ -951,6 +951,8 @@ export interface RpcTx {
   named_transfer?: RpcTransfer
   peer_names?: { [key: string]: string }
   peer_transfer?: RpcTransfer
+  traced_names?: { [key: string]: string }
+  traced_transfer?: RpcTransfer
 }
 
 export interface RpcTxDepths {
