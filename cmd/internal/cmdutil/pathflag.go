@@ -38,16 +38,28 @@ func annotate(f *pflag.Flag, key, value string) {
 // --wallet=~/x, and the config file is not read by a shell.
 func expandHome(cmd *cobra.Command) (wrong error) {
 	cmd.Flags().VisitAll(func(f *pflag.Flag) {
-		rest, below := strings.CutPrefix(f.Value.String(), "~")
-		if !IsPath(f) || !below || rest != "" && !os.IsPathSeparator(rest[0]) {
+		if !IsPath(f) {
 			return
 		}
-		home, err := os.UserHomeDir()
+		path, err := withHome(f.Value.String())
 		if err != nil {
 			wrong = fmt.Errorf("--%s %s: %w", f.Name, f.Value, err)
-			return
+		} else if path != f.Value.String() {
+			wrong = cmp.Or(wrong, f.Value.Set(path))
 		}
-		wrong = cmp.Or(wrong, f.Value.Set(filepath.Join(home, rest)))
 	})
 	return wrong
 }
+
+// withHome replaces a leading ~ in a path with the home directory.
+func withHome(path string) (string, error) {
+	rest, below := strings.CutPrefix(path, "~")
+	if !below || rest != "" && !os.IsPathSeparator(rest[0]) {
+		return path, nil
+	}
+	home, err := os.UserHomeDir()
+	return filepath.Join(home, rest), err
+}
+
+// PathInEnvironment returns the path in a flag's variable, even if the command line overrides it, or "".
+func PathInEnvironment(flag string) (string, error) { return withHome(os.Getenv(EnvName(flag))) }

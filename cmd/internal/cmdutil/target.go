@@ -83,9 +83,15 @@ func (env *Env) checkSelection() error {
 }
 
 // SelectNetwork selects a network by its name, as if the user had typed --network.
-func (env *Env) SelectNetwork(name string) error {
-	f := env.flags.Lookup(env.Target().Network.Flag)
-	if err := set(f, name, FromCommandLine); err != nil {
+func (env *Env) SelectNetwork(name string) error { return env.retarget(env.Target().Network, name) }
+
+// SelectNetworkFile selects a network by its file, as if the user had typed --network-file.
+func (env *Env) SelectNetworkFile(path string) error {
+	return env.retarget(env.Target().NetworkFile, path)
+}
+
+func (env *Env) retarget(s target.Setting, value string) error {
+	if err := set(env.flags.Lookup(s.Flag), value, FromCommandLine); err != nil {
 		return err
 	}
 	return env.resolveTarget()

@@ -74,7 +74,10 @@ func selectNodeToStart(cmd *cobra.Command, args []string) error {
 	if err := cmd.Flags().Set(env.Target().DataDir.Flag, n.Dir); err != nil {
 		return err
 	}
-	return cmdutil.Configure(cmd)
+	if err := cmdutil.Configure(cmd); err != nil {
+		return err
+	}
+	return inheritNetwork(env)
 }
 
 // startResult is the result of `cairn node start`.
