@@ -34,6 +34,8 @@ type Config struct {
 	RPC    string       // HOST:PORT of the RPC server; if it is "", the server uses a free port on the loopback interface
 	Logger *slog.Logger // nil disables logging
 
+	User, Password string // a login that the RPC server accepts in addition to the cookie; set both or neither
+
 	Version string // version that the node reports; "" means "regtest"
 
 	// AutoMine is the number of confirmations that each accepted payment gets before sendrawtransaction returns, and
@@ -119,7 +121,7 @@ func (n *Node) startDaemonAndRPC() error {
 		return err
 	}
 	server := rpc.Config{
-		Listen: n.cfg.RPC, Cookie: n.path(datadir.Cookie), Log: n.cfg.Logger,
+		Listen: n.cfg.RPC, Cookie: n.path(datadir.Cookie), User: n.cfg.User, Password: n.cfg.Password, Log: n.cfg.Logger,
 		Suggest: func(line string) string { return line + " --data-dir " + advice.Quote(dir) },
 	}
 	n.server, err = rpc.Start(server, n.backend())

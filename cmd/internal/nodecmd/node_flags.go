@@ -1,6 +1,8 @@
 package nodecmd
 
 import (
+	"cmp"
+
 	"github.com/spf13/cobra"
 
 	"cairn/cmd/internal/cmdutil"
@@ -57,15 +59,19 @@ func (o *nodeFlags) add(c *cobra.Command) {
 		"`LIMIT` mining to this many hashes per second, like 500k or 1M; 0 is unlimited (default 1M on dev and named networks, otherwise 0)")
 	f.StringVar(&o.rpc, "rpc", "", "serve RPC at `HOST:PORT` (default the network's port on loopback)")
 	f.StringArrayVar(&o.rpcHosts, "rpc-host", nil, "also accept RPC calls to this host `NAME`, such as that of a container")
-	f.StringVar(&o.rpcUser, "rpc-user", "", "accept this user name for RPC, in addition to the cookie")
-	f.StringVar(&o.rpcPassword, "rpc-password", "",
-		"the password for --rpc-user; setting the environment variable CAIRN_RPC_PASSWORD is safer")
+	addLoginFlags(c, &o.rpcUser, &o.rpcPassword)
 	f.StringVar(&o.stratum, "stratum", "", "accept external miners (Stratum) at `HOST:PORT`; default none")
 	f.StringVar(&o.metrics, "metrics", "", "serve Prometheus metrics without a password at `HOST:PORT`/metrics, on loopback only; "+
 		"default none. The RPC port always serves them, with its password")
 	cmdutil.PathVar(f, &o.record, "record", "append the node's history to this `FILE`, for `cairn lab judge` and `cairn sim replay`")
 	f.StringVar(&o.logLevel, "log-level", "info", "debug, info, warn or error")
 	f.StringVar(&o.logFormat, "log-format", "text", "text or json")
+}
+
+func addLoginFlags(c *cobra.Command, user, password *string) {
+	c.Flags().StringVar(user, "rpc-user", "", "accept this user name for RPC, in addition to the cookie")
+	c.Flags().StringVar(password, "rpc-password", "",
+		"the password for --rpc-user; setting the environment variable CAIRN_RPC_PASSWORD is safer")
 }
 
 // addBackgroundFlags adds the flags that only `cairn node start` passes.
@@ -93,9 +99,13 @@ func (o nodeFlags) check() error {
 	if o.nice < 0 || o.nice > 19 {
 		return cmdutil.Usagef("--nice %d: give a number from 0 to 19", o.nice)
 	}
-	if (o.rpcUser == "") != (o.rpcPassword == "") {
+	return cmp.Or(checkLogin(o.rpcUser, o.rpcPassword), checkThreads(o.threads))
+}
+
+func checkLogin(user, password string) error {
+	if (user == "") != (password == "") {
 		return cmdutil.Usagef("--rpc-user and --rpc-password, or CAIRN_RPC_PASSWORD, belong together: set both, " +
 			"or neither to accept only the cookie")
 	}
-	return checkThreads(o.threads)
+	return nil
 }

@@ -1,6 +1,7 @@
 package nodecmd
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -17,14 +18,16 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/target"
 	"cairn/regtest"
 	"cairn/rpc"
 	"cairn/wallet"
 )
 
 type regtestOptions struct {
-	log  string
-	auto autoOptions
+	log                       string
+	rpc, rpcUser, rpcPassword string
+	auto                      autoOptions
 }
 
 // RegtestCommand returns the command `cairn regtest`.
@@ -40,14 +43,39 @@ func RegtestCommand() *cobra.Command {
 			"addresses, as one line of JSON.\n\n" +
 			"Blocks come from --automine, --block-time or `cairn mine generate`. Tests can also run\n" +
 			"`cairn mine reorg`, and call the RPC methods savestate, revertstate and setmocktime.",
-		Example: "  cairn regtest -- make test\n  cairn regtest --automine 6 -- make test\n  cairn regtest --json",
+		Example: "  cairn regtest -- make test\n  cairn regtest --automine 6 -- make test\n  cairn regtest --json\n" +
+			"  CAIRN_RPC_PASSWORD=secret cairn regtest --rpc 8545 --rpc-user test",
 		Args:    cobra.ArbitraryArgs,
 		RunE:    cmdutil.RunE(o.run),
 	}
 	cmdutil.PathVar(cmd.Flags(), &o.log, "log", "write the node's log to this `FILE`")
 	o.auto.addFlags(cmd)
+	o.addRPCFlags(cmd)
 	cmd.Flags().SetInterspersed(false)
 	return cmd
+}
+
+// addRPCFlags adds the flags for a fixed address. Variables and config files do not set them, because those describe
+// the user's own node, and would keep suites from running side by side.
+func (o *regtestOptions) addRPCFlags(cmd *cobra.Command) {
+	cmd.Flags().StringVar(&o.rpc, "rpc", "", "serve RPC at `HOST:PORT` (default a free port on loopback)")
+	addLoginFlags(cmd, &o.rpcUser, &o.rpcPassword)
+	for _, flag := range []string{"rpc", "rpc-user", "rpc-password"} {
+		cmdutil.CommandLineOnly(cmd, flag)
+	}
+}
+
+// config returns the node's configuration, without a logger.
+func (o *regtestOptions) config(env *cmdutil.Env) (cfg regtest.Config, err error) {
+	cfg = regtest.Config{
+		Version: env.Version, Dir: env.DataDirOnCommandLine(), AutoMine: o.auto.depth, BlockTime: o.auto.interval,
+		User: o.rpcUser, Password: o.rpcPassword,
+	}
+	if cfg.User != "" && cfg.Password == "" {
+		cfg.Password = os.Getenv(cmdutil.EnvName("rpc-password"))
+	}
+	cfg.RPC, err = target.HostPort("rpc", o.rpc)
+	return cfg, cmp.Or(o.auto.check(chain.Regtest()), err, checkLogin(cfg.User, cfg.Password))
 }
 
 // regtestLog is the beginning of a regtest node's log file. A file that begins differently is not such a log, so
@@ -72,10 +100,10 @@ type readyNode struct {
 }
 
 func (o *regtestOptions) run(env *cmdutil.Env, args []string) error {
-	if err := o.auto.check(chain.Regtest()); err != nil {
+	cfg, err := o.config(env)
+	if err != nil {
 		return err
 	}
-	cfg := regtest.Config{Version: env.Version, Dir: env.DataDirOnCommandLine(), AutoMine: o.auto.depth, BlockTime: o.auto.interval}
 	if o.log != "" {
 		f, err := cmdutil.CreateLog(o.log, regtestLog)
 		if err != nil {
@@ -86,7 +114,7 @@ func (o *regtestOptions) run(env *cmdutil.Env, args []string) error {
 	}
 	n, err := regtest.Start(cfg)
 	if err != nil {
-		return err
+		return cmdutil.AdviseOnListenError(err, "--rpc")
 	}
 	err = useRegtest(env, n, args)
 	return errors.Join(err, n.Close())
@@ -98,8 +126,9 @@ func useRegtest(env *cmdutil.Env, n *regtest.Node, args []string) error {
 	if err != nil {
 		return err
 	}
+	addr := target.ConnectableAddress(n.Addr())
 	ready := readyNode{
-		Network: "regtest", URL: fmt.Sprintf("http://%s@%s/", password, n.Addr()), RPC: n.Addr(), Cookie: cookie,
+		Network: "regtest", URL: fmt.Sprintf("http://%s@%s/", password, addr), RPC: addr, Cookie: cookie,
 		Dir: n.Dir(), Wallet: filepath.Join(n.Dir(), cmdutil.WalletFile),
 		Mnemonic: wallet.PrefundedMnemonic, Peer: n.Peer(), PID: os.Getpid(),
 	}
