@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/hint"
 	"cairn/cmd/internal/labcmd"
 	"cairn/cmd/internal/mmaphook"
 	"cairn/store"
@@ -44,4 +45,7 @@ func builtFrom(info *debug.BuildInfo) string {
 	return release + "-" + commit[:min(8, len(commit))] + modified
 }
 
-func main() { os.Exit(cmdutil.Execute(rootCommand(), labcmd.JoinNegativeTime(os.Args[1:]))) }
+func main() {
+	args := labcmd.JoinNegativeTime(os.Args[1:])
+	os.Exit(cmdutil.Execute(rootCommand(), args, func(env *cmdutil.Env) string { return hint.For(env, rootCommand, args) }))
+}

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"os"
@@ -11,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/hint"
 	"cairn/docs"
 	"cairn/lab/terms"
 	"cairn/spelling"
@@ -62,23 +64,28 @@ func runHelp(cmd *cobra.Command, args []string) error {
 	found, rest, _ := cmd.Root().Find(args) // the words that name no command remain in rest
 	switch {
 	case len(rest) > 0 && !found.HasParent():
-		return unknownTopic(found, args)
+		return unknownTopic(found, args, meantHelp(cmd, args))
 	case len(rest) > 0 && found.HasSubCommands():
-		return cmdutil.NoArgs(found, rest)
+		return fmt.Errorf("%w%s", cmdutil.NoArgs(found, rest), meantHelp(cmd, args))
 	}
 	found.InitDefaultHelpFlag()
 	found.InitDefaultVersionFlag()
 	return found.Help()
 }
 
-// unknownTopic returns the error for words that name neither a command nor a topic.
-func unknownTopic(root *cobra.Command, args []string) error {
+// meantHelp returns the hint for the words after `cairn help`, or "" if they resemble no command.
+func meantHelp(help *cobra.Command, args []string) string {
+	return hint.For(cmdutil.NewEnv(help), rootCommand, append(slices.Clip(args), "--help"))
+}
+
+// unknownTopic returns the error for words that name neither a command nor a topic. meant is from meantHelp.
+func unknownTopic(root *cobra.Command, args []string, meant string) error {
 	var names []string
 	for _, t := range topics {
 		names = append(names, t.name)
 	}
 	name := strings.Join(args, "-")
-	hint := "the topics are " + strings.Join(names, ", ") + "; `cairn help` lists the commands"
+	next := cmp.Or(meant, ": the topics are "+strings.Join(names, ", ")+"; `cairn help` lists the commands")
 	for _, c := range root.Commands() {
 		if c.IsAvailableCommand() {
 			names = append(names, c.Name())
@@ -88,11 +95,11 @@ func unknownTopic(root *cobra.Command, args []string) error {
 	nearest := spelling.Nearest(strings.ToLower(name), names, max(1, len(name)/4))
 	switch {
 	case isTerm:
-		hint = "for a definition, run `cairn lab explain " + name + "`"
+		next = ": for a definition, run `cairn lab explain " + name + "`"
 	case nearest != "":
-		hint = "did you mean `cairn help " + nearest + "`?"
+		next = ": did you mean `cairn help " + nearest + "`?"
 	}
-	return fmt.Errorf("there is no command or help topic %q: %s", strings.Join(args, " "), hint)
+	return fmt.Errorf("there is no command or help topic %q%s", strings.Join(args, " "), next)
 }
 
 // helpWords completes the arguments of `cairn help`.

@@ -33,6 +33,7 @@ func TestHelpRejectsUnknownWords(t *testing.T) {
 		"nonsense":     "the topics are tutorial, ",
 		"scenario":     "did you mean `cairn help scenarios`?",
 		"walet":        "did you mean `cairn help wallet`?",
+		"balance":      "did you mean `cairn wallet balance --help`?",
 		"hash rate":    "`cairn lab explain hash-rate`",
 		"lab nonsense": `cairn lab has no command "nonsense"`,
 	} {

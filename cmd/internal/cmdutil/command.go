@@ -47,8 +47,8 @@ func AddCommands(root *cobra.Command, commands ...*cobra.Command) {
 }
 
 // Execute runs the command that the arguments specify, with the streams and signals of the process. It returns the
-// exit code.
-func Execute(root *cobra.Command, args []string) int {
+// exit code. If the command fails with a known outcome, hint returns the words to append to its error.
+func Execute(root *cobra.Command, args []string, hint func(*Env) string) int {
 	ctx, stop := endOnSignal()
 	defer stop()
 	brokenPipe := survivePipes()
@@ -64,6 +64,9 @@ func Execute(root *cobra.Command, args []string) int {
 	}
 	if errors.Is(err, errPipe) && !errors.Is(err, errUnknown) {
 		brokenPipe() // exit without an error message, because the reader of the output has exited, as in `cairn wallet history | head`
+	}
+	if _, isSilent := errors.AsType[*exitError](err); err != nil && !isSilent && !errors.Is(err, errUnknown) {
+		err = &hintedError{err, hint(NewEnv(cmd))}
 	}
 	return PrintError(cmd, err)
 }
@@ -100,15 +103,31 @@ func markUsageErrors(cmd *cobra.Command) {
 	cmd.Args = func(cmd *cobra.Command, args []string) error { return marked(check(cmd, args), errUsage) }
 }
 
+// NoArgs is for commands that accept no arguments. An argument is probably a mistyped subcommand.
+func NoArgs(cmd *cobra.Command, args []string) error {
+	if len(args) == 0 {
+		return nil
+	}
+	return fmt.Errorf("%s has no command %q", cmd.CommandPath(), args[0])
+}
+
+// MissingArgsError names the arguments that a command line lacks.
+type MissingArgsError struct{ Names []string }
+
+func (e *MissingArgsError) Error() string {
+	if len(e.Names) == 1 {
+		return e.Names[0] + " is missing"
+	}
+	return strings.Join(e.Names, " and ") + " are missing"
+}
+
 // ExactArgs returns a function that checks the number of arguments. It accepts exactly one argument for each of the
 // names.
 func ExactArgs(names ...string) cobra.PositionalArgs {
 	return func(_ *cobra.Command, args []string) error {
 		switch missing := names[min(len(args), len(names)):]; {
-		case len(missing) == 1:
-			return fmt.Errorf("%s is missing", missing[0])
-		case len(missing) > 1:
-			return fmt.Errorf("%s are missing", strings.Join(missing, " and "))
+		case len(missing) > 0:
+			return &MissingArgsError{missing}
 		case len(args) == len(names):
 			return nil
 		case len(names) == 0:

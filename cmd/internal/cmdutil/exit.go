@@ -56,6 +56,14 @@ func NegativeResult(err error) error { return marked(err, errNegative) }
 // BadInput marks an error about an invalid argument or file. The exit code is then 64. If err is nil, so is the result.
 func BadInput(err error) error { return marked(err, errInput) }
 
+// hintedError has words to print after its cause. Their commands are complete, so explain adds no flags to them.
+type hintedError struct {
+	error
+	hint string
+}
+
+func (e *hintedError) Unwrap() error { return e.error }
+
 type exitError struct{ code int }
 
 func (e *exitError) Error() string { return fmt.Sprintf("exit code %d", e.code) }
@@ -102,6 +110,9 @@ func (env *Env) explain(err error) string {
 	text := env.WithSameNode(err.Error())
 	if other, ok := errors.AsType[*localnode.OtherNetworkError](err); ok && !strings.HasPrefix(env.cmd.CommandPath(), target.Foreground) {
 		text = strings.Replace(text, other.Error(), other.Error()+": "+env.Target().AdviseNetworkOf(other.Node), 1)
+	}
+	if hinted, ok := errors.AsType[*hintedError](err); ok {
+		text += hinted.hint
 	}
 	return text
 }

@@ -62,17 +62,15 @@ func flagFormat(f *pflag.Flag) string {
 	return usage
 }
 
-// noFlag returns the error for an unknown flag, and suggests similar ones. A negative number such as -5 also looks
-// like an unknown flag to pflag. As no flag's name consists of digits, noFlag recognises negative numbers, and
-// returns a different error for them.
+// noFlag returns the error for an unknown flag. A negative number such as -5 also looks like an unknown flag to pflag.
+// As no flag's name consists of digits, noFlag recognises negative numbers, and returns a different error for them.
 func noFlag(cmd *cobra.Command, err *pflag.NotExistError) error {
 	letters := err.GetSpecifiedShortnames()
 	if letters == "" {
-		return fmt.Errorf("%s has no flag --%s%s", cmd.CommandPath(),
-			err.GetSpecifiedName(), didYouMean(err.GetSpecifiedName(), flagNames(cmd), "--"))
+		return fmt.Errorf("%s has no flag --%s", cmd.CommandPath(), err.GetSpecifiedName())
 	}
 	if strings.Trim(letters, ".0123456789") != "" {
-		return fmt.Errorf("%s has no flag -%s; to pass it as an argument, put -- before it", cmd.CommandPath(), letters)
+		return fmt.Errorf("%s has no flag -%s", cmd.CommandPath(), letters)
 	}
 	if words := cmd.Annotations[belowZero]; words != "" {
 		return fmt.Errorf(words, "-"+letters)
@@ -123,11 +121,6 @@ func WithParentSection(cmd *cobra.Command) *cobra.Command {
 
 // NegativeAmount is the format string of the error for payments with a negative amount.
 const NegativeAmount = "amount %q is negative: give a number of CRN above 0"
-
-func flagNames(cmd *cobra.Command) (names []string) {
-	cmd.Flags().VisitAll(func(f *pflag.Flag) { names = append(names, f.Name) })
-	return names
-}
 
 // didYouMean returns a hint that lists all known words that begin with the given one or are spelt similarly, or ""
 // if there are none. Each word in the hint gets the given prefix, such as "--".

@@ -116,7 +116,7 @@ func (o *removal) remove(env *cmdutil.Env, nodes localnode.Nodes, question strin
 }
 
 func addYesFlag(cmd *cobra.Command, yes *bool) {
-	cmd.Flags().BoolVar(yes, "yes", false, "delete without asking")
+	cmd.Flags().BoolVarP(yes, "yes", "y", false, "delete without asking")
 	cmdutil.CommandLineOnly(cmd, "yes") // as a setting, it is meant for payments
 }
 

@@ -33,7 +33,7 @@ func (o *spendOptions) addFlags(cmd *cobra.Command, yes string) {
 	o.passphraseOptions.addFlags(cmd)
 	o.feeOptions.addFlags(cmd)
 	cmd.Flags().BoolVar(&o.dryRun, "dry-run", false, "show the payment without sending it")
-	cmd.Flags().BoolVar(&o.yes, "yes", false, yes)
+	cmd.Flags().BoolVarP(&o.yes, "yes", "y", false, yes)
 }
 
 // spender builds, signs and sends the payments of one command.

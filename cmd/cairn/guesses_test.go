@@ -1,0 +1,54 @@
+package main
+
+import (
+	"errors"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"cairn/chain"
+	"cairn/cmd/internal/cmdtest"
+	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/hint"
+	"cairn/cmd/internal/localnode"
+	"cairn/internal/datadir"
+	"cairn/internal/testfile"
+)
+
+var guessRow = regexp.MustCompile(`^([^#].*) ([-=~]>) ?(.*)$`)
+
+func TestGuessesGetTheHintsOfTheTable(t *testing.T) {
+	table := testfile.Text(t, "testdata", "guesses.txt")
+	lab := cmdtest.NewFakeNode(t)
+	cmdtest.InEmptyHome(t)
+	for _, dir := range []string{".cairn/regtest", ".cairn/nodes/ben"} {
+		if err := errors.Join(os.MkdirAll(dir, 0o700), localnode.RecordNetwork(dir, chain.Regtest())); err != nil {
+			t.Fatal(err)
+		}
+		testfile.Write(t, filepath.Join(dir, datadir.HostKey), "")
+	}
+	env := cmdutil.NewEnv(rootCommand())
+	for i, line := range strings.Split(table, "\n") {
+		if line == "# From here on, a lab is running." {
+			aLab(t, lab)
+		}
+		row := guessRow.FindStringSubmatch(line)
+		if row == nil || testing.Short() && i%4 != 0 {
+			continue
+		}
+		typed, arrow, want := row[1], row[2], row[3]
+		got := hint.For(env, rootCommand, strings.Fields(typed))
+		isRight := strings.HasPrefix(got, "; did you mean `cairn "+want+"`")
+		switch {
+		case arrow == "~>":
+			isRight = strings.Contains(got, want)
+		case want == "":
+			isRight = got == ""
+		}
+		if !isRight {
+			t.Errorf("%s, but the hint is %q", line, got)
+		}
+	}
+}

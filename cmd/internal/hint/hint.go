@@ -1,0 +1,159 @@
+package hint
+
+import (
+	"cmp"
+	"errors"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"cairn/cmd/internal/cmdutil"
+)
+
+// The cost of each difference between the typed line and a reading. A more common slip costs less.
+const (
+	costPlural       = 1
+	costSynonym      = 2 // another word for a command or a flag
+	costMoved        = 2 // an argument is a flag, or a flag an argument; two arguments are swapped
+	costNeedless     = 2 // a word or a flag that means nothing here
+	costTypo         = 3
+	costNoVerb       = 3 // only a group is named
+	costGroup        = 3 // a group that the command is not in
+	costOtherCommand = 2 // the user has typed a real command, but means another
+	costRepeated     = 4 // the command runs once for each argument
+	costMissing      = 5 // the suggestion has a placeholder
+	costIgnored      = 9 // an unknown word, in a command that changes nothing
+	costMisfit       = 8 // an argument or a value is of the wrong kind
+)
+
+// Limits of a search.
+const (
+	maxWords       = 32 // longer lines come from scripts
+	maxReadings    = 40 // for each word, and to be parsed in the end
+	maxSuggestions = 3
+)
+
+// A search looks for the meaning of one command line.
+type search struct {
+	newTree  func() *cobra.Command // parsing changes a tree, so each reading needs its own
+	root     *cobra.Command
+	commands []*cobra.Command // all that can be suggested, the usual ones first
+	home     home
+}
+
+// For returns the words to append to the error of a command line, or "" if the line seems to be what the user meant.
+// args are the program's arguments, env is that of the failed command, and newTree returns the tree of all commands.
+func For(env *cmdutil.Env, newTree func() *cobra.Command, args []string) string {
+	if len(args) > maxWords {
+		return ""
+	}
+	s := search{newTree: newTree, root: newTree(), home: homeOf(env)}
+	s.commands = suggestable(s.root)
+	typed, invalid := s.parse(args)
+	if cmdutil.IsBuiltIn(typed) || invalid == nil && signatures[key(typed)].runsProgram {
+		return ""
+	}
+	words := splitWords(args)
+	matches := preferTyped(s.matchCommands(words), typed, invalid == nil)
+	best := s.bestReadings(matches)
+	isClear, isAsTyped := len(best) > 0 && best[0].doubt < costMissing, len(best) > 0 && best[0].cost == 0
+	switch note := noteOn(words); {
+	case invalid == nil && len(best) == 0, invalid == nil && isAsTyped && isClear:
+		return ""
+	case note != "" && !isClear:
+		return "; " + env.WithSameNode(note)
+	case isAsTyped && !isClear: // the error names the wrong or missing argument
+		return ""
+	case len(best) > 0:
+		return didYouMean(best)
+	}
+	return helpOn(matches, typed)
+}
+
+// preferTyped makes other commands less likely than one that the user has spelt correctly. If its line is valid, and
+// has failed later, no other command is a candidate.
+func preferTyped(matches []match, typed *cobra.Command, isValid bool) (kept []match) {
+	for _, m := range matches {
+		switch {
+		case key(m.cmd) == key(typed), typed.HasSubCommands():
+			kept = append(kept, m)
+		case isValid, !m.isNamed:
+		case isInGroup(m.cmd) && m.cmd.Name() == typed.Name(): // the user has chosen the group
+		default:
+			m.cost += costOtherCommand
+			kept = append(kept, m)
+		}
+	}
+	return kept
+}
+
+// parse returns the command that a line would run, and the error that its flags or the number of its arguments cause.
+func (s search) parse(args []string) (*cobra.Command, error) {
+	root := s.newTree()
+	root.InitDefaultHelpCmd()
+	cmd, rest, err := root.Find(args)
+	if err != nil {
+		return cmd, err
+	}
+	cmd.InitDefaultHelpFlag()
+	cmd.InitDefaultVersionFlag()
+	if err := cmd.ParseFlags(rest); err != nil || cmd.Flags().Changed("help") {
+		return cmd, err
+	}
+	return cmd, cmd.ValidateArgs(cmd.Flags().Args())
+}
+
+// bestReadings returns the cheapest valid reading, and those of other commands that cost hardly more.
+func (s search) bestReadings(matches []match) (best []reading) {
+	var all, valid []reading
+	for _, m := range matches {
+		all = append(all, s.read(m)...)
+	}
+	isClose := func(r reading) bool { return len(valid) == 0 || r.total() <= valid[0].total()+1 }
+	for _, r := range cheapest(all) {
+		if !isClose(r) {
+			break
+		}
+		if r, isValid := s.check(r); isValid {
+			valid = cheapest(append(valid, r))
+		}
+	}
+	for _, r := range valid {
+		isNew := !slices.ContainsFunc(best, func(other reading) bool { return other.cmd == r.cmd })
+		if isNew && isClose(r) && len(best) < maxSuggestions {
+			best = append(best, r)
+		}
+	}
+	return best
+}
+
+// cheapest sorts readings by their cost, and keeps at most maxReadings.
+func cheapest(readings []reading) []reading {
+	slices.SortStableFunc(readings, func(a, b reading) int { return cmp.Compare(a.total(), b.total()) })
+	return readings[:min(len(readings), maxReadings)]
+}
+
+// check reports whether the program would accept a reading. It adds the arguments that are missing.
+func (s search) check(r reading) (_ reading, isValid bool) {
+	cmd, err := s.parse(r.lines()[0])
+	missing, isShort := errors.AsType[*cmdutil.MissingArgsError](err)
+	switch {
+	case key(cmd) != key(r.cmd), len(r.lines()[0]) == 0: // an argument is a subcommand, or nothing is left
+		return r, false
+	case !isShort:
+		return r, err == nil
+	case len(missing.Names) == 1 && usualValues[missing.Names[0]] != "":
+		return r.withArg(usualValues[missing.Names[0]]).plus(1), true
+	}
+	r.missing, r.doubt = missing.Names, r.doubt+costMissing
+	return r, true
+}
+
+func didYouMean(readings []reading) string {
+	var choices []string
+	for _, r := range readings {
+		choices = append(choices, r.String())
+	}
+	return "; did you mean " + strings.Join(choices, " or ") + "?"
+}

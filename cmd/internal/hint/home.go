@@ -1,0 +1,42 @@
+package hint
+
+import (
+	"slices"
+	"strings"
+
+	"cairn/chain"
+	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/localnode"
+)
+
+// home contains the things of the user that a word can name.
+type home struct {
+	nodes    localnode.Nodes // including those of the running lab
+	inLab    localnode.Nodes
+	networks []string
+}
+
+func homeOf(env *cmdutil.Env) home {
+	nodes := env.Target().Nodes()
+	return home{
+		nodes:    nodes,
+		inLab:    nodes.Where(func(n localnode.Node) bool { return n.Kind == localnode.InLab }),
+		networks: slices.Concat(chain.Networks(), localnode.NetworkNames()),
+	}
+}
+
+func (h home) isNode(word string) bool { return hasName(h.nodes, word) }
+
+func hasName(nodes localnode.Nodes, word string) bool {
+	return slices.ContainsFunc(nodes, func(n localnode.Node) bool { return n.HasName(word) })
+}
+
+// network returns the network that a word such as "test" or "testnet" names, or "".
+func (h home) network(word string) string {
+	for _, name := range []string{word, strings.TrimSuffix(word, "net")} {
+		if slices.Contains(h.networks, name) {
+			return name
+		}
+	}
+	return ""
+}

@@ -1,0 +1,189 @@
+package hint
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/localnode"
+)
+
+// A reading is a command line that the typed words can mean. Its methods return changed copies.
+type reading struct {
+	match             // its rest has the words that are still to be read
+	args     []string // without those after --
+	flags    []string // with their values
+	program  []string // --, and the words after it
+	missing  []string // placeholders for the arguments that the user must add
+	doubt    int      // the cost of wrong and missing arguments, which are no differences from the typed line
+	repeated bool     // whether the command runs once for each argument
+}
+
+func (r reading) plus(cost int) reading {
+	r.cost += cost
+	return r
+}
+
+func (r reading) plusUnless(isFree bool, cost int) reading {
+	if isFree {
+		return r
+	}
+	return r.plus(cost)
+}
+
+func (r reading) withArg(arg string) reading {
+	r.args = append(slices.Clip(r.args), arg)
+	return r
+}
+
+func (r reading) withFlag(words ...string) reading {
+	r.flags = append(slices.Clip(r.flags), words...)
+	return r
+}
+
+// withProgram puts all remaining words after --.
+func (r reading) withProgram(first ...string) reading {
+	r.program = append([]string{endOfFlags}, first...)
+	for _, w := range r.rest {
+		r.program = append(r.program, w.typed)
+	}
+	r.rest = nil
+	return r
+}
+
+// misfitIf adds the cost of an argument or a value that is of the wrong kind.
+func (r reading) misfitIf(isMisfit bool) reading {
+	if isMisfit {
+		r.doubt += costMisfit
+	}
+	return r
+}
+
+// total returns the cost by which readings are compared.
+func (r reading) total() int { return r.cost + r.doubt }
+
+// lines returns the arguments of each run of the program.
+func (r reading) lines() (lines [][]string) {
+	line := func(args ...string) []string {
+		return slices.Concat(strings.Fields(key(r.cmd)), args, r.missing, r.flags, r.program)
+	}
+	if !r.repeated {
+		return [][]string{line(r.args...)}
+	}
+	for _, arg := range r.args {
+		lines = append(lines, line(arg))
+	}
+	return lines
+}
+
+// String returns the commands in backticks, as users can paste them.
+func (r reading) String() string {
+	var commands []string
+	for _, line := range r.lines() {
+		for i, word := range line {
+			if !slices.Contains(r.missing, word) {
+				line[i] = cmdutil.ShellQuote(word)
+			}
+		}
+		commands = append(commands, "`cairn "+strings.Join(line, " ")+"`")
+	}
+	return strings.Join(commands, " and then ")
+}
+
+// read returns the cheapest readings of the words that a match leaves.
+func (s search) read(m match) (readings []reading) {
+	for open := []reading{{match: m}}; len(open) > 0; {
+		var longer []reading
+		for _, r := range open {
+			if len(r.rest) == 0 {
+				readings = append(readings, s.fitArgs(r)...)
+			} else {
+				longer = append(longer, s.readWord(r)...)
+			}
+		}
+		open = cheapest(longer)
+	}
+	return readings
+}
+
+// readWord returns the ways in which a reading can continue with its next word.
+func (s search) readWord(r reading) []reading {
+	w := r.rest[0]
+	r.rest = r.rest[1:]
+	switch {
+	case w.typed == endOfFlags:
+		return []reading{r.withProgram()}
+	case w.isFlag:
+		return slices.Concat(s.readFlag(r, w), s.readName(r.plus(1), w.name), r.ignore(w))
+	}
+	next := append(s.readName(r, w.typed), r.ignore(w)...)
+	if !w.isDoubtful || s.home.isNode(w.typed) || s.home.network(w.typed) != "" || isNumber(w.typed) {
+		arg := r.withArg(w.typed)
+		if s.isCommand(w.name) && !s.home.isNode(w.typed) { // in "start miner", miner is hardly a name
+			arg.doubt += 2
+		}
+		next = append(next, arg)
+	}
+	if !w.isDoubtful || w.name == "help" || w.name == "all" {
+		next = append(next, s.readAsFlag(r, w)...)
+	}
+	if isAmong(w.name, fillers) || isAmong(w.name, alsoCalled[key(r.cmd)]) {
+		next = append(next, r.plus(costNeedless).plusUnless(r.isNamed, costNeedless))
+	}
+	if r.isNamed && s.isNeedlessGroup(w, r.cmd) {
+		next = append(next, r.plus(costGroup))
+	}
+	if signatures[key(r.cmd)].runsProgram && !w.isDoubtful {
+		next = append(next, r.withProgram(w.typed).plus(costMoved))
+	}
+	return next
+}
+
+// ignore returns the reading without a word that makes no sense, if that can do no harm. A flag that the command has is
+// kept, because it may select the node.
+func (r reading) ignore(w word) []reading {
+	if !r.isNamed || !slices.Contains(harmless, key(r.cmd)) || w.isDoubtful && !w.isFlag || w.isFlag && r.cmd.Flag(w.name) != nil {
+		return nil
+	}
+	return []reading{r.plus(costIgnored)}
+}
+
+// readName returns the readings in which a word is the value of a flag that the user has left out.
+func (s search) readName(r reading, text string) (next []reading) {
+	add := func(flag, value string, cost int) {
+		if !r.has(flag) {
+			next = append(next, r.withFlag("--"+flag, value).plus(cost))
+		}
+	}
+	if s.home.isNode(text) && acceptsNodeFlag(r.cmd) {
+		cost := costMoved
+		if slices.ContainsFunc(r.args, s.home.isNode) { // in `send home ben 5`, the first node pays
+			cost++
+		}
+		add("node", text, cost)
+	}
+	if network := s.home.network(text); network != "" {
+		add("network", network, costMoved)
+	}
+	switch sig := signatures[key(r.cmd)]; {
+	case sig.numberFlag != "" && isNumber(text):
+		add(sig.numberFlag, text, costMoved)
+	case groupOf(r.cmd) == "wallet" && r.cmd.Name() != "restore" && strings.HasSuffix(text, ".json"):
+		add("wallet", text, costMoved)
+	case key(r.cmd) == "wallet create" && localnode.IsName(text) && len(next) == 0:
+		add("wallet", text+".json", costMoved+costTypo)
+	}
+	return next
+}
+
+// has reports whether the reading sets a flag, or a word that is still to be read does.
+func (r reading) has(flag string) bool {
+	return slices.Contains(r.flags, "--"+flag) || slices.ContainsFunc(r.rest, func(w word) bool { return w.isFlag && w.name == flag })
+}
+
+// acceptsNodeFlag reports whether --node is the way to tell a command its node.
+func acceptsNodeFlag(cmd *cobra.Command) bool {
+	return cmd.HasParent() && !isAmong(groupOf(cmd), "node network lab sim regtest") && key(cmd) != "config"
+}

@@ -1,0 +1,126 @@
+package hint
+
+import (
+	"path/filepath"
+	"slices"
+
+	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/localnode"
+	"cairn/spelling"
+)
+
+// A kind says which words make sense as an argument or a value. It must accept all that the command does, because the
+// line would otherwise get a hint when it fails for another reason.
+type kind int
+
+const (
+	anything kind = iota
+	number
+	id      // of a transaction or a block
+	blockID // or a height
+	payee   // an address, or a name that can be paid
+	network // one that exists
+	node    // one that exists
+	newNode // one that may not exist yet
+	labNode
+	file // with an extension
+)
+
+// A signature describes the arguments of an everyday command.
+type signature struct {
+	args          []kind // the last one also describes any further arguments
+	isRepeatable  bool   // whether it takes one node, so that it must run again for another
+	deletes       bool   // whether it deletes its arguments, so that no similar name may be suggested
+	runsProgram   bool   // whether its arguments are another program's command line
+	argumentFlags string // what other programs call the flags that have these arguments as values
+	needlessFlags string // flags of other programs that ask for what the command does anyway
+	numberFlag    string // the flag that a stray number probably belongs to
+}
+
+// fitArgs returns the variants of a complete reading, each with the cost of the arguments that do not fit.
+func (s search) fitArgs(r reading) []reading {
+	sig := signatures[key(r.cmd)]
+	if sig.args == nil {
+		return []reading{r}
+	}
+	if sig.isRepeatable && len(r.args) > 1 {
+		r.repeated, r.cost = true, r.cost+costRepeated
+	}
+	variants := s.spellArgs(r, sig.args)
+	if len(r.args) == 2 && len(sig.args) == 2 {
+		r.args = []string{r.args[1], r.args[0]}
+		variants = append(variants, s.spellArgs(r.plus(costMoved), sig.args)...)
+	}
+	return variants
+}
+
+// spellArgs returns a reading with each spelling of its arguments.
+func (s search) spellArgs(r reading, kinds []kind) []reading {
+	args := r.args
+	r.args = nil
+	variants := []reading{r}
+	for i, arg := range args {
+		var longer []reading
+		for _, v := range s.spellings(r, kinds[min(i, len(kinds)-1)], arg) {
+			for _, r := range variants {
+				longer = append(longer, r.withArg(v.text).plus(v.cost).misfitIf(v.isMisfit))
+			}
+		}
+		variants = cheapest(longer)
+	}
+	return variants
+}
+
+// A variant is a word, as it was typed or corrected.
+type variant struct {
+	text     string
+	cost     int
+	isMisfit bool
+}
+
+// spellings returns a word, and if it is not of a kind, the most similar one that is.
+func (s search) spellings(r reading, k kind, word string) []variant {
+	h := s.home
+	if h.accepts(k, word) {
+		return []variant{{text: word}}
+	}
+	similar := ""
+	switch k {
+	case node, payee:
+		similar = spelling.Nearest(word, h.nodes.Names(), 1)
+	case network:
+		similar = h.network(word)
+		if similar == "" {
+			similar = spelling.Nearest(word, h.networks, 1)
+		}
+	}
+	typed := variant{text: word, isMisfit: true}
+	if similar == "" || signatures[key(r.cmd)].deletes {
+		return []variant{typed}
+	}
+	return []variant{typed, {text: similar, cost: costTypo}}
+}
+
+func (h home) accepts(k kind, word string) bool {
+	switch k {
+	case number:
+		return isNumber(word)
+	case id:
+		return cmdutil.IsID(word)
+	case blockID:
+		return cmdutil.IsID(word) || isNumber(word)
+	case payee:
+		return h.nodes.HasPayee(word) || !localnode.IsName(word) && !isNumber(word)
+	case network:
+		return slices.Contains(h.networks, word)
+	case node:
+		return h.isNode(word)
+	case newNode:
+		return localnode.IsName(word) || h.isNode(word)
+	case file:
+		return filepath.Ext(word) != ""
+	case labNode:
+		return hasName(h.inLab, word) || word == localnode.All && len(h.inLab) > 0
+	}
+	return true
+}

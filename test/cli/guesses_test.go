@@ -1,0 +1,43 @@
+//go:build unix
+
+package cli_test
+
+import (
+	"regexp"
+	"strings"
+	"testing"
+
+	"cairn/chain"
+	"cairn/internal/testfile"
+	"cairn/internal/testproc"
+)
+
+var (
+	pastedGuess  = regexp.MustCompile(`(?m)^([^#\n].*) => (.+)$`)
+	meantCommand = regexp.MustCompile("did you mean `([^`]+)`")
+)
+
+func TestSuggestionsForGuessesWorkAsPasted(t *testing.T) {
+	y := newTypist(newSlowUser(t, "it runs two hundred commands"), chain.Regtest())
+	enter := func(line string) testproc.Result { return testproc.Try(t, y.shell(line)) }
+	for _, line := range []string{"node start --automine 1", "node start ben", "mine generate 120", "send ben 20 --wait 1"} {
+		enter("cairn "+line).Expect(t, exitOK)
+	}
+	for _, row := range pastedGuess.FindAllStringSubmatch(testfile.Text(t, "../../cmd/cairn/testdata/guesses.txt"), -1) {
+		guess := enter("cairn " + row[1])
+		suggested := meantCommand.FindStringSubmatch(guess.Err)
+		if guess.Code == exitOK || suggested == nil || suggested[1] != "cairn "+row[2] {
+			t.Errorf("%s, but it exits with %d: %s", row[0], guess.Code, guess.Err)
+			continue
+		}
+		if cure := enter(suggested[1]); cure.Code != exitOK {
+			t.Errorf("%s, which exits with %d: %s", row[0], cure.Code, cure.Err)
+		}
+		if strings.HasPrefix(row[2], "node stop") {
+			enter("cairn node start --all").Expect(t, exitOK)
+		}
+	}
+	enter("cairn send ben 1 -y").Expect(t, exitOK)
+	enter("cairn node stop ben").Expect(t, exitOK)
+	enter("cairn node rm ben -y").Expect(t, exitOK, "deleted ben")
+}
