@@ -27,9 +27,9 @@ const (
 	falseCause   = "a command named a cause that was not true"
 	badAdvice    = "a suggested command failed"
 	endless      = "a wait did not end, although the user followed its advice"
-	overruled    = "a confirmed payment was missing from the heavier chain of another named node"
+	overruled    = "starting and reconnecting the user's nodes undid a confirmed payment"
 	needless     = "a wait stayed open, although no named node had a reason to hold it up"
-	newBranch    = "the first cure was to mine, although a stopped named node had a heavier chain"
+	newBranch    = "the first cure was to mine, although starting a stopped node undid those blocks"
 	overreach    = "a command deleted what its words and its environment did not name"
 	notDeleted   = "a command kept a stopped node that it was told to delete"
 	unannounced  = "a cure deleted files or undid blocks, and had not said so"
@@ -69,10 +69,11 @@ func (v violation) title() string {
 type report struct {
 	Violations []violation
 	Claims     map[string]int // number of checked claims of each kind
+	Outcomes   map[string]int // number of outcomes with each result
 }
 
 func check(h *history) report {
-	r := report{Claims: map[string]int{}}
+	r := report{Claims: map[string]int{}, Outcomes: map[string]int{}}
 	for _, t := range h.Troubles {
 		r.Violations = append(r.Violations, violation{trouble: t, Faults: h.faultsDuring(t.At, t.At)})
 	}
@@ -93,6 +94,9 @@ func check(h *history) report {
 	}
 	for i := range h.NamedWaits {
 		r.checkNamedWait(h, &h.NamedWaits[i])
+	}
+	for i := range h.Outcomes {
+		r.checkOutcome(h, &h.Outcomes[i])
 	}
 	for i := range h.Commands {
 		if c := &h.Commands[i]; !c.Unchecked {

@@ -32,24 +32,32 @@
 //
 // The seeds n1, n2, … use named nodes in one home directory: up to four that fork, on regtest or on a named network
 // that may have a validator, others on further networks, and students who join a teacher on a second computer. The
-// shell selects a network, a node, an empty folder or nothing. The user starts, stops, kills, resets, deletes and
-// reindexes nodes in any order, copies their folders, runs one with an earlier release, bans and dismisses them,
-// switches them off, invalidates blocks, mines, pays and waits. Commands are repeated, and get empty arguments. Each
-// setting comes from a flag, a variable or the config file. Nothing is repaired, except by pasting first cures.
+// shell selects a network, a node, an empty folder or nothing. The user starts, stops, resets, deletes and reindexes
+// nodes in any order, kills them, also just after mining, and runs one with an earlier release. The user makes backups
+// and a test's copies, which stay, names one node as another's --peer, bans and dismisses nodes, switches them off,
+// invalidates blocks, mines, pays and waits. The class's nodes are killed, cut and reset too, and pay peer:NAME and
+// peer:all, also from a shell that selects another node. Commands are repeated, and get empty arguments. Each setting
+// comes from a flag, a variable or the config file.
 //
-// The rules rest on what the test has done and seen, and use none of Cairn's code for selecting or counting nodes:
+// Waits are judged by their outcome. After most of them comes a reunion: the user starts and reconnects the network's
+// nodes, without mining and without a new --peer. If no node has a block that the payer lacks, the outcome is known
+// without one.
+//
+//   - A confirmed payment stands after the reunion. Only a dismissal that still holds, or a limit that the manual
+//     states, excuses a loss. See history.excuse.
+//   - A timeout was needless if its payment stands. These are counted, each with the doubt that explains it. A wait
+//     must end if there is no doubt, as when all absent nodes have stopped cleanly with less work. See history.doubt.
+//   - The first cure is not to mine if a stopped node's chain then replaces those blocks.
+//
+// The other rules rest on what the test has done and seen, and use none of Cairn's code for selecting nodes:
 //
 //   - A command deletes only what its words and its environment name together, and does delete that if it has stopped.
 //   - Every suggested command parses, and reaches the node and network that its message is about.
 //   - A first cure succeeds as pasted, and removes its cause. It creates no node if the user has one. If it deletes
 //     files, or starts a node whose chain undoes blocks, its message has said so.
-//   - A node mines, invites and connects as its settings say, wherever they come from.
-//   - No wait succeeds while another node of the user has a heavier chain that lacks the payment at that depth, and can
-//     win. A killed node is no exception once its chain has stood for two seconds. The first cure is then not to mine.
-//   - No wait stays open if the connected nodes have the depth, and either the payment is final, or every other node
-//     is known to be harmless: it has stopped cleanly with the depth, with no more work, or with a chain that cannot
-//     win, or it is a stranger.
-//   - A confirmed payment to a name, such as ben or peer:rosa, appears in that node's balance.
+//   - A node mines, invites and connects as its settings say, wherever they come from. Its start does not warn of a
+//     heavier chain whose blocks it has once it has caught up.
+//   - A confirmed payment to a name, such as ben, peer:rosa or peer:all, appears in the balance of each payee.
 //
 // A seed determines the plan and the clients' choices, but not the timing of real processes. So a failure may need
 // several runs of its seed to appear again.

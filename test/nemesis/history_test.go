@@ -24,7 +24,9 @@ type history struct {
 	// Only for named nodes.
 	Commands      []typedCommand
 	NamedWaits    []namedWait
+	Outcomes      []outcome
 	NamedPayments []namedPayment
+	Finished      bool // whether the run has reached the end of its plan
 }
 
 type block struct {

@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strconv"
+	"strings"
 	"syscall"
 	"time"
 
@@ -22,10 +23,10 @@ type namedRun struct {
 	*run
 	old       string // program of an earlier release, or ""
 	computers []computer
-	shell     shell     // of the user; the teacher's has no variables
-	state     household // the folders as of the last command, and the rest as of the last look
-	tipSince  map[int]time.Time
-	code      string // the teacher's latest
+	shell     shell             // of the user; the teacher's has no variables
+	state     household         // the folders as of the last command, and the rest as of the last look
+	changedAt map[int]time.Time // when the test has first seen each node's tip and final block
+	code      string            // the teacher's latest
 }
 
 type computer struct {
@@ -35,7 +36,7 @@ type computer struct {
 
 func (r *run) playNamed(program, old string) {
 	r.program = program
-	u := &namedRun{run: r, old: old, state: newHousehold(r.plan.Network), tipSince: map[int]time.Time{}}
+	u := &namedRun{run: r, old: old, state: newHousehold(r.plan.Network), changedAt: map[int]time.Time{}}
 	for _, host := range labtest.NewLAN(r.t, labtest.PrivateSubnet, 2) {
 		u.computers = append(u.computers, computer{host, r.t.TempDir()})
 	}
@@ -51,6 +52,7 @@ func (r *run) playNamed(program, old string) {
 		u.play(a)
 		u.look()
 	}
+	r.record(func(h *history) { h.Finished = true })
 }
 
 // giveUp records a trouble after which the rest of the plan would prove nothing, and ends the seed.
@@ -99,7 +101,7 @@ func (u *namedRun) play(a action) {
 		u.shell = a.Shell
 	case startOne:
 		u.start(a.Node)
-		u.repeat(a, func() { u.mustManage("start", a.Node) })
+		u.repeat(a, func() { u.startAsBefore(a.Node) })
 	case startWith:
 		u.startWith(a.Node, a.Settings)
 	case startOld:
@@ -109,22 +111,27 @@ func (u *namedRun) play(a action) {
 	case stopOne:
 		u.stop(a.Node)
 		u.repeat(a, func() { u.mustManage("stop", a.Node) })
+	case stopOthers:
+		for _, other := range u.state.others(a.Node) {
+			u.stop(other)
+		}
 	case kill, killLater:
 		u.kill(a)
 	case reset, remove:
 		u.stop(a.Node)
 		verb := map[string]string{reset: "reset", remove: "rm"}[a.Kind]
-		u.cleanUp(append(u.state.nodeCommand(u.shell, verb, a.Node), "--yes"), a.Twice)
+		s := u.shellOf(a.Node)
+		u.cleanUp(s, append(u.state.nodeCommand(s, verb, a.Node), "--yes"), a.Twice)
 	case cleanUp:
-		u.cleanUp(a.Line, a.Twice)
+		u.cleanUp(u.shell, a.Line, a.Twice)
 	case reindex:
 		u.reindex(a.Node)
 	case lookAround:
 		u.lookAround(a.Line)
-	case copyFolders:
-		u.copyFolders()
-	case dropCopies:
-		u.dropCopies()
+	case copyFolder:
+		u.copyFolder(a.Node)
+	case dropCopy:
+		u.dropCopy(a.Node)
 	case newClass:
 		u.stop(teacher)
 		u.mustType(u.shellOf(teacher), "network", "rm", class, "--yes")
@@ -143,19 +150,15 @@ func (u *namedRun) repeat(a action, command func()) {
 func (u *namedRun) playOnRunningNode(a action) {
 	self, peer := &u.state[a.Node], &u.state[a.Peer]
 	switch a.Kind {
-	case stopOthers:
-		for _, other := range u.state.others(a.Node) {
-			u.stop(other)
-		}
 	case peersOff:
 		u.mustUse(a.Node, "peers", "off")
 	case banPeer:
-		if peer.Exists && peer.ID != "" && !slices.Contains(self.Bans, peer.ID) {
+		if peer.Exists && peer.ID != "" && peer.ID != self.ID && !slices.Contains(self.Bans, peer.ID) {
 			u.mustUse(a.Node, "peers", "ban", peer.Name)
 		}
 	case dismissPeer:
-		if peer.Exists && u.use(a.Node, "peers", "dismiss", peer.Name).Exit == 0 { // it fails for a node that does not count
-			self.Dismissed = with(self.Dismissed, a.Peer)
+		if peer.Exists {
+			u.use(a.Node, "peers", "dismiss", peer.Name) // it fails for a node that does not count
 		}
 	case invalidate:
 		u.invalidate(a.Node, a.Blocks)
@@ -164,30 +167,33 @@ func (u *namedRun) playOnRunningNode(a action) {
 	case generate:
 		u.generate(a.Node, a.Blocks)
 	case payOnce:
-		u.wait(a.Node, u.pay(a))
+		u.observeOutcome([]namedWait{*u.wait(a.Node, u.pay(a))}, a.Reunite)
 	case payAndCure:
-		u.waitWithCures(a.Node, u.pay(a))
+		u.observeOutcome(u.waitWithCures(a.Node, u.pay(a)), a.Reunite)
 	case payFinal:
 		u.waitUntilFinal(a.Node, u.pay(a))
 	case payByName:
-		u.payByName(a.Node, a.Peer)
+		u.payByName(a)
+	case payClass:
+		u.payAndCompare(a, classmatePrefix+"all", u.state.others(a.Node))
 	}
 }
 
-// kill ends a node with SIGKILL. Its folder must show its chain if that has stood for noteDelay.
+// kill ends a node with SIGKILL. Its folder must show its chain if that has stood for noteDelay, or if the node has
+// just answered `cairn mine generate`.
 func (u *namedRun) kill(a action) {
 	m := &u.state[a.Node]
 	if !m.Running {
 		return
 	}
 	if a.Kind == killLater {
-		u.pause(time.Until(u.tipSince[a.Node].Add(noteDelay)))
+		u.pause(time.Until(u.changedAt[a.Node].Add(noteDelay)))
 	}
 	u.look()
-	hasStood := time.Since(u.tipSince[a.Node]) >= noteDelay
+	hasStood := time.Since(u.changedAt[a.Node]) >= noteDelay
 	u.note("kill -9 of " + m.String())
 	u.killIn(u.dir(a.Node))
-	m.Running, m.Killed, m.Noted = false, true, hasStood && !m.Old
+	m.Running, m.Killed, m.Noted = false, true, (hasStood || m.Generated) && !m.Old
 }
 
 func (u *namedRun) reindex(node int) {
@@ -210,20 +216,19 @@ func (u *namedRun) invalidate(node, blocks int) {
 
 // endCuts switches a running node's network on, lifts its bans, and lets it accept all blocks.
 func (u *namedRun) endCuts(node int) {
-	m := u.state[node]
-	if m.Off {
-		u.mustUse(node, "peers", "on")
-	}
-	for _, id := range m.Bans {
-		u.mustUse(node, "peers", "unban", id)
-	}
-	for _, block := range m.Invalidated {
+	u.liftCuts(node)
+	for _, block := range u.state[node].Invalidated {
 		u.mustUse(node, "rpc", "reconsiderblock", block)
 	}
 }
 
 func (u *namedRun) generate(node, blocks int) {
-	if blocks > 0 {
-		u.mustUse(node, "mine", "generate", strconv.Itoa(blocks))
+	if blocks == 0 {
+		return
 	}
+	m := &u.state[node]
+	final := m.Final
+	ids := strings.Fields(u.mustUse(node, "mine", "generate", strconv.Itoa(blocks)))
+	u.lookAtChain(node)
+	m.Generated = slices.Contains(ids, m.Tip) && m.Final == final
 }

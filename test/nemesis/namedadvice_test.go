@@ -71,7 +71,8 @@ func (c *typedCommand) isAbout(about []int, w words) bool {
 		case !selectsNode:
 			return false
 		case node == nobody || !h[node].Exists: // it would be a new node
-			return w.flag("--network") == h[about[0]].Network || slices.Contains(prose, h.selectedNetwork(c.Shell, w)) || w.has("--join")
+			network := h.selectedNetwork(c.Shell, w)
+			return network == h[about[0]].Network || slices.Contains(prose, network) || w.has("--join")
 		}
 		return h[node].Network == h[about[0]].Network || slices.Contains(prose, h[node].Network)
 	})
@@ -99,13 +100,21 @@ func (h household) strayCure(s shell, failed, cure words) bool {
 	case failed.is("node"):
 		return false
 	}
-	payee := nobody
-	if failed.is("send") {
-		payee = h.called(s, failed, failed[1])
-	}
 	return !slices.ContainsFunc(h.reach(s, cure), func(node int) bool {
-		return slices.Contains(own, node) && (payee == nobody || h[node].Network == h[payee].Network)
+		return slices.Contains(own, node) && (!failed.is("send") || h.mayKnowPayee(s, failed, node))
 	})
+}
+
+// classmatePrefix begins the names of payees in a class.
+const classmatePrefix = "peer:"
+
+// mayKnowPayee reports whether a node is the right one for `cairn send`: it is on the payee's network or, for a
+// classmate, in some class.
+func (h household) mayKnowPayee(s shell, send words, node int) bool {
+	if strings.HasPrefix(send[1], classmatePrefix) {
+		return h[node].Network == class || h[node].Settings.value("invite") != ""
+	}
+	return h[h.called(s, send, send[1])].Network == h[node].Network
 }
 
 // isLost reports whether a command that needs a node, a wallet or a payee looks where there is none.
@@ -115,7 +124,7 @@ func (h household) isLost(s shell, w words) bool {
 	case node == nobody || !h[node].Running:
 		return true
 	case w.is("send"):
-		return h[h.called(s, w, w[1])].Network != h[node].Network
+		return !h.mayKnowPayee(s, w, node)
 	}
 	return false
 }

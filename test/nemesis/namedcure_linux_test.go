@@ -53,6 +53,9 @@ func (u *namedRun) paste(s shell, advice string, cure ...words) bool {
 		if w.deletes() {
 			w = append(w, "--yes")
 		}
+		if node := u.state.reach(s, w); w.is("node", "start") && len(node) == 1 && node[0] != nobody {
+			u.stopTwins(node[0])
+		}
 		if c := u.enter(input{shell: s, words: w, advice: advice}); c.Exit != 0 {
 			u.trouble(badAdvice, fmt.Sprintf("the advice was: %s\n  `%v` said: %s%v", advice, w, c.Message, u.state))
 			return false

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"path"
 	"slices"
+	"time"
 )
 
 // The nodes that a seed of named nodes may create.
@@ -12,7 +13,9 @@ const (
 	ben
 	cat
 	dan
-	homeCopy // homeCopy and benCopy run in copies of the folders of home and ben
+	benBackup  // the backups lie beside the folders of ben and home
+	homeBackup // never runs, and is called home too
+	homeCopy   // a test runs homeCopy and benCopy in its own copies of these folders
 	benCopy
 	devHome
 	otherHome // otherHome and kim are on a further network
@@ -50,20 +53,23 @@ type member struct {
 	Settings settings
 
 	// What the user has done to it.
-	Old         bool     // whether an earlier release, which keeps no notes, has run it last
-	Killed      bool     // whether its last process was killed
-	Deleted     bool     // whether a node in its folder has ever been deleted
-	IsValidator bool     // whether it has the key of its network's validator
-	Dismissed   []int    // nodes that the user has dismissed on it
+	Old         bool          // whether an earlier release, which keeps no notes, has run it last
+	Killed      bool          // whether its last process was killed
+	Deleted     bool          // whether a node in its folder has ever been deleted
+	IsValidator bool          // whether it has the key of its network's validator
+	StartedAt   time.Duration // time of its last start
+	Dismissed   []dismissal
 	Invalidated []string // blocks that the user has invalidated on it
 
 	// What the test has seen.
-	Final   string   // its final block, or ""
-	Bans    []string // ids of the peers that it has banned
-	Met     []int    // nodes whose tips it has received since its chain or folder is new
-	Known   bool     // whether it has ever been connected, or named as a peer
-	Noted   bool     // whether it is not running, and its folder must show the work of its chain
-	NotedID bool     // whether the folder must also show the ids of the blocks
+	Final     string   // its final block, or ""
+	Bans      []string // ids of the peers that it has banned
+	Met       []int    // nodes whose tips it has received since its chain or folder is new
+	Heard     []int    // nodes that it has ever been connected to, directly or through others
+	Generated bool     // whether its chain is as its own `cairn mine generate` has left it
+	Known     bool     // whether it has ever been connected, or named as a peer
+	Noted     bool     // whether it is not running, and its folder must show the work of its chain
+	NotedID   bool     // whether the folder must also show the ids of the blocks
 }
 
 // A folder describes the files in a data directory.
@@ -85,6 +91,7 @@ func newHousehold(network string) household {
 	other := otherNetwork(network)
 	return household{
 		home: usual("home", network, 0), ben: named("ben", network), cat: named("cat", network), dan: named("dan", network),
+		benBackup: named("ben-old", network), homeBackup: {Name: "home", Network: network, Dir: "~/.cairn/" + network + "-old"},
 		homeCopy: copied("home2"), benCopy: copied("ben2"),
 		devHome: usual("home", dev, 0), otherHome: usual("home", other, 0), kim: named("kim", other),
 		rosa: named("rosa", class), sam: usual("sam", class, 0), teacher: usual("teacher", class, 1),
@@ -99,19 +106,20 @@ func otherNetwork(network string) string {
 }
 
 // originals maps each copy to the node from whose folder it is made.
-var originals = map[int]int{homeCopy: home, benCopy: ben}
+var originals = map[int]int{homeBackup: home, benBackup: ben, homeCopy: home, benCopy: ben}
 
-func isCopy(node int) bool { return node == homeCopy || node == benCopy }
-
-// hasTwin reports whether a node's id is in a second folder.
-func (h household) hasTwin(node int) bool {
-	for copied, original := range originals {
-		if (node == copied || node == original) && h[copied].Exists && h[original].Exists {
-			return true
-		}
-	}
-	return false
+func isCopy(node int) bool {
+	_, found := originals[node]
+	return found
 }
+
+// twins returns the other folders that have a node's id.
+func (h household) twins(node int) []int {
+	return without(h.where(func(m *member) bool { return m.Exists && m.ID != "" && m.ID == h[node].ID }), node)
+}
+
+// hasOwnFolder reports whether the node has a --data-dir of the user's choice.
+func (m *member) hasOwnFolder() bool { return !m.isHome() && !m.isNamed() }
 
 // isHome reports whether the node is the one that commands on its network use by default.
 func (m *member) isHome() bool { return m.Dir == "~/.cairn/"+m.Network }
@@ -157,7 +165,12 @@ func without[T comparable](list []T, unwanted T) []T {
 // with returns a new list that contains an element once.
 func with[T comparable](list []T, element T) []T { return append(without(list, element), element) }
 
-func (m *member) String() string { return m.Name + " on " + m.Network }
+func (m *member) String() string {
+	if m.Name == "home" && !m.isHome() {
+		return m.Dir
+	}
+	return m.Name + " on " + m.Network
+}
 
 // String returns a line for each existing node.
 func (h household) String() (text string) {
@@ -183,8 +196,11 @@ func (h household) describe(m *member) (text string) {
 	if m.Old {
 		text += ", of the earlier release"
 	}
-	if len(m.Dismissed) > 0 {
-		text += fmt.Sprint(", has dismissed ", h.names(m.Dismissed))
+	if len(m.Met) > 0 {
+		text += fmt.Sprint(", has met ", h.names(m.Met))
+	}
+	for _, d := range m.Dismissed {
+		text += fmt.Sprint(", has dismissed ", h.names(h.where(func(other *member) bool { return other.ID == d.ID })))
 	}
 	if len(m.Invalidated) > 0 {
 		text += fmt.Sprintf(", has invalidated %.8s", m.Invalidated)

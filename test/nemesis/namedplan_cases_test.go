@@ -23,7 +23,7 @@ func TestHundredNamedSeedsDrawEveryActionAndSource(t *testing.T) {
 	wanted := []string{
 		regtest, club, senate, startOne, startWith, startOld, startAll, stopOne, stopAll, stopOthers, kill, killLater, reset, remove, reindex,
 		peersOff, banPeer, dismissPeer, invalidate, endCuts, generate, payOnce, payAndCure, payByName, payFinal,
-		stopSelected, stopEverything, copyFolders, dropCopies, newClass, export, cleanUp, lookAround,
+		stopSelected, stopEverything, payClass, copyFolder, dropCopy, newClass, export, cleanUp, lookAround,
 	}
 	for _, flag := range []string{"peer", "discover", "join", "invite", "mine"} {
 		wanted = append(wanted, flag+" by "+byFlag, flag+" by "+byVariable, flag+" by "+byFile)

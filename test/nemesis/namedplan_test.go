@@ -21,6 +21,7 @@ type action struct {
 	Shell    shell    // for export
 	Line     words    // for cleanUp and lookAround
 	Twice    bool     // whether the user repeats the command
+	Reunite  bool     // for a payment, whether the user then starts and reconnects all nodes
 }
 
 // The kinds of actions, besides kill and peersOff.
@@ -47,15 +48,19 @@ const (
 	payAndCure     = "pay, and paste the first cures"
 	payByName      = "pay by name"
 	payFinal       = "pay, and wait until it is final"
-	copyFolders    = "copy the folders of home and ben"
-	dropCopies     = "delete the copies"
+	payClass       = "pay peer:all"
+	copyFolder     = "copy the original's folder"
+	dropCopy       = "delete the copy"
 	newClass       = "create the class anew"
 	export         = "export"
 	cleanUp        = "clean up"
 	lookAround     = "forget to select a node"
 )
 
-const namedPlanLength = 44 // a plan gets further stories until it has so many actions
+const (
+	namedPlanLength = 40 // a plan gets further stories until it has so many actions
+	aheadBlocks     = 20 // more than a payer mines, even if it first needs a reward
+)
 
 // A storyteller draws short sequences of actions. Single actions alone would rarely lead to a fork that matters.
 type storyteller struct {
@@ -66,12 +71,12 @@ type storyteller struct {
 // drawNamedPlan draws what a user does in one home directory, beside a teacher on a second computer.
 func drawNamedPlan(seed uint64) plan {
 	r := rand.New(rand.NewPCG(seed, 2))
-	p := plan{Seed: seed, Network: pick(r, regtest, regtest, regtest, club, senate)}
+	p := plan{Seed: seed, Network: pick(r, regtest, regtest, regtest, club, senate, senate)}
 	s := storyteller{r, newHousehold(p.Network)}
 	p.Actions = []action{s.export(), s.start(pick(r, devHome, kim)), s.start(home), {Kind: generate, Blocks: 4}, s.start(ben)}
 	stories := []func() []action{
-		s.wander, s.wander, s.wander, s.runAhead, s.runAhead, s.runAhead, s.loseBranch, s.copyFixture,
-		s.cleanUp, s.cleanUp, s.lookAround, s.lookAround, s.lesson,
+		s.wander, s.wander, s.wander, s.runAhead, s.runAhead, s.runAhead, s.runAhead, s.runAhead,
+		s.loseBranch, s.runFixture, s.cleanUp, s.cleanUp, s.lookAround, s.lookAround, s.lesson,
 	}
 	for _, i := range r.Perm(len(stories)) {
 		if len(p.Actions) < namedPlanLength {
@@ -80,24 +85,34 @@ func drawNamedPlan(seed uint64) plan {
 	}
 	p.Actions = append(p.Actions, action{Kind: startAll}, action{Kind: payAndCure, Node: pick(r, home, ben)})
 	for i := range p.Actions {
-		p.Actions[i].Twice = r.IntN(4) == 0
+		p.Actions[i].Twice, p.Actions[i].Reunite = r.IntN(4) == 0, r.IntN(5) > 0
 	}
 	return p
 }
 
 // two returns two different nodes of the plan's network.
 func (s storyteller) two() (a, b int) {
-	nodes := []int{home, home, home, ben, ben, ben, cat, cat, dan}
+	nodes := []int{home, home, home, home, home, ben, ben, ben, ben, ben, cat, cat, cat, dan, homeCopy}
+	if s.nodes[ben].Network != senate {
+		nodes = append(nodes, s.copyOf(ben))
+	}
 	a = pick(s.Rand, nodes...)
 	return a, pick(s.Rand, without(nodes, a)...)
+}
+
+// copyOf returns a backup or a test's copy of a node if it can have one, and otherwise one of home. A validator has
+// none, because it must never run with old votes.
+func (s storyteller) copyOf(node int) int {
+	if node == ben && s.nodes[ben].Network != senate {
+		return pick(s.Rand, benBackup, benCopy)
+	}
+	return pick(s.Rand, homeBackup, homeCopy)
 }
 
 // start draws the settings of a node.
 func (s storyteller) start(node int) action {
 	a := action{Kind: startWith, Node: node}
-	give := func(flag, value string) {
-		a.Settings = append(a.Settings, setting{flag, value, pick(s.Rand, byFlag, byVariable, byFile)})
-	}
+	give := func(flag, value string) { a.Settings = append(a.Settings, s.setting(flag, value)) }
 	switch choice := s.IntN(8); {
 	case node == teacher:
 		give("invite", "true")
@@ -107,9 +122,9 @@ func (s storyteller) start(node int) action {
 		give("peer", "all")
 	case choice == 3 && node != home:
 		give("discover", "none")
-	case choice == 4 && (node == ben || node == cat || node == dan):
-		give("peer", "home")
-	case choice == 5:
+	case choice == 4 && node <= dan:
+		give("peer", s.nodes[pick(s.Rand, without([]int{home, home, ben}, node)...)].Name)
+	case choice == 5 && !isCopy(node):
 		give("invite", "true")
 	}
 	if s.nodes[node].Network != regtest && s.IntN(3) == 0 { // at this rate, it hardly ever finds a block
@@ -117,6 +132,10 @@ func (s storyteller) start(node int) action {
 		give("hashrate", "1")
 	}
 	return a
+}
+
+func (s storyteller) setting(flag, value string) setting {
+	return setting{flag, value, pick(s.Rand, byFlag, byVariable, byFile)}
 }
 
 func (s storyteller) export() action {
@@ -128,45 +147,82 @@ func (s storyteller) export() action {
 
 // pay draws a payment and its waits.
 func (s storyteller) pay(node int) action {
-	if s.IntN(3) > 0 {
+	if s.IntN(4) > 0 {
 		return action{Kind: payOnce, Node: node, Blocks: safeDepth}
 	}
 	return action{Kind: payAndCure, Node: node, Blocks: pick(s.Rand, 0, safeDepth, safeDepth)}
 }
 
-// wander draws unrelated actions, and then a payment.
+// mishap draws something that may happen between two nodes. Most are single actions.
+func (s storyteller) mishap(node, peer int) []action {
+	a := action{Node: node, Peer: peer, Blocks: pick(s.Rand, 1, 3, 10), Kind: pick(s.Rand,
+		startOne, startWith, startWith, startAll, stopOne, stopOne, stopAll, kill, reset, reset, remove, reindex,
+		peersOff, banPeer, dismissPeer, invalidate, endCuts, generate, generate, payByName, export, copyFolder, copyFolder, dropCopy)}
+	switch a.Kind {
+	case startWith:
+		a = s.start(node)
+	case export:
+		a = s.export()
+	case copyFolder, dropCopy:
+		a.Node = s.copyOf(node)
+	case dismissPeer:
+		return s.dismiss(node, peer)
+	}
+	return []action{a}
+}
+
+// dismiss lets a peer leave in some way, after which a node dismisses it.
+func (s storyteller) dismiss(node, peer int) []action {
+	return []action{
+		{Kind: startOne, Node: node},
+		{Kind: startOne, Node: peer},
+		{Kind: pick(s.Rand, killLater, killLater, peersOff), Node: peer},
+		{Kind: dismissPeer, Node: node, Peer: peer},
+	}
+}
+
+// wander draws unrelated mishaps, and then a payment.
 func (s storyteller) wander() (actions []action) {
 	for range 5 {
-		node, peer := s.two()
-		a := action{Node: node, Peer: peer, Blocks: pick(s.Rand, 1, 3, 10), Kind: pick(s.Rand,
-			startOne, startWith, startWith, startAll, stopOne, stopOne, stopAll, kill, reset, remove, reindex,
-			peersOff, banPeer, dismissPeer, invalidate, endCuts, generate, generate, payByName, export)}
-		switch a.Kind {
-		case startWith:
-			a = s.start(node)
-		case export:
-			a = s.export()
-		}
-		actions = append(actions, a)
+		actions = append(actions, s.mishap(s.two())...)
 	}
 	node, _ := s.two()
 	return append(actions, s.pay(node))
 }
 
-// runAhead lets one node mine alone and leave in some way, before another pays.
+// acquaint draws a past for two nodes. They may meet, or one names the other as its peer. Then one may be dismissed,
+// copied or reset.
+func (s storyteller) acquaint(a, b int) []action {
+	if s.IntN(4) == 0 {
+		a, b = b, a
+	}
+	meeting := pick(s.Rand, nil, []action{s.start(a)}, []action{{Kind: startOne, Node: b}})
+	if s.IntN(3) == 0 && !isCopy(b) {
+		meeting = []action{{Kind: startWith, Node: a, Settings: settings{s.setting("peer", s.nodes[b].Name)}}}
+	}
+	forgetting := []action{{Kind: reset, Node: b}}
+	return append(meeting, pick(s.Rand, nil, s.dismiss(b, a), []action{{Kind: copyFolder, Node: s.copyOf(a)}}, forgetting, forgetting)...)
+}
+
+// runAhead lets one node mine alone and leave in some way, before another pays. Its chain is usually the heavier one.
 func (s storyteller) runAhead() []action {
 	node, payer := s.two()
+	blocks := pick(s.Rand, 3, aheadBlocks, aheadBlocks, aheadBlocks)
+	if s.nodes[home].Network == senate && s.IntN(2) == 0 { // with its votes, a short chain can win
+		node, payer, blocks = ben, pick(s.Rand, home, cat), 3
+	}
 	on := func(kinds ...string) (actions []action) {
 		for _, kind := range kinds {
-			actions = append(actions, action{Kind: kind, Node: node, Peer: payer, Blocks: 25})
+			actions = append(actions, action{Kind: kind, Node: node, Peer: payer, Blocks: blocks})
 		}
 		return actions
 	}
 	return slices.Concat(
-		[]action{pick(s.Rand, s.start(payer), action{Kind: startOne, Node: payer})},
-		pick(s.Rand, on(stopOthers), on(stopOthers), on(stopOthers), on(peersOff), on(banPeer), on(startOld, peersOff)),
+		s.acquaint(node, payer),
+		pick(s.Rand, on(stopOthers), on(stopOne, stopOthers), on(stopOne, stopOthers), on(stopOne, stopOthers),
+			on(peersOff), on(banPeer), on(startOld, peersOff)),
 		on(generate),
-		pick(s.Rand, nil, on(stopOne), on(killLater), on(killLater), on(reindex)),
+		pick(s.Rand, nil, on(stopOne), on(stopOne), on(kill), on(kill), on(killLater), on(reindex)),
 		[]action{s.pay(payer)},
 	)
 }
@@ -177,8 +233,9 @@ func (s storyteller) loseBranch() []action {
 	if s.nodes[home].Network == senate {
 		node = pick(s.Rand, home, cat)
 		return []action{
+			{Kind: startOne, Node: node},
 			{Kind: stopOthers, Node: node},
-			{Kind: generate, Node: node, Blocks: 25},
+			{Kind: generate, Node: node, Blocks: aheadBlocks},
 			{Kind: stopOne, Node: node},
 			{Kind: payOnce, Node: ben, Blocks: safeDepth},
 			{Kind: stopAll},
@@ -186,31 +243,35 @@ func (s storyteller) loseBranch() []action {
 		}
 	}
 	return slices.Concat(
-		[]action{{Kind: stopOthers, Node: payer}, {Kind: generate, Node: node, Blocks: 25}},
+		[]action{{Kind: startOne, Node: payer}, {Kind: stopOthers, Node: payer}, {Kind: generate, Node: node, Blocks: aheadBlocks}},
 		pick(s.Rand,
-			[]action{{Kind: stopOne, Node: node}, {Kind: invalidate, Node: payer, Blocks: 25}},
+			[]action{{Kind: stopOne, Node: node}, {Kind: invalidate, Node: payer, Blocks: aheadBlocks}},
 			[]action{{Kind: banPeer, Node: payer, Peer: node}, {Kind: remove, Node: node}}),
 		[]action{{Kind: payOnce, Node: payer, Blocks: safeDepth}},
 	)
 }
 
-// copyFixture runs two nodes in copied folders, as a test suite does, and then returns to the originals.
-func (s storyteller) copyFixture() []action {
-	if s.nodes[home].Network == senate { // a validator must not run twice
-		return s.loseBranch()
+// runFixture lets a test pay in the copy of a node that has stopped with its peer. The peer may have been copied too,
+// and then mines alone. The copies stay.
+func (s storyteller) runFixture() []action {
+	payer, peer := homeCopy, benCopy
+	isSenate := s.nodes[home].Network == senate
+	if !isSenate && s.IntN(2) == 0 {
+		payer, peer = peer, payer
 	}
-	ahead := pick(s.Rand, homeCopy, benCopy)
-	payer := homeCopy + benCopy - ahead
-	return []action{
-		{Kind: copyFolders},
-		{Kind: stopOthers, Node: ahead},
-		{Kind: generate, Node: ahead, Blocks: 25},
-		{Kind: stopOne, Node: ahead},
-		{Kind: payOnce, Node: payer, Blocks: safeDepth},
-		{Kind: stopOne, Node: payer},
-		{Kind: payOnce, Node: originals[payer], Blocks: safeDepth},
-		{Kind: dropCopies},
+	actions := []action{
+		{Kind: startOne, Node: home},
+		{Kind: startOne, Node: ben},
+		{Kind: generate, Node: originals[payer], Blocks: 1},
+		{Kind: stopOne, Node: pick(s.Rand, home, ben, originals[payer])},
+		{Kind: stopAll},
+		{Kind: copyFolder, Node: payer},
 	}
+	if !isSenate && s.IntN(2) == 0 {
+		actions = append(actions, action{Kind: copyFolder, Node: peer}, action{Kind: stopOthers, Node: peer},
+			action{Kind: generate, Node: peer, Blocks: aheadBlocks}, action{Kind: stopOne, Node: peer})
+	}
+	return append(actions, s.pay(payer), s.pay(originals[payer]))
 }
 
 // cleanUp draws the end of a script, which may run in the wrong environment or with an empty variable.
@@ -235,20 +296,30 @@ func (s storyteller) lookAround() []action {
 	return []action{{Kind: startOne, Node: node}, s.export(), {Kind: lookAround, Line: line}}
 }
 
-// lesson lets students join the teacher, who pays them, and may create the class anew for a second lesson.
+// lesson lets students join the teacher. The class wanders and pays, and a student pays from a new terminal. The
+// teacher may create the class anew for a second lesson.
 func (s storyteller) lesson() []action {
 	students := pick(s.Rand, []int{rosa}, []int{sam}, []int{rosa, sam}, []int{sam, rosa})
-	first, last := students[0], students[len(students)-1]
+	first, everybody := students[0], append([]int{teacher}, students...)
 	actions := []action{s.start(teacher), {Kind: generate, Node: teacher, Blocks: 5}}
 	for _, student := range students {
 		actions = append(actions, s.start(student))
 	}
+	draw := func(kinds ...string) action {
+		node := pick(s.Rand, everybody...)
+		return action{Kind: pick(s.Rand, kinds...), Node: node, Peer: pick(s.Rand, without(everybody, node)...), Blocks: safeDepth}
+	}
+	for range 2 {
+		actions = append(actions, draw(kill, peersOff, reset, stopOne), draw(startOne, endCuts, generate),
+			draw(payByName, payByName, payClass, payClass, payOnce))
+	}
+	other, payee := pick(s.Rand, devHome, home), classmatePrefix+pick(s.Rand, "teacher", "all")
+	selected := pick(s.Rand, shell{Network: class}, shell{DataDir: s.nodes[other].Dir}, shell{}, shell{})
+	send := words{"send", payee, "0.1", "--yes"}
 	actions = append(actions,
-		action{Kind: payByName, Node: teacher, Peer: last},
-		action{Kind: payByName, Node: last, Peer: pick(s.Rand, without([]int{teacher, first}, last)...)},
-		action{Kind: export, Shell: shell{Network: class}},
-		action{Kind: lookAround, Line: pick(s.Rand, words{"status"}, words{"wallet", "balance"})})
-	if s.IntN(2) == 0 {
+		action{Kind: startOne, Node: first}, action{Kind: startOne, Node: other}, action{Kind: export, Shell: selected},
+		action{Kind: lookAround, Line: pick(s.Rand, words{"status"}, words{"wallet", "balance"}, send, send)})
+	if s.IntN(3) == 0 {
 		actions = append(actions, action{Kind: newClass, Node: teacher}, s.start(teacher), s.start(first))
 	}
 	return actions
@@ -260,7 +331,7 @@ func (a action) describe(nodes household) string {
 		return fmt.Sprint("export ", a.Shell.variables())
 	case cleanUp, lookAround:
 		return a.Line.String()
-	case startAll, stopAll, stopSelected, stopEverything, copyFolders, dropCopies:
+	case startAll, stopAll, stopSelected, stopEverything:
 		return a.Kind
 	case banPeer, dismissPeer, payByName:
 		return fmt.Sprintf("%s: %s %s", nodes[a.Node].Name, a.Kind, nodes[a.Peer].Name)

@@ -34,8 +34,10 @@ func (s settings) value(flag string) string {
 
 // choosesPeers reports whether the node names its peer, or asks for none.
 func (s settings) choosesPeers() bool {
-	return s.value("peer") == "home" || s.value("discover") == "none"
+	return s.namesPeer() || s.value("discover") == "none"
 }
+
+func (s settings) namesPeer() bool { return s.value("peer") != "" && s.value("peer") != "all" }
 
 // dialsAll reports whether the node connects to the user's running nodes when it starts.
 func (s settings) dialsAll() bool { return !s.choosesPeers() && s.value("join") == "" }
@@ -69,16 +71,16 @@ func (s settings) String() (text string) {
 	return text
 }
 
-// areLinked reports whether starting one of two nodes connects them, and neither belongs to a project.
-func (h household) areLinked(a, b int) bool {
-	ours, theirs := h[a].Settings, h[b].Settings
-	switch {
-	case h[a].Computer != h[b].Computer, isCopy(a), isCopy(b):
-		return false
-	case ours.choosesPeers(), theirs.choosesPeers():
-		return false
-	}
-	return ours.dialsAll() || theirs.dialsAll()
+// namedPeer returns the node that a node's --peer names, which need not exist, or nobody.
+func (h household) namedPeer(node int) int {
+	self := &h[node]
+	return h.first(func(m *member) bool { return m.Network == self.Network && m.Name == self.Settings.value("peer") })
+}
+
+// lacksNamedPeer reports whether a node's settings name a peer that does not exist.
+func (h household) lacksNamedPeer(node int) bool {
+	peer := h.namedPeer(node)
+	return peer != nobody && !h[peer].Exists
 }
 
 // isSolitary reports whether a node has asked for no peers, and no other node has ever had to do with it.
@@ -94,8 +96,8 @@ func (h household) mustDial(node int) []int {
 			return true
 		case own.value("join") != "":
 			return other != teacher
-		case own.value("peer") == "home":
-			return other != home
+		case own.namesPeer():
+			return other != h.namedPeer(node)
 		}
 		return !own.dialsAll() || m.Computer != h[node].Computer || m.Settings.choosesPeers()
 	})

@@ -79,6 +79,9 @@ func (u *namedRun) enter(in input) *typedCommand {
 		m := &u.state[u.state.reach(in.shell, in.words)[0]]
 		m.Invalidated = u.stillInvalid(m.Invalidated, in.words[2])
 	}
+	if c.words().is("peers", "dismiss") && c.Exit == 0 {
+		u.noteDismissal(u.state.reach(in.shell, in.words)[0], in.words.leading()[2:])
+	}
 	c.After = slices.Clone(u.state)
 	u.record(func(h *history) { h.Commands = append(h.Commands, *c) })
 	if !c.Unchecked {

@@ -1,6 +1,7 @@
 package nemesis_test
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -17,10 +18,12 @@ var invitation = regexp.MustCompile(`cairn node start --join (\S+)`)
 func (u *namedRun) start(node int) {
 	switch m := &u.state[node]; {
 	case m.Running:
-	case m.Exists && !u.lacksNamedPeer(node):
-		before := slices.Clone(u.state)
-		u.mustManage("start", node)
-		u.checkStart(before, node)
+	case m.Exists && !u.state.lacksNamedPeer(node):
+		u.stopTwins(node)
+		u.checkStart(u.startAsBefore(node), node)
+	case isCopy(node) && !m.Exists:
+		u.copyFolder(node)
+		u.start(node)
 	case node == teacher:
 		u.startWith(node, settings{{"invite", "true", byFlag}})
 	case m.Network == class:
@@ -30,44 +33,60 @@ func (u *namedRun) start(node int) {
 	}
 }
 
-// lacksNamedPeer reports whether a node's settings name a peer that does not exist.
-func (u *namedRun) lacksNamedPeer(node int) bool {
-	return u.state[node].Settings.value("peer") == "home" && !u.state[home].Exists
+// startAsBefore types `cairn node start` without settings.
+func (u *namedRun) startAsBefore(node int) *typedCommand {
+	s := u.shellOf(node)
+	return u.enterStart(node, func() input { return input{shell: s, words: u.state.nodeCommand(s, "start", node)} })
 }
 
 // startWith stops a node if it runs, and starts it with settings that replace its earlier ones.
 func (u *namedRun) startWith(node int, wanted settings) {
 	m, s := &u.state[node], u.shellOf(node)
+	if isCopy(node) && !m.Exists {
+		u.copyFolder(node)
+	}
 	u.stop(node)
 	if wanted.value("join") != "" {
 		u.start(teacher)
 	} else {
 		u.createNetwork(s, m.Network)
 	}
-	if wanted.value("peer") == "home" {
-		u.start(home)
-		m.Known, u.state[home].Known = true, true
+	m.Settings = wanted
+	if peer := u.state.namedPeer(node); peer != nobody {
+		if peer == home {
+			u.dropCopy(homeBackup) // the name must mean one node
+		}
+		u.start(peer)
+		m.Known, u.state[peer].Known = true, true
 	}
+	u.stopTwins(node)
 	if !m.Exists && wanted.dialsAll() { // a first start also dials the nodes that ask for no peers, or are cut off
 		for _, other := range u.state.others(node) {
 			u.state[other].Known = u.state[other].Known || u.state[other].Running
 		}
 	}
-	m.Settings = wanted
-	before := slices.Clone(u.state)
-	started := u.enter(u.prepareStart(node, wanted))
-	if started.Exit != 0 && wanted.value("join") != "" {
-		started = u.followCures(started, func() input { return u.prepareStart(node, wanted) })
-		before, m.Settings = started.Before, wanted
-	}
-	code := invitation.FindStringSubmatch(u.succeed(started))
+	started := u.enterStart(node, func() input { return u.prepareStart(node, wanted) })
+	code := invitation.FindStringSubmatch(started.Out)
 	if invites := wanted.value("invite") != ""; invites != (code != nil) {
 		u.giveUp(ignored, m.String()+" has said: "+started.Message)
 	}
 	if node == teacher {
 		u.code = code[1]
 	}
-	u.checkStart(before, node)
+	u.checkStart(started, node)
+}
+
+// enterStart types the command that starts a node, which must succeed. A student may first have to follow its advice,
+// because the class may have been created anew, or the shell may select another network.
+func (u *namedRun) enterStart(node int, command func() input) *typedCommand {
+	wanted := u.state[node].Settings
+	started := u.enter(command())
+	if started.Exit != 0 && wanted.value("join") != "" {
+		started = u.followCures(started, command)
+		u.state[node].Settings = wanted // a cure may have deleted the node
+	}
+	u.succeed(started)
+	return started
 }
 
 // prepareStart writes a node's config file, and returns the command that starts it with the other settings.
@@ -86,20 +105,24 @@ func (u *namedRun) prepareStart(node int, wanted settings) input {
 		flags = words{"--log-level", *logLevelFlag}
 	}
 	command := u.state.nodeCommand(s, "start", node)
-	if isCopy(node) { // it has no name yet
+	if m.hasOwnFolder() { // it may have no name yet
 		command = words{"node", "start", "--data-dir", m.Dir}
 	}
 	return input{shell: s, words: slices.Concat(command, flags), variables: variables}
 }
 
-// checkStart waits for the peers of a node that has just started, and compares its role with its settings.
-func (u *namedRun) checkStart(before household, node int) {
+// checkStart waits for the peers of a node that has just started, and compares its role with its settings. Its
+// warnings must still be true by then.
+func (u *namedRun) checkStart(started *typedCommand, node int) {
 	u.await(func() bool {
 		u.look()
 		return u.state.missingPeer(node) == nobody
 	})
-	if text := ignoredSetting(before, u.state, node); text != "" {
+	if text := ignoredSetting(started.Before, u.state, node); text != "" {
 		u.giveUp(ignored, text)
+	}
+	if askHistory(u.run, func(h *history) int { return h.falseAlarm(started.Message, started.Before, u.state, node) }) != nobody {
+		u.trouble(falseCause, fmt.Sprintf("`%v` said: %s%v", started.words(), started.Message, u.state))
 	}
 }
 
@@ -141,6 +164,7 @@ func (u *namedRun) stop(node int) {
 	if !u.state[node].Running {
 		return
 	}
+	u.lookAtChain(node)
 	u.mustManage("stop", node)
 	if u.state[node].Running {
 		u.giveUp(refused, u.state[node].String()+" still runs after its stop")
@@ -156,6 +180,11 @@ func (u *namedRun) manageAll(a action) {
 		s = shell{}
 	case len(u.state.on(u.plan.Network)) == 0:
 		return
+	case a.Kind == startAll && u.hasCopies():
+		for _, node := range slices.DeleteFunc(u.state.on(u.plan.Network), isCopy) {
+			u.start(node)
+		}
+		return
 	case a.Kind == startAll:
 		w = words{"node", "start", "--all", "--network", u.plan.Network}
 	default:
@@ -168,9 +197,12 @@ func (u *namedRun) manageAll(a action) {
 }
 
 // cleanUp types a command that may delete something, and follows its advice if it refuses because a node runs.
-func (u *namedRun) cleanUp(w words, twice bool) {
-	in := input{shell: u.shell, words: w}
-	named := u.state.namedForDeletion(u.shell, w)
+func (u *namedRun) cleanUp(s shell, w words, twice bool) {
+	if slices.Contains(w.names(), "home") || slices.Contains(u.state.namedForDeletion(s, w), home) && w.is("node", "rm") {
+		u.dropCopy(homeBackup) // the name must mean one node
+	}
+	in := input{shell: s, words: w}
+	named := u.state.namedForDeletion(s, w)
 	mustStop := slices.ContainsFunc(named, func(node int) bool { return u.state[node].Running })
 	c := u.enter(in)
 	if mustStop {
@@ -179,36 +211,9 @@ func (u *namedRun) cleanUp(w words, twice bool) {
 	if twice {
 		u.enter(in)
 	}
-	for _, node := range u.state.on(u.plan.Network) {
-		if u.lacksNamedPeer(node) {
+	for _, node := range without(u.state.on(u.plan.Network), homeBackup) {
+		if u.state.lacksNamedPeer(node) {
 			u.startWith(node, nil)
 		}
 	}
-}
-
-// copyFolders copies the folders of home and ben, who have just met, and starts the copies instead of all originals.
-func (u *namedRun) copyFolders() {
-	u.startWith(home, nil)
-	u.startWith(ben, nil)
-	for _, node := range u.state.on(u.plan.Network) {
-		u.stop(node)
-	}
-	for _, node := range []int{homeCopy, benCopy} {
-		m, original := &u.state[node], u.state[originals[node]]
-		u.must(os.CopyFS(u.dir(node), os.DirFS(u.dir(originals[node]))))
-		m.folder, m.nodeState, m.Bans, m.Invalidated, m.Known = original.folder, original.nodeState, original.Bans, original.Invalidated, true
-		for _, dismissed := range original.Dismissed {
-			m.Dismissed = append(m.Dismissed, dismissed, homeCopy, benCopy)
-		}
-		u.startWith(node, nil)
-	}
-}
-
-// dropCopies deletes the copies as a test suite does, without Cairn.
-func (u *namedRun) dropCopies() {
-	for _, node := range []int{homeCopy, benCopy} {
-		u.stop(node)
-		u.must(os.RemoveAll(u.dir(node)))
-	}
-	u.lookAtFolders()
 }

@@ -12,6 +12,7 @@ import (
 
 // lookAtFolders notes which nodes have appeared, started, stopped or lost files since the last command.
 func (u *namedRun) lookAtFolders() {
+	wereRunning := u.state.where(func(m *member) bool { return m.Running })
 	for node := range u.state {
 		m, dir := &u.state[node], u.dir(node)
 		was := *m
@@ -23,9 +24,9 @@ func (u *namedRun) lookAtFolders() {
 		case was.HasChain && !m.HasChain:
 			m.Tip, m.Height, m.Final, m.Met, m.Invalidated = "", 0, "", nil, nil
 		case m.Running && !was.Running:
-			m.Killed, m.Old, m.Noted, m.NotedID = false, false, false, false
+			m.Killed, m.Old, m.Noted, m.NotedID, m.Generated, m.StartedAt = false, false, false, false, false, u.now()
 		case was.Running && !m.Running:
-			u.noteStop(node)
+			u.noteStop(node, wereRunning)
 		}
 	}
 }
@@ -38,18 +39,18 @@ func (u *namedRun) forget(node int) {
 	u.state[node] = newHousehold(u.plan.Network)[node]
 	u.state[node].folder, u.state[node].Deleted = remains, true
 	for other := range u.state {
-		m := &u.state[other]
-		m.Met, m.Dismissed = without(m.Met, node), without(m.Dismissed, node)
+		u.state[other].Met = without(u.state[other].Met, node)
 	}
 }
 
-// noteStop notes that a node has stopped in order, and reads its chain if it may have received blocks since the last
-// look.
-func (u *namedRun) noteStop(node int) {
+// noteStop notes that a node has stopped in order, and reads its chain if one of the nodes that were running may have
+// sent it blocks since the last look.
+func (u *namedRun) noteStop(node int, wereRunning []int) {
 	m := &u.state[node]
 	m.Off, m.Mines, m.Connected, m.Noted = false, false, nil, !m.Old
 	m.NotedID = m.Noted && len(u.state.where(func(other *member) bool { return other.Exists && other.Computer == m.Computer })) > 1
-	if !slices.ContainsFunc(u.state.others(node), func(other int) bool { return u.state[other].Tip != m.Tip }) {
+	differs := func(other int) bool { return u.state[other].Network == m.Network && u.state[other].Tip != m.Tip }
+	if !slices.ContainsFunc(wereRunning, differs) {
 		return
 	}
 	verified := u.execute(input{shell: shell{Computer: m.Computer}, words: words{"db", "verify", "--json", "--data-dir", m.Dir}})
@@ -79,6 +80,11 @@ func (u *namedRun) haveConverged() (converged bool) {
 	for _, node := range running {
 		u.lookAtPeers(node)
 	}
+	for _, node := range running {
+		for _, other := range u.state.side(node) {
+			u.state[node].Heard = with(u.state[node].Heard, other)
+		}
+	}
 	u.record(func(h *history) {
 		converged = !slices.ContainsFunc(running, func(node int) bool { return h.isBehind(u.state, node) })
 	})
@@ -94,12 +100,15 @@ func (u *namedRun) lookAtChain(node int) {
 	}](n.daemon, "getstatus")
 	if now.Tip != m.Tip {
 		u.must(n.recordTip(now.Tip))
-		u.tipSince[node] = time.Now()
 	}
-	m.ID, m.Tip, m.Height, m.Off, m.Mines, m.Final = now.ID, now.Tip, now.Height, !now.Active, now.Mining.On, ""
+	final := ""
 	if now.FinalHeight > 0 {
-		u.record(func(h *history) { m.Final = h.ancestor(now.Tip, now.FinalHeight) })
+		final = askHistory(u.run, func(h *history) string { return h.ancestor(now.Tip, now.FinalHeight) })
 	}
+	if now.Tip != m.Tip || final != m.Final {
+		u.changedAt[node], m.Generated = time.Now(), false
+	}
+	m.ID, m.Tip, m.Height, m.Off, m.Mines, m.Final = now.ID, now.Tip, now.Height, !now.Active, now.Mining.On, final
 }
 
 func (u *namedRun) lookAtPeers(node int) {
@@ -121,7 +130,22 @@ func (u *namedRun) lookAtPeers(node int) {
 			m.Met = with(m.Met, peer)
 		}
 		if p.Tip == m.Tip { // a dismissal ends once the peer follows the chain again
-			m.Dismissed = without(m.Dismissed, peer)
+			m.Dismissed = slices.DeleteFunc(slices.Clone(m.Dismissed), func(d dismissal) bool { return d.ID == p.ID })
+		}
+	}
+}
+
+// noteDismissal notes that `cairn peers dismiss` has succeeded on a node. Without names, it means all missing nodes.
+func (u *namedRun) noteDismissal(node int, names words) {
+	for _, other := range u.state.others(node) {
+		m := &u.state[other]
+		isMissing := !slices.Contains(u.state.side(node), other)
+		if names.has(m.Name) || names.has(m.ID) || len(names) == 0 && isMissing {
+			d := dismissal{ID: m.ID, At: u.now()}
+			for _, folder := range append(u.state.twins(other), other) {
+				d.Tips = append(d.Tips, u.state[folder].Tip)
+			}
+			u.state[node].Dismissed = append(slices.Clone(u.state[node].Dismissed), d)
 		}
 	}
 }

@@ -1,14 +1,19 @@
 package nemesis_test
 
 import (
+	"fmt"
+	"slices"
 	"strings"
 	"testing"
+	"time"
 )
 
 // A change adapts a node of a case.
 type change func(*member)
 
 func runs(m *member)       { m.Running, m.Noted, m.NotedID = true, false, false }
+func ranOld(m *member)     { m.Old, m.Noted, m.NotedID = true, false, false }
+func restarted(m *member)  { m.StartedAt = time.Hour }
 func killed(m *member)     { m.Killed, m.NotedID = true, false }
 func unnoted(m *member)    { m.Noted, m.NotedID = false, false }
 func withoutIDs(m *member) { m.NotedID = false }
@@ -16,12 +21,18 @@ func remote(m *member)     { m.Computer = 1 }
 
 func solitary(m *member) { m.Settings = settings{{"discover", "none", byFile}} }
 
-func choosy(m *member) { m.Settings, m.Known = settings{{"peer", "home", byFlag}}, true }
+func naming(peer string) change {
+	return func(m *member) { m.Settings, m.Known = settings{{"peer", peer, byFlag}}, true }
+}
 
 func finalAt(block string) change     { return func(m *member) { m.Final = block } }
 func invalidated(block string) change { return func(m *member) { m.Invalidated = []string{block} } }
-func dismissed(node int) change       { return func(m *member) { m.Dismissed = []int{node} } }
-func met(node int) change             { return func(m *member) { m.Met = []int{node} } }
+func met(node int) change { return func(m *member) { m.Met, m.Heard = []int{node}, []int{node} } }
+
+func dismissed(node int, tip string) change {
+	return func(m *member) { m.Dismissed = []dismissal{{name(node), time.Minute, []string{tip}}} }
+}
+
 func connected(node int) change {
 	return func(m *member) { m.Running, m.Connected = true, []int{node} }
 }
@@ -39,6 +50,10 @@ func (n nodes) household() household {
 	h := newHousehold(regtest)
 	for node, changes := range n {
 		h[node].folder, h[node].Noted, h[node].NotedID = folder{true, true, true}, true, true
+		h[node].ID = name(node)
+		if isCopy(node) {
+			h[node].ID = name(originals[node])
+		}
 		for _, apply := range changes {
 			apply(&h[node])
 		}
@@ -52,6 +67,7 @@ func namedHistory() *history {
 	h.Blocks["a7"] = block{Parent: "a6", Height: 7, Work: 7}
 	h.Blocks["c8"] = block{Parent: "b7", Height: 8, Work: 8, Txs: []string{"refund"}}
 	h.Blocks["easy7"] = block{Parent: "b5", Height: 7, Work: 5.5}
+	h.Blocks["hard6"] = block{Parent: "b5", Height: 6, Work: 6.2}
 	return h
 }
 
@@ -69,72 +85,166 @@ func rulesViolatedBy(w namedWait) string {
 	return rulesViolatedIn(h)
 }
 
-// In each case, home runs on a6 unless the case moves it, and waits for "refund".
-func TestCheckHoldsWaitsAgainstChainsOfNamedNodes(t *testing.T) {
-	const holds, ends, either = "must stay open", "must end", "may do either"
+// waitOnHome returns a wait for "refund" on home, which runs on a6 unless the case moves it.
+func (n nodes) waitOnHome(exit int) namedWait {
+	n[home] = append([]change{at("a6"), runs}, n[home]...)
+	now := n.household()
+	return namedWait{answer: answer{Exit: exit}, Subject: "refund", Timeout: patientWait, Before: now, After: now}
+}
+
+// checkReunion checks a wait after which home has moved to a tip, and is connected to some peers.
+func checkReunion(w namedWait, tip string, peers ...int) report {
+	h, reunited := namedHistory(), slices.Clone(w.After)
+	reunited[home].Tip, reunited[home].Connected = tip, peers
+	h.Outcomes = []outcome{{[]namedWait{w}, reunited}}
+	return check(h)
+}
+
+// In each case, home confirms, and the reunion moves it to b7.
+func TestOnlyWordsOfUserAndStatedLimitsExcuseLoss(t *testing.T) {
+	const direct, indirect = true, false
+	heavier := []change{at("b7")}
+	for name, c := range map[string]struct {
+		nodes    nodes
+		isDirect bool   // whether home ends up connected to the others
+		want     string // a part of the excuse; "" if there is none
+	}{
+		"a stopped node":         {nodes{ben: heavier}, direct, ""},
+		"one that is cut off":    {nodes{ben: {at("b7"), runs}}, direct, ""},
+		"a chain of no one":      {nodes{ben: {at("a5")}}, direct, ""},
+		"a lighter, final chain": {nodes{ben: {at("b3"), finalAt("b2")}}, direct, ""},
+		"a backup of home":       {nodes{ben: heavier, homeBackup: nil}, direct, ""},
+		"a backup of ben":        {nodes{benBackup: heavier, ben: nil}, direct, ""},
+		"a killed node":          {nodes{ben: {at("b7"), killed}}, direct, ""},
+		"killed too early":       {nodes{ben: {at("b7"), killed, unnoted}}, direct, "killed"},
+		"an earlier release":     {nodes{ben: {at("b7"), ranOld}}, direct, "earlier release"},
+		"another computer":       {nodes{ben: {at("b7"), remote}}, direct, "another computer"},
+
+		"a dismissal":                    {nodes{home: {dismissed(ben, "b1")}, ben: heavier}, direct, "dismissed"},
+		"a restart after it":             {nodes{home: {dismissed(ben, "b7")}, ben: {at("b7"), restarted}}, direct, "dismissed"},
+		"a restart and new blocks":       {nodes{home: {dismissed(ben, "b1")}, ben: {at("b7"), restarted}}, direct, ""},
+		"a second node has that chain":   {nodes{home: {dismissed(cat, "b7")}, ben: heavier, cat: heavier}, direct, ""},
+		"a second node has a light part": {nodes{home: {dismissed(cat, "b7")}, ben: {at("b3")}, cat: heavier}, direct, "dismissed"},
+
+		"a backup of a connected peer": {nodes{home: {connected(ben)}, ben: {at("a6"), runs}, benBackup: heavier}, direct, "same id"},
+		"a test's copy":                {nodes{benCopy: heavier}, direct, "--data-dir"},
+		"a copy that home has met":     {nodes{home: {met(benCopy)}, benCopy: heavier}, direct, ""},
+		"a node behind a third":        {nodes{ben: {at("b7"), naming("cat")}, cat: nil}, indirect, "third node"},
+		"the same, after a meeting":    {nodes{home: {met(ben)}, ben: {at("b7"), naming("cat")}, cat: nil}, indirect, ""},
+		"a node that names home":       {nodes{ben: {at("b7"), naming("home")}}, indirect, ""},
+		"a node that home has named":   {nodes{home: {naming("ben")}, ben: heavier}, indirect, ""},
+	} {
+		w := c.nodes.waitOnHome(0)
+		var peers []int
+		if c.isDirect {
+			peers = w.Before.others(home)
+		}
+		r := checkReunion(w, "b7", peers...)
+		isFault := len(r.Violations) == 1 && r.Violations[0].Rule == overruled && r.Outcomes[lost] == 1
+		if isFault != (c.want == "") || !strings.Contains(fmt.Sprint(r.Outcomes), c.want) {
+			t.Errorf("%s: the result is %v, with %d violations; want the excuse %q", name, r.Outcomes, len(r.Violations), c.want)
+		}
+	}
+}
+
+func TestOutcomeCountsUnderOneResult(t *testing.T) {
+	for _, c := range []struct {
+		nodes     nodes
+		exit      int
+		tip, want string
+	}{
+		{nodes{ben: {at("a5")}}, 0, "a6", stoodAlone},
+		{nodes{ben: {at("b5")}}, 0, "a6", stood},
+		{nodes{ben: {at("a7")}}, 0, "a7", stood},
+		{nodes{ben: {at("c8")}}, 0, "c8", lost},
+		{nodes{ben: {at("b7")}}, timedOut, "b7", neededWait},
+		{nodes{home: {at("a5")}}, timedOut, "a5", tooShallow},
+		{nodes{ben: {at("b5"), killed}}, timedOut, "a6", needlessWait + "a node was killed"},
+		{nodes{ben: {at("b5")}}, timedOut, "a6", needlessWait + "without a reason"},
+	} {
+		if got := checkReunion(c.nodes.waitOnHome(c.exit), c.tip, ben).Outcomes; len(got) != 1 || got[c.want] != 1 {
+			t.Errorf("the results are %v, want %q", got, c.want)
+		}
+	}
+	counts := map[string]int{stood: 1, lost: 2, lostExcused + "x": 3, neededWait: 4, needlessWait + "x": 5, needlessWait + "y": 6}
+	if got, want := describeOutcomes(counts), "outcomes=21 lost=2 excused=3 needed=4 needless=11"; got != want {
+		t.Errorf("the totals are %q, want %q", got, want)
+	}
+}
+
+func TestCheckWantsWaitToEndWithoutDoubt(t *testing.T) {
+	const mustEnd, mayStay = needless, ""
 	heavier := []change{at("b7")}
 	for name, c := range map[string]struct {
 		nodes nodes
 		want  string
 	}{
-		"a heavier chain":                     {nodes{ben: heavier}, holds},
-		"a heavier one that is cut off":       {nodes{ben: {at("b7"), runs}}, holds},
-		"a heavier one that has it less deep": {nodes{ben: {at("c8")}}, holds},
-		"a heavier one that has the depth":    {nodes{ben: {at("a7")}}, ends},
-		"the same, without ids":               {nodes{ben: {at("a7"), withoutIDs}}, either},
-		"an equal chain":                      {nodes{ben: {at("b6")}}, ends},
-		"a longer chain with less work":       {nodes{ben: {at("easy7")}}, ends},
-		"an empty chain":                      {nodes{ben: nil}, ends},
-		"home lacks the depth":                {nodes{home: {at("a5")}}, either},
+		"a heavier chain":                     {nodes{ben: heavier}, mayStay},
+		"a heavier one that has it less deep": {nodes{ben: {at("c8")}}, mayStay},
+		"a heavier one that has the depth":    {nodes{ben: {at("a7")}}, mustEnd},
+		"the same, without ids":               {nodes{ben: {at("a7"), withoutIDs}}, mayStay},
+		"an equal chain":                      {nodes{ben: {at("b6")}}, mustEnd},
+		"a longer chain with less work":       {nodes{ben: {at("easy7")}}, mustEnd},
+		"an empty chain":                      {nodes{ben: nil}, mustEnd},
+		"home lacks the depth":                {nodes{home: {at("a5")}}, mayStay},
 
-		"a peer with the depth":       {nodes{home: {connected(ben)}, ben: {at("a6"), runs}}, ends},
-		"a peer without it":           {nodes{home: {connected(ben)}, ben: {at("a5"), runs}}, either},
-		"a node that cannot be heard": {nodes{ben: {at("a6"), runs}}, either},
-		"a dismissed node":            {nodes{home: {dismissed(ben)}, ben: heavier}, either},
-		"another computer":            {nodes{ben: {at("b7"), remote}}, either},
-		"another network":             {nodes{kim: heavier}, ends},
+		"a peer with the depth":         {nodes{home: {connected(ben)}, ben: {at("a6"), runs}}, mustEnd},
+		"a peer without it":             {nodes{home: {connected(ben)}, ben: {at("a5"), runs}}, mayStay},
+		"a node that cannot be heard":   {nodes{ben: {at("a6"), runs}}, mayStay},
+		"another computer":              {nodes{ben: {at("b5"), remote}}, mayStay},
+		"another network":               {nodes{kim: heavier}, mustEnd},
+		"killed with less work":         {nodes{ben: {at("b5"), killed}}, mayStay},
+		"stopped by an earlier release": {nodes{ben: {at("b5"), ranOld}}, mayStay},
 
-		"killed after its chain has stood": {nodes{ben: {at("b7"), killed}}, holds},
-		"killed at once":                   {nodes{ben: {at("b7"), killed, unnoted}}, either},
-		"killed with less work":            {nodes{ben: {at("b5"), killed}}, either},
-		"stopped by an earlier release":    {nodes{ben: {at("b7"), unnoted}}, either},
+		"a node that wants no peers":       {nodes{ben: {at("b7"), runs, solitary}}, mustEnd},
+		"a lighter one that names a peer":  {nodes{ben: {at("b5"), naming("cat")}}, mustEnd},
+		"a leftover copy":                  {nodes{home: {met(ben)}, ben: {at("a5")}, benCopy: heavier}, mustEnd},
+		"a copy that home has met":         {nodes{home: {met(benCopy)}, ben: {at("a5")}, benCopy: heavier}, mayStay},
+		"a lighter node with a backup":     {nodes{ben: {at("b5")}, benBackup: nil, homeBackup: nil}, mustEnd},
+		"a fork below the final block":     {nodes{home: {finalAt("a1")}, ben: heavier}, mustEnd},
+		"a final payment and a killed one": {nodes{home: {finalAt("a1")}, ben: {at("b7"), killed}}, mustEnd},
+		"a fork above the final block":     {nodes{home: {finalAt("root")}, ben: heavier}, mayStay},
+		"a lighter, final chain":           {nodes{ben: {at("b3"), finalAt("b2")}}, mayStay},
 
-		"a node that wants no peers":        {nodes{ben: {at("b7"), runs, solitary}}, ends},
-		"one that chooses its peer":         {nodes{ben: {at("b7"), choosy}}, either},
-		"one that chooses it, and has met":  {nodes{home: {met(ben)}, ben: {at("b7"), choosy}}, holds},
-		"a leftover copy":                   {nodes{home: {met(ben)}, ben: {at("a5")}, benCopy: heavier}, ends},
-		"a copied node that home has met":   {nodes{home: {met(ben)}, ben: heavier, benCopy: nil}, holds},
-		"a copied one that it has not":      {nodes{ben: heavier, benCopy: nil}, either},
-		"a fork below the final block":      {nodes{home: {finalAt("a1")}, ben: heavier}, ends},
-		"a final payment and a killed node": {nodes{home: {finalAt("a1")}, ben: {at("b7"), killed}}, ends},
-		"a fork above the final block":      {nodes{home: {finalAt("root")}, ben: heavier}, holds},
-
-		"an invalidated chain":        {nodes{home: {invalidated("b2")}, ben: heavier}, ends},
-		"an invalidated one, no ids":  {nodes{home: {invalidated("b2")}, ben: {at("b7"), withoutIDs}}, either},
-		"a peer could still adopt it": {nodes{home: {invalidated("b2"), connected(cat)}, ben: heavier, cat: {at("a6"), runs}}, holds},
-		"the peer refuses it too": {
-			nodes{home: {invalidated("b2"), connected(cat)}, ben: heavier, cat: {at("a6"), runs, invalidated("b2")}}, either,
-		},
+		"an invalidated chain":        {nodes{home: {invalidated("b2")}, ben: heavier}, mustEnd},
+		"an invalidated one, no ids":  {nodes{home: {invalidated("b2")}, ben: {at("b7"), withoutIDs}}, mayStay},
+		"a peer could still adopt it": {nodes{home: {invalidated("b2"), connected(cat)}, ben: heavier, cat: {at("a6"), runs}}, mayStay},
 	} {
-		c.nodes[home] = append([]change{at("a6"), runs}, c.nodes[home]...)
-		now := c.nodes.household()
-		w := namedWait{Timeout: patientWait, Before: now, After: now}
-		got := rulesViolatedBy(w)
-		w.Exit = timedOut
-		got += rulesViolatedBy(w)
-		if want := map[string]string{holds: overruled, ends: needless}[c.want]; got != want {
-			t.Errorf("%s: the wait %s, but its two results violate %q", name, c.want, got)
+		if got := rulesViolatedBy(c.nodes.waitOnHome(timedOut)); got != c.want {
+			t.Errorf("%s: a timeout violates %q, want %q", name, got, c.want)
 		}
 	}
 }
 
-func TestCheckWantsHeavierNodeStartedBeforeMining(t *testing.T) {
+func TestCheckWantsWinningNodeStartedBeforeMining(t *testing.T) {
 	const mine = "cairn mine generate 6"
-	for _, c := range []struct{ tip, cure, want string }{{"b7", mine, newBranch}, {"b7", "cairn node start ben", ""}, {"b5", mine, ""}} {
-		now := nodes{home: {at("a5"), runs}, ben: {at(c.tip)}}.household()
-		w := namedWait{answer: answer{Exit: timedOut}, Cause: &cause{Commands: []string{c.cure}}, Before: now, After: now}
-		if got := rulesViolatedBy(w); got != c.want {
-			t.Errorf("%s beside %s: violates %q, want %q", c.cure, c.tip, got, c.want)
+	for _, c := range []struct {
+		ben, cure, then string
+		isFault         bool
+	}{{"b7", mine, "b7", true}, {"b7", "cairn node start ben", "b7", false}, {"b5", mine, "a6", false}} {
+		w := nodes{home: {at("a5")}, ben: {at(c.ben)}}.waitOnHome(timedOut)
+		w.Cause = &cause{Commands: []string{c.cure}}
+		if got := checkReunion(w, c.then, ben).Violations; (len(got) == 1 && got[0].Rule == newBranch) != c.isFault {
+			t.Errorf("%s beside %s: violates %v", c.cure, c.ben, got)
+		}
+	}
+}
+
+func TestNodeIsBehindOnlyByHalfOfBlock(t *testing.T) {
+	for tip, want := range map[string]bool{"b6": false, "hard6": false, "b7": true} {
+		now := nodes{home: {at("a6"), connected(ben)}, ben: {at(tip), runs}}.household()
+		if got := namedHistory().isBehind(now, home); got != want {
+			t.Errorf("beside %s, a node on a6 is behind: %v", tip, got)
+		}
+	}
+}
+
+func TestStartMustNotWarnOfOwnBlocks(t *testing.T) {
+	const message = "behind cat has stopped with a heavier chain, which may undo payments"
+	for tip, want := range map[string]int{"a3": cat, "b7": nobody} {
+		now := nodes{ben: {at("a6"), runs}, cat: {at(tip)}}.household()
+		if got := namedHistory().falseAlarm(message, now, now, ben); got != want {
+			t.Errorf("with cat on %s, the false alarm is about node %d, want %d", tip, got, want)
 		}
 	}
 }
@@ -143,9 +253,8 @@ func TestCheckAllowsForChangesAndDelaysDuringNamedWait(t *testing.T) {
 	before := nodes{home: {at("a5"), runs}, ben: {at("b6")}}.household()
 	after := nodes{home: {at("a6"), runs}, ben: {at("b6")}}.household()
 	for name, w := range map[string]namedWait{
-		"home catches up, and confirms": {Before: before, After: after},
-		"home catches up too late":      {answer: answer{Exit: timedOut}, Timeout: patientWait, Before: before, After: after},
-		"the wait was short":            {answer: answer{Exit: timedOut}, Timeout: patientWait / 2, Before: after, After: after},
+		"home catches up too late": {answer: answer{Exit: timedOut}, Timeout: patientWait, Before: before, After: after},
+		"the wait was short":       {answer: answer{Exit: timedOut}, Timeout: patientWait / 2, Before: after, After: after},
 	} {
 		if got := rulesViolatedBy(w); got != "" {
 			t.Errorf("%s: violates %q", name, got)

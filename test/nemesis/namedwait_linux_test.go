@@ -5,8 +5,6 @@ import (
 	"slices"
 	"strings"
 	"time"
-
-	"cairn/internal/testproc"
 )
 
 const (
@@ -51,7 +49,7 @@ func (u *namedRun) upgrade(node int) {
 func (u *namedRun) wait(node int, subject string) *namedWait {
 	w := &namedWait{Subject: subject, Timeout: briefWait, Before: slices.Clone(u.state)}
 	u.record(func(h *history) {
-		if h.mustConfirm(u.state, node, subject) {
+		if h.doubt(u.state, node, subject) == "" {
 			w.Timeout = patientWait
 		}
 	})
@@ -63,12 +61,16 @@ func (u *namedRun) wait(node int, subject string) *namedWait {
 	return w
 }
 
-// waitWithCures pastes the first command of each wait that times out, until one ends. It returns that wait.
-func (u *namedRun) waitWithCures(node int, subject string) *namedWait {
+// waitWithCures pastes the first command of each wait that times out, until one ends. It returns all waits.
+func (u *namedRun) waitWithCures(node int, subject string) (waits []namedWait) {
 	for deadline := time.Now().Add(patience); ; u.look() {
 		w := u.wait(node, subject)
+		waits = append(waits, *w)
 		if w.Exit != timedOut {
-			return w
+			return waits
+		}
+		if len(waits) == 1 { // the later waits depend on the program's cures
+			u.observeOutcome(waits, false)
 		}
 		if time.Now().After(deadline) {
 			u.giveUp(endless, fmt.Sprintf("after %v, %v still says: %+v", patience, &u.state[node], w.Cause))
@@ -109,7 +111,7 @@ func (u *namedRun) helpPeers(w *namedWait) {
 	if len(named) == 0 {
 		u.paste(u.shellOf(w.Node), w.Cause.Text, suggestions("`"+w.Cause.Commands[len(w.Cause.Commands)-1]+"`")...)
 	}
-	for _, node := range named {
+	for _, node := range without(named, homeBackup) {
 		u.start(node)
 		u.endCuts(node)
 	}
@@ -128,50 +130,4 @@ func (u *namedRun) waitUntilFinal(node int, subject string) {
 	if cure := suggestions(c.Message); len(cure) == 0 || u.paste(c.Shell, c.Message, cure[0]) && !validator.Running {
 		u.trouble(uncured, fmt.Sprintf("`%v` said: %s%v", c.words(), c.Message, c.Before))
 	}
-}
-
-// payByName pays another node by its name, which in a class is what the node calls itself. Once the payment is
-// confirmed, the payee's balance must show it.
-func (u *namedRun) payByName(payer, payee int) {
-	u.upgrade(payer)
-	u.start(payee)
-	name := u.state[payee].Name
-	if u.state[payer].Network == class {
-		name = "peer:" + name
-		u.await(func() bool { return u.hasOffer(payer, payee) }) // otherwise, the payment says what is wrong
-	}
-	u.generate(payer, rewardBlocks) // confirms earlier payments, and provides coins
-	u.look()
-	if !slices.Contains(u.state.side(payer), payee) || u.state[payer].Tip != u.state[payee].Tip {
-		return
-	}
-	before := u.balance(payee)
-	sent := u.use(payer, "send", name, "0.1", "--yes", "--quiet")
-	if sent.Exit != 0 {
-		u.trouble(refused, fmt.Sprintf("`%v` said: %s%v", sent.words(), sent.Message, u.state))
-		return
-	}
-	id := strings.TrimSpace(sent.Out)
-	u.generate(payer, safeDepth)
-	u.look()
-	w := u.wait(payer, id)
-	if w.Exit != 0 || u.depth(id, w.After[payee].Tip) == 0 {
-		return
-	}
-	paid := namedPayment{At: w.To, Payer: w.After[payer].Name, Name: name, Amount: grains(0.1), Before: before, After: u.balance(payee)}
-	u.record(func(h *history) { h.NamedPayments = append(h.NamedPayments, paid) })
-}
-
-// hasOffer reports whether a node has heard the address of a classmate, or is too old to hear any.
-func (u *namedRun) hasOffer(node, classmate int) bool {
-	type offer struct{ Peer, Address string }
-	var offers []offer
-	err := u.nodes[node].call(&offers, "listclassmates")
-	return err != nil || slices.ContainsFunc(offers, func(o offer) bool { return o.Peer == u.state[classmate].ID && o.Address != "" })
-}
-
-// balance returns the grains that a node's wallet has on its chain.
-func (u *namedRun) balance(node int) int64 {
-	b := testproc.Decode[struct{ Total float64 }](u.t, u.mustUse(node, "wallet", "balance", "--json"))
-	return grains(b.Total)
 }

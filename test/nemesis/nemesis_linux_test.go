@@ -75,7 +75,7 @@ func TestNemesis(t *testing.T) {
 	ctx, stop := signal.NotifyContext(t.Context(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
 
-	total := summary{claims: map[string]int{}, failed: map[string][]string{}}
+	total := summary{claims: map[string]int{}, outcomes: map[string]int{}, failed: map[string][]string{}}
 	var running sync.WaitGroup
 	networks, users := semaphore.NewWeighted(int64(*jobsFlag)), semaphore.NewWeighted(int64(usersPerJob**jobsFlag))
 	for _, p := range plans {
@@ -163,7 +163,10 @@ func (r *run) conclude(total *summary) {
 	}
 	slow := slices.ContainsFunc(r.history.Repairs, func(p repair) bool { return p.Took > longestLimit && !*ciFlag })
 	total.commands.Add(r.commands.Load())
-	total.add(r.plan.label(), rules, &result, r.history.Repairs)
+	total.add(&r.plan, rules, &result, &r.history)
+	if r.plan.isNamed() {
+		r.t.Logf("seed %s: %s", r.plan.label(), describeOutcomes(result.Outcomes))
+	}
 	if !r.t.Failed() && !slow && !*keepFlag {
 		_ = os.RemoveAll(r.logs)
 		return
@@ -197,24 +200,33 @@ func (r *run) note(text string) {
 type summary struct {
 	commands atomic.Int64
 
-	mu      sync.Mutex
-	claims  map[string]int
-	failed  map[string][]string // the seeds with each title of a violation
-	repairs []repair
+	mu       sync.Mutex
+	claims   map[string]int
+	outcomes map[string]int
+	cutShort []string            // the named seeds that have ended before their plans, and so lack outcomes
+	failed   map[string][]string // the seeds with each title of a violation
+	repairs  []repair
 }
 
-func (s *summary) add(seed string, violated []string, r *report, repairs []repair) {
+func (s *summary) add(p *plan, violated []string, r *report, h *history) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	seed := p.label()
+	if p.isNamed() && !h.Finished {
+		s.cutShort = append(s.cutShort, seed)
+	}
+	for result, n := range r.Outcomes {
+		s.outcomes[result] += n
+	}
 	for kind, n := range r.Claims {
 		s.claims[kind] += n
 	}
 	for _, rule := range violated {
 		s.failed[rule] = append(s.failed[rule], seed)
 	}
-	for _, p := range repairs {
-		p.After = fmt.Sprintf("seed %s, %s", seed, p.After)
-		s.repairs = append(s.repairs, p)
+	for _, repair := range h.Repairs {
+		repair.After = fmt.Sprintf("seed %s, %s", seed, repair.After)
+		s.repairs = append(s.repairs, repair)
 	}
 }
 
@@ -222,6 +234,12 @@ func (s *summary) print(t *testing.T) {
 	t.Logf("%5d commands", s.commands.Load())
 	for _, kind := range slices.Sorted(maps.Keys(s.claims)) {
 		t.Logf("%5d claims that something %s", s.claims[kind], kind)
+	}
+	for _, result := range slices.Sorted(maps.Keys(s.outcomes)) {
+		t.Logf("%5d payments %s", s.outcomes[result], result)
+	}
+	if len(s.outcomes) > 0 {
+		t.Logf("all seeds: %s; seeds that ended early: %v", describeOutcomes(s.outcomes), s.cutShort)
 	}
 	for _, rule := range slices.Sorted(maps.Keys(s.failed)) {
 		t.Errorf("%s: seeds %s", rule, strings.Join(s.failed[rule], ","))
