@@ -8,6 +8,7 @@ import (
 	"cairn/chain"
 	"cairn/chain/schnorr"
 	"cairn/daemon/recorder"
+	"cairn/internal/neighbour"
 	"cairn/mempool"
 	"cairn/node"
 	"cairn/p2p"
@@ -66,6 +67,15 @@ type Config struct {
 	// called for every verdict, from several goroutines
 	LocalNodes func() map[node.Peer]LocalNode
 
+	// replaces LocalNodes in the program cairn, which reads the folders of these nodes; may be nil
+	Folders func() *neighbour.List
+
+	// called in the event loop with the final block, at the start and whenever it advances; must not block; may be nil
+	Finalized func(chain.State)
+
+	// called before a request for blocks or for a reorganisation is answered; may be nil; called from several goroutines
+	Generated func()
+
 	// for a node that has joined a class, the clause that a stall adds if it has no connection; may be empty
 	RejoinAdvice string
 
@@ -108,6 +118,9 @@ func (cfg Config) withDefaults() Config {
 	}
 	if cfg.Open == nil {
 		cfg.Open = p2p.New
+	}
+	if cfg.Folders == nil && cfg.LocalNodes != nil {
+		cfg.Folders = foldersOf(cfg.LocalNodes)
 	}
 	cfg.Network.Genesis, cfg.Network.MaxBlock = cfg.Params.GenesisID(), cfg.Params.MaxBlock
 	cfg.Network.Validators = cfg.Params.Validators != nil

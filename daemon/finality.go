@@ -56,9 +56,18 @@ func (d *Daemon) publishByzantineVotes(m node.Message) error {
 	return nil
 }
 
+// publishFinalBlock makes the final block known outside the event loop.
+func (d *Daemon) publishFinalBlock(v eventloop.View) {
+	final := v.Chain().Final()
+	d.finalHeight.Store(final.Height)
+	if d.cfg.Finalized != nil {
+		d.cfg.Finalized(final)
+	}
+}
+
 // reportFinalityChange passes a change on to the history, the log and the clients.
 func (d *Daemon) reportFinalityChange(v eventloop.View, a netsync.FinalityChanged) {
-	d.finalHeight.Store(v.Chain().Final().Height)
+	d.publishFinalBlock(v)
 	d.cfg.Record.Write(history.Finality(a.Kind, a.Block, a.Height, a.Validator, a.Why))
 	d.events.AddFinality(v, a)
 	switch {

@@ -21,6 +21,7 @@ var (
 	_ rpc.HeaderTaker        = nodeBackend{}
 	_ rpc.HeldLister         = nodeBackend{}
 	_ rpc.Labeller           = nodeBackend{}
+	_ rpc.ReorgWatcher       = nodeBackend{}
 	_ rpc.Solver             = nodeBackend{}
 	_ rpc.TimelineLimiter    = nodeBackend{}
 	_ rpc.VoteResumer        = nodeBackend{}

@@ -125,6 +125,7 @@ func (d *Daemon) submitBlockIfTip(ctx context.Context, b *chain.Block, tip *chai
 func (m nodeBackend) Generate(ctx context.Context, n int, pay chain.Address, tries uint64) ([]chain.Hash, error) {
 	ctx, end := m.d.contextUntilStop(ctx)
 	defer end()
+	defer m.Generated()
 	m.d.mining.generating.Add(1)
 	defer m.d.mining.generating.Add(-1)
 	left, solve := tries, m.d.miner.Solve
@@ -143,6 +144,13 @@ func (m nodeBackend) Generate(ctx context.Context, n int, pay chain.Address, tri
 		}
 	}
 	return ids, nil
+}
+
+// Generated implements rpc.ReorgWatcher.
+func (m nodeBackend) Generated() {
+	if m.d.cfg.Generated != nil {
+		m.d.cfg.Generated()
+	}
 }
 
 // A solver searches for a block's proof of work. It may give up, and return nil.

@@ -148,12 +148,12 @@ func (d *Daemon) openParts(t eventloop.Turn, self node.Peer, whole Store) (err e
 	}
 	d.loadedAt = d.loop.Clock().WallTime()
 	d.events = events.NewCursor(v, d.cfg.Record)
-	d.finalHeight.Store(v.Chain().Final().Height)
+	d.publishFinalBlock(v)
 	d.timeline.RecordStoredBlocks(v.Chain())
 	*d.asks.In(v) = map[*netsync.Ask]context.CancelFunc{}
 	d.census = censuskeeper.Open(d.life, v, censuskeeper.Config{
 		Self: self, Agent: d.cfg.Network.Agent, InLab: d.isInLab(), NeverStatesRate: d.neverStatesHashRate(),
-		Loop: d.loop, Store: d.cfg.Store, Log: d.log, Changed: d.eventsPending, LocalNodes: d.cfg.LocalNodes,
+		Loop: d.loop, Store: d.cfg.Store, Log: d.log, Changed: d.eventsPending, Folders: d.cfg.Folders,
 		AwaitNetwork: d.waitForNetwork, Network: d.Network, Blame: d.recordPeerViolation, HashRate: d.statedHashRate, Room: d.diskFullError,
 	})
 	d.openOffers(self)

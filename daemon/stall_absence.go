@@ -50,7 +50,7 @@ func (a absentees) addTo(c *stall.Conditions, net *p2p.Network, neighbours func(
 		t := c.Trouble[id]
 		t.Ban = net.UserBanOn(m.Peer, m.Addrs)
 		t.Relayed = m.Relayed && a.connected // without a peer, the last claim may be recent, but no further one can arrive
-		if m.Reason == census.Heavier {
+		if m.Reason.IsNoted() {
 			t.Fork = &stall.Fork{Undone: c.Height - min(m.Fork.SharedHeight, c.Height), Exact: m.Fork.Exact, Rejected: m.Fork.Rejected}
 		}
 		if t != (stall.Trouble{}) {

@@ -189,12 +189,16 @@ func (n *Node) startDaemon() error {
 	}
 	key, err := p2p.LoadKey(n.path(datadir.HostKey))
 	if err == nil {
-		n.daemon, err = daemon.New(daemon.Config{
+		cfg := daemon.Config{
 			Params: n.params, Store: blocks, Pay: chain.Prefunded()[0], HasPay: true, Version: n.cfg.Version,
 			Network: p2p.Config{Key: key, Listen: []string{n.listen}, Agent: "cairn/" + n.cfg.Version, Logger: n.cfg.Logger},
 			Logger:  n.cfg.Logger, Place: n.cfg.Dir, Clock: n.now, Stop: n.end,
 			AutoMine: n.cfg.AutoMine, BlockTime: n.cfg.BlockTime,
-		})
+		}
+		if n.note != nil {
+			cfg.Generated = n.note.Update
+		}
+		n.daemon, err = daemon.New(cfg)
 	}
 	if err != nil {
 		return errors.Join(err, release())

@@ -25,6 +25,11 @@ type Solver interface {
 	Solve(context.Context, *chain.Block) (*chain.Block, error)
 }
 
+// ReorgWatcher is an optional interface for a Node. Generated is called before generatereorg answers.
+type ReorgWatcher interface {
+	Generated()
+}
+
 // AutoMiner is an optional interface for a Node that may mine blocks without a request. PauseAutomaticBlocks waits for
 // those in progress, and prevents further ones until resume is called. They then leave out the payments that were
 // passed to resume.
@@ -88,6 +93,9 @@ func (c *call) runReorg(plan *reorg.Plan) (*GeneratedReorg, error) {
 	solver, ok := c.Node.(Solver)
 	if !ok {
 		return nil, Errorf(Misc, "this node cannot mine a branch")
+	}
+	if watcher, ok := c.Node.(ReorgWatcher); ok {
+		defer watcher.Generated()
 	}
 	blocks, lagging, err := plan.Run(c.ctx, branchMiner{c.Node, solver, c.Open})
 	if err != nil {

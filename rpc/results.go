@@ -236,8 +236,9 @@ type Opinion struct {
 	Distant bool  `json:"distant,omitempty"` // whether only peers relay its tip; it is not counted, but can make a risk unknown
 	// for a vanished peer, the time in seconds until it no longer counts; absent if that time never comes
 	Expires Seconds `json:"expires,omitempty"`
-	// why it is counted: connected; vanished; named; heavier, for a stopped node of the same user with more work; unheard,
-	// for a running one; off or banned, after such a cut. Later versions may add reasons
+	// why it is counted: connected; vanished; named; heavier, for a stopped node of the same user with more work; final,
+	// for one with a final block that this node's chain lacks; unheard, for a running one; off or banned, after such a
+	// cut. Later versions may add reasons
 	Why string `json:"why,omitempty"`
 
 	Hashrate *uint64 `json:"hashrate,omitempty"` // hashes per second that the node has stated; absent if unknown
@@ -253,8 +254,10 @@ func (o Opinion) Recent() bool {
 	return o.Tip != nil && !o.isStopped() && time.Duration(o.Age) < converge.Fresh
 }
 
-// isStopped reports whether the node is known to have stopped with its tip. It then counts only if that has more work.
-func (o Opinion) isStopped() bool { return o.Why == string(census.Heavier) }
+// isStopped reports whether the node is known to have stopped with its tip. It then counts only if that can win.
+func (o Opinion) isStopped() bool { return census.Reason(o.Why).IsNoted() }
+
+func (o Opinion) countsAs(r census.Reason) bool { return o.Why == string(r) }
 
 // Missing reports whether the node counts although it is not connected, or is a distant node that is no longer heard.
 func (o Opinion) Missing() bool { return !o.Connected && (o.Counted || o.Expires != 0) }

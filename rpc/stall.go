@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"cairn/chain"
+	"cairn/internal/census"
 	"cairn/internal/stall"
 	"cairn/internal/verdict"
 )
@@ -72,7 +73,7 @@ func (info *ConvergenceInfo) stallFacts() stall.Facts {
 			f.Peers = append(f.Peers, stall.Peer{
 				ID: o.Peer, Name: names[o.Peer], Connected: o.Connected, Missing: o.Missing(), Fresh: o.Recent(),
 				Distant: o.Distant, Age: int64(time.Duration(o.Age).Seconds()), Height: o.Height, Rate: o.Hashrate,
-				Heavier: o.isStopped(), Relayed: f.Trouble[o.Peer].Relayed,
+				Heavier: o.countsAs(census.Heavier), Finalized: o.countsAs(census.Finalized), Relayed: f.Trouble[o.Peer].Relayed,
 			})
 		case o.Connected:
 			f.Ignored++

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"cairn/converge"
+	"cairn/internal/census"
 	"cairn/internal/timeouts"
 	"cairn/internal/verdict"
 )
@@ -59,7 +60,8 @@ func (o Opinion) node(label func(peer string) string, fresh bool) verdict.Node {
 	n := verdict.Node{
 		Row:     converge.Row{Name: label(o.Peer), Fresh: fresh},
 		Against: o.Against, Height: o.Height, Rate: o.Hashrate, Pace: o.Pace, MinPace: o.MinPace,
-		Heavier: o.isStopped(), LongAgo: o.Age >= Seconds(time.Duration(timeouts.Absence)*time.Millisecond),
+		Heavier: o.countsAs(census.Heavier), Finalized: o.countsAs(census.Finalized),
+		LongAgo: o.Age >= Seconds(time.Duration(timeouts.Absence)*time.Millisecond),
 	}
 	if o.Depth != nil {
 		n.Depth = converge.Depth{N: *o.Depth, Known: true}

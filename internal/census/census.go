@@ -2,6 +2,7 @@ package census
 
 import (
 	"cairn/chain"
+	"cairn/internal/neighbour"
 	"cairn/internal/timeouts"
 	"cairn/node"
 )
@@ -44,10 +45,12 @@ type Census struct {
 	records map[node.Peer]*Record
 	links   map[node.Peer]*link
 	named   map[string]node.Peer // the peers that the user has named, by address; see SetNamed
-	local   map[node.Peer]LocalNode
-	forks   map[chain.Hash]Fork // by the tips of the heavier local nodes; see CompareChains
-	banned  map[node.Peer]bool  // the peers that the user has banned
+	banned  map[node.Peer]bool   // the peers that the user has banned
 	own     ownCard
+
+	list  *neighbour.List                  // the folders of the user's other nodes
+	local map[node.Peer][]neighbour.Folder // the same, by id
+	forks map[forkKey]Fork                 // of the contenders; see CompareChains
 
 	isolation isolation
 
@@ -166,6 +169,11 @@ func (c *Census) isOnOurChain(tip chain.Hash, height uint64) bool {
 	return known && ours == tip
 }
 
+// hasJoinedOurChain reports whether a node has left another branch for our chain, given an older tip and a newer one.
+func (c *Census) hasJoinedOurChain(older, newer tipAt) bool {
+	return !c.isOnOurChain(older.id, older.height) && c.isOnOurChain(newer.id, newer.height)
+}
+
 // addAbsence adds running time to the absent nodes, and forgets those whose time is up.
 func (c *Census) addAbsence(now, step chain.Time) {
 	if c.isolation.off || c.missesNamedPeer(now) { // this node may be the one that is cut off
@@ -245,8 +253,9 @@ func (c *Census) Left(now chain.Time, p node.Peer, vanished bool) {
 	c.mergeIfFull(p)
 }
 
-// Dismiss stops taking a node into account. A silent node counts again with its next claim, and a stuck one once it
-// follows our chain. Dismiss refuses a node that is neither missing nor behind.
+// Dismiss stops taking a node into account. A silent node counts again with its next claim, a stuck one once it
+// follows our chain, and a local one also once it has been started and has noted another chain. Dismiss refuses a node
+// that is neither missing nor behind.
 func (c *Census) Dismiss(now chain.Time, m Member) (ok bool) {
 	var rejoin uint64
 	switch best := c.chain.Best(); {
@@ -258,7 +267,7 @@ func (c *Census) Dismiss(now chain.Time, m Member) (ok bool) {
 	default:
 		return false
 	}
-	c.recordOf(m.Peer).dismiss(rejoin)
+	c.recordOf(m.Peer).dismiss(rejoin, c.dismissalOf(m.Peer))
 	c.changed = true
 	return true
 }

@@ -11,31 +11,39 @@ const (
 	Vanished  Reason = "vanished"  // it was a peer, and has left without a goodbye
 	Named     Reason = "named"     // the user has named it as a peer
 	Heavier   Reason = "heavier"   // it is a local node that does not run, and whose heavier chain could still win
+	Finalized Reason = "final"     // it is like Heavier, but wins by a final block that this node's chain lacks
 	Unheard   Reason = "unheard"   // it is a local node that runs, but whose claims do not arrive
 	Off       Reason = "off"       // it has announced `cairn peers off`, and this node hears no other miner
 	Banned    Reason = "banned"    // the user has banned it, and this node hears no other miner
 )
 
+// IsNoted reports whether a node counts for the chain with which it has stopped.
+func (r Reason) IsNoted() bool { return r == Heavier || r == Finalized }
+
 func (c *Census) counts(p node.Peer) bool { return c.reason(p) != "" }
 
 // reason is the only definition of which nodes count towards agreement.
 func (c *Census) reason(p node.Peer) Reason {
-	if c.canWin(p) {
+	switch rival, found := c.rivalOf(p); {
+	case !found:
+		return c.reasonOfRecord(p)
+	case rival.Beats(c.chain.Best()):
 		return Heavier
 	}
-	return c.reasonOfRecord(p)
+	return Finalized
 }
 
 // reasonOfRecord says why a node counts whatever chain it has noted.
 func (c *Census) reasonOfRecord(p node.Peer) Reason {
-	r, local := c.lookUp(p), c.factsOn(p)
-	if local.Stopped { // its chain is known, so goodbyes, cuts and timers do not matter
+	if c.isAtRest(p) {
 		return ""
 	}
+	r := c.lookUp(p)
+	local, _ := c.folderOf(p)
 	switch cut := c.chosenCut(p); {
 	case cut != "":
 		return cut
-	case local.Running && r.isUnheard(c.updated):
+	case isRunning(local) && r.isUnheard(c.updated):
 		return Unheard
 	case r.isPeer() && c.isConnected(p):
 		return Connected

@@ -30,6 +30,7 @@
 //		absent for timeouts.Absence (2)    | Forgotten | -         | -          | -
 //		SetLocal, if its folder has gone   | Forgotten | -         | -          | -
 //		Dismiss, if missing or stuck (3)   | Dismissed | Dismissed | -          | Dismissed
+//		SetLocal, after a start, a new tip | -         | -         | Forgotten  | -
 //
 //	 1. A node that was dismissed while it was stuck must also be on our chain, at the height Rejoin or above.
 //	 2. This does not apply to a named peer. The time stands still while a named peer is missing, or the network is off.
@@ -51,8 +52,9 @@
 //	cutOff  | `peers off`, here or on a relaying peer  | a later claim
 //
 // record.go defines a record, and census.go applies the events. room.go bounds the number of records. counts.go
-// decides which nodes count, and members.go lists them for a verdict. local.go has the facts about the user's other
-// nodes, folders.go chooses among the copies of a folder, and heavier.go finds out whether a noted chain can win.
+// decides which nodes count, and members.go lists them for a verdict. local.go receives the folders of the user's other
+// nodes. folders.go decides which of them would connect, rivals.go which could make this node give up blocks, and
+// forks.go compares their blocks with this node's.
 // card.go and report.go define what a node publishes, and merge.go what it believes.
 // isolation.go covers the time in which the user has switched the network off.
 // outweighed.go finds heavier branches of other nodes that are still being downloaded.

@@ -1,53 +1,123 @@
 package census
 
 import (
+	"cmp"
 	"slices"
 
+	"cairn/internal/neighbour"
 	"cairn/internal/timeouts"
 	"cairn/node"
 )
 
-// folders returns all folders that have the node's id.
-func (n LocalNode) folders() []LocalNode { return append([]LocalNode{n}, n.Copies...) }
+// wouldConnect reports whether starting one of a node's folders would connect it to this node. The nodes of other
+// scripts and projects must not hold up this one.
+func (c *Census) wouldConnect(p node.Peer, f neighbour.Folder) bool {
+	switch r := c.lookUp(p); {
+	case p == c.self: // two nodes with one key never connect
+		return false
+	case f.Relation == neighbour.Linked, f.Relation == neighbour.Dials:
+		return true
+	case c.isNamed(p) && f.Relation != neighbour.Copy:
+		return true
+	case f.Relation == neighbour.Apart:
+		return c.isConnected(p)
+	case c.hasCopies(p): // they have the same ids and the same records
+		return r.hasMet(f)
+	default:
+		return r.Heard != 0
+	}
+}
 
-// metFolder returns the folder in which a node ran when this node last met it from its own present folder.
-func (c *Census) metFolder(p node.Peer) (n LocalNode, found bool) {
-	for _, n := range c.local[p].folders() {
-		if n.Folder == c.lookUp(p).Folder {
-			return n, true
+// hasCopies reports whether the folder of a node, or that of this one, has been copied.
+func (c *Census) hasCopies(p node.Peer) bool { return len(c.local[p]) > 1 || c.isLocal(c.self) }
+
+// connecting returns the folders of a node that would connect.
+func (c *Census) connecting(p node.Peer) (folders []neighbour.Folder) {
+	for _, f := range c.local[p] {
+		if c.wouldConnect(p, f) {
+			folders = append(folders, f)
 		}
 	}
-	return LocalNode{}, false
+	return folders
 }
 
-// folderOf returns the folder that describes a node, or an empty one. A copy of a folder has the same id and the same
-// records. So if either node has been copied, only a meeting shows that the two folders belong together.
-func (c *Census) folderOf(p node.Peer) LocalNode {
-	n := c.local[p]
-	if len(n.Copies) > 0 || c.isLocal(c.self) {
-		n, _ = c.metFolder(p)
+// folderOf returns the connecting folder in which a node runs, or ran last. If there is none, the result is empty, and
+// so like that of a node that was killed without a note.
+func (c *Census) folderOf(p node.Peer) (f neighbour.Folder, found bool) {
+	folders := c.connecting(p)
+	if len(folders) == 0 {
+		return f, false
 	}
-	return n
+	if i := slices.IndexFunc(folders, isRunning); i >= 0 {
+		return folders[i], true
+	}
+	return slices.MaxFunc(folders, func(a, b neighbour.Folder) int { return cmp.Compare(a.NotedAt, b.NotedAt) }), true
 }
 
-// Strangers returns the values of Folder that advice must not take for their nodes: the copies that folderOf does not
-// believe. A copy that runs may still be worth connecting to, unless the node's real folder is known.
+func isRunning(f neighbour.Folder) bool { return f.State == neighbour.Running }
+
+// shownFolder returns the folder that verdicts and advice mean by a node, or an empty one.
+func (c *Census) shownFolder(p node.Peer) neighbour.Folder {
+	if f, found := c.rivalOf(p); found {
+		return f
+	}
+	f, _ := c.folderOf(p)
+	return f
+}
+
+// isAtRest reports whether the disk shows that a node is mining no branch that could reach this one. Its goodbyes, cuts
+// and timers then do not matter.
+func (c *Census) isAtRest(p node.Peer) bool {
+	switch f, found := c.folderOf(p); {
+	case c.isConnected(p): // a stopped folder on this computer is a copy
+		return false
+	case found:
+		return f.State == neighbour.Stopped
+	case !c.isLocal(p), c.lookUp(p).Heard == 0:
+		return false
+	}
+	return !slices.ContainsFunc(c.local[p], func(f neighbour.Folder) bool { return c.mayContinue(c.lookUp(p), f) })
+}
+
+// mayContinue reports whether a folder that is not known to connect leaves open what has become of a record's node.
+func (c *Census) mayContinue(r *Record, f neighbour.Folder) bool {
+	switch {
+	case f.Relation == neighbour.Apart:
+		return false
+	case isRunning(f):
+		return true
+	case f.Relation == neighbour.Copy && f.StartedAt > r.Heard: // another test has used it since
+		return false
+	}
+	return f.State == neighbour.Killed || c.outranks(f)
+}
+
+// Strangers returns the values of neighbour.Folder.Pair that advice must not take for their nodes. A copy that runs may
+// still be worth connecting to, unless the node's real folder is known.
 func (c *Census) Strangers() map[string]bool {
 	strangers := map[string]bool{}
-	for p, first := range c.local {
-		believed := c.folderOf(p).Folder
-		for _, n := range first.folders() {
-			if n.Folder != believed && (!n.Running || believed != "") {
-				strangers[n.Folder] = true
+	for p, folders := range c.local {
+		if !c.hasCopies(p) {
+			continue
+		}
+		shown := c.shownFolder(p).Pair
+		for _, f := range folders {
+			if f.Pair != shown && (!isRunning(f) || shown != "") {
+				strangers[f.Pair] = true
 			}
 		}
 	}
 	return strangers
 }
 
+// hasMet reports whether this node, from its present folder, has met the record's node in a given one.
+func (r *Record) hasMet(f neighbour.Folder) bool {
+	return f.Pair == r.Folder || slices.Contains(r.EarlierFolders, f.Pair)
+}
+
 // isMeeting reports whether a node's last claim can show in which folder it runs.
-func (c *Census) isMeeting(p node.Peer) bool {
-	switch r := c.lookUp(p); {
+func (c *Census) isMeeting(p node.Peer, r *Record) bool {
+	switch {
 	case r.restored:
 		return false
 	case c.isConnected(p):
@@ -55,20 +125,26 @@ func (c *Census) isMeeting(p node.Peer) bool {
 	case r.Hearsay, c.updated-r.Heard >= timeouts.Claim:
 		return false
 	}
-	_, found := c.metFolder(p)
-	return !found // its node may just have been killed, so a copy that still runs must not replace a known folder
+	return !slices.ContainsFunc(c.local[p], r.hasMet) // it may just have been killed beside a copy that still runs
 }
 
 // recordMeeting records the folder of a node, if exactly one can have made its last claim.
 func (c *Census) recordMeeting(p node.Peer, r *Record) {
-	if !c.isMeeting(p) {
+	if !c.isMeeting(p, r) {
 		return
 	}
-	possible := slices.DeleteFunc(c.local[p].folders(), func(n LocalNode) bool { return !n.Running && n.NotedAt < r.Heard })
+	possible := slices.DeleteFunc(slices.Clone(c.local[p]), func(f neighbour.Folder) bool { return !isRunning(f) && f.NotedAt < r.Heard })
 	if len(possible) > 1 { // tests may run in parallel
-		possible = slices.DeleteFunc(possible, func(n LocalNode) bool { return n.Tip != r.Tip })
+		possible = slices.DeleteFunc(possible, func(f neighbour.Folder) bool { return f.Tip != r.Tip })
 	}
-	if len(possible) == 1 {
-		r.Folder = possible[0].Folder
+	if len(possible) != 1 || r.hasMet(possible[0]) {
+		return
 	}
+	var earlier []string // only those that still exist, so that the list stays short
+	for _, f := range c.local[p] {
+		if r.hasMet(f) {
+			earlier = append(earlier, f.Pair)
+		}
+	}
+	r.Folder, r.EarlierFolders = possible[0].Pair, earlier
 }

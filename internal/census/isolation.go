@@ -46,7 +46,7 @@ func (c *Census) SetOff(now chain.Time, off bool) {
 // tips of the other nodes from before, in any order.
 func (c *Census) Isolated() (tips []chain.Hash, isolated bool) {
 	for p, r := range c.records {
-		if c.isolation.hides(r) && !c.factsOn(p).Stopped {
+		if c.isolation.hides(r) && !c.isAtRest(p) {
 			return c.isolation.tips, true
 		}
 	}

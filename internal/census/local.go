@@ -1,48 +1,31 @@
 package census
 
 import (
+	"slices"
+
 	"cairn/chain"
+	"cairn/internal/neighbour"
 	"cairn/node"
 )
 
-// LocalNode describes another node of the same user and network on this computer, as its data directory shows it. If it
-// neither runs nor has stopped cleanly, it was killed, and its chain may have grown beyond the noted one.
-type LocalNode struct {
-	Name   string
-	Linked bool // whether starting one of the two nodes connects them automatically
-	Apart  bool // whether they are never connected automatically, because one belongs to a class
-
-	Running   bool
-	Stopped   bool       // whether it has stopped cleanly, so that its chain is known
-	StoppedAt chain.Time // 0 if it has no chain
-
-	// Its best chain, and when that was noted. That of a running node may be a moment old.
-	Tip     chain.Hash
-	Height  uint64
-	Work    chain.Work
-	NotedAt chain.Time
-
-	Folder string      // identifies its folder together with that of this node, so it changes if either is copied
-	Copies []LocalNode // the other folders with the same id
-
-	// Blocks returns blocks of its chain, above all those around the point where it leaves the chain whose blocks, up to
-	// a height, are those of at. It reads the disk, so only the driver calls it.
-	Blocks func(height uint64, at func(height uint64) (chain.Hash, error)) NotedBlocks
-
-	// SharedHeight is used if Blocks is nil. It returns only the height up to which the two chains are known to be equal.
-	SharedHeight func(height uint64, at func(height uint64) (chain.Hash, error)) uint64
-}
-
-// SetLocal sets the user's other nodes, by id; a copy of this node is among them. It keeps the map, and never changes
-// it. A node whose folder has gone is forgotten. It is not dismissed, because the user may only have moved it.
-func (c *Census) SetLocal(nodes map[node.Peer]LocalNode) {
-	c.local = nodes
+// SetLocal sets the folders of the user's other nodes. parse is as for Restore. A node whose folder has gone is
+// forgotten. It is not dismissed, because the user may only have moved it.
+func (c *Census) SetLocal(list *neighbour.List, parse func(string) node.Peer) {
+	if list != c.list {
+		c.list, c.local = list, map[node.Peer][]neighbour.Folder{}
+		for f := range list.All() {
+			p := parse(f.PeerID)
+			c.local[p] = append(c.local[p], f)
+		}
+		delete(c.local, "")
+	}
 	for p, r := range c.records {
 		was := r.localState()
 		switch {
 		case c.isLocal(p):
 			r.Local = true
 			c.recordMeeting(p, r)
+			c.reviewDismissal(p, r)
 		case c.isConnected(p):
 			r.Local = false
 		case r.Local:
@@ -73,30 +56,47 @@ func (r *Record) forget() {
 	r.Off = false
 }
 
-func (c *Census) isLocal(p node.Peer) bool {
-	_, found := c.local[p]
-	return found
+func (c *Census) isLocal(p node.Peer) bool { return len(c.local[p]) > 0 }
+
+// Dismissal describes a local node at the time when the user dismissed it.
+type Dismissal struct {
+	StartedAt chain.Time `json:"started_at"` // the last start of any of its folders
+	Tip       chain.Hash `json:"tip"`
 }
 
-// factsOn returns what the disk shows of a node. The result is empty if this node must rely on its record alone.
-func (c *Census) factsOn(p node.Peer) LocalNode {
-	switch n := c.folderOf(p); {
-	case n.Stopped && c.isConnected(p): // the folder on this computer is a copy
-		return LocalNode{}
-	case n.Apart && !c.isConnected(p) && !c.isNamed(p): // its chain cannot reach this node, so it is as harmless as none
-		return LocalNode{Stopped: true}
-	case n.Linked, c.isNamed(p), c.lookUp(p).Heard != 0:
-		return n
+// dismissalOf returns nil for a node without a folder.
+func (c *Census) dismissalOf(p node.Peer) *Dismissal {
+	if !c.isLocal(p) {
+		return nil
 	}
-	return LocalNode{} // the nodes of other scripts and projects must not hold up this one
+	d := &Dismissal{Tip: c.shownFolder(p).Tip}
+	for _, f := range c.local[p] {
+		d.StartedAt = max(d.StartedAt, f.StartedAt)
+	}
+	return d
+}
+
+// reviewDismissal ends a dismissal if the node has since been started, and has noted another chain.
+func (c *Census) reviewDismissal(p node.Peer, r *Record) {
+	if r.State != Dismissed || r.Dismissal == nil {
+		return
+	}
+	isNew := func(f neighbour.Folder) bool { return f.StartedAt > r.Dismissal.StartedAt && f.Tip != r.Dismissal.Tip }
+	if slices.ContainsFunc(c.connecting(p), isNew) {
+		r.State = Forgotten
+	}
 }
 
 // describeStopped replaces what was last heard of a node by the chain with which it has stopped. Its hash rate stays
 // unknown, so that the verdict has no price for a chain that lacks the payment.
-func (m *Member) describeStopped(n LocalNode) {
+func (m *Member) describeStopped(f neighbour.Folder) {
 	m.Distant = false
-	m.Tip = n.Tip
-	m.Height = n.Height
-	m.Work = n.Work
-	m.Heard = n.StoppedAt
+	m.Heard = f.StoppedAt
+	m.setChain(f.Chain)
+}
+
+func (m *Member) setChain(noted neighbour.Chain) {
+	m.Tip = noted.Tip
+	m.Height = noted.Height
+	m.Work = noted.Work
 }

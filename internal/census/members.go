@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"cairn/chain"
+	"cairn/internal/neighbour"
 	"cairn/internal/timeouts"
 	"cairn/node"
 )
@@ -27,7 +28,7 @@ type Member struct {
 	Hidden    bool       // whether this node is isolated from it; see Census.Isolated
 	Expires   chain.Time // running time until a missing node is forgotten; 0 if it is not missing, or never is forgotten
 	Rate      *uint64    // hash rate that it has stated, in hashes per second; nil if unknown
-	Fork      Fork       // only for the reason Heavier
+	Fork      Fork       // only if Reason.IsNoted
 
 	// For a silent node, Pace and MinPace are a generous and a cautious measure of the hash rate that our chain's work
 	// proves since the node was heard. Each is 0 if that says nothing.
@@ -106,16 +107,19 @@ func (c *Census) Members(now chain.Time) (list []Member) {
 }
 
 func (c *Census) newMember(now chain.Time, p node.Peer) Member {
-	r, local := c.lookUp(p), c.factsOn(p)
+	r, local := c.lookUp(p), c.shownFolder(p)
 	m := Member{Record: *r, Peer: p, Addrs: c.addrsOf(p), Connected: c.isConnected(p), Reason: c.reason(p)}
 	m.Counted = m.Reason != ""
 	if m.Agent == "" && local.Name != "" {
 		m.Agent = "cairn(" + local.Name + ")"
 	}
-	if m.Reason == Heavier || local.Stopped && r.State != Dismissed { // a dismissed node is listed only to show its last claim
-		m.describeStopped(c.lastChainOf(p))
-		m.Fork = c.forks[m.Tip]
+	if m.Reason.IsNoted() || c.isAtRest(p) && r.State != Dismissed { // a dismissed node is listed only to show its last claim
+		m.describeStopped(local)
+		m.Fork = c.forkOf(local)
 		return m
+	}
+	if c.hasHealedUnheard(r, local) {
+		m.setChain(local.Chain)
 	}
 	m.Distant = r.State == Active && !m.Counted
 	m.Hidden = c.isolation.hides(r)
@@ -126,7 +130,7 @@ func (c *Census) newMember(now chain.Time, p node.Peer) Member {
 	if !r.hasCurrentRate() {
 		return m
 	}
-	if local.Running && r.isUnheard(now) && local.Work.Cmp(r.Work) > 0 { // its chain grows, whatever it has stated
+	if isRunning(local) && r.isUnheard(now) && local.Work.Cmp(r.Work) > 0 { // its chain grows, whatever it has stated
 		return m
 	}
 	m.Rate = r.report.Card.Rate
@@ -135,6 +139,11 @@ func (c *Census) newMember(now chain.Time, p node.Peer) Member {
 		m.MinPace = c.minPace(now, r)
 	}
 	return m
+}
+
+// hasHealedUnheard reports whether the note of a killed node shows that it has left the branch of its last claim.
+func (c *Census) hasHealedUnheard(r *Record, f neighbour.Folder) bool {
+	return f.State == neighbour.Killed && f.NotedAt > r.Heard && c.hasJoinedOurChain(r.tip(), tipAt{f.Tip, f.Height})
 }
 
 // canExpire reports whether a verdict stops taking an absent node into account once it is forgotten.

@@ -37,13 +37,18 @@ type Record struct {
 
 	// for a node that was dismissed while it was stuck, the height from which it must follow our chain to count again
 	Rejoin uint64 `json:"rejoin,omitempty"`
+	// for a local node that is dismissed; nil if a version before 0.11.0 has saved the record
+	Dismissal *Dismissal `json:"dismissal,omitempty"`
 
 	Hearsay bool `json:"hearsay,omitempty"` // whether its last claim came in a report, whose times are not signed
 	Off     bool `json:"off,omitempty"`     // whether it has announced `cairn peers off`, and has not returned since
 	Local   bool `json:"local,omitempty"`   // whether its data directory is among those of this user, or was at its last claim
 
-	Folder string `json:"folder,omitempty"` // LocalNode.Folder at the last meeting
+	// neighbour.Folder.Pair of the folder in which this node has met it, and of the copies in which it had met it before
+	Folder         string   `json:"folder,omitempty"`
+	EarlierFolders []string `json:"earlier_folders,omitempty"`
 
+	saved    tipAt      // its tip at the last save
 	quiet    chain.Time // time from which gossip may deliver a whole burst of reports on it again
 	raised   chain.Time // when a card last doubled or withdrew its hash rate
 	report   Report     // its last signed claim and card
@@ -51,6 +56,14 @@ type Record struct {
 	cutOff   chain.Time // when `cairn peers off` last separated it from this node; its rate is unknown until it is heard again
 	restored bool       // whether nothing has happened to it since it was read from disk
 }
+
+// tipAt is the tip of a node, with its height.
+type tipAt struct {
+	id     chain.Hash
+	height uint64
+}
+
+func (r *Record) tip() tipAt { return tipAt{r.Tip, r.Height} }
 
 // IsFresh reports whether the node has made a claim recently. Otherwise, it is silent.
 func (r *Record) IsFresh(now chain.Time) bool {
@@ -63,10 +76,11 @@ func (r *Record) isHeard(now chain.Time) bool { return r.State == Active && !r.O
 // isUnheard reports whether the node's claims are missing, and the user has not declared that harmless.
 func (r *Record) isUnheard(now chain.Time) bool { return r.State != Dismissed && !r.isHeard(now) }
 
-// dismiss makes the record Dismissed, with the given value of Rejoin.
-func (r *Record) dismiss(rejoin uint64) {
+// dismiss makes the record Dismissed, with the given values of Rejoin and Dismissal.
+func (r *Record) dismiss(rejoin uint64, d *Dismissal) {
 	r.State = Dismissed
 	r.Rejoin = rejoin
+	r.Dismissal = d
 	r.Off = false
 	r.restored = false
 }

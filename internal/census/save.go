@@ -26,6 +26,9 @@ func (c *Census) Save(now chain.Time, stopping bool, name func(node.Peer) string
 	}
 	c.changed = false
 	c.saved = now
+	for _, r := range c.records {
+		r.saved = r.tip()
+	}
 	list, lastHeard := []savedRecord{}, c.lastHeard()
 	for _, p := range c.candidates() {
 		if !c.isWorthSaving(now, lastHeard, p) {
@@ -53,8 +56,20 @@ func (c *Census) isSaveDue(now chain.Time, stopping bool) bool {
 		return false
 	case stopping: // Restore needs the time of an orderly shutdown
 		return true
+	case c.hasSavedALostBranch():
+		return true
 	}
 	return now-c.saved >= timeouts.ClaimLife // tips and times change constantly, so they are saved only now and then
+}
+
+// hasSavedALostBranch reports whether a crash would restore a node to a branch that it has left.
+func (c *Census) hasSavedALostBranch() bool {
+	for _, r := range c.records {
+		if c.hasJoinedOurChain(r.saved, r.tip()) {
+			return true
+		}
+	}
+	return false
 }
 
 // lastHeard returns the time of the newest claim of any node.

@@ -100,3 +100,19 @@ func TestRestoreDropsOnlyWhatIsDamaged(t *testing.T) {
 	}
 	o.wantCounted(t, "ann")
 }
+
+func TestSaveIsDueOnceAPeerHasLeftALostBranch(t *testing.T) {
+	o := knowing(Record{Heard: recently, Tip: sideBlockAt(45), Height: 45}).connected()
+	o.saves(true)
+	if o.saves(false) {
+		t.Error("a peer on another branch causes saves")
+	}
+	o.hear("ann", 48)
+	if !o.saves(false) {
+		t.Error("a crash would restore the lost branch")
+	}
+	o.hear("ann", 49)
+	if o.saves(false) {
+		t.Error("each block causes a save")
+	}
+}

@@ -22,11 +22,16 @@ func shorten(id chain.Hash) ShortID { return ShortID(id[:idBytes]) }
 // BlockAt returns the id of the block at a height of a best chain.
 type BlockAt = func(height uint64) (chain.Hash, error)
 
-// Of returns the note on the chain that ends at a tip.
-func Of(tip chain.State, at BlockAt) (n Note, err error) {
-	n = Note{Tip: tip.ID, Height: tip.Height, Work: tip.Work}
+// Of returns the note on the chain that ends at a tip. It omits a final block that this chain lacks.
+func Of(tip, final chain.State, at BlockAt) (n Note, err error) {
+	n = Note{Tip: tip.ID, Height: tip.Height, Work: tip.Work, Bits: tip.Bits}
 	if tip.Height == 0 {
 		return n, nil
+	}
+	if final.Height > 0 && final.Height <= tip.Height {
+		if id, _ := at(final.Height); id == final.ID { // the next call reports a damaged database
+			n.Final, n.FinalHeight = final.ID, final.Height
+		}
 	}
 	var ancestors []byte
 	for _, height := range ancestorHeights(tip.Height) {
@@ -56,6 +61,9 @@ func (n Note) listed() map[uint64]ShortID {
 		return map[uint64]ShortID{}
 	}
 	blocks := map[uint64]ShortID{1: shorten(n.First), n.Height: shorten(n.Tip)}
+	if n.FinalHeight > 0 {
+		blocks[n.FinalHeight] = shorten(n.Final)
+	}
 	raw, _ := hex.DecodeString(n.Ancestors) // the ids before a damaged one still hold
 	for i, height := range ancestorHeights(n.Height) {
 		if rest := raw[min(i*idBytes, len(raw)):]; len(rest) >= idBytes {

@@ -34,6 +34,12 @@ type Note struct {
 	Height uint64     `json:"height"`
 	Work   chain.Work `json:"work,omitzero"`
 
+	// Versions before 0.11.0 note none of these.
+	Bits        chain.Bits `json:"bits,omitzero"`  // of the tip
+	Final       chain.Hash `json:"final,omitzero"` // id of its last final block; zero if there is none
+	FinalHeight uint64     `json:"final_height,omitempty"`
+	StartedAt   chain.Time `json:"started_at,omitempty"` // when the database was last opened for writing
+
 	// the short ids of the blocks at ancestorHeights, in hexadecimal; version 0.9.0 notes none
 	Ancestors string `json:"ancestors,omitempty"`
 

@@ -41,7 +41,7 @@ func branch(name string, fork uint64) BlockAt {
 
 func noteOf(at BlockAt, height uint64) Note {
 	tip, _ := at(height)
-	n, _ := Of(chain.State{ID: tip, Height: height, Work: chain.NewWork(height)}, at)
+	n, _ := Of(chain.State{ID: tip, Height: height, Work: chain.NewWork(height)}, chain.State{}, at)
 	return n
 }
 

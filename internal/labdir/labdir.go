@@ -12,7 +12,6 @@ import (
 	"slices"
 
 	"cairn/dirlock"
-	"cairn/internal/oserr"
 	"cairn/internal/smallfile"
 )
 
@@ -53,11 +52,7 @@ func ReadRunning(dir string, description any) error {
 
 // Read decodes a lab's description into each of the given values.
 func Read(path string, values ...any) error {
-	var raw []byte
-	err := oserr.RetryWhileOpen(func() (err error) {
-		raw, err = smallfile.Read(path)
-		return err
-	})
+	raw, err := smallfile.Read(path)
 	if err != nil {
 		return err
 	}

@@ -5,15 +5,22 @@ package notekeeper
 import (
 	"context"
 	"log/slog"
+	"sync"
+	"sync/atomic"
 	"time"
 
 	"cairn/chain"
 	"cairn/internal/chainnote"
-	"cairn/store"
 )
 
-// noteEvery is the shortest time between two updates of a running node's note.
+// noteEvery is the shortest time between two updates by Follow.
 const noteEvery = time.Second
+
+// Store is the part of a store.Badger that a note describes.
+type Store interface {
+	ReadBestChain(read func(tip chain.State, at chainnote.BlockAt) error) error
+	IsInLongReorg() (bool, error)
+}
 
 // Owner is the part of a localnode.Node that relates a data directory to the user's others.
 type Owner interface {
@@ -37,23 +44,29 @@ type Config struct {
 	Log        *slog.Logger // nil disables logging
 }
 
-// A Keeper keeps one note. It is not safe for concurrent use.
+// A Keeper keeps one note. It is safe for concurrent use.
 type Keeper struct {
-	cfg  Config
-	db   *store.Badger
-	last chainnote.Note // as last written
+	cfg Config
+	db  Store
 
-	isBehind bool // whether the last read or write has failed
+	final     atomic.Pointer[chain.State] // the node's final block, or at first that of the earlier note
+	finalized chan struct{}               // signals a call of SetFinal
+
+	mu       sync.Mutex     // guards the fields below, and the files
+	last     chainnote.Note // as last written
+	isBehind bool           // whether the last read or write has failed
+	isClosed bool
 }
 
 // newKeeper writes nothing. A chain that has been a class's remains so, whatever the flags of this start, because its
 // node still finds the class in its address book.
-func newKeeper(cfg Config, db *store.Badger) (*Keeper, error) {
+func newKeeper(cfg Config, db Store) (*Keeper, error) {
 	if cfg.Owner == nil {
 		cfg.Owner = unlisted{}
 	}
-	k := &Keeper{cfg: cfg, db: db}
 	before, _ := chainnote.Read(cfg.Dir)
+	k := &Keeper{cfg: cfg, db: db, finalized: make(chan struct{}, 1), last: before}
+	k.final.Store(&chain.State{ID: before.Final, Height: before.FinalHeight})
 	note, err := k.read()
 	k.last = note
 	k.last.Class = cfg.MakesClass || note.Height > 0 && cfg.Owner.IsInClass(before)
@@ -61,25 +74,20 @@ func newKeeper(cfg Config, db *store.Badger) (*Keeper, error) {
 }
 
 // Open notes that a chain may grow, and so must be called before a block is added.
-func Open(cfg Config, db *store.Badger) *Keeper {
+func Open(cfg Config, db Store) *Keeper {
 	k, _ := newKeeper(cfg, db) // the caller reports a database that cannot be read
+	k.last.StartedAt, k.last.Mining = now(), false
 	k.write(k.last)
 	return k
 }
 
-// read returns the last note with the present best chain.
+// read returns the last note with the present best chain and final block.
 func (k *Keeper) read() (note chainnote.Note, err error) {
-	r, err := k.db.Reader()
-	if err != nil {
-		return note, err
-	}
-	defer r.Close()
-	tip, err := r.Tip()
-	if err != nil {
-		return note, err
-	}
-	note, err = chainnote.Of(tip.State, r.At)
-	note.Class, note.Mining = k.last.Class, k.last.Mining
+	err = k.db.ReadBestChain(func(tip chain.State, at chainnote.BlockAt) (err error) {
+		note, err = chainnote.Of(tip, *k.final.Load(), at)
+		return err
+	})
+	note.Class, note.Mining, note.StartedAt = k.last.Class, k.last.Mining, k.last.StartedAt
 	return note, err
 }
 
@@ -90,64 +98,92 @@ func (k *Keeper) write(note chainnote.Note) {
 	k.cfg.Owner.AnnounceChange()
 }
 
-// Follow updates the note until ctx ends. moved is the method of a daemon, which must not be closed before that.
-func (k *Keeper) Follow(ctx context.Context, moved func() <-chan struct{}) {
-	for running := true; running; {
-		next := moved()
-		k.update()
-		pause := noteEvery
-		if k.last.Height == 0 && !k.isBehind { // the user's next command may already need block 1
-			pause = 0
-		}
-		running = waitFor(ctx, time.After(pause)) && (k.isBehind || waitFor(ctx, next))
+// SetFinal makes later notes name a final block. It never blocks, and implements daemon.Config.Finalized.
+func (k *Keeper) SetFinal(block chain.State) {
+	k.final.Store(&block)
+	select {
+	case k.finalized <- struct{}{}:
+	default:
 	}
 }
 
-func (k *Keeper) update() {
+// Follow updates the note until ctx ends. moved is the method of a daemon, which must not be closed before that.
+func (k *Keeper) Follow(ctx context.Context, moved func() <-chan struct{}) {
+	for ctx.Err() == nil {
+		next := moved()
+		height, ok := k.update()
+		if height > 0 || !ok { // otherwise, the user's next command may already need block 1
+			select {
+			case <-ctx.Done():
+			case <-time.After(noteEvery):
+			}
+		}
+		if ok {
+			select {
+			case <-ctx.Done():
+			case <-next:
+			case <-k.finalized:
+			}
+		}
+	}
+}
+
+// Update makes the note current, so that it survives a kill of the process. It implements daemon.Config.Generated.
+func (k *Keeper) Update() { k.update() }
+
+// update returns the noted height, and whether the note is current.
+func (k *Keeper) update() (height uint64, ok bool) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	if k.isClosed { // a call to the node can outlast it
+		return 0, false
+	}
 	note, err := k.read()
 	if err == nil && (note != k.last || k.isBehind) {
 		err = note.Update(k.cfg.Dir)
 	}
 	k.report(err)
 	if k.isBehind = err != nil; k.isBehind {
-		return
+		return 0, false
 	}
 	if note.First != k.last.First { // it decides which nodes may connect
 		k.cfg.Owner.AnnounceChange()
 	}
 	k.last = note
-}
-
-// waitFor reports whether an event has happened before ctx ended.
-func waitFor[T any](ctx context.Context, event <-chan T) bool {
-	select {
-	case <-ctx.Done():
-		return false
-	case <-event:
-		return true
-	}
+	return note.Height, true
 }
 
 // SetMining records for Close whether the node's miner is on.
-func (k *Keeper) SetMining(on bool) { k.last.Mining = on }
+func (k *Keeper) SetMining(on bool) {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	k.last.Mining = on
+}
 
 // Close notes the chain with which the node stops. The database must still be open, so that no other process has it.
 func (k *Keeper) Close() {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	k.isClosed = true
 	note, err := k.read()
-	pending, _ := store.ReadPendingReorg(k.db) // read has failed too
-	if err != nil || pending != nil {
+	isSwitching, _ := k.db.IsInLongReorg() // read has failed too
+	if err != nil || isSwitching {
 		return // the note stays a lower bound; in a long reorganisation, the next start chooses the chain
 	}
 	if k.cfg.Owner.HasOthers() { // a node that is created later learns the blocks from this one
-		k.report(chainnote.WriteIDs(k.cfg.Dir, note.Height, k.db.At))
+		k.report(k.db.ReadBestChain(func(tip chain.State, at chainnote.BlockAt) error {
+			return chainnote.WriteIDs(k.cfg.Dir, tip.Height, at)
+		}))
 	}
 	k.write(stopped(note))
 }
 
 func stopped(note chainnote.Note) chainnote.Note {
-	note.Stopped, note.StoppedAt = true, chain.Time(time.Now().UnixMilli())
+	note.Stopped, note.StoppedAt = true, now()
 	return note
 }
+
+func now() chain.Time { return chain.Time(time.Now().UnixMilli()) }
 
 func (k *Keeper) report(err error) {
 	if err != nil && k.cfg.Log != nil {

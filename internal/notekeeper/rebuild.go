@@ -2,25 +2,22 @@ package notekeeper
 
 import (
 	"path/filepath"
-	"time"
 
 	"cairn/internal/chainnote"
-	"cairn/store"
 )
 
-// FinishRebuild calls r.Finish, which sets the old database aside together with its note, and notes the new chain.
-func FinishRebuild(cfg Config, r *store.Rebuild, now time.Time, damaged bool) (aside string, err error) {
-	before, _ := chainnote.Read(cfg.Dir)
-	k, err := newKeeper(cfg, r.Store())
+// FinishRebuild notes the chain of a rebuilt database. It calls finish, which closes that database, and sets the old
+// one aside together with its note. isSettled is false if the next start chooses the chain.
+func FinishRebuild(cfg Config, rebuilt Store, isSettled bool, finish func() (aside string, err error)) (aside string, err error) {
+	k, err := newKeeper(cfg, rebuilt)
 	if err != nil {
 		return "", err
 	}
 	note := k.last
-	note.Mining = before.Mining
-	if pending, err := r.PendingReorg(); err == nil && pending == nil { // otherwise, the next start chooses the chain
+	if isSettled {
 		note = stopped(note)
 	}
-	if aside, err = r.Finish(now, damaged); err != nil {
+	if aside, err = finish(); err != nil {
 		return aside, err
 	}
 	k.report(chainnote.RecoverIDs(cfg.Dir, filepath.Join(cfg.Dir, aside)))

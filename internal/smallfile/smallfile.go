@@ -7,6 +7,8 @@ import (
 	"io"
 	"io/fs"
 	"os"
+
+	"cairn/internal/oserr"
 )
 
 // MaxSize is the size in bytes of the largest file that Read accepts.
@@ -15,9 +17,18 @@ const MaxSize = 64 << 20
 // ErrTooLarge is wrapped by the error for a file above MaxSize.
 var ErrTooLarge = fmt.Errorf("the file is larger than %d MB: check that it is the right one", MaxSize>>20)
 
-// Read is like os.ReadFile, but refuses a file above MaxSize.
+// Open is like os.Open. On Windows, it also waits for another process that is replacing the file.
+func Open(path string) (f *os.File, err error) {
+	err = oserr.RetryWhileOpen(func() (err error) {
+		f, err = os.Open(path)
+		return err
+	})
+	return f, err
+}
+
+// Read is like os.ReadFile, but opens the file with Open, and refuses one above MaxSize.
 func Read(path string) ([]byte, error) {
-	f, err := os.Open(path)
+	f, err := Open(path)
 	if err != nil {
 		return nil, err
 	}

@@ -63,6 +63,8 @@ func (f Facts) cureOf(away group) cure {
 		case !found, p.Connected:
 		case !n.Running && p.Heavier:
 			return cure{who + "has stopped with a heavier chain", f.bringBack(n), f.costOfStart(n)}
+		case !n.Running && p.Finalized: // a reset is no alternative, because a final block is meant to stay
+			return cure{who + "has stopped with a final block that this node lacks", f.bringBack(n), f.describeFork(n)}
 		case !n.Running:
 			return cure{who + "has stopped", f.bringBack(n), f.costOfVotes()}
 		case n.Off:

@@ -28,6 +28,7 @@ type Peer struct {
 	Fresh     bool  // whether it has claimed a tip recently
 	Distant   bool  // whether only peers have relayed its claims
 	Heavier   bool  // whether it is one of the user's nodes, and has stopped with more work than this node has
+	Finalized bool  // whether it has instead stopped with a final block that this node's chain lacks
 	Age       int64 // seconds since its last claim
 	Height    uint64
 	Rate      *uint64 // hash rate that it has stated; nil if unknown
@@ -85,7 +86,7 @@ type Neighbour struct {
 	Start    string `json:"start"`           // command that starts it
 	Reset    string `json:"reset,omitempty"` // command that deletes its chain
 	Selector string `json:"selector"`        // flags that make a command reach it, with a leading space
-	Running  bool   `json:"running"`         // whether a process holds its data directory
+	Running  bool   `json:"running"`         // whether it runs
 	Off      bool   `json:"off,omitempty"`   // whether its network is known to be switched off
 	Ban      string `json:"ban,omitempty"`   // peer id or subnet by which its user has banned this node
 
@@ -95,7 +96,7 @@ type Neighbour struct {
 
 	DialsAll bool `json:"dials_all,omitempty"` // whether it connects to the user's running nodes when it starts
 
-	Folder string `json:"-"` // as in census.LocalNode
+	Folder string `json:"-"` // as neighbour.Folder.Pair
 }
 
 // Miner describes the mining on this node.
@@ -116,7 +117,7 @@ type Trouble struct {
 	Heavier bool     `json:"heavier,omitempty"` // whether its branch has more work than this node's chain
 	Offset  int64    `json:"offset,omitempty"`  // seconds by which its clock is ahead of this node's; negative if behind
 	Invalid *Invalid `json:"invalid,omitempty"` // first block of its branch that this node rejects
-	Fork    *Fork    `json:"fork,omitempty"`    // only for a stopped node of the same user with a heavier chain
+	Fork    *Fork    `json:"fork,omitempty"`    // only for a stopped node of the same user whose chain can win
 
 	Address      string `json:"address,omitempty"`       // address under which the user has named it, if it is not connected
 	OtherNetwork bool   `json:"other_network,omitempty"` // whether the node at that address belongs to another network

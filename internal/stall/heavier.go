@@ -6,7 +6,7 @@ import (
 	"cairn/internal/english"
 )
 
-// Fork says what would happen to this node's chain if a stopped node with a heavier one were started.
+// Fork says what would happen to this node's chain if a stopped node whose chain can win were started.
 type Fork struct {
 	Undone   uint64 `json:"undone"`             // number of this node's blocks that the other chain is not known to have
 	Exact    bool   `json:"exact,omitempty"`    // whether the other chain is known to lack all of them
@@ -15,26 +15,34 @@ type Fork struct {
 
 // costOfStart returns a clause on what starting a neighbour with a heavier chain undoes, and on the alternative. It
 // returns "" if nothing is undone.
-func (f Facts) costOfStart(n Neighbour) (clause string) {
+func (f Facts) costOfStart(n Neighbour) string {
+	clause := f.describeFork(n)
+	if clause == "" {
+		return ""
+	}
+	return fmt.Sprintf("%s; if you no longer need its chain, run %s instead", clause, command(n.Reset))
+}
+
+// describeFork returns a clause on what starting a neighbour whose chain can win undoes, or "".
+func (f Facts) describeFork(n Neighbour) string {
 	fork := f.Trouble[n.ID].Fork
 	if fork == nil {
 		return ""
 	}
 	switch blocks := english.PluralInWords(int(fork.Undone), "block", "blocks"); {
 	case fork.Rejected:
-		clause = "; this node rejects that chain, but other nodes may adopt it"
+		return "; this node rejects that chain, but other nodes may adopt it"
 	case fork.Undone == 0:
 		return ""
 	case fork.Exact:
-		clause = fmt.Sprintf(", which undoes %s of this node", blocks)
+		return fmt.Sprintf(", which undoes %s of this node", blocks)
 	default:
-		clause = fmt.Sprintf(", which may undo up to %s of this node", blocks)
+		return fmt.Sprintf(", which may undo up to %s of this node", blocks)
 	}
-	return fmt.Sprintf("%s; if you no longer need its chain, run %s instead", clause, command(n.Reset))
 }
 
-// costOfVotes returns a clause on what starting a neighbour without a heavier chain can undo, or "". A final block
-// outranks work, and a node's note does not name its final block.
+// costOfVotes returns a clause on what starting any other neighbour can undo, or "". A note shows neither the votes
+// that are not final yet, nor those that an earlier version has counted.
 func (f Facts) costOfVotes() string {
 	if f.Unfinal == 0 {
 		return ""

@@ -24,6 +24,17 @@ func TestOfSaysWhatStartingAHeavierNodeCosts(t *testing.T) {
 	}
 }
 
+func TestOfSuggestsNoResetOfANodeWithAFinalBlock(t *testing.T) {
+	finalized := func(w *world) { w.peer("ben").Finalized = true }
+	c := causeAfter([]change{
+		vanishes("ben"), finalized, has("ben", Trouble{Fork: &Fork{Undone: 12, Exact: true}}), nearby("ben", Neighbour{Reset: "reset"}),
+	})
+	const want = "has stopped with a final block that this node lacks: run `cairn node start ben`, which undoes 12 blocks of this node; the"
+	if !strings.Contains(c.Text, want) {
+		t.Errorf("%+v", c)
+	}
+}
+
 func TestOfBlamesNoSilentNodeForAFinalPayment(t *testing.T) {
 	silent := func(w *world) { w.peer("ben").Fresh = false }
 	for final, want := range map[bool]bool{true: false, false: true} {

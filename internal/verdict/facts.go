@@ -20,8 +20,10 @@ type Node struct {
 
 	Height  uint64  // height of its tip
 	LongAgo bool    // whether it was last heard so long ago that Pace may leave out a shutdown
-	Heavier bool    // whether it has stopped with a chain that has more work than this node's
 	Rate    *uint64 // hash rate that it has stated; nil if unknown
+
+	Heavier   bool // whether it has stopped with a chain that has more work than this node's
+	Finalized bool // whether it has stopped with less work, but with a final block that this node's chain lacks
 
 	// For a silent node, Pace and MinPace are a generous and a cautious measure of the hash rate that our chain has
 	// proven since the node was heard. Each is 0 if there is no proof.

@@ -67,12 +67,14 @@ func (f Facts) describeUnpriced(subject string, away []Node) string {
 	if f.Isolated {
 		return "this node has had no word from other nodes since it was cut off"
 	}
-	var heavier, silent, unseen, late, apart []string
+	var heavier, finalized, silent, unseen, late, apart []string
 	distant := f.oriented(f.Distant)
 	for _, n := range away {
 		switch {
 		case n.Heavier:
 			heavier = append(heavier, n.Name)
+		case n.Finalized:
+			finalized = append(finalized, n.Name)
 		case !n.Fresh:
 			silent = append(silent, n.Name)
 		case !n.Depth.Known:
@@ -90,6 +92,7 @@ func (f Facts) describeUnpriced(subject string, away []Node) string {
 		}
 	}
 	add("", heavier, " stopped with more work than this node has")
+	add("", finalized, " stopped with a final block that this node lacks")
 	add("there is no recent word from ", silent, "")
 	add("this node has not received the latest blocks of ", unseen, "")
 	add("there is no word yet that ", late, " confirmed "+subject)

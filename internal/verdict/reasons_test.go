@@ -60,6 +60,14 @@ func TestDoubtNamesAHeavierStoppedNode(t *testing.T) {
 	}
 }
 
+func TestDoubtNamesAStoppedNodeWithAFinalBlock(t *testing.T) {
+	f := parse("9@1 !0", Basis{})
+	f.Nodes[1].Finalized = true
+	if v := Of(f, Usual); v.Met || !strings.Contains(v.Doubt, "b stopped with a final block that this node lacks") {
+		t.Errorf("%+v", v)
+	}
+}
+
 func TestDoubtIgnoresVotesAgainstFinalBlock(t *testing.T) {
 	if why := parse("6", Basis{Final: true, Outvoted: true}).Doubt(); why != "" {
 		t.Error(why)

@@ -19,6 +19,15 @@ func TestTestHelpersDoNotDependOnP2P(t *testing.T) {
 	forbidDependencies(t, "cmd/cairn/cairntest", module+"/p2p")
 }
 
+// A node runs from its resolved settings, and knows no flags.
+func TestNoderunDoesNotDependOnCobra(t *testing.T) {
+	forbidDependencies(t, "cmd/internal/noderun", "github.com/spf13")
+}
+
+func TestNotekeeperDoesNotDependOnTheStore(t *testing.T) {
+	forbidDependencies(t, "internal/notekeeper", module+"/store")
+}
+
 // forbidDependencies fails the test if a package imports one of the others, also through further packages of this
 // module.
 func forbidDependencies(t *testing.T, start string, others ...string) {

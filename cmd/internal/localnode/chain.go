@@ -13,3 +13,6 @@ func (n Node) HasOthers() bool { return len(List().Except(n.Dir)) > 0 }
 
 // AnnounceChange implements notekeeper.Owner.
 func (Node) AnnounceChange() { Announce() }
+
+// IsInClass reports whether the node, with its note c, belongs to a class. Its role decides if it has no note.
+func (n Node) IsInClass(c Chain) bool { return c.Class || n.MakesClass() }

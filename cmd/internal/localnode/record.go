@@ -9,7 +9,6 @@ import (
 	"io"
 	"io/fs"
 	"maps"
-	"os"
 	"path/filepath"
 	"reflect"
 	"slices"
@@ -111,7 +110,7 @@ const maxRecord = 1 << 20
 
 // readText reads a small file that the user may have saved with an editor.
 func readText(path string) (string, error) {
-	f, err := os.Open(path)
+	f, err := smallfile.Open(path)
 	if err != nil {
 		return "", err
 	}

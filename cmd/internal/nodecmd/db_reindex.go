@@ -95,12 +95,14 @@ func reindex(env *cmdutil.Env, p *chain.Params, dir string, r *store.Rebuild) (x
 	old, known := r.Tip()
 	x.Blocks, x.Added, x.Height, x.Tip = r.Found+r.Lost-x.Lost, b.Added(), tip.Height, tip.ID
 	x.SameTip = known && old == tip.ID
-	if pending, err := r.PendingReorg(); err == nil && pending != nil { // a damaged record must not prevent the repair
+	pending, damaged := r.PendingReorg() // a damaged record must not prevent the repair
+	if pending != nil {
 		notePendingReorg(env, pending)
 		x.SameTip = tip.ID == pending.From || tip.ID == pending.To
 	}
 	note := notekeeper.Config{Dir: dir, Owner: localnode.At(dir)}
-	aside, err := notekeeper.FinishRebuild(note, r, time.Now(), len(x.Broken) > 0 || x.Lost > 0)
+	finishRebuild := func() (string, error) { return r.Finish(time.Now(), len(x.Broken) > 0 || x.Lost > 0) }
+	aside, err := notekeeper.FinishRebuild(note, r.Store(), pending == nil && damaged == nil, finishRebuild)
 	if err == nil {
 		datadir.RemoveStaleRPCAddr(dir)
 	}

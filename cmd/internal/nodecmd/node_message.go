@@ -14,6 +14,7 @@ import (
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/noderun"
 	"cairn/internal/english"
+	"cairn/internal/neighbour"
 	"cairn/rpc"
 	"cairn/wallet"
 )
@@ -115,21 +116,18 @@ func (m startMessage) printServers(w io.Writer) {
 // printNeighbours names the user's nodes that this one stays apart from, and a stopped one that holds up its verdicts.
 func (m startMessage) printNeighbours(w io.Writer) {
 	var apart []string
-	var heaviest *noderun.Neighbour
-	for _, n := range m.started.Neighbours {
-		switch {
-		case n.Apart:
-			apart = append(apart, cmdutil.Printable(n.String()))
-		case n.Heavier && (heaviest == nil || n.Chain.Work.Cmp(heaviest.Chain.Work) > 0):
-			heaviest = &n
+	for f := range m.started.Neighbours.All() {
+		if f.Relation == neighbour.Apart {
+			apart = append(apart, cmdutil.Printable(localnode.At(f.Dir).String()))
 		}
 	}
 	if len(apart) > 0 {
 		fmt.Fprintf(w, "  apart    from %s, so that no other chain replaces that of a class\n", english.List(apart))
 	}
-	if heaviest != nil {
+	if f := m.started.Heavier; f != nil {
+		n := localnode.At(f.Dir)
 		fmt.Fprintf(w, "  behind   %v has stopped with a heavier chain, which may undo payments: run `%s`\n",
-			heaviest, cmdutil.NodeCommand("start", heaviest.Node))
+			n, cmdutil.NodeCommand("start", n))
 	}
 }
 
@@ -169,8 +167,11 @@ func (m startMessage) nextCommands() (lines []string) {
 		return append(lines, m.env.InOtherTerminal("cairn watch"))
 	}
 	usual, at := fmt.Sprint("127.0.0.1:", p.Ports.P2P), m.peerAddresses()
-	neighbours := m.started.Neighbours
-	if i := slices.IndexFunc(neighbours, func(n noderun.Neighbour) bool { return n.Running && !n.Apart && n.Name != "" }); i >= 0 {
+	neighbours := slices.Collect(m.started.Neighbours.All())
+	canAdd := func(f neighbour.Folder) bool {
+		return f.State == neighbour.Running && f.Relation != neighbour.Apart && f.Name != ""
+	}
+	if i := slices.IndexFunc(neighbours, canAdd); i >= 0 {
 		lines = append(lines, m.env.InOtherTerminal("cairn peers add "+neighbours[i].Name))
 	} else if len(m.Network.Listen) == 0 && !slices.Contains(at, usual) { // probably, another node has the usual port
 		lines = append(lines, m.env.InOtherTerminal("cairn peers add "+usual))

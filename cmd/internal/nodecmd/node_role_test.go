@@ -7,6 +7,7 @@ import (
 	"net/netip"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -14,7 +15,9 @@ import (
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
+	"cairn/cmd/internal/neighbourhood"
 	"cairn/internal/datadir"
+	"cairn/internal/neighbour"
 	"cairn/internal/testfile"
 )
 
@@ -108,11 +111,12 @@ func describeRelation(t *testing.T, homeDir, soloDir string, notesClass bool) st
 			t.Fatal(err)
 		}
 	}
-	seen := home.Neighbours(localnode.Nodes{solo})[0]
+	seen := slices.Collect(neighbourhood.Read(home, localnode.Nodes{solo}).All())[0]
 	home.Last = localnode.Start{}
-	seeks := solo.Neighbours(localnode.Nodes{home})[0].Linked
+	seeks := slices.Collect(neighbourhood.Read(solo, localnode.Nodes{home}).All())[0].Relation == neighbour.Linked
+	linked, apart := seen.Relation == neighbour.Linked, seen.Relation == neighbour.Apart
 	var words []string
-	for i, applies := range []bool{seen.Linked, seen.Apart, seen.IsAmongAll(false), seeks, seen.Mines()} {
+	for i, applies := range []bool{linked, apart, neighbourhood.IsAmongAll(seen, false), seeks, seen.Mines} {
 		if applies {
 			words = append(words, []string{"linked", "apart", "dialled", "seeks", "mines"}[i])
 		}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"cairn/cmd/internal/localnode"
+	"cairn/cmd/internal/neighbourhood"
 	"cairn/cmd/internal/target"
 	"cairn/daemon"
 	"cairn/daemon/recorder"
@@ -50,9 +51,9 @@ type process struct {
 	Host
 	log        *slog.Logger
 	own        *userWallet
-	note       *notekeeper.Keeper // nil in a lab
-	neighbours *neighbourhood     // nil in a lab
-	peerPort   int                // the candidate on which the node accepts peers
+	note       *notekeeper.Keeper     // nil in a lab
+	neighbours *neighbourhood.Watcher // nil in a lab
+	peerPort   int                    // the candidate on which the node accepts peers
 }
 
 // Run runs a node until ctx ends, a client calls the RPC method stop, or the node fails. The data directory must exist.
@@ -77,6 +78,7 @@ func Run(ctx context.Context, s Setup, h Host) error {
 	if !s.InLab { // the node of a lab must not learn of its faults
 		p.note = notekeeper.Open(notekeeper.Config{Dir: s.Dir, Owner: s.Before, MakesClass: s.Node().MakesClass(), Log: p.log}, db)
 		defer p.note.Close()
+		cfg.Finalized, cfg.Generated = p.note.SetFinal, p.note.Update
 		datadir.RemoveStaleRPCAddr(s.Dir)
 		p.joinNeighbourhood(&cfg, isFirstStart)
 	}
@@ -141,13 +143,14 @@ func (s Setup) reservesAddress() bool {
 // joinNeighbourhood lets the node connect to the user's others, and count them. Its chain must have been noted, because
 // that decides which nodes stay apart from it.
 func (p *process) joinNeighbourhood(cfg *daemon.Config, isFirstStart bool) {
-	p.neighbours = &neighbourhood{self: p.Node()}
-	cfg.Neighbours, cfg.LocalNodes, cfg.Network.Avoid = p.neighbours.list, p.neighbours.localNodes, p.neighbours.isApart
+	p.neighbours = neighbourhood.NewWatcher(p.Node())
+	cfg.Folders, cfg.Neighbours = p.neighbours.List, p.neighbours.Advice
+	cfg.Network.Avoid = func(id node.Peer) bool { return p.neighbours.IsApart(p2p.Name(id)) }
 	if p.Start.Role.Join != "" {
 		cfg.RejoinAdvice = target.RejoinAdvice(p.Node())
 	}
 	if p.Start.Role.DialsAll() {
-		cfg.Network.AutomaticPeers = p.neighbours.addressesForAll(isFirstStart)
+		cfg.Network.AutomaticPeers = p.neighbours.AddressesForAll(isFirstStart)
 	}
 }
 

@@ -13,6 +13,7 @@ import (
 	"cairn/cmd/internal/target"
 	"cairn/daemon"
 	"cairn/internal/datadir"
+	"cairn/internal/neighbour"
 	"cairn/rpc"
 	"cairn/wallet"
 )
@@ -44,9 +45,10 @@ type Started struct {
 	RPC, Stratum, Metrics string   // HOST:PORT; "" if the server is off
 	PeerPort, RPCPort     int      // the candidates of the two Ports that were free
 
-	Wallet     *wallet.Wallet // nil if there is none yet; it must not be modified
-	Neighbours []Neighbour    // the most relevant first
-	Dialled    []string       // addresses of the user's nodes that the role has added to the peers
+	Wallet     *wallet.Wallet    // nil if there is none yet; it must not be modified
+	Neighbours *neighbour.List   // nil in a lab
+	Heavier    *neighbour.Folder // see findHeavier; nil if there is none
+	Dialled    []string          // addresses of the user's nodes that the role has added to the peers
 }
 
 // serve runs the RPC, Stratum and metrics servers until the node stops.
@@ -68,7 +70,9 @@ func (p *process) serve(ctx context.Context, d *daemon.Daemon, cfg daemon.Config
 	}
 	if !p.InLab { // a lab chooses the ports and flags of its nodes
 		p.recordStart(d.Network(), started)
-		started.Neighbours = markHeavier(p.neighbours.current(), d, cfg.Params.GenesisID())
+		started.Neighbours = p.neighbours.List()
+		verdict, _ := d.Backend().Node.BlockAgreement(cfg.Params.GenesisID()) // a node that fails reports that itself
+		started.Heavier = findHeavier(started.Neighbours, verdict.Peers)
 	}
 	localnode.Announce()
 	removeAddr, err := announceRPC(p.Dir, target.ConnectableAddress(server.Addr()))

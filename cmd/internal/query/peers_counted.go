@@ -32,6 +32,7 @@ var whyCounted = map[census.Reason]string{
 	census.Vanished:  "not connected, and has not said goodbye",
 	census.Named:     "not connected, and you have named it as a peer",
 	census.Heavier:   "your node, stopped with a heavier chain",
+	census.Finalized: "your node, stopped with a final block that this node lacks",
 	census.Unheard:   "your node, running but not heard",
 	census.Off:       "cut off with `cairn peers off`, and no other miner is heard",
 	census.Banned:    "banned by you, and no other miner is heard",

@@ -15,6 +15,7 @@ import (
 	"cairn/daemon/internal/eventloop"
 	"cairn/daemon/internal/rpcvalue"
 	"cairn/internal/census"
+	"cairn/internal/neighbour"
 	"cairn/node"
 	"cairn/p2p"
 	"cairn/rpc"
@@ -48,7 +49,7 @@ type Config struct {
 	HashRate     func() *uint64         // returns the rate that the node states to others, or nil
 	Room         func() error           // returns an error if the disk is too full
 
-	LocalNodes func() map[node.Peer]census.LocalNode // returns the user's other nodes; nil if the node must not know them
+	Folders func() *neighbour.List // returns the user's other nodes; nil if the node must not know them
 }
 
 // A Keeper keeps a node's census. It is safe for concurrent use.
@@ -120,7 +121,7 @@ func (k *Keeper) PrepareUpdate() func(v eventloop.View) []node.Claim {
 
 // Look updates the census, and then runs f in the event loop.
 func (k *Keeper) Look(f func(eventloop.View)) error {
-	setLocal, update := k.readLocalNodes(), k.PrepareUpdate()
+	setLocal, update := k.readFolders(), k.PrepareUpdate()
 	return k.cfg.Loop.Look(func(v eventloop.View) {
 		setLocal(v)
 		update(v)
@@ -185,7 +186,7 @@ func (k *Keeper) Tick() {
 
 // restate updates the census, and publishes the node's card if that is due.
 func (k *Keeper) restate() {
-	rate, setLocal, network := k.cfg.HashRate(), k.readLocalNodes(), k.readNetwork()
+	rate, setLocal, network := k.cfg.HashRate(), k.readFolders(), k.readNetwork()
 	k.publishResult(func(v eventloop.View) []census.Report {
 		setLocal(v)
 		return k.In(v).Tick(v.Now(), network(), rate)
@@ -199,8 +200,8 @@ func (k *Keeper) Close() {
 			return
 		}
 		k.cfg.Loop.LookAfterStop(func(v eventloop.View) {
-			if k.cfg.LocalNodes != nil { // it may have met a node since the last tick
-				k.In(v).SetLocal(k.cfg.LocalNodes())
+			if k.cfg.Folders != nil { // it may have met a node since the last tick
+				k.In(v).SetLocal(k.cfg.Folders(), rpcvalue.ParsePeerName)
 			}
 			k.write(k.In(v).Save(v.Now(), true, rpcvalue.PeerName))
 		})

@@ -5,35 +5,35 @@ import (
 
 	"cairn/chain"
 	"cairn/daemon/internal/eventloop"
-	"cairn/internal/census"
-	"cairn/store"
+	"cairn/daemon/internal/rpcvalue"
+	"cairn/internal/neighbour"
 )
 
-// readLocalNodes reads the user's other nodes from the disk, which the event loop must not wait for. The event loop
-// calls the result.
-func (k *Keeper) readLocalNodes() func(eventloop.View) {
-	if k.cfg.LocalNodes == nil {
+// readFolders reads the user's other nodes from the disk, which the event loop must not wait for. The event loop calls
+// the result.
+func (k *Keeper) readFolders() func(eventloop.View) {
+	if k.cfg.Folders == nil {
 		return func(eventloop.View) {}
 	}
-	nodes := k.cfg.LocalNodes()
-	var heavier []census.LocalNode
-	if len(nodes) > 0 {
+	list := k.cfg.Folders()
+	var contenders []neighbour.Folder
+	if !list.IsEmpty() {
 		_ = k.cfg.Loop.Look(func(v eventloop.View) { // if the loop has ended, it will not call the result either
-			k.In(v).SetLocal(nodes)
-			heavier = k.In(v).HeavierChains()
+			k.In(v).SetLocal(list, rpcvalue.ParsePeerName)
+			contenders = k.In(v).Contenders()
 		})
 	}
-	noted := k.readBlocks(heavier)
+	noted := k.readBlocks(contenders)
 	return func(v eventloop.View) {
 		isVoid := v.Votes() != nil && (v.Votes().Halted() || v.Votes().Betrayed())
-		k.In(v).SetLocal(nodes)
+		k.In(v).SetLocal(list, rpcvalue.ParsePeerName)
 		k.In(v).CompareChains(v.Chain(), !isVoid, noted)
 	}
 }
 
-// readBlocks returns the noted blocks of some nodes, by their tips. After an error, their chains are unknown.
-func (k *Keeper) readBlocks(nodes []census.LocalNode) map[chain.Hash]census.NotedBlocks {
-	if len(nodes) == 0 {
+// readBlocks returns the noted blocks of some folders, by their tips. After an error, their chains are unknown.
+func (k *Keeper) readBlocks(folders []neighbour.Folder) map[chain.Hash]neighbour.Blocks {
+	if len(folders) == 0 {
 		return nil
 	}
 	r, err := k.cfg.Store.Reader()
@@ -45,27 +45,14 @@ func (k *Keeper) readBlocks(nodes []census.LocalNode) map[chain.Hash]census.Note
 	if err != nil {
 		return nil
 	}
-	noted := map[chain.Hash]census.NotedBlocks{}
-	for _, n := range nodes {
-		if noted[n.Tip] == nil {
-			noted[n.Tip] = census.NotedBlocks{}
+	noted := map[chain.Hash]neighbour.Blocks{}
+	for _, f := range folders {
+		if noted[f.Tip] == nil {
+			noted[f.Tip] = neighbour.Blocks{}
 		}
-		maps.Copy(noted[n.Tip], blocksOf(n, r, min(tip.State.Height, n.Height))) // of two nodes with one tip, one may know more
+		if f.Blocks != nil { // of two nodes with one tip, one may know more
+			maps.Copy(noted[f.Tip], f.Blocks(min(tip.State.Height, f.Height), r.At))
+		}
 	}
 	return noted
-}
-
-func blocksOf(n census.LocalNode, r *store.Reader, height uint64) census.NotedBlocks {
-	if n.Blocks != nil {
-		return n.Blocks(height, r.At)
-	}
-	if n.SharedHeight == nil {
-		return nil
-	}
-	height = n.SharedHeight(height, r.At)
-	id, err := r.At(height)
-	if err != nil {
-		return nil
-	}
-	return census.NotedBlocks{height: [8]byte(id[:])}
 }

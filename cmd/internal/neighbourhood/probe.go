@@ -1,4 +1,4 @@
-package noderun
+package neighbourhood
 
 import (
 	"context"
@@ -30,7 +30,7 @@ type probeAnswer struct {
 }
 
 // addAnswers sets the fields Off and Ban in a list that describes the given nodes.
-func (c *probeCache) addAnswers(list []rpc.Neighbour, nodes []Neighbour, self localnode.Node) {
+func (c *probeCache) addAnswers(list []rpc.Neighbour, nodes []entry, self localnode.Node) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if time.Since(c.at) >= probesLast {
@@ -39,14 +39,14 @@ func (c *probeCache) addAnswers(list []rpc.Neighbour, nodes []Neighbour, self lo
 		maps.Copy(c.answers, askNeighbours(blamed, self))
 	}
 	for i, n := range nodes {
-		if a := c.answers[n.Dir]; a != nil && n.Running {
+		if a := c.answers[n.Dir]; a != nil && n.isRunning() {
 			list[i].Off, list[i].Ban = a.off, a.ban
 		}
 	}
 }
 
 // blamed returns the nodes that were cut off, or had banned this one, when they last answered.
-func (c *probeCache) blamed(nodes []Neighbour) (blamed []Neighbour) {
+func (c *probeCache) blamed(nodes []entry) (blamed []entry) {
 	for _, n := range nodes {
 		if a := c.answers[n.Dir]; a != nil && *a != (probeAnswer{}) {
 			blamed = append(blamed, n)
@@ -55,12 +55,12 @@ func (c *probeCache) blamed(nodes []Neighbour) (blamed []Neighbour) {
 	return blamed
 }
 
-func askNeighbours(nodes []Neighbour, self localnode.Node) map[string]*probeAnswer {
+func askNeighbours(nodes []entry, self localnode.Node) map[string]*probeAnswer {
 	own, _ := localnode.ReadStart(self.Dir) // without it, a ban of this node's id goes unnoticed
 	answers := map[string]*probeAnswer{}
 	var probes sync.WaitGroup
 	for _, n := range nodes {
-		if n.Running {
+		if n.isRunning() {
 			a := &probeAnswer{}
 			answers[n.Dir] = a
 			probes.Go(func() { a.off, a.ban = askNeighbour(n.Node, own.PeerID) })

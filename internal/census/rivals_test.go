@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"cairn/chain"
+	"cairn/internal/neighbour"
 	"cairn/node"
 )
 
@@ -56,27 +57,30 @@ func (f *forked) Ancestor(tip chain.Hash, height uint64) (chain.Hash, bool) {
 
 // compare notes the blocks of the side branch at some heights for all heavier nodes.
 func (f *forked) compare(trustsFinal bool, heights ...uint64) *forked {
-	blocks := NotedBlocks{}
+	blocks := neighbour.Blocks{}
 	for _, h := range heights {
 		id := sideBlockAt(h)
 		blocks[h] = [8]byte(id[:])
 	}
-	noted := map[chain.Hash]NotedBlocks{}
-	for _, n := range f.HeavierChains() {
-		noted[n.Tip] = blocks
+	noted := map[chain.Hash]neighbour.Blocks{}
+	for _, n := range f.Contenders() {
+		if n.Blocks != nil {
+			noted[n.Tip] = blocks
+		}
 	}
 	f.CompareChains(f, trustsFinal, noted)
 	return f
 }
 
-func onSideBranch(n LocalNode) LocalNode {
+func onSideBranch(n folder) folder {
 	n.Tip = sideBlockAt(n.Height)
+	n.Blocks = func(uint64, func(uint64) (chain.Hash, error)) neighbour.Blocks { return nil } // compare stands in for it
 	return n
 }
 
-func killedAt(height uint64) LocalNode {
+func killedAt(height uint64) folder {
 	n := stoppedAt(height)
-	n.Stopped, n.StoppedAt, n.NotedAt = false, 0, recently
+	n.State, n.StoppedAt, n.NotedAt = neighbour.Killed, 0, recently
 	return n
 }
 
@@ -108,7 +112,7 @@ func TestReasonIgnoresAChainThatCannotWin(t *testing.T) {
 		final, invalid uint64
 		void           bool
 		noted          []uint64
-		local          LocalNode
+		local          folder
 		want           Reason
 	}{
 		"it forks below the final block": {final: 43, noted: []uint64{43, 60}},
@@ -143,7 +147,7 @@ func (c *countingTree) Invalid(chain.Hash) bool {
 
 func TestCompareChainsSkipsValidBranches(t *testing.T) {
 	tree, id := &countingTree{forked: newForked(stranger().beside(stoppedAt(60)), 0, 0)}, blockAt(1)
-	tree.CompareChains(tree, true, map[chain.Hash]NotedBlocks{blockAt(60): {1: [8]byte(id[:])}})
+	tree.CompareChains(tree, true, map[chain.Hash]neighbour.Blocks{blockAt(60): {1: [8]byte(id[:])}})
 	if tree.asked > 0 {
 		t.Error("each side branch costs a lookup for each noted block")
 	}
@@ -151,7 +155,7 @@ func TestCompareChainsSkipsValidBranches(t *testing.T) {
 
 func TestRejectedChainCountsWhileAnotherNodeMayAdoptIt(t *testing.T) {
 	for name, c := range map[string]struct {
-		bob       LocalNode
+		bob       folder
 		connected bool
 		want      Reason
 	}{
@@ -166,8 +170,8 @@ func TestRejectedChainCountsWhileAnotherNodeMayAdoptIt(t *testing.T) {
 		if c.connected {
 			o.meet("bob", 50)
 		}
-		o.SetLocal(map[node.Peer]LocalNode{"ann": onSideBranch(stoppedAt(60)), "bob": c.bob})
-		delete(o.compare(true, 43).forks, blockAt(c.bob.Height))
+		o.beside(onSideBranch(stoppedAt(60)), of("bob", c.bob))
+		delete(o.compare(true, 43).forks, forkKey{tip: blockAt(c.bob.Height)})
 		if got := o.member("ann").Reason; got != c.want {
 			t.Errorf("%s: the reason is %q, want %q", name, got, c.want)
 		}
@@ -214,7 +218,7 @@ func TestMemberOfKilledNodeHasOnlyALaterAndHeavierClaim(t *testing.T) {
 	stopped.NotedAt = recently
 	for name, c := range map[string]struct {
 		*observer
-		local LocalNode
+		local folder
 		want  uint64
 	}{
 		"later and heavier": {claiming(45, start), killedAt(43), 45},
@@ -230,6 +234,78 @@ func TestMemberOfKilledNodeHasOnlyALaterAndHeavierClaim(t *testing.T) {
 	}
 }
 
+func TestMemberOfKilledNodeWasLastHeardAtItsClaimOrItsNote(t *testing.T) {
+	for heard, want := range map[chain.Time]chain.Time{start: start, longAgo: recently} {
+		if got := newForked(claiming(45, heard).beside(killedAt(43)), 0, 0).member("ann").Heard; got != want {
+			t.Errorf("after a claim at %d, it was heard at %d", heard, got)
+		}
+	}
+}
+
+func withFinal(height uint64, f folder) folder {
+	f.Final, f.FinalHeight = sideBlockAt(height), height
+	return f
+}
+
+func TestReasonFollowsTheForkChoice(t *testing.T) {
+	lighter := func(final uint64) folder { return withFinal(final, onSideBranch(stoppedAt(45))) }
+	leading := func(by uint64) folder {
+		f := onSideBranch(stoppedAt(50))
+		f.Bits = 0x2000ffff // 256 hashes
+		f.Work = chain.NewWork(51 + by)
+		return f
+	}
+	for name, c := range map[string]struct {
+		final, invalid uint64
+		local          folder
+		want           Reason
+	}{
+		"a final block on its branch":      {local: lighter(43), want: Finalized},
+		"a final block before the fork":    {local: lighter(40)},
+		"a final block and more work":      {local: withFinal(43, onSideBranch(stoppedAt(60))), want: Heavier},
+		"conflicting final blocks":         {final: 43, local: lighter(43)},
+		"its final block is invalid":       {invalid: 43, local: lighter(43)},
+		"only a later block is invalid":    {invalid: 44, local: lighter(43), want: Finalized},
+		"a lead of half a block":           {local: leading(128), want: Heavier},
+		"a lead of less than half a block": {local: leading(127)},
+	} {
+		o := newForked(stranger().beside(c.local), c.final, c.invalid).compare(true, 40, 41, 43, 44)
+		if m := o.member("ann"); m.Reason != c.want || c.want != "" && m.Fork.SharedHeight != 40 {
+			t.Errorf("%s: the member is %+v", name, m)
+		}
+	}
+}
+
+func TestMemberHasTheCopyThatForksFirst(t *testing.T) {
+	extension := in("extension", stoppedAt(70))
+	o := newForked(stranger().beside(extension, in("fork", onSideBranch(stoppedAt(60)))), 0, 0).compare(true, 40)
+	o.forks[forkKey{tip: extension.Tip}] = Fork{SharedHeight: 50}
+	if m := o.member("ann"); m.Tip != sideBlockAt(60) || !o.Strangers()["extension"] {
+		t.Errorf("the member is %+v, and the strangers are %v", m, o.Strangers())
+	}
+}
+
+func TestMemberOfKilledNodeLeavesABranchThatItsNoteHasLeft(t *testing.T) {
+	running := runningAt(48)
+	running.NotedAt = recently
+	for name, c := range map[string]struct {
+		claimed chain.Hash
+		heard   chain.Time
+		local   folder
+		want    chain.Hash
+	}{
+		"it has joined this chain": {sideBlockAt(45), longAgo, killedAt(48), blockAt(48)},
+		"its note is older":        {sideBlockAt(45), start, killedAt(48), sideBlockAt(45)},
+		"it is on its old branch":  {sideBlockAt(45), longAgo, onSideBranch(killedAt(48)), sideBlockAt(45)},
+		"it was on this chain":     {blockAt(45), longAgo, killedAt(40), blockAt(45)},
+		"it still runs":            {sideBlockAt(45), longAgo, running, sideBlockAt(45)},
+	} {
+		if m := knowing(Record{Heard: c.heard, Tip: c.claimed, Height: 45}).beside(c.local).member("ann"); m.Tip != c.want {
+			t.Errorf("%s: the member is %+v", name, m)
+		}
+	}
+}
+
 func TestLaterClaimDoesNotHideThatAChainCannotWin(t *testing.T) {
 	for _, claimed := range []uint64{45, 46} { // this node knows only the first
 		o := claiming(claimed, start).beside(onSideBranch(killedAt(43)))
@@ -237,9 +313,9 @@ func TestLaterClaimDoesNotHideThatAChainCannotWin(t *testing.T) {
 	}
 }
 
-func TestHeavierChainsOmitsHarmlessNodes(t *testing.T) {
+func TestContendersOmitsHarmlessNodes(t *testing.T) {
 	o := newForked(stranger().beside(killedAt(50)), 0, 0).compare(true)
-	if got := o.HeavierChains(); len(got) != 0 || len(o.forks) != 0 {
+	if got := o.Contenders(); len(got) != 0 || len(o.forks) != 0 {
 		t.Errorf("the driver must read %+v, and the forks are %+v", got, o.forks)
 	}
 }

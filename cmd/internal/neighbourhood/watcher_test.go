@@ -1,4 +1,4 @@
-package noderun
+package neighbourhood
 
 import (
 	"os"
@@ -16,12 +16,12 @@ func TestWasStartedNoticesAProgramThatAnnouncesNothing(t *testing.T) {
 	if err := os.Chtimes(n.Dir, yesterday, yesterday); err != nil {
 		t.Fatal(err)
 	}
-	stopped := []Neighbour{{Neighbour: localnode.Neighbour{Node: n}, changed: lastChange(n)}}
-	if (&neighbourhood{all: stopped}).wasStarted() {
+	stopped, changed := []entry{{Node: n}}, map[string]time.Time{n.Dir: lastChange(n.Dir)}
+	if (&Watcher{entries: stopped, changed: changed}).wasStarted() {
 		t.Error("an unchanged folder makes the node read all folders again")
 	}
 	testfile.Write(t, filepath.Join(n.Dir, datadir.RPCAddr), "127.0.0.1:1")
-	if !(&neighbourhood{all: stopped}).wasStarted() {
+	if !(&Watcher{entries: stopped, changed: changed}).wasStarted() {
 		t.Error("the start went unnoticed")
 	}
 }

@@ -1,0 +1,157 @@
+package neighbourhood
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"fmt"
+	"path/filepath"
+	"slices"
+
+	"cairn/cmd/internal/localnode"
+	"cairn/internal/chainnote"
+	"cairn/internal/neighbour"
+)
+
+// Read returns the folders of other nodes on the network of self. Those that most likely end a stall come first.
+func Read(self localnode.Node, others localnode.Nodes) *neighbour.List {
+	return listOf(self, read(self, others))
+}
+
+// An entry is what was read from one folder.
+type entry struct {
+	localnode.Node
+	note     chainnote.Note
+	isNoted  bool // whether the note is known
+	state    neighbour.State
+	relation neighbour.Relation
+	pair     string
+}
+
+func read(self localnode.Node, others localnode.Nodes) []entry {
+	nodes := append(localnode.Nodes{self}, others...)
+	all := make([]entry, len(nodes))
+	for i, n := range nodes {
+		all[i].Node = n
+		all[i].readNote()
+	}
+	v := viewpoint{self: all[0], nodes: nodes, sides: findSides(all)}
+	entries := all[1:]
+	for i, e := range entries {
+		entries[i].relation, entries[i].pair = v.relationOf(e), pairOf(self, e.Node)
+	}
+	slices.SortStableFunc(entries, byRelevance)
+	return entries
+}
+
+func (e *entry) readNote() {
+	e.note, e.isNoted = e.ReadChain()
+	switch {
+	case e.note.Stopped: // although a command such as `cairn db export` may lock the folder
+		e.state = neighbour.Stopped
+	case e.IsRunning():
+		e.state = neighbour.Running
+	default:
+		e.state = neighbour.Killed
+	}
+}
+
+func (e entry) isRunning() bool { return e.state == neighbour.Running }
+
+// mines reports whether the node was mining when it stopped, or mines when it starts.
+func (e entry) mines() bool { return e.note.Mining || e.Last.Role.Mines }
+
+// A viewpoint relates the folders of a network to one of them.
+type viewpoint struct {
+	self  entry
+	nodes localnode.Nodes // with self
+	sides sides
+}
+
+// relationOf is the only definition of how a node relates to the user's others.
+func (v viewpoint) relationOf(e entry) neighbour.Relation {
+	switch isApart := v.sides.of(e) != v.sides.of(v.self); {
+	case !isApart && isLinked(v.self.Node, e.Node):
+		return neighbour.Linked
+	case slices.ContainsFunc(e.Last.Role.Peers, v.meansSelf): // a node dials its --peer even if that is in a class
+		return neighbour.Dials
+	case isApart:
+		return neighbour.Apart
+	case e.Kind != localnode.Elsewhere:
+		return neighbour.Unrelated
+	case v.hasCopy(e.Node), v.self.Kind == localnode.Elsewhere && v.hasCopy(v.self.Node):
+		return neighbour.Copy
+	}
+	return neighbour.Unrelated
+}
+
+// isLinked reports whether starting one of two nodes connects them, and neither belongs to a script or a project.
+func isLinked(self, other localnode.Node) bool {
+	own, theirs := self.Last.Role, other.Last.Role
+	switch {
+	case self.Kind == localnode.Elsewhere, other.Kind == localnode.Elsewhere:
+		return false
+	case own.ChoosesPeers(), theirs.ChoosesPeers():
+		return false
+	case own.DialsAll():
+		return true
+	}
+	return theirs.DialsAll() && self.Last.Background // a node in the foreground may belong to a script
+}
+
+// meansSelf reports whether a value of --peer is a name that only this node has.
+func (v viewpoint) meansSelf(peer string) bool {
+	if !v.self.HasName(peer) {
+		return false
+	}
+	_, ambiguous := v.nodes.Find(peer)
+	return ambiguous == nil
+}
+
+func (v viewpoint) hasCopy(n localnode.Node) bool {
+	return slices.ContainsFunc(v.nodes, func(other localnode.Node) bool { return other.Last.PeerID == n.Last.PeerID && other.Dir != n.Dir })
+}
+
+// pairOf returns a hash of the real paths of two folders. A census saves it to remember that they have met.
+func pairOf(self, other localnode.Node) string {
+	sum := sha256.Sum256([]byte(realDir(self) + "\n" + realDir(other)))
+	return fmt.Sprintf("%x", sum[:8])
+}
+
+func realDir(n localnode.Node) string {
+	if dir, err := filepath.EvalSymlinks(n.Dir); err == nil {
+		return dir
+	}
+	return n.Dir
+}
+
+func byRelevance(a, b entry) int {
+	trueFirst := func(a, b bool) int {
+		rank := map[bool]int{true: -1}
+		return rank[a] - rank[b]
+	}
+	return cmp.Or(trueFirst(a.isRunning(), b.isRunning()), trueFirst(a.relation == neighbour.Linked, b.relation == neighbour.Linked),
+		trueFirst(a.mines(), b.mines()), b.note.Work.Cmp(a.note.Work))
+}
+
+func listOf(self localnode.Node, entries []entry) *neighbour.List {
+	folders := make([]neighbour.Folder, len(entries))
+	for i, e := range entries {
+		folders[i] = e.folder()
+		if self.Params != nil && self.Params.RandomTies { // the node may also follow a lead of less than half a block
+			folders[i].Bits = 0
+		}
+	}
+	return neighbour.NewList(folders...)
+}
+
+func (e entry) folder() neighbour.Folder {
+	n := e.note
+	return neighbour.Folder{
+		Dir: e.Dir, Name: e.Name, PeerID: e.Last.PeerID, Pair: e.pair, State: e.state, Relation: e.relation, Mines: e.mines(),
+		Chain: neighbour.Chain{
+			Tip: n.Tip, Height: n.Height, Work: n.Work, Bits: n.Bits, Final: n.Final, FinalHeight: n.FinalHeight,
+			Blocks: func(height uint64, at chainnote.BlockAt) neighbour.Blocks { return n.Blocks(e.Dir, height, at) },
+		},
+		StartedAt: n.StartedAt, NotedAt: n.NotedAt, StoppedAt: n.StoppedAt,
+	}
+}

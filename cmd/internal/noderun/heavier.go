@@ -1,0 +1,29 @@
+package noderun
+
+import (
+	"slices"
+
+	"cairn/internal/census"
+	"cairn/internal/neighbour"
+	"cairn/rpc"
+)
+
+// findHeavier returns the folder with the heaviest chain among those that a new node's verdicts count for their work.
+// It returns nil if a running node that counts has as much, because the new node is about to fetch that chain.
+func findHeavier(list *neighbour.List, counted []rpc.Opinion) (heaviest *neighbour.Folder) {
+	var running []neighbour.Folder
+	for f := range list.All() {
+		switch i := slices.IndexFunc(counted, func(o rpc.Opinion) bool { return o.Peer == f.PeerID }); {
+		case i < 0:
+		case f.State == neighbour.Running:
+			running = append(running, f)
+		case counted[i].Why != string(census.Heavier), counted[i].Tip == nil, *counted[i].Tip != f.Tip:
+		case heaviest == nil, f.Work.Cmp(heaviest.Work) > 0:
+			heaviest = &f
+		}
+	}
+	if heaviest == nil || slices.ContainsFunc(running, func(f neighbour.Folder) bool { return f.Work.Cmp(heaviest.Work) >= 0 }) {
+		return nil
+	}
+	return heaviest
+}
