@@ -37,22 +37,27 @@ func TestReversalRiskIsShownWithConfirmationDepth(t *testing.T) {
 		for _, c := range []struct{ typed, says string }{
 			{"tx " + name, fmt.Sprintf("this node  %-5d  %s", depth, word)},
 			{"block " + name, "risk    " + word + ", the probability that an attacker with 10 % of the work"},
-			{
-				"wait " + name + " --nodes 1 --confirmations 0",
-				fmt.Sprintf("at depth %d on this node, an attacker with 10 %% of the work ever undoes it with probability %s", depth, word),
-			},
+			{"wait " + name + " --nodes 1 --confirmations 0", fmt.Sprintf("risk %s at depth %d on this node", word, depth)},
 			{"wallet history", "deep at height 41, risk " + word},
 		} {
 			s := f.Run(t, strings.Fields(c.typed)...)
 			if told := strings.Contains(s.Out, c.says); s.Code != cmdutil.ExitOK || told != (depth > 0 || strings.HasPrefix(c.typed, "tx")) {
 				t.Errorf("cairn %s at depth %d: exit %d, says %q: %v\n%s%s", c.typed, depth, s.Code, c.says, told, s.Out, s.Err)
 			}
-			if depth > 0 && !strings.Contains(strings.Join(strings.Fields(s.Out), " "), "`cairn risk` covers every attack") {
-				t.Errorf("cairn %s does not state the assumption of its risk:\n%s", c.typed, s.Out)
+			isRoutine := strings.HasPrefix(c.typed, "wait") || c.typed == "wallet history"
+			if depth > 0 && statesAssumption(s) == isRoutine {
+				t.Errorf("cairn %s states the assumption of its risk: %v\n%s", c.typed, isRoutine, s.Out)
+			}
+			if isRoutine && !statesAssumption(cmdtest.Run(t, append(strings.Fields(c.typed), "--help")...)) {
+				t.Errorf("the help of cairn %s does not state the assumption of its risk", c.typed)
 			}
 			sameRisk(t, f.Run(t, append(strings.Fields(c.typed), "--json")...), depth)
 		}
 	}
+}
+
+func statesAssumption(s cmdtest.Result) bool {
+	return strings.Contains(strings.Join(strings.Fields(s.Out), " "), "`cairn risk` covers every attack")
 }
 
 // Unless all nodes have confirmed a payment, no command shows a risk, and each explains why.

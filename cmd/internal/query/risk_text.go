@@ -11,8 +11,8 @@ import (
 // UsualShare is the share of all work that an attacker is assumed to have if the user specifies none.
 const UsualShare = verdict.UsualShare
 
-// PlainAttack states the assumption of every risk that a command other than `cairn risk` shows. It must follow such a
-// risk.
+// PlainAttack states the assumption of every risk that a command other than `cairn risk` shows. It follows such a
+// risk, unless the command's help has RiskHelp.
 const PlainAttack = "if he starts when the payment is made; `cairn risk` covers every attack"
 
 // DepthOf converts a depth from an RPC result, where nil means unknown.
@@ -49,6 +49,10 @@ func FormatRisk(v verdict.Verdict, d converge.Depth, share float64) string {
 
 // RiskNote explains what a risk is. It is printed below tables that contain risks.
 var RiskNote = fmt.Sprintf("risk: the probability that an attacker with %s of the work ever undoes it, %s",
+	FormatChance(UsualShare), PlainAttack)
+
+// RiskHelp replaces RiskNote in the commands that users repeat all day: it is a paragraph of their help.
+var RiskHelp = fmt.Sprintf("The risk is the probability that an attacker with %s of the work ever undoes a payment,\n%s.",
 	FormatChance(UsualShare), PlainAttack)
 
 // Judged contains the fields with which the results of commands report a verdict.

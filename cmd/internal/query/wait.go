@@ -60,6 +60,7 @@ func WaitCommand() *cobra.Command {
 			"payments that are confirmed in this way. Earlier payments, parts and mining rewards count.\n" +
 			"With a NAME that `cairn send` can pay, payments to all receiving addresses of its wallet\n" +
 			"count, but no rewards or change. A name that can begin an id, such as beef, is an id.\n\n" +
+			RiskHelp + "\n\n" +
 			"Exit codes: 0 the nodes agree, 1 it is ruled out, 2 timed out, interrupted or unknown,\n" +
 			"64 usage error.",
 		Example: "  cairn wait TXID --confirmations 3 --nodes all --timeout 1m\n  cairn wait TXID --final\n" +
@@ -436,8 +437,7 @@ func (w *WaitResult) printDepthOutcome(out io.Writer, over, after string) {
 		cmdutil.Wrap(out, "  ", FinalNote)
 	case v.Risk != nil:
 		cmdutil.WrapNote(out, "  ", v.Away)
-		cmdutil.Wrap(out, "  ", fmt.Sprintf("at depth %d on this node, an attacker with %s of the work ever undoes it with probability %s, %s",
-			*w.Depth, FormatChance(UsualShare), FormatRisk(v, DepthOf(w.Depth), UsualShare), PlainAttack))
+		cmdutil.Wrap(out, "  ", fmt.Sprintf("risk %s at depth %d on this node", FormatRisk(v, DepthOf(w.Depth), UsualShare), *w.Depth))
 	default:
 		cmdutil.WrapNote(out, "  ", cmp.Or(v.Doubt, v.Note))
 	}

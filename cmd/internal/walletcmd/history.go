@@ -46,6 +46,7 @@ func walletHistoryCommand() *cobra.Command {
 			"mempool at present; lost if the node will not send it again; and unknown if the node is\n" +
 			"behind. A payment in any of these states may still be confirmed, so paying again may pay\n" +
 			"twice, until it is ruled out: its rival is 6 deep on all nodes, or final.\n\n" +
+			query.RiskHelp + "\n\n" +
 			"Without --limit, it lists the newest 20 payments, the rewards among the newest 20 entries,\n" +
 			"and all payments that are neither confirmed nor ruled out. Successive rewards share a line,\n" +
 			"and so do older payments that may belong to another chain.",
@@ -90,6 +91,7 @@ type historyEntry struct {
 	lowest  uint64 // height of the oldest of them, if they are confirmed
 	state   txstate.State
 	verdict verdict.Verdict
+	parties []party
 	advice  string // how to send a lost payment again
 }
 
@@ -128,6 +130,10 @@ func (o *historyOptions) run(env *cmdutil.Env, _ []string) error {
 			fmt.Fprintln(out, "this node knows of no payments, but it may lack some")
 		} else if len(list) == 0 {
 			fmt.Fprintf(out, "no payments yet: `%s` makes a payment request\n", env.ToSameNode("cairn wallet request"))
+		}
+		named := ledger.NamedPayments(h.Entries)
+		for _, d := range list {
+			d.parties = d.describeParties(named[d.ID])
 		}
 		shown, foreign := withoutOldForeignPayments(list, o.limit)
 		sayHistory(out, foldRewards(shown))
@@ -239,17 +245,14 @@ func (d *historyEntry) continuesRun(newer *historyEntry) bool {
 }
 
 func sayHistory(out io.Writer, list []*historyEntry) {
-	width, risky, why := 0, false, ""
+	width, why := 0, ""
 	for _, d := range list {
-		width, risky, why = max(width, len(d.netAmount())), risky || d.Risk != nil && !d.Final, cmp.Or(why, d.Doubt, d.verdict.Away)
+		width, why = max(width, len(d.netAmount())), cmp.Or(why, d.Doubt, d.verdict.Away)
 	}
 	for _, d := range list {
 		d.print(out, width)
 	}
 	cmdutil.WrapNote(out, "", why)
-	if risky {
-		cmdutil.Wrap(out, "", query.RiskNote)
-	}
 }
 
 // print prints an entry. The column for the amount has the given width.
@@ -271,8 +274,8 @@ func (d *historyEntry) print(out io.Writer, width int) {
 	if d.Note != "" && !d.Dead {
 		cmdutil.Wrap(out, "  ", d.Note)
 	}
-	for _, to := range d.To {
-		fmt.Fprintf(out, "  to %s\n", to)
+	for _, p := range d.parties {
+		cmdutil.Wrap(out, "  "+p.role+" ", p.text)
 	}
 	if d.Memo != "" {
 		fmt.Fprintf(out, "  memo %s\n", d.Memo)
