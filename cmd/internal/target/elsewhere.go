@@ -107,6 +107,11 @@ func (t Target) AdviseNetworkOf(n localnode.Node) string {
 			n = best
 		}
 	}
+	return t.AdviseNode(n)
+}
+
+// AdviseNode says which flags turn this command to another of the user's nodes.
+func (t Target) AdviseNode(n localnode.Node) string {
 	var typed []string
 	for _, s := range append(t.Place(), t.Name) {
 		if s.IsTyped() {

@@ -1,8 +1,6 @@
 package walletcmd
 
 import (
-	"cmp"
-	"errors"
 	"fmt"
 	"io"
 	"slices"
@@ -10,6 +8,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/localnode"
 	"cairn/internal/classmate"
 	"cairn/internal/english"
 	"cairn/rpc"
@@ -27,29 +26,28 @@ type classPayment struct {
 type leftOut struct {
 	rpc.Classmate
 	Why string `json:"why"`
-}
 
-// fetchClass returns the nodes that the node hears or misses, and the node itself.
-func (s *spender) fetchClass() (classmate.Class, error) {
-	class, err := cmdutil.Call[classmate.Class](s.env.Context(), s.Node, "listclassmates")
-	if errors.Is(err, rpc.UnknownMethod.Err()) {
-		return nil, errors.New("your node's version does not know the addresses of classmates: `cairn node restart` starts this version")
-	}
-	slices.SortFunc(class, func(a, b rpc.Classmate) int { return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.ID, b.ID)) })
-	return class, err
+	cause string // like Why, but with only the causes that can apply
 }
 
 // chooseClassmates returns the classmates that the word after peer: means.
-func (s *spender) chooseClassmates(word string) (classPayment, error) {
-	class, err := s.fetchClass()
+func (s *spender) chooseClassmates(word string) (c classPayment, err error) {
+	class, err := s.fetchRoster()
 	if err != nil {
-		return classPayment{}, err
+		return c, err
 	}
 	if classmate.IsAll(word) {
-		return chooseAll(class, s.ownsAddress)
+		c, err = chooseAll(class, s.ownsAddress)
+	} else {
+		c, err = chooseOne(class, word)
 	}
-	n, err := chooseOne(class, word)
-	return classPayment{Peers: []rpc.Classmate{n}}, err
+	if err == nil {
+		return c, nil
+	}
+	if net, failed := cmdutil.Call[rpc.NetworkInfo](s.env.Context(), s.Node, "getnetworkinfo"); failed == nil && !net.Active {
+		err = fmt.Errorf("%w; your node is disconnected: `cairn peers on` reconnects it", err)
+	}
+	return c, class.markIfNoClass(err)
 }
 
 func (s *spender) ownsAddress(text string) bool {
@@ -58,50 +56,35 @@ func (s *spender) ownsAddress(text string) bool {
 }
 
 // chooseOne returns the only node that a word fits, if it can be paid.
-func chooseOne(class classmate.Class, word string) (rpc.Classmate, error) {
+func chooseOne(class roster, word string) (classPayment, error) {
 	found, typed := class.Find(word), classmate.Prefix+word
 	switch {
 	case len(found) == 0:
-		return rpc.Classmate{}, cmdutil.Usagef("%q fits no node that is heard now; %s", typed, describeChoices(class))
+		return classPayment{}, cmdutil.Usagef("%q fits no node that is heard now; %s", typed, class.describeChoices())
 	case len(found) > 1:
-		return rpc.Classmate{}, cmdutil.Usagef("%q fits %d nodes, so nothing was sent: ask the recipient for the id that "+
-			"\"cairn peers\" shows for its own node, and choose among %s", typed, len(found), describeRivals(found))
+		return classPayment{}, cmdutil.Usagef("%q fits %d nodes, so nothing was sent: ask the recipient for the id that "+
+			"\"cairn peers\" shows for its own node, and choose among %s", typed, len(found), class.describeRivals(found))
+	case !isPayable(found[0]):
+		return classPayment{}, cmdutil.Usagef("%s cannot be paid, because it %s; %s",
+			describeClassmate(&found[0]), class.obstacle(found[0]), class.describeChoices())
 	}
-	if why := obstacle(&found[0]); why != "" {
-		return rpc.Classmate{}, cmdutil.Usagef("%s cannot be paid, because it %s; %s", describeClassmate(&found[0]), why, describeChoices(class))
-	}
-	return found[0], nil
-}
-
-// obstacle says why a node cannot be paid, or returns "" if it can.
-func obstacle(n *rpc.Classmate) string {
-	switch {
-	case n.Self:
-		return "is this node"
-	case !n.Heard:
-		return "is not heard now"
-	case n.Address == "":
-		program, _, _ := strings.Cut(n.Agent, "(")
-		return fmt.Sprintf("offers no address: it runs %s, and needs version 0.10.0 or later, a wallet, and --join or --invite; "+
-			"nodes of earlier versions also do not relay its offer", quote(program))
-	}
-	return ""
+	return classPayment{Peers: found}, nil
 }
 
 // chooseAll returns the nodes that can be paid, each address once, and the others. isOwn reports whether an address
 // belongs to the paying wallet.
-func chooseAll(class classmate.Class, isOwn func(address string) bool) (classPayment, error) {
+func chooseAll(class roster, isOwn func(address string) bool) (classPayment, error) {
 	c := classPayment{toAll: true}
-	for _, n := range class {
+	for _, n := range class.Class {
 		same := slices.IndexFunc(c.Peers, func(paid rpc.Classmate) bool { return paid.Address == n.Address })
-		switch why := obstacle(&n); {
+		switch {
 		case n.Self:
-		case why != "":
-			c.LeftOut = append(c.LeftOut, leftOut{n, why})
+		case !isPayable(n):
+			c.leaveOut(n, class.obstacle(n))
 		case isOwn(n.Address):
-			c.LeftOut = append(c.LeftOut, leftOut{n, "offers an address of this wallet"})
+			c.leaveOut(n, "offers an address of this wallet")
 		case same >= 0:
-			c.LeftOut = append(c.LeftOut, leftOut{n, "offers the same address as " + c.Peers[same].Payee})
+			c.leaveOut(n, "offers the same address as "+c.Peers[same].Payee)
 		default:
 			c.Peers = append(c.Peers, n)
 		}
@@ -109,11 +92,23 @@ func chooseAll(class classmate.Class, isOwn func(address string) bool) (classPay
 	if len(c.Peers) > 0 {
 		return c, nil
 	}
-	reasons := []string{"no classmate can be paid now: students join with the code that `cairn node restart --invite` prints"}
+	reasons := []string{"no classmate can be paid now"}
+	hasJoined := func(n leftOut) bool { return hasOffer(n.Classmate) }
+	if localnode.IsForTesting(class.params) && !slices.ContainsFunc(c.LeftOut, hasJoined) {
+		reasons[0] += ": students join with the code that `cairn node restart --invite` prints"
+	}
 	for _, n := range c.LeftOut {
-		reasons = append(reasons, describeClassmate(&n.Classmate)+" "+n.Why)
+		reasons = append(reasons, describeClassmate(&n.Classmate)+" "+n.cause)
 	}
 	return c, cmdutil.Usagef("%s", strings.Join(reasons, "; "))
+}
+
+func (c *classPayment) leaveOut(n rpc.Classmate, cause string) {
+	why := cause
+	if n.Heard && !hasOffer(n) {
+		why = allCauses(n)
+	}
+	c.LeftOut = append(c.LeftOut, leftOut{n, why, cause})
 }
 
 // quote quotes a peer's text. It removes backticks, which would make a part of it a suggested command.
@@ -122,7 +117,7 @@ func quote(text string) string { return `"` + strings.ReplaceAll(rpc.Clean(text)
 // describeClassmate returns the word that pays a node, with its id or, if the word is the id, its name.
 func describeClassmate(n *rpc.Classmate) string {
 	switch word, _ := classmate.CutPrefix(n.Payee); {
-	case word == n.Name:
+	case n.IsCalled(word):
 		return fmt.Sprintf("%s (node %s)", n.Payee, cmdutil.ShortPeer(n.ID))
 	case n.Name == "":
 		return n.Payee
@@ -130,45 +125,21 @@ func describeClassmate(n *rpc.Classmate) string {
 	return fmt.Sprintf("%s (called %s)", n.Payee, quote(n.Name))
 }
 
-// describeChoices lists the words that can be paid.
-func describeChoices(class classmate.Class) string {
-	var words []string
-	for _, n := range class {
-		if obstacle(&n) == "" {
-			words = append(words, n.Payee)
-		}
-	}
-	if len(words) == 0 {
-		return "no node that is heard now offers an address"
-	}
-	return "you can pay " + strings.Join(words, ", ")
-}
-
-// describeRivals lists the nodes that one word fits.
-func describeRivals(found classmate.Class) string {
-	var list []string
-	for _, n := range found {
-		why, _, _ := strings.Cut(obstacle(&n), ":")
-		list = append(list, n.Payee+cmdutil.Unless(why == "", " ("+why+")"))
-	}
-	return strings.Join(list, ", ")
-}
-
 // classmateInstead handles a plain name that is none of the user's. It returns the classmate with this name if the user
 // will be asked before the payment. Otherwise it returns unknown, with the commands that pay such classmates.
 func (s *spender) classmateInstead(name, amount string, willAsk bool, unknown error) (classPayment, error) {
-	class, _ := s.fetchClass() // without it, the name is simply unknown
+	class, _ := s.fetchRoster() // without it, the name is simply unknown
 	var commands []string
-	for _, n := range class {
-		if n.IsCalled(name) && obstacle(&n) == "" {
+	for _, n := range class.Class {
+		if n.IsCalled(name) && isPayable(n) {
 			commands = append(commands, fmt.Sprintf("`cairn send %s %s`", n.Payee, amount))
 		}
 	}
 	if len(commands) == 0 {
-		return classPayment{}, cmdutil.Usagef("%w", unknown)
+		return classPayment{}, class.markIfNoClass(cmdutil.Usagef("%w", unknown))
 	}
-	if n, err := chooseOne(class, name); err == nil && willAsk {
-		return classPayment{Peers: []rpc.Classmate{n}}, nil
+	if c, err := chooseOne(class, name); err == nil && willAsk {
+		return c, nil
 	}
 	return classPayment{}, cmdutil.Usagef("%q is not an address, nor one of your names on %s; to pay a classmate who uses this name, run %s",
 		name, s.Params.Name, strings.Join(commands, " or "))
@@ -203,7 +174,7 @@ func (c *classPayment) printList(out io.Writer, each rpc.Amount) {
 	fmt.Fprintf(out, "%v CRN each to:\n", each)
 	paid.Print(out, "  ")
 	for _, n := range c.LeftOut {
-		others.Row(describeClassmate(&n.Classmate), n.Why)
+		others.Row(describeClassmate(&n.Classmate), n.cause)
 	}
 	if len(others) > 0 {
 		fmt.Fprintln(out, "left out:")

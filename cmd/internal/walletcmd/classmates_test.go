@@ -8,7 +8,9 @@ import (
 	"cairn/chain"
 	"cairn/chain/schnorr"
 	"cairn/cmd/internal/cmdtest"
+	"cairn/cmd/internal/localnode"
 	"cairn/internal/classmate"
+	"cairn/rpc"
 )
 
 // studentAddress returns an address that the wallet of the fake node does not own.
@@ -88,7 +90,7 @@ func TestSendRefusesUnclearClassmate(t *testing.T) {
 		"peer: 5":              "fits no node",
 		"peer:zoe 5":           "is not heard now",
 		"peer:rosa 5":          "is this node",
-		"peer:ned 5":           `offers no address: it runs "cairn/0.9.0"`,
+		"peer:ned 5":           `offers no address: it runs "cairn/0.9.0", and needs version 0.10.0 or later; you can`,
 		"peer:all --all":       "give an AMOUNT",
 		"peer:all 30":          "30.00000000 CRN for each of 4 classmates",
 		"kim 5":                "`cairn send peer:kim 5",
@@ -123,4 +125,32 @@ func TestSendToAllPaysEachAddressOnce(t *testing.T) {
 	if len(got.Peers) != 4 || len(got.LeftOut) != 4 || got.Amount.String() != "80.00000000" {
 		t.Errorf("got %+v", got)
 	}
+	expectWords(t, got.LeftOut[1].Why, `it runs "cairn/0.9.0", and needs version 0.10.0 or later, a wallet, and --join or --invite; nodes of`)
+}
+
+func TestWhyNoOfferGivesOnlyCausesThatCanApply(t *testing.T) {
+	const needs = "it needs a wallet, and --join or --invite"
+	kim, ned := rpc.Classmate{ID: "kim", Agent: "cairn/0.10.0(kim)"}, rpc.Classmate{ID: "ned", Agent: "cairn/0.9.0(ned)"}
+	own := localnode.Nodes{{Name: "judge", Last: localnode.Start{PeerID: "kim"}}}
+	for want, class := range map[string]roster{
+		needs: {Class: classmate.Class{kim}, params: chain.Dev()},
+		needs + "; nodes before version 0.10.0 also do not relay its offer": {Class: classmate.Class{kim, ned}, params: chain.Dev()},
+		"it is your own node, so pay it as judge":                           {Class: classmate.Class{kim}, params: chain.Dev(), own: own},
+		"no node on main does, because anybody can take any name":           {Class: classmate.Class{kim}, params: chain.Main()},
+	} {
+		if got := class.whyNoOffer(kim); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
+func TestSendToAllAdvisesInvitingOnlyIfNobodyHasJoined(t *testing.T) {
+	f, _ := newClass(t)
+	f.Answer("listclassmates", classmate.Class{{ID: "rosa", Self: true}, {ID: "guest", Payee: "peer:guest", Heard: true}})
+	expectWords(t, f.Run(t, "send", "peer:all", "1").Err, "--invite` prints")
+
+	f.Answer("listclassmates", classmate.Class{{ID: "rosa", Self: true}, {ID: "sam", Payee: "peer:sam", Address: cmdtest.FirstAddress()}})
+	f.Answer("getnetworkinfo", rpc.NetworkInfo{})
+	expectWords(t, f.Run(t, "send", "peer:all", "1").Err,
+		"no classmate can be paid now; peer:sam is not heard now; your node is disconnected: `cairn peers on")
 }

@@ -1,6 +1,7 @@
 package walletcmd
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 
@@ -76,7 +77,7 @@ func (o *sendOptions) run(env *cmdutil.Env, args []string) error {
 		return err
 	})
 	if err != nil {
-		return preferPayeesNetwork(env, args[0], err)
+		return cmp.Or(adviseOtherClass(env, args[0], err), preferPayeesNetwork(env, args[0], err))
 	}
 	if pay.sent {
 		pay.next = o.wait.CommandLine(env, pay.txIDs()...)

@@ -1,0 +1,68 @@
+package walletcmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/localnode"
+	"cairn/cmd/internal/target"
+	"cairn/internal/classmate"
+	"cairn/rpc"
+	"cairn/wallet"
+)
+
+// A new terminal lacks the variable that selects the class's network, so commands there use the user's node on dev.
+
+// noClassError marks the error for a payee whom a node cannot find, if that node knows no offers at all.
+type noClassError struct{ error }
+
+func (e noClassError) Unwrap() error { return e.error }
+
+// adviseOtherClass returns the error for a failed payment if the selected node is in no class, and the payee is a
+// classmate of another running node of the user. Otherwise it returns nil.
+func adviseOtherClass(env *cmdutil.Env, payee string, failure error) error {
+	_, knowsNoClass := errors.AsType[noClassError](failure)
+	if !knowsNoClass && !errors.Is(failure, wallet.ErrMissing) && !errors.Is(failure, rpc.ErrNoNode) {
+		return nil
+	}
+	t := env.Target()
+	selected, err := t.Node()
+	if err != nil || t.RPC.IsSet() || isInClass(selected) {
+		return nil
+	}
+	others := localnode.List().Where(isInClass).Where(localnode.Node.IsRunning)
+	word, isPeer := classmate.CutPrefix(cmdutil.Sanitize(payee))
+	knowing := others.Where(func(n localnode.Node) bool { return hasClassmate(env.Context(), n, word) })
+	switch {
+	case len(knowing) > 0 && !isPeer && !env.Nodes().HasPayee(word):
+		return fmt.Errorf("%q is not an address, nor one of your names; your node %s has a classmate with this name: %s",
+			word, target.Describe(knowing[0]), t.AdviseNode(knowing[0]))
+	case len(others) > 0 && isPeer:
+		n := append(knowing, others...)[0]
+		return fmt.Errorf("this command is for a node that is in no class, but your node %s is in one: %s", target.Describe(n), t.AdviseNode(n))
+	}
+	return nil
+}
+
+// isInClass reports whether a node offers its address, provided that it has a wallet.
+func isInClass(n localnode.Node) bool {
+	return n.Params != nil && localnode.IsForTesting(n.Params) && n.Last.Role.InvitesOrJoins()
+}
+
+// hasClassmate reports whether a node answers, and can pay a classmate whom a word fits.
+func hasClassmate(ctx context.Context, n localnode.Node, word string) bool {
+	client, _, err := target.DialNode(n)
+	if err != nil {
+		return false
+	}
+	ctx, cancel := context.WithTimeout(ctx, cmdutil.NodeTimeout)
+	defer cancel()
+	class, _ := cmdutil.Call[classmate.Class](ctx, client, "listclassmates") // after an error, it is empty
+	if !classmate.IsAll(word) {
+		class = class.Find(word)
+	}
+	return slices.ContainsFunc(class, isPayable)
+}

@@ -1,0 +1,116 @@
+package walletcmd
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"cairn/chain"
+	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/localnode"
+	"cairn/internal/classmate"
+	"cairn/rpc"
+)
+
+// A roster lists the nodes that the node hears or misses, and the node itself, and says why some cannot be paid.
+type roster struct {
+	classmate.Class
+	params *chain.Params
+	own    localnode.Nodes
+}
+
+// fetchRoster requests the class from the node, sorted by name.
+func (s *spender) fetchRoster() (roster, error) {
+	class, err := cmdutil.Call[classmate.Class](s.env.Context(), s.Node, "listclassmates")
+	if errors.Is(err, rpc.UnknownMethod.Err()) {
+		err = errors.New("your node's version does not know the addresses of classmates: `cairn node restart` starts this version")
+	}
+	slices.SortFunc(class, func(a, b rpc.Classmate) int { return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.ID, b.ID)) })
+	return roster{class, s.Params, s.env.Nodes()}, err
+}
+
+func hasOffer(n rpc.Classmate) bool { return n.Address != "" }
+
+func isPayable(n rpc.Classmate) bool { return !n.Self && n.Heard && hasOffer(n) }
+
+// obstacle says why a node cannot be paid, or returns "" if it can.
+func (r roster) obstacle(n rpc.Classmate) string {
+	switch {
+	case n.Self:
+		return "is this node"
+	case !n.Heard:
+		return "is not heard now"
+	case !hasOffer(n):
+		return "offers no address: " + r.whyNoOffer(n)
+	}
+	return ""
+}
+
+// whyNoOffer gives the causes that can apply to a node without an offer.
+func (r roster) whyNoOffer(n rpc.Classmate) string {
+	const needs = "it needs a wallet, and --join or --invite"
+	own := r.own.Where(func(own localnode.Node) bool { return own.Last.PeerID == n.ID && own.Name != "" })
+	switch {
+	case len(own) > 0:
+		return "it is your own node, so pay it as " + own[0].Name
+	case !localnode.IsForTesting(r.params):
+		return "no node on " + r.params.Name + " does, because anybody can take any name"
+	case predatesOffers(n):
+		return fmt.Sprintf("it runs %s, and needs version 0.10.0 or later", programOf(n))
+	case slices.ContainsFunc(r.Class, predatesOffers):
+		return needs + "; nodes before version 0.10.0 also do not relay its offer"
+	}
+	return needs
+}
+
+// allCauses is the value of the JSON field why for a node without an offer.
+func allCauses(n rpc.Classmate) string {
+	return fmt.Sprintf("offers no address: it runs %s, and needs version 0.10.0 or later, a wallet, and --join or --invite; "+
+		"nodes of earlier versions also do not relay its offer", programOf(n))
+}
+
+var beforeOffers = regexp.MustCompile(`^cairn/0\.\d\.`)
+
+// predatesOffers reports whether a node runs a version that neither makes nor relays offers.
+func predatesOffers(n rpc.Classmate) bool { return beforeOffers.MatchString(n.Agent) }
+
+// programOf returns a node's program and version, in quotes.
+func programOf(n rpc.Classmate) string {
+	program, _, _ := strings.Cut(n.Agent, "(")
+	return quote(program)
+}
+
+// describeChoices lists the words that can be paid.
+func (r roster) describeChoices() string {
+	var words []string
+	for _, n := range r.Class {
+		if isPayable(n) {
+			words = append(words, n.Payee)
+		}
+	}
+	if len(words) == 0 {
+		return "no node that is heard now offers an address"
+	}
+	return "you can pay " + strings.Join(words, ", ")
+}
+
+// describeRivals lists the nodes that one word fits.
+func (r roster) describeRivals(found classmate.Class) string {
+	var list []string
+	for _, n := range found {
+		why, _, _ := strings.Cut(r.obstacle(n), ":")
+		list = append(list, n.Payee+cmdutil.Unless(why == "", " ("+why+")"))
+	}
+	return strings.Join(list, ", ")
+}
+
+// markIfNoClass turns the error for a payee into a noClassError if no node offers an address.
+func (r roster) markIfNoClass(err error) error {
+	if slices.ContainsFunc(r.Class, hasOffer) {
+		return err
+	}
+	return noClassError{err}
+}
