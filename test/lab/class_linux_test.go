@@ -131,6 +131,7 @@ func (l *laptop) awaitClass(class []*laptop) {
 	l.t.Helper()
 	testproc.Until(l.t, l.name+" knows the class", func() bool {
 		_, table, _ := strings.Cut(l.run("peers"), "PAY AS")
+		table, _, _ = strings.Cut(table, "\n\n")
 		return !slices.ContainsFunc(class, func(other *laptop) bool { return !strings.Contains(table, other.idTail()) })
 	})
 }

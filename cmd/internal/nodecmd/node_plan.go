@@ -111,10 +111,14 @@ func (r startRequest) flagsWithName(n localnode.Node) localnode.Flags {
 
 // checkName refuses to rename a node whose folder determines its name.
 func (r startRequest) checkName(n localnode.Node) error {
-	if n.Kind == localnode.Named && r.env.Origin("name") == cmdutil.FromCommandLine && !n.HasName(r.name) {
-		return cmdutil.Usagef("the node's name is %s: omit --name", n.Name)
+	switch {
+	case n.Kind != localnode.Named, r.env.Origin("name") != cmdutil.FromCommandLine, n.HasName(r.name):
+		return nil
+	case n.IsNew():
+		return cmdutil.Usagef("the node's name is %s: omit --name; if you mean one name with a space, write --name %s",
+			n.Name, cmdutil.ShellQuote(r.name+" "+n.Name))
 	}
-	return nil
+	return cmdutil.Usagef("the node's name is %s: omit --name", n.Name)
 }
 
 // role returns the role that the node's process will have.

@@ -9,6 +9,7 @@ import (
 
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
+	"cairn/cmd/internal/query"
 	"cairn/cmd/internal/target"
 	"cairn/internal/classmate"
 	"cairn/internal/nodename"
@@ -17,7 +18,7 @@ import (
 
 const (
 	// namePlaceholder stands for the student's name in an invitation.
-	namePlaceholder = "NAME"
+	namePlaceholder = query.NamePlaceholder
 	// classPatience limits the wait for the inviter's list of nodes.
 	classPatience = 5 * time.Second
 )
@@ -33,9 +34,9 @@ func (r *startResult) meetClass(env *cmdutil.Env) {
 		switch {
 		case n.ID == r.Tried[i].id && nodename.IsPlain(n.Name):
 			r.Tried[i].Name = n.Name
-		case n.Self && n.Address != "" && !isDefaultName(n.Name) && len(class.Find(n.Name)) > 1:
+		case n.Self && n.Address != "" && !isDefaultName(n.Name) && class.IsNameTaken(&n):
 			r.Warnings = append(r.Warnings, fmt.Sprintf("another node is called %s too, so classmates can pay you only as %s: %s",
-				n.Name, n.Payee, renameAdvice(r.node)))
+				n.Name, n.Payee, query.RenameAdvice(r.node)))
 		}
 	}
 }
@@ -78,9 +79,7 @@ func isDefaultName(name string) bool {
 	return name == "" || name == namePlaceholder || strings.EqualFold(name, localnode.Home)
 }
 
-func renameAdvice(n localnode.Node) string {
-	return fmt.Sprintf("`%s --name %s` gives your node another name", cmdutil.NodeCommand("restart", n), namePlaceholder)
-}
+func renameAdvice(n localnode.Node) string { return query.RenameAdvice(n) }
 
 // nextStep returns the last line of the start message, or "" if the user has started this node before, and outside a
 // class.

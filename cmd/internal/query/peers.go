@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -50,17 +51,17 @@ func listPeers(env *cmdutil.Env, node *rpc.Client, _ []string) error {
 	names := cmdutil.NamesOf(&known.Agreement)
 	class, _ := cmdutil.Call[[]rpc.Classmate](env.Context(), node, "listclassmates") // earlier releases lack the method
 	return env.Show(raw, func(out io.Writer) {
+		sayClass(env, out, class)
 		switch {
 		case len(peers) > 0:
-			sayPeers(out, peers)
+			sayPeers(out, peers, names)
 		case net.Active:
-			fmt.Fprintf(out, "no peers: `%s` connects to one\n", env.ToSameNode("cairn peers add HOST:PORT"))
+			cmdutil.Wrap(out, "", env.WithSameNode("no peers: `cairn peers add HOST:PORT` connects to one"))
 		default:
-			fmt.Fprintf(out, "no peers, because the node is disconnected: `%s` reconnects it\n", env.ToSameNode("cairn peers on"))
+			cmdutil.Wrap(out, "", env.WithSameNode("no peers, because the node is disconnected: `cairn peers on` reconnects it"))
 		}
 		sayUnreached(out, added, names)
 		sayWhoCounts(out, &known.Agreement)
-		sayClass(out, class)
 		PrintStall(env, node, out)
 	})
 }
@@ -68,23 +69,34 @@ func listPeers(env *cmdutil.Env, node *rpc.Client, _ []string) error {
 // sayUnreached lists those peers that the user has added, but that are not connected.
 func sayUnreached(out io.Writer, added []rpc.AddedNode, names cmdutil.PeerNames) {
 	for _, a := range added {
-		switch {
-		case a.Connected:
-		case a.Until != 0:
-			left := time.Until(time.Unix(a.Until, 0))
-			fmt.Fprintf(out, "not connected, banned for another %s because it broke the rules (%s): %s\n",
-				cmdutil.FormatDuration(max(left, time.Second)), rpc.Clean(a.Reason), names.AddressLabel(a.Address))
-		case a.Reason != "":
-			fmt.Fprintf(out, "not connected, because %s: %s\n", rpc.Clean(a.Reason), names.AddressLabel(a.Address))
-		default:
-			fmt.Fprintf(out, "not connected, the node keeps trying: %s\n", names.AddressLabel(a.Address))
+		if a.Connected {
+			continue
 		}
+		state := "not connected, " + whyUnreached(a) + ": "
+		peer := names.AddressLabel(a.Address)
+		if !fits(out, state+peer) {
+			_, id, _ := strings.Cut(a.Address, "/p2p/")
+			peer = names.Prefixed(id, shortAddress(a.Address))
+		}
+		cmdutil.Wrap(out, "", state+peer)
 	}
 }
 
-func sayPeers(out io.Writer, peers []rpc.Peer) {
-	var t cmdutil.Table
-	t.Row("PEER", "WAY", "HEIGHT", "TIP", "HEARD", "PING", "AGENT", "ADDRESS")
+func whyUnreached(a rpc.AddedNode) string {
+	switch {
+	case a.Until != 0:
+		left := max(time.Until(time.Unix(a.Until, 0)), time.Second)
+		return fmt.Sprintf("banned for another %s because it broke the rules (%s)", cmdutil.FormatDuration(left), rpc.Clean(a.Reason))
+	case a.Reason != "":
+		return "because " + rpc.Clean(a.Reason)
+	}
+	return "the node keeps trying"
+}
+
+func sayPeers(out io.Writer, peers []rpc.Peer, names cmdutil.PeerNames) {
+	var full, short cmdutil.Table
+	full.Row("PEER", "WAY", "HEIGHT", "TIP", "HEARD", "PING", "AGENT", "ADDRESS")
+	short.Row("PEER", "WAY", "HEIGHT", "TIP", "HEARD", "PING", "AGENT", "ADDRESS")
 	for _, p := range peers {
 		way, height, heard := "out", "?", "never"
 		if p.Inbound {
@@ -93,13 +105,15 @@ func sayPeers(out io.Writer, peers []rpc.Peer) {
 		if p.Tip != nil {
 			height, heard = fmt.Sprint(p.Height), cmdutil.FormatDuration(time.Duration(p.Age))+" ago"
 		}
-		ping := fmt.Sprintf("%d ms", time.Duration(p.Ping).Milliseconds())
-		t.Row(rpc.Clean(p.ID), way, height, cmdutil.ShortOr(p.Tip, "?"), heard, ping, rpc.Clean(p.Agent), rpc.Clean(p.Address))
+		tip, ping := cmdutil.ShortOr(p.Tip, "?"), fmt.Sprintf("%d ms", time.Duration(p.Ping).Milliseconds())
+		program, _, _ := strings.Cut(p.Agent, "(")
+		full.Row(rpc.Clean(p.ID), way, height, tip, heard, ping, rpc.Clean(p.Agent), rpc.Clean(p.Address))
+		short.Row(names.Label(p.ID), way, height, tip, heard, ping, rpc.Clean(program), rpc.Clean(shortAddress(p.Address)))
 	}
-	t.Print(out, "")
+	fitted(out, full, short, "AGENT", "PING", "HEARD", "ADDRESS", "TIP").Print(out, "")
 	for _, p := range peers {
 		if p.Note != "" {
-			fmt.Fprintf(out, "%s %s\n", rpc.Clean(p.ID), rpc.Clean(p.Note))
+			cmdutil.Wrap(out, "", rpc.Clean(p.ID)+" "+rpc.Clean(p.Note))
 		}
 	}
 }

@@ -1,0 +1,51 @@
+package query
+
+import (
+	"io"
+	"net"
+	"slices"
+	"strings"
+
+	"charm.land/lipgloss/v2"
+
+	"cairn/cmd/internal/cmdutil"
+)
+
+// fitted returns the table full if it fits the terminal, or if out is no terminal. Otherwise it returns short, without
+// as many of the optional columns as is necessary, in the given order.
+func fitted(out io.Writer, full, short cmdutil.Table, optional ...string) cmdutil.Table {
+	if fits(out, tableText(full)) {
+		return full
+	}
+	for _, heading := range optional {
+		if fits(out, tableText(short)) {
+			break
+		}
+		column := slices.Index(short[0], heading)
+		for i, row := range short {
+			short[i] = slices.Delete(row, column, column+1)
+		}
+	}
+	return short
+}
+
+func tableText(t cmdutil.Table) string {
+	var text strings.Builder
+	t.Print(&text, "")
+	return text.String()
+}
+
+// fits reports whether no line of a text is too long for out.
+func fits(out io.Writer, text string) bool {
+	b, ok := out.(*cmdutil.OutputBuffer)
+	return !ok || b.Width == 0 || lipgloss.Width(text) <= b.Width
+}
+
+// shortAddress returns HOST:PORT for a multiaddress such as /ip4/HOST/tcp/PORT, and any other address unchanged.
+func shortAddress(address string) string {
+	parts := strings.Split(address, "/")
+	if len(parts) < 5 || parts[3] != "tcp" && parts[3] != "udp" {
+		return address
+	}
+	return net.JoinHostPort(parts[2], parts[4])
+}
