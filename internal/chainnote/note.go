@@ -74,8 +74,8 @@ func (n Note) IsCurrent(dir string) bool {
 	return !n.Stopped && n.NotedAt == chain.Time(modified(dir, tipFile).UnixMilli())
 }
 
-// readStable reads the note until two reads agree, and returns when it was written. Update reuses the files that it has
-// replaced, so a reader that was suspended for two updates could otherwise see a write in progress.
+// readStable reads the note until two reads agree, and returns when it was written. A single read could see an
+// Update in progress.
 func readStable(dir string) (raw []byte, written time.Time, err error) {
 	for {
 		again, err := smallfile.Read(filepath.Join(dir, tipFile))

@@ -123,22 +123,20 @@ func TestIsCurrentOnlyForTheLastNoteOfARunningNode(t *testing.T) {
 	}
 }
 
-func TestUpdateReusesItsFiles(t *testing.T) {
+func TestUpdateKeepsTheFileAndItsLength(t *testing.T) {
 	dir := newFolder(t)
 	must(t, Note{}.Write(dir))
-	if spare := testfile.Read(t, filepath.Join(dir, spareFile)); !json.Valid(spare) {
-		t.Errorf("before the first update, the spare has %q", spare)
-	}
-	first := filepath.Join(dir, "first")
-	if err := os.Link(filepath.Join(dir, tipFile), first); err != nil {
-		t.Skip("needs hard links: ", err)
-	}
-	must(t, noteOf(branch("", 0), 1<<40).Update(dir))
+	path := filepath.Join(dir, tipFile)
+	first, err := os.Stat(path)
+	must(t, err)
+	longest := noteOf(branch("", 0), 1<<40)
+	longest.Final, longest.FinalHeight, longest.Bits, longest.StartedAt = longest.Tip, 1<<40, 1, 1<<45
+	must(t, longest.Update(dir))
 	must(t, Note{Height: 2}.Update(dir))
 	var n Note
-	must(t, json.Unmarshal(testfile.Read(t, first), &n)) // as version 0.9.0 reads it
-	if info, err := os.Stat(filepath.Join(dir, spareFile)); n.Height != 2 || err != nil || info.Size() != noteSize {
-		t.Errorf("the first file has %+v, and the spare is %v, %v", n, info, err)
+	must(t, json.Unmarshal(testfile.Read(t, path), &n)) // as version 0.9.0 reads it
+	if last, err := os.Stat(path); n.Height != 2 || err != nil || last.Size() != noteSize || !os.SameFile(first, last) {
+		t.Errorf("the note is %+v, in %v, %v", n, last, err)
 	}
 }
 
