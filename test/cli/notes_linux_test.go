@@ -93,6 +93,30 @@ func TestWaitIgnoresAStoppedNodeThatForksBelowTheFinalBlock(t *testing.T) {
 	}
 }
 
+func TestWaitIsHeldByALighterChainWithAFinalBlock(t *testing.T) {
+	y := newTypist(newSlowUser(t, "waits for finality"), chain.Regtest())
+	y.env = slices.DeleteFunc(y.env, func(v string) bool { return strings.HasPrefix(v, "CAIRN_NETWORK_FILE=") })
+	const ports = " --network senate --listen 127.0.0.1:0 --rpc 127.0.0.1:0"
+	y.enter("cairn network new senate --validators judge --difficulty 100")
+	y.enter("cairn node start judge" + ports)
+	y.enter("cairn wait " + y.generate(5, "judge")[0] + " --final --node judge --timeout 1m")
+	y.enter("cairn node stop judge")
+	y.enter("cairn node start ben" + ports)
+	alone := y.generate(40, "ben")[0]
+	expectText(t, y.stallOf(alone, "--node ben"), "a final block that this node lacks: run `cairn node start judge`, which undoes 40 blocks")
+	expectText(t, y.enter("cairn peers --node ben"), "your node, stopped with a final block")
+}
+
+func TestNoteIsCurrentWhenMineAnswers(t *testing.T) {
+	y := newTypist(newSlowUser(t, "starts a node"), chain.Regtest())
+	y.enter("cairn node start ben")
+	for _, command := range []string{"generate 20", "generate 1", "reorg 3"} {
+		y.enter("cairn mine " + command + " --node ben")
+		note, _ := chainnote.Read(y.path(".cairn", "nodes", "ben"))
+		expectText(t, y.enter("cairn rpc getbestblockhash --node ben"), note.Tip.String())
+	}
+}
+
 func TestWaitBelievesOnlyTheCopyThatItsNodeHasMet(t *testing.T) {
 	y := newTypist(newSlowUser(t, "starts copies of two nodes"), chain.Regtest())
 	meet := func(suite, blocks string) {
