@@ -14,5 +14,8 @@ func (n Node) HasOthers() bool { return len(List().Except(n.Dir)) > 0 }
 // AnnounceChange implements notekeeper.Owner.
 func (Node) AnnounceChange() { Announce() }
 
-// IsInClass reports whether the node, with its note c, belongs to a class. Its role decides if it has no note.
-func (n Node) IsInClass(c Chain) bool { return c.Class || n.MakesClass() }
+// IsInClass reports whether the node, with its note c, belongs to a class. An invitation decides only until the node
+// has noted blocks, because the backup of a node that invites from a usual folder is elsewhere too.
+func (n Node) IsInClass(c Chain) bool {
+	return c.Class || n.Last.Role.Join != "" || c.Height == 0 && n.MakesClass()
+}

@@ -78,14 +78,15 @@ func relations(t *testing.T, nodes localnode.Nodes) string {
 func TestReadFindsLinkedAndApartNodes(t *testing.T) {
 	const home = "a peer=all first=home, "
 	for nodes, want := range map[string]string{
-		home + "b peer=all first=other":                                "a=b",
-		home + "b":                                                     "a=b",
-		"a, b":                                                         "",
-		home + "b peer=a":                                              "",
-		home + "b discover=none":                                       "",
-		home + "b peer=all elsewhere":                                  "",
-		home + "b peer=all invite=true":                                "a=b",
-		home + "b peer=all invite=true elsewhere":                      "a|b",
+		home + "b peer=all first=other":           "a=b",
+		home + "b":                                "a=b",
+		"a, b":                                    "",
+		home + "b peer=a":                         "",
+		home + "b discover=none":                  "",
+		home + "b peer=all elsewhere":             "",
+		home + "b peer=all invite=true":           "a=b",
+		home + "b peer=all invite=true elsewhere": "a|b",
+		home + "b peer=all first=other, c invite=true elsewhere first=home": "a=b",
 		home + "b join=X":                                              "a|b",
 		home + "b join=X first=class":                                  "a|b",
 		home + "b join=X first=home":                                   "a=b",
