@@ -13,6 +13,7 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/noderun"
+	"cairn/cmd/internal/query"
 	"cairn/internal/english"
 	"cairn/internal/neighbour"
 	"cairn/rpc"
@@ -76,7 +77,7 @@ func (m startMessage) print(w io.Writer) {
 		m.printNeighbours(w)
 	}
 	if m.Start.Role.Join != "" && forTesting(p) && isDefaultName(m.Start.Name) {
-		fmt.Fprintf(w, "  name     classmates pay you by name, but you have not chosen one: %s\n", m.renameAdvice())
+		fmt.Fprintf(w, "  name     classmates pay you by name, but you have not chosen one: %s\n", query.RenameAdvice(m.Node()))
 	}
 	if !m.InLab && !m.Start.Background {
 		if m.Start.Role.Join != "" && localnode.IsNamedNetwork(p) {
@@ -87,13 +88,6 @@ func (m startMessage) print(w io.Writer) {
 			fmt.Fprintf(w, "  %s\n", line)
 		}
 	}
-}
-
-func (m startMessage) renameAdvice() string {
-	if m.Start.Background {
-		return renameAdvice(m.Node())
-	}
-	return "start the node again with --name " + namePlaceholder
 }
 
 // printServers prints the join codes, and the addresses of the page and the optional servers.

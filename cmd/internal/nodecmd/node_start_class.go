@@ -79,8 +79,6 @@ func isDefaultName(name string) bool {
 	return name == "" || name == namePlaceholder || strings.EqualFold(name, localnode.Home)
 }
 
-func renameAdvice(n localnode.Node) string { return query.RenameAdvice(n) }
-
 // nextStep returns the last line of the start message, or "" if the user has started this node before, and outside a
 // class.
 func nextStep(env *cmdutil.Env, n localnode.Node, isNew bool) string {
