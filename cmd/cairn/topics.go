@@ -30,6 +30,7 @@ var topics = []topic{
 	{name: "concepts", summary: "Blocks, forks, depth, risk and finality", page: "concepts.md"},
 	{name: "networks", summary: "Run your own nodes: a fork, your own coin, a classroom", page: "networks.md"},
 	{name: "payments", summary: "Wallets, fees, undone payments and recovery", page: "wallet.md"},
+	{name: "backup", summary: "Back up a wallet, and use the backup", page: "wallet.md", section: "Back up a wallet"},
 	{name: "mining", summary: "Mine faster or slower, to another wallet, or with Stratum", page: "mining.md"},
 	{name: "operating", summary: "Syncs, peers, backups and metrics", page: "operating.md"},
 	{name: "troubleshooting", summary: "Why nothing happens, and what other symptoms mean", page: "troubleshooting.md"},

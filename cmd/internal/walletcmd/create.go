@@ -47,14 +47,18 @@ func walletRestoreCommand() *cobra.Command {
 	var o createOptions
 	var gap gapOption
 	cmd := cmdutil.WithNodeFlags(&cobra.Command{
-		Use: "restore", Short: "Restore a wallet from its words", Args: cmdutil.ExactArgs(),
+		Use: "restore", Short: "Restore a wallet from its words", Args: restoreArgs,
 		Long: "Creates a wallet file from the words of an existing wallet. The command prompts for the\n" +
 			"words, or reads them from standard input or a file; on a command line, other users of\n" +
 			"the machine could see them. Then it asks the node which addresses were used, and stops\n" +
 			"after 1000 unused addresses in a row. If no node answers, the next command that queries\n" +
-			"a node does this. Existing files are not overwritten: name a new file with --wallet.",
+			"a node does this. Existing files are not overwritten: name a new file with --wallet.\n\n" +
+			"A copy of a wallet's file needs no restoring: see `cairn help backup`.",
 		Example: "  cairn wallet restore --mnemonic-file words.txt --wallet mine.json",
-		RunE: cmdutil.RunE(func(env *cmdutil.Env, _ []string) (err error) {
+		RunE: cmdutil.RunE(func(env *cmdutil.Env, args []string) (err error) {
+			if len(args) > 0 {
+				return adviseOnRestoreFile(env, args[0])
+			}
 			if o.gap, err = gap.value(); err != nil {
 				return err
 			}

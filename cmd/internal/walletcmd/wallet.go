@@ -15,9 +15,12 @@ import (
 
 // WalletCommand returns the command `cairn wallet`.
 func WalletCommand() *cobra.Command {
-	return cmdutil.Group("wallet", "Manage wallets: create, restore, address, request, balance, history",
+	cmd := cmdutil.Group("wallet", "Manage wallets: create, restore, address, request, balance, history",
 		walletCreateCommand(), walletRestoreCommand(), walletListCommand(), walletAddressCommand(),
 		walletRequestCommand(), walletBalanceCommand(), walletHistoryCommand())
+	cmd.Long = "A wallet is a file with keys, and a copy of that file is its backup: see `cairn help backup`."
+	answerBackup(cmd)
+	return cmd
 }
 
 // Selection gives a command the flag --wallet, and the wallet of its target.
