@@ -6,7 +6,6 @@ import (
 	"flag"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strconv"
 	"testing"
@@ -24,30 +23,31 @@ const rewards = 2000
 // Scripts that create blocks do not list a's history, because the order of its new entries depends on the second in
 // which each is made.
 var scripts = []script{
-	{name: "queries", lines: slices.Concat([]string{"node"}, queries)},
+	{name: "queries", lines: slices.Concat([]string{"foreground"}, queries)},
 	{name: "limits", lines: []string{
-		"node", "wallet history --limit 1", "wallet history --limit 3", "wallet history --limit 50", "wallet history --limit 0",
+		"foreground", "wallet history --limit 1", "wallet history --limit 3", "wallet history --limit 50", "wallet history --limit 0",
 		"rpc getaddresshistory $a 2", "rpc getaddresshistory $b", "rpc getreorgs 1", "rpc getaddresssummary $a",
 	}},
 	{name: "failures", lines: []string{
-		"status", "wallet balance", "node", "wait $loser --timeout 1m", "block 99999", "tx $tip",
+		"status", "wallet balance", "foreground", "wait $loser --timeout 1m", "block 99999", "tx $tip",
 		"send $b 1e9 --yes", "bump $undone --yes", "wallet create --no-passphrase", "db verify",
 	}},
 	{name: "payment", creates: true, lines: []string{
-		"node", "send $b 3 --dry-run", "send $b 3 --memo hello --yes", "bump $txid --fee-rate 9000 --yes", "mine generate 6",
-		"wait $txid --timeout 1m", "wallet balance", "stop", "node", "wait $txid --confirmations 6 --timeout 1m",
+		"foreground", "send $b 3 --dry-run", "txid=.txid send $b 3 --memo hello --yes", "txid=.txid bump $txid --fee-rate 9000 --yes",
+		"mine generate 6", "wait $txid --timeout 1m", "wallet balance", "stop", "foreground",
+		"wait $txid --confirmations 6 --timeout 1m",
 		"wallet balance --wallet $dir/b/wallet.json", "wallet history --wallet $dir/b/wallet.json",
 	}},
 	{name: "reorganisation", creates: true, lines: []string{
-		"node", "rpc invalidateblock $paid", "rpc getblockcount", "wallet balance", "tx $waiting", "mine generate 1", "tx $waiting",
+		"foreground", "rpc invalidateblock $paid", "rpc getblockcount", "wallet balance", "tx $waiting", "mine generate 1", "tx $waiting",
 		"rpc reconsiderblock $paid", "rpc getblockcount", "rpc getreorgs", "wallet balance", "tx $waiting",
 	}},
-	{name: "wallet of a node that does not mine", lines: []string{"CAIRN_WALLET=$dir/spare.json", "node", "status", "mine status"}},
+	{name: "wallet of a node that does not mine", lines: []string{"CAIRN_WALLET=$dir/spare.json", "foreground", "status", "mine status"}},
 	{name: "wallet that is created after the node", creates: true, lines: []string{
-		"CAIRN_DATA_DIR=$dir/shop", "node", "wallet create --no-passphrase", "rpc generate 1", "wallet balance",
+		"CAIRN_DATA_DIR=$dir/shop", "foreground", "wallet create --no-passphrase", "rpc generate 1", "wallet balance",
 	}},
 	{name: "relative path in a config file", lines: []string{
-		"CAIRN_DATA_DIR=", "CAIRN_CONFIG=conf/n1.toml", "node", "rpc getblockcount",
+		"CAIRN_DATA_DIR=", "CAIRN_CONFIG=conf/n1.toml", "foreground", "rpc getblockcount",
 	}},
 	{name: "temporary node", lines: []string{"regtest -- $cairn rpc getblockchaininfo", "regtest -- $cairn wallet balance"}},
 	{name: "database", lines: []string{
@@ -56,70 +56,28 @@ var scripts = []script{
 	}},
 }
 
-// An exception is a difference from a release that breaks no promise. Added JSON fields need none. A changed result
-// may be listed only if the earlier one was wrong.
-type exception struct {
-	pattern string // regular expression for "SCRIPT: DIFFERENCE"
-	reason  string
-}
-
-// exceptions lists the differences between a release and this tree. A new release starts with an empty list.
-var exceptions = map[string][]exception{
-	"0.6.0": {
-		{`file .*/start\.json: it was untouched, and is created`, "a new file keeps the node's ports and flags"},
-		{`^temporary node: .*\.size_on_disk: false was promised`, "a chain in memory wrongly had the size 0"},
-		{`^limits: wallet history --limit (1|3|50): result: \d+ items were promised`, "the list wrongly exceeded the user's limit"},
-		{
-			`^wallet of a node that does not mine: (file spare\.json: it was changed, and is untouched|mine status: result\.pay:)`,
-			"such a node wrongly reserved an address in the user's wallet, and failed if that was read-only",
-		},
-	},
-	"0.7.0": {
-		{`file \.cairn/nodes/\.elsewhere: it was untouched, and is created`, "a new file lets cairn node list find the node"},
-		{
-			`^reorganisation: tx \$waiting: result\.convergence\.(since_)?seen: promised, and gone`,
-			"the time of a reorganisation was wrongly given as that of the payment's arrival, which is unknown",
-		},
-	},
-	"0.8.0": {
-		{`file \.cairn/nodes/\.changed: it was untouched, and is created`, "a new file tells running nodes of changes to the others"},
-	},
-	"0.9.0": {
-		{
-			`^(queries|reorganisation): .*conditions\.neighbours: promised, and gone`,
-			"scripts run on a copy of the nodes, and the advice wrongly named the original, which the copy has never met",
-		},
-	},
-}
-
 // The same scripts run with the previous release and with this program, on copies of one folder. They must get the
 // same exit codes and values, and change the same files.
 func TestScriptsBehaveAsInPreviousRelease(t *testing.T) {
 	if testing.Short() {
 		t.Skip("builds the previous release")
 	}
+	before, now := previousProgram(t), cairntest.Program(t)
+	initial := createOldChain(t, before)
+	for _, s := range scripts {
+		for _, difference := range s.differences(s.run(t, before, initial), s.run(t, now, initial)) {
+			if !isAllowed(*previous, difference) {
+				t.Errorf("%s: %s", s.name, difference)
+			}
+		}
+	}
+}
+
+func previousProgram(t *testing.T) string {
 	if !slices.ContainsFunc(releases, func(r release) bool { return r.version == *previous }) {
 		t.Fatalf("-previous %s: the releases are %v", *previous, releases)
 	}
-	before, now := since(*previous)[0].program(t), cairntest.Program(t)
-	initial := createOldChain(t, before)
-	allowed, used := exceptions[*previous], map[exception]bool{}
-	for _, s := range scripts {
-		for _, difference := range s.differences(s.run(t, before, initial), s.run(t, now, initial)) {
-			difference = s.name + ": " + difference
-			i := slices.IndexFunc(allowed, func(e exception) bool { return regexp.MustCompile(e.pattern).MatchString(difference) })
-			if i < 0 {
-				t.Error(difference)
-				continue
-			}
-			used[allowed[i]] = true
-		}
-	}
-	for _, e := range allowed {
-		if !used[e] {
-			t.Errorf("the exception %q matches no difference, although %s", e.pattern, e.reason)
-		}
-	}
+	return since(*previous)[0].program(t)
 }
 
 // createOldChain returns the folder in which scripts start. Node a has lost a fork with a payment, mined many rewards,

@@ -19,8 +19,14 @@
 // all earlier ones. failures.json lists the outcomes of invalid requests.
 //
 // behaviour_test.go runs scripts with the previous release and with this tree, and compares their exit codes, JSON
-// values and changed files. Its list of exceptions gives the reason for each difference. With -previous VERSION and
-// -program FILE, it compares two other programs.
+// values and changed files. With -previous VERSION and -program FILE, it compares two other programs.
+//
+// twins_test.go does the same for random scripts, which suite_test.go draws, and also compares a test node in memory
+// with one on disk. A failure prints the script for bash. exceptions_test.go lists the allowed differences of both
+// tests. To run more seeds, or to repeat one:
+//
+//	go test ./test/compat -run '^TestTwins' -twins 100 -timeout 1h
+//	go test ./test/compat -run '^TestTwins' -twins 1 -seed 57
 //
 // Some formats have recordings beside their parsers: scenarios in lab/scenario, links in lab/exercise, translations in
 // cmd/internal/class/catalogue, and join codes in cmd/internal/nodecmd.

@@ -3,34 +3,22 @@
 package compat_test
 
 import (
-	"context"
 	"crypto/sha256"
-	"encoding/json"
 	"fmt"
 	"io/fs"
 	"maps"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
-	"syscall"
 	"testing"
 
 	"cairn/internal/testfile"
 	"cairn/internal/testproc"
 )
 
-// A script is a list of lines, each of which is one of these:
-//
-//	NAME=VALUE   sets an environment variable for the following lines
-//	node FLAGS   starts a node on free ports, which runs until the line "stop" or the end of the script
-//	stop         stops that node
-//	ARGUMENTS    runs a command with --json
-//
-// $dir is the script's folder and home directory, and $cairn is the program. $txid and $address are the latest results
-// with these names. Other names are ids and addresses in the initial data. The data directory is $dir/a.
+// A script is a list of lines for a shell. The data directory is $dir/a.
 type script struct {
 	name    string
 	lines   []string
@@ -43,15 +31,6 @@ type transcript struct {
 	files   map[string]string // created, changed or removed, by path
 }
 
-// A shell runs a script with one program.
-type shell struct {
-	*testing.T
-	program, dir string
-	env          []string
-	names        map[string]string
-	node         *testproc.Process // nil unless a node is running
-}
-
 // initialData is the folder in which scripts start.
 type initialData struct {
 	dir   string
@@ -61,10 +40,8 @@ type initialData struct {
 
 // run runs the script on a copy of the data.
 func (s script) run(t *testing.T, program string, initial initialData) (got transcript) {
-	sh := &shell{T: t, program: program, dir: t.TempDir(), names: maps.Clone(initial.names)}
+	sh := newShell(t, program, initial.names)
 	testproc.Output(t, exec.Command("cp", "-Rp", initial.dir+"/.", sh.dir))
-	sh.names["dir"], sh.names["cairn"] = sh.dir, program
-	sh.env = []string{"CAIRN_NETWORK=regtest", "CAIRN_DATA_DIR=" + filepath.Join(sh.dir, "a")}
 	for _, line := range s.lines {
 		got.replies = append(got.replies, sh.runLine(line))
 	}
@@ -73,60 +50,6 @@ func (s script) run(t *testing.T, program string, initial initialData) (got tran
 	}
 	got.files = changedFiles(initial.files, fingerprints(t, sh.dir))
 	return got
-}
-
-func (sh *shell) runLine(line string) reply {
-	words := strings.Fields(line)
-	for i, word := range words {
-		words[i] = os.Expand(word, func(name string) string { return sh.names[name] })
-	}
-	switch {
-	case strings.Contains(words[0], "="):
-		sh.env = append(sh.env, words[0])
-		return reply{}
-	case words[0] == "node":
-		return sh.startNode(words)
-	case words[0] == "stop":
-		return sh.stopNode()
-	}
-	result := sh.try(append(words, "--json")...)
-	r := reply{Code: result.Code}
-	_ = json.Unmarshal([]byte(strings.ReplaceAll(result.Out, sh.dir, "$dir")), &r.JSON) // a command that fails may print nothing
-	fields, _ := r.JSON.(map[string]any)
-	for _, name := range []string{"txid", "address"} {
-		if value, ok := fields[name].(string); ok {
-			sh.names[name] = value
-		}
-	}
-	return r
-}
-
-func (sh *shell) try(args ...string) testproc.Result {
-	c := command(sh, sh.dir, sh.program, args...)
-	c.Env = append(c.Env, sh.env...)
-	return testproc.Try(sh, c)
-}
-
-// startNode waits until the node answers or exits. It returns the exit code, or 0 if the node is running.
-func (sh *shell) startNode(args []string) reply {
-	args = append(args, "--rpc", "127.0.0.1:0", "--listen", "/ip4/127.0.0.1/tcp/0", "--discover", "none", "--nat", "off")
-	c := testproc.Command(context.Background(), sh.dir, sh.program, args...)
-	c.Dir, c.Env = sh.dir, append(c.Env, sh.env...)
-	p := testproc.Start(sh, c)
-	testproc.Until(sh, "the node answers or exits", func() bool { return !p.Running() || sh.try("rpc", "getblockcount").Code == 0 })
-	if !p.Running() {
-		return reply{Code: p.Wait()}
-	}
-	sh.node = p
-	return reply{}
-}
-
-func (sh *shell) stopNode() (r reply) {
-	if sh.node != nil {
-		r.Code = sh.node.Stop(syscall.SIGTERM)
-		sh.node = nil
-	}
-	return r
 }
 
 // internalFile matches the path of a file whose name is no promise, and captures its folder. Those are the files of a
@@ -173,12 +96,8 @@ func changedFiles(before, after map[string]string) map[string]string {
 func (s script) differences(was, now transcript) (list []string) {
 	for i, line := range s.lines {
 		before, after := was.replies[i], now.replies[i]
-		if before.Code != after.Code {
-			list = append(list, fmt.Sprintf("%s: exit code %d was promised, it is %d", line, before.Code, after.Code))
-		}
-		if before.JSON != nil {
-			list = append(list, missing(line+": result", s.comparable("", before.JSON), s.comparable("", after.JSON))...)
-		}
+		before.JSON, after.JSON = s.comparable(before.JSON), s.comparable(after.JSON)
+		list = append(list, before.differences(line, after)...)
 	}
 	files := maps.Clone(was.files)
 	maps.Copy(files, now.files)
@@ -186,6 +105,17 @@ func (s script) differences(was, now transcript) (list []string) {
 		if before, after := was.change(name), now.change(name); before != after {
 			list = append(list, fmt.Sprintf("file %s: it was %s, and is %s", name, before, after))
 		}
+	}
+	return list
+}
+
+// differences lists how a later reply to a line differs, except for added JSON fields.
+func (was reply) differences(line string, now reply) (list []string) {
+	if was.Code != now.Code {
+		list = append(list, fmt.Sprintf("%s: exit code %d was promised, it is %d", line, was.Code, now.Code))
+	}
+	if was.JSON != nil {
+		list = append(list, missing(line+": result", was.JSON, now.JSON)...)
 	}
 	return list
 }
@@ -207,28 +137,56 @@ var varying = strings.Fields(`
 // newValue matches ids and addresses, which differ between runs if a script creates them.
 var newValue = regexp.MustCompile(`[0-9a-f]{64}|rcrn1\w+`)
 
-// comparable replaces the values that differ between two runs of one program with their types.
-func (s script) comparable(field string, v any) any {
-	switch {
-	case slices.Contains(varying, field):
-		return map[string]any{anyValue: typeOf(v)}
-	case field == "size_on_disk": // the bytes depend on the layout
-		return v != 0.0
+// comparable replaces the values that differ between two runs of the script with one program.
+func (s script) comparable(v any) any {
+	v = mask(v)
+	if !s.creates {
+		return v
 	}
-	switch v := v.(type) {
+	return replaceInStrings(v, func(text string) string { return newValue.ReplaceAllString(text, "NEW") })
+}
+
+// mask replaces the values of varying fields with their types.
+func mask(v any) any {
+	return rewrite("", v, func(field string, v any) any {
+		switch {
+		case slices.Contains(varying, field):
+			return map[string]any{anyValue: typeOf(v)}
+		case field == "size_on_disk": // the bytes depend on the layout
+			return v != 0.0
+		}
+		if fields, ok := v.(map[string]any); ok {
+			delete(fields, "stall") // a node names most causes only after its first ten seconds
+		}
+		return v
+	})
+}
+
+// rewrite returns a copy of a JSON value, in which f has replaced each value after its parts, in a fixed order. f gets
+// the name of the value's field, followed by [] for an item of a list.
+func rewrite(field string, v any, f func(field string, v any) any) any {
+	switch parts := v.(type) {
 	case map[string]any:
-		delete(v, "stall") // a node names most causes only after its first ten seconds
-		for name, value := range v {
-			v[name] = s.comparable(name, value)
+		fields := map[string]any{}
+		for _, name := range slices.Sorted(maps.Keys(parts)) {
+			fields[name] = rewrite(name, parts[name], f)
 		}
+		v = fields
 	case []any:
-		for i, item := range v {
-			v[i] = s.comparable(field, item)
+		items := make([]any, len(parts))
+		for i, item := range parts {
+			items[i] = rewrite(field+"[]", item, f)
 		}
-	case string:
-		if s.creates {
-			return newValue.ReplaceAllString(v, "NEW")
-		}
+		v = items
 	}
-	return v
+	return f(field, v)
+}
+
+func replaceInStrings(v any, replace func(string) string) any {
+	return rewrite("", v, func(_ string, v any) any {
+		if text, ok := v.(string); ok {
+			return replace(text)
+		}
+		return v
+	})
 }

@@ -1,0 +1,218 @@
+//go:build unix
+
+package compat_test
+
+import (
+	"encoding/json"
+	"flag"
+	"fmt"
+	"maps"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"cairn/cmd/cairn/cairntest"
+	"cairn/internal/testfile"
+	"cairn/wallet"
+)
+
+var (
+	firstSeed = flag.Uint64("seed", 1, "the first `SEED` of the twins")
+	seeds     = flag.Uint64("twins", 4, "the `NUMBER` of seeds for each kind of twins")
+)
+
+// The previous release and this program give the same results, but for added fields.
+func TestTwinsOfTwoReleasesAgree(t *testing.T) {
+	if testing.Short() {
+		t.Skip("builds the previous release")
+	}
+	setups := []setup{
+		{start: "test-node", isTestNode: true, goesBack: true},
+		{start: "test-node --data-dir $dir/a", stop: "stop", isTestNode: true, goesBack: *previous != "0.10.0"}, // it loses rpc.addr
+		{first: []string{"wallet restore --mnemonic-file words --no-passphrase"}, start: "node start " + onFreePorts, stop: "node stop"},
+	}
+	twins{from: *previous, programs: [2]string{previousProgram(t), cairntest.Program(t)}, setups: setups}.test(t)
+}
+
+// A test node gives the same results with its chain in memory and on disk.
+func TestTwinsInMemoryAndOnDiskAgree(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs a hundred commands for each seed")
+	}
+	program := cairntest.Program(t)
+	setups := []setup{{start: "test-node --data-dir=$folder", isTestNode: true, goesBack: true}}
+	twins{from: inMemory, programs: [2]string{program, program}, folders: [2]string{"", "a"}, setups: setups}.test(t)
+}
+
+// twins are two nodes that must answer a random script alike.
+type twins struct {
+	from     string // what the first twin is, as in exceptions
+	programs [2]string
+	folders  [2]string // the values of $folder
+	setups   []setup
+}
+
+func (w twins) test(t *testing.T) {
+	for seed := *firstSeed; seed < *firstSeed+*seeds; seed++ {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			t.Parallel()
+			w.compare(t, drawSuite(seed, w.setups))
+		})
+	}
+}
+
+// compare runs each line on both twins, and ends the test at the first difference.
+func (w twins) compare(t *testing.T, lines []string) {
+	first, second := newTwin(t, w.programs[0], w.folders[0]), newTwin(t, w.programs[1], w.folders[1])
+	succeeded := 0
+	for i, line := range lines {
+		was, now := first.answer(line), second.answer(line)
+		if w.from != inMemory {
+			now.JSON = withoutNewFields(now.JSON, was.JSON)
+		}
+		was.JSON, now.JSON = first.ids.normalise(was.JSON, i), second.ids.normalise(now.JSON, i)
+		differences := was.differences(line, now)
+		if w.from == inMemory && differences == nil {
+			differences = now.differences(line, was)
+		}
+		differences = slices.DeleteFunc(differences, func(d string) bool { return isAllowed(w.from, d) })
+		if len(differences) > 0 {
+			t.Fatalf("%s\nfirst:  %.2000s\nsecond: %.2000s\nTo repeat it, paste this into bash once for each twin:\n%s",
+				strings.Join(differences, "\n"), encode(was), encode(now), w.forBash(lines[:i+1]))
+		}
+		if was.Code == 0 {
+			succeeded++
+		}
+	}
+	t.Logf("%d commands, of which %d succeeded", len(lines), succeeded)
+	if succeeded < len(lines)/3 {
+		t.Errorf("the twins agree only because most commands fail:\n%s", w.forBash(lines))
+	}
+}
+
+func (w twins) forBash(lines []string) string {
+	script := []string{
+		fmt.Sprintf("cairn=%q folder=%s # the second twin: cairn=%q folder=%s", w.programs[0], w.folders[0], w.programs[1], w.folders[1]),
+		`cd "$(mktemp -d)"; export HOME=$PWD; dir=$PWD; echo ` + wallet.PrefundedMnemonic + " >words",
+	}
+	for _, line := range slices.Concat(firstLines, lines) {
+		script = append(script, forBash(line))
+	}
+	return strings.Join(script, "\n")
+}
+
+// A twin is a shell that remembers the ids which it has seen.
+type twin struct {
+	*shell
+	ids idNames
+}
+
+func newTwin(t *testing.T, program, folder string) twin {
+	sh := newShell(t, program, map[string]string{"folder": folder})
+	testfile.Write(t, filepath.Join(sh.dir, "words"), wallet.PrefundedMnemonic)
+	t.Cleanup(func() { sh.try("node", "stop", "--all") })
+	return twin{sh, idNames{}}
+}
+
+// randomFields lists what differs between twins in addition to the varying fields: encodings, which contain ids, the
+// position of the change, the miner's luck, the times of new blocks, and the node's process.
+var randomFields = strings.Fields(`
+	hex asm signature extra coinbase nonce hashes hashrate networkhashps vout n
+	mediantime blocktime last
+	pid rpc peer p2p page message node_flags started aside`)
+
+func (w twin) answer(line string) reply {
+	r := w.runLine(line)
+	r.JSON = rewrite("", mask(r.JSON), func(field string, v any) any {
+		switch v.(type) {
+		case string, float64:
+			if slices.Contains(randomFields, field) {
+				return map[string]any{anyValue: typeOf(v)}
+			}
+		}
+		return v
+	})
+	return r
+}
+
+// withoutNewFields deletes the fields of a result whose names an earlier release's result has nowhere.
+func withoutNewFields(now, was any) any {
+	known := map[string]bool{anyValue: true}
+	rewrite("", was, func(field string, v any) any {
+		known[field] = true
+		return v
+	})
+	return rewrite("", now, func(_ string, v any) any {
+		if fields, ok := v.(map[string]any); ok {
+			maps.DeleteFunc(fields, func(name string, _ any) bool { return !known[name] })
+		}
+		return v
+	})
+}
+
+func encode(v any) string { return string(must(json.Marshal(v))) }
+
+// idNames names each id after its first appearance: #3.2 is the second new one in the result of line 3. Its keys are
+// the short ids.
+type idNames map[string]string
+
+// shortID is the length of an id in a memo.
+const shortID = 16
+
+// randomID matches the ids of blocks, payments and nodes.
+var randomID = regexp.MustCompile(`\b[0-9a-f]{16}([0-9a-f]{48})?\b|12D3KooW\w+`)
+
+// unordered lists the fields whose items are ordered by ids, by the second in which they were made, or at random. ""
+// is a result that is a list.
+var unordered = []string{"", "vout", "vin", "tx", "transactions", "added", "removed", "omitted", "to", "coins"}
+
+// normalise sorts the unordered lists of a result, and replaces its ids with their names.
+func (names idNames) normalise(v any, line int) any {
+	v = rewrite("", v, func(field string, v any) any {
+		if items, ok := v.([]any); ok && slices.Contains(unordered, field) {
+			return names.sorted(items)
+		}
+		return v
+	})
+	fresh := 0
+	return replaceIDs(v, func(id string) string {
+		if names[id] == "" {
+			fresh++
+			names[id] = fmt.Sprintf("#%d.%d", line+1, fresh)
+		}
+		return names[id]
+	})
+}
+
+// sorted orders items by their values and known ids. If items differ only in new ids, it is unknown which of the other
+// twin's they are, so those ids get no names yet.
+func (names idNames) sorted(items []any) []any {
+	alike := map[string][]any{}
+	for _, item := range items {
+		key := encode(replaceIDs(item, func(id string) string { return names[id] }))
+		alike[key] = append(alike[key], item)
+	}
+	list := []any{}
+	for _, key := range slices.Sorted(maps.Keys(alike)) {
+		for _, item := range alike[key] {
+			if len(alike[key]) > 1 {
+				item = replaceIDs(item, func(id string) string { return names[id] })
+			}
+			list = append(list, item)
+		}
+	}
+	return list
+}
+
+func replaceIDs(v any, name func(id string) string) any {
+	return replaceInStrings(v, func(text string) string {
+		return randomID.ReplaceAllStringFunc(text, func(id string) string {
+			if strings.Contains(id, "0000000000000000") { // an amount of work, or a target
+				return id
+			}
+			return name(id[:shortID])
+		})
+	})
+}
