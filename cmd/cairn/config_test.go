@@ -12,6 +12,7 @@ import (
 
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/configfile"
 	"cairn/cmd/internal/target"
 	"cairn/internal/testfile"
 )
@@ -82,12 +83,23 @@ func TestInvalidConfigFileErrorsNameTheMistake(t *testing.T) {
 		{"nodes = \n", cmdutil.ConfigFile + ", line 1, column"},
 		{"[wait]\n# [wait]\n[send]\n[wait]\nnodes = \"2\"\n", cmdutil.ConfigFile + ", line 4: [wait] is already defined on line 1"},
 		{"[wait]\nnodes = \"2\"\n\nnodes = \"3\"\n", cmdutil.ConfigFile + ", line 4: wait.nodes is already set on line 2"},
+		{"json = true\n\nwait.node = 3\n", `line 3: unknown key "wait.node" (did you mean wait.nodes?)`},
+		{"json = true\nwait = { node = 3 }\n", `line 2: unknown key "wait.node"`},
+		{"peer = [\n  'a = b',\n]\n'wait' . timeout = 'soon'\n", "line 4: wait.timeout = soon"},
+		{"wait.nodes = 1\nwait.nodes = 2\n", "line 2: wait.nodes is already set on line 1"},
+		{"wait.nodes = 1\n[wait]\n", "line 2: [wait] is already defined on line 1, by wait.nodes"},
+		{"wait.nodes = 1\nwait = 2\n", "line 2: wait conflicts with wait.nodes on line 1"},
+		{"json = true\n[send]\n[watch]\nmine = true\n", `mine does not belong in [watch]: move it above line 2`},
+		{"node.start.mine = true\n", "(did you mean mine?)"},
+		{"colour = true\n", `line 1: unknown key "colour": correct or delete that line`},
 		{"wait = 1\n[wait]\n", cmdutil.ConfigFile + ", line 2: [wait] is already defined on line 1"},
 	} {
 		dir := t.TempDir()
 		testfile.Write(t, filepath.Join(dir, cmdutil.ConfigFile), c.file)
 		if _, err := cmdtest.Configure(t, "wait", "--data-dir", dir); err == nil || !strings.Contains(err.Error(), c.says) {
 			t.Errorf("%q: %v", c.file, err)
+		} else if !strings.Contains(err.Error(), ", line ") || strings.Contains(err.Error(), "config init") {
+			t.Errorf("%q: the error must name the line, and not advise a new file: %v", c.file, err)
 		}
 	}
 	t.Setenv("CAIRN_TIMEOUT", "soon")
@@ -118,7 +130,7 @@ func TestConfigFileCanBeNamedInEnvironment(t *testing.T) {
 func TestConfigTemplateHasEveryKey(t *testing.T) {
 	dir := t.TempDir()
 	path := filepath.Join(dir, cmdutil.ConfigFile)
-	content := string(cmdutil.ConfigTemplate(rootCommand()))
+	content := string(configTemplate(rootCommand()))
 	eachConfigured := func(file string, check func(cmd *cobra.Command)) {
 		testfile.Write(t, path, file)
 		cmdutil.EachCommand(rootCommand(), func(cmd *cobra.Command) {
@@ -134,10 +146,9 @@ func TestConfigTemplateHasEveryKey(t *testing.T) {
 			check(got)
 		})
 	}
-	eachConfigured(content, func(*cobra.Command) {}) // a command's section may have the same name as a flag of another command
-	bare := regexp.MustCompile(`(?m)^# ([a-z-]+ = )`).ReplaceAllString(content, "$1")
+	bare := regexp.MustCompile(`(?m)^# ([a-z.-]+ = )`).ReplaceAllString(content, "$1")
 	eachConfigured(bare, func(cmd *cobra.Command) {
-		for _, f := range cmdutil.Configurable(cmd) {
+		for _, f := range configfile.Flags(cmd) {
 			if f.Value.String() != f.DefValue {
 				t.Errorf("%s --%s is %q, by default %q", cmd.CommandPath(), f.Name, f.Value, f.DefValue)
 			}
@@ -146,6 +157,23 @@ func TestConfigTemplateHasEveryKey(t *testing.T) {
 			}
 		}
 	})
+}
+
+func TestLineAddedToConfigTemplateMeansWhatItSays(t *testing.T) {
+	template := string(configTemplate(rootCommand()))
+	if first := regexp.MustCompile(`(?m)^# [a-z.-]+ = .*`).FindString(template); first != "# mine = false" {
+		t.Errorf("the first key is %q", first)
+	}
+	if live := regexp.MustCompile(`(?m)^[^#\n].*`).FindString(template); live != "" {
+		t.Errorf("the line %q is not commented out", live)
+	}
+	dir := t.TempDir()
+	testfile.Write(t, filepath.Join(dir, cmdutil.ConfigFile), template+"wait.confirmations = 3\nmine = true\n")
+	for _, c := range []struct{ command, flag, want string }{{"node", "mine", "true"}, {"wait", "confirmations", "3"}} {
+		if cmd, err := cmdtest.Configure(t, c.command, "--data-dir", dir); err != nil || cmd.Flag(c.flag).Value.String() != c.want {
+			t.Errorf("%s --%s is not %s: %v", c.command, c.flag, c.want, err)
+		}
+	}
 }
 
 func TestNodeAddressSourcesApplyInOrderOfPrecedence(t *testing.T) {

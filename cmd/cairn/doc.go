@@ -9,7 +9,9 @@
 //	walletcmd  wallet, send, bump, cancel
 //	query      status, tips, block, tx, explain, mempool, peers, proof, verify-proof, risk, rpc, wait
 //	tui        watch
-//	cmdutil    config, and what all commands share
+//	cmdutil    what all commands share
+//
+// `cairn config` is in config.go. If a command fails, package hint looks for the one that the user meant.
 //
 // Flags can also be set in the environment and in cairn.toml. Results are printed as text or, with --json, as JSON.
 //

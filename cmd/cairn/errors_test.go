@@ -106,7 +106,7 @@ func TestInvalidConfigGivesClearErrors(t *testing.T) {
 		},
 		{
 			"version --config name.toml", cmdutil.ExitFailure,
-			[]string{`name.toml, line 4: unknown key "wait.node" (did you mean wait.nodes?)`, "cairn config init"},
+			[]string{`name.toml, line 4: unknown key "wait.node" (did you mean wait.nodes?)`},
 		},
 		{
 			"version --config section.toml", cmdutil.ExitFailure,

@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/configfile"
 	"cairn/internal/testfile"
 )
 
@@ -25,11 +26,11 @@ var oneMeaning = strings.Fields(`adversary blocks delay dir hashrate headers job
 func TestShortKeysHaveOneMeaning(t *testing.T) {
 	definitions := map[string]map[string]string{}
 	cmdutil.EachCommand(rootCommand(), func(cmd *cobra.Command) {
-		for _, f := range cmdutil.Configurable(cmd) {
+		for _, f := range configfile.Flags(cmd) {
 			if definitions[f.Name] == nil {
 				definitions[f.Name] = map[string]string{}
 			}
-			if cmdutil.OwnsShortKey(cmd, f) {
+			if configfile.OwnsShortKey(cmd, f) {
 				definitions[f.Name][f.Value.Type()+": "+f.Usage] = cmd.CommandPath()
 			}
 		}
@@ -37,7 +38,7 @@ func TestShortKeysHaveOneMeaning(t *testing.T) {
 	reviewed := append([]string{"depth", "nodes", "timeout"}, oneMeaning...) // the owners of these differ only in wording
 	for name, found := range definitions {
 		if len(found) == 0 || len(found) > 1 && !slices.Contains(reviewed, name) {
-			t.Errorf("--%s needs an entry in cmdutil.shortKeys or in oneMeaning: %q", name, found)
+			t.Errorf("--%s needs an entry in configfile.shortKeys or in oneMeaning: %q", name, found)
 		}
 	}
 }
@@ -46,7 +47,7 @@ func TestShortKeysHaveOneMeaning(t *testing.T) {
 func TestVariablesNameOneKey(t *testing.T) {
 	keys := map[string]string{}
 	cmdutil.EachCommand(rootCommand(), func(cmd *cobra.Command) {
-		for _, f := range cmdutil.Configurable(cmd) {
+		for _, f := range configfile.Flags(cmd) {
 			for _, key := range []string{f.Name, strings.Join(strings.Fields(cmd.CommandPath())[1:], "-") + "." + f.Name} {
 				if other, taken := keys[cmdutil.EnvName(key)]; taken && other != key {
 					t.Errorf("%s stands for both %s and %s", cmdutil.EnvName(key), key, other)
@@ -113,7 +114,7 @@ func TestManualSettingsWorkGlobally(t *testing.T) {
 	pages, _ := filepath.Glob("../../docs/*.md")
 	settings, known := map[string]bool{}, map[string]string{}
 	cmdutil.EachCommand(rootCommand(), func(cmd *cobra.Command) {
-		for _, f := range cmdutil.Configurable(cmd) {
+		for _, f := range configfile.Flags(cmd) {
 			known[f.Name], known[cmdutil.EnvName(f.Name)] = f.Name, f.Name
 		}
 	})

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"cairn/chain"
+	"cairn/cmd/internal/configfile"
 )
 
 // NewRoot returns the root of a command tree. It has the flags that all commands share, and fills flags from the
@@ -89,6 +90,12 @@ func EachCommand(cmd *cobra.Command, do func(*cobra.Command)) {
 	}
 }
 
+// AllCommands returns the commands that EachCommand visits.
+func AllCommands(root *cobra.Command) (commands []*cobra.Command) {
+	EachCommand(root, func(cmd *cobra.Command) { commands = append(commands, cmd) })
+	return commands
+}
+
 // SortedCommands returns the subcommands of a command in alphabetical order. The help lists the usual ones first.
 func SortedCommands(parent *cobra.Command) []*cobra.Command {
 	return slices.SortedFunc(slices.Values(parent.Commands()), func(a, b *cobra.Command) int { return strings.Compare(a.Name(), b.Name()) })
@@ -153,6 +160,6 @@ func MinArgs(names ...string) cobra.PositionalArgs {
 
 // IsBuiltIn reports whether a command was added by the library cobra, like help.
 func IsBuiltIn(cmd *cobra.Command) bool {
-	name := strings.Split(section(cmd), "-")[0]
+	name := strings.Split(configfile.Section(cmd), "-")[0]
 	return name == "completion" || name == "help"
 }

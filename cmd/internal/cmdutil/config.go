@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"cairn/cmd/internal/configfile"
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/target"
 )
@@ -22,7 +23,7 @@ import (
 //	cairn.toml           nodes in section [wait], then nodes at the top
 //	default
 //
-// The short names apply to all commands that have the flag in the same meaning (see shortKeys). The long names contain
+// The short names apply to all commands that have the flag in the same meaning (see configfile). The long names contain
 // the name of a command, and apply only to that command. If this name consists of several words, they are joined with
 // hyphens, or with underscores in the environment.
 
@@ -54,7 +55,7 @@ func Configure(cmd *cobra.Command) error {
 	if err := env.checkSelection(); err != nil {
 		return err
 	}
-	if err := configureFromEnvironment(cmd); err != nil {
+	if err := ConfigureFromEnvironment(cmd); err != nil {
 		return err
 	}
 	defer env.printTargetWarnings()
@@ -62,20 +63,25 @@ func Configure(cmd *cobra.Command) error {
 	if err != nil || path == "" {
 		return err
 	}
-	if err := fillFromFile(cmd, path); err != nil {
+	switch err := fillFromFile(cmd, path); {
+	case err == nil:
+		return env.resolveTarget()
+	case env.Target().Config.Value == "":
+		return &OwnConfigError{err}
+	default:
 		return err
 	}
-	return env.resolveTarget()
 }
 
 // fillFromFile sets flags to the values in a config file.
 func fillFromFile(cmd *cobra.Command, path string) error {
+	_ = cmd.Flags().SetAnnotation("config", wasRead, []string{path}) // every command has this flag
 	file, err := readConfig(cmd, path)
 	if err != nil {
 		return err
 	}
-	_ = cmd.Flags().SetAnnotation("config", wasRead, []string{path}) // every command has this flag
-	return fill(cmd, file)
+	name := func(key string) string { return file.Where(key) + ": " + key }
+	return fill(cmd, source{from: FromFile, folder: filepath.Dir(path), value: file.Value, name: name})
 }
 
 // source is the environment or the config file.
@@ -86,9 +92,14 @@ type source struct {
 	name   func(key string) string // returns the key as users write it in this source, for messages
 }
 
-// configureFromEnvironment sets flags to the values of environment variables, and resolves the command's target. It
+// EnvName returns the environment variable for a key of the config file, such as CAIRN_WAIT_NODES for wait.nodes.
+func EnvName(key string) string {
+	return EnvPrefix + strings.ToUpper(strings.NewReplacer("-", "_", ".", "_").Replace(key))
+}
+
+// ConfigureFromEnvironment sets flags to the values of environment variables, and resolves the command's target. It
 // ignores empty variables.
-func configureFromEnvironment(cmd *cobra.Command) error {
+func ConfigureFromEnvironment(cmd *cobra.Command) error {
 	err := fill(cmd, source{from: FromEnvironment, name: EnvName, value: func(key string) any {
 		if value := os.Getenv(EnvName(key)); value != "" {
 			return value
@@ -104,7 +115,7 @@ func configureFromEnvironment(cmd *cobra.Command) error {
 // fill sets the flags that have no value yet to the values from one source. It also replaces a leading ~ in paths.
 func fill(cmd *cobra.Command, s source) (wrong error) {
 	cmd.Flags().VisitAll(func(f *pflag.Flag) {
-		if settable(f) && wrong == nil {
+		if configfile.IsSettable(f) && wrong == nil {
 			wrong = s.fillFlag(cmd, f)
 		}
 	})
@@ -112,16 +123,14 @@ func fill(cmd *cobra.Command, s source) (wrong error) {
 }
 
 func (s source) fillFlag(cmd *cobra.Command, f *pflag.Flag) error {
-	for _, key := range keysOf(cmd, f) {
-		v := s.value(key)
-		switch _, isSection := v.(map[string]any); {
-		case v == nil || isSection: // `cairn send` has a flag named wait, and [wait] is the section of `cairn wait`
+	for _, key := range configfile.KeysOf(cmd, f) {
+		switch v := s.value(key); {
+		case v == nil:
 			continue
-		case key == f.Name && !OwnsShortKey(cmd, f):
+		case key == f.Name && !configfile.OwnsShortKey(cmd, f):
 			if !f.Changed && borrowShortKey(f, v, s.from) {
 				fmt.Fprintf(cmd.ErrOrStderr(), "warning: %s is meant for `cairn %s`, but also sets --%s here: write it below the [section] "+
-					"of its command, or as %s\n", s.name(key), strings.ReplaceAll(shortKeys[key].owners[0], "-", " "), key,
-					EnvName(keysOf(cmd, f)[0]))
+					"of its command, or as %s\n", s.name(key), configfile.OwnerOf(f), key, EnvName(configfile.KeysOf(cmd, f)[0]))
 			}
 		case f.Changed:
 			if s.from == FromFile && fmt.Sprint(v) != strings.Trim(f.Value.String(), "[]") {
@@ -191,15 +200,18 @@ func set(f *pflag.Flag, value any, from target.Source) error {
 	return nil
 }
 
-func configurableIn(sets ...*pflag.FlagSet) (list []*pflag.Flag) {
-	for _, flags := range sets {
-		flags.VisitAll(func(f *pflag.Flag) {
-			if settable(f) && f.Name != "config" {
-				list = append(list, f)
-			}
-		})
+// borrowShortKey sets a flag from a short key that has another meaning, and reports whether it did. Up to version
+// 0.5.0, such a key set every flag of its name, so a value that worked then must keep working. Other values are
+// ignored.
+func borrowShortKey(f *pflag.Flag, value any, from target.Source) bool {
+	if configfile.IsOnlyForOwner(f, value) {
+		return false
 	}
-	return list
+	if set(f, value, from) != nil {
+		_ = f.Value.Set(f.DefValue) // pflag stores 0 for a number that it cannot parse
+		return false
+	}
+	return true
 }
 
 // textsOf returns a value as a flag's values on a command line. In a string, commas separate the elements of a list.

@@ -3,7 +3,6 @@ package cmdutil
 import (
 	"fmt"
 	"path/filepath"
-	"strings"
 
 	"github.com/spf13/pflag"
 
@@ -34,15 +33,23 @@ func sourceOf(f *pflag.Flag) target.Source {
 	return FromCommandLine
 }
 
+// Setter names the variable that has set a flag, or else the flag, which the user may have typed at an earlier start.
+func (env *Env) Setter(flag string) string {
+	if f := env.flags.Lookup(flag); f != nil && sourceOf(f) == FromEnvironment && len(f.Annotations[writtenAs]) > 0 {
+		return f.Annotations[writtenAs][0]
+	}
+	return "the flag --" + flag
+}
+
 // ConfigNotes returns lines that say which config file was read, and which of the user's settings have no effect.
 func (env *Env) ConfigNotes() (notes []string) {
-	read := strings.Join(env.flags.Lookup("config").Annotations[wasRead], "")
+	read := env.configRead()
 	if read != "" {
 		notes = append(notes, read)
 	}
 	env.flags.VisitAll(func(f *pflag.Flag) {
 		if key := f.Annotations[overrides]; len(key) > 0 {
-			notes = append(notes, fmt.Sprintf("%s in %s has no effect: the %s sets --%s", key[0], read, env.Origin(f.Name), f.Name))
+			notes = append(notes, fmt.Sprintf("%s in %s has no effect: %s overrides it", key[0], read, env.Setter(f.Name)))
 		}
 	})
 	network := env.Target().Network

@@ -8,8 +8,6 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
-
-	"cairn/spelling"
 )
 
 // flagFormats contains, for each type of flag, a description of the valid values.
@@ -105,44 +103,8 @@ func RefuseNegative(cmd *cobra.Command, words string) *cobra.Command {
 	return cmd
 }
 
-// Keys of the annotations that CommandLineOnly and WithParentSection set.
-const commandLineOnly, parentSection = "command line only", "parent section"
-
-// CommandLineOnly keeps the environment and the config file from setting a flag of a command.
-func CommandLineOnly(cmd *cobra.Command, flag string) {
-	annotate(cmd.Flags().Lookup(flag), commandLineOnly, "true")
-}
-
-// WithParentSection makes a command read the settings of its parent, whose flags it shares.
-func WithParentSection(cmd *cobra.Command) *cobra.Command {
-	cmd.Annotations = map[string]string{parentSection: "true"}
-	return cmd
-}
-
 // NegativeAmount is the format string of the error for payments with a negative amount.
 const NegativeAmount = "amount %q is negative: give a number of CRN above 0"
-
-// didYouMean returns a hint that lists all known words that begin with the given one or are spelt similarly, or ""
-// if there are none. Each word in the hint gets the given prefix, such as "--".
-func didYouMean(word string, known []string, before string) string {
-	var similar []string
-	word = strings.ToLower(word)
-	for _, k := range known {
-		if len(word) > len(k)+typoDistance {
-			continue // a word from a file may be huge
-		}
-		if strings.HasPrefix(k, word) || spelling.Distance(word, k) <= typoDistance {
-			similar = append(similar, before+k)
-		}
-	}
-	if len(similar) == 0 {
-		return ""
-	}
-	return fmt.Sprintf(" (did you mean %s?)", strings.Join(similar, " or "))
-}
-
-// typoDistance is the maximum edit distance between an unknown word and the words suggested instead.
-const typoDistance = 2
 
 // CommandLineFlags returns the flags on the command line, other than the given ones, as arguments for another process.
 func (env *Env) CommandLineFlags(except ...string) (args []string) {

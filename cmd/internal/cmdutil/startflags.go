@@ -8,23 +8,24 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"cairn/cmd/internal/configfile"
 	"cairn/cmd/internal/localnode"
 )
 
 // notRemembered are the flags that select a node instead of configuring it, and the password.
 var notRemembered = []string{"data-dir", "dir", "network", "network-file", "json", "rpc-password"}
 
-func isRemembered(f *pflag.Flag) bool { return settable(f) && !slices.Contains(notRemembered, f.Name) }
+func isRemembered(f *pflag.Flag) bool {
+	return configfile.IsSettable(f) && !slices.Contains(notRemembered, f.Name)
+}
 
 // StartFlags returns the flags that configure a node as this command does, in any folder and environment. It names the
 // config file, unless that is the data directory's own, instead of its keys.
 func (env *Env) StartFlags() localnode.Flags {
 	flags := env.flagsWhere(func(f *pflag.Flag) bool { return isRemembered(f) && env.IsGiven(f.Name) })
 	dir, _ := env.DataDir() // the node reports an error
-	for _, read := range env.flags.Lookup("config").Annotations[wasRead] {
-		if !localnode.SameFile(read, filepath.Join(dir, ConfigFile)) {
-			flags["config"] = []string{AbsolutePath(read)}
-		}
+	if read := env.configRead(); read != "" && !localnode.SameFile(read, filepath.Join(dir, ConfigFile)) {
+		flags["config"] = []string{AbsolutePath(read)}
 	}
 	return flags
 }
@@ -50,21 +51,30 @@ func (env *Env) flagsWhere(keep func(*pflag.Flag) bool) localnode.Flags {
 	return flags
 }
 
-// SettingsOfNode returns the Settings of a node's process that gets the given flags, and no variables. That process may
-// read another config file than this command has. It also reports the errors in that file, which are ignored here.
+// SettingsOfNode returns the Settings of a node's process that gets the given flags, and no variables.
 func (env *Env) SettingsOfNode(n localnode.Node, flags localnode.Flags) localnode.Flags {
-	settings := localnode.Flags{}
-	if file, err := readConfig(env.cmd, cmp.Or(flags.Value("config"), filepath.Join(n.Dir, ConfigFile))); err == nil {
-		env.flags.VisitAll(func(f *pflag.Flag) {
-			for _, key := range slices.Backward(keysOf(env.cmd, f)) {
-				if value := file.value(key); value != nil {
-					settings[f.Name], _ = textsOf(f, value)
-				}
-			}
-		})
-	}
+	settings, _ := env.FileSettingsOfNode(n, flags)
 	maps.Copy(settings, flags)
 	return settings
+}
+
+// FileSettingsOfNode returns the settings in the config file of such a process, and the path and line of each. That
+// process may read another file than this command has. It also reports the errors in that file, which are ignored here.
+func (env *Env) FileSettingsOfNode(n localnode.Node, flags localnode.Flags) (settings localnode.Flags, where map[string]string) {
+	settings, where = localnode.Flags{}, map[string]string{}
+	file, err := readConfig(env.cmd, cmp.Or(flags.Value("config"), filepath.Join(n.Dir, ConfigFile)))
+	if err != nil {
+		return settings, where
+	}
+	env.flags.VisitAll(func(f *pflag.Flag) {
+		for _, key := range slices.Backward(configfile.KeysOf(env.cmd, f)) {
+			if value := file.Value(key); value != nil {
+				settings[f.Name], _ = textsOf(f, value)
+				where[f.Name] = file.Where(key)
+			}
+		}
+	})
+	return settings, where
 }
 
 // HasStartFlags reports whether one of the StartFlags is on the command line.

@@ -14,6 +14,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/configfile"
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/noderun"
 	"cairn/internal/datadir"
@@ -43,7 +44,7 @@ func networkNewCommand() *cobra.Command {
 	o.rules.addFlags(cmd.Flags())
 	o.votes.addFlags(cmd.Flags())
 	cmd.Flags().StringSliceVar(&o.validators, "validators", nil, "the `NAMES` of the nodes whose votes make blocks final, like a,b,c,d")
-	cmd.Flags().VisitAll(func(f *pflag.Flag) { cmdutil.CommandLineOnly(cmd, f.Name) }) // a forgotten setting must not become a rule
+	cmd.Flags().VisitAll(func(f *pflag.Flag) { configfile.CommandLineOnly(cmd, f.Name) }) // a forgotten setting must not become a rule
 	return cmd
 }
 

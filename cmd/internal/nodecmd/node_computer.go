@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/configfile"
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/target"
 )
@@ -17,7 +18,7 @@ type takeover struct{ force bool }
 
 func (t *takeover) addForceFlag(cmd *cobra.Command) {
 	cmd.Flags().BoolVar(&t.force, "force", false, "continue without asking if the node was not stopped on the computer where it last ran")
-	cmdutil.CommandLineOnly(cmd, "force")
+	configfile.CommandLineOnly(cmd, "force")
 }
 
 // confirmTakeover returns an error if one of the nodes runs on another computer, or may do so and the user does not

@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/configfile"
 	"cairn/cmd/internal/walletcmd"
 	"cairn/p2p"
 	"cairn/store"
@@ -80,7 +81,7 @@ func (o *nodeFlags) addBackgroundFlags(c *cobra.Command) {
 	c.Flags().BoolVar(&o.newWallet, "new-wallet", false, "create a wallet without a passphrase if there is none")
 	c.Flags().BoolVar(&o.checkOnly, "check", false, "only check the flags")
 	for _, flag := range []string{"background", "new-wallet", "check"} {
-		cmdutil.CommandLineOnly(c, flag)
+		configfile.CommandLineOnly(c, flag)
 		c.Flags().Lookup(flag).Hidden = true
 	}
 }

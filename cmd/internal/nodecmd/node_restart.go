@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/configfile"
 	"cairn/cmd/internal/localnode"
 )
 
@@ -36,8 +37,8 @@ func (o *restartOptions) command() *cobra.Command {
 	new(nodeFlags).add(cmd)
 	o.addForceFlag(cmd)
 	cmd.Flags().StringArrayVar(&o.without, "without", nil, "drop this `FLAG`, or with FLAG=VALUE one of its values")
-	cmdutil.CommandLineOnly(cmd, "without")
-	return cmdutil.WithParentSection(cmd)
+	configfile.CommandLineOnly(cmd, "without")
+	return configfile.WithParentSection(cmd)
 }
 
 func (o *restartOptions) run(env *cmdutil.Env, names []string) error {

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/configfile"
 	"cairn/cmd/internal/localnode"
 	"cairn/internal/english"
 	"cairn/rpc"
@@ -117,7 +118,7 @@ func (o *removal) remove(env *cmdutil.Env, nodes localnode.Nodes, question strin
 
 func addYesFlag(cmd *cobra.Command, yes *bool) {
 	cmd.Flags().BoolVarP(yes, "yes", "y", false, "delete without asking")
-	cmdutil.CommandLineOnly(cmd, "yes") // as a setting, it is meant for payments
+	configfile.CommandLineOnly(cmd, "yes") // as a setting, it is meant for payments
 }
 
 // confirmDeletion returns an error unless the user has given --yes, or answers the question with yes.

@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/configfile"
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/target"
 )
@@ -17,7 +18,7 @@ type nodeSelection struct{ all bool }
 
 func (s *nodeSelection) addFlag(cmd *cobra.Command, usage string) {
 	cmd.Flags().BoolVar(&s.all, "all", false, usage)
-	cmdutil.CommandLineOnly(cmd, "all")
+	configfile.CommandLineOnly(cmd, "all")
 	cmd.Args, cmd.ValidArgsFunction = cobra.ArbitraryArgs, cmdutil.CompleteNodes
 }
 

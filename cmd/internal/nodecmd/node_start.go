@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/configfile"
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/target"
 	"cairn/internal/english"
@@ -49,7 +50,7 @@ func nodeStartCommand() *cobra.Command {
 	o.addForceFlag(cmd)
 	o.selection.addFlag(cmd, "start all your nodes as they last ran, or those of --network")
 	cmd.Args = cmdutil.RangeArgs(0, "NAME")
-	return cmdutil.WithParentSection(cmd)
+	return configfile.WithParentSection(cmd)
 }
 
 // selectNodeToStart sets --data-dir from the name, before the config file in that directory is read.

@@ -18,6 +18,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/configfile"
 	"cairn/cmd/internal/target"
 	"cairn/regtest"
 	"cairn/rpc"
@@ -45,8 +46,8 @@ func RegtestCommand() *cobra.Command {
 			"`cairn mine reorg`, and call the RPC methods savestate, revertstate and setmocktime.",
 		Example: "  cairn regtest -- make test\n  cairn regtest --automine 6 -- make test\n  cairn regtest --json\n" +
 			"  CAIRN_RPC_PASSWORD=secret cairn regtest --rpc 8545 --rpc-user test",
-		Args:    cobra.ArbitraryArgs,
-		RunE:    cmdutil.RunE(o.run),
+		Args: cobra.ArbitraryArgs,
+		RunE: cmdutil.RunE(o.run),
 	}
 	cmdutil.PathVar(cmd.Flags(), &o.log, "log", "write the node's log to this `FILE`")
 	o.auto.addFlags(cmd)
@@ -61,7 +62,7 @@ func (o *regtestOptions) addRPCFlags(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&o.rpc, "rpc", "", "serve RPC at `HOST:PORT` (default a free port on loopback)")
 	addLoginFlags(cmd, &o.rpcUser, &o.rpcPassword)
 	for _, flag := range []string{"rpc", "rpc-user", "rpc-password"} {
-		cmdutil.CommandLineOnly(cmd, flag)
+		configfile.CommandLineOnly(cmd, flag)
 	}
 }
 

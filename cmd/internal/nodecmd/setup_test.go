@@ -10,6 +10,7 @@ import (
 
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/configfile"
 	"cairn/cmd/internal/noderun"
 	"cairn/internal/testfile"
 )
@@ -125,7 +126,7 @@ func planOfStart(t *testing.T, args []string) startPlan {
 	var o startOptions
 	cmd := &cobra.Command{Use: "start"}
 	new(nodeFlags).add(cmd)
-	cmdtest.Tree(cmdutil.Group("node", "", cmdutil.WithParentSection(cmd)))
+	cmdtest.Tree(cmdutil.Group("node", "", configfile.WithParentSection(cmd)))
 	env, names := configured(t, cmd, args)
 	request, n, err := o.prepare(env, names)
 	if err != nil {

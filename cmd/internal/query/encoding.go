@@ -9,13 +9,14 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/configfile"
 	"cairn/rpc"
 )
 
 // addBytesFlag adds --bytes to a command.
 func addBytesFlag(cmd *cobra.Command, bytes *bool) {
 	cmd.Flags().BoolVar(bytes, "bytes", false, "print the encoding field by field")
-	cmdutil.CommandLineOnly(cmd, "bytes")
+	configfile.CommandLineOnly(cmd, "bytes")
 }
 
 // encoding is the result of --bytes. Its fields, joined in order, are the block or transaction.

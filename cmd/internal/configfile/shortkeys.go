@@ -1,13 +1,12 @@
-package cmdutil
+package configfile
 
 import (
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
-
-	"cairn/cmd/internal/target"
 )
 
 // shortKey describes a key without a section, such as nodes or CAIRN_NODES, whose name has several meanings as a flag.
@@ -36,20 +35,15 @@ var shortKeys = map[string]shortKey{
 // OwnsShortKey reports whether a flag's name, as a key without a section, has the meaning that it has for the command.
 func OwnsShortKey(cmd *cobra.Command, f *pflag.Flag) bool {
 	key, ambiguous := shortKeys[f.Name]
-	return !ambiguous || slices.Contains(key.owners, section(cmd))
+	return !ambiguous || slices.Contains(key.owners, Section(cmd))
 }
 
-// borrowShortKey sets a flag from a short key that has another meaning, and reports whether it did. Up to version
-// 0.5.0, such a key set every flag of its name, so a value that worked then must keep working. Other values are
-// ignored.
-func borrowShortKey(f *pflag.Flag, value any, from target.Source) bool {
+// OwnerOf returns the command, such as "lab up", for which the name of a flag with several meanings is meant.
+func OwnerOf(f *pflag.Flag) string { return strings.ReplaceAll(shortKeys[f.Name].owners[0], "-", " ") }
+
+// IsOnlyForOwner reports whether a short key's value makes no sense for a flag that does not own the key.
+func IsOnlyForOwner(f *pflag.Flag, value any) bool {
 	text, isText := value.(string)
-	if theirs := shortKeys[f.Name].theirs; theirs != nil && (!isText || theirs.MatchString(text)) {
-		return false
-	}
-	if set(f, value, from) != nil {
-		_ = f.Value.Set(f.DefValue) // pflag stores 0 for a number that it cannot parse
-		return false
-	}
-	return true
+	theirs := shortKeys[f.Name].theirs
+	return theirs != nil && (!isText || theirs.MatchString(text))
 }

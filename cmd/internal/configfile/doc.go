@@ -1,0 +1,6 @@
+// Package configfile reads cairn.toml, and writes the file with which users begin.
+//
+// Each flag has two keys: its name, which is for all commands, and the name in its command's section, such as
+// wait.nodes. keys.go derives them from the command tree, file.go finds them in a file, and template.go lists them.
+// Package cmdutil chooses the file, and gives its values to the flags.
+package configfile

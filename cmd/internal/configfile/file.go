@@ -1,0 +1,136 @@
+package configfile
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/pelletier/go-toml/v2"
+
+	"cairn/spelling"
+)
+
+// A File is a config file with valid syntax.
+type File struct {
+	Path string
+
+	text        string
+	values      map[string]any // by key, such as wait.nodes
+	definitions []definition
+}
+
+// Parse parses the text of a config file. Its errors name the path and the line.
+func Parse(path, text string) (*File, error) {
+	definitions, err := findDefinitions(text)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", path, err)
+	}
+	f := &File{Path: path, text: text, values: map[string]any{}, definitions: definitions}
+	var table map[string]any
+	if err := toml.Unmarshal([]byte(text), &table); err != nil {
+		return nil, f.explain(err)
+	}
+	f.flatten(table, "")
+	return f, nil
+}
+
+// flatten adds the values of a section and its subsections. An empty section is added as if it were a value.
+func (f *File) flatten(table map[string]any, section string) {
+	for key, value := range table {
+		if inner, ok := value.(map[string]any); ok && len(inner) > 0 {
+			f.flatten(inner, section+key+".")
+		} else {
+			f.values[section+key] = value
+		}
+	}
+}
+
+// Value returns the value of a key, or nil if the file does not set it. A section is no value: `cairn send` has a flag
+// named wait, and [wait] is the section of `cairn wait`.
+func (f *File) Value(key string) any {
+	if _, isSection := f.values[key].(map[string]any); isSection {
+		return nil
+	}
+	return f.values[key]
+}
+
+// Where returns the path and the line of a key, for a message.
+func (f *File) Where(key string) string {
+	return fmt.Sprintf("%s, line %d", f.Path, f.line(f.definitionOf(key)))
+}
+
+// explain says why the file is not valid TOML, and on which line.
+func (f *File) explain(err error) error {
+	invalid, hasPosition := errors.AsType[*toml.DecodeError](err)
+	if !hasPosition {
+		return fmt.Errorf("%s: %w", f.Path, err)
+	}
+	row, column := invalid.Position()
+	first, second, isConflict := f.conflictOn(row)
+	at := fmt.Sprintf("%s, line %d", f.Path, row)
+	switch {
+	case !isConflict:
+		return fmt.Errorf("%s, column %d: %w: write KEY = VALUE, with strings in quotes", at, column, err)
+	case first.isHeader && second.isHeader:
+		return fmt.Errorf("%s: [%s] is already defined on line %d: merge the two sections", at, second.key, f.line(first))
+	case second.isHeader && first.key != second.key:
+		return fmt.Errorf("%s: [%s] is already defined on line %d, by %s: write all its keys in one of the two forms",
+			at, second.key, f.line(first), first.key)
+	case second.isHeader:
+		return fmt.Errorf("%s: [%s] is already defined on line %d, as a key: put that key in its command's section",
+			at, second.key, f.line(first))
+	case first.key == second.key:
+		return fmt.Errorf("%s: %s is already set on line %d: remove one of the two", at, second.key, f.line(first))
+	}
+	return fmt.Errorf("%s: %s conflicts with %s on line %d: write the shorter key with its command, as in send.wait",
+		at, second.key, first.key, f.line(first))
+}
+
+// CheckKeys returns an error if the file has a key other than the known ones. Such a key is probably a typo, so it must
+// not be ignored. An empty section sets nothing, and may be that of a later version's command.
+func (f *File) CheckKeys(known []string) error {
+	for _, key := range slices.Sorted(maps.Keys(f.values)) {
+		if f.Value(key) != nil && !slices.Contains(known, key) {
+			return fmt.Errorf("%s: unknown key %q%s", f.Where(key), key, f.adviseOn(key, known))
+		}
+	}
+	return nil
+}
+
+// adviseOn says how to correct an unknown key.
+func (f *File) adviseOn(key string, known []string) string {
+	section, name := "", key
+	if i := strings.LastIndex(key, "."); i >= 0 {
+		section, name = key[:i], key[i+1:]
+	}
+	isSection := slices.ContainsFunc(known, func(k string) bool { return strings.HasPrefix(k, section+".") })
+	isMisplaced, similar := slices.Contains(known, name) && section != "", similarKeys(key, known)
+	header := slices.IndexFunc(f.definitions, func(d definition) bool { return d.isHeader })
+	switch {
+	case !isMisplaced && similar == nil:
+		return ": correct or delete that line; `cairn help settings` explains the keys"
+	case !isMisplaced, !isSection && similar != nil:
+		return fmt.Sprintf(" (did you mean %s?)", strings.Join(similar, " or "))
+	case header >= 0 && f.definitions[header].offset < f.definitionOf(key).offset:
+		return fmt.Sprintf(": %s does not belong in [%s]: move it above line %d, where the first section begins",
+			name, section, f.line(f.definitions[header]))
+	}
+	return fmt.Sprintf(" (did you mean %s?)", name)
+}
+
+// similarKeys returns the known keys that begin with a word, or are spelt similarly.
+func similarKeys(word string, known []string) (similar []string) {
+	const typoDistance = 2
+	word = strings.ToLower(word)
+	for _, key := range known {
+		if len(word) > len(key)+typoDistance {
+			continue // a word from a file may be huge
+		}
+		if strings.HasPrefix(key, word) || spelling.Distance(word, key) <= typoDistance {
+			similar = append(similar, key)
+		}
+	}
+	return similar
+}

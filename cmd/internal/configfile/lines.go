@@ -1,0 +1,101 @@
+package configfile
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/pelletier/go-toml/v2/unstable"
+)
+
+// maxKeys limits the keys and sections of a file, because the decoder compares each with all earlier ones. The program
+// has far fewer settings.
+const maxKeys = 5000
+
+// maxKeyLength limits a key together with its section, whose name is repeated for each of its keys.
+const maxKeyLength = 1000
+
+// A definition is a line that sets a key, or begins a section.
+type definition struct {
+	key      string // with its section, as in wait.nodes
+	isHeader bool
+	offset   int // in the file's text
+}
+
+// findDefinitions returns the definitions before the first syntax error, unless the text has too many keys.
+func findDefinitions(text string) (definitions []definition, err error) {
+	var parser unstable.Parser
+	parser.Reset([]byte(text))
+	section := ""
+	for keys := 0; parser.NextExpression(); {
+		expression := parser.Expression()
+		keys += countKeys(expression)
+		if keys > maxKeys {
+			return nil, fmt.Errorf("it has more than %d keys: check that it is the right file", maxKeys)
+		}
+		d := readDefinition(expression)
+		if len(section)+len(d.key) > maxKeyLength {
+			return nil, fmt.Errorf("line %d has a key of more than %d bytes: check that it is the right file",
+				1+strings.Count(text[:d.offset], "\n"), maxKeyLength)
+		}
+		if d.isHeader {
+			section = d.key + "."
+		} else {
+			d.key = section + d.key
+		}
+		definitions = append(definitions, d)
+	}
+	return definitions, nil
+}
+
+func readDefinition(expression *unstable.Node) definition {
+	d := definition{isHeader: expression.Kind != unstable.KeyValue}
+	var parts []string
+	for key := expression.Key(); key.Next(); {
+		parts, d.offset = append(parts, string(key.Node().Data)), int(key.Node().Raw.Offset)
+	}
+	d.key = strings.Join(parts, ".")
+	return d
+}
+
+func countKeys(node *unstable.Node) (keys int) {
+	if node.Kind == unstable.Key {
+		return 1
+	}
+	for children := node.Children(); children.Next(); {
+		keys += countKeys(children.Node())
+	}
+	return keys
+}
+
+func (f *File) line(d definition) int { return 1 + strings.Count(f.text[:d.offset], "\n") }
+
+// contains reports whether a key is the definition's own, or below it.
+func (d definition) contains(key string) bool {
+	return key == d.key || strings.HasPrefix(key, d.key+".")
+}
+
+// definitionOf returns the line that sets a key, perhaps as a part of an inline table.
+func (f *File) definitionOf(key string) (found definition) {
+	for _, d := range f.definitions {
+		if d.contains(key) && len(d.key) > len(found.key) {
+			found = d
+		}
+	}
+	return found
+}
+
+// conflictOn returns the definition on a line, and an earlier one that excludes it. The decoder reports only the later.
+func (f *File) conflictOn(line int) (first, second definition, isConflict bool) {
+	i, isDefinition := slices.BinarySearchFunc(f.definitions, line, func(d definition, line int) int { return f.line(d) - line })
+	if !isDefinition {
+		return first, second, false
+	}
+	second = f.definitions[i]
+	for _, d := range f.definitions[:i] {
+		if second.contains(d.key) || !d.isHeader && d.contains(second.key) {
+			return d, second, true
+		}
+	}
+	return first, second, false
+}
