@@ -163,7 +163,7 @@ func (d Draft) Discard() error {
 	}
 	places, err := firstNodes(p)
 	for _, place := range places {
-		if n := At(place); n.IsOn(p) && !n.IsRunning() && !n.hasDatabase() {
+		if n := At(place); n.IsOn(p) && !n.IsRunning() && !n.HasDatabase() {
 			err = errors.Join(err, removeAll(place))
 		}
 	}

@@ -87,7 +87,8 @@ func (n Node) String() string {
 // Is reports whether dir is the node's data directory.
 func (n Node) Is(dir string) bool { return SameFile(n.Dir, dir) }
 
-func (n Node) hasDatabase() bool { return exists(filepath.Join(n.Dir, "chain")) }
+// HasDatabase reports whether the node has a chain.
+func (n Node) HasDatabase() bool { return exists(filepath.Join(n.Dir, "chain")) }
 
 // IsRunning reports whether a process holds the node's data directory. It may still be starting.
 func (n Node) IsRunning() bool {

@@ -33,7 +33,7 @@ func (n Node) Original() *chain.Params {
 
 // MayChangeRules reports whether the Original may replace the node's copy of the rules, which binds only while the node
 // has a chain.
-func (n Node) MayChangeRules() bool { return !n.hasDatabase() && n.Original() != nil }
+func (n Node) MayChangeRules() bool { return !n.HasDatabase() && n.Original() != nil }
 
 // TakesCurrentRules reports whether the next start replaces the node's copy of the rules by the Original. A node that
 // only an earlier version has started keeps its copy, because it may have had a --network-file.

@@ -11,7 +11,6 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/noderun"
-	"cairn/cmd/internal/target"
 	"cairn/internal/datadir"
 )
 
@@ -113,8 +112,17 @@ func (r resolver) reportChangedRules(s noderun.Setup) {
 		r.log.Warn(fmt.Sprintf("%v has no chain, and so takes the changed rules of %s: %s", n, original.Name, change))
 	default:
 		r.log.Warn(fmt.Sprintf("%v keeps the old rules, although those of %s have changed: %s; %s",
-			n, original.Name, change, target.NewRulesAdvice(n)))
+			n, original.Name, change, newRulesAdvice(n)))
 	}
+}
+
+// newRulesAdvice says how a node with a chain gets the changed rules of its network.
+func newRulesAdvice(n localnode.Node) string {
+	if n.Params.Validators != nil { // their votes would still name the deleted blocks
+		return "a network with validators cannot start over, so undo that change, or create another network"
+	}
+	return fmt.Sprintf("to delete its chain, and start it with the new rules, run `%s`, then `%s`, and then `%s --network %s`",
+		cmdutil.NodeCommand("stop", n), cmdutil.NodeCommand("reset", n), cmdutil.NodeCommand("start", n), n.Params.Name)
 }
 
 // othersOf returns the user's other nodes on the node's network.

@@ -46,12 +46,54 @@ func TestCopyOfRulesBindsOnlyWithChain(t *testing.T) {
 				return
 			}
 			if c.hasChain {
-				run("node", "start", "kim", "--network", c.network).Expect(t, cmdutil.ExitFailure, "maturity was 77", "`cairn node reset kim`")
+				plan = planOfStart(t, []string{"kim", "--network", c.network})
+				s, warnings, err := setupOf(t, plan.args()[1:]...)
+				if err != nil || s.Params.Maturity != 77 || !strings.Contains(warnings, "`cairn node reset kim`") {
+					t.Fatalf("with its network's name, it starts with %+v, and warns %q: %v", s.Params, warnings, err)
+				}
 			}
 			run("node", "reset", "kim", "--yes").Expect(t, cmdutil.ExitOK)
 			plan = planOfStart(t, []string{"kim", "--network", c.network})
 			if s, _, err := setupOf(t, plan.args()[1:]...); err != nil || s.Params.Maturity == 77 {
 				t.Errorf("the cure has not helped: %v", err)
+			}
+		})
+	}
+}
+
+func TestNameOfNetworkSelectsNodeAndNotItsRules(t *testing.T) {
+	edited := func(change func(*chain.Params)) *chain.Params {
+		p := *chain.Regtest()
+		change(&p)
+		return &p
+	}
+	oldRules := edited(func(p *chain.Params) { p.Maturity, p.Prefix = 77, "old" })
+	for _, c := range []struct {
+		name       string
+		held       *chain.Params
+		hasChain   bool
+		flag, want string
+	}{
+		{"edited", oldRules, true, "--network=regtest", "old1"},
+		{"file", oldRules, true, "--network-file=network.json", "made under other rules"},
+		{"no chain", oldRules, false, "--network=regtest", "made under other rules"},
+		{"other name", edited(func(p *chain.Params) { p.Name = "club" }), true, "--network=regtest", "name was club"},
+		{"other genesis", edited(func(p *chain.Params) { p.Genesis = chain.Dev().Genesis }), true, "--network=regtest", "with genesis"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			run := cmdtest.InEmptyHome(t)
+			n := stoppedNode(t, ".cairn/regtest", c.held, localnode.Start{Rules: localnode.RulesFromFile})
+			if err := localnode.RecordNetwork(".", chain.Regtest()); err != nil {
+				t.Fatal(err)
+			}
+			if c.hasChain {
+				if err := os.Mkdir(filepath.Join(n.Dir, "chain"), 0o700); err != nil {
+					t.Fatal(err)
+				}
+			}
+			r := run("wallet", "create", "--no-passphrase", c.flag)
+			if !strings.Contains(r.Out+r.Err, c.want) || (r.Code == cmdutil.ExitOK) != (c.name == "edited") {
+				t.Errorf("exit code %d: %s%s", r.Code, r.Out, r.Err)
 			}
 		})
 	}

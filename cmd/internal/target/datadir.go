@@ -61,7 +61,7 @@ func (t Target) Params() (*chain.Params, error) {
 	if n.Params.Name != asked.Name && dirDecides {
 		return n.NextRules(), nil
 	}
-	return asked, checkRules(dir, n, asked)
+	return t.rulesOf(dir, n, asked)
 }
 
 // SelectedFile returns the path of the file that NamedNetwork reads, or "" if a name selects the network.

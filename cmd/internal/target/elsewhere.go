@@ -73,13 +73,16 @@ func (t Target) FlagsFor(n localnode.Node) string {
 	return NodeFlags(n)
 }
 
-// isSelectedByName reports whether the name of a node's network means the rules with which the node runs.
+// isSelectedByName reports whether commands accept the name of a node's network for that node.
 func isSelectedByName(n localnode.Node) bool {
 	if n.Params == nil {
 		return false
 	}
 	p, err := localnode.Network(n.Params.Name)
-	return err == nil && checkRules(n.Dir, n, p) == nil
+	if err == nil {
+		_, err = Target{}.rulesOf(n.Dir, n, p)
+	}
+	return err == nil
 }
 
 // Describe returns a node's name with that of its network.
