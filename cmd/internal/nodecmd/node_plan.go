@@ -50,6 +50,7 @@ func (r startRequest) plan(n localnode.Node) (startPlan, error) {
 		plan.newWallet, plan.warnings = forTesting(p), warnOfNamesake(n)
 		plan.flags, err = r.flagsWithName(n), r.checkName(n)
 		plan.addDefaultPeer(r.env, p)
+		plan.warnOfLeftClass(r.env)
 	default:
 		if !n.Last.Password && r.env.Origin("rpc-password") == cmdutil.FromEnvironment { // it is meant for another node
 			plan.password = ""

@@ -14,6 +14,15 @@ import (
 // restartPlan returns the flags with which `cairn node restart` would start home, or its error.
 func restartPlan(t *testing.T, args string) string {
 	t.Helper()
+	plan, err := planOfRestart(t, args)
+	if err != nil {
+		return err.Error()
+	}
+	return flagWords(plan.flags) + cmdutil.Unless(plan.password == "", " and a password")
+}
+
+func planOfRestart(t *testing.T, args string) (startPlan, error) {
+	t.Helper()
 	var o restartOptions
 	cmd := o.command()
 	cmdtest.Tree(cmdutil.Group("node", "", cmd))
@@ -28,11 +37,7 @@ func restartPlan(t *testing.T, args string) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	plan, err := o.planRestart(request, n)
-	if err != nil {
-		return err.Error()
-	}
-	return flagWords(plan.flags) + cmdutil.Unless(plan.password == "", " and a password")
+	return o.planRestart(request, n)
 }
 
 func TestRestartChangesOnlyGivenFlags(t *testing.T) {

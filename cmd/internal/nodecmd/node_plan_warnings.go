@@ -1,0 +1,52 @@
+package nodecmd
+
+import (
+	"fmt"
+	"slices"
+
+	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/localnode"
+)
+
+// warnOfLeftClass warns if the user's flags replace --join or --invite, without which the node leaves its class.
+func (plan *startPlan) warnOfLeftClass(env *cmdutil.Env) {
+	n, lost := plan.node, localnode.Flags{}
+	had, settings := localnode.RoleOf(n.Last.Flags), env.SettingsOfNode(n, plan.flags)
+	if had.Join != "" && plan.flags["join"] == nil && localnode.RoleOf(settings).Join == "" {
+		lost["join"] = n.Last.Flags["join"]
+	}
+	if had.Invites && plan.flags["invite"] == nil && !localnode.RoleOf(settings).Invites {
+		lost["invite"] = n.Last.Flags["invite"]
+	}
+	if len(lost) > 0 {
+		plan.warnings = append(plan.warnings, fmt.Sprintf("new flags replace all old ones, so %v has left its class: `%s` brings it back",
+			n, restartCommand(n, lost)))
+	}
+}
+
+// warnOfKeptSettings warns if the environment or the config file still sets what --without names.
+func (o *restartOptions) warnOfKeptSettings(env *cmdutil.Env, plan *startPlan) {
+	inFile, where := env.FileSettingsOfNode(plan.node, plan.flags)
+	for _, word := range o.without {
+		flag, value, hasValue := parseWithout(word)
+		isKept := func(values []string) bool {
+			if hasValue {
+				return slices.Contains(values, value)
+			}
+			return slices.ContainsFunc(values, func(v string) bool { return !isDefaultValue(flag, v) })
+		}
+		switch {
+		case env.Origin(flag) == cmdutil.FromEnvironment && isKept(plan.flags[flag]):
+			plan.warnings = append(plan.warnings, fmt.Sprintf("--without %s has no effect, because %s sets it: unset that variable, "+
+				"and repeat this command", word, env.Setter(flag)))
+		case plan.flags[flag] == nil && isKept(inFile[flag]):
+			plan.warnings = append(plan.warnings, fmt.Sprintf("--without %s has no effect, because %s sets it: remove it there, and run `%s`",
+				word, where[flag], cmdutil.NodeCommand("restart", plan.node)))
+		}
+	}
+}
+
+func isDefaultValue(flag, value string) bool {
+	f := flagDefinitions().Lookup(flag)
+	return value == "" || f != nil && f.DefValue == value
+}

@@ -1,0 +1,71 @@
+package nodecmd
+
+import (
+	"net/netip"
+	"strings"
+	"testing"
+
+	"cairn/chain"
+	"cairn/cmd/internal/cmdtest"
+	"cairn/cmd/internal/localnode"
+	"cairn/internal/testfile"
+)
+
+// expectWarning fails the test unless a plan has one warning, which contains a text. For "", it must have none.
+func expectWarning(t *testing.T, plan startPlan, want string) {
+	t.Helper()
+	if want == "" && plan.warnings != nil || want != "" && (len(plan.warnings) != 1 || !strings.Contains(plan.warnings[0], want)) {
+		t.Errorf("warns %q, want %q", plan.warnings, want)
+	}
+}
+
+func TestStartWarnsIfItDropsJoinOrInvite(t *testing.T) {
+	code := joinCode{networkByte(chain.Dev()), netip.MustParseAddrPort("192.0.2.1:29421")}.String()
+	student, teacher := localnode.Flags{"join": {code}}, localnode.Flags{"invite": {"true"}}
+	for _, c := range []struct {
+		last             localnode.Flags
+		file, args, want string
+	}{
+		{student, "", "--mine", "`cairn node restart home --join " + code + "`"},
+		{teacher, "", "--mine", "`cairn node restart home --invite`"},
+		{student, "", "", ""},
+		{student, "", "--mine --join " + code, ""},
+		{teacher, "", "--invite=false", ""},
+		{teacher, "invite = true", "--mine", ""},
+		{localnode.Flags{"invite": {"false"}}, "", "--mine", ""},
+	} {
+		t.Run(c.file+c.args, func(t *testing.T) {
+			cmdtest.InEmptyHome(t)
+			stoppedNode(t, ".cairn/dev", chain.Dev(), localnode.Start{Flags: c.last})
+			testfile.Write(t, ".cairn/dev/cairn.toml", c.file)
+			expectWarning(t, planOfStart(t, strings.Fields(c.args)), c.want)
+		})
+	}
+}
+
+func TestRestartWarnsIfWithoutHasNoEffect(t *testing.T) {
+	for _, c := range []struct{ file, env, args, want string }{
+		{"\ninvite = true", "", "--without invite", "cairn.toml, line 2 sets it"},
+		{"node.mine = true", "", "--without mine", "cairn.toml, line 1 sets it"},
+		{"peer = ['ben', 'cat']", "", "--without peer", "cairn.toml, line 1 sets it"},
+		{"label = ['a=b']", "", "--without label=a=b", "cairn.toml, line 1 sets it"},
+		{"", "MINE=true", "--without mine", "CAIRN_MINE sets it"},
+		{"", "", "--without mine", ""},
+		{"mine = false", "", "--without mine", ""},
+		{"invite = true", "", "--without mine", ""},
+		{"label = ['a=b']", "", "--without label=c=d", ""},
+		{"nice = 7", "", "--without nice --nice 9", ""},
+	} {
+		t.Run(c.file+c.env+c.args, func(t *testing.T) {
+			cmdtest.InEmptyHome(t)
+			stoppedNode(t, ".cairn/dev", chain.Dev(), localnode.Start{Flags: localnode.Flags{"mine": {"true"}}})
+			testfile.Write(t, ".cairn/dev/cairn.toml", c.file)
+			setVariables(t, c.env)
+			plan, err := planOfRestart(t, c.args)
+			if err != nil {
+				t.Fatal(err)
+			}
+			expectWarning(t, plan, c.want)
+		})
+	}
+}
