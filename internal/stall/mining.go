@@ -52,7 +52,7 @@ func (f Facts) inMining() *Cause {
 	switch {
 	case f.isSettling(), f.hasDepthForVotes():
 		return nil
-	case f.refusesOnlyMiner(h):
+	case f.isStoppedByRefusedBlocks(h):
 		return newCause(MinerPaused, "no block for %s, because the node refuses the blocks of its miner: %s", duration(f.Idle), f.Miner.Refused)
 	case f.OnDemand:
 		return f.awaitedRequest()
@@ -66,8 +66,8 @@ func (f Facts) inMining() *Cause {
 	return f.highDifficulty(h)
 }
 
-// refusesOnlyMiner reports whether the chain has stopped because the node rejects the blocks of its own miner.
-func (f Facts) refusesOnlyMiner(h hashPower) bool {
+// isStoppedByRefusedBlocks reports whether the chain has stopped because the node rejects the blocks of its own miner.
+func (f Facts) isStoppedByRefusedBlocks(h hashPower) bool {
 	othersMine := h.rate > float64(f.Miner.Rate)
 	return f.Miner.Refused != "" && !othersMine && f.Idle >= patience[int64](f, shortIdle, 0)
 }

@@ -100,9 +100,9 @@ func (n networkInfo) print(out io.Writer) {
 		table.Row("", fmt.Sprintf("%s for block %d", inCRN(n.NextSubsidy), n.Height+1))
 	}
 	if n.DustFrom < n.RewardsEnd {
-		table.Row("", "not worth a fee from "+n.when(n.DustFrom))
+		table.Row("", "not worth a fee from "+n.heightWithTime(n.DustFrom))
 	}
-	table.Row("", "ends at "+n.when(n.RewardsEnd))
+	table.Row("", "ends at "+n.heightWithTime(n.RewardsEnd))
 	if n.Premine > 0 {
 		table.Row("premine", fmt.Sprintf("%s, spendable after %s", inCRN(n.Premine), blocks(n.Maturity)))
 	}
@@ -130,8 +130,8 @@ func (n networkInfo) pace() string {
 	return fmt.Sprintf("every %d s", n.Spacing)
 }
 
-// when names a height, and the time that the chain needs from its start to reach it.
-func (n networkInfo) when(height uint64) string {
+// heightWithTime names a height, and the time that the chain needs from its start to reach it.
+func (n networkInfo) heightWithTime(height uint64) string {
 	if n.Spacing == 0 {
 		return fmt.Sprintf("block %d", height)
 	}

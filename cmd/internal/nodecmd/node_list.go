@@ -48,7 +48,8 @@ type nodeState struct {
 
 func nodeListCommand() *cobra.Command {
 	return &cobra.Command{
-		Use: "list", Short: "List your nodes", Args: cmdutil.ExactArgs(), RunE: cmdutil.RunE(listNodes),
+		Use: "list", Short: "List your nodes", Args: cmdutil.ExactArgs(),
+		PersistentPreRunE: configureToList, RunE: cmdutil.RunE(listNodes),
 		Long: "Lists the nodes that you have started on this computer, and those of the running lab. A\n" +
 			"node is running, stopped, killed (by a signal, a crash or a power failure; it starts as\n" +
 			"usual), or busy: a process holds its folder, but does not answer. If computers share\n" +
@@ -62,8 +63,9 @@ func listNodes(env *cmdutil.Env, _ []string) error {
 	if err != nil {
 		return err
 	}
+	warnOfBrokenConfigs(env, nodes)
 	states := fetchStates(env, nodes)
-	return env.Show(states, func(out io.Writer) { printStates(out, states, firstStart(env)) })
+	return env.Show(states, func(out io.Writer) { printStates(out, states, firstNodeCommand(env)) })
 }
 
 // fetchStates queries nodes concurrently, so that the timeouts of suspended ones do not add up.
@@ -110,8 +112,8 @@ func fetchState(env *cmdutil.Env, n localnode.Node) nodeState {
 	return s
 }
 
-// firstStart returns the command for a user who has no nodes on the network of the command line.
-func firstStart(env *cmdutil.Env) string {
+// firstNodeCommand returns the command that starts the first node on the network that the command line names.
+func firstNodeCommand(env *cmdutil.Env) string {
 	return "cairn node start --mine" + env.Target().NetworkFlags()
 }
 

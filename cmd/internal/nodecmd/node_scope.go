@@ -38,7 +38,8 @@ func scopeOf(env *cmdutil.Env) *scope {
 		return s
 	}
 	network := t.Params
-	if t.IsFromEnvironment(t.Network) || t.IsFromEnvironment(t.NetworkFile) { // even beside a folder of another network
+	// If variables select both a network and the folder of a node on another one, the scope is the selected network.
+	if t.IsFromEnvironment(t.Network) || t.IsFromEnvironment(t.NetworkFile) {
 		network = t.NamedNetwork
 	}
 	if s.network, err = network(); err != nil { // a clean-up may already have deleted the network

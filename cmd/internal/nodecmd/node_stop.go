@@ -23,7 +23,8 @@ type stopOptions struct{ nodeSelection }
 func nodeStopCommand() *cobra.Command {
 	var o stopOptions
 	cmd := &cobra.Command{
-		Use: "stop [NAME… | --all]", Short: "Stop nodes", RunE: cmdutil.RunE(o.run),
+		Use: "stop [NAME… | --all]", Short: "Stop nodes",
+		PersistentPreRunE: o.configureToStop, RunE: cmdutil.RunE(o.run),
 		Long: "Stops nodes, also those in another terminal, and returns when their processes have ended.\n" +
 			"Each keeps its chain, wallet and flags for `cairn node start`.",
 		Example: "  cairn node stop ben\n  cairn node stop --all",
@@ -51,6 +52,7 @@ func (o *stopOptions) run(env *cmdutil.Env, names []string) error {
 	if o.all {
 		nodes = environmentScope(env).narrow(env, nodes)
 	}
+	warnOfBrokenConfigs(env, nodes)
 	note := env.Notes()
 	slow := time.AfterFunc(slowNote, func() { note("still stopping …") })
 	defer slow.Stop()
