@@ -108,15 +108,9 @@ func (b networkBackend) classAddresses() classAddresses {
 	c := &b.d.peerNames
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if time.Since(c.at) < time.Second {
-		return c.class
+	if time.Since(c.at) >= time.Second {
+		names := classmate.Class(b.Classmates()).PayeesByAddress()
+		c.class, c.at = classAddresses{names, b.d.offers.Addresses()}, time.Now()
 	}
-	class, offered := classmate.Class(b.Classmates()), map[chain.Address]bool{}
-	for _, n := range class {
-		if a, err := b.d.p.ParseAddress(n.Address); err == nil { // otherwise, the node offers none
-			offered[a] = true
-		}
-	}
-	c.class, c.at = classAddresses{class.PayeesByAddress(), offered}, time.Now()
 	return c.class
 }

@@ -22,7 +22,8 @@ type ClassLister interface {
 
 // OfferLister is an optional interface for a ClassLister. With it, classmates keep their names when they spend change.
 type OfferLister interface {
-	// OfferedAddresses returns the addresses that any node offers, including this one. The caller must not change the map.
+	// OfferedAddresses returns the addresses that nodes offer, including this one and those that have left. The caller
+	// must not change the map.
 	OfferedAddresses() map[chain.Address]bool
 }
 

@@ -47,6 +47,17 @@ func (t *Table) Of(author node.Peer) Offer {
 	return Offer{}
 }
 
+// Addresses returns the addresses of all offers, also of those whose authors have left.
+func (t *Table) Addresses() map[chain.Address]bool {
+	addresses := map[chain.Address]bool{}
+	for _, e := range t.entries {
+		if !e.IsWithdrawal() {
+			addresses[e.Address] = true
+		}
+	}
+	return addresses
+}
+
 // Restate returns the offer that this node must sign and Add, if the table says anything else about it. The address is
 // zero if the node offers none. Peers return the offers of a node's earlier runs, so this also withdraws those, even
 // if its clock has been set back.

@@ -97,6 +97,12 @@ func TestGuideToClassUndoesPaymentOfStudent(t *testing.T) {
 	rosa.awaitOutput("(peer:sam), 10.00000000 CRN", "wallet", "history")
 	expectText(t, teacher.run("tx", e.id), "(peer:rosa)", "(peer:sam)")
 	teacher.run("explain", e.id)
+
+	sam.run("node", "stop")
+	teacher.until("sam has no name", func() bool { return !strings.Contains(teacher.run("tx", e.id), "(peer:sam)") })
+	if n := strings.Count(teacher.run("tx", e.id), "(peer:rosa)"); n != 2 {
+		t.Errorf("after sam has left, %d of rosa's two addresses have her name", n)
+	}
 	e.typeUpTo("mine start")
 }
 

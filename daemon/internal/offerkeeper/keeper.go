@@ -64,6 +64,12 @@ func (k *Keeper) HasOffers() (known bool) {
 	return known
 }
 
+// Addresses returns the addresses of all known offers.
+func (k *Keeper) Addresses() (addresses map[chain.Address]bool) {
+	k.with(func(t *offer.Table) { addresses = t.Addresses() })
+	return addresses
+}
+
 // Tick renews this node's offer if it has changed, and starts to send each peer the offers that it lacks.
 func (k *Keeper) Tick() {
 	k.restate()
