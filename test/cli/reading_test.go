@@ -3,6 +3,7 @@
 package cli_test
 
 import (
+	"context"
 	"fmt"
 	"os"
 	"regexp"
@@ -47,7 +48,7 @@ func TestReadingPageChangesRulesOnRealNodes(t *testing.T) {
 		_, section, _ := strings.Cut(strings.ReplaceAll(text, " examples/rules/full-reward.patch", ""), "### A doubling")
 		steps, r := transcript(t, section), newRuleChanger(t, program)
 		overtakes := slices.IndexFunc(steps, func(s step) bool { return strings.Contains(s.command, "generate 6 --node old") })
-		r.follow(append(steps[:overtakes+1], step{"bin/cairn status --node new", "…\nheight 15\n…\n"}))
+		r.follow(append(steps[:overtakes+1], step{"bin/cairn rpc waitforblockheight 15 --node new", "…\n"}))
 	})
 }
 
@@ -77,7 +78,6 @@ func (r *ruleChanger) followSection(steps []step) {
 func (r *ruleChanger) follow(steps []step) {
 	for _, s := range steps {
 		switch words := strings.Fields(s.command); {
-		case words[0] == "sleep": // queries are repeated instead
 		case strings.HasPrefix(s.command, "git apply -R "):
 			r.applied = slices.DeleteFunc(r.applied, func(patch string) bool { return slices.Contains(words, patch) })
 		case strings.HasPrefix(s.command, "git apply "):
@@ -92,21 +92,19 @@ func (r *ruleChanger) follow(steps []step) {
 	}
 }
 
-// enter types a command, and repeats a query until it prints what the page shows. Only a command for which the page
-// shows an error may fail.
+// enter types a command once and without a pause, as pasting the page does, so the page itself must wait for each result.
+// Only a command for which the page shows an error may fail.
 func (r *ruleChanger) enter(s step) {
-	var result testproc.Result
-	defer func() { r.Logf("\n$ %s\n%s", s.command, result.Out) }()
-	r.until("`"+s.command+"` prints:\n"+s.output, func() bool {
-		shell := testproc.Command(r.Context(), r.home, "sh", "-c", "exec 2>&1; "+s.command)
-		shell.Dir = r.home
-		result = testproc.Try(r, shell)
-		asShown := hasText(result.Out, s.output) && (result.Code != 0) == strings.HasPrefix(s.output, "cairn: ")
-		if !asShown && !queries.MatchString(strings.TrimPrefix(s.command, "bin/")) {
-			r.Fatalf("`%s` exits with %d, and the page shows:\n%s", s.command, result.Code, s.output)
-		}
-		return asShown
-	})
+	ctx, cancel := context.WithTimeout(r.Context(), testproc.Patience)
+	defer cancel()
+	shell := testproc.Command(ctx, r.home, "sh", "-c", "exec 2>&1; "+s.command)
+	shell.Dir = r.home
+	shell.WaitDelay = testproc.Patience // a command that outlives the killed shell keeps its output open
+	result := testproc.Try(r, shell)
+	r.Logf("\n$ %s\n%s", s.command, result.Out)
+	if !hasText(result.Out, s.output) || (result.Code != 0) != strings.HasPrefix(s.output, "cairn: ") {
+		r.Fatalf("`%s` exits with %d, and the page shows:\n%s", s.command, result.Code, s.output)
+	}
 	if strings.Contains(s.command, "network new fork") {
 		r.useFreePorts(r.path(".cairn", "networks", "fork.json"))
 	}

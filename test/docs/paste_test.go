@@ -29,6 +29,18 @@ func TestCommandBlocksHaveNoComments(t *testing.T) {
 	}
 }
 
+// pause matches a line that only sleeps, unlike a loop that sleeps between two tries.
+var pause = regexp.MustCompile(`(?m)^(\$ )?sleep .*$`)
+
+// No pause is long enough on every computer.
+func TestCommandBlocksDoNotSleep(t *testing.T) {
+	for name, text := range documents(t) {
+		for _, line := range pause.FindAllString(text, -1) {
+			t.Errorf("%s: wait for the result instead of `%s`", name, line)
+		}
+	}
+}
+
 var export = regexp.MustCompile(`(?m)^(?:\$ )?export (CAIRN_\w+)=`)
 
 // A variable that stays set sends the reader's later commands to another network. The nodes must stop first, because
