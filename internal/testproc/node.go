@@ -53,15 +53,9 @@ type Host interface {
 // RunOn makes the node run on a host, and sends its RPC calls there.
 func (n *Node) RunOn(h Host) { n.spawn, n.transport.DialContext = h.Start, h.DialContext }
 
-// ReservePorts gives the node two free ports for all its starts. It holds the same UDP ports until the test ends, so
-// that lab.FreePorts in other processes skips them while the node is stopped.
+// ReservePorts gives the node two free ports for all its starts.
 func (n *Node) ReservePorts(freePort func(testing.TB) string) {
 	n.Port, n.RPC = freePort(n.T), "127.0.0.1:"+freePort(n.T)
-	for _, address := range []string{"127.0.0.1:" + n.Port, n.RPC} {
-		if held, err := net.ListenPacket("udp", address); err == nil { // the node needs only TCP
-			n.T.Cleanup(func() { _ = held.Close() })
-		}
-	}
 }
 
 // String returns the name of the data directory.

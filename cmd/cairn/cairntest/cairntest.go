@@ -3,17 +3,20 @@ package cairntest
 
 import (
 	"fmt"
+	"math/rand/v2"
+	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"runtime"
 	"strconv"
 	"sync"
+	"syscall"
 	"testing"
 
 	"cairn/cmd/internal/mmaphook"
+	"cairn/internal/oserr"
 	"cairn/internal/testproc"
-	"cairn/lab"
 )
 
 // workshop is the directory with the built program, or "" before the build.
@@ -57,21 +60,46 @@ func Clean() {
 	}
 }
 
-// given contains all ports that FreePort has returned.
-var given sync.Map
+// FreePort draws from a range below the ports of labs, and below those that operating systems assign. It reserves a
+// port by listening on another one, portCount lower, which the tests in all other processes would need too.
+const firstPort, portCount = 6000, 4000
 
-// FreePort returns a loopback port that is currently free, and a different one in each call.
+// reservations keeps those listeners from being closed by the garbage collector.
+var reservations sync.Map
+
+// FreePort returns a loopback port that is currently free, and a different one in each call. No lab and no other caller
+// gets that port while this process runs. Prefer port 0 unless a peer must know the port beforehand.
 func FreePort(t testing.TB) string {
 	t.Helper()
-	for {
-		ports, err := lab.FreePorts(1)
+	for _, i := range rand.Perm(portCount) {
+		port := firstPort + i
+		reservation, err := net.Listen("tcp", loopback(port-portCount))
 		if err != nil {
-			t.Fatal(err)
+			continue
 		}
-		if _, taken := given.LoadOrStore(ports[0], true); !taken {
-			return strconv.Itoa(ports[0])
+		reservations.Store(port, reservation)
+		if isFree(loopback(port)) {
+			return strconv.Itoa(port)
 		}
 	}
+	t.Fatalf("no port from %d to %d is free", firstPort, firstPort+portCount-1)
+	return ""
+}
+
+func loopback(port int) string { return "127.0.0.1:" + strconv.Itoa(port) }
+
+// isFree reports whether a node can listen on an address with TCP and, where the system has it, with UDP.
+func isFree(address string) bool {
+	tcp, err := net.Listen("tcp", address)
+	if err != nil {
+		return false
+	}
+	defer tcp.Close()
+	udp, err := net.ListenPacket("udp", address)
+	if err != nil {
+		return !oserr.Is(err, syscall.EADDRINUSE) && !oserr.Is(err, syscall.EACCES)
+	}
+	return udp.Close() == nil
 }
 
 // InstallMmapHook calls mmaphook.Install, which packages outside cmd cannot import.
