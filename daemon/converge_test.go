@@ -8,6 +8,7 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
+	"cairn/internal/testenv"
 	"cairn/node"
 	"cairn/p2p"
 	"cairn/rpc"
@@ -63,6 +64,7 @@ func TestDepthIsUnknownForPeerOnUnknownTip(t *testing.T) {
 // Of three persistent peers, one was never connected and one disconnects. Both count as not having the payment,
 // until they are removed.
 func TestOfflinePersistentPeersCountTowardAgreement(t *testing.T) {
+	testenv.SkipIfShort(t)
 	p := chain.Regtest()
 	const nobody = "/ip4/127.0.0.1/tcp/1"
 	b, c := start(t, p), start(t, p)
@@ -95,8 +97,11 @@ func TestOfflinePersistentPeersCountTowardAgreement(t *testing.T) {
 
 	name := c.Backend.Network.Local().ID
 	c.online(false)
-	until(t, "c is gone", func() bool { return len(a.peers()) == 1 })
-	if got, o := a.opinion(tx.ID(), name); got.Counted != 4 || !o.Counted || o.Connected || o.Agent == "" {
+	until(t, "c is gone", func() bool {
+		_, o := a.opinion(tx.ID(), name) // the census hears of it later than the list of peers
+		return len(a.peers()) == 1 && !o.Connected
+	})
+	if got, o := a.opinion(tx.ID(), name); got.Counted != 4 || !o.Counted || o.Agent == "" {
 		t.Errorf("a persistent peer that is down: %+v in %+v", o, got)
 	}
 	for _, addr := range []string{nobody, cfg.Network.Peers[1]} {

@@ -25,6 +25,14 @@ func Need(t testing.TB, facility string, probe error) {
 	}
 }
 
+// SkipIfShort skips a test that is too slow for make test. make test-long runs it.
+func SkipIfShort(t testing.TB) {
+	t.Helper()
+	if testing.Short() {
+		t.Skip("too slow for -short")
+	}
+}
+
 // Root skips the test unless it runs as root. No package can provide that, so make test-long skips it too.
 func Root(t testing.TB) {
 	t.Helper()

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"cairn/chain"
+	"cairn/internal/testenv"
 	"cairn/internal/testfile"
 	"cairn/internal/testproc"
 )
@@ -32,7 +33,7 @@ func (y *typist) listed() map[string]listedNode {
 // fails types a line that must exit with 1, and print these texts.
 func (y *typist) fails(line string, texts ...string) {
 	y.Helper()
-	expectError(y, testproc.Try(y, y.shell(line)), 1, texts...)
+	expectError(y, y.tryLine(line), 1, texts...)
 }
 
 func hasEnded(pid int) bool {
@@ -41,6 +42,7 @@ func hasEnded(pid int) bool {
 }
 
 func TestNodeStartTwiceAtOnceGivesOneNode(t *testing.T) {
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	y := newTypist(newUser(t), chain.Regtest())
 	var starts []*testproc.Process

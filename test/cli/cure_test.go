@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"cairn/internal/testenv"
 	"cairn/internal/testfile"
 	"cairn/internal/testproc"
 	"cairn/rpc"
@@ -113,6 +114,7 @@ func TestAdviceCorrectsWrongOrMissingPeer(t *testing.T) {
 }
 
 func TestSendNamesMissingBlocksAndShowsIDBeforeItWaits(t *testing.T) {
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	u := newUser(t)
 	u.run("wallet", "create", "--no-passphrase", "--data-dir", u.path("ann"))

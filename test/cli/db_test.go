@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"cairn/internal/testenv"
 	"cairn/internal/testfile"
 	"cairn/internal/testproc"
 )
@@ -24,6 +25,7 @@ func (u *user) db(dir, command string, more ...string) testproc.Result {
 
 // The db commands verify, export, import and rebuild a chain. Their errors say what to do.
 func TestDBCommandsVerifyExportImportAndReindex(t *testing.T) {
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	u := newUser(t)
 	dir, other := t.TempDir(), filepath.Join(t.TempDir(), "other")

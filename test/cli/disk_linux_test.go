@@ -109,6 +109,7 @@ func (n *node) fillDiskDuringCompaction(t *testing.T, w *writer, ballast string)
 
 // If the disk is full, a report is not written, an earlier one is kept, and the next one succeeds.
 func TestFullDiskLeavesEarlierReportIntact(t *testing.T) {
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	u, dir := newUser(t), smallDisk(t, "size=8m")
 	ballast, page := filepath.Join(dir, "ballast"), filepath.Join(dir, "run.html")

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"cairn/cmd/cairn/cairntest"
+	"cairn/internal/testenv"
 	"cairn/internal/testfile"
 )
 
@@ -25,6 +26,7 @@ func (u *user) refused(code int, typed string, says ...string) {
 }
 
 func TestErrorsExplainConflictsWithRunningNode(t *testing.T) {
+	testenv.SkipIfShort(t)
 	u := newUser(t)
 	t.Chdir(u.home)
 	n, closed := u.node("one"), "/ip4/127.0.0.1/tcp/"+cairntest.FreePort(t)
@@ -74,6 +76,7 @@ func TestErrorsExplainConflictsWithRunningNode(t *testing.T) {
 
 // A peer of another network is logged only once, however often it connects.
 func TestNodeLogsPeerOfOtherNetworkOnce(t *testing.T) {
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	u := newUser(t)
 	dev, stranger := u.newNode(u.path("dev")), u.node(u.path("one")).address()

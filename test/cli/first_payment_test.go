@@ -15,6 +15,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/cairn/cairntest"
+	"cairn/internal/testenv"
 	"cairn/internal/testfile"
 	"cairn/internal/testproc"
 	"cairn/wallet"
@@ -45,6 +46,16 @@ func (y *typist) shell(line string) *exec.Cmd {
 	return c
 }
 
+// tryLine types a line that may fail. Like try, it lets a wait last until the node has answered.
+func (y *typist) tryLine(line string) (r testproc.Result) {
+	y.Helper()
+	testproc.UntilAnswered(strings.Split(line, " "), func(words []string) string {
+		r = testproc.Try(y, y.shell(strings.Join(words, " ")))
+		return r.Out
+	})
+	return r
+}
+
 var foregroundNode = regexp.MustCompile(`^cairn node( --|$)`)
 
 var logLine = regexp.MustCompile(`(?m)^time=.*\n`)
@@ -69,7 +80,7 @@ func (y *typist) enter(line string) string {
 		testproc.Background(y, y.shell(line)).AwaitOutput("height ")
 		return ""
 	}
-	r := testproc.Try(y, y.shell(line))
+	r := y.tryLine(line)
 	if r.Code != 0 {
 		y.Fatalf("%s: exit %d\n%s%s", line, r.Code, r.Out, r.Err)
 	}
@@ -101,6 +112,7 @@ func TestForegroundNodesLeadToWatchedPaymentInAnyOrder(t *testing.T) {
 
 // Every flag that takes an address accepts the same forms.
 func TestAddressFlagsAcceptTheSameForms(t *testing.T) {
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	u := newUser(t)
 	first := u.node(u.path("first"))

@@ -3,8 +3,6 @@
 package cli_test
 
 import (
-	"encoding/json"
-	"fmt"
 	"regexp"
 	"slices"
 	"strconv"
@@ -34,8 +32,8 @@ var (
 // follow types a transcript. A command may fail only if the next one asks for its exit code.
 func (r *reader) follow(steps []step) {
 	for i, s := range steps {
-		if s.command == "cairn peers on --node ben" {
-			r.awaitHeavierBranch("ben")
+		if flags, reconnects := strings.CutPrefix(s.command, "cairn peers on"); reconnects {
+			r.decideFork(flags)
 		}
 		line := strings.NewReplacer(append(r.ids, "29421", r.port)...).Replace(s.command)
 		output := r.typeUntilSettled(line, s.output)
@@ -56,20 +54,21 @@ func (r *reader) follow(steps []step) {
 	}
 }
 
-// awaitHeavierBranch waits until a node that is cut off has more work than home, and will keep its lead. On a busy
-// computer, all cores are no faster than home's throttled miner, so that miner stops first.
-func (r *reader) awaitHeavierBranch(node string) {
-	r.enter("cairn mine stop")
-	r.until(node+" has more work than home", func() bool { return r.work(node).Cmp(r.work("home")) > 0 })
-	// The stopped miner may still deliver a block that it had just found.
-	r.enter(fmt.Sprintf("cairn rpc waitforblockheight $(($(cairn rpc getblockcount --node %[1]s) + 2)) --node %[1]s", node))
+// decideFork lets the node that the flags select win against home, as the guides do before they reconnect a node. It
+// stops both miners, so that their luck does not matter.
+func (r *reader) decideFork(flags string) {
+	r.enter("cairn mine stop --node home")
+	r.enter("cairn mine stop" + flags)
+	r.enter("cairn mine generate 6" + flags) // its payments are then deep enough to rule out their rivals
+	for r.work(flags).Cmp(r.work(" --node home")) <= 0 {
+		r.enter("cairn mine generate 1" + flags)
+	}
+	r.enter("cairn mine generate 2" + flags) // home's miner may still deliver a block that it had just found
 }
 
-// work returns the total work of a node's best chain.
-func (r *reader) work(node string) chain.Work {
-	var info rpc.ChainInfo
-	r.must(json.Unmarshal([]byte(r.enter("cairn rpc getblockchaininfo --node "+node)), &info))
-	return info.Work
+// work returns the total work of the best chain of the node that the flags select.
+func (r *reader) work(flags string) chain.Work {
+	return testproc.Decode[rpc.ChainInfo](r, r.enter("cairn rpc getblockchaininfo"+flags)).Work
 }
 
 // typeUntilSettled types a line, and repeats a query until its output has the shape that the page shows.
@@ -102,7 +101,7 @@ func (r *reader) typeLine(line string) (output string) {
 	case foregroundNode.MatchString(line):
 		_, output = r.startNode(line)
 	default:
-		result := testproc.Try(r, r.shell(line+" 2>&1"))
+		result := r.tryLine(line + " 2>&1")
 		output, r.code = result.Out, result.Code
 	}
 	return strings.ReplaceAll(buildCommit.ReplaceAllString(output, "$1"), r.home, "/home/ann")

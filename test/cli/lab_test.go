@@ -11,6 +11,7 @@ import (
 	"syscall"
 	"testing"
 
+	"cairn/internal/testenv"
 	"cairn/internal/testfile"
 	"cairn/internal/testproc"
 	"cairn/lab"
@@ -64,6 +65,7 @@ func TestLabDetachDoesNotOverwriteUnrelatedLog(t *testing.T) {
 }
 
 func TestLabDownStopsScenario(t *testing.T) {
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	u := newUser(t)
 	plan, dir := u.path("long.scenario"), u.path("lab")

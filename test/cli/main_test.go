@@ -18,6 +18,7 @@ func TestMain(m *testing.M) {
 
 // TestCommandLineScriptsInTestdataPass runs the command lines in testdata/script.
 func TestCommandLineScriptsInTestdataPass(t *testing.T) {
+	testenv.SkipIfShort(t)
 	path := filepath.Dir(cairntest.Program(t)) + string(os.PathListSeparator) + os.Getenv("PATH")
 	testscript.Run(t, testscript.Params{
 		Dir: "testdata/script",

@@ -7,12 +7,14 @@ import (
 	"strings"
 	"testing"
 
+	"cairn/internal/testenv"
 	"cairn/internal/testfile"
 	"cairn/internal/testproc"
 )
 
 // A proof of a payment can be checked with block headers only.
 func TestPaymentProofVerifiesWithHeadersOnly(t *testing.T) {
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	u := newUser(t)
 	n := u.node(u.path("one"))

@@ -8,11 +8,14 @@ import (
 	"path/filepath"
 	"syscall"
 	"testing"
+
+	"cairn/internal/testenv"
 )
 
 // A node whose data directory is moved or deleted exits with an error that says so. The moved
 // directory is complete.
 func TestNodeExitsIfDataDirIsRemoved(t *testing.T) {
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	u := newUser(t)
 	dir, aside := u.path("one"), u.path("aside")

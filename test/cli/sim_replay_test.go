@@ -5,10 +5,13 @@ package cli_test
 import (
 	"strings"
 	"testing"
+
+	"cairn/internal/testenv"
 )
 
 // A simulated node repeats the calls of invalidateblock, reconsiderblock and preciousblock that the real node recorded.
 func TestSimReplayRepeatsRecordedInvalidateBlockCalls(t *testing.T) {
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	u := newUser(t)
 	history := u.path("n.jsonl")

@@ -16,6 +16,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"cairn/internal/testenv"
 	"cairn/internal/testproc"
 )
 
@@ -270,6 +271,7 @@ func TestWalletPromptsExplainEmptyInput(t *testing.T) {
 
 // Background jobs that read from the terminal are stopped, so a lab in the background shows no screen.
 func TestLabUpShowsNoScreenAsBackgroundJob(t *testing.T) {
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	u := newUser(t)
 	c := u.command(t.Context())

@@ -85,10 +85,13 @@ func TestHasShape(t *testing.T) {
 	}
 }
 
-// hiddenSteps contains, by the page's next command, what a reader does without typing, or achieves by typing slowly.
-var hiddenSteps = map[string]string{
-	// node3 has stopped mining, so this decides which branch wins.
-	"cairn lab heal --wait": "cairn rpc waitforblockheight $(($(cairn rpc getblockcount --node node3) + 3)) --node node1",
+// hiddenStep returns what a reader achieves before a command by typing slowly. Before a heal, node3 has stopped mining,
+// so the other side only needs time to win.
+func hiddenStep(command string) string {
+	if !strings.HasPrefix(command, "cairn lab heal") {
+		return ""
+	}
+	return "cairn rpc waitforblockheight $(($(cairn rpc getblockcount --node node3) + 3)) --node node1"
 }
 
 // runSteps runs a transcript in one shell, after the given setup, and compares each command's output with the page.
@@ -97,7 +100,7 @@ func runSteps(t *testing.T, setup string, steps []step) {
 	const separator = "--- next command ---\n"
 	script := []string{setup}
 	for _, s := range steps {
-		script = append(script, hiddenSteps[s.command], fmt.Sprintf("printf -- %q", separator), s.command, fmt.Sprintf("printf -- %q", separator))
+		script = append(script, hiddenStep(s.command), fmt.Sprintf("printf -- %q", separator), s.command, fmt.Sprintf("printf -- %q", separator))
 	}
 	single := []string{"CAIRN_NETWORK=regtest", "CAIRN_METRICS=127.0.0.1:1"} // these apply only to a single node
 	env := append(single, "CAIRN_LAB_UP_HASHRATE=100k")                      // blocks come as often, for a tenth of the CPU time

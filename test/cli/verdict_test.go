@@ -13,6 +13,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/cairn/cairntest"
+	"cairn/internal/testenv"
 	"cairn/internal/testfile"
 	"cairn/internal/validatorkey"
 	"cairn/rpc"
@@ -103,6 +104,7 @@ func TestVerdictGivesNoRiskWhileOneNodeIsMissing(t *testing.T) {
 }
 
 func TestWalletSaysThatTheNodeHasNotReachedItsPeer(t *testing.T) {
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	u := newUser(t)
 	n := u.member("new", true, onRegtest, "--peer", "/ip4/127.0.0.1/tcp/"+cairntest.FreePort(t))

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"testing"
 
+	"cairn/internal/testenv"
 	"cairn/internal/testfile"
 	"cairn/internal/testproc"
 	"cairn/wallet"
@@ -62,6 +63,7 @@ func (n *node) stranger(name string) string {
 }
 
 func TestFeeBumpReplacesPayment(t *testing.T) {
+	testenv.SkipIfShort(t)
 	t.Parallel()
 	p := newUser(t).payer("one")
 	first := p.send(p.stranger("shop"), "2.5", "--memo", "for the stones")

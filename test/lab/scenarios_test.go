@@ -1,13 +1,20 @@
 package lab_test
 
 import (
+	"context"
+	"encoding/json"
 	"flag"
+	"os/exec"
 	"path/filepath"
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"cairn/cmd/cairn/cairntest"
 	"cairn/internal/testenv"
+	"cairn/internal/testfile"
 	"cairn/internal/testproc"
 	"cairn/lab/judge"
 	"cairn/test/lab/labtest"
@@ -23,12 +30,8 @@ func TestMain(m *testing.M) {
 	testenv.Run(m)
 }
 
-// This test runs short scenarios with real processes, disks and connections. The judge's rules must always hold. A
-// scenario's expectations depend on chance, so it may run twice.
-func TestScenariosPassOnRealNodes(t *testing.T) {
-	if testing.Short() {
-		t.Skip("runs in real time")
-	}
+// eachScenario runs a parallel subtest for each scenario in testdata.
+func eachScenario(t *testing.T, test func(t *testing.T, file string)) {
 	files, err := filepath.Glob("testdata/*.scenario")
 	if err != nil || len(files) == 0 {
 		t.Fatalf("no scenarios: %v", err)
@@ -36,29 +39,89 @@ func TestScenariosPassOnRealNodes(t *testing.T) {
 	for _, file := range files {
 		t.Run(strings.TrimSuffix(filepath.Base(file), ".scenario"), func(t *testing.T) {
 			t.Parallel()
-			if r := play(t, file); r.Verdict != judge.Pass {
-				t.Log("running it again")
-				if r = play(t, file); r.Verdict != judge.Pass {
-					t.Errorf("%s twice", r.Verdict)
-				}
-			}
+			test(t, file)
 		})
 	}
 }
 
-// play runs a scenario once, and ends the test if a rule is violated.
-func play(t *testing.T, file string) *judge.Report {
-	t.Helper()
-	r := labtest.Report(t, cairntest.Program(t), "lab", "run", file, "--dir", filepath.Join(t.TempDir(), "lab"))
-	for _, c := range r.Checks {
-		if c.Verdict != judge.Pass {
-			t.Logf("%s: %s: %s", c.Verdict, c.Name, c.Detail)
-		}
+// Whether a deadline is met depends on the miners' luck, which only the simulator takes from a seed.
+func TestScenariosMeetDeadlinesInSimulator(t *testing.T) {
+	eachScenario(t, func(t *testing.T, file string) {
+		testproc.Output(t, testproc.Command(t.Context(), t.TempDir(), cairntest.Program(t), "sim", "run", file, "--seeds", "1..5"))
+	})
+}
+
+// never is a deadline that no test reaches.
+const never = "1h"
+
+var (
+	deadline = regexp.MustCompile(`(?m)^(until +|expect +by +)\w+`)
+	// The judge decides on agreement only at the end of a period, so the test waits for one tip instead.
+	agreement = regexp.MustCompile(`(?m)^expect .*all agree$`)
+)
+
+// withoutDeadlines writes a copy of a scenario that gives its expectations any time, and returns its path.
+func withoutDeadlines(t *testing.T, file string) string {
+	text := deadline.ReplaceAllString(testfile.Text(t, file), "${1}"+never)
+	path := filepath.Join(t.TempDir(), filepath.Base(file))
+	testfile.Write(t, path, agreement.ReplaceAllString(text, ""))
+	return path
+}
+
+// isAwaited reports whether a check passes once something has happened: the effect of a fault, or an expected state.
+func isAwaited(c judge.Check) bool {
+	return strings.HasPrefix(c.Name, "fault: ") || strings.Contains(c.Name, " "+never)
+}
+
+// This test runs the scenarios with real processes, disks and connections, until all that they expect has happened and
+// the nodes agree. The judge's rules must hold.
+func TestScenariosPassOnRealNodes(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs in real time")
 	}
-	for _, c := range r.Checks {
-		if c.Verdict == judge.Fail && strings.HasPrefix(c.Name, "rule: ") {
-			t.Fatal("a rule is violated")
+	eachScenario(t, func(t *testing.T, file string) {
+		l := runningLab{t, filepath.Join(t.TempDir(), "lab")}
+		run := testproc.Background(t, l.command("run", withoutDeadlines(t, file), "--dir", l.dir))
+		run.Until("the scenario has its result", l.isDecided)
+		run.Until("all nodes have the same tip", l.hasOneTip)
+		testproc.Output(t, l.command("down", "--dir", l.dir))
+		run.Wait()
+		for _, c := range labtest.Report(t, cairntest.Program(t), "lab", "judge", l.dir).Checks {
+			mustPass := isAwaited(c) || strings.HasPrefix(c.Name, "rule: ")
+			if c.Verdict == judge.Fail || mustPass && c.Verdict != judge.Pass {
+				t.Errorf("%s: %s: %s", c.Verdict, c.Name, c.Detail)
+			}
 		}
+	})
+}
+
+type runningLab struct {
+	t   *testing.T
+	dir string
+}
+
+func (l runningLab) command(args ...string) *exec.Cmd {
+	return testproc.Command(context.Background(), filepath.Dir(l.dir), cairntest.Program(l.t), append([]string{"lab"}, args...)...)
+}
+
+// ask decodes the output of a command, and returns false if it has none, as while the lab starts.
+func (l runningLab) ask(result any, args ...string) bool {
+	time.Sleep(time.Second) // each call reads all histories, so the usual polling would take a whole core
+	return json.Unmarshal([]byte(testproc.Try(l.t, l.command(append(args, "--json")...)).Out), result) == nil
+}
+
+// isDecided reports whether all awaited checks have their verdict.
+func (l runningLab) isDecided() bool {
+	var r judge.Report
+	isOpen := func(c judge.Check) bool { return isAwaited(c) && c.Verdict == judge.Open }
+	return l.ask(&r, "judge", l.dir) && slices.ContainsFunc(r.Checks, isAwaited) && !slices.ContainsFunc(r.Checks, isOpen)
+}
+
+func (l runningLab) hasOneTip() bool {
+	var status struct{ Nodes []struct{ Tip, Error string } }
+	if !l.ask(&status, "status", "--dir", l.dir) {
+		return false
 	}
-	return r
+	distinct := slices.Compact(status.Nodes)
+	return len(distinct) == 1 && distinct[0].Error == ""
 }
