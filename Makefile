@@ -39,16 +39,18 @@ COMMITS  ?= HEAD
 export CHROMIUM ?= /usr/bin/chromium
 
 # The tests of SYSTEM build or run other programs. The go command does not notice changes to those, so it must not reuse
-# the results of these tests.
-SYSTEM := ^cairn/(cmd/internal/(class/course|coursecmd)|packaging|test)(/|$$)
+# the results of these tests. It may reuse all others.
+SYSTEM := ^cairn/(cmd/internal/(class/course|coursecmd)|packaging|rpc/metrics|test)(/|$$)
+# make test leaves the other packages of SYSTEM to make test-long.
+SHORT_SYSTEM := ./test/cli ./test/docs ./test/layers ./test/pagetypes
 # make race tests the packages that match CONCURRENT, except those that match SEQUENTIAL, which start no goroutines.
 CONCURRENT := ^cairn/(store|p2p|miner|rpc|daemon|regtest|lab)(/|$$)
 SEQUENTIAL := ^cairn/(lab/(byzantine|exercise|generals|history|judge|purse|scenario|sim|summary|sweep|terms)|miner/sha256d)(/|$$)
 # The tests of PURE never wait for a real clock, so they can run at the lowest priority.
 PURE       := ^cairn/(chain|converge|finality|mempool|netsync|node)(/|$$)|$(SEQUENTIAL)
 
-# Each package is in one of the lists SYSTEM_PACKAGES, RACE_PACKAGES, PURE_PACKAGES and PLAIN_PACKAGES, unless make test
-# has already run all its tests.
+# Each package is in at least one of the lists SYSTEM_PACKAGES, RACE_PACKAGES, PURE_PACKAGES and PLAIN_PACKAGES, unless
+# make test has already run all its tests.
 SYSTEM_PACKAGES := $$(go list ./... | grep -E '$(SYSTEM)')
 UNIT_PACKAGES   := $$(go list ./... | grep -vE '$(SYSTEM)')
 RACE_PACKAGES   := $$(go list ./... | grep -E '$(CONCURRENT)' | grep -vE '$(SEQUENTIAL)')
@@ -63,9 +65,15 @@ SPARE   := -p $$(($$(getconf _NPROCESSORS_ONLN) + 1))
 WITH_PROGRAM := CAIRN_TEST_PROGRAM='$(CURDIR)/bin/test/cairn'
 # Unit tests and the linker need a tenth less CPU time with fewer garbage collections.
 LAZY_GC := GOGC=400
+# The race detector makes the arithmetic of elliptic curves and lattices ten times slower, so it leaves out these
+# libraries. They start no goroutines, and all of Cairn's own code is still watched.
+ARITHMETIC := github.com/decred/dcrd/dcrec/secp256k1/... $(addprefix crypto/internal/fips140/,edwards25519/... nistec/... mlkem)
+RACE       := -race $(foreach packages,$(ARITHMETIC),-gcflags=$(packages)=-race=false)
 # make lint runs go vet, so the tests need not.
-SHORT   := go test -vet=off -short -timeout 20m
-TEST    := go test -vet=off -count=1 -timeout 20m
+CACHED  := go test -vet=off -timeout 20m
+SHORT   := $(CACHED) -short -json
+SLOWEST := go run ./test/slowest
+TEST    := $(CACHED) -count=1
 UNTIMED := go test -vet=off -count=1 -timeout 0
 NPM     := CAIRN='$(CURDIR)/bin/cairn' npm --prefix web run --silent
 OUT      = -out '$(abspath $(REPORTS))'
@@ -118,7 +126,7 @@ dist: build package-tools ## build archives, packages and container images, in b
 
 ##@ Check a change (CI runs make test, then make test-long)
 
-test: go ## run the short tests of all packages; needs only Go
+test: go ## run the short tests, also on real nodes; needs only Go
 	@scripts/steps.sh short-unit short-system
 
 # The steps that mostly wait come first, so that the compilers and linters beside them can use the time.
@@ -127,6 +135,10 @@ test-long: export TEST_ALL_FACILITIES := 1
 test-long: go ## run all other checks that a change must pass; as root on Debian, it installs what they need
 	@scripts/steps.sh prepare nemesis-short e2e web-test-short web-test-long web-check test-modules test-plain mutation-verdict race \
 		--beside race-build test-pure format vet staticcheck web-lint cross-check vuln
+
+test-portable: test-program ## run all Go tests at full length, without the race detector; needs only Go
+	$(LAZY_GC) $(CACHED) $(SPARE) $(UNIT_PACKAGES)
+	$(WITH_PROGRAM) $(TEST) $(OVERLAP) $(SYSTEM_PACKAGES)
 
 lint: format vet staticcheck web-lint ## run gofumpt -extra, go vet, staticcheck, prettier, eslint and tsc
 
@@ -140,9 +152,9 @@ compat: go ## test against the programs, data and Go API of all earlier releases
 
 race: go compiler prometheus ## test the packages that use goroutines with the race detector, at full length
 	@# the slowest packages start first, so that none runs alone at the end
-	CGO_ENABLED=1 $(LAZY_GC) $(TEST) -race ./store ./daemon ./p2p $(RACE_PACKAGES)
+	CGO_ENABLED=1 $(LAZY_GC) $(CACHED) $(RACE) ./store ./daemon ./p2p $(RACE_PACKAGES)
 	@# lab/ahead runs functions of the simulator on several cores
-	CGO_ENABLED=1 $(TEST) -race -run '^TestHistoryIsIndependentOfCoreCount$$' ./lab/sim
+	CGO_ENABLED=1 $(CACHED) $(RACE) -run '^TestHistoryIsIndependentOfCoreCount$$' ./lab/sim
 
 web-test: web-test-short web-test-long ## test the page in Chromium; SHOTS=DIRECTORY keeps screenshots
 
@@ -154,11 +166,12 @@ help-measure: ## list the benchmarks and other measurements
 
 # The steps of make test and make test-long. CONTRIBUTING.md describes them.
 
+# The make of macOS ignores .SHELLFLAGS, so these two set pipefail themselves.
 short-unit: go
-	@$(LAZY_GC) $(SHORT) $(SPARE) $(UNIT_PACKAGES)
+	@set -o pipefail; $(LAZY_GC) $(SHORT) $(SPARE) $(UNIT_PACKAGES) | $(SLOWEST)
 
 short-system: test-program
-	@$(WITH_PROGRAM) $(SHORT) -count=1 $(OVERLAP) $(SYSTEM_PACKAGES)
+	@set -o pipefail; $(WITH_PROGRAM) $(SHORT) -count=1 $(OVERLAP) $(SHORT_SYSTEM) | $(SLOWEST)
 
 # Installs and builds what several steps share, before they run side by side.
 prepare: go
@@ -168,14 +181,14 @@ e2e: test-program sandbox
 	@$(WITH_PROGRAM) $(TEST) $(OVERLAP) $(SYSTEM_PACKAGES)
 
 test-plain: go
-	@$(LAZY_GC) $(TEST) $(SPARE) $(PLAIN_PACKAGES)
+	@$(LAZY_GC) $(CACHED) $(SPARE) $(PLAIN_PACKAGES)
 
 test-pure: go
 	@# the slowest package starts first, so that it does not run alone at the end
-	@$(LAZY_GC) $(UNTIMED) ./lab/sim $(PURE_PACKAGES)
+	@$(LAZY_GC) $(CACHED) -timeout 0 ./lab/sim $(PURE_PACKAGES)
 
 race-build: go compiler
-	@CGO_ENABLED=1 go build -race $(RACE_PACKAGES) ./lab/sim
+	@CGO_ENABLED=1 go build $(RACE) $(RACE_PACKAGES) ./lab/sim
 
 web-check: npm build
 	$(NPM) unit
@@ -402,24 +415,3 @@ package-tools: go
 	@mkdir -p $(TOOLS)
 	go -C packaging/nfpm build -o '$(CURDIR)/$(TOOLS)/' tool
 	go build -o $(TOOLS)/ ./packaging
-
-# Parts of the steps, and former names.
-
-layers: go
-	$(TEST) ./test/layers
-
-unit: go
-	$(TEST) $$(go list ./... | grep -vE '^cairn/(cmd|test)/')
-
-term-docs:
-	@echo 'docs/terms.md is no longer generated'
-
-test-short: test
-test-rest: e2e test-plain test-pure race
-floors: layers
-page: web-check
-web: web-build
-foreign: cross-check
-seeded: mutation-store
-planted: mutation-sim
-broken: mutation-judge

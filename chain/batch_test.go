@@ -9,6 +9,7 @@ import (
 	"cairn/chain"
 	"cairn/chain/chaintest"
 	"cairn/chain/schnorr"
+	"cairn/internal/testenv"
 )
 
 // payments returns transactions that spend all prefunded coins, one to three coins each.
@@ -91,6 +92,7 @@ func oneByOne(p *chain.Params, txs []*chain.Tx) error {
 
 // Every subset of the transactions is invalid once: forged, or without outputs.
 func TestCheckEachAgreesWithCheckTx(t *testing.T) {
+	testenv.SkipIfShort(t)
 	p := chaintest.Easy()
 	good := payments(p)
 	for subset := range 1 << len(good) {

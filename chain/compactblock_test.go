@@ -10,6 +10,7 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
+	"cairn/internal/testenv"
 )
 
 func expandsTo(t *testing.T, when string, got, want *chain.Announcement) {
@@ -69,6 +70,7 @@ func TestShortIDsGetLongerWithTransactionCount(t *testing.T) {
 // If several transactions match a short id, the merkle root decides. If
 // there are too many combinations, the transactions count as missing.
 func TestAmbiguousShortIDsAreResolvedByMerkleRoot(t *testing.T) {
+	testenv.SkipIfShort(t)
 	a := crowded(200)
 	b := a.Brief(200)
 	twins := collide(b, 5)

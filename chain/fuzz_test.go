@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"cairn/chain"
+	"cairn/internal/testenv"
 	"cairn/internal/testfile"
 	"cairn/internal/testproc"
 )
@@ -75,6 +76,7 @@ func FuzzReadRawBlock(f *testing.F) {
 // Memory is only allocated for items whose bytes are there: a hostile count at
 // any position must not allocate much more memory than the message is long.
 func TestDecodeDoesNotOverallocateForForgedItemCounts(t *testing.T) {
+	testenv.SkipIfShort(t)
 	hostile := [][]byte{
 		bytes.Repeat([]byte{0xff}, 9),
 		{0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0x7f},

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"cairn/chain"
+	"cairn/internal/testenv"
 	"cairn/internal/testfile"
 )
 
@@ -204,6 +205,7 @@ func TestDifficultyFollowsTheHashRate(t *testing.T) {
 // f more blocks than the time allows. After a fall, the difficulty follows within
 // a few blocks, by at most a factor of two each, and no burst of blocks follows.
 func TestRetargetAdaptsToSuddenHashRateChange(t *testing.T) {
+	testenv.SkipIfShort(t)
 	for _, p := range []*chain.Params{chain.Main(), chain.Dev()} {
 		t.Run(p.Name, func(t *testing.T) {
 			lives := float64(p.HalfLife) / float64(p.Spacing)

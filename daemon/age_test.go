@@ -8,6 +8,7 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
+	"cairn/internal/testenv"
 	"cairn/node"
 )
 
@@ -133,6 +134,7 @@ func TestStaleBlocksLeaveMetricsAfterThousandHeights(t *testing.T) {
 
 // A node that was off for 20 minutes has the headers of its peer's chain, but not yet the blocks.
 func TestPeerFarAheadIsNotReportedAsFork(t *testing.T) {
+	testenv.SkipIfShort(t)
 	inBubble(t, func(t *testing.T) {
 		v := newVirtual(t, chain.Regtest())
 		b, slow := v.joinLiar()

@@ -8,6 +8,7 @@ import (
 
 	"cairn/chain"
 	"cairn/daemon"
+	"cairn/internal/testenv"
 	"cairn/p2p"
 	"cairn/rpc"
 )
@@ -105,6 +106,7 @@ func TestUnreachablePeerStillCountsTowardAgreement(t *testing.T) {
 }
 
 func TestUnreachablePeerExpiresUnlessPersistent(t *testing.T) {
+	testenv.SkipIfShort(t)
 	inClassroom(t, func(c *classroom) {
 		c.down.Store(true)
 		c.disagreesFor(30*time.Minute, c.teacher, c.teacher.generate(1)[0])

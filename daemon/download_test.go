@@ -6,6 +6,7 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
+	"cairn/internal/testenv"
 	"cairn/node"
 )
 
@@ -58,6 +59,7 @@ func TestBlockIsDownloadedFromSeveralPeers(t *testing.T) {
 // A node can download a block from several peers even if some of them do not answer, have nothing, or serve wrong
 // transactions.
 func TestBlockDownloadSucceedsDespiteDishonestPeers(t *testing.T) {
+	testenv.SkipIfShort(t)
 	inBubble(t, func(t *testing.T) {
 		v := newVirtual(t, chain.Regtest())
 		a := v.join(nil)

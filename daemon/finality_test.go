@@ -12,6 +12,7 @@ import (
 	"cairn/chain/schnorr"
 	"cairn/daemon"
 	"cairn/finality"
+	"cairn/internal/testenv"
 	"cairn/internal/testfile"
 	"cairn/rpc"
 )
@@ -50,6 +51,7 @@ func TestValidatorWithoutVotesListensOnlyIfGuarded(t *testing.T) {
 }
 
 func TestValidatorListensIfItsVotesAreAnOlderCopy(t *testing.T) {
+	testenv.SkipIfShort(t)
 	inBubble(t, func(t *testing.T) {
 		p, key := withValidator(t)
 		v, votes, backup := newVirtual(t, p), t.TempDir(), t.TempDir()

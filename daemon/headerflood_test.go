@@ -9,6 +9,7 @@ import (
 	"cairn/chain"
 	"cairn/chain/chaintest"
 	"cairn/daemon"
+	"cairn/internal/testenv"
 	"cairn/node"
 )
 
@@ -44,6 +45,7 @@ func (l *lightChain) after(locator []chain.Hash) []chain.Header {
 // A peer claims much work, but serves an endless chain of valid headers with little work. The victim requests them
 // only as fast as the peer's budget allows, and follows the honest peer.
 func TestLowWorkHeaderFloodIsRateLimited(t *testing.T) {
+	testenv.SkipIfShort(t)
 	inBubble(t, func(t *testing.T) {
 		v := newVirtual(t, chaintest.Retargeting())
 		crook := &liar{}

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"cairn/chain"
+	"cairn/internal/testenv"
 	"cairn/internal/verdict"
 )
 
@@ -41,6 +42,7 @@ func TestSwitchedOffNodeConfirmsNothingThatAReturnedPeerUndoes(t *testing.T) {
 }
 
 func TestSwitchedOffNodeConfirmsNothingAfterAnHour(t *testing.T) {
+	testenv.SkipIfShort(t)
 	inClassroom(t, func(c *classroom) {
 		c.teacher.online(false)
 		c.student.Close()

@@ -11,6 +11,7 @@ import (
 	"cairn/chain"
 	"cairn/chain/chaintest"
 	"cairn/daemon"
+	"cairn/internal/testenv"
 	"cairn/node"
 	"cairn/p2p"
 	"cairn/rpc"
@@ -191,6 +192,7 @@ func lies(p *chain.Params) map[string]lie {
 // for answers that no honest peer gives, and it ends on the honest chain. The test uses virtual time, because the
 // node waits longer after each failed request.
 func TestSyncReachesHonestChainDespiteLyingPeer(t *testing.T) {
+	testenv.SkipIfShort(t)
 	p := chain.Regtest()
 	for name, l := range lies(p) {
 		t.Run(name, func(t *testing.T) {

@@ -9,6 +9,7 @@ import (
 	"cairn/chain/chaintest"
 	"cairn/daemon"
 	"cairn/internal/offer"
+	"cairn/internal/testenv"
 	"cairn/p2p"
 	"cairn/rpc"
 )
@@ -41,6 +42,7 @@ func (v *virtual) awaitOffer(on, of *testNode, payee string, address chain.Addre
 
 // ann ── relay ── relay ── bob ── late
 func TestOfferCrossesNodesWithoutOffersAndFollowsRestarts(t *testing.T) {
+	testenv.SkipIfShort(t)
 	inBubble(t, func(t *testing.T) {
 		v := newVirtual(t, chain.Regtest())
 		ann := v.join(offering("ann", chaintest.Address(1)))

@@ -10,6 +10,7 @@ import (
 	"cairn/chain"
 	"cairn/daemon"
 	"cairn/internal/census"
+	"cairn/internal/testenv"
 	"cairn/internal/timeouts"
 	"cairn/internal/verdict"
 	"cairn/node"
@@ -59,6 +60,7 @@ func (s *star) confirm(miner *testNode, blocks int, on ...*testNode) chain.Hash 
 }
 
 func TestSilentNodeCountsWithItsLastDepth(t *testing.T) {
+	testenv.SkipIfShort(t)
 	inStar(t, chain.Regtest(), func(s *star) {
 		old := s.confirm(s.hub, 10, s.hub, s.ann, s.bob)
 		s.bob.online(false)
@@ -117,6 +119,7 @@ func TestStuckDistantNodeCanBeDismissed(t *testing.T) {
 }
 
 func TestAbsentNodeThatDoesNotMineCostsNothing(t *testing.T) {
+	testenv.SkipIfShort(t)
 	inStar(t, chain.Dev(), func(s *star) {
 		s.bob.Daemon.Network().SetActive(false) // without notice, like a pulled cable
 		block := s.confirm(s.hub, 6, s.hub, s.ann)
@@ -159,6 +162,7 @@ func (s *star) wantNoRisk(miner *testNode, on ...*testNode) chain.Hash {
 }
 
 func TestSwitchedOffNodeHasUnknownRate(t *testing.T) {
+	testenv.SkipIfShort(t)
 	inStar(t, statingRates(), func(s *star) {
 		s.bob.online(false)
 		s.wantNoRisk(s.hub, s.hub, s.ann)
@@ -172,6 +176,7 @@ func TestSwitchedOffNodeHasUnknownRate(t *testing.T) {
 
 // On a network without hash rates, only the announcement tells a chosen cut from a pulled cable.
 func TestSwitchedOffNodeCountsWhileNoOtherMinerIsHeard(t *testing.T) {
+	testenv.SkipIfShort(t)
 	inStar(t, chain.Regtest(), func(s *star) {
 		s.ann.Daemon.Network().SetActive(false)
 		s.bob.online(false)
@@ -189,6 +194,7 @@ func TestSwitchedOffNodeCountsWhileNoOtherMinerIsHeard(t *testing.T) {
 }
 
 func TestSwitchedOffNodeWithdrawsItsRateDespiteRateLimit(t *testing.T) {
+	testenv.SkipIfShort(t)
 	inStar(t, statingRates(), func(s *star) {
 		time.Sleep(20 * time.Second) // after a full burst, the hub drops reports for longest
 		s.floodWithCards(s.bob, s.hub)
@@ -212,6 +218,7 @@ func TestSwitchedOffNodeTrustsNoRateUntilItHearsItAgain(t *testing.T) {
 }
 
 func TestNewcomerLearnsOfSplitBeforeItShowsRisk(t *testing.T) {
+	testenv.SkipIfShort(t)
 	inStar(t, chain.Regtest(), func(s *star) {
 		s.bob.online(false)
 		block := s.hub.generate(12)[0]

@@ -7,12 +7,14 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
+	"cairn/internal/testenv"
 	"cairn/node"
 )
 
 // A peer's mempool is full of large payments that spend nonexistent coins. The victim still receives honest
 // payments, and blames no peer, because honest nodes can have different chains.
 func TestOrphanTransactionFloodDoesNotBlockValidPayments(t *testing.T) {
+	testenv.SkipIfShort(t)
 	p := chain.Regtest()
 	bent, crook := startLiar(t, p)
 	var void []*chain.Tx

@@ -11,6 +11,7 @@ import (
 
 	"cairn/dirlock"
 	"cairn/internal/datadir"
+	"cairn/internal/testenv"
 	"cairn/internal/testfile"
 	"cairn/store"
 	"cairn/wallet"
@@ -56,6 +57,7 @@ func refused(t *testing.T, dir, why string) {
 }
 
 func TestOnlyLabFoldersAreReplaced(t *testing.T) {
+	testenv.SkipIfShort(t)
 	for holds, files := range map[string][]string{
 		"a letter":                      {"letter.txt"},
 		"a wallet":                      {datadir.Wallet},
@@ -124,6 +126,7 @@ func TestLabWithUserWalletIsNotReplaced(t *testing.T) {
 
 // Files of the user in a lab's folder stay there, whatever happens to the lab.
 func TestUserFilesInLabFolderAreKept(t *testing.T) {
+	testenv.SkipIfShort(t)
 	dir := filepath.Join(t.TempDir(), "lab")
 	played(t, dir, 1)
 	notes := put(t, filepath.Join(dir, "notes.txt"))
@@ -141,6 +144,7 @@ func TestUserFilesInLabFolderAreKept(t *testing.T) {
 
 // Node folders are moved as a whole, but not deleted while they contain files of the user.
 func TestUserFilesInNodeFoldersAreNotDeleted(t *testing.T) {
+	testenv.SkipIfShort(t)
 	dir := filepath.Join(t.TempDir(), "lab")
 	l := played(t, dir, 1)
 	put(t, filepath.Join(l.Nodes[0].Dir, "second.json"))
@@ -155,6 +159,7 @@ func TestUserFilesInNodeFoldersAreNotDeleted(t *testing.T) {
 }
 
 func TestPreviousLabWithBlocksIsKept(t *testing.T) {
+	testenv.SkipIfShort(t)
 	dir := filepath.Join(t.TempDir(), "lab")
 	end(t, plan(t, dir, 1))
 	first := played(t, dir, 3)
@@ -180,6 +185,7 @@ func TestPreviousLabWithBlocksIsKept(t *testing.T) {
 
 // The next start completes an interrupted move.
 func TestInterruptedFolderMoveIsCompletedOnNextStart(t *testing.T) {
+	testenv.SkipIfShort(t)
 	dir := filepath.Join(t.TempDir(), "lab")
 	l := played(t, dir, 2)
 	half := *l
@@ -236,6 +242,7 @@ func TestSecondLabCannotUseFolderOfRunningLab(t *testing.T) {
 }
 
 func TestPreviousLabIsNotDeletedWhileRunning(t *testing.T) {
+	testenv.SkipIfShort(t)
 	dir := filepath.Join(t.TempDir(), "lab")
 	first := played(t, dir, 1)
 	played(t, dir, 1)

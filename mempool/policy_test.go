@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"cairn/chain"
+	"cairn/internal/testenv"
 	"cairn/mempool"
 )
 
@@ -584,6 +585,7 @@ func TestConfigCheckRejectsInvalidValues(t *testing.T) {
 
 // More than a thousand children with high fees need parents that fill a block by themselves.
 func TestSelectFindsParentsBehindPackagesThatNoBlockHolds(t *testing.T) {
+	testenv.SkipIfShort(t)
 	p := mempool.New(mempool.Config{})
 	var room int
 	for n := range uint32(1001) {

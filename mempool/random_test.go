@@ -10,6 +10,7 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
+	"cairn/internal/testenv"
 	"cairn/mempool"
 )
 
@@ -332,6 +333,7 @@ func sameTxs(t rapid.TB, what string, got, want []chain.CheckedTx) {
 }
 
 func TestPackageSelectionEarnsMoreFeesThanSingleSelection(t *testing.T) {
+	testenv.SkipIfShort(t)
 	var packages, simply chain.Amount
 	worse := 0
 	for seed := range 60 {

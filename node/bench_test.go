@@ -10,6 +10,7 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
+	"cairn/internal/testenv"
 	"cairn/internal/testproc"
 	"cairn/node"
 	"cairn/store"
@@ -77,6 +78,7 @@ func BenchmarkMemory(b *testing.B) {
 // TestNodeStaysWithinLimitsUnderRandomPeerInput calls all methods in random order with arbitrary
 // data from peers, and checks that the node stays within its limits.
 func TestNodeStaysWithinLimitsUnderRandomPeerInput(t *testing.T) {
+	testenv.SkipIfShort(t)
 	for seed := range uint64(20) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			r := rand.New(rand.NewPCG(seed, 4))

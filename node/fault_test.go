@@ -10,6 +10,7 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
+	"cairn/internal/testenv"
 	"cairn/node"
 	"cairn/store"
 )
@@ -77,6 +78,7 @@ func newOrdeal(t rapid.TB) *faultTest {
 // error immediately and mark no valid block as invalid. After a restart, it must
 // follow the heaviest valid branch, with the same coins as a replay of the chain.
 func TestNodeRecoversFromFailureOfEachStoreCall(t *testing.T) {
+	testenv.SkipIfShort(t)
 	hit := map[string]int{}
 	for m := notDone; m <= halfDone; m++ {
 		for nth := 1; ; nth++ {

@@ -9,6 +9,7 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
+	"cairn/internal/testenv"
 	"cairn/mempool"
 	"cairn/node"
 )
@@ -549,6 +550,7 @@ func TestForkChoiceMatchesBruteForceWhenBodiesComeInBatches(t *testing.T) {
 
 // TestForkChoiceMatchesBruteForceWhenMostReorgsAreLong repeats the first of these tests with an Isolator.
 func TestForkChoiceMatchesBruteForceWhenMostReorgsAreLong(t *testing.T) {
+	testenv.SkipIfShort(t)
 	for seed := range uint64(100) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			r := rand.New(rand.NewPCG(seed, 3))

@@ -8,6 +8,7 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
+	"cairn/internal/testenv"
 	"cairn/node"
 )
 
@@ -46,6 +47,7 @@ func (s *harness) failBodyRequests(asks []node.Ask) (n int) {
 // If the bodies of a heavy chain of headers are never served, the node requests them less and
 // less often and stays within its limits. It can still follow a chain whose bodies are served.
 func TestHeavyHeaderChainWithoutBodiesDoesNotStallNode(t *testing.T) {
+	testenv.SkipIfShort(t)
 	s := newHarness(t, chaintest.Easy())
 	names := numbered("h", 1, 1500)
 	s.Fork("0", names...)
@@ -76,6 +78,7 @@ func TestHeavyHeaderChainWithoutBodiesDoesNotStallNode(t *testing.T) {
 
 // The attacker announces valid headers whose transactions no peer has.
 func TestBlocksWithUnavailableTransactionsCauseBoundedWork(t *testing.T) {
+	testenv.SkipIfShort(t)
 	s := newHarness(t, chaintest.Easy())
 	s.slack = true
 	s.meet("enemy", "0")
@@ -105,6 +108,7 @@ func TestBlocksWithUnavailableTransactionsCauseBoundedWork(t *testing.T) {
 
 // Orphan blocks are also limited by their total size.
 func TestTotalSizeOfOrphanBlocksIsBounded(t *testing.T) {
+	testenv.SkipIfShort(t)
 	s := newHarness(t, chaintest.Easy())
 	first := s.p.GenesisState()
 	ids := make([]chain.Hash, 12_000)
@@ -162,6 +166,7 @@ func TestInvalidBlockFromManyPeersIsCheckedOnce(t *testing.T) {
 
 // Of a thousand conflicting transactions, the first stays in the mempool, and the others leave no trace.
 func TestFloodOfConflictingTransactionsKeepsOnlyTheFirst(t *testing.T) {
+	testenv.SkipIfShort(t)
 	s := newFunded(t)
 	first := chaintest.CheckTx(s.p, s.pay(0, 9, 5000))
 	s.tx("enemy", first)
@@ -298,6 +303,7 @@ func TestFailingPeerDoesNotUseUpEveryEarlyRetry(t *testing.T) {
 // A miner that causes endless reorgs, each with the same payments,
 // must not fill the memory with stored reorgs and fates.
 func TestEndlessReorgsUseBoundedMemory(t *testing.T) {
+	testenv.SkipIfShort(t)
 	p := chain.Regtest()
 	coin := chaintest.Funds(p, 0)
 	txs := []*chain.Tx{chaintest.Pay(p, coin, chaintest.Key(0), 0,

@@ -7,12 +7,14 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
+	"cairn/internal/testenv"
 	"cairn/node"
 )
 
 // During initial sync, a node neither accepts nor requests
 // transactions of other nodes. Once it has caught up, it always does.
 func TestInitialSyncIgnoresTransactions(t *testing.T) {
+	testenv.SkipIfShort(t)
 	s := newHarness(t, chaintest.Easy())
 	names := numbered("a", 1, 400)
 	s.Fork("0", names...)

@@ -8,6 +8,7 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
+	"cairn/internal/testenv"
 	"cairn/node"
 )
 
@@ -185,6 +186,7 @@ func TestInvalidatedForksStayExcludedAfterRestart(t *testing.T) {
 // After any sequence of Invalidate, Reconsider and restarts, the tip
 // must be on the heaviest branch once no block is invalidated any more.
 func TestRandomInvalidateAndReconsiderEndOnHeaviestBranch(t *testing.T) {
+	testenv.SkipIfShort(t)
 	for seed := range uint64(60) {
 		r := rand.New(rand.NewPCG(seed, 5))
 		s := newHarness(t, chaintest.Easy())

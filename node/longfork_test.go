@@ -397,7 +397,7 @@ func TestLongBranchWithInvalidBlockIsCheckedOnce(t *testing.T) {
 func TestLongForkEndsOnBestValidChainAfterCrashAtEachCommit(t *testing.T) {
 	every := 1
 	if testing.Short() {
-		every = 4
+		every = 8
 	}
 	for bad, want := range map[int]string{45: "b44", 18: "a40", 42: "b41"} {
 		for commit, crashed := 1, true; crashed; commit += every {

@@ -9,6 +9,7 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
+	"cairn/internal/testenv"
 	"cairn/node"
 )
 
@@ -181,6 +182,7 @@ func TestUnrequestedHeadersDoNotPauseRequests(t *testing.T) {
 // A peer that claims more and more work, but sends no headers
 // or always the same ones, gets requests less and less often.
 func TestRequestsToUselessPeersBackOff(t *testing.T) {
+	testenv.SkipIfShort(t)
 	for name, lie := range map[string][]string{"nothing": nil, "old headers": numbered("a", 1, 2000), "hello repeated": nil} {
 		t.Run(name, func(t *testing.T) {
 			s := newHarness(t, chaintest.Easy())

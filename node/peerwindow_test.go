@@ -5,6 +5,7 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
+	"cairn/internal/testenv"
 	"cairn/node"
 )
 
@@ -47,6 +48,7 @@ func catchUp(t *testing.T, blocks int, paces ...chain.Time) (took chain.Time, gi
 }
 
 func TestFasterPeersGetMoreRequests(t *testing.T) {
+	testenv.SkipIfShort(t)
 	took, given := catchUp(t, 2000, 10, 20, 40)
 	t.Logf("%d ms, bodies %v", took, given)
 	if ideal := chain.Time(2000 * 40 / 7); took > ideal*3/2 {
@@ -58,6 +60,7 @@ func TestFasterPeersGetMoreRequests(t *testing.T) {
 }
 
 func TestSlowPeerDoesNotDelaySync(t *testing.T) {
+	testenv.SkipIfShort(t)
 	alone, _ := catchUp(t, 1000, 20)
 	for _, slow := range []chain.Time{200, 3000, 30_000} {
 		took, given := catchUp(t, 1000, slow, 20)

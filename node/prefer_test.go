@@ -7,12 +7,14 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
+	"cairn/internal/testenv"
 	"cairn/node"
 )
 
 // TestForkChoiceHoldsUnderRandomManualOverrides prefers, invalidates and reconsiders random blocks of
 // random trees. Some blocks are invalid, and branches of equal length differ in work.
 func TestForkChoiceHoldsUnderRandomManualOverrides(t *testing.T) {
+	testenv.SkipIfShort(t)
 	for seed := range uint64(100) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			r := rand.New(rand.NewPCG(seed, 77))

@@ -11,6 +11,7 @@ import (
 	"cairn/chain"
 	"cairn/chain/chaintest"
 	"cairn/chain/schnorr"
+	"cairn/internal/testenv"
 	"cairn/node"
 )
 
@@ -138,6 +139,7 @@ func (b *paymentTree) live(next *int) {
 }
 
 func TestCachedInputCoinsStayCorrectAcrossRandomReorgs(t *testing.T) {
+	testenv.SkipIfShort(t)
 	recalled, deepest := 0, 0
 	for seed := range uint64(24) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {

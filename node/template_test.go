@@ -11,6 +11,7 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
+	"cairn/internal/testenv"
 	"cairn/mempool"
 	"cairn/node"
 )
@@ -38,6 +39,7 @@ func (s *harness) take(b chain.CheckedBlock) {
 
 // A template must always be valid, whatever is in the mempool, and pay the subsidy and all fees.
 func TestBlockTemplatesAreValidForAnyMempool(t *testing.T) {
+	testenv.SkipIfShort(t)
 	for seed := range uint64(8) {
 		r := rand.New(rand.NewPCG(seed, 2))
 		p := alternating(seed)

@@ -6,6 +6,7 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
+	"cairn/internal/testenv"
 	"cairn/mempool"
 	"cairn/node"
 )
@@ -46,6 +47,7 @@ func is(err, want error) bool {
 // TryInOrder must return the same errors as Tx, for random
 // related transactions in small mempools, some of them full.
 func TestDryRunAcceptanceMatchesRealTransactionSubmission(t *testing.T) {
+	testenv.SkipIfShort(t)
 	for seed := range uint64(150) {
 		r := rand.New(rand.NewPCG(seed, 11))
 		s := newHarness(t, chaintest.Easy())

@@ -8,6 +8,7 @@ import (
 
 	"cairn/chain"
 	"cairn/converge"
+	"cairn/internal/testenv"
 )
 
 // countingStore is a store that only has entries, and counts its reads.
@@ -139,6 +140,7 @@ func TestSideBranchLocatorsCauseBoundedStoreReads(t *testing.T) {
 // Walks with cached skips must find the same blocks as walks from
 // parent to parent, even if the skips are deleted again and again.
 func TestAncestorLookupWithSkipCacheMatchesNaiveWalk(t *testing.T) {
+	testenv.SkipIfShort(t)
 	seed := rand.Uint64()
 	r := rand.New(rand.NewPCG(seed, 1))
 	l := settle(chain.Regtest())
@@ -198,6 +200,7 @@ func TestTowardForkFindsTheForkOfALongBranchInBoundedSteps(t *testing.T) {
 
 // Every query of the status asks how far the best chain has advanced against the tip of each side branch.
 func TestBlockAgainstReadsLittleOfALongBranch(t *testing.T) {
+	testenv.SkipIfShort(t)
 	l := settle(chain.Regtest())
 	l.best = l.grow(l.best[0], 30_000)
 	for _, fork := range []int{0, 1, 63, 64, 4095, 4096, 12_345} {

@@ -12,6 +12,8 @@ import (
 	"github.com/libp2p/go-libp2p/core/network"
 	"github.com/libp2p/go-libp2p/core/peer"
 	ma "github.com/multiformats/go-multiaddr"
+
+	"cairn/internal/testenv"
 )
 
 const somebody = "12D3KooWD3eckifWpRn9wQpMG9R9hX3sD158z7EqHWmweQAJU5SA"
@@ -53,6 +55,7 @@ func TestAddressBookIsBoundedAndToleratesCorruption(t *testing.T) {
 // However many addresses a peer reports, they only fill the share for hearsay, and replace no peer
 // that we reached.
 func TestAddressFloodDoesNotEvictVerifiedPeers(t *testing.T) {
+	testenv.SkipIfShort(t)
 	m := newAddrBook(Pace{}.orDefaults())
 	friend := at("/ip4/192.0.2.1/tcp/9421")
 	m.addReached(friend)

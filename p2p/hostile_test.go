@@ -17,6 +17,7 @@ import (
 	"github.com/multiformats/go-varint"
 
 	"cairn/chain"
+	"cairn/internal/testenv"
 	"cairn/internal/testproc"
 	"cairn/node"
 )
@@ -80,6 +81,7 @@ func TestSlowLorisOnGossipDoesNotBlockOtherPeers(t *testing.T) {
 // A flood of connections from many peers never takes more slots than there are, and connected peers are
 // still heard.
 func TestConnectionFloodDoesNotExceedPeerLimit(t *testing.T) {
+	testenv.SkipIfShort(t)
 	cfg := dev()
 	cfg.MaxPeers = 12
 	a, friend := startPeer(t, cfg), startPeer(t, dev())

@@ -17,6 +17,7 @@ import (
 	ma "github.com/multiformats/go-multiaddr"
 
 	"cairn/chain"
+	"cairn/internal/testenv"
 	"cairn/node"
 )
 
@@ -473,6 +474,7 @@ func TestPeersCommunicateOverSimulatedLinkInVirtualTime(t *testing.T) {
 // is full, so it tells new peers to wait a minute before they ask again. A new process does not know
 // that, and it is not a fault.
 func TestRestartedPeerIsNotPenalised(t *testing.T) {
+	testenv.SkipIfShort(t)
 	eagerly := eager()
 	eagerly.Pace.Settle = 10 * time.Millisecond
 	hub := startPeer(t, eagerly)

@@ -16,6 +16,7 @@ import (
 	"github.com/libp2p/go-libp2p/p2p/protocol/ping"
 
 	"cairn/chain"
+	"cairn/internal/testenv"
 	"cairn/node"
 )
 
@@ -113,6 +114,7 @@ func TestSlowReaderDoesNotBlockOtherPeers(t *testing.T) {
 // A flood of pings is answered no faster than the rate limit allows, and neither is a flood of streams of
 // unknown protocols.
 func TestPingsAndUnknownProtocolsAreRateLimited(t *testing.T) {
+	testenv.SkipIfShort(t)
 	const pings, streams = 4000, 500
 	for name, flood := range map[string]struct {
 		cost  int

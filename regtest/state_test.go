@@ -8,6 +8,7 @@ import (
 
 	"cairn/internal/chainnote"
 	"cairn/internal/datadir"
+	"cairn/internal/testenv"
 	"cairn/internal/testfile"
 	"cairn/rpc"
 	"cairn/wallet"
@@ -91,6 +92,7 @@ func TestSettingsSurviveSaveSetClockAndRevert(t *testing.T) {
 
 // The function pay does what `cairn send` does: it opens and locks the wallet, and then calls the node.
 func TestRevertWaitsForProgramThatUsesWallet(t *testing.T) {
+	testenv.SkipIfShort(t)
 	for _, dir := range []string{"", t.TempDir()} {
 		n := startIn(t, dir)
 		node := n.Client()

@@ -8,6 +8,8 @@ import (
 	"net/http"
 	"strings"
 	"testing"
+
+	"cairn/internal/testenv"
 )
 
 func TestCallBatchReturnsResultOrErrorPerCall(t *testing.T) {
@@ -41,6 +43,7 @@ func TestCallBatchReturnsResultOrErrorPerCall(t *testing.T) {
 // The node skips calls after too long responses. The client repeats those calls, and no
 // others.
 func TestCallBatchRetriesSkippedCalls(t *testing.T) {
+	testenv.SkipIfShort(t)
 	long := `{"result":"` + strings.Repeat("x", maxReply) + `"}`
 	var asked []int
 	c := dialFake(t, "application/json", func(w http.ResponseWriter, r *http.Request) {

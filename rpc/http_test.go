@@ -19,6 +19,7 @@ import (
 	"testing"
 
 	"cairn/chain/chaintest"
+	"cairn/internal/testenv"
 	"cairn/internal/testproc"
 )
 
@@ -250,6 +251,7 @@ func TestParametersCanBePassedByName(t *testing.T) {
 }
 
 func TestRequestSizeAndNestingLimitsAreEnforced(t *testing.T) {
+	testenv.SkipIfShort(t)
 	s := serve(t, newFakeNode(t))
 	const largest = 1 << 22 // maximum size of a block in a network file, in bytes
 	if status, answer, _ := post(t, s,

@@ -9,6 +9,7 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
+	"cairn/internal/testenv"
 	"cairn/node"
 )
 
@@ -75,6 +76,7 @@ func wantSound(t *testing.T, b *chainDB) {
 
 // The audit finds every missing, changed or extra key.
 func TestAuditFindsMissingChangedAndExtraKeys(t *testing.T) {
+	testenv.SkipIfShort(t)
 	p := chaintest.Easy()
 	s := NewMemory(p)
 	w := lived(t, s, p)

@@ -6,10 +6,12 @@ import (
 	"testing"
 
 	"cairn/chain"
+	"cairn/internal/testenv"
 )
 
 // A list of coin changes and its clones behave like maps, even for ids that were chosen to collide.
 func TestCoinChangeListBehavesLikeMap(t *testing.T) {
+	testenv.SkipIfShort(t)
 	const seed = 5
 	t.Logf("seed %d", seed)
 	r := rand.New(rand.NewPCG(seed, 0))

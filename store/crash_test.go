@@ -16,6 +16,7 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
+	"cairn/internal/testenv"
 	"cairn/node"
 )
 
@@ -223,6 +224,7 @@ func (panicking) Helper()                           {}
 // A process is killed repeatedly while it commits. Acknowledged commits survive, the pending one is atomic,
 // and all indexes match the stored bodies.
 func TestKilledProcessLosesNoCommit(t *testing.T) {
+	testenv.SkipIfShort(t)
 	p, dir := chaintest.Easy(), t.TempDir()
 	rnd := rand.New(rand.NewPCG(5, 5))
 	for round := range 5 {
@@ -283,6 +285,7 @@ func listen(lines *bufio.Scanner, n int, stop func()) (done, try string) {
 
 // Readers query the store during commits. Each result comes from a single snapshot.
 func TestReadersSeeConsistentSnapshots(t *testing.T) {
+	testenv.SkipIfShort(t)
 	for name, open := range map[string]func(*chain.Params) testStore{
 		"memory": func(p *chain.Params) testStore { return NewMemory(p) },
 		"badger": func(p *chain.Params) testStore { return openBadger(t, p, t.TempDir()) },

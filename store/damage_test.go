@@ -18,6 +18,7 @@ import (
 	"cairn/chain"
 	"cairn/chain/chaintest"
 	"cairn/dirlock"
+	"cairn/internal/testenv"
 	"cairn/internal/testfile"
 )
 
@@ -115,6 +116,7 @@ func text(s string) func([]byte) []byte { return func([]byte) []byte { return []
 
 // Open reports each kind of corruption with advice. It changes no file, because there may be no other copy.
 func TestOpenLeavesCorruptStoreUnchanged(t *testing.T) {
+	testenv.SkipIfShort(t)
 	p := chaintest.Easy()
 	whole, _ := stopped(t, p)
 	const manifest, table = "chain/MANIFEST", "chain/*.sst"
@@ -283,6 +285,7 @@ func TestOpenToleratesTablesMissingFromManifest(t *testing.T) {
 // A crash may leave a table that was just written from a memtable whose log still exists; two crashes leave
 // two. An unlisted table whose data is in no log means that the manifest was truncated.
 func TestTableMissingFromManifestNeedsItsMemtableLog(t *testing.T) {
+	testenv.SkipIfShort(t)
 	p, dir := chaintest.Easy(), killedFolder(t)
 	whole, w := stopped(t, p)
 	s := openBadger(t, p, whole)
@@ -341,6 +344,7 @@ var endOfTxn = []byte("!badger!txn")
 // Corruption in the middle of a memtable's log is not a torn write, because the entries after it were
 // acknowledged.
 func TestCorruptionInsideLogIsNotATornWrite(t *testing.T) {
+	testenv.SkipIfShort(t)
 	p, dir := chaintest.Easy(), killedFolder(t)
 	log := first(t, dir, "chain/*.mem")
 	raw := testfile.Read(t, log)

@@ -18,6 +18,7 @@ import (
 
 // The logs never grow beyond the blocks that were allocated for them.
 func TestLogFilesStayWithinPreallocatedSpace(t *testing.T) {
+	testenv.SkipIfShort(t)
 	s, random := openBadger(t, chaintest.Easy(), t.TempDir()), rand.New(rand.NewPCG(1, 2))
 	for range 50 {
 		b := newBatch()

@@ -11,6 +11,7 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
+	"cairn/internal/testenv"
 	"cairn/node"
 )
 
@@ -161,6 +162,7 @@ func TestOpenCompletesInterruptedRebuildSwap(t *testing.T) {
 
 // If the database is too corrupt to open, Rebuild recovers all readable bodies.
 func TestRebuildRecoversCorruptDatabase(t *testing.T) {
+	testenv.SkipIfShort(t)
 	p, whole := chaintest.Easy(), t.TempDir()
 	large, _ := flippedIn(t, p, whole)
 	sound := openBadger(t, p, whole)

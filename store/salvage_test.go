@@ -11,6 +11,7 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
+	"cairn/internal/testenv"
 	"cairn/store/salvage"
 )
 
@@ -145,6 +146,7 @@ func TestSalvageReadsSameContentsAsDatabase(t *testing.T) {
 
 // All data outside the damaged part is read.
 func TestSalvageReadsAllDataOutsideDamagedRegion(t *testing.T) {
+	testenv.SkipIfShort(t)
 	p, dir := chaintest.Easy(), t.TempDir()
 	large, _ := flippedIn(t, p, dir)
 	whole, _ := newestRelics(t, dir)

@@ -7,6 +7,7 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
+	"cairn/internal/testenv"
 	"cairn/node"
 )
 
@@ -71,6 +72,7 @@ func openWithWriteBack(t testing.TB, p *chain.Params, d kvStore, g flushLimits) 
 }
 
 func TestWriteBackMemoryStorePassesConformanceSuite(t *testing.T) {
+	testenv.SkipIfShort(t)
 	for name, g := range map[string]flushLimits{"held back": idle, "brisk": brisk} {
 		t.Run(name, func(t *testing.T) {
 			conform(t, func(t *testing.T, p *chain.Params) testStore { return openWithWriteBack(t, p, &tree{}, g) })
@@ -80,6 +82,7 @@ func TestWriteBackMemoryStorePassesConformanceSuite(t *testing.T) {
 
 // The suite runs with immediate writes, delayed flushes and continuous flushes.
 func TestBadgerStorePassesConformanceSuite(t *testing.T) {
+	testenv.SkipIfShort(t)
 	for name, cache := range map[string]int64{"at once": -1, "behind": 0, "restless": 1} {
 		t.Run(name, func(t *testing.T) {
 			conform(t, func(t *testing.T, p *chain.Params) testStore {
@@ -275,6 +278,7 @@ func ends(t *testing.T, w *model, s testStore) {
 // The same steps are committed one by one, in groups, in groups with small transactions, and on disk with
 // occasional restarts.
 func TestCommitGroupingDoesNotChangeResult(t *testing.T) {
+	testenv.SkipIfShort(t)
 	for seed := range uint64(3) {
 		t.Logf("seed %d", seed)
 		p := chaintest.Easy()

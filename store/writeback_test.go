@@ -14,6 +14,7 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
+	"cairn/internal/testenv"
 	"cairn/node"
 )
 
@@ -219,6 +220,7 @@ func grow(t *testing.T, w *model, blocks int, stores ...node.Store) {
 // The process crashes before each transaction of a flush while more blocks arrive, and before each
 // transaction of the recovery. The next Open completes the work.
 func TestOpenRecoversFromCrashDuringFlush(t *testing.T) {
+	testenv.SkipIfShort(t)
 	p, points := chaintest.Easy(), 0
 	for first, done := 0, false; !done; first++ {
 		s, d := openGated(t, 60, idle)

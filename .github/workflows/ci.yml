@@ -26,23 +26,23 @@ jobs:
   # The job for macOS has the oldest supported Go.
   newest-go:
     runs-on: ubuntu-latest
-    timeout-minutes: 30
+    timeout-minutes: 60
     steps:
       - uses: actions/checkout@v6
       - uses: actions/setup-go@v6
         with:
           go-version: stable
-      - run: make test
+      - run: make test test-portable
 
   macos:
     runs-on: macos-latest
-    timeout-minutes: 30
+    timeout-minutes: 60
     steps:
       - uses: actions/checkout@v6
       - uses: actions/setup-go@v6
         with:
           go-version-file: go.mod
-      - run: make test
+      - run: make test test-portable
 
   # These are the tests of scripts/wine.sh, so make wine can check them before a push.
   windows:

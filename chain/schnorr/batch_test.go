@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"github.com/btcsuite/btcd/btcec/v2"
+
+	"cairn/internal/testenv"
 )
 
 func secret(i int) [32]byte { return sha256.Sum256(binary.BigEndian.AppendUint64(nil, uint64(i))) }
@@ -173,6 +175,7 @@ func TestSignerHelperMakesValidSignatures(t *testing.T) {
 }
 
 func TestBatchIdentifiesInvalidSignature(t *testing.T) {
+	testenv.SkipIfShort(t)
 	good := signed(t, 130)
 	for name, bend := range bends {
 		for _, at := range []int{0, 64, 129} {
@@ -207,6 +210,7 @@ func TestLargeBatchIdentifiesInvalidSignature(t *testing.T) {
 
 // If the coefficients were predictable, errors could be chosen to cancel each other.
 func TestBatchRejectsErrorsThatCancelOut(t *testing.T) {
+	testenv.SkipIfShort(t)
 	good := signed(t, 40)
 	for i := range 39 {
 		pair := slices.Clone(good)

@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"github.com/btcsuite/btcd/btcec/v2"
+
+	"cairn/internal/testenv"
 )
 
 func randomScalar(r *rand.Rand) *btcec.ModNScalar {
@@ -99,6 +101,7 @@ func TestScalarDigitsRecombineToOriginal(t *testing.T) {
 
 // The reference result multiplies the points one by one.
 func TestMultiScalarSumMatchesNaiveMultiplication(t *testing.T) {
+	testenv.SkipIfShort(t)
 	seed := rand.Uint64()
 	r := rand.New(rand.NewPCG(seed, 0))
 	edges := corners()

@@ -14,6 +14,7 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/configfile"
 	"cairn/cmd/internal/target"
+	"cairn/internal/testenv"
 	"cairn/internal/testfile"
 )
 
@@ -128,6 +129,7 @@ func TestConfigFileCanBeNamedInEnvironment(t *testing.T) {
 
 // The file of config init changes nothing, even if all its keys are uncommented.
 func TestConfigTemplateHasEveryKey(t *testing.T) {
+	testenv.SkipIfShort(t)
 	dir := t.TempDir()
 	path := filepath.Join(dir, cmdutil.ConfigFile)
 	content := string(configTemplate(rootCommand()))

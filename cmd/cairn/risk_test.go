@@ -11,6 +11,7 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/query"
 	"cairn/converge"
+	"cairn/internal/testenv"
 	"cairn/internal/testproc"
 	"cairn/rpc"
 )
@@ -62,6 +63,7 @@ func statesAssumption(s cmdtest.Result) bool {
 
 // Unless all nodes have confirmed a payment, no command shows a risk, and each explains why.
 func TestReversalRiskIsHiddenUnlessAllNodesConfirm(t *testing.T) {
+	testenv.SkipIfShort(t)
 	f, _ := cmdtest.NewFakeNodeWithCoins(t)
 	tx := cmdtest.IncomingTx()
 	f.Answer("getrawtransaction", rpc.Tx{ID: tx.ID(), Hex: tx.Bytes()})

@@ -15,6 +15,7 @@ import (
 
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/configfile"
+	"cairn/internal/testenv"
 	"cairn/internal/testfile"
 )
 
@@ -84,6 +85,7 @@ func configureAll(t *testing.T, file, flag string) (values map[string]string, wa
 
 // A flag of another meaning ignores a short key, unless the value worked for it in earlier versions.
 func TestShortKeyLeavesOtherMeaningsAlone(t *testing.T) {
+	testenv.SkipIfShort(t)
 	for _, c := range []struct {
 		key, value, owner, want, other, kept string
 		warns                                bool
@@ -111,6 +113,7 @@ func TestShortKeyLeavesOtherMeaningsAlone(t *testing.T) {
 
 // Every setting in the manual can be written at the top of the config file, where it disturbs no other command.
 func TestManualSettingsWorkGlobally(t *testing.T) {
+	testenv.SkipIfShort(t)
 	pages, _ := filepath.Glob("../../docs/*.md")
 	settings, known := map[string]bool{}, map[string]string{}
 	cmdutil.EachCommand(rootCommand(), func(cmd *cobra.Command) {

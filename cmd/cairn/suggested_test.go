@@ -17,6 +17,7 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/target"
+	"cairn/internal/testenv"
 	"cairn/internal/testfile"
 	"cairn/rpc"
 )
@@ -133,6 +134,7 @@ func paste(t *testing.T, line string, nodes []placedNode) (reached []string) {
 }
 
 func TestSuggestedCommandsReachTheirNodeFromAnyFolder(t *testing.T) {
+	testenv.SkipIfShort(t)
 	home, nodes := placeNodes(t)
 	for _, n := range nodes {
 		onPage := n.stallOnPage()

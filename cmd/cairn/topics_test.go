@@ -8,10 +8,12 @@ import (
 
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/internal/testenv"
 	"cairn/internal/testfile"
 )
 
 func TestHelpPrintsEveryTopicWithoutMarkup(t *testing.T) {
+	testenv.SkipIfShort(t)
 	markup := regexp.MustCompile("(?m)```|\\]\\(|\\*\\*|<a |^[|#]|\\\\[|u]")
 	for _, topic := range topics {
 		cmdtest.Run(t, "help").Expect(t, cmdutil.ExitOK, "\n  "+topic.name+" ")

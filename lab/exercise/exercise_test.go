@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"cairn/converge"
+	"cairn/internal/testenv"
 	"cairn/lab/judge"
 	"cairn/lab/scenario"
 	"cairn/lab/sim"
@@ -60,6 +61,7 @@ func TestNoExerciseHasMissingText(t *testing.T) {
 }
 
 func TestPartitionExerciseAcceptsOnlyValidSolutions(t *testing.T) {
+	testenv.SkipIfShort(t)
 	i := open(t, "exercise heal 1 Ada")
 	node := func(a scenario.Action) string {
 		k := slices.IndexFunc(i.Scenario.Events, func(e scenario.Event) bool { return e.Action == a })
@@ -120,6 +122,7 @@ func attack(t *testing.T, i *Instance, depth uint64) *Solution {
 }
 
 func TestDoubleSpendExerciseCanBeWonAndLost(t *testing.T) {
+	testenv.SkipIfShort(t)
 	won, lost := false, false
 	for try := 1; !won || !lost; try++ {
 		i := open(t, Ref{Exercise: "undo-2", Try: try, Student: "Ada"}.String())
@@ -167,6 +170,7 @@ func TestDoubleSpendExerciseHintNamesTheMistake(t *testing.T) {
 }
 
 func TestSafeDepthExerciseAnswersMatchTheory(t *testing.T) {
+	testenv.SkipIfShort(t)
 	i := open(t, "exercise safe 1 Ada")
 	right := map[int64]int{}
 	for _, share := range i.shares {

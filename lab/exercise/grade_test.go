@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"cairn/internal/testenv"
 	"cairn/lab/sim"
 )
 
@@ -25,6 +26,7 @@ func checked(t *testing.T, depth int) Solution {
 }
 
 func TestGradeDistinguishesRightWrongAndAlteredSolutions(t *testing.T) {
+	testenv.SkipIfShort(t)
 	right, wrong := checked(t, 8), checked(t, 1)
 	otherSimulator := func(solved bool) func(*Solution) {
 		return func(s *Solution) { s.Solved, s.Hash, s.Seal = solved, "0123", s.checksum(solved, "0123") }

@@ -14,6 +14,7 @@ import (
 	"strings"
 	"testing"
 
+	"cairn/internal/testenv"
 	"cairn/internal/testfile"
 	"cairn/lab/scenario"
 	"cairn/lab/sim"
@@ -146,6 +147,7 @@ func TestPublishedExerciseRevisionsDoNotChange(t *testing.T) {
 
 // A shared link opens in every later version, with all of its actions. Its history may change, like that of any seed.
 func TestShareLinksFromEarlierReleasesStillOpen(t *testing.T) {
+	testenv.SkipIfShort(t)
 	for _, row := range recorded(t, "*.shares") {
 		t.Run(row[0], func(t *testing.T) {
 			run := unpack[struct {

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"cairn/internal/testenv"
 	"cairn/lab/judge"
 	"cairn/lab/scenario"
 	"cairn/lab/sim"
@@ -54,6 +55,7 @@ func play(t *testing.T, text string, seed uint64) *judge.Report {
 }
 
 func TestTimelineMatchesSimulatorsNodesAndLinks(t *testing.T) {
+	testenv.SkipIfShort(t)
 	const periods = 30
 	for seed := range uint64(20) {
 		text := randomScenario(seed, slices.Concat(miningEvents, otherEvents), periods, 1)
@@ -103,6 +105,7 @@ func compare(r *judge.Report, time int64, state *sim.Update) string {
 
 // At a fixed difficulty, the number of blocks that a node finds has a Poisson distribution around its hashes.
 func TestTimelinePredictsBlocksOfEachMiner(t *testing.T) {
+	testenv.SkipIfShort(t)
 	const hashesPerBlock = 2000 * 1e6
 	for seed := range uint64(8) {
 		text := randomScenario(seed, miningEvents, 20, 200)

@@ -77,7 +77,7 @@ func TestJudgeAgreesWithNaiveTwinOnRandomHistories(t *testing.T) {
 	}
 	p, seeds := chaintest.Retargeting(), uint64(1000)
 	if testing.Short() {
-		seeds = 200
+		seeds = 40
 	}
 	p.Validators = &chain.Validators{Members: []chain.Validator{{Name: "ann"}, {Name: "ben"}, {Name: "cat"}, {Name: "dan"}}}
 	payments, seen := randomPayments(p), map[string]map[bool]bool{}

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"cairn/chain"
+	"cairn/internal/testenv"
 	"cairn/internal/timeouts"
 	"cairn/lab/history"
 	"cairn/lab/judge"
@@ -25,6 +26,7 @@ func TestBanEndsAfterAMinute(t *testing.T) {
 }
 
 func TestBanIsRenewedIfPeerMisbehavesAgain(t *testing.T) {
+	testenv.SkipIfShort(t)
 	s := parseAgreeing(t, "nodes ann eve; until 75s; at 2s turn eve spamming; at 8s turn eve honest; at 66s turn eve spamming")
 	var times []int64
 	for _, e := range playSeed(t, s, 1).Record[0] {

@@ -6,12 +6,14 @@ import (
 	"reflect"
 	"testing"
 
+	"cairn/internal/testenv"
 	"cairn/lab/scenario"
 )
 
 // If no messages are lost, omitting the measures against losses changes nothing: each node moves to the same blocks
 // at the same times.
 func TestSkippingLossRecoveryOnReliableLinksKeepsTips(t *testing.T) {
+	testenv.SkipIfShort(t)
 	s := parse(t, `nodes 40
 blocks every 5s
 links uniform 10ms 90ms

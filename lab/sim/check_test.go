@@ -3,13 +3,15 @@ package sim
 import (
 	"slices"
 	"testing"
+
+	"cairn/internal/testenv"
 )
 
 func TestInvariantsHoldOnRandomNetworksWithFaults(t *testing.T) {
 	var all Coverage
 	seeds := uint64(40)
 	if testing.Short() {
-		seeds = 5
+		seeds = 2
 	}
 	for seed := range seeds {
 		all.Add(wantNoViolations(t, CheckConfig{Blocks: 100}, seed))
@@ -24,6 +26,7 @@ func TestInvariantsHoldOnRandomNetworksWithFaults(t *testing.T) {
 // A payment was replaced by a conflicting one in a block. The node then restarted, and a reorganisation removed that
 // block.
 func TestInvariantsHoldForReplacedPaymentAfterReorg(t *testing.T) {
+	testenv.SkipIfShort(t)
 	wantNoViolations(t, CheckConfig{}, 18)
 }
 

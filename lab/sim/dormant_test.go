@@ -9,12 +9,14 @@ import (
 	"testing"
 	"time"
 
+	"cairn/internal/testenv"
 	"cairn/lab/judge"
 )
 
 var dormantSeeds = flag.Uint64("dormant.seeds", 0, "number of seeds in TestDormantHostsKeepStatistics")
 
 func TestDormantHostsCauseNoEvents(t *testing.T) {
+	testenv.SkipIfShort(t)
 	for _, fault := range []string{
 		"lose 5%", "pause node2", "slow all > all by 100ms", "cut node2 > all", "turn node1 selfish", "turn node1 censoring node2",
 		"turn node1 withholding", "turn node1 eclipsing node2",
@@ -75,6 +77,7 @@ const releasesWithheldBlocks = "nodes 12; links simblock; blocks every 10m; unti
 
 // Each claim causes another request for a missing body, and so decides when the body arrives.
 func TestHostsStayActiveWhileRequestsForBodyFail(t *testing.T) {
+	testenv.SkipIfShort(t)
 	for name, text := range map[string]string{
 		"the body is released later": releasesWithheldBlocks,
 		"the requests time out": "nodes 3; topology edges 0-1 1-2; links 50ms rate 64kbit/s; block-size 250kB full; blocks every 20m; " +

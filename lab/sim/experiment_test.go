@@ -7,6 +7,7 @@ import (
 
 	"cairn/chain"
 	"cairn/converge"
+	"cairn/internal/testenv"
 )
 
 // grid makes the tests run all points of the experiments; see `make experiments`.
@@ -116,6 +117,7 @@ func TestExperimentRetargetingDoesNotRewardWithholding(t *testing.T) {
 
 // The number of stale blocks, and of heights with several blocks, is as theory predicts for a constant delay.
 func TestExperimentStaleBlockRateMatchesTheory(t *testing.T) {
+	testenv.SkipIfShort(t)
 	for _, p := range points(2, []struct {
 		miners int
 		delay  chain.Time // with 10 s between blocks
@@ -146,6 +148,7 @@ func TestExperimentStaleBlockRateMatchesTheory(t *testing.T) {
 
 // A selfish miner's revenue is the one computed by Eyal and Sirer.
 func TestExperimentSelfishMiningRevenueMatchesTheory(t *testing.T) {
+	testenv.SkipIfShort(t)
 	type point struct{ attacker, near int64 }
 	all := []point{{400_000, 500_000}, {250_000, 0}}
 	for a := int64(100_000); a <= 450_000; a += 50_000 {
@@ -171,6 +174,7 @@ func TestExperimentSelfishMiningRevenueMatchesTheory(t *testing.T) {
 
 // Without a selfish miner there are no stale blocks, because each block reaches all nodes before the next is found.
 func TestExperimentHonestMiningProducesNoStaleBlocks(t *testing.T) {
+	testenv.SkipIfShort(t)
 	for seed := range uint64(3) {
 		got, err := Selfish(SelfishConfig{Near: 500_000, Blocks: 5000, Seed: seed})
 		if err != nil || got.Stale != 0 || got.Heights != 5000 || got.Own != 0 {

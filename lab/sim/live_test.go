@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"cairn/internal/testenv"
 	"cairn/lab/history"
 	"cairn/lab/judge"
 	"cairn/lab/scenario"
@@ -72,6 +73,7 @@ func TestManualEventMatchesPlannedEvent(t *testing.T) {
 
 // The scenario file of a run reproduces its history, including events that were added by hand.
 func TestScenarioFileReproducesRun(t *testing.T) {
+	testenv.SkipIfShort(t)
 	for seed := range uint64(2) {
 		l := open(t, `nodes 12
 blocks every 5s
@@ -155,6 +157,7 @@ func TestIncrementalUpdatesMatchSingleUpdate(t *testing.T) {
 
 // After a long partition, a user can still spend a coin on one side and again on the other.
 func TestDoubleSpendIsPossibleAfterLongPartition(t *testing.T) {
+	testenv.SkipIfShort(t)
 	l := open(t, "nodes ann ben cat dan\npurses 6\nblocks every 5s\nuntil 1h", 5)
 	for _, step := range []TimedEvent{
 		{10_000, "cut ann ben | cat dan"},

@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"cairn/chain"
+	"cairn/internal/testenv"
 	"cairn/lab/scenario"
 )
 
@@ -54,6 +55,7 @@ func TestSkippingRedundantMessagesDoesNotChangeHistory(t *testing.T) {
 
 // Each of these runs had another history when messages were omitted.
 func TestOmittingMessagesKeepsHistoryInKnownCases(t *testing.T) {
+	testenv.SkipIfShort(t)
 	for name, c := range map[string]struct {
 		seed uint64
 		text string
@@ -95,7 +97,7 @@ var omitSeeds = flag.Int("omit.seeds", 0, "number of random scenarios in TestOmi
 func TestGuessesKeepHistoryOfCalmScenarios(t *testing.T) {
 	seeds := 100
 	if testing.Short() {
-		seeds = 10
+		seeds = 4
 	}
 	restarts := 0
 	for seed := range uint64(cmp.Or(*omitSeeds, seeds)) {
@@ -142,7 +144,7 @@ func TestHandshakesAreOmittedOnlyIfFirstBlockIsLate(t *testing.T) {
 func TestOmittingMessagesKeepsHistoryOfRandomScenarios(t *testing.T) {
 	seeds := 150
 	if testing.Short() {
-		seeds = 15
+		seeds = 4
 	}
 	for seed := range uint64(cmp.Or(*omitSeeds, seeds)) {
 		t.Run(strconv.FormatUint(seed, 10), func(t *testing.T) {

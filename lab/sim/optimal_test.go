@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"cairn/converge"
+	"cairn/internal/testenv"
 	"cairn/internal/testfile"
 	"cairn/lab/scenario"
 )
@@ -153,6 +154,7 @@ func (o *optimum) file(columns int) string {
 
 // The example is the optimal strategy of a miner with 45 % of the hash rate, if its block never arrives first in a tie.
 func TestExampleStrategyIsOptimal(t *testing.T) {
+	testenv.SkipIfShort(t)
 	o := optimum{alpha: 0.45, longest: 60}
 	o.solve()
 	want := "# The optimal strategy of a miner with 45 % of the hash rate, if other miners always receive the honest block first\n" +

@@ -17,7 +17,7 @@ func TestBuiltInScenariosPassWithSeveralSeeds(t *testing.T) {
 		"eclipse", "equivocation", "selfish-mining", "spam", "withholding", "finality-partition", "finality-minority",
 		"finality-51-percent", "finality-traitors",
 	} {
-		if testing.Short() && i%3 != 0 {
+		if testing.Short() && i%9 != 0 {
 			continue
 		}
 		s := builtin(t, name)

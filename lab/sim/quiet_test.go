@@ -9,6 +9,7 @@ import (
 	"slices"
 	"testing"
 
+	"cairn/internal/testenv"
 	"cairn/lab/judge"
 	"cairn/lab/scenario"
 )
@@ -25,6 +26,7 @@ func playRun(t *testing.T, s *scenario.Scenario, run Run) *Result {
 }
 
 func TestQuietTimeCausesNoEvents(t *testing.T) {
+	testenv.SkipIfShort(t)
 	for _, fault := range []string{
 		"at 1 block node1 pays node2 5", "at 1 block kill node7", "at 1 block cut node1; at 3 blocks heal",
 		"at 1s lose 10%; at 1m heal", "at 1 block stop node2; at 3 blocks start node2",
@@ -59,6 +61,7 @@ func TestQuietHostsResumeOnTime(t *testing.T) {
 
 // The answers to periodic requests bring no news here, but they occupy the links.
 func TestQuietTimeKeepsDelaysOnCongestedLinks(t *testing.T) {
+	testenv.SkipIfShort(t)
 	s := parseAgreeing(t, "nodes 3; topology edges 0-1 1-2; links 50ms rate 64kbit/s; block-size 11kB; blocks every 61s; until 8m; "+
 		"every 100ms from 1s until 50s node1 pays node2 1")
 	quick, whole := playSeed(t, s, 1), playRun(t, s, Run{Seed: 1, NoSkip: true})

@@ -4,10 +4,12 @@ import (
 	"strings"
 	"testing"
 
+	"cairn/internal/testenv"
 	"cairn/lab/judge"
 )
 
 func TestTimeWordsMeanWhatTheySay(t *testing.T) {
+	testenv.SkipIfShort(t)
 	const (
 		four   = "nodes ann ben cat dan\n"
 		split  = four + "until 5m\nat 30s cut ann ben | cat dan"

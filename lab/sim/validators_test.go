@@ -14,6 +14,7 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
+	"cairn/internal/testenv"
 	"cairn/lab/history"
 	"cairn/lab/judge"
 )
@@ -96,6 +97,7 @@ func (v voted) paid(name string) chain.Hash {
 }
 
 func TestFinalityWithstandsFaults(t *testing.T) {
+	testenv.SkipIfShort(t)
 	for name, events := range map[string]string{
 		"all validators are killed":   "at 11s kill all\nat 13s start all",
 		"a validator loses its chain": "at 10s cut ann | ben cat dan\nat 21s wipe ann\nat 30s heal",
@@ -136,6 +138,7 @@ expect LETTER is final`, 1)
 // The traitors never vote twice in one epoch, and the second side continues long after the first has stopped. Only the
 // validators' archives contain the evidence.
 func TestFinalityConvictsTraitorsThatVoteInTurn(t *testing.T) {
+	testenv.SkipIfShort(t)
 	for seed := range finalitySeeds(2, 20) {
 		newVoted(t, `nodes ann ben eve fay
 validators all
@@ -171,6 +174,7 @@ at 71s heal ann | fay`, 1).to(100)
 }
 
 func TestFinalityVerdictsFailWhenTheyShould(t *testing.T) {
+	testenv.SkipIfShort(t)
 	for events, want := range map[string]string{
 		"at 5s cut ann ben | cat dan\nat 50s heal\nexpect during the cut: LETTER is final": "2 of 4 votes, 3 needed",
 		"at 5s stop cat dan\nexpect LETTER is final":                                       "2 of 4 votes, 3 needed",
@@ -246,6 +250,7 @@ func (v voted) epochsToFinal(host int) (epochs []float64, gap int64) {
 }
 
 func TestFinalityIsPromptUnderLoss(t *testing.T) {
+	testenv.SkipIfShort(t)
 	for _, c := range []struct {
 		faults string
 		median float64 // upper limit, in epochs

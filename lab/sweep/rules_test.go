@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"cairn/internal/testenv"
 	"cairn/internal/testfile"
 )
 
@@ -102,6 +103,7 @@ func TestRevenueIsSubsidiesAndFees(t *testing.T) {
 }
 
 func TestSelfishRevenueWithRandomTiesDoesNotDependOnGamma(t *testing.T) {
+	testenv.SkipIfShort(t)
 	_, points := swept(t, "experiment selfish\nalpha 0.2\nties random\nblocks 1000\n", 4, "gamma=0,1")
 	for _, p := range points {
 		const want = 0.182418 // equation 8 of Eyal and Sirer, with gamma 0.5; 0.13 with gamma 0, and 0.235 with gamma 1

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"cairn/internal/testenv"
 	"cairn/lab/scenario"
 )
 
@@ -162,6 +163,7 @@ func written(t *testing.T, table *Table) string {
 
 // The parts of a sweep result in the same bytes as the whole, even if their columns differ.
 func TestMergedPartsEqualWholeSweep(t *testing.T) {
+	testenv.SkipIfShort(t)
 	s := newSweep(t, "1.0", small, 1, 4, "nodes=ann ben cat,ann ben cat dan", "expect something _ deep is undone=1,2")
 	_, whole := play(t, s, everyRow)
 	merged := s.Table()
@@ -254,6 +256,7 @@ func TestSettingValuesAreConvertedToNumericPlotAxes(t *testing.T) {
 
 // The report contains a figure for each number, and no text can become markup.
 func TestReportPlotsEveryResultAndEscapesText(t *testing.T) {
+	testenv.SkipIfShort(t)
 	s := newSweep(t, "1", "# <b>\nexperiment race\n", 1, 2, "depth=1,2", "adversary=0.1,0.4", "races=50")
 	table, _ := play(t, s, everyRow)
 	points := table.Summarise()

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"cairn/internal/testenv"
 	"cairn/lab/judge"
 	"cairn/lab/scenario"
 )
@@ -43,6 +44,7 @@ func TestTotalsIgnoreAttackerWhoGivesUp(t *testing.T) {
 }
 
 func TestStaleTheoryFitsUnequalMiners(t *testing.T) {
+	testenv.SkipIfShort(t)
 	const network = "nodes ann ben cat dan\npower 85 5 5 5\nblocks every 10s\ndifficulty fixed\nlinks 1s\nuntil 2h\n"
 	for name, text := range map[string]string{
 		"full mesh":                       network,

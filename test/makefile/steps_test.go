@@ -63,9 +63,31 @@ var somePackages = []string{
 	"cairn/chain", "cairn/cmd/cairn", "cairn/cmd/cairnwasm", "cairn/daemon", "cairn/lab", "cairn/lab/sim", "cairn/test/lab",
 }
 
-func TestShortTestsCoverEachPackageWithOnlyGo(t *testing.T) {
-	if got := newTreeForSteps(t).testedPackages(somePackages, "test"); !slices.Equal(got, somePackages) {
-		t.Errorf("make test tests %v, want %v", got, somePackages)
+func TestShortTestsCoverEachUnitPackageWithOnlyGo(t *testing.T) {
+	w := newTreeForSteps(t)
+	want := slices.DeleteFunc(slices.Clone(somePackages), func(name string) bool { return name == "cairn/test/lab" })
+	if got := w.testedPackages(somePackages, "test"); !slices.Equal(got, want) {
+		t.Errorf("make test tests %v, want %v", got, want)
+	}
+	if !strings.Contains(testfile.Text(t, w.dir, "tested"), " ./test/cli ") {
+		t.Error("make test runs no real nodes")
+	}
+}
+
+func TestPortableTestsCoverEachPackageWithOnlyGo(t *testing.T) {
+	if got := newTreeForSteps(t).testedPackages(somePackages, "test-portable"); !slices.Equal(got, somePackages) {
+		t.Errorf("make test-portable tests %v, want %v", got, somePackages)
+	}
+}
+
+// The output of go test passes through another program, which must not hide a failure.
+func TestShortTestsFailIfGoTestFails(t *testing.T) {
+	w := newTreeForSteps(t)
+	w.write(filepath.Join(w.path, "go"), "#!/bin/sh\n[ \"$1\" != test ]\n")
+	for _, step := range []string{"short-unit", "short-system"} {
+		if out, err := w.run("make", step); err == nil {
+			t.Errorf("%s passes:\n%s", step, out)
+		}
 	}
 }
 
@@ -73,7 +95,8 @@ func TestLongTestsCoverEachShortenedPackageOnce(t *testing.T) {
 	w := newTreeForSteps(t)
 	w.write(filepath.Join(w.dir, "scripts", "require.sh"), "#!/bin/sh\n")
 	for folder, text := range map[string]string{
-		"chain": "testing.Short()", "lab/sim": "testing.Short()", "cmd/cairnwasm": "testenv.Need(t)", "wallet": "", "node": "",
+		"chain": "testing.Short()", "lab/sim": "testing.Short()", "cmd/cairnwasm": "testenv.Need(t)", "cmd/cairn": "testenv.SkipIfShort(t)",
+		"wallet": "", "node": "",
 	} {
 		w.write(filepath.Join(w.dir, folder, "some_test.go"), text)
 	}

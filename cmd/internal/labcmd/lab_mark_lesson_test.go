@@ -18,6 +18,7 @@ import (
 	"cairn/cmd/internal/class/marks"
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/internal/testenv"
 	"cairn/internal/testfile"
 	"cairn/internal/testproc"
 	"cairn/lab/exercise"
@@ -132,6 +133,7 @@ func TestLabMarkDrawsClassOfScriptedStudents(t *testing.T) {
 }
 
 func TestLabMarkRepeatsLessonInsteadOfTrustingIt(t *testing.T) {
+	testenv.SkipIfShort(t)
 	dir, w := t.TempDir(), scripted(0)
 	lost := 1
 	for must(lesson.Attack(lesson.Six, w.Student, lost)).Won {

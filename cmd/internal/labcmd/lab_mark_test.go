@@ -19,6 +19,7 @@ import (
 	"cairn/cmd/internal/class/submission"
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/internal/testenv"
 	"cairn/internal/testfile"
 	"cairn/lab/exercise"
 )
@@ -125,11 +126,9 @@ func classZip(t *testing.T, students int) (archive string, want []marks.Row) {
 }
 
 func TestLabMarkWritesRowPerStudentAndKeepsEdits(t *testing.T) {
+	testenv.SkipIfShort(t)
 	dir := t.TempDir()
 	students, summary := 30, "20 solved, 8 not solved"
-	if testing.Short() {
-		students, summary = 15, "9 solved, 4 not solved"
-	}
 	archive, want := classZip(t, students)
 	saveIn(t, dir, "all.zip", archive)
 	got := cmdtest.Decode[[]marks.Row](t, cmdtest.Run(t, "lab", "mark", dir, "--json"))

@@ -11,6 +11,7 @@ import (
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/converge"
+	"cairn/internal/testenv"
 	"cairn/lab/sweep"
 )
 
@@ -46,6 +47,7 @@ func TestExperimentsRejectInvalidArguments(t *testing.T) {
 }
 
 func TestSimRaceReportsReproducibleAttackerWins(t *testing.T) {
+	testenv.SkipIfShort(t)
 	args := []string{"sim", "race", "--adversary", "20%", "--depth", "1", "--races", "300", "--seed", "5"}
 	cmdtest.Run(t, args...).Expect(t, cmdutil.ExitOK, "300 races", "theory", "40 %")
 	got := cmdtest.Decode[experimentJSON](t, cmdtest.Run(t, append(args, "--json")...))
@@ -158,6 +160,7 @@ func TestInterruptedExperimentsReportPartialResults(t *testing.T) {
 }
 
 func TestExperimentsDoNotJudgeByApproximateTheory(t *testing.T) {
+	testenv.SkipIfShort(t)
 	for args, says := range map[string]string{
 		"stale --miners 2 --interval 1s --delay 500ms --blocks 15000 --seed 77":                   "no expected range",
 		"race --adversary 0.4 --depth 1 --races 20 --difficulty dev --convention strictly-longer": "–       –",
@@ -188,6 +191,7 @@ func TestExpectedRangeAllowsOneRareEvent(t *testing.T) {
 // With 30 % of the hash rate, an attacker undoes depth 1 in 60 % of the races without mining in advance, and in 77 %
 // with it.
 func TestSimRaceAttackerGainsFromMiningInAdvance(t *testing.T) {
+	testenv.SkipIfShort(t)
 	got := cmdtest.Decode[experimentJSON](t,
 		cmdtest.Run(t, "sim", "race", "--depth", "1", "--races", "500", "--convention", "in-advance", "--json"))
 	if !converge.OfTrials(converge.ReversalInAdvance(0.3, 1), got.Races).Within(got.Undone) {

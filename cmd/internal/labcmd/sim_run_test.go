@@ -9,6 +9,7 @@ import (
 
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/internal/testenv"
 	"cairn/lab/judge"
 	"cairn/lab/sim"
 )
@@ -28,6 +29,7 @@ func TestSimRunIsReproducibleAndReportsMemory(t *testing.T) {
 
 // The progress bar moves from start to end within a run.
 func TestSimRunReportsProgress(t *testing.T) {
+	testenv.SkipIfShort(t)
 	_, s, err := builtinScenario("partition")
 	if err != nil {
 		t.Fatal(err)

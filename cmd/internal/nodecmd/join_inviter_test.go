@@ -20,6 +20,7 @@ import (
 	"cairn/daemon"
 	"cairn/internal/datadir"
 	"cairn/internal/genesis"
+	"cairn/internal/testenv"
 	"cairn/node"
 	"cairn/p2p"
 	"cairn/store"
@@ -224,6 +225,7 @@ func stoppedNodeWith(t *testing.T, env *cmdutil.Env, p *chain.Params, blocks []*
 }
 
 func TestProtectInviterWarnsOnlyIfItsBlocksWouldBeUndone(t *testing.T) {
+	testenv.SkipIfShort(t)
 	cmdtest.InEmptyHome(t)
 	env, p := nodeEnv(t), chain.Regtest()
 	homework, same := branch("home", 3)

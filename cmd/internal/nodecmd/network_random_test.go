@@ -33,6 +33,7 @@ var (
 // Each seed creates a network, mines on a real node, and then pays, bumps and cancels. The test keeps its own books,
 // and compares every balance, refusal and piece of advice with them.
 func TestRandomNetworkFollowsItsRules(t *testing.T) {
+	testenv.SkipIfShort(t)
 	for seed := range *networkSeeds {
 		t.Run(fmt.Sprint("seed ", seed+1), func(t *testing.T) {
 			c := newCoinOwner(t, seed+1)

@@ -18,6 +18,7 @@ import (
 	"cairn/cmd/internal/neighbourhood"
 	"cairn/internal/datadir"
 	"cairn/internal/neighbour"
+	"cairn/internal/testenv"
 	"cairn/internal/testfile"
 )
 
@@ -46,6 +47,7 @@ var soloSettings = [][2]string{
 }
 
 func TestSettingsRelateNodesAsInTheTable(t *testing.T) {
+	testenv.SkipIfShort(t)
 	path := cmdutil.AbsolutePath("testdata/roles.txt")
 	var got strings.Builder
 	got.WriteString(rolesHeading)

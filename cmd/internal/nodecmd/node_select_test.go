@@ -12,6 +12,7 @@ import (
 	"cairn/cmd/internal/localnode"
 	"cairn/dirlock"
 	"cairn/internal/datadir"
+	"cairn/internal/testenv"
 	"cairn/internal/testfile"
 )
 
@@ -93,6 +94,7 @@ func TestStopAllLeavesOtherNetworksRunning(t *testing.T) {
 }
 
 func TestDeletingHomeKeepsToNetworkOfEnvironment(t *testing.T) {
+	testenv.SkipIfShort(t)
 	for _, c := range []struct{ env, kept string }{
 		{"NETWORK=regtest", "dev"},
 		{"DATA_DIR=.cairn/nodes/tester", "dev"},

@@ -50,6 +50,7 @@ func (s shop) timesOut(want string, args ...string) {
 }
 
 func TestMineGeneratePaysNoAddressThatWasHandedOut(t *testing.T) {
+	testenv.SkipIfShort(t)
 	s := newShop(t, regtest.Config{})
 	own := s.run(0, "", "wallet", "address")
 	s.run(0, own, "mine", "generate", "1", "--json")
@@ -68,6 +69,7 @@ func TestMineGeneratePaysAddressOfPrefundedWallet(t *testing.T) {
 }
 
 func TestWaitForNameCountsPaymentsToAllReceivingAddresses(t *testing.T) {
+	testenv.SkipIfShort(t)
 	testenv.NewHome(t)
 	s := newShop(t, regtest.Config{AutoMine: 6})
 	var path string

@@ -13,6 +13,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/internal/testenv"
 	"cairn/internal/testfile"
 	"cairn/rpc"
 )
@@ -97,6 +98,7 @@ func TestRiskIsPreciseForTinyProbabilities(t *testing.T) {
 }
 
 func TestRiskCommandPrintsReadableText(t *testing.T) {
+	testenv.SkipIfShort(t)
 	s := runRisk(t)
 	s.Expect(t, cmdutil.ExitOK, "q = 10 %", "q = 25 %", "q = 40 %", "6      0.059141 %", "≤ 0.168 %", "below 0.1 % from any attack",
 		"with 10 % of the work: wait for depth 7 (6 against the plain attack)\n",
@@ -115,6 +117,7 @@ func TestRiskCommandPrintsReadableText(t *testing.T) {
 
 // The effect of false block times depends on how fast the network's difficulty changes.
 func TestRiskAccountsForForgedTimestamps(t *testing.T) {
+	testenv.SkipIfShort(t)
 	args := []string{"--adversary", "30%", "--depth", "45"}
 	last := 0.0
 	for _, network := range []string{"main", "dev"} {

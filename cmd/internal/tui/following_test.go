@@ -9,6 +9,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdtest"
+	"cairn/internal/testenv"
 	"cairn/internal/testfile"
 	"cairn/internal/verdict"
 	"cairn/rpc"
@@ -78,6 +79,7 @@ func busyWorld(t *testing.T) (*world, *screen) {
 func (s *screen) poll() { s.Update(s.pollNow()()) }
 
 func TestFollowingShowsPaymentsConvergeAtAnyRate(t *testing.T) {
+	testenv.SkipIfShort(t)
 	for _, perBlock := range []int{2, 30} {
 		w := newWorld(t, false, "ann", "ben", "cat")
 		w.follow("g", 0, 1, 2)

@@ -10,6 +10,7 @@ import (
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/localnode"
 	"cairn/internal/classmate"
+	"cairn/internal/testenv"
 	"cairn/rpc"
 )
 
@@ -82,6 +83,7 @@ func TestSendPaysClassmateByNameOrID(t *testing.T) {
 }
 
 func TestSendRefusesUnclearClassmate(t *testing.T) {
+	testenv.SkipIfShort(t)
 	f, _ := newClass(t)
 	for line, want := range map[string]string{
 		"peer:sam 5":           "choose among peer:SSSSSSS1, peer:SSSSSSS2",

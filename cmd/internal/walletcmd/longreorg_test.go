@@ -17,6 +17,7 @@ import (
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/daemon"
+	"cairn/internal/testenv"
 	"cairn/internal/testfile"
 	"cairn/internal/testproc"
 	"cairn/mempool"
@@ -161,6 +162,7 @@ func (u *forkUser) wantAllPaid() {
 
 // The new branch lacks the payments, or has the first ones: near its tip, deep, or followed by a double spend.
 func TestRandomLongReorgsKeepEveryPayablePayment(t *testing.T) {
+	testenv.SkipIfShort(t)
 	count := cmp.Or(*seedCount, 1)
 	for seed := *firstSeed; seed < *firstSeed+count; seed++ {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
@@ -200,6 +202,7 @@ func (u *forkUser) randomLongReorg(kind int) {
 }
 
 func TestShortReorgKeepsPaymentsThatALongOneHasReturned(t *testing.T) {
+	testenv.SkipIfShort(t)
 	u := newForkUser(t, 1)
 	fork := u.tip()
 	u.payChain(52)
@@ -236,6 +239,7 @@ func (n cutRecords) ReorgRecords() []rpc.ReorgRecord {
 }
 
 func TestHistoryAndExplainFindBlocksThatARecordOmits(t *testing.T) {
+	testenv.SkipIfShort(t)
 	u := newForkUser(t, 1)
 	b := u.daemon.Backend()
 	b.Node = cutRecords{b.Node}

@@ -8,6 +8,7 @@ import (
 	"cairn/chain"
 	"cairn/chain/chaintest"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/internal/testenv"
 	"cairn/rpc"
 	"cairn/wallet"
 )
@@ -57,6 +58,7 @@ func TestRestoreFindsChangeAfterFailedPayments(t *testing.T) {
 
 // Version 0.3.0 has put the change far beyond the last used address.
 func TestRestoreFindsChangeBeyondGapLimit(t *testing.T) {
+	testenv.SkipIfShort(t)
 	n := newNetwork(t)
 	w := n.openWallet()
 	n.must(w.Advance(wallet.Usage{Change: 47}))
@@ -72,6 +74,7 @@ func TestRestoreFindsChangeBeyondGapLimit(t *testing.T) {
 
 // The wallet has handed out as many addresses as a restored one searches.
 func TestNewAddressesStayWithinGapLimit(t *testing.T) {
+	testenv.SkipIfShort(t)
 	n := newNetwork(t)
 	n.must(n.openWallet().Advance(wallet.Usage{Receive: wallet.RestoreGap - 1}))
 	last := n.address("--new")
@@ -90,6 +93,7 @@ func TestNewAddressesStayWithinGapLimit(t *testing.T) {
 
 // A request is paid after its wallet has been restored. Later, a coin arrives that only a wider search finds.
 func TestRestoredWalletSeesPaymentsToEarlierRequests(t *testing.T) {
+	testenv.SkipIfShort(t)
 	n := newNetwork(t)
 	n.restore()
 	w := n.openWallet()
@@ -101,6 +105,7 @@ func TestRestoredWalletSeesPaymentsToEarlierRequests(t *testing.T) {
 
 // With its cache, a wallet with many addresses makes few calls. Without a usable one, it finds the same coins.
 func TestBalanceQueriesOnlyChangedAddresses(t *testing.T) {
+	testenv.SkipIfShort(t)
 	n := newNetwork(t)
 	w := n.openWallet()
 	n.must(w.Advance(wallet.Usage{Change: 200}))

@@ -11,6 +11,7 @@ import (
 	"cairn/chain"
 	"cairn/chain/chaintest"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/internal/testenv"
 	"cairn/internal/testfile"
 	"cairn/rpc"
 )
@@ -48,6 +49,7 @@ func TestHistoryKeepsPaymentsAmongRewards(t *testing.T) {
 
 // A payment counts as open until it is confirmed or ruled out, and again after a deep reorganisation.
 func TestHistoryNeverOmitsOpenPaymentsSilently(t *testing.T) {
+	testenv.SkipIfShort(t)
 	n := newNetwork(t)
 	n.generate(5, n.address())
 	n.pay(swallow, "200")

@@ -13,6 +13,7 @@ import (
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/query"
+	"cairn/internal/testenv"
 	"cairn/internal/testfile"
 	"cairn/rpc"
 	"cairn/wallet"
@@ -204,6 +205,7 @@ func TestSendPaysMempoolMinimumFee(t *testing.T) {
 }
 
 func TestRejectedSendBroadcastsNothing(t *testing.T) {
+	testenv.SkipIfShort(t)
 	f, _ := cmdtest.NewFakeNodeWithCoins(t, cmdtest.Coin("a", 3))
 	acceptPayment(t, f)
 	pay := func(args ...string) cmdtest.Result { return f.Run(t, append([]string{"send"}, args...)...) }

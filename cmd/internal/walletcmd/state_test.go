@@ -11,6 +11,7 @@ import (
 	"cairn/chain/chaintest"
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/internal/testenv"
 	"cairn/internal/testfile"
 	"cairn/wallet"
 )
@@ -46,6 +47,7 @@ func unwrapped(r cmdtest.Result) cmdtest.Result {
 
 // A miner spends a reward, and then its branch is abandoned.
 func TestCommandsAgreeOnPaymentSpendingOrphanedReward(t *testing.T) {
+	testenv.SkipIfShort(t)
 	const held = "held: its coin is on an abandoned branch; it may still be confirmed, so paying again may pay twice"
 	n := newNetwork(t)
 	b := n.mine(n.address())
@@ -69,6 +71,7 @@ func TestCommandsAgreeOnPaymentSpendingOrphanedReward(t *testing.T) {
 
 // The node has the headers of the blocks that confirm a payment, but not the blocks.
 func TestCommandsSayThatTheNodeIsBehind(t *testing.T) {
+	testenv.SkipIfShort(t)
 	n := newNetwork(t)
 	n.mine(n.address())
 	state := call[int64](n, "savestate")
@@ -103,6 +106,7 @@ func TestHistorySuggestsWorkingCommandForDroppedPayment(t *testing.T) {
 
 // An incoming payment is confirmed and undone before the wallet looks. Its rival is buried in its sender's history.
 func TestHistoryListsIncomingPaymentUndoneByReorg(t *testing.T) {
+	testenv.SkipIfShort(t)
 	n := newNetwork(t)
 	coin, key := chaintest.Funds(n.p, stranger), chaintest.Key(stranger)
 	gift := chaintest.Pay(n.p, coin, key, 1000, chain.Output{Value: 7 * chain.CRN, To: n.address()})
@@ -142,6 +146,7 @@ func TestBumpNamesDependentPaymentsThatItDrops(t *testing.T) {
 }
 
 func TestHistoryEndsWarningOnceRewardHasLostForGood(t *testing.T) {
+	testenv.SkipIfShort(t)
 	n := newNetwork(t)
 	b := n.mine(n.address())
 	id := n.pay(deliver, "10").ID()
