@@ -1,17 +1,14 @@
 // Command cairn runs nodes, wallets, labs and simulations of a Cairn network.
 //
-// This package assembles the command tree (root.go), and adds help texts, help topics and shell completion. The
-// commands are in the packages below cmd/internal:
+// Most commands are in the packages below cmd/internal, of which cmd/README.md has a map. This package assembles them,
+// and has the commands about the program itself:
 //
-//	nodecmd    node, network, regtest, mine, db, finality
-//	labcmd     lab, sim
-//	coursecmd  course
-//	walletcmd  wallet, send, bump, cancel
-//	query      status, tips, block, tx, explain, mempool, peers, proof, verify-proof, risk, rpc, wait
-//	tui        watch
-//	cmdutil    what all commands share
-//
-// `cairn config` is in config.go. If a command fails, package hint looks for the one that the user meant.
+//	main.go, root.go                  the entry point, and the tree of all commands
+//	help.go                           descriptions and examples, for commands that do not set their own
+//	help_flags.go, help_json.go       groups of flags, and the fields of --json, in a command's help
+//	topics.go, plaintext.go           `cairn help`, which prints pages of the manual as plain text
+//	config.go, version.go             `cairn config` and `cairn version`
+//	completion.go, man.go             shell completion and man pages
 //
 // Flags can also be set in the environment and in cairn.toml. Results are printed as text or, with --json, as JSON.
 //
