@@ -34,7 +34,7 @@ func (b networkBackend) ForgetNode(address string) error {
 	err = b.d.net.RemovePersistent(address)
 	_, stopped := k.Dismiss(func(m *census.Member) bool {
 		isForgotten := named[m.Peer] && m.Addrs == nil
-		return isForgotten && m.Missing() && !m.Reason.IsNoted() // a chain on this computer remains a fact
+		return isForgotten && m.Missing() && !m.Reason.IsNoted() // a stopped node's chain on this computer can still win
 	})
 	if errors.Is(err, p2p.ErrGone) {
 		err = rpc.Errorf(rpc.NotAdded, "Error: Node could not be removed. It has not been added previously.")

@@ -27,11 +27,12 @@ type LocalNode struct {
 	Work    chain.Work
 	NotedAt chain.Time
 
-	Folder string      // identifies its folder together with that of this node, so it changes if either is copied
+	Folder string      // identifies the pair of its folder and this node's; changes if either is copied
 	Copies []LocalNode // the other folders with the same id
 
-	// Blocks returns the first bytes of some of its blocks' ids, by height: above all those around the point where it
-	// leaves the chain whose blocks, up to a height, are those of at.
+	// Blocks returns the first bytes of the ids of a sample of its blocks, by height. The arguments describe the
+	// caller's own chain: its height, and the id at each height. The sample should be densest where the two chains
+	// fork.
 	Blocks func(height uint64, at func(height uint64) (chain.Hash, error)) map[uint64][8]byte
 
 	// SharedHeight is used if Blocks is nil. It returns only the height up to which the two chains are known to be equal.

@@ -100,7 +100,7 @@ func (n classNames) ofChange(owners map[chain.Address]chain.Address) map[string]
 		label := n.labels[offer]
 		switch name := cmp.Or(Clean(label.Name), n.peers[offer]); {
 		case n.hasLabel(address):
-		case label.Name == OwnLabel, label.Node != "": // the change of the user's wallets has labels, so this is none
+		case label.Name == OwnLabel, label.Node != "": // the user's own change has labels, so this address is not change
 		case name != "":
 			names[address] = name
 		}

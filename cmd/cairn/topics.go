@@ -79,7 +79,7 @@ func meantHelp(help *cobra.Command, args []string) string {
 	return hint.For(cmdutil.NewEnv(help), rootCommand, append(slices.Clip(args), "--help"))
 }
 
-// unknownTopic returns the error for words that name neither a command nor a topic. meant is from meantHelp.
+// unknownTopic returns the error for words that name neither a command nor a topic. meant is the result of meantHelp.
 func unknownTopic(root *cobra.Command, args []string, meant string) error {
 	var names []string
 	for _, t := range topics {

@@ -253,9 +253,9 @@ func (c *Census) Left(now chain.Time, p node.Peer, vanished bool) {
 	c.mergeIfFull(p)
 }
 
-// Dismiss stops taking a node into account. A silent node counts again with its next claim, a stuck one once it
-// follows our chain, and a local one also once it has been started and has noted another chain. Dismiss refuses a node
-// that is neither missing nor behind.
+// Dismiss stops taking a node into account. A silent node counts again with its next claim, and a stuck node once it
+// follows our chain. A local node also counts again once it has been started and has noted another chain. Dismiss
+// refuses a node that is neither missing nor behind.
 func (c *Census) Dismiss(now chain.Time, m Member) (ok bool) {
 	var rejoin uint64
 	switch best := c.chain.Best(); {

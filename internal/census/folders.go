@@ -9,8 +9,8 @@ import (
 	"cairn/node"
 )
 
-// wouldConnect reports whether starting one of a node's folders would connect it to this node. The nodes of other
-// scripts and projects must not hold up this one.
+// wouldConnect reports whether the node p, started from the folder f, would connect to this node. Only such folders
+// count, so that the nodes of other scripts and projects do not hold up this one.
 func (c *Census) wouldConnect(p node.Peer, f neighbour.Folder) bool {
 	switch r := c.lookUp(p); {
 	case p == c.self: // two nodes with one key never connect
@@ -21,7 +21,7 @@ func (c *Census) wouldConnect(p node.Peer, f neighbour.Folder) bool {
 		return true
 	case f.Relation == neighbour.Apart:
 		return c.isConnected(p)
-	case c.hasCopies(p): // they have the same ids and the same records
+	case c.hasCopies(p): // copies share an id, so our record may be of another copy
 		return r.hasMet(f)
 	default:
 		return r.Heard != 0
@@ -41,8 +41,8 @@ func (c *Census) connecting(p node.Peer) (folders []neighbour.Folder) {
 	return folders
 }
 
-// folderOf returns the connecting folder in which a node runs, or ran last. If there is none, the result is empty, and
-// so like that of a node that was killed without a note.
+// folderOf returns the folder in which the node p runs or ran last, among those that would connect. If there is none,
+// it returns the zero Folder, which describes a node that was killed without a note.
 func (c *Census) folderOf(p node.Peer) (f neighbour.Folder, found bool) {
 	folders := c.connecting(p)
 	if len(folders) == 0 {
@@ -56,7 +56,7 @@ func (c *Census) folderOf(p node.Peer) (f neighbour.Folder, found bool) {
 
 func isRunning(f neighbour.Folder) bool { return f.State == neighbour.Running }
 
-// shownFolder returns the folder that verdicts and advice mean by a node, or an empty one.
+// shownFolder returns the folder that represents the node p in verdicts and advice, or the zero Folder.
 func (c *Census) shownFolder(p node.Peer) neighbour.Folder {
 	if f, found := c.rivalOf(p); found {
 		return f
@@ -65,11 +65,11 @@ func (c *Census) shownFolder(p node.Peer) neighbour.Folder {
 	return f
 }
 
-// isAtRest reports whether the disk shows that a node is mining no branch that could reach this one. Its goodbyes, cuts
-// and timers then do not matter.
+// isAtRest reports whether the folders of the node p prove that it is not mining a branch that could reach this node.
+// Whether it said goodbye, was cut off or has timed out then does not matter.
 func (c *Census) isAtRest(p node.Peer) bool {
 	switch f, found := c.folderOf(p); {
-	case c.isConnected(p): // a stopped folder on this computer is a copy
+	case c.isConnected(p): // it runs, so a stopped folder with its id is only a copy
 		return false
 	case found:
 		return f.State == neighbour.Stopped
@@ -79,21 +79,22 @@ func (c *Census) isAtRest(p node.Peer) bool {
 	return !slices.ContainsFunc(c.local[p], func(f neighbour.Folder) bool { return c.mayContinue(c.lookUp(p), f) })
 }
 
-// mayContinue reports whether a folder that is not known to connect leaves open what has become of a record's node.
+// mayContinue reports whether the node of the record r may have gone on mining in the folder f, which is not known to
+// connect to this node.
 func (c *Census) mayContinue(r *Record, f neighbour.Folder) bool {
 	switch {
 	case f.Relation == neighbour.Apart:
 		return false
 	case isRunning(f):
 		return true
-	case f.Relation == neighbour.Copy && f.StartedAt > r.Heard: // another test has used it since
+	case f.Relation == neighbour.Copy && f.StartedAt > r.Heard: // another test has started this copy since we heard the node
 		return false
 	}
 	return f.State == neighbour.Killed || c.outranks(f)
 }
 
-// Strangers returns the values of neighbour.Folder.Pair that advice must not take for their nodes. A copy that runs may
-// still be worth connecting to, unless the node's real folder is known.
+// Strangers returns the folders that advice must not name, by neighbour.Folder.Pair, because they are only copies of a
+// node's folder. A running copy is still worth connecting to while the node's real folder is unknown.
 func (c *Census) Strangers() map[string]bool {
 	strangers := map[string]bool{}
 	for p, folders := range c.local {
@@ -110,12 +111,12 @@ func (c *Census) Strangers() map[string]bool {
 	return strangers
 }
 
-// hasMet reports whether this node, from its present folder, has met the record's node in a given one.
+// hasMet reports whether this node, from its present folder, has met the record's node while that ran in the folder f.
 func (r *Record) hasMet(f neighbour.Folder) bool {
 	return f.Pair == r.Folder || slices.Contains(r.EarlierFolders, f.Pair)
 }
 
-// isMeeting reports whether a node's last claim can show in which folder it runs.
+// isMeeting reports whether the last claim of the node p is recent and direct enough to show in which folder p runs.
 func (c *Census) isMeeting(p node.Peer, r *Record) bool {
 	switch {
 	case r.restored:
@@ -125,7 +126,7 @@ func (c *Census) isMeeting(p node.Peer, r *Record) bool {
 	case r.Hearsay, c.updated-r.Heard >= timeouts.Claim:
 		return false
 	}
-	return !slices.ContainsFunc(c.local[p], r.hasMet) // it may just have been killed beside a copy that still runs
+	return !slices.ContainsFunc(c.local[p], r.hasMet) // if it was just killed, a running copy must not take its place
 }
 
 // recordMeeting records the folder of a node, if exactly one can have made its last claim.

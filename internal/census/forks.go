@@ -10,12 +10,12 @@ import (
 	"cairn/node"
 )
 
-// Fork says how the chain of a local node that does not run relates to this node's blocks. The zero value means that
-// nothing is known: the chain may lack every block, and can win.
+// Fork says where the chain of a stopped or killed local node leaves this node's chain, and whether it can win. The
+// zero value means that nothing is known: the chain may share no block, and can win.
 type Fork struct {
 	Shared       chain.Hash // the last block of this node's best chain that it is known to have
 	SharedHeight uint64
-	Exact        bool // whether it is known to have no later one
+	Exact        bool // whether it is known to lack the block after Shared
 
 	LacksFinal bool // whether it forks below this node's final block
 	Rejected   bool // whether it could win only with a block that this node has rejected or invalidated
@@ -42,8 +42,8 @@ func (c *Census) Contenders() (list []neighbour.Folder) {
 	return list
 }
 
-// CompareChains compares the blocks of the contenders, by their tips, with this node's blocks. trustsFinal is false if
-// the node has proof that final blocks can conflict.
+// CompareChains computes the Fork of each contender. noted contains their blocks, by their tips. trustsFinal is false
+// if this node has proof that final blocks can conflict.
 func (c *Census) CompareChains(t Tree, trustsFinal bool, noted map[chain.Hash]neighbour.Blocks) {
 	c.forks = map[forkKey]Fork{}
 	for _, f := range c.Contenders() {
@@ -52,7 +52,7 @@ func (c *Census) CompareChains(t Tree, trustsFinal bool, noted map[chain.Hash]ne
 		fork := c.findFork(blocks)
 		fork.LacksFinal = trustsFinal && (!t.Allowed(f.Tip) || c.contradicts(blocks, t.Final()))
 		deciding := f.Height
-		if c.lacksFinalOf(f) { // that block wins without the later ones
+		if c.lacksFinalOf(f) { // its final block wins even if later blocks are invalid
 			deciding = f.FinalHeight
 		}
 		fork.Rejected = c.firstInvalid(t, blocks) <= deciding
@@ -86,7 +86,7 @@ func (c *Census) findFork(blocks neighbour.Blocks) (f Fork) {
 	return f
 }
 
-// contradicts reports whether one of the noted blocks excludes a given block.
+// contradicts reports whether the noted blocks prove that their chain lacks the given block.
 func (c *Census) contradicts(blocks neighbour.Blocks, block chain.State) bool {
 	_, others := c.sharedWith(blocks, block)
 	return len(others) > 0

@@ -8,8 +8,8 @@ import (
 	"cairn/node"
 )
 
-// SetLocal sets the folders of the user's other nodes. parse is as for Restore. A node whose folder has gone is
-// forgotten. It is not dismissed, because the user may only have moved it.
+// SetLocal sets the folders of the user's other nodes. parse converts a peer id from its text form. A node whose folder
+// has gone is forgotten. It is not dismissed, because the user may only have moved it.
 func (c *Census) SetLocal(list *neighbour.List, parse func(string) node.Peer) {
 	if list != c.list {
 		c.list, c.local = list, map[node.Peer][]neighbour.Folder{}

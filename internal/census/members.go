@@ -141,7 +141,7 @@ func (c *Census) newMember(now chain.Time, p node.Peer) Member {
 	return m
 }
 
-// hasHealedUnheard reports whether the note of a killed node shows that it has left the branch of its last claim.
+// hasHealedUnheard reports whether a node's note shows that it left the branch of its last claim before it was killed.
 func (c *Census) hasHealedUnheard(r *Record, f neighbour.Folder) bool {
 	return f.State == neighbour.Killed && f.NotedAt > r.Heard && c.hasJoinedOurChain(r.tip(), tipAt{f.Tip, f.Height})
 }

@@ -44,7 +44,8 @@ type Record struct {
 	Off     bool `json:"off,omitempty"`     // whether it has announced `cairn peers off`, and has not returned since
 	Local   bool `json:"local,omitempty"`   // whether its data directory is among those of this user, or was at its last claim
 
-	// neighbour.Folder.Pair of the folder in which this node has met it, and of the copies in which it had met it before
+	// The folder in which this node last met it, and the copies in which it had met it before, as
+	// neighbour.Folder.Pair.
 	Folder         string   `json:"folder,omitempty"`
 	EarlierFolders []string `json:"earlier_folders,omitempty"`
 

@@ -10,8 +10,8 @@ import (
 	"cairn/node"
 )
 
-// rivalOf returns a folder of a node whose start would connect it to this node, and could make this node give up
-// blocks. Of several, it returns the one that leaves this node's chain first.
+// rivalOf returns a folder from which the node p would connect to this node, and could make this node give up blocks.
+// If there are several, it returns the one with the earliest fork from this node's chain.
 func (c *Census) rivalOf(p node.Peer) (f neighbour.Folder, found bool) {
 	rivals := slices.DeleteFunc(c.contenders(p), func(f neighbour.Folder) bool { return !c.canWin(p, f) })
 	if len(rivals) == 0 {
@@ -23,8 +23,8 @@ func (c *Census) rivalOf(p node.Peer) (f neighbour.Folder, found bool) {
 	return slices.MinFunc(rivals, byFork), true
 }
 
-// contenders returns the folders of a node that do not run, would connect, and outrank this node's chain. Each has the
-// last chain that it is known to have had.
+// contenders returns the folders of the node p that do not run, would connect, and outrank this node's chain. The
+// folder of a killed node is returned with the last chain that this node knows of.
 func (c *Census) contenders(p node.Peer) (folders []neighbour.Folder) {
 	r := c.lookUp(p)
 	if c.isConnected(p) || r.State == Dismissed {
@@ -38,7 +38,8 @@ func (c *Census) contenders(p node.Peer) (folders []neighbour.Folder) {
 	return folders
 }
 
-// outranks reports whether a noted chain wins the fork choice, unless canWin rules it out. A final block outranks work.
+// outranks reports whether a folder's chain beats this node's chain: by its work, or by a final block that this node
+// lacks. canWin then checks whether any node would accept that chain.
 func (c *Census) outranks(f neighbour.Folder) bool {
 	return c.lacksFinalOf(f) || f.Beats(c.chain.Best())
 }
@@ -47,14 +48,14 @@ func (c *Census) lacksFinalOf(f neighbour.Folder) bool {
 	return f.FinalHeight > 0 && !c.isOnOurChain(f.Final, f.FinalHeight)
 }
 
-// withLastClaim adds to the note of a killed node what its last claim shows.
+// withLastClaim returns the folder of a killed node with the chain of its last tip claim, if that supersedes its note.
 func (c *Census) withLastClaim(r *Record, f neighbour.Folder) neighbour.Folder {
 	if f.State == neighbour.Stopped {
 		return f
 	}
 	if c.supersedes(r, f) {
 		f.Tip, f.Height, f.Work = r.Tip, r.Height, r.Work
-		f.Blocks = nil // they may be of another branch
+		f.Blocks = nil // the noted blocks may be on another branch than the claimed tip
 	}
 	f.StoppedAt = max(f.NotedAt, r.Heard)
 	return f
@@ -68,7 +69,7 @@ func (c *Census) supersedes(r *Record, f neighbour.Folder) bool {
 	case r.Work.Cmp(f.Work) <= 0:
 		return false
 	}
-	_, known := c.chain.Ancestor(r.Tip, r.Height) // a tip without its headers shows no block
+	_, known := c.chain.Ancestor(r.Tip, r.Height) // without the tip's headers, we cannot tell where it forks
 	return known
 }
 
@@ -84,14 +85,14 @@ func (c *Census) canWin(p node.Peer, f neighbour.Folder) bool {
 	return true
 }
 
-// mayAdopt reports whether a node counts, and may switch to a chain with the given work that this node rejects. Its
-// rules and its invalidated blocks are unknown.
+// mayAdopt reports whether the node p counts, and might switch to a chain with the given work that this node has
+// rejected. That is possible because p may have other rules, and may not have invalidated the same blocks.
 func (c *Census) mayAdopt(p node.Peer, work chain.Work) bool {
 	if c.reasonOfRecord(p) != "" {
 		return true
 	}
 	return slices.ContainsFunc(c.contenders(p), func(f neighbour.Folder) bool {
-		if c.forkOf(f).Rejected { // two such nodes must not keep each other counted
+		if c.forkOf(f).Rejected { // otherwise, two rejected chains would make each other count
 			return false
 		}
 		return c.canWin(p, f) && f.Work.Cmp(work) < 0

@@ -62,7 +62,8 @@ func (c *Census) isSaveDue(now chain.Time, stopping bool) bool {
 	return now-c.saved >= timeouts.ClaimLife // tips and times change constantly, so they are saved only now and then
 }
 
-// hasSavedALostBranch reports whether a crash would restore a node to a branch that it has left.
+// hasSavedALostBranch reports whether a peer has left the branch on which the saved census has it. After a crash, the
+// census would wrongly have it on that branch again.
 func (c *Census) hasSavedALostBranch() bool {
 	for _, r := range c.records {
 		if c.hasJoinedOurChain(r.saved, r.tip()) {

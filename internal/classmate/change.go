@@ -5,9 +5,10 @@ import "cairn/chain"
 // MaxTraced is the maximum number of earlier payments that TraceChange looks up for one payment.
 const MaxTraced = 100
 
-// TraceChange returns the addresses of a payment that screens take for a classmate's change, each with the address that
-// this classmate offers. If a payment spends only her coins, and has several outputs, all but one to offered addresses,
-// that one is her change. This is a guess, because she may have paid somebody outside the class instead.
+// TraceChange returns the addresses in a payment that seem to be a classmate's change, and maps each to the address
+// that this classmate offers. Suppose that a payment spends only her coins, and has several outputs. If all outputs but
+// one pay offered addresses, the remaining one is taken for her change. This is a guess, because she may have paid
+// somebody outside the class instead.
 //
 // find returns an earlier payment, or nil for a reward or an unknown id.
 func TraceChange(tx *chain.Tx, offered map[chain.Address]bool, find func(chain.Hash) *chain.Tx) map[chain.Address]chain.Address {

@@ -10,7 +10,7 @@ import (
 	"cairn/chain"
 )
 
-// State says whether a folder's node runs, and so how much its noted chain proves.
+// State says whether a folder's node is running, stopped or killed. That decides how current its noted chain is.
 type State int
 
 // The states.
@@ -20,13 +20,13 @@ const (
 	Stopped              // it has stopped cleanly with the noted chain
 )
 
-// Relation says what the settings and the places of two folders show about whether their nodes would connect.
+// Relation says whether the nodes of two folders would connect, as far as their settings and locations show.
 type Relation int
 
 // The relations. If several fit, the last one applies.
 const (
 	Unrelated Relation = iota // nothing connects them automatically
-	Copy                      // it has its own --data-dir, and may be another test's copy of the folder that is meant
+	Copy                      // it is in a --data-dir, and it or this node's folder has a copy, as with a test's fixture
 	Apart                     // one of them belongs to a class, and Cairn never connects them automatically
 	Dials                     // it names this node's folder in a --peer
 	Linked                    // starting one of them connects them automatically, as with named nodes
@@ -37,7 +37,7 @@ type Folder struct {
 	Dir    string
 	Name   string // "" if it has none
 	PeerID string // in text form; "" if an early version has started it
-	Pair   string // identifies it together with this node's folder, and so changes if either is copied or moved
+	Pair   string // hash of its path and that of this node's folder; changes if either is copied or moved
 
 	State    State
 	Relation Relation
@@ -58,8 +58,9 @@ type Chain struct {
 	Final       chain.Hash
 	FinalHeight uint64 // 0 if no block is known to be final
 
-	// Blocks returns some of its blocks, above all those around the point where it leaves the chain whose blocks, up to
-	// a height, are those of at. It reads the disk, and is nil if only the tip is known.
+	// Blocks returns a sample of the chain's blocks. The arguments describe the caller's own chain: its height, and the
+	// id at each height. The sample is densest where the two chains fork. Blocks reads the disk, and is nil if only the
+	// tip is known.
 	Blocks func(height uint64, at func(height uint64) (chain.Hash, error)) Blocks
 }
 

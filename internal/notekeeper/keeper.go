@@ -135,7 +135,7 @@ func (k *Keeper) Update() { k.update() }
 func (k *Keeper) update() (height uint64, ok bool) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	if k.isClosed { // a call to the node can outlast it
+	if k.isClosed { // an RPC call can still be running after Close
 		return 0, false
 	}
 	note, err := k.read()

@@ -6,7 +6,7 @@ import (
 	"cairn/internal/english"
 )
 
-// Fork says what would happen to this node's chain if a stopped node whose chain can win were started.
+// Fork says what starting a stopped node would do to this node's chain, if the stopped node's chain can win.
 type Fork struct {
 	Undone   uint64 `json:"undone"`             // number of this node's blocks that the other chain is not known to have
 	Exact    bool   `json:"exact,omitempty"`    // whether the other chain is known to lack all of them
@@ -23,7 +23,7 @@ func (f Facts) costOfStart(n Neighbour) string {
 	return fmt.Sprintf("%s; if you no longer need its chain, run %s instead", clause, command(n.Reset))
 }
 
-// describeFork returns a clause on what starting a neighbour whose chain can win undoes, or "".
+// describeFork returns a clause that says which blocks this node would undo if the neighbour were started, or "".
 func (f Facts) describeFork(n Neighbour) string {
 	fork := f.Trouble[n.ID].Fork
 	if fork == nil {

@@ -92,8 +92,8 @@ func (r *ruleChanger) follow(steps []step) {
 	}
 }
 
-// enter types a command once and without a pause, as pasting the page does, so the page itself must wait for each result.
-// Only a command for which the page shows an error may fail.
+// enter types a command once and without a pause, as pasting the page does, so the page itself must wait for each
+// result. Only a command for which the page shows an error may fail.
 func (r *ruleChanger) enter(s step) {
 	ctx, cancel := context.WithTimeout(r.Context(), testproc.Patience)
 	defer cancel()

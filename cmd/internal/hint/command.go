@@ -16,10 +16,10 @@ type match struct {
 	cmd     *cobra.Command
 	rest    []word // the other words
 	cost    int
-	isNamed bool // false if the command is only the usual one of its group
+	isNamed bool // false if no word names the command, and it is a guess from usualCommands
 }
 
-// key returns the name of a command in the tables, such as "node stop". That of the root is "".
+// key returns the name under which the tables list a command, such as "node stop". It returns "" for the root.
 func key(cmd *cobra.Command) string {
 	_, words, _ := strings.Cut(cmd.CommandPath(), " ")
 	return words
@@ -31,7 +31,7 @@ func groupOf(cmd *cobra.Command) string {
 	return group
 }
 
-// suggestable returns the commands of a tree. Where two fit equally well, the earlier one is suggested first.
+// suggestable returns the commands that may be suggested. If two fit equally well, the earlier one is suggested first.
 func suggestable(root *cobra.Command) (commands []*cobra.Command) {
 	cmdutil.EachCommand(root, func(cmd *cobra.Command) {
 		if !cmd.Hidden && !cmdutil.IsBuiltIn(cmd) {
@@ -101,7 +101,7 @@ func (s search) matchesAt(cmd *cobra.Command, cost int, words []word, at int) (m
 		}
 	}
 	if slices.ContainsFunc(s.root.Commands(), func(c *cobra.Command) bool { return c.Name() == words[at].name }) {
-		return matches // the word is a whole command, and lacks no group
+		return matches // the word is a top-level command, so the user has not omitted a group
 	}
 	return append(matches, match{cmd, without(words, at), cost + s.omissionCost(cmd), true})
 }
@@ -147,7 +147,7 @@ func (s search) omissionCost(cmd *cobra.Command) int {
 	return 5
 }
 
-// without returns the words other than those at some indexes. It marks the words before the first of them as doubtful.
+// without returns the words except those at the given indexes. The words before the lowest index get isDoubtful.
 func without(words []word, indexes ...int) (rest []word) {
 	for i, w := range words {
 		if !slices.Contains(indexes, i) {
@@ -213,8 +213,8 @@ func (s search) isCommand(word string) bool {
 	})
 }
 
-// isNeedlessGroup reports whether a word names a group in which the user may have looked for a command, as in
-// "wallet send". A command of another group is no candidate, except that all commands are about a node.
+// isNeedlessGroup reports whether a word is a group that the user has wrongly typed before a command, such as wallet
+// before send. If the command belongs to another group, only node is accepted, as in "node wallet balance".
 func (s search) isNeedlessGroup(w word, cmd *cobra.Command) bool {
 	return slices.ContainsFunc(s.root.Commands(), func(group *cobra.Command) bool {
 		cost, isName := s.nameCost(group, w)

@@ -9,7 +9,7 @@ import (
 	"cairn/cmd/internal/localnode"
 )
 
-// home contains the things of the user that a word can name.
+// home contains the user's nodes and networks, which a word can name.
 type home struct {
 	nodes    localnode.Nodes // including those of the running lab
 	inLab    localnode.Nodes

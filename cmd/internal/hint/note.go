@@ -9,7 +9,7 @@ import (
 	"cairn/rpc"
 )
 
-// A note says what to do instead of something that no command does.
+// A note is advice for a user who asks for something that no command does.
 type note struct {
 	subject string // one of these words is among the first two of the line, or is a flag
 	detail  string // one of these is anywhere in the line; "" if none is needed
@@ -25,7 +25,8 @@ func (n note) appliesTo(words []word) bool {
 	return hasSubject && hasDetail
 }
 
-// noteOn returns the text of the first note on a line, or the alternative to a method of Bitcoin Core, or "".
+// noteOn returns the text of the first note that applies to a line. Without one, it returns what to use instead of a
+// method of Bitcoin Core that the line names, or "".
 func noteOn(words []word) string {
 	if i := slices.IndexFunc(notes, func(n note) bool { return n.appliesTo(words) }); i >= 0 {
 		return notes[i].text
@@ -36,8 +37,8 @@ func noteOn(words []word) string {
 	return ""
 }
 
-// helpOn is for a line without a valid reading. It suggests the help of the subcommand that was probably meant, or else
-// lists them all.
+// helpOn returns the hint for a line without a valid reading. It suggests the help of the subcommand that was probably
+// meant, or else lists all subcommands.
 func helpOn(matches []match, typed *cobra.Command) string {
 	if !typed.HasSubCommands() {
 		return ""

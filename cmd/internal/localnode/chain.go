@@ -14,8 +14,9 @@ func (n Node) HasOthers() bool { return len(List().Except(n.Dir)) > 0 }
 // AnnounceChange implements notekeeper.Owner.
 func (Node) AnnounceChange() { Announce() }
 
-// IsInClass reports whether the node, with its note c, belongs to a class. An invitation decides only until the node
-// has noted blocks, because the backup of a node that invites from a usual folder is elsewhere too.
+// IsInClass reports whether the node, whose note is c, belongs to a class. --invite in a --data-dir counts only until
+// the node has noted blocks; from then on, the note decides. Otherwise, the backup of an inviting home would look like
+// a class, because it is in a --data-dir too.
 func (n Node) IsInClass(c Chain) bool {
 	return c.Class || n.Last.Role.Join != "" || c.Height == 0 && n.MakesClass()
 }

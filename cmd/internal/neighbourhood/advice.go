@@ -10,7 +10,7 @@ import (
 	"cairn/rpc"
 )
 
-// maxAdvised is the most nodes that a stall describes.
+// maxAdvised is the maximum number of nodes that a stall describes.
 const maxAdvised = 16
 
 // Advice returns the most relevant folders in the form of RPC results. It implements daemon.Config.Neighbours.

@@ -84,7 +84,7 @@ func askNeighbour(n localnode.Node, peer string) (off bool, ban string) {
 		return false, ""
 	}
 	var bans []rpc.Ban
-	_ = client.Call(ctx, "listbanned", &bans) // the switch is worth reporting without them
+	_ = client.Call(ctx, "listbanned", &bans) // without the bans, the answer still says whether the node is cut off
 	for _, b := range bans {
 		subnet, _ := netip.ParsePrefix(b.Address) // the zero prefix contains nothing
 		if b.Reason == "" && (b.Address == peer || subnet.Contains(netip.MustParseAddr("127.0.0.1"))) {

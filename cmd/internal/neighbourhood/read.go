@@ -12,7 +12,8 @@ import (
 	"cairn/internal/neighbour"
 )
 
-// Read returns the folders of other nodes on the network of self. Those that most likely end a stall come first.
+// Read returns the folders of the other nodes on the network of self, sorted so that the nodes which are most likely to
+// end a stall come first.
 func Read(self localnode.Node, others localnode.Nodes) *neighbour.List {
 	return listOf(self, read(self, others))
 }
@@ -46,7 +47,7 @@ func read(self localnode.Node, others localnode.Nodes) []entry {
 func (e *entry) readNote() {
 	e.note, e.isNoted = e.ReadChain()
 	switch {
-	case e.note.Stopped: // although a command such as `cairn db export` may lock the folder
+	case e.note.Stopped: // checked before the lock, which a command such as `cairn db export` holds too
 		e.state = neighbour.Stopped
 	case e.IsRunning():
 		e.state = neighbour.Running
@@ -60,14 +61,14 @@ func (e entry) isRunning() bool { return e.state == neighbour.Running }
 // mines reports whether the node was mining when it stopped, or mines when it starts.
 func (e entry) mines() bool { return e.note.Mining || e.Last.Role.Mines }
 
-// A viewpoint relates the folders of a network to one of them.
+// A viewpoint computes the relation of each folder on a network to the node self.
 type viewpoint struct {
 	self  entry
 	nodes localnode.Nodes // with self
 	sides sides
 }
 
-// relationOf is the only definition of how a node relates to the user's others.
+// relationOf returns how the folder e relates to the node self. No other code decides this.
 func (v viewpoint) relationOf(e entry) neighbour.Relation {
 	switch isApart := v.sides.of(e) != v.sides.of(v.self); {
 	case !isApart && isLinked(v.self.Node, e.Node):
@@ -98,7 +99,7 @@ func isLinked(self, other localnode.Node) bool {
 	return theirs.DialsAll() && self.Last.Background // a node in the foreground may belong to a script
 }
 
-// meansSelf reports whether a value of --peer is a name that only this node has.
+// meansSelf reports whether a value of --peer names the node self, and no other node.
 func (v viewpoint) meansSelf(peer string) bool {
 	if !v.self.HasName(peer) {
 		return false
@@ -137,7 +138,7 @@ func listOf(self localnode.Node, entries []entry) *neighbour.List {
 	folders := make([]neighbour.Folder, len(entries))
 	for i, e := range entries {
 		folders[i] = e.folder()
-		if self.Params != nil && self.Params.RandomTies { // the node may also follow a lead of less than half a block
+		if self.Params != nil && self.Params.RandomTies { // with random ties, even a lead of less than half a block can win
 			folders[i].Bits = 0
 		}
 	}

@@ -20,7 +20,8 @@ type sides struct {
 	forNew  side                // the side of the nodes without blocks
 }
 
-// findSides lets nodes without blocks join a class only if the user has no chain of their own.
+// findSides finds the classes among the folders. Nodes without blocks are put on the side of the class that was used
+// last, but only if the user has no chain outside a class.
 func findSides(all []entry) sides {
 	s := sides{classes: map[chain.Hash]bool{}}
 	var inClass []entry
@@ -37,7 +38,7 @@ func findSides(all []entry) sides {
 	return s
 }
 
-// byLatestUse sorts the nodes that have not stopped first, and the others from the last to stop.
+// byLatestUse sorts running and killed nodes first, and then the stopped ones, the most recently stopped first.
 func byLatestUse(a, b entry) int {
 	lastUse := func(e entry) chain.Time {
 		if e.note.Stopped {

@@ -13,7 +13,7 @@ import (
 
 const (
 	rereadEvery = 10 * time.Second       // finds the changes that were made by hand
-	statEvery   = 100 * time.Millisecond // see wasStarted; a node needs longer to start and mine
+	statEvery   = 100 * time.Millisecond // for wasStarted; shorter than a node needs to start and mine a block
 )
 
 // A Watcher tells a running node about the user's other nodes on its network. It reads all their folders only after a
@@ -36,7 +36,7 @@ type Watcher struct {
 // NewWatcher returns a watcher for a node, with the network and the role of its present start.
 func NewWatcher(self localnode.Node) *Watcher { return &Watcher{self: self} }
 
-// List returns the folders. The pointer stays the same for as long as they do.
+// List returns the folders. It returns the same pointer until one of them changes.
 func (w *Watcher) List() *neighbour.List {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -61,13 +61,14 @@ func (w *Watcher) refresh() {
 func (w *Watcher) readAll() {
 	others := localnode.List().On(w.self.Params).Except(w.self.Dir)
 	w.readAt, w.advice, w.changed = time.Now(), nil, map[string]time.Time{}
-	for _, n := range others { // before their notes, so that a start in between is noticed
+	for _, n := range others { // before reading the notes, so that a start in between is noticed
 		w.changed[n.Dir] = lastChange(n.Dir)
 	}
 	w.entries = read(w.self, others)
 }
 
-// readRunning reads the notes of the running nodes, which change without an announcement. It reports whether one has.
+// readRunning reads the notes of the running nodes again, because they change without an announcement. It reports
+// whether a note has changed.
 func (w *Watcher) readRunning() (changed bool) {
 	for i, e := range w.entries {
 		if e.isRunning() && !e.note.IsCurrent(e.Dir) {
@@ -97,7 +98,8 @@ func lastChange(dir string) time.Time {
 	return info.ModTime()
 }
 
-// IsApart reports whether a class keeps the node with an id apart. Of several folders, the most relevant decides.
+// IsApart reports whether a class keeps this node apart from the node with the given id. If several folders have that
+// id, the most relevant one decides.
 func (w *Watcher) IsApart(id string) bool {
 	for f := range w.List().All() {
 		if f.PeerID == id {
@@ -107,8 +109,8 @@ func (w *Watcher) IsApart(id string) bool {
 	return false
 }
 
-// AddressesForAll returns the addresses that a node with --peer all dials. It omits stopped nodes, which must dial it
-// later.
+// AddressesForAll returns the addresses that a node with --peer all dials. It omits stopped nodes, which dial this node
+// when they start.
 func (w *Watcher) AddressesForAll(isFirstStart bool) (addrs []string) {
 	for f := range w.List().All() {
 		if f.State != neighbour.Running || !IsAmongAll(f, isFirstStart) {
@@ -121,8 +123,8 @@ func (w *Watcher) AddressesForAll(isFirstStart bool) (addrs []string) {
 	return addrs
 }
 
-// IsAmongAll reports whether a node with --peer all dials a folder's node if that runs. After its first start, a node
-// omits those that choose their own peers, so that a restart does not turn a line of nodes into a ring.
+// IsAmongAll reports whether --peer all includes a folder's node. After its first start, a node omits the nodes that
+// choose their own peers, so that a restart does not turn a line of nodes into a ring.
 func IsAmongAll(f neighbour.Folder, isFirstStart bool) bool {
 	if f.Relation == neighbour.Apart {
 		return false

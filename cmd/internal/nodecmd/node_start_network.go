@@ -10,8 +10,8 @@ import (
 	"cairn/internal/datadir"
 )
 
-// inheritNetwork puts a new named node on the network of the node in CAIRN_DATA_DIR, whose place the name has taken.
-// Every other way to select a network comes first.
+// inheritNetwork puts a new named node on the network of the node in CAIRN_DATA_DIR, although the name overrides that
+// variable's folder. It does nothing if a flag, a variable or a config file selects a network.
 func inheritNetwork(env *cmdutil.Env) error {
 	t := env.Target()
 	if t.HasNetwork() || localnode.RoleOf(env.Settings()).Join != "" {
@@ -36,12 +36,12 @@ func inheritNetwork(env *cmdutil.Env) error {
 	}
 }
 
-// isTestNode reports whether `cairn regtest` runs a node that is none of the user's own.
+// isTestNode reports whether n is the temporary node of `cairn regtest`.
 func isTestNode(n localnode.Node) bool {
 	return n.IsOn(chain.Regtest()) && n.IsRunning() && isUnlisted(n)
 }
 
-// hasRulesByName reports whether the name of a node's network selects that network.
+// hasRulesByName reports whether --network with the name of a node's network selects that same network.
 func hasRulesByName(n localnode.Node) bool {
 	p, err := localnode.Network(n.Params.Name)
 	return err == nil && n.IsOn(p) && n.Last.Rules != localnode.RulesFromFile

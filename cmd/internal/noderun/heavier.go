@@ -8,8 +8,9 @@ import (
 	"cairn/rpc"
 )
 
-// findHeavier returns the folder with the heaviest chain among those that a new node's verdicts count for their work.
-// It returns nil if a running node that counts has as much, because the new node is about to fetch that chain.
+// findHeavier returns the heaviest of the stopped folders that hold up a new node's verdicts because they have more
+// work. It returns nil if a running node that counts has as much work, because the new node is about to fetch that
+// chain.
 func findHeavier(list *neighbour.List, counted []rpc.Opinion) (heaviest *neighbour.Folder) {
 	var running []neighbour.Folder
 	for f := range list.All() {

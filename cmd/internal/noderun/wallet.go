@@ -100,9 +100,9 @@ func (u *userWallet) reserveAddress(log *slog.Logger) (first, fresh chain.Addres
 	return first, fresh
 }
 
-// miningAddress returns a new address for the rewards of a node's miner. Starts without a block leave such addresses
-// unused, so it returns the wallet's first address instead once its spare addresses are low. No payment request
-// contains that address.
+// miningAddress returns a new address for the rewards of a node's miner. Each start that mines no block leaves its
+// address unused, so once the wallet is low on addresses, miningAddress returns the wallet's first address instead. No
+// payment request contains that address.
 func miningAddress(w *wallet.Wallet) (chain.Address, error) {
 	if w.LowOnAddresses() {
 		return w.Address(wallet.Receive, 0)

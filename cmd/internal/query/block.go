@@ -225,7 +225,8 @@ func (s *txView) print(out io.Writer) {
 	cmdutil.WrapNote(out, "", s.Convergence.FinalityNote)
 }
 
-// InParentheses returns the name of an address as it follows the address, or "" if there is none.
+// InParentheses returns a space and the name in parentheses, to print after an address. It returns "" for an empty
+// name.
 func InParentheses(name string) string { return cmdutil.Unless(name == "", " ("+rpc.Clean(name)+")") }
 
 func sayTx(out io.Writer, tx *rpc.Tx) {

@@ -11,8 +11,8 @@ import (
 	"cairn/cmd/internal/cmdutil"
 )
 
-// fitted returns the table full if it fits the terminal, or if out is no terminal. Otherwise it returns short, without
-// as many of the optional columns as is necessary, in the given order.
+// fitted returns the full table if it fits the terminal, or if out is not a terminal. Otherwise, it returns the short
+// table, and drops the optional columns in the given order until that fits.
 func fitted(out io.Writer, full, short cmdutil.Table, optional ...string) cmdutil.Table {
 	if fits(out, tableText(full)) {
 		return full

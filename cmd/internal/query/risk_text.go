@@ -51,7 +51,8 @@ func FormatRisk(v verdict.Verdict, d converge.Depth, share float64) string {
 var RiskNote = fmt.Sprintf("risk: the probability that an attacker with %s of the work ever undoes it, %s",
 	FormatChance(UsualShare), PlainAttack)
 
-// RiskHelp replaces RiskNote in the commands that users repeat all day: it is a paragraph of their help.
+// RiskHelp is a paragraph for the help of commands that users run often. These commands omit RiskNote from their
+// output.
 var RiskHelp = fmt.Sprintf("The risk is the probability that an attacker with %s of the work ever undoes a payment,\n%s.",
 	FormatChance(UsualShare), PlainAttack)
 

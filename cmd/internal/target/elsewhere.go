@@ -113,7 +113,7 @@ func (t Target) AdviseNetworkOf(n localnode.Node) string {
 	return t.AdviseNode(n)
 }
 
-// AdviseNode says which flags turn this command to another of the user's nodes.
+// AdviseNode says which flags make this command use the node n instead.
 func (t Target) AdviseNode(n localnode.Node) string {
 	var typed []string
 	for _, s := range append(t.Place(), t.Name) {

@@ -228,7 +228,8 @@ func ToNode(n localnode.Node) func(line string) string {
 	return func(line string) string { return CompleteFor(n, flags.get(), line) }
 }
 
-// cachedFlags keeps the result of NodeFlags for a second. It reads files, and changes if another node takes the name.
+// cachedFlags caches the result of NodeFlags for a second. NodeFlags reads files, and its result changes if another
+// node takes this node's name.
 type cachedFlags struct {
 	node localnode.Node
 

@@ -16,7 +16,7 @@ import (
 
 const backupTopic = "`cairn help backup` has the details"
 
-// answerBackup makes the group `cairn wallet` answer the word backup with the file to copy.
+// answerBackup makes `cairn wallet backup`, which is not a command, say which file to copy.
 func answerBackup(group *cobra.Command) {
 	checkArgs, showHelp := group.Args, group.RunE
 	group.Args = func(cmd *cobra.Command, args []string) error {
@@ -42,7 +42,8 @@ func adviseBackup(env *cmdutil.Env, _ []string) error {
 	return cmdutil.Usagef("%s: copy %s to a safe place; %s", noCommand, advice.Quote(path), backupTopic)
 }
 
-// restoreArgs refuses the arguments of `cairn wallet restore`, except for one file, which adviseOnRestoreFile refuses.
+// restoreArgs checks the arguments of `cairn wallet restore`, which takes none. It lets a single file pass, so that
+// adviseOnRestoreFile can return a more helpful error.
 func restoreArgs(cmd *cobra.Command, args []string) error {
 	if len(args) == 0 || len(args) == 1 && target.Exists(args[0]) {
 		return nil

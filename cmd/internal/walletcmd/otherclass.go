@@ -16,7 +16,7 @@ import (
 
 // A new terminal lacks the variable that selects the class's network, so commands there use the user's node on dev.
 
-// noClassError marks the error for a payee whom a node cannot find, if that node knows no offers at all.
+// noClassError wraps the error for an unknown payee if the node has no offers at all, and so is probably in no class.
 type noClassError struct{ error }
 
 func (e noClassError) Unwrap() error { return e.error }
@@ -47,12 +47,13 @@ func adviseOtherClass(env *cmdutil.Env, payee string, failure error) error {
 	return nil
 }
 
-// isInClass reports whether a node offers its address, provided that it has a wallet.
+// isInClass reports whether a node has joined a class or invites one. Such a node offers its address if it has a
+// wallet.
 func isInClass(n localnode.Node) bool {
 	return n.Params != nil && localnode.IsForTesting(n.Params) && n.Last.Role.InvitesOrJoins()
 }
 
-// hasClassmate reports whether a node answers, and can pay a classmate whom a word fits.
+// hasClassmate reports whether a node answers, and can pay the classmate that a word such as peer:sam names.
 func hasClassmate(ctx context.Context, n localnode.Node, word string) bool {
 	client, _, err := target.DialNode(n)
 	if err != nil {

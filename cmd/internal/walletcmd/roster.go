@@ -66,7 +66,8 @@ func (r roster) whyNoOffer(n rpc.Classmate) string {
 	return needs
 }
 
-// allCauses is the value of the JSON field why for a node without an offer.
+// allCauses lists every possible cause of a missing offer. It is the value of the JSON field why, whose text must not
+// change.
 func allCauses(n rpc.Classmate) string {
 	return fmt.Sprintf("offers no address: it runs %s, and needs version 0.10.0 or later, a wallet, and --join or --invite; "+
 		"nodes of earlier versions also do not relay its offer", programOf(n))
@@ -97,7 +98,7 @@ func (r roster) describeChoices() string {
 	return "you can pay " + strings.Join(words, ", ")
 }
 
-// describeRivals lists the nodes that one word fits.
+// describeRivals lists the nodes among which a word is ambiguous.
 func (r roster) describeRivals(found classmate.Class) string {
 	var list []string
 	for _, n := range found {

@@ -9,8 +9,8 @@ import (
 	"cairn/internal/neighbour"
 )
 
-// readFolders reads the user's other nodes from the disk, which the event loop must not wait for. The event loop calls
-// the result.
+// readFolders reads the folders of the user's other nodes. It runs outside the event loop, which must not wait for the
+// disk, and returns a function that applies the result in the loop.
 func (k *Keeper) readFolders() func(eventloop.View) {
 	if k.cfg.Folders == nil {
 		return func(eventloop.View) {}
@@ -50,7 +50,7 @@ func (k *Keeper) readBlocks(folders []neighbour.Folder) map[chain.Hash]neighbour
 		if noted[f.Tip] == nil {
 			noted[f.Tip] = neighbour.Blocks{}
 		}
-		if f.Blocks != nil { // of two nodes with one tip, one may know more
+		if f.Blocks != nil { // two folders with one tip may have noted different blocks
 			maps.Copy(noted[f.Tip], f.Blocks(min(tip.State.Height, f.Height), r.At))
 		}
 	}
