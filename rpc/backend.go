@@ -32,8 +32,9 @@ type Backend struct {
 	used      context.Context // ends when the server no longer uses this backend, set by the server
 	replaced  context.CancelFunc
 
-	suggest func(line string) string // Config.Suggest, set by the server
-	current *atomic.Pointer[Backend] // the backend that the server uses now, set by the server
+	suggest  func(line string) string // Config.Suggest, set by the server
+	balances BalanceReader            // Config.Balances, set by the server
+	current  *atomic.Pointer[Backend] // the backend that the server uses now, set by the server
 }
 
 // errReplaced ends the calls that wait for a backend that the server no longer uses.

@@ -62,6 +62,8 @@ type Status struct {
 type StatusPool struct {
 	Count int `json:"count"` // number of transactions
 	Bytes int `json:"bytes"` // their total size
+
+	Changes uint64 `json:"changes,omitempty"` // rises whenever a transaction enters or leaves the mempool
 }
 
 // Due describes the write-back cache of the indexes: the blocks whose index entries are not yet on disk, and how
@@ -87,7 +89,7 @@ func getStatus(c *call, v *view) (*Status, error) {
 		Height: s.Height, Tip: s.ID, Work: s.Work, Time: s.Time, Bits: s.Bits,
 		Headers: sync.headers, Syncing: sync.syncing, Sync: sync.progress,
 		Peers: len(c.Network.Peers()), Active: local.Active, Listen: list(local.Listen),
-		Pool: StatusPool{Count: pool.Count, Bytes: pool.Bytes}, Due: c.Control.Due(),
+		Pool: StatusPool{Count: pool.Count, Bytes: pool.Bytes, Changes: pool.Sequence}, Due: c.Control.Due(),
 		Mining: c.miningStatus(s), Stratum: c.stratumStatus(s), Reorgs: c.Control.Reorgs(), Warnings: c.statusWarnings(),
 		Stall: c.selectThisNode(cause), SharedHeight: shared, NodeFlags: c.nodeFlags(), Finality: votes, FinalityInfo: final,
 	}, nil

@@ -47,7 +47,7 @@ var pageCalls = map[string]bool{
 	"getchaintips": true, "getevidence": true, "getconvergence": true, "getdepths": true, "getmempoolentry": true, "getmempoolinfo": true,
 	"getmininginfo": true, "getnetworkinfo": true, "getpeerinfo": true, "getrawmempool": true, "getrawtransaction": true,
 	"getreorgs": true, "getrisk": true, "getstatus": true, "gettimeline": true, "getaddresshistory": true,
-	"getaddresscoins": true, "getaddresssummary": true,
+	"getaddresscoins": true, "getaddresssummary": true, "getwalletbalances": true, "getlosses": true,
 	"decoderawtransaction": true, "testmempoolaccept": true, "sendrawtransaction": true,
 }
 

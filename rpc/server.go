@@ -43,6 +43,8 @@ type Config struct {
 	// select this node last. It is called concurrently, and may be nil.
 	Suggest func(line string) string
 
+	Balances BalanceReader // answers getwalletbalances; nil if the node knows no wallets
+
 	HeaderTimeout time.Duration // time limit for receiving the headers of a request; 0 means 10 s
 	BodyTimeout   time.Duration // time limit for receiving the body of a request after the headers; 0 means 30 s
 
@@ -181,7 +183,7 @@ func newServer(cfg Config, b Backend, listener net.Listener) *Server {
 // setBackend makes the server use b for all new calls.
 func (s *Server) setBackend(b Backend) {
 	b.running, b.txCounts, b.bodies, b.log = s.running, new(txCounts), new(bodyCache), s.log
-	b.suggest = s.cfg.Suggest
+	b.suggest, b.balances = s.cfg.Suggest, s.cfg.Balances
 	if b.Work {
 		b.workCache = newWorkCache(b.Params, b.Node)
 	}

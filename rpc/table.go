@@ -102,13 +102,13 @@ var (
 
 func init() {
 	methods = slices.Concat(
-		group("Chain", chainMethods(), coinMethods(), summaryMethods(), changeMethods(), depositMethods(), scanMethods()),
+		group("Chain", chainMethods(), coinMethods(), summaryMethods(), changeMethods(), balanceMethods(), depositMethods(), scanMethods()),
 		group("Chain", branchMethods(), historyMethods(), verifyMethods(), proofMethods(), stateMethods()),
 		group("Transactions", txMethods()),
 		group("Pool", poolMethods(), feeMethods()),
 		group("Network", networkMethods(), addNodeMethods(), classMethods()),
 		group("Mining", miningMethods(), workMethods()),
-		group("Convergence", convergenceMethods(), timelineMethods(), explainMethods(), finalityMethods()),
+		group("Convergence", convergenceMethods(), timelineMethods(), lossMethods(), explainMethods(), finalityMethods()),
 		group("Control", controlMethods(), adminMethods(), processMethods(), discoverMethods()),
 		group("Tests", regtestMethods(), reorgMethods()),
 	)

@@ -98,7 +98,7 @@ func (o *foreground) runNode(env *cmdutil.Env) error {
 	if _, err := makeDataDir(env); err != nil {
 		return err
 	}
-	host := noderun.Host{Logs: logs, Faults: o.faults, LimitStop: cmdutil.LimitStop}
+	host := noderun.Host{Logs: logs, Faults: o.faults, LimitStop: cmdutil.LimitStop, ReadBalances: newBalanceReader(setup).read}
 	host.Ready = func(started noderun.Started) error {
 		return startMessage{setup, started, env, logs.Node()}.send(o.warnings.take())
 	}

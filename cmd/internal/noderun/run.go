@@ -33,6 +33,9 @@ type Host struct {
 	LimitStop func(ctx context.Context) (done func())
 	// ShowProgress is called regularly while the node runs, to show how far its sync is. It may be nil.
 	ShowProgress func(rpc.Backend)
+
+	// ReadBalances answers getwalletbalances for some wallets. It is called concurrently, and may be nil.
+	ReadBalances func(context.Context, []NodeWallet) (*rpc.WalletBalances, error)
 }
 
 // FaultInjector lets a lab inject faults into one of its nodes.

@@ -97,6 +97,7 @@ func (p *process) serve(ctx context.Context, d *daemon.Daemon, cfg daemon.Config
 func (p *process) startRPC(d *daemon.Daemon) (server *rpc.Server, port int, err error) {
 	start := func(port int) (err error) {
 		cfg := p.rpcConfig(port)
+		cfg.Balances = p.balanceReader()
 		cfg.Metrics, cfg.Suggest, cfg.Log = d.Metrics(), target.ToNode(p.Node()), p.Logs.logger(logRPC)
 		server, err = rpc.Start(cfg, d.Backend())
 		return err

@@ -5,4 +5,6 @@
 // to the wallet file holds the addresses and their confirmed coins at some block, and the node reports which addresses
 // have changed since. A miner gains a coin with every block, so old rewards are one sum for each address, which the
 // node continues. The cache may be deleted at any time.
+//
+// Load reads one wallet once, for a command. A Tracker follows several wallets in memory, for the screens.
 package walletview

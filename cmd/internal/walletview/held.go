@@ -10,19 +10,19 @@ import (
 )
 
 // fetchHeld requests the payments that the node will add to its mempool when it can. Older nodes do not list them.
-func (v *View) fetchHeld(ctx context.Context) error {
-	list, err := cmdutil.Call[[]rpc.HeldTx](ctx, v.Node, "getheldtransactions")
+func fetchHeld(ctx context.Context, node *rpc.Client) (held []*chain.Tx, _ error) {
+	list, err := cmdutil.Call[[]rpc.HeldTx](ctx, node, "getheldtransactions")
 	if err != nil && !cmdutil.IsRefusal(err) {
-		return err
+		return nil, err
 	}
 	for _, h := range list {
 		tx, err := chain.DecodeTx(h.Hex)
 		if err != nil {
-			return err
+			return nil, err
 		}
-		v.held = append(v.held, tx)
+		held = append(held, tx)
 	}
-	return nil
+	return held, nil
 }
 
 // countHeld makes the held payments count like those in the mempool. It first lists the old rewards of the addresses

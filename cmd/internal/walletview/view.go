@@ -49,6 +49,8 @@ type Coin struct {
 type Options struct {
 	Gap  uint32    // if not 0, Load ignores the cache, and searches until this many addresses in a row are unused
 	Step func(int) // called with the number of addresses that each batch has queried; may be nil
+
+	ReadOnly bool // whether Load leaves the wallet's counters and its cache as they are
 }
 
 var branches = []wallet.Branch{wallet.Receive, wallet.Change}
@@ -66,8 +68,7 @@ func Load(ctx context.Context, node *rpc.Client, w *wallet.Wallet, o Options) (v
 	if err != nil {
 		return nil, err
 	}
-	v.Height, v.Behind = status.Height, status.Syncing
-	v.FinalityInfo, v.trust = status.FinalityInfo, verdict.Basis{Halted: status.Halted, Betrayed: status.Finality.Betrayed()}
+	v.setStatus(&status)
 	if v.Incomplete, err = v.whyIncomplete(ctx, status.Sync); err != nil {
 		return nil, err
 	}
@@ -76,14 +77,17 @@ func Load(ctx context.Context, node *rpc.Client, w *wallet.Wallet, o Options) (v
 	}
 	cached := v.addressCount()
 	v.indexAddresses()
-	if err := v.fetchHeld(ctx); err != nil {
+	if v.held, err = fetchHeld(ctx, node); err != nil {
 		return nil, err
 	}
-	if err := v.markStaleAddresses(ctx, status.Pool.Count); err != nil {
+	if err := markStaleAddresses(ctx, status.Pool.Count, v); err != nil {
 		return nil, err
 	}
 	if err := v.scanToGap(ctx, o.Gap, o.Step); err != nil {
 		return nil, err
+	}
+	if o.ReadOnly {
+		return v, v.countHeld(ctx)
 	}
 	if err := w.Advance(v.requiredCounters()); err != nil {
 		return nil, err
@@ -95,6 +99,11 @@ func Load(ctx context.Context, node *rpc.Client, w *wallet.Wallet, o Options) (v
 		v.saveCache()
 	}
 	return v, v.countHeld(ctx)
+}
+
+func (v *View) setStatus(s *rpc.Status) {
+	v.Height, v.Behind = s.Height, s.Syncing
+	v.FinalityInfo, v.trust = s.FinalityInfo, verdict.Basis{Halted: s.Halted, Betrayed: s.Finality.Betrayed()}
 }
 
 func (v *View) indexAddresses() {
@@ -132,38 +141,58 @@ const (
 	maxChanges        = 100_000 // the most that getchangedaddresses reads
 )
 
-// markStaleAddresses marks the addresses that may have changed since the cache's tip as stale. It marks all of them if
-// that is cheaper, or if the node knows neither the tip nor the method.
-func (v *View) markStaleAddresses(ctx context.Context, mempoolSize int) error {
-	if v.addressCount() == 0 {
+// markStaleAddresses marks the addresses that may have changed since the views' tip as stale. It marks all of them if
+// that is cheaper, or if the node knows neither the tip nor the method. The views must have the same node and tip.
+func markStaleAddresses(ctx context.Context, mempoolSize int, views ...*View) error {
+	first, count := views[0], 0
+	for _, v := range views {
+		count += v.addressCount()
+	}
+	if count == 0 {
 		return nil
 	}
-	all := v.allAddresses()
-	params := []any{v.tip, min(changesPerAddress*len(all), maxChanges)}
-	if mempoolSize > len(all) {
-		texts := make([]string, len(all))
-		for i, a := range all {
-			texts[i] = v.Params.FormatAddress(a.key)
-		}
-		params = append(params, texts)
+	params := []any{first.tip, min(changesPerAddress*count, maxChanges)}
+	if mempoolSize > count {
+		params = append(params, addressTexts(views))
 	}
-	changed, err := cmdutil.Call[[]string](ctx, v.Node, "getchangedaddresses", params...)
+	texts, err := cmdutil.Call[[]string](ctx, first.Node, "getchangedaddresses", params...)
 	if err != nil && !cmdutil.IsRefusal(err) {
 		return err
 	}
-	for _, text := range changed {
-		a, err := v.Params.ParseAddress(text)
-		if at, ok := v.positions[a]; err == nil && ok {
+	var changed []chain.Address
+	for _, text := range texts {
+		if a, err := first.Params.ParseAddress(text); err == nil {
+			changed = append(changed, a)
+		}
+	}
+	for _, v := range views {
+		v.markStale(changed, texts == nil)
+	}
+	return nil
+}
+
+func addressTexts(views []*View) (texts []string) {
+	for _, v := range views {
+		for _, a := range v.allAddresses() {
+			texts = append(texts, v.Params.FormatAddress(a.key))
+		}
+	}
+	return texts
+}
+
+// markStale marks some addresses, or all, as stale, and those whose sum of rewards may no longer hold.
+func (v *View) markStale(changed []chain.Address, all bool) {
+	for _, a := range changed {
+		if at, ok := v.positions[a]; ok {
 			v.addresses[at.Branch][at.Index].stale = true
 		}
 	}
-	for _, a := range all {
+	for _, a := range v.allAddresses() {
 		// The chain may have become shorter, or another node may have seen more votes.
 		newest := chain.Coin{Coinbase: true, Height: a.rewards.Height}
 		settled := v.Params.Mature(newest, v.Height+1) && (v.FinalHeight == nil || v.IsFinal(newest.Height))
-		a.stale = a.stale || changed == nil || a.rewards.Count > 0 && !settled
+		a.stale = a.stale || all || a.rewards.Count > 0 && !settled
 	}
-	return nil
 }
 
 // scanToGap queries the stale addresses, and further ones until gap addresses in a row are unused on each branch. If

@@ -1,0 +1,238 @@
+package rpc
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"cairn/chain"
+	"cairn/internal/english"
+	"cairn/node"
+)
+
+// Losses is the result of getlosses.
+type Losses struct {
+	Text     string       `json:"text"`     // one sentence that says who has lost what; empty if nobody has lost anything
+	Losers   []Loser      `json:"losers"`   // payees first, and then by the value of their rewards
+	Payments []chain.Hash `json:"payments"` // those of the given payments that their payees have lost
+}
+
+// Loser is a party that had coins on an abandoned branch, and lacks them on the best chain.
+type Loser struct {
+	Name     string `json:"name"`     // as in a transfer; "someone" if the node cannot tell the payee from the change
+	Payments int    `json:"payments"` // number of its lost payments
+	Paid     Amount `json:"paid"`     // their value; 0 if the node cannot tell the payee from the change
+	Rewards  Amount `json:"rewards"`  // value of its rewards in the abandoned blocks, with their fees
+}
+
+const (
+	maxLossTxs   = 100_000 // maximum number of transactions in a branch that getlosses reads, including the coinbases
+	namedLosers  = 3       // number of losers that the sentence describes
+	unknownPayee = "someone"
+)
+
+func lossMethods() []method {
+	return []method{
+		onChain("getlosses", "Returns who has lost what because a branch was abandoned: the rewards of its blocks, and some of its payments. "+
+			"A payment is lost if a rival on the best chain excludes it, and does not pay the same payee.", getLosses,
+			param{name: "blockhash", kind: id, doc: "id of the last block of the abandoned branch"},
+			param{name: "txids", kind: idList, optional: true, doc: "up to 64 payments in that branch; default: none"}),
+	}
+}
+
+func getLosses(c *call, v *view) (*Losses, error) {
+	ids := argOr[[]chain.Hash](c, 1, nil)
+	if len(ids) > maxDepthTxs {
+		return nil, Errorf(InvalidParameter, "%d txids, at most %d are allowed", len(ids), maxDepthTxs)
+	}
+	rewards, undone, err := v.abandonedTxs(c.Params, arg[chain.Hash](c, 0), ids)
+	if err != nil {
+		return nil, err
+	}
+	l := &Losses{Losers: []Loser{}, Payments: []chain.Hash{}}
+	for _, t := range undone {
+		rival, err := c.confirmedRival(v, t.ID)
+		if err != nil {
+			return nil, err
+		}
+		if rival != nil {
+			t.addTransfers(c.addNames(t, rival))
+			l.addPayment(t, rival)
+		}
+	}
+	c.addNames(rewards...)
+	l.addRewards(rewards)
+	l.Text = describeLosses(l.Losers)
+	return l, nil
+}
+
+// abandonedTxs returns the coinbases of the blocks between the best chain and a tip, and those of their payments that
+// have one of the given ids.
+func (v *view) abandonedTxs(p *chain.Params, tip chain.Hash, ids []chain.Hash) (rewards, payments []*Tx, _ error) {
+	for read := 0; read <= maxLossTxs; {
+		e, err := v.blockEntryByID(tip)
+		if err != nil {
+			return nil, nil, err
+		}
+		if depth, err := v.confirmationsIfOnBest(e.State); err != nil || depth > 0 {
+			return rewards, payments, err
+		}
+		b, err := v.body(tip)
+		if err != nil {
+			return nil, nil, err
+		}
+		rewards = append(rewards, &Tx{Outputs: outputs(p, b.Block().Coinbase.Outputs)})
+		for _, tx := range b.Txs() {
+			if slices.Contains(ids, tx.ID()) {
+				payments = append(payments, Describe(p, tx.Tx()))
+			}
+		}
+		tip, read = e.Header.Prev, read+len(b.Block().Coinbase.Outputs)+len(b.Txs())+1
+	}
+	return nil, nil, Errorf(Misc, "the branch is too large to read: getbranch lists its blocks")
+}
+
+// confirmedRival returns the transaction on the best chain that excludes a payment, or nil if there is none.
+func (c *call) confirmedRival(v *view, id chain.Hash) (*Tx, error) {
+	d, err := c.Node.Depths(id, []chain.Hash{v.tip.State.ID})
+	if errors.Is(err, node.ErrUnknown) || err == nil && d.Conflict == nil {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	e, depth, err := v.blockContainingTx(*d.Conflict)
+	if err != nil || depth < 1 { // the payment spends an abandoned reward
+		return nil, err
+	}
+	b, err := v.body(e.State.ID)
+	if err != nil {
+		return nil, err
+	}
+	rival, _ := find(c.Params, b, *d.Conflict)
+	return rival, nil
+}
+
+// payeeOf returns the name of an output's owner, as in the transaction's most complete transfer.
+func (t *Tx) payeeOf(o Output) string {
+	address := o.Script.Address
+	return partyName(cmp.Or(o.Label, t.NodeNames[address], t.PeerNames[address], t.TracedNames[address]), address)
+}
+
+// addPayment adds what the payees of an excluded payment have lost: all that it pays them, unless its rival pays them.
+func (l *Losses) addPayment(t, rival *Tx) {
+	transfer := t.FullTransfer()
+	lost := slices.DeleteFunc(slices.Clone(transfer.To), func(name string) bool {
+		return name == transfer.From || slices.ContainsFunc(rival.Outputs, func(o Output) bool { return rival.payeeOf(o) == name })
+	})
+	switch {
+	case len(lost) == 0:
+		return
+	case transfer.AtMost && len(lost) < len(transfer.To): // the others may be the change
+		return
+	case transfer.AtMost:
+		lost = []string{unknownPayee}
+	}
+	l.Payments = append(l.Payments, t.ID)
+	for _, name := range lost {
+		loser := l.loser(name)
+		loser.Payments++
+		for _, o := range t.Outputs {
+			if t.payeeOf(o) == name {
+				loser.Paid += o.Value
+			}
+		}
+	}
+}
+
+// loser returns the entry with a name, which it adds if it is new.
+func (l *Losses) loser(name string) *Loser {
+	i := slices.IndexFunc(l.Losers, func(o Loser) bool { return o.Name == name })
+	if i < 0 {
+		i, l.Losers = len(l.Losers), append(l.Losers, Loser{Name: name})
+	}
+	return &l.Losers[i]
+}
+
+// addRewards adds the outputs of abandoned coinbases. The miners that have lost no payment follow the payees.
+func (l *Losses) addRewards(coinbases []*Tx) {
+	sums := map[string]Amount{}
+	for _, t := range coinbases {
+		for _, o := range t.Outputs {
+			sums[t.payeeOf(o)] += o.Value
+		}
+	}
+	for i := range l.Losers {
+		l.Losers[i].Rewards = sums[l.Losers[i].Name]
+		delete(sums, l.Losers[i].Name)
+	}
+	payees := len(l.Losers)
+	for name, sum := range sums {
+		if sum > 0 {
+			l.Losers = append(l.Losers, Loser{Name: name, Rewards: sum})
+		}
+	}
+	slices.SortFunc(l.Losers[payees:], func(a, b Loser) int { return cmp.Or(cmp.Compare(b.Rewards, a.Rewards), cmp.Compare(a.Name, b.Name)) })
+}
+
+// describeLosses returns a sentence such as "ben lost a payment of 9 CRN and 100 CRN in rewards." Of many losers, it
+// sums up the last ones.
+func describeLosses(losers []Loser) string {
+	if len(losers) == 0 {
+		return ""
+	}
+	if len(losers) > namedLosers {
+		rest := losers[namedLosers-1:]
+		losers = append(slices.Clone(losers[:namedLosers-1]), sumOfLosers(rest))
+	}
+	var clauses []string
+	for i, l := range losers {
+		if i == 0 && (l.Name == OwnLabel || l.Name == unknownPayee) { // other names keep their spelling
+			l.Name = strings.ToUpper(l.Name[:1]) + l.Name[1:]
+		}
+		clauses = append(clauses, l.Name+" lost "+l.describe())
+	}
+	return strings.Join(clauses, "; ") + "."
+}
+
+func sumOfLosers(losers []Loser) Loser {
+	sum := Loser{Name: fmt.Sprintf("%d others", len(losers))}
+	for _, l := range losers {
+		sum.Payments, sum.Paid, sum.Rewards = sum.Payments+l.Payments, sum.Paid+l.Paid, sum.Rewards+l.Rewards
+	}
+	if slices.ContainsFunc(losers, func(l Loser) bool { return l.Name == unknownPayee }) {
+		sum.Paid = 0
+	}
+	return sum
+}
+
+// describe returns a text such as "a payment of 9 CRN and 100 CRN in rewards".
+func (l Loser) describe() string {
+	var parts []string
+	switch {
+	case l.Payments == 0:
+	case l.Paid == 0:
+		parts = append(parts, english.PluralInWords(l.Payments, "payment", "payments"))
+	case l.Payments == 1:
+		parts = append(parts, "a payment of "+inWords(l.Paid))
+	default:
+		parts = append(parts, fmt.Sprintf("%s in %d payments", inWords(l.Paid), l.Payments))
+	}
+	if l.Rewards > 0 {
+		parts = append(parts, inWords(withoutFeeDigits(l.Rewards))+" in rewards")
+	}
+	return english.List(parts)
+}
+
+// withoutFeeDigits rounds a reward of at least 1 CRN down to two decimals.
+func withoutFeeDigits(a Amount) Amount {
+	const cent = Amount(chain.CRN / 100)
+	if a < Amount(chain.CRN) {
+		return a
+	}
+	return a / cent * cent
+}
+
+func inWords(a Amount) string { return english.Number(a.String()) + " CRN" }

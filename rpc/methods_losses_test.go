@@ -1,0 +1,61 @@
+package rpc
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"cairn/chain"
+)
+
+// paymentOf returns a payment of 9 CRN to each of the space-separated owners. An owner with "?" has no name.
+func paymentOf(payer, owners string) *Tx {
+	t := &Tx{ID: chain.SumHash([]byte(owners)), Inputs: []Input{{Address: "in", Label: payer}}}
+	for owner := range strings.FieldsSeq(owners) {
+		o := Output{Value: Amount(9 * chain.CRN), Script: Script{Address: "of " + owner}}
+		if !strings.HasPrefix(owner, "?") {
+			o.Label = owner
+		}
+		t.Outputs = append(t.Outputs, o)
+	}
+	t.Transfer = transferOf(t)
+	return t
+}
+
+func TestLossesCountPaymentUnlessRivalPaysItsPayee(t *testing.T) {
+	for _, c := range []struct{ name, payer, undone, rival, want string }{
+		{"double spend", "ann", "ben ann", "cat ann", "ben lost a payment of 9 CRN."},
+		{"cancelled", "ann", "you ann", "ann", "You lost a payment of 9 CRN."},
+		{"higher fee", "ann", "ben ann", "ben ann", ""},
+		{"to oneself", "ann", "ann ann", "cat ann", ""},
+		{"one payee is paid again", "ann", "ben cat ann", "cat ann", "ben lost a payment of 9 CRN."},
+		{"unknown change", "", "?a ?b", "?c ?d", "Someone lost one payment."},
+		{"unknown change, higher fee", "", "?a ?b", "?a ?c", ""},
+		{
+			"many payees", "ann", "ben cat dan eve ann", "ann",
+			"ben lost a payment of 9 CRN; cat lost a payment of 9 CRN; 2 others lost 18 CRN in 2 payments.",
+		},
+	} {
+		var l Losses
+		undone := paymentOf(c.payer, c.undone)
+		l.addPayment(undone, paymentOf(c.payer, c.rival))
+		if got := describeLosses(l.Losers); got != c.want || slices.Contains(l.Payments, undone.ID) != (c.want != "") {
+			t.Errorf("%s: %q and the payments %v, want %q", c.name, got, l.Payments, c.want)
+		}
+	}
+}
+
+func TestLossesNamePayeesBeforeMiners(t *testing.T) {
+	reward := func(miner string, value chain.Amount) *Tx {
+		return &Tx{Outputs: []Output{{Value: Amount(value), Label: miner}}}
+	}
+	var l Losses
+	l.addPayment(paymentOf("ann", "ben ann"), paymentOf("ann", "cat ann"))
+	l.addRewards([]*Tx{
+		reward("ann", 224), reward("ben", 50*chain.CRN+224), reward("cat", 1000*chain.CRN), reward("cat", 50*chain.CRN), reward("dan", 0),
+	})
+	const want = "ben lost a payment of 9 CRN and 50 CRN in rewards; cat lost 1,050 CRN in rewards; ann lost 0.00000224 CRN in rewards."
+	if got := describeLosses(l.Losers); got != want {
+		t.Errorf("%q, want %q", got, want)
+	}
+}
