@@ -16,6 +16,7 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/labview"
 	"cairn/cmd/internal/tui"
+	"cairn/internal/english"
 	"cairn/lab"
 )
 
@@ -31,6 +32,7 @@ func newView(l *lab.Lab) *labView { return &labView{Poller: labview.NewPoller(l)
 func (v *labView) showStatus(env *cmdutil.Env) error {
 	faults := v.Faults(env.Context())
 	views := v.PollWithFaults(env.Context(), faults)
+	v.addBalances(env.Context(), views)
 	told, _ := v.Lab.Told(env.Context()) // ignore the error, because the table below shows which nodes do not answer
 	guests, _ := v.Lab.Guests(env.Context())
 	result := struct {
@@ -57,10 +59,10 @@ func (v *labView) showStatus(env *cmdutil.Env) error {
 
 func nodesTable(views []labview.Node, guests []lab.Guest) cmdutil.Table {
 	var t cmdutil.Table
-	t.Row("node", "pid", "rpc", "height", "tip", "peers", "pool", "hash rate", "found", "reorgs", "")
+	t.Row("node", "pid", "rpc", "height", "tip", "peers", "pool", "hash rate", "found", "reorgs", "balance", "")
 	for _, n := range views {
 		if n.Trouble != "" {
-			t.Row(n.Name, n.PID, n.RPC, "–", "–", "–", "–", "–", "–", "–", n.Notes(n.Problem()))
+			t.Row(n.Name, n.PID, n.RPC, "–", "–", "–", "–", "–", "–", "–", "–", n.Notes(n.Problem()))
 			continue
 		}
 		reorgs := fmt.Sprint(n.Reorgs.Count)
@@ -71,13 +73,17 @@ func nodesTable(views []labview.Node, guests []lab.Guest) cmdutil.Table {
 		if n.FinalHeight != nil {
 			height += fmt.Sprintf(" (final %d)", *n.FinalHeight)
 		}
+		balance := "?"
+		if n.Balance != nil {
+			balance = english.Number(n.Balance.String())
+		}
 		t.Row(n.Name, n.PID, n.RPC, height, cmdutil.Short(n.Tip), n.Peers, n.Pool,
-			cmdutil.FormatHashRate(n.Rate), n.Found, reorgs, n.Notes(n.Away))
+			cmdutil.FormatHashRate(n.Rate), n.Found, reorgs, balance, n.Notes(n.Away))
 	}
 	for _, g := range guests {
 		tip := g.Tips[len(g.Tips)-1]
 		t.Row(g.Name, "–", "–", tip.Height, cmdutil.Short(tip.ID), 1, "–",
-			cmdutil.FormatHashRate(uint64(g.HashRate)), g.Found, "–", "guest of "+g.Via)
+			cmdutil.FormatHashRate(uint64(g.HashRate)), g.Found, "–", "–", "guest of "+g.Via)
 	}
 	return t
 }

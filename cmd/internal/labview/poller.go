@@ -45,6 +45,8 @@ type Node struct {
 	Faults  []string   `json:"faults,omitempty"` // other active faults of the node
 	rpc.FinalityInfo
 
+	Balance *rpc.Amount `json:"balance"` // total of its wallet, as it sees it; nil if that is unknown. Poll does not set it
+
 	Status *rpc.Status `json:"-"` // the node's whole answer; nil if it does not answer
 }
 

@@ -1,6 +1,7 @@
 package walletcmd
 
 import (
+	"context"
 	"fmt"
 	"io"
 
@@ -16,14 +17,17 @@ import (
 type balanceOptions struct {
 	Selection
 	gap gapOption
+	all bool
 }
 
 func walletBalanceCommand() *cobra.Command {
 	var o balanceOptions
 	cmd := cmdutil.WithNodeFlags(&cobra.Command{
 		Use: "balance", Short: "Show the wallet's balance", Args: cmdutil.ExactArgs(),
-		RunE: cmdutil.RunE(o.run),
+		Example: "  cairn wallet balance\n  cairn wallet balance --all",
+		RunE:    cmdutil.RunE(o.run),
 	})
+	cmd.Flags().BoolVar(&o.all, "all", false, "show a row for each of your nodes on this network, as that node sees its wallet")
 	o.AddFlag(cmd)
 	o.gap.addFlag(cmd)
 	return cmd
@@ -55,63 +59,54 @@ func (o *balanceOptions) run(env *cmdutil.Env, _ []string) error {
 	if !env.IsSet("gap") {
 		gap = 0
 	}
+	if o.all {
+		return showAll(env, gap)
+	}
 	v, err := o.openView(env, gap)
 	if err != nil {
 		return err
 	}
-	rate, err := estimateFeeRate(env.Context(), v.Node, usualWithin)
+	b, err := fullBalance(env.Context(), v, gap)
 	if err != nil {
 		return err
-	}
-	if old := v.UnlistedRewards(); old.Count > 0 && wallet.DustIn([]chain.Coin{{Value: chain.Amount(old.Least)}}, rate).Coins > 0 {
-		if err := v.ListRewards(env.Context(), allRewards); err != nil {
-			return err
-		}
 	}
 	if needed := v.NeededGap(); needed > wallet.RestoreGap {
 		fmt.Fprintf(env.Err, "warning: some coins follow %d unused addresses, so the words restore them only with --gap %d: "+
 			"write that down with the words\n", needed-1, needed)
 	}
+	return env.Show(b, b.print)
+}
+
+// fullBalance returns the balance of a view that was loaded with a gap, and its dust at the node's current fee rate.
+func fullBalance(ctx context.Context, v *walletview.View, gap uint32) (*balance, error) {
+	rate, err := estimateFeeRate(ctx, v.Node, usualWithin)
+	if err != nil {
+		return nil, err
+	}
+	if old := v.UnlistedRewards(); old.Count > 0 && wallet.DustIn([]chain.Coin{{Value: chain.Amount(old.Least)}}, rate).Coins > 0 {
+		if err := v.ListRewards(ctx, allRewards); err != nil {
+			return nil, err
+		}
+	}
 	b := balanceOf(v, rate)
 	if gap != 0 && gap < wallet.RestoreGap && b.Incomplete == "" {
 		b.Incomplete = fmt.Sprintf("the search ended after %d unused addresses", gap)
 	}
-	return env.Show(b, b.print)
+	return b, nil
 }
 
-// balanceOf adds up the wallet's coins. It ignores coins that an unconfirmed payment spends. The change from that
-// payment is a separate coin, which counts as unconfirmed. The fee rate determines which coins are dust.
+// balanceOf describes the balance of a view. The fee rate determines which coins are dust.
 func balanceOf(v *walletview.View, rate chain.Amount) *balance {
-	b := &balance{Network: v.Params.Name, Height: v.Height, Syncing: v.Behind, Incomplete: v.Incomplete, FinalityInfo: v.FinalityInfo}
-	if v.FinalHeight != nil {
-		b.Final = new(rpc.Amount)
+	sum := v.Balance()
+	b := &balance{
+		Confirmed: sum.Confirmed, Immature: sum.Immature, Unconfirmed: sum.Unconfirmed, Total: sum.Total, Coins: sum.Coins,
+		Network: v.Params.Name, Height: v.Height, Syncing: v.Behind, Incomplete: v.Incomplete, FinalityInfo: v.FinalityInfo,
+		dust: wallet.DustIn(sum.Spendable, rate),
 	}
-	old := v.UnlistedRewards()
-	b.Confirmed, b.Coins = old.Total, old.Count
-	if v.Vouches(old.Height) {
-		*b.Final = old.Total
-	}
-	var spendable []chain.Coin
-	for _, c := range v.Coins {
-		switch {
-		case c.SpentBy != nil:
-			continue
-		case !c.Confirmed:
-			b.Unconfirmed += rpc.Amount(c.Value)
-		case !v.Mature(c):
-			b.Immature += rpc.Amount(c.Value)
-		default:
-			b.Confirmed += rpc.Amount(c.Value)
-			spendable = append(spendable, c.Coin)
-			if v.Vouches(c.Height) {
-				*b.Final += rpc.Amount(c.Value)
-			}
-		}
-		b.Coins++
-	}
-	b.Total = b.Confirmed + b.Immature + b.Unconfirmed
-	b.dust = wallet.DustIn(spendable, rate)
 	b.Dust = rpc.Amount(b.dust.Value)
+	if v.FinalHeight != nil {
+		b.Final = &sum.Final
+	}
 	return b
 }
 

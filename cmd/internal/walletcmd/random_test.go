@@ -16,7 +16,9 @@ import (
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/query"
+	"cairn/cmd/internal/walletview"
 	"cairn/internal/testproc"
+	"cairn/rpc"
 	"cairn/wallet"
 )
 
@@ -67,6 +69,7 @@ type user struct {
 	model
 	rand     *rand.Rand
 	keys     map[chain.Address]schnorr.PrivateKey
+	tracker  *walletview.Tracker
 	recorded map[chain.Hash]bool // transactions that the current wallet file has made or listed
 	invalid  []chain.Hash
 	doomed   *chain.Block    // block whose reward the last double spend needs; nil once it has been invalidated
@@ -77,6 +80,7 @@ type user struct {
 func newUser(n *network, seed uint64, keys map[chain.Address]schnorr.PrivateKey) *user {
 	u := &user{
 		network: n, rand: rand.New(rand.NewPCG(seed, 0)), keys: keys, recorded: map[chain.Hash]bool{}, reported: map[string]bool{},
+		tracker: n.newTracker(),
 		model: model{
 			own: map[chain.Address]bool{}, txs: map[chain.Hash]*chain.Tx{}, mined: map[chain.Hash]bool{},
 			accepted: map[chain.Hash]bool{},
@@ -291,8 +295,11 @@ func (u *user) checkMempool() {
 }
 
 func (u *user) checkBalance() {
-	got := result[balance](u.network, "wallet", "balance")
 	confirmed, unconfirmed := u.balance()
+	if got, _ := u.track(u.tracker); got != (rpc.Balance{Confirmed: confirmed, Unconfirmed: unconfirmed, Total: confirmed + unconfirmed}) {
+		u.fault("balance on screens", "%+v, want %v confirmed and %v unconfirmed", got, confirmed, unconfirmed)
+	}
+	got := result[balance](u.network, "wallet", "balance")
 	if got.Confirmed != confirmed || got.Unconfirmed != unconfirmed || got.Total != confirmed+unconfirmed {
 		u.fault("balance", "%v confirmed and %v unconfirmed, want %v and %v", got.Confirmed, got.Unconfirmed, confirmed, unconfirmed)
 	}

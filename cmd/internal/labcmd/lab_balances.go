@@ -1,0 +1,39 @@
+package labcmd
+
+import (
+	"context"
+	"sync"
+	"time"
+
+	"cairn/cmd/internal/labview"
+	"cairn/cmd/internal/walletview"
+	"cairn/wallet"
+)
+
+// balanceTimeout is the time for reading all balances. A node that needs longer has an unknown one.
+const balanceTimeout = 10 * time.Second
+
+// addBalances sets the balance of each node that answers and has a wallet, as that node sees it. The nodes must be the
+// result of Poll.
+func (v *labView) addBalances(ctx context.Context, nodes []labview.Node) {
+	p, err := v.Lab.Params()
+	if err != nil {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, balanceTimeout)
+	defer cancel()
+	var all sync.WaitGroup
+	for i := range nodes {
+		all.Go(func() {
+			w, err := wallet.Open(nodes[i].Wallet)
+			if err != nil || nodes[i].Trouble != "" || w.For(p.Name) != nil {
+				return
+			}
+			t := walletview.Tracker{Node: v.Clients[i], Params: p, NoCopies: true}
+			if r, err := t.Read(ctx, []*wallet.Wallet{w}); err == nil {
+				nodes[i].Balance = &r.Balances[0].Total
+			}
+		})
+	}
+	all.Wait()
+}

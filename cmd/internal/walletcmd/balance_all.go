@@ -1,0 +1,225 @@
+package walletcmd
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"time"
+
+	"cairn/chain"
+	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/localnode"
+	"cairn/cmd/internal/neighbourhood"
+	"cairn/cmd/internal/target"
+	"cairn/cmd/internal/walletview"
+	"cairn/internal/english"
+	"cairn/internal/neighbour"
+	"cairn/rpc"
+	"cairn/wallet"
+)
+
+// nodeBalance is a row in the result of `cairn wallet balance --all`.
+type nodeBalance struct {
+	Name    string `json:"name"`
+	Dir     string `json:"data_dir"`
+	ReadOn  string `json:"read_on,omitempty"` // for a stopped node, the node on whose chain its wallet was read
+	Unknown string `json:"unknown,omitempty"` // why the amounts are null
+
+	network string
+	balance *balance // nil if it is unknown
+	node    localnode.Node
+	stopped bool
+}
+
+// MarshalJSON returns the fields of the row and of its balance as one object.
+func (r nodeBalance) MarshalJSON() ([]byte, error) {
+	type row nodeBalance // lacks this method
+	if r.balance != nil {
+		return json.Marshal(struct {
+			row
+			*balance
+		}{row(r), r.balance})
+	}
+	return json.Marshal(struct {
+		row
+		unknownBalance
+	}{row(r), unknownBalance{Network: r.network}})
+}
+
+// unknownBalance has the fields that each balance has, with null for all numbers.
+type unknownBalance struct {
+	Confirmed   *rpc.Amount `json:"confirmed"`
+	Dust        *rpc.Amount `json:"dust"`
+	Immature    *rpc.Amount `json:"immature"`
+	Unconfirmed *rpc.Amount `json:"unconfirmed"`
+	Total       *rpc.Amount `json:"total"`
+	Coins       *int        `json:"coins"`
+	Height      *uint64     `json:"height"`
+	Network     string      `json:"network"`
+}
+
+// showAll prints the balance of each of the user's nodes on the selected network.
+func showAll(env *cmdutil.Env, gap uint32) error {
+	t := env.Target()
+	if t.Wallet.IsTyped() {
+		return cmdutil.Usagef("--all shows the wallets of your nodes, and --wallet selects one file: omit one of them")
+	}
+	p, err := t.Params()
+	if err != nil {
+		return err
+	}
+	nodes := t.Nodes().On(p)
+	clients := answeringNodes(env.Context(), nodes)
+	rows := []nodeBalance{}
+	for _, n := range nodes {
+		row := nodeBalance{Name: cmp.Or(n.Name, n.Dir), Dir: n.Dir, network: p.Name, node: n, stopped: !n.IsRunning()}
+		row.read(env.Context(), nodes, clients, gap)
+		rows = append(rows, row)
+	}
+	if cmdutil.Interrupted(env.Context()) {
+		return context.Cause(env.Context())
+	}
+	return env.Show(rows, func(out io.Writer) {
+		if len(rows) == 0 {
+			sayNoNodes(env, out, p)
+			return
+		}
+		printBalances(out, rows)
+	})
+}
+
+// answerTimeout is how long --all waits for a node's first answer, so that a suspended node holds up no other row.
+const answerTimeout = 5 * time.Second
+
+// answeringNodes returns a client for each node that answers, by its data directory.
+func answeringNodes(ctx context.Context, nodes localnode.Nodes) map[string]*rpc.Client {
+	clients := map[string]*rpc.Client{}
+	for _, n := range nodes {
+		if !n.IsRunning() {
+			continue
+		}
+		ctx, cancel := context.WithTimeout(ctx, answerTimeout)
+		if client, _, err := target.DialNode(n); err == nil && client.Call(ctx, "getblockcount", nil) == nil {
+			clients[n.Dir] = client
+		}
+		cancel()
+	}
+	return clients
+}
+
+const noReader = "no running node has its chain"
+
+// read sets the row's balance, or says why it is unknown.
+func (r *nodeBalance) read(ctx context.Context, nodes localnode.Nodes, clients map[string]*rpc.Client, gap uint32) {
+	w, err := wallet.Open(r.node.Wallet)
+	if err == nil {
+		err = w.For(r.network)
+	}
+	if err != nil {
+		r.Unknown = walletview.Unreadable(err)
+		return
+	}
+	client := clients[r.Dir]
+	if r.stopped {
+		reader, found := readerFor(r.node, nodes, clients)
+		if !found {
+			r.Unknown = noReader
+			return
+		}
+		client, r.ReadOn = clients[reader.Dir], cmp.Or(reader.Name, reader.Dir)
+	}
+	if client == nil {
+		r.Unknown = "the node does not answer"
+		return
+	}
+	v, err := walletview.Load(ctx, client, w, walletview.Options{Gap: gap, ReadOnly: true})
+	if err == nil {
+		r.balance, err = fullBalance(ctx, v, gap)
+	}
+	if err != nil {
+		r.Unknown, r.ReadOn = err.Error(), ""
+	}
+}
+
+// readerFor returns the node on whose chain the wallet of a stopped node is read. That is never one that a class keeps
+// apart from it, and preferably the one with the most work among those to which it connects when it starts.
+func readerFor(stopped localnode.Node, nodes localnode.Nodes, clients map[string]*rpc.Client) (_ neighbour.Folder, found bool) {
+	candidates := slices.Collect(neighbourhood.Read(stopped, nodes.Except(stopped.Dir)).All())
+	candidates = slices.DeleteFunc(candidates, func(f neighbour.Folder) bool {
+		return f.Relation == neighbour.Apart || clients[f.Dir] == nil
+	})
+	linked := slices.DeleteFunc(slices.Clone(candidates), func(f neighbour.Folder) bool { return f.Relation != neighbour.Linked })
+	if len(linked) > 0 {
+		candidates = linked
+	}
+	if len(candidates) == 0 {
+		return neighbour.Folder{}, false
+	}
+	return slices.MaxFunc(candidates, func(a, b neighbour.Folder) int { return a.Work.Cmp(b.Work) }), true
+}
+
+func sayNoNodes(env *cmdutil.Env, out io.Writer, p *chain.Params) {
+	next := "`cairn node list` shows your nodes on all networks"
+	if l, err := env.Target().OpenLab(); err == nil {
+		next = fmt.Sprintf("`%s` shows the balances of the lab", "cairn lab status"+cmdutil.LabFlag(l.Dir))
+	}
+	fmt.Fprintf(out, "you have no nodes on %s: %s\n", p.Name, next)
+}
+
+func printBalances(out io.Writer, rows []nodeBalance) {
+	t := cmdutil.Table{{"node", "total CRN", "confirmed", "immature", "unconfirmed", ""}}
+	for _, r := range rows {
+		b := r.balance
+		if b == nil {
+			t.Row(r.Name, "?", "?", "?", "?", r.source())
+			continue
+		}
+		t.Row(r.Name, b.Total, b.Confirmed, b.Immature, b.Unconfirmed, r.source())
+	}
+	for column := 1; column <= 4; column++ {
+		alignAmounts(t, column)
+	}
+	t.Print(out, "")
+	for _, r := range rows {
+		if r.balance != nil && r.balance.Incomplete != "" {
+			cmdutil.Wrap(out, "", fmt.Sprintf("the balance of %s may be out of date or incomplete: %s", r.Name, r.balance.Incomplete))
+		}
+	}
+	if i := slices.IndexFunc(rows, func(r nodeBalance) bool { return r.Unknown == noReader }); i >= 0 {
+		start := target.NewSelector().Command("start", rows[i].node)
+		cmdutil.Wrap(out, "", fmt.Sprintf("to see the balance of %s, run `%s`", rows[i].Name, start))
+	}
+}
+
+// source says on which chain the balance was read, or why it is unknown.
+func (r *nodeBalance) source() string {
+	switch {
+	case r.balance == nil && r.stopped:
+		return "stopped; " + r.Unknown
+	case r.balance == nil:
+		return r.Unknown
+	case r.stopped:
+		return fmt.Sprintf("stopped; on %s's chain", r.ReadOn)
+	}
+	return fmt.Sprintf("at height %d", r.balance.Height)
+}
+
+// alignAmounts shortens the amounts below a column's heading, and aligns them at their decimal points.
+func alignAmounts(t cmdutil.Table, column int) {
+	whole := func(row []string) int {
+		digits, _, _ := strings.Cut(row[column], ".")
+		return len(digits)
+	}
+	width := 0
+	for _, row := range t[1:] {
+		row[column] = english.Number(row[column])
+		width = max(width, whole(row))
+	}
+	for _, row := range t[1:] {
+		row[column] = strings.Repeat(" ", width-whole(row)) + row[column]
+	}
+}
