@@ -53,7 +53,13 @@ func TestLoadIsMeasuredAtSteadyRates(t *testing.T) {
 }
 
 // startMiners starts mining dev nodes, and connects each to all others.
-func startMiners(t *testing.T, names ...string) (peers []*peer) {
+func startMiners(t *testing.T, names ...string) []*peer {
+	t.Helper()
+	return startMinersAfter(t, func(*peer) {}, names...)
+}
+
+// startMinersAfter is like startMiners, but calls prepare for each node before its start.
+func startMinersAfter(t *testing.T, prepare func(*peer), names ...string) (peers []*peer) {
 	t.Helper()
 	dir := t.TempDir()
 	for _, name := range names {
@@ -61,6 +67,7 @@ func startMiners(t *testing.T, names ...string) (peers []*peer) {
 		for _, other := range peers {
 			p.Flags = append(p.Flags, "--peer", other.Address())
 		}
+		prepare(p)
 		p.Start()
 		peers = append(peers, p)
 	}

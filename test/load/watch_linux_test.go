@@ -8,6 +8,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -21,7 +22,7 @@ import (
 
 var (
 	watchFlag    = flag.Duration("watch", 0, "how long the test of `cairn watch` runs at each rate; 0 skips it")
-	oldWatchFlag = flag.String("old-watch", "", "an earlier `program`, whose screen runs beside the current one")
+	oldWatchFlag = flag.String("old-watch", "", "an earlier `program`, whose node and screen run beside the current ones")
 )
 
 const (
@@ -30,14 +31,20 @@ const (
 	framePeriod  = 500 * time.Millisecond
 )
 
-// This test watches three mining nodes under steady payments, on terminals of 80 × 24. The current program watches ann,
-// and the earlier one ben. The cost of their queries is what these nodes use beyond cat, whose work is otherwise equal.
+// This test watches three mining nodes under steady payments, on terminals of 80 × 24. The current program runs and
+// watches ann, and the earlier one ben. The cost of ann's queries is what it uses beyond cat, whose work is otherwise
+// equal. Each node has a wallet for its rewards.
 func TestWatchShowsConvergenceAtSteadyRates(t *testing.T) {
 	if *watchFlag == 0 {
 		t.Skip("takes some minutes: make watch-load")
 	}
 	testenv.Need(t, "tmux", testenv.Probe(exec.Command("tmux", "-V")))
-	peers := startMiners(t, "ann", "ben", "cat")
+	peers := startMinersAfter(t, func(p *peer) {
+		if filepath.Base(p.Dir) == "ben" && *oldWatchFlag != "" {
+			p.Program = *oldWatchFlag
+		}
+		p.Run("wallet", "create", "--no-passphrase")
+	}, "ann", "ben", "cat")
 	f := newTraffic(chain.Dev(), peers...)
 	for field := range strings.SplitSeq(*ratesFlag, ",") {
 		rate, err := strconv.Atoi(field)
@@ -51,6 +58,7 @@ func TestWatchShowsConvergenceAtSteadyRates(t *testing.T) {
 func watchAtRate(t *testing.T, f *traffic, rate int) {
 	program, idle := f.peers[0].Program, f.peers[2]
 	screens := []*watchScreen{openWatchScreen(t, program, f.peers[0])}
+	testproc.Until(t, "the screen has balances", func() bool { return strings.Contains(screens[0].tmux("capture-pane", "-p"), "BALANCES") })
 	if *oldWatchFlag != "" {
 		screens = append(screens, openWatchScreen(t, *oldWatchFlag, f.peers[1]))
 	}
@@ -69,12 +77,16 @@ func watchAtRate(t *testing.T, f *traffic, rate int) {
 	blocks := testproc.Ask[int](idle, "getblockcount") - height
 	stop()
 	for _, s := range screens {
-		fmt.Printf("%d payments per second, %s: %d payments climbed to depth 6 in %d blocks; watch took %v",
-			rate, s.program, s.climbs, blocks, s.cpu)
+		fmt.Printf("%d payments per second, %s: %d payments climbed to depth 6 in %d blocks; watch took %v, and its node %v",
+			rate, s.program, s.climbs, blocks, s.cpu, s.nodeCPU)
 		if report == nil { // otherwise cat has answered queries too
-			fmt.Printf(", and its node %v, against %v without queries", s.nodeCPU, baseline)
+			fmt.Printf(", against %v without queries", baseline)
 		}
 		fmt.Printf("\n%s\n", s.frame)
+	}
+	if len(screens) > 1 {
+		ratio := float64(screens[0].cpu+screens[0].nodeCPU) / float64(screens[1].cpu+screens[1].nodeCPU)
+		fmt.Printf("%d payments per second: watch and its node took %.2f times the CPU time of the earlier program\n", rate, ratio)
 	}
 	if want := int(leastClimbs * watchFlag.Minutes()); screens[0].climbs < want {
 		t.Errorf("the screen showed %d payments converge, want %d; each needs about 8 blocks, which a busy machine may not find",
@@ -141,7 +153,7 @@ func openWatchScreen(t *testing.T, program string, node *peer) *watchScreen {
 
 func (s *watchScreen) tmux(args ...string) string {
 	c := exec.Command("tmux", append([]string{"-u", "-S", s.socket}, args...)...)
-	c.Env = append(os.Environ(), "LC_ALL=C.UTF-8")
+	c.Env = slices.Concat(os.Environ(), testenv.HomeVariables(s.node.Home), []string{"LC_ALL=C.UTF-8"})
 	out, err := c.CombinedOutput()
 	if err != nil {
 		s.t.Fatalf("%v: %v: %s", c, err, out)

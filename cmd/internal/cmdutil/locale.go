@@ -16,7 +16,7 @@ func LegacyLocale() bool {
 }
 
 // asciiSymbols lists the symbols that Cairn prints, each followed by an ASCII character with the same meaning.
-var asciiSymbols = strings.Fields(`… ~  – -  — -  − -  × x  ‹ <  › >  ← <  → >  ↑ ^  ↓ v  ▸ >  ≥ >
+var asciiSymbols = strings.Fields(`… ~  – -  — -  − -  × x  ‹ <  › >  ← <  → >  ↑ ^  ↓ v  ▸ >  ≥ >  ≠ !  ≈ ~
 	─ -  │ |  ├ +  ┤ +  ┬ +  ┼ +  ╮ +  ╰ +  ■ #  █ #  ○ o  ● *  ╭ +  ╯ +  ┴ +  ╌ .  ┊ :  · .  ✓ +  ’ '`)
 
 var (

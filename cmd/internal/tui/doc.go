@@ -2,6 +2,7 @@
 //
 // A sceneSource polls one node (node.go) or a whole lab (lab.go). Both keep a timeline of blocks and tips, list the
 // latest payments (payments.go), follow one of them (following.go), and return a scene: plain data with a headline, a
-// chart and the branches. The screen keeps the state between polls, handles keys, and draws the scene as panels.
-// Without a terminal, a reporter prints the same scenes as lines or JSON. All depths come from the nodes.
+// chart, the branches, and the balances that one node of each side reports (balancefeed.go). The screen keeps the
+// state between polls, handles keys, and draws the scene as panels. Without a terminal, a reporter prints the same
+// scenes as lines or JSON. All depths and balances come from the nodes.
 package tui

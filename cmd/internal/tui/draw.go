@@ -35,12 +35,17 @@ func (s *screen) render() string {
 	return strings.Join(lines, "\n")
 }
 
-// lastPicture returns the sentence, the payments and the chart without colours. They remain on the terminal.
+// lastPicture returns the sentence, the payments, the balances and the chart without colours. They remain on the
+// terminal.
 func (s *screen) lastPicture() string {
 	const chartHeight = 12
 	width := max(s.width, 60)
-	lines := slices.Concat(s.wrap(" ", s.now.Headline.Text), []string{""}, s.paymentLines(width), []string{""},
-		s.chartLines(width, chartHeight))
+	lines := slices.Concat(s.wrap(" ", s.now.Headline.Text), s.wrap(" ", s.now.lossSentence()))
+	for _, part := range [][]string{s.paymentLines(width), s.balanceLines(width, mostBalances), s.chartLines(width, chartHeight)} {
+		if len(part) > 0 {
+			lines = slices.Concat(lines, []string{""}, part)
+		}
+	}
 	if note := s.until.earlyNote(); note != "" {
 		lines = slices.Concat(lines, []string{""}, s.wrap(" ", capitalise(note)+"."))
 	}
@@ -129,6 +134,9 @@ func (s *screen) keysLine() string {
 	case s.lab != nil && s.now != nil:
 		keys = []string{"p pay", "d spend twice", "c " + cutEvent(s.now, s.node), "o page", "↑↓ select", "enter details", "tab panel"}
 	}
+	if s.page == mainPage && s.now != nil && len(s.now.Balances) > 0 {
+		keys = slices.Insert(keys, slices.Index(keys, "o page")+1, "b balances")
+	}
 	if s.page == mainPage && s.chosen != (chain.Hash{}) {
 		keys = slices.Insert(keys, 0, "f follow")
 	}
@@ -192,6 +200,14 @@ func (s *screen) headlineLines() (sentence, detail, notes []string) {
 	return sentence, detail, notes
 }
 
+// lossLines returns the sentence that says who has lost what.
+func (s *screen) lossLines() (lines []string) {
+	for _, line := range s.wrap(" ", s.now.lossSentence()) {
+		lines = append(lines, badStyle.paint(line))
+	}
+	return lines
+}
+
 // mainNote returns the cause of a stall or, if there is none, how missing nodes affect the selected payment.
 func (s *screen) mainNote() string {
 	switch cause, tx := s.now.Stall, s.selectedTx(); {
@@ -217,6 +233,8 @@ const (
 	roomy      = 22  // minimum height of a screen with the link to the page
 	twoColumns = 130 // minimum width at which the nodes and the events are side by side
 	mostChart  = 20  // height of a chart with two rows for each depth
+
+	mostBalances = 9 // height of the table of balances on the main page
 )
 
 // panel is a part of the main page. Its first line is its heading, and the user can scroll through the others.
@@ -248,9 +266,9 @@ func (b *budget) grow(p *panel, least, most int) {
 
 // mainPanels contains the panels of the main page, from top to bottom.
 type mainPanels struct {
-	sentence, detail, notes, payments, summary, chart, tree, nodes, events panel
+	sentence, losses, detail, notes, payments, summary, balances, chart, tree, nodes, events panel
 
-	gaps [5]panel // the empty lines above the payments and each later panel
+	gaps [6]panel // the empty lines above the payments and each later panel
 }
 
 // mainPageLines returns the lines of the main page. Larger windows show more.
@@ -262,7 +280,8 @@ func (s *screen) mainPageLines(height int) []string {
 	m := mainPanels{
 		payments: panel{lines: s.paymentLines(s.width), picked: s.cursor + 1}, chart: panel{lines: make([]string, max(height, fineChart))},
 		tree: panel{lines: s.treeLines(s.width, len(s.now.Branches))}, nodes: panel{lines: s.nodeLines(half - 2), picked: s.node + 1},
-		events: panel{lines: s.eventLines()},
+		events: panel{lines: s.eventLines()}, losses: panel{lines: s.lossLines()},
+		balances: panel{lines: s.balanceLines(s.width, mostBalances)},
 	}
 	m.sentence.lines, m.detail.lines, m.notes.lines = s.headlineLines()
 	for i := range m.gaps {
@@ -271,6 +290,9 @@ func (s *screen) mainPageLines(height int) []string {
 	m = s.layOut(m, budget(height), half < s.width)
 	if m.chart.height >= leastChart {
 		m.chart.lines = s.chartLines(s.width, m.chart.height)
+	}
+	if rows := m.balances.height; rows > 0 && rows < len(m.balances.lines) {
+		m.balances.lines = s.balanceLines(s.width, rows)
 	}
 	switch rows := m.tree.height; {
 	case rows == s.now.essentialBranches(): // the fork needs no heading
@@ -281,11 +303,11 @@ func (s *screen) mainPageLines(height int) []string {
 	if m.events.height == 1 { // the newest event needs no heading
 		m.events.lines = m.events.lines[min(1, len(m.events.lines)-1):]
 	}
-	lines := slices.Concat(m.sentence.visible(), m.detail.visible(), m.notes.visible())
-	lines = slices.Concat(lines, m.gaps[0].visible(), m.payments.visible(), m.summary.visible())
-	lines = slices.Concat(lines, m.gaps[1].visible(), m.chart.visible(), m.gaps[2].visible(), m.tree.visible(), m.gaps[3].visible())
+	lines := slices.Concat(m.sentence.visible(), m.losses.visible(), m.detail.visible(), m.notes.visible())
+	lines = slices.Concat(lines, m.gaps[0].visible(), m.payments.visible(), m.summary.visible(), m.gaps[1].visible(), m.balances.visible())
+	lines = slices.Concat(lines, m.gaps[2].visible(), m.chart.visible(), m.gaps[3].visible(), m.tree.visible(), m.gaps[4].visible())
 	if half == s.width {
-		return slices.Concat(lines, m.nodes.visible(), m.gaps[4].visible(), m.events.visible())
+		return slices.Concat(lines, m.nodes.visible(), m.gaps[5].visible(), m.events.visible())
 	}
 	m.nodes.height = m.events.height
 	for i, line := range m.events.visible() {
@@ -328,8 +350,18 @@ func (s *screen) shareEssentials(m *mainPanels, b *budget, nodes *panel) {
 	}
 	b.grow(&m.chart, leastChart, leastChart)
 	b.grow(&m.payments, 1, 4)
-	b.grow(&m.tree, min(branches+1, 3), min(branches+1, 5))
-	b.grow(&m.detail, total, total) // whole or not at all
+	b.grow(&m.losses, total, total)                 // whole or not at all
+	if len(m.balances.lines) > 0 && branches <= 2 { // the heading of the chain makes way for a gap between the tables
+		b.grow(&m.tree, branches, branches)
+	} else {
+		b.grow(&m.tree, min(branches+1, 3), min(branches+1, 5))
+	}
+	if len(m.losses.lines) > 0 { // the balances show what the sentence says, and explain it better than the detail
+		b.grow(&m.balances, leastBalances, leastBalances)
+		b.grow(&m.gaps[1], 1, min(m.balances.height, 1))
+	}
+	b.grow(&m.detail, total, total)
+	b.grow(&m.balances, leastBalances, leastBalances)
 	b.grow(&m.notes, 1, 6)
 	b.grow(&m.chart, fineChart, fineChart)
 }
@@ -342,20 +374,22 @@ func (s *screen) share(m *mainPanels, b budget, sideBySide bool) {
 		nodes, m.events.lines = &m.events, fit(m.events.lines, max(len(m.events.lines), len(m.nodes.lines)))
 	}
 	s.shareEssentials(m, &b, nodes)
-	for i, p := range []*panel{&m.payments, &m.chart, &m.tree} {
+	b.grow(&m.gaps[1], 1, min(m.balances.height, 1)) // two tables need it most
+	for i, p := range []*panel{&m.payments, &m.balances, &m.chart, &m.tree} {
 		b.grow(&m.gaps[i], 1, min(p.height, 1))
 	}
 	b.grow(&m.tree, 2, 3)
+	b.grow(&m.balances, leastBalances, mostBalances)
 	b.grow(&m.events, 1, min(1, len(s.events)))
 	b.grow(&m.payments, 1, total/4+1)
-	b.grow(&m.gaps[3], 1, min(m.events.height, 1))
+	b.grow(&m.gaps[4], 1, min(m.events.height, 1))
 	b.grow(&m.chart, fineChart, max(12, total/3))
 	b.grow(&m.tree, 2, max(s.now.essentialBranches()+1, 5))
 	b.grow(&m.events, 3, 4)
 	if least := min(4, len(m.nodes.lines)); int(b) > least {
 		b.grow(nodes, least, min(len(m.nodes.lines), total/5, int(b)-1))
 	}
-	b.grow(&m.gaps[4], 1, min(m.nodes.height, m.events.height, 1))
+	b.grow(&m.gaps[5], 1, min(m.nodes.height, m.events.height, 1))
 	b.grow(&m.chart, fineChart, mostChart)
 	for _, p := range []*panel{&m.payments, &m.events, nodes} {
 		b.grow(p, 3, total)

@@ -7,6 +7,7 @@ import (
 
 	"cairn/converge"
 	"cairn/internal/verdict"
+	"cairn/rpc"
 )
 
 // maxEvents is the maximum number of events in the screen's event log.
@@ -103,6 +104,9 @@ func (n *news) addForks() {
 		if !slices.ContainsFunc(n.before.Reorgs, func(o reorg) bool { return o.From == r.From && o.Root == r.Root }) {
 			n.add(warnStyle, "reorganisation: %s gave up %s for %s", s.listNodes(r.Nodes, mostNamed), blocks(r.Undone), formatHeight(r.Applied))
 		}
+	}
+	if s.Losses != nil && s.Losses != n.before.Losses {
+		n.add(badStyle, "%s", rpc.Clean(s.Losses.Text))
 	}
 }
 

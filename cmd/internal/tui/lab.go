@@ -87,7 +87,16 @@ func (l *labSource) next(ctx context.Context, c choice) (*scene, error) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, cmdutil.NodeTimeout) // a node may have been paused since it answered
 	defer cancel()
-	return s, l.complete(ctx, s, c, l.readTx)
+	if err := l.complete(ctx, s, c, l.readTx); err != nil {
+		return s, err
+	}
+	l.balances.addBalances(ctx, s, func(i int) contact {
+		if i >= len(views) || s.Nodes[i].Silent { // guests follow the lab's nodes
+			return contact{}
+		}
+		return contact{l.v.Clients[i], views[i].Status}
+	})
+	return s, nil
 }
 
 // noNodeError says what to do if no node answers.

@@ -9,7 +9,9 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/query"
+	"cairn/cmd/internal/target"
 	"cairn/converge"
 	"cairn/rpc"
 )
@@ -28,6 +30,9 @@ type nodeSource struct {
 	payWith string
 	spacing time.Duration // target block interval
 	tip     *block        // of the last scene
+
+	local   map[string]*rpc.Client // for the user's running nodes, by peer id
+	localAt time.Time              // when they were listed
 }
 
 // maxLag is the number of blocks, and of block intervals, by which a silent peer lags before it seems cut off.
@@ -84,7 +89,27 @@ func (l *nodeSource) fetchScene(ctx context.Context, c choice) (*scene, error) {
 		return nil, err
 	}
 	l.addNotes(s, c)
+	if !l.textOnly {
+		l.balances.addBalances(ctx, s, func(i int) contact { return l.contactOf(s, i) })
+	}
 	return s, l.countBlocks(ctx, s)
+}
+
+// relistEvery is the minimum time between two searches for the user's running nodes.
+const relistEvery = 2 * time.Second
+
+// contactOf returns how to ask a node of the scene itself, which is possible for the user's own.
+func (l *nodeSource) contactOf(s *scene, node int) contact {
+	if node == 0 {
+		return contact{l.node, &s.Status}
+	}
+	if s.At.Sub(l.localAt) >= relistEvery {
+		l.local, l.localAt = map[string]*rpc.Client{}, s.At
+		for _, n := range l.env.Target().Nodes().Where(localnode.Node.IsRunning) {
+			l.local[n.Last.PeerID], _, _ = target.DialNode(n) // a node that is still starting has no client
+		}
+	}
+	return contact{client: l.local[s.Nodes[node].Key]}
 }
 
 // markRejected marks the nodes whose branches the queried node rejects. Earlier releases report no conditions.

@@ -16,8 +16,11 @@ import (
 
 // pageLines returns the lines of the current page. It must not be called for the main page, which consists of panels.
 func (s *screen) pageLines() []string {
-	if s.page == txPage {
+	switch s.page {
+	case txPage:
 		return s.txDetailLines()
+	case balancePage:
+		return s.balancePageLines()
 	}
 	lines := strings.Split(helpText, "\n")
 	if s.now != nil && s.now.Link != "" {
@@ -32,7 +35,7 @@ func (s *screen) pageLines() []string {
 const helpText = `
  KEYS
   ↑ ↓ k j   select a payment      enter   show its details
-  f         follow new payments again
+  f         follow new payments   b       show all balances
   o         open the page         space   pause and resume
   tab       go to nodes, events   ← → h l scroll the columns
   PgUp PgDn g G  scroll further   esc q   go back, quit
@@ -55,6 +58,10 @@ const helpText = `
   "1 node only": no other node bears the verdict out.
   ≥ marks an amount if the node cannot tell the change.
   peer:sam is the address of a node that calls itself sam.
+
+ BALANCES
+  Each wallet's total. Immature rewards cannot be spent yet.
+  ≠ marks totals on which two sides disagree.
 
  DEPTH
   The selected payment over time. Nodes that agree share a

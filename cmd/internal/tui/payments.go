@@ -5,11 +5,11 @@ import (
 	"context"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/internal/english"
 	"cairn/rpc"
 )
 
@@ -358,13 +358,10 @@ func (p *payment) coins() (list []chain.OutPoint) {
 	return list
 }
 
-func formatCount(n int) string { return groupDigits(strconv.Itoa(n)) }
+func formatCount(n int) string { return english.Number(strconv.Itoa(n)) }
 
 // formatAmount formats an amount for a glance, such as 9,000 CRN. It omits only zeros.
-func formatAmount(a rpc.Amount) string {
-	whole, fraction, _ := strings.Cut(a.String(), ".")
-	return strings.TrimSuffix(groupDigits(whole)+"."+strings.TrimRight(fraction, "0"), ".") + " CRN"
-}
+func formatAmount(a rpc.Amount) string { return english.Number(a.String()) + " CRN" }
 
 // roundDown keeps three significant digits of an amount.
 func roundDown(a rpc.Amount) rpc.Amount {
@@ -373,12 +370,4 @@ func roundDown(a rpc.Amount) rpc.Amount {
 		unit *= 10
 	}
 	return a / unit * unit
-}
-
-// groupDigits inserts a comma before each group of three digits.
-func groupDigits(digits string) string {
-	for i := len(digits) - 3; i > 0; i -= 3 {
-		digits = digits[:i] + "," + digits[i:]
-	}
-	return digits
 }

@@ -97,22 +97,30 @@ func (o *observer) fetchRoot(ctx context.Context, node *rpc.Client, former *bloc
 	return nil, err
 }
 
-// notableReorg returns the deepest recent reorganisation, unless it is routine: one block, and no payment undone.
-func notableReorg(s *scene) *reorg {
-	if len(s.Reorgs) == 0 || len(s.Sides) > 1 { // a new cut is the more recent news
+// deepestReorg returns the deepest recent reorganisation, or nil if there is none or a new cut is the more recent news.
+func deepestReorg(s *scene) *reorg {
+	if len(s.Reorgs) == 0 || len(s.Sides) > 1 {
 		return nil
 	}
-	r := slices.MaxFunc(s.Reorgs, func(a, b reorg) int { return cmp.Or(cmp.Compare(a.Undone, b.Undone), a.At.Compare(b.At)) })
-	if r.Undone < 2 && s.undoneBy(&r) == nil {
-		return nil
-	}
-	return &r
+	return new(slices.MaxFunc(s.Reorgs, func(a, b reorg) int { return cmp.Or(cmp.Compare(a.Undone, b.Undone), a.At.Compare(b.At)) }))
 }
 
-// undoneBy returns the newest payment that a reorganisation has replaced with a rival, or nil.
+// notableReorg returns the deepest recent reorganisation, unless it is routine: one block, and no payment undone.
+func notableReorg(s *scene) *reorg {
+	r := deepestReorg(s)
+	if r == nil || r.Undone < 2 && s.undoneBy(r) == nil {
+		return nil
+	}
+	return r
+}
+
+// undoneBy returns the newest payment that the deepest reorganisation has replaced with a rival, or nil. It skips those
+// whose payees are known to have lost nothing.
 func (s *scene) undoneBy(r *reorg) *sceneTx {
-	if i := slices.IndexFunc(s.Txs, func(tx sceneTx) bool { return slices.Contains(tx.UndoneOn, r.Nodes[0]) }); i >= 0 {
-		return &s.Txs[i]
+	for i, tx := range s.Txs {
+		if slices.Contains(tx.UndoneOn, r.Nodes[0]) && (s.Losses == nil || slices.Contains(s.Losses.Payments, tx.ID)) {
+			return &s.Txs[i]
+		}
 	}
 	return nil
 }

@@ -37,6 +37,9 @@ type scene struct {
 	Reorgs    []reorg // those of the last reorgLifetime
 	Reorg     *reorg  // the one among them that the headline names; nil if there is none
 
+	Balances []sideBalances // of each side that has said them
+	Losses   *rpc.Losses    // in the deepest of Reorgs; nil if none are known
+
 	Distant []sceneNode  // nodes that do not count, because only peers relay their tips; if they are few, Nodes ends with them
 	Traffic *rpc.Traffic // nil if the user has specified the payments, or the node does not count them
 	Busy    bool         // whether more payments are unsettled than a screen lists
@@ -188,7 +191,7 @@ func (tx *sceneTx) transfer() *rpc.Transfer {
 	if tx.Tx == nil {
 		return nil
 	}
-	return cmp.Or(tx.Tx.PeerTransfer, tx.Tx.NamedTransfer, tx.Tx.Transfer)
+	return tx.Tx.FullTransfer()
 }
 
 // parties returns the payer and the recipients, which are "" if no node has said who they are.
@@ -246,7 +249,7 @@ func (tx *sceneTx) addKnowledge(k *cmdutil.Knowledge) {
 	}
 }
 
-func formatHeight(height uint64) string { return groupDigits(strconv.FormatUint(height, 10)) }
+func formatHeight(height uint64) string { return english.Number(strconv.FormatUint(height, 10)) }
 
 // observer contains what both sources remember between polls, and turns the state of the nodes into a scene.
 type observer struct {
@@ -255,6 +258,8 @@ type observer struct {
 	statuses map[chain.Hash]string    // of the tips that no node follows, according to getchaintips
 	roots    map[[2]chain.Hash]*block // answers of fetchRoot, by the tips before and after a move
 	marks    []mark                   // a lab's latest events
+	balances balanceFeeds
+	lost     lossAnswer
 	now      func() time.Time
 	textOnly bool // whether the scenes need no chart and no branches
 }
@@ -263,7 +268,7 @@ type observer struct {
 func newObserver(named []chain.Hash, capacity int) observer {
 	return observer{
 		timeline: newTimeline(), payments: newPaymentList(named, capacity), now: time.Now,
-		statuses: map[chain.Hash]string{}, roots: map[[2]chain.Hash]*block{},
+		statuses: map[chain.Hash]string{}, roots: map[[2]chain.Hash]*block{}, balances: balanceFeeds{patience: balancePatience},
 	}
 }
 
@@ -294,6 +299,7 @@ func (o *observer) complete(ctx context.Context, s *scene, c choice, read txRead
 	if o.textOnly {
 		return nil
 	}
+	o.addLosses(ctx, s)
 	s.Reorg = notableReorg(s)
 	if err := cmp.Or(o.addChart(ctx, s, charted), o.addBranches(ctx, s)); err != nil {
 		return err

@@ -36,6 +36,7 @@ const (
 const (
 	mainPage = iota
 	txPage
+	balancePage
 	helpPage
 )
 
@@ -266,6 +267,8 @@ func (s *screen) handleKey(k string) tea.Cmd {
 		s.togglePage(helpPage)
 	case "enter":
 		s.togglePage(txPage)
+	case "b":
+		s.togglePage(balancePage)
 	case "f":
 		s.chosen = chain.Hash{}
 	case "o":

@@ -52,6 +52,7 @@ func TestScreenMatchesGoldenFiles(t *testing.T) {
 		"lab_16_split": {true, 16, split, nil, [][2]int{small, usual}},
 		"lab_64_split": {true, 64, split, nil, [][2]int{usual, large}},
 		"lab_nodes":    {true, 3, split, []string{"tab"}, [][2]int{usual}},
+		"lab_balances": {true, 3, split, []string{"b"}, [][2]int{usual}},
 		"node_alone":   {false, 1, calm, nil, [][2]int{usual}},
 		"node_healed":  {false, 3, healed, nil, [][2]int{usual}},
 		"node_details": {false, 3, healed, []string{"home", "down", "enter"}, [][2]int{usual}},
@@ -97,7 +98,7 @@ func checkFits(t *testing.T, s *screen) {
 
 func TestScreenFitsEveryTerminal(t *testing.T) {
 	w := story(t, true, 5, split)
-	for _, keys := range [][]string{nil, {"enter"}, {"?"}, {"tab", "G"}, {"tab", "tab", "G"}, {"space", "right", "right", "end"}} {
+	for _, keys := range [][]string{nil, {"enter"}, {"?"}, {"b"}, {"tab", "G"}, {"tab", "tab", "G"}, {"space", "right", "right", "end"}} {
 		for _, width := range []int{0, 1, 2, 7, 20, 33, 36, 39, 41, 60, 129, 130} {
 			for _, height := range []int{0, 1, 2, 3, 5, 9, 12, 23, 37} {
 				s := w.screen(width, height)

@@ -37,6 +37,11 @@ func (s *scene) columnOrder() []int {
 	return s.nodesWhere(func(*sceneNode) bool { return true })
 }
 
+// sideOf returns the index of a node's side of a lab's cut, or 0 outside a lab.
+func (s *scene) sideOf(node int) int {
+	return max(0, slices.IndexFunc(s.Sides, func(side []int) bool { return slices.Contains(side, node) }))
+}
+
 // depthColumns returns a column for each node. If these do not fit, nodes that agree share a column.
 func (s *scene) depthColumns(room int) (list []column) {
 	type group struct {
@@ -46,7 +51,7 @@ func (s *scene) depthColumns(room int) (list []column) {
 	places := map[group]int{}
 	for _, i := range s.columnOrder() {
 		n := &s.Nodes[i]
-		g := group{max(0, slices.IndexFunc(s.Sides, func(side []int) bool { return slices.Contains(side, i) })), s.lastingBranch(n), n.Silent}
+		g := group{s.sideOf(i), s.lastingBranch(n), n.Silent}
 		if at, shared := places[g]; shared && len(s.Nodes) > room {
 			list[at].nodes = append(list[at].nodes, i)
 			continue

@@ -28,10 +28,10 @@ func WatchCommand(pay LabPayer) *cobra.Command {
 	cmd := cmdutil.WithNodeFlags(&cobra.Command{
 		Use: "watch [TXID…]", Short: "Watch the depth of payments converge on all nodes",
 		Long: "On a terminal, shows a live screen: what is happening, the latest payments with their\n" +
-			"depth on every node, a chart of that depth over time, and the chain's branches. Press\n" +
-			"? for help, q to quit. Otherwise, and with --lines, prints a line for each change of a\n" +
-			"tip, followed by the depths; with --json, an object for each change. If no node is\n" +
-			"running but a lab is, the command shows that lab.\n\n" +
+			"depth on every node, the balances of your nodes, a chart of the depth over time, and\n" +
+			"the chain's branches. Press ? for help, q to quit. Otherwise, and with --lines, prints\n" +
+			"a line for each change of a tip, followed by the depths; with --json, an object for\n" +
+			"each change. If no node is running but a lab is, the command shows that lab.\n\n" +
 			"A depth is ? if unknown, 0 if unconfirmed on that node, and -1 if excluded there by\n" +
 			"a conflicting transaction. Without a TXID, the command follows the latest 24\n" +
 			"payments (1024 with --json), and sums up the rest. It ends on Ctrl-C, or at the depth\n" +

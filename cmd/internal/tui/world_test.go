@@ -82,7 +82,7 @@ func newWorld(t *testing.T, isLab bool, names ...string) *world {
 
 func (w *world) watch(isLab bool, fakes []*cmdtest.FakeNode) {
 	o := newObserver(nil, maxShown)
-	o.now = func() time.Time { return w.now }
+	o.now, o.balances.patience = func() time.Time { return w.now }, pollTimeout
 	if !isLab {
 		client := rpc.Dial(fakes[0].Addr, rpc.Cookie(filepath.Join(fakes[0].Dir, cmdutil.CookieFile)))
 		w.source = &nodeSource{observer: o, dial: cmdutil.FixedNode(client), link: func() string { return "" }, env: watchEnv(w.t)}
@@ -242,6 +242,7 @@ func param[T any](t *testing.T, params []json.RawMessage, i int) (value T) {
 func (w *world) serve(i int) {
 	n, t := w.nodes[i], w.t
 	n.FakeNode = cmdtest.NewFakeNode(t)
+	w.serveMoney(i)
 	n.Answer("getnetworkparams", chain.Dev())
 	n.Answer("getchaintips", []rpc.Tip{{Hash: cmdtest.ID("bad"), Status: invalid}})
 	n.Answers["getstatus"] = func([]json.RawMessage) any {
@@ -448,13 +449,22 @@ func story(t *testing.T, isLab bool, nodes, chapter int) *world {
 	if chapter == split {
 		return w
 	}
+	w.heal()
+	return w
+}
+
+// heal continues the story from the chapter split to the chapter healed.
+func (w *world) heal() {
+	var all []int
+	for i := range w.nodes {
+		all = append(all, i)
+	}
 	w.cut()
 	w.now = w.now.Add(time.Second)
-	w.follow(strconv.Itoa(len(w.tree.order)-1), far)
+	w.follow(strconv.Itoa(len(w.tree.order)-1), len(all)-1)
 	w.receive(cmdtest.ID("far"), 0)
 	w.mine(2, "", all...)
 	w.poll()
-	return w
 }
 
 // text returns a screen without colours, and without spaces at the ends of its lines.
