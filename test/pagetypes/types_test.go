@@ -28,7 +28,7 @@ const generated = "../../web/src/sources/goTypes.ts"
 var roots = map[string][]string{
 	"rpc": {
 		"Status", "ConvergenceInfo", "Timeline", "Tx", "TxDepths", "RiskCurve", "MiningInfo", "FullBlock", "Account", "PoolEntry",
-		"Peer", "Tip", "ReorgRecord", "Coin", "Tried", "AddressSummary",
+		"Peer", "Tip", "ReorgRecord", "Coin", "Tried", "AddressSummary", "WalletBalances", "Losses",
 	},
 	"rpc/web":                     {"Simulation"},
 	"lab":                         {"Network"},

@@ -3,7 +3,7 @@ import { useRef } from 'preact/hooks'
 import { useFocusRecovery, useStore, useTitle } from '../hooks/common'
 import { t } from '../text/catalogue'
 import { formatTime } from '../text/format'
-import type { Narration } from '../text/narration'
+import { narrateLosses, type Narration } from '../text/narration'
 import { describeReplay, type Replay } from '../hooks/useReplay'
 import { TextWithTerms } from './TextWithTerms'
 import { Warnings } from './Warnings'
@@ -29,12 +29,14 @@ export function NarrationHeader({
   // Screen readers get the sentence without the block height, so that they do not announce every block.
   const spoken = brief ?? text.replace(/[.:].*/, '.')
   const name = (peer: string) => timeline.peers.find((p) => p.id === peer)?.name ?? peer
+  const losses = narrateLosses(store)
   return (
     <header ref={box} tabIndex={-1} class={`narration ${timeline.lost ? 'quiet' : severity}`}>
       <h1>{timeline.lost ? `Last known: ${text}` : text}</h1>
       <p class="hidden" role="status">
         {spoken}
       </p>
+      {losses && <p class="losses">{losses}</p>}
       <p>
         {view.at !== 'live' && <strong>{t('At {time}.', { time: formatTime(store.time()) })} </strong>}
         {replay ? describeReplay(replay, name) : <TextWithTerms text={detail} />}{' '}

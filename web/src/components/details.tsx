@@ -2,6 +2,7 @@
 import type { ComponentChildren } from 'preact'
 import { useStore, useTitle } from '../hooks/common'
 import { finalDepth, type Timeline } from '../model/timeline'
+import { classmateOf } from '../model/transaction'
 import { isVoid } from '../model/verdict'
 import type { Convergence, NodeDepth, Tx } from '../sources/rpcTypes'
 import { describeDepth, formatCoins, formatDepth, formatDuration, shortId } from '../text/format'
@@ -43,8 +44,11 @@ export const IdCell = ({ to, id }: { to: 'block' | 'payment'; id: string }) => (
 
 const maxClaimAge = 30 // seconds after which a peer's tip no longer counts; see converge.Fresh
 
-/** As Opinion.Recent of package rpc. A node that counts as heavier has stopped. */
-const isRecent = (o: NodeDepth): boolean => o.age < maxClaimAge && o.why !== 'heavier'
+/** As Opinion.Recent of package rpc. */
+const isRecent = (o: NodeDepth): boolean => o.age < maxClaimAge && !hasStopped(o)
+
+/** A node that counts for its heavier chain or its final block has stopped. */
+const hasStopped = (o: NodeDepth): boolean => o.why === 'heavier' || o.why === 'final'
 
 function isFinal(timeline: Timeline, { peer, depth, tip }: NodeDepth): boolean {
   const node = timeline.peers.find((p) => p.id === peer)
@@ -72,7 +76,7 @@ export function NodeDepths({ c }: { c: Convergence }) {
             <small>
               {describeDepth(o.depth)}
               {isFinal(store.timeline, o) && <b>, final</b>}
-              {!isRecent(o) && (o.why === 'heavier' ? '; stopped' : `; last heard ${formatDuration(o.age * 1000)} ago`)}
+              {!isRecent(o) && (hasStopped(o) ? '; stopped' : `; last heard ${formatDuration(o.age * 1000)} ago`)}
             </small>
           </li>
         ))}
@@ -118,7 +122,7 @@ const Milestones = ({ c }: { c: Convergence }) => (
 /** Shows a transaction's inputs and outputs. */
 export function TxFlow({ tx }: { tx: Tx }) {
   const { labels } = useStore().timeline
-  const nameOf = (address: string) => tx.node_names?.[address] ?? tx.peer_names?.[address] ?? labels.get(address)
+  const nameOf = (address: string) => tx.node_names?.[address] ?? classmateOf(tx, address) ?? labels.get(address)
   return (
     <div class="flow">
       <div>

@@ -26,6 +26,12 @@ export function findReorgs(store: Store, from: number, to: number): Reorg[] {
   return list.sort((a, b) => b.at - a.at)
 }
 
+export const reorgLifetime = 45_000 // how long a reorganisation stays in the heading, in ms
+
+/** Returns the deepest of the reorganisations that are recent at a time. */
+export const deepestReorg = (store: Store, at: number): Reorg | undefined =>
+  findReorgs(store, at - reorgLifetime, at).sort((a, b) => b.undone - a.undone)[0]
+
 /** Adds a reorganisation to the list, merging it with one that has the same old tip and fork point. */
 function addReorg(list: Reorg[], peer: Peer, at: number, from: Block, to: Block): void {
   const root = forkPoint(from, to)

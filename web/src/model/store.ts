@@ -1,5 +1,6 @@
 // The page's state: the timeline, and the part of it that the user has selected. All components render from it.
 import type { Source } from '../sources/source'
+import { Money } from './money'
 import { Timeline, type Peer } from './timeline'
 
 export type Live = 'live'
@@ -23,6 +24,7 @@ const perBlock = { desk: 18, report: 4 } // initial width per block, in SVG unit
 
 export class Store {
   readonly timeline: Timeline
+  readonly money = new Money()
   view: View = { at: 'live', width: 90_000, playing: 0, from: '' }
   sessionExpired = false
   picked = '' // ID of the highlighted payment, or ''

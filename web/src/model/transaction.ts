@@ -13,7 +13,11 @@ export interface TxSummary {
 export const summarizeTx = (tx: Tx): TxSummary => ({
   coins: tx.vin.flatMap((i) => (i.txid ? [`${i.txid}:${i.vout}`] : [])),
   from: [...new Set(tx.vin.flatMap((i) => i.address ?? []))],
-  to: tx.vout.map((o) => ({ address: o.scriptPubKey.address, value: o.value, change: o.ischange })),
+  to: tx.vout.map(({ scriptPubKey: { address }, value, ischange }) => ({
+    address,
+    value,
+    change: tx.traced_names?.[address] ? true : ischange,
+  })),
   memo: tx.memo_text ?? '',
 })
 
@@ -23,13 +27,17 @@ export const ownLabel = 'you'
 /** Reports whether a name is a classmate's, such as "peer:sam", and not one that the user has given. */
 export const isPeerName = (name: string): boolean => name.startsWith('peer:')
 
+/** Returns the name of the classmate who offers an address of a transaction, or whose change it seems to be. */
+export const classmateOf = (tx: Tx, address: string): string | undefined =>
+  tx.peer_names?.[address] ?? tx.traced_names?.[address]
+
 /** Adds the labels that a node has sent with a transaction. A classmate's name lasts only while the node sends it. */
 export function learnLabels(tx: Tx, labels: Map<string, string>): void {
   const { from, to } = summarizeTx(tx)
   for (const address of [...from, ...to.map((o) => o.address)]) {
     if (isPeerName(labels.get(address) ?? '')) labels.delete(address)
-    const offered = tx.peer_names?.[address]
-    if (offered && !labels.has(address)) labels.set(address, offered)
+    const classmate = classmateOf(tx, address)
+    if (classmate && !labels.has(address)) labels.set(address, classmate)
   }
   for (const [address, name] of Object.entries(tx.node_names ?? {})) labels.set(address, name)
   for (const { address, label } of tx.vin) if (address && label) labels.set(address, label)

@@ -24,6 +24,7 @@ export function startUpdates(store: Store): void {
     try {
       await store.timeline.update()
       store.sessionExpired = false
+      void store.money.update(store) // a wallet's first search takes a while
       if (store.source.applyEvent) setTimeOrigin(store.source.network?.scenario?.zero ?? store.timeline.startTime)
       if (!loaded) syncUrl(store) // the URL refers to times and nodes, which are unknown before the first update
       loaded = true

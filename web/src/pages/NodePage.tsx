@@ -1,4 +1,5 @@
 // The home page of a single node: the play page without its controls, with what the node knows of its peers.
+import { Balances } from '../components/Balances'
 import { DepthChart } from '../components/DepthChart'
 import { NarrationHeader } from '../components/NarrationHeader'
 import { NetworkArea } from '../components/NetworkArea'
@@ -33,7 +34,9 @@ export function NodePage() {
         <NetworkDiagram beliefs={beliefs} layout={layout} you={self?.name} />
       </NetworkArea>
       <Votes beliefs={beliefs} />
-      <PaymentList {...{ peers, beliefs, sides, selected, followed }} />
+      <PaymentList {...{ peers, beliefs, sides, selected, followed }}>
+        {() => <Balances beliefs={beliefs} />}
+      </PaymentList>
       <TimePanel beliefs={beliefs} partitions={[]} markedPayments={markedPayments(store)} named={narration.heights} />
     </div>
   )

@@ -1,6 +1,7 @@
 // The home page of a lab or simulation: the latest event, the network diagram, the payments and the fork tree.
 import { useContext, useState } from 'preact/hooks'
 import { ActionBar, cutInTwo } from '../components/ActionBar'
+import { Balances } from '../components/Balances'
 import { DepthChart } from '../components/DepthChart'
 import { LinkMenu, NodeMenu, type MenuNode } from '../components/menus'
 import { MiningRevenue } from '../components/MiningRevenue'
@@ -181,6 +182,7 @@ function SidePanel({
           {applyUnrestricted && <ExercisePanel network={network} applyEvents={applyUnrestricted} />}
           {network.scenario && <ScenarioProgress scenario={network.scenario} folded={cramped} />}
           {!network.scenario && <MiningRevenue network={network} faults={faults} />}
+          <Balances beliefs={beliefs} folded={!!network.scenario} />
         </>
       )}
     </PaymentList>

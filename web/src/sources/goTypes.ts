@@ -455,6 +455,13 @@ export interface RpcAddressSummary {
   spent: RpcSpent[]
 }
 
+export interface RpcBalance {
+  confirmed: number
+  immature: number
+  unconfirmed: number
+  total: number
+}
+
 export interface RpcBlockName {
   hash: string
   height: number
@@ -547,6 +554,19 @@ export interface RpcInput {
   sequence: number
   prevout?: RpcPrevout
   label?: string
+}
+
+export interface RpcLoser {
+  name: string
+  payments: number
+  paid: number
+  rewards: number
+}
+
+export interface RpcLosses {
+  text: string
+  losers: RpcLoser[]
+  payments: string[]
 }
 
 export interface RpcMilestone {
@@ -801,6 +821,7 @@ export interface RpcStatus {
 export interface RpcStatusPool {
   count: number
   bytes: number
+  changes?: number
 }
 
 export interface RpcStratumStatus {
@@ -969,6 +990,18 @@ export interface RpcTxFate {
   by?: string
   block?: string
   why?: string
+}
+
+export interface RpcWalletBalance {
+  name: string
+  balance: RpcBalance | null
+  unknown?: string
+}
+
+export interface RpcWalletBalances {
+  tip: string
+  height: number
+  wallets: RpcWalletBalance[]
 }
 
 export interface ScenarioMisbehaviour {

@@ -39,6 +39,10 @@ const broadcastMerges: { [method: string]: (answers: unknown[], names: string[])
 export class LabSource implements Source {
   viewpoint = ''
   network?: Network
+  readonly real = {
+    call: (peer: string, call: RpcCall) => this.callNode(peer, call),
+    statuses: new Map<string, Status>(),
+  }
   private merger = new TimelineMerger()
   private cursors = new Map<string, string>()
   private lastResponse = new Map<string, number>() // time of each node's last response, by name
@@ -74,6 +78,11 @@ export class LabSource implements Source {
         replied.map(([name]) => name),
       )
     })
+  }
+
+  private async callNode(peer: string, call: RpcCall): Promise<unknown> {
+    const name = this.network?.nodes.find((n) => n.peer === peer)?.name ?? ''
+    return (await this.send([[name, [call]]])).get(name)?.[0]
   }
 
   /** Fetches the network's state, and appends new fault changes to the stored history. */
@@ -137,8 +146,13 @@ export class LabSource implements Source {
     })
     this.lastGuestTip = Math.max(this.lastGuestTip, ...this.guests.map((g) => g.tips.at(-1)!.seen))
     this.network = { ...this.network!, connected: connections(parts) }
-    const finality = nodes.flatMap(({ name }, i): NonNullable<TimelineUpdate['finality']> => {
-      const status = (statuses.get(name) as Status | undefined)?.finality
+    this.real.statuses.clear()
+    for (const { name, peer } of nodes) {
+      const status = statuses.get(name)
+      if (status && !(status instanceof RpcError)) this.real.statuses.set(peer, status as Status)
+    }
+    const finality = nodes.flatMap(({ peer }, i): NonNullable<TimelineUpdate['finality']> => {
+      const status = this.real.statuses.get(peer)?.finality
       return status ? [[now, i, status]] : []
     })
     return { ...this.merger.merge(parts, now), finality }

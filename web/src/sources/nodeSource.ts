@@ -59,4 +59,10 @@ function openStream(onChange: () => void, state: (connected: boolean) => void): 
   }
 }
 
-export const nodeSource: Source = { call, subscribe, now: () => Date.now(), limitsPayments: true }
+export const nodeSource: Source = {
+  call,
+  subscribe,
+  now: () => Date.now(),
+  limitsPayments: true,
+  real: { call: async (_, one) => (await call([one]))[0] },
+}

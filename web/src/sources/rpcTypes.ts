@@ -13,7 +13,16 @@ export type Convergence = Omit<Go.RpcConvergenceInfo, 'id' | 'self' | 'peers'> &
 
 export type Tx = Pick<
   Go.RpcTx,
-  'txid' | 'size' | 'fee' | 'memo_text' | 'blocks' | 'blockhash' | 'blocktime' | 'node_names' | 'peer_names'
+  | 'txid'
+  | 'size'
+  | 'fee'
+  | 'memo_text'
+  | 'blocks'
+  | 'blockhash'
+  | 'blocktime'
+  | 'node_names'
+  | 'peer_names'
+  | 'traced_names'
 > & {
   vin: Pick<Go.RpcInput, 'coinbase' | 'txid' | 'vout' | 'value' | 'address' | 'label'>[]
   vout: (Pick<Go.RpcOutput, 'value' | 'n' | 'label' | 'ischange'> & { scriptPubKey: Pick<Go.RpcScript, 'address'> })[]
@@ -41,6 +50,7 @@ export type Status = Pick<
   | 'network'
   | 'version'
   | 'height'
+  | 'tip'
   | 'peers'
   | 'syncing'
   | 'network_active'

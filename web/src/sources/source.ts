@@ -2,6 +2,7 @@
 // recording and a simulated network. Components do not check which one they have: they show a control if the source has
 // the optional member that the control needs.
 import type * as Go from './goTypes'
+import type { Status } from './rpcTypes'
 import type { PaymentRelay, RunReport, Verdict } from './runReport'
 
 export type RpcCall = [method: string, ...params: unknown[]]
@@ -23,6 +24,8 @@ export interface Source {
   viewpoint?: string
   /** The nodes, links and faults. The source replaces the object on every change. */
   network?: Network
+  /** Access to single nodes, if they are real. Only these have wallets. */
+  real?: RealNodes
   /** The verdicts and statistics of a finished run. Only reports have this member and the next. */
   run?: RunReport
   paymentRelays?: PaymentRelay[]
@@ -44,6 +47,13 @@ export interface Source {
   editing?: ScenarioEditing
   /** Starts and marks exercises. */
   exercises?: ExerciseSource
+}
+
+export interface RealNodes {
+  /** Calls the node with a peer ID. The result is a value, an RpcError, or undefined if the node does not respond. */
+  call(peer: string, call: RpcCall): Promise<unknown>
+  /** In a lab, the status of each node that has responded to the last update, by peer ID. */
+  statuses?: Map<string, Status>
 }
 
 export interface ExerciseSource {

@@ -2,7 +2,7 @@
 // The terminal has the same sentences. Both must pass cmd/internal/tui/testdata/headlines.json.
 import { withheldBy, withholdsBlocks } from '../model/moment'
 import { latestDoubleSpend, paymentText, userPayments, type PaymentText } from '../model/payments'
-import { conflictedBy, findReorgs, heightsOf, wonByVote, type Reorg } from '../model/reorg'
+import { conflictedBy, deepestReorg, findReorgs, heightsOf, reorgLifetime, wonByVote, type Reorg } from '../model/reorg'
 import type { Store } from '../model/store'
 import { momentOf } from '../model/storeMoment'
 import { ancestor, forkPoint, type Peer } from '../model/timeline'
@@ -31,7 +31,6 @@ export interface Narration {
 
 const logEntryLifetime = 30_000 // how long an entry of the source's log stays in the heading, in ms
 const reorgWindow = 5000 // reorganisations within this many ms are described as one
-const reorgLifetime = 45_000 // how long a reorganisation stays in the heading, in ms
 
 /** Replaces all narration while the student looks for the Byzantine node, because it would name that node. */
 const mystery: Narration = {
@@ -196,11 +195,28 @@ function narrateByzantine(store: Store, network: Network, faults?: Faults): Narr
 const describeLoss = ({ from, to }: PaymentText): string =>
   from === ownLabel ? `Your payment to ${to} is undone.` : t('{from}’s payment to {to} is undone.', { from, to })
 
+/** Returns the payments that a reorganisation has excluded, unless their payees are known to have lost nothing. */
+const undonePayments = (store: Store, reorg: Reorg): string[] =>
+  conflictedBy(store, reorg).filter((id) => store.money.lossesIn(reorg)?.payments.includes(id) ?? true)
+
+const isRoutine = (store: Store, reorg: Reorg): boolean => reorg.undone < 2 && undonePayments(store, reorg).length === 0
+
+/** Says who has lost what in the deepest recent reorganisation, and names the cause if the heading does not. */
+export function narrateLosses(store: Store): string {
+  const { network, real } = store.source
+  const faults = network && faultsAt(network, store.view.at)
+  if (!real || (faults && sidesOf(network, faults).length > 1)) return '' // a new cut is the more recent news
+  const reorg = deepestReorg(store, store.time())
+  const text = reorg && store.money.lossesIn(reorg)?.text
+  if (!text) return ''
+  return isRoutine(store, reorg) ? `Block ${formatNumber(reorg.from.height)} was abandoned. ${text}` : text
+}
+
 /** Describes the deepest recent reorganisation. */
 function narrateReorg(store: Store, network: Network | undefined, at: number): Narration | undefined {
   const { timeline } = store
   const all = findReorgs(store, at - reorgLifetime, at)
-  const deepest = [...all].sort((a, b) => b.undone - a.undone)[0] as Reorg | undefined
+  const deepest = deepestReorg(store, at)
   if (!deepest) return undefined
   const { undone, applied } = deepest
   const peers = [
@@ -210,8 +226,8 @@ function narrateReorg(store: Store, network: Network | undefined, at: number): N
         .flatMap((c) => c.peers),
     ),
   ]
-  const [lost] = conflictedBy(store, deepest).map((id) => paymentText(timeline, id))
-  if (undone < 2 && !lost) return undefined // one-block forks are routine
+  const [lost] = undonePayments(store, deepest).map((id) => paymentText(timeline, id))
+  if (isRoutine(store, deepest)) return undefined
   const who = names(peers, 3)
   const healed = (network ? partitionPeriods(network) : []).findLast(
     (p) => p.until && p.until <= deepest.at && p.until > deepest.at - reorgLifetime,

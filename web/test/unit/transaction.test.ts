@@ -1,7 +1,7 @@
 // Tests what the timeline derives from transactions.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { learnLabels } from '../../src/model/transaction'
+import { learnLabels, summarizeTx, transferOf } from '../../src/model/transaction'
 import type { Tx } from '../../src/sources/rpcTypes'
 import { readRecording, settled, storeOf } from '../helpers/recordings'
 
@@ -20,4 +20,15 @@ test("learnLabels keeps a classmate's name only while the node sends it, and pre
   assert.deepEqual(Object.fromEntries(labels), { a: 'peer:sam', b: 'Grandma' })
   learnLabels(tx, labels)
   assert.deepEqual(Object.fromEntries(labels), { b: 'Grandma' })
+})
+
+test('transferOf names a classmate who spends her change, and leaves out the new change', () => {
+  const vout = ['a', 'b'].map((address, n) => ({ n, value: n + 1, scriptPubKey: { address } }))
+  const traced_names = { c: 'peer:rosa', b: 'peer:rosa' }
+  for (const payee of ['peer:sam', 'peer:rosa']) {
+    const tx: Tx = { txid: '1', size: 1, vin: [{ address: 'c' }], vout, peer_names: { a: payee }, traced_names }
+    const labels = new Map<string, string>()
+    learnLabels(tx, labels)
+    assert.deepEqual(transferOf(summarizeTx(tx), labels), { from: 'peer:rosa', to: [payee], amount: 1 })
+  }
 })

@@ -1,0 +1,76 @@
+// Tests the balances on the pages of a lab and of a node, during a double spend and after it. Nobody mines.
+import assert from 'node:assert/strict'
+import { join } from 'node:path'
+import { after, before, test } from 'node:test'
+import {
+  assertAccessible,
+  assertNoErrors,
+  assertNoHorizontalScroll,
+  laptop,
+  launchForTests,
+  open,
+  phone,
+  resize,
+  screenshot,
+} from '../helpers/browser'
+import { cairn, labLink } from '../helpers/cairn'
+import { tempFolder } from '../helpers/tempFolder'
+
+const dir = join(tempFolder('balances'), 'lab')
+const nodes = ['node1', 'node2', 'node3']
+const at = (node: string) => ['--data-dir', join(dir, node)]
+const lab = (...args: string[]) => cairn('lab', ...args, '--dir', dir)
+const generate = (node: string, blocks: number) => cairn('mine', 'generate', String(blocks), ...at(node))
+const page = await open(await launchForTests(), laptop)
+let link = ''
+
+before(async () => {
+  link = labLink(await lab('up', '--detach', '--hashrate', '10k'))
+  await Promise.all(nodes.map((node) => cairn('mine', 'stop', ...at(node))))
+  await generate('node1', 2) // decides any fork
+  await lab('heal', '--wait')
+})
+
+after(() => lab('down'))
+
+/** Waits until the page has a column for each of the nodes, with the totals of `cairn wallet balance` there. */
+async function awaitTotals(...sides: string[]): Promise<void> {
+  const total = async (owner: string, side: string) => {
+    const output = await cairn('wallet', 'balance', '--wallet', join(dir, owner, 'wallet.json'), ...at(side))
+    return /^total +(\S+)/m.exec(output)![1]
+  }
+  const totals: string[] = []
+  for (const owner of nodes) for (const side of sides) totals.push(await total(owner, side))
+  await page.waitForFunction(
+    (want) => [...document.querySelectorAll<HTMLDataElement>('.balances data')].map((d) => d.value).join() === want,
+    totals.join(),
+  )
+}
+
+test('the balances differ on the sides of a cut, and agree after the heal', async () => {
+  await lab('cut', 'node3')
+  await lab('send', '9000', '--from', 'node1', '--to', 'node2')
+  await lab('send', '9000', '--from', 'node1', '--to', 'node3', '--via', 'node3')
+  await Promise.all([generate('node1', 4), generate('node3', 2)])
+
+  await page.goto(/node3\s+(http:\S+token=\S+)/.exec(await lab('status'))![1])
+  await awaitTotals('node3')
+  await screenshot(page, 'balances-node')
+
+  await page.goto(link)
+  await awaitTotals('node1', 'node3')
+  assert.equal(await page.locator('.balances .unequal').count(), 3)
+  await page.locator('.balances').getByText('100 immature').first().waitFor()
+  await assertAccessible(page, 'split')
+  await screenshot(page, 'balances-split')
+  await resize(page, phone.viewport)
+  await assertNoHorizontalScroll(page)
+  await screenshot(page, 'balances-split-phone', true)
+  await resize(page, laptop.viewport)
+
+  await lab('heal')
+  await page.getByText('node3 lost a payment of 9,000 CRN and 100 CRN in rewards.').waitFor()
+  await awaitTotals('node3')
+  await screenshot(page, 'balances-healed')
+  assertNoErrors(page)
+})

@@ -1,0 +1,70 @@
+// Tests which nodes the page asks about money, and when.
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { walletRows } from '../../src/model/money'
+import type { Status } from '../../src/sources/rpcTypes'
+import { narrate, narrateLosses } from '../../src/text/narration'
+import { settled } from '../helpers/recordings'
+import { storeOfStory, type Story } from '../helpers/story'
+
+/** Gives a story real nodes, on which ben has 1 CRN for each block, and records their calls. */
+function withMoney(story: Story, lostPayments: string[] = []) {
+  const store = storeOfStory(story)
+  const tips = new Map(story.nodes.map((n) => [n.split(' ')[0], n.split(' ').at(-1)!]))
+  const statuses = new Map([...tips].map(([name, tip]) => [name, { tip, mempool: { count: 0 }, peers: 2 } as Status]))
+  const calls: string[] = []
+  store.source.real = {
+    statuses,
+    call: (peer, [method]) => {
+      calls.push(`${method} ${peer}`)
+      if (method === 'getlosses')
+        return Promise.resolve({ text: 'cat lost 50 CRN in rewards.', payments: lostPayments })
+      const { id, height } = store.timeline.byID.get(tips.get(peer)!)!
+      const wallets = [
+        { name: 'ann', balance: null, unknown: 'no wallet' },
+        { name: 'ben', balance: { total: height } },
+      ]
+      return Promise.resolve({ tip: id, height, wallets })
+    },
+  }
+  return { store, statuses, calls }
+}
+
+test('one node of each side is asked for balances, and again only after a change', async () => {
+  const story = { lab: true, cut: ['cat'], branches: ['g 1 a2 a3 a4', '1 b2'], nodes: ['ann a4', 'ben a3', 'cat b2'] }
+  const { store, statuses, calls } = withMoney(story)
+  await store.money.update(store)
+  await store.money.update(store)
+  assert.deepEqual(calls.splice(0), ['getwalletbalances ann', 'getwalletbalances cat'])
+  const gaps = walletRows(store.money.sides()).map((row) => row.gap)
+  assert.deepEqual(gaps, [0, 2])
+
+  statuses.set('cat', { ...statuses.get('cat')!, mempool: { count: 0, bytes: 0, changes: 2 } })
+  await store.money.update(store)
+  assert.deepEqual(calls.splice(0), ['getwalletbalances cat'])
+
+  statuses.delete('cat') // it does not respond
+  await store.money.update(store)
+  const asked = store.money.sides().map((side) => side.asked.name)
+  assert.deepEqual([asked, calls], [['ann'], []])
+})
+
+test('the heading calls a payment undone only if its payee has lost it', async () => {
+  const payments = [
+    { from: 'ann', to: 'ben', coin: 'c', block: 'a2' },
+    { from: 'ann', to: 'cat', coin: 'c', block: 'b2' },
+  ]
+  const story = { lab: true, branches: ['g 1 a2 a3', '1 b2'], nodes: ['ann a3', 'ben a3', 'cat b2 a3'], payments }
+  for (const [lost, heading, losses] of [
+    [['1'], /payment to cat is undone/, 'cat lost 50 CRN in rewards.'],
+    [[], /^All 3 nodes agree/, 'Block 2 was abandoned. cat lost 50 CRN in rewards.'],
+  ] as const) {
+    const { store, calls } = withMoney(story, [...lost])
+    await settled(store, () => narrate(store, store.source.network))
+    await store.money.update(store)
+    await store.money.update(store)
+    assert.match(narrate(store, store.source.network).text, heading)
+    assert.equal(narrateLosses(store), losses)
+    assert.deepEqual(calls, ['getwalletbalances ann', 'getlosses cat'])
+  }
+})
