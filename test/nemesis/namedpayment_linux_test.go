@@ -10,10 +10,10 @@ import (
 
 // payByName pays another node by its name, which in a class is what the node calls itself.
 func (u *namedRun) payByName(a action) {
-	if slices.Contains(u.state.twins(a.Node), a.Peer) {
+	u.start(a.Peer)
+	if !u.state[a.Node].Running { // the payee is a copy of it, or the other way round
 		return
 	}
-	u.start(a.Peer)
 	name := u.state[a.Peer].Name
 	if u.state[a.Node].Network == class {
 		name = classmatePrefix + name
