@@ -56,7 +56,7 @@
 //   - A first cure succeeds as pasted, and removes its cause. It creates no node if the user has one. If it deletes
 //     files, or starts a node whose chain undoes blocks, its message has said so.
 //   - A node mines, invites and connects as its settings say, wherever they come from. Its start does not warn of a
-//     heavier chain whose blocks it has once it has caught up.
+//     heavier chain whose blocks it then fetches from a running peer.
 //   - A confirmed payment to a name, such as ben, peer:rosa or peer:all, appears in the balance of each payee.
 //
 // A seed determines the plan and the clients' choices, but not the timing of real processes. So a failure may need

@@ -148,16 +148,13 @@ func (u *namedRun) repeat(a action, command func()) {
 }
 
 func (u *namedRun) playOnRunningNode(a action) {
-	self, peer := &u.state[a.Node], &u.state[a.Peer]
 	switch a.Kind {
 	case peersOff:
 		u.mustUse(a.Node, "peers", "off")
 	case banPeer:
-		if peer.Exists && peer.ID != "" && peer.ID != self.ID && !slices.Contains(self.Bans, peer.ID) {
-			u.mustUse(a.Node, "peers", "ban", peer.Name)
-		}
+		u.ban(a.Node, a.Peer)
 	case dismissPeer:
-		if peer.Exists {
+		if peer := &u.state[a.Peer]; peer.Exists {
 			u.use(a.Node, "peers", "dismiss", peer.Name) // it fails for a node that does not count
 		}
 	case invalidate:
@@ -176,6 +173,17 @@ func (u *namedRun) playOnRunningNode(a action) {
 		u.payByName(a)
 	case payClass:
 		u.payAndCompare(a, classmatePrefix+"all", u.state.others(a.Node))
+	}
+}
+
+// ban bans another node by its name, or by its id if the name may also mean a deleted node.
+func (u *namedRun) ban(node, other int) {
+	switch self, peer := &u.state[node], &u.state[other]; {
+	case !peer.Exists, peer.ID == "", peer.ID == self.ID, slices.Contains(self.Bans, peer.ID):
+	case peer.Deleted:
+		u.mustUse(node, "peers", "ban", peer.ID)
+	default:
+		u.mustUse(node, "peers", "ban", peer.Name)
 	}
 }
 

@@ -242,7 +242,7 @@ func TestNodeIsBehindOnlyByHalfOfBlock(t *testing.T) {
 func TestStartMustNotWarnOfOwnBlocks(t *testing.T) {
 	const message = "behind cat has stopped with a heavier chain, which may undo payments"
 	for tip, want := range map[string]int{"a3": cat, "b7": nobody} {
-		now := nodes{ben: {at("a6"), runs}, cat: {at(tip)}}.household()
+		now := nodes{home: {at("a6"), runs}, ben: {at("a6"), connected(home)}, cat: {at(tip)}}.household()
 		if got := namedHistory().falseAlarm(message, now, now, ben); got != want {
 			t.Errorf("with cat on %s, the false alarm is about node %d, want %d", tip, got, want)
 		}
