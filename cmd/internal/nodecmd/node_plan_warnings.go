@@ -1,9 +1,11 @@
 package nodecmd
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
+	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
 )
@@ -22,6 +24,18 @@ func (plan *startPlan) warnOfLeftClass(env *cmdutil.Env) {
 		plan.warnings = append(plan.warnings, fmt.Sprintf("new flags replace all old ones, so %v has left its class: `%s` brings it back",
 			n, restartCommand(n, lost)))
 	}
+}
+
+// warnOfTakenName warns if --name gives a node the name of another one, which the user has probably meant to select.
+func (plan *startPlan) warnOfTakenName(r startRequest, p *chain.Params) {
+	n := plan.node
+	other, err := r.env.Target().Nodes().On(p).Except(n.Dir).Find(r.name)
+	if err != nil || r.env.Origin("name") != cmdutil.FromCommandLine || n.HasName(r.name) {
+		return
+	}
+	plan.warnings = append(plan.warnings, fmt.Sprintf("--name renames a node, so two are now called %s: "+
+		"`cairn node restart --data-dir %s --name %s` undoes that; to select a node, give its name without --name",
+		other.Name, cmdutil.ShellQuote(n.Dir), cmdutil.ShellQuote(cmp.Or(n.Name, localnode.Home))))
 }
 
 // warnOfKeptSettings warns if the environment or the config file still sets what --without names.

@@ -43,6 +43,18 @@ func TestStartWarnsIfItDropsJoinOrInvite(t *testing.T) {
 	}
 }
 
+func TestStartWarnsIfNameIsThatOfAnotherNode(t *testing.T) {
+	cmdtest.InEmptyHome(t)
+	stoppedNode(t, ".cairn/dev", chain.Dev(), localnode.Start{})
+	stoppedNode(t, ".cairn/nodes/ben", chain.Dev(), localnode.Start{})
+	stoppedNode(t, ".cairn/nodes/cat", chain.Regtest(), localnode.Start{})
+	for name, want := range map[string]string{"ben": " --name home` undoes that", "cat": "", "home": "", "rosa": ""} {
+		expectWarning(t, planOfStart(t, []string{"--name", name}), want)
+		plan, _ := planOfRestart(t, "--name "+name)
+		expectWarning(t, plan, want)
+	}
+}
+
 func TestRestartWarnsIfWithoutHasNoEffect(t *testing.T) {
 	for _, c := range []struct{ file, env, args, want string }{
 		{"\ninvite = true", "", "--without invite", "cairn.toml, line 2 sets it"},

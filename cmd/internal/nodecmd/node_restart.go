@@ -105,6 +105,7 @@ func (o *restartOptions) planRestart(r startRequest, n localnode.Node) (startPla
 	}
 	plan.warnOfOverriddenFile(r.env)
 	o.warnOfKeptSettings(r.env, &plan)
+	plan.warnOfTakenName(r, p)
 	if o.drops("peer") && given["peer"] == nil && plan.hasDefaultPeer() {
 		plan.warnings = append(plan.warnings, fmt.Sprintf("without --peer, it connects to all your nodes: `%s --discover none` prevents that",
 			cmdutil.NodeCommand("restart", n)))
