@@ -38,6 +38,7 @@ func TestSuggestionsForGuessesWorkAsPasted(t *testing.T) {
 		}
 	}
 	enter("cairn send ben 1 -y").Expect(t, exitOK)
+	enter("cairn rm -f ben").Expect(t, exitFailure, "`cairn node stop ben` and then `cairn node rm ben --yes`")
 	enter("cairn node stop ben").Expect(t, exitOK)
 	enter("cairn node rm ben -y").Expect(t, exitOK, "deleted ben")
 }

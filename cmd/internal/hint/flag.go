@@ -11,8 +11,9 @@ import (
 
 // readFlag returns the readings of a word that begins with a dash.
 func (s search) readFlag(r reading, w word) (next []reading) {
+	isKnown := r.cmd.Flag(w.name) != nil
 	for _, f := range flagsOf(r.cmd) {
-		if cost, isName := flagCost(f, w); isName && (cost == 0 || isOffered(f, r.cmd)) {
+		if cost, isName := flagCost(f, w); isName && (f.Name == w.name || !isKnown && isOffered(f, r.cmd)) {
 			next = append(next, s.readValue(r.plus(cost), f, w)...)
 		}
 	}
@@ -24,7 +25,7 @@ func (s search) readFlag(r reading, w word) (next []reading) {
 		}
 		next = append(next, moved)
 	}
-	if isAmong(w.name, needlessFlags+" "+sig.needlessFlags) && r.cmd.Flag(w.name) == nil {
+	if isAmong(w.name, needlessFlags+" "+sig.needlessFlags) && !isKnown {
 		next = append(next, r.plus(costNeedless+1))
 	}
 	if f := r.cmd.Flag(strings.TrimPrefix(w.name, "no-")); f != nil && f.Name != w.name && isSwitch(f) {
@@ -76,9 +77,11 @@ func flagCost(f *pflag.Flag, w word) (cost int, isName bool) {
 		return costSynonym, true
 	case w.name+"-file" == f.Name: // the value is a secret, and no file
 		return 0, false
+	case w.name == "fee": // the value is an amount, and no rate
+		return 0, false
 	case len(w.name) == 1:
 		return costTypo + 2, strings.HasPrefix(f.Name, w.name) && !cmdutil.IsPath(f)
-	case strings.HasSuffix(f.Name, "-"+w.name) && !strings.HasPrefix(f.Name, "no-"):
+	case strings.HasSuffix(f.Name, "-"+w.name) && !isSwitch(f):
 		return costTypo + 1, true
 	}
 	return typoCost(w.name, f.Name)
@@ -100,7 +103,12 @@ func (s search) readValue(r reading, f *pflag.Flag, w word) (next []reading) {
 	}
 	value := r.rest[0].typed
 	r.rest = r.rest[1:]
-	return append(next, s.withValue(r, f, value)...)
+	next = append(next, s.withValue(r, f, value)...)
+	if isNumber(value) && len(r.rest) > 0 && isAmong(r.rest[0].typed, "k K M G ms s m h") { // a unit, after a space
+		value, r.rest = value+r.rest[0].typed, r.rest[1:]
+		next = append(next, s.withValue(r.plus(1), f, value)...)
+	}
+	return next
 }
 
 // readSwitch is like readValue for a flag that needs no value, as in --mine=yes or --mine false.
@@ -134,7 +142,7 @@ func (s search) withValue(r reading, f *pflag.Flag, value string) (next []readin
 		return []reading{r.withFlag(name, value+"s").plus(1)}
 	}
 	for _, v := range s.spellings(r, valueKinds[f.Name], value) {
-		next = append(next, r.withFlag(name, v.text).plus(v.cost).misfitIf(v.isMisfit))
+		next = append(next, r.withFlag(name, v.text).spelt(v))
 	}
 	return next
 }

@@ -10,7 +10,7 @@ var usualCommands = map[string][]string{
 	"":        {"status", "regtest", "node start"},
 	"node":    {"node list", "node start"},
 	"wallet":  {"wallet balance"},
-	"mine":    {"mine status", "mine generate", "mine start"},
+	"mine":    {"mine start", "mine generate"},
 	"network": {"network list", "network show"},
 	"lab":     {"lab up"},
 }
@@ -37,7 +37,7 @@ var alsoCalled = map[string]string{
 	"mine start":      "on run begin resume enable",
 	"mine stop":       "off pause halt end disable",
 	"mine status":     "info show stats hashrate",
-	"mine generate":   "gen block once",
+	"mine generate":   "gen block once generatetoaddress",
 	"mine bench":      "benchmark",
 	"peers":           "connection classmate",
 	"peers add":       "connect link",
@@ -62,10 +62,10 @@ var alsoCalled = map[string]string{
 	"db verify":       "check fsck",
 	"config":          "setting configuration",
 	"config init":     "create new",
-	"send":            "pay transfer give spend sendtoaddress sendfrom",
+	"send":            "pay transfer give spend fund faucet airdrop sendtoaddress sendfrom",
 	"bump":            "bumpfee speedup",
 	"cancel":          "abandontransaction undo",
-	"status":          "info inspect show stats state health height sync chain blockchain getinfo",
+	"status":          "info inspect show stats state health active running alive ping height sync chain blockchain getinfo",
 	"block":           "chain blockchain getblock",
 	"tx":              "transaction payment receipt show inspect gettransaction",
 	"tips":            "branch branches fork head",
@@ -83,8 +83,8 @@ var alsoCalled = map[string]string{
 const joinedVerbs = "get list show create new start stop add send"
 
 // fillers are the words that add nothing to a command.
-const fillers = "cairn compose evm anvil hardhat eth get show list ls view check print info status " +
-	"a the my me of for to on with and new now latest last best tip current crn coin coins block blocks"
+const fillers = "cairn exec compose evm anvil hardhat eth get show list ls view check print info status " +
+	"a is the my me of for to on with and new now latest last best tip current crn btc coin coins block blocks"
 
 // flagAlsoCalled has other names for a flag.
 var flagAlsoCalled = map[string]string{
@@ -122,7 +122,7 @@ var flagAlsoCalled = map[string]string{
 }
 
 // needlessFlags are the flags of other programs that every command can do without.
-const needlessFlags = "y yes v verbose q quiet"
+const needlessFlags = "it y yes v verbose q quiet"
 
 // usualValues has a value for a flag or an argument that the user has left without one.
 var usualValues = map[string]string{"N": "1", "--wait": "1", "--until": "6", "--tail": "20", "--automine": "1"}
@@ -140,7 +140,7 @@ var signatures = map[string]signature{
 	"node rm":        {args: []kind{node}, deletes: true, argumentFlags: "name"},
 	"node reset":     {args: []kind{node}, deletes: true, argumentFlags: "name", needlessFlags: "hard"},
 	"node list":      {needlessFlags: "a all"},
-	"send":           {args: []kind{payee, number}, argumentFlags: "to address recipient amount value"},
+	"send":           {args: []kind{payee, amount}, argumentFlags: "to address recipient amount value"},
 	"wait":           {argumentFlags: "tx txid id"},
 	"watch":          {args: []kind{id}, argumentFlags: "tx txid id", numberFlag: "until"},
 	"tx":             {args: []kind{id}, argumentFlags: "id txid hash"},
@@ -149,8 +149,7 @@ var signatures = map[string]signature{
 	"block":          {args: []kind{blockID}, argumentFlags: "height number id hash"},
 	"wallet create":  {argumentFlags: "name"},
 	"wallet history": {numberFlag: "limit"},
-	"wallet request": {args: []kind{number}, argumentFlags: "amount"},
-	"mine start":     {numberFlag: "threads"},
+	"wallet request": {args: []kind{amount}, argumentFlags: "amount"},
 	"mine generate":  {args: []kind{number}, argumentFlags: "n blocks count number"},
 	"network new":    {argumentFlags: "name"},
 	"network rm":     {args: []kind{network}, deletes: true},
@@ -160,7 +159,8 @@ var signatures = map[string]signature{
 	"lab start":      {args: []kind{labNode}},
 	"lab stop":       {args: []kind{labNode}},
 	"lab kill":       {args: []kind{labNode}},
-	"lab send":       {args: []kind{number}, argumentFlags: "amount"},
+	"lab send":       {args: []kind{amount}, argumentFlags: "amount"},
+	"rpc":            {args: []kind{method, anything}},
 	"regtest":        {runsProgram: true},
 	"course test":    {runsProgram: true},
 	"course join":    {runsProgram: true},
@@ -185,8 +185,9 @@ var notes = []note{
 	{"rm remove delete logs", "all a", "name each node; `cairn node list` shows them"},
 	{"start up", "nodes count n 2 3 4 5", "`cairn node start NAME` starts one node, and `cairn lab up 3` three that you can cut apart"},
 	{"tx bump cancel proof", "", "`cairn wallet history` lists your payments with their ids"},
-	{"faucet fund airdrop mint", "", "coins come from mining: `cairn mine generate 101` mines enough blocks to spend a reward"},
+	{"faucet fund airdrop mint", "", "coins come from mining: `cairn mine generate 10` mines ten blocks"},
 	{"open page web ui gui dashboard explorer browser", "", "`cairn node list` shows the address of each node's page"},
-	{"exec", "", "to use another node, add --node NAME to a command, as in `cairn status --node home`"},
+	{"status", "all a", "`cairn node list` shows all your nodes"},
+	{"fee gas gas-price", "", "the fee is estimated; to choose it, give grains per 1000 bytes, as in --fee-rate 2000"},
 	{"tutorial guide docs manual double-spend", "", "`cairn help tutorial` prints the tutorial, and `cairn help` lists the other topics"},
 }

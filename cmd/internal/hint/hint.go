@@ -22,9 +22,14 @@ const (
 	costGroup        = 3 // a group that the command is not in
 	costOtherCommand = 2 // the user has typed a real command, but means another
 	costRepeated     = 4 // the command runs once for each argument
-	costMissing      = 5 // the suggestion has a placeholder
-	costIgnored      = 9 // an unknown word, in a command that changes nothing
-	costMisfit       = 8 // an argument or a value is of the wrong kind
+	costRespelt      = 3 // an argument or a value is corrected
+)
+
+// The doubt that a reading deserves, whatever the user has typed. It counts like a cost.
+const (
+	doubtMissing = 5 // the suggestion has a placeholder
+	doubtMisfit  = 8 // an argument or a value is of the wrong kind
+	doubtIgnored = 8 // the suggestion lacks an unknown word
 )
 
 // Limits of a search.
@@ -57,7 +62,7 @@ func For(env *cmdutil.Env, newTree func() *cobra.Command, args []string) string 
 	words := splitWords(args)
 	matches := preferTyped(s.matchCommands(words), typed, invalid == nil)
 	best := s.bestReadings(matches)
-	isClear, isAsTyped := len(best) > 0 && best[0].doubt < costMissing, len(best) > 0 && best[0].cost == 0
+	isClear, isAsTyped := len(best) > 0 && best[0].doubt < doubtMissing, len(best) > 0 && best[0].cost == 0
 	switch note := noteOn(words); {
 	case invalid == nil && len(best) == 0, invalid == nil && isAsTyped && isClear:
 		return ""
@@ -122,7 +127,7 @@ func (s search) bestReadings(matches []match) (best []reading) {
 	for _, r := range valid {
 		isNew := !slices.ContainsFunc(best, func(other reading) bool { return other.cmd == r.cmd })
 		if isNew && isClose(r) && len(best) < maxSuggestions {
-			best = append(best, r)
+			best = append(best, s.withStop(r))
 		}
 	}
 	return best
@@ -146,7 +151,7 @@ func (s search) check(r reading) (_ reading, isValid bool) {
 	case len(missing.Names) == 1 && usualValues[missing.Names[0]] != "":
 		return r.withArg(usualValues[missing.Names[0]]).plus(1), true
 	}
-	r.missing, r.doubt = missing.Names, r.doubt+costMissing
+	r.missing, r.doubt = missing.Names, r.doubt+doubtMissing
 	return r, true
 }
 

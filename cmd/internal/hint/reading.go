@@ -17,20 +17,15 @@ type reading struct {
 	flags    []string // with their values
 	program  []string // --, and the words after it
 	missing  []string // placeholders for the arguments that the user must add
-	doubt    int      // the cost of wrong and missing arguments, which are no differences from the typed line
+	doubt    int      // see doubtMissing
+	isMisfit bool     // whether an argument or a value is of the wrong kind
+	stop     []string // the command line that must run first, or nil
 	repeated bool     // whether the command runs once for each argument
 }
 
 func (r reading) plus(cost int) reading {
 	r.cost += cost
 	return r
-}
-
-func (r reading) plusUnless(isFree bool, cost int) reading {
-	if isFree {
-		return r
-	}
-	return r.plus(cost)
 }
 
 func (r reading) withArg(arg string) reading {
@@ -53,12 +48,12 @@ func (r reading) withProgram(first ...string) reading {
 	return r
 }
 
-// misfitIf adds the cost of an argument or a value that is of the wrong kind.
-func (r reading) misfitIf(isMisfit bool) reading {
-	if isMisfit {
-		r.doubt += costMisfit
+// spelt adds the cost and the doubt of an argument or a value.
+func (r reading) spelt(v variant) reading {
+	if v.isMisfit {
+		r.isMisfit, r.doubt = true, r.doubt+doubtMisfit
 	}
-	return r
+	return r.plus(v.cost)
 }
 
 // total returns the cost by which readings are compared.
@@ -81,6 +76,9 @@ func (r reading) lines() (lines [][]string) {
 // String returns the commands in backticks, as users can paste them.
 func (r reading) String() string {
 	var commands []string
+	if r.stop != nil {
+		commands = append(commands, "`cairn "+cmdutil.ShellJoin(r.stop)+"`")
+	}
 	for _, line := range r.lines() {
 		for i, word := range line {
 			if !slices.Contains(r.missing, word) {
@@ -105,7 +103,8 @@ func (s search) read(m match) (readings []reading) {
 		}
 		open = cheapest(longer)
 	}
-	return readings
+	// The user's own mistake may remain, but a correction must not cause one, for example by moving a flag's value.
+	return slices.DeleteFunc(readings, func(r reading) bool { return r.isMisfit && r.cost > m.cost })
 }
 
 // readWord returns the ways in which a reading can continue with its next word.
@@ -113,12 +112,14 @@ func (s search) readWord(r reading) []reading {
 	w := r.rest[0]
 	r.rest = r.rest[1:]
 	switch {
+	case signatures[key(r.cmd)].numberFlag != "" && strings.HasPrefix(w.typed, "-") && isNumber(w.name): // as in git log -5
+		return s.readName(r, w.name)
 	case w.typed == endOfFlags:
 		return []reading{r.withProgram()}
 	case w.isFlag:
-		return slices.Concat(s.readFlag(r, w), s.readName(r.plus(1), w.name), r.ignore(w))
+		return slices.Concat(s.readFlag(r, w), s.readName(r.plus(1), w.name), s.ignore(r, w))
 	}
-	next := append(s.readName(r, w.typed), r.ignore(w)...)
+	next := append(s.readName(r, w.typed), s.ignore(r, w)...)
 	if !w.isDoubtful || s.home.isNode(w.typed) || s.home.network(w.typed) != "" || isNumber(w.typed) {
 		arg := r.withArg(w.typed)
 		if s.isCommand(w.name) && !s.home.isNode(w.typed) { // in "start miner", miner is hardly a name
@@ -130,9 +131,13 @@ func (s search) readWord(r reading) []reading {
 		next = append(next, s.readAsFlag(r, w)...)
 	}
 	if isAmong(w.name, fillers) || isAmong(w.name, alsoCalled[key(r.cmd)]) {
-		next = append(next, r.plus(costNeedless).plusUnless(r.isNamed, costNeedless))
+		dropped := r.plus(costNeedless)
+		if !r.isNamed { // the word may be the name of another command
+			dropped.cost += costNeedless
+		}
+		next = append(next, dropped)
 	}
-	if r.isNamed && s.isNeedlessGroup(w, r.cmd) {
+	if (r.isNamed || isInGroup(r.cmd)) && s.isNeedlessGroup(w, r.cmd) {
 		next = append(next, r.plus(costGroup))
 	}
 	if signatures[key(r.cmd)].runsProgram && !w.isDoubtful {
@@ -143,11 +148,19 @@ func (s search) readWord(r reading) []reading {
 
 // ignore returns the reading without a word that makes no sense, if that can do no harm. A flag that the command has is
 // kept, because it may select the node.
-func (r reading) ignore(w word) []reading {
+func (s search) ignore(r reading, w word) (next []reading) {
 	if !r.isNamed || !slices.Contains(harmless, key(r.cmd)) || w.isDoubtful && !w.isFlag || w.isFlag && r.cmd.Flag(w.name) != nil {
 		return nil
 	}
-	return []reading{r.plus(costIgnored)}
+	r.cost, r.doubt = r.cost+1, r.doubt+doubtIgnored
+	if !w.isFlag || w.hasValue || len(r.rest) == 0 || r.rest[0].isFlag || s.home.isNode(r.rest[0].typed) {
+		return []reading{r}
+	}
+	if _, takesValue := s.lookUpAnywhere(w); !takesValue {
+		next = append(next, r)
+	}
+	r.rest = r.rest[1:] // the flag's value
+	return append(next, r.plus(1))
 }
 
 // readName returns the readings in which a word is the value of a flag that the user has left out.
@@ -170,6 +183,8 @@ func (s search) readName(r reading, text string) (next []reading) {
 	switch sig := signatures[key(r.cmd)]; {
 	case sig.numberFlag != "" && isNumber(text):
 		add(sig.numberFlag, text, costMoved)
+	case key(r.cmd) == "mine generate" && isAddress(text):
+		add("to", text, costMoved)
 	case groupOf(r.cmd) == "wallet" && r.cmd.Name() != "restore" && strings.HasSuffix(text, ".json"):
 		add("wallet", text, costMoved)
 	case key(r.cmd) == "wallet create" && localnode.IsName(text) && len(next) == 0:

@@ -3,9 +3,12 @@ package hint
 import (
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/invoice"
 	"cairn/cmd/internal/localnode"
+	"cairn/rpc"
 	"cairn/spelling"
 )
 
@@ -16,6 +19,8 @@ type kind int
 const (
 	anything kind = iota
 	number
+	amount
+	method  // of the RPC interface
 	id      // of a transaction or a block
 	blockID // or a height
 	payee   // an address, or a name that can be paid
@@ -63,12 +68,32 @@ func (s search) spellArgs(r reading, kinds []kind) []reading {
 		var longer []reading
 		for _, v := range s.spellings(r, kinds[min(i, len(kinds)-1)], arg) {
 			for _, r := range variants {
-				longer = append(longer, r.withArg(v.text).plus(v.cost).misfitIf(v.isMisfit))
+				longer = append(longer, r.withArg(v.text).spelt(v))
 			}
 		}
 		variants = cheapest(longer)
 	}
 	return variants
+}
+
+// withStop lets a command that deletes begin with the stop of its nodes, because it refuses running ones.
+func (s search) withStop(r reading) reading {
+	hasOtherFlags := slices.ContainsFunc(r.flags, func(flag string) bool { return !isAmong(flag, "--yes --all") })
+	if !signatures[key(r.cmd)].deletes || groupOf(r.cmd) != "node" || hasOtherFlags || r.missing != nil {
+		return r
+	}
+	names, running := r.args, s.home.nodes.Where(localnode.Node.IsRunning)
+	isRunning := slices.ContainsFunc(names, func(name string) bool { return hasName(running, name) })
+	switch {
+	case slices.Contains(r.flags, "--all"):
+		names, isRunning = []string{"--all"}, len(running) > len(s.home.inLab)
+	case len(names) == 0:
+		isRunning = hasName(running, localnode.Home)
+	}
+	if isRunning {
+		r.stop = append([]string{"node", "stop"}, names...)
+	}
+	return r
 }
 
 // A variant is a word, as it was typed or corrected.
@@ -88,6 +113,12 @@ func (s search) spellings(r reading, k kind, word string) []variant {
 	switch k {
 	case node, payee:
 		similar = spelling.Nearest(word, h.nodes.Names(), 1)
+	case number:
+		similar = numberOf(word)
+	case amount:
+		similar = amountOf(word)
+	case method:
+		similar = spelling.Nearest(strings.ToLower(word), rpc.Methods(), 2)
 	case network:
 		similar = h.network(word)
 		if similar == "" {
@@ -98,19 +129,24 @@ func (s search) spellings(r reading, k kind, word string) []variant {
 	if similar == "" || signatures[key(r.cmd)].deletes {
 		return []variant{typed}
 	}
-	return []variant{typed, {text: similar, cost: costTypo}}
+	return []variant{typed, {text: similar, cost: costRespelt}}
 }
 
 func (h home) accepts(k kind, word string) bool {
 	switch k {
 	case number:
 		return isNumber(word)
+	case amount:
+		_, err := invoice.ParseAmount(word)
+		return err == nil
+	case method:
+		return slices.Contains(rpc.Methods(), word)
 	case id:
 		return cmdutil.IsID(word)
 	case blockID:
 		return cmdutil.IsID(word) || isNumber(word)
 	case payee:
-		return h.nodes.HasPayee(word) || !localnode.IsName(word) && !isNumber(word)
+		return h.nodes.HasPayee(cmdutil.Sanitize(word)) || isAddress(word)
 	case network:
 		return slices.Contains(h.networks, word)
 	case node:

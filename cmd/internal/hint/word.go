@@ -46,6 +46,9 @@ func isNumber(text string) bool {
 	return unit != digits && !strings.ContainsFunc(unit, isNoLetter)
 }
 
+// isAddress reports whether a word looks like an address, a payment request or a classmate's name.
+func isAddress(word string) bool { return len(word) > 40 || strings.Contains(word, ":") }
+
 // isAmong reports whether a list of words, separated by spaces, has a word.
 func isAmong(word, list string) bool { return slices.Contains(strings.Fields(list), word) }
 
