@@ -91,7 +91,7 @@ func forBash(line string) string {
 	case assigns && rest == "":
 		return "export " + words[0]
 	case assigns:
-		return fmt.Sprintf(`%s=$("$cairn" %s --json | jq -r '%s? // empty')`, name, rest, path)
+		return fmt.Sprintf(`%s=$("$cairn" %s --json | tee /dev/stderr | jq -r '%s? // empty')`, name, rest, path)
 	case name == "foreground":
 		return fmt.Sprintf(`"$cairn" node %s %s & until "$cairn" rpc getblockcount; do sleep 1; done`, rest, onFreePorts)
 	case name == "test-node":

@@ -153,7 +153,7 @@ func (s *suite) revert() {
 	}
 }
 
-// setClock moves the clock in steps of 47 minutes, so that no rule about whole hours depends on how fast the script runs.
+// setClock moves the clock in steps of 47 minutes, so that no rule about whole hours depends on the script's speed.
 func (s *suite) setClock() {
 	if !s.isTestNode {
 		return
