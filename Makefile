@@ -334,7 +334,7 @@ bench-btcd: go ## compare the CPU time of payments and of a sync with btcd, whos
 bench-fork: go ## resolve forks of DEPTHS=40000,400000 blocks; OLD=FILE adds an earlier cairn, and CHAINS=DIR keeps the chains (Linux)
 	$(UNTIMED) -v ./test/deepfork -depths '$(DEPTHS)' -chains '$(abspath $(CHAINS))' -old '$(abspath $(OLD))'
 
-bench-sim: go ## measure the simulator with ten-minute blocks, and beside SimBlock, of which SIMBLOCK=DIR is a clone; needs a JDK
+bench-sim: go ## measure the simulator at several sizes, with faults, and beside SimBlock, of which SIMBLOCK=DIR is a clone; needs a JDK
 	@[ -n '$(SIMBLOCK)' ] || { echo 'usage: make bench-sim SIMBLOCK=DIR, where DIR is a clone of https://github.com/dsg-titech/simblock' >&2; exit 64; }
 	$(UNTIMED) -v -run '^TestSimulatorIsBenchmarked' ./lab/sim -simblock '$(abspath $(SIMBLOCK))'
 

@@ -4,10 +4,8 @@ package sim
 
 import (
 	"fmt"
-	"maps"
 	"runtime"
 	"runtime/debug"
-	"slices"
 	"syscall"
 	"testing"
 	"time"
@@ -92,48 +90,6 @@ func BenchmarkScenario(b *testing.B) {
 				}
 			}
 		})
-	}
-}
-
-// BenchmarkCostOfFaults compares the processor time of `cairn sim run` on a calm scenario with that on others. The runs
-// take turns, so that other load affects all alike.
-func BenchmarkCostOfFaults(b *testing.B) {
-	program := buildProgram(b)
-	traitors := map[string]string{
-		"selfish":         "at 1s turn node1 selfish",
-		"following":       "at 1s turn node1 following 0 w m / 1 w o / 2 w m",
-		"withholding":     "at 1s turn node1 withholding",
-		"double-spending": "at 1s turn node1 double-spending",
-		"censoring":       "at 1s turn node1 censoring node2; at 5s node2 pays node3 1",
-		"eclipsing":       "at 1s turn node1 eclipsing node2",
-	}
-	faults := map[string]string{ // the case "payments" has as many payments as the probes of the cut
-		"cut":            "at 2m cut node1; at 5m heal",
-		"payments":       "every 1s from 2m until 5m node1 pays node3 0.001; every 1s from 2m until 5m node2 pays node3 0.001",
-		"random-payment": "links exponential 50ms; at 1m node2 pays node3 1",
-		"rate":           "links 50ms rate 20Mbit/s",
-		"loss":           "at 2m lose 10%; at 5m heal",
-		"validators":     "validators 4",
-	}
-	maps.Copy(faults, traitors)
-	for _, c := range []struct {
-		nodes int
-		cases map[string]string
-	}{{200, faults}, {2000, traitors}} {
-		calm := fmt.Sprintf("nodes %d; until 10m", c.nodes)
-		for _, name := range slices.Sorted(maps.Keys(c.cases)) {
-			b.Run(fmt.Sprint(c.nodes, "/", name), func(b *testing.B) {
-				var without, with time.Duration
-				for b.Loop() {
-					without += measureSimRun(b, program, withCostNetwork(calm)).processor
-					with += measureSimRun(b, program, withCostNetwork(calm+"; "+c.cases[name])).processor
-				}
-				b.ReportMetric(0, "ns/op")
-				b.ReportMetric(without.Seconds()/float64(b.N), "calm-cpu-s")
-				b.ReportMetric(with.Seconds()/float64(b.N), "cpu-s")
-				b.ReportMetric(ratio(with, without), "ratio")
-			})
-		}
 	}
 }
 

@@ -27,84 +27,90 @@ var simBlock = flag.String("simblock", "", "folder with the source of SimBlock (
 // average number of connections that a node opens.
 const simBlockModel = "nodes %d; blocks every 10m; links simblock; topology random 9; until %d blocks"
 
-// Further lines for simBlockModel, which SimBlock cannot simulate.
-const (
-	withPayment = "; at 30m node1 pays node2 5"
-	withKill    = "; at 30m kill node7"
-	withCut     = "; at 60m cut node1; at 70m heal"
-)
+// withEvents has further lines for simBlockModel, which SimBlock cannot simulate.
+const withEvents = "; at 30m node1 pays node2 5; at 30m kill node7; at 60m cut node1; at 70m heal"
 
-// Numbers of runs of which a benchmark takes the median. The time of a run under a second varies most.
-const (
-	rounds      = 3
-	shortRounds = 15
-)
+// rounds is the number of runs of which a benchmark takes the median.
+const rounds = 3
 
-// TestSimulatorIsBenchmarkedWithSlowBlocks measures what events, more blocks and more nodes add to SimBlock's model.
-func TestSimulatorIsBenchmarkedWithSlowBlocks(t *testing.T) {
+// TestSimulatorIsBenchmarkedAtEachSize prints the first table of the simulator in docs/performance.md.
+func TestSimulatorIsBenchmarkedAtEachSize(t *testing.T) {
 	if *simBlock == "" {
-		t.Skip("make bench-sim runs it")
-	}
-	program, calm := buildProgram(t), fmt.Sprintf(simBlockModel, 600, 30)
-	compareCosts(t, program, rounds, calm, calm+withPayment, calm+withKill, calm+withCut, calm+"; at 60m cut node1; at 240m heal")
-	const all = simBlockModel + withPayment + withKill + withCut
-	compareCosts(t, program, rounds, fmt.Sprintf(all, 600, 30), fmt.Sprintf(all, 600, 300), fmt.Sprintf(all, 6000, 30))
-}
-
-// TestSimulatorIsBenchmarkedBesideFaults measures what lasting faults, and traitors with 30 % of the hash rate, add to
-// SimBlock's model.
-func TestSimulatorIsBenchmarkedBesideFaults(t *testing.T) {
-	if *simBlock == "" {
-		t.Skip("make bench-sim runs it")
-	}
-	const turn = "power node1 42; at 0s turn node1 "
-	program, calm := buildProgram(t), fmt.Sprintf(simBlockModel, 100, 30)
-	var slower []string
-	texts := []string{calm}
-	for _, fault := range []string{
-		"pause node7", turn + "selfish", "slow all > all by 100ms", turn + "eclipsing node2", "lose 1%", turn + "withholding",
-	} {
-		texts = append(texts, calm+"; at 0s "+fault)
-		slower = append(slower, strings.Replace(calm, "10m", "100m", 1)+"; at 0s "+fault)
-	}
-	compareCosts(t, program, shortRounds, append(texts, slower...)...)
-	compareCosts(t, program, rounds, fmt.Sprintf(simBlockModel, 600, 1008)+"; at 0s power node1 257; at 0s turn node1 selfish")
-}
-
-// compareCosts runs scenarios in turn, and prints the cost of each, with its processor time divided by the first's.
-func compareCosts(t *testing.T, program string, turns int, texts ...string) {
-	costs := make([][]cost, len(texts))
-	for range turns {
-		for i, text := range texts {
-			costs[i] = append(costs[i], measureSimRun(t, program, text))
-		}
-	}
-	for i, text := range texts {
-		c := median(costs[i])
-		fmt.Printf("%s\n  %v, ratio %.1f\n", text, c, ratio(c.processor, median(costs[0]).processor))
-	}
-}
-
-// TestSimulatorIsBenchmarkedAgainstSimBlock runs SimBlock and `cairn sim run` in turn. `make bench-sim` calls it.
-func TestSimulatorIsBenchmarkedAgainstSimBlock(t *testing.T) {
-	if *simBlock == "" {
-		t.Skip("make bench-sim SIMBLOCK=DIR races with SimBlock")
+		t.Skip("make bench-sim SIMBLOCK=DIR runs it")
 	}
 	program := buildProgram(t)
 	for _, c := range [][2]int{{600, 100}, {6000, 20}} {
-		java := buildSimBlock(t, *simBlock, c[0], c[1])
-		var theirs, ours, eventful []cost
-		for range rounds {
-			theirs = append(theirs, measure(t, java, "java", "-cp", "classes"+string(os.PathListSeparator)+"conf", "simblock.simulator.Main"))
-			ours = append(ours, measureSimRun(t, program, fmt.Sprintf(simBlockModel, c[0], c[1])))
-			eventful = append(eventful, measureSimRun(t, program, fmt.Sprintf(simBlockModel+withPayment+withKill, c[0], c[1])))
+		java, calm := buildSimBlock(t, *simBlock, c[0], c[1]), fmt.Sprintf(simBlockModel, c[0], c[1])
+		theirs := func() cost {
+			return measure(t, java, "java", "-cp", "classes"+string(os.PathListSeparator)+"conf", "simblock.simulator.Main")
 		}
-		a, b := median(theirs), median(ours)
-		fmt.Printf("%d nodes x %d blocks, median of %d:\n  SimBlock  %v\n  Cairn     %v\n  SimBlock / Cairn: "+
-			"time %.1f, processor %.1f, memory %.1f\n",
-			c[0], c[1], rounds, a, b, ratio(a.elapsed, b.elapsed), ratio(a.processor, b.processor), ratio(a.memory, b.memory))
-		fmt.Printf("  Cairn with a payment and a kill  %v\n", median(eventful))
+		costs := inTurns(append(simRuns(t, program, calm, calm+withEvents), theirs))
+		fmt.Printf("%s\n  calm         %v\n  with events  %v\n  SimBlock     %v\n", calm, costs[0], costs[1], costs[2])
 	}
+	texts := []string{withCostNetwork("nodes 1000; until 30m"), withCostNetwork("nodes 6000; until 30m")}
+	for i, c := range inTurns(simRuns(t, program, texts...)) {
+		fmt.Printf("%s\n  %v\n", texts[i], c)
+	}
+}
+
+// faultsByCost has further lines for a scenario of 200 nodes, in which node1 has 30 % of the hash rate.
+var faultsByCost = []string{
+	"at 0s pause node7",
+	"at 0s turn node1 selfish",
+	"at 0s turn node1 eclipsing node2",
+	"at 0s turn node1 withholding",
+	"at 0s turn node1 double-spending",
+	"at 0s slow all > all by 100ms",
+	"links exponential 50ms",
+	"links 50ms rate 20Mbit/s",
+	"at 0s lose 1%",
+	"at 2m cut node1; at 5m heal",
+	"every 1m node2 pays node3 0.001",
+	"every 1m node2 pays node3 0.001; at 0s lose 1%",
+	"every 500ms from 2m until 5m node2 pays node3 0.001",
+	"validators 4",
+}
+
+// TestSimulatorIsBenchmarkedBesideFaults prints the second table: the factors by which faults and traitors multiply the
+// processor time.
+func TestSimulatorIsBenchmarkedBesideFaults(t *testing.T) {
+	if *simBlock == "" {
+		t.Skip("make bench-sim SIMBLOCK=DIR runs it")
+	}
+	program := buildProgram(t)
+	for _, pace := range []string{"15s", "10m"} {
+		calm := "nodes 200; power node1 85; until 40 blocks; blocks every " + pace
+		texts := []string{withCostNetwork(calm)}
+		for _, fault := range faultsByCost {
+			texts = append(texts, withCostNetwork(calm+"; "+fault))
+		}
+		costs := inTurns(simRuns(t, program, texts...))
+		fmt.Printf("%s\n  %v\n", texts[0], costs[0])
+		for i, fault := range faultsByCost {
+			fmt.Printf("  %5.1f  %s\n", costs[i+1].processor.Seconds()/costs[0].processor.Seconds(), fault)
+		}
+	}
+}
+
+func simRuns(t *testing.T, program string, texts ...string) (runs []func() cost) {
+	for _, text := range texts {
+		runs = append(runs, func() cost { return measureSimRun(t, program, text) })
+	}
+	return runs
+}
+
+// inTurns returns the median cost of each run. The runs take turns, so that other load affects all alike.
+func inTurns(runs []func() cost) (medians []cost) {
+	costs := make([][]cost, len(runs))
+	for range rounds {
+		for i, run := range runs {
+			costs[i] = append(costs[i], run())
+		}
+	}
+	for _, all := range costs {
+		medians = append(medians, median(all))
+	}
+	return medians
 }
 
 // buildProgram builds cairn, and returns its path.
@@ -130,8 +136,6 @@ type cost struct {
 func (c cost) String() string {
 	return fmt.Sprintf("%6.2f s, %6.2f s of processor time, %4d MB", c.elapsed.Seconds(), c.processor.Seconds(), c.memory/1_000_000)
 }
-
-func ratio[N time.Duration | int64](a, b N) float64 { return float64(a) / float64(b) }
 
 // median returns the median of each figure.
 func median(all []cost) cost {
