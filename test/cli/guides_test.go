@@ -107,12 +107,18 @@ func (r *reader) typeLine(line string) (output string) {
 	return strings.ReplaceAll(buildCommit.ReplaceAllString(output, "$1"), r.home, "/home/ann")
 }
 
+// readmeBlocks returns the README's code blocks from the five commands on.
+func readmeBlocks(t *testing.T) []string {
+	t.Helper()
+	_, text, _ := strings.Cut(page(t, "../README.md"), "Then, in any folder:")
+	return codeBlocks(t, text, "")
+}
+
 // readmeCommands returns the README's commands. Blocks on request save the wait for a mature reward, and most of the
 // wait for the payment's depth.
 func readmeCommands(t *testing.T) (lines []string) {
 	t.Helper()
-	_, text, _ := strings.Cut(page(t, "../README.md"), "## Mine, pay, watch")
-	for line := range strings.Lines(codeBlocks(t, text, "")[0]) {
+	for line := range strings.Lines(readmeBlocks(t)[0]) {
 		switch line = strings.TrimSpace(line); {
 		case strings.HasPrefix(line, "cairn send"):
 			lines = append(lines, "cairn mine generate 3", line, "cairn mine generate 1")

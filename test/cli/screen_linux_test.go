@@ -2,13 +2,11 @@ package cli_test
 
 import (
 	"os/exec"
-	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
 
 	"cairn/chain"
-	"cairn/internal/testfile"
 	"cairn/internal/testproc"
 )
 
@@ -37,8 +35,7 @@ func (y *typist) height() int { return testproc.Decode[int](y, y.enter("cairn rp
 // readmeExample returns the five commands of the README, which are also those of the program's help, and the screen
 // that the README shows for them.
 func (y *typist) readmeExample(t *testing.T) (lines []string, screen string) {
-	_, text, _ := strings.Cut(testfile.Text(t, filepath.Join("..", "..", "README.md")), "## Mine, pay, watch")
-	blocks := codeBlocks(t, text, "")
+	blocks := readmeBlocks(t)
 	lines = strings.Split(strings.TrimSpace(blocks[0]), "\n")
 	if len(lines) != 5 {
 		t.Fatalf("the README has these commands: %q", lines)
