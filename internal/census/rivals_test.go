@@ -178,6 +178,12 @@ func TestRejectedChainCountsWhileAnotherNodeMayAdoptIt(t *testing.T) {
 	}
 }
 
+func TestRejectedChainIgnoresANodeThatLacksTheFinalBlock(t *testing.T) {
+	o := newForked(stranger().beside(onSideBranch(stoppedAt(60)), of("bob", stoppedAt(55))), 0, 43).compare(true, 43)
+	o.forks[forkKey{tip: blockAt(55)}] = Fork{LacksFinal: true}
+	o.wantCounted(t)
+}
+
 func TestKilledNodeWhoseChainCannotWinCountsByItsRecord(t *testing.T) {
 	o := knowing(Record{Heard: longAgo}).beside(onSideBranch(killedAt(60)))
 	newForked(o, 0, 43).compare(true, 43).wantReason(t, "ann", Vanished)
@@ -270,7 +276,7 @@ func TestReasonFollowsTheForkChoice(t *testing.T) {
 		"a lead of less than half a block": {local: leading(127)},
 	} {
 		o := newForked(stranger().beside(c.local), c.final, c.invalid).compare(true, 40, 41, 43, 44)
-		if m := o.member("ann"); m.Reason != c.want || c.want != "" && m.Fork.SharedHeight != 40 {
+		if m := o.member("ann"); m.Reason != c.want || c.want != "" && (m.Fork.SharedHeight != 40 || m.Tip != c.local.Tip) {
 			t.Errorf("%s: the member is %+v", name, m)
 		}
 	}
