@@ -7,7 +7,9 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/schnorr"
+	"cairn/daemon/internal/rpcvalue"
 	"cairn/daemon/recorder"
+	"cairn/internal/census"
 	"cairn/internal/neighbour"
 	"cairn/mempool"
 	"cairn/node"
@@ -120,7 +122,7 @@ func (cfg Config) withDefaults() Config {
 		cfg.Open = p2p.New
 	}
 	if cfg.Folders == nil && cfg.LocalNodes != nil {
-		cfg.Folders = foldersOf(cfg.LocalNodes)
+		cfg.Folders = func() *neighbour.List { return census.ListOf(cfg.LocalNodes(), rpcvalue.PeerName) }
 	}
 	cfg.Network.Genesis, cfg.Network.MaxBlock = cfg.Params.GenesisID(), cfg.Params.MaxBlock
 	cfg.Network.Validators = cfg.Params.Validators != nil

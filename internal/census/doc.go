@@ -54,7 +54,7 @@
 // record.go defines a record, and census.go applies the events. room.go bounds the number of records. counts.go
 // decides which nodes count, and members.go lists them for a verdict. local.go receives the folders of the user's other
 // nodes. folders.go decides which of them would connect, rivals.go which could make this node give up blocks, and
-// forks.go compares their blocks with this node's.
+// forks.go compares their blocks with this node's. exported.go converts the form in which other programs give them.
 // card.go and report.go define what a node publishes, and merge.go what it believes.
 // isolation.go covers the time in which the user has switched the network off.
 // outweighed.go finds heavier branches of other nodes that are still being downloaded.
