@@ -24,7 +24,7 @@ func (c *Census) wouldConnect(p node.Peer, f neighbour.Folder) bool {
 	case c.hasCopies(p): // copies share an id, so our record may be of another copy
 		return r.hasMet(f)
 	default:
-		return r.Heard != 0
+		return r.Heard != 0 || f.Relation == neighbour.Remembered
 	}
 }
 

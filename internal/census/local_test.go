@@ -77,6 +77,7 @@ func TestReasonOfLocalNode(t *testing.T) {
 		"of another project":               {stranger().beside(unlinked(stoppedAt(51))), ""},
 		"of another project, met":          {knowing(gone).beside(unlinked(stoppedAt(51))), Heavier},
 		"of another project, named":        {stranger().named().beside(unlinked(stoppedAt(51))), Heavier},
+		"met before a reset":               {stranger().beside(as(neighbour.Remembered, stoppedAt(51))), Heavier},
 		"it names this node":               {stranger().beside(as(neighbour.Dials, stoppedAt(51))), Heavier},
 		"of a class, running":              {knowing(vanished).beside(as(neighbour.Apart, runningAt(1))), ""},
 		"of a class, connected but silent": {knowing(vanished).connected().beside(as(neighbour.Apart, runningAt(1))), Unheard},

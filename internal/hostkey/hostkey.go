@@ -10,6 +10,7 @@ import (
 
 	"github.com/libp2p/go-libp2p/core/crypto"
 	"github.com/libp2p/go-libp2p/core/crypto/pb"
+	"github.com/libp2p/go-libp2p/core/peer"
 
 	"cairn/atomicfile"
 	"cairn/internal/smallfile"
@@ -54,4 +55,10 @@ func create(path string) (crypto.PrivKey, error) {
 		return nil, fmt.Errorf("host key: %w", err)
 	}
 	return key, nil
+}
+
+// ID returns the text form of the id that a key gives its node.
+func ID(key crypto.PrivKey) string {
+	id, _ := peer.IDFromPrivateKey(key) // a node with an unusable key fails to start
+	return id.String()
 }

@@ -25,11 +25,12 @@ type Relation int
 
 // The relations. If several fit, the last one applies.
 const (
-	Unrelated Relation = iota // nothing connects them automatically
-	Copy                      // it is in a --data-dir, and it or this node's folder has a copy, as with a test's fixture
-	Apart                     // one of them belongs to a class, and Cairn never connects them automatically
-	Dials                     // it names this node's folder in a --peer
-	Linked                    // starting one of them connects them automatically, as with named nodes
+	Unrelated  Relation = iota // nothing connects them automatically
+	Remembered                 // one has the other in its address book, which outlasts a reset of the chain
+	Copy                       // it is in a --data-dir, and it or this node's folder has a copy, as with a test's fixture
+	Apart                      // one of them belongs to a class, and Cairn never connects them automatically
+	Dials                      // it names this node's folder in a --peer
+	Linked                     // starting one of them connects them automatically, as with named nodes
 )
 
 // Folder describes the data directory of another node. Copies of a folder have the same PeerID.

@@ -1,6 +1,7 @@
 package neighbourhood
 
 import (
+	"bytes"
 	"cmp"
 	"crypto/sha256"
 	"fmt"
@@ -9,7 +10,9 @@ import (
 
 	"cairn/cmd/internal/localnode"
 	"cairn/internal/chainnote"
+	"cairn/internal/datadir"
 	"cairn/internal/neighbour"
+	"cairn/internal/smallfile"
 )
 
 // Read returns the folders of the other nodes on the network of self, sorted so that the nodes which are most likely to
@@ -35,7 +38,7 @@ func read(self localnode.Node, others localnode.Nodes) []entry {
 		all[i].Node = n
 		all[i].readNote()
 	}
-	v := viewpoint{self: all[0], nodes: nodes, sides: findSides(all)}
+	v := viewpoint{self: all[0], nodes: nodes, sides: findSides(all), book: addressBook(self)}
 	entries := all[1:]
 	for i, e := range entries {
 		entries[i].relation, entries[i].pair = v.relationOf(e), pairOf(self, e.Node)
@@ -66,6 +69,7 @@ type viewpoint struct {
 	self  entry
 	nodes localnode.Nodes // with self
 	sides sides
+	book  []byte // address book of self
 }
 
 // relationOf returns how the folder e relates to the node self. No other code decides this.
@@ -77,10 +81,10 @@ func (v viewpoint) relationOf(e entry) neighbour.Relation {
 		return neighbour.Dials
 	case isApart:
 		return neighbour.Apart
-	case e.Kind != localnode.Elsewhere:
-		return neighbour.Unrelated
-	case v.hasCopy(e.Node), v.self.Kind == localnode.Elsewhere && v.hasCopy(v.self.Node):
+	case v.mayBeOfAnotherTest(e.Node):
 		return neighbour.Copy
+	case lists(v.book, e.Node), lists(addressBook(e.Node), v.self.Node):
+		return neighbour.Remembered
 	}
 	return neighbour.Unrelated
 }
@@ -108,8 +112,27 @@ func (v viewpoint) meansSelf(peer string) bool {
 	return ambiguous == nil
 }
 
+// mayBeOfAnotherTest reports whether a folder has its own --data-dir, and it or this node's may be a test's copy.
+func (v viewpoint) mayBeOfAnotherTest(n localnode.Node) bool {
+	if n.Kind != localnode.Elsewhere {
+		return false
+	}
+	return v.hasCopy(n) || v.self.Kind == localnode.Elsewhere && v.hasCopy(v.self.Node)
+}
+
 func (v viewpoint) hasCopy(n localnode.Node) bool {
 	return slices.ContainsFunc(v.nodes, func(other localnode.Node) bool { return other.Last.PeerID == n.Last.PeerID && other.Dir != n.Dir })
+}
+
+// addressBook returns the file with the addresses that a node dials of its own accord.
+func addressBook(n localnode.Node) []byte {
+	raw, _ := smallfile.Read(filepath.Join(n.Dir, datadir.Peers)) // the node also ignores a book that it cannot read
+	return raw
+}
+
+// lists reports whether an address book has a node's id.
+func lists(book []byte, n localnode.Node) bool {
+	return n.Last.PeerID != "" && bytes.Contains(book, []byte("/p2p/"+n.Last.PeerID))
 }
 
 // pairOf returns a hash of the real paths of two folders. A census saves it to remember that they have met.

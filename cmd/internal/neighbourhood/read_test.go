@@ -10,7 +10,9 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/localnode"
 	"cairn/dirlock"
+	"cairn/internal/datadir"
 	"cairn/internal/neighbour"
+	"cairn/internal/testfile"
 )
 
 // nodeWith creates a node from words such as "rosa join=X elsewhere first=class". The value of first stands for its
@@ -24,6 +26,8 @@ func nodeWith(t *testing.T, words string) localnode.Node {
 		switch key, value, _ := strings.Cut(word, "="); key {
 		case "elsewhere":
 			n.Kind = localnode.Elsewhere
+		case "book":
+			testfile.Write(t, filepath.Join(n.Dir, datadir.Peers), `[{"addr": "/ip4/127.0.0.1/tcp/1/p2p/`+value+`"}]`)
 		case "id":
 			n.Last.PeerID = value
 		case "first":
@@ -133,6 +137,9 @@ func seenFrom(self localnode.Node, others ...localnode.Node) neighbour.Folder {
 
 func TestReadRelatesTheSecondNodeToTheFirst(t *testing.T) {
 	for nodes, want := range map[string]neighbour.Relation{
+		"a, b book=a":                                neighbour.Remembered,
+		"a book=b, b elsewhere":                      neighbour.Remembered,
+		"a book=c, b book=c":                         neighbour.Unrelated,
 		"a, b peer=A":                                neighbour.Dials,
 		"a, b peer=a elsewhere":                      neighbour.Dials,
 		"a, b peer=c, c":                             neighbour.Unrelated,

@@ -33,7 +33,7 @@ type Watcher struct {
 	probes probeCache
 }
 
-// NewWatcher returns a watcher for a node, with the network and the role of its present start.
+// NewWatcher returns a watcher for a node, with the id, the network and the role of its present start.
 func NewWatcher(self localnode.Node) *Watcher { return &Watcher{self: self} }
 
 // List returns the folders. It returns the same pointer until one of them changes.

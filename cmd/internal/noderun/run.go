@@ -15,6 +15,7 @@ import (
 	"cairn/daemon"
 	"cairn/daemon/recorder"
 	"cairn/internal/datadir"
+	"cairn/internal/hostkey"
 	"cairn/internal/notekeeper"
 	"cairn/internal/validatorkey"
 	"cairn/node"
@@ -146,7 +147,9 @@ func (s Setup) reservesAddress() bool {
 // joinNeighbourhood lets the node connect to the user's others, and count them. Its chain must have been noted, because
 // that decides which nodes stay apart from it.
 func (p *process) joinNeighbourhood(cfg *daemon.Config, isFirstStart bool) {
-	p.neighbours = neighbourhood.NewWatcher(p.Node())
+	self := p.Node()
+	self.Last.PeerID = hostkey.ID(cfg.Network.Key)
+	p.neighbours = neighbourhood.NewWatcher(self)
 	cfg.Folders, cfg.Neighbours = p.neighbours.List, p.neighbours.Advice
 	cfg.Network.Avoid = func(id node.Peer) bool { return p.neighbours.IsApart(p2p.Name(id)) }
 	if p.Start.Role.Join != "" {
