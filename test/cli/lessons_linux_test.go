@@ -96,6 +96,7 @@ func TestGuideToClassUndoesPaymentOfStudent(t *testing.T) {
 	expectText(t, sam.run("wallet", "history"), "conflicted", e.id, "from peer:rosa\n")
 	rosa.awaitOutput("(peer:sam), 10.00000000 CRN", "wallet", "history")
 	expectText(t, teacher.run("tx", e.id), "(peer:rosa)", "(peer:sam)")
+	expectText(t, teacher.try("watch", e.id, "--until", "1").Out, "peer:rosa → peer:sam")
 	teacher.run("explain", e.id)
 
 	sam.run("node", "stop")
