@@ -65,8 +65,8 @@ var faultsByCost = []string{
 	"links 50ms rate 20Mbit/s",
 	"at 0s lose 1%",
 	"at 2m cut node1; at 5m heal",
-	"every 1m node2 pays node3 0.001",
-	"every 1m node2 pays node3 0.001; at 0s lose 1%",
+	"every 1m from 1m until 6h node2 pays node3 0.001",
+	"every 1m from 1m until 6h node2 pays node3 0.001; at 0s lose 1%",
 	"every 500ms from 2m until 5m node2 pays node3 0.001",
 	"validators 4",
 }
@@ -79,7 +79,7 @@ func TestSimulatorIsBenchmarkedBesideFaults(t *testing.T) {
 	}
 	program := buildProgram(t)
 	for _, pace := range []string{"15s", "10m"} {
-		calm := "nodes 200; power node1 85; until 40 blocks; blocks every " + pace
+		calm := "nodes 200; at 0s power node1 85; until 40 blocks; blocks every " + pace
 		texts := []string{withCostNetwork(calm)}
 		for _, fault := range faultsByCost {
 			texts = append(texts, withCostNetwork(calm+"; "+fault))
