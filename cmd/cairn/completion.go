@@ -98,7 +98,7 @@ func fromNode(list func(context.Context, *rpc.Client) ([]string, error)) cobra.C
 		if cmdutil.Configure(cmd) != nil {
 			return nil, none
 		}
-		node, err := cmdutil.NewEnv(cmd).Dial()
+		node, err := cmdutil.NewEnv(cmd).Target().Dial()
 		if err != nil {
 			return nil, none
 		}

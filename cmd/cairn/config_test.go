@@ -14,6 +14,7 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/configfile"
 	"cairn/cmd/internal/target"
+	"cairn/internal/datadir"
 	"cairn/internal/testenv"
 	"cairn/internal/testfile"
 )
@@ -35,7 +36,7 @@ func TestConfigSourcesApplyInOrderOfPrecedence(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			dir := t.TempDir()
-			testfile.Write(t, filepath.Join(dir, cmdutil.ConfigFile), c.file)
+			testfile.Write(t, filepath.Join(dir, datadir.Config), c.file)
 			t.Setenv("CAIRN_NODES", c.env)
 			t.Setenv("CAIRN_WAIT_NODES", c.own)
 			args := []string{"wait", "--data-dir", dir}
@@ -55,7 +56,7 @@ func TestConfigSourcesApplyInOrderOfPrecedence(t *testing.T) {
 
 func TestListFlagsAreReadFromConfigAndEnvironment(t *testing.T) {
 	dir := t.TempDir()
-	path := filepath.Join(dir, cmdutil.ConfigFile)
+	path := filepath.Join(dir, datadir.Config)
 	peers := func() string {
 		cmd, err := cmdtest.Configure(t, "node", "--data-dir", dir)
 		if err != nil {
@@ -81,9 +82,9 @@ func TestInvalidConfigFileErrorsNameTheMistake(t *testing.T) {
 		{"config = \"other.toml\"\n", `"config"`},
 		{"timeout = \"soon\"\n", "timeout = soon"},
 		{"nodes = [\"all\"]\n", "not a list"},
-		{"nodes = \n", cmdutil.ConfigFile + ", line 1, column"},
-		{"[wait]\n# [wait]\n[send]\n[wait]\nnodes = \"2\"\n", cmdutil.ConfigFile + ", line 4: [wait] is already defined on line 1"},
-		{"[wait]\nnodes = \"2\"\n\nnodes = \"3\"\n", cmdutil.ConfigFile + ", line 4: wait.nodes is already set on line 2"},
+		{"nodes = \n", datadir.Config + ", line 1, column"},
+		{"[wait]\n# [wait]\n[send]\n[wait]\nnodes = \"2\"\n", datadir.Config + ", line 4: [wait] is already defined on line 1"},
+		{"[wait]\nnodes = \"2\"\n\nnodes = \"3\"\n", datadir.Config + ", line 4: wait.nodes is already set on line 2"},
 		{"json = true\n\nwait.node = 3\n", `line 3: unknown key "wait.node" (did you mean wait.nodes?)`},
 		{"json = true\nwait = { node = 3 }\n", `line 2: unknown key "wait.node"`},
 		{"peer = [\n  'a = b',\n]\n'wait' . timeout = 'soon'\n", "line 4: wait.timeout = soon"},
@@ -93,10 +94,10 @@ func TestInvalidConfigFileErrorsNameTheMistake(t *testing.T) {
 		{"json = true\n[send]\n[watch]\nmine = true\n", `mine does not belong in [watch]: move it above line 2`},
 		{"node.start.mine = true\n", "(did you mean mine?)"},
 		{"colour = true\n", `line 1: unknown key "colour": correct or delete that line`},
-		{"wait = 1\n[wait]\n", cmdutil.ConfigFile + ", line 2: [wait] is already defined on line 1"},
+		{"wait = 1\n[wait]\n", datadir.Config + ", line 2: [wait] is already defined on line 1"},
 	} {
 		dir := t.TempDir()
-		testfile.Write(t, filepath.Join(dir, cmdutil.ConfigFile), c.file)
+		testfile.Write(t, filepath.Join(dir, datadir.Config), c.file)
 		if _, err := cmdtest.Configure(t, "wait", "--data-dir", dir); err == nil || !strings.Contains(err.Error(), c.says) {
 			t.Errorf("%q: %v", c.file, err)
 		} else if !strings.Contains(err.Error(), ", line ") || strings.Contains(err.Error(), "config init") {
@@ -112,7 +113,7 @@ func TestInvalidConfigFileErrorsNameTheMistake(t *testing.T) {
 // The environment may name the config file. A file that is named must exist.
 func TestConfigFileCanBeNamedInEnvironment(t *testing.T) {
 	dir := t.TempDir()
-	testfile.Write(t, filepath.Join(dir, cmdutil.ConfigFile), "nodes = \"7\"\n")
+	testfile.Write(t, filepath.Join(dir, datadir.Config), "nodes = \"7\"\n")
 	testfile.Write(t, filepath.Join(dir, "other.toml"), "nodes = \"8\"\n")
 	t.Setenv("CAIRN_DATA_DIR", dir)
 	if cmd, err := cmdtest.Configure(t, "wait"); err != nil || cmd.Flag("nodes").Value.String() != "7" {
@@ -131,7 +132,7 @@ func TestConfigFileCanBeNamedInEnvironment(t *testing.T) {
 func TestConfigTemplateHasEveryKey(t *testing.T) {
 	testenv.SkipIfShort(t)
 	dir := t.TempDir()
-	path := filepath.Join(dir, cmdutil.ConfigFile)
+	path := filepath.Join(dir, datadir.Config)
 	content := string(configTemplate(rootCommand()))
 	eachConfigured := func(file string, check func(cmd *cobra.Command)) {
 		testfile.Write(t, path, file)
@@ -170,7 +171,7 @@ func TestLineAddedToConfigTemplateMeansWhatItSays(t *testing.T) {
 		t.Errorf("the line %q is not commented out", live)
 	}
 	dir := t.TempDir()
-	testfile.Write(t, filepath.Join(dir, cmdutil.ConfigFile), template+"wait.confirmations = 3\nmine = true\n")
+	testfile.Write(t, filepath.Join(dir, datadir.Config), template+"wait.confirmations = 3\nmine = true\n")
 	for _, c := range []struct{ command, flag, want string }{{"node", "mine", "true"}, {"wait", "confirmations", "3"}} {
 		if cmd, err := cmdtest.Configure(t, c.command, "--data-dir", dir); err != nil || cmd.Flag(c.flag).Value.String() != c.want {
 			t.Errorf("%s --%s is not %s: %v", c.command, c.flag, c.want, err)
@@ -180,12 +181,12 @@ func TestLineAddedToConfigTemplateMeansWhatItSays(t *testing.T) {
 
 func TestNodeAddressSourcesApplyInOrderOfPrecedence(t *testing.T) {
 	running, stopped := t.TempDir(), t.TempDir()
-	testfile.Write(t, filepath.Join(running, cmdutil.RPCAddrFile), "127.0.0.1:1234\n")
+	testfile.Write(t, filepath.Join(running, datadir.RPCAddr), "127.0.0.1:1234\n")
 	configures := t.TempDir()
-	testfile.Write(t, filepath.Join(configures, cmdutil.ConfigFile), "rpc = \"0.0.0.0:5678\"\n")
+	testfile.Write(t, filepath.Join(configures, datadir.Config), "rpc = \"0.0.0.0:5678\"\n")
 	both := t.TempDir()
-	testfile.Write(t, filepath.Join(both, cmdutil.RPCAddrFile), "[::]:4321\n")
-	testfile.Write(t, filepath.Join(both, cmdutil.ConfigFile), "rpc = \"127.0.0.1:0\"\n")
+	testfile.Write(t, filepath.Join(both, datadir.RPCAddr), "[::]:4321\n")
+	testfile.Write(t, filepath.Join(both, datadir.Config), "rpc = \"127.0.0.1:0\"\n")
 	loopback := "127.0.0.1"
 	if l, err := net.Listen("tcp", "[::1]:0"); err == nil {
 		defer l.Close()

@@ -8,6 +8,7 @@ import (
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
+	"cairn/internal/datadir"
 	"cairn/internal/testfile"
 )
 
@@ -21,7 +22,7 @@ func TestDataDirDeterminesNetwork(t *testing.T) {
 		t.Fatal(err)
 	}
 	run("wallet", "create", "--no-passphrase", "--data-dir", dir).Expect(t, cmdutil.ExitOK,
-		"A wallet for classroom: "+filepath.Join(dir, cmdutil.WalletFile))
+		"A wallet for classroom: "+filepath.Join(dir, datadir.Wallet))
 	run("wallet", "address", "--data-dir", dir).Expect(t, cmdutil.ExitOK, p.Prefix+"1")
 	for _, typed := range [][]string{{"wallet", "create", "--wallet", "other"}, {"status"}, {"db", "reindex"}, {"node"}} {
 		run(append(typed, "--data-dir", dir, "--network", "dev")...).Expect(t, cmdutil.ExitFailure, dir+` holds the chain of network "classroom"`)

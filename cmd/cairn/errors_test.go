@@ -12,6 +12,7 @@ import (
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/dirlock"
+	"cairn/internal/datadir"
 	"cairn/internal/testfile"
 	"cairn/rpc"
 	"cairn/wallet"
@@ -158,7 +159,7 @@ func TestCommandsDoNotAdviseStartingANodeThatIsStarting(t *testing.T) {
 		}
 		defer lock.Release()
 	}
-	testfile.Write(t, filepath.Join("crashed", cmdutil.RPCAddrFile), "127.0.0.1:1\n")
+	testfile.Write(t, filepath.Join("crashed", datadir.RPCAddr), "127.0.0.1:1\n")
 	cmdtest.ExpectFailures(t, run, []cmdtest.Failure{
 		{"status --data-dir stopped", cmdutil.ExitFailure, []string{"no node answers in stopped: the data directory is in use"}},
 		{"status --data-dir crashed", cmdutil.ExitFailure, []string{"no node answers at 127.0.0.1:1: the data directory is in use"}},

@@ -11,6 +11,7 @@ import (
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/dirlock"
+	"cairn/internal/datadir"
 	"cairn/internal/testfile"
 	"cairn/lab"
 	"cairn/rpc"
@@ -53,7 +54,7 @@ func TestNodeFlagSelectsLabNode(t *testing.T) {
 	cmdtest.Run(t, "status", "--node", "node2").Expect(t, cmdutil.ExitOK, "height   41")
 	cmdtest.Run(t, "status", "--node", "node2", "--dir", l.Dir).Expect(t, cmdutil.ExitOK, "height   41")
 	cmdtest.Run(t, "wallet", "create", "--no-passphrase", "--node=node2").Expect(t, cmdutil.ExitOK,
-		"A wallet for lab: "+filepath.Join(f.Dir, cmdutil.WalletFile))
+		"A wallet for lab: "+filepath.Join(f.Dir, datadir.Wallet))
 	for typed, words := range map[string]string{
 		"status --node node9":               `no node "node9": your nodes are node1, node2`,
 		"status --node node2 --dir /none":   "no lab is running in /none",

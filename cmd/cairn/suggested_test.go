@@ -17,6 +17,7 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/target"
+	"cairn/internal/datadir"
 	"cairn/internal/testenv"
 	"cairn/internal/testfile"
 	"cairn/rpc"
@@ -93,7 +94,7 @@ func placeNodes(t *testing.T) (home string, nodes []placedNode) {
 			t.Fatal(err)
 		}
 		n.Dir = dir
-		testfile.Write(t, filepath.Join(dir, cmdutil.HostKeyFile), "")
+		testfile.Write(t, filepath.Join(dir, datadir.HostKey), "")
 	}
 	aLab(t, nodes[3].FakeNode)
 	return home, nodes
@@ -120,12 +121,12 @@ func paste(t *testing.T, line string, nodes []placedNode) (reached []string) {
 	for _, n := range nodes {
 		clear(n.Calls)
 		if creates {
-			_ = os.Remove(filepath.Join(n.Dir, cmdutil.WalletFile)) // most nodes have none
+			_ = os.Remove(filepath.Join(n.Dir, datadir.Wallet)) // most nodes have none
 		}
 	}
 	cmdtest.Run(t, strings.Split(strings.TrimSpace(string(words)), "\n")[1:]...)
 	for _, n := range nodes {
-		_, noWallet := os.Stat(filepath.Join(n.Dir, cmdutil.WalletFile))
+		_, noWallet := os.Stat(filepath.Join(n.Dir, datadir.Wallet))
 		if len(n.Calls) > 0 || creates && noWallet == nil {
 			reached = append(reached, n.path)
 		}
@@ -157,7 +158,7 @@ func TestSuggestedCommandsReplaceFlagsOfRemoteNode(t *testing.T) {
 	f := cmdtest.NewFakeNode(t)
 	const there = " --data-dir /var/lib/cairn"
 	f.Answer("getstatus", rpc.Status{Stall: &rpc.Stall{Text: "run `cairn peers on" + there + "`", NodeFlags: there}})
-	flags := []string{"--rpc", f.Addr, "--cookie", filepath.Join(f.Dir, cmdutil.CookieFile)}
+	flags := []string{"--rpc", f.Addr, "--cookie", filepath.Join(f.Dir, datadir.Cookie)}
 	cmdtest.Run(t, append([]string{"status"}, flags...)...).Expect(t, cmdutil.ExitOK, "`cairn peers on "+cmdutil.ShellJoin(flags)+"`")
 }
 

@@ -17,8 +17,8 @@ import (
 	"time"
 
 	"cairn/chain"
-	"cairn/cmd/internal/cmdutil"
 	"cairn/converge"
+	"cairn/internal/datadir"
 	"cairn/internal/testenv"
 	"cairn/internal/testproc"
 	"cairn/lab"
@@ -45,8 +45,8 @@ func NewFakeNode(t *testing.T) *FakeNode {
 	t.Cleanup(server.Close)
 	f.Addr = server.Listener.Addr().String()
 	if err := errors.Join(
-		os.WriteFile(filepath.Join(f.Dir, cmdutil.RPCAddrFile), []byte(f.Addr+"\n"), 0o600),
-		os.WriteFile(filepath.Join(f.Dir, cmdutil.CookieFile), []byte("__cookie__:secret"), 0o600),
+		os.WriteFile(filepath.Join(f.Dir, datadir.RPCAddr), []byte(f.Addr+"\n"), 0o600),
+		os.WriteFile(filepath.Join(f.Dir, datadir.Cookie), []byte("__cookie__:secret"), 0o600),
 	); err != nil {
 		t.Fatal(err)
 	}
@@ -216,7 +216,7 @@ func NewFakeNodeWithCoins(t *testing.T, coins ...rpc.Coin) (*FakeNode, *wallet.W
 	t.Helper()
 	f := NewFakeNode(t)
 	p := chain.Dev()
-	w, err := wallet.Create(filepath.Join(f.Dir, cmdutil.WalletFile), "dev", wallet.PrefundedMnemonic, "", wallet.Options{NoPassphrase: true})
+	w, err := wallet.Create(filepath.Join(f.Dir, datadir.Wallet), "dev", wallet.PrefundedMnemonic, "", wallet.Options{NoPassphrase: true})
 	if err != nil {
 		t.Fatal(err)
 	}

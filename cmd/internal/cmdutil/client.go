@@ -26,7 +26,7 @@ func WithNodeFlags(cmd *cobra.Command) *cobra.Command {
 }
 
 // FixedNode returns a function that always returns the given client. Use it to pass an existing client to code that
-// expects a function like Env.Dial.
+// expects a function like Target.Dial.
 func FixedNode(node *rpc.Client) func() (*rpc.Client, error) {
 	return func() (*rpc.Client, error) { return node, nil }
 }
@@ -78,7 +78,7 @@ func ClientCommand(use, short string, args cobra.PositionalArgs, run func(*Env, 
 	return WithNodeFlags(&cobra.Command{
 		Use: use, Short: short, Args: args,
 		RunE: RunE(func(env *Env, args []string) error {
-			node, err := env.Dial()
+			node, err := env.Target().Dial()
 			if err != nil {
 				return err
 			}

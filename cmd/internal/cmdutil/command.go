@@ -12,6 +12,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/configfile"
+	"cairn/cmd/internal/target"
 )
 
 // NewRoot returns the root of a command tree. It has the flags that all commands share, and fills flags from the
@@ -28,7 +29,7 @@ func NewRoot(version string) *cobra.Command {
 	}
 	f := root.PersistentFlags()
 	f.Bool("json", false, "print JSON")
-	f.String("network", DefaultNetwork, "the network: "+strings.Join(chain.Networks(), ", ")+", or one of your own")
+	f.String("network", target.DefaultNetwork, "the network: "+strings.Join(chain.Networks(), ", ")+", or one of your own")
 	PathVar(f, new(string), "network-file", "read the network's rules and genesis from this `FILE`")
 	PathVar(f, new(string), "data-dir", "the node's data `DIRECTORY` (default ~/.cairn/NETWORK)")
 	PathVar(f, new(string), "config", "the config `FILE` (default cairn.toml in the data directory)")

@@ -8,6 +8,7 @@ import (
 
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/target"
+	"cairn/internal/datadir"
 )
 
 // Origin returns the source of a flag's value, such as FromFile. If the target has replaced the value by that of its
@@ -53,12 +54,12 @@ func (env *Env) ConfigNotes() (notes []string) {
 		}
 	})
 	network := env.Target().Network
-	if p, err := env.Params(); err == nil && network.IsSet() && p.Name != network.Value {
+	if p, err := env.Target().Params(); err == nil && network.IsSet() && p.Name != network.Value {
 		notes = append(notes, fmt.Sprintf("network %q from the %s has no effect: the data directory or network file is for %s",
 			network.Value, network.From, p.Name))
 	}
-	if dir, err := env.DataDir(); err == nil {
-		own := filepath.Join(dir, ConfigFile)
+	if dir, err := env.Target().Dir(); err == nil {
+		own := filepath.Join(dir, datadir.Config)
 		if exists(own) && !localnode.SameFile(own, read) {
 			notes = append(notes, own+" is not read: only one file is, and --config selects it")
 		}

@@ -24,12 +24,12 @@ func PayeeAddress(nodes localnode.Nodes, p *chain.Params, word string) (chain.Ad
 
 // CompleteNodes completes the name of one of the user's nodes.
 func CompleteNodes(cmd *cobra.Command, _ []string, _ string) ([]cobra.Completion, cobra.ShellCompDirective) {
-	return NewEnv(cmd).Nodes().Names(), cobra.ShellCompDirectiveNoFileComp
+	return NewEnv(cmd).Target().Nodes().Names(), cobra.ShellCompDirectiveNoFileComp
 }
 
 // CompleteLabNodes completes a node's name with those of the running lab's nodes.
 func CompleteLabNodes(cmd *cobra.Command, _ []string, _ string) ([]cobra.Completion, cobra.ShellCompDirective) {
-	l, err := NewEnv(cmd).OpenLab()
+	l, err := NewEnv(cmd).Target().OpenLab()
 	if err != nil {
 		return nil, cobra.ShellCompDirectiveNoFileComp
 	}

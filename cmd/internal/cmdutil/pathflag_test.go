@@ -4,6 +4,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"cairn/internal/datadir"
 	"cairn/internal/testenv"
 	"cairn/internal/testfile"
 )
@@ -17,7 +18,7 @@ func TestPathVarDecidesWhatIsAPathWhateverTheHelpSays(t *testing.T) {
 	}
 	node.Flags().String("word", "", "the kind of `FILE`")
 	AddCommands(NewRoot(""), node)
-	config := filepath.Join(home, ConfigFile)
+	config := filepath.Join(home, datadir.Config)
 	testfile.Write(t, config, `configured = "c"`)
 	testfile.Write(t, filepath.Join(home, "c"), "")
 	if err := node.ParseFlags([]string{"--typed=a", "--tilde=~/b", "--word=d", "--config", config}); err != nil {

@@ -51,7 +51,7 @@ func (env *Env) ResolveID(s string) (chain.Hash, error) {
 	if !ok {
 		return h, Usagef("%q is not an id: %w", s, err)
 	}
-	node, err := env.Dial()
+	node, err := env.Target().Dial()
 	if err != nil {
 		return h, Unknown(err)
 	}

@@ -29,7 +29,7 @@ func (env *Env) ResolvePeer(node *rpc.Client, s string) (string, error) {
 		return word, nil //nolint:nilerr // ignore the error, because the command's own call to the node will report it
 	}
 	found := peersCalled(agents, word)
-	own, notOwn := env.FindOnNetwork(word)
+	own, notOwn := env.Target().FindOnNetwork(word)
 	_, isKnown := agents[own.Last.PeerID]
 	switch {
 	case isKnown: // any peer can claim the name of the user's node

@@ -10,6 +10,8 @@ import (
 
 	"cairn/cmd/internal/configfile"
 	"cairn/cmd/internal/localnode"
+	"cairn/cmd/internal/target"
+	"cairn/internal/datadir"
 )
 
 // notRemembered are the flags that select a node instead of configuring it, and the password.
@@ -23,9 +25,9 @@ func isRemembered(f *pflag.Flag) bool {
 // config file, unless that is the data directory's own, instead of its keys.
 func (env *Env) StartFlags() localnode.Flags {
 	flags := env.flagsWhere(func(f *pflag.Flag) bool { return isRemembered(f) && env.IsGiven(f.Name) })
-	dir, _ := env.DataDir() // the node reports an error
-	if read := env.configRead(); read != "" && !localnode.SameFile(read, filepath.Join(dir, ConfigFile)) {
-		flags["config"] = []string{AbsolutePath(read)}
+	dir, _ := env.Target().Dir() // the node reports an error
+	if read := env.configRead(); read != "" && !localnode.SameFile(read, filepath.Join(dir, datadir.Config)) {
+		flags["config"] = []string{target.AbsolutePath(read)}
 	}
 	return flags
 }
@@ -43,7 +45,7 @@ func (env *Env) flagsWhere(keep func(*pflag.Flag) bool) localnode.Flags {
 		case isList:
 			flags[f.Name] = slices.Clone(list.GetSlice())
 		case IsPath(f):
-			flags[f.Name] = []string{AbsolutePath(f.Value.String())}
+			flags[f.Name] = []string{target.AbsolutePath(f.Value.String())}
 		default:
 			flags[f.Name] = []string{f.Value.String()}
 		}
@@ -62,7 +64,7 @@ func (env *Env) SettingsOfNode(n localnode.Node, flags localnode.Flags) localnod
 // process may read another file than this command has. It also reports the errors in that file, which are ignored here.
 func (env *Env) FileSettingsOfNode(n localnode.Node, flags localnode.Flags) (settings localnode.Flags, where map[string]string) {
 	settings, where = localnode.Flags{}, map[string]string{}
-	file, err := readConfig(env.cmd, cmp.Or(flags.Value("config"), filepath.Join(n.Dir, ConfigFile)))
+	file, err := readConfig(env.cmd, cmp.Or(flags.Value("config"), filepath.Join(n.Dir, datadir.Config)))
 	if err != nil {
 		return settings, where
 	}

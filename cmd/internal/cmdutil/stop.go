@@ -14,7 +14,7 @@ const StopPatience = stopLimit + 10*time.Second
 // AwaitStop calls stop, which asks the command's node to stop, and then waits until its process has ended. It cannot
 // wait for a node on another computer, or for one inside a program that keeps running, such as `cairn regtest`.
 func (env *Env) AwaitStop(stop func() error) error {
-	n, err := env.Node()
+	n, err := env.Target().Node()
 	if err != nil {
 		return err
 	}

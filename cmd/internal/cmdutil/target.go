@@ -9,10 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"cairn/chain"
-	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/target"
-	"cairn/rpc"
 )
 
 // targetKey is the key of the resolved target in a command's context.
@@ -110,46 +107,3 @@ func (env *Env) printTargetWarnings() {
 		fmt.Fprintln(env.Err, "warning:", Printable(warning))
 	}
 }
-
-// The following methods are short for those of Target.
-
-// Dial returns an RPC client for the command's node.
-func (env *Env) Dial() (*rpc.Client, error) { return env.Target().Dial() }
-
-// Params returns the command's network.
-func (env *Env) Params() (*chain.Params, error) { return env.Target().Params() }
-
-// NamedNetwork returns the network that --network or --network-file selects, or else the default one.
-func (env *Env) NamedNetwork() (*chain.Params, error) { return env.Target().NamedNetwork() }
-
-// NetworkFile returns the path of the network's file, or "" if none is selected.
-func (env *Env) NetworkFile() string { return env.Target().NetworkFile.Value }
-
-// DataDir returns the path of the command's data directory.
-func (env *Env) DataDir() (string, error) { return env.Target().Dir() }
-
-// DataDirOnCommandLine returns the value of --data-dir if that flag is on the command line, and otherwise "".
-func (env *Env) DataDirOnCommandLine() string {
-	dir := env.Target().DataDir
-	return Unless(!dir.IsTyped(), dir.Value)
-}
-
-// GivenFiles returns the files that the flags --config and --network-file name. Either may be "".
-func (env *Env) GivenFiles() []string { return []string{env.Target().Config.Value, env.NetworkFile()} }
-
-// Node returns the command's node.
-func (env *Env) Node() (localnode.Node, error) { return env.Target().Node() }
-
-// Nodes returns this user's nodes, followed by those of the running lab.
-func (env *Env) Nodes() localnode.Nodes { return env.Target().Nodes() }
-
-// FindNode returns the node that a name selects as the subject of a command, on any network.
-func (env *Env) FindNode(name string) (localnode.Node, error) { return env.Target().Find(name) }
-
-// FindOnNetwork returns the user's node that a name means as a peer, on the command's network.
-func (env *Env) FindOnNetwork(name string) (localnode.Node, error) {
-	return env.Target().FindOnNetwork(name)
-}
-
-// OpenLab returns the folder and the nodes of the running lab that the flags select.
-func (env *Env) OpenLab() (*target.Lab, error) { return env.Target().OpenLab() }

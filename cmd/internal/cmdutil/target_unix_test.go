@@ -14,7 +14,9 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/localnode"
+	"cairn/cmd/internal/target"
 	"cairn/dirlock"
+	"cairn/internal/datadir"
 	"cairn/internal/testenv"
 	"cairn/internal/testfile"
 )
@@ -22,7 +24,7 @@ import (
 // The table has a command line after each "$ ", and below it the node that the command selects. After adding a line,
 // run the test with -update.
 func TestConfigureSelectsTheNodesOfTheTable(t *testing.T) {
-	path := AbsolutePath("testdata/targets.txt")
+	path := target.AbsolutePath("testdata/targets.txt")
 	lines := strings.Split(strings.TrimSpace(testfile.Text(t, path)), "\n")
 	home := testenv.NewHome(t)
 	t.Chdir(home)
@@ -56,7 +58,7 @@ func makeNodes(t *testing.T) {
 	testfile.Write(t, "shop/cairn.toml", "rpc = \"1005\"\n")
 	testfile.Write(t, "shop.toml", "data-dir = \"shop\"\n")
 	testfile.Write(t, "regtest.toml", "network = \"regtest\"\n")
-	testfile.Write(t, "class.json", testfile.Text(t, "ann", NetworkFile))
+	testfile.Write(t, "class.json", testfile.Text(t, "ann", datadir.Network))
 }
 
 // makeNode creates a data directory. Its node announces addr, unless that is empty.
@@ -64,10 +66,10 @@ func makeNode(t *testing.T, dir string, p *chain.Params, addr string, last local
 	must(t, os.MkdirAll(dir, 0o700))
 	must(t, localnode.RecordNetwork(dir, p))
 	must(t, last.Write(dir))
-	testfile.Write(t, filepath.Join(dir, HostKeyFile), "")
+	testfile.Write(t, filepath.Join(dir, datadir.HostKey), "")
 	must(t, localnode.At(dir).Register())
 	if addr != "" {
-		testfile.Write(t, filepath.Join(dir, RPCAddrFile), addr)
+		testfile.Write(t, filepath.Join(dir, datadir.RPCAddr), addr)
 	}
 }
 
@@ -79,12 +81,12 @@ func makeLab(t *testing.T, dir string, port int) {
 		own, addr := filepath.Join(dir, name), fmt.Sprint("127.0.0.1:", port+i+1)
 		must(t, os.MkdirAll(own, 0o700))
 		must(t, localnode.RecordNetwork(own, p))
-		testfile.Write(t, filepath.Join(own, RPCAddrFile), addr)
-		testfile.Write(t, filepath.Join(own, WalletFile), "")
-		nodes = append(nodes, map[string]string{"name": name, "data_dir": own, "rpc": addr, "wallet": filepath.Join(own, WalletFile)})
+		testfile.Write(t, filepath.Join(own, datadir.RPCAddr), addr)
+		testfile.Write(t, filepath.Join(own, datadir.Wallet), "")
+		nodes = append(nodes, map[string]string{"name": name, "data_dir": own, "rpc": addr, "wallet": filepath.Join(own, datadir.Wallet)})
 	}
 	must(t, localnode.RecordNetwork(dir, p))
-	state, err := json.Marshal(map[string]any{"dir": dir, "network_file": filepath.Join(dir, NetworkFile), "nodes": nodes})
+	state, err := json.Marshal(map[string]any{"dir": dir, "network_file": filepath.Join(dir, datadir.Network), "nodes": nodes})
 	must(t, err)
 	testfile.Write(t, filepath.Join(dir, "lab.json"), state)
 	lock, err := dirlock.Acquire(dir)
@@ -141,16 +143,16 @@ func describeTarget(t *testing.T, typed string) string {
 }
 
 func describeEnv(env *Env) []string {
-	dir, err := env.DataDir()
+	dir, err := env.Target().Dir()
 	if err != nil {
 		return []string{"no directory: " + err.Error()}
 	}
 	network := ""
-	p, err := env.Params()
+	p, err := env.Target().Params()
 	if err == nil {
 		network = p.Name
 	}
-	n, _ := env.Node()
+	n, _ := env.Target().Node()
 	rows := []string{fmt.Sprintf("%s in %s on %s", n.Name, dir, orError(network, err))}
 	if env.flags.Lookup("cookie") != nil {
 		addr, auth, err := env.Target().Endpoint()

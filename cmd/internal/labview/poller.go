@@ -12,6 +12,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/internal/datadir"
 	"cairn/lab"
 	"cairn/rpc"
 )
@@ -60,7 +61,7 @@ type Poller struct {
 func NewPoller(l *lab.Lab) *Poller {
 	v := &Poller{Lab: l}
 	for _, n := range l.Nodes {
-		v.Clients = append(v.Clients, rpc.Dial(n.RPC, rpc.Cookie(filepath.Join(n.Dir, cmdutil.CookieFile))))
+		v.Clients = append(v.Clients, rpc.Dial(n.RPC, rpc.Cookie(filepath.Join(n.Dir, datadir.Cookie))))
 	}
 	return v
 }
@@ -94,7 +95,7 @@ func (v *Poller) PollWithFaults(ctx context.Context, s *lab.State) []Node {
 			PeerID: n.Peer, Away: away[n.Name], Faults: ActiveFaults(s, n.Name, len(views)),
 		}
 		// ignore the error: before a node's first start, there is no cookie file, and therefore no link to the node's page
-		views[i].Page, _ = rpc.PageLink(n.RPC, rpc.Cookie(filepath.Join(n.Dir, cmdutil.CookieFile)))
+		views[i].Page, _ = rpc.PageLink(n.RPC, rpc.Cookie(filepath.Join(n.Dir, datadir.Cookie)))
 		views[i].refreshStatus(ctx, v.Clients[i])
 	})
 	return views

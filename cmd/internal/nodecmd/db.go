@@ -34,11 +34,11 @@ func DBCommand() *cobra.Command {
 // existingChain returns the network and the store's configuration for the data directory that the command's flags
 // select. If this directory contains no chain, existingChain returns an error.
 func existingChain(env *cmdutil.Env) (*chain.Params, store.Config, error) {
-	p, err := env.Params()
+	p, err := env.Target().Params()
 	if err != nil {
 		return nil, store.Config{}, err
 	}
-	dir, err := env.DataDir()
+	dir, err := env.Target().Dir()
 	if err != nil {
 		return nil, store.Config{}, err
 	}
@@ -52,7 +52,7 @@ func existingChain(env *cmdutil.Env) (*chain.Params, store.Config, error) {
 // storeConfig returns the configuration of a database that logs only errors.
 func storeConfig(env *cmdutil.Env, p *chain.Params, dir string, given ...string) store.Config {
 	errs := slog.NewTextHandler(cmdutil.PrintableWriter{Writer: env.Err}, &slog.HandlerOptions{Level: slog.LevelError})
-	return noderun.StoreConfig(dir, p, slog.New(errs), append(env.GivenFiles(), given...)...)
+	return noderun.StoreConfig(dir, p, slog.New(errs), append(env.Target().GivenFiles(), given...)...)
 }
 
 // newBuilder returns a Builder whose fork choice obeys the final block of the node in a data directory.

@@ -43,7 +43,7 @@ type importResult struct {
 }
 
 func dbImport(env *cmdutil.Env, args []string) error {
-	p, err := env.Params()
+	p, err := env.Target().Params()
 	if err != nil {
 		return err
 	}

@@ -11,6 +11,7 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/target"
+	"cairn/internal/datadir"
 	"cairn/p2p"
 	"cairn/rpc"
 	"cairn/store"
@@ -44,7 +45,7 @@ func (plan *startPlan) checkInviterChain(env *cmdutil.Env) (warnings []string, e
 
 // checkInviterChainInForeground checks the start of `cairn node`, and prints the warning.
 func checkInviterChainInForeground(env *cmdutil.Env) error {
-	n, err := env.Node()
+	n, err := env.Target().Node()
 	if err != nil {
 		return err
 	}
@@ -113,9 +114,9 @@ func joinWithNewNode(env *cmdutil.Env, n localnode.Node, flags localnode.Flags) 
 	if wish == "" || wish == localnode.Home || n.Kind == localnode.Named {
 		wish = "class"
 	}
-	line := fmt.Sprintf("cairn node start %s %s", freeName(env.Nodes(), wish), flagWords(kept))
+	line := fmt.Sprintf("cairn node start %s %s", freeName(env.Target().Nodes(), wish), flagWords(kept))
 	if needsFileToJoin(n.Params) {
-		line += " --network-file " + cmdutil.ShellQuote(filepath.Join(n.Dir, cmdutil.NetworkFile))
+		line += " --network-file " + cmdutil.ShellQuote(filepath.Join(n.Dir, datadir.Network))
 	}
 	return line
 }

@@ -70,7 +70,7 @@ func join(t *testing.T, code joinCode) (*chain.Params, error) {
 	if err := selectNetworkOfCode(env, code); err != nil {
 		return nil, err
 	}
-	return env.Params()
+	return env.Target().Params()
 }
 
 func nodeEnv(t *testing.T) *cmdutil.Env {
@@ -154,7 +154,7 @@ func TestSelectionAdviceNamesAVariableThatSelectsTheNode(t *testing.T) {
 			advice := selectionAdvice(localnode.At(dir), "class")
 			export := regexp.MustCompile(`(CAIRN_\w+) ?= ?'?([^'\x60]+)`).FindStringSubmatch(advice)
 			t.Setenv(export[1], export[2])
-			if n, err := nodeEnv(t).Node(); err != nil || !n.Is(dir) {
+			if n, err := nodeEnv(t).Target().Node(); err != nil || !n.Is(dir) {
 				t.Errorf("%s: that selects %s, not %s: %v", advice, n.Dir, dir, err)
 			}
 		})

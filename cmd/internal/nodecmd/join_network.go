@@ -13,6 +13,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
+	"cairn/internal/datadir"
 	"cairn/p2p"
 )
 
@@ -47,7 +48,7 @@ func selectNetworkToJoin(env *cmdutil.Env, asksInviter bool) (localnode.Flags, e
 // refuseNamesake returns an error if the inviter's network has the name of one of the user's, but is another one. That
 // happens when a teacher creates a class anew. Even the code can then be the same.
 func refuseNamesake(env *cmdutil.Env, code joinCode) error {
-	if networkOf(code.network) != nil || env.NetworkFile() != "" || len(localnode.NetworkNames()) == 0 {
+	if networkOf(code.network) != nil || env.Target().NetworkFile.Value != "" || len(localnode.NetworkNames()) == 0 {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(env.Context(), inviterPatience/2)
@@ -56,7 +57,7 @@ func refuseNamesake(env *cmdutil.Env, code joinCode) error {
 	if err != nil || !slices.Contains(localnode.NetworkNames(), offered.Name) {
 		return nil //nolint:nilerr // the node's start reports a silent inviter
 	}
-	if n, err := env.Node(); err == nil && n.IsOn(offered) { // it has the inviter's network from a file
+	if n, err := env.Target().Node(); err == nil && n.IsOn(offered) { // it has the inviter's network from a file
 		return nil
 	}
 	own, err := localnode.Network(offered.Name)
@@ -73,7 +74,7 @@ func refuseNamesake(env *cmdutil.Env, code joinCode) error {
 
 // selectNetworkOfCode selects the network of a code, unless the user has selected one.
 func selectNetworkOfCode(env *cmdutil.Env, code joinCode) error {
-	p, err := env.Params()
+	p, err := env.Target().Params()
 	other := networkOf(code.network)
 	switch isSelected := env.Target().HasNetwork(); {
 	case errors.Is(err, localnode.ErrNoNetwork) && other == nil:
@@ -105,9 +106,9 @@ func fetchSelectedNetwork(env *cmdutil.Env, code joinCode) error {
 
 // selectInvitersNetwork selects the network of a code that means none of the built-in ones.
 func selectInvitersNetwork(env *cmdutil.Env, code joinCode) error {
-	if n, err := env.Node(); err == nil && n.Params != nil && env.Target().DataDir.IsSet() {
+	if n, err := env.Target().Node(); err == nil && n.Params != nil && env.Target().DataDir.IsSet() {
 		return cmdutil.Usagef("--join: %v is on %s, but the code is for a network with its own rules: join with a new node, "+
-			"as in `cairn node start %s --join %s`", n, n.Params.Name, freeName(env.Nodes(), n.Name), code)
+			"as in `cairn node start %s --join %s`", n, n.Params.Name, freeName(env.Target().Nodes(), n.Name), code)
 	}
 	p, err := networkOfCode(env, code)
 	if err != nil {
@@ -179,7 +180,7 @@ func keepOfferedNetwork(env *cmdutil.Env, p *chain.Params, code joinCode) error 
 	for _, n := range localnode.List() {
 		if n.Params != nil && n.Params.GenesisID() == p.GenesisID() { // a name would change how that node behaves
 			return fmt.Errorf("%v already has this network from a file: add --network-file %s",
-				n, cmdutil.ShellQuote(filepath.Join(n.Dir, cmdutil.NetworkFile)))
+				n, cmdutil.ShellQuote(filepath.Join(n.Dir, datadir.Network)))
 		}
 	}
 	p.Ports = portsForNetwork() // they are no rule, and a stranger must not choose where this computer listens

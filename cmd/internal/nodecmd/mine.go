@@ -52,7 +52,7 @@ func endAutomaticBlocksAdvice(env *cmdutil.Env, m *rpc.MiningStatus) string {
 	if m.BlockTime > 0 {
 		flags = append(flags, "--block-time")
 	}
-	if n, err := env.Node(); err == nil && n.Last.Background && !env.IsSet("rpc") {
+	if n, err := env.Target().Node(); err == nil && n.Last.Background && !env.IsSet("rpc") {
 		// unlike --without, a 0 also overrides the config file
 		return fmt.Sprintf("run `%s %s 0`", cmdutil.NodeCommand("restart", n), strings.Join(flags, " 0 "))
 	}
@@ -171,7 +171,7 @@ func (o *generateOptions) rewardAddress(env *cmdutil.Env, node *rpc.Client) (str
 	if err != nil {
 		return "", err
 	}
-	a, err := cmdutil.PayeeAddress(env.Nodes(), p, to)
+	a, err := cmdutil.PayeeAddress(env.Target().Nodes(), p, to)
 	return p.FormatAddress(a), err
 }
 

@@ -201,7 +201,7 @@ func networkShowCommand() *cobra.Command {
 }
 
 func showNetwork(env *cmdutil.Env, names []string) error {
-	find := env.Params
+	find := env.Target().Params
 	if len(names) > 0 {
 		find = func() (*chain.Params, error) { return localnode.Network(names[0]) }
 	}
@@ -209,6 +209,6 @@ func showNetwork(env *cmdutil.Env, names []string) error {
 	if err != nil {
 		return err
 	}
-	info := describeNetwork(p, env.Nodes())
+	info := describeNetwork(p, env.Target().Nodes())
 	return env.Show(info, info.print)
 }

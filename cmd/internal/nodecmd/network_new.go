@@ -157,7 +157,7 @@ func checkNamesAreFree(env *cmdutil.Env, p *chain.Params) error {
 	if err := localnode.CheckNetworkIsFree(p.Name, chain.Hash{}); err != nil {
 		return cmdutil.Usagef("choose another name: %w", err)
 	}
-	nodes := env.Nodes()
+	nodes := env.Target().Nodes()
 	for _, m := range localValidators(p) {
 		if !isFreeName(nodes, m.Name) {
 			return cmdutil.Usagef("--validators: you already have a node called %s: choose another name, such as %s",

@@ -182,7 +182,7 @@ func (c *coinOwner) startNode() (stop func()) {
 	c.Cleanup(stop)
 	testproc.Until(c, "the node answers", func() bool {
 		addr, _ := os.ReadFile(filepath.Join(c.dir, datadir.RPCAddr))
-		c.node = rpc.Dial(strings.TrimSpace(string(addr)), rpc.Cookie(filepath.Join(c.dir, cmdutil.CookieFile)))
+		c.node = rpc.Dial(strings.TrimSpace(string(addr)), rpc.Cookie(filepath.Join(c.dir, datadir.Cookie)))
 		return len(ended) > 0 || len(addr) > 0 && c.node.Call(ctx, "getblockcount", nil) == nil
 	})
 	return stop

@@ -16,6 +16,7 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
 	"cairn/dirlock"
+	"cairn/internal/datadir"
 	"cairn/internal/validatorkey"
 	"cairn/rpc"
 	"cairn/wallet"
@@ -51,7 +52,8 @@ func TestNetworkNewSetsAndDerivesRules(t *testing.T) {
 	t.Setenv("CAIRN_NETWORK", "club") // before the network exists
 	t.Setenv("CAIRN_HALVING", "7")
 	p := newNetwork(t, "club --spacing 1m --subsidy 0.00000008 --halving 10 --premine 1000 --maturity 5 --block-size 1.5MB")
-	if p.Spacing != 60 || p.HalfLife != 30*60 || p.Ahead != 12*60 || p.Maturity != 5 || p.MaxBlock != 1_500_000 || !forTesting(p) {
+	if p.Spacing != 60 || p.HalfLife != 30*60 || p.Ahead != 12*60 || p.Maturity != 5 || p.MaxBlock != 1_500_000 ||
+		!localnode.IsForTesting(p) {
 		t.Errorf("got %+v", p)
 	}
 	info := cmdtest.DecodeOK[networkInfo](t, run("network", "show", "--json"))
@@ -200,7 +202,7 @@ func TestNetworkNewRecoversFromACrashBeforeItsLastStep(t *testing.T) {
 	if err := os.Mkdir(draft, 0o700); err != nil {
 		t.Fatal(err)
 	}
-	if err := os.Rename(path, filepath.Join(draft, cmdutil.NetworkFile)); err != nil {
+	if err := os.Rename(path, filepath.Join(draft, datadir.Network)); err != nil {
 		t.Fatal(err)
 	}
 	p := newNetwork(t, "club --validators a")

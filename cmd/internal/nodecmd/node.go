@@ -120,7 +120,7 @@ func (o *foreground) openLogs(env *cmdutil.Env) (*noderun.Logs, error) {
 	env.Unblock()
 	o.bar.out = env.Err
 	if o.background && !o.checkOnly {
-		o.bar.out = localnode.At(env.DataDirOnCommandLine()).BoundLog(os.Stderr, localnode.MaxLog)
+		o.bar.out = localnode.At(env.Target().TypedDir()).BoundLog(os.Stderr, localnode.MaxLog)
 	}
 	logs := noderun.NewLogs(cmdutil.PrintableWriter{Writer: &o.bar}, level, o.logFormat == "json", o.warnings.handler())
 	env.OnDropped(func(lines int) {
@@ -143,7 +143,7 @@ func adviseOnServerError(err error) error {
 
 // makeDataDir returns the path of the data directory, and creates the directory if necessary.
 func makeDataDir(env *cmdutil.Env) (string, error) {
-	dir, err := env.DataDir()
+	dir, err := env.Target().Dir()
 	if err == nil {
 		err = localnode.At(dir).MakeDir()
 	}

@@ -14,6 +14,7 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/target"
+	"cairn/internal/datadir"
 	"cairn/rpc"
 )
 
@@ -59,7 +60,7 @@ func nodeListCommand() *cobra.Command {
 }
 
 func listNodes(env *cmdutil.Env, _ []string) error {
-	nodes, err := onTypedNetwork(env, env.Nodes())
+	nodes, err := onTypedNetwork(env, env.Target().Nodes())
 	if err != nil {
 		return err
 	}
@@ -108,7 +109,7 @@ func fetchState(env *cmdutil.Env, n localnode.Node) nodeState {
 	s.State, s.RPC, s.Height = stateRunning, addr, &status.Height
 	s.Computer, s.PID, s.Version = "", n.Process().PID, status.Version
 	s.Peers, s.Mining, s.isOff = status.Peers, status.Mining.On, !status.Active
-	s.Page, _ = rpc.PageLink(addr, rpc.Cookie(filepath.Join(n.Dir, cmdutil.CookieFile))) // the call has just read the cookie
+	s.Page, _ = rpc.PageLink(addr, rpc.Cookie(filepath.Join(n.Dir, datadir.Cookie))) // the call has just read the cookie
 	return s
 }
 

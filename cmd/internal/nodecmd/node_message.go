@@ -14,6 +14,8 @@ import (
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/noderun"
 	"cairn/cmd/internal/query"
+	"cairn/cmd/internal/target"
+	"cairn/internal/datadir"
 	"cairn/internal/english"
 	"cairn/internal/neighbour"
 	"cairn/rpc"
@@ -58,7 +60,7 @@ func (m startMessage) print(w io.Writer) {
 	for _, note := range m.movedNotes() {
 		fmt.Fprintf(w, "  moved    %s\n", note)
 	}
-	if note := m.portNote(m.env.Nodes().On(p).Except(m.Dir)); note != "" {
+	if note := m.portNote(m.env.Target().Nodes().On(p).Except(m.Dir)); note != "" {
 		fmt.Fprintf(w, "  ports    %s\n", note)
 	}
 	printVoting(w, p, m.Validator)
@@ -76,7 +78,7 @@ func (m startMessage) print(w io.Writer) {
 	if !m.InLab {
 		m.printNeighbours(w)
 	}
-	if m.Start.Role.Join != "" && forTesting(p) && isDefaultName(m.Start.Name) {
+	if m.Start.Role.Join != "" && localnode.IsForTesting(p) && isDefaultName(m.Start.Name) {
 		fmt.Fprintf(w, "  name     classmates pay you by name, but you have not chosen one: %s\n", query.RenameAdvice(m.Node()))
 	}
 	if !m.InLab && !m.Start.Background {
@@ -93,9 +95,9 @@ func (m startMessage) print(w io.Writer) {
 // printServers prints the join codes, and the addresses of the page and the optional servers.
 func (m startMessage) printServers(w io.Writer) {
 	if m.Start.Role.Invites {
-		sayInvitation(w, m.Start.Background, m.Params, cmp.Or(m.env.NetworkFile(), cmdutil.NetworkFile), m.started.PeerAddrs)
+		sayInvitation(w, m.Start.Background, m.Params, cmp.Or(m.env.Target().NetworkFile.Value, datadir.Network), m.started.PeerAddrs)
 	}
-	link, err := rpc.PageLink(cmdutil.ConnectableAddress(m.started.RPC), rpc.Cookie(filepath.Join(m.Dir, cmdutil.CookieFile)))
+	link, err := rpc.PageLink(cmdutil.ConnectableAddress(m.started.RPC), rpc.Cookie(filepath.Join(m.Dir, datadir.Cookie)))
 	if err == nil {
 		fmt.Fprintf(w, "  page     %s\n", link)
 	}
@@ -155,9 +157,9 @@ func (m startMessage) rewardWords() string {
 func (m startMessage) nextCommands() (lines []string) {
 	p := m.Params
 	if m.Mining.To == nil && m.started.Wallet == nil {
-		lines = append(lines, m.env.InOtherTerminal("cairn wallet create"+cmdutil.Unless(!forTesting(p), " --no-passphrase")))
+		lines = append(lines, m.env.InOtherTerminal("cairn wallet create"+cmdutil.Unless(!localnode.IsForTesting(p), " --no-passphrase")))
 	}
-	if !forTesting(p) || len(m.Network.Peers)+len(m.started.Dialled) > 0 || m.Start.Role.Invites {
+	if !localnode.IsForTesting(p) || len(m.Network.Peers)+len(m.started.Dialled) > 0 || m.Start.Role.Invites {
 		return append(lines, m.env.InOtherTerminal("cairn watch"))
 	}
 	usual, at := fmt.Sprint("127.0.0.1:", p.Ports.P2P), m.peerAddresses()
@@ -177,10 +179,10 @@ func (m startMessage) nextCommands() (lines []string) {
 
 // secondNode returns the command that starts another node, which connects to this one.
 func (m startMessage) secondNode() string {
-	name := freeName(m.env.Nodes(), "ben") // as in the program's help
-	network := cmdutil.Unless(m.Params.Name == cmdutil.DefaultNetwork, " --network "+m.Params.Name)
-	if m.env.NetworkFile() != "" {
-		network = " --network-file " + cmdutil.ShellQuote(filepath.Join(m.Before.Dir, cmdutil.NetworkFile))
+	name := freeName(m.env.Target().Nodes(), "ben") // as in the program's help
+	network := cmdutil.Unless(m.Params.Name == target.DefaultNetwork, " --network "+m.Params.Name)
+	if m.env.Target().NetworkFile.Value != "" {
+		network = " --network-file " + cmdutil.ShellQuote(filepath.Join(m.Before.Dir, datadir.Network))
 	}
 	return "cairn node start " + name + network + cmdutil.Unless(m.Start.Role.Mines || m.Params.OnDemand, " --mine")
 }

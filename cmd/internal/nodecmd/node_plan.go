@@ -11,6 +11,8 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
+	"cairn/cmd/internal/target"
+	"cairn/internal/datadir"
 )
 
 // startPlan says how `cairn node start` runs `cairn node`.
@@ -47,7 +49,7 @@ func (r startRequest) plan(n localnode.Node) (startPlan, error) {
 	switch {
 	case err != nil:
 	case r.env.HasStartFlags() || n.IsNew():
-		plan.newWallet, plan.warnings = forTesting(p), warnOfNamesake(n)
+		plan.newWallet, plan.warnings = localnode.IsForTesting(p), warnOfNamesake(n)
 		plan.flags, err = r.flagsWithName(n), r.checkName(n)
 		plan.addDefaultPeer(r.env, p)
 		plan.warnOfLeftClass(r.env)
@@ -82,7 +84,7 @@ func warnOfNamesake(n localnode.Node) []string {
 func networkFlag(env *cmdutil.Env, n localnode.Node) (*chain.Params, string, error) {
 	p, err := n.NextRules(), error(nil)
 	if p == nil || !n.Last.Complete || hasTypedNetwork(env) {
-		if p, err = env.Params(); err != nil {
+		if p, err = env.Target().Params(); err != nil {
 			return nil, "", err
 		}
 	}
@@ -92,11 +94,11 @@ func networkFlag(env *cmdutil.Env, n localnode.Node) (*chain.Params, string, err
 	case !isFromFile && reflect.DeepEqual(p, byName):
 		return p, "--network=" + p.Name, nil
 	case reflect.DeepEqual(p, n.Params):
-		return p, "--network-file=" + filepath.Join(n.Dir, cmdutil.NetworkFile), nil
+		return p, "--network-file=" + filepath.Join(n.Dir, datadir.Network), nil
 	case env.Target().SelectedFile() == "":
 		return p, "--network=" + p.Name, nil
 	}
-	return p, "--network-file=" + cmdutil.AbsolutePath(env.NetworkFile()), nil
+	return p, "--network-file=" + target.AbsolutePath(env.Target().NetworkFile.Value), nil
 }
 
 // flagsWithName returns the user's flags with the node's name.
@@ -130,7 +132,7 @@ func (plan *startPlan) role(env *cmdutil.Env) localnode.Role {
 
 // addDefaultPeer adds --peer all, unless the flags or the config file choose the node's peers.
 func (plan *startPlan) addDefaultPeer(env *cmdutil.Env, p *chain.Params) {
-	if forTesting(p) && plan.role(env).LeavesPeersOpen() {
+	if localnode.IsForTesting(p) && plan.role(env).LeavesPeersOpen() {
 		plan.flags["peer"] = []string{localnode.All}
 	}
 }

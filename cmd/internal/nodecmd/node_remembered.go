@@ -13,13 +13,14 @@ import (
 
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
+	"cairn/cmd/internal/target"
 )
 
 // flagsToRemember returns the flags that start the same node from any folder.
 func flagsToRemember(env *cmdutil.Env) localnode.Flags {
 	flags := env.StartFlags()
 	if path, err := env.Target().WalletPath(); err == nil && flags.Value("wallet") != "" {
-		flags["wallet"] = []string{cmdutil.AbsolutePath(path)}
+		flags["wallet"] = []string{target.AbsolutePath(path)}
 	}
 	if labels, isSet := flags["label"]; isSet {
 		flags["label"] = absoluteLabels(labels)
@@ -30,11 +31,11 @@ func flagsToRemember(env *cmdutil.Env) localnode.Flags {
 // absoluteLabels returns values of --label with absolute paths of wallets, and clean addresses.
 func absoluteLabels(labels []string) (list []string) {
 	for _, label := range labels {
-		name, target, _ := strings.Cut(label, "=")
-		if _, err := os.Stat(target); err == nil {
-			label = name + "=" + cmdutil.AbsolutePath(target)
-		} else if target != "" && !filepath.IsAbs(target) {
-			label = name + "=" + cmdutil.Sanitize(target)
+		name, value, _ := strings.Cut(label, "=")
+		if _, err := os.Stat(value); err == nil {
+			label = name + "=" + target.AbsolutePath(value)
+		} else if value != "" && !filepath.IsAbs(value) {
+			label = name + "=" + cmdutil.Sanitize(value)
 		}
 		list = append(list, label)
 	}

@@ -81,7 +81,7 @@ func hasChain(n localnode.Node) bool { return store.Exists(n.Dir) }
 func onlyForTesting(env *cmdutil.Env, nodes localnode.Nodes) (testing localnode.Nodes) {
 	for _, n := range nodes {
 		switch {
-		case n.Params != nil && n.Params.Validators == nil && forTesting(n.Params):
+		case n.Params != nil && n.Params.Validators == nil && localnode.IsForTesting(n.Params):
 			testing = append(testing, n)
 		case !hasChain(n):
 		case n.Params != nil && n.Params.Validators != nil:
@@ -138,7 +138,7 @@ func checkChainIsInside(n localnode.Node) error {
 
 // warnOfOtherCopies names the nodes that would bring a deleted chain back.
 func warnOfOtherCopies(env *cmdutil.Env, nodes localnode.Nodes) {
-	others := env.Nodes().Where(hasChain)
+	others := env.Target().Nodes().Where(hasChain)
 	for _, n := range nodes {
 		others = others.Except(n.Dir)
 	}

@@ -13,6 +13,7 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/noderun"
+	"cairn/cmd/internal/target"
 	"cairn/dirlock"
 	"cairn/internal/datadir"
 	"cairn/internal/testfile"
@@ -46,7 +47,7 @@ func TestRemoveSaysWhatIsLostAndMakesOthersForget(t *testing.T) {
 	run("node", "rm", "--yes").Expect(t, cmdutil.ExitFailure, "NAME is missing")
 	run("node", "rm", "cat").Expect(t, cmdutil.ExitFailure, "holds 100000.00000000 CRN at block 0", "will be deleted", "add --yes")
 	run("node", "rm", "cat", "--yes").Expect(t, cmdutil.ExitOK, "deleted cat", "from the flags of dan")
-	if last := localnode.At(dan.Dir).Last; cmdutil.Exists(cat.Dir) || flagWords(last.Flags) != "--peer eve" || len(last.Labels) > 0 {
+	if last := localnode.At(dan.Dir).Last; target.Exists(cat.Dir) || flagWords(last.Flags) != "--peer eve" || len(last.Labels) > 0 {
 		t.Errorf("cat has left %v, and dan remembers %+v", namesIn(cat.Dir), last)
 	}
 	if text := testfile.Text(t, book); strings.Contains(text, "CAT") || !strings.Contains(text, "EVE") {
@@ -129,7 +130,7 @@ func TestRemoveKeepsLinkedWalletAndThatOfAnotherNetwork(t *testing.T) {
 		t.Skip(err) // Windows needs a privilege
 	}
 	run("node", "rm", "cat", "--yes").Expect(t, cmdutil.ExitOK, "kept, because it is a link")
-	if !cmdutil.Exists(cat.Wallet) {
+	if !target.Exists(cat.Wallet) {
 		t.Error("the link or the wallet is gone")
 	}
 }

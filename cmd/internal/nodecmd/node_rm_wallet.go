@@ -26,7 +26,7 @@ func announceRemoval(env *cmdutil.Env, n localnode.Node, others, remaining local
 		fmt.Fprintln(env.Err, cmdutil.Printable(fmt.Sprintf(format, args...)))
 	}
 	say("%v is in %s", n, belowHome(n.Dir))
-	if cmdutil.Exists(filepath.Join(n.Dir, datadir.ValidatorKey)) {
+	if target.Exists(filepath.Join(n.Dir, datadir.ValidatorKey)) {
 		say("  its validator's key will be deleted, and cannot be restored")
 	}
 	w, err := wallet.Open(n.Wallet)

@@ -16,6 +16,7 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/neighbourhood"
+	"cairn/cmd/internal/target"
 	"cairn/internal/datadir"
 	"cairn/internal/neighbour"
 	"cairn/internal/testenv"
@@ -48,7 +49,7 @@ var soloSettings = [][2]string{
 
 func TestSettingsRelateNodesAsInTheTable(t *testing.T) {
 	testenv.SkipIfShort(t)
-	path := cmdutil.AbsolutePath("testdata/roles.txt")
+	path := target.AbsolutePath("testdata/roles.txt")
 	var got strings.Builder
 	got.WriteString(rolesHeading)
 	for _, setting := range soloSettings {
@@ -68,7 +69,7 @@ func startSolo(t *testing.T, source, flag, value string) (relation, args string)
 	cmdtest.InEmptyHome(t)
 	home := stoppedNode(t, ".cairn/regtest", chain.Regtest(), localnode.Start{})
 	writeOldRecord(t, home.Dir, `"peer": ["all"]`, 32421)
-	dir := cmdutil.AbsolutePath(".cairn/nodes/solo")
+	dir := target.AbsolutePath(".cairn/nodes/solo")
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		t.Fatal(err)
 	}
@@ -79,7 +80,7 @@ func startSolo(t *testing.T, source, flag, value string) (relation, args string)
 	case "variable":
 		t.Setenv(cmdutil.EnvName(flag), value)
 	case "file":
-		testfile.Write(t, filepath.Join(dir, cmdutil.ConfigFile), fmt.Sprintf("%s = %q", flag, value))
+		testfile.Write(t, filepath.Join(dir, datadir.Config), fmt.Sprintf("%s = %q", flag, value))
 	}
 	if source == "0.8.0" {
 		stoppedNode(t, dir, chain.Regtest(), localnode.Start{})

@@ -33,13 +33,13 @@ func (s *nodeSelection) nodes(env *cmdutil.Env, names []string) (nodes localnode
 		}
 		return onTypedNetwork(env, localnode.List())
 	case len(names) == 0:
-		n, err := env.Node()
+		n, err := env.Target().Node()
 		if err == nil && n.IsNew() && !n.IsRunning() {
 			err = fmt.Errorf("no node has run in %s: `cairn node list` shows your nodes", n.Dir)
 		}
 		return localnode.Nodes{n}, err
 	}
-	return findAll(env, names, env.FindNode)
+	return findAll(env, names, env.Target().Find)
 }
 
 // toDelete is like nodes for a command that deletes, and so must not guess. An empty flag selects no node, and the
@@ -74,9 +74,9 @@ func isHome(name string) bool { return strings.EqualFold(name, localnode.Home) }
 func findToDelete(env *cmdutil.Env, name string) (localnode.Node, error) {
 	limit := scopeOf(env).withoutGuess()
 	if !isHome(name) || limit == nil {
-		return env.FindNode(name)
+		return env.Target().Find(name)
 	}
-	n, err := env.Nodes().Where(limit.contains).Find(name)
+	n, err := env.Target().Nodes().Where(limit.contains).Find(name)
 	if errors.Is(err, localnode.ErrUnknown) {
 		err = fmt.Errorf("nothing was deleted, because %s, and you have no home there: `cairn node list` shows your nodes", limit.reason)
 	}
@@ -116,7 +116,7 @@ func onTypedNetwork(env *cmdutil.Env, nodes localnode.Nodes) (localnode.Nodes, e
 	if !hasTypedNetwork(env) {
 		return nodes, nil
 	}
-	p, err := env.NamedNetwork()
+	p, err := env.Target().NamedNetwork()
 	if err != nil {
 		return nil, err
 	}

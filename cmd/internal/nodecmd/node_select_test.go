@@ -10,6 +10,7 @@ import (
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
+	"cairn/cmd/internal/target"
 	"cairn/dirlock"
 	"cairn/internal/datadir"
 	"cairn/internal/testenv"
@@ -19,7 +20,7 @@ import (
 // stoppedNode leaves the files of a node that has run in a folder below the current one. Its chain cannot be opened.
 func stoppedNode(t *testing.T, folder string, p *chain.Params, last localnode.Start) localnode.Node {
 	t.Helper()
-	dir := cmdutil.AbsolutePath(folder)
+	dir := target.AbsolutePath(folder)
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		t.Fatal(err)
 	}

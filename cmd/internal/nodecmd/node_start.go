@@ -62,7 +62,7 @@ func selectNodeToStart(cmd *cobra.Command, args []string) error {
 	if err := checkOneSelection(env, args[0]); err != nil {
 		return err
 	}
-	n, err := env.FindNode(args[0])
+	n, err := env.Target().Find(args[0])
 	switch {
 	case isHome(args[0]) && (err != nil || env.Target().HasTypedNetwork()):
 		n.Dir, err = "", nil // the usual directory of the selected network
@@ -142,7 +142,7 @@ func (o *startOptions) prepare(env *cmdutil.Env, names []string) (r startRequest
 	settings := env.Settings()
 	r = startRequest{env: env, given: given, name: settings.Value("name"), password: settings.Value("rpc-password")}
 	warnOfOtherNetwork(env, names)
-	n, err = env.Node()
+	n, err = env.Target().Node()
 	if err := cmp.Or(err, refuseLabNode(n, "start")); err != nil {
 		return r, n, err
 	}
@@ -151,7 +151,7 @@ func (o *startOptions) prepare(env *cmdutil.Env, names []string) (r startRequest
 
 // withStartLock calls start with the command's node. Other starts wait until it returns, so it must not ask the user.
 func withStartLock(env *cmdutil.Env, start func(localnode.Node) error) error {
-	before, err := env.Node()
+	before, err := env.Target().Node()
 	if err != nil {
 		return err
 	}
@@ -161,7 +161,7 @@ func withStartLock(env *cmdutil.Env, start func(localnode.Node) error) error {
 	if lock, err := localnode.LockStarts(env.Context()); err == nil { // without it, the directory still admits only one node
 		defer lock.Close()
 	}
-	n, err := env.Node() // another start may have changed it
+	n, err := env.Target().Node() // another start may have changed it
 	if err := cmp.Or(env.Context().Err(), err); err != nil {
 		return err
 	}
@@ -174,13 +174,13 @@ func warnOfOtherNetwork(env *cmdutil.Env, names []string) {
 	if len(names) == 0 || !env.Target().Network.IsSet() {
 		return
 	}
-	n, noNode := env.Node()
-	selected, noNetwork := env.NamedNetwork()
+	n, noNode := env.Target().Node()
+	selected, noNetwork := env.Target().NamedNetwork()
 	if noNode != nil || noNetwork != nil || n.Params == nil || n.IsOn(selected) {
 		return
 	}
 	fmt.Fprintln(env.Err, cmdutil.Printable(fmt.Sprintf("warning: %v is a node of %s, not of %s: for a new node, choose a free name, "+
-		"as in `cairn node start %s --network %[3]s`", n, n.Params.Name, selected.Name, freeName(env.Nodes(), n.Name))))
+		"as in `cairn node start %s --network %[3]s`", n, n.Params.Name, selected.Name, freeName(env.Target().Nodes(), n.Name))))
 }
 
 // awaitPeers waits until a node is connected to each of its peers, or knows why not.
@@ -190,7 +190,7 @@ func awaitPeers(env *cmdutil.Env, n localnode.Node) (tried []triedPeer) {
 		return nil
 	}
 	names := map[string]string{}
-	for _, other := range env.Nodes() {
+	for _, other := range env.Target().Nodes() {
 		if addr, err := other.PeerAddress(); err == nil {
 			names[addr] = other.Name
 		}

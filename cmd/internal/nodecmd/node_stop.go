@@ -16,6 +16,7 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/target"
+	"cairn/internal/datadir"
 )
 
 type stopOptions struct{ nodeSelection }
@@ -69,7 +70,7 @@ func (o *stopOptions) run(env *cmdutil.Env, names []string) error {
 		for i, n := range nodes {
 			fmt.Fprintln(out, n, lines[i])
 		}
-		if l, err := env.OpenLab(); err == nil && o.all {
+		if l, err := env.Target().OpenLab(); err == nil && o.all {
 			fmt.Fprintf(out, "the lab keeps running: `%s` stops it\n", "cairn lab down"+cmdutil.LabFlag(l.Dir))
 		}
 	})
@@ -88,7 +89,7 @@ func warnOfOtherComputers(env *cmdutil.Env, nodes localnode.Nodes) {
 
 // checkCookie returns an error if the node runs as another user, so that this one cannot log in.
 func checkCookie(n localnode.Node) error {
-	if _, err := os.ReadFile(filepath.Join(n.Dir, cmdutil.CookieFile)); errors.Is(err, fs.ErrPermission) {
+	if _, err := os.ReadFile(filepath.Join(n.Dir, datadir.Cookie)); errors.Is(err, fs.ErrPermission) {
 		return fmt.Errorf("another user, such as root, has started %v: stop it as that user: %w", n, err)
 	}
 	return nil

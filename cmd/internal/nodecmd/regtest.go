@@ -20,6 +20,7 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/configfile"
 	"cairn/cmd/internal/target"
+	"cairn/internal/datadir"
 	"cairn/regtest"
 	"cairn/rpc"
 	"cairn/wallet"
@@ -69,7 +70,7 @@ func (o *regtestOptions) addRPCFlags(cmd *cobra.Command) {
 // config returns the node's configuration, without a logger.
 func (o *regtestOptions) config(env *cmdutil.Env) (cfg regtest.Config, err error) {
 	cfg = regtest.Config{
-		Version: env.Version, Dir: env.DataDirOnCommandLine(), AutoMine: o.auto.depth, BlockTime: o.auto.interval,
+		Version: env.Version, Dir: env.Target().TypedDir(), AutoMine: o.auto.depth, BlockTime: o.auto.interval,
 		User: o.rpcUser, Password: o.rpcPassword,
 	}
 	if cfg.User != "" && cfg.Password == "" {
@@ -122,7 +123,7 @@ func (o *regtestOptions) run(env *cmdutil.Env, args []string) error {
 }
 
 func useRegtest(env *cmdutil.Env, n *regtest.Node, args []string) error {
-	cookie := filepath.Join(n.Dir(), cmdutil.CookieFile)
+	cookie := filepath.Join(n.Dir(), datadir.Cookie)
 	password, err := os.ReadFile(cookie)
 	if err != nil {
 		return err
@@ -130,7 +131,7 @@ func useRegtest(env *cmdutil.Env, n *regtest.Node, args []string) error {
 	addr := target.ConnectableAddress(n.Addr())
 	ready := readyNode{
 		Network: "regtest", URL: fmt.Sprintf("http://%s@%s/", password, addr), RPC: addr, Cookie: cookie,
-		Dir: n.Dir(), Wallet: filepath.Join(n.Dir(), cmdutil.WalletFile),
+		Dir: n.Dir(), Wallet: filepath.Join(n.Dir(), datadir.Wallet),
 		Mnemonic: wallet.PrefundedMnemonic, Peer: n.Peer(), PID: os.Getpid(),
 	}
 	if env.JSON {

@@ -15,6 +15,7 @@ import (
 
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/internal/datadir"
 	"cairn/internal/testfile"
 )
 
@@ -52,7 +53,7 @@ func TestSuggestedCommandsQuotePaths(t *testing.T) {
 		t.Fatal(err)
 	}
 	var ready bytes.Buffer
-	cookie := filepath.Join(dir, cmdutil.CookieFile)
+	cookie := filepath.Join(dir, datadir.Cookie)
 	testfile.Write(t, cookie, "name:word")
 	if err := (&readyNode{Dir: dir, Cookie: cookie}).printConnectionInfo(&ready); err != nil {
 		t.Fatal(err)

@@ -11,6 +11,7 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/noderun"
+	"cairn/cmd/internal/target"
 	"cairn/internal/datadir"
 )
 
@@ -51,13 +52,13 @@ func (r resolver) resolve() (s noderun.Setup, err error) {
 func (r resolver) resolveNode() (s noderun.Setup, err error) {
 	s = noderun.Setup{
 		InLab: r.inLab, Version: r.env.Version, NewWallet: r.flags.newWallet,
-		History: r.flags.record, GivenFiles: append(r.env.GivenFiles(), r.flags.record),
+		History: r.flags.record, GivenFiles: append(r.env.Target().GivenFiles(), r.flags.record),
 		Cache: cmp.Or(int64(r.flags.dbCache)<<20, -1),
 	}
-	if s.Params, err = r.env.Params(); err != nil {
+	if s.Params, err = r.env.Target().Params(); err != nil {
 		return s, err
 	}
-	if s.Dir, err = r.env.DataDir(); err != nil {
+	if s.Dir, err = r.env.Target().Dir(); err != nil {
 		return s, err
 	}
 	if s.Wallet, err = r.env.Target().WalletPath(); err != nil {
@@ -75,7 +76,7 @@ func (r resolver) recordOf(s noderun.Setup) localnode.Start {
 	record := localnode.Start{
 		Complete: true, Password: r.env.IsGiven("rpc-password") && f.rpcPassword != "",
 		Role: localnode.RoleOf(r.env.Settings()), Rules: r.rulesSource(s), Name: f.name,
-		Wallet: cmdutil.AbsolutePath(s.Wallet), Labels: absoluteLabels(r.presentLabels(s.Before)),
+		Wallet: target.AbsolutePath(s.Wallet), Labels: absoluteLabels(r.presentLabels(s.Before)),
 		Background: f.background, Reserved: f.background || s.Before.Last.Reserved,
 		Dir: s.Before.Dir, Computer: localnode.ThisComputer(),
 	}
@@ -130,12 +131,9 @@ func (r resolver) othersOf(s noderun.Setup) localnode.Nodes {
 	if r.inLab { // a lab gives its nodes only addresses
 		return nil
 	}
-	return r.env.Nodes().On(s.Params).Except(s.Dir)
+	return r.env.Target().Nodes().On(s.Params).Except(s.Dir)
 }
 
 // public reports whether a network is meant for the internet. On other networks, nodes by default listen only on
 // loopback, and do not search for peers.
 func public(p *chain.Params) bool { return p.Name == "main" || p.Name == "test" }
-
-// forTesting is [localnode.IsForTesting].
-func forTesting(p *chain.Params) bool { return localnode.IsForTesting(p) }

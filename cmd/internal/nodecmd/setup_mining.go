@@ -13,6 +13,8 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/noderun"
+	"cairn/cmd/internal/target"
+	"cairn/internal/datadir"
 	"cairn/wallet"
 )
 
@@ -40,7 +42,7 @@ func (r resolver) resolveMining(s noderun.Setup) (m noderun.Mining, err error) {
 const gentleRate = "1M"
 
 func defaultHashrate(p *chain.Params) string {
-	if p.Name == cmdutil.DefaultNetwork || localnode.IsNamedNetwork(p) {
+	if p.Name == target.DefaultNetwork || localnode.IsNamedNetwork(p) {
 		return gentleRate
 	}
 	return "0"
@@ -88,7 +90,7 @@ func checkWallet(path string, p *chain.Params) error {
 // existingWallet returns path, unless that is missing and the data directory has a wallet. The rewards would otherwise
 // go to a public key.
 func existingWallet(path, dataDir string, log *slog.Logger) string {
-	usual := filepath.Join(dataDir, cmdutil.WalletFile)
+	usual := filepath.Join(dataDir, datadir.Wallet)
 	_, noUsual := os.Stat(usual)
 	if _, err := os.Stat(path); err == nil || noUsual != nil {
 		return path

@@ -12,6 +12,7 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/noderun"
+	"cairn/cmd/internal/target"
 )
 
 // presentPeers returns the addresses and names of the node's peers, with the inviter.
@@ -34,7 +35,7 @@ func (r resolver) isDeletedNode(peer string) bool {
 	if !localnode.IsName(peer) {
 		return false
 	}
-	_, err := r.env.FindOnNetwork(peer)
+	_, err := r.env.Target().FindOnNetwork(peer)
 	return errors.Is(err, localnode.ErrUnknown)
 }
 
@@ -43,7 +44,7 @@ func (r resolver) presentLabels(before localnode.Node) (labels []string) {
 	accepted := slices.Concat(before.Last.Labels, before.Last.Flags["label"]) // the former lacks those that were gone
 	for _, label := range r.flags.labels {
 		_, path, _ := strings.Cut(label, "=")
-		if r.wasAccepted(accepted, label) && filepath.IsAbs(path) && !cmdutil.Exists(path) {
+		if r.wasAccepted(accepted, label) && filepath.IsAbs(path) && !target.Exists(path) {
 			r.warnOfGone(before, "label", label)
 		} else {
 			labels = append(labels, label)
@@ -90,7 +91,7 @@ func (r resolver) peerAddress(self localnode.Node, peer string) (string, error) 
 	if self.HasName(peer) {
 		return "", fmt.Errorf("%s is this node: name another", peer)
 	}
-	n, err := r.env.FindOnNetwork(peer)
+	n, err := r.env.Target().FindOnNetwork(peer)
 	if other, ok := errors.AsType[*localnode.OtherNetworkError](err); ok {
 		return "", fmt.Errorf("%w: name another peer, or start a new node with --network %s", err, other.Node.Params.Name)
 	}

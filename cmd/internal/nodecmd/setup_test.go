@@ -12,6 +12,7 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/configfile"
 	"cairn/cmd/internal/noderun"
+	"cairn/internal/datadir"
 	"cairn/internal/testfile"
 )
 
@@ -52,8 +53,8 @@ func setupOf(t *testing.T, args ...string) (s noderun.Setup, warnings string, er
 func TestExistingWalletPrefersOwnWalletToPublicKey(t *testing.T) {
 	var out strings.Builder
 	dir, log := t.TempDir(), slog.New(slog.NewTextHandler(&out, nil))
-	named, usual := filepath.Join(dir, "named.json"), filepath.Join(dir, cmdutil.WalletFile)
-	for _, step := range []struct{ created, want string }{{"other.json", named}, {cmdutil.WalletFile, usual}, {"named.json", named}} {
+	named, usual := filepath.Join(dir, "named.json"), filepath.Join(dir, datadir.Wallet)
+	for _, step := range []struct{ created, want string }{{"other.json", named}, {datadir.Wallet, usual}, {"named.json", named}} {
 		out.Reset()
 		testfile.Write(t, filepath.Join(dir, step.created), "{}")
 		if got := existingWallet(named, dir, log); got != step.want || strings.Contains(out.String(), "named.json") != (got == usual) {

@@ -9,6 +9,7 @@ import (
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
+	"cairn/internal/datadir"
 	"cairn/internal/testenv"
 	"cairn/internal/testfile"
 	"cairn/internal/testproc"
@@ -78,9 +79,9 @@ func TestWaitForNameCountsPaymentsToAllReceivingAddresses(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		path = filepath.Join(dir, cmdutil.WalletFile)
+		path = filepath.Join(dir, datadir.Wallet)
 		s.run(0, "", "wallet", "create", "--no-passphrase", "--wallet", path)
-		testfile.Write(t, filepath.Join(dir, cmdutil.HostKeyFile), "")
+		testfile.Write(t, filepath.Join(dir, datadir.HostKey), "")
 		if err := localnode.RecordNetwork(dir, chain.Regtest()); err != nil {
 			t.Fatal(err)
 		}

@@ -73,9 +73,9 @@ func isNewerEvidence(format string) bool {
 
 // networkOf returns the name of the network that the user has selected, or an error if the evidence is about another.
 func networkOf(env *cmdutil.Env, e *finality.Evidence) (string, error) {
-	selected := env.NamedNetwork // not Params: the default data directory may belong to another network of the same name
+	selected := env.Target().NamedNetwork // not Params: the default data directory may belong to another network of the same name
 	if env.Target().DataDir.IsSet() {
-		selected = env.Params
+		selected = env.Target().Params
 	}
 	p, err := selected()
 	if err != nil {

@@ -54,7 +54,7 @@ func (c peerChange) address() (string, error) {
 	if !cmdutil.IsPeerID(c.peer) {
 		return c.peer, nil
 	}
-	for _, n := range c.env.Nodes() {
+	for _, n := range c.env.Target().Nodes() {
 		if n.Last.PeerID == c.peer {
 			return n.PeerAddress()
 		}

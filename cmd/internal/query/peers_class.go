@@ -55,7 +55,7 @@ func sayClass(env *cmdutil.Env, out io.Writer, class classmate.Class) {
 // describeTakenName says how the node is paid while another has its name, and how it gets another one.
 func describeTakenName(env *cmdutil.Env, self *rpc.Classmate) string {
 	text := "another node has this node's name, so classmates can pay you only as " + self.Payee
-	if n, err := env.Node(); err == nil && n.Last.PeerID == self.ID { // otherwise, it runs on another computer
+	if n, err := env.Target().Node(); err == nil && n.Last.PeerID == self.ID { // otherwise, it runs on another computer
 		text += ": " + RenameAdvice(n)
 	}
 	return text

@@ -198,14 +198,14 @@ func readProof(env *cmdutil.Env, from string) (*chain.MerkleProof, error) {
 // It reads them from the file at path or, if path is empty, requests them from the node.
 func headersFor(env *cmdutil.Env, path string) (*chain.Params, io.ReadCloser, error) {
 	if path != "" {
-		p, err := env.Params()
+		p, err := env.Target().Params()
 		if err != nil {
 			return nil, nil, err
 		}
 		f, err := os.Open(path)
 		return p, f, err
 	}
-	node, err := env.Dial()
+	node, err := env.Target().Dial()
 	if err != nil {
 		return nil, nil, err
 	}

@@ -74,7 +74,7 @@ func (o *riskOptions) run(env *cmdutil.Env, args []string) error {
 	if o.delay < 0 {
 		return cmdutil.Usagef("--delay %v: give a time of 0s or more, such as 500ms", o.delay)
 	}
-	network, err := env.Params()
+	network, err := env.Target().Params()
 	if err != nil {
 		return err
 	}

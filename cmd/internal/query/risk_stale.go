@@ -46,7 +46,7 @@ const staleWindow = 1000
 func observed(env *cmdutil.Env) (*staleRate, error) {
 	ctx, cancel := context.WithTimeout(env.Context(), cmdutil.NodeTimeout)
 	defer cancel()
-	node, err := env.Dial()
+	node, err := env.Target().Dial()
 	if err == nil {
 		var s *staleRate
 		if s, err = countStale(ctx, node); err == nil {

@@ -39,7 +39,7 @@ func RPCCommand() *cobra.Command {
 			if err != nil {
 				return cmdutil.Usagef("%w", err)
 			}
-			node, err := env.Dial()
+			node, err := env.Target().Dial()
 			if err != nil {
 				return err
 			}

@@ -120,7 +120,7 @@ func (o *WaitOptions) startWaiter(env *cmdutil.Env) (w *Waiter, down func(), err
 	if w, err = o.NewWaiter(env, "confirmations"); err != nil {
 		return nil, nil, err
 	}
-	w.Dial = env.Dial
+	w.Dial = env.Target().Dial
 	if err := w.CheckFinal(env.Context()); err != nil {
 		return nil, nil, err
 	}
@@ -304,7 +304,7 @@ func (w *Waiter) queryNode(ctx context.Context) (WaitResult, error) {
 	r := w.newWaitResult(k)
 	r.Stall, r.stallAtTimeout = LocalStall(w.env, r.Stall), LocalStall(w.env, r.stallAtTimeout)
 	if w.Final && r.Result == pending && r.FinalityNote != "" {
-		r.FinalityNote += adviseOnValidators(w.env.Nodes(), w.network)
+		r.FinalityNote += adviseOnValidators(w.env.Target().Nodes(), w.network)
 	}
 	return r, nil
 }

@@ -98,7 +98,7 @@ func (o *WaitOptions) readAddress(env *cmdutil.Env, args []string) (r recipient,
 	if o.payments {
 		r.addresses = onlyAddress(r.Address)
 	}
-	node, err := env.Dial()
+	node, err := env.Target().Dial()
 	if err != nil {
 		return r, cmdutil.Unknown(err)
 	}

@@ -13,7 +13,7 @@ import (
 // isPayeeName reports whether an argument of `cairn wait` is a name that `cairn send` can pay. A word that can begin an
 // id is an id.
 func isPayeeName(env *cmdutil.Env, arg string) bool {
-	return !cmdutil.IsID(arg) && env.Nodes().HasPayee(cmdutil.Sanitize(arg))
+	return !cmdutil.IsID(arg) && env.Target().Nodes().HasPayee(cmdutil.Sanitize(arg))
 }
 
 // readName parses the arguments NAME and AMOUNT. The result counts the payments to all receiving addresses of the name.
@@ -24,7 +24,7 @@ func readName(env *cmdutil.Env, args []string) (r recipient, err error) {
 	if r.Request, err = invoice.FromArgs(args); err != nil {
 		return r, err
 	}
-	node, err := env.Dial()
+	node, err := env.Target().Dial()
 	if err != nil {
 		return r, cmdutil.Unknown(err)
 	}
@@ -34,7 +34,7 @@ func readName(env *cmdutil.Env, args []string) (r recipient, err error) {
 	if err != nil {
 		return r, cmdutil.Unknown(err)
 	}
-	nodes := env.Nodes()
+	nodes := env.Target().Nodes()
 	first, err := cmdutil.PayeeAddress(nodes, p, r.Address)
 	if err != nil {
 		return r, cmdutil.Usagef("%w", err)

@@ -9,6 +9,7 @@ import (
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/converge"
+	"cairn/internal/datadir"
 	"cairn/internal/testfile"
 	"cairn/rpc"
 )
@@ -148,7 +149,7 @@ func TestWaitTimesOut(t *testing.T) {
 func TestWaitReportsUnknownIfNodeIsUnreachable(t *testing.T) {
 	f := cmdtest.NewFakeNode(t)
 	f.Run(t, "--rpc", "127.0.0.1:1", "wait", cmdtest.ID("tx").String()).Expect(t, cmdutil.ExitUnknown, "no node answers at 127.0.0.1:1")
-	testfile.Write(t, f.Dir+"/"+cmdutil.CookieFile, "__cookie__:stale")
+	testfile.Write(t, f.Dir+"/"+datadir.Cookie, "__cookie__:stale")
 	f.Run(t, "wait", cmdtest.ID("tx").String()).Expect(t, cmdutil.ExitUnknown, "is not from the node")
 }
 

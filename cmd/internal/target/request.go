@@ -91,6 +91,17 @@ func (r Request) Place() []Setting { return []Setting{r.Network, r.NetworkFile, 
 // Access returns the settings that say how a command uses its node. They are no part of the node's identity.
 func (r Request) Access() []Setting { return []Setting{r.Config, r.RPC, r.Cookie, r.User, r.Wallet} }
 
+// TypedDir returns the value of --data-dir if that flag is on the command line, and otherwise "".
+func (r Request) TypedDir() string {
+	if !r.DataDir.IsTyped() {
+		return ""
+	}
+	return r.DataDir.Value
+}
+
+// GivenFiles returns the files that --config and --network-file name. Either may be "".
+func (r Request) GivenFiles() []string { return []string{r.Config.Value, r.NetworkFile.Value} }
+
 // HasNetwork reports whether the network is not left to the default.
 func (r Request) HasNetwork() bool { return r.Network.IsSet() || r.NetworkFile.IsSet() }
 

@@ -82,7 +82,8 @@ func (o *watchOptions) run(env *cmdutil.Env, args []string) error {
 }
 
 func newNodeSource(env *cmdutil.Env, named []chain.Hash, capacity int) *nodeSource {
-	return &nodeSource{observer: newObserver(named, capacity), dial: env.Dial, env: env, link: func() string { return pageLink(env) }}
+	link := func() string { return pageLink(env) }
+	return &nodeSource{observer: newObserver(named, capacity), dial: env.Target().Dial, env: env, link: link}
 }
 
 // reportNode prints each change of a node, as lines or as JSON.
@@ -94,7 +95,7 @@ func reportNode(env *cmdutil.Env, until condition, named []chain.Hash) error {
 	r := reporter{source: newNodeSource(env, named, capacity), until: until}
 	r.source.textOnly, r.source.payments.onlyNew = true, until.onlyNew
 	var down func()
-	r.updates, down = cmdutil.WaitForEvents(env.Context(), env.Dial)
+	r.updates, down = cmdutil.WaitForEvents(env.Context(), env.Target().Dial)
 	defer down()
 	err := r.run(env.Context(), func(c *change) error {
 		if env.JSON {
@@ -128,7 +129,7 @@ func labToWatch(env *cmdutil.Env) (*lab.Lab, error) {
 		if t.LabInstead(t.RPC) == nil {
 			return nil, nil
 		}
-		node, err := env.Dial()
+		node, err := env.Target().Dial()
 		if err == nil {
 			err = node.Call(env.Context(), "getblockcount", nil)
 		}
@@ -149,7 +150,7 @@ func watchNode(env *cmdutil.Env, s *screen, named []chain.Hash) error {
 	source := newNodeSource(env, named, maxShown)
 	s.source, source.payments.onlyNew = source, s.until.onlyNew
 	var down func()
-	s.updates, down = cmdutil.WaitForEvents(env.Context(), env.Dial)
+	s.updates, down = cmdutil.WaitForEvents(env.Context(), env.Target().Dial)
 	defer down()
 	first, err := s.source.next(env.Context(), choice{})
 	if err != nil {

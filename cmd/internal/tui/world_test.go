@@ -18,6 +18,7 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/labview"
 	"cairn/converge"
+	"cairn/internal/datadir"
 	"cairn/internal/stall"
 	"cairn/internal/verdict"
 	"cairn/lab"
@@ -84,7 +85,7 @@ func (w *world) watch(isLab bool, fakes []*cmdtest.FakeNode) {
 	o := newObserver(nil, maxShown)
 	o.now, o.balances.patience = func() time.Time { return w.now }, pollTimeout
 	if !isLab {
-		client := rpc.Dial(fakes[0].Addr, rpc.Cookie(filepath.Join(fakes[0].Dir, cmdutil.CookieFile)))
+		client := rpc.Dial(fakes[0].Addr, rpc.Cookie(filepath.Join(fakes[0].Dir, datadir.Cookie)))
 		w.source = &nodeSource{observer: o, dial: cmdutil.FixedNode(client), link: func() string { return "" }, env: watchEnv(w.t)}
 		return
 	}

@@ -65,7 +65,7 @@ func adviseOnRestoreFile(env *cmdutil.Env, file string) error {
 			"`cairn wallet restore --mnemonic-file %s%s`", file, quoted, cmdutil.Unless(!target.Exists(own), " --wallet restored.json"))
 	}
 	flags, place := "--wallet "+quoted, "copy it to "+advice.Quote(own)
-	switch p, err := env.Params(); {
+	switch p, err := env.Target().Params(); {
 	case err != nil || p.Name != w.Network():
 		flags, place = flags+" --network "+advice.Quote(w.Network()), "copy it into the folder of a node on "+w.Network()
 	case target.Exists(own):

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/target"
 	"cairn/rpc"
 	"cairn/wallet"
 )
@@ -118,10 +119,10 @@ func (o *createOptions) run(env *cmdutil.Env, words func(*cmdutil.Env) (string, 
 		}
 	}
 	// Check the path before prompting the user. wallet.Create checks it again.
-	if cmdutil.Exists(path) {
+	if target.Exists(path) {
 		return fmt.Errorf("%w: %s; it was not changed: name another file with --wallet", wallet.ErrExists, path)
 	}
-	p, err := env.Params()
+	p, err := env.Target().Params()
 	if err != nil {
 		return err
 	}

@@ -23,7 +23,7 @@ func fundingAdvice(env *cmdutil.Env, w *wallet.Wallet) string {
 	m, err := miningInfo(env)
 	isStopped := errors.Is(err, rpc.ErrNoNode)
 	if isStopped {
-		m.Blocks = env.Nodes().On(p).Height()
+		m.Blocks = env.Target().Nodes().On(p).Height()
 	}
 	switch ended := EndedSubsidy(p, m.Blocks+1); {
 	case err != nil && !isStopped:
@@ -47,7 +47,7 @@ func maturityWords(p *chain.Params) string {
 }
 
 func miningInfo(env *cmdutil.Env) (rpc.MiningInfo, error) {
-	node, err := env.Dial()
+	node, err := env.Target().Dial()
 	if err != nil {
 		return rpc.MiningInfo{}, err
 	}

@@ -29,7 +29,7 @@ func walletListCommand() *cobra.Command {
 		Long: "Lists the wallet files in the data directory and, without --json, in the current folder.\n" +
 			"To use one of them, or any other file, pass --wallet FILE. The default is wallet.json.",
 		RunE: cmdutil.RunE(func(env *cmdutil.Env, _ []string) error {
-			dir, err := env.DataDir()
+			dir, err := env.Target().Dir()
 			if err != nil {
 				return err
 			}

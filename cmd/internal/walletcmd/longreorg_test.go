@@ -15,8 +15,8 @@ import (
 	"cairn/chain"
 	"cairn/chain/chaintest"
 	"cairn/cmd/internal/cmdtest"
-	"cairn/cmd/internal/cmdutil"
 	"cairn/daemon"
+	"cairn/internal/datadir"
 	"cairn/internal/testenv"
 	"cairn/internal/testfile"
 	"cairn/internal/testproc"
@@ -50,9 +50,9 @@ func (u *forkUser) serve(n *network) (addr string) {
 	n.dir = n.TempDir()
 	params, err := json.Marshal(n.p)
 	n.must(err)
-	testfile.Write(n.T, filepath.Join(n.dir, cmdutil.NetworkFile), string(params))
+	testfile.Write(n.T, filepath.Join(n.dir, datadir.Network), string(params))
 	u.startDaemon(n)
-	u.server, err = rpc.Start(rpc.Config{Listen: "127.0.0.1:0", Cookie: filepath.Join(n.dir, cmdutil.CookieFile)}, u.daemon.Backend())
+	u.server, err = rpc.Start(rpc.Config{Listen: "127.0.0.1:0", Cookie: filepath.Join(n.dir, datadir.Cookie)}, u.daemon.Backend())
 	n.must(err)
 	n.Cleanup(func() {
 		ctx, cancel := context.WithTimeout(context.Background(), time.Second)

@@ -25,6 +25,7 @@ import (
 	"cairn/chain/chaintest"
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/internal/datadir"
 	"cairn/internal/testenv"
 	"cairn/internal/testfile"
 	"cairn/internal/testproc"
@@ -62,7 +63,7 @@ func newNetworkWith(t *testing.T, startNode func(*network) (addr string)) *netwo
 		blocks: map[chain.Hash]*chain.Block{}, states: map[chain.Hash]chain.State{p.GenesisID(): p.GenesisState()},
 	}
 	addr := startNode(n)
-	n.node = rpc.Dial(addr, rpc.Cookie(filepath.Join(n.dir, cmdutil.CookieFile)))
+	n.node = rpc.Dial(addr, rpc.Cookie(filepath.Join(n.dir, datadir.Cookie)))
 	forward := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: addr})
 	forward.ErrorLog = log.New(io.Discard, "", 0) // cairn wait ends its event stream abruptly
 	n.proxy = &proxy{node: forward}

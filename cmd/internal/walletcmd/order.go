@@ -61,7 +61,7 @@ func (o *sendOptions) readOrder(s *spender, args []string) (order paymentOrder, 
 // resolveName replaces the name in an order's field Address. The user's own nodes and labels win over classmates.
 func (o *sendOptions) resolveName(s *spender, order *paymentOrder) error {
 	order.name, order.Address = order.Address, ""
-	nodes := s.env.Nodes()
+	nodes := s.env.Target().Nodes()
 	to, err := cmdutil.PayeeAddress(nodes, s.Params, order.name)
 	switch word, isPeer := classmate.CutPrefix(order.name); {
 	case err == nil:

@@ -37,7 +37,7 @@ func adviseOtherClass(env *cmdutil.Env, payee string, failure error) error {
 	word, isPeer := classmate.CutPrefix(cmdutil.Sanitize(payee))
 	knowing := others.Where(func(n localnode.Node) bool { return hasClassmate(env.Context(), n, word) })
 	switch {
-	case len(knowing) > 0 && !isPeer && !env.Nodes().HasPayee(word):
+	case len(knowing) > 0 && !isPeer && !env.Target().Nodes().HasPayee(word):
 		return fmt.Errorf("%q is not an address, nor one of your names; your node %s has a classmate with this name: %s",
 			word, target.Describe(knowing[0]), t.AdviseNode(knowing[0]))
 	case len(others) > 0 && isPeer:

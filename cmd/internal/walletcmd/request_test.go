@@ -9,6 +9,7 @@ import (
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/invoice"
+	"cairn/internal/datadir"
 	"cairn/internal/testfile"
 	"cairn/rpc"
 	"cairn/wallet"
@@ -33,7 +34,7 @@ func TestSendPaysPaymentRequestURI(t *testing.T) {
 // Every request has a new address, and its QR code fits into 80 columns.
 func TestPaymentRequestPrintsQRCode(t *testing.T) {
 	dir := t.TempDir()
-	w, err := wallet.Create(filepath.Join(dir, cmdutil.WalletFile), "dev", wallet.PrefundedMnemonic, "", wallet.Options{NoPassphrase: true})
+	w, err := wallet.Create(filepath.Join(dir, datadir.Wallet), "dev", wallet.PrefundedMnemonic, "", wallet.Options{NoPassphrase: true})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -69,11 +70,11 @@ func TestWalletListPrintsWalletsInDataDir(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	testfile.Write(t, filepath.Join(dir, cmdutil.PeersFile), `{"peers": []}`)
-	text := testfile.Read(t, dir, cmdutil.WalletFile)
+	testfile.Write(t, filepath.Join(dir, datadir.Peers), `{"peers": []}`)
+	text := testfile.Read(t, dir, datadir.Wallet)
 	testfile.Write(t, filepath.Join(dir, "torn.json"), string(text[:len(text)/2]))
 	s := list()
 	s.Expect(t, cmdutil.ExitOK, "savings.json", "keys unencrypted", "torn.json", "wallet file damaged")
 	cmdtest.Run(t, "wallet", "address", "--wallet", "savings.json", "--data-dir", dir).Expect(t, cmdutil.ExitOK, "dcrn1")
-	s.ExpectAbsent(t, cmdutil.PeersFile)
+	s.ExpectAbsent(t, datadir.Peers)
 }

@@ -29,7 +29,7 @@ func (s *spender) fetchRoster() (roster, error) {
 		err = errors.New("your node's version does not know the addresses of classmates: `cairn node restart` starts this version")
 	}
 	slices.SortFunc(class, func(a, b rpc.Classmate) int { return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.ID, b.ID)) })
-	return roster{class, s.Params, s.env.Nodes()}, err
+	return roster{class, s.Params, s.env.Target().Nodes()}, err
 }
 
 func hasOffer(n rpc.Classmate) bool { return n.Address != "" }

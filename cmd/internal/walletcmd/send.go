@@ -104,11 +104,11 @@ func (o *sendOptions) run(env *cmdutil.Env, args []string) error {
 // preferPayeesNetwork replaces the error for a missing wallet or node if the payee is the user's node on another
 // network, because only the advice for that network lets the payment succeed.
 func preferPayeesNetwork(env *cmdutil.Env, payee string, failure error) error {
-	p, err := env.Params()
+	p, err := env.Target().Params()
 	if err != nil || !errors.Is(failure, wallet.ErrMissing) && !errors.Is(failure, rpc.ErrNoNode) {
 		return failure
 	}
-	_, err = cmdutil.PayeeAddress(env.Nodes(), p, payee)
+	_, err = cmdutil.PayeeAddress(env.Target().Nodes(), p, payee)
 	if _, isElsewhere := errors.AsType[*localnode.OtherNetworkError](err); isElsewhere {
 		return err
 	}

@@ -22,7 +22,7 @@ func (s *Selection) openView(env *cmdutil.Env, gap uint32) (*walletview.View, er
 // loadView requests the wallet's coins from the node, and warns if the node may lack some. For gap, see
 // walletview.Options.
 func loadView(env *cmdutil.Env, w *wallet.Wallet, gap uint32) (*walletview.View, error) {
-	node, err := env.Dial()
+	node, err := env.Target().Dial()
 	if err != nil {
 		return nil, err
 	}

@@ -71,7 +71,7 @@ func adviseOnMissingWallet(t target.Target, path string, err error) error {
 
 // Params returns the network to which a wallet belongs. It does not query a node.
 func Params(env *cmdutil.Env, w *wallet.Wallet) (*chain.Params, error) {
-	p, err := env.Params()
+	p, err := env.Target().Params()
 	if err != nil {
 		return nil, err
 	}
