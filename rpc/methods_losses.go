@@ -121,7 +121,8 @@ func (t *Tx) payeeOf(o Output) string {
 	return partyName(cmp.Or(o.Label, t.NodeNames[address], t.PeerNames[address], t.TracedNames[address]), address)
 }
 
-// addPayment adds what the payees of an excluded payment have lost: all that it pays them, unless its rival pays them.
+// addPayment adds the losses from an excluded payment t. A payee has lost all that t pays them, unless the rival pays
+// them too.
 func (l *Losses) addPayment(t, rival *Tx) {
 	transfer := t.FullTransfer()
 	lost := slices.DeleteFunc(slices.Clone(transfer.To), func(name string) bool {
@@ -156,7 +157,8 @@ func (l *Losses) loser(name string) *Loser {
 	return &l.Losers[i]
 }
 
-// addRewards adds the outputs of abandoned coinbases. The miners that have lost no payment follow the payees.
+// addRewards adds the outputs of abandoned coinbases. Miners that are not in the list yet are appended after the
+// payees.
 func (l *Losses) addRewards(coinbases []*Tx) {
 	sums := map[string]Amount{}
 	for _, t := range coinbases {
@@ -177,8 +179,8 @@ func (l *Losses) addRewards(coinbases []*Tx) {
 	slices.SortFunc(l.Losers[payees:], func(a, b Loser) int { return cmp.Or(cmp.Compare(b.Rewards, a.Rewards), cmp.Compare(a.Name, b.Name)) })
 }
 
-// describeLosses returns a sentence such as "ben lost a payment of 9 CRN and 100 CRN in rewards." Of many losers, it
-// sums up the last ones.
+// describeLosses returns a sentence such as "ben lost a payment of 9 CRN and 100 CRN in rewards." If there are many
+// losers, it names the first ones, and sums up the rest.
 func describeLosses(losers []Loser) string {
 	if len(losers) == 0 {
 		return ""

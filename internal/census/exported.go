@@ -35,7 +35,7 @@ type LocalNode struct {
 	SharedHeight func(height uint64, at func(height uint64) (chain.Hash, error)) uint64
 }
 
-// ListOf converts nodes, by their ids. name is as for Save.
+// ListOf converts LocalNodes to a list of folders. name converts a peer id to its text form.
 func ListOf(nodes map[node.Peer]LocalNode, name func(node.Peer) string) *neighbour.List {
 	var folders []neighbour.Folder
 	for id, first := range nodes {

@@ -60,8 +60,8 @@ func Clean() {
 	}
 }
 
-// FreePort draws from a range below the ports of labs, and below those that operating systems assign. It reserves a
-// port by listening on another one, portCount lower, which the tests in all other processes would need too.
+// FreePort draws from a range below the ports of labs, and below those that operating systems assign. To reserve a
+// port, it listens on the port that is portCount lower. Tests in other processes then cannot reserve the same port.
 const firstPort, portCount = 6000, 4000
 
 // reservations keeps those listeners from being closed by the garbage collector.

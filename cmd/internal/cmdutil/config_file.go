@@ -14,7 +14,8 @@ import (
 	"cairn/internal/datadir"
 )
 
-// OwnConfigError is an error in the config file of a data directory, which a command reads without being told to.
+// OwnConfigError is an error in the config file of a data directory, as opposed to a file that the user has named with
+// --config.
 type OwnConfigError struct{ Err error }
 
 func (e *OwnConfigError) Error() string { return e.Err.Error() }

@@ -47,8 +47,8 @@ func (f *File) flatten(table map[string]any, section string) {
 	}
 }
 
-// Value returns the value of a key, or nil if the file does not set it. A section is no value: `cairn send` has a flag
-// named wait, and [wait] is the section of `cairn wait`.
+// Value returns the value of a key, or nil if the file does not set it. It returns nil for a section, because a section
+// can have the name of a flag: `cairn send` has a flag named wait, and [wait] is the section of `cairn wait`.
 func (f *File) Value(key string) any {
 	if _, isSection := f.values[key].(map[string]any); isSection {
 		return nil

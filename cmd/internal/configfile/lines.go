@@ -85,7 +85,8 @@ func (f *File) definitionOf(key string) (found definition) {
 	return found
 }
 
-// conflictOn returns the definition on a line, and an earlier one that excludes it. The decoder reports only the later.
+// conflictOn returns the definition on a line, and the earlier definition with which it conflicts. The decoder's error
+// names only the later line.
 func (f *File) conflictOn(line int) (first, second definition, isConflict bool) {
 	i, isDefinition := slices.BinarySearchFunc(f.definitions, line, func(d definition, line int) int { return f.line(d) - line })
 	if !isDefinition {

@@ -75,9 +75,9 @@ func flagCost(f *pflag.Flag, w word) (cost int, isName bool) {
 		return 1, true
 	case isAmong(w.name, flagAlsoCalled[f.Name]):
 		return costSynonym, true
-	case w.name+"-file" == f.Name: // the value is a secret, and no file
+	case w.name+"-file" == f.Name: // the user has typed the secret itself, not the name of its file
 		return 0, false
-	case w.name == "fee": // the value is an amount, and no rate
+	case w.name == "fee": // the user has typed an amount, not a rate
 		return 0, false
 	case len(w.name) == 1:
 		return costTypo + 2, strings.HasPrefix(f.Name, w.name) && !cmdutil.IsPath(f)
@@ -87,7 +87,7 @@ func flagCost(f *pflag.Flag, w word) (cost int, isName bool) {
 	return typoCost(w.name, f.Name)
 }
 
-// readValue returns the readings in which a word is a certain flag. The flag's value may be the next word.
+// readValue returns the readings in which the word w is the flag f. The flag's value may be the next word.
 func (s search) readValue(r reading, f *pflag.Flag, w word) (next []reading) {
 	name := "--" + f.Name
 	switch {
@@ -111,7 +111,7 @@ func (s search) readValue(r reading, f *pflag.Flag, w word) (next []reading) {
 	return next
 }
 
-// readSwitch is like readValue for a flag that needs no value, as in --mine=yes or --mine false.
+// readSwitch returns the readings in which the word w is a boolean flag, which may have a value, as in --mine=yes.
 func readSwitch(r reading, name string, w word) (next []reading) {
 	value, cost := w.value, 0
 	if !w.hasValue {

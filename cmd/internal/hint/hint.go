@@ -25,7 +25,7 @@ const (
 	costRespelt      = 3 // an argument or a value is corrected
 )
 
-// The doubt that a reading deserves, whatever the user has typed. It counts like a cost.
+// Doubts are added to the cost of a reading for its own flaws, even if the user has typed it that way.
 const (
 	doubtMissing = 5 // the suggestion has a placeholder
 	doubtMisfit  = 8 // an argument or a value is of the wrong kind
@@ -35,7 +35,7 @@ const (
 // Limits of a search.
 const (
 	maxWords       = 32 // longer lines come from scripts
-	maxReadings    = 40 // for each word, and to be parsed in the end
+	maxReadings    = 40 // kept after each word, and parsed at the end
 	maxSuggestions = 3
 )
 
@@ -76,15 +76,15 @@ func For(env *cmdutil.Env, newTree func() *cobra.Command, args []string) string 
 	return helpOn(matches, typed)
 }
 
-// preferTyped makes other commands less likely than one that the user has spelt correctly. If its line is valid, and
-// has failed later, no other command is a candidate.
+// preferTyped adds a cost to the matches of other commands than the one that the user has typed. If the typed line is
+// valid, and the command has failed while it ran, preferTyped drops those matches.
 func preferTyped(matches []match, typed *cobra.Command, isValid bool) (kept []match) {
 	for _, m := range matches {
 		switch {
 		case key(m.cmd) == key(typed), typed.HasSubCommands():
 			kept = append(kept, m)
 		case isValid, !m.isNamed:
-		case isInGroup(m.cmd) && m.cmd.Name() == typed.Name(): // the user has chosen the group
+		case isInGroup(m.cmd) && m.cmd.Name() == typed.Name(): // same name in another group, but the user has typed the group
 		default:
 			m.cost += costOtherCommand
 			kept = append(kept, m)

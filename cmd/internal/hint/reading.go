@@ -90,7 +90,7 @@ func (r reading) String() string {
 	return strings.Join(commands, " and then ")
 }
 
-// read returns the cheapest readings of the words that a match leaves.
+// read returns the cheapest readings of the words that remain after a match.
 func (s search) read(m match) (readings []reading) {
 	for open := []reading{{match: m}}; len(open) > 0; {
 		var longer []reading
@@ -146,8 +146,8 @@ func (s search) readWord(r reading) []reading {
 	return next
 }
 
-// ignore returns the reading without a word that makes no sense, if that can do no harm. A flag that the command has is
-// kept, because it may select the node.
+// ignore returns the reading that drops an unknown word, but only for a command that changes nothing. It never drops a
+// flag that the command has, because that flag may select the node.
 func (s search) ignore(r reading, w word) (next []reading) {
 	if !r.isNamed || !slices.Contains(harmless, key(r.cmd)) || w.isDoubtful && !w.isFlag || w.isFlag && r.cmd.Flag(w.name) != nil {
 		return nil
@@ -163,7 +163,8 @@ func (s search) ignore(r reading, w word) (next []reading) {
 	return append(next, r.plus(1))
 }
 
-// readName returns the readings in which a word is the value of a flag that the user has left out.
+// readName returns the readings in which a word is the value of a flag that the user has left out. For example, `cairn
+// status ben` lacks --node.
 func (s search) readName(r reading, text string) (next []reading) {
 	add := func(flag, value string, cost int) {
 		if !r.has(flag) {

@@ -12,8 +12,8 @@ import (
 	"cairn/spelling"
 )
 
-// A kind says which words make sense as an argument or a value. It must accept all that the command does, because the
-// line would otherwise get a hint when it fails for another reason.
+// A kind says which words make sense as an argument or a value. It must accept every word that the command accepts.
+// Otherwise, a correct line would get a hint when it fails for another reason.
 type kind int
 
 const (
@@ -37,7 +37,7 @@ type signature struct {
 	isRepeatable  bool   // whether it takes one node, so that it must run again for another
 	deletes       bool   // whether it deletes its arguments, so that no similar name may be suggested
 	runsProgram   bool   // whether its arguments are another program's command line
-	argumentFlags string // what other programs call the flags that have these arguments as values
+	argumentFlags string // flags with which other programs take these arguments
 	needlessFlags string // flags of other programs that ask for what the command does anyway
 	numberFlag    string // the flag that a stray number probably belongs to
 }
@@ -76,7 +76,7 @@ func (s search) spellArgs(r reading, kinds []kind) []reading {
 	return variants
 }
 
-// withStop lets a command that deletes begin with the stop of its nodes, because it refuses running ones.
+// withStop puts `cairn node stop` before a command that deletes, because such a command refuses running nodes.
 func (s search) withStop(r reading) reading {
 	hasOtherFlags := slices.ContainsFunc(r.flags, func(flag string) bool { return !isAmong(flag, "--yes --all") })
 	if !signatures[key(r.cmd)].deletes || groupOf(r.cmd) != "node" || hasOtherFlags || r.missing != nil {
@@ -103,7 +103,8 @@ type variant struct {
 	isMisfit bool
 }
 
-// spellings returns a word, and if it is not of a kind, the most similar one that is.
+// spellings returns the word as it was typed. If the word is not of the kind k, it also returns the most similar word
+// that is.
 func (s search) spellings(r reading, k kind, word string) []variant {
 	h := s.home
 	if h.accepts(k, word) {

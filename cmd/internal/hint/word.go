@@ -15,7 +15,8 @@ type word struct {
 	value    string // what follows =
 	hasValue bool
 	isFlag   bool // whether it begins with a dash, and is no number
-	// isDoubtful is set if the word stands where a command would. It is then an argument only if it names something.
+	// isDoubtful is set if the word is in the place of a command. It is then read as an argument only if it is a node,
+	// a network or a number.
 	isDoubtful bool
 }
 

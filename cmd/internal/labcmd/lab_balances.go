@@ -10,7 +10,7 @@ import (
 	"cairn/wallet"
 )
 
-// balanceTimeout is the time for reading all balances. A node that needs longer has an unknown one.
+// balanceTimeout limits the time for reading all balances. If a node needs longer, its balance is unknown.
 const balanceTimeout = 10 * time.Second
 
 // addBalances sets the balance of each node that answers and has a wallet, as that node sees it. The nodes must be the

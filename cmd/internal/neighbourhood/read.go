@@ -112,7 +112,8 @@ func (v viewpoint) meansSelf(peer string) bool {
 	return ambiguous == nil
 }
 
-// mayBeOfAnotherTest reports whether a folder has its own --data-dir, and it or this node's may be a test's copy.
+// mayBeOfAnotherTest reports whether a folder may belong to another run of a test: it is in a --data-dir, and either it
+// or this node's --data-dir has a copy.
 func (v viewpoint) mayBeOfAnotherTest(n localnode.Node) bool {
 	if n.Kind != localnode.Elsewhere {
 		return false
@@ -124,7 +125,7 @@ func (v viewpoint) hasCopy(n localnode.Node) bool {
 	return slices.ContainsFunc(v.nodes, func(other localnode.Node) bool { return other.Last.PeerID == n.Last.PeerID && other.Dir != n.Dir })
 }
 
-// addressBook returns the file with the addresses that a node dials of its own accord.
+// addressBook returns the contents of a node's address book, from which the node dials peers automatically.
 func addressBook(n localnode.Node) []byte {
 	raw, _ := smallfile.Read(filepath.Join(n.Dir, datadir.Peers)) // the node also ignores a book that it cannot read
 	return raw

@@ -39,7 +39,8 @@ func (b *balanceReader) read(ctx context.Context, wallets []noderun.NodeWallet) 
 			return nil, err
 		}
 	}
-	// The first search is the longest. If its caller gives up, the next one must not have to start again.
+	// The first search takes longest. It continues if its caller gives up, so that the next caller need not start
+	// again.
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), balanceTimeout)
 	defer cancel()
 	var usable []*wallet.Wallet

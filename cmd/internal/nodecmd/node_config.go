@@ -17,7 +17,8 @@ func configureToList(cmd *cobra.Command, _ []string) error {
 	return warnOfOwnConfig(cmdutil.NewEnv(cmd), cmdutil.Configure(cmd))
 }
 
-// configureToStop configures `cairn node stop`. Unless the command line says which nodes it means, the file may do so.
+// configureToStop configures `cairn node stop`. It tolerates a mistake in the node's own file only if the command line
+// selects the nodes, because the file may select another network.
 func (o *stopOptions) configureToStop(cmd *cobra.Command, names []string) error {
 	err := cmdutil.Configure(cmd)
 	env := cmdutil.NewEnv(cmd)

@@ -118,7 +118,7 @@ func (o *removal) remove(env *cmdutil.Env, nodes localnode.Nodes, question strin
 
 func addYesFlag(cmd *cobra.Command, yes *bool) {
 	cmd.Flags().BoolVarP(yes, "yes", "y", false, "delete without asking")
-	configfile.CommandLineOnly(cmd, "yes") // as a setting, it is meant for payments
+	configfile.CommandLineOnly(cmd, "yes") // a yes in a variable or a file is meant for payments
 }
 
 // confirmDeletion returns an error unless the user has given --yes, or answers the question with yes.

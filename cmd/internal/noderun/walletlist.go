@@ -12,7 +12,7 @@ import (
 	"cairn/wallet"
 )
 
-// maxWallets limits the wallets whose balances a node reports. The largest lab has as many.
+// maxWallets limits the wallets whose balances a node reports. It equals the number of nodes in the largest lab.
 const maxWallets = 64
 
 // NodeWallet is the wallet of one of the user's nodes.

@@ -73,7 +73,7 @@ func (t Target) FlagsFor(n localnode.Node) string {
 	return NodeFlags(n)
 }
 
-// isSelectedByName reports whether commands accept the name of a node's network for that node.
+// isSelectedByName reports whether --network with the name of a node's network is accepted for that node.
 func isSelectedByName(n localnode.Node) bool {
 	if n.Params == nil {
 		return false

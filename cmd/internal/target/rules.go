@@ -7,9 +7,9 @@ import (
 	"cairn/cmd/internal/localnode"
 )
 
-// rulesOf returns the rules that apply to the node of a data directory, on the network that the user has selected. A
-// name selects only the node, so a node with a chain keeps its copy of the rules. It is an error if the node cannot run
-// on that network.
+// rulesOf returns the rules that apply to the node n in dir, given the network that the user has selected. If the user
+// has selected it by name, a node with a chain keeps its own copy of the rules. rulesOf returns an error if the node
+// cannot run on that network.
 func (t Target) rulesOf(dir string, n localnode.Node, asked *chain.Params) (*chain.Params, error) {
 	held := n.Params
 	if held.GenesisID() != asked.GenesisID() {

@@ -12,24 +12,25 @@ import (
 
 const (
 	maxSides        = 4                      // maximum number of nodes that are asked for balances
-	balancePatience = 150 * time.Millisecond // how long a poll waits for balances; a later poll takes late ones
-	busyBalances    = 5 * time.Second        // on a busy network, how long the same tip keeps its balances
+	balancePatience = 150 * time.Millisecond // how long a poll waits for balances; a later poll shows a late answer
+	busyBalances    = 5 * time.Second        // on a busy network, how long balances are reused while the tip stays
 )
 
-// sideBalances is what one node says about the wallets, for the nodes that agree with it.
+// sideBalances contains the balances that one node has reported. They stand for all nodes that agree with that node.
 type sideBalances struct {
 	Asked int   // index in scene.Nodes
 	Nodes []int // includes Asked
 	*rpc.WalletBalances
 }
 
-// A contact is a node that the screen can ask itself. The zero value stands for any other.
+// A contact is a node that the screen can query directly. It is the zero value for any other node.
 type contact struct {
 	client *rpc.Client
 	status *rpc.Status // nil if the poll has not requested it
 }
 
-// A stamp changes whenever a node's balances may have. A new peer may be a new node of the user, with a new wallet.
+// A stamp is the part of a node's status that changes whenever its balances may have changed. It includes the number of
+// peers, because a new peer may be a new node of the user, with a new wallet.
 type stamp struct {
 	tip   chain.Hash
 	pool  rpc.StatusPool
@@ -39,7 +40,7 @@ type stamp struct {
 func stampOf(s *rpc.Status) stamp { return stamp{s.Tip, s.Pool, s.Peers} }
 
 type balanceAnswer struct {
-	balances *rpc.WalletBalances // nil if the node has not said them
+	balances *rpc.WalletBalances // nil if the node has not reported them
 	stamp    stamp
 	at       time.Time
 }
@@ -56,7 +57,8 @@ type balanceFeeds struct {
 	patience time.Duration
 }
 
-// addBalances asks one node of each side for its balances, and adds the answers to a scene that has its branches.
+// addBalances asks one node of each side for its balances, and adds the answers to a scene. The scene's branches must
+// be set.
 func (f *balanceFeeds) addBalances(ctx context.Context, s *scene, contactOf func(node int) contact) {
 	var sides []sideBalances
 	feeds, started := map[string]*balanceFeed{}, map[*balanceFeed]bool{}
@@ -93,7 +95,7 @@ func (s *scene) agreeingNodes() (groups [][]int) {
 	for _, i := range s.columnOrder() {
 		n := &s.Nodes[i]
 		g := group{s.sideOf(i), n.Branch}
-		if s.Sides != nil { // a lab's next block decides a tie within seconds
+		if s.Sides != nil { // in a lab, ignore ties, because the next block decides them within seconds
 			g.branch = s.lastingBranch(n)
 		}
 		at, exists := places[g]
@@ -109,7 +111,7 @@ func (s *scene) agreeingNodes() (groups [][]int) {
 	return groups
 }
 
-// addSide adds a side to a list, or joins it to one whose node has said the same.
+// addSide adds a side to a list, or merges it into a side with the same tip and balances.
 func addSide(sides []sideBalances, side sideBalances) []sideBalances {
 	i := slices.IndexFunc(sides, func(o sideBalances) bool {
 		return o.Tip == side.Tip && slices.EqualFunc(o.Wallets, side.Wallets, sameBalance)
@@ -128,7 +130,8 @@ func sameBalance(a, b rpc.WalletBalance) bool {
 	return a.Name == b.Name && *a.Balance == *b.Balance
 }
 
-// refresh starts a request, and reports true, unless one is under way or the last answer still holds.
+// refresh starts a request, unless one is in progress or the last answer is still current. It reports whether it has
+// started one.
 func (f *balanceFeed) refresh(ctx context.Context, s *scene, c contact) (started bool) {
 	select {
 	case f.last = <-f.pending:
@@ -158,7 +161,8 @@ func (f *balanceFeed) await(ctx context.Context) {
 	}
 }
 
-// holds reports whether the answer needs no renewal. The mempool of a busy network changes between all polls.
+// holds reports whether the answer is still current. On a busy network, the mempool changes between any two polls, so
+// its changes are ignored for busyBalances.
 func (a balanceAnswer) holds(status *rpc.Status, now time.Time, isBusy bool) bool {
 	if isBusy && a.stamp.tip == status.Tip && now.Sub(a.at) < busyBalances {
 		return true

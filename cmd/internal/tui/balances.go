@@ -91,15 +91,16 @@ func layOutBalances(rows []walletRow, width int) balanceTable {
 	return t
 }
 
-// splitAmount returns a text such as "10,050" and one such as ".5", which is empty for whole coins.
+// splitAmount splits an amount at its decimal point, such as into "10,050" and ".5". The fraction is empty for whole
+// coins.
 func splitAmount(a rpc.Amount) (whole, fraction string) {
 	text := english.Number(a.String())
 	whole, _, _ = strings.Cut(text, ".")
 	return whole, text[len(whole):]
 }
 
-// balanceLines returns the table of balances in at most so many lines, or nil if no node has said any. If it omits
-// wallets, it keeps those that the selected payment concerns, and then those whose totals differ most.
+// balanceLines returns the table of balances in at most height lines, or nil if no node has reported any. If it must
+// omit wallets, it keeps those of the selected payment, and then those whose totals differ most.
 func (s *screen) balanceLines(width, height int) []string {
 	rows := s.now.walletRows()
 	if len(rows) == 0 {
@@ -137,7 +138,7 @@ func (s *screen) notableWallets(rows []walletRow, n int) []walletRow {
 	})
 }
 
-// balanceHeading says whose view each column is.
+// balanceHeading returns the heading, which names the nodes of each column.
 func (s *screen) balanceHeading(t *balanceTable, width int) string {
 	line, sides := left(heading("BALANCES", false), 1+t.name)+"  ", s.now.Balances
 	if len(sides) == 1 {
@@ -175,7 +176,7 @@ func (t *balanceTable) row(r *walletRow, width int) string {
 	return spread([]string{line, warnStyle.paint(roughly(gap) + " CRN apart")}, width)
 }
 
-// balance returns a wallet's total, and as far as they fit the parts of it that cannot be spent yet.
+// balance returns a wallet's total, followed by its immature and unconfirmed parts if they fit.
 func (t *balanceTable) balance(w rpc.WalletBalance, tone style) string {
 	b := w.Balance
 	if b == nil {

@@ -18,9 +18,9 @@ type lossAnswer struct {
 	losses   *rpc.Losses // nil if the node has not named any
 }
 
-// addLosses says who has lost what in the deepest recent reorganisation. It asks again if a further payment turns out
-// to be excluded. A node that lacks the abandoned blocks, or has not left them yet, is asked again after the next
-// block.
+// addLosses adds to the scene who has lost what in the deepest recent reorganisation. It asks the node again if a
+// further payment turns out to be excluded. If the node lacks the abandoned blocks, or has not left them yet, it asks
+// again after the next block.
 func (o *observer) addLosses(ctx context.Context, s *scene) {
 	r := deepestReorg(s)
 	if r == nil {
@@ -44,7 +44,8 @@ func (o *observer) addLosses(ctx context.Context, s *scene) {
 	}
 }
 
-// answers reports whether a request would have the same result. Payments that have left the screen remain lost.
+// answers reports whether this answer is still valid for a request. It stays valid if the request has fewer payments,
+// because a payment that has left the screen is still lost.
 func (a *lossAnswer) answers(request *lossAnswer) bool {
 	isNew := func(id chain.Hash) bool { return !slices.Contains(a.payments, id) }
 	if a.branch != request.branch || slices.ContainsFunc(request.payments, isNew) {
@@ -53,7 +54,8 @@ func (a *lossAnswer) answers(request *lossAnswer) bool {
 	return a.losses != nil || a.tip == request.tip
 }
 
-// lossSentence returns "" if nobody is known to have lost anything. It names the cause if the headline does not.
+// lossSentence returns the sentence that says who has lost what, or "" if no loss is known. If the headline does not
+// mention the reorganisation, the sentence does.
 func (s *scene) lossSentence() string {
 	switch r := deepestReorg(s); {
 	case s.Losses == nil:

@@ -98,7 +98,7 @@ func (l *nodeSource) fetchScene(ctx context.Context, c choice) (*scene, error) {
 // relistEvery is the minimum time between two searches for the user's running nodes.
 const relistEvery = 2 * time.Second
 
-// contactOf returns how to ask a node of the scene itself, which is possible for the user's own.
+// contactOf returns the contact for a node of the scene. Only the user's own nodes can be queried directly.
 func (l *nodeSource) contactOf(s *scene, node int) contact {
 	if node == 0 {
 		return contact{l.node, &s.Status}

@@ -97,7 +97,8 @@ func (o *observer) fetchRoot(ctx context.Context, node *rpc.Client, former *bloc
 	return nil, err
 }
 
-// deepestReorg returns the deepest recent reorganisation, or nil if there is none or a new cut is the more recent news.
+// deepestReorg returns the deepest recent reorganisation. It returns nil if there is none, and during a cut, which is
+// the more recent news.
 func deepestReorg(s *scene) *reorg {
 	if len(s.Reorgs) == 0 || len(s.Sides) > 1 {
 		return nil

@@ -37,7 +37,7 @@ type scene struct {
 	Reorgs    []reorg // those of the last reorgLifetime
 	Reorg     *reorg  // the one among them that the headline names; nil if there is none
 
-	Balances []sideBalances // of each side that has said them
+	Balances []sideBalances // of each side that has reported them
 	Losses   *rpc.Losses    // in the deepest of Reorgs; nil if none are known
 
 	Distant []sceneNode  // nodes that do not count, because only peers relay their tips; if they are few, Nodes ends with them

@@ -50,7 +50,7 @@ func (r nodeBalance) MarshalJSON() ([]byte, error) {
 	}{row(r), unknownBalance{Network: r.network}})
 }
 
-// unknownBalance has the fields that each balance has, with null for all numbers.
+// unknownBalance is the JSON form of an unknown balance: the usual fields, with null for all numbers.
 type unknownBalance struct {
 	Confirmed   *rpc.Amount `json:"confirmed"`
 	Dust        *rpc.Amount `json:"dust"`
@@ -145,8 +145,9 @@ func (r *nodeBalance) read(ctx context.Context, nodes localnode.Nodes, clients m
 	}
 }
 
-// readerFor returns the node on whose chain the wallet of a stopped node is read. That is never one that a class keeps
-// apart from it, and preferably the one with the most work among those to which it connects when it starts.
+// readerFor returns the running node on whose chain the wallet of a stopped node is read. Among the nodes to which the
+// stopped one would connect, it prefers the one with the most work. It never returns a node that a class keeps apart
+// from the stopped one.
 func readerFor(stopped localnode.Node, nodes localnode.Nodes, clients map[string]*rpc.Client) (_ neighbour.Folder, found bool) {
 	candidates := slices.Collect(neighbourhood.Read(stopped, nodes.Except(stopped.Dir)).All())
 	candidates = slices.DeleteFunc(candidates, func(f neighbour.Folder) bool {

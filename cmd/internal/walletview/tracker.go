@@ -15,8 +15,8 @@ import (
 type Tracker struct {
 	Node   *rpc.Client
 	Params *chain.Params
-	// NoCopies says that only these files hand out addresses, as in a lab. A search then ends after Wallet.Gap unused
-	// addresses, instead of wallet.RestoreGap.
+	// NoCopies is true if no copy of a wallet file hands out addresses, as in a lab. A search then ends after
+	// Wallet.Gap unused addresses, instead of wallet.RestoreGap.
 	NoCopies bool
 
 	views map[walletKey]*View
@@ -112,8 +112,8 @@ func (t *Tracker) scan(ctx context.Context, v *View) error {
 	return v.countHeld(ctx)
 }
 
-// recordTip notes from which block the next update continues, and reports whether that is still the tip. If the node
-// has left this block's branch, the answers may describe any other, so the next update queries all addresses.
+// recordTip records the block from which the next update continues, and reports whether that block is still the tip. If
+// the node has left its branch meanwhile, the answers may be from any branch, so the next update queries all addresses.
 func (t *Tracker) recordTip(ctx context.Context, views []*View, status *rpc.Status) (isCurrent bool, _ error) {
 	var tip, atHeight chain.Hash // zero after a refusal
 	err := t.Node.CallBatch(ctx, []rpc.BatchCall{
@@ -129,7 +129,8 @@ func (t *Tracker) recordTip(ctx context.Context, views []*View, status *rpc.Stat
 	return tip == status.Tip, err
 }
 
-// forgetMempool leaves only what the cache would store: what the chain says.
+// forgetMempool removes the data that came from the mempool, so that only the data from the chain remains, as in the
+// cache.
 func (v *View) forgetMempool() {
 	v.Coins = slices.DeleteFunc(v.Coins, func(c Coin) bool { return !c.Confirmed })
 	for i := range v.Coins {
