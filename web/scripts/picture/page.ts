@@ -48,7 +48,7 @@ async function saveLabelled(page: Page, path: string): Promise<void> {
   const parts = [
     page.getByRole('heading', { level: 1 }),
     page.getByText('node1', { exact: true }).first(),
-    page.getByText('One coin, two payments'),
+    page.getByRole('heading', { name: 'Balances' }),
     page.getByRole('button', { name: 'Send a payment' }),
   ]
   const boxes = await Promise.all(parts.map(async (part) => (await part.boundingBox())!))

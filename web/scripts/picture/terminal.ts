@@ -35,7 +35,7 @@ function toHtml(screen: string): string {
 export async function recordTerminal(browser: Browser, folder: string, docs: string): Promise<void> {
   const lab = new Lab(join(folder, 'three'))
   const tmux = (...args: string[]) => run('tmux', '-u', '-f', '/dev/null', '-S', join(folder, 'tmux'), ...args)
-  await tmux('new-session', '-d', '-x', '92', '-y', '27', cairnPath, 'lab', 'up', '--dir', lab.dir)
+  await tmux('new-session', '-d', '-x', '92', '-y', '32', cairnPath, 'lab', 'up', '--dir', lab.dir)
   try {
     for (let seconds = 0; !(await tmux('capture-pane', '-p')).includes('q quit'); seconds++) {
       assert.ok(seconds < 120, 'the lab has not started')

@@ -201,13 +201,16 @@ const undonePayments = (store: Store, reorg: Reorg): string[] =>
 
 const isRoutine = (store: Store, reorg: Reorg): boolean => reorg.undone < 2 && undonePayments(store, reorg).length === 0
 
+/** Writes a whole number from a node's sentence, such as 9,000, as the page does. */
+const regroup = (digits: string): string => formatNumber(Number(digits.replaceAll(',', '')))
+
 /** Says who has lost what in the deepest recent reorganisation, and names the cause if the heading does not. */
 export function narrateLosses(store: Store): string {
   const { network, real } = store.source
   const faults = network && faultsAt(network, store.view.at)
   if (!real || (faults && sidesOf(network, faults).length > 1)) return '' // a new cut is the more recent news
   const reorg = deepestReorg(store, store.time())
-  const text = reorg && store.money.lossesIn(reorg)?.text
+  const text = reorg && store.money.lossesIn(reorg)?.text.replace(/\b\d{1,3}(,\d{3})+/g, regroup)
   if (!text) return ''
   return isRoutine(store, reorg) ? `Block ${formatNumber(reorg.from.height)} was abandoned. ${text}` : text
 }

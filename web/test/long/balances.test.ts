@@ -69,7 +69,7 @@ test('the balances differ on the sides of a cut, and agree after the heal', asyn
   await resize(page, laptop.viewport)
 
   await lab('heal')
-  await page.getByText('node3 lost a payment of 9,000 CRN and 100 CRN in rewards.').waitFor()
+  await page.getByText(/^node3 lost a payment of 9\s000 CRN and 100 CRN in rewards\.$/).waitFor()
   await awaitTotals('node3')
   await screenshot(page, 'balances-healed')
   assertNoErrors(page)
