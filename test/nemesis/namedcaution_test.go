@@ -42,6 +42,7 @@ func (h *history) doubt(now household, node int, subject string) string {
 // doubtAbout returns why a node cannot know that another, which it does not hear, is harmless, or "".
 func (h *history) doubtAbout(now household, node, other int, subject string) string {
 	self, m := &now[node], &now[other]
+	block := h.ancestor(self.Tip, self.Height+1-h.depth(subject, self.Tip)) // a note names blocks, and not their payments
 	switch {
 	case now.areStrangers(node, other):
 		return ""
@@ -55,7 +56,7 @@ func (h *history) doubtAbout(now household, node, other int, subject string) str
 		return "an earlier release has run a node"
 	case h.Blocks[m.Tip].Work <= h.Blocks[self.Tip].Work && !h.lacks(self, m.Final), m.Height == 0:
 		return ""
-	case m.NotedID && (h.depth(subject, m.Tip) >= safeDepth || h.hasLost(now, node, other)):
+	case m.NotedID && (h.depth(block, m.Tip) >= safeDepth || h.hasLost(now, node, other)):
 		return ""
 	}
 	return "a node has stopped with more work, or with another final block"

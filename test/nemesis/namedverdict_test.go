@@ -93,13 +93,13 @@ func (h *history) isBehind(now household, node int) bool {
 var heavierWarning = regexp.MustCompile(`(\S+)(?: on \w+)? has stopped with a heavier chain`)
 
 // falseAlarm returns the node whose heavier chain a start has warned of, although the started node has fetched all its
-// blocks from a peer that already followed them. It returns nobody if there is none.
+// blocks from a peer that it had to dial. It returns nobody if there is none.
 func (h *history) falseAlarm(message string, before, after household, node int) int {
 	for _, found := range heavierWarning.FindAllStringSubmatch(message, -1) {
 		for _, other := range after.others(node) {
 			m := &before[other]
 			hadChain := func(peer int) bool { return !h.lacks(&before[peer], m.Tip) }
-			if m.Name == found[1] && !m.Running && !h.lacks(&after[node], m.Tip) && slices.ContainsFunc(after[node].Connected, hadChain) {
+			if m.Name == found[1] && !m.Running && !h.lacks(&after[node], m.Tip) && slices.ContainsFunc(after.mustDial(node), hadChain) {
 				return other
 			}
 		}
