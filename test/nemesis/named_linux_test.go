@@ -7,15 +7,11 @@ import (
 	"strconv"
 	"strings"
 	"syscall"
-	"time"
 
 	"cairn/dirlock"
 	"cairn/internal/testproc"
 	"cairn/test/lab/labtest"
 )
-
-// noteDelay is the time after which the folder of a running node must show its chain.
-const noteDelay = 2 * time.Second
 
 // A namedRun carries out the actions of a plan. Cairn starts and stops the processes, so the test learns about them
 // from the locks of their folders. Only the test's goroutine may call its methods.
@@ -23,10 +19,9 @@ type namedRun struct {
 	*run
 	old       string // program of an earlier release, or ""
 	computers []computer
-	shell     shell             // of the user; the teacher's has no variables
-	state     household         // the folders as of the last command, and the rest as of the last look
-	changedAt map[int]time.Time // when the test has first seen each node's tip and final block
-	code      string            // the teacher's latest
+	shell     shell     // of the user; the teacher's has no variables
+	state     household // the folders as of the last command, and the rest as of the last look
+	code      string    // the teacher's latest
 }
 
 type computer struct {
@@ -36,7 +31,7 @@ type computer struct {
 
 func (r *run) playNamed(program, old string) {
 	r.program = program
-	u := &namedRun{run: r, old: old, state: newHousehold(r.plan.Network), changedAt: map[int]time.Time{}}
+	u := &namedRun{run: r, old: old, state: newHousehold(r.plan.Network)}
 	for _, host := range labtest.NewLAN(r.t, labtest.PrivateSubnet, 2) {
 		u.computers = append(u.computers, computer{host, r.t.TempDir()})
 	}
@@ -187,21 +182,20 @@ func (u *namedRun) ban(node, other int) {
 	}
 }
 
-// kill ends a node with SIGKILL. Its folder must show its chain if that has stood for noteDelay, or if the node has
-// just answered `cairn mine generate`.
+// kill ends a node with SIGKILL.
 func (u *namedRun) kill(a action) {
 	m := &u.state[a.Node]
 	if !m.Running {
 		return
 	}
 	if a.Kind == killLater {
-		u.pause(time.Until(u.changedAt[a.Node].Add(noteDelay)))
+		u.pause(m.ChangedAt + noteDelay - u.now())
 	}
 	u.look()
-	hasStood := time.Since(u.changedAt[a.Node]) >= noteDelay
+	isNoted := m.hasNotedChain(u.now())
 	u.note("kill -9 of " + m.String())
 	u.killIn(u.dir(a.Node))
-	m.Running, m.Killed, m.Noted = false, true, (hasStood || m.Generated) && !m.Old
+	m.Running, m.Killed, m.Noted = false, true, isNoted
 }
 
 func (u *namedRun) reindex(node int) {

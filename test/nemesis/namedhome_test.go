@@ -62,14 +62,15 @@ type member struct {
 	Invalidated []string // blocks that the user has invalidated on it
 
 	// What the test has seen.
-	Final     string   // its final block, or ""
-	Bans      []string // ids of the peers that it has banned
-	Met       []int    // nodes whose tips it has received since its chain or folder is new
-	Heard     []int    // nodes that it has ever been connected to, directly or through others
-	Generated bool     // whether its chain is as its own `cairn mine generate` has left it
-	Known     bool     // whether it has ever been connected, or named as a peer
-	Noted     bool     // whether it is not running, and its folder must show the work of its chain
-	NotedID   bool     // whether the folder must also show the ids of the blocks
+	Final     string        // its final block, or ""
+	Bans      []string      // ids of the peers that it has banned
+	Met       []int         // nodes whose tips it has received since its chain or folder is new
+	Heard     []int         // nodes that it has ever been connected to, directly or through others
+	ChangedAt time.Duration // when its tip or its final block last changed
+	Generated bool          // whether its chain is as its own `cairn mine generate` has left it
+	Known     bool          // whether it has ever been connected, or named as a peer
+	Noted     bool          // whether it is not running, and its folder must show the work of its chain
+	NotedID   bool          // whether the folder must also show the ids of the blocks
 }
 
 // A folder describes the files in a data directory.
@@ -116,6 +117,14 @@ func isCopy(node int) bool {
 // twins returns the other folders that have a node's id.
 func (h household) twins(node int) []int {
 	return without(h.where(func(m *member) bool { return m.Exists && m.ID != "" && m.ID == h[node].ID }), node)
+}
+
+// noteDelay is the time after which the folder of a running node must show its chain.
+const noteDelay = 2 * time.Second
+
+// hasNotedChain reports whether the folder of a running node must show its chain at a time.
+func (m *member) hasNotedChain(at time.Duration) bool {
+	return !m.Old && (m.Generated || at-m.ChangedAt >= noteDelay)
 }
 
 // hasOwnFolder reports whether the node has a --data-dir of the user's choice.

@@ -108,6 +108,7 @@ func (h *history) winners(w *namedWait, reunited household) []int {
 // limits that "Who counts" in docs/operating.md states.
 func (h *history) excuse(w *namedWait, winner int, reunited household) string {
 	self, m := &w.Before[w.Node], &w.Before[winner]
+	isCopied := len(w.Before.twins(w.Node)) > 0 || len(w.Before.twins(winner)) > 0
 	switch {
 	case self.hasDismissed(m):
 		return "the user has dismissed the node"
@@ -127,6 +128,8 @@ func (h *history) excuse(w *namedWait, winner int, reunited household) string {
 		return "one of the two has its own --data-dir, and they have not met"
 	case !slices.Contains(reunited[w.Node].Connected, winner):
 		return "the chain came through a third node, and the two have not met"
+	case isCopied && (self.Settings.choosesPeers() || m.Settings.choosesPeers()):
+		return "only an address book connects the two, and one has been copied"
 	}
 	return ""
 }

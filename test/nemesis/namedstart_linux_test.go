@@ -121,7 +121,7 @@ func (u *namedRun) checkStart(started *typedCommand, node int) {
 	if text := ignoredSetting(started.Before, u.state, node); text != "" {
 		u.giveUp(ignored, text)
 	}
-	if askHistory(u.run, func(h *history) int { return h.falseAlarm(started.Message, started.Before, u.state, node) }) != nobody {
+	if askHistory(u.run, func(h *history) int { return h.falseAlarm(started, u.state, node) }) != nobody {
 		u.trouble(falseCause, fmt.Sprintf("`%v` said: %s%v", started.words(), started.Message, u.state))
 	}
 }

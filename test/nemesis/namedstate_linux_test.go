@@ -5,7 +5,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"time"
 
 	"cairn/internal/testproc"
 )
@@ -106,7 +105,7 @@ func (u *namedRun) lookAtChain(node int) {
 		final = askHistory(u.run, func(h *history) string { return h.ancestor(now.Tip, now.FinalHeight) })
 	}
 	if now.Tip != m.Tip || final != m.Final {
-		u.changedAt[node], m.Generated = time.Now(), false
+		m.ChangedAt, m.Generated = u.now(), false
 	}
 	m.ID, m.Tip, m.Height, m.Off, m.Mines, m.Final = now.ID, now.Tip, now.Height, !now.Active, now.Mining.On, final
 }

@@ -27,7 +27,7 @@ func naming(peer string) change {
 
 func finalAt(block string) change     { return func(m *member) { m.Final = block } }
 func invalidated(block string) change { return func(m *member) { m.Invalidated = []string{block} } }
-func met(node int) change { return func(m *member) { m.Met, m.Heard = []int{node}, []int{node} } }
+func met(node int) change             { return func(m *member) { m.Met, m.Heard = []int{node}, []int{node} } }
 
 func dismissed(node int, tip string) change {
 	return func(m *member) { m.Dismissed = []dismissal{{name(node), time.Minute, []string{tip}}} }
@@ -126,13 +126,15 @@ func TestOnlyWordsOfUserAndStatedLimitsExcuseLoss(t *testing.T) {
 		"a second node has that chain":   {nodes{home: {dismissed(cat, "b7")}, ben: heavier, cat: heavier}, direct, ""},
 		"a second node has a light part": {nodes{home: {dismissed(cat, "b7")}, ben: {at("b3")}, cat: heavier}, direct, "dismissed"},
 
-		"a backup of a connected peer": {nodes{home: {connected(ben)}, ben: {at("a6"), runs}, benBackup: heavier}, direct, "same id"},
-		"a test's copy":                {nodes{benCopy: heavier}, direct, "--data-dir"},
-		"a copy that home has met":     {nodes{home: {met(benCopy)}, benCopy: heavier}, direct, ""},
-		"a node behind a third":        {nodes{ben: {at("b7"), naming("cat")}, cat: nil}, indirect, "third node"},
-		"the same, after a meeting":    {nodes{home: {met(ben)}, ben: {at("b7"), naming("cat")}, cat: nil}, indirect, ""},
-		"a node that names home":       {nodes{ben: {at("b7"), naming("home")}}, indirect, ""},
-		"a node that home has named":   {nodes{home: {naming("ben")}, ben: heavier}, indirect, ""},
+		"a backup of a connected peer":     {nodes{home: {connected(ben)}, ben: {at("a6"), runs}, benBackup: heavier}, direct, "same id"},
+		"a test's copy":                    {nodes{benCopy: heavier}, direct, "--data-dir"},
+		"a copy that home has met":         {nodes{home: {met(benCopy)}, benCopy: heavier}, direct, ""},
+		"a copied node that names another": {nodes{ben: {at("b7"), naming("cat")}, benBackup: nil}, direct, "address book"},
+		"an uncopied one":                  {nodes{ben: {at("b7"), naming("cat")}}, direct, ""},
+		"a node behind a third":            {nodes{ben: {at("b7"), naming("cat")}, cat: nil}, indirect, "third node"},
+		"the same, after a meeting":        {nodes{home: {met(ben)}, ben: {at("b7"), naming("cat")}, cat: nil}, indirect, ""},
+		"a node that names home":           {nodes{ben: {at("b7"), naming("home")}}, indirect, ""},
+		"a node that home has named":       {nodes{home: {naming("ben")}, ben: heavier}, indirect, ""},
 	} {
 		w := c.nodes.waitOnHome(0)
 		var peers []int
@@ -243,7 +245,8 @@ func TestStartMustNotWarnOfOwnBlocks(t *testing.T) {
 	const message = "behind cat has stopped with a heavier chain, which may undo payments"
 	for tip, want := range map[string]int{"a3": cat, "b7": nobody} {
 		now := nodes{home: {at("a6"), runs}, ben: {at("a6"), connected(home)}, cat: {at(tip)}}.household()
-		if got := namedHistory().falseAlarm(message, now, now, ben); got != want {
+		started := &typedCommand{answer: answer{From: time.Minute}, Message: message, Before: now}
+		if got := namedHistory().falseAlarm(started, now, ben); got != want {
 			t.Errorf("with cat on %s, the false alarm is about node %d, want %d", tip, got, want)
 		}
 	}

@@ -94,11 +94,12 @@ var heavierWarning = regexp.MustCompile(`(\S+)(?: on \w+)? has stopped with a he
 
 // falseAlarm returns the node whose heavier chain a start has warned of, although the started node has fetched all its
 // blocks from a peer that it had to dial. It returns nobody if there is none.
-func (h *history) falseAlarm(message string, before, after household, node int) int {
-	for _, found := range heavierWarning.FindAllStringSubmatch(message, -1) {
+func (h *history) falseAlarm(started *typedCommand, after household, node int) int {
+	before := started.Before
+	for _, found := range heavierWarning.FindAllStringSubmatch(started.Message, -1) {
 		for _, other := range after.others(node) {
 			m := &before[other]
-			hadChain := func(peer int) bool { return !h.lacks(&before[peer], m.Tip) }
+			hadChain := func(peer int) bool { return !h.lacks(&before[peer], m.Tip) && before[peer].hasNotedChain(started.From) }
 			if m.Name == found[1] && !m.Running && !h.lacks(&after[node], m.Tip) && slices.ContainsFunc(after.mustDial(node), hadChain) {
 				return other
 			}
