@@ -56,6 +56,7 @@ type Keeper struct {
 	last     chainnote.Note // as last written
 	isBehind bool           // whether the last read or write has failed
 	isClosed bool
+	ids      idCache
 }
 
 // newKeeper writes nothing. A chain that has been a class's remains so, whatever the flags of this start, because its
@@ -84,7 +85,7 @@ func Open(cfg Config, db Store) *Keeper {
 // read returns the last note with the present best chain and final block.
 func (k *Keeper) read() (note chainnote.Note, err error) {
 	err = k.db.ReadBestChain(func(tip chain.State, at chainnote.BlockAt) (err error) {
-		note, err = chainnote.Of(tip, *k.final.Load(), at)
+		note, err = chainnote.Of(tip, *k.final.Load(), k.ids.of(tip, at))
 		return err
 	})
 	note.Class, note.Mining, note.StartedAt = k.last.Class, k.last.Mining, k.last.StartedAt

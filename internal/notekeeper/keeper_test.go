@@ -106,6 +106,18 @@ func TestUpdateNotesTheChainUntilTheStop(t *testing.T) {
 	}
 }
 
+func TestUpdateNamesOnlyBlocksOfThePresentBranch(t *testing.T) {
+	cfg, db := newFolder(t), &branch{}
+	k := Open(cfg, db)
+	for _, *db = range []branch{{"a", 20}, {"a", 21}, {"b", 22}, {"b", 30}, {"c", 10}, {"c", 40}} {
+		k.Update()
+		want, _ := chainnote.Of(db.block(db.height), chain.State{}, func(h uint64) (chain.Hash, error) { return db.block(h).ID, nil })
+		if n := cfg.note(); n.Ancestors != want.Ancestors || n.First != want.First {
+			t.Errorf("%+v: the note is %+v", *db, n)
+		}
+	}
+}
+
 func TestFinishRebuildIsNoStart(t *testing.T) {
 	cfg, db := newFolder(t), &branch{height: 9}
 	before := chainnote.Note{StartedAt: 1, Mining: true, Final: db.block(7).ID, FinalHeight: 7}
