@@ -54,17 +54,28 @@ function englishOn(page: TestPage): [inspect: (picture: string) => Promise<void>
   return [inspect, found]
 }
 
-test('in Spanish, no screen of the lesson contains English, and the work is marked as in English', async (t) => {
-  const page = await visit(t, site.file('es/network.html'), 10)
+test('the lesson can be completed in Spanish by mouse, survives reloads, and is marked and restored from one file', async (t) => {
+  const page = await visit(t, site.file('es/network.html'), 20)
   const [inspect, english] = englishOn(page)
   await page.getByText('Traducido por un modelo').waitFor()
-  const student = await walkLesson(page, { input: 'mouse', inspect })
+  const student = await walkLesson(page, { input: 'mouse', reload: true, inspect })
+  assert.equal(await page.locator('.tile-learnt').count(), 8, 'the last screen shows the conclusions')
+  await student.press('Hand in everything')
+  await student.read('Write your name first.')
   const file = await handIn(student, 'Ada Lovelace', site.folder)
+  assert.match(file, /cairn-ada-lovelace\.txt$/)
+  await student.see(/Ada.* 8 de 8/)
   await inspect('handed-in')
-  assert.deepEqual(english, new Map())
+  assert.deepEqual(english, new Map(), 'some screens contain English')
   assert.equal(await page.locator('html').getAttribute('lang'), 'es')
   assert.deepEqual(await marksOf(file), { lesson: 'solved', 'undo-2': 'solved', safe: 'solved' })
   assertNoErrors(page)
+
+  const other = await visit(t, site.file('es/network.html') + '#/lesson', 0)
+  await other.locator('input[type=file]').setInputFiles(file)
+  await studentAt(other, { input: 'mouse' }).read('The work from the file is restored.')
+  for (const part of ['.tiles', '.marks'])
+    assert.equal(await other.locator(part).innerText(), await page.locator(part).innerText())
 })
 
 test('in Spanish, the extra exercises contain no English, and their results fit a laptop', async (t) => {

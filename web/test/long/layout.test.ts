@@ -2,14 +2,22 @@
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { assertNoErrors, laptop, phone, screenshot } from '../helpers/browser'
+import type { Page } from 'playwright-core'
+import { assertAccessible, assertNoErrors, laptop, phone, screenshot } from '../helpers/browser'
 import { cairn } from '../helpers/cairn'
 import { layoutFaults, showsHeadline } from '../helpers/layout'
-import { drawStudent } from '../helpers/lesson'
+import { assertNothingCutOff, drawStudent } from '../helpers/lesson'
 import { startSite } from '../helpers/site'
 import { walkLesson } from '../helpers/walks'
 
 const site = await startSite()
+
+/** Asserts that an English screen fits a laptop without scrolling, and that the main ones are accessible. */
+async function inspectOnLaptop(page: Page, picture: string): Promise<void> {
+  await screenshot(page, picture)
+  await assertNothingCutOff(page, picture)
+  if (/^\d/.test(picture)) await assertAccessible(page, picture)
+}
 
 for (const [language, input] of [
   ['en', 'touch'],
@@ -23,7 +31,11 @@ for (const [language, input] of [
     await page.goto(site.file(language === 'en' ? 'network.html' : `${language}/network.html`))
     const faults: string[] = []
     const inspect = async (picture: string) => {
-      const found = await layoutFaults(page, (size) => screenshot(page, `${language}-${size}-${picture}`, true))
+      const found = await layoutFaults(page, async (size) => {
+        await screenshot(page, `${language}-${size}-${picture}`, true)
+        if (language === 'en' && page.viewportSize()!.width === laptop.viewport.width)
+          await inspectOnLaptop(page, picture)
+      })
       faults.push(...found.map((fault) => `${picture} at ${fault}`))
     }
     const acted = async (action: string) => {

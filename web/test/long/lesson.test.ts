@@ -1,4 +1,4 @@
-// Completes the lesson by mouse, hands it in, and restores it in another browser.
+// Checks single features of the lesson. layout.test.ts and language.test.ts walk through all of it.
 import assert from 'node:assert/strict'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -6,44 +6,19 @@ import { test, type TestContext } from 'node:test'
 import { fileURLToPath } from 'node:url'
 import { gzipSync } from 'node:zlib'
 import type { BrowserContextOptions } from 'playwright-core'
-import { assertAccessible, assertNoErrors, laptop, screenshot, type TestPage } from '../helpers/browser'
+import { assertNoErrors, laptop, screenshot, type TestPage } from '../helpers/browser'
 import { cairn } from '../helpers/cairn'
 import { assertNothingCutOff, drawStudent, handIn, marksOf, ready, studentAt } from '../helpers/lesson'
 import { startSite } from '../helpers/site'
-import { walkLesson } from '../helpers/walks'
 
 const site = await startSite()
 
-async function visit(t: TestContext, options: BrowserContextOptions, route = '', student = 0): Promise<TestPage> {
+async function visit(t: TestContext, options: BrowserContextOptions, route: string): Promise<TestPage> {
   const page = await site.open(t, options)
-  await drawStudent(page, student)
+  await drawStudent(page, 0)
   await page.goto(site.file('network.html') + route)
   return page
 }
-
-test('the lesson can be completed by mouse, survives reloads, and is marked and restored from one file', async (t) => {
-  const page = await visit(t, laptop, '', 20)
-  const inspect = async (picture: string) => {
-    await screenshot(page, picture)
-    await assertNothingCutOff(page, picture)
-    if (/^\d/.test(picture)) await assertAccessible(page, picture)
-  }
-  const student = await walkLesson(page, { input: 'mouse', reload: true, inspect })
-  assert.equal(await page.locator('.tile-learnt').count(), 8, 'the last screen shows the conclusions')
-  await student.press('Hand in everything')
-  await page.getByText('Write your name first.').waitFor()
-  const file = await handIn(student, 'Ada Lovelace', site.folder)
-  assert.match(file, /cairn-ada-lovelace\.txt$/)
-  await student.see(/Ada, you have finished 8 of 8/)
-  assert.deepEqual(await marksOf(file), { lesson: 'solved', 'undo-2': 'solved', safe: 'solved' })
-  assertNoErrors(page)
-
-  const other = await visit(t, laptop, '#/lesson')
-  await other.locator('input[type=file]').setInputFiles(file)
-  await other.getByText('The work from the file is restored.').waitFor()
-  for (const part of ['.tiles', '.marks'])
-    assert.equal(await other.locator(part).innerText(), await page.locator(part).innerText())
-})
 
 /** Runs in the browser. A new student answers every closing question with the given choices, and opens the overview. */
 async function answerBlindly({ student, choices }: { student: number; choices: number[] }): Promise<number> {
