@@ -152,7 +152,7 @@ compat: go ## test against the programs, data and Go API of all earlier releases
 
 race: go compiler prometheus ## test the packages that use goroutines with the race detector, at full length
 	@# the slowest packages start first, so that none runs alone at the end
-	CGO_ENABLED=1 $(LAZY_GC) $(CACHED) $(RACE) ./store ./daemon ./p2p $(RACE_PACKAGES)
+	CGO_ENABLED=1 $(LAZY_GC) $(CACHED) $(RACE) $(SPARE) ./store ./daemon ./p2p $(RACE_PACKAGES)
 	@# lab/ahead runs functions of the simulator on several cores
 	CGO_ENABLED=1 $(CACHED) $(RACE) -run '^TestHistoryIsIndependentOfCoreCount$$' ./lab/sim
 

@@ -17,6 +17,7 @@ import (
 	"cairn/cmd/internal/cmdtest"
 	"cairn/converge"
 	"cairn/internal/stall"
+	"cairn/internal/testenv"
 	"cairn/internal/testfile"
 	"cairn/internal/verdict"
 	"cairn/rpc"
@@ -112,6 +113,7 @@ func TestScreenFitsEveryTerminal(t *testing.T) {
 // From 60 × 15 on, the screen has the whole sentence, each side's depths with the verdict, the chart, and the key to
 // quit.
 func TestScreenNeverCutsOffEssentials(t *testing.T) {
+	testenv.SkipIfShort(t)
 	for _, nodes := range []int{2, 3, 16} {
 		for _, chapter := range []int{split, healed} {
 			w := story(t, true, nodes, chapter)

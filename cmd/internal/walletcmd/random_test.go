@@ -17,6 +17,7 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/query"
 	"cairn/cmd/internal/walletview"
+	"cairn/internal/testenv"
 	"cairn/internal/testproc"
 	"cairn/rpc"
 	"cairn/wallet"
@@ -24,7 +25,7 @@ import (
 
 var (
 	firstSeed = flag.Uint64("seed", 6, "first seed of the random tests")
-	seedCount = flag.Uint64("seeds", 0, "number of their seeds; default 1, or 12 of random operations without -short")
+	seedCount = flag.Uint64("seeds", 0, "number of their seeds; default 1, or 12 of random operations")
 	stepCount = flag.Int("steps", 50, "number of steps for each seed of TestWalletMatchesModelUnderRandomOperations")
 )
 
@@ -33,13 +34,8 @@ var (
 // another release. In 0.3.0, seed 6 finds a held payment that is called lost, one that is not sent again, and coins
 // that a restore misses.
 func TestWalletMatchesModelUnderRandomOperations(t *testing.T) {
-	count := *seedCount
-	if count == 0 {
-		count = 12
-		if testing.Short() {
-			count = 1
-		}
-	}
+	testenv.SkipIfShort(t)
+	count := cmp.Or(*seedCount, 12)
 	keys := walletKeys(t)
 	for seed := *firstSeed; seed < *firstSeed+count; seed++ {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) { newUser(newNetwork(t), seed, keys).play() })
