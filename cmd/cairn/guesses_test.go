@@ -52,3 +52,18 @@ func TestGuessesGetTheHintsOfTheTable(t *testing.T) {
 		}
 	}
 }
+
+// Whatever the user types, the search ends, and its suggestion begins with a command.
+func FuzzHintSuggestsExistingCommands(f *testing.F) {
+	for _, line := range []string{"", "-", "-- -", "=", "—", "help", "node -- stop", "-y=1 --node", "send-all --to= 5,5 'x'", "lab -5 ben"} {
+		f.Add(line)
+	}
+	env := cmdutil.NewEnv(rootCommand())
+	f.Fuzz(func(t *testing.T, line string) {
+		_, suggested, isSuggestion := strings.Cut(hint.For(env, rootCommand, strings.Split(line, " ")), "; did you mean `cairn ")
+		first, _, _ := strings.Cut(strings.ReplaceAll(suggested, "`", " "), " ")
+		if _, unknown, _ := rootCommand().Find([]string{first}); isSuggestion && len(unknown) > 0 && !strings.HasPrefix(first, "--") {
+			t.Errorf("%q gets the suggestion %s", line, suggested)
+		}
+	})
+}
