@@ -3,6 +3,7 @@ package nodecmd
 import (
 	"fmt"
 	"io"
+	"strings"
 
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
@@ -27,7 +28,10 @@ func (r startRequest) showRunning(n localnode.Node) error {
 	}
 	return r.env.Show(result, func(out io.Writer) {
 		fmt.Fprintf(out, "%v is already running, so nothing has changed\n", n)
-		if result.Restart != "" {
+		if start := r.startOfOtherNode(n, result.Ignored); start != "" {
+			fmt.Fprintf(out, "For another node called %s, run `%s`\n", r.name, start)
+			fmt.Fprintf(out, "To rename %v instead, and apply these flags to it, run `%s`\n", n, result.Restart)
+		} else if result.Restart != "" {
 			fmt.Fprintf(out, "To apply these flags, and keep its others, run `%s`\n", result.Restart)
 		} else if result.Version != r.env.Version {
 			fmt.Fprintf(out, "To run it with this program, run `%s`\n", cmdutil.NodeCommand("restart", n))
@@ -36,6 +40,17 @@ func (r startRequest) showRunning(n localnode.Node) error {
 			fmt.Fprintf(out, "It has version %s, and this program %s\n", result.Version, r.env.Version)
 		}
 	})
+}
+
+// startOfOtherNode returns the command that starts a node with the name in --name, or "" if the user has typed none.
+// In other programs, that flag names a new instance.
+func (r startRequest) startOfOtherNode(n localnode.Node, ignored localnode.Flags) string {
+	if ignored["name"] == nil || r.env.Origin("name") != cmdutil.FromCommandLine || !localnode.IsName(r.name) || n.HasName(r.name) {
+		return ""
+	}
+	flags := r.flagsForKnownNode(n)
+	delete(flags, "name")
+	return strings.TrimSpace("cairn node start " + r.name + r.env.Target().NetworkFlags() + " " + flagWords(flags))
 }
 
 // restartCommand returns the command that gives a node some flags, and keeps its others.
