@@ -93,6 +93,9 @@ func TestInvalidConfigFileErrorsNameTheMistake(t *testing.T) {
 		{"wait.nodes = 1\nwait = 2\n", "line 2: wait conflicts with wait.nodes on line 1"},
 		{"json = true\n[send]\n[watch]\nmine = true\n", `mine does not belong in [watch]: move it above line 2`},
 		{"node.start.mine = true\n", "(did you mean mine?)"},
+		{"mining = true\n", "(did you mean mine?)"},
+		{"rpcport = 18443\n", "(did you mean rpc?)"},
+		{"node.connect = 'ben'\n", "(did you mean node.peer?)"},
 		{"colour = true\n", `line 1: unknown key "colour": correct or delete that line`},
 		{"wait = 1\n[wait]\n", datadir.Config + ", line 2: [wait] is already defined on line 1"},
 	} {

@@ -13,6 +13,7 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/hint"
 	"cairn/cmd/internal/localnode"
+	"cairn/dirlock"
 	"cairn/internal/datadir"
 	"cairn/internal/testfile"
 )
@@ -23,11 +24,18 @@ func TestGuessesGetTheHintsOfTheTable(t *testing.T) {
 	table := testfile.Text(t, "testdata", "guesses.txt")
 	lab := cmdtest.NewFakeNode(t)
 	cmdtest.InEmptyHome(t)
-	for _, dir := range []string{".cairn/regtest", ".cairn/nodes/ben"} {
+	for _, dir := range []string{".cairn/regtest", ".cairn/nodes/ben", ".cairn/nodes/eve"} {
 		if err := errors.Join(os.MkdirAll(dir, 0o700), localnode.RecordNetwork(dir, chain.Regtest())); err != nil {
 			t.Fatal(err)
 		}
 		testfile.Write(t, filepath.Join(dir, datadir.HostKey), "")
+	}
+	for _, dir := range []string{".cairn/regtest", ".cairn/nodes/ben"} {
+		lock, err := dirlock.Acquire(dir)
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(func() { _ = lock.Release() })
 	}
 	env := cmdutil.NewEnv(rootCommand())
 	for i, line := range strings.Split(table, "\n") {

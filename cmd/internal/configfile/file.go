@@ -9,6 +9,7 @@ import (
 
 	"github.com/pelletier/go-toml/v2"
 
+	"cairn/cmd/internal/flagname"
 	"cairn/spelling"
 )
 
@@ -101,10 +102,7 @@ func (f *File) CheckKeys(known []string) error {
 
 // adviseOn says how to correct an unknown key.
 func (f *File) adviseOn(key string, known []string) string {
-	section, name := "", key
-	if i := strings.LastIndex(key, "."); i >= 0 {
-		section, name = key[:i], key[i+1:]
-	}
+	section, name := splitKey(key)
 	isSection := slices.ContainsFunc(known, func(k string) bool { return strings.HasPrefix(k, section+".") })
 	isMisplaced, similar := slices.Contains(known, name) && section != "", similarKeys(key, known)
 	header := slices.IndexFunc(f.definitions, func(d definition) bool { return d.isHeader })
@@ -120,17 +118,32 @@ func (f *File) adviseOn(key string, known []string) string {
 	return fmt.Sprintf(" (did you mean %s?)", name)
 }
 
-// similarKeys returns the known keys that begin with a word, or are spelt similarly.
+// similarKeys returns the known keys for which a word is another name, or else those that it begins or misspells.
 func similarKeys(word string, known []string) (similar []string) {
-	const typoDistance = 2
 	word = strings.ToLower(word)
+	section, name := splitKey(word)
 	for _, key := range known {
-		if len(word) > len(key)+typoDistance {
+		if keySection, flag := splitKey(key); keySection == section && flagname.IsSynonym(name, flag) {
+			similar = append(similar, key)
+		}
+	}
+	if similar != nil {
+		return similar
+	}
+	for _, key := range known {
+		typos := min(2, max(1, len(key)/4)) // with more, a short key would resemble unrelated words
+		if len(word) > len(key)+typos {
 			continue // a word from a file may be huge
 		}
-		if strings.HasPrefix(key, word) || spelling.Distance(word, key) <= typoDistance {
+		if strings.HasPrefix(key, word) || spelling.Distance(word, key) <= typos {
 			similar = append(similar, key)
 		}
 	}
 	return similar
+}
+
+// splitKey returns the section of a key, which may be "", and the name of its flag.
+func splitKey(key string) (section, name string) {
+	i := strings.LastIndex(key, ".")
+	return key[:max(0, i)], key[i+1:]
 }

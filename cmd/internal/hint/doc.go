@@ -8,7 +8,7 @@
 //	cairn pay 5 to ben      cairn send ben 5                  a synonym, a filler, and swapped arguments
 //
 // command.go chooses the command, reading.go and flag.go read the other words, and signature.go checks the arguments.
-// habits.go has the words that users bring from other programs. A suggestion is only printed, and never run.
+// habits.go and package flagname have the words that users bring from other programs. A suggestion is never run.
 //
 // cmd/cairn/testdata/guesses.txt lists what people type, and the answer that each line must get.
 package hint

@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/flagname"
 )
 
 // readFlag returns the readings of a word that begins with a dash.
@@ -73,7 +74,7 @@ func flagCost(f *pflag.Flag, w word) (cost int, isName bool) {
 		return 0, true
 	case letters(w.name) == letters(f.Name):
 		return 1, true
-	case isAmong(w.name, flagAlsoCalled[f.Name]):
+	case flagname.IsSynonym(w.name, f.Name):
 		return costSynonym, true
 	case w.name+"-file" == f.Name: // the user has typed the secret itself, not the name of its file
 		return 0, false

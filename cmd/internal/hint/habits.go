@@ -68,7 +68,7 @@ var alsoCalled = map[string]string{
 	"status":          "info inspect show stats state health active running alive ping height sync chain blockchain getinfo",
 	"block":           "chain blockchain getblock",
 	"tx":              "transaction payment receipt show inspect gettransaction",
-	"tips":            "branch branches fork head",
+	"tips":            "branch branches fork head diff compare",
 	"mempool":         "pool pending unconfirmed txpool",
 	"watch":           "monitor top follow tui attach",
 	"wait":            "await confirm",
@@ -85,41 +85,6 @@ const joinedVerbs = "get list show create new start stop add send"
 // fillers are the words that add nothing to a command.
 const fillers = "cairn exec compose evm anvil hardhat eth get show list ls view check print info status " +
 	"a is the my me of for to on with and new now latest last best tip current crn btc coin coins block blocks"
-
-// flagAlsoCalled has other names for a flag.
-var flagAlsoCalled = map[string]string{
-	"node":          "n from name sender account via on",
-	"network":       "chain net",
-	"json":          "j",
-	"version":       "v",
-	"data-dir":      "path folder directory data",
-	"config":        "conf c",
-	"yes":           "f force confirm no-confirm assume-yes",
-	"all":           "a max everything",
-	"help":          "? usage",
-	"mine":          "m miner mining gen generate",
-	"mine-to":       "coinbase etherbase miner-address address",
-	"peer":          "connect addnode bootnode bootnodes peers seed",
-	"listen":        "port p p2p-port bind",
-	"rpc":           "rpcport rpc-port rpc-url rpcconnect url",
-	"threads":       "cores cpus",
-	"hashrate":      "speed rate",
-	"block-time":    "b interval",
-	"spacing":       "block-time blocktime interval",
-	"subsidy":       "reward",
-	"memo":          "m message note comment data",
-	"wait":          "confirmations confirm confs until",
-	"until":         "depth confirmations confs wait",
-	"confirmations": "depth confs until",
-	"tail":          "n lines last",
-	"limit":         "n count last tail",
-	"nodes":         "n count",
-	"detach":        "background daemon",
-	"wallet":        "w rpcwallet file",
-	"no-passphrase": "no-password",
-	"to":            "address",
-	"bytes":         "raw hex",
-}
 
 // needlessFlags are the flags of other programs that every command can do without.
 const needlessFlags = "it y yes v verbose q quiet"
@@ -150,6 +115,11 @@ var signatures = map[string]signature{
 	"wallet create":  {argumentFlags: "name"},
 	"wallet history": {numberFlag: "limit"},
 	"wallet request": {args: []kind{amount}, argumentFlags: "amount"},
+	"mine start":     {suitsAllNodes: true},
+	"mine stop":      {suitsAllNodes: true},
+	"mine status":    {suitsAllNodes: true},
+	"peers on":       {suitsAllNodes: true},
+	"peers off":      {suitsAllNodes: true},
 	"mine generate":  {args: []kind{number}, argumentFlags: "n blocks count number"},
 	"network new":    {argumentFlags: "name"},
 	"network rm":     {args: []kind{network}, deletes: true},
@@ -172,11 +142,15 @@ var harmless = []string{
 	"network show", "wallet balance", "wallet address", "wallet history", "wallet list", "lab status", "lab list",
 }
 
+// worksWithoutNode lists the commands that can query a node, but also work if it is stopped.
+var worksWithoutNode = []string{"wallet address", "wallet request", "wallet restore", "risk"}
+
 const backupNote = "`cairn help backup` says how to back up and restore a wallet"
 
 // The first note that applies is shown, unless the line has a good reading.
 var notes = []note{
 	{"wallet wallets", "export dump backup save seed mnemonic words key keys", backupNote},
+	{"wallet", "encrypt lock unlock protect", "only a new wallet gets a passphrase: `cairn wallet create --wallet new.json` asks for one"},
 	{"backup backupwallet dumpwallet dumpprivkey", "", backupNote},
 	{"passphrase password", "", "Cairn asks for a passphrase, or reads it from --passphrase-file or CAIRN_PASSPHRASE"},
 	{"config settings", "set get edit show list ls path", "settings are in cairn.toml, which `cairn config init` creates: edit that file"},

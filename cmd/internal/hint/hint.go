@@ -127,7 +127,7 @@ func (s search) bestReadings(matches []match) (best []reading) {
 	for _, r := range valid {
 		isNew := !slices.ContainsFunc(best, func(other reading) bool { return other.cmd == r.cmd })
 		if isNew && isClose(r) && len(best) < maxSuggestions {
-			best = append(best, s.withStop(r))
+			best = append(best, s.withStart(s.withStop(r)))
 		}
 	}
 	return best

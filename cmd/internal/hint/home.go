@@ -27,6 +27,8 @@ func homeOf(env *cmdutil.Env) home {
 
 func (h home) isNode(word string) bool { return hasName(h.nodes, word) }
 
+func (h home) running() localnode.Nodes { return h.nodes.Where(localnode.Node.IsRunning) }
+
 func hasName(nodes localnode.Nodes, word string) bool {
 	return slices.ContainsFunc(nodes, func(n localnode.Node) bool { return n.HasName(word) })
 }

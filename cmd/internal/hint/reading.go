@@ -19,7 +19,8 @@ type reading struct {
 	missing  []string // placeholders for the arguments that the user must add
 	doubt    int      // see doubtMissing
 	isMisfit bool     // whether an argument or a value is of the wrong kind
-	stop     []string // the command line that must run first, or nil
+	first    []string // the command line that must run before it, or nil
+	nodes    []string // if it runs once for each of the user's nodes, their names
 	repeated bool     // whether the command runs once for each argument
 }
 
@@ -64,11 +65,17 @@ func (r reading) lines() (lines [][]string) {
 	line := func(args ...string) []string {
 		return slices.Concat(strings.Fields(key(r.cmd)), args, r.missing, r.flags, r.program)
 	}
-	if !r.repeated {
-		return [][]string{line(r.args...)}
-	}
-	for _, arg := range r.args {
-		lines = append(lines, line(arg))
+	switch {
+	case r.nodes != nil:
+		for _, name := range r.nodes {
+			lines = append(lines, append(line(r.args...), "--node", name))
+		}
+	case r.repeated:
+		for _, arg := range r.args {
+			lines = append(lines, line(arg))
+		}
+	default:
+		lines = [][]string{line(r.args...)}
 	}
 	return lines
 }
@@ -76,8 +83,8 @@ func (r reading) lines() (lines [][]string) {
 // String returns the commands in backticks, as users can paste them.
 func (r reading) String() string {
 	var commands []string
-	if r.stop != nil {
-		commands = append(commands, "`cairn "+cmdutil.ShellJoin(r.stop)+"`")
+	if r.first != nil {
+		commands = append(commands, "`cairn "+cmdutil.ShellJoin(r.first)+"`")
 	}
 	for _, line := range r.lines() {
 		for i, word := range line {
@@ -114,6 +121,9 @@ func (s search) readWord(r reading) []reading {
 	switch {
 	case signatures[key(r.cmd)].numberFlag != "" && strings.HasPrefix(w.typed, "-") && isNumber(w.name): // as in git log -5
 		return s.readName(r, w.name)
+	case w.name == "all" && signatures[key(r.cmd)].suitsAllNodes && !r.has("node") && s.home.running() != nil:
+		r.nodes = s.home.running().Names()
+		return []reading{r.plus(costRepeated)}
 	case w.typed == endOfFlags:
 		return []reading{r.withProgram()}
 	case w.isFlag:

@@ -36,6 +36,7 @@ type signature struct {
 	args          []kind // the last one also describes any further arguments
 	isRepeatable  bool   // whether it takes one node, so that it must run again for another
 	deletes       bool   // whether it deletes its arguments, so that no similar name may be suggested
+	suitsAllNodes bool   // whether users may want it for all their nodes, although it has no --all
 	runsProgram   bool   // whether its arguments are another program's command line
 	argumentFlags string // flags with which other programs take these arguments
 	needlessFlags string // flags of other programs that ask for what the command does anyway
@@ -82,7 +83,7 @@ func (s search) withStop(r reading) reading {
 	if !signatures[key(r.cmd)].deletes || groupOf(r.cmd) != "node" || hasOtherFlags || r.missing != nil {
 		return r
 	}
-	names, running := r.args, s.home.nodes.Where(localnode.Node.IsRunning)
+	names, running := r.args, s.home.running()
 	isRunning := slices.ContainsFunc(names, func(name string) bool { return hasName(running, name) })
 	switch {
 	case slices.Contains(r.flags, "--all"):
@@ -91,7 +92,20 @@ func (s search) withStop(r reading) reading {
 		isRunning = hasName(running, localnode.Home)
 	}
 	if isRunning {
-		r.stop = append([]string{"node", "stop"}, names...)
+		r.first = append([]string{"node", "stop"}, names...)
+	}
+	return r
+}
+
+// withStart puts the start of a node before a command that queries it, if --node names a stopped one.
+func (s search) withStart(r reading) reading {
+	i := slices.Index(r.flags, "--node")
+	needsNode := acceptsNodeFlag(r.cmd) && r.cmd.Flag("rpc") != nil && !slices.Contains(worksWithoutNode, key(r.cmd))
+	if i < 0 || i+1 == len(r.flags) || !needsNode {
+		return r
+	}
+	if name := r.flags[i+1]; s.home.isNode(name) && !hasName(s.home.running(), name) && !hasName(s.home.inLab, name) {
+		r.first = []string{"node", "start", name}
 	}
 	return r
 }

@@ -16,7 +16,7 @@ import (
 
 const backupTopic = "`cairn help backup` has the details"
 
-// answerBackup makes `cairn wallet backup`, which is not a command, say which file to copy.
+// answerBackup makes "wallet backup", which is not a command, say which file to copy.
 func answerBackup(group *cobra.Command) {
 	checkArgs, showHelp := group.Args, group.RunE
 	group.Args = func(cmd *cobra.Command, args []string) error {
