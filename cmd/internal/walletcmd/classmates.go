@@ -8,7 +8,6 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
-	"cairn/cmd/internal/localnode"
 	"cairn/internal/classmate"
 	"cairn/internal/english"
 	"cairn/rpc"
@@ -94,8 +93,8 @@ func chooseAll(class roster, isOwn func(address string) bool) (classPayment, err
 	}
 	reasons := []string{"no classmate can be paid now"}
 	hasJoined := func(n leftOut) bool { return hasOffer(n.Classmate) }
-	if localnode.IsForTesting(class.params) && !slices.ContainsFunc(c.LeftOut, hasJoined) {
-		reasons[0] += ": students join with the code that `cairn node restart --invite` prints"
+	if invite := class.inviteCommand(); invite != "" && !slices.ContainsFunc(c.LeftOut, hasJoined) {
+		reasons[0] += ": students join with the code that `" + invite + "` prints"
 	}
 	for _, n := range c.LeftOut {
 		reasons = append(reasons, describeClassmate(&n.Classmate)+" "+n.cause)

@@ -1,6 +1,8 @@
 package walletcmd
 
 import (
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -10,6 +12,7 @@ import (
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/localnode"
 	"cairn/internal/classmate"
+	"cairn/internal/datadir"
 	"cairn/internal/testenv"
 	"cairn/rpc"
 )
@@ -143,6 +146,20 @@ func TestWhyNoOfferGivesOnlyCausesThatCanApply(t *testing.T) {
 		if got := class.whyNoOffer(kim); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
+	}
+}
+
+func TestInviteCommandNamesNodeAndIsNotForStudents(t *testing.T) {
+	dir := t.TempDir()
+	if err := os.WriteFile(filepath.Join(dir, datadir.HostKey), nil, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	class := roster{params: chain.Dev(), self: localnode.At(dir)}
+	expectWords(t, class.inviteCommand(), "cairn node restart --data-dir ", " --invite")
+
+	class.self.Last.Role.Join = "11GA9-M002K-Y56B"
+	if got := class.inviteCommand(); got != "" {
+		t.Errorf("a student is advised to run %q", got)
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
+	"cairn/cmd/internal/target"
 	"cairn/internal/classmate"
 	"cairn/rpc"
 )
@@ -20,6 +21,7 @@ type roster struct {
 	classmate.Class
 	params *chain.Params
 	own    localnode.Nodes
+	self   localnode.Node // zero if the node has no folder on this computer
 }
 
 // fetchRoster requests the class from the node, sorted by name.
@@ -29,7 +31,19 @@ func (s *spender) fetchRoster() (roster, error) {
 		err = errors.New("your node's version does not know the addresses of classmates: `cairn node restart` starts this version")
 	}
 	slices.SortFunc(class, func(a, b rpc.Classmate) int { return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.ID, b.ID)) })
-	return roster{class, s.Params, s.env.Target().Nodes()}, err
+	self, _ := s.env.Target().Node()
+	return roster{class, s.Params, s.env.Target().Nodes(), self}, err
+}
+
+// inviteCommand returns the command with which the node invites students, or "" if it is a student's, or cannot.
+func (r roster) inviteCommand() string {
+	switch {
+	case !localnode.IsForTesting(r.params), r.self.Last.Role.Join != "":
+		return ""
+	case r.self.IsNew():
+		return "cairn node restart --invite"
+	}
+	return target.NodeCommand("restart", r.self) + " --invite"
 }
 
 func hasOffer(n rpc.Classmate) bool { return n.Address != "" }
