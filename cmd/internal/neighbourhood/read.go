@@ -112,13 +112,13 @@ func (v viewpoint) meansSelf(peer string) bool {
 	return ambiguous == nil
 }
 
-// mayBeOfAnotherTest reports whether a folder may belong to another run of a test: it is in a --data-dir, and either it
-// or this node's --data-dir has a copy.
+// mayBeOfAnotherTest reports whether a folder may belong with another copy of this node's folder. A test copies all its
+// nodes, and gives each a --data-dir.
 func (v viewpoint) mayBeOfAnotherTest(n localnode.Node) bool {
-	if n.Kind != localnode.Elsewhere {
+	if n.Kind != localnode.Elsewhere || !v.hasCopy(v.self.Node) {
 		return false
 	}
-	return v.hasCopy(n) || v.self.Kind == localnode.Elsewhere && v.hasCopy(v.self.Node)
+	return v.self.Kind == localnode.Elsewhere || v.hasCopy(n)
 }
 
 func (v viewpoint) hasCopy(n localnode.Node) bool {
