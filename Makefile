@@ -65,7 +65,7 @@ SPARE   := -p $$(($$(getconf _NPROCESSORS_ONLN) + 1))
 WITH_PROGRAM := CAIRN_TEST_PROGRAM='$(CURDIR)/bin/test/cairn'
 # Unit tests and the linker need a tenth less CPU time with fewer garbage collections.
 LAZY_GC := GOGC=400
-# The race detector makes the arithmetic of elliptic curves and lattices ten times slower, so it leaves out these
+# The race detector makes the arithmetic of elliptic curves and lattices several times slower, so it leaves out these
 # libraries. They start no goroutines, and all of Cairn's own code is still watched.
 ARITHMETIC := github.com/decred/dcrd/dcrec/secp256k1/... $(addprefix crypto/internal/fips140/,edwards25519/... nistec/... mlkem)
 RACE       := -race $(foreach packages,$(ARITHMETIC),-gcflags=$(packages)=-race=false)

@@ -22,6 +22,7 @@ func (c *classroom) stopStudent() {
 }
 
 func TestSwitchedOffNodeConfirmsNothingThatAReturnedPeerUndoes(t *testing.T) {
+	testenv.SkipIfShort(t)
 	inClassroom(t, func(c *classroom) {
 		c.awaitAgreement(c.teacher.generate(5)[4])
 		c.stopStudent()

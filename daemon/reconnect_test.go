@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"cairn/chain"
+	"cairn/internal/testenv"
 	"cairn/internal/verdict"
 )
 
@@ -30,6 +31,7 @@ func TestNodesAgreeSoonAfterOutageOfAnyLength(t *testing.T) {
 // Only the student has named the other node, and its address is now wrong. The teacher restarts during an outage, so
 // the student gets no goodbye, and still has the old connection.
 func TestInvitingNodeDialsBackFromItsNewAddress(t *testing.T) {
+	testenv.SkipIfShort(t)
 	inClassroom(t, func(c *classroom) {
 		time.Sleep(5 * time.Second)
 		c.move(&c.teacher, "1.0.9.9")

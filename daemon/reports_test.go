@@ -103,6 +103,7 @@ func TestGoodbyeOfNamedPeerHoldsAcrossRestart(t *testing.T) {
 }
 
 func TestStuckDistantNodeCanBeDismissed(t *testing.T) {
+	testenv.SkipIfShort(t)
 	inStar(t, chain.Regtest(), func(s *star) {
 		refused := s.confirm(s.hub, 6, s.bob)
 		if err := s.bob.Node.Invalidate(context.Background(), refused); err != nil {

@@ -8,6 +8,7 @@ import (
 
 	"cairn/chain"
 	"cairn/internal/stall"
+	"cairn/internal/testenv"
 	"cairn/internal/verdict"
 	"cairn/p2p"
 	"cairn/rpc"
@@ -90,6 +91,7 @@ func TestCauseNamesInvalidatedBlockUntilItIsReconsidered(t *testing.T) {
 }
 
 func TestCauseNamesPeerOfOtherNetwork(t *testing.T) {
+	testenv.SkipIfShort(t)
 	other := start(t, chain.Dev())
 	a := start(t, chain.Regtest(), other)
 	until(t, "a names the other network", func() bool { return a.causeAtTimeout(a.tip().ID).Code == stall.OtherNetwork })

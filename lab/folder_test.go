@@ -257,6 +257,7 @@ func TestPreviousLabIsNotDeletedWhileRunning(t *testing.T) {
 
 // A killed lab leaves its state file, and another process may have its process ID now.
 func TestKilledLabCanBeResumed(t *testing.T) {
+	testenv.SkipIfShort(t)
 	dir := filepath.Join(t.TempDir(), "lab")
 	l := played(t, dir, 1)
 	l.PID = os.Getpid()

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"cairn/internal/datadir"
+	"cairn/internal/testenv"
 	"cairn/internal/testfile"
 	"cairn/lab/links"
 )
@@ -127,6 +128,7 @@ func TestWebPageRejectsUnauthorisedRequests(t *testing.T) {
 }
 
 func TestWebPageCanQueryNodesAndPartitionNetwork(t *testing.T) {
+	testenv.SkipIfShort(t)
 	r := serveLab(t)
 	page := openPage(t, r)
 	if _, text := page.fetch("POST", "/ask", `{"node1":[1,"a"],"node2":[2],"node9":[3]}`, pageHeader,

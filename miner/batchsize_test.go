@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"cairn/chain"
+	"cairn/internal/testenv"
 )
 
 // These tests run in synctest bubbles, where time advances only while every goroutine sleeps. Hashing takes no
@@ -235,6 +236,7 @@ func TestNonceBatchSizeIsBounded(t *testing.T) {
 // and the exponential distribution must stay below a bound that a correct miner exceeds about once in ten million
 // runs.
 func TestBlockTimesAreExponentiallyDistributed(t *testing.T) {
+	testenv.SkipIfShort(t)
 	synctest.Test(t, func(t *testing.T) {
 		const enough, rate = 400, 8192
 		w := newFakeNode(some)

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"cairn/chain"
+	"cairn/internal/testenv"
 )
 
 func mustJob(t testing.TB, b *chain.Block) *job {
@@ -66,6 +67,7 @@ func TestNonceSpaceIsSearchedCompletely(t *testing.T) {
 
 // No header and nonce is claimed twice, although many threads switch between jobs.
 func TestThreadsNeverSearchSameNonceTwice(t *testing.T) {
+	testenv.SkipIfShort(t)
 	const threads, steps, space = 6, 400, 1000
 	m := newFakeNode(never).miner(t, 1, 0)
 	m.space = space

@@ -237,6 +237,7 @@ func TestArrivalOfFirstBodyEndsBackoffOfBranch(t *testing.T) {
 // A body that no peer has sent for a long time is requested from a new peer immediately. A
 // peer that reconnects again and again under new identities must not cause many such requests.
 func TestNewPeersGetRequestsForWithheldBodies(t *testing.T) {
+	testenv.SkipIfShort(t)
 	s := newHarness(t, chaintest.Easy())
 	s.Fork("0", "a1", "a2")
 	for _, p := range []node.Peer{"enemy", "foe", "zero"} {

@@ -6,6 +6,7 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
+	"cairn/internal/testenv"
 	"cairn/mempool"
 	"cairn/node"
 )
@@ -14,6 +15,7 @@ import (
 // node does not have that transaction. It must keep our payment until the other transaction
 // arrives by gossip or in a block. Orphan transactions from peers must not evict it.
 func TestOwnPaymentIsKeptUntilParentTransactionArrives(t *testing.T) {
+	testenv.SkipIfShort(t)
 	for name, comes := range map[string]func(*harness, *chain.Tx){
 		"gossip": func(s *harness, first *chain.Tx) { s.tx("peer", chaintest.CheckTx(s.p, first)) },
 		"block": func(s *harness, first *chain.Tx) {

@@ -10,6 +10,8 @@ import (
 	"github.com/libp2p/go-libp2p/core/network"
 	"github.com/libp2p/go-libp2p/core/peer"
 	ma "github.com/multiformats/go-multiaddr"
+
+	"cairn/internal/testenv"
 )
 
 // oneWay is a connection with a direction and a remote address.
@@ -40,6 +42,7 @@ func TestMutualDialCountsAsOutbound(t *testing.T) {
 // A full node evicts an idle inbound peer for a new one, and the evicted peer does not come back at
 // the cost of another.
 func TestNodeAtPeerLimitEvictsIdleInboundPeerForNewOne(t *testing.T) {
+	testenv.SkipIfShort(t)
 	for _, grace := range []time.Duration{time.Nanosecond, time.Hour} {
 		cfg := eager()
 		cfg.MaxPeers, cfg.Pace.Grace, cfg.Pace.Return = 8, grace, time.Hour

@@ -12,6 +12,7 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
+	"cairn/internal/testenv"
 	"cairn/internal/testproc"
 	"cairn/node"
 	"cairn/store/salvage"
@@ -19,6 +20,7 @@ import (
 
 // Badger judges its own health once a minute, which no test with real nodes waits for. This one uses virtual time.
 func TestReopenedStoreLogsNoWarnings(t *testing.T) {
+	testenv.SkipIfShort(t)
 	testproc.InBubble(t, func(t *testing.T) {
 		const blocks = 3_000
 		c := Config{Dir: t.TempDir(), Params: chaintest.Easy(), Log: func(level slog.Level, text string) {

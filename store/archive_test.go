@@ -8,6 +8,7 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
+	"cairn/internal/testenv"
 )
 
 // archived is the chain of a store in a file, and its blocks.
@@ -78,6 +79,7 @@ func TestArchiveRoundTrip(t *testing.T) {
 
 // A truncated or corrupt archive is rejected, at the latest after the affected chunk.
 func TestCorruptArchiveIsRejected(t *testing.T) {
+	testenv.SkipIfShort(t)
 	p := chaintest.Easy()
 	s := NewMemory(p)
 	lived(t, s, p)

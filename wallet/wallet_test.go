@@ -15,6 +15,7 @@ import (
 	"filippo.io/age/armor"
 
 	"cairn/chain"
+	"cairn/internal/testenv"
 	"cairn/internal/testfile"
 	"cairn/wallet"
 )
@@ -259,6 +260,7 @@ func TestTruncatedWalletFileIsRejected(t *testing.T) {
 // A flipped bit must be detected when the wallet is opened or unlocked,
 // or have no effect. It must never cause a panic or give other keys.
 func TestCorruptWalletFileNeverYieldsWrongKeys(t *testing.T) {
+	testenv.SkipIfShort(t)
 	w := create(t, "dev", about)
 	whole, want := testfile.Read(t, w.Path()), w.Account().String()
 	path := filepath.Join(t.TempDir(), "wallet")

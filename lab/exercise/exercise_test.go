@@ -190,6 +190,7 @@ func TestSafeDepthExerciseAnswersMatchTheory(t *testing.T) {
 }
 
 func TestTraitorExerciseIsSolvedByNamingByzantineNode(t *testing.T) {
+	testenv.SkipIfShort(t)
 	paid, withheld := 0, 0
 	for try := 1; paid == 0 || withheld == 0; try++ {
 		i := open(t, Ref{Exercise: "traitor", Try: try, Student: "Ada"}.String())
@@ -238,6 +239,7 @@ func secretBlock(t *testing.T, i *Instance) string {
 
 // At 300 s, the Byzantine node of student 4 is one block ahead, which would be the answer.
 func TestTraitorExerciseOpensWhenAllAgree(t *testing.T) {
+	testenv.SkipIfShort(t)
 	later := 0
 	for student := range 6 {
 		i := open(t, fmt.Sprintf("exercise traitor@2 1 #%d", student))

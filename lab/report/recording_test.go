@@ -9,6 +9,7 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
+	"cairn/internal/testenv"
 	"cairn/lab/history"
 	"cairn/lab/judge"
 	"cairn/lab/scenario"
@@ -35,6 +36,7 @@ func TestUntrustedNamesAndMemosAreEscaped(t *testing.T) {
 
 // The report of a long run starts later, with the nodes' tips at that time.
 func TestReportOfLongRunOmitsOldestRecords(t *testing.T) {
+	testenv.SkipIfShort(t)
 	trace := &judge.Trace{Params: chaintest.Retargeting(), Nodes: make([]judge.TracedNode, 100), Blocks: []judge.TracedBlock{{}}}
 	for i := 1; i < 18_000; i++ {
 		b := judge.TracedBlock{ID: chain.Hash{byte(i), byte(i >> 8)}, Height: uint64(i), Found: int64(i) * 1000}

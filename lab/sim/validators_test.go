@@ -193,6 +193,7 @@ func TestFinalityVerdictsFailWhenTheyShould(t *testing.T) {
 
 // The side has a quorum, but its links are too slow for the votes. The heal that ends the cut is no excuse.
 func TestJudgeCountsEpochsUntilTheHeal(t *testing.T) {
+	testenv.SkipIfShort(t)
 	const events = "until 210s\nat 1s ann pays ben 1 as LETTER\nat 2s slow all > all by 5s\nat 2s cut ann ben cat | dan\nat 200s heal\n"
 	newVoted(t, fourValidators+events+"expect during the cut: LETTER is final on ann", 1).failsLastCheck("")
 }
@@ -366,6 +367,7 @@ at 2700s heal`, strings.Repeat(" 1", 75), strings.Repeat(" 0", 25), names(75, 10
 }
 
 func TestJudgeFindsBrokenFinality(t *testing.T) {
+	testenv.SkipIfShort(t)
 	for want, forge := range map[string]func(v voted){
 		"convicted ben, which was honest": func(v voted) {
 			v.to(60).rec.Wrote(0, &history.Record{Kind: history.Convicted, Who: "ben"})

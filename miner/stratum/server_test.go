@@ -15,6 +15,7 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
+	"cairn/internal/testenv"
 )
 
 // A miner logs in with an address, finds a block that contains a payment, and continues
@@ -509,6 +510,7 @@ func TestListenAddressIsValidatedAndDefaultsToLoopback(t *testing.T) {
 // Of two hundred connections, half misbehave in every known way. The others continue to
 // find blocks, and the server's state stays bounded.
 func TestServerSurvivesMisbehavingClients(t *testing.T) {
+	testenv.SkipIfShort(t)
 	w := newFakeNode()
 	s := open(t, w)
 	const each, goal = 100, 40

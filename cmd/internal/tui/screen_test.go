@@ -98,6 +98,7 @@ func checkFits(t *testing.T, s *screen) {
 }
 
 func TestScreenFitsEveryTerminal(t *testing.T) {
+	testenv.SkipIfShort(t)
 	w := story(t, true, 5, split)
 	for _, keys := range [][]string{nil, {"enter"}, {"?"}, {"b"}, {"tab", "G"}, {"tab", "tab", "G"}, {"space", "right", "right", "end"}} {
 		for _, width := range []int{0, 1, 2, 7, 20, 33, 36, 39, 41, 60, 129, 130} {

@@ -10,6 +10,7 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/walletview"
 	"cairn/internal/datadir"
+	"cairn/internal/testenv"
 	"cairn/internal/testfile"
 	"cairn/rpc"
 	"cairn/wallet"
@@ -32,6 +33,7 @@ func (n *network) track(t *walletview.Tracker) (b rpc.Balance, calls int) {
 }
 
 func TestTrackerQueriesOnlyChangedAddressesAndWritesNothing(t *testing.T) {
+	testenv.SkipIfShort(t)
 	n := newNetwork(t)
 	w, err := wallet.Open(n.wallet)
 	n.must(err)

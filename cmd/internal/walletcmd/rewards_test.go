@@ -31,6 +31,7 @@ func (n *network) traffic(args ...string) (calls, bytes int) {
 }
 
 func TestHistoryKeepsPaymentsAmongRewards(t *testing.T) {
+	testenv.SkipIfShort(t)
 	n := newNetwork(t)
 	miner := n.address()
 	n.generate(5, miner)

@@ -91,6 +91,7 @@ func TestCommandsSayThatTheNodeIsBehind(t *testing.T) {
 
 // The command that the history suggests for a lost payment works, even if no coin is left for a higher fee.
 func TestHistorySuggestsWorkingCommandForDroppedPayment(t *testing.T) {
+	testenv.SkipIfShort(t)
 	n := newNetwork(t)
 	for _, c := range []struct{ amount, says, fate string }{{"--all", "again, unchanged", "waiting"}, {"10", "bumped", "replaced"}} {
 		n.mine(n.address())

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"cairn/chain"
+	"cairn/internal/testenv"
 )
 
 // stateOf returns the state of a Search or a Forgery after a request.
@@ -116,6 +117,7 @@ func TestForgeryBreaksLaterBlocksAndFallsBehind(t *testing.T) {
 }
 
 func TestStatesDependOnlyOnTheirRequest(t *testing.T) {
+	testenv.SkipIfShort(t)
 	var s Search
 	for _, r := range []SearchRequest{
 		{1, 5, mostTries, 0, 250},

@@ -20,6 +20,7 @@ import (
 	"strings"
 	"testing"
 
+	"cairn/internal/testenv"
 	"cairn/internal/testfile"
 )
 
@@ -233,6 +234,7 @@ func TestOversizedSubmissionDoesNotAffectOthers(t *testing.T) {
 }
 
 func TestReadEnforcesLimitsOnWholeFolder(t *testing.T) {
+	testenv.SkipIfShort(t)
 	var members []string
 	for i := range MaxFiles {
 		members = append(members, fmt.Sprint(i), "")
