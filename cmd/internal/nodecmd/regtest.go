@@ -19,6 +19,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/configfile"
+	"cairn/cmd/internal/noderun"
 	"cairn/cmd/internal/target"
 	"cairn/internal/datadir"
 	"cairn/regtest"
@@ -118,6 +119,7 @@ func (o *regtestOptions) run(env *cmdutil.Env, args []string) error {
 	if err != nil {
 		return cmdutil.AdviseOnListenError(err, "--rpc")
 	}
+	noderun.WarnIfRPCIsRemote(slog.New(slog.NewTextHandler(env.Err, nil)), n.Addr())
 	err = useRegtest(env, n, args)
 	return errors.Join(err, n.Close())
 }

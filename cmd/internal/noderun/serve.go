@@ -63,7 +63,7 @@ func (p *process) serve(ctx context.Context, d *daemon.Daemon, cfg daemon.Config
 		return &ServerError{RPCServer, err}
 	}
 	defer closeRPC(server, p.log)
-	warnIfRPCIsRemote(p.log, server.Addr())
+	WarnIfRPCIsRemote(p.log, server.Addr())
 	started := Started{
 		PeerAddrs: d.Network().Addrs(), RPC: server.Addr(), Stratum: miners.address(), PeerPort: p.peerPort, RPCPort: rpcPort,
 		Wallet: p.own.current(), Dialled: cfg.Network.AutomaticPeers,
@@ -135,9 +135,9 @@ func closeRPC(s *rpc.Server, log *slog.Logger) {
 	warn(log, "close RPC", s.Close(ctx))
 }
 
-// warnIfRPCIsRemote logs a warning if other machines can reach the RPC server, because the cookie and the password
+// WarnIfRPCIsRemote logs a warning if other machines can reach the RPC server, because the cookie and the password
 // are sent unencrypted.
-func warnIfRPCIsRemote(log *slog.Logger, addr string) {
+func WarnIfRPCIsRemote(log *slog.Logger, addr string) {
 	if at, err := netip.ParseAddrPort(addr); err == nil && !at.Addr().IsLoopback() {
 		log.Warn("RPC is reachable from other machines, and its password is sent unencrypted: serve it on 127.0.0.1, and use a tunnel",
 			"addr", addr)
