@@ -28,7 +28,7 @@ func inheritNetwork(env *cmdutil.Env) error {
 	case selected.Params == nil:
 		return nil
 	case isTestNode(selected):
-		return errors.New("a new node would outlive the test node of `cairn regtest`: to create it all the same, add --network regtest")
+		return errors.New("a new node would outlive this test node: to create it all the same, add --network regtest")
 	case hasRulesByName(selected):
 		return env.SelectNetwork(selected.Params.Name)
 	default:

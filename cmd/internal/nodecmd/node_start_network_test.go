@@ -12,7 +12,7 @@ import (
 )
 
 func TestNewNodeLandsOnNetworkOfEnvironment(t *testing.T) {
-	const refused = "would outlive the test node"
+	const refused = "would outlive this test node"
 	for _, c := range []struct{ env, args, want string }{
 		{"", "bob", "dev"},
 		{"DATA_DIR=.cairn/test", "bob", "test"},
