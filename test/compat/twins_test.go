@@ -117,9 +117,9 @@ func newTwin(t *testing.T, program, folder string) twin {
 }
 
 // randomFields lists what differs between twins in addition to the varying fields: encodings, which contain ids, the
-// position of the change, the miner's luck, the times of new blocks, and the node's process.
+// positions of outputs and payments, the miner's luck, the times of new blocks, and the node's process.
 var randomFields = strings.Fields(`
-	hex asm signature extra coinbase nonce hashes hashrate networkhashps vout n
+	hex asm signature extra coinbase nonce hashes hashrate networkhashps vout n position
 	mediantime blocktime last
 	pid rpc peer p2p page message node_flags started aside`)
 
