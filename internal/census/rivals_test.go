@@ -267,6 +267,7 @@ func TestReasonFollowsTheForkChoice(t *testing.T) {
 		want           Reason
 	}{
 		"a final block on its branch":      {local: lighter(43), want: Finalized},
+		"the same, and killed":             {local: withFinal(43, onSideBranch(killedAt(45))), want: Finalized},
 		"a final block before the fork":    {local: lighter(40)},
 		"a final block and more work":      {local: withFinal(43, onSideBranch(stoppedAt(60))), want: Heavier},
 		"conflicting final blocks":         {final: 43, local: lighter(43)},
