@@ -51,7 +51,7 @@ func getLosses(c *call, v *view) (*Losses, error) {
 	if err != nil {
 		return nil, err
 	}
-	l := &Losses{Losers: []Loser{}, Payments: []chain.Hash{}}
+	l := newLossTally()
 	for _, t := range undone {
 		rival, err := c.confirmedRival(v, t.ID)
 		if err != nil {
@@ -65,7 +65,7 @@ func getLosses(c *call, v *view) (*Losses, error) {
 	c.addNames(rewards...)
 	l.addRewards(rewards)
 	l.Text = describeLosses(l.Losers)
-	return l, nil
+	return &l.Losses, nil
 }
 
 // abandonedTxs returns the coinbases of the blocks between the best chain and a tip, and those of their payments that
@@ -121,12 +121,31 @@ func (t *Tx) payeeOf(o Output) string {
 	return partyName(cmp.Or(o.Label, t.NodeNames[address], t.PeerNames[address], t.TracedNames[address]), address)
 }
 
-// addPayment adds the losses from an excluded payment t. A payee has lost all that t pays them, unless the rival pays
-// them too.
-func (l *Losses) addPayment(t, rival *Tx) {
-	transfer := t.FullTransfer()
+// paidByName returns the value of the transaction's outputs, by the result of payeeOf.
+func (t *Tx) paidByName() map[string]Amount {
+	paid := map[string]Amount{}
+	for _, o := range t.Outputs {
+		paid[t.payeeOf(o)] += o.Value
+	}
+	return paid
+}
+
+// A lossTally collects Losses. Its work is linear in the number of outputs, which peers choose.
+type lossTally struct {
+	Losses
+	places map[string]int // index in Losers, by name
+}
+
+func newLossTally() *lossTally {
+	return &lossTally{Losses{Losers: []Loser{}, Payments: []chain.Hash{}}, map[string]int{}}
+}
+
+// addPayment adds what the payees of an excluded payment have lost: all that it pays them, unless its rival pays them.
+func (l *lossTally) addPayment(t, rival *Tx) {
+	transfer, paid, repaid := t.FullTransfer(), t.paidByName(), rival.paidByName()
 	lost := slices.DeleteFunc(slices.Clone(transfer.To), func(name string) bool {
-		return name == transfer.From || slices.ContainsFunc(rival.Outputs, func(o Output) bool { return rival.payeeOf(o) == name })
+		_, isRepaid := repaid[name]
+		return isRepaid || name == transfer.From
 	})
 	switch {
 	case len(lost) == 0:
@@ -139,41 +158,27 @@ func (l *Losses) addPayment(t, rival *Tx) {
 	l.Payments = append(l.Payments, t.ID)
 	for _, name := range lost {
 		loser := l.loser(name)
-		loser.Payments++
-		for _, o := range t.Outputs {
-			if t.payeeOf(o) == name {
-				loser.Paid += o.Value
-			}
-		}
+		loser.Payments, loser.Paid = loser.Payments+1, loser.Paid+paid[name]
 	}
 }
 
 // loser returns the entry with a name, which it adds if it is new.
-func (l *Losses) loser(name string) *Loser {
-	i := slices.IndexFunc(l.Losers, func(o Loser) bool { return o.Name == name })
-	if i < 0 {
-		i, l.Losers = len(l.Losers), append(l.Losers, Loser{Name: name})
+func (l *lossTally) loser(name string) *Loser {
+	if _, known := l.places[name]; !known {
+		l.places[name], l.Losers = len(l.Losers), append(l.Losers, Loser{Name: name})
 	}
-	return &l.Losers[i]
+	return &l.Losers[l.places[name]]
 }
 
-// addRewards adds the outputs of abandoned coinbases. Miners that are not in the list yet are appended after the
-// payees.
-func (l *Losses) addRewards(coinbases []*Tx) {
-	sums := map[string]Amount{}
-	for _, t := range coinbases {
-		for _, o := range t.Outputs {
-			sums[t.payeeOf(o)] += o.Value
-		}
-	}
-	for i := range l.Losers {
-		l.Losers[i].Rewards = sums[l.Losers[i].Name]
-		delete(sums, l.Losers[i].Name)
-	}
+// addRewards adds the outputs of abandoned coinbases. It must be called last, because it sorts the miners that have
+// lost no payment, which follow the payees.
+func (l *lossTally) addRewards(coinbases []*Tx) {
 	payees := len(l.Losers)
-	for name, sum := range sums {
-		if sum > 0 {
-			l.Losers = append(l.Losers, Loser{Name: name, Rewards: sum})
+	for _, t := range coinbases {
+		for name, value := range t.paidByName() {
+			if value > 0 {
+				l.loser(name).Rewards += value
+			}
 		}
 	}
 	slices.SortFunc(l.Losers[payees:], func(a, b Loser) int { return cmp.Or(cmp.Compare(b.Rewards, a.Rewards), cmp.Compare(a.Name, b.Name)) })

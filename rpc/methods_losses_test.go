@@ -1,6 +1,7 @@
 package rpc
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -36,7 +37,7 @@ func TestLossesCountPaymentUnlessRivalPaysItsPayee(t *testing.T) {
 			"ben lost a payment of 9 CRN; cat lost a payment of 9 CRN; 2 others lost 18 CRN in 2 payments.",
 		},
 	} {
-		var l Losses
+		l := newLossTally()
 		undone := paymentOf(c.payer, c.undone)
 		l.addPayment(undone, paymentOf(c.payer, c.rival))
 		if got := describeLosses(l.Losers); got != c.want || slices.Contains(l.Payments, undone.ID) != (c.want != "") {
@@ -49,7 +50,7 @@ func TestLossesNamePayeesBeforeMiners(t *testing.T) {
 	reward := func(miner string, value chain.Amount) *Tx {
 		return &Tx{Outputs: []Output{{Value: Amount(value), Label: miner}}}
 	}
-	var l Losses
+	l := newLossTally()
 	l.addPayment(paymentOf("ann", "ben ann"), paymentOf("ann", "cat ann"))
 	l.addRewards([]*Tx{
 		reward("ann", 224), reward("ben", 50*chain.CRN+224), reward("cat", 1000*chain.CRN), reward("cat", 50*chain.CRN), reward("dan", 0),
@@ -57,5 +58,26 @@ func TestLossesNamePayeesBeforeMiners(t *testing.T) {
 	const want = "ben lost a payment of 9 CRN and 50 CRN in rewards; cat lost 1,050 CRN in rewards; ann lost 0.00000224 CRN in rewards."
 	if got := describeLosses(l.Losers); got != want {
 		t.Errorf("%q, want %q", got, want)
+	}
+}
+
+// The work must not grow with the square of the outputs. The name of an address is built for each comparison, so
+// allocations reveal it.
+func TestLossesOfManyPayeesTakeLinearWork(t *testing.T) {
+	const payees = 500
+	owners := func(prefix string) (text string) {
+		for i := range payees {
+			text += fmt.Sprintf(" %s%04d", prefix, i)
+		}
+		return text
+	}
+	undone, rival := paymentOf(OwnLabel, owners("?a")), paymentOf(OwnLabel, owners("?b"))
+	var l *lossTally
+	allocations := testing.AllocsPerRun(1, func() {
+		l = newLossTally()
+		l.addPayment(undone, rival)
+	})
+	if len(l.Losers) != payees || allocations > 10*payees {
+		t.Errorf("%d losers after %v allocations", len(l.Losers), allocations)
 	}
 }
