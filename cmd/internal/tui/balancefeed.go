@@ -2,6 +2,7 @@ package tui
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"time"
 
@@ -14,6 +15,7 @@ const (
 	maxSides        = 4                      // maximum number of nodes that are asked for balances
 	balancePatience = 150 * time.Millisecond // how long a poll waits for balances; a later poll shows a late answer
 	busyBalances    = 5 * time.Second        // on a busy network, how long balances are reused while the tip stays
+	balanceRetry    = 3 * time.Second        // time until a failed request is repeated
 )
 
 // sideBalances contains the balances that one node has reported. They stand for all nodes that agree with that node.
@@ -43,6 +45,7 @@ type balanceAnswer struct {
 	balances *rpc.WalletBalances // nil if the node has not reported them
 	stamp    stamp
 	at       time.Time
+	failed   bool // whether the request has failed for a reason that may pass
 }
 
 // A balanceFeed requests a node's balances in the background, because the first search of a wallet takes a while.
@@ -164,6 +167,9 @@ func (f *balanceFeed) await(ctx context.Context) {
 // holds reports whether the answer is still current. On a busy network, the mempool changes between any two polls, so
 // its changes are ignored for busyBalances.
 func (a balanceAnswer) holds(status *rpc.Status, now time.Time, isBusy bool) bool {
+	if a.failed {
+		return now.Sub(a.at) < balanceRetry
+	}
 	if isBusy && a.stamp.tip == status.Tip && now.Sub(a.at) < busyBalances {
 		return true
 	}
@@ -183,8 +189,6 @@ func (a balanceAnswer) renew(ctx context.Context, c contact, now time.Time, isBu
 		return a
 	}
 	balances, err := cmdutil.Call[*rpc.WalletBalances](ctx, c.client, "getwalletbalances")
-	if err != nil && !cmdutil.IsRefusal(err) { // the next poll tries again; an earlier version refuses every time
-		return balanceAnswer{}
-	}
-	return balanceAnswer{balances, stampOf(c.status), now}
+	failed := err != nil && !errors.Is(err, rpc.UnknownMethod.Err()) // earlier versions lack the method
+	return balanceAnswer{balances, stampOf(c.status), now, failed}
 }

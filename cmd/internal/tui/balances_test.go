@@ -83,6 +83,19 @@ func TestBalancesAreRequestedOncePerSideAndChange(t *testing.T) {
 	expect("while that side does not answer", 1, 2, 0, 2)
 }
 
+func TestBalancesAreRequestedAgainAfterError(t *testing.T) {
+	w := newWorld(t, false, "ann")
+	w.follow("g", 0)
+	w.nodes[0].Answer("getwalletbalances", rpc.Errorf(rpc.Misc, "the disk is busy"))
+	w.poll()
+	w.serveMoney(0)
+	early := len(w.poll().Balances)
+	w.now = w.now.Add(balanceRetry)
+	if late := len(w.poll().Balances); early != 0 || late != 1 {
+		t.Errorf("%d sides at once, and %d after the pause", early, late)
+	}
+}
+
 func TestBalancesOfSingleNodeHaveNoColumnForStrangers(t *testing.T) {
 	s := story(t, false, 3, split).screen(130, 45)
 	if text := s.text(); len(s.now.Balances) != 1 || !strings.Contains(text, "as node1 sees them") || strings.Contains(text, differsGlyph) {

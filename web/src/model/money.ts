@@ -17,13 +17,14 @@ export interface Side extends RpcWalletBalances {
 const maxSides = 4 // number of nodes that are asked, as in the terminal
 const busyMempool = 24 // from so many waiting payments on, a network counts as busy
 const busyInterval = 5000 // on a busy network, how long the same tip keeps its balances, in ms
+const retryInterval = 3000 // time until a failed request is repeated, in ms
 
 /** The last request to one node. */
 interface Feed {
   status?: Status // at the time of the request
   at: number
   pending?: boolean
-  answer?: RpcWalletBalances | null
+  answer?: RpcWalletBalances // undefined after a failure
 }
 
 interface LossRequest {
@@ -91,22 +92,29 @@ export class Money {
   }
 }
 
-/** Returns null if the node refuses the call, and undefined if it does not respond. */
-const answerOf = <T>(call: Promise<unknown>): Promise<T | null | undefined> =>
+/** Returns undefined if the node refuses the call, or does not respond. */
+const answerOf = <T>(call: Promise<unknown>): Promise<T | undefined> =>
   call.then(
-    (answer) => (answer instanceof RpcError ? null : (answer as T | undefined)),
+    (answer) => (answer instanceof RpcError ? undefined : (answer as T | undefined)),
     () => undefined,
   )
+
+/** Reports whether a node need not be asked again. The mempool of a busy network changes between all updates. */
+function holds({ status: last, at, answer }: Feed, status: Status, now: number): boolean {
+  if (!last) return false
+  if (!answer) return now - at < retryInterval
+  if (status.mempool.count > busyMempool && last.tip === status.tip && now - at < busyInterval) return true
+  return stampOf(last) === stampOf(status)
+}
 
 /** Asks a node for its balances, unless its last answer still holds. Returns whether it has asked. */
 async function refresh(store: Store, real: RealNodes, id: string, feed: Feed): Promise<boolean> {
   const status = statusOf(store, id)!
   const now = store.source.now()
-  const isBusy = status.mempool.count > busyMempool && feed.status?.tip === status.tip && now - feed.at < busyInterval
-  if (feed.pending || isBusy || (feed.status && stampOf(feed.status) === stampOf(status))) return false
+  if (feed.pending || holds(feed, status, now)) return false
   feed.pending = true
   const answer = await answerOf<RpcWalletBalances>(real.call(id, ['getwalletbalances']))
-  Object.assign(feed, { answer, at: now, pending: false, status: answer === undefined ? undefined : status })
+  Object.assign(feed, { answer, at: now, pending: false, status })
   return true
 }
 

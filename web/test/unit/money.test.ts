@@ -3,6 +3,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { walletRows } from '../../src/model/money'
 import type { Status } from '../../src/sources/rpcTypes'
+import { RpcError } from '../../src/sources/source'
 import { narrate, narrateLosses } from '../../src/text/narration'
 import { settled } from '../helpers/recordings'
 import { storeOfStory, type Story } from '../helpers/story'
@@ -47,6 +48,20 @@ test('one node of each side is asked for balances, and again only after a change
   await store.money.update(store)
   const asked = store.money.sides().map((side) => side.asked.name)
   assert.deepEqual([asked, calls], [['ann'], []])
+})
+
+test('a request that has failed is repeated after a pause', async () => {
+  const { store } = withMoney({ lab: true, branches: ['g 1'], nodes: ['ann 1'] })
+  const { real } = store.source
+  store.source.real = { ...real, call: () => Promise.resolve(new RpcError('the disk is busy', -1)) }
+  await store.money.update(store)
+  store.source.real = real
+  await store.money.update(store)
+  assert.equal(store.money.sides().length, 0)
+  const later = store.source.now() + 3000
+  store.source.now = () => later
+  await store.money.update(store)
+  assert.equal(store.money.sides().length, 1)
 })
 
 test('the heading calls a payment undone only if its payee has lost it', async () => {
