@@ -345,3 +345,35 @@ func TestBalanceAllReadsNoWalletOnChainOfClass(t *testing.T) {
 		t.Error(toJSON(t, told))
 	}
 }
+
+// No two of these nodes ever meet. heir imports the chain of projA from a file.
+func TestBalancesAreReadOnlyOnTheSameChain(t *testing.T) {
+	y := newTypist(newSlowUser(t, "starts three nodes"), chain.Regtest())
+	for _, name := range []string{"projA", "projB"} {
+		y.enter("cairn node start --discover none --data-dir " + name)
+		y.enter("cairn mine generate 2 --data-dir " + name)
+	}
+	namesOn := func(dir string) (names []string) {
+		for _, w := range testproc.Decode[rpc.WalletBalances](t, y.enter("cairn rpc getwalletbalances --data-dir "+dir)).Wallets {
+			names = append(names, w.Name)
+		}
+		return names
+	}
+	if got := namesOn("projA"); !slices.Equal(got, []string{"projA"}) {
+		t.Errorf("projA reports the wallets of %v", got)
+	}
+	y.enter("cairn node stop --data-dir projA")
+	if row := y.allBalances()["projA"]; row.Name == "" || row.Total != nil {
+		t.Errorf("with only projB running, projA has the row %s", toJSON(t, row))
+	}
+
+	y.enter("cairn db export chain.bin --data-dir projA")
+	y.enter("cairn db import chain.bin --data-dir heir")
+	y.enter("cairn node start --discover none --data-dir heir")
+	if row := y.allBalances()["projA"]; row.Total == nil || *row.Total != rpc.Amount(100*chain.CRN) || row.ReadOn != "heir" {
+		t.Errorf("beside a node with its chain, projA has the row %s", toJSON(t, row))
+	}
+	if got := namesOn("heir"); !slices.Equal(got, []string{"heir", "projA"}) {
+		t.Errorf("heir reports the wallets of %v", got)
+	}
+}

@@ -7,7 +7,7 @@ import (
 	"sync"
 
 	"cairn/cmd/internal/localnode"
-	"cairn/internal/neighbour"
+	"cairn/cmd/internal/neighbourhood"
 	"cairn/rpc"
 	"cairn/wallet"
 )
@@ -61,16 +61,15 @@ type walletPath struct {
 }
 
 // walletPaths returns the wallets whose balances the node reports: those of its lab, or else those of the user's nodes
-// on its network, unless a class keeps them apart from this one.
+// on its chain.
 func (p *process) walletPaths() (list []walletPath) {
 	if p.InLab {
 		return labWallets(p.Labels)
 	}
 	nodes := localnode.Nodes{p.Node()}
-	for f := range p.neighbours.List().All() {
-		if f.Relation != neighbour.Apart && len(nodes) < maxWallets {
-			nodes = append(nodes, localnode.At(f.Dir))
-		}
+	others := neighbourhood.OnSameChain(nodes[0], p.neighbours.List())
+	for _, f := range others[:min(len(others), maxWallets-1)] {
+		nodes = append(nodes, localnode.At(f.Dir))
 	}
 	slices.SortFunc(nodes, func(a, b localnode.Node) int { return cmp.Or(placeInList(a)-placeInList(b), cmp.Compare(a.Dir, b.Dir)) })
 	for _, n := range nodes {

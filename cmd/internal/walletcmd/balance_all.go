@@ -145,14 +145,11 @@ func (r *nodeBalance) read(ctx context.Context, nodes localnode.Nodes, clients m
 	}
 }
 
-// readerFor returns the running node on whose chain the wallet of a stopped node is read. Among the nodes to which the
-// stopped one would connect, it prefers the one with the most work. It never returns a node that a class keeps apart
-// from the stopped one.
+// readerFor returns the running node on whose chain the wallet of a stopped node is read. It prefers those to which the
+// stopped node connects when it starts, and then the most work.
 func readerFor(stopped localnode.Node, nodes localnode.Nodes, clients map[string]*rpc.Client) (_ neighbour.Folder, found bool) {
-	candidates := slices.Collect(neighbourhood.Read(stopped, nodes.Except(stopped.Dir)).All())
-	candidates = slices.DeleteFunc(candidates, func(f neighbour.Folder) bool {
-		return f.Relation == neighbour.Apart || clients[f.Dir] == nil
-	})
+	candidates := neighbourhood.OnSameChain(stopped, neighbourhood.Read(stopped, nodes.Except(stopped.Dir)))
+	candidates = slices.DeleteFunc(candidates, func(f neighbour.Folder) bool { return clients[f.Dir] == nil })
 	linked := slices.DeleteFunc(slices.Clone(candidates), func(f neighbour.Folder) bool { return f.Relation != neighbour.Linked })
 	if len(linked) > 0 {
 		candidates = linked
@@ -190,7 +187,8 @@ func printBalances(out io.Writer, rows []nodeBalance) {
 			cmdutil.Wrap(out, "", fmt.Sprintf("the balance of %s may be out of date or incomplete: %s", r.Name, r.balance.Incomplete))
 		}
 	}
-	if i := slices.IndexFunc(rows, func(r nodeBalance) bool { return r.Unknown == noReader }); i >= 0 {
+	i := slices.IndexFunc(rows, func(r nodeBalance) bool { return r.Unknown == noReader })
+	if i >= 0 && rows[i].node.Kind != localnode.InLab {
 		start := target.NewSelector().Command("start", rows[i].node)
 		cmdutil.Wrap(out, "", fmt.Sprintf("to see the balance of %s, run `%s`", rows[i].Name, start))
 	}
