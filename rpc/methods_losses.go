@@ -140,7 +140,8 @@ func newLossTally() *lossTally {
 	return &lossTally{Losses{Losers: []Loser{}, Payments: []chain.Hash{}}, map[string]int{}}
 }
 
-// addPayment adds what the payees of an excluded payment have lost: all that it pays them, unless its rival pays them.
+// addPayment adds the losses from an excluded payment. A payee has lost all that it pays them, unless the rival pays
+// them too.
 func (l *lossTally) addPayment(t, rival *Tx) {
 	transfer, paid, repaid := t.FullTransfer(), t.paidByName(), rival.paidByName()
 	lost := slices.DeleteFunc(slices.Clone(transfer.To), func(name string) bool {
@@ -170,8 +171,8 @@ func (l *lossTally) loser(name string) *Loser {
 	return &l.Losers[l.places[name]]
 }
 
-// addRewards adds the outputs of abandoned coinbases. It must be called last, because it sorts the miners that have
-// lost no payment, which follow the payees.
+// addRewards adds the outputs of abandoned coinbases. Miners that have lost no payment are appended after the payees,
+// and sorted, so addRewards must be called last.
 func (l *lossTally) addRewards(coinbases []*Tx) {
 	payees := len(l.Losers)
 	for _, t := range coinbases {

@@ -15,7 +15,7 @@ type idCache struct {
 	ids map[uint64]chain.Hash
 }
 
-// of returns a function like at, for the best chain that ends at a tip.
+// of returns a cached version of at, which looks up ids on the best chain that ends at a tip.
 func (c *idCache) of(tip chain.State, at chainnote.BlockAt) chainnote.BlockAt {
 	if id, _ := at(c.tip.Height); id != c.tip.ID || c.ids == nil || len(c.ids) > maxCachedIDs { // an error gives no id
 		c.ids = map[uint64]chain.Hash{}

@@ -34,7 +34,8 @@ func sourceOf(f *pflag.Flag) target.Source {
 	return FromCommandLine
 }
 
-// Setter names the variable that has set a flag, or else the flag, which the user may have typed at an earlier start.
+// Setter names the source of a flag's value for a message: its variable if it came from the environment, and otherwise
+// the flag itself, which the user may have typed at an earlier start.
 func (env *Env) Setter(flag string) string {
 	if f := env.flags.Lookup(flag); f != nil && sourceOf(f) == FromEnvironment && len(f.Annotations[writtenAs]) > 0 {
 		return f.Annotations[writtenAs][0]

@@ -60,8 +60,9 @@ func (env *Env) SettingsOfNode(n localnode.Node, flags localnode.Flags) localnod
 	return settings
 }
 
-// FileSettingsOfNode returns the settings in the config file of such a process, and the path and line of each. That
-// process may read another file than this command has. It also reports the errors in that file, which are ignored here.
+// FileSettingsOfNode returns the settings in the config file that a node's process would read with the given flags, and
+// the path and line of each. That may be another file than this command has read. Errors in the file are ignored here,
+// because the process reports them.
 func (env *Env) FileSettingsOfNode(n localnode.Node, flags localnode.Flags) (settings localnode.Flags, where map[string]string) {
 	settings, where = localnode.Flags{}, map[string]string{}
 	file, err := readConfig(env.cmd, cmp.Or(flags.Value("config"), filepath.Join(n.Dir, datadir.Config)))

@@ -118,7 +118,8 @@ func (f *File) adviseOn(key string, known []string) string {
 	return fmt.Sprintf(" (did you mean %s?)", name)
 }
 
-// similarKeys returns the known keys for which a word is another name, or else those that it begins or misspells.
+// similarKeys returns the known keys of which a word is a synonym. If there are none, it returns the keys that begin
+// with the word, or are spelt similarly.
 func similarKeys(word string, known []string) (similar []string) {
 	word = strings.ToLower(word)
 	section, name := splitKey(word)

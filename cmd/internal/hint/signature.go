@@ -97,7 +97,7 @@ func (s search) withStop(r reading) reading {
 	return r
 }
 
-// withStart puts the start of a node before a command that queries it, if --node names a stopped one.
+// withStart puts `cairn node start` before a command that queries a node, if --node names a stopped one.
 func (s search) withStart(r reading) reading {
 	i := slices.Index(r.flags, "--node")
 	needsNode := acceptsNodeFlag(r.cmd) && r.cmd.Flag("rpc") != nil && !slices.Contains(worksWithoutNode, key(r.cmd))

@@ -100,8 +100,8 @@ func IsNamedNetwork(p *chain.Params) bool {
 	return err == nil && named.GenesisID() == p.GenesisID()
 }
 
-// IsForTesting reports whether a network's nodes usually share a computer, and its coins have no value: dev, regtest
-// and named networks. There, a new node gets a wallet and free ports, and connects to the user's others.
-func IsForTesting(p *chain.Params) bool {
+// IsDevLike reports whether a network is dev, regtest or a named network. Their nodes usually share a computer, and
+// their coins have no value. So a new node gets a wallet and free ports, and connects to the user's others.
+func IsDevLike(p *chain.Params) bool {
 	return p.Name == "dev" || p.Name == "regtest" || IsNamedNetwork(p)
 }

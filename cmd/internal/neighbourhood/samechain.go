@@ -7,9 +7,8 @@ import (
 	"cairn/internal/neighbour"
 )
 
-// OnSameChain returns the folders whose nodes connect to the node self automatically, or have its block 1. Only their
-// wallets are read on its chain, and only on their chains is its wallet read: the nodes of another project, or of a
-// class, would report that there are no coins.
+// OnSameChain returns the folders whose nodes connect to the node self automatically, or have the same block 1. A
+// wallet's balance is read only on such a node, because a node of another project or of a class would report no coins.
 func OnSameChain(self localnode.Node, list *neighbour.List) (folders []neighbour.Folder) {
 	own, _ := self.ReadChain() // without a note, block 1 is unknown
 	for f := range list.All() {
@@ -26,7 +25,7 @@ func OnSameChain(self localnode.Node, list *neighbour.List) (folders []neighbour
 	return folders
 }
 
-// beginsWith reports whether a folder's chain has the given block 1, which is zero if it is unknown.
+// beginsWith reports whether a folder's chain has the given block 1. A zero id means that block 1 is unknown.
 func beginsWith(f neighbour.Folder, first chain.Hash) bool {
 	if first == (chain.Hash{}) || f.Height == 0 {
 		return false

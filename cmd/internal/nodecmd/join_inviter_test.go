@@ -138,7 +138,7 @@ func TestJoinGivesNoNameToANetworkFromAFile(t *testing.T) {
 		t.Fatal(err)
 	}
 	_, err := join(t, startInviter(t, p, p, node.TipClaim{}))
-	if err == nil || !strings.Contains(err.Error(), "add --network-file") || localnode.IsForTesting(p) {
+	if err == nil || !strings.Contains(err.Error(), "add --network-file") || localnode.IsDevLike(p) {
 		t.Errorf("the networks are %q: %v", localnode.NetworkNames(), err)
 	}
 }

@@ -44,7 +44,7 @@ func networkNewCommand() *cobra.Command {
 	o.rules.addFlags(cmd.Flags())
 	o.votes.addFlags(cmd.Flags())
 	cmd.Flags().StringSliceVar(&o.validators, "validators", nil, "the `NAMES` of the nodes whose votes make blocks final, like a,b,c,d")
-	cmd.Flags().VisitAll(func(f *pflag.Flag) { configfile.CommandLineOnly(cmd, f.Name) }) // a forgotten setting must not become a rule
+	cmd.Flags().VisitAll(func(f *pflag.Flag) { configfile.CommandLineOnly(cmd, f.Name) }) // a leftover setting must not become a rule
 	return cmd
 }
 

@@ -53,7 +53,7 @@ func TestNetworkNewSetsAndDerivesRules(t *testing.T) {
 	t.Setenv("CAIRN_HALVING", "7")
 	p := newNetwork(t, "club --spacing 1m --subsidy 0.00000008 --halving 10 --premine 1000 --maturity 5 --block-size 1.5MB")
 	if p.Spacing != 60 || p.HalfLife != 30*60 || p.Ahead != 12*60 || p.Maturity != 5 || p.MaxBlock != 1_500_000 ||
-		!localnode.IsForTesting(p) {
+		!localnode.IsDevLike(p) {
 		t.Errorf("got %+v", p)
 	}
 	info := cmdtest.DecodeOK[networkInfo](t, run("network", "show", "--json"))

@@ -38,7 +38,7 @@ func (r *removedNode) tellOthers(env *cmdutil.Env) {
 		}
 		last, restart := other.Last, cmdutil.NodeCommand("restart", other)
 		dropped := gone.dropFrom(&last)
-		if dropped["peer"] != nil && localnode.IsForTesting(other.Params) && !last.Role.HasPeerSetting() {
+		if dropped["peer"] != nil && localnode.IsDevLike(other.Params) && !last.Role.HasPeerSetting() {
 			// The user's other nodes would otherwise connect to this one, and its chain could replace theirs.
 			last.Flags["discover"], last.Role.Discover = []string{localnode.DiscoverNone}, []string{localnode.DiscoverNone}
 			warn("has no --peer left, and gets --discover none: `%s --without discover` connects it to your other nodes", restart)

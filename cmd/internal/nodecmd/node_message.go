@@ -78,7 +78,7 @@ func (m startMessage) print(w io.Writer) {
 	if !m.InLab {
 		m.printNeighbours(w)
 	}
-	if m.Start.Role.Join != "" && localnode.IsForTesting(p) && isDefaultName(m.Start.Name) {
+	if m.Start.Role.Join != "" && localnode.IsDevLike(p) && isDefaultName(m.Start.Name) {
 		fmt.Fprintf(w, "  name     classmates pay you by name, but you have not chosen one: %s\n", query.RenameAdvice(m.Node()))
 	}
 	if !m.InLab && !m.Start.Background {
@@ -157,9 +157,9 @@ func (m startMessage) rewardWords() string {
 func (m startMessage) nextCommands() (lines []string) {
 	p := m.Params
 	if m.Mining.To == nil && m.started.Wallet == nil {
-		lines = append(lines, m.env.InOtherTerminal("cairn wallet create"+cmdutil.Unless(!localnode.IsForTesting(p), " --no-passphrase")))
+		lines = append(lines, m.env.InOtherTerminal("cairn wallet create"+cmdutil.Unless(!localnode.IsDevLike(p), " --no-passphrase")))
 	}
-	if !localnode.IsForTesting(p) || len(m.Network.Peers)+len(m.started.Dialled) > 0 || m.Start.Role.Invites {
+	if !localnode.IsDevLike(p) || len(m.Network.Peers)+len(m.started.Dialled) > 0 || m.Start.Role.Invites {
 		return append(lines, m.env.InOtherTerminal("cairn watch"))
 	}
 	usual, at := fmt.Sprint("127.0.0.1:", p.Ports.P2P), m.peerAddresses()

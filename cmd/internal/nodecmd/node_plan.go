@@ -49,7 +49,7 @@ func (r startRequest) plan(n localnode.Node) (startPlan, error) {
 	switch {
 	case err != nil:
 	case r.env.HasStartFlags() || n.IsNew():
-		plan.newWallet, plan.warnings = localnode.IsForTesting(p), warnOfNamesake(n)
+		plan.newWallet, plan.warnings = localnode.IsDevLike(p), warnOfNamesake(n)
 		plan.flags, err = r.flagsWithName(n), r.checkName(n)
 		plan.addDefaultPeer(r.env, p)
 		plan.warnOfLeftClass(r.env)
@@ -132,7 +132,7 @@ func (plan *startPlan) role(env *cmdutil.Env) localnode.Role {
 
 // addDefaultPeer adds --peer all, unless the flags or the config file choose the node's peers.
 func (plan *startPlan) addDefaultPeer(env *cmdutil.Env, p *chain.Params) {
-	if localnode.IsForTesting(p) && plan.role(env).LeavesPeersOpen() {
+	if localnode.IsDevLike(p) && plan.role(env).LeavesPeersOpen() {
 		plan.flags["peer"] = []string{localnode.All}
 	}
 }

@@ -44,7 +44,7 @@ func (o *resetOptions) run(env *cmdutil.Env, names []string) error {
 		return err
 	}
 	if o.all && !hasTypedNetwork(env) {
-		nodes = onlyForTesting(env, nodes)
+		nodes = onlyResettable(env, nodes)
 	}
 	if err := o.checkAllStopped(env, nodes); err != nil {
 		return err
@@ -77,11 +77,11 @@ func (o *resetOptions) run(env *cmdutil.Env, names []string) error {
 
 func hasChain(n localnode.Node) bool { return store.Exists(n.Dir) }
 
-// onlyForTesting leaves out the nodes whose chains may have a value or cannot be reset, and says so.
-func onlyForTesting(env *cmdutil.Env, nodes localnode.Nodes) (testing localnode.Nodes) {
+// onlyResettable leaves out the nodes whose chains may have a value or cannot be reset, and says so.
+func onlyResettable(env *cmdutil.Env, nodes localnode.Nodes) (testing localnode.Nodes) {
 	for _, n := range nodes {
 		switch {
-		case n.Params != nil && n.Params.Validators == nil && localnode.IsForTesting(n.Params):
+		case n.Params != nil && n.Params.Validators == nil && localnode.IsDevLike(n.Params):
 			testing = append(testing, n)
 		case !hasChain(n):
 		case n.Params != nil && n.Params.Validators != nil:

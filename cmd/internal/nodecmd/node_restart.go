@@ -110,7 +110,7 @@ func (o *restartOptions) planRestart(r startRequest, n localnode.Node) (startPla
 		plan.warnings = append(plan.warnings, fmt.Sprintf("without --peer, it connects to all your nodes: `%s --discover none` prevents that",
 			cmdutil.NodeCommand("restart", n)))
 	}
-	plan.newWallet = localnode.IsForTesting(p) && (len(given) > 0 || o.drops("wallet"))
+	plan.newWallet = localnode.IsDevLike(p) && (len(given) > 0 || o.drops("wallet"))
 	return plan, checkWalletExists(plan.flags.Value("wallet"))
 }
 

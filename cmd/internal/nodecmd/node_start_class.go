@@ -88,9 +88,9 @@ func nextStep(env *cmdutil.Env, n localnode.Node, isNew bool) string {
 		return ""
 	case role.Join != "" && localnode.IsNamedNetwork(n.Params) && watch != "cairn watch":
 		return selectionAdvice(n, n.Params.Name)
-	case role.Invites && localnode.IsForTesting(n.Params):
+	case role.Invites && localnode.IsDevLike(n.Params):
 		return fmt.Sprintf("once the others have joined, `%s` pays each of them", env.ToSameNode("cairn send peer:all 1"))
-	case role.Join != "" && localnode.IsForTesting(n.Params):
+	case role.Join != "" && localnode.IsDevLike(n.Params):
 		return fmt.Sprintf("`%s` lists the classmates that you can pay", env.ToSameNode("cairn peers"))
 	case isNew:
 		return fmt.Sprintf("`%s` shows its blocks and payments", watch)

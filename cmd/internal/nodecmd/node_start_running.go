@@ -42,8 +42,8 @@ func (r startRequest) showRunning(n localnode.Node) error {
 	})
 }
 
-// startOfOtherNode returns the command that starts a node with the name in --name, or "" if the user has typed none.
-// In other programs, that flag names a new instance.
+// startOfOtherNode returns the command that starts a new node with the name in --name, or "" if the user has not typed
+// that flag. Users may expect this, because in other programs --name names a new instance.
 func (r startRequest) startOfOtherNode(n localnode.Node, ignored localnode.Flags) string {
 	if ignored["name"] == nil || r.env.Origin("name") != cmdutil.FromCommandLine || !localnode.IsName(r.name) || n.HasName(r.name) {
 		return ""

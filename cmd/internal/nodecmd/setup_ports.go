@@ -47,11 +47,11 @@ func (c portChooser) ownPorts(p *chain.Params) chain.Ports {
 // share a computer, higher ones and then any free ones. It omits those of other nodes, which may start later.
 func (c portChooser) defaultPorts(p *chain.Params) (list []chain.Ports) {
 	isNamed := c.self.Kind == localnode.Named
-	if !localnode.IsForTesting(p) && !isNamed {
+	if !localnode.IsDevLike(p) && !isNamed {
 		return []chain.Ports{p.Ports}
 	}
 	reserved := c.reservedPorts()
-	if localnode.IsForTesting(p) && isNamed {
+	if localnode.IsDevLike(p) && isNamed {
 		reserved[p.Ports.P2P] = true // for the usual node, which may not exist yet
 	}
 	for step := range portSteps {

@@ -111,7 +111,7 @@ func (p *process) daemonConfig() daemon.Config {
 	if p.Faults != nil {
 		cfg.Clock, cfg.Player = p.Faults.Clock, p.Faults.Wrap
 	}
-	if p.Start.Role.InvitesOrJoins() && localnode.IsForTesting(p.Params) {
+	if p.Start.Role.InvitesOrJoins() && localnode.IsDevLike(p.Params) {
 		cfg.Offer = p.own.firstAddress
 	}
 	setLabels(&cfg, p.Labels, p.Wallet)

@@ -50,7 +50,7 @@ func adviseOtherClass(env *cmdutil.Env, payee string, failure error) error {
 // isInClass reports whether a node has joined a class or invites one. Such a node offers its address if it has a
 // wallet.
 func isInClass(n localnode.Node) bool {
-	return n.Params != nil && localnode.IsForTesting(n.Params) && n.Last.Role.InvitesOrJoins()
+	return n.Params != nil && localnode.IsDevLike(n.Params) && n.Last.Role.InvitesOrJoins()
 }
 
 // hasClassmate reports whether a node answers, and can pay the classmate that a word such as peer:sam names.

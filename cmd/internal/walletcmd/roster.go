@@ -35,10 +35,11 @@ func (s *spender) fetchRoster() (roster, error) {
 	return roster{class, s.Params, s.env.Target().Nodes(), self}, err
 }
 
-// inviteCommand returns the command with which the node invites students, or "" if it is a student's, or cannot.
+// inviteCommand returns the command with which the node invites students. It returns "" for a student's node, and for a
+// node that cannot invite.
 func (r roster) inviteCommand() string {
 	switch {
-	case !localnode.IsForTesting(r.params), r.self.Last.Role.Join != "":
+	case !localnode.IsDevLike(r.params), r.self.Last.Role.Join != "":
 		return ""
 	case r.self.IsNew():
 		return "cairn node restart --invite"
@@ -70,7 +71,7 @@ func (r roster) whyNoOffer(n rpc.Classmate) string {
 	switch {
 	case len(own) > 0:
 		return "it is your own node, so pay it as " + own[0].Name
-	case !localnode.IsForTesting(r.params):
+	case !localnode.IsDevLike(r.params):
 		return "no node on " + r.params.Name + " does, because anybody can take any name"
 	case predatesOffers(n):
 		return fmt.Sprintf("it runs %s, and needs version 0.10.0 or later", programOf(n))
