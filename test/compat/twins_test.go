@@ -134,8 +134,12 @@ func (w twin) answer(line string) reply {
 		}
 		return v
 	})
+	r.JSON = replaceInStrings(r.JSON, func(text string) string { return seconds.ReplaceAllString(text, "N s") })
 	return r
 }
+
+// seconds matches a duration in a sentence.
+var seconds = regexp.MustCompile(`\b\d+ s\b`)
 
 // withoutNewFields deletes the fields of a result whose names an earlier release's result has nowhere.
 func withoutNewFields(now, was any) any {
@@ -166,13 +170,16 @@ var randomID = regexp.MustCompile(`\b[0-9a-f]{16}([0-9a-f]{48})?\b|12D3KooW\w+`)
 
 // unordered lists the fields whose items are ordered by ids, by the second in which they were made, or at random. ""
 // is a result that is a list.
-var unordered = []string{"", "vout", "vin", "tx", "transactions", "added", "removed", "omitted", "to", "coins"}
+var unordered = []string{"", "vout", "vin", "tx", "transactions", "added", "removed", "omitted", "to", "coins", "payments"}
 
 // normalise sorts the unordered lists of a result, and replaces its ids with their names.
 func (names idNames) normalise(v any, line int) any {
 	v = rewrite("", v, func(field string, v any) any {
 		if items, ok := v.([]any); ok && slices.Contains(unordered, field) {
 			return names.sorted(items)
+		}
+		if fields, ok := v.(map[string]any); ok && fields["txid"] != nil && fields["blocks"] != nil {
+			fields["blocks"] = names.sorted(fields["blocks"].([]any)) // other lists of blocks are ordered by height
 		}
 		return v
 	})
