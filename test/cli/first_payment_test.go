@@ -41,7 +41,10 @@ func newTypist(u *user, p *chain.Params) *typist {
 }
 
 func (y *typist) shell(line string) *exec.Cmd {
-	c := testproc.Command(y.Context(), y.home, "sh", "-c", "exec "+line)
+	if !strings.HasPrefix(line, "until ") {
+		line = "exec " + line // so that signals reach the program
+	}
+	c := testproc.Command(y.Context(), y.home, "sh", "-c", line)
 	c.Dir, c.Env = y.home, append(c.Env, y.env...)
 	return c
 }
