@@ -97,10 +97,19 @@ const methodsOf = (w: World): Record<string, (...params: never[]) => unknown> =>
     ],
   }),
   getblock: () => ({ tx: [] }),
+  getwalletbalances: () => ({
+    tip: w.tip,
+    height: w.height,
+    wallets: [
+      { name: 'node1', balance: { confirmed: 50 * w.height, immature: 0, unconfirmed: 0, total: 50 * w.height } },
+    ],
+  }),
+  getlosses: () => ({ text: '', losers: [], payments: [] }),
   getstatus: () => ({
     network: 'synthetic',
     version: '1',
     height: w.height,
+    tip: w.tip,
     peers: w.nodes - 1,
     syncing: false,
     mempool: { count: 3, bytes: 900 },
