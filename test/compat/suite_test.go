@@ -40,7 +40,8 @@ const (
 
 // stranger is an address outside the wallet. Its key is the generator of secp256k1.
 var stranger = chain.Regtest().FormatAddress(chain.Address(
-	must(hex.DecodeString("79be667ef9dcbbac55a06295ce870b07029bfcdb2dce28d959f2815b16f81798"))))
+	must(hex.DecodeString("79be667ef9dcbbac55a06295ce870b07029bfcdb2dce28d959f2815b16f81798")),
+))
 
 // drawSuite returns the lines of a seed, for one of the setups.
 func drawSuite(seed uint64, setups []setup) []string {
