@@ -59,6 +59,12 @@ func (y *typist) tryLine(line string) (r testproc.Result) {
 	return r
 }
 
+// generate mines blocks on a node, and returns their ids.
+func (y *typist) generate(blocks int, node string) []string {
+	y.Helper()
+	return strings.Fields(y.enter(fmt.Sprintf("cairn mine generate %d --node %s", blocks, node)))
+}
+
 var foregroundNode = regexp.MustCompile(`^cairn node( --|$)`)
 
 var logLine = regexp.MustCompile(`(?m)^time=.*\n`)

@@ -18,12 +18,6 @@ import (
 	"cairn/rpc"
 )
 
-// generate mines blocks on a node, and returns their ids.
-func (y *typist) generate(blocks int, node string) []string {
-	y.Helper()
-	return strings.Fields(y.enter(fmt.Sprintf("cairn mine generate %d --node %s", blocks, node)))
-}
-
 func (y *typist) convergence(block, node string) rpc.ConvergenceInfo {
 	y.Helper()
 	return testproc.Decode[rpc.ConvergenceInfo](y, y.enter("cairn rpc getconvergence "+block+" --node "+node))
