@@ -3,6 +3,7 @@ package noderun
 import (
 	"slices"
 
+	"cairn/cmd/internal/localnode"
 	"cairn/internal/census"
 	"cairn/internal/neighbour"
 	"cairn/rpc"
@@ -10,8 +11,11 @@ import (
 
 // findHeavier returns the heaviest of the stopped folders that hold up a new node's verdicts because they have more
 // work. It returns nil if a running node that counts has as much work, because the new node is about to fetch that
-// chain.
-func findHeavier(list *neighbour.List, counted []rpc.Opinion) (heaviest *neighbour.Folder) {
+// chain. It also returns nil for a node with peers on other computers, whose chains are not known yet.
+func findHeavier(role localnode.Role, list *neighbour.List, counted []rpc.Opinion) (heaviest *neighbour.Folder) {
+	if role.HasRemotePeers() {
+		return nil
+	}
 	var running []neighbour.Folder
 	for f := range list.All() {
 		switch i := slices.IndexFunc(counted, func(o rpc.Opinion) bool { return o.Peer == f.PeerID }); {

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"cairn/chain"
+	"cairn/cmd/internal/localnode"
 	"cairn/internal/census"
 	"cairn/internal/neighbour"
 	"cairn/rpc"
@@ -29,11 +30,14 @@ func TestFindHeavierOmitsAChainThatARunningNodeOutweighs(t *testing.T) {
 		{folder("of a script", neighbour.Running, 50), "cat"},
 	} {
 		var got string
-		if f := findHeavier(neighbour.NewList(cat, c.other), counted); f != nil {
+		if f := findHeavier(localnode.Role{}, neighbour.NewList(cat, c.other), counted); f != nil {
 			got = f.PeerID
 		}
 		if got != c.want {
 			t.Errorf("beside %+v, it names %q", c.other, got)
 		}
+	}
+	if f := findHeavier(localnode.Role{Join: "CODE"}, neighbour.NewList(cat), counted); f != nil {
+		t.Errorf("it names %s, although the inviter may have that chain", f.PeerID)
 	}
 }

@@ -72,7 +72,7 @@ func (p *process) serve(ctx context.Context, d *daemon.Daemon, cfg daemon.Config
 		p.recordStart(d.Network(), started)
 		started.Neighbours = p.neighbours.List()
 		verdict, _ := d.Backend().Node.BlockAgreement(cfg.Params.GenesisID()) // a node that fails reports that itself
-		started.Heavier = findHeavier(started.Neighbours, verdict.Peers)
+		started.Heavier = findHeavier(p.Start.Role, started.Neighbours, verdict.Peers)
 	}
 	localnode.Announce()
 	removeAddr, err := announceRPC(p.Dir, target.ConnectableAddress(server.Addr()))
