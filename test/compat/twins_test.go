@@ -125,6 +125,9 @@ var randomFields = strings.Fields(`
 
 func (w twin) answer(line string) reply {
 	r := w.runLine(line)
+	if isCutShort(r.JSON) {
+		r.JSON = map[string]any{anyValue: "array"}
+	}
 	r.JSON = rewrite("", mask(r.JSON), func(field string, v any) any {
 		switch v.(type) {
 		case string, float64:
@@ -136,6 +139,12 @@ func (w twin) answer(line string) reply {
 	})
 	r.JSON = replaceInStrings(r.JSON, func(text string) string { return seconds.ReplaceAllString(text, "N s") })
 	return r
+}
+
+// isCutShort reports whether a result is a history that omits entries. The second in which each was made decides which.
+func isCutShort(result any) bool {
+	entries, _ := result.([]any)
+	return len(entries) > 0 && selectText(entries[len(entries)-1], ".omitted") != ""
 }
 
 // seconds matches a duration in a sentence.
