@@ -97,14 +97,6 @@ const methodsOf = (w: World): Record<string, (...params: never[]) => unknown> =>
     ],
   }),
   getblock: () => ({ tx: [] }),
-  getwalletbalances: () => ({
-    tip: w.tip,
-    height: w.height,
-    wallets: [
-      { name: 'node1', balance: { confirmed: 50 * w.height, immature: 0, unconfirmed: 0, total: 50 * w.height } },
-    ],
-  }),
-  getlosses: () => ({ text: '', losers: [], payments: [] }),
   getstatus: () => ({
     network: 'synthetic',
     version: '1',
@@ -127,11 +119,22 @@ const methodsOf = (w: World): Record<string, (...params: never[]) => unknown> =>
     })),
 })
 
+const moneyMethodsOf = (w: World): ReturnType<typeof methodsOf> => ({
+  getwalletbalances: () => ({
+    tip: w.tip,
+    height: w.height,
+    wallets: [
+      { name: 'node1', balance: { confirmed: 50 * w.height, immature: 0, unconfirmed: 0, total: 50 * w.height } },
+    ],
+  }),
+  getlosses: () => ({ text: '', losers: [], payments: [] }),
+})
+
 /** Starts the server. `payments` is the number of blocks per payment. `grow` adds a block and notifies the page. */
 export async function startFakeNode({ nodes = 3, blocks = 1, payments = 2 }) {
   const w = new World(nodes, Date.now() - blocks * spacing, payments)
   while (w.height < blocks) w.grow()
-  const methods = methodsOf(w)
+  const methods = { ...methodsOf(w), ...moneyMethodsOf(w) }
   let events: ServerResponse | undefined
   const server = createServer(async (request, response) => {
     if (request.url!.startsWith('/events')) {
