@@ -50,6 +50,9 @@ func (n *Network) identifyAgain(p peer.ID) {
 	case err != nil:
 		n.log.Debug("a peer does not name its protocols", "peer", p, "error", err)
 		_ = c.Close()
+	default:
+		// The event of storePeerProtocols is not enough, because libp2p may not have reported the connection yet.
+		n.connected.recordIdentifyResult(c, n.supportsSyncProtocol(p))
 	}
 }
 

@@ -76,3 +76,25 @@ func TestPeerJoinsAlthoughIdentifyFails(t *testing.T) {
 		t.Errorf("after %d requests: %+v, %+v", asked.Load(), peers, named)
 	}
 }
+
+// On a busy computer, the second request can be answered before libp2p reports the connection.
+func TestIdentifyAgainRecordsPeerWhoseConnectionIsNotReportedYet(t *testing.T) {
+	a, h := startPeer(t, eager()), bare(t)
+	h.SetStreamHandler(identify.ID, func(s network.Stream) {
+		defer s.Close()
+		_ = pbio.NewDelimitedWriter(s).WriteMsg(&identifypb.Identify{Protocols: []string{string(a.protocol)}})
+	})
+	addPersistent(t, a, hostAddr(h))
+	expect(t, a.joined, node.Peer(h.ID()))
+	c := a.host.Network().ConnsToPeer(h.ID())[0]
+	a.connected.removeConn(c)
+
+	a.identifyAgain(h.ID())
+	speaks := false
+	a.connected.withPeer(h.ID(), func(m *connectedPeer) { speaks = m.speaks })
+	if !speaks {
+		t.Fatal("the answer is lost")
+	}
+	a.handleConnOpened(a.host.Network(), c)
+	expect(t, a.joined, node.Peer(h.ID()))
+}
