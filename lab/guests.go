@@ -37,7 +37,9 @@ const (
 	maxGuestTips = 1000
 )
 
-var guestName = regexp.MustCompile(`^[\pL\pN][\pL\pN\pM_-]{0,15}$`)
+var guestName = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`^[\pL\pN][\pL\pN\pM_-]{0,15}$`)
+})
 
 // guestList contains the guests of a running lab. It is safe for concurrent use.
 type guestList struct {
@@ -57,7 +59,7 @@ func (l *guestList) update(r GuestReport, nodes []string, now time.Time) error {
 	l.expire(now)
 	i := slices.IndexFunc(l.list, func(g *guestEntry) bool { return g.Name == r.Name })
 	switch {
-	case !guestName.MatchString(r.Name):
+	case !guestName().MatchString(r.Name):
 		return fmt.Errorf("the name %q must have 1 to 16 letters, digits, - or _", r.Name)
 	case slices.Contains(nodes, r.Name) || i >= 0 && l.list[i].Session != r.Session:
 		return fmt.Errorf("the lab already has a node %q", r.Name)

@@ -12,6 +12,7 @@ import (
 	"runtime"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 	"unicode"
 
@@ -119,11 +120,13 @@ func portable(words []string, dir string) (translated []string) {
 
 // fileName matches a relative path with a folder or an extension. Before an extension, * stands for any name, as it
 // does for javac on Windows. Other words, such as `build`, may equal the name of a file by chance.
-var fileName = regexp.MustCompile(`^(?:[\pL\pN_ .-]+/)*(?:\*\.\w+|[\pL\pN_ .-]*[./][\pL\pN_ -]+)$`)
+var fileName = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`^(?:[\pL\pN_ .-]+/)*(?:\*\.\w+|[\pL\pN_ .-]*[./][\pL\pN_ -]+)$`)
+})
 
 // filesNamed returns the files that a name refers to on a system that ignores case.
 func filesNamed(folder fs.FS, name string) []string {
-	if !fileName.MatchString(name) {
+	if !fileName().MatchString(name) {
 		return nil
 	}
 	inside := strings.TrimPrefix(name, "./")

@@ -5,6 +5,7 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
+	"sync"
 )
 
 // pluralRule says which form of a text belongs to a number.
@@ -15,10 +16,11 @@ type pluralRule struct {
 
 const englishPlurals = "nplurals=2; plural=(n != 1);"
 
-var (
-	pluralPattern = regexp.MustCompile(`^nplurals\s*=\s*(\d)\s*;\s*plural\s*=([^;]{1,500});?$`)
-	tokenPattern  = regexp.MustCompile(`\d+|\|\||&&|[=!<>]=|\S`)
-)
+var pluralPattern = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`^nplurals\s*=\s*(\d)\s*;\s*plural\s*=([^;]{1,500});?$`)
+})
+
+var tokenPattern = regexp.MustCompile(`\d+|\|\||&&|[=!<>]=|\S`)
 
 // parsePlurals evaluates the field Plural-Forms. Without one, the English rule applies.
 func parsePlurals(text string) (rule pluralRule, err error) {
@@ -26,7 +28,7 @@ func parsePlurals(text string) (rule pluralRule, err error) {
 		text = englishPlurals
 	}
 	invalid := fmt.Errorf("cannot use the rule in Plural-Forms: for English, it is %q", englishPlurals)
-	match := pluralPattern.FindStringSubmatch(text)
+	match := pluralPattern().FindStringSubmatch(text)
 	if match == nil {
 		return rule, invalid
 	}

@@ -4,24 +4,28 @@ import (
 	"cmp"
 	"regexp"
 	"strings"
+	"sync"
 )
 
 // platformPrefix matches the beginning that a learning platform gives to the name of each of a student's files or
 // folders. The group that matches identifies the student or team.
-var platformPrefix = regexp.MustCompile(`^(?:` + strings.Join([]string{
-	// Moodle (mod/assign/classes/downloader.php): NAME_ID_assignsubmission_PLUGIN_. The default team has no id.
-	`(.+?)_assignsubmission_[a-z\d]*_?`,
-	// Blackboard: TASK_USER_attempt_TIME_.
-	`(.+_attempt_\d{4}(?:-\d\d){5})_?`,
-	// Canvas (lib/content_zipper.rb): name_[LATE_]ID_ or [LATE_]anon_ID_, and then the file's id, unless it is a text or a
-	// link. The name has no capitals. So that no date matches, the file's id has three digits or more, and is not 20xx.
-	`((?:LATE_)?anon_[[:alnum:]]+|[\p{Ll}\p{Lm}\p{Lo}\pM\pN_]*?(?:_LATE)?_\d+)_` +
-		`(?:(?:[1-9]\d\d|[13-9]\d{3}|2[1-9]\d\d|[1-9]\d{4,})_|(?:text|link)\.html$)`,
-}, "|") + `)`)
+var platformPrefix = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`^(?:` + strings.Join([]string{
+		// Moodle (mod/assign/classes/downloader.php): NAME_ID_assignsubmission_PLUGIN_. The default team has no id.
+		`(.+?)_assignsubmission_[a-z\d]*_?`,
+		// Blackboard: TASK_USER_attempt_TIME_.
+		`(.+_attempt_\d{4}(?:-\d\d){5})_?`,
+		// Canvas (lib/content_zipper.rb): name_[LATE_]ID_ or [LATE_]anon_ID_, and then the file's id, unless it is a text or
+		// a link. The name has no capitals. So that no date matches, the file's id has three digits or more, and is not
+		// 20xx.
+		`((?:LATE_)?anon_[[:alnum:]]+|[\p{Ll}\p{Lm}\p{Lo}\pM\pN_]*?(?:_LATE)?_\d+)_` +
+			`(?:(?:[1-9]\d\d|[13-9]\d{3}|2[1-9]\d\d|[1-9]\d{4,})_|(?:text|link)\.html$)`,
+	}, "|") + `)`)
+})
 
 // cutPlatformPrefix splits a file's name into the student that a learning platform has named, if any, and the rest.
 func cutPlatformPrefix(name string) (student, rest string) {
-	m := platformPrefix.FindStringSubmatch(name)
+	m := platformPrefix().FindStringSubmatch(name)
 	if m == nil {
 		return "", name
 	}
