@@ -143,8 +143,14 @@ func TestNodeWrittenForOldCoursePassesAllStages(t *testing.T) {
 	if testing.Short() {
 		t.Skip("builds a node, and runs all stages")
 	}
+	tested := map[string]release{} // by the node's source code
 	each(t, since(firstWithCourse), func(t *testing.T, r release) {
 		dir := filepath.Join(r.extract(t, filesArchive), "course")
+		source := testfile.Text(t, filepath.Join(dir, "main.go"))
+		if earlier, found := tested[source]; found {
+			t.Skipf("the node is that of %s", earlier.version)
+		}
+		tested[source] = r
 		testproc.Output(t, exec.Command("go", "build", "-C", dir, "-o", "node", "main.go"))
 		run(t, cairntest.Program(t), dir, "course test --seeds 1 --timeout 0 -- ./node")
 	})
