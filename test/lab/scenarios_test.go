@@ -68,9 +68,24 @@ func withoutDeadlines(t *testing.T, file string) string {
 	return path
 }
 
-// isAwaited reports whether a check passes once something has happened: the effect of a fault, or an expected state.
-func isAwaited(c judge.Check) bool {
-	return strings.HasPrefix(c.Name, "fault: ") || strings.Contains(c.Name, " "+never)
+// awaited returns the checks that pass once something has happened: the effect of a fault, or an expected state.
+func (l runningLab) awaited(r *judge.Report) (checks []judge.Check) {
+	for _, c := range r.Checks {
+		if l.killsNodes && isAboutFailedPayment(r, c) {
+			continue // on a busy computer, a kill can come before the node has acknowledged the payment
+		}
+		if strings.HasPrefix(c.Name, "fault: ") || strings.Contains(c.Name, " "+never) {
+			checks = append(checks, c)
+		}
+	}
+	return checks
+}
+
+func isAboutFailedPayment(r *judge.Report, c judge.Check) bool {
+	return slices.ContainsFunc(r.Idle, func(e judge.IdleEvent) bool {
+		_, payment, isNamed := strings.Cut(e.Event, " as ")
+		return isNamed && strings.Contains(c.Name, payment)
+	})
 }
 
 // This test runs the scenarios with real processes, disks and connections, until all that they expect has happened and
@@ -80,14 +95,15 @@ func TestScenariosPassOnRealNodes(t *testing.T) {
 		t.Skip("runs in real time")
 	}
 	eachScenario(t, func(t *testing.T, file string) {
-		l := runningLab{t, filepath.Join(t.TempDir(), "lab")}
+		l := runningLab{t: t, dir: filepath.Join(t.TempDir(), "lab"), killsNodes: strings.Contains(testfile.Text(t, file), " kill ")}
 		run := testproc.Background(t, l.command("run", withoutDeadlines(t, file), "--dir", l.dir))
 		run.Until("the scenario has its result", l.isDecided)
 		run.Until("all nodes have the same tip", l.hasOneTip)
 		testproc.Output(t, l.command("down", "--dir", l.dir))
 		run.Wait()
-		for _, c := range labtest.Report(t, cairntest.Program(t), "lab", "judge", l.dir).Checks {
-			mustPass := isAwaited(c) || strings.HasPrefix(c.Name, "rule: ")
+		r := labtest.Report(t, cairntest.Program(t), "lab", "judge", l.dir)
+		for _, c := range r.Checks {
+			mustPass := slices.Contains(l.awaited(r), c) || strings.HasPrefix(c.Name, "rule: ")
 			if c.Verdict == judge.Fail || mustPass && c.Verdict != judge.Pass {
 				t.Errorf("%s: %s: %s", c.Verdict, c.Name, c.Detail)
 			}
@@ -96,8 +112,9 @@ func TestScenariosPassOnRealNodes(t *testing.T) {
 }
 
 type runningLab struct {
-	t   *testing.T
-	dir string
+	t          *testing.T
+	dir        string
+	killsNodes bool
 }
 
 func (l runningLab) command(args ...string) *exec.Cmd {
@@ -113,8 +130,11 @@ func (l runningLab) ask(result any, args ...string) bool {
 // isDecided reports whether all awaited checks have their verdict.
 func (l runningLab) isDecided() bool {
 	var r judge.Report
-	isOpen := func(c judge.Check) bool { return isAwaited(c) && c.Verdict == judge.Open }
-	return l.ask(&r, "judge", l.dir) && slices.ContainsFunc(r.Checks, isAwaited) && !slices.ContainsFunc(r.Checks, isOpen)
+	if !l.ask(&r, "judge", l.dir) {
+		return false
+	}
+	checks := l.awaited(&r)
+	return len(checks) > 0 && !slices.ContainsFunc(checks, func(c judge.Check) bool { return c.Verdict == judge.Open })
 }
 
 func (l runningLab) hasOneTip() bool {
