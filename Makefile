@@ -36,7 +36,8 @@ REPORTS  ?= bin/reports
 BENCH    ?= .
 SEEDS    ?= 1..40,u1..40,n1..40
 COMMITS  ?= HEAD
-export CHROMIUM ?= /usr/bin/chromium
+# The whole browser works too, but it spends a second of CPU time on the hidden window of each test.
+export CHROMIUM ?= /usr/bin/chromium-headless-shell
 
 # The tests of SYSTEM build or run other programs. The go command does not notice changes to those, so it must not reuse
 # the results of these tests. It may reuse all others.
@@ -126,14 +127,15 @@ dist: build package-tools ## build archives, packages and container images, in b
 
 ##@ Check a change (CI runs make test, then make test-long)
 
+# The program is built first, so that the other two steps do not both compile its packages.
 test: go ## run the short tests, also on real nodes; needs only Go
-	@scripts/steps.sh short-unit short-system
+	@scripts/steps.sh test-program short-unit --with short-system
 
-# The steps that mostly wait come first, so that the compilers and linters beside them can use the time.
+# The steps that leave a core idle come first, so that the compilers and linters beside them can use it.
 # A test that would skip itself for lack of a program or facility fails here: see internal/testenv.
 test-long: export TEST_ALL_FACILITIES := 1
 test-long: go ## run all other checks that a change must pass; as root on Debian, it installs what they need
-	@scripts/steps.sh prepare nemesis-short e2e web-test-short web-test-long web-check test-modules test-plain mutation-verdict race \
+	@scripts/steps.sh prepare nemesis-short test-plain mutation-verdict race test-modules web-check web-test-short web-test-long e2e \
 		--beside race-build test-pure format vet staticcheck web-lint cross-check vuln
 
 test-portable: test-program ## run all Go tests at full length, without the race detector; needs only Go

@@ -8,7 +8,7 @@
 set -euo pipefail
 
 user=65534 # nobody
-optional_programs=(bwrap cc chromium curl docker-compose gcc git java javac node npm prometheus promtool python python3 systemd-analyze tmux)
+optional_programs=(bwrap cc chromium chromium-headless-shell curl docker-compose gcc git java javac node npm prometheus promtool python python3 systemd-analyze tmux)
 
 # The namespaces keep the default ports and the mounts private, and end all processes with this script.
 if [ $$ -ne 1 ]; then

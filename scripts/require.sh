@@ -59,8 +59,8 @@ npm)
 		fail 'npm could not install the packages in web/package-lock.json: check that its registry can be reached'
 	;;
 chromium)
-	provide has_chromium --no-install-recommends chromium fonts-liberation ||
-		fail "missing: $CHROMIUM, in which the page is tested. Install Chromium (Debian: apt-get install chromium), or name another one: make CHROMIUM=/path/to/chrome"
+	provide has_chromium --no-install-recommends chromium-headless-shell fonts-liberation ||
+		fail "missing: $CHROMIUM, in which the page is tested. Install Chromium (Debian: apt-get install chromium-headless-shell), or name another one: make CHROMIUM=/path/to/chrome"
 	;;
 tmux)
 	provide has_tmux --no-install-recommends tmux || fail 'missing: tmux, in which the terminal is compared with the page (Debian: apt-get install tmux)'

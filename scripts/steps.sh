@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
-# Usage: steps.sh TARGET... [--beside TARGET...]
+# Usage: steps.sh TARGET... [--with TARGET... | --beside TARGET...]
 # Builds each target of the Makefile, also after a failure, and then prints their durations.
 #
-# The first target runs alone. Those after --beside then run in the background at the lowest priority, so they get the
-# CPU time that the others leave while they wait. They can starve, so they must not have time limits. Their output
-# comes last.
+# The first target runs alone. Those after --with or --beside then run in the background, and their output comes last.
+# With --beside, they have the lowest priority, so they get the CPU time that the others leave while they wait. They can
+# then starve, so they must not have time limits.
 set -euo pipefail
 
 # run TARGET... appends a row for each target to the table.
@@ -13,23 +13,25 @@ run() {
 	for target; do
 		printf '\n== %s\n' "$target"
 		result=ok
-		{ time make "$target" 2>&3 3>&-; } 3>&2 2>"$work/$target.time" || result=FAILED
+		# Without the subshell, the CPU time would include that of a background job that ends meanwhile.
+		(time make "$target" 2>&3 3>&-) 3>&2 2>"$work/$target.time" || result=FAILED
 		read -r wall user system <"$work/$target.time"
 		printf '%-16s %-6s %5d s %5d s\n' "$target" $result "$wall" $((user + system)) | tee -a "$work/table"
 	done
 }
 
-# run_beside TARGET... starts run in a process group of its own, and sets background to the group's id.
-run_beside() {
-	local job
+# start NICENESS TARGET... calls run in a process group of its own, and sets background to the group's id.
+start() {
+	local niceness=$1 job
+	shift
 	job="$(declare -f run); work=\$0; run \"\$@\""
 	if [ -w /proc/self/autogroup ] && command -v setsid >/dev/null; then
 		# Linux shares the CPU between sessions first, and browsers and labs start their own. So the job needs a session
-		# with a low priority.
-		setsid nice -n 19 bash -c "echo 19 >/proc/self/autogroup; $job" "$work" "$@" &
+		# with its priority.
+		setsid nice -n "$niceness" bash -c "echo $niceness >/proc/self/autogroup; $job" "$work" "$@" &
 	else
 		set -m
-		nice -n 19 bash -c "$job" "$work" "$@" &
+		nice -n "$niceness" bash -c "$job" "$work" "$@" &
 		set +m
 	fi
 	background=$!
@@ -44,14 +46,16 @@ steps=$#
 run "$1"
 shift
 foreground=()
-while [ $# -gt 0 ] && [ "$1" != --beside ]; do
+while [ $# -gt 0 ] && [[ $1 != --* ]]; do
 	foreground+=("$1")
 	shift
 done
 if [ $# -gt 0 ]; then
+	niceness=0
+	[ "$1" != --beside ] || niceness=19
 	shift
 	steps=$((steps - 1))
-	run_beside "$@" </dev/null >"$work/output" 2>&1
+	start $niceness "$@" </dev/null >"$work/output" 2>&1
 fi
 run ${foreground[@]+"${foreground[@]}"} # bash 3.2 takes an empty array for an unset one
 if [ -n "$background" ]; then

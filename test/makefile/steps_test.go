@@ -22,10 +22,16 @@ func newTreeForSteps(t *testing.T) tree {
 }
 
 func TestStepsContinueAfterFailure(t *testing.T) {
+	for _, option := range []string{"--with", "--beside"} {
+		t.Run(option, func(t *testing.T) { checkStepsContinue(t, option) })
+	}
+}
+
+func checkStepsContinue(t *testing.T, option string) {
 	for _, failing := range []string{"none", "first", "second", "aside"} {
 		w := newTreeForSteps(t)
 		w.write(filepath.Join(w.dir, "Makefile"), "first second third aside last:\n\t@echo output of $@; [ $@ != "+failing+" ]\n")
-		out, err := w.run("scripts/steps.sh", "first", "second", "third", "--beside", "aside", "last")
+		out, err := w.run("scripts/steps.sh", "first", "second", "third", option, "aside", "last")
 		if (err == nil) != (failing == "none") {
 			t.Errorf("failing step %s: the result is %v\n%s", failing, err, out)
 		}

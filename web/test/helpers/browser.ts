@@ -25,8 +25,10 @@ const flags = [
   '--disable-sync',
 ]
 
+const executablePath = process.env.CHROMIUM ?? '/usr/bin/chromium-headless-shell'
+
 export const launch = (extraFlags: string[] = []) =>
-  chromium.launch({ executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium', args: [...flags, ...extraFlags] })
+  chromium.launch({ executablePath, args: [...flags, ...extraFlags] })
 
 /** Launches a browser that is closed after the last test of the file. */
 export async function launchForTests(extraFlags?: string[]): Promise<Browser> {
