@@ -44,8 +44,9 @@ func (r *report) checkOutcome(h *history, o *outcome) {
 	default:
 		r.Outcomes[needlessWait+cmp.Or(h.doubt(w.Before, w.Node, w.Subject), "without a reason")]++
 	}
-	for i := range o.Waits {
-		r.checkCureToMine(h, &o.Waits[i], o.Reunited)
+	for _, w := range o.Waits {
+		w.Before = w.After // a wait gives its advice at its end, when its node may have switched already
+		r.checkCureToMine(h, &w, o.Reunited)
 	}
 }
 

@@ -232,6 +232,15 @@ func TestCheckWantsWinningNodeStartedBeforeMining(t *testing.T) {
 	}
 }
 
+func TestCheckAllowsMiningAfterSwitchDuringWait(t *testing.T) {
+	w := nodes{home: {at("a5")}, ben: {at("b7")}}.waitOnHome(timedOut)
+	w.After = nodes{home: {at("b7")}, ben: {at("b7")}}.waitOnHome(timedOut).After
+	w.Cause = &cause{Commands: []string{"cairn mine start"}}
+	if got := checkReunion(w, "b7", ben).Violations; len(got) > 0 {
+		t.Errorf("violates %v", got)
+	}
+}
+
 func TestNodeIsBehindOnlyByHalfOfBlock(t *testing.T) {
 	for tip, want := range map[string]bool{"b6": false, "hard6": false, "b7": true} {
 		now := nodes{home: {at("a6"), connected(ben)}, ben: {at(tip), runs}}.household()
