@@ -47,6 +47,8 @@ SHORT_SYSTEM := ./test/cli ./test/docs ./test/layers ./test/pagetypes
 # make race tests the packages that match CONCURRENT, except those that match SEQUENTIAL, which start no goroutines.
 CONCURRENT := ^cairn/(store|p2p|miner|rpc|daemon|regtest|lab)(/|$$)
 SEQUENTIAL := ^cairn/(lab/(byzantine|exercise|generals|history|judge|purse|scenario|sim|summary|sweep|terms)|miner/sha256d)(/|$$)
+# These long tests of store, p2p and rpc start none of Cairn's goroutines either, so test-plain runs them instead.
+SEQUENTIAL_TESTS := ^Test(OpenRecoversFromCrashWhileFlushingReorg|WriteBackMatchesWriteThrough|CoinChangeListBehavesLikeMap|AddressFloodDoesNotEvictVerifiedPeers|CallBatchRetriesSkippedCalls)$$
 # The tests of PURE never wait for a real clock, so they can run at the lowest priority.
 PURE       := ^cairn/(chain|converge|finality|mempool|netsync|node)(/|$$)|$(SEQUENTIAL)
 
@@ -60,7 +62,8 @@ PLAIN_PACKAGES  := $$(go list ./... | grep -vE '$(SYSTEM)|$(CONCURRENT)|$(PURE)'
 
 # The tests of SYSTEM wait for real nodes, so more of them run at once than a small machine has cores.
 OVERLAP := -p 4 -parallel 4
-# Unit tests wait too, for sockets and disks, so one more package runs than there are cores.
+# Unit tests wait too, for sockets and disks, so one more package runs than there are cores. Recipes name their slowest
+# packages first, so that none of them runs alone at the end.
 SPARE   := -p $$(($$(getconf _NPROCESSORS_ONLN) + 1))
 # The tests of SYSTEM share one program, because linking it takes seconds.
 WITH_PROGRAM := CAIRN_TEST_PROGRAM='$(CURDIR)/bin/test/cairn'
@@ -153,8 +156,7 @@ compat: go ## test against the programs, data and Go API of all earlier releases
 	$(TEST) ./test/compat/api
 
 race: go compiler prometheus ## test the packages that use goroutines with the race detector, at full length
-	@# the slowest packages start first, so that none runs alone at the end
-	CGO_ENABLED=1 $(LAZY_GC) $(CACHED) $(RACE) $(SPARE) ./store ./daemon ./p2p $(RACE_PACKAGES)
+	CGO_ENABLED=1 $(LAZY_GC) $(CACHED) $(RACE) $(SPARE) -skip '$(SEQUENTIAL_TESTS)' ./store ./daemon ./p2p $(RACE_PACKAGES)
 	@# lab/ahead runs functions of the simulator on several cores
 	CGO_ENABLED=1 $(CACHED) $(RACE) -run '^TestHistoryIsIndependentOfCoreCount$$' ./lab/sim
 
@@ -170,7 +172,7 @@ help-measure: ## list the benchmarks and other measurements
 
 # The make of macOS ignores .SHELLFLAGS, so these two set pipefail themselves.
 short-unit: go
-	@set -o pipefail; $(LAZY_GC) $(SHORT) $(SPARE) $(UNIT_PACKAGES) | $(SLOWEST)
+	@set -o pipefail; $(LAZY_GC) $(SHORT) $(SPARE) ./p2p ./daemon $(UNIT_PACKAGES) | $(SLOWEST)
 
 short-system: test-program
 	@set -o pipefail; $(WITH_PROGRAM) $(SHORT) -count=1 $(OVERLAP) $(SHORT_SYSTEM) | $(SLOWEST)
@@ -183,10 +185,10 @@ e2e: test-program sandbox
 	@$(WITH_PROGRAM) $(TEST) $(OVERLAP) $(SYSTEM_PACKAGES)
 
 test-plain: go
-	@$(LAZY_GC) $(CACHED) $(SPARE) $(PLAIN_PACKAGES)
+	@$(LAZY_GC) $(CACHED) $(SPARE) ./cmd/internal/walletcmd $(PLAIN_PACKAGES)
+	@$(LAZY_GC) $(CACHED) -run '$(SEQUENTIAL_TESTS)' ./store ./p2p ./rpc
 
 test-pure: go
-	@# the slowest package starts first, so that it does not run alone at the end
 	@$(LAZY_GC) $(CACHED) -timeout 0 ./lab/sim $(PURE_PACKAGES)
 
 race-build: go compiler

@@ -130,3 +130,26 @@ func TestContributingNamesEveryStepAndRareTarget(t *testing.T) {
 		}
 	}
 }
+
+// A test that make race skips would otherwise run nowhere.
+func TestPlainStepRunsEachTestThatRaceSkips(t *testing.T) {
+	commands := makeInRepository(t, "--dry-run", "race", "test-plain")
+	skipped := regexp.MustCompile(`-skip ('\^Test\((.*)\)\$')`).FindStringSubmatch(commands)
+	if skipped == nil {
+		t.Fatalf("make race skips no tests:\n%s", commands)
+	}
+	_, folders, _ := strings.Cut(commands, "-run "+skipped[1])
+	folders, _, _ = strings.Cut(folders, "\n")
+	var sources strings.Builder
+	for _, folder := range strings.Fields(folders) {
+		files, _ := filepath.Glob(filepath.Join(root, folder, "*_test.go"))
+		for _, file := range files {
+			sources.WriteString(testfile.Text(t, file))
+		}
+	}
+	for name := range strings.SplitSeq(skipped[2], "|") {
+		if !strings.Contains(sources.String(), "\nfunc Test"+name+"(") {
+			t.Errorf("Test%s is in none of the folders%s", name, folders)
+		}
+	}
+}
