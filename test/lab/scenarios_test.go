@@ -69,10 +69,10 @@ func withoutDeadlines(t *testing.T, file string) string {
 }
 
 // awaited returns the checks that pass once something has happened: the effect of a fault, or an expected state.
-func (l runningLab) awaited(r *judge.Report) (checks []judge.Check) {
+func awaited(r *judge.Report) (checks []judge.Check) {
 	for _, c := range r.Checks {
-		if l.killsNodes && isAboutFailedPayment(r, c) {
-			continue // on a busy computer, a kill can come before the node has acknowledged the payment
+		if isAboutInterruptedPayment(r, c) {
+			continue
 		}
 		if strings.HasPrefix(c.Name, "fault: ") || strings.Contains(c.Name, " "+never) {
 			checks = append(checks, c)
@@ -81,10 +81,16 @@ func (l runningLab) awaited(r *judge.Report) (checks []judge.Check) {
 	return checks
 }
 
-func isAboutFailedPayment(r *judge.Report, c judge.Check) bool {
+// killedAt has the time, in milliseconds, at which killed.scenario kills the node of each of its payments.
+var killedAt = map[string]int64{"FIRST": 1600, "SECOND": 10600}
+
+// isAboutInterruptedPayment reports whether a check concerns a payment whose node was killed before it had answered,
+// which can happen on a busy computer. A payment that failed before the kill has no such excuse.
+func isAboutInterruptedPayment(r *judge.Report, c judge.Check) bool {
 	return slices.ContainsFunc(r.Idle, func(e judge.IdleEvent) bool {
-		_, payment, isNamed := strings.Cut(e.Event, " as ")
-		return isNamed && strings.Contains(c.Name, payment)
+		_, payment, _ := strings.Cut(e.Event, " as ")
+		kill, isKilled := killedAt[payment]
+		return isKilled && e.At >= kill && strings.Contains(c.Name, payment)
 	})
 }
 
@@ -95,7 +101,7 @@ func TestScenariosPassOnRealNodes(t *testing.T) {
 		t.Skip("runs in real time")
 	}
 	eachScenario(t, func(t *testing.T, file string) {
-		l := runningLab{t: t, dir: filepath.Join(t.TempDir(), "lab"), killsNodes: strings.Contains(testfile.Text(t, file), " kill ")}
+		l := runningLab{t, filepath.Join(t.TempDir(), "lab")}
 		run := testproc.Background(t, l.command("run", withoutDeadlines(t, file), "--dir", l.dir))
 		run.Until("the scenario has its result", l.isDecided)
 		run.Until("all nodes have the same tip", l.hasOneTip)
@@ -103,7 +109,7 @@ func TestScenariosPassOnRealNodes(t *testing.T) {
 		run.Wait()
 		r := labtest.Report(t, cairntest.Program(t), "lab", "judge", l.dir)
 		for _, c := range r.Checks {
-			mustPass := slices.Contains(l.awaited(r), c) || strings.HasPrefix(c.Name, "rule: ")
+			mustPass := slices.Contains(awaited(r), c) || strings.HasPrefix(c.Name, "rule: ")
 			if c.Verdict == judge.Fail || mustPass && c.Verdict != judge.Pass {
 				t.Errorf("%s: %s: %s", c.Verdict, c.Name, c.Detail)
 			}
@@ -112,9 +118,8 @@ func TestScenariosPassOnRealNodes(t *testing.T) {
 }
 
 type runningLab struct {
-	t          *testing.T
-	dir        string
-	killsNodes bool
+	t   *testing.T
+	dir string
 }
 
 func (l runningLab) command(args ...string) *exec.Cmd {
@@ -133,7 +138,7 @@ func (l runningLab) isDecided() bool {
 	if !l.ask(&r, "judge", l.dir) {
 		return false
 	}
-	checks := l.awaited(&r)
+	checks := awaited(&r)
 	return len(checks) > 0 && !slices.ContainsFunc(checks, func(c judge.Check) bool { return c.Verdict == judge.Open })
 }
 
