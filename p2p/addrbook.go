@@ -413,6 +413,14 @@ func (n *Network) rememberPeer(p peer.ID) {
 	}
 }
 
+// updateDialBackAddrs replaces the addresses at which we dial back a peer that rememberPeer has already seen.
+func (n *Network) updateDialBackAddrs(p peer.ID) {
+	c := n.connected.settledConn(p)
+	if c != nil && n.addrBook.setDialBackAddrs(p, inboundAddrs(c, n.host.Peerstore().Addrs(p))) {
+		n.saveAddrBook()
+	}
+}
+
 // saveState saves the address book, in which the connected peers were seen just now, and the bans.
 func (n *Network) saveState() {
 	for _, s := range n.connected.joinedPeers() {

@@ -38,6 +38,7 @@ type connectedPeer struct {
 	meshes      map[string]bool // topics whose gossip mesh the peer has joined
 	signs       bool            // whether the peer signs its gossip messages, which are therefore dropped
 	missed      bool            // whether a wasMissed notification for the peer is in the queue
+	updated     bool            // whether a wasUpdated notification for the peer is in the queue
 
 	joined  bool // whether a call of Handler.Joined was queued; this happens once the peer speaks our protocol and has a slot
 	waited  bool // whether the maximum time for joining the gossip meshes has passed
@@ -48,13 +49,13 @@ type connectedPeer struct {
 	health    health
 }
 
-// notification is a queued call to a method of the Handler.
+// notification is a queued change of a peer, which most often leads to a call of the Handler.
 type notification struct {
 	peer peer.ID
 	kind notificationKind
 }
 
-// notificationKind says which method of the Handler to call.
+// notificationKind says what has changed.
 type notificationKind int
 
 const (
@@ -63,6 +64,7 @@ const (
 	hasLeft
 	hasVanished
 	wasMissed
+	wasUpdated // the peer has described itself again after it joined; the Handler is not called
 )
 
 func newConnectedPeers(settle time.Duration) *connectedPeers {
@@ -172,16 +174,22 @@ func (r *connectedPeers) markSignsGossip(p peer.ID) (fresh bool) {
 	return fresh
 }
 
-// recordIdentifyResult records whether a peer speaks our protocol, according to the list of protocols that it has sent
-// on a new connection. libp2p may report that list before it reports the connection.
+// recordIdentifyResult records whether a peer speaks our protocol, according to a description of itself. libp2p may
+// report that before it reports the connection. A peer sends another whenever its protocols or addresses change, and
+// the first may lack both if the peer has just started.
 func (r *connectedPeers) recordIdentifyResult(c network.Conn, speaks bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if !c.IsClosed() {
-		m := r.addConnLocked(c)
-		m.identified = true
-		r.setSpeaksOurProtocol(c.RemotePeer(), m, speaks)
+	if c.IsClosed() {
+		return
 	}
+	m := r.addConnLocked(c)
+	if m.joined && !m.updated {
+		m.updated = true
+		r.queueNotification(notification{c.RemotePeer(), wasUpdated})
+	}
+	m.identified = true
+	r.setSpeaksOurProtocol(c.RemotePeer(), m, speaks)
 }
 
 // recordProtocolUpdate records whether a connected peer speaks our protocol, as reported by libp2p.
@@ -260,8 +268,13 @@ func (r *connectedPeers) popNotification() (notification, bool) {
 	}
 	what := r.queue[0]
 	r.queue = r.queue[1:]
-	if m := r.peers[what.peer]; m != nil && what.kind == wasMissed {
-		m.missed = false
+	if m := r.peers[what.peer]; m != nil {
+		switch what.kind {
+		case wasMissed:
+			m.missed = false
+		case wasUpdated:
+			m.updated = false
+		}
 	}
 	return what, true
 }
@@ -281,6 +294,16 @@ func (r *connectedPeers) isIdentifyOverdue(p peer.ID) (yes bool) {
 func (r *connectedPeers) hasJoined(p peer.ID) (joined bool) {
 	r.withPeer(p, func(m *connectedPeer) { joined = m.joined })
 	return joined
+}
+
+// settledConn returns the oldest connection to p, or nil if p has not settled or is about to leave.
+func (r *connectedPeers) settledConn(p peer.ID) (c network.Conn) {
+	r.withPeer(p, func(m *connectedPeer) {
+		if m.settled && !m.dismissed {
+			c = m.conns[0]
+		}
+	})
+	return c
 }
 
 // withPeer calls f with the entry of p, if p is connected.
@@ -330,7 +353,6 @@ func (n *Network) watchConnections() error {
 	sub, err := n.host.EventBus().Subscribe([]any{
 		new(event.EvtPeerIdentificationCompleted),
 		new(event.EvtPeerIdentificationFailed),
-		new(event.EvtPeerProtocolsUpdated),
 	}, eventbus.BufSize(256))
 	if err != nil {
 		return err
@@ -388,7 +410,8 @@ func (n *Network) notifyHandler(what notification) {
 	p := node.Peer(what.peer)
 	switch what.kind {
 	case hasJoined:
-		n.dialer.recordIdentifiedPeer(what.peer, n.host.Peerstore().Addrs(what.peer))
+		n.dialer.setUselessReason(what.peer, nil)
+		n.dialer.recordClaimedAddrs(what.peer, n.host.Peerstore().Addrs(what.peer))
 		n.handler.Joined(p)
 		if n.cfg.Params != nil {
 			n.tasks.run(func() { n.compareRules(what.peer) })
@@ -403,6 +426,9 @@ func (n *Network) notifyHandler(what notification) {
 		n.notifyVanished(p)
 	case wasMissed:
 		n.handler.Missed(p)
+	case wasUpdated:
+		n.dialer.recordClaimedAddrs(what.peer, n.host.Peerstore().Addrs(what.peer))
+		n.updateDialBackAddrs(what.peer)
 	}
 	n.logPersistentPeerChange(what)
 }

@@ -151,7 +151,8 @@ func (d *dialer) applyMaxBackoff(p peer.ID) {
 	d.addrBook.applyMaxBackoff(p)
 }
 
-// setUselessReason records why p is useless to us. If p is a persistent peer, PersistentPeers returns the reason.
+// setUselessReason records why p is useless to us, or nil if it is not. If p is a persistent peer, PersistentPeers
+// returns the reason.
 func (d *dialer) setUselessReason(p peer.ID, why error) {
 	d.forEachTarget(func(t *target) {
 		if t.id == p {
@@ -160,12 +161,9 @@ func (d *dialer) setUselessReason(p peer.ID, why error) {
 	})
 }
 
-// recordIdentifiedPeer records that p belongs to our network, and that it claims to listen at the given addresses.
-func (d *dialer) recordIdentifiedPeer(p peer.ID, listens []ma.Multiaddr) {
+// recordClaimedAddrs records that p claims to listen at the given addresses.
+func (d *dialer) recordClaimedAddrs(p peer.ID, listens []ma.Multiaddr) {
 	d.forEachTarget(func(t *target) {
-		if t.id == p {
-			t.trouble = nil
-		}
 		if slices.ContainsFunc(listens, t.addr.Equal) {
 			t.claimedBy = p
 		}

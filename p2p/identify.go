@@ -8,10 +8,12 @@ import (
 	"github.com/libp2p/go-libp2p/core/event"
 	"github.com/libp2p/go-libp2p/core/network"
 	"github.com/libp2p/go-libp2p/core/peer"
+	"github.com/libp2p/go-libp2p/core/peerstore"
 	"github.com/libp2p/go-libp2p/core/protocol"
 	"github.com/libp2p/go-libp2p/p2p/protocol/identify"
 	identifypb "github.com/libp2p/go-libp2p/p2p/protocol/identify/pb"
 	"github.com/libp2p/go-msgio/pbio"
+	ma "github.com/multiformats/go-multiaddr"
 	"github.com/multiformats/go-multistream"
 
 	"cairn/internal/timeouts"
@@ -20,15 +22,14 @@ import (
 // maxIdentify is the maximum size in bytes of a peer's description of itself, as in libp2p.
 const maxIdentify = 8 << 10
 
-// handleIdentifyEvent handles libp2p's reports about the protocols that a peer supports.
+// handleIdentifyEvent handles libp2p's reports about a peer's description of itself. libp2p reports a later description
+// in the same way as the first, once it has stored all of it.
 func (n *Network) handleIdentifyEvent(e any) {
 	switch e := e.(type) {
 	case event.EvtPeerIdentificationCompleted:
 		n.connected.recordIdentifyResult(e.Conn, slices.Contains(e.Protocols, n.protocol))
 	case event.EvtPeerIdentificationFailed:
 		n.tasks.run(func() { n.identifyAgain(e.Peer) })
-	case event.EvtPeerProtocolsUpdated:
-		n.connected.recordProtocolUpdate(e.Peer, slices.Contains(e.Added, n.protocol))
 	}
 }
 
@@ -42,6 +43,7 @@ func (n *Network) identifyAgain(p peer.ID) {
 	c := conns[len(conns)-1]
 	description, err := n.fetchIdentifyMessage(c)
 	if err == nil {
+		n.storePeerAddrs(c, description)
 		err = n.storePeerProtocols(p, description)
 	}
 	switch {
@@ -51,7 +53,6 @@ func (n *Network) identifyAgain(p peer.ID) {
 		n.log.Debug("a peer does not name its protocols", "peer", p, "error", err)
 		_ = c.Close()
 	default:
-		// The event of storePeerProtocols is not enough, because libp2p may not have reported the connection yet.
 		n.connected.recordIdentifyResult(c, n.supportsSyncProtocol(p))
 	}
 }
@@ -67,7 +68,16 @@ func (n *Network) fetchIdentifyMessage(c network.Conn) (*identifypb.Identify, er
 	return description, pbio.NewDelimitedReader(s, maxIdentify).ReadMsg(description)
 }
 
-// storePeerProtocols stores a peer's protocols and announces them, as libp2p does when they change.
+// storePeerAddrs stores the addresses at which a peer listens, if they are at the IP address of its connection.
+func (n *Network) storePeerAddrs(c network.Conn, description *identifypb.Identify) {
+	for _, raw := range description.GetListenAddrs() {
+		if addr, err := ma.NewMultiaddrBytes(raw); err == nil && isAtRemoteIP(c, addr) {
+			n.host.Peerstore().AddAddr(c.RemotePeer(), addr, peerstore.ConnectedAddrTTL)
+		}
+	}
+}
+
+// storePeerProtocols stores a peer's protocols and announces them to gossipsub, as libp2p does when they change.
 func (n *Network) storePeerProtocols(p peer.ID, description *identifypb.Identify) error {
 	emitter, err := n.host.EventBus().Emitter(new(event.EvtPeerProtocolsUpdated))
 	if err != nil {

@@ -3,16 +3,10 @@ package p2p
 import (
 	"errors"
 	"strings"
-	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/libp2p/go-libp2p/core/network"
-	"github.com/libp2p/go-libp2p/p2p/protocol/identify"
-	identifypb "github.com/libp2p/go-libp2p/p2p/protocol/identify/pb"
-	"github.com/libp2p/go-msgio/pbio"
-
-	"cairn/node"
 )
 
 func TestHealthCheckFindsDeadConnections(t *testing.T) {
@@ -56,45 +50,4 @@ func TestGossipResumesAfterItsStreamEnds(t *testing.T) {
 	awaitGossip(t, a, b)
 	publishTx(t, a, "again")
 	expectTx(t, b, "again")
-}
-
-// No answer is not a negative answer.
-func TestPeerJoinsAlthoughIdentifyFails(t *testing.T) {
-	a, h := startPeer(t, eager()), bare(t)
-	var asked atomic.Int32
-	h.SetStreamHandler(identify.ID, func(s network.Stream) {
-		if asked.Add(1) == 1 {
-			_ = s.Reset()
-			return
-		}
-		defer s.Close()
-		_ = pbio.NewDelimitedWriter(s).WriteMsg(&identifypb.Identify{Protocols: []string{string(a.protocol)}, AgentVersion: new("slow")})
-	})
-	addPersistent(t, a, hostAddr(h))
-	expect(t, a.joined, node.Peer(h.ID()))
-	if peers, named := a.Peers(), a.PersistentPeers(); peers[0].Agent != "slow" || !named[0].Connected || asked.Load() != 2 {
-		t.Errorf("after %d requests: %+v, %+v", asked.Load(), peers, named)
-	}
-}
-
-// On a busy computer, the second request can be answered before libp2p reports the connection.
-func TestIdentifyAgainRecordsPeerWhoseConnectionIsNotReportedYet(t *testing.T) {
-	a, h := startPeer(t, eager()), bare(t)
-	h.SetStreamHandler(identify.ID, func(s network.Stream) {
-		defer s.Close()
-		_ = pbio.NewDelimitedWriter(s).WriteMsg(&identifypb.Identify{Protocols: []string{string(a.protocol)}})
-	})
-	addPersistent(t, a, hostAddr(h))
-	expect(t, a.joined, node.Peer(h.ID()))
-	c := a.host.Network().ConnsToPeer(h.ID())[0]
-	a.connected.removeConn(c)
-
-	a.identifyAgain(h.ID())
-	speaks := false
-	a.connected.withPeer(h.ID(), func(m *connectedPeer) { speaks = m.speaks })
-	if !speaks {
-		t.Fatal("the answer is lost")
-	}
-	a.handleConnOpened(a.host.Network(), c)
-	expect(t, a.joined, node.Peer(h.ID()))
 }

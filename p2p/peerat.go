@@ -5,6 +5,7 @@ import (
 	"net"
 	"slices"
 
+	"github.com/libp2p/go-libp2p/core/network"
 	ma "github.com/multiformats/go-multiaddr"
 	manet "github.com/multiformats/go-multiaddr/net"
 
@@ -21,8 +22,7 @@ func (n *Network) PeerAt(ctx context.Context, text string) (found node.Peer) {
 	addrs := withIPAddresses(ctx, addr)
 	for p, s := range n.connected.joinedPeers() {
 		remote, listens := s.conn.RemoteMultiaddr(), n.host.Peerstore().Addrs(p)
-		// A peer can claim any address, so only those at the IP address of its connection count.
-		isClaimed := func(a ma.Multiaddr) bool { return a[0].Equal(&remote[0]) && slices.ContainsFunc(listens, a.Equal) }
+		isClaimed := func(a ma.Multiaddr) bool { return isAtRemoteIP(s.conn, a) && slices.ContainsFunc(listens, a.Equal) }
 		switch {
 		case id != "" && id != p:
 		case id == p, slices.ContainsFunc(addrs, remote.Equal):
@@ -32,6 +32,12 @@ func (n *Network) PeerAt(ctx context.Context, text string) (found node.Peer) {
 		}
 	}
 	return found
+}
+
+// isAtRemoteIP reports whether an address is at the IP address of a connection's peer. A peer can claim any address,
+// so only these count.
+func isAtRemoteIP(c network.Conn, addr ma.Multiaddr) bool {
+	return addr[0].Equal(&c.RemoteMultiaddr()[0])
 }
 
 // withIPAddresses replaces the DNS name in an address, if it has one, with each of its IP addresses.

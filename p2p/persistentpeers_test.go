@@ -69,10 +69,7 @@ func TestAddressBookPeersAreNotPersistent(t *testing.T) {
 // id, also after it has disconnected.
 func TestInboundPersistentPeerIsMatchedByAddress(t *testing.T) {
 	bare := freePort(t)
-	cfg := dev()
-	cfg.Peers, cfg.Pace.Retry, cfg.Pace.Near = []string{bare}, time.Hour, time.Hour
-	a := startPeer(t, cfg)
-	eventually(t, "a fails to reach it", a.dialer.hasFailed)
+	a := awaitsPeerAt(t, bare)
 	again := dev()
 	again.Listen, again.Peers = []string{bare}, []string{a.Addrs()[0]}
 	b := startPeer(t, again)
