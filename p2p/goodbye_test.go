@@ -31,6 +31,14 @@ func watchDeparture(t *testing.T, addr string) departures {
 	return d
 }
 
+// prolongGoodbye makes a peer wait until its goodbye is confirmed. It would wait for only a second longer than the
+// round trip.
+func prolongGoodbye(t *testing.T, from testPeer, to node.Peer) {
+	t.Helper()
+	eventually(t, "the round trip is measured", func() bool { return from.RoundTrip(to) > 0 })
+	from.connected.withPeer(peer.ID(to), func(m *connectedPeer) { m.health.roundTrips = [2]time.Duration{patience, patience} })
+}
+
 func TestPeerThatSaysGoodbyeHasNotVanished(t *testing.T) {
 	for name, listen := range transports {
 		t.Run(name, func(t *testing.T) {
@@ -39,9 +47,7 @@ func TestPeerThatSaysGoodbyeHasNotVanished(t *testing.T) {
 			other := startPeer(t, cfg)
 			d := watchDeparture(t, other.Addrs()[0])
 			us := next(t, other.joined)
-			// Close waits for the confirmation for only a second longer than the round trip.
-			eventually(t, "the round trip is measured", func() bool { return other.RoundTrip(us) > 0 })
-			other.connected.withPeer(peer.ID(us), func(m *connectedPeer) { m.health.roundTrips = [2]time.Duration{patience, patience} })
+			prolongGoodbye(t, other, us)
 			// The list of protocols from a peer that has just started can be incomplete.
 			if err := other.host.Peerstore().RemoveProtocols(peer.ID(us), goodbyeProtocol(cfg.Genesis)); err != nil {
 				t.Fatal(err)
@@ -91,9 +97,8 @@ func TestSwitchOffAnnouncesTheCut(t *testing.T) {
 	if err := startNetwork(t, dev(), w).Connect(t.Context(), other.Addrs()[0]); err != nil {
 		t.Fatal(err)
 	}
-	us := next(t, other.joined)
-	eventually(t, "the round trip is measured", func() bool { return other.RoundTrip(us) > 0 })
-	other.connected.withPeer(peer.ID(us), func(m *connectedPeer) { m.health.roundTrips = [2]time.Duration{patience, patience} })
+	expect(t, w.joined, other.ID()) // only a peer that has joined can vanish
+	prolongGoodbye(t, other, next(t, other.joined))
 	other.SwitchOff()
 	expect(t, w.off, other.ID())
 	expect(t, w.vanished, true)
@@ -105,7 +110,9 @@ func TestPeerThatDropsUsLeavesTheAddressBook(t *testing.T) {
 		t.Fatal(err)
 	}
 	eventually(t, "the address is remembered", func() bool { return len(b.Known()) == 1 })
-	if err := a.Disconnect(Name(next(t, a.joined))); err != nil {
+	expect(t, a.joined, b.ID())
+	prolongGoodbye(t, a, b.ID())
+	if err := a.Disconnect(Name(b.ID())); err != nil {
 		t.Fatal(err)
 	}
 	next(t, b.left)
