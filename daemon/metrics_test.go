@@ -63,13 +63,17 @@ func TestNodesInOneProcessReportSeparateMetrics(t *testing.T) {
 	expect(a, "cairn_agreed_height", 5)
 	expect(a, "cairn_chain_stale_blocks", 1)
 	expect(a, "cairn_chain_tips", 1, "status", "complete")
-	for _, name := range []string{
-		"cairn_commit_seconds", "cairn_block_propagation_seconds",
-		"cairn_agreement_seconds", "cairn_block_interval_seconds",
-	} {
-		until(t, name, func() bool { v, _ := b.counts(name); return v > 0 })
+	isCounted := func(name string, labels ...string) bool { v, _ := b.counts(name, labels...); return v > 0 }
+	for _, name := range []string{"cairn_commit_seconds", "cairn_agreement_seconds", "cairn_block_interval_seconds"} {
+		until(t, name, func() bool { return isCounted(name) })
 	}
-	if v, _ := b.counts("cairn_gossip_bytes_total", "topic", "block", "direction", "in"); v == 0 {
+	// A node may fetch a block before gossip brings it, and such a block is not counted.
+	until(t, "gossip delivers a block", func() bool {
+		a.generate(1)
+		until(t, "both hold the new block", sameTip(a, b))
+		return isCounted("cairn_block_propagation_seconds")
+	})
+	if !isCounted("cairn_gossip_bytes_total", "topic", "block", "direction", "in") {
 		t.Error("blocks were received, but no bytes were counted")
 	}
 	a.SetStratum(otherMiners{})
