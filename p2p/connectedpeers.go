@@ -55,7 +55,7 @@ type notification struct {
 	kind notificationKind
 }
 
-// notificationKind says what has changed.
+// notificationKind says how the state of a peer has changed.
 type notificationKind int
 
 const (

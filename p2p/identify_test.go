@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/libp2p/go-libp2p"
+	"github.com/libp2p/go-libp2p/core/host"
 	"github.com/libp2p/go-libp2p/core/network"
 	"github.com/libp2p/go-libp2p/core/protocol"
 	"github.com/libp2p/go-libp2p/p2p/protocol/identify"
@@ -18,18 +19,25 @@ import (
 	"cairn/node"
 )
 
-// No answer is not a negative answer.
-func TestPeerJoinsAlthoughIdentifyFails(t *testing.T) {
-	a, h := startPeer(t, eager()), bare(t)
-	var asked atomic.Int32
+// failFirstIdentify makes a host reset the first request for its description, and answer later ones. It returns the
+// counter of the requests.
+func failFirstIdentify(h host.Host, description *identifypb.Identify) *atomic.Int32 {
+	asked := new(atomic.Int32)
 	h.SetStreamHandler(identify.ID, func(s network.Stream) {
 		if asked.Add(1) == 1 {
 			_ = s.Reset()
 			return
 		}
 		defer s.Close()
-		_ = pbio.NewDelimitedWriter(s).WriteMsg(&identifypb.Identify{Protocols: []string{string(a.protocol)}, AgentVersion: new("slow")})
+		_ = pbio.NewDelimitedWriter(s).WriteMsg(description)
 	})
+	return asked
+}
+
+// No answer is not a negative answer.
+func TestPeerJoinsAlthoughIdentifyFails(t *testing.T) {
+	a, h := startPeer(t, eager()), bare(t)
+	asked := failFirstIdentify(h, &identifypb.Identify{Protocols: []string{string(a.protocol)}, AgentVersion: new("slow")})
 	addPersistent(t, a, hostAddr(h))
 	expect(t, a.joined, node.Peer(h.ID()))
 	if peers, named := a.Peers(), a.PersistentPeers(); peers[0].Agent != "slow" || !named[0].Connected || asked.Load() != 2 {
@@ -111,16 +119,8 @@ func TestIdentifyAgainRecordsOnlyAddressesAtPeersOwnIP(t *testing.T) {
 	addr := freePort(t)
 	a, h := awaitsPeerAt(t, addr), bare(t)
 	own, foreign := ma.StringCast(addr), ma.StringCast("/ip4/127.0.0.2/tcp/1")
-	var asked atomic.Int32
-	h.SetStreamHandler(identify.ID, func(s network.Stream) {
-		if asked.Add(1) == 1 {
-			_ = s.Reset()
-			return
-		}
-		defer s.Close()
-		_ = pbio.NewDelimitedWriter(s).WriteMsg(&identifypb.Identify{
-			Protocols: []string{string(a.protocol)}, ListenAddrs: [][]byte{nil, []byte("malformed"), foreign.Bytes(), own.Bytes()},
-		})
+	failFirstIdentify(h, &identifypb.Identify{
+		Protocols: []string{string(a.protocol)}, ListenAddrs: [][]byte{nil, []byte("malformed"), foreign.Bytes(), own.Bytes()},
 	})
 	connect(t, h, a)
 	expect(t, a.joined, node.Peer(h.ID()))
