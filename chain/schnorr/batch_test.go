@@ -194,6 +194,19 @@ func TestBatchIdentifiesInvalidSignature(t *testing.T) {
 	}
 }
 
+// Verify allocates, so the allocations show how often it runs.
+func TestFirstFalseVerifiesFewSignaturesOnlyOnce(t *testing.T) {
+	for n := 1; n <= fewest; n++ {
+		all, first := signed(t, n), -1
+		shift(&all[n-1], 1)
+		once := testing.AllocsPerRun(3, func() { firstOneByOne(all, 0) })
+		got := testing.AllocsPerRun(3, func() { first = FirstFalse(all) })
+		if first != n-1 || got >= 1.5*once {
+			t.Errorf("%d signatures: the first false is %d, after %v allocations; one pass needs %v", n, first, got, once)
+		}
+	}
+}
+
 func TestLargeBatchIdentifiesInvalidSignature(t *testing.T) {
 	if testing.Short() {
 		t.Skip("slow")
