@@ -15,9 +15,8 @@ func (f Facts) absence(away group) *Cause {
 		code = Alone
 	}
 	if c := f.cureOf(away); c.steps != nil {
-		// The alternatives are not among the commands, because a program runs all of them.
-		return newCause(code, "%s %s not connected, because %s: run %s%s; "+lastResort,
-			away, away.verb("is", "are"), c.why, c.steps, c.cost, f.dismiss(away).String())
+		// An alternative in the cost is not among the commands, because a program runs all of them.
+		return newCause(code, "%s %s not connected, because %s: run %s%s", away, away.verb("is", "are"), c.why, c.steps, c.cost)
 	}
 	return newCause(code, "%s %s, and may be mining another branch: %s, and check with %s; "+lastResort,
 		away, f.describeAbsence(away), f.rejoinFirst()+f.manualCure(away), listPeers, f.dismiss(away))

@@ -18,7 +18,7 @@ func TestOfSaysWhatStartingAHeavierNodeCosts(t *testing.T) {
 		c := causeAfter([]change{
 			vanishes("ben"), heavier, has("ben", Trouble{Fork: &fork}), nearby("ben", Neighbour{Reset: "cairn node reset ben"}),
 		})
-		if !strings.Contains(c.Text, "`"+start+"`"+want+"; the last resort") || !slices.Equal(c.Commands, []string{start}) {
+		if !strings.HasSuffix(c.Text, "`"+start+"`"+want) || !slices.Equal(c.Commands, []string{start}) {
 			t.Errorf("%+v: %+v", fork, c)
 		}
 	}
@@ -29,8 +29,8 @@ func TestOfSuggestsNoResetOfANodeWithAFinalBlock(t *testing.T) {
 	c := causeAfter([]change{
 		vanishes("ben"), finalized, has("ben", Trouble{Fork: &Fork{Undone: 12, Exact: true}}), nearby("ben", Neighbour{Reset: "reset"}),
 	})
-	const want = "has stopped with a final block that this node lacks: run `cairn node start ben`, which undoes 12 blocks of this node; the"
-	if !strings.Contains(c.Text, want) {
+	const want = "has stopped with a final block that this node lacks: run `cairn node start ben`, which undoes 12 blocks of this node"
+	if !strings.HasSuffix(c.Text, want) {
 		t.Errorf("%+v", c)
 	}
 }

@@ -125,11 +125,7 @@ func checkCauses(t *testing.T, cases []causeCase) {
 			if got == nil || got.Code != c.code || !strings.Contains(got.Text, c.text) || strings.Join(got.Commands, "; ") != c.commands {
 				t.Fatalf("got %+v, want %s with %q and the commands %q", got, c.code, c.text, c.commands)
 			}
-			text := got.Text
-			if !strings.Contains(c.commands, "dismiss") {
-				text, _, _ = strings.Cut(text, "the last resort is `cairn peers dismiss")
-			}
-			if quotes := strings.Count(text, "`"); quotes != 2*len(got.Commands) {
+			if quotes := strings.Count(got.Text, "`"); quotes != 2*len(got.Commands) {
 				t.Errorf("%q does not quote exactly its commands", got.Text)
 			}
 		})
