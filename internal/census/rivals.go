@@ -92,9 +92,10 @@ func (c *Census) mayAdopt(p node.Peer, work chain.Work) bool {
 		return true
 	}
 	return slices.ContainsFunc(c.contenders(p), func(f neighbour.Folder) bool {
-		if c.forkOf(f).Rejected { // otherwise, two rejected chains would make each other count
+		fork := c.forkOf(f)
+		if fork.Rejected { // otherwise, two rejected chains would make each other count
 			return false
 		}
-		return c.canWin(p, f) && f.Work.Cmp(work) < 0
+		return !fork.LacksFinal && f.Work.Cmp(work) < 0
 	})
 }

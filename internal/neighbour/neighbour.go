@@ -13,7 +13,8 @@ import (
 // State says whether a folder's node is running, stopped or killed. That decides how current its noted chain is.
 type State int
 
-// The states.
+// The states. Killed must be the zero value: the census uses the zero Folder for a node whose folder it does not know,
+// which must pass neither for running nor for stopped.
 const (
 	Killed  State = iota // it has ended without noting that, so its chain may have grown beyond the noted one
 	Running              // its noted chain may be a moment old
