@@ -174,46 +174,6 @@ func (c *Census) hasJoinedOurChain(older, newer tipAt) bool {
 	return !c.isOnOurChain(older.id, older.height) && c.isOnOurChain(newer.id, newer.height)
 }
 
-// addAbsence adds running time to the absent nodes, and forgets those whose time is up.
-func (c *Census) addAbsence(now, step chain.Time) {
-	if c.isolation.off || c.missesNamedPeer(now) { // this node may be the one that is cut off
-		return
-	}
-	for p, r := range c.records {
-		if !c.isAbsent(now, p) {
-			continue
-		}
-		r.Absent += step
-		if r.Absent >= timeouts.Absence && !c.isNamed(p) {
-			r.State = Forgotten
-			c.changed = true
-		}
-	}
-}
-
-// missesNamedPeer reports whether a named peer counts, but is neither connected nor heard through other nodes.
-func (c *Census) missesNamedPeer(now chain.Time) bool {
-	for _, p := range c.named {
-		if c.counts(p) && !c.isConnected(p) && !c.lookUp(p).IsFresh(now) {
-			return true
-		}
-	}
-	return false
-}
-
-// isAbsent reports whether the time runs after which a node is forgotten.
-func (c *Census) isAbsent(now chain.Time, p node.Peer) bool {
-	switch r := c.lookUp(p); {
-	case r.State != Active, c.isConnected(p):
-		return false
-	case len(c.links) == 0: // the last claim of a distant node may be recent, but no further one can arrive
-		return true
-	case r.Distant: // it has no connection to lose, so only its silence shows that it has left
-		return !r.IsFresh(now)
-	}
-	return true
-}
-
 // Joined records that a peer has connected. Reported must follow.
 func (c *Census) Joined(now chain.Time, p node.Peer) { c.links[p] = &link{since: now} }
 

@@ -189,7 +189,7 @@ func TestUpdateCountsTheTimeOfAbsentNodesOnly(t *testing.T) {
 		"one that is still relayed":  {knowing(Record{Heard: recently}).relayed(), true},
 		"a silent, connected peer":   {knowing(Record{Heard: longAgo}).connected(), false},
 		"a distant node":             {knowing(Record{Heard: recently, Distant: true}).relayed(), false},
-		"one without a relay":        {knowing(Record{Heard: recently, Distant: true}), true},
+		"one without a relay":        {knowing(Record{Heard: recently, Distant: true}), false},
 		"a silent, distant node":     {knowing(Record{Heard: longAgo, Distant: true}).relayed(), true},
 		"the named peer is missing":  {naming(Record{Heard: longAgo}, false), false},
 		"the named peer is silent":   {naming(Record{Heard: longAgo}, true), true},

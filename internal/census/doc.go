@@ -34,6 +34,7 @@
 //
 //	 1. A node that was dismissed while it was stuck must also be on our chain, at the height Rejoin or above.
 //	 2. This does not apply to a named peer. The time stands still while a named peer is missing, or the network is off.
+//	    For a distant node, it also stands still while the path to it may be lost; see Census.isOutOfReach.
 //	 3. Only a node that is taken into account can be dismissed. Unless it is Active, it is hidden, or has a Reason.
 //
 // A verdict takes every Active record into account, unless the disk shows that its node has stopped. Census.reason says
@@ -56,6 +57,7 @@
 // nodes. folders.go decides which of them would connect, rivals.go which could make this node give up blocks, and
 // forks.go compares their blocks with this node's. exported.go converts the form in which other programs give them.
 // card.go and report.go define what a node publishes, and merge.go what it believes.
+// absence.go decides when a missing node is forgotten.
 // isolation.go covers the time in which the user has switched the network off.
 // outweighed.go finds heavier branches of other nodes that are still being downloaded.
 package census

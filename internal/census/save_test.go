@@ -22,7 +22,7 @@ func TestRestoreReadsRostersOfEarlierReleases(t *testing.T) {
 	o.Update(o.now)
 	o.run(1000)
 	o.wantCounted(t, "ann")
-	if ann, bob := o.member("ann"), o.member("bob"); ann.Absent != 2000 || bob.Absent != 2007 || !bob.Distant || bob.Agent != "b" {
+	if ann, bob := o.member("ann"), o.member("bob"); ann.Absent != 2000 || bob.Absent != 7 || !bob.Distant || bob.Agent != "b" {
 		t.Errorf("after running for 2 s: %+v, %+v", ann, bob)
 	}
 }

@@ -3,6 +3,9 @@ package stall
 import (
 	"fmt"
 	"slices"
+
+	"cairn/chain"
+	"cairn/internal/timeouts"
 )
 
 // absence returns the cause for peers that are not connected, or silent.
@@ -103,16 +106,17 @@ func (f Facts) manualCure(away group) string {
 	return "start or reconnect " + away.verb("it", "them")
 }
 
-// sameTime is the most seconds between the last claims of a peer and of a node whose claims it relayed.
-const sameTime = 30
-
 // lostLinks returns the peers that left when a distant one of the absent nodes fell silent. They probably relayed its
 // claims.
 func (f Facts) lostLinks(away group) group {
 	left := slices.Concat(f.formerPeers(), group(f.Peers).where(func(p Peer) bool { return p.Missing && !p.Distant }))
 	return left.where(func(link Peer) bool {
-		return slices.ContainsFunc(away, func(p Peer) bool { return p.Distant && max(p.Age-link.Age, link.Age-p.Age) <= sameTime })
+		return slices.ContainsFunc(away, func(p Peer) bool { return p.Distant && p.fellSilentWith(link) })
 	})
+}
+
+func (p Peer) fellSilentWith(other Peer) bool {
+	return timeouts.FellSilentTogether(chain.Time(1000*p.Age), chain.Time(1000*other.Age))
 }
 
 func (f Facts) formerPeers() (g group) {

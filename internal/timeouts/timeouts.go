@@ -78,3 +78,7 @@ const (
 	// Farewell is the time for which peers hand over a node's farewell. It spans the gap between two weekly lessons.
 	Farewell chain.Time = 15 * 24 * 3_600_000
 )
+
+// FellSilentTogether reports whether the last claims of two nodes, given by their times or their ages, are so close
+// that one node may have relayed the claims of the other until it left.
+func FellSilentTogether(a, b chain.Time) bool { return max(a-b, b-a) <= ClaimFresh }

@@ -17,7 +17,7 @@ var verdictRules = []missingRule{
 		"a stuck node counts again only on our chain", "TestDismissLastsUntil",
 		edit{"internal/census/census.go", "return !c.isOnOurChain(tip, height)", "return false"},
 	},
-	{"a named peer is never forgotten", "TestUpdateNeverForgetsNamed", edit{"internal/census/census.go", " && !c.isNamed(p)", ""}},
+	{"a named peer is never forgotten", "TestUpdateNeverForgetsNamed", edit{"internal/census/absence.go", " && !c.isNamed(p)", ""}},
 	{
 		"a named peer is never evicted", "TestEvictKeeps",
 		edit{"internal/census/room.go", "r.State == Active || c.isPinned(p)", "r.State == Active || c.isConnected(p)"},
