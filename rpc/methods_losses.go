@@ -23,7 +23,7 @@ type Losses struct {
 type Loser struct {
 	Name     string `json:"name"`     // as in a transfer; "someone" if the node cannot tell the payee from the change
 	Payments int    `json:"payments"` // number of its lost payments
-	Paid     Amount `json:"paid"`     // their value; 0 if the node cannot tell the payee from the change
+	Paid     Amount `json:"paid"`     // their value, less what rivals pay it; 0 if the node cannot tell the payee from the change
 	Rewards  Amount `json:"rewards"`  // value of its rewards in the abandoned blocks, with their fees
 }
 
@@ -36,7 +36,7 @@ const (
 func lossMethods() []method {
 	return []method{
 		onChain("getlosses", "Returns who has lost what because a branch was abandoned: the rewards of its blocks, and some of its payments. "+
-			"A payment is lost if a rival on the best chain excludes it, and does not pay the same payee.", getLosses,
+			"A payment that the best chain excludes is lost, less what a rival for its own coin pays the same payee.", getLosses,
 			param{name: "blockhash", kind: id, doc: "id of the last block of the abandoned branch"},
 			param{name: "txids", kind: idList, optional: true, doc: "up to 64 payments in that branch; default: none"}),
 	}
@@ -53,11 +53,11 @@ func getLosses(c *call, v *view) (*Losses, error) {
 	}
 	l := newLossTally()
 	for _, t := range undone {
-		rival, err := c.confirmedRival(v, t.ID)
+		rival, excluded, err := c.exclusionOf(v, t.ID)
 		if err != nil {
 			return nil, err
 		}
-		if rival != nil {
+		if excluded {
 			t.addTransfers(c.addNames(t, rival))
 			l.addPayment(t, rival)
 		}
@@ -94,25 +94,38 @@ func (v *view) abandonedTxs(p *chain.Params, tip chain.Hash, ids []chain.Hash) (
 	return nil, nil, Errorf(Misc, "the branch is too large to read: getbranch lists its blocks")
 }
 
-// confirmedRival returns the transaction on the best chain that excludes a payment, or nil if there is none.
-func (c *call) confirmedRival(v *view, id chain.Hash) (*Tx, error) {
+// exclusionOf reports whether the best chain excludes a payment. The rival conflicts with the payment or, if no
+// transaction does, with an ancestor. It is an empty transaction if the payment depends on an abandoned reward.
+func (c *call) exclusionOf(v *view, id chain.Hash) (rival *Tx, excluded bool, _ error) {
 	d, err := c.Node.Depths(id, []chain.Hash{v.tip.State.ID})
-	if errors.Is(err, node.ErrUnknown) || err == nil && d.Conflict == nil {
-		return nil, nil
-	}
-	if err != nil {
-		return nil, err
+	switch {
+	case errors.Is(err, node.ErrUnknown):
+		return nil, false, nil
+	case err != nil:
+		return nil, false, err
+	case d.Conflict == nil:
+		return &Tx{}, d.Depths[0] != nil && *d.Depths[0] < 0, nil
 	}
 	e, depth, err := v.blockContainingTx(*d.Conflict)
-	if err != nil || depth < 1 { // the payment spends an abandoned reward
-		return nil, err
+	if err != nil || depth < 1 {
+		return &Tx{}, true, err
 	}
 	b, err := v.body(e.State.ID)
 	if err != nil {
-		return nil, err
+		return nil, false, err
 	}
-	rival, _ := find(c.Params, b, *d.Conflict)
-	return rival, nil
+	rival, _ = find(c.Params, b, *d.Conflict)
+	return rival, true, nil
+}
+
+// sharesCoin reports whether two payments spend the same coin.
+func (t *Tx) sharesCoin(other *Tx) bool {
+	coinOf := func(in Input) chain.OutPoint { return chain.OutPoint{Tx: *in.Tx, Index: *in.Index} }
+	coins := map[chain.OutPoint]bool{}
+	for _, in := range t.Inputs {
+		coins[coinOf(in)] = true
+	}
+	return slices.ContainsFunc(other.Inputs, func(in Input) bool { return coins[coinOf(in)] })
 }
 
 // payeeOf returns the name of an output's owner, as in the transaction's most complete transfer.
@@ -134,20 +147,38 @@ func (t *Tx) paidByName() map[string]Amount {
 type lossTally struct {
 	Losses
 	places map[string]int // index in Losers, by name
+
+	credits map[chain.Hash]map[string]Amount // by rival and payee, the value that has not yet been set against a loss
 }
 
 func newLossTally() *lossTally {
-	return &lossTally{Losses{Losers: []Loser{}, Payments: []chain.Hash{}}, map[string]int{}}
+	return &lossTally{
+		Losses: Losses{Losers: []Loser{}, Payments: []chain.Hash{}},
+		places: map[string]int{}, credits: map[chain.Hash]map[string]Amount{},
+	}
 }
 
-// addPayment adds the losses from an excluded payment. A payee has lost all that it pays them, unless the rival pays
-// them too.
+// deduct lowers the amounts that a payment pays by those that its rival pays the same payees. A rival that excludes
+// several payments counts only once.
+func (l *lossTally) deduct(paid map[string]Amount, rival *Tx) {
+	if l.credits[rival.ID] == nil {
+		l.credits[rival.ID] = rival.paidByName()
+	}
+	credit := l.credits[rival.ID]
+	for name := range paid {
+		repaid := min(paid[name], credit[name])
+		paid[name] -= repaid
+		credit[name] -= repaid
+	}
+}
+
+// addPayment adds the losses from an excluded payment, given the result of exclusionOf.
 func (l *lossTally) addPayment(t, rival *Tx) {
-	transfer, paid, repaid := t.FullTransfer(), t.paidByName(), rival.paidByName()
-	lost := slices.DeleteFunc(slices.Clone(transfer.To), func(name string) bool {
-		_, isRepaid := repaid[name]
-		return isRepaid || name == transfer.From
-	})
+	transfer, paid := t.FullTransfer(), t.paidByName()
+	if t.sharesCoin(rival) {
+		l.deduct(paid, rival)
+	}
+	lost := slices.DeleteFunc(slices.Clone(transfer.To), func(name string) bool { return paid[name] == 0 || name == transfer.From })
 	switch {
 	case len(lost) == 0:
 		return

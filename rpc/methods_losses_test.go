@@ -11,7 +11,7 @@ import (
 
 // paymentOf returns a payment of 9 CRN to each of the space-separated owners. An owner with "?" has no name.
 func paymentOf(payer, owners string) *Tx {
-	t := &Tx{ID: chain.SumHash([]byte(owners)), Inputs: []Input{{Address: "in", Label: payer}}}
+	t := &Tx{ID: chain.SumHash([]byte(owners)), Inputs: []Input{{Tx: new(chain.Hash), Index: new(uint32), Address: "in", Label: payer}}}
 	for owner := range strings.FieldsSeq(owners) {
 		o := Output{Value: Amount(9 * chain.CRN), Script: Script{Address: "of " + owner}}
 		if !strings.HasPrefix(owner, "?") {
@@ -28,6 +28,8 @@ func TestLossesCountPaymentUnlessRivalPaysItsPayee(t *testing.T) {
 		{"double spend", "ann", "ben ann", "cat ann", "ben lost a payment of 9 CRN."},
 		{"cancelled", "ann", "you ann", "ann", "You lost a payment of 9 CRN."},
 		{"higher fee", "ann", "ben ann", "ben ann", ""},
+		{"paid less", "ann", "ben ben ben ann", "ben ann", "ben lost a payment of 18 CRN."},
+		{"paid more", "ann", "ben ann", "ben ben ann", ""},
 		{"to oneself", "ann", "ann ann", "cat ann", ""},
 		{"one payee is paid again", "ann", "ben cat ann", "cat ann", "ben lost a payment of 9 CRN."},
 		{"unknown change", "", "?a ?b", "?c ?d", "Someone lost one payment."},
@@ -43,6 +45,27 @@ func TestLossesCountPaymentUnlessRivalPaysItsPayee(t *testing.T) {
 		if got := describeLosses(l.Losers); got != c.want || slices.Contains(l.Payments, undone.ID) != (c.want != "") {
 			t.Errorf("%s: %q and the payments %v, want %q", c.name, got, l.Payments, c.want)
 		}
+	}
+}
+
+func TestLossesDeductOnlyRivalForOwnCoin(t *testing.T) {
+	ofAncestor := paymentOf("ann", "ben ann")
+	*ofAncestor.Inputs[0].Index = 1
+	for cause, rival := range map[string]*Tx{"rival of an ancestor": ofAncestor, "abandoned reward": {}} {
+		l := newLossTally()
+		l.addPayment(paymentOf("ann", "ben"), rival)
+		if got := describeLosses(l.Losers); got != "ben lost a payment of 9 CRN." {
+			t.Errorf("%s: %q", cause, got)
+		}
+	}
+}
+
+func TestLossesDeductRivalOfTwoPaymentsOnce(t *testing.T) {
+	l, rival := newLossTally(), paymentOf("ann", "ben cat")
+	l.addPayment(paymentOf("ann", "ben"), rival)
+	l.addPayment(paymentOf("ann", "ben ann"), rival)
+	if got := describeLosses(l.Losers); got != "ben lost a payment of 9 CRN." {
+		t.Error(got)
 	}
 }
 

@@ -63,7 +63,8 @@ type Tx struct {
 	BlockTime     uint32       `json:"blocktime,omitempty"` // timestamp of the transaction's block
 	Blocks        []chain.Hash `json:"blocks,omitempty"`    // ids of all blocks on any branch that contain the transaction
 
-	Transfer *Transfer `json:"transfer,omitempty"` // who pays whom how much; only from getrawtransaction
+	// who pays whom how much; only from getrawtransaction, and from decoderawtransaction with names
+	Transfer *Transfer `json:"transfer,omitempty"`
 
 	// by address, the names of the user's other nodes whose wallets have an input or output without a label
 	NodeNames map[string]string `json:"node_names,omitempty"`
@@ -292,7 +293,7 @@ func getRawTransaction(c *call) (any, error) {
 func decodeRawTransaction(c *call) (*Tx, error) {
 	t := Describe(c.Params, arg[*chain.Tx](c, 0))
 	if argOr(c, 2, false) {
-		c.addNames(t)
+		t.addTransfers(c.addNames(t))
 	}
 	return t, nil
 }
