@@ -1,6 +1,7 @@
 package tui
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -22,6 +23,7 @@ const (
 type sideBalances struct {
 	Asked int   // index in scene.Nodes
 	Nodes []int // includes Asked
+	Old   bool  // whether the node no longer answers
 	*rpc.WalletBalances
 }
 
@@ -42,7 +44,7 @@ type stamp struct {
 func stampOf(s *rpc.Status) stamp { return stamp{s.Tip, s.Pool, s.Peers} }
 
 type balanceAnswer struct {
-	balances *rpc.WalletBalances // nil if the node has not reported them
+	balances *rpc.WalletBalances // the last ones that the node has reported; nil if there are none
 	stamp    stamp
 	at       time.Time
 	failed   bool // whether the request has failed for a reason that may pass
@@ -51,7 +53,7 @@ type balanceAnswer struct {
 // A balanceFeed requests a node's balances in the background, because the first search of a wallet takes a while.
 type balanceFeed struct {
 	last    balanceAnswer
-	pending chan balanceAnswer // nil unless a request is under way
+	request request[balanceAnswer]
 }
 
 // balanceFeeds has a feed for each node that the last poll has asked, by its key.
@@ -63,19 +65,12 @@ type balanceFeeds struct {
 // addBalances asks one node of each side for its balances, and adds the answers to a scene. The scene's branches must
 // be set.
 func (f *balanceFeeds) addBalances(ctx context.Context, s *scene, contactOf func(node int) contact) {
-	var sides []sideBalances
+	sides := s.sidesToAsk(contactOf)
 	feeds, started := map[string]*balanceFeed{}, map[*balanceFeed]bool{}
-	for _, nodes := range s.agreeingNodes() {
-		i := slices.IndexFunc(nodes, func(node int) bool { return contactOf(node).client != nil })
-		if i < 0 || len(sides) == maxSides {
-			continue
-		}
-		key := s.Nodes[nodes[i]].Key
-		if feeds[key] = f.byKey[key]; feeds[key] == nil {
-			feeds[key] = &balanceFeed{}
-		}
-		started[feeds[key]] = feeds[key].refresh(ctx, s, contactOf(nodes[i]))
-		sides = append(sides, sideBalances{Asked: nodes[i], Nodes: nodes})
+	for _, side := range sides {
+		key := s.Nodes[side.Asked].Key
+		feeds[key] = cmp.Or(f.byKey[key], &balanceFeed{})
+		started[feeds[key]] = feeds[key].refresh(ctx, s, contactOf(side.Asked))
 	}
 	f.byKey = feeds
 	ctx, cancel := context.WithTimeout(ctx, f.patience)
@@ -85,10 +80,22 @@ func (f *balanceFeeds) addBalances(ctx context.Context, s *scene, contactOf func
 		if started[feed] {
 			feed.await(ctx)
 		}
+		side.Old = s.Nodes[side.Asked].Silent || feed.last.failed
 		if side.WalletBalances = feed.last.balances; side.WalletBalances != nil {
 			s.Balances = addSide(s.Balances, side)
 		}
 	}
+}
+
+// sidesToAsk returns the sides, still without balances, that have a contact or a node whose last answer is shown.
+func (s *scene) sidesToAsk(contactOf func(node int) contact) (sides []sideBalances) {
+	for _, nodes := range s.agreeingNodes() {
+		i := slices.IndexFunc(nodes, func(node int) bool { return s.Nodes[node].direct || contactOf(node).client != nil })
+		if i >= 0 && len(sides) < maxSides {
+			sides = append(sides, sideBalances{Asked: nodes[i], Nodes: nodes})
+		}
+	}
+	return sides
 }
 
 // agreeingNodes groups the nodes by their side of a cut, and by their branch. A silent node forms its own group.
@@ -98,7 +105,7 @@ func (s *scene) agreeingNodes() (groups [][]int) {
 	for _, i := range s.columnOrder() {
 		n := &s.Nodes[i]
 		g := group{s.sideOf(i), n.Branch}
-		if s.Sides != nil { // in a lab, ignore ties, because the next block decides them within seconds
+		if s.InLab { // ignore ties, because the next block decides them within seconds
 			g.branch = s.lastingBranch(n)
 		}
 		at, exists := places[g]
@@ -117,7 +124,7 @@ func (s *scene) agreeingNodes() (groups [][]int) {
 // addSide adds a side to a list, or merges it into a side with the same tip and balances.
 func addSide(sides []sideBalances, side sideBalances) []sideBalances {
 	i := slices.IndexFunc(sides, func(o sideBalances) bool {
-		return o.Tip == side.Tip && slices.EqualFunc(o.Wallets, side.Wallets, sameBalance)
+		return o.Tip == side.Tip && o.Old == side.Old && slices.EqualFunc(o.Wallets, side.Wallets, sameBalance)
 	})
 	if i < 0 {
 		return append(sides, side)
@@ -136,31 +143,24 @@ func sameBalance(a, b rpc.WalletBalance) bool {
 // refresh starts a request, unless one is in progress or the last answer is still current. It reports whether it has
 // started one.
 func (f *balanceFeed) refresh(ctx context.Context, s *scene, c contact) (started bool) {
-	select {
-	case f.last = <-f.pending:
-		f.pending = nil
-	default:
+	if late, ok := f.request.collect(); ok {
+		f.last = late
 	}
-	last, now, isBusy := f.last, s.At, s.Busy
-	if f.pending != nil || c.status != nil && last.holds(c.status, now, isBusy) {
+	if c.client == nil {
 		return false
 	}
-	pending := make(chan balanceAnswer, 1)
-	go func() { // it may outlast the poll, and ends with its timeout
-		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), pollTimeout)
-		defer cancel()
-		pending <- last.renew(ctx, c, now, isBusy)
-	}()
-	f.pending = pending
+	last, now, isBusy := f.last, s.At, s.Busy
+	if f.request.isPending() || c.status != nil && last.holds(c.status, now, isBusy) {
+		return false
+	}
+	f.request.start(ctx, func(ctx context.Context) balanceAnswer { return last.renew(ctx, c, now, isBusy) })
 	return true
 }
 
 // await waits for the request under way, or until ctx ends.
 func (f *balanceFeed) await(ctx context.Context) {
-	select {
-	case f.last = <-f.pending:
-		f.pending = nil
-	case <-ctx.Done():
+	if answer, ok := f.request.await(ctx); ok {
+		f.last = answer
 	}
 }
 
@@ -176,12 +176,13 @@ func (a balanceAnswer) holds(status *rpc.Status, now time.Time, isBusy bool) boo
 	return a.stamp == stampOf(status)
 }
 
-// renew returns the node's current answer. After an error, it has no balances.
+// renew returns the node's current answer. After an error, it keeps the last balances.
 func (a balanceAnswer) renew(ctx context.Context, c contact, now time.Time, isBusy bool) balanceAnswer {
+	failure := balanceAnswer{balances: a.balances, at: now, failed: true}
 	if c.status == nil {
 		status, err := cmdutil.Call[rpc.Status](ctx, c.client, "getstatus")
 		if err != nil {
-			return balanceAnswer{}
+			return failure
 		}
 		c.status = &status
 	}
@@ -189,6 +190,8 @@ func (a balanceAnswer) renew(ctx context.Context, c contact, now time.Time, isBu
 		return a
 	}
 	balances, err := cmdutil.Call[*rpc.WalletBalances](ctx, c.client, "getwalletbalances")
-	failed := err != nil && !errors.Is(err, rpc.UnknownMethod.Err()) // earlier versions lack the method
-	return balanceAnswer{balances, stampOf(c.status), now, failed}
+	if err != nil && !errors.Is(err, rpc.UnknownMethod.Err()) { // earlier versions lack the method
+		return failure
+	}
+	return balanceAnswer{balances: balances, stamp: stampOf(c.status), at: now}
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"cairn/chain"
+	"cairn/cmd/internal/cmdutil"
 	"cairn/internal/english"
 	"cairn/rpc"
 )
@@ -142,12 +143,14 @@ func (s *screen) notableWallets(rows []walletRow, n int) []walletRow {
 func (s *screen) balanceHeading(t *balanceTable, width int) string {
 	line, sides := left(heading("BALANCES", false), 1+t.name)+"  ", s.now.Balances
 	if len(sides) == 1 {
-		view := fmt.Sprintf("as %s sees them at block %s", s.now.Nodes[sides[0].Asked].Name, formatHeight(sides[0].Height))
+		sees := cmp.Or(cmdutil.Unless(sides[0].Old, "sees"), "last saw")
+		view := fmt.Sprintf("as %s %s them at block %s", s.now.Nodes[sides[0].Asked].Name, sees, formatHeight(sides[0].Height))
 		return spread([]string{line + view, faintStyle.paint("immature: mined, not spendable yet")}, width)
 	}
 	var cells []string
 	for _, side := range sides[:t.sides] {
-		names := "seen by " + strongStyle.paint(s.now.label(side.Nodes, t.cell-len("seen by ")))
+		seen := cmdutil.Unless(!side.Old, "last ") + "seen by "
+		names := seen + strongStyle.paint(s.now.label(side.Nodes, t.cell-len(seen)))
 		if at := " at block " + formatHeight(side.Height); columns(names+at) <= t.cell {
 			names += faintStyle.paint(at)
 		}

@@ -140,7 +140,7 @@ func TestHeadlineOmitsPaymentThatItsRivalRepeats(t *testing.T) {
 	w := story(t, true, 3, split)
 	w.nodes[2].Answer("getlosses", rpc.Losses{Text: "node3 lost 100 CRN in rewards."})
 	w.heal()
-	if s := w.poll(); len(s.tx(cmdtest.ID("far")).UndoneOn) == 0 || strings.Contains(s.Headline.Text, "undone") {
+	if s := w.poll(); !slices.Contains(s.Told.Excluded, cmdtest.ID("far")) || strings.Contains(s.Headline.Text, "undone") {
 		t.Error(s.Headline.Text)
 	}
 }

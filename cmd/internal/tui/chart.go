@@ -94,7 +94,7 @@ func (o *observer) addChart(ctx context.Context, s *scene, p *payment) error {
 	}
 	s.Chart = o.newChart(s, p.seen, func(tip *block) converge.Depth {
 		answer, _ := p.depthBelow(tip)
-		return converge.Depth{N: answer.depth.N, Known: answer.depth.Known || answer.stranger && s.Sides != nil}
+		return converge.Depth{N: answer.depth.N, Known: answer.depth.Known || answer.stranger && s.asksSeveral()}
 	})
 	s.Chart.ID = p.id
 	for i, cell := range s.tx(p.id).Cells { // the lines end at the depths in the table

@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"cairn/chain"
-	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/query"
 	"cairn/converge"
 	"cairn/rpc"
@@ -34,10 +33,23 @@ func (p *payment) depthBelow(tip *block) (answer nodeAnswer, against int64) {
 	return answer, against
 }
 
+// cellOn returns a payment's depth on a node, and that of its rival. While the node cannot answer for its newest block
+// yet, the depths are those at the parent.
+func (o *observer) cellOn(n *sceneNode, p *payment) (c cell, against int64) {
+	answer, against := p.depthBelow(n.Tip)
+	if answer == (nodeAnswer{}) && n.Tip != nil {
+		answer, against = p.depthBelow(o.timeline.parent(n.Tip))
+	}
+	c.Row = converge.Row{Name: n.Name, Fresh: !n.Silent, Depth: answer.depth}
+	c.Depth.Known = c.Depth.Known || answer.stranger
+	c.Unseen = c.Depth.Known && c.Depth.N == 0 && n.Via == "" && !p.seenBy[n.Key]
+	return c, against
+}
+
 // depthQueries collects questions about depths, so that each node gets a single call.
 type depthQueries struct {
 	tree   converge.Tree
-	byNode map[*rpc.Client]*depthQuery
+	byNode map[caller]*depthQuery
 }
 
 type depthQuery struct {
@@ -46,12 +58,12 @@ type depthQuery struct {
 }
 
 func newDepthQueries(tree converge.Tree) depthQueries {
-	return depthQueries{tree, map[*rpc.Client]*depthQuery{}}
+	return depthQueries{tree, map[caller]*depthQuery{}}
 }
 
 // want adds a question, unless its answer is known. A node is asked again about its current tip until it knows the
 // payment.
-func (qs depthQueries) want(p *payment, tip *block, node *rpc.Client, current bool) {
+func (qs depthQueries) want(p *payment, tip *block, node caller, current bool) {
 	if known := p.depths[tip]; tip == nil || node == nil || known.depth.Known || known.stranger && !current {
 		return
 	}
@@ -84,12 +96,12 @@ func (qs depthQueries) send(ctx context.Context) error {
 	return nil
 }
 
-func (q *depthQuery) ask(ctx context.Context, node *rpc.Client, ids []chain.Hash, tips []*block) error {
+func (q *depthQuery) ask(ctx context.Context, node caller, ids []chain.Hash, tips []*block) error {
 	var tipIDs []chain.Hash
 	for _, tip := range tips {
 		tipIDs = append(tipIDs, tip.ID)
 	}
-	found, err := cmdutil.Call[[]rpc.TxDepths](ctx, node, "getdepths", ids, tipIDs)
+	found, err := call[[]rpc.TxDepths](ctx, node, "getdepths", ids, tipIDs)
 	if err != nil {
 		return err
 	}

@@ -35,30 +35,6 @@ func (s *screen) render() string {
 	return strings.Join(lines, "\n")
 }
 
-// lastPicture returns the sentence, the payments, the balances and the chart without colours. They remain on the
-// terminal.
-func (s *screen) lastPicture() string {
-	const chartHeight = 12
-	width := max(s.width, 60)
-	lines := slices.Concat(s.wrap(" ", s.now.Headline.Text), s.wrap(" ", s.now.lossSentence()))
-	for _, part := range [][]string{s.paymentLines(width), s.balanceLines(width, mostBalances), s.chartLines(width, chartHeight)} {
-		if len(part) > 0 {
-			lines = slices.Concat(lines, []string{""}, part)
-		}
-	}
-	if note := s.until.earlyNote(); note != "" {
-		lines = slices.Concat(lines, []string{""}, s.wrap(" ", capitalise(note)+"."))
-	}
-	if !s.until.ruledOut {
-		where := cmdutil.Unless(!s.until.alone, ", on this node only")
-		lines = append(lines, "", fmt.Sprintf(" Confirmed: at least %s deep%s.", blocks(uint64(s.until.depth)), where), " "+riskCaption(width))
-	}
-	for i, line := range lines {
-		lines[i] = strings.TrimRight(sgr.ReplaceAllString(cut(line, width), ""), " ")
-	}
-	return strings.Join(lines, "\n")
-}
-
 // titleLine returns the first line, with as many statistics of the chain as fit.
 func (s *screen) titleLine() string {
 	title := "cairn " + s.title
@@ -96,7 +72,7 @@ func (s *scene) statistics() []string {
 		words = append(words, "one every "+cmdutil.FormatDuration(s.Interval))
 	}
 	switch own := s.Status.Mining; {
-	case s.Sides != nil:
+	case s.InLab:
 	case own.On:
 		words = append(words, fmt.Sprintf("mining at %s, %d found", cmdutil.FormatHashRate(own.Hashrate), own.Found))
 	default:

@@ -105,8 +105,8 @@ func (n *news) addForks() {
 			n.add(warnStyle, "reorganisation: %s gave up %s for %s", s.listNodes(r.Nodes, mostNamed), blocks(r.Undone), formatHeight(r.Applied))
 		}
 	}
-	if s.Losses != nil && s.Losses != n.before.Losses {
-		n.add(badStyle, "%s", rpc.Clean(s.Losses.Text))
+	if l := s.losses(); l != nil && l != n.before.losses() {
+		n.add(badStyle, "%s", rpc.Clean(l.Text))
 	}
 }
 

@@ -33,8 +33,8 @@ func narrate(s *scene, t *timeline) headline {
 	}
 	tips := narrateTips(s, t)
 	isCalm := tips.Tone == goodStyle || tips.Tone == strongStyle // neither a fork nor a download among the others
-	if isCalm && s.Sides == nil && slices.ContainsFunc(s.Nodes, func(n sceneNode) bool { return n.Silent && n.Tip != nil }) {
-		tips = narrateSilence(s, t)
+	if isCalm && !s.InLab && slices.ContainsFunc(s.Nodes, func(n sceneNode) bool { return n.Silent && n.Tip != nil }) {
+		tips = narrateSilence(s)
 	}
 	if s.Reorg != nil {
 		return narrateReorg(s, tips)
@@ -42,7 +42,7 @@ func narrate(s *scene, t *timeline) headline {
 	return tips
 }
 
-// narrateCut describes a lab's partition: the length of each side's branch, or a coin that is spent on both sides.
+// narrateCut describes a partition: the length of each side's branch, or a coin that is spent on both sides.
 func narrateCut(s *scene, t *timeline) headline {
 	if tx := s.spentOnBothSides(); tx != nil {
 		from, _ := tx.parties()
@@ -51,7 +51,7 @@ func narrateCut(s *scene, t *timeline) headline {
 			"Neither side hears the other, so each believes its own payment.", badStyle,
 		}
 	}
-	root, built := branchLengths(s, t, s.Sides)
+	root, built := branchLengths(s, t, s.answeringSides())
 	switch {
 	case len(s.Sides) > 2:
 		return headline{fmt.Sprintf("The network is in %d parts.", len(s.Sides)), "None hears the others. " + sharedBlocks(root), badStyle}
@@ -64,7 +64,18 @@ func narrateCut(s *scene, t *timeline) headline {
 	}
 }
 
-// spentOnBothSides returns a payment that one side of a lab's cut has confirmed, and another its rival, or nil.
+// answeringSides returns the sides without their silent nodes, unless a side has no others.
+func (s *scene) answeringSides() [][]int {
+	sides := slices.Clone(s.Sides)
+	for i, side := range sides {
+		if answering := slices.DeleteFunc(slices.Clone(side), func(n int) bool { return s.Nodes[n].Silent }); len(answering) > 0 {
+			sides[i] = answering
+		}
+	}
+	return sides
+}
+
+// spentOnBothSides returns a payment that one side of a cut has confirmed, and another its rival, or nil.
 func (s *scene) spentOnBothSides() *sceneTx {
 	for i, tx := range s.Txs {
 		rivalHolds := slices.ContainsFunc(s.Txs, func(o sceneTx) bool { return slices.Contains(tx.Rivals, o.ID) && o.isConfirmedSomewhere() })
@@ -78,7 +89,7 @@ func (s *scene) spentOnBothSides() *sceneTx {
 // isCatchingUp reports whether the queried node has more to do than to fetch the latest blocks.
 func (s *scene) isCatchingUp() bool {
 	sync := s.Status.Sync
-	return s.Sides == nil && sync != nil && (sync.Phase == string(node.PhaseSwitch) || sync.Target > sync.Height+maxLag)
+	return !s.InLab && sync != nil && (sync.Phase == string(node.PhaseSwitch) || sync.Target > sync.Height+maxLag)
 }
 
 // branchLengths returns the last block that the highest tips of some groups of nodes share, and the number of blocks
@@ -104,43 +115,24 @@ func branchLengths(s *scene, t *timeline, groups [][]int) (root *block, built []
 	return root, built
 }
 
-// narrateSilence describes a network in which some peers have fallen silent. The smaller group is called cut off.
-func narrateSilence(s *scene, t *timeline) headline {
-	heard := s.nodesWhere(func(n *sceneNode) bool { return !n.Silent })
+// narrateSilence describes a network in which some peers have fallen silent. A node cannot tell a cut from stopped
+// peers, unless it has switched its own network off.
+func narrateSilence(s *scene) headline {
 	silent := s.nodesWhere(func(n *sceneNode) bool { return n.Silent && n.Tip != nil })
-	root, built := branchLengths(s, t, [][]int{heard, silent})
-	few, state := silent, []string{"seems", "seem"}
-	isUs := len(heard) < len(silent) || !s.Status.Active // a node knows that it has switched its network off
-	if isUs {
-		few = heard
+	own, others := s.Nodes[s.Viewpoint].Name, s.listNodes(silent, mostNamed)
+	isAt := " is at block " + formatHeight(s.tip().Height) + "."
+	wereAt := verb(silent, " was", " were") + " last heard at block " + formatHeight(s.highestTip(silent).Height) + "."
+	if !s.Status.Active {
+		return headline{own + " is cut off. It" + isAt, others + wereAt, badStyle}
 	}
-	if slices.ContainsFunc(silent, func(i int) bool { return t.tipAt(s.Nodes[i].Key, s.At) == nil }) {
-		state = []string{"is", "are"}
-	}
-	lastHeard := verb(silent, "was", "were") + " last heard at block " + formatHeight(s.highestTip(silent).Height) + "."
-	about, others := lastHeard, ""
-	if root != nil {
-		count := "no block"
-		if built[0] > 0 {
-			count = blocks(built[0])
-		}
-		since := " since block " + formatHeight(root.Height) + "."
-		others = s.listNodes(heard, mostNamed) + " " + verb(heard, "has", "have") + " built " + count + since
-		if isUs {
-			about, others = verb(heard, "has", "have")+" built "+count+" alone"+since, s.listNodes(silent, mostNamed)+" "+lastHeard
-		}
-	} else if isUs {
-		about = verb(heard, "is", "are") + " at block " + formatHeight(s.highestTip(heard).Height) + "."
-	}
-	text := fmt.Sprintf("%s %s cut off. %s %s", s.listNodes(few, mostNamed), verb(few, state[0], state[1]), verb(few, "It", "They"), about)
-	return headline{text, others, badStyle}
+	return headline{"Nothing is heard of " + others + ". " + verb(silent, "It", "They") + wereAt, own + isAt, badStyle}
 }
 
 // narrateTips says whether the tips of the nodes that answer are on one branch.
 func narrateTips(s *scene, t *timeline) headline {
 	heard, height := s.nodesWhere(func(n *sceneNode) bool { return !n.Silent }), formatHeight(s.tip().Height)
 	note := ""
-	if silent := s.nodesWhere(func(n *sceneNode) bool { return n.Silent }); len(silent) > 0 && s.Sides == nil {
+	if silent := s.nodesWhere(func(n *sceneNode) bool { return n.Silent }); len(silent) > 0 && !s.InLab {
 		note = fmt.Sprintf("Nothing is heard of %s.", s.listNodes(silent, mostNamed))
 	} else if len(silent) > 0 {
 		note = s.listNodes(silent, mostNamed) + " " + verb(silent, "does", "do") + " not answer."
@@ -234,7 +226,7 @@ func narrateFork(s *scene, t *timeline, groups [][]int, note string) headline {
 	case slices.Max(built) <= 1:
 		text := fmt.Sprintf("Two blocks stand at height %s. The next block decides.", formatHeight(root.Height+1))
 		return headline{text, cmp.Or(note, sharedBlocks(root)), warnStyle}
-	case s.Sides == nil:
+	case !s.InLab:
 		return headline{"The network is split: " + english.List(parts) + ".", strings.TrimSpace(sharedBlocks(root) + " " + note), badStyle}
 	}
 	highest := slices.Index(built, slices.Max(built))
@@ -255,8 +247,8 @@ func narrateReorg(s *scene, tips headline) (h headline) {
 		winner = "the final block"
 	}
 	h.Text = fmt.Sprintf("The branch with %s won, %s to %s.", winner, blocks(r.Applied), formatHeight(r.Undone))
-	if lost := s.undoneBy(r); lost != nil {
-		h.Text += " " + lost.undoneSentence()
+	if lost := r.lostPayments(); len(lost) > 0 {
+		h.Text += " " + s.tx(lost[0]).undoneSentence()
 	}
 	h.Detail = fmt.Sprintf("%s gave up %s. %s", s.listNodes(r.Nodes, 3), blocks(r.Undone), tips.Text)
 	h.Tone = strongStyle

@@ -78,7 +78,7 @@ func TestHeadlineClaimsNoSplitIfLinkBetweenTipsIsUnknown(t *testing.T) {
 func TestHeadlinePrefersUndonePaymentToSilentPeer(t *testing.T) {
 	w := story(t, false, 4, healed)
 	w.follow("-", 1)
-	if h := w.poll().Headline; !strings.HasSuffix(h.Text, "is undone.") || !strings.Contains(h.Detail, "node2 is cut off") {
+	if h := w.poll().Headline; !strings.HasSuffix(h.Text, "is undone.") || !strings.Contains(h.Detail, "Nothing is heard of node2") {
 		t.Errorf("%+v", h)
 	}
 }

@@ -12,7 +12,6 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/labview"
 	"cairn/cmd/internal/query"
-	"cairn/converge"
 	"cairn/internal/verdict"
 	"cairn/lab"
 	"cairn/rpc"
@@ -69,7 +68,7 @@ func (l *labSource) next(ctx context.Context, c choice) (*scene, error) {
 		network.Faults = *l.v.Faults(ctx)
 	}
 	views := l.v.PollWithFaults(ctx, &network.Faults)
-	s := &scene{Link: l.v.Lab.PageLink(), Faulty: len(network.Faults.Links) > 0}
+	s := &scene{InLab: true, Link: l.v.Lab.PageLink(), Faulty: len(network.Faults.Links) > 0}
 	l.addNodes(ctx, s, views)
 	if s.Viewpoint = slices.IndexFunc(s.Nodes, func(n sceneNode) bool { return !n.Silent }); s.Viewpoint < 0 {
 		return nil, l.noNodeError(err == nil)
@@ -191,7 +190,7 @@ func (l *labSource) addNetwork(s *scene, network *lab.Network) {
 // readTx combines what each node says about its own branch. The verdict is that of the viewpoint, but proof against the
 // validators counts from any node.
 func (l *labSource) readTx(ctx context.Context, s *scene, p *payment, tx *sceneTx) error {
-	k, err := cmdutil.FetchKnowledge(ctx, s.Nodes[s.Viewpoint].client, p.id)
+	k, err := cmdutil.FetchKnowledge(ctx, l.v.Clients[s.Viewpoint], p.id)
 	switch {
 	case err == nil:
 		tx.addKnowledge(k)
@@ -221,19 +220,6 @@ func (l *labSource) readTx(ctx context.Context, s *scene, p *payment, tx *sceneT
 		}
 	}
 	return nil
-}
-
-// cellOn returns a payment's depth on a node, and that of its rival. While the node cannot answer for its newest block
-// yet, the depths are those at the parent.
-func (l *labSource) cellOn(n *sceneNode, p *payment) (c cell, against int64) {
-	answer, against := p.depthBelow(n.Tip)
-	if answer == (nodeAnswer{}) && n.Tip != nil {
-		answer, against = p.depthBelow(l.timeline.parent(n.Tip))
-	}
-	c.Row = converge.Row{Name: n.Name, Fresh: !n.Silent, Depth: answer.depth}
-	c.Depth.Known = c.Depth.Known || answer.stranger
-	c.Unseen = c.Depth.Known && c.Depth.N == 0 && n.Via == "" && !p.seenBy[n.Key]
-	return c, against
 }
 
 // rivalDepthAt returns how deep the block that excludes a payment is below a tip, as far as k says, which may be nil.

@@ -3,65 +3,71 @@ package tui
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
+	"time"
 
 	"cairn/chain"
-	"cairn/cmd/internal/cmdutil"
 	"cairn/rpc"
 )
 
-// lossAnswer is a node's last answer to getlosses.
+// lossAnswer is a node's last answer to getlosses for a branch.
 type lossAnswer struct {
-	branch   chain.Hash
 	payments []chain.Hash
-	tip      chain.Hash  // of the viewpoint, at the time of the request
+	at       time.Time
 	losses   *rpc.Losses // nil if the node has not named any
 }
 
-// addLosses adds to the scene who has lost what in the deepest recent reorganisation. It asks the node again if a
-// further payment turns out to be excluded. If the node lacks the abandoned blocks, or has not left them yet, it asks
-// again after the next block.
-func (o *observer) addLosses(ctx context.Context, s *scene) {
-	r := deepestReorg(s)
-	if r == nil {
-		return
-	}
-	now := lossAnswer{branch: r.From.ID, tip: s.tip().ID}
-	for _, tx := range s.Txs {
-		if slices.Contains(tx.UndoneOn, r.Nodes[0]) {
-			now.payments = append(now.payments, tx.ID)
-		}
-	}
-	if node := s.Nodes[r.Nodes[0]].client; node != nil && !o.lost.answers(&now) {
+// lossRetry is the time until a node that has named no losses is asked again. It may have lacked the abandoned blocks,
+// or not have left them yet.
+const lossRetry = 2 * time.Second
+
+// addLosses adds who has lost what in a reorganisation.
+func (o *observer) addLosses(ctx context.Context, s *scene, r *reorg) {
+	a := o.losses[r.From.ID]
+	if node := s.tellerFor(s.Nodes[r.Nodes[0]].client); node != nil && !a.holds(r, s.At) {
+		a = lossAnswer{payments: r.Excluded, at: s.At}
 		// Ignore the error: earlier versions lack the method, and the screen is useful without the sentence.
-		if l, err := cmdutil.Call[rpc.Losses](ctx, node, "getlosses", now.branch, now.payments); err == nil && l.Text != "" {
-			now.losses = &l
+		if l, err := call[rpc.Losses](ctx, node, "getlosses", r.From.ID, r.Excluded); err == nil && l.Text != "" {
+			a.losses = &l
 		}
-		o.lost = now
+		o.losses[r.From.ID] = a
 	}
-	if o.lost.branch == now.branch {
-		s.Losses = o.lost.losses
-	}
+	r.Losses = a.losses
 }
 
-// answers reports whether this answer is still valid for a request. It stays valid if the request has fewer payments,
-// because a payment that has left the screen is still lost.
-func (a *lossAnswer) answers(request *lossAnswer) bool {
-	isNew := func(id chain.Hash) bool { return !slices.Contains(a.payments, id) }
-	if a.branch != request.branch || slices.ContainsFunc(request.payments, isNew) {
+// holds reports whether the answer is still valid. A further excluded payment outdates it, but one that has left the
+// screen is still lost.
+func (a *lossAnswer) holds(r *reorg, now time.Time) bool {
+	if slices.ContainsFunc(r.Excluded, func(id chain.Hash) bool { return !slices.Contains(a.payments, id) }) {
 		return false
 	}
-	return a.losses != nil || a.tip == request.tip
+	return a.losses != nil || now.Sub(a.at) < lossRetry
+}
+
+// forgetLosses removes the answers for reorganisations that are no longer recent.
+func (o *observer) forgetLosses(s *scene) {
+	maps.DeleteFunc(o.losses, func(tip chain.Hash, _ lossAnswer) bool {
+		return !slices.ContainsFunc(s.Reorgs, func(r reorg) bool { return r.From.ID == tip })
+	})
+}
+
+// losses returns those of the reorganisation that the screen tells of, or nil if none are known.
+func (s *scene) losses() *rpc.Losses {
+	if s.Told == nil {
+		return nil
+	}
+	return s.Told.Losses
 }
 
 // lossSentence returns the sentence that says who has lost what, or "" if no loss is known. If the headline does not
 // mention the reorganisation, the sentence does.
 func (s *scene) lossSentence() string {
-	switch r := deepestReorg(s); {
-	case s.Losses == nil:
+	switch {
+	case s.losses() == nil:
 		return ""
 	case s.Reorg == nil:
-		return fmt.Sprintf("Block %s was abandoned. %s", formatHeight(r.From.Height), rpc.Clean(s.Losses.Text))
+		return fmt.Sprintf("Block %s was abandoned. %s", formatHeight(s.Told.From.Height), rpc.Clean(s.losses().Text))
 	}
-	return rpc.Clean(s.Losses.Text)
+	return rpc.Clean(s.losses().Text)
 }

@@ -3,20 +3,20 @@ package tui
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
-	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/query"
-	"cairn/cmd/internal/target"
 	"cairn/converge"
 	"cairn/rpc"
 )
 
-// nodeSource provides the live screen with the state of the whole network, as far as one node knows it.
+// nodeSource provides the live screen with the state of the whole network, as far as one node knows it. The
+// screen also queries the user's nodes that this node does not hear.
 type nodeSource struct {
 	observer
 	dial func() (*rpc.Client, error)
@@ -31,11 +31,13 @@ type nodeSource struct {
 	spacing time.Duration // target block interval
 	tip     *block        // of the last scene
 
-	local   map[string]*rpc.Client // for the user's running nodes, by peer id
-	localAt time.Time              // when they were listed
+	own            ownNodes
+	unheard        map[string]*unheardNode // by peer id
+	patience       time.Duration           // with each of them
+	othersPayments bool                    // whether payments are listed that only they know
 }
 
-// maxLag is the number of blocks, and of block intervals, by which a silent peer lags before it seems cut off.
+// maxLag is the number of blocks, and of block intervals, by which a peer lags before it counts as silent.
 const maxLag = 3
 
 func (l *nodeSource) next(ctx context.Context, c choice) (s *scene, err error) {
@@ -44,10 +46,16 @@ func (l *nodeSource) next(ctx context.Context, c choice) (s *scene, err error) {
 			return nil, err
 		}
 	}
-	if s, err = l.fetchScene(ctx, c); err != nil {
-		l.node = nil
+	s, err = l.fetchScene(ctx, c)
+	for errors.Is(err, errFellSilent) {
+		s, err = l.fetchScene(ctx, c)
 	}
-	return s, err
+	if err != nil {
+		l.node = nil
+		return nil, err
+	}
+	l.finishPoll(s)
+	return s, nil
 }
 
 func (l *nodeSource) connect(ctx context.Context) error {
@@ -85,6 +93,9 @@ func (l *nodeSource) fetchScene(ctx context.Context, c choice) (*scene, error) {
 	s.Nodes[0].Key, s.Nodes[0].FinalityInfo = selfKey, s.Status.FinalityInfo
 	markRejected(s.Nodes, s.Tips.Conditions)
 	markRejected(s.Distant, s.Tips.Conditions)
+	if !l.textOnly {
+		l.askUnheard(ctx, s)
+	}
 	if err := l.complete(ctx, s, c, l.txReader(s, c)); err != nil {
 		return nil, err
 	}
@@ -95,21 +106,16 @@ func (l *nodeSource) fetchScene(ctx context.Context, c choice) (*scene, error) {
 	return s, l.countBlocks(ctx, s)
 }
 
-// relistEvery is the minimum time between two searches for the user's running nodes.
-const relistEvery = 2 * time.Second
-
-// contactOf returns the contact for a node of the scene. Only the user's own nodes can be queried directly.
+// contactOf returns the contact for a node of the scene.
 func (l *nodeSource) contactOf(s *scene, node int) contact {
-	if node == 0 {
+	switch n := &s.Nodes[node]; {
+	case node == 0:
 		return contact{l.node, &s.Status}
+	case n.Silent:
+		return contact{}
+	default:
+		return contact{client: l.own.client(n.Key, s.At)}
 	}
-	if s.At.Sub(l.localAt) >= relistEvery {
-		l.local, l.localAt = map[string]*rpc.Client{}, s.At
-		for _, n := range l.env.Target().Nodes().Where(localnode.Node.IsRunning) {
-			l.local[n.Last.PeerID], _, _ = target.DialNode(n) // a node that is still starting has no client
-		}
-	}
-	return contact{client: l.local[s.Nodes[node].Key]}
 }
 
 // markRejected marks the nodes whose branches the queried node rejects. Earlier releases report no conditions.
@@ -132,7 +138,7 @@ func (l *nodeSource) updateTimeline(ctx context.Context, s *scene) error {
 	}
 	s.At, s.Traffic = l.now(), update.Traffic
 	if update.Whole && l.tip != nil && !slices.ContainsFunc(update.Blocks, func(b block) bool { return b.ID == l.tip.ID }) {
-		l.timeline = newTimeline() // its chain may have been deleted, which is no reorganisation
+		l.timeline, l.unheard = newTimeline(), nil // its chain may have been deleted, which is no reorganisation
 	}
 	l.timeline.add(selfKey, update, s.At, true)
 	if len(l.payments.named) > 0 {
@@ -205,7 +211,7 @@ func (l *nodeSource) nodeOf(o rpc.Opinion, names cmdutil.PeerNames, height uint6
 	n := sceneNode{Key: rpc.Clean(o.Peer), Name: names.Label(o.Peer), Tip: l.tipOf(o), Note: rpc.Clean(o.Agent), client: l.node}
 	age := time.Duration(o.Age)
 	lags := o.Height+maxLag <= height && age >= maxLag*l.spacing
-	isCutOff := !o.Connected && l.timeline.tipAt(n.Key, l.now()) == nil // otherwise its claims arrive through other peers
+	isCutOff := !o.Connected && !l.timeline.heard[n.Key] // otherwise its claims arrive through other peers
 	n.Silent = lags || isCutOff || !o.Recent()
 	switch {
 	case n.Silent && n.Tip != nil:
@@ -232,13 +238,27 @@ func (l *nodeSource) txReader(s *scene, c choice) txReader {
 		} else {
 			k, err = shared.read(ctx, p)
 		}
-		tx.Unknown = err != nil
-		if err == nil {
+		hasIt := func(n sceneNode) bool { return n.direct && p.seenBy[n.Key] }
+		switch {
+		case err == nil:
 			tx.addCells(s, k)
+		case !cmdutil.IsNotFound(err):
+			return err
+		case !l.mayList(p) || !slices.ContainsFunc(s.Nodes, hasIt):
+			tx.Unknown = true
+			return err
 		}
-		return err
+		for i := range s.Nodes {
+			if n := &s.Nodes[i]; n.direct || tx.Knowledge == nil {
+				tx.Cells[i], _ = l.cellOn(n, p)
+			}
+		}
+		return nil
 	}
 }
+
+// mayList reports whether a payment may keep its row although the selected node does not know it.
+func (l *nodeSource) mayList(p *payment) bool { return l.othersPayments || l.payments.isNamed(p) }
 
 // addCells adds the depths on the queried node and its peers.
 func (tx *sceneTx) addCells(s *scene, k *cmdutil.Knowledge) {

@@ -169,7 +169,7 @@ func (l *paymentList) addWaiting(ctx context.Context, s *scene) error {
 	if l.isFull() && l.placeFor(ordinaryRank, s.At, choice{}) == nil {
 		return nil
 	}
-	ids, err := cmdutil.Call[[]chain.Hash](ctx, s.Nodes[s.Viewpoint].client, "getrawmempool")
+	ids, err := call[[]chain.Hash](ctx, s.Nodes[s.Viewpoint].client, "getrawmempool")
 	for _, id := range ids[:min(len(ids), l.maxQueued()-len(l.queue))] {
 		l.get(id).seenBy[s.Nodes[s.Viewpoint].Key] = true
 		l.enqueue(l.get(id))
@@ -291,13 +291,35 @@ func (p *payment) describe(ctx context.Context, s *scene) error {
 	if p.tx != nil {
 		return nil
 	}
-	tx, err := cmdutil.Call[*rpc.Tx](ctx, p.witness(s.Nodes, func(*sceneNode) bool { return true }), "getrawtransaction", p.id, 1)
+	witness := p.witness(s.Nodes, func(*sceneNode) bool { return true })
+	tx, err := call[*rpc.Tx](ctx, witness, "getrawtransaction", p.id, 1)
 	if cmdutil.IsNotFound(err) {
 		return nil
 	}
-	p.tx, p.hidden = tx, tx != nil && s.Sides != nil && isProbe(tx)
+	if teller := s.tellerFor(witness); err == nil && teller != witness {
+		tx, err = rename(ctx, teller, tx)
+	}
+	p.tx, p.hidden = tx, tx != nil && s.InLab && isProbe(tx)
 	p.own = p.own || tx != nil && isOwn(tx.Transfer)
 	return err
+}
+
+// tellerFor returns the node that names the parties of an event, given one that has witnessed it. Outside a lab, that is
+// the selected node, because each node calls its own wallet "you".
+func (s *scene) tellerFor(witness caller) caller {
+	if s.InLab {
+		return witness
+	}
+	return s.Nodes[s.Viewpoint].client
+}
+
+// rename returns a transaction with the names that a node has for its addresses. The node only decodes it.
+func rename(ctx context.Context, node caller, tx *rpc.Tx) (*rpc.Tx, error) {
+	named, err := call[*rpc.Tx](ctx, node, "decoderawtransaction", tx.Hex, false, true)
+	if cmdutil.IsRefusal(err) { // an earlier version
+		return &rpc.Tx{ID: tx.ID, Inputs: tx.Inputs}, nil
+	}
+	return named, err
 }
 
 // isProbe reports whether a payment has no memo, and pays only the addresses that it spends from. A lab's probes and
@@ -310,9 +332,13 @@ func isProbe(tx *rpc.Tx) bool {
 
 // witness returns the client of a suitable node, preferably of one that has received the payment. It returns nil if no
 // suitable node answers.
-func (p *payment) witness(nodes []sceneNode, suits func(*sceneNode) bool) (client *rpc.Client) {
-	for i := range slices.Backward(nodes) {
-		if n := &nodes[i]; n.client != nil && suits(n) && (client == nil || p.seenBy[n.Key]) {
+func (p *payment) witness(nodes []sceneNode, suits func(*sceneNode) bool) (client caller) {
+	for i := range nodes {
+		switch n := &nodes[i]; {
+		case n.client == nil || !suits(n):
+		case p.seenBy[n.Key]:
+			return n.client
+		case client == nil:
 			client = n.client
 		}
 	}

@@ -22,6 +22,9 @@ type reorg struct {
 	Nodes           []int // indexes in scene.Nodes
 	From, Root, To  *block
 	Undone, Applied uint64
+
+	Excluded []chain.Hash // the listed payments of the abandoned blocks that are now excluded, newest first
+	Losses   *rpc.Losses  // nil if none are known
 }
 
 // addReorgs adds the nodes' recent reorganisations.
@@ -34,7 +37,10 @@ func (o *observer) addReorgs(ctx context.Context, s *scene) error {
 				return err
 			}
 			if root != nil && root != from && root != m.tip {
-				s.Reorgs = mergeReorg(s.Reorgs, reorg{m.at, []int{i}, from, root, m.tip, from.Height - root.Height, m.tip.Height - root.Height})
+				s.Reorgs = mergeReorg(s.Reorgs, reorg{
+					At: m.at, Nodes: []int{i}, From: from, Root: root, To: m.tip,
+					Undone: from.Height - root.Height, Applied: m.tip.Height - root.Height,
+				})
 			}
 			from = cmp.Or(m.tip, from)
 		}
@@ -78,8 +84,8 @@ func (o *observer) rootOfMove(ctx context.Context, s *scene, node int, from, to 
 
 // fetchRoot returns the last block that a former tip shares with a node's best chain. If that is not the tip itself,
 // only its height is known. It returns nil if the node has lost the tip, because its chain was deleted or restored.
-func (o *observer) fetchRoot(ctx context.Context, node *rpc.Client, former *block) (*block, error) {
-	h, err := cmdutil.Call[rpc.Header](ctx, node, "getblockheader", former.ID)
+func (o *observer) fetchRoot(ctx context.Context, node caller, former *block) (*block, error) {
+	h, err := call[rpc.Header](ctx, node, "getblockheader", former.ID)
 	switch {
 	case cmdutil.IsNotFound(err):
 		return nil, nil
@@ -88,7 +94,7 @@ func (o *observer) fetchRoot(ctx context.Context, node *rpc.Client, former *bloc
 	case h.Confirmations > 0:
 		return former, nil
 	}
-	tips, err := cmdutil.Call[[]rpc.Tip](ctx, node, "getchaintips")
+	tips, err := call[[]rpc.Tip](ctx, node, "getchaintips")
 	for _, tip := range tips {
 		if height := tip.Height - tip.Branch; height < former.Height && o.timeline.contains(&block{ID: tip.Hash}, former) {
 			return &block{Height: height}, nil
@@ -97,31 +103,47 @@ func (o *observer) fetchRoot(ctx context.Context, node *rpc.Client, former *bloc
 	return nil, err
 }
 
-// deepestReorg returns the deepest recent reorganisation. It returns nil if there is none, and during a cut, which is
-// the more recent news.
-func deepestReorg(s *scene) *reorg {
+// addToldReorg selects the reorganisation that the screen tells of, and adds its losses. There is none during a cut,
+// which is the more recent news.
+func (o *observer) addToldReorg(ctx context.Context, s *scene) {
+	o.forgetLosses(s)
 	if len(s.Reorgs) == 0 || len(s.Sides) > 1 {
-		return nil
+		return
 	}
-	return new(slices.MaxFunc(s.Reorgs, func(a, b reorg) int { return cmp.Or(cmp.Compare(a.Undone, b.Undone), a.At.Compare(b.At)) }))
-}
-
-// notableReorg returns the deepest recent reorganisation, unless it is routine: one block, and no payment undone.
-func notableReorg(s *scene) *reorg {
-	r := deepestReorg(s)
-	if r == nil || r.Undone < 2 && s.undoneBy(r) == nil {
-		return nil
-	}
-	return r
-}
-
-// undoneBy returns the newest payment that the deepest reorganisation has replaced with a rival, or nil. It skips those
-// whose payees are known to have lost nothing.
-func (s *scene) undoneBy(r *reorg) *sceneTx {
-	for i, tx := range s.Txs {
-		if slices.Contains(tx.UndoneOn, r.Nodes[0]) && (s.Losses == nil || slices.Contains(s.Losses.Payments, tx.ID)) {
-			return &s.Txs[i]
+	for i := range s.Reorgs {
+		if r := &s.Reorgs[i]; len(r.Excluded) > 0 { // its losses may decide whether it is notable
+			o.addLosses(ctx, s, r)
 		}
 	}
-	return nil
+	s.Told = new(reorgToTell(s.Reorgs))
+	o.addLosses(ctx, s, s.Told)
+	if s.Told.isNotable() {
+		s.Reorg = s.Told
+	}
+}
+
+// reorgToTell returns the deepest notable reorganisation that no later one supersedes, or else the latest routine one.
+// The page has the same rule; both must pass testdata/headlines.json.
+func reorgToTell(recent []reorg) reorg {
+	notable := slices.DeleteFunc(slices.Clone(recent), func(r reorg) bool { return !r.isNotable() })
+	if len(notable) > 0 {
+		recent = slices.DeleteFunc(slices.Clone(notable), func(r reorg) bool { return slices.ContainsFunc(notable, r.isSupersededBy) })
+	}
+	return slices.MaxFunc(recent, func(a, b reorg) int { return cmp.Or(cmp.Compare(a.Undone, b.Undone), a.At.Compare(b.At)) })
+}
+
+// isSupersededBy reports whether another reorganisation ends a fork that began after this one.
+func (r *reorg) isSupersededBy(later reorg) bool {
+	return later.At.After(r.At) && later.Root.Height >= r.To.Height
+}
+
+// isNotable reports whether a reorganisation has undone several blocks, or a payment. Any other is routine.
+func (r *reorg) isNotable() bool { return r.Undone > 1 || len(r.lostPayments()) > 0 }
+
+// lostPayments returns the excluded payments, without those whose payees are known to have lost nothing.
+func (r *reorg) lostPayments() []chain.Hash {
+	if r.Losses == nil {
+		return r.Excluded
+	}
+	return slices.DeleteFunc(slices.Clone(r.Excluded), func(id chain.Hash) bool { return !slices.Contains(r.Losses.Payments, id) })
 }

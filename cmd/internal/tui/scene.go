@@ -29,16 +29,17 @@ type scene struct {
 	PayWith   string      // command that pays from the queried node
 	Nodes     []sceneNode // outside a lab, the queried node is the first
 	Viewpoint int         // index of the node that gives the verdicts and statistics
-	Sides     [][]int     // groups of nodes that a lab's cuts separate; nil outside a lab
-	Faulty    bool        // whether a link of the lab has a fault
+	Sides     [][]int     // groups of nodes that do not hear each other; outside a lab, nil if there is only one
+	InLab     bool
+	Faulty    bool // whether a link of the lab has a fault
 	Txs       []sceneTx
 	Chart     chart
 	Branches  []branch
 	Reorgs    []reorg // those of the last reorgLifetime
-	Reorg     *reorg  // the one among them that the headline names; nil if there is none
+	Told      *reorg  // the one among them whose losses are shown; nil if there is none
+	Reorg     *reorg  // Told, if it is notable, so that the headline names it
 
 	Balances []sideBalances // of each side that has reported them
-	Losses   *rpc.Losses    // in the deepest of Reorgs; nil if none are known
 
 	Distant []sceneNode  // nodes that do not count, because only peers relay their tips; if they are few, Nodes ends with them
 	Traffic *rpc.Traffic // nil if the user has specified the payments, or the node does not count them
@@ -69,7 +70,8 @@ type sceneNode struct {
 	Rejected rejection
 	rpc.FinalityInfo
 
-	client *rpc.Client // knows the node's branch; nil if no such node answers
+	client caller // knows the node's branch; nil if no such node answers
+	direct bool   // outside a lab, whether its tip and depths are its own answers, and not those of the selected node
 }
 
 // rejection is the first block of a branch that the queried node rejects. The zero value means that there is none.
@@ -89,7 +91,6 @@ type sceneTx struct {
 	Earlier   bool    // whether the node had it before its start
 	Cells     []cell  // for each node
 	Rivals    []chain.Hash
-	UndoneOn  []int // nodes on which a recent reorganisation has replaced it with a rival
 	Facts     verdict.Facts
 	Verdict   verdict.Verdict
 	State     string             // its state on the viewpoint, such as "replaced"
@@ -139,6 +140,11 @@ func (s *scene) tx(id chain.Hash) *sceneTx {
 
 // tip returns the tip of the viewpoint.
 func (s *scene) tip() *block { return s.Nodes[s.Viewpoint].Tip }
+
+// asksSeveral reports whether other nodes than the viewpoint answer for their own depths.
+func (s *scene) asksSeveral() bool {
+	return s.InLab || slices.ContainsFunc(s.Nodes, func(n sceneNode) bool { return n.direct })
+}
 
 // nodesWhere returns the indexes of the nodes that satisfy a condition.
 func (s *scene) nodesWhere(is func(*sceneNode) bool) (list []int) {
@@ -250,128 +256,3 @@ func (tx *sceneTx) addKnowledge(k *cmdutil.Knowledge) {
 }
 
 func formatHeight(height uint64) string { return english.Number(strconv.FormatUint(height, 10)) }
-
-// observer contains what both sources remember between polls, and turns the state of the nodes into a scene.
-type observer struct {
-	timeline *timeline
-	payments *paymentList
-	statuses map[chain.Hash]string    // of the tips that no node follows, according to getchaintips
-	roots    map[[2]chain.Hash]*block // answers of fetchRoot, by the tips before and after a move
-	marks    []mark                   // a lab's latest events
-	balances balanceFeeds
-	lost     lossAnswer
-	now      func() time.Time
-	textOnly bool // whether the scenes need no chart and no branches
-}
-
-// newObserver returns an observer of the named payments or, if there are none, of at most so many others.
-func newObserver(named []chain.Hash, capacity int) observer {
-	return observer{
-		timeline: newTimeline(), payments: newPaymentList(named, capacity), now: time.Now,
-		statuses: map[chain.Hash]string{}, roots: map[[2]chain.Hash]*block{}, balances: balanceFeeds{patience: balancePatience},
-	}
-}
-
-// txReader completes a payment with its depths and the facts of its verdict.
-type txReader func(ctx context.Context, s *scene, p *payment, tx *sceneTx) error
-
-// mostWithDistant is the size of a network up to which distant nodes are drawn. The page has the same limit.
-const mostWithDistant = 8
-
-// complete adds everything else to a scene that contains the nodes and the traffic.
-func (o *observer) complete(ctx context.Context, s *scene, c choice, read txReader) error {
-	s.Interval, s.Busy = o.timeline.meanInterval(s.tip()), s.unsettled() > maxShown
-	if len(o.payments.named) > 0 {
-		s.Traffic = nil
-	}
-	o.timeline.keepOnly(slices.Concat(s.Nodes, s.Distant), s.At)
-	if err := o.addReorgs(ctx, s); err != nil {
-		return err
-	}
-	counted := s.Nodes
-	if len(counted)+len(s.Distant) <= mostWithDistant {
-		s.Nodes = slices.Concat(counted, s.Distant)
-	}
-	if err := o.addPayments(ctx, s, c, read); err != nil {
-		return err
-	}
-	charted := o.payments.choose(c, s.At)
-	if o.textOnly {
-		return nil
-	}
-	o.addLosses(ctx, s)
-	s.Reorg = notableReorg(s)
-	if err := cmp.Or(o.addChart(ctx, s, charted), o.addBranches(ctx, s)); err != nil {
-		return err
-	}
-	narrated := *s
-	narrated.Nodes = s.Nodes[:len(counted)]
-	s.Headline = narrate(&narrated, o.timeline)
-	return nil
-}
-
-func (o *observer) addPayments(ctx context.Context, s *scene, c choice, read txReader) error {
-	if err := cmp.Or(o.payments.addWaiting(ctx, s), o.payments.admit(ctx, s, c)); err != nil {
-		return err
-	}
-	shown := o.payments.shown()
-	for _, p := range shown {
-		if err := p.describe(ctx, s); err != nil {
-			return err
-		}
-	}
-	if err := o.tableDepths(s).send(ctx); err != nil {
-		return err
-	}
-	o.payments.linkRivals()
-	for _, p := range shown {
-		tx := sceneTx{ID: p.id, Seen: p.seen, Tx: p.tx, Earlier: p.earlier, Cells: make([]cell, len(s.Nodes))}
-		if err := read(ctx, s, p, &tx); cmdutil.IsNotFound(err) && !o.payments.isNamed(p) {
-			o.payments.drop(p)
-			continue
-		} else if err != nil && !cmdutil.IsNotFound(err) {
-			return err
-		}
-		addOutcome(s, p, &tx)
-		s.Txs = append(s.Txs, tx)
-	}
-	return nil
-}
-
-// tableDepths lists the depths that the table of payments needs: at the tips that were just given up, and in a lab at
-// the current tips.
-func (o *observer) tableDepths(s *scene) depthQueries {
-	qs := newDepthQueries(o.timeline)
-	if o.textOnly {
-		return qs
-	}
-	for _, p := range o.payments.listed {
-		for _, r := range s.Reorgs {
-			qs.want(p, r.From, s.Nodes[r.Nodes[0]].client, false)
-		}
-		for i := range s.Nodes {
-			if tip := s.Nodes[i].Tip; s.Sides != nil && !p.depths[tip].depth.Known {
-				qs.want(p, tip, p.witness(s.Nodes, func(n *sceneNode) bool { return n.Tip == tip }), true)
-			}
-		}
-	}
-	return qs
-}
-
-// addOutcome adds the verdict to a payment with its depths, and says where it has been undone.
-func addOutcome(s *scene, p *payment, tx *sceneTx) {
-	tx.Verdict = verdict.Of(tx.Facts, verdict.Usual)
-	own := tx.Cells[s.Viewpoint]
-	p.waits = own.Depth.N == 0 && !own.Unseen && tx.Reason == ""
-	p.updateSettled(tx.Verdict.Outcome != verdict.NotYet, s.tip().Height, s.At)
-	for _, rival := range p.rivals {
-		tx.Rivals = append(tx.Rivals, rival.id)
-	}
-	for _, r := range s.Reorgs {
-		for _, i := range r.Nodes {
-			if p.depths[r.From].depth.Reaches(1) && tx.Cells[i].Depth.N == converge.Off {
-				tx.UndoneOn = append(tx.UndoneOn, i)
-			}
-		}
-	}
-}

@@ -37,7 +37,7 @@ func (s *scene) columnOrder() []int {
 	return s.nodesWhere(func(*sceneNode) bool { return true })
 }
 
-// sideOf returns the index of a node's side of a lab's cut, or 0 outside a lab.
+// sideOf returns the index of a node's side of a split, or 0 if there is none.
 func (s *scene) sideOf(node int) int {
 	return max(0, slices.IndexFunc(s.Sides, func(side []int) bool { return slices.Contains(side, node) }))
 }

@@ -38,6 +38,7 @@ type timeline struct {
 	order  []*block          // the same blocks, in the order of their arrival
 	moves  map[string][]move // by the key of the node, oldest first
 	feeds  map[string]*feed  // by the key of the queried node
+	heard  map[string]bool   // the nodes whose current tips the selected node knows; empty in a lab
 }
 
 // feed is the state of the calls of gettimeline to one node.
@@ -67,7 +68,7 @@ func (f *feed) fetchAll(ctx context.Context, node *rpc.Client) (*rpc.Timeline, e
 }
 
 func newTimeline() *timeline {
-	return &timeline{blocks: map[chain.Hash]*block{}, moves: map[string][]move{}, feeds: map[string]*feed{}}
+	return &timeline{blocks: map[chain.Hash]*block{}, moves: map[string][]move{}, feeds: map[string]*feed{}, heard: map[string]bool{}}
 }
 
 func (t *timeline) feedOf(key string) *feed {
@@ -75,6 +76,14 @@ func (t *timeline) feedOf(key string) *feed {
 		t.feeds[key] = &feed{numbers: map[int64]*block{}}
 	}
 	return t.feeds[key]
+}
+
+// cursorOf returns the cursor of a node's feed, or "" if it has none.
+func (t *timeline) cursorOf(key string) string {
+	if f := t.feeds[key]; f != nil {
+		return f.cursor
+	}
+	return ""
 }
 
 // clockOf returns a function that converts the times in a node's answer, which arrived now, to this machine's clock.
@@ -93,6 +102,9 @@ func (t *timeline) add(key string, u *rpc.Timeline, now time.Time, hearsay bool)
 	if u.Whole {
 		clear(f.numbers)
 	}
+	if u.Whole && hearsay { // the node has restarted
+		clear(t.heard)
+	}
 	for i := range u.Blocks {
 		number := int64(u.First) + int64(i)
 		f.numbers[number] = t.addBlock(u.Blocks[i])
@@ -105,10 +117,23 @@ func (t *timeline) add(key string, u *rpc.Timeline, now time.Time, hearsay bool)
 			f.tip = tip
 			t.setTip(key, at, tip)
 		case hearsay && m[1] > 0 && m[1] < int64(len(u.Nodes)):
-			t.setTip(rpc.Clean(u.Nodes[m[1]].ID), at, tip)
+			t.addHearsay(rpc.Clean(u.Nodes[m[1]].ID), at, tip)
 		}
 	}
 	t.setTip(key, now, f.tip) // the node may have been silent until now
+}
+
+// addHearsay records the tip that a peer has claimed, unless that peer is queried itself. Claims arrive later than its
+// own moves, so a mixture would contain reorganisations that never happened.
+func (t *timeline) addHearsay(peer string, at time.Time, tip *block) {
+	if tip == nil {
+		delete(t.heard, peer)
+	} else {
+		t.heard[peer] = true
+	}
+	if t.feeds[peer] == nil {
+		t.setTip(peer, at, tip)
+	}
 }
 
 func (t *timeline) addBlock(b block) *block {
@@ -164,14 +189,6 @@ func (t *timeline) turns(key string, since time.Time, period time.Duration) (lis
 // extends reports whether a tip builds on an earlier one. Either may be nil.
 func (t *timeline) extends(tip, earlier *block) bool {
 	return tip != nil && earlier != nil && t.contains(tip, earlier)
-}
-
-// tipAt returns a node's tip at a time, or nil if it is unknown.
-func (t *timeline) tipAt(key string, at time.Time) *block {
-	if list := t.movesSince(key, at); len(list) > 0 && !list[0].at.After(at) {
-		return list[0].tip
-	}
-	return nil
 }
 
 // parent returns nil if the timeline lacks the block's parent.

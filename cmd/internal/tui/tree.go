@@ -125,7 +125,7 @@ func (o *observer) fetchStatus(ctx context.Context, s *scene, b *block) error {
 	if status, asked := o.statuses[b.ID]; asked && (status == invalid || b.Height < s.tip().Height) {
 		return nil
 	}
-	tips, err := cmdutil.Call[[]rpc.Tip](ctx, s.Nodes[s.Viewpoint].client, "getchaintips")
+	tips, err := call[[]rpc.Tip](ctx, s.Nodes[s.Viewpoint].client, "getchaintips")
 	maps.DeleteFunc(o.statuses, func(id chain.Hash, _ string) bool { return o.timeline.blocks[id] == nil })
 	o.statuses[b.ID] = ""
 	for _, tip := range tips {
@@ -142,7 +142,7 @@ func (s *scene) position(n *sceneNode) (string, style) {
 		return "?", faintStyle
 	case n.Rejected.exists():
 		return invalid, badStyle
-	case n.Silent && n.Branch == own.Branch: // it may be far ahead by now
+	case n.Silent: // it may be far ahead by now
 		return "not heard", warnStyle
 	case n.Branch != own.Branch:
 		later := s.Branches[max(n.Branch, own.Branch)]
@@ -304,11 +304,11 @@ func (s *scene) blockGlyph(b *branch, height uint64) rune {
 	return '○'
 }
 
-// nodesOn divides the nodes of a branch into those at or near its tip, those that lag, and silent ones below the tip.
+// nodesOn divides the nodes of a branch into those at or near its tip, those that lag, and the silent ones.
 func (s *scene) nodesOn(b *branch) (current, behind, unheard []int) {
 	for _, i := range b.Nodes {
 		switch n := &s.Nodes[i]; {
-		case n.Silent && n.Tip.Height < b.Tip.Height:
+		case n.Silent:
 			unheard = append(unheard, i)
 		case n.Tip.Height+maxLag <= b.Tip.Height:
 			behind = append(behind, i)
@@ -328,7 +328,10 @@ func (s *scene) branchLabel(b *branch, width int) string {
 		return b.tone(0).paint(cmp.Or(cmdutil.Unless(b.Status != invalid, invalid), "abandoned"))
 	}
 	current, behind, unheard := s.nodesOn(b)
-	words := []string{s.label(current, min(width, 24))}
+	var words []string
+	if len(current) > 0 {
+		words = append(words, s.label(current, min(width, 24)))
+	}
 	if b.Rejected.exists() {
 		words = append(words, badStyle.paint(invalid+" from "+formatHeight(b.Rejected.Height)))
 	}
@@ -341,7 +344,7 @@ func (s *scene) branchLabel(b *branch, width int) string {
 	if len(behind) > 0 {
 		words = append(words, warnStyle.paint(s.label(behind, 12)+" behind"))
 	}
-	if n := &s.Nodes[b.Nodes[0]]; len(b.Nodes) == 1 && n.Away != "" {
+	if n := &s.Nodes[b.Nodes[0]]; len(b.Nodes) == 1 && !n.Silent && n.Away != "" {
 		reason, _, _ := strings.Cut(n.Away, " from ")
 		words[0] += ", " + reason
 	}

@@ -83,7 +83,10 @@ func (o *watchOptions) run(env *cmdutil.Env, args []string) error {
 
 func newNodeSource(env *cmdutil.Env, named []chain.Hash, capacity int) *nodeSource {
 	link := func() string { return pageLink(env) }
-	return &nodeSource{observer: newObserver(named, capacity), dial: env.Target().Dial, env: env, link: link}
+	own := ownNodes{list: func() map[string]*rpc.Client { return dialRunning(env.Target().Nodes()) }}
+	return &nodeSource{
+		observer: newObserver(named, capacity), dial: env.Target().Dial, env: env, link: link, own: own, patience: unheardPatience,
+	}
 }
 
 // reportNode prints each change of a node, as lines or as JSON.
@@ -148,6 +151,7 @@ func labToWatch(env *cmdutil.Env) (*lab.Lab, error) {
 // watchNode shows the live screen of a node. If the node does not answer the first query, it returns an error instead.
 func watchNode(env *cmdutil.Env, s *screen, named []chain.Hash) error {
 	source := newNodeSource(env, named, maxShown)
+	source.othersPayments = s.until.depth == 0 && len(named) == 0 // they would change the result of --until
 	s.source, source.payments.onlyNew = source, s.until.onlyNew
 	var down func()
 	s.updates, down = cmdutil.WaitForEvents(env.Context(), env.Target().Dial)

@@ -53,6 +53,8 @@ type worldNode struct {
 	distant  bool   // whether the other nodes hear of it only through peers
 	rejected *block // the first block of its branch that the other nodes reject
 	off      bool   // whether it has switched its network off
+	side     int    // nodes on different sides do not hear each other
+	parted   *block // the tip that nodes on other sides have last heard
 	stall    *rpc.Stall
 }
 
@@ -85,8 +87,10 @@ func (w *world) watch(isLab bool, fakes []*cmdtest.FakeNode) {
 	o := newObserver(nil, maxShown)
 	o.now, o.balances.patience = func() time.Time { return w.now }, pollTimeout
 	if !isLab {
-		client := rpc.Dial(fakes[0].Addr, rpc.Cookie(filepath.Join(fakes[0].Dir, datadir.Cookie)))
-		w.source = &nodeSource{observer: o, dial: cmdutil.FixedNode(client), link: func() string { return "" }, env: watchEnv(w.t)}
+		w.source = &nodeSource{
+			observer: o, dial: cmdutil.FixedNode(dial(fakes[0])), link: func() string { return "" }, env: watchEnv(w.t),
+			own: ownNodes{list: w.ownClients}, patience: pollTimeout, othersPayments: true,
+		}
 		return
 	}
 	server := httptest.NewServer(http.HandlerFunc(func(out http.ResponseWriter, req *http.Request) {
@@ -104,6 +108,21 @@ func (w *world) watch(isLab bool, fakes []*cmdtest.FakeNode) {
 	}
 	l.Control.Addr = server.Listener.Addr().String()
 	w.source = &labSource{observer: o, v: labview.NewPoller(l)}
+}
+
+func dial(n *cmdtest.FakeNode) *rpc.Client {
+	return rpc.Dial(n.Addr, rpc.Cookie(filepath.Join(n.Dir, datadir.Cookie)))
+}
+
+// ownClients returns the clients of the nodes that have an RPC server.
+func (w *world) ownClients() map[string]*rpc.Client {
+	clients := map[string]*rpc.Client{}
+	for _, n := range w.nodes {
+		if n.FakeNode != nil {
+			clients[n.name] = dial(n.FakeNode)
+		}
+	}
+	return clients
 }
 
 func (w *world) block(name string) *block { return w.tree.blocks[cmdtest.ID(name)] }
@@ -171,6 +190,7 @@ func (w *world) pay(name, from, to, coin string, crn chain.Amount, nodes ...int)
 	w.now = w.now.Add(payTime)
 	tx := &worldTx{coin: coin, Tx: rpc.Tx{
 		ID: cmdtest.ID(name), Fee: new(rpc.Amount(224)), Inputs: []rpc.Input{{Tx: new(cmdtest.ID(coin)), Index: new(uint32(0)), Address: from}},
+		Hex:      rpc.Hex(name),
 		Outputs:  []rpc.Output{{Script: rpc.Script{Address: to}}},
 		Transfer: &rpc.Transfer{From: from, To: []string{to}, Amount: rpc.Amount(crn * chain.CRN)},
 	}}
@@ -272,6 +292,7 @@ func (w *world) serve(i int) {
 		}
 		return rpc.Errorf(rpc.NotFound, "No such transaction")
 	}
+	n.Answers["decoderawtransaction"] = func(p []json.RawMessage) any { return w.txs[cmdtest.ID(string(param[rpc.Hex](t, p, 0)))].Tx }
 	n.Answers["getdepths"] = func(p []json.RawMessage) any {
 		found := []rpc.TxDepths{}
 		for _, id := range slices.DeleteFunc(param[[]chain.Hash](t, p, 0), func(id chain.Hash) bool { return !w.knows(i, id) }) {
@@ -311,6 +332,9 @@ func (w *world) timelineOf(i int, cursor string) rpc.Timeline {
 	for _, move := range w.moves[m:] {
 		if move[1] == int64(i) && move[2] < 0 {
 			continue // a node does not record that it is down
+		}
+		if w.nodes[move[1]].side != n.side {
+			move[2] = -1
 		}
 		u.Moves = append(u.Moves, rpc.TimelineMove{move[0], (move[1] - int64(i) + int64(len(w.nodes))) % int64(len(w.nodes)), move[2]})
 	}
@@ -358,6 +382,9 @@ func (w *world) convergenceOn(i int, id *chain.Hash) any {
 	}
 	info.Basis, info.Conditions = &rpc.Basis{}, &rpc.Conditions{Trouble: map[string]stall.Trouble{}}
 	for j, n := range w.nodes {
+		if n.side != w.nodes[i].side {
+			n = &worldNode{name: n.name, tip: n.parted, silent: true}
+		}
 		if n.rejected != nil {
 			info.Conditions.Trouble[n.name] = stall.Trouble{Invalid: &stall.Invalid{Block: n.rejected.ID, Height: n.rejected.Height}}
 		}
