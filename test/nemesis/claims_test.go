@@ -96,10 +96,12 @@ func (s *statement) rival() string {
 	return cmp.Or(s.Conflict, s.By, s.Convergence.Conflict, anyID.FindString(s.Reason))
 }
 
+func (s *statement) isFinal() bool { return s.Final || cmp.Or(s.Verdict, s).Outcome == "final" }
+
 func (s *statement) claims(a *answer) (claims []claim) {
 	id, verdict := cmp.Or(s.TxID, s.Hash), cmp.Or(s.Verdict, s)
 	switch {
-	case s.Final || verdict.Outcome == "final":
+	case s.isFinal():
 		claims = append(claims, claim{ID: id, Kind: final, Absolute: true})
 	case s.Risk != nil && *s.Risk < safeRisk && s.Doubt == "":
 		claims = append(claims, claim{ID: id, Kind: lowRisk})
@@ -121,6 +123,9 @@ func exitClaims(a *answer, all []statement) []claim {
 		last = all[len(all)-1]
 	}
 	c := claim{ID: a.Args[1], Absolute: slices.Contains(a.Args, "--final")}
+	if a.Exit == 0 && last.isFinal() { // a final payment needs no silent node, so even a plain wait claims only finality
+		c.Absolute = true
+	}
 	if !c.Absolute {
 		c.Depth, _ = strconv.Atoi(cmp.Or(a.flag("--confirmations"), a.flag("--until"), strconv.Itoa(safeDepth)))
 	}

@@ -11,7 +11,7 @@
 //   - What a command called safe is on the final chain, and what it ruled out is not. See claimsOf for the answers
 //     that count as claims.
 //   - A command that waited for all nodes succeeded only if each peer of its node had reached the depth. Where nodes
-//     run their own miners, it may do without a peer during a fault.
+//     run their own miners, it may do without a peer during a fault. If its outcome is final, it claims only that.
 //   - A balance without a warning contains all confirmed payments.
 //   - The nodes agreed after each repair, none crashed, finality resumed, and no validator was convicted.
 //   - After each calm, every node confirmed a new block with a risk, even if a node was still absent. The user
