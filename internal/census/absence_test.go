@@ -35,10 +35,12 @@ func TestUpdateKeepsDistantNodeWhileItIsOutOfReach(t *testing.T) {
 		hubVanishes = func(o *observer) { o.Left(o.now, "hub", true) }
 		hubReturns  = func(o *observer) { o.meet("hub", 1) }
 		dismissHub  = func(o *observer) { o.Dismiss(o.now, o.member("hub")) }
-		catStops    = func(o *observer) { o.receive(node.Claim{TipClaim: new(claimAt("cat", 1, o.now)).Farewell(), Seen: o.now, Made: o.now}) }
-		idaJoins    = func(o *observer) { o.meet("ida", 1) }
-		later       = func(o *observer) { o.runHearing(timeouts.ClaimLife, hashRates{"hub": 0}) }
-		restart     = func(o *observer) { *o = *o.restarted(t, 2*timeouts.Absence); o.chain = o }
+		catStops    = func(o *observer) {
+			o.receive(node.Claim{TipClaim: new(claimAt("cat", 1, o.now)).Farewell(), Seen: o.now, Made: o.now})
+		}
+		idaJoins = func(o *observer) { o.meet("ida", 1) }
+		later    = func(o *observer) { o.runHearing(timeouts.ClaimLife, hashRates{"hub": 0}) }
+		restart  = func(o *observer) { *o = *o.restarted(t, 2*timeouts.Absence); o.chain = o }
 	)
 	for name, c := range map[string]struct {
 		steps steps

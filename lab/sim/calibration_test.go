@@ -49,18 +49,23 @@ func newTrial(t *testing.T, seed uint64) *trial {
 		graph.Edges = append(graph.Edges, [2]int{i, x.attacker})
 	}
 	hosts[x.attacker] = Host{Name: "attacker", Power: running / 9, Secretive: true}
-	p, err := experimentRules(&chain.Params{Spacing: trialSpacing, HalfLife: 86_400, Ahead: 7200})
-	x.must(err)
-	x.Network, err = New(Config{
-		Params: p, Nodes: hosts, Seed: seed, Shape: scenario.Topology{Shape: scenario.Graph, Graph: graph}, Share: true, Census: true,
-		Links: scenario.Links{Delays: scenario.Uniform}, Limits: Limits{Window: 256, Sights: 16, PoolEvery: 1 << 40},
-	})
-	x.must(err)
+	x.build(seed, hosts, graph, trialSpacing, 256)
 	if seed%2 == 1 {
 		x.namePeers()
 	}
 	x.Mine(blockWork / trialSpacing)
 	return x
+}
+
+// build creates the network, with the given seconds between blocks and Limits.Window.
+func (x *trial) build(seed uint64, hosts []Host, graph *scenario.EdgeList, spacing int64, window int) {
+	p, err := experimentRules(&chain.Params{Spacing: spacing, HalfLife: 86_400, Ahead: 7200})
+	x.must(err)
+	x.Network, err = New(Config{
+		Params: p, Nodes: hosts, Seed: seed, Shape: scenario.Topology{Shape: scenario.Graph, Graph: graph}, Share: true, Census: true,
+		Links: scenario.Links{Delays: scenario.Uniform}, Limits: Limits{Window: window, Sights: 16, PoolEvery: 1 << 40},
+	})
+	x.must(err)
 }
 
 // namePeers lets each host name its neighbours, as --peer does.
