@@ -37,6 +37,7 @@ var queries = []string{
 	"verify-proof $dir/proof.txt", "wait $undone --confirmations 2 --nodes all --timeout 30s",
 	"verify-proof $dir/proof.txt --headers $dir/chain.headers", "proof $undone --headers $dir/again.headers",
 	"block $fork", "block $condemned", "tx $bumped", "tx $back", "tx $replaced", "tx $cancelled", "explain $replaced",
+	"rpc getlosses $loser",
 }
 
 // exitCodeOnly lists commands that fail, or whose results later versions may correct.

@@ -14,6 +14,7 @@
 //   - files.json: commands on these files, with their results, and a validator's metrics
 //   - home.tar.gz: the home directory of a user with named nodes, their chain notes, and a named network
 //   - home.json: commands on these nodes, with their results, and cursors of getdeposits
+//   - notes.tar.gz: a home directory with a note of a final block, and a dismissal
 //
 // surface.json lists the commands, flags, metrics, routes and RPC methods of the newest release, which has those of
 // all earlier ones. failures.json lists the outcomes of invalid requests.

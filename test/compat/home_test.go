@@ -15,6 +15,9 @@ import (
 
 const homeArchive = "home.tar.gz"
 
+// amongOwnNodes contains the flags of a node that has free ports, and meets only the nodes of its user.
+const amongOwnNodes = " --peer all --discover none --nat off --listen /ip4/127.0.0.1/tcp/0 --rpc 127.0.0.1:0"
+
 // A homeRecording contains what a release's program said about the nodes in its homeArchive.
 type homeRecording struct {
 	Names   map[string]string `json:"names"`   // the values of $name in commands
@@ -30,6 +33,7 @@ var (
 		`rpc getdeposits ["$ben"] $kept 1 --node home`, `rpc getdeposits ["$ben"] $stale 1 --node home`,
 		`rpc getdeposits ["$ben"] $kept 1 --node ben`,
 		"rpc getbestblockhash --node kim", "wallet balance --node kim",
+		"rpc getwalletbalances --node home", "wallet balance --all --network regtest",
 	}
 )
 
@@ -82,13 +86,12 @@ func unanswered(lines []string) map[string]any {
 // createNodes leaves three stopped nodes: the usual one, a named one, and one with its own --data-dir. ben has received
 // two payments, and a reorganisation has moved the second to another block. A fourth node has a named network.
 func (u user) createNodes() {
-	const flags = " --peer all --discover none --nat off --listen /ip4/127.0.0.1/tcp/0 --rpc 127.0.0.1:0"
 	defer u.ask("node stop --all")
 	u.ask("network new club --subsidy 10 --halving 4 --difficulty 2")
-	u.ask("node start kim --network club" + flags)
+	u.ask("node start kim --network club" + amongOwnNodes)
 	u.ask("mine generate 9 --node kim")
 	for _, node := range []string{"", "ben", "--data-dir shop"} {
-		u.ask("node start " + node + " --network regtest" + flags)
+		u.ask("node start " + node + " --network regtest" + amongOwnNodes)
 	}
 	u.ask("mine generate 3 --node home")
 	u.names["ben"] = field(u, u.ask("wallet address --node ben"), "address")

@@ -30,12 +30,15 @@ var releases = []release{
 	{"0.8.0", "e68e74cf"},
 	{"0.9.0", "e69252b5"},
 	{"0.10.0", "7bcffbba"},
+	{"0.11.0", "57b174a5"},
 }
 
 const (
 	firstWithFiles  = "0.4.0" // first release with validators and the lesson; see files_test.go
 	firstWithCourse = "0.5.0"
 	firstWithHome   = "0.8.0" // first release with named nodes and deposit cursors; see home_test.go
+
+	firstWithFinalNotes = "0.11.0" // see notes_test.go
 )
 
 // usuallyBuilt lists the releases whose programs CI builds. Their number is fixed, because each takes a minute.

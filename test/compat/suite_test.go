@@ -16,7 +16,6 @@ type setup struct {
 	first       []string // lines that precede the first start
 	start, stop string   // stop is "" if the chain would be lost
 	isTestNode  bool     // whether it has savestate and setmocktime
-	goesBack    bool     // whether the script may revert, and set the clock back
 }
 
 // A suite draws what the author of a test suite does with one node. It knows which names it has assigned, but nothing
@@ -149,7 +148,7 @@ func (s *suite) save() {
 }
 
 func (s *suite) revert() {
-	if s.goesBack && s.names["state"] > 0 {
+	if s.names["state"] > 0 {
 		s.add("rpc revertstate " + s.recent("state"))
 	}
 }
@@ -160,7 +159,7 @@ func (s *suite) setClock() {
 		return
 	}
 	step := 47 * 60 * []int{1, 1, 2, 40}[s.IntN(4)]
-	if s.goesBack && s.IntN(2) == 0 {
+	if s.IntN(2) == 0 {
 		step = -step
 	}
 	s.clock += step

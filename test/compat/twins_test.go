@@ -29,8 +29,8 @@ func TestTwinsOfTwoReleasesAgree(t *testing.T) {
 		t.Skip("builds the previous release")
 	}
 	setups := []setup{
-		{start: "test-node", isTestNode: true, goesBack: true},
-		{start: "test-node --data-dir $dir/a", stop: "stop", isTestNode: true, goesBack: *previous != "0.10.0"}, // it loses rpc.addr
+		{start: "test-node", isTestNode: true},
+		{start: "test-node --data-dir $dir/a", stop: "stop", isTestNode: true},
 		{first: []string{"wallet restore --mnemonic-file words --no-passphrase"}, start: "node start " + onFreePorts, stop: "node stop"},
 	}
 	twins{from: *previous, programs: [2]string{previousProgram(t), cairntest.Program(t)}, setups: setups}.test(t)
@@ -42,7 +42,7 @@ func TestTwinsInMemoryAndOnDiskAgree(t *testing.T) {
 		t.Skip("runs a hundred commands for each seed")
 	}
 	program := cairntest.Program(t)
-	setups := []setup{{start: "test-node --data-dir=$folder", isTestNode: true, goesBack: true}}
+	setups := []setup{{start: "test-node --data-dir=$folder", isTestNode: true}}
 	twins{from: inMemory, programs: [2]string{program, program}, folders: [2]string{"", "a"}, setups: setups}.test(t)
 }
 
