@@ -20,6 +20,21 @@ type WalletBalance struct {
 	Name    string   `json:"name"`              // name of the node that owns the wallet
 	Balance *Balance `json:"balance"`           // null if it is unknown
 	Unknown string   `json:"unknown,omitempty"` // why it is unknown, in a few words, such as "no wallet"
+
+	Purse *Amount     `json:"purse,omitempty"` // in a lab, value of the node's further coins, from which the lab pays
+	Sum   *BalanceSum `json:"sum,omitempty"`   // only with the parameter since; absent if too much has happened since then
+}
+
+// BalanceSum explains the value of a wallet and its purse: start + got − paid − fees + mined = total. Like a balance,
+// it includes the payments that are not in a block yet.
+type BalanceSum struct {
+	Since uint64 `json:"since"` // height of the block at which the sum starts
+	Start Amount `json:"start"` // value at that block
+	Got   Amount `json:"got"`   // payments from others since then
+	Paid  Amount `json:"paid"`  // payments to others, without change and fees
+	Fees  Amount `json:"fees"`  // fees of its own payments
+	Mined Amount `json:"mined"` // rewards, with the fees that they collect
+	Total Amount `json:"total"` // value now
 }
 
 // WalletBalances is the result of getwalletbalances.
@@ -32,10 +47,19 @@ type WalletBalances struct {
 // BalanceReader returns the result of getwalletbalances. It is called concurrently, and may call the server.
 type BalanceReader func(context.Context) (*WalletBalances, error)
 
+type sinceKey struct{}
+
+// BalancesSince returns the parameter since of the call that a BalanceReader answers, or nil if it was not given.
+func BalancesSince(ctx context.Context) *uint64 {
+	since, _ := ctx.Value(sinceKey{}).(*uint64)
+	return since
+}
+
 func balanceMethods() []method {
 	return []method{
 		blocking(define("getwalletbalances", "Returns the balances of the wallets of the user's nodes on this network, or of the lab's, "+
-			"according to this node's chain and mempool. It reads only their public keys.", getWalletBalances)),
+			"according to this node's chain and mempool. It reads only their public keys.", getWalletBalances,
+			param{name: "since", kind: number, optional: true, doc: "height from which each balance is explained as a sum"})),
 	}
 }
 
@@ -43,5 +67,12 @@ func getWalletBalances(c *call) (*WalletBalances, error) {
 	if c.balances == nil {
 		return nil, Errorf(Misc, "this node knows no wallets: getaddresssummary returns the coins of an address")
 	}
-	return c.balances(c.ctx)
+	if c.args[0] == nil {
+		return c.balances(c.ctx)
+	}
+	since := arg[int64](c, 0)
+	if since < 0 {
+		return nil, Errorf(InvalidParameter, "since must be a height of 0 or more")
+	}
+	return c.balances(context.WithValue(c.ctx, sinceKey{}, new(uint64(since))))
 }

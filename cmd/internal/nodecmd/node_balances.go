@@ -9,7 +9,6 @@ import (
 	"cairn/cmd/internal/target"
 	"cairn/cmd/internal/walletview"
 	"cairn/rpc"
-	"cairn/wallet"
 )
 
 const balanceTimeout = time.Minute
@@ -43,30 +42,30 @@ func (b *balanceReader) read(ctx context.Context, wallets []noderun.NodeWallet) 
 	// again.
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), balanceTimeout)
 	defer cancel()
-	var usable []*wallet.Wallet
+	var usable []walletview.Party
 	for _, w := range wallets {
 		if w.Err == nil {
-			usable = append(usable, w.Wallet)
+			usable = append(usable, walletview.Party{Wallet: w.Wallet, Purse: w.Purse})
 		}
 	}
-	reading, err := b.tracker.Read(ctx, usable)
+	result, err := b.tracker.ReadParties(ctx, usable, rpc.BalancesSince(ctx))
 	if err != nil {
 		return nil, err
 	}
-	return describeBalances(wallets, reading), nil
+	result.Wallets = namedRows(wallets, result.Wallets)
+	return result, nil
 }
 
-// describeBalances returns a row for each wallet. The reading has the balances of the usable ones.
-func describeBalances(wallets []noderun.NodeWallet, r walletview.Reading) *rpc.WalletBalances {
-	result := &rpc.WalletBalances{Tip: r.Tip, Height: r.Height, Wallets: []rpc.WalletBalance{}}
-	for _, w := range wallets {
-		row := rpc.WalletBalance{Name: rpc.Clean(w.Owner)}
+// namedRows returns a row for each wallet, given those of the usable ones.
+func namedRows(wallets []noderun.NodeWallet, usable []rpc.WalletBalance) []rpc.WalletBalance {
+	rows := make([]rpc.WalletBalance, len(wallets))
+	for i, w := range wallets {
 		if w.Err != nil {
-			row.Unknown = walletview.Unreadable(w.Err)
+			rows[i].Unknown = walletview.Unreadable(w.Err)
 		} else {
-			row.Balance, r.Balances = &r.Balances[0], r.Balances[1:]
+			rows[i], usable = usable[0], usable[1:]
 		}
-		result.Wallets = append(result.Wallets, row)
+		rows[i].Name = rpc.Clean(w.Owner)
 	}
-	return result
+	return rows
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sync"
 
+	"cairn/chain"
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/neighbourhood"
 	"cairn/rpc"
@@ -20,6 +21,7 @@ type NodeWallet struct {
 	Owner  string
 	Wallet *wallet.Wallet // it must not be modified
 	Err    error          // why the wallet cannot be used
+	Purse  *chain.Address // from which a lab pays for the node; nil outside a lab
 }
 
 // balanceReader returns the function that answers getwalletbalances, or nil if the host reads no balances.
@@ -49,7 +51,7 @@ func (f *walletFiles) open(paths []walletPath) (wallets []NodeWallet) {
 	for _, p := range paths {
 		kept[p.path] = cmp.Or(f.byPath[p.path], &userWallet{path: p.path, network: f.network})
 		w, err := kept[p.path].open()
-		wallets = append(wallets, NodeWallet{p.owner, w, err})
+		wallets = append(wallets, NodeWallet{p.owner, w, err, p.purse})
 	}
 	f.byPath = kept
 	return wallets
@@ -58,6 +60,7 @@ func (f *walletFiles) open(paths []walletPath) (wallets []NodeWallet) {
 type walletPath struct {
 	owner string
 	path  string // "" if a lab has found no wallet
+	purse *chain.Address
 }
 
 // walletPaths returns the wallets whose balances the node reports: those of its lab, or else those of the user's nodes
@@ -77,7 +80,7 @@ func (p *process) walletPaths() (list []walletPath) {
 		if n.Name == "" || len(namesakes) > 1 {
 			n.Name = n.Dir
 		}
-		list = append(list, walletPath{n.Name, n.Wallet})
+		list = append(list, walletPath{owner: n.Name, path: n.Wallet})
 	}
 	return list
 }
@@ -87,7 +90,8 @@ func placeInList(n localnode.Node) int {
 	return slices.Index([]localnode.Kind{localnode.Usual, localnode.Named, localnode.Elsewhere}, n.Kind)
 }
 
-// labWallets returns a wallet for each name among the labels. A lab gives each node's name to its wallet.
+// labWallets returns a wallet for each name among the labels. A lab gives each node's name to the wallet's first
+// address, then to its purse, and then to the wallet's file.
 func labWallets(labels []Label) (list []walletPath) {
 	for _, l := range labels {
 		i := slices.IndexFunc(list, func(w walletPath) bool { return w.owner == l.Name })
@@ -95,6 +99,9 @@ func labWallets(labels []Label) (list []walletPath) {
 			i, list = len(list), append(list, walletPath{owner: l.Name})
 		}
 		list[i].path = cmp.Or(list[i].path, l.Wallet)
+		if l.Wallet == "" {
+			list[i].purse = &l.Address
+		}
 	}
 	return list
 }

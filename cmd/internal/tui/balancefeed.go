@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"reflect"
 	"slices"
 	"time"
 
@@ -43,9 +44,17 @@ type stamp struct {
 
 func stampOf(s *rpc.Status) stamp { return stamp{s.Tip, s.Pool, s.Peers} }
 
+// A balanceQuery is what one poll needs from each feed.
+type balanceQuery struct {
+	now    time.Time
+	isBusy bool
+	since  *uint64 // the height from which it needs sums; nil if it needs none
+}
+
 type balanceAnswer struct {
 	balances *rpc.WalletBalances // the last ones that the node has reported; nil if there are none
 	stamp    stamp
+	since    *uint64 // the height from which sums were requested; nil if none were
 	at       time.Time
 	failed   bool // whether the request has failed for a reason that may pass
 }
@@ -64,13 +73,14 @@ type balanceFeeds struct {
 
 // addBalances asks one node of each side for its balances, and adds the answers to a scene. The scene's branches must
 // be set.
-func (f *balanceFeeds) addBalances(ctx context.Context, s *scene, contactOf func(node int) contact) {
-	sides := s.sidesToAsk(contactOf)
+func (o *observer) addBalances(ctx context.Context, s *scene, contactOf func(node int) contact) {
+	f, sides := &o.balances, s.sidesToAsk(contactOf)
+	q := balanceQuery{now: s.At, isBusy: s.Busy, since: o.forkHeight(s, sides)}
 	feeds, started := map[string]*balanceFeed{}, map[*balanceFeed]bool{}
 	for _, side := range sides {
 		key := s.Nodes[side.Asked].Key
 		feeds[key] = cmp.Or(f.byKey[key], &balanceFeed{})
-		started[feeds[key]] = feeds[key].refresh(ctx, s, contactOf(side.Asked))
+		started[feeds[key]] = feeds[key].refresh(ctx, q, contactOf(side.Asked))
 	}
 	f.byKey = feeds
 	ctx, cancel := context.WithTimeout(ctx, f.patience)
@@ -96,6 +106,22 @@ func (s *scene) sidesToAsk(contactOf func(node int) contact) (sides []sideBalanc
 		}
 	}
 	return sides
+}
+
+// forkHeight returns the height of the last block that all sides share or, after the heal, that they had shared. It
+// returns nil if there is no fork, or that block is unknown.
+func (o *observer) forkHeight(s *scene, sides []sideBalances) *uint64 {
+	root := s.tip()
+	for _, side := range sides {
+		root = o.timeline.forkPoint(root, s.Nodes[side.Asked].Tip)
+	}
+	switch {
+	case len(sides) > 1 && root != nil:
+		return new(root.Height)
+	case len(sides) == 1 && s.Reorg != nil:
+		return new(s.Reorg.Root.Height)
+	}
+	return nil
 }
 
 // agreeingNodes groups the nodes by their side of a cut, and by their branch. A silent node forms its own group.
@@ -124,7 +150,7 @@ func (s *scene) agreeingNodes() (groups [][]int) {
 // addSide adds a side to a list, or merges it into a side with the same tip and balances.
 func addSide(sides []sideBalances, side sideBalances) []sideBalances {
 	i := slices.IndexFunc(sides, func(o sideBalances) bool {
-		return o.Tip == side.Tip && o.Old == side.Old && slices.EqualFunc(o.Wallets, side.Wallets, sameBalance)
+		return o.Tip == side.Tip && o.Old == side.Old && reflect.DeepEqual(o.Wallets, side.Wallets)
 	})
 	if i < 0 {
 		return append(sides, side)
@@ -133,27 +159,20 @@ func addSide(sides []sideBalances, side sideBalances) []sideBalances {
 	return sides
 }
 
-func sameBalance(a, b rpc.WalletBalance) bool {
-	if a.Balance == nil || b.Balance == nil {
-		return a == b
-	}
-	return a.Name == b.Name && *a.Balance == *b.Balance
-}
-
 // refresh starts a request, unless one is in progress or the last answer is still current. It reports whether it has
 // started one.
-func (f *balanceFeed) refresh(ctx context.Context, s *scene, c contact) (started bool) {
+func (f *balanceFeed) refresh(ctx context.Context, q balanceQuery, c contact) (started bool) {
 	if late, ok := f.request.collect(); ok {
 		f.last = late
 	}
 	if c.client == nil {
 		return false
 	}
-	last, now, isBusy := f.last, s.At, s.Busy
-	if f.request.isPending() || c.status != nil && last.holds(c.status, now, isBusy) {
+	last := f.last
+	if f.request.isPending() || c.status != nil && last.holds(c.status, q) {
 		return false
 	}
-	f.request.start(ctx, func(ctx context.Context) balanceAnswer { return last.renew(ctx, c, now, isBusy) })
+	f.request.start(ctx, func(ctx context.Context) balanceAnswer { return last.renew(ctx, c, q) })
 	return true
 }
 
@@ -166,19 +185,22 @@ func (f *balanceFeed) await(ctx context.Context) {
 
 // holds reports whether the answer is still current. On a busy network, the mempool changes between any two polls, so
 // its changes are ignored for busyBalances.
-func (a balanceAnswer) holds(status *rpc.Status, now time.Time, isBusy bool) bool {
+func (a balanceAnswer) holds(status *rpc.Status, q balanceQuery) bool {
 	if a.failed {
-		return now.Sub(a.at) < balanceRetry
+		return q.now.Sub(a.at) < balanceRetry
 	}
-	if isBusy && a.stamp.tip == status.Tip && now.Sub(a.at) < busyBalances {
+	if !reflect.DeepEqual(a.since, q.since) {
+		return false
+	}
+	if q.isBusy && a.stamp.tip == status.Tip && q.now.Sub(a.at) < busyBalances {
 		return true
 	}
 	return a.stamp == stampOf(status)
 }
 
 // renew returns the node's current answer. After an error, it keeps the last balances.
-func (a balanceAnswer) renew(ctx context.Context, c contact, now time.Time, isBusy bool) balanceAnswer {
-	failure := balanceAnswer{balances: a.balances, at: now, failed: true}
+func (a balanceAnswer) renew(ctx context.Context, c contact, q balanceQuery) balanceAnswer {
+	failure := balanceAnswer{balances: a.balances, at: q.now, failed: true}
 	if c.status == nil {
 		status, err := cmdutil.Call[rpc.Status](ctx, c.client, "getstatus")
 		if err != nil {
@@ -186,12 +208,23 @@ func (a balanceAnswer) renew(ctx context.Context, c contact, now time.Time, isBu
 		}
 		c.status = &status
 	}
-	if a.holds(c.status, now, isBusy) {
+	if a.holds(c.status, q) {
 		return a
 	}
-	balances, err := cmdutil.Call[*rpc.WalletBalances](ctx, c.client, "getwalletbalances")
+	balances, err := fetchBalances(ctx, c.client, q.since)
 	if err != nil && !errors.Is(err, rpc.UnknownMethod.Err()) { // earlier versions lack the method
 		return failure
 	}
-	return balanceAnswer{balances: balances, stamp: stampOf(c.status), at: now}
+	return balanceAnswer{balances: balances, stamp: stampOf(c.status), since: q.since, at: q.now}
+}
+
+// fetchBalances requests a node's balances, with sums unless since is nil or the node is from before version 0.12.0.
+func fetchBalances(ctx context.Context, node *rpc.Client, since *uint64) (*rpc.WalletBalances, error) {
+	if since != nil {
+		balances, err := cmdutil.Call[*rpc.WalletBalances](ctx, node, "getwalletbalances", *since)
+		if !errors.Is(err, rpc.Misc.Err()) { // the code for too many parameters
+			return balances, err
+		}
+	}
+	return cmdutil.Call[*rpc.WalletBalances](ctx, node, "getwalletbalances")
 }

@@ -4,19 +4,17 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"cairn/chain"
-	"cairn/cmd/internal/cmdutil"
 	"cairn/internal/english"
 	"cairn/rpc"
 )
 
 const (
-	differsGlyph    = "≠"
-	mostBalanceCell = 42 // width of a side's column in a large window
-	mostOwner       = 16 // width of a wallet's name
-	leastBalances   = 4  // lines of a table that omits wallets: the heading, two wallets, and the number of the others
+	differsGlyph  = "≠"
+	purseNote     = "(wallet + purse)" // in the heading of a table whose totals include them
+	mostOwner     = 16                 // width of a wallet's name
+	leastBalances = 4                  // lines of the smallest table: the heading, and the three parties of a double spend
 )
 
 // walletRow is a wallet with its balance on each side. A side that does not know the wallet has the zero value.
@@ -42,190 +40,151 @@ func (s *scene) walletRows() (rows []walletRow) {
 	return rows
 }
 
-// gap returns by how much the wallet's totals on two sides differ, or 0 if one is unknown.
-func (r *walletRow) gap(a, b int) rpc.Amount {
-	x, y := r.sides[a].Balance, r.sides[b].Balance
-	if x == nil || y == nil {
-		return 0
+// totalOf returns the value of all coins of a wallet's node. The balance must be known.
+func totalOf(w rpc.WalletBalance) rpc.Amount {
+	if w.Purse == nil {
+		return w.Balance.Total
 	}
-	return max(x.Total, y.Total) - min(x.Total, y.Total)
+	return w.Balance.Total + *w.Purse
 }
 
-// widestGap returns the greatest difference between the wallet's totals.
-func (r *walletRow) widestGap() (gap rpc.Amount) {
-	for a := range r.sides {
-		for b := range a {
-			gap = max(gap, r.gap(a, b))
-		}
+func (r walletRow) hasPurse() bool { return r.sides[0].Purse != nil }
+
+// differs reports whether the wallet's payments since the fork are known to differ between a side and the one before.
+func (r walletRow) differs(side int) bool {
+	a, b := r.sides[side-1].Sum, r.sides[side].Sum
+	if a == nil || b == nil || a.Since != b.Since {
+		return false
 	}
-	return gap
+	return a.Got != b.Got || a.Paid != b.Paid
 }
 
-// balanceTable is the layout of the table of balances. Totals are aligned at their decimal points.
-type balanceTable struct {
-	name, whole, fraction, cell int // widths
-	sides                       int // number of sides that fit
-	unit                        string
+// separator returns the text before a side's cell.
+func (r walletRow) separator(side int) string {
+	if side > 0 && r.differs(side) {
+		return " " + badStyle.paint(differsGlyph) + " "
+	}
+	return plainSeparator(side)
 }
 
-func layOutBalances(rows []walletRow, width int) balanceTable {
-	t := balanceTable{name: len("BALANCES"), whole: 1, sides: len(rows[0].sides)}
-	if t.sides == 1 {
-		t.unit = " CRN"
+func plainSeparator(side int) string {
+	if side == 0 {
+		return "  "
 	}
+	return " " + faintStyle.paint("┊") + " "
+}
+
+func nameWidth(rows []walletRow) int {
+	width := len("BALANCES")
 	for _, r := range rows {
-		t.name = max(t.name, min(columns(r.name), mostOwner))
-		for _, w := range r.sides {
-			if w.Balance != nil {
-				whole, fraction := splitAmount(w.Balance.Total)
-				t.whole, t.fraction = max(t.whole, len(whole)), max(t.fraction, len(fraction))
-			}
-		}
+		width = max(width, min(columns(r.name), mostOwner))
 	}
-	const between = len(" | ")
-	free := width - t.name - len("   ") + between
-	t.sides = max(1, min(t.sides, free/(t.whole+t.fraction+between)))
-	t.cell = free/t.sides - between
-	if t.sides > 1 {
-		t.cell = min(t.cell, mostBalanceCell)
-	}
-	return t
+	return width
 }
 
-// splitAmount splits an amount at its decimal point, such as into "10,050" and ".5". The fraction is empty for whole
-// coins.
-func splitAmount(a rpc.Amount) (whole, fraction string) {
-	text := english.Number(a.String())
-	whole, _, _ = strings.Cut(text, ".")
-	return whole, text[len(whole):]
+func unknownCell(w rpc.WalletBalance) string {
+	return faintStyle.paint(cmp.Or(rpc.Clean(w.Unknown), "?"))
 }
 
-// balanceLines returns the table of balances in at most height lines, or nil if no node has reported any. If it must
-// omit wallets, it keeps those of the selected payment, and then those whose totals differ most.
+// balanceLines returns the table of balances in at most height lines, or nil if no node has reported any. At a fork, it
+// shows sums if possible, and otherwise totals.
 func (s *screen) balanceLines(width, height int) []string {
-	rows := s.now.walletRows()
-	if len(rows) == 0 {
+	all := s.now.walletRows()
+	if len(all) == 0 {
 		return nil
 	}
-	t := layOutBalances(rows, width)
-	lines, shown := []string{s.balanceHeading(&t, width)}, rows
-	if len(rows) >= height {
-		shown = s.notableWallets(rows, max(0, height-2))
+	rows := s.notableWallets(all, height-1)
+	lines := s.now.sumLines(rows, width)
+	if lines == nil {
+		lines = s.now.totalLines(rows, width, rounded)
 	}
-	for i := range shown {
-		lines = append(lines, t.row(&shown[i], width))
-	}
-	if more := len(rows) - len(shown); more > 0 {
+	if more := len(all) - len(rows); more > 0 && len(lines) < height {
 		lines = append(lines, faintStyle.paint(fmt.Sprintf(" and %d more: press b", more)))
 	}
 	return lines
 }
 
-// notableWallets returns n of the rows, in their order.
-func (s *screen) notableWallets(rows []walletRow, n int) []walletRow {
-	var parties []string
-	if tx := s.selectedTx(); tx != nil && tx.transfer() != nil {
-		parties = append([]string{tx.transfer().From}, tx.transfer().To...)
+// notableWallets returns the rows that get one of so many lines, in their order. It prefers the parties of the selected
+// payment and its rivals, and then wallets whose payments differ. Unless these parties need it, the last line stays
+// free to count the other wallets.
+func (s *screen) notableWallets(rows []walletRow, lines int) []walletRow {
+	if len(rows) <= lines {
+		return rows
 	}
-	weight := func(r walletRow) rpc.Amount {
-		if slices.Contains(parties, r.name) {
-			return rpc.Amount(chain.MaxAmount)
+	parties := s.selectedParties()
+	var first, second, rest []int
+	for i, r := range rows {
+		switch {
+		case slices.Contains(parties, r.name):
+			first = append(first, i)
+		case r.differsAnywhere():
+			second = append(second, i)
+		default:
+			rest = append(rest, i)
 		}
-		return r.widestGap()
 	}
-	notable := slices.SortedStableFunc(slices.Values(rows), func(a, b walletRow) int { return cmp.Compare(weight(b), weight(a)) })[:n]
-	return slices.DeleteFunc(slices.Clone(rows), func(r walletRow) bool {
-		return !slices.ContainsFunc(notable, func(o walletRow) bool { return o.name == r.name })
-	})
+	if len(first) != lines {
+		lines--
+	}
+	var notable []walletRow
+	for _, i := range slices.Sorted(slices.Values(slices.Concat(first, second, rest)[:max(1, lines)])) {
+		notable = append(notable, rows[i])
+	}
+	return notable
 }
 
-// balanceHeading returns the heading, which names the nodes of each column.
-func (s *screen) balanceHeading(t *balanceTable, width int) string {
-	line, sides := left(heading("BALANCES", false), 1+t.name)+"  ", s.now.Balances
-	if len(sides) == 1 {
-		sees := cmp.Or(cmdutil.Unless(sides[0].Old, "sees"), "last saw")
-		view := fmt.Sprintf("as %s %s them at block %s", s.now.Nodes[sides[0].Asked].Name, sees, formatHeight(sides[0].Height))
-		return spread([]string{line + view, faintStyle.paint("immature: mined, not spendable yet")}, width)
-	}
-	var cells []string
-	for _, side := range sides[:t.sides] {
-		seen := cmdutil.Unless(!side.Old, "last ") + "seen by "
-		names := seen + strongStyle.paint(s.now.label(side.Nodes, t.cell-len(seen)))
-		if at := " at block " + formatHeight(side.Height); columns(names+at) <= t.cell {
-			names += faintStyle.paint(at)
+func (r walletRow) differsAnywhere() bool {
+	for side := 1; side < len(r.sides); side++ {
+		if r.differs(side) {
+			return true
 		}
-		cells = append(cells, left(names, t.cell))
 	}
-	return line + strings.Join(cells, " "+badStyle.paint("┊")+" ")
+	return false
 }
 
-// row returns a wallet's line. Between two sides that differ, differsGlyph replaces the dotted line.
-func (t *balanceTable) row(r *walletRow, width int) string {
-	tone, gap := plainStyle, r.widestGap()
-	if gap > 0 {
-		tone = warnStyle
+// selectedParties returns the payers and payees of the selected payment and its rivals.
+func (s *screen) selectedParties() (names []string) {
+	selected := s.selectedTx()
+	if selected == nil {
+		return nil
 	}
-	line := " " + left(r.name, t.name) + "  " + left(t.balance(r.sides[0], tone), t.cell)
-	for i := 1; i < t.sides; i++ {
-		between := "┊"
-		if r.gap(i-1, i) > 0 {
-			between = differsGlyph
+	for _, tx := range s.now.Txs {
+		if t := tx.transfer(); t != nil && (tx.ID == selected.ID || slices.Contains(selected.Rivals, tx.ID)) {
+			names = slices.Concat(names, []string{t.From}, t.To)
 		}
-		line += " " + badStyle.paint(between) + " " + left(t.balance(r.sides[i], tone), t.cell)
 	}
-	if gap == 0 {
-		return line
+	if slices.Contains(names, rpc.OwnLabel) {
+		names = append(names, s.now.Nodes[s.now.Viewpoint].Name)
 	}
-	return spread([]string{line, warnStyle.paint(roughly(gap) + " CRN apart")}, width)
+	return names
 }
 
-// balance returns a wallet's total, followed by its immature and unconfirmed parts if they fit.
-func (t *balanceTable) balance(w rpc.WalletBalance, tone style) string {
-	b := w.Balance
-	if b == nil {
-		return faintStyle.paint(cmp.Or(rpc.Clean(w.Unknown), "?"))
+const cent = rpc.Amount(chain.CRN / 100)
+
+// rounded formats an amount of at least 1 CRN with up to two decimals, and a smaller one with every digit.
+func rounded(a rpc.Amount) string {
+	if a >= rpc.Amount(chain.CRN) {
+		a = (a + cent/2) / cent * cent
 	}
-	whole, fraction := splitAmount(b.Total)
-	total := tone.paint(right(whole, t.whole)) + faintStyle.paint(fraction) + t.unit
-	total = left(total, t.whole+t.fraction+len(t.unit))
-	var parts []string
-	if b.Immature > 0 {
-		parts = append(parts, roughly(b.Immature)+" immature")
-	}
-	if b.Unconfirmed > 0 {
-		parts = append(parts, roughly(b.Unconfirmed)+" unconfirmed")
-	}
-	room := t.cell - columns(total) - len(" ()")
-	note := fitting(strings.Join(parts, ", "), room)
-	if note == "" || columns(note) > room {
-		return total
-	}
-	return total + " " + fairStyle.paint("("+note+")")
+	return exact(a)
 }
 
-// roughly formats an amount of at least 1 CRN with up to two decimals, and marks it if that drops digits.
-func roughly(a rpc.Amount) string {
-	const cent = rpc.Amount(chain.CRN / 100)
-	if a < rpc.Amount(chain.CRN) || a%cent == 0 {
-		return english.Number(a.String())
-	}
-	return "≈" + english.Number(((a + cent/2) / cent * cent).String())
-}
+func exact(a rpc.Amount) string { return english.Number(a.String()) }
 
-// balancePageLines returns the page with all wallets.
+// balancePageLines returns the page with all wallets and purses, and every digit.
 func (s *screen) balancePageLines() []string {
-	if s.now == nil || len(s.now.Balances) == 0 {
+	if s.now == nil || len(s.now.walletRows()) == 0 {
 		return []string{"", " no node has reported balances yet"}
 	}
-	lines := append([]string{""}, s.balanceLines(s.width, len(s.now.Balances[0].Wallets)+1)...)
+	rows := s.now.walletRows()
+	lines := append([]string{""}, s.now.totalLines(withPursesApart(rows), s.width, exact)...)
 	notes := []string{
 		s.now.lossSentence(),
-		"Each figure is a wallet's total in CRN. Of that total, immature rewards can be spent after some more blocks, " +
+		"Each figure is a total in CRN. Of that total, immature rewards can be spent after some more blocks, " +
 			"and unconfirmed coins are not in a block yet.",
-		"While nodes disagree, each side has a column, and " + differsGlyph + " marks the totals that differ.",
 	}
-	if s.lab != nil {
-		notes = append(notes, "The key d and the page pay from coins that the lab keeps for each node, so the payer's wallet does not shrink.")
+	if slices.ContainsFunc(rows, walletRow.hasPurse) {
+		notes = append(notes, "The key d, the page and scenarios pay from a node's purse. Commands use only its wallet.")
 	}
 	for _, note := range notes {
 		if note != "" {
@@ -233,4 +192,24 @@ func (s *screen) balancePageLines() []string {
 		}
 	}
 	return lines
+}
+
+// withPursesApart gives each purse a row of its own.
+func withPursesApart(rows []walletRow) (apart []walletRow) {
+	for _, r := range rows {
+		if !r.hasPurse() {
+			apart = append(apart, r)
+			continue
+		}
+		wallet := walletRow{r.name + " wallet", make([]rpc.WalletBalance, len(r.sides))}
+		purse := walletRow{r.name + " purse", make([]rpc.WalletBalance, len(r.sides))}
+		for i, w := range r.sides {
+			wallet.sides[i] = rpc.WalletBalance{Balance: w.Balance, Unknown: w.Unknown}
+			if w.Purse != nil {
+				purse.sides[i].Balance = &rpc.Balance{Total: *w.Purse}
+			}
+		}
+		apart = append(apart, wallet, purse)
+	}
+	return apart
 }

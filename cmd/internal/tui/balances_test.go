@@ -9,31 +9,55 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdtest"
+	"cairn/internal/testfile"
 	"cairn/rpc"
 )
 
-// balancesOn returns what a node says about the wallets. Each begins with 10,000 CRN. The nodes own the blocks in
-// turn, and only the newest reward is immature.
-func (w *world) balancesOn(node int) rpc.WalletBalances {
-	tip := w.nodes[node].tip
-	totals := map[string]rpc.Amount{}
-	for b := tip; b.Height > 0; b = w.tree.parent(b) {
-		totals[w.minerOf(b)] += rpc.Amount(50 * chain.CRN)
-	}
-	for id, tx := range w.txs {
-		if w.depth(id, tip).N > 0 {
-			totals[tx.Transfer.From] -= tx.Transfer.Amount + *tx.Fee
-			totals[tx.Transfer.To[0]] += tx.Transfer.Amount
+// sumOn returns a node's sum on a branch. Each node begins with 10,000 CRN, and they own the blocks in turn.
+func (w *world) sumOn(tip *block, name string, since uint64) *rpc.BalanceSum {
+	s := &rpc.BalanceSum{Since: since, Start: rpc.Amount(10_000 * chain.CRN)}
+	b := tip
+	for ; b.Height > since; b = w.tree.parent(b) {
+		if w.minerOf(b) == name {
+			s.Mined += rpc.Amount(50 * chain.CRN)
 		}
 	}
+	if since > 0 {
+		s.Start = w.sumOn(b, name, 0).Total
+	}
+	for id, tx := range w.txs {
+		switch {
+		case w.depth(id, tip).N <= 0 || w.depth(id, b).N > 0:
+		case strings.Replace(tx.Transfer.From, rpc.OwnLabel, w.nodes[0].name, 1) == name:
+			s.Paid, s.Fees = s.Paid+tx.Transfer.Amount, s.Fees+*tx.Fee
+		case tx.Transfer.To[0] == name:
+			s.Got += tx.Transfer.Amount
+		}
+	}
+	s.Total = s.Start + s.Got + s.Mined - s.Paid - s.Fees
+	return s
+}
+
+// balancesOn returns what a node says about the wallets. Only the newest reward is immature. In a lab, 500 CRN of each
+// total are in the purse.
+func (w *world) balancesOn(node int, since *uint64) rpc.WalletBalances {
+	tip := w.nodes[node].tip
 	result := rpc.WalletBalances{Tip: tip.ID, Height: tip.Height}
 	for _, n := range w.nodes {
-		b := &rpc.Balance{Total: rpc.Amount(10_000*chain.CRN) + totals[n.name]}
+		b := &rpc.Balance{Total: w.sumOn(tip, n.name, 0).Total}
+		row := rpc.WalletBalance{Name: n.name, Balance: b}
+		if _, isLab := w.source.(*labSource); isLab {
+			row.Purse = new(rpc.Amount(500 * chain.CRN))
+			b.Total -= *row.Purse
+		}
 		if tip.Height > 0 && w.minerOf(tip) == n.name {
 			b.Immature = rpc.Amount(50 * chain.CRN)
 		}
+		if since != nil {
+			row.Sum = w.sumOn(tip, n.name, *since)
+		}
 		b.Confirmed = b.Total - b.Immature
-		result.Wallets = append(result.Wallets, rpc.WalletBalance{Name: n.name, Balance: b})
+		result.Wallets = append(result.Wallets, row)
 	}
 	return result
 }
@@ -43,7 +67,7 @@ func (w *world) minerOf(b *block) string { return w.nodes[int(b.Height)%len(w.no
 // serveMoney lets a node answer the calls about balances and losses.
 func (w *world) serveMoney(i int) {
 	n := w.nodes[i]
-	n.Answers["getwalletbalances"] = func([]json.RawMessage) any { return w.balancesOn(i) }
+	n.Answers["getwalletbalances"] = func(p []json.RawMessage) any { return w.balancesOn(i, param[*uint64](w.t, p, 0)) }
 	n.Answers["getlosses"] = func(p []json.RawMessage) any {
 		miner := w.minerOf(w.tree.blocks[param[chain.Hash](w.t, p, 0)])
 		losses := rpc.Losses{Text: miner + " lost 50 CRN in rewards.", Payments: param[[]chain.Hash](w.t, p, 1)}
@@ -76,11 +100,11 @@ func TestBalancesAreRequestedOncePerSideAndChange(t *testing.T) {
 	w.pay("first", "ann", "ben", "coin", 5, 0, 1, 2)
 	expect("after a payment", 1, 2, 0, 0)
 	w.cut(2)
-	expect("while both sides say the same", 1, 2, 0, 1)
+	expect("while both sides say the same", 1, 3, 0, 1)
 	w.mine(1, "first", 2)
-	expect("after a block on one side", 2, 2, 0, 2)
+	expect("after a block on one side", 2, 3, 0, 2)
 	w.follow("-", 2)
-	expect("while that side does not answer", 1, 2, 0, 2)
+	expect("while that side does not answer", 1, 4, 0, 2)
 }
 
 func TestBalancesAreRequestedAgainAfterError(t *testing.T) {
@@ -105,7 +129,7 @@ func TestBalancesOfSingleNodeHaveNoColumnForStrangers(t *testing.T) {
 
 func TestBalancesOfUnknownWalletsAreNoNumbers(t *testing.T) {
 	w := story(t, true, 2, split)
-	said := w.balancesOn(0)
+	said := w.balancesOn(0, new(uint64(10)))
 	said.Wallets[1] = rpc.WalletBalance{Name: "node2", Unknown: "no wallet"}
 	w.nodes[0].Answer("getwalletbalances", said)
 	w.mine(1, "", 0)
@@ -150,4 +174,53 @@ func TestLossesOfOneBlockNameTheirCause(t *testing.T) {
 	if got := c.world(t).poll().lossSentence(); got != "Block 2 was abandoned. ann lost 50 CRN in rewards." {
 		t.Error(got)
 	}
+}
+
+func TestTermsPassCasesSharedWithPage(t *testing.T) {
+	var file struct {
+		Cases []struct {
+			Sum  rpc.BalanceSum
+			Text string
+		}
+	}
+	if err := json.Unmarshal([]byte(testfile.Text(t, "testdata/sums.json")), &file); err != nil || len(file.Cases) == 0 {
+		t.Fatal(err)
+	}
+	for _, c := range file.Cases {
+		s := termsOf(&c.Sum)
+		if got := strings.Fields(fmt.Sprintln(s.start, s.payment, s.fee, s.mined, "=", s.total)); strings.Join(got, " ") != c.Text {
+			t.Errorf("%q, want %q", got, c.Text)
+		}
+	}
+}
+
+func TestBalancesAreTotalsIfNodeRefusesSums(t *testing.T) {
+	w := story(t, true, 3, split)
+	w.nodes[2].Answers["getwalletbalances"] = func(p []json.RawMessage) any {
+		if len(p) > 0 {
+			return rpc.Errorf(rpc.Misc, "too many parameters")
+		}
+		return w.balancesOn(2, nil)
+	}
+	w.mine(1, "", 2)
+	w.poll()
+	expectTexts(t, w.screen(130, 45).text(), "┊ seen by node3 at block 13", "┊ 19,200")
+}
+
+func TestBalancesKeepPayerAndBothPayees(t *testing.T) {
+	s := story(t, true, 16, split).screen(130, 45)
+	for height := leastBalances; height <= mostBalances; height++ {
+		lines := s.balanceLines(130, height)
+		expectTexts(t, sgr.ReplaceAllString(strings.Join(lines[1:], "\n"), ""), "node1 ", "node2 ", "node16 ")
+		if len(lines) != height {
+			t.Errorf("%d lines, want %d", len(lines), height)
+		}
+	}
+}
+
+func TestBalancePageListsWalletAndPurseWithEveryDigit(t *testing.T) {
+	s := story(t, true, 3, calm).screen(80, 24)
+	expectTexts(t, s.text(), "node1 10,149 CRN", purseNote)
+	press(s, "b")
+	expectTexts(t, s.text(), "node1 wallet 9,648.99999776 CRN", "node1 purse 500 CRN")
 }

@@ -89,7 +89,7 @@ func (l *labSource) next(ctx context.Context, c choice) (*scene, error) {
 	if err := l.complete(ctx, s, c, l.readTx); err != nil {
 		return s, err
 	}
-	l.balances.addBalances(ctx, s, func(i int) contact {
+	l.addBalances(ctx, s, func(i int) contact {
 		if i >= len(views) || s.Nodes[i].Silent { // guests follow the lab's nodes
 			return contact{}
 		}

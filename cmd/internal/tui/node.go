@@ -101,7 +101,7 @@ func (l *nodeSource) fetchScene(ctx context.Context, c choice) (*scene, error) {
 	}
 	l.addNotes(s, c)
 	if !l.textOnly {
-		l.balances.addBalances(ctx, s, func(i int) contact { return l.contactOf(s, i) })
+		l.addBalances(ctx, s, func(i int) contact { return l.contactOf(s, i) })
 	}
 	return s, l.countBlocks(ctx, s)
 }

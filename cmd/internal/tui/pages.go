@@ -60,8 +60,9 @@ const helpText = `
   peer:sam is the address of a node that calls itself sam.
 
  BALANCES
-  Each wallet's total. Immature rewards cannot be spent yet.
-  ≠ marks totals on which two sides disagree.
+  Each node's coins, rounded; in a lab, wallet plus purse.
+  Immature rewards cannot be spent yet. At a fork, each row
+  is a sum, and ≠ marks payments that differ between sides.
 
  DEPTH
   The selected payment over time. Nodes that agree share a

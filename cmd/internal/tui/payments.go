@@ -304,8 +304,8 @@ func (p *payment) describe(ctx context.Context, s *scene) error {
 	return err
 }
 
-// tellerFor returns the node that names the parties of an event, given one that has witnessed it. Outside a lab, that is
-// the selected node, because each node calls its own wallet "you".
+// tellerFor returns the node that names the parties of an event, given one that has witnessed it. Outside a lab, that
+// is the selected node, because each node calls its own wallet "you".
 func (s *scene) tellerFor(witness caller) caller {
 	if s.InLab {
 		return witness
@@ -387,7 +387,7 @@ func (p *payment) coins() (list []chain.OutPoint) {
 func formatCount(n int) string { return english.Number(strconv.Itoa(n)) }
 
 // formatAmount formats an amount for a glance, such as 9,000 CRN. It omits only zeros.
-func formatAmount(a rpc.Amount) string { return english.Number(a.String()) + " CRN" }
+func formatAmount(a rpc.Amount) string { return exact(a) + " CRN" }
 
 // roundDown keeps three significant digits of an amount.
 func roundDown(a rpc.Amount) rpc.Amount {

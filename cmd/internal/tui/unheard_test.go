@@ -89,7 +89,8 @@ func TestUnheardNodeKeepsItsLastAnswerIfAnyCallFails(t *testing.T) {
 				w.poll()
 				w.pay("later", "ben", "cat", "other coin", 1, 1)
 				w.mine(3, "later", 1)
-				if source := w.source.(*nodeSource); hangs {
+				if hangs {
+					source := w.source.(*nodeSource)
 					source.patience, source.unheard["ben"].patience = 50*time.Millisecond, 50*time.Millisecond
 				}
 				w.nodes[1].Answers[method] = func([]json.RawMessage) any {

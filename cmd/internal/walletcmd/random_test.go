@@ -295,6 +295,9 @@ func (u *user) checkBalance() {
 	if got, _ := u.track(u.tracker); got != (rpc.Balance{Confirmed: confirmed, Unconfirmed: unconfirmed, Total: confirmed + unconfirmed}) {
 		u.fault("balance on screens", "%+v, want %v confirmed and %v unconfirmed", got, confirmed, unconfirmed)
 	}
+	if sum := u.sumSince(u.tracker, 0); sum == nil || sum.Start != 0 || sum.Total != confirmed+unconfirmed {
+		u.fault("sum on screens", "%+v, want a sum from 0 to %v", sum, confirmed+unconfirmed)
+	}
 	got := result[balance](u.network, "wallet", "balance")
 	if got.Confirmed != confirmed || got.Unconfirmed != unconfirmed || got.Total != confirmed+unconfirmed {
 		u.fault("balance", "%v confirmed and %v unconfirmed, want %v and %v", got.Confirmed, got.Unconfirmed, confirmed, unconfirmed)

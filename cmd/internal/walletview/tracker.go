@@ -20,6 +20,7 @@ type Tracker struct {
 	NoCopies bool
 
 	views map[walletKey]*View
+	fees  map[chain.Hash]rpc.Amount // of the payments in recent sums
 }
 
 // walletKey identifies a wallet. Its file may be replaced by that of another account.
@@ -30,6 +31,8 @@ type Reading struct {
 	Tip      chain.Hash
 	Height   uint64
 	Balances []rpc.Balance
+
+	views []*View
 }
 
 // maxReadings limits how often Read starts again because a block has arrived.
@@ -49,6 +52,7 @@ func (t *Tracker) Read(ctx context.Context, wallets []*wallet.Wallet) (r Reading
 			break
 		}
 	}
+	r.views = views
 	for _, v := range views {
 		r.Balances = append(r.Balances, v.Balance().Balance)
 	}

@@ -328,17 +328,21 @@ func (v *View) update(a *address, answer *rpc.AddressSummary, past []rpc.Account
 	}
 	*a = address{key: a.key, rewards: answer.Rewards, payments: payments[:min(len(payments), maxPage)]}
 	for _, c := range answer.Coins {
-		coin := chain.Coin{
-			OutPoint: chain.OutPoint{Tx: c.Tx, Index: c.Index}, Value: chain.Amount(c.Amount),
-			Owner: a.key, Height: c.Height, Coinbase: c.Coinbase,
-		}
-		v.Coins = append(v.Coins, Coin{Coin: coin, Confirmed: c.Confirmations > 0, SpentBy: c.SpentBy})
+		v.Coins = append(v.Coins, coinOf(c, a.key))
 		a.recordUse(c.Confirmations > 0, rpc.Place{Height: c.Height})
 	}
 	for _, item := range past {
 		a.recordUse(item.Height != nil, placeOf(item))
 	}
 	a.stale = a.newest.Height > v.Height
+}
+
+func coinOf(c rpc.Coin, owner chain.Address) Coin {
+	coin := chain.Coin{
+		OutPoint: chain.OutPoint{Tx: c.Tx, Index: c.Index}, Value: chain.Amount(c.Amount),
+		Owner: owner, Height: c.Height, Coinbase: c.Coinbase,
+	}
+	return Coin{Coin: coin, Confirmed: c.Confirmations > 0, SpentBy: c.SpentBy}
 }
 
 // UnlistedRewards returns the sum of the old rewards that are not in Coins. All of them can be spent.

@@ -462,6 +462,16 @@ export interface RpcBalance {
   total: number
 }
 
+export interface RpcBalanceSum {
+  since: number
+  start: number
+  got: number
+  paid: number
+  fees: number
+  mined: number
+  total: number
+}
+
 export interface RpcBlockName {
   hash: string
   height: number
@@ -996,6 +1006,8 @@ export interface RpcWalletBalance {
   name: string
   balance: RpcBalance | null
   unknown?: string
+  purse?: number
+  sum?: RpcBalanceSum
 }
 
 export interface RpcWalletBalances {

@@ -1,0 +1,141 @@
+package tui
+
+import (
+	"slices"
+	"strings"
+
+	"cairn/chain"
+	"cairn/rpc"
+)
+
+// sumLines returns the table of balances at a fork: each wallet's value at the last shared block, and a sum for each
+// side. It returns nil if a sum is missing or old, or if the table is too wide.
+func (s *scene) sumLines(rows []walletRow, width int) []string {
+	since, ok := commonStart(rows)
+	if !ok || slices.ContainsFunc(s.Balances, func(side sideBalances) bool { return side.Old }) {
+		return nil
+	}
+	lines, name := []string{"block " + formatHeight(since)}, nameWidth(rows)
+	for _, r := range rows {
+		lines = append(lines, termsOf(r.sides[0].Sum).start)
+	}
+	start := widest(lines)
+	lines[0] = left(heading("BALANCES", false), 1+name) + " " + right(lines[0], start)
+	for i, r := range rows {
+		lines[i+1] = " " + left(r.name, name) + " " + right(lines[i+1], start)
+	}
+	intro := "since then, on "
+	for side := range s.Balances {
+		cells := sumCells(rows, side)
+		title := intro + strongStyle.paint(s.label(s.Balances[side].Nodes, max(cellWidth, widest(cells)-len(intro))))
+		cell := max(widest(cells), columns(title))
+		lines[0] += plainSeparator(side) + left(title, cell)
+		for i, r := range rows {
+			lines[i+1] += r.separator(side) + left(cells[i], cell)
+		}
+		intro = "on "
+	}
+	if widest(lines) > width {
+		return nil
+	}
+	if slices.ContainsFunc(rows, walletRow.hasPurse) {
+		lines[0] = spread([]string{strings.TrimRight(lines[0], " "), faintStyle.paint(purseNote)}, width)
+	}
+	return lines
+}
+
+// commonStart returns the height at which all sums start. ok is false unless every known balance has such a sum, and
+// the sides agree on its first term. Their answers may be from different polls.
+func commonStart(rows []walletRow) (since uint64, ok bool) {
+	for _, r := range rows {
+		first := r.sides[0].Sum
+		for _, w := range r.sides {
+			switch {
+			case w.Balance == nil:
+			case w.Sum == nil || first == nil:
+				return 0, false
+			case w.Sum.Since != first.Since || w.Sum.Start != first.Start:
+				return 0, false
+			default:
+				since, ok = first.Since, true
+			}
+		}
+	}
+	return since, ok
+}
+
+// terms are the texts of a sum. The page has the same ones; both must pass testdata/sums.json.
+type terms struct {
+	start, total string
+	payment      string // "" if the wallet has neither paid nor got anything
+	fee, mined   string // "" if there is none
+}
+
+// termsOf returns the zero value if the sum is nil. It omits fees that the rounding of other terms would hide.
+func termsOf(s *rpc.BalanceSum) (t terms) {
+	if s == nil {
+		return t
+	}
+	t.start, t.total = rounded(s.Start), rounded(s.Total)
+	switch {
+	case s.Got > 0 && s.Paid > 0:
+		t.payment = difference(s.Got, s.Paid) + " net"
+	case s.Got > 0:
+		t.payment = "+" + rounded(s.Got) + " got"
+	case s.Paid > 0:
+		t.payment = "−" + rounded(s.Paid) + " paid"
+	}
+	isRounded := max(s.Start, s.Got, s.Mined, s.Total) >= rpc.Amount(chain.CRN)
+	if hidden := isRounded && s.Fees < cent/2; s.Fees > 0 && !hidden {
+		t.fee = "−" + rounded(s.Fees) + " fee"
+	}
+	if s.Mined > 0 {
+		t.mined = "+" + rounded(s.Mined) + " mined"
+	}
+	return t
+}
+
+// difference formats a − b with its sign.
+func difference(a, b rpc.Amount) string {
+	switch {
+	case a > b:
+		return "+" + rounded(a-b)
+	case a < b:
+		return "−" + rounded(b-a)
+	}
+	return "0"
+}
+
+// sumCells returns each row's sum on one side, with equal terms below each other.
+func sumCells(rows []walletRow, side int) (cells []string) {
+	var payments, fees, mined, totals []string
+	for _, r := range rows {
+		t, payment := termsOf(r.sides[side].Sum), faintStyle.paint("nothing")
+		if t.payment != "" {
+			payment = strongStyle.paint(warnStyle.paint(t.payment))
+		}
+		payments, fees = append(payments, payment), append(fees, t.fee)
+		mined, totals = append(mined, t.mined), append(totals, t.total)
+	}
+	for i, r := range rows {
+		if r.sides[side].Sum == nil {
+			cells = append(cells, unknownCell(r.sides[side]))
+			continue
+		}
+		cell := left(payments[i], widest(payments))
+		for _, column := range [][]string{fees, mined} {
+			if width := widest(column); width > 0 {
+				cell += " " + faintStyle.paint(right(column[i], width))
+			}
+		}
+		cells = append(cells, cell+" = "+right(totals[i], widest(totals)))
+	}
+	return cells
+}
+
+func widest(texts []string) (width int) {
+	for _, text := range texts {
+		width = max(width, columns(text))
+	}
+	return width
+}
