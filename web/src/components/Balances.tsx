@@ -3,12 +3,15 @@
 import { useState } from 'preact/hooks'
 import { useStore } from '../hooks/common'
 import { faceOf, type Beliefs } from '../model/beliefs'
-import { walletRows, type Side, type WalletRow } from '../model/money'
-import type { RpcWalletBalance } from '../sources/goTypes'
-import { formatNumber, plural } from '../text/format'
+import { commonStart, differs, notableRows, walletRows, type Side, type WalletRow } from '../model/money'
+import { latestDoubleSpend, paymentText, userPayments } from '../model/payments'
+import type { Store } from '../model/store'
+import type { RpcBalanceSum, RpcWalletBalance } from '../sources/goTypes'
+import { formatCoins, formatNumber, plural } from '../text/format'
+import { rounded, termsOf } from '../text/sum'
 import { Glyph } from './Face'
 
-const maxRows = 6 // of more wallets, those whose totals differ most are shown at first
+const maxRows = 6 // of more wallets, the notable ones are shown at first
 
 export function Balances({ beliefs, folded }: { beliefs: Beliefs; folded?: boolean }) {
   const store = useStore()
@@ -17,30 +20,31 @@ export function Balances({ beliefs, folded }: { beliefs: Beliefs; folded?: boole
   const rows = walletRows(sides)
   if (rows.length === 0) return null
   if (store.view.at !== 'live') return <p class="key">Balances are shown only for the present.</p>
-  const notable = rows.toSorted((a, b) => b.gap - a.gap).slice(0, maxRows - 1)
-  const shown = all || rows.length <= maxRows ? rows : rows.filter((row) => notable.includes(row))
+  const shown = all || rows.length <= maxRows ? rows : notableRows(rows, latestParties(store), maxRows - 1)
+  const since = commonStart(shown)
+  const hasSums = since !== undefined
   return (
     <details class="balances" open={!folded}>
       <summary>
-        <h2>Balances</h2>{' '}
-        <span class="soft">
-          {sides.length > 1
-            ? 'in CRN, as each side sees them'
-            : `in CRN, as ${sides[0].asked.name} sees them at block ${formatNumber(sides[0].height)}`}
-        </span>
+        <h2>Balances</h2> <span class="soft">{caption(sides)}</span>
       </summary>
       <table aria-label="Balances" data-sides={sides.length}>
-        <thead class={sides.length > 1 ? undefined : 'hidden'}>
+        <thead class={sides.length > 1 || hasSums ? undefined : 'hidden'}>
           <tr>
             <td />
+            {hasSums && (
+              <th scope="col" class="start" title="The last block before the fork">
+                block {formatNumber(since)}
+              </th>
+            )}
             {sides.map((side) => (
-              <SideHeading key={side.asked.id} side={side} beliefs={beliefs} />
+              <SideHeading key={side.asked.id} side={side} beliefs={beliefs} hasSums={hasSums} />
             ))}
           </tr>
         </thead>
         <tbody>
           {shown.map((row) => (
-            <Row key={row.name} row={row} />
+            <Row key={row.name} row={row} hasSums={hasSums} />
           ))}
         </tbody>
       </table>
@@ -53,65 +57,91 @@ export function Balances({ beliefs, folded }: { beliefs: Beliefs; folded?: boole
   )
 }
 
-function SideHeading({ side: { asked, peers, height }, beliefs }: { side: Side; beliefs: Beliefs }) {
+function caption(sides: Side[]): string {
+  const [{ asked, height, wallets }] = sides
+  const unit = wallets.some((w) => w.purse !== undefined) ? 'in CRN (wallet + purse)' : 'in CRN'
+  if (sides.length > 1) return `${unit}, as each side sees them`
+  return `${unit}, as ${asked.name} sees them at block ${formatNumber(height)}`
+}
+
+/** Returns the payers and payees of the latest double spend, or else of the latest payment. */
+function latestParties(store: Store): string[] {
+  const payments = userPayments(store)
+  const ids = latestDoubleSpend(store, payments) ?? payments.slice(0, 1).map((p) => p.id)
+  return ids.map((id) => paymentText(store.timeline, id)).flatMap(({ from, to }) => [from, to])
+}
+
+function SideHeading({ side, beliefs, hasSums }: { side: Side; beliefs: Beliefs; hasSums: boolean }) {
+  const { asked, peers, height } = side
   const names = peers.map((p) => p.name)
   return (
-    <th scope="col" title={`${names.join(', ')}: as ${asked.name} sees it at block ${formatNumber(height)}`}>
-      <Glyph face={faceOf(beliefs, asked.name)} />{' '}
-      {names.length > 3 ? plural(names.length, 'node', 'nodes') : names.join(' ')}
+    <th
+      scope="col"
+      class="view"
+      title={`${names.join(', ')}: as ${asked.name} sees it at block ${formatNumber(height)}`}
+    >
+      {hasSums && <span class="soft">since then, on </span>}
+      <span class="viewers">
+        <Glyph face={faceOf(beliefs, asked.name)} />{' '}
+        {names.length > 3 ? plural(names.length, 'node', 'nodes') : names.join(' ')}
+      </span>
     </th>
   )
 }
 
-function Row({ row: { name, sides, gap } }: { row: WalletRow }) {
+function Row({ row, hasSums }: { row: WalletRow; hasSums: boolean }) {
+  const first = row.sides[0]?.sum
   return (
-    <tr
-      class={gap > 0 ? 'differs' : undefined}
-      title={gap > 0 ? `The sides are ${roughly(gap)} CRN apart.` : undefined}
-    >
-      <th scope="row">{name}</th>
-      {sides.map((wallet, i) => (
-        <td key={i}>
-          {i > 0 && differ(sides[i - 1], wallet) && <i class="unequal">≠</i>}
-          <Figure wallet={wallet} />
+    <tr>
+      <th scope="row">{row.name}</th>
+      {hasSums && <td class="start">{first && termsOf(first).start}</td>}
+      {row.sides.map((wallet, i) => (
+        <td key={i} class="view" title={exactParts(wallet)}>
+          {differs(row, i) && <i class="unequal">≠</i>}
+          {hasSums && wallet?.sum ? <Sum sum={wallet.sum} /> : <Total wallet={wallet} />}
         </td>
       ))}
     </tr>
   )
 }
 
-const differ = (a?: RpcWalletBalance, b?: RpcWalletBalance): boolean =>
-  !!a?.balance && !!b?.balance && a.balance.total !== b.balance.total
+/** Lists a wallet and its purse with every digit. */
+function exactParts(wallet?: RpcWalletBalance): string | undefined {
+  if (!wallet?.balance) return undefined
+  const purse = wallet.purse === undefined ? '' : `; purse, from which this page pays: ${formatCoins(wallet.purse)}`
+  return `Wallet: ${formatCoins(wallet.balance.total)}${purse}`
+}
 
-/** A wallet's total, and the parts of it that cannot be spent yet. */
-function Figure({ wallet }: { wallet?: RpcWalletBalance }) {
+function Sum({ sum }: { sum: RpcBalanceSum }) {
+  const { payment, fee, mined, total } = termsOf(sum)
+  return (
+    <span class="terms">
+      {payment ? <mark>{payment}</mark> : <small>nothing</small>}{' '}
+      <small class="rewards">{`${fee} ${mined}`.trim()}</small> <data value={sum.total.toFixed(8)}>= {total}</data>
+    </span>
+  )
+}
+
+/** The value of a wallet and its purse, and the parts of it that cannot be spent yet. */
+function Total({ wallet }: { wallet?: RpcWalletBalance }) {
   if (!wallet?.balance) return <span class="soft">{wallet?.unknown ?? '?'}</span>
-  const { total, immature, unconfirmed } = wallet.balance
-  const [whole, fraction] = total.toFixed(8).split('.')
+  const { immature, unconfirmed } = wallet.balance
+  const total = wallet.balance.total + (wallet.purse ?? 0)
   return (
     <span class="figure">
-      <data value={total.toFixed(8)}>
-        <b>{formatNumber(Number(whole))}</b>
-        <small>{`.${fraction}`.replace(/\.?0+$/, '')}</small>
-      </data>{' '}
+      <data value={total.toFixed(8)}>{rounded(total)}</data>{' '}
       <span class="parts">
         {immature > 0 && (
           <small class="immature" title="Part of the total: rewards that can be spent after some more blocks">
-            {roughly(immature)} immature
+            {rounded(immature)} immature
           </small>
         )}{' '}
         {unconfirmed > 0 && (
           <small title="Part of the total: coins from payments that are not in a block yet">
-            {roughly(unconfirmed)} unconfirmed
+            {rounded(unconfirmed)} unconfirmed
           </small>
         )}
       </span>
     </span>
   )
-}
-
-/** Formats an amount of at least 1 CRN with up to two decimals, and marks it if that drops digits. */
-function roughly(n: number): string {
-  if (n < 1) return n.toFixed(8).replace(/0+$/, '')
-  return (n.toFixed(8).endsWith('000000') ? '' : '≈') + formatNumber(Number(n.toFixed(2)))
 }

@@ -42,7 +42,6 @@ interface TipChange {
 /** What is known about a node's tip at a given time. */
 export interface NodeState {
   known: boolean // true if the node's last report was current at that time
-  lost?: boolean // true if the node had disconnected or timed out, rather than just lagging
   tip?: Block // the reported tip; if not `known`, the tip inferred from later reports
   lastReported?: Block // the last tip that the node had reported
   since: number // time of the last report, or of the disconnection, in ms
@@ -318,7 +317,6 @@ export class Timeline {
     const branch = this.inferredBranch(p, i + 1, last)
     return {
       known: false,
-      lost: !reported,
       tip: branch.length ? (branch[lastBefore(branch, at)] ?? last) : p.own ? last : undefined,
       lastReported: last,
       since,

@@ -1,6 +1,7 @@
 // Keeps the store up to date: fetches changes from the source, and advances the displayed time.
 import { SessionExpiredError } from '../sources/source'
 import { setTimeOrigin } from '../text/format'
+import { updateMoney } from './moneyRequests'
 import type { Store } from './store'
 import { syncUrl } from './urlState'
 
@@ -24,7 +25,7 @@ export function startUpdates(store: Store): void {
     try {
       await store.timeline.update()
       store.sessionExpired = false
-      void store.money.update(store) // a wallet's first search takes a while
+      void updateMoney(store) // a wallet's first search takes a while
       if (store.source.applyEvent) setTimeOrigin(store.source.network?.scenario?.zero ?? store.timeline.startTime)
       if (!loaded) syncUrl(store) // the URL refers to times and nodes, which are unknown before the first update
       loaded = true

@@ -2,7 +2,17 @@
 // The terminal has the same sentences. Both must pass cmd/internal/tui/testdata/headlines.json.
 import { withheldBy, withholdsBlocks } from '../model/moment'
 import { latestDoubleSpend, paymentText, userPayments, type PaymentText } from '../model/payments'
-import { conflictedBy, deepestReorg, findReorgs, heightsOf, reorgLifetime, wonByVote, type Reorg } from '../model/reorg'
+import {
+  heightsOf,
+  isNotable,
+  lossesIn,
+  lostPayments,
+  recentReorgs,
+  reorgLifetime,
+  reorgToTell,
+  supersedes,
+  wonByVote,
+} from '../model/reorg'
 import type { Store } from '../model/store'
 import { momentOf } from '../model/storeMoment'
 import { ancestor, forkPoint, type Peer } from '../model/timeline'
@@ -52,7 +62,7 @@ export function narrate(store: Store, network?: Network): Narration {
   const now =
     faults && sidesOf(network, faults).length > 1
       ? narratePartition(store, network, faults)
-      : (byzantineNode ?? narrateReorg(store, network, at) ?? narrateLag(store, base) ?? narrateAgreement(store, base))
+      : (byzantineNode ?? narrateReorg(store, network) ?? narrateLag(store, base) ?? narrateAgreement(store, base))
   const entry = network.told?.findLast((t) => t.at <= at && t.at > at - logEntryLifetime)
   if (!entry || (now === byzantineNode && faults?.behaviours[entry.nodes[0]])) return now
   if (entry.text === now.text) return now
@@ -71,7 +81,7 @@ function narrateNode(store: Store): Narration {
   if (stall?.code === 'catching_up') return { text: sentence(stall.text), detail: '', severity: 'quiet' }
   const base = chainStatus(store)
   if (base.severity === 'split') return base
-  const reorg = narrateReorg(store, undefined, store.time())
+  const reorg = narrateReorg(store)
   if (reorg) return { ...reorg, detail: `${reorg.detail} ${distantNote(store)}`.trim() }
   if (base.severity !== 'calm' || store.view.at !== 'live') return base
   if (stall) return { ...base, detail: distantNote(store), severity: 'quiet' }
@@ -195,47 +205,41 @@ function narrateByzantine(store: Store, network: Network, faults?: Faults): Narr
 const describeLoss = ({ from, to }: PaymentText): string =>
   from === ownLabel ? `Your payment to ${to} is undone.` : t('{from}’s payment to {to} is undone.', { from, to })
 
-/** Returns the payments that a reorganisation has excluded, unless their payees are known to have lost nothing. */
-const undonePayments = (store: Store, reorg: Reorg): string[] =>
-  conflictedBy(store, reorg).filter((id) => store.money.lossesIn(reorg)?.payments.includes(id) ?? true)
-
-const isRoutine = (store: Store, reorg: Reorg): boolean => reorg.undone < 2 && undonePayments(store, reorg).length === 0
-
 /** Writes a whole number from a node's sentence, such as 9,000, as the page does. */
 const regroup = (digits: string): string => formatNumber(Number(digits.replaceAll(',', '')))
 
-/** Says who has lost what in the deepest recent reorganisation, and names the cause if the heading does not. */
+/** Says who has lost what in a recent reorganisation, and names the cause if the heading does not. */
 export function narrateLosses(store: Store): string {
   const { network, real } = store.source
   const faults = network && faultsAt(network, store.view.at)
   if (!real || (faults && sidesOf(network, faults).length > 1)) return '' // a new cut is the more recent news
-  const reorg = deepestReorg(store, store.time())
-  const text = reorg && store.money.lossesIn(reorg)?.text.replace(/\b\d{1,3}(,\d{3})+/g, regroup)
+  const reorg = reorgToTell(store, recentReorgs(store))
+  const text = reorg && lossesIn(store, reorg)?.text.replace(/\b\d{1,3}(,\d{3})+/g, regroup)
   if (!text) return ''
-  return isRoutine(store, reorg) ? `Block ${formatNumber(reorg.from.height)} was abandoned. ${text}` : text
+  return isNotable(store, reorg) ? text : `Block ${formatNumber(reorg.from.height)} was abandoned. ${text}`
 }
 
-/** Describes the deepest recent reorganisation. */
-function narrateReorg(store: Store, network: Network | undefined, at: number): Narration | undefined {
+/** Describes a recent reorganisation. */
+function narrateReorg(store: Store, network?: Network): Narration | undefined {
   const { timeline } = store
-  const all = findReorgs(store, at - reorgLifetime, at)
-  const deepest = deepestReorg(store, at)
-  if (!deepest) return undefined
-  const { undone, applied } = deepest
+  const all = recentReorgs(store)
+  const told = reorgToTell(store, all)
+  if (!told || !isNotable(store, told)) return undefined
+  const { undone, applied } = told
   const peers = [
     ...new Set(
       all
-        .filter((c) => c.undone >= Math.min(2, undone) && Math.abs(c.at - deepest.at) < reorgWindow)
+        .filter((c) => c.undone >= Math.min(2, undone) && Math.abs(c.at - told.at) < reorgWindow)
+        .filter((c) => !supersedes(told, c))
         .flatMap((c) => c.peers),
     ),
   ]
-  const [lost] = undonePayments(store, deepest).map((id) => paymentText(timeline, id))
-  if (isRoutine(store, deepest)) return undefined
+  const [lost] = lostPayments(store, told).map((id) => paymentText(timeline, id))
   const who = names(peers, 3)
   const healed = (network ? partitionPeriods(network) : []).findLast(
-    (p) => p.until && p.until <= deepest.at && p.until > deepest.at - reorgLifetime,
+    (p) => p.until && p.until <= told.at && p.until > told.at - reorgLifetime,
   )?.until
-  const voted = wonByVote(store, deepest)
+  const voted = wonByVote(store, told)
   const status = chainStatus(store)
   const others = status.severity === 'split' ? t('The others follow as soon as they hear.') : status.text
   const won = voted
@@ -264,8 +268,8 @@ function narrateReorg(store: Store, network: Network | undefined, at: number): N
     text: loss ? `${won} ${loss}` : won,
     detail: [change, harder, others].filter(Boolean).join(' '),
     severity: 'calm',
-    heights: heightsOf(deepest),
-    action: { kind: 'again', at: Math.min(deepest.at, healed ?? Infinity) - 1 },
+    heights: heightsOf(told),
+    action: { kind: 'again', at: Math.min(told.at, healed ?? Infinity) - 1 },
   }
 }
 

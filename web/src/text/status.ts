@@ -4,7 +4,7 @@ import { byName } from '../model/nodeName'
 import type { Store } from '../model/store'
 import { ancestor, forkPoint, type Block, type NodeState, type Peer } from '../model/timeline'
 import { t, tn } from './catalogue'
-import { formatList, formatNumber, plural, sentence } from './format'
+import { formatList, formatNumber, sentence } from './format'
 
 export interface ChainStatus {
   text: string
@@ -80,7 +80,8 @@ function tipStatus(store: Store): ChainStatus {
       detail: 'With no peer there is nobody to agree with.',
       severity: 'quiet',
     }
-  if (silent.length > 0) return isolationStatus(reporting, silent, note, isSwitchedOff(store))
+  if (silent.length > 0)
+    return silenceStatus(reporting.find((s) => s.peer.own) ?? first, silent, note, isSwitchedOff(store))
   if (reporting.length === 1)
     return {
       text: t('Only {node} is heard of, at block {height}.', { node: first.peer.name, height: first.tip!.height }),
@@ -171,25 +172,15 @@ function forkStatus(parts: Side[], note: string): ChainStatus {
   }
 }
 
-/** Describes a network with silent peers. This node is cut off if it is switched off, and else the smaller group. */
-function isolationStatus(reporting: PeerState[], silent: PeerState[], note: string, switchedOff: boolean): ChainStatus {
-  const [few, many] = switchedOff || reporting.length < silent.length ? [reporting, silent] : [silent, reporting]
-  const top = (side: PeerState[]) => side.map((s) => s.tip ?? s.lastReported!).sort((a, b) => b.height - a.height)[0]
-  const root = forkPoint(top(few), top(many))
-  const built = (side: PeerState[], it: string): string => {
-    const tip = side.some((s) => s.tip) && top(side)
-    if (!tip || !root)
-      return `${it} ${verb(peersOf(side), 'was', 'were')} last heard at block ${formatNumber(top(side).height)}.`
-    const over = tip.height - root.height
-    const alone = side === few ? ' alone' : ''
-    return `${it} ${verb(peersOf(side), 'has', 'have')} built ${over === 0 ? 'no block' : plural(over, 'block', 'blocks')}${alone} since block ${formatNumber(root.height)}.`
-  }
-  const who = names(peersOf(few))
-  const sure = silent.some((s) => s.lost)
-  return {
-    text: `${who} ${sure ? verb(peersOf(few), 'is', 'are') : verb(peersOf(few), 'seems', 'seem')} cut off. ${built(few, few.length === 1 ? 'It' : 'They')}`,
-    detail: [built(many, names(peersOf(many))), note].filter(Boolean).join(' '),
-    heights: root && [root.height],
-    severity: 'split',
-  }
+/** Describes a network with silent peers. A node cannot tell a cut from stopped peers, unless it is switched off. */
+function silenceStatus(own: PeerState, silent: PeerState[], note: string, switchedOff: boolean): ChainStatus {
+  const peers = peersOf(silent)
+  const [top] = silent.map((s) => s.lastReported!).sort((a, b) => b.height - a.height)
+  const root = forkPoint(own.tip, top)
+  const isAt = `is at block ${formatNumber(own.tip!.height)}.`
+  const wereAt = `${verb(peers, 'was', 'were')} last heard at block ${formatNumber(top.height)}.`
+  const [text, detail] = switchedOff
+    ? [`${own.peer.name} is cut off. It ${isAt}`, `${names(peers)} ${wereAt}`]
+    : [`Nothing is heard of ${names(peers)}. ${verb(peers, 'It', 'They')} ${wereAt}`, `${own.peer.name} ${isAt}`]
+  return { text, detail: `${detail} ${note}`.trim(), heights: root && [root.height], severity: 'split' }
 }

@@ -18,6 +18,7 @@ import { tempFolder } from '../helpers/tempFolder'
 
 const dir = join(tempFolder('balances'), 'lab')
 const nodes = ['node1', 'node2', 'node3']
+const purse = 8000
 const at = (node: string) => ['--data-dir', join(dir, node)]
 const lab = (...args: string[]) => cairn('lab', ...args, '--dir', dir)
 const generate = (node: string, blocks: number) => cairn('mine', 'generate', String(blocks), ...at(node))
@@ -33,19 +34,21 @@ before(async () => {
 
 after(() => lab('down'))
 
-/** Waits until the page has a column for each of the nodes, with the totals of `cairn wallet balance` there. */
+/** Waits until the page has a column for each of the nodes, with the figures of `cairn wallet balance` there. */
 async function awaitTotals(...sides: string[]): Promise<void> {
   const total = async (owner: string, side: string) => {
     const output = await cairn('wallet', 'balance', '--wallet', join(dir, owner, 'wallet.json'), ...at(side))
-    return /^total +(\S+)/m.exec(output)![1]
+    return Number(/^total +(\S+)/m.exec(output)![1]) + purse
   }
-  const totals: string[] = []
+  const totals: number[] = []
   for (const owner of nodes) for (const side of sides) totals.push(await total(owner, side))
   await page.waitForFunction(
     (want) => [...document.querySelectorAll<HTMLDataElement>('.balances data')].map((d) => d.value).join() === want,
-    totals.join(),
+    totals.map((n) => n.toFixed(8)).join(),
   )
 }
+
+const payments = async () => (await page.locator('.balances mark').allTextContents()).map((s) => s.replace(/\s/g, ''))
 
 test('the balances differ on the sides of a cut, and agree after the heal', async () => {
   await lab('cut', 'node3')
@@ -55,12 +58,13 @@ test('the balances differ on the sides of a cut, and agree after the heal', asyn
 
   await page.goto(/node3\s+(http:\S+token=\S+)/.exec(await lab('status'))![1])
   await awaitTotals('node3')
+  await page.locator('.balances').getByText('100 immature').first().waitFor()
   await screenshot(page, 'balances-node')
 
   await page.goto(link)
   await awaitTotals('node1', 'node3')
-  assert.equal(await page.locator('.balances .unequal').count(), 3)
-  await page.locator('.balances').getByText('100 immature').first().waitFor()
+  assert.equal(await page.locator('.balances .unequal').count(), 2)
+  assert.deepEqual(await payments(), ['−9000paid', '−9000paid', '+9000got', '+9000got'])
   await assertAccessible(page, 'split')
   await screenshot(page, 'balances-split')
   await resize(page, phone.viewport)
@@ -71,6 +75,8 @@ test('the balances differ on the sides of a cut, and agree after the heal', asyn
   await lab('heal')
   await page.getByText(/^node3 lost a payment of 9\s000 CRN and 100 CRN in rewards\.$/).waitFor()
   await awaitTotals('node3')
+  await page.locator('.balances mark').first().waitFor()
+  assert.deepEqual(await payments(), ['−9000paid', '+9000got'])
   await screenshot(page, 'balances-healed')
   assertNoErrors(page)
 })

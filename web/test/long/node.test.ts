@@ -130,7 +130,7 @@ test('an isolated node confirms its side of a double spend', async () => {
     (d) => d[2] >= 1 && Number.isNaN(d[0]),
     'the loser, on its own side; of the other nothing is known',
   )
-  await headline('node3 is cut off. It has built')
+  await headline('node3 is cut off. It is at block')
   await page.getByText(`cairn peers on --node node3 --dir ${lab}`).waitFor()
   await screenshot(page, 'split')
   const { height } = await cairnJson('status', ...dir('node3'))
@@ -180,7 +180,7 @@ test('the time before a reorganisation can be selected and stepped through', asy
     .click()
   await waitForDepths(second, (d) => d[2] >= 1, 'the loser, before it was undone')
   // Just before the reorganisation, node3 may already have reconnected, so either headline is correct.
-  split = await headline('is cut off. It has built', 'The network is split')
+  split = await headline('Nothing is heard of', 'The network is split')
   await page.waitForURL(/#\/\?at=/)
   moment = new URL(page.url()).hash.split('at=')[1].split('&')[0]
   await screenshot(page, 'past')

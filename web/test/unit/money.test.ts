@@ -1,7 +1,8 @@
 // Tests which nodes the page asks about money, and when.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { walletRows } from '../../src/model/money'
+import { commonStart, differs, notableRows, walletRows } from '../../src/model/money'
+import { updateMoney } from '../../src/model/moneyRequests'
 import type { Status } from '../../src/sources/rpcTypes'
 import { RpcError } from '../../src/sources/source'
 import { narrate, narrateLosses } from '../../src/text/narration'
@@ -16,14 +17,14 @@ function withMoney(story: Story, lostPayments: string[] = []) {
   const calls: string[] = []
   store.source.real = {
     statuses,
-    call: (peer, [method]) => {
+    call: (peer, [method, since]) => {
       calls.push(`${method} ${peer}`)
       if (method === 'getlosses')
         return Promise.resolve({ text: 'cat lost 50 CRN in rewards.', payments: lostPayments })
       const { id, height } = store.timeline.byID.get(tips.get(peer)!)!
       const wallets = [
         { name: 'ann', balance: null, unknown: 'no wallet' },
-        { name: 'ben', balance: { total: height } },
+        { name: 'ben', balance: { total: height }, sum: since && { since, start: since, got: height - Number(since) } },
       ]
       return Promise.resolve({ tip: id, height, wallets })
     },
@@ -34,33 +35,44 @@ function withMoney(story: Story, lostPayments: string[] = []) {
 test('one node of each side is asked for balances, and again only after a change', async () => {
   const story = { lab: true, cut: ['cat'], branches: ['g 1 a2 a3 a4', '1 b2'], nodes: ['ann a4', 'ben a3', 'cat b2'] }
   const { store, statuses, calls } = withMoney(story)
-  await store.money.update(store)
-  await store.money.update(store)
+  await updateMoney(store)
+  await updateMoney(store)
   assert.deepEqual(calls.splice(0), ['getwalletbalances ann', 'getwalletbalances cat'])
-  const gaps = walletRows(store.money.sides()).map((row) => row.gap)
-  assert.deepEqual(gaps, [0, 2])
+  const rows = walletRows(store.money.sides())
+  assert.deepEqual([commonStart(rows), ...rows.map((row) => differs(row, 1))], [1, false, true])
+  assert.deepEqual([notableRows(rows, [], 1), notableRows(rows, ['ann'], 1)], [[rows[1]], [rows[0]]])
 
   statuses.set('cat', { ...statuses.get('cat')!, mempool: { count: 0, bytes: 0, changes: 2 } })
-  await store.money.update(store)
+  await updateMoney(store)
   assert.deepEqual(calls.splice(0), ['getwalletbalances cat'])
 
   statuses.delete('cat') // it does not respond
-  await store.money.update(store)
+  await updateMoney(store)
   const asked = store.money.sides().map((side) => side.asked.name)
-  assert.deepEqual([asked, calls], [['ann'], []])
+  assert.deepEqual([asked, calls], [['ann'], ['getwalletbalances ann']])
+})
+
+test('a node that refuses sums is asked for totals', async () => {
+  const { store } = withMoney({ lab: true, cut: ['ben'], branches: ['g 1 a2', '1 b2'], nodes: ['ann a2', 'ben b2'] })
+  const real = store.source.real!
+  const refusal = Promise.resolve(new RpcError('too many parameters', -1))
+  store.source.real = { ...real, call: (peer, c) => (peer === 'ben' && c.length > 1 ? refusal : real.call(peer, c)) }
+  await updateMoney(store)
+  assert.equal(store.money.sides().length, 2)
+  assert.equal(commonStart(walletRows(store.money.sides())), undefined)
 })
 
 test('a request that has failed is repeated after a pause', async () => {
   const { store } = withMoney({ lab: true, branches: ['g 1'], nodes: ['ann 1'] })
   const { real } = store.source
   store.source.real = { ...real, call: () => Promise.resolve(new RpcError('the disk is busy', -1)) }
-  await store.money.update(store)
+  await updateMoney(store)
   store.source.real = real
-  await store.money.update(store)
+  await updateMoney(store)
   assert.equal(store.money.sides().length, 0)
   const later = store.source.now() + 3000
   store.source.now = () => later
-  await store.money.update(store)
+  await updateMoney(store)
   assert.equal(store.money.sides().length, 1)
 })
 
@@ -76,10 +88,14 @@ test('the heading calls a payment undone only if its payee has lost it', async (
   ] as const) {
     const { store, calls } = withMoney(story, [...lost])
     await settled(store, () => narrate(store, store.source.network))
-    await store.money.update(store)
-    await store.money.update(store)
+    await updateMoney(store)
+    await updateMoney(store)
     assert.match(narrate(store, store.source.network).text, heading)
     assert.equal(narrateLosses(store), losses)
-    assert.deepEqual(calls, ['getwalletbalances ann', 'getlosses cat'])
+    assert.deepEqual(
+      calls.filter((call) => call.startsWith('getlosses')),
+      ['getlosses cat'],
+    )
+    assert.equal(commonStart(walletRows(store.money.sides())), lost.length > 0 ? 1 : undefined)
   }
 })

@@ -5,7 +5,9 @@ import { test } from 'node:test'
 import { blockDepth, paymentDepth, type Ledger } from '../../src/model/depth'
 import { transferOf } from '../../src/model/transaction'
 import { verdictOf, type Facts, type NodeFacts, type Verdict } from '../../src/model/verdict'
+import type { RpcBalanceSum } from '../../src/sources/goTypes'
 import { narrate } from '../../src/text/narration'
+import { termsOf } from '../../src/text/sum'
 import { settled } from '../helpers/recordings'
 import { storeOfStory, type Story } from '../helpers/story'
 
@@ -90,5 +92,16 @@ test('headlines are those of the terminal', async () => {
   for (const story of cases) {
     const store = storeOfStory(story)
     assert.equal(await settled(store, () => narrate(store, store.source.network).text), story.text)
+  }
+})
+
+test('sums are those of the terminal', async () => {
+  const { cases } = await read<{ cases: { sum: Partial<RpcBalanceSum>; text: string }[] }>(
+    'cmd/internal/tui/testdata/sums.json',
+  )
+  for (const { sum, text } of cases) {
+    const t = termsOf({ since: 0, start: 0, got: 0, paid: 0, fees: 0, mined: 0, total: 0, ...sum })
+    const written = [t.start, t.payment, t.fee, t.mined, '=', t.total].filter(Boolean).join(' ')
+    assert.equal(written.replace(/(\d)\s(?=\d{3})/g, '$1,'), text)
   }
 })

@@ -28,32 +28,27 @@ async function later(name: string, seconds: number) {
 /** Returns a store with only what the node knew `seconds` after block 1. */
 const live = (name: string, seconds: number) => storeOf(files[name], began(files[name]) + seconds * 1000)
 
-test('chainStatus on the isolated node says that it is cut off', async () => {
-  for (const store of [await live('node3', 30), await later('node3', 30)]) {
-    assert.equal(chainStatus(store).text, 'node3 is cut off. It has built 3 blocks alone since block 10.')
-    assert.equal(chainStatus(store).severity, 'split')
+const silences = [
+  ['node1', 'Nothing is heard of node3. It was last heard at block 10.'],
+  ['node3', 'Nothing is heard of node1 and node2. They were last heard at block 10.'],
+]
+
+test('chainStatus names the silent peers, also when it looks back after the heal', async () => {
+  for (const [name, during] of silences) {
+    const { text, detail, severity } = chainStatus(await live(name, 30))
+    assert.deepEqual([text, detail, severity], [during, `${name} is at block 13.`, 'split'])
+    assert.equal(chainStatus(await later(name, 30)).text, during)
   }
-  assert.equal(chainStatus(await live('node3', 30)).detail, 'node1 and node2 were last heard at block 10.')
 })
 
-test('chainStatus names the isolated peer, and counts its blocks once it has reconnected', async () => {
-  assert.equal(chainStatus(await live('node1', 30)).text, 'node3 is cut off. It was last heard at block 10.')
-  const store = await later('node1', 30)
-  assert.equal(chainStatus(store).text, 'node3 is cut off. It has built 3 blocks alone since block 10.')
-  assert.equal(chainStatus(store).detail, 'node1 and node2 have built 3 blocks since block 10.')
-})
-
-test('chainStatus says "seems cut off" if a peer is silent but still connected', async () => {
-  for (const [name, text] of [
-    ['node1', 'It was last heard at block 10.'],
-    ['node3', 'It has built 3 blocks alone since block 10.'],
-  ]) {
+test('chainStatus names a peer that is silent but still connected', async () => {
+  for (const [name, during] of silences) {
     const moves = files[name].timeline.moves.filter(([, , tip]) => tip >= 0)
     const file = { ...files[name], timeline: { ...files[name].timeline, moves } }
-    assert.equal(chainStatus(await storeOf(file, began(file) + 30_000)).text, 'node3 seems cut off. ' + text)
+    assert.equal(chainStatus(await storeOf(file, began(file) + 30_000)).text, during)
     const store = await storeOf(file)
     store.seekExact(began(file) + 30_000)
-    assert.equal(chainStatus(store).text, 'node3 seems cut off. It has built 3 blocks alone since block 10.')
+    assert.equal(chainStatus(store).text, during)
   }
 })
 
