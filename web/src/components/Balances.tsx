@@ -12,6 +12,7 @@ import { rounded, termsOf } from '../text/sum'
 import { Glyph } from './Face'
 
 const maxRows = 6 // of more wallets, the notable ones are shown at first
+const maxSums = 2 // more sides have room only for their totals
 
 export function Balances({ beliefs, folded }: { beliefs: Beliefs; folded?: boolean }) {
   const store = useStore()
@@ -21,7 +22,7 @@ export function Balances({ beliefs, folded }: { beliefs: Beliefs; folded?: boole
   if (rows.length === 0) return null
   if (store.view.at !== 'live') return <p class="key">Balances are shown only for the present.</p>
   const shown = all || rows.length <= maxRows ? rows : notableRows(rows, latestParties(store), maxRows - 1)
-  const since = commonStart(shown)
+  const since = sides.length <= maxSums ? commonStart(shown) : undefined
   const hasSums = since !== undefined
   return (
     <details class="balances" open={!folded}>
