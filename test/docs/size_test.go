@@ -48,7 +48,7 @@ func wantRoughly(t *testing.T, what, thousands string, lines int) {
 	}
 }
 
-// A file belongs to the row that names its innermost folder. The last row has all other files.
+// A file belongs to the row that names its innermost folder. Other files count only towards the total.
 func TestReadmeStatesSizeOfEachPart(t *testing.T) {
 	text := read(t, "README.md")
 	rows, rowOf := sizeRow.FindAllStringSubmatch(text, -1), map[string]int{}
@@ -56,7 +56,7 @@ func TestReadmeStatesSizeOfEachPart(t *testing.T) {
 	if len(rows) < 5 || total == nil {
 		t.Fatalf("README.md states %d sizes, and the total %q", len(rows), total)
 	}
-	rowOf["."] = len(rows) - 1
+	rowOf["."] = len(rows)
 	for i, row := range rows {
 		for _, folder := range folderName.FindAllStringSubmatch(row[1], -1) {
 			rowOf[folder[1]] = i
@@ -65,7 +65,7 @@ func TestReadmeStatesSizeOfEachPart(t *testing.T) {
 			}
 		}
 	}
-	sums, all := make([]int, len(rows)), 0
+	sums, all := make([]int, len(rows)+1), 0
 	for name, lines := range sourceLines(t) {
 		for _, named := rowOf[name]; !named; _, named = rowOf[name] {
 			name = path.Dir(name)
