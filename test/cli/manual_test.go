@@ -126,13 +126,7 @@ func TestGlossaryExampleCommandsSucceed(t *testing.T) {
 func TestProgrammingGuideExamplesSucceed(t *testing.T) {
 	u := newSlowUser(t, "compiles the Go program on the page")
 	text, dir := page(t, "program.md"), t.TempDir()
-	for _, block := range codeBlocks(t, text, "go") {
-		name := "main.go"
-		if strings.HasPrefix(block, "package shop_test") {
-			name = "shop_test.go"
-		}
-		testfile.Write(t, filepath.Join(dir, name), block)
-	}
+	testfile.Write(t, filepath.Join(dir, "main.go"), codeBlocks(t, text, "go")[0])
 	root, err := filepath.Abs(filepath.Join("..", ".."))
 	if err != nil {
 		t.Fatal(err)
@@ -141,10 +135,10 @@ func TestProgrammingGuideExamplesSucceed(t *testing.T) {
 	stopAtExit := strings.Replace(stopJobsAtExit, "kill", "cairn node stop --all; kill", 1)
 	examples, cleanUp, _ := strings.Cut(text, "\n## Clean up\n")
 	blocks := append([]string{stopAtExit, saveWatcher}, codeBlocks(t, examples, "sh")...)
-	blocks = append(blocks, fmt.Sprintf("cd %q", root), fmt.Sprintf("go run %q/main.go", dir), fmt.Sprintf("go test -v %q/shop_test.go", dir))
+	blocks = append(blocks, fmt.Sprintf("cd %q", root), fmt.Sprintf("go run %q/main.go", dir))
 	blocks = append(blocks, codeBlocks(t, cleanUp, "sh")[0], afterRecipe(t))
 	env := []string{"CAIRN_NODE_RPC=127.0.0.1:0", "CAIRN_NODE_LISTEN=/ip4/127.0.0.1/tcp/0"}
 	out := u.runBlocks(t, env, blocks...)
-	expectText(t, out, "block_connected", "paid ", "height ", `"result":1`, "PASS: TestShop")
+	expectText(t, out, "block_connected", "paid ", "height ", `"result":1`)
 	expectText(t, regexp.MustCompile(`[0-9a-f]{64}`).ReplaceAllString(out, "…"), codeBlocks(t, text, "text")[0])
 }

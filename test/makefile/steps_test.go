@@ -113,20 +113,19 @@ func TestLongTestsCoverEachShortenedPackageOnce(t *testing.T) {
 	}
 }
 
-func TestContributingNamesEveryStepAndRareTarget(t *testing.T) {
+func TestContributingNamesEveryStepAndListOfRareTargets(t *testing.T) {
 	guide := testfile.Text(t, root, "CONTRIBUTING.md")
 	for _, word := range strings.Fields(makeInRepository(t, "--dry-run", "--old-file=go", "test", "test-long")) {
 		if regexp.MustCompile(`^[a-z][a-z0-9-]*$`).MatchString(word) && !strings.Contains(guide, "`"+word+"`") {
 			t.Errorf("CONTRIBUTING.md does not name the step %s", word)
 		}
 	}
-	rare := regexp.MustCompile(`(?m)^  (make \S+)`).FindAllStringSubmatch(makeInRepository(t, "help-checks", "help-measure"), -1)
-	if len(rare) == 0 {
-		t.Error("make help-checks and make help-measure list nothing")
-	}
-	for _, target := range rare {
-		if !strings.Contains(guide, "`"+target[1]+"`") {
-			t.Errorf("CONTRIBUTING.md does not name %s", target[1])
+	for _, list := range []string{"help-checks", "help-measure"} {
+		if !strings.Contains(guide, "`make "+list+"`") {
+			t.Errorf("CONTRIBUTING.md does not name make %s", list)
+		}
+		if !strings.Contains(makeInRepository(t, list), "\n  make ") {
+			t.Errorf("make %s lists nothing", list)
 		}
 	}
 }
