@@ -27,7 +27,7 @@ export function Balances({ beliefs, folded }: { beliefs: Beliefs; folded?: boole
   return (
     <details class="balances" open={!folded}>
       <summary>
-        <h2>Balances</h2> <span class="soft">{caption(sides)}</span>
+        <h2>Balances</h2> <span class="soft">{caption(sides, hasSums)}</span>
       </summary>
       <table aria-label="Balances" data-sides={sides.length}>
         <thead class={sides.length > 1 || hasSums ? undefined : 'hidden'}>
@@ -58,11 +58,12 @@ export function Balances({ beliefs, folded }: { beliefs: Beliefs; folded?: boole
   )
 }
 
-function caption(sides: Side[]): string {
+function caption(sides: Side[], hasSums: boolean): string {
   const [{ asked, height, wallets }] = sides
   const unit = wallets.some((w) => w.purse !== undefined) ? 'in CRN (wallet + purse)' : 'in CRN'
-  if (sides.length > 1) return `${unit}, as each side sees them`
-  return `${unit}, as ${asked.name} sees them at block ${formatNumber(height)}`
+  if (hasSums) return unit
+  if (sides.length > 1) return `${unit}, on each side`
+  return `${unit}, on ${asked.name} at block ${formatNumber(height)}`
 }
 
 /** Returns the payers and payees of the latest double spend, or else of the latest payment. */
