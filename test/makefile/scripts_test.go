@@ -62,3 +62,15 @@ func TestCloneKeepsLineEndsWithAutocrlf(t *testing.T) {
 		}
 	}
 }
+
+func TestShortenedFindsPropertyTests(t *testing.T) {
+	w := newTree(t)
+	w.provide("grep")
+	for name, text := range map[string]string{"plain": "t.Run", "short": "testing.Short()", "drawn": "rapid.Check"} {
+		w.write(filepath.Join(w.dir, name, "a_test.go"), text)
+	}
+	out, err := w.run("bash", "-c", `printf 'cairn/%s\n' plain short drawn | bash scripts/shortened.sh`)
+	if err != nil || strings.TrimSpace(out) != "cairn/short\ncairn/drawn" {
+		t.Errorf("%v: %s", err, out)
+	}
+}
