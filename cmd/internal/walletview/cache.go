@@ -4,11 +4,11 @@ import (
 	"bytes"
 	"encoding/binary"
 	"hash/crc32"
-	"os"
 	"slices"
 
 	"cairn/atomicfile"
 	"cairn/chain"
+	"cairn/internal/smallfile"
 	"cairn/rpc"
 	"cairn/wallet"
 )
@@ -115,9 +115,9 @@ func (v *View) saveCache() {
 	_ = atomicfile.WriteSecret(v.Wallet.CachePath(), order.AppendUint32(raw, crc32.ChecksumIEEE(raw)))
 }
 
-// readCache returns the cache of a wallet. It is empty if the file is missing or damaged.
+// readCache returns the cache of a wallet. It is empty if the file is missing, damaged or too large.
 func readCache(w *wallet.Wallet) (c cache, coins []Coin) {
-	raw, _ := os.ReadFile(w.CachePath())
+	raw, _ := smallfile.Read(w.CachePath())
 	end := len(raw) - crc32.Size
 	if end < 0 || order.Uint32(raw[end:]) != crc32.ChecksumIEEE(raw[:end]) {
 		return cache{}, nil
