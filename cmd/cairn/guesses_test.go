@@ -18,7 +18,7 @@ import (
 	"cairn/internal/testfile"
 )
 
-var guessRow = regexp.MustCompile(`^([^#].*) ([-=~]>) ?(.*)$`)
+var guessRow = regexp.MustCompile(`^([^#].*) ([-=~!]>) ?(.*)$`)
 
 func TestGuessesGetTheHintsOfTheTable(t *testing.T) {
 	table := testfile.Text(t, "testdata", "guesses.txt")
@@ -52,6 +52,8 @@ func TestGuessesGetTheHintsOfTheTable(t *testing.T) {
 		switch {
 		case arrow == "~>":
 			isRight = strings.Contains(got, want)
+		case arrow == "!>":
+			isRight = !strings.Contains(got, want)
 		case want == "":
 			isRight = got == ""
 		}

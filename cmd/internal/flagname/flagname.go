@@ -19,7 +19,7 @@ var synonyms = map[string]string{
 	"version":       "v",
 	"data-dir":      "path folder directory data",
 	"config":        "conf c",
-	"yes":           "f force confirm no-confirm assume-yes",
+	"yes":           "f force no-confirm assume-yes",
 	"all":           "a max everything",
 	"help":          "? usage",
 	"mine":          "m miner mining gen generate",

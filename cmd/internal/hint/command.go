@@ -13,10 +13,19 @@ import (
 
 // A match is a command that some of the typed words can name.
 type match struct {
-	cmd     *cobra.Command
-	rest    []word // the other words
-	cost    int
-	isNamed bool // false if no word names the command, and it is a guess from usualCommands
+	cmd  *cobra.Command
+	rest []word // the other words
+	cost int
+	name string // the word that names the command; "" if it is a guess from usualCommands
+}
+
+func (m match) isNamed() bool { return m.name != "" }
+
+// isPlain reports whether the user has typed the command's name or a synonym, and not just a similar word.
+func (m match) isPlain() bool { return isCalled(m.cmd, m.name) }
+
+func isCalled(cmd *cobra.Command, word string) bool {
+	return cmd.Name() == word || isAmong(word, alsoCalled[key(cmd)])
 }
 
 // key returns the name under which the tables list a command, such as "node stop". It returns "" for the root.
@@ -93,17 +102,17 @@ func (s search) matchesAt(cmd *cobra.Command, cost int, words []word, at int) (m
 	case cmd.HasSubCommands() && !slices.Contains(harmless, key(cmd)): // `cairn peers` is a command too
 		return s.matchGroup(cmd, cost, without(words, at))
 	case !isInGroup(cmd):
-		return []match{{cmd, without(words, at), cost, true}}
+		return []match{{cmd, without(words, at), cost, words[at].name}}
 	}
 	for _, i := range s.commandPlaces(words) {
 		if groupCost, isName := s.nameCost(cmd.Parent(), words[i]); isName && i != at {
-			matches = append(matches, match{cmd, without(words, at, i), cost + groupCost, true})
+			matches = append(matches, match{cmd, without(words, at, i), cost + groupCost, words[at].name})
 		}
 	}
 	if slices.ContainsFunc(s.root.Commands(), func(c *cobra.Command) bool { return c.Name() == words[at].name }) {
 		return matches // the word is a top-level command, so the user has not omitted a group
 	}
-	return append(matches, match{cmd, without(words, at), cost + s.omissionCost(cmd), true})
+	return append(matches, match{cmd, without(words, at), cost + s.omissionCost(cmd), words[at].name})
 }
 
 // matchGroup returns the matches for a line that names a group, but none of its commands.
@@ -131,7 +140,7 @@ func (s search) matchMethod(words []word, at int) []match {
 		return nil
 	}
 	rest := slices.Insert(without(words, at), at, newWord(words[at].name))
-	return []match{{cmd, rest, costMoved + 2, true}}
+	return []match{{cmd, rest, costMoved + 2, words[at].name}}
 }
 
 // omissionCost returns the cost of leaving out a command's group.
@@ -208,9 +217,7 @@ func (s search) nameCost(cmd *cobra.Command, w word) (cost int, isName bool) {
 
 // isCommand reports whether a word is the last name of some command, or a synonym of one.
 func (s search) isCommand(word string) bool {
-	return slices.ContainsFunc(s.commands, func(cmd *cobra.Command) bool {
-		return cmd.Name() == word || isAmong(word, alsoCalled[key(cmd)])
-	})
+	return slices.ContainsFunc(s.commands, func(cmd *cobra.Command) bool { return isCalled(cmd, word) })
 }
 
 // isNeedlessGroup reports whether a word is a group that the user has wrongly typed before a command, such as wallet

@@ -8,7 +8,8 @@
 //	cairn pay 5 to ben      cairn send ben 5                  a synonym, a filler, and swapped arguments
 //
 // command.go chooses the command, reading.go and flag.go read the other words, and signature.go checks the arguments.
-// habits.go and package flagname have the words that users bring from other programs. A suggestion is never run.
+// habits.go and package flagname have the words that users bring from other programs. A suggestion is never run, but
+// users paste it, so harm.go limits the guesses that pay, delete or turn off a guard.
 //
 // cmd/cairn/testdata/guesses.txt lists what people type, and the answer that each line must get.
 package hint

@@ -1,6 +1,7 @@
 package hint
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -14,7 +15,7 @@ import (
 func (s search) readFlag(r reading, w word) (next []reading) {
 	isKnown := r.cmd.Flag(w.name) != nil
 	for _, f := range flagsOf(r.cmd) {
-		if cost, isName := flagCost(f, w); isName && (f.Name == w.name || !isKnown && isOffered(f, r.cmd)) {
+		if cost, isName := flagCost(r.cmd, f, w); isName && (f.Name == w.name || !isKnown && isOffered(f, r.cmd)) {
 			next = append(next, s.readValue(r.plus(cost), f, w)...)
 		}
 	}
@@ -32,8 +33,8 @@ func (s search) readFlag(r reading, w word) (next []reading) {
 	if f := r.cmd.Flag(strings.TrimPrefix(w.name, "no-")); f != nil && f.Name != w.name && isSwitch(f) {
 		next = append(next, r.withFlag("--"+f.Name+"=false").plus(costSynonym))
 	}
-	if s.home.isNode(w.name) {
-		next = append(next, r.withArg(w.name).plus(costMoved+1))
+	if network := s.home.network(w.name); network != "" && !r.has("network") { // as in bitcoin-cli -regtest
+		next = append(next, r.withFlag("--network", network).plus(costMoved+1))
 	}
 	return next
 }
@@ -44,7 +45,7 @@ func (s search) readAsFlag(r reading, w word) (next []reading) {
 		return nil
 	}
 	for _, f := range flagsOf(r.cmd) {
-		if cost, isName := flagCost(f, w); isName && cost <= costSynonym && isOffered(f, r.cmd) && !r.has(f.Name) {
+		if cost, isName := flagCost(r.cmd, f, w); isName && cost <= costSynonym && isOffered(f, r.cmd) && !r.has(f.Name) {
 			next = append(next, s.readValue(r.plus(costMoved+cost/2), f, w)...)
 		}
 	}
@@ -66,18 +67,24 @@ func flagsOf(cmd *cobra.Command) (flags []*pflag.Flag) {
 
 func isSwitch(f *pflag.Flag) bool { return f.NoOptDefVal != "" }
 
-// flagCost reports whether a word can be the name of a flag.
-func flagCost(f *pflag.Flag, w word) (cost int, isName bool) {
+// flagCost reports whether a word may be read as a flag of a command.
+func flagCost(cmd *cobra.Command, f *pflag.Flag, w word) (cost int, isName bool) {
+	cost, isName = flagNameCost(f, w)
+	return cost, isName && isSafeGuess(cmd, f, w, cost)
+}
+
+// flagNameCost reports whether a word can be the name of a flag.
+func flagNameCost(f *pflag.Flag, w word) (cost int, isName bool) {
 	letters := strings.NewReplacer("-", "", "_", "").Replace
 	switch spelt, _, _ := strings.Cut(w.typed, "="); {
 	case spelt == "--"+f.Name, spelt == "-"+f.Shorthand:
 		return 0, true
+	case w.mayHaveSecret() && cmdutil.IsPath(f): // the user may have typed the secret itself, not the name of its file
+		return 0, false
 	case letters(w.name) == letters(f.Name):
 		return 1, true
 	case flagname.IsSynonym(w.name, f.Name):
 		return costSynonym, true
-	case w.name+"-file" == f.Name: // the user has typed the secret itself, not the name of its file
-		return 0, false
 	case w.name == "fee": // the user has typed an amount, not a rate
 		return 0, false
 	case len(w.name) == 1:
@@ -92,6 +99,8 @@ func flagCost(f *pflag.Flag, w word) (cost int, isName bool) {
 func (s search) readValue(r reading, f *pflag.Flag, w word) (next []reading) {
 	name := "--" + f.Name
 	switch {
+	case f.Name == "node" && slices.Contains(r.flags, name): // the second node would silently replace the first
+		return nil
 	case isSwitch(f):
 		return readSwitch(r, name, w)
 	case w.hasValue:

@@ -83,7 +83,7 @@ func preferTyped(matches []match, typed *cobra.Command, isValid bool) (kept []ma
 		switch {
 		case key(m.cmd) == key(typed), typed.HasSubCommands():
 			kept = append(kept, m)
-		case isValid, !m.isNamed:
+		case isValid, !m.isNamed():
 		case isInGroup(m.cmd) && m.cmd.Name() == typed.Name(): // same name in another group, but the user has typed the group
 		default:
 			m.cost += costOtherCommand

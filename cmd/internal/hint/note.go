@@ -44,7 +44,7 @@ func helpOn(matches []match, typed *cobra.Command) string {
 		return ""
 	}
 	i := slices.IndexFunc(matches, func(m match) bool {
-		return m.isNamed && (!typed.HasParent() || key(m.cmd.Parent()) == key(typed))
+		return m.isNamed() && (!typed.HasParent() || key(m.cmd.Parent()) == key(typed))
 	})
 	switch {
 	case i >= 0:

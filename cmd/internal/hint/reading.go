@@ -99,6 +99,9 @@ func (r reading) String() string {
 
 // read returns the cheapest readings of the words that remain after a match.
 func (s search) read(m match) (readings []reading) {
+	if harmOf(m.cmd) != noHarm && !m.isPlain() {
+		return nil
+	}
 	for open := []reading{{match: m}}; len(open) > 0; {
 		var longer []reading
 		for _, r := range open {
@@ -110,8 +113,20 @@ func (s search) read(m match) (readings []reading) {
 		}
 		open = cheapest(longer)
 	}
+	return slices.DeleteFunc(readings, m.rejects)
+}
+
+// rejects reports whether a reading of the match must not be suggested.
+func (m match) rejects(r reading) bool {
+	isCorrected := r.cost > m.cost
+	switch {
+	case key(m.cmd) == "wallet restore": // a correction could repeat the secret words
+		return isCorrected
+	case harmOf(m.cmd) == deletes && groupOf(m.cmd) != "network": // "wipe mempool" is not about a node
+		return r.isMisfit && r.cost > 0
+	}
 	// The user's own mistake may remain, but a correction must not cause one, for example by moving a flag's value.
-	return slices.DeleteFunc(readings, func(r reading) bool { return r.isMisfit && r.cost > m.cost })
+	return r.isMisfit && isCorrected
 }
 
 // readWord returns the ways in which a reading can continue with its next word.
@@ -126,8 +141,12 @@ func (s search) readWord(r reading) []reading {
 		return []reading{r.plus(costRepeated)}
 	case w.typed == endOfFlags:
 		return []reading{r.withProgram()}
+	case w.isFlag && w.mayHaveSecret(): // without the flag, its value could become an argument
+		return s.readFlag(r, w)
 	case w.isFlag:
-		return slices.Concat(s.readFlag(r, w), s.readName(r.plus(1), w.name), s.ignore(r, w))
+		return append(s.readFlag(r, w), s.ignore(r, w)...)
+	case harmOf(r.cmd) != noHarm:
+		return s.readPlainly(r, w)
 	}
 	next := append(s.readName(r, w.typed), s.ignore(r, w)...)
 	if !w.isDoubtful || s.home.isNode(w.typed) || s.home.network(w.typed) != "" || isNumber(w.typed) {
@@ -142,12 +161,12 @@ func (s search) readWord(r reading) []reading {
 	}
 	if isAmong(w.name, fillers) || isAmong(w.name, alsoCalled[key(r.cmd)]) {
 		dropped := r.plus(costNeedless)
-		if !r.isNamed { // the word may be the name of another command
+		if !r.isNamed() { // the word may be the name of another command
 			dropped.cost += costNeedless
 		}
 		next = append(next, dropped)
 	}
-	if (r.isNamed || isInGroup(r.cmd)) && s.isNeedlessGroup(w, r.cmd) {
+	if (r.isNamed() || isInGroup(r.cmd)) && s.isNeedlessGroup(w, r.cmd) {
 		next = append(next, r.plus(costGroup))
 	}
 	if signatures[key(r.cmd)].runsProgram && !w.isDoubtful {
@@ -157,9 +176,10 @@ func (s search) readWord(r reading) []reading {
 }
 
 // ignore returns the reading that drops an unknown word, but only for a command that changes nothing. It never drops a
-// flag that the command has, because that flag may select the node.
+// flag that may be meant to select the node.
 func (s search) ignore(r reading, w word) (next []reading) {
-	if !r.isNamed || !slices.Contains(harmless, key(r.cmd)) || w.isDoubtful && !w.isFlag || w.isFlag && r.cmd.Flag(w.name) != nil {
+	maySelect := w.isFlag && (r.cmd.Flag(w.name) != nil || s.home.isNode(w.name))
+	if !r.isNamed() || !slices.Contains(harmless, key(r.cmd)) || w.isDoubtful && !w.isFlag || maySelect {
 		return nil
 	}
 	r.cost, r.doubt = r.cost+1, r.doubt+doubtIgnored
@@ -183,7 +203,7 @@ func (s search) readName(r reading, text string) (next []reading) {
 	}
 	if s.home.isNode(text) && acceptsNodeFlag(r.cmd) {
 		cost := costMoved
-		if slices.ContainsFunc(r.args, s.home.isNode) { // in `send home ben 5`, the first node pays
+		if slices.ContainsFunc(r.args, s.home.isNode) { // in `connect home ben`, the first node acts
 			cost++
 		}
 		add("node", text, cost)
@@ -196,7 +216,7 @@ func (s search) readName(r reading, text string) (next []reading) {
 		add(sig.numberFlag, text, costMoved)
 	case key(r.cmd) == "mine generate" && isAddress(text):
 		add("to", text, costMoved)
-	case groupOf(r.cmd) == "wallet" && r.cmd.Name() != "restore" && strings.HasSuffix(text, ".json"):
+	case groupOf(r.cmd) == "wallet" && strings.HasSuffix(text, ".json"):
 		add("wallet", text, costMoved)
 	case key(r.cmd) == "wallet create" && localnode.IsName(text) && len(next) == 0:
 		add("wallet", text+".json", costMoved+costTypo)

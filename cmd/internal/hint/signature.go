@@ -35,7 +35,7 @@ const (
 type signature struct {
 	args          []kind // the last one also describes any further arguments
 	isRepeatable  bool   // whether it takes one node, so that it must run again for another
-	deletes       bool   // whether it deletes its arguments, so that no similar name may be suggested
+	harm          harm   // what a wrong suggestion would cost
 	suitsAllNodes bool   // whether users may want it for all their nodes, although it has no --all
 	runsProgram   bool   // whether its arguments are another program's command line
 	argumentFlags string // flags with which other programs take these arguments
@@ -80,7 +80,7 @@ func (s search) spellArgs(r reading, kinds []kind) []reading {
 // withStop puts `cairn node stop` before a command that deletes, because such a command refuses running nodes.
 func (s search) withStop(r reading) reading {
 	hasOtherFlags := slices.ContainsFunc(r.flags, func(flag string) bool { return !isAmong(flag, "--yes --all") })
-	if !signatures[key(r.cmd)].deletes || groupOf(r.cmd) != "node" || hasOtherFlags || r.missing != nil {
+	if harmOf(r.cmd) != deletes || groupOf(r.cmd) != "node" || hasOtherFlags || r.missing != nil {
 		return r
 	}
 	names, running := r.args, s.home.running()
@@ -141,7 +141,7 @@ func (s search) spellings(r reading, k kind, word string) []variant {
 		}
 	}
 	typed := variant{text: word, isMisfit: true}
-	if similar == "" || signatures[key(r.cmd)].deletes {
+	if similar == "" || harmOf(r.cmd) == deletes {
 		return []variant{typed}
 	}
 	return []variant{typed, {text: similar, cost: costRespelt}}

@@ -39,6 +39,9 @@ func newWord(typed string) word {
 	return w
 }
 
+// mayHaveSecret reports whether the word, as a flag, may be followed by a password or a passphrase.
+func (w word) mayHaveSecret() bool { return strings.Contains(w.name, "pass") }
+
 // isNumber also accepts amounts and durations with their units.
 func isNumber(text string) bool {
 	digits := strings.TrimPrefix(text, ".")
