@@ -388,3 +388,18 @@ func TestOutputEscapesControlCharacters(t *testing.T) {
 		{fmt.Sprintf("peers drop %s", cmdtest.Hostile), cmdutil.ExitFailure, nil},
 	})
 }
+
+func TestErrorsRepeatNoSecrets(t *testing.T) {
+	run, words := cmdtest.InEmptyHome(t), strings.Repeat("zebra ", 12)
+	for _, args := range [][]string{
+		{"wallet", "restore", words},
+		{"wallet", "restore", "zebra", "zebra"},
+		{"wallet", "restore", "--mnemonic-file", words},
+		{"status", "-rpcpassword=zebra"},
+		{"status", "---pass=zebra"},
+	} {
+		if r := run(args...); r.Code != cmdutil.ExitFailure || strings.Contains(r.Err, "zebra") {
+			t.Errorf("%q exits with %d: %s", args, r.Code, r.Err)
+		}
+	}
+}

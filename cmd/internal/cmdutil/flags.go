@@ -42,9 +42,15 @@ func FlagError(cmd *cobra.Command, err error) error {
 	case errors.As(err, &strange):
 		err = noFlag(cmd, strange)
 	case errors.As(err, &broken):
-		err = fmt.Errorf("%q is not a valid flag: write --NAME VALUE or --NAME=VALUE", broken.GetSpecifiedFlag())
+		err = fmt.Errorf("%q is not a valid flag: write --NAME VALUE or --NAME=VALUE", withoutValue(broken.GetSpecifiedFlag()))
 	}
 	return marked(err, errUsage)
+}
+
+// withoutValue returns an unknown flag up to its value, which may be a password.
+func withoutValue(flag string) string {
+	name, _, _ := strings.Cut(flag, "=")
+	return name
 }
 
 // badValue returns the error for an invalid value of the flag or argument with the given name.
@@ -63,7 +69,7 @@ func flagFormat(f *pflag.Flag) string {
 // noFlag returns the error for an unknown flag. A negative number such as -5 also looks like an unknown flag to pflag.
 // As no flag's name consists of digits, noFlag recognises negative numbers, and returns a different error for them.
 func noFlag(cmd *cobra.Command, err *pflag.NotExistError) error {
-	letters := err.GetSpecifiedShortnames()
+	letters := withoutValue(err.GetSpecifiedShortnames())
 	if letters == "" {
 		return fmt.Errorf("%s has no flag --%s", cmd.CommandPath(), err.GetSpecifiedName())
 	}

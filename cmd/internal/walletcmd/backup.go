@@ -43,13 +43,12 @@ func adviseBackup(env *cmdutil.Env, _ []string) error {
 }
 
 // restoreArgs checks the arguments of `cairn wallet restore`, which takes none. It lets a single file pass, so that
-// adviseOnRestoreFile can return a more helpful error.
-func restoreArgs(cmd *cobra.Command, args []string) error {
+// adviseOnRestoreFile can return a more helpful error. Its own error omits the arguments, which may be the words.
+func restoreArgs(_ *cobra.Command, args []string) error {
 	if len(args) == 0 || len(args) == 1 && target.Exists(args[0]) {
 		return nil
 	}
-	return fmt.Errorf("%w, because the command asks for the words; for a copy of a wallet's file, %s",
-		cmdutil.ExactArgs()(cmd, args), backupTopic)
+	return fmt.Errorf("expected no argument, because the command asks for the words; for a copy of a wallet's file, %s", backupTopic)
 }
 
 // adviseOnRestoreFile returns the error for `cairn wallet restore FILE`. The file may be a wallet, or contain words.

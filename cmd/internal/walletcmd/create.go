@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -75,6 +76,10 @@ func walletRestoreCommand() *cobra.Command {
 // readMnemonic reads the words from which the user restores a wallet. It checks them immediately, so that the user
 // learns of a mistake before the prompt for a passphrase.
 func (o *createOptions) readMnemonic(env *cmdutil.Env) (words string, err error) {
+	const fewestWords = 12
+	if len(strings.Fields(o.mnemonicFile)) >= fewestWords && !target.Exists(o.mnemonicFile) { // the usual error would repeat them
+		return "", errors.New("--mnemonic-file takes the name of a file, and not the words: without that flag, the command asks for them")
+	}
 	if o.mnemonicFile != "" {
 		words, err = secretFile(env, o.mnemonicFile)
 	} else if _, ok := env.Terminal(); ok {
