@@ -92,6 +92,8 @@ func TestInvalidConfigFileErrorsNameTheMistake(t *testing.T) {
 		{"wait.nodes = 1\n[wait]\n", "line 2: [wait] is already defined on line 1, by wait.nodes"},
 		{"wait.nodes = 1\nwait = 2\n", "line 2: wait conflicts with wait.nodes on line 1"},
 		{"json = true\n[send]\n[watch]\nmine = true\n", `mine does not belong in [watch]: move it above line 2`},
+		{"[wait]\n[watch]\nwait.confirmations = 3\n", "write only confirmations, below [wait] on line 1"},
+		{"json = true\n[watch]\nwait.confirmations = 3\n", "move wait.confirmations above line 2"},
 		{"node.start.mine = true\n", "(did you mean mine?)"},
 		{"mining = true\n", "(did you mean mine?)"},
 		{"rpcport = 18443\n", "(did you mean rpc?)"},
@@ -141,7 +143,7 @@ func TestConfigTemplateHasEveryKey(t *testing.T) {
 		testfile.Write(t, path, file)
 		cmdutil.EachCommand(rootCommand(), func(cmd *cobra.Command) {
 			args := strings.Fields(cmd.CommandPath())[1:]
-			if cmdutil.IsBuiltIn(cmd) || len(args) == 0 {
+			if cmdutil.IsBuiltIn(cmd) || cmd.Hidden || len(args) == 0 {
 				return
 			}
 			got, err := cmdtest.Configure(t, append(args, "--config", path)...)
@@ -178,6 +180,18 @@ func TestLineAddedToConfigTemplateMeansWhatItSays(t *testing.T) {
 	for _, c := range []struct{ command, flag, want string }{{"node", "mine", "true"}, {"wait", "confirmations", "3"}} {
 		if cmd, err := cmdtest.Configure(t, c.command, "--data-dir", dir); err != nil || cmd.Flag(c.flag).Value.String() != c.want {
 			t.Errorf("%s --%s is not %s: %v", c.command, c.flag, c.want, err)
+		}
+	}
+}
+
+// Users and scripts edit the first line that has a key's name.
+func TestConfigTemplateHasTheEffectiveKeyFirst(t *testing.T) {
+	template := string(configTemplate(rootCommand()))
+	for pattern, want := range map[string]string{
+		`\S*stratum =`: "# node.stratum =", `\S*mine-to =`: "# node.mine-to =", `wait.nodes .`: "# wait.nodes =", `lab-node`: "",
+	} {
+		if got := regexp.MustCompile(`(?m)^# ` + pattern).FindString(template); got != want {
+			t.Errorf("%s finds %q", pattern, got)
 		}
 	}
 }

@@ -34,7 +34,7 @@ func findDefinitions(text string) (definitions []definition, err error) {
 			return nil, fmt.Errorf("it has more than %d keys: check that it is the right file", maxKeys)
 		}
 		d := readDefinition(expression)
-		if len(section)+len(d.key) > maxKeyLength {
+		if len(section)+longestKey(expression) > maxKeyLength {
 			return nil, fmt.Errorf("line %d has a key of more than %d bytes: check that it is the right file",
 				1+strings.Count(text[:d.offset], "\n"), maxKeyLength)
 		}
@@ -66,6 +66,19 @@ func countKeys(node *unstable.Node) (keys int) {
 		keys += countKeys(children.Node())
 	}
 	return keys
+}
+
+// longestKey returns the length of the longest key in an expression, including its parts in inline tables.
+func longestKey(node *unstable.Node) int {
+	own, inner := 0, 0
+	for children := node.Children(); children.Next(); {
+		if child := children.Node(); child.Kind == unstable.Key {
+			own += len(child.Data) + len(".")
+		} else {
+			inner = max(inner, longestKey(child))
+		}
+	}
+	return own + inner
 }
 
 func (f *File) line(d definition) int { return 1 + strings.Count(f.text[:d.offset], "\n") }

@@ -16,8 +16,8 @@ import (
 const preface = `# Cairn's settings. To change one, remove the # before its key and edit the value, or add
 # a line anywhere. Put text in quotes. A running node reads this file when it restarts.
 #
-# A plain key applies to every command that has the flag in that meaning. A key such as
-# wait.nodes applies to that command only, and overrides the plain one.
+# A plain key applies to every command that has the flag in that meaning. A key
+# such as wait.nodes applies to that command only, and overrides the plain one.
 # Environment variables (CAIRN_NETWORK, or CAIRN_NODE_LISTEN for one command) override
 # this file, and the command line overrides both. Paths are relative to this file.
 
@@ -27,24 +27,23 @@ const preface = `# Cairn's settings. To change one, remove the # before its key 
 var usualKeys = []string{"mine", "hashrate", "threads", "name", "peer", "listen", "invite", "join", "log-level", "network"}
 
 // Template returns the text of a config file that has the keys of some commands, each commented out. The first command
-// is the root. The text has no [section], because a line that users add at the end would belong to it.
+// is the root, and `cairn node` must be among the others. The text has no [section], because a line that users add at
+// the end would belong to it.
 func Template(commands []*cobra.Command) []byte {
 	b := bytes.NewBufferString(preface)
 	common := commonFlags(commands)
+	node := commands[slices.IndexFunc(commands, func(cmd *cobra.Command) bool { return Section(cmd) == "node" })]
 	var usual []*pflag.Flag
-	if i := slices.IndexFunc(commands, func(cmd *cobra.Command) bool { return Section(cmd) == "node" }); i >= 0 {
-		for _, name := range usualKeys {
-			usual = append(usual, commands[i].Flag(name))
-		}
+	for _, name := range usualKeys {
+		usual = append(usual, node.Flag(name))
 	}
 	writeKeys(b, "The usual settings", "", usual)
 	writeKeys(b, "Settings of many commands", "", except(common, usual))
+	writeCommand(b, node, slices.Concat(common, usual)) // first, so that a search for a flag finds the node's key
 	for _, cmd := range commands[1:] {
-		own := except(ownFlags(cmd), common)
-		if Section(cmd) == "node" {
-			own = except(own, usual)
+		if cmd != node && !cmd.Hidden {
+			writeCommand(b, cmd, common)
 		}
-		writeKeys(b, cmd.CommandPath()+": "+cmd.Short, Section(cmd)+".", own)
 	}
 	return bytes.TrimSuffix(b.Bytes(), []byte("\n"))
 }
@@ -85,6 +84,11 @@ func except(flags, others []*pflag.Flag) []*pflag.Flag {
 	return slices.DeleteFunc(slices.Clone(flags), func(f *pflag.Flag) bool {
 		return slices.ContainsFunc(others, func(other *pflag.Flag) bool { return other.Name == f.Name })
 	})
+}
+
+// writeCommand writes the keys of a command, except for the flags that are already listed.
+func writeCommand(w io.Writer, cmd *cobra.Command, listed []*pflag.Flag) {
+	writeKeys(w, cmd.CommandPath()+": "+cmd.Short, Section(cmd)+".", except(ownFlags(cmd), listed))
 }
 
 func writeKeys(w io.Writer, title, prefix string, flags []*pflag.Flag) {
