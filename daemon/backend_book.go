@@ -56,6 +56,10 @@ func (b networkBackend) AddedNodes() (list []rpc.AddedNode) {
 		if w.Failed && a.Reason == "" {
 			a.Reason = "the connection was closed: its network may be switched off, or one node has banned the other"
 		}
+		if w.Connected {
+			a.AwaitsRules = b.d.net.AwaitsRules(w.Peer) // first, because the rules may arrive between the two calls
+			a.OtherRules = b.d.net.OtherRules(w.Peer)
+		}
 		if p, ok := here[w.Peer]; ok && w.Connected {
 			a.Addresses = []rpc.AddedAddress{{Address: p.Addr, Direction: map[bool]string{true: "inbound", false: "outbound"}[p.Inbound]}}
 		}

@@ -37,6 +37,7 @@ type connectedPeer struct {
 	identified  bool            // whether the peer has sent the list of its protocols
 	meshes      map[string]bool // topics whose gossip mesh the peer has joined
 	signs       bool            // whether the peer signs its gossip messages, which are therefore dropped
+	compared    bool            // whether the request for the peer's rules has ended
 	missed      bool            // whether a wasMissed notification for the peer is in the queue
 	updated     bool            // whether a wasUpdated notification for the peer is in the queue
 

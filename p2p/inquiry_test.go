@@ -79,7 +79,7 @@ func TestCompareRulesNamesTheHalving(t *testing.T) {
 	for p, want := range map[*chain.Params]string{edited: "halving is 100 there, and 2102400 here", harmless: "", nil: ""} {
 		b := startPeer(t, withParams(p))
 		link(t, a, b)
-		a.compareRules(b.host.ID())
+		eventually(t, "the rules are compared", func() bool { return !a.AwaitsRules(b.ID()) })
 		if got := a.OtherRules(b.ID()); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}

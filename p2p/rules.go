@@ -44,6 +44,7 @@ func (n *Network) openRules() error {
 // compareRules finds out whether a peer with the same genesis block has other rules. The peer stays connected, because
 // its rules are only a claim, and its blocks are checked anyway.
 func (n *Network) compareRules(p peer.ID) {
+	defer n.connected.withPeer(p, func(m *connectedPeer) { m.compared = true })
 	theirs, err := n.fetchRules(p)
 	if err != nil {
 		n.log.Debug("a peer does not state its rules", "peer", p, "error", err)
@@ -86,6 +87,12 @@ func describeOtherRules(ours, theirs *chain.Params) string {
 // OtherRules says how the rules that a peer stated at its last connection differ from Config.Params, as in "halving is
 // 50 there, and 100 here". It returns "" if they do not differ, or are unknown.
 func (n *Network) OtherRules(p node.Peer) string { return n.otherRules.get(peer.ID(p)) }
+
+// AwaitsRules reports whether a connected peer has yet to state its rules, so that OtherRules may still change.
+func (n *Network) AwaitsRules(p node.Peer) (awaits bool) {
+	n.connected.withPeer(peer.ID(p), func(m *connectedPeer) { awaits = n.cfg.Params != nil && !m.compared })
+	return awaits
+}
 
 // ruleDifferences remembers the peers that have other rules, up to maxFaulty of them.
 type ruleDifferences struct {

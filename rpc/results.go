@@ -85,6 +85,9 @@ type AddedNode struct {
 	Reason string `json:"reason,omitempty"` // why this node refuses the peer, or why the peer is not connected
 
 	ID string `json:"peer_id,omitempty"` // peer that has last answered at this address; absent if none has
+
+	AwaitsRules bool   `json:"awaits_rules,omitempty"` // whether the peer has just connected, and has not stated its rules yet
+	OtherRules  string `json:"other_rules,omitempty"`  // how the rules that it states differ from this node's
 }
 
 // AddedAddress describes the connection to an AddedNode.

@@ -64,6 +64,7 @@ func (plan *startPlan) launch(env *cmdutil.Env) (r startResult, err error) {
 	r.Started, r.Warnings, r.nodeState = true, plan.warnings, fetchState(env, localnode.At(n.Dir))
 	r.Warnings = append(r.Warnings, adviseOnSilentInviter(r.node, r.Tried)...)
 	r.meetClass(env)
+	r.warnOfOtherRules()
 	r.Next = nextStep(env, r.node, r.New)
 	if len(plan.ignored) > 0 {
 		r.Ignored, r.Restart = plan.ignored, restartCommand(r.node, plan.ignored)
@@ -73,6 +74,20 @@ func (plan *startPlan) launch(env *cmdutil.Env) (r startResult, err error) {
 		return r, fmt.Errorf("it has stopped again: see `%s`", cmdutil.NodeCommand("logs", n))
 	}
 	return r, nil
+}
+
+// warnOfOtherRules warns of each peer with other rules. That replaces the line which the node may have logged in time.
+func (r *startResult) warnOfOtherRules() {
+	for _, p := range r.Tried {
+		if p.otherRules == "" {
+			continue
+		}
+		isLogged := func(warning string) bool {
+			return strings.Contains(warning, p.id) && strings.Contains(warning, p.otherRules)
+		}
+		warning := fmt.Sprintf("%s has other rules: %s; all nodes need the same network file", p.label(r.node), p.otherRules)
+		r.Warnings = append(slices.DeleteFunc(r.Warnings, isLogged), warning)
+	}
 }
 
 // runDetached runs the node until it has sent its start message. It adds what the node has warned of by then to the

@@ -103,7 +103,8 @@ type triedPeer struct {
 	Reason    string `json:"reason,omitempty"`
 	Name      string `json:"name,omitempty"` // for the inviter, what it calls itself
 
-	id string // "" if it has not answered
+	id         string // "" if it has not answered
+	otherRules string // how its rules differ from the node's
 }
 
 func (o *startOptions) run(env *cmdutil.Env, names []string) error {
@@ -183,7 +184,7 @@ func warnOfOtherNetwork(env *cmdutil.Env, names []string) {
 		"as in `cairn node start %s --network %[3]s`", n, n.Params.Name, selected.Name, freeName(env.Target().Nodes(), n.Name))))
 }
 
-// awaitPeers waits until a node is connected to each of its peers, or knows why not.
+// awaitPeers waits until a node is connected to each of its peers, and has compared their rules, or knows why not.
 func awaitPeers(env *cmdutil.Env, n localnode.Node) (tried []triedPeer) {
 	client, _, err := target.DialNode(n)
 	if err != nil {
@@ -204,9 +205,11 @@ func awaitPeers(env *cmdutil.Env, n localnode.Node) (tried []triedPeer) {
 		}
 		tried = nil
 		for _, a := range added {
-			tried = append(tried, triedPeer{Peer: cmp.Or(names[a.Address], a.Address), Connected: a.Connected, Reason: a.Reason, id: a.ID})
+			tried = append(tried, triedPeer{
+				Peer: cmp.Or(names[a.Address], a.Address), Connected: a.Connected, Reason: a.Reason, id: a.ID, otherRules: a.OtherRules,
+			})
 		}
-		if !slices.ContainsFunc(tried, func(p triedPeer) bool { return !p.Connected && p.Reason == "" }) {
+		if !slices.ContainsFunc(added, func(a rpc.AddedNode) bool { return a.AwaitsRules || !a.Connected && a.Reason == "" }) {
 			return tried
 		}
 	}

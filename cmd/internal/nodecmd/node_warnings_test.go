@@ -48,3 +48,15 @@ func TestLogsEscapeControlCharacters(t *testing.T) {
 		}
 	}
 }
+
+func TestStartWarnsOnceOfOtherRules(t *testing.T) {
+	const rules, damaged = "halving is 2 there, and 100 here", "a file is damaged"
+	want := []string{damaged, "ann has other rules: " + rules + "; all nodes need the same network file"}
+	for _, logged := range [][]string{{damaged}, {`"a peer has other rules" peer=ANN rules="` + rules + `"`, damaged}} {
+		r := startResult{Warnings: logged, Tried: []triedPeer{{Peer: "ann", id: "ANN", otherRules: rules}, {Peer: "ben", id: "BEN"}}}
+		r.warnOfOtherRules()
+		if !slices.Equal(r.Warnings, want) {
+			t.Errorf("warns %q", r.Warnings)
+		}
+	}
+}
