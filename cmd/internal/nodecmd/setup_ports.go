@@ -37,10 +37,19 @@ func (c portChooser) choose(p *chain.Params) (peer, rpc noderun.Port) {
 // if the network's ports have changed.
 func (c portChooser) ownPorts(p *chain.Params) chain.Ports {
 	own := chain.Ports{P2P: int(c.self.Last.PeerPort), RPC: int(c.self.Last.RPCPort)}
-	if c.isPeersPort(own.P2P) || c.self.Params != nil && c.self.Params.Ports != p.Ports {
+	if c.isPeersPort(own.P2P) && !c.listsItself() || c.self.Params != nil && c.self.Params.Ports != p.Ports {
 		return chain.Ports{}
 	}
 	return own
+}
+
+// listsItself reports whether a --peer at the node's recorded port means the node itself, as in a list that all nodes
+// share. The only peer of a node that has never run in the background is another node, which may start later.
+func (c portChooser) listsItself() bool {
+	if slices.ContainsFunc(c.others, func(n localnode.Node) bool { return n.Last.PeerPort == c.self.Last.PeerPort }) {
+		return false
+	}
+	return c.self.Last.Reserved || len(c.peers) > 1
 }
 
 // defaultPorts returns the ports that the node may use if the user has chosen none: the network's and, where nodes

@@ -27,6 +27,8 @@ func TestChoosePortsKeepsThoseOfDataDirectory(t *testing.T) {
 		{name: "second node restarts first", previous: 29431, want: 29431},
 		{name: "own port is in use", previous: 29421, busy: []int{29421}, want: 29431, moved: true},
 		{name: "own port is now the peer's", previous: 29421, peers: []string{"127.0.0.1:29421"}, want: 29431},
+		{name: "all nodes share a list of peers", previous: 29421, peers: []string{"29421", "29431"}, want: 29421},
+		{name: "a new node with such a list", peers: []string{"29421", "29431"}, want: 29441},
 		{name: "the user has edited the port", previous: 4000, want: 4000},
 	} {
 		chooser := portChooser{peers: c.peers, self: localnode.Node{Last: localnode.Start{PeerPort: c.previous}}}
@@ -72,6 +74,8 @@ func TestChoosePortsLeavesThoseOfOtherNodes(t *testing.T) {
 		"a script's next run":         {portChooser{name: "dan", others: localnode.Nodes{ann}}, 0, 29421, "has the same ports"},
 		"its further nodes":           {portChooser{name: "cat", others: localnode.Nodes{ann, ben, cat}}, 0, 29441, "has the same ports"},
 		"after another script":        {portChooser{name: "dan", others: localnode.Nodes{script, ben}}, 0, 29421, "has the same ports"},
+		"its own address as a peer":   {portChooser{self: ann, peers: []string{"29421"}}, 0, 29421, ""},
+		"a peer with its port":        {portChooser{self: ann, peers: []string{"29421"}, others: ten[:1]}, 0, 29431, "has given up"},
 		"the usual directory":         {portChooser{self: usual}, 0, 29431, "set peer_port to 29421 and rpc_port to 29422"},
 		"the network had other ports": {portChooser{self: outdated}, 0, 29421, "has given up port 80"},
 	} {
