@@ -66,7 +66,24 @@ func List() (nodes Nodes) {
 			nodes = append(nodes, At(dir))
 		}
 	}
+	for i, n := range nodes {
+		nodes[i].place = nodes.placeOf(n)
+	}
 	return nodes
+}
+
+// placeOf returns the words that tell a node from the others with its name, or "" if there are none.
+func (nodes Nodes) placeOf(n Node) (place string) {
+	for i := range nodes {
+		switch other := &nodes[i]; {
+		case n.Name == "", other.Dir == n.Dir, !strings.EqualFold(other.Name, n.Name):
+		case n.Params == nil, other.Params != nil && other.Params.Name == n.Params.Name:
+			return "in " + n.Dir
+		default:
+			place = "on " + n.Params.Name
+		}
+	}
+	return place
 }
 
 // hasStarted reports whether a node has run in a directory. Only a node writes a key there.

@@ -154,3 +154,20 @@ func TestLogIsBoundedAndFollowedWithoutLoss(t *testing.T) {
 		t.Errorf("kept: %v\n%s", err, kept)
 	}
 }
+
+func TestListTellsNamesakesApart(t *testing.T) {
+	testenv.NewHome(t)
+	started(t, ".cairn/dev", chain.Dev(), Start{Name: "lena"})
+	started(t, ".cairn/nodes/ben", chain.Dev(), Start{})
+	started(t, ".cairn/nodes/lena", chain.Regtest(), Start{})
+	a, b := started(t, "a/shop", chain.Dev(), Start{}), started(t, "b/shop", chain.Dev(), Start{})
+	want := [][2]string{
+		{"lena", "lena on dev"}, {"ben", "ben"}, {"lena", "lena on regtest"}, {"shop", "shop in " + a.Dir}, {"shop", "shop in " + b.Dir},
+	}
+	nodes := List()
+	for i := range want {
+		if got := [2]string{nodes[i].Label(), nodes[i].String()}; got != want[i] {
+			t.Errorf("got %q, want %q", got, want[i])
+		}
+	}
+}

@@ -30,6 +30,8 @@ type Node struct {
 	Params *chain.Params // nil if the directory has no usable record of its network
 	Wallet string        // path of the wallet, which need not exist
 	Last   Start         // empty if the record is missing or damaged
+
+	place string // set by List if another node has the same name: words that tell this one apart
 }
 
 // At returns the node of a data directory, which need not exist yet. It does not recognise the nodes of labs.
@@ -76,8 +78,16 @@ func (n Node) NameWith(flag string) string {
 	return ""
 }
 
-// String returns the node's name for messages. Every network has a home, so a user with named networks is told which.
+// String returns the node's name for messages. It tells apart the nodes of List that share a name.
 func (n Node) String() string {
+	if n.place != "" {
+		return n.Name + " " + n.place
+	}
+	return n.Label()
+}
+
+// Label is like String, but ignores other nodes. Every network has a home, so a user with named networks is told which.
+func (n Node) Label() string {
 	if n.Name == Home && n.Params != nil && len(NetworkNames()) > 0 {
 		return Home + " on " + n.Params.Name
 	}

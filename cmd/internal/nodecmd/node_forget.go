@@ -51,7 +51,7 @@ func (r *removedNode) tellOthers(env *cmdutil.Env) {
 		}
 		var err error
 		if len(dropped) > 0 {
-			r.Forgotten[other.String()], err = dropped, last.Write(other.Dir)
+			r.Forgotten[other.Label()], err = dropped, last.Write(other.Dir)
 		}
 		if other.IsRunning() {
 			err = errors.Join(err, gone.stopDials(env, other))
