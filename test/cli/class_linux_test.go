@@ -61,7 +61,7 @@ func TestClassPaysByName(t *testing.T) {
 	sam, message := join("--name", "sam")
 	expectText(t, message, "connected to teacher\nNext: `cairn peers")
 	newClassmate(newUser(t), "--name", "guest", "--peer", "127.0.0.1:"+port, "--listen", "0")
-	teacher.awaitOffers("peer:sam", "guest")
+	teacher.awaitOffers("peer:sam", "(guest)")
 
 	expectError(t, teacher.try("send", "peer:guest", "1"), 1, "offers no address")
 	expectError(t, teacher.try("send", "sam", "1"), 1, "`cairn send peer:sam 1 --network regtest`")

@@ -95,9 +95,8 @@ func TestExplainDescribesDoubleSpendOnBothNodes(t *testing.T) {
 			"This node's own user submitted it at TIME.",
 			"Block A3 at height 3 contains it; that block is on a side branch, which was this node's best chain before: " + lessWork,
 			reorganised,
-			"That removed its block from the best chain. Block B3 then confirmed RIGHT, " +
-				"which conflicts with it or with a transaction that it depends on.",
-			"Block B3 at height 3 confirms RIGHT, which conflicts with it or with a transaction that it depends on.",
+			"That removed its block from the best chain.",
+			"Block B3 at height 3 confirms its rival RIGHT.",
 			"It is now conflicted: the confirmed payment RIGHT spends the same coin; " +
 				"this payment may still be confirmed, so paying again may pay twice.",
 			"Of 2 nodes counted, 0 have it on their best chain, and 2 have a chain that excludes it.",
@@ -107,7 +106,7 @@ func TestExplainDescribesDoubleSpendOnBothNodes(t *testing.T) {
 			"Transaction LEFT.",
 			"This node first received it in a block, at TIME.",
 			"Block A3 at height 3 contains it; that block is on a side branch, which was never this node's best chain: " + lessWork,
-			"Block B3 at height 3 confirms RIGHT, which conflicts with it or with a transaction that it depends on.",
+			"Block B3 at height 3 confirms its rival RIGHT.",
 			"It is now conflicted: the confirmed payment RIGHT spends the same coin; " +
 				"this payment may still be confirmed, so paying again may pay twice.",
 			"Of 2 nodes counted, 0 have it on their best chain, and 2 have a chain that excludes it.",

@@ -78,7 +78,7 @@ func narrate(s *rpc.Story) (said []string) {
 		said = append(said, tellPlace(&s.Blocks[0], "It"))
 	}
 	for i := range s.Reorgs {
-		said = append(said, tellMove(&s.Reorgs[i], s.Kind)...)
+		said = append(said, tellMove(&s.Reorgs[i], s)...)
 	}
 	return append(said, tellNow(s)...)
 }
@@ -173,19 +173,26 @@ func workWords(w chain.Work) string {
 }
 
 // tellMove describes a reorganisation, and what it did to the block or transaction in question.
-func tellMove(r *rpc.StoryReorg, kind string) []string {
+func tellMove(r *rpc.StoryReorg, s *rpc.Story) []string {
 	said := []string{tellReorg(r)}
 	switch {
-	case r.Lost && kind == rpc.KindBlock:
+	case r.Lost && s.Kind == rpc.KindBlock:
 		said = append(said, "This block was among the undone ones.")
-	case r.Won && kind == rpc.KindBlock:
+	case r.Won && s.Kind == rpc.KindBlock:
 		said = append(said, "This block was among those that replaced them.")
+	case r.Lost && isPresentConflict(r.Fate, s):
+		said = append(said, "That removed its block from the best chain.")
 	case r.Lost:
 		said = append(said, "That removed its block from the best chain. "+tellFate(r.Fate))
 	case r.Won:
 		said = append(said, "That put its block on the best chain.")
 	}
 	return said
+}
+
+// isPresentConflict reports whether a fate names the rival that tellNow describes.
+func isPresentConflict(f *rpc.TxFate, s *rpc.Story) bool {
+	return f != nil && f.By != nil && s.Conflict != nil && *f.By == s.Conflict.Tx
 }
 
 func tellReorg(r *rpc.StoryReorg) string {
@@ -234,7 +241,7 @@ func tellFate(f *rpc.TxFate) string {
 func tellNow(s *rpc.Story) (said []string) {
 	switch {
 	case s.Kind == rpc.KindTx && s.Conflict != nil && s.Conflict.Block != nil:
-		said = append(said, fmt.Sprintf("Block %s at height %d confirms %s, which conflicts with it or with a transaction that it depends on.",
+		said = append(said, fmt.Sprintf("Block %s at height %d confirms its rival %s.",
 			cmdutil.Short(s.Conflict.Block.ID), s.Conflict.Block.Height, cmdutil.Short(s.Conflict.Tx)))
 	case s.Waits:
 		said = append(said, "It is now in the mempool, unconfirmed.")

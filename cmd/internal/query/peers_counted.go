@@ -3,6 +3,7 @@ package query
 import (
 	"fmt"
 	"io"
+	"slices"
 	"time"
 
 	"cairn/cmd/internal/cmdutil"
@@ -11,9 +12,10 @@ import (
 )
 
 // sayWhoCounts lists the other nodes that a verdict takes into account, whether or not they are connected, and the
-// connected ones that it ignores.
+// connected ones that it ignores. It prints nothing if exactly the connected peers count.
 func sayWhoCounts(out io.Writer, a *rpc.Agreement) {
-	if len(a.Peers) == 0 {
+	isUnusual := func(o rpc.Opinion) bool { return !o.Connected || !o.Counted || o.Distant }
+	if !slices.ContainsFunc(a.Peers, isUnusual) {
 		return
 	}
 	names := cmdutil.NamesOf(a)

@@ -244,15 +244,19 @@ func (d *historyEntry) continuesRun(newer *historyEntry) bool {
 	return foldable && d.Fate == newer.Fate && d.Final == newer.Final
 }
 
+// sayHistory prints the entries. Only the newest doubt is explained, below its entry.
 func sayHistory(out io.Writer, list []*historyEntry) {
 	width, why := 0, ""
 	for _, d := range list {
-		width, why = max(width, len(d.netAmount())), cmp.Or(why, d.Doubt, d.verdict.Away)
+		width = max(width, len(d.netAmount()))
 	}
 	for _, d := range list {
 		d.print(out, width)
+		if why == "" {
+			why = cmp.Or(d.Doubt, d.verdict.Away)
+			cmdutil.WrapNote(out, "  ", why)
+		}
 	}
-	cmdutil.WrapNote(out, "", why)
 }
 
 // print prints an entry. The column for the amount has the given width.

@@ -38,8 +38,8 @@ func adviseOtherClass(env *cmdutil.Env, payee string, failure error) error {
 	knowing := others.Where(func(n localnode.Node) bool { return hasClassmate(env.Context(), n, word) })
 	switch {
 	case len(knowing) > 0 && !isPeer && !env.Target().Nodes().HasPayee(word):
-		return fmt.Errorf("%q is not an address, nor one of your names; your node %s has a classmate with this name: %s",
-			word, target.Describe(knowing[0]), t.AdviseNode(knowing[0]))
+		return fmt.Errorf("%q is not an address, nor one of your names; your node %s has a classmate with this name: write %s, and %s",
+			word, target.Describe(knowing[0]), cmdutil.ShellQuote(classmate.Prefix+word), t.AdviseNode(knowing[0]))
 	case len(others) > 0 && isPeer:
 		n := append(knowing, others...)[0]
 		return fmt.Errorf("this command is for a node that is in no class, but your node %s is in one: %s", target.Describe(n), t.AdviseNode(n))

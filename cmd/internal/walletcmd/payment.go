@@ -3,6 +3,7 @@ package walletcmd
 import (
 	"fmt"
 	"io"
+	"strings"
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
@@ -96,6 +97,15 @@ func (p *payment) txIDs() []chain.Hash {
 	return ids
 }
 
+// shortIDs returns the abbreviated ids of the transactions, as the arguments of a command.
+func (p *payment) shortIDs() string {
+	var words []string
+	for _, tx := range p.txs {
+		words = append(words, tx.ID().Short())
+	}
+	return strings.Join(words, " ")
+}
+
 // partialSendError returns the error for a payment of which not all transactions could be sent. i is the number of
 // transactions that were sent. Unless it is 0, the error contains this number, and the command line that lists them.
 func (p *payment) partialSendError(i int, history string, err error) error {
@@ -163,6 +173,6 @@ func (p *payment) print(out io.Writer) {
 		fmt.Fprintf(out, "  the wallet may have further coins: %s\n", p.Incomplete)
 	}
 	if p.sent && !p.waits {
-		fmt.Fprintf(out, "To wait for confirmations: %s\nTo watch them on every node: %s\n", p.next, p.watch)
+		fmt.Fprintf(out, "To watch its confirmations: %s\n", p.watch)
 	}
 }

@@ -81,7 +81,7 @@ func (o *sendOptions) run(env *cmdutil.Env, args []string) error {
 	}
 	if pay.sent {
 		pay.next = o.wait.CommandLine(env, pay.txIDs()...)
-		pay.watch = env.ToSameNode("cairn watch " + cmdutil.JoinIDs(pay.txIDs()) + " --until 6")
+		pay.watch = env.ToSameNode("cairn watch " + pay.shortIDs() + " --until 6")
 	}
 	pay.quiet = o.quiet
 	switch {
