@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"cairn/chain"
+	"cairn/internal/oserr"
 )
 
 // maxAnswer is the maximum size of a response, in bytes.
@@ -176,6 +177,9 @@ func (c *Client) unreachableError(err error) error {
 		advice := ""
 		if c.advice != nil {
 			advice = c.advice()
+		}
+		if advice != "" && oserr.Is(err, syscall.ECONNREFUSED) { // the cause would only repeat that no node answers
+			return fmt.Errorf("%w at %s: %s", ErrNoNode, c.addr, advice)
 		}
 		return fmt.Errorf("%w at %s: %s (%v)", ErrNoNode, c.addr,
 			cmp.Or(advice, "start one with `cairn node`, or name another with --rpc"), cause(err))

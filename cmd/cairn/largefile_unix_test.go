@@ -58,3 +58,17 @@ func TestLargeConfigIsRefusedForItsKeys(t *testing.T) {
 	testfile.Write(t, "cairn.toml", many("# k%d = 1\n")+"label = ["+many(`"n%d=address", `)+"]")
 	run("version", "--config", "cairn.toml").Expect(t, cmdutil.ExitOK)
 }
+
+func TestHugeKeyOrValueGetsShortError(t *testing.T) {
+	run := cmdtest.InEmptyHome(t)
+	for format, want := range map[string]string{
+		"a = { %s = { b = 1 } }": "line 1 has a key of more than",
+		"json = '%s'":            "expected true or false",
+		"network = '%s'":         "x…x",
+	} {
+		testfile.Write(t, "cairn.toml", fmt.Sprintf(format, strings.Repeat("x", 100_000)))
+		if r := run("status", "--config", "cairn.toml"); r.Code != 1 || len(r.Err) > 1000 || !strings.Contains(r.Err, want) {
+			t.Errorf("%s: exit code %d, and %d bytes: %.300s", format, r.Code, len(r.Err), r.Err)
+		}
+	}
+}

@@ -68,7 +68,9 @@ func Execute(root *cobra.Command, args []string, hint func(*Env) string) int {
 		brokenPipe() // exit without an error message, because the reader of the output has exited, as in `cairn wallet history | head`
 	}
 	if _, isSilent := errors.AsType[*exitError](err); err != nil && !isSilent && !errors.Is(err, errUnknown) {
-		err = &hintedError{err, hint(NewEnv(cmd))}
+		env := NewEnv(cmd)
+		env.resolveForAdvice()
+		err = &hintedError{err, hint(env)}
 	}
 	return PrintError(cmd, err)
 }

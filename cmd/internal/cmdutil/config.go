@@ -141,7 +141,7 @@ func (s source) fillFlag(cmd *cobra.Command, f *pflag.Flag) error {
 				v = s.resolve(cmd, f.Name, key, path)
 			}
 			if err := set(f, v, s.from); err != nil {
-				return fmt.Errorf("%s = %v: %w", s.name(key), v, err)
+				return fmt.Errorf("%s = %s: %w", s.name(key), abridge(fmt.Sprint(v), maxQuoted), err)
 			}
 			annotate(f, writtenAs, s.name(key))
 		}

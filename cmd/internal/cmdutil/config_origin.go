@@ -44,14 +44,15 @@ func (env *Env) Setter(flag string) string {
 }
 
 // ConfigNotes returns lines that say which config file was read, and which of the user's settings have no effect.
-func (env *Env) ConfigNotes() (notes []string) {
+// cure returns the words to append for a flag that overrides the file.
+func (env *Env) ConfigNotes(cure func(flag string) string) (notes []string) {
 	read := env.configRead()
 	if read != "" {
 		notes = append(notes, read)
 	}
 	env.flags.VisitAll(func(f *pflag.Flag) {
 		if key := f.Annotations[overrides]; len(key) > 0 {
-			notes = append(notes, fmt.Sprintf("%s in %s has no effect: %s overrides it", key[0], read, env.Setter(f.Name)))
+			notes = append(notes, fmt.Sprintf("%s in %s has no effect: %s overrides it%s", key[0], read, env.Setter(f.Name), cure(f.Name)))
 		}
 	})
 	network := env.Target().Network

@@ -9,6 +9,7 @@ import (
 
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/target"
+	"cairn/dirlock"
 )
 
 // Exit codes.
@@ -105,16 +106,39 @@ func PrintError(cmd *cobra.Command, err error) int {
 	return ExitFailure
 }
 
+// errUnwritten begins an error that contains the command's result, and so must be printed whole.
+var errUnwritten = errors.New("the command succeeded, but its result could not be written")
+
+// The sizes in bytes above which an error is abridged.
+const (
+	maxQuoted  = 500      // of a value that it repeats
+	maxMessage = 64 << 10 // of its whole text, which may list many mistakes
+)
+
+// abridge returns only the beginning and the end of a text that exceeds a limit, which is at least maxQuoted.
+func abridge(text string, limit int) string {
+	if len(text) <= limit {
+		return text
+	}
+	return strings.ToValidUTF8(text[:maxQuoted/2]+"…"+text[len(text)-maxQuoted/2:], "")
+}
+
 // explain returns the text of an error, with the flags that make its advice work for this command.
 func (env *Env) explain(err error) string {
 	text := env.WithSameNode(err.Error())
 	if other, ok := errors.AsType[*localnode.OtherNetworkError](err); ok && !strings.HasPrefix(env.cmd.CommandPath(), target.Foreground) {
 		text = strings.Replace(text, other.Error(), other.Error()+": "+env.Target().AdviseNetworkOf(other.Node), 1)
 	}
+	if locked, ok := errors.AsType[*dirlock.LockedError](err); ok {
+		text = strings.Replace(text, locked.Error(), env.Target().DescribeLock(locked), 1)
+	}
 	if hinted, ok := errors.AsType[*hintedError](err); ok {
 		text += hinted.hint
 	}
-	return text
+	if errors.Is(err, errUnwritten) {
+		return text
+	}
+	return abridge(text, maxMessage)
 }
 
 // answersByCode reports whether exit code 1 is a regular result of a command, such as a negative verdict. So that

@@ -56,14 +56,6 @@ func FormatHashRate(hashes uint64) string {
 	return fmt.Sprintf("%.3g %sH/s", f, unit)
 }
 
-// LiftLimit is the command that lets a running node mine at full speed.
-const LiftLimit = "cairn mine start --hashrate 0"
-
-// LimitWords describes a miner's limit, and names the command that lifts it. Pass the result to Env.WithSameNode.
-func LimitWords(limit uint64) string {
-	return fmt.Sprintf("at most %s (`%s` lifts the limit)", FormatHashRate(limit), LiftLimit)
-}
-
 // FormatDuration formats a duration, for example as 3 min 20 s.
 func FormatDuration(d time.Duration) string {
 	switch {

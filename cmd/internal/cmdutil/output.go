@@ -25,8 +25,7 @@ func (env *Env) Show(result any, say func(io.Writer)) error {
 // which is printed to standard error.
 func (env *Env) ShowDone(result any, say func(io.Writer)) error {
 	if text, err := env.printResult(result, say); err != nil {
-		return Unknown(fmt.Errorf("the command succeeded, but its result could not be written: %w; the result is:\n%s",
-			err, strings.TrimSuffix(text, "\n")))
+		return Unknown(fmt.Errorf("%w: %w; the result is:\n%s", errUnwritten, err, strings.TrimSuffix(text, "\n")))
 	}
 	return nil
 }

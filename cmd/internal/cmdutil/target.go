@@ -65,6 +65,16 @@ func (env *Env) resolveTarget() error {
 	return err
 }
 
+// resolveForAdvice resolves the target of a command that has failed before Configure, so that advice keeps its --node.
+func (env *Env) resolveForAdvice() {
+	if _, isResolved := resolvedTarget(env.cmd); isResolved {
+		return
+	}
+	if t, err := target.Resolve(env.Target().Request); err == nil {
+		env.setTarget(t)
+	}
+}
+
 // checkSelection refuses --node and --dir if the command would ignore them.
 func (env *Env) checkSelection() error {
 	r := env.Request()

@@ -62,7 +62,7 @@ func (o *mineStartOptions) run(env *cmdutil.Env, node *rpc.Client, _ []string) e
 		result.Limit = info.Mining.Limit
 		result.Slow = fetchSlowdown(env, node, &info)
 	}
-	return env.ShowDone(result, func(out io.Writer) { result.print(env, out) })
+	return env.ShowDone(result, result.print)
 }
 
 // setLimit applies --hashrate, if it is set.
@@ -81,7 +81,7 @@ func (o *mineStartOptions) setLimit(env *cmdutil.Env, node *rpc.Client) error {
 	return err
 }
 
-func (r *mineStartResult) print(env *cmdutil.Env, out io.Writer) {
+func (r *mineStartResult) print(out io.Writer) {
 	threads := cmdutil.Plural(r.Threads, "thread", "threads")
 	switch {
 	case r.Threads == 0:
@@ -89,7 +89,7 @@ func (r *mineStartResult) print(env *cmdutil.Env, out io.Writer) {
 	case r.Limit == 0:
 		fmt.Fprintf(out, "%s, with %s at full speed\n", r.Done, threads)
 	default:
-		cmdutil.Wrap(out, "", env.WithSameNode(fmt.Sprintf("%s, with %s, %s", r.Done, threads, cmdutil.LimitWords(r.Limit))))
+		fmt.Fprintf(out, "%s, with %s, at most %s\n", r.Done, threads, cmdutil.FormatHashRate(r.Limit))
 	}
 	if r.Slow != nil {
 		cmdutil.Wrap(out, "", fmt.Sprintf("The difficulty is too high for this limit: unless others mine more, the next block takes "+

@@ -39,7 +39,7 @@ func TestMineStartSaysHowLongLowerLimitStalls(t *testing.T) {
 		peer.Connected = connected
 		f.Answer("getconvergence", rpc.ConvergenceInfo{Agreement: rpc.Agreement{Peers: []rpc.Opinion{peer}}})
 		r := f.Run(t, "mine", "start")
-		r.Expect(t, cmdutil.ExitOK, "at most 1 MH/s (`cairn mine start --hashrate 0")
+		r.Expect(t, cmdutil.ExitOK, "at most 1 MH/s\n")
 		if strings.Contains(r.Out, "the next block takes about 3 min 19 s, and blocks stay slow for about 8 min") == connected {
 			t.Errorf("the other miner is connected: %v\n%s", connected, r.Out)
 		}

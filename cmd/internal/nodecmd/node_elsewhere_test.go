@@ -44,7 +44,7 @@ func TestAdviceBeginsWithTheNodeThatTheUserHas(t *testing.T) {
 		{"dev/home+ club/rosa+", "NETWORK=club", "", "your node rosa on club is running: add --node rosa;"},
 		{"club/rosa", "", "--network club", "your node rosa on club is not running either: start it with `cairn node start rosa`"},
 		{"club/home+", "DATA_DIR=empty", "", "your node home on club is running: add --node home;"},
-		{"dev/home club/kim", "", "", "start one with `cairn node start home`"},
+		{"dev/home club/kim", "", "", "start it with `cairn node start home`"},
 		{"dev/home dev/ben+ club/kim+", "", "", "start one with `cairn node start home`, or add --node ben"},
 		{"dev/home club/kim+", "NETWORK=dev", "", "start one with `cairn node start home`"},
 		{"club/kim+", "", "--network dev", "start one with `cairn node start --network dev`, or name another"},

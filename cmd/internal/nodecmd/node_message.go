@@ -44,15 +44,30 @@ func (m startMessage) send(warnings []string) error {
 		m.log.Info("started", "version", m.Version, "peer", strings.Join(m.peerAddresses(), ","), "rpc", m.started.RPC)
 		return json.NewEncoder(m.env.Out).Encode(startReport{Message: text.String(), Warnings: warnings})
 	}
+	if lost := flagsOnlyIn(m.Before.Last.Flags, m.Start.Flags); len(lost) > 0 && !m.InLab {
+		m.log.Warn("this run replaces the remembered flags " + flagWords(lost))
+	}
 	_, err := io.WriteString(m.env.Out, text.String())
 	return err
+}
+
+// cureOfOverride returns a clause for a flag that overrides the config file although the user may never have typed it,
+// or "".
+func (m startMessage) cureOfOverride(flag string) string {
+	switch {
+	case flag != "name" || !m.Start.Background:
+		return ""
+	case m.Before.Kind == localnode.Named:
+		return "; this node is named after its folder, so remove that key"
+	}
+	return fmt.Sprintf("; `%s --without name` drops that remembered flag", cmdutil.NodeCommand("restart", m.Node()))
 }
 
 func (m startMessage) print(w io.Writer) {
 	p := m.Params
 	fmt.Fprintf(w, "cairn %s on %s%s\n", m.Version, p.Name, cmdutil.Unless(m.Start.Name == "", ", as "+cmdutil.Printable(m.Start.Name)))
 	fmt.Fprintf(w, "  data     %s\n", m.Before.Dir)
-	for _, note := range m.env.ConfigNotes() {
+	for _, note := range m.env.ConfigNotes(m.cureOfOverride) {
 		fmt.Fprintf(w, "  config   %s\n", note)
 	}
 	fmt.Fprintf(w, "  peer     %s\n  rpc      %s\n", strings.Join(m.peerAddresses(), ", "), m.started.RPC)
@@ -130,8 +145,8 @@ func (m startMessage) printNeighbours(w io.Writer) {
 func (m startMessage) printMining(w io.Writer) {
 	limit := uint64(m.Mining.HashRate)
 	fmt.Fprintf(w, "  mining   %s%s\n", m.rewardWords(), cmdutil.Unless(limit == 0, ", at up to "+cmdutil.FormatHashRate(limit)))
-	if limit > 0 && !m.InLab {
-		fmt.Fprintf(w, "           `%s` lifts the limit\n", m.env.InOtherTerminal(cmdutil.LiftLimit))
+	if isFirstStart := !m.Before.Last.Complete; limit > 0 && isFirstStart && !m.InLab {
+		fmt.Fprintf(w, "           `%s` lifts the limit\n", m.env.InOtherTerminal("cairn mine start --hashrate 0"))
 	}
 }
 

@@ -38,14 +38,17 @@ func (plan *startPlan) warnOfTakenName(r startRequest, p *chain.Params) {
 		other.Name, cmdutil.ShellQuote(n.Dir), cmdutil.ShellQuote(cmp.Or(n.Name, localnode.Home))))
 }
 
-// warnOfKeptSettings warns if the environment or the config file still sets what --without names.
+// warnOfKeptSettings warns if the environment or the config file still sets the value that --without drops.
 func (o *restartOptions) warnOfKeptSettings(env *cmdutil.Env, plan *startPlan) {
 	inFile, where := env.FileSettingsOfNode(plan.node, plan.flags)
 	for _, word := range o.without {
 		flag, value, hasValue := parseWithout(word)
 		isKept := func(values []string) bool {
-			if hasValue {
+			switch dropped := plan.node.Last.Flags[flag]; {
+			case hasValue:
 				return slices.Contains(values, value)
+			case dropped != nil && !slices.Equal(values, dropped): // another value takes effect
+				return false
 			}
 			return slices.ContainsFunc(values, func(v string) bool { return !isDefaultValue(flag, v) })
 		}

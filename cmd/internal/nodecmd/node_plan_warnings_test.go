@@ -62,6 +62,9 @@ func TestRestartWarnsIfWithoutHasNoEffect(t *testing.T) {
 		{"peer = ['ben', 'cat']", "", "--without peer", "cairn.toml, line 1 sets it"},
 		{"label = ['a=b']", "", "--without label=a=b", "cairn.toml, line 1 sets it"},
 		{"", "MINE=true", "--without mine", "CAIRN_MINE sets it"},
+		{"name = 'home'", "", "--without name", "cairn.toml, line 1 sets it"},
+		{"name = 'lena'", "", "--without name", ""},
+		{"", "NAME=lena", "--without name", ""},
 		{"", "", "--without mine", ""},
 		{"mine = false", "", "--without mine", ""},
 		{"invite = true", "", "--without mine", ""},
@@ -70,7 +73,7 @@ func TestRestartWarnsIfWithoutHasNoEffect(t *testing.T) {
 	} {
 		t.Run(c.file+c.env+c.args, func(t *testing.T) {
 			cmdtest.InEmptyHome(t)
-			stoppedNode(t, ".cairn/dev", chain.Dev(), localnode.Start{Flags: localnode.Flags{"mine": {"true"}}})
+			stoppedNode(t, ".cairn/dev", chain.Dev(), localnode.Start{Flags: localnode.Flags{"mine": {"true"}, "name": {"home"}}})
 			testfile.Write(t, ".cairn/dev/cairn.toml", c.file)
 			setVariables(t, c.env)
 			plan, err := planOfRestart(t, c.args)

@@ -197,7 +197,7 @@ func miningWords(m *rpc.MiningStatus) string {
 	s := fmt.Sprintf("on, %s with %s%s", cmdutil.FormatHashRate(m.Hashrate),
 		cmdutil.Plural(m.Threads, "thread", "threads"), foundWords(m.Found, m.Stale, m.Expected))
 	if m.Limit > 0 {
-		s += ", " + cmdutil.LimitWords(m.Limit)
+		s += ", at most " + cmdutil.FormatHashRate(m.Limit)
 	}
 	if m.Why != "" && m.Why != m.Refused {
 		s += "; paused: " + rpc.Clean(m.Why)

@@ -6,6 +6,8 @@ import (
 	"io/fs"
 
 	"cairn/cmd/internal/localnode"
+	"cairn/dirlock"
+	"cairn/internal/advice"
 	"cairn/rpc"
 )
 
@@ -25,6 +27,9 @@ func (t Target) UnreachableAdvice() string {
 	if l := t.LabInstead(t.RPC); l != nil {
 		return fmt.Sprintf("a lab is running: add --node %s, or start a single node with `cairn node start`", l.Nodes[0].Name)
 	}
+	if all := adviseAfterReboot(n); all != "" && !t.namesAddress() && t.adviseOtherNode() == "" {
+		return all
+	}
 	if t.Name.IsSet() {
 		return fmt.Sprintf("start it with `%s`", t.StartCommand())
 	}
@@ -34,7 +39,35 @@ func (t Target) UnreachableAdvice() string {
 	if running := t.runningNodes(); len(running) > 0 && !t.DataDir.IsSet() && !t.namesAddress() {
 		return fmt.Sprintf("start one with `%s`, or add%s", t.StartCommand(), t.FlagsFor(running[0]))
 	}
+	if err == nil && !n.IsNew() && !t.namesAddress() {
+		return fmt.Sprintf("start it with `%s`", t.StartCommand())
+	}
 	return fmt.Sprintf("start one with `%s`, or name another with --rpc", t.StartCommand())
+}
+
+// adviseAfterReboot returns the advice if a node and all others of its network were killed on this computer, or "".
+func adviseAfterReboot(n localnode.Node) string {
+	if !isSelectedByName(n) {
+		return ""
+	}
+	nodes := localnode.List().On(n.Params)
+	killed := nodes.Where(func(n localnode.Node) bool { return !n.IsRunning() && n.WasKilled() && n.OtherComputer() == "" })
+	isAmongThem := len(killed.Except(n.Dir)) < len(killed)
+	if !isAmongThem || len(nodes) < 2 || len(killed) < len(nodes) {
+		return ""
+	}
+	return fmt.Sprintf("%v have stopped: run `cairn node start --all --network %s`", nodes, advice.Quote(n.Params.Name))
+}
+
+// DescribeLock returns the message for a data directory that is in use. If the target's node runs there, and not
+// another command, the message says how to stop it.
+func (t Target) DescribeLock(locked *dirlock.LockedError) string {
+	n, err := t.Node()
+	if _, silent := AnnouncedAddress(locked.Dir); err != nil || silent != nil || !n.Is(locked.Dir) || locked.PID == 0 {
+		return locked.Error()
+	}
+	return fmt.Sprintf("process %d holds the data folder %s: stop it with `%s`, or choose another folder",
+		locked.PID, locked.Dir, NodeCommand("stop", n))
 }
 
 // runningNodes returns the user's running nodes that agree with the command line.
