@@ -46,6 +46,7 @@ func causeOf(err error) string {
 // Likely causes of a failed dial.
 const (
 	causeRefused  = "no node accepts peers there: it has stopped, or accepts only peers on its own computer"
+	causeNoHost   = "the host name was not found: check its spelling, and that this computer is online"
 	causeNoPeer   = "a program answers there, but not as a peer: the port may be that of a node's RPC"
 	causeSlowLink = "the link is very slow or loses packets, or the node there is paused" // the handshake does not finish
 )
@@ -75,7 +76,9 @@ func (c *greetingChecker) Read(b []byte) (int, error) {
 // explainDial adds the likely cause to an error that occurred when we dialled the given address.
 func explainDial(addr ma.Multiaddr, err error) error {
 	failed := &dialError{addr: addr, err: err}
-	if op, ok := errors.AsType[*net.OpError](err); ok && op.Op == "dial" {
+	if _, ok := errors.AsType[*net.DNSError](err); ok {
+		failed.cause = causeNoHost
+	} else if op, ok := errors.AsType[*net.OpError](err); ok && op.Op == "dial" {
 		if to, ok := op.Addr.(*net.TCPAddr); ok {
 			own, _ := net.InterfaceAddrs() // ignore an error, because some causes can be named without these addresses
 			failed.cause = dialCause(to.AddrPort().Addr().Unmap(), subnets(own), err)

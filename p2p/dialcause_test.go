@@ -60,3 +60,10 @@ func TestFetchPeerIDTellsAnotherProtocolFromAClosedConnection(t *testing.T) {
 		}
 	}
 }
+
+func TestExplainDialNamesAnUnknownHost(t *testing.T) {
+	err := &net.OpError{Op: "dial", Err: &net.DNSError{Name: "typo.invalid", IsNotFound: true}}
+	if got := causeOf(explainDial(ma.StringCast("/dns/typo.invalid/tcp/1"), err)); got != causeNoHost {
+		t.Errorf("the cause is %q", got)
+	}
+}

@@ -13,6 +13,7 @@ import (
 
 	"github.com/libp2p/go-libp2p/core/network"
 	"github.com/libp2p/go-libp2p/core/peer"
+	"github.com/libp2p/go-libp2p/p2p/net/swarm"
 	ma "github.com/multiformats/go-multiaddr"
 	manet "github.com/multiformats/go-multiaddr/net"
 
@@ -382,6 +383,9 @@ func (n *Network) connect(ctx context.Context, t target) (id peer.ID, err error)
 	err = n.host.Connect(network.WithForceDirectDial(ctx, "redial"), peer.AddrInfo{ID: id, Addrs: []ma.Multiaddr{t.addr}})
 	if err != nil && !t.named {
 		id = ""
+	}
+	if errors.Is(err, swarm.ErrNoGoodAddresses) && len(withIPAddresses(ctx, t.addr)) == 0 { // libp2p drops the resolver's error
+		return id, &dialError{addr: t.addr, cause: causeNoHost, err: err}
 	}
 	if err != nil {
 		return id, explainDial(t.addr, err)
