@@ -57,8 +57,8 @@ type Config struct {
 	// template, from several goroutines
 	Payee func() (chain.Address, bool)
 
-	// returns the address that the node offers to all others, once there is one; may be nil; called every second, from
-	// several goroutines
+	// returns the address that the node offers to all others, once there is one; coinbases that pay Payee are marked
+	// with it; may be nil; called every second and for every template, from several goroutines
 	Offer func() (chain.Address, bool)
 
 	// returns the user's other nodes on this computer, for advice; if probe is true, with their fields Off and Ban; may be
@@ -75,7 +75,8 @@ type Config struct {
 	// called in the event loop with the final block, at the start and whenever it advances; must not block; may be nil
 	Finalized func(chain.State)
 
-	// called before a request for blocks or for a reorganisation is answered; may be nil; called from several goroutines
+	// called after the node has mined for generate, generatetoaddress or generatereorg, and before that call returns; may
+	// be nil; called from several goroutines
 	Generated func()
 
 	// for a node that has joined a class, the clause that a stall adds if it has no connection; may be empty

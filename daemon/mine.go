@@ -54,6 +54,14 @@ func (d *Daemon) payoutAddress() (chain.Address, bool) {
 }
 
 func (d *Daemon) newBlockTemplate(ctx context.Context, pay chain.Address) (*chain.Block, error) {
+	b, err := d.unmarkedTemplate(ctx, pay)
+	if err != nil {
+		return nil, err
+	}
+	return d.markOwnReward(b), nil
+}
+
+func (d *Daemon) unmarkedTemplate(ctx context.Context, pay chain.Address) (*chain.Block, error) {
 	if err := d.diskFullError(); err != nil {
 		return nil, err
 	}
@@ -219,5 +227,5 @@ func (m nodeBackend) Solve(ctx context.Context, b *chain.Block) (*chain.Block, e
 	m.d.mining.generating.Add(1)
 	defer m.d.mining.generating.Add(-1)
 	m.d.mining.workRequested.Store(int64(m.d.now()))
-	return m.d.miner.Solve(ctx, b)
+	return m.d.miner.Solve(ctx, m.d.markOwnReward(b))
 }

@@ -47,6 +47,23 @@ func (d *Daemon) Offers(from node.Peer, raw []byte) node.Verdict {
 	return d.offers.Receive(from, raw)
 }
 
+// markOwnReward marks a template with the address that the node offers, if the reward goes to the node's wallet. It
+// returns any other template unchanged.
+func (d *Daemon) markOwnReward(template *chain.Block) *chain.Block {
+	rewards := template.Coinbase.Outputs
+	if d.cfg.Offer == nil || d.cfg.Payee == nil || len(rewards) != 1 {
+		return template
+	}
+	if own, ok := d.cfg.Payee(); !ok || rewards[0].To != own {
+		return template
+	}
+	offered, ok := d.cfg.Offer()
+	if !ok {
+		return template
+	}
+	return classmate.WithMark(template, offered)
+}
+
 // Classmates implements rpc.ClassLister.
 func (b networkBackend) Classmates() []rpc.Classmate {
 	var members []census.Member
@@ -82,10 +99,10 @@ func (d *Daemon) payeeLabels() wordList {
 	return list
 }
 
-// classAddresses contains the results of PeerNames and OfferedAddresses.
+// classAddresses contains the results of PeerNames, OfferNames and OfferedAddresses.
 type classAddresses struct {
-	names   map[string]string
-	offered map[chain.Address]bool
+	peerNames, offerNames map[string]string
+	offered               map[chain.Address]bool
 }
 
 // peerNameCache keeps the class's addresses for a second, because screens ask for them with every transaction.
@@ -96,7 +113,10 @@ type peerNameCache struct {
 }
 
 // PeerNames implements rpc.ClassLister.
-func (b networkBackend) PeerNames() map[string]string { return b.classAddresses().names }
+func (b networkBackend) PeerNames() map[string]string { return b.classAddresses().peerNames }
+
+// OfferNames implements rpc.OfferNamer.
+func (b networkBackend) OfferNames() map[string]string { return b.classAddresses().offerNames }
 
 // OfferedAddresses implements rpc.OfferLister.
 func (b networkBackend) OfferedAddresses() map[chain.Address]bool { return b.classAddresses().offered }
@@ -109,8 +129,9 @@ func (b networkBackend) classAddresses() classAddresses {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if time.Since(c.at) >= time.Second {
-		names := classmate.Class(b.Classmates()).PayeesByAddress()
-		c.class, c.at = classAddresses{names, b.d.offers.Addresses()}, time.Now()
+		class := classmate.Class(b.Classmates())
+		names := class.NamesByAddress(b.d.offers.Departed(class), b.d.payeeLabels().contains)
+		c.class, c.at = classAddresses{class.PayeesByAddress(), names, b.d.offers.Addresses()}, time.Now()
 	}
 	return c.class
 }

@@ -8,8 +8,10 @@ import (
 	"cairn/chain"
 	"cairn/chain/chaintest"
 	"cairn/daemon"
+	"cairn/internal/classmate"
 	"cairn/internal/offer"
 	"cairn/internal/testenv"
+	"cairn/node"
 	"cairn/p2p"
 	"cairn/rpc"
 )
@@ -126,4 +128,32 @@ func TestPeerNamesOmitAddressThatTwoNodesOffer(t *testing.T) {
 			t.Errorf("the names are %v", names)
 		}
 	})
+}
+
+func TestMarkIsOnlyOnRewardsForTheOwnWallet(t *testing.T) {
+	offered, own := chaintest.Address(1), chaintest.Address(2)
+	cfg := offering("ann", offered)(config(t, chain.Regtest()))
+	cfg.Payee = func() (chain.Address, bool) { return own, true }
+	ann, donor := startWith(t, cfg), startWith(t, offering("bob", offered)(config(t, chain.Regtest())))
+	isMarked := func(b *chain.Block, err error) bool {
+		if err != nil {
+			t.Fatal(err)
+		}
+		mark, ok := classmate.MarkOf(b.Coinbase)
+		return ok && mark == offered
+	}
+	branch := func(pay chain.Address) (*chain.Block, error) {
+		return ann.Node.(rpc.Solver).Solve(t.Context(), node.NewTemplate(cfg.Params, ann.tip(), ann.tip().Time, 0, pay, nil))
+	}
+	for name, c := range map[string]struct{ got, want bool }{
+		"a template":                   {isMarked(ann.Node.Template(t.Context())), true},
+		"a branch":                     {isMarked(branch(own)), true},
+		"a branch for another address": {isMarked(branch(chaintest.Address(3))), false},
+		"Stratum":                      {isMarked(ann.Daemon.Work().Template(t.Context())), false},
+		"a fixed address":              {isMarked(donor.Node.Template(t.Context())), false},
+	} {
+		if c.got != c.want {
+			t.Errorf("%s: marked is %v", name, c.got)
+		}
+	}
 }

@@ -30,13 +30,24 @@ func (d *Daemon) SetStratum(s StratumServer) { d.mining.stratum.Store(&s) }
 // Submit checks a block from an external miner, in the same way as a block from a peer, and publishes it.
 func (w work) Submit(ctx context.Context, b *chain.Block) error { return w.d.submitBlock(ctx, b) }
 
-// Template returns a block template that pays the node's own address, if there is one. The Stratum server replaces
-// this address with the miner's.
+// Template returns a block template without a mark, because the Stratum server replaces its address with the miner's.
+func (w work) Template(ctx context.Context) (*chain.Block, error) {
+	w.d.recordExternalMiner()
+	pay, _ := w.d.payoutAddress()
+	return w.d.unmarkedTemplate(ctx, pay)
+}
+
+// Template returns a block template that pays the node's own address, if there is one.
 func (n nodeBackend) Template(ctx context.Context) (*chain.Block, error) {
-	n.d.mining.workRequested.Store(int64(n.d.now()))
-	n.d.mining.templateServed.Store(int64(n.d.now()))
+	n.d.recordExternalMiner()
 	pay, _ := n.d.payoutAddress()
 	return n.d.newBlockTemplate(ctx, pay)
+}
+
+// recordExternalMiner records that an external miner has requested a template.
+func (d *Daemon) recordExternalMiner() {
+	d.mining.workRequested.Store(int64(d.now()))
+	d.mining.templateServed.Store(int64(d.now()))
 }
 
 // SubmitBlock checks and publishes a block that an external miner has submitted through the RPC interface.

@@ -56,7 +56,8 @@ func (t *Tx) FullTransfer() *Transfer {
 }
 
 // addNames names the transactions' addresses. An address gets only one name: its label, that of the user's node, that
-// of the classmate who offers it, or that of the classmate whose change it is. It returns the result of addLabels.
+// of the classmate who offers it, or that of the classmate whose reward or change it is. It returns the result of
+// addLabels.
 func (c *call) addNames(txs ...*Tx) map[string]Label {
 	labels := c.addLabels(txs...)
 	c.addClassNames(txs, labels)

@@ -27,6 +27,12 @@ type OfferLister interface {
 	OfferedAddresses() map[chain.Address]bool
 }
 
+// OfferNamer is an optional interface for a ClassLister. With it, classmates keep their names after they have left.
+type OfferNamer interface {
+	// OfferNames is like PeerNames, but includes the nodes that have left. The caller must not change the map.
+	OfferNames() map[string]string
+}
+
 func classMethods() []method {
 	return []method{
 		define("listclassmates", "Returns this node and the others that it hears or misses, with the addresses that they offer. "+
@@ -47,7 +53,11 @@ func (c *call) addClassNames(txs []*Tx, labels map[string]Label) {
 	if !ok || !httpRequestOf(c.ctx).authorized { // the gaps would reveal which addresses have labels
 		return
 	}
-	names := classNames{params: c.Params, labels: labels, peers: lister.PeerNames()}
+	present := lister.PeerNames()
+	names := classNames{params: c.Params, labels: labels, peers: present}
+	if namer, ok := c.Network.(OfferNamer); ok {
+		names.peers = namer.OfferNames()
+	}
 	if len(names.peers) == 0 {
 		return
 	}
@@ -57,11 +67,29 @@ func (c *call) addClassNames(txs []*Tx, labels map[string]Label) {
 	}
 	finder := &paymentFinder{call: c}
 	for _, t := range txs {
-		t.PeerNames = names.ofOffers(t)
-		if tx, err := chain.DecodeTx(t.Hex); err == nil && len(offered) > 0 { // otherwise, it is a coinbase
-			t.TracedNames = names.ofChange(classmate.TraceChange(tx, offered, finder.find))
+		t.PeerNames, t.TracedNames = map[string]string{}, names.ofOwners(traceOwners(t, offered, finder))
+		for address, name := range names.ofOffers(t) {
+			if present[address] != "" {
+				t.PeerNames[address] = name
+			} else {
+				t.TracedNames[address] = name
+			}
 		}
 	}
+}
+
+// traceOwners returns the classmates who seem to own the rewards and the change in a transaction.
+func traceOwners(t *Tx, offered map[chain.Address]bool, finder *paymentFinder) classmate.Owners {
+	if len(offered) == 0 {
+		return nil
+	}
+	if tx, err := chain.DecodeTx(t.Hex); err == nil {
+		return classmate.TracePayment(tx, offered, finder.find)
+	}
+	if cb, err := chain.DecodeCoinbase(t.Hex); err == nil {
+		return classmate.TraceCoinbase(cb, offered)
+	}
+	return nil
 }
 
 // classNames names the addresses of classmates. Both maps are by address.
@@ -92,15 +120,15 @@ func (n classNames) ofOffers(t *Tx) map[string]string {
 	return names
 }
 
-// ofChange gives each address in the result of classmate.TraceChange the name of its owner's offered address.
-func (n classNames) ofChange(owners map[chain.Address]chain.Address) map[string]string {
+// ofOwners names each traced address after its owner.
+func (n classNames) ofOwners(owners classmate.Owners) map[string]string {
 	names := map[string]string{}
-	for change, owner := range owners {
-		address, offer := n.params.FormatAddress(change), n.params.FormatAddress(owner)
+	for traced, owner := range owners {
+		address, offer := n.params.FormatAddress(traced), n.params.FormatAddress(owner)
 		label := n.labels[offer]
 		switch name := cmp.Or(Clean(label.Name), n.peers[offer]); {
 		case n.hasLabel(address):
-		case label.Name == OwnLabel, label.Node != "": // the user's own change has labels, so this address is not change
+		case label.Name == OwnLabel, label.Node != "": // the user's own addresses have labels, so this is not one of them
 		case name != "":
 			names[address] = name
 		}

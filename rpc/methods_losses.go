@@ -83,7 +83,7 @@ func (v *view) abandonedTxs(p *chain.Params, tip chain.Hash, ids []chain.Hash) (
 		if err != nil {
 			return nil, nil, err
 		}
-		rewards = append(rewards, &Tx{Outputs: outputs(p, b.Block().Coinbase.Outputs)})
+		rewards = append(rewards, describeCoinbase(p, b.Block().Coinbase))
 		for _, tx := range b.Txs() {
 			if slices.Contains(ids, tx.ID()) {
 				payments = append(payments, Describe(p, tx.Tx()))

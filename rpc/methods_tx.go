@@ -76,8 +76,9 @@ type Tx struct {
 	// like named_transfer, with these names too; absent if there are none
 	PeerTransfer *Transfer `json:"peer_transfer,omitempty"`
 
-	// by address, the name of the classmate whose change each remaining input or output seems to be: the only output
-	// without an offered address, among several, of a payment that spends only this classmate's coins
+	// by address, the name of the classmate who seems to own each remaining input or output: the address that she offered
+	// before she left, a reward with her mark, or her change, which is the only output without an offered address, among
+	// several, of a payment that spends only her coins
 	TracedNames map[string]string `json:"traced_names,omitempty"`
 	// like peer_transfer, with these names too; absent if there are none
 	TracedTransfer *Transfer `json:"traced_transfer,omitempty"`

@@ -4,20 +4,21 @@ import (
 	"sync"
 
 	"cairn/chain"
+	"cairn/internal/classmate"
 )
 
 // maxCachedBytes limits the encoded size of a paymentCache, and that of the blocks that one call reads to fill it.
 const maxCachedBytes = 8 << 20
 
-// paymentCache keeps the payments through which a classmate's change was traced. Each of her payments leads back
+// paymentCache keeps the transactions through which a classmate's coins were traced. Each of her payments leads back
 // through the same earlier ones, and finding one of them means reading its whole block.
 type paymentCache struct {
-	mu    sync.Mutex               // guards the fields below
-	txs   map[chain.Hash]*chain.Tx // nil for a coinbase
+	mu    sync.Mutex // guards the fields below
+	txs   map[chain.Hash]classmate.Origin
 	bytes int
 }
 
-func (k *paymentCache) get(id chain.Hash) (tx *chain.Tx, ok bool) {
+func (k *paymentCache) get(id chain.Hash) (tx classmate.Origin, ok bool) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	tx, ok = k.txs[id]
@@ -29,42 +30,42 @@ func (k *paymentCache) add(b chain.CheckedBlock) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	if k.txs == nil || k.bytes+b.Size() > maxCachedBytes {
-		k.txs, k.bytes = map[chain.Hash]*chain.Tx{}, 0
+		k.txs, k.bytes = map[chain.Hash]classmate.Origin{}, 0
 	}
 	k.bytes += b.Size()
-	k.txs[b.CoinbaseID()] = nil
+	k.txs[b.CoinbaseID()] = classmate.Origin{Coinbase: b.Block().Coinbase}
 	for _, t := range b.Txs() {
-		k.txs[t.ID()] = t.Tx()
+		k.txs[t.ID()] = classmate.Origin{Payment: t.Tx()}
 	}
 }
 
-// A paymentFinder finds earlier payments for one call.
+// A paymentFinder finds earlier transactions for one call.
 type paymentFinder struct {
 	call *call
 	read int // size of the blocks that it has read
 }
 
-// find returns a payment from any branch or the mempool. It returns nil if there is none, and also after an error or
-// once it has read too much, because an address without a name is still a correct answer.
-func (f *paymentFinder) find(id chain.Hash) *chain.Tx {
+// find returns a transaction from any branch or the mempool. The result is empty if there is none, and also after an
+// error or once it has read too much, because an address without a name is still a correct answer.
+func (f *paymentFinder) find(id chain.Hash) classmate.Origin {
 	cache := &f.call.bodies.payments
 	if tx, ok := cache.get(id); ok || f.read >= maxCachedBytes {
 		return tx
 	}
 	v, err := f.call.chainSnapshot()
 	if err != nil {
-		return nil
+		return classmate.Origin{}
 	}
 	blocks, err := v.TxBlocks(id)
 	if err != nil {
-		return nil
+		return classmate.Origin{}
 	}
 	if len(blocks) == 0 {
 		return f.unconfirmed(id)
 	}
 	b, err := v.Body(blocks[0])
 	if err != nil {
-		return nil
+		return classmate.Origin{}
 	}
 	f.read += b.Size()
 	cache.add(b)
@@ -72,9 +73,9 @@ func (f *paymentFinder) find(id chain.Hash) *chain.Tx {
 	return tx
 }
 
-func (f *paymentFinder) unconfirmed(id chain.Hash) *chain.Tx {
+func (f *paymentFinder) unconfirmed(id chain.Hash) classmate.Origin {
 	if tx, ok := f.call.unconfirmedTx(id); ok {
-		return tx.Tx()
+		return classmate.Origin{Payment: tx.Tx()}
 	}
-	return nil
+	return classmate.Origin{}
 }

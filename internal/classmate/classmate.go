@@ -1,6 +1,8 @@
 package classmate
 
 import (
+	"maps"
+	"slices"
 	"strings"
 
 	"cairn/internal/nodename"
@@ -102,4 +104,16 @@ func (c Class) PayeesByAddress() map[string]string {
 		}
 	}
 	return payees
+}
+
+// NamesByAddress is like PayeesByAddress, but also names nodes that have left. These never take a name or an address
+// from a node of the class.
+func (c Class) NamesByAddress(departed Class, isLabel func(word string) bool) map[string]string {
+	all := slices.Concat(departed, c)
+	for i := range departed {
+		all[i].Payee = all.payeeOf(&all[i], isLabel)
+	}
+	names := all.PayeesByAddress()
+	maps.Copy(names, c.PayeesByAddress())
+	return names
 }

@@ -67,3 +67,18 @@ func TestSetPayeesGivesEachNodeItsOwnWord(t *testing.T) {
 		t.Errorf("the names of addresses are %v", got)
 	}
 }
+
+func TestNamesByAddressPrefersPresentNodes(t *testing.T) {
+	noLabel := func(string) bool { return false }
+	class := Class{{ID: "node-11111111", Name: "rosa", Address: "r", Self: true}, {ID: "node-22222222", Name: "sam", Address: "s"}}
+	class.SetPayees(noLabel)
+	got := class.NamesByAddress(Class{
+		{ID: "node-33333333", Name: "ann", Address: "a"},
+		{ID: "node-44444444", Name: "Sam", Address: "b"},
+		{ID: "node-55555555", Name: "kim", Address: "s"},
+		{ID: "node-66666666", Name: "joe", Address: "r"},
+	}, noLabel)
+	if want := map[string]string{"s": "peer:sam", "a": "peer:ann", "b": "peer:44444444"}; !maps.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
+	}
+}

@@ -47,15 +47,14 @@ func (t *Table) Of(author node.Peer) Offer {
 	return Offer{}
 }
 
-// Addresses returns the addresses of all offers, also of those whose authors have left.
-func (t *Table) Addresses() map[chain.Address]bool {
-	addresses := map[chain.Address]bool{}
+// Offers returns all offers with an address, in any order, also those whose authors have left.
+func (t *Table) Offers() (list []Offer) {
 	for _, e := range t.entries {
 		if !e.IsWithdrawal() {
-			addresses[e.Address] = true
+			list = append(list, e.Offer)
 		}
 	}
-	return addresses
+	return list
 }
 
 // Restate returns the offer that this node must sign and Add, if the table says anything else about it. The address is

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"slices"
 	"sync"
 
 	"cairn/chain"
@@ -64,9 +65,17 @@ func (k *Keeper) HasOffers() (known bool) {
 	return known
 }
 
+func (k *Keeper) offers() (list []offer.Offer) {
+	k.with(func(t *offer.Table) { list = t.Offers() })
+	return list
+}
+
 // Addresses returns the addresses of all known offers.
-func (k *Keeper) Addresses() (addresses map[chain.Address]bool) {
-	k.with(func(t *offer.Table) { addresses = t.Addresses() })
+func (k *Keeper) Addresses() map[chain.Address]bool {
+	addresses := map[chain.Address]bool{}
+	for _, o := range k.offers() {
+		addresses[o.Address] = true
+	}
 	return addresses
 }
 
@@ -192,6 +201,17 @@ func (k *Keeper) Class(members []census.Member) classmate.Class {
 		}
 	})
 	return class
+}
+
+// Departed returns the authors of offers that are not in the class. It does not set the field Payee.
+func (k *Keeper) Departed(class classmate.Class) (departed classmate.Class) {
+	for _, o := range k.offers() {
+		author := k.describe(o.Author, o.Agent, o)
+		if !slices.ContainsFunc(class, func(n classmate.Classmate) bool { return n.ID == author.ID }) {
+			departed = append(departed, author)
+		}
+	}
+	return departed
 }
 
 func (k *Keeper) describe(p node.Peer, agent string, o offer.Offer) classmate.Classmate {
