@@ -191,7 +191,7 @@ func (o *generateOptions) defaultRewardAddress(env *cmdutil.Env, node *rpc.Clien
 		return "", err
 	}
 	if err := w.For(p.Name); err != nil {
-		return "", err
+		return "", walletcmd.AdviseOnOtherNetwork(env, node, w, err)
 	}
 	a, err := walletcmd.GeneratedRewardAddress(env, w)
 	return p.FormatAddress(a), err

@@ -131,7 +131,7 @@ func (o *historyOptions) run(env *cmdutil.Env, _ []string) error {
 		} else if len(list) == 0 {
 			fmt.Fprintf(out, "no payments yet: `%s` makes a payment request\n", env.ToSameNode("cairn wallet request"))
 		}
-		named := ledger.NamedPayments(h.Entries)
+		named := namePayments(env, v, ledger, h.Entries)
 		for _, d := range list {
 			d.parties = d.describeParties(named[d.ID])
 		}

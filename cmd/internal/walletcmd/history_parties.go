@@ -4,14 +4,44 @@ import (
 	"fmt"
 	"slices"
 
+	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/query"
+	"cairn/cmd/internal/target"
+	"cairn/cmd/internal/walletview"
 	"cairn/internal/english"
 	"cairn/rpc"
 )
 
 // party is a line of a history entry that names a payee with its share, or the payers.
 type party struct{ role, text string }
+
+// namePayments returns the entries' payments by id, with names. The wallet of a remote node is not "you".
+func namePayments(env *cmdutil.Env, v *walletview.View, ledger *walletview.Ledger, entries []*walletview.Entry) map[chain.Hash]*rpc.Tx {
+	named := ledger.NamedPayments(entries)
+	if isRemote(env, v.Node) {
+		for _, tx := range named {
+			v.DropForeignOwnLabels(tx)
+		}
+	}
+	return named
+}
+
+// isRemote reports whether --rpc leads to a node that is not one of the user's. Its address does not show that, because
+// a tunnel begins on loopback.
+func isRemote(env *cmdutil.Env, node *rpc.Client) bool {
+	t := env.Target()
+	if t.RPC.Value == "" || t.RPC.From == target.FromNode {
+		return false
+	}
+	own := t.Nodes()
+	if n, err := t.Node(); err == nil { // it may be unlisted
+		own = append(own, n)
+	}
+	status, err := cmdutil.Call[rpc.Status](env.Context(), node, "getstatus")
+	return err != nil || !slices.ContainsFunc(own, func(n localnode.Node) bool { return n.Last.PeerID == status.ID })
+}
 
 // describeParties says whom an entry has paid, or who has paid it. tx is nil if the entry has no payment.
 func (d *historyEntry) describeParties(tx *rpc.Tx) (list []party) {

@@ -32,7 +32,7 @@ func loadView(env *cmdutil.Env, w *wallet.Wallet, gap uint32) (*walletview.View,
 	if err == nil && v.Incomplete != "" {
 		fmt.Fprintf(env.Err, "warning: %s: coins and payments may be missing or out of date\n", v.Incomplete)
 	}
-	return v, err
+	return v, AdviseOnOtherNetwork(env, node, w, err)
 }
 
 // gapOption is the flag --gap.

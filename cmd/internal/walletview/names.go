@@ -25,3 +25,22 @@ func (l *Ledger) NamedPayments(entries []*Entry) map[chain.Hash]*rpc.Tx {
 	_ = l.view.Node.CallBatch(l.ctx, calls) // a failed call leaves its payment unchanged
 	return named
 }
+
+// DropForeignOwnLabels removes rpc.OwnLabel from the addresses outside this wallet. The node gives that label to its
+// own wallet, which may be another person's.
+func (v *View) DropForeignOwnLabels(tx *rpc.Tx) {
+	isForeign := func(address string) bool {
+		a, err := v.Params.ParseAddress(address)
+		return err != nil || !v.Owns(a)
+	}
+	for i, in := range tx.Inputs {
+		if in.Label == rpc.OwnLabel && isForeign(in.Address) {
+			tx.Inputs[i].Label = ""
+		}
+	}
+	for i, o := range tx.Outputs {
+		if o.Label == rpc.OwnLabel && isForeign(o.Script.Address) {
+			tx.Outputs[i].Label = ""
+		}
+	}
+}
