@@ -55,6 +55,9 @@ func (r Role) ChoosesPeers() bool {
 // InvitesOrJoins reports whether the node invites nodes on other computers, or joins one.
 func (r Role) InvitesOrJoins() bool { return r.Invites || r.Join != "" }
 
+// JoinsByAddress reports whether Join is meant as HOST:PORT. No code has these characters.
+func (r Role) JoinsByAddress() bool { return strings.ContainsAny(r.Join, ":./") }
+
 // HasPeerSetting reports whether the user has said anything about the node's peers.
 func (r Role) HasPeerSetting() bool {
 	return len(r.Peers) > 0 || len(r.Discover) > 0 || r.InvitesOrJoins()

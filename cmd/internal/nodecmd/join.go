@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net"
 	"net/netip"
 	"path/filepath"
 	"slices"
@@ -14,6 +15,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
+	"cairn/cmd/internal/noderun"
 )
 
 // joinCode contains the address at which a node accepts peers, and its network. `cairn node --invite` prints the
@@ -77,7 +79,7 @@ func codeRemainder(digits string) (r int) {
 func parseJoinCode(text string) (c joinCode, err error) {
 	digits := strings.NewReplacer("-", "", "O", "0", "I", "1", "L", "1").Replace(strings.ToUpper(cmdutil.Sanitize(text)))
 	if len(digits) != shortCode && len(digits) != longCode || strings.Trim(digits, codeDigits) != "" || codeRemainder(digits) != 0 {
-		return c, fmt.Errorf("%q is not a code that --invite has printed: compare each character", text)
+		return c, fmt.Errorf("%q is not a code that --invite has printed: compare each character, or give HOST:PORT", text)
 	}
 	var n uint64
 	for _, d := range digits[:len(digits)-2] {
@@ -110,8 +112,8 @@ func needsFileToJoin(p *chain.Params) bool {
 	return !localnode.IsNamedNetwork(p)
 }
 
-// sayInvitation prints a join code for each address at which other computers can reach the node. The addresses are
-// multiaddresses. If the other computers need the network's file too, it has the given name.
+// sayInvitation prints a join code for each address at which other computers can reach the node, and how to join from
+// outside. The addresses are multiaddresses. If the other computers need the network's file too, it has the given name.
 // The others start their nodes in the background if this one is.
 func sayInvitation(out io.Writer, background bool, p *chain.Params, file string, addrs []string) {
 	start := "cairn node" + cmdutil.Unless(!background, " start")
@@ -131,6 +133,10 @@ func sayInvitation(out io.Writer, background bool, p *chain.Params, file string,
 		}
 	}
 	if none {
-		fmt.Fprintln(out, "  join     not possible: this computer has no IPv4 address that others can reach")
+		fmt.Fprintln(out, "  join     no code: this computer has no IPv4 address that others can reach")
+	}
+	if tcp := noderun.TCPAddresses(addrs); len(tcp) > 0 { // scripts take any word after --join for a code
+		_, port, _ := net.SplitHostPort(tcp[0])
+		fmt.Fprintf(out, "  outside  if TCP port %s of a public HOST leads here, friends give HOST:%[1]s to --join\n", port)
 	}
 }

@@ -21,7 +21,7 @@ import (
 // inviter in --join. If so, it asks on a terminal, and returns an error unless the user agrees. Without a terminal, it
 // returns a warning. The node may be running.
 func checkInviterChain(env *cmdutil.Env, n localnode.Node, settings localnode.Flags) (warnings []string, err error) {
-	own, inviter, replaces := compareWithInviter(env, n, localnode.RoleOf(settings).Join)
+	own, inviter, replaces := compareWithInviter(env, n, localnode.RoleOf(settings))
 	if !replaces {
 		return nil, env.Context().Err()
 	}
@@ -58,14 +58,14 @@ func checkInviterChainInForeground(env *cmdutil.Env) error {
 
 // compareWithInviter returns the heights of both chains, and reports whether the inviter would undo blocks for the
 // node's chain. If either chain is unknown, it reports false; the node's start then says what is wrong.
-func compareWithInviter(env *cmdutil.Env, n localnode.Node, join string) (own, inviter uint64, replaces bool) {
-	code, err := parseJoinCode(join)
+func compareWithInviter(env *cmdutil.Env, n localnode.Node, role localnode.Role) (own, inviter uint64, replaces bool) {
+	at, err := inviterAddress(role)
 	if err != nil || n.Params == nil || !store.Exists(n.Dir) {
 		return 0, 0, false
 	}
 	ctx, cancel := context.WithTimeout(env.Context(), inviterPatience/2)
 	defer cancel()
-	theirs, err := p2p.FetchTip(ctx, code.at.String(), n.Params)
+	theirs, err := p2p.FetchTip(ctx, at, n.Params)
 	if err != nil || theirs.Height == 0 {
 		return 0, 0, false
 	}
@@ -117,6 +117,8 @@ func joinWithNewNode(env *cmdutil.Env, n localnode.Node, flags localnode.Flags) 
 	line := fmt.Sprintf("cairn node start %s %s", freeName(env.Target().Nodes(), wish), flagWords(kept))
 	if needsFileToJoin(n.Params) {
 		line += " --network-file " + cmdutil.ShellQuote(filepath.Join(n.Dir, datadir.Network))
+	} else if public(n.Params) && localnode.RoleOf(flags).JoinsByAddress() {
+		line += " --network " + n.Params.Name
 	}
 	return line
 }
@@ -129,9 +131,9 @@ func adviseOnSilentInviter(n localnode.Node, tried []triedPeer) []string {
 	return []string{target.RejoinAdvice(n)}
 }
 
-// isInviterOf reports whether the peer is at the address in a node's code.
+// isInviterOf reports whether the peer is at the address in a node's --join.
 func (p triedPeer) isInviterOf(n localnode.Node) bool {
-	code, err := parseJoinCode(n.Last.Role.Join)
+	at, err := inviterAddress(n.Last.Role)
 	addr, _ := cmdutil.HostPort("peer", p.Peer)
-	return err == nil && addr == code.at.String()
+	return err == nil && addr == at
 }

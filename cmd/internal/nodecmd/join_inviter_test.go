@@ -238,14 +238,16 @@ func TestProtectInviterWarnsOnlyIfItsBlocksWouldBeUndone(t *testing.T) {
 		"a shorter chain": {class[2], 1}, "an equal one": {class[3], 0}, "a longer one": {class[4], 0},
 		"no blocks": {class[0], 0}, "the student's first blocks": {same[2], 0},
 	} {
-		code := startInviter(t, p, nil, c.tip).String()
-		flags := localnode.Flags{"join": {code}, "mine": {"true"}, "name": {"rosa"}, "rpc": {"1234"}}
-		warnings, err := checkInviterChain(env, student, flags)
-		if err != nil || len(warnings) != c.warnings {
-			t.Fatalf("the inviter has %s: %q, %v", name, warnings, err)
-		}
-		if want := "`cairn node start rosa --join " + code + " --mine`"; c.warnings > 0 && !strings.Contains(warnings[0], want) {
-			t.Errorf("%q lacks %s", warnings[0], want)
+		inviter := startInviter(t, p, nil, c.tip)
+		for _, code := range []string{inviter.String(), inviter.at.String()} {
+			flags := localnode.Flags{"join": {code}, "mine": {"true"}, "name": {"rosa"}, "rpc": {"1234"}}
+			warnings, err := checkInviterChain(env, student, flags)
+			if err != nil || len(warnings) != c.warnings {
+				t.Fatalf("the inviter has %s: %q, %v", name, warnings, err)
+			}
+			if want := "`cairn node start rosa --join " + code + " --mine`"; c.warnings > 0 && !strings.Contains(warnings[0], want) {
+				t.Errorf("%q lacks %s", warnings[0], want)
+			}
 		}
 	}
 }

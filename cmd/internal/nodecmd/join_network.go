@@ -1,6 +1,7 @@
 package nodecmd
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -20,23 +21,18 @@ import (
 // inviterPatience limits the wait for the inviter's answer to a question.
 const inviterPatience = 10 * time.Second
 
-// selectNetworkToJoin selects the network of the code in --join, if there is one, and returns the flags to remember.
+// selectNetworkToJoin selects the network of the inviter in --join, if there is one, and returns the flags to remember.
 // asksInviter is false if another process has already compared the inviter's network with the user's.
 func selectNetworkToJoin(env *cmdutil.Env, asksInviter bool) (localnode.Flags, error) {
-	given, join := flagsToRemember(env), localnode.RoleOf(env.Settings()).Join
-	if join == "" {
+	given, role := flagsToRemember(env), localnode.RoleOf(env.Settings())
+	if role.Join == "" {
 		return given, nil
 	}
-	code, err := parseJoinCode(join)
-	if err != nil {
-		return nil, cmdutil.Usagef("--join: %w", err)
+	join := joinByCode
+	if role.JoinsByAddress() {
+		join = joinByAddress
 	}
-	if asksInviter {
-		if err := refuseNamesake(env, code); err != nil {
-			return nil, err
-		}
-	}
-	if err := selectNetworkOfCode(env, code); err != nil {
+	if err := join(env, role.Join, asksInviter); err != nil {
 		return nil, err
 	}
 	if env.Origin("join") == cmdutil.FromFile { // the flags must name that file if the node now has another directory
@@ -45,17 +41,46 @@ func selectNetworkToJoin(env *cmdutil.Env, asksInviter bool) (localnode.Flags, e
 	return given, nil
 }
 
-// refuseNamesake returns an error if the inviter's network has the name of one of the user's, but is another one. That
-// happens when a teacher creates a class anew. Even the code can then be the same.
-func refuseNamesake(env *cmdutil.Env, code joinCode) error {
-	if networkOf(code.network) != nil || env.Target().NetworkFile.Value != "" || len(localnode.NetworkNames()) == 0 {
-		return nil
+// inviterAddress returns the HOST:PORT in a node's --join.
+func inviterAddress(role localnode.Role) (string, error) {
+	if role.JoinsByAddress() {
+		return parseJoinAddress(role.Join)
 	}
+	code, err := parseJoinCode(role.Join)
+	return code.at.String(), err
+}
+
+// joinByCode is selectNetworkToJoin for a code.
+func joinByCode(env *cmdutil.Env, text string, asksInviter bool) error {
+	code, err := parseJoinCode(text)
+	if err != nil {
+		return cmdutil.Usagef("--join: %w", err)
+	}
+	if asksInviter && networkOf(code.network) == nil && mayHaveNamesake(env) {
+		if err := refuseNamesake(env, peekNetwork(env, code.at.String())); err != nil {
+			return err
+		}
+	}
+	return selectNetworkOfCode(env, code)
+}
+
+// peekNetwork returns the inviter's network, or nil if it does not answer soon. The node's start then says why.
+func peekNetwork(env *cmdutil.Env, at string) *chain.Params {
 	ctx, cancel := context.WithTimeout(env.Context(), inviterPatience/2)
 	defer cancel()
-	offered, err := p2p.FetchNetwork(ctx, code.at.String())
-	if err != nil || !slices.Contains(localnode.NetworkNames(), offered.Name) {
-		return nil //nolint:nilerr // the node's start reports a silent inviter
+	offered, _ := p2p.FetchNetwork(ctx, at)
+	return offered
+}
+
+func mayHaveNamesake(env *cmdutil.Env) bool {
+	return env.Target().NetworkFile.Value == "" && len(localnode.NetworkNames()) > 0
+}
+
+// refuseNamesake returns an error if the inviter's network has the name of one of the user's, but is another one. That
+// happens when a teacher creates a class anew. Even the code can then be the same. offered may be nil.
+func refuseNamesake(env *cmdutil.Env, offered *chain.Params) error {
+	if offered == nil || !slices.Contains(localnode.NetworkNames(), offered.Name) {
+		return nil
 	}
 	if n, err := env.Target().Node(); err == nil && n.IsOn(offered) { // it has the inviter's network from a file
 		return nil
@@ -78,7 +103,7 @@ func selectNetworkOfCode(env *cmdutil.Env, code joinCode) error {
 	other := networkOf(code.network)
 	switch isSelected := env.Target().HasNetwork(); {
 	case errors.Is(err, localnode.ErrNoNetwork) && other == nil:
-		return fetchSelectedNetwork(env, code)
+		return adoptNetworkOfCode(env, code)
 	case err != nil, networkByte(p) == code.network:
 		return err
 	case isSelected && other != nil:
@@ -92,87 +117,119 @@ func selectNetworkOfCode(env *cmdutil.Env, code joinCode) error {
 	return selectInvitersNetwork(env, code)
 }
 
-// fetchSelectedNetwork adds the network that the user has selected by its name, but does not have yet.
-func fetchSelectedNetwork(env *cmdutil.Env, code joinCode) error {
+// adoptNetworkOfCode selects the named network that a code means.
+func adoptNetworkOfCode(env *cmdutil.Env, code joinCode) error {
 	p, err := networkOfCode(env, code)
 	if err != nil {
 		return fmt.Errorf("--join: %w", err)
 	}
-	if selected := env.Target().Network.Value; p.Name != selected {
-		return cmdutil.Usagef("--join: the code is for network %s, not for %q: add --network %[1]s", p.Name, selected)
-	}
-	return nil
+	return adoptNetwork(env, p, code.at.String())
 }
 
 // selectInvitersNetwork selects the network of a code that means none of the built-in ones.
 func selectInvitersNetwork(env *cmdutil.Env, code joinCode) error {
-	if n, err := env.Target().Node(); err == nil && n.Params != nil && env.Target().DataDir.IsSet() {
+	if n, err := env.Target().Node(); err == nil && folderHasNetwork(env) {
 		return cmdutil.Usagef("--join: %v is on %s, but the code is for a network with its own rules: join with a new node, "+
 			"as in `cairn node start %s --join %s`", n, n.Params.Name, freeName(env.Target().Nodes(), n.Name), code)
 	}
-	p, err := networkOfCode(env, code)
-	if err != nil {
-		return fmt.Errorf("--join: %w", err)
-	}
-	return env.SelectNetwork(p.Name)
+	return adoptNetworkOfCode(env, code)
 }
 
-// networkOfCode returns the named network that a code means, which it may have added. Several networks can share the
-// code's byte, so the inviter decides. Only if it cannot be asked, the one network with this byte is assumed.
+// networkOfCode returns the network with its own rules that a code means. Several networks can share the code's byte,
+// so the inviter decides. Only if it cannot be asked, the user's one network with this byte is assumed.
 func networkOfCode(env *cmdutil.Env, code joinCode) (*chain.Params, error) {
-	known := namedNetworksOf(code.network)
+	known := slices.DeleteFunc(knownNetworks(), func(p *chain.Params) bool { return networkByte(p) != code.network })
+	p, err := askForNetwork(env, code.at.String(), known)
+	switch _, isSilent := errors.AsType[silentInviterError](err); {
+	case isSilent && len(known) == 1:
+		return known[0], nil
+	case isSilent:
+		return nil, fmt.Errorf("the code is for a network with its own rules: repeat the command once the inviter answers, "+
+			"or add its --network-file; %w", err)
+	case err == nil && networkByte(p) != code.network:
+		return nil, fmt.Errorf("the node at %v is not on the network of this code: ask the inviter for a new code", code.at)
+	}
+	return p, err
+}
+
+// silentInviterError means that the inviter cannot be reached, or sends no valid network.
+type silentInviterError struct{ cause error }
+
+func (e silentInviterError) Error() string {
+	return fmt.Sprintf("%.400s", strings.ReplaceAll(e.cause.Error(), "`", "'")) // a stranger's text suggests no command
+}
+
+// askForNetwork returns the inviter's network. If a known one has its genesis id, that one is returned, so that an
+// inviter cannot change its rules.
+func askForNetwork(env *cmdutil.Env, at string, known []*chain.Params) (*chain.Params, error) {
 	ctx, cancel := context.WithTimeout(env.Context(), inviterPatience)
 	defer cancel()
-	offered, err := p2p.FetchNetwork(ctx, code.at.String())
+	offered, err := p2p.FetchNetwork(ctx, at)
 	switch {
-	case err == nil:
 	case env.Context().Err() != nil:
 		return nil, env.Context().Err()
 	case errors.Is(err, p2p.ErrNotSupported):
-		return networkOfOlderInviter(ctx, code, known)
-	case len(known) == 1:
-		return known[0], nil
-	default:
-		return nil, fmt.Errorf("the code is for a network with its own rules: repeat the command once the inviter answers, "+
-			"or add its --network-file; %.400s", strings.ReplaceAll(err.Error(), "`", "'")) // a stranger's text suggests no command
+		return networkOfOlderInviter(ctx, at, known)
+	case err != nil:
+		return nil, silentInviterError{err}
 	}
-	for _, p := range known {
-		if p.GenesisID() == offered.GenesisID() {
-			return p, nil
-		}
-	}
-	return offered, keepOfferedNetwork(env, offered, code)
+	return cmp.Or(withGenesisOf(offered, known), offered), nil
 }
 
 // networkOfOlderInviter finds the network of an inviter that is too old to send its rules. It requests the inviter's
 // tip on each candidate network, and returns the first on which it gets an answer.
-func networkOfOlderInviter(ctx context.Context, code joinCode, candidates []*chain.Params) (*chain.Params, error) {
+func networkOfOlderInviter(ctx context.Context, at string, candidates []*chain.Params) (*chain.Params, error) {
 	for _, p := range candidates {
-		if _, err := p2p.FetchTip(ctx, code.at.String(), p); err == nil {
+		if _, err := p2p.FetchTip(ctx, at, p); err == nil {
 			return p, nil
 		}
 	}
-	return nil, errors.New("the code is for a network with its own rules, and the inviter's version cannot send them: " +
+	return nil, errors.New("the network has its own rules, and the inviter's version cannot send them: " +
 		"ask for the file network.json in its data directory, and add --network-file FILE")
 }
 
-// namedNetworksOf returns the user's networks whose genesis id ends with the byte b.
-func namedNetworksOf(b byte) (list []*chain.Params) {
-	for _, name := range localnode.NetworkNames() {
-		if p, err := localnode.Network(name); err == nil && networkByte(p) == b {
+// knownNetworks returns the built-in networks, followed by the user's named ones.
+func knownNetworks() (list []*chain.Params) {
+	for _, name := range slices.Concat(chain.Networks(), localnode.NetworkNames()) {
+		if p, err := localnode.Network(name); err == nil {
 			list = append(list, p)
 		}
 	}
 	return list
 }
 
+// withGenesisOf returns the first of the networks that has the genesis id of p, or nil.
+func withGenesisOf(p *chain.Params, networks []*chain.Params) *chain.Params {
+	for _, known := range networks {
+		if known.GenesisID() == p.GenesisID() {
+			return known
+		}
+	}
+	return nil
+}
+
+// adoptNetwork selects the inviter's network, which it first adds to the named ones if it is new. The user has selected
+// no network, or the name of a missing one.
+func adoptNetwork(env *cmdutil.Env, p *chain.Params, at string) error {
+	t := env.Target()
+	if t.HasNetwork() && t.Network.Value != p.Name {
+		return cmdutil.Usagef("--join: the inviter is on network %s, not on %q: add --network %[1]s", p.Name, t.Network.Value)
+	}
+	if withGenesisOf(p, knownNetworks()) == nil {
+		if err := keepOfferedNetwork(env, p, at); err != nil {
+			return fmt.Errorf("--join: %w", err)
+		}
+	}
+	if t.Network.Value == p.Name {
+		return nil
+	}
+	return env.SelectNetwork(p.Name)
+}
+
 var plainPrefix = regexp.MustCompile(`^[a-z]+$`)
 
 // keepOfferedNetwork checks a stranger's network, adds it to the named ones, and shows its rules.
-func keepOfferedNetwork(env *cmdutil.Env, p *chain.Params, code joinCode) error {
-	if networkByte(p) != code.network {
-		return fmt.Errorf("the node at %v is not on the network of this code: ask the inviter for a new code", code.at)
-	}
+func keepOfferedNetwork(env *cmdutil.Env, p *chain.Params, at string) error {
 	if !plainPrefix.MatchString(p.Prefix) || p.Prefix == chain.Main().Prefix || p.Prefix == chain.Test().Prefix {
 		return errors.New("the inviter's network was refused, because its addresses could mislead you: their prefix is that of main " +
 			"or test, or is no plain word")
@@ -189,7 +246,7 @@ func keepOfferedNetwork(env *cmdutil.Env, p *chain.Params, code joinCode) error 
 	}
 	var rules strings.Builder
 	describeNetwork(p, nil).print(&rules)
-	env.Notes()(fmt.Sprintf("%v has sent the rules of %s", code.at.Addr(), strings.TrimSpace(rules.String())))
+	env.Notes()(fmt.Sprintf("%v has sent the rules of %s", at, strings.TrimSpace(rules.String())))
 	return nil
 }
 

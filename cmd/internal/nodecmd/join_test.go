@@ -66,6 +66,7 @@ func TestInvitationMentionsCustomNetworkFile(t *testing.T) {
 	for want, p := range map[string]*chain.Params{
 		"cairn node --join 9Q0AG-08MQJ ":                       chain.Dev(),
 		"cairn node --network-file " + file + " --join 9Q0AG-": club,
+		"HOST:29421 to --join\n":                               chain.Dev(),
 	} {
 		var out strings.Builder
 		sayInvitation(&out, false, p, filepath.Join("files", "my club.json"), []string{"/ip4/192.168.1.20/tcp/29421"})

@@ -41,7 +41,7 @@ func (o *nodeFlags) add(c *cobra.Command) {
 		"on all interfaces on main and test, and with --invite or --join; otherwise on loopback)")
 	f.StringArray("peer", nil, "stay connected to the peer at `HOST:PORT`, to your node of this name, or to all that run")
 	f.Bool("invite", false, "accept peers from other computers, and print a short code with which they can join")
-	f.String("join", "", "join the network of the node that printed this `CODE` for --invite")
+	f.String("join", "", "join the network of the node that printed this `CODE` for --invite, or of the node at HOST:PORT")
 	f.StringVar(&o.name, "name", "", "the `NAME` under which screens show this node; sent to peers, and not verified")
 	f.IntVar(&o.maxPeers, "max-peers", p2p.DefaultMaxPeers, "the maximum number of peers")
 	f.StringSlice("discover", nil, "`HOW` to find more peers: lan (mDNS), "+

@@ -25,8 +25,8 @@ func (r resolver) presentPeers(s noderun.Setup) (peers []string) {
 			peers = append(peers, cmdutil.PeerAddress(peer))
 		}
 	}
-	if code, err := parseJoinCode(role.Join); err == nil { // selectNetworkToJoin has refused a wrong one
-		peers = append(peers, code.at.String())
+	if at, err := inviterAddress(role); err == nil { // selectNetworkToJoin has refused a wrong one
+		peers = append(peers, at)
 	}
 	return peers
 }

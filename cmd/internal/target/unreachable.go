@@ -116,5 +116,8 @@ func MayRunElsewhere(n localnode.Node) string {
 
 // RejoinAdvice says what to do if a node that has joined a class does not reach its inviter.
 func RejoinAdvice(n localnode.Node) string {
+	if n.Last.Role.JoinsByAddress() {
+		return fmt.Sprintf("if the inviter has a new address, run `%s --join HOST:PORT`", NodeCommand("restart", n))
+	}
 	return fmt.Sprintf("if the inviter has a new address, ask for the new code, and run `%s --join CODE`", NodeCommand("restart", n))
 }

@@ -1,0 +1,56 @@
+package cli_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"cairn/chain"
+	"cairn/cmd/cairn/cairntest"
+	"cairn/rpc"
+)
+
+// Ann joins by an address, pays from a reward, loses another one, and leaves.
+func TestFriendKeepsHerNameAsMinerAndAfterHerGoodbye(t *testing.T) {
+	port := cairntest.FreePort(t)
+	hub, _ := newClassmate(newSlowUser(t, "starts two nodes"), "--name", "hub", "--invite", "--listen", port)
+	ann, message := newClassmate(newUser(t), "--name", "ann", "--join", "localhost:"+port, "--listen", "0")
+	expectText(t, message, "connected to hub")
+	ann.awaitOffers("peer:hub")
+	hub.awaitOffers("peer:ann")
+	ann.run("mine", "generate", "2")
+	ann.run("send", "peer:hub", "5")
+	tip := strings.Fields(ann.run("mine", "generate", "2"))[1]
+	hub.until("the hub has ann's blocks", func() bool { return strings.Contains(hub.run("rpc", "getbestblockhash"), tip) })
+	hub.run("mine", "reorg", "1")
+	back := strings.TrimSpace(hub.run("send", "peer:ann", "1", "--quiet"))
+	peerNames := func() int { return len(ask[rpc.Tx](hub, "rpc", "getrawtransaction", back, "1").PeerNames) }
+	expectNames := func() {
+		expectText(t, hub.run("wallet", "history"), "from peer:ann", "(peer:ann), 1.0")
+		expectText(t, hub.run("rpc", "getlosses", tip), "peer:ann lost 50 CRN in rewards")
+	}
+	hub.until("peer_names has ann", func() bool { return peerNames() == 1 })
+	expectNames()
+
+	ann.run("node", "stop")
+	hub.until("peer_names omits ann", func() bool { return peerNames() == 0 })
+	expectNames()
+	expectError(t, hub.try("send", "peer:ann", "1"), 1, "ann")
+}
+
+func TestWalletWithARemoteNode(t *testing.T) {
+	server, eve := newSlowUser(t, "starts a node"), newUser(t)
+	login := []string{"--rpc", cairntest.FreePort(t), "--rpc-user", "eve", "--rpc-password", "secret"}
+	hub, _ := newClassmate(server, append(login, "--listen", "0")...)
+	history := slices.Concat([]string{"wallet", "history"}, login)
+	eve.run("wallet", "create", "--no-passphrase")
+	expectError(t, eve.try(history...), 1, "`cairn wallet create --network regtest --wallet FILE`")
+
+	file := eve.path("eve.json")
+	created := ask[struct{ Address string }](eve, "wallet", "create", "--network", "regtest", "--wallet", file, "--no-passphrase")
+	hub.run("mine", "generate", "2")
+	hub.run("send", created.Address, "5")
+	history = append(history, "--wallet", file)
+	expectText(t, eve.run(history...), "from "+chain.Regtest().Prefix+"1")
+	expectText(t, hub.run(history...), "from you")
+}
