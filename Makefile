@@ -267,9 +267,9 @@ mutation-course: go sandbox ## check that the stages of cairn course fail mechan
 networks: go ## mine, pay, bump and cancel on NETWORKS=300 networks with random rules; PROGRAM=FILE tests another cairn
 	$(UNTIMED) -run '^TestRandomNetwork' ./cmd/internal/nodecmd -networks $(NETWORKS) -program '$(abspath $(PROGRAM))'
 
-netns: go ## test in network namespaces: links that are down, slow or reset, ten computers that join each other, and a class of 24 that pays by name; OLD=FILE gives one student 0.9.0 (root)
+netns: go ## test in network namespaces: links that are down, slow or reset, ten computers that join each other, friends behind NATs, and a class of 24 that pays by name; OLD=FILE gives one student 0.9.0, GUEST=FILE one friend 0.11.0 (root)
 	@scripts/require.sh netns
-	$(TEST) -v -run Namespaces ./test/lab -netns -old '$(abspath $(OLD))'
+	$(TEST) -v -run Namespaces ./test/lab -netns -old '$(abspath $(OLD))' -guest '$(abspath $(GUEST))'
 
 nemesis: go ## check all answers of real nodes under random faults: SEEDS=1..40,u1..40,n1..40 (u: what users do, who leave a fork alone for PAUSE=32s; n: named nodes), JOBS at a time; PROGRAM=FILE tests another cairn, OLD=FILE mixes one in (root)
 	@scripts/require.sh netns
