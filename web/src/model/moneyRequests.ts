@@ -26,7 +26,12 @@ export async function updateMoney(store: Store): Promise<void> {
   const since = forkHeight(store, told)
   const requests = [...money.feeds].map(([id, feed]) => refreshBalances(store, real, id, feed, since))
   if (told) requests.push(refreshLosses(store, real, told))
-  await Promise.all(requests.map(async (r) => (await r) && store.notify()))
+  const finish = async (hasAsked: Promise<boolean>) => {
+    if (!(await hasAsked)) return
+    store.notify()
+    await updateMoney(store) // a block may have arrived meanwhile
+  }
+  await Promise.all(requests.map(finish))
 }
 
 /** Returns the height of the last block that all sides share or, after the heal, that they had shared. */
