@@ -116,7 +116,7 @@ func TestJoinCodeSelectsNetwork(t *testing.T) {
 		{"node --join " + code + " --network dev", cmdutil.ExitFailure, []string{"the code is for network test, not for dev"}},
 		{"node --join 12345-67890", cmdutil.ExitFailure, []string{"compare each character"}},
 		{
-			"node --join " + joinCode{7, netip.MustParseAddrPort("192.168.1.20:9")}.String(), cmdutil.ExitFailure,
+			"node --join " + joinCode{7, netip.MustParseAddrPort("127.0.0.1:9")}.String(), cmdutil.ExitFailure,
 			[]string{"with its own rules", "--network-file"},
 		},
 	})
