@@ -52,6 +52,9 @@ func newTraffic(p *chain.Params, peers ...*peer) *traffic {
 	}
 	testproc.Until(first.T, "the genesis coins are mature", func() bool { return testproc.Ask[uint64](first, "getblockcount") >= p.Maturity })
 	payer.Fund(first.Node, cuts)
+	if p.OnDemand {
+		testproc.Ask[any](first, "generatetoaddress", len(cuts), p.FormatAddress(chaintest.Address(0)))
+	}
 	for _, to := range peers {
 		for _, tx := range cuts {
 			testproc.Until(first.T, "the coins are split", func() bool { return testproc.Ask[any](to, "gettxout", tx.ID(), 0, false) != nil })

@@ -20,10 +20,7 @@ import (
 	"cairn/rpc"
 )
 
-var (
-	watchFlag    = flag.Duration("watch", 0, "how long the test of `cairn watch` runs at each rate; 0 skips it")
-	oldWatchFlag = flag.String("old-watch", "", "an earlier `program`, whose node and screen run beside the current ones")
-)
+var watchFlag = flag.Duration("watch", 0, "how long each measurement of `cairn watch` lasts; 0 skips them")
 
 const (
 	leastClimbs  = 3  // payments per minute that the screen must show converge
@@ -31,37 +28,35 @@ const (
 	framePeriod  = 500 * time.Millisecond
 )
 
-// This test watches three mining nodes under steady payments, on terminals of 80 × 24. The current program runs and
-// watches ann, and the earlier one ben. The cost of ann's queries is what it uses beyond cat, whose work is otherwise
-// equal. Each node has a wallet for its rewards.
+// This test watches ann, one of three mining nodes under steady payments, on a terminal of 80 × 24. The cost of ann's
+// queries is what it uses beyond cat, whose work is otherwise equal. Each node has a wallet for its rewards.
 func TestWatchShowsConvergenceAtSteadyRates(t *testing.T) {
+	needWatchFlag(t)
+	peers := startMinersAfter(t, func(p *peer) { p.Run("wallet", "create", "--no-passphrase") }, "ann", "ben", "cat")
+	f := newTraffic(chain.Dev(), peers...)
+	atEachRate(t, func(t *testing.T, rate int) { watchAtRate(t, f, rate) })
+}
+
+func needWatchFlag(t *testing.T) {
 	if *watchFlag == 0 {
 		t.Skip("takes some minutes: make watch-load")
 	}
 	testenv.Need(t, "tmux", testenv.Probe(exec.Command("tmux", "-V")))
-	peers := startMinersAfter(t, func(p *peer) {
-		if filepath.Base(p.Dir) == "ben" && *oldWatchFlag != "" {
-			p.Program = *oldWatchFlag
-		}
-		p.Run("wallet", "create", "--no-passphrase")
-	}, "ann", "ben", "cat")
-	f := newTraffic(chain.Dev(), peers...)
+}
+
+func atEachRate(t *testing.T, test func(t *testing.T, rate int)) {
 	for field := range strings.SplitSeq(*ratesFlag, ",") {
 		rate, err := strconv.Atoi(field)
 		if err != nil || rate < 1 {
 			t.Fatalf("-rates: %q is not a positive number of payments per second", field)
 		}
-		t.Run(field, func(t *testing.T) { watchAtRate(t, f, rate) })
+		t.Run(field, func(t *testing.T) { test(t, rate) })
 	}
 }
 
 func watchAtRate(t *testing.T, f *traffic, rate int) {
 	program, idle := f.peers[0].Program, f.peers[2]
-	screens := []*watchScreen{openWatchScreen(t, program, f.peers[0])}
-	testproc.Until(t, "the screen has balances", func() bool { return strings.Contains(screens[0].tmux("capture-pane", "-p"), "BALANCES") })
-	if *oldWatchFlag != "" {
-		screens = append(screens, openWatchScreen(t, *oldWatchFlag, f.peers[1]))
-	}
+	s := openWatchScreen(t, f.peers[0])
 	var report *testproc.Buffer
 	if rate <= completeRate {
 		c := testproc.Command(t.Context(), t.TempDir(), program, "watch", "--json", "--data-dir", idle.Dir)
@@ -72,25 +67,19 @@ func watchAtRate(t *testing.T, f *traffic, rate int) {
 	}
 	began, stop := time.Now(), f.start(rate)
 	idleBefore, height := testproc.CPUTime(t, idle.PID()), testproc.Ask[int](idle, "getblockcount")
-	observe(screens, *watchFlag)
+	s.observe(*watchFlag)
 	baseline := testproc.CPUTime(t, idle.PID()) - idleBefore
 	blocks := testproc.Ask[int](idle, "getblockcount") - height
 	stop()
-	for _, s := range screens {
-		fmt.Printf("%d payments per second, %s: %d payments climbed to depth 6 in %d blocks; watch took %v, and its node %v",
-			rate, s.program, s.climbs, blocks, s.cpu, s.nodeCPU)
-		if report == nil { // otherwise cat has answered queries too
-			fmt.Printf(", against %v without queries", baseline)
-		}
-		fmt.Printf("\n%s\n", s.frame)
+	fmt.Printf("%d payments per second: %d payments climbed to depth 6 in %d blocks; watch took %v, and its node %v",
+		rate, s.climbs, blocks, s.cpu, s.nodeCPU)
+	if report == nil { // otherwise cat has answered queries too
+		fmt.Printf(", against %v without queries", baseline)
 	}
-	if len(screens) > 1 {
-		ratio := float64(screens[0].cpu+screens[0].nodeCPU) / float64(screens[1].cpu+screens[1].nodeCPU)
-		fmt.Printf("%d payments per second: watch and its node took %.2f times the CPU time of the earlier program\n", rate, ratio)
-	}
-	if want := int(leastClimbs * watchFlag.Minutes()); screens[0].climbs < want {
+	fmt.Printf("\n%s\n", s.frame)
+	if want := int(leastClimbs * watchFlag.Minutes()); s.climbs < want {
 		t.Errorf("the screen showed %d payments converge, want %d; each needs about 8 blocks, which a busy machine may not find",
-			screens[0].climbs, want)
+			s.climbs, want)
 	}
 	if report != nil {
 		expectAllConfirmed(t, report, f, began)
@@ -131,10 +120,10 @@ func expectAllConfirmed(t *testing.T, report *testproc.Buffer, f *traffic, since
 
 // A watchScreen is `cairn watch` in a terminal of tmux.
 type watchScreen struct {
-	t               *testing.T
-	program, socket string
-	node            *peer
-	pid             int
+	t      *testing.T
+	socket string
+	node   *peer
+	pid    int
 
 	frame        string // the latest capture
 	isClimbing   bool   // whether the selected payment was seen at the start of its climb
@@ -142,12 +131,12 @@ type watchScreen struct {
 	cpu, nodeCPU time.Duration
 }
 
-func openWatchScreen(t *testing.T, program string, node *peer) *watchScreen {
-	s := &watchScreen{t: t, program: program, socket: filepath.Join(t.TempDir(), "s"), node: node}
-	pid := s.tmux("new", "-d", "-P", "-F", "#{pane_pid}", "-x", "80", "-y", "24", program, "watch", "--data-dir", node.Dir)
+func openWatchScreen(t *testing.T, node *peer) *watchScreen {
+	s := &watchScreen{t: t, socket: filepath.Join(t.TempDir(), "s"), node: node}
+	pid := s.tmux("new", "-d", "-P", "-F", "#{pane_pid}", "-x", "80", "-y", "24", node.Program, "watch", "--data-dir", node.Dir)
 	t.Cleanup(func() { s.tmux("kill-server") })
 	s.pid, _ = strconv.Atoi(strings.TrimSpace(pid))
-	testproc.Until(t, "the screen is drawn", func() bool { return strings.Contains(s.tmux("capture-pane", "-p"), "PAYMENTS") })
+	testproc.Until(t, "the screen has balances", func() bool { return strings.Contains(s.tmux("capture-pane", "-p"), "BALANCES") })
 	return s
 }
 
@@ -161,20 +150,14 @@ func (s *watchScreen) tmux(args ...string) string {
 	return string(out)
 }
 
-// observe captures the screens for a duration, and measures their CPU time and that of their nodes.
-func observe(screens []*watchScreen, d time.Duration) {
-	for _, s := range screens {
-		s.cpu, s.nodeCPU = -testproc.CPUTime(s.t, s.pid), -testproc.CPUTime(s.t, s.node.PID())
-	}
+// observe captures the screen for a duration, and measures its CPU time and that of its node.
+func (s *watchScreen) observe(d time.Duration) {
+	s.cpu, s.nodeCPU = -testproc.CPUTime(s.t, s.pid), -testproc.CPUTime(s.t, s.node.PID())
 	for end := time.Now().Add(d); time.Now().Before(end); time.Sleep(framePeriod) {
-		for _, s := range screens {
-			s.capture()
-		}
+		s.capture()
 	}
-	for _, s := range screens {
-		s.cpu += testproc.CPUTime(s.t, s.pid)
-		s.nodeCPU += testproc.CPUTime(s.t, s.node.PID())
-	}
+	s.cpu += testproc.CPUTime(s.t, s.pid)
+	s.nodeCPU += testproc.CPUTime(s.t, s.node.PID())
 }
 
 // Rows of the selected payment: at most 2 deep on a node, and with the verdict that it is 6 deep on all nodes.
