@@ -29,6 +29,7 @@ type Loser struct {
 
 const (
 	maxLossTxs   = 100_000 // maximum number of transactions in a branch that getlosses reads, including the coinbases
+	maxRivals    = 8       // maximum number of rivals that it reads for a payment; each needs its whole block
 	namedLosers  = 3       // number of losers that the sentence describes
 	unknownPayee = "someone"
 )
@@ -53,13 +54,13 @@ func getLosses(c *call, v *view) (*Losses, error) {
 	}
 	l := newLossTally()
 	for _, t := range undone {
-		rival, excluded, err := c.exclusionOf(v, t.ID)
+		rivals, excluded, err := c.exclusionOf(v, t)
 		if err != nil {
 			return nil, err
 		}
 		if excluded {
-			t.addTransfers(c.addNames(t, rival))
-			l.addPayment(t, rival)
+			t.addTransfers(c.addNames(append([]*Tx{t}, rivals...)...))
+			l.addPayment(t, rivals...)
 		}
 	}
 	c.addNames(rewards...)
@@ -94,38 +95,84 @@ func (v *view) abandonedTxs(p *chain.Params, tip chain.Hash, ids []chain.Hash) (
 	return nil, nil, Errorf(Misc, "the branch is too large to read: getbranch lists its blocks")
 }
 
-// exclusionOf reports whether the best chain excludes a payment. The rival conflicts with the payment or, if no
-// transaction does, with an ancestor. It is an empty transaction if the payment depends on an abandoned reward.
-func (c *call) exclusionOf(v *view, id chain.Hash) (rival *Tx, excluded bool, _ error) {
-	d, err := c.Node.Depths(id, []chain.Hash{v.tip.State.ID})
+// exclusionOf reports whether the best chain excludes a payment, and returns the rivals on that chain. They conflict
+// with the payment or an ancestor. There may be none, if the payment depends on an abandoned reward.
+func (c *call) exclusionOf(v *view, t *Tx) (rivals []*Tx, excluded bool, _ error) {
+	d, err := c.Node.Depths(t.ID, []chain.Hash{v.tip.State.ID})
 	switch {
 	case errors.Is(err, node.ErrUnknown):
 		return nil, false, nil
 	case err != nil:
 		return nil, false, err
 	case d.Conflict == nil:
-		return &Tx{}, d.Depths[0] != nil && *d.Depths[0] < 0, nil
+		return nil, d.Depths[0] != nil && *d.Depths[0] < 0, nil
 	}
-	e, depth, err := v.blockContainingTx(*d.Conflict)
-	if err != nil || depth < 1 {
-		return &Tx{}, true, err
-	}
-	b, err := v.body(e.State.ID)
+	ids, err := v.appendRivals([]chain.Hash{*d.Conflict}, t)
 	if err != nil {
 		return nil, false, err
 	}
-	rival, _ = find(c.Params, b, *d.Conflict)
-	return rival, true, nil
+	rivals, err = v.confirmedAmong(c.Params, ids)
+	return rivals, true, err
 }
+
+// A spenderFinder is a Snapshot that knows which transactions spend a coin, on any branch.
+type spenderFinder interface {
+	Spenders(chain.OutPoint) ([]chain.Hash, error)
+}
+
+// appendRivals appends the other transactions that spend a payment's coins, until the list has maxRivals ids.
+func (v *view) appendRivals(ids []chain.Hash, t *Tx) ([]chain.Hash, error) {
+	finder, ok := v.Snapshot.(spenderFinder)
+	if !ok {
+		return ids, nil
+	}
+	for _, in := range t.Inputs {
+		spenders, err := finder.Spenders(in.outPoint())
+		if err != nil {
+			return nil, err
+		}
+		for _, id := range spenders {
+			if len(ids) == maxRivals {
+				return ids, nil
+			}
+			if id != t.ID && !slices.Contains(ids, id) {
+				ids = append(ids, id)
+			}
+		}
+	}
+	return ids, nil
+}
+
+// confirmedAmong returns those of the given transactions that are on the best chain.
+func (v *view) confirmedAmong(p *chain.Params, ids []chain.Hash) (txs []*Tx, _ error) {
+	for _, id := range ids {
+		e, depth, err := v.blockContainingTx(id)
+		if err != nil {
+			return nil, err
+		}
+		if depth < 1 {
+			continue
+		}
+		b, err := v.body(e.State.ID)
+		if err != nil {
+			return nil, err
+		}
+		tx, _ := find(p, b, id)
+		txs = append(txs, tx)
+	}
+	return txs, nil
+}
+
+// outPoint returns the coin that an input spends. It must not be the input of a coinbase.
+func (in Input) outPoint() chain.OutPoint { return chain.OutPoint{Tx: *in.Tx, Index: *in.Index} }
 
 // sharesCoin reports whether two payments spend the same coin.
 func (t *Tx) sharesCoin(other *Tx) bool {
-	coinOf := func(in Input) chain.OutPoint { return chain.OutPoint{Tx: *in.Tx, Index: *in.Index} }
 	coins := map[chain.OutPoint]bool{}
 	for _, in := range t.Inputs {
-		coins[coinOf(in)] = true
+		coins[in.outPoint()] = true
 	}
-	return slices.ContainsFunc(other.Inputs, func(in Input) bool { return coins[coinOf(in)] })
+	return slices.ContainsFunc(other.Inputs, func(in Input) bool { return coins[in.outPoint()] })
 }
 
 // payeeOf returns the name of an output's owner, as in the transaction's most complete transfer.
@@ -173,10 +220,12 @@ func (l *lossTally) deduct(paid map[string]Amount, rival *Tx) {
 }
 
 // addPayment adds the losses from an excluded payment, given the result of exclusionOf.
-func (l *lossTally) addPayment(t, rival *Tx) {
+func (l *lossTally) addPayment(t *Tx, rivals ...*Tx) {
 	transfer, paid := t.FullTransfer(), t.paidByName()
-	if t.sharesCoin(rival) {
-		l.deduct(paid, rival)
+	for _, rival := range rivals {
+		if t.sharesCoin(rival) {
+			l.deduct(paid, rival)
+		}
 	}
 	lost := slices.DeleteFunc(slices.Clone(transfer.To), func(name string) bool { return paid[name] == 0 || name == transfer.From })
 	switch {

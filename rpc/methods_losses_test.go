@@ -51,12 +51,20 @@ func TestLossesCountPaymentUnlessRivalPaysItsPayee(t *testing.T) {
 func TestLossesDeductOnlyRivalForOwnCoin(t *testing.T) {
 	ofAncestor := paymentOf("ann", "ben ann")
 	*ofAncestor.Inputs[0].Index = 1
-	for cause, rival := range map[string]*Tx{"rival of an ancestor": ofAncestor, "abandoned reward": {}} {
+	for cause, rivals := range map[string][]*Tx{"rival of an ancestor": {ofAncestor}, "abandoned reward": nil} {
 		l := newLossTally()
-		l.addPayment(paymentOf("ann", "ben"), rival)
+		l.addPayment(paymentOf("ann", "ben"), rivals...)
 		if got := describeLosses(l.Losers); got != "ben lost a payment of 9 CRN." {
 			t.Errorf("%s: %q", cause, got)
 		}
+	}
+}
+
+func TestLossesDeductEachRival(t *testing.T) {
+	l := newLossTally()
+	l.addPayment(paymentOf("ann", "ben ben ben"), paymentOf("ann", "ben ann"), paymentOf("ann", "ben cat"))
+	if got := describeLosses(l.Losers); got != "ben lost a payment of 9 CRN." {
+		t.Error(got)
 	}
 }
 

@@ -160,6 +160,21 @@ func TestLossesAreRequestedOnce(t *testing.T) {
 	}
 }
 
+func TestLossesAreRequestedAgainOnceFurtherRivalIsConfirmed(t *testing.T) {
+	w := ownSplit(t)
+	near := w.txs[cmdtest.ID("near")]
+	near.Inputs = append(near.Inputs, rpc.Input{Tx: new(cmdtest.ID("second coin")), Index: new(uint32)})
+	w.poll()
+	w.part(0, 0, 0)
+	w.mine(1, "", 1, 0, 2)
+	w.pay("again", rpc.OwnLabel, "cat", "second coin", 9, 0, 1, 2)
+	expectTexts(t, w.poll().lossSentence(), "cat lost a payment")
+	const repaid = "You lost 100 CRN in rewards."
+	w.nodes[0].Answer("getlosses", rpc.Losses{Text: repaid})
+	w.mine(1, "again", 0, 1, 2)
+	expectTexts(t, w.poll().lossSentence(), repaid)
+}
+
 func TestHeadlineOmitsPaymentThatItsRivalRepeats(t *testing.T) {
 	w := story(t, true, 3, split)
 	w.nodes[2].Answer("getlosses", rpc.Losses{Text: "node3 lost 100 CRN in rewards."})

@@ -14,6 +14,7 @@ import (
 // lossAnswer is a node's last answer to getlosses for a branch.
 type lossAnswer struct {
 	payments []chain.Hash
+	rivals   int // number of their confirmed rivals
 	at       time.Time
 	losses   *rpc.Losses // nil if the node has not named any
 }
@@ -24,9 +25,9 @@ const lossRetry = 2 * time.Second
 
 // addLosses adds who has lost what in a reorganisation.
 func (o *observer) addLosses(ctx context.Context, s *scene, r *reorg) {
-	a := o.losses[r.From.ID]
-	if node := s.tellerFor(s.Nodes[r.Nodes[0]].client); node != nil && !a.holds(r, s.At) {
-		a = lossAnswer{payments: r.Excluded, at: s.At}
+	a, rivals := o.losses[r.From.ID], s.confirmedRivals(r)
+	if node := s.tellerFor(s.Nodes[r.Nodes[0]].client); node != nil && !a.holds(r, rivals, s.At) {
+		a = lossAnswer{payments: r.Excluded, rivals: rivals, at: s.At}
 		// Ignore the error: earlier versions lack the method, and the screen is useful without the sentence.
 		if l, err := call[rpc.Losses](ctx, node, "getlosses", r.From.ID, r.Excluded); err == nil && l.Text != "" {
 			a.losses = &l
@@ -36,9 +37,23 @@ func (o *observer) addLosses(ctx context.Context, s *scene, r *reorg) {
 	r.Losses = a.losses
 }
 
+// confirmedRivals counts the listed rivals of a reorganisation's excluded payments that the winning branch contains.
+func (s *scene) confirmedRivals(r *reorg) (n int) {
+	isExcluded := func(id chain.Hash) bool { return slices.Contains(r.Excluded, id) }
+	for _, tx := range s.Txs {
+		if tx.Cells[r.Nodes[0]].Depth.Reaches(1) && slices.ContainsFunc(tx.Rivals, isExcluded) {
+			n++
+		}
+	}
+	return n
+}
+
 // holds reports whether the answer is still valid. A further excluded payment outdates it, but one that has left the
 // screen is still lost.
-func (a *lossAnswer) holds(r *reorg, now time.Time) bool {
+func (a *lossAnswer) holds(r *reorg, rivals int, now time.Time) bool {
+	if rivals > a.rivals { // the new one may pay the same payee
+		return false
+	}
 	if slices.ContainsFunc(r.Excluded, func(id chain.Hash) bool { return !slices.Contains(a.payments, id) }) {
 		return false
 	}
