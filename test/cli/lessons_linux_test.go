@@ -100,7 +100,9 @@ func TestGuideToClassUndoesPaymentOfStudent(t *testing.T) {
 	teacher.run("explain", e.id)
 
 	sam.run("node", "stop")
-	teacher.until("sam has left", func() bool { return !strings.Contains(teacher.run("rpc", "getrawtransaction", e.id, "1"), "peer_names") })
+	teacher.until("sam has left", func() bool {
+		return !strings.Contains(teacher.run("rpc", "getrawtransaction", e.id, "1"), "peer_names")
+	})
 	expectText(t, teacher.run("tx", e.id), "(peer:sam)")
 	if n := strings.Count(teacher.run("tx", e.id), "(peer:rosa)"); n != 2 {
 		t.Errorf("after sam has left, %d of rosa's two addresses have her name", n)

@@ -1,0 +1,279 @@
+//go:build unix
+
+package cli_test
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"cairn/chain"
+	"cairn/internal/datadir"
+	"cairn/internal/testenv"
+	"cairn/internal/testfile"
+	"cairn/internal/testproc"
+	"cairn/rpc"
+	"cairn/wallet"
+)
+
+// An auditor checks what commands and screens say about some nodes. It asks the nodes only for their blocks and their
+// waiting payments, and keeps its own ledger.
+type auditor struct {
+	*user
+	ledger
+	names  []string
+	dirs   map[string]string // by name
+	labDir string            // "" outside a lab
+	you    string            // the watched node; "" in a lab
+	socket string
+}
+
+// newAuditor reads the wallets in the data directories of some nodes.
+func newAuditor(u *user, names, dirs []string) *auditor {
+	testenv.Need(u, "tmux", testenv.Probe(exec.Command("tmux", "-V")))
+	a := &auditor{user: u, names: names, dirs: map[string]string{}, ledger: ledger{
+		owners: map[string]string{}, purses: map[string]bool{}, states: map[string]*ledgerNode{},
+		blocks: map[chain.Hash]*ledgerBlock{}, txs: map[chain.Hash]*ledgerTx{},
+	}}
+	for i, name := range names {
+		a.dirs[name], a.states[name] = dirs[i], &ledgerNode{hasHad: map[*ledgerTx]bool{}}
+	}
+	p, err := a.client(names[0]).Network(u.Context())
+	u.must(err)
+	a.maturity = int(p.Maturity)
+	for _, name := range names {
+		w, err := wallet.Open(a.wallet(name))
+		u.must(err)
+		addresses, err := w.Addresses(100)
+		u.must(err)
+		for _, address := range addresses {
+			a.owners[p.FormatAddress(address)] = name
+		}
+	}
+	return a
+}
+
+// newLabAuditor starts a lab of three nodes, and stops their miners.
+func newLabAuditor(u *user) *auditor {
+	dir, _ := u.lab()
+	var names, dirs []string
+	for _, n := range u.nodes(dir) {
+		names, dirs = append(names, n.Name), append(dirs, n.Dir)
+		u.run("lab", "power", n.Name, "0", "--dir", dir) // unlike `mine stop`, this outlasts a restart
+	}
+	for _, dir := range dirs {
+		u.run("mine", "stop", "--data-dir", dir)
+	}
+	a := newAuditor(u, names, dirs)
+	a.labDir = dir
+	a.generate(names[0], 2) // decides any tie
+	a.awaitRest(names...)
+	a.readNodes()
+	for _, o := range a.states[names[0]].tip.at(0).txs[0].Outputs {
+		if address := o.Script.Address; a.owners[address] == "" {
+			a.owners[address], a.purses[address] = o.Label, true
+		}
+	}
+	return a
+}
+
+func (a *auditor) wallet(name string) string { return filepath.Join(a.dirs[name], datadir.Wallet) }
+
+func (a *auditor) client(name string) *rpc.Client {
+	addr := strings.TrimSpace(testfile.Text(a, filepath.Join(a.dirs[name], datadir.RPCAddr)))
+	return rpc.Dial(addr, rpc.Cookie(filepath.Join(a.dirs[name], datadir.Cookie)))
+}
+
+func (a *auditor) call(name, method string, out any, params ...any) {
+	a.Helper()
+	a.must(a.client(name).Call(a.Context(), method, out, params...))
+}
+
+// on runs a command on a node, and returns its output.
+func (a *auditor) on(name string, args ...string) string {
+	a.Helper()
+	return strings.TrimSpace(a.run(append(args, "--data-dir", a.dirs[name])...))
+}
+
+func (a *auditor) generate(name string, blocks int) {
+	a.on(name, "mine", "generate", fmt.Sprint(blocks))
+}
+
+// running returns the names of the nodes that have not been killed.
+func (a *auditor) running() []string {
+	return slices.DeleteFunc(slices.Clone(a.names), func(name string) bool { return a.states[name].isDown })
+}
+
+// sideOf returns the running nodes on a node's side of the cut.
+func (a *auditor) sideOf(name string) []string {
+	return slices.DeleteFunc(a.running(), func(other string) bool { return a.states[other].isCut != a.states[name].isCut })
+}
+
+// readNodes enters the best chains and the waiting payments of the running nodes into the ledger.
+func (a *auditor) readNodes() {
+	for _, name := range a.running() {
+		a.setTip(name, a.readBlock(name, a.tipOf(name)))
+		n := a.states[name]
+		n.waiting = nil
+		for _, id := range a.waitingOn(name) {
+			if a.txs[id] == nil {
+				var tx rpc.Tx
+				a.call(name, "getrawtransaction", &tx, id, 1)
+				a.addTx(tx, nil)
+			}
+			n.waiting = append(n.waiting, a.txs[id])
+		}
+		for _, tx := range n.txsAbove(nil) {
+			n.hasHad[tx] = true
+		}
+	}
+}
+
+func (a *auditor) tipOf(name string) (id chain.Hash) {
+	a.call(name, "getbestblockhash", &id)
+	return id
+}
+
+func (a *auditor) waitingOn(name string) (ids []chain.Hash) {
+	a.call(name, "getrawmempool", &ids)
+	return ids
+}
+
+// readBlock enters a node's block and its ancestors into the ledger.
+func (a *auditor) readBlock(name string, id chain.Hash) *ledgerBlock {
+	if known := a.blocks[id]; known != nil {
+		return known
+	}
+	var told struct {
+		Height int
+		Work   string     `json:"chainwork"`
+		Parent chain.Hash `json:"previousblockhash"`
+		Tx     []rpc.Tx
+	}
+	a.call(name, "getblock", &told, id, 2)
+	work, err := strconv.ParseUint(told.Work, 16, 64)
+	a.must(err)
+	b := &ledgerBlock{id: id, height: told.Height, work: work}
+	if b.height > 0 {
+		b.parent = a.readBlock(name, told.Parent)
+	}
+	for _, tx := range told.Tx {
+		b.txs = append(b.txs, a.addTx(tx, b))
+	}
+	a.blocks[id] = b
+	return b
+}
+
+// openScreen runs a command in a terminal that has room for all rows.
+func (a *auditor) openScreen(env []string, args ...string) {
+	dir, err := os.MkdirTemp("", "tmux") // the path of a socket must be short
+	a.must(err)
+	a.socket = filepath.Join(dir, "s")
+	a.tmux(slices.Concat([]string{"new", "-d", "-x", "128", "-y", "90", "env", "LC_ALL=C.UTF-8"}, env, []string{a.program}, args)...)
+	a.Cleanup(func() {
+		a.tmux("kill-server")
+		a.must(os.RemoveAll(dir))
+	})
+	a.awaitScreen("BALANCES")
+}
+
+func (a *auditor) tmux(args ...string) string {
+	args = append([]string{"-u", "-f", os.DevNull, "-S", a.socket}, args...)
+	return testproc.Output(a, testproc.Command(context.Background(), a.home, "tmux", args...))
+}
+
+// awaitScreen waits until the screen matches all patterns, and returns it.
+func (a *auditor) awaitScreen(patterns ...string) (screen string) {
+	a.Helper()
+	matches := false
+	defer func() {
+		if !matches {
+			a.Logf("want %q:\n%s", patterns, screen)
+		}
+	}()
+	a.until("the screen shows the expected text", func() bool {
+		screen = a.tmux("capture-pane", "-p")
+		matches = !slices.ContainsFunc(patterns, func(p string) bool { return !regexp.MustCompile("(?m)" + p).MatchString(screen) })
+		return matches
+	})
+	return screen
+}
+
+const (
+	// screenPatience is how long a screen may lag behind nodes at rest. It is shorter than the 45 s for which a
+	// reorganisation is told, or a false story would pass by expiring.
+	screenPatience = 30 * time.Second
+	// failedPatience replaces it once the test has failed, and only collects further faults.
+	failedPatience = 3 * time.Second
+
+	capturePeriod = 150 * time.Millisecond
+)
+
+// auditScreen waits until the nodes of each side have one tip, and then until the screen agrees with the ledger.
+// It returns the last picture.
+func (a *auditor) auditScreen() string {
+	a.Helper()
+	for _, name := range a.running() {
+		a.until(name+" has the tip of its side", func() bool { return a.tipOf(name) == a.tipOf(a.sideOf(name)[0]) })
+	}
+	began, patience := time.Now(), screenPatience
+	if a.Failed() {
+		patience = failedPatience
+	}
+	var check screenCheck
+	for range time.Tick(capturePeriod) {
+		a.readNodes() // a waiting payment may still be on its way
+		check = screenCheck{auditor: a, screen: a.tmux("capture-pane", "-p"), began: began}
+		check.checkAll()
+		if len(check.faults) == 0 || time.Since(began) > patience {
+			break
+		}
+	}
+	if len(check.faults) > 0 {
+		a.Errorf("the screen differs from the ledger:\n%s\n%s", strings.Join(check.faults, "\n"), strings.TrimRight(check.screen, "\n"))
+	}
+	return check.screen
+}
+
+// audit checks the screen, and what `cairn wallet balance` says on some nodes at rest.
+func (a *auditor) audit(sides ...string) {
+	a.Helper()
+	a.auditScreen()
+	for _, side := range sides {
+		var told rpc.WalletBalances
+		a.call(side, "getwalletbalances", &told)
+		for _, owner := range a.names {
+			want := a.walletBalance(owner, side)
+			got := ask[rpc.Balance](a, "wallet", "balance", "--data-dir", a.dirs[side], "--wallet", a.wallet(owner))
+			i := slices.IndexFunc(told.Wallets, func(w rpc.WalletBalance) bool { return w.Name == owner })
+			if got != want || *told.Wallets[i].Balance != want {
+				a.Errorf("%s on %s: the command says %+v, the node %+v, and the ledger %+v", owner, side, got, *told.Wallets[i].Balance, want)
+			}
+		}
+	}
+}
+
+// awaitRest waits until some nodes have the tip of the first, and no payment waits on them.
+func (a *auditor) awaitRest(names ...string) {
+	a.until("the nodes are at rest", func() bool {
+		var first, other rpc.Status
+		a.call(names[0], "getstatus", &first)
+		return !slices.ContainsFunc(names, func(name string) bool {
+			a.call(name, "getstatus", &other)
+			return other.Tip != first.Tip || other.Pool.Count > 0
+		})
+	})
+}
+
+// confirmWaiting mines blocks on a node, once a payment waits there.
+func (a *auditor) confirmWaiting(name string, blocks int) {
+	a.until("a payment waits on "+name, func() bool { return len(a.waitingOn(name)) > 0 })
+	a.generate(name, blocks)
+}
