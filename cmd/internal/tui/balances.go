@@ -101,6 +101,9 @@ func (s *screen) balanceLines(width, height int) []string {
 	if more := len(all) - len(rows); more > 0 && len(lines) < height {
 		lines = append(lines, faintStyle.paint(fmt.Sprintf(" and %d more: press b", more)))
 	}
+	if len(lines) < height && slices.ContainsFunc(rows, walletRow.differsAnywhere) {
+		lines = append(lines, faintStyle.paint(" "+differsGlyph+" marks payments that differ since the fork"))
+	}
 	return lines
 }
 

@@ -61,7 +61,7 @@ export function Balances({ beliefs, folded }: { beliefs: Beliefs; folded?: boole
 function caption(sides: Side[], hasSums: boolean): string {
   const [{ asked, height, wallets }] = sides
   const unit = wallets.some((w) => w.purse !== undefined) ? 'in CRN (wallet + purse)' : 'in CRN'
-  if (hasSums) return unit
+  if (hasSums) return sides.length > 1 ? `${unit}; ≠ marks payments that differ since the fork` : unit
   if (sides.length > 1) return `${unit}, on each side`
   return `${unit}, on ${asked.name} at block ${formatNumber(height)}`
 }
