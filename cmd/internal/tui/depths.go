@@ -40,10 +40,23 @@ func (o *observer) cellOn(n *sceneNode, p *payment) (c cell, against int64) {
 	if answer == (nodeAnswer{}) && n.Tip != nil {
 		answer, against = p.depthBelow(o.timeline.parent(n.Tip))
 	}
+	if answer.stranger && p.seenBy[n.Key] && o.wasExcluded(p, n.Tip) { // the node has forgotten it, as after a restart
+		answer.depth.N = converge.Off
+	}
 	c.Row = converge.Row{Name: n.Name, Fresh: !n.Silent, Depth: answer.depth}
 	c.Depth.Known = c.Depth.Known || answer.stranger
 	c.Unseen = c.Depth.Known && c.Depth.N == 0 && n.Via == "" && !p.seenBy[n.Key]
 	return c, against
+}
+
+// wasExcluded reports whether the latest known depth of a payment on a branch excludes it. No later block changes that.
+func (o *observer) wasExcluded(p *payment, tip *block) bool {
+	for b := tip; b != nil; b = o.timeline.parent(b) {
+		if depth := p.depths[b].depth; depth.Known {
+			return depth.N == converge.Off
+		}
+	}
+	return false
 }
 
 // depthQueries collects questions about depths, so that each node gets a single call.

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"cairn/cmd/internal/cmdtest"
+	"cairn/converge"
 	"cairn/rpc"
 )
 
@@ -118,5 +119,17 @@ func TestUnheardNodeIsLeftAloneAfterHeal(t *testing.T) {
 	w.checkDepths(w.poll())
 	if more := w.nodes[1].Calls["gettimeline"] - calls; more > 0 {
 		t.Errorf("%d more calls", more)
+	}
+}
+
+func TestUnheardNodeThatForgetsPaymentStillExcludesIt(t *testing.T) {
+	w := ownSplit(t)
+	w.source.(*nodeSource).othersPayments = false // a listed rival would show the exclusion
+	w.receive(cmdtest.ID("near"), 1)
+	w.poll()
+	w.nodes[1].Answer("getdepths", []rpc.TxDepths{})
+	w.mine(2, "", 1)
+	if got := w.poll().Txs[0].Cells[1].Depth; got.N != converge.Off {
+		t.Errorf("the depth on ben is %v", got)
 	}
 }
