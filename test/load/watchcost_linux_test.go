@@ -10,8 +10,9 @@ import (
 	"cairn/chain"
 	"cairn/chain/chaintest"
 	"cairn/cmd/cairn/cairntest"
-	"cairn/internal/testfile"
+	"cairn/internal/datadir"
 	"cairn/internal/testproc"
+	"cairn/wallet"
 )
 
 var oldWatchFlag = flag.String("old-watch", "", "an earlier `program`, with whose CPU time that of watch and its nodes is compared")
@@ -96,8 +97,10 @@ func startWatchedNetworks(t *testing.T, prepare func(*peer), names ...string) (n
 // start gives a node a wallet, and starts it as a peer of the others.
 func (n *watchedNetwork) start(p *peer) {
 	words := mnemonic(p.T, len(n.peers)+1)
-	testfile.Write(p.T, p.Dir+".words", words)
-	p.Run("wallet", "restore", "--no-passphrase", "--mnemonic-file", p.Dir+".words")
+	// A restored wallet would have many more addresses to watch.
+	if _, err := wallet.Create(filepath.Join(p.Dir, datadir.Wallet), "regtest", words, "", wallet.Options{NoPassphrase: true}); err != nil {
+		p.T.Fatal(err)
+	}
 	n.addresses[p] = chain.Regtest().FormatAddress(walletAddress(p.T, words))
 	for _, other := range n.peers {
 		p.Flags = append(p.Flags, "--peer", other.Address())
