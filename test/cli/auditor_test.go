@@ -33,6 +33,8 @@ type auditor struct {
 	labDir string            // "" outside a lab
 	you    string            // the watched node; "" in a lab
 	socket string
+
+	reported []string // the faults of the screen so far
 }
 
 // newAuditor reads the wallets in the data directories of some nodes.
@@ -232,6 +234,7 @@ func (a *auditor) auditScreen() string {
 		a.readNodes() // a waiting payment may still be on its way
 		check = screenCheck{auditor: a, screen: a.tmux("capture-pane", "-p"), began: began}
 		check.checkAll()
+		check.faults = slices.DeleteFunc(check.faults, a.isKnownKind)
 		if len(check.faults) == 0 || time.Since(began) > patience {
 			break
 		}
@@ -239,7 +242,15 @@ func (a *auditor) auditScreen() string {
 	if len(check.faults) > 0 {
 		a.Errorf("the screen differs from the ledger:\n%s\n%s", strings.Join(check.faults, "\n"), strings.TrimRight(check.screen, "\n"))
 	}
+	a.reported = append(a.reported, check.faults...)
 	return check.screen
+}
+
+// isKnownKind reports whether the test has already failed with a fault that has the same words before its colon.
+// Waiting for it at every step would slow the test so much that no two reorganisations are recent together.
+func (a *auditor) isKnownKind(fault string) bool {
+	kind, _, _ := strings.Cut(fault, ":")
+	return slices.ContainsFunc(a.reported, func(earlier string) bool { return strings.HasPrefix(earlier, kind+":") })
 }
 
 // audit checks the screen, and what `cairn wallet balance` says on some nodes at rest.
