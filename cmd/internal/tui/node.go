@@ -238,7 +238,8 @@ func (l *nodeSource) txReader(s *scene, c choice) txReader {
 		} else {
 			k, err = shared.read(ctx, p)
 		}
-		hasIt := func(n sceneNode) bool { return n.direct && p.seenBy[n.Key] }
+		// An unheard node may be heard again before the selected one has its payments, and miss a poll meanwhile.
+		hasIt := func(n sceneNode) bool { return l.unheard[n.Key] != nil && p.seenBy[n.Key] }
 		switch {
 		case err == nil:
 			tx.addCells(s, k)

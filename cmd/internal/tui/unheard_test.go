@@ -133,3 +133,13 @@ func TestUnheardNodeThatForgetsPaymentStillExcludesIt(t *testing.T) {
 		t.Errorf("the depth on ben is %v", got)
 	}
 }
+
+func TestUnheardNodeKeepsItsPaymentIfItMissesPollAtHeal(t *testing.T) {
+	w := ownSplit(t)
+	w.poll()
+	w.part(0, 0, 0)
+	w.nodes[1].Answer("gettimeline", cmdtest.HangUp)
+	if w.poll().tx(cmdtest.ID("far")) == nil {
+		t.Error("the payment has left the screen before home could fetch it")
+	}
+}
