@@ -43,7 +43,7 @@ func TestSendNamesMaximumThatItCanPay(t *testing.T) {
 	own := find(t, `cairn send (\w+) --all --wait 1`, refused.Err)
 	combined := n.use("send", own, "--all")
 	combined.Expect(t, cmdutil.ExitOK, "3 payments")
-	wait := strings.Fields(find(t, `cairn (wait( [0-9a-f]{64}){3})`, combined.Out))
+	wait := strings.Fields("wait" + find(t, `cairn watch(( [0-9a-f]{8}){3}) `, combined.Out))
 	n.generate(2, other)
 	n.run(append(wait, "--confirmations", "1")...).Expect(t, cmdutil.ExitOK)
 	n.use("send", to, "50000").Expect(t, cmdutil.ExitOK)
