@@ -22,6 +22,7 @@ export interface Feed {
 /** The last request for the losses on one abandoned branch. */
 export interface LossRequest {
   payments: string[]
+  rivals: number // of these payments, on the winning branch
   at: number
   answer?: RpcLosses
 }
