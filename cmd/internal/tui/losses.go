@@ -23,7 +23,7 @@ type lossAnswer struct {
 // or not have left them yet.
 const lossRetry = 2 * time.Second
 
-// addLosses adds who has lost what in a reorganisation.
+// addLosses adds the lost payments and rewards to a reorganisation.
 func (o *observer) addLosses(ctx context.Context, s *scene, r *reorg) {
 	a, rivals := o.losses[r.From.ID], s.confirmedRivals(r)
 	if node := s.tellerFor(s.Nodes[r.Nodes[0]].client); node != nil && !a.holds(r, rivals, s.At) {

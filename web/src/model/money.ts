@@ -1,4 +1,4 @@
-// What real nodes have said about money: the wallets' balances on each side of a fork, and who has lost what in a
+// The answers of real nodes about money: the wallets' balances on each side of a fork, and the losses in a
 // reorganisation. Simulations and recordings have neither.
 import type { RpcLosses, RpcWalletBalance, RpcWalletBalances } from '../sources/goTypes'
 import type { Status } from '../sources/rpcTypes'

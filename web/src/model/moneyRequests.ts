@@ -13,7 +13,7 @@ const busyMempool = 24 // from so many waiting payments on, a network counts as 
 const busyInterval = 5000 // on a busy network, how long the same tip keeps its balances, in ms
 const retryInterval = 3000 // time until a failed request is repeated, in ms
 
-/** Requests what has changed since the last call, and notifies the store of the answers. */
+/** Requests outdated balances and losses, and notifies the store of the answers. */
 export async function updateMoney(store: Store): Promise<void> {
   const { money } = store
   const { real } = store.source

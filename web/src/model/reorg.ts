@@ -52,7 +52,7 @@ export function reorgToTell(store: Store, recent: Reorg[]): Reorg | undefined {
 export const isNotable = (store: Store, reorg: Reorg): boolean =>
   reorg.undone > 1 || lostPayments(store, reorg).length > 0
 
-/** Returns who has lost what in a reorganisation, if a node has said so. */
+/** Returns the losses in a reorganisation, if a node has reported any. */
 export const lossesIn = (store: Store, reorg: Reorg): RpcLosses | undefined =>
   store.money.losses.get(reorg.from.id)?.answer
 

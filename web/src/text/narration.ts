@@ -208,7 +208,7 @@ const describeLoss = ({ from, to }: PaymentText): string =>
 /** Writes a whole number from a node's sentence, such as 9,000, as the page does. */
 const regroup = (digits: string): string => formatNumber(Number(digits.replaceAll(',', '')))
 
-/** Says who has lost what in a recent reorganisation, and names the cause if the heading does not. */
+/** Describes the losses in a recent reorganisation, and names the cause if the heading does not. */
 export function narrateLosses(store: Store): string {
   const { network, real } = store.source
   const faults = network && faultsAt(network, store.view.at)
