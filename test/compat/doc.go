@@ -15,6 +15,7 @@
 //   - home.tar.gz: the home directory of a user with named nodes, their chain notes, and a named network
 //   - home.json: commands on these nodes, with their results, and cursors of getdeposits
 //   - notes.tar.gz: a home directory with a note of a final block, and a dismissal
+//   - friends.tar.gz: the home directories of an inviter, and of a friend who has joined by an address and mined
 //
 // surface.json lists the commands, flags, metrics, routes and RPC methods of the newest release, which has those of
 // all earlier ones. failures.json lists the outcomes of invalid requests.

@@ -33,7 +33,7 @@ var (
 		`rpc getdeposits ["$ben"] $kept 1 --node home`, `rpc getdeposits ["$ben"] $stale 1 --node home`,
 		`rpc getdeposits ["$ben"] $kept 1 --node ben`,
 		"rpc getbestblockhash --node kim", "wallet balance --node kim",
-		"rpc getwalletbalances --node home", "wallet balance --all --network regtest",
+		"rpc getwalletbalances --node home", "rpc getwalletbalances 3 --node home", "wallet balance --all --network regtest",
 	}
 )
 

@@ -31,6 +31,7 @@ var releases = []release{
 	{"0.9.0", "e69252b5"},
 	{"0.10.0", "7bcffbba"},
 	{"0.11.0", "57b174a5"},
+	{"0.12.0", "e1128767"},
 }
 
 const (
@@ -39,6 +40,7 @@ const (
 	firstWithHome   = "0.8.0" // first release with named nodes and deposit cursors; see home_test.go
 
 	firstWithFinalNotes = "0.11.0" // see notes_test.go
+	firstWithFriends    = "0.12.0" // first release with joins by address and marked coinbases; see friends_test.go
 )
 
 // usuallyBuilt lists the releases whose programs CI builds. Their number is fixed, because each takes a minute.
