@@ -116,10 +116,11 @@ func (o *observer) forkHeight(s *scene, sides []sideBalances) *uint64 {
 		root = o.timeline.forkPoint(root, s.Nodes[side.Asked].Tip)
 	}
 	switch {
-	case len(sides) > 1 && root != nil:
+	case root == nil:
+	case s.Reorg != nil:
+		return new(min(root.Height, s.Reorg.Root.Height))
+	case len(sides) > 1:
 		return new(root.Height)
-	case len(sides) == 1 && s.Reorg != nil:
-		return new(s.Reorg.Root.Height)
 	}
 	return nil
 }

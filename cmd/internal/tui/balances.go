@@ -95,13 +95,14 @@ func (s *screen) balanceLines(width, height int) []string {
 	}
 	rows := s.notableWallets(all, height-1)
 	lines := s.now.sumLines(rows, width)
-	if lines == nil {
-		lines = s.now.totalLines(rows, width, rounded)
+	hasSums := lines != nil
+	if !hasSums {
+		lines = s.now.totalLines(rows, width, totalFormat{format: rounded, withParts: !s.now.InLab})
 	}
 	if more := len(all) - len(rows); more > 0 && len(lines) < height {
 		lines = append(lines, faintStyle.paint(fmt.Sprintf(" and %d more: press b", more)))
 	}
-	if len(lines) < height && slices.ContainsFunc(rows, walletRow.differsAnywhere) {
+	if hasSums && len(lines) < height && slices.ContainsFunc(rows, walletRow.differsAnywhere) {
 		lines = append(lines, faintStyle.paint(" "+differsGlyph+" marks payments that differ since the fork"))
 	}
 	return lines
@@ -180,7 +181,7 @@ func (s *screen) balancePageLines() []string {
 		return []string{"", " no node has reported balances yet"}
 	}
 	rows := s.now.walletRows()
-	lines := append([]string{""}, s.now.totalLines(withPursesApart(rows), s.width, exact)...)
+	lines := append([]string{""}, s.now.totalLines(withPursesApart(rows), s.width, totalFormat{format: exact, withParts: true})...)
 	notes := []string{
 		s.now.lossSentence(),
 		"Each figure is a total in CRN. Of that total, immature rewards can be spent after some more blocks, " +

@@ -77,13 +77,30 @@ func (s *scene) answeringSides() [][]int {
 
 // spentOnBothSides returns a payment that one side of a cut has confirmed, and another its rival, or nil.
 func (s *scene) spentOnBothSides() *sceneTx {
-	for i, tx := range s.Txs {
-		rivalHolds := slices.ContainsFunc(s.Txs, func(o sceneTx) bool { return slices.Contains(tx.Rivals, o.ID) && o.isConfirmedSomewhere() })
-		if len(s.Sides) > 1 && rivalHolds && tx.isConfirmedSomewhere() {
-			return &s.Txs[i]
+	for i := range s.Txs {
+		if tx := &s.Txs[i]; len(s.Sides) > 1 && tx.isConfirmedSomewhere() && s.confirmedRival(tx) != nil {
+			return tx
 		}
 	}
 	return nil
+}
+
+// confirmedRival returns the newest rival of a payment that some node has confirmed, or nil.
+func (s *scene) confirmedRival(tx *sceneTx) *sceneTx {
+	for i := range s.Txs {
+		if rival := &s.Txs[i]; slices.Contains(tx.Rivals, rival.ID) && rival.isConfirmedSomewhere() {
+			return rival
+		}
+	}
+	return nil
+}
+
+// undonePayment returns the payment that the headline calls undone, or nil.
+func (s *scene) undonePayment() *sceneTx {
+	if s.Reorg == nil || !s.Reorg.hasLostPayment() {
+		return nil
+	}
+	return s.tx(s.Reorg.lostPayments()[0])
 }
 
 // isCatchingUp reports whether the queried node has more to do than to fetch the latest blocks.
@@ -247,8 +264,8 @@ func narrateReorg(s *scene, tips headline) (h headline) {
 		winner = "the final block"
 	}
 	h.Text = fmt.Sprintf("The branch with %s won, %s to %s.", winner, blocks(r.Applied), formatHeight(r.Undone))
-	if lost := r.lostPayments(); len(lost) > 0 {
-		h.Text += " " + s.tx(lost[0]).undoneSentence()
+	if undone := s.undonePayment(); undone != nil {
+		h.Text += " " + undone.undoneSentence()
 	}
 	h.Detail = fmt.Sprintf("%s gave up %s. %s", s.listNodes(r.Nodes, 3), blocks(r.Undone), tips.Text)
 	h.Tone = strongStyle

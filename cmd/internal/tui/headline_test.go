@@ -18,17 +18,19 @@ type headlineCase struct {
 	Cut, Branches, Nodes []string
 	Distant              []string
 	Off                  bool
-	Payments             []struct{ From, To, Coin, Block string }
-	Text                 string
+	Healed               struct {
+		Cut []string
+		At  int
+	}
+	Payments    []struct{ From, To, Coin, Block string }
+	About, Text string
 }
 
 func (c *headlineCase) world(t *testing.T) *world {
 	var names []string
-	var cut []int
-	for i, n := range c.Nodes {
-		if names = append(names, strings.Fields(n)[0]); slices.Contains(c.Cut, names[i]) {
-			cut = append(cut, i)
-		}
+	var tips [][]string
+	for _, n := range c.Nodes {
+		names, tips = append(names, strings.Fields(n)[0]), append(tips, strings.Fields(n)[1:])
 	}
 	w := newWorld(t, c.Lab, names...)
 	for _, n := range w.nodes {
@@ -41,14 +43,27 @@ func (c *headlineCase) world(t *testing.T) *world {
 	for i, p := range c.Payments {
 		w.pay(fmt.Sprint("payment ", i), p.From, p.To, p.Coin, 5).blocks = []chain.Hash{cmdtest.ID(p.Block)}
 	}
-	for i, n := range c.Nodes {
-		for _, tip := range strings.Fields(n)[1:] {
-			w.now = w.now.Add(time.Second)
-			w.follow(tip, i)
+	for second := range len(slices.MaxFunc(tips, func(a, b []string) int { return len(a) - len(b) })) {
+		if c.Healed.Cut != nil && second == c.Healed.At {
+			w.cut(indexesOf(c.Healed.Cut, names)...)
+			w.cut()
 		}
+		for i := range tips {
+			if second < len(tips[i]) {
+				w.follow(tips[i][second], i)
+			}
+		}
+		w.now = w.now.Add(time.Second)
 	}
-	w.cut(cut...)
+	w.cut(indexesOf(c.Cut, names)...)
 	return w
+}
+
+func indexesOf(some, all []string) (indexes []int) {
+	for _, name := range some {
+		indexes = append(indexes, slices.Index(all, name))
+	}
+	return indexes
 }
 
 func TestHeadlinePassesCasesSharedWithPage(t *testing.T) {
@@ -58,7 +73,7 @@ func TestHeadlinePassesCasesSharedWithPage(t *testing.T) {
 	}
 	for _, c := range file.Cases {
 		if got := c.world(t).poll().Headline.Text; got != c.Text {
-			t.Errorf("%v: %q, want %q", c.Nodes, got, c.Text)
+			t.Errorf("%s %v: %q, want %q", c.About, c.Nodes, got, c.Text)
 		}
 	}
 }

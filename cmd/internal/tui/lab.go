@@ -59,6 +59,7 @@ type labSource struct {
 	observer
 	v       *labview.Poller
 	changed int64 // time of the lab's latest event, in Unix milliseconds
+	sides   int   // number of sides after that event; 0 before the first
 	basis   verdict.Basis
 }
 
@@ -182,9 +183,19 @@ func (l *labSource) addNetwork(s *scene, network *lab.Network) {
 		s.Sides[side], s.Nodes = append(s.Sides[side], len(s.Nodes)), append(s.Nodes, n)
 	}
 	for _, c := range network.Past {
-		verb, _, _ := strings.Cut(c.Text, " ")
-		l.changed, l.marks = c.At, append(l.marks[max(0, len(l.marks)-maxMarks):], mark{time.UnixMilli(c.At), rpc.Clean(verb)})
+		l.addChange(c, network.Links)
 	}
+}
+
+// addChange records an event of the lab, whose nodes have the given links.
+func (l *labSource) addChange(c lab.Change, links [][2]int) {
+	at, sides := time.UnixMilli(c.At), len(labview.Sides(&c.Faults, l.v.Lab.Names(), links))
+	if sides > max(l.sides, 1) {
+		l.recordCut(at)
+	}
+	verb, _, _ := strings.Cut(c.Text, " ")
+	l.changed, l.sides = c.At, sides
+	l.marks = append(l.marks[max(0, len(l.marks)-maxMarks):], mark{at, rpc.Clean(verb)})
 }
 
 // readTx combines what each node says about its own branch. The verdict is that of the viewpoint, but proof against the

@@ -127,7 +127,7 @@ func TestLabAsksForEachDepthOnce(t *testing.T) {
 	w := story(t, true, 3, healed)
 	calls := func() (n int) {
 		for _, node := range w.nodes {
-			n += node.Calls["getdepths"] + node.Calls["getrawtransaction"] + node.Calls["getchaintips"]
+			n += node.Count("getdepths") + node.Count("getrawtransaction") + node.Count("getchaintips")
 		}
 		return n
 	}

@@ -95,6 +95,7 @@ func (l *nodeSource) fetchScene(ctx context.Context, c choice) (*scene, error) {
 	markRejected(s.Distant, s.Tips.Conditions)
 	if !l.textOnly {
 		l.askUnheard(ctx, s)
+		l.recordCuts(s)
 	}
 	if err := l.complete(ctx, s, c, l.txReader(s, c)); err != nil {
 		return nil, err
@@ -104,6 +105,16 @@ func (l *nodeSource) fetchScene(ctx context.Context, c choice) (*scene, error) {
 		l.addBalances(ctx, s, func(i int) contact { return l.contactOf(s, i) })
 	}
 	return s, l.countBlocks(ctx, s)
+}
+
+// recordCuts records the silences that have turned out to be cuts. A node that is still silent may have stopped, unless
+// the selected node has switched its own network off.
+func (l *nodeSource) recordCuts(s *scene) {
+	for _, n := range s.Nodes {
+		if !n.Silent || !s.Status.Active {
+			l.recordCut(l.timeline.silentAt[n.Key])
+		}
+	}
 }
 
 // contactOf returns the contact for a node of the scene.
@@ -208,7 +219,7 @@ func (l *nodeSource) countedNodes(tips *rpc.ConvergenceInfo) (list []sceneNode) 
 
 // nodeOf describes a node, given the height of the queried one.
 func (l *nodeSource) nodeOf(o rpc.Opinion, names cmdutil.PeerNames, height uint64) sceneNode {
-	n := sceneNode{Key: rpc.Clean(o.Peer), Name: names.Label(o.Peer), Tip: l.tipOf(o), Note: rpc.Clean(o.Agent), client: l.node}
+	n := sceneNode{Key: rpc.Clean(o.Peer), Name: names.Label(o.Peer), Tip: l.tipOf(o), Agent: rpc.Clean(o.Agent), client: l.node}
 	age := time.Duration(o.Age)
 	lags := o.Height+maxLag <= height && age >= maxLag*l.spacing
 	isCutOff := !o.Connected && !l.timeline.heard[n.Key] // otherwise its claims arrive through other peers

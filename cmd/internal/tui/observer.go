@@ -21,6 +21,7 @@ type observer struct {
 	marks    []mark                   // a lab's latest events
 	balances balanceFeeds
 	losses   map[chain.Hash]lossAnswer // by the abandoned tip
+	cutAt    time.Time                 // when the latest cut began; zero if none is known
 	now      func() time.Time
 	textOnly bool // whether the scenes need no chart and no branches
 }

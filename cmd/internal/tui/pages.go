@@ -22,14 +22,15 @@ func (s *screen) pageLines() []string {
 	case balancePage:
 		return s.balancePageLines()
 	}
-	lines := strings.Split(helpText, "\n")
-	if s.now != nil && s.now.Link != "" {
-		lines = append(lines, " IN A BROWSER")
-		for part := range slices.Chunk([]byte(s.now.Link), max(1, s.width)) {
-			lines = append(lines, string(part))
-		}
+	return append(s.linkLines(), strings.Split(helpText, "\n")...)
+}
+
+// linkLines returns the link to the page, if it is known. It has no indentation, so that it can be copied if it wraps.
+func (s *screen) linkLines() []string {
+	if s.now == nil || s.now.Link == "" {
+		return nil
 	}
-	return lines
+	return append([]string{"", " IN A BROWSER"}, breakLine(s.now.Link, s.width)...)
 }
 
 const helpText = `

@@ -16,7 +16,8 @@ const (
 	keptRoots     = 256
 )
 
-// reorg is a reorganisation of one or more nodes that gave up the same blocks.
+// reorg is a reorganisation of one or more nodes that gave up the same blocks. At, To and Applied describe the step of
+// the node that switched first.
 type reorg struct {
 	At              time.Time
 	Nodes           []int // indexes in scene.Nodes
@@ -27,11 +28,22 @@ type reorg struct {
 	Losses   *rpc.Losses  // nil if none are known
 }
 
-// addReorgs adds the nodes' recent reorganisations.
+// recordCut records that a cut began at the given time, unless a later one is known.
+func (o *observer) recordCut(at time.Time) { o.cutAt = later(o.cutAt, at) }
+
+func later(a, b time.Time) time.Time {
+	if b.After(a) {
+		return b
+	}
+	return a
+}
+
+// addReorgs adds the nodes' recent reorganisations. A cut is the more recent news, so it ends all earlier ones.
 func (o *observer) addReorgs(ctx context.Context, s *scene) error {
+	since := later(s.At.Add(-reorgLifetime), o.cutAt)
 	for i, n := range s.Nodes {
 		var from *block
-		for _, m := range o.timeline.movesSince(n.Key, s.At.Add(-reorgLifetime)) {
+		for _, m := range o.timeline.movesSince(n.Key, since) {
 			root, err := o.rootOfMove(ctx, s, i, from, m.tip)
 			if err != nil {
 				return err
@@ -54,6 +66,9 @@ func mergeReorg(list []reorg, r reorg) []reorg {
 		return append(list, r)
 	}
 	list[i].Nodes = append(list[i].Nodes, r.Nodes...)
+	if r.At.Before(list[i].At) {
+		list[i].At, list[i].To, list[i].Applied = r.At, r.To, r.Applied
+	}
 	return list
 }
 
@@ -101,49 +116,4 @@ func (o *observer) fetchRoot(ctx context.Context, node caller, former *block) (*
 		}
 	}
 	return nil, err
-}
-
-// addToldReorg selects the reorganisation that the screen tells of, and adds its losses. There is none during a cut,
-// which is the more recent news.
-func (o *observer) addToldReorg(ctx context.Context, s *scene) {
-	o.forgetLosses(s)
-	if len(s.Reorgs) == 0 || len(s.Sides) > 1 {
-		return
-	}
-	for i := range s.Reorgs {
-		if r := &s.Reorgs[i]; len(r.Excluded) > 0 { // its losses may decide whether it is notable
-			o.addLosses(ctx, s, r)
-		}
-	}
-	s.Told = new(reorgToTell(s.Reorgs))
-	o.addLosses(ctx, s, s.Told)
-	if s.Told.isNotable() {
-		s.Reorg = s.Told
-	}
-}
-
-// reorgToTell returns the deepest notable reorganisation that no later one supersedes, or else the latest routine one.
-// The page has the same rule; both must pass testdata/headlines.json.
-func reorgToTell(recent []reorg) reorg {
-	notable := slices.DeleteFunc(slices.Clone(recent), func(r reorg) bool { return !r.isNotable() })
-	if len(notable) > 0 {
-		recent = slices.DeleteFunc(slices.Clone(notable), func(r reorg) bool { return slices.ContainsFunc(notable, r.isSupersededBy) })
-	}
-	return slices.MaxFunc(recent, func(a, b reorg) int { return cmp.Or(cmp.Compare(a.Undone, b.Undone), a.At.Compare(b.At)) })
-}
-
-// isSupersededBy reports whether another reorganisation ends a fork that began after this one.
-func (r *reorg) isSupersededBy(later reorg) bool {
-	return later.At.After(r.At) && later.Root.Height >= r.To.Height
-}
-
-// isNotable reports whether a reorganisation has undone several blocks, or a payment. Any other is routine.
-func (r *reorg) isNotable() bool { return r.Undone > 1 || len(r.lostPayments()) > 0 }
-
-// lostPayments returns the excluded payments, without those whose payees are known to have lost nothing.
-func (r *reorg) lostPayments() []chain.Hash {
-	if r.Losses == nil {
-		return r.Excluded
-	}
-	return slices.DeleteFunc(slices.Clone(r.Excluded), func(id chain.Hash) bool { return !slices.Contains(r.Losses.Payments, id) })
 }

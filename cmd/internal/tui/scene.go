@@ -35,8 +35,8 @@ type scene struct {
 	Txs       []sceneTx
 	Chart     chart
 	Branches  []branch
-	Reorgs    []reorg // those of the last reorgLifetime
-	Told      *reorg  // the one among them whose losses are shown; nil if there is none
+	Reorgs    []reorg // those of the last reorgLifetime, since the latest cut began
+	Told      *reorg  // the one whose losses are shown, with both branches as they met; nil if there is none
 	Reorg     *reorg  // Told, if it is notable, so that the headline names it
 
 	Balances []sideBalances // of each side that has reported them
@@ -63,9 +63,11 @@ type sceneNode struct {
 	Silent bool   // whether that tip may be outdated, because the node does not answer or has not been heard from
 	Away   string // why some other nodes do not receive this node's messages; "" if they all do
 	Note   string
+	Agent  string // its program and version; "" in a lab
 	Via    string // for a guest of a lab, the name of its only peer
 	Power  int64  // hash rate, relative to that of the other nodes; 0 if it is unknown
 	Branch int    // index in scene.Branches of the branch that contains the tip
+	Shared *block // the last block that its chain shares with that of the viewpoint; nil if that is unknown
 
 	Rejected rejection
 	rpc.FinalityInfo

@@ -5,16 +5,41 @@ import (
 	"strings"
 
 	"cairn/chain"
+	"cairn/cmd/internal/cmdutil"
 	"cairn/rpc"
 )
 
+// sumDetail is how much of each sum a table shows.
+type sumDetail int
+
+const (
+	wholeSums sumDetail = iota
+	withoutTotals
+	onlyPayments // with an ellipsis for fees and rewards
+)
+
 // sumLines returns the table of balances at a fork: each wallet's value at the last shared block, and a sum for each
-// side. It returns nil if a sum is missing or old, or if the table is too wide.
+// side, with as much detail as fits. It returns nil if a sum is missing or old, or if not even the payments fit.
 func (s *scene) sumLines(rows []walletRow, width int) []string {
 	since, ok := commonStart(rows)
 	if !ok || slices.ContainsFunc(s.Balances, func(side sideBalances) bool { return side.Old }) {
 		return nil
 	}
+	for detail := wholeSums; detail <= onlyPayments; detail++ {
+		lines := s.sumTable(rows, since, detail)
+		if widest(lines) > width {
+			continue
+		}
+		if slices.ContainsFunc(rows, walletRow.hasPurse) {
+			lines[0] = spread([]string{strings.TrimRight(lines[0], " "), faintStyle.paint(purseNote)}, width)
+		}
+		return lines
+	}
+	return nil
+}
+
+// sumTable returns the table of sums that start at the given height, however wide it is.
+func (s *scene) sumTable(rows []walletRow, since uint64, detail sumDetail) []string {
 	lines, name := []string{"block " + formatHeight(since)}, nameWidth(rows)
 	for _, r := range rows {
 		lines = append(lines, termsOf(r.sides[0].Sum).start)
@@ -26,7 +51,7 @@ func (s *scene) sumLines(rows []walletRow, width int) []string {
 	}
 	intro := "since then, on "
 	for side := range s.Balances {
-		cells := sumCells(rows, side)
+		cells := sumCells(rows, side, detail)
 		title := intro + strongStyle.paint(s.label(s.Balances[side].Nodes, max(cellWidth, widest(cells)-len(intro))))
 		cell := max(widest(cells), columns(title))
 		lines[0] += plainSeparator(side) + left(title, cell)
@@ -34,12 +59,6 @@ func (s *scene) sumLines(rows []walletRow, width int) []string {
 			lines[i+1] += r.separator(side) + left(cells[i], cell)
 		}
 		intro = "on "
-	}
-	if widest(lines) > width {
-		return nil
-	}
-	if slices.ContainsFunc(rows, walletRow.hasPurse) {
-		lines[0] = spread([]string{strings.TrimRight(lines[0], " "), faintStyle.paint(purseNote)}, width)
 	}
 	return lines
 }
@@ -107,12 +126,15 @@ func difference(a, b rpc.Amount) string {
 }
 
 // sumCells returns each row's sum on one side, with equal terms below each other.
-func sumCells(rows []walletRow, side int) (cells []string) {
+func sumCells(rows []walletRow, side int, detail sumDetail) (cells []string) {
 	var payments, fees, mined, totals []string
 	for _, r := range rows {
 		t, payment := termsOf(r.sides[side].Sum), faintStyle.paint("nothing")
 		if t.payment != "" {
 			payment = strongStyle.paint(warnStyle.paint(t.payment))
+		}
+		if detail == onlyPayments {
+			t.fee, t.mined = "", cmdutil.Unless(t.fee+t.mined == "", "…")
 		}
 		payments, fees = append(payments, payment), append(fees, t.fee)
 		mined, totals = append(mined, t.mined), append(totals, t.total)
@@ -128,7 +150,10 @@ func sumCells(rows []walletRow, side int) (cells []string) {
 				cell += " " + faintStyle.paint(right(column[i], width))
 			}
 		}
-		cells = append(cells, cell+" = "+right(totals[i], widest(totals)))
+		if detail == wholeSums {
+			cell += " = " + right(totals[i], widest(totals))
+		}
+		cells = append(cells, cell)
 	}
 	return cells
 }

@@ -251,7 +251,9 @@ func (s *screen) nodeLines(width int) []string {
 		position, tone := s.now.position(n)
 		line := pointer(i == s.node && (s.lab != nil || s.focus == nodesPanel)) + left(n.Name, name) + right(at, height) + "  " +
 			left(id, tip) + " " + tone.paint(left(position, word))
-		lines = append(lines, line+faintStyle.paint(fitting(n.Note, width-columns(line))))
+		room := width - columns(line)
+		note := cmp.Or(fitting(n.Note, room), cmdutil.Unless(columns(n.Agent) > room, n.Agent))
+		lines = append(lines, line+faintStyle.paint(note))
 	}
 	return lines
 }

@@ -39,6 +39,8 @@ type timeline struct {
 	moves  map[string][]move // by the key of the node, oldest first
 	feeds  map[string]*feed  // by the key of the queried node
 	heard  map[string]bool   // the nodes whose current tips the selected node knows; empty in a lab
+
+	silentAt map[string]time.Time // when the selected node last stopped hearing each node; empty in a lab
 }
 
 // feed is the state of the calls of gettimeline to one node.
@@ -68,7 +70,10 @@ func (f *feed) fetchAll(ctx context.Context, node *rpc.Client) (*rpc.Timeline, e
 }
 
 func newTimeline() *timeline {
-	return &timeline{blocks: map[chain.Hash]*block{}, moves: map[string][]move{}, feeds: map[string]*feed{}, heard: map[string]bool{}}
+	return &timeline{
+		blocks: map[chain.Hash]*block{}, moves: map[string][]move{}, feeds: map[string]*feed{}, heard: map[string]bool{},
+		silentAt: map[string]time.Time{},
+	}
 }
 
 func (t *timeline) feedOf(key string) *feed {
@@ -128,6 +133,7 @@ func (t *timeline) add(key string, u *rpc.Timeline, now time.Time, hearsay bool)
 func (t *timeline) addHearsay(peer string, at time.Time, tip *block) {
 	if tip == nil {
 		delete(t.heard, peer)
+		t.silentAt[peer] = at
 	} else {
 		t.heard[peer] = true
 	}
@@ -164,6 +170,7 @@ func (t *timeline) keepOnly(nodes []sceneNode, now time.Time) {
 	maps.DeleteFunc(t.moves, func(key string, list []move) bool {
 		return now.Sub(list[len(list)-1].at) > time.Hour && !slices.ContainsFunc(nodes, func(n sceneNode) bool { return n.Key == key })
 	})
+	maps.DeleteFunc(t.silentAt, func(key string, _ time.Time) bool { return t.moves[key] == nil })
 }
 
 // movesSince returns a node's moves from the given time on, preceded by the one that was in force then.
@@ -171,6 +178,16 @@ func (t *timeline) movesSince(key string, since time.Time) []move {
 	list := t.moves[key]
 	after := sort.Search(len(list), func(i int) bool { return list[i].at.After(since) })
 	return list[max(0, after-1):]
+}
+
+// lastKnownTip returns the latest tip that a node is known to have had up to the given time, or nil.
+func (t *timeline) lastKnownTip(key string, until time.Time) *block {
+	for _, m := range slices.Backward(t.moves[key]) {
+		if m.tip != nil && !m.at.After(until) {
+			return m.tip
+		}
+	}
+	return nil
 }
 
 // turns returns the moves of a node that a chart needs, so that no peak is lost: the last one in each period, and those

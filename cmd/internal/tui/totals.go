@@ -8,14 +8,20 @@ import (
 	"cairn/rpc"
 )
 
+// totalFormat says how a table writes its totals.
+type totalFormat struct {
+	format    func(rpc.Amount) string
+	withParts bool // whether the immature and unconfirmed parts follow each total
+}
+
 // totalLines returns the table of balances with a total for each side, as far as the sides fit.
-func (s *scene) totalLines(rows []walletRow, width int, format func(rpc.Amount) string) []string {
-	t := layOutTotals(rows, width, format)
+func (s *scene) totalLines(rows []walletRow, width int, f totalFormat) []string {
+	t := layOutTotals(rows, width, f)
 	lines := []string{t.heading(s, slices.ContainsFunc(rows, walletRow.hasPurse), width)}
 	for _, r := range rows {
 		line := " " + left(r.name, t.name)
 		for i, w := range r.sides[:t.sides] {
-			line += r.separator(i) + left(t.total(w), t.cell)
+			line += plainSeparator(i) + left(t.total(w), t.cell)
 		}
 		lines = append(lines, line)
 	}
@@ -30,11 +36,11 @@ type totalTable struct {
 	name, whole, fraction, cell int // widths
 	sides                       int // number of sides that fit
 	unit                        string
-	format                      func(rpc.Amount) string
+	totalFormat
 }
 
-func layOutTotals(rows []walletRow, width int, format func(rpc.Amount) string) totalTable {
-	t := totalTable{name: nameWidth(rows), whole: 1, sides: len(rows[0].sides), format: format}
+func layOutTotals(rows []walletRow, width int, f totalFormat) totalTable {
+	t := totalTable{name: nameWidth(rows), whole: 1, sides: len(rows[0].sides), totalFormat: f}
 	if t.sides == 1 {
 		t.unit = " CRN"
 	}
@@ -76,23 +82,36 @@ func (t *totalTable) heading(s *scene, withPurses bool, width int) string {
 			sees = "last saw"
 		}
 		line += fmt.Sprintf("  as %s %s them at block %s", s.Nodes[side.Asked].Name, sees, formatHeight(side.Height))
-		return spread(slices.Concat([]string{line}, notes, []string{faintStyle.paint("immature: mined, not spendable yet")}), width)
+		if t.withParts {
+			notes = append(notes, faintStyle.paint("immature: mined, not spendable yet"))
+		}
+		return spread(append([]string{line}, notes...), width)
 	}
 	for i, side := range s.Balances[:t.sides] {
-		seen := "seen by "
-		if side.Old {
-			seen = "last seen by "
-		}
-		names := seen + strongStyle.paint(s.label(side.Nodes, t.cell-len(seen)))
-		if at := " at block " + formatHeight(side.Height); columns(names+at) <= t.cell {
-			names += faintStyle.paint(at)
-		}
-		line += plainSeparator(i) + left(names, t.cell)
+		line += plainSeparator(i) + left(t.sideHeading(s, side), t.cell)
 	}
 	return spread(append([]string{strings.TrimRight(line, " ")}, notes...), width)
 }
 
-// total returns a wallet's total, followed by its immature and unconfirmed parts if they fit.
+// sideHeading names the nodes of one column among several, with as many words as fit.
+func (t *totalTable) sideHeading(s *scene, side sideBalances) string {
+	seen := "seen by "
+	if side.Old {
+		seen = "last seen by "
+	}
+	names := strongStyle.paint(s.label(side.Nodes, t.cell-len(seen)))
+	switch at := " at block " + formatHeight(side.Height); {
+	case columns(seen+names+at) <= t.cell:
+		return seen + names + faintStyle.paint(at)
+	case columns(seen+names) <= t.cell:
+		return seen + names
+	case side.Old:
+		return "old: " + names
+	}
+	return names
+}
+
+// total returns a wallet's total, followed by its immature and unconfirmed parts if they are wanted and fit.
 func (t *totalTable) total(w rpc.WalletBalance) string {
 	b := w.Balance
 	if b == nil {
@@ -100,6 +119,9 @@ func (t *totalTable) total(w rpc.WalletBalance) string {
 	}
 	whole, fraction := t.split(totalOf(w))
 	total := left(right(whole, t.whole)+fraction+t.unit, t.whole+t.fraction+len(t.unit))
+	if !t.withParts {
+		return total
+	}
 	var parts []string
 	if b.Immature > 0 {
 		parts = append(parts, t.format(b.Immature)+" immature")

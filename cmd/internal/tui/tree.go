@@ -57,7 +57,7 @@ func (o *observer) addBranches(ctx context.Context, s *scene) error {
 	for i := range s.Branches {
 		b := &s.Branches[i]
 		for _, n := range b.Nodes {
-			s.Nodes[n].Branch = i
+			s.Nodes[n].Branch, s.Nodes[n].Shared = i, t.forkPoint(s.Nodes[n].Tip, s.tip())
 		}
 		linked := cmp.Or(t.blocks[b.Rejected.ID], b.Tip) // the headers between these two may be unknown
 		for on, earlier := range s.Branches[:i] {
@@ -144,12 +144,10 @@ func (s *scene) position(n *sceneNode) (string, style) {
 		return invalid, badStyle
 	case n.Silent: // it may be far ahead by now
 		return "not heard", warnStyle
-	case n.Branch != own.Branch:
-		later := s.Branches[max(n.Branch, own.Branch)]
-		if later.Root == nil {
-			return "?", faintStyle
-		}
-		return "fork at " + formatHeight(later.Root.Height), badStyle
+	case n.Shared == nil:
+		return "?", faintStyle
+	case n.Shared.Height < min(n.Tip.Height, own.Tip.Height):
+		return "fork at " + formatHeight(n.Shared.Height), badStyle
 	case n.Tip.Height < own.Tip.Height:
 		return fmt.Sprintf("behind %d", own.Tip.Height-n.Tip.Height), warnStyle
 	case n.Tip.Height > own.Tip.Height:
@@ -319,6 +317,12 @@ func (s *scene) nodesOn(b *branch) (current, behind, unheard []int) {
 	return current, behind, unheard
 }
 
+// hasWon reports whether a branch is the winner in the headline, and no node that answers follows another.
+func (s *scene) hasWon(b *branch) bool {
+	answering := s.nodesWhere(func(n *sceneNode) bool { return !n.Silent })
+	return s.Reorg != nil && !slices.ContainsFunc(answering, func(i int) bool { return !slices.Contains(b.Nodes, i) })
+}
+
 // branchLabel names the nodes on a branch, and gives their share of the hash rate if others follow another branch.
 func (s *scene) branchLabel(b *branch, width int) string {
 	if b.Lost {
@@ -335,7 +339,7 @@ func (s *scene) branchLabel(b *branch, width int) string {
 	if b.Rejected.exists() {
 		words = append(words, badStyle.paint(invalid+" from "+formatHeight(b.Rejected.Height)))
 	}
-	if s.Reorg != nil && slices.Contains(b.Nodes, s.Reorg.Nodes[0]) {
+	if s.hasWon(b) {
 		words = append(words, goodStyle.paint("won"))
 	}
 	if len(unheard) > 0 {

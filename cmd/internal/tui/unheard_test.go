@@ -114,10 +114,10 @@ func TestUnheardNodeIsLeftAloneAfterHeal(t *testing.T) {
 	w.part(0, 0, 0)
 	w.mine(1, "", 1, 0, 2)
 	expectTexts(t, w.poll().Headline.Text, "won, 5 blocks to 2. Your payment to cat is undone.")
-	calls := w.nodes[1].Calls["gettimeline"]
+	calls := w.nodes[1].Count("gettimeline")
 	w.mine(int(healTime/time.Second), "", 0, 1, 2)
 	w.checkDepths(w.poll())
-	if more := w.nodes[1].Calls["gettimeline"] - calls; more > 0 {
+	if more := w.nodes[1].Count("gettimeline") - calls; more > 0 {
 		t.Errorf("%d more calls", more)
 	}
 }
@@ -142,4 +142,17 @@ func TestUnheardNodeKeepsItsPaymentIfItMissesPollAtHeal(t *testing.T) {
 	if w.poll().tx(cmdtest.ID("far")) == nil {
 		t.Error("the payment has left the screen before home could fetch it")
 	}
+}
+
+func TestUnheardNodeThatHasStoppedLeavesSumsOfStory(t *testing.T) {
+	w := ownSplit(t)
+	w.part(0, 1, 1)
+	w.follow("8", 2)
+	w.poll()
+	w.part(0, 0, 1)
+	w.follow("-", 2)
+	w.nodes[2].Answer("gettimeline", cmdtest.HangUp)
+	w.mine(1, "", 1, 0)
+	w.poll()
+	expectTexts(t, w.screen(130, 45).text(), "work won", "cat last heard", "BALANCES block 2 ")
 }
