@@ -144,7 +144,9 @@ func addOutcome(s *scene, p *payment, tx *sceneTx) {
 	p.waits = own.Depth.N == 0 && !own.Unseen && tx.Reason == ""
 	p.updateSettled(tx.Verdict.Outcome != verdict.NotYet, s.tip().Height, s.At)
 	for _, rival := range p.rivals {
-		tx.Rivals = append(tx.Rivals, rival.id)
+		if p.maySpendCoinOf(rival) {
+			tx.Rivals = append(tx.Rivals, rival.id)
+		}
 	}
 	for i := range s.Reorgs {
 		r := &s.Reorgs[i]

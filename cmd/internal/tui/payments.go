@@ -371,6 +371,16 @@ func link(a, b *payment) {
 	}
 }
 
+// maySpendCoinOf reports whether two conflicting payments spend the same coin, or their coins are unknown. Otherwise,
+// one of them conflicts only with an ancestor of the other.
+func (p *payment) maySpendCoinOf(other *payment) bool {
+	own, others := p.coins(), other.coins()
+	if own == nil || others == nil {
+		return true
+	}
+	return slices.ContainsFunc(own, func(coin chain.OutPoint) bool { return slices.Contains(others, coin) })
+}
+
 // coins returns the coins that the payment spends, if it has been described.
 func (p *payment) coins() (list []chain.OutPoint) {
 	if p.tx == nil {

@@ -105,3 +105,16 @@ func TestFormatAmountOmitsOnlyZeros(t *testing.T) {
 		}
 	}
 }
+
+func TestPaymentThatConflictsThroughAncestorIsNoRival(t *testing.T) {
+	w := newWorld(t, false, "ann")
+	w.follow("g", 0)
+	w.poll()
+	winner := w.pay("winner", "ben", "cat", "coin", 5, 0)
+	child := w.pay("child", "dan", "eve", "output of the loser", 5, 0)
+	w.conflicts = []rpc.TimelineConflict{{ID: child.ID, By: winner.ID}}
+	w.poll()
+	if text := w.screen(80, 24).text(); strings.Contains(text, "same coin") {
+		t.Error(text)
+	}
+}

@@ -88,11 +88,11 @@ func (r rejection) exists() bool { return r.Height > 0 }
 type sceneTx struct {
 	ID        chain.Hash
 	Seen      time.Time
-	Tx        *rpc.Tx // nil if the user has specified a block, or an unknown id
-	Unknown   bool    // whether the user has specified it, but no node knows it
-	Earlier   bool    // whether the node had it before its start
-	Cells     []cell  // for each node
-	Rivals    []chain.Hash
+	Tx        *rpc.Tx      // nil if the user has specified a block, or an unknown id
+	Unknown   bool         // whether the user has specified it, but no node knows it
+	Earlier   bool         // whether the node had it before its start
+	Cells     []cell       // for each node
+	Rivals    []chain.Hash // the listed payments that spend one of its coins
 	Facts     verdict.Facts
 	Verdict   verdict.Verdict
 	State     string             // its state on the viewpoint, such as "replaced"
