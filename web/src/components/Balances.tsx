@@ -12,7 +12,7 @@ import { rounded, termsOf } from '../text/sum'
 import { Glyph } from './Face'
 
 const maxRows = 6 // of more wallets, the notable ones are shown at first
-const maxSums = 2 // more sides have room only for their totals
+const maxWithTotals = 2 // more sides have no room for the totals of their sums
 
 export function Balances({ beliefs, folded }: { beliefs: Beliefs; folded?: boolean }) {
   const store = useStore()
@@ -22,7 +22,7 @@ export function Balances({ beliefs, folded }: { beliefs: Beliefs; folded?: boole
   if (rows.length === 0) return null
   if (store.view.at !== 'live') return <p class="key">Balances are shown only for the present.</p>
   const shown = all || rows.length <= maxRows ? rows : notableRows(rows, latestParties(store), maxRows - 1)
-  const since = sides.length <= maxSums ? commonStart(shown) : undefined
+  const since = commonStart(shown)
   const hasSums = since !== undefined
   return (
     <details class="balances" open={!folded}>
@@ -99,8 +99,12 @@ function Row({ row, hasSums }: { row: WalletRow; hasSums: boolean }) {
       {hasSums && <td class="start">{first && termsOf(first).start}</td>}
       {row.sides.map((wallet, i) => (
         <td key={i} class="view" title={exactParts(wallet)}>
-          {differs(row, i) && <i class="unequal">≠</i>}
-          {hasSums && wallet?.sum ? <Sum sum={wallet.sum} /> : <Total wallet={wallet} />}
+          {hasSums && differs(row, i) && <i class="unequal">≠</i>}
+          {hasSums && wallet?.sum ? (
+            <Sum sum={wallet.sum} withTotal={row.sides.length <= maxWithTotals} />
+          ) : (
+            <Total wallet={wallet} />
+          )}
         </td>
       ))}
     </tr>
@@ -114,12 +118,13 @@ function exactParts(wallet?: RpcWalletBalance): string | undefined {
   return `Wallet: ${formatCoins(wallet.balance.total)}${purse}`
 }
 
-function Sum({ sum }: { sum: RpcBalanceSum }) {
+function Sum({ sum, withTotal }: { sum: RpcBalanceSum; withTotal: boolean }) {
   const { payment, fee, mined, total } = termsOf(sum)
   return (
     <span class="terms">
       {payment ? <mark>{payment}</mark> : <small>nothing</small>}{' '}
-      <small class="rewards">{`${fee} ${mined}`.trim()}</small> <data value={sum.total.toFixed(8)}>= {total}</data>
+      <small class="rewards">{`${fee} ${mined}`.trim()}</small>{' '}
+      {withTotal && <data value={sum.total.toFixed(8)}>= {total}</data>}
     </span>
   )
 }

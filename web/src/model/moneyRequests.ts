@@ -38,8 +38,8 @@ export async function updateMoney(store: Store): Promise<void> {
 function forkHeight(store: Store, told?: Reorg): number | undefined {
   const { money, timeline } = store
   const tips = money.groups.map(([peer]) => timeline.tip(peer, timeline.now()))
-  if (tips.length > 1) return tips.reduce(forkPoint)?.height
-  return told && isNotable(store, told) ? rootHeight(told) : undefined
+  const root = tips.length > 1 ? tips.reduce(forkPoint)?.height : undefined
+  return told && isNotable(store, told) ? Math.min(rootHeight(told), root ?? Infinity) : root
 }
 
 /**

@@ -2,8 +2,11 @@
 import type { RpcLosses } from '../sources/goTypes'
 import { userPayments } from './payments'
 import type { Store } from './store'
-import { ancestor, forkPoint, type Block, type Peer } from './timeline'
+import { contains } from './moment'
+import { ancestor, forkPoint, lastBefore, type Block, type Peer } from './timeline'
+import { latestCut } from './topology'
 
+/** A reorganisation of nodes that gave up the same blocks. `at`, `to` and `applied` describe the earliest step. */
 export interface Reorg {
   at: number
   peers: Peer[]
@@ -29,23 +32,95 @@ export function findReorgs(store: Store, from: number, to: number): Reorg[] {
 
 export const reorgLifetime = 45_000 // how long a reorganisation stays in the heading, in ms
 
-/** Returns the reorganisations that are recent at the selected time, newest first. */
-export const recentReorgs = (store: Store): Reorg[] => findReorgs(store, store.time() - reorgLifetime, store.time())
+/**
+ * Returns the reorganisations that are recent at the selected time, newest first. A cut is the more recent news, so it
+ * ends the stories of all earlier ones.
+ */
+export function recentReorgs(store: Store): Reorg[] {
+  const { network } = store.source
+  const [from, to] = [store.time() - reorgLifetime, store.time()]
+  const cut = network ? latestCut(network, from, to) : latestCutOfNode(store)
+  return findReorgs(store, Math.max(from, cut), to)
+}
+
+/**
+ * Returns when the latest silence began that has turned out to be a cut, or -Infinity. A peer that is still silent may
+ * have stopped, unless the node has switched its own network off.
+ */
+function latestCutOfNode(store: Store): number {
+  const beginnings = store.timeline.shownNodes().flatMap(({ tipChanges }) => {
+    const last = lastBefore(tipChanges, store.time())
+    const isCut = (i: number) => i < last || (i === last && store.isSwitchedOff())
+    return tipChanges.findLast(({ tip }, i) => tip < 0 && isCut(i))?.at ?? []
+  })
+  return Math.max(...beginnings)
+}
 
 export const rootHeight = ({ from, undone }: Reorg): number => from.height - undone
 
 /** Reports whether a reorganisation ends a fork that began after an earlier one. */
-export const supersedes = (later: Reorg, earlier: Reorg): boolean =>
+const supersedes = (later: Reorg, earlier: Reorg): boolean =>
   later.at > earlier.at && rootHeight(later) >= earlier.to.height
 
 /**
- * Returns the deepest notable reorganisation that no later one supersedes, or else the latest routine one. The terminal
- * has the same rule; both must pass cmd/internal/tui/testdata/headlines.json.
+ * Chooses among the notable reorganisations that no later one supersedes: it prefers those that have lost a payment,
+ * and then the deepest. If all are routine, it returns the latest. The result has both branches as they met. The
+ * terminal has the same rules; both must pass cmd/internal/tui/testdata/headlines.json.
  */
 export function reorgToTell(store: Store, recent: Reorg[]): Reorg | undefined {
   const notable = recent.filter((r) => isNotable(store, r))
-  const current = notable.filter((r) => !notable.some((later) => supersedes(later, r)))
-  return current.sort((a, b) => b.undone - a.undone).at(0) ?? recent.at(0)
+  const current = notable
+    .filter((r) => !notable.some((later) => supersedes(later, r)))
+    .sort((a, b) => b.undone - a.undone)
+  const told = current.find((r) => lostPayments(store, r).length > 0) ?? current.at(0) ?? recent.at(0)
+  return told && withWholeBranches(store, told)
+}
+
+/**
+ * Replaces a node's own step with both branches as they were when they met. A node switches as soon as a batch of
+ * blocks has more work, so its step may cover only a part of the winning branch.
+ */
+function withWholeBranches(store: Store, reorg: Reorg): Reorg {
+  const { timeline } = store
+  const arrivals = reorg.peers.flatMap((peer) => arrivalOnWinner(store, peer, reorg) ?? [])
+  const met = arrivals.sort((a, b) => a.at - b.at).at(0)
+  if (!met) return reorg
+  const to = timeline
+    .nodes()
+    .flatMap((peer) => winningPart(store, peer, met) ?? [])
+    .reduce((top, tip) => (tip.height > top.height ? tip : top), met.tip)
+  const root = forkPoint(reorg.from, to)?.height ?? rootHeight(reorg)
+  return { ...reorg, to, undone: reorg.from.height - root, applied: to.height - root }
+}
+
+/** When and at which block a reorganised node reached the chain whose tip it has at present. */
+interface Arrival {
+  at: number
+  tip: Block
+  present: Block
+}
+
+/**
+ * If three branches meet, a node may first pass through one that loses too. Returns undefined if the node has returned
+ * to the branch that it had left.
+ */
+function arrivalOnWinner(store: Store, peer: Peer, reorg: Reorg): Arrival | undefined {
+  const { timeline } = store
+  const present = timeline.stateAt(peer, store.time()).lastReported
+  if (!present || contains(present, reorg.from)) return undefined
+  for (const { at, tip, known } of timeline.statesBetween(peer, reorg.at, store.time()))
+    if (known && tip && contains(present, tip)) return { at, tip, present }
+  return undefined
+}
+
+/**
+ * Returns the last block of the winning branch that a node had at the time of an arrival. Blocks beyond the present tip
+ * count if the node still answers, because a sync is about to fetch them.
+ */
+function winningPart(store: Store, peer: Peer, { at, present }: Arrival): Block | undefined {
+  const tip = store.timeline.stateAt(peer, at).lastReported
+  const isOnItsWay = store.timeline.stateAt(peer, store.time()).known && contains(tip, present)
+  return isOnItsWay ? tip : forkPoint(tip, present)
 }
 
 /** Reports whether a reorganisation has undone several blocks, or a payment. Any other is routine. */
@@ -65,9 +140,14 @@ function addReorg(list: Reorg[], peer: Peer, at: number, from: Block, to: Block)
   const root = forkPoint(from, to)
   if (!root || root === to) return // the new tip is an ancestor of the old one: an outdated report
   const same = list.find((c) => c.from === from && forkPoint(c.from, c.to) === root)
-  if (same) same.peers.push(peer)
-  else list.push({ at, peers: [peer], from, to, undone: from.height - root.height, applied: to.height - root.height })
+  const step = { at, to, applied: to.height - root.height }
+  if (!same) list.push({ ...step, peers: [peer], from, undone: from.height - root.height })
+  else if (at < same.at) Object.assign(same, step)
+  same?.peers.push(peer)
 }
+
+/** Reports whether two reorganisations have abandoned the same branch, perhaps at different tips. */
+export const leaveSameBranch = (a: Reorg, b: Reorg): boolean => (forkPoint(a.from, b.from)?.height ?? 0) > rootHeight(a)
 
 /** Returns the heights at which the abandoned branch forks, begins and ends. */
 export const heightsOf = (r: Reorg): number[] => [rootHeight(r), rootHeight(r) + 1, r.from.height]

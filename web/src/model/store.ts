@@ -55,6 +55,11 @@ export class Store {
     return this.view.at === 'live' ? this.timeline.now() : this.view.at
   }
 
+  /** Reports whether the source's own node has its network switched off. That is known only for the present. */
+  isSwitchedOff(): boolean {
+    return this.view.at === 'live' && this.timeline.status?.network_active === false
+  }
+
   /** Returns the time at the left edge of the visible range. */
   leftEdge(): number {
     return this.time() - this.view.width * (this.view.at === 'live' ? livePastShare : pastShare)

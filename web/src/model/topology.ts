@@ -127,6 +127,14 @@ export function partitionPeriods(network: Network): PartitionPeriod[] {
   return list
 }
 
+/** Returns the last time in a period at which the number of sides grew, or -Infinity. */
+export function latestCut(network: Network, from: number, to: number): number {
+  const { past = [] } = network
+  const sides = (faults = noFaults) => sidesOf(network, faults).length
+  const cut = past.findLast((c, i) => c.at > from && c.at <= to && sides(c.faults) > sides(past[i - 1]?.faults))
+  return cut?.at ?? -Infinity
+}
+
 /** Returns the convex hull of the points, using the monotone chain algorithm. */
 export function convexHull(points: Point[]): Point[] {
   const sorted = [...points].sort((a, b) => a.x - b.x || a.y - b.y)

@@ -5,12 +5,12 @@ import { latestDoubleSpend, paymentText, userPayments, type PaymentText } from '
 import {
   heightsOf,
   isNotable,
+  leaveSameBranch,
   lossesIn,
   lostPayments,
   recentReorgs,
   reorgLifetime,
   reorgToTell,
-  supersedes,
   wonByVote,
 } from '../model/reorg'
 import type { Store } from '../model/store'
@@ -230,7 +230,7 @@ function narrateReorg(store: Store, network?: Network): Narration | undefined {
     ...new Set(
       all
         .filter((c) => c.undone >= Math.min(2, undone) && Math.abs(c.at - told.at) < reorgWindow)
-        .filter((c) => !supersedes(told, c))
+        .filter((c) => leaveSameBranch(told, c))
         .flatMap((c) => c.peers),
     ),
   ]

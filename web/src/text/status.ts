@@ -81,7 +81,7 @@ function tipStatus(store: Store): ChainStatus {
       severity: 'quiet',
     }
   if (silent.length > 0)
-    return silenceStatus(reporting.find((s) => s.peer.own) ?? first, silent, note, isSwitchedOff(store))
+    return silenceStatus(reporting.find((s) => s.peer.own) ?? first, silent, note, store.isSwitchedOff())
   if (reporting.length === 1)
     return {
       text: t('Only {node} is heard of, at block {height}.', { node: first.peer.name, height: first.tip!.height }),
@@ -100,9 +100,6 @@ function tipStatus(store: Store): ChainStatus {
   )
   return { ...status, detail: `${distantNote(store)} ${status.detail}`.trim() }
 }
-
-const isSwitchedOff = ({ view, timeline }: Store): boolean =>
-  view.at === 'live' && timeline.status?.network_active === false
 
 /** Returns the nodes that are no peers, but whose recent tips the peers have relayed. */
 function distantStates(store: Store): PeerState[] {

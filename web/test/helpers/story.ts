@@ -3,12 +3,13 @@
 import { Store } from '../../src/model/store'
 import { noFaults } from '../../src/model/topology'
 import type { Status, TimelineUpdate } from '../../src/sources/rpcTypes'
-import type { Network, RpcCall } from '../../src/sources/source'
+import type { Faults, Network, RpcCall } from '../../src/sources/source'
 
 export interface Story {
   lab?: boolean
   off?: boolean
   cut?: string[]
+  healed?: { cut: string[]; at: number }
   distant?: string[]
   branches: string[]
   nodes: string[]
@@ -29,12 +30,19 @@ function blocksOf({ branches }: Story): Blocks {
   return blocks
 }
 
-function networkOf({ cut = [] }: Story, names: string[]): Network {
+function networkOf({ cut = [], healed }: Story, names: string[]): Network {
   const links = names.flatMap((_, a) => names.slice(0, a).map((_, b): [number, number] => [b, a]))
-  const faults = links
-    .map(([a, b]) => ({ from: names[a], to: names[b], cut: true, slow_ms: 0, lost_percent: 0 }))
-    .filter(({ from, to }) => cut.includes(from) !== cut.includes(to))
-  return { nodes: names.map((name) => ({ name, peer: name })), links, faults: { ...noFaults, links: faults } }
+  const cutting = (side: string[]): Faults => ({
+    ...noFaults,
+    links: links
+      .map(([a, b]) => ({ from: names[a], to: names[b], cut: true, slow_ms: 0, lost_percent: 0 }))
+      .filter(({ from, to }) => side.includes(from) !== side.includes(to)),
+  })
+  const past = healed && [
+    { at: storyStart + 1000 * healed.at, text: 'cut', faults: cutting(healed.cut) },
+    { at: storyStart + 1000 * healed.at + 1, text: 'heal', faults: noFaults },
+  ]
+  return { nodes: names.map((name) => ({ name, peer: name })), links, faults: cutting(cut), past }
 }
 
 /** Answers the calls for payments, whose IDs are their indexes, and for blocks. */

@@ -50,6 +50,13 @@ async function awaitTotals(...sides: string[]): Promise<void> {
 
 const payments = async () => (await page.locator('.balances mark').allTextContents()).map((s) => s.replace(/\s/g, ''))
 
+async function assertWholeTable(): Promise<void> {
+  const [table, room] = await Promise.all(
+    ['.balances table', '.balances'].map((part) => page.locator(part).boundingBox()),
+  )
+  assert.ok(table!.width <= room!.width + 1, `the table needs ${table!.width} pixels, and has ${room!.width}`)
+}
+
 test('the balances differ on the sides of a cut, and agree after the heal', async () => {
   await lab('cut', 'node3')
   await lab('send', '9000', '--from', 'node1', '--to', 'node2')
@@ -78,5 +85,33 @@ test('the balances differ on the sides of a cut, and agree after the heal', asyn
   await page.locator('.balances mark').first().waitFor()
   assert.deepEqual(await payments(), ['−9000paid', '+9000got'])
   await screenshot(page, 'balances-healed')
+  assertNoErrors(page)
+})
+
+test('three sides keep their payments, and the heal names the victim and the whole winning branch', async () => {
+  await lab('heal', '--wait')
+  await lab('cut', 'node2')
+  await lab('cut', 'node3')
+  await lab('send', '9000', '--from', 'node3', '--to', 'node1', '--via', 'node1')
+  await lab('send', '9000', '--from', 'node3', '--to', 'node2', '--via', 'node2')
+  await Promise.all([generate('node1', 30), generate('node2', 2), generate('node3', 4)])
+  await page
+    .locator('.balances [data-sides="3"] .rewards')
+    .getByText(/^\+1\s500 mined$/)
+    .waitFor()
+  await page.waitForFunction(() => document.querySelectorAll('.balances mark').length === 4)
+  assert.equal(await page.locator('.balances data').count(), 0)
+  await assertWholeTable()
+  await screenshot(page, 'balances-three')
+  await resize(page, phone.viewport)
+  await assertNoHorizontalScroll(page)
+  await assertWholeTable()
+  await screenshot(page, 'balances-three-phone', true)
+  await resize(page, laptop.viewport)
+
+  await lab('heal')
+  await page.getByText('won, 30 blocks to 2. node3’s payment to node2 is undone.').waitFor()
+  await screenshot(page, 'balances-three-healed')
+  await page.getByText(/^node2 gave up 2 .* took over the other 30\./).waitFor()
   assertNoErrors(page)
 })
