@@ -34,6 +34,8 @@ type auditor struct {
 	you    string            // the watched node; "" in a lab
 	socket string
 
+	firstHeight int // of a lab's chain when the ledger began; 0 outside a lab
+
 	reported []string // the faults of the screen so far
 }
 
@@ -42,7 +44,7 @@ func newAuditor(u *user, names, dirs []string) *auditor {
 	testenv.Need(u, "tmux", testenv.Probe(exec.Command("tmux", "-V")))
 	a := &auditor{user: u, names: names, dirs: map[string]string{}, ledger: ledger{
 		owners: map[string]string{}, purses: map[string]bool{}, states: map[string]*ledgerNode{},
-		blocks: map[chain.Hash]*ledgerBlock{}, txs: map[chain.Hash]*ledgerTx{},
+		blocks: map[chain.Hash]*ledgerBlock{}, txs: map[chain.Hash]*ledgerTx{}, depths: map[ledgerPlace]int{},
 	}}
 	for i, name := range names {
 		a.dirs[name], a.states[name] = dirs[i], &ledgerNode{hasHad: map[*ledgerTx]bool{}}
@@ -77,7 +79,10 @@ func newLabAuditor(u *user) *auditor {
 	a.labDir = dir
 	a.generate(names[0], 2) // decides any tie
 	a.awaitRest(names...)
+	u.run("lab", "cut", names[0], "--dir", dir) // ends the stories of the miners' races, which the ledger has missed
+	u.run("lab", "heal", "--wait", "--dir", dir)
 	a.readNodes()
+	a.firstHeight = a.states[names[0]].tip.height
 	for _, o := range a.states[names[0]].tip.at(0).txs[0].Outputs {
 		if address := o.Script.Address; a.owners[address] == "" {
 			a.owners[address], a.purses[address] = o.Label, true
@@ -113,15 +118,18 @@ func (a *auditor) running() []string {
 	return slices.DeleteFunc(slices.Clone(a.names), func(name string) bool { return a.states[name].isDown })
 }
 
-// sideOf returns the running nodes on a node's side of the cut.
+// sideOf returns the running nodes on a node's side. A node that is cut off is alone.
 func (a *auditor) sideOf(name string) []string {
-	return slices.DeleteFunc(a.running(), func(other string) bool { return a.states[other].isCut != a.states[name].isCut })
+	return slices.DeleteFunc(a.running(), func(other string) bool {
+		return other != name && (a.states[other].isCut || a.states[name].isCut)
+	})
 }
 
 // readNodes enters the best chains and the waiting payments of the running nodes into the ledger.
 func (a *auditor) readNodes() {
 	for _, name := range a.running() {
-		a.setTip(name, a.readBlock(name, a.tipOf(name)))
+		now := time.Now()
+		a.setTip(name, a.readBlock(name, a.tipOf(name)), now)
 		n := a.states[name]
 		n.waiting = nil
 		for _, id := range a.waitingOn(name) {
@@ -162,7 +170,7 @@ func (a *auditor) readBlock(name string, id chain.Hash) *ledgerBlock {
 	a.call(name, "getblock", &told, id, 2)
 	work, err := strconv.ParseUint(told.Work, 16, 64)
 	a.must(err)
-	b := &ledgerBlock{id: id, height: told.Height, work: work}
+	b := &ledgerBlock{id: id, height: told.Height, work: work, rivals: map[*ledgerTx][]*ledgerTx{}}
 	if b.height > 0 {
 		b.parent = a.readBlock(name, told.Parent)
 	}
@@ -173,12 +181,27 @@ func (a *auditor) readBlock(name string, id chain.Hash) *ledgerBlock {
 	return b
 }
 
-// openScreen runs a command in a terminal that has room for all rows.
+// A screenSize is the size of a terminal, in columns and rows.
+type screenSize [2]int
+
+var (
+	largeScreen = screenSize{128, 90} // has room for all rows
+	smallScreen = screenSize{80, 24}
+	screenSizes = []screenSize{largeScreen, smallScreen}
+)
+
+// String returns the name of the terminal in tmux.
+func (s screenSize) String() string { return fmt.Sprintf("%dx%d", s[0], s[1]) }
+
+// openScreen runs a command in a terminal of each size.
 func (a *auditor) openScreen(env []string, args ...string) {
 	dir, err := os.MkdirTemp("", "tmux") // the path of a socket must be short
 	a.must(err)
 	a.socket = filepath.Join(dir, "s")
-	a.tmux(slices.Concat([]string{"new", "-d", "-x", "128", "-y", "90", "env", "LC_ALL=C.UTF-8"}, env, []string{a.program}, args)...)
+	for _, size := range screenSizes {
+		terminal := []string{"new", "-d", "-s", size.String(), "-x", fmt.Sprint(size[0]), "-y", fmt.Sprint(size[1]), "env", "LC_ALL=C.UTF-8"}
+		a.tmux(slices.Concat(terminal, env, []string{a.program}, args)...)
+	}
 	a.Cleanup(func() {
 		a.tmux("kill-server")
 		a.must(os.RemoveAll(dir))
@@ -186,12 +209,19 @@ func (a *auditor) openScreen(env []string, args ...string) {
 	a.awaitScreen("BALANCES")
 }
 
+func (a *auditor) capture(size screenSize) string {
+	return a.tmux("capture-pane", "-p", "-t", size.String())
+}
+
+// press presses a key on the small screen.
+func (a *auditor) press(key string) { a.tmux("send-keys", "-t", smallScreen.String(), key) }
+
 func (a *auditor) tmux(args ...string) string {
 	args = append([]string{"-u", "-f", os.DevNull, "-S", a.socket}, args...)
 	return testproc.Output(a, testproc.Command(context.Background(), a.home, "tmux", args...))
 }
 
-// awaitScreen waits until the screen matches all patterns, and returns it.
+// awaitScreen waits until the large screen matches all patterns, and returns it.
 func (a *auditor) awaitScreen(patterns ...string) (screen string) {
 	a.Helper()
 	matches := false
@@ -201,7 +231,7 @@ func (a *auditor) awaitScreen(patterns ...string) (screen string) {
 		}
 	}()
 	a.until("the screen shows the expected text", func() bool {
-		screen = a.tmux("capture-pane", "-p")
+		screen = a.capture(largeScreen)
 		matches = !slices.ContainsFunc(patterns, func(p string) bool { return !regexp.MustCompile("(?m)" + p).MatchString(screen) })
 		return matches
 	})
@@ -213,44 +243,58 @@ const (
 	// reorganisation is told, or a false story would pass by expiring.
 	screenPatience = 30 * time.Second
 	// failedPatience replaces it once the test has failed, and only collects further faults.
-	failedPatience = 3 * time.Second
+	failedPatience = 8 * time.Second
 
 	capturePeriod = 150 * time.Millisecond
 )
 
-// auditScreen waits until the nodes of each side have one tip, and then until the screen agrees with the ledger.
-// It returns the last picture.
-func (a *auditor) auditScreen() string {
+// auditScreen waits until no node has less work than another on its side, and then until both screens agree with the
+// ledger. It returns their last pictures.
+func (a *auditor) auditScreen() map[screenSize]string {
 	a.Helper()
+	workOf := func(name string) uint64 { return a.readBlock(name, a.tipOf(name)).work }
 	for _, name := range a.running() {
-		a.until(name+" has the tip of its side", func() bool { return a.tipOf(name) == a.tipOf(a.sideOf(name)[0]) })
+		a.until(name+" has the work of its side", func() bool { return workOf(name) == workOf(a.sideOf(name)[0]) })
 	}
-	began, patience := time.Now(), screenPatience
+	patience := screenPatience
 	if a.Failed() {
 		patience = failedPatience
 	}
-	var check screenCheck
-	for range time.Tick(capturePeriod) {
+	deadline, pictures := time.Now().Add(patience), map[screenSize]string{}
+	for _, size := range screenSizes {
+		pictures[size] = a.auditPicture(size, deadline)
+	}
+	return pictures
+}
+
+// auditPicture waits until one screen agrees with the ledger, and returns its last picture.
+func (a *auditor) auditPicture(size screenSize, deadline time.Time) (picture string) {
+	a.Helper()
+	var faults []string
+	for tick := time.Tick(capturePeriod); ; <-tick {
 		a.readNodes() // a waiting payment may still be on its way
-		check = screenCheck{auditor: a, screen: a.tmux("capture-pane", "-p"), began: began}
-		check.checkAll()
-		check.faults = slices.DeleteFunc(check.faults, a.isKnownKind)
-		if len(check.faults) == 0 || time.Since(began) > patience {
+		picture = a.capture(size)
+		check := screenCheck{auditor: a, size: size, at: time.Now()}
+		if faults = check.faultsOf(picture); len(faults) == 0 {
+			faults = check.uncheckedNumbers(picture)
+			break
+		}
+		if !slices.ContainsFunc(faults, a.isNewKind) || check.at.After(deadline) {
 			break
 		}
 	}
-	if len(check.faults) > 0 {
-		a.Errorf("the screen differs from the ledger:\n%s\n%s", strings.Join(check.faults, "\n"), strings.TrimRight(check.screen, "\n"))
+	if slices.ContainsFunc(faults, a.isNewKind) {
+		a.Errorf("the screen of %v differs from the ledger:\n%s\n%s", size, strings.Join(faults, "\n"), strings.TrimRight(picture, "\n"))
+		a.reported = append(a.reported, faults...)
 	}
-	a.reported = append(a.reported, check.faults...)
-	return check.screen
+	return picture
 }
 
-// isKnownKind reports whether the test has already failed with a fault that has the same words before its colon.
-// Waiting for it at every step would slow the test so much that no two reorganisations are recent together.
-func (a *auditor) isKnownKind(fault string) bool {
+// isNewKind reports whether the test has not failed yet with a fault that has the same words before its colon. Waiting
+// for a known one at every step would slow the test so much that no two reorganisations are recent together.
+func (a *auditor) isNewKind(fault string) bool {
 	kind, _, _ := strings.Cut(fault, ":")
-	return slices.ContainsFunc(a.reported, func(earlier string) bool { return strings.HasPrefix(earlier, kind+":") })
+	return !slices.ContainsFunc(a.reported, func(earlier string) bool { return strings.HasPrefix(earlier, kind+":") })
 }
 
 // audit checks the screen, and what `cairn wallet balance` says on some nodes at rest.

@@ -22,8 +22,8 @@ func TestLabScreenShowsBalancesOfBothSidesAndWhoLost(t *testing.T) {
 	a.openScreen(nil, "watch", "--dir", a.labDir)
 	a.audit("node1")
 
-	a.tmux("send-keys", "d")
-	a.states["node3"].isCut = true
+	a.press("d")
+	a.recordCut("node3", true)
 	a.confirmWaiting("node3", 2)
 	a.confirmWaiting("node1", 7)
 	a.awaitRest("node1", "node2")
@@ -35,8 +35,8 @@ func TestLabScreenShowsBalancesOfBothSidesAndWhoLost(t *testing.T) {
 		}
 	}
 
-	a.tmux("send-keys", "h")
-	a.states["node3"].isCut = false
+	a.press("h")
+	a.recordCut("node3", false)
 	a.awaitRest(a.names...)
 	a.awaitScreen(`^ node3 lost a payment of 9 CRN and 100 CRN in rewards\.`)
 	a.audit("node3")
@@ -113,7 +113,7 @@ func TestWatchShowsBalancesOfNamedNodesOnBothSides(t *testing.T) {
 	a.audit("home")
 
 	y.enter("cairn peers off --node cat")
-	a.states["cat"].isCut = true
+	a.recordCut("cat", true)
 	y.enter("cairn send ben 120 --yes")
 	y.enter("cairn send cat 120 --yes --node cat --wallet " + a.wallet("home"))
 	y.generate(2, "home")
@@ -124,7 +124,7 @@ func TestWatchShowsBalancesOfNamedNodesOnBothSides(t *testing.T) {
 	expectAll(nil)
 
 	y.enter("cairn peers on --node cat")
-	a.states["cat"].isCut = false
+	a.recordCut("cat", false)
 	a.awaitRest("cat", "home", "ben")
 	a.awaitScreen(`^ ben lost a payment of 120 CRN; you lost 100 CRN in rewards\.`)
 	a.audit("home")

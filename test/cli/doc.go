@@ -4,8 +4,9 @@
 // user_test.go has the helpers that start commands and nodes. Tests that need no process are beside the commands, in
 // cmd.
 //
-// screenseeds_test.go draws payments, splits and kills under an open screen. After each step, screencheck_test.go
-// compares the screen's text with the books of ledger_test.go. To run more seeds:
+// screenseeds_test.go draws payments, splits and kills under a large and a small screen. After each step,
+// screencheck_test.go compares their text with the books of ledger_test.go, and screennumbers_test.go makes sure that
+// this covers every number. To run more seeds:
 //
 //	go test ./test/cli -run TestScreenAgreesWithLedger -screens 50 -parallel 6 -timeout 1h
 package cli

@@ -21,7 +21,8 @@ type ledger struct {
 	txs      map[chain.Hash]*ledgerTx
 	payments []*ledgerTx            // the transactions that are no coinbases, oldest first
 	states   map[string]*ledgerNode // by name
-	reorgs   []*ledgerReorg         // oldest first
+	reorgs   []*ledgerReorg         // those since the latest cut, oldest first
+	depths   map[ledgerPlace]int    // results of depth
 }
 
 type ledgerBlock struct {
@@ -30,6 +31,7 @@ type ledgerBlock struct {
 	work   uint64 // of the chain up to here
 	parent *ledgerBlock
 	txs    []*ledgerTx
+	rivals map[*ledgerTx][]*ledgerTx // results of rivalsOf
 }
 
 type ledgerTx struct {
@@ -37,19 +39,26 @@ type ledgerTx struct {
 	rewardOf *ledgerBlock // nil unless it is a coinbase
 }
 
+type ledgerPlace struct {
+	tx  *ledgerTx
+	tip *ledgerBlock
+}
+
 // A ledgerNode is the last known state of a node.
 type ledgerNode struct {
 	tip           *ledgerBlock
+	readAt        time.Time
 	waiting       []*ledgerTx
 	hasHad        map[*ledgerTx]bool // what has ever waited on it or been on its best chain
 	isCut, isDown bool
+	hasRestarted  bool
 }
 
-// A ledgerReorg is the move of some nodes from one tip to another branch.
+// A ledgerReorg is the move of some nodes from one tip to the branch that they still follow.
 type ledgerReorg struct {
 	nodes          []string
 	from, root, to *ledgerBlock
-	at             time.Time
+	after          time.Time // when the first of the nodes was last seen at its old tip
 }
 
 func (r *ledgerReorg) undone() int { return r.from.height - r.root.height }
@@ -65,8 +74,9 @@ func (b *ledgerBlock) at(height int) *ledgerBlock {
 func (b *ledgerBlock) extends(other *ledgerBlock) bool { return b.at(other.height) == other }
 
 func (b *ledgerBlock) lastSharedWith(other *ledgerBlock) *ledgerBlock {
-	for !other.extends(b) {
-		b = b.parent
+	b, other = b.at(other.height), other.at(b.height)
+	for b != other {
+		b, other = b.parent, other.parent
 	}
 	return b
 }
@@ -81,9 +91,16 @@ func (b *ledgerBlock) txsAbove(ancestor *ledgerBlock) (txs []*ledgerTx) {
 
 // rivalsOf returns the other payments of the branch that spend one of a payment's coins.
 func (b *ledgerBlock) rivalsOf(tx *ledgerTx) []*ledgerTx {
-	return slices.DeleteFunc(b.txsAbove(nil), func(other *ledgerTx) bool {
-		return other == tx || !slices.ContainsFunc(other.Inputs, tx.spends)
-	})
+	if b == nil {
+		return nil
+	}
+	if _, known := b.rivals[tx]; !known {
+		own := slices.DeleteFunc(slices.Clone(b.txs), func(other *ledgerTx) bool {
+			return other == tx || !slices.ContainsFunc(other.Inputs, tx.spends)
+		})
+		b.rivals[tx] = append(own, b.parent.rivalsOf(tx)...)
+	}
+	return b.rivals[tx]
 }
 
 func (tx *ledgerTx) spends(coin rpc.Input) bool {
@@ -105,17 +122,31 @@ func (l *ledger) addTx(tx rpc.Tx, block *ledgerBlock) *ledgerTx {
 	return entry
 }
 
-// setTip records a node's tip, and a reorganisation if that does not extend its previous one.
-func (l *ledger) setTip(name string, tip *ledgerBlock) {
+// setTip records the tip that a node had at a time or later, and a reorganisation if that does not extend its previous
+// one.
+func (l *ledger) setTip(name string, tip *ledgerBlock, at time.Time) {
 	n := l.states[name]
+	for _, r := range l.reorgs {
+		if r.nodes[0] == name && !tip.extends(r.to) {
+			r.root, r.to = r.from.lastSharedWith(tip), tip
+		}
+	}
 	switch same := slices.IndexFunc(l.reorgs, func(r *ledgerReorg) bool { return r.from == n.tip }); {
 	case n.tip == nil || tip.extends(n.tip):
 	case same >= 0:
 		l.reorgs[same].nodes = append(l.reorgs[same].nodes, name)
 	default:
-		l.reorgs = append(l.reorgs, &ledgerReorg{[]string{name}, n.tip, n.tip.lastSharedWith(tip), tip, time.Now()})
+		l.reorgs = append(l.reorgs, &ledgerReorg{[]string{name}, n.tip, n.tip.lastSharedWith(tip), tip, n.readAt})
 	}
-	n.tip = tip
+	n.tip, n.readAt = tip, at
+}
+
+// recordCut records that a node is cut off from all others, or no longer is.
+func (l *ledger) recordCut(name string, isCut bool) {
+	l.states[name].isCut = isCut
+	if isCut {
+		l.reorgs = nil
+	}
 }
 
 // excluded is the depth of a transaction that a branch can never confirm.
@@ -123,6 +154,14 @@ const excluded = -1
 
 // depth returns a transaction's confirmations below a tip, or excluded.
 func (l *ledger) depth(tx *ledgerTx, tip *ledgerBlock) int {
+	place := ledgerPlace{tx, tip}
+	if _, known := l.depths[place]; !known {
+		l.depths[place] = l.searchDepth(tx, tip)
+	}
+	return l.depths[place]
+}
+
+func (l *ledger) searchDepth(tx *ledgerTx, tip *ledgerBlock) int {
 	for b := tip; b != nil; b = b.parent {
 		if slices.Contains(b.txs, tx) {
 			return tip.height - b.height + 1
@@ -196,12 +235,31 @@ func (n *ledgerNode) txsAbove(ancestor *ledgerBlock) []*ledgerTx {
 	return append(n.tip.txsAbove(ancestor), n.waiting...)
 }
 
+// unconfirmed returns the value of the coins that waiting payments have created at the selected addresses, and not
+// spent.
+func (n *ledgerNode) unconfirmed(selects func(address string) bool) (sum int64) {
+	for _, tx := range n.waiting {
+		for i, o := range tx.Outputs {
+			coin := rpc.Input{Tx: &tx.ID, Index: new(uint32(i))}
+			if selects(o.Script.Address) && !slices.ContainsFunc(n.waiting, func(other *ledgerTx) bool { return other.spends(coin) }) {
+				sum += int64(o.Value)
+			}
+		}
+	}
+	return sum
+}
+
+// immature returns the value of the rewards at the selected addresses that the block after a tip cannot spend.
+func (l *ledger) immature(tip *ledgerBlock, selects func(address string) bool) int64 {
+	return gain(rewardsIn(tip.txsAbove(tip.at(tip.height+1-l.maturity))), selects)
+}
+
 // walletBalance returns the balance of an owner's wallet on a node where no payment waits. It omits the purse.
 func (l *ledger) walletBalance(owner, node string) rpc.Balance {
 	tip := l.states[node].tip
 	inWallet := func(address string) bool { return l.owners[address] == owner && !l.purses[address] }
 	total := rpc.Amount(gain(tip.txsAbove(nil), inWallet))
-	immature := rpc.Amount(gain(rewardsIn(tip.txsAbove(tip.at(tip.height+1-l.maturity))), inWallet))
+	immature := rpc.Amount(l.immature(tip, inWallet))
 	return rpc.Balance{Total: total, Immature: immature, Confirmed: total - immature}
 }
 

@@ -20,7 +20,7 @@ var (
 	screenSeeds     = flag.Uint64("screens", 3, "the `NUMBER` of seeds of the screen's check")
 )
 
-// Each seed draws some splits, and checks one open screen after every step. Every third seed runs a lab, and the others
+// Each seed draws some splits, and checks a large and a small screen after every step. Every third seed runs a lab, and the others
 // watch one of a user's named nodes.
 func TestScreenAgreesWithLedger(t *testing.T) {
 	t.Parallel()
@@ -47,12 +47,12 @@ func TestScreenAgreesWithLedger(t *testing.T) {
 func TestScreenDeductsEachRivalFromLoss(t *testing.T) {
 	s := &screenScript{}
 	s.watchNamedNodes(newSlowUser(t, "starts three nodes"), []string{"home", "ben", "cat"}, "home")
-	s.setCut("cat", true)
+	s.cut("cat")
 	s.submit("home", "cat", "send", "ben", "98")
 	s.mineBlocks("cat", 1)
 	s.submit("home", "home", "send", "ben", "40")
 	s.mineBlocks("ben", 2)
-	s.setCut("cat", false)
+	s.heal()
 	s.submit("home", "home", "send", "ben", "45")
 	s.mineBlocks("ben", 1)
 	r := s.reorgs[0]
@@ -103,32 +103,33 @@ func (s *screenScript) check(format string, args ...any) {
 	s.auditScreen()
 }
 
-// round cuts off one node, lets both sides pay and mine, and heals the cut. It ends with no payment waiting.
+// oneOn returns a node on the same side as the given one.
+func (s *screenScript) oneOn(node string) string { return s.oneOf(s.sideOf(node)) }
+
+// round splits the nodes into two or three sides, lets these pay and mine, and heals the cuts. It ends with one tip,
+// and no payment waiting.
 func (s *screenScript) round() {
 	if s.IntN(2) == 0 {
 		s.pay(s.oneOf(s.names))
 	}
-	alone := s.oneOf(s.names)
-	s.setCut(alone, true)
-	eitherSide := func() string { return s.oneOf([]string{alone, s.otherThan(alone)}) }
-	if s.IntN(3) > 0 {
-		s.spendTwice(alone, s.otherThan(alone))
-	}
+	isTie := s.IntN(4) == 0
 	steps := []func(node string){s.pay, s.bump, s.payFromReward, s.mine}
-	for range 2 + s.IntN(2) {
-		steps[s.IntN(len(steps))](eitherSide())
+	if isTie && s.labDir != "" { // a lab's difficulty varies, so only the first blocks after a fork have equal work
+		steps = steps[:2]
 	}
-	loser, winner := alone, s.otherThan(alone)
+	sides := s.split(steps)
+	s.Shuffle(len(sides), func(i, j int) { sides[i], sides[j] = sides[j], sides[i] })
+	if isTie {
+		s.tie(sides)
+	} else {
+		s.race(sides)
+	}
 	if s.IntN(2) == 0 {
-		loser, winner = winner, loser
+		s.killAndRestart(s.oneOn(s.oneOf(sides)))
 	}
-	s.mine(loser)
-	s.overtake(winner, loser)
-	if s.IntN(2) == 0 {
-		s.killAndRestart(eitherSide(), alone)
-	}
-	if s.states[alone].isCut {
-		s.setCut(alone, false)
+	s.heal()
+	if isTie {
+		s.mineBlocks(s.oneOf(s.names), 1)
 	}
 	for _, name := range s.names {
 		if len(s.waitingOn(name)) > 0 {
@@ -137,23 +138,94 @@ func (s *screenScript) round() {
 	}
 }
 
-func (s *screenScript) setCut(node string, isCut bool) {
-	switch {
-	case s.labDir != "" && isCut:
-		s.run("lab", "cut", node, "--dir", s.labDir)
-	case s.labDir != "":
-		s.tmux("send-keys", "h")
-	case isCut:
-		s.on(node, "peers", "off")
-	default:
-		s.on(node, "peers", "on")
+// split cuts off one node, and sometimes another between the steps that it draws. It returns a node of each side.
+func (s *screenScript) split(steps []func(node string)) (sides []string) {
+	shuffled := slices.Clone(s.names)
+	s.Shuffle(len(shuffled), func(i, j int) { shuffled[i], shuffled[j] = shuffled[j], shuffled[i] })
+	sides = shuffled[:2]
+	s.cut(sides[1])
+	if s.IntN(3) > 0 {
+		s.spendTwice(sides[0], sides[1])
 	}
-	s.states[node].isCut = isCut
-	s.awaitLinks()
-	s.check("%s is cut off: %v", node, isCut)
+	count := 2 + s.IntN(2)
+	secondCut := s.IntN(2 * count)
+	for i := range count {
+		if i == secondCut {
+			sides = shuffled[:3]
+			s.cut(sides[2])
+		}
+		steps[s.IntN(len(steps))](s.oneOn(s.oneOf(sides)))
+	}
+	return sides
 }
 
-// awaitLinks waits until each node is connected to all others on its side, so that the next cut leaves only two sides.
+// longestSplit is the number of blocks up to which a side mines on. It exceeds several batches of a sync.
+const longestSplit = 100
+
+// branchLength draws the number of blocks that one of so many sides mines. Half of the draws are long.
+func (s *screenScript) branchLength(sides int) int {
+	if s.IntN(2) == 0 {
+		return 1 + s.IntN(3)
+	}
+	return 1 + s.IntN(longestSplit/sides)
+}
+
+// race lets each side mine more work than the one before.
+func (s *screenScript) race(sides []string) {
+	s.mineBlocks(sides[0], s.branchLength(len(sides)))
+	for i, winner := range sides[1:] {
+		ahead, behind := s.states[winner], s.states[sides[i]]
+		s.mineBlocks(winner, max(0, behind.tip.height-ahead.tip.height)+s.branchLength(len(sides)))
+		for ahead.tip.parent.work < behind.tip.work { // a lab's difficulty varies, so heights do not decide
+			s.mineBlocks(winner, 1)
+		}
+	}
+}
+
+// tie lets all sides mine up to the same work.
+func (s *screenScript) tie(sides []string) {
+	height := 0
+	for _, node := range sides {
+		height = max(height, s.states[node].tip.height+1)
+	}
+	if s.labDir == "" {
+		height += s.branchLength(len(sides)) - 1
+	}
+	for _, node := range sides {
+		s.mineBlocks(node, height-s.states[node].tip.height)
+	}
+}
+
+func (s *screenScript) cut(node string) {
+	if s.labDir != "" {
+		s.run("lab", "cut", node, "--dir", s.labDir)
+	} else {
+		s.on(node, "peers", "off")
+	}
+	s.recordCut(node, true)
+	s.check("%s is cut off", node)
+}
+
+// heal ends the cuts of all nodes. Outside a lab, a killed node ends its own when it starts.
+func (s *screenScript) heal() {
+	cut := slices.DeleteFunc(slices.Clone(s.names), func(name string) bool { return !s.states[name].isCut })
+	if len(cut) == 0 {
+		return
+	}
+	if s.labDir != "" {
+		s.press("h")
+	}
+	for _, node := range cut {
+		if s.labDir == "" && !s.states[node].isDown {
+			s.on(node, "peers", "on")
+		}
+		s.recordCut(node, false)
+	}
+	s.check("the cuts of %v heal", cut)
+	s.awaitLinks()
+}
+
+// awaitLinks waits until each node is connected to all others on its side, so that the next cut leaves no further sides.
 func (s *screenScript) awaitLinks() {
 	for _, name := range s.running() {
 		s.until(name+" is connected to its side", func() bool {
@@ -171,24 +243,16 @@ func (s *screenScript) mineBlocks(node string, blocks int) {
 	s.check("%s mines %d", node, blocks)
 }
 
-// overtake gives a node a lead of at least one block's work. A lab's difficulty varies, so heights do not decide.
-func (s *screenScript) overtake(winner, loser string) {
-	s.mineBlocks(winner, max(1, s.states[loser].tip.height-s.states[winner].tip.height+1))
-	for ahead, behind := s.states[winner], s.states[loser]; ahead.tip.parent.work < behind.tip.work; {
-		s.mineBlocks(winner, 1)
-	}
-}
-
-// killAndRestart kills a node, and starts it again. Outside a lab, that also ends its own cut. The cut of
-// another node may heal in its absence.
-func (s *screenScript) killAndRestart(node, alone string) {
+// killAndRestart kills a node, and starts it again. Outside a lab, that also ends its own cut. The cuts may heal in its
+// absence.
+func (s *screenScript) killAndRestart(node string) {
 	n := s.states[node]
 	s.kill(node)
 	n.isDown = true
 	if node != s.you { // otherwise the screen shows an error
 		s.check("%s is killed", node)
-		if node != alone && s.IntN(2) == 0 {
-			s.setCut(alone, false)
+		if s.IntN(2) == 0 {
+			s.heal()
 		}
 	}
 	if s.labDir != "" {
@@ -198,9 +262,9 @@ func (s *screenScript) killAndRestart(node, alone string) {
 		s.on(node, "node", "start")
 		n.isCut = false
 	}
-	n.isDown = false
-	s.awaitLinks()
+	n.isDown, n.hasRestarted = false, true
 	s.check("%s starts after a kill", node)
+	s.awaitLinks()
 }
 
 func (s *screenScript) kill(node string) {
@@ -246,7 +310,7 @@ func (s *screenScript) payFromReward(node string) {
 func (s *screenScript) spendTwice(one, other string) {
 	if s.labDir != "" {
 		before := len(s.payments)
-		s.tmux("send-keys", "d")
+		s.press("d")
 		s.until("both payments wait", func() bool {
 			s.readNodes()
 			return len(s.payments) == before+2
@@ -256,9 +320,9 @@ func (s *screenScript) spendTwice(one, other string) {
 	}
 	payer := s.oneOf(s.names)
 	for _, node := range []string{one, other} {
-		payee, amount := s.otherThan(payer), s.spendable(payer, node)-1-s.IntN(9)
-		if amount > 0 {
-			s.submit(payer, node, "send", payee, fmt.Sprint(amount))
+		payee, amount := s.otherThan(payer), float64(s.spendable(payer, node))-1-9*s.Float64()
+		if amount > 1 {
+			s.submit(payer, node, "send", payee, fmt.Sprintf("%.*f", s.IntN(4), amount))
 		}
 	}
 }

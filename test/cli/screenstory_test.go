@@ -2,153 +2,112 @@
 
 package cli_test
 
+// This file checks what the headline says about a reorganisation.
+
 import (
 	"fmt"
 	"regexp"
-	"slices"
 	"strings"
 	"time"
 )
 
-// headline returns the sentences above the payments, in one line.
-func (c *screenCheck) headline() string {
-	_, text, _ := strings.Cut(c.screen, "\n")
-	text, _, _ = strings.Cut(text, "PAYMENTS")
-	return strings.Join(strings.Fields(text), " ")
-}
-
-// sideTips returns the tips of both sides. It returns nil unless there is a cut, and nodes run on both of its sides.
-func (c *screenCheck) sideTips() (near, far *ledgerBlock) {
-	tips := map[bool]*ledgerBlock{}
-	for _, name := range c.running() {
-		tips[c.states[name].isCut] = c.states[name].tip
-	}
-	if len(tips) < 2 {
-		return nil, nil
-	}
-	return tips[false], tips[true]
-}
-
-// isWhole reports whether all nodes run, and none is cut off.
-func (c *screenCheck) isWhole() bool { return len(c.sideOf(c.names[0])) == len(c.names) }
-
-var sharedPattern = regexp.MustCompile(`They share the blocks up to (\d+)`)
-
-// checkSplit checks that the headline describes a split if there is one, and the agreement if there is none.
-func (c *screenCheck) checkSplit() {
-	var texts []string
-	near, far := c.sideTips()
-	switch {
-	case c.isWhole():
-		texts = []string{fmt.Sprintf("All %d nodes agree up to block %d.", len(c.names), c.states[c.names[0]].tip.height)}
-	case near == nil: // the node that is missing has been killed
-		return
-	default:
-		texts = c.splitSentences(near, far)
-		if said := sharedPattern.FindStringSubmatch(c.headline()); said != nil && integerOf(said[1]) != near.lastSharedWith(far).height {
-			c.fault("wrong headline: %s", said[0])
-		}
-	}
-	if !slices.ContainsFunc(texts, func(text string) bool { return strings.Contains(c.headline(), text) }) {
-		c.fault("wrong headline: it has none of %q", texts)
-	}
-}
-
-// splitSentences returns the true sentences about a split.
-func (c *screenCheck) splitSentences(near, far *ledgerBlock) (texts []string) {
-	if near == far {
-		return []string{"The network is cut in two."}
-	}
-	root := near.lastSharedWith(far)
-	for _, tx := range paymentsIn(near.txsAbove(root)) {
-		if len(far.rivalsOf(tx)) > 0 {
-			payer, _, _ := c.transfer(tx)
-			texts = append(texts, c.possessive(payer)+" coin is spent on both sides.")
-		}
-	}
-	if len(texts) > 0 {
-		return texts
-	}
-	a, b := near.height-root.height, far.height-root.height
-	const lengths = "split: %s on one side, %d on the other."
-	return []string{fmt.Sprintf(lengths, countBlocks(a), b), fmt.Sprintf(lengths, countBlocks(b), a)}
-}
-
-func countBlocks(n int) string {
-	if n == 1 {
-		return "1 block"
-	}
-	return fmt.Sprintf("%d blocks", n)
-}
-
-func (c *screenCheck) possessive(name string) string {
-	if name == c.you {
-		return "your"
-	}
-	return name + "’s"
-}
-
-// newsTime is the age up to which a reorganisation must be told. With screenPatience, it stays below 45 s.
-const newsTime = 5 * time.Second
+// newsTime is the age up to which a reorganisation must be told. The screen promises 45 s.
+const newsTime = 44 * time.Second
 
 var (
-	wonPattern       = regexp.MustCompile(`more work won, (\d+) blocks? to (\d+)\..*?([\w, ]+) gave up`)
+	storyPattern     = regexp.MustCompile(` won, | lost |is undone`)
+	wonPattern       = regexp.MustCompile(`more work won, (\d+) blocks? to (\d+)\.`)
+	gaveUpPattern    = regexp.MustCompile(`([\w, ]+) gave up (\d+) blocks?`)
 	abandonedPattern = regexp.MustCompile(`Block (\d+) was abandoned`)
 	undonePattern    = regexp.MustCompile(`\S+ payment to \S+ is undone`)
 	loserPattern     = regexp.MustCompile(`(\d+ others|\S+) lost (?:a payment of (\S+) CRN|(\S+) CRN in (\d+) payments)?` +
 		`(?: and )?(?:(\S+) CRN in rewards)?`)
 )
 
-// checkStory checks what the headline says about a reorganisation. It must tell of the newest one that has undone two
-// blocks or cost a payment, or of a later one. It returns that reorganisation, or nil.
+// checkStory checks that the headline is true of a reorganisation since the latest cut, and hides no more important
+// one. It returns that reorganisation, or nil.
 func (c *screenCheck) checkStory() *ledgerReorg {
-	var notable *ledgerReorg
-	current := c.reorgs
-	for i, r := range c.reorgs {
-		if r.undone() > 1 || len(c.lostPayments(r)) > 0 {
-			notable, current = r, c.reorgs[i:]
+	told, faults := c.toldReorg()
+	c.faults = append(c.faults, faults...)
+	if told == nil && storyPattern.MatchString(c.headline()) {
+		c.fault("old story: the headline is about no reorganisation since the latest cut")
+		return nil
+	}
+	for _, r := range c.reorgs {
+		switch isNews := c.isWhole() && c.at.Sub(r.after) < newsTime; {
+		case !isNews || c.importance(r) <= c.importance(told):
+		case told == nil:
+			c.fault("missing story: %s has given up %d blocks", r.nodes, r.undone())
+		case c.importance(r) == lostPayment:
+			c.fault("unnamed victim: the branch of %s has lost a payment", r.nodes)
+		default:
+			c.fault("missing story: %s has given up more than one block", r.nodes)
 		}
 	}
-	isDue := notable != nil && c.isWhole() && c.began.Sub(notable.at) < newsTime
-	if isDue {
-		current = current[:1]
+	return told
+}
+
+// Degrees of a reorganisation's importance.
+const (
+	routine = iota
+	severalBlocks
+	lostPayment
+)
+
+// importance returns routine if the reorganisation is nil.
+func (c *screenCheck) importance(r *ledgerReorg) int {
+	switch {
+	case r == nil:
+		return routine
+	case len(c.lostPayments(r)) > 0:
+		return lostPayment
+	case r.undone() > 1:
+		return severalBlocks
 	}
-	var losses []string
-	for _, r := range slices.Backward(current) {
+	return routine
+}
+
+// toldReorg returns the reorganisation that the headline describes best, or nil, and the differences from it.
+func (c *screenCheck) toldReorg() (told *ledgerReorg, faults []string) {
+	for _, r := range c.reorgs {
 		if !c.tellsOf(r) {
 			continue
 		}
-		if losses = c.falseLosses(r); len(losses) == 0 {
-			return r
+		if differences := append(c.falseScore(r), c.falseLosses(r)...); told == nil || len(differences) < len(faults) {
+			told, faults = r, differences
 		}
 	}
-	switch {
-	case len(losses) > 0:
-		c.faults = append(c.faults, losses...)
-	case notable == nil && c.labDir != "": // its miners may have raced before the ledger began
-	case regexp.MustCompile(` won, | lost |is undone`).MatchString(c.headline()):
-		c.fault("wrong loser: the headline is not about the latest reorganisation")
-	case isDue:
-		c.fault("missing story: %s has given up %d blocks", notable.nodes, notable.undone())
-	}
-	return nil
+	return told, faults
 }
 
-// tellsOf reports whether the headline's numbers and nodes are those of a reorganisation. A node may switch before it
-// has the whole winning branch.
+// tellsOf reports whether the headline is about the branch that a reorganisation has abandoned.
 func (c *screenCheck) tellsOf(r *ledgerReorg) bool {
-	if routine := abandonedPattern.FindStringSubmatch(c.headline()); routine != nil {
-		return integerOf(routine[1]) == r.from.height && r.undone() == 1
+	if one := abandonedPattern.FindStringSubmatch(c.headline()); one != nil {
+		return integerOf(one[1]) == r.from.height && r.undone() == 1
 	}
 	won := wonPattern.FindStringSubmatch(c.headline())
-	if won == nil || integerOf(won[2]) != r.undone() {
-		return false
+	return won != nil && integerOf(won[2]) == r.undone()
+}
+
+// falseScore returns the differences between the winner and the losers in the headline and those in a reorganisation.
+// Other nodes may have passed through the abandoned branch, and the moves of some losers may have expired.
+func (c *screenCheck) falseScore(r *ledgerReorg) (faults []string) {
+	if won := wonPattern.FindStringSubmatch(c.headline()); won != nil && integerOf(won[1]) != r.to.height-r.root.height {
+		faults = append(faults, fmt.Sprintf("false score: the branches had %d and %d blocks", r.to.height-r.root.height, r.undone()))
 	}
-	if height := r.root.height + integerOf(won[1]); height > r.to.height || r.to.at(height).work <= r.from.work {
-		return false
+	gaveUp := gaveUpPattern.FindStringSubmatch(c.headline())
+	if gaveUp == nil {
+		return faults
 	}
-	named := c.namesIn(won[3]) // the moves of the others may have expired
-	return len(named) > 0 && !slices.ContainsFunc(named, func(name string) bool { return !slices.Contains(r.nodes, name) })
+	var reorganised []string
+	for _, other := range c.reorgs {
+		reorganised = append(reorganised, other.nodes...)
+	}
+	named := c.namesIn(gaveUp[1])
+	if len(named) == 0 || len(without(named, reorganised)) > 0 || integerOf(gaveUp[2]) != r.undone() {
+		faults = append(faults, fmt.Sprintf("wrong loser: %s gave up %d blocks", r.nodes, r.undone()))
+	}
+	return faults
 }
 
 // falseLosses returns the differences between the losses in the headline and those in a reorganisation.
@@ -178,19 +137,20 @@ func (c *screenCheck) falseLosses(r *ledgerReorg) (faults []string) {
 	for name, l := range unnamed {
 		faults = append(faults, fmt.Sprintf("unnamed loss: %s has lost %+v", name, l))
 	}
-	if !c.namesUndonePayment(r) {
+	if len(c.calledUndone(r)) == 0 && (len(c.lostPayments(r)) > 0 || undonePattern.MatchString(c.headline())) {
 		faults = append(faults, "wrong loss: the headline must call a lost payment undone, and no other")
 	}
 	return faults
 }
 
-func (c *screenCheck) namesUndonePayment(r *ledgerReorg) bool {
-	said, lost := undonePattern.FindString(c.headline()), c.lostPayments(r)
-	for tx := range lost {
+// calledUndone returns the lost payments of a reorganisation that fit the headline's sentence about one.
+func (c *screenCheck) calledUndone(r *ledgerReorg) (payments []*ledgerTx) {
+	said := undonePattern.FindString(c.headline())
+	for tx := range c.lostPayments(r) {
 		payer, payee, _ := c.transfer(tx)
 		if strings.EqualFold(said, c.possessive(payer)+" payment to "+c.party(payee)+" is undone") {
-			return true
+			payments = append(payments, tx)
 		}
 	}
-	return said == "" && len(lost) == 0
+	return payments
 }

@@ -1,0 +1,218 @@
+//go:build unix
+
+package cli_test
+
+// This file checks the panels of the screen that show payments: their table, and the chart.
+
+import (
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"unicode/utf8"
+
+	"cairn/chain"
+)
+
+var (
+	paymentPattern = regexp.MustCompile(`^ (\S+ → \S+) +([\d,.]+) CRN `)
+	depthPattern   = regexp.MustCompile(`[■·]+ \(?\d+\)?|× excluded|\(excluded\)|not seen|\? unknown`)
+	lastPattern    = regexp.MustCompile(`VERDICT|→ (\d+) more`)
+	summaryPattern = regexp.MustCompile(`^ In all: (\d+) waiting, (\d+) on their way, (\d+) confirmed`)
+)
+
+// checkPayments checks that each row is true of some payment. On a large screen, each payment must have a row unless it
+// is discarded.
+func (c *screenCheck) checkPayments() {
+	heading, rows := c.panel("PAYMENTS")
+	var shown []*ledgerTx
+	for _, row := range rows {
+		if summary := summaryPattern.FindStringSubmatch(row); summary != nil {
+			c.checkSummary(integerOf(summary[1]), integerOf(summary[2]), integerOf(summary[3]))
+			continue
+		}
+		shown = append(shown, c.paymentsOfRow(heading, row)...)
+	}
+	c.checkDoubleSpend(shown)
+	if c.size == smallScreen {
+		return
+	}
+	due := slices.DeleteFunc(slices.Clone(c.payments), c.isDiscarded)
+	if len(rows) < len(due) || len(rows) > len(c.payments) {
+		c.fault("wrong payments: %d rows for %d payments", len(rows), len(due))
+	}
+	for _, tx := range due {
+		if !slices.Contains(shown, tx) {
+			c.fault("missing row: %s", c.describe(tx))
+		}
+	}
+}
+
+func (c *screenCheck) describe(tx *ledgerTx) string {
+	payer, payee, amount := c.transfer(tx)
+	text := payer + " → " + payee + " " + chain.Amount(amount).String()
+	for _, name := range c.names {
+		text += ", " + name + ": " + strings.Join(c.trueCells(tx, name), " or ")
+	}
+	return text
+}
+
+// paymentsOfRow returns the payments of which a row is true.
+func (c *screenCheck) paymentsOfRow(heading, row string) []*ledgerTx {
+	cells := c.cellsOfRow(heading, row)
+	payments := slices.DeleteFunc(c.paymentsCalled(paymentPattern.FindStringSubmatch(row)), func(tx *ledgerTx) bool {
+		return slices.ContainsFunc(cells, func(cell depthCell) bool { return !c.isCellOf(tx, cell) })
+	})
+	if len(payments) == 0 {
+		c.fault("false row: %s", row)
+	}
+	return payments
+}
+
+// paymentsCalled returns the payments with the route and the amount in the two groups of a match, which may be nil.
+func (c *screenCheck) paymentsCalled(match []string) []*ledgerTx {
+	return slices.DeleteFunc(slices.Clone(c.payments), func(tx *ledgerTx) bool {
+		_, _, amount := c.transfer(tx)
+		return match == nil || match[1] != c.route(tx) || grainsOf(match[2]) != amount
+	})
+}
+
+func (c *screenCheck) route(tx *ledgerTx) string {
+	payer, payee, _ := c.transfer(tx)
+	return c.party(payer) + " → " + c.party(payee)
+}
+
+// sharesCoin reports whether another payment with the given route spends one of a payment's coins.
+func (c *screenCheck) sharesCoin(tx *ledgerTx, route string) bool {
+	return slices.ContainsFunc(c.payments, func(other *ledgerTx) bool {
+		return other != tx && c.route(other) == route && slices.ContainsFunc(other.Inputs, tx.spends)
+	})
+}
+
+// A depthCell is a depth without its bar, and the nodes that share its column.
+type depthCell struct {
+	text  string
+	nodes []string
+}
+
+// cellsOfRow returns the depths in a row, and checks that they cover all nodes but those that the heading counts.
+func (c *screenCheck) cellsOfRow(heading, row string) (cells []depthCell) {
+	labels, hidden := []rune(lastPattern.ReplaceAllString(heading, "")), len(c.names)
+	for _, at := range slices.Backward(depthPattern.FindAllStringIndex(row, -1)) {
+		start := min(utf8.RuneCountInString(row[:at[0]]), len(labels))
+		nodes := c.nodesOf(string(labels[start:]), heading)
+		cells = append(cells, depthCell{strings.TrimLeft(row[at[0]:at[1]], "■·× "), nodes})
+		labels, hidden = labels[:start], hidden-len(nodes)
+	}
+	if last := lastPattern.FindStringSubmatch(heading); last == nil || integerOf(last[1]) != hidden {
+		c.fault("hidden side: %d nodes have no depth in %s", hidden, row)
+	}
+	return cells
+}
+
+func (c *screenCheck) isCellOf(tx *ledgerTx, cell depthCell) bool {
+	return slices.ContainsFunc(cell.nodes, func(name string) bool { return slices.Contains(c.trueCells(tx, name), cell.text) })
+}
+
+// trueCells returns the texts that may stand for a payment's depth on a node.
+func (c *screenCheck) trueCells(tx *ledgerTx, name string) []string {
+	n := c.states[name]
+	depth := c.depth(tx, n.tip)
+	text := strconv.Itoa(depth)
+	if depth == excluded {
+		text = "excluded"
+	}
+	switch mayBeUnseen := !n.hasHad[tx] || depth == 0 && !slices.Contains(n.waiting, tx); {
+	case n.isDown && mayBeUnseen:
+		return []string{"(" + text + ")", "(0)"}
+	case n.isDown:
+		return []string{"(" + text + ")"}
+	case mayBeUnseen:
+		return []string{text, "not seen"}
+	}
+	return []string{text}
+}
+
+// usualDepth is the depth at which the screen calls a payment confirmed.
+const usualDepth = 6
+
+// checkSummary checks the line that counts the viewpoint's payments. Other nodes may keep a deep one on its way, and
+// a restarted node does not count old ones.
+func (c *screenCheck) checkSummary(waiting, onTheirWay, confirmed int) {
+	n := c.viewpoint()
+	inBlocks := len(paymentsIn(n.tip.txsAbove(nil)))
+	deep := len(paymentsIn(n.tip.at(n.tip.height + 1 - usualDepth).txsAbove(nil)))
+	least := inBlocks
+	if n.hasRestarted {
+		least -= deep
+	}
+	isInRange := least <= onTheirWay+confirmed && onTheirWay+confirmed <= inBlocks
+	if waiting != len(n.waiting) || confirmed > deep || !isInRange {
+		c.fault("wrong summary: %d payments wait, and %d are in blocks, of which %d are deep", len(n.waiting), inBlocks, deep)
+	}
+}
+
+// checkDoubleSpend checks that the table has the payment that the headline is about and, if some node has confirmed
+// rivals of it, one of these.
+func (c *screenCheck) checkDoubleSpend(shown []*ledgerTx) {
+	var subjects []*ledgerTx
+	switch {
+	case strings.Contains(c.headline(), "is spent on both sides"):
+		subjects = c.spentOnBothSides()
+	case c.told != nil:
+		subjects = c.calledUndone(c.told)
+	}
+	isShown := func(tx *ledgerTx) bool { return slices.Contains(shown, tx) }
+	hasRows := func(tx *ledgerTx) bool {
+		rivals := c.confirmedRivals(tx)
+		return isShown(tx) && (len(rivals) == 0 || slices.ContainsFunc(rivals, isShown))
+	}
+	if len(subjects) > 0 && !slices.ContainsFunc(subjects, hasRows) {
+		c.fault("missing rival: the table lacks %s, or its rival", c.describe(subjects[0]))
+	}
+}
+
+// confirmedRivals returns the rivals of a payment that are on the chain of some node.
+func (c *screenCheck) confirmedRivals(tx *ledgerTx) (rivals []*ledgerTx) {
+	for _, name := range c.names {
+		rivals = append(rivals, c.states[name].tip.rivalsOf(tx)...)
+	}
+	return rivals
+}
+
+// spentOnBothSides returns the payments that one node has confirmed, while another has confirmed a rival.
+func (c *screenCheck) spentOnBothSides() []*ledgerTx {
+	return slices.DeleteFunc(slices.Clone(c.payments), func(tx *ledgerTx) bool {
+		isConfirmed := slices.ContainsFunc(c.names, func(name string) bool { return c.depth(tx, c.states[name].tip) > 0 })
+		return !isConfirmed || len(c.confirmedRivals(tx)) == 0
+	})
+}
+
+var (
+	chartedPattern     = regexp.MustCompile(`of (\S+ → \S+), ([\d,.]+) CRN`)
+	sharedLevelPattern = regexp.MustCompile(`\d–\d ┤`)
+)
+
+// checkChart checks what the chart is about, and how many nodes its lines stand for. Each depth must have its own row
+// in the calm, and during a lab's split in two.
+func (c *screenCheck) checkChart() {
+	heading, rows := c.panel("DEPTH")
+	_, rival, namesRival := strings.Cut(heading, "same coin as ")
+	fitsRival := func(tx *ledgerTx) bool { return !namesRival || c.sharesCoin(tx, rival) }
+	if block := blockPattern.FindStringSubmatch(heading); block != nil {
+		if integerOf(block[1]) > c.viewpoint().tip.height {
+			c.fault("wrong chart: there is no %s", block[0])
+		}
+	} else if !slices.ContainsFunc(c.paymentsCalled(chartedPattern.FindStringSubmatch(heading)), fitsRival) {
+		c.fault("wrong chart: no payment fits %s", heading)
+	}
+	lines := strings.Join(rows, "\n")
+	for _, row := range rows {
+		c.nodesOf(row, lines)
+	}
+	isCalm := c.told == nil && c.isWhole() && c.hasOneTip()
+	isDemonstration := c.labDir != "" && len(c.sides()) == 2 && len(c.running()) == len(c.names)
+	if (isCalm || isDemonstration) && sharedLevelPattern.MatchString(lines) {
+		c.fault("coarse chart: two depths share a row")
+	}
+}
