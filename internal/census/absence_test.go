@@ -74,6 +74,72 @@ func TestUpdateKeepsDistantNodeWhileItIsOutOfReach(t *testing.T) {
 	}
 }
 
+// stating makes the observer publish a card with the given hash rate.
+func (o *observer) stating(rate uint64) *observer {
+	o.Restate(o.now, &rate, func() Card { return Card{Counter: uint64(o.now)} })
+	return o
+}
+
+func TestUpdateForgetsMinerBehindRelayOnlyBesideTwoMiners(t *testing.T) {
+	for name, c := range map[string]struct {
+		own                uint64
+		heard              hashRates
+		keepsBob, keepsCat bool
+	}{
+		"nobody mines":              {0, hashRates{"ida": 0}, true, true},
+		"only we mine":              {1, hashRates{"ida": 0}, true, true},
+		"only our peer mines":       {0, hashRates{"ida": 1}, true, false},
+		"only a distant node mines": {0, hashRates{"ida": 0, "joe": 1}, true, false},
+		"we and our peer mine":      {1, hashRates{"ida": 1}, false, false},
+		"two others mine":           {0, hashRates{"ida": 1, "joe": 1}, false, false},
+	} {
+		o := behindHub().stating(c.own)
+		o.meet("ida", 1)
+		o.seeOff("hub")
+		o.runHearing(2*timeouts.Absence, c.heard)
+		if bob, cat := o.member("bob"), o.member("cat"); bob.Missing() != c.keepsBob || cat.Missing() != c.keepsCat {
+			t.Errorf("%s: the miner is missing: %t, and the idle node: %t", name, bob.Missing(), cat.Missing())
+		}
+	}
+}
+
+// Only the teacher mines. A distant student closes her laptop while another says goodbye, who is taken for her relay.
+// Our student's `peers off` then makes her hash rate unknown, so that no wait ends while she counts.
+func TestUpdateForgetsClosedLaptopInClassWithOneMiner(t *testing.T) {
+	teacher := hashRates{"teacher": 9}
+	for name, c := range map[string]struct {
+		rate      uint64     // of the laptop
+		beforeOff chain.Time // from its closing until `peers off`
+		restarts  bool
+		kept      bool
+	}{
+		"off after her time":        {beforeOff: timeouts.Absence + timeouts.ClaimLife},
+		"off within her time":       {beforeOff: timeouts.ClaimLife},
+		"the same, and a restart":   {beforeOff: timeouts.ClaimLife, restarts: true},
+		"a miner, off after 30 min": {rate: 1, beforeOff: timeouts.Absence + timeouts.ClaimLife, kept: true},
+	} {
+		o := newObserver("self").stating(0)
+		o.meet("teacher", 1)
+		o.meet("sam", 1)
+		o.runHearing(timeouts.ClaimLife, hashRates{"teacher": 9, "sam": 0, "rosa": c.rate})
+		o.seeOff("sam")
+		o.runHearing(c.beforeOff, teacher)
+
+		o.SetOff(o.now, true)
+		o.Left(o.now, "teacher", true)
+		o.run(timeouts.ClaimLife)
+		o.SetOff(o.now, false)
+		if c.restarts {
+			o = o.restarted(t, 0).stating(0)
+		}
+		o.meet("teacher", 1)
+		o.runHearing(timeouts.Absence+maxGrace-min(c.beforeOff, timeouts.Absence), teacher)
+		if rosa := o.member("rosa"); rosa.Missing() != c.kept {
+			t.Errorf("%s: %+v", name, rosa)
+		}
+	}
+}
+
 func TestDismissAcceptsNodeThatIsOutOfReach(t *testing.T) {
 	o := behindHub()
 	o.Left(o.now, "hub", true)

@@ -22,6 +22,9 @@ func (c *Card) holdsAt(counter uint64) bool {
 	return c.Counter != 0 && distance(counter, c.Counter) <= life
 }
 
+// mayMine reports whether the card's hash rate is unknown, or above zero.
+func (c *Card) mayMine() bool { return c.Rate == nil || *c.Rate > 0 }
+
 // Append appends the encoding of the card, which its author signs, to b.
 func (c *Card) Append(b []byte) []byte {
 	b = chain.AppendBytes(binary.LittleEndian.AppendUint64(b, c.Counter), []byte(c.Agent))
@@ -48,10 +51,19 @@ func (c *Census) forgetRates(now chain.Time) {
 	for _, r := range c.records {
 		r.cutOff = now
 		if r.report.Card.Counter != 0 {
+			r.WasIdle = !r.mayMine()
 			r.setCard(Card{}, nil)
 			c.changed = true
 		}
 	}
+}
+
+// hasStatedIdle reports whether the node's last card has stated a hash rate of zero, even if forgetRates has dropped it.
+func (r *Record) hasStatedIdle() bool {
+	if r.report.Card.Counter == 0 {
+		return r.WasIdle
+	}
+	return !r.mayMine()
 }
 
 // hasWithdrawnRate reports whether the node's card states no hash rate, as it does before `cairn peers off`.

@@ -50,6 +50,7 @@
 //	        | or a first report that states a pause    |
 //	Told    | a first report that states a pause       | a report without one, or as for Resumed
 //	Off     | Left after SwitchingOff                  | a later claim, or Dismiss
+//	WasIdle | `peers off` here, if its card states 0   | the same, if its card does not
 //	cutOff  | `peers off`, here or on a relaying peer  | a later claim
 //
 // record.go defines a record, and census.go applies the events. room.go bounds the number of records. counts.go

@@ -40,9 +40,10 @@ type Record struct {
 	// for a local node that is dismissed; nil if a version before 0.11.0 has saved the record
 	Dismissal *Dismissal `json:"dismissal,omitempty"`
 
-	Hearsay bool `json:"hearsay,omitempty"` // whether its last claim came in a report, whose times are not signed
-	Off     bool `json:"off,omitempty"`     // whether it has announced `cairn peers off`, and has not returned since
-	Local   bool `json:"local,omitempty"`   // whether its data directory is among those of this user, or was at its last claim
+	Hearsay bool `json:"hearsay,omitempty"`  // whether its last claim came in a report, whose times are not signed
+	Off     bool `json:"off,omitempty"`      // whether it has announced `cairn peers off`, and has not returned since
+	WasIdle bool `json:"was_idle,omitempty"` // whether the last card that `peers off` has dropped stated a hash rate of zero
+	Local   bool `json:"local,omitempty"`    // whether its data directory is among those of this user, or was at its last claim
 
 	// The folder in which this node last met it, and the copies in which it had met it before, as
 	// neighbour.Folder.Pair.
