@@ -72,7 +72,7 @@ func Expected(dir string, given ...string) []string {
 	files, _ := os.ReadDir(dir) // the store reports a directory that it cannot read
 	for _, f := range files {
 		path := filepath.Join(dir, f.Name())
-		if isNodeList(path) {
+		if isUserFolder(path) {
 			patterns = append(patterns, f.Name())
 		}
 		info, err := os.Stat(path)
@@ -88,17 +88,19 @@ func Expected(dir string, given ...string) []string {
 	return patterns
 }
 
-// isNodeList reports whether a folder is ~/.cairn or ~/.cairn/nodes, and contains no node, but only the hidden
-// files with which commands list and start nodes. A service's data directory is often its home.
-func isNodeList(path string) bool {
-	name := filepath.Base(path)
-	if name != ".cairn" && name != "nodes" {
-		return false
+// isUserFolder reports whether commands may have created a folder for the user in a new data directory. A service's
+// data directory is often its home, where --join saves a network before the node creates its chain.
+func isUserFolder(path string) bool {
+	switch filepath.Base(path) {
+	case ".cairn":
+		return true
+	case "networks": // if the data directory is ~/.cairn itself
+		return filepath.Base(filepath.Dir(path)) == ".cairn"
+	case "nodes": // likewise; commands list and start nodes with hidden files
+		files, err := os.ReadDir(path)
+		return err == nil && !slices.ContainsFunc(files, func(f os.DirEntry) bool { return !strings.HasPrefix(f.Name(), ".") })
 	}
-	files, err := os.ReadDir(path)
-	return err == nil && !slices.ContainsFunc(files, func(f os.DirEntry) bool {
-		return !strings.HasPrefix(f.Name(), ".") && !isNodeList(filepath.Join(path, f.Name()))
-	})
+	return false
 }
 
 var quoteMeta = strings.NewReplacer(`\`, `\\`, `*`, `\*`, `?`, `\?`, `[`, `\[`)

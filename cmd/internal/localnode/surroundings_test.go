@@ -105,15 +105,29 @@ func TestHomeAsDataDirectoryGetsNoList(t *testing.T) {
 	if _, err := os.Stat(filepath.Join(home, ".cairn")); err == nil || len(List()) != 1 || !List()[0].Is(service.Dir) {
 		t.Errorf("listed %v; .cairn: %v", List(), err)
 	}
-	must(t, os.Remove(filepath.Join(home, datadir.Network)))
-	must(t, os.MkdirAll(filepath.Join(home, ".cairn", elsewhereFolder), 0o700)) // as version 0.8.0 left it
-	if !slices.Contains(datadir.Expected(home), ".cairn") {
-		t.Error("the list keeps the node from starting over")
+}
+
+func TestExpectedAdmitsFoldersOfTheUser(t *testing.T) {
+	home := testenv.NewHome(t)
+	root := filepath.Join(home, ".cairn")
+	expect := func(dir, name string, want bool) {
+		t.Helper()
+		if got := slices.Contains(datadir.Expected(dir), name); got != want {
+			t.Errorf("%s is expected in %s: %t", name, dir, got)
+		}
 	}
-	started(t, ".cairn/nodes/ben", chain.Dev(), Start{})
-	if slices.Contains(datadir.Expected(home), ".cairn") {
-		t.Error("a home with nodes passes as an empty data directory")
-	}
+	must(t, os.MkdirAll(filepath.Join(root, elsewhereFolder), 0o700))
+	must(t, os.MkdirAll(filepath.Join(root, networksFolder), 0o700))
+	expect(home, ".cairn", true)
+	expect(root, networksFolder, true)
+	expect(root, namedFolder, true)
+
+	started(t, ".cairn/nodes/judge", chain.Dev(), Start{}) // as `cairn network new --validators judge` does
+	expect(home, ".cairn", true)
+	expect(root, namedFolder, false)
+
+	must(t, os.Mkdir(filepath.Join(home, networksFolder), 0o700)) // of another program
+	expect(home, networksFolder, false)
 }
 
 func TestListHasAFolderWithTwoSpellingsOnce(t *testing.T) {
