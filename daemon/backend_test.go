@@ -249,6 +249,17 @@ func TestAddedNodeThatClosesConnectionsHasReason(t *testing.T) {
 	until(t, "the peer has a reason", func() bool { return strings.Contains(a.Backend.Network.AddedNodes()[0].Reason, "switched off") })
 }
 
+// An inviter that has created its network anew is on another one, although both have the same name.
+func TestNodeAdvisesGuestOnOtherNetworkToRejoin(t *testing.T) {
+	cfg := config(t, chain.Regtest(), start(t, chain.Dev()))
+	cfg.RejoinAdvice = "join again"
+	guest := startWith(t, cfg)
+	until(t, "a warning appears", func() bool { return len(guest.Control.Warnings()) == 1 })
+	if w := guest.Control.Warnings()[0]; !strings.Contains(w, "regtest: join again; otherwise, start") {
+		t.Errorf("warning: %q", w)
+	}
+}
+
 // The operator gets a warning about a persistent peer of another network, with the remedy.
 func TestNodeWarnsAboutPersistentPeerOnOtherNetwork(t *testing.T) {
 	other := start(t, chain.Dev())

@@ -58,11 +58,15 @@ func (d *Daemon) unusablePeerWarnings() (list []string) {
 	if !d.networkReady() {
 		return nil
 	}
+	var rejoin string
+	if d.cfg.RejoinAdvice != "" {
+		rejoin = d.cfg.RejoinAdvice + "; otherwise, "
+	}
 	for _, w := range d.net.PersistentPeers() {
 		switch {
 		case errors.Is(w.Trouble, p2p.ErrOtherNetwork):
 			list = append(list, fmt.Sprintf("%s belongs to another network than this node, which is on %s: "+
-				"start the node with that network's --network, or drop the peer with `cairn peers forget`", w.Addr, d.p.Name))
+				"%sstart the node with that network's --network, or drop the peer with `cairn peers forget`", w.Addr, d.p.Name, rejoin))
 		case w.Trouble != nil:
 			list = append(list, fmt.Sprintf("%s: %v", w.Addr, w.Trouble))
 		}

@@ -79,7 +79,7 @@ type Config struct {
 	// be nil; called from several goroutines
 	Generated func()
 
-	// for a node that has joined a class, the clause that a stall adds if it has no connection; may be empty
+	// for a node that has joined a class, the clause that messages add if it cannot connect; may be empty
 	RejoinAdvice string
 
 	// enables and disables log categories at run time; nil if there are none

@@ -45,7 +45,8 @@ func causeOf(err error) string {
 
 // Likely causes of a failed dial.
 const (
-	causeRefused  = "no node accepts peers there: it has stopped, or accepts only peers on its own computer"
+	causeRefused = "no node accepts peers there: the port is wrong or not forwarded, or the node has stopped, " +
+		"or accepts only peers on its own computer"
 	causeNoHost   = "the host name was not found: check its spelling, and that this computer is online"
 	causeNoPeer   = "a program answers there, but not as a peer: the port may be that of a node's RPC"
 	causeSlowLink = "the link is very slow or loses packets, or the node there is paused" // the handshake does not finish

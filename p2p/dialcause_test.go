@@ -21,11 +21,11 @@ func TestDialErrorIsMappedToLikelyCause(t *testing.T) {
 		err  error
 		want string
 	}{
-		{"192.168.1.7", syscall.ECONNREFUSED, "it has stopped"},
+		{"192.168.1.7", syscall.ECONNREFUSED, "the port is wrong"},
 		{"192.168.1.7", os.ErrDeadlineExceeded, "its firewall blocks the port"},
 		{"192.168.1.7", syscall.EHOSTUNREACH, "its firewall blocks the port"},
 		{"192.168.2.7", syscall.ENETUNREACH, "on another network (192.168.1.0/24)"},
-		{"192.168.2.7", syscall.ECONNREFUSED, "it has stopped"},
+		{"192.168.2.7", syscall.ECONNREFUSED, "the node has stopped"},
 		{"192.0.2.7", os.ErrDeadlineExceeded, "its firewall blocks the port"},
 	} {
 		if got := dialCause(netip.MustParseAddr(c.ip), own, c.err); !strings.Contains(got, c.want) {

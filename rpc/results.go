@@ -237,7 +237,7 @@ type Opinion struct {
 	// if depth is −1, the depth on that node of the rival: the block that excludes the transaction or block
 	Against int64 `json:"against,omitempty"`
 	Distant bool  `json:"distant,omitempty"` // whether only peers relay its tip; it is not counted, but can make a risk unknown
-	// for a vanished peer, the time in seconds until it no longer counts; absent if that time never comes
+	// for a vanished peer, the seconds until it no longer counts, which can stand still; absent if that time never comes
 	Expires Seconds `json:"expires,omitempty"`
 	// why it is counted: connected; vanished; named; heavier, for a stopped node of the same user with more work; final,
 	// for one with a final block that this node's chain lacks; unheard, for a running one; off or banned, after such a

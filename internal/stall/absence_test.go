@@ -113,6 +113,11 @@ func TestOfAdvisesAStudentWithoutConnectionToRejoin(t *testing.T) {
 	checkCauses(t, []causeCase{
 		{"no connection", []change{joined, vanishes("ben")}, PeerAway, "new code; otherwise, start or reconnect it", check},
 		{"another peer", []change{joined, vanishes("ben"), joins("cat", 0)}, PeerAway, "branch: start or reconnect it", check},
+		{
+			"a network that was created anew",
+			[]change{joined, vanishes("ben"), has("ben", Trouble{OtherNetwork: true, Address: "/ip4/127.0.0.1/tcp/1"})},
+			OtherNetwork, "another network: ask for the new code; otherwise, start both", "cairn peers forget /ip4/127.0.0.1/tcp/1",
+		},
 	})
 }
 

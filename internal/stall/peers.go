@@ -150,8 +150,8 @@ func (f Facts) wrongClock(apart, away group) *Cause {
 func (f Facts) otherNetwork(away group) *Cause {
 	for _, p := range away {
 		if t := f.Trouble[p.ID]; t.OtherNetwork {
-			return newCause(OtherNetwork, "the node at %s belongs to another network: start both with the same --network, or run %s",
-				t.Address, command("cairn peers forget "+t.Address)).about(p)
+			return newCause(OtherNetwork, "the node at %s belongs to another network: %sstart both with the same --network, or run %s",
+				t.Address, f.rejoinFirst(), command("cairn peers forget "+t.Address)).about(p)
 		}
 	}
 	return nil

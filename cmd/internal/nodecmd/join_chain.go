@@ -63,9 +63,8 @@ func compareWithInviter(env *cmdutil.Env, n localnode.Node, role localnode.Role)
 	if err != nil || n.Params == nil || !store.Exists(n.Dir) {
 		return 0, 0, false
 	}
-	ctx, cancel := context.WithTimeout(env.Context(), inviterPatience/2)
-	defer cancel()
-	theirs, err := p2p.FetchTip(ctx, at, n.Params)
+	// FetchTip has the limits of the node's own dial. With a shorter one, the node could connect without the question.
+	theirs, err := p2p.FetchTip(env.Context(), at, n.Params)
 	if err != nil || theirs.Height == 0 {
 		return 0, 0, false
 	}

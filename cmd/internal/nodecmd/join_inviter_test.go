@@ -3,13 +3,17 @@ package nodecmd
 import (
 	"context"
 	"errors"
+	"io"
+	"net"
 	"net/netip"
 	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
+	"time"
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
@@ -252,6 +256,51 @@ func TestProtectInviterWarnsOnlyIfItsBlocksWouldBeUndone(t *testing.T) {
 	}
 }
 
+// delayed returns an address that forwards one connection to another, once it has held it back for the given time.
+func delayed(t *testing.T, to netip.AddrPort, delay time.Duration) string {
+	t.Helper()
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var forwarding sync.WaitGroup
+	t.Cleanup(func() {
+		_ = l.Close()
+		forwarding.Wait()
+	})
+	forwarding.Go(func() {
+		guest, err := l.Accept()
+		if err != nil {
+			return
+		}
+		defer guest.Close()
+		time.Sleep(delay)
+		inviter, err := net.Dial("tcp", to.String())
+		if err != nil {
+			t.Error(err)
+			return
+		}
+		defer inviter.Close()
+		forwarding.Go(func() { _, _ = io.Copy(guest, inviter) })
+		_, _ = io.Copy(inviter, guest)
+	})
+	return l.Addr().String()
+}
+
+// A node still connects after a slow name lookup, or over a slow link.
+func TestProtectInviterWarnsAlthoughItAnswersLate(t *testing.T) {
+	testenv.SkipIfShort(t)
+	cmdtest.InEmptyHome(t)
+	env, p := nodeEnv(t), chain.Regtest()
+	homework, _ := branch("home", 3)
+	_, class := branch("class", 2)
+	student := stoppedNodeWith(t, env, p, homework)
+	at := delayed(t, startInviter(t, p, nil, class[2]).at, inviterPatience+time.Second)
+	if warnings, err := checkInviterChain(env, student, localnode.Flags{"join": {at}}); err != nil || len(warnings) != 1 {
+		t.Errorf("warnings %q: %v", warnings, err)
+	}
+}
+
 func TestJoinAdvisesDeletingAClassThatWasCreatedAnew(t *testing.T) {
 	anew := networkWithByte(t, "class")
 	code := startInviter(t, anew, anew, node.TipClaim{}).String()
@@ -266,6 +315,18 @@ func TestJoinAdvisesDeletingAClassThatWasCreatedAnew(t *testing.T) {
 				t.Errorf("after the cure: %v", err)
 			}
 		})
+	}
+}
+
+// A guest who starts as she did yesterday cannot tell a new address from a network that was created anew.
+func TestAdviseOnSilentInviterNamesBothCauses(t *testing.T) {
+	code := joinCode{7, netip.MustParseAddrPort("127.0.0.1:7001")}
+	for _, join := range []string{code.String(), code.at.String()} {
+		guest := localnode.Node{Last: localnode.Start{Role: localnode.Role{Join: join}}}
+		advice := adviseOnSilentInviter(guest, []triedPeer{{Peer: code.at.String()}})
+		if len(advice) != 1 || !strings.Contains(advice[0], "a new address or a new network") {
+			t.Errorf("--join %s: %q", join, advice)
+		}
 	}
 }
 

@@ -18,7 +18,7 @@ import (
 	"cairn/p2p"
 )
 
-// inviterPatience limits the wait for the inviter's answer to a question.
+// inviterPatience limits the wait for the inviter's answer about its network.
 const inviterPatience = 10 * time.Second
 
 // selectNetworkToJoin selects the network of the inviter in --join, if there is one, and returns the flags to remember.

@@ -18,7 +18,7 @@ func TestOutputNamesPeerThatDisappeared(t *testing.T) {
 	id := cmdtest.ID("tx").String()
 	named := []string{"…ooWpeerC is not connected", "`cairn peers dismiss 12D3KooWpeerC --data-dir " + f.Dir + "`"}
 	f.Run(t, "tx", id).Expect(t, cmdutil.ExitOK, named...)
-	f.Run(t, "peers").Expect(t, cmdutil.ExitOK, append(named, "…ooWpeerC  yes, for up to 29 min  not connected")...)
+	f.Run(t, "peers").Expect(t, cmdutil.ExitOK, append(named, "…ooWpeerC  yes, for 28 min or longer  not connected")...)
 	// A quorum does not need the peer, but the risk does.
 	f.Run(t, "wait", id, "--nodes", "quorum").Expect(t, cmdutil.ExitOK, "risk unknown: there is no recent word from …ooWpeerC")
 }

@@ -61,9 +61,10 @@ func describeCount(o rpc.Opinion) (counts, why string) {
 	return "yes" + describeExpiry(o), why
 }
 
+// describeExpiry says for how long a missing node still counts. It promises no end, because that time can stand still.
 func describeExpiry(o rpc.Opinion) string {
 	if o.Expires == 0 {
 		return ""
 	}
-	return fmt.Sprintf(", for up to %d min", (time.Duration(o.Expires)+time.Minute-1)/time.Minute)
+	return fmt.Sprintf(", for %d min or longer", max(time.Duration(o.Expires).Round(time.Minute)/time.Minute, 1))
 }

@@ -114,10 +114,11 @@ func MayRunElsewhere(n localnode.Node) string {
 	return fmt.Sprintf("%v was not stopped on the computer %s, and may still run there", n, n.OtherComputer())
 }
 
-// RejoinAdvice says what to do if a node that has joined a class does not reach its inviter.
+// RejoinAdvice says what to do if a node that has joined a class cannot connect to its inviter.
 func RejoinAdvice(n localnode.Node) string {
+	const cause = "if the inviter has a new address or a new network"
 	if n.Last.Role.JoinsByAddress() {
-		return fmt.Sprintf("if the inviter has a new address, run `%s --join HOST:PORT`", NodeCommand("restart", n))
+		return fmt.Sprintf("%s, run `%s --join HOST:PORT`", cause, NodeCommand("restart", n))
 	}
-	return fmt.Sprintf("if the inviter has a new address, ask for the new code, and run `%s --join CODE`", NodeCommand("restart", n))
+	return fmt.Sprintf("%s, ask for the new code, and run `%s --join CODE`", cause, NodeCommand("restart", n))
 }
