@@ -3,6 +3,7 @@ package daemon_test
 import (
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -102,6 +103,20 @@ func TestUnreachablePeerStillCountsTowardAgreement(t *testing.T) {
 		if o := c.agreement(c.teacher, block).Peers[0]; o.Missing() || o.Expires != 0 {
 			c.Errorf("after its return, the student is reported as %+v", o)
 		}
+	})
+}
+
+// The teacher does not dial the student, so no other line of its log names her.
+func TestLogReportsLossAndReturnOfLastPeer(t *testing.T) {
+	inClassroom(t, func(c *classroom) {
+		logs := func(text string) func() bool {
+			return func() bool { return strings.Contains(c.teacher.log.String(), text) }
+		}
+		time.Sleep(time.Second) // the node counts its peers once a second
+		c.down.Store(true)
+		c.within(time.Minute, "the teacher logs the loss", logs("lost its last peer"))
+		c.down.Store(false)
+		c.within(3*time.Minute, "the teacher logs the return", logs("has a peer again"))
 	})
 }
 

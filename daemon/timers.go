@@ -27,6 +27,7 @@ func (d *Daemon) runPeriodicTasks(diskFull bool) {
 	d.sampleThroughput()
 	var absences absenceLog
 	var clocks clockLog
+	lastPeer := newLastPeerLog(d.log, d.closing)
 	var finalHeight uint64
 	var loggedInvalid chain.Hash
 	var loggedSideLimit bool
@@ -50,6 +51,7 @@ func (d *Daemon) runPeriodicTasks(diskFull bool) {
 			return
 		}
 		absences.logChanges(d.log, votes)
+		lastPeer.observe(time.Now(), len(d.net.Agents()))
 		d.saveFinalHeight(votes, &finalHeight)
 		d.census.Tick()
 		d.offers.Tick()
