@@ -58,7 +58,7 @@ func (c *Census) forgetRates(now chain.Time) {
 	}
 }
 
-// hasStatedIdle reports whether the node's last card has stated a hash rate of zero, even if forgetRates has dropped it.
+// hasStatedIdle reports whether the node's last card states a hash rate of zero, even if forgetRates has dropped it.
 func (r *Record) hasStatedIdle() bool {
 	if r.report.Card.Counter == 0 {
 		return r.WasIdle
