@@ -1,5 +1,5 @@
 // Package regtest runs a node on the regtest network, for the tests of other programs. The node needs no fixed port
-// or folder, mines blocks and reorganisations on demand, and can return to an earlier state.
+// or folder, makes payments, mines blocks and reorganisations on demand, and can return to an earlier state.
 package regtest
 
 import (
@@ -54,7 +54,12 @@ type Node struct {
 	ended     chan struct{}
 	end       func() // function that closes the channel returned by the method Ended
 	server    *rpc.Server
+	client    *rpc.Client // for the node's own calls, which share its connections
 	closeRPC  sync.Once
+
+	// paying is held during a payment, and while the wallet's files are saved, restored or removed. The wallet's own lock
+	// does not suffice, because it is unfair and times out. paying is locked before that lock and mu.
+	paying sync.Mutex
 
 	mu      sync.Mutex     // guards the fields below, and ensures that the node is only started, stopped or copied by one goroutine at a time
 	memory  *store.Memory  // chain of a temporary node; nil if the chain is in Config.Dir
@@ -128,6 +133,7 @@ func (n *Node) startDaemonAndRPC() error {
 	if err != nil {
 		return err
 	}
+	n.client = n.Client()
 	return os.WriteFile(n.path(datadir.RPCAddr), []byte(n.server.Addr()+"\n"), 0o600)
 }
 
@@ -270,6 +276,8 @@ func (n *Node) Close() error {
 	if n.server != nil {
 		n.closeRPC.Do(n.stopServer) // without mu, which the calls in progress may need
 	}
+	n.paying.Lock()
+	defer n.paying.Unlock()
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if n.closed {

@@ -5,10 +5,8 @@ import (
 	"fmt"
 
 	"cairn/chain"
-	"cairn/internal/datadir"
 	"cairn/internal/reorg"
 	"cairn/rpc"
-	"cairn/wallet"
 )
 
 // ReorgOptions selects the undone payments that Reorg does not mine again. The zero value selects none.
@@ -20,10 +18,9 @@ type ReorgOptions struct {
 
 // Reorg undoes the newest depth blocks by mining a heavier branch, like the RPC method generatereorg.
 func (n *Node) Reorg(ctx context.Context, depth int, o ReorgOptions) (*rpc.GeneratedReorg, error) {
-	client := n.Client()
 	var rivals []rpc.Hex
 	for _, id := range o.DoubleSpend {
-		tx, err := n.signRefund(ctx, client, id)
+		tx, err := n.signRefund(ctx, id)
 		if err != nil {
 			return nil, fmt.Errorf("double-spend %v: %w", id, err)
 		}
@@ -33,32 +30,24 @@ func (n *Node) Reorg(ctx context.Context, depth int, o ReorgOptions) (*rpc.Gener
 		rivals = append(rivals, tx.Bytes())
 	}
 	var result *rpc.GeneratedReorg
-	err := client.Call(ctx, "generatereorg", &result, depth, o.Drop, rivals)
+	err := n.client.Call(ctx, "generatereorg", &result, depth, o.Drop, rivals)
 	return result, err
 }
 
 // signRefund returns a rival of a payment, which pays its coins to the first change address of the node's wallet.
-func (n *Node) signRefund(ctx context.Context, client *rpc.Client, id chain.Hash) (*chain.Tx, error) {
+func (n *Node) signRefund(ctx context.Context, id chain.Hash) (*chain.Tx, error) {
 	var raw rpc.Hex
-	if err := client.Call(ctx, "getrawtransaction", &raw, id); err != nil {
+	if err := n.client.Call(ctx, "getrawtransaction", &raw, id); err != nil {
 		return nil, err
 	}
 	original, err := chain.DecodeTx(raw)
 	if err != nil {
 		return nil, err
 	}
-	w, err := wallet.Open(n.path(datadir.Wallet))
+	p, err := n.openPayer()
 	if err != nil {
 		return nil, err
 	}
-	back, err := w.Address(wallet.Change, 0)
-	if err != nil {
-		return nil, err
-	}
-	keys, err := w.Unlock("")
-	if err != nil {
-		return nil, err
-	}
-	rival := reorg.Refund(original, back)
-	return rival, keys.Sign(rival, n.params.GenesisID())
+	rival := reorg.Refund(original, p.change)
+	return rival, p.sign(rival)
 }

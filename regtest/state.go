@@ -46,6 +46,8 @@ type savedState struct {
 // Save saves the node's chain, mempool, wallet and clock, and the settings of its miner and network. The node keeps
 // running. To return to this state, call Revert with the returned number.
 func (n *Node) Save() (id int64, err error) {
+	n.paying.Lock()
+	defer n.paying.Unlock()
 	err = n.whileRunning(func() error {
 		resume, err := n.pauseAutomaticBlocks() // a state must not contain only some of a payment's blocks
 		if err != nil {
@@ -90,6 +92,8 @@ func (n *Node) saveFiles(dir string) (sharedFiles, error) {
 // payment that the wallet is making and for the RPC calls in progress, and later ones wait for it. Peers are
 // disconnected and forgotten, event streams get the event gap, and long polls end.
 func (n *Node) Revert(id int64) error {
+	n.paying.Lock()
+	defer n.paying.Unlock()
 	unlock := n.lockWallet() // before the node stops, because the lock's holder may need its answers
 	defer unlock()
 	return n.whileRunning(func() error {
