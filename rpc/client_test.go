@@ -222,6 +222,8 @@ func TestCommandLineArgumentsBecomeJSONParameters(t *testing.T) {
 		{"getblock", []string{"123", "true"}, `["123",true]`},
 		{"getblock", []string{"verbosity=0", "blockhash=12"}, `{"blockhash":"12","verbosity":0}`},
 		{"testmempoolaccept", []string{`["00"]`}, `[["00"]]`},
+		{"testmempoolaccept", []string{"[\"00\r\n11\r\", \"\t22\"]"}, `[["0011","22"]]`},
+		{"generatereorg", []string{"rivals=[\"00\n11\"]"}, `{"rivals":["0011"]}`},
 		{"sendrawtransaction", []string{"00", "0.1"}, `["00",0.1]`},
 		{"getblockhash", []string{"twelve"}, `["twelve"]`},
 		{"help", []string{"help", "me"}, `["help","me"]`},

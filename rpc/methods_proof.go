@@ -2,7 +2,6 @@ package rpc
 
 import (
 	"cmp"
-	"encoding/hex"
 	"errors"
 	"slices"
 
@@ -77,7 +76,7 @@ func (c *call) blockFromArgOrTx(v *view, tx chain.Hash) (e node.Entry, err error
 }
 
 func verifyTxOutProof(c *call, v *view) ([]chain.Hash, error) {
-	raw, err := hex.DecodeString(arg[string](c, 0))
+	raw, err := decodeHex(arg[string](c, 0))
 	if err != nil {
 		return nil, Errorf(Decoding, "proof must be hexadecimal string")
 	}

@@ -210,7 +210,7 @@ func submitBlock(c *call) (any, error) {
 
 // readBlock decodes a block in hex.
 func readBlock(data string) (*chain.Block, error) {
-	raw, err := hex.DecodeString(data)
+	raw, err := decodeHex(data)
 	if err != nil {
 		return nil, Errorf(Decoding, "Block decode failed: invalid hex")
 	}
@@ -226,7 +226,7 @@ func submitHeader(c *call) (any, error) {
 	if !ok {
 		return nil, Errorf(Misc, "this node accepts only whole blocks: use submitblock")
 	}
-	raw, err := hex.DecodeString(arg[string](c, 0))
+	raw, err := decodeHex(arg[string](c, 0))
 	if err != nil || len(raw) != chain.HeaderSize {
 		return nil, Errorf(Decoding, "Block header decode failed")
 	}

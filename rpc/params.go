@@ -5,6 +5,8 @@ import (
 	"encoding/json"
 	"fmt"
 	"strconv"
+	"strings"
+	"unicode"
 
 	"cairn/chain"
 )
@@ -158,15 +160,37 @@ func readTx(_ *chain.Params, name string, raw json.RawMessage) (*chain.Tx, error
 	if err != nil {
 		return nil, err
 	}
-	b, err := hex.DecodeString(s)
+	b, err := decodeHex(s)
 	if err != nil {
 		return nil, Errorf(Decoding, "TX decode failed: %v", err)
+	}
+	if len(b) == 0 {
+		return nil, Errorf(Decoding, "TX decode failed: the text is empty: give a transaction in hex")
 	}
 	tx, err := chain.DecodeTx(b)
 	if err != nil {
 		return nil, Errorf(Decoding, "TX decode failed: %v", err)
 	}
 	return tx, nil
+}
+
+// decodeHex decodes a transaction, block or proof in hex. It ignores white space, which editors and mail programs add
+// to a file.
+func decodeHex(s string) ([]byte, error) {
+	if raw, err := hex.DecodeString(s); err == nil { // programs send no white space, and a block has megabytes
+		return raw, nil
+	}
+	return hex.DecodeString(withoutSpace(s))
+}
+
+// withoutSpace removes white space and invisible characters, such as a byte-order mark.
+func withoutSpace(s string) string {
+	return strings.Map(func(r rune) rune {
+		if unicode.In(r, unicode.White_Space, unicode.Cf) {
+			return -1
+		}
+		return r
+	}, s)
 }
 
 func readAmount(_ *chain.Params, name string, raw json.RawMessage) (chain.Amount, error) {

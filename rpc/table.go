@@ -287,7 +287,14 @@ func (m *method) encodeArguments(words []string) (json.RawMessage, error) {
 
 // encodeArgument converts a word to the JSON for the parameter at position i, which need not exist.
 func (m *method) encodeArgument(i int, word string) json.RawMessage {
-	if i < len(m.params) && m.params[i].kind.text || !json.Valid([]byte(word)) {
+	var k kind
+	if i < len(m.params) {
+		k = m.params[i].kind
+	}
+	if k.name == rawTxs.name {
+		word = withoutSpace(word) // a string in JSON must not contain the line ends of a file
+	}
+	if k.text || !json.Valid([]byte(word)) {
 		return marshal(word)
 	}
 	return json.RawMessage(word)
