@@ -151,7 +151,7 @@ func (p *payment) print(out io.Writer) {
 	case p.DryRun:
 		fmt.Fprintln(out, "would send (--dry-run)")
 	case !p.sent:
-		fmt.Fprintln(out, "signed, not sent")
+		fmt.Fprintln(out, "signed, not sent: send it before your next payment, which may spend the same coins")
 	default:
 		for _, tx := range p.txs {
 			fmt.Fprintf(out, "sent %v\n", tx.ID())

@@ -57,7 +57,8 @@ func SendCommand() *cobra.Command {
 	f.StringVar(&o.wait.Nodes, "nodes", converge.All.String(), "with --wait, the `NODES` that must agree: all, quorum or a number")
 	f.DurationVar(&o.wait.Timeout, "timeout", query.WaitTimeout, "with --wait, the maximum time to wait; 0 is unlimited")
 	f.BoolVar(&o.signOnly, "sign-only", false,
-		"print the signed payment in hex without sending it; to send it later, use a node's page or cairn rpc sendrawtransaction")
+		"print the signed payment in hex without sending it; send it with a node's page or cairn rpc sendrawtransaction "+
+			"before your next payment, which may spend the same coins")
 	f.BoolVar(&o.quiet, "quiet", false, "print only the payment's id, for scripts")
 	return cmd
 }

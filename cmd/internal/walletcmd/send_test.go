@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
 
 	"cairn/chain"
@@ -256,8 +257,12 @@ func TestSendDistinguishesRejectionFromLostResponse(t *testing.T) {
 	if left, err := w.Records(); err != nil || len(left) != 0 {
 		t.Errorf("the journal holds a refused payment: %v, %v", left, err)
 	}
-	if signed := f.Run(t, "send", cmdtest.OtherAddress(), "1", "--sign-only"); !hexLine.MatchString(signed.Out) {
+	signed := f.Run(t, "send", cmdtest.OtherAddress(), "1", "--sign-only")
+	if !hexLine.MatchString(signed.Out) {
 		t.Errorf("not hex alone: %q", signed.Out)
+	}
+	if !strings.Contains(signed.Err, "before your next payment, which may spend the same coins") {
+		t.Errorf("the signer is not told that the coins stay free: %q", signed.Err)
 	}
 	f.Run(t, "send", cmdtest.OtherAddress(), "3").Expect(t, cmdutil.ExitFailure, "give --all instead of an amount")
 	f.Answer("sendrawtransaction", cmdtest.HangUp)
