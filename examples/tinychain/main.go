@@ -11,6 +11,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 	"time"
 
 	"cairn/chain"
@@ -28,37 +29,37 @@ func main() {
 	defer os.RemoveAll(dir)
 
 	// A user is a key. The first block, the genesis block, gives Alice two coins.
-	alice, bob, carol := newUser(), newUser(), newUser()
+	alice, bob, carol := newUser("Alice"), newUser("Bob"), newUser("Carol")
 	rules := newNetwork(chain.Output{Value: 10 * chain.CRN, To: alice.address}, chain.Output{Value: 20 * chain.CRN, To: alice.address})
 	coins := rules.GenesisCoins().Created
 	east, west := openPeer("east", rules), openPeer("west", rules)
 	defer func() { east.close(); west.close() }()
 
-	fmt.Println("1. Alice pays Bob. Her payment waits in both mempools, until a block confirms it.")
 	first := alice.pay(rules, coins[0], bob, 7*chain.CRN)
+	fmt.Printf("1. Alice pays %s. Her payment waits in both mempools, until a block confirms it.\n", first.payee)
 	east.receivePayment(first.Bytes())
 	west.receivePayment(first.Bytes())
-	showDepth("7 CRN to Bob", first, east, west)
+	showDepth(first, east, west)
 	east.mine()
 	east.sendChain(west)
-	showDepth("7 CRN to Bob", first, east, west)
+	showDepth(first, east, west)
 
 	fmt.Println("\n2. The nodes are cut apart. Alice spends her other coin twice, once on each side.")
-	toBob, toCarol := alice.pay(rules, coins[1], bob, 15*chain.CRN), alice.pay(rules, coins[1], carol, 15*chain.CRN)
+	loser, winner := alice.pay(rules, coins[1], bob, 15*chain.CRN), alice.pay(rules, coins[1], carol, 15*chain.CRN)
 	showAll := func() {
-		showDepth("7 CRN to Bob", first, east, west)
-		showDepth("15 CRN to Bob", toBob, east, west)
-		showDepth("15 CRN to Carol", toCarol, east, west)
+		showDepth(first, east, west)
+		showDepth(loser, east, west)
+		showDepth(winner, east, west)
 	}
-	east.receivePayment(toBob.Bytes())
-	west.receivePayment(toCarol.Bytes())
+	east.receivePayment(loser.Bytes())
+	west.receivePayment(winner.Bytes())
 	east.mine()
 	west.mine()
 	west.mine()
 	fmt.Println("   Each node's branch confirms one of the two payments, and so excludes the other.")
 	showAll()
 
-	fmt.Println("\n3. The cut heals. The branch with more work wins, so east undoes its block, and Bob loses 15 CRN.")
+	fmt.Printf("\n3. The cut heals. The branch with more work wins, so east undoes its block, and %s loses %s.\n", loser.payee, loser.amount)
 	east.sendChain(west)
 	west.sendChain(east)
 	showAll()
@@ -73,27 +74,41 @@ func main() {
 
 // A user has a private key. The public key is the address.
 type user struct {
+	name    string
 	key     schnorr.PrivateKey
 	address chain.Address
 }
 
-func newUser() user {
+func newUser(name string) user {
 	var secret [32]byte
 	rand.Read(secret[:])
 	key := must(schnorr.NewPrivateKey(secret))
-	return user{key, key.Public()}
+	return user{name, key, key.Public()}
+}
+
+// A payment is a transaction, and the words that describe it.
+type payment struct {
+	*chain.Tx
+	amount, payee string
 }
 
 // pay returns a signed payment. It uses up a whole coin, and creates two new ones: the amount, and the change. The
 // rest is the miner's fee.
-func (u user) pay(rules *chain.Params, coin chain.Coin, to user, amount chain.Amount) *chain.Tx {
+func (u user) pay(rules *chain.Params, coin chain.Coin, to user, amount chain.Amount) payment {
 	const fee = chain.CRN / 100
+	if amount >= coin.Value-fee {
+		check(fmt.Errorf("a coin of %s does not cover %s, the fee and some change: pay less", inCRN(coin.Value), inCRN(amount)))
+	}
 	tx := &chain.Tx{
 		Inputs:  []chain.Input{{Prev: coin.OutPoint, Value: coin.Value, Owner: u.address}},
 		Outputs: []chain.Output{{Value: amount, To: to.address}, {Value: coin.Value - amount - fee, To: u.address}},
 	}
 	check(tx.Sign(rules.GenesisID(), map[chain.Address]schnorr.PrivateKey{u.address: u.key}))
-	return tx
+	return payment{tx, inCRN(amount), to.name}
+}
+
+func inCRN(a chain.Amount) string {
+	return strings.TrimSuffix(strings.TrimRight(a.String(), "0"), ".") + " CRN"
 }
 
 // newNetwork returns the rules of the network dev, with a new genesis block that creates the given coins.
@@ -125,7 +140,7 @@ type peer struct {
 
 func openPeer(name string, rules *chain.Params) *peer {
 	disk := must(store.Open(store.Config{Dir: filepath.Join(dir, name), Params: rules}))
-	return &peer{name, rules, disk, must(node.New(now(), node.Config{Params: rules, Store: disk})), newUser()}
+	return &peer{name, rules, disk, must(node.New(now(), node.Config{Params: rules, Store: disk})), newUser(name)}
 }
 
 func (p *peer) close() { check(p.disk.Close()) }
@@ -194,11 +209,11 @@ func (p *peer) depth(tx *chain.Tx) converge.Depth {
 	return converge.OfTx(p.node, p.node.Best().ID, where)
 }
 
-func showDepth(label string, tx *chain.Tx, peers ...*peer) {
-	line := fmt.Sprintf("      %-16s", label)
+func showDepth(paid payment, peers ...*peer) {
+	line := fmt.Sprintf("      %-16s", paid.amount+" to "+paid.payee)
 	for _, p := range peers {
 		state := "excluded"
-		if d := p.depth(tx); d.N != converge.Off {
+		if d := p.depth(paid.Tx); d.N != converge.Off {
 			state = fmt.Sprintf("depth %2v", d)
 		}
 		line += fmt.Sprintf("   %s: %s", p.name, state)

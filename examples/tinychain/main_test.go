@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"testing"
 
+	"cairn/chain"
 	"cairn/internal/testfile"
 )
 
@@ -39,6 +40,17 @@ const story = `1. Alice pays Bob. Her payment waits in both mempools, until a bl
       15 CRN to Bob      east: excluded   west: excluded
       15 CRN to Carol    east: depth  3   west: depth  3
 `
+
+func TestPayDescribesItsOwnAmountAndPayee(t *testing.T) {
+	alice, dave := newUser("Alice"), newUser("Dave")
+	coin := chain.Coin{Value: 200 * chain.CRN}
+	for amount, want := range map[chain.Amount]string{100 * chain.CRN: "100 CRN", chain.CRN / 4: "0.25 CRN", 1: "0.00000001 CRN"} {
+		paid := alice.pay(chain.Regtest(), coin, dave, amount)
+		if paid.amount != want || paid.payee != "Dave" || paid.Outputs[0] != (chain.Output{Value: amount, To: dave.address}) {
+			t.Errorf("%s to %s pays %v, want %s to Dave", paid.amount, paid.payee, paid.Outputs[0], want)
+		}
+	}
+}
 
 func TestMainTellsTheStory(t *testing.T) {
 	out, err := os.Create(filepath.Join(t.TempDir(), "output"))
