@@ -37,7 +37,7 @@ type Config struct {
 	Pool     mempool.Config
 	Pay      chain.Address // address that receives the block rewards if HasPay is set
 	HasPay   bool
-	Mine     bool    // whether to start mining immediately
+	Mine     bool    // whether to start mining immediately; the miner waits until HasPay or Payee gives it an address
 	Threads  int     // number of mining threads; 0 means one per core
 	Nice     int     // niceness of the miner's threads, 0 to 19; on Linux only
 	HashRate float64 // maximum hash rate of the miner in hashes per second; 0 means no limit

@@ -2,6 +2,9 @@ package daemon_test
 
 import (
 	"context"
+	"crypto/rand"
+	"encoding/json"
+	"errors"
 	"fmt"
 	"log"
 	"time"
@@ -9,6 +12,7 @@ import (
 	"cairn/chain"
 	"cairn/daemon"
 	"cairn/p2p"
+	"cairn/rpc"
 	"cairn/store"
 )
 
@@ -36,6 +40,40 @@ func Example() {
 		}
 	}
 	// Output: 6 confirmations on 2 nodes
+}
+
+// A program receives the events of its own node through an RPC server on the loopback interface.
+func Example_events() {
+	d := startNode()
+	defer d.Close()
+	password := rand.Text()
+	server, err := rpc.Start(rpc.Config{Listen: "127.0.0.1:0", User: "me", Password: password}, d.Backend())
+	if err != nil {
+		log.Fatal(err)
+	}
+	defer server.Close(context.Background())
+
+	ctx, stop := context.WithCancel(context.Background())
+	defer stop()
+	err = rpc.Dial(server.Addr(), rpc.Password("me", password)).Follow(ctx, "", func(e rpc.StreamEvent) {
+		switch e.Name {
+		case "": // the first event confirms that no later one is missed
+			if _, err := d.Backend().Node.Generate(ctx, 1, chain.Prefunded()[0], 0); err != nil {
+				log.Fatal(err)
+			}
+		case rpc.EventConnected: // rpc.EventReorg announces a reorganisation
+			var block rpc.BlockEvent
+			if err := json.Unmarshal(e.Data, &block); err != nil {
+				log.Fatal(err)
+			}
+			fmt.Println(e.Name, "at height", block.Height)
+			stop()
+		}
+	})
+	if !errors.Is(err, context.Canceled) {
+		log.Fatal(err)
+	}
+	// Output: block_connected at height 1
 }
 
 // startNode starts a node that keeps its chain in memory, listens on a free port, and connects to the given peers.

@@ -102,7 +102,9 @@ type Index interface {
 	TxBlocks(chain.Hash) ([]chain.Hash, error)
 	// returns the coins at these outpoints, in the same order; nil for a coin that is not in the UTXO set
 	Coins([]chain.OutPoint) ([]*chain.Coin, error)
-	Owned(chain.Address) ([]chain.Coin, error) // returns the unspent coins of an address, in any order
+	// Owned returns the unspent coins of an address on the best chain, in any order. It ignores the mempool, so a
+	// waiting payment may already spend one of them: Node.PoolSpender reports that.
+	Owned(chain.Address) ([]chain.Coin, error)
 	// History returns transactions on the best chain that pay to an address or spend from it, newest first. It
 	// returns only transactions before the given place, and at most the given number.
 	History(a chain.Address, below Place, most int) ([]node.HistoryItem, error)

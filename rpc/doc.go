@@ -1,5 +1,9 @@
 // Package rpc implements the node's JSON-RPC interface: server and client.
 //
+// A program calls a node through a [Client], which [Dial] returns for the node's address and its [Cookie].
+// [Client.Call] calls a method by name, and decodes the result into a type such as [Status]; docs/rpc.md lists the
+// methods and their results. [Client.Follow] receives the node's events.
+//
 // A [Server] supports JSON-RPC 1.0, 1.1 and 2.0 over HTTP. Method names, parameter order, field names and error codes
 // are those of Bitcoin Core wherever the meaning is the same, so that existing clients work unchanged. The server
 // stores no chain state: it reads everything from a [Backend], and each method that needs several values reads them
