@@ -4,6 +4,7 @@ package cli_test
 
 import (
 	"encoding/hex"
+	"encoding/json"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -15,6 +16,7 @@ import (
 	"cairn/internal/testenv"
 	"cairn/internal/testfile"
 	"cairn/internal/testproc"
+	"cairn/rpc"
 	"cairn/wallet"
 )
 
@@ -122,11 +124,15 @@ func TestGlossaryExampleCommandsSucceed(t *testing.T) {
 }
 
 // TestProgrammingGuideExamplesSucceed runs the page's shell blocks as one script, and its Go program against the
-// node that they started.
+// node that they started. It then runs the program as a reader would change it, with another payee and amount.
 func TestProgrammingGuideExamplesSucceed(t *testing.T) {
 	u := newSlowUser(t, "compiles the Go program on the page")
 	text, dir := page(t, "program.md"), t.TempDir()
-	testfile.Write(t, filepath.Join(dir, "main.go"), codeBlocks(t, text, "go")[0])
+	const payee = "rcrn1qtj7lqerwtk6w4guc7djl96n6pc75rxm7qvcw888f90w7mjkylx7qzmgzl4"
+	program := codeBlocks(t, text, "go")[0]
+	adapt := strings.NewReplacer("w.NextAddress(wallet.Receive)", fmt.Sprintf("params.ParseAddress(%q)", payee), "150_000_000", "7 * chain.CRN")
+	testfile.Write(t, filepath.Join(dir, "main.go"), program)
+	testfile.Write(t, filepath.Join(dir, "adapted.go"), adapt.Replace(program))
 	root, err := filepath.Abs(filepath.Join("..", ".."))
 	if err != nil {
 		t.Fatal(err)
@@ -136,9 +142,37 @@ func TestProgrammingGuideExamplesSucceed(t *testing.T) {
 	examples, cleanUp, _ := strings.Cut(text, "\n## Clean up\n")
 	blocks := append([]string{stopAtExit, saveWatcher}, codeBlocks(t, examples, "sh")...)
 	blocks = append(blocks, fmt.Sprintf("cd %q", root), fmt.Sprintf("go run %q/main.go", dir))
+	blocks = append(blocks, saveBalance(dir, "before"), fmt.Sprintf("go run %q/adapted.go", dir), saveBalance(dir, "after"))
+	blocks = append(blocks, fmt.Sprintf("cairn rpc getaddresscoins %s 0 > %q/payee", payee, dir))
 	blocks = append(blocks, codeBlocks(t, cleanUp, "sh")[0], afterRecipe(t))
 	env := []string{"CAIRN_NODE_RPC=127.0.0.1:0", "CAIRN_NODE_LISTEN=/ip4/127.0.0.1/tcp/0"}
 	out := u.runBlocks(t, env, blocks...)
-	expectText(t, out, "block_connected", "paid ", "height ", `"result":1`)
+	expectText(t, out, "block_connected", "paid 1.50000000 CRN", "paid 7.00000000 CRN", "height ", `"result":1`)
 	expectText(t, regexp.MustCompile(`[0-9a-f]{64}`).ReplaceAllString(out, "…"), codeBlocks(t, text, "text")[0])
+	expectPaid(t, dir, 7*chain.CRN)
+}
+
+// saveBalance returns a command that writes the wallet's balance to a file.
+func saveBalance(dir, name string) string {
+	return fmt.Sprintf("cairn wallet balance --json > %q", filepath.Join(dir, name))
+}
+
+// expectPaid checks the files before, after and payee: the payee has got the amount, and the payer has lost no more
+// than that and a fee.
+func expectPaid(t *testing.T, dir string, amount chain.Amount) {
+	t.Helper()
+	var before, after struct{ Total rpc.Amount }
+	var received []rpc.Coin
+	for name, out := range map[string]any{"before": &before, "after": &after, "payee": &received} {
+		if err := json.Unmarshal([]byte(testfile.Text(t, filepath.Join(dir, name))), out); err != nil {
+			t.Fatalf("%s: %v", name, err)
+		}
+	}
+	if len(received) != 1 || chain.Amount(received[0].Amount) != amount {
+		t.Errorf("the payee has the coins %+v, want one of %v CRN", received, amount)
+	}
+	const maxFee = 1000
+	if lost := chain.Amount(before.Total - after.Total); lost <= amount || lost > amount+maxFee {
+		t.Errorf("the payer's balance went from %v to %v CRN, for a payment of %v", before.Total, after.Total, amount)
+	}
 }
