@@ -272,7 +272,33 @@ func TestSendAfterRevertForgetsLaterPayments(t *testing.T) {
 	}
 }
 
-// No state may contain half a payment.
+func TestSaveWaitsForSend(t *testing.T) {
+	n := start(t)
+	release, err := openWallet(t, n).Lock(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	var id chain.Hash
+	var sent error
+	var payer sync.WaitGroup
+	payer.Go(func() { id, sent = n.Send(t.Context(), shop, chain.CRN) })
+	eventually(t, "Send waits for the wallet", func() bool {
+		free := n.paying.TryLock()
+		if free {
+			n.paying.Unlock()
+		}
+		return !free
+	})
+	released := release()
+	state, saved := n.Save()
+	payer.Wait()
+	if err := errors.Join(released, sent, saved, n.Revert(state)); err != nil {
+		t.Fatal(err)
+	}
+	wantPaid(t, n, id)
+}
+
+// No call may fail, and no state may contain half a payment.
 func TestSendTakesTurnsWithSaveAndRevert(t *testing.T) {
 	testenv.SkipIfShort(t)
 	n := startWith(t, Config{AutoMine: 1})
