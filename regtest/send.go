@@ -117,7 +117,7 @@ func (p *payer) buildFromAllCoins(ctx context.Context, out chain.Output) (*chain
 	if err != nil {
 		return nil, err
 	}
-	// The node refuses a payment that needs a full chain. Its error names the cause, whereas Build would blame the balance.
+	// The node refuses a payment that needs a full chain. Its error names the cause; Build would blame the balance.
 	return p.buildFrom(out, coins.next, coins.confirmed, extensible, full)
 }
 

@@ -130,7 +130,7 @@ func TestProgrammingGuideExamplesSucceed(t *testing.T) {
 	text, dir := page(t, "program.md"), t.TempDir()
 	const payee = "rcrn1qtj7lqerwtk6w4guc7djl96n6pc75rxm7qvcw888f90w7mjkylx7qzmgzl4"
 	program := codeBlocks(t, text, "go")[0]
-	adapt := strings.NewReplacer("w.NextAddress(wallet.Receive)", fmt.Sprintf("params.ParseAddress(%q)", payee), "150_000_000", "7 * chain.CRN")
+	adapt := strings.NewReplacer("w.NextAddress(wallet.Receive)", `params.ParseAddress("`+payee+`")`, "150_000_000", "7 * chain.CRN")
 	testfile.Write(t, filepath.Join(dir, "main.go"), program)
 	testfile.Write(t, filepath.Join(dir, "adapted.go"), adapt.Replace(program))
 	root, err := filepath.Abs(filepath.Join("..", ".."))
