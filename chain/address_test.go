@@ -15,7 +15,7 @@ import (
 // These vectors test bech32m decoding in the library that ParseAddress uses.
 func TestBech32mDecodingMatchesBIP350Vectors(t *testing.T) {
 	valid, invalid := 0, 0
-	for _, line := range testfile.Lines(t, "testdata/bip-0350.txt") {
+	for _, line := range testfile.Lines(t, testfile.Published(t, "bip-0350.txt")) {
 		kind, rest, _ := strings.Cut(line, " ")
 		quoted, err := strconv.QuotedPrefix(rest)
 		if err != nil {
@@ -102,6 +102,7 @@ func encode(t *testing.T, encoder func(string, []byte) (string, error), prefix s
 	return s
 }
 
+// The Bitcoin addresses are examples of BIP173 and BIP350, and the one that Bitcoin's genesis block pays.
 func TestParseAddressErrorsSayWhatIsWrong(t *testing.T) {
 	p := chain.Dev()
 	a := chain.Prefunded()[3]

@@ -1,6 +1,7 @@
 package chain
 
 import (
+	"crypto/sha256"
 	"fmt"
 	"strings"
 	"testing"
@@ -8,7 +9,7 @@ import (
 	"cairn/internal/testfile"
 )
 
-// anchor is the reference block that the header of a file in testdata/asert describes.
+// anchor is the reference block that the header of a published file of vectors describes.
 type anchor struct {
 	height uint64
 	time   int64
@@ -34,7 +35,7 @@ func TestASERTMatchesPublishedVectors(t *testing.T) {
 	total := 0
 	for run := 1; run <= 10; run++ {
 		var a anchor
-		for line := range strings.Lines(testfile.Text(t, fmt.Sprintf("testdata/asert/run%02d", run))) {
+		for line := range strings.Lines(testfile.Text(t, testfile.Published(t, fmt.Sprintf("asert/run%02d", run)))) {
 			line = strings.TrimSpace(line)
 			if strings.HasPrefix(line, "#") {
 				a.read(line)
@@ -59,6 +60,44 @@ func TestASERTMatchesPublishedVectors(t *testing.T) {
 	}
 	if total != 3000 {
 		t.Errorf("%d vectors, want 3000", total)
+	}
+}
+
+// Each value is the start of the SHA-256 hash of 65,536 targets: those for all exponents with the given whole part. A
+// change is a change of consensus. At -170, the targets are so small that their rounding shows.
+func TestASERTMatchesGoldenValuesForEveryFraction(t *testing.T) {
+	ref, _ := Bits(0x185ca1ab).Target()
+	limit, _ := Bits(0x207fffff).Target()
+	for whole, want := range map[int64]string{
+		-170: "4147de4919b2af09",
+		-2:   "7f9efc73d1b487a6",
+		-1:   "09915db378fbc97a",
+		0:    "e18f4ef5bcca3dd5",
+		1:    "7dd3bc9a632ffff2",
+		20:   "256e6aea06b82032",
+	} {
+		h := sha256.New()
+		for fraction := range int64(65536) {
+			target := asert(ref, whole*65536+fraction, limit).Bytes()
+			h.Write(target[:])
+		}
+		if got := fmt.Sprintf("%.8x", h.Sum(nil)); got != want {
+			t.Errorf("the targets from 2^%d to 2^%d hash to %s, want %s", whole, whole+1, got, want)
+		}
+	}
+}
+
+// A block that is one second early has the exponent -65536/7 = -9362.3, which must become -9362.
+func TestNextBitsRoundsExponentTowardZero(t *testing.T) {
+	p := &Params{Spacing: 10, HalfLife: 7, Easiest: 0x207fffff}
+	const bits Bits = 0x185ca1ab
+	ref, _ := bits.Target()
+	limit, _ := p.Easiest.Target()
+	for gap, exponent := range map[uint32]int64{0: -93622, 3: -65536, 8: -18724, 9: -9362, 11: 9362, 12: 18724} {
+		want := asert(ref, exponent, limit).Bits()
+		if got := NextBits(p, State{Height: 2, Bits: bits, Gap: gap}); got != want {
+			t.Errorf("a gap of %d s gives %v, want %v", gap, got, want)
+		}
 	}
 }
 

@@ -1,6 +1,7 @@
 package chain_test
 
 import (
+	"bytes"
 	"encoding/hex"
 	"fmt"
 	"math"
@@ -9,11 +10,14 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/btcsuite/btcd/wire/v2"
+	"pgregory.net/rapid"
+
 	"cairn/chain"
 	"cairn/internal/testfile"
 )
 
-// mainChain holds the Bitcoin blocks of testdata/bitcoin.txt.
+// mainChain holds the Bitcoin blocks of the published file bitcoin.txt.
 type mainChain struct {
 	headers    map[int]chain.Header
 	raw        map[int]string
@@ -33,7 +37,7 @@ func bitcoin(t *testing.T) mainChain {
 		map[int]string{},
 		map[int]string{},
 	}
-	for _, line := range testfile.Lines(t, "testdata/bitcoin.txt") {
+	for _, line := range testfile.Lines(t, testfile.Published(t, "bitcoin.txt")) {
 		c := strings.Fields(line)
 		height, err := strconv.Atoi(c[1])
 		if err != nil {
@@ -89,6 +93,29 @@ func TestBitcoinHeadersHashToKnownIDsAndMeetTargets(t *testing.T) {
 	}
 }
 
+func TestHeaderEncodingAndIDMatchBtcd(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		raw := rapid.SliceOfN(rapid.Byte(), chain.HeaderSize, chain.HeaderSize).Draw(t, "header")
+		var theirs wire.BlockHeader
+		if err := theirs.Deserialize(bytes.NewReader(raw)); err != nil {
+			t.Fatal(err)
+		}
+		want := chain.Header{
+			Version: uint32(theirs.Version), Prev: chain.Hash(theirs.PrevBlock), Root: chain.Hash(theirs.MerkleRoot),
+			Time: uint32(theirs.Timestamp.Unix()), Bits: chain.Bits(theirs.Bits), Nonce: theirs.Nonce,
+		}
+		if got, err := chain.DecodeHeader(raw); err != nil || got != want {
+			t.Errorf("it decodes as %+v, %v; want %+v", got, err, want)
+		}
+		if got := want.Append(nil); !bytes.Equal(got, raw) {
+			t.Errorf("it encodes as %x", got)
+		}
+		if got := want.ID().String(); got != theirs.BlockHash().String() {
+			t.Errorf("it hashes to %s, want %v", got, theirs.BlockHash())
+		}
+	})
+}
+
 func TestWorkMatchesBitcoinsChainwork(t *testing.T) {
 	data := bitcoin(t)
 	var sum chain.Work
@@ -110,43 +137,39 @@ func TestWorkMatchesBitcoinsChainwork(t *testing.T) {
 	}
 }
 
-// The table is from Bitcoin Core's src/test/arith_uint256_tests.cpp, bignum_SetCompact.
 // Numbers that are zero, negative or over 256 bits are not valid targets.
-func TestCompactTargetEncodingMatchesBitcoinCore(t *testing.T) {
+func TestCompactTargetEncodingHandlesEdgeCases(t *testing.T) {
 	for _, c := range []struct {
 		bits   chain.Bits
 		target string // "" if the target is invalid
 		back   chain.Bits
 	}{
-		{0, "", 0},
-		{0x00123456, "", 0},
-		{0x01003456, "", 0},
-		{0x02000056, "", 0},
-		{0x03000000, "", 0},
-		{0x04000000, "", 0},
-		{0x00923456, "", 0},
-		{0x01803456, "", 0},
-		{0x02800056, "", 0},
-		{0x03800000, "", 0},
-		{0x04800000, "", 0},
-		{0x01123456, "12", 0x01120000},
-		{0x02008000, "80", 0x02008000},
-		{0x01fedcba, "", 0},
-		{0x02123456, "1234", 0x02123400},
-		{0x03123456, "123456", 0x03123456},
-		{0x04123456, "12345600", 0x04123456},
-		{0x04923456, "", 0},
-		{0x05009234, "92340000", 0x05009234},
-		{0x20123456, "12345600" + strings.Repeat("0", 56), 0x20123456},
-		{0xff123456, "", 0},
-		// not in Bitcoin Core's table: the limit of 256 bits
+		// zero, also after the exponent has shifted all digits out
+		{0x1e000000, "", 0},
+		{0x007fffff, "", 0},
+		{0x0100ffff, "", 0},
+		{0x020000ff, "", 0},
+		// the sign bit
+		{0x1e800000, "", 0},
+		{0x1e800001, "", 0},
+		{0x03ffffff, "", 0},
+		{0x01810000, "", 0},
+		// short targets lose the last bytes of the mantissa
+		{0x015ca1ab, "5c", 0x015c0000},
+		{0x025ca1ab, "5ca1", 0x025ca100},
+		{0x035ca1ab, "5ca1ab", 0x035ca1ab},
+		{0x065ca1ab, "5ca1ab000000", 0x065ca1ab},
+		// a leading zero stays only if the next byte would set the sign bit
+		{0x06007fff, "7fff000000", 0x057fff00},
+		{0x06008000, "8000000000", 0x06008000},
+		{0x030000ca, "ca", 0x0200ca00},
+		// the limit of 256 bits
 		{0x207fffff, "7fffff" + strings.Repeat("0", 58), 0x207fffff},
 		{0x2100ffff, "ffff" + strings.Repeat("0", 60), 0x2100ffff},
 		{0x21010000, "", 0},
 		{0x220000ff, "ff" + strings.Repeat("0", 62), 0x2100ff00},
 		{0x22000100, "", 0},
 		{0x23000001, "", 0},
-		{0x04001234, "123400", 0x03123400},
 	} {
 		target, ok := c.bits.Target()
 		if ok != (c.target != "") {
@@ -158,6 +181,39 @@ func TestCompactTargetEncodingMatchesBitcoinCore(t *testing.T) {
 		}
 		if !ok && c.bits.Work().Cmp(chain.Work{}) != 0 {
 			t.Errorf("%v is no target and weighs %v", c.bits, c.bits.Work())
+		}
+	}
+}
+
+// naiveTarget returns mantissa · 256^(exponent − 3), rounded toward zero. The mantissa's highest bit is its sign.
+func naiveTarget(bits chain.Bits) *big.Int {
+	n := big.NewInt(int64(bits & 0x7fffff))
+	n.Lsh(n, 8*uint(bits>>24)).Rsh(n, 24)
+	if bits&0x800000 != 0 {
+		n.Neg(n)
+	}
+	return n
+}
+
+func TestCompactTargetMatchesDefinitionForEveryExponent(t *testing.T) {
+	mantissas := []chain.Bits{0x5ca1ab, 0xdca1ab, 0xffffff}
+	for bit := range 24 {
+		mantissas = append(mantissas, 1<<bit-1, 1<<bit, 1<<bit+1)
+	}
+	for exponent := range chain.Bits(256) {
+		for _, mantissa := range mantissas {
+			bits := exponent<<24 | mantissa
+			want := naiveTarget(bits)
+			target, ok := bits.Target()
+			if valid := want.Sign() > 0 && want.BitLen() <= 256; ok != valid {
+				t.Fatalf("%v, which stands for %x, is a target: %v", bits, want, ok)
+			}
+			if !ok {
+				continue
+			}
+			if target.String() != fmt.Sprintf("%064x", want) || naiveTarget(target.Bits()).Cmp(want) != 0 {
+				t.Fatalf("%v is %v and back %v, want %x", bits, target, target.Bits(), want)
+			}
 		}
 	}
 }

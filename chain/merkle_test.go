@@ -46,6 +46,20 @@ func TestMerkleRootsMatchRealBitcoinBlocks(t *testing.T) {
 	}
 }
 
+// A change is a change of consensus. Three leaves repeat a leaf, six an inner node, and nine both.
+func TestMerkleRootsMatchGoldenValues(t *testing.T) {
+	for n, want := range map[int]string{
+		2: "3694849624bb5105bdba161c2c70bb72b1bc2986a706cf0c740f3015656e0ec3",
+		3: "480de106f1f5021970740e502756a61705bd0fc89b1a44392f93dc1e704c4c06",
+		6: "624c3026e4d15fa391f931794bd1efb09d50bfe066f585ddb0201fec24f641c1",
+		9: "e5c02f7e2ddef3fd7ee890c957049d8e147780a256be39347c38520d2df2ef47",
+	} {
+		if root, _ := chain.MerkleRoot(leaves(n)); root.String() != want {
+			t.Errorf("%d leaves have the root %v, want %s", n, root, want)
+		}
+	}
+}
+
 func TestMerkleBranchesLeadToRoot(t *testing.T) {
 	for n := 1; n <= 70; n++ {
 		ids := leaves(n)

@@ -13,7 +13,6 @@ import (
 )
 
 // published compiles the schema for OpenRPC documents and the one that it refers to.
-// testdata/openrpc/README.md describes their origin.
 func published(t *testing.T) *jsonschema.Schema {
 	t.Helper()
 	c := jsonschema.NewCompiler()
@@ -23,7 +22,7 @@ func published(t *testing.T) *jsonschema.Schema {
 		"https://meta.json-schema.tools/": "json-schema-tools.json",
 		"https://meta.json-schema.tools":  "json-schema-tools.json",
 	} {
-		raw := testfile.Read(t, "testdata/openrpc/"+file)
+		raw := testfile.Read(t, testfile.Published(t, "openrpc/"+file))
 		doc := readAny(t, raw).(map[string]any)
 		delete(doc, "$schema") // a custom dialect that is based on draft 7
 		delete(doc, "$id")
@@ -32,6 +31,59 @@ func published(t *testing.T) *jsonschema.Schema {
 		}
 	}
 	return must(c.Compile("https://meta.open-rpc.org/"))
+}
+
+// openRPCOutline is a JSON Schema for the parts of OpenRPC that Cairn uses, with the field names of the specification
+// (spec.open-rpc.org). The library has the schema of draft 7 built in.
+const openRPCOutline = `{
+	"type": "object", "required": ["openrpc", "info", "methods"], "additionalProperties": false,
+	"properties": {
+		"openrpc": {"type": "string"},
+		"info": {
+			"type": "object", "required": ["title", "version"], "additionalProperties": {"type": "string"},
+			"propertyNames": {"enum": ["title", "version", "description", "license"]},
+			"properties": {"license": {"$ref": "#/definitions/name"}}
+		},
+		"servers": {"type": "array", "items": {"required": ["url"], "propertyNames": {"enum": ["url", "name"]}}},
+		"methods": {"type": "array", "items": {"$ref": "#/definitions/method"}},
+		"components": {
+			"type": "object", "additionalProperties": false,
+			"properties": {"schemas": {"additionalProperties": {"$ref": "http://json-schema.org/draft-07/schema"}}}
+		}
+	},
+	"definitions": {
+		"name": {"type": "object", "required": ["name"], "additionalProperties": false, "properties": {"name": {"type": "string"}}},
+		"method": {
+			"type": "object", "required": ["name", "params", "result"], "additionalProperties": false,
+			"properties": {
+				"name": {"type": "string", "minLength": 1},
+				"summary": {"type": "string"},
+				"tags": {"type": "array", "items": {"$ref": "#/definitions/name"}},
+				"paramStructure": {"enum": ["by-position", "by-name", "either"]},
+				"params": {"type": "array", "items": {"$ref": "#/definitions/value"}},
+				"result": {"$ref": "#/definitions/value"}
+			}
+		},
+		"value": {
+			"type": "object", "required": ["name", "schema"], "additionalProperties": false,
+			"properties": {
+				"name": {"type": "string", "minLength": 1},
+				"summary": {"type": "string"},
+				"required": {"type": "boolean"},
+				"schema": {"$ref": "http://json-schema.org/draft-07/schema"}
+			}
+		}
+	}
+}`
+
+func compileOutline(t *testing.T) *jsonschema.Schema {
+	t.Helper()
+	c := jsonschema.NewCompiler()
+	c.DefaultDraft(jsonschema.Draft7)
+	if err := c.AddResource("mem:///outline", readAny(t, []byte(openRPCOutline))); err != nil {
+		t.Fatal(err)
+	}
+	return must(c.Compile("mem:///outline"))
 }
 
 func readAny(t *testing.T, raw []byte) any {
@@ -49,8 +101,13 @@ func TestRPCDiscoverReturnsOpenRPCDocument(t *testing.T) {
 	s := serve(t, w)
 	_, answer, _ := post(t, s, `{"method":"rpc.discover"}`)
 	raw := fromJSON[testResponse](t, answer).Result
-	if err := published(t).Validate(readAny(t, raw)); err != nil {
-		t.Errorf("%v", err)
+	t.Run("published schema", func(t *testing.T) {
+		if err := published(t).Validate(readAny(t, raw)); err != nil {
+			t.Error(err)
+		}
+	})
+	if err := compileOutline(t).Validate(readAny(t, raw)); err != nil {
+		t.Error(err)
 	}
 	doc := fromJSON[OpenRPC](t, raw)
 	if len(doc.Methods) != len(methods) || doc.Info.Version != "v1.2.3-4-gabcdef" {

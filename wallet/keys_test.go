@@ -114,6 +114,7 @@ func TestAccountAddressesMatchPrivateKeys(t *testing.T) {
 	}
 }
 
+// The two constants are the private account key and the root key of BIP86, "Test vectors".
 func TestParseAccountRejectsInvalidKeys(t *testing.T) {
 	const xprv = "xprv9xgqHN7yz9MwCkxsBPN5qetuNdQSUttZNKw1dcYTV4mkaAFiBVGQziHs3NRSWMkCzvgjEe3n9xV8oYywvM8at9yRqyaZVz6TYYhX98VjsUk"
 	const root = "xpub661MyMwAqRbcFkPHucMnrGNzDwb6teAX1RbKQmqtEF8kK3Z7LZ59qafCjB9eCRLiTVG3uxBxgKvRgbubRhqSKXnGGb1aoaqLrpMBDrVxga8"

@@ -16,6 +16,7 @@ import (
 	"cairn/wallet"
 )
 
+// These two mnemonics are from BIP39's test vectors.
 const (
 	about = "abandon abandon abandon abandon abandon abandon abandon abandon abandon abandon abandon about"
 	zoo   = "zoo zoo zoo zoo zoo zoo zoo zoo zoo zoo zoo wrong"
@@ -30,7 +31,7 @@ func TestWordListMatchesBIP39(t *testing.T) {
 }
 
 func TestMnemonicAndSeedMatchBIP39Vectors(t *testing.T) {
-	vectors := testfile.Lines(t, "testdata/bip39.txt")
+	vectors := testfile.Lines(t, testfile.Published(t, "bip39.txt"))
 	if len(vectors) != 24*3 {
 		t.Fatalf("%d lines, want 24 vectors of 3", len(vectors))
 	}
@@ -44,6 +45,66 @@ func TestMnemonicAndSeedMatchBIP39Vectors(t *testing.T) {
 		}
 		if got, err := wallet.Seed(words, "TREZOR"); err != nil || !bytes.Equal(got, seed) {
 			t.Errorf("%q gives seed %x, %v; want %x", words, got, err, seed)
+		}
+	}
+}
+
+// If one of these values changes, users can no longer restore their wallets. The entropies are prefixes of one hash, so
+// their mnemonics differ only in their length and in the last word, which contains the checksum.
+func TestMnemonicAndSeedMatchGoldenValues(t *testing.T) {
+	entropy := sha256.Sum256([]byte("cairn"))
+	start := strings.Fields("enhance sign heart people south leaf crack fashion easily much tower walk " +
+		"bring small angle portion demise oblige acoustic resource mutual stamp horn")
+	for _, c := range []struct {
+		size                   int
+		last, passphrase, seed string
+	}{
+		{
+			16, "wave", "",
+			"00f54f4356b9d6ba793645b98441002e719fdd28bc5377e08082382d785cf100797733eb026416b95d7bfbccbf52962c36217247cd6a6087a7116ea3a0cee14d",
+		},
+		{
+			20, "amount", "cairn",
+			"49f04fbdafdf7fc6fafd89af3db1579ad30d847748eb7c5184b3670ee43f465113569123e3bc2d2e84b3e6b466a8d3b96eac6eed2e2702da4acb9d55af17f42b",
+		},
+		{
+			24, "owner", "two Words ",
+			"57585cfa1eaa9d03f97ed99583ad5eb436a175c454e0ba85134e333de878c7f188410ca5b9f7a052092e54e3de8fcdf27d4e9b5f9eae08705277d4738cec1f75",
+		},
+		{
+			28, "oven", "caf\u00e9",
+			"7d97462e7911dc9175722c832947d90e775ea57edadd9db36dceca5c0189db5314c1d864b42aac265f00c7174f4b0f78a3a1672908f2d57b041685c19ff18065",
+		},
+		{
+			32, "vacant", "\ufb01ve stones",
+			"0458ff403254d2acc3b3ea19c06509ced7d8e198e4db659cc04c3abcaa03389b2a22db9a19c9e263750310a168026a439b39f4fd4325d8ec6ec3e8982d36a35b",
+		},
+	} {
+		words := strings.Join(start[:c.size/4*3-1], " ") + " " + c.last
+		if got, err := wallet.Mnemonic(entropy[:c.size]); err != nil || got != words {
+			t.Errorf("%d bytes give %q, %v; want %q", c.size, got, err, words)
+		}
+		if got, err := wallet.Entropy(words); err != nil || !bytes.Equal(got, entropy[:c.size]) {
+			t.Errorf("%q gives %x, %v; want %x", words, got, err, entropy[:c.size])
+		}
+		if got, err := wallet.Seed(words, c.passphrase); err != nil || hex.EncodeToString(got) != c.seed {
+			t.Errorf("%q gives seed %x, %v; want %s", words, got, err, c.seed)
+		}
+	}
+}
+
+// The checksum has one bit for every three words, and each bit halves the choices for the last word.
+func TestEntropyChecksEveryBitOfChecksum(t *testing.T) {
+	list := testfile.Lines(t, "english.txt")
+	for n := 12; n <= 24; n += 3 {
+		accepted := 0
+		for _, last := range list {
+			if _, err := wallet.Entropy(strings.Repeat("stone ", n-1) + last); err == nil {
+				accepted++
+			}
+		}
+		if want := len(list) >> (n / 3); accepted != want {
+			t.Errorf("%d words can end in %d ways, want %d", n, accepted, want)
 		}
 	}
 }

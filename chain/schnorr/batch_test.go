@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"fmt"
 	"maps"
+	"math/big"
 	"math/rand/v2"
 	"slices"
 	"testing"
@@ -127,9 +128,10 @@ func smallScalar(n int) *btcec.ModNScalar {
 }
 
 // sign makes a signature whose R has an odd or even y.
-func sign(s *Signed, d *btcec.ModNScalar, odd bool) {
-	var k btcec.ModNScalar
-	k.SetInt(123456)
+func sign(s *Signed, d *btcec.ModNScalar, odd bool) { signWithNonce(s, d, *smallScalar(123456), odd) }
+
+// signWithNonce makes a signature whose R is k·G or −k·G, whichever has an odd or even y.
+func signWithNonce(s *Signed, d *btcec.ModNScalar, k btcec.ModNScalar, odd bool) {
 	r := multiple(&k)
 	if r.Y.IsOdd() != odd {
 		k.Negate()
@@ -175,10 +177,13 @@ func TestSignerHelperMakesValidSignatures(t *testing.T) {
 }
 
 func TestBatchIdentifiesInvalidSignature(t *testing.T) {
-	testenv.SkipIfShort(t)
-	good := signed(t, 130)
+	n := 130
+	if testing.Short() {
+		n = fewest + 2
+	}
+	good := signed(t, n)
 	for name, bend := range bends {
-		for _, at := range []int{0, 64, 129} {
+		for _, at := range []int{0, n/2 - 1, n - 1} {
 			all := slices.Clone(good)
 			bend(&all[at], private(at))
 			if all[at] == good[at] || all[at].verify() {
@@ -190,6 +195,47 @@ func TestBatchIdentifiesInvalidSignature(t *testing.T) {
 			if batch(all) || batch(all[at:at+1]) {
 				t.Errorf("%s at %d: the batch accepts it", name, at)
 			}
+		}
+	}
+}
+
+func TestBatchAcceptsSignaturesWithSpecialNonces(t *testing.T) {
+	all := signed(t, fewest+2)
+	for name, k := range map[string]*btcec.ModNScalar{
+		"R = ±G":                              smallScalar(1),
+		"R = ±G/2, whose x has only 166 bits": smallScalar(2).InverseNonConst(),
+		"R = P":                               private(0),
+	} {
+		signWithNonce(&all[0], private(0), *k, false)
+		if !all[0].verify() || !batch(all) || !batch(all[:1]) {
+			t.Errorf("%s: a valid signature is rejected", name)
+		}
+	}
+}
+
+// A batch that reduced these numbers would accept a second encoding of a signature. No such signature can be made at
+// will, so this test calls read directly. 1 is the x coordinate of a point, and 5 is not.
+func TestReadRejectsValuesOutOfRange(t *testing.T) {
+	p, one, five := btcec.S256().P, big.NewInt(1), big.NewInt(5)
+	for _, c := range []struct {
+		name      string
+		key, r, s *big.Int
+		want      bool
+	}{
+		{"s = n - 1", one, one, plus(order, -1), true},
+		{"s = n", one, one, order, false},
+		{"s = n + 1", one, one, plus(order, 1), false},
+		{"r = p + 1", one, plus(p, 1), one, false},
+		{"r = 5", one, five, one, false},
+		{"key = p + 1", plus(p, 1), one, one, false},
+		{"key = 5", five, one, one, false},
+	} {
+		var s Signed
+		c.key.FillBytes(s.Key[:])
+		c.r.FillBytes(s.Sig[:32])
+		c.s.FillBytes(s.Sig[32:])
+		if _, ok := read(&s); ok != c.want {
+			t.Errorf("%s is read: %v", c.name, ok)
 		}
 	}
 }

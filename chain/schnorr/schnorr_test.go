@@ -1,6 +1,8 @@
 package schnorr
 
 import (
+	"bytes"
+	"fmt"
 	"math/big"
 	"testing"
 
@@ -19,7 +21,7 @@ type vector struct {
 
 func vectors(t *testing.T) (all []vector) {
 	t.Helper()
-	for _, row := range testfile.Table(t, "testdata/bip-0340.csv") {
+	for _, row := range testfile.Table(t, testfile.Published(t, "bip-0340.csv")) {
 		bytes := func(column string) []byte { return testfile.Hex(t, row[column]) }
 		all = append(all, vector{
 			index: row["index"], comment: row["comment"], valid: row["verification result"] == "TRUE",
@@ -63,6 +65,53 @@ func TestSignAndVerifyMatchBIP340Vectors(t *testing.T) {
 	}
 	if verified != 15 || signed != 4 || skipped != 4 {
 		t.Errorf("verified %d, signed %d, skipped %d: want 15, 4 and 4", verified, signed, skipped)
+	}
+}
+
+// The keys have points with an even and an odd y. Each digest is signed as it is, also one above the field size.
+func TestSignMatchesGoldenValues(t *testing.T) {
+	repeated := func(b byte) [32]byte { return [32]byte(bytes.Repeat([]byte{b}, 32)) }
+	for _, c := range []struct {
+		secret, digest, aux byte // each is repeated 32 times
+		public, sig         string
+	}{
+		{
+			0x11, 0x00, 0x00,
+			"4f355bdcb7cc0af728ef3cceb9615d90684bb5b2ca5f859ab0f0b704075871aa",
+			"8ec707ee55354fc5fb894d7fb96cf7014e9686c9d4cf04043adb1271a922f09a45b150c96a3dac7bb5328dff87888bc228cbfc28b866b5f79cdd4f8528e95d3d",
+		},
+		{
+			0x11, 0x00, 0xa5,
+			"4f355bdcb7cc0af728ef3cceb9615d90684bb5b2ca5f859ab0f0b704075871aa",
+			"b2daf659f38ab8275bdc2e280130aaedc53bc83e5afeee78e8da089bf7a7a4a3ae350a2f83c91b5a7d45a900ef5a25f83e61902fa3283decc9b2e0dd26ca928f",
+		},
+		{
+			0x44, 0xff, 0xff,
+			"2c0b7cf95324a07d05398b240174dc0c2be444d96b159aa6c7f7b1e668680991",
+			"d540bdf86e79377eab2486f35af797a3fe86ad6e294df90cf32415f1201861ff646656520c0212d691c4b3ea81fdd6030c2e86331ed6e1846269a039f250e2c1",
+		},
+		{
+			0xcc, 0x5a, 0x01,
+			"b95c249d84f417e3e395a127425428b540671cc15881eb828c17b722a53fc599",
+			"6785c7527d573dbc5bddb94d47bfef4b3de7c0765ad202c887032ea58aba0dcde31b8d9493425a0503a581560a415951e4bcab6292b58ea596f64fba6a0d05a5",
+		},
+	} {
+		key, err := NewPrivateKey(repeated(c.secret))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := fmt.Sprintf("%x", key.Public()); got != c.public {
+			t.Errorf("secret %x has the public key %s, want %s", c.secret, got, c.public)
+		}
+		for _, k := range []PrivateKey{key, key.Unchecked()} {
+			sig, err := k.Sign(repeated(c.digest), repeated(c.aux))
+			if err != nil || fmt.Sprintf("%x", sig) != c.sig {
+				t.Errorf("secret %x, unchecked %v: it signs %x, %v; want %s", c.secret, k.unchecked, sig, err, c.sig)
+			}
+			if !Verify(k.Public(), repeated(c.digest), sig) {
+				t.Errorf("secret %x: its signature is rejected", c.secret)
+			}
+		}
 	}
 }
 

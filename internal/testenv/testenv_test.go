@@ -26,11 +26,15 @@ func TestRunHidesHomeAndSettings(t *testing.T) {
 	t.Setenv("TMP", link)
 	t.Setenv("CAIRN_NETWORK", "regtest")
 	t.Setenv("LC_ALL", "de_DE.ISO-8859-1")
+	t.Setenv("TEST_VECTORS", temp)
 	var home string
 	Run(tests(func() {
 		home, _ = os.UserHomeDir()
 		if left := os.Getenv("CAIRN_NETWORK") + os.Getenv("LC_ALL"); left != "" || time.Local != time.UTC {
 			t.Errorf("the settings %q and the time zone %v remain", left, time.Local)
+		}
+		if os.Getenv("TEST_VECTORS") != temp {
+			t.Error("TEST_VECTORS is hidden, so tests would skip the published files")
 		}
 		if resolved, _ := filepath.EvalSymlinks(temp); os.TempDir() != resolved {
 			t.Errorf("the temporary folder is %s, want %s", os.TempDir(), resolved)

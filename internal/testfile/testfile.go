@@ -22,6 +22,23 @@ import (
 // Update is the flag -update of every test that imports this package.
 var Update = flag.Bool("update", false, "rewrite the golden and generated files")
 
+// vectorsVariable is the environment variable that names the folder with other projects' test files.
+const vectorsVariable = "TEST_VECTORS"
+
+// Published returns the path of a test file that another project has published, and that the repository therefore does
+// not contain. It skips the test unless TEST_VECTORS names the folder with these files. CONTRIBUTING.md lists them.
+func Published(t testing.TB, name string) string {
+	t.Helper()
+	folder := os.Getenv(vectorsVariable) // go test notes this call, and reuses no result that had another value
+	switch {
+	case folder == "":
+		t.Skipf("needs the published file %s: set %s, as CONTRIBUTING.md describes", name, vectorsVariable)
+	case !filepath.IsAbs(folder):
+		t.Fatalf("%s is %s: give an absolute path, because each test runs in the folder of its package", vectorsVariable, folder)
+	}
+	return filepath.Join(folder, name)
+}
+
 // Read returns the content of a file. It joins the elements of the path.
 func Read(t testing.TB, path ...string) []byte {
 	t.Helper()

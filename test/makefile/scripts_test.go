@@ -74,3 +74,20 @@ func TestShortenedFindsPropertyTests(t *testing.T) {
 		t.Errorf("%v: %s", err, out)
 	}
 }
+
+func TestCIRunNamesFolderOfVectorsIfItExists(t *testing.T) {
+	w := newTree(t)
+	script := testfile.Text(t, root, ".ci", "run")
+	w.write(filepath.Join(w.dir, ".ci", "run"), script)
+	w.write(filepath.Join(w.dir, "scripts", "steps.sh"), "#!/bin/sh\nprintf %s \"$TEST_VECTORS\"\n")
+	if out, err := w.run(".ci/run"); err != nil || out != "" {
+		t.Errorf("without the folder, TEST_VECTORS is %q: %v", out, err)
+	}
+	_, folder, _ := strings.Cut(script, "[ -d ")
+	folder, _, _ = strings.Cut(folder, " ]")
+	folder = filepath.Join(w.dir, folder)
+	w.write(filepath.Join(folder, "bip39.txt"), "")
+	if out, err := w.run(".ci/run"); err != nil || out != folder {
+		t.Errorf("TEST_VECTORS is %q, want %s: %v", out, folder, err)
+	}
+}
