@@ -1,4 +1,5 @@
-// Licences writes THIRD-PARTY.txt: the licences of Cairn and of all third-party code in its program and web page.
+// Licences writes THIRD-PARTY.txt: the licences of Cairn and of all third-party code and data in its program and web
+// page.
 package main
 
 import (
@@ -38,7 +39,7 @@ func write(root string, targets []string) error {
 	if err != nil {
 		return fmt.Errorf("go env: %w", err)
 	}
-	parts := []part{{cairn, []string{root}}, {standard, []string{strings.TrimSpace(string(goroot))}}}
+	parts := []part{{name: cairn, dirs: []string{root}}, {name: standard, dirs: []string{strings.TrimSpace(string(goroot))}}}
 	goParts, err := goParts(root, targets)
 	if err != nil {
 		return err
@@ -47,7 +48,7 @@ func write(root string, targets []string) error {
 	if err != nil {
 		return err
 	}
-	text, err := document(slices.Concat(parts, goParts, pageParts))
+	text, err := document(slices.Concat(parts, dataParts, goParts, pageParts))
 	if err != nil {
 		return err
 	}
@@ -62,13 +63,28 @@ func write(root string, targets []string) error {
 		os.WriteFile(filepath.Join(root, packed), small.Bytes(), 0o644))
 }
 
-// part is a module, an npm package, the Go standard library or Cairn, with the folders that contain its licences.
+// part is a module, an npm package, the Go standard library, Cairn, or data from another project.
 type part struct {
-	name string
-	dirs []string
+	name   string
+	dirs   []string // folders that contain its licences
+	credit string   // origin and licence of data, which has no such folder
 }
 
 const cairn, standard = "Cairn", "Go standard library"
+
+// dataParts lists the data from other projects in Cairn's own packages.
+var dataParts = []part{
+	{name: "BIP39's English word list", credit: `wallet/english.txt is the unchanged file bip-0039/english.txt of
+https://github.com/bitcoin/bips. BIP39 is by Marek Palatinus, Pavol Rusnak,
+Aaron Voisine and Sean Bowe, and under the MIT License, whose terms are above.`},
+	{name: "SimBlock's regions", credit: `lab/sim/regions.go contains the latencies between six regions, and their shares
+of Bitcoin's nodes in 2019, from NetworkConfiguration.java of
+https://github.com/dsg-titech/simblock. The shares are converted to integers.
+
+Copyright 2019 Distributed Systems Group
+
+SimBlock is under the Apache License, Version 2.0, whose terms are below.`},
+}
 
 // goParts lists the Go modules that the program contains on any of the given systems. A package may have a licence of
 // its own, in addition to that of its module.
@@ -98,7 +114,7 @@ func goParts(root string, targets []string) ([]part, error) {
 	var parts []part
 	for _, name := range slices.Sorted(maps.Keys(dirs)) {
 		slices.Sort(dirs[name])
-		parts = append(parts, part{name, slices.Compact(dirs[name])})
+		parts = append(parts, part{name: name, dirs: slices.Compact(dirs[name])})
 	}
 	return parts, nil
 }
@@ -118,7 +134,7 @@ func pageParts(root string) (parts []part, err error) {
 	}
 	for _, path := range slices.Sorted(maps.Keys(lock.Packages)) {
 		if of := lock.Packages[path]; path != "" && !of.Dev && !of.DevOptional {
-			parts = append(parts, part{"npm: " + strings.TrimPrefix(path, "node_modules/"), []string{filepath.Join(page, path)}})
+			parts = append(parts, part{name: "npm: " + strings.TrimPrefix(path, "node_modules/"), dirs: []string{filepath.Join(page, path)}})
 		}
 	}
 	return parts, nil
@@ -128,6 +144,9 @@ var legal = regexp.MustCompile(`(?i)^(un)?(licen[cs]e|copying|copyright|notice|p
 
 // texts returns the licences and notices of a part.
 func (p part) texts() (texts []string, err error) {
+	if p.credit != "" {
+		return []string{p.credit}, nil
+	}
 	for _, dir := range p.dirs {
 		files, err := os.ReadDir(dir)
 		if err != nil {

@@ -19,7 +19,8 @@ var (
 	names      = regexp.MustCompile(`(?m)^== (.*)$`)
 )
 
-// The committed file names every linked module and npm package, with all texts of the modules, and nothing else.
+// The committed file names every linked module, npm package and piece of data, and nothing else. It has all texts of
+// the modules and the data.
 func TestLicenceFileListsEveryDependency(t *testing.T) {
 	const advice = "run make licences"
 	text := read(t, plain)
@@ -36,7 +37,7 @@ func TestLicenceFileListsEveryDependency(t *testing.T) {
 		t.Fatalf("%d packages in the page, %v", len(packages), err)
 	}
 	expected := []string{cairn, standard}
-	for _, p := range append(modules, packages...) {
+	for _, p := range slices.Concat(dataParts, modules, packages) {
 		expected = append(expected, p.name)
 	}
 	var found []string
@@ -50,7 +51,7 @@ func TestLicenceFileListsEveryDependency(t *testing.T) {
 	if !slices.Equal(found, expected) {
 		t.Errorf("%s names\n%q, the program contains\n%q: %s", plain, found, expected, advice)
 	}
-	for _, p := range modules {
+	for _, p := range slices.Concat(dataParts, modules) {
 		texts, err := p.texts()
 		if err != nil {
 			t.Error(err)
