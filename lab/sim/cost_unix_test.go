@@ -6,13 +6,9 @@ import (
 	"bytes"
 	"flag"
 	"fmt"
-	"io/fs"
-	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"runtime"
-	"strings"
 	"syscall"
 	"testing"
 	"time"
@@ -21,7 +17,7 @@ import (
 	"cairn/internal/testproc"
 )
 
-var simBlock = flag.String("simblock", "", "folder with the source of SimBlock (github.com/dsg-titech/simblock), to race with it")
+var measureCosts = flag.Bool("costs", false, "measure the CPU time and memory of cairn sim run")
 
 // simBlockModel is SimBlock's model as a scenario: its regions and their delays, a block every ten minutes, and the
 // average number of connections that a node opens.
@@ -33,19 +29,16 @@ const withEvents = "; at 30m node1 pays node2 5; at 30m kill node7; at 60m cut n
 // rounds is the number of runs of which a benchmark takes the median.
 const rounds = 3
 
-// TestSimulatorIsBenchmarkedAtEachSize prints the first table of the simulator in docs/performance.md.
+// TestSimulatorIsBenchmarkedAtEachSize prints Cairn's columns of the simulator's first table in docs/performance.md.
 func TestSimulatorIsBenchmarkedAtEachSize(t *testing.T) {
-	if *simBlock == "" {
-		t.Skip("make bench-sim SIMBLOCK=DIR runs it")
+	if !*measureCosts {
+		t.Skip("make bench-sim runs it")
 	}
 	program := buildProgram(t)
 	for _, c := range [][2]int{{600, 100}, {6000, 20}} {
-		java, calm := buildSimBlock(t, *simBlock, c[0], c[1]), fmt.Sprintf(simBlockModel, c[0], c[1])
-		theirs := func() cost {
-			return measure(t, java, "java", "-cp", "classes"+string(os.PathListSeparator)+"conf", "simblock.simulator.Main")
-		}
-		costs := inTurns(append(simRuns(t, program, calm, calm+withEvents), theirs))
-		fmt.Printf("%s\n  calm         %v\n  with events  %v\n  SimBlock     %v\n", calm, costs[0], costs[1], costs[2])
+		calm := fmt.Sprintf(simBlockModel, c[0], c[1])
+		costs := inTurns(simRuns(t, program, calm, calm+withEvents))
+		fmt.Printf("%s\n  calm         %v\n  with events  %v\n", calm, costs[0], costs[1])
 	}
 	texts := []string{withCostNetwork("nodes 1000; until 30m"), withCostNetwork("nodes 6000; until 30m")}
 	for i, c := range inTurns(simRuns(t, program, texts...)) {
@@ -74,8 +67,8 @@ var faultsByCost = []string{
 // TestSimulatorIsBenchmarkedBesideFaults prints the second table: the factors by which faults and traitors multiply the
 // processor time.
 func TestSimulatorIsBenchmarkedBesideFaults(t *testing.T) {
-	if *simBlock == "" {
-		t.Skip("make bench-sim SIMBLOCK=DIR runs it")
+	if !*measureCosts {
+		t.Skip("make bench-sim runs it")
 	}
 	program := buildProgram(t)
 	for _, pace := range []string{"15s", "10m"} {
@@ -167,55 +160,4 @@ func measure(t testing.TB, dir, program string, args ...string) cost {
 		unit = 1
 	}
 	return cost{time.Since(begun), cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime(), int64(usage.Maxrss) * unit}
-}
-
-// buildSimBlock compiles a copy of SimBlock for the given numbers of nodes and blocks, which are constants in its
-// source.
-func buildSimBlock(t *testing.T, source string, nodes, blocks int) string {
-	t.Helper()
-	dir := t.TempDir()
-	for _, made := range []string{"src", "classes", "conf", "output/graph"} {
-		if err := os.MkdirAll(filepath.Join(dir, made), 0o755); err != nil {
-			t.Fatal(err)
-		}
-	}
-	from := os.DirFS(filepath.Join(source, "simulator/src/main/java"))
-	args := []string{"-nowarn", "-encoding", "UTF-8", "-d", "classes"}
-	err := fs.WalkDir(from, ".", func(path string, d fs.DirEntry, err error) error {
-		if err != nil || !strings.HasSuffix(path, ".java") {
-			return err
-		}
-		text, err := fs.ReadFile(from, path)
-		if err != nil {
-			return err
-		}
-		text = setConstant(text, "NUM_OF_NODES", nodes)
-		text = setConstant(text, "END_BLOCK_HEIGHT", blocks)
-		copied := filepath.Join("src", filepath.FromSlash(path))
-		args = append(args, copied)
-		if err := os.MkdirAll(filepath.Dir(filepath.Join(dir, copied)), 0o755); err != nil {
-			return err
-		}
-		return os.WriteFile(filepath.Join(dir, copied), text, 0o600)
-	})
-	if err == nil && len(args) < 10 {
-		err = fs.ErrNotExist
-	}
-	if err != nil {
-		t.Fatalf("%s does not hold SimBlock: git clone https://github.com/dsg-titech/simblock (%v)", source, err)
-	}
-	testfile.Write(t, filepath.Join(dir, "conf/simulator.conf"), "")
-	compiler := exec.Command("javac", args...)
-	compiler.Dir = dir
-	if out, err := compiler.CombinedOutput(); err != nil {
-		t.Fatalf("javac, a JDK of version 11 or newer, is needed: %v\n%s", err, out)
-	}
-	return dir
-}
-
-func setConstant(text []byte, name string, value int) []byte {
-	if !bytes.Contains(text, []byte("static final int "+name)) {
-		return text
-	}
-	return regexp.MustCompile(`(?m)^(\s*public static final int `+name+` = )\d+;`).ReplaceAll(text, fmt.Appendf(nil, "${1}%d;", value))
 }
