@@ -1,4 +1,4 @@
 // Package layers checks the imports of every package against the table in table_test.go. It also checks that pure
-// packages are deterministic, that no function is longer than 60 lines, and that the daemon obeys the rules of its
-// event loop. The package contains only tests.
+// packages are deterministic, that no function is longer than 60 lines, that the daemon obeys the rules of its event
+// loop, and that make race omits no goroutines without a reason. The package contains only tests.
 package layers

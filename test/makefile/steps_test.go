@@ -66,7 +66,8 @@ func (w tree) testedPackages(packages []string, targets ...string) []string {
 
 // somePackages has a package of each kind that the Makefile distinguishes, in order.
 var somePackages = []string{
-	"cairn/chain", "cairn/cmd/cairn", "cairn/cmd/cairnwasm", "cairn/daemon", "cairn/lab", "cairn/lab/sim", "cairn/test/lab",
+	"cairn/chain", "cairn/cmd/cairn", "cairn/cmd/cairnwasm", "cairn/cmd/internal/tui", "cairn/daemon", "cairn/internal/new",
+	"cairn/lab", "cairn/lab/sim", "cairn/test/lab",
 }
 
 func TestShortTestsCoverEachUnitPackageWithOnlyGo(t *testing.T) {
@@ -110,6 +111,16 @@ func TestLongTestsCoverEachShortenedPackageOnce(t *testing.T) {
 	withComplete := append(slices.Clone(somePackages), "cairn/node", "cairn/wallet")
 	if got := w.testedPackages(withComplete, targets...); !slices.Equal(got, somePackages) {
 		t.Errorf("%v test %v, want %v", targets, got, somePackages)
+	}
+}
+
+// No list in the Makefile names the package internal/new.
+func TestRaceCoversEachPackageThatIsNoException(t *testing.T) {
+	w := newTreeForSteps(t)
+	w.write(filepath.Join(w.dir, "scripts", "require.sh"), "#!/bin/sh\n")
+	want := []string{"cairn/cmd/internal/tui", "cairn/daemon", "cairn/internal/new", "cairn/lab"}
+	if got := w.testedPackages(somePackages, "race"); !slices.Equal(got, want) {
+		t.Errorf("make race tests %v, want %v", got, want)
 	}
 }
 
