@@ -60,6 +60,8 @@ type blockRecord struct {
 	Quorum   chain.Time // when more than half of the nodes had adopted the block; 0 if fewer have
 
 	Payments *int // number of payments in this block and its recorded ancestors; nil until PaymentsUpTo has counted them
+
+	linked bool // whether recordBranch has recorded its ancestors; a claimed or relayed block can arrive before them
 }
 
 // Move records that a node switched to another tip.
@@ -186,12 +188,12 @@ func (c *Timeline) recordTipChange(now chain.Time, who node.Peer, tip chain.Hash
 }
 
 // recordBranch records the blocks of the branch with the given tip. It starts at the tip, and stops at the first block
-// that is already recorded, or after the given number of blocks.
+// that it has recorded before, or after the given number of blocks.
 func (c *Timeline) recordBranch(n eventloop.Chain, tip chain.Hash, now chain.Time, most int) {
 	var way []blockRecord
 	for id := tip; len(way) < most; {
 		e, ok := n.Entry(id)
-		if _, known := c.numbers[id]; known || !ok {
+		if b := c.blockRecord(id); !ok || b != nil && b.linked {
 			break
 		}
 		way = append(way, blockRecord{ID: id, Prev: e.Header.Prev, Height: e.State.Height, Time: e.State.Time, Seen: now})
@@ -199,6 +201,7 @@ func (c *Timeline) recordBranch(n eventloop.Chain, tip chain.Hash, now chain.Tim
 	}
 	for _, b := range slices.Backward(way) {
 		c.appendBlockRecord(b)
+		c.blockRecord(b.ID).linked = true
 	}
 }
 

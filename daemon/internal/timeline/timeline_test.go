@@ -59,6 +59,21 @@ func TestTimelineIgnoresTipsWithoutProofOfWork(t *testing.T) {
 	}
 }
 
+// PaymentsUpTo keeps its totals, so a gap below the tip would make them too low for good.
+func TestRecordTipFillsGapBelowClaimedBlock(t *testing.T) {
+	p := chain.Regtest()
+	n := newNode(t, p, store.NewMemory(p))
+	c := newTimeline(p)
+	c.RecordStoredBlocks(n)
+	first := extend(t, n, p.GenesisState(), "first")
+	tip := extend(t, n, first.State, "tip")
+	c.appendBlockRecord(blockRecord{ID: tip.State.ID, Prev: first.State.ID, Height: 2})
+	c.RecordTip(testTime, n, tip.State.ID)
+	if list, _ := c.uncountedBlocks(tip.State.ID); len(list) != 2 {
+		t.Errorf("%d blocks would be counted, want 2", len(list))
+	}
+}
+
 // countingTree counts the look-ups of ancestors of the best chain.
 type countingTree struct {
 	*store.Memory
