@@ -51,7 +51,6 @@ type ledgerNode struct {
 	waiting       []*ledgerTx
 	hasHad        map[*ledgerTx]bool // what has ever waited on it or been on its best chain
 	isCut, isDown bool
-	hasRestarted  bool
 }
 
 // A ledgerReorg is the move of some nodes from one tip to the branch that they still follow.

@@ -45,6 +45,7 @@ var (
 	ofAllPattern     = regexp.MustCompile(`nodes of (\d+) agree`)
 	ownBlockPattern  = regexp.MustCompile(`(?:agree up to|is at|is heard of, at) block ([\d,]+)`)
 	sharedPattern    = regexp.MustCompile(`They share the blocks up to ([\d,]+)`)
+	cutPattern       = regexp.MustCompile(`on both sides|on one side|cut in two|in \d+ parts`)
 	tiePattern       = regexp.MustCompile(`Two blocks stand at height ([\d,]+)`)
 	followPattern    = regexp.MustCompile(`(\w+) follows? a branch of (\d+) blocks?`)
 	undoPattern      = regexp.MustCompile(`(undoes|may undo up to) (\d+) blocks of this node`)
@@ -91,6 +92,9 @@ func (c *screenCheck) checkSplit() {
 	switch sides := c.sides(); {
 	case len(sides) > 1:
 		texts = c.cutSentences(sides)
+	case cutPattern.MatchString(c.headline()):
+		c.fault("wrong headline: there is no cut")
+		return
 	case !c.isWhole(): // the node that is missing has been killed
 		return
 	case c.size == smallScreen && wonPattern.MatchString(c.headline()): // the story comes first

@@ -85,8 +85,8 @@ func (c *screenCheck) checkBalances() {
 		if i > 0 && base != nil {
 			c.checkDifferences(columns[i-1], column)
 		}
-		c.checkOmissions(column, (c.size[0]-widest(c.panels["BALANCES"]))/len(columns))
 	}
+	c.checkOmissions(columns)
 	if base == nil && strings.Contains(strings.Join(rows, "\n"), "≠") {
 		c.fault("wrong mark: a table of totals has ≠")
 	}
@@ -130,17 +130,21 @@ const (
 	widestRewards = len(" -0.00000224 fee +2,500.25 mined")
 )
 
-// checkOmissions checks that a column omits nothing for which it certainly has so much room, and that it has no parts of
-// totals in a lab.
-func (c *screenCheck) checkOmissions(column balanceColumn, room int) {
-	needs := map[omission]int{omitsTotal: widestTotal, omitsAllButPayments: widestRewards}
-	for owner, cell := range column.cells {
-		if cell.omits != omitsNothing && needs[cell.omits] <= room {
-			c.fault("missing terms: the sum of %s is cut short", owner)
+// checkOmissions checks that the table omits nothing for which it certainly has room, and that a lab's totals have no
+// parts.
+func (c *screenCheck) checkOmissions(columns []balanceColumn) {
+	omits := omitsNothing
+	for _, column := range columns {
+		for owner, cell := range column.cells {
+			omits = max(omits, cell.omits)
+			if c.labDir != "" && cell.immature+cell.unconfirmed > 0 {
+				c.fault("crowded balance: a lab shows the parts of the total of %s", owner)
+			}
 		}
-		if c.labDir != "" && cell.immature+cell.unconfirmed > 0 {
-			c.fault("crowded balance: a lab shows the parts of the total of %s", owner)
-		}
+	}
+	needed := map[omission]int{omitsTotal: widestTotal, omitsAllButPayments: widestRewards}[omits] * len(columns)
+	if omits != omitsNothing && widest(c.panels["BALANCES"])+needed <= c.size[0] {
+		c.fault("missing terms: the sums are cut short")
 	}
 }
 

@@ -18,7 +18,7 @@ var uncheckable = []struct {
 }{
 	{"the ledger has no clock", regexp.MustCompile(`\b[\d.]+ (ms|s|min|h)\b`)},
 	{"events describe earlier states, and the steps of single nodes", eventPattern},
-	{"ids and versions are names; those of tips are compared anyway", regexp.MustCompile(`…[0-9a-f]+|cairn/\S+`)},
+	{"ids, versions and addresses are names", regexp.MustCompile(`…[0-9a-f]+|cairn/\S+|127\.0\.0\.1:\d+`)},
 	{"a suggested command is advice, and no claim about the nodes", regexp.MustCompile("`cairn [^`]*`")},
 	{"the chart's axis is a scale", regexp.MustCompile(`(?m)^ +[\d–+]+ ┤`)},
 	{"risks are estimates, which package converge compares with theory", regexp.MustCompile(`risk <?[\d.]+ %`)},

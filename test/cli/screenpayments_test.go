@@ -136,18 +136,12 @@ func (c *screenCheck) trueCells(tx *ledgerTx, name string) []string {
 // usualDepth is the depth at which the screen calls a payment confirmed.
 const usualDepth = 6
 
-// checkSummary checks the line that counts the viewpoint's payments. Other nodes may keep a deep one on its way, and
-// a restarted node does not count old ones.
+// checkSummary checks the line that counts the viewpoint's payments. Other nodes may keep a deep one on its way.
 func (c *screenCheck) checkSummary(waiting, onTheirWay, confirmed int) {
 	n := c.viewpoint()
 	inBlocks := len(paymentsIn(n.tip.txsAbove(nil)))
 	deep := len(paymentsIn(n.tip.at(n.tip.height + 1 - usualDepth).txsAbove(nil)))
-	least := inBlocks
-	if n.hasRestarted {
-		least -= deep
-	}
-	isInRange := least <= onTheirWay+confirmed && onTheirWay+confirmed <= inBlocks
-	if waiting != len(n.waiting) || confirmed > deep || !isInRange {
+	if waiting != len(n.waiting) || onTheirWay+confirmed != inBlocks || confirmed > deep {
 		c.fault("wrong summary: %d payments wait, and %d are in blocks, of which %d are deep", len(n.waiting), inBlocks, deep)
 	}
 }

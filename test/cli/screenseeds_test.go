@@ -262,7 +262,7 @@ func (s *screenScript) killAndRestart(node string) {
 		s.on(node, "node", "start")
 		n.isCut = false
 	}
-	n.isDown, n.hasRestarted = false, true
+	n.isDown = false
 	s.check("%s starts after a kill", node)
 	s.awaitLinks()
 }
