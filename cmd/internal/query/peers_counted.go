@@ -63,8 +63,12 @@ func describeCount(o rpc.Opinion) (counts, why string) {
 
 // describeExpiry says for how long a missing node still counts. It promises no end, because that time can stand still.
 func describeExpiry(o rpc.Opinion) string {
-	if o.Expires == 0 {
+	switch left := time.Duration(o.Expires); {
+	case left == 0:
 		return ""
+	case left < time.Minute:
+		return fmt.Sprintf(", for %d s or longer", left/time.Second)
+	default:
+		return fmt.Sprintf(", for %d min or longer", left/time.Minute)
 	}
-	return fmt.Sprintf(", for %d min or longer", max(time.Duration(o.Expires).Round(time.Minute)/time.Minute, 1))
 }
