@@ -83,7 +83,9 @@ func (o *observer) arrivalOnWinner(key string, r *reorg) (a arrival, ok bool) {
 	t := o.timeline
 	moves := t.movesSince(key, r.At)
 	present := t.lastKnownTip(key, moves[len(moves)-1].at)
-	first := slices.IndexFunc(moves, func(m move) bool { return t.extends(present, m.tip) })
+	first := slices.IndexFunc(moves, func(m move) bool {
+		return t.leadsTo(m.tip, present) && !t.extends(r.From, t.forkPoint(m.tip, present))
+	})
 	if first < 0 || t.extends(present, r.From) {
 		return a, false
 	}
@@ -93,12 +95,17 @@ func (o *observer) arrivalOnWinner(key string, r *reorg) (a arrival, ok bool) {
 // winningPart returns the last block of the winning branch that a node had at the time of an arrival, or nil. Blocks
 // beyond the present tip count if the node still answers, because a sync is about to fetch them.
 func (o *observer) winningPart(n *sceneNode, a arrival) *block {
-	tip := o.timeline.lastKnownTip(n.Key, a.at)
-	if !n.Silent && o.timeline.extends(tip, a.present) {
+	t := o.timeline
+	tip := t.lastKnownTip(n.Key, a.at)
+	if !n.Silent && (t.extends(tip, a.present) || t.leadsTo(tip, a.present)) {
 		return tip
 	}
-	return o.timeline.forkPoint(tip, a.present)
+	return t.forkPoint(tip, a.present)
 }
+
+// leadsTo reports whether a block, which may be nil, is on the chain of a later tip, or has only lost a routine tie
+// against it.
+func (t *timeline) leadsTo(b, tip *block) bool { return b != nil && t.extends(tip, t.parent(b)) }
 
 // isSupersededBy reports whether another reorganisation ends a fork that began after this one.
 func (r *reorg) isSupersededBy(other reorg) bool {

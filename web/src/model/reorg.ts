@@ -108,8 +108,9 @@ function arrivalOnWinner(store: Store, peer: Peer, reorg: Reorg): Arrival | unde
   const { timeline } = store
   const present = timeline.stateAt(peer, store.time()).lastReported
   if (!present || contains(present, reorg.from)) return undefined
+  const isOnWinner = (tip: Block) => leadsTo(tip, present) && !contains(reorg.from, forkPoint(tip, present)!)
   for (const { at, tip, known } of timeline.statesBetween(peer, reorg.at, store.time()))
-    if (known && tip && contains(present, tip)) return { at, tip, present }
+    if (known && tip && isOnWinner(tip)) return { at, tip, present }
   return undefined
 }
 
@@ -119,9 +120,12 @@ function arrivalOnWinner(store: Store, peer: Peer, reorg: Reorg): Arrival | unde
  */
 function winningPart(store: Store, peer: Peer, { at, present }: Arrival): Block | undefined {
   const tip = store.timeline.stateAt(peer, at).lastReported
-  const isOnItsWay = store.timeline.stateAt(peer, store.time()).known && contains(tip, present)
-  return isOnItsWay ? tip : forkPoint(tip, present)
+  if (!tip || !store.timeline.stateAt(peer, store.time()).known) return forkPoint(tip, present)
+  return contains(tip, present) || leadsTo(tip, present) ? tip : forkPoint(tip, present)
 }
+
+/** Reports whether a block is on the chain of a later tip, or has only lost a routine tie against it. */
+const leadsTo = (block: Block, tip: Block): boolean => !!block.parent && contains(tip, block.parent)
 
 /** Reports whether a reorganisation has undone several blocks, or a payment. Any other is routine. */
 export const isNotable = (store: Store, reorg: Reorg): boolean =>
