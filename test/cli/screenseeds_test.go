@@ -15,13 +15,14 @@ import (
 	"cairn/rpc"
 )
 
+// The default seeds draw a lab, a lead of several batches, and a lost payment among three sides.
 var (
-	firstScreenSeed = flag.Uint64("seed", 1, "the first `SEED` of the screen's check")
+	firstScreenSeed = flag.Uint64("seed", 6, "the first `SEED` of the screen's check")
 	screenSeeds     = flag.Uint64("screens", 3, "the `NUMBER` of seeds of the screen's check")
 )
 
-// Each seed draws some splits, and checks a large and a small screen after every step. Every third seed runs a lab, and the others
-// watch one of a user's named nodes.
+// Each seed draws some splits, and checks a large and a small screen after every step. Every third seed runs a lab,
+// and the others watch one of a user's named nodes.
 func TestScreenAgreesWithLedger(t *testing.T) {
 	t.Parallel()
 	const rounds = 3 // with at most 8 payments each, because a screen lists 24
@@ -225,7 +226,7 @@ func (s *screenScript) heal() {
 	s.awaitLinks()
 }
 
-// awaitLinks waits until each node is connected to all others on its side, so that the next cut leaves no further sides.
+// awaitLinks waits until each node is connected to all others on its side, so that the next cut adds only one side.
 func (s *screenScript) awaitLinks() {
 	for _, name := range s.running() {
 		s.until(name+" is connected to its side", func() bool {
@@ -243,8 +244,8 @@ func (s *screenScript) mineBlocks(node string, blocks int) {
 	s.check("%s mines %d", node, blocks)
 }
 
-// killAndRestart kills a node, and starts it again. Outside a lab, that also ends its own cut. The cuts may heal in its
-// absence.
+// killAndRestart kills a node, and starts it again. Outside a lab, that also ends its own cut. The cuts may heal in
+// its absence.
 func (s *screenScript) killAndRestart(node string) {
 	n := s.states[node]
 	s.kill(node)
