@@ -143,7 +143,7 @@ function PaymentCell({ store, payment: { id }, age }: { store: Store; payment: P
         <span class="age">{age}</span>
         {summary?.memo && <q title={summary.memo}>{summary.memo}</q>}
       </span>
-      {timeline.conflicts(id).map((r) => (
+      {timeline.rivals(id).map((r) => (
         <span class="rival" key={r}>
           same coin as{' '}
           <a class="id" href={'#/payment/' + r}>

@@ -94,7 +94,7 @@ export function paymentText(timeline: Timeline, id: string): PaymentText {
 export function latestDoubleSpend(store: Store, payments: Payment[]): [string, string] | undefined {
   const { timeline } = store
   for (const { id } of payments) {
-    const other = timeline.conflicts(id).filter((r) => payments.some((p) => p.id === r))[0]
+    const other = timeline.rivals(id).filter((r) => payments.some((p) => p.id === r))[0]
     if (other) return (timeline.seen.get(id) ?? 0) < (timeline.seen.get(other) ?? 0) ? [id, other] : [other, id]
   }
   return undefined

@@ -491,13 +491,22 @@ export class Timeline {
     for (const coin of summary.coins) this.spenders.set(coin, [...(this.spenders.get(coin) ?? []), tx])
   }
 
-  /** Returns the IDs of the other payments that spend one of this payment's coins. */
+  /** Returns the IDs of the other payments that spend a coin of this payment, or of one of its ancestors. */
   conflicts(tx: string): string[] {
     const all = [
       this.placement(tx).conflict ?? [],
       (this.summary(tx)?.coins ?? []).map((c) => this.spenders.get(c) ?? []),
     ].flat(2)
     return [...new Set(all)].filter((id) => id !== tx)
+  }
+
+  /** Returns the conflicts of a payment, except those that are known to spend none of its own coins. */
+  rivals(tx: string): string[] {
+    const own = this.summary(tx)?.coins
+    return this.conflicts(tx).filter((id) => {
+      const others = this.summaries.get(id)?.coins
+      return !own || !others || own.some((coin) => others.includes(coin))
+    })
   }
 
   private requestDepth(tx: string, tip: Block): void {

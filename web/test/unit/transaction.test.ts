@@ -12,6 +12,18 @@ test('Timeline.conflicts links the two payments of a double spend', async () => 
   assert.deepEqual(rivals, [[], [payments[2].id], [payments[1].id]])
 })
 
+test('Timeline.rivals omits a conflict that spends another coin', async () => {
+  const store = await storeOf(await readRecording('split-node1'))
+  const { timeline } = store
+  const [child, winner, loser] = timeline.payments.map((p) => p.id)
+  await settled(store, () => timeline.payments.map((p) => timeline.summary(p.id)))
+  timeline.placement = (id) => ({ blocks: [], conflict: id === child ? winner : undefined })
+  assert.deepEqual(
+    [timeline.conflicts(child), timeline.rivals(child), timeline.rivals(loser)],
+    [[winner], [], [winner]],
+  )
+})
+
 test("learnLabels keeps a classmate's name only while the node sends it, and prefers the user's labels", () => {
   const vout = ['a', 'b'].map((address, n) => ({ n, value: 1, scriptPubKey: { address } }))
   const tx: Tx = { txid: '1', size: 1, vin: [], vout }
