@@ -277,7 +277,6 @@ func (a *auditor) auditPicture(size screenSize, deadline time.Time) (picture str
 		check := screenCheck{auditor: a, size: size, at: time.Now()}
 		if faults = check.faultsOf(picture); len(faults) == 0 {
 			faults = check.uncheckedNumbers(picture)
-			break
 		}
 		if !slices.ContainsFunc(faults, a.isNewKind) || check.at.After(deadline) {
 			break

@@ -45,9 +45,10 @@ var (
 	ofAllPattern     = regexp.MustCompile(`nodes of (\d+) agree`)
 	ownBlockPattern  = regexp.MustCompile(`(?:agree up to|is at|is heard of, at) block ([\d,]+)`)
 	sharedPattern    = regexp.MustCompile(`They share the blocks up to ([\d,]+)`)
-	cutPattern       = regexp.MustCompile(`on both sides|on one side|cut in two|in \d+ parts`)
+	cutPattern       = regexp.MustCompile(`is spent on both sides|on one side|cut in two|in \d+ parts`)
 	tiePattern       = regexp.MustCompile(`Two blocks stand at height ([\d,]+)`)
 	followPattern    = regexp.MustCompile(`(\w+) follows? a branch of (\d+) blocks?`)
+	lastDepthPattern = regexp.MustCompile(`(\w+) is away, so the risk is that of its last depth, (\d+)`)
 	undoPattern      = regexp.MustCompile(`(undoes|may undo up to) (\d+) blocks of this node`)
 )
 
@@ -64,11 +65,31 @@ func (c *screenCheck) checkSentences() {
 	if said := undoPattern.FindStringSubmatch(text); said != nil {
 		c.checkCostOfStart(integerOf(said[2]), said[1] == "undoes")
 	}
+	if said := lastDepthPattern.FindStringSubmatch(text); said != nil {
+		c.checkLastDepth(c.states[strings.ToLower(said[1])], integerOf(said[2]))
+	}
 	for _, said := range followPattern.FindAllStringSubmatch(text, -1) {
 		if n := c.states[said[1]]; n == nil || n.tip.height-root.height != integerOf(said[2]) {
 			c.fault("wrong headline: %s", said[0])
 		}
 	}
+}
+
+// checkLastDepth checks the depth that the charted payment is said to have had on a node, which may be nil.
+func (c *screenCheck) checkLastDepth(n *ledgerNode, depth int) {
+	heading, _ := c.panel("DEPTH")
+	charted := c.paymentsCalled(chartedPattern.FindStringSubmatch(heading))
+	if n == nil || !slices.ContainsFunc(charted, func(tx *ledgerTx) bool { return c.hasHadDepth(n, tx, depth) }) {
+		c.fault("wrong note: that node has never had the payment at depth %d", depth)
+	}
+}
+
+// hasHadDepth reports whether a payment has had a depth on a node. The viewpoint may not have heard its last blocks.
+func (c *screenCheck) hasHadDepth(n *ledgerNode, tx *ledgerTx, depth int) bool {
+	if n.isCut || c.viewpoint().isCut {
+		return depth <= c.depth(tx, n.tip)
+	}
+	return depth == c.depth(tx, n.tip)
 }
 
 // checkCostOfStart checks how many of the viewpoint's blocks the start of the killed node is said to undo.
