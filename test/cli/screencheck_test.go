@@ -71,7 +71,7 @@ func (a *auditor) expectCautionToFail() {
 		{largeScreen, `= +[\d,.]+`, "", "missing terms"},
 		{largeScreen, `on both sides\.`, "on both sides, for 7 blocks.", "unchecked number"},
 		{smallScreen, `(?m)^.you → cat .*\n`, "", "missing rival"},
-		{smallScreen, `(?m)^ BALANCES `, " BALANCES of 3 wallets ", "unchecked number"},
+		{smallScreen, `cairn watch`, "cairn watch, round 3,", "unchecked number"},
 	} {
 		edited := regexp.MustCompile(edit.pattern).ReplaceAllString(pictures[edit.size], edit.replacement)
 		c := screenCheck{auditor: a, size: edit.size, at: time.Now()}
