@@ -26,7 +26,10 @@ type headlineCase struct {
 	About, Text string
 }
 
-func (c *headlineCase) world(t *testing.T) *world {
+func (c *headlineCase) world(t *testing.T) *world { return c.play(t, func(*world) {}) }
+
+// play builds the case's world, and calls eachSecond after the moves of each second.
+func (c *headlineCase) play(t *testing.T, eachSecond func(*world)) *world {
 	var names []string
 	var tips [][]string
 	for _, n := range c.Nodes {
@@ -54,6 +57,7 @@ func (c *headlineCase) world(t *testing.T) *world {
 			}
 		}
 		w.now = w.now.Add(time.Second)
+		eachSecond(w)
 	}
 	w.cut(indexesOf(c.Cut, names)...)
 	return w
@@ -74,6 +78,9 @@ func TestHeadlinePassesCasesSharedWithPage(t *testing.T) {
 	for _, c := range file.Cases {
 		if got := c.world(t).poll().Headline.Text; got != c.Text {
 			t.Errorf("%s %v: %q, want %q", c.About, c.Nodes, got, c.Text)
+		}
+		if got := c.play(t, func(w *world) { w.poll() }).poll().Headline.Text; got != c.Text {
+			t.Errorf("%s %v, watched from the start: %q, want %q", c.About, c.Nodes, got, c.Text)
 		}
 	}
 }

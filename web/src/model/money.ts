@@ -19,10 +19,14 @@ export interface Feed {
   answer?: RpcWalletBalances // undefined after a failure
 }
 
+/** What the losses on one abandoned branch depend on. */
+export interface LossQuestion {
+  payments: string[] // those that the winning branch excludes
+  rivals: number // of these payments, on the asked node's chain; each may pay the same payee, and so lessen a loss
+}
+
 /** The last request for the losses on one abandoned branch. */
-export interface LossRequest {
-  payments: string[]
-  rivals: number // of these payments, on the winning branch
+export interface LossRequest extends LossQuestion {
   at: number
   answer?: RpcLosses
 }

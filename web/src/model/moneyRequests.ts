@@ -3,7 +3,16 @@ import type { RpcLosses, RpcWalletBalances } from '../sources/goTypes'
 import type { Status } from '../sources/rpcTypes'
 import { RpcError, type RealNodes } from '../sources/source'
 import type { Feed, LossRequest } from './money'
-import { conflictedBy, isNotable, recentReorgs, reorgToTell, rootHeight, type Reorg } from './reorg'
+import {
+  isNotable,
+  lossQuestion,
+  recentReorgs,
+  reorgToTell,
+  rootHeight,
+  tellerOf,
+  validLossRequest,
+  type Reorg,
+} from './reorg'
 import type { Store } from './store'
 import { forkPoint, type Block, type Peer } from './timeline'
 import { isGuest, sidesOf } from './topology'
@@ -43,26 +52,19 @@ function forkHeight(store: Store, told?: Reorg): number | undefined {
 }
 
 /**
- * Asks about a reorganisation, and again if a further payment is excluded, or a further rival confirmed. A node that
- * names no losses may lack the abandoned blocks, and is asked again later. Returns whether it has asked.
+ * Asks about a reorganisation, unless the last request is still valid. A node that names no losses may lack the
+ * abandoned blocks, and is asked again later. Returns whether it has asked.
  */
 async function refreshLosses(store: Store, real: RealNodes, reorg: Reorg): Promise<boolean> {
-  const node = reorg.peers.find((p) => p.own) ?? store.timeline.peers[0]
-  const last = store.money.losses.get(reorg.from.id)
-  const payments = conflictedBy(store, reorg).slice(0, 64)
-  const request: LossRequest = { payments, rivals: confirmedRivals(store, node, payments), at: store.source.now() }
-  const isCovered = last && request.rivals <= last.rivals && payments.every((id) => last.payments.includes(id))
-  if (isCovered && (last.answer || request.at - last.at < retryInterval)) return false
+  const last = validLossRequest(store, reorg)
+  const at = store.source.now()
+  if (last && (last.answer || at - last.at < retryInterval)) return false
+  const request: LossRequest = { ...lossQuestion(store, reorg), at }
   store.money.losses.set(reorg.from.id, request)
-  const answer = await answerOf<RpcLosses>(real.call(node.id, ['getlosses', reorg.from.id, payments]))
+  const node = tellerOf(store, reorg)
+  const answer = await answerOf<RpcLosses>(real.call(node.id, ['getlosses', reorg.from.id, request.payments]))
   if (answer?.text) request.answer = answer
   return true
-}
-
-/** Counts the rivals of some payments that a node has confirmed. Each may pay the same payee, and so lessen a loss. */
-function confirmedRivals({ timeline }: Store, node: Peer, payments: string[]): number {
-  const tip = timeline.tip(node, timeline.now())
-  return payments.flatMap((id) => timeline.conflicts(id)).filter((id) => (timeline.depth(id, tip) ?? 0) > 0).length
 }
 
 /** Returns a text that changes whenever a node's balances may have. A new peer may be a new node of the user. */

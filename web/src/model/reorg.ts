@@ -1,5 +1,6 @@
 // Derives reorganisations from the nodes' tip changes.
 import type { RpcLosses } from '../sources/goTypes'
+import type { LossQuestion, LossRequest } from './money'
 import { userPayments } from './payments'
 import type { Store } from './store'
 import { contains } from './moment'
@@ -31,6 +32,7 @@ export function findReorgs(store: Store, from: number, to: number): Reorg[] {
 }
 
 export const reorgLifetime = 45_000 // how long a reorganisation stays in the heading, in ms
+const maxAskedPayments = 64 // the limit of getlosses
 
 /**
  * Returns the reorganisations that are recent at the selected time, newest first. A cut is the more recent news, so it
@@ -131,13 +133,37 @@ const leadsTo = (block: Block, tip: Block): boolean => !!block.parent && contain
 export const isNotable = (store: Store, reorg: Reorg): boolean =>
   reorg.undone > 1 || lostPayments(store, reorg).length > 0
 
+/** Returns the node that is asked about a reorganisation's losses. */
+export const tellerOf = (store: Store, reorg: Reorg): Peer => reorg.peers.find((p) => p.own) ?? store.timeline.peers[0]
+
+/** Returns what the losses in a reorganisation depend on at present. */
+export function lossQuestion(store: Store, reorg: Reorg): LossQuestion {
+  const { timeline } = store
+  const payments = conflictedBy(store, reorg).slice(0, maxAskedPayments)
+  const tip = timeline.tip(tellerOf(store, reorg), timeline.now())
+  const rivals = payments.flatMap((id) => timeline.conflicts(id)).filter((id) => (timeline.depth(id, tip) ?? 0) > 0)
+  return { payments, rivals: rivals.length }
+}
+
+/**
+ * Returns the last request for a reorganisation's losses, unless it is outdated: a further payment has been excluded, or
+ * a further rival confirmed. That happens when the node moves on from a branch that has lost too.
+ */
+export function validLossRequest(store: Store, reorg: Reorg): LossRequest | undefined {
+  const last = store.money.losses.get(reorg.from.id)
+  if (!last) return undefined
+  const { payments, rivals } = lossQuestion(store, reorg)
+  return rivals <= last.rivals && payments.every((id) => last.payments.includes(id)) ? last : undefined
+}
+
 /** Returns the losses in a reorganisation, if a node has reported any. */
-export const lossesIn = (store: Store, reorg: Reorg): RpcLosses | undefined =>
-  store.money.losses.get(reorg.from.id)?.answer
+export const lossesIn = (store: Store, reorg: Reorg): RpcLosses | undefined => validLossRequest(store, reorg)?.answer
 
 /** Returns the payments that a reorganisation has excluded, unless their payees are known to have lost nothing. */
-export const lostPayments = (store: Store, reorg: Reorg): string[] =>
-  conflictedBy(store, reorg).filter((id) => lossesIn(store, reorg)?.payments.includes(id) ?? true)
+export function lostPayments(store: Store, reorg: Reorg): string[] {
+  const losses = lossesIn(store, reorg)
+  return conflictedBy(store, reorg).filter((id) => losses?.payments.includes(id) ?? true)
+}
 
 /** Adds a reorganisation to the list, merging it with one that has the same old tip and fork point. */
 function addReorg(list: Reorg[], peer: Peer, at: number, from: Block, to: Block): void {

@@ -2,6 +2,7 @@
 // cmd/internal/tui/testdata/headlines.json explains the notation.
 import { Store } from '../../src/model/store'
 import { noFaults } from '../../src/model/topology'
+import type { RpcLosses } from '../../src/sources/goTypes'
 import type { Status, TimelineUpdate } from '../../src/sources/rpcTypes'
 import type { Faults, Network, RpcCall } from '../../src/sources/source'
 
@@ -45,6 +46,14 @@ function networkOf({ cut = [], healed }: Story, names: string[]): Network {
   return { nodes: names.map((name) => ({ name, peer: name })), links, faults: cutting(cut), past }
 }
 
+/** Returns the IDs of a block and its ancestors, newest first. */
+function chainOf(blocks: Blocks, tip: string): string[] {
+  const parents = new Map(blocks.map((b) => [b.hash, b.prev]))
+  const ids = []
+  for (; tip; tip = parents.get(tip)!) ids.push(tip)
+  return ids
+}
+
 /** Answers the calls for payments, whose IDs are their indexes, and for blocks. */
 function answer({ payments = [] }: Story, blocks: Blocks, [method, id, tips]: RpcCall): unknown {
   if (method === 'getblock') return {}
@@ -54,38 +63,80 @@ function answer({ payments = [] }: Story, blocks: Blocks, [method, id, tips]: Rp
       vin: [{ txid: payment.coin, vout: 0, address: payment.from, label: payment.from }],
       vout: [{ value: 1, label: payment.to, scriptPubKey: { address: payment.to } }],
     }
-  const parents = new Map(blocks.map((b) => [b.hash, b.prev]))
-  const chain = (tip: string): string[] => {
-    const ids = []
-    for (; tip; tip = parents.get(tip)!) ids.push(tip)
-    return ids
-  }
-  return [{ blocks: [payment.block], depths: (tips as string[]).map((tip) => chain(tip).indexOf(payment.block) + 1) }]
+  const depths = (tips as string[]).map((tip) => chainOf(blocks, tip).indexOf(payment.block) + 1)
+  return [{ blocks: [payment.block], depths }]
 }
 
-export function storeOfStory(story: Story): Store {
+/** Answers getlosses as a node with the given chain: a payment is lost once that chain has a rival. */
+function lossesAt({ payments = [] }: Story, chain: string[], ids: string[]): RpcLosses {
+  const isLost = (id: string) => {
+    const payment = payments[Number(id)]
+    return payments.some((rival) => rival !== payment && rival.coin === payment.coin && chain.includes(rival.block))
+  }
+  return { text: 'Someone lost 50 CRN in rewards.', losers: [], payments: ids.filter(isLost) }
+}
+
+const movesOf = (story: Story): string[][] => story.nodes.map((n) => n.split(' ').slice(1))
+const namesOf = (story: Story): string[] => story.nodes.map((n) => n.split(' ')[0])
+const secondsOf = (story: Story): number => Math.max(...movesOf(story).map((tips) => tips.length))
+
+/** Returns the update that a page gets for the seconds from `from` to just before `to`. */
+function updateOf(story: Story, from: number, to: number): TimelineUpdate {
   const blocks = blocksOf(story)
-  const nodes = story.nodes.map((n) => n.split(' '))
-  const names = nodes.map(([name]) => name)
-  const now = storyStart + 1000 * Math.max(...nodes.map((n) => n.length - 1))
-  const store = new Store({
-    call: (calls) => Promise.resolve(calls.map((c) => answer(story, blocks, c))),
-    subscribe: () => () => {},
-    now: () => now,
-    network: story.lab ? networkOf(story, names) : undefined,
-  })
-  if (story.off) store.timeline.status = { network_active: false } as Status
+  const whole = from === 0
   const number = (tip: string) => blocks.findIndex((b) => b.hash === tip)
-  store.timeline.apply({
-    ...{ cursor: '', whole: true, now, first: 0, blocks },
-    nodes: names.map((id) => {
+  return {
+    ...{ cursor: '', whole, now: storyStart + 1000 * to, first: 0, blocks: whole ? blocks : [] },
+    nodes: namesOf(story).map((id) => {
       const distant = story.distant?.includes(id)
       return { id, agent: `(${id})`, connected: !distant, counted: !distant, distant, ping: 0, own: story.lab }
     }),
-    moves: nodes.flatMap(([, ...tips], node) =>
-      tips.map((tip, i): [number, number, number] => [storyStart + 1000 * i, node, number(tip)]),
+    moves: movesOf(story).flatMap((tips, node) =>
+      tips.map((tip, i): [number, number, number] => [storyStart + 1000 * i, node, number(tip)]).slice(from, to),
     ),
     txs: (story.payments ?? []).map((_, i) => ({ txid: String(i), seen: storyStart })),
+  }
+}
+
+function emptyStore(story: Story, now: () => number): Store {
+  const blocks = blocksOf(story)
+  const store = new Store({
+    call: (calls) => Promise.resolve(calls.map((c) => answer(story, blocks, c))),
+    subscribe: () => () => {},
+    now,
+    network: story.lab ? networkOf(story, namesOf(story)) : undefined,
   })
+  if (story.off) store.timeline.status = { network_active: false } as Status
   return store
+}
+
+/** Returns the store of a page that opens at the end of a story. */
+export function storeOfStory(story: Story): Store {
+  const update = updateOf(story, 0, secondsOf(story))
+  const store = emptyStore(story, () => update.now)
+  store.timeline.apply(update)
+  return store
+}
+
+/** Yields the store of a page that watches real nodes, after each second of a story. They answer only getlosses. */
+export function* watchStory(story: Story): Generator<Store> {
+  let seconds = 0
+  const store = emptyStore(story, () => storyStart + 1000 * seconds)
+  const chainOfNode = (name: string) => {
+    const tips = movesOf(story)[namesOf(story).indexOf(name)].slice(0, seconds)
+    return chainOf(
+      blocksOf(story),
+      tips.findLast((tip) => tip !== '-')!,
+    )
+  }
+  store.source.real = {
+    statuses: new Map(story.lab ? [] : [[namesOf(story)[0], { mempool: {} } as Status]]),
+    call: (name, [method, , ids]) =>
+      Promise.resolve(method === 'getlosses' ? lossesAt(story, chainOfNode(name), ids as string[]) : undefined),
+  }
+  while (seconds < secondsOf(story)) {
+    seconds++
+    store.timeline.apply(updateOf(story, seconds - 1, seconds))
+    yield store
+  }
 }

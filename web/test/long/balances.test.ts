@@ -111,6 +111,7 @@ test('three sides keep their payments, and the heal names the victim and the who
 
   await lab('heal')
   await page.getByText('won, 30 blocks to 2. node3’s payment to node2 is undone.').waitFor()
+  await page.getByText(/^node2 lost a payment of 9\s000 CRN and 100 CRN in rewards\.$/).waitFor()
   await screenshot(page, 'balances-three-healed')
   await page.getByText(/^node2 gave up 2 .* took over the other 30\./).waitFor()
   assertNoErrors(page)

@@ -3,13 +3,15 @@ import assert from 'node:assert/strict'
 import { readFile } from 'node:fs/promises'
 import { test } from 'node:test'
 import { blockDepth, paymentDepth, type Ledger } from '../../src/model/depth'
+import { updateMoney } from '../../src/model/moneyRequests'
+import type { Store } from '../../src/model/store'
 import { transferOf } from '../../src/model/transaction'
 import { verdictOf, type Facts, type NodeFacts, type Verdict } from '../../src/model/verdict'
 import type { RpcBalanceSum } from '../../src/sources/goTypes'
 import { narrate } from '../../src/text/narration'
 import { termsOf } from '../../src/text/sum'
 import { settled } from '../helpers/recordings'
-import { storeOfStory, type Story } from '../helpers/story'
+import { storeOfStory, watchStory, type Story } from '../helpers/story'
 
 const read = async <T>(path: string) =>
   JSON.parse(await readFile(new URL('../../../' + path, import.meta.url), 'utf8')) as T
@@ -87,11 +89,22 @@ test('transfers are those of package rpc', async () => {
   }
 })
 
+const headlines = await read<{ cases: (Story & { text: string })[] }>('cmd/internal/tui/testdata/headlines.json')
+const headlineOf = (store: Store) => settled(store, () => narrate(store, store.source.network).text)
+
 test('headlines are those of the terminal', async () => {
-  const { cases } = await read<{ cases: (Story & { text: string })[] }>('cmd/internal/tui/testdata/headlines.json')
-  for (const story of cases) {
-    const store = storeOfStory(story)
-    assert.equal(await settled(store, () => narrate(store, store.source.network).text), story.text)
+  for (const story of headlines.cases) assert.equal(await headlineOf(storeOfStory(story)), story.text)
+})
+
+test('headlines are the same on a page that has watched every second, and has asked about losses', async () => {
+  for (const story of headlines.cases) {
+    let text = ''
+    for (const store of watchStory(story)) {
+      await headlineOf(store) // loads the depths
+      await updateMoney(store)
+      text = await headlineOf(store)
+    }
+    assert.equal(text, story.text, `${story.nodes.join(', ')}: ${text}`)
   }
 })
 
