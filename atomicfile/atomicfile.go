@@ -1,5 +1,5 @@
 // Package atomicfile replaces files atomically: after a crash or power failure, a file has either its old content or
-// its new content.
+// its new content. On Unix, a file that root writes belongs to the owner of its folder.
 package atomicfile
 
 import (
@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"cairn/internal/oserr"
+	"cairn/internal/owner"
 )
 
 // temporary is the middle part of a temporary file's name, between the name of the target file and a random suffix.
@@ -38,7 +39,7 @@ func WriteSecret(path string, data []byte) error {
 // it. A crash may leave an empty file.
 func WriteShared(path string, data []byte) error {
 	_, missing := os.Stat(path)
-	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE, 0o644) // Write keeps the permissions of this file
+	f, err := owner.OpenFile(path, os.O_WRONLY|os.O_CREATE, 0o644) // Write keeps the permissions of this file
 	if err != nil {
 		return err
 	}
@@ -106,7 +107,7 @@ func rename(from, to string) error {
 // links. It first creates an empty file at path, which fails if path exists, and then replaces this file. A crash
 // between the two steps leaves the empty file.
 func claim(name, path string) error {
-	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+	f, err := owner.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 	if err != nil {
 		return err
 	}
@@ -125,6 +126,7 @@ func writeTemporary(path string, mode fs.FileMode, write func(io.Writer) error) 
 	if mode != ownerOnly {
 		err = f.Chmod(mode)
 	}
+	owner.HandOver(f)
 	if err == nil {
 		err = write(f)
 	}

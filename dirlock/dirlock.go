@@ -18,6 +18,7 @@ import (
 
 	"cairn/internal/filelock"
 	"cairn/internal/oserr"
+	"cairn/internal/owner"
 )
 
 // File is the name of the lock file. It contains the id of the process that holds the lock.
@@ -45,7 +46,7 @@ type Lock struct{ file *os.File }
 // Acquire locks a directory, and creates the directory if necessary. It returns a *LockedError if another process
 // holds the lock.
 func Acquire(dir string) (*Lock, error) {
-	if err := os.MkdirAll(dir, 0o700); err != nil {
+	if err := owner.MkdirAll(dir, 0o700); err != nil {
 		return nil, fmt.Errorf("make the data folder: %w", err)
 	}
 	name := filepath.Join(dir, File)

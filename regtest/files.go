@@ -10,6 +10,7 @@ import (
 
 	"cairn/internal/datadir"
 	"cairn/internal/oserr"
+	"cairn/internal/owner"
 	"cairn/wallet"
 )
 
@@ -56,7 +57,7 @@ func (files sharedFiles) restore(dir string) (err error) {
 // wallet.
 func replaceFile(path string, data []byte) error {
 	temporary := path + ".reverted"
-	if err := os.WriteFile(temporary, data, 0o600); err != nil {
+	if err := owner.WriteFile(temporary, data, 0o600); err != nil {
 		return err
 	}
 	return oserr.RetryWhileOpen(func() error { return os.Rename(temporary, path) })

@@ -22,6 +22,7 @@ import (
 	"cairn/internal/advice"
 	"cairn/internal/datadir"
 	"cairn/internal/notekeeper"
+	"cairn/internal/owner"
 	"cairn/p2p"
 	"cairn/rpc"
 	"cairn/store"
@@ -134,7 +135,7 @@ func (n *Node) startDaemonAndRPC() error {
 		return err
 	}
 	n.client = n.Client()
-	return os.WriteFile(n.path(datadir.RPCAddr), []byte(n.server.Addr()+"\n"), 0o600)
+	return owner.WriteFile(n.path(datadir.RPCAddr), []byte(n.server.Addr()+"\n"), 0o600)
 }
 
 // writeDataDir writes the network file and a wallet to the data directory, so that the cairn commands know the network
@@ -144,7 +145,7 @@ func (n *Node) writeDataDir() error {
 	if err != nil {
 		return err
 	}
-	if err := os.WriteFile(n.path(datadir.Network), network, 0o600); err != nil {
+	if err := owner.WriteFile(n.path(datadir.Network), network, 0o600); err != nil {
 		return err
 	}
 	_, err = wallet.Create(n.path(datadir.Wallet), n.params.Name, wallet.PrefundedMnemonic, "", wallet.Options{NoPassphrase: true})

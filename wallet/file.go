@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 
 	"cairn/atomicfile"
+	"cairn/internal/owner"
 )
 
 // Each error about a wallet file wraps one of these, and its message tells the user what to do.
@@ -136,7 +137,7 @@ func damagedError(path string, why error) error {
 func (f *file) create(path string) error {
 	text, err := f.encode()
 	if err == nil {
-		err = os.MkdirAll(filepath.Dir(path), 0o700)
+		err = owner.MkdirAll(filepath.Dir(path), 0o700)
 	}
 	if err == nil {
 		err = atomicfile.Create(path, text)

@@ -18,6 +18,7 @@ import (
 
 	"cairn/atomicfile"
 	"cairn/chain"
+	"cairn/internal/owner"
 )
 
 const journalTail = ".journal"
@@ -83,7 +84,7 @@ func (w *Wallet) Record(list ...Record) (err error) {
 
 // appendTo appends lines to a file. If the last line in the file is incomplete, appendTo first adds a line break.
 func appendTo(path string, text []byte) error {
-	f, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE|os.O_APPEND, 0o600)
+	f, err := owner.OpenFile(path, os.O_RDWR|os.O_CREATE|os.O_APPEND, 0o600)
 	if err != nil {
 		return err
 	}

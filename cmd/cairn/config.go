@@ -14,6 +14,7 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/configfile"
 	"cairn/internal/datadir"
+	"cairn/internal/owner"
 )
 
 // configCommand returns the command `cairn config`.
@@ -56,13 +57,13 @@ func newConfigPath(env *cmdutil.Env) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	return filepath.Join(dir, datadir.Config), os.MkdirAll(dir, 0o700)
+	return filepath.Join(dir, datadir.Config), owner.MkdirAll(dir, 0o700)
 }
 
 // writeNew creates a file, and returns an error if the file already exists. Only the owner can read the file, because
 // it may contain a password.
 func writeNew(path string, content []byte) error {
-	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+	f, err := owner.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 	if errors.Is(err, fs.ErrExist) {
 		return fmt.Errorf("%s already exists and was not changed: name another file with --config", path)
 	}

@@ -6,6 +6,8 @@ import (
 	"errors"
 	"os"
 	"syscall"
+
+	"cairn/internal/owner"
 )
 
 // mode contains the flags for opening and locking a lock file. TryLock uses an exclusive lock. Held tries a shared
@@ -19,7 +21,7 @@ var (
 
 // open opens a lock file and locks it. If the file is already locked, the error wraps ErrLocked.
 func open(name string, m mode, perm os.FileMode) (*os.File, error) {
-	f, err := os.OpenFile(name, m.flags, perm)
+	f, err := owner.OpenFile(name, m.flags, perm)
 	if err != nil {
 		return nil, err
 	}

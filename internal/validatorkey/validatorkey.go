@@ -5,13 +5,13 @@ import (
 	"crypto/rand"
 	"encoding/hex"
 	"fmt"
-	"os"
 	"path/filepath"
 	"strings"
 
 	"cairn/atomicfile"
 	"cairn/chain/schnorr"
 	"cairn/finality"
+	"cairn/internal/owner"
 	"cairn/internal/smallfile"
 )
 
@@ -34,7 +34,7 @@ func Create(dir string) (*schnorr.PrivateKey, error) {
 	if err := atomicfile.Create(filepath.Join(dir, File), fmt.Appendf(nil, "%x\n", secret)); err != nil {
 		return nil, err
 	}
-	if err := os.MkdirAll(filepath.Join(dir, Votes), 0o700); err != nil {
+	if err := owner.MkdirAll(filepath.Join(dir, Votes), 0o700); err != nil {
 		return nil, err
 	}
 	return &key, atomicfile.Write(filepath.Join(dir, Votes, finality.RecordKey), finality.UnusedRecord(key.Public()))

@@ -3,6 +3,7 @@ package cmdutil
 import (
 	"errors"
 	"fmt"
+	"io/fs"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -131,6 +132,9 @@ func (env *Env) explain(err error) string {
 	}
 	if locked, ok := errors.AsType[*dirlock.LockedError](err); ok {
 		text = strings.Replace(text, locked.Error(), env.Target().DescribeLock(locked), 1)
+	}
+	if denied, ok := errors.AsType[*fs.PathError](err); ok && errors.Is(denied, fs.ErrPermission) {
+		text += env.Target().AdviseOnDenial(denied.Path)
 	}
 	if hinted, ok := errors.AsType[*hintedError](err); ok {
 		text += hinted.hint

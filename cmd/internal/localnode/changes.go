@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 
 	"cairn/internal/oserr"
+	"cairn/internal/owner"
 	"cairn/internal/smallfile"
 )
 
@@ -40,7 +41,7 @@ func Revision() string {
 // replaceUnsynced replaces a file, so that other processes read either the old content or the new one.
 func replaceUnsynced(path string, data []byte) error {
 	temporary := fmt.Sprint(path, ".", os.Getpid())
-	err := os.WriteFile(temporary, data, 0o644)
+	err := owner.WriteFile(temporary, data, 0o644)
 	if err == nil {
 		err = oserr.RetryWhileOpen(func() error { return os.Rename(temporary, path) })
 	}

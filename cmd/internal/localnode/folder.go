@@ -1,10 +1,9 @@
 package localnode
 
 import (
-	"errors"
-	"io/fs"
 	"os"
-	"path/filepath"
+
+	"cairn/internal/owner"
 )
 
 // SameFile is the only definition of "the same file" and "the same folder". Two paths can spell one differently:
@@ -30,28 +29,4 @@ func (a identity) equals(b identity) bool {
 }
 
 // MakeDir creates the node's data directory, unless it exists.
-func (n Node) MakeDir() error {
-	if n.Kind != Elsewhere {
-		if err := makeSharedDir(filepath.Dir(n.Dir)); err != nil {
-			return err
-		}
-	}
-	return os.MkdirAll(n.Dir, 0o700)
-}
-
-// makeSharedDir creates a folder that all of the user's nodes need, and its parents. See giveToOwnerOfFolder.
-func makeSharedDir(dir string) error {
-	if parent := filepath.Dir(dir); parent != dir && !exists(parent) {
-		if err := makeSharedDir(parent); err != nil {
-			return err
-		}
-	}
-	err := os.Mkdir(dir, 0o700)
-	if errors.Is(err, fs.ErrExist) {
-		return nil
-	}
-	if err == nil {
-		giveToOwnerOfFolder(dir)
-	}
-	return err
-}
+func (n Node) MakeDir() error { return owner.MkdirAll(n.Dir, 0o700) }

@@ -14,6 +14,7 @@ import (
 	"cairn/chain"
 	"cairn/internal/datadir"
 	"cairn/internal/english"
+	"cairn/internal/owner"
 )
 
 const (
@@ -121,7 +122,7 @@ func (n Node) Register() error {
 		return err
 	}
 	folder := filepath.Join(root, elsewhereFolder)
-	if err := makeSharedDir(folder); err != nil {
+	if err := owner.MkdirAll(folder, 0o700); err != nil {
 		return err
 	}
 	here := "." + shortHash(ThisComputer())
@@ -129,7 +130,6 @@ func (n Node) Register() error {
 	if err := atomicfile.Write(own, []byte(n.Dir+"\n")); err != nil {
 		return err
 	}
-	giveToOwnerOfFolder(own)
 	for _, entry := range pathsIn(folder) {
 		dir, computer := registeredDir(entry), filepath.Ext(entry) // version 0.8.0 named no computer
 		_, err := os.Stat(dir)

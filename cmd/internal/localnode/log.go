@@ -11,6 +11,7 @@ import (
 
 	"cairn/atomicfile"
 	"cairn/internal/datadir"
+	"cairn/internal/owner"
 )
 
 // MaxLog is the size in bytes at which a log replaces the older one, and begins again.
@@ -23,7 +24,7 @@ func (n Node) olderLogPath() string { return filepath.Join(n.Dir, datadir.OlderL
 
 // OpenLog opens the node's log for appending.
 func (n Node) OpenLog() (*os.File, error) {
-	return os.OpenFile(n.LogPath(), os.O_RDWR|os.O_CREATE|os.O_APPEND, 0o600)
+	return owner.OpenFile(n.LogPath(), os.O_RDWR|os.O_CREATE|os.O_APPEND, 0o600)
 }
 
 // BoundedLog limits the size of a node's log. It copies and truncates the file instead of renaming it, because the

@@ -13,6 +13,7 @@ import (
 	"cairn/chain"
 	"cairn/internal/datadir"
 	"cairn/internal/oserr"
+	"cairn/internal/owner"
 )
 
 // CheckNetworkIsFree returns an error unless a named network with this name and genesis id can be added. The id is zero
@@ -75,7 +76,7 @@ func createNetworkFile(path string, p *chain.Params) error {
 	if err != nil {
 		return err
 	}
-	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
+	if err := owner.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 		return err
 	}
 	return atomicfile.Create(path, append(text, '\n'))
@@ -100,7 +101,7 @@ func NewDraft() (Draft, error) {
 // NodeDir creates the directory for home or for a validator, and returns its path.
 func (d Draft) NodeDir(name string) (string, error) {
 	dir := filepath.Join(d.dir, name)
-	return dir, os.MkdirAll(dir, 0o700)
+	return dir, owner.MkdirAll(dir, 0o700)
 }
 
 // Commit makes p a named network. Its home and its validators get the directories that NodeDir has created for them.

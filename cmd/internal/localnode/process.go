@@ -8,6 +8,7 @@ import (
 
 	"cairn/dirlock"
 	"cairn/internal/filelock"
+	"cairn/internal/owner"
 )
 
 const (
@@ -63,12 +64,8 @@ func LockStarts(ctx context.Context) (*os.File, error) {
 		return nil, err
 	}
 	folder := filepath.Join(root, namedFolder)
-	if err := makeSharedDir(folder); err != nil {
+	if err := owner.MkdirAll(folder, 0o700); err != nil {
 		return nil, err
 	}
-	path := filepath.Join(folder, ".starting")
-	if !exists(path) {
-		defer giveToOwnerOfFolder(path)
-	}
-	return filelock.Lock(ctx, path, 0o600)
+	return filelock.Lock(ctx, filepath.Join(folder, ".starting"), 0o600)
 }

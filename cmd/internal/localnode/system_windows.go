@@ -7,6 +7,3 @@ import (
 
 // redirect is not needed on Windows, where an open file can be neither deleted nor renamed.
 func redirect(_, _ *os.File) error { return errors.ErrUnsupported }
-
-// giveToOwnerOfFolder does nothing, because new files inherit the permissions of their folder on Windows.
-func giveToOwnerOfFolder(string) {}

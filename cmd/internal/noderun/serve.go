@@ -14,6 +14,7 @@ import (
 	"cairn/daemon"
 	"cairn/internal/datadir"
 	"cairn/internal/neighbour"
+	"cairn/internal/owner"
 	"cairn/rpc"
 	"cairn/wallet"
 )
@@ -148,7 +149,7 @@ func WarnIfRPCIsRemote(log *slog.Logger, addr string) {
 // removeAddr to delete the file. Commands ignore a file that a crash has left.
 func announceRPC(dir, addr string) (removeAddr func(), err error) {
 	path := filepath.Join(dir, datadir.RPCAddr)
-	if err := os.WriteFile(path, []byte(addr+"\n"), 0o600); err != nil {
+	if err := owner.WriteFile(path, []byte(addr+"\n"), 0o600); err != nil {
 		return nil, err
 	}
 	return func() { _ = os.Remove(path) }, nil

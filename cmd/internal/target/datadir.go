@@ -4,12 +4,16 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"os/user"
 	"path/filepath"
+	"strconv"
 	"strings"
 
 	"cairn/chain"
 	"cairn/cmd/internal/localnode"
+	"cairn/internal/advice"
 	"cairn/internal/datadir"
+	"cairn/internal/owner"
 )
 
 // Dir returns the path of the data directory, which contains a chain and possibly a wallet.
@@ -37,6 +41,26 @@ func (t Target) dirOn(network string) (string, error) {
 		return "", fmt.Errorf("network %q cannot be a directory name: name a directory with --data-dir", network)
 	}
 	return filepath.Join(root, network), nil
+}
+
+// AdviseOnDenial returns a clause for a path to which access was denied, if that is in another user's data directory.
+// Otherwise, it returns "". Plain sudo would work too, but root would follow the links in that user's folder.
+func (t Target) AdviseOnDenial(path string) string {
+	dir, err := t.Dir()
+	if err != nil {
+		return ""
+	}
+	dir = AbsolutePath(dir)
+	inside, err := filepath.Rel(dir, AbsolutePath(path))
+	uid, isOther := owner.Other(dir)
+	if err != nil || !filepath.IsLocal(inside) || !isOther {
+		return ""
+	}
+	name := fmt.Sprint("#", uid) // how sudo names a user without an account
+	if account, err := user.LookupId(strconv.Itoa(uid)); err == nil {
+		name = account.Username
+	}
+	return fmt.Sprintf("; the data directory belongs to another user: put `sudo -u %s` before the command", advice.Quote(name))
 }
 
 // Params returns the node's network. A node records it in its data directory, and it is an error to select another.

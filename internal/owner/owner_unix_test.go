@@ -1,0 +1,100 @@
+//go:build unix
+
+package owner
+
+import (
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"cairn/internal/testenv"
+	"cairn/internal/testfile"
+)
+
+const otherUser, otherGroup = 1001, 1002
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// folderOfOther returns a new folder that belongs to another user.
+func folderOfOther(t *testing.T) string {
+	t.Helper()
+	testenv.Root(t)
+	dir := t.TempDir()
+	if err := os.Chown(dir, otherUser, otherGroup); err != nil {
+		t.Skip(err) // a user namespace may have only one user
+	}
+	return dir
+}
+
+func expectOwner(t *testing.T, want int, paths ...string) {
+	t.Helper()
+	for _, path := range paths {
+		info, err := os.Stat(path)
+		must(t, err)
+		if uid, gid := ids(info); uid != want || want == otherUser && gid != otherGroup {
+			t.Errorf("%s belongs to %d:%d, want user %d", path, uid, gid, want)
+		}
+	}
+}
+
+func TestNewFilesAndFoldersGoToOwnerOfFolder(t *testing.T) {
+	inner := filepath.Join(folderOfOther(t), "outer", "inner")
+	file := filepath.Join(inner, "file")
+	must(t, errors.Join(MkdirAll(inner, 0o700), WriteFile(file, []byte("longer"), 0o600), WriteFile(file, []byte("new"), 0o600)))
+	expectOwner(t, otherUser, filepath.Dir(inner), inner, file)
+	if got := testfile.Text(t, file); got != "new" {
+		t.Errorf("the file contains %q", got)
+	}
+	if _, err := OpenFile(file, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600); !errors.Is(err, fs.ErrExist) {
+		t.Errorf("O_EXCL on an existing file: %v", err)
+	}
+}
+
+func TestExistingFilesAndTargetsOfLinksStayWithRoot(t *testing.T) {
+	dir, private := folderOfOther(t), t.TempDir()
+	theirs := func(name string) string { return filepath.Join(dir, name) }
+	roots := func(name string) string { return filepath.Join(private, name) }
+	for _, path := range []string{theirs("existing"), roots("symbolic"), roots("hard")} {
+		testfile.Write(t, path, "")
+	}
+	must(t, errors.Join(
+		os.Symlink(roots("symbolic"), theirs("symbolic")), os.Symlink(roots("missing"), theirs("missing")),
+		os.Link(roots("hard"), theirs("hard")), os.Symlink(private, theirs("folder")),
+	))
+	must(t, errors.Join(MkdirAll(theirs("folder"), 0o700), MkdirAll(theirs("folder/sub"), 0o700)))
+	for _, name := range []string{"existing", "symbolic", "missing", "hard", "folder/new"} {
+		must(t, WriteFile(theirs(name), nil, 0o600))
+		expectOwner(t, rootID, theirs(name))
+	}
+	expectOwner(t, rootID, private, roots("sub"))
+}
+
+func TestHandOverIgnoresFileWhosePathLeadsElsewhereNow(t *testing.T) {
+	dir, private := folderOfOther(t), t.TempDir()
+	link := filepath.Join(dir, "link")
+	must(t, os.Symlink(private, link))
+	f, err := os.Create(filepath.Join(link, "file"))
+	must(t, err)
+	defer f.Close()
+	must(t, errors.Join(os.Remove(link), MkdirAll(link, 0o700), os.Symlink(filepath.Join(private, "file"), f.Name())))
+	HandOver(f)
+	expectOwner(t, rootID, filepath.Join(private, "file"))
+}
+
+func TestOtherReportsOnlyAnotherUsersFolder(t *testing.T) {
+	for _, dir := range []string{t.TempDir(), filepath.Join(t.TempDir(), "missing")} {
+		if uid, found := Other(dir); found {
+			t.Errorf("%s belongs to %d", dir, uid)
+		}
+	}
+	if uid, found := Other(folderOfOther(t)); !found || uid != otherUser {
+		t.Errorf("got %d, %v", uid, found)
+	}
+}
