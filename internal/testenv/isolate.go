@@ -23,6 +23,7 @@ var settings = []string{
 	"NO_COLOR", "CLICOLOR*", "COLORTERM", "COLUMNS", "LINES", "TMUX*",
 	"GOGC", "GOMEMLIMIT",
 	"SLURM_*", "JOB_COMPLETION_INDEX", // these select a part of a sweep
+	"NOTIFY_SOCKET", "STATE_DIRECTORY", // the tests may run in a systemd service
 	"BASH_ENV", "CDPATH",
 	"GIT_DIR", "GIT_INDEX_FILE", "GIT_WORK_TREE", // git sets these for its hooks
 }

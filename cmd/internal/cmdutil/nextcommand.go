@@ -33,10 +33,10 @@ func (env *Env) complete(line string, shell target.Shell) string {
 }
 
 // MinerAdvice returns the commands, in backticks, that start the selected node and mine. A node that has run before
-// gets no flags, because they would replace its own.
+// gets no flags, because they would replace its own. Nor does a service.
 func (env *Env) MinerAdvice(p *chain.Params) string {
 	t := env.Target()
-	if n, err := t.Node(); err == nil && !n.IsNew() {
+	if n, err := t.Node(); err == nil && (!n.IsNew() || n.IsService()) {
 		return fmt.Sprintf("`%s`, and then `%s`", t.StartCommand(), env.ToSameNode(fmt.Sprint("cairn mine generate ", p.Maturity+1)))
 	}
 	return "`" + t.StartMinerCommand() + "`"

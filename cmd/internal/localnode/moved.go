@@ -15,6 +15,9 @@ func (s *Start) moveTo(dir string) {
 	if from == "" || from == dir || err != nil {
 		return
 	}
+	if !SameFile(from, dir) { // the service runs the original
+		s.Service = Service{}
+	}
 	move := func(path string) string {
 		if rest, isBelow := strings.CutPrefix(path, from+string(filepath.Separator)); isBelow {
 			return filepath.Join(dir, rest)

@@ -44,6 +44,7 @@ type Start struct {
 	PeerID     string      `json:"peer_id,omitempty"`
 	Labels     []string    `json:"labels,omitempty"`
 	Background bool        `json:"background,omitempty"`
+	Service    Service     `json:"service,omitzero"` // never set together with Background
 
 	// Reserved is set once the node has run in the background. All other nodes then avoid its ports.
 	Reserved bool `json:"reserved,omitempty"`

@@ -34,7 +34,7 @@ func (w *Watcher) describe() ([]rpc.Neighbour, []entry) {
 		for _, e := range entries {
 			w.advice = append(w.advice, rpc.Neighbour{
 				ID: e.Last.PeerID, Name: e.Name, Address: cmp.Or(e.Last.PeerAddr, fmt.Sprint("127.0.0.1:", e.Last.PeerPort)),
-				Start: selector.Command("start", e.Node), Reset: selector.Command("reset", e.Node), Selector: selector.Flags(e.Node),
+				Start: selector.StartCommand(e.Node), Reset: selector.Command("reset", e.Node), Selector: selector.Flags(e.Node),
 				Running: e.isRunning(), Mines: e.mines(), DialsAll: e.Last.Role.DialsAll(),
 				Linked: e.relation == neighbour.Linked, Apart: e.relation == neighbour.Apart, Folder: e.pair,
 			})

@@ -75,6 +75,10 @@ func (o *foreground) reportEarlyErrors(c *cobra.Command) {
 }
 
 func (o *foreground) runNode(env *cmdutil.Env) error {
+	mayBeService := !o.background && o.faults == nil
+	if mayBeService {
+		markNewService(env)
+	}
 	if err := o.check(); err != nil {
 		return err
 	}
@@ -100,7 +104,13 @@ func (o *foreground) runNode(env *cmdutil.Env) error {
 	}
 	host := noderun.Host{Logs: logs, Faults: o.faults, LimitStop: cmdutil.LimitStop, ReadBalances: newBalanceReader(setup).read}
 	host.Ready = func(started noderun.Started) error {
-		return startMessage{setup, started, env, logs.Node()}.send(o.warnings.take())
+		if err := (startMessage{setup, started, env, logs.Node()}).send(o.warnings.take()); err != nil || !mayBeService {
+			return err
+		}
+		if err := notifyReady(); err != nil {
+			logs.Node().Warn("systemd was not notified that the node is ready", "err", err)
+		}
+		return nil
 	}
 	if cmdutil.IsTerminal(o.bar.out) {
 		host.ShowProgress = o.bar.pollProgress

@@ -36,18 +36,19 @@ func (r *removedNode) tellOthers(env *cmdutil.Env) {
 		warn := func(format string, arg any) {
 			r.Warnings = append(r.Warnings, fmt.Sprintf("%v "+format, other, arg))
 		}
-		last, restart := other.Last, cmdutil.NodeCommand("restart", other)
+		last := other.Last
 		dropped := gone.dropFrom(&last)
 		if dropped["peer"] != nil && localnode.IsDevLike(other.Params) && !last.Role.HasPeerSetting() {
 			// The user's other nodes would otherwise connect to this one, and its chain could replace theirs.
 			last.Flags["discover"], last.Role.Discover = []string{localnode.DiscoverNone}, []string{localnode.DiscoverNone}
-			warn("has no --peer left, and gets --discover none: `%s --without discover` connects it to your other nodes", restart)
+			warn("has no --peer left, and gets --discover none: `%s --without discover` connects it to your other nodes",
+				cmdutil.NodeCommand("restart", other))
 		}
 		if slices.ContainsFunc(last.Role.Peers, gone.isPeer) {
 			warn("still has %v as a peer: remove it from the config file", r.node)
 		}
 		if other.IsRunning() && dropped["mine-to"] != nil {
-			warn("pays it the rewards until `%s`", restart)
+			warn("pays it the rewards until `%s`", target.RestartCommand(other))
 		}
 		var err error
 		if len(dropped) > 0 {

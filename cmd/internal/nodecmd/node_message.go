@@ -138,7 +138,7 @@ func (m startMessage) printNeighbours(w io.Writer) {
 	if f := m.started.Heavier; f != nil {
 		n := localnode.At(f.Dir)
 		fmt.Fprintf(w, "  behind   %v has stopped with a heavier chain, which may undo payments: run `%s`\n",
-			n, cmdutil.NodeCommand("start", n))
+			n, target.StartCommand(n))
 	}
 }
 

@@ -76,7 +76,7 @@ func warnOfNamesake(n localnode.Node) []string {
 		return nil
 	}
 	return []string{fmt.Sprintf("%s has another node: if you meant that one, delete the new one, and run `%s`",
-		other.Dir, cmdutil.NodeCommand("start", other))}
+		other.Dir, target.StartCommand(other))}
 }
 
 // networkFlag returns a node's network, and the flag that selects it. A node stays on its network, whatever the

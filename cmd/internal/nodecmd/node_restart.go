@@ -73,6 +73,9 @@ func (o *restartOptions) run(env *cmdutil.Env, names []string) error {
 
 // planRestart returns the plan of the last start, with the user's changes.
 func (o *restartOptions) planRestart(r startRequest, n localnode.Node) (startPlan, error) {
+	if err := refuseSupervised(n); err != nil {
+		return startPlan{}, err
+	}
 	if n.IsNew() {
 		return r.plan(n)
 	}

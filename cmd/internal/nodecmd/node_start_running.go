@@ -7,6 +7,7 @@ import (
 
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
+	"cairn/cmd/internal/target"
 )
 
 // showRunning is the result of `cairn node start` for a node that already runs.
@@ -23,18 +24,19 @@ func (r startRequest) showRunning(n localnode.Node) error {
 	if given["mine"] != nil && localnode.RoleOf(given).Mines != result.Mining { // `cairn mine` changes no flag
 		result.Ignored["mine"] = given["mine"]
 	}
-	if len(result.Ignored) > 0 {
+	if len(result.Ignored) > 0 && !n.IsSupervised() { // no single command changes the flags of a supervised node
 		result.Restart = restartCommand(n, result.Ignored)
 	}
 	return r.env.Show(result, func(out io.Writer) {
 		fmt.Fprintf(out, "%v is already running, so nothing has changed\n", n)
+		apply := target.FlagAdvice(n, flagWords(result.Ignored))
 		if start := r.startOfOtherNode(n, result.Ignored); start != "" {
 			fmt.Fprintf(out, "For another node called %s, run `%s`\n", r.name, start)
-			fmt.Fprintf(out, "To rename %v instead, and apply these flags to it, run `%s`\n", n, result.Restart)
-		} else if result.Restart != "" {
-			fmt.Fprintf(out, "To apply these flags, and keep its others, run `%s`\n", result.Restart)
+			fmt.Fprintf(out, "To rename %v instead, and apply these flags to it, %s\n", n, apply)
+		} else if len(result.Ignored) > 0 {
+			fmt.Fprintf(out, "To apply these flags, and keep its others, %s\n", apply)
 		} else if result.Version != r.env.Version {
-			fmt.Fprintf(out, "To run it with this program, run `%s`\n", cmdutil.NodeCommand("restart", n))
+			fmt.Fprintf(out, "To run it with this program, run `%s`\n", target.RestartCommand(n))
 		}
 		if result.Version != r.env.Version {
 			fmt.Fprintf(out, "It has version %s, and this program %s\n", result.Version, r.env.Version)

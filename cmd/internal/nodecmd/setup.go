@@ -80,6 +80,9 @@ func (r resolver) recordOf(s noderun.Setup) localnode.Start {
 		Background: f.background, Reserved: f.background || s.Before.Last.Reserved,
 		Dir: s.Before.Dir, Computer: localnode.ThisComputer(),
 	}
+	if !f.background && !r.inLab {
+		record.Service = ownService(s.Before)
+	}
 	if len(r.given) > 0 {
 		record.Flags = r.given
 	}
@@ -122,8 +125,9 @@ func newRulesAdvice(n localnode.Node) string {
 	if n.Params.Validators != nil { // their votes would still name the deleted blocks
 		return "a network with validators cannot start over, so undo that change, or create another network"
 	}
-	return fmt.Sprintf("to delete its chain, and start it with the new rules, run `%s`, then `%s`, and then `%s --network %s`",
-		cmdutil.NodeCommand("stop", n), cmdutil.NodeCommand("reset", n), cmdutil.NodeCommand("start", n), n.Params.Name)
+	start := target.StartCommand(n) + cmdutil.Unless(n.IsService(), " --network "+n.Params.Name)
+	return fmt.Sprintf("to delete its chain, and start it with the new rules, run `%s`, then `%s`, and then `%s`",
+		cmdutil.NodeCommand("stop", n), cmdutil.NodeCommand("reset", n), start)
 }
 
 // othersOf returns the user's other nodes on the node's network.

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/target"
@@ -20,13 +21,14 @@ func adviseOnValidators(nodes localnode.Nodes, network string) string {
 	var commands []string
 	selector := target.NewSelector()
 	for _, n := range validators {
-		commands = append(commands, "`"+selector.Command("start", n)+"`")
+		commands = append(commands, "`"+selector.StartCommand(n)+"`")
 	}
 	switch {
 	case len(validators) == 0:
 		return ""
 	case len(validators) == 1:
 		return fmt.Sprintf("; your validator %v is not running: run %s", validators, commands[0])
+	case slices.ContainsFunc(validators, localnode.Node.IsService): // --all would start it in the background
 	case len(validators) == len(stopped) && validators[0].Kind == localnode.Named: // another node's chain could undo the payment
 		commands = []string{"`cairn node start --all --network " + advice.Quote(network) + "`"}
 	}

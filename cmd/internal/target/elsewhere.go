@@ -100,7 +100,7 @@ func (t Target) adviseOtherNode() string {
 		return fmt.Sprintf("your node %s is running: add%s", Describe(n), t.FlagsFor(n))
 	}
 	return fmt.Sprintf("your node %s is not running either: start it with `%s`, and add%s",
-		Describe(n), NodeCommand("start", n), t.FlagsFor(n))
+		Describe(n), StartCommand(n), t.FlagsFor(n))
 }
 
 // AdviseNetworkOf says how to turn this command to the network of a node, if possible through another node there.

@@ -151,10 +151,10 @@ func (t Target) StartCommand() string {
 	switch {
 	case err != nil:
 		return "cairn node start"
-	case n.IsNew(): // the directory does not know its network yet
+	case n.IsNew() && !n.IsService(): // the directory does not know its network yet
 		return "cairn node start" + t.repeat(SameShell, append(t.Place(), t.Config)...)
 	}
-	return NodeCommand("start", n)
+	return StartCommand(n)
 }
 
 // NetworkFlags returns the flags of the command line that select a network, with a leading space.

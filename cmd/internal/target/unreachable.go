@@ -24,6 +24,9 @@ func (t Target) UnreachableAdvice() string {
 	if err == nil && !t.namesAddress() && n.IsRunning() { // after a crash in a long reorganisation, a start takes minutes
 		return "the data directory is in use, so the node is probably starting or stopping: see its log, and try again later"
 	}
+	if err == nil && !t.namesAddress() && n.IsService() {
+		return stoppedServiceAdvice(n)
+	}
 	if l := t.LabInstead(t.RPC); l != nil {
 		return fmt.Sprintf("a lab is running: add --node %s, or start a single node with `cairn node start`", l.Nodes[0].Name)
 	}
@@ -51,7 +54,9 @@ func adviseAfterReboot(n localnode.Node) string {
 		return ""
 	}
 	nodes := localnode.List().On(n.Params)
-	killed := nodes.Where(func(n localnode.Node) bool { return !n.IsRunning() && n.WasKilled() && n.OtherComputer() == "" })
+	killed := nodes.Where(func(n localnode.Node) bool {
+		return !n.IsRunning() && n.WasKilled() && n.OtherComputer() == "" && !n.IsService()
+	})
 	isAmongThem := len(killed.Except(n.Dir)) < len(killed)
 	if !isAmongThem || len(nodes) < 2 || len(killed) < len(nodes) {
 		return ""
@@ -105,8 +110,11 @@ func OtherComputerAdvice(n localnode.Node) string {
 	if n.IsRunning() {
 		return fmt.Sprintf("%v runs on the computer %s: use it there, or stop it there with `%s`", n, n.OtherComputer(), NodeCommand("stop", n))
 	}
-	return fmt.Sprintf("%s; if it has ended, or this computer has a new name, `%s --force` starts it here",
-		MayRunElsewhere(n), NodeCommand("start", n))
+	start := StartCommand(n)
+	if !n.IsService() { // a node in the foreground does not ask
+		start += " --force"
+	}
+	return fmt.Sprintf("%s; if it has ended, or this computer has a new name, `%s` starts it here", MayRunElsewhere(n), start)
 }
 
 // MayRunElsewhere states the doubt about a node that has an OtherComputer, although no process holds its directory.
@@ -118,7 +126,7 @@ func MayRunElsewhere(n localnode.Node) string {
 func RejoinAdvice(n localnode.Node) string {
 	const cause = "if the inviter has a new address or a new network"
 	if n.Last.Role.JoinsByAddress() {
-		return fmt.Sprintf("%s, run `%s --join HOST:PORT`", cause, NodeCommand("restart", n))
+		return cause + ", " + FlagAdvice(n, "--join HOST:PORT")
 	}
-	return fmt.Sprintf("%s, ask for the new code, and run `%s --join CODE`", cause, NodeCommand("restart", n))
+	return cause + ", ask for the new code, and " + FlagAdvice(n, "--join CODE")
 }

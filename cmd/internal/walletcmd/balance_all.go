@@ -189,7 +189,7 @@ func printBalances(out io.Writer, rows []nodeBalance) {
 	}
 	i := slices.IndexFunc(rows, func(r nodeBalance) bool { return r.Unknown == noReader })
 	if i >= 0 && rows[i].node.Kind != localnode.InLab {
-		start := target.NewSelector().Command("start", rows[i].node)
+		start := target.StartCommand(rows[i].node)
 		cmdutil.Wrap(out, "", fmt.Sprintf("to see the balance of %s, run `%s`", rows[i].Name, start))
 	}
 }

@@ -27,19 +27,23 @@ type roster struct {
 // fetchRoster requests the class from the node, sorted by name.
 func (s *spender) fetchRoster() (roster, error) {
 	class, err := cmdutil.Call[classmate.Class](s.env.Context(), s.Node, "listclassmates")
+	self, _ := s.env.Target().Node()
 	if errors.Is(err, rpc.UnknownMethod.Err()) {
-		err = errors.New("your node's version does not know the addresses of classmates: `cairn node restart` starts this version")
+		restart := "cairn node restart"
+		if self.IsService() {
+			restart = target.RestartCommand(self)
+		}
+		err = fmt.Errorf("your node's version does not know the addresses of classmates: `%s` starts this version", restart)
 	}
 	slices.SortFunc(class, func(a, b rpc.Classmate) int { return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.ID, b.ID)) })
-	self, _ := s.env.Target().Node()
 	return roster{class, s.Params, s.env.Target().Nodes(), self}, err
 }
 
-// inviteCommand returns the command with which the node invites students. It returns "" for a student's node, and for a
-// node that cannot invite.
+// inviteCommand returns the command with which the node invites students. It returns "" for a student's node, for a
+// node that cannot invite, and for a supervised one, whose flags no command of Cairn changes.
 func (r roster) inviteCommand() string {
 	switch {
-	case !localnode.IsDevLike(r.params), r.self.Last.Role.Join != "":
+	case !localnode.IsDevLike(r.params), r.self.Last.Role.Join != "", r.self.IsSupervised():
 		return ""
 	case r.self.IsNew():
 		return "cairn node restart --invite"

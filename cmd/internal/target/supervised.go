@@ -1,0 +1,65 @@
+package target
+
+import (
+	"fmt"
+
+	"cairn/cmd/internal/localnode"
+	"cairn/internal/advice"
+)
+
+// `cairn node start` and `cairn node restart` run a node in the background, outside the sandbox of its service or
+// container. The suggestions here leave such a node to its supervisor.
+
+// systemctl returns the command that applies a verb to a service.
+func systemctl(verb string, s localnode.Service) string {
+	if s.User {
+		return "systemctl --user " + verb + " " + advice.Quote(s.Unit)
+	}
+	return "sudo systemctl " + verb + " " + advice.Quote(s.Unit)
+}
+
+// journalctl returns the command that shows the log of a service.
+func journalctl(s localnode.Service) string {
+	if s.User {
+		return "journalctl --user -u " + advice.Quote(s.Unit)
+	}
+	return "sudo journalctl -u " + advice.Quote(s.Unit)
+}
+
+// StartCommand returns the command that starts a node as it last ran. It accepts no further flags.
+func (s Selector) StartCommand(n localnode.Node) string {
+	if n.IsService() {
+		return systemctl("start", n.Service())
+	}
+	return s.Command("start", n)
+}
+
+// StartCommand is short for Selector.StartCommand.
+func StartCommand(n localnode.Node) string { return NewSelector().StartCommand(n) }
+
+// RestartCommand returns the command that restarts a node with the same flags.
+func RestartCommand(n localnode.Node) string {
+	switch {
+	case n.IsService():
+		return systemctl("restart", n.Service())
+	case n.IsInContainer():
+		return "docker restart CONTAINER"
+	}
+	return NodeCommand("restart", n)
+}
+
+// FlagAdvice says how to restart a node with some flags, which are quoted for a shell, and keep its others.
+func FlagAdvice(n localnode.Node, flags string) string {
+	switch {
+	case n.IsService():
+		return fmt.Sprintf("set %s with `%s`, and then run `%s`", flags, systemctl("edit", n.Service()), RestartCommand(n))
+	case n.IsInContainer():
+		return "create the container again with " + flags
+	}
+	return fmt.Sprintf("run `%s %s`", NodeCommand("restart", n), flags)
+}
+
+// stoppedServiceAdvice is the advice beside a service that is not running. It may have failed to start.
+func stoppedServiceAdvice(n localnode.Node) string {
+	return fmt.Sprintf("start the service with `%s`; `%s` shows its log", StartCommand(n), journalctl(n.Service()))
+}
