@@ -2,6 +2,7 @@
 # Usage: dist.sh OS/ARCH...
 # Builds archives, packages and container images in bin/dist. The files depend only on the commit.
 set -euo pipefail
+umask 022
 
 version=$(scripts/version.sh)
 date=0
@@ -14,6 +15,8 @@ if [[ $version == *-* ]]; then
 	suffix=${version#*-}
 	PACKAGE_VERSION=${version%%-*}+$date.${suffix//-/.}
 fi
+# The same time for touch -t, from the date of GNU or BSD.
+stamp=$(date -u -d "@$SOURCE_DATE_EPOCH" +%Y%m%d%H%M.%S 2>/dev/null || date -u -r "$SOURCE_DATE_EPOCH" +%Y%m%d%H%M.%S)
 
 # pack builds the files of one target, named $3 plus an extension, for the system $1 and the architecture $2.
 pack() {
@@ -24,6 +27,7 @@ pack() {
 	GOOS=$os GOARCH=$arch scripts/build.sh bin/stage/bin/cairn
 	case $os in
 	linux)
+		TZ=UTC0 find bin/stage -exec touch -t "$stamp" {} + # nfpm keeps the times of the files in a tree
 		for kind in deb rpm; do
 			GOARCH=$arch bin/tools/nfpm package -f packaging/nfpm.yaml -p $kind -t bin/dist/ >/dev/null
 		done
