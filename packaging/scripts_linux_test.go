@@ -67,7 +67,7 @@ func TestDistGivesPackagesFixedTimesAndModes(t *testing.T) {
 	c.Env = append(os.Environ(), "SOURCE_DATE_EPOCH=1798099358", "TZ=JST-9")
 	c.Dir = withScripts(t, map[string]string{
 		"scripts/version.sh":  "echo 1.0.0",
-		"scripts/install.sh":  "mkdir -p $1/bin $1/share/doc/cairn; cd $1; touch bin/cairn share/doc/cairn/LICENSE share/doc/cairn/THIRD-PARTY.txt",
+		"scripts/install.sh":  "mkdir -p $1/bin $1/share/doc/cairn; touch $1/bin/cairn; cd $1/share/doc/cairn; touch LICENSE THIRD-PARTY.txt",
 		"scripts/build.sh":    "touch $1",
 		"bin/tools/nfpm":      "find bin/stage -exec stat -c '%Y %a %n' {} + >bin/dist/staged",
 		"bin/tools/packaging": "",

@@ -76,8 +76,8 @@ func HandOver(f *os.File) {
 
 var errReplaced = errors.New("the name leads to another file")
 
-// folderOf describes the folder that contains an open file. It returns an error if the file's name has become a link, or
-// its path now leads to another folder.
+// folderOf describes the folder that contains an open file. It returns an error if the file's name has become a link,
+// or its path now leads to another folder.
 func folderOf(f *os.File) (fs.FileInfo, error) {
 	folder, err := os.OpenRoot(filepath.Dir(f.Name()))
 	if err != nil {

@@ -13,6 +13,7 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/configfile"
 	"cairn/cmd/internal/localnode"
+	"cairn/cmd/internal/target"
 )
 
 type restartOptions struct {
@@ -73,7 +74,7 @@ func (o *restartOptions) run(env *cmdutil.Env, names []string) error {
 
 // planRestart returns the plan of the last start, with the user's changes.
 func (o *restartOptions) planRestart(r startRequest, n localnode.Node) (startPlan, error) {
-	if err := refuseSupervised(n); err != nil {
+	if err := target.CheckRestart(n); err != nil {
 		return startPlan{}, err
 	}
 	if n.IsNew() {

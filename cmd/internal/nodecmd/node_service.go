@@ -1,13 +1,11 @@
 package nodecmd
 
 import (
-	"fmt"
 	"net"
 	"os"
 
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
-	"cairn/cmd/internal/target"
 )
 
 // ownService returns the service whose node this process is. It must run in the foreground, and not in a lab.
@@ -36,17 +34,4 @@ func notifyReady() error {
 	defer c.Close()
 	_, err = c.Write([]byte("READY=1"))
 	return err
-}
-
-// refuseSupervised returns an error for a running node that a restart would take away from its supervisor.
-func refuseSupervised(n localnode.Node) error {
-	if !n.IsRunning() || !n.IsSupervised() {
-		return nil
-	}
-	kind := "the main process of a container"
-	if n.IsService() {
-		kind = "a service"
-	}
-	return fmt.Errorf("%v runs as %s, so nothing has changed: restart it with `%s`; for other flags, %s",
-		n, kind, target.RestartCommand(n), target.FlagAdvice(n, "them"))
 }

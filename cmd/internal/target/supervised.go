@@ -48,6 +48,19 @@ func RestartCommand(n localnode.Node) string {
 	return NodeCommand("restart", n)
 }
 
+// CheckRestart returns an error for a running node that `cairn node restart` would take away from its supervisor.
+func CheckRestart(n localnode.Node) error {
+	switch {
+	case n.IsRunning() && n.IsService():
+		return fmt.Errorf("%v runs as a service, so nothing has changed: restart it with `%s`; `%s` changes its flags",
+			n, RestartCommand(n), systemctl("edit", n.Service()))
+	case n.IsInContainer():
+		return fmt.Errorf("%v runs as the main process of a container, so nothing has changed: restart that, as with `%s`; "+
+			"other flags need a new container", n, RestartCommand(n))
+	}
+	return nil
+}
+
 // FlagAdvice says how to restart a node with some flags, which are quoted for a shell, and keep its others.
 func FlagAdvice(n localnode.Node, flags string) string {
 	switch {
