@@ -85,7 +85,9 @@ func TestPermissionErrorNamesOwnerOfDataDirectory(t *testing.T) {
 	s := newSharedServer(t)
 	const advice = "put `sudo -u '#60001'` before the command"
 	for _, dir := range []string{s.dir, filepath.Join(s.dir, "hidden")} {
-		expectError(t, testproc.Try(t, s.command(administrator, "status --data-dir", dir)), exitFailure, "permission denied", advice)
+		for _, line := range []string{"status", "node stop"} {
+			expectError(t, testproc.Try(t, s.command(administrator, line, "--data-dir", dir)), exitFailure, "permission denied", advice)
+		}
 	}
 	private := filepath.Join(t.TempDir(), "cairn.toml")
 	testfile.Write(t, private, "")

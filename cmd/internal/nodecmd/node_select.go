@@ -3,6 +3,8 @@ package nodecmd
 import (
 	"errors"
 	"fmt"
+	"io/fs"
+	"os"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -35,11 +37,19 @@ func (s *nodeSelection) nodes(env *cmdutil.Env, names []string) (nodes localnode
 	case len(names) == 0:
 		n, err := env.Target().Node()
 		if err == nil && n.IsNew() && !n.IsRunning() {
-			err = fmt.Errorf("no node has run in %s: `cairn node list` shows your nodes", n.Dir)
+			err = noNodeError(n.Dir)
 		}
 		return localnode.Nodes{n}, err
 	}
 	return findAll(env, names, env.Target().Find)
+}
+
+// noNodeError returns the error for a folder in which no node was found. Another user's folder may hide one.
+func noNodeError(dir string) error {
+	if _, err := os.ReadDir(dir); errors.Is(err, fs.ErrPermission) {
+		return err
+	}
+	return fmt.Errorf("no node has run in %s: `cairn node list` shows your nodes", dir)
 }
 
 // toDelete is like nodes for a command that deletes, and so must not guess. An empty flag selects no node, and the
