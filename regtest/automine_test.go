@@ -152,3 +152,62 @@ func TestAutoMineAddsNoBlocksForUndonePaymentAfterRestart(t *testing.T) {
 		}
 	}
 }
+
+func setClock(t *testing.T, n *Node, to time.Time) {
+	t.Helper()
+	if err := n.SetClock(to); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// wantClockError checks that Send blames the clock, and returns the payment that its error names.
+func wantClockError(t *testing.T, n *Node) chain.Hash {
+	t.Helper()
+	_, err := n.Send(t.Context(), shop, chain.CRN)
+	pool := call[[]chain.Hash](t, n.client, "getrawmempool")
+	if err == nil || len(pool) != 1 {
+		t.Fatalf("Send returns %v, and the mempool contains %v", err, pool)
+	}
+	if text := err.Error(); !strings.Contains(text, pool[0].String()+" waits in the mempool") || !strings.Contains(text, "clock") {
+		t.Errorf("Send returns %v", err)
+	}
+	return pool[0]
+}
+
+func TestSendFailsIfClockIsBehindTip(t *testing.T) {
+	n, later := startWith(t, Config{AutoMine: 2}), time.Now().AddDate(0, 1, 0)
+	setClock(t, n, later)
+	send(t, n, chain.CRN)
+	setClock(t, n, time.Time{})
+	waiting := wantClockError(t, n)
+	setClock(t, n, later.Add(time.Hour))
+	if next := send(t, n, chain.CRN); confirmations(t, n.client, next) < 2 || confirmations(t, n.client, waiting) < 2 {
+		t.Error("the payments are not buried once the clock is right")
+	}
+}
+
+func TestSendFailsIfClockIsFarFromPeers(t *testing.T) {
+	n, ann, ben := startWith(t, Config{AutoMine: 2}), start(t), start(t)
+	connect(t, ann, ben, n)
+	setClock(t, n, time.Now().Add(time.Duration(2*n.params.Ahead)*time.Second))
+	eventually(t, "the node notices its clock", func() bool { return n.clockProblem(t.Context()) != "" })
+	wantClockError(t, n)
+}
+
+func TestSendSucceedsIfPaymentWaitsForAnotherReason(t *testing.T) {
+	n := startWith(t, Config{AutoMine: 2})
+	// The first payment takes all coins, so that the second has to spend its change.
+	dropped := send(t, n, 95_000*chain.CRN)
+	if _, err := n.Reorg(t.Context(), 2, ReorgOptions{Drop: []chain.Hash{dropped}}); err != nil {
+		t.Fatal(err)
+	}
+	if child := send(t, n, 1000*chain.CRN); confirmations(t, n.client, child) != 0 {
+		t.Error("the child of a dropped payment is confirmed")
+	}
+
+	n = start(t)
+	setClock(t, n, time.Now().AddDate(0, 1, 0))
+	call[any](t, n.client, "generate", 1)
+	setClock(t, n, time.Time{})
+	send(t, n, chain.CRN) // without AutoMine, no block is promised
+}

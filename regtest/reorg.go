@@ -16,38 +16,36 @@ type ReorgOptions struct {
 	Rivals      []*chain.Tx  // signed payments that replace those that spend the same coins
 }
 
-// Reorg undoes the newest depth blocks by mining a heavier branch, like the RPC method generatereorg.
+// Reorg undoes the newest depth blocks by mining a heavier branch, like the RPC method generatereorg. It fails if a
+// payment in Drop or DoubleSpend has more than depth confirmations.
 func (n *Node) Reorg(ctx context.Context, depth int, o ReorgOptions) (*rpc.GeneratedReorg, error) {
 	var rivals []rpc.Hex
+	var targets []reorg.Target
 	for _, id := range o.DoubleSpend {
-		tx, err := n.signRefund(ctx, id)
+		target, rival, err := n.signRefund(ctx, id)
 		if err != nil {
 			return nil, fmt.Errorf("double-spend %v: %w", id, err)
 		}
-		rivals = append(rivals, tx.Bytes())
+		targets, rivals = append(targets, target), append(rivals, rival.Bytes())
 	}
 	for _, tx := range o.Rivals {
 		rivals = append(rivals, tx.Bytes())
 	}
 	var result *rpc.GeneratedReorg
-	err := n.client.Call(ctx, "generatereorg", &result, depth, o.Drop, rivals)
+	err := n.client.Call(ctx, "generatereorg", &result, depth, reorg.WithTargets(o.Drop, targets), rivals)
 	return result, err
 }
 
-// signRefund returns a rival of a payment, which pays its coins to the first change address of the node's wallet.
-func (n *Node) signRefund(ctx context.Context, id chain.Hash) (*chain.Tx, error) {
-	var raw rpc.Hex
-	if err := n.client.Call(ctx, "getrawtransaction", &raw, id); err != nil {
-		return nil, err
-	}
-	original, err := chain.DecodeTx(raw)
+// signRefund returns a payment, and a rival that pays its coins to the first change address of the node's wallet.
+func (n *Node) signRefund(ctx context.Context, id chain.Hash) (reorg.Target, *chain.Tx, error) {
+	target, err := reorg.FetchTarget(ctx, n.client, id)
 	if err != nil {
-		return nil, err
+		return target, nil, err
 	}
 	p, err := n.openPayer()
 	if err != nil {
-		return nil, err
+		return target, nil, err
 	}
-	rival := reorg.Refund(original, p.change)
-	return rival, p.sign(rival)
+	rival := reorg.Refund(target.Tx, p.change)
+	return target, rival, p.sign(rival)
 }

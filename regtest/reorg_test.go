@@ -3,6 +3,7 @@ package regtest
 import (
 	"reflect"
 	"slices"
+	"strings"
 	"testing"
 
 	"cairn/chain"
@@ -57,5 +58,27 @@ func TestReorgRefusesBadArgumentsWithoutMining(t *testing.T) {
 	wantError(t, node, rpc.TxRejected, "invalid", "generatereorg", 3, nil, []rpc.Hex{forged.Bytes()})
 	if tips := call[[]any](t, node, "getchaintips"); len(tips) != 1 {
 		t.Errorf("the tips are %v", tips)
+	}
+}
+
+func TestReorgNamesDoubleSpentPaymentThatIsTooDeep(t *testing.T) {
+	n := startWith(t, Config{AutoMine: 6})
+	first, second := send(t, n, chain.CRN), send(t, n, chain.CRN)
+	_, err := n.Reorg(t.Context(), 6, ReorgOptions{DoubleSpend: []chain.Hash{second, first}})
+	if want := first.String() + " has 12 confirmations: the depth must be at least that"; err == nil || !strings.Contains(err.Error(), want) {
+		t.Errorf("got %v, want %s", err, want)
+	}
+	wantHeight(t, n.client, 12, "a refused reorganisation")
+}
+
+func TestReorgDoubleSpendsPaymentInMempool(t *testing.T) {
+	n := start(t)
+	call[any](t, n.client, "generate", 1)
+	id := send(t, n, chain.CRN)
+	if _, err := n.Reorg(t.Context(), 1, ReorgOptions{DoubleSpend: []chain.Hash{id}}); err != nil {
+		t.Fatal(err)
+	}
+	if pool := call[[]chain.Hash](t, n.client, "getrawmempool"); len(pool) > 0 || len(shopPayments(t, n)) > 0 {
+		t.Errorf("the mempool contains %v, and the shop has %v", pool, shopPayments(t, n))
 	}
 }

@@ -8,6 +8,7 @@ import (
 
 	"cairn/chain"
 	"cairn/internal/datadir"
+	"cairn/internal/stall"
 	"cairn/rpc"
 	"cairn/wallet"
 )
@@ -15,7 +16,11 @@ import (
 // Send pays an amount in grains from the node's wallet, and returns the payment's id. The payment is then in the
 // mempool or, with Config.AutoMine, confirmed. The change goes to the wallet's first change address. Send takes turns
 // with other goroutines, and with `cairn send` on the node's data directory. If the wallet cannot cover the amount and
-// the fee, the error wraps wallet.ErrNotEnough.
+// the fee, the error wraps wallet.ErrNotEnough. With AutoMine, it is also an error if the node's clock prevents a block,
+// for example because SetClock has set it back behind the tip. The payment then waits in the mempool.
+//
+// All regtest nodes have the same wallet, so two of them may spend the same coin. Pay from one node, or wait until the
+// other has seen the payment.
 //
 // Send spends unconfirmed coins only if the confirmed ones do not suffice. A payment may spend the change of an earlier
 // one, so that a Reorg that drops or double-spends the earlier payment omits both.
@@ -54,7 +59,40 @@ func (n *Node) send(ctx context.Context, out chain.Output) (chain.Hash, error) {
 	if err := p.sign(tx); err != nil {
 		return chain.Hash{}, err
 	}
-	return tx.ID(), p.submit(ctx, tx)
+	if err := p.submit(ctx, tx); err != nil {
+		return chain.Hash{}, err
+	}
+	if n.cfg.AutoMine > 0 && n.isUnconfirmed(ctx, tx.ID()) {
+		if problem := n.clockProblem(ctx); problem != "" {
+			return chain.Hash{}, fmt.Errorf("the payment %v waits in the mempool, because AutoMine cannot mine a block: %s", tx.ID(), problem)
+		}
+	}
+	return tx.ID(), nil
+}
+
+// isUnconfirmed reports whether a payment is known to be in no block. That alone is no error: automatic blocks leave
+// out the descendants of dropped payments.
+func (n *Node) isUnconfirmed(ctx context.Context, id chain.Hash) bool {
+	var found struct{ Confirmations int64 }
+	err := n.client.Call(ctx, "getrawtransaction", &found, id, 1)
+	return err == nil && found.Confirmations == 0
+}
+
+// clockProblem returns how the node's clock prevents a block, or "" if it is not known to. It does not request a block
+// template, after which the node would report an external miner.
+func (n *Node) clockProblem(ctx context.Context) string {
+	var status rpc.Status
+	if err := n.client.Call(ctx, "getstatus", &status); err != nil {
+		return ""
+	}
+	switch behind := int64(status.Time) - n.now().Unix(); {
+	case behind > n.params.Ahead:
+		return fmt.Sprintf("the clock is %v behind the tip's time: set it forward with SetClock, or Revert to an earlier state",
+			time.Duration(behind)*time.Second)
+	case status.Stall != nil && status.Stall.Code == stall.Clock:
+		return status.Stall.Text
+	}
+	return ""
 }
 
 // payer builds, signs and submits the payments of a node's wallet.

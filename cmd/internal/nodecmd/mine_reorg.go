@@ -56,14 +56,13 @@ func (o *reorgOptions) run(env *cmdutil.Env, node *rpc.Client, args []string) er
 	if err != nil {
 		return err
 	}
-	rivals, confirmed, err := o.signRivals(env, node)
+	rivals, targets, err := o.signRivals(env, node)
 	if err != nil {
 		return err
 	}
 	var result rpc.GeneratedReorg
 	err = withSpinner(env, "mining a heavier branch", func() error {
-		// The double-spent payments are dropped too, so that the node checks that the depth reaches them.
-		return node.Call(env.Context(), "generatereorg", &result, depth, append(drop, confirmed...), rivals, to)
+		return node.Call(env.Context(), "generatereorg", &result, depth, reorg.WithTargets(drop, targets), rivals, to)
 	})
 	if errors.Is(err, rpc.UnknownMethod.Err()) {
 		return errors.New("the node is older than version 0.8.0: restart it with this program")
@@ -74,8 +73,8 @@ func (o *reorgOptions) run(env *cmdutil.Env, node *rpc.Client, args []string) er
 	return env.ShowDone(result, func(out io.Writer) { printReorg(env, out, &result) })
 }
 
-// signRivals returns a rival for each payment of --double-spend, and the ids of those payments that are in a block.
-func (o *reorgOptions) signRivals(env *cmdutil.Env, node *rpc.Client) (rivals []rpc.Hex, confirmed []chain.Hash, err error) {
+// signRivals returns a rival for each payment of --double-spend, and these payments.
+func (o *reorgOptions) signRivals(env *cmdutil.Env, node *rpc.Client) (rivals []rpc.Hex, targets []reorg.Target, err error) {
 	ids, err := env.ResolveIDs(o.doubleSpend)
 	if err != nil || len(ids) == 0 {
 		return nil, nil, err
@@ -83,38 +82,28 @@ func (o *reorgOptions) signRivals(env *cmdutil.Env, node *rpc.Client) (rivals []
 	slices.SortFunc(ids, chain.Hash.Compare)
 	var payments []*chain.Tx
 	for _, id := range slices.Compact(ids) {
-		tx, confirmations, err := fetchPayment(env, node, id)
+		target, err := fetchTarget(env, node, id)
 		if err != nil {
 			return nil, nil, fmt.Errorf("--double-spend %v: %w", id, err)
 		}
-		payments = append(payments, tx)
-		if confirmations > 0 {
-			confirmed = append(confirmed, id)
-		}
+		payments, targets = append(payments, target.Tx), append(targets, target)
 	}
 	signed, err := o.refunder.Sign(env, o.wallet, payments)
 	for _, tx := range signed {
 		rivals = append(rivals, tx.Bytes())
 	}
-	return rivals, confirmed, err
+	return rivals, targets, err
 }
 
-func fetchPayment(env *cmdutil.Env, node *rpc.Client, id chain.Hash) (_ *chain.Tx, confirmations int64, _ error) {
-	var found struct {
-		Hex           rpc.Hex
-		Confirmations int64
+func fetchTarget(env *cmdutil.Env, node *rpc.Client, id chain.Hash) (reorg.Target, error) {
+	target, err := reorg.FetchTarget(env.Context(), node, id)
+	switch {
+	case errors.Is(err, reorg.ErrReward):
+		return target, fmt.Errorf("%w: omit the flag", err)
+	case target.Confirmations < 0:
+		return target, errors.New("the best chain already excludes it")
 	}
-	if err := node.Call(env.Context(), "getrawtransaction", &found, id, 1); err != nil {
-		return nil, 0, err
-	}
-	switch tx, err := chain.DecodeTx(found.Hex); {
-	case err != nil:
-		return nil, 0, errors.New("it is a mining reward, which is undone with its block: omit the flag")
-	case found.Confirmations < 0:
-		return nil, 0, errors.New("the best chain already excludes it")
-	default:
-		return tx, found.Confirmations, nil
-	}
+	return target, err
 }
 
 // withSpinner shows the elapsed time at a terminal until work returns.
