@@ -36,7 +36,7 @@ func amountOf(word string) string {
 		text = inGrains.FindStringSubmatch(word)[1] + "e-8"
 	}
 	parsed, err := chain.ParseAmount(text)
-	if err != nil {
+	if err != nil || parsed == 0 {
 		return ""
 	}
 	return strings.TrimSuffix(strings.TrimRight(parsed.String(), "0"), ".")

@@ -115,13 +115,13 @@ func sayBlock(out io.Writer, b *rpc.FullBlock, v verdict.Verdict) {
 	t.Print(out, "")
 	cmdutil.WrapNote(out, "", v.Remark())
 	var txs cmdutil.Table
-	txs.Row("TRANSACTION", "PAYS", "FEE", "MEMO")
+	txs.Row("TRANSACTION", "TOTAL OUTPUT", "FEE", "MEMO")
 	for i, tx := range b.Body {
 		fee := "mined"
 		if i > 0 && tx.Fee != nil {
 			fee = tx.Fee.String()
 		}
-		txs.Row(tx.ID, paid(tx), fee, rpc.Clean(tx.MemoText))
+		txs.Row(tx.ID, totalOutput(tx), fee, rpc.Clean(tx.MemoText))
 	}
 	fmt.Fprintln(out)
 	txs.Print(out, "")
@@ -137,7 +137,8 @@ func depthWords(confirmations int64) string {
 	return cmdutil.Plural(int(confirmations), "confirmation", "confirmations")
 }
 
-func paid(tx *rpc.Tx) (sum rpc.Amount) {
+// totalOutput includes the change, which a block does not distinguish from the amount paid.
+func totalOutput(tx *rpc.Tx) (sum rpc.Amount) {
 	for _, o := range tx.Outputs {
 		sum += o.Value
 	}

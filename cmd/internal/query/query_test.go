@@ -191,7 +191,7 @@ func TestBlockCommandPrintsBlockDetails(t *testing.T) {
 		s := f.Run(t, "block", name)
 		s.Expect(t, cmdutil.ExitOK, "block   "+cmdtest.ID("block").String(), "height  41, 3 confirmations",
 			"2027-01-15 08:00:00 UTC", "parent  …"+cmdtest.ID("parent").Short(),
-			"900 bytes, 2 transactions", cmdtest.ID("coinbase").String()+"  50.00000000  mined", "0.00000005")
+			"900 bytes, 2 transactions", "TOTAL OUTPUT  FEE", cmdtest.ID("coinbase").String()+"  50.00000000   mined", "0.00000005")
 		s.ExpectEscaped(t)
 	}
 	if got := cmdtest.Decode[rpc.FullBlock](t, f.Run(t, "block", "41", "--json")); got.Height != 41 || len(got.Body) != 2 {
