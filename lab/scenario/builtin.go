@@ -36,7 +36,7 @@ func Text(name string) (string, error) {
 // About returns the comment at the start of a scenario's text, which describes the scenario in a sentence or two.
 func About(text string) string {
 	var about []string
-	for line := range strings.Lines(text) {
+	for line := range strings.Lines(strings.TrimSpace(text)) {
 		comment, ok := strings.CutPrefix(strings.TrimSpace(line), "#")
 		if !ok {
 			break

@@ -128,8 +128,7 @@ func (p *parser) parseUntimedEvent(w *words) Event {
 		w.expect("by")
 		e.By = w.parseSignedDuration(p.s.Interval)
 	case Power:
-		e.Nodes = []int{w.parseNode(p.names)}
-		e.Share = w.parseNumber("a share of the power", "", 0, maxPower)
+		p.parseWeightChange(w, &e)
 	case HashRate:
 		e.Percent = w.parseNumber("a percentage of the initial hash rate", "%", 1, 10_000)
 	case Turn:
@@ -139,6 +138,22 @@ func (p *parser) parseUntimedEvent(w *words) Event {
 	}
 	w.expectEnd()
 	return e
+}
+
+// parseWeightChange parses the arguments of a `power` event. It refuses a percentage, because the node's share also
+// depends on the weights of the others.
+func (p *parser) parseWeightChange(w *words, e *Event) {
+	node := w.parseNode(p.names)
+	if w.hasPercentage() {
+		example := "power " + p.names[node] + " 3"
+		if p.typed {
+			example = "cairn lab " + example
+		}
+		w.fail("this event takes a weight, not a percentage: after `%s`, %s mines three times as fast as a node with "+
+			"the default weight of 1", example, p.names[node])
+		return
+	}
+	e.Nodes, e.Share = []int{node}, w.parseWeight()
 }
 
 // requireDirection adds an error if the event lists nodes without a direction such as `ann > ben`. The error shows the

@@ -215,7 +215,20 @@ func TestParseExplainsWhyLineIsInvalid(t *testing.T) {
 		{"every 0s from 1s until 2s kill ann", "never end"},
 		{"at 5s kill dora", `unknown node "dora"`},
 		{"blocks every 500ms", "whole seconds"},
-		{"power 1 2 3", "3 shares of power for 2 nodes"},
+		{"power 1 2 3", "3 weights for 2 nodes"},
+		{"power 50% 30% 20%", "3 weights for 2 nodes"},
+		{"power 0.7 0.3", `"0.7" is not a weight`},
+		{"power 0 0", "no node has any power"},
+		{"power 70% 40%", "add up to 110, not 100: write, for example, `power 70% 30%`"},
+		{"power 0% 0%", "add up to 0, not 100"},
+		{"power 70% 30", "every weight as a whole percentage without a space, as in `power 70% 30%`"},
+		{"power 70 % 30 %", "without a space"},
+		{"power 66.5% 33.5%", "whole percentage"},
+		{"power 110% -10%", "whole percentage"},
+		{"at 5s power ben 30%", "a weight, not a percentage: after `power ben 3`, ben mines three times as fast"},
+		{"at 5s power ben 30 %", "a weight, not a percentage"},
+		{"at 5s power ben 0.3", `"0.3" is not a weight`},
+		{"at 5s power bne 30%", `unknown node "bne"`},
 		{"expect sometime: all agree", "is not a valid time for a claim"},
 		{"expect everything is fine", "does not start a claim"},
 		{"expect within 10s of the heal all agree", "a colon is missing after the time: write `within 10s of the heal: …`"},
@@ -244,6 +257,12 @@ func TestParseExplainsWhyLineIsInvalid(t *testing.T) {
 		if _, err := Parse(text); err == nil {
 			t.Errorf("%q was accepted", text)
 		}
+	}
+}
+
+func TestCommandRefusesPercentageOfPower(t *testing.T) {
+	if _, err := Command([]string{"ann", "ben"}, "power ben 30%"); err == nil || !strings.Contains(err.Error(), "`cairn lab power ben 3`") {
+		t.Errorf("got %v, want an example to type", err)
 	}
 }
 

@@ -42,7 +42,7 @@ func eventCommands() []*cobra.Command {
 		eventCommand("turn", "NODE BEHAVIOUR [VICTIM | FILE | DEPTH deep]", "Make a node Byzantine: "+behaviourWords()+"; `honest` ends it",
 			"  cairn lab turn node3 selfish\n  cairn lab turn node3 censoring node1\n"+
 				"  cairn lab turn node3 following my.strategy\n  cairn lab turn node3 double-spending 3 deep"),
-		eventCommand("power", "NODE SHARE", "Change a node's share of the hash rate", "  cairn lab power node2 3"),
+		powerCommand(),
 		eventCommand("hashrate", "PERCENT%", "Set the total hash rate to a percentage of what it was at the start",
 			"  cairn lab hashrate 50%"),
 	}
@@ -98,6 +98,13 @@ func healCommand() *cobra.Command {
 	o := eventOptions{verb: "heal"}
 	cmd.Args, cmd.RunE = cobra.ArbitraryArgs, withLab(o.run)
 	cmd.Flags().BoolVar(&o.wait, "wait", false, "wait until all running nodes have the same best chain, and know that of each other")
+	return cmd
+}
+
+func powerCommand() *cobra.Command {
+	cmd := eventCommand("power", "NODE WEIGHT", "Set a node's weight: its hash rate, relative to the others", "  cairn lab power node2 3")
+	cmd.Long = "The nodes divide the total hash rate in proportion to their weights, which are 1 by\n" +
+		"default. With the weight 3, one of three nodes has 3/5 of it. With 0, it does not mine."
 	return cmd
 }
 

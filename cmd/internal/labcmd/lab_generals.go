@@ -162,8 +162,9 @@ func (o *generalsOptions) proofOfWorkRisk(env *cmdutil.Env, b generals.Battle) (
 }
 
 func (r *generalsResult) print(w io.Writer) {
-	fmt.Fprintf(w, "%s, %s among them; the order is to attack\n\n",
+	fmt.Fprintf(w, "%s, %s among them; the order is to attack\n",
 		cmdutil.Plural(r.Generals, "general", "generals"), cmdutil.Plural(r.Traitors, "traitor", "traitors"))
+	fmt.Fprint(w, "the table counts the loyal lieutenants, who must all agree, and obey a loyal commander\n\n")
 	t := cmdutil.Table{{"", "oral messages", "signed messages", "proof of work", "finality"}}
 	undone, safe := "undone eventually", "FAILS"
 	if r.Work.Safe != nil {

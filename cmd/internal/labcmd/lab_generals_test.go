@@ -26,7 +26,8 @@ func TestLabGeneralsShowsByzantineFaultThresholds(t *testing.T) {
 		{4, 2, false, "undone eventually", "FAILS"},
 	} {
 		args := []string{"lab", "generals", "--generals", strconv.Itoa(c.generals), "--traitors", strconv.Itoa(c.traitors), "--races", "0"}
-		cmdtest.Run(t, args...).Expect(t, cmdutil.ExitOK, "oral messages", "signed messages", "proof of work", c.risk, c.safe)
+		cmdtest.Run(t, args...).Expect(t, cmdutil.ExitOK,
+			"counts the loyal lieutenants", "oral messages", "signed messages", "proof of work", c.risk, c.safe)
 		got := cmdtest.Decode[generalsResult](t, cmdtest.Run(t, append(args, "--json")...))
 		if got.Oral.Holds != c.oral || !got.Signed.Holds || got.Votes.Holds != c.oral {
 			t.Errorf("%d generals, %d traitors: %+v", c.generals, c.traitors, got)

@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -144,6 +145,9 @@ func writeReport(w io.Writer, r *judge.Report) {
 		fmt.Fprintf(w, "\nEvents that were added by hand during the run: %s.\n", strings.Join(r.ByHand, "; "))
 	}
 	writePayments(w, r)
+	if hasTestPayments(r) {
+		fmt.Fprintln(w, "the tables also count test payments, which are sent to each side for as long as a cut lasts")
+	}
 	writeScores(w, &brief)
 	for _, cut := range brief.CAP.Cuts {
 		writePartition(w, &cut)
@@ -160,6 +164,12 @@ func writePayments(w io.Writer, r *judge.Report) {
 	if more := len(r.Idle) - maxListed; more > 0 {
 		fmt.Fprintf(w, "%s did nothing: --json lists them all\n", cmdutil.Plural(more, "more event", "more events"))
 	}
+}
+
+// hasTestPayments reports whether the run has tested the sides of a cut with payments. A lab without a scenario does
+// not.
+func hasTestPayments(r *judge.Report) bool {
+	return len(r.CAP.Cuts) > 0 && slices.ContainsFunc(r.Trace().Payments, func(p judge.Payment) bool { return p.Probe })
 }
 
 // writeScores prints each node's share of the hash rate, and its share of the blocks. For a large network, it prints

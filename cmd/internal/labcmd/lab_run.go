@@ -80,6 +80,7 @@ func (o *labRunOptions) run(env *cmdutil.Env, args []string) error {
 	if err := report.Free(file); err != nil {
 		return cmdutil.BadInput(err)
 	}
+	printAbout(env, s)
 	say := env.Err
 	if s.Links.Delays != scenario.Constant {
 		fmt.Fprintf(say, "real nodes do not support random delays of `links`: each message takes %v; `cairn sim run` supports them\n",

@@ -44,6 +44,20 @@ func openScenario(env *cmdutil.Env, name string, settings ...string) (*scenario.
 	return s, nil
 }
 
+// maxAbout is the number of characters after which printAbout cuts a comment off.
+const maxAbout = 500
+
+// printAbout prints the comment at the start of a scenario as one line, except with --json.
+func printAbout(env *cmdutil.Env, s *scenario.Scenario) {
+	about := strings.Join(strings.Fields(scenario.About(s.Text)), " ")
+	if characters := []rune(about); len(characters) > maxAbout {
+		about = string(characters[:maxAbout]) + " …"
+	}
+	if about != "" {
+		env.Notes()(about)
+	}
+}
+
 // scenarioText returns the text of a scenario or experiment. The names of files in it are relative to the
 // scenario's folder.
 func scenarioText(env *cmdutil.Env, name string) (string, error) {

@@ -2,6 +2,7 @@ package labcmd
 
 import (
 	"context"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -10,6 +11,7 @@ import (
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/internal/testenv"
+	"cairn/internal/testfile"
 	"cairn/lab/judge"
 	"cairn/lab/sim"
 )
@@ -92,4 +94,64 @@ func TestSimRunReportsFullDiskAsUnknownOutcome(t *testing.T) {
 	f := cmdtest.NewFakeNode(t)
 	// exit code 1 would mean that the run has failed
 	f.RunOnFullDisk(t, "sim", "run", "partition", "--seeds", "1").Expect(t, cmdutil.ExitUnknown, "no space left")
+}
+
+// simRunText runs `cairn sim run` on a scenario's text.
+func simRunText(t *testing.T, text string, flags ...string) cmdtest.Result {
+	t.Helper()
+	file := filepath.Join(t.TempDir(), "a.scenario")
+	testfile.Write(t, file, text)
+	return cmdtest.Run(t, append([]string{"sim", "run", file}, flags...)...)
+}
+
+const twoNodes = "nodes ann ben\nuntil 20s\n"
+
+func TestSimRunBeginsWithOpeningComment(t *testing.T) {
+	for comment, want := range map[string]string{
+		"# Two nodes\r\n#\tmine.\r\n\r\n# Another comment.\n": "Two nodes mine.\n",
+		"\n# After an empty line.\n":                         "After an empty line.\n",
+		"# \x1b[2Jerased\n":                                  `\u001b[2Jerased` + "\n",
+		"# " + strings.Repeat("a", 2*maxAbout) + "\n":        strings.Repeat("a", maxAbout) + " …\n",
+		"": "",
+	} {
+		if got := simRunText(t, comment+twoNodes, "--seeds", "1..2"); got.Code != cmdutil.ExitOK || got.Err != want {
+			t.Errorf("%q: exit code %d and %q, want %q", comment, got.Code, got.Err, want)
+		}
+	}
+	if got := simRunText(t, "# A story.\n"+twoNodes, "--seeds", "1"); !strings.HasPrefix(got.Err, "A story.\n") {
+		t.Errorf("a single run begins with %q", got.Err)
+	}
+	simRunText(t, "# A story.\n"+twoNodes, "--seeds", "1", "--json").ExpectAbsent(t, "A story")
+}
+
+func TestSimRunSaysHowToSeeOneOfSeveralRuns(t *testing.T) {
+	simRunText(t, twoNodes, "--seeds", "4..5").Expect(t, cmdutil.ExitOK, "2 pass", "repeat the command with `--seeds 4`")
+	var out strings.Builder
+	writeRuns(&out, &simSummary{Runs: []simRun{{Seed: 4, Verdict: judge.Pass}, {Seed: 5, Verdict: judge.Fail}, {Seed: 6}}}, 4)
+	if !strings.Contains(out.String(), "`--seeds 5`") {
+		t.Errorf("the example is not the first run that did not pass:\n%s", &out)
+	}
+}
+
+func TestSimRunNamesTestPaymentsAboveTables(t *testing.T) {
+	got := simRunText(t, twoNodes+"at 2s cut ann\nat 6s heal\n", "--seeds", "1")
+	if above, _, found := strings.Cut(got.Out, "payments undone"); !found || !strings.Contains(above, "test payments") {
+		t.Errorf("the output is:\n%s%s", got.Out, got.Err)
+	}
+	simRunText(t, twoNodes+"at 2s ann pays ben 1\n", "--seeds", "1").ExpectAbsent(t, "test payments")
+}
+
+func TestSimRunTreatsPercentagesAsWeights(t *testing.T) {
+	history := func(power string) string {
+		return cmdtest.Decode[onePlay](t, simRunText(t, twoNodes+power, "--seeds", "1", "--json")).Hash
+	}
+	if got := history("power 70% 30%"); got != history("power 70 30") || got == history("power 30 70") {
+		t.Errorf("percentages give the history %s", got)
+	}
+}
+
+func TestLabPowerHelpExplainsWeight(t *testing.T) {
+	got := cmdtest.Run(t, "lab", "power", "--help")
+	got.Expect(t, cmdutil.ExitOK, "NODE WEIGHT", "in proportion to their weights")
+	got.ExpectAbsent(t, "share", "SHARE")
 }
