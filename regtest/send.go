@@ -16,7 +16,7 @@ import (
 // Send pays an amount in grains from the node's wallet, and returns the payment's id. The payment is then in the
 // mempool or, with Config.AutoMine, confirmed. The change goes to the wallet's first change address. Send takes turns
 // with other goroutines, and with `cairn send` on the node's data directory. If the wallet cannot cover the amount and
-// the fee, the error wraps wallet.ErrNotEnough. With AutoMine, it is also an error if the node's clock prevents a block,
+// the fee, the error wraps wallet.ErrNotEnough. With AutoMine, Send also fails if the node's clock prevents a block,
 // for example because SetClock has set it back behind the tip. The payment then waits in the mempool.
 //
 // All regtest nodes have the same wallet, so two of them may spend the same coin. Pay from one node, or wait until the

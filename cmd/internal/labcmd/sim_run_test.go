@@ -109,9 +109,9 @@ const twoNodes = "nodes ann ben\nuntil 20s\n"
 func TestSimRunBeginsWithOpeningComment(t *testing.T) {
 	for comment, want := range map[string]string{
 		"# Two nodes\r\n#\tmine.\r\n\r\n# Another comment.\n": "Two nodes mine.\n",
-		"\n# After an empty line.\n":                         "After an empty line.\n",
-		"# \x1b[2Jerased\n":                                  `\u001b[2Jerased` + "\n",
-		"# " + strings.Repeat("a", 2*maxAbout) + "\n":        strings.Repeat("a", maxAbout) + " …\n",
+		"\n# After an empty line.\n":                          "After an empty line.\n",
+		"# \x1b[2Jerased\n":                                   `\u001b[2Jerased` + "\n",
+		"# " + strings.Repeat("a", 2*maxAbout) + "\n":         strings.Repeat("a", maxAbout) + " …\n",
 		"": "",
 	} {
 		if got := simRunText(t, comment+twoNodes, "--seeds", "1..2"); got.Code != cmdutil.ExitOK || got.Err != want {
@@ -122,6 +122,14 @@ func TestSimRunBeginsWithOpeningComment(t *testing.T) {
 		t.Errorf("a single run begins with %q", got.Err)
 	}
 	simRunText(t, "# A story.\n"+twoNodes, "--seeds", "1", "--json").ExpectAbsent(t, "A story")
+}
+
+func TestLabRunBeginsWithOpeningComment(t *testing.T) {
+	t.Chdir(t.TempDir())
+	testfile.Write(t, "a.scenario", "# A story.\nnodes 1000\nuntil 20s\n") // too many for a lab, so that none starts
+	if got := cmdtest.Run(t, "lab", "run", "a.scenario", "--dir", "lab"); !strings.HasPrefix(got.Err, "A story.\n") {
+		t.Errorf("the run begins with %q", got.Err)
+	}
 }
 
 func TestSimRunSaysHowToSeeOneOfSeveralRuns(t *testing.T) {
@@ -139,6 +147,10 @@ func TestSimRunNamesTestPaymentsAboveTables(t *testing.T) {
 		t.Errorf("the output is:\n%s%s", got.Out, got.Err)
 	}
 	simRunText(t, twoNodes+"at 2s ann pays ben 1\n", "--seeds", "1").ExpectAbsent(t, "test payments")
+	brief := simRunText(t, twoNodes+"at 2100ms cut ann\nat 2200ms heal\n", "--seeds", "1")
+	if !strings.Contains(brief.Out, "payments served") || strings.Contains(brief.Out, "test payments") {
+		t.Errorf("a cut that is too short for test payments gives:\n%s", brief.Out)
+	}
 }
 
 func TestSimRunTreatsPercentagesAsWeights(t *testing.T) {
