@@ -7,12 +7,15 @@ x-node: &node
 services:
   node1:
     <<: *node
+    environment: {CAIRN_NODE_NAME: node1}
     volumes: [node1:/data]
   node2:
     <<: *node
+    environment: {CAIRN_NODE_NAME: node2}
     volumes: [node2:/data]
   node3:
     <<: *node
+    environment: {CAIRN_NODE_NAME: node3}
     volumes: [node3:/data]
 
 volumes:
