@@ -10,22 +10,81 @@ import (
 	"cairn/cmd/cairn/cairntest"
 )
 
-// serviceMachine stands in for systemd and sudo. It starts the command in $EXEC. $SERVICE is the service's data
-// directory, and the home of its user.
+// serviceManual turns the manual's instructions for the service into scripts.
+type serviceManual struct {
+	t     *testing.T
+	local *strings.Replacer // adapts the text to the machine
+}
+
+var (
+	anyHeading     = regexp.MustCompile(`(?m)^#+ `)
+	scriptOrConfig = regexp.MustCompile("(?ms)^```(sh|ini)\n(.*?)^```$")
+)
+
+// steps returns a script for each block of a section. The script of a block of settings passes them to `edit`, which
+// stands for `sudo systemctl edit cairn`.
+func (m serviceManual) steps(file, heading string) (scripts []string) {
+	m.t.Helper()
+	_, rest, _ := strings.Cut(page(m.t, file), "# "+heading+"\n")
+	section := m.local.Replace(anyHeading.Split(rest, 2)[0])
+	for _, block := range scriptOrConfig.FindAllStringSubmatch(section, -1) {
+		language, script := block[1], block[2]
+		if language == "ini" {
+			script = "edit <<'EOF'\n" + script + "EOF"
+		}
+		scripts = append(scripts, script)
+	}
+	if len(scripts) == 0 {
+		m.t.Fatalf("%s has no section %q with commands", file, heading)
+	}
+	return scripts
+}
+
+// procedure returns all steps of a section as one script.
+func (m serviceManual) procedure(file, heading string) string {
+	m.t.Helper()
+	return "echo '" + heading + "'\n" + strings.Join(m.steps(file, heading), "\n")
+}
+
+// ownCoinSteps are the instructions of install.md for a service on an own coin.
+type ownCoinSteps struct{ moveAway, editToJoin, createWallet, createCoin, editToHost string }
+
+func (m serviceManual) ownCoinSteps() ownCoinSteps {
+	m.t.Helper()
+	steps := m.steps("install.md", "Run another network")
+	return ownCoinSteps{moveAway: steps[0], editToJoin: steps[1], createWallet: steps[2], createCoin: steps[3], editToHost: steps[4]}
+}
+
+// serviceMachine stands in for systemd and sudo; `make systemd` runs the same blocks under the real ones. $SERVICE is
+// the service's data directory, and the home of its user.
+//
+// Like systemd, it ignores changes to the unit's file until they are reloaded, waits for a start only with Type=notify,
+// and lets the node write outside its directory only with ReadWritePaths.
 const serviceMachine = `
 sudo() { if [ "$1" = -u ]; then HOME=$SERVICE "${@:3}"; else "$@"; fi; }
+setting() { sed -n "s/^$1=//p" loaded | tail -n 1; }
+edit() { cat >>override.conf; systemctl daemon-reload; }
+start() {
+	mkdir -p $SERVICE
+	[ ! -L $SERVICE/chain ] || [ "$(dirname "$(readlink $SERVICE/chain)")" -ef "$(setting ReadWritePaths)" ] ||
+		{ echo 'the chain is on a read-only file system'; return 1; }
+	HOME=$SERVICE STATE_DIRECTORY=$SERVICE $(setting ExecStart) --rpc 0 --listen ${PORT:-0} >>node.log 2>&1 &
+	PID=$!
+	[ "$(setting Type)" = notify ] || return 0
+	until cairn status --data-dir $SERVICE >/dev/null 2>&1; do kill -0 $PID || { cat node.log; return 1; }; sleep 0.1; done
+}
 systemctl() {
 	case $1 in
-	start)
-		mkdir -p $SERVICE
-		HOME=$SERVICE $EXEC --rpc 0 --listen ${PORT:-0} >>node.log 2>&1 &
-		PID=$!
-		until cairn status --data-dir $SERVICE >/dev/null 2>&1; do kill -0 $PID || { cat node.log; exit 1; }; sleep 0.1; done ;;
+	start) start ;;
 	stop) [ ! -e $SERVICE/rpc.addr ] || { kill $PID; wait $PID; } ;;
-	restart) systemctl stop; systemctl start ;;
+	restart) systemctl stop; start ;;
+	daemon-reload) cat $UNIT override.conf >loaded ;;
+	revert) : >override.conf; systemctl daemon-reload ;;
+	*) return 1 ;;
 	esac
 }
-tip() { cairn rpc getbestblockhash --data-dir "${1:-$SERVICE}"; }
+tip() { cairn rpc getbestblockhash --data-dir $SERVICE; }
+systemctl revert cairn
 systemctl start cairn
 cairn mine generate 5 --data-dir $SERVICE
 TIP=$(tip)
@@ -34,63 +93,45 @@ TIP=$(tip)
 // A server follows the manual's procedures for the service, with paths below the user's home.
 type server struct {
 	*user
-	t     *testing.T
-	local *strings.Replacer
+	manual serviceManual
 }
 
 // newServer returns a server that also replaces the given pairs of texts in the manual.
 func newServer(t *testing.T, why string, pairs ...string) server {
 	u := newSlowUser(t, why)
-	return server{u, t, strings.NewReplacer(append(pairs,
+	return server{u, serviceManual{t, strings.NewReplacer(append(pairs,
 		"/var/lib/", u.path("lib")+"/", "/usr/local", u.path("usr"), "/mnt/large", u.path("large"), " -o cairn", "",
-		"--network main", "--network regtest", "cairn-….tar.gz", "next.tar.gz")...)}
+		"--network main", "--network regtest", "cairn-….tar.gz", "next.tar.gz")...)}}
 }
 
-// blocks returns the code blocks of a page from a heading on.
-func (s server) blocks(file, heading, language string) []string {
-	s.t.Helper()
-	_, section, found := strings.Cut(page(s.t, file), "# "+heading+"\n")
-	if !found {
-		s.t.Fatalf("%s has no section %q", file, heading)
-	}
-	return codeBlocks(s.t, s.local.Replace(section), language)
-}
-
-func (s server) procedure(file, heading string) string {
-	s.t.Helper()
-	return "echo '" + heading + "'\n" + s.blocks(file, heading, "sh")[0]
-}
-
-// commandOf returns the command of a unit file, or of the settings that replace it.
-func commandOf(unit string) string {
-	return regexp.MustCompile(`ExecStart=(.+)`).FindStringSubmatch(unit)[1]
-}
-
-// follow starts the unit's own command, and then runs the blocks.
+// follow installs and starts the unit, and then runs the blocks.
 func (s server) follow(blocks ...string) string {
-	s.t.Helper()
-	env := []string{
-		"EXEC=" + commandOf(s.local.Replace(page(s.t, "cairn.service"))), "SERVICE=" + s.path("lib", "cairn"), "CAIRN_PASSPHRASE=secret",
-	}
-	return s.runBlocks(s.t, env, append([]string{stopJobsAtExit, serviceMachine}, blocks...)...)
+	t := s.manual.t
+	t.Helper()
+	install := "mkdir -p ~/usr ~/large; cat >$UNIT <<'EOF'\n" + s.manual.local.Replace(page(t, "cairn.service")) + "EOF"
+	env := []string{"UNIT=" + s.path("usr", "cairn.service"), "SERVICE=" + s.path("lib", "cairn"), "CAIRN_PASSPHRASE=secret"}
+	return s.runBlocks(t, env, append([]string{stopJobsAtExit, install, serviceMachine}, blocks...)...)
 }
 
 // The manual's procedures for a service run as printed, one after another, and each keeps the chain.
 func TestManualProceduresKeepTheChain(t *testing.T) {
 	s := newServer(t, "restarts a node eight times")
+	m := s.manual
 	const kept = `test "$(tip)" = $TIP`
-	out := s.follow("mkdir -p ~/usr ~/large",
-		s.procedure("operating.md", "Back up"), s.procedure("operating.md", "Back up"), kept,
+	const packNextVersion = `mkdir -p next/bin; cp "$(command -v cairn)" next/bin
+		{ cat $UNIT; echo Description=next; } >next/cairn.service
+		tar -c next | gzip -1 >next.tar.gz; PATH=~/usr/bin:$PATH`
+	out := s.follow(m.procedure("operating.md", "Back up"), m.procedure("operating.md", "Back up"), kept,
 		// The chain's files are lost.
 		"systemctl stop; rm $SERVICE/chain/*", "cairn db verify --data-dir $SERVICE && exit 1",
-		s.procedure("operating.md", "Restore a backup"), kept,
-		s.procedure("operating.md", "Move the chain to another disk"), kept,
+		m.procedure("operating.md", "Restore a backup"), kept,
+		m.procedure("operating.md", "Move the chain to another disk"), kept,
 		// The database's list of files is lost.
-		"systemctl stop; rm $SERVICE/chain/MANIFEST", s.procedure("operating.md", "Repair a damaged database"), kept,
+		"systemctl stop; rm $SERVICE/chain/MANIFEST", m.procedure("operating.md", "Repair a damaged database"), kept,
 		`test "$(dirname "$(readlink $SERVICE/chain)")" -ef ~/large`,
-		s.procedure("operating.md", "Move or copy a node"), kept, "cairn db verify --data-dir ~/lib/cairn-copy",
-		`mkdir -p next/bin; cp "$(command -v cairn)" next/bin; tar -c next | gzip -1 >next.tar.gz; PATH=~/usr/bin:$PATH`,
-		s.procedure("install.md", "Upgrade"), kept, `test "$(command -v cairn)" -ef ~/usr/bin/cairn`)
+		m.procedure("operating.md", "Move or copy a node"), kept, "cairn db verify --data-dir ~/lib/cairn-copy",
+		packNextVersion, m.procedure("install.md", "Upgrade"), kept,
+		`test "$(command -v cairn)" -ef ~/usr/bin/cairn`, `test "$(setting Description)" = next`)
 	expectText(t, out, "read 5 blocks, of which 5 are new", "rebuilt 5 blocks")
 }
 
@@ -101,42 +142,40 @@ func TestServiceUserHasDataDirectoryAsHome(t *testing.T) {
 	}
 }
 
-// awaitOutput defines `await TEXT COMMAND…`, which repeats a command for a minute, until it prints the text.
-const awaitOutput = `await() { for _ in $(seq 600); do [[ $("${@:2}") != *"$1"* ]] || return 0; sleep 0.1; done; "${@:2}"; exit 1; }`
-
-// ownCoinSteps are the instructions of install.md for a service on an own coin.
-type ownCoinSteps struct {
-	moveAway, createWallet, createCoin string
-	editToJoin, editToHost             string // each sets $EXEC, as `systemctl edit` would
-}
-
-func (s server) ownCoinSteps() ownCoinSteps {
-	s.t.Helper()
-	const file, heading = "install.md", "Run another network"
-	scripts, settings := s.blocks(file, heading, "sh"), s.blocks(file, heading, "ini")
-	return ownCoinSteps{
-		moveAway: scripts[0], createWallet: scripts[1], createCoin: scripts[2],
-		editToJoin: "EXEC='" + commandOf(settings[0]) + "'", editToHost: "EXEC='" + commandOf(settings[1]) + "'",
-	}
-}
+// awaitOutput defines `await TEXT COMMAND…`, which repeats a command for three minutes, until it prints the text.
+const awaitOutput = `await() {
+	local deadline=$((SECONDS + 180))
+	until [[ $("${@:2}") = *"$1"* ]]; do
+		((SECONDS < deadline)) || { "${@:2}"; exit 1; }
+		sleep 0.5
+	done
+}`
 
 func TestServiceJoinsCoinOfFriend(t *testing.T) {
 	port := cairntest.FreePort(t)
 	s := newServer(t, "restarts a node three times", "hub.example.org:24100", "localhost:"+port)
-	steps := s.ownCoinSteps()
+	steps := s.manual.ownCoinSteps()
 	// Version 0.12.0 saved the inviter's network, and then refused the folder.
 	const asOldReleaseLeftIt = "systemctl stop; mv $SERVICE/.cairn .; rm -r $SERVICE; mkdir $SERVICE; mv .cairn $SERVICE"
-	s.follow(awaitOutput, "UNIT=$EXEC", "cairn network new pals",
+	s.follow(awaitOutput, "cairn network new pals",
 		"cairn node --network pals --name hub --invite --rpc 0 --listen "+port+" >hub.log 2>&1 &", "await outside cat hub.log",
 		steps.moveAway, steps.editToJoin, "systemctl start", steps.createWallet, "await peer:ann cairn peers --network pals",
 		asOldReleaseLeftIt, "systemctl start", "await '(hub)' cairn peers --data-dir $SERVICE",
-		asOldReleaseLeftIt, "EXEC=$UNIT", "systemctl start")
+		asOldReleaseLeftIt, "systemctl revert", "systemctl start")
 }
 
 func TestServiceHostsOwnCoin(t *testing.T) {
 	s := newServer(t, "restarts a node")
-	steps := s.ownCoinSteps()
+	steps := s.manual.ownCoinSteps()
 	s.follow(awaitOutput, "PORT="+cairntest.FreePort(t),
 		steps.moveAway, steps.createCoin, steps.editToHost, "systemctl start", "await outside cat node.log",
 		"cairn node --join localhost:$PORT --rpc 0 --listen 0 >guest.log 2>&1 &", "await peer:hub cairn peers --network pals")
+}
+
+func TestServiceRestoresBackupOfOwnCoin(t *testing.T) {
+	s := newServer(t, "restarts a node three times", " --mine", "")
+	m, steps := s.manual, s.manual.ownCoinSteps()
+	s.follow(steps.moveAway, steps.createCoin, steps.editToHost, "systemctl start",
+		"cairn mine generate 2 --data-dir $SERVICE; TIP=$(tip)",
+		m.procedure("operating.md", "Back up"), m.procedure("operating.md", "Restore a backup"), `test "$(tip)" = $TIP`)
 }
