@@ -16,6 +16,7 @@
 //   - home.json: commands on these nodes, with their results, and cursors of getdeposits
 //   - notes.tar.gz: a home directory with a note of a final block, and a dismissal
 //   - friends.tar.gz: the home directories of an inviter, and of a friend who has joined by an address and mined
+//   - service.tar.gz: a data directory that is also a home directory, with an own coin and the record of an idle peer
 //
 // surface.json lists the commands, flags, metrics, routes and RPC methods of the newest release, which has those of
 // all earlier ones. failures.json lists the outcomes of invalid requests.

@@ -49,7 +49,6 @@ func friendsIn(t *testing.T, program, root string) (hub, ann user) {
 
 // createFriends leaves two stopped nodes. ann has joined hub by its name and port, and has mined two marked blocks.
 func createFriends(t *testing.T, program, root, port string) {
-	const private = " --discover none --nat off --rpc 127.0.0.1:0"
 	hub, ann := friendsIn(t, program, root)
 	for _, u := range []user{hub, ann} {
 		if err := os.Mkdir(u.home, 0o700); err != nil {
@@ -58,8 +57,8 @@ func createFriends(t *testing.T, program, root, port string) {
 		defer u.ask("node stop --all")
 	}
 	hub.ask("network new club --difficulty 2")
-	hub.ask("node start --network club --name hub --invite --listen 127.0.0.1:" + port + private)
-	ann.ask("node start --join localhost:" + port + " --name ann --listen 127.0.0.1:0" + private)
+	hub.ask("node start --network club --name hub --invite --listen 127.0.0.1:" + port + withFreePorts)
+	ann.ask("node start --join localhost:" + port + " --name ann --listen 127.0.0.1:0" + withFreePorts)
 	ann.ask("mine generate 2 --network club")
 	hub.ask("rpc waitforblockheight 2 --network club")
 }

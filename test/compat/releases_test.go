@@ -32,6 +32,7 @@ var releases = []release{
 	{"0.10.0", "7bcffbba"},
 	{"0.11.0", "57b174a5"},
 	{"0.12.0", "e1128767"},
+	{"0.13.0", "f8dc866c"},
 }
 
 const (
@@ -41,6 +42,7 @@ const (
 
 	firstWithFinalNotes = "0.11.0" // see notes_test.go
 	firstWithFriends    = "0.12.0" // first release with joins by address and marked coinbases; see friends_test.go
+	firstWithService    = "0.13.0" // first release whose service keeps networks in its data directory; see service_test.go
 )
 
 // usuallyBuilt lists the releases whose programs CI builds. Their number is fixed, because each takes a minute.
