@@ -19,7 +19,7 @@ func (f Facts) absence(away group) *Cause {
 	}
 	if c := f.cureOf(away); c.steps != nil {
 		// An alternative in the cost is not among the commands, because a program runs all of them.
-		return newCause(code, "%s %s not connected, because %s: run %s%s", away, away.verb("is", "are"), c.why, c.steps, c.cost)
+		return newCause(code, "%s %s not connected, %s: run %s%s", away, away.verb("is", "are"), c.why, c.steps, c.cost)
 	}
 	return newCause(code, "%s %s, and may be mining another branch: %s, and check with %s; "+lastResort,
 		away, f.describeAbsence(away), f.rejoinFirst()+f.manualCure(away), listPeers, f.dismiss(away))
@@ -47,7 +47,7 @@ func (f Facts) bringBack(n Neighbour) steps {
 
 // A cure brings back an absent peer.
 type cure struct {
-	why   string // why the peer is absent
+	why   string // clause on why the peer is absent, from "because" on
 	steps steps
 	cost  string // clause that follows the steps; empty if they are harmless
 }
@@ -57,30 +57,39 @@ func (f Facts) cureOf(away group) cure {
 	link := f.lostLinks(away)
 	for _, p := range slices.Concat(away, link) {
 		n, found := f.neighbourOf(p)
-		who := p.label() + " "
-		if len(away) == 1 && p.ID == away[0].ID {
-			who = "it "
-		}
+		because := away.beginReason(p)
 		switch {
 		case !found, p.Connected:
 		case !n.Running && p.Heavier:
-			return cure{who + "has stopped with a heavier chain", f.bringBack(n), f.costOfStart(n)}
+			return cure{because + "has stopped with a heavier chain", f.bringBack(n), f.costOfStart(n)}
 		case !n.Running && p.Finalized: // a reset is no alternative, because a final block is meant to stay
-			return cure{who + "has stopped with a final block that this node lacks", f.bringBack(n), f.describeFork(n)}
+			return cure{because + "has stopped with a final block that this node lacks", f.bringBack(n), f.describeFork(n)}
 		case !n.Running:
-			return cure{who + "has stopped", f.bringBack(n), f.costOfVotes()}
+			return cure{because + "has stopped", f.bringBack(n), f.costOfVotes()}
 		case n.Off:
-			return cure{why: who + "is cut off", steps: steps{command("cairn peers on" + n.Selector)}}
+			return cure{why: because + "is cut off", steps: steps{command("cairn peers on" + n.Selector)}}
 		case n.Ban != "":
-			return cure{why: who + "has banned this node", steps: steps{command("cairn peers unban " + n.Ban + n.Selector)}}
+			return cure{why: because + "has banned this node", steps: steps{command("cairn peers unban " + n.Ban + n.Selector)}}
 		case f.dials(n.Address):
 		case len(link) > 0:
-			return cure{why: fmt.Sprintf("the link through %s is lost", link), steps: steps{addPeer(n.Address)}}
+			return cure{why: fmt.Sprintf("perhaps because %s left at the same time", link), steps: steps{addPeer(n.Address)}}
 		default:
-			return cure{why: who + "runs on this computer without a link to this node", steps: steps{addPeer(n.Address)}}
+			return cure{why: because + "runs on this computer without a link to this node", steps: steps{addPeer(n.Address)}}
 		}
 	}
 	return cure{}
+}
+
+// beginReason returns the words before the trouble of a peer that explains why the group is away. If that peer is not
+// among them, it is only suspected of having been their link.
+func (g group) beginReason(p Peer) string {
+	switch _, isAway := g.find(p.ID); {
+	case !isAway:
+		return "perhaps because " + p.label() + ", which left at the same time, "
+	case len(g) == 1:
+		return "because it "
+	}
+	return "because " + p.label() + " "
 }
 
 // rejoinFirst returns the advice for a student's node without any connection, to be followed by another cure. It has a
@@ -99,15 +108,16 @@ func (f Facts) manualCure(away group) string {
 	case len(closed) > 0:
 		return fmt.Sprintf("start %s with --invite, which admits other computers", closed)
 	case len(link) > 0:
-		return fmt.Sprintf("the link through %s is lost, so start or reconnect %[1]s", link)
+		distant := away.where(func(p Peer) bool { return p.Distant })
+		return fmt.Sprintf("start or reconnect %s, or %s, which left at the same time", distant, link)
 	case len(away) > 1 && !f.hasConnection():
 		return "this node has no connection, so repair the network or start them"
 	}
 	return "start or reconnect " + away.verb("it", "them")
 }
 
-// lostLinks returns the peers that left when a distant one of the absent nodes fell silent. They probably relayed its
-// claims.
+// lostLinks returns the peers that left when a distant one of the absent nodes fell silent. They may have relayed its
+// claims, or be bystanders.
 func (f Facts) lostLinks(away group) group {
 	left := slices.Concat(f.formerPeers(), group(f.Peers).where(func(p Peer) bool { return p.Missing && !p.Distant }))
 	return left.where(func(link Peer) bool {

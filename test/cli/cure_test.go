@@ -95,7 +95,7 @@ func TestAdviceBridgesStoppedNodeInTheMiddle(t *testing.T) {
 	expectText(t, cat.run("wait", ann.tip(), "--confirmations", "1"), "not counted: ann")
 	ben.process.Stop(os.Interrupt)
 	id := ann.mine(1)
-	cat.followAdvice(id, "the link through ben is lost")
+	cat.followAdvice(id, "perhaps because ben left at the same time")
 	cat.run("wait", id, "--confirmations", "1")
 }
 
