@@ -3,6 +3,7 @@
 package cli_test
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"os"
@@ -32,7 +33,10 @@ type auditor struct {
 	dirs   map[string]string // by name
 	labDir string            // "" outside a lab
 	you    string            // the watched node; "" in a lab
-	socket string
+
+	socket        string
+	screenCommand []string
+	missed        map[*ledgerTx]bool // the payments that no running node had when the screens were opened again
 
 	firstHeight int // of a lab's chain when the ledger began; 0 outside a lab
 
@@ -118,6 +122,9 @@ func (a *auditor) running() []string {
 	return slices.DeleteFunc(slices.Clone(a.names), func(name string) bool { return a.states[name].isDown })
 }
 
+// viewpointName returns the node whose figures the screen gives if it names no node.
+func (a *auditor) viewpointName() string { return cmp.Or(a.you, a.running()[0]) }
+
 // sideOf returns the running nodes on a node's side. A node that is cut off is alone.
 func (a *auditor) sideOf(name string) []string {
 	return slices.DeleteFunc(a.running(), func(other string) bool {
@@ -198,14 +205,31 @@ func (a *auditor) openScreen(env []string, args ...string) {
 	dir, err := os.MkdirTemp("", "tmux") // the path of a socket must be short
 	a.must(err)
 	a.socket = filepath.Join(dir, "s")
+	a.screenCommand = slices.Concat([]string{"env", "LC_ALL=C.UTF-8"}, env, []string{a.program}, args)
 	for _, size := range screenSizes {
-		terminal := []string{"new", "-d", "-s", size.String(), "-x", fmt.Sprint(size[0]), "-y", fmt.Sprint(size[1]), "env", "LC_ALL=C.UTF-8"}
-		a.tmux(slices.Concat(terminal, env, []string{a.program}, args)...)
+		terminal := []string{"new", "-d", "-s", size.String(), "-x", fmt.Sprint(size[0]), "-y", fmt.Sprint(size[1])}
+		a.tmux(append(terminal, a.screenCommand...)...)
 	}
 	a.Cleanup(func() {
 		a.tmux("kill-server")
 		a.must(os.RemoveAll(dir))
 	})
+	a.awaitScreen("BALANCES")
+}
+
+// reopenScreen replaces both screens with new ones, which know only what the running nodes still say. They need not
+// list a payment that these have given up, nor tell an earlier story.
+func (a *auditor) reopenScreen() {
+	a.missed = map[*ledgerTx]bool{}
+	for _, tx := range a.payments {
+		a.missed[tx] = !slices.ContainsFunc(a.running(), func(name string) bool { return slices.Contains(a.states[name].txsAbove(nil), tx) })
+	}
+	for _, r := range a.reorgs {
+		r.after = time.Time{}
+	}
+	for _, size := range screenSizes {
+		a.tmux(append([]string{"respawn-pane", "-k", "-t", size.String()}, a.screenCommand...)...)
+	}
 	a.awaitScreen("BALANCES")
 }
 
@@ -274,7 +298,7 @@ func (a *auditor) auditPicture(size screenSize, deadline time.Time) (picture str
 	for tick := time.Tick(capturePeriod); ; <-tick {
 		a.readNodes() // a waiting payment may still be on its way
 		picture = a.capture(size)
-		check := screenCheck{auditor: a, size: size, at: time.Now()}
+		check := a.newCheck(size)
 		if faults = check.faultsOf(picture); len(faults) == 0 {
 			faults = check.uncheckedNumbers(picture)
 		}

@@ -120,7 +120,7 @@ func TestWatchShowsBalancesOfNamedNodesOnBothSides(t *testing.T) {
 	y.generate(7, "cat")
 	a.awaitRest("home", "ben")
 	a.audit("home", "cat")
-	a.expectCautionToFail()
+	a.expectToFind(forgeriesOfSplit)
 	expectAll(nil)
 
 	y.enter("cairn peers on --node cat")
@@ -128,6 +128,7 @@ func TestWatchShowsBalancesOfNamedNodesOnBothSides(t *testing.T) {
 	a.awaitRest("cat", "home", "ben")
 	a.awaitScreen(`^ ben lost a payment of 120 CRN; you lost 100 CRN in rewards\.`)
 	a.audit("home")
+	a.expectToFind(forgeriesOfCalm)
 
 	y.enter("cairn node stop cat")
 	y.enter("cairn node stop ben")

@@ -174,6 +174,14 @@ func (l *ledger) searchDepth(tx *ledgerTx, tip *ledgerBlock) int {
 	return 0
 }
 
+// rivalDepth returns the depth below a tip of the first block that excludes a transaction, or 0 if there is none.
+func (l *ledger) rivalDepth(tx *ledgerTx, tip *ledgerBlock) (depth int) {
+	for b := tip; b != nil && l.depth(tx, b) == excluded; b = b.parent {
+		depth++
+	}
+	return depth
+}
+
 // isDiscarded reports whether a payment is in no block of any branch, and waits on no node.
 func (l *ledger) isDiscarded(tx *ledgerTx) bool {
 	for _, b := range l.blocks {

@@ -2,7 +2,7 @@
 
 package cli_test
 
-// This file checks the panels of the screen that show blocks: the table of nodes, and the drawing of the chain.
+// This file checks the panels of the screen that show blocks: the table of nodes, and the labels of the chain.
 
 import (
 	"regexp"
@@ -59,15 +59,21 @@ var lastHeardPattern = regexp.MustCompile(`last heard at (?:block )?([\d,]+)`)
 func (c *screenCheck) checkBranches() {
 	rows := c.panels["CHAIN"]
 	var drawn []string
+	columns := drawing{}
 	for _, row := range rows {
 		branch := branchPattern.FindStringSubmatch(row)
-		switch {
-		case branch == nil: // the heading
-		case strings.HasPrefix(branch[2], "abandoned"):
-			c.checkAbandoned(integerOf(branch[1]), branch[2])
-		default:
-			drawn = append(drawn, c.checkFollowed(integerOf(branch[1]), branch[2], strings.Join(rows, "\n"))...)
+		if branch == nil { // the heading
+			continue
 		}
+		var names []string
+		blocks, height, labels := branch[1], integerOf(branch[2]), branch[3]
+		if strings.HasPrefix(labels, "abandoned") {
+			c.checkAbandoned(height, labels)
+		} else {
+			names = c.checkFollowed(height, labels, strings.Join(rows, "\n"))
+		}
+		c.checkDrawing(columns, blocks, height, names)
+		drawn = append(drawn, names...)
 	}
 	for _, name := range without(c.running(), drawn) {
 		c.fault("hidden side: the branch of %s is not drawn", name)
@@ -111,8 +117,8 @@ func (c *screenCheck) isBranchOfStory(fork, height int) bool {
 }
 
 func (c *screenCheck) hasAbandonedBlock(height int) bool {
-	for _, b := range c.blocks {
-		if b.height == height && !slices.ContainsFunc(c.running(), func(name string) bool { return c.states[name].tip.extends(b) }) {
+	for _, b := range c.blocksAt(height) {
+		if !slices.ContainsFunc(c.running(), func(name string) bool { return c.states[name].tip.extends(b) }) {
 			return true
 		}
 	}

@@ -21,11 +21,17 @@ type screenCheck struct {
 	*auditor
 	size   screenSize
 	screen string
-	at     time.Time // when the picture had been taken
+	at     time.Time             // when the picture had been taken
+	waits  map[*ledgerTx]outcome // results of outcomeOfWait
 
 	panels map[string][]string // the lines of the picture, by the heading of their panel
 	told   *ledgerReorg        // the reorganisation that the headline is about; nil if there is none
 	faults []string
+}
+
+// newCheck returns the check of a picture that has just been taken.
+func (a *auditor) newCheck(size screenSize) screenCheck {
+	return screenCheck{auditor: a, size: size, at: time.Now(), waits: map[*ledgerTx]outcome{}}
 }
 
 // faultsOf returns the differences between the ledger and the given panels of a picture, or all of them.
@@ -55,14 +61,16 @@ func (c screenCheck) faultsOf(screen string, panels ...string) []string {
 	return c.faults
 }
 
-// expectCautionToFail checks the check. The screens must show a split with payments. Each edit says less, or adds a
-// number that nothing compares.
-func (a *auditor) expectCautionToFail() {
-	pictures := a.auditScreen()
-	for _, edit := range []struct {
-		size                        screenSize
-		pattern, replacement, fault string
-	}{
+// A forgery is an edit of a true picture, and the fault that the check must find in the result.
+type forgery struct {
+	size                        screenSize
+	pattern, replacement, fault string
+}
+
+// Forgeries of a split in which the user has paid ben and cat with one coin, and of a calm network on which a payment
+// is confirmed. Each says too much or too little, or adds a number that nothing compares.
+var (
+	forgeriesOfSplit = []forgery{
 		{largeScreen, `([■·]) (\d+)`, "$1 ($2)", "false row"},
 		{largeScreen, `[■·]+ \d+`, "? unknown", "false row"},
 		{largeScreen, `not heard by \w+`, "last heard 5 s ago", "wrong mark"},
@@ -72,14 +80,39 @@ func (a *auditor) expectCautionToFail() {
 		{largeScreen, `on both sides\.`, "on both sides, for 7 blocks.", "unchecked number"},
 		{smallScreen, `(?m)^.you → cat .*\n`, "", "missing rival"},
 		{smallScreen, `cairn watch`, "cairn watch, round 3,", "unchecked number"},
-	} {
+		{largeScreen, `(?m)not yet$`, "✓ risk 0.001 %", "false verdict"},
+		{smallScreen, `(?m)not yet$`, "× ruled out", "false verdict"},
+		{largeScreen, `(?m)not yet$`, "soon", "unreadable verdict"},
+		{largeScreen, `(?m)(you → cat .*)not yet$`, "${1}risk 20 %", "risk without a block"},
+		{largeScreen, `■■···· 2`, "■■■■■■ 2", "false bar"},
+		{largeScreen, `■■···· 2`, "■■ 2", "false bar"},
+		{largeScreen, `(?m)┤.*$`, "┤", "missing line"},
+		{smallScreen, `(?m)(┤.*)─ `, "$1  ", "missing line"},
+		{largeScreen, `(?m)^ *× ┤`, "   0 ┤", "missing line"},
+		{largeScreen, `╰─○──○`, "╰─○─+9", "wrong drawing"},
+	}
+	forgeriesOfCalm = []forgery{
+		{largeScreen, `(?m)✓ risk .*$`, "not yet", "needless doubt"},
+		{largeScreen, `(?m)× ruled out$`, "not yet", "needless doubt"},
+		{largeScreen, `(?m)✓ risk .*$`, "✓ final", "false verdict"},
+		{largeScreen, `(?m)✓ risk .*$`, "risk 20 %", "contradicted risk"},
+		{largeScreen, `(?m)× ruled out$`, "✓ risk 0.001 %", "false verdict"},
+	}
+)
+
+// expectToFind checks the check.
+func (a *auditor) expectToFind(forgeries []forgery) {
+	pictures := a.auditScreen()
+	for _, edit := range forgeries {
 		edited := regexp.MustCompile(edit.pattern).ReplaceAllString(pictures[edit.size], edit.replacement)
-		c := screenCheck{auditor: a, size: edit.size, at: time.Now()}
+		c := a.newCheck(edit.size)
 		faults := c.faultsOf(edited)
 		if len(faults) == 0 {
 			faults = c.uncheckedNumbers(edited)
 		}
-		expectText(a, strings.Join(faults, "\n"), edit.fault)
+		if !strings.Contains(strings.Join(faults, "\n"), edit.fault) {
+			a.Errorf("the check has found %q, but no %s:\n%s", faults, edit.fault, strings.TrimRight(edited, "\n"))
+		}
 	}
 }
 
@@ -105,7 +138,7 @@ const (
 var (
 	errorPattern   = regexp.MustCompile(`(?m)^ ?! .*`)
 	headingPattern = regexp.MustCompile(`^ (PAYMENTS|BALANCES|DEPTH|CHAIN|NODES|EVENTS)\b`)
-	branchPattern  = regexp.MustCompile(`^  [ ○●■×…─│┬┴├┼╰]*[○●■×…│] ([\d,]+)  (.*)`)
+	branchPattern  = regexp.MustCompile(`^(  (?:[ ○●■×…─│┬┴├┼╰]|\+\d+)*[○●■×…│]) ([\d,]+)  (.*)`)
 	eventPattern   = regexp.MustCompile(`(?m)^ \d\d:\d\d:\d\d  .*`)
 )
 
@@ -178,13 +211,7 @@ func (c *screenCheck) party(name string) string {
 	return name
 }
 
-// viewpoint returns the node whose figures the screen gives if it names no node.
-func (c *screenCheck) viewpoint() *ledgerNode {
-	if c.you == "" {
-		return c.states[c.running()[0]]
-	}
-	return c.states[c.you]
-}
+func (c *screenCheck) viewpoint() *ledgerNode { return c.states[c.viewpointName()] }
 
 // grainsOf parses a number of coins such as "−1,050.25". It returns 0 for "".
 func grainsOf(text string) int64 {

@@ -2,7 +2,7 @@
 
 package cli_test
 
-// This file checks the panels of the screen that show payments: their table, and the chart.
+// This file checks the table of payments.
 
 import (
 	"regexp"
@@ -37,7 +37,7 @@ func (c *screenCheck) checkPayments() {
 	if c.size == smallScreen {
 		return
 	}
-	due := slices.DeleteFunc(slices.Clone(c.payments), c.isDiscarded)
+	due := slices.DeleteFunc(slices.Clone(c.payments), func(tx *ledgerTx) bool { return c.isDiscarded(tx) || c.missed[tx] })
 	if len(rows) < len(due) || len(rows) > len(c.payments) {
 		c.fault("wrong payments: %d rows for %d payments", len(rows), len(due))
 	}
@@ -65,7 +65,9 @@ func (c *screenCheck) paymentsOfRow(heading, row string) []*ledgerTx {
 	})
 	if len(payments) == 0 {
 		c.fault("false row: %s", row)
+		return nil
 	}
+	c.checkVerdict(row, payments)
 	return payments
 }
 
@@ -103,11 +105,29 @@ func (c *screenCheck) cellsOfRow(heading, row string) (cells []depthCell) {
 		nodes := c.nodesOf(string(labels[start:]), heading)
 		cells = append(cells, depthCell{strings.TrimLeft(row[at[0]:at[1]], "■·× "), nodes})
 		labels, hidden = labels[:start], hidden-len(nodes)
+		c.checkBar(row[at[0]:at[1]])
 	}
 	if last := lastPattern.FindStringSubmatch(heading); last == nil || integerOf(last[1]) != hidden {
 		c.fault("hidden side: %d nodes have no depth in %s", hidden, row)
 	}
 	return cells
+}
+
+// narrowestCell is the width of a column of depths, in which a bar makes way for a long number.
+const narrowestCell = len("x excluded")
+
+// checkBar checks that the bar of a cell, if it has one, is filled up to the cell's depth.
+func (c *screenCheck) checkBar(cell string) {
+	bar, number, _ := strings.Cut(cell, " ")
+	if !strings.ContainsAny(bar, "■·") {
+		return
+	}
+	length := utf8.RuneCountInString(bar)
+	filled := min(length, integerOf(strings.Trim(number, "()")))
+	isShort := length < min(usualDepth, narrowestCell-1-len(number))
+	if bar != strings.Repeat("■", filled)+strings.Repeat("·", length-filled) || isShort || length > usualDepth {
+		c.fault("false bar: %s", cell)
+	}
 }
 
 func (c *screenCheck) isCellOf(tx *ledgerTx, cell depthCell) bool {
@@ -137,11 +157,11 @@ func (c *screenCheck) trueCells(tx *ledgerTx, name string) []string {
 const usualDepth = 6
 
 // checkSummary checks the line that counts the viewpoint's payments. Other nodes may keep a deep one on its way.
-func (c *screenCheck) checkSummary(waiting, onTheirWay, confirmed int) {
+func (c *screenCheck) checkSummary(waiting, onTheirWay, settled int) {
 	n := c.viewpoint()
 	inBlocks := len(paymentsIn(n.tip.txsAbove(nil)))
 	deep := len(paymentsIn(n.tip.at(n.tip.height + 1 - usualDepth).txsAbove(nil)))
-	if waiting != len(n.waiting) || onTheirWay+confirmed != inBlocks || confirmed > deep {
+	if waiting != len(n.waiting) || onTheirWay+settled != inBlocks || settled > deep {
 		c.fault("wrong summary: %d payments wait, and %d are in blocks, of which %d are deep", len(n.waiting), inBlocks, deep)
 	}
 }
@@ -180,33 +200,4 @@ func (c *screenCheck) spentOnBothSides() []*ledgerTx {
 		isConfirmed := slices.ContainsFunc(c.names, func(name string) bool { return c.depth(tx, c.states[name].tip) > 0 })
 		return !isConfirmed || len(c.confirmedRivals(tx)) == 0
 	})
-}
-
-var (
-	chartedPattern     = regexp.MustCompile(`of (\S+ → \S+), ([\d,.]+) CRN`)
-	sharedLevelPattern = regexp.MustCompile(`\d–\d ┤`)
-)
-
-// checkChart checks what the chart is about, and how many nodes its lines stand for. Each depth must have its own row
-// in the calm, and during a lab's split in two.
-func (c *screenCheck) checkChart() {
-	heading, rows := c.panel("DEPTH")
-	_, rival, namesRival := strings.Cut(heading, "same coin as ")
-	fitsRival := func(tx *ledgerTx) bool { return !namesRival || c.sharesCoin(tx, rival) }
-	if block := blockPattern.FindStringSubmatch(heading); block != nil {
-		if integerOf(block[1]) > c.viewpoint().tip.height {
-			c.fault("wrong chart: there is no %s", block[0])
-		}
-	} else if !slices.ContainsFunc(c.paymentsCalled(chartedPattern.FindStringSubmatch(heading)), fitsRival) {
-		c.fault("wrong chart: no payment fits %s", heading)
-	}
-	lines := strings.Join(rows, "\n")
-	for _, row := range rows {
-		c.nodesOf(row, lines)
-	}
-	isCalm := c.told == nil && c.isWhole() && c.hasOneTip()
-	isDemonstration := c.labDir != "" && len(c.sides()) == 2 && len(c.running()) == len(c.names)
-	if (isCalm || isDemonstration) && sharedLevelPattern.MatchString(lines) {
-		c.fault("coarse chart: two depths share a row")
-	}
 }

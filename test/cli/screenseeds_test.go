@@ -15,21 +15,21 @@ import (
 	"cairn/rpc"
 )
 
-// The default seeds draw a lab, a lead of several batches, and a lost payment among three sides.
+// The default seeds draw a lab, a lead of several batches, a lost payment among three sides, and late screens.
 var (
 	firstScreenSeed = flag.Uint64("seed", 6, "the first `SEED` of the screen's check")
 	screenSeeds     = flag.Uint64("screens", 3, "the `NUMBER` of seeds of the screen's check")
 )
 
 // Each seed draws some splits, and checks a large and a small screen after every step. Every third seed runs a lab,
-// and the others watch one of a user's named nodes.
+// and the others watch one of a user's named nodes. Even seeds open new screens after faults, and end with a crash.
 func TestScreenAgreesWithLedger(t *testing.T) {
 	t.Parallel()
-	const rounds = 3 // with at most 8 payments each, because a screen lists 24
+	const rounds = 3 // with at most 8 payments each, because a screen lists mostListed
 	for seed := *firstScreenSeed; seed < *firstScreenSeed+*screenSeeds; seed++ {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			u := newSlowUser(t, "splits real nodes several times")
-			s := &screenScript{Rand: rand.New(rand.NewPCG(seed, 0))}
+			s := &screenScript{Rand: rand.New(rand.NewPCG(seed, 0)), opensLate: seed%2 == 0}
 			if seed%3 == 0 {
 				s.watchLab(u)
 			} else {
@@ -39,6 +39,9 @@ func TestScreenAgreesWithLedger(t *testing.T) {
 			s.check("to repeat: go test ./test/cli -run TestScreenAgreesWithLedger -screens 1 -seed %d", seed)
 			for range rounds {
 				s.round()
+			}
+			if s.opensLate {
+				s.crash()
 			}
 		})
 	}
@@ -66,7 +69,11 @@ func TestScreenDeductsEachRivalFromLoss(t *testing.T) {
 type screenScript struct {
 	*auditor
 	*rand.Rand
+	opensLate bool // whether the screens are opened again after faults
 }
+
+// mostListed is the number of payments that a screen lists.
+const mostListed = 24
 
 func (s *screenScript) watchLab(u *user) {
 	s.auditor = newLabAuditor(u)
@@ -124,6 +131,10 @@ func (s *screenScript) round() {
 		s.tie(sides)
 	} else {
 		s.race(sides)
+	}
+	if s.opensLate {
+		s.reopenScreen()
+		s.check("new screens show the split")
 	}
 	if s.IntN(2) == 0 {
 		s.killAndRestart(s.oneOn(s.oneOf(sides)))
@@ -266,6 +277,29 @@ func (s *screenScript) killAndRestart(node string) {
 	n.isDown = false
 	s.check("%s starts after a kill", node)
 	s.awaitLinks()
+}
+
+// crash takes a node away for good once all payments have their verdicts, and only then opens the screens. The other
+// nodes continue, and finally dismiss it.
+func (s *screenScript) crash() {
+	s.mineBlocks(s.oneOf(s.names), usualDepth)
+	node := s.otherThan(s.you)
+	if s.labDir != "" {
+		s.run("lab", s.oneOf([]string{"kill", "stop", "pause"}), node, "--dir", s.labDir)
+	} else {
+		s.kill(node)
+	}
+	s.states[node].isDown = true
+	s.reopenScreen()
+	s.check("new screens open after the crash of %s", node)
+	if len(s.payments) < mostListed {
+		s.pay(s.oneOf(s.running()))
+	}
+	s.mineBlocks(s.oneOf(s.running()), usualDepth)
+	if s.labDir != "" { // otherwise the node would leave the screen
+		s.until(node+" is dismissed", func() bool { return s.try("peers", "dismiss", node, "--data-dir", s.dirs[s.viewpointName()]).Code == 0 })
+		s.check("%s is dismissed", node)
+	}
 }
 
 func (s *screenScript) kill(node string) {

@@ -16,7 +16,7 @@ const newsTime = 44 * time.Second
 
 var (
 	storyPattern     = regexp.MustCompile(` won, | lost |is undone`)
-	wonPattern       = regexp.MustCompile(`more work won, (\d+) blocks? to (\d+)\.`)
+	wonPattern       = regexp.MustCompile(`more work won, (\d+) (?:harder )?blocks? to (\d+)\.`)
 	gaveUpPattern    = regexp.MustCompile(`([\w, ]+) gave up (\d+) blocks?`)
 	abandonedPattern = regexp.MustCompile(`Block (\d+) was abandoned`)
 	undonePattern    = regexp.MustCompile(`\S+ payment to \S+ is undone`)
@@ -92,8 +92,12 @@ func (c *screenCheck) tellsOf(r *ledgerReorg) bool {
 // falseScore returns the differences between the winner and the losers in the headline and those in a reorganisation.
 // Other nodes may have passed through the abandoned branch, and the moves of some losers may have expired.
 func (c *screenCheck) falseScore(r *ledgerReorg) (faults []string) {
-	if won := wonPattern.FindStringSubmatch(c.headline()); won != nil && integerOf(won[1]) != r.to.height-r.root.height {
-		faults = append(faults, fmt.Sprintf("false score: the branches had %d and %d blocks", r.to.height-r.root.height, r.undone()))
+	won, applied := wonPattern.FindStringSubmatch(c.headline()), r.to.height-r.root.height
+	if won != nil && integerOf(won[1]) != applied {
+		faults = append(faults, fmt.Sprintf("false score: the branches had %d and %d blocks", applied, r.undone()))
+	}
+	if won != nil && strings.Contains(won[0], "harder") != (applied <= r.undone()) {
+		faults = append(faults, "false score: the blocks are harder exactly if the winner is not longer")
 	}
 	gaveUp := gaveUpPattern.FindStringSubmatch(c.headline())
 	if gaveUp == nil {

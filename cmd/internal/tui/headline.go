@@ -13,8 +13,8 @@ import (
 	"cairn/rpc"
 )
 
-// headline says what is happening. The page has the same sentences, in web/src/text; both must pass the cases in
-// testdata/headlines.json.
+// headline says what is happening. The page has the same sentences, in web/src/text, but mentions harder blocks in its
+// detail. Both must pass the cases in testdata/headlines.json.
 type headline struct {
 	Text, Detail string
 	Tone         style
@@ -259,11 +259,15 @@ func narrateFork(s *scene, t *timeline, groups [][]int, note string) headline {
 // narrateReorg describes the scene's reorganisation.
 func narrateReorg(s *scene, tips headline) (h headline) {
 	r := s.Reorg
-	winner := "more work"
-	if r.Applied <= r.Undone && s.Nodes[r.Nodes[0]].IsFinal(r.Root.Height+1) {
+	winner, score := "more work", blocks(r.Applied)
+	switch {
+	case r.Applied > r.Undone:
+	case s.Nodes[r.Nodes[0]].IsFinal(r.Root.Height + 1):
 		winner = "the final block"
+	default:
+		score = strings.Replace(score, " block", " harder block", 1)
 	}
-	h.Text = fmt.Sprintf("The branch with %s won, %s to %s.", winner, blocks(r.Applied), formatHeight(r.Undone))
+	h.Text = fmt.Sprintf("The branch with %s won, %s to %s.", winner, score, formatHeight(r.Undone))
 	if undone := s.undonePayment(); undone != nil {
 		h.Text += " " + undone.undoneSentence()
 	}

@@ -71,7 +71,7 @@ func (l *labSource) next(ctx context.Context, c choice) (*scene, error) {
 	views := l.v.PollWithFaults(ctx, &network.Faults)
 	s := &scene{InLab: true, Link: l.v.Lab.PageLink(), Faulty: len(network.Faults.Links) > 0}
 	l.addNodes(ctx, s, views)
-	if s.Viewpoint = slices.IndexFunc(s.Nodes, func(n sceneNode) bool { return !n.Silent }); s.Viewpoint < 0 {
+	if s.Viewpoint < 0 {
 		return nil, l.noNodeError(err == nil)
 	}
 	s.Status = *views[s.Viewpoint].Status
@@ -108,7 +108,8 @@ func (l *labSource) noNodeError(labAnswers bool) error {
 	return fmt.Errorf("the lab has ended: press q, and continue it with `%s`", "cairn lab up --continue"+flag)
 }
 
-// addNodes requests the timelines of the nodes that answer, and adds all nodes to the scene.
+// addNodes requests the timelines of the nodes that answer, and adds all nodes to the scene. The first that answers is
+// the viewpoint, or −1 if none does.
 func (l *labSource) addNodes(ctx context.Context, s *scene, views []labview.Node) {
 	updates, feeds := make([]*rpc.Timeline, len(views)), make([]*feed, len(views))
 	times := make([]time.Time, len(views))
@@ -139,6 +140,21 @@ func (l *labSource) addNodes(ctx context.Context, s *scene, views []labview.Node
 		n.Tip = l.timeline.feedOf(n.Key).tip
 		n.Silent = n.client == nil || n.Tip == nil
 		s.Nodes = append(s.Nodes, n)
+	}
+	if s.Viewpoint = slices.IndexFunc(s.Nodes, func(n sceneNode) bool { return !n.Silent }); s.Viewpoint >= 0 {
+		l.addHeardTips(s, views, updates[s.Viewpoint])
+	}
+}
+
+// addHeardTips gives each silent node the last tip that the viewpoint has heard from it, unless the screen has seen a
+// later one. The node may have fallen silent before the screen was opened, or between two polls.
+func (l *labSource) addHeardTips(s *scene, views []labview.Node, update *rpc.Timeline) {
+	for _, i := range s.nodesWhere(func(n *sceneNode) bool { return n.Silent }) {
+		n := &s.Nodes[i]
+		heard := l.timeline.heardTip(s.Nodes[s.Viewpoint].Key, update, views[i].PeerID)
+		if heard != nil && (n.Tip == nil || heard.Height > n.Tip.Height) {
+			n.Tip, l.timeline.feedOf(n.Key).tip = heard, heard
+		}
 	}
 }
 
@@ -230,7 +246,21 @@ func (l *labSource) readTx(ctx context.Context, s *scene, p *payment, tx *sceneT
 			tx.Facts.Nodes = append(tx.Facts.Nodes, node)
 		}
 	}
+	if k != nil && isDecidedWithoutSilentNodes(tx.Facts, k) {
+		tx.Facts.Nodes, tx.Facts.Distant = k.Facts.Nodes, k.Facts.Distant
+	}
 	return nil
+}
+
+// isDecidedWithoutSilentNodes reports whether only silent nodes keep the screen's facts from the viewpoint's verdict.
+// The viewpoint no longer waits for a node that has said goodbye, or that the user has dismissed.
+func isDecidedWithoutSilentNodes(own verdict.Facts, k *cmdutil.Knowledge) bool {
+	if verdict.Of(own, verdict.Usual).Outcome != verdict.NotYet {
+		return false
+	}
+	own.Nodes = slices.DeleteFunc(slices.Clone(own.Nodes), func(n verdict.Node) bool { return !n.Fresh })
+	outcome := verdict.Of(own, verdict.Usual).Outcome
+	return outcome != verdict.NotYet && outcome == k.Judge(verdict.Usual).Outcome
 }
 
 // rivalDepthAt returns how deep the block that excludes a payment is below a tip, as far as k says, which may be nil.

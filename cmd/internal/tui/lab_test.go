@@ -83,6 +83,61 @@ func TestLabShowsLastDepthOfStoppedNode(t *testing.T) {
 	}
 }
 
+func TestLabKeepsVerdictOnScreenThatOpensAfterCrash(t *testing.T) {
+	for _, hasSaidGoodbye := range []bool{false, true} {
+		w := story(t, true, 3, calm)
+		w.follow("-", 2)
+		w.nodes[2].gone = hasSaidGoodbye
+		w.mine(3, "", 0, 1)
+		w.reopenLab()
+		w.poll()
+		expectTexts(t, w.screen(100, 30).text(), "■■■■■■ 10 ■■■■■■ (7) ✓ risk", "node3 last heard at 10")
+	}
+}
+
+// node3 receives two blocks between two polls, and is then paused.
+func TestLabTakesLaterDepthFromViewpoint(t *testing.T) {
+	w := story(t, true, 3, calm)
+	w.pay("tx", "node1", "node3", "coin", 5, 0, 1, 2)
+	w.mine(4, "tx", 0, 1, 2)
+	w.poll()
+	w.mine(2, "", 0, 1, 2)
+	w.follow("-", 2)
+	w.poll()
+	expectTexts(t, w.screen(100, 30).text(), "■■■■■■ 6 ■■■■■■ (6) ✓ risk")
+}
+
+// The viewpoint has last heard node3 before the payment's first block.
+func TestLabKeepsLaterDepthThanViewpoint(t *testing.T) {
+	w := story(t, true, 3, split)
+	w.nodes[2].side, w.nodes[2].parted = 1, w.block("10")
+	w.follow("-", 2)
+	if c := w.poll().tx(cmdtest.ID("far")).Cells[2]; c.Fresh || c.Depth.N != 2 {
+		t.Errorf("%+v", c)
+	}
+}
+
+func TestLabWaitsForSilentNodeAsLongAsViewpointDoes(t *testing.T) {
+	w := story(t, true, 3, calm)
+	w.follow("-", 2)
+	w.pay("tx", "node1", "node3", "coin", 5, 0, 1)
+	w.mine(6, "tx", 0, 1)
+	w.poll()
+	expectTexts(t, w.screen(100, 30).text(), "■■■■■■ 6 ······ (0) not yet")
+	w.nodes[2].gone = true
+	w.poll()
+	expectTexts(t, w.screen(100, 30).text(), "■■■■■■ 6 ······ (0) ✓ risk")
+}
+
+// The viewpoint has dismissed node3, which nevertheless answers with the rival.
+func TestLabConfirmsNothingThatAnAnsweringNodeLacks(t *testing.T) {
+	w := story(t, true, 3, split)
+	w.nodes[2].gone = true
+	if v := w.poll().tx(cmdtest.ID("near")).Verdict; v.Outcome != verdict.NotYet {
+		t.Errorf("%+v", v)
+	}
+}
+
 func TestLabMarksPaymentFinalOnEachNodeByItsOwnVotes(t *testing.T) {
 	w := story(t, true, 3, calm)
 	w.nodes[0].final, w.nodes[1].final, w.nodes[2].final = new(uint64(4)), new(uint64(3)), new(uint64(9))

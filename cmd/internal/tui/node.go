@@ -203,7 +203,7 @@ func (l *nodeSource) tipOf(o rpc.Opinion) *block {
 	if o.Tip == nil {
 		return nil
 	}
-	return cmp.Or(l.timeline.blocks[*o.Tip], &block{ID: *o.Tip, Height: o.Height})
+	return l.timeline.claimedBlock(*o.Tip, o.Height)
 }
 
 // countedNodes returns the nodes that count towards agreement, beginning with the queried one.

@@ -129,7 +129,8 @@ func (o *observer) tableDepths(s *scene) depthQueries {
 		}
 		for i := range s.Nodes {
 			if tip := s.Nodes[i].Tip; s.asksSeveral() && !p.depths[tip].depth.Known {
-				qs.want(p, tip, p.witness(s.Nodes, func(n *sceneNode) bool { return n.Tip == tip }), true)
+				follower := p.witness(s.Nodes, func(n *sceneNode) bool { return n.Tip == tip }) // nil if all of them are silent
+				qs.want(p, tip, cmp.Or(follower, p.witness(s.Nodes, anyNode)), follower != nil)
 			}
 		}
 	}

@@ -73,7 +73,7 @@ const helpText = `
 
  CHAIN
   A row for each branch: ○ block, ● a node's tip, ■ final,
-  × invalid, … omitted blocks.
+  × invalid, +69 omitted blocks, … over 999 of them.
 `
 
 // txDetailLines returns the lines of the page that shows the details of the selected payment.

@@ -24,16 +24,17 @@ const (
 
 // payment is a payment that a node has reported.
 type payment struct {
-	id       chain.Hash
-	seen     time.Time // first arrival at a queried node; zero if it is unknown
-	number   int       // orders the payments that arrived at the same time
-	seenBy   map[string]bool
-	conflict *chain.Hash // a conflicting payment that a node has named
-	own      bool        // whether it is from or to the user's wallet
-	byKey    bool        // whether the user has made it with a key of the screen
-	earlier  bool        // whether the node had it before its start
-	hidden   bool        // whether it is a probe or spam of a lab, or too old for onlyNew
-	queued   bool
+	id        chain.Hash
+	seen      time.Time // first arrival at a queried node; zero if it is unknown
+	number    int       // orders the payments that arrived at the same time
+	seenBy    map[string]bool
+	conflict  *chain.Hash // a conflicting payment that a node has named
+	own       bool        // whether it is from or to the user's wallet
+	byKey     bool        // whether the user has made it with a key of the screen
+	earlier   bool        // whether the node had it before its start
+	hidden    bool        // whether it is a probe or spam of a lab, or too old for onlyNew
+	queued    bool
+	forgotten bool // whether the nodes that have received it so far no longer know it
 	listing
 }
 
@@ -129,6 +130,8 @@ func (l *paymentList) addArrivals(key string, u *rpc.Timeline, now time.Time) {
 		p := l.get(tx.ID)
 		if isNew {
 			p.earlier = i < len(txs)-len(u.Txs)
+		}
+		if isNew || p.forgotten && !p.seenBy[key] {
 			l.enqueue(p)
 		}
 		p.seenBy[key], p.own = true, p.own || tx.Own
@@ -243,7 +246,7 @@ func (l *paymentList) admitOne(ctx context.Context, s *scene, p *payment, c choi
 	if err := p.describe(ctx, s); err != nil {
 		return err
 	}
-	if p.tx == nil || p.hidden {
+	if p.forgotten = p.tx == nil; p.forgotten || p.hidden {
 		p.tx, p.queued = nil, false
 		return nil
 	}
@@ -286,12 +289,22 @@ func (l *paymentList) shown() []*payment {
 	return list
 }
 
-// describe requests the transaction, unless it is known already. It stays nil if the node does not know it.
+// describe requests the transaction, unless it is known already. It stays nil if no node that has received it still
+// knows it. One side of a cut may have replaced a payment that the other has confirmed.
 func (p *payment) describe(ctx context.Context, s *scene) error {
-	if p.tx != nil {
-		return nil
+	var asked []caller
+	witness := p.witness(s.Nodes, anyNode)
+	for p.tx == nil && witness != nil {
+		if err := p.describeFrom(ctx, s, witness); err != nil {
+			return err
+		}
+		asked = append(asked, witness)
+		witness = p.witness(s.Nodes, func(n *sceneNode) bool { return p.seenBy[n.Key] && !slices.Contains(asked, n.client) })
 	}
-	witness := p.witness(s.Nodes, func(*sceneNode) bool { return true })
+	return nil
+}
+
+func (p *payment) describeFrom(ctx context.Context, s *scene, witness caller) error {
 	tx, err := call[*rpc.Tx](ctx, witness, "getrawtransaction", p.id, 1)
 	if cmdutil.IsNotFound(err) {
 		return nil

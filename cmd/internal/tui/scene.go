@@ -158,6 +158,8 @@ func (s *scene) nodesWhere(is func(*sceneNode) bool) (list []int) {
 	return list
 }
 
+func anyNode(*sceneNode) bool { return true }
+
 func (s *scene) namesOf(nodes []int) (names []string) {
 	for _, i := range nodes {
 		names = append(names, s.Nodes[i].Name)

@@ -34,7 +34,7 @@ func (s *scene) columnOrder() []int {
 	if s.Sides != nil {
 		return slices.Concat(s.Sides...)
 	}
-	return s.nodesWhere(func(*sceneNode) bool { return true })
+	return s.nodesWhere(anyNode)
 }
 
 // sideOf returns the index of a node's side of a split, or 0 if there is none.
@@ -203,28 +203,45 @@ func (c cell) bar(width int) string {
 	return fairStyle.paint(full) + faintStyle.paint(empty) + " " + number
 }
 
-// verdictCell returns the verdict in a few words, with the risk if it is known.
+// verdictCell returns the verdict in a few words, with the risk if it is known and fits the depths.
 func (s *scene) verdictCell(tx *sceneTx, narrow bool) string {
 	v, own := tx.Verdict, tx.Cells[s.Viewpoint].Depth
+	risk, isOutdated := "risk "+query.FormatRisk(v, own, query.UsualShare), s.contradictsRisk(tx)
 	switch {
 	case v.Alone && v.Outcome == verdict.RuledOut:
 		return badStyle.paint(excludedGlyph + " " + aloneMark + cmdutil.Unless(narrow, ", ruled out"))
 	case v.Alone:
-		return warnStyle.paint("✓ " + aloneMark + cmdutil.Unless(narrow, ", risk "+query.FormatRisk(v, own, query.UsualShare)))
+		return warnStyle.paint("✓ " + aloneMark + cmdutil.Unless(narrow || isOutdated, ", "+risk))
 	case narrow:
 		return map[string]style{verdict.Final: goodStyle, verdict.Confirmed: goodStyle, verdict.RuledOut: badStyle}[v.Outcome].paint(v.Outcome)
 	case v.Outcome == verdict.Final:
 		return goodStyle.paint("✓ final")
 	case v.Outcome == verdict.RuledOut:
 		return badStyle.paint(excludedGlyph + " ruled out")
-	case v.Risk != nil && v.Outcome == verdict.Confirmed:
-		return goodStyle.paint("✓ risk " + query.FormatRisk(v, own, query.UsualShare))
-	case v.Risk != nil:
-		return "  risk " + query.FormatRisk(v, own, query.UsualShare)
+	case v.Outcome == verdict.Confirmed && isOutdated:
+		return goodStyle.paint("✓ " + verdict.Confirmed)
+	case v.Outcome == verdict.Confirmed && v.Risk != nil:
+		return goodStyle.paint("✓ " + risk)
+	case v.Risk != nil && !isOutdated:
+		return "  " + risk
 	case v.Outcome == verdict.Confirmed:
 		return warnStyle.paint("✓ risk " + query.UnknownRisk)
 	}
 	return warnStyle.paint("  " + cmp.Or(cmdutil.Unless(tx.Reason == "" || own.N != 0, tx.State), verdict.NotYet))
+}
+
+// contradictsRisk reports whether a row shows more than the viewpoint has heard of a node, which it takes to be away.
+func (s *scene) contradictsRisk(tx *sceneTx) bool {
+	mayLack := func(c cell) bool { return !c.Fresh || !c.Depth.Reaches(1) }
+	switch v := tx.Verdict; {
+	case !s.asksSeveral(): // the depths and the risk come from the same answer
+		return false
+	case v.AwayShare > 0: // the risk assumes that a miner lacks the payment
+		return !slices.ContainsFunc(tx.Cells, mayLack)
+	case v.RiskDepth > 0: // the risk is that of a last depth
+		return tx.least(s.columnOrder()).Depth.N > v.RiskDepth
+	}
+	return false
 }
 
 func pointer(is bool) string {

@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"cairn/cmd/internal/cmdutil"
+	"cairn/converge"
+	"cairn/internal/verdict"
 	"cairn/rpc"
 )
 
@@ -43,6 +45,45 @@ func TestTableMarksVerdictOfOneNode(t *testing.T) {
 	w.screen(60, 15).expect(t, "✓ 1 node only")
 	w.screen(80, 24).expect(t, "✓ 1 node only, risk 0.02 %")
 	w.watchScript("--until 6").Expect(t, cmdutil.ExitOK, "confirmed on this node only")
+}
+
+// home last hears ben at some depth. The screen then asks ben itself, which may have mined on.
+func TestTableShowsNoRiskThatItsDepthsContradict(t *testing.T) {
+	for _, c := range []struct {
+		heard, minedByBen int
+		want              string
+	}{
+		{1, 0, "■■■■■■ 41 ■····· 1 risk 20 %"},
+		{1, 56, "■■■■■■ 41 ■■■■■■ 57 not yet"},
+		{6, 0, "■■■■■■ 46 ■■■■■■ 6 ✓ risk 0.059 %"},
+		{6, 56, "■■■■■■ 46 ■■■■■■ 62 ✓ confirmed"},
+	} {
+		w := newWorld(t, false, "home", "ben", "cat")
+		w.serve(1)
+		w.follow("g", 0, 1, 2)
+		w.pay("tx", rpc.OwnLabel, "ben", "coin", 9, 0, 1, 2)
+		w.mine(c.heard, "tx", 0, 1, 2)
+		w.part(0, 1, 0)
+		w.mine(40, "", 0, 2)
+		w.mine(c.minedByBen, "", 1)
+		w.poll()
+		expectTexts(t, strings.ReplaceAll(w.screen(100, 30).text(), "┊", ""), c.want)
+	}
+}
+
+func TestContradictsRiskOfMinerThatIsAway(t *testing.T) {
+	s := &scene{Nodes: []sceneNode{{}, {direct: true}}}
+	for other, want := range map[converge.Row]bool{
+		{Fresh: true, Depth: converge.Depth{N: 9, Known: true}}: true,
+		{Fresh: true, Depth: converge.Depth{N: 0, Known: true}}: false,
+		{Depth: converge.Depth{N: 9, Known: true}}:              false,
+	} {
+		own := converge.Row{Fresh: true, Depth: converge.Depth{N: 7, Known: true}}
+		tx := &sceneTx{Cells: []cell{{Row: own}, {Row: other}}, Verdict: verdict.Verdict{AwayShare: 0.2}}
+		if s.contradictsRisk(tx) != want {
+			t.Errorf("%+v: want %v", other, want)
+		}
+	}
 }
 
 func TestTableShowsDepthOnDistantNode(t *testing.T) {

@@ -47,7 +47,7 @@ type timeline struct {
 type feed struct {
 	cursor  string
 	numbers map[int64]*block // the node refers to blocks by number
-	tip     *block           // the node's own tip
+	tip     *block           // the node's own tip; while a lab's node is silent, the last one that is known
 	isOld   bool             // whether the node is from before version 0.7.0, and cannot limit the payments
 }
 
@@ -140,6 +140,26 @@ func (t *timeline) addHearsay(peer string, at time.Time, tip *block) {
 	if t.feeds[peer] == nil {
 		t.setTip(peer, at, tip)
 	}
+}
+
+// claimedBlock returns a tip that a peer has claimed. If the timeline lacks it, only its id and height are known.
+func (t *timeline) claimedBlock(id chain.Hash, height uint64) *block {
+	return cmp.Or(t.blocks[id], &block{ID: id, Height: height})
+}
+
+// heardTip returns the last tip of a peer in a node's answer, which must have been added. It returns nil if there is
+// none.
+func (t *timeline) heardTip(key string, u *rpc.Timeline, peer string) (tip *block) {
+	i := slices.IndexFunc(u.Nodes, func(n rpc.TimelineNode) bool { return n.ID == peer })
+	if i >= 0 && u.Nodes[i].Tip != nil {
+		return t.claimedBlock(*u.Nodes[i].Tip, u.Nodes[i].Height)
+	}
+	for _, m := range u.Moves { // a peer that no longer counts appears only here
+		if m[1] == int64(i) {
+			tip = cmp.Or(t.feedOf(key).numbers[m[2]], tip)
+		}
+	}
+	return tip
 }
 
 func (t *timeline) addBlock(b block) *block {

@@ -206,10 +206,14 @@ func (s *scene) treeColumns(room int) (heights []uint64, whole uint64) {
 	return heights, whole
 }
 
-// withElisions sorts heights, and marks each gap between them.
+// withElisions sorts heights, and marks each gap between them. A single block takes no more room than its mark.
 func withElisions(heights []uint64) (list []uint64) {
 	for i, h := range slices.Compact(slices.Sorted(slices.Values(heights))) {
-		if i > 0 && h > list[len(list)-1]+1 {
+		switch {
+		case i == 0:
+		case h == list[len(list)-1]+2:
+			list = append(list, h-1)
+		case h > list[len(list)-1]+2:
 			list = append(list, elided)
 		}
 		list = append(list, h)
@@ -283,11 +287,23 @@ func (s *scene) drawBlocks(g grid, y int, b *branch, heights []uint64, tone styl
 	}
 	for i, h := range heights {
 		if x := i * blockWidth; h == elided && x < last && (x > first && first >= 0 || b.Root != nil && heights[i-1] >= b.Root.Height) {
-			g.put(x, y, '…', tone)
+			drawGap(g, x, y, heights[i+1]-heights[i-1]-1, tone)
 		}
 	}
 	g.horizontal(max(first, 0), last, y, tone)
 	return first
+}
+
+// drawGap writes a number of omitted blocks, such as +69, around column x. It leaves the place of a fork on its left
+// free, so there is room for three digits.
+func drawGap(g grid, x, y int, omitted uint64, tone style) {
+	if omitted > 999 {
+		g.put(x, y, '…', tone)
+		return
+	}
+	for i, glyph := range fmt.Sprintf("+%d", omitted) {
+		g.put(x-1+i, y, glyph, tone)
+	}
 }
 
 func (s *scene) blockGlyph(b *branch, height uint64) rune {

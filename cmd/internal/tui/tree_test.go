@@ -3,6 +3,8 @@ package tui
 import (
 	"fmt"
 	"regexp"
+	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -33,6 +35,43 @@ func TestTreeDrawsForkThatHeadlineNames(t *testing.T) {
 				t.Errorf("a fork of %d blocks is not drawn:\n%s", blocks, text)
 			}
 		}
+	}
+}
+
+// A row's blocks and gaps add up to the length of its branch, and the tips keep their columns.
+func TestTreeCountsOmittedBlocks(t *testing.T) {
+	row := regexp.MustCompile(`(?m)^ +(?:\S*┬|╰)(\S+) +[\d,]+  `)
+	for _, blocks := range []int{2, 3, 9, 10, 11, 57, 120, 1000} {
+		w := forked(t, blocks)
+		w.poll()
+		text := w.screen(80, 24).text()
+		var lengths []int
+		for _, drawn := range row.FindAllStringSubmatch(text, -1) {
+			length := strings.Count(drawn[1], "○") + strings.Count(drawn[1], "●")
+			for _, gap := range regexp.MustCompile(`\+\d+`).FindAllString(drawn[1], -1) {
+				omitted, _ := strconv.Atoi(gap)
+				length += omitted
+			}
+			lengths = append(lengths, length)
+		}
+		if !slices.Equal(lengths, []int{blocks + 4, blocks}) || strings.Contains(text, "+1─") {
+			t.Errorf("the branches have %v blocks:\n%s", lengths, text)
+		}
+	}
+	w := forked(t, 2000)
+	w.poll()
+	w.screen(80, 24).expect(t, "○──…──○")
+}
+
+func TestHeadlineCallsBlocksOfWinnerHarderUnlessItIsLonger(t *testing.T) {
+	for won, want := range map[int]string{1: "1 harder block to 12.", 12: "12 harder blocks to 12.", 13: "13 blocks to 12."} {
+		w := newWorld(t, false, "ann", "ben")
+		w.follow("g", 0, 1)
+		w.mine(12, "", 0)
+		w.mine(won, "", 1)
+		w.follow(fmt.Sprint(len(w.tree.order)-1), 0)
+		w.poll()
+		w.screen(80, 24).expect(t, "The branch with more work won, "+want)
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"cairn/chain"
 	"cairn/cmd/internal/cmdtest"
 	"cairn/converge"
 	"cairn/rpc"
@@ -155,4 +156,28 @@ func TestUnheardNodeThatHasStoppedLeavesSumsOfStory(t *testing.T) {
 	w.mine(1, "", 1, 0)
 	w.poll()
 	expectTexts(t, w.screen(130, 45).text(), "work won", "cat last heard", "BALANCES block 2 ")
+}
+
+// home has replaced a payment that ben has confirmed. A new screen may get ben's first answer only at its second poll.
+func TestUnheardNodeDescribesPaymentThatSelectedNodeHasForgotten(t *testing.T) {
+	for _, isLate := range []bool{false, true} {
+		w := ownSplit(t)
+		w.receive(cmdtest.ID("far"), 0)
+		describe := w.nodes[0].Answers["getrawtransaction"]
+		w.nodes[0].Answers["getrawtransaction"] = func(p []json.RawMessage) any {
+			if param[chain.Hash](t, p, 0) == cmdtest.ID("far") {
+				return rpc.Errorf(rpc.NotFound, "No such transaction")
+			}
+			return describe(p)
+		}
+		if isLate {
+			source := w.source.(*nodeSource)
+			source.own = ownNodes{list: func() map[string]*rpc.Client { return nil }}
+			w.poll()
+			source.own = ownNodes{list: w.ownClients}
+		}
+		if w.poll().tx(cmdtest.ID("far")) == nil {
+			t.Errorf("late %v: the payment has no row", isLate)
+		}
+	}
 }

@@ -1,0 +1,107 @@
+//go:build unix
+
+package cli_test
+
+// This file checks the column VERDICT, in both directions. It compares no figures of risks.
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"cairn/internal/testproc"
+)
+
+// An outcome is what a verdict says about a payment.
+type outcome string
+
+const (
+	confirmed outcome = "confirmed"
+	final     outcome = "final"
+	ruledOut  outcome = "ruled out"
+	undecided outcome = "not yet"
+	onlyRisk  outcome = "not yet, but with a risk"
+)
+
+// verdictPatterns lists all texts of the column. A payment that no longer waits has its state in place of "not yet".
+var verdictPatterns = map[outcome]*regexp.Regexp{
+	confirmed: regexp.MustCompile(`^(confirmed|✓ (confirmed|1 node only|(1 node only, )?risk (unknown|<?[\d.]+ %)))$`),
+	final:     regexp.MustCompile(`^(✓ )?final$`),
+	ruledOut:  regexp.MustCompile(`^((× )?ruled out|× 1 node only(, ruled out)?)$`),
+	undecided: regexp.MustCompile(`^(not yet|replaced|canceled|conflicted|undone|held|lost)$`),
+	onlyRisk:  regexp.MustCompile(`^risk [<>]?[\d.]+ %$`),
+}
+
+// checkVerdict checks the text after the last depth of a row. It must suit one of the payments with these depths.
+func (c *screenCheck) checkVerdict(row string, payments []*ledgerTx) {
+	cells := depthPattern.Split(row, -1)
+	text := strings.TrimSpace(cells[len(cells)-1])
+	for said, pattern := range verdictPatterns {
+		if !pattern.MatchString(text) {
+			continue
+		}
+		if !slices.ContainsFunc(payments, func(tx *ledgerTx) bool { return c.verdictFault(tx, said) == "" }) {
+			c.fault("%s: %s", c.verdictFault(payments[0], said), row)
+		}
+		return
+	}
+	c.fault("unreadable verdict: %s", row)
+}
+
+// verdictFault returns the kind of fault if the screen says this about a payment, or "" if it may.
+func (c *screenCheck) verdictFault(tx *ledgerTx, said outcome) string {
+	switch onRunning, onAll := c.outcomeOn(c.running(), tx), c.outcomeOn(c.names, tx); {
+	case said == final: // these networks have no validators
+		return "false verdict"
+	case said == onlyRisk && c.depth(tx, c.viewpoint().tip) < 1:
+		return "risk without a block"
+	case said == onlyRisk && onAll == confirmed:
+		return "contradicted risk"
+	case said == onlyRisk, said == undecided:
+		if onRunning != undecided && c.outcomeOfWait(tx) == onRunning {
+			return "needless doubt"
+		}
+	case said != onRunning:
+		return "false verdict"
+	case said != onAll && said != c.outcomeOfWait(tx): // only a wait knows whether a killed node still counts
+		return "false verdict"
+	}
+	return ""
+}
+
+// outcomeOn returns what the depths on all of some nodes support.
+func (c *screenCheck) outcomeOn(names []string, tx *ledgerTx) outcome {
+	own, rival := usualDepth, usualDepth
+	for _, name := range names {
+		own, rival = min(own, c.depth(tx, c.states[name].tip)), min(rival, c.rivalDepth(tx, c.states[name].tip))
+	}
+	switch usualDepth {
+	case own:
+		return confirmed
+	case rival:
+		return ruledOut
+	}
+	return undecided
+}
+
+// outcomeOfWait returns what `cairn wait` says on the viewpoint. It asks once for each picture.
+func (c *screenCheck) outcomeOfWait(tx *ledgerTx) outcome {
+	if said, asked := c.waits[tx]; asked {
+		return said
+	}
+	var told struct{ Result, Trouble string }
+	c.until("a wait gets an answer in time", func() bool {
+		wait := c.try("wait", tx.ID.String(), "--timeout", "300ms", "--json", "--data-dir", c.dirs[c.viewpointName()])
+		told = testproc.Decode[struct{ Result, Trouble string }](c, wait.Out)
+		return told.Trouble == ""
+	})
+	switch told.Result {
+	case "agreed":
+		c.waits[tx] = confirmed
+	case "ruled out":
+		c.waits[tx] = ruledOut
+	default:
+		c.waits[tx] = undecided
+	}
+	return c.waits[tx]
+}
