@@ -286,9 +286,16 @@ function Row({ payment: { id }, peers, beliefs, sides, selected, respend, namesF
   )
 }
 
+/** Reports whether a missing depth means that some nodes have not heard of a payment. Otherwise, it is unknown. */
+const allAnswer = (store: Store, peers: Peer[]): boolean => peers.every((p) => store.timeline.answers(p, store.time()))
+
+const describeMissingDepth = (store: Store, peers: Peer[]): string =>
+  allAnswer(store, peers) ? t('not heard of') : t('unknown')
+
 /** Shows a depth as a number above a small bar, which is full at the usual depth. */
 function DepthCell({ depth: d, peer }: { depth: Depth; peer: Peer }) {
-  const unknown = peer.own ? t('has not heard of it') : t('unknown')
+  const answers = allAnswer(useStore(), [peer])
+  const unknown = answers ? t('has not heard of it') : t('unknown')
   return (
     <span
       role="cell"
@@ -296,27 +303,28 @@ function DepthCell({ depth: d, peer }: { depth: Depth; peer: Peer }) {
       style={{ '--full': Math.max(0, Math.min(1, (d ?? 0) / usualDepth)) }}
       title={`${peer.name}: ${d == null ? unknown : describeDepth(d)}`}
     >
-      {d === undefined ? '' : d === null ? (peer.own ? '–' : '?') : d < 0 ? '✕' : formatDepth(d)}
+      {d === undefined ? '' : d === null ? (answers ? '–' : '?') : d < 0 ? '✕' : formatDepth(d)}
     </span>
   )
 }
 
-const stateOf = (d: Depth): string => (d == null ? t('not heard of') : formatDepthState(d))
-
 /** Shows one cell per distinct depth, with the number of nodes. Clicking a cell shows their names. */
 function GroupedDepths({ depths }: { depths: Depth[] }) {
-  const peers = useStore().timeline.nodes()
+  const store = useStore()
   const [open, setOpen] = useState(false)
-  const groups = new Map<Depth, string[]>()
-  depths.forEach((d, i) => groups.set(d, [...(groups.get(d) ?? []), peers[i]?.name ?? '']))
+  const groups = new Map<Depth, Peer[]>()
+  store.timeline.nodes().forEach((p, i) => groups.set(depths[i], [...(groups.get(depths[i]) ?? []), p]))
+  const stateOf = (d: Depth, peers: Peer[]) => (d == null ? describeMissingDepth(store, peers) : formatDepthState(d))
   return (
     <div class="shares" role="cell">
       {[...groups]
         .sort(([a], [b]) => (b ?? -9) - (a ?? -9))
         .slice(0, 4)
-        .map(([d, names]) => (
+        .map(([d, peers]) => (
           <button key={String(d)} class={`deep d${depthClass(d)}`} onClick={() => setOpen(!open)}>
-            {open ? formatList(names) : t('{state} on {count}', { state: stateOf(d), count: names.length })}
+            {open
+              ? formatList(peers.map((p) => p.name))
+              : t('{state} on {count}', { state: stateOf(d, peers), count: peers.length })}
           </button>
         ))}
     </div>
@@ -337,7 +345,10 @@ function DoubleSpend({ pair, peers, beliefs, sides, selected, tight, respend }: 
   const [a, b] = pair
   const store = useStore()
   const depths = [useDepths(a, peers), useDepths(b, peers)]
-  const lost = depths.map((d) => d.every((n) => n === -1))
+  const lost = pair.map((id, i) => {
+    const isRuledOut = paymentVerdict(store, id).outcome === 'ruled out'
+    return depths[i].every((d) => d === -1 || (d === null && isRuledOut))
+  })
   const both = depths.every((d) => d.some((n) => (n ?? 0) > 0))
   const bet = store.betOn(pair)
   const result = bet && lost.some(Boolean) ? (lost[bet === a ? 0 : 1] ? t('✕ your bet lost') : t('✓ your bet won')) : ''
@@ -467,8 +478,9 @@ function rowsOf(peers: Peer[], sides: Peer[][], depths: Depth[][], grouped: bool
 
 /** Shows the depth of one of a row's payments as a labelled bar. A bar on the left side grows to the left. */
 function DepthBar({ row, index, side = 'r' }: { row: BarRow; index: number; side?: 'l' | 'r' }) {
+  const store = useStore()
   const d = row.depths[index]
-  if (d == null) return <span class={`${side} soft`}>{row.peers[0].own ? t('not heard of') : t('unknown')}</span>
+  if (d == null) return <span class={`${side} soft`}>{describeMissingDepth(store, row.peers)}</span>
   if (d < 0) return <span class={`${side} out`}>✕ {t('excluded')}</span>
   if (d === 0) return <span class={`${side} soft`}>{t('waiting')}</span>
   return (

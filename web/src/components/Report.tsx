@@ -93,6 +93,9 @@ export function ReportDetails({ run }: { run: RunReport }) {
         <Checks key={kind} title={title} checks={run.checks.filter((c) => c.name.startsWith(kind))} kind={kind} />
       ))}
       <Payments run={run} />
+      {run.cap.cuts.length > 0 && (
+        <p>While a scenario’s cut lasts, test payments are sent to each side. The tables count them too.</p>
+      )}
       <Scores run={run} />
       {run.cap.cuts.length > 0 && <h2>What each cut cost</h2>}
       {run.cap.cuts.map((c) => (

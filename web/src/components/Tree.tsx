@@ -62,7 +62,8 @@ interface Grid {
 }
 
 function gridOf({ branches, columns, step, lanes }: TreeLayout, width: number, height: number, narrow: boolean): Grid {
-  const gap = Math.min(narrow ? 40 : 46, (height - (narrow ? 36 : 62)) / Math.max(1, lanes - 1))
+  const margins = narrow ? 36 : 70 // a wide tree has notes above its first lane and below its last
+  const gap = Math.min(narrow ? 40 : 46, (height - margins) / Math.max(1, lanes - 1))
   const top = (height - gap * (lanes - 1)) / 2 + 1
   return {
     x: (h) => margin(narrow) + columnOf(columns, h) * step,

@@ -304,6 +304,11 @@ export class Timeline {
     return peers.flatMap((p) => this.tip(p, at) ?? []).sort((a, b) => b.height - a.height)[0]
   }
 
+  /** Reports whether a node is asked directly, and answers at a time. Only then can it deny knowing a payment. */
+  answers(p: Peer, at: number): boolean {
+    return p.own && this.stateAt(p, at).known
+  }
+
   /** Returns what is known about a node's tip at a time. */
   stateAt(p: Peer, at: number): NodeState {
     let i = lastBefore(p.tipChanges, at)

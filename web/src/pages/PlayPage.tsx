@@ -28,6 +28,8 @@ import type { Network } from '../sources/source'
 import { t } from '../text/catalogue'
 import { narrate, type Narration } from '../text/narration'
 
+const fewNodes = 6 // the diagram of so many nodes leaves room for a wide panel
+
 export function PlayPage() {
   const store = useStore()
   const network = store.source.network! // a prop could still be that of the previous scenario
@@ -50,7 +52,7 @@ export function PlayPage() {
     Escape: () => (selected ? controls.closeMenu() : controls.cancelPayment()),
   })
   return (
-    <div class="play">
+    <div class={network.nodes.length <= fewNodes ? 'play few-nodes' : 'play'}>
       <NarrationHeader
         narration={paying ? paymentPrompt(paying) : narration}
         run={controls.run}

@@ -68,6 +68,7 @@ export class TimelineMerger {
         counted: true,
         ping: 0,
         own: true,
+        ...this.heardTip(p, parts),
       })
       Object.assign(t.labels!, p.timeline?.labels)
       this.moves(t, p, i)
@@ -76,6 +77,13 @@ export class TimelineMerger {
     trim(this.arrivalTimes, maxArrivals)
     trim(this.txs)
     return t
+  }
+
+  /** Returns the tip that the first answering node has last heard from a node that has never answered the page. */
+  private heardTip({ id, timeline }: NodeTimeline, parts: NodeTimeline[]): { tip?: string; height?: number } {
+    if (timeline || this.local.has(id)) return {}
+    const heard = parts.find((p) => p.timeline)?.timeline?.nodes.find((n) => n.id === id)
+    return { tip: heard?.tip, height: heard?.height }
   }
 
   /** Adds each new block once, with its earliest arrival time, parents before children. */

@@ -57,6 +57,43 @@ async function assertWholeTable(): Promise<void> {
   assert.ok(table!.width <= room!.width + 1, `the table needs ${table!.width} pixels, and has ${room!.width}`)
 }
 
+const wideLaptop = { width: 1366, height: 680 }
+
+const panelWidth = async () => (await page.locator('.pay').boundingBox())!.width
+
+/** Returns the texts of the elements that reach beyond their own box or, in a drawing, beyond its lower edge. */
+const overflowing = (selector: string) =>
+  page.locator(selector).evaluateAll((all) =>
+    all.flatMap((e) => {
+      const drawing = e.closest('svg')?.getBoundingClientRect()
+      const overflows = drawing ? e.getBoundingClientRect().bottom > drawing.bottom : e.scrollWidth > e.clientWidth
+      return overflows ? e.textContent : []
+    }),
+  )
+
+test('a small lab keeps the wide panel in the calm, unless the window is narrow or the chart is open', async () => {
+  await lab('send', '5')
+  await generate('node1', 100) // for a heading with three digits
+  await page.goto(link)
+  await page.locator('.balances table').waitFor()
+  const narrow = await panelWidth()
+  await resize(page, wideLaptop)
+  const wide = await panelWidth()
+  await screenshot(page, 'balances-calm')
+  await page.locator('[data-payment]').first().click()
+  await page.locator('.depth-chart').waitFor()
+  assert.equal(await panelWidth(), narrow)
+
+  await page.locator('[data-payment]').first().click()
+  await lab('cut', 'node3')
+  await Promise.all([generate('node1', 2), generate('node3', 1)])
+  await page.locator('.balances [data-sides="2"] th.start').waitFor()
+  assert.equal(await panelWidth(), wide)
+  assert.deepEqual(await overflowing('.balances th'), [])
+  await lab('heal', '--wait')
+  await resize(page, laptop.viewport)
+})
+
 test('the balances differ on the sides of a cut, and agree after the heal', async () => {
   await lab('cut', 'node3')
   await lab('send', '9000', '--from', 'node1', '--to', 'node2')
@@ -102,6 +139,8 @@ test('three sides keep their payments, and the heal names the victim and the who
   await page.waitForFunction(() => document.querySelectorAll('.balances mark').length === 4)
   assert.equal(await page.locator('.balances data').count(), 0)
   await assertWholeTable()
+  await page.locator('.tree .note.other').first().waitFor()
+  assert.deepEqual(await overflowing('.tree text'), [])
   await screenshot(page, 'balances-three')
   await resize(page, phone.viewport)
   await assertNoHorizontalScroll(page)
@@ -114,5 +153,17 @@ test('three sides keep their payments, and the heal names the victim and the who
   await page.getByText(/^node2 lost a payment of 9\s000 CRN and 100 CRN in rewards\.$/).waitFor()
   await screenshot(page, 'balances-three-healed')
   await page.getByText(/^node2 gave up 2 .* took over the other 30\./).waitFor()
+  assertNoErrors(page)
+})
+
+test('a page that is loaded after a crash keeps its verdicts, and calls that node’s depths unknown', async () => {
+  await lab('kill', 'node3')
+  await resize(page, { width: 1920, height: 1080 }) // has room for the earlier payments
+  await page.reload()
+  await page.locator('.double-spend').getByText('unknown').first().waitFor()
+  await page.locator('.meter[title="node3: unknown"]').first().waitFor()
+  await page.locator('.double-spend s').waitFor() // the loser is ruled out
+  assert.equal(await page.getByText('not heard of').count(), 0)
+  await screenshot(page, 'balances-killed')
   assertNoErrors(page)
 })
