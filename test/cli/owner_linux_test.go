@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"cairn/cmd/cairn/cairntest"
+	"cairn/internal/datadir"
 	"cairn/internal/testenv"
 	"cairn/internal/testfile"
 	"cairn/internal/testproc"
@@ -95,4 +96,13 @@ func TestPermissionErrorNamesOwnerOfDataDirectory(t *testing.T) {
 	if !strings.Contains(r.Err, "permission denied") || strings.Contains(r.Err, "sudo") {
 		t.Errorf("the error for a file outside the data directory is: %s", r.Err)
 	}
+}
+
+func TestStopDoesNotOverlookNodeInReadableFolderOfAnotherUser(t *testing.T) {
+	s := newSharedServer(t)
+	s.run(serviceUser, "node start "+strings.Join(onRegtest, " "))
+	defer s.run(serviceUser, "node stop")
+	testproc.Output(t, exec.Command("chmod", "-R", "go+X", s.dir))
+	testproc.Output(t, exec.Command("chmod", "go+r", filepath.Join(s.dir, datadir.Network), filepath.Join(s.dir, datadir.LastStart)))
+	expectError(t, testproc.Try(t, s.command(administrator, "node stop --data-dir", s.dir)), exitFailure, "sudo -u '#60001'")
 }

@@ -16,6 +16,7 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/target"
+	"cairn/dirlock"
 	"cairn/internal/datadir"
 )
 
@@ -95,9 +96,20 @@ func checkCookie(n localnode.Node) error {
 	return nil
 }
 
+// checkLock returns an error if the node's lock names a process, but this user cannot test whether that still runs.
+func checkLock(n localnode.Node) error {
+	if _, err := os.ReadFile(filepath.Join(n.Dir, dirlock.File)); errors.Is(err, fs.ErrPermission) && n.WasKilled() {
+		return err
+	}
+	return nil
+}
+
 // stopNode stops a node, and describes the outcome. It waits for a node that is still starting. It sends no signal,
 // because the id in the directory's lock may be that of a process in a container.
 func stopNode(env *cmdutil.Env, n localnode.Node) (outcome string, err error) {
+	if err := checkLock(n); err != nil {
+		return "may still be running", err
+	}
 	if !n.IsRunning() {
 		return "was not running", nil
 	}
