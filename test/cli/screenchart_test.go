@@ -62,7 +62,8 @@ func (c *screenCheck) nodesWithoutLine(tx *ledgerTx, rows []string) []string {
 			continue
 		}
 		for _, name := range c.nodesOf(end[1], strings.Join(rows, "\n")) {
-			if hasLevel(c.depth(tx, c.states[name].tip), level) {
+			mayBeUnseen := tx.rewardOf == nil && slices.Contains(c.trueCells(tx, name), "not seen") // the line is then at 0
+			if hasLevel(c.depth(tx, c.states[name].tip), level) || mayBeUnseen && hasLevel(0, level) {
 				drawn = append(drawn, name)
 			}
 		}
