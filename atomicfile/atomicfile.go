@@ -1,5 +1,5 @@
 // Package atomicfile replaces files atomically: after a crash or power failure, a file has either its old content or
-// its new content. On Unix, a file that root writes belongs to the owner of its folder.
+// its new content. On Unix, a file that root replaces keeps its owner, and a new one gets that of its folder.
 package atomicfile
 
 import (
@@ -126,7 +126,7 @@ func writeTemporary(path string, mode fs.FileMode, write func(io.Writer) error) 
 	if mode != ownerOnly {
 		err = f.Chmod(mode)
 	}
-	owner.HandOver(f)
+	owner.HandOver(f, path)
 	if err == nil {
 		err = write(f)
 	}

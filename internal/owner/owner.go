@@ -21,7 +21,7 @@ func OpenFile(path string, flag int, perm fs.FileMode) (*os.File, error) {
 	if err != nil {
 		return os.OpenFile(path, flag, perm)
 	}
-	HandOver(f)
+	HandOver(f, path)
 	return f, nil
 }
 
@@ -53,43 +53,46 @@ func makeMissing(dir string, perm fs.FileMode) {
 		return
 	}
 	if f, err := os.OpenFile(dir, openFolder, 0); err == nil {
-		HandOver(f)
+		HandOver(f, dir)
 		_ = f.Close()
 	}
 }
 
-// HandOver gives a file that root has just created to the user and the group of its folder. For other users, it does
-// nothing. It reports no failure, because some file systems and containers forbid the change, and root can use the file
-// anyway.
-func HandOver(f *os.File) {
+// HandOver gives a file that root has just created to the user and the group of its folder. path is the name that it
+// will have there. If it will replace another file, it gets the owner of that file instead. For other users than root,
+// HandOver does nothing. It reports no failure, because some file systems and containers forbid the change, and root
+// can use the file anyway.
+func HandOver(f *os.File, path string) {
 	if !isRoot() {
 		return
 	}
-	folder, err := folderOf(f)
-	if err != nil {
+	model, found := modelFor(f, filepath.Base(path))
+	if !found {
 		return
 	}
-	if uid, gid := ids(folder); uid != rootID {
+	if uid, gid := ids(model); uid != rootID {
 		_ = f.Chown(uid, gid)
 	}
 }
 
-var errReplaced = errors.New("the name leads to another file")
-
-// folderOf describes the folder that contains an open file. It returns an error if the file's name has become a link,
-// or its path now leads to another folder.
-func folderOf(f *os.File) (fs.FileInfo, error) {
-	folder, err := os.OpenRoot(filepath.Dir(f.Name()))
+// modelFor describes the file or folder whose owner an open file should get, given its future name. There is none if
+// its present name has become a link, or its path now leads to another folder.
+func modelFor(f *os.File, name string) (_ fs.FileInfo, found bool) {
+	root, err := os.OpenRoot(filepath.Dir(f.Name()))
 	if err != nil {
-		return nil, err
+		return nil, false
 	}
-	defer folder.Close()
-	entry, noEntry := folder.Lstat(filepath.Base(f.Name()))
+	defer root.Close()
+	entry, noEntry := root.Lstat(filepath.Base(f.Name()))
 	file, noFile := f.Stat()
 	if noEntry != nil || noFile != nil || !os.SameFile(entry, file) {
-		return nil, errReplaced
+		return nil, false
 	}
-	return folder.Stat(".")
+	if replaced, err := root.Lstat(name); err == nil && !os.SameFile(replaced, file) {
+		return replaced, true
+	}
+	folder, err := root.Stat(".")
+	return folder, err == nil && folder.Mode()&fs.ModeSticky == 0 // a folder such as /tmp holds the files of many users
 }
 
 // Other returns the id of the user who owns a folder, unless that is root or the user of this process. If a parent

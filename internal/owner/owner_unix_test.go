@@ -84,8 +84,30 @@ func TestHandOverIgnoresFileWhosePathLeadsElsewhereNow(t *testing.T) {
 	must(t, err)
 	defer f.Close()
 	must(t, errors.Join(os.Remove(link), MkdirAll(link, 0o700), os.Symlink(filepath.Join(private, "file"), f.Name())))
-	HandOver(f)
+	HandOver(f, f.Name())
 	expectOwner(t, rootID, filepath.Join(private, "file"))
+}
+
+func TestHandOverKeepsOwnerOfReplacedFile(t *testing.T) {
+	const thirdUser = 1003
+	dir := folderOfOther(t)
+	for _, uid := range []int{rootID, thirdUser} {
+		old := filepath.Join(dir, "wallet")
+		testfile.Write(t, old, "")
+		must(t, os.Chown(old, uid, uid))
+		f, err := os.CreateTemp(dir, "wallet")
+		must(t, err)
+		HandOver(f, old)
+		must(t, f.Close())
+		expectOwner(t, uid, f.Name())
+	}
+}
+
+func TestNewFileInSharedFolderStaysWithRoot(t *testing.T) {
+	dir := folderOfOther(t)
+	file := filepath.Join(dir, "wallet")
+	must(t, errors.Join(os.Chmod(dir, 0o777|fs.ModeSticky), WriteFile(file, nil, 0o600)))
+	expectOwner(t, rootID, file)
 }
 
 func TestOtherReportsOnlyAnotherUsersFolder(t *testing.T) {

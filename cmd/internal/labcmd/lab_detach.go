@@ -2,10 +2,10 @@ package labcmd
 
 import (
 	"fmt"
-	"os"
 	"path/filepath"
 
 	"cairn/cmd/internal/cmdutil"
+	"cairn/internal/owner"
 	"cairn/lab"
 )
 
@@ -18,7 +18,7 @@ func detachLab(env *cmdutil.Env, dir string) error {
 	if old, err := lab.Open(dir); err == nil {
 		return occupied(&lab.UpError{Dir: dir, PID: old.PID})
 	}
-	if err := os.MkdirAll(filepath.Dir(filepath.Clean(dir)), 0o700); err != nil {
+	if err := owner.MkdirAll(filepath.Dir(filepath.Clean(dir)), 0o700); err != nil {
 		return err
 	}
 	path := filepath.Clean(dir) + ".log"
