@@ -21,8 +21,8 @@ type screenCheck struct {
 	*auditor
 	size   screenSize
 	screen string
-	at     time.Time             // when the picture had been taken
-	waits  map[*ledgerTx]outcome // results of outcomeOfWait
+	at     time.Time                // when the picture had been taken
+	waits  map[*ledgerTx]waitAnswer // results of askWait
 
 	panels map[string][]string // the lines of the picture, by the heading of their panel
 	told   *ledgerReorg        // the reorganisation that the headline is about; nil if there is none
@@ -31,7 +31,7 @@ type screenCheck struct {
 
 // newCheck returns the check of a picture that has just been taken.
 func (a *auditor) newCheck(size screenSize) screenCheck {
-	return screenCheck{auditor: a, size: size, at: time.Now(), waits: map[*ledgerTx]outcome{}}
+	return screenCheck{auditor: a, size: size, at: time.Now(), waits: map[*ledgerTx]waitAnswer{}}
 }
 
 // faultsOf returns the differences between the ledger and the given panels of a picture, or all of them.
@@ -95,7 +95,7 @@ var (
 		{largeScreen, `(?m)✓ risk .*$`, "not yet", "needless doubt"},
 		{largeScreen, `(?m)× ruled out$`, "not yet", "needless doubt"},
 		{largeScreen, `(?m)✓ risk .*$`, "✓ final", "false verdict"},
-		{largeScreen, `(?m)✓ risk .*$`, "risk 20 %", "contradicted risk"},
+		{largeScreen, `(?m)✓ risk .*$`, "risk 20 %", "needless doubt"},
 		{largeScreen, `(?m)× ruled out$`, "✓ risk 0.001 %", "false verdict"},
 	}
 )

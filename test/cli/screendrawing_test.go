@@ -48,8 +48,12 @@ func (c *screenCheck) placeBlock(d drawing, column, height int) {
 	d[column] = height
 }
 
-// checkMark checks that exactly the tips of some nodes are marked.
+// checkMark checks that exactly the tips of some nodes are marked. A killed node has a mark even if its label does not
+// fit.
 func (c *screenCheck) checkMark(isMarked bool, height int, names []string) {
+	if isMarked {
+		names = slices.Concat(names, without(c.names, c.running()))
+	}
 	if isMarked != slices.ContainsFunc(names, func(name string) bool { return c.states[name].tip.height == height }) {
 		c.fault("wrong drawing: block %d is marked as a tip of %v: %v", height, names, isMarked)
 	}

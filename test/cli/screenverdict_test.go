@@ -55,15 +55,15 @@ func (c *screenCheck) verdictFault(tx *ledgerTx, said outcome) string {
 		return "false verdict"
 	case said == onlyRisk && c.depth(tx, c.viewpoint().tip) < 1:
 		return "risk without a block"
-	case said == onlyRisk && onAll == confirmed:
+	case said == onlyRisk && onAll == confirmed && c.askWait(tx).hasEarlierRisk():
 		return "contradicted risk"
 	case said == onlyRisk, said == undecided:
-		if onRunning != undecided && c.outcomeOfWait(tx) == onRunning {
+		if onRunning != undecided && c.askWait(tx).outcome() == onRunning {
 			return "needless doubt"
 		}
 	case said != onRunning:
 		return "false verdict"
-	case said != onAll && said != c.outcomeOfWait(tx): // only a wait knows whether a killed node still counts
+	case said != onAll && said != c.askWait(tx).outcome(): // only a wait knows whether a killed node still counts
 		return "false verdict"
 	}
 	return ""
@@ -84,24 +84,37 @@ func (c *screenCheck) outcomeOn(names []string, tx *ledgerTx) outcome {
 	return undecided
 }
 
-// outcomeOfWait returns what `cairn wait` says on the viewpoint. It asks once for each picture.
-func (c *screenCheck) outcomeOfWait(tx *ledgerTx) outcome {
-	if said, asked := c.waits[tx]; asked {
-		return said
+// A waitAnswer is the JSON output of `cairn wait`.
+type waitAnswer struct {
+	Result, Trouble string
+	Verdict         struct {
+		RiskDepth int `json:"risk_depth"`
 	}
-	var told struct{ Result, Trouble string }
-	c.until("a wait gets an answer in time", func() bool {
-		wait := c.try("wait", tx.ID.String(), "--timeout", "300ms", "--json", "--data-dir", c.dirs[c.viewpointName()])
-		told = testproc.Decode[struct{ Result, Trouble string }](c, wait.Out)
-		return told.Trouble == ""
-	})
-	switch told.Result {
+}
+
+func (w waitAnswer) outcome() outcome {
+	switch w.Result {
 	case "agreed":
-		c.waits[tx] = confirmed
+		return confirmed
 	case "ruled out":
-		c.waits[tx] = ruledOut
-	default:
-		c.waits[tx] = undecided
+		return ruledOut
+	}
+	return undecided
+}
+
+// hasEarlierRisk reports whether the risk is that of a depth at which the payment was not confirmed yet.
+func (w waitAnswer) hasEarlierRisk() bool {
+	return 0 < w.Verdict.RiskDepth && w.Verdict.RiskDepth < usualDepth
+}
+
+// askWait returns what `cairn wait` says on the viewpoint. It asks once for each picture.
+func (c *screenCheck) askWait(tx *ledgerTx) waitAnswer {
+	if _, asked := c.waits[tx]; !asked {
+		c.until("a wait gets an answer in time", func() bool {
+			wait := c.try("wait", tx.ID.String(), "--timeout", "300ms", "--json", "--data-dir", c.dirs[c.viewpointName()])
+			c.waits[tx] = testproc.Decode[waitAnswer](c, wait.Out)
+			return c.waits[tx].Trouble == ""
+		})
 	}
 	return c.waits[tx]
 }

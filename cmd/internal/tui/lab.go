@@ -130,32 +130,44 @@ func (l *labSource) addNodes(ctx context.Context, s *scene, views []labview.Node
 	s.At = l.now()
 	for i := range views {
 		n := labNode(&views[i])
-		if updates[i] == nil {
-			l.timeline.setTip(n.Key, s.At, nil)
-		} else {
+		if updates[i] != nil {
 			l.timeline.add(n.Key, updates[i], times[i], false)
 			l.payments.addArrivals(n.Key, updates[i], times[i])
 			n.client, s.Traffic = l.v.Clients[i], cmp.Or(s.Traffic, updates[i].Traffic)
 		}
-		n.Tip = l.timeline.feedOf(n.Key).tip
+		n.Tip = feeds[i].tip
 		n.Silent = n.client == nil || n.Tip == nil
 		s.Nodes = append(s.Nodes, n)
 	}
-	if s.Viewpoint = slices.IndexFunc(s.Nodes, func(n sceneNode) bool { return !n.Silent }); s.Viewpoint >= 0 {
-		l.addHeardTips(s, views, updates[s.Viewpoint])
+	s.Viewpoint = slices.IndexFunc(s.Nodes, func(n sceneNode) bool { return !n.Silent })
+	for _, i := range s.nodesWhere(func(n *sceneNode) bool { return n.client == nil }) {
+		if v := s.Viewpoint; v >= 0 {
+			l.addHeardTips(&s.Nodes[i], views[i].PeerID, &s.Nodes[v], updates[v], times[v])
+		}
+		l.timeline.setTip(s.Nodes[i].Key, s.At, nil)
 	}
 }
 
-// addHeardTips gives each silent node the last tip that the viewpoint has heard from it, unless the screen has seen a
-// later one. The node may have fallen silent before the screen was opened, or between two polls.
-func (l *labSource) addHeardTips(s *scene, views []labview.Node, update *rpc.Timeline) {
-	for _, i := range s.nodesWhere(func(n *sceneNode) bool { return n.Silent }) {
-		n := &s.Nodes[i]
-		heard := l.timeline.heardTip(s.Nodes[s.Viewpoint].Key, update, views[i].PeerID)
-		if heard != nil && (n.Tip == nil || heard.Height > n.Tip.Height) {
-			n.Tip, l.timeline.feedOf(n.Key).tip = heard, heard
-		}
+// addHeardTips continues the tips of a silent node with those that the viewpoint has heard since the last poll. The
+// node may have fallen silent before the screen was opened, or just after a block.
+func (l *labSource) addHeardTips(n *sceneNode, peer string, viewpoint *sceneNode, u *rpc.Timeline, now time.Time) {
+	i := slices.IndexFunc(u.Nodes, func(o rpc.TimelineNode) bool { return o.ID == peer })
+	if i < 0 {
+		return
 	}
+	f := l.timeline.feedOf(n.Key)
+	hasAnswered := f.cursor != "" && n.Tip != nil
+	for _, m := range l.timeline.heardMoves(viewpoint.Key, u, now, i) {
+		if hasAnswered && m.tip.Height <= n.Tip.Height { // a claim can arrive after a later answer
+			continue
+		}
+		l.timeline.setTip(n.Key, m.at, m.tip)
+		n.Tip = m.tip
+	}
+	if last := u.Nodes[i]; n.Tip == nil && last.Tip != nil { // the viewpoint's moves begin later
+		n.Tip = l.timeline.claimedBlock(*last.Tip, last.Height)
+	}
+	f.tip = n.Tip
 }
 
 func labNode(n *labview.Node) sceneNode {

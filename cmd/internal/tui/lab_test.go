@@ -117,6 +117,41 @@ func TestLabKeepsLaterDepthThanViewpoint(t *testing.T) {
 	}
 }
 
+// The viewpoint has restarted since it last heard node3.
+func TestLabTakesLastTipFromViewpointWithoutItsMoves(t *testing.T) {
+	w := story(t, true, 3, calm)
+	w.follow("-", 2)
+	w.moves = nil
+	w.mine(3, "", 0, 1)
+	w.reopenLab()
+	w.poll()
+	expectTexts(t, w.screen(100, 30).text(), "■■■■■■ 10 ■■■■■■ (7) ✓ risk")
+}
+
+// node3 is cut off, wiped and killed. The viewpoint's last tip of it is higher, but older.
+func TestLabKeepsLowerTipOfWipedNode(t *testing.T) {
+	w := story(t, true, 3, calm)
+	w.part(0, 0, 1)
+	w.follow("g", 2)
+	w.poll()
+	w.follow("-", 2)
+	if s := w.poll(); s.Nodes[2].Tip.Height != 0 || s.Txs[0].Cells[2].Depth.N != 0 {
+		t.Errorf("%+v", s.Txs[0].Cells[2])
+	}
+}
+
+func TestLabIgnoresInventedTipOfSilentNode(t *testing.T) {
+	w := story(t, true, 3, calm)
+	w.tree.addBlock(block{ID: cmdtest.ID("invented"), Prev: cmdtest.ID("nothing"), Height: 1000})
+	w.follow("invented", 2)
+	w.follow("-", 2)
+	for range 2 {
+		w.poll()
+		expectTexts(t, w.screen(100, 30).text(), "■■■■■■ 7 ■■■■■■ (7)", "node3 last heard at 10")
+		w.reopenLab()
+	}
+}
+
 func TestLabWaitsForSilentNodeAsLongAsViewpointDoes(t *testing.T) {
 	w := story(t, true, 3, calm)
 	w.follow("-", 2)

@@ -147,19 +147,20 @@ func (t *timeline) claimedBlock(id chain.Hash, height uint64) *block {
 	return cmp.Or(t.blocks[id], &block{ID: id, Height: height})
 }
 
-// heardTip returns the last tip of a peer in a node's answer, which must have been added. It returns nil if there is
-// none.
-func (t *timeline) heardTip(key string, u *rpc.Timeline, peer string) (tip *block) {
-	i := slices.IndexFunc(u.Nodes, func(n rpc.TimelineNode) bool { return n.ID == peer })
-	if i >= 0 && u.Nodes[i].Tip != nil {
-		return t.claimedBlock(*u.Nodes[i].Tip, u.Nodes[i].Height)
-	}
-	for _, m := range u.Moves { // a peer that no longer counts appears only here
-		if m[1] == int64(i) {
-			tip = cmp.Or(t.feedOf(key).numbers[m[2]], tip)
+// heardMoves returns the moves of a peer in a node's answer, which has been added at the given time. It omits tips
+// without a known parent, which the peer may have invented.
+func (t *timeline) heardMoves(key string, u *rpc.Timeline, now time.Time, peer int) (moves []move) {
+	local := clockOf(u, now)
+	for _, m := range u.Moves {
+		tip := t.feedOf(key).numbers[m[2]]
+		if m[1] != int64(peer) || tip == nil {
+			continue
+		}
+		if tip.Height == 0 || t.parent(tip) != nil {
+			moves = append(moves, move{local(m[0]), tip})
 		}
 	}
-	return tip
+	return moves
 }
 
 func (t *timeline) addBlock(b block) *block {
