@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Usage: require.sh go|compiler|npm|chromium|tmux|curl|netns|slurm|hostile|wine|clients|recorders|kubernetes|prometheus|sandbox|emulator
+# Usage: require.sh go|compiler|npm|chromium|tmux|curl|netns|slurm|systemd|hostile|wine|clients|recorders|kubernetes|prometheus|sandbox|emulator
 # Checks for a prerequisite of the Makefile. As root on a system with apt, it installs a missing one, except Go.
 set -euo pipefail
 
@@ -34,6 +34,7 @@ has_netns() { has ip && has tc && has nft && has conntrack && has vde_switch && 
 has_sandbox() { has bwrap && [ -x /usr/bin/python3 ]; }
 has_emulator() { has qemu-aarch64; }
 has_slurm() { has slurmctld; }
+has_guest_tools() { has qemu-system-x86_64 && has mmdebstrap && has mke2fs; }
 has_recorders() { has ffmpeg && has tmux; }
 has_kubernetes() { PATH=$PATH:bin/kubernetes/bin type etcd kube-apiserver kube-controller-manager kubectl >/dev/null 2>&1; }
 has_pod_tools() { has jq && has openssl && has ip; }
@@ -93,6 +94,11 @@ emulator)
 	;;
 slurm)
 	provide has_slurm --no-install-recommends slurm-wlm || fail 'missing: Slurm (Debian: apt-get install slurm-wlm)'
+	;;
+systemd)
+	[ "$(id -u)" -eq 0 ] || fail "missing: root, which is needed to build the guest's disk"
+	provide has_guest_tools --no-install-recommends qemu-system-x86 mmdebstrap e2fsprogs ||
+		fail 'missing: QEMU, mmdebstrap or mke2fs (Debian: apt-get install qemu-system-x86 mmdebstrap e2fsprogs)'
 	;;
 kubernetes)
 	provide has_pod_tools jq openssl iproute2 || fail 'missing: jq, openssl or ip (Debian: apt-get install jq openssl iproute2)'

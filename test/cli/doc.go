@@ -2,7 +2,7 @@
 // the commands of the README, the tutorial and the guides, and compares their output with the pages.
 //
 // user_test.go has the helpers that start commands and nodes. Tests that need no process are beside the commands, in
-// cmd.
+// cmd. `make systemd` runs systemd_linux_test.go, which follows the manual in a virtual machine.
 //
 // screenseeds_test.go draws payments, splits and kills under a large and a small screen. After each step,
 // screencheck_test.go compares their text with the books of ledger_test.go, and screennumbers_test.go makes sure that
