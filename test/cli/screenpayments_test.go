@@ -57,14 +57,15 @@ func (c *screenCheck) describe(tx *ledgerTx) string {
 	return text
 }
 
-// paymentsOfRow returns the payments of which a row is true.
+// paymentsOfRow returns the payments of which a row's depths are true. It checks the verdict even if there are none.
 func (c *screenCheck) paymentsOfRow(heading, row string) []*ledgerTx {
-	cells := c.cellsOfRow(heading, row)
-	payments := slices.DeleteFunc(c.paymentsCalled(paymentPattern.FindStringSubmatch(row)), func(tx *ledgerTx) bool {
+	cells, called := c.cellsOfRow(heading, row), c.paymentsCalled(paymentPattern.FindStringSubmatch(row))
+	payments := slices.DeleteFunc(slices.Clone(called), func(tx *ledgerTx) bool {
 		return slices.ContainsFunc(cells, func(cell depthCell) bool { return !c.isCellOf(tx, cell) })
 	})
 	if len(payments) == 0 {
 		c.fault("false row: %s", row)
+		c.checkVerdict(row, called)
 		return nil
 	}
 	c.checkVerdict(row, payments)

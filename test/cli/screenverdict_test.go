@@ -32,8 +32,11 @@ var verdictPatterns = map[outcome]*regexp.Regexp{
 	onlyRisk:  regexp.MustCompile(`^risk [<>]?[\d.]+ %$`),
 }
 
-// checkVerdict checks the text after the last depth of a row. It must suit one of the payments with these depths.
+// checkVerdict checks the text after the last depth of a row. It must suit one of the payments, if there are any.
 func (c *screenCheck) checkVerdict(row string, payments []*ledgerTx) {
+	if len(payments) == 0 {
+		return
+	}
 	cells := depthPattern.Split(row, -1)
 	text := strings.TrimSpace(cells[len(cells)-1])
 	for said, pattern := range verdictPatterns {
