@@ -157,6 +157,8 @@ test('three sides keep their payments, and the heal names the victim and the who
 })
 
 test('a page that is loaded after a crash keeps its verdicts, and calls that node’s depths unknown', async () => {
+  const tip = (await cairn('rpc', 'getbestblockhash', ...at('node1'))).trim()
+  await cairn('wait', tip, '--confirmations', '1', ...at('node1')) // node1 has then heard that node3 follows its chain
   await lab('kill', 'node3')
   await resize(page, { width: 1920, height: 1080 }) // has room for the earlier payments
   await page.reload()
