@@ -88,7 +88,7 @@ var (
 		{largeScreen, `■■···· 2`, "■■ 2", "false bar"},
 		{largeScreen, `(?m)┤.*$`, "┤", "missing line"},
 		{smallScreen, `(?m)(┤.*)─ `, "$1  ", "missing line"},
-		{largeScreen, `(?m)^ *× ┤`, "   0 ┤", "missing line"},
+		{largeScreen, `(?m)^ *× ┤`, "   1 ┤", "missing line"},
 		{largeScreen, `╰─○──○`, "╰─○─+9", "wrong drawing"},
 	}
 	forgeriesOfCalm = []forgery{
