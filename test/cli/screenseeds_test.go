@@ -284,6 +284,7 @@ func (s *screenScript) killAndRestart(node string) {
 func (s *screenScript) crash() {
 	s.mineBlocks(s.oneOf(s.names), usualDepth)
 	node := s.otherThan(s.you)
+	s.awaitHeard(node)
 	if s.labDir != "" {
 		s.run("lab", s.oneOf([]string{"kill", "stop", "pause"}), node, "--dir", s.labDir)
 	} else {
@@ -299,6 +300,22 @@ func (s *screenScript) crash() {
 	if s.labDir != "" { // otherwise the node would leave the screen
 		s.until(node+" is dismissed", func() bool { return s.try("peers", "dismiss", node, "--data-dir", s.dirs[s.viewpointName()]).Code == 0 })
 		s.check("%s is dismissed", node)
+	}
+}
+
+// awaitHeard waits until the other nodes have heard a node's tip. A node announces at most one tip a second, and a
+// screen that opens after its crash knows only the last one that was announced.
+func (s *screenScript) awaitHeard(node string) {
+	tip := s.tipOf(node)
+	hasTip := func(p rpc.Peer) bool {
+		return strings.HasSuffix(p.Agent, "("+node+")") && p.Tip != nil && *p.Tip == tip
+	}
+	for _, name := range without(s.running(), []string{node}) {
+		s.until(name+" has heard the tip of "+node, func() bool {
+			var peers []rpc.Peer
+			s.call(name, "getpeerinfo", &peers)
+			return slices.ContainsFunc(peers, hasTip)
+		})
 	}
 }
 
