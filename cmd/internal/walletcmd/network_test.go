@@ -212,6 +212,8 @@ type proxy struct {
 	bytes    int         // size of the node's answers
 	payments []*chain.Tx // payments that commands have tried to send
 	calls    int         // number of calls, including those in batches
+
+	before func(request []byte) // called with mu held, before a request is passed on; may be nil
 }
 
 // A countedBody adds the bytes that are read from it to the proxy's count.
@@ -236,6 +238,9 @@ func (p *proxy) with(f func()) {
 func (p *proxy) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	body, _ := io.ReadAll(r.Body)
 	p.with(func() {
+		if p.before != nil {
+			p.before(body)
+		}
 		if p.noSums {
 			body = bytes.ReplaceAll(body, []byte("getaddresssummary"), []byte("getaddressunknown"))
 		}

@@ -2,7 +2,6 @@ package walletview
 
 import (
 	"context"
-	"slices"
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
@@ -34,9 +33,6 @@ type Reading struct {
 
 	views []*View
 }
-
-// maxReadings limits how often Read starts again because a block has arrived.
-const maxReadings = 3
 
 // Read returns the current balance of each wallet. It forgets the wallets of earlier calls that are not among them.
 func (t *Tracker) Read(ctx context.Context, wallets []*wallet.Wallet) (r Reading, _ error) {
@@ -101,7 +97,7 @@ func (t *Tracker) update(ctx context.Context, views []*View) (status rpc.Status,
 			return status, false, err
 		}
 	}
-	isCurrent, err = t.recordTip(ctx, views, &status)
+	isCurrent, err = recordTip(ctx, t.Node, &status, views...)
 	return status, isCurrent, err
 }
 
@@ -114,33 +110,4 @@ func (t *Tracker) scan(ctx context.Context, v *View) error {
 		return err
 	}
 	return v.countHeld(ctx)
-}
-
-// recordTip records the block from which the next update continues, and reports whether that block is still the tip. If
-// the node has left its branch meanwhile, the answers may be from any branch, so the next update queries all addresses.
-func (t *Tracker) recordTip(ctx context.Context, views []*View, status *rpc.Status) (isCurrent bool, _ error) {
-	var tip, atHeight chain.Hash // zero after a refusal
-	err := t.Node.CallBatch(ctx, []rpc.BatchCall{
-		{Method: "getbestblockhash", Out: &tip}, {Method: "getblockhash", Params: []any{status.Height}, Out: &atHeight},
-	})
-	from := status.Tip
-	if atHeight != status.Tip {
-		from = chain.Hash{}
-	}
-	for _, v := range views {
-		v.tip = from
-	}
-	return tip == status.Tip, err
-}
-
-// forgetMempool removes the data that came from the mempool, so that only the data from the chain remains, as in the
-// cache.
-func (v *View) forgetMempool() {
-	v.Coins = slices.DeleteFunc(v.Coins, func(c Coin) bool { return !c.Confirmed })
-	for i := range v.Coins {
-		v.Coins[i].SpentBy = nil
-	}
-	for _, a := range v.allAddresses() {
-		a.pooled = false
-	}
 }

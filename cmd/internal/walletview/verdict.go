@@ -18,6 +18,7 @@ import (
 // whyIncomplete returns the reason why the node may lack coins and payments, or "". It asks about a block below the
 // tip, because peers also differ about the last few blocks on a healthy network.
 func (v *View) whyIncomplete(ctx context.Context, progress *rpc.Sync) (string, error) {
+	v.deepBlock = chain.Hash{}
 	switch {
 	case v.Behind && progress != nil:
 		return "the node is " + progress.String(), nil

@@ -64,27 +64,17 @@ func Load(ctx context.Context, node *rpc.Client, w *wallet.Wallet, o Options) (v
 	if err := w.For(v.Params.Name); err != nil {
 		return nil, err
 	}
-	status, err := fetchStatus(ctx, node)
-	if err != nil {
-		return nil, err
-	}
-	v.setStatus(&status)
-	if v.Incomplete, err = v.whyIncomplete(ctx, status.Sync); err != nil {
-		return nil, err
-	}
 	if o.Gap == 0 {
 		v.cache, v.Coins = readCache(w)
 	}
-	cached := v.addressCount()
+	cachedTip, cached := v.tip, v.addressCount()
 	v.indexAddresses()
-	if v.held, err = fetchHeld(ctx, node); err != nil {
+	isConsistent, err := v.readOneChain(ctx, o)
+	if err != nil {
 		return nil, err
 	}
-	if err := markStaleAddresses(ctx, status.Pool.Count, v); err != nil {
-		return nil, err
-	}
-	if err := v.scanToGap(ctx, o.Gap, o.Step); err != nil {
-		return nil, err
+	if !isConsistent {
+		v.Incomplete = cmp.Or(v.Incomplete, "the node keeps switching to other branches")
 	}
 	if o.ReadOnly {
 		return v, v.countHeld(ctx)
@@ -92,10 +82,8 @@ func Load(ctx context.Context, node *rpc.Client, w *wallet.Wallet, o Options) (v
 	if err := w.Advance(v.requiredCounters()); err != nil {
 		return nil, err
 	}
-	still, err := cmdutil.Call[chain.Hash](ctx, node, "getblockhash", v.Height)
-	v.savable = err == nil && still == status.Tip
-	if v.tip != status.Tip || v.addressCount() > cached {
-		v.tip = status.Tip
+	v.savable = isConsistent
+	if v.tip != cachedTip || v.addressCount() > cached {
 		v.saveCache()
 	}
 	return v, v.countHeld(ctx)
@@ -180,7 +168,7 @@ func addressTexts(views []*View) (texts []string) {
 	return texts
 }
 
-// markStale marks some addresses, or all, as stale, and those whose sum of rewards may no longer hold.
+// markStale marks some addresses, or all, as stale, and those that are ahead of the node's status.
 func (v *View) markStale(changed []chain.Address, all bool) {
 	for _, a := range changed {
 		if at, ok := v.positions[a]; ok {
@@ -188,11 +176,21 @@ func (v *View) markStale(changed []chain.Address, all bool) {
 		}
 	}
 	for _, a := range v.allAddresses() {
-		// The chain may have become shorter, or another node may have seen more votes.
-		newest := chain.Coin{Coinbase: true, Height: a.rewards.Height}
-		settled := v.Params.Mature(newest, v.Height+1) && (v.FinalHeight == nil || v.IsFinal(newest.Height))
-		a.stale = a.stale || all || a.rewards.Count > 0 && !settled
+		a.stale = a.stale || all || !v.statusSupports(a)
 	}
+}
+
+// statusSupports reports whether the node's status bears out what is known about an address. The chain may have become
+// shorter, or another node may have seen more votes.
+func (v *View) statusSupports(a *address) bool {
+	switch {
+	case a.newest.Height > v.Height:
+		return false
+	case a.rewards.Count == 0:
+		return true
+	}
+	newest := chain.Coin{Coinbase: true, Height: a.rewards.Height}
+	return v.Params.Mature(newest, v.Height+1) && (v.FinalHeight == nil || v.IsFinal(newest.Height))
 }
 
 // scanToGap queries the stale addresses, and further ones until gap addresses in a row are unused on each branch. If
