@@ -145,12 +145,7 @@ func (p *parser) parseUntimedEvent(w *words) Event {
 func (p *parser) parseWeightChange(w *words, e *Event) {
 	node := w.parseNode(p.names)
 	if w.hasPercentage() {
-		example := "power " + p.names[node] + " 3"
-		if p.typed {
-			example = "cairn lab " + example
-		}
-		w.fail("this event takes a weight, not a percentage: after `%s`, %s mines three times as fast as a node with "+
-			"the default weight of 1", example, p.names[node])
+		w.fail("this event takes a weight, not a percentage: a node's share is its weight divided by the sum of all weights")
 		return
 	}
 	e.Nodes, e.Share = []int{node}, w.parseWeight()

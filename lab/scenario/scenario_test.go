@@ -225,7 +225,7 @@ func TestParseExplainsWhyLineIsInvalid(t *testing.T) {
 		{"power 70 % 30 %", "without a space"},
 		{"power 66.5% 33.5%", "whole percentage"},
 		{"power 110% -10%", "whole percentage"},
-		{"at 5s power ben 30%", "a weight, not a percentage: after `power ben 3`, ben mines three times as fast"},
+		{"at 5s power ben 30%", "a weight, not a percentage: a node's share is its weight divided by the sum"},
 		{"at 5s power ben 30 %", "a weight, not a percentage"},
 		{"at 5s power ben 0.3", `"0.3" is not a weight`},
 		{"at 5s power bne 30%", `unknown node "bne"`},
@@ -261,8 +261,8 @@ func TestParseExplainsWhyLineIsInvalid(t *testing.T) {
 }
 
 func TestCommandRefusesPercentageOfPower(t *testing.T) {
-	if _, err := Command([]string{"ann", "ben"}, "power ben 30%"); err == nil || !strings.Contains(err.Error(), "`cairn lab power ben 3`") {
-		t.Errorf("got %v, want an example to type", err)
+	if _, err := Command([]string{"ann", "ben"}, "power ben 30%"); err == nil || !strings.Contains(err.Error(), "sum of all weights") {
+		t.Errorf("got %v, want the meaning of a weight", err)
 	}
 }
 
