@@ -17,6 +17,8 @@ type match struct {
 	rest []word // the other words
 	cost int
 	name string // the word that names the command; "" if it is a guess from usualCommands
+
+	replacesTyped bool // whether the user has typed another command that exists
 }
 
 func (m match) isNamed() bool { return m.name != "" }
@@ -102,17 +104,17 @@ func (s search) matchesAt(cmd *cobra.Command, cost int, words []word, at int) (m
 	case cmd.HasSubCommands() && !slices.Contains(harmless, key(cmd)): // `cairn peers` is a command too
 		return s.matchGroup(cmd, cost, without(words, at))
 	case !isInGroup(cmd):
-		return []match{{cmd, without(words, at), cost, words[at].name}}
+		return []match{{cmd: cmd, rest: without(words, at), cost: cost, name: words[at].name}}
 	}
 	for _, i := range s.commandPlaces(words) {
 		if groupCost, isName := s.nameCost(cmd.Parent(), words[i]); isName && i != at {
-			matches = append(matches, match{cmd, without(words, at, i), cost + groupCost, words[at].name})
+			matches = append(matches, match{cmd: cmd, rest: without(words, at, i), cost: cost + groupCost, name: words[at].name})
 		}
 	}
 	if slices.ContainsFunc(s.root.Commands(), func(c *cobra.Command) bool { return c.Name() == words[at].name }) {
 		return matches // the word is a top-level command, so the user has not omitted a group
 	}
-	return append(matches, match{cmd, without(words, at), cost + s.omissionCost(cmd), words[at].name})
+	return append(matches, match{cmd: cmd, rest: without(words, at), cost: cost + s.omissionCost(cmd), name: words[at].name})
 }
 
 // matchGroup returns the matches for a line that names a group, but none of its commands.
@@ -140,7 +142,7 @@ func (s search) matchMethod(words []word, at int) []match {
 		return nil
 	}
 	rest := slices.Insert(without(words, at), at, newWord(words[at].name))
-	return []match{{cmd, rest, costMoved + 2, words[at].name}}
+	return []match{{cmd: cmd, rest: rest, cost: costMoved + 2, name: words[at].name}}
 }
 
 // omissionCost returns the cost of leaving out a command's group.

@@ -87,6 +87,7 @@ func preferTyped(matches []match, typed *cobra.Command, isValid bool) (kept []ma
 		case isInGroup(m.cmd) && m.cmd.Name() == typed.Name(): // same name in another group, but the user has typed the group
 		default:
 			m.cost += costOtherCommand
+			m.replacesTyped = true
 			kept = append(kept, m)
 		}
 	}

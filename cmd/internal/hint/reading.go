@@ -125,8 +125,9 @@ func (m match) rejects(r reading) bool {
 	case harmOf(m.cmd) == deletes && groupOf(m.cmd) != "network": // "wipe mempool" is not about a node
 		return r.isMisfit && r.cost > 0
 	}
-	// The user's own mistake may remain, but a correction must not cause one, for example by moving a flag's value.
-	return r.isMisfit && isCorrected
+	// The user's own mistake may remain, but a correction must not cause one, for example by moving a flag's value,
+	// or by giving an argument to another command.
+	return r.isMisfit && (isCorrected || m.replacesTyped)
 }
 
 // readWord returns the ways in which a reading can continue with its next word.

@@ -141,7 +141,10 @@ func (s search) spellings(r reading, k kind, word string) []variant {
 		}
 	}
 	typed := variant{text: word, isMisfit: true}
-	if similar == "" || harmOf(r.cmd) == deletes {
+	switch {
+	case similar == "" && k == number && r.cost > 0: // unlike an unknown name, this shows that the command is a wrong guess
+		return nil
+	case similar == "", harmOf(r.cmd) == deletes:
 		return []variant{typed}
 	}
 	return []variant{typed, {text: similar, cost: costRespelt}}
