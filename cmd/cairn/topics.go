@@ -125,10 +125,9 @@ func (t topic) show(env *cmdutil.Env) error {
 		return err
 	}
 	return env.Show(map[string]string{"topic": t.name, "markdown": text}, func(w io.Writer) {
-		if b, ok := w.(*cmdutil.OutputBuffer); ok && (b.Width == 0 || b.Width > topicWidth) {
-			b.Width = topicWidth
-		}
-		writePlainText(w, text, t.page)
+		page := &cmdutil.OutputBuffer{Width: min(cmp.Or(cmdutil.Width(w), topicWidth), topicWidth)}
+		writePlainText(page, text, t.page)
+		fmt.Fprint(cmdutil.Verbatim(w), page) // it contains code
 		fmt.Fprintf(w, "\nThis text is from %s. The whole manual is in %s\n", t.page, manualFolder())
 	})
 }

@@ -61,5 +61,5 @@ func showLicences(env *cmdutil.Env) error {
 	if err != nil {
 		return err
 	}
-	return env.Show(map[string]string{"licences": string(text)}, func(w io.Writer) { _, _ = w.Write(text) })
+	return env.Show(map[string]string{"licences": string(text)}, func(w io.Writer) { _, _ = cmdutil.Verbatim(w).Write(text) })
 }

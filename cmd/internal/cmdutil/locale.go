@@ -41,14 +41,16 @@ func ScreenForLocale(s string) string {
 	return s
 }
 
-// Verbatim returns a writer for data, such as JSON or the output of another program. Unlike Env.Err and the
-// stream for help texts, it never applies TextForLocale.
+// Verbatim returns a writer for data, such as JSON or the output of another program. For a stream, it never applies
+// TextForLocale, unlike Env.Err and the stream for help texts. For the writer of Env.Show, it never wraps a line.
 func Verbatim(w io.Writer) io.Writer {
-	s, ok := w.(*stream)
-	if !ok {
-		return w
+	switch w := w.(type) {
+	case *OutputBuffer:
+		return unwrapped{w}
+	case *stream:
+		data := *w
+		data.verbatim = true
+		return &data
 	}
-	data := *s
-	data.verbatim = true
-	return &data
+	return w
 }

@@ -5,16 +5,14 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"regexp"
 	"strings"
 	"unicode"
 	"unicode/utf16"
-
-	"charm.land/lipgloss/v2"
 )
 
 // Show prints the result of a command. With --json, it prints the result as JSON. Otherwise it calls the given
-// function, which writes the result as text.
+// function, which writes the result as text. On a terminal, long lines are wrapped, unless they are written to
+// Verbatim.
 func (env *Env) Show(result any, say func(io.Writer)) error {
 	_, err := env.printResult(result, say)
 	return err
@@ -49,7 +47,7 @@ func (env *Env) Notes() func(string) {
 	if env.JSON {
 		return func(string) {}
 	}
-	return func(s string) { fmt.Fprintln(env.Err, Printable(s)) }
+	return func(s string) { fmt.Fprintln(env.Err, FitLines(env.Err, Printable(s))) }
 }
 
 // printResult prints the result of a command in the same way as Show, and returns the printed text.
@@ -62,6 +60,7 @@ func (env *Env) printResult(result any, say func(io.Writer)) (text string, err e
 		text = b.String()
 	} else {
 		say(&b)
+		b.fit()
 		text = Printable(b.String())
 	}
 	_, err = io.WriteString(Verbatim(env.Out), text)
@@ -72,41 +71,26 @@ func (env *Env) printResult(result any, say func(io.Writer)) (text string, err e
 type OutputBuffer struct {
 	bytes.Buffer
 	Width int // maximum length of a line in columns; 0 means unlimited
+
+	fitted int // number of bytes at the start whose line breaks are final
 }
 
-// Wrap writes a prefix, followed by a text. If the line is too long, it breaks the text between words, and
-// indents the other lines by the width of the prefix. Commands in backticks are not broken, so that users can copy
-// them.
-func Wrap(out io.Writer, before, text string) {
-	before, text = TextForLocale(before), TextForLocale(text)
-	p, ok := out.(*OutputBuffer)
-	if !ok || p.Width == 0 || lipgloss.Width(before+text) <= p.Width {
-		fmt.Fprintln(out, before+text)
-		return
-	}
-	line, indent := before, strings.Repeat(" ", lipgloss.Width(before))
-	for i, word := range wordsOrCommands.FindAllString(text, -1) {
-		switch {
-		case i == 0:
-			line += word
-		case lipgloss.Width(line+" "+word) > p.Width:
-			fmt.Fprintln(out, line)
-			line = indent + word
-		default:
-			line += " " + word
-		}
-	}
-	fmt.Fprintln(out, line)
+// fit wraps the long lines that have been written since its last call.
+func (b *OutputBuffer) fit() {
+	text := FitLines(b, Printable(string(b.Bytes()[b.fitted:])))
+	b.Truncate(b.fitted)
+	b.WriteString(text)
+	b.fitted = b.Len()
 }
 
-// WrapNote is like Wrap, but prints nothing if the text is empty.
-func WrapNote(out io.Writer, before, text string) {
-	if text != "" {
-		Wrap(out, before, text)
-	}
-}
+// unwrapped writes lines to an OutputBuffer that fit leaves as they are.
+type unwrapped struct{ to *OutputBuffer }
 
-var wordsOrCommands = regexp.MustCompile("(?:`[^`]*`|[^ `])+|`")
+func (u unwrapped) Write(lines []byte) (int, error) {
+	u.to.fit()
+	u.to.fitted += len(lines)
+	return u.to.Write(lines)
+}
 
 // Printable prepares a text for the user's terminal. It escapes all unprintable characters, because the text may come
 // from untrusted peers, and applies TextForLocale.

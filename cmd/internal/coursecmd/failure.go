@@ -6,6 +6,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"cairn/cmd/internal/class/course"
@@ -26,6 +27,9 @@ const logLines = 20 // number of lines of the log that are printed
 // field is a labelled text in the description of a failure.
 type field struct{ label, text string }
 
+// verbatimFields have the output and the command line of the student's program, which must not be wrapped.
+var verbatimFields = []string{"your log", "debug"}
+
 // writeFailure prints a failure, followed by the steps that the student can take. seed precedes the turn.
 func writeFailure(w io.Writer, f *course.Failure, seed string, steps []field) {
 	fmt.Fprintf(w, "\n%s\n\n", cmdutil.Printable(f.What))
@@ -41,8 +45,12 @@ func writeFailure(w io.Writer, f *course.Failure, seed string, steps []field) {
 		{"your log", excerpt(f.RelevantLog())},
 	}
 	for _, field := range append(fields, steps...) {
+		out := w
+		if slices.Contains(verbatimFields, field.label) {
+			out = cmdutil.Verbatim(w)
+		}
 		for line := range strings.Lines(field.text) {
-			fmt.Fprintf(w, "  %-9s %.300s\n", field.label, cmdutil.Printable(strings.TrimSuffix(line, "\n")))
+			fmt.Fprintf(out, "  %-9s %.300s\n", field.label, cmdutil.Printable(strings.TrimSuffix(line, "\n")))
 			field.label = ""
 		}
 	}

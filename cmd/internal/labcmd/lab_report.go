@@ -27,6 +27,6 @@ func saveReport(env *cmdutil.Env, r *judge.Report, path string, simulated bool) 
 		return err
 	}
 	base := report.Base(path)
-	fmt.Fprintf(env.Err, "report: %s (data: %s, %s)\n", tilde(base+report.HTML), report.CSV, report.JSON)
+	cmdutil.Wrap(env.Err, "report: ", fmt.Sprintf("%s (data: %s, %s)", tilde(base+report.HTML), report.CSV, report.JSON))
 	return nil
 }

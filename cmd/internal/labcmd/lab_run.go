@@ -83,15 +83,15 @@ func (o *labRunOptions) run(env *cmdutil.Env, args []string) error {
 	printAbout(env, s)
 	say := env.Err
 	if s.Links.Delays != scenario.Constant {
-		fmt.Fprintf(say, "real nodes do not support random delays of `links`: each message takes %v; `cairn sim run` supports them\n",
-			s.Links.Delay)
+		cmdutil.Wrap(say, "", fmt.Sprintf("real nodes do not support random delays of `links`: each message takes %v; "+
+			"`cairn sim run` supports them", s.Links.Delay))
 	}
 	run, err := runScenario(env.Context(), s, dir, seed, &narrator{out: say, until: s.Until})
 	if err != nil {
 		return err
 	}
 	defer run.lab.ClosePage()
-	fmt.Fprintf(say, "histories, logs and wallets: %s\n", tilde(dir))
+	cmdutil.Wrap(say, "histories, logs and wallets: ", tilde(dir))
 	shown := showVerdict(env, run.report, run.report)
 	return cmp.Or(run.saveReportAndAwaitBrowsers(env, file), shown)
 }
@@ -189,14 +189,15 @@ type narrator struct {
 func (t *narrator) printTimedLine(at time.Duration, format string, args ...any) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	fmt.Fprintf(t.out, "%s%7s of %v  %s\n", t.name, at.Round(time.Second), t.until, cmdutil.Printable(fmt.Sprintf(format, args...)))
+	when := fmt.Sprintf("%s%7s of %v  ", t.name, at.Round(time.Second), t.until)
+	cmdutil.Wrap(t.out, when, cmdutil.Printable(fmt.Sprintf(format, args...)))
 }
 
 // Watch prints the link to the lab's web page.
 func (t *narrator) Watch(link string) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	fmt.Fprintf(t.out, "%swatch in a browser: %s\n", t.name, link)
+	cmdutil.Wrap(t.out, t.name+"watch in a browser: ", link)
 }
 
 // Now prints an event that has just been applied.

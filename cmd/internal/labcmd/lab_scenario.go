@@ -47,7 +47,7 @@ func openScenario(env *cmdutil.Env, name string, settings ...string) (*scenario.
 // maxAbout is the number of characters after which printAbout cuts a comment off.
 const maxAbout = 500
 
-// printAbout prints the comment at the start of a scenario as one line, except with --json.
+// printAbout prints the comment at the start of a scenario as one paragraph, except with --json.
 func printAbout(env *cmdutil.Env, s *scenario.Scenario) {
 	about := strings.Join(strings.Fields(scenario.About(s.Text)), " ")
 	if characters := []rune(about); len(characters) > maxAbout {
@@ -203,7 +203,8 @@ func explainName(env *cmdutil.Env, name string) error {
 		if slices.ContainsFunc(t.Commands, needsLab) {
 			where = " in a lab (`cairn lab up --detach` starts one)"
 		}
-		fmt.Fprintf(w, "\nTo see it%s, type:\n\n  %s\n\n", where, strings.Join(t.Commands, "\n  "))
+		fmt.Fprintf(w, "\nTo see it%s, type:\n\n", where)
+		fmt.Fprintf(cmdutil.Verbatim(w), "  %s\n\n", strings.Join(t.Commands, "\n  "))
 		cmdutil.Wrap(w, "You see: ", t.Shows+".")
 	})
 }

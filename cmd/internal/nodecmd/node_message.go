@@ -47,7 +47,7 @@ func (m startMessage) send(warnings []string) error {
 	if lost := flagsOnlyIn(m.Before.Last.Flags, m.Start.Flags); len(lost) > 0 && !m.InLab {
 		m.log.Warn("this run replaces the remembered flags " + flagWords(lost))
 	}
-	_, err := io.WriteString(m.env.Out, text.String())
+	_, err := io.WriteString(m.env.Out, cmdutil.FitLines(m.env.Out, text.String()))
 	return err
 }
 

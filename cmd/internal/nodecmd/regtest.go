@@ -156,9 +156,10 @@ func (r *readyNode) printConnectionInfo(out io.Writer) error {
 	if err != nil {
 		return err
 	}
-	_, err = fmt.Fprintf(out, "a regtest node is running\n  rpc    %s\n  peer   %s\n  page   %s\nto use it in another terminal:\n"+
+	text := fmt.Sprintf("a regtest node is running\n  rpc    %s\n  peer   %s\n  page   %s\nto use it in another terminal:\n"+
 		"  %s\nCtrl-C or `cairn rpc stop` stops it\n",
 		r.URL, r.Peer, page, cmdutil.ShellExport("CAIRN_DATA_DIR", r.Dir))
+	_, err = io.WriteString(out, cmdutil.FitLines(out, text))
 	return err
 }
 

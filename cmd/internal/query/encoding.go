@@ -75,8 +75,10 @@ func (e *encoding) print(out io.Writer) {
 		fmt.Fprintf(out, "\nThe id is SHA-256 twice over all these bytes, reversed:\n  %v\n", e.ID)
 		return
 	}
-	fmt.Fprintf(out, "\nThe id is SHA-256 twice over the first %d bytes, reversed. The proof of work\n"+
-		"is that it does not exceed the target:\n  id      %v\n  target  %s\n", chain.HeaderSize, e.ID, e.Target)
+	fmt.Fprintln(out)
+	cmdutil.WrapParagraph(out, fmt.Sprintf("The id is SHA-256 twice over the first %d bytes, reversed. The proof of work\n"+
+		"is that it does not exceed the target:", chain.HeaderSize))
+	fmt.Fprintf(out, "  id      %v\n  target  %s\n", e.ID, e.Target)
 }
 
 // shortHex leaves out the middle of more than eight bytes.

@@ -74,7 +74,7 @@ func sayUnreached(out io.Writer, added []rpc.AddedNode, names cmdutil.PeerNames)
 		}
 		state := "not connected, " + whyUnreached(a) + ": "
 		peer := names.AddressLabel(a.Address)
-		if !fits(out, state+peer) {
+		if !cmdutil.Fits(out, state+peer) {
 			_, id, _ := strings.Cut(a.Address, "/p2p/")
 			peer = names.Prefixed(id, shortAddress(a.Address))
 		}

@@ -6,19 +6,17 @@ import (
 	"slices"
 	"strings"
 
-	"charm.land/lipgloss/v2"
-
 	"cairn/cmd/internal/cmdutil"
 )
 
 // fitted returns the full table if it fits the terminal, or if out is not a terminal. Otherwise, it returns the short
 // table, and drops the optional columns in the given order until that fits.
 func fitted(out io.Writer, full, short cmdutil.Table, optional ...string) cmdutil.Table {
-	if fits(out, tableText(full)) {
+	if cmdutil.Fits(out, tableText(full)) {
 		return full
 	}
 	for _, heading := range optional {
-		if fits(out, tableText(short)) {
+		if cmdutil.Fits(out, tableText(short)) {
 			break
 		}
 		column := slices.Index(short[0], heading)
@@ -33,12 +31,6 @@ func tableText(t cmdutil.Table) string {
 	var text strings.Builder
 	t.Print(&text, "")
 	return text.String()
-}
-
-// fits reports whether no line of a text is too long for out.
-func fits(out io.Writer, text string) bool {
-	b, ok := out.(*cmdutil.OutputBuffer)
-	return !ok || b.Width == 0 || lipgloss.Width(text) <= b.Width
 }
 
 // shortAddress returns HOST:PORT for a multiaddress such as /ip4/HOST/tcp/PORT, and any other address unchanged.

@@ -27,7 +27,7 @@ func TestPeersFitTerminal(t *testing.T) {
 		sayClass(nil, out, class)
 		sayPeers(out, []rpc.Peer{peer}, names)
 		sayUnreached(out, []rpc.AddedNode{{Address: at + "/p2p/" + id}}, names)
-		if !fits(out, out.String()) {
+		if !cmdutil.Fits(out, out.String()) {
 			t.Errorf("too wide for %d columns:\n%s", width, out)
 		}
 		for _, text := range want {

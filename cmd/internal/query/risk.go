@@ -302,9 +302,11 @@ func (r *risk) print(out io.Writer) {
 	}
 	cmdutil.Wrap(out, "stale blocks: ", r.Stale.describe())
 	cmdutil.Wrap(out, "delay: ", r.Delay.describe())
-	fmt.Fprintf(out, "\nThe plain attack succeeds with I_4pq(z, 1/2), p = 1 − q (Grunspan and Pérez-Marco, 2018;\n"+
+	fmt.Fprintln(out)
+	cmdutil.WrapParagraph(out, "The plain attack succeeds with I_4pq(z, 1/2), p = 1 − q (Grunspan and Pérez-Marco, 2018;\n"+
 		"Rosenfeld, 2014), which Nakamoto (2008) approximates. The bound for any attack, including\n"+
-		"mining in advance, is Theorem 2 of Guo and Ren (2022).\nAssumptions:\n")
+		"mining in advance, is Theorem 2 of Guo and Ren (2022).")
+	fmt.Fprintln(out, "Assumptions:")
 	for _, a := range r.Assumes {
 		fmt.Fprintf(out, "  - %s\n", a)
 	}

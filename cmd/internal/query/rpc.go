@@ -53,7 +53,7 @@ func RPCCommand() *cobra.Command {
 			if err != nil {
 				return explainBrokenJSON(err, args[1:])
 			}
-			return env.Show(raw, func(out io.Writer) { sayRaw(out, raw) })
+			return env.Show(raw, func(out io.Writer) { sayRaw(cmdutil.Verbatim(out), raw) })
 		}),
 	})
 	return cmdutil.RefuseNegative(cmd, "%q looks like a flag: put -- before arguments that begin with -")
