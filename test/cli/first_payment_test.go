@@ -35,9 +35,14 @@ func newTypist(u *user, p *chain.Params) *typist {
 	own.Ports.P2P, _ = strconv.Atoi(y.port)
 	own.Ports.RPC, _ = strconv.Atoi(cairntest.FreePort(u))
 	testfile.Write(u, u.path("ports.json"), toJSON(u, &own))
-	y.env = []string{"CAIRN_NETWORK_FILE=" + u.path("ports.json"), "PATH=" + filepath.Dir(u.program) + ":" + os.Getenv("PATH")}
+	y.env = []string{"CAIRN_NETWORK_FILE=" + u.path("ports.json"), u.searchPath()}
 	u.Cleanup(func() { u.run("node", "stop", "--all") })
 	return y
+}
+
+// searchPath returns the variable with which a shell finds the program.
+func (u *user) searchPath() string {
+	return "PATH=" + filepath.Dir(u.program) + ":" + os.Getenv("PATH")
 }
 
 func (y *typist) shell(line string) *exec.Cmd {

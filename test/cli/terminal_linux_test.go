@@ -23,12 +23,16 @@ import (
 // terminal is a pseudo-terminal in which a program runs.
 type terminal struct {
 	*user
-	keys  *os.File // writing here sends keystrokes
-	shown testproc.Buffer
+	keys   *os.File // writing here sends keystrokes
+	shown  testproc.Buffer
+	closed chan struct{} // closed once shown is complete
 }
+
+const terminalColumns = 80
 
 // Control keys.
 const (
+	ctrlC = "\x03"
 	ctrlD = "\x04" // ends the input
 	ctrlS = "\x13" // pauses the output
 	ctrlZ = "\x1a"
@@ -45,21 +49,20 @@ func (u *user) terminal(c *exec.Cmd) (*terminal, *testproc.Process) {
 		u.Fatal(err)
 	}
 	defer own.Close()
-	t := &terminal{user: u, keys: keys}
+	t := &terminal{user: u, keys: keys, closed: make(chan struct{})}
 	c.Env = append(c.Env, "TERM=xterm")
 	c.Stdin, c.Stdout, c.Stderr = own, own, own
 	c.SysProcAttr = &syscall.SysProcAttr{Setsid: true, Setctty: true}
-	read := make(chan struct{})
 	u.Cleanup(func() {
 		_ = keys.Close()
-		<-read
+		<-t.closed
 		if u.Failed() {
 			u.Logf("the terminal showed:\n%q", t.shown.String())
 		}
 	})
 	p := testproc.Start(u, c)
 	go func() {
-		defer close(read)
+		defer close(t.closed)
 		_, _ = io.Copy(&t.shown, keys) // ends with an error when the last process closes the terminal
 	}()
 	return t, p
@@ -74,7 +77,7 @@ func openPTY() (keys, own *os.File, err error) {
 	n, err := unix.IoctlGetInt(fd, unix.TIOCGPTN)
 	if err == nil {
 		err = errors.Join(unix.IoctlSetPointerInt(fd, unix.TIOCSPTLCK, 0),
-			unix.IoctlSetWinsize(fd, unix.TIOCSWINSZ, &unix.Winsize{Row: 24, Col: 80}))
+			unix.IoctlSetWinsize(fd, unix.TIOCSWINSZ, &unix.Winsize{Row: 24, Col: terminalColumns}))
 	}
 	if err == nil {
 		own, err = os.OpenFile(fmt.Sprintf("/dev/pts/%d", n), os.O_RDWR|syscall.O_NOCTTY, 0)
