@@ -33,6 +33,7 @@ var releases = []release{
 	{"0.11.0", "57b174a5"},
 	{"0.12.0", "e1128767"},
 	{"0.13.0", "f8dc866c"},
+	{"0.14.0", "f1cce22b"},
 }
 
 const (
@@ -43,6 +44,7 @@ const (
 	firstWithFinalNotes = "0.11.0" // see notes_test.go
 	firstWithFriends    = "0.12.0" // first release with joins by address and marked coinbases; see friends_test.go
 	firstWithService    = "0.13.0" // first release whose service keeps networks in its data directory; see service_test.go
+	firstWithUnits      = "0.14.0" // first release that records a service's unit in start.json; see units_test.go
 )
 
 // usuallyBuilt lists the releases whose programs CI builds. Their number is fixed, because each takes a minute.
