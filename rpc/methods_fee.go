@@ -47,9 +47,13 @@ func estimateSmartFee(c *call, v *view) (*Estimate, error) {
 	if err != nil {
 		return nil, err
 	}
-	rate := max(floor, worstStretch(past, int(target)), outbid(bytesByRate(c.Node), int(target)*c.Params.MaxBlock))
+	rate := max(floor, worstStretch(past, int(target)), outbid(bytesByRate(c.Node), int(target)*roomForOthers(c.Params)))
 	return &Estimate{Rate: Amount(rate), Blocks: target}, nil
 }
+
+// roomForOthers returns the number of bytes that other payments may take in a block that also has a usual one, with
+// one input and change. In earlier blocks, the same margin covers the gap into which no further payment fits.
+func roomForOthers(p *chain.Params) int { return mempool.BlockRoom(p) - chain.TxSize(1, 2, 0) }
 
 // bytesByRate returns the result of mempool.Pool.BytesByRate. Unless the node offers it, that takes a copy of the
 // mempool.
