@@ -104,6 +104,9 @@ func (m *snapshot) Tips() ([]rpc.Branch, error) {
 		if l.Status, err = m.branchStatus(l); err != nil {
 			return nil, err
 		}
+		if l.State.ID == best && l.Status == node.HeaderOnly { // the node has connected this block since the snapshot
+			continue
+		}
 		undone := func(r rpc.ReorgRecord) bool { return r.From.ID == l.State.ID }
 		tips = append(tips,
 			rpc.Branch{Entry: l, Connected: l.State.ID == best || slices.ContainsFunc(lived, undone), Excluded: excluded[l.State.ID]})

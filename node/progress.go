@@ -26,6 +26,7 @@ type Progress struct {
 }
 
 // Progress returns the progress of the sync. If the node is not syncing, ok is false. Progress changes nothing.
+// The phase is PhaseBlocks or PhaseSwitch exactly if Syncing reports true.
 func (n *Node) Progress() (p Progress, ok bool) {
 	if n.long.state != noReorg {
 		return n.long.progress, true
@@ -34,9 +35,12 @@ func (n *Node) Progress() (p Progress, ok bool) {
 	if head := n.heaviestHeader(); head.State.Beats(n.tip.State) {
 		return progressOf(PhaseBlocks, n.fetch.completeHeight(head), max(head.State.Height, claimed)), true
 	}
+	proven, syncing := n.Syncing()
 	switch b := n.heaviestLongBranch(); {
 	case b != nil && n.beatsTip(b):
 		return progressOf(PhaseBlocks, n.downloadedHeight(b), max(b.end.Height, claimed)), true
+	case syncing: // a branch can beat the tip without being the heaviest, if its last block is easier
+		return progressOf(PhaseBlocks, min(n.tip.State.Height, proven-1), max(proven, claimed)), true
 	case b != nil:
 		return progressOf(PhaseHeaders, b.end.Height, claimed), true
 	case claimed > n.tip.State.Height+maxBehind: // a smaller lead is normal, because claims can overtake their blocks

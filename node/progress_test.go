@@ -45,3 +45,26 @@ func TestProgressForgetsAFalseClaimWhichNeverCountsAsSyncing(t *testing.T) {
 	s.done(s.n.Headers(s.now, "liar", nil))
 	s.progress("", 0, 0)
 }
+
+// The figures are the work of the blocks after the fork. Branch b is the heaviest, but only c leads by half of its last
+// block.
+//
+//	f ── a1 1.0 ── a2 0.54            the tip
+//	├─── b1 1.0 ── b2 1.0
+//	╰─── c1 1.0 ── c2 0.50 ── c3 0.25
+func TestProgressAgreesWithSyncingIfOnlyLighterBranchBeatsTip(t *testing.T) {
+	p := chaintest.Retargeting()
+	s := newHarness(t, p)
+	s.extend("0", "f")
+	s.paced("f", p.Spacing+p.HalfLife*9/10, "a1", "a2")
+	s.Fork("f", "b1", "b2")
+	s.paced("f", p.Spacing+p.HalfLife, "c1", "c2", "c3")
+	s.give("a1", "a2")
+	s.offer("ben", "b1", "b2")
+	s.progress("", 0, 0)
+	s.offer("cat", "c1", "c2", "c3")
+	if _, yes := s.n.Syncing(); !yes {
+		t.Fatal("the node is not syncing")
+	}
+	s.progress(node.PhaseBlocks, 3, 4)
+}

@@ -41,6 +41,7 @@ type fakeNode struct {
 	active  bool
 	mining  MiningStatus
 	stratum *StratumStatus
+	sync    *Sync
 	opened  int // number of open snapshots
 	stopped bool
 	broken  error                     // error of the database, if not nil
@@ -613,10 +614,7 @@ func (w *fakeNode) Load() Load {
 	return Load{Goroutines: 7, Heap: 1 << 20, LockWait: 0.5, Longest: 0.025}
 }
 
-func (w *fakeNode) Sync() *Sync {
-	left := int64(20)
-	return &Sync{Height: 5, Target: 105, Blocks: 5, Txs: 12.5, Left: &left}
-}
+func (w *fakeNode) Sync() *Sync { return w.sync }
 
 func (w *fakeNode) SavePool(context.Context) (string, error) { return "/somewhere", w.saved }
 

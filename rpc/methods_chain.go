@@ -11,7 +11,8 @@ import (
 
 func chainMethods() []method {
 	return []method{
-		onChain("getblockchaininfo", "Returns the state of the best chain and the main parameters of its network.", getBlockchainInfo),
+		onChainWithSync("getblockchaininfo", "Returns the state of the best chain and the main parameters of its network.",
+			getBlockchainInfo),
 		define("getnetworkparams", "Returns the consensus rules and the genesis block of the network, in the format of --network-file.",
 			func(c *call) (*chain.Params, error) {
 				return c.Params, nil
@@ -67,11 +68,7 @@ type ChainInfo struct {
 	Warnings   string     `json:"warnings"`             // problems that the operator should know of
 }
 
-func getBlockchainInfo(c *call, v *view) (*ChainInfo, error) {
-	sync, err := c.syncState(v)
-	if err != nil {
-		return nil, err
-	}
+func getBlockchainInfo(c *call, v *view, sync syncState) (*ChainInfo, error) {
 	median, err := v.medianTime(v.tip)
 	if err != nil {
 		return nil, err

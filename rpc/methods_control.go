@@ -9,7 +9,7 @@ import (
 
 func controlMethods() []method {
 	return []method{
-		onChain("getstatus", "Returns an overview of the node's state.", getStatus),
+		onChainWithSync("getstatus", "Returns an overview of the node's state.", getStatus),
 		define("uptime", "Returns the seconds since the node started.", func(c *call) (int64, error) {
 			return int64(c.Control.Uptime().Seconds()), nil
 		}),
@@ -76,11 +76,7 @@ type Due struct {
 	Seconds  float64 `json:"seconds"`  // total duration of the writes in seconds
 }
 
-func getStatus(c *call, v *view) (*Status, error) {
-	sync, err := c.syncState(v)
-	if err != nil {
-		return nil, err
-	}
+func getStatus(c *call, v *view, sync syncState) (*Status, error) {
 	s, local, pool := v.tip.State, c.Network.Local(), c.Node.PoolInfo()
 	votes, final := c.finalityStatus(v)
 	cause, shared := c.diagnose(s.ID)

@@ -10,7 +10,7 @@ import (
 // are constant or easy to derive from other values.
 func stateMethods() []method {
 	return []method{
-		onChain("getchainstates", "Returns the state of the chain. There is always exactly one.", getChainStates),
+		onChainWithSync("getchainstates", "Returns the state of the chain. There is always exactly one.", getChainStates),
 		onChain("getdeploymentinfo", "Returns the changes of consensus rules in progress at a block. There are none: "+
 			"the rules of a network never change.", getDeploymentInfo,
 			param{name: "blockhash", kind: id, optional: true, doc: "id of the block; default: the tip"}),
@@ -47,11 +47,7 @@ type ChainState struct {
 	Validated  bool       `json:"validated"`             // always true: the node never starts from a snapshot of the UTXO set
 }
 
-func getChainStates(c *call, v *view) (*ChainStates, error) {
-	sync, err := c.syncState(v)
-	if err != nil {
-		return nil, err
-	}
+func getChainStates(c *call, v *view, sync syncState) (*ChainStates, error) {
 	tip := v.tip.State
 	s := ChainState{
 		Blocks: tip.Height, Best: tip.ID, Difficulty: Difficulty(tip.Bits),

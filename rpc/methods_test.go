@@ -55,6 +55,7 @@ func TestNodeReportsSyncingWhileBlocksAreMissing(t *testing.T) {
 	for range 8 {
 		w.keep(side.Add(chaintest.Plan{Name: "far"}), node.HeaderOnly)
 	}
+	w.sync = &Sync{Phase: string(node.PhaseBlocks), Height: 5, Target: 8}
 	s := serve(t, w)
 	info := get[ChainInfo](t, s, "getblockchaininfo")
 	equal(t, "headers", info.Headers, 8)
@@ -63,6 +64,15 @@ func TestNodeReportsSyncingWhileBlocksAreMissing(t *testing.T) {
 	status := get[Status](t, s, "getstatus")
 	equal(t, "status syncing", status.Syncing, true)
 	equal(t, "status headers", status.Headers, 8)
+}
+
+func TestClaimsOfPeersDoNotCountAsSyncing(t *testing.T) {
+	w := newFakeNode(t)
+	w.sync = &Sync{Phase: string(node.PhaseHeaders), Height: 5, Target: 800}
+	info := get[ChainInfo](t, serve(t, w), "getblockchaininfo")
+	equal(t, "syncing", info.Syncing, false)
+	equal(t, "progress", info.Progress, 1)
+	equal(t, "target", info.Sync.Target, 800)
 }
 
 func TestGetBlockHeader(t *testing.T) {
@@ -470,7 +480,9 @@ func TestGetStoryIgnoresInvalidBlocks(t *testing.T) {
 }
 
 func TestControlMethodsReportStatusAndStopNode(t *testing.T) {
-	w, s := serveFakeNode(t)
+	w := newFakeNode(t)
+	w.sync = &Sync{Height: 5, Target: 105, Blocks: 5, Txs: 12.5, Left: new(int64(20))}
+	s := serve(t, w)
 	st := get[Status](t, s, "getstatus")
 	equal(t, "network", st.Network, "easy")
 	equal(t, "height", st.Height, 5)

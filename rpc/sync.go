@@ -3,7 +3,6 @@ package rpc
 import (
 	"fmt"
 
-	"cairn/chain"
 	"cairn/node"
 )
 
@@ -38,31 +37,41 @@ func (s *Sync) String() string {
 	return fmt.Sprintf("catching up: block %d of %d", s.Height, s.Target)
 }
 
+// isProven reports whether the node is syncing, as node.Node.Syncing defines it. Claims of peers are not enough. s may
+// be nil.
+func (s *Sync) isProven() bool { return s != nil && node.Phase(s.Phase) != node.PhaseHeaders }
+
 // syncState is what the results of several methods say about a sync.
 type syncState struct {
 	headers  uint64  // height of the known branch with the most work
-	syncing  bool    // whether a branch is proven to have more work than the best chain; never depends on claims
+	syncing  bool    // see Sync.isProven
 	fraction float64 // share of the blocks that the node has
 	progress *Sync
 }
 
-func (c *call) syncState(v *view) (syncState, error) {
-	best, err := v.heaviestHeader()
-	if err != nil {
-		return syncState{}, err
-	}
-	return newSyncState(v.tip.State, best, c.Node.Sync()), nil
+// onChainWithSync is like onChain, for a handler that also reports the sync. It queries the sync before it takes the
+// snapshot. Otherwise, a sync that ends in between would make an outdated tip look current.
+func onChainWithSync[T any](name, doc string, run func(*call, *view, syncState) (T, error)) method {
+	return define(name, doc, func(c *call) (result T, err error) {
+		p := c.Node.Sync()
+		v, err := c.chainSnapshot()
+		if err != nil {
+			return result, err
+		}
+		sync, err := v.syncState(p)
+		if err != nil {
+			return result, err
+		}
+		return run(c, v, sync)
+	})
 }
 
-func newSyncState(tip, heaviest chain.State, p *Sync) syncState {
-	s := syncState{headers: heaviest.Height, syncing: heaviest.ID != tip.ID, fraction: progress(tip.Height, heaviest.Height), progress: p}
-	if p == nil {
-		return s
+func (v *view) syncState(p *Sync) (syncState, error) {
+	if !p.isProven() {
+		return syncState{headers: v.tip.State.Height, fraction: 1, progress: p}, nil
 	}
-	if phase := node.Phase(p.Phase); phase == node.PhaseBlocks || phase == node.PhaseSwitch {
-		s.syncing, s.fraction = true, progress(p.Height, p.Target)
-	}
-	return s
+	heaviest, err := v.heaviestHeader()
+	return syncState{headers: heaviest.Height, syncing: true, fraction: progress(p.Height, p.Target), progress: p}, err
 }
 
 func progress(blocks, target uint64) float64 {
