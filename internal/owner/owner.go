@@ -58,10 +58,10 @@ func makeMissing(dir string, perm fs.FileMode) {
 	}
 }
 
-// HandOver gives a file that root has just created to the user and the group of its folder. path is the name that it
-// will have there. If it will replace another file, it gets the owner of that file instead. For other users than root,
-// HandOver does nothing. It reports no failure, because some file systems and containers forbid the change, and root
-// can use the file anyway.
+// HandOver gives a file that root has just created to the user and the group of its folder, unless all users share
+// that folder. path is the name that it will have there. If it will replace another file, it gets the owner of that
+// file instead. For other users than root, HandOver does nothing. It reports no failure, because some file systems and
+// containers forbid the change, and root can use the file anyway.
 func HandOver(f *os.File, path string) {
 	if !isRoot() {
 		return
@@ -92,7 +92,33 @@ func modelFor(f *os.File, name string) (_ fs.FileInfo, found bool) {
 		return replaced, true
 	}
 	folder, err := root.Stat(".")
-	return folder, err == nil && folder.Mode()&fs.ModeSticky == 0 // a folder such as /tmp holds the files of many users
+	return folder, err == nil && !isShared(root, folder)
+}
+
+// isShared reports whether a folder holds the files of many users, so that its owner has no claim to a new one.
+func isShared(root *os.Root, folder fs.FileInfo) bool {
+	const writableByAll = 0o002
+	switch {
+	case folder.Mode()&fs.ModeSticky != 0: // such as /tmp
+		return true
+	case folder.Mode()&writableByAll != 0: // a service's volume may have this mode too
+		return !isOwnersDataDir(root, folder)
+	}
+	return false
+}
+
+// hostKey is datadir.HostKey, which is in a higher layer.
+const hostKey = "node.key"
+
+// isOwnersDataDir reports whether the owner of a folder has run a node in it.
+func isOwnersDataDir(root *os.Root, folder fs.FileInfo) bool {
+	key, err := root.Lstat(hostKey)
+	if err != nil {
+		return false
+	}
+	keyOwner, _ := ids(key)
+	folderOwner, _ := ids(folder)
+	return keyOwner == folderOwner
 }
 
 // Other returns the id of the user who owns a folder, unless that is root or the user of this process. If a parent

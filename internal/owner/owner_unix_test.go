@@ -9,11 +9,12 @@ import (
 	"path/filepath"
 	"testing"
 
+	"cairn/internal/datadir"
 	"cairn/internal/testenv"
 	"cairn/internal/testfile"
 )
 
-const otherUser, otherGroup = 1001, 1002
+const otherUser, otherGroup, thirdUser = 1001, 1002, 1003
 
 func must(t *testing.T, err error) {
 	t.Helper()
@@ -89,25 +90,53 @@ func TestHandOverIgnoresFileWhosePathLeadsElsewhereNow(t *testing.T) {
 }
 
 func TestHandOverKeepsOwnerOfReplacedFile(t *testing.T) {
-	const thirdUser = 1003
 	dir := folderOfOther(t)
-	for _, uid := range []int{rootID, thirdUser} {
-		old := filepath.Join(dir, "wallet")
-		testfile.Write(t, old, "")
-		must(t, os.Chown(old, uid, uid))
-		f, err := os.CreateTemp(dir, "wallet")
-		must(t, err)
-		HandOver(f, old)
-		must(t, f.Close())
-		expectOwner(t, uid, f.Name())
+	for _, mode := range []fs.FileMode{0o700, 0o777} {
+		must(t, os.Chmod(dir, mode))
+		for _, uid := range []int{rootID, thirdUser} {
+			old := filepath.Join(dir, "wallet")
+			testfile.Write(t, old, "")
+			must(t, os.Chown(old, uid, uid))
+			f, err := os.CreateTemp(dir, "wallet")
+			must(t, err)
+			HandOver(f, old)
+			must(t, f.Close())
+			expectOwner(t, uid, f.Name())
+		}
 	}
 }
 
 func TestNewFileInSharedFolderStaysWithRoot(t *testing.T) {
-	dir := folderOfOther(t)
-	file := filepath.Join(dir, "wallet")
-	must(t, errors.Join(os.Chmod(dir, 0o777|fs.ModeSticky), WriteFile(file, nil, 0o600)))
-	expectOwner(t, rootID, file)
+	const noKey = -1
+	for name, c := range map[string]struct {
+		mode           fs.FileMode
+		keyOwner, want int
+	}{
+		"sticky":              {0o777 | fs.ModeSticky, noKey, rootID},
+		"writable by all":     {0o777, noKey, rootID},
+		"a drop box":          {0o733, noKey, rootID},
+		"root's node":         {0o777, rootID, rootID},
+		"a third user's node": {0o777, thirdUser, rootID},
+		"a service's volume":  {0o777, otherUser, otherUser},
+		"writable by a group": {0o775, noKey, otherUser},
+	} {
+		t.Run(name, func(t *testing.T) {
+			dir := folderOfOther(t)
+			must(t, os.Chmod(dir, c.mode))
+			if c.keyOwner != noKey {
+				key := filepath.Join(dir, datadir.HostKey)
+				testfile.Write(t, key, "")
+				must(t, os.Chown(key, c.keyOwner, c.keyOwner))
+			}
+			inner := filepath.Join(dir, "mine")
+			must(t, MkdirAll(inner, 0o700))
+			for _, folder := range []string{dir, inner} {
+				file := filepath.Join(folder, datadir.Wallet)
+				must(t, WriteFile(file, nil, 0o600))
+				expectOwner(t, c.want, inner, file)
+			}
+		})
+	}
 }
 
 func TestOtherReportsOnlyAnotherUsersFolder(t *testing.T) {
