@@ -141,3 +141,15 @@ func TestCostOfVotesNamesTheBlocksThatAreNotFinal(t *testing.T) {
 		}
 	}
 }
+
+func TestOfListsNoCommandsBesideStoppedService(t *testing.T) {
+	const start = "sudo systemctl start cairn"
+	const both = "run `" + start + "` and then `" + addAnn + "`"
+	asService := func(w *world) { w.Neighbours[0].Start = start }
+	miner := nearby("ben", Neighbour{Mines: true, Linked: true})
+	checkCauses(t, []causeCase{
+		{"one step", []change{vanishes("ben"), nearby("ben", Neighbour{}), asService}, PeerAway, "`" + start + "`", ""},
+		{"two steps", []change{vanishes("ben"), miner, asService}, PeerAway, both, ""},
+		{"the only miner", []change{nobodyMines, alone, idle(10), miner, asService}, Alone, both, ""},
+	})
+}

@@ -25,8 +25,9 @@ func (f Facts) rejectedBranch(apart group) *Cause {
 		return newCause(Invalidated, "%s %s a branch whose block %d was invalidated on this node: accept it again with %s",
 			g, follow, bad.Height, command("cairn rpc reconsiderblock "+bad.Block.String()))
 	case bad.Rule == "": // the node has dropped the block's body, so it cannot check it again
+		alternative := f.dismiss(g).String() // not among the commands, because it would fail on the stopped node
 		return newCause(OtherRules, "%s %s a branch whose %s: if this node's program has changed since, delete its chain with %s; "+
-			"if this node is right, run %s", g, follow, bad, startOver, f.dismiss(g))
+			"if this node is right, run %s", g, follow, bad, startOver, alternative)
 	}
 	return newCause(OtherRules, "%s %s a branch whose %s: %s; if this node is right, run %s", g, follow, bad, WhyRulesDiffer, f.dismiss(g))
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"cairn/internal/english"
 	"cairn/internal/verdict"
@@ -40,7 +41,7 @@ const (
 type Cause struct {
 	Code string `json:"code"` // stable name of the cause, such as no_miner; the manual lists all codes
 	Text string `json:"text"` // one sentence with the cause and the remedy; it contains the commands in backticks
-	// commands that remove the cause, in order; empty if the remedy lies outside Cairn, or is to wait; a final
+	// commands that remove the cause, in order; empty if a step lies outside Cairn, or is to wait; a final
 	// `cairn peers dismiss` is a last resort, after which confirmed payments may be undone
 	Commands []string `json:"commands"`
 	Peers    []string `json:"peers,omitempty"` // ids of the peers that the sentence is about
@@ -172,7 +173,16 @@ func newCause(code, format string, args ...any) *Cause {
 			c.Peers = arg.ids()
 		}
 	}
+	if !IsWithinCairn(c.Commands) {
+		c.Commands = []string{}
+	}
 	return c
+}
+
+// IsWithinCairn reports whether all steps of a remedy are commands of Cairn. If one is not, such as the start of a
+// service, Cause.Commands must be empty, because the other steps are useless without it.
+func IsWithinCairn(commands []string) bool {
+	return !slices.ContainsFunc(commands, func(line string) bool { return !strings.HasPrefix(line, "cairn ") })
 }
 
 // about sets the peer of a cause whose sentence names only its address.

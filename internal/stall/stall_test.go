@@ -125,7 +125,14 @@ func checkCauses(t *testing.T, cases []causeCase) {
 			if got == nil || got.Code != c.code || !strings.Contains(got.Text, c.text) || strings.Join(got.Commands, "; ") != c.commands {
 				t.Fatalf("got %+v, want %s with %q and the commands %q", got, c.code, c.text, c.commands)
 			}
-			if quotes := strings.Count(got.Text, "`"); quotes != 2*len(got.Commands) {
+			// Only a command that the case quotes, and does not expect in the list, may be missing there.
+			quotes := strings.Count(got.Text, "`")
+			for i, part := range strings.Split(c.text, "`") {
+				if i%2 == 1 && !strings.Contains(c.commands, part) {
+					quotes -= 2
+				}
+			}
+			if quotes != 2*len(got.Commands) {
 				t.Errorf("%q does not quote exactly its commands", got.Text)
 			}
 		})
@@ -194,7 +201,11 @@ func TestOfFindsPeerThatDoesNotFollow(t *testing.T) {
 		{"clock ahead", []change{has("ben", Trouble{Lag: 15, Offset: 25})}, PeerClock, "the clock of ben is 25 s ahead", dismiss},
 		{"tolerated offset", []change{has("ben", Trouble{Lag: 15, Offset: -24})}, PeerStuck, "ben has", dismiss},
 		{"broken rule", []change{rejected(Invalid{Height: 1, Rule: "pays 51"})}, OtherRules, "(pays 51): one of the programs", ignore},
-		{"rule from before a restart", []change{rejected(Invalid{Height: 1})}, OtherRules, "has changed since", reset + "; " + ignore},
+		{
+			"rule from before a restart",
+			[]change{rejected(Invalid{Height: 1})},
+			OtherRules, "if this node is right, run `" + ignore + "`", reset,
+		},
 		{"own chain breaks a rule", []change{stuck, storedBadly}, StoredChain, "block 3 breaks a rule of this node (pays 51)", reset},
 		{"invalidated", []change{rejected(Invalid{Height: 7, ByUser: true})}, Invalidated, "block 7", "cairn rpc reconsiderblock " + zeroID},
 	})

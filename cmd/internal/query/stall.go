@@ -7,6 +7,7 @@ import (
 
 	"cairn/cmd/internal/cmdutil"
 	"cairn/internal/advice"
+	"cairn/internal/stall"
 	"cairn/rpc"
 )
 
@@ -17,10 +18,11 @@ func LocalStall(env *cmdutil.Env, s *rpc.Stall) *rpc.Stall {
 	}
 	local := *s
 	local.Text, local.Commands, local.NodeFlags = env.WithSameNode(rpc.Clean(bareText(s))), []string{}, ""
+	if !stall.IsWithinCairn(s.Commands) { // a node of version 0.14.0 also lists systemctl
+		return &local
+	}
 	for _, line := range s.Commands {
-		if strings.HasPrefix(line, "cairn ") {
-			local.Commands = append(local.Commands, env.ToSameNode(strings.TrimSuffix(line, s.NodeFlags)))
-		}
+		local.Commands = append(local.Commands, env.ToSameNode(strings.TrimSuffix(line, s.NodeFlags)))
 	}
 	return &local
 }

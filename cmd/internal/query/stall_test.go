@@ -34,6 +34,12 @@ func TestStatusShowsStallOnceWithWorkingCommand(t *testing.T) {
 	}
 }
 
+func TestStatusListsNoPartOfRemedyOfOlderNode(t *testing.T) {
+	f := cmdtest.NewFakeNode(t)
+	f.Answer("getstatus", rpc.Status{Stall: &rpc.Stall{Commands: []string{"sudo systemctl start cairn", "cairn peers add 127.0.0.1:29421"}}})
+	f.Run(t, "status", "--json").Expect(t, cmdutil.ExitOK, `"commands": []`)
+}
+
 func TestWaitNamesCauseAtTimeout(t *testing.T) {
 	f, a := cmdtest.NewFakeNode(t), cmdtest.Agreement("0 0")
 	a.Basis, a.Peers[0].Hashrate = &rpc.Basis{}, new(uint64(0))
