@@ -55,7 +55,7 @@ func TestNodeRestartLeavesServiceAlone(t *testing.T) {
 	testfile.Write(t, record, marked)
 
 	n.run("node", "stop")
-	expectError(t, n.try("status"), exitFailure, "start the service with", "systemctl ")
+	expectError(t, n.try("status"), exitFailure, "start the service with", "systemctl ", "`cairn node start ")
 
 	// A start is never refused, and the node is then no service, even if it inherits the variables.
 	start := n.Command("node", "start")
@@ -63,6 +63,35 @@ func TestNodeRestartLeavesServiceAlone(t *testing.T) {
 	defer n.run("node", "stop")
 	testproc.Output(t, start)
 	n.run("node", "restart")
+}
+
+func TestNodeRestartStartsStoppedService(t *testing.T) {
+	testenv.SkipIfShort(t)
+	t.Parallel()
+	u := newUser(t)
+	n := u.newNode(u.path("lib"))
+	n.startWith("SYSTEMD_EXEC_PID=$$")
+	n.run("node", "stop")
+	defer n.run("node", "stop")
+	expectText(t, n.run("node", "restart"), "runs in the background")
+}
+
+func TestNodeRestartRefusesServiceThatHasNeverRun(t *testing.T) {
+	t.Parallel()
+	u := newUser(t)
+	for _, dir := range []string{u.path("lib"), u.path(".cairn", "nodes", "ann")} {
+		n := u.newNode(dir)
+		u.must(os.MkdirAll(dir, 0o700))
+		testfile.Write(t, filepath.Join(dir, "start.json"), `{"service": {"unit": "coin"}}`)
+		r := n.try("node", "restart")
+		if r.Code == exitOK {
+			n.run("node", "stop")
+		}
+		expectError(t, r, exitFailure, "has never run", "`sudo systemctl start coin`")
+		if files := checked(os.ReadDir(dir)); len(files) != 1 || strings.Contains(r.Err, "node start") {
+			t.Errorf("the folder contains %v, and the error is: %s", files, r.Err)
+		}
+	}
 }
 
 func TestNodeRestartReplacesNodeInTerminalOfService(t *testing.T) {

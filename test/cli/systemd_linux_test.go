@@ -192,7 +192,9 @@ func (a admin) joins() {
 }
 
 func (a admin) joinsWhileInviterIsOff() {
-	a.run(a.coin.editToJoin, "fails "+a.enable(), startInviter, awaitActive, "await '(hub)' node peers")
+	a.run(a.coin.editToJoin, "fails "+a.enable())
+	a.expect("fails node node restart", "nothing has changed", "systemctl")
+	a.run(startInviter, awaitActive, "await '(hub)' node peers")
 }
 
 // host starts the service on its own coin, and returns a script that checks that it still has its first blocks.

@@ -47,7 +47,7 @@ func (o *restartOptions) run(env *cmdutil.Env, names []string) error {
 	if err != nil {
 		return err
 	}
-	if n.Kind == localnode.Named && n.IsNew() {
+	if n.Kind == localnode.Named && n.IsNew() && !n.IsService() {
 		return fmt.Errorf("no node is called %s: `cairn node list` shows your nodes, and `%s` creates it",
 			n.Name, cmdutil.NodeCommand("start", n))
 	}

@@ -48,12 +48,15 @@ func RestartCommand(n localnode.Node) string {
 	return NodeCommand("restart", n)
 }
 
-// CheckRestart returns an error for a running node that `cairn node restart` would take away from its supervisor.
+// CheckRestart returns an error for a running node that `cairn node restart` would take away from its supervisor. It
+// also refuses a service that has never run: only its unit names its network, and any other chain would block it.
 func CheckRestart(n localnode.Node) error {
 	switch {
 	case n.IsRunning() && n.IsService():
 		return fmt.Errorf("%v runs as a service, so nothing has changed: restart it with `%s`; `%s` changes its flags",
 			n, RestartCommand(n), systemctl("edit", n.Service()))
+	case n.IsNew() && n.IsService():
+		return fmt.Errorf("%v is a service that has never run, so nothing has changed: %s", n, stoppedServiceAdvice(n))
 	case n.IsInContainer():
 		return fmt.Errorf("%v runs as the main process of a container, so nothing has changed: restart that, as with `%s`; "+
 			"other flags need a new container", n, RestartCommand(n))
@@ -72,7 +75,12 @@ func FlagAdvice(n localnode.Node, flags string) string {
 	return fmt.Sprintf("run `%s %s`", NodeCommand("restart", n), flags)
 }
 
-// stoppedServiceAdvice is the advice beside a service that is not running. It may have failed to start.
+// stoppedServiceAdvice is the advice beside a service that is not running. It may have failed to start, or its unit may
+// have been deleted.
 func stoppedServiceAdvice(n localnode.Node) string {
-	return fmt.Sprintf("start the service with `%s`; `%s` shows its log", StartCommand(n), journalctl(n.Service()))
+	text := fmt.Sprintf("start the service with `%s`; `%s` shows its log", StartCommand(n), journalctl(n.Service()))
+	if n.IsNew() { // without the unit's flags, it could get the chain of another network
+		return text
+	}
+	return fmt.Sprintf("%s; if the service no longer exists, run `%s`", text, NodeCommand("start", n))
 }

@@ -16,7 +16,7 @@ func TestAdviceBesideServiceNamesSystemctl(t *testing.T) {
 	h.writeJSON("new", datadir.LastStart, localnode.Start{Service: localnode.Service{Unit: "cairn"}})
 	for got, want := range map[string]string{
 		h.resolve("--node=ben").UnreachableAdvice(): "start the service with `systemctl --user start coin`; " +
-			"`journalctl --user -u coin` shows its log",
+			"`journalctl --user -u coin` shows its log; if the service no longer exists, run `cairn node start ben`",
 		h.resolve("--data-dir=new").UnreachableAdvice(): "start the service with `sudo systemctl start cairn`; " +
 			"`sudo journalctl -u cairn` shows its log",
 		h.resolve("--data-dir=new").StartCommand():       "sudo systemctl start cairn",
