@@ -244,15 +244,15 @@ func TestWatchSuspendsAndResumes(t *testing.T) {
 	shell.Wait()
 }
 
-// The shell must not receive the rest of a multi-line paste.
+// The shell must not receive the rest of a multi-line paste. The numbers apply across all lines.
 func TestWalletRestoreReadsMultilinePaste(t *testing.T) {
 	t.Parallel()
 	u := newUser(t)
 	term, p := u.terminal(u.command(context.Background(), "wallet", "restore", "--no-passphrase", "--network", "regtest"))
 	term.sees("The words, in order:", 1)
-	term.press("1. test 2. test 3. test 4. test\r\n\r\n5. test 6. test 7. test 8. test\n")
+	term.press("1. test 2. test 3. test 4. test\r\n\r\n9. test 10. test 11. test 12. junk\n")
 	term.sees("8 words so far", 1)
-	term.press("9. test 10. test 11. test 12. junk\n")
+	term.press("5. test 6. test 7. test 8. test\n")
 	expectExit(t, p, 0)
 	term.sees("A wallet for regtest", 1)
 }

@@ -75,22 +75,28 @@ func walletRestoreCommand() *cobra.Command {
 
 // readMnemonic reads the words from which the user restores a wallet. It checks them immediately, so that the user
 // learns of a mistake before the prompt for a passphrase.
-func (o *createOptions) readMnemonic(env *cmdutil.Env) (words string, err error) {
+func (o *createOptions) readMnemonic(env *cmdutil.Env) (_ string, err error) {
 	const fewestWords = 12
 	if len(strings.Fields(o.mnemonicFile)) >= fewestWords && !target.Exists(o.mnemonicFile) { // the usual error would repeat them
 		return "", errors.New("--mnemonic-file takes the name of a file, and not the words: without that flag, the command asks for them")
 	}
+	var text string
 	if o.mnemonicFile != "" {
-		words, err = secretFile(env, o.mnemonicFile)
+		text, err = secretFile(env, o.mnemonicFile)
 	} else if _, ok := env.Terminal(); ok {
-		words, err = readWords(env)
-	} else if words, err = secretFile(env, "-"); err != nil {
+		text, err = promptForWords(env)
+	} else if text, err = secretFile(env, "-"); err != nil {
 		err = fmt.Errorf("reading the words: %w", err)
 	}
-	words = sanitizeWords(words)
-	if err == nil {
-		_, err = wallet.Entropy(words)
+	if err != nil {
+		return "", err
 	}
+	backup := parseBackupWords(text)
+	if backup.hasDoubtfulOrder() {
+		fmt.Fprintln(env.Err, "warning: a number is missing, repeated or extra, so the words are read line by line")
+	}
+	words := backup.mnemonic()
+	_, err = wallet.Entropy(words)
 	return words, err
 }
 

@@ -3,7 +3,6 @@ package walletcmd
 import (
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"strings"
 
@@ -120,29 +119,4 @@ func secretFile(env *cmdutil.Env, path string) (string, error) {
 		return "", fmt.Errorf("%s is empty", path)
 	}
 	return s, nil
-}
-
-// readWords prompts for the words of a wallet. As they may be on several lines, it continues until they are complete.
-// If the user has pasted a text, readWords reads all of it. Otherwise the shell would later execute the remaining
-// lines as commands.
-func readWords(env *cmdutil.Env) (string, error) {
-	f, _ := env.Terminal()
-	words, prompt := "", "The words, in order: "
-	for {
-		line, err := env.ReadLine(prompt)
-		words = strings.TrimSpace(words + " " + sanitizeWords(line))
-		if errors.Is(err, io.EOF) {
-			return words, nil
-		}
-		prompt = ""
-		if err == nil && cmdutil.TypedAhead(f) {
-			continue
-		}
-		_, wrong := wallet.Entropy(words)
-		n := len(strings.Fields(words))
-		if err != nil || line == "" || n >= 24 || wrong == nil {
-			return words, err
-		}
-		prompt = fmt.Sprintf("%s so far; enter the next words, or press Enter if these are all: ", cmdutil.Plural(n, "word", "words"))
-	}
 }
