@@ -9,7 +9,6 @@ import (
 	"path/filepath"
 	"testing"
 
-	"cairn/internal/datadir"
 	"cairn/internal/testenv"
 	"cairn/internal/testfile"
 )
@@ -124,14 +123,14 @@ func TestNewFileInSharedFolderStaysWithRoot(t *testing.T) {
 			dir := folderOfOther(t)
 			must(t, os.Chmod(dir, c.mode))
 			if c.keyOwner != noKey {
-				key := filepath.Join(dir, datadir.HostKey)
+				key := filepath.Join(dir, "node.key")
 				testfile.Write(t, key, "")
 				must(t, os.Chown(key, c.keyOwner, c.keyOwner))
 			}
 			inner := filepath.Join(dir, "mine")
 			must(t, MkdirAll(inner, 0o700))
 			for _, folder := range []string{dir, inner} {
-				file := filepath.Join(folder, datadir.Wallet)
+				file := filepath.Join(folder, "wallet")
 				must(t, WriteFile(file, nil, 0o600))
 				expectOwner(t, c.want, inner, file)
 			}
