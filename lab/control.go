@@ -1,8 +1,6 @@
 package lab
 
 import (
-	"bytes"
-	"cmp"
 	"context"
 	"crypto/subtle"
 	"encoding/json"
@@ -33,9 +31,6 @@ type control struct {
 // answerTimeout is how long other processes wait for the lab's answer to a request that is not an event. It is a
 // variable for tests.
 var answerTimeout = 5 * time.Second
-
-// maxAnswer limits the lab's answers, in bytes. The longest contains maxPast changes of 2,048 links each.
-const maxAnswer = 64 << 20
 
 // MaxEvent is the maximum length of the text of an event that a user enters, in bytes. The longest texts contain mining
 // strategies.
@@ -202,24 +197,7 @@ func (l *Lab) sendControlRequest(ctx context.Context, method, path, body string)
 		defer cancel()
 		ctx = limited
 	}
-	req, err := http.NewRequestWithContext(ctx, method, "http://"+l.Control.Addr+path, bytes.NewBufferString(body))
-	if err != nil {
-		return nil, err
-	}
-	req.Header.Set("Authorization", "Bearer "+l.Control.Token)
-	answer, err := http.DefaultClient.Do(req)
-	if err != nil {
-		return nil, fmt.Errorf("the lab in %s does not answer: %w", l.Dir, cmp.Or(context.Cause(ctx), err))
-	}
-	defer answer.Body.Close()
-	text, err := io.ReadAll(io.LimitReader(answer.Body, maxAnswer))
-	if err != nil {
-		return nil, err
-	}
-	if answer.StatusCode >= http.StatusBadRequest {
-		return nil, errors.New(string(bytes.TrimSpace(text)))
-	}
-	return text, nil
+	return labdir.Client{Dir: l.Dir, Addr: l.Control.Addr, Token: l.Control.Token}.Send(ctx, method, path, body)
 }
 
 // Gone waits until the lab has shut down. Call End first.

@@ -1,5 +1,5 @@
-// Package labdir finds a running lab by its folder. Commands that only select one of a lab's nodes use it instead of
-// package lab, which links a whole node.
+// Package labdir finds a running lab by its folder, and sends requests to it. Commands that only select one of a lab's
+// nodes use it instead of package lab, which links a whole node.
 package labdir
 
 import (

@@ -1,8 +1,13 @@
 package target
 
 import (
+	"context"
+	"encoding/json"
 	"fmt"
+	"net/http"
 	"path/filepath"
+	"slices"
+	"time"
 
 	"cairn/chain"
 	"cairn/cmd/internal/localnode"
@@ -17,12 +22,14 @@ type Lab struct {
 
 	networkFile string
 	rpc         map[string]string // the RPC address of each node, by name
+	control     labdir.Client
 }
 
 func openLab(dir string) (*Lab, error) {
 	var state struct {
 		Dir         string
 		NetworkFile string `json:"network_file"`
+		Control     struct{ Addr, Token string }
 		Nodes       []struct {
 			Name, RPC, Wallet, Peer string
 			P2P                     int
@@ -40,6 +47,7 @@ func openLab(dir string) (*Lab, error) {
 		p, _ = chain.ParseParams(raw)
 	}
 	l := &Lab{Dir: state.Dir, networkFile: state.NetworkFile, rpc: map[string]string{}}
+	l.control = labdir.Client{Dir: state.Dir, Addr: state.Control.Addr, Token: state.Control.Token}
 	for _, n := range state.Nodes {
 		l.rpc[n.Name] = n.RPC
 		l.Nodes = append(l.Nodes, localnode.Node{
@@ -48,6 +56,27 @@ func openLab(dir string) (*Lab, error) {
 		})
 	}
 	return l, nil
+}
+
+// faultsTimeout limits the wait for a lab whose process is suspended.
+const faultsTimeout = 3 * time.Second
+
+// FirstRunning returns the first node that is neither stopped nor paused. If there is none, or the lab does not answer,
+// it returns the first node.
+func (l *Lab) FirstRunning() localnode.Node {
+	ctx, cancel := context.WithTimeout(context.Background(), faultsTimeout)
+	defer cancel()
+	var faults struct{ Down, Paused []string }
+	answer, err := l.control.Send(ctx, http.MethodGet, "/state", "")
+	if err != nil || json.Unmarshal(answer, &faults) != nil {
+		return l.Nodes[0]
+	}
+	for _, n := range l.Nodes {
+		if !slices.Contains(faults.Down, n.Name) && !slices.Contains(faults.Paused, n.Name) {
+			return n
+		}
+	}
+	return l.Nodes[0]
 }
 
 // LabDir returns the lab's folder, which --dir sets. It also accepts --data-dir, because every command has that flag:

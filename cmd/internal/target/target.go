@@ -112,16 +112,17 @@ func (t Target) LabInstead(lacking Setting) *Lab {
 	return l
 }
 
-// OrLab returns the first node of the running lab, unless the command line selects a node.
+// OrLab returns the first running node of the lab, unless the command line selects a node.
 func (t Target) OrLab() Target {
 	l := t.LabInstead(t.RPC)
 	if l == nil {
 		return t
 	}
+	n := l.FirstRunning()
 	hasSettings := t.HasNetwork() || t.DataDir.IsSet() || t.namesAddress()
-	if dir, err := t.Dir(); err == nil && hasSettings && !t.Lab.IsTyped() && !l.Nodes[0].Is(dir) {
+	if dir, err := t.Dir(); err == nil && hasSettings && !t.Lab.IsTyped() && !n.Is(dir) {
 		t.warnf("using the lab in %s, although your settings select another node: add --data-dir %s to use that",
 			l.Dir, advice.Quote(AbsolutePath(dir)))
 	}
-	return t.withLabNode(l, l.Nodes[0])
+	return t.withLabNode(l, n)
 }

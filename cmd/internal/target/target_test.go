@@ -2,6 +2,8 @@ package target_test
 
 import (
 	"fmt"
+	"net/http"
+	"net/http/httptest"
 	"strings"
 	"testing"
 
@@ -9,6 +11,7 @@ import (
 	"cairn/cmd/internal/target"
 	"cairn/dirlock"
 	"cairn/internal/datadir"
+	"cairn/internal/labdir"
 )
 
 // newHomeWithNodes has ben, who runs on dev, and cat and the folder shop, which have stopped on regtest.
@@ -128,5 +131,29 @@ func TestOrLabYieldsOnlyToTheCommandLine(t *testing.T) {
 		selected := h.resolve(settings).OrLab()
 		got, _, err := selected.Endpoint()
 		h.expect(settings, got+strings.Repeat(" with a warning", len(selected.Warnings)), err, want)
+	}
+}
+
+func TestOrLabSkipsStoppedAndPausedNodes(t *testing.T) {
+	for faults, want := range map[string]string{
+		`{}`:                           "127.0.0.1:1007",
+		`{"down": ["node1"]}`:          "127.0.0.1:1008",
+		`{"paused": ["node1"]}`:        "127.0.0.1:1008",
+		`{"down": ["node1", "node2"]}`: "127.0.0.1:1007",
+	} {
+		control := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, faults) }))
+		t.Cleanup(control.Close)
+		h := newHomeWithNodes(t)
+		h.lab(usualLab, "127.0.0.1:1007")
+		h.writeJSON(usualLab, labdir.StateFile, map[string]any{
+			"dir": h.path(usualLab), "network_file": h.path(usualLab, "network.json"),
+			"control": map[string]string{"addr": control.Listener.Addr().String()},
+			"nodes": []map[string]string{
+				{"name": "node1", "rpc": "127.0.0.1:1007", "data_dir": h.path(usualLab, "node1")},
+				{"name": "node2", "rpc": "127.0.0.1:1008", "data_dir": h.path(usualLab, "node2")},
+			},
+		})
+		got, _, err := h.resolve("").OrLab().Endpoint()
+		h.expect(faults, got, err, want)
 	}
 }

@@ -28,7 +28,7 @@ func (t Target) UnreachableAdvice() string {
 		return stoppedServiceAdvice(n)
 	}
 	if l := t.LabInstead(t.RPC); l != nil {
-		return fmt.Sprintf("a lab is running: add --node %s, or start a single node with `cairn node start`", l.Nodes[0].Name)
+		return fmt.Sprintf("a lab is running: add --node %s, or start a single node with `cairn node start`", l.FirstRunning().Name)
 	}
 	if all := adviseAfterReboot(n); all != "" && !t.namesAddress() && t.adviseOtherNode() == "" {
 		return all

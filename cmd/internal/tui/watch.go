@@ -121,8 +121,8 @@ func onScreen(env *cmdutil.Env) bool {
 	return keys && cmdutil.IsTerminal(env.Out) && !cmdutil.InBackground(env.Out) && os.Getenv("TERM") != "dumb" && !env.JSON
 }
 
-// labToWatch returns the running lab, and selects its first node, if the user has selected no node and the default one
-// is not running. Otherwise it returns nil.
+// labToWatch returns the running lab, and selects its first running node, if the user has selected no node and the
+// default one is not running. Otherwise it returns nil.
 func labToWatch(env *cmdutil.Env) (*lab.Lab, error) {
 	t := env.Target()
 	if t.Name.IsSet() {
