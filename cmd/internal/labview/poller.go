@@ -111,7 +111,7 @@ func (v *Poller) Faults(ctx context.Context) *lab.State {
 
 // refreshStatus sets n to the status that the node returns. If the node does not answer, it sets n.Trouble instead.
 func (n *Node) refreshStatus(ctx context.Context, node *rpc.Client) {
-	if n.Away == paused { // do not call a paused node, because it would not answer
+	if n.Away == Paused { // do not call a paused node, because it would not answer
 		n.Trouble = "it is paused"
 		return
 	}
@@ -173,7 +173,7 @@ func (v *Poller) waitForAll(ctx context.Context, timeout time.Duration, goal str
 }
 
 // Stopped reports whether the node is paused or not running.
-func (n *Node) Stopped() bool { return n.Away == notRunning || n.Away == paused }
+func (n *Node) Stopped() bool { return n.Away == NotRunning || n.Away == Paused }
 
 // Notes returns a comma-separated list of the node's active faults. The given word, such as "paused", comes first,
 // unless it is empty.

@@ -12,8 +12,8 @@ import (
 // Reasons why a node's messages do not reach other nodes.
 const (
 	CutOff     = "cut off"
-	notRunning = "not running"
-	paused     = "paused"
+	NotRunning = "not running"
+	Paused     = "paused"
 )
 
 // Unreachable returns the nodes whose messages do not reach all other nodes, each with the reason.
@@ -34,9 +34,9 @@ func Unreachable(s *lab.State, names []string) map[string]string {
 		others := slices.DeleteFunc(slices.Clone(lost[name]), alone)
 		switch {
 		case slices.Contains(s.Down, name):
-			words[name] = notRunning
+			words[name] = NotRunning
 		case slices.Contains(s.Paused, name):
-			words[name] = paused
+			words[name] = Paused
 		case alone(name):
 			words[name] = CutOff
 		case slices.ContainsFunc(others, func(other string) bool { return hears(name, other) }):

@@ -34,9 +34,9 @@ func TestUnreachableNodesAreDerivedFromLabState(t *testing.T) {
 			lab.State{Links: cut("node1 node2", "node3 node4")},
 			[]string{"cut off from node3 node4", "cut off from node3 node4", "cut off from node1 node2", "cut off from node1 node2"},
 		},
-		{lab.State{Links: cut("node3", "node1 node2 node4"), Down: []string{"node4"}}, []string{"", "", CutOff, notRunning}},
-		{lab.State{Down: []string{"node1"}}, []string{notRunning, "", "", ""}},
-		{lab.State{Paused: []string{"node1"}}, []string{paused, "", "", ""}},
+		{lab.State{Links: cut("node3", "node1 node2 node4"), Down: []string{"node4"}}, []string{"", "", CutOff, NotRunning}},
+		{lab.State{Down: []string{"node1"}}, []string{NotRunning, "", "", ""}},
+		{lab.State{Paused: []string{"node1"}}, []string{Paused, "", "", ""}},
 		{lab.State{Links: []lab.LinkState{{From: "node1", To: "node2", Cut: true, Lost: 100}}}, []string{"not heard by node2", "", "", ""}},
 	} {
 		got := Unreachable(&c.state, names)

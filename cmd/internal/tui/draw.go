@@ -132,6 +132,8 @@ func (s *screen) hint() string {
 		return ""
 	case len(s.now.Sides) > 1:
 		return "Press h to heal the network."
+	case s.now.Absence != "": // it names the next step
+		return ""
 	case !slices.ContainsFunc(s.now.Txs, func(tx sceneTx) bool { return len(tx.Rivals) > 0 }) &&
 		slices.ContainsFunc(s.now.Txs, func(tx sceneTx) bool { return tx.Verdict.Outcome != verdict.NotYet }):
 		return "Press d to cut the network, and spend one coin on both sides."
@@ -161,7 +163,7 @@ func (s *screen) headlineLines() (sentence, detail, notes []string) {
 	if explanation == "" && len(s.now.Txs) > 0 {
 		explanation = riskCaption(s.width)
 	}
-	if s.now.Stall == nil || s.now.Reorg != nil { // otherwise the cause of the stall is the explanation
+	if !s.now.isExplainedByNote() {
 		detail = s.wrap(" ", firstSentences(explanation, s.width-1))
 		detail = fit(detail, max(1, len(detail)))
 	}
@@ -171,6 +173,17 @@ func (s *screen) headlineLines() (sentence, detail, notes []string) {
 		}
 	}
 	return sentence, detail, notes
+}
+
+// isExplainedByNote reports whether the main note replaces the explanation of the headline.
+func (s *scene) isExplainedByNote() bool {
+	switch {
+	case s.Reorg != nil:
+		return false
+	case s.InLab:
+		return s.Absence != "" && len(s.Sides) < 2
+	}
+	return s.Stall != nil
 }
 
 // lossLines returns the sentence that says who has lost what.
@@ -184,6 +197,8 @@ func (s *screen) lossLines() (lines []string) {
 // mainNote returns the cause of a stall or, if there is none, how missing nodes affect the selected payment.
 func (s *screen) mainNote() string {
 	switch cause, tx := s.now.Stall, s.selectedTx(); {
+	case s.now.Absence != "":
+		return s.now.Absence
 	case cause != nil && cause.Code == stall.CatchingUp && s.now.isCatchingUp(): // the headline says so
 	case cause != nil:
 		return capitalise(cause.Text) + "."

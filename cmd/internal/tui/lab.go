@@ -23,7 +23,7 @@ const (
 	restPerNode = 20 * time.Millisecond // additional time between two polls of a larger lab
 )
 
-// LabPayer makes a small payment between two wallets of a lab.
+// LabPayer makes a small payment from the first node of a lab to the second.
 type LabPayer func(ctx context.Context, l *lab.Lab) error
 
 // WatchLab shows the live screen for a lab that has just started, and makes its first payment. It returns when the user
@@ -37,7 +37,7 @@ func watchLab(ctx context.Context, l *lab.Lab, pay LabPayer, s *screen, named []
 	source := &labSource{observer: newObserver(named, maxShown), v: v}
 	s.source, source.payments.onlyNew = source, s.until.onlyNew
 	s.lab = &controls{
-		pay:   func() error { return pay(ctx, l) },
+		pay:   func() error { return pay(ctx, withRunningNodesFirst(l, v.Faults(ctx))) },
 		apply: func(event string) error { return l.Ask(ctx, event) },
 	}
 	if len(v.Clients) > maxFollowed {
@@ -52,6 +52,21 @@ func watchLab(ctx context.Context, l *lab.Lab, pay LabPayer, s *screen, named []
 	s.updates, down = cmdutil.WaitForEvents(ctx, nodes...)
 	defer down()
 	return live(ctx, s)
+}
+
+// withRunningNodesFirst returns a copy of a lab in which the stopped and paused nodes come last.
+func withRunningNodesFirst(l *lab.Lab, faults *lab.State) *lab.Lab {
+	var running, stopped []lab.Node
+	for _, n := range l.Nodes {
+		if slices.Contains(faults.Down, n.Name) || slices.Contains(faults.Paused, n.Name) {
+			stopped = append(stopped, n)
+		} else {
+			running = append(running, n)
+		}
+	}
+	sorted := *l
+	sorted.Nodes = append(running, stopped...)
+	return &sorted
 }
 
 // labSource provides the live screen with the state of a lab. It takes each node's tips from that node itself.
@@ -90,6 +105,7 @@ func (l *labSource) next(ctx context.Context, c choice) (*scene, error) {
 	if err := l.complete(ctx, s, c, l.readTx); err != nil {
 		return s, err
 	}
+	s.Absence = s.absenceSentence(cmdutil.LabFlag(l.v.Lab.Dir))
 	l.addBalances(ctx, s, func(i int) contact {
 		if i >= len(views) || s.Nodes[i].Silent { // guests follow the lab's nodes
 			return contact{}
@@ -270,8 +286,7 @@ func isDecidedWithoutSilentNodes(own verdict.Facts, k *cmdutil.Knowledge) bool {
 	if verdict.Of(own, verdict.Usual).Outcome != verdict.NotYet {
 		return false
 	}
-	own.Nodes = slices.DeleteFunc(slices.Clone(own.Nodes), func(n verdict.Node) bool { return !n.Fresh })
-	outcome := verdict.Of(own, verdict.Usual).Outcome
+	outcome := verdictWithoutSilentNodes(own).Outcome
 	return outcome != verdict.NotYet && outcome == k.Judge(verdict.Usual).Outcome
 }
 

@@ -164,6 +164,59 @@ func TestLabWaitsForSilentNodeAsLongAsViewpointDoes(t *testing.T) {
 	expectTexts(t, w.screen(100, 30).text(), "■■■■■■ 6 ······ (0) ✓ risk")
 }
 
+func TestLabNamesSilentNodesAndTheirRemedy(t *testing.T) {
+	for _, c := range []struct {
+		silent       []int
+		down, paused string
+		want         string
+	}{
+		{[]int{2}, "node3", "", "node3 is not running: run `cairn lab start node3 --dir"},
+		{[]int{0}, "", "node1", "node1 is paused: run `cairn lab resume node1 --dir"},
+		{[]int{2}, "", "", "node3 does not answer: run `cairn lab status --dir"},
+		{[]int{1, 2}, "node2 node3", "", "node2 and node3 are not running: run `cairn lab start node2 node3 --dir"},
+		{[]int{1, 2}, "node3", "node2", "node3 is not running and node2 is paused: run `cairn lab start node3 --dir"},
+	} {
+		for chapter := range healed + 1 {
+			w := story(t, true, 3, chapter)
+			w.follow("-", c.silent...)
+			w.lab.Faults.Down = strings.Fields(c.down)
+			w.lab.Faults.Paused = strings.Fields(c.paused)
+			w.poll()
+			text := w.screen(80, 24).text()
+			expectTexts(t, text, c.want)
+			if strings.Contains(text, "Press d") {
+				t.Errorf("the screen suggests a double spend:\n%s", text)
+			}
+		}
+	}
+}
+
+func TestLabBlamesSilentNodeOnlyIfItHoldsUpPayment(t *testing.T) {
+	w := story(t, true, 3, calm)
+	expectStart := func(want string) {
+		t.Helper()
+		if got := w.poll().Absence; !strings.HasPrefix(got, want) {
+			t.Errorf("%q, want %q", got, want)
+		}
+	}
+	w.follow("-", 2)
+	w.pay("tx", "node1", "node3", "coin", 5, 0, 1)
+	w.mine(5, "tx", 0, 1)
+	expectStart("node3 does not answer")
+	w.mine(1, "", 0, 1)
+	expectStart("A payment waits because node3 does not answer")
+	w.nodes[2].gone = true
+	expectStart("node3 does not answer")
+}
+
+func TestWithRunningNodesFirstKeepsOriginal(t *testing.T) {
+	l := &lab.Lab{Nodes: []lab.Node{{Name: "ann"}, {Name: "ben"}, {Name: "cat"}}}
+	got := withRunningNodesFirst(l, &lab.State{Down: []string{"ann"}, Paused: []string{"ben"}}).Names()
+	if !slices.Equal(got, []string{"cat", "ann", "ben"}) || l.Nodes[0].Name != "ann" {
+		t.Errorf("%v, from %v", got, l.Names())
+	}
+}
+
 // The viewpoint has dismissed node3, which nevertheless answers with the rival.
 func TestLabConfirmsNothingThatAnAnsweringNodeLacks(t *testing.T) {
 	w := story(t, true, 3, split)
