@@ -1,7 +1,8 @@
 // A table with one row per payment, which shows the payment's confirmation depth on each node.
 import { useStore } from '../hooks/common'
 import { faceOf, type Beliefs } from '../model/beliefs'
-import { paymentText } from '../model/payments'
+import { listedDepth } from '../model/lastDepth'
+import { arePaymentsLoading, paymentText } from '../model/payments'
 import type { Store } from '../model/store'
 import { agreedDepths, type Depth, type Payment, type Peer } from '../model/timeline'
 import { paymentVerdict } from '../model/verdict'
@@ -10,6 +11,7 @@ import { describeDepth, formatDepth, formatDuration, formatRisk, shortId } from 
 import { DepthStrip } from './DepthStrip'
 import { depthClass } from './colour'
 import { NodeName } from './Face'
+import { VerdictLabel } from './VerdictLabel'
 
 /** Returns the payments to list: the latest ones at the selected time, conflicted ones, and the picked one. */
 export function visiblePayments(store: Store, peers: Peer[], limit: number): Payment[] {
@@ -38,6 +40,7 @@ interface Props {
 
 export function DepthMatrix({ payments, peers, beliefs, width, risk }: Props) {
   const store = useStore()
+  if (payments.length === 0 && arePaymentsLoading(store)) return null
   if (payments.length === 0)
     return (
       <p class="empty">
@@ -143,6 +146,11 @@ function PaymentCell({ store, payment: { id }, age }: { store: Store; payment: P
         <span class="age">{age}</span>
         {summary?.memo && <q title={summary.memo}>{summary.memo}</q>}
       </span>
+      {store.isLiveAndReal() && (
+        <small>
+          <VerdictLabel id={id} />
+        </small>
+      )}
       {timeline.rivals(id).map((r) => (
         <span class="rival" key={r}>
           same coin as{' '}
@@ -176,7 +184,7 @@ function Row({ store, payment, peers, width, risk }: RowProps) {
   const { timeline } = store
   const at = store.time()
   const states = peers.map((n) => timeline.stateAt(n, at))
-  const depths = peers.map((p) => timeline.depthOn(payment.id, p, at))
+  const depths = peers.map((p) => listedDepth(store, payment.id, p))
   const { all } = agreedDepths(depths)
   const picked = store.picked === payment.id
   return (

@@ -3,8 +3,17 @@ import { Fragment, type ComponentChildren } from 'preact'
 import { useContext, useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { pageScale, StoreContext, useNarrow, useStore } from '../hooks/common'
 import { faceOf, type Beliefs } from '../model/beliefs'
+import { listedDepth, showsLastDepth } from '../model/lastDepth'
 import { contains } from '../model/moment'
-import { latestDoubleSpend, listedPayments, maxListed, paymentName, paymentText, userPayments } from '../model/payments'
+import {
+  arePaymentsLoading,
+  latestDoubleSpend,
+  listedPayments,
+  maxListed,
+  paymentName,
+  paymentText,
+  userPayments,
+} from '../model/payments'
 import type { Store } from '../model/store'
 import { type Depth, type Payment, type Peer } from '../model/timeline'
 import { paymentVerdict, usualDepth } from '../model/verdict'
@@ -13,6 +22,7 @@ import { rich, t, tn } from '../text/catalogue'
 import { describeDepth, describeTraffic, formatDepth, formatDepthState, formatList } from '../text/format'
 import { depthClass } from './colour'
 import { NodeName } from './Face'
+import { describeVerdict, VerdictLabel } from './VerdictLabel'
 
 interface Props {
   peers: Peer[]
@@ -61,7 +71,7 @@ export function PaymentList({ peers, beliefs, sides, selected, followed, respend
   const groups = sides.length > 1 ? sides : [peers]
   const others = payments.filter((p) => !pair?.includes(p.id))
   const rows = useRowCount(box, others.length, peers.length)
-  const room = Math.max(pair ? 0 : 1, rows)
+  const room = Math.max(leastRows(store, payments, pair), rows)
   const listed = listedPayments(store, others, room, followed, selected)
   const longNames = peers.some((p) => p.name.length > 5)
   const newest = payments.find((p) => paymentName(store.timeline, p.id))
@@ -71,7 +81,9 @@ export function PaymentList({ peers, beliefs, sides, selected, followed, respend
     <section ref={box} class="pay" aria-label={t('Payments')}>
       {children?.(rows === cramped)}
       {pair ? (
-        <DoubleSpend {...{ pair, peers, beliefs, selected, respend }} sides={groups} tight={rows < 0} />
+        <DoubleSpend {...{ pair, peers, beliefs, selected, respend }} sides={groups} tight={rows < 0}>
+          {rows <= 0 && store.isLiveAndReal() && all}
+        </DoubleSpend>
       ) : (
         <header>
           <h2>{t('Payments')}</h2>
@@ -79,7 +91,7 @@ export function PaymentList({ peers, beliefs, sides, selected, followed, respend
         </header>
       )}
       {traffic && <p class="traffic soft">{describeTraffic(traffic)}</p>}
-      {payments.length === 0 && <NoPayments canPay={!!respend} />}
+      {payments.length === 0 && !arePaymentsLoading(store) && <NoPayments canPay={!!respend} />}
       {others.length > 0 && room > 0 && (
         <div
           class={peers.length > maxColumns ? 'rows many' : 'rows'}
@@ -109,6 +121,12 @@ export function PaymentList({ peers, beliefs, sides, selected, followed, respend
       )}
     </section>
   )
+}
+
+/** A double spend may fill the panel. But a crashed node can leave it undecided for good, so a newer payment gets a row. */
+function leastRows(store: Store, [newest]: Payment[], pair?: string[]): number {
+  if (!pair) return 1
+  return store.isLiveAndReal() && !pair.includes(newest.id) ? 1 : 0
 }
 
 /** Returns the node's count of all payments, if more of them are unconfirmed than are shown. */
@@ -149,10 +167,10 @@ function Select({ id, selected, children }: { id: string; selected: string; chil
 function shownDoubleSpend(store: Store, payments: Payment[], peers: Peer[]): [string, string] | undefined {
   const pair = latestDoubleSpend(store, payments)
   if (store.source.exercises?.current()) return pair
-  const lost = pair?.some((id) =>
-    peers.every((p) => store.timeline.depth(id, store.timeline.tip(p, store.time())) === -1),
-  )
-  return lost && !pair!.includes(payments[0].id) ? undefined : pair
+  if (!pair || pair.includes(payments[0].id)) return pair
+  const isExcluded = (id: string) => peers.every((p) => listedDepth(store, id, p) === -1)
+  const isRuledOut = (id: string) => store.isLiveAndReal() && paymentVerdict(store, id).outcome === 'ruled out'
+  return pair.some(isExcluded) || pair.some(isRuledOut) ? undefined : pair
 }
 
 const Header = ({ peers, beliefs }: { peers: Peer[]; beliefs: Beliefs }) => (
@@ -190,34 +208,57 @@ function Name({ name, peers }: { name: string; peers: Peer[] }) {
 /** Returns a payment's depth on each node. */
 function useDepths(id: string, peers: Peer[]): Depth[] {
   const store = useStore()
-  const { timeline, source } = store
-  const moment = store.time()
-  const depths = peers.map((p) => timeline.depthOn(id, p, moment))
-  const arrivals = depths.includes(0) ? source.arrivals?.(id) : undefined
+  const depths = peers.map((p) => listedDepth(store, id, p))
+  const arrivals = depths.includes(0) ? store.source.arrivals?.(id) : undefined
+  if (!arrivals?.size) return depths
   // Depth 0 only means that the branch lacks the payment. If the node has not received it, report null instead.
-  return depths.map((d, i) =>
-    d === 0 && arrivals?.size && !((arrivals.get(peers[i].id) ?? Infinity) <= moment) ? null : d,
-  )
+  const lacksPayment = (p: Peer) => !showsLastDepth(store, p) && (arrivals.get(p.id) ?? Infinity) > store.time()
+  return depths.map((d, i) => (d === 0 && lacksPayment(peers[i]) ? null : d))
+}
+
+interface StatusProps {
+  id: string
+  depths: Depth[] // without the last depths of silent nodes
+  namesFinder: boolean
+}
+
+/** Shows a payment's verdict and its place. The past and simulations omit the verdicts that the depths imply. */
+function PaymentStatus({ id, depths, namesFinder }: StatusProps) {
+  const store = useStore()
+  const verdict = paymentVerdict(store, id)
+  const isLive = store.isLiveAndReal()
+  if (verdict.outcome === 'ruled out') return isLive ? <VerdictLabel id={id} /> : <>{describeVerdict(verdict)}</>
+  const place = <PaymentPlace id={id} depths={depths} namesFinder={namesFinder && !verdict.alone} />
+  if (isLive)
+    return (
+      <>
+        <VerdictLabel id={id} /> · {place}
+      </>
+    )
+  if (verdict.outcome === 'final' || verdict.alone)
+    return (
+      <>
+        <b>{describeVerdict(verdict)}, </b>
+        {place}
+      </>
+    )
+  return place
 }
 
 /** Shows whether a payment is waiting or conflicted, or links to the block that contains it. */
-function PaymentStatus({ id, depths, namesFinder }: { id: string; depths: Depth[]; namesFinder: boolean }) {
+function PaymentPlace({ id, depths, namesFinder }: StatusProps) {
   const store = useStore()
   const { timeline } = store
-  const tips = timeline.nodes().map((p) => timeline.tip(p, store.time()))
-  const blocks = timeline.placement(id).blocks.flatMap((b) => timeline.byID.get(b) ?? [])
-  const { outcome, alone } = paymentVerdict(store, id)
-  if (outcome === 'ruled out') return <>{alone ? t('ruled out on this node only') : t('ruled out')}</>
   if (depths.length > 0 && depths.every((d) => (d ?? -1) < 0))
     return <>{depths.includes(-1) ? t('excluded for now') : t('on its way')}</>
+  const tips = timeline.nodes().map((p) => timeline.tip(p, store.time()))
+  const blocks = timeline.placement(id).blocks.flatMap((b) => timeline.byID.get(b) ?? [])
   const block = blocks.findLast((b) => tips.some((tip) => contains(tip, b)))
   if (!block) return <>{t('waiting')}</>
-  const finder = namesFinder && !alone && timeline.finder(block)
+  const finder = namesFinder && timeline.finder(block)
   const link = <a href={`#/block/${block.id}`}>{t('block {height}', { height: block.height })}</a>
   return (
     <>
-      {outcome === 'final' && <b>{t('final')}, </b>}
-      {alone && <b>{t('confirmed on this node only')}, </b>}
       {finder ? rich('found by {node} in {block}', { node: finder, block: link }) : rich('in {block}', { block: link })}
     </>
   )
@@ -256,7 +297,7 @@ function Row({ payment: { id }, peers, beliefs, sides, selected, respend, namesF
         </Select>
         <small>
           {text.memo && <>{text.sum} · </>}
-          <PaymentStatus {...{ id, depths, namesFinder }} />
+          <PaymentStatus {...{ id, namesFinder }} depths={depths.filter((_, i) => !showsLastDepth(store, peers[i]))} />
           {respend && (
             <>
               {' '}
@@ -270,7 +311,7 @@ function Row({ payment: { id }, peers, beliefs, sides, selected, respend, namesF
       </div>
       {id === selected ? (
         <div class="bars" role="cell">
-          {rowsOf(peers, sides, [depths], peers.length > maxBars).map((row) => (
+          {rowsOf(store, peers, sides, [depths], peers.length > maxBars).map((row) => (
             <Fragment key={row.names}>
               <RowNames row={row} beliefs={beliefs} />
               <DepthBar row={row} index={0} />
@@ -292,20 +333,36 @@ const allAnswer = (store: Store, peers: Peer[]): boolean => peers.every((p) => s
 const describeMissingDepth = (store: Store, peers: Peer[]): string =>
   allAnswer(store, peers) ? t('not heard of') : t('unknown')
 
+/** Describes a known depth on some nodes. As in the terminal, the last depth of silent nodes is in parentheses. */
+function describeKnownDepth(store: Store, peers: Peer[], d: number): string {
+  if (!peers.every((p) => showsLastDepth(store, p))) return formatDepthState(d)
+  return `(${d === 0 ? tn('{n} deep', '{n} deep', d) : formatDepthState(d)})` // the payment may not be waiting there
+}
+
 /** Shows a depth as a number above a small bar, which is full at the usual depth. */
 function DepthCell({ depth: d, peer }: { depth: Depth; peer: Peer }) {
-  const answers = allAnswer(useStore(), [peer])
-  const unknown = answers ? t('has not heard of it') : t('unknown')
+  const { text, title } = describeCell(useStore(), peer, d)
   return (
     <span
       role="cell"
       class={d === -1 ? 'meter out' : 'meter'}
       style={{ '--full': Math.max(0, Math.min(1, (d ?? 0) / usualDepth)) }}
-      title={`${peer.name}: ${d == null ? unknown : describeDepth(d)}`}
+      title={`${peer.name}: ${title}`}
     >
-      {d === undefined ? '' : d === null ? (answers ? '–' : '?') : d < 0 ? '✕' : formatDepth(d)}
+      {d === undefined ? '' : text}
     </span>
   )
+}
+
+function describeCell(store: Store, peer: Peer, d: Depth): { text: string; title: string } {
+  if (d == null)
+    return allAnswer(store, [peer])
+      ? { text: '–', title: t('has not heard of it') }
+      : { text: '?', title: t('unknown') }
+  const text = d < 0 ? '✕' : formatDepth(d)
+  const state = describeDepth(d)
+  if (showsLastDepth(store, peer)) return { text: `(${text})`, title: t('{state} when last heard', { state }) }
+  return { text, title: state }
 }
 
 /** Shows one cell per distinct depth, with the number of nodes. Clicking a cell shows their names. */
@@ -314,7 +371,8 @@ function GroupedDepths({ depths }: { depths: Depth[] }) {
   const [open, setOpen] = useState(false)
   const groups = new Map<Depth, Peer[]>()
   store.timeline.nodes().forEach((p, i) => groups.set(depths[i], [...(groups.get(depths[i]) ?? []), p]))
-  const stateOf = (d: Depth, peers: Peer[]) => (d == null ? describeMissingDepth(store, peers) : formatDepthState(d))
+  const stateOf = (d: Depth, peers: Peer[]) =>
+    d == null ? describeMissingDepth(store, peers) : describeKnownDepth(store, peers, d)
   return (
     <div class="shares" role="cell">
       {[...groups]
@@ -338,21 +396,23 @@ interface DoubleSpendProps {
   sides: Peer[][]
   selected: string
   tight: boolean
+  children: ComponentChildren // drawn beside the heading
   respend?: (payment: string) => void
 }
 
-function DoubleSpend({ pair, peers, beliefs, sides, selected, tight, respend }: DoubleSpendProps) {
+function DoubleSpend({ pair, peers, beliefs, sides, selected, tight, respend, children }: DoubleSpendProps) {
   const [a, b] = pair
   const store = useStore()
   const depths = [useDepths(a, peers), useDepths(b, peers)]
   const lost = pair.map((id, i) => {
     const isRuledOut = paymentVerdict(store, id).outcome === 'ruled out'
-    return depths[i].every((d) => d === -1 || (d === null && isRuledOut))
+    const isUnknown = (d: Depth, n: number) => d === null || showsLastDepth(store, peers[n])
+    return depths[i].every((d, n) => d === -1 || (isRuledOut && isUnknown(d, n)))
   })
   const both = depths.every((d) => d.some((n) => (n ?? 0) > 0))
   const bet = store.betOn(pair)
   const result = bet && lost.some(Boolean) ? (lost[bet === a ? 0 : 1] ? t('✕ your bet lost') : t('✓ your bet won')) : ''
-  const groups = rowsOf(peers, sides, depths, tight || peers.length > maxColumns)
+  const groups = rowsOf(store, peers, sides, depths, tight || peers.length > maxColumns)
   return (
     <>
       <header>
@@ -362,6 +422,7 @@ function DoubleSpend({ pair, peers, beliefs, sides, selected, tight, respend }: 
             {result}
           </span>
         )}
+        {children}
       </header>
       <div class={peers.length > maxColumns ? 'double-spend many' : 'double-spend'}>
         <Contender id={a} side="l" lost={lost[0]} selected={selected} />
@@ -407,7 +468,14 @@ function Contender({ id, side, lost, selected }: { id: string; side: 'l' | 'r'; 
       </Select>
       <span class="soft">
         {memo} {sum}
-        {alone && outcome === 'confirmed' && <b>, {t('confirmed on this node only')}</b>}
+        {store.isLiveAndReal() ? (
+          <>
+            {' '}
+            · <VerdictLabel id={id} />
+          </>
+        ) : (
+          alone && outcome === 'confirmed' && <b>, {t('confirmed on this node only')}</b>
+        )}
       </span>
     </div>
   )
@@ -461,12 +529,12 @@ interface BarRow {
 }
 
 /** Returns one row per node, ordered by side. If `grouped`, nodes on one side with equal depths share a row. */
-function rowsOf(peers: Peer[], sides: Peer[][], depths: Depth[][], grouped: boolean): BarRow[] {
+function rowsOf(store: Store, peers: Peer[], sides: Peer[][], depths: Depth[][], grouped: boolean): BarRow[] {
   const groups = new Map<string, BarRow>()
   for (const [side, nodes] of sides.entries()) {
     for (const peer of nodes) {
       const own = depths.map((d) => d[peers.indexOf(peer)])
-      const key = grouped ? `${side} ${own}` : peer.id
+      const key = grouped ? `${side} ${own} ${showsLastDepth(store, peer)}` : peer.id
       const group = groups.get(key) ?? { side, names: '', peers: [], depths: own }
       group.peers.push(peer)
       group.names = formatList(group.peers.map((p) => p.name))
@@ -481,11 +549,12 @@ function DepthBar({ row, index, side = 'r' }: { row: BarRow; index: number; side
   const store = useStore()
   const d = row.depths[index]
   if (d == null) return <span class={`${side} soft`}>{describeMissingDepth(store, row.peers)}</span>
-  if (d < 0) return <span class={`${side} out`}>✕ {t('excluded')}</span>
-  if (d === 0) return <span class={`${side} soft`}>{t('waiting')}</span>
+  const state = describeKnownDepth(store, row.peers, d)
+  if (d < 0) return <span class={`${side} out`}>✕ {state}</span>
+  if (d === 0) return <span class={`${side} soft`}>{state}</span>
   return (
     <span class={`${side} depth-bar d${depthClass(d)}`} style={{ '--n': Math.min(d, usualDepth) }}>
-      {formatDepthState(d)}
+      {state}
     </span>
   )
 }

@@ -37,6 +37,19 @@ export function userPayments(store: Store): Payment[] {
 }
 
 /**
+ * Reports whether real nodes have yet to describe the payments from before the page opened. Later ones do not count,
+ * because each of a lab's probes would make the page flicker.
+ */
+export function arePaymentsLoading(store: Store): boolean {
+  const { source, timeline } = store
+  const { loadedAt, payments } = timeline
+  if (!source.real) return false
+  if (loadedAt === undefined) return true
+  const until = Math.min(loadedAt, store.time())
+  return payments.slice(-maxScanned).some((p) => p.seen <= until && !timeline.summary(p.id))
+}
+
+/**
  * Returns the payments that get a row. If not all fit, the followed one comes first, so that it keeps its place, and
  * then the user's recent ones.
  */

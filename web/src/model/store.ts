@@ -55,6 +55,11 @@ export class Store {
     return this.view.at === 'live' ? this.timeline.now() : this.view.at
   }
 
+  /** Reports whether the page shows the present of a node or lab, and not the past, a simulation or a report. */
+  isLiveAndReal(): boolean {
+    return this.view.at === 'live' && !!this.source.real
+  }
+
   /** Reports whether the source's own node has its network switched off. That is known only for the present. */
   isSwitchedOff(): boolean {
     return this.view.at === 'live' && this.timeline.status?.network_active === false

@@ -83,6 +83,7 @@ export class Timeline {
   spacing = 2 // target block interval in seconds
   ahead = 0 // how far the node's clock is ahead of the source's, in ms
   startTime = 0 // earliest time in the timeline, in ms
+  loadedAt?: number // time of the update that brought the whole history, in ms
   version = 0 // incremented on every change, for cache invalidation
 
   private cursor = ''
@@ -129,6 +130,7 @@ export class Timeline {
 
   apply(update: TimelineUpdate): void {
     if (update.whole) this.reset()
+    this.loadedAt ??= update.now
     this.cursor = update.cursor
     this.ahead = update.now - this.source.now()
     update.blocks.forEach((b, i) => this.addBlock(update.first + i, b))
@@ -211,6 +213,7 @@ export class Timeline {
     this.spenders.clear()
     this.labels.clear()
     this.startTime = 0
+    this.loadedAt = undefined
   }
 
   private updatePeer(n: TimelineUpdate['nodes'][0], self: boolean): Peer {
@@ -402,10 +405,9 @@ export class Timeline {
   }
 
   /** Returns a payment's depth on a node. While the depth at the node's tip is loading, it uses the tip's parent. */
-  depthOn(tx: string, p: Peer, at: number): Depth {
-    const tip = this.tip(p, at)
+  depthOn(tx: string, p: Peer, at: number, tip = this.tip(p, at)): Depth {
     const depth = this.depth(tx, tip)
-    return this.markFinal(depth === undefined ? this.depth(tx, tip?.parent) : depth, p, at)
+    return this.markFinal(depth === undefined ? this.depth(tx, tip?.parent) : depth, p, at, tip)
   }
 
   /** Returns a payment's depth on the branch that ends at `tip`. */

@@ -1,6 +1,7 @@
 // What the page may claim about a payment. No node can be asked about past times, recordings or simulations, so this
 // repeats the rule of package internal/verdict for its usual goal. Both must pass the cases in that package's testdata.
 import type { Finality } from '../sources/rpcTypes'
+import { lastTip } from './lastDepth'
 import type { Store } from './store'
 import { ancestor, finalDepth, type Block, type Peer } from './timeline'
 
@@ -116,9 +117,9 @@ export function paymentVerdict(store: Store, id: string): Verdict {
     return -Math.max(1, ...timeline.conflicts(id).map((rival) => timeline.depth(rival, tip) ?? 0))
   }
   const factsOn = (p: Peer): NodeFacts => {
-    const { known, tip, lastReported } = timeline.stateAt(p, at)
+    const { known } = timeline.stateAt(p, at)
     const stated = store.view.at === 'live' ? p.stated : undefined // past hash rates are not recorded
-    const last = known ? tip : (timeline.byID.get(stated?.tip ?? '') ?? lastReported)
+    const last = lastTip(store, p)
     const depth = last && !timeline.lost && (known || p !== own) ? depthAt(last) : null
     const rates = { rate: stated?.hashrate, pace: stated?.pace, minPace: stated?.min_pace }
     return { depth, silent: !known, height: last?.height ?? stated?.height, ...rates }

@@ -156,16 +156,55 @@ test('three sides keep their payments, and the heal names the victim and the who
   assertNoErrors(page)
 })
 
-test('a page that is loaded after a crash keeps its verdicts, and calls that node’s depths unknown', async () => {
+test('a page that is loaded after a crash keeps its verdicts, and shows that node’s last depths', async () => {
   const tip = (await cairn('rpc', 'getbestblockhash', ...at('node1'))).trim()
   await cairn('wait', tip, '--confirmations', '1', ...at('node1')) // node1 has then heard that node3 follows its chain
   await lab('kill', 'node3')
   await resize(page, { width: 1920, height: 1080 }) // has room for the earlier payments
   await page.reload()
-  await page.locator('.double-spend').getByText('unknown').first().waitFor()
-  await page.locator('.meter[title="node3: unknown"]').first().waitFor()
-  await page.locator('.double-spend s').waitFor() // the loser is ruled out
+  await page.locator('.double-spend').getByText('(30 deep)').waitFor()
+  await page
+    .locator('.meter[title$="when last heard"]', { hasText: /^\((\d+|✕)\)$/ })
+    .first()
+    .waitFor()
+  await page.locator('.double-spend .head:has(s)').getByText('ruled out').waitFor()
+  await page.locator('.double-spend').getByText('confirmed', { exact: true }).waitFor()
   assert.equal(await page.getByText('not heard of').count(), 0)
   await screenshot(page, 'balances-killed')
+  assertNoErrors(page)
+})
+
+test('a payment after the crash replaces the settled double spend, and is not yet confirmed at any depth', async () => {
+  const id = (await lab('send', '77', '--quiet')).trim()
+  await generate('node1', 8)
+  await resize(page, wideLaptop)
+  await page.reload()
+  const row = page.locator(`.row:has([data-payment="${id}"])`)
+  await row.locator('.meter[title="node2: depth 8"]').waitFor()
+  await row.getByText('(0)').waitFor()
+  await row.getByText('not yet').waitFor()
+  await page.locator('.double-spend').waitFor({ state: 'detached' })
+  await page.getByRole('link', { name: /^All payments/ }).waitFor()
+  await assertAccessible(page, 'after a crash')
+  await screenshot(page, 'balances-killed-paid')
+
+  await lab('start', 'node3')
+  await cairn('mine', 'stop', ...at('node3'))
+  await row.getByText('confirmed', { exact: true }).waitFor()
+  assertNoErrors(page)
+})
+
+test('a double spend that a crash leaves undecided hides neither a newer payment nor the link to all', async () => {
+  await lab('cut', 'node3')
+  await lab('send', '15000', '--from', 'node2', '--to', 'node1') // needs both of its large coins
+  await lab('send', '15000', '--from', 'node2', '--to', 'node3', '--via', 'node3')
+  await Promise.all([generate('node2', 2), generate('node3', 1)])
+  await page.locator('.double-spend .depth-bar', { hasText: /^1 deep$/ }).waitFor()
+  await lab('kill', 'node3')
+  const id = (await lab('send', '78', '--quiet')).trim()
+  await page.locator('.double-spend').getByText('(1 deep)').waitFor()
+  await page.locator(`[data-payment="${id}"]`).waitFor()
+  await page.getByRole('link', { name: /^All payments/ }).waitFor()
+  await screenshot(page, 'balances-killed-undecided')
   assertNoErrors(page)
 })

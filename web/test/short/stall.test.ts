@@ -62,3 +62,24 @@ test('a phone shows the chain above the payments, and marks a verdict of one nod
   assert.ok((await top('.play > .time')) < (await top('.pay')))
   assertNoErrors(page)
 })
+
+test('a page does not deny payments while they are loading', async (t) => {
+  const node = await startFakeNode({ blocks: 12 })
+  t.after(node.close)
+  const page = await open(browser)
+  let release = () => {}
+  const released = new Promise<void>((resolve) => (release = resolve))
+  await page.route('**/*', async (route) => {
+    if (route.request().postData()?.includes('getrawtransaction')) await released
+    await route.continue()
+  })
+  await page.goto(node.url)
+  await page.getByRole('heading', { name: 'All 3 nodes agree' }).waitFor()
+  assert.equal(await page.getByText('None yet').count(), 0)
+  await page.evaluate(() => (location.hash = '#/payments'))
+  await page.getByRole('heading', { level: 1, name: 'Payments' }).waitFor()
+  assert.equal(await page.getByText('No payments yet').count(), 0)
+  release()
+  await page.getByText('confirmed', { exact: true }).first().waitFor()
+  assertNoErrors(page)
+})

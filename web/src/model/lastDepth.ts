@@ -1,0 +1,22 @@
+// What the page knows about a node that has fallen silent. Verdicts and the lists of payments use the same tip.
+import type { Store } from './store'
+import type { Block, Depth, Peer } from './timeline'
+
+/** Returns a node's tip at the selected time or, if it is silent, the last one that was heard. */
+export function lastTip(store: Store, peer: Peer): Block | undefined {
+  const { known, lastReported } = store.timeline.stateAt(peer, store.time())
+  if (known || store.view.at !== 'live') return lastReported
+  return store.timeline.byID.get(peer.stated?.tip ?? '') ?? lastReported
+}
+
+/** Reports whether the lists show a node's last depths, because it is real, and silent at present. */
+export const showsLastDepth = (store: Store, peer: Peer): boolean =>
+  store.isLiveAndReal() && !store.timeline.stateAt(peer, store.time()).known
+
+/** Returns a payment's depth on a node, as the lists show it. */
+export function listedDepth(store: Store, id: string, peer: Peer): Depth {
+  const { timeline } = store
+  const at = store.time()
+  const tip = showsLastDepth(store, peer) ? lastTip(store, peer) : timeline.tip(peer, at)
+  return timeline.depthOn(id, peer, at, tip)
+}
