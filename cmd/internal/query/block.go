@@ -181,10 +181,56 @@ type txView struct {
 // findTx requests a transaction and its confirmations from the node. If the transaction was never confirmed and has
 // left the mempool, the node may still know its id. In that case, the field Tx of the result is nil.
 func findTx(env *cmdutil.Env, node *rpc.Client, id chain.Hash) (*txView, error) {
-	tx, err := cmdutil.Call[*rpc.Tx](env.Context(), node, "getrawtransaction", id, 1)
-	if err != nil && !cmdutil.IsNotFound(err) {
+	tx, err := fetchTx(env, node, id)
+	if err != nil {
 		return nil, err
 	}
+	for attempt := 1; ; attempt++ {
+		s, err := describeTx(env, node, id, tx)
+		if err != nil {
+			return nil, err
+		}
+		if tx, err = fetchTx(env, node, id); err != nil {
+			return nil, err
+		}
+		switch {
+		case placeOfTx(tx) == placeOfTx(s.Tx):
+			return s, nil
+		case attempt == maxAttempts:
+			fmt.Fprintln(env.Err, "warning: the transaction keeps moving: its block may be out of date")
+			return s, nil
+		}
+	}
+}
+
+// maxAttempts is the number of times that `cairn tx` and `cairn proof` ask if the node's answers disagree.
+const maxAttempts = 3
+
+// fetchTx returns nil if the node lacks the transaction.
+func fetchTx(env *cmdutil.Env, node *rpc.Client, id chain.Hash) (*rpc.Tx, error) {
+	tx, err := cmdutil.Call[*rpc.Tx](env.Context(), node, "getrawtransaction", id, 1)
+	if cmdutil.IsNotFound(err) {
+		return nil, nil
+	}
+	return tx, err
+}
+
+// txPlace says where a node has a transaction. Further blocks on top of it do not change that.
+type txPlace struct {
+	isKnown     bool
+	isConfirmed bool
+	block       chain.Hash // on any branch; zero if there is none
+}
+
+func placeOfTx(tx *rpc.Tx) txPlace {
+	if tx == nil {
+		return txPlace{}
+	}
+	return txPlace{isKnown: true, isConfirmed: DepthOf(tx.Confirmations).Reaches(1), block: *cmp.Or(tx.Block, &chain.Hash{})}
+}
+
+// describeTx adds the depths on all nodes to the result of fetchTx.
+func describeTx(env *cmdutil.Env, node *rpc.Client, id chain.Hash, tx *rpc.Tx) (*txView, error) {
 	info, err := cmdutil.FetchKnowledge(env.Context(), node, id)
 	if cmdutil.IsNotFound(err) && tx == nil {
 		return nil, cmdutil.Unknown(errors.New(notKnown(id, historyCommandLine(env))))
@@ -200,6 +246,9 @@ func findTx(env *cmdutil.Env, node *rpc.Client, id chain.Hash) (*txView, error) 
 		s.Depth, s.Final, s.Convergence = info.Self.Depth, info.Final, &info.ConvergenceInfo
 		s.Judged = JudgedBy(info.Judge(verdict.Usual))
 		s.Stall = LocalStall(env, info.StallOfWait(verdict.Usual, false))
+	}
+	if placeOfTx(tx).isConfirmed && DepthOf(s.Depth).Reaches(1) { // a block may have arrived between the two answers
+		tx.Confirmations = s.Depth
 	}
 	return s, nil
 }

@@ -52,35 +52,53 @@ func (o *proofOptions) run(env *cmdutil.Env, node *rpc.Client, args []string) er
 	if err := cmdutil.CheckOverwrite(o.headers, cmdutil.IsHeaders); err != nil {
 		return err
 	}
+	for range maxAttempts {
+		p, err := o.fetchProof(env, node, id)
+		if err != nil {
+			return err
+		}
+		if o.headers != "" {
+			p.Headers, err = o.writeHeaders(env.Context(), node, p.Block)
+		}
+		if errors.Is(err, errBlockUndone) {
+			continue
+		}
+		if err != nil {
+			return err
+		}
+		return env.Show(p, func(out io.Writer) { fmt.Fprintf(out, "%x\n", []byte(p.Proof)) })
+	}
+	return cmdutil.Unknown(errBlockUndone)
+}
+
+var errBlockUndone = errors.New("no proof: the node keeps switching to other branches; run the command again")
+
+func (o *proofOptions) fetchProof(env *cmdutil.Env, node *rpc.Client, id chain.Hash) (*proofResult, error) {
 	params := []any{[]chain.Hash{id}}
 	if o.block != "" {
 		at, err := env.ResolveID(o.block)
 		if err != nil {
-			return err
+			return nil, err
 		}
 		params = append(params, at)
 	}
 	raw, err := cmdutil.Call[rpc.Hex](env.Context(), node, "gettxoutproof", params...)
 	if cmdutil.IsNotFound(err) {
-		return cmdutil.Unknown(fmt.Errorf("no proof: %w (`cairn tx %v` shows the transaction's state)", err, id))
+		return nil, cmdutil.Unknown(fmt.Errorf("no proof: %w (`cairn tx %v` shows the transaction's state)", err, id))
 	}
 	if err != nil {
-		return err
+		return nil, err
 	}
 	proof, err := chain.DecodeMerkleProof(raw)
 	if err != nil {
-		return fmt.Errorf("the node's proof: %w", err)
+		return nil, fmt.Errorf("the node's proof: %w", err)
 	}
-	p := proofResult{TxID: id, Block: proof.Header.ID(), Proof: raw}
-	if o.headers != "" {
-		if p.Headers, err = writeHeaders(env.Context(), node, o.headers); err != nil {
-			return err
-		}
-	}
-	return env.Show(p, func(out io.Writer) { fmt.Fprintf(out, "%x\n", []byte(p.Proof)) })
+	return &proofResult{TxID: id, Block: proof.Header.ID(), Proof: raw}, nil
 }
 
-func writeHeaders(ctx context.Context, node *rpc.Client, path string) (int, error) {
+// writeHeaders saves the headers of the best chain, and returns their number. It returns errBlockUndone if they lack
+// the proof's block, unless the user has chosen that block, which may be on any branch.
+func (o *proofOptions) writeHeaders(ctx context.Context, node *rpc.Client, block chain.Hash) (int, error) {
 	p, err := node.Network(ctx)
 	if err != nil {
 		return 0, err
@@ -89,8 +107,24 @@ func writeHeaders(ctx context.Context, node *rpc.Client, path string) (int, erro
 	if err != nil {
 		return 0, err
 	}
-	return len(headers) / chain.HeaderSize, os.WriteFile(path, headers, 0o644)
+	if o.block == "" && !containsBlock(headers, block) {
+		return 0, errBlockUndone
+	}
+	return len(headers) / chain.HeaderSize, os.WriteFile(o.headers, headers, 0o644)
 }
+
+// containsBlock searches from the tip, because most proofs are of recent payments.
+func containsBlock(headers []byte, id chain.Hash) bool {
+	for end := len(headers); end >= chain.HeaderSize; end -= chain.HeaderSize {
+		if h, err := chain.DecodeHeader(headers[end-chain.HeaderSize : end]); err == nil && h.ID() == id {
+			return true
+		}
+	}
+	return false
+}
+
+// headersPage is the number of headers that getheaders returns unless it reaches the tip.
+const headersPage = 2000
 
 // askHeaders downloads all headers of the node's best chain, beginning with the genesis block. If a reorganisation
 // occurs during the download, the new headers do not connect to the earlier ones, and askHeaders starts again.
@@ -114,6 +148,8 @@ func askHeaders(ctx context.Context, node *rpc.Client, p *chain.Params) ([]byte,
 			return nil, fmt.Errorf("the node's headers: %w", err)
 		case first.Prev != last.ID():
 			all = genesis[:]
+		case len(page) < headersPage: // beside a fast miner, no page would ever be empty
+			return append(all, next...), nil
 		default:
 			all = append(all, next...)
 		}
