@@ -30,8 +30,8 @@ func (v *labView) addBalances(ctx context.Context, nodes []labview.Node) {
 				return
 			}
 			t := walletview.Tracker{Node: v.Clients[i], Params: p, NoCopies: true}
-			if r, err := t.Read(ctx, []*wallet.Wallet{w}); err == nil {
-				nodes[i].Balance = &r.Balances[0].Total
+			if r, err := t.ReadParties(ctx, []walletview.Party{{Wallet: w}}, nil); err == nil && r.Wallets[0].Balance != nil {
+				nodes[i].Balance = &r.Wallets[0].Balance.Total
 			}
 		})
 	}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"time"
 
@@ -54,8 +55,8 @@ func WaitCommand() *cobra.Command {
 			"It is ruled out once its rival, such as a payment of the same coin, has that many\n" +
 			"confirmations on that many nodes, or is final. Neither result is given while the queried\n" +
 			"node knows of a heavier branch, or of votes for another one.\n\n" +
-			"With --final, waits until the validators have made it final, or its rival. With several\n" +
-			"ids, the result is that of the first one that fails, or else of the last one.\n\n" +
+			"With --final, waits until the validators have made it final, or its rival. Several ids\n" +
+			"must all stand at once. The result is that of the first that fails, or else of the last.\n\n" +
 			"With an ADDRESS or a payment request, waits until it has received AMOUNT, or anything, in\n" +
 			"payments that are confirmed in this way. Earlier payments, parts and mining rewards count.\n" +
 			"With a NAME that `cairn send` can pay, payments to all receiving addresses of its wallet\n" +
@@ -104,7 +105,7 @@ func (o *WaitOptions) run(env *cmdutil.Env, args []string) error {
 		return err
 	}
 	defer down()
-	result, err := w.RunEach(env.Context(), ids)
+	result, err := w.RunAll(env.Context(), ids)
 	if err != nil {
 		return cmdutil.Unknown(err)
 	}
@@ -272,21 +273,25 @@ func (w *Waiter) withTimeLimit(ctx context.Context) (context.Context, context.Ca
 	return context.WithTimeout(ctx, w.Timeout)
 }
 
-// RunEach waits for several transactions, one after another. It stops at the first one that does not reach the
-// requested depth. It returns the result for the last transaction that it waited for.
-func (w *Waiter) RunEach(ctx context.Context, ids []chain.Hash) (end WaitResult, err error) {
-	one, began := *w, time.Now()
-	for _, id := range ids {
-		one.ID = id
-		if w.Timeout > 0 {
-			one.Timeout = max(w.Timeout-time.Since(began), 1) // at least 1, because 0 would mean unlimited
+// RunAll waits until several transactions have the requested depth at the same time. It returns the result for the
+// first one that lacks it, or else for the last one.
+func (w *Waiter) RunAll(ctx context.Context, ids []chain.Hash) (WaitResult, error) {
+	one := *w
+	one.ID = ids[0]
+	return one.repeat(ctx, func(ctx context.Context) (last WaitResult, _ error) {
+		// The others are queried both before and after the last one, so they were also agreed at its moment.
+		for i, id := range slices.Concat(ids, ids[:len(ids)-1]) {
+			one.ID = id
+			r, err := one.queryNode(ctx)
+			if err != nil || r.Result != Agreed {
+				return r, err
+			}
+			if i == len(ids)-1 {
+				last = r
+			}
 		}
-		if end, err = one.Run(ctx); err != nil || end.Result != Agreed {
-			break
-		}
-	}
-	end.Seconds = rpc.Seconds(time.Since(began))
-	return end, err
+		return last, nil
+	})
 }
 
 func (w *Waiter) queryNode(ctx context.Context) (WaitResult, error) {

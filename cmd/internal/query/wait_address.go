@@ -197,8 +197,23 @@ func (a *addressWaiter) judge(ctx context.Context, node *rpc.Client, r *addressR
 	}
 	if !current { // the chain has changed since the history was read
 		state.Result, state.Yes = pending, false
+		return state, err
 	}
-	return state, err
+	r.alignDepths(DepthOf(state.Depth).N)
+	return state, nil
+}
+
+// alignDepths derives the payments' confirmations from the depth of the deciding one, which was requested later.
+func (r *addressResult) alignDepths(depth int64) {
+	deciding := r.Payments[len(r.Payments)-1]
+	if depth < 1 || deciding.Height == nil {
+		return
+	}
+	for i, p := range r.Payments {
+		if p.Height != nil {
+			r.Payments[i].Confirmations = depth + int64(*deciding.Height) - int64(*p.Height)
+		}
+	}
 }
 
 // areOnBestChain checks all payments, because a reorganisation between two calls can mix those of two branches.

@@ -10,6 +10,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/target"
+	"cairn/cmd/internal/walletview"
 	"cairn/rpc"
 	"cairn/wallet"
 )
@@ -151,6 +152,6 @@ func skipPaidAddresses(env *cmdutil.Env, w *wallet.Wallet) error {
 	if _, err := miningInfo(env); err != nil && !cmdutil.IsRefusal(err) { // unlike the search, this call has a time limit
 		return err
 	}
-	_, err := loadView(env, w, 0)
+	_, err := loadView(env, w, walletview.Options{})
 	return err
 }

@@ -62,14 +62,12 @@ func (o *balanceOptions) run(env *cmdutil.Env, _ []string) error {
 	if o.all {
 		return showAll(env, gap)
 	}
-	v, err := o.openView(env, gap)
+	q := balanceQuery{gap: gap}
+	v, err := o.openView(env, q.options(env.Context()))
 	if err != nil {
 		return err
 	}
-	b, err := fullBalance(env.Context(), v, gap)
-	if err != nil {
-		return err
-	}
+	b := q.result(v)
 	if needed := v.NeededGap(); needed > wallet.RestoreGap {
 		fmt.Fprintf(env.Err, "warning: some coins follow %d unused addresses, so the words restore them only with --gap %d: "+
 			"write that down with the words\n", needed-1, needed)
@@ -77,22 +75,31 @@ func (o *balanceOptions) run(env *cmdutil.Env, _ []string) error {
 	return env.Show(b, b.print)
 }
 
-// fullBalance returns the balance of a view that was loaded with a gap, and its dust at the node's current fee rate.
-func fullBalance(ctx context.Context, v *walletview.View, gap uint32) (*balance, error) {
-	rate, err := estimateFeeRate(ctx, v.Node, usualWithin)
-	if err != nil {
-		return nil, err
-	}
-	if old := v.UnlistedRewards(); old.Count > 0 && wallet.DustIn([]chain.Coin{{Value: chain.Amount(old.Least)}}, rate).Coins > 0 {
-		if err := v.ListRewards(ctx, allRewards); err != nil {
-			return nil, err
+// A balanceQuery reads a balance, and its dust at the node's current fee rate.
+type balanceQuery struct {
+	gap  uint32
+	rate chain.Amount
+}
+
+// options returns the options with which the view for result must be loaded.
+func (q *balanceQuery) options(ctx context.Context) walletview.Options {
+	return walletview.Options{Gap: q.gap, Use: func(v *walletview.View) (err error) {
+		if q.rate, err = estimateFeeRate(ctx, v.Node, usualWithin); err != nil {
+			return err
 		}
+		if old := v.UnlistedRewards(); old.Count > 0 && wallet.DustIn([]chain.Coin{{Value: chain.Amount(old.Least)}}, q.rate).Coins > 0 {
+			return v.ListRewards(ctx, allRewards)
+		}
+		return nil
+	}}
+}
+
+func (q *balanceQuery) result(v *walletview.View) *balance {
+	b := balanceOf(v, q.rate)
+	if q.gap != 0 && q.gap < wallet.RestoreGap && b.Incomplete == "" {
+		b.Incomplete = fmt.Sprintf("the search ended after %d unused addresses", q.gap)
 	}
-	b := balanceOf(v, rate)
-	if gap != 0 && gap < wallet.RestoreGap && b.Incomplete == "" {
-		b.Incomplete = fmt.Sprintf("the search ended after %d unused addresses", gap)
-	}
-	return b, nil
+	return b
 }
 
 // balanceOf describes the balance of a view. The fee rate determines which coins are dust.

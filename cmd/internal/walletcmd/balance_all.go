@@ -136,13 +136,15 @@ func (r *nodeBalance) read(ctx context.Context, nodes localnode.Nodes, clients m
 		r.Unknown = "the node does not answer"
 		return
 	}
-	v, err := walletview.Load(ctx, client, w, walletview.Options{Gap: gap, ReadOnly: true})
-	if err == nil {
-		r.balance, err = fullBalance(ctx, v, gap)
-	}
+	q := balanceQuery{gap: gap}
+	o := q.options(ctx)
+	o.Writes = walletview.NeverWrite
+	v, err := walletview.Load(ctx, client, w, o)
 	if err != nil {
 		r.Unknown, r.ReadOn = err.Error(), ""
+		return
 	}
+	r.balance = q.result(v)
 }
 
 // readerFor returns the running node on whose chain the wallet of a stopped node is read. It prefers those to which the

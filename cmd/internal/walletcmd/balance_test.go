@@ -26,10 +26,10 @@ func (n *network) track(t *walletview.Tracker) (b rpc.Balance, calls int) {
 	w, err := wallet.Open(n.wallet)
 	n.must(err)
 	n.proxy.with(func() { n.proxy.calls = 0 })
-	r, err := t.Read(n.Context(), []*wallet.Wallet{w})
+	r, err := t.ReadParties(n.Context(), []walletview.Party{{Wallet: w}}, nil)
 	n.must(err)
 	n.proxy.with(func() { calls = n.proxy.calls })
-	return r.Balances[0], calls
+	return *r.Wallets[0].Balance, calls
 }
 
 func TestTrackerQueriesOnlyChangedAddressesAndWritesNothing(t *testing.T) {

@@ -67,9 +67,16 @@ func (o *replaceOptions) run(env *cmdutil.Env, args []string) error {
 	if err != nil {
 		return err
 	}
+	var old original
+	read := func(v *walletview.View) (err error) {
+		if old, err = readOriginal(env, v, id); err != nil {
+			return err
+		}
+		return v.ListRewards(env.Context(), someRewards)
+	}
 	var result *replacementResult
-	err = o.withSpender(env, func(s *spender) (err error) {
-		result, err = o.replace(s, id)
+	err = o.withSpender(env, read, func(s *spender) (err error) {
+		result, err = o.replace(s, old)
 		return err
 	})
 	if err != nil {
@@ -82,87 +89,82 @@ func (o *replaceOptions) run(env *cmdutil.Env, args []string) error {
 	return env.ShowDone(result, result.print)
 }
 
-func (o *replaceOptions) replace(s *spender, id chain.Hash) (*replacementResult, error) {
-	old, state, err := s.findReplaceable(id)
-	if err != nil {
-		return nil, err
+func (o *replaceOptions) replace(s *spender, old original) (*replacementResult, error) {
+	if old.obstacle != nil {
+		return nil, old.obstacle
 	}
-	r, err := s.replacementParams(old, state)
+	r, err := s.replacementParams(old)
 	if err != nil {
 		return nil, err
 	}
 	r.Cancel = o.cancel
 	tx, result, err := s.buildReplacement(r)
-	if err != nil && state.Name == txstate.Lost && !o.cancel {
-		tx, result, err = old, s.describeUnchanged(r), nil
+	if err != nil && old.state.Name == txstate.Lost && !o.cancel {
+		tx, result, err = old.tx, s.describeUnchanged(r), nil
 	}
-	if err == nil && state.Live() {
-		result.Drops, err = cmdutil.Call[[]chain.Hash](s.env.Context(), s.Node, "getmempooldescendants", id)
+	if err != nil {
+		return nil, err
 	}
-	if err != nil || o.dryRun {
-		return result, err
+	result.Drops = old.descendants
+	if o.dryRun {
+		return result, nil
 	}
 	if err := s.askToConfirm(result.confirmationPrompt()); err != nil {
 		return nil, err
 	}
-	if result.isUnchanged() {
-		result.ID = &id
-		return result, s.broadcast(tx)
-	}
-	if err := s.sign(tx); err != nil {
-		return nil, err
-	}
-	result.ID = new(tx.ID())
-	return result, s.journalAndBroadcast(tx, &id)
-}
-
-// findReplaceable returns the payment with the given id and its state, or an error if this wallet cannot replace it.
-func (s *spender) findReplaceable(id chain.Hash) (tx *chain.Tx, state txstate.State, err error) {
-	ledger, err := s.Ledger(s.env.Context())
-	if err != nil {
-		return nil, state, err
-	}
-	state, v, err := ledger.StateOf(id)
-	if err != nil {
-		return nil, state, err
-	}
-	tx, err = ledger.Tx(id)
-	switch {
-	case err != nil:
-	case state.Name == txstate.Confirmed:
-		err = fmt.Errorf("%v already has %d confirmations and cannot be replaced", id, ledger.Confirmations(id))
-	case tx == nil && state.Name != txstate.Undone:
-		err = fmt.Errorf("neither the node nor this wallet's journal has transaction %v: `%s` lists the known payments",
-			id, s.env.ToSameNode("cairn wallet history"))
-	case v.Note != "":
-		err = fmt.Errorf("%v cannot be bumped or canceled; it is %v. It is %s", id, state, v.Note)
-	case state.By != nil, state.Obstacle != txstate.None, state.Name == txstate.Undone:
-		err = fmt.Errorf("%v cannot be bumped or canceled; it is %v", id, state)
-	default:
-		if i := slices.IndexFunc(tx.Inputs, func(in chain.Input) bool { return !s.Owns(in.Owner) }); i >= 0 {
-			err = fmt.Errorf("%v spends coins of %s, which is not an address of this wallet: only the sender can replace a payment",
-				id, s.Params.FormatAddress(tx.Inputs[i].Owner))
+	if !result.isUnchanged() {
+		if err := s.sign(tx); err != nil {
+			return nil, err
 		}
 	}
-	return tx, state, err
+	result.ID = new(tx.ID())
+	return result, s.sendReplacement(tx, result.Replaces)
+}
+
+// sendReplacement sends a signed replacement, or a lost payment itself. If it comes too late, the error says what has
+// become of the original.
+func (s *spender) sendReplacement(tx *chain.Tx, id chain.Hash) error {
+	b := broadcast{env: s.env, node: s.Node, tx: tx, replaces: &id}
+	spenders, err := b.fetchSpenders()
+	if err != nil {
+		return err
+	}
+	if !slices.Contains(spenders, id) {
+		old, err := s.rereadOriginal(id)
+		if err != nil {
+			return b.notSent(err)
+		}
+		if old.obstacle != nil {
+			return old.obstacle
+		}
+	}
+	if err := b.checkSpenders(spenders); err != nil {
+		return err
+	}
+	if tx.ID() == id {
+		err = b.send()
+	} else {
+		err = b.sendRecorded(s.Wallet)
+	}
+	if !isRejection(err) {
+		return err
+	}
+	if old, failed := s.rereadOriginal(id); failed == nil && old.obstacle != nil {
+		return old.obstacle
+	}
+	return err
 }
 
 // replacementParams returns the parameters with which wallet.Replace replaces a payment.
-func (s *spender) replacementParams(old *chain.Tx, state txstate.State) (wallet.Replacement, error) {
-	var entry rpc.PoolEntry // its fees stay 0 if the replacement removes no transaction from the mempool
-	if state.Live() {
-		if err := s.Node.Call(s.env.Context(), "getmempoolentry", &entry, old.ID()); err != nil {
-			return wallet.Replacement{}, err
-		}
-	}
+func (s *spender) replacementParams(old original) (wallet.Replacement, error) {
 	info, err := cmdutil.Call[rpc.PoolInfo](s.env.Context(), s.Node, "getmempoolinfo")
 	if err != nil {
 		return wallet.Replacement{}, err
 	}
-	r, err := s.newPaymentRequest(someRewards)
+	r, err := s.newPaymentRequest()
 	return wallet.Replacement{
-		Tx: old, Back: s.outputThatPaysFee(old),
-		Leaving: chain.Amount(entry.Fees.Descendant), Step: chain.Amount(max(info.Increment, info.RelayFee)),
+		Tx: old.tx, Back: s.outputThatPaysFee(old.tx),
+		Leaving: chain.Amount(old.entry.Fees.Descendant), Step: chain.Amount(max(info.Increment, info.RelayFee)),
 		FeeRate: r.FeeRate, Coins: r.Coins, Height: r.Height, Params: r.Params, Change: r.Change, Draw: r.Draw,
 	}, err
 }

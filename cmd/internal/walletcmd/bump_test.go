@@ -89,7 +89,7 @@ func TestRejectedFeeBumpSendsNothing(t *testing.T) {
 	expectSent(t, f, 1)
 	showInPool(t, f, old)
 	f.Answer("sendrawtransaction", rpc.Errorf(rpc.TxRejected, "insufficient fee"))
-	bump(old.ID().String()).Expect(t, cmdutil.ExitFailure, "rejected the payment", "insufficient fee")
+	bump(old.ID().String()).Expect(t, cmdutil.ExitFailure, "rejected the replacement", "insufficient fee")
 }
 
 // An address counts as used even if all its coins are spent.

@@ -11,6 +11,7 @@ import (
 
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/target"
+	"cairn/cmd/internal/walletview"
 	"cairn/rpc"
 	"cairn/wallet"
 )
@@ -188,7 +189,7 @@ func (o *createOptions) createWallet(env *cmdutil.Env, path, network, phrase str
 // findUsedAddresses asks the node which addresses of a restored wallet were used, and what coins they have. If that
 // fails, it prints a warning and returns nil. The wallet works nevertheless, because later commands search again.
 func (o *createOptions) findUsedAddresses(env *cmdutil.Env, w *wallet.Wallet) *foundCoins {
-	v, err := loadView(env, w, o.gap)
+	v, err := loadView(env, w, walletview.Options{Gap: o.gap})
 	if err != nil {
 		again := "cairn wallet balance"
 		if o.gap > wallet.RestoreGap {

@@ -9,6 +9,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
+	"cairn/cmd/internal/walletview"
 	"cairn/internal/english"
 	"cairn/rpc"
 	"cairn/wallet"
@@ -84,11 +85,11 @@ func rewardPatience(p *chain.Params) time.Duration {
 
 // withFirstReward is like withSpender. If do fails because the wallet has nothing to spend yet, and its node is about
 // to change that, withFirstReward tries again after each block. The wallet is not locked in between.
-func (o *spendOptions) withFirstReward(env *cmdutil.Env, do func(*spender) error) error {
+func (o *spendOptions) withFirstReward(env *cmdutil.Env, read func(*walletview.View) error, do func(*spender) error) error {
 	began := time.Now()
 	for first := true; ; first = false {
 		var last *spender
-		err := o.withSpender(env, func(s *spender) error {
+		err := o.withSpender(env, read, func(s *spender) error {
 			last = s
 			return do(s)
 		})

@@ -99,15 +99,15 @@ func (o *historyOptions) run(env *cmdutil.Env, _ []string) error {
 	if o.limit < 0 {
 		return cmdutil.Usagef("--limit %d: must not be negative; 0 shows all", o.limit)
 	}
-	v, err := o.openView(env, 0)
-	if err != nil {
+	var ledger *walletview.Ledger
+	var h walletview.History
+	v, err := o.openView(env, walletview.Options{Use: func(v *walletview.View) (err error) {
+		if ledger, err = v.Ledger(env.Context()); err != nil {
+			return err
+		}
+		h, err = ledger.History(o.limit)
 		return err
-	}
-	ledger, err := v.Ledger(env.Context())
-	if err != nil {
-		return err
-	}
-	h, err := ledger.History(o.limit)
+	}})
 	if err != nil {
 		return err
 	}

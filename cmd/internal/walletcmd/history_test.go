@@ -19,6 +19,8 @@ func historyOf(t *testing.T, f *cmdtest.FakeNode, args ...string) []historyEntry
 func TestHistoryReadsEveryPage(t *testing.T) {
 	const historyPage = 1000
 	f, _ := cmdtest.NewFakeNodeWithCoins(t)
+	f.Answer("getstatus", rpc.Status{Height: 2000, Tip: cmdtest.ID("tip")})
+	f.AnswerFor(t, "getblockhash", 2000, cmdtest.ID("tip"))
 	var pages [2][]rpc.Account
 	for i := range uint64(historyPage + 5) {
 		height := 2000 - i

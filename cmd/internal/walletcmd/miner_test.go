@@ -64,7 +64,7 @@ func TestWaitForSeveralPaymentsNeedsAll(t *testing.T) {
 
 func TestSendAllNamesWhatStays(t *testing.T) {
 	reward, incoming := cmdtest.Coin("reward", 50), cmdtest.Coin("incoming", 2)
-	reward.Coinbase, reward.Height = true, 1_000_000
+	reward.Coinbase, reward.Height = true, 41
 	incoming.Confirmations, incoming.Height = 0, 0
 	f, _ := cmdtest.NewFakeNodeWithCoins(t, cmdtest.Coin("a", 3), reward, incoming)
 	acceptPayment(t, f)

@@ -2,12 +2,18 @@ package walletcmd
 
 import (
 	"bytes"
+	"errors"
 	"os"
+	"sync"
 	"testing"
 
 	"cairn/chain"
+	"cairn/chain/chaintest"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/walletview"
 	"cairn/internal/testenv"
+	"cairn/rpc"
+	"cairn/wallet"
 )
 
 // setValid makes the node accept or refuse a block. It may be called on any goroutine.
@@ -16,9 +22,7 @@ func (n *network) setValid(b *chain.Block, isValid bool) {
 	if isValid {
 		method = "reconsiderblock"
 	}
-	if err := n.node.Call(n.Context(), method, nil, b.ID()); err != nil {
-		n.Error(err)
-	}
+	n.callOrReport(method, b.ID())
 }
 
 // balanceDuring returns the balance if a change precedes the given request of the command, counted from 0. It also
@@ -103,13 +107,145 @@ func TestBalanceWarnsIfNodeKeepsSwitching(t *testing.T) {
 	for range 10 {
 		blocks = append(blocks, n.mine(n.address()))
 	}
-	n.proxy.with(func() {
-		n.proxy.before = func(request []byte) {
-			if last := len(blocks) - 1; last >= 0 && bytes.Contains(request, []byte("getheldtransactions")) {
-				n.setValid(blocks[last], false)
-				blocks = blocks[:last]
-			}
+	n.whenRequested("getheldtransactions", func() {
+		if last := len(blocks) - 1; last >= 0 {
+			n.setValid(blocks[last], false)
+			blocks = blocks[:last]
 		}
 	})
 	n.use("wallet", "balance", "--json").Expect(t, cmdutil.ExitOK, `"incomplete": "the node keeps switching to other branches"`)
+}
+
+// whenRequested calls a function before each request that contains a method.
+func (n *network) whenRequested(method string, do func()) {
+	n.proxy.with(func() {
+		n.proxy.before = func(request []byte) {
+			if bytes.Contains(request, []byte(method)) {
+				do()
+			}
+		}
+	})
+}
+
+// callOrReport makes a call past the proxy. It may be called on any goroutine.
+func (n *network) callOrReport(method string, params ...any) {
+	if err := n.node.Call(n.Context(), method, nil, params...); err != nil {
+		n.Error(err)
+	}
+}
+
+func TestReadingOmitsUpToHundredLaterRewards(t *testing.T) {
+	testenv.SkipIfShort(t)
+	n := newNetwork(t)
+	miner := n.address()
+	n.generate(150, miner)
+	mineDuringReading := func(blocks int) {
+		n.whenRequested("getheldtransactions", sync.OnceFunc(func() { n.callOrReport("generatetoaddress", blocks, n.p.FormatAddress(miner)) }))
+	}
+	for _, command := range []string{"balance", "history"} {
+		want := n.use("wallet", command, "--json")
+		mineDuringReading(100)
+		if got := n.use("wallet", command, "--json"); got != want {
+			t.Errorf("%s: %+v, want %+v", command, got, want)
+		}
+	}
+	mineDuringReading(101)
+	if b := result[balance](n, "wallet", "balance"); b.Height != 451 || b.Coins != 451 || b.Incomplete != "" {
+		t.Errorf("%+v, want a second attempt at height 451", b)
+	}
+}
+
+func TestReadingNoticesSwitchAwayAndBack(t *testing.T) {
+	testenv.SkipIfShort(t)
+	n := newNetwork(t)
+	own := n.mine(n.address())
+	n.mine(n.address())
+	n.mineOn(n.p.GenesisID(), other)
+	away := sync.OnceFunc(func() { n.setValid(own, false) })
+	back := sync.OnceFunc(func() { n.setValid(own, true) })
+	n.proxy.with(func() {
+		n.proxy.before = func(request []byte) {
+			if bytes.Contains(request, []byte("getchangedaddresses")) {
+				away()
+			} else if bytes.Contains(request, []byte("estimatesmartfee")) {
+				back()
+			}
+		}
+	})
+	if b := result[balance](n, "wallet", "balance"); b.Coins != 2 || b.Height != 2 {
+		t.Errorf("%+v, want both rewards", b)
+	}
+}
+
+func TestIncompleteReadingStopsNoPayment(t *testing.T) {
+	testenv.SkipIfShort(t)
+	n := newNetwork(t)
+	own := n.address()
+	n.mine(own)
+	funds := chaintest.Funds(n.p, 0)
+	n.whenRequested("getconvergence", func() {
+		tx := chaintest.Pay(n.p, funds, chaintest.Key(0), 1000, chain.Output{Value: chain.CRN, To: own})
+		funds = chaintest.Outs(tx, 0)[1]
+		n.callOrReport("sendrawtransaction", rpc.Hex(tx.Bytes()))
+	})
+	const why = "the wallet's payments keep changing"
+	n.use("wallet", "balance", "--json").Expect(t, cmdutil.ExitOK, `"incomplete": "`+why)
+	n.use("wallet", "history", "--json").Expect(t, cmdutil.ExitOK, "warning: "+why)
+	n.use("send", n.p.FormatAddress(other), "5").Expect(t, cmdutil.ExitOK, "warning: "+why, "sent ")
+}
+
+func TestTrackerReportsUnknownIfPaymentsKeepChanging(t *testing.T) {
+	testenv.SkipIfShort(t)
+	n := newNetwork(t)
+	funds := chaintest.Funds(n.p, 0)
+	n.whenRequested("getblockhash", func() {
+		tx := chaintest.Pay(n.p, funds, chaintest.Key(0), 1000)
+		funds = chaintest.Outs(tx, 0)[0]
+		n.callOrReport("sendrawtransaction", rpc.Hex(tx.Bytes()))
+	})
+	parties := []walletview.Party{{Wallet: n.openWallet(), Purse: new(chaintest.Address(0))}, {Wallet: n.openWallet()}}
+	rows, err := n.newTracker().ReadParties(n.Context(), parties, nil)
+	n.must(err)
+	if busy, calm := rows.Wallets[0], rows.Wallets[1]; busy != (rpc.WalletBalance{Unknown: "keeps changing"}) || calm.Balance == nil {
+		t.Errorf("%+v, want only the first row unknown", rows.Wallets)
+	}
+}
+
+func TestReadingNeedsNoWriting(t *testing.T) {
+	testenv.SkipIfShort(t)
+	n := newNetwork(t)
+	n.mine(n.address())
+	w := n.openWallet()
+	far, err := w.Address(wallet.Receive, 30)
+	n.must(err)
+	n.mine(far)
+	fork := call[chain.Hash](n, "getbestblockhash")
+	undone := rewardOf(n.mine(far)).Tx
+	side, _ := n.mineOn(fork, other)
+	n.mineOn(side.ID(), other)
+	read := func() {
+		n.use("wallet", "balance").Expect(t, cmdutil.ExitOK, "100.00000000")
+		n.use("wallet", "history").Expect(t, cmdutil.ExitOK, undone.String(), "undone")
+		n.use("send", n.p.FormatAddress(other), "70", "--dry-run").Expect(t, cmdutil.ExitOK)
+	}
+
+	release, err := w.Lock(t.Context()) // as during another command's question
+	n.must(err)
+	read()
+	n.must(release())
+
+	lock := n.wallet + ".lock" // a folder in its place fails like a read-only disk, also for root
+	n.must(errors.Join(os.Remove(lock), os.Mkdir(lock, 0o700)))
+	read()
+	n.use("send", n.p.FormatAddress(other), "70").Expect(t, cmdutil.ExitFailure, "lock wallet")
+	n.use("wallet", "address", "--new").Expect(t, cmdutil.ExitFailure, "lock wallet")
+	n.use("wallet", "balance", "--gap", "1001").Expect(t, cmdutil.ExitFailure, "lock wallet")
+	n.must(os.Remove(lock))
+
+	read()
+	journal, err := w.Journal()
+	n.must(err)
+	if _, isRecorded := journal.Find(undone); !isRecorded || n.openWallet().Next(wallet.Receive) != 31 {
+		t.Error("the later commands have not written the journal and the counter")
+	}
 }

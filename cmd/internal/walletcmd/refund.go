@@ -20,7 +20,7 @@ func (r *Refunder) AddFlags(cmd *cobra.Command) { r.options.passphraseOptions.ad
 // Sign returns a rival for each of a wallet's payments, which pays its coins back to the wallet.
 func (r *Refunder) Sign(env *cmdutil.Env, from Selection, payments []*chain.Tx) (rivals []*chain.Tx, err error) {
 	r.options.Selection = from
-	err = r.options.withSpender(env, func(s *spender) error {
+	err = r.options.withSpender(env, nil, func(s *spender) error {
 		for _, tx := range payments {
 			if slices.ContainsFunc(tx.Inputs, func(in chain.Input) bool { return !s.Owns(in.Owner) }) {
 				return fmt.Errorf("only the sender can double-spend %v: select its wallet with --wallet", tx.ID())

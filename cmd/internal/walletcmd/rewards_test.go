@@ -196,3 +196,47 @@ func TestSumOfRewardsMatchesListOfCoins(t *testing.T) {
 		t.Errorf("--all sends %v of %v CRN", all.Amount+all.Fee, have)
 	}
 }
+
+// The payer of a double-spent payment goes on mining and paying.
+func TestHistoryFindsRivalWithoutReadingRewards(t *testing.T) {
+	testenv.SkipIfShort(t)
+	n := newNetwork(t)
+	funds, key := chaintest.Funds(n.p, 0), chaintest.Key(0)
+	lost := chaintest.Pay(n.p, funds, key, 1000, chain.Output{Value: chain.CRN, To: n.address()})
+	n.submit(lost)
+	n.entry(lost.ID())
+	var later []*chain.Tx
+	for range 50 {
+		later = append(later, chaintest.Pay(n.p, funds, key, 1000))
+		funds = chaintest.Outs(later[len(later)-1], 0)[0]
+	}
+	block := n.mine(other, later...)
+	wantRival := func(tx *chain.Tx) (calls int) {
+		t.Helper()
+		n.proxy.with(func() { n.proxy.calls = 0 })
+		if e := n.entry(lost.ID()); e.By == nil || *e.By != tx.ID() || e.Confirmations != -1 {
+			t.Errorf("%+v, want the confirmed rival %v", e, tx.ID())
+		}
+		n.proxy.with(func() { calls = n.proxy.calls })
+		return calls
+	}
+	search := func() (calls int) {
+		n.generate(200, funds.Owner)
+		n.must(os.Remove(n.openWallet().CachePath()))
+		n.use("wallet", "balance")
+		return wantRival(later[0])
+	}
+	if first, second := search(), search(); second > first {
+		t.Errorf("%d calls after 200 rewards, and %d after 400", first, second)
+	}
+	if calls := wantRival(later[0]); calls >= len(later) {
+		t.Errorf("%d calls, although the cache has the rival", calls)
+	}
+	n.proxy.with(func() { n.proxy.noSums = true })
+	search()
+
+	n.setValid(block, false) // the cached rival loses too
+	third := chaintest.Pay(n.p, chaintest.Funds(n.p, 0), key, 2000)
+	n.mine(other, third)
+	wantRival(third)
+}

@@ -12,6 +12,7 @@ import (
 	"cairn/cmd/internal/invoice"
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/query"
+	"cairn/cmd/internal/walletview"
 	"cairn/converge"
 	"cairn/rpc"
 	"cairn/wallet"
@@ -68,8 +69,13 @@ func (o *sendOptions) run(env *cmdutil.Env, args []string) error {
 	if err != nil {
 		return err
 	}
+	rewards := someRewards
+	if o.all {
+		rewards = allRewards
+	}
+	listRewards := func(v *walletview.View) error { return v.ListRewards(env.Context(), rewards) }
 	var pay *payment
-	err = o.withFirstReward(env, func(s *spender) (err error) {
+	err = o.withFirstReward(env, listRewards, func(s *spender) (err error) {
 		wait.Dial = cmdutil.FixedNode(s.Node)
 		if err := wait.CheckFinal(env.Context()); err != nil {
 			return err
@@ -143,12 +149,25 @@ func (o *sendOptions) send(s *spender, args []string) (*payment, error) {
 		return nil, err
 	}
 	for i, tx := range pay.txs {
-		if err := s.journalAndBroadcast(tx, nil); err != nil {
+		if err := s.sendPayment(tx); err != nil {
 			return nil, pay.partialSendError(i, s.env.ToSameNode("cairn wallet history"), err)
 		}
 	}
 	pay.markSent()
 	return pay, nil
+}
+
+// sendPayment sends a signed payment, unless its coins have been spent since they were selected.
+func (s *spender) sendPayment(tx *chain.Tx) error {
+	b := broadcast{env: s.env, node: s.Node, tx: tx}
+	spenders, err := b.fetchSpenders()
+	if err != nil {
+		return err
+	}
+	if err := b.checkSpenders(spenders); err != nil {
+		return err
+	}
+	return b.sendRecorded(s.Wallet)
 }
 
 // listClass lists the recipients of peer:all. The list is part of the question, if there is one, and never mixes with
@@ -175,11 +194,7 @@ func (o *sendOptions) buildPayment(s *spender, args []string) (*payment, error) 
 	if from := s.env.Origin("all"); o.all && from != cmdutil.FromCommandLine && order.Amount > 0 {
 		return nil, cmdutil.Usagef("the %s sets --all, but the payment has an amount: remove that setting, or add --all=false", from)
 	}
-	rewards := someRewards
-	if o.all {
-		rewards = allRewards
-	}
-	request, err := s.newPaymentRequest(rewards)
+	request, err := s.newPaymentRequest()
 	if err != nil {
 		return nil, err
 	}
@@ -274,7 +289,7 @@ func waitForDepth(env *cmdutil.Env, w *query.Waiter, pay *payment) error {
 			return err
 		}
 	}
-	result, err := w.RunEach(env.Context(), pay.txIDs())
+	result, err := w.RunAll(env.Context(), pay.txIDs())
 	if err != nil {
 		return cmdutil.Unknown(fmt.Errorf("%v was sent, but: %w", result.ID, err))
 	}

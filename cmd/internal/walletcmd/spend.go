@@ -3,11 +3,9 @@ package walletcmd
 import (
 	"crypto/rand"
 	"encoding/binary"
-	"encoding/hex"
 	"errors"
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -43,14 +41,16 @@ type spender struct {
 	env *cmdutil.Env
 }
 
-// withSpender opens the wallet, locks it and calls the given function. The lock prevents other programs from spending
-// the same coins at the same time. With --dry-run, the wallet is not locked.
-func (o *spendOptions) withSpender(env *cmdutil.Env, do func(*spender) error) error {
+// withSpender opens the wallet, locks it, reads it and calls do. The lock prevents other programs from spending the
+// same coins at the same time. With --dry-run, the wallet is not locked. For read, see walletview.Options.Use.
+func (o *spendOptions) withSpender(env *cmdutil.Env, read func(*walletview.View) error, do func(*spender) error) error {
 	w, err := o.Open(env)
 	if err != nil {
 		return err
 	}
+	options := walletview.Options{Use: read, Writes: walletview.MayWrite}
 	if !o.dryRun {
+		options.Writes = walletview.MustWrite
 		release, err := w.Lock(env.Context())
 		if err != nil {
 			return err
@@ -61,7 +61,7 @@ func (o *spendOptions) withSpender(env *cmdutil.Env, do func(*spender) error) er
 			}
 		}()
 	}
-	v, err := loadView(env, w, 0)
+	v, err := loadView(env, w, options)
 	if err != nil {
 		return err
 	}
@@ -75,16 +75,13 @@ const (
 )
 
 // newPaymentRequest returns a wallet.Request with the fee rate, and the confirmed coins that no unconfirmed payment
-// spends, including the given number of old rewards. Its change address is provisional; see finaliseChangeAddress.
-func (s *spender) newPaymentRequest(rewards int) (wallet.Request, error) {
-	if err := s.ListRewards(s.env.Context(), rewards); err != nil {
-		return wallet.Request{}, err
-	}
+// spends. Its change address is provisional; see finaliseChangeAddress.
+func (s *spender) newPaymentRequest() (wallet.Request, error) {
 	rate, err := s.feeRate(s.env, s.Node)
 	if err != nil {
 		return wallet.Request{}, err
 	}
-	change, err := s.Wallet.Address(wallet.Change, s.Wallet.Next(wallet.Change))
+	change, err := s.Wallet.Address(wallet.Change, s.NextIndex(wallet.Change))
 	r := wallet.Request{Height: s.Height + 1, Params: s.Params, Change: change, FeeRate: rate, Draw: randomDraw()}
 	r.Unlisted = chain.Amount(s.UnlistedRewards().Total)
 	for _, c := range s.Coins {
@@ -181,47 +178,4 @@ func (s *spender) findChangeOutput(tx *chain.Tx) (output int, address uint32) {
 		}
 	}
 	return -1, 0
-}
-
-// journalAndBroadcast records a payment in the wallet's journal, and then sends it to the node. If the program crashes
-// in between, the history shows the payment as lost, which is correct.
-func (s *spender) journalAndBroadcast(tx *chain.Tx, replaces *chain.Hash) error {
-	note := wallet.Record{Tx: tx, Time: time.Now().Unix(), Made: true, Replaces: replaces}
-	if err := s.Wallet.Record(note); err != nil {
-		return err
-	}
-	err := s.broadcast(tx)
-	if note.Refused = isRejection(err); note.Refused {
-		return errors.Join(err, s.Wallet.Record(note))
-	}
-	return err
-}
-
-// broadcast sends a payment to the node. The last argument of sendrawtransaction is 0, which turns off the node's own
-// limit on fees, because checkFee has already checked the fee.
-func (s *spender) broadcast(tx *chain.Tx) error {
-	id, err := cmdutil.Call[chain.Hash](s.env.Context(), s.Node, "sendrawtransaction", hex.EncodeToString(tx.Bytes()), 0)
-	switch {
-	case errors.Is(err, rpc.TxInChain.Err()):
-		return nil
-	case isRejection(err):
-		return fmt.Errorf("the node rejected the payment: %w", err)
-	case err != nil:
-		return cmdutil.Unknown(fmt.Errorf("the node may or may not have accepted the payment %v; check with `%s`: %w",
-			tx.ID(), s.env.ToSameNode("cairn wallet history"), err))
-	case id != tx.ID():
-		return fmt.Errorf("the node returned id %v instead of the payment's id %v: do not trust this node", id, tx.ID())
-	}
-	return nil
-}
-
-// rejections are the errors with which a node answers sendrawtransaction only if it has not accepted the payment. After
-// any other error, such as a failure to write to disk, the payment may be in the mempool.
-var rejections = []rpc.Code{
-	rpc.TxError, rpc.TxRejected, rpc.Decoding, rpc.WrongType, rpc.InvalidParameter, rpc.InvalidRequest, rpc.UnknownMethod, rpc.ParseError,
-}
-
-// isRejection reports whether err proves that the node has not accepted a payment.
-func isRejection(err error) bool {
-	return slices.ContainsFunc(rejections, func(c rpc.Code) bool { return errors.Is(err, c.Err()) })
 }

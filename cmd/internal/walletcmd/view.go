@@ -10,24 +10,28 @@ import (
 	"cairn/wallet"
 )
 
-// openView opens the wallet, and calls loadView.
-func (s *Selection) openView(env *cmdutil.Env, gap uint32) (*walletview.View, error) {
+// openView opens the wallet, and calls loadView for a command that only reads. The result of a wider search than usual
+// must still be written, because other commands would not find these addresses, and could hand them out again.
+func (s *Selection) openView(env *cmdutil.Env, o walletview.Options) (*walletview.View, error) {
 	w, err := s.Open(env)
 	if err != nil {
 		return nil, err
 	}
-	return loadView(env, w, gap)
+	if o.Gap <= wallet.RestoreGap {
+		o.Writes = walletview.MayWrite
+	}
+	return loadView(env, w, o)
 }
 
-// loadView requests the wallet's coins from the node, and warns if the node may lack some. For gap, see
-// walletview.Options.
-func loadView(env *cmdutil.Env, w *wallet.Wallet, gap uint32) (*walletview.View, error) {
+// loadView requests the wallet's coins from the node, shows the progress, and warns if some may be missing.
+func loadView(env *cmdutil.Env, w *wallet.Wallet, o walletview.Options) (*walletview.View, error) {
 	node, err := env.Target().Dial()
 	if err != nil {
 		return nil, err
 	}
 	step, finish := env.Progress(-1, "checking the wallet's addresses", "addresses")
-	v, err := walletview.Load(env.Context(), node, w, walletview.Options{Gap: gap, Step: step})
+	o.Step = step
+	v, err := walletview.Load(env.Context(), node, w, o)
 	finish()
 	if err == nil && v.Incomplete != "" {
 		fmt.Fprintf(env.Err, "warning: %s: coins and payments may be missing or out of date\n", v.Incomplete)

@@ -17,10 +17,16 @@ import (
 type cache struct {
 	tip       chain.Hash   // block up to which the addresses that are not stale are described
 	addresses [2][]address // by branch and index
-	examined  []chain.Hash // keys of the disconnected branches whose transactions have been copied to the journal
+	journalState
+}
+
+// journalState spares a history the work that earlier ones have done on the journal.
+type journalState struct {
+	examined []chain.Hash // keys of the disconnected branches whose transactions have been copied to the journal
 	// checksums of the journal's payments that are confirmed or ruled out while the block settledBy is on the best chain
 	settled   []uint64
 	settledBy chain.Hash
+	rivals    []rival // those that took a long search; oldest first
 }
 
 type address struct {
@@ -29,6 +35,8 @@ type address struct {
 	confirmed bool      // whether it has a confirmed transaction
 	stale     bool      // whether it must be queried again
 	pooled    bool      // whether it has a transaction in the mempool; not stored
+
+	waiting map[chain.Hash]bool // payments in the mempool that create or spend its coins in the view; not stored
 
 	rewards  rpc.RewardSum // zero if the node lacks getaddresssummary
 	payments []rpc.Place   // positions of its newest maxPage confirmed payments, newest first; unknown if rewards is zero
@@ -48,6 +56,14 @@ func (a *address) recordUse(confirmed bool, at rpc.Place) {
 	}
 }
 
+func (a *address) recordWaiting(id chain.Hash) {
+	if a.waiting == nil {
+		a.waiting = map[chain.Hash]bool{}
+	}
+	a.waiting[id] = true
+	a.pooled = true
+}
+
 func (c *cache) addressCount() int {
 	return len(c.addresses[wallet.Receive]) + len(c.addresses[wallet.Change])
 }
@@ -63,14 +79,16 @@ func (c *cache) allAddresses() []*address {
 	return list
 }
 
-// The file consists of a header, the tip, settledBy, and six lists: the receiving addresses, the change addresses, the
-// coins, the examined keys, the settled payments, and the payments of all addresses in turn. Each list starts with
-// its size in bytes, and has elements of a fixed size. A CRC-32 follows.
+// The file consists of a header, the tip, settledBy, and seven lists: the receiving addresses, the change addresses,
+// the coins, the examined keys, the settled payments, the payments of all addresses in turn, and the rivals. Each list
+// starts with its size in bytes, and has elements of a fixed size. A CRC-32 follows. Versions before 0.15.0 ignore the
+// last list, and do not write it.
 const (
 	hashSize    = len(chain.Hash{})
 	placeSize   = 8 + 4
 	addressSize = 2*hashSize + placeSize + 4*8 + 2 + 2
 	coinSize    = 2*hashSize + 4 + 8 + 8 + 1
+	rivalSize   = 2*hashSize + 4
 )
 
 var order = binary.LittleEndian
@@ -83,10 +101,7 @@ func header(w *wallet.Wallet) []byte {
 // saveCache writes the cache, without the addresses that only a wider search than usual has derived. It ignores errors,
 // because they only make the next command slower.
 func (v *View) saveCache() {
-	if !v.savable {
-		return
-	}
-	var lists [6][]byte
+	var lists [7][]byte
 	for _, b := range branches {
 		row := v.addresses[b][:min(len(v.addresses[b]), int(v.Wallet.Next(b)+v.defaultGapLimit(b)))]
 		lists[b] = make([]byte, 0, len(row)*addressSize)
@@ -98,7 +113,9 @@ func (v *View) saveCache() {
 		}
 	}
 	for _, c := range v.Coins {
-		if c.Confirmed {
+		at := v.positions[c.Owner]
+		isSummed := v.addresses[at.Branch][at.Index].rewards.Covers(c.Coin)
+		if c.Confirmed && !isSummed {
 			lists[2] = appendCoin(lists[2], c.Coin)
 		}
 	}
@@ -107,6 +124,9 @@ func (v *View) saveCache() {
 	}
 	for _, sum := range v.settled {
 		lists[4] = order.AppendUint64(lists[4], sum)
+	}
+	for _, r := range v.rivals {
+		lists[6] = appendRival(lists[6], r)
 	}
 	raw := slices.Concat(header(v.Wallet), v.tip[:], v.settledBy[:])
 	for _, list := range lists {
@@ -136,6 +156,9 @@ func readCache(w *wallet.Wallet) (c cache, coins []Coin) {
 	for _, a := range c.allAddresses() {
 		ok = ok && len(a.payments) <= len(places)
 		places = places[copy(a.payments, places):]
+	}
+	if len(raw) > 0 {
+		c.rivals = readList(&raw, &ok, rivalSize, readRival)
 	}
 	if !ok {
 		return cache{}, nil
@@ -199,6 +222,14 @@ func readCoin(b []byte) Coin {
 		OutPoint: chain.OutPoint{Tx: tx, Index: order.Uint32(b)}, Owner: owner,
 		Value: chain.Amount(order.Uint64(b[4:])), Height: order.Uint64(b[12:]), Coinbase: b[20] == 1,
 	}}
+}
+
+func appendRival(b []byte, r rival) []byte {
+	return order.AppendUint32(append(append(b, r.id[:]...), r.coin.Tx[:]...), r.coin.Index)
+}
+
+func readRival(b []byte) rival {
+	return rival{id: chain.Hash(b), coin: chain.OutPoint{Tx: chain.Hash(b[hashSize:]), Index: order.Uint32(b[2*hashSize:])}}
 }
 
 func flag(set bool) byte {

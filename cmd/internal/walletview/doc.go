@@ -6,5 +6,6 @@
 // have changed since. A miner gains a coin with every block, so old rewards are one sum for each address, which the
 // node continues. The cache may be deleted at any time.
 //
-// Load reads one wallet once, for a command. A Tracker follows several wallets in memory, for the screens.
+// Load reads one wallet once, for a command. A Tracker follows several wallets in memory, for the screens. Both
+// use a reading (reading.go), which keeps the answers consistent while blocks and payments arrive.
 package walletview

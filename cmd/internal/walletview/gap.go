@@ -29,6 +29,11 @@ func (v *View) indexAfterLastUsed(b wallet.Branch) uint32 {
 	return uint32(end)
 }
 
+// NextIndex returns the index of the next address to hand out on a branch, even if the counters were not written.
+func (v *View) NextIndex(b wallet.Branch) uint32 {
+	return max(v.Wallet.Next(b), v.indexAfterLastUsed(b))
+}
+
 // simulateRestore simulates the search of a restored wallet. It returns the index after the last used address that it
 // finds, and the index after the last of these whose transactions are buried.
 func (v *View) simulateRestore(b wallet.Branch, gap uint32) (found, buried uint32) {
@@ -64,7 +69,7 @@ func (v *View) ChangeAddress(inputs []chain.Input) (chain.Address, error) {
 			anchor = max(anchor, at.Index+1)
 		}
 	}
-	index, last := v.Wallet.Next(wallet.Change), anchor+wallet.Gap-1
+	index, last := v.NextIndex(wallet.Change), anchor+wallet.Gap-1
 	if index > last {
 		for index = anchor; index < last && v.addresses[wallet.Change][index].used(); {
 			index++

@@ -2,7 +2,6 @@ package walletview
 
 import (
 	"cmp"
-	"errors"
 	"maps"
 	"math"
 	"slices"
@@ -71,7 +70,7 @@ const maxPage = 1000
 
 // History returns the wallet's newest limit payments, all payments that are neither confirmed nor ruled out, and the
 // rewards among the newest limit entries; everything if limit is 0. It adds payments to the journal if a reorganisation
-// could still undo them, because the node forgets such payments.
+// could still undo them, because the node forgets such payments. Call it from Options.Use, so that Load writes them.
 func (l *Ledger) History(limit int) (h History, err error) {
 	if err := l.journalDisconnectedTxs(); err != nil {
 		return h, err
@@ -93,17 +92,23 @@ func (l *Ledger) History(limit int) (h History, err error) {
 	if h, err = l.selectEntries(sorted, limit, settled); err != nil {
 		return h, err
 	}
-	l.saveSettled(sorted, settled)
+	l.addSettled(sorted, settled)
 	if err := l.addConfirmedVerdicts(h.Entries); err != nil {
 		return h, err
 	}
-	var fresh []wallet.Record
 	for _, e := range slices.Backward(h.Entries) {
-		if e.Payment != nil && e.journalSum == 0 && e.Confirmations < buriedDepth {
-			fresh = append(fresh, wallet.Record{Tx: e.Payment, Time: e.Time})
+		if e.Payment != nil && !l.isRecorded(e) && e.Confirmations < buriedDepth {
+			l.record(wallet.Record{Tx: e.Payment, Time: e.Time})
 		}
 	}
-	return h, l.view.Wallet.Record(fresh...)
+	l.view.findings = &l.findings
+	return h, nil
+}
+
+// isRecorded reports whether an entry is known to be in the journal, or will be written to it.
+func (l *Ledger) isRecorded(e *Entry) bool {
+	_, isUnwritten := l.unwritten[e.Tx]
+	return isUnwritten || e.journalSum != 0
 }
 
 // withDisplacedPayments completes the result of mempoolAndChainEntries, so that it has the newest n confirmed
@@ -142,7 +147,7 @@ func (l *Ledger) withDisplacedPayments(entries map[chain.Hash]*Entry, n int) (ma
 	err := cmdutil.CallAll(l.ctx, v.Node, calls)
 	payments := map[chain.Hash]*Entry{}
 	for _, c := range calls {
-		addPage(payments, slices.DeleteFunc(*c.Out.(*[]rpc.Account), func(item rpc.Account) bool {
+		v.addPage(payments, slices.DeleteFunc(*c.Out.(*[]rpc.Account), func(item rpc.Account) bool {
 			return placeOf(item) != rpc.Place{Height: c.Params[2].(uint64), Position: c.Params[3].(uint32) - 1} // after a reorganisation
 		}))
 	}
@@ -150,27 +155,30 @@ func (l *Ledger) withDisplacedPayments(entries map[chain.Hash]*Entry, n int) (ma
 	return entries, err
 }
 
-// addJournalEntries adds the journal's newest n rewards, its newest n payments, and all payments that are not
-// known to be settled. It returns the checksums of the settled ones.
+// addJournalEntries adds the journal's newest n rewards, its newest n payments, its unwritten records, and all payments
+// that are not known to be settled. It returns the checksums of the settled ones.
 func (l *Ledger) addJournalEntries(entries map[chain.Hash]*Entry, n int) (settled map[uint64]bool, err error) {
 	v := l.view
 	settled = map[uint64]bool{}
-	if len(v.settled) > 0 {
-		header, err := cmdutil.Call[rpc.Header](l.ctx, v.Node, "getblockheader", v.settledBy)
+	if len(l.settled) > 0 {
+		header, err := cmdutil.Call[rpc.Header](l.ctx, v.Node, "getblockheader", l.settledBy)
 		if err != nil && !cmdutil.IsRefusal(err) {
 			return nil, err
 		}
 		if header.Confirmations < verdict.UsualDepth {
-			v.settled = nil
+			l.settled = nil
 		}
 	}
-	for _, sum := range v.settled {
+	for _, sum := range l.settled {
 		settled[sum] = true
 	}
 	add := func(r wallet.Record, sum uint64) {
 		if e := cmp.Or(entries[r.ID()], l.entryFromRecord(r)); e.Spent+e.Received > 0 {
 			e.journalSum, entries[e.Tx] = sum, e
 		}
+	}
+	for _, r := range slices.Backward(l.records) {
+		add(r, 0)
 	}
 	rewards := n
 	for _, r := range l.journal.Rewards(func(uint64) bool { rewards--; return rewards >= 0 }) {
@@ -190,17 +198,16 @@ func (l *Ledger) addJournalEntries(entries map[chain.Hash]*Entry, n int) (settle
 	return settled, nil
 }
 
-// saveSettled adds the journal's payments that have turned out to be 6 deep or ruled out to the cache.
-func (l *Ledger) saveSettled(list []*Entry, settled map[uint64]bool) {
-	v, before := l.view, len(l.view.settled)
+// addSettled adds the journal's payments that have turned out to be 6 deep or ruled out to the cache.
+func (l *Ledger) addSettled(list []*Entry, settled map[uint64]bool) {
+	before := len(l.settled)
 	for _, e := range list {
 		if e.journalSum != 0 && !settled[e.journalSum] && (e.Verdict.Dead || l.Confirmations(e.Tx) >= verdict.UsualDepth) {
-			v.settled = append(v.settled, e.journalSum)
+			l.settled = append(l.settled, e.journalSum)
 		}
 	}
-	if len(v.settled) > before {
-		v.settledBy = v.deepBlock
-		v.saveCache()
+	if len(l.settled) > before {
+		l.settledBy = l.view.deepBlock
 	}
 }
 
@@ -230,7 +237,7 @@ func (l *Ledger) mempoolAndChainEntries(limit int) (map[chain.Hash]*Entry, error
 	}
 	entries := map[chain.Hash]*Entry{}
 	for i, page := range pages {
-		for read := size; addPage(entries, page) == size && read < limit; read += size {
+		for read := v.addPage(entries, page); isFullPage(page, size) && read < limit; read += v.addPage(entries, page) {
 			last := placeOf(page[len(page)-1])
 			var err error
 			page, err = cmdutil.Call[[]rpc.Account](l.ctx, v.Node, "getaddresshistory", addresses[i], size, last.Height, last.Position)
@@ -249,7 +256,8 @@ func (v *View) recentlyActiveAddresses(n int) (list []string) {
 	slices.SortFunc(used, func(a, b *address) int { return comparePlaces(b.newest, a.newest) })
 	places := 0
 	for i, a := range used {
-		if i == 0 || a.newest != used[i-1].newest {
+		isNewPlace := i == 0 || a.newest != used[i-1].newest
+		if isNewPlace && a.newest.Height <= v.Height {
 			places++
 		}
 		if a.pooled || places <= n {
@@ -259,9 +267,18 @@ func (v *View) recentlyActiveAddresses(n int) (list []string) {
 	return list
 }
 
-// addPage adds a page of one address's history to the entries, and returns the number of its confirmed transactions.
-func addPage(entries map[chain.Hash]*Entry, page []rpc.Account) (confirmed int) {
+// isFullPage reports whether a page of an address's history has size confirmed transactions. They follow the others.
+func isFullPage(page []rpc.Account, size int) bool {
+	return len(page) >= size && page[len(page)-size].Height != nil
+}
+
+// addPage adds a page of one address's history to the entries, as it was at the view's height. It returns the number of
+// confirmed transactions that it has added.
+func (v *View) addPage(entries map[chain.Hash]*Entry, page []rpc.Account) (confirmed int) {
 	for _, item := range page {
+		if v.isLaterReward(item) {
+			continue
+		}
 		e := entries[item.Tx]
 		if e == nil {
 			e = &Entry{Account: rpc.Account{Tx: item.Tx, Time: item.Time}, State: txstate.State{Name: txstate.Waiting}}
@@ -270,7 +287,9 @@ func addPage(entries map[chain.Hash]*Entry, page []rpc.Account) (confirmed int) 
 		item.Received, item.Spent = item.Received+e.Received, item.Spent+e.Spent
 		e.Received, e.Spent = item.Received, item.Spent
 		if item.Height != nil {
-			e.Account, e.State.Name = item, txstate.Confirmed
+			e.Account = item
+			e.Confirmations = v.depthAt(*item.Height)
+			e.State.Name = txstate.Confirmed
 			confirmed++
 		}
 	}
@@ -284,16 +303,7 @@ func (l *Ledger) entryFromRecord(r wallet.Record) *Entry {
 	if tx == nil {
 		tx = &chain.Tx{Outputs: r.Reward.Outputs}
 	}
-	for _, in := range tx.Inputs {
-		if l.Owns(in.Owner) {
-			e.Spent += rpc.Amount(in.Value)
-		}
-	}
-	for _, o := range tx.Outputs {
-		if l.Owns(o.To) {
-			e.Received += rpc.Amount(o.Value)
-		}
-	}
+	e.Spent, e.Received = l.view.amountsOf(tx)
 	return e
 }
 
@@ -301,7 +311,7 @@ func (l *Ledger) entryFromRecord(r wallet.Record) *Entry {
 // from the journal that turn out to be confirmed: their blocks are older than those of the other entries.
 func (l *Ledger) selectEntries(sorted []*Entry, limit int, settled map[uint64]bool) (h History, err error) {
 	mayBeOpen := func(e *Entry) bool {
-		return e.State.Name == txstate.Waiting || e.journalSum != 0 && !settled[e.journalSum]
+		return e.State.Name == txstate.Waiting || (l.isRecorded(e) && !settled[e.journalSum])
 	}
 	var ids []chain.Hash
 	for _, e := range sorted {
@@ -351,6 +361,9 @@ func (l *Ledger) fillDetails(e *Entry) (err error) {
 	if e.Payment, err = l.Tx(e.Tx); err != nil {
 		return err
 	}
+	if e.Payment != nil { // an incomplete reading may have seen it on only some of its addresses
+		e.Spent, e.Received = l.view.amountsOf(e.Payment)
+	}
 	if told := l.fetched[e.Tx]; told != nil {
 		e.SideBlocks = len(told.Blocks)
 	}
@@ -366,119 +379,4 @@ func (l *Ledger) fillDetails(e *Entry) (err error) {
 		}
 	}
 	return err
-}
-
-// journalDisconnectedTxs adds the wallet's rewards and payments in disconnected blocks to the journal. It reads the
-// blocks of each reorganisation once.
-func (l *Ledger) journalDisconnectedTxs() error {
-	v := l.view
-	reorgs, err := cmdutil.Call[[]rpc.ReorgRecord](l.ctx, v.Node, "getreorgs")
-	if err != nil {
-		return err
-	}
-	examined := map[chain.Hash]bool{}
-	for _, id := range v.examined {
-		examined[id] = true
-	}
-	v.examined = nil
-	var unread []chain.Hash
-	queued := map[chain.Hash]bool{}
-	for _, r := range slices.Backward(reorgs) {
-		key := chain.SumHash(slices.Concat(r.From.ID[:], r.Ancestor.ID[:]))
-		v.examined = append(v.examined, key)
-		if examined[key] {
-			continue
-		}
-		undone, err := l.undoneBlocks(&r)
-		if err != nil && !cmdutil.IsNotFound(err) {
-			return err
-		}
-		for _, id := range slices.Backward(undone) {
-			if !queued[id] {
-				queued[id], unread = true, append(unread, id)
-			}
-		}
-	}
-	if len(unread) == 0 {
-		return nil
-	}
-	fresh, err := l.unrecordedTxsOfBlocks(unread)
-	if err != nil {
-		return err
-	}
-	if err := v.Wallet.Record(fresh...); err != nil {
-		return err
-	}
-	v.saveCache()
-	l.journal, err = v.Wallet.Journal()
-	return err
-}
-
-// undoneBlocks returns the ids of all blocks that a reorganisation has disconnected, newest first. Its record lists
-// only the newest ones.
-func (l *Ledger) undoneBlocks(r *rpc.ReorgRecord) ([]chain.Hash, error) {
-	ids := r.Undone
-	for 0 < len(ids) && len(ids) < r.Depth {
-		older, err := l.someAncestors(ids[len(ids)-1], r.Ancestor.Height)
-		if err != nil || len(older) == 0 {
-			return ids, err
-		}
-		ids = append(ids, older...)
-	}
-	return ids, nil
-}
-
-// someAncestors returns the nearest ancestors of a block above a height, newest first. Of a node without getbranch, it
-// requests only the parent.
-func (l *Ledger) someAncestors(id chain.Hash, above uint64) ([]chain.Hash, error) {
-	ids, err := cmdutil.Call[[]chain.Hash](l.ctx, l.view.Node, "getbranch", id, above)
-	if !errors.Is(err, rpc.UnknownMethod.Err()) {
-		return ids[min(1, len(ids)):], err
-	}
-	header, err := cmdutil.Call[rpc.Header](l.ctx, l.view.Node, "getblockheader", id)
-	if err != nil || header.Previous == nil {
-		return nil, err
-	}
-	return []chain.Hash{*header.Previous}, nil
-}
-
-// blocksPerBatch is the number of blocks that one batch of calls requests. Even full blocks fit into its answer.
-const blocksPerBatch = 25
-
-// unrecordedTxsOfBlocks requests blocks, and calls unrecordedTxs for each.
-func (l *Ledger) unrecordedTxsOfBlocks(ids []chain.Hash) (list []wallet.Record, err error) {
-	for part := range slices.Chunk(ids, blocksPerBatch) {
-		blocks, calls := make([]*chain.Block, len(part)), make([]rpc.BatchCall, len(part))
-		for i, id := range part {
-			calls[i] = rpc.BatchCall{Method: "getblock", Params: []any{id, 0}, Out: &blocks[i]}
-		}
-		if err := l.view.Node.CallBatch(l.ctx, calls); err != nil {
-			return nil, err
-		}
-		for i, c := range calls {
-			switch {
-			case c.Err == nil:
-				list = append(list, l.unrecordedTxs(blocks[i])...)
-			case !cmdutil.IsNotFound(c.Err): // a repair of the database may have lost the block
-				return nil, c.Err
-			}
-		}
-	}
-	return list, nil
-}
-
-// unrecordedTxs returns records for the transactions in a block that concern the wallet, and are not in its journal.
-func (l *Ledger) unrecordedTxs(b *chain.Block) []wallet.Record {
-	list := []wallet.Record{{Reward: b.Coinbase, Time: int64(b.Header.Time)}}
-	for _, tx := range b.Txs {
-		list = append(list, wallet.Record{Tx: tx, Time: int64(b.Header.Time)})
-	}
-	return slices.DeleteFunc(list, func(r wallet.Record) bool {
-		e := l.entryFromRecord(r)
-		if e.Spent+e.Received == 0 {
-			return true
-		}
-		_, known := l.journal.Find(e.Tx)
-		return known
-	})
 }

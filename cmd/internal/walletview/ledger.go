@@ -2,7 +2,6 @@ package walletview
 
 import (
 	"context"
-	"math"
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
@@ -13,15 +12,24 @@ import (
 )
 
 // Ledger implements txstate.Ledger with RPC calls. Unlike the node, it knows the wallet's addresses, and the payments
-// in the wallet's journal. It uses only methods that all released nodes have.
+// in the wallet's journal. It needs only methods that all released nodes have.
 type Ledger struct {
 	view    *View
 	ctx     context.Context
 	journal *wallet.Journal
 	fetched map[chain.Hash]*rpc.Tx        // results of getrawtransaction; nil for unknown transactions
 	spends  map[chain.OutPoint]chain.Hash // for each coin, the confirmed transaction in fetched that spends it
-	scanned map[chain.Address]rpc.Place   // for each address, the place down to which its payments are in spends
-	known   map[chain.Hash]verdict.Facts  // cached facts about each payment
+	scans   map[chain.Address]*spenderScan
+	known   map[chain.Hash]verdict.Facts // cached facts about each payment
+
+	findings
+	unwritten map[chain.Hash]wallet.Record // the records of findings, by id
+}
+
+// findings is what a history adds to the journal and the cache.
+type findings struct {
+	records []wallet.Record // oldest first
+	journalState
 }
 
 // Ledger reads the wallet's journal, and returns a Ledger whose calls use ctx.
@@ -29,8 +37,23 @@ func (v *View) Ledger(ctx context.Context) (*Ledger, error) {
 	journal, err := v.Wallet.Journal()
 	return &Ledger{
 		view: v, ctx: ctx, journal: journal, fetched: map[chain.Hash]*rpc.Tx{}, spends: map[chain.OutPoint]chain.Hash{},
-		scanned: map[chain.Address]rpc.Place{}, known: map[chain.Hash]verdict.Facts{},
+		scans: map[chain.Address]*spenderScan{}, known: map[chain.Hash]verdict.Facts{},
+		findings: findings{journalState: v.journalState}, unwritten: map[chain.Hash]wallet.Record{},
 	}, err
+}
+
+// record adds a record to the journal, so far only in memory.
+func (l *Ledger) record(r wallet.Record) {
+	l.records = append(l.records, r)
+	l.unwritten[r.ID()] = r
+}
+
+// findRecord returns the record of a payment or reward, whether or not it has been written.
+func (l *Ledger) findRecord(id chain.Hash) (wallet.Record, bool) {
+	if r, ok := l.unwritten[id]; ok {
+		return r, true
+	}
+	return l.journal.Find(id)
 }
 
 // fetchTxsOnce requests those of the given transactions that it has not requested before.
@@ -64,12 +87,17 @@ func (l *Ledger) fetchTxsOnce(ids ...chain.Hash) error {
 	return nil
 }
 
-// Confirmations returns the number of confirmations that a transaction had when the Ledger looked it up.
+// Confirmations returns the number of confirmations at the view's height of a transaction that the Ledger has looked
+// up.
 func (l *Ledger) Confirmations(id chain.Hash) int64 {
-	if tx := l.fetched[id]; tx != nil && tx.Confirmations != nil {
+	switch tx := l.fetched[id]; {
+	case tx == nil || tx.Confirmations == nil:
+		return 0
+	case *tx.Confirmations > 0 && tx.Height != nil:
+		return l.view.depthAt(*tx.Height)
+	default:
 		return *tx.Confirmations
 	}
-	return 0
 }
 
 // Place implements txstate.Ledger.
@@ -79,7 +107,7 @@ func (l *Ledger) Place(id chain.Hash) (txstate.Place, error) {
 	}
 	tx := l.fetched[id]
 	if tx == nil {
-		r, _ := l.journal.Find(id)
+		r, _ := l.findRecord(id)
 		return txstate.Place{Abandoned: r.Reward != nil}, nil
 	}
 	p := txstate.Place{Abandoned: len(tx.Blocks) > 0}
@@ -106,7 +134,7 @@ func (l *Ledger) Tx(id chain.Hash) (*chain.Tx, error) {
 		}
 		return tx, nil
 	}
-	r, ok := l.journal.Find(id)
+	r, ok := l.findRecord(id)
 	if !ok {
 		return nil, nil
 	}
@@ -132,41 +160,22 @@ func (l *Ledger) Coin(in chain.Input) (c txstate.Coin, err error) {
 	if err := l.fetchTxsOnce(in.Prev.Tx); err != nil || l.Confirmations(in.Prev.Tx) < 1 {
 		return c, err
 	}
-	c.Spender, err = l.confirmedSpender(in)
+	if c.Spender, err = l.confirmedSpender(in); err != nil {
+		return c, err
+	}
 	c.Confirmed = c.Spender != nil
-	return c, err
+	// A rival need not involve the wallet's addresses, so the reading's check would miss its block. If the scan has
+	// found no spender, that block has arrived since the scan began.
+	if !c.Confirmed || l.isConfirmedLater(*c.Spender) {
+		l.view.inconsistency = paymentChanged
+	}
+	return c, nil
 }
 
-// scanPage is the number of transactions that confirmedSpender requests at a time.
-const scanPage = 20
-
-// confirmedSpender returns the confirmed transaction that spends the same coin as an input, or nil if there is none. It
-// reads the history of the coin's owner, newest first.
-func (l *Ledger) confirmedSpender(in chain.Input) (*chain.Hash, error) {
-	for {
-		if by, ok := l.spends[in.Prev]; ok {
-			return &by, nil
-		}
-		below, ok := l.scanned[in.Owner]
-		if !ok {
-			below.Height = math.MaxInt64
-		}
-		page, err := cmdutil.Call[[]rpc.Account](l.ctx, l.view.Node, "getaddresshistory",
-			l.view.Params.FormatAddress(in.Owner), scanPage, below.Height, below.Position)
-		if err != nil || len(page) == 0 || comparePlaces(placeOf(page[len(page)-1]), below) >= 0 {
-			return nil, err
-		}
-		l.scanned[in.Owner] = placeOf(page[len(page)-1])
-		var ids []chain.Hash
-		for _, item := range page {
-			if item.Spent > 0 {
-				ids = append(ids, item.Tx)
-			}
-		}
-		if err := l.fetchTxsOnce(ids...); err != nil {
-			return nil, err
-		}
-	}
+// isConfirmedLater reports whether a transaction in spends is in a block above the view's height.
+func (l *Ledger) isConfirmedLater(id chain.Hash) bool {
+	height := l.fetched[id].Height
+	return height != nil && *height > l.view.Height
 }
 
 // Behind implements txstate.Ledger.

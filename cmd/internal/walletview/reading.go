@@ -1,6 +1,7 @@
 package walletview
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -8,73 +9,148 @@ import (
 	"cairn/rpc"
 )
 
-// A reading takes many calls, and the node may change its best chain between any two of them.
+// A reading describes wallets at the tip that their node has when it begins, and omits later rewards. It takes many
+// calls, and the node may change between any two of them. So it ends with a check, and starts again if the node has
+// switched branches, or a payment of the wallets has arrived, left or been confirmed. It writes nothing.
+type reading struct {
+	node  *rpc.Client
+	views []*View
 
-// maxReadings limits how often a reading starts again because the best chain has changed.
-const maxReadings = 3
+	status func(context.Context, *rpc.Client) (rpc.Status, error)
+	scan   func(*View) error       // queries the stale addresses of a view
+	use    func(*rpc.Status) error // computes the result from the views, and may make further calls
+}
 
-// readOneChain reads the node's status and the wallet's coins, and starts again if the node has left its branch
-// meanwhile. It reports whether all answers are from one chain, which may have grown.
-func (v *View) readOneChain(ctx context.Context, o Options) (bool, error) {
-	for range maxReadings {
-		status, err := v.read(ctx, o)
+// maxAttempts is the number of times that a reading starts before it gives up.
+const maxAttempts = 3
+
+// An inconsistency is the reason why a view may mix several states of its node. Its text is shown to users.
+type inconsistency string
+
+const (
+	consistent     inconsistency = ""
+	branchChanged  inconsistency = "the node keeps switching to other branches"
+	paymentChanged inconsistency = "the wallet's payments keep changing"
+	tooManyBlocks  inconsistency = "the chain grows faster than the wallet is read"
+)
+
+// run reads until all views are consistent. If it gives up, they keep the last attempt, and say what is wrong with it.
+func (r *reading) run(ctx context.Context) error {
+	for attempt := 1; ; attempt++ {
+		status, err := r.status(ctx, r.node)
 		if err != nil {
-			return false, err
+			return err
 		}
-		if _, err := recordTip(ctx, v.Node, &status, v); err != nil {
-			return false, err
+		if err := r.update(ctx, &status); err != nil {
+			return err
 		}
-		if v.tip == status.Tip {
-			return true, nil
+		useErr := r.use(&status) // a change of the node may have caused it
+		if err := r.check(ctx, &status); err != nil {
+			return cmp.Or(useErr, err)
+		}
+		if attempt == maxAttempts || !slices.ContainsFunc(r.views, (*View).isInconsistent) {
+			return useErr
 		}
 	}
-	return false, nil
 }
 
-// read updates the view, and returns the status that the node had before all other queries.
-func (v *View) read(ctx context.Context, o Options) (status rpc.Status, err error) {
-	if status, err = fetchStatus(ctx, v.Node); err != nil {
-		return status, err
+func (v *View) isInconsistent() bool { return v.inconsistency != consistent }
+
+// update brings the views to the tip of a status, and to the node's mempool. It queries only the addresses that have
+// changed since each view's tip.
+func (r *reading) update(ctx context.Context, status *rpc.Status) error {
+	held, err := fetchHeld(ctx, r.node)
+	if err != nil {
+		return err
 	}
-	v.setStatus(&status)
-	if v.Incomplete, err = v.whyIncomplete(ctx, status.Sync); err != nil {
-		return status, err
+	byTip := map[chain.Hash][]*View{}
+	for _, v := range r.views {
+		v.beginAttempt(status, held)
+		byTip[v.tip] = append(byTip[v.tip], v)
 	}
-	v.forgetMempool()
-	if v.held, err = fetchHeld(ctx, v.Node); err != nil {
-		return status, err
+	for _, group := range byTip {
+		changes, err := fetchChanges(ctx, status.Pool.Count, group)
+		if err != nil {
+			return err
+		}
+		for _, v := range group {
+			v.markStale(changes)
+		}
 	}
-	if err := markStaleAddresses(ctx, status.Pool.Count, v); err != nil {
-		return status, err
+	for _, v := range r.views {
+		if err := r.scan(v); err != nil {
+			return err
+		}
+		if err := v.countHeld(ctx); err != nil {
+			return err
+		}
+		v.tip = status.Tip
 	}
-	return status, v.scanToGap(ctx, o.Gap, o.Step)
+	return nil
 }
 
-// recordTip records the block from which the next update continues, and reports whether that block is still the tip. If
-// the node has left its branch meanwhile, the answers may be from any branch, so the next update queries all addresses.
-func recordTip(ctx context.Context, node *rpc.Client, status *rpc.Status, views ...*View) (isCurrent bool, _ error) {
-	var tip, atHeight chain.Hash // zero after a refusal
-	err := node.CallBatch(ctx, []rpc.BatchCall{
-		{Method: "getbestblockhash", Out: &tip}, {Method: "getblockhash", Params: []any{status.Height}, Out: &atHeight},
-	})
-	from := status.Tip
-	if atHeight != status.Tip {
-		from = chain.Hash{}
-	}
-	for _, v := range views {
-		v.tip = from
-	}
-	return tip == status.Tip, err
-}
-
-// forgetMempool removes the data that came from the mempool, so that only the data from the chain remains, as in the
-// cache.
-func (v *View) forgetMempool() {
+// beginAttempt records the node's status, and forgets everything that did not come from the chain.
+func (v *View) beginAttempt(status *rpc.Status, held []*chain.Tx) {
+	v.setStatus(status)
+	v.held = held
+	v.inconsistency = consistent
+	v.findings = nil
 	v.Coins = slices.DeleteFunc(v.Coins, func(c Coin) bool { return !c.Confirmed })
 	for i := range v.Coins {
 		v.Coins[i].SpentBy = nil
 	}
 	for _, a := range v.allAddresses() {
 		a.pooled = false
+		a.waiting = nil
 	}
+}
+
+// check sets the inconsistency of each view. If the node has not changed, that takes one request.
+func (r *reading) check(ctx context.Context, start *rpc.Status) error {
+	now, isSameBranch, err := r.checkBranch(ctx, start)
+	if err != nil || !isSameBranch {
+		return err
+	}
+	// Before version 0.11.0, Pool has only the mempool's size, which a replacement may leave unchanged.
+	if now.Tip == start.Tip && now.Pool == start.Pool {
+		return nil
+	}
+	held, err := fetchHeld(ctx, r.node)
+	if err != nil {
+		return err
+	}
+	changes, err := fetchChanges(ctx, now.Pool.Count, r.views)
+	if err != nil {
+		return err
+	}
+	for _, v := range r.views {
+		found, err := v.compareWithNode(ctx, changes, held)
+		if err != nil {
+			return err
+		}
+		v.inconsistency = cmp.Or(v.inconsistency, found)
+	}
+	_, _, err = r.checkBranch(ctx, start)
+	return err
+}
+
+// checkBranch returns the node's status, and reports whether it has stayed on its branch since the start. If not, the
+// answers may be from any branch, so the views lose their tip, and the next update queries all addresses.
+func (r *reading) checkBranch(ctx context.Context, start *rpc.Status) (now rpc.Status, isSameBranch bool, _ error) {
+	var atHeight chain.Hash // zero if the chain has become shorter
+	calls := []rpc.BatchCall{{Method: "getstatus", Out: &now}, {Method: "getblockhash", Params: []any{start.Height}, Out: &atHeight}}
+	if err := r.node.CallBatch(ctx, calls); err != nil {
+		return now, false, err
+	}
+	if calls[0].Err != nil {
+		return now, false, calls[0].Err
+	}
+	if atHeight == start.Tip && now.Reorgs.Count == start.Reorgs.Count { // the count reveals a switch away and back
+		return now, true, nil
+	}
+	for _, v := range r.views {
+		v.tip = chain.Hash{}
+		v.inconsistency = branchChanged
+	}
+	return now, false, nil
 }

@@ -20,11 +20,15 @@ const (
 // arrive.
 func fetchStatus(ctx context.Context, node *rpc.Client) (rpc.Status, error) {
 	for began := time.Now(); ; time.Sleep(lagPollEvery) {
-		s, err := cmdutil.Call[rpc.Status](ctx, node, "getstatus")
+		s, err := currentStatus(ctx, node)
 		if err != nil || !isBrieflyBehind(&s) || time.Since(began) >= lagPatience {
 			return s, err
 		}
 	}
+}
+
+func currentStatus(ctx context.Context, node *rpc.Client) (rpc.Status, error) {
+	return cmdutil.Call[rpc.Status](ctx, node, "getstatus")
 }
 
 func isBrieflyBehind(s *rpc.Status) bool {

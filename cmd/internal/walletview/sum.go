@@ -11,8 +11,8 @@ import (
 
 // sumOf explains a party's total by its transactions above a height. It returns nil if there are more than maxSummed,
 // or if a waiting payment has just been replaced.
-func (t *Tracker) sumOf(ctx context.Context, h *holdings, since uint64) (*rpc.BalanceSum, error) {
-	if since > h.view.Height || h.view.Height-since > maxSummed {
+func (t *Tracker) sumOf(ctx context.Context, h holdings, since uint64) (*rpc.BalanceSum, error) {
+	if since > h.wallet.Height || h.wallet.Height-since > maxSummed {
 		return nil, nil
 	}
 	f := h.waitingFlows()
@@ -24,7 +24,10 @@ func (t *Tracker) sumOf(ctx context.Context, h *holdings, since uint64) (*rpc.Ba
 	} else if err != nil {
 		return nil, err
 	}
-	s := &rpc.BalanceSum{Since: since, Total: h.view.Balance().Total + h.purseValue()}
+	s := &rpc.BalanceSum{Since: since}
+	for _, v := range h.views() {
+		s.Total += v.Balance().Total
+	}
 	for id, tx := range f {
 		switch {
 		case tx.isReward:
@@ -64,42 +67,43 @@ func (f flows) of(id chain.Hash) *flow {
 
 // waitingFlows returns the flows of unconfirmed payments. They come from the same coins as the total, so the two agree
 // although the mempool changes.
-func (h *holdings) waitingFlows() flows {
+func (h holdings) waitingFlows() flows {
 	f := flows{}
-	for _, c := range slices.Concat(h.view.Coins, h.purseCoins) {
-		if !c.Confirmed {
-			f.of(c.Tx).received += rpc.Amount(c.Value)
-		}
-		if c.SpentBy != nil {
-			f.of(*c.SpentBy).spent += rpc.Amount(c.Value)
+	for _, v := range h.views() {
+		for _, c := range v.Coins {
+			if !c.Confirmed {
+				f.of(c.Tx).received += rpc.Amount(c.Value)
+			}
+			if c.SpentBy != nil {
+				f.of(*c.SpentBy).spent += rpc.Amount(c.Value)
+			}
 		}
 	}
 	return f
 }
 
 // activeSince returns the addresses that blocks above a height can involve.
-func (h *holdings) activeSince(since uint64) (list []chain.Address) {
-	for _, a := range h.view.allAddresses() {
-		if a.newest.Height > since {
-			list = append(list, a.key)
+func (h holdings) activeSince(since uint64) (list []chain.Address) {
+	for _, v := range h.views() {
+		for _, a := range v.allAddresses() {
+			if a.newest.Height > since {
+				list = append(list, a.key)
+			}
 		}
-	}
-	if h.purse != nil {
-		list = append(list, *h.purse)
 	}
 	return list
 }
 
 // addConfirmedFlows adds the flows in the blocks above a height. It stops once there are more than maxSummed.
-func (t *Tracker) addConfirmedFlows(ctx context.Context, f flows, h *holdings, since uint64) error {
+func (t *Tracker) addConfirmedFlows(ctx context.Context, f flows, h holdings, since uint64) error {
 	const fewPayments = 16
-	size := int(h.view.Height-since) + fewPayments // one page for most addresses, without their old rewards
+	size := int(h.wallet.Height-since) + fewPayments // one page for most addresses, without their old rewards
 	pageOf := func(address any, below rpc.Place) rpc.BatchCall {
 		return rpc.BatchCall{Method: "getaddresshistory", Params: []any{address, size, below.Height, below.Position}, Out: new([]rpc.Account)}
 	}
 	var queue []rpc.BatchCall
 	for _, a := range h.activeSince(since) {
-		queue = append(queue, pageOf(t.Params.FormatAddress(a), rpc.Place{Height: h.view.Height + 1}))
+		queue = append(queue, pageOf(t.Params.FormatAddress(a), rpc.Place{Height: h.wallet.Height + 1}))
 	}
 	for len(queue) > 0 && len(f) <= maxSummed {
 		batch := queue[:min(len(queue), rpc.MaxBatch)]

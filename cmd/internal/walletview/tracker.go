@@ -1,10 +1,12 @@
 package walletview
 
 import (
+	"cmp"
 	"context"
+	"maps"
+	"slices"
 
 	"cairn/chain"
-	"cairn/cmd/internal/cmdutil"
 	"cairn/rpc"
 	"cairn/wallet"
 )
@@ -18,96 +20,91 @@ type Tracker struct {
 	// Wallet.Gap unused addresses, instead of wallet.RestoreGap.
 	NoCopies bool
 
-	views map[walletKey]*View
+	views map[viewKey]*View
 	fees  map[chain.Hash]rpc.Amount // of the payments in recent sums
 }
 
-// walletKey identifies a wallet. Its file may be replaced by that of another account.
-type walletKey struct{ path, account string }
-
-// Reading contains the balances of some wallets at one tip.
-type Reading struct {
-	Tip      chain.Hash
-	Height   uint64
-	Balances []rpc.Balance
-
-	views []*View
+// viewKey identifies a wallet or a purse. A wallet's file may be replaced by that of another account.
+type viewKey struct {
+	path, account string
+	purse         chain.Address
 }
 
-// Read returns the current balance of each wallet. It forgets the wallets of earlier calls that are not among them.
-func (t *Tracker) Read(ctx context.Context, wallets []*wallet.Wallet) (r Reading, _ error) {
-	views := t.viewsOf(wallets)
-	for range maxReadings {
-		status, isCurrent, err := t.update(ctx, views)
-		if err != nil {
-			t.views = nil // they may have addresses that were never queried
-			return r, err
+// KeepsChanging is the reason for an unknown balance if its reading has given up. The next one may well succeed.
+const KeepsChanging = "keeps changing"
+
+// ReadParties returns the balances of one reading, as a row without a name for each party. Unless since is nil, the
+// rows have sums from that height. It forgets the parties of earlier calls that are not among these.
+func (t *Tracker) ReadParties(ctx context.Context, parties []Party, since *uint64) (*rpc.WalletBalances, error) {
+	if since == nil {
+		t.fees = nil
+	}
+	all := t.holdingsOf(parties)
+	result := &rpc.WalletBalances{Wallets: make([]rpc.WalletBalance, len(all))}
+	r := reading{node: t.Node, views: slices.Collect(maps.Values(t.views)), status: currentStatus}
+	r.scan = func(v *View) error { return t.scan(ctx, v) }
+	r.use = func(status *rpc.Status) (err error) {
+		result.Tip, result.Height = status.Tip, status.Height
+		for i, h := range all {
+			if result.Wallets[i], err = t.rowOf(ctx, h, since); err != nil {
+				return err
+			}
 		}
-		r.Tip, r.Height = status.Tip, status.Height
-		if isCurrent {
-			break
+		return nil
+	}
+	if err := r.run(ctx); err != nil {
+		t.views = nil // they may have addresses that were never queried
+		return nil, err
+	}
+	for i, h := range all {
+		if slices.ContainsFunc(h.views(), (*View).isInconsistent) {
+			result.Wallets[i] = rpc.WalletBalance{Unknown: KeepsChanging}
 		}
 	}
-	r.views = views
-	for _, v := range views {
-		r.Balances = append(r.Balances, v.Balance().Balance)
-	}
-	return r, nil
+	return result, nil
 }
 
-// viewsOf returns the view of each wallet. A new one begins with the wallet's cache.
-func (t *Tracker) viewsOf(wallets []*wallet.Wallet) (views []*View) {
-	kept := map[walletKey]*View{}
-	for _, w := range wallets {
-		key := walletKey{w.Path(), w.Account().String()}
-		v := t.views[key]
+// holdingsOf returns the views of each party, and makes them the tracker's only ones.
+func (t *Tracker) holdingsOf(parties []Party) []holdings {
+	earlier := t.views
+	t.views = map[viewKey]*View{}
+	viewOf := func(key viewKey, w *wallet.Wallet) *View {
+		v := cmp.Or(t.views[key], earlier[key])
 		if v == nil {
-			v = &View{Node: t.Node, Params: t.Params}
-			v.cache, v.Coins = readCache(w)
-			v.indexAddresses()
+			v = t.newView(key, w)
 		}
-		v.Wallet, kept[key], views = w, v, append(views, v)
+		v.Wallet = w
+		t.views[key] = v
+		return v
 	}
-	t.views = kept
-	return views
+	all := make([]holdings, len(parties))
+	for i, p := range parties {
+		all[i].wallet = viewOf(viewKey{path: p.Wallet.Path(), account: p.Wallet.Account().String()}, p.Wallet)
+		if p.Purse != nil {
+			all[i].purse = viewOf(viewKey{purse: *p.Purse}, nil)
+		}
+	}
+	return all
 }
 
-// update brings the views to the node's tip and mempool. isCurrent is false if the tip has moved meanwhile.
-func (t *Tracker) update(ctx context.Context, views []*View) (status rpc.Status, isCurrent bool, err error) {
-	if status, err = cmdutil.Call[rpc.Status](ctx, t.Node, "getstatus"); err != nil {
-		return status, false, err
+// newView returns a view that begins with the wallet's cache or, if w is nil, has only the address of a purse.
+func (t *Tracker) newView(key viewKey, w *wallet.Wallet) *View {
+	v := &View{Node: t.Node, Params: t.Params}
+	if w == nil {
+		v.addresses[wallet.Receive] = []address{{key: key.purse, stale: true}}
+	} else {
+		v.cache, v.Coins = readCache(w)
 	}
-	held, err := fetchHeld(ctx, t.Node)
-	if err != nil {
-		return status, false, err
-	}
-	byTip := map[chain.Hash][]*View{}
-	for _, v := range views {
-		v.setStatus(&status)
-		v.forgetMempool()
-		v.held, byTip[v.tip] = held, append(byTip[v.tip], v)
-	}
-	for _, group := range byTip {
-		if err := markStaleAddresses(ctx, status.Pool.Count, group...); err != nil {
-			return status, false, err
-		}
-	}
-	for _, v := range views {
-		if err := t.scan(ctx, v); err != nil {
-			return status, false, err
-		}
-	}
-	isCurrent, err = recordTip(ctx, t.Node, &status, views...)
-	return status, isCurrent, err
+	v.indexAddresses()
+	return v
 }
 
 func (t *Tracker) scan(ctx context.Context, v *View) error {
-	var gap uint32
-	if t.NoCopies {
-		gap = v.Wallet.Gap()
+	switch {
+	case v.Wallet == nil:
+		return v.queryAddresses(ctx, v.staleAddresses(), 0)
+	case t.NoCopies:
+		return v.scanToGap(ctx, v.Wallet.Gap(), nil)
 	}
-	if err := v.scanToGap(ctx, gap, nil); err != nil {
-		return err
-	}
-	return v.countHeld(ctx)
+	return v.scanToGap(ctx, 0, nil)
 }

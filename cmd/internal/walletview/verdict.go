@@ -65,8 +65,20 @@ func (l *Ledger) fetchFacts(id chain.Hash) (verdict.Facts, error) {
 	if err != nil {
 		return verdict.Facts{}, err
 	}
+	l.view.omitLaterBlocks(&k.Facts.Nodes[0])
 	l.known[id] = k.Facts
 	return k.Facts, nil
+}
+
+// omitLaterBlocks changes the depths on the view's own node to those at the view's height.
+func (v *View) omitLaterBlocks(own *verdict.Node) {
+	later := int64(own.Height - min(own.Height, v.Height))
+	own.Height -= uint64(later)
+	for _, depth := range []*int64{&own.Depth.N, &own.Against} {
+		if *depth > 0 {
+			*depth = max(1, *depth-later)
+		}
+	}
 }
 
 // StateOf returns the state of a payment and, if the best chain excludes it, its verdict.
@@ -87,7 +99,7 @@ func (l *Ledger) StateOf(id chain.Hash) (txstate.State, verdict.Verdict, error) 
 
 // isOversized reports whether the journal has a payment that no block has room for. Earlier versions made them.
 func (l *Ledger) isOversized(id chain.Hash) bool {
-	r, found := l.journal.Find(id)
+	r, found := l.findRecord(id)
 	return found && r.Tx != nil && r.Tx.Size() > mempool.BlockRoom(l.view.Params)
 }
 

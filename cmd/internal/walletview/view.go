@@ -18,11 +18,11 @@ type View struct {
 	Node   *rpc.Client
 	Wallet *wallet.Wallet
 	Params *chain.Params
-	Height uint64 // height of the node's best chain
+	Height uint64 // height of the node's best chain when the reading began
 	Behind bool   // whether the node knows a branch with more work than its best chain
 	Coins  []Coin // without most old rewards: see UnlistedRewards
 
-	// Incomplete says why the node may lack coins and payments, or is "" if it has no reason to think so.
+	// Incomplete says why coins and payments may be missing, or is "" if there is no reason to think so.
 	Incomplete string
 
 	rpc.FinalityInfo
@@ -33,8 +33,11 @@ type View struct {
 	cache
 	positions map[chain.Address]wallet.Position
 	held      []*chain.Tx // payments that the node will add to its mempool, parents first
-	savable   bool        // whether the node's best chain still contained the tip after all queries
 	oldNode   bool        // whether the node has turned out to lack getaddresssummary
+
+	// results of a reading's last attempt
+	inconsistency inconsistency
+	findings      *findings // nil unless it has read the history
 }
 
 // Coin is a coin of the wallet that no confirmed payment spends.
@@ -45,49 +48,7 @@ type Coin struct {
 	Held      bool        // whether a held payment creates the coin, so that the mempool admits no payment that spends it
 }
 
-// Options contains the options of Load. The zero value is suitable for normal use.
-type Options struct {
-	Gap  uint32    // if not 0, Load ignores the cache, and searches until this many addresses in a row are unused
-	Step func(int) // called with the number of addresses that each batch has queried; may be nil
-
-	ReadOnly bool // whether Load leaves the wallet's counters and its cache as they are
-}
-
 var branches = []wallet.Branch{wallet.Receive, wallet.Change}
-
-// Load finds the wallet's coins, and advances the wallet's counters past all used addresses.
-func Load(ctx context.Context, node *rpc.Client, w *wallet.Wallet, o Options) (v *View, err error) {
-	v = &View{Node: node, Wallet: w}
-	if v.Params, err = node.Network(ctx); err != nil {
-		return nil, err
-	}
-	if err := w.For(v.Params.Name); err != nil {
-		return nil, err
-	}
-	if o.Gap == 0 {
-		v.cache, v.Coins = readCache(w)
-	}
-	cachedTip, cached := v.tip, v.addressCount()
-	v.indexAddresses()
-	isConsistent, err := v.readOneChain(ctx, o)
-	if err != nil {
-		return nil, err
-	}
-	if !isConsistent {
-		v.Incomplete = cmp.Or(v.Incomplete, "the node keeps switching to other branches")
-	}
-	if o.ReadOnly {
-		return v, v.countHeld(ctx)
-	}
-	if err := w.Advance(v.requiredCounters()); err != nil {
-		return nil, err
-	}
-	v.savable = isConsistent
-	if v.tip != cachedTip || v.addressCount() > cached {
-		v.saveCache()
-	}
-	return v, v.countHeld(ctx)
-}
 
 func (v *View) setStatus(s *rpc.Status) {
 	v.Height, v.Behind = s.Height, s.Syncing
@@ -123,80 +84,32 @@ func (v *View) Made(tx *chain.Tx) bool {
 // Mature reports whether the next block may spend a confirmed coin.
 func (v *View) Mature(c Coin) bool { return v.Params.Mature(c.Coin, v.Height+1) }
 
-// A node reads about four inputs or outputs in the time that it needs to answer the queries for one address.
-const (
-	changesPerAddress = 4
-	maxChanges        = 100_000 // the most that getchangedaddresses reads
-)
-
-// markStaleAddresses marks the addresses that may have changed since the views' tip as stale. It marks all of them if
-// that is cheaper, or if the node knows neither the tip nor the method. The views must have the same node and tip.
-func markStaleAddresses(ctx context.Context, mempoolSize int, views ...*View) error {
-	first, count := views[0], 0
-	for _, v := range views {
-		count += v.addressCount()
-	}
-	if count == 0 {
-		return nil
-	}
-	params := []any{first.tip, min(changesPerAddress*count, maxChanges)}
-	if mempoolSize > count {
-		params = append(params, addressTexts(views))
-	}
-	texts, err := cmdutil.Call[[]string](ctx, first.Node, "getchangedaddresses", params...)
-	if err != nil && !cmdutil.IsRefusal(err) {
-		return err
-	}
-	var changed []chain.Address
-	for _, text := range texts {
-		if a, err := first.Params.ParseAddress(text); err == nil {
-			changed = append(changed, a)
+// amountsOf returns how much of the wallet's coins a transaction spends, and how much it pays to the wallet.
+func (v *View) amountsOf(tx *chain.Tx) (spent, received rpc.Amount) {
+	for _, in := range tx.Inputs {
+		if v.Owns(in.Owner) {
+			spent += rpc.Amount(in.Value)
 		}
 	}
-	for _, v := range views {
-		v.markStale(changed, texts == nil)
-	}
-	return nil
-}
-
-func addressTexts(views []*View) (texts []string) {
-	for _, v := range views {
-		for _, a := range v.allAddresses() {
-			texts = append(texts, v.Params.FormatAddress(a.key))
+	for _, o := range tx.Outputs {
+		if v.Owns(o.To) {
+			received += rpc.Amount(o.Value)
 		}
 	}
-	return texts
+	return spent, received
 }
 
-// markStale marks some addresses, or all, as stale, and those that are ahead of the node's status.
-func (v *View) markStale(changed []chain.Address, all bool) {
-	for _, a := range changed {
-		if at, ok := v.positions[a]; ok {
-			v.addresses[at.Branch][at.Index].stale = true
-		}
-	}
-	for _, a := range v.allAddresses() {
-		a.stale = a.stale || all || !v.statusSupports(a)
-	}
-}
+// depthAt returns the number of confirmations that a block has at the view's height. A later block has one.
+func (v *View) depthAt(height uint64) int64 { return int64(v.Height-min(v.Height, height)) + 1 }
 
-// statusSupports reports whether the node's status bears out what is known about an address. The chain may have become
-// shorter, or another node may have seen more votes.
-func (v *View) statusSupports(a *address) bool {
-	switch {
-	case a.newest.Height > v.Height:
-		return false
-	case a.rewards.Count == 0:
-		return true
-	}
-	newest := chain.Coin{Coinbase: true, Height: a.rewards.Height}
-	return v.Params.Mature(newest, v.Height+1) && (v.FinalHeight == nil || v.IsFinal(newest.Height))
+func (v *View) staleAddresses() []*address {
+	return slices.DeleteFunc(v.allAddresses(), func(a *address) bool { return !a.stale })
 }
 
 // scanToGap queries the stale addresses, and further ones until gap addresses in a row are unused on each branch. If
 // gap is 0, it uses that of defaultGapLimit.
 func (v *View) scanToGap(ctx context.Context, gap uint32, step func(int)) error {
-	stale := slices.DeleteFunc(v.allAddresses(), func(a *address) bool { return !a.stale })
+	stale := v.staleAddresses()
 	v.Coins = slices.DeleteFunc(v.Coins, func(c Coin) bool { return !v.Owns(c.Owner) })
 	for {
 		for part := range slices.Chunk(stale, rpc.MaxBatch/2) {
@@ -226,7 +139,7 @@ var DeriveAddress = (*wallet.Wallet).Address
 func (v *View) deriveToGap(gap uint32) (added []*address, err error) {
 	for _, b := range branches {
 		first := len(v.addresses[b])
-		for i, end := uint32(first), max(v.Wallet.Next(b), v.indexAfterLastUsed(b))+cmp.Or(gap, v.defaultGapLimit(b)); i < end; i++ {
+		for i, end := uint32(first), v.NextIndex(b)+cmp.Or(gap, v.defaultGapLimit(b)); i < end; i++ {
 			key, err := DeriveAddress(v.Wallet, b, i)
 			if err != nil {
 				return nil, err
@@ -315,7 +228,8 @@ func (v *View) dropOutdatedCoins(list []*address, answers []rpc.AddressSummary) 
 	})
 }
 
-// update records the node's answers for an address.
+// update records the node's answers for an address. It omits the rewards above the view's height, and then leaves the
+// address stale, so that the next reading finds them.
 func (v *View) update(a *address, answer *rpc.AddressSummary, past []rpc.Account) {
 	var payments []rpc.Place
 	for _, item := range answer.Payments {
@@ -326,8 +240,17 @@ func (v *View) update(a *address, answer *rpc.AddressSummary, past []rpc.Account
 	}
 	*a = address{key: a.key, rewards: answer.Rewards, payments: payments[:min(len(payments), maxPage)]}
 	for _, c := range answer.Coins {
-		v.Coins = append(v.Coins, coinOf(c, a.key))
 		a.recordUse(c.Confirmations > 0, rpc.Place{Height: c.Height})
+		if c.Coinbase && c.Height > v.Height {
+			continue
+		}
+		v.Coins = append(v.Coins, coinOf(c, a.key))
+		if c.Confirmations < 1 {
+			a.recordWaiting(c.Tx)
+		}
+		if c.SpentBy != nil {
+			a.recordWaiting(*c.SpentBy)
+		}
 	}
 	for _, item := range past {
 		a.recordUse(item.Height != nil, placeOf(item))
@@ -367,7 +290,8 @@ func (v *View) unlistedByAddress() map[chain.Address]*rpc.RewardSum {
 	return sums
 }
 
-// ListRewards adds up to n of the unlisted rewards to Coins, beginning with the oldest address.
+// ListRewards adds up to n of the unlisted rewards to Coins, beginning with the oldest address. Call it from
+// Options.Use.
 func (v *View) ListRewards(ctx context.Context, n int) error {
 	unlisted := v.unlistedByAddress()
 	for _, a := range v.allAddresses() {

@@ -1,0 +1,76 @@
+package walletcmd
+
+import (
+	"fmt"
+	"slices"
+
+	"cairn/chain"
+	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/walletview"
+	"cairn/internal/english"
+	"cairn/internal/txstate"
+	"cairn/rpc"
+)
+
+// An original is the payment that `cairn bump` or `cairn cancel` is to replace.
+type original struct {
+	tx       *chain.Tx
+	state    txstate.State
+	obstacle error // why this wallet cannot replace it; nil if it can
+
+	// zero unless it can be replaced, and is in the mempool
+	entry       rpc.PoolEntry
+	descendants []chain.Hash
+}
+
+// readOriginal requests a payment and its state, as part of a reading.
+func readOriginal(env *cmdutil.Env, v *walletview.View, id chain.Hash) (old original, _ error) {
+	ledger, err := v.Ledger(env.Context())
+	if err != nil {
+		return old, err
+	}
+	state, verdict, err := ledger.StateOf(id)
+	if err != nil {
+		return old, err
+	}
+	old.state = state
+	if old.tx, err = ledger.Tx(id); err != nil {
+		return old, err
+	}
+	switch {
+	case state.Name == txstate.Confirmed:
+		depth := english.Plural(ledger.Confirmations(id), "confirmation", "confirmations")
+		old.obstacle = fmt.Errorf("%v is confirmed: it already has %s and cannot be replaced", id, depth)
+	case old.tx == nil && state.Name != txstate.Undone:
+		old.obstacle = fmt.Errorf("neither the node nor this wallet's journal has transaction %v: `%s` lists the known payments",
+			id, env.ToSameNode("cairn wallet history"))
+	case verdict.Note != "":
+		old.obstacle = fmt.Errorf("%v cannot be bumped or canceled; it is %v. It is %s", id, state, verdict.Note)
+	case state.By != nil, state.Obstacle != txstate.None, state.Name == txstate.Undone:
+		old.obstacle = fmt.Errorf("%v cannot be bumped or canceled; it is %v", id, state)
+	case !v.Made(old.tx):
+		i := slices.IndexFunc(old.tx.Inputs, func(in chain.Input) bool { return !v.Owns(in.Owner) })
+		old.obstacle = fmt.Errorf("%v spends coins of %s, which is not an address of this wallet: only the sender can replace a payment",
+			id, v.Params.FormatAddress(old.tx.Inputs[i].Owner))
+	case state.Live():
+		err = cmdutil.CallAll(env.Context(), v.Node, []rpc.BatchCall{
+			{Method: "getmempoolentry", Params: []any{id}, Out: &old.entry},
+			{Method: "getmempooldescendants", Params: []any{id}, Out: &old.descendants},
+		})
+	}
+	if cmdutil.IsNotFound(err) { // the reading starts again, unless this is its last attempt
+		err = fmt.Errorf("%v has just been confirmed or displaced, so no replacement was sent: `%s` shows which",
+			id, env.ToSameNode("cairn wallet history"))
+	}
+	return old, err
+}
+
+// rereadOriginal calls readOriginal in a new reading.
+func (s *spender) rereadOriginal(id chain.Hash) (old original, err error) {
+	read := func(v *walletview.View) (err error) {
+		old, err = readOriginal(s.env, v, id)
+		return err
+	}
+	_, err = walletview.Load(s.env.Context(), s.Node, s.Wallet, walletview.Options{Use: read, Writes: walletview.NeverWrite})
+	return old, err
+}
