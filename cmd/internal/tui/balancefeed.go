@@ -10,6 +10,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/walletview"
 	"cairn/rpc"
 )
 
@@ -18,6 +19,7 @@ const (
 	balancePatience = 150 * time.Millisecond // how long a poll waits for balances; a later poll shows a late answer
 	busyBalances    = 5 * time.Second        // on a busy network, how long balances are reused while the tip stays
 	balanceRetry    = 3 * time.Second        // time until a failed request is repeated
+	keptBalances    = 10 * time.Second       // how long the last balances stand in for an answer that keeps changing
 )
 
 // sideBalances contains the balances that one node has reported. They stand for all nodes that agree with that node.
@@ -57,6 +59,8 @@ type balanceAnswer struct {
 	since    *uint64 // the height from which sums were requested; nil if none were
 	at       time.Time
 	failed   bool // whether the request has failed for a reason that may pass
+
+	changingSince time.Time // since when each answer has had a balance that keeps changing; zero if this one has none
 }
 
 // A balanceFeed requests a node's balances in the background, because the first search of a wallet takes a while.
@@ -199,7 +203,8 @@ func (a balanceAnswer) holds(status *rpc.Status, q balanceQuery) bool {
 	return a.stamp == stampOf(status)
 }
 
-// renew returns the node's current answer. After an error, it keeps the last balances.
+// renew returns the node's current answer. After an error, it keeps the last balances. It also keeps them for a while
+// if payments have disturbed the node's reading, so that the table does not flicker.
 func (a balanceAnswer) renew(ctx context.Context, c contact, q balanceQuery) balanceAnswer {
 	failure := balanceAnswer{balances: a.balances, at: q.now, failed: true}
 	if c.status == nil {
@@ -216,7 +221,19 @@ func (a balanceAnswer) renew(ctx context.Context, c contact, q balanceQuery) bal
 	if err != nil && !errors.Is(err, rpc.UnknownMethod.Err()) { // earlier versions lack the method
 		return failure
 	}
-	return balanceAnswer{balances: balances, stamp: stampOf(c.status), since: q.since, at: q.now}
+	next := balanceAnswer{balances: balances, stamp: stampOf(c.status), since: q.since, at: q.now}
+	if keepsChanging(balances) { // the stamp has changed too, so a later poll asks again
+		next.changingSince = cmp.Or(a.changingSince, q.now)
+		if q.now.Sub(next.changingSince) < keptBalances {
+			next.balances = cmp.Or(a.balances, balances)
+		}
+	}
+	return next
+}
+
+// keepsChanging reports whether the node has given up reading a balance. b may be nil.
+func keepsChanging(b *rpc.WalletBalances) bool {
+	return b != nil && slices.ContainsFunc(b.Wallets, func(w rpc.WalletBalance) bool { return w.Unknown == walletview.KeepsChanging })
 }
 
 // fetchBalances requests a node's balances, with sums unless since is nil or the node is from before version 0.12.0.

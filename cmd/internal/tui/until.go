@@ -1,6 +1,7 @@
 package tui
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -20,6 +21,7 @@ type condition struct {
 	// those from before the start of the node that had the depth on it at the first poll; they decide nothing
 	old map[chain.Hash]bool
 
+	wasMet   bool  // whether each transaction had the depth when the last poll asked for it
 	alone    bool  // whether a verdict rests on the queried node alone
 	decided  bool  // whether each transaction has the depth or is ruled out
 	ruledOut bool  // whether one of them is ruled out
@@ -38,6 +40,7 @@ func (c *condition) goal() verdict.Goal {
 func (c *condition) record(s *scene, trouble error) {
 	c.decided, c.ruledOut, c.alone, c.wasEarly, c.trouble = false, false, false, true, trouble
 	if trouble != nil {
+		c.wasMet = false
 		return
 	}
 	if c.early == nil {
@@ -52,6 +55,29 @@ func (c *condition) record(s *scene, trouble error) {
 		c.alone = c.alone || v.Alone
 		c.wasEarly = c.wasEarly && c.early[tx.ID]
 	}
+	// If a tip has moved during the poll, a reorganisation may have undone one transaction before the next was read.
+	// The following poll shows that.
+	isMet := c.decided && !c.ruledOut
+	if isMet && !c.wasMet && !haveSameTips(awaited) {
+		c.decided = false
+	}
+	c.wasMet = isMet
+}
+
+// haveSameTips reports whether each node had the same tip in the answers about all transactions.
+func haveSameTips(txs []sceneTx) bool {
+	var first *cmdutil.Knowledge
+	for _, tx := range txs {
+		k := tx.Knowledge
+		if k == nil {
+			continue
+		}
+		first = cmp.Or(first, k)
+		if !sameTip(k.Self, first.Self) || !slices.EqualFunc(k.Peers, first.Peers, sameTip) {
+			return false
+		}
+	}
+	return true
 }
 
 func isDecided(v verdict.Verdict) bool { return v.Met || v.Outcome == verdict.RuledOut }
