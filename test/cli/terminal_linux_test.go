@@ -14,8 +14,6 @@ import (
 	"syscall"
 	"testing"
 
-	"golang.org/x/sys/unix"
-
 	"cairn/internal/testenv"
 	"cairn/internal/testproc"
 )
@@ -44,7 +42,7 @@ func (u *user) terminal(c *exec.Cmd) (*terminal, *testproc.Process) {
 	if signal.Ignored(syscall.SIGHUP) { // under nohup, catch SIGHUP instead, because child processes would ignore it too
 		signal.Notify(make(chan os.Signal, 1), syscall.SIGHUP)
 	}
-	keys, own, err := openPTY()
+	keys, own, err := testproc.OpenPTY(terminalColumns)
 	if err != nil {
 		u.Fatal(err)
 	}
@@ -66,23 +64,6 @@ func (u *user) terminal(c *exec.Cmd) (*terminal, *testproc.Process) {
 		_, _ = io.Copy(&t.shown, keys) // ends with an error when the last process closes the terminal
 	}()
 	return t, p
-}
-
-func openPTY() (keys, own *os.File, err error) {
-	fd, err := unix.Open("/dev/ptmx", unix.O_RDWR|unix.O_NOCTTY|unix.O_CLOEXEC|unix.O_NONBLOCK, 0)
-	if err != nil {
-		return nil, nil, err
-	}
-	keys = os.NewFile(uintptr(fd), "/dev/ptmx")
-	n, err := unix.IoctlGetInt(fd, unix.TIOCGPTN)
-	if err == nil {
-		err = errors.Join(unix.IoctlSetPointerInt(fd, unix.TIOCSPTLCK, 0),
-			unix.IoctlSetWinsize(fd, unix.TIOCSWINSZ, &unix.Winsize{Row: 24, Col: terminalColumns}))
-	}
-	if err == nil {
-		own, err = os.OpenFile(fmt.Sprintf("/dev/pts/%d", n), os.O_RDWR|syscall.O_NOCTTY, 0)
-	}
-	return keys, own, err
 }
 
 func (t *terminal) press(keys string) {
