@@ -13,6 +13,8 @@ import (
 	"cairn/chain"
 	"cairn/chain/chaintest"
 	"cairn/cmd/cairn/cairntest"
+	"cairn/internal/testfile"
+	"cairn/internal/testpeer"
 	"cairn/internal/testproc"
 	"cairn/wallet"
 )
@@ -41,6 +43,7 @@ func TestGrowthOfCallCostIsMeasuredAtTenfoldData(t *testing.T) {
 	}{
 		{"strangers", 5_000, measureUnrelatedPayments},
 		{"history", 500, measureHistory},
+		{"double spend", blocksPerDay / timesTheSize, measureDoubleSpend},
 		{"all", 100, measureSendAll},
 		{"coins", 1_000, measureBusyAddress},
 		{"readers", 16, measureSlowReaders},
@@ -175,6 +178,39 @@ func measureHistory(g *growth, n *preloadedNode, size int) {
 	g.add(n, "wallet history --limit 0, so many payments", size, func(int) (cost, error) {
 		return n.timeCommand("wallet", "history", "--limit", "0", "--wallet", n.beside("busy.json"))
 	})
+}
+
+// measureDoubleSpend compares two payees of a miner, who cancels the payment to one of them, and goes on mining.
+func measureDoubleSpend(g *growth, n *preloadedNode, size int) {
+	miner := chaintest.Address(0)
+	coins := n.coins(miner, 2)
+	fates := []string{"confirmed", "double-spent"}
+	var txs []*chain.Tx
+	for i, fate := range fates {
+		words := mnemonic(n.T, i)
+		out := chain.Output{Value: coinValue / 2, To: walletAddress(n.T, words)}
+		txs = append(txs, chaintest.Pay(n.p, coins[i], chaintest.Key(0), testpeer.Fee, out))
+		testproc.Ask[any](n, "sendrawtransaction", testpeer.Hex(txs[i]))
+		n.restore(fate, words)
+		n.Run("wallet", "history", "--wallet", n.beside(fate))
+	}
+	n.confirm(txs[0], payEach(coins)[1])
+	const atOnce = blocksPerDay / 100
+	for range size / atOnce {
+		testproc.Ask[any](n, "generatetoaddress", atOnce, n.p.FormatAddress(miner))
+	}
+	for _, fate := range fates {
+		history := func(int) (cost, error) {
+			return n.commandCPU(runToEnd, "wallet", "history", "--wallet", n.beside(fate))
+		}
+		cache := n.beside(fate + ".cache")
+		before := testfile.Read(n.T, cache)
+		g.add(n, "first wallet history (CPU time), one payment "+fate+", so many later rewards of its payer", size, func(int) (cost, error) {
+			testfile.Write(n.T, cache, before)
+			return history(0)
+		})
+		g.add(n, "further ones, the payment "+fate, size, history)
+	}
 }
 
 // measureSendAll empties a wallet for each round.
