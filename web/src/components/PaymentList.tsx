@@ -123,7 +123,7 @@ export function PaymentList({ peers, beliefs, sides, selected, followed, respend
   )
 }
 
-/** A double spend may fill the panel. But a crashed node can leave it undecided for good, so a newer payment gets a row. */
+/** A double spend may fill the panel. But a crash can leave it undecided for good, so a newer payment gets a row. */
 function leastRows(store: Store, [newest]: Payment[], pair?: string[]): number {
   if (!pair) return 1
   return store.isLiveAndReal() && !pair.includes(newest.id) ? 1 : 0

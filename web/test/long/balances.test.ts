@@ -199,7 +199,7 @@ test('a double spend that a crash leaves undecided hides neither a newer payment
   await lab('send', '15000', '--from', 'node2', '--to', 'node1') // needs both of its large coins
   await lab('send', '15000', '--from', 'node2', '--to', 'node3', '--via', 'node3')
   await Promise.all([generate('node2', 2), generate('node3', 1)])
-  await page.locator('.double-spend .depth-bar', { hasText: /^1 deep$/ }).waitFor()
+  await page.locator('.double-spend .node-names[title="node3"] + .depth-bar', { hasText: /^1 deep$/ }).waitFor()
   await lab('kill', 'node3')
   const id = (await lab('send', '78', '--quiet')).trim()
   await page.locator('.double-spend').getByText('(1 deep)').waitFor()
