@@ -160,7 +160,7 @@ test('a page that is loaded after a crash keeps its verdicts, and shows that nod
   const tip = (await cairn('rpc', 'getbestblockhash', ...at('node1'))).trim()
   await cairn('wait', tip, '--confirmations', '1', ...at('node1')) // node1 has then heard that node3 follows its chain
   await lab('kill', 'node3')
-  await resize(page, { width: 1920, height: 1080 }) // has room for the earlier payments
+  await resize(page, phone.viewport) // always lists the earlier payments
   await page.reload()
   await page.locator('.double-spend').getByText('(30 deep)').waitFor()
   await page
