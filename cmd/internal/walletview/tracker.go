@@ -31,6 +31,7 @@ type viewKey struct {
 }
 
 // KeepsChanging is the reason for an unknown balance if its reading has given up. The next one may well succeed.
+// Both screens recognise it, so it must not change.
 const KeepsChanging = "keeps changing"
 
 // ReadParties returns the balances of one reading, as a row without a name for each party. Unless since is nil, the

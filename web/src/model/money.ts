@@ -17,6 +17,7 @@ export interface Feed {
   at: number
   pending?: boolean
   answer?: RpcWalletBalances // undefined after a failure
+  changingSince?: number // since when each answer has had a balance that keeps changing
 }
 
 /** What the losses on one abandoned branch depend on. */

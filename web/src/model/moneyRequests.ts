@@ -21,6 +21,7 @@ const maxSides = 4 // number of nodes that are asked, as in the terminal
 const busyMempool = 24 // from so many waiting payments on, a network counts as busy
 const busyInterval = 5000 // on a busy network, how long the same tip keeps its balances, in ms
 const retryInterval = 3000 // time until a failed request is repeated, in ms
+const keptInterval = 10_000 // how long the last balances stand in for an answer that keeps changing, in ms
 
 /** Requests outdated balances and losses, and notifies the store of the answers. */
 export async function updateMoney(store: Store): Promise<void> {
@@ -99,8 +100,17 @@ async function refreshBalances(
   feed.pending = true
   const ask = (...params: number[]) => answerOf<RpcWalletBalances>(real.call(id, ['getwalletbalances', ...params]))
   const withSums = since === undefined ? undefined : await ask(since) // nodes before 0.12.0 refuse the parameter
-  Object.assign(feed, { answer: withSums ?? (await ask()), at: now, pending: false, status, since })
+  recordAnswer(feed, withSums ?? (await ask()), now)
+  Object.assign(feed, { at: now, pending: false, status, since })
   return true
+}
+
+/** Keeps the last balances for a while if payments have disturbed the node's reading, so that they do not flicker. */
+function recordAnswer(feed: Feed, answer: RpcWalletBalances | undefined, now: number): void {
+  const keepsChanging = answer?.wallets.some((w) => w.unknown === 'keeps changing')
+  feed.changingSince = keepsChanging ? (feed.changingSince ?? now) : undefined
+  const isBrief = feed.changingSince !== undefined && now - feed.changingSince < keptInterval
+  if (!isBrief || !feed.answer) feed.answer = answer
 }
 
 const statusOf = ({ source, timeline }: Store, id: string): Status | undefined =>

@@ -76,6 +76,20 @@ test('a request that has failed is repeated after a pause', async () => {
   assert.equal(store.money.sides().length, 1)
 })
 
+test('the last balances bridge ten seconds of answers that keep changing', async () => {
+  const { store, statuses } = withMoney({ lab: true, branches: ['g 1'], nodes: ['ann 1'] })
+  const shown: (number | undefined)[] = []
+  for (const second of [1, 60, 69, 70, 71, 72]) {
+    const row = second % 10 === 1 ? { balance: { total: 5 } } : { balance: null, unknown: 'keeps changing' }
+    store.source.real!.call = () => Promise.resolve({ tip: '1', height: second, wallets: [{ name: 'ann', ...row }] })
+    store.source.now = () => 1000 * second
+    statuses.set('ann', { ...statuses.get('ann')!, mempool: { count: 0, bytes: 0, changes: second } })
+    await updateMoney(store)
+    shown.push(store.money.feeds.get('ann')?.answer?.height)
+  }
+  assert.deepEqual(shown, [1, 1, 1, 70, 71, 71])
+})
+
 test('the heading calls a payment undone only if its payee has lost it', async () => {
   const payments = [
     { from: 'ann', to: 'ben', coin: 'c', block: 'a2' },
