@@ -104,7 +104,7 @@ func (env *Env) retarget(s target.Setting, value string) error {
 	return env.resolveTarget()
 }
 
-// DefaultToLab selects the first node of the running lab, if there is one, unless the command line selects a node.
+// DefaultToLab selects the first running node of the lab, if one is up, unless the command line selects a node.
 func (env *Env) DefaultToLab() {
 	if t := env.Target(); !t.IsTyped() { // otherwise, Configure has printed its warnings
 		env.setTarget(t.OrLab())
