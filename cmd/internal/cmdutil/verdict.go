@@ -38,6 +38,18 @@ func FetchKnowledge(ctx context.Context, node *rpc.Client, id chain.Hash) (*Know
 	return k, nil
 }
 
+// SameTips reports whether every node has the same tip in two answers.
+func SameTips(a, b *rpc.Agreement) bool {
+	return sameTip(a.Self, b.Self) && slices.EqualFunc(a.Peers, b.Peers, sameTip)
+}
+
+func sameTip(a, b rpc.Opinion) bool {
+	if a.Tip == nil || b.Tip == nil {
+		return a.Peer == b.Peer && a.Tip == b.Tip
+	}
+	return a.Peer == b.Peer && *a.Tip == *b.Tip
+}
+
 // completeOldAnswer adds the facts that nodes before version 0.5.0 omit, as far as other methods reveal them.
 func completeOldAnswer(ctx context.Context, node *rpc.Client, info *rpc.ConvergenceInfo) error {
 	info.Basis = &rpc.Basis{Final: info.Final != nil && *info.Final, Halted: info.Halted}

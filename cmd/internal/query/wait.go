@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"slices"
 	"strings"
 	"time"
 
@@ -203,12 +202,13 @@ type WaitResult struct {
 	forFinal       bool  // whether the user waits for finality
 	voteDepth      int64 // as in Waiter
 	names          cmdutil.PeerNames
-	distant        []string   // names of the nodes that only peers hear
-	against        int64      // depth of the rival on the queried node
-	stallAtTimeout *rpc.Stall // replaces Stall if the wait times out now
-	history        string     // command line that lists the wallet's payments
-	shortfall      string     // in a wait for an address, why there is no transaction to wait for
-	NextCommand    string     `json:"-"` // command line that continues to wait, which is suggested after a timeout
+	tips           *rpc.Agreement // nil if the node does not know the transaction
+	distant        []string       // names of the nodes that only peers hear
+	against        int64          // depth of the rival on the queried node
+	stallAtTimeout *rpc.Stall     // replaces Stall if the wait times out now
+	history        string         // command line that lists the wallet's payments
+	shortfall      string         // in a wait for an address, why there is no transaction to wait for
+	NextCommand    string         `json:"-"` // command line that continues to wait, which is suggested after a timeout
 }
 
 // Run queries the node until the transaction is agreed or ruled out, or until the time limit is reached. If the first
@@ -278,20 +278,33 @@ func (w *Waiter) withTimeLimit(ctx context.Context) (context.Context, context.Ca
 func (w *Waiter) RunAll(ctx context.Context, ids []chain.Hash) (WaitResult, error) {
 	one := *w
 	one.ID = ids[0]
-	return one.repeat(ctx, func(ctx context.Context) (last WaitResult, _ error) {
-		// The others are queried both before and after the last one, so they were also agreed at its moment.
-		for i, id := range slices.Concat(ids, ids[:len(ids)-1]) {
-			one.ID = id
-			r, err := one.queryNode(ctx)
-			if err != nil || r.Result != Agreed {
-				return r, err
-			}
-			if i == len(ids)-1 {
-				last = r
-			}
+	return one.repeat(ctx, func(ctx context.Context) (WaitResult, error) {
+		last, hasMoved, err := one.queryEach(ctx, ids)
+		if err != nil || last.Result != Agreed || !hasMoved {
+			return last, err
+		}
+		// If the others are agreed both before and after the last one, they also were at its moment.
+		if again, _, err := one.queryEach(ctx, ids[:len(ids)-1]); err != nil || again.Result != Agreed {
+			return again, err
 		}
 		return last, nil
 	})
+}
+
+// queryEach returns the result for the first transaction that is not agreed, or else for the last one. It also reports
+// whether a node's tip has moved between the answers.
+func (w *Waiter) queryEach(ctx context.Context, ids []chain.Hash) (r WaitResult, hasMoved bool, err error) {
+	for _, id := range ids {
+		earlier := r.tips
+		w.ID = id
+		if r, err = w.queryNode(ctx); err != nil || r.Result != Agreed {
+			break
+		}
+		if earlier != nil && !cmdutil.SameTips(earlier, r.tips) {
+			hasMoved = true
+		}
+	}
+	return r, hasMoved, err
 }
 
 func (w *Waiter) queryNode(ctx context.Context) (WaitResult, error) {
@@ -334,7 +347,9 @@ func (w *Waiter) newWaitResult(k *cmdutil.Knowledge) WaitResult {
 		Depths: rows, Depth: k.Self.Depth, Conflict: k.Conflict, State: rpc.Clean(k.State), Reason: rpc.Clean(k.Reason),
 		Final: k.Final, FinalityInfo: k.FinalityInfo, forFinal: w.Final, names: cmdutil.NamesOf(&k.Agreement),
 	}
-	r.voteDepth, r.against = w.voteDepth, k.Self.Against
+	r.voteDepth = w.voteDepth
+	r.against = k.Self.Against
+	r.tips = &k.Agreement
 	for _, n := range k.Facts.Distant {
 		r.distant = append(r.distant, n.Name)
 	}

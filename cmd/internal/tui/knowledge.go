@@ -59,14 +59,7 @@ func (r *knowledgeReader) stillWaits(last lastAnswer) bool {
 	if k == nil || k.State != "waiting" || r.now.Sub(last.at) >= waitingRefresh {
 		return false
 	}
-	return sameTip(k.Self, r.tips.Self) && slices.EqualFunc(k.Peers, r.tips.Peers, sameTip)
-}
-
-func sameTip(a, b rpc.Opinion) bool {
-	if a.Tip == nil || b.Tip == nil {
-		return a.Peer == b.Peer && a.Tip == b.Tip
-	}
-	return a.Peer == b.Peer && *a.Tip == *b.Tip
+	return cmdutil.SameTips(&k.Agreement, r.tips)
 }
 
 func (r *knowledgeReader) readBlock(ctx context.Context, id chain.Hash) (*cmdutil.Knowledge, error) {

@@ -73,7 +73,7 @@ func haveSameTips(txs []sceneTx) bool {
 			continue
 		}
 		first = cmp.Or(first, k)
-		if !sameTip(k.Self, first.Self) || !slices.EqualFunc(k.Peers, first.Peers, sameTip) {
+		if !cmdutil.SameTips(&k.Agreement, &first.Agreement) {
 			return false
 		}
 	}
