@@ -2,7 +2,6 @@ package main
 
 import (
 	"encoding/json"
-	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -15,8 +14,6 @@ import (
 	"cairn/chain/chaintest"
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
-	"cairn/cmd/internal/localnode"
-	"cairn/cmd/internal/target"
 	"cairn/cmd/internal/walletview"
 	"cairn/internal/datadir"
 	"cairn/wallet"
@@ -139,13 +136,11 @@ func (w *world) bind(c checkedCommand) checkedCommand {
 
 // walletBalances makes the calls with which a lab's node answers getwalletbalances, with a purse and sums.
 func (w *world) walletBalances(s *stepper) cmdtest.Result {
-	own, openErr := wallet.Open(filepath.Join(w.dir, datadir.Wallet))
-	client, _, dialErr := target.DialNode(localnode.At(w.dir))
-	if err := errors.Join(openErr, dialErr); err != nil {
+	own, err := wallet.Open(filepath.Join(w.dir, datadir.Wallet))
+	if err != nil {
 		return cmdtest.Result{Code: -1, Err: err.Error()}
 	}
-	tracker := walletview.Tracker{Node: client, Params: w.p, NoCopies: true}
-	rows, err := tracker.ReadParties(s.ctx, []walletview.Party{{Wallet: own, Purse: new(chaintest.Address(purseKey))}}, new(uint64(2)))
+	rows, err := w.tracker.ReadParties(s.ctx, []walletview.Party{{Wallet: own, Purse: new(chaintest.Address(purseKey))}}, new(uint64(2)))
 	if err != nil {
 		return cmdtest.Result{Code: cmdutil.ExitFailure, Err: err.Error()}
 	}

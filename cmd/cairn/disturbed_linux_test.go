@@ -87,6 +87,9 @@ func (d *disturber) showWallet() string {
 		return ""
 	}
 	var whole checkedCommand
+	if d.command.name == "getwalletbalances" { // its cache is in memory
+		return whole.outcome(d.run(d.command, undisturbed).Result)
+	}
 	return whole.outcome(cmdtest.Run(d.T, "wallet", "balance", "--json")) +
 		whole.outcome(cmdtest.Run(d.T, "wallet", "history", "--limit", "0", "--json"))
 }
@@ -140,13 +143,14 @@ func (r *run) broadcast() *chain.Tx {
 // checkEvent tries an event at each step. Its number selects the steps of a variant.
 func (d *disturber) checkEvent(e event, number int) {
 	after := d.twinAfter(e.happen)
+	isSampled := (d.command.isVariant || e.isVariant) && !*disturbAll
 	for index := range d.before.steps {
-		if d.command.isVariant && !*disturbAll && (index+number)%4 != 0 {
+		if isSampled && (index+number)%4 != 0 {
 			continue
 		}
 		t := d.try(e.name, index, func(*run) delivery { e.happen(); return delivered }, delivered)
 		got := d.command.outcome(t.Result)
-		if got != d.before.outcome && got != after.outcome && !d.isFailedSend(t, e) {
+		if got != d.before.outcome && got != after.outcome && !d.isStopped(t, e) {
 			d.Errorf("%s:\n   got %s\nbefore %s\n after %s", t.title, got, d.before.outcome, after.outcome)
 		}
 		if d.command.kind != pays || t.Code != cmdutil.ExitOK {
@@ -155,20 +159,19 @@ func (d *disturber) checkEvent(e event, number int) {
 		}
 		d.checkSent(t)
 		// The exception: a copy of the wallet that pays after the last question to the node can be displaced.
-		if isByCopy := e.name == copyPays || e.name == copyCancels; !isByCopy || t.at.payment == nil {
+		if !e.isByCopy || t.at.payment == nil {
 			d.checkNothingDisplaced(t, after)
 		}
 	}
 }
 
-// isFailedSend reports whether an event has taken away the coins that `cairn send` had selected, and the command says
-// that it has not paid. It must not choose others, because the user has agreed to this payment.
-func (d *disturber) isFailedSend(t trial, e event) bool {
-	if d.command.kind != pays || !strings.HasPrefix(d.command.name, "send") || !e.takesCoins {
+// isStopped reports whether an event has prevented the payment, and the command says so. It must not make another one,
+// because the user has agreed to this one.
+func (d *disturber) isStopped(t trial, e event) bool {
+	if d.command.kind != pays || !slices.Contains(e.stops, strings.Fields(d.command.name)[0]) {
 		return false
 	}
-	saysSo := strings.Contains(t.Err, "this payment was not sent") || strings.Contains(t.Err, "the node rejected the payment")
-	return saysSo && t.Code == cmdutil.ExitFailure
+	return t.Code == cmdutil.ExitFailure && strings.Contains(t.Err, "was not sent")
 }
 
 // checkNothingSent checks that the next commands are exact, and show no trace of the trial.
@@ -185,7 +188,7 @@ func (d *disturber) checkSent(t trial) {
 		d.Errorf("%s: the node lacks the payment: %+v", t.title, t.Result)
 		return
 	}
-	got := cmdtest.DecodeOK[rpc.Balance](d.T, cmdtest.Run(d.T, "wallet", "balance", "--json"))
+	got := cmdtest.Decode[rpc.Balance](d.T, cmdtest.Run(d.T, "wallet", "balance", "--json"))
 	if want := d.unspentTotal(); got.Total != want {
 		d.Errorf("%s: the next balance is %v, want %v", t.title, got.Total, want)
 	}
@@ -200,14 +203,11 @@ func (d *disturber) checkRecorded(t trial) {
 	}
 }
 
-// checkNothingDisplaced checks that no payment has left the mempool, except one that the command line names.
+// checkNothingDisplaced checks that no payment has left the mempool, except one that the result names.
 func (d *disturber) checkNothingDisplaced(t trial, after twin) {
 	kept := ask[[]chain.Hash](d.world, "getrawmempool")
-	if strings.Contains(d.command.name, "WAITING") {
-		kept = append(kept, d.waiting.ID())
-	}
 	for _, id := range after.mempool {
-		if !slices.Contains(kept, id) {
+		if !slices.Contains(kept, id) && !strings.Contains(t.Out, id.String()) {
 			d.Errorf("%s: the command has displaced the payment %v", t.title, id)
 		}
 	}
@@ -235,7 +235,9 @@ func (d *disturber) checkFailures() {
 func (d *disturber) checkFailure(t trial) {
 	switch got := d.command.outcome(t.Result); {
 	case t.at.payment != nil:
-		t.Expect(d, cmdutil.ExitUnknown, "may or may not")
+		if t.Code != cmdutil.ExitUnknown || !strings.Contains(t.Err, "may or may not") {
+			d.Errorf("%s: %+v, want an uncertain result", t.title, t.Result)
+		}
 		d.checkRecorded(t)
 	case got == d.before.outcome && d.command.kind == pays:
 		d.checkSent(t)

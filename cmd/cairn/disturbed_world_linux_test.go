@@ -11,6 +11,8 @@ import (
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
+	"cairn/cmd/internal/target"
+	"cairn/cmd/internal/walletview"
 	"cairn/dirlock"
 	"cairn/internal/datadir"
 	"cairn/internal/testenv"
@@ -29,12 +31,13 @@ import (
 // has taken a payment back.
 type world struct {
 	*testing.T
-	p      *chain.Params
-	node   *regtest.Node
-	client *rpc.Client // bypasses the proxy
-	proxy  *proxy
-	keys   *wallet.Keys
-	dir    string // the data directory in which commands find the wallet and the proxy
+	p       *chain.Params
+	node    *regtest.Node
+	client  *rpc.Client // bypasses the proxy
+	proxy   *proxy
+	keys    *wallet.Keys
+	tracker *walletview.Tracker // answers getwalletbalances until the next reset
+	dir     string              // the data directory in which commands find the wallet and the proxy
 
 	blocks []*chain.Block // the best chain at the start, by height
 	side   *chain.Block
@@ -152,6 +155,9 @@ func (w *world) remember(age cacheAge) {
 func (w *world) reset(age cacheAge) {
 	w.proxy.server.CloseClientConnections() // those of commands that have ended
 	w.must(w.node.Revert(w.saved))
+	client, _, err := target.DialNode(localnode.At(w.dir))
+	w.must(err)
+	w.tracker = &walletview.Tracker{Node: client, Params: w.p, NoCopies: true}
 	own := w.openWallet()
 	testfile.Write(w, own.Path(), w.wallet)
 	testfile.Write(w, own.JournalPath(), w.journal)
@@ -243,30 +249,31 @@ func (w *world) mineOn(parent chain.Hash, txs ...*chain.Tx) *chain.Block {
 
 // An event is something that happens on the node during a command.
 type event struct {
-	name       string
-	happen     func()
-	takesCoins bool // whether confirmed coins of the wallet are spent or undone
-}
+	name   string
+	happen func()
 
-// The events in which a copy of the wallet spends all its confirmed coins, or replaces waiting.
-const (
-	copyPays    = "a copy of the wallet pays"
-	copyCancels = "a copy of the wallet cancels"
-)
+	stops     []string // commands whose payment it may prevent, by taking their coins or depending on their original
+	isByCopy  bool     // whether a copy of the wallet adds a payment to the mempool
+	isVariant bool     // as in checkedCommand
+}
 
 func (w *world) events() []event {
 	firstOutput := func(tx *chain.Tx) chain.Coin { return chaintest.Outs(tx, 0)[0] }
 	sweep := w.walletPays(11, 2*usualFee, 3,
 		w.reward(3), w.reward(4), w.reward(5), firstOutput(w.early), firstOutput(w.paid), firstOutput(w.received))
 	cancellation := w.walletPays(0, 3*usualFee, 3, w.reward(2))
+	child := w.walletPays(2, usualFee, 3, firstOutput(w.waiting))
+	send := []string{"send"}
 	return []event{
 		{name: "a block confirms the mempool", happen: func() { w.mine(w.waiting, w.incoming, w.withdrawal) }},
 		{name: "a block confirms a stranger's rival", happen: func() { w.mine(w.withdrawal) }},
-		{name: "a reward arrives", happen: func() { w.mine() }},
-		{name: copyPays, takesCoins: true, happen: func() { w.submit(sweep) }},
 		{name: "a payment arrives", happen: func() { w.submit(w.strangerPays(4, usualFee, w.address(wallet.Receive, 5))) }},
-		{name: copyCancels, happen: func() { w.submit(cancellation) }},
-		{name: "a longer branch wins", takesCoins: true, happen: func() { w.mineOn(w.mineOn(w.side.ID(), w.waiting).ID(), w.received) }},
-		{name: "a shorter branch wins", takesCoins: true, happen: func() { ask[any](w, "invalidateblock", w.blocks[4].ID()) }},
+		{name: "a copy pays", isByCopy: true, stops: send, happen: func() { w.submit(sweep) }},
+		{name: "a copy cancels", isByCopy: true, happen: func() { w.submit(cancellation) }},
+		{name: "a copy spends the change", isByCopy: true, stops: []string{"bump", "cancel"}, happen: func() { w.submit(child) }},
+		{name: "a longer branch wins", stops: send, happen: func() { w.mineOn(w.mineOn(w.side.ID(), w.waiting).ID(), w.received) }},
+		{name: "a shorter branch wins", stops: send, happen: func() { ask[any](w, "invalidateblock", w.blocks[4].ID()) }},
+		{name: "a block has a copy's payment", isVariant: true, stops: send, happen: func() { w.mine(sweep) }},
+		{name: "a reward arrives", isVariant: true, happen: func() { w.mine() }},
 	}
 }

@@ -1,6 +1,7 @@
 package walletcmd
 
 import (
+	"context"
 	"encoding/hex"
 	"errors"
 	"fmt"
@@ -29,10 +30,14 @@ func (b *broadcast) noun() string {
 	return "payment"
 }
 
+// spendersTimeout limits fetchSpenders, because a suspended node accepts a call, but never answers it.
+const spendersTimeout = 15 * time.Second
+
 // fetchSpenders returns the payments in the mempool that spend the same coins, or none if the node does not say. It
 // also proves that the node still answers, because the question and the passphrase may have taken minutes.
 func (b *broadcast) fetchSpenders() (ids []chain.Hash, _ error) {
-	ctx := b.env.Context()
+	ctx, cancel := context.WithTimeoutCause(b.env.Context(), spendersTimeout, fmt.Errorf("no answer within %v", spendersTimeout))
+	defer cancel()
 	var coins []rpc.Spent
 	for _, in := range b.tx.Inputs {
 		coins = append(coins, rpc.Spent{Tx: in.Prev.Tx, Index: in.Prev.Index})
@@ -41,7 +46,7 @@ func (b *broadcast) fetchSpenders() (ids []chain.Hash, _ error) {
 	if err != nil { // the node, or a proxy before it, may refuse only this method
 		err = b.node.Call(ctx, "getstatus", nil)
 	}
-	if err != nil || ctx.Err() != nil {
+	if err != nil || b.env.Context().Err() != nil {
 		return nil, b.notSent(err)
 	}
 	for _, c := range coins {
@@ -55,7 +60,8 @@ func (b *broadcast) fetchSpenders() (ids []chain.Hash, _ error) {
 // checkSpenders returns an error if the payment would displace any but the one that it is meant to replace.
 func (b *broadcast) checkSpenders(ids []chain.Hash) error {
 	for _, id := range ids {
-		if b.replaces == nil || id != *b.replaces {
+		isOriginal := b.replaces != nil && id == *b.replaces
+		if !isOriginal && id != b.tx.ID() { // a copy of the wallet may have made the very same payment
 			return b.notSent(fmt.Errorf("the payment %v has spent its coins meanwhile; `%s` shows that one",
 				id, b.env.ToSameNode("cairn wallet history")))
 		}
@@ -93,7 +99,7 @@ func (b *broadcast) send() error {
 	case errors.Is(err, rpc.TxInChain.Err()):
 		return nil
 	case isRejection(err):
-		return fmt.Errorf("the node rejected the %s: %w", b.noun(), err)
+		return fmt.Errorf("the node rejected the %s: %w; this %[1]s was not sent", b.noun(), err)
 	case err != nil:
 		return cmdutil.Unknown(fmt.Errorf("the node may or may not have accepted the %s %v; check with `%s`: %w",
 			b.noun(), b.tx.ID(), b.env.ToSameNode("cairn wallet history"), err))

@@ -118,41 +118,60 @@ func (o *replaceOptions) replace(s *spender, old original) (*replacementResult, 
 		}
 	}
 	result.ID = new(tx.ID())
-	return result, s.sendReplacement(tx, result.Replaces)
+	return result, s.sendReplacement(tx, old)
 }
 
 // sendReplacement sends a signed replacement, or a lost payment itself. If it comes too late, the error says what has
 // become of the original.
-func (s *spender) sendReplacement(tx *chain.Tx, id chain.Hash) error {
+func (s *spender) sendReplacement(tx *chain.Tx, old original) error {
+	id := old.tx.ID()
 	b := broadcast{env: s.env, node: s.Node, tx: tx, replaces: &id}
-	spenders, err := b.fetchSpenders()
-	if err != nil {
+	err := s.checkReplacement(&b, old)
+	switch {
+	case err != nil:
 		return err
-	}
-	if !slices.Contains(spenders, id) {
-		old, err := s.rereadOriginal(id)
-		if err != nil {
-			return b.notSent(err)
-		}
-		if old.obstacle != nil {
-			return old.obstacle
-		}
-	}
-	if err := b.checkSpenders(spenders); err != nil {
-		return err
-	}
-	if tx.ID() == id {
+	case tx.ID() == id:
 		err = b.send()
-	} else {
+	default:
 		err = b.sendRecorded(s.Wallet)
 	}
 	if !isRejection(err) {
 		return err
 	}
-	if old, failed := s.rereadOriginal(id); failed == nil && old.obstacle != nil {
-		return old.obstacle
+	if now, failed := s.rereadOriginal(id); failed == nil && now.obstacle != nil {
+		return now.obstacle
 	}
 	return err
+}
+
+// checkReplacement returns an error if the original can no longer be replaced, or if that would now displace further
+// payments than those to which the user has agreed.
+func (s *spender) checkReplacement(b *broadcast, old original) error {
+	id := old.tx.ID()
+	spenders, err := b.fetchSpenders()
+	if err != nil {
+		return err
+	}
+	var now original
+	isWaiting := slices.Contains(spenders, id)
+	if isWaiting {
+		err = s.Node.Call(s.env.Context(), "getmempooldescendants", &now.descendants, id)
+	}
+	if !isWaiting || cmdutil.IsNotFound(err) {
+		now, err = s.rereadOriginal(id)
+	}
+	if err != nil {
+		return b.notSent(err)
+	}
+	if now.obstacle != nil {
+		return now.obstacle
+	}
+	for _, child := range now.descendants {
+		if !slices.Contains(old.descendants, child) {
+			return b.notSent(fmt.Errorf("it would drop the new payment %v, which depends on the original; to do so, run the command again", child))
+		}
+	}
+	return b.checkSpenders(spenders)
 }
 
 // replacementParams returns the parameters with which wallet.Replace replaces a payment.

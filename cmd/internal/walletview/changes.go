@@ -86,7 +86,8 @@ func (v *View) isSumAhead(a *address) bool {
 }
 
 // maxLaterRewards is the number of rewards that an address may get during a reading. From then on, the node adds them
-// to its sum, from which a reading cannot omit them.
+// to its sum, from which a reading cannot omit them. Fewer blocks suffice to make a sum include rewards
+// that were immature at the start: 102 minus the maturity, but at least one.
 const maxLaterRewards = 100
 
 // compareWithNode reports whether the node's changes since the view's tip concern more than strangers and new rewards.

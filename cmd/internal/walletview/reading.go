@@ -105,7 +105,8 @@ func (v *View) beginAttempt(status *rpc.Status, held []*chain.Tx) {
 	}
 }
 
-// check sets the inconsistency of each view. If the node has not changed, that takes one request.
+// check marks the views that are inconsistent, besides those that Ledger.Coin has marked during use. If the node has
+// not changed, that takes one request.
 func (r *reading) check(ctx context.Context, start *rpc.Status) error {
 	now, isSameBranch, err := r.checkBranch(ctx, start)
 	if err != nil || !isSameBranch {
