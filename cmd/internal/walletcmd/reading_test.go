@@ -182,12 +182,7 @@ func TestIncompleteReadingStopsNoPayment(t *testing.T) {
 	n := newNetwork(t)
 	own := n.address()
 	n.mine(own)
-	funds := chaintest.Funds(n.p, 0)
-	n.whenRequested("getconvergence", func() {
-		tx := chaintest.Pay(n.p, funds, chaintest.Key(0), 1000, chain.Output{Value: chain.CRN, To: own})
-		funds = chaintest.Outs(tx, 0)[1]
-		n.callOrReport("sendrawtransaction", rpc.Hex(tx.Bytes()))
-	})
+	n.whenRequested("getconvergence", n.payer(own))
 	const why = "the wallet's payments keep changing"
 	n.use("wallet", "balance", "--json").Expect(t, cmdutil.ExitOK, `"incomplete": "`+why)
 	n.use("wallet", "history", "--json").Expect(t, cmdutil.ExitOK, "warning: "+why)
@@ -197,12 +192,7 @@ func TestIncompleteReadingStopsNoPayment(t *testing.T) {
 func TestTrackerReportsUnknownIfPaymentsKeepChanging(t *testing.T) {
 	testenv.SkipIfShort(t)
 	n := newNetwork(t)
-	funds := chaintest.Funds(n.p, 0)
-	n.whenRequested("getblockhash", func() {
-		tx := chaintest.Pay(n.p, funds, chaintest.Key(0), 1000)
-		funds = chaintest.Outs(tx, 0)[0]
-		n.callOrReport("sendrawtransaction", rpc.Hex(tx.Bytes()))
-	})
+	n.whenRequested("getblockhash", n.payer(chaintest.Address(0)))
 	parties := []walletview.Party{{Wallet: n.openWallet(), Purse: new(chaintest.Address(0))}, {Wallet: n.openWallet()}}
 	rows, err := n.newTracker().ReadParties(n.Context(), parties, nil)
 	n.must(err)
@@ -247,5 +237,53 @@ func TestReadingNeedsNoWriting(t *testing.T) {
 	n.must(err)
 	if _, isRecorded := journal.Find(undone); !isRecorded || n.openWallet().Next(wallet.Receive) != 31 {
 		t.Error("the later commands have not written the journal and the counter")
+	}
+}
+
+// Otherwise, each history beside a paying script would take longer than the last, and so be disturbed again.
+func TestDisturbedHistoryRemembersSettledPayments(t *testing.T) {
+	testenv.SkipIfShort(t)
+	n := newNetwork(t)
+	own := n.address()
+	coin := rewardOf(n.mine(other))
+	old := chaintest.Pay(n.p, coin, chaintest.Key(stranger), 1000, chain.Output{Value: chain.CRN, To: own})
+	n.must(n.openWallet().Record(wallet.Record{Tx: old, Time: 1}))
+	n.mine(other, old)
+	for range 6 {
+		n.mine(other)
+	}
+	release, err := n.openWallet().Lock(t.Context())
+	n.must(err)
+	pay := n.payer(own)
+	lookups := 0
+	n.proxy.with(func() {
+		n.proxy.before = func(request []byte) {
+			pay()
+			lookups += bytes.Count(request, []byte(old.ID().String()))
+		}
+	})
+	for range 2 {
+		n.use("wallet", "history", "--limit", "1", "--json").Expect(t, cmdutil.ExitOK, "payments keep changing")
+	}
+	n.must(release())
+	n.proxy.with(func() {
+		if lookups != 1 {
+			t.Errorf("the old payment was looked up %d times, want once", lookups)
+		}
+	})
+}
+
+// payer returns a function that makes a stranger pay an address, up to 200 times. It may be called on any goroutine.
+func (n *network) payer(to chain.Address) func() {
+	var coins []chain.Coin
+	for key := range chain.Prefunded() {
+		coins = append(coins, chaintest.Funds(n.p, key))
+	}
+	key := 0
+	return func() {
+		tx := chaintest.Pay(n.p, coins[key], chaintest.Key(key), 1000, chain.Output{Value: chain.CRN, To: to})
+		coins[key] = chaintest.Outs(tx, 0)[1]
+		key = (key + 1) % len(coins)
+		n.callOrReport("sendrawtransaction", rpc.Hex(tx.Bytes()))
 	}
 }

@@ -17,12 +17,7 @@ import (
 type cache struct {
 	tip       chain.Hash   // block up to which the addresses that are not stale are described
 	addresses [2][]address // by branch and index
-	journalState
-}
-
-// journalState spares a history the work that earlier ones have done on the journal.
-type journalState struct {
-	examined []chain.Hash // keys of the disconnected branches whose transactions have been copied to the journal
+	examined  []chain.Hash // keys of the disconnected branches whose transactions have been copied to the journal
 	// checksums of the journal's payments that are confirmed or ruled out while the block settledBy is on the best chain
 	settled   []uint64
 	settledBy chain.Hash
@@ -103,7 +98,7 @@ func header(w *wallet.Wallet) []byte {
 func (v *View) saveCache() {
 	var lists [7][]byte
 	for _, b := range branches {
-		row := v.addresses[b][:min(len(v.addresses[b]), int(v.Wallet.Next(b)+v.defaultGapLimit(b)))]
+		row := v.addresses[b][:min(len(v.addresses[b]), int(v.NextIndex(b)+v.defaultGapLimit(b)))]
 		lists[b] = make([]byte, 0, len(row)*addressSize)
 		for i := range row {
 			lists[b] = row[i].appendBinary(lists[b])

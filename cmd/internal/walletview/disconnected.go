@@ -18,10 +18,9 @@ func (l *Ledger) journalDisconnectedTxs() error {
 		return err
 	}
 	examined := map[chain.Hash]bool{}
-	for _, id := range l.examined {
+	for _, id := range l.view.examined {
 		examined[id] = true
 	}
-	l.examined = nil
 	var unread []chain.Hash
 	queued := map[chain.Hash]bool{}
 	for _, r := range slices.Backward(reorgs) {

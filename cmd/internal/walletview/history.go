@@ -160,16 +160,16 @@ func (l *Ledger) withDisplacedPayments(entries map[chain.Hash]*Entry, n int) (ma
 func (l *Ledger) addJournalEntries(entries map[chain.Hash]*Entry, n int) (settled map[uint64]bool, err error) {
 	v := l.view
 	settled = map[uint64]bool{}
-	if len(l.settled) > 0 {
-		header, err := cmdutil.Call[rpc.Header](l.ctx, v.Node, "getblockheader", l.settledBy)
+	if len(v.settled) > 0 {
+		header, err := cmdutil.Call[rpc.Header](l.ctx, v.Node, "getblockheader", v.settledBy)
 		if err != nil && !cmdutil.IsRefusal(err) {
 			return nil, err
 		}
 		if header.Confirmations < verdict.UsualDepth {
-			l.settled = nil
+			v.settled = nil
 		}
 	}
-	for _, sum := range l.settled {
+	for _, sum := range v.settled {
 		settled[sum] = true
 	}
 	add := func(r wallet.Record, sum uint64) {
@@ -198,16 +198,18 @@ func (l *Ledger) addJournalEntries(entries map[chain.Hash]*Entry, n int) (settle
 	return settled, nil
 }
 
-// addSettled adds the journal's payments that have turned out to be 6 deep or ruled out to the cache.
+// addSettled adds the journal's payments that have turned out to be 6 deep or ruled out to the cache. New payments
+// do not change that, so a reading that starts again has less work.
 func (l *Ledger) addSettled(list []*Entry, settled map[uint64]bool) {
-	before := len(l.settled)
+	v := l.view
+	before := len(v.settled)
 	for _, e := range list {
 		if e.journalSum != 0 && !settled[e.journalSum] && (e.Verdict.Dead || l.Confirmations(e.Tx) >= verdict.UsualDepth) {
-			l.settled = append(l.settled, e.journalSum)
+			v.settled = append(v.settled, e.journalSum)
 		}
 	}
-	if len(l.settled) > before {
-		l.settledBy = l.view.deepBlock
+	if len(v.settled) > before {
+		v.settledBy = v.deepBlock
 	}
 }
 

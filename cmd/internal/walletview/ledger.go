@@ -26,10 +26,10 @@ type Ledger struct {
 	unwritten map[chain.Hash]wallet.Record // the records of findings, by id
 }
 
-// findings is what a history adds to the journal and the cache.
+// findings is what a history adds to the journal.
 type findings struct {
-	records []wallet.Record // oldest first
-	journalState
+	records  []wallet.Record // oldest first
+	examined []chain.Hash    // replaces that of the cache once the records are written
 }
 
 // Ledger reads the wallet's journal, and returns a Ledger whose calls use ctx.
@@ -38,7 +38,7 @@ func (v *View) Ledger(ctx context.Context) (*Ledger, error) {
 	return &Ledger{
 		view: v, ctx: ctx, journal: journal, fetched: map[chain.Hash]*rpc.Tx{}, spends: map[chain.OutPoint]chain.Hash{},
 		scans: map[chain.Address]*spenderScan{}, known: map[chain.Hash]verdict.Facts{},
-		findings: findings{journalState: v.journalState}, unwritten: map[chain.Hash]wallet.Record{},
+		unwritten: map[chain.Hash]wallet.Record{},
 	}, err
 }
 
@@ -56,11 +56,17 @@ func (l *Ledger) findRecord(id chain.Hash) (wallet.Record, bool) {
 	return l.journal.Find(id)
 }
 
-// fetchTxsOnce requests those of the given transactions that it has not requested before.
+// fetchTxsOnce requests those of the given transactions that it has not requested before. It reuses the confirmed
+// ones of earlier attempts, so that a reading that starts again can fit between two payments.
 func (l *Ledger) fetchTxsOnce(ids ...chain.Hash) error {
 	var calls []rpc.BatchCall
 	for _, id := range ids {
-		if _, done := l.fetched[id]; !done {
+		if _, done := l.fetched[id]; done {
+			continue
+		}
+		if tx := l.view.confirmedTxs[id]; tx != nil {
+			l.addFetched(id, tx)
+		} else {
 			calls = append(calls, rpc.BatchCall{Method: "getrawtransaction", Params: []any{id, 1}, Out: new(rpc.Tx)})
 		}
 	}
@@ -74,17 +80,23 @@ func (l *Ledger) fetchTxsOnce(ids ...chain.Hash) error {
 		} else if c.Err != nil {
 			return c.Err
 		}
-		l.fetched[id] = tx
-		if l.Confirmations(id) < 1 {
-			continue
-		}
-		for _, in := range tx.Inputs {
-			if in.Tx != nil && in.Index != nil {
-				l.spends[chain.OutPoint{Tx: *in.Tx, Index: *in.Index}] = id
-			}
-		}
+		l.addFetched(id, tx)
 	}
 	return nil
+}
+
+// addFetched records the node's answer about a transaction, which is nil if it is unknown.
+func (l *Ledger) addFetched(id chain.Hash, tx *rpc.Tx) {
+	l.fetched[id] = tx
+	if l.Confirmations(id) < 1 {
+		return
+	}
+	l.view.confirmedTxs[id] = tx
+	for _, in := range tx.Inputs {
+		if in.Tx != nil && in.Index != nil {
+			l.spends[chain.OutPoint{Tx: *in.Tx, Index: *in.Index}] = id
+		}
+	}
 }
 
 // Confirmations returns the number of confirmations at the view's height of a transaction that the Ledger has looked

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"cairn/chain"
 	"cairn/rpc"
 	"cairn/wallet"
 )
@@ -13,7 +14,7 @@ import (
 // Load finds the wallet's coins in one reading. Afterwards, it advances the wallet's counters past all used addresses,
 // and writes the journal and the cache.
 func Load(ctx context.Context, node *rpc.Client, w *wallet.Wallet, o Options) (v *View, err error) {
-	v = &View{Node: node, Wallet: w}
+	v = &View{Node: node, Wallet: w, confirmedTxs: map[chain.Hash]*rpc.Tx{}}
 	if v.Params, err = node.Network(ctx); err != nil {
 		return nil, err
 	}
@@ -38,10 +39,15 @@ func Load(ctx context.Context, node *rpc.Client, w *wallet.Wallet, o Options) (v
 	}
 	v.Incomplete = cmp.Or(v.Incomplete, string(v.inconsistency))
 	switch o.Writes {
+	case NeverWrite:
+		return v, nil
 	case MustWrite:
-		err = v.save(&cached)
+		err = v.save()
 	case MayWrite:
-		v.trySave(ctx, &cached)
+		v.trySave(ctx)
+	}
+	if err == nil && v.inconsistency != branchChanged && v.differsFrom(&cached) {
+		v.saveCache()
 	}
 	return v, err
 }
@@ -67,23 +73,16 @@ const (
 	NeverWrite                  // leave all files as they are
 )
 
-// save writes the counters, the journal and the cache, given the cache before the reading. The cache comes last,
-// because it lists the reorganisations that are in the journal. After a crash in between, they are examined again.
-func (v *View) save(before *cache) error {
-	if err := v.Wallet.Advance(v.requiredCounters()); err != nil {
+// save writes the counters and the journal. Only then may the cache list the journal's reorganisations as examined, so
+// after a failure or a crash, a later command examines them again.
+func (v *View) save() error {
+	if err := v.Wallet.Advance(v.requiredCounters()); err != nil || v.findings == nil {
 		return err
 	}
-	if f := v.findings; f != nil {
-		if err := v.Wallet.Record(f.records...); err != nil {
-			return err
-		}
-		if !v.isInconsistent() {
-			v.journalState = f.journalState
-		}
+	if err := v.Wallet.Record(v.findings.records...); err != nil {
+		return err
 	}
-	if v.inconsistency != branchChanged && v.differsFrom(before) {
-		v.saveCache()
-	}
+	v.examined = v.findings.examined
 	return nil
 }
 
@@ -99,7 +98,7 @@ const lockPatience = 250 * time.Millisecond
 
 // trySave is like save, but gives up soon if the wallet is locked. It ignores errors, because a later command finds the
 // same addresses and reorganisations.
-func (v *View) trySave(ctx context.Context, before *cache) {
+func (v *View) trySave(ctx context.Context) {
 	if v.needsLock() {
 		ctx, cancel := context.WithTimeout(ctx, lockPatience)
 		defer cancel()
@@ -109,10 +108,10 @@ func (v *View) trySave(ctx context.Context, before *cache) {
 		}
 		defer func() { _ = release() }()
 	}
-	_ = v.save(before)
+	_ = v.save()
 }
 
-// needsLock reports whether save may write more than the cache.
+// needsLock reports whether save may have something to write.
 func (v *View) needsLock() bool {
 	if v.findings != nil && len(v.findings.records) > 0 {
 		return true

@@ -91,6 +91,10 @@ func (r *reading) update(ctx context.Context, status *rpc.Status) error {
 
 // beginAttempt records the node's status, and forgets everything that did not come from the chain.
 func (v *View) beginAttempt(status *rpc.Status, held []*chain.Tx) {
+	if status.Reorgs.Count != v.reorgs { // possibly between two attempts
+		clear(v.confirmedTxs)
+	}
+	v.reorgs = status.Reorgs.Count
 	v.setStatus(status)
 	v.held = held
 	v.inconsistency = consistent
@@ -136,7 +140,7 @@ func (r *reading) check(ctx context.Context, start *rpc.Status) error {
 }
 
 // checkBranch returns the node's status, and reports whether it has stayed on its branch since the start. If not, the
-// answers may be from any branch, so the views lose their tip, and the next update queries all addresses.
+// answers may be from any branch, so the next attempt queries all addresses and recorded payments.
 func (r *reading) checkBranch(ctx context.Context, start *rpc.Status) (now rpc.Status, isSameBranch bool, _ error) {
 	var atHeight chain.Hash // zero if the chain has become shorter
 	calls := []rpc.BatchCall{{Method: "getstatus", Out: &now}, {Method: "getblockhash", Params: []any{start.Height}, Out: &atHeight}}
@@ -151,6 +155,8 @@ func (r *reading) checkBranch(ctx context.Context, start *rpc.Status) (now rpc.S
 	}
 	for _, v := range r.views {
 		v.tip = chain.Hash{}
+		v.settled = nil
+		clear(v.confirmedTxs)
 		v.inconsistency = branchChanged
 	}
 	return now, false, nil

@@ -14,7 +14,7 @@ import (
 // The node's work for a search grows with the history of the coin's owner, so the cache keeps the result of a long one.
 func (l *Ledger) confirmedSpender(in chain.Input) (*chain.Hash, error) {
 	var cached []chain.Hash
-	for _, r := range l.rivals {
+	for _, r := range l.view.rivals {
 		if r.coin == in.Prev {
 			cached = append(cached, r.id)
 		}
@@ -29,7 +29,7 @@ func (l *Ledger) confirmedSpender(in chain.Input) (*chain.Hash, error) {
 	}
 	by, err := l.searchSpender(in.Prev, scan)
 	if by != nil && scan.pages > 1 && !slices.Contains(cached, *by) {
-		l.rivals = append(l.rivals, rival{id: *by, coin: in.Prev})
+		l.view.rivals = append(l.view.rivals, rival{id: *by, coin: in.Prev})
 	}
 	return by, err
 }

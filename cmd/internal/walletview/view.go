@@ -35,6 +35,9 @@ type View struct {
 	held      []*chain.Tx // payments that the node will add to its mempool, parents first
 	oldNode   bool        // whether the node has turned out to lack getaddresssummary
 
+	confirmedTxs map[chain.Hash]*rpc.Tx // those that any Ledger has fetched since the node's last switch of branches
+	reorgs       int                    // the node's number of such switches at the start of the last attempt
+
 	// results of a reading's last attempt
 	inconsistency inconsistency
 	findings      *findings // nil unless it has read the history
