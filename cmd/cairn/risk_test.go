@@ -29,6 +29,7 @@ func TestReversalRiskIsShownWithConfirmationDepth(t *testing.T) {
 		past := rpc.Account{Tx: tx.ID(), Received: 7}
 		if depth > 0 {
 			past.Height, past.Position, past.Confirmations = new(uint64(41)), new(uint32(1)), depth
+			answerTip(t, f, 40+uint64(depth))
 		}
 		f.Answer("getrawtransaction", told)
 		cmdtest.AnswerHistory(t, f, []rpc.Account{past})
@@ -57,6 +58,12 @@ func TestReversalRiskIsShownWithConfirmationDepth(t *testing.T) {
 	}
 }
 
+// answerTip sets the height from which a history counts confirmations.
+func answerTip(t *testing.T, f *cmdtest.FakeNode, height uint64) {
+	f.Answer("getstatus", rpc.Status{Height: height, Tip: cmdtest.ID("tip")})
+	f.AnswerFor(t, "getblockhash", height, cmdtest.ID("tip"))
+}
+
 func statesAssumption(s cmdtest.Result) bool {
 	return strings.Contains(strings.Join(strings.Fields(s.Out), " "), "`cairn risk` covers every attack")
 }
@@ -71,7 +78,7 @@ func TestReversalRiskIsHiddenUnlessAllNodesConfirm(t *testing.T) {
 		rpc.FullBlock{Header: rpc.Header{Hash: cmdtest.ID("block"), Height: 41, Confirmations: 30}, Body: []*rpc.Tx{{ID: tx.ID()}}})
 	cmdtest.AnswerHistory(t, f,
 		[]rpc.Account{{Tx: tx.ID(), Received: 7, Height: new(uint64(41)), Position: new(uint32(1)), Confirmations: 30}})
-	f.Answer("getstatus", rpc.Status{})
+	answerTip(t, f, 70)
 	f.Answer("gettimeline", rpc.Timeline{})
 	f.Answer("getrawmempool", []chain.Hash{})
 	f.Answer("getblockheader", rpc.Header{Confirmations: 1})
