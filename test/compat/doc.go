@@ -18,6 +18,7 @@
 //   - friends.tar.gz: the home directories of an inviter, and of a friend who has joined by an address and mined
 //   - service.tar.gz: a data directory that is also a home directory, with an own coin and the record of an idle peer
 //   - units.tar.gz: the data directories of a stopped service, and of one whose first start has failed
+//   - rivals.tar.gz: a data directory whose wallet has cached the rival of a payment
 //
 // surface.json lists the commands, flags, metrics, routes and RPC methods of the newest release, which has those of
 // all earlier ones. failures.json lists the outcomes of invalid requests.

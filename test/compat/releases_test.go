@@ -34,6 +34,7 @@ var releases = []release{
 	{"0.12.0", "e1128767"},
 	{"0.13.0", "f8dc866c"},
 	{"0.14.0", "f1cce22b"},
+	{"0.15.0", "16340b79"},
 }
 
 const (
@@ -45,6 +46,7 @@ const (
 	firstWithFriends    = "0.12.0" // first release with joins by address and marked coinbases; see friends_test.go
 	firstWithService    = "0.13.0" // first release whose service keeps networks in its data directory; see service_test.go
 	firstWithUnits      = "0.14.0" // first release that records a service's unit in start.json; see units_test.go
+	firstWithRivals     = "0.15.0" // first release whose wallet cache lists rivals; see rivals_test.go
 )
 
 // usuallyBuilt lists the releases whose programs CI builds. Their number is fixed, because each takes a minute.
