@@ -3,7 +3,9 @@
 package cli_test
 
 import (
+	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"syscall"
@@ -46,8 +48,8 @@ func TestRegtestCommandMayRemoveDataDir(t *testing.T) {
 }
 
 // The first Ctrl-C stops the program gracefully, which here waits for a command that ignores the
-// signal. The second one exits immediately.
-func TestSecondInterruptExitsImmediately(t *testing.T) {
+// signal. The second one kills that command, and still removes the chain.
+func TestSecondInterruptEndsRegtestAndItsCommand(t *testing.T) {
 	t.Parallel()
 	u := newUser(t)
 	p := u.background("regtest", "--", "sh", "-c", `trap "echo stays" INT; echo $$ "$CAIRN_DATA_DIR" ready; while :; do sleep 0.1; done`)
@@ -57,10 +59,6 @@ func TestSecondInterruptExitsImmediately(t *testing.T) {
 		n, _ := fmt.Sscanf(p.Log.String(), "%d %s ready", &pid, &data)
 		return n == 2
 	})
-	defer func() {
-		_ = syscall.Kill(pid, syscall.SIGKILL)
-		_ = os.RemoveAll(filepath.Dir(data))
-	}()
 	p.Signal(os.Interrupt)
 	p.AwaitOutput("stays")                          // the command has received the first Ctrl-C
 	u.until("another Ctrl-C ends it", func() bool { // the first ones may come too early to count
@@ -68,6 +66,17 @@ func TestSecondInterruptExitsImmediately(t *testing.T) {
 		return !p.Running()
 	})
 	expectExit(t, p, 128+int(syscall.SIGINT))
+	if syscall.Kill(pid, syscall.SIGKILL) == nil {
+		t.Error("the command was still running")
+	}
+	expectRemoved(t, data)
+}
+
+func expectRemoved(t testing.TB, path string) {
+	t.Helper()
+	if _, err := os.Stat(path); !errors.Is(err, fs.ErrNotExist) {
+		t.Errorf("%s was left behind: %v", path, err)
+	}
 }
 
 // Signals in quick succession, such as those of timeout, are one request to stop gracefully.

@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/signal"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"time"
 )
@@ -26,6 +27,7 @@ func endOnSignal() (ctx context.Context, stop func()) {
 	ctx, cancel := context.WithCancel(context.Background())
 	ends, hangUp := make(chan os.Signal, 1), make(chan os.Signal, 1)
 	signal.Notify(ends, os.Interrupt, syscall.SIGTERM)
+	handler := &signalHandler{ends: ends}
 	if !signal.Ignored(syscall.SIGHUP) { // nohup starts the program with SIGHUP ignored, so that it continues when the terminal is closed
 		signal.Notify(hangUp, syscall.SIGHUP)
 	}
@@ -41,19 +43,48 @@ func endOnSignal() (ctx context.Context, stop func()) {
 		for time.Since(first) < sameRequest {
 			second = <-ends
 		}
-		// Exit explicitly. Restoring the signal's default action would not always end the program, because shells
-		// start background jobs with SIGINT ignored.
 		if s, ok := second.(syscall.Signal); ok {
-			os.Exit(128 + int(s))
+			handler.forceExit(ExitBySignal + int(s))
 		}
 	}()
 	done := LimitStop(ctx)
-	return ctx, func() {
+	return context.WithValue(ctx, signalHandlerKey{}, handler), func() {
 		signal.Stop(ends)
 		signal.Stop(hangUp)
 		done()
 		cancel()
 	}
+}
+
+// A signalHandler is the part of endOnSignal that a command can adjust.
+type signalHandler struct {
+	ends   chan<- os.Signal                        // receives the signals that request a shutdown
+	cancel atomic.Pointer[context.CancelCauseFunc] // replaces the forced exit; nil until CatchForcedExit is called
+}
+
+type signalHandlerKey struct{}
+
+// forceExit exits explicitly. Restoring the signal's default action would not always end the program, because shells
+// start background jobs with SIGINT ignored.
+func (h *signalHandler) forceExit(code int) {
+	if cancel := h.cancel.Load(); cancel != nil {
+		(*cancel)(Exit(code))
+		return
+	}
+	os.Exit(code)
+}
+
+// CatchForcedExit is for a command that must always clean up. A second signal then cancels the returned context instead
+// of ending the program, and the command must soon return that context's cause. Ctrl-\ counts like Ctrl-C.
+func (env *Env) CatchForcedExit() context.Context {
+	h, ok := env.Context().Value(signalHandlerKey{}).(*signalHandler)
+	if !ok { // tests run commands without signals
+		return context.Background()
+	}
+	forced, cancel := context.WithCancelCause(context.Background())
+	h.cancel.Store(&cancel)
+	signal.Notify(h.ends, syscall.SIGQUIT)
+	return forced
 }
 
 // LimitStop makes the program exit if the shutdown takes longer than stopLimit. The shutdown begins when ctx is

@@ -36,11 +36,11 @@ func TestRegtestReturnsCommandExitCode(t *testing.T) {
 		{[]string{plain + ".sh"}, 127},
 		{[]string{"no-such-command"}, 127},
 	} {
-		if err := new(readyNode).runUserCommand(cmdutil.NewEnv(cmd), c.command); cmdutil.PrintError(cmd, err) != c.code {
+		if err := new(readyNode).runUserCommand(t.Context(), cmdutil.NewEnv(cmd), c.command); cmdutil.PrintError(cmd, err) != c.code {
 			t.Errorf("%q: %v, want exit code %d", c.command, err, c.code)
 		}
 	}
-	if err := new(readyNode).runUserCommand(cmdutil.NewEnv(cmd), []string{"true"}); err != nil {
+	if err := new(readyNode).runUserCommand(t.Context(), cmdutil.NewEnv(cmd), []string{"true"}); err != nil {
 		t.Error(err)
 	}
 }
