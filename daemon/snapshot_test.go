@@ -55,15 +55,8 @@ func TestNodeIsNotBehindBlockThatArrivesDuringCall(t *testing.T) {
 
 // The last block arrives during the second call, which still reports the tip before it.
 func TestNodeIsBehindHeaderUntilItReportsItsBlock(t *testing.T) {
-	p := chain.Regtest()
-	a := start(t, p)
-	blocks := chaintest.Open(p).Grow(2, "announced", chaintest.Address(1))
-	for _, b := range blocks {
-		if err := a.Node.(rpc.HeaderTaker).SubmitHeader(t.Context(), b.Header()); err != nil {
-			t.Fatal(err)
-		}
-	}
-	ask := askingDuring(t, a, blocks)
+	a := start(t, chain.Regtest())
+	ask := askingDuring(t, a, a.announce(2))
 	for height, behind := range []bool{true, true, false} {
 		var status rpc.Status
 		ask(&status, "getstatus")

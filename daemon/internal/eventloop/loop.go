@@ -43,6 +43,7 @@ type Loop struct {
 	steps steps
 
 	node       *node.Node
+	chain      chainView // of node
 	player     node.Behaviour
 	sync       *netsync.Machine
 	gadget     *finality.Gadget
@@ -81,6 +82,7 @@ func (l *Loop) Run() {
 				return
 			}
 			l.runTimedCall(call)
+			l.chain.endTurn()
 		case look := <-l.looks:
 			l.runTimedCall(look)
 		}

@@ -31,6 +31,7 @@ func (l *Loop) Open(m Machines) (err error) {
 	if l.node, err = node.New(l.clock.WallTime(), m.Node); err != nil {
 		return err
 	}
+	l.chain.Node = l.node
 	l.gadget = m.Sync.Finality
 	if err := m.Restore(Turn{l.view()}); err != nil {
 		return err

@@ -17,7 +17,7 @@ type View struct {
 func (v View) Now() chain.Time { return v.now }
 
 // Chain returns the node's queries.
-func (v View) Chain() Chain { return v.loop.node }
+func (v View) Chain() Chain { return &v.loop.chain }
 
 // Pool returns the mempool's queries.
 func (v View) Pool() Pool { return v.loop.node.Mempool() }
