@@ -2,6 +2,7 @@ package cmdutil
 
 import (
 	"context"
+	"iter"
 	"slices"
 
 	"cairn/chain"
@@ -23,6 +24,39 @@ func (k *Knowledge) Judge(g verdict.Goal) verdict.Verdict { return verdict.Of(k.
 // unknown id.
 func FetchKnowledge(ctx context.Context, node *rpc.Client, id chain.Hash) (*Knowledge, error) {
 	info, err := Call[rpc.ConvergenceInfo](ctx, node, "getconvergence", id)
+	return knowledgeOf(ctx, node, info, err)
+}
+
+// maxKnowledgeBatch limits a request of FetchEachKnowledge, so that even a busy node answers it soon.
+const maxKnowledgeBatch = 32
+
+// FetchEachKnowledge yields the result of FetchKnowledge for each id, up to a request that fails. Each request has at
+// most as many ids as all before it, so a long list takes few requests, and a caller that stops early wastes few calls.
+func FetchEachKnowledge(ctx context.Context, node *rpc.Client, ids []chain.Hash) iter.Seq2[*Knowledge, error] {
+	return func(yield func(*Knowledge, error) bool) {
+		for done := 0; done < len(ids); {
+			size := min(max(done, 1), maxKnowledgeBatch, len(ids)-done)
+			answers := make([]rpc.ConvergenceInfo, size)
+			calls := make([]rpc.BatchCall, size)
+			for i := range calls {
+				calls[i] = rpc.BatchCall{Method: "getconvergence", Params: []any{ids[done+i]}, Out: &answers[i]}
+			}
+			if err := node.CallBatch(ctx, calls); err != nil {
+				yield(nil, err)
+				return
+			}
+			for i, c := range calls {
+				if !yield(knowledgeOf(ctx, node, answers[i], c.Err)) {
+					return
+				}
+			}
+			done += size
+		}
+	}
+}
+
+// knowledgeOf completes the result of a call of getconvergence.
+func knowledgeOf(ctx context.Context, node *rpc.Client, info rpc.ConvergenceInfo, err error) (*Knowledge, error) {
 	if err == nil && info.Basis == nil {
 		err = completeOldAnswer(ctx, node, &info)
 	}

@@ -187,7 +187,7 @@ func (a *addressWaiter) judge(ctx context.Context, node *rpc.Client, r *addressR
 		return state, nil
 	}
 	a.waiter.ID = *r.Deciding
-	state, err := a.waiter.queryNode(ctx)
+	state, err := a.waiter.queryNode(ctx, node)
 	if err != nil {
 		return state, err
 	}

@@ -1,0 +1,89 @@
+package query
+
+import (
+	"context"
+
+	"cairn/chain"
+	"cairn/cmd/internal/cmdutil"
+	"cairn/rpc"
+)
+
+// RunAll waits until several transactions have the requested depth at the same time. It returns the result for the
+// first one that lacks it, or else for the last one.
+func (w *Waiter) RunAll(ctx context.Context, ids []chain.Hash) (WaitResult, error) {
+	l := listWaiter{waiter: *w, ids: ids}
+	l.waiter.ID = ids[0]
+	return l.waiter.repeat(ctx, l.query)
+}
+
+// A listWaiter polls the first id that is not agreed. It asks for the earlier ones only if they may have been undone,
+// and before success.
+type listWaiter struct {
+	waiter Waiter
+	ids    []chain.Hash
+	agreed int // number of ids at the start of the list that were agreed at their last query
+	reorgs int // the node's number of reorganisations before these queries
+}
+
+func (l *listWaiter) query(ctx context.Context) (_ WaitResult, err error) {
+	defer func() {
+		if err != nil { // the node may have restarted, which resets its count of reorganisations
+			l.agreed = 0
+		}
+	}()
+	node, err := l.waiter.Dial()
+	if err != nil {
+		return WaitResult{}, err
+	}
+	if len(l.ids) == 1 {
+		return l.waiter.queryNode(ctx, node)
+	}
+	if err := l.forgetOutdated(ctx, node); err != nil {
+		return WaitResult{}, err
+	}
+	last, isSimultaneous, err := l.queryUpTo(ctx, node, len(l.ids))
+	if err != nil || last.Result != Agreed || isSimultaneous {
+		return last, err
+	}
+	// If the others are agreed both before and after the last one, they also were at its moment.
+	l.agreed = 0
+	if again, _, err := l.queryUpTo(ctx, node, len(l.ids)-1); err != nil || again.Result != Agreed {
+		return again, err
+	}
+	return last, nil
+}
+
+// forgetOutdated returns to the start of the list if an agreed id may have been undone.
+func (l *listWaiter) forgetOutdated(ctx context.Context, node *rpc.Client) error {
+	if l.acceptsUnconfirmed() {
+		l.agreed = 0
+		return nil
+	}
+	status, err := cmdutil.Call[rpc.Status](ctx, node, "getstatus")
+	if status.Reorgs.Count != l.reorgs {
+		l.agreed = 0
+		l.reorgs = status.Reorgs.Count
+	}
+	return err
+}
+
+// acceptsUnconfirmed reports whether an agreed payment can be replaced although no tip moves.
+func (l *listWaiter) acceptsUnconfirmed() bool { return l.waiter.Depth == 0 }
+
+// queryUpTo advances l.agreed towards end. It returns the result for the first id that is not agreed, or else for the
+// last one. It also reports whether its answers describe the list from its start, and all at the same moment.
+func (l *listWaiter) queryUpTo(ctx context.Context, node *rpc.Client, end int) (r WaitResult, isSimultaneous bool, _ error) {
+	isSimultaneous = l.agreed == 0 && !l.acceptsUnconfirmed()
+	for k, err := range cmdutil.FetchEachKnowledge(ctx, node, l.ids[l.agreed:end]) {
+		earlier := r.tips
+		l.waiter.ID = l.ids[l.agreed]
+		if r, err = l.waiter.resultOf(ctx, node, k, err); err != nil || r.Result != Agreed {
+			return r, false, err
+		}
+		if earlier != nil && !cmdutil.SameTips(earlier, r.tips) {
+			isSimultaneous = false
+		}
+		l.agreed++
+	}
+	return r, isSimultaneous, nil
+}

@@ -1,0 +1,157 @@
+package query
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"net/http/httptrace"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"cairn/chain"
+	"cairn/cmd/internal/cmdtest"
+	"cairn/cmd/internal/cmdutil"
+	"cairn/internal/datadir"
+	"cairn/rpc"
+)
+
+// A listNode is a fake node with a list of payments. Their ids are their indexes.
+type listNode struct {
+	*cmdtest.FakeNode
+	depths []int // -9 rules a payment out
+	reorgs int
+	height int
+	asked  []int // in the last round
+	hangs  bool  // whether it closes the connection instead of answering
+	mines  bool  // whether its tip moves with each answer
+}
+
+func newListNode(t *testing.T, depths ...int) *listNode {
+	n := &listNode{FakeNode: cmdtest.NewFakeNode(t), depths: depths}
+	n.Answers["getstatus"] = func([]json.RawMessage) any {
+		var s rpc.Status
+		s.Reorgs.Count = n.reorgs
+		return s
+	}
+	n.Answers["getconvergence"] = func(params []json.RawMessage) any {
+		var id chain.Hash
+		if err := json.Unmarshal(params[0], &id); err != nil || n.hangs {
+			return cmdtest.HangUp
+		}
+		if n.mines {
+			n.height++
+		}
+		n.asked = append(n.asked, int(id[0]))
+		info := rpc.ConvergenceInfo{ID: id, Agreement: cmdtest.Agreement(fmt.Sprint(n.depths[id[0]]))}
+		info.Basis = &rpc.Basis{}
+		info.Self.Tip = &chain.Hash{byte(n.height)}
+		return info
+	}
+	return n
+}
+
+func (n *listNode) dial() (*rpc.Client, error) {
+	return rpc.Dial(n.Addr, rpc.Cookie(filepath.Join(n.Dir, datadir.Cookie))), nil
+}
+
+func (n *listNode) waitFor(depth int64) *listWaiter {
+	l := &listWaiter{waiter: Waiter{Dial: n.dial, Depth: depth, Note: func(string) {}}}
+	for i := range n.depths {
+		l.ids = append(l.ids, chain.Hash{byte(i)})
+	}
+	return l
+}
+
+// expectRound runs a round, and checks its result, the payment that it is about, and the queried payments.
+func (n *listNode) expectRound(t *testing.T, l *listWaiter, want string) {
+	t.Helper()
+	n.asked = nil
+	r, err := l.query(t.Context())
+	if got := fmt.Sprintf("%s %d after %v", r.Result, r.ID[0], n.asked); err != nil || got != want {
+		t.Errorf("%s, %v; want %s", got, err, want)
+	}
+}
+
+func TestListWaiterAsksForEarlierIDsBeforeSuccess(t *testing.T) {
+	n := newListNode(t, 6, 6, 0)
+	l := n.waitFor(6)
+	n.expectRound(t, l, "pending 2 after [0 1 2]")
+	n.expectRound(t, l, "pending 2 after [2]")
+	n.depths = []int{6, 5, 6}
+	n.expectRound(t, l, "pending 1 after [2 0 1]")
+	n.depths[1] = 6
+	n.expectRound(t, l, "agreed 2 after [1 2 0 1]")
+}
+
+func TestListWaiterAsksTwiceOnlyIfTipMoves(t *testing.T) {
+	n := newListNode(t, 6, 6, 6)
+	n.expectRound(t, n.waitFor(6), "agreed 2 after [0 1 2]")
+	n.mines = true
+	n.expectRound(t, n.waitFor(6), "agreed 2 after [0 1 2 0 1]")
+}
+
+func TestListWaiterStartsAgainAfterReorgOrFailure(t *testing.T) {
+	n := newListNode(t, 6, 0)
+	l := n.waitFor(6)
+	n.expectRound(t, l, "pending 1 after [0 1]")
+	n.reorgs++
+	n.expectRound(t, l, "pending 1 after [0 1]")
+	n.expectRound(t, l, "pending 1 after [1]")
+	n.hangs = true
+	if _, err := l.query(t.Context()); err == nil {
+		t.Error("the round did not fail")
+	}
+	n.hangs = false
+	n.depths[0] = -9
+	n.expectRound(t, l, "ruled out 0 after [0]")
+}
+
+func TestListWaiterAlwaysAsksForUnconfirmedPayments(t *testing.T) {
+	n := newListNode(t, 0, 0)
+	l := n.waitFor(0)
+	for range 2 {
+		n.expectRound(t, l, "agreed 1 after [0 1 0]")
+	}
+}
+
+func TestListWaiterMakesFewRequestsOnOneConnection(t *testing.T) {
+	for ids, want := range map[int]int{1: 1, 150: 11} {
+		var requests, connections int
+		trace := &httptrace.ClientTrace{GotConn: func(c httptrace.GotConnInfo) {
+			requests++
+			if !c.Reused {
+				connections++
+			}
+		}}
+		l := newListNode(t, slices.Repeat([]int{6}, ids)...).waitFor(6)
+		r, err := l.query(httptrace.WithClientTrace(t.Context(), trace))
+		if r.Result != Agreed || requests != want || connections != 1 {
+			t.Errorf("%d ids: %s, %v after %d requests on %d connections", ids, r.Result, err, requests, connections)
+		}
+	}
+}
+
+// The wait times out in its second round, which would never end.
+func TestWaitBlamesNodeOnlyForOneSlowRequest(t *testing.T) {
+	for latency, isBlamed := range map[time.Duration]bool{waitSeldom / 2: false, 20 * waitSeldom: true} {
+		synctest.Test(t, func(t *testing.T) {
+			w := Waiter{Timeout: 10 * waitSeldom, Note: func(string) {}}
+			rounds := 0
+			r, err := w.repeat(t.Context(), func(ctx context.Context) (WaitResult, error) {
+				rounds++
+				for rounds > 1 && ctx.Err() == nil {
+					httptrace.ContextClientTrace(ctx).GetConn("node")
+					cmdutil.Sleep(ctx, latency)
+				}
+				return WaitResult{Result: unseen}, ctx.Err()
+			})
+			if err != nil || strings.Contains(r.Trouble, "no answer") != isBlamed {
+				t.Errorf("%v for each request: %q, %v", latency, r.Trouble, err)
+			}
+		})
+	}
+}
