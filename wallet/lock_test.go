@@ -5,6 +5,7 @@ import (
 	"errors"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"golang.org/x/sync/errgroup"
 
@@ -89,4 +90,17 @@ func TestLockExcludesOthersAndReloadsWalletFile(t *testing.T) {
 	if n := open(t, mine.Path()).Next(wallet.Change); n != 3 {
 		t.Errorf("the counter says %d", n)
 	}
+}
+
+func TestLockOutlastsSeveralRemotePayments(t *testing.T) {
+	mine := create(t, "dev", about)
+	other := open(t, mine.Path())
+	synctest.Test(t, func(t *testing.T) {
+		release, err := other.Lock(t.Context())
+		if err != nil {
+			t.Fatal(err)
+		}
+		time.AfterFunc(19*time.Second, func() { _ = release() })
+		next(t, mine, wallet.Change)
+	})
 }
