@@ -17,12 +17,21 @@ func (f Facts) absence(away group) *Cause {
 	if len(away) > 1 && !f.hasConnection() { // it is more likely that this node is cut off than that all others are
 		code = Alone
 	}
-	if c := f.cureOf(away); c.steps != nil {
-		// An alternative in the cost is not among the commands, because a program runs all of them.
-		return newCause(code, "%s %s not connected, %s: run %s%s", away, away.verb("is", "are"), c.why, c.steps, c.cost)
+	if c := f.curableAbsence(code, away); c != nil {
+		return c
 	}
 	return newCause(code, "%s %s, and may be mining another branch: %s, and check with %s; "+lastResort,
 		away, f.describeAbsence(away), f.rejoinFirst()+f.manualCure(away), listPeers, f.dismiss(away))
+}
+
+// curableAbsence returns the cause for absent peers if commands can bring one of them back, or else nil.
+func (f Facts) curableAbsence(code string, away group) *Cause {
+	c := f.cureOf(away)
+	if c.steps == nil {
+		return nil
+	}
+	// An alternative in the cost is not among the commands, because a program runs all of them.
+	return newCause(code, "%s %s not connected, %s: run %s%s", away, away.verb("is", "are"), c.why, c.steps, c.cost)
 }
 
 func (f Facts) describeAbsence(away group) string {

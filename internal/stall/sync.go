@@ -1,0 +1,50 @@
+package stall
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+)
+
+// Commands also get these two texts from nodes of other versions, so they must not change.
+const (
+	// Downloading begins Conditions.Sync while blocks are missing. A switch of branches needs no peer.
+	Downloading = "catching up: "
+
+	noSource = "no connected peer has those blocks"
+)
+
+// LacksSource reports whether a cause is a sync that cannot finish. It has the same code as one that can.
+func LacksSource(c *Cause) bool { return c.Code == CatchingUp && strings.Contains(c.Text, noSource) }
+
+// inSync returns the cause during a long sync. It offers no dismissal, because the headers hold the verdict up.
+func (f Facts) inSync() *Cause {
+	if !strings.HasPrefix(f.Sync, Downloading) || f.mayHaveSource() {
+		return newCause(CatchingUp, "this node is %s; wait until it has finished", f.Sync)
+	}
+	lack := "this node is " + f.Sync + ", but " + noSource
+	away := group(f.Peers).where(f.mayHaveBlocks)
+	if c := cmp.Or(f.ownBan(away), f.curableAbsence(CatchingUp, away)); c != nil {
+		c.Code = CatchingUp
+		c.Text = lack + "; " + c.Text
+		return c
+	}
+	return newCause(CatchingUp,
+		"%s: connect a node that has them; the last resort is to restart this node, after which confirmed payments may be undone", lack)
+}
+
+// mayHaveSource reports whether the missing blocks can still arrive.
+func (f Facts) mayHaveSource() bool {
+	if f.Ignored > 0 { // their chains are not known
+		return true
+	}
+	isPresent := func(p Peer) bool { return p.Connected || !p.isAway() }
+	return slices.ContainsFunc(group(f.Peers).where(isPresent), f.mayHaveBlocks)
+}
+
+func (f Facts) mayHaveBlocks(p Peer) bool {
+	if f.Outvoted { // the validators' branch may be the lighter one
+		return true
+	}
+	return p.Height > f.Height || p.Heavier || f.Trouble[p.ID].Heavier
+}

@@ -1,0 +1,33 @@
+package stall
+
+import "testing"
+
+func downloading(w *world) { w.Sync, w.SyncTime = Downloading+"block 100 of 900", longSync }
+
+func leads(w *world) { w.peer("ben").Height = 900 }
+
+func TestOfSaysWhetherSyncHasSource(t *testing.T) {
+	const wait, restart = "wait until it has finished", "restart this node, after which confirmed payments may be undone"
+	gone, stopped := vanishes("ben"), nearby("ben", Neighbour{})
+	outvoted := func(w *world) { w.Outvoted = true }
+	checkCauses(t, []causeCase{
+		{"a higher peer", []change{downloading, leads}, CatchingUp, wait, ""},
+		{"a lower, heavier peer", []change{downloading, has("ben", Trouble{Heavier: true})}, CatchingUp, wait, ""},
+		{"a dismissed peer", []change{downloading, func(w *world) { w.Ignored = 1 }}, CatchingUp, wait, ""},
+		{"the validators' lighter branch", []change{downloading, outvoted}, CatchingUp, wait, ""},
+		{"a switch", []change{downloading, alone, func(w *world) { w.Sync = "switching" }}, CatchingUp, wait, ""},
+		{"no peer", []change{downloading, outvoted, alone}, CatchingUp, restart, ""},
+		{"the source was reset", []change{downloading}, CatchingUp, restart, ""},
+		{"the source has vanished", []change{downloading, gone, leads}, CatchingUp, restart, ""},
+		{"the source has stopped", []change{downloading, gone, leads, stopped}, CatchingUp, noSource, "cairn node start ben"},
+		{"a bystander has stopped", []change{downloading, gone, stopped}, CatchingUp, restart, ""},
+		{"the source is banned", []change{downloading, gone, leads, bans("ben")}, CatchingUp, noSource, "cairn peers unban 192.0.2.0/24"},
+	})
+}
+
+// A running wait prints only a cause that is not the same as the last.
+func TestSameNoticesLossOfSource(t *testing.T) {
+	if causeAfter([]change{downloading, leads}).Same(causeAfter([]change{downloading})) {
+		t.Error("a sync with a source is the same as one without")
+	}
+}
