@@ -19,6 +19,7 @@ import (
 	"cairn/cmd/internal/nodecmd"
 	"cairn/cmd/internal/query"
 	"cairn/cmd/internal/tui"
+	"cairn/converge"
 	"cairn/lab"
 	"cairn/rpc"
 )
@@ -363,11 +364,16 @@ func runDemo(ctx context.Context, env *cmdutil.Env, v *labView) error {
 	if err != nil {
 		return err
 	}
+	goal := query.WaitOptions{Depth: labDepth, Nodes: converge.All.String(), Timeout: labPatience}
+	w, err := goal.NewWaiter(env, "confirmations")
+	if err != nil {
+		return err
+	}
+	w.ID = id
+	w.Final = p.Validators != nil
 	for i, n := range v.Lab.Nodes {
-		w := query.Waiter{
-			Dial: cmdutil.FixedNode(v.Clients[i]), ID: id, Depth: labDepth, Final: p.Validators != nil,
-			Timeout: labPatience, Note: func(s string) { say("  %s: %s", n.Name, s) },
-		}
+		w.Dial = cmdutil.FixedNode(v.Clients[i])
+		w.Note = func(s string) { say("  %s: %s", n.Name, s) }
 		result, err := w.Run(ctx)
 		if err != nil {
 			return err

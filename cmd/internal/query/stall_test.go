@@ -54,7 +54,7 @@ func TestWaitNamesCauseAtTimeout(t *testing.T) {
 // One of three miners is away, and the price moves with every measurement of the others.
 func TestProgressPrinterRepeatsOnlyNoticeableChanges(t *testing.T) {
 	var lines []string
-	p := progressPrinter{note: func(line string) { lines = append(lines, line) }}
+	p := progressPrinter{env: cmdutil.NewEnv(cmdtest.Tree()), note: func(line string) { lines = append(lines, line) }}
 	for depth := range int64(300) {
 		row := converge.Row{Fresh: true, Depth: converge.Depth{N: depth, Known: true}}
 		w := WaitResult{Result: pending, Confirmations: 6, Depth: &depth, Depths: []converge.Row{row, row}, Missing: []string{"cat"}}

@@ -120,8 +120,11 @@ func (r *reporter) reportIfChanged(c *change, tell func(*change) error) error {
 		state.Stall = &rpc.Stall{Code: c.Stall.Code, Peers: c.Stall.Peers}
 	}
 	now, err := json.Marshal(&state)
-	if err != nil || bytes.Equal(now, r.said) {
+	if err != nil {
 		return err
+	}
+	if bytes.Equal(now, r.said) && c.stallNews == "" {
+		return nil
 	}
 	c.Time, r.said = time.Now(), now
 	return tell(c)
@@ -141,7 +144,7 @@ func (r *reporter) changeOf(s *scene, trouble error) *change {
 	c.networkNews = cmdutil.Unless(c.Network == r.last.Network, "on network "+c.Network)
 	c.finalityNews = query.FinalityNews(r.last.FinalityNote, c.FinalityNote)
 	if c.Stall != nil && !c.Stall.Same(r.last.Stall) {
-		c.stallNews = c.Stall.Text
+		c.stallNews = query.LocalStallNote(r.source.env, c.Stall)
 	}
 	if s.Busy && s.Traffic != nil {
 		c.summary = summary(s.Traffic)

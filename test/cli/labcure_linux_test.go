@@ -1,0 +1,48 @@
+package cli_test
+
+import (
+	"path/filepath"
+	"regexp"
+	"strings"
+	"syscall"
+	"testing"
+
+	"cairn/internal/testproc"
+)
+
+var labCommand = regexp.MustCompile("`cairn (lab [^`]*)`")
+
+func TestCommandsNameCureOfLab(t *testing.T) {
+	u := newSlowUser(t, "runs a lab")
+	dir, up := u.lab()
+	inLab := func(line string) testproc.Result { return u.try(append(strings.Fields("lab "+line), "--dir", dir)...) }
+	onNode := func(args ...string) testproc.Result {
+		return u.try(append(args, "--data-dir", filepath.Join(dir, "node1"))...)
+	}
+	for _, fault := range []string{"cut node2", "kill node2", "pause node3"} {
+		inLab(fault).Expect(t, exitOK)
+	}
+	inLab("start node3").Expect(t, 1, "`cairn lab resume node3 --dir")
+	id := strings.TrimSpace(inLab("send 5 --quiet").Out)
+	cures := []string{"`cairn lab heal --dir", "`cairn lab start node2 --dir", "`cairn lab resume node3 --dir"}
+	var advice string
+	for _, args := range [][]string{{"status"}, {"peers"}, {"wait", id, "--timeout", "1s"}} {
+		u.until(args[0]+" names the cures, and no dismissal", func() bool {
+			r := onNode(args...)
+			advice = r.Out
+			return strings.Contains(advice, cures[2]) && !strings.Contains(r.Out+r.Err, "dismiss")
+		})
+		expectText(t, advice, cures...)
+	}
+	onNode("status", "--json").Expect(t, exitOK, `"cairn peers dismiss`)
+
+	up.Signal(syscall.SIGSTOP)
+	u.until("status does without the lab", func() bool { return strings.Contains(onNode("status").Out, "`cairn peers dismiss") })
+	up.Signal(syscall.SIGCONT)
+
+	for _, found := range labCommand.FindAllStringSubmatch(advice, -1) {
+		testproc.Output(t, u.script(`"$C" `+found[1]))
+	}
+	onNode("wait", id, "--confirmations", "1").Expect(t, exitOK, "on 3 of 3 nodes")
+	inLab("down").Expect(t, exitOK)
+}
