@@ -250,6 +250,26 @@ func TestScreenShowsWholeCauseOfUsersPaymentOnly(t *testing.T) {
 	}
 }
 
+func TestScreenRepeatsSyncOnlyIfItLacksSource(t *testing.T) {
+	s := story(t, false, 3, calm).screen(80, 24)
+	s.now.Status.Sync = &rpc.Sync{Phase: "blocks", Height: 10, Target: 900}
+	for otherPeers, want := range []bool{true, false} {
+		s.now.Stall = stall.Of(stall.Facts{Ignored: otherPeers, Conditions: stall.Conditions{Sync: s.now.Status.Sync.String(), SyncTime: 60}})
+		if note := s.mainNote(); (note != "") != want {
+			t.Errorf("the note for %q is %q", s.now.Stall.Text, note)
+		}
+	}
+}
+
+func TestScreenSaysWhenTimesOfPaymentStart(t *testing.T) {
+	s := story(t, false, 3, healed).screen(80, 40)
+	press(s, "home", "enter")
+	s.selectedTx().Knowledge.Reached = []rpc.Milestone{{Depth: 1, All: new(rpc.Seconds(time.Second))}}
+	if text := s.text(); !strings.Contains(text, "since node1 first saw it") || !strings.Contains(text, "on all nodes after 1.0 s") {
+		t.Error(text)
+	}
+}
+
 func TestScreenRespondsToKeyPresses(t *testing.T) {
 	w := story(t, false, 3, healed)
 	s := w.screen(80, 24)
