@@ -23,6 +23,7 @@ var tableScripts = map[string][]string{
 		"wallet restore --no-passphrase --mnemonic-file words.txt --wallet restored.json",
 		"send a-node-with-a-long-name 12.34567891 --yes --memo 'for ten of the flat stones, and three round ones'",
 		"send a-node-with-a-long-name 1 --yes --quiet >id", "bump $(cat id) --dry-run", "cancel $(cat id) --dry-run",
+		"send a-node-with-a-long-name 2 2>&1" + mayFail,
 		"mempool", "mine generate 2", "wallet history", "wallet balance", "wallet balance --all",
 		"block", "block 10", "block 10 --bytes" + sameInPipe, "tx $(cat id)", "tx $(cat id) --bytes" + sameInPipe,
 		"mine reorg 2 --double-spend $(cat id)", "tips" + sameInPipe, "wallet history",
@@ -30,6 +31,10 @@ var tableScripts = map[string][]string{
 		"node reset --all 2>&1" + mayFail, "node rm a-node-with-a-long-name --yes",
 	},
 	"regtest": {"regtest"},
+	"errors": {
+		"lab status 2>&1" + mayFail, "status 2>&1" + mayFail, "wallet balance 2>&1" + mayFail,
+		"lab list --a-flag-whose-name-is-so-long-that-the-error-needs-two-lines 2>&1" + mayFail,
+	},
 	"lab": {
 		"lab up 2 --detach --hashrate 30k", "lab send 5", "lab kill node2", "lab status", "lab down",
 		"lab run cut.scenario --dir run 2>&1" + mayFail, "lab judge run" + sameInPipe + mayFail,

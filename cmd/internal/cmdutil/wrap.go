@@ -141,7 +141,7 @@ func splitWords(text string) (words []string) {
 			word = command[1]
 		}
 		words = append(words, word)
-		startsClause = strings.HasSuffix(word, ":")
+		startsClause = strings.HasSuffix(word, ":") && word != errorPrefix
 		text = strings.TrimLeft(text[len(word):], " ")
 	}
 	return words

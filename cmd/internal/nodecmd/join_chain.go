@@ -31,7 +31,8 @@ func checkInviterChain(env *cmdutil.Env, n localnode.Node, settings localnode.Fl
 	if _, ok := env.Terminal(); !ok || !cmdutil.IsTerminal(env.Err) || cmdutil.InBackground(env.Err) {
 		return []string{fmt.Sprintf("%s, so it replaces %s; next time, %s", danger, effect, cure)}, nil
 	}
-	fmt.Fprintln(env.Err, cmdutil.Printable(fmt.Sprintf("%s.\nJoining replaces %s.\nTo keep both chains, %s", danger, effect, cure)))
+	warning := cmdutil.Printable(fmt.Sprintf("%s.\nJoining replaces %s.\nTo keep both chains, %s", danger, effect, cure))
+	fmt.Fprintln(env.Err, cmdutil.FitLines(env.Err, warning))
 	if !env.Confirm("Replace the inviter's chain?") {
 		return nil, fmt.Errorf("%v has not joined; %s", n, cure)
 	}

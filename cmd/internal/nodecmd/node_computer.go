@@ -36,7 +36,7 @@ func (t *takeover) confirmTakeover(env *cmdutil.Env, nodes ...localnode.Node) er
 		case !canAsk:
 			return fmt.Errorf("%s: add --force if it has ended, or if this computer has a new name; otherwise, stop it there", doubt)
 		default:
-			fmt.Fprintln(env.Err, cmdutil.Printable(doubt))
+			cmdutil.Wrap(env.Err, "", cmdutil.Printable(doubt))
 			if !env.Confirm("Two computers must not use one folder. Has the node ended there?") {
 				return errors.New("nothing has changed")
 			}
