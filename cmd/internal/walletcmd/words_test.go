@@ -104,3 +104,25 @@ func FuzzBackupWordsKeepsEveryWord(f *testing.F) {
 		}
 	})
 }
+
+func TestRestoreSuspectsTitleOnlyWithSurplusWords(t *testing.T) {
+	misspelt := "abandonn" + strings.Repeat(" test", 11)
+	run := cmdtest.InEmptyHome(t)
+	for _, c := range []struct {
+		text, cause string
+		hasSurplus  bool
+	}{
+		{"Backup\n" + wallet.PrefundedMnemonic, "13 words", true},
+		{misspelt + "\nkeep this safe", `"abandon"`, true},
+		{misspelt, `"abandon"`, false},
+		{misspelt + " " + misspelt, `"abandon"`, false},
+		{"test test", "2 words", false},
+	} {
+		testfile.Write(t, "card", c.text)
+		r := run("wallet", "restore", "--mnemonic-file", "card", "--no-passphrase")
+		r.Expect(t, cmdutil.ExitFailure, c.cause)
+		if strings.Contains(r.Err, "title or labels") != c.hasSurplus {
+			t.Errorf("%q: %s", c.text, r.Err)
+		}
+	}
+}
