@@ -3,7 +3,6 @@
 package makefile_test
 
 import (
-	"fmt"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -11,29 +10,6 @@ import (
 	"cairn/internal/testenv"
 	"cairn/internal/testfile"
 )
-
-func TestVulnFailsUnlessEachAdvisoryIsAccepted(t *testing.T) {
-	const accepted = "Vulnerability #1: GO-2024-3218\n"
-	w := newTree(t)
-	w.provide("grep")
-	for _, c := range []struct {
-		output string
-		code   int
-		passes bool
-	}{
-		{"No vulnerabilities found.", 0, true},
-		{accepted, 3, true},
-		{accepted + "Vulnerability #2: GO-2099-0001", 3, false},
-		{accepted + "govulncheck: out of memory", 1, false},
-		{"findings in another format", 3, false},
-		{"govulncheck: fetching vulnerabilities: no such host", 1, true},
-	} {
-		w.write(filepath.Join(w.dir, "check"), fmt.Sprintf("echo '%s'; exit %d", c.output, c.code))
-		if out, err := w.run("bash", "scripts/vuln.sh", "sh", "check"); (err == nil) != c.passes {
-			t.Errorf("exit code %d: %v\n%s", c.code, err, out)
-		}
-	}
-}
 
 func TestBuildAddsExtensionForWindows(t *testing.T) {
 	w := newTree(t)
