@@ -62,14 +62,17 @@ type regtestRun struct {
 // startRegtestRun runs a line of bash under `cairn regtest`, until it has printed "ready".
 func startRegtestRun(t *testing.T, line string) regtestRun {
 	u := newUser(t)
-	testfile.Write(t, u.path("suite"), `echo $PPID "$CAIRN_DATA_DIR" >started; export PS1='ready> '; `+line)
+	testfile.Write(t, u.path("suite"), `echo $$ $PPID "$CAIRN_DATA_DIR" >started; export PS1='ready> '; `+line)
 	term, _ := u.terminal(u.script(`trap : INT QUIT; ulimit -c 0; mode=$(stty -g)
 		"$C" regtest -- bash suite
 		echo "ended with $?"; read -r word; [ "$(stty -g)" = "$mode" ] && echo "restored $word"`))
 	term.sees("ready", 1)
 	s := regtestRun{terminal: term}
-	_, err := fmt.Sscan(testfile.Text(t, u.path("started")), &s.pid, &s.data)
+	var suite string
+	_, err := fmt.Sscan(testfile.Text(t, u.path("started")), &suite, &s.pid, &s.data)
 	u.must(err)
+	// Between its prompt and its wait for a key, bash can overlook a signal.
+	u.until("the suite waits", func() bool { return strings.Contains(testfile.Text(t, "/proc", suite, "stat"), ") S ") })
 	return s
 }
 
@@ -130,4 +133,34 @@ func TestRegtestShellKeepsTerminalAndInterrupt(t *testing.T) {
 	s.sees("ready> ", prompts+1)
 	s.press(`"$C" mine generate 1 && exit 7` + "\n")
 	s.expectCleanEnd(7)
+}
+
+// The suite counts interrupts until it is killed. Cairn is suspended at first, because the kernel would merge two that
+// arrive together.
+func TestRegtestDoesNotRepeatCtrlC(t *testing.T) {
+	t.Parallel()
+	s := startRegtestRun(t, `trap "echo interrupted" INT; echo ready; while :; do sleep 0.05; done`)
+	s.must(syscall.Kill(s.pid, syscall.SIGSTOP))
+	s.press(ctrlC)
+	s.sees("interrupted", 1)
+	s.must(syscall.Kill(s.pid, syscall.SIGCONT))
+	s.insist(syscall.SIGTERM)
+	if n := strings.Count(s.shown.String(), "interrupted"); n != 1 {
+		t.Errorf("the suite got %d interrupts", n)
+	}
+}
+
+// Like an interactive shell, timeout leads a process group.
+func TestRegtestInBackgroundSendsNoHangup(t *testing.T) {
+	testenv.SkipIfShort(t)
+	t.Parallel()
+	u := newUser(t)
+	_, err := exec.LookPath("timeout")
+	testenv.Need(t, "timeout", err)
+	term, _ := u.terminal(u.script(`set -m
+		"$C" regtest -- timeout 60 sh -c 'trap "exit 3" INT; echo ready; while :; do sleep 0.05; done' &
+		read -r; kill $!; wait $!; echo "ended with $?."`))
+	term.sees("ready", 1)
+	term.press("\n")
+	term.sees("ended with 3.", 1)
 }

@@ -22,7 +22,9 @@ func (env *Env) RunChild(forced context.Context, args, environ []string) (*os.Pr
 	child.Stdout = inheritable(env.Out)
 	child.Stderr = inheritable(env.Err)
 	tty := env.saveTerminal()
-	child.Cancel = func() error { return interruptChild(child.Process) }
+	signals := newInterrupter()
+	defer signals.close()
+	child.Cancel = func() error { return signals.interrupt(child.Process) }
 	child.WaitDelay = childPatience
 	env.FlushOutput()
 	if err := child.Start(); err != nil {

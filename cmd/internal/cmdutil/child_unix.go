@@ -5,24 +5,50 @@ package cmdutil
 import (
 	"errors"
 	"os"
+	"os/exec"
 	"os/signal"
+	"sync"
+	"syscall"
 
 	"golang.org/x/sys/unix"
 )
 
-// interruptChild asks a child to exit. An interactive shell ignores an interrupt, but on a hangup it ends its jobs, and
-// exits.
-func interruptChild(p *os.Process) error {
-	if hasTakenTerminal(p) {
-		return p.Signal(unix.SIGHUP)
-	}
-	return p.Signal(os.Interrupt)
+// An interrupter asks a child to exit, unless Ctrl-C has done so: a second interrupt would abort its cleanup. Go does
+// not reveal whether a signal went to the whole process group, so an idle process in that group serves as a witness.
+type interrupter struct {
+	wasInForeground bool
+	endWitness      func() (isGroupInterrupted bool) // may be called repeatedly
 }
 
-// hasTakenTerminal reports whether a child leads a process group, and this program has lost its terminal's foreground.
-func hasTakenTerminal(p *os.Process) bool {
-	group, err := unix.Getpgid(p.Pid)
-	return err == nil && group == p.Pid && !ownsTerminal(os.Stdin)
+func newInterrupter() interrupter {
+	return interrupter{wasInForeground: ownsTerminal(os.Stdin), endWitness: startWitness()}
+}
+
+func (i interrupter) close() { i.endWitness() }
+
+func startWitness() (end func() (isInterrupted bool)) {
+	witness := exec.Command("/bin/sh", "-c", "trap '' QUIT; exec cat") // Ctrl-\ must not make it dump core
+	input, err := witness.StdinPipe()
+	if err != nil || witness.Start() != nil { // a container may lack a shell
+		return func() bool { return false }
+	}
+	return sync.OnceValue(func() bool {
+		_ = input.Close()
+		ended, hasFailed := errors.AsType[*exec.ExitError](witness.Wait())
+		return hasFailed && ended.Sys().(syscall.WaitStatus).Signal() == unix.SIGINT
+	})
+}
+
+func (i interrupter) interrupt(child *os.Process) error {
+	group, _ := unix.Getpgid(child.Pid) // if it has ended, Signal says so
+	hasLostTerminal := i.wasInForeground && !ownsTerminal(os.Stdin)
+	switch {
+	case group == unix.Getpgrp() && i.endWitness():
+		return nil
+	case group == child.Pid && hasLostTerminal: // an interactive shell, which ignores an interrupt
+		return child.Signal(unix.SIGHUP)
+	}
+	return child.Signal(os.Interrupt)
 }
 
 // reclaimTerminal reports whether this program is in the terminal's foreground. It moves there if the foreground has no

@@ -2,8 +2,14 @@ package cmdutil
 
 import "os"
 
-// interruptChild kills a child, because Windows cannot send it an interrupt.
-func interruptChild(p *os.Process) error { return p.Kill() }
+// An interrupter kills a child, because Windows cannot send it an interrupt.
+type interrupter struct{}
+
+func newInterrupter() interrupter { return interrupter{} }
+
+func (interrupter) close() {}
+
+func (interrupter) interrupt(child *os.Process) error { return child.Kill() }
 
 // reclaimTerminal always returns true, because Windows has no background process groups.
 func reclaimTerminal(*os.File) bool { return true }
