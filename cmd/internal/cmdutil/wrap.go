@@ -93,12 +93,14 @@ func wrap(before, text string, width int) string {
 	var lines []string
 	line := before
 	for i, word := range splitWords(text) {
+		gap, rest, _ := strings.Cut(text, word) // quoted input must keep its spaces
+		text = rest
 		own := indentOf(word, indent, width)
 		switch {
 		case i == 0 && own == lipgloss.Width(before):
 			line += word
-		case i > 0 && fitsWidth(line+" "+word, width):
-			line += " " + word
+		case i > 0 && fitsWidth(line+gap+word, width):
+			line += gap + word
 		default:
 			if line = strings.TrimRight(line, " "); line != "" {
 				lines = append(lines, line)

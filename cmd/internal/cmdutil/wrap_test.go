@@ -56,3 +56,9 @@ func TestWrapParagraphKeepsBreaksThatFit(t *testing.T) {
 		}
 	}
 }
+
+func TestWrapKeepsSpacesWithinLine(t *testing.T) {
+	if got, want := wrap("", "'a  b`c' is not an id", 15), "'a  b`c' is not\nan id"; got != want {
+		t.Errorf("%q, want %q", got, want)
+	}
+}
