@@ -20,7 +20,7 @@ const reconnectTime = 10 * time.Second
 type LabCure struct {
 	CutOff, Down, Paused []string // names of nodes, in the lab's order
 	Commands             []string // they end these faults
-	IsReconnecting       bool     // whether the lab's last event has just ended such a fault
+	IsReconnecting       bool     // whether the lab has just ended such a fault
 }
 
 // LabCure asks the lab of the target's node about the peers with the given ids, or about all if there are none. The
@@ -45,7 +45,7 @@ func (t Target) LabCure(peers []string) LabCure {
 	}
 	cure := network.faultsBetween(self, peers)
 	cure.addCommands(LabFlag(l.Dir))
-	cure.IsReconnecting = network.endsWithCure()
+	cure.IsReconnecting = network.hasRecentCure()
 	return cure
 }
 
@@ -69,12 +69,14 @@ type labNetwork struct {
 	Past   []struct{ Text string } // recent events, oldest first, in the syntax of scenarios
 }
 
-func (n *labNetwork) endsWithCure() bool {
-	if len(n.Past) == 0 {
-		return false
+func (n *labNetwork) hasRecentCure() bool {
+	for _, event := range n.Past {
+		switch action, _, _ := strings.Cut(event.Text, " "); action {
+		case "heal", "start", "resume":
+			return true
+		}
 	}
-	action, _, _ := strings.Cut(n.Past[len(n.Past)-1].Text, " ")
-	return slices.Contains([]string{"heal", "start", "resume"}, action)
+	return false
 }
 
 // labFaults is a part of lab.State.

@@ -35,11 +35,11 @@ func TestLabCureNamesEachFaultThatSeparatesPeers(t *testing.T) {
 	}
 }
 
-func TestLabNetworkEndsWithCureOnlyAfterSuchEvent(t *testing.T) {
+func TestLabNetworkHasRecentCureOnlyAfterSuchEvent(t *testing.T) {
 	for past, want := range map[string]bool{
-		``: false, `{"text":"heal"}`: true, `{"text":"resume ben"}`: true, `{"text":"start ben"},{"text":"slow ben by 9s"}`: false,
+		`{"text":"cut cat"}`: false, `{"text":"heal"}`: true, `{"text":"resume ben"}`: true, `{"text":"start ben"},{"text":"cut cat"}`: true,
 	} {
-		if n := testproc.Decode[labNetwork](t, `{"past":[`+past+`]}`); n.endsWithCure() != want {
+		if n := testproc.Decode[labNetwork](t, `{"past":[`+past+`]}`); n.hasRecentCure() != want {
 			t.Errorf("after %s: want %v", past, want)
 		}
 	}
