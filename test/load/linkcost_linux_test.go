@@ -1,6 +1,7 @@
 package load_test
 
 import (
+	"bytes"
 	"context"
 	"flag"
 	"fmt"
@@ -72,6 +73,9 @@ func newMeasuredLink(t *testing.T, delay time.Duration) *measuredLink {
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		l.requests.Add(1)
 		time.Sleep(delay)
+		// Once the response begins, the server closes the request's body, which the proxy may still be reading.
+		body, _ := io.ReadAll(r.Body)
+		r.Body = io.NopCloser(bytes.NewReader(body))
 		proxy.ServeHTTP(w, r)
 	}))
 	t.Cleanup(server.Close)
