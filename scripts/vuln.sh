@@ -5,6 +5,7 @@
 # and it covers the programs for those systems.
 #
 # It scans programs with symbols, which takes seconds, and works even if govulncheck cannot parse a newer Go's source.
+# That misses an advisory if only generic functions of it are linked, which `govulncheck ./...` finds.
 set -euo pipefail
 
 # reason_to_accept ID prints why an advisory does not affect Cairn, or fails.
