@@ -111,7 +111,7 @@ var unstable = strings.Fields(`
 	version subversion subver agent go platform genproclimit threads goroutines uptime seconds ping pingtime minping pingwait age score seen
 	timeoffset warnings flushes failures hashes rate verificationprogress size_on_disk done assumptions
 	risk odds enough probability nakamoto rosenfeld p2p rpc stratum checks power_permille transport_protocol_type
-	low high quantiles`)
+	low high quantiles idle waited`)
 
 // loosen replaces the values of unstable fields with their types.
 func loosen(v any) any {
