@@ -35,6 +35,10 @@ func TestCommandsNameCureOfLab(t *testing.T) {
 		expectText(t, advice, cures...)
 	}
 	onNode("status", "--json").Expect(t, exitOK, `"cairn peers dismiss`)
+	screen, watch := u.terminal(u.command(t.Context(), "watch", "--data-dir", filepath.Join(dir, "node1")))
+	screen.sees("behind a cut", 1)
+	screen.press("q")
+	expectExit(t, watch, exitOK)
 
 	up.Signal(syscall.SIGSTOP)
 	u.until("status does without the lab", func() bool { return strings.Contains(onNode("status").Out, "`cairn peers dismiss") })

@@ -12,7 +12,7 @@ func call[T any](ctx context.Context, node caller, method string, params ...any)
 	return out, err
 }
 
-// A request queries a node in the background, so that a slow node delays only the poll that starts it. A later poll
+// A request runs a query in the background, so that a slow answer delays only the poll that awaits it. A later poll
 // collects a late answer. The zero value is idle.
 type request[T any] struct{ result chan T }
 

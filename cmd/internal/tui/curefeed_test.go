@@ -1,0 +1,83 @@
+package tui
+
+import (
+	"strings"
+	"testing"
+	"testing/synctest"
+
+	"cairn/cmd/internal/cmdtest"
+	"cairn/cmd/internal/cmdutil"
+	"cairn/internal/stall"
+	"cairn/internal/testproc"
+	"cairn/lab"
+	"cairn/rpc"
+)
+
+func peerAway(name string) *rpc.Stall {
+	return &rpc.Stall{Code: stall.PeerAway, Peers: []string{name}, Text: "run `cairn peers dismiss " + name + "`"}
+}
+
+// cutOffInLab returns a world whose watched node misses its only peer, because their lab has cut the link.
+func cutOffInLab(t *testing.T) (*world, *cmdtest.FakeLab) {
+	w := newWorld(t, false, "node1", "node2")
+	w.follow("g", 0, 1)
+	w.nodes[0].stall = peerAway("node2")
+	l := cmdtest.NewFakeLab(t, w.nodes[0].FakeNode)
+	l.Change("cut node2", lab.State{Links: []lab.LinkState{{From: "node1", To: "node2", Cut: true}}})
+	return w, l
+}
+
+func TestScreenOfOneNodeFollowsCureOfItsLab(t *testing.T) {
+	w, l := cutOffInLab(t)
+	w.source.(*nodeSource).env = watchEnv(t, "--data-dir", w.nodes[0].Dir)
+	shows := func(want, absent string) {
+		testproc.Until(t, "the screen shows "+want, func() bool {
+			w.poll()
+			text := w.screen(80, 24).text()
+			return strings.Contains(text, want) && !strings.Contains(text, absent)
+		})
+	}
+	shows("In the lab, node2 is behind a cut: run `cairn lab heal`.", "dismiss")
+	l.Change("heal", lab.State{Paused: []string{"node2"}})
+	shows("In the lab, node2 is paused: run `cairn lab resume node2`.", "dismiss")
+	l.Change("lose 90%", lab.State{})
+	shows("`cairn peers dismiss node2", "In the lab")
+}
+
+func TestWatchInPipeAsksLabOnceForEachCause(t *testing.T) {
+	w, l := cutOffInLab(t)
+	w.pay("tx", "node1", "node2", "coin", 5, 0)
+	grows := func() { w.mine(1, "", 0) }
+	becomesAlone := func() { w.nodes[0].stall = &rpc.Stall{Code: stall.Alone} }
+	confirms := func() { w.mine(1, "tx", 0, 1) }
+	w.watchScript("--until 1", grows, becomesAlone, confirms).Expect(t, cmdutil.ExitOK, "`cairn lab heal`")
+	if n := l.Requests.Load(); n > 2 {
+		t.Errorf("%d requests for two causes", n)
+	}
+}
+
+// If a poll waited for the slow lab, the bubble would deadlock.
+func TestCureFeedWaitsOnlyForNewCause(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		answers := make(chan string)
+		slow := func(*rpc.Stall) string { return <-answers }
+		quick := func(cause *rpc.Stall) string { return "start " + cause.Peers[0] }
+		var f cureFeed
+		expect := func(cause *rpc.Stall, ask func(*rpc.Stall) string, want string) {
+			t.Helper()
+			synctest.Wait()
+			if got := f.poll(t.Context(), cause, ask); got != want {
+				t.Errorf("the cure is %q, want %q", got, want)
+			}
+		}
+		expect(peerAway("ben"), quick, "start ben")
+		expect(peerAway("ben"), slow, "start ben")
+		expect(peerAway("ben"), slow, "start ben")
+		answers <- "heal"
+		expect(peerAway("ben"), slow, "heal")
+		expect(peerAway("cat"), quick, "start cat")
+		answers <- "a late answer about ben"
+		expect(peerAway("cat"), quick, "start cat")
+		expect(nil, slow, "")
+	})
+}
