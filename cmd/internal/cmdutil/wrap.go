@@ -124,13 +124,15 @@ func indentOf(word string, usual, width int) int {
 const (
 	pathWithSpace = `(?:[/~]|[A-Z]:\\)\S*[^\s,;:](?: [^\s[:punct:]]+[/\\]\S+)+` // such as C:\Users\Ann Lee\.cairn
 	figure        = `[(<+-]?[\d.]*(?:\d %|\.\d{8} CRN)\S*`                      // with its unit
+	quotedCommand = `"cairn [a-z ]+"\S*`                                        // for another user, so without this node's flags
 	plainWord     = "(?:`[^`]*`|[^ `])+|`"                                      // including any text in backticks
 )
 
 var (
-	nextWord = regexp.MustCompile("^(?:" + pathWithSpace + "|" + figure + "|" + plainWord + ")")
-	// bareCommand matches a command without backticks, up to the end of the line or a remark in parentheses.
-	bareCommand = regexp.MustCompile(`^((?:cairn |sudo |export |\$env:).*?)(?:  +\(.*)?$`)
+	nextWord = regexp.MustCompile("^(?:" + pathWithSpace + "|" + figure + "|" + quotedCommand + "|" + plainWord + ")")
+	// bareCommand matches a command without backticks, up to the end of the line or a remark in parentheses. The
+	// examples in the help of an RPC method begin with a prompt.
+	bareCommand = regexp.MustCompile(`^((?:cairn |sudo |export |\$env:|> cairn |> curl ).*?)(?:  +\(.*)?$`)
 )
 
 // splitWords returns the parts of a text between which a line may break. A command without backticks is recognised at

@@ -23,6 +23,9 @@ func TestFitLinesBreaksOnlyBetweenWords(t *testing.T) {
 		"  cairn send ben 5 --memo 'a  flat one'":  "  cairn send ben 5 --memo 'a  flat one'",
 		"  export CAIRN_NETWORK=a-very-long-name":  "  export CAIRN_NETWORK=a-very-long-name",
 		"join  cairn node --join X   (from there)": "join  cairn node --join X\n      (from there)",
+		"> cairn rpc getblock " + id:               "> cairn rpc getblock " + id,
+		"> curl -d '{}' http://127.0.0.1:29422/":   "> curl -d '{}' http://127.0.0.1:29422/",
+		`ask ben for "cairn wallet address", too`:  "ask ben for\n" + `"cairn wallet address", too`,
 		`the lab is in C:\Ann Lee\.cairn`:          "the lab is in\n" + `C:\Ann Lee\.cairn`,
 	} {
 		for _, text := range []string{line, want} { // Show also passes the lines that Wrap has made
