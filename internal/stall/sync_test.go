@@ -25,6 +25,16 @@ func TestOfSaysWhetherSyncHasSource(t *testing.T) {
 	})
 }
 
+func TestOfAdvisesWaitingForSyncOnlyBesideConnectedPeer(t *testing.T) {
+	silent := func(w *world) { w.peer("ben").Fresh = false }
+	checkCauses(t, []causeCase{
+		{"a silent source", []change{downloading, leads, silent}, CatchingUp, "wait until it has finished", ""},
+		{"a peer whose claim may be outdated", []change{downloading}, CatchingUp, noSource + ": wait, or connect a node", ""},
+		{"a vanished peer", []change{downloading, vanishes("ben")}, CatchingUp, noSource + ": connect a node", ""},
+		{"no peer", []change{downloading, alone}, CatchingUp, noSource + ": connect a node", ""},
+	})
+}
+
 // A running wait prints only a cause that is not the same as the last.
 func TestSameNoticesLossOfSource(t *testing.T) {
 	if causeAfter([]change{downloading, leads}).Same(causeAfter([]change{downloading})) {
