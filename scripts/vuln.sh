@@ -16,6 +16,19 @@ reason_to_accept() {
 	esac
 }
 
+# check_go_version fails unless govulncheck can read the program's Go version, as GoTagToSemver in golang.org/x/vuln
+# does. With any other, it silently skips the standard library. `go env GOVERSION` lacks the suffix of GOEXPERIMENT.
+check_go_version() {
+	local version readable='^go[0-9]+\.[0-9]+(\.[0-9]+)?((beta|rc|-pre)[0-9]+)?( |$)'
+	version=$(go version "$work/cairn")
+	version=${version#"$work/cairn: "}
+	if ! [[ $version =~ $readable ]]; then
+		echo "govulncheck cannot read the Go version '$version', and would miss all advisories for the standard library:" \
+			'build the release without GOEXPERIMENT, and with an official Go, which GOTOOLCHAIN can select' >&2
+		return 1
+	fi
+}
+
 # scan GOVULNCHECK [FLAG...] sets answer and code. It fails if the database is out of reach.
 scan() {
 	code=0
@@ -79,6 +92,7 @@ trap 'rm -rf "$work"' EXIT
 for target in ${release:-$(go env GOOS)/$(go env GOARCH)}; do
 	echo "scanning the program for $target"
 	GOOS=${target%/*} GOARCH=${target#*/} go build -ldflags=-w -o "$work/cairn" ./cmd/cairn
+	[ -z "$release" ] || check_go_version
 	if ! scan "$@"; then
 		if use_module; then
 			scan "$@" || true # the exit code is examined below

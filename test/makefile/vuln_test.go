@@ -24,13 +24,28 @@ func newVulnTree(t *testing.T) tree {
 	return w
 }
 
+// installVulnTools writes scripts in place of go and govulncheck. Only `go version FILE` reports the version.
+func (w tree) installVulnTools(version, goCommand, scanner string) {
+	const script = `#!/bin/sh
+[ "$1 $#" != 'version 2' ] || { echo "$2: %s"; exit; }
+%s`
+	w.write(filepath.Join(w.path, "go"), fmt.Sprintf(script, version, goCommand))
+	w.write(filepath.Join(w.dir, "check"), scanner)
+}
+
+const releaseTargets = "linux/amd64 windows/arm64"
+
+// runVuln runs the check for a release or, without targets, for CI.
+func (w tree) runVuln(targets string) (output string, err error) {
+	return w.run("bash", "-c", "RELEASE='"+targets+"' bash scripts/vuln.sh sh check")
+}
+
 // checkVuln runs the check with two scripts in place of go and govulncheck. It returns its output in CI, and whether it
 // passes there and before a release.
 func (w tree) checkVuln(goCommand, scanner string) (output string, passes [2]bool) {
-	w.write(filepath.Join(w.path, "go"), "#!/bin/sh\n"+goCommand)
-	w.write(filepath.Join(w.dir, "check"), scanner)
-	output, inCI := w.run("bash", "scripts/vuln.sh", "sh", "check")
-	_, inRelease := w.run("bash", "-c", "RELEASE='linux/amd64 windows/arm64' bash scripts/vuln.sh sh check")
+	w.installVulnTools("go1.26.8", goCommand, scanner)
+	output, inCI := w.runVuln("")
+	_, inRelease := w.runVuln(releaseTargets)
 	return output, [2]bool{inCI == nil, inRelease == nil}
 }
 
@@ -72,6 +87,32 @@ func TestVulnFallsBackToModule(t *testing.T) {
 	} {
 		if out, passes := w.checkVuln(c.goCommand, offline); passes != c.passes || !strings.Contains(out, c.says) {
 			t.Errorf("%s passes %v, want %v:\n%s", c.goCommand, passes, c.passes, out)
+		}
+	}
+}
+
+func TestVulnRefusesReleaseWithUnreadableGoVersion(t *testing.T) {
+	w := newVulnTree(t)
+	for version, isReadable := range map[string]bool{
+		"go1.26.10":                      true,
+		"go1.27rc1":                      true,
+		"go1.26.8 (a vendor's 1.26.8-1)": true,
+		"go1.26.8-X:nodwarf5":            false,
+		"go1.26.8-vendor X:nodwarf5":     false,
+		"go1.28-devel_1a2b3c4d":          false,
+		"devel go1.28":                   false,
+		"":                               false,
+	} {
+		w.installVulnTools(version, "", "echo No vulnerabilities found.")
+		out, err := w.runVuln(releaseTargets)
+		if (err == nil) != isReadable {
+			t.Errorf("%q: the check of a release ends with %v:\n%s", version, err, out)
+		}
+		if err != nil && !strings.Contains(out, "cannot read the Go version '"+version+"'") {
+			t.Errorf("%q is not named:\n%s", version, out)
+		}
+		if out, err := w.runVuln(""); err != nil {
+			t.Errorf("%q: the check in CI ends with %v:\n%s", version, err, out)
 		}
 	}
 }
