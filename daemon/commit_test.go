@@ -123,6 +123,16 @@ func TestHeadersDoNotFallBackIfSyncEndsDuringCall(t *testing.T) {
 	}
 }
 
+func TestHeadersOfSyncOmitInvalidBranch(t *testing.T) {
+	n := startHeld(t)
+	n.generate(1)
+	first := n.tip().ID
+	n.generate(4)
+	n.invalidate(first)
+	n.announce(3)
+	n.wantSyncTo(3)
+}
+
 func TestCommitBeginsNoSync(t *testing.T) {
 	n := startHeld(t)
 	blocks := n.announce(3) // a sync whose end no query sees must not return

@@ -10,7 +10,9 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/converge"
 	"cairn/internal/stall"
+	"cairn/internal/testproc"
 	"cairn/internal/verdict"
+	"cairn/lab"
 	"cairn/rpc"
 )
 
@@ -38,6 +40,22 @@ func TestStatusListsNoPartOfRemedyOfOlderNode(t *testing.T) {
 	f := cmdtest.NewFakeNode(t)
 	f.Answer("getstatus", rpc.Status{Stall: &rpc.Stall{Commands: []string{"sudo systemctl start cairn", "cairn peers add 127.0.0.1:29421"}}})
 	f.Run(t, "status", "--json").Expect(t, cmdutil.ExitOK, `"commands": []`)
+}
+
+func TestStatusOffersNoDismissalWhileLabReconnects(t *testing.T) {
+	f := cmdtest.NewFakeNode(t)
+	f.Answer("getstatus", rpc.Status{Stall: &rpc.Stall{Code: stall.PeerAway, Text: "dismiss node2", Peers: []string{"node2"}}})
+	l := cmdtest.NewFakeLab(t, f)
+	const reconnecting = "held up  the lab has just ended a fault, and its nodes are reconnecting: wait a moment\n"
+	for event, want := range map[string]string{
+		"heal": reconnecting, "start node2": reconnecting, "resume node2": reconnecting, "lose 90%": "held up  dismiss node2\n",
+	} {
+		l.Change(event, lab.State{})
+		// On a busy computer, the command may give up on the lab.
+		testproc.Until(t, fmt.Sprintf("status says %q after %s", want, event), func() bool {
+			return strings.Contains(f.Run(t, "status").Out, want)
+		})
+	}
 }
 
 func TestWaitNamesCauseAtTimeout(t *testing.T) {
