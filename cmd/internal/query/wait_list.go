@@ -67,7 +67,8 @@ func (l *listWaiter) forgetOutdated(ctx context.Context, node *rpc.Client) error
 	return err
 }
 
-// acceptsUnconfirmed reports whether an agreed payment can be replaced although no tip moves.
+// acceptsUnconfirmed reports whether the goal is depth 0, so that an answer also depends on the mempool, which changes
+// although no tip moves. A replaced payment still meets that goal, because it may yet be confirmed.
 func (l *listWaiter) acceptsUnconfirmed() bool { return l.waiter.Depth == 0 }
 
 // queryUpTo advances l.agreed towards end. It returns the result for the first id that is not agreed, or else for the

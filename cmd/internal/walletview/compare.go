@@ -71,8 +71,9 @@ func (v *View) compareWithHistory(a *address, page []rpc.Account, counted map[ch
 	return consistent
 }
 
-// tolerates reports whether the view stays true beside a payment of an address that waits, or is in a later block. If
-// it has arrived after the coins were read, these are merely those of a moment ago.
+// tolerates reports whether the view may stand beside a payment of an address that waits, or is in a later block. Each
+// payment must count wholly or not at all. Their order is not checked: of two that arrive during the reading, the later
+// may count without the earlier. A stricter rule would repeat most readings of a busy wallet.
 func (v *View) tolerates(a *address, payment rpc.Account, counted map[chain.Hash]bool) bool {
 	switch {
 	case a.waiting[payment.Tx] && payment.Height == nil: // it is unchanged
