@@ -45,15 +45,20 @@ func TestScreenOfOneNodeFollowsCureOfItsLab(t *testing.T) {
 }
 
 func TestWatchInPipeAsksLabOnceForEachCause(t *testing.T) {
-	w, l := cutOffInLab(t)
-	w.pay("tx", "node1", "node2", "coin", 5, 0)
-	grows := func() { w.mine(1, "", 0) }
-	becomesAlone := func() { w.nodes[0].stall = &rpc.Stall{Code: stall.Alone} }
-	confirms := func() { w.mine(1, "tx", 0, 1) }
-	w.watchScript("--until 1", grows, becomesAlone, confirms).Expect(t, cmdutil.ExitOK, "`cairn lab heal`")
-	if n := l.Requests.Load(); n > 2 {
-		t.Errorf("%d requests for two causes", n)
-	}
+	// On a busy computer, the command may give up on the lab.
+	testproc.Until(t, "watch prints the cure for both causes", func() bool {
+		w, l := cutOffInLab(t)
+		w.pay("tx", "node1", "node2", "coin", 5, 0)
+		grows := func() { w.mine(1, "", 0) }
+		becomesAlone := func() { w.nodes[0].stall = &rpc.Stall{Code: stall.Alone} }
+		confirms := func() { w.mine(1, "tx", 0, 1) }
+		r := w.watchScript("--until 1", grows, becomesAlone, confirms)
+		r.Expect(t, cmdutil.ExitOK)
+		if n := l.Requests.Load(); n > 2 {
+			t.Fatalf("%d requests for two causes", n)
+		}
+		return strings.Count(r.Out, "`cairn lab heal`") == 2
+	})
 }
 
 // If a poll waited for the slow lab, the bubble would deadlock.
