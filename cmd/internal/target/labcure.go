@@ -10,9 +10,6 @@ import (
 	"cairn/cmd/internal/localnode"
 )
 
-// cureTimeout is short, because a command can do without the lab's advice.
-const cureTimeout = 500 * time.Millisecond
-
 // reconnectTime is how long after a cure the lab's nodes may still miss each other.
 const reconnectTime = 10 * time.Second
 
@@ -24,8 +21,8 @@ type LabCure struct {
 }
 
 // LabCure asks the lab of the target's node about the peers with the given ids, or about all if there are none. The
-// result has no commands if the node is in no lab, the lab does not answer, or no fault separates them.
-func (t Target) LabCure(peers []string) LabCure {
+// result has no commands if the node is in no lab, the lab does not answer in time, or no fault separates them.
+func (t Target) LabCure(peers []string, timeout time.Duration) LabCure {
 	dir, err := t.Dir()
 	if err != nil {
 		return LabCure{}
@@ -40,7 +37,7 @@ func (t Target) LabCure(peers []string) LabCure {
 	}
 	var network labNetwork
 	since := time.Now().Add(-reconnectTime).UnixMilli()
-	if err := l.ask(fmt.Sprintf("/describe?since=%d&tips_since=%[1]d", since), cureTimeout, &network); err != nil {
+	if err := l.ask(fmt.Sprintf("/describe?since=%d&tips_since=%[1]d", since), timeout, &network); err != nil {
 		return LabCure{}
 	}
 	cure := network.faultsBetween(self, peers)

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
@@ -65,10 +66,10 @@ func TestWatchInPipeAsksLabOnceForEachCause(t *testing.T) {
 func TestCureFeedWaitsOnlyForNewCause(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		answers := make(chan string)
-		slow := func(*rpc.Stall) string { return <-answers }
-		quick := func(cause *rpc.Stall) string { return "start " + cause.Peers[0] }
+		slow := func(*rpc.Stall, time.Duration) string { return <-answers }
+		quick := func(cause *rpc.Stall, _ time.Duration) string { return "start " + cause.Peers[0] }
 		var f cureFeed
-		expect := func(cause *rpc.Stall, ask func(*rpc.Stall) string, want string) {
+		expect := func(cause *rpc.Stall, ask cureQuery, want string) {
 			t.Helper()
 			synctest.Wait()
 			if got := f.poll(t.Context(), cause, ask); got != want {
@@ -84,5 +85,20 @@ func TestCureFeedWaitsOnlyForNewCause(t *testing.T) {
 		answers <- "a late answer about ben"
 		expect(peerAway("cat"), quick, "start cat")
 		expect(nil, slow, "")
+	})
+}
+
+func TestCureFeedGivesSlowLabMoreTimeInBackground(t *testing.T) {
+	needsThreeSeconds := func(_ *rpc.Stall, timeout time.Duration) string {
+		return cmdutil.Unless(timeout < 3*time.Second, "heal")
+	}
+	synctest.Test(t, func(t *testing.T) {
+		var f cureFeed
+		for i, want := range []string{"", "", "heal", "heal"} {
+			if got := f.poll(t.Context(), peerAway("ben"), needsThreeSeconds); got != want {
+				t.Errorf("poll %d: the cure is %q, want %q", i, got, want)
+			}
+			synctest.Wait()
+		}
 	})
 }
