@@ -17,8 +17,8 @@ import (
 	"time"
 )
 
-// image is a container image. Its only layer contains the files in tree, and the directory /data, which belongs to
-// the user that runs the program.
+// image is a container image. Its only layer contains the files in tree, the directory /data, which belongs to the
+// user that runs the program, and /tmp, where `cairn regtest` keeps its temporary node.
 type image struct {
 	tree    fs.FS
 	created time.Time
@@ -82,6 +82,7 @@ func (i image) buildLayer() (packed []byte, diff string, err error) {
 	t := tar.NewWriter(io.MultiWriter(z, sum))
 	err = errors.Join(
 		t.WriteHeader(&tar.Header{Typeflag: tar.TypeDir, Name: "data/", Mode: 0o700, Uid: user, Gid: user, ModTime: i.created}),
+		t.WriteHeader(&tar.Header{Typeflag: tar.TypeDir, Name: "tmp/", Mode: 0o1777, ModTime: i.created}),
 		addTree(t, i.tree, "", i.created), t.Close(), z.Close(),
 	)
 	return small.Bytes(), fmt.Sprintf("sha256:%x", sum.Sum(nil)), err

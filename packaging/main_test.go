@@ -87,8 +87,8 @@ func TestArchivesContainExpectedFilesAndModes(t *testing.T) {
 	}
 }
 
-// All digests in the image are right, and the program's user can write to /data.
-func TestContainerImageHasValidDigestsAndWritableDataDir(t *testing.T) {
+// All digests in the image are right, and the program's user can write to /data and /tmp.
+func TestContainerImageHasValidDigestsAndWritableFolders(t *testing.T) {
 	_, files := list(t, bytes.NewReader(packed(t, "a.oci.tar")))
 	find := func(d descriptor) []byte {
 		sum := strings.TrimPrefix(d.Digest, "sha256:")
@@ -118,7 +118,7 @@ func TestContainerImageHasValidDigestsAndWritableDataDir(t *testing.T) {
 		t.Errorf("%q is not the layer, %v", config.RootFS.DiffIDs, err)
 	}
 	names, _ := list(t, bytes.NewReader(layer))
-	if want := []string{"data/ 700 65532", "LICENSE 644 0", "bin/ 755 0", "bin/cairn 755 0"}; !slices.Equal(names, want) {
+	if want := []string{"data/ 700 65532", "tmp/ 1777 0", "LICENSE 644 0", "bin/ 755 0", "bin/cairn 755 0"}; !slices.Equal(names, want) {
 		t.Errorf("%q", names)
 	}
 }
