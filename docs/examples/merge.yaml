@@ -1,5 +1,5 @@
 # Combines the files that the pods of sweep.yaml have written, and prints the table to its log. sweep.yaml lists the
-# commands. Most clusters keep only the last 10 MB of a log, which is about 8,000 runs. `cairn sim show` refuses a table
+# commands. Most clusters keep only the last 10 MB of a log, which is about 3,500 runs. `cairn sim show` refuses a table
 # that has lost its beginning; copy a larger latency.csv from the volume, with a pod of your own that contains tar.
 apiVersion: batch/v1
 kind: Job
@@ -24,8 +24,8 @@ spec:
           command: [cairn, sim, merge, latency.csv, --print]
           resources:
             requests:
-              cpu: 500m
-              memory: 512Mi
+              cpu: 100m
+              memory: 192Mi
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

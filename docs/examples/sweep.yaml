@@ -4,14 +4,16 @@
 #
 #   kubectl create configmap latency --from-file=latency.scenario
 #   kubectl apply -f sweep.yaml
-#   kubectl wait --for=condition=complete --timeout=24h job/latency
+#   kubectl wait --for=jsonpath='{.status.conditions[0].status}'=True --timeout=24h job/latency
 #   kubectl replace --force -f merge.yaml
-#   kubectl wait --for=condition=complete --timeout=10m job/latency-merge
+#   kubectl wait --for=jsonpath='{.status.conditions[0].status}'=True --timeout=10m job/latency-merge
+#   kubectl get jobs
 #   kubectl logs job/latency-merge > latency.csv
 #   cairn sim show latency.csv
 #
-# Kubernetes repeats failed pods, which continue where they were interrupted. If it gives up, or the merge lists missing
-# parts, run `kubectl delete job latency`, and repeat the commands from the second one: finished runs are kept.
+# Each wait ends when its Job has succeeded or failed. Kubernetes repeats failed pods, which continue where they were
+# interrupted. If a Job fails, run `kubectl delete job latency`, and repeat the commands from the second one: finished
+# runs are kept. `kubectl delete --ignore-not-found -f merge.yaml -f sweep.yaml` deletes both Jobs and the volume.
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
@@ -60,10 +62,10 @@ spec:
             - i/10
           resources:
             requests:
-              cpu: "4"
-              memory: 2Gi
+              cpu: 100m
+              memory: 192Mi
             limits:
-              cpu: "4"
+              cpu: "4" # the number of cores that a pod uses; raise it on larger machines
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
