@@ -9,16 +9,23 @@ import (
 // maxTries limits the number of steps in the search for a selection without change, like TOTAL_TRIES in Bitcoin Core.
 const maxTries = 100_000
 
-// selectCoins selects the coins for a payment whose outputs total the given amount. It compares two selections: the
-// best one without change, if branch and bound finds any, and the largest coins. It returns the one that wastes less.
+// consolidationBudget is how much more a selection without change may cost than the largest coins, in grains. It pays
+// for three inputs at the minimum relay fee, so that a wallet spends its small coins while that is cheap.
+const consolidationBudget = 420
+
+// selectCoins selects the coins for a payment that must pay the given amount besides the fee for its size. It returns
+// the cheapest selection without change that branch and bound finds, unless that costs over consolidationBudget more
+// than the largest coins.
 func (r *Request) selectCoins(coins []chain.Coin, due chain.Amount) ([]chain.Coin, error) {
 	largest, err := r.selectLargestFirst(coins, due)
 	if r.All {
 		return largest, err
 	}
-	s := coinSearch{r: r, due: due, coins: r.coinsWorthSpending(coins), tries: maxTries}
-	exact, found := s.run()
-	if found && (err != nil || s.waste <= r.selectionWaste(largest, due)) {
+	s := coinSearch{r: r, due: due, coins: r.coinsWorthSpending(coins), tries: maxTries, maxFee: chain.MaxAmount}
+	if err == nil {
+		s.maxFee = r.selectionCost(largest, due) + consolidationBudget
+	}
+	if exact, found := s.run(); found {
 		return exact, nil
 	}
 	return largest, err
@@ -62,16 +69,11 @@ func (r *Request) coinsWorthSpending(coins []chain.Coin) []chain.Coin {
 	return coins[:n]
 }
 
-// selectionWaste returns the cost of a selection beyond the payment itself and the fee for its inputs. With change,
-// this is the fee for the change output and for spending it later. Without change, it is the excess that goes to the
-// miner (Erhardt 2016, section 3.4, assuming a constant fee rate).
-func (r *Request) selectionWaste(coins []chain.Coin, due chain.Amount) chain.Amount {
-	var have chain.Amount
-	for _, c := range coins {
-		have += c.Value
-	}
-	rest := have - due - r.feeForSize(r.txSize(len(coins), len(r.To)))
-	return min(rest, r.changeCost(len(coins)))
+// selectionCost returns the fee of a selection, including any excess that goes to the miner. If the selection needs
+// change, it adds the fee for spending that later (Erhardt 2016, section 3.4, assuming a constant fee rate).
+func (r *Request) selectionCost(coins []chain.Coin, due chain.Amount) chain.Amount {
+	withChange := r.feeForSize(r.txSize(len(coins), len(r.To))) + r.changeCost(len(coins))
+	return min(cappedSum(0, coins)-due, withChange)
 }
 
 // changeCost returns the cost of a change output in a payment with the given number of inputs: the fee for the
@@ -96,17 +98,22 @@ func (r *Request) selectLargestFirst(coins []chain.Coin, due chain.Amount) ([]ch
 			return coins[:n+1], nil
 		}
 	}
-	fee := r.feeForSize(r.txSize(max(len(coins), 1), len(r.To)))
-	if r.All && have > fee {
+	need := due + r.feeForSize(r.txSize(max(len(coins), 1), len(r.To)))
+	switch {
+	case r.All && have > need:
 		return coins, nil
+	case r.All:
+		need++ // an output must have a value
+	case r.Unlisted > 0: // most of the listed coins are dust
+		return nil, r.tooManyCoinsError(coins, len(coins), due)
 	}
-	return nil, &NotEnough{Have: have, Need: max(due, 1) + fee}
+	return nil, &NotEnough{Have: have, Need: need}
 }
 
 // tooManyCoinsError returns the error for a payment that needs more coins than fit into one transaction. It says how
 // much the n largest coins, which do fit, can pay.
 func (r *Request) tooManyCoinsError(coins []chain.Coin, n int, due chain.Amount) error {
-	need := due + r.feeForSize(r.txSize(len(coins), len(r.To))) // several payments cost at least as much
+	need := due + r.feeForSize(r.txSize(max(len(coins), 1), len(r.To))) // several payments cost at least as much
 	if all := cappedSum(r.Unlisted, coins); !r.All && all < need {
 		return &NotEnough{Have: all, Need: need}
 	}
@@ -129,7 +136,7 @@ func cappedSum(sum chain.Amount, coins []chain.Coin) chain.Amount {
 // coinSearch is a branch and bound search (Erhardt 2016, "An Evaluation of Coin Selection Strategies", section 4.2).
 // It walks a binary tree in which each level includes or omits one coin, starting with the largest. It looks for a
 // selection that needs no change output, because it exceeds the payment by no more than the cost of one. Among these,
-// it chooses the one with the smallest excess.
+// it chooses the one with the lowest fee.
 type coinSearch struct {
 	r         *Request
 	due       chain.Amount
@@ -137,9 +144,9 @@ type coinSearch struct {
 	remaining []chain.Amount // for each index, the total value of the coin at that index and all later ones
 	tries     int            // number of steps that the search may still take
 
-	taken []int        // indices of the currently selected coins, in ascending order
-	best  []int        // indices of the best selection so far; nil if there is none
-	waste chain.Amount // excess of the best selection so far, in grains
+	taken  []int        // indices of the currently selected coins, in ascending order
+	best   []int        // indices of the best selection so far; nil if there is none
+	maxFee chain.Amount // highest fee that a selection may have, in grains; once there is a best one, its fee
 }
 
 // run returns the best selection of coins. If there is none, the second result is false.
@@ -189,13 +196,23 @@ func (s *coinSearch) tryCombinations(at int, have chain.Amount) {
 func (s *coinSearch) saveIfBestOrPrune(at int, have chain.Amount) bool {
 	n, left := len(s.taken), len(s.coins)-at
 	if over, pays := s.overpayment(n, have); pays {
-		if over <= s.r.changeCost(n) && (s.best == nil || over < s.waste) {
-			s.best, s.waste = append(s.best[:0], s.taken...), over
+		if fee := have - s.due; over <= s.r.changeCost(n) && s.improves(fee) {
+			s.best = append(s.best[:0], s.taken...)
+			s.maxFee = fee
 		}
 		return true
 	}
 	_, reaches := s.overpayment(n+left, have+s.remaining[at])
-	return !reaches || left == 0 || s.r.txSize(n+1, len(s.r.To)) > s.r.maxSize()
+	size := s.r.txSize(n+1, len(s.r.To))
+	return !reaches || left == 0 || size > s.r.maxSize() || !s.improves(s.r.feeForSize(size))
+}
+
+// improves reports whether a selection with the given fee would be the best so far.
+func (s *coinSearch) improves(fee chain.Amount) bool {
+	if s.best == nil {
+		return fee <= s.maxFee
+	}
+	return fee < s.maxFee
 }
 
 // overpayment returns the amount by which a selection exceeds the payment and its fee. It also reports whether the

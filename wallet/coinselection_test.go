@@ -22,6 +22,17 @@ func TestCoinSelectionPrefersExactMatchOverChangeOutput(t *testing.T) {
 	}
 }
 
+// One large coin costs 224 grains now, and 140 when its change is spent. Five small ones cost 744 and their excess.
+func TestExactMatchCostsAtMost420GrainsMoreThanLargestCoins(t *testing.T) {
+	for excess, inputs := range map[chain.Amount]int{0: 5, 40: 5, 41: 1} {
+		list := append(equalCoins(5, chain.CRN), coin(5, 9*chain.CRN))
+		_, s := build(t, wallet.Request{Coins: list, To: pay(5*chain.CRN - 744 - excess), FeeRate: 1000})
+		if s.Inputs != inputs {
+			t.Errorf("an excess of %d grains: %+v, want %d inputs", excess, s, inputs)
+		}
+	}
+}
+
 // Without change, the excess can be as high as the cost of change: the
 // fee for an output of 40 bytes now and an input of 140 bytes later.
 func TestOverpaidFeeWithoutChangeIsAtMostCostOfChange(t *testing.T) {
@@ -60,7 +71,7 @@ func TestRandomValueDeterminesPositionOfChangeOutput(t *testing.T) {
 	}
 }
 
-// choices tries every subset of the coins, and returns the smallest excess of those that need no change.
+// choices tries every subset of the coins, and returns the lowest fee of those that need no change.
 func choices(r wallet.Request, due chain.Amount) (least chain.Amount, exists bool) {
 	for set := 1; set < 1<<len(r.Coins); set++ {
 		var have chain.Amount
@@ -74,16 +85,16 @@ func choices(r wallet.Request, due chain.Amount) (least chain.Amount, exists boo
 		}
 		size := chain.TxSize(n, len(r.To), 0)
 		need := due + fee(r.FeeRate, size)
-		if useful && have >= need && have-need <= changeCost(r.FeeRate, size) && (!exists || have-need < least) {
-			least, exists = have-need, true
+		if useful && have >= need && have-need <= changeCost(r.FeeRate, size) && (!exists || have-due < least) {
+			least, exists = have-due, true
 		}
 	}
 	return least, exists
 }
 
 // largestFirst selects the largest coins first, without those that are
-// not worth their own fee, and returns the waste of this selection.
-func largestFirst(r wallet.Request, due chain.Amount) (waste chain.Amount, pays bool) {
+// not worth their own fee, and returns the cost of this selection.
+func largestFirst(r wallet.Request, due chain.Amount) (cost chain.Amount, pays bool) {
 	list := slices.DeleteFunc(slices.Clone(r.Coins), func(c chain.Coin) bool { return c.Value <= fee(r.FeeRate, 140) })
 	slices.SortFunc(list, func(a, b chain.Coin) int { return cmp.Compare(b.Value, a.Value) })
 	var have chain.Amount
@@ -91,19 +102,19 @@ func largestFirst(r wallet.Request, due chain.Amount) (waste chain.Amount, pays 
 		have += c.Value
 		size := chain.TxSize(i+1, len(r.To), 0)
 		if need := due + fee(r.FeeRate, size); have >= need {
-			return min(have-need, changeCost(r.FeeRate, size)), true
+			return need - due + min(have-need, changeCost(r.FeeRate, size)), true
 		}
 	}
 	return 0, false
 }
 
-// A payment has no change exactly if there is a selection that needs none. It then has the
-// smallest possible excess, and never wastes more than selecting the largest coins first.
+// A payment has no change exactly if a selection that needs none costs at most 420 grains more
+// than the largest coins. It then has the lowest fee of all such selections.
 func TestCoinSelectionFindsBestChangelessSolution(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		r := drawTight(t)
 		due := r.To[0].Value
-		tx, s, err := wallet.Build(r)
+		_, s, err := wallet.Build(r)
 		least, exists := choices(r, due)
 		simple, pays := largestFirst(r, due)
 		if err != nil {
@@ -112,15 +123,12 @@ func TestCoinSelectionFindsBestChangelessSolution(t *testing.T) {
 			}
 			return
 		}
-		waste := s.Fee - fee(r.FeeRate, len(tx.Bytes()))
-		if s.Change > 0 {
-			waste = changeCost(r.FeeRate, len(tx.Bytes())-40)
+		isCheap := exists && (!pays || least <= simple+420)
+		if isCheap != (s.Change == 0) || (isCheap && s.Fee != least) {
+			t.Fatalf("fee %d, change %d; without change: %d, %v; the largest first: %d", s.Fee, s.Change, least, exists, simple)
 		}
-		if exists != (s.Change == 0) || exists && waste != least {
-			t.Fatalf("leaves %d over, change %d; the best choice: %d, %v", waste, s.Change, least, exists)
-		}
-		if pays && waste > simple {
-			t.Fatalf("wastes %d, the largest first %d", waste, simple)
+		if !isCheap && s.Fee+fee(r.FeeRate, 140) != simple {
+			t.Fatalf("fee %d with change, but the largest coins cost %d", s.Fee, simple)
 		}
 	})
 }
@@ -145,14 +153,19 @@ func drawTight(t *rapid.T) wallet.Request {
 		FeeRate: chain.Amount(rapid.SampledFrom([]uint64{0, 1, 999, 1000, 5000}).Draw(t, "fee rate")),
 		Draw:    rapid.Uint64().Draw(t, "draw"),
 	}
+	if rapid.Bool().Draw(t, "has a large coin") {
+		r.Coins = append(r.Coins, coin(10, chain.CRN))
+	}
+	least := fee(r.FeeRate, 140) * chain.Amount(rapid.IntRange(0, 4).Draw(t, "least value, in inputs"))
 	var some chain.Amount
 	for i, v := range rapid.SliceOfN(rapid.Uint64Range(1, 5000), 1, 10).Draw(t, "coins") {
-		r.Coins = append(r.Coins, coin(i, chain.Amount(v)))
+		value := least + chain.Amount(v)
+		r.Coins = append(r.Coins, coin(i, value))
 		if rapid.Bool().Draw(t, "among the payment") {
-			some += chain.Amount(v)
+			some += value - min(value, fee(r.FeeRate, 140))
 		}
 	}
-	less := chain.Amount(rapid.Uint64Range(0, 3000).Draw(t, "less"))
+	less := fee(r.FeeRate, chain.TxSize(0, 1, 0)) + chain.Amount(rapid.Uint64Range(0, 3000).Draw(t, "less"))
 	r.To = pay(max(1, some-min(some, less)))
 	return r
 }

@@ -117,8 +117,9 @@ func (e *NotEnough) Unwrap() error { return ErrNotEnough }
 
 // Build selects coins for a payment and returns the unsigned transaction. The fee is exact, because all signatures
 // have the same length. Build omits the change output if spending it would cost at least its value, or if a selection
-// without change wastes less; the excess then goes to the miner. Build is a pure function: equal requests result in
-// equal transactions. If the coins are not sufficient, the error is a *NotEnough.
+// without change costs at most 420 grains more than the largest coins; the excess then goes to the miner. Build is a
+// pure function: equal requests result in equal transactions. If the coins are not sufficient, the error is a
+// *NotEnough.
 func Build(r Request) (*chain.Tx, Summary, error) {
 	due, err := r.validateAndSumOutputs()
 	if err != nil {

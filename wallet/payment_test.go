@@ -202,6 +202,20 @@ func TestBuildRejectsInvalidPaymentRequests(t *testing.T) {
 	}
 }
 
+// At this fee rate, all listed coins but one are dust.
+func TestNotEnoughCountsUnlistedCoins(t *testing.T) {
+	list := append(equalCoins(1000, 100), coin(1000, chain.CRN))
+	r := wallet.Request{Coins: list, Unlisted: 5 * chain.CRN, To: pay(5 * chain.CRN), Change: change, FeeRate: 1000}
+	if _, _, err := wallet.Build(r); !errors.Is(err, wallet.ErrTooManyCoins) {
+		t.Errorf("5 of 6 CRN: %v", err)
+	}
+	r.To = pay(6 * chain.CRN)
+	_, _, err := wallet.Build(r)
+	if short, ok := errors.AsType[*wallet.NotEnough](err); !ok || short.Have != 6*chain.CRN {
+		t.Errorf("6 of 6 CRN: %v", err)
+	}
+}
+
 // A thousand small coins do not fit into one transaction. The error
 // says how much can be paid at once, and that amount is then accepted.
 func TestTooManyCoinsErrorStatesLargestPayableAmount(t *testing.T) {
