@@ -39,6 +39,7 @@ func BuildAll(r Request) ([]Payment, error) {
 			return nil, err
 		}
 		list = append(list, Payment{tx, sum})
+		r.AncestorFee = 0
 	}
 	list[0].Dust = later.Dust
 	return list, nil

@@ -67,6 +67,18 @@ func TestBuildAllLeavesDustUnspentAndReportsIt(t *testing.T) {
 	}
 }
 
+func TestBuildAllPaysAncestorFeeOnce(t *testing.T) {
+	r := wallet.Request{Coins: equalCoins(714, chain.CRN), To: pay(0), FeeRate: 1000, AncestorFee: 5000}
+	list, err := wallet.BuildAll(r)
+	if err != nil || len(list) != 2 || list[0].Fee != fee(1000, list[0].Size)+5000 || list[1].Fee != fee(1000, list[1].Size) {
+		t.Errorf("%v, %+v", err, list)
+	}
+	r.Coins = coins(fee(1000, chain.TxSize(1, 1, 0)) + 5000)
+	if _, err := wallet.BuildAll(r); !errors.Is(err, wallet.ErrNotEnough) {
+		t.Errorf("a coin that pays only the fees: %v", err)
+	}
+}
+
 func TestBuildAllRefusesMemoThatLeavesNoRoomForCoins(t *testing.T) {
 	_, err := wallet.BuildAll(wallet.Request{Coins: coins(chain.CRN), To: pay(0), Memo: make([]byte, wallet.MaxSize)})
 	if err == nil || !strings.Contains(err.Error(), "is too long") {

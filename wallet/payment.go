@@ -39,6 +39,10 @@ type Request struct {
 	// Unlisted is the value of further spendable coins, if Coins already has more than one transaction can spend.
 	Unlisted chain.Amount
 
+	// AncestorFee is added to the fee, so that miners also take the unconfirmed payments that created the coins (child
+	// pays for parent). BuildAll adds it to its first payment.
+	AncestorFee chain.Amount
+
 	// Maturity is used instead of Params.Maturity if Params is nil.
 	//
 	// Deprecated: set Params.
@@ -146,7 +150,7 @@ func Build(r Request) (*chain.Tx, Summary, error) {
 }
 
 // validateAndSumOutputs returns an error if the request is invalid, regardless of the available coins. Otherwise, it
-// returns the sum of the outputs.
+// returns the sum of the outputs and AncestorFee.
 func (r *Request) validateAndSumOutputs() (due chain.Amount, err error) {
 	switch {
 	case len(r.To) == 0:
@@ -166,6 +170,7 @@ func (r *Request) validateAndSumOutputs() (due chain.Amount, err error) {
 }
 
 func (r *Request) sumOutputs() (due chain.Amount, err error) {
+	due = r.AncestorFee
 	for i, o := range r.To {
 		var ok bool
 		if o.Value == 0 && !r.All {
@@ -222,6 +227,7 @@ func distinct(coins []chain.Coin) []chain.Coin {
 func (r *Request) buildTx(coins []chain.Coin) (tx *chain.Tx, change chain.Amount) {
 	tx = r.buildTxWithoutChange(coins)
 	rest, _ := r.leftForFeeAndChange(coins) // always succeeds, because the coins cover the payment
+	rest -= r.AncestorFee
 	if r.All {
 		tx.Outputs[0].Value = rest - r.feeForSize(tx.Size())
 		return tx, 0

@@ -22,6 +22,9 @@ type Replacement struct {
 	Step    chain.Amount
 	FeeRate chain.Amount // requested fee rate in grains per 1000 bytes; raised if it is too low for a replacement
 
+	// AncestorFee is added to the fee that FeeRate asks for; see Request.AncestorFee.
+	AncestorFee chain.Amount
+
 	Coins  []chain.Coin  // more coins owned by the wallet, which are spent if the change is not sufficient; must not include outputs of Tx
 	Params *chain.Params // rules of the network
 	Height uint64        // height of the next block, which is the first one that can contain the replacement
@@ -41,6 +44,9 @@ func Replace(r Replacement) (*chain.Tx, Summary, error) {
 	if r.FeeRate > MaxFeeRate || r.Step > MaxFeeRate {
 		return nil, Summary{},
 			fmt.Errorf("a fee rate of %d grains per 1000 bytes is above %d: give a lower one", max(r.FeeRate, r.Step), MaxFeeRate)
+	}
+	if r.AncestorFee > chain.MaxAmount {
+		return nil, Summary{}, fmt.Errorf("the fee for the ancestors is above %v CRN, more than a transaction can hold", chain.MaxAmount)
 	}
 	if !schnorr.IsPublicKey(r.Change) {
 		return nil, Summary{}, fmt.Errorf("the change address %v is not a valid key: the coins could never be spent", r.Change)
@@ -152,7 +158,7 @@ func (r *Request) buildTxWithoutChange(coins []chain.Coin) *chain.Tx {
 func (r *Replacement) minFee(size int) chain.Amount {
 	step := Request{FeeRate: r.Step}
 	wish := Request{FeeRate: r.FeeRate}
-	fee := max(r.Leaving+step.feeForSize(size), wish.feeForSize(size))
+	fee := max(r.Leaving+step.feeForSize(size), wish.feeForSize(size)+r.AncestorFee)
 	// old fee × new size / old size; the product can have up to 128 bits
 	high, low := bits.Mul64(uint64(txstate.Fee(r.Tx)), uint64(size))
 	if high < uint64(r.Tx.Size()) {

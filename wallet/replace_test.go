@@ -2,6 +2,7 @@ package wallet_test
 
 import (
 	"errors"
+	"math"
 	"slices"
 	"testing"
 
@@ -53,6 +54,23 @@ func TestReplacementFeeComesFromTheChange(t *testing.T) {
 		}
 		if o != want {
 			t.Errorf("output %d: %+v, want %+v", i, o, want)
+		}
+	}
+}
+
+// The old fee and the step, 456 grains together, count towards the requested fee.
+func TestReplacementAddsAncestorFeeToRequestedRate(t *testing.T) {
+	_, r := waiting(t, 3*chain.CRN, 5*chain.CRN)
+	r.FeeRate = 1000
+	for added, want := range map[chain.Amount]chain.Amount{100: 456, 228: 456, 229: 457, 9000: 9228} {
+		r.AncestorFee = added
+		if _, s := replace(t, r); s.Fee != want || s.Sent != 3*chain.CRN {
+			t.Errorf("%d grains for the ancestors: %+v, want a fee of %d", added, s, want)
+		}
+	}
+	for _, r.AncestorFee = range []chain.Amount{2 * chain.CRN, chain.MaxAmount, math.MaxUint64} {
+		if _, s, err := wallet.Replace(r); err == nil {
+			t.Errorf("%d grains for the ancestors: %+v", r.AncestorFee, s)
 		}
 	}
 }
