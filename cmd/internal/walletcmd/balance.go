@@ -87,7 +87,7 @@ func (q *balanceQuery) options(ctx context.Context) walletview.Options {
 		if q.rate, err = estimateFeeRate(ctx, v.Node, usualWithin); err != nil {
 			return err
 		}
-		if old := v.UnlistedRewards(); old.Count > 0 && wallet.DustIn([]chain.Coin{{Value: chain.Amount(old.Least)}}, q.rate).Coins > 0 {
+		if old := v.UnlistedRewards(); old.Count > 0 && isDust(chain.Amount(old.Least), q.rate) {
 			return v.ListRewards(ctx, allRewards)
 		}
 		return nil

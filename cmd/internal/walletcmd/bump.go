@@ -57,7 +57,8 @@ type replacementResult struct {
 	Network  string      `json:"network"`
 	DryRun   bool        `json:"dry_run,omitempty"`
 
-	Drops []chain.Hash `json:"drops,omitempty"` // payments that depend on the old one, and leave the mempool with it
+	AncestorFee rpc.Amount   `json:"ancestor_fee,omitempty"` // the part of the fee that pays for unconfirmed ancestors
+	Drops       []chain.Hash `json:"drops,omitempty"`        // unconfirmed payments that depend on the old one
 
 	next string // command line that waits until the new payment is confirmed
 }
@@ -93,19 +94,13 @@ func (o *replaceOptions) replace(s *spender, old original) (*replacementResult, 
 	if old.obstacle != nil {
 		return nil, old.obstacle
 	}
-	r, err := s.replacementParams(old)
+	tx, result, err := o.chooseReplacement(s, old)
 	if err != nil {
 		return nil, err
 	}
-	r.Cancel = o.cancel
-	tx, result, err := s.buildReplacement(r)
-	if err != nil && old.state.Name == txstate.Lost && !o.cancel {
-		tx, result, err = old.tx, s.describeUnchanged(r), nil
+	if !result.isUnchanged() {
+		result.Drops = old.descendants
 	}
-	if err != nil {
-		return nil, err
-	}
-	result.Drops = old.descendants
 	if o.dryRun {
 		return result, nil
 	}
@@ -119,6 +114,55 @@ func (o *replaceOptions) replace(s *spender, old original) (*replacementResult, 
 	}
 	result.ID = new(tx.ID())
 	return result, s.sendReplacement(tx, old)
+}
+
+// chooseReplacement returns the best replacement that the wallet can make: one that also pays for its ancestors, one
+// that pays only for itself, or a lost payment unchanged.
+func (o *replaceOptions) chooseReplacement(s *spender, old original) (*chain.Tx, *replacementResult, error) {
+	r, err := s.replacementParams(old)
+	if err != nil {
+		return nil, nil, err
+	}
+	r.Cancel = o.cancel
+	if !o.cancel && s.paysForAncestors() {
+		if tx, result, err := s.buildWithAncestorFee(r, old); tx != nil || err != nil {
+			return tx, result, err
+		}
+	}
+	tx, result, err := s.buildReplacement(r)
+	if err != nil && old.state.Name == txstate.Lost && !o.cancel {
+		return old.tx, s.describeUnchanged(r), nil
+	}
+	return tx, result, err
+}
+
+// buildWithAncestorFee is like buildReplacement, but adds what the ancestors lack. It returns no transaction if they
+// lack nothing, or the replacement cannot pay for them.
+func (s *spender) buildWithAncestorFee(r wallet.Replacement, old original) (*chain.Tx, *replacementResult, error) {
+	parents := s.unconfirmedParents(old.tx)
+	pool, err := s.fetchAncestors(parents)
+	if err != nil {
+		return nil, nil, err
+	}
+	behind := newBacklog(pool, r.FeeRate, r.Params)
+	if r.AncestorFee = behind.ancestorFee(parents); r.AncestorFee == 0 {
+		return nil, nil, nil
+	}
+	tx, result, refusal := s.buildReplacement(r)
+	if refusal != nil || !behind.fitsBlock(parents, tx.Size()) || !pool.withinLimitsInsteadOf(old.entry, parents, tx.Size()) {
+		return nil, nil, nil
+	}
+	return tx, result, nil
+}
+
+// unconfirmedParents returns the unconfirmed payments whose outputs a payment of this wallet spends.
+func (s *spender) unconfirmedParents(tx *chain.Tx) (ids []chain.Hash) {
+	for _, c := range s.Coins {
+		if !c.Confirmed && slices.ContainsFunc(tx.Inputs, func(in chain.Input) bool { return in.Prev == c.OutPoint }) {
+			ids = append(ids, c.Tx)
+		}
+	}
+	return ids
 }
 
 // sendReplacement sends a signed replacement, or a lost payment itself. If it comes too late, the error says what has
@@ -155,7 +199,7 @@ func (s *spender) checkReplacement(b *broadcast, old original) error {
 	var now original
 	isWaiting := slices.Contains(spenders, id)
 	if isWaiting {
-		err = s.Node.Call(s.env.Context(), "getmempooldescendants", &now.descendants, id)
+		now.descendants, err = walletview.FetchDescendants(s.env.Context(), s.Node, id)
 	}
 	if !isWaiting || cmdutil.IsNotFound(err) {
 		now, err = s.rereadOriginal(id)
@@ -232,7 +276,7 @@ func (s *spender) describeReplacement(r wallet.Replacement, sum wallet.Summary) 
 	return &replacementResult{
 		Replaces: r.Tx.ID(), Canceled: r.Cancel, Amount: rpc.Amount(sum.Sent), Fee: rpc.Amount(sum.Fee), Before: rpc.Amount(txstate.Fee(r.Tx)),
 		Change: rpc.Amount(sum.Change), Inputs: sum.Inputs, Size: sum.Size, Network: s.Params.Name,
-		FeeRate: query.PerKilobyte(rpc.Amount(sum.Fee), sum.Size), DryRun: s.dryRun,
+		FeeRate: query.PerKilobyte(rpc.Amount(sum.Fee), sum.Size), DryRun: s.dryRun, AncestorFee: rpc.Amount(r.AncestorFee),
 	}
 }
 
@@ -246,7 +290,7 @@ func (s *replacementResult) confirmationPrompt() string {
 	if s.Canceled {
 		return fmt.Sprintf("%sCancel %v for a fee of %v CRN?", s.formatDroppedPayments(), s.Replaces, s.Fee)
 	}
-	return fmt.Sprintf("%sRaise the fee from %v to %v CRN?", s.formatDroppedPayments(), s.Before, s.Fee)
+	return fmt.Sprintf("%sRaise the fee from %v to %v CRN%s?", s.formatDroppedPayments(), s.Before, s.Fee, formatAncestorFee(s.AncestorFee))
 }
 
 // formatDroppedPayments returns the lines that name the payments in Drops, or "" if there are none.
@@ -278,7 +322,7 @@ func (s *replacementResult) print(out io.Writer) {
 	}
 	var t cmdutil.Table
 	t.Row("amount", s.Amount, "CRN to others")
-	t.Row("fee", s.Fee, fmt.Sprintf("CRN to the miner, for %d bytes; before %v", s.Size, s.Before))
+	t.Row("fee", s.Fee, fmt.Sprintf("CRN to the miner, for %d bytes%s; before %v", s.Size, formatAncestorFee(s.AncestorFee), s.Before))
 	t.Row("change", s.Change, "CRN back to this wallet")
 	t.Print(out, "  ")
 	fmt.Fprint(out, s.formatDroppedPayments())

@@ -4,11 +4,9 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 
 	"cairn/chain"
-	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/walletview"
 	"cairn/mempool"
 	"cairn/rpc"
@@ -16,25 +14,43 @@ import (
 )
 
 // buildWithPendingChange returns a payment that may also spend the change of this wallet's unconfirmed payments, as far
-// as the mempool's limits allow it.
-func (s *spender) buildWithPendingChange(r wallet.Request) ([]wallet.Payment, error) {
+// as the mempool's limits allow it. shortfall is the error for the confirmed coins alone.
+func (s *spender) buildWithPendingChange(r wallet.Request, shortfall error) (draft, error) {
 	change, err := s.pendingChangeCoins(r.Height)
 	if err != nil {
-		return nil, err
+		return draft{}, err
 	}
-	pool, err := s.fetchAncestors(change)
+	if len(change) == 0 {
+		return draft{}, s.explainChangeShortfall(shortfall, nil, nil)
+	}
+	pool, err := s.fetchAncestors(parentsOf(change))
 	if err != nil {
-		return nil, err
+		return draft{}, err
 	}
-	search := changeSearch{request: r, pool: pool, tries: maxChangeTries}
-	list, offered, err := search.run(change)
+	selector := changeSelector{request: r, pool: pool, change: change}
+	plain, offered, err := selector.build()
+	if err != nil {
+		return draft{}, s.explainChangeShortfall(err, offered, change)
+	}
+	if !s.paysForAncestors() {
+		return plain, nil
+	}
+	d, ok := selector.buildWithAncestorFee(plain)
+	if sum := d.total(); !ok || s.checkFee(rpc.Amount(sum.Fee), rpc.Amount(sum.Sent)) != nil {
+		return plain, nil
+	}
+	return d, nil
+}
+
+// explainChangeShortfall completes the error for a payment that could use only the offered part of the change.
+func (s *spender) explainChangeShortfall(err error, offered, change []chain.Coin) error {
 	err = s.explainShortfall(err, func(c walletview.Coin) bool {
 		return slices.ContainsFunc(offered, func(o chain.Coin) bool { return o.OutPoint == c.OutPoint })
 	})
-	if errors.Is(err, wallet.ErrNotEnough) && len(offered) < len(change) {
-		err = fmt.Errorf("%w (%w)", err, errLongChain)
+	if lacksCoins(err) && len(offered) < len(change) {
+		return fmt.Errorf("%w (%w)", err, errLongChain)
 	}
-	return list, err
+	return err
 }
 
 var errLongChain = fmt.Errorf("%s: the mempool admits at most %d payments or %d bytes that depend on each other; wait for a block",
@@ -64,157 +80,82 @@ func (s *spender) pendingChangeCoins(next uint64) (change []chain.Coin, err erro
 	return change, nil
 }
 
-// fetchAncestors requests the mempool entries of the payments that created the coins, and of all their ancestors.
-func (s *spender) fetchAncestors(coins []chain.Coin) (poolEntries, error) {
-	pool := poolEntries{}
-	var calls []rpc.BatchCall
-	own, ancestors := make([]rpc.PoolEntry, len(coins)), make([]poolEntries, len(coins))
-	for i, c := range coins {
-		calls = append(calls,
-			rpc.BatchCall{Method: "getmempoolentry", Params: []any{c.Tx}, Out: &own[i]},
-			rpc.BatchCall{Method: "getmempoolancestors", Params: []any{c.Tx, true}, Out: &ancestors[i]})
-	}
-	if err := s.Node.CallBatch(s.env.Context(), calls); err != nil {
-		return nil, err
-	}
-	for i, c := range coins {
-		err := cmp.Or(calls[2*i].Err, calls[2*i+1].Err)
-		switch {
-		case cmdutil.IsRefusal(err): // a block has just confirmed the payment, or the node lacks the method
-		case err != nil:
-			return nil, err
-		default:
-			pool[c.Tx] = own[i]
-			maps.Copy(pool, ancestors[i])
-		}
-	}
-	return pool, nil
-}
-
-// poolEntries is a part of a node's mempool, by transaction id.
-type poolEntries map[chain.Hash]rpc.PoolEntry
-
-// withinLimits reports whether the mempool's limits allow new transactions, with the given number and total size, to
-// spend outputs of the given transactions.
-func (p poolEntries) withinLimits(parents []chain.Hash, count, size int) bool {
-	seen, bytes := map[chain.Hash]bool{}, size
-	for queue := slices.Clone(parents); len(queue) > 0; queue = queue[1:] {
-		e, pooled := p[queue[0]]
-		if !pooled || seen[queue[0]] {
-			continue
-		}
-		seen[queue[0]], bytes = true, bytes+e.Size
-		if len(seen) >= mempool.DefaultMaxAncestors || bytes > mempool.DefaultMaxFamily ||
-			e.DescendantCount+count > mempool.DefaultMaxDescendants || e.DescendantSize+size > mempool.DefaultMaxFamily {
-			return false
-		}
-		queue = append(queue, e.Depends...)
-	}
-	return true
-}
-
-// maxChangeTries limits the number of steps of a changeSearch.
-const maxChangeTries = 10_000
-
-// changeSearch looks for unconfirmed coins that complete a payment, and that the mempool allows it to spend together.
-// Like the wallet's own search, it includes or omits one coin at each level, starting with the largest.
-type changeSearch struct {
+// A changeSelector completes a payment with unconfirmed coins that the mempool allows it to spend together.
+type changeSelector struct {
 	request wallet.Request // its coins are the confirmed ones
-	pool    poolEntries
-	tries   int // number of steps that the search may still take
+	change  []chain.Coin   // sorted by value, largest first
+	pool    poolEntries    // the ancestors of the change
+	backlog backlog        // those for which the payment pays
 }
 
-// run returns the payments, and the unconfirmed coins from which they were built. If there are none, the error
-// describes the largest coins that can be spent together. change must be sorted by value, largest first.
-func (s *changeSearch) run(change []chain.Coin) (list []wallet.Payment, offered []chain.Coin, err error) {
-	for _, c := range change {
-		if s.fitsMempoolLimits(append(offered, c)) {
-			offered = append(offered, c)
+// build returns a payment that pays for no ancestor. If there is none, the error describes the offered change, which
+// is the largest coins that can be spent together.
+func (s changeSelector) build() (_ draft, offered []chain.Coin, err error) {
+	for _, c := range s.change {
+		if more := append(offered, c); s.fitsLimits(more, s.minSize(len(more))) {
+			offered = more
 		}
 	}
-	list, err = s.buildPayments(offered)
-	if !errors.Is(err, wallet.ErrNotEnough) && !errors.Is(err, errLongChain) {
-		return list, offered, err
+	d, err := s.buildFrom(offered)
+	if !lacksCoins(err) && !errors.Is(err, errLongChain) {
+		return d, offered, err
 	}
-	usable := slices.DeleteFunc(slices.Clone(change), func(c chain.Coin) bool { return !s.fitsMempoolLimits([]chain.Coin{c}) })
-	_, impossible := buildPayments(s.requestWithCoins(usable))
-	if errors.Is(impossible, wallet.ErrNotEnough) {
-		return nil, offered, err
+	if len(offered) == len(s.change) && lacksCoins(err) { // no other combination has more
+		return draft{}, offered, err
 	}
-	if list, taken := s.tryCombinations(nil, usable); list != nil {
-		return list, taken, nil
+	if d, ok := s.findCheapest(); ok {
+		return d, offered, nil
 	}
-	return nil, offered, err
+	return draft{}, offered, err
 }
 
-// tryCombinations adds combinations of the remaining coins to the taken ones, and returns the first that pays.
-func (s *changeSearch) tryCombinations(taken, remaining []chain.Coin) ([]wallet.Payment, []chain.Coin) {
-	for i, c := range remaining {
-		s.tries--
-		if s.tries < 0 || !s.coversPayment(taken, remaining[i:]) {
-			break
-		}
-		more := append(slices.Clip(taken), c)
-		if !s.fitsMempoolLimits(more) {
-			continue
-		}
-		if s.coversPayment(more, nil) {
-			list, err := s.buildPayments(more)
-			if err == nil {
-				return list, more
-			}
-		}
-		if list, all := s.tryCombinations(more, remaining[i+1:]); list != nil {
-			return list, all
-		}
+// buildWithAncestorFee returns a payment that miners take at the request's fee rate, together with its ancestors. That
+// is the result of build, unless its ancestors pay less. If the coins allow no such payment, ok is false.
+func (s changeSelector) buildWithAncestorFee(plain draft) (_ draft, ok bool) {
+	spent := plain.spentOf(s.change)
+	ancestors := s.pool.withAncestors(parentsOf(spent)...)
+	if len(newBacklog(ancestors, s.request.FeeRate, s.request.Params).entries) == 0 {
+		return plain, true
 	}
-	return nil, nil
+	s.backlog = newBacklog(s.pool, s.request.FeeRate, s.request.Params)
+	same, err := s.buildFrom(spent)
+	if s.request.All { // it leaves no choice
+		return same, err == nil
+	}
+	if cheapest, ok := s.findCheapest(); ok && (err != nil || cheapest.total().Fee < same.total().Fee) {
+		return cheapest, true
+	}
+	return same, err == nil
 }
 
-// coversPayment reports whether the confirmed coins and the given ones are worth more than the payment without its fee.
-func (s *changeSearch) coversPayment(taken, more []chain.Coin) bool {
-	var have chain.Amount
-	for _, coins := range [][]chain.Coin{s.request.Coins, taken, more} {
-		for _, c := range coins {
-			have += c.Value
-		}
-	}
-	return have >= s.request.To[0].Value
-}
-
-// fitsMempoolLimits reports whether the mempool admits the smallest payment that spends all the given coins.
-func (s *changeSearch) fitsMempoolLimits(coins []chain.Coin) bool {
-	parents := make([]chain.Hash, len(coins))
-	for i, c := range coins {
-		parents[i] = c.Tx
-	}
-	return s.pool.withinLimits(parents, 1, chain.TxSize(len(coins), 1, len(s.request.Memo)))
-}
-
-// requestWithCoins returns the request with further coins.
-func (s *changeSearch) requestWithCoins(change []chain.Coin) wallet.Request {
+// buildFrom builds a payment from the confirmed coins and the given ones. It returns errLongChain if the payment is too
+// large for its ancestors.
+func (s changeSelector) buildFrom(change []chain.Coin) (draft, error) {
 	r := s.request
 	r.Coins = slices.Concat(r.Coins, change)
-	return r
+	r.AncestorFee = s.backlog.ancestorFee(parentsOf(change))
+	d, err := buildDraft(r)
+	if err != nil {
+		return draft{}, err
+	}
+	spent := d.spentOf(change)
+	parents := parentsOf(spent)
+	if s.backlog.ancestorFee(parents) != r.AncestorFee { // the payment needs only some of the coins
+		return s.buildFrom(spent)
+	}
+	if size := d.total().Size; !s.pool.withinLimits(parents, len(d.payments), size) || !s.backlog.fitsBlock(parents, size) {
+		return draft{}, errLongChain
+	}
+	return d, nil
 }
 
-// buildPayments builds the payments from the confirmed coins and the given ones. It returns errLongChain if the mempool
-// would refuse them.
-func (s *changeSearch) buildPayments(change []chain.Coin) ([]wallet.Payment, error) {
-	list, err := buildPayments(s.requestWithCoins(change))
-	if err != nil {
-		return nil, err
-	}
-	var parents []chain.Hash
-	size := 0
-	for _, p := range list {
-		size += p.Size
-		for _, in := range p.Tx.Inputs {
-			parents = append(parents, in.Prev.Tx)
-		}
-	}
-	if !s.pool.withinLimits(parents, len(list), size) {
-		return nil, errLongChain
-	}
-	return list, nil
+// fitsLimits reports whether the mempool and a block have room for a payment that spends all the given coins.
+func (s changeSelector) fitsLimits(change []chain.Coin, size int) bool {
+	parents := parentsOf(change)
+	return s.pool.withinLimits(parents, 1, size) && s.backlog.fitsBlock(parents, size)
+}
+
+// minSize returns the size of the payment if it has the given number of inputs, and no change output.
+func (s changeSelector) minSize(inputs int) int {
+	return chain.TxSize(inputs, len(s.request.To), len(s.request.Memo))
 }

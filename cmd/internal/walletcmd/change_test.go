@@ -38,6 +38,23 @@ func TestSendFillsEveryChainOfChange(t *testing.T) {
 	}
 }
 
+// One payment has room for 75 of the rewards.
+func TestSendSpendsPendingChangeIfConfirmedCoinsAreTooMany(t *testing.T) {
+	n := newNetworkWithRules(t, func(p *chain.Params) {
+		smallBlocks(p)
+		p.InitialSubsidy = chain.CRN
+	})
+	n.generate(100, n.address())
+	gift := chain.Output{Value: 1000 * chain.CRN, To: n.address()}
+	n.submit(chaintest.Pay(n.p, chaintest.Funds(n.p, 0), chaintest.Key(0), 1000, gift))
+	n.generate(1, other)
+	n.send("200.5")
+	if got := n.send("90.5"); got.Inputs != 1 {
+		t.Errorf("%+v", got)
+	}
+	n.use("send", n.p.FormatAddress(other), "800").Expect(t, cmdutil.ExitFailure, "too many coins", "at most 782.99")
+}
+
 // addChain adds a chain of unconfirmed payments of the given size, and returns the change of the last one.
 func (p poolEntries) addChain(length, size int, value chain.Amount) chain.Coin {
 	var parents []chain.Hash
@@ -47,6 +64,11 @@ func (p poolEntries) addChain(length, size int, value chain.Amount) chain.Coin {
 		parents = []chain.Hash{id}
 	}
 	return chain.Coin{OutPoint: chain.OutPoint{Tx: parents[0]}, Value: value * chain.CRN}
+}
+
+// requestFor returns a request without coins.
+func requestFor(amount, rate chain.Amount) wallet.Request {
+	return wallet.Request{Params: chain.Regtest(), To: []chain.Output{{Value: amount, To: other}}, Change: chaintest.Address(0), FeeRate: rate}
 }
 
 func TestChangeSearchFindsCoinsThatFitTogether(t *testing.T) {
@@ -59,12 +81,10 @@ func TestChangeSearchFindsCoinsThatFitTogether(t *testing.T) {
 		pool.addChain(12, 200, 7),
 	}
 	for amount, want := range map[chain.Amount][]chain.Amount{9: {10}, 14: {8, 7}, 16: nil} {
-		s := changeSearch{pool: pool, tries: maxChangeTries, request: wallet.Request{
-			To: []chain.Output{{Value: amount * chain.CRN, To: chaintest.Address(1)}}, Change: chaintest.Address(2), FeeRate: 1000,
-		}}
-		list, _, err := s.run(change)
+		s := changeSelector{pool: pool, change: change, request: requestFor(amount*chain.CRN, 1000)}
+		d, _, err := s.build()
 		var spent []chain.Amount
-		for _, p := range list {
+		for _, p := range d.payments {
 			for _, in := range p.Tx.Inputs {
 				spent = append(spent, in.Value/chain.CRN)
 			}

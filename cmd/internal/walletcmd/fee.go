@@ -10,6 +10,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/rpc"
+	"cairn/wallet"
 )
 
 const (
@@ -45,6 +46,10 @@ func (o *feeOptions) feeRate(env *cmdutil.Env, node *rpc.Client) (chain.Amount, 
 	return chain.Amount(o.rate), err
 }
 
+// paysForAncestors reports whether a fee also covers what the payment's unconfirmed ancestors lack. A rate that the
+// user has given applies only to the payment's own size.
+func (s *spender) paysForAncestors() bool { return !s.env.IsSet("fee-rate") }
+
 // estimateFeeRate returns the fee rate at which the node expects a payment to be confirmed within the given number of
 // blocks.
 func estimateFeeRate(ctx context.Context, node *rpc.Client, within uint) (chain.Amount, error) {
@@ -59,6 +64,11 @@ func estimateFeeRate(ctx context.Context, node *rpc.Client, within uint) (chain.
 		return 0, err
 	}
 	return chain.Amount(max(cmp.Or(guess.FeeRate, usualFeeRate), info.MinFee)), nil
+}
+
+// isDust reports whether a coin is worth no more than the fee of spending it.
+func isDust(value, rate chain.Amount) bool {
+	return wallet.DustIn([]chain.Coin{{Value: value}}, rate).Coins > 0
 }
 
 // checkFee returns an error if the fee is too high in relation to the amount, unless the user has allowed that.

@@ -17,9 +17,9 @@ type paymentOrder struct {
 	outputs         []chain.Output // their values are 0 with --all
 }
 
-// total returns the sum of the outputs, or chain.MaxAmount if that is less.
-func (order *paymentOrder) total() (sum chain.Amount) {
-	for _, o := range order.outputs {
+// sumOutputs returns the sum of the outputs, or chain.MaxAmount if that is less.
+func sumOutputs(outputs []chain.Output) (sum chain.Amount) {
+	for _, o := range outputs {
 		var ok bool
 		if sum, ok = sum.Plus(o.Value); !ok {
 			return chain.MaxAmount

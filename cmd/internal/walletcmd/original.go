@@ -18,9 +18,9 @@ type original struct {
 	state    txstate.State
 	obstacle error // why this wallet cannot replace it; nil if it can
 
-	// zero unless it can be replaced, and is in the mempool
-	entry       rpc.PoolEntry
-	descendants []chain.Hash
+	// zero unless it can be replaced
+	entry       rpc.PoolEntry // also zero if it is not in the mempool
+	descendants []chain.Hash  // the payments that a replacement drops
 }
 
 // readOriginal requests a payment and its state, as part of a reading.
@@ -52,11 +52,11 @@ func readOriginal(env *cmdutil.Env, v *walletview.View, id chain.Hash) (old orig
 		i := slices.IndexFunc(old.tx.Inputs, func(in chain.Input) bool { return !v.Owns(in.Owner) })
 		old.obstacle = fmt.Errorf("%v spends coins of %s, which is not an address of this wallet: only the sender can replace a payment",
 			id, v.Params.FormatAddress(old.tx.Inputs[i].Owner))
-	case state.Live():
-		err = cmdutil.CallAll(env.Context(), v.Node, []rpc.BatchCall{
-			{Method: "getmempoolentry", Params: []any{id}, Out: &old.entry},
-			{Method: "getmempooldescendants", Params: []any{id}, Out: &old.descendants},
-		})
+	default:
+		old.descendants, err = ledger.Descendants(id, state)
+		if err == nil && state.Live() {
+			err = v.Node.Call(env.Context(), "getmempoolentry", &old.entry, id)
+		}
 	}
 	if cmdutil.IsNotFound(err) { // the reading starts again, unless this is its last attempt
 		err = fmt.Errorf("%v has just been confirmed or displaced, so no replacement was sent: `%s` shows which",

@@ -29,6 +29,8 @@ type payment struct {
 	Parts   []paymentTx       `json:"payments,omitempty"`
 	Waited  *query.WaitResult `json:"waited,omitempty"`
 
+	AncestorFee rpc.Amount `json:"ancestor_fee,omitempty"` // the part of the fee that pays for unconfirmed ancestors
+
 	Incomplete string `json:"incomplete,omitempty"` // with --all, why the wallet may have further coins
 	remainder
 	classPayment
@@ -52,10 +54,11 @@ type paymentTx struct {
 	Hex    rpc.Hex     `json:"hex,omitempty"` // encoded transaction if it was signed, but not sent
 }
 
-func (p *payment) addTxs(list []wallet.Payment) {
-	for _, one := range list {
+func (p *payment) addTxs(d draft) {
+	p.AncestorFee = rpc.Amount(d.ancestorFee)
+	for _, one := range d.payments {
 		part := paymentTx{Amount: rpc.Amount(one.Sent), Fee: rpc.Amount(one.Fee), Inputs: one.Inputs, Size: one.Size}
-		if len(list) > 1 {
+		if len(d.payments) > 1 {
 			p.Parts = append(p.Parts, part)
 		}
 		p.txs = append(p.txs, one.Tx)
@@ -131,7 +134,7 @@ func (p *payment) confirmationPrompt() string {
 	if n := len(p.txs); n > 1 {
 		to = fmt.Sprintf("%s in %d payments", to, n)
 	}
-	return fmt.Sprintf("Send %v CRN to %s, fee %v CRN?", p.Amount, to, p.Fee)
+	return fmt.Sprintf("Send %v CRN to %s, fee %v CRN%s?", p.Amount, to, p.Fee, formatAncestorFee(p.AncestorFee))
 }
 
 func (p *payment) printOutcome(out io.Writer) {
@@ -159,7 +162,7 @@ func (p *payment) print(out io.Writer) {
 	}
 	var t cmdutil.Table
 	t.Row("amount", p.Amount, "CRN to "+p.recipient())
-	t.Row("fee", p.Fee, fmt.Sprintf("CRN to the miner, for %d bytes", p.Size))
+	t.Row("fee", p.Fee, fmt.Sprintf("CRN to the miner, for %d bytes%s", p.Size, formatAncestorFee(p.AncestorFee)))
 	t.Row("change", p.Change, "CRN back to this wallet")
 	t.Print(out, "  ")
 	if n := len(p.txs); n > 1 {

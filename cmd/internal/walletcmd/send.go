@@ -12,7 +12,6 @@ import (
 	"cairn/cmd/internal/invoice"
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/query"
-	"cairn/cmd/internal/walletview"
 	"cairn/converge"
 	"cairn/rpc"
 	"cairn/wallet"
@@ -73,9 +72,8 @@ func (o *sendOptions) run(env *cmdutil.Env, args []string) error {
 	if o.all {
 		rewards = allRewards
 	}
-	listRewards := func(v *walletview.View) error { return v.ListRewards(env.Context(), rewards) }
 	var pay *payment
-	err = o.withFirstReward(env, listRewards, func(s *spender) (err error) {
+	err = o.withFirstReward(env, listRewards(env, rewards), func(s *spender) (err error) {
 		wait.Dial = cmdutil.FixedNode(s.Node)
 		if err := wait.CheckFinal(env.Context()); err != nil {
 			return err
@@ -194,18 +192,19 @@ func (o *sendOptions) buildPayment(s *spender, args []string) (*payment, error) 
 	if from := s.env.Origin("all"); o.all && from != cmdutil.FromCommandLine && order.Amount > 0 {
 		return nil, cmdutil.Usagef("the %s sets --all, but the payment has an amount: remove that setting, or add --all=false", from)
 	}
-	request, err := s.newPaymentRequest()
-	if err != nil {
-		return nil, err
+	request, d, err := o.draftOrder(s, &order)
+	if lacksCoins(err) && s.mayPayWithUnlistedRewards(request) {
+		if err := s.reload(listRewards(s.env, allRewards)); err != nil {
+			return nil, err
+		}
+		request, d, err = o.draftOrder(s, &order)
 	}
-	request.To, request.All, request.Memo = order.outputs, o.all, []byte(o.memo)
-	list, err := s.buildUnsignedPayments(request)
 	if err != nil {
 		return nil, o.withRemedy(s, err, &order)
 	}
 	pay := &payment{To: order.Address, Label: rpc.Clean(order.Label), FeeRate: uint64(request.FeeRate), Memo: o.memo, Network: s.Params.Name}
 	pay.Name, pay.classPayment = order.name, order.class
-	pay.addTxs(list)
+	pay.addTxs(d)
 	if o.all {
 		pay.Incomplete = s.Incomplete
 	}
@@ -215,12 +214,24 @@ func (o *sendOptions) buildPayment(s *spender, args []string) (*payment, error) 
 	if o.all && request.Unlisted > 0 {
 		pay.Incomplete = fmt.Sprintf("%v CRN in rewards remain; run the command again", request.Unlisted)
 	}
-	return pay, s.finaliseChangeAddress(list[0].Tx, request.Change, list[0].Change) // several payments have no change
+	first := d.payments[0] // several payments have no change
+	return pay, s.finaliseChangeAddress(first.Tx, request.Change, first.Change)
+}
+
+// draftOrder returns the request for an order, and the unsigned payment.
+func (o *sendOptions) draftOrder(s *spender, order *paymentOrder) (wallet.Request, draft, error) {
+	r, err := s.newPaymentRequest()
+	if err != nil {
+		return r, draft{}, err
+	}
+	r.To, r.All, r.Memo = order.outputs, o.all, []byte(o.memo)
+	d, err := s.buildUnsigned(r)
+	return r, d, err
 }
 
 // withRemedy adds to the error for a payment that could not be built the command that helps, if there is one.
 func (o *sendOptions) withRemedy(s *spender, err error, order *paymentOrder) error {
-	amount := order.total()
+	amount := sumOutputs(order.outputs)
 	short, isShort := errors.AsType[*wallet.NotEnough](err)
 	switch {
 	case isShort && needsImmatureCoins(short, amount):
@@ -260,24 +271,14 @@ func (s *spender) withSourceOfBlocks(err error, blocks uint64) error {
 	return err
 }
 
-// buildUnsignedPayments returns an unsigned payment. With --all, it returns several payments if there are more coins
-// than one transaction can spend. If the confirmed coins do not suffice, it also spends the change of this wallet's own
-// unconfirmed payments. That is safe, because only this wallet can replace these payments.
-func (s *spender) buildUnsignedPayments(r wallet.Request) ([]wallet.Payment, error) {
-	list, err := buildPayments(r)
-	if !errors.Is(err, wallet.ErrNotEnough) {
-		return list, err
+// buildUnsigned returns the requested payment. If the confirmed coins are too few or too small, it also spends the
+// change of this wallet's own unconfirmed payments. That is safe, because only this wallet can replace these payments.
+func (s *spender) buildUnsigned(r wallet.Request) (draft, error) {
+	d, err := buildDraft(r)
+	if !lacksCoins(err) {
+		return d, err
 	}
-	return s.buildWithPendingChange(r)
-}
-
-// buildPayments returns the requested payments. It spends only the coins in the request.
-func buildPayments(r wallet.Request) ([]wallet.Payment, error) {
-	if r.All {
-		return wallet.BuildAll(r)
-	}
-	tx, sum, err := wallet.Build(r)
-	return []wallet.Payment{{Tx: tx, Summary: sum}}, err
+	return s.buildWithPendingChange(r, err)
 }
 
 // waitForDepth prints the payment, waits until it has the requested depth, and prints the outcome. With --json, it

@@ -48,9 +48,7 @@ func (o *spendOptions) withSpender(env *cmdutil.Env, read func(*walletview.View)
 	if err != nil {
 		return err
 	}
-	options := walletview.Options{Use: read, Writes: walletview.MayWrite}
 	if !o.dryRun {
-		options.Writes = walletview.MustWrite
 		release, err := w.Lock(env.Context())
 		if err != nil {
 			return err
@@ -61,18 +59,29 @@ func (o *spendOptions) withSpender(env *cmdutil.Env, read func(*walletview.View)
 			}
 		}()
 	}
-	v, err := loadView(env, w, options)
+	v, err := loadView(env, w, walletview.Options{Use: read, Writes: o.writeMode()})
 	if err != nil {
 		return err
 	}
 	return do(&spender{o, v, env})
 }
 
-// The numbers of old rewards among which coins are selected.
-const (
-	someRewards = 1000    // more than one transaction can spend
-	allRewards  = 200_000 // more than a mempool has room for by default
-)
+// writeMode returns whether a reading must write the wallet's files. If so, the wallet must be locked.
+func (o *spendOptions) writeMode() walletview.WriteMode {
+	if o.dryRun {
+		return walletview.MayWrite
+	}
+	return walletview.MustWrite
+}
+
+// reload replaces the view by that of a new reading. For read, see walletview.Options.Use.
+func (s *spender) reload(read func(*walletview.View) error) error {
+	v, err := walletview.Load(s.env.Context(), s.Node, s.Wallet, walletview.Options{Use: read, Writes: s.writeMode()})
+	if err == nil {
+		s.View = v
+	}
+	return err
+}
 
 // newPaymentRequest returns a wallet.Request with the fee rate, and the confirmed coins that no unconfirmed payment
 // spends. Its change address is provisional; see finaliseChangeAddress.

@@ -4,7 +4,6 @@ import (
 	"fmt"
 
 	"cairn/chain"
-	"cairn/wallet"
 )
 
 // SubsidyEnd says from which heights on mining creates no usable coins.
@@ -26,9 +25,7 @@ func SubsidyEndOf(p *chain.Params) SubsidyEnd {
 }
 
 // isUsualDust reports whether a coin is not worth the usual fee of spending it.
-func isUsualDust(value chain.Amount) bool {
-	return wallet.DustIn([]chain.Coin{{Value: value}}, usualFeeRate).Coins > 0
-}
+func isUsualDust(value chain.Amount) bool { return isDust(value, usualFeeRate) }
 
 // EndedSubsidy returns a sentence that says why the block at a height creates no usable coins, or "" if it does.
 func EndedSubsidy(p *chain.Params, height uint64) string {
