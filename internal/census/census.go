@@ -119,6 +119,7 @@ func (c *Census) hear(r *Record, claim *node.Claim) {
 // accept records a node's newest claim.
 func (c *Census) accept(r *Record, t *node.TipClaim, tip chain.Hash, made chain.Time) {
 	was := *r
+	r.lowerRejoin(c.chain.Best().Height)
 	switch {
 	case t.IsFarewell():
 		r.State = Gone

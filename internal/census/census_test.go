@@ -65,6 +65,24 @@ func TestDismissedStuckNodeCountsOnceItFollowsAgain(t *testing.T) {
 	}
 }
 
+func TestDismissedStuckNodeCountsOnceItFollowsAShorterChain(t *testing.T) {
+	type step struct{ ours, theirs uint64 }
+	for name, steps := range map[string][]step{
+		"it has our new tip":          {{20, 19}, {20, 20}},
+		"it is always one block late": {{20, 19}, {21, 20}},
+		"our chain has been empty":    {{0, 9}, {5, 0}, {5, 1}},
+	} {
+		o := knowing(Record{State: Dismissed, Rejoin: 50}).connected()
+		for i, s := range steps {
+			o.height = s.ours
+			o.hear("ann", s.theirs)
+			if m := o.member("ann"); m.Counted != (i == len(steps)-1) {
+				t.Errorf("%s, after step %d: %+v", name, i, m)
+			}
+		}
+	}
+}
+
 // The cases are the rows of the table in doc.go.
 func TestRecordFollowsItsTransitions(t *testing.T) {
 	claim := claimAt("ann", 1, start)

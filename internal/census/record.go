@@ -87,6 +87,10 @@ func (r *Record) dismiss(rejoin uint64, d *Dismissal) {
 	r.restored = false
 }
 
+// lowerRejoin limits Rejoin to the height of our chain, which falls if a shorter chain has more work. Rejoin stays
+// above zero, which stands for another kind of dismissal.
+func (r *Record) lowerRejoin(height uint64) { r.Rejoin = min(r.Rejoin, max(height, 1)) }
+
 // isRevivedBy reports whether a claim makes the record active again, whatever its counter. A lower counter is a replay,
 // or the author's clock was set back. So such a claim may only add to our caution.
 func (r *Record) isRevivedBy(claim *node.Claim) bool {
