@@ -44,12 +44,10 @@ const staleWindow = 1000
 
 // observed returns the stale rate of the queried node, or nil if no node answers.
 func observed(env *cmdutil.Env) (*staleRate, error) {
-	ctx, cancel := context.WithTimeout(env.Context(), cmdutil.NodeTimeout)
-	defer cancel()
 	node, err := env.Target().Dial()
 	if err == nil {
 		var s *staleRate
-		if s, err = countStale(ctx, node); err == nil {
+		if s, err = countStale(env.Context(), node); err == nil {
 			return s, nil
 		}
 	}
@@ -59,9 +57,10 @@ func observed(env *cmdutil.Env) (*staleRate, error) {
 	return nil, err
 }
 
-// countStale computes a node's stale rate. It requests the headers of all side branches from the node.
+// countStale computes a node's stale rate. Each request has its own timeout, because a side branch can have any
+// length.
 func countStale(ctx context.Context, node *rpc.Client) (*staleRate, error) {
-	tips, err := cmdutil.Call[[]rpc.Tip](ctx, node, "getchaintips")
+	tips, err := fetchTips(ctx, node)
 	if err != nil {
 		return nil, err
 	}
@@ -120,20 +119,37 @@ func newStaleRate(branches []staleBranch, window int) *staleRate {
 	return s
 }
 
+// firstIDs is the number of ids in the first request for a side branch. Later requests grow with the part that has
+// been read. So a long branch takes few of them, and a short one that leaves it wastes few ids.
+const firstIDs = 16
+
 // walkStale adds the blocks of a side branch to the given map. It follows the branch from its tip down to the fork,
 // but not below the given height.
 func walkStale(ctx context.Context, node *rpc.Client, t rpc.Tip, above uint64, off map[chain.Hash]bool) error {
-	at := t.Hash
-	for h := t.Height; h > max(above, t.Height-min(t.Branch, t.Height)) && !off[at]; h-- {
-		off[at] = true
-		head, err := cmdutil.Call[rpc.Header](ctx, node, "getblockheader", at)
-		if err != nil {
-			return err
+	length := min(t.Branch, t.Height-min(above, t.Height))
+	ids := []chain.Hash{t.Hash}
+	for read := uint64(0); read < length && len(ids) > 0 && !off[ids[0]]; read++ {
+		off[ids[0]] = true
+		if len(ids) == 1 && read+1 < length {
+			older, err := fetchAncestors(ctx, node, ids[0], t.Height-min(firstIDs+4*read, length))
+			if err != nil {
+				return err
+			}
+			ids = append(ids, older...)
 		}
-		if head.Previous == nil {
-			break
-		}
-		at = *head.Previous
+		ids = ids[1:]
 	}
 	return nil
+}
+
+func fetchAncestors(ctx context.Context, node *rpc.Client, id chain.Hash, above uint64) ([]chain.Hash, error) {
+	ctx, cancel := context.WithTimeout(ctx, cmdutil.NodeTimeout)
+	defer cancel()
+	return cmdutil.SomeAncestors(ctx, node, id, above)
+}
+
+func fetchTips(ctx context.Context, node *rpc.Client) ([]rpc.Tip, error) {
+	ctx, cancel := context.WithTimeout(ctx, cmdutil.NodeTimeout)
+	defer cancel()
+	return cmdutil.Call[[]rpc.Tip](ctx, node, "getchaintips")
 }

@@ -15,6 +15,7 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/internal/testenv"
 	"cairn/internal/testfile"
+	"cairn/internal/testproc"
 	"cairn/rpc"
 )
 
@@ -176,6 +177,40 @@ func TestRiskCountsStaleBlocks(t *testing.T) {
 		"no depth is known to be enough")
 	f.Answer("getchaintips", rpc.Errorf(rpc.Misc, "the disk is full"))
 	f.Run(t, "risk").Expect(t, cmdutil.ExitFailure, "the disk is full")
+}
+
+// The best chain has 100 blocks. It has beaten a branch of 25,000, from which twigs of 3 blocks leave.
+func TestRiskReadsLongSideBranchInFewRequests(t *testing.T) {
+	const long, twigs = 25_000, 5
+	id := func(branch byte, height uint64) chain.Hash {
+		return chain.Hash{branch, byte(height >> 8), byte(height)}
+	}
+	tips := []rpc.Tip{{Height: 100, Status: "active"}, {Height: long, Hash: id(0, long), Branch: long}}
+	for twig := byte(1); twig <= twigs; twig++ {
+		height := 4000*uint64(twig) + 3
+		tips = append(tips, rpc.Tip{Height: height, Hash: id(twig, height), Branch: height})
+	}
+	f, sent := cmdtest.NewFakeNode(t), 0
+	f.Answer("getchaintips", tips)
+	f.Answers["getbranch"] = func(params []json.RawMessage) any {
+		from, above := testproc.Decode[chain.Hash](t, string(params[0])), testproc.Decode[uint64](t, string(params[1]))
+		var ids []chain.Hash
+		for branch, height := from[0], uint64(from[1])<<8+uint64(from[2]); height > above && len(ids) < 10_000; height-- {
+			if height == 4000*uint64(branch) {
+				branch = 0
+			}
+			ids = append(ids, id(branch, height))
+		}
+		sent += len(ids)
+		return ids
+	}
+	got := cmdtest.DecodeOK[risk](t, f.Run(t, "risk", "--json")).Stale
+	if got == nil || got.Stale != long+3*twigs || got.Longest != long {
+		t.Errorf("%+v", got)
+	}
+	if requests := f.Count("getbranch"); requests > 10+twigs || sent > long+100 {
+		t.Errorf("%d requests, for %d ids", requests, sent)
+	}
 }
 
 // answerHeaders sets the answers to getblockheader for blocks with the given parents.

@@ -1,7 +1,6 @@
 package walletview
 
 import (
-	"errors"
 	"slices"
 
 	"cairn/chain"
@@ -51,27 +50,13 @@ func (l *Ledger) journalDisconnectedTxs() error {
 func (l *Ledger) undoneBlocks(r *rpc.ReorgRecord) ([]chain.Hash, error) {
 	ids := r.Undone
 	for 0 < len(ids) && len(ids) < r.Depth {
-		older, err := l.someAncestors(ids[len(ids)-1], r.Ancestor.Height)
+		older, err := cmdutil.SomeAncestors(l.ctx, l.view.Node, ids[len(ids)-1], r.Ancestor.Height)
 		if err != nil || len(older) == 0 {
 			return ids, err
 		}
 		ids = append(ids, older...)
 	}
 	return ids, nil
-}
-
-// someAncestors returns the nearest ancestors of a block above a height, newest first. Of a node without getbranch, it
-// requests only the parent.
-func (l *Ledger) someAncestors(id chain.Hash, above uint64) ([]chain.Hash, error) {
-	ids, err := cmdutil.Call[[]chain.Hash](l.ctx, l.view.Node, "getbranch", id, above)
-	if !errors.Is(err, rpc.UnknownMethod.Err()) {
-		return ids[min(1, len(ids)):], err
-	}
-	header, err := cmdutil.Call[rpc.Header](l.ctx, l.view.Node, "getblockheader", id)
-	if err != nil || header.Previous == nil {
-		return nil, err
-	}
-	return []chain.Hash{*header.Previous}, nil
 }
 
 // blocksPerBatch is the number of blocks that one batch of calls requests. Even full blocks fit into its answer.
