@@ -46,8 +46,8 @@ type laggard struct {
 	lacks    chain.State // our tip when the node was first seen without it
 	since    chain.Time
 	heard    chain.Time // when it made its last claim
-	height   uint64     // height of its last claim
-	advanced chain.Time // when it last claimed a higher block of our chain; 0 if it has not
+	work     chain.Work // work of its last claim
+	advanced chain.Time // when it last claimed a block of our chain with more work; 0 if it has not
 }
 
 // progressSource is the part of a node.Node that a progressWatch reads.
@@ -104,11 +104,11 @@ func (w *progressWatch) observeClaim(now chain.Time, n progressSource, claim *no
 	case !w.tip.Beats(theirs) && !theirs.Beats(w.tip): // in a tie, both nodes are right to stay
 		return l, false
 	case !lagged, wasCutOff, contains(theirs, l.lacks), !contains(w.tip, l.lacks):
-		return laggard{lacks: w.tip, since: now, heard: claim.Made, height: theirs.Height}, true
-	case theirs.Height > l.height && contains(w.tip, theirs):
+		return laggard{lacks: w.tip, since: now, heard: claim.Made, work: theirs.Work}, true
+	case theirs.Work.Cmp(l.work) > 0 && contains(w.tip, theirs):
 		l.advanced = now
 	}
-	l.heard, l.height = claim.Made, theirs.Height
+	l.heard, l.work = claim.Made, theirs.Work
 	return l, true
 }
 

@@ -9,7 +9,8 @@ import (
 	"cairn/node"
 )
 
-// drawnNode is a node whose blocks are named by the path to them: "aab" has height 3, and is a rival of "aaa".
+// drawnNode is a node whose blocks are named by the path to them: "aab" has height 3, and is a rival of "aaa". A block
+// H has ten times the work of any other.
 type drawnNode struct {
 	tip     string
 	claim   node.Claim
@@ -18,7 +19,7 @@ type drawnNode struct {
 
 func drawnBlock(path string) chain.State {
 	s := chain.State{Height: uint64(len(path)), Bits: chain.Regtest().Easiest}
-	s.Work = s.Bits.Work().Times(s.Height)
+	s.Work = s.Bits.Work().Times(s.Height + 9*uint64(strings.Count(path, "H")))
 	copy(s.ID[:], path)
 	return s
 }
@@ -52,6 +53,7 @@ func TestProgressWatchMeasuresLag(t *testing.T) {
 		"on a lighter branch":      {"aaa/b aaaa/bb aaaaa/bbb", "20 false"},
 		"on a heavier branch":      {"a/bb a/bbb a/bbbb", "20 false"},
 		"catching up":              {"aaaaa/a aaaaa/aa aaaaa/aaa", "20 true"},
+		"catching up after a fall": {"HHH/bbbbb HHH/H", "10 true"},
 		"no longer catching up":    {"aaaaa/a aaaaa/aa aaaaa/aa aaaaa/aa aaaaa/aa", "40 false"},
 		"its next claim is late":   {"aa/a aaa/- aaaa/-", "0 false"},
 		"back after a silence":     {"aa/a aa/- aa/- aa/- aa/a", "0 false"},
