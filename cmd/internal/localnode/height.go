@@ -1,10 +1,15 @@
 package localnode
 
-// Height returns the greatest height that the nodes have noted. The chain of a running node may be a little longer.
-func (nodes Nodes) Height() (height uint64) {
+import "cmp"
+
+// Height returns the height of the heaviest chain that the nodes have noted. The chain of a running node may be a
+// little longer.
+func (nodes Nodes) Height() uint64 {
+	var best Chain
 	for _, n := range nodes {
-		c, _ := n.ReadChain()
-		height = max(height, c.Height)
+		if c, _ := n.ReadChain(); cmp.Or(c.Work.Cmp(best.Work), cmp.Compare(c.Height, best.Height)) > 0 {
+			best = c
+		}
 	}
-	return height
+	return best.Height
 }
