@@ -291,9 +291,7 @@ function narrateLag(store: Store, base: Narration): Narration | undefined {
     ),
     detail: store.timeline.hasValidators()
       ? t('Each node follows the branch with the most work that contains its final block.')
-      : t('The links are whole, so all will follow the branch with more work, now at block {height}.', {
-          height: top.height,
-        }),
+      : t('The links are whole, so all will follow the branch with more work.'),
     severity: 'fork',
   }
 }
