@@ -96,7 +96,9 @@ func (a nodeBackend) newDepthReport(at *store.Reader, s subject, then func(event
 		r.addSelf(tip.State, s.Depth(n, tip.State.ID), s.Against(n, tip.State.ID))
 		for _, m := range all.Members(v.Now()) {
 			depth, against := depthOn(&m, s, n)
-			r.addPeer(rpcvalue.Opinion(v.Now(), &m), depth, against)
+			o := rpcvalue.Opinion(v.Now(), &m)
+			o.WorkHeight = m.WorkHeight(n, tip.State)
+			r.addPeer(o, depth, against)
 		}
 		r.out.Basis = verdictBasis(v, tip.State, max(r.own.N, r.out.Self.Against))
 		r.out.Basis.Uninformed = all.Uninformed(v.Now())

@@ -80,6 +80,8 @@ type TimelineNode struct {
 	Hashrate *uint64     `json:"hashrate,omitempty"` // as in getconvergence
 	Pace     uint64      `json:"pace,omitempty"`     // as in getconvergence
 	MinPace  uint64      `json:"min_pace,omitempty"` // as in getconvergence
+
+	WorkHeight *uint64 `json:"work_height,omitempty"` // as in getconvergence
 }
 
 // TimelineBlock is a block on any branch.

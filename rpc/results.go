@@ -250,6 +250,8 @@ type Opinion struct {
 	// like pace, but without its allowances for luck and for a long shutdown; it stands in for the unknown hash rates of
 	// nodes that are present
 	MinPace uint64 `json:"min_pace,omitempty"`
+	// the height at which this node's chain has the work of that tip, to the nearest block; absent if it equals height
+	WorkHeight *uint64 `json:"work_height,omitempty"`
 }
 
 // Recent reports whether the peer's tip is recent. Otherwise, the peer is silent, and the tip is the last one it had.

@@ -59,7 +59,7 @@ func (a *Agreement) Facts(label func(peer string) string) verdict.Facts {
 func (o Opinion) node(label func(peer string) string, fresh bool) verdict.Node {
 	n := verdict.Node{
 		Row:     converge.Row{Name: label(o.Peer), Fresh: fresh},
-		Against: o.Against, Height: o.Height, Rate: o.Hashrate, Pace: o.Pace, MinPace: o.MinPace,
+		Against: o.Against, Height: o.Height, WorkHeight: o.WorkHeight, Rate: o.Hashrate, Pace: o.Pace, MinPace: o.MinPace,
 		Heavier: o.countsAs(census.Heavier), Finalized: o.countsAs(census.Finalized),
 		LongAgo: o.Age >= Seconds(time.Duration(timeouts.Absence)*time.Millisecond),
 	}

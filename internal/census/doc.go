@@ -33,6 +33,7 @@
 //		SetLocal, after a start, a new tip | -         | -         | Forgotten  | -
 //
 //	 1. A node that was dismissed while it was stuck must also be on our chain, at the height Rejoin or above.
+//	    Rejoin is the height of our chain at the dismissal, or the lowest one at any of the node's claims since.
 //	 2. This does not apply to a named peer. The time stands still while a named peer is missing, or the network is off.
 //	    For a distant node, it also stands still while the path to it may be lost; see Census.isOutOfReach.
 //	 3. Only a node that is taken into account can be dismissed. Unless it is Active, it is hidden, or has a Reason.
@@ -60,5 +61,6 @@
 // card.go and report.go define what a node publishes, and merge.go what it believes.
 // absence.go decides when a missing node is forgotten.
 // isolation.go covers the time in which the user has switched the network off.
+// workheight.go measures the work of another node's chain in blocks of this node's.
 // outweighed.go finds heavier branches of other nodes that are still being downloaded.
 package census

@@ -32,6 +32,8 @@ type Peer struct {
 	Age       int64 // seconds since its last claim
 	Height    uint64
 	Rate      *uint64 // hash rate that it has stated; nil if unknown
+
+	WorkHeight *uint64 // as in verdict.Node
 }
 
 // Conditions is what a node observes about itself, its chain and its peers, apart from depths and hash rates. Times are

@@ -94,7 +94,8 @@ func (f Facts) wouldEndWithout(left group) bool {
 			n := &nodes[i]
 			p, isLeft := left.find(n.Name)
 			if !isLeft {
-				n.Fresh, n.Height, n.Depth = true, height, converge.Depth{N: depth, Known: true}
+				n.Row = converge.Row{Name: n.Name, Fresh: true, Depth: converge.Depth{N: depth, Known: true}}
+				n.Height, n.WorkHeight = height, nil
 				continue
 			}
 			n.Fresh = !p.isAway()

@@ -41,7 +41,7 @@ func (w *world) peer(name string) *Peer {
 func (w *world) facts() Facts {
 	node := func(p Peer, depth int64) verdict.Node {
 		row := converge.Row{Name: p.ID, Fresh: p.Fresh, Depth: converge.Depth{N: depth, Known: true}}
-		return verdict.Node{Row: row, Height: p.Height, Rate: p.Rate}
+		return verdict.Node{Row: row, Height: p.Height, WorkHeight: p.WorkHeight, Rate: p.Rate}
 	}
 	f := w.Facts
 	f.Depths.Nodes = []verdict.Node{node(Peer{ID: "self", Fresh: true, Height: height, Rate: &w.Miner.Rate}, w.depth)}

@@ -6,6 +6,10 @@ func downloading(w *world) { w.Sync, w.SyncTime = Downloading+"block 100 of 900"
 
 func leads(w *world) { w.peer("ben").Height = 900 }
 
+func hasWorkOf(height uint64) change {
+	return func(w *world) { w.peer("ben").WorkHeight = &height }
+}
+
 func TestOfSaysWhetherSyncHasSource(t *testing.T) {
 	const wait, restart = "wait until it has finished", "restart this node, after which confirmed payments may be undone"
 	gone, stopped := vanishes("ben"), nearby("ben", Neighbour{})
@@ -13,6 +17,8 @@ func TestOfSaysWhetherSyncHasSource(t *testing.T) {
 	checkCauses(t, []causeCase{
 		{"a higher peer", []change{downloading, leads}, CatchingUp, wait, ""},
 		{"a lower, heavier peer", []change{downloading, has("ben", Trouble{Heavier: true})}, CatchingUp, wait, ""},
+		{"a lower peer with the work of more blocks", []change{downloading, hasWorkOf(900)}, CatchingUp, wait, ""},
+		{"a higher, lighter peer", []change{downloading, leads, hasWorkOf(5)}, CatchingUp, restart, ""},
 		{"a dismissed peer", []change{downloading, func(w *world) { w.Ignored = 1 }}, CatchingUp, wait, ""},
 		{"the validators' lighter branch", []change{downloading, outvoted}, CatchingUp, wait, ""},
 		{"a switch", []change{downloading, alone, func(w *world) { w.Sync = "switching" }}, CatchingUp, wait, ""},

@@ -1,6 +1,7 @@
 package verdict
 
 import (
+	"cmp"
 	"slices"
 
 	"cairn/converge"
@@ -22,6 +23,9 @@ type Node struct {
 	LongAgo bool    // whether it was last heard so long ago that Pace may leave out a shutdown
 	Rate    *uint64 // hash rate that it has stated; nil if unknown
 
+	// height at which the best chain has the work of its tip; nil if that is Height, as at constant difficulty
+	WorkHeight *uint64
+
 	Heavier   bool // whether it has stopped with a chain that has more work than this node's
 	Finalized bool // whether it has stopped with less work, but with a final block that this node's chain lacks
 
@@ -29,6 +33,9 @@ type Node struct {
 	// proven since the node was heard. Each is 0 if there is no proof.
 	Pace, MinPace uint64
 }
+
+// workHeight returns the work of the node's chain, measured in blocks of the best chain.
+func (n Node) workHeight() uint64 { return *cmp.Or(n.WorkHeight, &n.Height) }
 
 // Basis describes the deciding block: the block of the node's best chain that confirms the payment or block, or that
 // excludes it.

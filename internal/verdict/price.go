@@ -32,15 +32,15 @@ func (f Facts) sides() (s sides) {
 	return s
 }
 
-// headStart returns the number of the deciding block's confirmations that the branch of a lacking node has already
-// matched. ok is false if such a branch is as long as ours, and so may have won.
+// headStart returns the number of the deciding block's confirmations whose work the branch of a lacking node has
+// already matched. ok is false if such a branch is as heavy as ours, and so may have won.
 func (s sides) headStart() (blocks int64, ok bool) {
 	own := s.present[0]
 	for _, n := range s.lacking {
-		if n.Height >= own.Height {
+		if n.workHeight() >= own.Height {
 			return 0, false
 		}
-		blocks = max(blocks, own.Depth.N-int64(own.Height-n.Height))
+		blocks = max(blocks, own.Depth.N-int64(own.Height-n.workHeight()))
 	}
 	return blocks, true
 }

@@ -14,11 +14,12 @@ import (
 
 // parse reads the depths on the nodes a, b, c and so on. -3 is a rival that is 3 deep, ? an unknown depth, and ! marks
 // an outdated claim. A hash rate may follow after @, and then MinPace and Pace, as in !0@1~14-16. The deciding block
-// has the height 100.
+// has the height 100. A word can end with a WorkHeight, as in !0@1=103.
 func parse(depths string, b Basis) Facts {
 	f := Facts{Basis: b}
 	for i, word := range strings.Fields(depths) {
 		word, stale := strings.CutPrefix(word, "!")
+		word, work, _ := strings.Cut(word, "=")
 		word, paces, _ := strings.Cut(word, "~")
 		word, stated, _ := strings.Cut(word, "@")
 		depth, err := strconv.ParseInt(word, 10, 64)
@@ -26,6 +27,9 @@ func parse(depths string, b Basis) Facts {
 		n.Height = uint64(99 + max(depth, -depth))
 		if rate, err := strconv.ParseUint(stated, 10, 64); err == nil {
 			n.Rate = &rate
+		}
+		if height, err := strconv.ParseUint(work, 10, 64); err == nil {
+			n.WorkHeight = &height
 		}
 		_, _ = fmt.Sscanf(paces, "%d-%d", &n.MinPace, &n.Pace) // both stay 0 without a range
 		if depth < 0 {
@@ -68,6 +72,8 @@ func TestOfJudgesKnownSituations(t *testing.T) {
 		{"a quarter is away", "6@3 !0@1", Basis{}, Usual, NotYet, "so 63 confirmations are needed instead of 6risk 0.297"},
 		{"its branch had a head start", "12@15 !-3@1", Basis{}, Usual, NotYet, "so 13 confirmations"},
 		{"its branch is as long", "12@15 !-12@0", Basis{}, Usual, NotYet, "no recent word from b"},
+		{"its branch is longer, but light", "6@5 !-99@0=50", Basis{}, Usual, Confirmed, "risk 0.0005914"},
+		{"its branch is short, but heavy", "6@5 !0@0=103", Basis{}, Usual, NotYet, "10 confirmations are needed instead of 6risk 0.056"},
 		{"too much is away", "999@3 !0@2", Basis{}, Usual, NotYet, "from b, which leaves out 40 % of the hash rate"},
 		{"a rate is unknown", "999@99 !0@1 !0", Basis{}, Usual, NotYet, "no recent word from b and c"},
 		{"silent nodes do not dilute the share", "99@1 !99@98 !0@1", Basis{}, Usual, NotYet, "50 % of the hash rate"},

@@ -177,6 +177,7 @@ func (h *host) factsAbout(block chain.Hash) rule.Facts {
 	f.Outweighed = census.Outweighed(h.node, best, max(f.Nodes[0].Depth.N, f.Nodes[0].Against))
 	for _, m := range all.Members(now) {
 		other := nodeAt(cmp.Or(m.Agent, string(m.Peer)), m.Tip, m.Height, m.IsFresh(now))
+		other.WorkHeight = m.WorkHeight(h.node, best)
 		other.Rate = m.Rate
 		other.Pace = m.Pace
 		other.MinPace = m.MinPace

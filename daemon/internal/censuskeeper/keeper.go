@@ -148,6 +148,7 @@ func (k *Keeper) TimelineNodes(moved map[node.Peer]bool) (list []rpc.TimelineNod
 			list = append(list, rpc.TimelineNode{
 				ID: o.Peer, Agent: o.Agent, Connected: o.Connected, Counted: o.Counted, Distant: o.Distant,
 				Ping: rpc.Seconds(pings[m.Peer]), Tip: o.Tip, Height: o.Height, Hashrate: o.Hashrate, Pace: o.Pace, MinPace: o.MinPace,
+				WorkHeight: m.WorkHeight(v.Chain(), v.Chain().Best()),
 			})
 		}
 		slices.SortFunc(list, func(a, b rpc.TimelineNode) int { return cmp.Compare(a.ID, b.ID) })

@@ -27,7 +27,7 @@ export interface Peer {
   counted: boolean
   distant?: boolean // true if only peers relay its tip; it does not count, but can make a risk unknown
   // from its last claim and card
-  stated?: { tip?: string; height?: number; hashrate?: number; pace?: number; min_pace?: number }
+  stated?: { tip?: string; height?: number; hashrate?: number; pace?: number; min_pace?: number; work_height?: number }
   ping: number // round-trip time in seconds
   own: boolean // true if the source gets this node's tip from the node itself, so it is never stale
   tipChanges: TipChange[] // oldest first

@@ -14,6 +14,7 @@ export interface NodeFacts {
   depth: number | null // the payment's depth, minus the depth of its rival, or null if unknown
   silent?: boolean // the depth is the last one that it had
   height?: number
+  workHeight?: number // as in getconvergence
   rate?: number // hash rate that it has stated
   pace?: number // as in getconvergence
   minPace?: number // as in getconvergence
@@ -60,12 +61,15 @@ function awayShare(away: NodeFacts[], present: NodeFacts[]): number | undefined 
   return usualShare + share < 0.5 ? share : undefined
 }
 
+/** Returns the work of a node's chain, measured in blocks of the best chain. */
+const workHeight = (n: NodeFacts) => n.workHeight ?? n.height ?? 0
+
 /** Returns the lowest risk of all prices, as in price.go. `depth` gives the depth of the deciding block on a node. */
 function pricedRisk([own, ...others]: NodeFacts[], depth: (n: NodeFacts) => number): number | undefined {
   const present = [own, ...others.filter((n) => !n.silent && depth(n) > 0)]
   const lacking = others.filter((n) => depth(n) < 1)
   const silent = others.filter((n) => n.silent && depth(n) > 0).sort((a, b) => depth(a) - depth(b))
-  const lead = Math.min(depth(own), ...lacking.map((n) => (own.height ?? 0) - (n.height ?? 0)))
+  const lead = Math.min(depth(own), ...lacking.map((n) => workHeight(own) - workHeight(n)))
   let risk: number | undefined
   for (let i = 0; lead > 0 && i <= silent.length; i++) {
     const share = awayShare([...lacking, ...silent.slice(0, i)], present)
@@ -122,7 +126,7 @@ export function paymentVerdict(store: Store, id: string): Verdict {
     const last = lastTip(store, p)
     const depth = last && !timeline.lost && (known || p !== own) ? depthAt(last) : null
     const rates = { rate: stated?.hashrate, pace: stated?.pace, minPace: stated?.min_pace }
-    return { depth, silent: !known, height: last?.height ?? stated?.height, ...rates }
+    return { depth, silent: !known, height: last?.height ?? stated?.height, workHeight: stated?.work_height, ...rates }
   }
   const nodes = [own, ...timeline.nodes().filter((p) => p !== own)].map(factsOn)
   const [tip, deciding] = [timeline.tip(own, at), Math.abs(nodes[0].depth ?? 0)]

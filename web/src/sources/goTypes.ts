@@ -642,6 +642,7 @@ export interface RpcOpinion {
   hashrate?: number
   pace?: number
   min_pace?: number
+  work_height?: number
 }
 
 export interface RpcOutput {
@@ -909,6 +910,7 @@ export interface RpcTimelineNode {
   hashrate?: number
   pace?: number
   min_pace?: number
+  work_height?: number
 }
 
 export interface RpcTimelineTx {

@@ -57,10 +57,11 @@ test('verdicts are those of package verdict', async () => {
   type Word = number | string | null // as in the Go test: "!3@5" is a silent node with the depth 3 and the hash rate 5
   type Case = Omit<Facts, 'nodes' | 'distant'> & Verdict & { depths: Word[]; distant?: Word[] }
   const parse = (word: Word): NodeFacts => {
-    const [, mark, digits, ...rates] = /^(!?)(-?\d+)?.*?(?:@(\d+))?(?:~(\d+)-(\d+))?$/.exec(String(word)) ?? []
-    const [rate, minPace, pace] = rates.map((r) => (r ? Number(r) : undefined))
+    const pattern = /^(!?)(-?\d+)?.*?(?:@(\d+))?(?:~(\d+)-(\d+))?(?:=(\d+))?$/
+    const [, mark, digits, ...numbers] = pattern.exec(String(word)) ?? []
+    const [rate, minPace, pace, workHeight] = numbers.map((r) => (r ? Number(r) : undefined))
     const depth = digits ? Number(digits) : null
-    return { depth, silent: !!mark, height: 99 + Math.abs(depth ?? 0), rate, minPace, pace }
+    return { depth, silent: !!mark, height: 99 + Math.abs(depth ?? 0), workHeight, rate, minPace, pace }
   }
   for (const c of await read<Case[]>('internal/verdict/testdata/usual.json')) {
     const got = verdictOf({ ...c, nodes: c.depths.map(parse), distant: c.distant?.map(parse) })

@@ -1,0 +1,29 @@
+package tui
+
+import (
+	"testing"
+	"time"
+
+	"cairn/chain"
+	"cairn/rpc"
+)
+
+func TestNodeOfMeasuresLagInWork(t *testing.T) {
+	l := &nodeSource{observer: newObserver(nil, maxShown), spacing: time.Second}
+	for name, c := range map[string]struct {
+		height     uint64
+		workHeight *uint64
+		silent     bool
+	}{
+		"behind":          {10, nil, true},
+		"level":           {50, nil, false},
+		"short and heavy": {10, new(uint64(50)), false},
+		"long and light":  {90, new(uint64(10)), true},
+	} {
+		o := rpc.Opinion{Connected: true, Tip: &chain.Hash{1}, Height: c.height, WorkHeight: c.workHeight}
+		o.Age = rpc.Seconds(maxLag * l.spacing)
+		if got := l.nodeOf(o, nil, 50).Silent; got != c.silent {
+			t.Errorf("%s: silent is %v", name, got)
+		}
+	}
+}
