@@ -51,7 +51,7 @@ type networkInfo struct {
 	DustFrom    uint64      `json:"dust_from"`    // first block whose subsidy is not worth the usual fee of spending it
 	RewardsEnd  uint64      `json:"rewards_end"`  // first block without a subsidy
 	NextSubsidy rpc.Amount  `json:"next_subsidy"` // subsidy of the block after Height
-	Height      uint64      `json:"height"`       // greatest height that the user's nodes have noted
+	Height      uint64      `json:"height"`       // of the heaviest chain that the user's nodes have noted
 	Validators  []string    `json:"validators,omitempty"`
 	Quorum      int         `json:"quorum,omitempty"`
 	Port        int         `json:"port"`
