@@ -75,6 +75,28 @@ func BenchmarkMemory(b *testing.B) {
 	}
 }
 
+// BenchmarkHeaderInFullTree measures a header for which there is no room, in a tree with many stored side branches. The
+// time should not depend on their number.
+func BenchmarkHeaderInFullTree(b *testing.B) {
+	p := chaintest.Easy()
+	for _, stale := range []int{1000, 10_000} {
+		b.Run(fmt.Sprint(stale), func(b *testing.B) {
+			n := newLoneNode(b, p)
+			for i := range stale {
+				n.must(n.Block(n.now, "peer", newLine(p).grown(fmt.Sprint(i), 1, 0).blocks...))
+			}
+			n.must(n.Headers(n.now, "peer", chainOf(p, 2*stale)))
+			n.Most(n.InMemory())
+			refused := newLine(p).grown("refused", 1, 0).blocks[0].Announce()
+			for b.Loop() {
+				if out := n.must(n.Announced(n.now, "peer", refused)); out.Why != node.ErrFull {
+					b.Fatal(out.Why)
+				}
+			}
+		})
+	}
+}
+
 // TestNodeStaysWithinLimitsUnderRandomPeerInput calls all methods in random order with arbitrary
 // data from peers, and checks that the node stays within its limits.
 func TestNodeStaysWithinLimitsUnderRandomPeerInput(t *testing.T) {

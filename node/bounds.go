@@ -40,8 +40,9 @@ const (
 
 // limits contains the limits that only very long forks reach, so that tests can lower them.
 type limits struct {
+	entries      int    // maximum number of tree entries in memory
 	fullAnswer   int    // number of headers in an answer from which on the peer probably has more
-	headersAhead uint64 // number of blocks by which the headers of a long branch may be ahead of its bodies
+	headersAhead uint64 // number of blocks by which the headers of a heavier branch may be ahead of its bodies
 
 	shortBlocks uint64 // maximum number of blocks that one commit disconnects, and that it connects
 	shortBytes  int    // maximum size of the bodies that the node reads from the store for one commit
@@ -54,7 +55,7 @@ type limits struct {
 }
 
 var defaultLimits = limits{
-	fullAnswer: MaxHeaders, headersAhead: maxAhead,
+	entries: maxEntries, fullAnswer: MaxHeaders, headersAhead: maxAhead,
 	shortBlocks: window, shortBytes: 32 << 20, settled: 100, stride: 512, strideBytes: 4 << 20,
 	listed: 10_000, rescuedBytes: 2 << 20,
 }

@@ -1,13 +1,16 @@
 package node
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 )
 
 // Limits that tests reach.
 const (
 	MaxAside       = maxOrphans
 	MaxLoose       = maxOrphanTxs
+	MaxEntries     = maxEntries
 	MaxClaims      = maxClaims
 	MaxReorgs      = maxReorgs
 	MaxFates       = maxFates
@@ -39,6 +42,12 @@ func (c *Config) LowerLimits(shortBlocks uint64) {
 // LowerByteLimits lowers the limits on sizes. LowerLimits must have been called.
 func (c *Config) LowerByteLimits(short, stride, rescued int) {
 	c.limits.shortBytes, c.limits.strideBytes, c.limits.rescuedBytes = short, stride, rescued
+}
+
+// LimitEntries sets the maximum number of entries in memory, also for the start.
+func (c *Config) LimitEntries(entries int) {
+	c.limits = new(*cmp.Or(c.limits, &defaultLimits))
+	c.limits.entries = entries
 }
 
 // Most sets the maximum number of entries in memory.
@@ -92,7 +101,33 @@ func (n *Node) Sound() error {
 			return fmt.Errorf("%v is incomplete and not requested", id)
 		}
 	}
-	return n.soundTree()
+	if n.tree.m[n.tip.id()] != n.tip {
+		return fmt.Errorf("the tip %v is not the entry in memory", n.tip.id())
+	}
+	return cmp.Or(n.soundTree(), n.soundCache())
+}
+
+// soundCache checks what the tree believes about the stored entries in memory.
+func (n *Node) soundCache() error {
+	stored := 0
+	for _, e := range n.tree.m {
+		if e.stored {
+			stored++
+		}
+	}
+	if stored != n.tree.stored {
+		return fmt.Errorf("%d stored entries in memory, counted %d", stored, n.tree.stored)
+	}
+	if n.tree.floor == nil {
+		return nil
+	}
+	heavier, err := plainScanner{n.cfg.Store}.Heavier(*n.tree.floor)
+	for _, s := range heavier {
+		if s.Status == Complete && n.tree.m[s.State.ID] == nil {
+			return fmt.Errorf("%v is above the floor, and not in memory", s.State.ID)
+		}
+	}
+	return err
 }
 
 func (n *Node) soundTree() error {
@@ -136,11 +171,13 @@ func (n *Node) soundEntry(e *entry) error {
 		}
 		open = open && c.Status == Condemned
 	}
-	head := e.head != 0
+	head, parent := e.head != 0, n.tree.m[e.parentID()]
 	switch {
+	case parent != nil && !slices.Contains(parent.children, e):
+		return fmt.Errorf("it is not among the children of its parent")
 	case head != (e.Status == HeaderOnly && open):
 		return fmt.Errorf("status %d, open %v, head %v", e.Status, open, head)
-	case (n.tree.leaves[e.id()] != nil) != (len(e.children) == 0):
+	case (n.tree.leaves[e.id()] != nil) != (len(e.children) == 0 && !e.extended):
 		return fmt.Errorf("%d children, leaf %v", len(e.children), n.tree.leaves[e.id()] != nil)
 	case e.Status == Complete && !e.stored:
 		return fmt.Errorf("complete and not stored")

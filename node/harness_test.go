@@ -166,6 +166,18 @@ func (d *disk) Recent(n int) ([]node.Entry, error) {
 	return read(d, "Recent", d.Memory.Recent, n)
 }
 
+func (d *disk) ScanRecent(n int, visit func(node.Entry)) error {
+	recent, err := d.Recent(n)
+	for _, e := range recent {
+		visit(e)
+	}
+	return err
+}
+
+func (d *disk) Heavier(than chain.Work) ([]node.Entry, error) {
+	return read(d, "Recent", d.Memory.Heavier, than)
+}
+
 func (d *disk) Body(id chain.Hash) (chain.CheckedBlock, error) {
 	return read(d, "Body", d.Memory.Body, id)
 }

@@ -83,10 +83,13 @@ func (n *Node) beginsLongBranch(from Peer, first chain.Header, last *entry) bool
 // requests them, as it does while the header of a final block is missing. Otherwise, it removes the branch from the
 // tree if it is too far behind ours and lacks that block.
 func (n *Node) maybeRequestMoreHeaders(now chain.Time, from Peer, last *entry, more bool, out *Outcome) error {
+	if p := n.fetch.findPeer(from); p != nil && more {
+		p.lastFull = last.id()
+	}
 	switch {
 	case last == nil:
 		return nil
-	case more && last.State.Height > n.tip.State.Height+maxAhead && last.heavier(n.tip):
+	case more && last.State.Height > n.tip.State.Height+n.limits.headersAhead && last.State.Beats(n.tip.State):
 		return nil // the node requests the next headers once the bodies have caught up (askClaimedHeaders)
 	case more && (last.heavier(n.tip) || n.fetch.findPeer(from).claimsMoreWork(n.tip)):
 		return n.fetch.askHeaders(now, from, last, n.fetch.claimedTip(from), out)

@@ -186,7 +186,7 @@ func (n *Node) rollBack(p PendingReorg) error {
 		n.tip = n.tree.keep(from)
 	}
 	to, err := n.tree.get(p.To)
-	if to != nil {
+	if to != nil && to.State.Beats(n.tip.State) {
 		n.tree.keep(to) // the fork choice considers only entries in memory
 	}
 	return err
@@ -260,6 +260,7 @@ func (s *stride) connect(e *entry) error {
 	if err := s.n.planCheckedConnect(&s.plan, s.last, e, &s.coins); err != nil {
 		return err
 	}
+	s.n.tree.noteChild(e)
 	return s.reach(e)
 }
 

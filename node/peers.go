@@ -46,6 +46,7 @@ type peer struct {
 	branchEnds     []chain.Hash // tips of the peer's side branches whose headers have not been requested yet
 
 	askedAfter    chain.Hash    // first id in the locator of the last request for headers
+	lastFull      chain.Hash    // id of the last header in the peer's last full answer
 	refusedHeader *chain.Header // see recordRefusedHeader
 }
 
@@ -187,7 +188,7 @@ func (f *fetcher) disconnect(name Peer) {
 }
 
 // Tip accepts a tip claim, from the claiming peer itself or relayed by another one. Claims never determine the best
-// chain, only which peer to ask for headers and blocks.
+// chain, only which peer to ask for headers and blocks, and when to search the store for a branch that the node missed.
 func (n *Node) Tip(now chain.Time, from Peer, t TipClaim) (Outcome, error) {
 	var out Outcome
 	if t.Peer == n.cfg.Peer || t.Peer == Self {
@@ -208,12 +209,15 @@ func (n *Node) Tip(now chain.Time, from Peer, t TipClaim) (Outcome, error) {
 	if err != nil {
 		return out, err
 	}
-	if e == nil && n.isBranchWorthFetching(t.Work) {
-		err = n.fetch.askHeaders(now, from, n.heaviestHeader(), p.tip, &out)
-		return out, err
-	}
-	if e != nil && !e.hasAllBodies() {
+	switch {
+	case e == nil:
+		if n.isBranchWorthFetching(t.Work) {
+			err = n.fetch.askHeaders(now, from, n.locatorStart(from), p.tip, &out)
+		}
+	case !e.hasAllBodies():
 		err = n.fetch.requestBodyFromFollower(now, p, e, &out)
+	case e.State.Beats(n.tip.State):
+		err = n.recoverMissedBranch(now, e, &out)
 	}
 	return out, err
 }

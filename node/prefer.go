@@ -12,8 +12,13 @@ func (n *Node) Prefer(now chain.Time, id chain.Hash) (Outcome, error) {
 		return out, err
 	case e == nil:
 		return Outcome{Verdict: Ignore, Why: ErrUnknown}, nil
-	case e == n.tip || !e.hasAllBodies() || !e.valid() || n.hasBetterBranch(e):
+	case e == n.tip || !e.hasAllBodies() || !e.valid() || n.tip.State.Beats(e.State):
 		return out, nil
+	case n.tip.heavier(e):
+		err = n.loadEntriesHeavierThan(e)
+	}
+	if err != nil || n.hasBetterBranch(e) {
+		return out, err
 	}
 	err = n.switchTip(now, e, &out)
 	return out, err

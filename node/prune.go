@@ -2,6 +2,7 @@ package node
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 
 	"cairn/chain"
@@ -85,15 +86,16 @@ func (n *Node) evictOldEntries() {
 }
 
 // makeRoomForEntries makes room in memory for new entries that build on parent. Their branch has the given work. It
-// removes the least valuable branches: first invalid ones, then branches without bodies that have less work, lightest
-// first. It reports whether there is now enough room.
+// removes the least valuable branches that are not stored: first invalid ones, then those with less work, lightest
+// first. It reports whether there is now enough room. It visits only the heads, because each header can call it.
 func (n *Node) makeRoomForEntries(work chain.Work, entries int, parent chain.Hash) bool {
 	if len(n.tree.m)+entries <= n.maxEntries {
 		return true
 	}
+	n.removeInvalidBranches(parent)
 	var ends []*entry
-	for _, e := range n.tree.leaves {
-		if e.prunableLeaf() && (!e.valid() || work.Cmp(e.State.Work) > 0) {
+	for _, e := range n.tree.heads {
+		if work.Cmp(e.State.Work) > 0 {
 			ends = append(ends, e)
 		}
 	}
@@ -105,6 +107,19 @@ func (n *Node) makeRoomForEntries(work chain.Work, entries int, parent chain.Has
 		n.removeUnstoredBranch(end, parent)
 	}
 	return len(n.tree.m)+entries <= n.maxEntries
+}
+
+// removeInvalidBranches removes the invalid branches that are only in memory, except for the block with the id keep.
+func (n *Node) removeInvalidBranches(keep chain.Hash) {
+	if !n.tree.hasInvalidBranches {
+		return
+	}
+	n.tree.hasInvalidBranches = false
+	for _, e := range slices.Collect(maps.Values(n.tree.leaves)) {
+		if !e.valid() {
+			n.removeUnstoredBranch(e, keep)
+		}
+	}
 }
 
 // makeRoomForHeaders makes room for a chain of headers. It compares the work of the last header with other branches,
@@ -129,11 +144,15 @@ func (n *Node) makeRoomForHeaders(hs []chain.Header) error {
 	return nil
 }
 
+// leastWorth compares two entries to sort invalid ones first, then by ascending work, then by id.
 func leastWorth(a, b *entry) int {
-	if a.valid() != b.valid() {
-		return map[bool]int{true: 1, false: -1}[a.valid()]
+	switch {
+	case a.valid() == b.valid():
+		return cmp.Or(a.State.Work.Cmp(b.State.Work), a.id().Compare(b.id()))
+	case a.valid():
+		return 1
 	}
-	return cmp.Or(a.State.Work.Cmp(b.State.Work), a.id().Compare(b.id()))
+	return -1
 }
 
 // SideBranchesFull reports whether the node has stored so many blocks beside the best chain since its start that it no

@@ -40,8 +40,7 @@ func (s *sideBlocks) takeSteps(t *tree, tip chain.Hash) (steps []Step, err error
 		if !e.stored && e.hasAllBodies() {
 			steps = append(steps, Step{Tip: tip, Entries: []Entry{e.snapshot()}, Bodies: []chain.CheckedBlock{*e.body}})
 			s.bytes += e.body.Size()
-			t.dropBody(e)
-			e.stored = true
+			t.markStored(e)
 		}
 	}
 	for _, e := range s.invalid {
@@ -74,7 +73,7 @@ func (s *sideBlocks) stepsToMarkInvalid(t *tree, tip chain.Hash, e *entry) ([]St
 	if err != nil || !parent.stored {
 		return nil, err
 	}
-	e.stored = true
+	t.markStored(e)
 	return []Step{{Tip: tip, Entries: []Entry{e.snapshot()}}}, nil
 }
 

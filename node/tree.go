@@ -16,6 +16,7 @@ type entry struct {
 	Status      Status // status on this node, which may differ from the status in the shared Entry
 	stored      bool
 	invalidated bool // whether the user invalidated this block or an ancestor
+	extended    bool // whether the block has a stored child that need not be in memory
 	announced   bool // whether the block's announcement was relayed, or the block was loaded from the store
 	// whether the node has decided to request the body; it then accepts the body even if the disk space for side branches
 	// is used up
@@ -23,7 +24,7 @@ type entry struct {
 	head     int32               // index in the tree's heads plus 1; 0 if the entry is not a head
 	body     *chain.CheckedBlock // the block's body, if it has arrived and is not stored yet
 	seq      uint64              // order in which entries became complete; among entries with the same work, the lowest wins
-	children []*entry            // child entries that are in memory
+	children []*entry            // all child entries that are in memory
 	reason   error               // why the block is invalid; nil if it was already marked as invalid when the node started
 	source   Peer                // the last peer that announced the block
 }
@@ -97,14 +98,15 @@ type tree struct {
 	maxSkips int
 
 	invalidated map[chain.Hash]bool // stored entries that the user invalidated, and their known descendants
+
+	stored int         // number of stored entries in m
+	floor  *chain.Work // all stored entries with more work are in m; nil until the store has been searched by work
+	// whether a block has been marked as invalid since the last removal of invalid branches that are only in memory
+	hasInvalidBranches bool
 }
 
-func newTree(s Store, recent []Entry, maxSkips int) tree {
-	t := tree{store: s, maxSkips: maxSkips, m: map[chain.Hash]*entry{}, leaves: map[chain.Hash]*entry{}}
-	for _, e := range recent {
-		t.put(storedEntry(e, false))
-	}
-	return t
+func newTree(s Store, maxSkips int) tree {
+	return tree{store: s, maxSkips: maxSkips, m: map[chain.Hash]*entry{}, leaves: map[chain.Hash]*entry{}}
 }
 
 // set stores a value in a map, and creates the map if necessary. Maps that most nodes in a simulation never need are
@@ -148,29 +150,50 @@ func (t *tree) findWithParent(h chain.Header, id chain.Hash) (parent, e *entry, 
 	return parent, e, err
 }
 
-// put adds an entry to memory.
+// put adds an entry to memory. Its children must not be there.
 func (t *tree) put(e *entry) {
 	t.m[e.id()] = e
+	if e.stored {
+		t.stored++
+	}
 	t.updateLeafMembership(e)
 	t.updateHeadMembership(e)
 	t.linkParent(e)
 }
 
-// putBranch adds the entries of a branch to memory, except those that are already there, and links each entry with its
-// parent. The branch must be sorted, oldest first.
-func (t *tree) putBranch(branch []*entry) {
-	for _, e := range branch {
+// putMissing adds those of the entries to memory that are not there yet, and links them with their children. Parents
+// must precede their children in the list. If an entry is missing, putMissing scans the tree.
+func (t *tree) putMissing(list []*entry) {
+	var missing map[chain.Hash]bool
+	for _, e := range list {
 		if t.m[e.id()] == nil {
-			t.put(e)
-		} else {
-			t.linkParent(t.m[e.id()])
+			set(&missing, e.id(), true)
 		}
+	}
+	if len(missing) == 0 {
+		return
+	}
+	var children []*entry
+	for _, e := range t.m {
+		if missing[e.parentID()] {
+			children = append(children, e)
+		}
+	}
+	for _, e := range list {
+		if missing[e.id()] {
+			t.put(e)
+		}
+	}
+	slices.SortFunc(children, func(a, b *entry) int { return a.id().Compare(b.id()) })
+	for _, e := range children {
+		t.linkParent(e)
 	}
 }
 
-// linkParent adds an entry to the children of its parent, which may have been read from the store after the entry.
+// linkParent adds an entry to the children of its parent, if that is in memory. It must be called once, as soon as both
+// are there.
 func (t *tree) linkParent(e *entry) {
-	if p := t.m[e.parentID()]; p != nil && !slices.Contains(p.children, e) {
+	if p := t.m[e.parentID()]; p != nil {
 		p.children = append(p.children, e)
 		t.updateLeafMembership(p)
 		t.updateHeadMembership(p)
@@ -179,7 +202,7 @@ func (t *tree) linkParent(e *entry) {
 
 // updateLeafMembership adds an entry in memory to the leaves or removes it, after a change of its children.
 func (t *tree) updateLeafMembership(e *entry) {
-	if len(e.children) == 0 {
+	if len(e.children) == 0 && !e.extended {
 		t.leaves[e.id()] = e
 	} else {
 		delete(t.leaves, e.id())
@@ -286,8 +309,29 @@ func (t *tree) oldestAncestorInMemory(e *entry, lowest uint64) *entry {
 
 // keep adds an entry to memory unless its block is already there, and returns the entry in memory.
 func (t *tree) keep(e *entry) *entry {
-	t.putBranch([]*entry{e})
+	t.putMissing([]*entry{e})
 	return t.m[e.id()]
+}
+
+// markStored records that the store has an entry and, if the entry is complete, its body.
+func (t *tree) markStored(e *entry) {
+	if !e.stored && t.m[e.id()] == e {
+		t.stored++
+	}
+	e.stored = true
+	t.dropBody(e)
+}
+
+// noteChild keeps the parent of a stored entry from being a leaf if the entry itself is not in memory. Otherwise, a
+// block of the best chain could be listed as the tip of a side branch.
+func (t *tree) noteChild(e *entry) {
+	if t.m[e.id()] != nil {
+		return
+	}
+	if parent := t.m[e.parentID()]; parent != nil {
+		parent.extended = true
+		t.updateLeafMembership(parent)
+	}
 }
 
 // holdBody keeps a body in memory.
@@ -312,8 +356,16 @@ func (t *tree) body(e *entry) (chain.CheckedBlock, error) {
 	return t.store.Body(e.id())
 }
 
+// remove removes an entry that is in memory.
 func (t *tree) remove(e *entry) {
+	if e.stored {
+		t.stored--
+		if t.floor != nil && e.State.Work.Cmp(*t.floor) > 0 {
+			*t.floor = e.State.Work
+		}
+	}
 	t.dropBody(e)
+	e.children = nil
 	delete(t.m, e.id())
 	delete(t.leaves, e.id())
 	t.removeHead(e)

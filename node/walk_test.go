@@ -58,7 +58,7 @@ func (l *countingStore) grow(on chain.Hash, blocks int) []chain.Hash {
 }
 
 func (l *countingStore) node() *Node {
-	return &Node{p: l.p, tree: newTree(l, nil, maxSkips), tip: storedEntry(l.all[l.best[len(l.best)-1]], false)}
+	return &Node{p: l.p, tree: newTree(l, maxSkips), tip: storedEntry(l.all[l.best[len(l.best)-1]], false)}
 }
 
 // A long side branch is stored on disk. Requests for its blocks may read only a

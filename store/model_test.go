@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"maps"
 	"math/rand/v2"
 	"reflect"
@@ -22,6 +23,7 @@ type querier interface {
 	Entry(chain.Hash) (node.Entry, error)
 	At(height uint64) (chain.Hash, error)
 	Recent(n int) ([]node.Entry, error)
+	Heavier(than chain.Work) ([]node.Entry, error)
 	Body(chain.Hash) (chain.CheckedBlock, error)
 	Diff(chain.CheckedBlock) (chain.Diff, error)
 	Coins([]chain.OutPoint) ([]*chain.Coin, error)
@@ -349,25 +351,35 @@ func (w *model) compareRecent(t *testing.T, s querier) {
 	}
 	for _, n := range []int{0, 1, 3, 1 << 30} {
 		got, err := s.Recent(n)
-		if err != nil {
-			t.Errorf("recent %d: %v", n, err)
+		w.compareList(t, fmt.Sprint("recent ", n), got, err, func(e node.Entry) bool { return e.State.Height+uint64(n) > top })
+	}
+	for _, than := range []chain.Work{{}, w.order[len(w.order)/2].entry.State.Work, w.tip.entry.State.Work} {
+		got, err := s.Heavier(than)
+		w.compareList(t, fmt.Sprint("heavier than ", than), got, err, func(e node.Entry) bool { return e.State.Work.Cmp(than) > 0 })
+	}
+}
+
+// compareList expects a list of all entries that match, in order of height.
+func (w *model) compareList(t *testing.T, what string, got []node.Entry, err error, match func(node.Entry) bool) {
+	t.Helper()
+	if err != nil {
+		t.Errorf("%s: %v", what, err)
+	}
+	seen := map[chain.Hash]node.Entry{}
+	for i, e := range got {
+		seen[e.State.ID] = e
+		if i > 0 && got[i-1].State.Height > e.State.Height {
+			t.Errorf("%s is not in order of height", what)
 		}
-		seen := map[chain.Hash]node.Entry{}
-		for i, e := range got {
-			seen[e.State.ID] = e
-			if i > 0 && got[i-1].State.Height > e.State.Height {
-				t.Errorf("recent %d is not in order of height", n)
-			}
+	}
+	want := map[chain.Hash]node.Entry{}
+	for _, o := range w.order {
+		if match(o.entry) {
+			want[o.id()] = o.entry
 		}
-		want := map[chain.Hash]node.Entry{}
-		for _, o := range w.order {
-			if o.entry.State.Height+uint64(n) > top {
-				want[o.id()] = o.entry
-			}
-		}
-		if !maps.Equal(seen, want) || len(got) != len(want) {
-			t.Errorf("recent %d: got %d entries, want %d", n, len(got), len(want))
-		}
+	}
+	if !maps.Equal(seen, want) || len(got) != len(want) {
+		t.Errorf("%s: got %d entries, want %d", what, len(got), len(want))
 	}
 }
 

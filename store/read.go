@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/binary"
 	"errors"
+	"slices"
 
 	"cairn/chain"
 	"cairn/node"
@@ -115,7 +116,15 @@ func (r queries) TxCount(id chain.Hash) (int, error) {
 
 // Recent returns all stored entries at the n greatest heights, in order of height.
 func (r queries) Recent(n int) (list []node.Entry, err error) {
-	err = r.view(func(s snapshot) error {
+	err = r.ScanRecent(n, func(e node.Entry) { list = append(list, e) })
+	return list, err
+}
+
+var _ node.Scanner = queries{}
+
+// ScanRecent calls visit for each entry that Recent would return. visit must not call the store.
+func (r queries) ScanRecent(n int, visit func(node.Entry)) error {
+	return r.view(func(s snapshot) error {
 		least, err := lowest(s, n)
 		if err != nil {
 			return err
@@ -123,11 +132,62 @@ func (r queries) Recent(n int) (list []node.Entry, err error) {
 		span := span{prefix: []byte{kindEntryAt}, from: keysEntryAt(least), keys: true}
 		return s.each(span, func(key, _ []byte) error {
 			e, err := entryOf(s, chain.Hash(key[1+8:]))
-			list = append(list, e)
+			if err == nil {
+				visit(e)
+			}
 			return err
 		})
 	})
+}
+
+// Heavier returns the stored entries of all branches that have more than the given work, in order of height. It visits
+// the keys of all heights, but reads few entries of a best chain without forks.
+func (r queries) Heavier(than chain.Work) (list []node.Entry, err error) {
+	err = r.view(func(s snapshot) error {
+		// A block that is alone at its height is an ancestor of all higher ones. Below the first such block that is too
+		// light, the others are too light as well.
+		loneAreLight := false
+		return eachHeightDownwards(s, func(ids []chain.Hash) error {
+			if len(ids) == 1 && loneAreLight {
+				return nil
+			}
+			for _, id := range ids {
+				switch e, err := entryOf(s, id); {
+				case err != nil:
+					return err
+				case e.State.Work.Cmp(than) > 0:
+					list = append(list, e)
+				case len(ids) == 1:
+					loneAreLight = true
+				}
+			}
+			return nil
+		})
+	})
+	slices.Reverse(list)
 	return list, err
+}
+
+// eachHeightDownwards calls f with the ids of the entries at each height, highest first. f must not keep the slice.
+func eachHeightDownwards(s snapshot, f func(ids []chain.Hash) error) error {
+	var ids []chain.Hash
+	var height uint64
+	err := s.each(span{prefix: []byte{kindEntryAt}, backward: true, keys: true}, func(key, _ []byte) error {
+		next := binary.BigEndian.Uint64(key[1:])
+		if next != height && len(ids) > 0 {
+			if err := f(ids); err != nil {
+				return err
+			}
+			ids = ids[:0]
+		}
+		height = next
+		ids = append(ids, chain.Hash(key[1+8:]))
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	return f(ids)
 }
 
 // lowest returns the lowest of the n greatest heights at which there is an entry.

@@ -65,6 +65,10 @@ var simulatorBugs = []bug{
 		"node/node.go",
 		"\tn.rebuildCandidates()\n\tvar out",
 		"\tvar out",
+	}, {
+		"node/peers.go",
+		"err = n.recoverMissedBranch(now, e, &out)",
+		"",
 	}}},
 	{"a failed request is never repeated", []edit{{
 		"node/fetch.go",

@@ -36,6 +36,28 @@ type chainReader interface {
 	Coins([]chain.OutPoint) ([]*chain.Coin, error)
 }
 
+var _ node.Scanner = (*loopStore)(nil)
+
+// ScanRecent implements node.Scanner.
+func (s *loopStore) ScanRecent(n int, visit func(node.Entry)) error {
+	r, err := s.loop.disk.Reader()
+	if err != nil {
+		return err
+	}
+	defer r.Close()
+	return r.ScanRecent(n, visit)
+}
+
+// Heavier implements node.Scanner.
+func (s *loopStore) Heavier(than chain.Work) ([]node.Entry, error) {
+	r, err := s.loop.disk.Reader()
+	if err != nil {
+		return nil, err
+	}
+	defer r.Close()
+	return r.Heavier(than)
+}
+
 // Commit writes the steps, and returns once they are on disk.
 func (s *loopStore) Commit(steps ...node.Step) error {
 	if err := s.write(func() error { return s.commitTimed(steps) }); err != nil {

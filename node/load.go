@@ -1,0 +1,124 @@
+package node
+
+import (
+	"math"
+	"slices"
+
+	"cairn/chain"
+)
+
+// Stored entries are in memory only as a cache, but the fork choice reads only the memory. That suffices while the tip
+// gains work, because each new block enters the memory first. Before the tip loses work, the node loads the stored
+// entries that can then win, whatever their height.
+
+// Scanner is a Store that can search its entries without reading them all into memory. With other stores, the node
+// calls Recent instead, and the first Invalidate or Reconsider reads the entries of all blocks.
+type Scanner interface {
+	// ScanRecent calls visit for each entry that Recent would return, in the same order.
+	ScanRecent(n int, visit func(Entry)) error
+	// Heavier returns the stored entries of all branches that have more than the given work, sorted by height.
+	Heavier(than chain.Work) ([]Entry, error)
+}
+
+// scannerOf returns the store as a Scanner.
+func scannerOf(s Store) Scanner {
+	if scanner, ok := s.(Scanner); ok {
+		return scanner
+	}
+	return plainScanner{s}
+}
+
+// plainScanner implements Scanner with Store.Recent.
+type plainScanner struct{ store Store }
+
+func (s plainScanner) ScanRecent(n int, visit func(Entry)) error {
+	recent, err := s.store.Recent(n)
+	for _, e := range recent {
+		visit(e)
+	}
+	return err
+}
+
+func (s plainScanner) Heavier(than chain.Work) ([]Entry, error) {
+	all, err := s.store.Recent(math.MaxInt32)
+	return slices.DeleteFunc(all, func(e Entry) bool { return e.State.Work.Cmp(than) <= 0 }), err
+}
+
+// loadRecentEntries loads the entries at the highest stored heights, when the node starts. They need not include the
+// tip, because a lighter branch can be much longer.
+func (n *Node) loadRecentEntries() error {
+	return scannerOf(n.cfg.Store).ScanRecent(int(n.cfg.Window), func(s Entry) {
+		if s.State.ID == n.tip.id() {
+			n.tree.linkParent(n.tip)
+			return
+		}
+		n.tree.put(storedEntry(s, false))
+		n.limitStoredEntries()
+	})
+}
+
+// loadEntriesHeavierThan ensures that all stored entries with more work than e, a complete block, are in memory. A
+// search of the store visits every height, so it includes a window of blocks below e, and later calls rarely need one.
+func (n *Node) loadEntriesHeavierThan(e *entry) error {
+	if n.tree.holdsAllAbove(e.State.Work) {
+		return nil
+	}
+	floor, err := n.tree.ancestor(e, e.State.Height-min(e.State.Height, n.cfg.Window))
+	if err != nil {
+		return err
+	}
+	stored, err := scannerOf(n.cfg.Store).Heavier(floor.State.Work)
+	if err != nil {
+		return err
+	}
+	n.tree.load(stored)
+	n.tree.floor = new(floor.State.Work)
+	return nil
+}
+
+// loadEntriesFromHeight loads all stored entries at or above the given height. These include all descendants of a
+// block at that height.
+func (n *Node) loadEntriesFromHeight(height uint64) error {
+	var top uint64
+	if err := scannerOf(n.cfg.Store).ScanRecent(1, func(s Entry) { top = s.State.Height }); err != nil {
+		return err
+	}
+	stored, err := n.cfg.Store.Recent(int(top - min(top, height) + 1))
+	if err != nil {
+		return err
+	}
+	n.tree.load(stored)
+	return nil
+}
+
+// load adds stored entries to memory, unless they are already there.
+func (t *tree) load(stored []Entry) {
+	list := make([]*entry, len(stored))
+	for i, s := range stored {
+		list[i] = storedEntry(s, t.invalidated[s.State.ID])
+	}
+	t.putMissing(list)
+}
+
+// holdsAllAbove reports whether all stored entries with more than the given work are known to be in memory.
+func (t *tree) holdsAllAbove(w chain.Work) bool { return t.floor != nil && t.floor.Cmp(w) <= 0 }
+
+// limitStoredEntries keeps stored entries from taking more than half of the tree. Those of side branches would
+// otherwise stay until the tip has passed their height, which it cannot do without room for its headers. It removes the
+// least valuable half of them at once, so that sorting them is rare. There must be no candidates.
+func (n *Node) limitStoredEntries() {
+	if n.tree.stored <= n.maxEntries/2 {
+		return
+	}
+	var stored []*entry
+	for _, e := range n.tree.m {
+		if e.stored && e != n.tip {
+			stored = append(stored, e)
+		}
+	}
+	slices.SortFunc(stored, leastWorth)
+	for _, e := range stored[:len(stored)-n.maxEntries/4] {
+		n.tree.remove(e)
+		n.tree.noteChild(e)
+	}
+}
