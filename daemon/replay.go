@@ -117,8 +117,7 @@ func NewBuilder(now chain.Time, p *chain.Params, s node.Store) (*Builder, error)
 func NewFinalBuilder(now chain.Time, p *chain.Params, s node.Store, final chain.Hash) (*Builder, error) {
 	b := &Builder{p: p, now: now, store: s, final: final}
 	b.resetPending()
-	_, err := b.Settle()
-	return b, err
+	return b, b.applyForkChoice(func(*node.Node) error { return nil })
 }
 
 func (b *Builder) resetPending() {
@@ -181,7 +180,13 @@ func (b *Builder) queueStep(s node.Step, e node.Entry, size int) error {
 // switchToBranch switches to the branch with the given tip, because it has become the heaviest, or is final. If it
 // turns out to be invalid, it is marked as such in the store, and switchToBranch returns ErrNoParent.
 func (b *Builder) switchToBranch(id chain.Hash) error {
-	if _, err := b.Settle(); err != nil {
+	err := b.applyForkChoice(func(n *node.Node) (err error) {
+		if e, _ := n.Entry(id); e.State.Beats(n.Best()) { // a starting node misses a branch far below the highest one
+			_, err = n.Prefer(b.now, id)
+		}
+		return err
+	})
+	if err != nil {
 		return err
 	}
 	e, err := b.store.Entry(id)
@@ -224,15 +229,28 @@ func (b *Builder) Flush() error {
 	return nil
 }
 
-// Settle writes the pending steps to disk and switches to the heaviest branch, as a node does when it starts.
+// Settle writes the pending steps to disk, and switches to the heaviest of all stored branches.
 func (b *Builder) Settle() (chain.State, error) {
+	err := b.applyForkChoice(func(n *node.Node) error {
+		_, err := n.Reconsider(b.now, n.Best().ID) // also finds a branch that an interrupted import has left
+		return err
+	})
+	return b.tip.State, err
+}
+
+// applyForkChoice writes the pending steps to disk, and starts a node on the store, which switches to the heaviest of
+// the recent branches. The function then can move its tip further.
+func (b *Builder) applyForkChoice(then func(*node.Node) error) error {
 	if err := b.Flush(); err != nil {
-		return chain.State{}, err
+		return err
 	}
-	if _, err := node.New(b.now, node.Config{Params: b.p, Store: b.store, Final: b.final}); err != nil {
-		return chain.State{}, fmt.Errorf("move to the heaviest branch: %w", err)
+	n, err := node.New(b.now, node.Config{Params: b.p, Store: b.store, Final: b.final})
+	if err == nil {
+		err = then(n)
 	}
-	tip, err := b.store.Tip()
-	b.tip = tip
-	return tip.State, err
+	if err != nil {
+		return fmt.Errorf("move to the heaviest branch: %w", err)
+	}
+	b.tip, err = b.store.Tip()
+	return err
 }

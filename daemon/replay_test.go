@@ -1,6 +1,7 @@
 package daemon_test
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"iter"
@@ -10,6 +11,7 @@ import (
 	"cairn/chain"
 	"cairn/chain/chaintest"
 	"cairn/daemon"
+	"cairn/internal/testenv"
 	"cairn/node"
 	"cairn/store"
 )
@@ -148,6 +150,52 @@ func TestBuilderSwitchesToHeavierBranchImmediately(t *testing.T) {
 		}
 	}
 	soundStore(t, p, s)
+}
+
+// unevenBranches returns a branch that is higher than a starting node's window, and a much shorter one with more work.
+func unevenBranches(p *chain.Params) (light, heavy []*chain.Block) {
+	grow := func(blocks []*chain.Block, from chain.State, count int, gap int64) ([]*chain.Block, chain.State) {
+		for range count {
+			b := chaintest.Block(p, from, chaintest.Plan{Gap: gap})
+			blocks, from = append(blocks, b), chaintest.After(p, from, b)
+		}
+		return blocks, from
+	}
+	light, end := grow(nil, p.GenesisState(), 25, 62)
+	light, _ = grow(light, end, 2100, 0)
+	heavy, _ = grow(nil, p.GenesisState(), 10, 0)
+	return light, heavy
+}
+
+func TestBuilderSwitchesToShorterHeavierBranch(t *testing.T) {
+	testenv.SkipIfShort(t)
+	p := chaintest.Retargeting()
+	light, heavy := unevenBranches(p)
+	want := heavy[len(heavy)-1].ID()
+	s := store.NewMemory(p)
+	build(t, p, s, light)
+	interrupted := s.Clone()
+
+	b, err := daemon.NewBuilder(0, p, s)
+	for _, block := range heavy {
+		err = cmp.Or(err, b.Add(chaintest.Check(p, block)))
+	}
+	err = cmp.Or(err, b.Flush())
+	if tip, _ := s.Tip(); err != nil || tip.State.ID != want {
+		t.Errorf("before Settle, the tip is at height %d: %v", tip.State.Height, err)
+	}
+
+	// An earlier import has stored the branch, but has not switched to it.
+	for _, block := range heavy {
+		e, _ := s.Entry(block.ID())
+		step := node.Step{Tip: light[len(light)-1].ID(), Entries: []node.Entry{e}, Bodies: []chain.CheckedBlock{chaintest.Check(p, block)}}
+		if err := interrupted.Commit(step); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if tip, _ := build(t, p, interrupted, heavy); tip.ID != want {
+		t.Errorf("a repeated import ends at height %d", tip.Height)
+	}
 }
 
 // An invalid branch is detected when it would become the best chain.
