@@ -31,11 +31,18 @@ type web struct {
 	slow   int // maximum delay of a message in milliseconds
 	served map[node.Want]int
 	record hash.Hash64
+
+	repeat      bool // whether hosts repeat lost requests
+	checkTime   int  // maximum duration of a check in milliseconds; 0 means that checks finish at once
+	mostHeaders int  // maximum number of headers in an answer
 }
 
 type host struct {
 	*web
 	name  node.Peer
+	cfg   node.Config
+	seed  uint64
+	runs  int // number of starts; the events of earlier runs are dropped
 	n     *node.Node
 	sync  *netsync.Machine
 	store *store.Memory
@@ -46,7 +53,13 @@ type host struct {
 	free  chain.Time // when it will have sent all requested bodies
 	given int        // number of bodies that it sent
 	full  error      // the reason if it cannot store anything
+
+	script  func(node.Request) node.Answer // if not nil, the host has no node, and gives these answers
+	crashed func()                         // called when a call has failed with errCrash
 }
+
+// errCrash is returned by a store to end the run of its node.
+var errCrash = errors.New("the program crashed")
 
 type event struct {
 	at chain.Time
@@ -55,20 +68,47 @@ type event struct {
 
 func spin(t *testing.T, p *chain.Params, hosts int, seed uint64) *web {
 	w := &web{T: t, p: p, r: rand.New(rand.NewPCG(seed, 3)), slow: 20, served: map[node.Want]int{}, record: fnv.New64a()}
-	w.now = startTime(p)
-	for i := range hosts {
-		name := node.Peer("host" + strconv.Itoa(i))
-		h := &host{web: w, name: name, store: store.NewMemory(p), links: map[node.Peer]*host{}, seen: map[string]bool{}}
-		n, err := node.New(w.now, node.Config{Params: p, Store: h.store, Peer: h.name, Salt: uint64(i), Window: 300})
-		if err != nil {
+	w.now, w.mostHeaders = startTime(p), node.MaxHeaders
+	for i := range uint64(hosts) {
+		h := w.addHost(seed<<8 + i)
+		h.cfg.Window = 300
+		if err := h.start(); err != nil {
 			t.Fatal(err)
 		}
-		h.n, h.sync = n, netsync.New(netsync.Config{Node: n, Seed: seed<<8 + uint64(i), Full: func() error { return h.full }})
-		h.do(h.sync.Start(w.now))
-		w.hosts = append(w.hosts, h)
-		w.after(chain.Time(w.r.IntN(1000)), h.tick)
 	}
 	return w
+}
+
+// addHost adds a host with an empty store, whose node is not started yet.
+func (w *web) addHost(seed uint64) *host {
+	i := len(w.hosts)
+	h := &host{web: w, name: node.Peer("host" + strconv.Itoa(i)), seed: seed, store: store.NewMemory(w.p), links: map[node.Peer]*host{}}
+	h.cfg = node.Config{Params: w.p, Store: h.store, Peer: h.name, Salt: uint64(i), TieSeed: seed}
+	w.hosts = append(w.hosts, h)
+	return h
+}
+
+// start starts a new node on the host's store. The host must have no links.
+func (h *host) start() (err error) {
+	h.runs++
+	if h.n, err = node.New(h.now, h.cfg); err != nil {
+		return err
+	}
+	h.seen = map[string]bool{}
+	h.sync = netsync.New(netsync.Config{Node: h.n, Seed: h.seed, Repeat: h.repeat, Full: func() error { return h.full }})
+	h.do(h.sync.Start(h.now))
+	h.later(chain.Time(h.r.IntN(1000)), h.tick)
+	return nil
+}
+
+// later is like after, but drops the event if the host has restarted by then.
+func (h *host) later(wait chain.Time, do func()) {
+	run := h.runs
+	h.after(wait, func() {
+		if h.runs == run {
+			do()
+		}
+	})
 }
 
 func (w *web) after(wait chain.Time, do func()) {
@@ -99,8 +139,11 @@ func (w *web) run(span chain.Time) {
 }
 
 func (h *host) tick() {
+	run := h.runs
 	h.do(h.sync.Tick(h.now))
-	h.after(1000, h.tick)
+	if h.runs == run {
+		h.later(1000, h.tick)
+	}
 }
 
 func (w *web) link(a, b *host) {
@@ -111,9 +154,12 @@ func (w *web) link(a, b *host) {
 
 // meet starts a session. Gossip reaches the peer a little later.
 func (h *host) meet(o *host) {
+	if h.sync == nil || h.links[o.name] != o {
+		return
+	}
 	h.do(h.sync.Joined(h.now, o.name))
 	number, _ := h.sync.Session(o.name)
-	h.after(500, func() {
+	h.later(500, func() {
 		if now, _ := h.sync.Session(o.name); now == number {
 			h.do(h.sync.Settled(h.now, o.name))
 		}
@@ -123,8 +169,14 @@ func (h *host) meet(o *host) {
 func (w *web) cut(a, b *host) {
 	delete(a.links, b.name)
 	delete(b.links, a.name)
-	a.do(a.sync.Left(w.now, b.name))
-	b.do(b.sync.Left(w.now, a.name))
+	a.leave(b)
+	b.leave(a)
+}
+
+func (h *host) leave(o *host) {
+	if h.sync != nil {
+		h.do(h.sync.Left(h.now, o.name))
+	}
 }
 
 // neighbours returns the connected hosts in a fixed order.
@@ -147,19 +199,27 @@ func (h *host) take(out node.Outcome, err error) node.Outcome {
 
 // do carries out the actions of the protocol.
 func (h *host) do(actions []netsync.Action, err error) {
+	if errors.Is(err, errCrash) {
+		h.crashed()
+		return
+	}
 	if err != nil {
 		h.Fatalf("%s: %v", h.name, err)
 	}
+	run := h.runs
 	for _, a := range actions {
+		if h.runs != run {
+			return
+		}
 		fmt.Fprintf(h.record, "%d %s %T\n", h.now, h.name, a)
 		switch a := a.(type) {
 		case *netsync.Ask:
 			fmt.Fprintln(h.record, a.To, a.Request.Want, a.Request.IDs, a.Request.Index)
 			h.ask(a)
 		case netsync.Work:
-			h.step(a.Run(h.checks()))
+			h.work(a)
 		case netsync.Wait:
-			h.after(a.For, func() { h.step(a.Then) })
+			h.later(a.For, func() { h.step(a.Then) })
 		case netsync.Judged:
 			fmt.Fprintln(h.record, a.Outcome.Verdict, a.Outcome.Why)
 			a.Message.Judge(a.Outcome)
@@ -172,9 +232,19 @@ func (h *host) do(actions []netsync.Action, err error) {
 		case netsync.PublishTip:
 			h.tellTip(nil, a.Claim)
 		case netsync.Penalise:
-			h.Errorf("%s blames %s, which is honest: %v", h.name, a.Peer, a.Why)
+			if slices.ContainsFunc(h.hosts, func(o *host) bool { return o.name == a.Peer }) {
+				h.Errorf("%s blames %s, which is honest: %v", h.name, a.Peer, a.Why)
+			}
 		}
 	}
+}
+
+func (h *host) work(w netsync.Work) {
+	if h.checkTime == 0 {
+		h.step(w.Run(h.checks()))
+		return
+	}
+	h.later(chain.Time(h.r.IntN(h.checkTime)), func() { h.step(w.Run(h.checks())) })
 }
 
 func (h *host) step(s netsync.Step) { h.do(h.sync.Run(h.now, s)) }
@@ -231,7 +301,12 @@ var errLost = errors.New("the link lost it")
 
 // ask sends a request and passes on the answer, both encoded as in a real network.
 func (h *host) ask(a *netsync.Ask) {
-	answered := func(got node.Answer, err error) { h.step(a.Answered(h.checks(), got, err)) }
+	run := h.runs
+	answered := func(got node.Answer, err error) {
+		if h.runs == run {
+			h.step(a.Answered(h.checks(), got, err))
+		}
+	}
 	to, limit := h.links[a.To], deadline
 	if a.Limit > 0 {
 		limit = min(limit, a.Limit)
@@ -284,6 +359,11 @@ func (h *host) answer(from node.Peer, q node.Request, send func(raw []byte, wait
 	if err != nil {
 		h.Fatal(err)
 	}
+	if h.script != nil {
+		a := h.script(q)
+		send(h.encode(a, q.Want), 0)
+		return
+	}
 	actions, shared := h.sync.Share(h.now, from, q, func(txs []*chain.Tx) {
 		a := node.Answer{Txs: txs}
 		send(a.Append(nil, q.Want), 0)
@@ -306,7 +386,12 @@ func (h *host) answer(from node.Peer, q node.Request, send func(raw []byte, wait
 		h.free = max(h.free, h.now) + n*h.pace
 		wait = h.free - h.now
 	}
-	send(a.Append(nil, q.Want), wait)
+	send(h.encode(a, q.Want), wait)
+}
+
+func (w *web) encode(a node.Answer, want node.Want) []byte {
+	a.Headers = a.Headers[:min(len(a.Headers), w.mostHeaders)]
+	return a.Append(nil, want)
 }
 
 func (h *host) raw(id chain.Hash) (chain.RawBlock, error) {
