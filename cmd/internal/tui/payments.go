@@ -408,15 +408,3 @@ func (p *payment) coins() (list []chain.OutPoint) {
 }
 
 func formatCount(n int) string { return english.Number(strconv.Itoa(n)) }
-
-// formatAmount formats an amount for a glance, such as 9,000 CRN. It omits only zeros.
-func formatAmount(a rpc.Amount) string { return exact(a) + " CRN" }
-
-// roundDown keeps three significant digits of an amount.
-func roundDown(a rpc.Amount) rpc.Amount {
-	unit := rpc.Amount(1)
-	for a/unit >= 1000 {
-		unit *= 10
-	}
-	return a / unit * unit
-}

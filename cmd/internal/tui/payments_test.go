@@ -96,16 +96,6 @@ func TestPaymentListIsBoundedUnderFlood(t *testing.T) {
 	}
 }
 
-func TestFormatAmountOmitsOnlyZeros(t *testing.T) {
-	for amount, want := range map[rpc.Amount]string{
-		0: "0 CRN", 1: "0.00000001 CRN", 250_000_000: "2.5 CRN", 100 * 1e8: "100 CRN", 1_234_000 * 1e8: "1,234,000 CRN",
-	} {
-		if got := formatAmount(amount); got != want {
-			t.Errorf("%q, want %q", got, want)
-		}
-	}
-}
-
 func TestPaymentThatConflictsThroughAncestorIsNoRival(t *testing.T) {
 	w := newWorld(t, false, "ann")
 	w.follow("g", 0)

@@ -1,0 +1,49 @@
+package cmdutil
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"cairn/internal/classmate"
+	"cairn/internal/english"
+	"cairn/rpc"
+)
+
+// FormatParties returns the payer and the recipients of a transfer. It counts the recipients if there are many.
+func FormatParties(t *rpc.Transfer) (from, to string) {
+	to = rpc.Clean(english.List(t.To))
+	switch {
+	case len(t.To) > 2 && !slices.ContainsFunc(t.To, isNoClassmate):
+		to = fmt.Sprintf("%d classmates", len(t.To))
+	case len(t.To) > 2:
+		to = fmt.Sprintf("%d addresses", len(t.To))
+	case len(t.To) == 2 && t.AtMost: // either may be the change
+		to = "someone"
+	}
+	return rpc.Clean(cmp.Or(t.From, "newly made")), to
+}
+
+func isNoClassmate(party string) bool { return !strings.HasPrefix(party, classmate.Prefix) }
+
+// FormatPaid returns the amount that the recipients of a transfer get, or a lower limit if the change is unknown. It
+// returns "" if no limit is known either.
+func FormatPaid(t *rpc.Transfer) string {
+	if t.AtMost {
+		return Unless(t.AtLeast == 0, "≥ "+FormatAmount(roundDown(t.AtLeast)))
+	}
+	return FormatAmount(t.Amount)
+}
+
+// FormatAmount formats an amount for a glance, such as 9,000 CRN. It omits only zeros.
+func FormatAmount(a rpc.Amount) string { return english.Number(a.String()) + " CRN" }
+
+// roundDown keeps three significant digits of an amount.
+func roundDown(a rpc.Amount) rpc.Amount {
+	unit := rpc.Amount(1)
+	for a/unit >= 1000 {
+		unit *= 10
+	}
+	return a / unit * unit
+}
