@@ -55,6 +55,15 @@ func (t *Tx) FullTransfer() *Transfer {
 	return cmp.Or(t.TracedTransfer, t.PeerTransfer, t.NamedTransfer, t.Transfer)
 }
 
+// DeriveTransfer is like FullTransfer, but computes a missing transfer from the transaction's names. The transactions
+// in the result of getblock have names, but no transfers.
+func (t *Tx) DeriveTransfer() *Transfer {
+	if sent := t.FullTransfer(); sent != nil {
+		return sent
+	}
+	return namedTransferOf(t, nil, t.PeerNames, t.TracedNames)
+}
+
 // addNames names the transactions' addresses. An address gets only one name: its label, that of the user's node, that
 // of the classmate who offers it, or that of the classmate whose reward or change it is. It returns the result of
 // addLabels.
@@ -121,7 +130,7 @@ func namedTransferOf(t *Tx, labels map[string]Label, peers, change map[string]st
 	for i, o := range t.Outputs {
 		address := o.Script.Address
 		named.Outputs[i].Label = cmp.Or(o.Label, t.NodeNames[address], peers[address], change[address])
-		named.Outputs[i].Change = labels[address].Change || change[address] != ""
+		named.Outputs[i].Change = o.Change || labels[address].Change || change[address] != ""
 	}
 	return transferOf(named)
 }

@@ -22,10 +22,11 @@ var guides = map[string]guide{
   Or start three nodes with wallets, and the screen that shows them:
     cairn lab up`},
 	"cairn block": {
-		"Lists the ten newest blocks of the best chain. Given an id or a height, it shows that\n" +
-			"block: its header, its confirmations, the risk that it is undone, and its transactions\n" +
-			"with their memos. --bytes shows what is inside that block, or the newest one, and its\n" +
-			"hash beside the target.",
+		"Lists the ten newest blocks of the best chain, and their miners. Given an id or a height,\n" +
+			"it shows that block: its header, its confirmations, the risk that it is undone, and who\n" +
+			"paid whom. In a pipe, its transactions are a table. --bytes shows what is inside that\n" +
+			"block, or the newest one, and its hash beside the target.\n\n" +
+			"A number of fewer than eight digits is a height. For the end of an id, write …1844.",
 		"  cairn block\n  cairn block 1 --bytes\n  cairn block 120 --json",
 	},
 	"cairn config":      {example: "  cairn config init"},
@@ -37,7 +38,8 @@ var guides = map[string]guide{
 	"cairn lab status":  {example: "  cairn lab status\n  cairn lab status --json"},
 	"cairn mempool": {
 		"Lists the unconfirmed transactions by fee rate, highest first, with the fee, the fee rate\n" +
-			"in grains per 1000 bytes, and the time in the pool.",
+			"in grains per 1000 bytes, and the time in the pool. On a terminal, it also shows who\n" +
+			"pays whom in the first 50.",
 		"  cairn mempool\n  cairn mempool --json",
 	},
 	"cairn mine":          {example: "  cairn mine start --threads 2\n  cairn mine status\n  cairn mine bench"},

@@ -71,6 +71,12 @@ func TestClassPaysByName(t *testing.T) {
 	expectExit(t, p, 0)
 	teacher.run("mine", "generate", "1")
 	sam.awaitBalance("1.00000000")
+	sam.awaitOffers("peer:teacher")
+	expectText(t, sam.run("block"), "  peer:teacher\n")
+	term, p = sam.terminal(sam.command(context.Background(), "block", "3", "--network", "regtest"))
+	term.sees("miner   peer:teacher", 1)
+	term.sees("peer:teacher → you  1 CRN", 1)
+	expectExit(t, p, 0)
 
 	impostor, message := join()
 	expectText(t, message, "you have not chosen one: `cairn node restart home --name NAME`")

@@ -3,6 +3,8 @@ package query
 import (
 	"fmt"
 	"io"
+	"strings"
+	"time"
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
@@ -12,26 +14,63 @@ import (
 // listedBlocks is the number of blocks that `cairn block` lists.
 const listedBlocks = 10
 
+// listedBlock is an element of the result of `cairn block` without an argument.
+type listedBlock struct {
+	rpc.Block
+
+	miner string
+}
+
 // listBlocks shows the newest blocks of the best chain. It follows their parents, so that they form one chain even
 // during a reorganisation.
 func listBlocks(env *cmdutil.Env, node *rpc.Client, tip chain.Hash) error {
-	var blocks []rpc.Block
+	var blocks []listedBlock
 	for id := &tip; id != nil && len(blocks) < listedBlocks; {
-		b, err := cmdutil.Call[rpc.Block](env.Context(), node, "getblock", *id, 1)
+		b, err := fetchListedBlock(env, node, *id)
 		if err != nil {
 			return err
 		}
 		blocks, id = append(blocks, b), b.Previous
 	}
 	return env.Show(blocks, func(out io.Writer) {
-		var t cmdutil.Table
-		t.Row("HEIGHT", "BLOCK", "PARENT", "PAYMENTS", "BYTES", "TIME")
-		for _, b := range blocks {
-			t.Row(b.Height, cmdutil.Short(b.Hash), cmdutil.ShortOr(b.Previous, "none"), max(len(b.IDs)-1, 0), b.Size, cmdutil.FormatTime(b.Time))
-		}
-		t.Print(out, "")
+		sayBlocks(out, blocks)
 		show := env.ToSameNode(fmt.Sprint("cairn block ", blocks[0].Height))
 		cmdutil.WrapNote(out, "", fmt.Sprintf("`%s` shows one of them, and with --bytes its encoding.", show))
 		PrintStall(env, node, out)
 	})
+}
+
+func fetchListedBlock(env *cmdutil.Env, node *rpc.Client, id chain.Hash) (b listedBlock, err error) {
+	b.Block, err = cmdutil.Call[rpc.Block](env.Context(), node, "getblock", id, 1)
+	if err != nil || env.JSON {
+		return b, err
+	}
+	var coinbase *rpc.Tx
+	if len(b.IDs) > 0 {
+		err = node.Call(env.Context(), "getrawtransaction", &coinbase, b.IDs[0], 1, id)
+	}
+	if cmdutil.IsRefusal(err) { // the row is still useful without a miner
+		err = nil
+	}
+	b.miner = minerOf(b.Height, coinbase)
+	return b, err
+}
+
+// sayBlocks prints a row for each block. If a terminal is too narrow for the rows, their times omit the year and zone.
+func sayBlocks(out io.Writer, blocks []listedBlock) {
+	var wide strings.Builder
+	t := blockTable(blocks, cmdutil.FormatTime)
+	t.Print(&wide, "")
+	if !cmdutil.Fits(out, wide.String()) {
+		t = blockTable(blocks, func(unix uint32) string { return time.Unix(int64(unix), 0).Format(time.Stamp) })
+	}
+	t.Print(out, "")
+}
+
+func blockTable(blocks []listedBlock, formatTime func(unix uint32) string) (t cmdutil.Table) {
+	t.Row("HEIGHT", "BLOCK", "PARENT", "PAYMENTS", "BYTES", "TIME", "MINER")
+	for _, b := range blocks {
+		t.Row(b.Height, cmdutil.Short(b.Hash), cmdutil.ShortOr(b.Previous, "none"), max(len(b.IDs)-1, 0), b.Size, formatTime(b.Time), b.miner)
+	}
+	return t
 }

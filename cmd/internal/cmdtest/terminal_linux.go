@@ -1,0 +1,29 @@
+package cmdtest
+
+import (
+	"io"
+	"strings"
+	"testing"
+
+	"cairn/internal/testproc"
+)
+
+// RunOnTerminal is like Run, but standard output is a terminal of 80 columns.
+func (f *FakeNode) RunOnTerminal(t *testing.T, args ...string) Result {
+	t.Helper()
+	keys, own, err := testproc.OpenPTY(80)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer keys.Close()
+	shown := make(chan []byte, 1)
+	go func() {
+		text, _ := io.ReadAll(keys) // ends with an error when the program's side is closed
+		shown <- text
+	}()
+	code, errs := execute(t, t.Context(), own, append([]string{"--data-dir", f.Dir}, args...))
+	if err := own.Close(); err != nil {
+		t.Fatal(err)
+	}
+	return Result{Code: code, Out: strings.ReplaceAll(string(<-shown), "\r\n", "\n"), Err: errs}
+}

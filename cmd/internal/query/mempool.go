@@ -1,0 +1,119 @@
+package query
+
+import (
+	"fmt"
+	"io"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"cairn/chain"
+	"cairn/cmd/internal/cmdutil"
+	"cairn/rpc"
+)
+
+// describedPayments is the number of payments whose parties `cairn mempool` shows on a terminal. Each costs a call.
+const describedPayments = 50
+
+// MempoolCommand returns the command `cairn mempool`.
+func MempoolCommand() *cobra.Command {
+	return cmdutil.ClientCommand("mempool", "List the unconfirmed transactions", cmdutil.ExactArgs(),
+		func(env *cmdutil.Env, node *rpc.Client, _ []string) error {
+			p, err := fetchPool(env, node)
+			if err != nil {
+				return err
+			}
+			if cmdutil.IsTerminal(env.Out) && !env.JSON {
+				if err := p.addBodies(env, node); err != nil {
+					return err
+				}
+			}
+			return env.Show(p, p.print)
+		})
+}
+
+// pool is the result of `cairn mempool`.
+type pool struct {
+	rpc.PoolInfo
+	Txs []poolTx `json:"transactions"` // transactions in the mempool by fee rate, highest first
+}
+
+type poolTx struct {
+	ID chain.Hash `json:"txid"`
+	rpc.PoolEntry
+
+	body *rpc.Tx // nil unless addBodies has fetched it
+}
+
+func fetchPool(env *cmdutil.Env, node *rpc.Client) (*pool, error) {
+	info, err := cmdutil.Call[rpc.PoolInfo](env.Context(), node, "getmempoolinfo")
+	if err != nil {
+		return nil, err
+	}
+	ids, err := cmdutil.Call[[]chain.Hash](env.Context(), node, "getrawmempool")
+	if err != nil {
+		return nil, err
+	}
+	entries, err := cmdutil.Call[map[chain.Hash]rpc.PoolEntry](env.Context(), node, "getrawmempool", true)
+	if err != nil {
+		return nil, err
+	}
+	p := &pool{PoolInfo: info, Txs: []poolTx{}}
+	for _, id := range ids { // getrawmempool returns the ids by fee rate, highest first
+		if e, here := entries[id]; here {
+			p.Txs = append(p.Txs, poolTx{ID: id, PoolEntry: e})
+		}
+	}
+	return p, nil
+}
+
+// addBodies fetches the first transactions. One that the node has dropped in the meantime gets no body.
+func (p *pool) addBodies(env *cmdutil.Env, node *rpc.Client) error {
+	calls := make([]rpc.BatchCall, min(len(p.Txs), describedPayments))
+	for i := range calls {
+		calls[i] = rpc.BatchCall{Method: "getrawtransaction", Params: []any{p.Txs[i].ID, 1}, Out: &p.Txs[i].body}
+	}
+	return node.CallBatch(env.Context(), calls)
+}
+
+// print describes the transactions that have a body, and lists the others in a table.
+func (p *pool) print(out io.Writer) {
+	fmt.Fprintf(out, "%s, %d bytes, %v CRN of fees; minimum fee rate %v CRN per 1000 bytes\n",
+		cmdutil.Plural(p.Count, "transaction", "transactions"), p.Bytes, p.Fees, p.MinFee)
+	var others []poolTx
+	for _, e := range p.Txs {
+		if e.body == nil {
+			others = append(others, e)
+			continue
+		}
+		sayPayment(out, e.body)
+		fmt.Fprintf(out, "  %d bytes, %d grains per 1000 bytes, waits %s%s\n",
+			e.VSize, e.rate(), e.waited(), cmdutil.Unless(!e.Own, ", sent here"))
+	}
+	if len(others) == 0 {
+		return
+	}
+	if len(others) < len(p.Txs) {
+		fmt.Fprintf(out, "\nand %d more:\n", len(others))
+	}
+	var t cmdutil.Table
+	t.Row("TRANSACTION", "BYTES", "FEE", "RATE", "WAITS", "")
+	for _, e := range others {
+		t.Row(e.ID, e.VSize, e.Fees.Base, e.rate(), e.waited(), cmdutil.Unless(!e.Own, "sent here"))
+	}
+	t.Print(out, "")
+}
+
+func (e *poolTx) rate() uint64 { return PerKilobyte(e.Fees.Base, e.VSize) }
+
+func (e *poolTx) waited() string {
+	return cmdutil.FormatDuration(max(time.Since(time.Unix(e.Time, 0)), 0))
+}
+
+// PerKilobyte returns a fee rate in grains per 1000 bytes.
+func PerKilobyte(fee rpc.Amount, size int) uint64 {
+	if size < 1 {
+		return 0
+	}
+	return uint64(fee) * 1000 / uint64(size)
+}
