@@ -92,8 +92,11 @@ export interface PaymentText {
 
 export function paymentText(timeline: Timeline, id: string): PaymentText {
   const summary = timeline.summary(id)
-  if (!summary) return { from: '?', to: '?', sum: '', memo: '' }
-  const { from, to, amount, atleast } = transferOf(summary, timeline.labels)
+  return summary ? summaryText(summary, timeline.labels) : { from: '?', to: '?', sum: '', memo: '' }
+}
+
+export function summaryText(summary: TxSummary, labels: Map<string, string>): PaymentText {
+  const { from, to, amount, atleast } = transferOf(summary, labels)
   const few = atleast && to.length > 1 ? 'someone' : formatList(to) // of two outputs, either may be the change
   return {
     from: from || 'newly made',

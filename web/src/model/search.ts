@@ -7,6 +7,7 @@ export interface SearchResult {
 }
 
 const minIdLength = 6 // minimum number of hex digits in a shortened ID
+const heightPattern = /^\d{1,7}$/ // such a number is only a height, because it could match an ID by chance
 
 /** Finds a node by name, ignoring case. */
 export const findNode = (timeline: Timeline, text: string): Peer | undefined =>
@@ -22,7 +23,7 @@ export const cleanInput = (text: string): string =>
 /** Finds a payment or block by a prefix or suffix of its ID. */
 export function findById(timeline: Timeline, text: string): SearchResult | undefined {
   const part = text.toLowerCase().replace(/^…|…$/g, '')
-  if (!/^[0-9a-f]+$/.test(part) || part.length < minIdLength) return undefined
+  if (!/^[0-9a-f]+$/.test(part) || part.length < minIdLength || heightPattern.test(text)) return undefined
   const fits = (id: string) => id.startsWith(part) || id.endsWith(part)
   const payment = timeline.payments.findLast((p) => fits(p.id))
   if (payment) return { kind: 'payment', id: payment.id }

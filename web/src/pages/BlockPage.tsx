@@ -2,6 +2,7 @@
 import { Table } from '../components/Table'
 import { IdCell, IdLink, Loading, NodeDepths, Panel } from '../components/details'
 import { useRpc, useStore } from '../hooks/common'
+import { summaryText } from '../model/payments'
 import { learnLabels, summarizeTx, transferOf } from '../model/transaction'
 import type { RpcFullBlock } from '../sources/goTypes'
 import type { Convergence, Tx } from '../sources/rpcTypes'
@@ -25,7 +26,8 @@ export function BlockPage({ id }: { id: string }) {
   if (!b.value) return <Loading error={b.error} what={'Block ' + shortId(id)} />
   const block = b.value
   const known = store.timeline.byID.get(block.hash)
-  const finder = (known && store.timeline.finder(known)) ?? block.finder
+  const { labels } = store.timeline
+  const finder = minerOf(block, labels) ?? (known && store.timeline.finder(known)) ?? block.finder
   return (
     <Panel
       title={`Block ${formatNumber(block.height)}`}
@@ -55,12 +57,17 @@ export function BlockPage({ id }: { id: string }) {
           </>
         )}
       </p>
-      <Table caption="Transactions" columns={['id', 'pays', 'fee', 'size']} omitted={block.tx.length - 500}>
+      <Table
+        caption="Transactions"
+        columns={['id', 'from → to', 'pays', 'fee', 'size']}
+        omitted={block.tx.length - 500}
+      >
         {block.tx.slice(0, 500).map((t) => (
           <tr key={t.txid}>
             <IdCell to="payment" id={t.txid} />
-            <td>{amountOf(t, store.timeline.labels)}</td>
-            <td>{t.vin[0]?.coinbase !== undefined ? 'newly mined' : formatCoins(t.fee ?? 0)}</td>
+            <td>{routeOf(t, labels)}</td>
+            <td>{amountOf(t, labels)}</td>
+            <td>{isCoinbase(t) ? 'newly mined' : formatCoins(t.fee ?? 0)}</td>
             <td>{formatBytes(t.size)}</td>
           </tr>
         ))}
@@ -120,6 +127,24 @@ function HeaderFields({ block: b }: { block: BlockDetails }) {
       )}
     </section>
   )
+}
+
+const isCoinbase = (tx: Tx): boolean => tx.vin[0]?.coinbase !== undefined
+
+/** Returns the recipient of a block's coinbase. Simulations and recordings have no coinbase, and the genesis no miner. */
+function minerOf(block: BlockDetails, labels: Map<string, string>): string | undefined {
+  const coinbase = block.tx.find(isCoinbase)
+  return coinbase && block.height > 0 ? partiesOf(coinbase, labels).to : undefined
+}
+
+function routeOf(tx: Tx, labels: Map<string, string>): string {
+  const { from, to } = partiesOf(tx, labels)
+  return `${from} → ${to}`
+}
+
+function partiesOf(tx: Tx, labels: Map<string, string>): { from: string; to: string } {
+  learnLabels(tx, labels)
+  return summaryText(summarizeTx(tx), labels)
 }
 
 function amountOf(tx: Tx, labels: Map<string, string>): string {

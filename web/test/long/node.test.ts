@@ -248,6 +248,8 @@ test('the search finds heights, addresses and shortened IDs', async () => {
   }
   await search('2')
   await page.getByRole('heading', { name: 'Block 2' }).waitFor()
+  await page.getByText(/found by node\d/).waitFor()
+  await page.getByRole('cell', { name: /^newly made → node\d$/ }).waitFor()
   await screenshot(page, 'block')
   await resize(page, { width: 390, height: 844 })
   await screenshot(page, 'block-phone')

@@ -28,3 +28,11 @@ test('findNode ignores case and whitespace', async () => {
   assert.equal(findNode(timeline, cleanInput(' Node2 ')), peer)
   assert.equal(findNode(timeline, 'nobody'), undefined)
 })
+
+test('findById leaves a number of fewer than eight digits to the search for a height', async () => {
+  const { timeline } = await storeOf(await readRecording('split-node1'))
+  const id = 'a'.repeat(56) + '12345678'
+  timeline.payments.push({ ...timeline.payments[0], id })
+  for (const height of ['345678', '2345678']) assert.equal(findById(timeline, height), undefined, height)
+  for (const end of ['…345678', '12345678']) assert.deepEqual(findById(timeline, end), { kind: 'payment', id }, end)
+})
