@@ -77,11 +77,10 @@ func execute(t *testing.T, ctx context.Context, out io.Writer, args []string) (i
 	t.Helper()
 	var err bytes.Buffer
 	root := NewTree()
-	root.SetArgs(args)
 	root.SetIn(strings.NewReader(""))
 	root.SetOut(out)
 	root.SetErr(&err)
-	cmd, failure := root.ExecuteContextC(ctx)
+	cmd, failure := cmdutil.RunLine(ctx, root, args)
 	if failure != nil && cmd == root && root.Version == Version { // the test must not mistake this for the error that it expects
 		t.Fatalf("%v: add the command to the tree in TestMain", failure)
 	}

@@ -56,10 +56,9 @@ func Execute(root *cobra.Command, args []string, hint func(*Env) string) int {
 	brokenPipe := survivePipes()
 	out := newPrinter(ctx)
 	defer out.flush()
-	root.SetArgs(args)
 	root.SetOut(out.resultWriter(os.Stdout))
 	root.SetErr(out.messageWriter(os.Stderr))
-	cmd, err := root.ExecuteContextC(ctx)
+	cmd, err := RunLine(ctx, root, args)
 	// Keep an error that says that a payment may have been sent.
 	if ctx.Err() != nil && errors.Is(err, context.Canceled) && !errors.Is(err, errUnknown) {
 		err = Unknown(errors.New("interrupted before it was done"))

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -67,7 +68,7 @@ func selectNodeToStart(cmd *cobra.Command, args []string) error {
 	case isHome(args[0]) && (err != nil || env.Target().HasTypedNetwork()):
 		n.Dir, err = "", nil // the usual directory of the selected network
 	case errors.Is(err, localnode.ErrUnknown):
-		n.Dir, err = localnode.NamedDir(args[0])
+		n.Dir, err = newNodeDir(env, args[0])
 	}
 	if err != nil {
 		return err
@@ -79,6 +80,16 @@ func selectNodeToStart(cmd *cobra.Command, args []string) error {
 		return err
 	}
 	return inheritNetwork(env)
+}
+
+// newNodeDir returns the data directory for a new node. It refuses a name that is meant as the value of a switch, as in
+// --mine false.
+func newNodeDir(env *cmdutil.Env, name string) (string, error) {
+	value := strings.ToLower(name)
+	if flag := env.SwitchBefore(name); flag != "" && (value == "true" || value == "false") {
+		return "", cmdutil.Usagef("%q would be the name of a new node, not the value of %s: write %[2]s=%s", name, flag, value)
+	}
+	return localnode.NamedDir(name)
 }
 
 // startResult is the result of `cairn node start`.
