@@ -93,13 +93,18 @@ func TestLabScreenTellsStoryOfDoubleSpend(t *testing.T) {
 	if !regexp.MustCompile(`the whole lab  \S+\r\n$`).MatchString(before) {
 		t.Errorf("the screen has opened before the line with the link was complete: %q", before)
 	}
-	term.press("d")
+	const esc = "\x1b[27u" // a bare escape character would merge with the next key
+	term.press("b" + esc + esc + "d")
 	term.sees("same coin as", 1) // the terminal receives only what changes, so each text has a new place or colour
 	term.sees("excluded", 1)
 	term.press("h")
 	term.sees("ruled out", 1)
+	if list := u.run("block", "--node", "node1"); !regexp.MustCompile(`MINER\n.*  node\d\n`).MatchString(list) {
+		t.Errorf("the newest block has no miner:\n%s", list)
+	}
 	term.press("q")
 	expectExit(t, p, 0)
+	term.sees("continue this lab with `cairn lab up --continue`", 1)
 }
 
 // A lab in the background can pay at once, and is what a bare `cairn watch` shows.

@@ -129,12 +129,8 @@ func (o *upOptions) run(env *cmdutil.Env, args []string) error {
 		return occupied(err)
 	}
 	running, err := planned.Up(cfg)
-	defer func() {
-		fmt.Fprintf(say, "stopping %s …\n", cmdutil.Plural(len(running.Nodes), "node", "nodes"))
-		if err := running.Down(); err != nil {
-			fmt.Fprintf(say, "cairn: %v\n", err)
-		}
-	}()
+	wasOnScreen := false
+	defer func() { stopLab(env, running, wasOnScreen) }()
 	if err != nil {
 		return err
 	}
@@ -147,7 +143,27 @@ func (o *upOptions) run(env *cmdutil.Env, args []string) error {
 	if err := running.Announce(); err != nil {
 		return err
 	}
+	wasOnScreen = o.showsScreen(env)
 	return o.runStartedLab(env, running, v)
+}
+
+// stopLab stops the nodes. If adviseContinue is true and that succeeds, it names the command that continues the lab.
+func stopLab(env *cmdutil.Env, r *lab.Running, adviseContinue bool) {
+	fmt.Fprintf(env.Err, "stopping %s …\n", cmdutil.Plural(len(r.Nodes), "node", "nodes"))
+	switch err := r.Down(); {
+	case err != nil:
+		fmt.Fprintf(env.Err, "cairn: %v\n", err)
+	case adviseContinue:
+		cmdutil.Wrap(env.Err, "", fmt.Sprintf("continue this lab with `%s`", env.ToSameNode("cairn lab up --continue")))
+	}
+}
+
+func (o *upOptions) isUnwatched(env *cmdutil.Env) bool {
+	return o.noWatch || cmdutil.InBackground(env.Out)
+}
+
+func (o *upOptions) showsScreen(env *cmdutil.Env) bool {
+	return !o.isUnwatched(env) && cmdutil.IsTerminal(env.Out)
 }
 
 // createOrResumeLab creates a new lab. With --continue, it resumes the previous one instead.
@@ -171,15 +187,14 @@ func (o *upOptions) createOrResumeLab(env *cmdutil.Env, cfg lab.Config) (*lab.La
 // It returns early if another command shuts down the lab.
 func (o *upOptions) runStartedLab(env *cmdutil.Env, r *lab.Running, v *labView) error {
 	ctx, cancel := context.WithCancel(env.Context())
-	unwatched := o.noWatch || cmdutil.InBackground(env.Out)
 	var reporting sync.WaitGroup
 	defer reporting.Wait()
 	defer cancel()
-	reporting.Go(func() { reportEnds(ctx, env.Err, r, cancel, !cmdutil.IsTerminal(env.Out) || unwatched) })
+	reporting.Go(func() { reportEnds(ctx, env.Err, r, cancel, !o.showsScreen(env)) })
 	switch {
-	case unwatched:
+	case o.isUnwatched(env):
 		return keepUp(ctx, env, v)
-	case cmdutil.IsTerminal(env.Out):
+	case o.showsScreen(env):
 		fmt.Fprintf(env.Err, "the whole lab  %s\n", v.Lab.PageLink())
 		env.FlushOutput()
 		return tui.WatchLab(ctx, v.Lab, v.send.payOneCoin)

@@ -29,7 +29,7 @@ type LabPayer func(ctx context.Context, l *lab.Lab) error
 // WatchLab shows the live screen for a lab that has just started, and makes its first payment. It returns when the user
 // presses q.
 func WatchLab(ctx context.Context, l *lab.Lab, pay LabPayer) error {
-	return watchLab(ctx, l, pay, &screen{title: "lab", payAtOnce: true}, nil)
+	return watchLab(ctx, l, pay, &screen{title: "lab", payAtOnce: true, endsLab: true}, nil)
 }
 
 func watchLab(ctx context.Context, l *lab.Lab, pay LabPayer, s *screen, named []chain.Hash) error {

@@ -51,6 +51,7 @@ type screen struct {
 	lab       *controls            // nil outside a lab
 	result    io.Writer            // receives the last picture if the condition closes the screen
 	payAtOnce bool                 // whether the screen makes a payment when it opens
+	endsLab   bool                 // whether the lab's nodes stop when the screen closes
 
 	width, height int
 	drawn         string // the screen as text; "" if it may have changed since
@@ -259,7 +260,7 @@ func (s *screen) handleKey(k string) tea.Cmd {
 	case "ctrl+z":
 		return tea.Suspend
 	case "esc":
-		if s.page == mainPage {
+		if s.page == mainPage && !s.endsLab {
 			return tea.Quit
 		}
 		s.togglePage(mainPage)

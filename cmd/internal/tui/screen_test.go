@@ -304,6 +304,10 @@ func TestScreenRespondsToKeyPresses(t *testing.T) {
 			t.Errorf("%s does not quit", k)
 		}
 	}
+	s.endsLab = true
+	if press(s, "b", "esc", "esc") != nil || s.page != mainPage {
+		t.Errorf("esc does more than return to the main page of a lab, page %d", s.page)
+	}
 	none := &screen{width: 80, height: 24}
 	press(none, "enter", "down", "right", "G", "tab", "o", "d")
 	checkFits(t, none)
