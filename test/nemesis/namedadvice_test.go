@@ -90,6 +90,7 @@ func (h household) createsNode(s shell, w words) bool {
 
 // strayCure reports whether a first cure leads away from the user's nodes. The failed command has found no node, wallet
 // or name. If the user has nodes, the cure must reach one, and that must be on the network of the name in the command.
+// It must not make the payee pay itself.
 func (h household) strayCure(s shell, failed, cure words) bool {
 	own := h.where(func(m *member) bool { return m.Exists && m.Computer == s.Computer })
 	switch {
@@ -99,6 +100,8 @@ func (h household) strayCure(s shell, failed, cure words) bool {
 		return true
 	case failed.is("node"):
 		return false
+	case cure.is("send") && slices.Contains(h.reach(s, cure), h.payee(s, cure)):
+		return true
 	}
 	return !slices.ContainsFunc(h.reach(s, cure), func(node int) bool {
 		return slices.Contains(own, node) && (!failed.is("send") || h.mayKnowPayee(s, failed, node))
@@ -115,6 +118,22 @@ func (h household) mayKnowPayee(s shell, send words, node int) bool {
 		return h[node].Network == class || h[node].Settings.value("invite") != ""
 	}
 	return h[h.called(s, send, send[1])].Network == h[node].Network
+}
+
+// payee returns the user's node that a payment names, or nobody for a classmate.
+func (h household) payee(s shell, send words) int {
+	if strings.HasPrefix(send[1], classmatePrefix) {
+		return nobody
+	}
+	return h.called(s, send, send[1])
+}
+
+// hasPayer reports whether the user has a node that could make a payment, other than the payee and its copies.
+func (h household) hasPayer(s shell, send words) bool {
+	own, payee := h.where(func(m *member) bool { return m.Exists && m.Computer == s.Computer }), h.payee(s, send)
+	return slices.ContainsFunc(without(own, payee), func(node int) bool {
+		return h.mayKnowPayee(s, send, node) && (!isCopy(node) || originals[node] != payee)
+	})
 }
 
 // isLost reports whether a command that needs a node, a wallet or a payee looks where there is none.
@@ -137,6 +156,8 @@ func (h household) hasCure(s shell, w words) bool {
 		return slices.ContainsFunc(h.namedForDeletion(s, w), func(node int) bool { return h[node].Running })
 	case w.is("node", "start"):
 		return true
+	case w.is("send") && !h.hasPayer(s, w):
+		return false
 	}
 	return h.isLost(s, w)
 }

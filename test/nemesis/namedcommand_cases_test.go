@@ -102,7 +102,7 @@ func TestCheckFollowsSuggestionsToTheirNodes(t *testing.T) {
 }
 
 func TestFirstCureMustLeadToNodeOfUser(t *testing.T) {
-	h := nodes{ben: {runs}, kim: {runs}}.household()
+	h := nodes{ben: {runs}, cat: {runs}, kim: {runs}}.household()
 	for _, c := range []struct {
 		line, failure, cure string
 		isStray             bool
@@ -111,8 +111,8 @@ func TestFirstCureMustLeadToNodeOfUser(t *testing.T) {
 		{"status", "add --node ben, or start one with `cairn node start`", "cairn status --node ben", false},
 		{"status", "add `--network club`.", "cairn status --network club", true},
 		{"wallet balance", "make one with `cairn wallet create`", "cairn wallet create", true},
-		{"send kim 1", "add --node kim", "cairn send kim 1 --node kim", false},
-		{"send kim 1 --node ben", "replace --node with --node kim", "cairn send kim 1 --node kim", false},
+		{"send kim 1", "add --node kim", "cairn send kim 1 --node kim", true},
+		{"send ben 1 --node kim", "replace --node with --node cat", "cairn send ben 1 --node cat", false},
 		{"send kim 1", "add --node ben", "cairn send kim 1 --node ben", true},
 		{"node start rosa", "run `cairn node stop kim`, and then `cairn network rm club`", "cairn network rm club", false},
 	} {

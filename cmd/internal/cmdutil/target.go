@@ -46,6 +46,9 @@ func (env *Env) setTarget(t target.Target) {
 // Request returns the flags that select a node, as the user has set them.
 func (env *Env) Request() target.Request {
 	r := target.Request{Command: env.cmd.CommandPath(), ReadNetwork: env.readNetwork}
+	if r.Command == "cairn send" {
+		r.Payee = Sanitize(env.flags.Arg(0))
+	}
 	for name, s := range r.Settings() {
 		s.Flag = name
 		if f := env.flags.Lookup(name); f != nil {

@@ -14,14 +14,17 @@ type home struct {
 	nodes    localnode.Nodes // including those of the running lab
 	inLab    localnode.Nodes
 	networks []string
+	selected localnode.Node // the node that the typed line means; zero if that is unknown
 }
 
 func homeOf(env *cmdutil.Env) home {
 	nodes := env.Target().Nodes()
+	selected, _ := env.Target().Node()
 	return home{
 		nodes:    nodes,
 		inLab:    nodes.Where(func(n localnode.Node) bool { return n.Kind == localnode.InLab }),
 		networks: slices.Concat(chain.Networks(), localnode.NetworkNames()),
+		selected: selected,
 	}
 }
 

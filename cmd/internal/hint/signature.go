@@ -8,6 +8,7 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/invoice"
 	"cairn/cmd/internal/localnode"
+	"cairn/internal/nodename"
 	"cairn/rpc"
 	"cairn/spelling"
 )
@@ -127,7 +128,7 @@ func (s search) spellings(r reading, k kind, word string) []variant {
 	similar := ""
 	switch k {
 	case node, payee:
-		similar = spelling.Nearest(word, h.nodes.Names(), 1)
+		similar = spelling.Nearest(word, s.guessableNames(r, k), 1)
 	case number:
 		similar = numberOf(word)
 	case amount:
@@ -148,6 +149,27 @@ func (s search) spellings(r reading, k kind, word string) []variant {
 		return []variant{typed}
 	}
 	return []variant{typed, {text: similar, cost: costRespelt}}
+}
+
+// guessableNames returns the names that a misspelt node or payee may become. A guess must not make the payer its own
+// payee.
+func (s search) guessableNames(r reading, k kind) []string {
+	names := s.home.nodes.Names()
+	switch i := slices.Index(r.flags, "--node"); {
+	case key(r.cmd) != "send":
+		return names
+	case k == node:
+		return slices.DeleteFunc(names, r.mentions)
+	case i >= 0 && i+1 < len(r.flags):
+		return slices.DeleteFunc(names, func(name string) bool { return nodename.Same(name, r.flags[i+1]) })
+	}
+	return slices.DeleteFunc(names, s.home.selected.HasName)
+}
+
+// mentions reports whether a node's name is an argument of the reading, or a word that is still to be read.
+func (r reading) mentions(name string) bool {
+	isName := func(text string) bool { return nodename.Same(text, name) }
+	return slices.ContainsFunc(r.args, isName) || slices.ContainsFunc(r.rest, func(w word) bool { return isName(w.typed) })
 }
 
 func (h home) accepts(k kind, word string) bool {

@@ -42,6 +42,24 @@ func (nodes Nodes) HasPayee(word string) bool {
 	return slices.ContainsFunc(nodes.payees(), func(to payee) bool { return to.isCalled(word) })
 }
 
+// IsPayee reports whether a name, an address or a payment request means the wallet of the node n, whose network must
+// be known.
+func (nodes Nodes) IsPayee(n Node, word string) bool {
+	if n.HasName(word) {
+		return true
+	}
+	if a, err := nodes.Address(n.Params, word); err == nil {
+		word = n.Params.FormatAddress(a)
+	}
+	w, err := wallet.Open(n.Wallet)
+	if err != nil {
+		return false
+	}
+	own, _ := w.Addresses(int(w.Gap())) // after an error, there are none
+	word = strings.ToLower(word)
+	return slices.ContainsFunc(own, func(a chain.Address) bool { return strings.Contains(word, n.Params.FormatAddress(a)) })
+}
+
 // WalletOf returns the path of the wallet that a name means on a network, or "" if it means only an address.
 func (nodes Nodes) WalletOf(p *chain.Params, name string) string {
 	for _, to := range nodes.On(p).payees() {

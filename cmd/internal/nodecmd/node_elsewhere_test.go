@@ -98,7 +98,9 @@ func TestAddressSaysWhereItBelongsOnlyIfInDoubt(t *testing.T) {
 func TestSendWithoutWalletNamesTheNetworkOfThePayee(t *testing.T) {
 	run := cmdtest.InEmptyHome(t)
 	nodesOfUser(t, "regtest/home+ club/kim")
-	run("send", "kim", "1").Expect(t, cmdutil.ExitFailure, "kim is your node on club", "add --node kim")
+	run("send", "kim", "1").Expect(t, cmdutil.ExitFailure, "kim is your node on club", "no other node there")
+	nodesOfUser(t, "club/rosa")
+	run("send", "kim", "1").Expect(t, cmdutil.ExitFailure, "kim is your node on club", "add --node rosa")
 }
 
 func TestOfferedNetworkIsKeptBesideOnlyAConfigFile(t *testing.T) {

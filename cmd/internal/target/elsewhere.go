@@ -19,7 +19,7 @@ func (t Target) ProbableNode(isSuitable func(localnode.Node) bool) (n localnode.
 		return n, false
 	}
 	hasNetwork := func(n localnode.Node) bool { return n.Params != nil }
-	candidates := t.alternatives(own, localnode.List().Except(own.Dir).Where(hasNetwork).Where(isSuitable))
+	candidates := t.payers(t.alternatives(own, localnode.List().Except(own.Dir).Where(hasNetwork).Where(isSuitable)))
 	if len(candidates) == 0 {
 		return n, false
 	}
@@ -105,12 +105,17 @@ func (t Target) adviseOtherNode() string {
 
 // AdviseNetworkOf says how to turn this command to the network of a node, if possible through another node there.
 func (t Target) AdviseNetworkOf(n localnode.Node) string {
-	if others := localnode.List().On(n.Params).Except(n.Dir); len(others) > 0 {
-		if best := slices.MinFunc(others, byLikelihood); best.IsRunning() || !n.IsRunning() {
-			n = best
-		}
+	there := t.payers(append(t.Nodes().On(n.Params).Except(n.Dir), n))
+	if len(there) == 0 {
+		return "you have no other node there to pay from"
 	}
-	return t.AdviseNode(n)
+	if running := there.Where(localnode.Node.IsRunning); len(running) > 0 {
+		there = running
+	}
+	if others := there.Except(n.Dir); len(others) > 0 {
+		there = others
+	}
+	return t.AdviseNode(slices.MinFunc(there, byLikelihood))
 }
 
 // AdviseNode says which flags make this command use the node n instead.

@@ -118,7 +118,7 @@ func (t Target) OrLab() Target {
 	if l == nil {
 		return t
 	}
-	n := l.FirstRunning()
+	n := l.firstRunning(l.Nodes)
 	hasSettings := t.HasNetwork() || t.DataDir.IsSet() || t.namesAddress()
 	if dir, err := t.Dir(); err == nil && hasSettings && !t.Lab.IsTyped() && !n.Is(dir) {
 		t.warnf("using the lab in %s, although your settings select another node: add --data-dir %s to use that",

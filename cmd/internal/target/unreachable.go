@@ -27,8 +27,8 @@ func (t Target) UnreachableAdvice() string {
 	if err == nil && !t.namesAddress() && n.IsService() {
 		return stoppedServiceAdvice(n)
 	}
-	if l := t.LabInstead(t.RPC); l != nil {
-		return fmt.Sprintf("a lab is running: add --node %s, or start a single node with `cairn node start`", l.FirstRunning().Name)
+	if other, found := t.LabNodeInstead(t.RPC); found {
+		return fmt.Sprintf("a lab is running: add --node %s, or start a single node with `cairn node start`", other.Name)
 	}
 	if all := adviseAfterReboot(n); all != "" && !t.namesAddress() && t.adviseOtherNode() == "" {
 		return all
@@ -39,7 +39,7 @@ func (t Target) UnreachableAdvice() string {
 	if other := t.adviseOtherNode(); other != "" {
 		return fmt.Sprintf("%s; for the node that this command means, run `%s`", other, t.StartCommand())
 	}
-	if running := t.runningNodes(); len(running) > 0 && !t.DataDir.IsSet() && !t.namesAddress() {
+	if running := t.payers(t.runningNodes()); len(running) > 0 && !t.DataDir.IsSet() && !t.namesAddress() {
 		return fmt.Sprintf("start one with `%s`, or add%s", t.StartCommand(), t.FlagsFor(running[0]))
 	}
 	if err == nil && !n.IsNew() && !t.namesAddress() {

@@ -49,8 +49,8 @@ func (s *Selection) Open(env *cmdutil.Env) (*wallet.Wallet, error) {
 
 // adviseOnMissingWallet adds to the error for a missing wallet which one the user may have meant.
 func adviseOnMissingWallet(t target.Target, path string, err error) error {
-	if l := t.LabInstead(t.Wallet); l != nil {
-		return fmt.Errorf("%w. A lab is up: add --node %s to use that node's wallet", err, l.FirstRunning().Name)
+	if n, found := t.LabNodeInstead(t.Wallet); found {
+		return fmt.Errorf("%w. A lab is up: add --node %s to use that node's wallet", err, n.Name)
 	}
 	if t.Wallet.IsSet() {
 		return err
