@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -89,6 +90,7 @@ type historyEntry struct {
 
 	rewards int    // number of older rewards whose amounts the text adds to this one
 	lowest  uint64 // height of the oldest of them, if they are confirmed
+	isPart  bool   // whether it ends a run of undone rewards only because older ones are left out
 	state   txstate.State
 	verdict verdict.Verdict
 	parties []party
@@ -136,7 +138,11 @@ func (o *historyOptions) run(env *cmdutil.Env, _ []string) error {
 			d.parties = d.describeParties(named[d.ID])
 		}
 		shown, foreign := withoutOldForeignPayments(list, o.limit)
-		sayHistory(out, foldRewards(shown))
+		folded := foldRewards(shown)
+		if h.OmitsUndoneReward {
+			markPartialRun(folded)
+		}
+		sayHistory(out, folded)
 		cmdutil.WrapNote(out, "", foreignNote(foreign, v.Wallet.JournalPath()))
 		cmdutil.WrapNote(out, "", omissionNote(h))
 		query.PrintStall(env, v.Node, out)
@@ -235,6 +241,17 @@ func foldRewards(list []*historyEntry) (folded []*historyEntry) {
 	return folded
 }
 
+// markPartialRun marks the oldest rewards of a folded list as a part of their run, if they are undone. A run of
+// confirmed rewards needs no mark, because it names its heights.
+func markPartialRun(folded []*historyEntry) {
+	for _, d := range slices.Backward(folded) {
+		if d.Kind == kindMined {
+			d.isPart = d.Fate == txstate.Undone
+			return
+		}
+	}
+}
+
 // continuesRun reports whether the entry shares a line with the next newer one.
 func (d *historyEntry) continuesRun(newer *historyEntry) bool {
 	if d.Kind != kindMined || newer.Kind != kindMined {
@@ -263,6 +280,10 @@ func sayHistory(out io.Writer, list []*historyEntry) {
 func (d *historyEntry) print(out io.Writer, width int) {
 	when := cmdutil.LocalTime("2006-01-02 15:04:05", time.Unix(d.Time, 0))
 	cmdutil.Wrap(out, fmt.Sprintf("%s  %-8s  %*s CRN  ", when, d.Kind, width, d.netAmount()), d.describeState())
+	if d.isPart {
+		fmt.Fprintf(out, "  at least this much: the sum has only the newest %d of these rewards\n", d.rewards+1)
+		return
+	}
 	if d.rewards > 0 && d.Fate == txstate.Undone {
 		fmt.Fprintf(out, "  %d such rewards; the time is that of the newest\n", d.rewards+1)
 		return

@@ -31,6 +31,14 @@ type History struct {
 	Entries []*Entry
 	Omitted string // "", OmittedRewards or OmittedPayments
 	Open    int    // number of omitted payments that are neither confirmed nor ruled out
+	// whether an undone reward is omitted, so that the sum of the listed ones is only a part of the loss
+	OmitsUndoneReward bool
+}
+
+// omitReward records that the history leaves out a reward.
+func (h *History) omitReward(e *Entry) {
+	h.Omitted = cmp.Or(h.Omitted, OmittedRewards)
+	h.OmitsUndoneReward = h.OmitsUndoneReward || e.undone
 }
 
 // Newest returns the history cut to its newest n entries.
@@ -38,7 +46,7 @@ func (h History) Newest(n int) History {
 	n = min(n, len(h.Entries))
 	for _, e := range h.Entries[n:] {
 		if e.IsReward() {
-			h.Omitted = cmp.Or(h.Omitted, OmittedRewards)
+			h.omitReward(e)
 			continue
 		}
 		h.Omitted = OmittedPayments
@@ -155,8 +163,8 @@ func (l *Ledger) withDisplacedPayments(entries map[chain.Hash]*Entry, n int) (ma
 	return entries, err
 }
 
-// addJournalEntries adds the journal's newest n rewards, its newest n payments, its unwritten records, and all payments
-// that are not known to be settled. It returns the checksums of the settled ones.
+// addJournalEntries adds the journal's newest n undone rewards, its newest n payments, its unwritten records, and all
+// payments that are not known to be settled. It returns the checksums of the settled ones.
 func (l *Ledger) addJournalEntries(entries map[chain.Hash]*Entry, n int) (settled map[uint64]bool, err error) {
 	v := l.view
 	settled = map[uint64]bool{}
@@ -180,8 +188,11 @@ func (l *Ledger) addJournalEntries(entries map[chain.Hash]*Entry, n int) (settle
 	for _, r := range slices.Backward(l.records) {
 		add(r, 0)
 	}
-	rewards := n
-	for _, r := range l.journal.Rewards(func(uint64) bool { rewards--; return rewards >= 0 }) {
+	rewards := 0
+	for _, r := range l.journal.Rewards(func(uint64) bool { return rewards < n }) {
+		if e := entries[r.ID()]; e == nil || e.undone { // the others are confirmed again
+			rewards++
+		}
 		add(r, 0)
 	}
 	// Payments with the same time, such as those of one block, are sorted by id, so the newest n may be any of them.
@@ -329,7 +340,7 @@ func (l *Ledger) selectEntries(sorted []*Entry, limit int, settled map[uint64]bo
 		fromJournal, reward := e.State.Name == "", e.IsReward()
 		switch {
 		case reward && len(h.Entries) >= limit:
-			h.Omitted = cmp.Or(h.Omitted, OmittedRewards)
+			h.omitReward(e)
 			continue
 		case !reward && payments >= limit && !mayBeOpen(e):
 			h.Omitted = OmittedPayments
