@@ -9,6 +9,7 @@ import (
 	"cairn/chain"
 	"cairn/chain/chaintest"
 	"cairn/internal/testenv"
+	"cairn/internal/txstate"
 	"cairn/node"
 )
 
@@ -98,24 +99,34 @@ func TestFullPaymentSlotsAreReusedOnceSettled(t *testing.T) {
 	a.submit(next())
 }
 
-// A conflict search reads a limited number of blocks. Beyond that, the node must not claim that the payment can still
-// be confirmed on the other branch.
+// A conflict search reads a limited number of bytes and coins. Beyond that, the node must not claim that the payment
+// can still be confirmed on the other branch.
 func TestDepthIsUnknownIfAncestorsSpanLongFork(t *testing.T) {
 	p := chain.Regtest()
-	a, next := start(t, p), paymentSeries(p)
-	rival := chaintest.Block(p, p.GenesisState(), chaintest.Plan{Name: "rival"})
-	a.generate(1)
-	a.submitBlock(rival)
-	for _, c := range []struct{ blocks, want int64 }{{60, 0}, {10, -2}} {
-		var tx *chain.Tx
-		var tip chain.Hash
-		for range c.blocks {
-			tx = next()
-			tip = a.confirm(tx)
-		}
-		if got := a.depths(tx.ID(), tip, rival.ID()); !slices.Equal(got, []int64{1, c.want}) {
-			t.Errorf("after %d further blocks, the depths are %v, want 1 and %d", c.blocks, got, c.want)
-		}
+	blockSize := len(chaintest.Next(p, p.GenesisState(), chaintest.Address(0), paymentSeries(p)()).Bytes())
+	for name, limits := range map[string]txstate.Limits{
+		"bytes": {Bytes: 25 * blockSize, Coins: txstate.SearchLimits.Coins},
+		"coins": {Bytes: txstate.SearchLimits.Bytes, Coins: 25},
+	} {
+		t.Run(name, func(t *testing.T) {
+			limitSearch(t, limits)
+			a, next := start(t, p), paymentSeries(p)
+			rival := chaintest.Block(p, p.GenesisState(), chaintest.Plan{Name: "rival"})
+			a.generate(1)
+			a.submitBlock(rival)
+			for _, c := range []struct{ blocks, want int64 }{{20, 0}, {10, -2}} {
+				var tx *chain.Tx
+				var tip chain.Hash
+				for range c.blocks {
+					tx = next()
+					tip = a.confirm(tx)
+				}
+				a = a.restart() // so that the payments are only in blocks
+				if got := a.depths(tx.ID(), tip, rival.ID()); !slices.Equal(got, []int64{1, c.want}) {
+					t.Errorf("after %d further blocks, the depths are %v, want 1 and %d", c.blocks, got, c.want)
+				}
+			}
+		})
 	}
 }
 

@@ -105,9 +105,20 @@ func (p nodeBackend) OwnTx(id chain.Hash) (tx chain.CheckedTx, ok bool) {
 		return tx, false
 	}
 	defer now.Close()
-	state, err := p.d.conflicts.State(now, id)
+	hasRival, err := p.d.conflicts.HasRival(now, id)
 	p.report(err)
-	return tx, err == nil && state.By == nil
+	return tx, err == nil && !hasRival
+}
+
+// TxDepth returns the depth that TxAgreement reports for this node. It is cheaper, above all for related transactions.
+func (p nodeBackend) TxDepth(id chain.Hash) (*int64, error) {
+	now, err := p.d.cfg.Store.Reader()
+	if err != nil {
+		return nil, err
+	}
+	defer now.Close()
+	depth, err := p.d.conflicts.OwnDepth(now, id)
+	return number(depth), err
 }
 
 // HeldTxs implements rpc.HeldLister.

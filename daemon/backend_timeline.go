@@ -127,8 +127,7 @@ func (a nodeBackend) addDepthMilestones(s *conflicts.Search, id chain.Hash, repo
 	err := a.d.loop.Look(func(v eventloop.View) {
 		for _, m := range moves {
 			if _, known := depths[m.Tip]; !known {
-				s.Trust(m.Tip) // conflicts on that branch make no difference here
-				depths[m.Tip] = s.Depth(v.Chain(), m.Tip)
+				depths[m.Tip] = s.Confirmations(v.Chain(), m.Tip)
 			}
 		}
 	})

@@ -134,7 +134,7 @@ func (d *Daemon) openLoop(cfg Config) error {
 // openParts opens the parts that start from the node's stored state.
 func (d *Daemon) openParts(t eventloop.Turn, self node.Peer, whole Store) (err error) {
 	v := t.View()
-	d.conflicts = conflicts.Finder{Params: d.p, Loop: d.loop, PeerTips: func(v eventloop.View) []chain.Hash { return d.census.Tips(v) }}
+	d.conflicts = conflicts.NewFinder(d.p, d.loop, func(v eventloop.View) []chain.Hash { return d.census.Tips(v) })
 	d.saver = savedpool.New(d.life, savedpool.Config{
 		Params: d.p, Store: whole, Loop: d.loop, Conflicts: d.conflicts, Resubmit: d.resubmit, Log: d.log,
 	})

@@ -402,12 +402,25 @@ func (c *call) setChainPosition(v *view, t *Tx, e node.Entry) error {
 	}
 	// The block is on a side branch. The transaction may also be in a block on the best chain, be unconfirmed, or
 	// conflict with the best chain.
-	a, err := c.Node.TxAgreement(t.ID)
-	if errors.Is(err, node.ErrUnknown) {
-		a, err = Agreement{}, nil
-	}
-	t.Confirmations = a.Self.Depth
+	t.Confirmations, err = txDepth(c.Node, t.ID)
 	return err
+}
+
+// A depthFinder is a Node that finds the depth of a transaction on its own chain at a lower cost than TxAgreement.
+type depthFinder interface {
+	TxDepth(chain.Hash) (*int64, error)
+}
+
+// txDepth returns the depth of a transaction on the best chain, or nil if it is unknown.
+func txDepth(n Node, id chain.Hash) (*int64, error) {
+	if finder, ok := n.(depthFinder); ok {
+		return finder.TxDepth(id)
+	}
+	a, err := n.TxAgreement(id)
+	if errors.Is(err, node.ErrUnknown) {
+		return nil, nil
+	}
+	return a.Self.Depth, err
 }
 
 // defaultMaxFeeRate is the highest fee rate that sendrawtransaction accepts by default, in grains per 1000 bytes. It

@@ -2,6 +2,7 @@ package txstate
 
 import (
 	"cmp"
+	"errors"
 	"slices"
 
 	"cairn/chain"
@@ -14,6 +15,11 @@ type Ledger interface {
 	Coin(in chain.Input) (Coin, error)   // describes the coin that an input spends
 	Behind() bool                        // reports whether the node knows a branch with more work than its best chain
 	Owns(chain.Address) bool             // reports whether an address is known to belong to the user's wallet
+
+	// Examine is like Tx, for a transaction whose coins the search looks up next. Both may return ErrTooDeep.
+	Examine(id chain.Hash) (*chain.Tx, error)
+	// Weigh returns how firmly an exclusion holds, from 0 if it does not hold to Decisive.
+	Weigh(Exclusion) (int64, error)
 }
 
 // Place says where a node has a transaction.
@@ -31,85 +37,82 @@ type Coin struct {
 	Immature  bool        // whether the coin is a reward that the next block may not spend
 }
 
-// maxAncestors is the maximum number of transactions outside the best chain and the mempool that Of examines.
-const maxAncestors = 1000
-
-// Of returns the state of a payment or a block reward.
-func Of(l Ledger, id chain.Hash) (State, error) {
-	state, _, err := Explain(l, id)
-	return state, err
+// A Search derives the states of transactions from those of their ancestors. It examines each transaction once, so
+// the states of a whole chain of payments cost no more than that of the last. It is valid as long as the ledger's facts
+// are, and must not be used after an error.
+type Search struct {
+	ledger   Ledger
+	findings map[chain.Hash]*finding
 }
 
-// Exclusions lists every reason why the best chain excludes a payment. A State names only one of each kind, but any of
-// them can rule the payment out.
-type Exclusions struct {
-	Rivals  []chain.Hash // confirmed transactions that spend a coin of the payment or of one of its ancestors
-	Rewards []chain.Hash // rewards of abandoned blocks that the payment descends from
+// A finding is the result of examining one transaction.
+type finding struct {
+	place      Place
+	state      State
+	exclusions []Exclusion // its confirmed rivals, or the transaction itself if it is an abandoned reward
+	parents    []*finding  // those that are neither on the best chain nor in the mempool
+
+	isWeighed bool
+	heaviest  weighted // among its exclusions and those of its ancestors, if isWeighed
 }
 
-// Explain is like Of, but also returns all reasons why the best chain excludes the payment.
-func Explain(l Ledger, id chain.Hash) (State, Exclusions, error) {
-	s := search{Ledger: l, states: map[chain.Hash]State{}}
-	state, err := s.cachedStateOf(id)
-	if state.Live() {
-		return state, Exclusions{}, err
-	}
-	if state.Name == Lost && l.Behind() {
+// NewSearch returns a Search that has examined nothing yet.
+func NewSearch(l Ledger) *Search { return &Search{ledger: l, findings: map[chain.Hash]*finding{}} }
+
+// State returns the state of a payment or a block reward.
+func (s *Search) State(id chain.Hash) (State, error) {
+	f, err := s.find(id)
+	state := f.state
+	if state.Name == Lost && s.ledger.Behind() {
 		state.Name = Unknown
 	}
-	s.found.Rewards = slices.DeleteFunc(s.found.Rewards, func(reward chain.Hash) bool { return reward == id })
-	return state, s.found, err
-}
-
-// search derives the states of a transaction and its ancestors, each only once.
-type search struct {
-	Ledger
-	states   map[chain.Hash]State
-	examined int
-	found    Exclusions
-}
-
-func (s *search) cachedStateOf(id chain.Hash) (State, error) {
-	if state, ok := s.states[id]; ok {
-		return state, nil
-	}
-	state, err := s.computeState(id)
-	s.states[id] = state
 	return state, err
 }
 
-func (s *search) computeState(id chain.Hash) (State, error) {
-	place, err := s.Place(id)
-	if err != nil || place.Confirmed || place.Pooled {
-		return place.State(), err
+func (s *Search) find(id chain.Hash) (f *finding, err error) {
+	if f = s.findings[id]; f != nil {
+		return f, nil
 	}
-	if s.examined++; s.examined > maxAncestors {
-		return State{Name: Unknown, Obstacle: TooDeep}, nil
+	f = &finding{}
+	s.findings[id] = f
+	if f.place, err = s.ledger.Place(id); err == nil {
+		f.state, err = s.deriveState(id, f)
 	}
-	tx, err := s.Tx(id)
+	return f, err
+}
+
+// deriveState returns the state of a transaction whose place is known, and adds its exclusions and parents to f.
+func (s *Search) deriveState(id chain.Hash, f *finding) (State, error) {
+	if f.place.Confirmed || f.place.Pooled {
+		return f.place.State(), nil
+	}
+	tx, err := s.ledger.Examine(id)
 	switch {
+	case errors.Is(err, ErrTooDeep):
+		return State{Name: Unknown, Obstacle: TooDeep}, nil
 	case err != nil:
 		return State{}, err
-	case tx == nil && place.Abandoned:
-		s.found.Rewards = append(s.found.Rewards, id)
+	case tx == nil && f.place.Abandoned:
+		f.exclusions = []Exclusion{{Tx: id, IsReward: true}}
 		return State{Name: Undone, Reward: &id}, nil
 	case tx == nil:
 		return State{Name: Lost, Obstacle: Missing}, nil
 	}
-	var worst State
-	var reward *chain.Hash
-	for _, in := range tx.Inputs {
-		state, err := s.stateFromInput(id, tx, in)
-		if err != nil || state.Live() {
-			return state, err
+	worst, parents, err := s.stateFromCoins(id, tx, f)
+	if err != nil || worst.Live() {
+		return worst, err
+	}
+	for _, parentID := range parents {
+		parent, err := s.find(parentID)
+		if err != nil {
+			return State{}, err
 		}
-		reward = cmp.Or(reward, state.Reward)
-		if state.severity() > worst.severity() {
-			worst = state
+		if !parent.state.Live() {
+			f.parents = append(f.parents, parent)
+			worst = worst.combine(parent.stateOfChild())
 		}
 	}
-	worst.Reward = reward
-	return worst.withNameFromPlace(place), nil
+	return worst.withNameFromPlace(f.place), nil
 }
 
 // State returns the state of a transaction that is on the best chain or in the mempool.
@@ -123,48 +126,57 @@ func (p Place) State() State {
 	return State{Name: Waiting}
 }
 
-// stateFromInput returns the state that one input gives its transaction. If the input has no rival, the state has no
-// name yet.
-func (s *search) stateFromInput(id chain.Hash, tx *chain.Tx, in chain.Input) (State, error) {
-	coin, err := s.Coin(in)
-	switch {
-	case err != nil:
-		return State{}, err
-	case coin.Spender != nil && *coin.Spender == id: // the transaction has arrived since the call to Place
-		return Place{Confirmed: coin.Confirmed}.State(), nil
-	case coin.Spender != nil:
-		return s.stateIfDoubleSpent(tx, coin)
-	case coin.Immature:
-		return State{Obstacle: Immature}, nil
+// stateFromCoins returns the state that a transaction's own coins give it, and the parents whose coins are neither
+// spent nor immature. Without a rival, the state has no name yet.
+func (s *Search) stateFromCoins(id chain.Hash, tx *chain.Tx, f *finding) (worst State, parents []chain.Hash, _ error) {
+	for _, in := range tx.Inputs {
+		coin, err := s.ledger.Coin(in)
+		switch {
+		case err != nil:
+			return State{}, nil, err
+		case coin.Spender != nil && *coin.Spender == id: // the transaction has arrived since the call to Place
+			return Place{Confirmed: coin.Confirmed}.State(), nil, nil
+		case coin.Spender != nil:
+			state, err := s.stateIfDoubleSpent(tx, coin)
+			if err != nil {
+				return State{}, nil, err
+			}
+			worst = worst.combine(state)
+		case coin.Immature:
+			worst = worst.combine(State{Obstacle: Immature})
+		default:
+			parents = append(parents, in.Prev.Tx)
+		}
+		if coin.Confirmed {
+			f.exclusions = append(f.exclusions, Exclusion{Tx: *coin.Spender})
+		}
 	}
-	parent, err := s.cachedStateOf(in.Prev.Tx)
+	return worst, parents, nil
+}
+
+// stateOfChild returns the state that a transaction outside the best chain and the mempool gives its children.
+func (f *finding) stateOfChild() State {
+	parent := f.state
 	switch {
-	case err != nil, parent.Live():
-		return State{}, err
 	case parent.By != nil:
-		return State{Name: Undone, By: parent.By, RivalConfirmed: parent.RivalConfirmed, Reward: parent.Reward}, nil
+		return State{Name: Undone, By: parent.By, RivalConfirmed: parent.RivalConfirmed, Reward: parent.Reward}
+	case parent.Reward != nil, f.place.Abandoned:
+		return State{Obstacle: max(parent.Obstacle, Abandoned), Reward: parent.Reward}
 	}
-	if parent.Reward != nil {
-		return State{Obstacle: max(parent.Obstacle, Abandoned), Reward: parent.Reward}, nil
-	}
-	place, err := s.Place(in.Prev.Tx)
-	if place.Abandoned {
-		return State{Obstacle: max(parent.Obstacle, Abandoned)}, err
-	}
-	return State{Obstacle: max(parent.Obstacle, Missing)}, err
+	return State{Obstacle: max(parent.Obstacle, Missing)}
 }
 
 // stateIfDoubleSpent returns the state of a transaction whose coin another transaction spends.
-func (s *search) stateIfDoubleSpent(tx *chain.Tx, coin Coin) (State, error) {
+func (s *Search) stateIfDoubleSpent(tx *chain.Tx, coin Coin) (State, error) {
 	state := State{Name: Replaced, By: coin.Spender, RivalConfirmed: coin.Confirmed}
-	if coin.Confirmed && !slices.Contains(s.found.Rivals, *coin.Spender) {
-		s.found.Rivals = append(s.found.Rivals, *coin.Spender)
+	rival, err := s.ledger.Tx(*coin.Spender)
+	if errors.Is(err, ErrTooDeep) { // the rival counts, although it cannot be compared
+		err = nil
 	}
-	rival, err := s.Tx(*coin.Spender)
-	sent := s.Owns(tx.Inputs[0].Owner)
+	sent := s.ledger.Owns(tx.Inputs[0].Owner)
 	switch {
 	case rival != nil && differInFee(tx, rival) && (sent || s.amountReceived(rival) >= s.amountReceived(tx)):
-	case rival != nil && sent && !slices.ContainsFunc(rival.Outputs, func(o chain.Output) bool { return !s.Owns(o.To) }):
+	case rival != nil && sent && !slices.ContainsFunc(rival.Outputs, func(o chain.Output) bool { return !s.ledger.Owns(o.To) }):
 		state.Name = Canceled
 	case coin.Confirmed:
 		state.Name = Conflicted
@@ -173,9 +185,9 @@ func (s *search) stateIfDoubleSpent(tx *chain.Tx, coin Coin) (State, error) {
 }
 
 // amountReceived returns the amount that a transaction pays to the user's wallet.
-func (s *search) amountReceived(tx *chain.Tx) (sum chain.Amount) {
+func (s *Search) amountReceived(tx *chain.Tx) (sum chain.Amount) {
 	for _, o := range tx.Outputs {
-		if s.Owns(o.To) {
+		if s.ledger.Owns(o.To) {
 			sum += o.Value
 		}
 	}
@@ -217,6 +229,19 @@ func Fee(tx *chain.Tx) (fee chain.Amount) {
 		fee -= o.Value
 	}
 	return fee
+}
+
+// combine returns the more severe of the states that two inputs give a transaction, with a reward that either needs.
+func (s State) combine(other State) State {
+	reward := cmp.Or(s.Reward, other.Reward)
+	if other.severity() > s.severity() {
+		s = other
+	}
+	s.Reward = reward
+	if reward != nil && s.Obstacle == TooDeep { // one abandoned reward decides, whatever the limit has hidden
+		s.Obstacle = Abandoned
+	}
+	return s
 }
 
 // severity orders the states that the inputs of a transaction give it. A confirmed rival outranks an unconfirmed one,

@@ -10,10 +10,12 @@ import (
 
 // facts is a Ledger in memory.
 type facts struct {
-	places map[chain.Hash]Place
-	txs    map[chain.Hash]*chain.Tx
-	behind bool
-	owns   []chain.Address
+	places  map[chain.Hash]Place
+	txs     map[chain.Hash]*chain.Tx
+	behind  bool
+	owns    []chain.Address
+	budget  Budget
+	weights map[chain.Hash]int64
 }
 
 var mine, change, shop = chain.Address{1}, chain.Address{2}, chain.Address{3}
@@ -40,6 +42,29 @@ func (f *facts) Tx(id chain.Hash) (*chain.Tx, error) { return f.txs[id], nil }
 func (f *facts) Behind() bool                        { return f.behind }
 func (f *facts) Owns(a chain.Address) bool           { return slices.Contains(f.owns, a) }
 
+func (f *facts) Examine(id chain.Hash) (*chain.Tx, error) { return f.budget.Examine(id, f.Tx) }
+func (f *facts) Weigh(e Exclusion) (int64, error)         { return f.weights[e.Tx], nil }
+
+// search starts a search with a new budget.
+func (f *facts) search() *Search {
+	f.budget = Budget{}
+	return NewSearch(f)
+}
+
+// addChain adds payments of which each spends the previous one, and returns the last.
+func (f *facts) addChain(last chain.Hash, count int) chain.Hash {
+	for range count {
+		last = f.add(Place{}, []chain.Hash{last})
+	}
+	return last
+}
+
+func limitCoins(t *testing.T, coins int) {
+	usual := SearchLimits
+	SearchLimits.Coins = coins
+	t.Cleanup(func() { SearchLimits = usual })
+}
+
 func (f *facts) Coin(in chain.Input) (Coin, error) {
 	for id, tx := range f.txs {
 		for _, other := range tx.Inputs {
@@ -53,7 +78,7 @@ func (f *facts) Coin(in chain.Input) (Coin, error) {
 
 func (f *facts) wants(t *testing.T, what string, id chain.Hash, name Name, o Obstacle) {
 	t.Helper()
-	if got, err := Of(f, id); err != nil || got.Name != name || got.Obstacle != o {
+	if got, err := f.search().State(id); err != nil || got.Name != name || got.Obstacle != o {
 		t.Errorf("%s: %v (obstacle %d, %v), want %s (obstacle %d)", what, got, got.Obstacle, err, name, o)
 	}
 }
@@ -98,7 +123,7 @@ func TestStateIsConflictedIfRivalPaysRecipientLess(t *testing.T) {
 		f.owns = []chain.Address{shop}
 		f.wants(t, "in the shop's wallet", payment, want, None)
 		f.owns = nil
-		if got, err := Of(f, payment); err != nil || !strings.Contains(got.String(), "check that it pays the recipient in full") {
+		if got, err := f.search().State(payment); err != nil || !strings.Contains(got.String(), "check that it pays the recipient in full") {
 			t.Errorf("the rival pays %d, and a node says %q, %v", paid, got, err)
 		}
 	}
@@ -129,11 +154,41 @@ func TestStateDistinguishesReorgedFromMissingInputs(t *testing.T) {
 	f.wants(t, "forgotten", lost, Lost, None)
 	f.wants(t, "its child", f.add(Place{}, []chain.Hash{lost}), Lost, Missing)
 	f.wants(t, "kept without its parent", f.add(Place{Kept: true}, []chain.Hash{{9}}), Held, Missing)
-	last := lost
-	for range maxAncestors {
-		last = f.add(Place{}, []chain.Hash{last})
-	}
-	f.wants(t, "a long ancestry", last, Unknown, TooDeep)
 	f.behind = true
 	f.wants(t, "on a node that is behind", lost, Unknown, None)
+}
+
+func TestSearchKeepsItsFindingsAtTheLimit(t *testing.T) {
+	const limit = 10
+	limitCoins(t, limit)
+	f := newFacts()
+	within := f.addChain(chain.Hash{1}, limit)
+	beyond := f.addChain(within, 1)
+	f.wants(t, "at the limit", within, Lost, Missing)
+	f.wants(t, "beyond it", beyond, Unknown, TooDeep)
+	f.wants(t, "with an abandoned reward", f.add(Place{}, []chain.Hash{beyond, {2}}), Held, Abandoned)
+	f.places[chain.Hash{3}] = Place{Confirmed: true}
+	f.add(Place{Confirmed: true}, []chain.Hash{{3}}, chain.Output{Value: 1, To: shop})
+	f.wants(t, "with a rival for its last coin", f.add(Place{}, []chain.Hash{beyond, {3}}), Conflicted, None)
+}
+
+func TestExclusionIsTheHeaviestAmongAllAncestors(t *testing.T) {
+	f := newFacts()
+	payment := f.add(Place{}, []chain.Hash{{1}}, chain.Output{Value: 1, To: shop})
+	rival := f.add(Place{Confirmed: true}, []chain.Hash{{1}})
+	last := f.add(Place{}, []chain.Hash{f.addChain(payment, 2), f.addChain(chain.Hash{2}, 2)})
+	for _, c := range []struct {
+		rival, reward int64
+		want          Exclusion
+	}{
+		{0, 0, Exclusion{}},
+		{3, 2, Exclusion{Tx: rival}},
+		{2, 3, Exclusion{Tx: chain.Hash{2}, IsReward: true}},
+		{2, Decisive, Exclusion{Tx: chain.Hash{2}, IsReward: true}},
+	} {
+		f.weights = map[chain.Hash]int64{rival: c.rival, {2}: c.reward}
+		if got, found, err := f.search().Exclusion(last); err != nil || got != c.want || found != (c.want != Exclusion{}) {
+			t.Errorf("%+v: got %+v, %v, %v", c, got, found, err)
+		}
+	}
 }

@@ -83,14 +83,21 @@ func (v *View) omitLaterBlocks(own *verdict.Node) {
 
 // StateOf returns the state of a payment and, if the best chain excludes it, its verdict.
 func (l *Ledger) StateOf(id chain.Hash) (txstate.State, verdict.Verdict, error) {
-	s, why, err := txstate.Explain(l, id)
-	if err != nil {
+	l.budget = txstate.Budget{}
+	s, err := l.search.State(id)
+	isReward := s.Reward != nil && *s.Reward == id
+	if err != nil || isReward {
 		return s, verdict.Verdict{}, err
 	}
 	if s.Name == txstate.Lost && l.isOversized(id) {
 		s.Obstacle = txstate.Oversized
 	}
-	v, err := l.judgeExclusions(why)
+	e, excluded, err := l.search.Exclusion(id)
+	if err != nil || !excluded {
+		return s, verdict.Verdict{}, err
+	}
+	f, err := l.factsOfExclusion(e)
+	v := verdict.Of(f, verdict.Usual)
 	if v.Dead {
 		s = s.Dead()
 	}
@@ -103,26 +110,26 @@ func (l *Ledger) isOversized(id chain.Hash) bool {
 	return found && r.Tx != nil && r.Tx.Size() > mempool.BlockRoom(l.view.Params)
 }
 
-// judgeExclusions returns the verdict of the first reason that rules a payment out, or else that of the first reason.
-// The node may have forgotten the payment, so it is asked about the rivals, and about the rewards that the payment
-// needs.
-func (l *Ledger) judgeExclusions(why txstate.Exclusions) (first verdict.Verdict, err error) {
-	for i, id := range slices.Concat(why.Rivals, why.Rewards) {
-		f, err := l.fetchFacts(id)
-		if err != nil {
-			return verdict.Verdict{}, err
-		}
-		if i < len(why.Rivals) {
-			f = f.Opposite()
-		}
-		switch v := verdict.Of(f, verdict.Usual); {
-		case v.Dead:
-			return v, nil
-		case v.Note != "" && first.Note == "":
-			first = v
-		}
+// Weigh implements txstate.Ledger. An exclusion that rules payments out is decisive; otherwise, its depth counts.
+func (l *Ledger) Weigh(e txstate.Exclusion) (int64, error) {
+	f, err := l.factsOfExclusion(e)
+	switch v := verdict.Of(f, verdict.Usual); {
+	case err != nil, v.Note == "":
+		return 0, err
+	case v.Dead:
+		return txstate.Decisive, nil
 	}
-	return first, nil
+	return max(f.Nodes[0].Against, 1), nil
+}
+
+// factsOfExclusion returns the facts about the payments that e excludes. The node may have forgotten them, so it is
+// asked about their rival, or about the reward that they need.
+func (l *Ledger) factsOfExclusion(e txstate.Exclusion) (verdict.Facts, error) {
+	f, err := l.fetchFacts(e.Tx)
+	if e.IsReward {
+		return f, err
+	}
+	return f.Opposite(), err
 }
 
 // addConfirmedVerdicts adds the verdicts of the confirmed entries. A node that has a block has all older ones.

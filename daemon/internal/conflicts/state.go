@@ -5,6 +5,7 @@ import (
 	"errors"
 
 	"cairn/chain"
+	"cairn/converge"
 	"cairn/daemon/internal/eventloop"
 	"cairn/internal/txstate"
 	"cairn/mempool"
@@ -14,62 +15,124 @@ import (
 
 // ledger implements txstate.Ledger with a snapshot of the store, and the node's current mempool.
 type ledger struct {
-	Finder
+	query
+	loop   *eventloop.Loop
+	params *chain.Params
+
+	txs     map[chain.Hash]*chain.Tx // the transactions of the blocks that have been read; nil for a coinbase
+	txBytes int                      // size of these blocks
+	pool    poolFacts
+	lacksTx bool // whether a transaction was neither in a block nor in the node's memory
+}
+
+// query is the part of a ledger that lasts for one question.
+type query struct {
 	now     *store.Reader
-	bodies  map[chain.Hash]chain.CheckedBlock // blocks that have been read
-	stopped error                             // why Behind had no answer
+	budget  txstate.Budget
+	blocks  map[chain.Hash][]chain.Hash // results of TxBlocks
+	stopped error                       // why Behind had no answer
+}
+
+func newQuery(now *store.Reader) query { return query{now: now, blocks: map[chain.Hash][]chain.Hash{}} }
+
+func (f Finder) newLedger(now *store.Reader) *ledger {
+	return &ledger{query: newQuery(now), loop: f.loop, params: f.params, txs: map[chain.Hash]*chain.Tx{}, pool: newPoolFacts()}
 }
 
 // State returns the state of a transaction.
 func (f Finder) State(now *store.Reader, id chain.Hash) (txstate.State, error) {
-	l := &ledger{Finder: f, now: now, bodies: map[chain.Hash]chain.CheckedBlock{}}
-	state, err := txstate.Of(l, id)
+	l := f.newLedger(now)
+	state, err := txstate.NewSearch(l).State(id)
 	return state, cmp.Or(err, l.stopped)
 }
 
-func (l *ledger) Place(id chain.Hash) (p txstate.Place, err error) {
-	if _, p.Confirmed, err = ConfirmedAt(l.now, id); err != nil || p.Confirmed {
-		return p, err
+// blocksOf returns the blocks that contain a transaction.
+func (q *query) blocksOf(id chain.Hash) (blocks []chain.Hash, err error) {
+	blocks, known := q.blocks[id]
+	if !known {
+		blocks, err = q.now.TxBlocks(id)
+		q.blocks[id] = blocks
 	}
-	blocks, err := l.now.TxBlocks(id)
+	return blocks, err
+}
+
+// confirmedAt is like ConfirmedAt.
+func (q *query) confirmedAt(id chain.Hash) (height uint64, ok bool, err error) {
+	blocks, err := q.blocksOf(id)
 	if err != nil {
+		return 0, false, err
+	}
+	return heightOnBestChain(q.now, blocks)
+}
+
+func (l *ledger) Place(id chain.Hash) (p txstate.Place, err error) {
+	if _, p.Confirmed, err = l.confirmedAt(id); err != nil || p.Confirmed {
 		return p, err
 	}
-	p.Abandoned = len(blocks) > 0
-	err = l.Loop.Look(func(v eventloop.View) {
-		n := v.Chain()
-		_, p.Kept = n.OwnTx(id)
+	p.Abandoned = len(l.blocks[id]) > 0
+	err = l.loop.Look(func(v eventloop.View) {
+		_, p.Kept = v.Chain().OwnTx(id)
 		f, _ := v.Pool().Fate(id)
 		// if it was confirmed after the snapshot, it was in the mempool at that time
 		p.Pooled = v.Pool().Has(id) || f.Reason == mempool.Confirmed
 	})
+	l.pool.contains[id] = p.Pooled
 	return p, err
 }
 
+func (l *ledger) Examine(id chain.Hash) (*chain.Tx, error) { return l.budget.Examine(id, l.Tx) }
+
 func (l *ledger) Tx(id chain.Hash) (*chain.Tx, error) {
-	tx, err := eventloop.Read(l.Loop, func(v eventloop.View) *chain.Tx { return Recall(v, id) })
+	if tx, isRead := l.txs[id]; isRead {
+		return tx, nil
+	}
+	tx, err := eventloop.Read(l.loop, func(v eventloop.View) *chain.Tx { return Recall(v, id) })
 	if tx != nil || err != nil {
 		return tx, err
 	}
-	blocks, err := l.now.TxBlocks(id)
+	blocks, err := l.blocksOf(id)
 	if err != nil || len(blocks) == 0 {
+		l.lacksTx = true
 		return nil, err
 	}
-	b, ok := l.bodies[blocks[0]]
-	if !ok {
-		if b, err = l.now.Body(blocks[0]); err != nil {
-			return nil, err
-		}
-		if len(l.bodies) < maxBodies {
-			l.bodies[blocks[0]] = b
-		}
+	err = l.readBlock(blocks[0])
+	return l.txs[id], err
+}
+
+func (l *ledger) readBlock(id chain.Hash) error {
+	b, err := l.budget.Read(id, l.now.Body)
+	if err != nil {
+		return err
 	}
+	l.txBytes += b.Size()
+	l.txs[b.CoinbaseID()] = nil
 	for _, tx := range b.Txs() {
-		if tx.ID() == id {
-			return tx.Tx(), nil
-		}
+		l.txs[tx.ID()] = tx.Tx()
 	}
-	return nil, nil
+	return nil
+}
+
+// Weigh returns txstate.Decisive, or 0 for a reward whose block builds on the tip.
+func (l *ledger) Weigh(e txstate.Exclusion) (int64, error) {
+	if !e.IsReward {
+		return txstate.Decisive, nil
+	}
+	blocks, err := l.blocksOf(e.Tx)
+	if err != nil {
+		return 0, err
+	}
+	tip, err := l.now.Tip()
+	if err != nil {
+		return 0, err
+	}
+	return eventloop.Read(l.loop, func(v eventloop.View) int64 {
+		for _, b := range blocks {
+			if converge.OfBlock(v.Chain(), tip.State.ID, b).N != converge.Off {
+				return 0
+			}
+		}
+		return txstate.Decisive
+	})
 }
 
 // Recall returns a transaction that the node has in memory, or nil.
@@ -87,7 +150,7 @@ func (l *ledger) Coin(in chain.Input) (c txstate.Coin, err error) {
 		return c, err
 	}
 	for _, by := range spenders {
-		if _, confirmed, err := ConfirmedAt(l.now, by); err != nil || confirmed {
+		if _, confirmed, err := l.confirmedAt(by); err != nil || confirmed {
 			return txstate.Coin{Spender: &by, Confirmed: true}, err
 		}
 	}
@@ -95,18 +158,19 @@ func (l *ledger) Coin(in chain.Input) (c txstate.Coin, err error) {
 	if err != nil {
 		return c, err
 	}
-	err = l.Loop.Look(func(v eventloop.View) {
-		n := v.Chain()
-		if by, spent := v.Pool().Spender(in.Prev); spent {
+	err = l.loop.Look(func(v eventloop.View) {
+		by, spent := v.Pool().Spender(in.Prev)
+		if spent {
 			c.Spender = &by
 		}
-		c.Immature = coins[0] != nil && !l.Params.Mature(*coins[0], n.Best().Height+1)
+		l.pool.spenders[in.Prev] = by
+		c.Immature = coins[0] != nil && !l.params.Mature(*coins[0], v.Chain().Best().Height+1)
 	})
 	return c, err
 }
 
 func (l *ledger) Behind() (behind bool) {
-	l.stopped = l.Loop.Look(func(v eventloop.View) { _, behind = v.Chain().Syncing() })
+	l.stopped = l.loop.Look(func(v eventloop.View) { _, behind = v.Chain().Syncing() })
 	return behind
 }
 
@@ -117,6 +181,14 @@ func (*ledger) Owns(chain.Address) bool { return false }
 // it, ok is false.
 func ConfirmedAt(s *store.Reader, tx chain.Hash) (height uint64, ok bool, err error) {
 	blocks, err := s.TxBlocks(tx)
+	if err != nil {
+		return 0, false, err
+	}
+	return heightOnBestChain(s, blocks)
+}
+
+// heightOnBestChain returns the height of the first of the blocks that the best chain contains.
+func heightOnBestChain(s *store.Reader, blocks []chain.Hash) (height uint64, ok bool, err error) {
 	for _, id := range blocks {
 		e, err := s.Entry(id)
 		if err != nil {
@@ -130,7 +202,7 @@ func ConfirmedAt(s *store.Reader, tx chain.Hash) (height uint64, ok bool, err er
 			return e.State.Height, true, nil
 		}
 	}
-	return 0, false, err
+	return 0, false, nil
 }
 
 // IsOnBestChain reports whether the best chain contains a block.
