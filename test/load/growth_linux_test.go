@@ -44,6 +44,8 @@ func TestGrowthOfCallCostIsMeasuredAtTenfoldData(t *testing.T) {
 		{"strangers", 5_000, measureUnrelatedPayments},
 		{"history", 500, measureHistory},
 		{"double spend", blocksPerDay / timesTheSize, measureDoubleSpend},
+		{"undone chain", 300, measureUndoneChains},
+		{"long fork", 250, measureLongFork},
 		{"all", 100, measureSendAll},
 		{"coins", 1_000, measureBusyAddress},
 		{"readers", 16, measureSlowReaders},
