@@ -28,8 +28,11 @@ func TestModel(t *testing.T) {
 	for seed := range seeds {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			m := newModel(t, seed)
-			if m.r.IntN(2) == 0 {
+			switch m.r.IntN(4) { // random steps alone rarely reach these states
+			case 0, 1:
 				m.meetShorterHeavierChain()
+			case 2:
+				m.meetLongerChainBehindTie()
 			}
 			for range 10 + m.r.IntN(30) {
 				m.step()
@@ -103,10 +106,34 @@ func (m *model) meetShorterHeavierChain() {
 	for extra := m.r.IntN(3); !fast.n.Best().Beats(slow.n.Best()) || extra > 0; extra-- {
 		fast.mineBlock()
 	}
-	slow.disk.fuse = m.r.IntN(30)
+	slow.disk.fuse = m.r.IntN(1 + m.r.IntN(30))
 	m.connect(slow, fast)
 	m.run(3000)
 	slow.restart()
+	m.run(1000)
+	m.await((*modelNode).whyBehind)
+}
+
+// meetLongerChainBehindTie lets a fast miner meet a slow one whose chain is heavier. A full answer with the slow one's
+// headers often ends less than half a block above the work of the fast one.
+func (m *model) meetLongerChainBehindTie() {
+	slow, fast := m.nodes[0], m.nodes[1]
+	slow.level, fast.level = 9, 12
+	for range 10 {
+		fast.mineBlock()
+		for slow.n.Best().Work.Cmp(fast.n.Best().Work) <= 0 {
+			slow.mineBlock()
+		}
+		if end := slow.n.Best(); !end.Beats(fast.n.Best()) && end.Height%node.FewHeaders == 0 {
+			break
+		}
+	}
+	slow.mineBurst()
+	m.loss = 30 * m.r.IntN(2)
+	m.connect(slow, fast)
+	m.run(20_000)
+	m.loss = 0
+	m.await((*modelNode).whyBehind)
 }
 
 // modelSteps lists the random steps, with their weights.
