@@ -179,3 +179,20 @@ func TestRiskCountsStaleBlocksAfterLargeFall(t *testing.T) {
 	n.follow(c.heavy, fall/8+4)
 	n.expect("risk --adversary 10%", exitOK, fmt.Sprint("stale blocks: ", fall, ","), "!no node answers")
 }
+
+// The heavy chain ends further below the light one than a starting node looks.
+func TestImportSwitchesToShorterHeavierChain(t *testing.T) {
+	const light, heavy = 2400, 2400/8 + 4
+	c := newTwoChains(newSlowUser(t, "imports thousands of blocks"), light, heavy)
+	for i, blocks := range [][]*chain.Block{c.light, c.heavy} {
+		name, height := fmt.Sprint("source", i), len(blocks)-1
+		source, file := c.startNode(name), c.path(name+".cairn")
+		source.follow(blocks, height)
+		source.process.Stop(os.Kill)
+		db := func(command, dir string) testproc.Result {
+			return c.try(slices.Concat([]string{"db", command, file, "--data-dir", dir}, c.network)...)
+		}
+		db("export", c.path(name)).Expect(t, 0)
+		db("import", c.path("ann")).Expect(t, 0, blocks[height].ID().String())
+	}
+}
