@@ -227,7 +227,9 @@ func (f *forker) playRound(d forkDraw) {
 	}
 	f.overtake(fork, txs[:shared], rivals...)
 	f.checkFates(txs, 2)
+	winner := f.tip
 	f.settle(txs, loser)
+	f.checkBranches(txs, fork, loser, winner)
 }
 
 // settle takes the newest block to the depth that rules payments out, and perhaps returns to the losing branch.
@@ -256,9 +258,9 @@ type replay struct {
 	spent   map[chain.OutPoint]bool
 }
 
-// replayTo replays the best chain, except for its newest blocks.
-func (f *forker) replayTo(skipped int) replay {
-	r := replay{end: f.tip, heights: map[chain.Hash]int{}, spent: map[chain.OutPoint]bool{}}
+// replayTo replays the branch that ends at tip, except for its newest blocks.
+func (f *forker) replayTo(tip chain.Hash, skipped int) replay {
+	r := replay{end: tip, heights: map[chain.Hash]int{}, spent: map[chain.OutPoint]bool{}}
 	for ; skipped > 0 && f.blocks[r.end] != nil; skipped-- {
 		r.end = f.blocks[r.end].Header.Prev
 	}
@@ -302,6 +304,17 @@ func (f *forker) isPossible(r replay, id chain.Hash) bool {
 	})
 }
 
+// depthIn returns the confirmations of a transaction in a replay, or -1 if the replay excludes it.
+func (f *forker) depthIn(r replay, id chain.Hash) int64 {
+	switch height := r.heights[id]; {
+	case height > 0:
+		return int64(f.height(r.end) - height + 1)
+	case f.isPossible(r, id):
+		return 0
+	}
+	return -1
+}
+
 // exceedsLimit reports whether the ancestry of a payment may be too large for a search.
 func (f *forker) exceedsLimit(r replay, id chain.Hash) bool {
 	coins, bytes, blocks := 0, 0, map[chain.Hash]bool{}
@@ -334,7 +347,7 @@ func fateOf(depth *int64, v *rpc.Verdict) fate {
 
 // checkFates compares the history with a replay for all payments, and the other commands for the last and some others.
 func (f *forker) checkFates(txs []*chain.Tx, others int) {
-	now, settled := f.replayTo(0), f.replayTo(query.SettledDepth-1)
+	now, settled := f.replayTo(f.tip, 0), f.replayTo(f.tip, query.SettledDepth-1)
 	history := map[chain.Hash]historyEntry{}
 	for _, e := range result[[]historyEntry](f.network, "wallet", "history", "--limit", "0", "--payments") {
 		history[e.ID] = e
@@ -342,12 +355,7 @@ func (f *forker) checkFates(txs []*chain.Tx, others int) {
 	asked := append(f.rand.Perm(len(txs))[:others], len(txs)-1)
 	for i, tx := range txs {
 		id := tx.ID()
-		want := fate{isDead: !f.isPossible(settled, id)}
-		if height := now.heights[id]; height > 0 {
-			want.depth = int64(f.height(f.tip) - height + 1)
-		} else if !f.isPossible(now, id) {
-			want.depth = -1
-		}
+		want := fate{f.depthIn(now, id), !f.isPossible(settled, id)}
 		isOwn, isBeyond := tx.Inputs[0].Owner == f.own, f.exceedsLimit(now, id)
 		e, isListed := history[id]
 		if isListed != (isOwn || i == len(txs)-1) {
@@ -365,6 +373,23 @@ func (f *forker) checkFates(txs []*chain.Tx, others int) {
 			f.Fatalf("payment %d of %d is %s, but %s in the history", i, len(txs), state, e.Fate)
 		}
 		f.checked[state]++
+	}
+}
+
+// checkBranches checks the depths of some payments at the fork, and at the tips of both branches, as if peers followed
+// them. One of the branches is now on the best chain.
+func (f *forker) checkBranches(txs []*chain.Tx, fork, loser, winner chain.Hash) {
+	ids := []chain.Hash{txs[0].ID(), txs[f.rand.IntN(len(txs))].ID(), txs[len(txs)-1].ID()}
+	tips := []chain.Hash{fork, loser, winner}
+	for _, got := range call[[]rpc.TxDepths](f.network, "getdepths", ids, tips) {
+		isBeyond := f.exceedsLimit(f.replayTo(fork, 0), got.ID)
+		for i, depth := range got.Depths {
+			want := f.depthIn(f.replayTo(tips[i], 0), got.ID)
+			isExcused := depth == nil && isBeyond && want < 1
+			if !isExcused && (depth == nil || *depth != want) {
+				f.Fatalf("%s has depth %s at tip %d, want %d", got.ID.Short(), cmdutil.FormatDepth(depth), i, want)
+			}
+		}
 	}
 }
 
