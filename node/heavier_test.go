@@ -274,6 +274,34 @@ func TestReconsiderFindsBranchBelowItsBlock(t *testing.T) {
 	n.follows(heavy)
 }
 
+// b5 ─ a6 ─ a7
+// ├─── c6 ─ c7                   slightly lighter than a7
+// └─── x6 (invalidated) … x330   far more entries than fit into the tree
+func TestPreferSwitchesToLighterTieBesideInvalidatedBranch(t *testing.T) {
+	p := chaintest.Retargeting()
+	stem := newLine(p).grown("b", 5, 0)
+	first, second := stem.grown("a", 2, 0), stem.grown("c", 1, p.Spacing+1).grown("c", 1, 0)
+	long := stem.grown("x", 25, slowGap).grown("x", 300, 0)
+	next := second.grown("c", 1, 0)
+	if first.end.Work.Cmp(second.end.Work) <= 0 {
+		t.Fatal("the second branch is not lighter")
+	}
+	n := newLoneNode(t, p)
+	n.cfg.Window = 5
+	n.cfg.LimitEntries(100)
+	n.restart()
+	for _, l := range []line{first, second, long} {
+		n.must(n.Block(n.now, node.Self, l.blocks...))
+	}
+	n.must(n.Invalidate(n.now, long.at(6)))
+	n.restart()
+	n.follows(first)
+	n.must(n.Prefer(n.now, second.end.ID))
+	n.follows(second)
+	n.must(n.Block(n.now, node.Self, next.blocks[7]))
+	n.follows(next)
+}
+
 // The peer's 17th answer ends less than half a block above our work, and more than MaxAhead blocks above our height.
 func TestSyncContinuesAfterAnswerThatEndsInTie(t *testing.T) {
 	testenv.SkipIfShort(t)
@@ -338,6 +366,20 @@ func TestStaleBlocksLeaveRoomForBestChain(t *testing.T) {
 	best = best.grown("h", 1, 0)
 	n.must(n.Block(n.now, node.Self, best.blocks[len(best.blocks)-1]))
 	n.follows(best)
+}
+
+// A peer fills a small tree with the headers of a heavier branch, and withholds their bodies.
+func TestHeavierHeadersLeaveRoomForBestChain(t *testing.T) {
+	p := chaintest.Easy()
+	n := newLoneNode(t, p)
+	n.Most(100)
+	n.must(n.Headers(n.now, "peer", chainOf(p, 200)))
+	best := newLine(p).grown("a", 3, 0)
+	n.must(n.Block(n.now, "other", best.blocks...))
+	n.follows(best)
+	if n.InMemory() > 100 {
+		t.Errorf("%d entries in memory", n.InMemory())
+	}
 }
 
 // A deep invalidation or final block loads more entries than fit into the tree, which is smaller than the default.

@@ -1,7 +1,6 @@
 package node
 
 import (
-	"math"
 	"slices"
 
 	"cairn/chain"
@@ -40,7 +39,7 @@ func (s plainScanner) ScanRecent(n int, visit func(Entry)) error {
 }
 
 func (s plainScanner) Heavier(than chain.Work) ([]Entry, error) {
-	all, err := s.store.Recent(math.MaxInt32)
+	all, err := entriesFromHeight(s.store, 0)
 	return slices.DeleteFunc(all, func(e Entry) bool { return e.State.Work.Cmp(than) <= 0 }), err
 }
 
@@ -79,16 +78,20 @@ func (n *Node) loadEntriesHeavierThan(e *entry) error {
 // loadEntriesFromHeight loads all stored entries at or above the given height. These include all descendants of a
 // block at that height.
 func (n *Node) loadEntriesFromHeight(height uint64) error {
+	stored, err := entriesFromHeight(n.cfg.Store, height)
+	if err == nil {
+		n.tree.load(stored)
+	}
+	return err
+}
+
+// entriesFromHeight returns all stored entries at or above the given height.
+func entriesFromHeight(s Store, height uint64) ([]Entry, error) {
 	var top uint64
-	if err := scannerOf(n.cfg.Store).ScanRecent(1, func(s Entry) { top = s.State.Height }); err != nil {
-		return err
+	if err := scannerOf(s).ScanRecent(1, func(e Entry) { top = e.State.Height }); err != nil {
+		return nil, err
 	}
-	stored, err := n.cfg.Store.Recent(int(top - min(top, height) + 1))
-	if err != nil {
-		return err
-	}
-	n.tree.load(stored)
-	return nil
+	return s.Recent(int(top - min(top, height) + 1))
 }
 
 // load adds stored entries to memory, unless they are already there.

@@ -288,8 +288,11 @@ func (n *modelNode) checkStoredBlocks() {
 // mayFollow reports whether a branch is valid, contains the node's final block, and has no block that it has
 // invalidated.
 func (n *modelNode) mayFollow(b *modelBlock) bool {
-	isRuledOut := func(a *modelBlock) bool { return slices.Contains(n.cfg.RuledOut, a.state.ID) }
-	return !b.invalid && b.descendsFrom(n.model.byID[n.n.Final().ID]) && !b.branchHas(isRuledOut)
+	return !b.invalid && b.descendsFrom(n.model.byID[n.n.Final().ID]) && !n.hasRuledOut(b)
+}
+
+func (n *modelNode) hasRuledOut(b *modelBlock) bool {
+	return b.branchHas(func(a *modelBlock) bool { return slices.Contains(n.cfg.RuledOut, a.state.ID) })
 }
 
 func (n *modelNode) checkCoins() {

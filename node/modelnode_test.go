@@ -252,7 +252,7 @@ func (n *modelNode) overrideForkChoice() {
 	b := []*modelBlock{n.model.anyBlock(), n.nearTip()}[n.r.IntN(2)]
 	switch ruledOut := n.n.RuledOut(); n.r.IntN(4) {
 	case 0:
-		n.command("prefer", (*node.Node).Prefer, b)
+		n.preferTie(b)
 	case 1:
 		if len(ruledOut) > 0 && n.r.IntN(4) > 0 {
 			b = n.model.byID[ruledOut[n.r.IntN(len(ruledOut))]]
@@ -260,6 +260,29 @@ func (n *modelNode) overrideForkChoice() {
 		n.command("reconsider", (*node.Node).Reconsider, b)
 	default:
 		n.command("invalidate", (*node.Node).Invalidate, b)
+	}
+}
+
+// preferTie prefers a block. Often that is a new rival of the tip with about as much work, which must then become the
+// tip unless a stored block beats it.
+func (n *modelNode) preferTie(b *modelBlock) {
+	if parent := n.tip().parent; parent != nil && parent.parent != nil && n.r.IntN(2) == 0 {
+		b = parent.parent
+		for range 2 {
+			b = n.model.build(b, blockPlan{level: n.level})
+			_, actions, err := n.sync.SubmitBlock(n.now, b.body)
+			n.do(actions, err)
+		}
+	}
+	run := n.runs
+	n.command("prefer", (*node.Node).Prefer, b)
+	stored := n.storedEntries()
+	isStored := slices.ContainsFunc(stored, func(e node.Entry) bool { return e.State == b.state })
+	isBeaten := slices.ContainsFunc(stored, func(e node.Entry) bool {
+		return e.Status == node.Complete && e.State.Beats(b.state) && !n.hasRuledOut(n.model.byID[e.State.ID])
+	})
+	if n.runs == run && isStored && !isBeaten && n.mayFollow(b) && n.tip() != b {
+		n.Fatalf("%s follows %s, although its operator prefers %s", n.name, n.tip().name, b.name)
 	}
 }
 

@@ -12,13 +12,15 @@ func (n *Node) Prefer(now chain.Time, id chain.Hash) (Outcome, error) {
 		return out, err
 	case e == nil:
 		return Outcome{Verdict: Ignore, Why: ErrUnknown}, nil
-	case e == n.tip || !e.hasAllBodies() || !e.valid() || n.tip.State.Beats(e.State):
+	case !e.hasAllBodies() || n.tip.State.Beats(e.State):
 		return out, nil
-	case n.tip.heavier(e):
-		err = n.loadEntriesHeavierThan(e)
+	case n.tip.heavier(e): // a block that is not in memory may beat e, although it does not beat the tip
+		if err := n.chooseAmongStored(now, e, &out); err != nil {
+			return out, err
+		}
 	}
-	if err != nil || n.hasBetterBranch(e) {
-		return out, err
+	if e.id() == n.tip.id() || !e.valid() || n.hasBetterBranch(e) {
+		return out, nil
 	}
 	err = n.switchTip(now, e, &out)
 	return out, err

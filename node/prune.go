@@ -109,6 +109,23 @@ func (n *Node) makeRoomForEntries(work chain.Work, entries int, parent chain.Has
 	return len(n.tree.m)+entries <= n.maxEntries
 }
 
+// makeRoomForHeader is like makeRoomForEntries, for one new entry. A child of the tip may also displace the last headers
+// of heavier branches, which can be requested again. Otherwise, headers without bodies could stop the best chain.
+func (n *Node) makeRoomForHeader(e *entry) bool {
+	if n.makeRoomForEntries(e.State.Work, 1, e.parentID()) {
+		return true
+	}
+	if e.parentID() != n.tip.id() {
+		return false
+	}
+	for _, end := range slices.SortedFunc(slices.Values(n.tree.heads), leastWorth) {
+		for ; end != nil && end.prunableLeaf() && len(n.tree.m) >= n.maxEntries; end = n.tree.m[end.parentID()] {
+			n.removeEntry(end)
+		}
+	}
+	return len(n.tree.m) < n.maxEntries
+}
+
 // removeInvalidBranches removes the invalid branches that are only in memory, except for the block with the id keep.
 func (n *Node) removeInvalidBranches(keep chain.Hash) {
 	if !n.tree.hasInvalidBranches {
