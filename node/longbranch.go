@@ -33,6 +33,7 @@ const maxMisses = 3
 
 // startLongBranch starts the first pass, after a full answer from a peer has entered the tree. last is its last header.
 func (n *Node) startLongBranch(from Peer, first chain.Header, last *entry) {
+	n.fetch.updatePeerHighestHeader(from, last) // if the branch is given up, the same answer must not count as progress
 	set(&n.fetch.longBranches, from, &longBranch{checkpoints: []chain.Hash{first.Prev, last.id()}, end: last.State, known: 1})
 }
 
@@ -120,11 +121,11 @@ func (n *Node) weighHeaders(now chain.Time, b *longBranch, hs []chain.Header, ou
 	return true, nil
 }
 
-// provenPart returns the first headers of an answer if they lead from one checkpoint to the next, and otherwise nil.
-// Each id commits to all earlier headers, so these are the headers that the first pass has checked.
+// provenPart returns the first headers of an answer if they lead from one checkpoint to the next that the tree lacks,
+// and otherwise nil. Each id commits to all earlier headers, so these are the headers that the first pass has checked.
 func (b *longBranch) provenPart(hs []chain.Header) []chain.Header {
 	start := slices.Index(b.checkpoints[:len(b.checkpoints)-1], hs[0].Prev)
-	if start < 0 {
+	if start < b.known { // a peer that has left the branch answers from the genesis, which may be a checkpoint too
 		return nil
 	}
 	id := hs[0].Prev

@@ -333,6 +333,22 @@ func TestSecondPassAcceptsOnlyTheProvenHeaders(t *testing.T) {
 	f.tip("a40")
 }
 
+// The peer proves b1 … b44, and then follows c, which shares the first answer with b. It no longer finds the requested
+// block on its chain, and repeats that answer.
+func TestSecondPassEndsIfThePeerLeavesItsBranch(t *testing.T) {
+	f := newLongFork(t, onePayment)
+	f.Fork("0", numbered("b", 1, 48)...)
+	f.Fork("b6", numbered("c", 7, 50)...)
+	f.withholds, f.chains["peer"] = "peer", numbered("b", 1, 48)
+	f.asks = f.meet("peer", "b48").Ask
+	f.run(1)
+	f.withholds, f.chains["peer"] = "", slices.Concat(numbered("b", 1, 6), numbered("c", 7, 50))
+	f.giveTogether(numbered("b", 1, 8)...)
+	f.asks = append(f.asks, f.done(f.n.Tip(f.now, "peer", f.claim("peer", "c50", uint64(f.now)))).Ask...)
+	f.run(59)
+	f.tip("c50")
+}
+
 // The headers of the second pass are not charged to the peer, so it must not be able to send the same ones endlessly.
 func TestSecondPassBacksOffFromAPeerThatRepeatsItself(t *testing.T) {
 	f := newLongFork(t, onePayment)
