@@ -196,8 +196,10 @@ func (m *model) heal() {
 func (m *model) wantAgreement() {
 	m.await((*modelNode).whyBehind)
 	leader := slices.MaxFunc(m.nodes, func(a, b *modelNode) int { return a.n.Best().Work.Cmp(b.n.Best().Work) })
-	tiesWithLeader := func(n *modelNode) bool { return n != leader && !leader.n.Best().Beats(n.n.Best()) }
-	for slices.ContainsFunc(m.nodes, tiesWithLeader) {
+	tiesWithLeader := func(b *modelBlock) bool { // a new node could get this block first
+		return b != leader.tip() && !b.state.Beats(leader.n.Best()) && !leader.n.Best().Beats(b.state)
+	}
+	for slices.ContainsFunc(m.all, tiesWithLeader) {
 		leader.mineBlock()
 	}
 	m.connect(m.anyNode(), m.addNode())
