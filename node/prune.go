@@ -109,8 +109,9 @@ func (n *Node) makeRoomForEntries(work chain.Work, entries int, parent chain.Has
 	return len(n.tree.m)+entries <= n.maxEntries
 }
 
-// makeRoomForHeader is like makeRoomForEntries, for one new entry. A child of the tip may also displace the last headers
-// of heavier branches, which can be requested again. Otherwise, headers without bodies could stop the best chain.
+// makeRoomForHeader is like makeRoomForEntries, for one new entry. A child of the tip may also displace the last
+// headers of heavier branches, which can be requested again. Otherwise, headers without bodies could stop the best
+// chain.
 func (n *Node) makeRoomForHeader(e *entry) bool {
 	if n.makeRoomForEntries(e.State.Work, 1, e.parentID()) {
 		return true
