@@ -1,6 +1,7 @@
 package daemon_test
 
 import (
+	"encoding/json"
 	"slices"
 	"strings"
 	"testing"
@@ -176,4 +177,53 @@ func TestAgreementCostsLittleForEachRewardBelowLongFork(t *testing.T) {
 	if one, sixty := cost(few), cost(many); sixty > one+60*500 {
 		t.Errorf("%.0f allocations for one reward, but %.0f for sixty", one, sixty)
 	}
+}
+
+// undoneChain returns payments on a branch, each of which spends the previous one.
+func (s *sideBuilder) undoneChain(coin chain.Coin, count int) (txs []*chain.Tx) {
+	for ; len(txs) < count; coin = outputOf(txs[len(txs)-1]) {
+		txs = append(txs, combine(s.node.Params, coin))
+	}
+	s.add(txs...)
+	return txs
+}
+
+func (p *testNode) wantOwnDepth(tx *chain.Tx, want string) {
+	p.t.Helper()
+	agreement, err := p.Node.TxAgreement(tx.ID())
+	alone, failed := p.Node.(interface {
+		TxDepth(chain.Hash) (*int64, error)
+	}).TxDepth(tx.ID())
+	got, _ := json.Marshal([]*int64{agreement.Self.Depth, alone})
+	if err != nil || failed != nil || string(got) != "["+want+","+want+"]" {
+		p.t.Errorf("TxAgreement and TxDepth give %s, want %s: %v, %v", got, want, err, failed)
+	}
+}
+
+func TestLongAncestryDoesNotHideRivalBehindNextInput(t *testing.T) {
+	limitSearch(t, txstate.Limits{Bytes: txstate.SearchLimits.Bytes, Coins: 10})
+	a := start(t, chain.Regtest())
+	best := a.forkAtGenesis("best")
+	coins := best.grow(2)
+	loser := best.fork("loser")
+	best.add(payAll(a.Params, coins[1], 0, 9000, 1))
+	best.grow(8)
+	long, near := loser.undoneChain(coins[0], 12), loser.undoneChain(coins[1], 1)
+	payment := combine(a.Params, outputOf(long[11]), outputOf(near[0]))
+	loser.add(payment)
+	a.wantOwnDepth(payment, "-1")
+}
+
+func TestSearchBeyondLimitDoesNotSpoilLaterAnswers(t *testing.T) {
+	limitSearch(t, txstate.Limits{Bytes: txstate.SearchLimits.Bytes, Coins: 10})
+	a := start(t, chain.Regtest())
+	best := a.forkAtGenesis("best")
+	coin := best.grow(2)[0]
+	loser := best.fork("loser")
+	best.add(payAll(a.Params, coin, 0, 9000, 1))
+	best.grow(8)
+	txs := loser.undoneChain(coin, 11)
+	a.wantOwnDepth(txs[10], "null")
+	a.wantOwnDepth(txs[0], "-1")
+	a.wantOwnDepth(txs[9], "-1")
 }

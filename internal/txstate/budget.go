@@ -23,11 +23,19 @@ var SearchLimits = Limits{Bytes: 64_000_000, Coins: 16_000}
 var ErrTooDeep = errors.New("the search through the payment's ancestors has reached its limit")
 
 // A Budget counts what one search has used of SearchLimits. The zero value has used nothing.
-type Budget struct{ used Limits }
+type Budget struct {
+	used       Limits
+	isExceeded bool
+}
+
+// IsExceeded reports whether the budget has returned ErrTooDeep. The findings of its Search are then incomplete, and
+// must not answer questions about other transactions.
+func (b *Budget) IsExceeded() bool { return b.isExceeded }
 
 // Read returns the result of load, and counts its size. Beyond the limit, it returns ErrTooDeep instead.
 func (b *Budget) Read(id chain.Hash, load func(chain.Hash) (chain.CheckedBlock, error)) (chain.CheckedBlock, error) {
 	if b.used.Bytes >= SearchLimits.Bytes {
+		b.isExceeded = true
 		return chain.CheckedBlock{}, ErrTooDeep
 	}
 	block, err := load(id)
@@ -45,6 +53,7 @@ func (b *Budget) Examine(id chain.Hash, load func(chain.Hash) (*chain.Tx, error)
 		return nil, err
 	}
 	if b.used.Coins >= SearchLimits.Coins {
+		b.isExceeded = true
 		return nil, ErrTooDeep
 	}
 	b.used.Coins += len(tx.Inputs)

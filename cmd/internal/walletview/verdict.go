@@ -83,6 +83,9 @@ func (v *View) omitLaterBlocks(own *verdict.Node) {
 
 // StateOf returns the state of a payment and, if the best chain excludes it, its verdict.
 func (l *Ledger) StateOf(id chain.Hash) (txstate.State, verdict.Verdict, error) {
+	if l.budget.IsExceeded() {
+		l.search = txstate.NewSearch(l)
+	}
 	l.budget = txstate.Budget{}
 	s, err := l.search.State(id)
 	isReward := s.Reward != nil && *s.Reward == id

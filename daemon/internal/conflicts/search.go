@@ -76,6 +76,12 @@ func (f Finder) Find(now *store.Reader, id chain.Hash, also ...chain.Hash) (*Sea
 	if err := s.examineAncestry(id); err != nil {
 		return nil, err
 	}
+	if s.isCut {
+		s.ledger = f.newLedger(now)
+		if err := s.examineNearest(id); err != nil {
+			return nil, err
+		}
+	}
 	s.Where.Conflicts, s.Where.Rewards, err = s.found.deciding(f.loop, s.ends)
 	return s, err
 }
@@ -153,28 +159,61 @@ func (s *Search) isOnAllBranches(id chain.Hash) (bool, error) {
 	})
 }
 
-// examine records the rivals of a payment, and visits its parents. If the transaction is a reward, it records that.
+// examineNearest searches again, breadth first. The ledger must have a new budget. In the first search, a long ancestry
+// behind one input can hide a rival directly behind the next.
+func (s *Search) examineNearest(id chain.Hash) error {
+	seen := map[chain.Hash]bool{id: true}
+	for queue := []chain.Hash{id}; len(queue) > 0; queue = queue[1:] {
+		everywhere, err := s.isOnAllBranches(queue[0])
+		var inputs []chain.Input
+		if err == nil && !everywhere {
+			inputs, err = s.recordExclusions(queue[0])
+		}
+		if err != nil {
+			return err
+		}
+		for _, in := range inputs {
+			if !seen[in.Prev.Tx] {
+				seen[in.Prev.Tx] = true
+				queue = append(queue, in.Prev.Tx)
+			}
+		}
+	}
+	return nil
+}
+
+// examine records the exclusions of a transaction, and visits its parents.
 func (s *Search) examine(id chain.Hash) error {
-	tx, err := s.ledger.Examine(id)
-	if err == nil && tx == nil {
-		return s.found.addReward(s.ledger, id)
-	}
-	if err == nil {
-		err = s.found.addRivals(s.ledger, id, tx)
-	}
-	if errors.Is(err, txstate.ErrTooDeep) {
-		s.isCut = true
-		return nil
-	}
+	inputs, err := s.recordExclusions(id)
 	if err != nil {
 		return err
 	}
-	for _, in := range tx.Inputs {
+	for _, in := range inputs {
 		if err := s.visit(in.Prev.Tx); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// recordExclusions records the rivals of a payment, and returns its inputs unless the budget is exceeded. If the
+// transaction is a reward, it records that.
+func (s *Search) recordExclusions(id chain.Hash) ([]chain.Input, error) {
+	tx, err := s.ledger.Examine(id)
+	if err == nil && tx == nil {
+		return nil, s.found.addReward(s.ledger, id)
+	}
+	if err == nil {
+		err = s.found.addRivals(s.ledger, id, tx)
+	}
+	switch {
+	case errors.Is(err, txstate.ErrTooDeep):
+		s.isCut = true
+		return nil, nil
+	case err != nil:
+		return nil, err
+	}
+	return tx.Inputs, nil
 }
 
 // Depth returns how deep the transaction is buried below a tip. If the branch neither contains nor excludes it, but the

@@ -2,11 +2,13 @@ package conflicts
 
 import (
 	"cmp"
+	"errors"
 
 	"cairn/chain"
 	"cairn/converge"
 	"cairn/daemon/internal/eventloop"
 	"cairn/internal/txstate"
+	"cairn/node"
 	"cairn/store"
 )
 
@@ -39,13 +41,23 @@ func (f Finder) HasRival(now *store.Reader, id chain.Hash) (yes bool, err error)
 	return yes, err
 }
 
-// OwnDepth returns the depth of a known transaction below our tip. It sets only the fields N and Known.
+// OwnDepth returns the depth of a known transaction below our tip. Callers may rely only on N and Known.
 func (f Finder) OwnDepth(now *store.Reader, id chain.Hash) (d converge.Depth, err error) {
 	err = f.withSharedSearch(now, func(s *sharedSearch) (err error) {
 		d, err = s.depth(id)
 		return err
 	})
-	return d, err
+	if err != nil || d.Known {
+		return d, err
+	}
+	s, err := f.Find(now, id) // it may still find an exclusion among the nearest ancestors
+	switch {
+	case errors.Is(err, node.ErrUnknown): // the node has just dropped the transaction
+		return d, nil
+	case err != nil:
+		return d, err
+	}
+	return eventloop.Read(f.loop, func(v eventloop.View) converge.Depth { return s.Depth(v.Chain(), s.own) })
 }
 
 func (s *sharedSearch) depth(id chain.Hash) (converge.Depth, error) {
@@ -88,10 +100,11 @@ func (s *sharedSearch) isValid(v eventloop.View, tip chain.Hash) bool {
 	return s.tip.ID == tip && (s.poolSeq == v.Pool().Seq() || s.ledger.pool.holdIn(v))
 }
 
-// keep makes a search the idle one, unless it is too large, or has lacked a transaction, which may arrive at any time.
+// keep makes a search the idle one, unless it is too large, was cut, or has lacked a transaction, which may arrive at
+// any time.
 func (f Finder) keep(s *sharedSearch) {
 	l := s.ledger
-	if l.lacksTx || l.pool.count() > maxSharedFacts {
+	if l.lacksTx || l.budget.IsExceeded() || l.pool.count() > maxSharedFacts {
 		return
 	}
 	l.query = query{}
