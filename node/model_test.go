@@ -199,6 +199,7 @@ func (m *model) wantAgreement() {
 	tiesWithLeader := func(b *modelBlock) bool { // a new node could get this block first
 		return b != leader.tip() && !b.state.Beats(leader.n.Best()) && !leader.n.Best().Beats(b.state)
 	}
+	leader.level = 24 // easy blocks would need very long to pass a hard one
 	for slices.ContainsFunc(m.all, tiesWithLeader) {
 		leader.mineBlock()
 	}
