@@ -49,10 +49,10 @@ func AddCommands(root *cobra.Command, commands ...*cobra.Command) {
 }
 
 // Execute runs the command that the arguments specify, with the streams and signals of the process. It returns the
-// exit code. If the command fails with a known outcome, hint returns the words to append to its error.
+// code with which the process must then exit. If the command fails with a known outcome, hint returns the words to
+// append to its error.
 func Execute(root *cobra.Command, args []string, hint func(*Env) string) int {
-	ctx, stop := endOnSignal()
-	defer stop()
+	ctx := endOnSignal()
 	brokenPipe := survivePipes()
 	out := newPrinter(ctx)
 	defer out.flush()

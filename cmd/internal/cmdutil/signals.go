@@ -23,7 +23,10 @@ const sameRequest = 500 * time.Millisecond
 // SIGHUP, which the program receives when its terminal is closed. A second Ctrl-C or SIGTERM ends the program
 // immediately, unless it belongs to the same request (see sameRequest). A second SIGHUP does not, because terminals
 // often send two.
-func endOnSignal() (ctx context.Context, stop func()) {
+//
+// The signals stay handled until the process exits. With their default action restored, a late one would replace the
+// exit code of a command that has already ended.
+func endOnSignal() context.Context {
 	ctx, cancel := context.WithCancel(context.Background())
 	ends, hangUp := make(chan os.Signal, 1), make(chan os.Signal, 1)
 	signal.Notify(ends, os.Interrupt, syscall.SIGTERM)
@@ -35,8 +38,6 @@ func endOnSignal() (ctx context.Context, stop func()) {
 		select {
 		case <-ends:
 		case <-hangUp:
-		case <-ctx.Done():
-			return
 		}
 		cancel()
 		first, second := time.Now(), <-ends
@@ -47,13 +48,8 @@ func endOnSignal() (ctx context.Context, stop func()) {
 			handler.forceExit(ExitBySignal + int(s))
 		}
 	}()
-	done := LimitStop(ctx)
-	return context.WithValue(ctx, signalHandlerKey{}, handler), func() {
-		signal.Stop(ends)
-		signal.Stop(hangUp)
-		done()
-		cancel()
-	}
+	LimitStop(ctx) // only the exit ends this shutdown
+	return context.WithValue(ctx, signalHandlerKey{}, handler)
 }
 
 // A signalHandler is the part of endOnSignal that a command can adjust.
