@@ -33,8 +33,7 @@ var variables = []struct {
 	{regexp.MustCompile(`\bdcrn1\w+`), "ADDRESS"},
 	{regexp.MustCompile(`…?\b12D3KooW\w+`), "PEER"},
 	{regexp.MustCompile(`…?\b[0-9a-f]{8,}\b`), "ID"},
-	{regexp.MustCompile(` \(deepest \d+\)\n`), "\n"}, // follows the number of reorganisations, which chance can raise from 0
-	{regexp.MustCompile(`(\d[\d.]* [kM]?H/s|–|-) +(\d+ +\d+)\n`), "RATE $2\n"},
+	{regexp.MustCompile(` \(deepest \d+\)`), ""}, // follows the number of reorganisations, which chance can raise from 0
 	{regexp.MustCompile(`\d[\d.]* [kM]?H/s`), "RATE"},
 	{regexp.MustCompile(`\b(\d+m|\d+ min )?\d[\d.]*( |m)?s\b`), "TIME"},
 	{regexp.MustCompile(`\bnode(\d)\b`), "node_$1"}, // keeps the digit from the next pattern
@@ -82,6 +81,17 @@ func TestHasShape(t *testing.T) {
 		if hasShape(output, shown) != want {
 			t.Errorf("%q: want %v", output, want)
 		}
+	}
+}
+
+// Two nodes of a new lab can find a block at the same time.
+func TestHasShapeAllowsChanceReorganisation(t *testing.T) {
+	const (
+		shown  = "node2  335 kH/s   0  0              10,000\n"
+		output = "node2  33.2 kH/s  2  1 (deepest 1)  10,050\n"
+	)
+	if !hasShape(output, shown) {
+		t.Errorf("%q differs from %q", shape(output), shape(shown))
 	}
 }
 
