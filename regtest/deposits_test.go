@@ -165,6 +165,9 @@ func TestGetDepositsRefusesBadArguments(t *testing.T) {
 }
 
 // BenchmarkGetDeposits calls a node on disk, each of whose blocks pays one of 1,000 addresses.
+//
+// A call that finds nothing new allocates 1.0 MB, and is no slower on 40,000 blocks than on 4,000. The first listing
+// takes time in proportion to the deposits.
 func BenchmarkGetDeposits(b *testing.B) {
 	var addresses []string
 	for i := range 1000 {

@@ -52,6 +52,8 @@ func simulateShop(t *testing.T) (result shopResult) {
 }
 
 // The limits are relative to the results of version 0.17.0, which preferred any selection without change.
+//
+// In 4,000 payments in and out, the shop pays 2,294,687 grains in fees, and ends with 953 coins.
 func TestShopPaysLowFeesAndKeepsFewCoins(t *testing.T) {
 	testenv.SkipIfShort(t)
 	before := shopResult{fees: 2_599_396, coins: 1108}

@@ -210,6 +210,17 @@ func (all bands) isCalibrated(t *testing.T) bool {
 	return ok
 }
 
+// docs/performance.md has the main results of -calibrate 3200. As a control, the test rates the same payments by a
+// formula that ignores missing nodes, which must fail the check:
+//
+//	its risk     expected to be undone  undone
+//	below 0.1 %  0.09                   56
+//	0.1 to 1 %   1.2                    44
+//	1 to 10 %    7.6                    41
+//	10 to 30 %   149                    187
+//
+// If the nodes on the seller's side state no hash rates, the risk is computed from the growth of their chain. Of 1,171
+// such payments, 434 are expected to be undone, and 170 are. The check passes in every range of risks.
 func TestStatedRiskIsCalibrated(t *testing.T) {
 	runs := *calibrationRuns
 	if testing.Short() {

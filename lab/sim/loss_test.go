@@ -336,6 +336,8 @@ func BenchmarkStall(b *testing.B) {
 }
 
 // The timeouts must leave room for repeats, however long the round trip is.
+//
+// With 50 % loss and a round trip of 3 s, 100 blocks take 71 s in the median, and 143 s at worst.
 func TestJoinerFetchesBlocksOverSlowLossyLink(t *testing.T) {
 	if testing.Short() {
 		t.Skip("slow")

@@ -33,6 +33,8 @@ func TestMain(m *testing.M) {
 	testenv.Run(m)
 }
 
+// A block costs more in the longer forks, which outgrow Badger's memory table: the node then reads from tables on
+// disk, and compacts them.
 func TestDeepForkIsMeasured(t *testing.T) {
 	if *depthsFlag == "" {
 		t.Skip("run `make bench-fork`")

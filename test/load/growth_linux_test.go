@@ -151,6 +151,8 @@ func (g *growth) table() string {
 // measureUnrelatedPayments fills the mempool with payments that do not concern a wallet. It then confirms them, and
 // restarts the node. The node also stores the payments that were submitted to it; a node that imported the same chain
 // shows what this costs.
+//
+// On an AMD EPYC, a balance takes 75 ms of CPU time beside 50,000 such payments.
 func measureUnrelatedPayments(g *growth, n *preloadedNode, size int) {
 	words := mnemonic(n.T, 1)
 	n.coins(walletAddress(n.T, words), 1)
@@ -183,6 +185,8 @@ func measureHistory(g *growth, n *preloadedNode, size int) {
 }
 
 // measureDoubleSpend compares two payees of a miner, who cancels the payment to one of them, and goes on mining.
+//
+// On an Intel Xeon at 2 GHz, after 43,200 rewards, the history takes 0.3 s of CPU time at first, and then 70 ms.
 func measureDoubleSpend(g *growth, n *preloadedNode, size int) {
 	miner := chaintest.Address(0)
 	coins := n.coins(miner, 2)
@@ -239,6 +243,8 @@ func measureBusyAddress(g *growth, n *preloadedNode, size int) {
 }
 
 // measureSlowReaders requests a full block with all transactions, and reads no answer until the last one has arrived.
+//
+// On an AMD EPYC, 160 clients take 18 s and 960 MB.
 func measureSlowReaders(g *growth, n *preloadedNode, size int) {
 	n.confirm(payEach(n.coins(chaintest.Address(0), fullBlock))...)
 	tip := testproc.Ask[chain.Hash](n, "getbestblockhash")

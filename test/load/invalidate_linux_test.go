@@ -14,6 +14,8 @@ import (
 
 // Test suites invalidate and reconsider the tip again and again. Only the first call after a start searches all
 // heights.
+//
+// On an Intel Xeon at 2 GHz, with 100,000 blocks, the first pair of calls takes 0.08 s, and each later one 0.013 s.
 func TestGrowthOfInvalidatingTheTipIsMeasured(t *testing.T) {
 	if !*growthFlag {
 		t.Skip("takes a minute: make growth")

@@ -126,6 +126,8 @@ func measureWear(params *chain.Params, source *peer, peers ...*peer) (bytes, blo
 
 // This test measures a node from its start until it has received a chain of empty blocks, and has finished its
 // background work.
+//
+// Most of the peak memory is Badger's: two memory tables of 83 MB, and 80 to 170 MB of buffers for new tables.
 func TestWearOfJoiningIsMeasured(t *testing.T) {
 	if *joinFlag == 0 {
 		t.Skip("takes some minutes: make wear")

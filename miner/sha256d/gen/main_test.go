@@ -37,6 +37,8 @@ func TestCommittedAssemblyIsUpToDate(t *testing.T) {
 }
 
 // The loop "pair" of both arm64 kernels computes two hashes. The instructions before it run once for a family's nonce.
+//
+// A nonce needs 105 SHA instructions, and 85.3 in a family.
 func TestARM64KernelsNeedFewSHAInstructions(t *testing.T) {
 	const headers = 16 // what sha256d.Width recommends
 	for name, most := range map[string]float64{"scan_sha2_arm64.s": 105, "scan_sha2_family_arm64.s": 85.4} {
