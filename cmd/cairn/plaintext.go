@@ -13,6 +13,7 @@ import (
 var (
 	markdownImage = regexp.MustCompile(`!\[([^\]]*)\]\([^)]*\)`)
 	markdownLink  = regexp.MustCompile(`\[([^\]]*)\]\(([^)#]*)[^)]*\)`)
+	htmlAnchor    = regexp.MustCompile(`<a id="[^"]*"></a>`)
 	codeOrStars   = regexp.MustCompile("`[^`]*`|\\*+")
 	listMarker    = regexp.MustCompile(`^(- |\d+\. )`)
 )
@@ -61,8 +62,10 @@ func writeTableRow(w io.Writer, columns, cells []string) {
 	}
 }
 
-// plainInline removes emphasis, replaces images with their descriptions, and names the targets of links to other pages.
+// plainInline removes anchors and emphasis, replaces images with their descriptions, and names the targets of links to
+// other pages.
 func plainInline(line, page string) string {
+	line = htmlAnchor.ReplaceAllString(line, "")
 	line = codeOrStars.ReplaceAllStringFunc(line, func(s string) string { return strings.TrimLeft(s, "*") })
 	line = markdownImage.ReplaceAllString(line, "(Picture: $1.)")
 	return markdownLink.ReplaceAllStringFunc(line, func(link string) string {

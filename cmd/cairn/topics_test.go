@@ -59,7 +59,7 @@ func TestHelpWorksWithInvalidConfigFile(t *testing.T) {
 
 func TestWritePlainText(t *testing.T) {
 	const page = "## Title\n\n**Bold** `a*b`, [here](#x), [there](lab.md#y) and [verdicts.md](verdicts.md).\n\n" +
-		"- a list item that is too long for one line of sixty columns, and is wrapped\n\n![A fork](fork.svg)\n\n" +
+		"- <a id=\"old\"></a>a list item that is too long for one line of sixty columns, and is wrapped\n\n![A fork](fork.svg)\n\n" +
 		"| a | b | c |\n|---|---|---|\n| `x \\| y` | 1 | 2 |\n\n```console\n# kept | as is\n```\n"
 	const want = "Title\n-----\n\nBold `a*b`, here, there (see lab.md) and\n`cairn help verdicts`.\n\n" +
 		"- a list item that is too long for one line of sixty\n  columns, and is wrapped\n\n(Picture: A fork.)\n\n" +

@@ -18,6 +18,7 @@ var (
 	rule        = regexp.MustCompile(`(?m)^([a-z][a-z0-9 -]*):(?: |$)`)
 	link        = regexp.MustCompile(`\]\(([^)#:]*)(#[^)]*)?\)`)
 	heading     = regexp.MustCompile(`(?m)^#+ (.*)$`)
+	oldAnchor   = regexp.MustCompile(`<a id="([^"]*)"></a>`)
 	punctuation = regexp.MustCompile(`[^\p{L}\p{N} _-]`)
 	goFile      = regexp.MustCompile("^`(\\w+\\.go)`$")
 	// sourcePath matches a path with a slash at the start of a word, such as chain/check.go or ./lab/sim.
@@ -124,8 +125,11 @@ func TestLinksResolve(t *testing.T) {
 	}
 }
 
-// anchors returns the anchors of a document's headings.
+// anchors returns the anchors of a document's headings, and those that it keeps for sections that have moved.
 func anchors(text string) (names []string) {
+	for _, match := range oldAnchor.FindAllStringSubmatch(text, -1) {
+		names = append(names, "#"+match[1])
+	}
 	for _, match := range heading.FindAllStringSubmatch(text, -1) {
 		names = append(names, "#"+strings.ReplaceAll(punctuation.ReplaceAllString(strings.ToLower(match[1]), ""), " ", "-"))
 	}
