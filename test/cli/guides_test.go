@@ -3,9 +3,7 @@
 package cli_test
 
 import (
-	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"testing"
 
@@ -14,42 +12,32 @@ import (
 	"cairn/rpc"
 )
 
-// A reader types the commands of a guide's transcript, and compares their output with the page.
-type reader struct {
-	*typist
-	ids  []string // pairs of a payment's id on the page, and its id in this run
-	code int      // exit code of the last command
+// guides lists the pages whose transcripts one reader can type after the README.
+var guides = []struct {
+	page   string
+	alone  bool // also run in an empty home, because the page does not begin with the README's first command
+	pauses pauses
+}{
+	{page: "networks.md", pauses: pauses{"cairn peers on": func(r *reader) { r.decideFork(" --node ben") }}},
+
+	{page: "wallet.md", alone: true},
+	{page: "mining.md"},
+	{page: "operating.md", alone: true},
 }
 
-var (
-	// queries matches the commands that change nothing. A reader who types slowly gives the nodes time to reach the state
-	// that the page shows, so the test repeats these commands until they have.
-	queries     = regexp.MustCompile(`^cairn (node list|status|tips|tx|explain|mine status|wallet balance|wallet history|peers( --|$))`)
-	sentID      = regexp.MustCompile(`(?m)^(?:sent|  by) ([0-9a-f]{64})$`)
-	buildCommit = regexp.MustCompile(`(?m)^(cairn \d+\.\d+\.\d+)\S*`)
-)
-
-// follow types a transcript. A command may fail only if the next one asks for its exit code.
-func (r *reader) follow(steps []step) {
-	for i, s := range steps {
-		if flags, reconnects := strings.CutPrefix(s.command, "cairn peers on"); reconnects {
-			r.decideFork(flags)
-		}
-		line := strings.NewReplacer(append(r.ids, "29421", r.port)...).Replace(s.command)
-		output := r.typeUntilSettled(line, s.output)
-		r.Logf("\n$ %s\n%s", s.command, output)
-		if !hasShape(output, s.output) {
-			r.Errorf("for `%s`, the page shows:\n%s", s.command, s.output)
-		}
-		if s.command == "echo $?" && output != s.output {
-			r.Errorf("the exit code is %s", output)
-		}
-		if r.code != 0 && (i+1 == len(steps) || steps[i+1].command != "echo $?") {
-			r.Fatalf("`%s` exits with %d", s.command, r.code)
-		}
-		shown, sent := sentID.FindStringSubmatch(s.output), sentID.FindStringSubmatch(output)
-		if shown != nil && sent != nil {
-			r.ids = append(r.ids, shown[1], sent[1], shown[1][:8], sent[1][:8])
+// Each guide works after the README, and the README after it.
+func TestGuidesOnRealNodes(t *testing.T) {
+	const slow = "types dozens of commands, and waits for real miners"
+	for _, g := range guides {
+		steps := transcript(t, page(t, g.page))
+		t.Run(g.page+" after the README", func(t *testing.T) {
+			r := newReader(newSlowUser(t, slow), g.pauses)
+			r.followReadme(t)
+			r.follow(steps)
+			r.runBlocks(t, r.env, afterRecipe(t))
+		})
+		if g.alone {
+			t.Run(g.page+" alone", func(t *testing.T) { newReader(newSlowUser(t, slow), g.pauses).follow(steps) })
 		}
 	}
 }
@@ -69,42 +57,6 @@ func (r *reader) decideFork(flags string) {
 // work returns the total work of the best chain of the node that the flags select.
 func (r *reader) work(flags string) chain.Work {
 	return testproc.Decode[rpc.ChainInfo](r, r.enter("cairn rpc getblockchaininfo"+flags)).Work
-}
-
-// typeUntilSettled types a line, and repeats a query until its output has the shape that the page shows.
-func (r *reader) typeUntilSettled(line, shown string) string {
-	output := r.typeLine(line)
-	if !queries.MatchString(line) {
-		return output
-	}
-	defer func() {
-		if !hasShape(output, shown) {
-			r.Logf("\n$ %s\n%s", line, output)
-		}
-	}()
-	r.until("`"+line+"` prints what the page shows", func() bool {
-		if !hasShape(output, shown) {
-			output = r.typeLine(line)
-		}
-		return hasShape(output, shown)
-	})
-	return output
-}
-
-// typeLine types a line, and returns both of its output streams.
-func (r *reader) typeLine(line string) (output string) {
-	last := r.code
-	r.code = 0
-	switch {
-	case line == "echo $?":
-		return strconv.Itoa(last) + "\n"
-	case foregroundNode.MatchString(line):
-		_, output = r.startNode(line)
-	default:
-		result := r.tryLine(line + " 2>&1")
-		output, r.code = result.Out, result.Code
-	}
-	return strings.ReplaceAll(buildCommit.ReplaceAllString(output, "$1"), r.home, "/home/ann")
 }
 
 // readmeBlocks returns the README's code blocks from the five commands on.
@@ -151,25 +103,6 @@ func afterRecipe(t *testing.T) string {
 case $(cairn node list) in *' running '*) cairn node list; echo 'a node still runs'; exit 1; esac
 `
 	return unchanged + strings.Join(readmeCommands(t), "\n")
-}
-
-// Each guide works after the README, and the README after it. Those that do not begin with its first command also run
-// in an empty home.
-func TestGuidesOnRealNodes(t *testing.T) {
-	newReader := func(t *testing.T) *reader {
-		return &reader{typist: newTypist(newSlowUser(t, "types dozens of commands, and waits for real miners"), chain.Dev())}
-	}
-	for _, name := range []string{"wallet.md", "mining.md", "networks.md", "operating.md"} {
-		t.Run(name+" after the README", func(t *testing.T) {
-			r := newReader(t)
-			r.followReadme(t)
-			r.follow(transcript(t, page(t, name)))
-			r.runBlocks(t, r.env, afterRecipe(t))
-		})
-	}
-	for _, name := range []string{"wallet.md", "operating.md"} {
-		t.Run(name+" alone", func(t *testing.T) { newReader(t).follow(transcript(t, page(t, name))) })
-	}
 }
 
 func TestGuideToOwnCoinEndsWhereItBegan(t *testing.T) {

@@ -17,6 +17,8 @@ var anyPorts = []string{"--listen", "0", "--rpc", "0"}
 // experimentStep matches a row of the guide's table: who types which command.
 var experimentStep = regexp.MustCompile("(?m)^\\| \\d+ \\| (\\w+) \\| `cairn ([^`]*)` \\|")
 
+var sentID = regexp.MustCompile(`(?m)^sent ([0-9a-f]{64})$`)
+
 // An experiment types the steps of the guide's double spend.
 type experiment struct {
 	*testing.T

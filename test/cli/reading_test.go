@@ -48,7 +48,7 @@ func TestReadingPageChangesRulesOnRealNodes(t *testing.T) {
 		_, section, _ := strings.Cut(strings.ReplaceAll(text, " examples/rules/full-reward.patch", ""), "### A doubling")
 		steps, r := transcript(t, section), newRuleChanger(t, program)
 		overtakes := slices.IndexFunc(steps, func(s step) bool { return strings.Contains(s.command, "generate 6 --node old") })
-		r.follow(append(steps[:overtakes+1], step{"bin/cairn rpc waitforblockheight 15 --node new", "…\n"}))
+		r.follow(append(steps[:overtakes+1], step{command: "bin/cairn rpc waitforblockheight 15 --node new", output: "…\n"}))
 	})
 }
 
