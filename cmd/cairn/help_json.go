@@ -13,7 +13,8 @@ const bytesFields = "\nWith --bytes: `id`, a block's `target`, and `fields`, eac
 // jsonFields describes the output of --json, by the full name of the command.
 var jsonFields = map[string]string{
 	"cairn block": "the fields of `getblock`, `risk` and `verdict`; without an argument, a list\n" +
-		"of results of `getblock`." + bytesFields + verdictFields,
+		"of results of `getblock`." + bytesFields + verdictFields +
+		"\nThe verdict is only the block's: other blocks may confirm the payments of a `dead` one.",
 	"cairn explain": "the fields of `getstory`.",
 	"cairn lab status": "`page` and `dir` of the lab; active `faults`; `told`, a list of sentences\n" +
 		"about what Byzantine nodes are doing; and `nodes`, each with `name`, `height`, `tip`,\n" +

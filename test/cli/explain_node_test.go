@@ -32,16 +32,23 @@ func named(text string, names map[string]string) string {
 	for id, name := range names {
 		text = strings.ReplaceAll(strings.ReplaceAll(text, id, name), "…"+id[len(id)-8:], name)
 	}
-	text = regexp.MustCompile(`\d\d:\d\d:\d\d\.\d{3} on \d{4}-\d\d-\d\d UTC`).ReplaceAllString(text, "TIME")
-	return regexp.MustCompile(`peer …[0-9A-Za-z]{8}`).ReplaceAllString(text, "peer PEER")
+	text = regexp.MustCompile(`(\d{4}-\d\d-\d\d )?\d\d:\d\d:\d\d( UTC)?`).ReplaceAllString(text, "TIME")
+	text = regexp.MustCompile(`date .*\n`).ReplaceAllString(text, "") // absent if the test runs at midnight
+	text = regexp.MustCompile(`(?m)^.+ → .+ CRN$`).ReplaceAllString(text, "PARTIES")
+	return regexp.MustCompile(`from …[0-9A-Za-z]{8}`).ReplaceAllString(text, "from PEER")
 }
 
 // Parts of several explanations.
 const (
-	lessWork = "after block BASE2 at height 2, where the two diverge, the best chain has 3 blocks with 6 hashes of work, " +
-		"and the side branch 2 blocks with 4 hashes. The branch with more work wins."
-	reorganised = "At TIME a reorganisation undid 2 blocks after block BASE2 at height 2: " +
-		"3 blocks with 6 hashes of work replaced 2 blocks with 4 hashes, because the branch with more work wins."
+	lessWork      = " is on a side branch with less work"
+	neverFollowed = lessWork + ". After block 2 (BASE2), that branch has 2 blocks with 4 hashes, " +
+		"and the best chain 3 blocks with 6 hashes. The block was never on this node's best chain."
+	reorganised = "TIME  a branch with more work won, 3 blocks to 2, "
+	forkPoint   = "fork   after block 2 (BASE2); 6 hashes of work replaced 4 hashes"
+	notRuledOut = "Not ruled out yet: its rival is 3 deep on this node, and must be 6 deep on all 2 nodes."
+	mayPayTwice = "Conflicted: the confirmed payment RIGHT spends the same coin; " +
+		"this payment may still be confirmed, so paying again may pay twice."
+	threeDeep = "Not confirmed yet: 3 blocks deep on both nodes; it needs 6 on each node."
 )
 
 // A coin is spent on both sides of a split. After the heal, both nodes explain what happened, each
@@ -64,7 +71,7 @@ func TestExplainDescribesDoubleSpendOnBothNodes(t *testing.T) {
 	pay := func(from int, fee chain.Amount, to int) *chain.Tx {
 		return chaintest.Pay(p, chaintest.Funds(p, from), chaintest.Key(from), fee, chain.Output{Value: chain.CRN, To: chaintest.Address(to)})
 	}
-	left, right, both := pay(0, 1000, 1), pay(0, 2000, 2), pay(3, 1000, 4)
+	left, right, both := pay(0, 1000, 1), pay(0, 2000, 2), pay(3, 900, 4)
 	names[left.ID().String()], names[right.ID().String()], names[both.ID().String()] = "LEFT", "RIGHT", "BYSTANDER"
 	a.pay(left)
 	a.pay(both)
@@ -78,7 +85,7 @@ func TestExplainDescribesDoubleSpendOnBothNodes(t *testing.T) {
 	})
 	u.until("each node knows the other's tip", func() bool {
 		for _, n := range []*node{a, b} {
-			if !strings.Contains(n.run("explain", left.ID().String()), "2 have a chain that excludes it") {
+			if !strings.Contains(n.run("explain", left.ID().String()), "excluded on 2") {
 				return false
 			}
 		}
@@ -91,58 +98,59 @@ func TestExplainDescribesDoubleSpendOnBothNodes(t *testing.T) {
 		want []string
 	}{
 		{a, left.ID().String(), []string{
-			"Transaction LEFT.",
-			"This node's own user submitted it at TIME.",
-			"Block A3 at height 3 contains it; that block is on a side branch, which was this node's best chain before: " + lessWork,
-			reorganised,
-			"That removed its block from the best chain.",
-			"Block B3 at height 3 confirms its rival RIGHT.",
-			"It is now conflicted: the confirmed payment RIGHT spends the same coin; " +
-				"this payment may still be confirmed, so paying again may pay twice.",
-			"Of 2 nodes counted, 0 have it on their best chain, and 2 have a chain that excludes it.",
-			"It is not ruled out yet: its rival is 3 deep on this node, and must be 6 deep on all 2 nodes.",
+			"PARTIES", notRuledOut, mayPayTwice, "",
+			"TIME  you sent it",
+			"TIME  block 3 (A3) included it",
+			reorganised + "and undid block 3",
+			"TIME  block 3 (B3) included its rival RIGHT", "",
+			"id     LEFT", forkPoint,
+			"stale  block 3 (A3)" + lessWork,
+			"nodes  2 counted: it is on the best chain of 0, and excluded on 2",
 		}},
 		{b, left.ID().String(), []string{
-			"Transaction LEFT.",
-			"This node first received it in a block, at TIME.",
-			"Block A3 at height 3 contains it; that block is on a side branch, which was never this node's best chain: " + lessWork,
-			"Block B3 at height 3 confirms its rival RIGHT.",
-			"It is now conflicted: the confirmed payment RIGHT spends the same coin; " +
-				"this payment may still be confirmed, so paying again may pay twice.",
-			"Of 2 nodes counted, 0 have it on their best chain, and 2 have a chain that excludes it.",
-			"It is not ruled out yet: its rival is 3 deep on this node, and must be 6 deep on all 2 nodes.",
+			"PARTIES", notRuledOut, mayPayTwice, "",
+			"TIME  this node first received it in a block",
+			"TIME  block 3 (A3) included it on a side branch", "",
+			"id     LEFT",
+			"rival  RIGHT in block 3 (B3)",
+			"stale  block 3 (A3)" + neverFollowed,
+			"nodes  2 counted: it is on the best chain of 0, and excluded on 2",
 		}},
 		{a, both.ID().String(), []string{
-			"Transaction BYSTANDER.",
-			"This node's own user submitted it at TIME.",
-			"Block A3 at height 3 contains it; that block is on a side branch, which was this node's best chain before: " + lessWork,
-			reorganised,
-			"That removed its block from the best chain. The transaction returned to the mempool.",
-			"It is now in the mempool, unconfirmed.",
-			"Of 2 nodes counted, 0 have it on their best chain, and 0 have a chain that excludes it.",
+			"PARTIES", "Unconfirmed: it waits in the mempool, after a fork had undone it.", "",
+			"TIME  you sent it",
+			"TIME  block 3 (A3) included it",
+			reorganised + "and undid block 3",
+			"TIME  the payment returned to the mempool", "",
+			"id     BYSTANDER", forkPoint,
+			"stale  block 3 (A3)" + lessWork,
+			"nodes  2 counted: it is on the best chain of 0, and excluded on 0",
 		}},
 		{b, "3", []string{
-			"Block B3 at height 3.",
-			"This node, or a miner connected to it, found it at TIME.",
-			"It is on the best chain, 3 blocks deep.",
-			"Of 2 nodes counted, 2 have it on their best chain, and 0 have a chain that excludes it.",
+			"block 3 (B3)", threeDeep, "",
+			"TIME  this node, or a miner connected to it, found it", "",
+			"id     B3",
+			"nodes  2 counted: it is on the best chain of 2, and excluded on 0",
 		}},
 		{a, "3", []string{
-			"Block B3 at height 3.",
-			"This node first received it at TIME, from its peer PEER.",
-			"It is on the best chain, 3 blocks deep.",
-			reorganised,
-			"This block was among those that replaced them.",
-			"Of 2 nodes counted, 2 have it on their best chain, and 0 have a chain that excludes it.",
+			"block 3 (B3)", threeDeep, "",
+			"TIME  this node received it from PEER",
+			reorganised + "including this block", "",
+			"id     B3", forkPoint,
+			"nodes  2 counted: it is on the best chain of 2, and excluded on 0",
 		}},
 		{a, "fork", []string{
-			reorganised,
-			"It undid 2 transactions; `cairn explain TXID` explains what happened to each.",
-			"Block A4 at height 4 is on a side branch, which was this node's best chain before: " + lessWork,
+			"A branch with more work won, 3 blocks to 2, and undid 2 payments.", "",
+			"PARTIES", "  LEFT", "  " + notRuledOut, "  " + mayPayTwice,
+			"PARTIES", "  BYSTANDER", "  Unconfirmed: it waits in the mempool.", "",
+			"time   TIME", forkPoint,
+			"tip    block 5 (B5)",
+			"stale  block 4 (A4)" + lessWork,
 		}},
 		{b, "fork", []string{
-			"This node has no record of a reorganisation.",
-			"Block A4 at height 4 is on a side branch, which was never this node's best chain: " + lessWork,
+			"This node has no record of a reorganisation.", "",
+			"tip    block 5 (B5)",
+			"stale  block 4 (A4)" + neverFollowed,
 		}},
 	} {
 		got, want := named(u.run("explain", c.what, "--data-dir", c.who.dir), names), strings.Join(c.want, "\n")+"\n"

@@ -26,7 +26,7 @@ var tableScripts = map[string][]string{
 		"send a-node-with-a-long-name 2 2>&1" + mayFail,
 		"mempool", "mine generate 2", "wallet history", "wallet balance", "wallet balance --all",
 		"block", "block 10", "block 10 --bytes" + sameInPipe, "tx $(cat id)", "tx $(cat id) --bytes" + sameInPipe,
-		"mine reorg 2 --double-spend $(cat id)", "tips" + sameInPipe, "wallet history",
+		"mine reorg 2 --double-spend $(cat id)", "tips" + sameInPipe, "wallet history", "explain $(cat id)", "explain fork",
 		"peers ban 2001:db8:1234:5678::/64", "peers banned", "node stop --all",
 		"node reset --all 2>&1" + mayFail, "node rm a-node-with-a-long-name --yes",
 	},
@@ -65,7 +65,7 @@ var withoutTables = map[string][]string{
 		"course join", "finality key", "node logs", "proof", "rpc", "sim merge", "version", "wallet address", "wallet request",
 	},
 	"prints only sentences, links and commands": {
-		"config init", "course init", "db export", "db import", "db reindex", "db verify", "explain", "finality network",
+		"config init", "course init", "db export", "db import", "db reindex", "db verify", "finality network",
 		"finality verify", "lab check", "lab cut", "lab explain", "lab hashrate", "lab heal", "lab lose", "lab page", "lab pause",
 		"lab play", "lab power", "lab resume", "lab skew", "lab slow", "lab start", "lab stop", "lab turn", "lab wipe",
 		"mine start", "mine stop", "peers add", "peers dismiss", "peers drop", "peers forget", "peers off", "peers on",

@@ -73,7 +73,7 @@ func TestVerdictRulesOutOnlyWhatAllNodesExclude(t *testing.T) {
 	payer.expect("wait "+paid+" --timeout 3s", exitUnknown, "not ruled out yet", "may pay twice")
 	payer.expect("wait "+paid+" --nodes 1", exitFailure, "on 1 of 2 nodes", "may pay twice")
 	for _, line := range []string{"tx " + paid, "explain " + paid, "wallet history"} {
-		payer.expect(line, exitOK, "not ruled out yet", "may pay twice")
+		payer.expect(line, exitOK, "ot ruled out yet", "may pay twice")
 	}
 	payer.expect("wallet balance", exitOK, "may be out of date or incomplete")
 

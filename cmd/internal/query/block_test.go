@@ -107,3 +107,15 @@ func TestBlockIDTreatsShortNumberAsHeight(t *testing.T) {
 		}
 	}
 }
+
+func TestBlockCommandKeepsVerdictApartFromPayments(t *testing.T) {
+	f := cmdtest.NewFakeNode(t)
+	id := cmdtest.ID("stale")
+	f.Answer("getblock", rpc.FullBlock{Header: rpc.Header{Hash: id, Height: 3, Confirmations: -1}, Body: []*rpc.Tx{reward(), {}}})
+	for depths, want := range map[string]string{"-5": "This block is not ruled out yet: ", "-6": "This block is ruled out: "} {
+		f.AnswerDepths(depths)
+		r := f.Run(t, "block", id.String())
+		r.Expect(t, cmdutil.ExitOK, want, "Its payments may be confirmed in other blocks")
+		r.ExpectAbsent(t, "\nnext")
+	}
+}

@@ -1,87 +1,179 @@
 package query
 
 import (
-	"slices"
+	"fmt"
+	"strings"
 	"testing"
 
 	"cairn/chain"
+	"cairn/cmd/internal/cmdtest"
+	"cairn/cmd/internal/cmdutil"
 	"cairn/rpc"
 )
 
-// TestExplainDescribesUncommonOutcomes covers the sentences that do not occur after a healed split.
-func TestExplainDescribesUncommonOutcomes(t *testing.T) {
-	a, b := chain.Hash{0xaa}, chain.Hash{0xbb}
-	duel := &rpc.Duel{
-		Fork: rpc.BlockName{ID: a, Height: 7}, Ours: rpc.BlockName{Height: 8},
-		Other: rpc.BlockName{Height: 9}, OurWork: chain.NewWork(1), OtherWork: chain.NewWork(1),
+// The ids in the stories, which are abbreviated as …000000aa and so on.
+var idA, idB, idC, explainedID = chain.Hash{0xaa}, chain.Hash{0xbb}, chain.Hash{0xcc}, chain.Hash{0xee}
+
+func seenAt(second int64) *rpc.Sighting { return &rpc.Sighting{At: second * 1000, Own: true} }
+
+// duelOf compares two blocks after height 7 with a best chain that has 100 hashes of work.
+func duelOf(work uint64) *rpc.Duel {
+	return &rpc.Duel{
+		Fork: rpc.BlockName{Height: 7}, Ours: rpc.BlockName{Height: 10}, Other: rpc.BlockName{Height: 9},
+		OurWork: chain.NewWork(100), OtherWork: chain.NewWork(work),
 	}
-	heavier := *duel
-	heavier.OtherWork = chain.NewWork(123_456_789)
-	const forgotten = "This node no longer knows when it first received it: that was before its last start, or long ago."
-	const parts = " after block …000000aa at height 7, where the two diverge, " +
-		"the best chain has 1 block with 1 hash of work, and the side branch 2 blocks with "
-	for what, c := range map[string]struct {
-		story rpc.Story
-		want  []string
-	}{
-		"pushed out": {
-			rpc.Story{ID: &b, Kind: rpc.KindTx, Depth: new(int64), Left: &rpc.StoryFate{At: 1000, TxFate: rpc.TxFate{Fate: "evicted"}}},
-			[]string{
-				"Transaction " + b.String() + ".", forgotten, "No block that this node knows contains it.",
-				"It left the mempool at 00:00:01.000 on 1970-01-01 UTC. It was evicted from the full mempool by transactions with higher fees.",
-			},
-		},
-		"replaced": {
-			rpc.Story{ID: &b, Kind: rpc.KindTx, Depth: new(int64), Left: &rpc.StoryFate{TxFate: rpc.TxFate{Fate: "replaced", By: &a}}},
-			[]string{
-				"Transaction " + b.String() + ".", forgotten, "No block that this node knows contains it.",
-				"It left the mempool at 00:00:00.000 on 1970-01-01 UTC. It was replaced by …000000aa, which spends the same coin with a higher fee.",
-			},
-		},
-		"as heavy": {
-			rpc.Story{ID: &b, Kind: rpc.KindBlock, Blocks: []rpc.StoryBlock{{ID: b, Height: 8, Status: "valid-headers", Duel: duel}}},
-			[]string{"Block " + b.String() + " at height 8.", forgotten, "It is on a side branch, which was never this node's best chain:" +
-				parts + "1 hash. The work is equal, so the branch that the node received first stays the best chain."},
-		},
-		"on its way": {
-			rpc.Story{ID: &b, Kind: rpc.KindBlock, Blocks: []rpc.StoryBlock{{ID: b, Height: 8, Status: "headers-only", Duel: &heavier}}},
-			[]string{"Block " + b.String() + " at height 8.", forgotten, "It is on a side branch, of which this node has only headers:" +
-				parts + "123.5 million hashes. The side branch has more work, and wins once the node has received and validated all its blocks."},
-		},
-		"false": {
-			rpc.Story{ID: &b, Kind: rpc.KindBlock, Blocks: []rpc.StoryBlock{{ID: b, Height: 8, Status: "invalid", Duel: duel}}},
-			[]string{
-				"Block " + b.String() + " at height 8.", forgotten,
-				"It is invalid, whatever its work: it or one of its ancestors breaks a rule, or was marked invalid by the node's operator.",
-			},
-		},
-		"by hand": {
-			rpc.Story{
-				Kind: rpc.KindFork, Tip: rpc.BlockName{ID: a, Height: 7},
-				Reorgs: []rpc.StoryReorg{{Undone: 2, Txs: 1, To: rpc.BlockName{ID: a, Height: 7}}},
-			},
-			[]string{
-				"At 00:00:00.000 on 1970-01-01 UTC this node went back 2 blocks to …000000aa at height 7, " +
-					"because its operator marked the branch invalid.",
-				"It undid 1 transaction; `cairn explain TXID` explains what happened to each.",
-				"There are no side branches. The best chain ends with block …000000aa at height 7.",
-			},
-		},
-		"settled again": {
-			rpc.Story{ID: &b, Kind: rpc.KindTx, Reorgs: []rpc.StoryReorg{{
-				Undone: 1, Applied: 1, LostWork: chain.NewWork(2),
-				WonWork: chain.NewWork(1), Lost: true, Fate: &rpc.TxFate{Fate: "confirmed", Block: &a},
-			}}},
-			[]string{
-				"Transaction " + b.String() + ".", forgotten, "No block that this node knows contains it.",
-				"At 00:00:00.000 on 1970-01-01 UTC a reorganisation undid 1 block after block …00000000 at height 0: " +
-					"1 block with 1 hash of work replaced 1 block with 2 hashes, because the node's operator marked the branch with more work invalid.",
-				"That removed its block from the best chain. Block …000000aa of the new branch confirmed it again.",
-			},
-		},
+}
+
+// reorgAt replaces two blocks after height 7 with three. Each has one hash of work.
+func reorgAt(second int64, fate *rpc.TxFate) rpc.StoryReorg {
+	return rpc.StoryReorg{
+		At: second * 1000, Ancestor: rpc.BlockName{Height: 7}, From: rpc.BlockName{Height: 9}, To: rpc.BlockName{Height: 10},
+		Undone: 2, Applied: 3, LostWork: chain.NewWork(2), WonWork: chain.NewWork(3),
+		Lost: fate != nil, Won: fate == nil || fate.Fate == "confirmed", Fate: fate,
+	}
+}
+
+// explainStory runs the command. lists has the blocks and payments of the first reorganisations.
+func explainStory(t *testing.T, s rpc.Story, depths string, lists ...rpc.ReorgEvent) cmdtest.Result {
+	f := cmdtest.NewFakeNode(t)
+	records := []rpc.ReorgRecord{}
+	for i, list := range lists {
+		r := s.Reorgs[i]
+		records = append(records, rpc.ReorgRecord{At: r.At, From: r.From, To: r.To, ReorgEvent: list})
+	}
+	s.ID = &explainedID
+	f.Answer("getstory", s)
+	f.Answer("getreorgs", records)
+	f.Answer("getrawtransaction", rpc.Tx{
+		Transfer: &rpc.Transfer{From: "you", To: []string{"ben"}, Amount: rpc.Amount(7 * chain.CRN)}, MemoText: "lunch",
+	})
+	f.AnswerDepths(depths)
+	if s.Kind == rpc.KindFork {
+		return f.Run(t, "explain", "fork")
+	}
+	return f.Run(t, "explain", explainedID.String())
+}
+
+func TestExplainBeginsWithPartiesAndVerdict(t *testing.T) {
+	for depths, want := range map[string]string{
+		"6 6":        "Confirmed: 6 blocks deep on both nodes.\n\n",
+		"8 6 7":      "Confirmed: at least 6 blocks deep on all 3 nodes (8 on this one).\n\n",
+		"5 5":        "Not confirmed yet: 5 blocks deep on both nodes; it needs 6 on each node.\n",
+		"9 -1":       "Not confirmed yet: 9 blocks deep on this node; it needs 6 on each node.\nRisk unknown: ",
+		"0 0":        "Unconfirmed: ",
+		"-5 -6":      "Not ruled out yet: its rival is 5 deep on this node",
+		"-6 -6":      "Ruled out: its rival is at least 6 deep on all 2 nodes.\n",
+		"never seen": "Unknown: ",
 	} {
-		if got := narrate(&c.story); !slices.Equal(got, c.want) {
-			t.Errorf("%s:\n%q\nwant\n%q", what, got, c.want)
+		if r := explainStory(t, rpc.Story{Kind: rpc.KindTx}, depths); !strings.HasPrefix(r.Out, "you → ben  7 CRN  lunch\n"+want) {
+			t.Errorf("depths %s:\n%swant the verdict %q", depths, r.Out, want)
 		}
+	}
+}
+
+// The payment is in two blocks of one height. The node follows a, then b, then a again, and then neither.
+func TestExplainListsEventsInOrder(t *testing.T) {
+	again := &rpc.TxFate{Fate: "confirmed"}
+	s := rpc.Story{
+		Kind: rpc.KindTx, Seen: seenAt(1),
+		Blocks: []rpc.StoryBlock{
+			{ID: idB, Height: 8, Seen: seenAt(2), Duel: duelOf(2)},
+			{ID: idA, Height: 8, Seen: seenAt(1), Duel: duelOf(2)},
+			{ID: idC, Height: 11, Seen: seenAt(4), Depth: 6},
+		},
+		Reorgs: []rpc.StoryReorg{reorgAt(3, again), reorgAt(4, again), reorgAt(5, &rpc.TxFate{Fate: "returned"})},
+	}
+	a, b := []chain.Hash{idA}, []chain.Hash{idB}
+	lists := []rpc.ReorgEvent{{Undone: a, Applied: b}, {Undone: b, Applied: a}, {Undone: a}}
+	const want = `Confirmed: 6 blocks deep on both nodes, after a fork had undone it.
+
+00:00:01  you sent it
+00:00:01  block 8 (…000000aa) included it
+00:00:03  a branch with more work won, 3 blocks to 2, and undid block 8
+00:00:03  block 8 (…000000bb) included it again
+00:00:04  a branch with more work won, 3 blocks to 2, and undid block 8
+00:00:04  block 8 (…000000aa) included it again
+00:00:05  a branch with more work won, 3 blocks to 2, and undid block 8
+00:00:05  the payment returned to the mempool
+00:00:05  block 11 (…000000cc) included it again
+
+`
+	r := explainStory(t, s, "6 6", lists...)
+	r.Expect(t, cmdutil.ExitOK, want, explainedID.String(), "1970-01-01 UTC", "3 hashes of work replaced 2 hashes")
+	r.ExpectAbsent(t, "100 hashes")
+
+	s.Seen = nil // a restart
+	for i := range s.Blocks {
+		s.Blocks[i].Seen = nil
+	}
+	forgotten := strings.NewReplacer("00:00:01  you sent it\n00:00:01", "?       ", "00:00:05  block", "?         block")
+	explainStory(t, s, "6 6", lists...).Expect(t, cmdutil.ExitOK, forgotten.Replace(want), "before this node's last start")
+}
+
+func TestExplainSaysWhyPaymentLeftMempool(t *testing.T) {
+	const day = 24 * 3600 * 1000
+	for want, fate := range map[string]rpc.TxFate{
+		"payments with higher fees evicted it":         {Fate: "evicted"},
+		"it expired":                                   {Fate: "expired"},
+		"…000000aa replaced it":                        {Fate: "replaced", By: &idA},
+		"block …000000bb included its rival …000000aa": {Fate: "conflicted", By: &idA, Block: &idB},
+		"the mempool rejected it: no coin":             {Fate: "dropped", Why: "no coin"},
+	} {
+		s := rpc.Story{Kind: rpc.KindTx, Seen: seenAt(1), Left: &rpc.StoryFate{At: day, TxFate: fate}}
+		explainStory(t, s, "0").Expect(t, cmdutil.ExitOK, "\n1970-01-01 00:00:01 UTC  you sent it\n1970-01-02 00:00:00 UTC  "+want)
+	}
+}
+
+func TestExplainSaysWhyBlockIsStale(t *testing.T) {
+	outvoted := duelOf(200)
+	outvoted.Final = true
+	for want, b := range map[string]rpc.StoryBlock{
+		"with less work":                             {Duel: duelOf(99)},
+		"with equal work, so the next block decides": {Duel: duelOf(100)},
+		"by less than half a block":                  {Duel: duelOf(133)},
+		"wins once the node has received":            {Duel: duelOf(134)},
+		"123.5 million hashes":                       {Duel: duelOf(123_456_789)},
+		"cannot win with any amount of work":         {Duel: outvoted},
+		"only its headers":                           {Duel: duelOf(1), Status: "headers-only"},
+		"whatever its work: it or an ancestor":       {Duel: duelOf(200), Status: "invalid"},
+		"whatever its work: it pays too much":        {Duel: duelOf(200), Status: "invalid", Invalid: "it pays too much"},
+	} {
+		for _, kind := range []string{rpc.KindBlock, rpc.KindTx, rpc.KindFork} {
+			explainStory(t, rpc.Story{Kind: kind, Blocks: []rpc.StoryBlock{b}}, "-1").Expect(t, cmdutil.ExitOK, want)
+		}
+	}
+}
+
+func TestExplainForkGuessesNoCause(t *testing.T) {
+	for applied, want := range []string{
+		"This node went back 2 blocks",
+		"This node switched to a branch with less work, 1 block to 2",
+		"This node switched to a branch with equal work, 2 blocks to 2",
+		"A branch with more work won, 3 blocks to 2",
+	} {
+		reorg := reorgAt(1, nil)
+		reorg.Applied = applied
+		reorg.WonWork = chain.NewWork(uint64(applied))
+		r := explainStory(t, rpc.Story{Kind: rpc.KindFork, Reorgs: []rpc.StoryReorg{reorg}}, "0")
+		r.Expect(t, cmdutil.ExitOK, want+", and undid no payment.\n")
+		r.ExpectAbsent(t, "because", "operator", "TXID")
+	}
+}
+
+func TestExplainForkListsTwentyPayments(t *testing.T) {
+	for count, end := range map[int]string{1: "\n", 20: "\n", 21: "and 1 more", 1500: "and 1480 more"} {
+		reorg := reorgAt(1, nil)
+		reorg.Txs = count
+		var list rpc.ReorgEvent
+		var want strings.Builder
+		for i := range min(count, rpc.MaxFates) {
+			id := cmdtest.ID(fmt.Sprint(i))
+			list.Txs = append(list.Txs, rpc.TxFate{ID: id, Fate: "returned"})
+			if i < 20 {
+				fmt.Fprintf(&want, "you → ben  7 CRN  lunch\n  %v\n  Confirmed: 6 blocks deep on both nodes.\n", id)
+			}
+		}
+		s := rpc.Story{Kind: rpc.KindFork, Reorgs: []rpc.StoryReorg{reorg}}
+		explainStory(t, s, "6 6", list).Expect(t, cmdutil.ExitOK, "\n\n"+want.String()+end)
 	}
 }

@@ -13,16 +13,21 @@ import (
 
 // sayPayment prints who pays whom how much in a transaction, and below that its full id.
 func sayPayment(out io.Writer, tx *rpc.Tx) {
+	fee := ""
+	if tx.Fee != nil {
+		fee = "fee " + tx.Fee.String()
+	}
+	sayParties(out, tx, fee)
+	fmt.Fprintf(out, "  %v\n", tx.ID)
+}
+
+// sayParties prints who pays whom how much in a transaction, an optional remark, and the memo.
+func sayParties(out io.Writer, tx *rpc.Tx, remark string) {
 	transfer := tx.DeriveTransfer()
 	from, to := cmdutil.FormatParties(transfer)
-	details := []string{cmdutil.FormatPaid(transfer)}
-	if tx.Fee != nil {
-		details = append(details, "fee "+tx.Fee.String())
-	}
-	details = append(details, rpc.Clean(tx.MemoText))
+	details := []string{cmdutil.FormatPaid(transfer), remark, rpc.Clean(tx.MemoText)}
 	details = slices.DeleteFunc(details, func(text string) bool { return text == "" })
 	cmdutil.Wrap(out, from+" → "+to+"  ", strings.Join(details, "  "))
-	fmt.Fprintf(out, "  %v\n", tx.ID)
 }
 
 // minerOf returns the name of a block's miner: the recipient of its coinbase, which is nil if it is unknown.

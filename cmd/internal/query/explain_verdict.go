@@ -1,0 +1,108 @@
+package query
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"cairn/chain"
+	"cairn/cmd/internal/cmdutil"
+	"cairn/converge"
+	"cairn/internal/txstate"
+	"cairn/internal/verdict"
+	"cairn/rpc"
+)
+
+// subject is the present state of a transaction or block that `cairn explain` describes.
+type subject struct {
+	tx    *rpc.Tx            // nil for a block, and if the node no longer has the transaction
+	known *cmdutil.Knowledge // nil if the node no longer knows the id
+}
+
+func fetchSubject(env *cmdutil.Env, node *rpc.Client, kind string, id chain.Hash) (s subject, err error) {
+	if kind == rpc.KindTx {
+		if s.tx, err = fetchTx(env, node, id); err != nil {
+			return s, err
+		}
+	}
+	if s.known, err = cmdutil.FetchKnowledge(env.Context(), node, id); cmdutil.IsNotFound(err) {
+		return s, nil
+	}
+	return s, err
+}
+
+func (s subject) printParties(out io.Writer) {
+	if s.tx == nil {
+		cmdutil.Wrap(out, "? → ?  ", "neither a block nor the mempool contains this payment")
+		return
+	}
+	sayParties(out, s.tx, "")
+}
+
+// verdictLines returns the verdict, and then the sentences that must accompany it.
+func (s subject) verdictLines(wasUndone bool) []string {
+	k := s.known
+	if k == nil {
+		return []string{"Unknown: the node no longer has it."}
+	}
+	v := k.Judge(verdict.Usual)
+	isLive := txstate.State{Name: k.State}.Live()
+	reason := cmdutil.Unless(isLive || k.State == "", cmdutil.ShortIDs(rpc.Clean(k.Reason)))
+	afterFork := cmdutil.Unless(!wasUndone, ", after a fork had undone it")
+	caveat := cmp.Or(v.Doubt, cmdutil.Unless(v.Away == "", "note that "+v.Away))
+	switch {
+	case v.Note != "" && k.Kind == rpc.KindBlock:
+		return []string{staleBlockVerdict(v)}
+	case v.Note != "", reason != "":
+		return sentences(v.Note, reason)
+	case v.Outcome == verdict.Final:
+		return sentences(FinalNote, "it is "+describeDepth(k)+afterFork)
+	case v.Outcome == verdict.Confirmed:
+		return sentences("confirmed: "+describeDepth(k)+afterFork, caveat)
+	case DepthOf(k.Self.Depth).Reaches(1):
+		goal := fmt.Sprintf("; it needs %d", verdict.UsualDepth) + cmdutil.Unless(len(k.Facts.Nodes) == 1, " on each node")
+		return sentences("not confirmed yet: "+describeDepth(k)+afterFork+cmdutil.Unless(v.Count.Yes || v.Needed > 0, goal), caveat)
+	case isLive:
+		return sentences("unconfirmed: it waits in the mempool" + afterFork)
+	}
+	return sentences("unconfirmed: it is not on the best chain")
+}
+
+// describeDepth describes the depth of a transaction or block that is on the node's best chain.
+func describeDepth(k *cmdutil.Knowledge) string {
+	deep := func(depth int64) string { return cmdutil.Plural(int(depth), "block", "blocks") + " deep on " }
+	rows := CountedRows(k.Agreement)
+	own := DepthOf(k.Self.Depth).N
+	least := converge.Summarize(rows).All
+	switch {
+	case !least.Reaches(1):
+		return deep(own) + "this node"
+	case slices.ContainsFunc(rows, func(r converge.Row) bool { return r.Depth.N != own }):
+		return fmt.Sprintf("at least %s%s (%d on this one)", deep(least.N), allNodes(len(rows)), own)
+	}
+	return deep(own) + allNodes(len(rows))
+}
+
+func allNodes(count int) string {
+	switch count {
+	case 1:
+		return "this node"
+	case 2:
+		return "both nodes"
+	}
+	return fmt.Sprintf("all %d nodes", count)
+}
+
+// sentences turns each clause that is not empty into a sentence.
+func sentences(clauses ...string) (list []string) {
+	for _, c := range clauses {
+		if c != "" {
+			list = append(list, sentence(c))
+		}
+	}
+	return list
+}
+
+func sentence(clause string) string { return strings.ToUpper(clause[:1]) + clause[1:] + "." }
