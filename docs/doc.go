@@ -8,4 +8,5 @@ import "embed"
 //
 //go:embed tutorial.md concepts.md scenarios.md verdicts.md configuration.md course.md
 //go:embed networks.md wallet.md mining.md operating.md troubleshooting.md
+//go:embed recovery.md wallet-limits.md maintenance.md who-counts.md
 var Pages embed.FS

@@ -121,18 +121,23 @@ func TestManualProceduresKeepTheChain(t *testing.T) {
 	const packNextVersion = `mkdir -p next/bin; cp "$(command -v cairn)" next/bin
 		{ cat $UNIT; echo Description=next; } >next/cairn.service
 		tar -c next | gzip -1 >next.tar.gz; PATH=~/usr/bin:$PATH`
-	out := s.follow(m.procedure("operating.md", "Back up"), m.procedure("operating.md", "Back up"), kept,
+	out := s.follow(m.procedure("maintenance.md", "Back up"), m.procedure("maintenance.md", "Back up"), kept,
 		// The chain's files are lost.
 		"systemctl stop; rm $SERVICE/chain/*", "cairn db verify --data-dir $SERVICE && exit 1",
-		m.procedure("operating.md", "Restore a backup"), kept,
-		m.procedure("operating.md", "Move the chain to another disk"), kept,
+		m.procedure("maintenance.md", "Restore a backup"), kept,
+		m.procedure("maintenance.md", "Move the chain to another disk"), kept,
 		// The database's list of files is lost.
-		"systemctl stop; rm $SERVICE/chain/MANIFEST", m.procedure("operating.md", "Repair a damaged database"), kept,
+		"systemctl stop; rm $SERVICE/chain/MANIFEST", m.procedure("maintenance.md", "Repair a damaged database"), kept,
 		`test "$(dirname "$(readlink $SERVICE/chain)")" -ef ~/large`,
-		m.procedure("operating.md", "Move or copy a node"), kept, "cairn db verify --data-dir ~/lib/cairn-copy",
+		m.procedure("maintenance.md", "Move or copy a node"), kept, "cairn db verify --data-dir ~/lib/cairn-copy",
 		packNextVersion, m.procedure("install.md", "Upgrade"), kept,
 		`test "$(command -v cairn)" -ef ~/usr/bin/cairn`, `test "$(setting Description)" = next`)
 	expectText(t, out, "read 5 blocks, of which 5 are new", "rebuilt 5 blocks")
+	for shown := range strings.Lines(strings.Join(codeBlocks(t, page(t, "maintenance.md"), "text"), "")) {
+		if !hasShape(out, "…\n"+m.local.Replace(shown)+"…\n") {
+			t.Errorf("the page shows %q, but the procedures print:\n%s", shown, out)
+		}
+	}
 }
 
 // The tests of the service assume that its data directory is the home of its user.
@@ -177,5 +182,5 @@ func TestServiceRestoresBackupOfOwnCoin(t *testing.T) {
 	m, steps := s.manual, s.manual.ownCoinSteps()
 	s.follow(steps.moveAway, steps.createCoin, steps.editToHost, "systemctl start",
 		"cairn mine generate 2 --data-dir $SERVICE; TIP=$(tip)",
-		m.procedure("operating.md", "Back up"), m.procedure("operating.md", "Restore a backup"), `test "$(tip)" = $TIP`)
+		m.procedure("maintenance.md", "Back up"), m.procedure("maintenance.md", "Restore a backup"), `test "$(tip)" = $TIP`)
 }

@@ -228,7 +228,7 @@ func (a admin) maintainsChain() {
 	for _, heading := range []string{
 		"Back up", "Restore a backup", "Move the chain to another disk", "Repair a damaged database", "Move or copy a node",
 	} {
-		a.run(a.manual.procedure("operating.md", heading) + checkChain)
+		a.run(a.manual.procedure("maintenance.md", heading) + checkChain)
 	}
 }
 
