@@ -29,7 +29,7 @@ func (s *seller) miners() int {
 	return len(slices.DeleteFunc(s.reachable(), func(h *host) bool { return h.Power == 0 }))
 }
 
-// The limits that "Who counts" in docs/who-counts.md states.
+// The limits that docs/who-counts.md states.
 const (
 	ranAlone     = "a stopped miner later ran alone"
 	cutLink      = "a cut link looked like a killed miner"

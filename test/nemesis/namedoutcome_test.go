@@ -106,7 +106,7 @@ func (h *history) winners(w *namedWait, reunited household) []int {
 }
 
 // excuse returns why a wait was allowed to ignore the chain of a node, or "". Only the user's own words count, and the
-// limits that "Who counts" in docs/who-counts.md states.
+// limits that docs/who-counts.md states.
 func (h *history) excuse(w *namedWait, winner int, reunited household) string {
 	self, m := &w.Before[w.Node], &w.Before[winner]
 	isCopied := len(w.Before.twins(w.Node)) > 0 || len(w.Before.twins(winner)) > 0

@@ -7,5 +7,13 @@
 // node continues. The cache may be deleted at any time.
 //
 // Load reads one wallet once, for a command. A Tracker follows several wallets in memory, for the screens. Both
-// use a reading (reading.go), which keeps the answers consistent while blocks and payments arrive.
+// use a reading (reading.go), which keeps the answers consistent while blocks and payments arrive. A reading starts
+// again in these cases:
+//
+//   - The node has switched to another branch.
+//   - A payment would be counted only in part. For a history or a bump, any change to the wallet's payments is enough.
+//   - An address has received more than 100 rewards during the reading. The node reports older rewards as one sum, from
+//     which the reading cannot remove the late ones.
+//   - That sum includes a reward that was immature when the reading began. This takes at least 102 new blocks minus the
+//     network's maturity, and never less than one.
 package walletview
