@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"cairn/chain"
+	"cairn/cmd/cairn/cairntest"
+	"cairn/internal/testenv"
 	"cairn/internal/testproc"
 	"cairn/rpc"
 )
@@ -15,14 +17,20 @@ import (
 // guides lists the pages whose transcripts one reader can type after the README.
 var guides = []struct {
 	page   string
-	alone  bool // also run in an empty home, because the page does not begin with the README's first command
+	alone  bool // also run in an empty home, because the transcript starts its own nodes
 	pauses pauses
 }{
 	{page: "networks.md", pauses: pauses{"cairn peers on": func(r *reader) { r.decideFork(" --node ben") }}},
 
 	{page: "wallet.md", alone: true},
-	{page: "mining.md"},
-	{page: "operating.md", alone: true},
+	{page: "recovery.md", alone: true},
+	{page: "mining.md", alone: true, pauses: pauses{"cairn node restart --stratum": freePortFor("29423")}},
+	{page: "operating.md", alone: true, pauses: pauses{
+		"cairn peers off":              typing("cairn mine generate 3", "until cairn peers | grep '….*(dan)'; do sleep 0.2; done"),
+		"cairn node restart --metrics": freePortFor("9100"),
+		"curl":                         func(r *reader) { testenv.Program(r, "curl") },
+	}},
+	{page: "maintenance.md", pauses: pauses{"cairn node stop dan": typing("cairn node start dan")}},
 }
 
 // Each guide works after the README, and the README after it.
@@ -33,13 +41,26 @@ func TestGuidesOnRealNodes(t *testing.T) {
 		t.Run(g.page+" after the README", func(t *testing.T) {
 			r := newReader(newSlowUser(t, slow), g.pauses)
 			r.followReadme(t)
-			r.follow(steps)
+			r.follow(skipReadmeStarts(steps))
 			r.runBlocks(t, r.env, afterRecipe(t))
 		})
 		if g.alone {
 			t.Run(g.page+" alone", func(t *testing.T) { newReader(newSlowUser(t, slow), g.pauses).follow(steps) })
 		}
 	}
+}
+
+// skipReadmeStarts drops the first steps of a guide, which start home and ben "unless they already run".
+func skipReadmeStarts(steps []step) []step {
+	for slices.Contains([]string{"cairn node start", "cairn node start --mine", "cairn node start ben"}, steps[0].command) {
+		steps = steps[1:]
+	}
+	return steps
+}
+
+// freePortFor returns a pause after which the reader types a free port in place of the page's.
+func freePortFor(shown string) func(*reader) {
+	return func(r *reader) { r.copied = append(r.copied, shown, cairntest.FreePort(r)) }
 }
 
 // decideFork lets the node that the flags select win against home, as the guides do before they reconnect a node. It

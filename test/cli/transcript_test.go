@@ -42,6 +42,7 @@ var variables = []struct {
 }{
 	{regexp.MustCompile(addressPattern), "ADDRESS"},
 	{regexp.MustCompile(joinCodePattern), "CODE"},
+	{regexp.MustCompile(`\bwords +( [a-z]+){12}`), "words WORDS"},
 	{regexp.MustCompile(`token=[\w-]+`), "token=TOKEN"},
 	{regexp.MustCompile(`…?\b12D3KooW\w+`), "PEER"},
 	{regexp.MustCompile(`…\w{8}\b|…?\b[0-9a-f]{8,}\b`), "ID"},
