@@ -44,6 +44,7 @@ var variables = []struct {
 	{regexp.MustCompile(joinCodePattern), "CODE"},
 	{regexp.MustCompile(`\bwords +( [a-z]+){12}`), "words WORDS"},
 	{regexp.MustCompile(`token=[\w-]+`), "token=TOKEN"},
+	{regexp.MustCompile(`\b\d+\.\d{8}\b`), "N"}, // an amount, whose decimals are no id
 	{regexp.MustCompile(`…?\b12D3KooW\w+`), "PEER"},
 	{regexp.MustCompile(`…\w{8}\b|…?\b[0-9a-f]{8,}\b`), "ID"},
 	{regexp.MustCompile(` \(deepest \d+\)`), ""}, // follows the number of reorganisations, which chance can raise from 0
