@@ -28,7 +28,10 @@ type topic struct {
 var topics = []topic{
 	{name: "tutorial", summary: "Split a network, spend a coin twice, and simulate a thousand nodes", page: "tutorial.md"},
 	{name: "concepts", summary: "Blocks, forks, depth, risk and finality", page: "concepts.md"},
-	{name: "networks", summary: "Run your own nodes: a fork, your own coin, a classroom", page: "networks.md"},
+	{name: "networks", summary: "Run your own nodes: a fork, and your own coin", page: "networks.md"},
+	{name: "classroom", summary: "Connect the laptops of a class, and let a student cheat", page: "classroom.md"},
+	{name: "friends", summary: "Share a coin over the internet", page: "friends.md"},
+	{name: "names", summary: "How addresses get the names of nodes and classmates", page: "names.md"},
 	{name: "payments", summary: "Pay, raise the fee, and wait until the payment is safe", page: "wallet.md"},
 	{name: "backup", summary: "Back up a wallet, and use the backup", page: "recovery.md", section: "Back up a wallet"},
 	{name: "recovery", summary: "Create, restore or rescue a wallet", page: "recovery.md"},

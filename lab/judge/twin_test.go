@@ -13,8 +13,8 @@ import (
 	"cairn/lab/scenario"
 )
 
-// The twin reads every claim as docs/lab.md defines it, by looking at each millisecond of a random run. It shares no
-// code with the judge, and says only whether a claim is true, not whether chance explains that it is false.
+// The twin reads every claim as docs/scenarios.md defines it, by looking at each millisecond of a random run. It shares
+// no code with the judge, and says only whether a claim is true, not whether chance explains that it is false.
 
 const twinRecent = 15 * randomInterval
 

@@ -19,30 +19,6 @@ import (
 	"cairn/rpc"
 )
 
-func TestFinalityManualExamplesSucceed(t *testing.T) {
-	if testing.Short() {
-		t.Skip("waits for the votes of real nodes")
-	}
-	t.Parallel()
-	blocks := codeBlocks(t, page(t, "finality.md"), "sh")
-	for name, c := range map[string]struct{ script, want []string }{
-		"lab": {
-			append([]string{"trap 'cairn lab down || true' EXIT"}, blocks[:2]...),
-			[]string{"final at depth", "finality is stalled: ", "exit code 2"},
-		},
-		"by hand": {
-			[]string{stopNodesAtExit, blocks[2], afterRecipe(t)},
-			[]string{"final at depth", "3 of these validators must vote: v1, v2, v3 and v4"},
-		},
-	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			u, script := newUser(t), strings.Join(c.script, "\n")
-			expectText(t, u.runBlocks(t, nil, script), c.want...)
-		})
-	}
-}
-
 // The only validator votes once, because the epoch outlasts the test. If its files falsely say that it has never
 // voted, it votes again at its start, for the tip of its chain.
 func TestValidatorRemembersItsVoteAfterKillAndWipe(t *testing.T) {

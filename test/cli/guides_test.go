@@ -20,7 +20,21 @@ var guides = []struct {
 	alone  bool // also run in an empty home, because the transcript starts its own nodes
 	pauses pauses
 }{
-	{page: "networks.md", pauses: pauses{"cairn peers on": func(r *reader) { r.decideFork(" --node ben") }}},
+	{page: "lab.md", pauses: pauses{"cairn lab down": stopReadmeNodes}},
+	{page: "networks.md", pauses: pauses{
+		"cairn peers on":    func(r *reader) { r.decideFork(" --node ben") },
+		"cairn network new": leaveDev,
+		"export":            func(r *reader) { r.useFreePorts("club") },
+		"cairn send kim":    matureReward,
+		"unset":             returnToDev,
+	}},
+	{page: "finality.md", pauses: pauses{
+		"cairn lab down":    stopReadmeNodes,
+		"cairn network new": leaveDev,
+		"export":            func(r *reader) { r.useFreePorts("senate") },
+		"cairn send v1":     matureReward,
+		"unset":             returnToDev,
+	}},
 
 	{page: "wallet.md", alone: true},
 	{page: "recovery.md", alone: true},
@@ -32,6 +46,16 @@ var guides = []struct {
 	}},
 	{page: "maintenance.md", pauses: pauses{"cairn node stop dan": typing("cairn node start dan")}},
 }
+
+var (
+	stopReadmeNodes = typing("cairn node stop --all")
+	matureReward    = typing("cairn mine generate 3")
+)
+
+// leaveDev drops the typist's copy of dev, which would conflict with a network that the page selects.
+func leaveDev(r *reader) { r.unset("CAIRN_NETWORK_FILE") }
+
+func returnToDev(r *reader) { r.env = append(r.env, "CAIRN_NETWORK_FILE="+r.path("ports.json")) }
 
 // Each guide works after the README, and the README after it.
 func TestGuidesOnRealNodes(t *testing.T) {
@@ -124,12 +148,4 @@ func afterRecipe(t *testing.T) string {
 case $(cairn node list) in *' running '*) cairn node list; echo 'a node still runs'; exit 1; esac
 `
 	return unchanged + strings.Join(readmeCommands(t), "\n")
-}
-
-func TestGuideToOwnCoinEndsWhereItBegan(t *testing.T) {
-	u := newSlowUser(t, "starts four nodes")
-	_, text, _ := strings.Cut(page(t, "networks.md"), "## Your own coin\n")
-	text, _, _ = strings.Cut(text, "\n## ")
-	script := append([]string{stopNodesAtExit}, codeBlocks(t, text, "sh")...)
-	expectText(t, u.runBlocks(t, nil, append(script, afterRecipe(t))...), "on club", "on dev")
 }

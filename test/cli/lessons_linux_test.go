@@ -14,8 +14,7 @@ import (
 // anyPorts keeps a node off the usual ports.
 var anyPorts = []string{"--listen", "0", "--rpc", "0"}
 
-// experimentStep matches a row of the guide's table: who types which command.
-var experimentStep = regexp.MustCompile("(?m)^\\| \\d+ \\| (\\w+) \\| `cairn ([^`]*)` \\|")
+var shortID = regexp.MustCompile(`\b[0-9a-f]{8}\b`)
 
 var sentID = regexp.MustCompile(`(?m)^sent ([0-9a-f]{64})$`)
 
@@ -23,17 +22,21 @@ var sentID = regexp.MustCompile(`(?m)^sent ([0-9a-f]{64})$`)
 type experiment struct {
 	*testing.T
 	class map[string]classmate
-	steps [][]string // the remaining matches of experimentStep
-	id    string     // of the payment to sam
+	steps []step // not typed yet
+	id    string // of the payment to sam
 }
 
 // typeUpTo types the next steps, including the first that begins with a command, and returns its output.
 func (e *experiment) typeUpTo(command string) string {
 	e.Helper()
 	for len(e.steps) > 0 {
-		who, line := e.steps[0][1], e.steps[0][2]
+		s := e.steps[0]
 		e.steps = e.steps[1:]
-		output := e.class[who].run(strings.Fields(strings.ReplaceAll(line, "ID", e.id))...)
+		line := shortID.ReplaceAllString(strings.TrimPrefix(s.command, "cairn "), e.id)
+		if failure.MatchString(s.output) {
+			continue // the test checks the exit codes of waits itself
+		}
+		output := e.class[s.person].run(strings.Fields(line)...)
 		if strings.HasPrefix(line, command) {
 			return output
 		}
@@ -66,7 +69,8 @@ func TestGuideToClassUndoesPaymentOfStudent(t *testing.T) {
 	rosa, _ := newClassmate(newUser(t), "--name", "rosa", "--join", loopbackCode(port), "--listen", "0")
 	sam, _ := newClassmate(newUser(t), "--name", "sam", "--join", loopbackCode(port), "--listen", "0")
 	e := &experiment{T: t, class: map[string]classmate{"teacher": teacher, "rosa": rosa, "sam": sam}}
-	e.steps = experimentStep.FindAllStringSubmatch(page(t, "networks.md"), -1)
+	_, text, _ := strings.Cut(page(t, "classroom.md"), "## Let a student spend a coin twice\n")
+	e.steps = transcript(t, text)
 	for _, c := range e.class {
 		c.awaitOffers("peer:teacher", "peer:rosa", "peer:sam")
 	}
@@ -125,7 +129,7 @@ func TestGuideToClassStartsValidatorInSecondLesson(t *testing.T) {
 	u.run(append([]string{"node", "start", "judge", "--network", "class"}, anyPorts...)...)
 	u.run("node", "stop", "--all")
 
-	_, line, _ := strings.Cut(page(t, "networks.md"), "Next time, `cairn ")
+	_, line, _ := strings.Cut(page(t, "classroom.md"), "Next time, `cairn ")
 	line, _, _ = strings.Cut(line, "`")
 	expectText(t, u.run(strings.Fields(line)...), "teacher", "judge")
 	u.until("judge makes a block final", func() bool {

@@ -79,9 +79,6 @@ func TestProtocolDocExampleMatchesTransactionEncoding(t *testing.T) {
 // stopJobsAtExit makes a script stop its background jobs when it ends. kill fails if they have all ended already.
 const stopJobsAtExit = "trap 'kill $(jobs -p) 2>/dev/null || true; wait' EXIT"
 
-// stopNodesAtExit makes a script stop its nodes when it ends, on all networks.
-const stopNodesAtExit = "trap 'unset CAIRN_NETWORK CAIRN_DATA_DIR; cairn node stop --all' EXIT"
-
 // runBlocks runs code blocks as one script, with the program in PATH and a separate home directory.
 func (u *user) runBlocks(t *testing.T, env []string, blocks ...string) string {
 	t.Helper()
@@ -121,6 +118,10 @@ func TestGlossaryExampleCommandsSucceed(t *testing.T) {
 	}
 	out := u.runBlocks(t, nil, script...)
 	expectText(t, out, "of 3 nodes after", "node2: clock 40s ahead\nnode3: spamming\n", "of work in total")
+}
+
+func TestGlossaryShowsGenerals(t *testing.T) {
+	newReader(newSlowUser(t, "simulates hundreds of races"), nil).follow(transcript(t, page(t, "terms.md")))
 }
 
 // TestProgrammingGuideExamplesSucceed runs the page's shell blocks as one script, and its Go program against the

@@ -51,6 +51,7 @@ var (
 	queries = regexp.MustCompile(`^cairn (node list|(lab |mine )?status|tips|tx|block|mempool|explain|wallet (balance|history)|` +
 		`peers( --| banned|$)|wait .*--timeout)`)
 	buildCommit = regexp.MustCompile(`(?m)^(cairn \d+\.\d+\.\d+)\S*`)
+	failure     = regexp.MustCompile(`(?m)^(cairn: |timed out after|ruled out after)`)
 	assignment  = regexp.MustCompile(`^([A-Z]+)=\$\((.*)\)$`)
 )
 
@@ -61,7 +62,7 @@ func (r *reader) follow(steps []step) {
 	}
 }
 
-// followStep types a command. It may fail only if the page shows its error, or then asks for its exit code.
+// followStep types a command. It may fail only if the page shows the failure, or then asks for its exit code.
 func (r *reader) followStep(s step, later []step) {
 	for beginning, pause := range r.pauses {
 		if strings.HasPrefix(s.command, beginning) {
@@ -77,7 +78,7 @@ func (r *reader) followStep(s step, later []step) {
 		r.Errorf("the exit code is %s", output)
 	}
 	showsCode := len(later) > 0 && later[0].command == "echo $?"
-	if r.code != 0 && !showsCode && !strings.HasPrefix(s.output, "cairn: ") {
+	if r.code != 0 && !showsCode && !failure.MatchString(s.output) {
 		r.Fatalf("`%s` exits with %d", s.command, r.code)
 	}
 	r.copied = append(r.copied, copiedWords(output, s.output)...)

@@ -106,20 +106,21 @@ func (r *ruleChanger) enter(s step) {
 		r.Fatalf("`%s` exits with %d, and the page shows:\n%s", s.command, result.Code, s.output)
 	}
 	if strings.Contains(s.command, "network new fork") {
-		r.useFreePorts(r.path(".cairn", "networks", "fork.json"))
+		r.useFreePorts("fork")
 	}
 }
 
-// useFreePorts changes a network file, so that the tests leave the real ports alone.
-func (r *ruleChanger) useFreePorts(file string) {
-	p, err := chain.ParseParams([]byte(testfile.Text(r, file)))
-	r.must(err)
-	p.Ports.P2P, _ = strconv.Atoi(cairntest.FreePort(r))
-	p.Ports.RPC, _ = strconv.Atoi(cairntest.FreePort(r))
-	testfile.Write(r, file, toJSON(r, p))
+// useFreePorts changes a named network's file, so that the tests leave the real ports alone.
+func (u *user) useFreePorts(network string) {
+	file := u.path(".cairn", "networks", network+".json")
+	p, err := chain.ParseParams([]byte(testfile.Text(u, file)))
+	u.must(err)
+	p.Ports.P2P, _ = strconv.Atoi(cairntest.FreePort(u))
+	p.Ports.RPC, _ = strconv.Atoi(cairntest.FreePort(u))
+	testfile.Write(u, file, toJSON(u, p))
 }
 
-// hasText is like hasShape, but numbers must be equal, and … may stand anywhere in a line, also for line breaks.
+// hasText is like hasShape, but numbers must be equal, and … within a line may also stand for line breaks.
 func hasText(output, shown string) bool {
 	pattern := ""
 	for line := range strings.Lines(shown) {

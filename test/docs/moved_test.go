@@ -7,13 +7,19 @@ import (
 
 // Bookmarks and other web sites still link to the old place of a section.
 func TestMovedSectionsLinkToTheirNewPage(t *testing.T) {
-	for _, moved := range []struct{ page, heading, target string }{
-		{"docs/networks.md", "Containers", "containers.md"},
-		{"docs/networks.md", "Kubernetes", "containers.md#kubernetes"},
+	for _, moved := range []struct{ page, anchor, target string }{
+		{"docs/networks.md", "containers", "containers.md"},
+		{"docs/networks.md", "kubernetes", "containers.md#kubernetes"},
+		{"docs/networks.md", "in-a-classroom", "classroom.md"},
+		{"docs/networks.md", "between-two-homes", "friends.md"},
+		{"docs/networks.md", "whose-change-is-it", "names.md"},
+		{"docs/lab.md", "reports", "verdicts.md#reports"},
+		{"docs/finality.md", "replace-a-lost-disk", "validators.md"},
 	} {
-		_, rest, _ := strings.Cut(read(t, moved.page), "# "+moved.heading+"\n")
-		if section := heading.Split(rest, 2)[0]; !strings.Contains(section, "]("+moved.target+")") {
-			t.Errorf("%s has no section %q that links to %s", moved.page, moved.heading, moved.target)
+		_, rest, _ := strings.Cut(read(t, moved.page), `<a id="`+moved.anchor+`">`)
+		line, _, _ := strings.Cut(rest, "\n")
+		if !strings.Contains(line, "]("+moved.target+")") {
+			t.Errorf("%s has no anchor %q beside a link to %s", moved.page, moved.anchor, moved.target)
 		}
 	}
 }

@@ -2,6 +2,7 @@ package docs_test
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -41,7 +42,10 @@ func TestCommandBlocksDoNotSleep(t *testing.T) {
 	}
 }
 
-var export = regexp.MustCompile(`(?m)^(?:\$ )?export (CAIRN_\w+)=`)
+var export = regexp.MustCompile(`(?m)^(?:\w*\$ )?export (CAIRN_\w+)=`)
+
+// singleRecipes lists the pages whose sections all share their nodes.
+var singleRecipes = []string{"docs/program.md", "docs/classroom.md", "docs/friends.md"}
 
 // A variable that stays set sends the reader's later commands to another network. The nodes must stop first, because
 // the variable selects them.
@@ -49,7 +53,7 @@ func TestRecipesStopTheirNodesAndUnsetTheirVariables(t *testing.T) {
 	for name, text := range documents(t) {
 		for _, at := range export.FindAllStringSubmatchIndex(text, -1) {
 			variable, rest := text[at[2]:at[3]], text[at[1]:]
-			if name != "docs/program.md" { // all its sections share one node
+			if !slices.Contains(singleRecipes, name) {
 				rest, _, _ = strings.Cut(rest, "\n## ")
 			}
 			recipe, _, unsets := strings.Cut(rest, "unset "+variable)
