@@ -47,8 +47,9 @@ var variables = []struct {
 	{regexp.MustCompile(`\b\d+\.\d{8}\b`), "N"}, // an amount, whose decimals are no id
 	{regexp.MustCompile(`…?\b12D3KooW\w+`), "PEER"},
 	{regexp.MustCompile(`…\w{8}\b|…?\b[0-9a-f]{8,}\b`), "ID"},
-	{regexp.MustCompile(` \(deepest \d+\)`), ""},                         // follows the number of reorganisations, which chance can raise from 0
-	{regexp.MustCompile(`connected to \w+ and \w+`), "connected to TWO"}, // in either order
+	{regexp.MustCompile(` \(deepest \d+\)`), ""}, // follows the number of reorganisations, which chance can raise from 0
+	{regexp.MustCompile(`connected to \w+ and \w+`), "connected to TWO_IN_ANY_ORDER"},
+	{regexp.MustCompile(`(?m)( UTC +)node\d$`), "${1}MINER"},
 	{regexp.MustCompile(`(\d),(\d{3})\b`), "$1$2"},
 	{regexp.MustCompile(`\d[\d.]* [kMG]?H/s`), "RATE"},
 	{regexp.MustCompile(`\b\d[\d.]* ([kMG]|[KMG]i)?B\b`), "SIZE"},
