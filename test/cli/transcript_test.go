@@ -50,6 +50,8 @@ var variables = []struct {
 	{regexp.MustCompile(` \(deepest \d+\)`), ""}, // follows the number of reorganisations, which chance can raise from 0
 	{regexp.MustCompile(`connected to \w+ and \w+`), "connected to TWO_IN_ANY_ORDER"},
 	{regexp.MustCompile(`(?m)( UTC +)node\d$`), "${1}MINER"},
+	// A depth is unknown if a cut falls between a tip claim and its block.
+	{regexp.MustCompile(`(?m) \?(,|$)`), " N$1"},
 	{regexp.MustCompile(`(\d),(\d{3})\b`), "$1$2"},
 	{regexp.MustCompile(`\d[\d.]* [kMG]?H/s`), "RATE"},
 	{regexp.MustCompile(`\b\d[\d.]* ([kMG]|[KMG]i)?B\b`), "SIZE"},
