@@ -153,6 +153,7 @@ func (g *growth) table() string {
 // shows what this costs.
 //
 // On an AMD EPYC, a balance takes 75 ms of CPU time beside 50,000 such payments.
+// The restart takes 0.28 s and 110 MB.
 func measureUnrelatedPayments(g *growth, n *preloadedNode, size int) {
 	words := mnemonic(n.T, 1)
 	n.coins(walletAddress(n.T, words), 1)
@@ -172,6 +173,8 @@ func measureUnrelatedPayments(g *growth, n *preloadedNode, size int) {
 
 // measureHistory restores a wallet that has made many payments, in full blocks. The wallet then makes one more payment,
 // and replaces it.
+//
+// On an AMD EPYC, the whole history of 5,000 payments takes 1.9 s of CPU time, and 112 MB.
 func measureHistory(g *growth, n *preloadedNode, size int) {
 	n.confirm(payments(size, walletAddress(n.T, mnemonic(n.T, 1)))...)
 	n.restore("busy.json", wallet.PrefundedMnemonic)
@@ -220,6 +223,8 @@ func measureDoubleSpend(g *growth, n *preloadedNode, size int) {
 }
 
 // measureSendAll empties a wallet for each round.
+//
+// On an AMD EPYC, 1,000 coins take 0.61 s of CPU time, and 90 MB.
 func measureSendAll(g *growth, n *preloadedNode, size int) {
 	to := n.p.FormatAddress(chaintest.Address(1))
 	for round := range growthRounds {
