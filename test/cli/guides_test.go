@@ -22,11 +22,11 @@ var guides = []struct {
 }{
 	{page: "lab.md", pauses: pauses{"cairn lab down": stopReadmeNodes}},
 	{page: "networks.md", pauses: pauses{
-		"cairn peers on":    func(r *reader) { r.decideFork(" --node ben") },
-		"cairn network new": leaveDev,
-		"export":            func(r *reader) { r.useFreePorts("club") },
-		"cairn send kim":    matureReward,
-		"unset":             returnToDev,
+		"cairn peers on":   func(r *reader) { r.decideFork(" --node ben") },
+		"cairn node reset": leaveDev,
+		"export":           func(r *reader) { r.useFreePorts("club") },
+		"cairn send kim":   matureReward,
+		"unset":            returnToDev,
 	}},
 	{page: "finality.md", pauses: pauses{
 		"cairn lab down":    stopReadmeNodes,
