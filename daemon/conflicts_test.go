@@ -179,11 +179,17 @@ func TestAgreementCostsLittleForEachRewardBelowLongFork(t *testing.T) {
 	}
 }
 
-// undoneChain returns payments on a branch, each of which spends the previous one.
-func (s *sideBuilder) undoneChain(coin chain.Coin, count int) (txs []*chain.Tx) {
+// chainFrom returns payments, each of which spends the previous one.
+func chainFrom(p *chain.Params, coin chain.Coin, count int) (txs []*chain.Tx) {
 	for ; len(txs) < count; coin = outputOf(txs[len(txs)-1]) {
-		txs = append(txs, combine(s.node.Params, coin))
+		txs = append(txs, combine(p, coin))
 	}
+	return txs
+}
+
+// addChain submits a block with the result of chainFrom.
+func (s *sideBuilder) addChain(coin chain.Coin, count int) []*chain.Tx {
+	txs := chainFrom(s.node.Params, coin, count)
 	s.add(txs...)
 	return txs
 }
@@ -208,7 +214,7 @@ func TestLongAncestryDoesNotHideRivalBehindNextInput(t *testing.T) {
 	loser := best.fork("loser")
 	best.add(payAll(a.Params, coins[1], 0, 9000, 1))
 	best.grow(8)
-	long, near := loser.undoneChain(coins[0], 12), loser.undoneChain(coins[1], 1)
+	long, near := loser.addChain(coins[0], 12), loser.addChain(coins[1], 1)
 	payment := combine(a.Params, outputOf(long[11]), outputOf(near[0]))
 	loser.add(payment)
 	a.wantOwnDepth(payment, "-1")
@@ -222,7 +228,7 @@ func TestSearchBeyondLimitDoesNotSpoilLaterAnswers(t *testing.T) {
 	loser := best.fork("loser")
 	best.add(payAll(a.Params, coin, 0, 9000, 1))
 	best.grow(8)
-	txs := loser.undoneChain(coin, 11)
+	txs := loser.addChain(coin, 11)
 	a.wantOwnDepth(txs[10], "null")
 	a.wantOwnDepth(txs[0], "-1")
 	a.wantOwnDepth(txs[9], "-1")

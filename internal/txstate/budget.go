@@ -32,6 +32,9 @@ type Budget struct {
 // must not answer questions about other transactions.
 func (b *Budget) IsExceeded() bool { return b.isExceeded }
 
+// LimitCoins leaves at most n further coins in the budget.
+func (b *Budget) LimitCoins(n int) { b.used.Coins = max(b.used.Coins, SearchLimits.Coins-n) }
+
 // Read returns the result of load, and counts its size. Beyond the limit, it returns ErrTooDeep instead.
 func (b *Budget) Read(id chain.Hash, load func(chain.Hash) (chain.CheckedBlock, error)) (chain.CheckedBlock, error) {
 	if b.used.Bytes >= SearchLimits.Bytes {

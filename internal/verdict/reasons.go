@@ -77,7 +77,7 @@ func (f Facts) describeUnpriced(subject string, away []Node) string {
 			finalized = append(finalized, n.Name)
 		case !n.Fresh:
 			silent = append(silent, n.Name)
-		case !n.Depth.Known:
+		case !n.Depth.Known: // its latest blocks are missing, or the search through the ancestors was cut
 			unseen = append(unseen, n.Name)
 		case n.Depth.N == 0 && slices.Contains(distant, n): // in a large network, the claims of distant nodes lag
 			late = append(late, n.Name)
@@ -94,7 +94,7 @@ func (f Facts) describeUnpriced(subject string, away []Node) string {
 	add("", heavier, " stopped with more work than this node has")
 	add("", finalized, " stopped with a final block that this node lacks")
 	add("there is no recent word from ", silent, "")
-	add("this node has not received the latest blocks of ", unseen, "")
+	add("this node has not seen ", unseen, " confirm "+subject)
 	add("there is no word yet that ", late, " confirmed "+subject)
 	add("", apart, " did not confirm "+subject)
 	return strings.Join(why, ", and ") + describeExcess(away, f.sides().present)

@@ -53,7 +53,7 @@ func TestOfJudgesKnownSituations(t *testing.T) {
 		{"alone", "6", Basis{}, Usual, Confirmed, "risk 0.0005914"},
 		{"a minority is silent", "10 10 !0", Basis{}, two, Confirmed, "no recent word from c"},
 		{"a minority was just cut off", "10 10 0", Basis{}, two, Confirmed, "c did not confirm it"},
-		{"a peer has unknown blocks", "10 ?", Basis{}, Usual, NotYet, "has not received the latest blocks of b"},
+		{"a peer has unknown blocks", "10 ?", Basis{}, Usual, NotYet, "has not seen b confirm it"},
 		{"only peers confirm it", "0 9 9", Basis{}, two, NotYet, ""},
 		{"a heavier branch is arriving", "10", Basis{Outweighed: true}, Usual, NotYet, "downloading a branch with more work"},
 		{"the votes doom it", "100 100", Basis{Outvoted: true}, Usual, NotYet, "validators have voted for a block"},

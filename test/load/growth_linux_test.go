@@ -45,6 +45,8 @@ func TestGrowthOfCallCostIsMeasuredAtTenfoldData(t *testing.T) {
 		{"history", 500, measureHistory},
 		{"double spend", blocksPerDay / timesTheSize, measureDoubleSpend},
 		{"undone chain", 300, measureUndoneChains},
+		{"ancestry", 600, measureConfirmedAncestry},
+		{"forgetting", 200, measureForgetting},
 		{"long fork", 250, measureLongFork},
 		{"all", 100, measureSendAll},
 		{"coins", 1_000, measureBusyAddress},

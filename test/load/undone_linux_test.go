@@ -16,19 +16,8 @@ import (
 //
 // On an Intel Xeon at 2 GHz, the history of 300 payments takes 0.56 s of CPU time, and that of 3,000 takes 5.1 s.
 func measureUndoneChains(g *growth, n *preloadedNode, size int) {
-	const perBlock = 20
 	fork, first := n.ledger.State, chaintest.Funds(n.p, 0)
-	out := chain.Output{Value: coinValue, To: n.stranger()}
-	var txs []*chain.Tx
-	for coin := first; len(txs) < size; coin = chaintest.Outs(txs[len(txs)-1], 0)[1] {
-		txs = append(txs, chaintest.Pay(n.p, coin, chaintest.Key(0), testpeer.Fee, out))
-	}
-	for part := range slices.Chunk(txs, perBlock) {
-		if err := n.submit(part); err != nil {
-			n.T.Fatal(err)
-		}
-		n.confirm(part...)
-	}
+	n.submitAndConfirm(n.chainedPayments(size))
 	history := func(fate string) {
 		file := func(round int) string { return fmt.Sprint(fate, round) } // a new wallet has no cache
 		for round := range growthRounds {
@@ -38,10 +27,30 @@ func measureUndoneChains(g *growth, n *preloadedNode, size int) {
 			return n.commandCPU(runToEnd, "wallet", "history", "--wallet", n.beside(file(round)))
 		})
 	}
-	tip := n.growBranch(fork, size/perBlock+1)
+	tip := n.growBranch(fork, int(n.ledger.State.Height)+1)
 	history("held")
 	n.growBranch(tip, 1, chaintest.Pay(n.p, first, chaintest.Key(0), 2*testpeer.Fee))
 	history("undone by a rival")
+}
+
+// chainedPayments returns payments from the first prefunded coin. Each spends the change of the previous one.
+func (n *preloadedNode) chainedPayments(count int) (txs []*chain.Tx) {
+	out := chain.Output{Value: coinValue / 10, To: n.stranger()}
+	for coin := chaintest.Funds(n.p, 0); len(txs) < count; coin = chaintest.Outs(txs[len(txs)-1], 0)[1] {
+		txs = append(txs, chaintest.Pay(n.p, coin, chaintest.Key(0), testpeer.Fee, out))
+	}
+	return txs
+}
+
+// submitAndConfirm makes chained payments as the node's user, with a block before the mempool's limit of ancestors.
+func (n *preloadedNode) submitAndConfirm(txs []*chain.Tx) {
+	const perBlock = 20
+	for part := range slices.Chunk(txs, perBlock) {
+		if err := n.submit(part); err != nil {
+			n.T.Fatal(err)
+		}
+		n.confirm(part...)
+	}
 }
 
 // measureLongFork queries a payment that combines the first rewards of a long, abandoned branch. The number of rewards

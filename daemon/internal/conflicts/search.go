@@ -2,6 +2,7 @@ package conflicts
 
 import (
 	"errors"
+	"math"
 	"slices"
 	"sync/atomic"
 
@@ -28,20 +29,20 @@ func NewFinder(p *chain.Params, loop *eventloop.Loop, peerTips func(eventloop.Vi
 
 // Search finds the blocks that contain a given transaction, and those that exclude it. A branch that excludes an
 // ancestor excludes the transaction as well, so the search covers the ancestors that some branch lacks. It uses a
-// single snapshot of the store, and is limited by a txstate.Budget.
+// single snapshot of the store, and is limited by a txstate.Budget. It ends much earlier once the verdict is known.
 type Search struct {
 	// The result. Of the conflicts and rewards, it has only those that decide on one of the searched branches.
 	Where converge.Where
 
-	ledger *ledger
+	ledger *cutoff
 	branches
 
 	seen  map[chain.Hash]bool // the transaction and the ancestors that have been reached
 	live  []chain.Hash        // those on our best chain or in the mempool that are not examined yet
 	found exclusions
 
-	isCut           bool // whether the budget has not sufficed, so that exclusions may be missing
-	coversOwnBranch bool // whether it has sufficed for all ancestors that could exclude it from our own branch
+	isCut           bool // whether a limit has ended the search, so that exclusions may be missing
+	coversOwnBranch bool // whether it has examined all ancestors that could exclude the transaction from our own branch
 }
 
 // branches describes the branches that a search covers.
@@ -55,7 +56,7 @@ type branches struct {
 // Find searches the branches that end in our tip, in the tip of a peer, or in one of the tips that the caller adds. If
 // the transaction is neither in a block nor in the node's memory, Find returns node.ErrUnknown.
 func (f Finder) Find(now *store.Reader, id chain.Hash, also ...chain.Hash) (*Search, error) {
-	s := &Search{ledger: f.newLedger(now), seen: map[chain.Hash]bool{}, found: newExclusions()}
+	s := &Search{ledger: &cutoff{ledger: f.newLedger(now)}, seen: map[chain.Hash]bool{}, found: newExclusions()}
 	own, err := now.Tip()
 	if err != nil {
 		return nil, err
@@ -65,6 +66,8 @@ func (f Finder) Find(now *store.Reader, id chain.Hash, also ...chain.Hash) (*Sea
 	}
 	isInMemory, err := eventloop.Read(f.loop, func(v eventloop.View) bool {
 		s.branches = branchesOf(v.Chain(), own.State, slices.Concat(also, f.peerTips(v)))
+		s.ledger.own = s.own
+		s.ledger.open = s.endsWithoutTx(v.Chain())
 		return Recall(v, id) != nil
 	})
 	if err != nil {
@@ -75,12 +78,6 @@ func (f Finder) Find(now *store.Reader, id chain.Hash, also ...chain.Hash) (*Sea
 	}
 	if err := s.examineAncestry(id); err != nil {
 		return nil, err
-	}
-	if s.isCut {
-		s.ledger = f.newLedger(now)
-		if err := s.examineNearest(id); err != nil {
-			return nil, err
-		}
 	}
 	s.Where.Conflicts, s.Where.Rewards, err = s.found.deciding(f.loop, s.ends)
 	return s, err
@@ -103,6 +100,17 @@ func branchesOf(n eventloop.Chain, own chain.State, others []chain.Hash) branche
 	return b
 }
 
+// endsWithoutTx returns the ends of the branches that do not contain the transaction.
+func (s *Search) endsWithoutTx(n eventloop.Chain) []chain.Hash {
+	return slices.DeleteFunc(slices.Clone(s.ends), func(tip chain.Hash) bool { return s.Confirmations(n, tip).Reaches(1) })
+}
+
+// Limits of the search among confirmed and waiting transactions, if they only tell depth 0 from -1 on other branches.
+const (
+	maxLiveTxs   = 128
+	maxLiveCoins = 1000
+)
+
 // examineAncestry searches depth first, because rewards are at the end of each path, and one of them decides. It begins
 // with the ancestors that matter for our own branch, in the order of a txstate.Search, so that both end at the same
 // ancestor if the budget does not suffice.
@@ -110,10 +118,40 @@ func (s *Search) examineAncestry(id chain.Hash) error {
 	if err := s.visit(id); err != nil {
 		return err
 	}
-	s.coversOwnBranch = !s.isCut
+	if s.isCut {
+		return s.searchAgain(id)
+	}
+	s.coversOwnBranch = true
+	s.ledger.open = slices.DeleteFunc(s.ledger.open, func(tip chain.Hash) bool { return tip == s.own })
+	switch needed, err := s.verdictNeedsOtherBranches(); {
+	case err != nil:
+		return err
+	case !needed:
+		s.ledger.budget.LimitCoins(maxLiveCoins)
+		return s.examineNearest(s.live, maxLiveTxs)
+	}
+	if err := s.examineLive(); err != nil || !s.isCut {
+		return err
+	}
+	return s.searchAgain(id)
+}
+
+// verdictNeedsOtherBranches reports whether our branch excludes the transaction, and another one may do so too. It is
+// ruled out only if all nodes exclude it, whereas the verdict on any other transaction counts only confirmations.
+func (s *Search) verdictNeedsOtherBranches() (bool, error) {
+	if len(s.ledger.open) == 0 {
+		return false, nil
+	}
+	conflicts, rewards, err := s.found.deciding(s.ledger.loop, []chain.Hash{s.own})
+	return len(conflicts)+len(rewards) > 0, err
+}
+
+// examineLive continues the depth-first search among the confirmed and waiting ancestors.
+func (s *Search) examineLive() error {
 	for len(s.live) > 0 && !s.isCut {
 		last := len(s.live) - 1
-		id, s.live = s.live[last], s.live[:last]
+		id := s.live[last]
+		s.live = s.live[:last]
 		everywhere, err := s.isOnAllBranches(id)
 		if err == nil && !everywhere {
 			err = s.examine(id)
@@ -159,22 +197,35 @@ func (s *Search) isOnAllBranches(id chain.Hash) (bool, error) {
 	})
 }
 
-// examineNearest searches again, breadth first. The ledger must have a new budget. In the first search, a long ancestry
-// behind one input can hide a rival directly behind the next.
-func (s *Search) examineNearest(id chain.Hash) error {
-	seen := map[chain.Hash]bool{id: true}
-	for queue := []chain.Hash{id}; len(queue) > 0; queue = queue[1:] {
-		everywhere, err := s.isOnAllBranches(queue[0])
-		var inputs []chain.Input
-		if err == nil && !everywhere {
-			inputs, err = s.recordExclusions(queue[0])
+// searchAgain follows a search that was cut, because a long ancestry behind one input can hide a rival directly behind
+// the next.
+func (s *Search) searchAgain(id chain.Hash) error {
+	s.ledger.budget = txstate.Budget{}
+	s.ledger.dropTxs()
+	s.seen = map[chain.Hash]bool{id: true}
+	return s.examineNearest([]chain.Hash{id}, math.MaxInt)
+}
+
+// examineNearest searches breadth first, and examines at most limit transactions.
+func (s *Search) examineNearest(queue []chain.Hash, limit int) error {
+	for ; len(queue) > 0; queue = queue[1:] {
+		switch everywhere, err := s.isOnAllBranches(queue[0]); {
+		case err != nil:
+			return err
+		case everywhere:
+			continue
+		case limit == 0, s.ledger.isReached:
+			s.isCut = true
+			return nil
 		}
+		limit--
+		inputs, err := s.recordExclusions(queue[0])
 		if err != nil {
 			return err
 		}
 		for _, in := range inputs {
-			if !seen[in.Prev.Tx] {
-				seen[in.Prev.Tx] = true
+			if !s.seen[in.Prev.Tx] {
+				s.seen[in.Prev.Tx] = true
 				queue = append(queue, in.Prev.Tx)
 			}
 		}
@@ -201,10 +252,10 @@ func (s *Search) examine(id chain.Hash) error {
 func (s *Search) recordExclusions(id chain.Hash) ([]chain.Input, error) {
 	tx, err := s.ledger.Examine(id)
 	if err == nil && tx == nil {
-		return nil, s.found.addReward(s.ledger, id)
+		return nil, s.found.addReward(s.ledger.ledger, id)
 	}
 	if err == nil {
-		err = s.found.addRivals(s.ledger, id, tx)
+		err = s.found.addRivals(s.ledger.ledger, id, tx)
 	}
 	switch {
 	case errors.Is(err, txstate.ErrTooDeep):
@@ -227,10 +278,13 @@ func (s *Search) Depth(n eventloop.Chain, tip chain.Hash) converge.Depth {
 }
 
 func (s *Search) isCompleteFor(tip chain.Hash) bool {
-	if tip == s.own {
-		return s.coversOwnBranch
+	switch {
+	case !s.tips[tip]:
+		return false
+	case slices.Contains(s.ends[1:], tip):
+		return !s.isCut
 	}
-	return !s.isCut && s.tips[tip]
+	return s.coversOwnBranch // the tip is on our best chain, which excludes no confirmed or waiting ancestor
 }
 
 // Confirmations is like Depth for any tip, and cheaper. It returns 0 also if the branch excludes the transaction.

@@ -24,7 +24,7 @@ type sharedSearch struct {
 	poolSeq uint64 // the mempool's sequence number when ledger.pool was last checked
 }
 
-// Limits of the memory that a sharedSearch keeps between two questions.
+// Limits of the memory that a sharedSearch or a Series keeps between two questions.
 const (
 	maxSharedFacts   = 100_000
 	maxSharedTxBytes = 4_000_000
@@ -107,12 +107,16 @@ func (f Finder) keep(s *sharedSearch) {
 	if l.lacksTx || l.budget.IsExceeded() || l.pool.count() > maxSharedFacts {
 		return
 	}
+	l.endQuery()
+	f.idle.Store(s)
+}
+
+// endQuery frees the memory that a ledger must not keep until the next question.
+func (l *ledger) endQuery() {
 	l.query = query{}
 	if l.txBytes > maxSharedTxBytes {
-		l.txs = map[chain.Hash]*chain.Tx{}
-		l.txBytes = 0
+		l.dropTxs()
 	}
-	f.idle.Store(s)
 }
 
 // poolFacts records the answers of the mempool on which a search depends.

@@ -23,6 +23,8 @@ type ledger struct {
 	txBytes int                      // size of these blocks
 	pool    poolFacts
 	lacksTx bool // whether a transaction was neither in a block nor in the node's memory
+
+	rewardHeights map[chain.Hash]uint64 // for the coinbases of the blocks that have been read
 }
 
 // query is the part of a ledger that lasts for one question.
@@ -36,12 +38,19 @@ type query struct {
 func newQuery(now *store.Reader) query { return query{now: now, blocks: map[chain.Hash][]chain.Hash{}} }
 
 func (f Finder) newLedger(now *store.Reader) *ledger {
-	return &ledger{query: newQuery(now), loop: f.loop, params: f.params, txs: map[chain.Hash]*chain.Tx{}, pool: newPoolFacts()}
+	return &ledger{
+		query: newQuery(now), loop: f.loop, params: f.params,
+		txs: map[chain.Hash]*chain.Tx{}, pool: newPoolFacts(), rewardHeights: map[chain.Hash]uint64{},
+	}
 }
 
 // State returns the state of a transaction.
 func (f Finder) State(now *store.Reader, id chain.Hash) (txstate.State, error) {
-	l := f.newLedger(now)
+	tip, err := now.Tip()
+	if err != nil {
+		return txstate.State{}, err
+	}
+	l := &cutoff{ledger: f.newLedger(now), own: tip.State.ID, open: []chain.Hash{tip.State.ID}}
 	state, err := txstate.NewSearch(l).State(id)
 	return state, cmp.Or(err, l.stopped)
 }
@@ -106,10 +115,22 @@ func (l *ledger) readBlock(id chain.Hash) error {
 	}
 	l.txBytes += b.Size()
 	l.txs[b.CoinbaseID()] = nil
+	l.rewardHeights[b.CoinbaseID()] = uint64(b.Block().Coinbase.Height)
 	for _, tx := range b.Txs() {
 		l.txs[tx.ID()] = tx.Tx()
 	}
 	return nil
+}
+
+func (l *ledger) dropTxs() {
+	l.txs = map[chain.Hash]*chain.Tx{}
+	l.txBytes = 0
+}
+
+// rewardOf describes a transaction that has been located and examined in this query, if it is a coinbase.
+func (l *ledger) rewardOf(id chain.Hash) (r reward, isReward bool) {
+	height, isReward := l.rewardHeights[id]
+	return reward{height, l.blocks[id]}, isReward
 }
 
 // Weigh returns txstate.Decisive, or 0 for a reward whose block builds on the tip.

@@ -70,6 +70,8 @@ type Saver struct {
 	maxSlots int
 	nextSlot int // last slot that findFreePaymentSlot looked at
 	saved    map[chain.Hash]bool
+
+	exclusions *conflicts.Series // reset when Run has checked all slots
 }
 
 // slot describes one of the numbered database values that contain the user's own payments.
@@ -81,7 +83,7 @@ type slot struct {
 // New returns a saver for a node that runs until life ends. The caller must call Load, and then Run.
 func New(life context.Context, cfg Config) *Saver {
 	return &Saver{
-		cfg: cfg, life: life,
+		cfg: cfg, life: life, exclusions: cfg.Conflicts.NewSeries(),
 		saveNow: make(chan chan error), slotNow: make(chan struct{}, 1),
 		lock: make(chansync.Semaphore, 1), saved: map[chain.Hash]bool{}, maxSlots: maxValues,
 	}
@@ -108,6 +110,9 @@ func (m *Saver) Run() {
 			m.assignSlots()
 		case lock <- struct{}{}:
 			m.clearSlotIfSettled()
+			if m.unchecked <= 0 {
+				m.exclusions.Reset()
+			}
 			lock.Release()
 		case <-every.C:
 			m.unchecked = maxValues // clearSlotIfSettled reduces it to the number of slots

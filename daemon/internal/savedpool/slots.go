@@ -1,7 +1,6 @@
 package savedpool
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 
@@ -9,8 +8,6 @@ import (
 	"cairn/daemon/internal/chansync"
 	"cairn/daemon/internal/conflicts"
 	"cairn/daemon/internal/eventloop"
-	"cairn/node"
-	"cairn/store"
 )
 
 // SaveOwnPayments writes payments by the node's own user to disk, in as few database values as possible. height is that
@@ -241,39 +238,7 @@ func (m *Saver) paymentDecisionHeight(id chain.Hash, kept bool) (height uint64, 
 	if !kept {
 		return conflicts.ConfirmedAt(now, id)
 	}
-	s, err := m.cfg.Conflicts.Find(now, id)
-	if errors.Is(err, node.ErrUnknown) {
-		return 0, false, nil
-	}
-	if err != nil {
-		return 0, false, err
-	}
-	for _, c := range s.Where.Conflicts {
-		if height, ok, err = conflicts.ConfirmedAt(now, c.By); ok || err != nil {
-			return height, ok, err
-		}
-	}
-	for _, blocks := range s.Where.Rewards {
-		if height, ok, err = replacedAt(now, blocks); ok || err != nil {
-			return height, ok, err
-		}
-	}
-	return 0, false, nil
-}
-
-// replacedAt returns the height of the blocks that contain one reward. If one is on the best chain, ok is false.
-func replacedAt(now *store.Reader, blocks []chain.Hash) (height uint64, ok bool, err error) {
-	for _, id := range blocks {
-		e, err := now.Entry(id)
-		if err != nil {
-			return 0, false, err
-		}
-		if best, err := conflicts.IsOnBestChain(now, e); best || err != nil {
-			return 0, false, err
-		}
-		height = e.State.Height
-	}
-	return height, true, nil
+	return m.exclusions.ExcludedAt(now, id)
 }
 
 // resubmitSlot submits the payments in a slot to the node again, in the same way as after a restart.
