@@ -91,6 +91,39 @@ func TestAdviceForPaymentNeverSelectsThePayee(t *testing.T) {
 	}
 }
 
+func TestAdviceForPaymentKeepsThePayerWithAllOrWallet(t *testing.T) {
+	for _, ben := range []string{"", "regtest/ben", "regtest/ben+", "dev/ben+"} {
+		for _, home := range []string{"regtest/home", "regtest/home+"} {
+			t.Run(home+" "+ben, func(t *testing.T) {
+				run := cmdtest.InEmptyHome(t)
+				if ben != "" {
+					addNode(t, ben)
+				}
+				addWallet(t, "rosa", chain.Regtest())
+				for _, payee := range []string{"home", addNode(t, home)} {
+					r := run("send", payee, "--all")
+					r.Expect(t, cmdutil.ExitFailure, "add --network regtest")
+					r.ExpectAbsent(t, "--node ben")
+					if home == "regtest/home+" {
+						run("send", payee, "5", "--wallet", "rosa/wallet.json").Expect(t, cmdutil.ExitFailure, "add --network regtest")
+					}
+				}
+			})
+		}
+	}
+}
+
+func TestAdviceForPaymentSelectsNoOtherWallet(t *testing.T) {
+	run := cmdtest.InEmptyHome(t)
+	addNode(t, "regtest/cat+")
+	address := addNode(t, "regtest/ben")
+	run("send", "ben", "--all").Expect(t, cmdutil.ExitFailure, "use --node to name the node")
+	run("send", address, "--all").ExpectAbsent(t, "--node cat")
+	addWallet(t, "rosa", chain.Regtest())
+	t.Setenv("CAIRN_WALLET", "rosa/wallet.json")
+	run("send", "ben", "--all").Expect(t, cmdutil.ExitFailure, "add --node cat --wallet ", "rosa")
+}
+
 func TestAdviceForPaymentBesideLabNeverSelectsThePayee(t *testing.T) {
 	f := cmdtest.NewFakeNode(t)
 	l := aLab(t, f)

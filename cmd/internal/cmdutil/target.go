@@ -48,6 +48,7 @@ func (env *Env) Request() target.Request {
 	r := target.Request{Command: env.cmd.CommandPath(), ReadNetwork: env.readNetwork}
 	if r.Command == "cairn send" {
 		r.Payee = Sanitize(env.flags.Arg(0))
+		r.SendsAll, _ = env.flags.GetBool("all") // the command has this flag
 	}
 	for name, s := range r.Settings() {
 		s.Flag = name

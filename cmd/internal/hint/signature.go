@@ -152,11 +152,11 @@ func (s search) spellings(r reading, k kind, word string) []variant {
 }
 
 // guessableNames returns the names that a misspelt node or payee may become. A guess must not make the payer its own
-// payee.
+// payee, unless it combines its coins with --all. With --wallet, no node is the payer.
 func (s search) guessableNames(r reading, k kind) []string {
 	names := s.home.nodes.Names()
 	switch i := slices.Index(r.flags, "--node"); {
-	case key(r.cmd) != "send":
+	case key(r.cmd) != "send", r.mentionsFlag("all"), r.mentionsFlag("wallet"):
 		return names
 	case k == node:
 		return slices.DeleteFunc(names, r.mentions)
@@ -164,6 +164,11 @@ func (s search) guessableNames(r reading, k kind) []string {
 		return slices.DeleteFunc(names, func(name string) bool { return nodename.Same(name, r.flags[i+1]) })
 	}
 	return slices.DeleteFunc(names, s.home.selected.HasName)
+}
+
+// mentionsFlag reports whether a flag has been read, or is still to be read.
+func (r reading) mentionsFlag(name string) bool {
+	return slices.Contains(r.flags, "--"+name) || slices.ContainsFunc(r.rest, func(w word) bool { return w.isFlag && w.name == name })
 }
 
 // mentions reports whether a node's name is an argument of the reading, or a word that is still to be read.

@@ -70,7 +70,7 @@ func (t Target) FlagsFor(n localnode.Node) string {
 	if n.Kind == localnode.Usual && !t.DataDir.IsSet() && isSelectedByName(n) {
 		return " --network " + advice.Quote(n.Params.Name)
 	}
-	return NodeFlags(n)
+	return NodeFlags(n) + t.payingWalletFlag()
 }
 
 // isSelectedByName reports whether --network with the name of a node's network is accepted for that node.
@@ -103,16 +103,20 @@ func (t Target) adviseOtherNode() string {
 		Describe(n), StartCommand(n), t.FlagsFor(n))
 }
 
-// AdviseNetworkOf says how to turn this command to the network of a node, if possible through another node there.
+// AdviseNetworkOf says how to turn this command to the network of a node: a payment through one of its payers, and
+// any other command through another node there, if possible.
 func (t Target) AdviseNetworkOf(n localnode.Node) string {
 	there := t.payers(append(t.Nodes().On(n.Params).Except(n.Dir), n))
-	if len(there) == 0 {
+	switch {
+	case len(there) == 0 && t.SendsAll:
+		return "use --node to name the node there whose coins you want to send"
+	case len(there) == 0:
 		return "you have no other node there to pay from"
 	}
 	if running := there.Where(localnode.Node.IsRunning); len(running) > 0 {
 		there = running
 	}
-	if others := there.Except(n.Dir); len(others) > 0 {
+	if others := there.Except(n.Dir); len(others) > 0 && t.Payee == "" {
 		there = others
 	}
 	return t.AdviseNode(slices.MinFunc(there, byLikelihood))

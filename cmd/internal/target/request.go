@@ -63,8 +63,9 @@ func (s *Setting) overrideUnlessTyped(value string) {
 
 // Request is what the user has said about the node of a command.
 type Request struct {
-	Command string // such as "cairn wallet address"
-	Payee   string // the name, address or payment request that `cairn send` pays; "" for other commands
+	Command  string // such as "cairn wallet address"
+	Payee    string // the name, address or payment request that `cairn send` pays; "" for other commands
+	SendsAll bool   // whether `cairn send` has --all
 
 	Name, Lab                     Setting // a node's name, and the folder of the lab that has it
 	Network, NetworkFile, DataDir Setting

@@ -28,7 +28,8 @@ func (t Target) UnreachableAdvice() string {
 		return stoppedServiceAdvice(n)
 	}
 	if other, found := t.LabNodeInstead(t.RPC); found {
-		return fmt.Sprintf("a lab is running: add --node %s, or start a single node with `cairn node start`", other.Name)
+		return fmt.Sprintf("a lab is running: add --node %s%s, or start a single node with `cairn node start`",
+			other.Name, t.payingWalletFlag())
 	}
 	if all := adviseAfterReboot(n); all != "" && !t.namesAddress() && t.adviseOtherNode() == "" {
 		return all
