@@ -462,6 +462,39 @@ func TestHistorySaysAtLeastIfItCutsUndoneRewards(t *testing.T) {
 	}
 }
 
+// Runs of undone rewards end at a confirmed reward, at a payment, and at the end of the history.
+func TestHistorySaysAtLeastOnlyInsideRun(t *testing.T) {
+	f := newForker(t, 1)
+	f.minGap = 1 // the history is sorted by time
+	coin := f.extend(chaintest.Address(stranger))
+	lose := func(rewards int) {
+		fork := f.tip
+		for range rewards {
+			f.extend(f.own)
+		}
+		f.overtake(fork, nil)
+	}
+	lose(2)
+	f.extend(chaintest.Address(stranger), f.pay(f.own, coin))
+	lose(2)
+	f.extend(f.own)
+	lose(1)
+	f.extend(f.own)
+	fates := ""
+	for _, e := range result[[]historyEntry](f.network, "wallet", "history", "--limit", "0") {
+		fates += e.Fate[:1]
+	}
+	if fates != "cucuucuu" {
+		t.Fatalf("the fates begin with %s", fates)
+	}
+	for limit := 1; limit <= len(fates); limit++ {
+		out := f.use("wallet", "history", "--limit", fmt.Sprint(limit)).Out
+		if isCut := strings.HasPrefix(fates[limit-1:], "uu"); strings.Contains(out, "at least") != isCut {
+			t.Errorf("--limit %d cuts a run: %v, but prints\n%s", limit, isCut, out)
+		}
+	}
+}
+
 // The allocations of the command and the node stand in for their CPU time.
 func TestHistoryOfUndoneChainTakesLinearWork(t *testing.T) {
 	testenv.SkipIfShort(t)

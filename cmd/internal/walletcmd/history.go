@@ -139,7 +139,7 @@ func (o *historyOptions) run(env *cmdutil.Env, _ []string) error {
 		}
 		shown, foreign := withoutOldForeignPayments(list, o.limit)
 		folded := foldRewards(shown)
-		if h.OmitsUndoneReward {
+		if h.CutsUndoneRun {
 			markPartialRun(folded)
 		}
 		sayHistory(out, folded)

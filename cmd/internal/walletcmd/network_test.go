@@ -51,6 +51,8 @@ type network struct {
 	wallet string // path of the wallet file
 	blocks map[chain.Hash]*chain.Block
 	states map[chain.Hash]chain.State
+
+	minGap int64 // least number of seconds between a block of mineOn and its parent
 }
 
 func newNetwork(t *testing.T) *network { return newNetworkWith(t, (*network).startNode) }
@@ -173,7 +175,7 @@ func (n *network) mineOn(id chain.Hash, miner chain.Address, txs ...*chain.Tx) (
 	n.Helper()
 	parent := n.states[id]
 	plan := chaintest.Plan{Name: fmt.Sprint(len(n.blocks)), Pay: miner, Txs: txs, Gap: -1}
-	if gap := time.Now().Unix() - int64(parent.Time); gap > 0 {
+	if gap := max(time.Now().Unix()-int64(parent.Time), n.minGap); gap > 0 {
 		plan.Gap = gap
 	}
 	b := chaintest.Block(n.p, parent, plan)

@@ -31,24 +31,14 @@ type History struct {
 	Entries []*Entry
 	Omitted string // "", OmittedRewards or OmittedPayments
 	Open    int    // number of omitted payments that are neither confirmed nor ruled out
-	// whether an undone reward is omitted, so that the sum of the listed ones is only a part of the loss
-	OmitsUndoneReward bool
+	// whether the limit has cut a run of undone rewards, so that the oldest listed rewards are only a part of it
+	CutsUndoneRun bool
 }
 
-// omitReward records that the history leaves out a reward.
-func (h *History) omitReward(e *Entry) {
-	h.Omitted = cmp.Or(h.Omitted, OmittedRewards)
-	h.OmitsUndoneReward = h.OmitsUndoneReward || e.undone
-}
-
-// Newest returns the history cut to its newest n entries.
+// Newest returns the history cut to its newest n entries. n must be the limit with which it was made.
 func (h History) Newest(n int) History {
 	n = min(n, len(h.Entries))
-	for _, e := range h.Entries[n:] {
-		if e.IsReward() {
-			h.omitReward(e)
-			continue
-		}
+	for _, e := range h.Entries[n:] { // only payments are listed beyond the limit
 		h.Omitted = OmittedPayments
 		if e.State.Name != txstate.Confirmed && !e.Verdict.Dead {
 			h.Open++
@@ -340,7 +330,7 @@ func (l *Ledger) selectEntries(sorted []*Entry, limit int, settled map[uint64]bo
 		fromJournal, reward := e.State.Name == "", e.IsReward()
 		switch {
 		case reward && len(h.Entries) >= limit:
-			h.omitReward(e)
+			h.Omitted = cmp.Or(h.Omitted, OmittedRewards)
 			continue
 		case !reward && payments >= limit && !mayBeOpen(e):
 			h.Omitted = OmittedPayments
@@ -359,7 +349,25 @@ func (l *Ledger) selectEntries(sorted []*Entry, limit int, settled map[uint64]bo
 			h.Entries, payments = append(h.Entries, e), payments+1
 		}
 	}
-	return h, nil
+	if len(h.Entries) >= limit && h.Entries[limit-1].undone {
+		h.CutsUndoneRun, err = l.beginsWithUndoneReward(sorted[slices.Index(sorted, h.Entries[limit-1])+1:])
+	}
+	return h, err
+}
+
+// beginsWithUndoneReward reports whether the first of the entries that a longer history would list is an undone reward.
+func (l *Ledger) beginsWithUndoneReward(sorted []*Entry) (bool, error) {
+	for _, e := range sorted {
+		if e.State.Name == "" {
+			if err := l.fillDetails(e); err != nil {
+				return false, err
+			}
+		}
+		if isListedLater := e.Height == nil && e.State.Name == txstate.Confirmed; !isListedLater {
+			return e.undone, nil
+		}
+	}
+	return false, nil
 }
 
 func (e *Entry) isConfirmedReward() bool { return e.Position != nil && *e.Position == 0 }
