@@ -28,11 +28,15 @@ func TestModel(t *testing.T) {
 	for seed := range seeds {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			m := newModel(t, seed)
-			switch m.r.IntN(4) { // random steps alone rarely reach these states
-			case 0, 1:
+			switch seed % 7 { // random steps alone rarely reach these states
+			case 0, 1, 2:
 				m.meetShorterHeavierChain()
-			case 2:
+			case 3:
 				m.meetLongerChainBehindTie()
+			case 4:
+				m.startBesidePartlyValidBranch()
+			case 5:
+				m.reconsiderOneOfTwoBranches()
 			}
 			for range 10 + m.r.IntN(30) {
 				m.step()
@@ -136,6 +140,48 @@ func (m *model) meetLongerChainBehindTie() {
 	m.await((*modelNode).whyBehind)
 }
 
+// startBesidePartlyValidBranch starts a node that has crashed after it stored a branch, and before it checked it. The
+// valid part beats the tip, but ends below the heights that a start loads.
+func (m *model) startBesidePartlyValidBranch() {
+	n := m.nodes[0]
+	n.mineBurst()
+	b := m.all[0]
+	extend := func(greedy bool) {
+		b = m.build(b, blockPlan{level: n.level, greedy: greedy})
+		entry := node.Entry{Header: b.body.Header(), State: b.state, Status: node.Complete}
+		if err := n.store.Commit(node.Step{Entries: []node.Entry{entry}, Bodies: []chain.CheckedBlock{b.body}, Tip: n.n.Best().ID}); err != nil {
+			m.Fatal(err)
+		}
+	}
+	for !b.state.Beats(n.n.Best()) || b.state.Height < n.n.Best().Height {
+		extend(false)
+	}
+	for i := range m.limits.window + m.r.Uint64N(10) {
+		extend(i == 0)
+	}
+	if !m.limits.low { // a branch that is longer than the window needs a long reorg, unless only the window is lowered
+		n.excuseLowBlocks()
+	}
+	n.restart()
+	m.run(1000)
+	n.checkInvariants()
+}
+
+// reconsiderOneOfTwoBranches invalidates two unrelated branches, restarts the node, and reconsiders the first.
+func (m *model) reconsiderOneOfTwoBranches() {
+	n := m.nodes[0]
+	for _, blocks := range []uint64{2, 2 + m.r.Uint64N(3*m.limits.window)} {
+		first := len(m.all)
+		for range blocks {
+			n.mineBlock()
+		}
+		n.invalidate(m.all[first])
+	}
+	n.restart()
+	n.reconsider(m.all[1])
+	n.checkInvariants()
+}
+
 // modelSteps lists the random steps, with their weights.
 var modelSteps = []struct {
 	weight int
@@ -181,8 +227,8 @@ func (m *model) heal() {
 	m.loss = 0
 	for _, n := range m.nodes {
 		n.disk.fuse = 0
-		for _, id := range n.n.RuledOut() {
-			n.command("reconsider", (*node.Node).Reconsider, m.byID[id])
+		for _, id := range n.cfg.RuledOut {
+			n.reconsider(m.byID[id])
 		}
 	}
 	for i, n := range m.nodes[1:] {
@@ -258,6 +304,9 @@ func (n *modelNode) whyNeedlesslySyncing() string {
 func (n *modelNode) checkInvariants() {
 	if limit := n.model.limits.entries; limit > 0 && n.n.InMemory() > limit+limit/2 {
 		n.Fatalf("%s has %d entries in memory", n.name, n.n.InMemory())
+	}
+	if got := n.n.RuledOut(); !slices.Equal(got, n.cfg.RuledOut) {
+		n.Fatalf("%s has invalidated %v, want %v", n.name, got, n.cfg.RuledOut)
 	}
 	if p, _ := n.n.Progress(); p.Phase == node.PhaseSwitch { // the node has just started, and its first Tick will switch
 		return

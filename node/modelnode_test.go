@@ -144,8 +144,8 @@ func (n *modelNode) connectToAny() {
 // call runs a method of the node.
 func (n *modelNode) call(method func() (node.Outcome, error)) {
 	_, actions, err := n.sync.Do(n.now, func(node.Behaviour, chain.Time) (node.Outcome, error) { return method() })
-	if err == nil { // a driver saves these
-		n.cfg.RuledOut, n.cfg.Final = n.n.RuledOut(), n.n.Final().ID
+	if err == nil { // a driver saves it
+		n.cfg.Final = n.n.Final().ID
 	}
 	n.do(actions, err)
 }
@@ -250,18 +250,42 @@ func (n *modelNode) followValidators() {
 // overrideForkChoice runs one of the operator's commands.
 func (n *modelNode) overrideForkChoice() {
 	b := []*modelBlock{n.model.anyBlock(), n.nearTip()}[n.r.IntN(2)]
-	switch ruledOut := n.n.RuledOut(); n.r.IntN(4) {
+	switch ruledOut := n.cfg.RuledOut; n.r.IntN(4) {
 	case 0:
 		n.preferTie(b)
 	case 1:
 		if len(ruledOut) > 0 && n.r.IntN(4) > 0 {
 			b = n.model.byID[ruledOut[n.r.IntN(len(ruledOut))]]
 		}
-		n.command("reconsider", (*node.Node).Reconsider, b)
+		n.reconsider(b)
 	default:
-		n.command("invalidate", (*node.Node).Invalidate, b)
+		n.invalidate(b)
 	}
 }
+
+// invalidate and reconsider keep cfg.RuledOut by the model's own rules. A crash leaves it unchanged.
+func (n *modelNode) invalidate(b *modelBlock) {
+	e, err := n.store.Entry(b.state.ID)
+	applies := err == nil && e.Status != node.Condemned && !n.isFinal(b)
+	if n.command("invalidate", (*node.Node).Invalidate, b) && applies {
+		n.setRuledOut(append(n.cfg.RuledOut, b.state.ID))
+	}
+}
+
+func (n *modelNode) reconsider(b *modelBlock) {
+	if !n.command("reconsider", (*node.Node).Reconsider, b) {
+		return
+	}
+	n.setRuledOut(slices.DeleteFunc(slices.Clone(n.cfg.RuledOut), func(id chain.Hash) bool {
+		return b.descendsFrom(n.model.byID[id]) || n.model.byID[id].descendsFrom(b)
+	}))
+}
+
+func (n *modelNode) setRuledOut(ids []chain.Hash) {
+	n.cfg.RuledOut = slices.Compact(slices.SortedFunc(slices.Values(ids), chain.Hash.Compare))
+}
+
+func (n *modelNode) isFinal(b *modelBlock) bool { return n.model.byID[n.n.Final().ID].descendsFrom(b) }
 
 // preferTie prefers a block. Often that is a new rival of the tip with about as much work, which must then become the
 // tip unless a stored block beats it.
@@ -286,7 +310,16 @@ func (n *modelNode) preferTie(b *modelBlock) {
 	}
 }
 
-func (n *modelNode) command(name string, method func(*node.Node, chain.Time, chain.Hash) (node.Outcome, error), b *modelBlock) {
+type operatorCommand func(*node.Node, chain.Time, chain.Hash) (node.Outcome, error)
+
+// command runs a command of the operator, and reports whether the node has neither refused it nor crashed.
+func (n *modelNode) command(name string, method operatorCommand, b *modelBlock) (done bool) {
 	n.Logf("%s: %s %s", n.name, name, b.name)
-	n.call(func() (node.Outcome, error) { return method(n.n, n.now, b.state.ID) })
+	run := n.runs
+	n.call(func() (node.Outcome, error) {
+		out, err := method(n.n, n.now, b.state.ID)
+		done = out.Why == nil
+		return out, err
+	})
+	return done && n.runs == run
 }
