@@ -3,10 +3,10 @@ package load_test
 import (
 	"slices"
 	"syscall"
-	"time"
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
+	"cairn/internal/testpeer"
 	"cairn/internal/testproc"
 	"cairn/rpc"
 )
@@ -47,10 +47,18 @@ func measureConfirmedAncestry(g *growth, n *preloadedNode, size int) {
 // measureForgetting starts a node whose user's chained payments have a deeply buried rival.
 func measureForgetting(g *growth, n *preloadedNode, size int) {
 	fork := n.ledger.State
+	spend := func(key int, fee chain.Amount) *chain.Tx {
+		return chaintest.Pay(n.p, chaintest.Funds(n.p, key), chaintest.Key(key), fee)
+	}
+	oldest := spend(1, testpeer.Fee) // the node forgets it last, and no block contains it
+	testproc.Ask[any](n, "sendrawtransaction", testpeer.Hex(oldest))
 	n.submitAndConfirm(n.chainedPayments(size))
-	n.growBranch(fork, int(n.ledger.State.Height)+deep, payEach([]chain.Coin{chaintest.Funds(n.p, 0)})...)
+	n.growBranch(fork, int(n.ledger.State.Height)+deep, spend(0, 2*testpeer.Fee), spend(1, 2*testpeer.Fee))
 	c, err := n.restart(0)
-	n.awaitRest(time.Second)
+	n.Process.Until("the node forgets the oldest payment", func() bool {
+		n.awaitRest(restTime)
+		return n.Call("getconvergence", nil, oldest.ID()) != nil
+	})
 	c.time = testproc.CPUTime(n.T, n.PID())
 	g.add(n, "node start (CPU time), it forgets so many undone payments", size, func(int) (cost, error) { return c, err }) // happens only once
 }

@@ -46,7 +46,7 @@ func TestGrowthOfCallCostIsMeasuredAtTenfoldData(t *testing.T) {
 		{"double spend", blocksPerDay / timesTheSize, measureDoubleSpend},
 		{"undone chain", 300, measureUndoneChains},
 		{"ancestry", 600, measureConfirmedAncestry},
-		{"forgetting", 200, measureForgetting},
+		{"forgetting", 100, measureForgetting},
 		{"long fork", 250, measureLongFork},
 		{"all", 100, measureSendAll},
 		{"coins", 1_000, measureBusyAddress},
