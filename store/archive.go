@@ -226,7 +226,17 @@ func CutBlocks(chunk []byte) ([]Raw, error) {
 // yields the blocks of all other branches, after the best chain's block at the same height. It omits the genesis
 // block and condemned blocks.
 func (r queries) Chain(side bool) (n uint64, blocks iter.Seq2[Raw, error], err error) {
-	ids, err := query(r, func(s snapshot) ([]chain.Hash, error) { return idsByHeight(s, side) })
+	ids, err := query(r, func(s snapshot) ([]chain.Hash, error) {
+		tip, err := tipOf(s)
+		if err != nil {
+			return nil, err
+		}
+		ids, err := idsByHeight(s, side)
+		if err == nil && uint64(len(ids)) < tip.State.Height { // Badger's iterator silently skips the rest of a damaged table
+			err = damaged("the ancestors", tip.State.ID, errors.New("some are missing"))
+		}
+		return ids, err
+	})
 	return uint64(len(ids)), r.rawBlocks(ids), err
 }
 

@@ -118,3 +118,15 @@ func TestWriteArchiveFailsOnCorruptStore(t *testing.T) {
 		t.Error("a damaged body was sealed")
 	}
 }
+
+func TestChainReportsMissingBlocks(t *testing.T) {
+	p := chaintest.Easy()
+	dir, _ := stopped(t, p)
+	s := openBadger(t, p, dir)
+	change := newBatch()
+	change.remove(keyHeight(2))
+	do(t, s.writeAndRefresh(change))
+	if n, _, err := s.Chain(false); err == nil {
+		t.Errorf("a backup would silently contain only %d blocks", n)
+	}
+}

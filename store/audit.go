@@ -69,6 +69,7 @@ func (b *chainDB) Audit() *Audit {
 		a.Fault("the indexes of the newest blocks cannot be written: %v", err)
 	}
 	a.checkGenesis()
+	a.checkNamedValues()
 	return a
 }
 
@@ -151,6 +152,21 @@ func (a *Audit) checkGenesis() {
 		a.Fault("diff of the genesis %v: %s", b.ID(), differs(err))
 	}
 	a.checkBestChainKeys(b, s, a.p.GenesisCoins())
+}
+
+// checkNamedValues reads the values that were stored with Put, because a node needs them to start.
+func (a *Audit) checkNamedValues() {
+	err := a.view(func(s snapshot) error {
+		return s.each(span{prefix: []byte{kindNamed}, keys: true}, func(key, _ []byte) error {
+			if _, err := s.get(key); err != nil {
+				a.Fault("saved record %q: %v", key[1:], errUnreadable)
+			}
+			return nil
+		})
+	})
+	if err != nil {
+		a.Fault("saved records: %v", err)
+	}
 }
 
 // Hold checks everything that the store contains about a block. Call it for each block from Blocks. The parameter b

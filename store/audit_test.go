@@ -142,8 +142,9 @@ func onBest(t *testing.T, s testStore, key string) bool {
 func TestAuditFindsFlippedBit(t *testing.T) {
 	p, dir := chaintest.Easy(), t.TempDir()
 	large, small := flippedIn(t, p, dir)
-	t.Run("value log", func(t *testing.T) {
+	t.Run("older value log", func(t *testing.T) { // Open itself checks the newest
 		at := copied(t, dir)
+		do(t, openBadger(t, p, at).Close())
 		flip(t, at, "*.vlog", large)
 		s := openBadger(t, p, at)
 		id := chain.SumHash(large[:chain.HeaderSize])

@@ -2,12 +2,14 @@ package store
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"io/fs"
 	"log/slog"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -43,7 +45,8 @@ type Config struct {
 	Cache int64
 
 	// PauseCompactors stops Badger's compactors, and returns a function that restarts them. If it is set, they run only
-	// while they have work. If it is nil, they wake the process 40 times a second.
+	// while they have work, and only after the tables have been verified. If it is nil, they wake the process 40 times a
+	// second, and silently delete the rest of a table after damage that Open has not found.
 	PauseCompactors func(*badger.DB) (resume func())
 
 	folder string     // name of the database folder in Dir; empty means databaseFolder
@@ -161,9 +164,9 @@ func (d *badgerKV) open(c Config) (err error) {
 		d.folder.release()
 		return err
 	}
-	d.endPauses = compactOnDemand(d.db, c.PauseCompactors)
 	d.full, d.space = c.full, freeSpaceOf(c)
 	d.space.upkeep = d.maxBackgroundBytes
+	d.endCompactions = compactOnDemand(d.db, c.PauseCompactors, d.verifyTables, d.log)
 	if c.full == nil {
 		keepReserve(folder)
 	}
@@ -293,7 +296,7 @@ func badgerOptions(c Config) badger.Options {
 		// Uncompressed blocks are read directly from the mapped table. Badger would count each one in its cache with the
 		// rest of that file, evict it at once, and warn about that every minute.
 		WithBlockCacheSize(0).
-		WithNumCompactors(2).
+		WithNumCompactors(numCompactors).
 		// The buffers for a new table start at twice this size, and double. With 8 MiB, flushing a memory table took 112 MiB
 		// of them instead of 60.
 		WithBaseTableSize(2 << 20).
@@ -325,7 +328,7 @@ func memTable(maxBlock int) int64 {
 // transaction succeeds even if its value log could not be synced.
 type badgerLog struct {
 	log        func(slog.Level, string) // called with every message; may be nil
-	firstError atomic.Pointer[string]
+	firstError atomic.Pointer[error]
 
 	onError atomic.Pointer[func(error)] // called with each error that Badger logs
 }
@@ -339,24 +342,29 @@ func (c *badgerLog) setErrorHandler(f func(error)) {
 	}
 }
 
-// failure returns the first error that Badger logged, or nil.
+// failure returns the first error that Badger logged or that was passed to fail, or nil.
 func (c *badgerLog) failure() error {
-	if text := c.firstError.Load(); text != nil {
-		return fmt.Errorf("the database failed: %s", *text)
+	if err := c.firstError.Load(); err != nil {
+		return *err
 	}
 	return nil
+}
+
+// fail makes all further writes fail, and calls the error handler.
+func (c *badgerLog) fail(err error) {
+	c.firstError.CompareAndSwap(nil, &err)
+	if f := c.onError.Load(); f != nil {
+		(*f)(c.failure())
+	}
 }
 
 func (c *badgerLog) record(l slog.Level, format string, args []any) {
 	text := strings.TrimSpace(fmt.Sprintf(format, args...))
 	if l >= slog.LevelError {
-		c.firstError.CompareAndSwap(nil, &text)
+		c.fail(fmt.Errorf("the database failed: %s", text))
 	}
 	if c.log != nil {
 		c.log(l, text)
-	}
-	if f := c.onError.Load(); f != nil && l >= slog.LevelError {
-		(*f)(c.failure())
 	}
 }
 
@@ -378,7 +386,7 @@ type badgerKV struct {
 	space  freeSpace
 	log    *badgerLog
 
-	endPauses func() // returned by compactOnDemand
+	endCompactions func() // returned by compactOnDemand
 }
 
 // setFailureHandler registers f, to be called when the database can no longer be written to. f may be called more than
@@ -391,6 +399,16 @@ func (d *badgerKV) setFailureHandler(f func(error)) {
 // checkWritable returns the reason why the database cannot be written to, or nil if it can.
 func (d *badgerKV) checkWritable() error {
 	return cmp.Or(d.log.failure(), d.folder.checkStillAtPath(), d.space.require(0))
+}
+
+// awaitWritable is like checkWritable, but first waits while the compactions are far behind the writes.
+func (d *badgerKV) awaitWritable() error {
+	for {
+		if err := d.checkWritable(); err != nil || !hasBacklog(d.db) {
+			return err
+		}
+		time.Sleep(100 * time.Millisecond)
+	}
 }
 
 func (d *badgerKV) close() error { return errors.Join(d.closeWithoutHanging(), d.lock.Release()) }
@@ -427,20 +445,33 @@ func (d *badgerKV) closeWithoutHanging() error {
 }
 
 func (d *badgerKV) closeBadger() error {
-	d.endPauses()
+	d.endCompactions()
 	return d.db.Close()
 }
 
 // verify verifies the checksums of all tables. This is necessary because Badger reports no error for a damaged part
 // of a table, and treats the keys in it as missing.
-func (d *badgerKV) verify() error {
+func (d *badgerKV) verify() error { return d.verifyTables(context.Background()) }
+
+// verifyTables is like verify, but returns early if ctx ends.
+func (d *badgerKV) verifyTables(ctx context.Context) error {
 	for _, t := range d.db.Tables() {
+		if err := ctx.Err(); err != nil {
+			return err
+		}
 		_, err := salvage.CheckTable(filepath.Join(d.db.Opts().Dir, salvage.TableName(t.ID)), salvage.AllBlocks)
-		if err != nil && !errors.Is(err, fs.ErrNotExist) { // a compaction may have deleted the table
+		if errors.Is(err, fs.ErrNotExist) { // the table was compacted, or the folder has moved, which heldFolder reports
+			continue
+		}
+		if err != nil && d.hasTable(t.ID) { // a compaction truncates a table before it deletes it
 			return damage(d.space.dir, salvage.TableName(t.ID), err)
 		}
 	}
 	return nil
+}
+
+func (d *badgerKV) hasTable(id uint64) bool {
+	return slices.ContainsFunc(d.db.Tables(), func(t badger.TableInfo) bool { return t.ID == id })
 }
 
 // batchLimit returns Badger's limit for a transaction, minus some room for the entries that Badger itself adds.
@@ -463,7 +494,7 @@ func (d *badgerKV) write(b *batch) error {
 	if d.full != nil {
 		return d.full
 	}
-	if err := d.checkWritable(); err != nil {
+	if err := d.awaitWritable(); err != nil {
 		return err
 	}
 	written, err := d.blocks.allocateLogs(b)
@@ -498,6 +529,8 @@ func set(txn *badger.Txn, e *badger.Entry) error {
 	return txn.SetEntry(e)
 }
 
+var errUnreadable = errors.New("it cannot be read")
+
 type badgerSnapshot struct{ txn *badger.Txn }
 
 func (v *badgerSnapshot) get(key []byte) ([]byte, error) {
@@ -509,6 +542,10 @@ func (v *badgerSnapshot) get(key []byte) ([]byte, error) {
 		return nil, err
 	}
 	value, err := item.ValueCopy(nil)
+	// Badger returns an unreadable value as an empty one. For all other kinds of keys, the decoders reject that.
+	if key[0] == kindNamed && len(value) == 0 && item.ValueSize() > 0 {
+		return nil, damaged("the value", string(key[1:]), errUnreadable)
+	}
 	return nonNil(value), err
 }
 

@@ -97,7 +97,11 @@ func openDatabase(c Config, log *badgerLog) (db *badger.DB, err error) {
 			d.Maybe = true
 		}
 	}()
-	if db, err = badger.Open(badgerOptions(c).WithLogger(log)); err != nil {
+	o := badgerOptions(c).WithLogger(log)
+	if c.PauseCompactors != nil {
+		o = onDemandOptions(o)
+	}
+	if db, err = badger.Open(o); err != nil {
 		return nil, damage(c.Dir, "the database does not open", err)
 	}
 	return db, nil
@@ -161,7 +165,26 @@ func (l *databaseCheck) run(o badger.Options) error {
 	if err == nil {
 		err = l.checkUnlistedTables(newest)
 	}
+	if err == nil {
+		err = l.checkNewestValueLog(newest)
+	}
 	return err
+}
+
+// checkNewestValueLog keeps Badger from truncating that log at a damaged value. newest is the highest version in the
+// tables.
+func (l *databaseCheck) checkNewestValueLog(newest uint64) error {
+	if l.newestValueLog == "" {
+		return nil
+	}
+	for version := range l.memtableVersions {
+		newest = max(newest, version)
+	}
+	largeKinds := []byte{kindBody, kindDiff, kindNamed}
+	if err := salvage.CheckValueLog(filepath.Join(l.folder, l.newestValueLog), largeKinds, newest); err != nil {
+		return damage(l.dir, l.newestValueLog, err)
+	}
+	return nil
 }
 
 func (l *databaseCheck) checkMemtableLogs() error {
@@ -180,6 +203,7 @@ type databaseCheck struct {
 	suspect          bool             // whether an earlier open deleted an empty value log
 	tables           map[uint64]int64 // size in bytes of each table that exists
 	logs             int              // number of value logs, including empty ones
+	newestValueLog   string           // name of the newest value log that is not empty
 	emptyLogs        []string         // names of empty value logs and of empty memory table logs
 	unlistedTables   []string         // names of the tables that are not in the manifest (see checkUnlistedTables)
 	memtableLogs     []string         // names of memory table logs that are not empty
@@ -221,6 +245,8 @@ func (l *databaseCheck) recordFile(name string, size int64) {
 		l.emptyLogs = append(l.emptyLogs, name)
 	case kind == ".mem":
 		l.memtableLogs = append(l.memtableLogs, name)
+	default:
+		l.newestValueLog = max(l.newestValueLog, name)
 	}
 }
 

@@ -14,6 +14,7 @@
 //	overlay.go, unflushed.go        snapshots: the disk plus the unflushed changes
 //	recovery.go                     crash recovery: derives the unflushed changes again
 //	damage.go, rebuild.go, salvage  detect damage, and recover blocks from a damaged database
+//	compactors.go                   verifies the tables before Badger compacts them
 //	freespace.go, fulldisk.go       a nearly full disk
 //	diskblocks_linux.go             allocates disk blocks before Badger writes to them
 //	heldfolder.go                   detects that the data folder was deleted or moved

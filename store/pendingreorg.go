@@ -46,12 +46,8 @@ func WritePendingReorg(s Values, p *node.PendingReorg) error {
 
 // PendingReorg is like ReadPendingReorg, for the old database. The new one inherits the record.
 func (r *Rebuild) PendingReorg() (*node.PendingReorg, error) {
-	v, found := r.named[string(keyNamed(namePendingReorg))]
-	if !found || v.gone {
-		return nil, nil
-	}
-	raw, err := v.at.Read(r.old)
-	if err != nil {
+	raw, found, err := r.Get(namePendingReorg)
+	if err != nil || !found {
 		return nil, err
 	}
 	return decodePendingReorg(raw)

@@ -208,6 +208,16 @@ func (r *Rebuild) Store() *Badger { return r.db }
 // Tip returns the tip of the old database. ok is false if the tip is unreadable.
 func (r *Rebuild) Tip() (id chain.Hash, ok bool) { return r.tip, r.tip != chain.Hash{} }
 
+// Get returns a named value of the old database. The new one receives these values only in Finish.
+func (r *Rebuild) Get(name string) (value []byte, ok bool, err error) {
+	v, found := r.named[string(keyNamed(name))]
+	if !found || v.gone {
+		return nil, false, nil
+	}
+	value, err = v.at.Read(r.old)
+	return value, err == nil, err
+}
+
 // Raw is an encoded block with its id.
 type Raw struct {
 	ID    chain.Hash
@@ -274,15 +284,13 @@ func (r *Rebuild) copyNamedValues() error {
 	if err := r.planObsoleteDeletes(); err != nil {
 		return err
 	}
-	for key, v := range r.named {
-		var value []byte
-		if !v.gone {
-			var err error
-			if value, err = v.at.Read(r.old); err != nil {
-				return err
-			}
+	for key := range r.named {
+		name := strings.TrimPrefix(key, string(rune(kindNamed)))
+		value, _, err := r.Get(name)
+		if err != nil {
+			return err
 		}
-		if err := r.db.Put(strings.TrimPrefix(key, string(rune(kindNamed))), value); err != nil {
+		if err := r.db.Put(name, value); err != nil {
 			return err
 		}
 	}

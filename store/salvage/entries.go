@@ -113,7 +113,7 @@ func tableEntries(folder, name string, visit func(Entry) error) (bad, err error)
 		return fmt.Errorf("its index: %w", err), nil
 	}
 	for i := range index.OffsetsLength() {
-		raw, offset, err := readBlock(f, index, i)
+		raw, offset, err := readBlock(f, index, i, nil)
 		if err != nil {
 			bad = errors.Join(bad, fmt.Errorf("block %d: %w", i, err))
 			continue
@@ -207,29 +207,46 @@ const maxKey = 1024
 
 var errTornEntry = errors.New("no whole entry")
 
-// logEntry reads the entry at an offset of a log, and returns the offset of the next entry. The format of an entry
-// is:
-//
-//	flags, lengths of key and value, expiry, key, value, CRC-32C of everything before it
-func logEntry(f io.ReaderAt, at, size int64) (r Entry, next int64, err error) {
+// entryHeader contains the lengths of the parts of an entry in a log, in bytes.
+type entryHeader struct {
+	size       int // of the header itself
+	key, value uint64
+}
+
+func readEntryHeader(f io.ReaderAt, at, size int64) (h entryHeader, err error) {
 	head := make([]byte, min(22, size-at))
 	if _, err := f.ReadAt(head, at); err != nil {
-		return r, 0, err
+		return h, err
 	}
 	if len(bytes.Trim(head, "\x00")) == 0 {
-		return r, 0, errNothingWritten
+		return h, errNothingWritten
 	}
 	n := 2
 	var lengths [3]uint64
 	for i := range lengths {
 		v, m := binary.Uvarint(head[min(n, len(head)):])
 		if m <= 0 {
-			return r, 0, errTornEntry
+			return h, errTornEntry
 		}
 		lengths[i], n = v, n+m
 	}
-	key, value := lengths[0], lengths[1]
-	if key == 0 || key > maxKey || value > uint64(size) || at+int64(n)+int64(key+value)+crc32.Size > size {
+	if lengths[0] == 0 || lengths[0] > maxKey {
+		return h, errTornEntry
+	}
+	return entryHeader{size: n, key: lengths[0], value: lengths[1]}, nil
+}
+
+// logEntry reads the entry at an offset of a log, and returns the offset of the next entry. The format of an entry
+// is:
+//
+//	flags, lengths of key and value, expiry, key, value, CRC-32C of everything before it
+func logEntry(f io.ReaderAt, at, size int64) (r Entry, next int64, err error) {
+	h, err := readEntryHeader(f, at, size)
+	if err != nil {
+		return r, 0, err
+	}
+	n, key, value := h.size, h.key, h.value
+	if value > uint64(size) || at+int64(n)+int64(key+value)+crc32.Size > size {
 		return r, 0, errTornEntry
 	}
 	raw := make([]byte, n+int(key+value)+crc32.Size)

@@ -8,6 +8,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 
 	"github.com/dgraph-io/badger/v4/fb"
@@ -98,11 +99,12 @@ func readIndex(t *backwardReader) (*fb.TableIndex, error) {
 	return index, nil
 }
 
-func checkBlocks(f io.ReaderAt, index *fb.TableIndex, blocks int) error {
+func checkBlocks(f io.ReaderAt, index *fb.TableIndex, blocks int) (err error) {
 	n := index.OffsetsLength()
 	first := map[int]int{NoBlocks: n, LastBlock: n - 1, AllBlocks: 0}[blocks]
+	var buf []byte
 	for i := first; i < n; i++ {
-		if _, _, err := readBlock(f, index, i); err != nil {
+		if buf, _, err = readBlock(f, index, i, buf); err != nil {
 			return fmt.Errorf("block %d: %w", i, err)
 		}
 	}
@@ -110,12 +112,12 @@ func checkBlocks(f io.ReaderAt, index *fb.TableIndex, blocks int) error {
 }
 
 // readBlock returns block i of a table and its offset, and verifies its checksum. The block ends with the checksum and
-// the checksum's length.
-func readBlock(f io.ReaderAt, index *fb.TableIndex, i int) (raw []byte, offset int64, err error) {
+// the checksum's length. It reuses the memory of buf.
+func readBlock(f io.ReaderAt, index *fb.TableIndex, i int, buf []byte) (raw []byte, offset int64, err error) {
 	var at fb.BlockOffset
 	index.Offsets(&at, i)
 	offset, size := int64(at.Offset()), int64(at.Len())
-	raw = make([]byte, size)
+	raw = slices.Grow(buf[:0], int(size))[:size]
 	if _, err := f.ReadAt(raw, offset); err != nil {
 		return nil, 0, err
 	}
