@@ -15,8 +15,8 @@ import (
 // block ids.
 const keyRuledOut = "daemon/ruled-out"
 
-func (d *Daemon) loadRuledOutBlocks() ([]chain.Hash, error) {
-	raw, _, err := d.cfg.Store.Get(keyRuledOut)
+func loadRuledOutBlocks(get func(name string) ([]byte, bool, error)) ([]chain.Hash, error) {
+	raw, _, err := get(keyRuledOut)
 	if err != nil {
 		return nil, err
 	}

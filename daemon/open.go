@@ -106,7 +106,7 @@ func (d *Daemon) openLoop(cfg Config) error {
 	c := node.Config{
 		Peer: node.Peer(self), Params: d.p, Pool: d.cfg.Pool, Agent: d.cfg.Network.Agent, Salt: rand.Uint64(), TieSeed: rand.Uint64(),
 	}
-	if c.RuledOut, err = d.loadRuledOutBlocks(); err != nil {
+	if c.RuledOut, err = loadRuledOutBlocks(d.cfg.Store.Get); err != nil {
 		return err
 	}
 	var gadget *finality.Gadget

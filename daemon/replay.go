@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"iter"
 	"runtime"
+	"slices"
 
 	"golang.org/x/sync/errgroup"
 
@@ -101,8 +102,12 @@ type Builder struct {
 	coins chain.Overlay
 	added int
 
-	final   chain.Hash // block that the best chain must contain once it is in the store; zero if there is none
-	refused chain.Hash // last block of a heavier branch that lacks the final block
+	final     chain.Hash   // block that the best chain must contain once it is in the store; zero if there is none
+	ruledOut  []chain.Hash // blocks that the user has invalidated
+	preferred chain.Hash   // block that wins a tie in Settle; zero if there is none
+	refused   chain.Hash   // last block of a heavier branch that lacks the final block, or contains an invalidated one
+
+	daemonStore Store // the store, if reorganisations must update a daemon's saved payments and records; otherwise nil
 }
 
 // buildAtOnce is the total size of block bodies, in bytes, at which a Builder writes its pending steps to disk.
@@ -116,8 +121,36 @@ func NewBuilder(now chain.Time, p *chain.Params, s node.Store) (*Builder, error)
 // NewFinalBuilder is like NewBuilder, but its fork choice obeys a final block, as returned by FinalBlock.
 func NewFinalBuilder(now chain.Time, p *chain.Params, s node.Store, final chain.Hash) (*Builder, error) {
 	b := &Builder{p: p, now: now, store: s, final: final}
+	return b, b.start()
+}
+
+// NewImportBuilder is like NewFinalBuilder, for the store of a stopped daemon. Its reorganisations have the same effect
+// as the daemon's: they avoid invalidated blocks, are recorded, and return the old branch's payments to the saved
+// mempool. It first completes a long reorganisation that was interrupted.
+func NewImportBuilder(now chain.Time, p *chain.Params, s Store, final chain.Hash) (*Builder, error) {
+	ruledOut, err := loadRuledOutBlocks(s.Get)
+	if err != nil {
+		return nil, err
+	}
+	b := &Builder{p: p, now: now, store: s, final: final, ruledOut: ruledOut, daemonStore: s}
+	return b, b.start()
+}
+
+// NewReindexBuilder is like NewFinalBuilder, for the new database of a Rebuild. It avoids the blocks that are
+// invalidated in the old database, whose tip wins a tie.
+func NewReindexBuilder(now chain.Time, p *chain.Params, r *store.Rebuild, final chain.Hash) (*Builder, error) {
+	ruledOut, err := loadRuledOutBlocks(r.Get)
+	if err != nil {
+		return nil, err
+	}
+	oldTip, _ := r.Tip()
+	b := &Builder{p: p, now: now, store: r.Store(), final: final, ruledOut: ruledOut, preferred: oldTip}
+	return b, b.start()
+}
+
+func (b *Builder) start() error {
 	b.resetPending()
-	return b, b.applyForkChoice(func(*node.Node) error { return nil })
+	return b.applyForkChoice(func(*node.Node) error { return nil })
 }
 
 func (b *Builder) resetPending() {
@@ -143,7 +176,7 @@ func (b *Builder) Add(c chain.CheckedBlock) error {
 	}
 	step := node.Step{Bodies: []chain.CheckedBlock{c}, Tip: b.tip.State.ID}
 	var state chain.State
-	if parent.State.ID == b.tip.State.ID {
+	if parent.State.ID == b.tip.State.ID && !slices.Contains(b.ruledOut, c.ID()) {
 		state, step.Diff, err = b.connect(parent.State, c)
 		step.Tip = c.ID()
 	} else {
@@ -232,7 +265,10 @@ func (b *Builder) Flush() error {
 // Settle writes the pending steps to disk, and switches to the heaviest of all stored branches.
 func (b *Builder) Settle() (chain.State, error) {
 	err := b.applyForkChoice(func(n *node.Node) error {
-		_, err := n.Reconsider(b.now, n.Best().ID) // also finds a branch that an interrupted import has left
+		_, err := n.ApplyForkChoice(b.now) // also finds a branch that an interrupted import has left
+		if err == nil && b.preferred != (chain.Hash{}) {
+			_, err = n.Prefer(b.now, b.preferred)
+		}
 		return err
 	})
 	return b.tip.State, err
@@ -240,17 +276,26 @@ func (b *Builder) Settle() (chain.State, error) {
 
 // applyForkChoice writes the pending steps to disk, and starts a node on the store, which switches to the heaviest of
 // the recent branches. The function then can move its tip further.
-func (b *Builder) applyForkChoice(then func(*node.Node) error) error {
+func (b *Builder) applyForkChoice(then func(*node.Node) error) (err error) {
 	if err := b.Flush(); err != nil {
 		return err
 	}
-	n, err := node.New(b.now, node.Config{Params: b.p, Store: b.store, Final: b.final})
-	if err == nil {
-		err = then(n)
-	}
-	if err != nil {
+	if err := b.runNode(then); err != nil {
 		return fmt.Errorf("move to the heaviest branch: %w", err)
 	}
 	b.tip, err = b.store.Tip()
 	return err
+}
+
+func (b *Builder) runNode(move func(*node.Node) error) error {
+	c := node.Config{Params: b.p, Final: b.final, RuledOut: b.ruledOut}
+	if b.daemonStore != nil {
+		return runOffline(b.now, c, b.daemonStore, move)
+	}
+	c.Store = b.store
+	n, err := node.New(b.now, c)
+	if err != nil {
+		return err
+	}
+	return move(n)
 }

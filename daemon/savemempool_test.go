@@ -2,6 +2,7 @@ package daemon_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -60,6 +61,20 @@ func copyFile(from, to string) error {
 func owns(p *testNode, tx *chain.Tx) bool {
 	e, ok := p.Node.PoolTx(tx.ID())
 	return ok && e.Own
+}
+
+func TestSavedPaymentsAfterLostSlotAreRestored(t *testing.T) {
+	p := chain.Regtest()
+	a, lost, kept := start(t, p), pay(p, 0, 1000, 1), pay(p, 1, 1000, 1)
+	a.submit(lost)
+	a.submit(kept)
+	a.Close()
+	if err := errors.Join(a.cfg.Store.Put("daemon/own/0", nil), a.cfg.Store.WriteFile(store.MempoolFile, nil)); err != nil {
+		t.Fatal(err)
+	}
+	if a = a.restart(); owns(a, lost) || !owns(a, kept) {
+		t.Errorf("restored the lost payment: %v; the next one: %v", owns(a, lost), owns(a, kept))
+	}
 }
 
 // Every acknowledged payment survives kill -9, including a child with its parent and payments submitted at the

@@ -55,19 +55,24 @@ func storeConfig(env *cmdutil.Env, p *chain.Params, dir string, given ...string)
 	return noderun.StoreConfig(dir, p, slog.New(errs), append(env.Target().GivenFiles(), given...)...)
 }
 
-// newBuilder returns a Builder whose fork choice obeys the final block of the node in a data directory.
-func newBuilder(p *chain.Params, dir string, s node.Store) (*daemon.Builder, error) {
-	final, err := daemon.FinalBlock(p, filepath.Join(dir, validatorkey.Votes))
+// finalBlock returns the final block of the node in a data directory, or zero if there is none.
+func finalBlock(p *chain.Params, dir string) (chain.Hash, error) {
+	return daemon.FinalBlock(p, filepath.Join(dir, validatorkey.Votes))
+}
+
+// newBuilder returns a Builder that chooses its branch like the node in a data directory.
+func newBuilder(p *chain.Params, dir string, s daemon.Store) (*daemon.Builder, error) {
+	final, err := finalBlock(p, dir)
 	if err != nil {
 		return nil, err
 	}
-	return daemon.NewFinalBuilder(chain.Time(time.Now().UnixMilli()), p, s, final)
+	return daemon.NewImportBuilder(chain.Time(time.Now().UnixMilli()), p, s, final)
 }
 
 // returnToFinal switches to the branch of the node's final block if the best chain has left it, as the node's next
 // start would. Version 0.4.0 could leave a database in that state.
-func returnToFinal(p *chain.Params, dir string, s node.Store) error {
-	id, err := daemon.FinalBlock(p, filepath.Join(dir, validatorkey.Votes))
+func returnToFinal(p *chain.Params, dir string, s daemon.Store) error {
+	id, err := finalBlock(p, dir)
 	if err != nil {
 		return err
 	}
@@ -96,7 +101,11 @@ func withStore(c store.Config, do func(*store.Badger) error) error {
 	if err != nil {
 		return err
 	}
-	return errors.Join(do(s), s.Close())
+	err = errors.Join(do(s), s.Close())
+	if damage, found := errors.AsType[*store.DamageError](s.Why()); found {
+		return damage // found in the background; any other error is its consequence
+	}
+	return err
 }
 
 // explainInterrupt replaces the error of a command that the user has interrupted. The new error contains the given

@@ -26,7 +26,8 @@ func dbImportCommand() *cobra.Command {
 		Long: "Verifies the checksums of the whole file, and then validates every block like one from\n" +
 			"an untrusted peer. Blocks that the node already has are skipped, so an interrupted import\n" +
 			"continues where it stopped. The chain with the most work wins, whether it comes from the\n" +
-			"file or was in the database before, unless it lacks the node's final block.",
+			"file or was in the database before, unless it lacks the node's final block or contains\n" +
+			"an invalidated one. The payments of a replaced branch return to the mempool.",
 		Example: "  cairn db import chain.cairn\n  cairn db import chain.cairn --network test --data-dir third",
 		Args:    cmdutil.ExactArgs("FILE"),
 		RunE:    cmdutil.RunE(dbImport),
@@ -64,11 +65,6 @@ func dbImport(env *cmdutil.Env, args []string) error {
 		if err := localnode.RecordNetwork(dir, p); err != nil {
 			return err
 		}
-		pending, err := store.ReadPendingReorg(s)
-		if err != nil {
-			return err
-		}
-		notePendingReorg(env, pending)
 		defer notekeeper.Open(notekeeper.Config{Dir: dir, Owner: localnode.At(dir)}, s).Close()
 		datadir.RemoveStaleRPCAddr(dir)
 		return x.importBlocks(env, p, dir, s, f)

@@ -3,12 +3,9 @@ package nodecmd
 import (
 	"errors"
 	"fmt"
-	"path/filepath"
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
-	"cairn/daemon"
-	"cairn/internal/validatorkey"
 	"cairn/node"
 	"cairn/store"
 )
@@ -40,7 +37,7 @@ func nodeTip(env *cmdutil.Env, p *chain.Params, dir string, s *store.Badger) (ti
 }
 
 func tipAfterInterruption(p *chain.Params, dir string, s node.Store, r *node.PendingReorg) (node.Entry, error) {
-	id, err := daemon.FinalBlock(p, filepath.Join(dir, validatorkey.Votes))
+	id, err := finalBlock(p, dir)
 	if err != nil {
 		return node.Entry{}, err
 	}

@@ -64,3 +64,14 @@ func TestDBCommandsIgnoreTheIntermediateTipOfAnInterruptedReorg(t *testing.T) {
 		}
 	}
 }
+
+func TestDBImportEndsAnInterruptedReorg(t *testing.T) {
+	dir, backup := t.TempDir(), filepath.Join(t.TempDir(), "backup")
+	tip := interruptReorg(t, dir)
+	for _, args := range [][]string{{"export", backup}, {"import", backup}, {"verify"}} {
+		r := cmdtest.Run(t, append([]string{"db", "--network", "regtest", "--json", "--data-dir", dir}, args...)...)
+		if cmdtest.DecodeOK[importResult](t, r).Tip != tip || strings.Contains(r.Err, "stopped while it switched") != (args[0] == "export") {
+			t.Errorf("%v: %s%s", args, r.Out, r.Err)
+		}
+	}
+}

@@ -63,7 +63,11 @@ type reindexResult struct {
 }
 
 func reindex(env *cmdutil.Env, p *chain.Params, dir string, r *store.Rebuild) (x reindexResult, err error) {
-	b, err := newBuilder(p, dir, r.Store())
+	final, err := finalBlock(p, dir)
+	if err != nil {
+		return x, err
+	}
+	b, err := daemon.NewReindexBuilder(chain.Time(time.Now().UnixMilli()), p, r, final)
 	if err != nil {
 		return x, err
 	}

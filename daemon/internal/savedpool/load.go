@@ -102,15 +102,20 @@ func (m *Saver) decodeSavedTxsOrWarn(name string, raw []byte) []savedTx {
 	return list
 }
 
+// maxGap is the number of consecutive missing values after which no further one is expected.
+const maxGap = 256
+
+// readSavedTxsFromStore reads numbered values. It treats those that the repair of a damaged database has lost as empty.
 func (m *Saver) readSavedTxsFromStore(key string) (values [][]savedTx, err error) {
-	for i := range maxValues {
+	for i := 0; i < min(len(values)+maxGap, maxValues); i++ {
 		raw, ok, err := m.cfg.Store.Get(fmt.Sprintf(key, i))
 		if err != nil {
 			return nil, fmt.Errorf("read the saved payments: %w", err)
 		}
 		if !ok {
-			break
+			continue
 		}
+		values = append(values, make([][]savedTx, i-len(values))...)
 		values = append(values, m.decodeSavedTxsOrWarn(fmt.Sprintf(key, i), raw))
 	}
 	return values, nil

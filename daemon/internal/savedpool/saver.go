@@ -155,6 +155,12 @@ func (m *Saver) Save(ctx context.Context) error {
 	}
 }
 
+// Flush writes the queued payments and the mempool, for a caller that does not call Run.
+func (m *Saver) Flush() error {
+	m.assignSlots()
+	return m.saveMempool()
+}
+
 func (m *Saver) saveMempool() error {
 	var all []mempool.Entry
 	var seq uint64
