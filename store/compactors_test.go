@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/dgraph-io/badger/v4"
+	"github.com/dgraph-io/badger/v4/options"
 
 	"cairn/chain/chaintest"
 )
@@ -17,7 +18,7 @@ import (
 // openSmall opens a database with small memory tables, and without compactors.
 func openSmall(t *testing.T) *badger.DB {
 	db, err := badger.Open(onDemandOptions(badger.DefaultOptions("").WithInMemory(true).WithLogger(nil).
-		WithMemTableSize(1 << 20).WithValueThreshold(1 << 16).WithNumLevelZeroTables(2).WithCompression(0)))
+		WithMemTableSize(1 << 20).WithValueThreshold(1 << 16).WithNumLevelZeroTables(2).WithCompression(options.None)))
 	do(t, err)
 	t.Cleanup(func() { do(t, db.Close()) })
 	return db

@@ -74,9 +74,11 @@ func storesDueForCompaction(t *testing.T) (stopped, killed string) {
 		for _, block := range l.Grow(200, "", chaintest.Address(3)) {
 			succeed(t, b.Add(block))
 		}
-		// Damage in the last two writes before a kill looks like a torn write, so these contain nothing.
-		succeed(t, b.Flush(), s.Settle(), s.Put("test/last", nil), s.Put("test/last", nil))
+		succeed(t, b.Flush(), s.Settle())
 		if run == 4 {
+			succeed(t, s.Put("test/5", large[:64<<10])) // a truncation at the block would delete it
+			// Damage in the last two writes before a kill looks like a torn write, so these contain nothing.
+			succeed(t, s.Put("test/none", nil), s.Put("test/none", nil))
 			killed = copyOf(t, stopped)
 		}
 		succeed(t, s.Close())
@@ -199,7 +201,7 @@ func recovered(t *testing.T, dir string) (x recovery) {
 	}
 	x = testproc.Decode[recovery](t, r.Out)
 	s := openStore(t, chain.Regtest(), dir)
-	for _, name := range []string{startRecord, "test/1", "test/2", "test/3", "test/4"} {
+	for _, name := range []string{startRecord, "test/1", "test/2", "test/3", "test/4", "test/5"} {
 		if _, ok, _ := s.Get(name); ok {
 			x.values++
 		}
