@@ -88,7 +88,7 @@ func TestDBImportKeepsPaymentsOfOldBranch(t *testing.T) {
 	}
 }
 
-// The invalidated branch is shorter or longer than the window that a starting node loads, and has rivals that tie, or none.
+// The invalidated branch is shorter or longer than the window that a starting node loads. Its rivals, if any, tie.
 func TestDBImportAndReindexRespectInvalidatedBlocks(t *testing.T) {
 	testenv.SkipIfShort(t)
 	for _, c := range []struct{ length, rivals int }{{5, 0}, {5, 3}, {2100, 0}, {2100, 1}} {
