@@ -35,11 +35,11 @@ func (s *Server) submitBlocks() {
 	}
 }
 
-// submitBlock submits a found block to the node. If the best chain has changed since the job was created, it counts
-// the block as lost instead, because the block could only be a sibling of a block on that chain.
+// submitBlock submits a found block to the node. If its parent is no longer the tip, it counts the block as lost
+// instead, because the block could only begin a side branch.
 func (s *Server) submitBlock(f foundBlock) {
 	w := f.job.work
-	if w.stale() {
+	if !s.buildsOnTip(w) {
 		s.workers.updateStats(f.name, time.Now(), func(r *workerRecord) { r.Lost++ })
 		return
 	}
@@ -54,4 +54,15 @@ func (s *Server) submitBlock(f foundBlock) {
 	}
 	s.workers.updateStats(f.name, time.Now(), func(r *workerRecord) { r.Blocks++ })
 	s.log.Info("a miner found a block", "worker", f.name, "height", b.Coinbase.Height, "id", b.ID().Short())
+}
+
+// buildsOnTip reports whether the parent of w is the tip. Stale work can still have that parent: the tip may have moved
+// just before the template was created, or it may have left and returned.
+func (s *Server) buildsOnTip(w *work) bool {
+	parent := w.block.Header.Prev
+	if latest := s.work.Load(); !latest.stale() {
+		return latest.block.Header.Prev == parent
+	}
+	b, err := s.cfg.Chain.Template(s.life)
+	return err == nil && b.Header.Prev == parent
 }

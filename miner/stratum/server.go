@@ -24,6 +24,8 @@ type Chain interface {
 	// Template returns a block on the best chain that lacks only its proof of work. The server replaces the payout
 	// address of its coinbase, and miners overwrite the first eight bytes of the coinbase's Extra. The block must not
 	// change after the call has returned. If Template returns an error, the server calls it again later.
+	//
+	// The rest of Extra should differ in each template. Otherwise miners create the same reward on several branches.
 	Template(ctx context.Context) (*chain.Block, error)
 	// Submit submits a block that includes its proof of work.
 	Submit(ctx context.Context, b *chain.Block) error
@@ -198,17 +200,17 @@ func (s *Server) removeSession(c *session) {
 // fetchTemplatesLoop requests a template for each new tip. While the tip does not change, it requests another one at
 // regular intervals (refresh).
 func (s *Server) fetchTemplatesLoop() {
-	why := ""
+	isFailing := false
 	for number := uint64(1); s.life.Err() == nil; number++ {
 		over, wait := s.cfg.Chain.Moved(), refresh
 		err := s.fetchTemplate(number, over)
 		if err != nil {
 			wait = retry
-			if err.Error() != why && s.life.Err() == nil {
+			if !isFailing && s.life.Err() == nil {
 				s.log.Warn("no block template for miners", "err", err)
 			}
 		}
-		why = fmt.Sprint(err)
+		isFailing = err != nil
 		select {
 		case <-over:
 		case <-time.After(wait):

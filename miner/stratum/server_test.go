@@ -224,21 +224,6 @@ func mainJob(t testing.TB, s *Server, id string) *job {
 	return nil
 }
 
-// A share for the previous tip is accepted until the miner has been notified of the new
-// one, but the block that it makes is not submitted.
-func TestShareForOldTipIsAcceptedUntilMinerIsNotified(t *testing.T) {
-	w := newFakeNode()
-	s, c, n := firstJob(t, w)
-	over := make(chan struct{})
-	mainJob(t, s, n[0].(string)).work.over = over
-	close(over)
-	c.mustShare("rig", n, "00000000")
-	got := workersOf(s, func(list []Worker) bool { return list[0].Lost == 1 })
-	if len(w.found()) != 0 || got[0].Blocks != 0 || got[0].Accepted != 1 {
-		t.Errorf("a sibling was handed over: %+v", got)
-	}
-}
-
 // Jobs on the same tip stay valid until maxJobs newer ones replace them, and only in
 // their own session.
 func TestJobsStayValidInOwnSessionUntilDisplaced(t *testing.T) {

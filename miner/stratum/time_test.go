@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"log/slog"
 	"net"
 	"slices"
 	"strings"
@@ -293,6 +294,24 @@ func TestStaleSharesAreAcceptedBrieflyAfterMinersOwnBlock(t *testing.T) {
 		give(chain.Hash{2}, 3)
 		if known, _ := knows(second); known {
 			t.Error("a job counts behind another's block")
+		}
+	})
+}
+
+func TestMissingTemplateIsLoggedOncePerOutage(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var log testproc.Buffer
+		w := newFakeNode()
+		openOn(t, w, newPipes(t), func(s *Server) { s.log = slog.New(slog.NewTextHandler(&log, nil)) })
+		ahead := func(seconds int) error { return fmt.Errorf("the tip is %d s too far ahead", seconds) }
+		for _, err := range []error{ahead(3), ahead(2), ahead(1), nil, ahead(2), ahead(1)} {
+			w.mu.Lock()
+			w.broken = err
+			w.mu.Unlock()
+			time.Sleep(refresh + retry)
+		}
+		if strings.Count(log.String(), "no block template") != 2 {
+			t.Errorf("the log of two outages:\n%s", log.String())
 		}
 	})
 }

@@ -42,8 +42,8 @@ func newWork(number uint64, b *chain.Block, over <-chan struct{}) (*work, error)
 	}, nil
 }
 
-// stale reports whether the best chain has changed since the template was created, even if no miner has been notified
-// yet.
+// stale reports whether the best chain has changed since the template was requested, even if no miner has been
+// notified yet.
 func (w *work) stale() bool {
 	select {
 	case <-w.over:
