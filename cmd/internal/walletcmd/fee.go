@@ -16,6 +16,7 @@ import (
 const (
 	usualFeeRate = 2000 // fee rate used if the node has no estimate, in grains per 1000 bytes; twice the minimum relay fee
 	usualWithin  = 2    // default of --within, in blocks
+	maxWithin    = 1008 // highest target that estimatesmartfee accepts, in blocks
 	highFee      = 10   // a fee of more than 1/highFee of the amount is refused without --allow-high-fee
 )
 
@@ -59,7 +60,7 @@ func estimateFeeRate(ctx context.Context, node *rpc.Client, within uint) (chain.
 	}
 	guess, err := cmdutil.Call[struct {
 		FeeRate rpc.Amount // estimated fee rate in CRN per 1000 bytes; 0 if the node has no estimate
-	}](ctx, node, "estimatesmartfee", max(1, within))
+	}](ctx, node, "estimatesmartfee", min(max(1, within), maxWithin))
 	if err != nil && !cmdutil.IsRefusal(err) {
 		return 0, err
 	}

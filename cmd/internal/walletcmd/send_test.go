@@ -374,3 +374,17 @@ func TestSendQuietPrintsOnlyID(t *testing.T) {
 		t.Errorf("exit %d, printed %q%s", s.Code, s.Out, s.Err)
 	}
 }
+
+func TestSendPaysNoMoreForDistantTarget(t *testing.T) {
+	n := newNetwork(t)
+	n.mine(n.address())
+	rateWithin := func(blocks string) uint64 {
+		return result[payment](n, "send", chain.Regtest().FormatAddress(other), "1", "--dry-run", "--within", blocks).FeeRate
+	}
+	want := rateWithin("2")
+	for _, blocks := range []string{"1008", "1009", "99999"} {
+		if got := rateWithin(blocks); got != want {
+			t.Errorf("--within %s pays %d grains per 1000 bytes, and --within 2 pays %d", blocks, got, want)
+		}
+	}
+}
