@@ -244,15 +244,6 @@ func txs(list []*entry) (out []chain.CheckedTx) {
 // All returns all transactions, parents before children.
 func (p *Pool) All() []Entry { return toPublicEntries(p.sortedEntries()) }
 
-// BytesByRate returns the total size of the transactions at each fee rate. A transaction's rate includes its ancestors.
-func (p *Pool) BytesByRate() map[FeeRate]int {
-	sizes := map[FeeRate]int{}
-	for _, e := range p.entries {
-		sizes[e.ancestors.Rate()] += e.tx.Size()
-	}
-	return sizes
-}
-
 func toPublicEntries(list []*entry) []Entry {
 	out := make([]Entry, len(list))
 	for i, e := range list {

@@ -1,7 +1,9 @@
 package rpc
 
 import (
+	"cmp"
 	"maps"
+	"math"
 	"slices"
 	"strings"
 
@@ -47,7 +49,10 @@ func estimateSmartFee(c *call, v *view) (*Estimate, error) {
 	if err != nil {
 		return nil, err
 	}
-	rate := max(floor, worstStretch(past, int(target)), outbid(bytesByRate(c.Node), int(target)*roomForOthers(c.Params)))
+	rate := max(floor, worstStretch(past, int(target)))
+	if room := int(target) * roomForOthers(c.Params); info.Bytes > room {
+		rate = max(rate, outbid(bytesByRate(c.Node), room))
+	}
 	return &Estimate{Rate: Amount(rate), Blocks: target}, nil
 }
 
@@ -63,16 +68,19 @@ func bytesByRate(n Node) map[mempool.FeeRate]int {
 	}); ok {
 		return pool.PoolBytesByRate()
 	}
-	sizes := map[mempool.FeeRate]int{}
-	for _, w := range n.PoolTxs() {
-		sizes[w.Ancestors.Rate()] += w.Tx.Size()
+	const unlimited = math.MaxInt32
+	pool := mempool.New(mempool.Config{
+		MinFeeRate: 1, MaxBytes: unlimited, MaxTxSize: unlimited, MaxAncestors: unlimited, MaxDescendants: unlimited, MaxFamily: unlimited,
+	})
+	for _, e := range n.PoolTxs() {
+		_, _ = pool.Add(e.Time, e.Tx, false) // it refuses only a payment without a fee, which any other outbids
 	}
-	return sizes
+	return pool.BytesByRate()
 }
 
 // outbid returns the lowest fee rate that places a new transaction in the first part of the mempool, sorted by
-// descending fee rate. The parameter room is the size of that part in bytes. The fee rate of each transaction
-// includes its ancestors. If the whole mempool fits into that size, outbid returns 0.
+// descending fee rate. The parameter room is the size of that part in bytes. If the whole mempool fits into that
+// size, outbid returns 0.
 func outbid(sizes map[mempool.FeeRate]int, room int) mempool.FeeRate {
 	for _, rate := range slices.Backward(slices.Sorted(maps.Keys(sizes))) {
 		if room -= sizes[rate]; room < 0 {
@@ -83,7 +91,7 @@ func outbid(sizes map[mempool.FeeRate]int, room int) mempool.FeeRate {
 }
 
 // sufficientFeeRates returns the fee rate that was sufficient for each of the latest blocks, oldest first. This
-// is the lowest fee rate in the block. If the block had free space, it is the given minimum, floor. maxBlock is the
+// is the rate of its cheapest package. If the block had free space, it is the given minimum, floor. maxBlock is the
 // maximum size of a block in bytes.
 func (v *view) sufficientFeeRates(maxBlock int, floor mempool.FeeRate) (rates []mempool.FeeRate, err error) {
 	top := v.tip.State.Height
@@ -109,9 +117,28 @@ func lowest(b chain.CheckedBlock, most int, floor mempool.FeeRate) mempool.FeeRa
 	if b.Size()*10 <= most*roomy || len(b.Txs()) == 0 {
 		return floor
 	}
+	cheapest := slices.MinFunc(b.Txs(), func(x, y chain.CheckedTx) int { return cmp.Compare(rateOf(x), rateOf(y)) })
+	if hasChild(cheapest.ID(), b.Txs()) {
+		return lastPackageRate(b.Txs())
+	}
+	return rateOf(cheapest)
+}
+
+func hasChild(parent chain.Hash, txs []chain.CheckedTx) bool {
+	return slices.ContainsFunc(txs, func(t chain.CheckedTx) bool {
+		return slices.ContainsFunc(t.Tx().Inputs, func(in chain.Input) bool { return in.Prev.Tx == parent })
+	})
+}
+
+// lastPackageRate returns the rate of a block's cheapest package. A template lists its packages by falling fee rate, so
+// that package is the suffix with the lowest rate.
+func lastPackageRate(txs []chain.CheckedTx) mempool.FeeRate {
 	least := mempool.FeeRate(chain.MaxAmount)
-	for _, t := range b.Txs() {
-		least = min(least, rateOf(t))
+	var suffix mempool.Package
+	for _, t := range slices.Backward(txs) {
+		suffix.Bytes += t.Size()
+		suffix.Fee += t.Fee()
+		least = min(least, suffix.Rate())
 	}
 	return least
 }

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"cairn/chain"
+	"cairn/chain/chaintest"
 	"cairn/mempool"
 )
 
@@ -18,6 +19,8 @@ const crowdRate = 5000
 func (n crowdedNode) PoolBytesByRate() map[mempool.FeeRate]int {
 	return map[mempool.FeeRate]int{crowdRate: n.bytes}
 }
+
+func (n crowdedNode) PoolInfo() PoolInfo { return PoolInfo{Bytes: n.bytes} }
 
 func TestEstimateSmartFeeOutbidsBlocksThatAreJustFull(t *testing.T) {
 	w := newFakeNode(t)
@@ -41,5 +44,22 @@ func TestEstimateSmartFeeOutbidsBlocksThatAreJustFull(t *testing.T) {
 		if err != nil || (got.Rate > crowdRate) != c.outbids {
 			t.Errorf("%+v: got %+v, %v", c, got, err)
 		}
+	}
+}
+
+func TestLowestCountsLiftedParentWithItsChild(t *testing.T) {
+	p := chaintest.Easy()
+	pay := func(from int, fee chain.Amount) *chain.Tx {
+		return chaintest.Pay(p, chaintest.Funds(p, from), chaintest.Key(from), fee)
+	}
+	parent := pay(0, 1000)
+	child := chaintest.Pay(p, chaintest.Outs(parent, 0)[0], chaintest.Key(0), 9000)
+	for fee, txs := range map[chain.Amount][]*chain.Tx{
+		5000: {pay(1, 7000), parent, child},
+		3000: {parent, child, pay(1, 3000)},
+		1000: {parent, pay(1, 9000)}, // not in the order of a template
+	} {
+		b := chaintest.Check(p, chaintest.Next(p, p.GenesisState(), chaintest.Address(9), txs...))
+		equal(t, "the rate of a full block", lowest(b, b.Size(), 1), mempool.Package{Bytes: parent.Size(), Fee: fee}.Rate())
 	}
 }

@@ -135,8 +135,7 @@ func TestEstimateSmartFee(t *testing.T) {
 	equal(t, "the same from a copy", maps.Equal(waiting, bytesByRate(w)), true)
 	both := w.first.Size() + w.second.Size()
 	equal(t, "all fit", outbid(waiting, both), 0)
-	cheaper := min(first.Ancestors.Rate(), second.Ancestors.Rate())
-	equal(t, "one fits", outbid(waiting, both-1), cheaper+1)
+	equal(t, "the child lifts its parent", outbid(waiting, both-1), second.Ancestors.Rate()+1)
 	equal(t, "none fits", outbid(waiting, 1), max(first.Ancestors.Rate(), second.Ancestors.Rate())+1)
 
 	rates := []mempool.FeeRate{1, 9, 8, 1, 5, 1}
