@@ -1,6 +1,8 @@
 package daemon
 
 import (
+	"time"
+
 	"cairn/chain"
 	"cairn/daemon/internal/metrics"
 	"cairn/mempool"
@@ -45,8 +47,9 @@ var (
 	_ metrics.Sizer   = (*store.Badger)(nil)
 )
 
-// Package rpc does not export these two.
+// Package rpc does not export these.
 var (
+	_ func() time.Time                                            = nodeBackend{}.Now
 	_ func() map[mempool.FeeRate]int                              = nodeBackend{}.PoolBytesByRate
 	_ func(*snapshot, chain.Address, func(chain.Coin) bool) error = (*snapshot).EachOwned
 )

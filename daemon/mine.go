@@ -18,7 +18,7 @@ import (
 type miningState struct {
 	stratum        atomic.Pointer[StratumServer]
 	workRequested  atomic.Int64                  // when a block was last requested for a search outside the miner, as a chain.Time
-	templateServed atomic.Int64                  // when an external miner last got a template, as a chain.Time
+	templateServed atomic.Int64                  // when an external miner last got a template over RPC, as a chain.Time
 	generating     atomic.Int32                  // number of running calls of Generate
 	lastPayee      atomic.Pointer[chain.Address] // last result of Config.Payee
 	feesChanged    chan struct{}                 // signals that the mempool changed

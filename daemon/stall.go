@@ -54,10 +54,19 @@ func (b nodeBackend) Conditions(id chain.Hash) (*rpc.Conditions, error) {
 }
 
 func (b nodeBackend) minerConditions() stall.Miner {
-	s, stratum, asked := b.MiningStatus(), b.StratumStatus(), chain.Time(b.d.mining.templateServed.Load())
+	s := b.MiningStatus()
+	asked := chain.Time(b.d.mining.templateServed.Load())
 	m := stall.Miner{On: s.On, Rate: s.Hashrate, Limit: s.Limit, Paused: s.Why, Refused: s.Refused, NoPayee: s.Pay == nil}
-	hasWorkers, hasServed := stratum != nil && stratum.Connections > 0, asked != 0 && b.d.now()-asked < templateUsage
-	m.External = hasWorkers || hasServed || b.d.mining.generating.Load() > 0
+	hasServed := asked != 0 && b.d.now()-asked < templateUsage
+	m.External = hasServed || b.d.mining.generating.Load() > 0
+	if stratum := b.StratumStatus(); stratum != nil {
+		for _, w := range stratum.Workers {
+			if w.Connections > 0 {
+				m.External = true
+				m.StratumRate += w.Hashrate
+			}
+		}
+	}
 	if s.Why != "" { // the average still includes the time before the pause
 		m.Rate = 0
 	}
@@ -128,14 +137,9 @@ func (d *Daemon) placeInMempool(v eventloop.View, id chain.Hash) *stall.Queue {
 	if !ok {
 		return nil
 	}
-	ahead := -e.Tx.Size()
-	for rate, size := range v.Pool().BytesByRate() {
-		if rate >= e.Ancestors.Rate() {
-			ahead += size
-		}
-	}
 	return &stall.Queue{
-		Ahead: float64(max(ahead, 0)) / float64(d.p.MaxBlock), Passed: d.progress.In(v).blocksSince(e.Time), Waited: (v.Now() - e.Time).Seconds(),
+		Ahead:  float64(v.Pool().BytesAhead(id)) / float64(d.p.MaxBlock),
+		Passed: d.progress.In(v).blocksSince(e.Time), Waited: (v.Now() - e.Time).Seconds(),
 	}
 }
 

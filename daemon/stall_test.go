@@ -1,12 +1,14 @@
 package daemon_test
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"cairn/chain"
+	"cairn/chain/chaintest"
 	"cairn/internal/stall"
 	"cairn/internal/testenv"
 	"cairn/internal/verdict"
@@ -14,8 +16,7 @@ import (
 	"cairn/rpc"
 )
 
-// causeAtTimeout returns the cause that a wait for a block would name if it timed out now.
-func (p *testNode) causeAtTimeout(id chain.Hash) stall.Cause {
+func (p *testNode) convergenceOf(id chain.Hash) *rpc.ConvergenceInfo {
 	p.t.Helper()
 	a, err := p.Backend.Node.BlockAgreement(id)
 	if err != nil {
@@ -25,7 +26,13 @@ func (p *testNode) causeAtTimeout(id chain.Hash) stall.Cause {
 	if info.Conditions, err = p.Backend.Node.(rpc.Diagnoser).Conditions(id); err != nil {
 		p.t.Fatal(err)
 	}
-	if cause := info.StallOfWait(verdict.Usual, true); cause != nil {
+	return &info
+}
+
+// causeAtTimeout returns the cause that a wait for a block would name if it timed out now.
+func (p *testNode) causeAtTimeout(id chain.Hash) stall.Cause {
+	p.t.Helper()
+	if cause := p.convergenceOf(id).StallOfWait(verdict.Usual, true); cause != nil {
 		return *cause
 	}
 	return stall.Cause{}
@@ -132,6 +139,42 @@ func TestConditionsGivePlaceInMempool(t *testing.T) {
 	}
 	if want := float64(len(dear.Bytes())) / float64(p.MaxBlock); ahead(cheap) != want || ahead(dear) != 0 {
 		t.Errorf("%v blocks are ahead of the cheap payment, want %v; %v of the other", ahead(cheap), want, ahead(dear))
+	}
+	child := payAll(p, chaintest.Outs(cheap, 0)[0], 5, 90_000, 6)
+	a.submit(child)
+	if want := float64(cheap.Size()+child.Size()) / float64(p.MaxBlock); ahead(dear) != want || ahead(cheap) >= want {
+		t.Errorf("%v blocks are ahead of the overtaken payment, want %v; %v of the lifted one", ahead(dear), want, ahead(cheap))
+	}
+}
+
+type fixedStratum rpc.StratumStatus
+
+func (s fixedStratum) Status() rpc.StratumStatus { return rpc.StratumStatus(s) }
+
+func TestCauseCountsOnlyConnectedStratumWorkers(t *testing.T) {
+	a := start(t, chain.Regtest())
+	if _, err := a.Daemon.Work().Template(t.Context()); err != nil { // the server asks even without a miner
+		t.Fatal(err)
+	}
+	slow := rpc.StratumWorker{Connections: 1, Hashrate: 1000}
+	fast := rpc.StratumWorker{Connections: 1, Hashrate: 100_000}
+	gone := rpc.StratumWorker{Hashrate: 100_000}
+	for name, c := range map[string]struct {
+		server fixedStratum
+		want   string
+	}{
+		"an unused port":          {fixedStratum{}, stall.Alone},
+		"no login":                {fixedStratum{Connections: 1}, stall.Alone},
+		"the only miner has left": {fixedStratum{Workers: []rpc.StratumWorker{gone}}, stall.Alone},
+		"the fast miner has left": {fixedStratum{Connections: 1, Workers: []rpc.StratumWorker{gone, slow}}, stall.Difficulty},
+		"bad luck":                {fixedStratum{Connections: 2, Workers: []rpc.StratumWorker{fast, slow}}, ""},
+	} {
+		a.SetStratum(c.server)
+		info := a.convergenceOf(a.tip().ID)
+		info.Conditions = &rpc.Conditions{Miner: info.Conditions.Miner, Spacing: 1, BlockWork: 100_000, Idle: 25}
+		if got := cmp.Or(info.StallOfNode(), &stall.Cause{}); got.Code != c.want {
+			t.Errorf("%s: got %+v, want %q", name, got, c.want)
+		}
 	}
 }
 

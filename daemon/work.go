@@ -2,8 +2,13 @@ package daemon
 
 import (
 	"context"
+	"encoding/binary"
+	"math/rand/v2"
+	"slices"
+	"time"
 
 	"cairn/chain"
+	"cairn/node"
 	"cairn/rpc"
 )
 
@@ -32,23 +37,37 @@ func (w work) Submit(ctx context.Context, b *chain.Block) error { return w.d.sub
 
 // Template returns a block template without a mark, because the Stratum server replaces its address with the miner's.
 func (w work) Template(ctx context.Context) (*chain.Block, error) {
-	w.d.recordExternalMiner()
+	w.d.mining.workRequested.Store(int64(w.d.now())) // not templateServed: the server asks even if it has no miner
 	pay, _ := w.d.payoutAddress()
-	return w.d.unmarkedTemplate(ctx, pay)
+	b, err := w.d.unmarkedTemplate(ctx, pay)
+	if err != nil {
+		return nil, err
+	}
+	return withNewSalt(b), nil
+}
+
+// withNewSalt returns a copy of a template with a coinbase that no other template has. A coinbase does not name its
+// parent, and Stratum miners begin each job with the same extra nonce. After the height has fallen, they would create
+// an undone reward again, and so revive payments that were ruled out.
+func withNewSalt(template *chain.Block) *chain.Block {
+	cb := *template.Coinbase
+	cb.Extra = slices.Clone(cb.Extra)
+	binary.LittleEndian.PutUint64(cb.Extra[node.ExtraNonce:], rand.Uint64())
+	b := &chain.Block{Header: template.Header, Coinbase: &cb, Txs: template.Txs}
+	b.Header.Root, _ = chain.MerkleRoot(b.Leaves())
+	return b
 }
 
 // Template returns a block template that pays the node's own address, if there is one.
 func (n nodeBackend) Template(ctx context.Context) (*chain.Block, error) {
-	n.d.recordExternalMiner()
+	n.d.mining.workRequested.Store(int64(n.d.now()))
+	n.d.mining.templateServed.Store(int64(n.d.now()))
 	pay, _ := n.d.payoutAddress()
 	return n.d.newBlockTemplate(ctx, pay)
 }
 
-// recordExternalMiner records that an external miner has requested a template.
-func (d *Daemon) recordExternalMiner() {
-	d.mining.workRequested.Store(int64(d.now()))
-	d.mining.templateServed.Store(int64(d.now()))
-}
+// Now returns the time with which the node compares the timestamp of a submitted block.
+func (n nodeBackend) Now() time.Time { return time.UnixMilli(int64(n.d.now())) }
 
 // SubmitBlock checks and publishes a block that an external miner has submitted through the RPC interface.
 func (n nodeBackend) SubmitBlock(ctx context.Context, b *chain.Block) error {

@@ -55,3 +55,26 @@ func TestBlockTemplateNeedsRewardAddressExceptOverStratum(t *testing.T) {
 		t.Errorf("Stratum has %v, %v", b, err)
 	}
 }
+
+// Miners begin each Stratum job with the same extra nonce, so the template alone must make the reward unique.
+func TestStratumTemplateNeverRepeatsUndoneReward(t *testing.T) {
+	p := chain.Regtest()
+	a := start(t, p)
+	seen := map[chain.Hash]bool{}
+	for range 3 {
+		base := a.generate(1)[0]
+		b, err := a.Daemon.Work().Template(t.Context())
+		if err != nil {
+			t.Fatal(err)
+		}
+		if seen[b.Coinbase.ID()] {
+			t.Fatalf("the reward at height %d is on two branches", b.Coinbase.Height)
+		}
+		seen[b.Coinbase.ID()] = true
+		chaintest.Mine(p, b)
+		a.submitBlock(b)
+		if err := a.Node.Invalidate(t.Context(), base); err != nil {
+			t.Fatal(err)
+		}
+	}
+}

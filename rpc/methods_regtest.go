@@ -7,7 +7,8 @@ import (
 
 func regtestMethods() []method {
 	return []method{
-		onTestNode("setmocktime", "Sets the clock of a node started by `cairn regtest`. The clock continues from there.", setMockTime,
+		onTestNode("setmocktime", "Sets the clock of a node started by `cairn regtest`. The clock continues from there. "+
+			"While it is more than two hours behind the tip's time, the node cannot mine.", setMockTime,
 			param{
 				name: "timestamp", kind: number,
 				doc: "seconds since 1970, at most 4294967295; 0 restores the machine's clock", example: "1900000000",

@@ -269,6 +269,8 @@ func (c *call) submitBlock(b *chain.Block) string {
 		return c.acceptedBlockStatus(b)
 	case kind != "":
 		return string(kind)
+	case errors.Is(err, node.ErrKnown) && c.Node.Past(b.ID()).Invalid:
+		return duplicateInvalid
 	case errors.Is(err, node.ErrKnown):
 		return duplicate
 	case errors.Is(err, node.ErrOrphan):

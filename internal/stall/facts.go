@@ -110,6 +110,8 @@ type Miner struct {
 	Refused  string `json:"refused,omitempty"`  // why the node has refused the miner's last block
 	NoPayee  bool   `json:"no_payee,omitempty"` // whether the node lacks an address for rewards
 	External bool   `json:"external,omitempty"` // whether an external miner or a request to generate blocks is at work
+
+	StratumRate uint64 `json:"stratum_hashrate,omitempty"` // hashes per second of the connected Stratum workers
 }
 
 // Trouble describes what is wrong with one peer.

@@ -32,7 +32,7 @@ type hashPower struct {
 }
 
 func (f Facts) hashPower() hashPower {
-	h := hashPower{rate: float64(f.Miner.Rate), unknown: f.Miner.External}
+	h := hashPower{rate: float64(f.Miner.Rate + f.Miner.StratumRate), unknown: f.Miner.External}
 	if f.Miner.On && f.Miner.Rate == 0 && f.Miner.Paused == "" { // it has just started
 		h.unknown = true
 	}

@@ -66,6 +66,7 @@ type Pool interface {
 	Config() mempool.Config
 	Len() int
 	Bytes() int
+	BytesAhead(id chain.Hash) int
 	BytesByRate() map[mempool.FeeRate]int
 	Fees() chain.Amount
 	MinRate() mempool.FeeRate

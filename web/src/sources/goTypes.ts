@@ -1213,6 +1213,7 @@ export interface StallMiner {
   refused?: string
   no_payee?: boolean
   external?: boolean
+  stratum_hashrate?: number
 }
 
 export interface StallNeighbour {
