@@ -195,6 +195,9 @@ func (n *Node) startDaemon() error {
 		return err
 	}
 	key, err := p2p.LoadKey(n.path(datadir.HostKey))
+	if isFirstStart := n.server == nil; isFirstStart && err == nil {
+		err = n.resumeClock(blocks)
+	}
 	if err == nil {
 		cfg := daemon.Config{
 			Params: n.params, Store: blocks, Pay: chain.Prefunded()[0], HasPay: true, Version: n.cfg.Version,

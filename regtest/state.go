@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"cairn/daemon"
 	"cairn/internal/datadir"
 	"cairn/rpc"
 	"cairn/store"
@@ -33,6 +34,19 @@ func (n *Node) SetClock(t time.Time) error {
 			return nil
 		})
 	})
+}
+
+// resumeClock sets the clock to the tip's time, if an earlier run has left the tip so far ahead that the node could not
+// extend it.
+func (n *Node) resumeClock(blocks daemon.Store) error {
+	tip, err := blocks.Tip()
+	if err != nil {
+		return err
+	}
+	if lead := int64(tip.State.Time) - time.Now().Unix(); lead > n.params.Ahead {
+		n.ahead.Store(int64(time.Duration(lead) * time.Second))
+	}
+	return nil
 }
 
 // savedState is the part of a saved state that is not in the files of a store.
