@@ -13,7 +13,7 @@ import (
 	"cairn/rpc"
 )
 
-// eventList lists the events of a transaction or block in their order. The reorganisations determine that order, because
+// eventList has the events of a transaction or block in their order. The reorganisations determine that order, because
 // a node forgets when blocks arrived, and the times in their headers are not by its clock.
 type eventList struct {
 	story    *explanation

@@ -128,7 +128,7 @@ func TestExplainSaysWhyBlockIsStale(t *testing.T) {
 	outvoted := duelOf(200)
 	outvoted.Final = true
 	for want, b := range map[string]rpc.StoryBlock{
-		"with less work":                             {Duel: duelOf(99)},
+		"with less work": {Duel: duelOf(99)},
 		"with equal work, so the next block decides": {Duel: duelOf(100)},
 		"by less than half a block":                  {Duel: duelOf(133)},
 		"wins once the node has received":            {Duel: duelOf(134)},
