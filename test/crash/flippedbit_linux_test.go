@@ -14,6 +14,8 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/dgraph-io/badger/v4"
+
 	"cairn/chain"
 	"cairn/chain/chaintest"
 	"cairn/daemon"
@@ -63,7 +65,8 @@ func storesDueForCompaction(t *testing.T) (stopped, killed string) {
 	l, large := chaintest.Open(p), bytes.Repeat([]byte{1}, 256<<10)
 	outs := slices.Repeat([]chain.Output{{Value: 1000, To: chaintest.Address(3)}}, 2000)
 	for run := range 5 {
-		s := openStore(t, p, stopped)
+		s, err := store.Open(store.Config{Dir: stopped, Params: p, PauseCompactors: neverResume})
+		succeed(t, err)
 		name, plan := startRecord, chaintest.Plan{}
 		if run > 0 {
 			name = fmt.Sprint("test/", run)
@@ -85,6 +88,9 @@ func storesDueForCompaction(t *testing.T) (stopped, killed string) {
 	}
 	return stopped, killed
 }
+
+// neverResume leaves a database without compactors, so that its last Close cannot compact it.
+func neverResume(*badger.DB) (resume func()) { return func() {} }
 
 func succeed(t *testing.T, errs ...error) {
 	t.Helper()
