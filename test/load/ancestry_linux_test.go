@@ -12,6 +12,8 @@ import (
 )
 
 // measureConfirmedAncestry asks about the last of many chained payments, while a peer has vanished on a stale block.
+//
+// On an Intel Xeon at 2 GHz, the node needs 8 ms of CPU time, both with 600 and with 6,000 payments.
 func measureConfirmedAncestry(g *growth, n *preloadedNode, size int) {
 	const calls, perBlock = 100, 10
 	stale := n.growBranch(n.ledger.State, 1)
@@ -45,6 +47,8 @@ func measureConfirmedAncestry(g *growth, n *preloadedNode, size int) {
 }
 
 // measureForgetting starts a node whose user's chained payments have a deeply buried rival.
+//
+// On an Intel Xeon at 2 GHz, that takes 0.2 s of CPU time with 100 payments, and 0.9 s with 1,000.
 func measureForgetting(g *growth, n *preloadedNode, size int) {
 	fork := n.ledger.State
 	spend := func(key int, fee chain.Amount) *chain.Tx {
