@@ -19,6 +19,17 @@
 //	diskblocks_linux.go             allocates disk blocks before Badger writes to them
 //	heldfolder.go                   detects that the data folder was deleted or moved
 //
+// # The write-back cache
+//
+// A flush marker names the last block whose changes have all been flushed. If the tip has moved to another branch
+// since then, the flush writes the difference between the two branches. A reorganisation therefore needs no writes of
+// its own.
+//
+// A flush is not atomic, so a crash can leave some of its keys old and others new. Each flush therefore first records
+// its last block, so that recovery knows which blocks to replay.
+//
+// Reads combine a snapshot of the disk with the changes that had not been flushed when it was taken.
+//
 // # Concurrency
 //
 // All methods are safe for concurrent use. Every read uses one snapshot and never blocks on

@@ -29,7 +29,7 @@ const withEvents = "; at 30m node1 pays node2 5; at 30m kill node7; at 60m cut n
 // rounds is the number of runs of which a benchmark takes the median.
 const rounds = 3
 
-// TestSimulatorIsBenchmarkedAtEachSize prints Cairn's columns of the simulator's first table in docs/performance.md.
+// TestSimulatorIsBenchmarkedAtEachSize prints Cairn's columns of the simulator's table in docs/performance.md.
 func TestSimulatorIsBenchmarkedAtEachSize(t *testing.T) {
 	if !*measureCosts {
 		t.Skip("make bench-sim runs it")
@@ -64,8 +64,25 @@ var faultsByCost = []string{
 	"validators 4",
 }
 
-// TestSimulatorIsBenchmarkedBesideFaults prints the second table: the factors by which faults and traitors multiply the
-// processor time.
+// TestSimulatorIsBenchmarkedBesideFaults prints the factors by which faults and traitors multiply the processor time.
+// The scenario has 200 nodes and 40 blocks, and a traitor has 30 % of the hash rate. On an Intel Xeon at 2 GHz:
+//
+//	further lines                                blocks every 15 s  every 10 minutes
+//	none                                         0.25 s             0.30 s
+//	links exponential 50ms                       1.1                1.2
+//	one node is paused                           2.5                1.5
+//	rate 20Mbit/s                                2.4                2.0
+//	a double-spending traitor                    2.1                2.1
+//	a selfish one                                2.1                2.9
+//	an eclipsing one                             3.2                2.5
+//	a withholding one                            3.5                4.5
+//	all links are 100 ms slower                  2.5                3.3
+//	lose 1%                                      3.1                9.3
+//	a cut of three minutes                       7.9                1.4
+//	validators 4                                 6.8                4.8
+//	two payments each second, for three minutes  6.6                5.8
+//	a payment every minute                       1.3                5.1
+//	the same with lose 1%                        2.9                53
 func TestSimulatorIsBenchmarkedBesideFaults(t *testing.T) {
 	if !*measureCosts {
 		t.Skip("make bench-sim runs it")
