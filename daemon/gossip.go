@@ -115,7 +115,7 @@ func (d *Daemon) Banned(p node.Peer, why string, lasts time.Duration) {
 	d.cfg.Record.Write(&history.Record{Kind: history.Peer, Who: p2p.Name(p), Is: history.Banned, Why: why, Lasts: lasts.Milliseconds()})
 }
 
-// Missed is called when transactions from a peer were dropped unread, because too many arrived at once. The node then
+// Missed is called when transactions from a peer may have been lost, as when too many arrive at once. The node then
 // requests the peer's mempool earlier than planned.
 func (d *Daemon) Missed(p node.Peer) {
 	d.callAndRunActions(func(t eventloop.Turn) ([]netsync.Action, error) { return t.Sync().Missed(t.Now(), p) })

@@ -34,7 +34,7 @@ type Handler interface {
 	Settled(p node.Peer)
 	// Left is called when the last connection to a joined peer has closed. See also VanishWatcher.
 	Left(p node.Peer)
-	// Missed is called when transactions from a peer were dropped unread because too many arrived at once. Gossip
+	// Missed is called when transactions from a peer may have been lost, as when too many arrive at once. Gossip
 	// does not send them again, so the handler should request them from the peer's mempool.
 	Missed(p node.Peer)
 }

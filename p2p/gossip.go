@@ -5,7 +5,6 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
-	"strings"
 	"time"
 
 	pubsub "github.com/libp2p/go-libp2p-pubsub"
@@ -71,7 +70,11 @@ func (n *Network) openGossip() error {
 	batched := topic(g, batchedTopic)
 	n.tracer.topicNames[batched], n.tracer.tips = "tip", n.tipQueue
 	n.tracer.topicNames[topic(g, censusTopic)] = "tip"
-	ps, err := pubsub.NewGossipSub(n.ctx, coalescingHost{n.host}, n.gossipOptions(names, batched)...)
+	h := coalescingHost{n.host}
+	router := pubsub.DefaultGossipSubRouter(h)
+	n.tracer.meshes = meshes{router: router, byTopic: map[string]mesh{}}
+	options := append(n.gossipOptions(names, batched), router.WithDefaultTagTracer())
+	ps, err := pubsub.NewGossipSubWithRouter(n.ctx, h, router, options...)
 	if err != nil {
 		return fmt.Errorf("p2p: gossip: %w", err)
 	}
@@ -181,12 +184,9 @@ func (n *Network) publish(t *pubsub.Topic, data []byte) error {
 
 // gossipOptions returns the options for the named topics, and for one more topic without a mesh.
 func (n *Network) gossipOptions(names []string, meshless string) []pubsub.Option {
-	params := pubsub.DefaultGossipSubParams()
-	params.D, params.Dlo, params.Dhi = 8, 6, 12
-	fasterHeartbeat(&params)
 	scores := &pubsub.PeerScoreThresholds{
 		GossipThreshold: gossipBelow, PublishThreshold: publishBelow, GraylistThreshold: hearBelow,
-		OpportunisticGraftThreshold: 1, AcceptPXThreshold: unreachableScore,
+		AcceptPXThreshold: unreachableScore,
 	}
 	unscored := []string{meshless, topic(n.cfg.Genesis, censusTopic)}
 	return []pubsub.Option{
@@ -198,7 +198,7 @@ func (n *Network) gossipOptions(names []string, meshless string) []pubsub.Option
 		pubsub.WithPeerFilter(func(_ peer.ID, topic string) bool { return topic != meshless }),
 		pubsub.WithMaxMessageSize(maxGossip),
 		pubsub.WithSeenMessagesTTL(seenFor),
-		pubsub.WithGossipSubParams(params),
+		pubsub.WithGossipSubParams(meshParams()),
 		pubsub.WithFloodPublish(false),
 		pubsub.WithPeerOutboundQueueSize(gossipQueue),
 		pubsub.WithValidateQueueSize(gossipQueue),
@@ -207,6 +207,7 @@ func (n *Network) gossipOptions(names []string, meshless string) []pubsub.Option
 		pubsub.WithRawTracer(n.tracer),
 		pubsub.WithAppSpecificRpcInspector(func(from peer.ID, packet *pubsub.RPC) error {
 			n.recordTipSubscription(from, packet)
+			n.tracer.meshes.pruneSender(from, packet)
 			return n.losses.dropRandomMessages(from, packet)
 		}),
 	}
@@ -261,31 +262,6 @@ func (n *Network) scoreParams(names []string) *pubsub.PeerScoreParams {
 	return params
 }
 
-// topicCount is the number of gossip topics with a mesh on a network without validators.
-const topicCount = 3
-
-// heartbeat is the interval at which gossipsub maintains its meshes. It is half of gossipsub's default, because a new
-// peer receives no messages until it is in a mesh.
-const heartbeat = 500 * time.Millisecond
-
-// fasterHeartbeat sets the heartbeat interval, and scales the parameters that are measured in heartbeats.
-func fasterHeartbeat(params *pubsub.GossipSubParams) {
-	faster := int(params.HeartbeatInterval / heartbeat)
-	params.HeartbeatInterval = heartbeat
-	params.HistoryLength *= faster
-	params.HistoryGossip *= faster
-	params.IDontWantMessageTTL *= faster
-	params.OpportunisticGraftTicks *= uint64(faster)
-}
-
-// Graft implements pubsub.RawTracer. It records which peers join our gossip meshes. A peer receives only messages that
-// we publish after it has joined. Once it has settled, the Handler therefore sends it another hello.
-func (t *gossipTracer) Graft(p peer.ID, topic string) {
-	if !strings.HasSuffix(topic, censusTopic) { // earlier releases lack this topic
-		t.connected.recordMeshJoin(p, topic)
-	}
-}
-
 // DuplicateMessage implements pubsub.RawTracer.
 func (t *gossipTracer) DuplicateMessage(m *pubsub.Message) {
 	if isBatchedTip(m.Message) {
@@ -297,11 +273,9 @@ func (t *gossipTracer) DuplicateMessage(m *pubsub.Message) {
 
 func (*gossipTracer) Join(string)                                          {}
 func (*gossipTracer) Leave(string)                                         {}
-func (*gossipTracer) Prune(peer.ID, string)                                {}
 func (*gossipTracer) ValidateMessage(*pubsub.Message)                      {}
 func (*gossipTracer) DeliverMessage(*pubsub.Message)                       {}
 func (*gossipTracer) OnNewOutboundStream(peer.ID, protocol.ID)             {}
-func (*gossipTracer) OnClosedOutboundStream(peer.ID)                       {}
 func (*gossipTracer) SendRPCCompleted(*pubsub.RPC, peer.ID, time.Duration) {}
 func (*gossipTracer) ThrottlePeer(peer.ID)                                 {}
 func (*gossipTracer) DropRPC(*pubsub.RPC, peer.ID)                         {}

@@ -115,6 +115,7 @@ func (n *Network) ByTopic() map[string]Traffic {
 type gossipTracer struct {
 	connected  *connectedPeers
 	tips       *tipQueue
+	meshes     meshes
 	topicNames map[string]string // maps the full name of a topic to tx, block, tip or votes
 	log        *slog.Logger
 
