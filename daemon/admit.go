@@ -37,6 +37,17 @@ func (d *Daemon) GossipTx(ctx context.Context, from node.Peer, tx *chain.Tx) nod
 	return d.recordGossipVerdict("transaction", tx.ID(), from, results[0].out)
 }
 
+// setInitialSync records whether the initial sync is running. When it ends, the node requests the transactions that
+// GossipTx has dropped.
+func (d *Daemon) setInitialSync(running bool) {
+	wasRunning := d.initialSync.Swap(running)
+	if wasRunning && !running {
+		for p := range d.net.Agents() {
+			d.Missed(p)
+		}
+	}
+}
+
 // SubmitTx returns nil only after the transaction has been written to disk, and has the blocks of Config.AutoMine.
 func (p nodeBackend) SubmitTx(ctx context.Context, tx *chain.Tx) error {
 	return p.SubmitTxs(ctx, []*chain.Tx{tx})[0]

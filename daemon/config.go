@@ -109,6 +109,8 @@ type Config struct {
 	// GuardLostVotes makes a validator without votes in that folder listen until it can vote safely, unless the folder
 	// has finality.UnusedRecord. Otherwise its key is taken to be new. Set it if the key can outlive the folder.
 	GuardLostVotes bool
+
+	poolEvery chain.Time // node.Config.PoolEvery; only tests set it
 }
 
 // withDefaults completes a configuration.

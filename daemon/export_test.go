@@ -21,3 +21,9 @@ func (d *Daemon) Closing() <-chan struct{} { return d.closing }
 func (d *Daemon) LimitSlots(most int) { d.saver.LimitSlots(most) }
 
 func (d *Daemon) LimitTimeline(most int) (indexed func() int) { return d.timeline.Limit(most) }
+
+// WithoutPeriodicPolls returns a configuration in which only handshakes and losses cause requests for a peer's mempool.
+func (c Config) WithoutPeriodicPolls() Config {
+	c.poolEvery = 1 << 40
+	return c
+}

@@ -105,6 +105,7 @@ func (d *Daemon) openLoop(cfg Config) error {
 	}
 	c := node.Config{
 		Peer: node.Peer(self), Params: d.p, Pool: d.cfg.Pool, Agent: d.cfg.Network.Agent, Salt: rand.Uint64(), TieSeed: rand.Uint64(),
+		PoolEvery: d.cfg.poolEvery,
 	}
 	if c.RuledOut, err = loadRuledOutBlocks(d.cfg.Store.Get); err != nil {
 		return err
@@ -119,7 +120,7 @@ func (d *Daemon) openLoop(cfg Config) error {
 	return d.loop.Open(eventloop.Machines{
 		Node: c, Player: d.cfg.Player,
 		Sync: netsync.Config{
-			Repeat: true, WatchClaims: true, LimitReach: true, RoundTrip: d.roundTripTime,
+			Repeat: true, WatchClaims: true, LimitReach: true, RecoverTxs: true, RoundTrip: d.roundTripTime,
 			Budget: budget{d.networkReady, d.Network}, Seed: rand.Uint64(), Full: d.diskFullError, Finality: gadget,
 			Outbound: func(p node.Peer) bool { return d.networkReady() && d.net.Chose(p) },
 		},

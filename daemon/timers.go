@@ -43,13 +43,15 @@ func (d *Daemon) runPeriodicTasks(diskFull bool) {
 		if d.committee != nil && ticks%compareClocksEvery == 0 {
 			d.stepSync((*netsync.Machine).Greet)
 		}
+		var joining bool
 		votes, err := eventloop.Read(d.loop, func(v eventloop.View) *finality.Status {
-			d.initialSync.Store(v.Chain().Joining())
+			joining = v.Chain().Joining()
 			return v.Finality()
 		})
 		if err != nil {
 			return
 		}
+		d.setInitialSync(joining)
 		absences.logChanges(d.log, votes)
 		lastPeer.observe(time.Now(), len(d.net.Agents()))
 		d.saveFinalHeight(votes, &finalHeight)

@@ -57,6 +57,21 @@ func (f *fetcher) bodiesPerRequest() int {
 // maxBodiesInFlight returns the maximum number of bodies that may be requested at a time, from all peers together.
 func (f *fetcher) maxBodiesInFlight() int { return maxInFlight / MaxBodies * f.bodiesPerRequest() }
 
+// mayRequestAhead reports whether the link and the memory have room for another body, besides the first missing one of
+// each branch.
+func (f *fetcher) mayRequestAhead() bool {
+	inFlight := (len(f.requested) + 1) * f.typicalSize
+	if f.slowLink && inFlight > answerBytes {
+		return false
+	}
+	return f.tree.bytes+inFlight <= f.maxHeldBytes
+}
+
+// Interrupted makes the node request only about a megabyte of bodies at a time, until one arrives quickly again. Call
+// it if an answer to WantBodies has begun, but not ended. Answers share the link, so on a slow one, several of them
+// would miss their deadlines together, perhaps without completing a single block.
+func (n *Node) Interrupted() { n.fetch.slowLink = true }
+
 func (f *fetcher) updateAverageBodySize(size int) { f.typicalSize = max(1, (7*f.typicalSize+size)/8) }
 
 // requestBatch collects consecutive bodies that are requested from the same peer in one request.
@@ -119,6 +134,9 @@ func (f *fetcher) updatePeerWindowAndSpeed(now chain.Time, from Peer, e *entry) 
 	}
 	p.window = min(p.window+1, maxPerPeer/MaxBodies*f.bodiesPerRequest())
 	took := now - e.askedAt
+	if took < slowPeerWait {
+		f.slowLink = false
+	}
 	if p.bodyTime == 0 {
 		p.bodyTime = max(took, 1)
 	}

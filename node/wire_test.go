@@ -166,7 +166,35 @@ func FuzzDecodeAnswer(f *testing.F) {
 			t.Errorf("%x encodes as %x", raw, a.Append(nil, q.Want))
 		}
 		malformed(t, err)
+		if part := node.DecodeInterruptedAnswer(raw, q); len(part.Blocks)+len(part.Txs) > len(q.IDs) {
+			t.Errorf("%x has more items than were requested", raw)
+		}
 	})
+}
+
+func TestDecodeInterruptedAnswerKeepsExactlyTheCompleteItems(t *testing.T) {
+	for i, whole := range replies() {
+		q := questions()[i]
+		raw := whole.Append(nil, q.Want)
+		for arrived := range len(raw) + 1 {
+			got := node.DecodeInterruptedAnswer(raw[:arrived], q)
+			resumable := arrived > 0 && (q.Want == node.WantBodies || q.Want == node.WantPoolTxs)
+			if got.Interrupted != resumable {
+				t.Fatalf("request %d, %d bytes: Interrupted is %v", q.Want, arrived, got.Interrupted)
+			}
+			if !resumable {
+				continue
+			}
+			want := whole
+			for len(want.Append(nil, q.Want)) > arrived {
+				want.Blocks = want.Blocks[:max(len(want.Blocks)-1, 0)]
+				want.Txs = want.Txs[:max(len(want.Txs)-1, 0)]
+			}
+			if !bytes.Equal(got.Append(nil, q.Want), want.Append(nil, q.Want)) {
+				t.Fatalf("request %d, %d bytes: got %+v, want %+v", q.Want, arrived, got, want)
+			}
+		}
+	}
 }
 
 func malformed(t *testing.T, err error) {

@@ -114,7 +114,8 @@ func bytesOf(blocks []chain.RawBlock) (sum int) {
 
 // receiveFrame reads one frame with a payload of at most limit bytes. Before it allocates memory for the payload, it
 // passes the size to the function room, which may block until there is enough memory. room may be nil. receiveFrame
-// also reserves the memory with libp2p's resource manager until the stream ends.
+// also reserves the memory with libp2p's resource manager until the stream ends. If the payload is interrupted, it
+// returns the part that has arrived along with the error.
 func (w wire) receiveFrame(limit int, room func(size int) error) ([]byte, error) {
 	if err := w.stream.SetReadDeadline(w.deadlineFor(0)); err != nil {
 		return nil, err
@@ -138,8 +139,8 @@ func (w wire) receiveFrame(limit int, room func(size int) error) ([]byte, error)
 		return nil, err
 	}
 	payload := make([]byte, size)
-	_, err = io.ReadFull(w.in, payload)
-	return payload, frameError(err)
+	arrived, err := io.ReadFull(w.in, payload)
+	return payload[:arrived], frameError(err)
 }
 
 func readSize(r io.ByteReader) (uint64, error) {

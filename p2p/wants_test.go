@@ -34,6 +34,8 @@ var wantSwitches = map[string]string{
 	"node.Answer": "WantVotes",
 	// These answers contain whole blocks, or no part of one.
 	"node.Fill": "WantHello WantHeaders WantBodies WantPool WantPoolTxs WantVotes",
+	// These answers are small, or useless unless they are whole.
+	"node.DecodeInterruptedAnswer": "WantHello WantHeaders WantTxs WantAnnouncement WantPool WantVotes",
 	// These have the default cost.
 	"p2p.requestCost": "WantAnnouncement WantVotes",
 	// netsync sends these itself, each with its own function that reads the answer and handles a failure.
