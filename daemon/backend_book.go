@@ -54,7 +54,8 @@ func (b networkBackend) AddedNodes() (list []rpc.AddedNode) {
 			a.Reason = w.Trouble.Error()
 		}
 		if w.Failed && a.Reason == "" {
-			a.Reason = "the connection was closed: its network may be switched off, or one node has banned the other"
+			a.Reason = "the connection was closed: it may be full (its user can raise --max-peers), " +
+				"its network may be switched off, or one node has banned the other"
 		}
 		if w.Connected {
 			a.AwaitsRules = b.d.net.AwaitsRules(w.Peer) // first, because the rules may arrive between the two calls

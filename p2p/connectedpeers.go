@@ -219,7 +219,7 @@ func (r *connectedPeers) recordMeshJoin(p peer.ID, topic string) {
 }
 
 // endMeshWait records that a peer's time for joining the gossip meshes is over. The peer then settles even if it is not
-// in all of them, because they may be full. It receives our messages a little later, from other peers.
+// in all of them, because both sides may have enough members. It then gets our messages from other peers.
 func (r *connectedPeers) endMeshWait(p peer.ID, m *connectedPeer) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -244,7 +244,7 @@ func (r *connectedPeers) queueDueNotifications(p peer.ID, m *connectedPeer) {
 	}
 }
 
-// notifyMissedTxs notifies the Handler that transactions from p were dropped unread. It does nothing if an earlier
+// notifyMissedTxs notifies the Handler that transactions from p may have been lost. It does nothing if an earlier
 // notification is still in the queue.
 func (r *connectedPeers) notifyMissedTxs(p peer.ID) {
 	r.mu.Lock()
@@ -375,6 +375,7 @@ func (n *Network) handleConnClosed(_ network.Network, c network.Conn) {
 		n.logUselessPeer(p, useless)
 	}
 	if last {
+		n.dialer.recordClosedConn(c)
 		n.addrBook.markSeen(outboundAddr(c))
 		n.addrBook.scheduleRedial(p)
 		n.dialer.scheduleRedial(p, settled)

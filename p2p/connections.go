@@ -7,8 +7,8 @@ import (
 	"cairn/node"
 )
 
-// Connection limits. A node has --max-peers slots for peers, and the connection gater refuses connections beyond that
-// (conngater.go). Some slots are reserved for outbound peers that the node chooses, each from a different address
+// Connection limits. A node has --max-peers slots for peers, and refuses all connections beyond that number
+// (refusal.go). Some slots are reserved for outbound peers that the node chooses, each from a different address
 // range. Otherwise, an attacker who takes all slots could isolate the node and feed it his own chain (Heilman et al.,
 // "Eclipse Attacks on Bitcoin's Peer-to-Peer Network", 2015). When inbound peers occupy all slots open to them, a new
 // peer can replace one of them (eviction.go). libp2p's connection manager is not used: above a certain number of
@@ -58,12 +58,6 @@ func (n *Network) Chose(p node.Peer) bool {
 	return n.gater.isPersistent(peer.ID(p)) || outboundConn(n.host.Network().ConnsToPeer(peer.ID(p))) != nil
 }
 
-// inboundFull reports whether an inbound connection from p must be refused because no slot is free.
-func (n *Network) inboundFull(p peer.ID) bool {
-	_, err := n.findSlot(p, network.DirInbound)
-	return err != nil
-}
-
 // findSlot finds a slot for a peer with a new connection. If an inbound peer must be evicted to free the slot,
 // findSlot returns the id of that peer. If there is no slot, it returns ErrFull.
 func (n *Network) findSlot(p peer.ID, d network.Direction) (evict peer.ID, err error) {
@@ -111,7 +105,7 @@ func (n *Network) admitConn(c network.Conn) (evicted peer.ID, refused error) {
 func (n *Network) handleConnOpened(_ network.Network, c network.Conn) {
 	evicted, refused := n.admitConn(c)
 	if refused != nil {
-		_ = c.CloseWithError(network.ConnGated)
+		_ = c.CloseWithError(refusalCode(refused))
 	} else {
 		n.tasks.run(func() { n.keepPinging(c) })
 	}

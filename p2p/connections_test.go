@@ -39,6 +39,30 @@ func TestMutualDialCountsAsOutbound(t *testing.T) {
 	}
 }
 
+// inboundFull reports whether an inbound connection from p would be refused because no slot is free.
+func (n *Network) inboundFull(p peer.ID) bool {
+	_, err := n.findSlot(p, network.DirInbound)
+	return err != nil
+}
+
+func TestFindSlotAdmitsChosenPeersAtPeerLimit(t *testing.T) {
+	full, _ := startFullPeer(t)
+	if !full.inboundFull("a") {
+		t.Error("an inbound peer is accepted without a slot")
+	}
+	if _, err := full.findSlot("a", network.DirOutbound); err != nil {
+		t.Error("an outbound peer is refused without a slot")
+	}
+	full.gater.setPersistent("a", true)
+	if full.inboundFull("a") {
+		t.Error("a named peer is refused")
+	}
+	full.gater.setPersistent("a", false)
+	if !full.inboundFull("a") {
+		t.Error("a peer that is no longer named is accepted")
+	}
+}
+
 // A full node evicts an idle inbound peer for a new one, and the evicted peer does not come back at
 // the cost of another.
 func TestNodeAtPeerLimitEvictsIdleInboundPeerForNewOne(t *testing.T) {

@@ -24,7 +24,6 @@ var (
 // connmgr.ConnectionGater. A host passed to NewOn does not use it, so connections are then checked only after they
 // have opened.
 type connGater struct {
-	full     func(peer.ID) bool // reports whether no slot is free for an inbound connection from the peer
 	dialBack func(peer.ID) bool // reports whether AutoNAT may dial the peer at any address
 	bans     *banList
 
@@ -44,7 +43,6 @@ type allowedDial struct {
 
 func newConnGater() *connGater {
 	return &connGater{
-		full:      func(peer.ID) bool { return false },
 		dialBack:  func(peer.ID) bool { return false },
 		named:     map[peer.ID]bool{},
 		cooldowns: map[peer.ID]Ban{},
@@ -193,8 +191,8 @@ func (g *connGater) InterceptAccept(c network.ConnMultiaddrs) bool {
 }
 
 // InterceptSecured implements connmgr.ConnectionGater.
-func (g *connGater) InterceptSecured(d network.Direction, p peer.ID, c network.ConnMultiaddrs) bool {
-	return g.checkMayConnect(p, c.RemoteMultiaddr()) == nil && (d == network.DirOutbound || !g.full(p))
+func (g *connGater) InterceptSecured(_ network.Direction, p peer.ID, c network.ConnMultiaddrs) bool {
+	return g.checkMayConnect(p, c.RemoteMultiaddr()) == nil
 }
 
 // InterceptUpgraded implements connmgr.ConnectionGater.

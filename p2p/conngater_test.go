@@ -7,35 +7,9 @@ import (
 
 	"github.com/libp2p/go-libp2p"
 	pb "github.com/libp2p/go-libp2p-pubsub/pb"
-	"github.com/libp2p/go-libp2p/core/network"
 	"github.com/libp2p/go-libp2p/core/peer"
 	ma "github.com/multiformats/go-multiaddr"
 )
-
-// addresslessConn is a connection without addresses.
-type addresslessConn struct{}
-
-func (addresslessConn) LocalMultiaddr() ma.Multiaddr  { return nil }
-func (addresslessConn) RemoteMultiaddr() ma.Multiaddr { return nil }
-
-func TestConnectionGaterAdmitsOutboundPeersAtPeerLimit(t *testing.T) {
-	g := newConnGater()
-	g.full = func(p peer.ID) bool { return !g.isPersistent(p) }
-	if g.InterceptSecured(network.DirInbound, "a", addresslessConn{}) {
-		t.Error("an inbound peer is accepted without a slot")
-	}
-	if !g.InterceptSecured(network.DirOutbound, "a", addresslessConn{}) {
-		t.Error("an outbound peer is refused without a slot")
-	}
-	g.setPersistent("a", true)
-	if !g.InterceptSecured(network.DirInbound, "a", addresslessConn{}) {
-		t.Error("a named peer is refused")
-	}
-	g.setPersistent("a", false)
-	if g.InterceptSecured(network.DirInbound, "a", addresslessConn{}) {
-		t.Error("a peer that is no longer named is accepted")
-	}
-}
 
 // However long a persistent peer is away, it is dialled often enough to be found soon after its return.
 func TestRedialBackoffDoublesButStaysShort(t *testing.T) {

@@ -27,8 +27,11 @@ type dialError struct {
 }
 
 func (u *dialError) Error() string {
-	if u.cause == "" {
+	switch u.cause {
+	case "":
 		return fmt.Sprintf("%s %v: %v", u.addr, ErrUnreached, u.err)
+	case causeFull: // this cause is certain
+		return fmt.Sprintf("%s %v: %s", u.addr, ErrUnreached, u.cause)
 	}
 	return fmt.Sprintf("%s %v: %s (%v)", u.addr, ErrUnreached, u.cause, u.err)
 }
@@ -50,6 +53,8 @@ const (
 	causeNoHost   = "the host name was not found: check its spelling, and that this computer is online"
 	causeNoPeer   = "a program answers there, but not as a peer: the port may be that of a node's RPC"
 	causeSlowLink = "the link is very slow or loses packets, or the node there is paused" // the handshake does not finish
+	causeFull     = "the node there is full: its user must restart it with a higher --max-peers"
+	causeClosed   = "the node there closed the connection: it may be full (its user can raise --max-peers)"
 )
 
 var errOtherProtocol = errors.New("the answer is in another protocol")
@@ -84,6 +89,8 @@ func explainDial(addr ma.Multiaddr, err error) error {
 			own, _ := net.InterfaceAddrs() // ignore an error, because some causes can be named without these addresses
 			failed.cause = dialCause(to.AddrPort().Addr().Unmap(), subnets(own), err)
 		}
+	} else if isRefusalByFullPeer(err) {
+		failed.cause = causeFull
 	} else if errors.Is(err, errOtherProtocol) {
 		failed.cause = causeNoPeer
 	} else if plainTCP(addr) && (errors.Is(err, context.DeadlineExceeded) || errors.Is(err, os.ErrDeadlineExceeded)) {

@@ -42,7 +42,8 @@ type target struct {
 	failed   bool  // whether the last dial failed
 	trouble  error // why the peer at this address is useless; nil if no reason is known
 
-	unreached string // likely reason why the last dial failed; may be empty
+	unreached string    // likely reason why the last dial failed; may be empty
+	fullAt    time.Time // when the peer refused us for lack of a slot; zero if the last dial or connection ended otherwise
 }
 
 func (t *target) key() string {
@@ -343,6 +344,9 @@ func (d *dialer) dialTarget(t target) {
 		now.dialing = false
 		now.failed = err != nil
 		now.unreached = causeOf(err)
+		if err != nil && now.fullAt.Before(began) {
+			now.fullAt = time.Time{}
+		}
 		now.id = id
 		if err != nil {
 			now.due = time.Now().Add(d.nextBackoff(now))

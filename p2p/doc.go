@@ -18,6 +18,7 @@
 // # Gossip
 //
 //	gossip.go                          sets up gossipsub; validates and publishes compact blocks
+//	mesh.go                            which peers get each message at once
 //	gossiptx.go                        transactions
 //	tip.go, tipbatch.go                signed tip claims; relays them in batches in large networks
 //	votes.go                           proposals and votes of validators
@@ -47,6 +48,7 @@
 //
 //	conngater.go                       refuses connections and dials
 //	connections.go, eviction.go        slots for peers; makes room for a new inbound peer
+//	refusal.go                         tells a peer that no slot is free
 //	netgroup.go                        address ranges, so that one owner cannot take all slots
 //	ratelimit.go                       each peer's budget of CPU time
 //	misbehaviour.go                    counts each peer's faults

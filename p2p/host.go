@@ -48,7 +48,7 @@ func newHost(cfg Config, g *connGater, bw metrics.Reporter) (host.Host, error) {
 		libp2p.NoListenAddrs,
 		libp2p.UserAgent(cfg.Agent),
 		libp2p.ConnectionGater(g),
-		libp2p.ConnectionManager(connmgr.NullConnMgr{}), // connection limits are enforced by the connection gater and eviction.go
+		libp2p.ConnectionManager(connmgr.NullConnMgr{}), // connection limits are enforced by connections.go and eviction.go
 		libp2p.ResourceManager(limits),
 		libp2p.BandwidthReporter(bw),
 		libp2p.Transport(newTCPTransport),

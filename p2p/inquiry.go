@@ -67,21 +67,28 @@ func inquire(ctx context.Context, text string, id protocol.ID, exchange func(*bu
 	if err != nil {
 		return err
 	}
-	reached := false
+	secured, answered := false, false
 	err = dialAnonymously(ctx, addr, func(conn sec.SecureConn) error {
-		if err := multistream.SelectProtoOrFail(protocol.ID(yamux.ID), conn); err != nil {
-			return err
-		}
-		reached = true
-		return exchangeOnStream(ctx, conn, id, exchange)
+		secured = true
+		return exchangeOnStream(ctx, conn, id, func(s *bufio.ReadWriter) error {
+			answered = true
+			return exchange(s)
+		})
 	})
-	if err != nil && !reached {
-		return explainDial(addr, err)
+	if err == nil || answered || errors.Is(err, ErrNotSupported) {
+		return err
 	}
-	return err
+	failed := explainDial(addr, err)
+	if secured && causeOf(failed) == "" {
+		return &dialError{addr: addr, cause: causeClosed, err: err}
+	}
+	return failed
 }
 
 func exchangeOnStream(ctx context.Context, conn sec.SecureConn, id protocol.ID, exchange func(*bufio.ReadWriter) error) error {
+	if err := multistream.SelectProtoOrFail(protocol.ID(yamux.ID), conn); err != nil {
+		return err
+	}
 	streams, err := yamux.DefaultTransport.NewConn(conn, false, nil)
 	if err != nil {
 		return err

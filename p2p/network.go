@@ -152,7 +152,6 @@ func assemble(cfg Config, h Handler, on host.Host, g *connGater, traffic *bandwi
 		dial: n.dialAndLog, drop: n.undoPersistentDial,
 		wakeSignal: make(chan struct{}, 1), targets: map[string]*target{},
 	}
-	g.full = n.inboundFull
 	if cfg.NAT {
 		// AutoNAT uses a separate host to dial peers back, and may dial only peers that are connected to us. Our main
 		// host is not affected by this permission, because it never dials a peer that is already connected.

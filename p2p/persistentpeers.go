@@ -47,6 +47,9 @@ func (n *Network) PersistentPeers() []PersistentPeer {
 		w := PersistentPeer{Addr: t.text, Peer: node.Peer(id), Connected: connected, CooldownEnd: onClock(away.Until, time.Now()), Why: away.Why}
 		if !connected {
 			w.Trouble, w.Unreached = t.trouble, t.unreached
+			if !t.fullAt.IsZero() {
+				w.Unreached = causeFull
+			}
 			w.Refused, w.NoPeer = t.unreached == causeRefused, t.unreached == causeNoPeer
 			w.Failed = t.failures > 0 || n.gater.banned(t.id, t.addr)
 		}
