@@ -126,8 +126,14 @@ func (v *virtual) clock() time.Time {
 
 // open creates a host with its own links.
 func (v *virtual) open(ctx context.Context, c p2p.Config, h p2p.Handler) (*p2p.Network, error) {
-	link := simnet.LinkSettings{BitsPerSecond: linkRate}
+	return v.openAt(ctx, c, h, linkRate)
+}
+
+// openAt is like open, for links of the given bits per second.
+func (v *virtual) openAt(ctx context.Context, c p2p.Config, h p2p.Handler, rate int, more ...libp2p.Option) (*p2p.Network, error) {
+	link := simnet.LinkSettings{BitsPerSecond: rate}
 	host, err := libp2p.New(
+		libp2p.ChainOptions(more...),
 		libp2p.Identity(c.Key), libp2p.UserAgent(c.Agent), libp2p.NoListenAddrs,
 		simlibp2p.QUICSimnet(v.net, simnet.NodeBiDiLinkSettings{Downlink: link, Uplink: link}),
 		libp2p.DisableIdentifyAddressDiscovery(), libp2p.DisableRelay(), libp2p.DisableMetrics(),

@@ -1,0 +1,173 @@
+package daemon_test
+
+import (
+	"flag"
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"cairn/chain"
+	"cairn/chain/chaintest"
+)
+
+var relaySeeds = flag.Int("relay-seeds", 1, "the number of random networks of TestRelay")
+
+// Limits on a delivery, beyond the time that the links need.
+const (
+	offerLimit    = 1100 * time.Millisecond // for two links outside the meshes, which wait for a heartbeat
+	recoveryLimit = 10 * time.Second        // for an early request for a peer's mempool
+)
+
+// In every shape of network, blocks and payments arrive promptly, at a bounded cost, and no node loses an honest peer.
+// The periodic polls of the mempools are off, because they would repair what this test looks for. Seed 0 is a star of
+// more than twelve. A seed repeats the network and its events, but not the choices of libp2p.
+func TestRelay(t *testing.T) {
+	shapes := []shape{starShape, class, twoServers, lineShape, campusClass, twoRooms}
+	for seed := range *relaySeeds {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			inBubble(t, func(t *testing.T) {
+				run := relayRun{relayNet: newRelayNet(t, chain.Regtest(), uint64(seed)), shape: shapes[seed%len(shapes)]}
+				size := 2 + run.r.IntN(39)
+				if seed == 0 {
+					size = 15
+				}
+				run.play(size)
+			})
+		})
+	}
+}
+
+// relayRun is one random network of TestRelay.
+type relayRun struct {
+	*relayNet
+	shape   shape
+	slowest int // bits per second of the slowest link
+}
+
+func (r *relayRun) play(size int) {
+	r.slowest = []int{2, 5, 20}[r.r.IntN(3)] * mbit
+	r.rate = func(int) int { return r.slowest * (1 + r.r.IntN(3)) }
+	r.Logf("%s of %d, with at least %d Mbit/s", r.shape.name, size, r.slowest/mbit)
+	r.build(r.shape, size, burstSize+50)
+	events := []func(){
+		r.payAndMine, r.payAndMine, r.payInBurst, r.payInChains, r.spendNewReward, r.extendLongestChain, r.reconnect, r.undoPayment,
+	}
+	for _, i := range r.r.Perm(len(events)) {
+		events[i]()
+		r.wantNoDrops()
+		time.Sleep(time.Duration(1000+r.r.IntN(2000)) * time.Millisecond)
+	}
+}
+
+// hops returns the number of links that a message may have to cross.
+func (r *relayRun) hops() time.Duration {
+	switch r.shape.name {
+	case lineShape.name:
+		return time.Duration(len(r.nodes) - 1)
+	case starShape.name:
+		return 2
+	}
+	return 4
+}
+
+// limit returns the time in which the given number of messages must reach all nodes.
+func (r *relayRun) limit(messages int) time.Duration {
+	const bitsEach = 8 * 600 // with packet headers and acknowledgements
+	const perHop = 6 * relayDelay
+	limit := r.hops()*perHop + time.Duration(messages*len(r.nodes)*bitsEach)*time.Second/time.Duration(r.slowest)
+	if messages > 1 { // a node collects them in groups, and a connection begins slowly
+		limit += r.hops()*perHop + time.Second
+	}
+	if !r.shape.isTree {
+		limit += offerLimit
+	}
+	return limit
+}
+
+// confirm mines a block with all waiting payments.
+func (r *relayRun) confirm() {
+	r.Helper()
+	const shortIDsPerMessage = 40
+	at := r.anyNode()
+	r.mine(at, r.limit(1+at.Node.PoolInfo().Count/shortIDsPerMessage))
+}
+
+func (r *relayRun) payAndMine() {
+	r.pay(r.anyNode(), r.chains(1, 1), r.limit(1))
+	r.confirm()
+}
+
+// drawBurst returns a number of payments that occupies a hub's link for at most a few seconds.
+func (r *relayRun) drawBurst() int {
+	return 1 + r.r.IntN(min(burstSize, 1000*r.slowest/mbit/len(r.nodes)))
+}
+
+func (r *relayRun) payInBurst() {
+	txs := r.chains(r.drawBurst(), 1)
+	_, mean := r.copiesSent(r.anyNode(), txs, r.limit(len(txs)))
+	limit := 10.0
+	if r.shape.isTree {
+		limit = 1
+	}
+	r.wantAtMost("copies of a payment that a node sends", mean, limit)
+}
+
+// payInChains sends payments that may overtake their parents, in some runs more than a node keeps as orphans.
+func (r *relayRun) payInChains() {
+	const length = 20
+	txs := r.chains(1+r.drawBurst()/length, length)
+	r.pay(r.anyNode(), txs, r.limit(len(txs))+recoveryLimit)
+}
+
+// spendNewReward sends a payment that overtakes the block of its coin.
+func (r *relayRun) spendNewReward() {
+	at := r.anyNode()
+	blocks := len(at.generate(1 + r.r.IntN(30)))
+	b := chaintest.Block(r.p, at.tip(), chaintest.Plan{Gap: -1, Pay: chaintest.Address(0), Txs: r.chains(1, 1)})
+	at.submitBlock(b)
+	reward := chain.Coin{OutPoint: chain.OutPoint{Tx: b.Coinbase.ID()}, Value: b.Coinbase.Outputs[0].Value, Owner: chaintest.Address(0)}
+	r.pay(at, []*chain.Tx{r.spend(reward)}, r.limit(blocks)+r.hops()*4*relayDelay+recoveryLimit)
+}
+
+// extendLongestChain sends a payment that the mempools refuse until the block before it has arrived. The block is
+// slower, because it has a payment that the nodes must request.
+func (r *relayRun) extendLongestChain() {
+	const longest = 25
+	at := r.anyNode()
+	txs := r.chains(1, longest+1)
+	r.pay(at, txs[:longest], r.limit(longest)+recoveryLimit)
+	r.surprise(at, slices.Concat(txs[:longest], r.chains(1, 1)))
+	r.pay(at, txs[longest:], r.limit(longest)+recoveryLimit)
+}
+
+// whileAway disconnects a node for as long as f runs, and then waits until the network is whole again.
+func (r *relayRun) whileAway(p *testNode, f func()) {
+	p.online(false)
+	f()
+	time.Sleep(time.Duration(100+r.r.IntN(2000)) * time.Millisecond)
+	p.online(true)
+	time.Sleep(recoveryLimit)
+	r.drops.Store(0)
+}
+
+func (r *relayRun) reconnect() {
+	at := r.anyNode()
+	r.whileAway(at, func() {
+		at.generate(1)
+		at.submitEach(r.chains(1, 2))
+	})
+	r.awaitStateOf(at, r.limit(2), "the block and payments of a reconnected node arrive")
+	r.payAndMine()
+}
+
+// undoPayment heals a cut with a tie, and then ends that against the only node that has seen a payment.
+func (r *relayRun) undoPayment() {
+	winner, loser := r.nodes[0], r.nodes[len(r.nodes)-1]
+	r.whileAway(loser, func() {
+		r.surprise(loser, r.chains(1, 1))
+		winner.generate(1)
+	})
+	r.mine(winner, r.limit(2))
+	r.await(r.limit(2), "an undone payment arrives", func(p *testNode) bool { return p.Node.PoolInfo().Count == 1 })
+}
