@@ -102,10 +102,10 @@ type Builder struct {
 	coins chain.Overlay
 	added int
 
-	final     chain.Hash   // block that the best chain must contain once it is in the store; zero if there is none
-	ruledOut  []chain.Hash // blocks that the user has invalidated
-	preferred chain.Hash   // block that wins a tie in Settle; zero if there is none
-	refused   chain.Hash   // last block of a heavier branch that lacks the final block, or contains an invalidated one
+	final     chain.Hash          // block that the best chain must contain once it is in the store; zero if there is none
+	ruledOut  []chain.Hash        // blocks that the user has invalidated
+	preferred chain.Hash          // block that wins a tie in Settle; zero if there is none
+	refused   map[chain.Hash]bool // heavier blocks whose branch lacks the final block, or contains an invalidated one
 
 	daemonStore Store // the store, if reorganisations must update a daemon's saved payments and records; otherwise nil
 }
@@ -120,7 +120,7 @@ func NewBuilder(now chain.Time, p *chain.Params, s node.Store) (*Builder, error)
 
 // NewFinalBuilder is like NewBuilder, but its fork choice obeys a final block, as returned by FinalBlock.
 func NewFinalBuilder(now chain.Time, p *chain.Params, s node.Store, final chain.Hash) (*Builder, error) {
-	b := &Builder{p: p, now: now, store: s, final: final}
+	b := &Builder{p: p, now: now, store: s, final: final, refused: map[chain.Hash]bool{}}
 	return b, b.start()
 }
 
@@ -132,7 +132,7 @@ func NewImportBuilder(now chain.Time, p *chain.Params, s Store, final chain.Hash
 	if err != nil {
 		return nil, err
 	}
-	b := &Builder{p: p, now: now, store: s, final: final, ruledOut: ruledOut, daemonStore: s}
+	b := &Builder{p: p, now: now, store: s, final: final, ruledOut: ruledOut, daemonStore: s, refused: map[chain.Hash]bool{}}
 	return b, b.start()
 }
 
@@ -144,7 +144,7 @@ func NewReindexBuilder(now chain.Time, p *chain.Params, r *store.Rebuild, final 
 		return nil, err
 	}
 	oldTip, _ := r.Tip()
-	b := &Builder{p: p, now: now, store: r.Store(), final: final, ruledOut: ruledOut, preferred: oldTip}
+	b := &Builder{p: p, now: now, store: r.Store(), final: final, ruledOut: ruledOut, preferred: oldTip, refused: map[chain.Hash]bool{}}
 	return b, b.start()
 }
 
@@ -199,8 +199,8 @@ func (b *Builder) queueStep(s node.Step, e node.Entry, size int) error {
 	b.steps = append(b.steps, s)
 	b.added++
 	switch {
-	case e.Header.Prev == b.refused && e.State.ID != b.final:
-		b.refused = e.State.ID
+	case b.refused[e.Header.Prev] && e.State.ID != b.final:
+		b.refused[e.State.ID] = true
 	case e.State.Beats(b.tip.State) || e.State.ID == b.final:
 		return b.switchToBranch(e.State.ID)
 	}
@@ -227,7 +227,7 @@ func (b *Builder) switchToBranch(id chain.Hash) error {
 		err = ErrNoParent
 	}
 	if err == nil && e.State.Beats(b.tip.State) {
-		b.refused = id
+		b.refused[id] = true
 	}
 	return err
 }
