@@ -45,6 +45,9 @@ func compactOnDemand(db *badger.DB, pause func(*badger.DB) func(), verify func(c
 				return
 			case ctx.Err() != nil:
 				return
+			case err != nil && hasBacklog(db): // the writes would otherwise wait for as long as the error lasts
+				log.fail(err)
+				return
 			case err != nil: // the system may have run out of a resource for a moment
 				log.Warningf("the compaction waits, because a table cannot be verified: %v", err)
 				continue
