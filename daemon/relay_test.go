@@ -141,33 +141,39 @@ func (r *relayRun) extendLongestChain() {
 	r.pay(at, txs[longest:], r.limit(longest)+recoveryLimit)
 }
 
-// whileAway disconnects a node for as long as f runs, and then waits until the network is whole again.
-func (r *relayRun) whileAway(p *testNode, f func()) {
-	p.online(false)
-	f()
-	time.Sleep(time.Duration(100+r.r.IntN(2000)) * time.Millisecond)
-	p.online(true)
+// awaitReconnection waits for the redials after a cut, and for the requests that follow the handshakes.
+func (r *relayRun) awaitReconnection() {
 	time.Sleep(recoveryLimit)
 	r.drops.Store(0)
 }
 
 func (r *relayRun) reconnect() {
 	at := r.anyNode()
-	r.whileAway(at, func() {
-		at.generate(1)
-		at.submitEach(r.chains(1, 2))
-	})
+	at.online(false)
+	at.generate(1)
+	at.submitEach(r.chains(1, 2))
+	time.Sleep(time.Duration(100+r.r.IntN(2000)) * time.Millisecond)
+	at.online(true)
+	r.awaitReconnection()
 	r.awaitStateOf(at, r.limit(2), "the block and payments of a reconnected node arrive")
 	r.payAndMine()
 }
 
-// undoPayment heals a cut with a tie, and then ends that against the only node that has seen a payment.
+// undoPayment lets the second half of the nodes gossip and mine a payment behind a cut. The cut heals with a tie, which
+// the first half then wins.
 func (r *relayRun) undoPayment() {
+	r.confirm()
+	border := len(r.nodes) / 2
 	winner, loser := r.nodes[0], r.nodes[len(r.nodes)-1]
-	r.whileAway(loser, func() {
-		r.surprise(loser, r.chains(1, 1))
-		winner.generate(1)
-	})
-	r.mine(winner, r.limit(2))
-	r.await(r.limit(2), "an undone payment arrives", func(p *testNode) bool { return p.Node.PoolInfo().Count == 1 })
+	r.part(border, true)
+	time.Sleep(time.Second)
+	loser.submitEach(r.chains(1, 1))
+	time.Sleep(r.limit(1))
+	loser.generate(1)
+	winner.generate(1)
+	time.Sleep(r.limit(1))
+	r.part(border, false)
+	r.awaitReconnection()
+	r.surprise(winner, nil)
+	r.await(r.limit(2)+recoveryLimit, "an undone payment arrives", func(p *testNode) bool { return p.Node.PoolInfo().Count == 1 })
 }

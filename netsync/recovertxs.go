@@ -74,19 +74,32 @@ func (m *Machine) isCatchingUp() bool {
 	return yes
 }
 
-// publishReturnedTxs publishes the transactions that new reorgs have returned to the mempool. The peers on the winning
-// branch may never have received them.
-func (m *Machine) publishReturnedTxs() {
-	if !m.cfg.RecoverTxs {
+// claimedTip is a block that a peer has claimed as its tip. The zero value is none.
+type claimedTip struct {
+	id     chain.Hash
+	height uint64
+}
+
+// watchPeerReorg makes the node request a peer's mempool once the peer has left another branch for our best chain. The
+// transactions of that branch have returned to its mempool. It cannot publish them, because gossip drops a message that
+// it has recently relayed.
+func (m *Machine) watchPeerReorg(now chain.Time, p node.Peer, claim node.TipClaim) {
+	if !m.cfg.RecoverTxs || m.sessions[p] == nil {
 		return
 	}
-	var reorgs []node.Reorg
-	reorgs, m.nextReorg = m.node.Reorgs(m.nextReorg)
-	for _, r := range reorgs {
-		for _, f := range r.Fates {
-			if f.Reason == mempool.Returned {
-				m.addAction(PublishTx{f.Tx.Tx()})
-			}
-		}
+	s := m.sessions[p]
+	tip := claimedTip{claim.Header.ID(), claim.Height}
+	wasElsewhere := s.tip != claimedTip{} && !m.isOnBestChain(s.tip)
+	switch {
+	case !wasElsewhere:
+		s.tip = tip
+	case m.isOnBestChain(tip):
+		s.tip = tip
+		m.node.Missed(now, p)
 	}
+}
+
+func (m *Machine) isOnBestChain(t claimedTip) bool {
+	id, ok := m.node.At(t.height)
+	return ok && id == t.id
 }
