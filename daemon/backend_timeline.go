@@ -27,7 +27,7 @@ func (r nodeBackend) Timeline(cursor string) (rpc.Timeline, error) {
 // timelineSince adds the time and the labels to the result of timeline.Timeline.Since.
 func (r nodeBackend) timelineSince(cursor string, needsAllTxs bool) (rpc.Timeline, error) {
 	now := r.d.now()
-	t, err := r.d.timeline.Since(cursor, needsAllTxs, r.listNodes)
+	t, err := r.d.timeline.Since(cursor, needsAllTxs, r.listNodes, r.d.loop)
 	t.Now = int64(now)
 	if t.Whole {
 		t.Labels = r.d.cfg.Labels

@@ -6,7 +6,6 @@ import (
 	"cairn/chain"
 	"cairn/daemon/internal/conflicts"
 	"cairn/daemon/internal/eventloop"
-	"cairn/daemon/internal/rpcvalue"
 	"cairn/daemon/internal/timeline"
 	"cairn/internal/verdict"
 	"cairn/rpc"
@@ -123,38 +122,38 @@ func (r nodeBackend) traffic() (t rpc.Traffic, err error) {
 	if err != nil {
 		return t, err
 	}
-	var deep chain.Hash
+	var deep uint64
 	err = r.d.census.Look(func(v eventloop.View) {
 		r.d.timeline.RecordTip(v.Now(), v.Chain(), tip.State.ID)
-		t.Waiting, deep = v.Pool().Len(), r.d.lastConfirmedBlock(v, tip.State)
+		t.Waiting, deep = v.Pool().Len(), r.d.confirmedHeight(v, tip.State)
 	})
 	if err != nil {
 		return t, err
 	}
-	all, err := r.d.timeline.PaymentsUpTo(now, tip.State.ID)
-	if err != nil {
-		return t, err
-	}
-	t.Confirmed, err = r.d.timeline.PaymentsUpTo(now, deep)
-	t.Confirming = max(0, all-t.Confirmed)
+	t.Confirmed, t.Confirming, err = r.d.timeline.CountPayments(now, tip.State, deep)
 	return t, err
 }
 
-// lastConfirmedBlock returns the highest block below a tip that has the usual depth on all counted nodes, or zero if
-// there is none.
-func (d *Daemon) lastConfirmedBlock(v eventloop.View, tip chain.State) chain.Hash {
-	shared, known := tip.Height, map[chain.Hash]uint64{}
+// confirmedHeight returns the height of the last block below a tip that has the usual depth on all counted nodes, or 0
+// if there is none.
+func (d *Daemon) confirmedHeight(v eventloop.View, tip chain.State) uint64 {
+	shared, lowestTip := tip.Height, tip.Height
+	known := map[chain.Hash]uint64{}
 	for _, m := range d.census.In(v).Members(v.Now()) {
-		if rpcvalue.Opinion(v.Now(), &m).Counted {
-			shared = min(shared, timeline.SharedHeight(v.Chain(), tip, m.Tip, known))
+		if !m.Counted {
+			continue
 		}
+		shared = min(shared, max(m.Fork.SharedHeight, timeline.SharedHeight(v.Chain(), tip, m.Tip, known)))
+		if e, ok := v.Chain().Entry(m.Tip); ok { // the claim's height may be false
+			m.Height = e.State.Height
+		}
+		lowestTip = min(lowestTip, m.Height)
 	}
 	if before, isolated := sharedBeforeIsolation(d.census.In(v), v.Chain(), tip); isolated {
-		shared = min(shared, before)
+		lowestTip = min(lowestTip, before)
 	}
-	if shared < verdict.UsualDepth {
-		return chain.Hash{}
+	if lowestTip < verdict.UsualDepth {
+		return 0
 	}
-	id, _ := v.Chain().Ancestor(tip.ID, shared+1-verdict.UsualDepth)
-	return id
+	return min(shared, lowestTip+1-verdict.UsualDepth)
 }

@@ -42,6 +42,13 @@ type Timeline struct {
 	// transactions from before the node's start, in the best chain's latest blocks and then in the mempool; only with the
 	// parameter txs, which limits them too, and if whole is true
 	Earlier []TimelineTx `json:"earlier,omitempty"`
+	// how the nodes' latest tips are related to this node's, where the blocks between them may be missing
+	Lineages []Lineage `json:"lineages,omitempty"`
+}
+
+// Lineage lists some blocks of one branch.
+type Lineage struct {
+	Blocks []BlockName `json:"blocks"` // each is an ancestor of the one before it
 }
 
 // TimelineConflict says that a transaction has lost its place in the mempool or on the best chain to another one.
@@ -51,7 +58,8 @@ type TimelineConflict struct {
 }
 
 // Traffic counts the payments in the mempool and on the best chain. It includes the blocks that the node has received
-// since it started, and up to 500 earlier ones.
+// since it started, and up to 500 earlier ones. If over 16,384 blocks arrive between two requests, it begins again with
+// the latest 16,384.
 type Traffic struct {
 	Waiting    int `json:"waiting"`    // payments in the mempool
 	Confirming int `json:"confirming"` // payments in blocks that are not yet 6 deep on all counted nodes
@@ -82,6 +90,8 @@ type TimelineNode struct {
 	MinPace  uint64      `json:"min_pace,omitempty"` // as in getconvergence
 
 	WorkHeight *uint64 `json:"work_height,omitempty"` // as in getconvergence
+
+	Heard bool `json:"heard,omitempty"` // whether this is another node whose claims of its tip arrive at present
 }
 
 // TimelineBlock is a block on any branch.
@@ -115,6 +125,7 @@ type TxDepths struct {
 	// on that branch, −1 if it conflicts with the branch, null if unknown
 	Depths   []*int64    `json:"depths"`
 	Conflict *chain.Hash `json:"conflict,omitempty"` // conflicting transaction on one of these branches
+	Verdict  *Verdict    `json:"verdict,omitempty"`  // as in getconvergence; only with the parameter verdicts
 }
 
 // ReorgRecord is an element of the result of getreorgs.
@@ -146,7 +157,8 @@ func timelineMethods() []method {
 			}),
 		define("getdepths", "Returns the confirmations of transactions under current or former tips.", getDepths,
 			param{name: "txids", kind: idList, doc: "up to 64 ids; unknown ones are omitted from the result"},
-			param{name: "tips", kind: idList, doc: "up to 512 ids of blocks"}),
+			param{name: "tips", kind: idList, doc: "up to 512 ids of blocks"},
+			param{name: "verdicts", kind: boolean, optional: true, doc: "adds the present verdict on each transaction; default false"}),
 		define("getreorgs", "Returns the reorganisations that this node remembers, also from before a restart, "+
 			"newest first, with the fate of each transaction. getbranch lists the blocks beyond the first 10,000.", getReorgs),
 		define("getrisk", "Returns the probability that an attacker ever reverses a transaction, "+
@@ -183,7 +195,7 @@ func getDepths(c *call) ([]TxDepths, error) {
 	}
 	found := []TxDepths{}
 	for _, tx := range txs {
-		d, err := c.Node.Depths(tx, tips)
+		d, err := depthsOf(c.Node, tx, tips, argOr(c, 2, false))
 		if errors.Is(err, node.ErrUnknown) {
 			continue
 		}
@@ -194,6 +206,16 @@ func getDepths(c *call) ([]TxDepths, error) {
 		found = append(found, d)
 	}
 	return found, nil
+}
+
+func depthsOf(n Node, tx chain.Hash, tips []chain.Hash, withVerdict bool) (TxDepths, error) {
+	d, err := n.Depths(tx, tips)
+	if err != nil || !withVerdict {
+		return d, err
+	}
+	a, err := n.TxAgreement(tx)
+	d.Verdict = a.Verdict
+	return d, err
 }
 
 func getReorgs(c *call) ([]ReorgRecord, error) {

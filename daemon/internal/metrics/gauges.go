@@ -234,18 +234,10 @@ func countPeersByTipPosition(v eventloop.View, counted []node.Peer) (stances map
 	agreed = best.Height
 	for _, who := range counted {
 		shared := timeline.SharedHeight(n, best, tips[who], known)
-		if shared == 0 && descendsFrom(n, tips[who], best) { // the tip is further ahead than timeline.SharedHeight searches
-			shared = best.Height
-		}
 		agreed = min(agreed, shared)
 		stances[stance(n, best, tips[who], shared)]++
 	}
 	return stances, agreed
-}
-
-func descendsFrom(n eventloop.Chain, tip chain.Hash, ancestor chain.State) bool {
-	id, ok := n.Ancestor(tip, ancestor.Height)
-	return ok && id == ancestor.ID
 }
 
 func stance(n eventloop.Chain, best chain.State, tip chain.Hash, shared uint64) string {

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"cairn/chain"
+	"cairn/converge"
 	"cairn/daemon/internal/eventloop"
 	"cairn/node"
 )
@@ -23,12 +24,15 @@ func (c *Timeline) recordAdoptions(now chain.Time, n eventloop.Chain, counted []
 	c.markAdoptedUpTo(n, best.ID, shared[len(shared)-1], func(b *blockRecord) *chain.Time { return &b.All }, now)
 }
 
+// longestWalk is the number of blocks that SharedHeight examines one by one, before it bisects.
+const longestWalk = 64
+
 // SharedHeight returns the height up to which our best chain and the chain that ends in tip are the same, or 0 if
-// that is unknown. It caches the results in the given map, because many peers may follow the same branch, and each
+// the tip is unknown. It caches the results in the given map, because many peers may follow the same branch, and each
 // step of the search can require a disk read.
 func SharedHeight(n eventloop.Chain, best chain.State, tip chain.Hash, known map[chain.Hash]uint64) (height uint64) {
 	var way []chain.Hash
-	for len(way) < firstLook {
+	for {
 		if h, ok := known[tip]; ok {
 			height = h
 			break
@@ -41,12 +45,11 @@ func SharedHeight(n eventloop.Chain, best chain.State, tip chain.Hash, known map
 			height = e.State.Height
 			break
 		}
+		if len(way) == longestWalk {
+			height = best.Height - min(best.Height, uint64(converge.BlockAgainst(n, best.ID, tip)))
+			break
+		}
 		way, tip = append(way, tip), e.Header.Prev
-	}
-	// the search reached its limit: cache the result only for the tip, because a search that starts at an ancestor may
-	// succeed
-	if len(way) == firstLook {
-		way = way[:1]
 	}
 	for _, id := range way {
 		known[id] = height

@@ -2,8 +2,10 @@ package timeline
 
 import (
 	"fmt"
+	"maps"
 
 	"cairn/chain"
+	"cairn/daemon/internal/eventloop"
 	"cairn/daemon/internal/rpcvalue"
 	"cairn/node"
 	"cairn/rpc"
@@ -31,7 +33,7 @@ type NodeLister func(moved map[node.Peer]bool) ([]rpc.TimelineNode, error)
 
 // Since returns all records since a cursor. If needsAllTxs is false, it counts the payments that are no longer
 // recorded as omitted, instead of returning the whole timeline.
-func (c *Timeline) Since(cursor string, needsAllTxs bool, nodes NodeLister) (t rpc.Timeline, err error) {
+func (c *Timeline) Since(cursor string, needsAllTxs bool, nodes NodeLister, loop *eventloop.Loop) (t rpc.Timeline, err error) {
 	c.mu.Lock()
 	c.recordQueuedTxs()
 	from, whole := c.parseCursor(cursor, needsAllTxs)
@@ -43,6 +45,7 @@ func (c *Timeline) Since(cursor string, needsAllTxs bool, nodes NodeLister) (t r
 	for i, m := range moves {
 		tips[i] = c.blockSeq(m.Tip)
 	}
+	tipOf := maps.Clone(c.tipOf)
 	c.mu.Unlock() // unlock early, because the event loop needs this lock, and the rest takes some time
 	for _, n := range blocks {
 		t.Blocks = append(t.Blocks, rpc.TimelineBlock{ID: n.ID, Prev: n.Prev, Height: n.Height, Time: n.Time, Seen: int64(n.Seen)})
@@ -50,7 +53,16 @@ func (c *Timeline) Since(cursor string, needsAllTxs bool, nodes NodeLister) (t r
 	for _, n := range txs {
 		t.Txs = append(t.Txs, rpc.TimelineTx{ID: n.ID, Seen: int64(n.Seen)})
 	}
-	err = addNodesWithMoves(&t, nodes, moves, tips)
+	if err := addNodesWithMoves(&t, nodes, moves, tips); err != nil {
+		return t, err
+	}
+	for i := range t.Nodes {
+		_, t.Nodes[i].Heard = tipOf[rpcvalue.ParsePeerName(t.Nodes[i].ID)]
+	}
+	own := tipOf[node.Self]
+	if unlinked := c.unlinkedTips(own, t.Nodes, moves); len(unlinked) > 0 {
+		t.Lineages, err = eventloop.Read(loop, func(v eventloop.View) []rpc.Lineage { return lineages(v.Chain(), own, unlinked) })
+	}
 	return t, err
 }
 

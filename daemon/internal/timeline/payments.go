@@ -1,12 +1,9 @@
 package timeline
 
 import (
-	"slices"
-
 	"cairn/chain"
 	"cairn/mempool"
 	"cairn/rpc"
-	"cairn/store"
 )
 
 // queueTxs adds payments to a queue. They are recorded once the oldest payment in the queue has waited for noteWait, or
@@ -108,41 +105,4 @@ func (c *Timeline) recordConflict(e rpc.TxEvent) {
 		return
 	}
 	c.conflicts.add(rpc.TimelineConflict{ID: e.ID, By: *e.By})
-}
-
-// PaymentsUpTo returns the number of payments in a block of the best chain and in its recorded ancestors. It reads each
-// block's count from the store only once.
-func (c *Timeline) PaymentsUpTo(now *store.Reader, id chain.Hash) (int, error) {
-	uncounted, total := c.uncountedBlocks(id)
-	for _, id := range slices.Backward(uncounted) {
-		count, err := now.TxCount(id)
-		if err != nil {
-			return 0, err
-		}
-		total += count - 1 // without the coinbase
-		c.setPayments(id, total)
-	}
-	return total, nil
-}
-
-// uncountedBlocks returns a block and its recorded ancestors, newest first, down to the last one whose payments are
-// counted, and that one's count.
-func (c *Timeline) uncountedBlocks(id chain.Hash) (list []chain.Hash, below int) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	for b := c.blockRecord(id); b != nil && b.Height > 0; b = c.blockRecord(b.Prev) {
-		if b.Payments != nil {
-			return list, *b.Payments
-		}
-		list = append(list, b.ID)
-	}
-	return list, 0
-}
-
-func (c *Timeline) setPayments(id chain.Hash, total int) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if b := c.blockRecord(id); b != nil {
-		b.Payments = &total
-	}
 }

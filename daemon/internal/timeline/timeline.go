@@ -2,6 +2,7 @@ package timeline
 
 import (
 	"crypto/rand"
+	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -10,6 +11,7 @@ import (
 	"cairn/chain"
 	"cairn/converge"
 	"cairn/daemon/internal/eventloop"
+	"cairn/internal/timeouts"
 	"cairn/node"
 	"cairn/rpc"
 )
@@ -34,7 +36,8 @@ type Timeline struct {
 
 	agree func(quorum bool, after chain.Time)
 
-	own ownAddresses
+	own     ownAddresses
+	counter paymentCounter
 
 	mu        sync.Mutex // guards the fields below; never held during I/O, except to read headers
 	blocks    ring[blockRecord]
@@ -59,8 +62,6 @@ type blockRecord struct {
 	All      chain.Time // when the last of the nodes adopted the block; 0 if some have not
 	Quorum   chain.Time // when more than half of the nodes had adopted the block; 0 if fewer have
 
-	Payments *int // number of payments in this block and its recorded ancestors; nil until PaymentsUpTo has counted them
-
 	linked bool // whether recordBranch has recorded its ancestors; a claimed or relayed block can arrive before them
 }
 
@@ -69,6 +70,8 @@ type Move struct {
 	At  chain.Time
 	Who node.Peer  // the node that switched; node.Self is this node
 	Tip chain.Hash // zero if the node's tip is no longer known, because it has claimed none recently
+
+	from chain.Hash // the previous value of Tip
 }
 
 type txRecord struct {
@@ -113,22 +116,19 @@ func (c *Timeline) RecordChanges(now chain.Time, n eventloop.Chain, claims []nod
 		c.recordSideBranches(n, now)
 	}
 	moved := c.recordTipChange(now, node.Self, n.Best().ID)
+	tips := RecentTips(claims, now)
+	heard := maps.Clone(tips)
 	for _, claim := range claims {
-		_, known := c.numbers[claim.ID]
-		if h := claim.Header; !known && c.plausibleHeader(h, n.Best()) {
-			height := claim.Height
-			if parent, ok := n.Entry(h.Prev); ok { // the claim's height may be false
-				height = parent.State.Height + 1
-			}
-			c.appendBlockRecord(blockRecord{ID: claim.ID, Prev: h.Prev, Height: height, Time: h.Time, Seen: now})
+		c.recordClaimedBlock(now, n, claim)
+		if c.isOverdue(now, n, claim) {
+			delete(heard, claim.Peer)
 		}
 	}
-	tips := RecentTips(claims, now)
-	for who, tip := range tips {
+	for who, tip := range heard {
 		moved = c.recordTipChange(now, who, tip) || moved
 	}
 	for who := range c.tipOf {
-		if _, fresh := tips[who]; !fresh && who != node.Self {
+		if _, fresh := heard[who]; !fresh && who != node.Self {
 			moved = c.recordTipChange(now, who, chain.Hash{}) || moved
 			delete(c.tipOf, who)
 		}
@@ -136,6 +136,34 @@ func (c *Timeline) RecordChanges(now chain.Time, n eventloop.Chain, claims []nod
 	if moved {
 		c.recordAdoptions(now, n, counted, tips)
 	}
+}
+
+// recordClaimedBlock records a peer's tip, if the node has its header or the header is plausible.
+func (c *Timeline) recordClaimedBlock(now chain.Time, n eventloop.Chain, claim node.Claim) {
+	if c.blockRecord(claim.ID) != nil {
+		return
+	}
+	h, height := claim.Header, claim.Height
+	if _, known := n.Entry(claim.ID); !known && !c.plausibleHeader(h, n.Best()) {
+		return
+	}
+	if parent, ok := n.Entry(h.Prev); ok { // the claim's height may be false
+		height = parent.State.Height + 1
+	}
+	c.appendBlockRecord(blockRecord{ID: claim.ID, Prev: h.Prev, Height: height, Time: h.Time, Seen: now})
+}
+
+// isOverdue reports whether a peer has fallen behind in work, and has not repeated its claim in time. This reveals a
+// cut that leaves the connection open.
+func (c *Timeline) isOverdue(now chain.Time, n eventloop.Chain, claim node.Claim) bool {
+	best := n.Best()
+	if now-claim.Made < timeouts.ClaimOverdue(chain.Time(c.p.Spacing*1000)) || best.Height < timeouts.OverdueLag {
+		return false
+	}
+	id, _ := n.At(best.Height - timeouts.OverdueLag)
+	ours, _ := n.Entry(id)
+	theirs, known := n.Entry(claim.ID)
+	return known && theirs.State.Work.Cmp(ours.State.Work) <= 0
 }
 
 // plausibleHeader reports whether a block probably exists, given the header that a peer claims as its tip. To prevent
@@ -182,8 +210,8 @@ func (c *Timeline) recordTipChange(now chain.Time, who node.Peer, tip chain.Hash
 	if at, known := c.tipOf[who]; known && at == tip {
 		return false
 	}
+	c.moves.add(Move{now, who, tip, c.tipOf[who]})
 	c.tipOf[who] = tip
-	c.moves.add(Move{now, who, tip})
 	return true
 }
 

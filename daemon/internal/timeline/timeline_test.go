@@ -59,7 +59,7 @@ func TestTimelineIgnoresTipsWithoutProofOfWork(t *testing.T) {
 	}
 }
 
-// PaymentsUpTo keeps its totals, so a gap below the tip would make them too low for good.
+// CountPayments keeps its totals, so a gap below the tip would make them too low for good.
 func TestRecordTipFillsGapBelowClaimedBlock(t *testing.T) {
 	p := chain.Regtest()
 	n := newNode(t, p, store.NewMemory(p))
@@ -69,8 +69,8 @@ func TestRecordTipFillsGapBelowClaimedBlock(t *testing.T) {
 	tip := extend(t, n, first.State, "tip")
 	c.appendBlockRecord(blockRecord{ID: tip.State.ID, Prev: first.State.ID, Height: 2})
 	c.RecordTip(testTime, n, tip.State.ID)
-	if list, _ := c.uncountedBlocks(tip.State.ID); len(list) != 2 {
-		t.Errorf("%d blocks would be counted, want 2", len(list))
+	if base := c.baseOf(tip.State); base.height != 0 {
+		t.Errorf("the count would begin above block %d, want 0", base.height)
 	}
 }
 
@@ -123,9 +123,7 @@ func TestPeersOnSameBranchShareBlockLookups(t *testing.T) {
 	}
 }
 
-// One peer is further along a branch than the search goes, another is closer to the fork. The failed search for
-// the first must not affect the second.
-func TestFailedForkSearchForOnePeerDoesNotAffectOthers(t *testing.T) {
+func TestSharedHeightFindsForkOfAnyLength(t *testing.T) {
 	p := chain.Regtest()
 	n := newNode(t, p, store.NewMemory(p))
 	add := func(at chain.State, name string) chain.State { return extend(t, n, at, name).State }
@@ -140,13 +138,15 @@ func TestFailedForkSearchForOnePeerDoesNotAffectOthers(t *testing.T) {
 		t.Fatal("the other branch won")
 	}
 	known := map[chain.Hash]uint64{}
-	for _, c := range []struct {
-		at   int
-		want uint64
-	}{{len(side) - 1, 0}, {firstLook, 0}, {firstLook / 2, fork.Height}, {10, fork.Height}, {len(side) - 1, 0}} {
-		if got := SharedHeight(n, n.Best(), side[c.at], known); got != c.want {
-			t.Errorf("block %d of the branch shares %d, want %d", c.at+1, got, c.want)
+	for _, at := range []int{len(side) - 1, firstLook, longestWalk, longestWalk - 1, 10, len(side) - 1} {
+		for _, cache := range []map[chain.Hash]uint64{known, {}} {
+			if got := SharedHeight(n, n.Best(), side[at], cache); got != fork.Height {
+				t.Errorf("block %d of the branch shares %d, want %d", at+1, got, fork.Height)
+			}
 		}
+	}
+	if got := SharedHeight(n, fork, ours.ID, map[chain.Hash]uint64{}); got != fork.Height {
+		t.Errorf("a tip that is far ahead shares %d, want %d", got, fork.Height)
 	}
 }
 

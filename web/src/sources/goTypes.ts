@@ -399,6 +399,7 @@ export interface ReportPayment {
   blocks: string[]
   depths: (number | null)[]
   conflict?: string
+  verdict?: VerdictVerdict
   tx: RpcTx | null
   via: number
   took: [number, number][]
@@ -564,6 +565,10 @@ export interface RpcInput {
   sequence: number
   prevout?: RpcPrevout
   label?: string
+}
+
+export interface RpcLineage {
+  blocks: RpcBlockName[]
 }
 
 export interface RpcLoser {
@@ -883,6 +888,7 @@ export interface RpcTimeline {
   conflicts?: RpcTimelineConflict[]
   traffic?: RpcTraffic
   earlier?: RpcTimelineTx[]
+  lineages?: RpcLineage[]
 }
 
 export interface RpcTimelineBlock {
@@ -911,6 +917,7 @@ export interface RpcTimelineNode {
   pace?: number
   min_pace?: number
   work_height?: number
+  heard?: boolean
 }
 
 export interface RpcTimelineTx {
@@ -994,6 +1001,7 @@ export interface RpcTxDepths {
   blocks: string[]
   depths: (number | null)[]
   conflict?: string
+  verdict?: VerdictVerdict
 }
 
 export interface RpcTxFate {
