@@ -129,12 +129,7 @@ func (o *observer) blockChart(s *scene) chart {
 			since = m.at
 		}
 	}
-	c := o.newChart(s, since, func(tip *block) converge.Depth {
-		if _, linked := o.timeline.Ancestor(tip.ID, b.Height); !linked { // a node refuses the headers above an invalid block
-			return converge.Depth{}
-		}
-		return converge.OfBlock(o.timeline, tip.ID, b.ID)
-	})
+	c := o.newChart(s, since, func(tip *block) converge.Depth { return o.timeline.depthOf(b, tip) })
 	c.ID, c.Height = b.ID, b.Height
 	return c
 }

@@ -61,7 +61,7 @@ func (o *observer) wasExcluded(p *payment, tip *block) bool {
 
 // depthQueries collects questions about depths, so that each node gets a single call.
 type depthQueries struct {
-	tree   converge.Tree
+	tree   *timeline
 	byNode map[caller]*depthQuery
 }
 
@@ -70,7 +70,7 @@ type depthQuery struct {
 	tips     map[*block]bool
 }
 
-func newDepthQueries(tree converge.Tree) depthQueries {
+func newDepthQueries(tree *timeline) depthQueries {
 	return depthQueries{tree, map[caller]*depthQuery{}}
 }
 
@@ -83,8 +83,8 @@ func (qs depthQueries) want(p *payment, tip *block, node caller, current bool) {
 	if len(p.depths) > keptDepths {
 		clear(p.depths)
 	}
-	if _, _, _, isBlock := qs.tree.Header(p.id); isBlock { // the user has specified a block
-		p.depths[tip] = nodeAnswer{depth: converge.OfBlock(qs.tree, tip.ID, p.id)}
+	if b := qs.tree.blocks[p.id]; b != nil { // the user has specified a block
+		p.depths[tip] = nodeAnswer{depth: qs.tree.depthOf(b, tip)}
 		return
 	}
 	if qs.byNode[node] == nil {

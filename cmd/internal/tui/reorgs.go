@@ -48,7 +48,7 @@ func (o *observer) addReorgs(ctx context.Context, s *scene) error {
 			if err != nil {
 				return err
 			}
-			if root != nil && root != from && root != m.tip {
+			if root != nil && root.ID != from.ID && root.ID != m.tip.ID {
 				s.Reorgs = mergeReorg(s.Reorgs, reorg{
 					At: m.at, Nodes: []int{i}, From: from, Root: root, To: m.tip,
 					Undone: from.Height - root.Height, Applied: m.tip.Height - root.Height,

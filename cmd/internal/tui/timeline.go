@@ -41,6 +41,8 @@ type timeline struct {
 	heard  map[string]bool   // the nodes whose current tips the selected node knows; empty in a lab
 
 	silentAt map[string]time.Time // when the selected node last stopped hearing each node; empty in a lab
+
+	skips map[chain.Hash]chain.Hash // the nearest known ancestor of a block whose parent is missing
 }
 
 // feed is the state of the calls of gettimeline to one node.
@@ -72,7 +74,7 @@ func (f *feed) fetchAll(ctx context.Context, node *rpc.Client) (*rpc.Timeline, e
 func newTimeline() *timeline {
 	return &timeline{
 		blocks: map[chain.Hash]*block{}, moves: map[string][]move{}, feeds: map[string]*feed{}, heard: map[string]bool{},
-		silentAt: map[string]time.Time{},
+		silentAt: map[string]time.Time{}, skips: map[chain.Hash]chain.Hash{},
 	}
 }
 
@@ -115,6 +117,9 @@ func (t *timeline) add(key string, u *rpc.Timeline, now time.Time, hearsay bool)
 		f.numbers[number] = t.addBlock(u.Blocks[i])
 		delete(f.numbers, number-keptMoves)
 	}
+	for _, l := range u.Lineages {
+		t.addLineage(l)
+	}
 	for _, m := range u.Moves {
 		at, tip := local(m[0]), f.numbers[m[2]]
 		switch {
@@ -125,7 +130,20 @@ func (t *timeline) add(key string, u *rpc.Timeline, now time.Time, hearsay bool)
 			t.addHearsay(rpc.Clean(u.Nodes[m[1]].ID), at, tip)
 		}
 	}
+	if hearsay {
+		t.addStatedTips(u.Nodes, now)
+	}
 	t.setTip(key, now, f.tip) // the node may have been silent until now
+}
+
+// addStatedTips adds the tips of the peers that are heard, but whose last moves or blocks are no longer recorded.
+func (t *timeline) addStatedTips(nodes []rpc.TimelineNode, now time.Time) {
+	for _, n := range nodes {
+		if peer := rpc.Clean(n.ID); n.Heard && n.Tip != nil && !t.heard[peer] {
+			t.addHearsay(peer, now, t.claimedBlock(*n.Tip, n.Height))
+			delete(t.silentAt, peer)
+		}
+	}
 }
 
 // addHearsay records the tip that a peer has claimed, unless that peer is queried itself. Claims arrive later than its
@@ -167,11 +185,15 @@ func (t *timeline) addBlock(b block) *block {
 	if parent := t.blocks[b.Prev]; parent != nil {
 		b.Height = parent.Height + 1 // the height may be that in a peer's claim
 	}
-	if t.blocks[b.ID] == nil {
+	switch known := t.blocks[b.ID]; {
+	case known == nil:
 		t.blocks[b.ID], t.order = &b, append(t.order, &b)
+	case known.Prev != b.Prev: // a lineage has named it, without its parent
+		t.blocks[b.ID] = &b
 	}
 	if len(t.order) > keptBlocks {
 		delete(t.blocks, t.order[0].ID)
+		delete(t.skips, t.order[0].ID)
 		t.order = t.order[1:]
 	}
 	return cmp.Or(t.blocks[b.ID], &b)
@@ -237,17 +259,21 @@ func (t *timeline) parent(b *block) *block {
 	return nil
 }
 
-// forkPoint returns the last common block of two branches, or nil if the timeline lacks a block on the way to it.
+// forkPoint returns the last common block of two branches, or nil if it is unknown.
 func (t *timeline) forkPoint(a, b *block) *block {
+	var aboveA, aboveB *block
 	for a != nil && b != nil && a.ID != b.ID {
 		if a.Height >= b.Height {
-			a = t.parent(a)
+			aboveA, a = a, t.below(a)
 		} else {
-			b = t.parent(b)
+			aboveB, b = b, t.below(b)
 		}
 	}
-	if b == nil {
+	switch {
+	case a == nil, b == nil:
 		return nil
+	case aboveA != nil && aboveB != nil && max(aboveA.Height, aboveB.Height) > a.Height+1:
+		return nil // they may share some of the missing blocks too
 	}
 	return a
 }
@@ -264,7 +290,9 @@ func (t *timeline) Header(id chain.Hash) (parent chain.Hash, height uint64, comp
 func (t *timeline) Ancestor(tip chain.Hash, height uint64) (chain.Hash, bool) {
 	b := t.blocks[tip]
 	for b != nil && b.Height > height {
-		b = t.parent(b)
+		if b = t.below(b); b != nil && b.Height < height {
+			return chain.Hash{}, false
+		}
 	}
 	if b == nil {
 		return chain.Hash{}, false
@@ -273,10 +301,10 @@ func (t *timeline) Ancestor(tip chain.Hash, height uint64) (chain.Hash, bool) {
 }
 
 // meanInterval returns the average time between the latest blocks of a branch, or 0 if it has fewer than two. It
-// excludes the genesis block, which can be much older than the next one.
+// excludes the genesis block, which can be much older than the next one, and blocks that only a lineage has named.
 func (t *timeline) meanInterval(tip *block) time.Duration {
 	first, n := tip, 0
-	for p := t.parent(tip); p != nil && p.Height > 0 && n < meanOver; p = t.parent(p) {
+	for p := t.parent(tip); p != nil && p.Prev != (chain.Hash{}) && n < meanOver; p = t.parent(p) {
 		first = p
 		n++
 	}
