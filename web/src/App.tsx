@@ -1,12 +1,13 @@
 // The root component: the top bar, and the page that the URL's fragment selects.
 import type { ComponentChildren } from 'preact'
-import { useContext, useState } from 'preact/hooks'
+import { useContext } from 'preact/hooks'
 import { ConnectionBanner } from './components/ConnectionBanner'
 import { HelpDialog } from './components/HelpDialog'
 import { SearchBox, useSearchShortcut } from './components/SearchBox'
 import { ShareMenu } from './components/ShareMenu'
 import { ThemeToggle } from './components/ThemeToggle'
-import { useStore, useWindowEvent } from './hooks/common'
+import { useStore } from './hooks/common'
+import { useRoute } from './hooks/useRoute'
 import { ChapterBar, isLessonRoute, LessonPage } from './lesson/LessonPage'
 import { LessonContext } from './lesson/useChapter'
 import { AddressPage } from './pages/AddressPage'
@@ -23,26 +24,6 @@ import { RiskPage } from './pages/RiskPage'
 import { SendPage } from './pages/SendPage'
 import type { Source } from './sources/source'
 import { t, tc } from './text/catalogue'
-
-function useRoute(): string[] {
-  const [hash, set] = useState(location.hash)
-  useWindowEvent('hashchange', () => {
-    set(location.hash)
-    window.scrollTo(0, 0)
-    document.getElementById('content')?.focus() // makes screen readers announce the new page
-  })
-  // In a srcdoc frame, the browser would resolve these links against the parent's URL, and leave the page.
-  useWindowEvent('click', (e) => {
-    const href = (e.target as Element).closest('a')?.getAttribute('href')
-    if (location.protocol !== 'about:' || !href?.startsWith('#') || e.defaultPrevented) return
-    e.preventDefault()
-    location.hash = href
-  })
-  return hash
-    .replace(/^#\/?|\?.*/g, '')
-    .split('/')
-    .map(decodeURIComponent)
-}
 
 /** The detail pages: route, title, and the RPC method that the source must support for the page to be listed. */
 const detailPages = [
@@ -88,6 +69,7 @@ export function App() {
             </>
           )}
         </nav>
+        {page === '' && source.real && <SearchBox />}
         {inLesson ? <ChapterBar name={id} /> : <ShareMenu />}
         <HelpDialog />
         <ThemeToggle />
@@ -130,7 +112,7 @@ function NavLink({ to, name, current }: { to: string; name: string; current: boo
   )
 }
 
-function route(source: Source, page: string, id: string) {
+function route(source: Source, page: string, id = '') {
   switch (page) {
     case 'payment':
       return <PaymentPage key={id} id={id} />

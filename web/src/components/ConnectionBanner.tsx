@@ -2,7 +2,7 @@
 import { useStore } from '../hooks/common'
 
 export function ConnectionBanner() {
-  const { sessionExpired, source } = useStore()
+  const { sessionExpired, source, timeline } = useStore()
   const scenario = source.network?.scenario
   if (source.applyEvent && scenario?.ended && !sessionExpired)
     return (
@@ -33,8 +33,8 @@ export function ConnectionBanner() {
     <p class="banner" role="status">
       {sessionExpired ? (
         <>
-          The node started again, and has a new link. <code>cairn lab status</code> prints those of a lab, a single node
-          prints its own at its start. Opened in any window, it brings this page back too.
+          The node started again, and has a new link. <code>cairn status{timeline.status?.node_flags}</code> prints it.
+          Opened in any window, it brings this page back too.
         </>
       ) : (
         <>The node does not answer. It is asked again all the time; until then this is what was last known.</>

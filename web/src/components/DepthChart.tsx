@@ -24,7 +24,7 @@ interface Scale {
   height: number
 }
 
-const margin = { left: 26, right: 104, top: 22, bottom: 24 }
+const margin = { left: 26, right: 112, top: 22, bottom: 24 }
 const band = { above: 8, below: 19 } // the row "excluded", measured from its line
 const labelHeight = 32
 

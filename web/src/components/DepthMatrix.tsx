@@ -1,13 +1,21 @@
 // A table with one row per payment, which shows the payment's confirmation depth on each node.
 import { useStore } from '../hooks/common'
 import { faceOf, type Beliefs } from '../model/beliefs'
-import { listedDepth } from '../model/lastDepth'
+import { hasLongDepths, listedDepth } from '../model/lastDepth'
 import { arePaymentsLoading, paymentText } from '../model/payments'
 import type { Store } from '../model/store'
 import { agreedDepths, type Depth, type Payment, type Peer } from '../model/timeline'
 import { paymentVerdict } from '../model/verdict'
 import type { RiskCurve } from '../sources/rpcTypes'
-import { describeDepth, formatDepth, formatDuration, formatRisk, shortId } from '../text/format'
+import {
+  describeDepth,
+  formatColumnDepth,
+  formatDepth,
+  formatDuration,
+  formatRisk,
+  shortId,
+  maxWideColumns,
+} from '../text/format'
 import { DepthStrip } from './DepthStrip'
 import { depthClass } from './colour'
 import { NodeName } from './Face'
@@ -88,11 +96,19 @@ export function DepthMatrix({ payments, peers, beliefs, width, risk }: Props) {
   )
 }
 
-/** Returns the attributes of the element that aligns the matrix with the time axis. Cells shrink with more nodes. */
-export const gridAttributes = (nodes: number) => ({
-  class: nodes > 12 ? 'time-grid crowded' : 'time-grid',
-  style: { '--nodes': nodes, '--cell': nodes > 12 ? '20px' : nodes > 6 ? '26px' : undefined },
-})
+/**
+ * Returns the attributes of the element that aligns the matrix with the time axis. Cells shrink with more nodes, and
+ * grow with long depths.
+ */
+export function gridAttributes(store: Store, payments: Payment[], peers: Peer[]) {
+  const nodes = peers.length
+  const isDeep = hasLongDepths(store, payments, peers)
+  const cell = nodes > 12 ? '20px' : nodes > 6 ? '26px' : isDeep && nodes <= maxWideColumns ? '3.9rem' : undefined
+  return {
+    class: ['time-grid', nodes > 12 && 'crowded', isDeep && 'long-depths'].filter(Boolean).join(' '),
+    style: { '--nodes': nodes, '--cell': cell },
+  }
+}
 
 /** The legend of the depth colours. */
 function Scale({ final }: { final: boolean }) {
@@ -173,9 +189,9 @@ interface RowProps {
 
 /** Returns the verdict on a payment for the column "risk". If no node is away, it is that at the lowest depth. */
 function riskText(store: Store, id: string, depths: Depth[], odds?: number[]): string {
-  const { outcome, hasRisk, awayRisk } = paymentVerdict(store, id)
+  const { outcome, hasRisk, awayRisk, loading } = paymentVerdict(store, id)
   if (outcome === 'final' || outcome === 'ruled out') return outcome
-  if (!odds || !depths.some((d) => (d ?? 0) > 0)) return ''
+  if (loading || !odds || !depths.some((d) => (d ?? 0) > 0)) return ''
   if (awayRisk !== undefined) return formatRisk(awayRisk)
   return hasRisk ? formatRisk(odds[Math.min(agreedDepths(depths).all ?? 0, odds.length - 1)]) : 'unknown'
 }
@@ -201,7 +217,7 @@ function Row({ store, payment, peers, width, risk }: RowProps) {
         return (
           <td key={peers[i].id} class="cell">
             <span class={`depth d${depthClass(d)}${known ? '' : ' unheard'}`} title={title}>
-              {formatDepth(d)}
+              {formatColumnDepth(d, peers.length)}
             </span>
           </td>
         )

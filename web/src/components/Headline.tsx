@@ -118,7 +118,7 @@ function blockInterval(store: Store): string {
   let b = from && store.timeline.tip(from, store.time())
   const last = b
   let n = 0
-  while (b?.parent && n < 20 && b.parent.height > 0) {
+  while (b?.parent?.at && n < 20 && b.parent.height > 0) {
     b = b.parent
     n++
   }

@@ -3,10 +3,10 @@ import { Fragment, type ComponentChildren } from 'preact'
 import { useContext, useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { pageScale, StoreContext, useNarrow, useStore } from '../hooks/common'
 import { faceOf, type Beliefs } from '../model/beliefs'
-import { listedDepth, showsLastDepth } from '../model/lastDepth'
-import { contains } from '../model/moment'
+import { hasLongDepths, listedDepth, showsLastDepth } from '../model/lastDepth'
 import {
   arePaymentsLoading,
+  blockWith,
   latestDoubleSpend,
   listedPayments,
   maxListed,
@@ -19,7 +19,7 @@ import { type Depth, type Payment, type Peer } from '../model/timeline'
 import { paymentVerdict, usualDepth } from '../model/verdict'
 import type { Traffic } from '../sources/rpcTypes'
 import { rich, t, tn } from '../text/catalogue'
-import { describeDepth, describeTraffic, formatDepth, formatDepthState, formatList } from '../text/format'
+import { describeDepth, describeTraffic, formatColumnDepth, formatDepthState, formatList } from '../text/format'
 import { depthClass } from './colour'
 import { NodeName } from './Face'
 import { describeVerdict, VerdictLabel } from './VerdictLabel'
@@ -73,7 +73,7 @@ export function PaymentList({ peers, beliefs, sides, selected, followed, respend
   const rows = useRowCount(box, others.length, peers.length)
   const room = Math.max(leastRows(store, payments, pair), rows)
   const listed = listedPayments(store, others, room, followed, selected)
-  const longNames = peers.some((p) => p.name.length > 5)
+  const isWide = peers.some((p) => p.name.length > 5) || hasLongDepths(store, listed, peers)
   const newest = payments.find((p) => paymentName(store.timeline, p.id))
   const all = others.length > room && <LinkToAll count={payments.length} />
   const traffic = overflowingTraffic(store, listed.length + (pair?.length ?? 0))
@@ -97,7 +97,7 @@ export function PaymentList({ peers, beliefs, sides, selected, followed, respend
           class={peers.length > maxColumns ? 'rows many' : 'rows'}
           role="table"
           aria-label={t('Blocks deep on each node')}
-          style={{ '--nodes': Math.min(peers.length, maxColumns), '--column': longNames ? '4.8rem' : undefined }}
+          style={{ '--nodes': Math.min(peers.length, maxColumns), '--column': isWide ? '4.8rem' : undefined }}
         >
           {peers.length <= maxColumns && listed.some((p) => p.id !== selected) && (
             <Header peers={peers} beliefs={beliefs} />
@@ -249,14 +249,15 @@ function PaymentStatus({ id, depths, namesFinder }: StatusProps) {
 function PaymentPlace({ id, depths, namesFinder }: StatusProps) {
   const store = useStore()
   const { timeline } = store
+  const block = blockWith(store, id)
+  if (block === undefined) return <>…</>
   if (depths.length > 0 && depths.every((d) => (d ?? -1) < 0))
     return <>{depths.includes(-1) ? t('excluded for now') : t('on its way')}</>
-  const tips = timeline.nodes().map((p) => timeline.tip(p, store.time()))
-  const blocks = timeline.placement(id).blocks.flatMap((b) => timeline.byID.get(b) ?? [])
-  const block = blocks.findLast((b) => tips.some((tip) => contains(tip, b)))
   if (!block) return <>{t('waiting')}</>
-  const finder = namesFinder && timeline.finder(block)
-  const link = <a href={`#/block/${block.id}`}>{t('block {height}', { height: block.height })}</a>
+  const recorded = timeline.byID.get(block.id ?? '')
+  const finder = namesFinder && recorded && timeline.finder(recorded)
+  const name = t('block {height}', { height: block.height })
+  const link = block.id ? <a href={`#/block/${block.id}`}>{name}</a> : name
   return (
     <>
       {finder ? rich('found by {node} in {block}', { node: finder, block: link }) : rich('in {block}', { block: link })}
@@ -349,17 +350,18 @@ function DepthCell({ depth: d, peer }: { depth: Depth; peer: Peer }) {
       style={{ '--full': Math.max(0, Math.min(1, (d ?? 0) / usualDepth)) }}
       title={`${peer.name}: ${title}`}
     >
-      {d === undefined ? '' : text}
+      {text}
     </span>
   )
 }
 
 function describeCell(store: Store, peer: Peer, d: Depth): { text: string; title: string } {
-  if (d == null)
+  if (d === undefined) return { text: '', title: '…' }
+  if (d === null)
     return allAnswer(store, [peer])
       ? { text: '–', title: t('has not heard of it') }
       : { text: '?', title: t('unknown') }
-  const text = d < 0 ? '✕' : formatDepth(d)
+  const text = d < 0 ? '✕' : formatColumnDepth(d, store.timeline.shownNodes().length)
   const state = describeDepth(d)
   if (showsLastDepth(store, peer)) return { text: `(${text})`, title: t('{state} when last heard', { state }) }
   return { text, title: state }
@@ -372,7 +374,7 @@ function GroupedDepths({ depths }: { depths: Depth[] }) {
   const groups = new Map<Depth, Peer[]>()
   store.timeline.nodes().forEach((p, i) => groups.set(depths[i], [...(groups.get(depths[i]) ?? []), p]))
   const stateOf = (d: Depth, peers: Peer[]) =>
-    d == null ? describeMissingDepth(store, peers) : describeKnownDepth(store, peers, d)
+    d === undefined ? '…' : d === null ? describeMissingDepth(store, peers) : describeKnownDepth(store, peers, d)
   return (
     <div class="shares" role="cell">
       {[...groups]
@@ -548,7 +550,8 @@ function rowsOf(store: Store, peers: Peer[], sides: Peer[][], depths: Depth[][],
 function DepthBar({ row, index, side = 'r' }: { row: BarRow; index: number; side?: 'l' | 'r' }) {
   const store = useStore()
   const d = row.depths[index]
-  if (d == null) return <span class={`${side} soft`}>{describeMissingDepth(store, row.peers)}</span>
+  if (d === undefined) return <span class={`${side} soft`}>…</span>
+  if (d === null) return <span class={`${side} soft`}>{describeMissingDepth(store, row.peers)}</span>
   const state = describeKnownDepth(store, row.peers, d)
   if (d < 0) return <span class={`${side} out`}>✕ {state}</span>
   if (d === 0) return <span class={`${side} soft`}>{state}</span>

@@ -1,8 +1,11 @@
-// The search field of the detail pages.
-import { useEffect, useRef, useState } from 'preact/hooks'
-import { useStore, useWindowEvent } from '../hooks/common'
+// The search field.
+import { useContext, useEffect, useRef, useState } from 'preact/hooks'
+import { StoreContext, useWindowEvent } from '../hooks/common'
 import { cleanInput, findById, findNode } from '../model/search'
-import { rpc } from '../sources/source'
+import type { Store } from '../model/store'
+import { viewQuery } from '../model/urlState'
+import { rpc, RpcError } from '../sources/source'
+import { t } from '../text/catalogue'
 import { Form } from './Form'
 
 let focusOnMount = false
@@ -19,51 +22,61 @@ export function useSearchShortcut(): void {
   })
 }
 
-/** Searches for a node name, a full or shortened ID, a block height or an address, in this order. */
+/** Returns the routes to a node's name, a full or shortened ID, a block height or an address, tried in this order. */
+async function routesTo(store: Store, text: string, signal: AbortSignal): Promise<string[]> {
+  const node = findNode(store.timeline, text)
+  if (node) {
+    store.setViewpoint(node.id)
+    return ['#/?' + viewQuery(store)]
+  }
+  const found = await findById(store.timeline, text, signal)
+  if (found.length > 0) return found.map(({ kind, id }) => `#/${kind}/${id}`)
+  if (/^\d+$/.test(text)) return ['#/block/' + (await rpc<string>(store.source, 'getblockhash', Number(text)))]
+  await rpc(store.source, 'getaddresshistory', text, 1)
+  return ['#/address/' + text]
+}
+
 export function SearchBox() {
-  const store = useStore()
+  const store = useContext(StoreContext)!
   const field = useRef<HTMLInputElement>(null)
-  const [error, setError] = useState('')
+  const running = useRef<AbortController | undefined>(undefined)
+  const [message, setMessage] = useState('')
   useEffect(() => {
     if (focusOnMount) field.current?.focus()
     focusOnMount = false
+    return () => running.current?.abort()
   }, [])
+  const cancel = () => {
+    running.current?.abort()
+    setMessage('')
+  }
   const search = async (text: string) => {
-    setError('')
-    const known = findById(store.timeline, text)
-    const node = findNode(store.timeline, text)
-    try {
-      if (node) {
-        store.setViewpoint(node.id)
-        location.hash = '#/'
-      } else if (known) location.hash = `#/${known.kind}/${known.id}`
-      else if (/^\d+$/.test(text))
-        location.hash = '#/block/' + (await rpc<string>(store.source, 'getblockhash', Number(text)))
-      else if (/^[0-9a-f]{64}$/i.test(text)) {
-        const { kind } = await rpc<{ kind: string }>(store.source, 'getconvergence', text.toLowerCase())
-        location.hash = (kind === 'tx' ? '#/payment/' : '#/block/') + text.toLowerCase()
-      } else {
-        await rpc(store.source, 'getaddresshistory', text, 1)
-        location.hash = '#/address/' + text
-      }
-      if (field.current) field.current.value = ''
-    } catch {
-      setError('nothing is known by that name')
-    }
+    cancel()
+    running.current = new AbortController()
+    const { signal } = running.current
+    setMessage(t('searching …'))
+    const routes = await routesTo(store, text, signal).catch((e) => (e instanceof RpcError ? [] : undefined))
+    if (signal.aborted) return
+    if (!routes) return setMessage(t('the node does not answer'))
+    if (routes.length === 0) return setMessage(t('nothing is known by that name'))
+    if (routes.length > 1) return setMessage(t('several ids match: give more digits'))
+    setMessage('')
+    field.current!.value = ''
+    location.hash = routes[0]
   }
   return (
     <Form role="search" class="search" onSubmit={() => void search(cleanInput(field.current?.value ?? ''))}>
       <input
         ref={field}
         type="search"
-        aria-label="Find a payment, block, height or address"
-        placeholder="id, height or address"
+        aria-label={t('Find a payment, block, height or address')}
+        placeholder={t('id, height or address')}
         spellcheck={false}
         autocomplete="off"
-        onInput={() => setError('')}
+        onInput={cancel}
       />
-      <span role="status" class={error ? 'wrong' : 'hidden'}>
-        {error}
+      <span role="status" class={message ? 'wrong' : 'hidden'}>
+        {message}
       </span>
       <button type="submit" hidden />
     </Form>

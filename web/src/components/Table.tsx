@@ -1,6 +1,5 @@
 // A plain data table.
 import type { ComponentChildren } from 'preact'
-import { formatNumber } from '../text/format'
 
 interface Props {
   caption: ComponentChildren
@@ -8,11 +7,11 @@ interface Props {
   hide?: 'caption' | 'columns' // a part that only screen readers get
   class?: string
   tabIndex?: number // 0 lets keyboard users scroll a wide table
-  omitted?: number // the number of rows that are left out, if it is positive
+  footer?: ComponentChildren
   children: ComponentChildren // the rows
 }
 
-export function Table({ caption, columns, hide, class: extra = '', tabIndex, omitted = 0, children }: Props) {
+export function Table({ caption, columns, hide, class: extra = '', tabIndex, footer, children }: Props) {
   return (
     <table class={`plain ${extra}`} tabIndex={tabIndex}>
       <caption class={hide === 'caption' ? 'hidden' : undefined}>{caption}</caption>
@@ -26,10 +25,10 @@ export function Table({ caption, columns, hide, class: extra = '', tabIndex, omi
         </tr>
       </thead>
       <tbody>{children}</tbody>
-      {omitted > 0 && (
+      {footer && (
         <tfoot>
           <tr>
-            <td colSpan={columns.length}>and {formatNumber(omitted)} more</td>
+            <td colSpan={columns.length}>{footer}</td>
           </tr>
         </tfoot>
       )}

@@ -1,16 +1,15 @@
 // The verdict on a payment, for the live page of a node or lab.
 import { useStore } from '../hooks/common'
-import { listedDepth } from '../model/lastDepth'
-import { paymentVerdict, type Verdict } from '../model/verdict'
+import type { Verdict } from '../model/nodeVerdicts'
+import { isVerdictLoading, paymentVerdict } from '../model/verdict'
 import { t } from '../text/catalogue'
 
 export function VerdictLabel({ id }: { id: string }) {
   const store = useStore()
   const { timeline } = store
   const verdict = paymentVerdict(store, id)
-  const isLoading = timeline.nodes().some((p) => listedDepth(store, id, p) === undefined)
   if (timeline.lost) return <b class="outcome">{t('unknown')}</b>
-  if (isLoading) return <b class="outcome">…</b>
+  if (isVerdictLoading(store, id)) return <b class="outcome">…</b>
   return (
     <b class="outcome" data-outcome={verdict.outcome}>
       {describeVerdict(verdict)}

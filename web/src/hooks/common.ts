@@ -2,7 +2,7 @@
 import { createContext } from 'preact'
 import { useContext, useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
 import type { Store } from '../model/store'
-import { rpc } from '../sources/source'
+import { rpc, RpcError } from '../sources/source'
 
 export const StoreContext = createContext<Store | undefined>(undefined)
 
@@ -127,8 +127,10 @@ export function useWidth<T extends Element>(): [{ current: T | null }, number] {
   return [ref, width]
 }
 
+const notFound = -5 // the code of an RpcError
+
 interface RpcResult<T> {
-  value?: T // the last successful result, which is kept if a later call fails
+  value?: T // the last successful result, which is kept unless the source no longer knows the subject
   error?: string
 }
 
@@ -136,7 +138,7 @@ interface RpcResult<T> {
  * Makes an RPC call and returns its result. The call is repeated when its arguments or `refreshKey` change, but only
  * after the previous call has finished.
  */
-export function useRpc<T>(refreshKey: number, ...call: [string, ...unknown[]]): RpcResult<T> {
+export function useRpc<T>(refreshKey: number | string, ...call: [string, ...unknown[]]): RpcResult<T> {
   const { source } = useContext(StoreContext) as Store
   const [state, set] = useState<RpcResult<T> & { key: string }>({ key: '' })
   const [, turn] = useState(0)
@@ -155,7 +157,8 @@ export function useRpc<T>(refreshKey: number, ...call: [string, ...unknown[]]): 
     }
     rpc<T>(source, ...call).then(
       (value) => done({ value, error: undefined }),
-      (e: Error) => done({ error: e.message }),
+      (e: Error) =>
+        done({ error: e.message, ...(e instanceof RpcError && e.code === notFound && { value: undefined }) }),
     )
   })
   useEffect(

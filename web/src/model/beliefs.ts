@@ -1,6 +1,7 @@
 // Decides what each node looks like: which branch, or which of two rival payments, it believes in. The result depends
 // only on the moment, so rewinding shows the same picture again.
-import { contains, convictionsOf, type ChainBlock, type Moment, type NodeMoment } from './moment'
+import { areRivals, contains, forkPoint } from './ancestry'
+import { convictionsOf, type ChainBlock, type Moment, type NodeMoment } from './moment'
 import { connectedGroups } from './topology'
 
 export type Face = 'common' | 'behind' | 'rival' | 'rival-behind' | 'traitor' | 'silent'
@@ -47,6 +48,8 @@ export function beliefsOf(moment: Moment, options: BeliefOptions = {}): Beliefs 
     if (n.stopped || !n.tip) return 'silent'
     if (isTraitor(n)) return 'traitor'
     if (contains(lead, n.tip)) return n.tip === lead ? 'common' : 'behind'
+    // A rival's colour needs proof of a fork.
+    if (lead && !n.tip.invalid && !forkPoint(lead, n.tip)) return n.tip.height < lead.height ? 'behind' : 'common'
     return n.tip.invalid || leaves.includes(n.tip) ? 'rival' : 'rival-behind'
   }
   const since = moment.now - turnedFor
@@ -54,7 +57,7 @@ export function beliefsOf(moment: Moment, options: BeliefOptions = {}): Beliefs 
     name: n.name,
     tip: n.tip,
     face: branchFace(n),
-    turned: movedSince(n, since, (from, to) => !contains(to, from) && !contains(from, to)),
+    turned: movedSince(n, since, areRivals),
   }))
   return { moment, lead, sides, nodes: orders ? withOrders(moment, nodes, orders, since) : nodes }
 }

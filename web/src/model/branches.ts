@@ -1,8 +1,9 @@
 // Turns the blocks of a moment into the branches that the tree draws.
 import { t, tn } from '../text/catalogue'
 import { formatList, formatName } from '../text/format'
+import { areRivals, below, contains } from './ancestry'
 import { leavesOf, type Beliefs, type Face } from './beliefs'
-import { contains, withholdsBlocks, type ChainBlock, type NodeMoment } from './moment'
+import { withholdsBlocks, type ChainBlock, type NodeMoment } from './moment'
 
 export interface Stone {
   height: number
@@ -13,7 +14,7 @@ export interface Stone {
 }
 
 export interface Branch {
-  stones: Stone[] // of consecutive heights
+  stones: Stone[] // lowest first; blocks that the page lacks are left out
   parent?: number // index of the branch that it forks from; by default the first, which is the top line
   label?: string // shown after the last stone
   face?: Face // shown before the label
@@ -33,7 +34,7 @@ export function branchesOf(beliefs: Beliefs, { notes = {}, open, heights = 100 }
   const hiding = moment.nodes.filter((n) => withholdsBlocks(n.behaviour))
   // A block above the end of a followed branch is not abandoned: no node has reported it as its tip yet.
   const followed = [lead, ...leavesOf(tipsOf(moment.nodes))]
-  const parents = new Set(moment.blocks.map((b) => b.parent))
+  const parents = new Set(moment.blocks.map(below))
   const isLostTip = (b: ChainBlock) => b.height > lowest && !parents.has(b) && !followed.some((tip) => contains(b, tip))
   const ends: [Stone['look'], ChainBlock[]][] = [
     ['common', [lead]],
@@ -47,14 +48,18 @@ export function branchesOf(beliefs: Beliefs, { notes = {}, open, heights = 100 }
   const placed = new Map<ChainBlock | undefined, number>()
   for (const [look, tips] of ends) {
     for (const tip of tips) {
-      const stones: Stone[] = []
+      const path: ChainBlock[] = []
       let block: ChainBlock | undefined = tip
-      for (let final = false; block && block.height > lowest && !placed.has(block); block = block.parent) {
-        final ||= finals.has(block.id)
-        stones.push({ id: block.id, height: block.height, look, final, note: noted.get(block), ...brokenLook(block) })
-        placed.set(block, branches.length)
+      for (; block && block.height > lowest && !placed.has(block); block = below(block)) path.push(block)
+      // Without a known fork, blocks that no node follows may be an early part of the common branch.
+      if (path.length === 0 || (look === 'lost' && !path.at(-1)!.parent && !areRivals(tip, lead))) continue
+      const stones: Stone[] = []
+      let final = false
+      for (const b of path) {
+        final ||= finals.has(b.id)
+        stones.push({ id: b.id, height: b.height, look, final, note: noted.get(b), ...brokenLook(b) })
+        placed.set(b, branches.length)
       }
-      if (stones.length === 0) continue
       const parent = placed.get(block)
       if (stones.at(-1)!.final && parent !== undefined)
         for (const s of branches[parent].stones) s.final ||= s.height <= block!.height

@@ -1,7 +1,7 @@
 // A payment's depth on all nodes over time, in the form that the chart draws.
-import { contains } from './moment'
+import { areRivals } from './ancestry'
 import type { Store } from './store'
-import { lastBefore, type Block, type Depth, type Peer } from './timeline'
+import { lastBefore, type Depth, type Peer } from './timeline'
 import { partitionPeriods, type PartitionPeriod } from './topology'
 
 /** Depths above this one share the chart's top row. */
@@ -62,7 +62,12 @@ export function depthHistory(store: Store, id: string): DepthHistory {
     const current = steps.map((list) => list[lastBefore(list, at)])
     const last = (times[i + 1] ?? end + 1) - 1 // a fork may begin within the period
     const ours = viewpoint && timeline.tip(viewpoint, last)
-    return { at, x: 0, shortened: false, levels: levelsOf(peers, current, (p) => forked(timeline.tip(p, last), ours)) }
+    return {
+      at,
+      x: 0,
+      shortened: false,
+      levels: levelsOf(peers, current, (p) => areRivals(timeline.tip(p, last), ours)),
+    }
   })
   return { periods, cuts, ...placePeriods(periods, end, timeline.spacing * 1000) }
 }
@@ -95,8 +100,6 @@ function stepsOf(store: Store, id: string, peer: Peer, begin: number, end: numbe
   }
   return steps
 }
-
-const forked = (a?: Block, b?: Block): boolean => !!a && !!b && !contains(a, b) && !contains(b, a)
 
 function levelsOf(peers: Peer[], steps: (Step | undefined)[], isRival: (peer: Peer) => boolean): Level[] {
   const levels = new Map<number, Level>()

@@ -3,7 +3,7 @@
 import { isOwnPayment, userPayments } from './payments'
 import type { Store } from './store'
 import type { Payment } from './timeline'
-import { paymentVerdict } from './verdict'
+import { derivedVerdict } from './verdict'
 
 const holdTime = 2000 // how long a payment is followed after it has settled, in ms
 const newsTime = 5000 // in ms
@@ -60,5 +60,6 @@ function progressOf(store: Store, { id, seen }: Payment): 'loading' | 'unsettled
   const heightAt = (at: number) => timeline.tip(viewpoint, Math.max(at, timeline.startTime))?.height ?? 0
   if (heightAt(now) - heightAt(seen) >= patience && timeline.conflicts(id).length === 0) return 'settled'
   if (timeline.nodes().some((p) => timeline.depthOn(id, p, now) === undefined)) return 'loading'
-  return paymentVerdict(store, id).outcome === 'not yet' ? 'unsettled' : 'settled'
+  // This only selects a payment, which does not justify asking the node about each candidate.
+  return derivedVerdict(store, id).outcome === 'not yet' ? 'unsettled' : 'settled'
 }

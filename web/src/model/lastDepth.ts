@@ -1,6 +1,7 @@
 // What the page knows about a node that has fallen silent. Verdicts and the lists of payments use the same tip.
+import { formatDepth } from '../text/format'
 import type { Store } from './store'
-import type { Block, Depth, Peer } from './timeline'
+import type { Block, Depth, Payment, Peer } from './timeline'
 
 /** Returns a node's tip at the selected time or, if it is silent, the last one that was heard. */
 export function lastTip(store: Store, peer: Peer): Block | undefined {
@@ -20,3 +21,7 @@ export function listedDepth(store: Store, id: string, peer: Peer): Depth {
   const tip = showsLastDepth(store, peer) ? lastTip(store, peer) : timeline.tip(peer, at)
   return timeline.depthOn(id, peer, at, tip)
 }
+
+/** Reports whether some payment's depth on some node has more than three digits. */
+export const hasLongDepths = (store: Store, payments: Payment[], peers: Peer[]): boolean =>
+  payments.some(({ id }) => peers.some((p) => formatDepth(listedDepth(store, id, p)).length > 3))

@@ -2,12 +2,14 @@
 // so the store and the lesson can both provide one.
 import type { Finality } from '../sources/rpcTypes'
 import type { Hop } from '../sources/source'
+import { contains } from './ancestry'
 import type { Link } from './topology'
 
 export interface ChainBlock {
   id: string
   height: number
   parent?: ChainBlock
+  older?: ChainBlock // see Linked
   invalid?: string // the rule that the block or an ancestor breaks
 }
 
@@ -30,12 +32,6 @@ export interface Moment {
   hops(id: string): Hop[]
   /** Returns the blocks that contain a payment. */
   blocksWith(payment: string): ChainBlock[]
-}
-
-/** Reports whether `block` is `tip` or one of its ancestors. */
-export function contains(tip: ChainBlock | undefined, block: ChainBlock): boolean {
-  while (tip && tip.height > block.height) tip = tip.parent
-  return tip === block
 }
 
 /** Returns the evidence against validators that any node holds. */

@@ -2,6 +2,7 @@
 import type { RpcLosses, RpcWalletBalances } from '../sources/goTypes'
 import type { Status } from '../sources/rpcTypes'
 import { RpcError, type RealNodes } from '../sources/source'
+import { forkPoint } from './ancestry'
 import type { Feed, LossRequest } from './money'
 import {
   isNotable,
@@ -14,7 +15,7 @@ import {
   type Reorg,
 } from './reorg'
 import type { Store } from './store'
-import { forkPoint, type Block, type Peer } from './timeline'
+import type { Block, Peer } from './timeline'
 import { isGuest, sidesOf } from './topology'
 
 const maxSides = 4 // number of nodes that are asked, as in the terminal

@@ -1,5 +1,6 @@
 // Selects and describes the payments that the page lists, and finds double spends among them.
 import { formatAmount, formatLeastAmount, formatList } from '../text/format'
+import { contains } from './ancestry'
 import type { Store } from './store'
 import type { Payment, Timeline } from './timeline'
 import { isPeerName, ownLabel, transferOf, type TxSummary } from './transaction'
@@ -66,6 +67,26 @@ export function listedPayments(
     return store.time() - seen < ownLifetime && isOwnPayment(store.timeline, id) ? 1 : 0
   }
   return payments.toSorted((a, b) => rankOf(b) - rankOf(a)).filter((p, i) => i < room || p.id === selected)
+}
+
+/**
+ * Returns the block that contains a payment on the branch of some node: null if there is none, and undefined while that
+ * is loading. Of a block that is older than the timeline, only the height may be known.
+ */
+export function blockWith(store: Store, id: string): { height: number; id?: string } | null | undefined {
+  const { timeline } = store
+  const tips = timeline.nodes().flatMap((p) => timeline.tip(p, store.time()) ?? [])
+  const { blocks } = timeline.placement(id)
+  const known = blocks.flatMap((b) => timeline.byID.get(b) ?? []).findLast((b) => tips.some((tip) => contains(tip, b)))
+  if (known) return known
+  for (const tip of tips) {
+    const answered = timeline.depth(id, tip) === undefined ? (tip.parent ?? tip) : tip
+    const depth = timeline.depth(id, answered)
+    if (depth === undefined) return undefined
+    if (depth && depth > 0)
+      return { height: answered.height + 1 - depth, id: blocks.length === 1 ? blocks[0] : undefined }
+  }
+  return null
 }
 
 /** Returns the name by which scenario events refer to a payment, such as "P1", or '' if it has none. */

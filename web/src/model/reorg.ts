@@ -1,10 +1,10 @@
 // Derives reorganisations from the nodes' tip changes.
 import type { RpcLosses } from '../sources/goTypes'
+import { ancestor, contains, forkPoint } from './ancestry'
 import type { LossQuestion, LossRequest } from './money'
 import { userPayments } from './payments'
 import type { Store } from './store'
-import { contains } from './moment'
-import { ancestor, forkPoint, lastBefore, type Block, type Peer } from './timeline'
+import { lastBefore, type Block, type Peer } from './timeline'
 import { latestCut } from './topology'
 
 /** A reorganisation of nodes that gave up the same blocks. `at`, `to` and `applied` describe the earliest step. */
@@ -53,7 +53,7 @@ function latestCutOfNode(store: Store): number {
   const beginnings = store.timeline.shownNodes().flatMap(({ tipChanges }) => {
     const last = lastBefore(tipChanges, store.time())
     const isCut = (i: number) => i < last || (i === last && store.isSwitchedOff())
-    return tipChanges.findLast(({ tip }, i) => tip < 0 && isCut(i))?.at ?? []
+    return tipChanges.findLast(({ tip }, i) => tip === -1 && isCut(i))?.at ?? []
   })
   return Math.max(...beginnings)
 }

@@ -1,9 +1,10 @@
 // Derives the moment and the nodes' beliefs from the store, at its selected time.
+import { forkPoint } from './ancestry'
 import { beliefsOf, isRival, type Beliefs, type Order } from './beliefs'
 import type { Moment, NodeMoment } from './moment'
 import { latestDoubleSpend, paymentText, userPayments } from './payments'
 import type { Store } from './store'
-import { forkPoint, lastBefore, type Block, type Peer } from './timeline'
+import { lastBefore, type Block, type Peer } from './timeline'
 import { faultsAt, linksOf, noFaults, sidesOf, type Link } from './topology'
 
 const keptMoves = 32

@@ -1,20 +1,24 @@
 // The page's copy of the network's history: blocks, payments, and every change of each node's tip. A payment's depth
 // depends only on the tip, so the tip changes are enough to reconstruct the state at any past time.
+import type { RpcBlockName } from '../sources/goTypes'
 import type { Finality, MiningInfo, Status, TimelineUpdate, Traffic, Tx, TxDepths } from '../sources/rpcTypes'
 import { RpcError, type RpcCall, type Source } from '../sources/source'
+import { ancestor, below, forkPoint, landmarks, link } from './ancestry'
 import { logFinality, type FinalityLog } from './finalityLog'
 import { byName, displayName } from './nodeName'
+import { NodeVerdicts } from './nodeVerdicts'
 import { PaymentQuota } from './paymentQuota'
 import { learnLabels, summarizeTx, type TxSummary } from './transaction'
 
 export interface Block {
-  number: number
+  number: number // below -1 if the source has only named the block
   id: string
   prev: string
   height: number
   seen: number // when the node received the block, in ms; 0 if that was before the node started
   at: number // position on the time axis, in ms
   parent?: Block
+  older?: Block // see Linked
   work?: number // expected number of hashes that this block took; only reports know it
   invalid?: string // the rule that the block or an ancestor breaks; only reports contain invalid blocks
 }
@@ -29,7 +33,7 @@ export interface Peer {
   // from its last claim and card
   stated?: { tip?: string; height?: number; hashrate?: number; pace?: number; min_pace?: number; work_height?: number }
   ping: number // round-trip time in seconds
-  own: boolean // true if the source gets this node's tip from the node itself, so it is never stale
+  own: boolean // true if the source gets this node's tip from the node itself
   tipChanges: TipChange[] // oldest first
   finality: FinalityLog
 }
@@ -65,7 +69,6 @@ const maxBlocks = 20_000
 const maxPayments = 16_384
 const maxWithDistant = 8 // size of a network up to which the depths on distant nodes are shown, as in the terminal
 const maxFinders = 2000
-export const maxLag = 3 // a silent peer's tip counts as stale once it is this many blocks behind
 const maxCachedDepths = 160 // number of payments in the LRU cache of depths
 const maxNewRows = 4 // number of the newest payments whose depths are requested together with their summaries
 const minBlockGap = 60 // distance between a block and its parent on the time axis if their times are closer, in ms
@@ -86,11 +89,15 @@ export class Timeline {
   loadedAt?: number // time of the update that brought the whole history, in ms
   version = 0 // incremented on every change, for cache invalidation
 
+  readonly verdicts: NodeVerdicts
+
   private cursor = ''
   private quota = new PaymentQuota()
   private depths = new Map<string, Map<number, number | null>>()
   private pendingDepths = new Map<string, Set<number>>()
   private orphans: Block[] = []
+  private aliases = new Map<number, Block>() // blocks that the source has sent again, by their new numbers
+  private lowestNumber = -1
   private known = new Map<string, TxDepths>()
   private summaries = new Map<string, TxSummary | undefined>()
   private pendingSummaries = new Set<string>()
@@ -102,7 +109,9 @@ export class Timeline {
   private lastResponse = 0 // when the source last responded, in ms
   lost = false // true while the source does not respond
 
-  constructor(readonly source: Source) {}
+  constructor(readonly source: Source) {
+    this.verdicts = new NodeVerdicts(source)
+  }
 
   /** Returns the current time by the node's clock. It is frozen while the source does not respond. */
   now(): number {
@@ -134,19 +143,50 @@ export class Timeline {
     this.cursor = update.cursor
     this.ahead = update.now - this.source.now()
     update.blocks.forEach((b, i) => this.addBlock(update.first + i, b))
+    for (const { blocks } of update.lineages ?? []) this.addLineage(blocks)
     const index = update.nodes.map((n, i) => this.updatePeer(n, i === 0))
     for (const p of this.peers) if (!index.includes(p)) p.counted = p.connected = p.distant = false
-    for (const [at, node, tip] of update.moves) index[node].tipChanges.push({ at, tip })
+    for (const [at, node, tip] of update.moves)
+      index[node].tipChanges.push({ at, tip: this.aliases.get(tip)?.number ?? tip })
+    update.nodes.forEach((n, i) => this.addStatedTip(index[i], n, update.now))
+    this.verdicts.observe(update, this.status)
     const own = this.status?.finality
     for (const [at, node, status] of update.finality ?? (own ? [[update.now, 0, own] as const] : []))
       logFinality(index[node].finality, at, status)
     this.addPayments(update)
     for (const [address, name] of Object.entries({ ...update.labels, ...this.source.network?.labels }))
       this.labels.set(address, name)
-    if (!this.startTime)
-      this.startTime = Math.min(update.now, ...this.peers.flatMap((p) => p.tipChanges.slice(0, 1).map((m) => m.at)))
+    this.startTime ||= this.earliestTime(update.now)
     this.prune()
     this.version++
+  }
+
+  /** A single node remembers its tip changes for longer than their blocks. The timeline begins where it has both. */
+  private earliestTime(now: number): number {
+    const own = this.source.network || this.source.run ? [] : (this.peers.at(0)?.tipChanges ?? [])
+    const forgotten = own.findLastIndex((m) => m.tip === -1)
+    if (forgotten >= 0) return own.at(forgotten + 1)?.at ?? now
+    return Math.min(now, ...this.peers.flatMap((p) => p.tipChanges.slice(0, 1).map((m) => m.at)))
+  }
+
+  /** Adds a peer's last tip if its changes do not tell it, such as one from before the node's start. */
+  private addStatedTip(p: Peer, { tip, height = 0, heard }: TimelineUpdate['nodes'][0], now: number): void {
+    const last = p.tipChanges.at(-1)
+    if (!tip || (last && this.blocks.has(last.tip))) return
+    const { number } = this.namedBlock({ hash: tip, height })
+    if (heard && last) last.tip = number
+    else if (heard) p.tipChanges.push({ at: now, tip: number })
+  }
+
+  private addLineage(names: RpcBlockName[]): void {
+    const blocks = names.map((name) => this.namedBlock(name))
+    blocks.forEach((block, i) => link(block, blocks.at(i + 1)))
+  }
+
+  /** Returns a block. If the timeline lacks it, it is added with only its ID and height. */
+  private namedBlock({ hash, height }: RpcBlockName): Block {
+    if (!this.byID.has(hash)) this.addBlock(--this.lowestNumber, { hash, height, prev: '', time: 0, seen: 0 })
+    return this.byID.get(hash)!
   }
 
   private addPayments({ txs, earlier = [], conflicts = [], traffic, whole, now }: TimelineUpdate): void {
@@ -183,20 +223,34 @@ export class Timeline {
   private prune(): void {
     if (this.payments.length > maxPayments) this.dropPayments(maxPayments / 4)
     if (this.blocks.size < maxBlocks) return
-    const old = [...this.blocks.keys()].slice(0, maxBlocks / 4)
-    const until = this.blocks.get(old[old.length - 1])!.at
-    for (const number of old) {
-      this.byID.delete(this.blocks.get(number)!.id)
-      this.blocks.delete(number)
-      for (const known of this.depths.values()) known.delete(number)
-    }
-    for (const b of this.blocks.values()) if (b.parent && !this.blocks.has(b.parent.number)) b.parent = undefined
+    const old = [...this.blocks.values()].slice(0, maxBlocks / 4)
+    const until = old.findLast((b) => b.at > 0)?.at ?? 0
+    const tips = this.shownNodes().flatMap((p) => this.stateAt(p, Infinity).lastReported ?? [])
+    const kept = new Set(tips.flatMap((tip) => landmarks(tip, tips[0])))
+    this.dropBlocks(new Set(old.filter((b) => !kept.has(b))))
     for (const p of this.peers) p.tipChanges = p.tipChanges.slice(Math.max(0, lastBefore(p.tipChanges, until)))
     this.dropPayments(this.payments.findIndex((p) => p.seen > until))
     this.startTime = Math.max(this.startTime, until)
   }
 
+  private dropBlocks(dropped: Set<Block | undefined>): void {
+    for (const b of this.blocks.values()) {
+      if (dropped.has(b)) {
+        this.byID.delete(b.id)
+        this.blocks.delete(b.number)
+        for (const known of this.depths.values()) known.delete(b.number)
+        continue
+      }
+      b.older = below(b)
+      while (dropped.has(b.older)) b.older = below(b.older!)
+      if (dropped.has(b.parent)) b.parent = undefined
+    }
+    this.orphans = this.orphans.filter((b) => !dropped.has(b))
+    for (const [number, b] of this.aliases) if (dropped.has(b)) this.aliases.delete(number)
+  }
+
   private reset(): void {
+    this.aliases.clear()
     this.blocks.clear()
     this.byID.clear()
     this.peers = []
@@ -249,11 +303,15 @@ export class Timeline {
   }
 
   private addBlock(number: number, b: TimelineUpdate['blocks'][0]): void {
-    const block: Block = { number, id: b.hash, prev: b.prev, height: b.height, seen: b.seen, at: b.time * 1000 }
+    const known = this.byID.get(b.hash)
+    if (known) this.aliases.set(number, known)
+    if (known?.prev) return
+    const header = { prev: b.prev, height: b.height, seen: b.seen, at: b.time * 1000 }
+    const block: Block = Object.assign(known ?? { number, id: b.hash }, header)
     if (b.seen && b.seen - block.at < maxLiveDelay + this.spacing * 1000) block.at = b.seen
     block.work = this.source.run?.works?.[number]
     block.invalid = this.source.run?.invalid?.[b.hash]
-    this.blocks.set(number, block)
+    this.blocks.set(block.number, block)
     this.byID.set(block.id, block)
     this.orphans.push(block)
     this.orphans = this.orphans.filter((w) => !this.linkToParent(w)) // a block may arrive before its parent
@@ -261,9 +319,10 @@ export class Timeline {
 
   private linkToParent(b: Block): boolean {
     b.parent = this.byID.get(b.prev)
+    link(b.parent, b.older)
     // The gaps of many quick blocks must not add up to a time after their arrival.
     if (b.parent) b.at = Math.max(b.at, b.parent.at, Math.min(b.parent.at + minBlockGap, b.seen || this.now()))
-    return !!b.parent || b.height === 0 || this.orphans.length > 2000
+    return !!b.parent || !b.prev || b.height === 0 || this.orphans.length > 2000
   }
 
   /** Returns the blocks between two times, oldest first. */
@@ -317,8 +376,7 @@ export class Timeline {
     let i = lastBefore(p.tipChanges, at)
     if (i < 0) return { known: false, since: 0 }
     const reported = this.blocks.get(p.tipChanges[i].tip)
-    if (reported && at < this.staleFrom(p, i))
-      return { known: true, tip: reported, lastReported: reported, since: p.tipChanges[i].at }
+    if (reported) return { known: true, tip: reported, lastReported: reported, since: p.tipChanges[i].at }
     const since = p.tipChanges[i].at
     while (i > 0 && !this.blocks.has(p.tipChanges[i].tip)) i--
     const last = this.blocks.get(p.tipChanges[i].tip)
@@ -331,39 +389,17 @@ export class Timeline {
     }
   }
 
-  /**
-   * Returns the time from which a peer's `i`th tip counts as stale, or Infinity. It is stale once the local node is
-   * `maxLag` blocks ahead and the peer has been silent for `maxLag` block intervals.
-   */
-  private staleFrom(p: Peer, i: number): number {
-    const tip = this.blocks.get(p.tipChanges[i].tip)
-    if (!tip || p.own) return Infinity
-    const { tipChanges } = this.peers[0]
-    const next = p.tipChanges[i + 1]?.at ?? Infinity
-    for (
-      let k = Math.max(0, lastBefore(tipChanges, p.tipChanges[i].at));
-      k < tipChanges.length && tipChanges[k].at < next;
-      k++
-    ) {
-      const ahead = (this.blocks.get(tipChanges[k].tip)?.height ?? 0) - tip.height
-      if (ahead >= maxLag) return Math.max(tipChanges[k].at, p.tipChanges[i].at + maxLag * this.spacing * 1000)
-    }
-    return Infinity
-  }
-
   /** Returns a node's state at `from`, followed by each change of its state before `to`. */
   statesBetween(p: Peer, from: number, to: number): (NodeState & { at: number })[] {
     const list = [{ at: from, ...this.stateAt(p, from) }]
     const brief: typeof list = [] // tips that the node gave up within the same ms
     const times: number[] = []
     for (let i = Math.max(0, lastBefore(p.tipChanges, from)); i < p.tipChanges.length && p.tipChanges[i].at < to; i++) {
-      const stale = this.staleFrom(p, i)
       const [{ at }, tip] = [p.tipChanges[i], this.blocks.get(p.tipChanges[i].tip)]
-      times.push(at, stale)
+      times.push(at)
       if (tip && at > from && at === p.tipChanges[i + 1]?.at)
         brief.push({ at, known: true, tip, lastReported: tip, since: at })
-      if (stale < Infinity || !tip)
-        for (const b of this.inferredBranch(p, i + 1, this.stateAt(p, at).lastReported)) times.push(b.at)
+      if (!tip) for (const b of this.inferredBranch(p, i + 1, this.stateAt(p, at).lastReported)) times.push(b.at)
     }
     for (const at of times.sort((a, b) => a - b))
       if (at > from && at < to && at > list[list.length - 1].at) list.push({ at, ...this.stateAt(p, at) })
@@ -383,7 +419,7 @@ export class Timeline {
     const tip = back && this.blocks.get(back.tip)
     const root = tip && forkPoint(tip, this.tip(this.peers[0], back!.at - 1))
     const branch: Block[] = []
-    for (let b = tip; b && root && b !== root && b !== last; b = b.parent) branch.unshift(b)
+    for (let b = tip; b?.at && root && b !== root && b !== last; b = b.parent) branch.unshift(b)
     this.inferredBranches.set(move, { version: this.version, branch })
     return branch
   }
@@ -434,15 +470,15 @@ export class Timeline {
     }
     // A payment that is confirmed or conflicted at a block stays so in all descendants. Try to derive the depth from a
     // cached ancestor before requesting it.
-    let below = tip.parent
+    let lower = tip.parent
     const inferredBranch = [tip]
     const pendingDepths = this.pendingDepths.get(tx)
     const earliest = (this.seen.get(tx) ?? 0) - 60_000 // blocks older than the payment cannot contain it
-    while (below && below.at > earliest && !pendingDepths?.has(below.number)) {
-      const d = known.get(below.number)
+    while (lower && lower.at > earliest && !pendingDepths?.has(lower.number)) {
+      const d = known.get(lower.number)
       if (d === undefined) {
-        inferredBranch.push(below)
-        below = below.parent
+        inferredBranch.push(lower)
+        lower = lower.parent
         continue
       }
       if (d === null || d === 0) break
@@ -522,8 +558,13 @@ export class Timeline {
     tips.add(tip.number)
   }
 
-  /** Sends the queued requests for depths, summaries and miners in one batch. Returns false if none were queued. */
+  /** Sends the queued requests. Returns false if nothing has changed. */
   async fetchPending(): Promise<boolean> {
+    return (await Promise.all([this.fetchDetails(), this.verdicts.fetchPending()])).includes(true)
+  }
+
+  /** Sends the queued requests for depths, summaries and miners in one batch. Returns false if none were queued. */
+  private async fetchDetails(): Promise<boolean> {
     const summaries = [...this.pendingSummaries].slice(0, 48)
     // On a busy network, a row would be replaced before a second request has brought its depths.
     for (const id of summaries.slice(0, maxNewRows)) for (const p of this.nodes()) this.depthOn(id, p, this.now())
@@ -589,21 +630,6 @@ export function lastBefore(list: { at: number }[], at: number): number {
     else high = mid
   }
   return low - 1
-}
-
-/** Returns the ancestor of `tip` at the given height. */
-export function ancestor(tip: Block | undefined, height: number): Block | undefined {
-  while (tip && tip.height > height) tip = tip.parent
-  return tip
-}
-
-/** Returns the latest common ancestor of two blocks. */
-export function forkPoint(a: Block | undefined, b: Block | undefined): Block | undefined {
-  while (a && b && a !== b) {
-    if (a.height >= b.height) a = a.parent
-    else b = b.parent
-  }
-  return a && b ? a : undefined
 }
 
 /** Returns the depth that all nodes have reached, and the depth that a majority has reached; null if unknown. */

@@ -28,6 +28,7 @@ export interface TreeRoom {
 }
 
 const tightest = 0.75 // stretches are left out before the columns come closer than this fraction of the preferred step
+const maxOverhang = 6 // in blocks
 const maxContext = 30 // in blocks
 
 const lastHeight = (b: Branch): number => b.stones.at(-1)!.height
@@ -45,7 +46,8 @@ const isVisible = ({ first, gaps }: Columns, height: number): boolean =>
   height >= first && !gaps.some(({ from, to }) => from <= height && height <= to)
 
 /** Lays out the newest heights. An undecided fork stays in view, and so do the heights that `room` names. */
-export function layOutTree(all: Branch[], room: TreeRoom): TreeLayout {
+export function layOutTree(given: Branch[], room: TreeRoom): TreeLayout {
+  const all = room.keep ? withoutOverhangs(given, room.keep) : given
   const filled = all.filter((b) => b.stones.length > 0)
   if (filled.length === 0) return { branches: [], columns: { first: 0, gaps: [] }, step: room.step, lanes: 1 }
   const columns = chooseColumns(filled, room)
@@ -62,9 +64,24 @@ export function layOutTree(all: Branch[], room: TreeRoom): TreeLayout {
     while (taken[lane]?.some(([a, z]) => from <= z && a <= to)) lane++
     taken[lane] = [...(taken[lane] ?? []), [from, to]]
     lanes[i] = lane
-    return [{ ...b, stones, length: b.stones.length, lane, parentLane: from < 0 ? undefined : parentLane }]
+    return [
+      {
+        ...b,
+        stones,
+        length: lastHeight(b) - b.stones[0].height + 1,
+        lane,
+        parentLane: from < 0 ? undefined : parentLane,
+      },
+    ]
   })
   return { branches, columns, step, lanes: taken.length }
+}
+
+/** Empties the abandoned branches that end far above all heights that matter, as they do after a fall in height. */
+function withoutOverhangs(all: Branch[], keep: number[]): Branch[] {
+  const ends = all.map((b) => b.stones.at(-1))
+  const top = Math.max(...keep, ...ends.map((s) => (s && s.look !== 'lost' ? s.height : 0)))
+  return all.map((b, i) => ((ends[i]?.height ?? 0) > top + maxOverhang ? { ...b, stones: [] } : b))
 }
 
 /** Returns the largest distance between two columns at which the visible branches and their labels fit. */
@@ -88,14 +105,23 @@ function chooseColumns(branches: Branch[], room: TreeRoom): Columns {
   // The band of final blocks is labelled with its last visible one, so that must be the true end.
   const finals = branches.flatMap((b) => b.stones.findLast((s) => s.final)?.height ?? [])
   const kept = [...required, ...finals.filter((height) => height > Math.min(...required))]
+  const present = new Set(branches.flatMap((b) => b.stones.map((s) => s.height)))
   let context = 0
-  while (context < maxContext && fits(columnsAround(kept, context + 1))) context++
-  return columnsAround(kept, context)
+  while (context < maxContext && fits(columnsAround(kept, context + 1, present))) context++
+  return columnsAround(kept, context, present)
 }
 
-/** Returns the columns from the lowest of some heights on, with gaps where none is within `context` blocks. */
-function columnsAround(heights: number[], context: number): Columns {
+/**
+ * Returns the columns from the lowest of some heights on, with gaps where none is within `context` blocks. That context
+ * ends at the first height that is not `present`.
+ */
+function columnsAround(heights: number[], context: number, present: Set<number>): Columns {
   const sorted = heights.toSorted((a, b) => a - b)
-  const between = sorted.slice(1).map((height, i) => ({ from: sorted[i] + context + 1, to: height - context - 1 }))
+  const beyond = (height: number, direction: number) => {
+    let distance = 1
+    while (distance <= context && present.has(height + direction * distance)) distance++
+    return height + direction * distance
+  }
+  const between = sorted.slice(1).map((height, i) => ({ from: beyond(sorted[i], 1), to: beyond(height, -1) }))
   return { first: sorted[0], gaps: between.filter(({ from, to }) => to > from) }
 }

@@ -1,7 +1,8 @@
 // Selects the heights that the store's tree must show.
+import { forkPoint } from './ancestry'
 import type { Beliefs } from './beliefs'
 import type { Store } from './store'
-import { forkPoint, type Block } from './timeline'
+import type { Block } from './timeline'
 import type { TreeRoom } from './treeLayout'
 
 export interface TreeRange extends Pick<TreeRoom, 'since' | 'keep'> {

@@ -1,17 +1,22 @@
-// What the page may claim about a payment. No node can be asked about past times, recordings or simulations, so this
-// repeats the rule of package internal/verdict for its usual goal. Both must pass the cases in that package's testdata.
+// What the page may claim about a payment. A node's page shows the node's verdict. No node can be asked about past
+// times, whole labs, recordings or simulations, so this repeats the rule of package internal/verdict for its usual goal.
+// Both must pass the cases in that package's testdata.
 import type { Finality } from '../sources/rpcTypes'
-import { lastTip } from './lastDepth'
+import { ancestor } from './ancestry'
+import { lastTip, listedDepth } from './lastDepth'
+import type { Verdict } from './nodeVerdicts'
 import type { Store } from './store'
-import { ancestor, finalDepth, type Block, type Peer } from './timeline'
+import { finalDepth, type Block, type Peer } from './timeline'
 
 export const usualDepth = 6
 
 const usualShare = 0.1
 const paceSlack = 1.5
+const maxExcluding = 100 // number of blocks that are searched for the first one that excludes a payment
+const undecided: Verdict = { outcome: 'not yet', hasRisk: false }
 
 export interface NodeFacts {
-  depth: number | null // the payment's depth, minus the depth of its rival, or null if unknown
+  depth: number | null // the payment's depth, minus that of the block that excludes it, or null if unknown
   silent?: boolean // the depth is the last one that it had
   height?: number
   workHeight?: number // as in getconvergence
@@ -27,13 +32,6 @@ export interface Facts {
   losing?: boolean // a branch without that block has more work, or the votes
   unshared?: number // while the viewpoint is switched off: its latest blocks that no other node is known to have
   void?: boolean // final blocks cannot be trusted
-}
-
-export interface Verdict {
-  outcome: 'final' | 'confirmed' | 'not yet' | 'ruled out'
-  hasRisk: boolean // the payment is confirmed, and there is no reason to doubt its risk
-  alone?: boolean // it is confirmed or ruled out, but only the viewpoint has the depth
-  awayRisk?: number // the risk, if a node is silent or lacks the payment
 }
 
 /** Returns the probability that an attacker with the share q undoes z confirmations: 2 P(Binomial(2z − 1, q) ≥ z). */
@@ -88,7 +86,7 @@ function unheardNodes({ nodes: [own], unshared }: Facts): NodeFacts[] {
 
 export function verdictOf(facts: Facts): Verdict {
   const side = Math.sign(facts.nodes[0]?.depth ?? 0)
-  if (side === 0) return { outcome: 'not yet', hasRisk: false }
+  if (side === 0) return undecided
   if (facts.final && !facts.void) return { outcome: side > 0 ? 'final' : 'ruled out', hasRisk: side > 0 }
   const depth = (n: NodeFacts) => (n.depth ?? 0) * side
   const all = [...facts.nodes, ...(facts.distant ?? []), ...unheardNodes(facts)]
@@ -108,17 +106,54 @@ export function isVoid({ rival, convicted = [], validators }: Finality): boolean
   return !!rival || convicted.length >= Math.max(1, 2 * quorum - validators.length)
 }
 
-/** Returns the verdict on a payment at the selected time. */
+/** Returns the verdict on a payment at the selected time. While that is loading, it is "not yet". */
 export function paymentVerdict(store: Store, id: string): Verdict {
+  const verdict = nodeVerdict(store, id)
+  return verdict === null ? derivedVerdict(store, id) : (verdict ?? { ...undecided, loading: true })
+}
+
+/** Reports whether answers are missing that could change a payment's outcome. */
+export function isVerdictLoading(store: Store, id: string): boolean {
+  const depths = store.timeline.nodes().map((p) => listedDepth(store, id, p))
+  const mayBeDecided = depths.some((d) => d === -1 || (d ?? 0) >= usualDepth)
+  return depths.includes(undefined) || (mayBeDecided && nodeVerdict(store, id) === undefined)
+}
+
+/** Returns the verdict of the node that serves the page: undefined while it loads, and null if there is none. */
+function nodeVerdict(store: Store, id: string): Verdict | null | undefined {
+  const { timeline, source } = store
+  if (!source.givesVerdicts || store.view.at !== 'live' || timeline.lost) return null
+  const isWaiting = timeline.depthOn(id, timeline.peers[0], store.time()) === 0 // as most rows on a busy network are
+  return isWaiting ? undecided : timeline.verdicts.get(id)
+}
+
+/**
+ * Returns the depth of the first block that excludes a payment from a branch. That block has a rival of the payment, or
+ * competes with the block whose reward the payment needs.
+ */
+function excludingDepth({ timeline }: Store, id: string, tip: Block): number {
+  let depth = Math.max(1, ...timeline.conflicts(id).map((rival) => timeline.depth(rival, tip) ?? 0))
+  if (depth >= maxExcluding) return depth
+  let block = ancestor(tip, tip.height - depth)
+  for (let loading = 0; block && depth < maxExcluding && loading < usualDepth; block = block.parent) {
+    const d = timeline.depth(id, block)
+    if (d === undefined) loading++
+    else if (d === -1) depth = tip.height - block.height + 1
+    else break
+  }
+  return depth
+}
+
+/** Derives the verdict on a payment from the timeline. */
+export function derivedVerdict(store: Store, id: string): Verdict {
   const { timeline } = store
   const [at, own] = [store.time(), store.viewpoint()]
-  if (!own) return verdictOf({ nodes: [] })
-  /** Returns the payment's depth below a tip, or minus that of its rival. */
-  const depthAt = (tip: Block | undefined): number | null => {
+  if (!own) return undecided
+  /** Returns the payment's depth below a tip, as NodeFacts has it. */
+  const depthAt = (tip: Block): number | null => {
     const depth = timeline.depth(id, tip)
-    if (depth === undefined) return timeline.depth(id, tip?.parent) ?? null // the depth at the tip is loading
-    if (depth !== -1) return depth ?? null
-    return -Math.max(1, ...timeline.conflicts(id).map((rival) => timeline.depth(rival, tip) ?? 0))
+    if (depth === undefined) return timeline.depth(id, tip.parent) ?? null // the depth at the tip is loading
+    return depth === -1 ? -excludingDepth(store, id, tip) : depth
   }
   const factsOn = (p: Peer): NodeFacts => {
     const { known } = timeline.stateAt(p, at)

@@ -1,8 +1,8 @@
 // The balance and the history of an address.
 import { Table } from '../components/Table'
 import { depthClass } from '../components/colour'
-import { IdCell, Loading, Panel } from '../components/details'
-import { useRpc, useStore } from '../hooks/common'
+import { IdCell, Loading, Panel, refreshInterval } from '../components/details'
+import { useRpc, useStore, useThrottled } from '../hooks/common'
 import { addressBalance, addressRows } from '../model/address'
 import type { RpcAccount, RpcAddressSummary } from '../sources/goTypes'
 import { formatCoins, formatDateTime, formatDepth, plural } from '../text/format'
@@ -16,9 +16,10 @@ const omissionNotes = {
 
 export function AddressPage({ id }: { id: string }) {
   const store = useStore()
-  const height = store.timeline.status?.height ?? 0
-  const history = useRpc<RpcAccount[]>(height, 'getaddresshistory', id, 2 * listed + 1)
-  const summary = useRpc<RpcAddressSummary>(height, 'getaddresssummary', id)
+  const { status } = store.timeline
+  const state = `${status?.tip} ${useThrottled(status?.mempool?.changes ?? 0, refreshInterval / 2)}`
+  const history = useRpc<RpcAccount[]>(state, 'getaddresshistory', id, 2 * listed + 1)
+  const summary = useRpc<RpcAddressSummary>(state, 'getaddresssummary', id)
   if (!history.value || !summary.value) return <Loading error={history.error ?? summary.error} what="Address" />
   const { total, coins } = addressBalance(summary.value)
   const { rows, omitted } = addressRows(history.value, summary.value.payments, listed)

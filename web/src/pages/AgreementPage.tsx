@@ -34,7 +34,7 @@ export function AgreementPage() {
       {store.source.run && <ReportHeader run={store.source.run} />}
       <Headline beliefs={beliefs} reorgs={reorgs} />
       <section
-        {...gridAttributes(peers.length)}
+        {...gridAttributes(store, payments, peers)}
         aria-label="Agreement over time"
         tabIndex={0}
         onKeyDown={(e) => handleTimeKey(e, store)}

@@ -2,6 +2,7 @@
 import { Table } from '../components/Table'
 import { IdCell, IdLink, Loading, NodeDepths, Panel } from '../components/details'
 import { useRpc, useStore } from '../hooks/common'
+import { useMore } from '../hooks/useMore'
 import { summaryText } from '../model/payments'
 import { learnLabels, summarizeTx, transferOf } from '../model/transaction'
 import type { RpcFullBlock } from '../sources/goTypes'
@@ -21,8 +22,13 @@ type BlockDetails = Pick<RpcFullBlock, 'hash' | 'height' | 'confirmations' | 'ti
 
 export function BlockPage({ id }: { id: string }) {
   const store = useStore()
-  const b = useRpc<BlockDetails>(0, 'getblock', id, 2)
-  const convergence = useRpc<Convergence>(store.timeline.version, 'getconvergence', id).value
+  const { status, version, loadedAt } = store.timeline
+  const convergence = useRpc<Convergence>(version, 'getconvergence', id).value
+  // A block is large, so it is requested again only if its successor may have changed, or the node has restarted.
+  const isTip = status?.tip === id
+  const isOnChain = (convergence?.self.depth ?? 1) > 0
+  const b = useRpc<BlockDetails>([isTip, isOnChain, status?.reorgs?.count, loadedAt].join(), 'getblock', id, 2)
+  const { shown, more } = useMore(b.value?.tx ?? [], 500)
   if (!b.value) return <Loading error={b.error} what={'Block ' + shortId(id)} />
   const block = b.value
   const known = store.timeline.byID.get(block.hash)
@@ -57,12 +63,8 @@ export function BlockPage({ id }: { id: string }) {
           </>
         )}
       </p>
-      <Table
-        caption="Transactions"
-        columns={['id', 'from → to', 'pays', 'fee', 'size']}
-        omitted={block.tx.length - 500}
-      >
-        {block.tx.slice(0, 500).map((t) => (
+      <Table caption="Transactions" columns={['id', 'from → to', 'pays', 'fee', 'size']} footer={more}>
+        {shown.map((t) => (
           <tr key={t.txid}>
             <IdCell to="payment" id={t.txid} />
             <td>{routeOf(t, labels)}</td>

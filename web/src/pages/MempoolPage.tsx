@@ -2,6 +2,7 @@
 import { Table } from '../components/Table'
 import { IdCell, Panel, refreshInterval } from '../components/details'
 import { useRpc, useStore, useThrottled } from '../hooks/common'
+import { useMore } from '../hooks/useMore'
 import type { RpcPoolEntry } from '../sources/goTypes'
 import { formatBytes, formatDuration, plural } from '../text/format'
 
@@ -15,6 +16,7 @@ export function MempoolPage() {
   const entries = Object.entries(pool.value ?? {})
     .map(([id, e]) => ({ id, ...e, rate: (e.fee * 1e8) / e.vsize }))
     .sort((a, b) => b.rate - a.rate)
+  const { shown, more } = useMore(entries, 300)
   const most = Math.max(1, ...entries.map((e) => e.rate))
   const total = entries.reduce((s, e) => s + e.vsize, 0)
   return (
@@ -31,9 +33,9 @@ export function MempoolPage() {
           caption="What waits, by fee rate"
           columns={['payment', 'grains a byte', 'size', 'waits', 'from']}
           hide="caption"
-          omitted={entries.length - 300}
+          footer={more}
         >
-          {entries.slice(0, 300).map((e) => (
+          {shown.map((e) => (
             <tr key={e.id}>
               <IdCell to="payment" id={e.id} />
               <td class="bar">

@@ -2,6 +2,7 @@
 import { IdCell, IdLink } from '../components/details'
 import { Table } from '../components/Table'
 import { useRpc, useStore, useThrottled, useTitle } from '../hooks/common'
+import { useMore } from '../hooks/useMore'
 import { powerShare } from '../model/topology'
 import type { RpcPeer, RpcTip } from '../sources/goTypes'
 import type { Network } from '../sources/source'
@@ -93,10 +94,11 @@ function LabTips() {
         ? 'breaks a rule'
         : 'followed by no node'
   }
+  const { shown, more } = useMore(ends, 100)
   if (ends.length === 0) return null
   return (
-    <Table caption="Ends of branches" columns={['block', 'height', 'what became of it']} omitted={ends.length - 100}>
-      {ends.slice(0, 100).map((t) => (
+    <Table caption="Ends of branches" columns={['block', 'height', 'what became of it']} footer={more}>
+      {shown.map((t) => (
         <tr key={t.hash}>
           <IdCell to="block" id={t.hash} />
           <td>{formatNumber(t.height)}</td>
@@ -158,13 +160,10 @@ function Peers() {
 function NodeTips() {
   const store = useStore()
   const tips = useRpc<Tip[]>(store.timeline.version, 'getchaintips')
+  const { shown, more } = useMore(tips.value ?? [], 100)
   return (
-    <Table
-      caption="Ends of branches"
-      columns={['block', 'height', 'length', 'what it is']}
-      omitted={(tips.value?.length ?? 0) - 100}
-    >
-      {(tips.value ?? []).slice(0, 100).map((t) => (
+    <Table caption="Ends of branches" columns={['block', 'height', 'length', 'what it is']} footer={more}>
+      {shown.map((t) => (
         <tr key={t.hash}>
           <IdCell to="block" id={t.hash} />
           <td>{formatNumber(t.height)}</td>

@@ -7,7 +7,7 @@ import { formatBytes, formatCoins, formatDateTime, formatDuration, shortId } fro
 export function PaymentPage({ id }: { id: string }) {
   const store = useStore()
   const { value: convergence, error } = useRpc<Convergence>(store.timeline.version, 'getconvergence', id)
-  const body = useRpc<Tx>(convergence?.all ?? 0, 'getrawtransaction', id, 1).value
+  const body = useRpc<Tx>(`${convergence?.self.depth} ${convergence?.all}`, 'getrawtransaction', id, 1).value
   if (!convergence) return <Loading error={error} what={'Payment ' + shortId(id)} />
   return (
     <Panel

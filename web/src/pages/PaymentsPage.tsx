@@ -18,7 +18,7 @@ export function PaymentsPage() {
   useTitle('Payments')
   usePendingRequests(store)
   return (
-    <section {...gridAttributes(peers.length)} aria-labelledby="payments">
+    <section {...gridAttributes(store, payments, peers)} aria-labelledby="payments">
       <h1 id="payments">Payments</h1>
       <div class="stage" aria-hidden="true">
         <div />

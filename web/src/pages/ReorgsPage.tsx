@@ -2,6 +2,7 @@
 import { Table } from '../components/Table'
 import { IdCell, IdLink, Loading, Panel, refreshInterval } from '../components/details'
 import { useRpc, useStore, useThrottled } from '../hooks/common'
+import { useMore } from '../hooks/useMore'
 import type { RpcReorgRecord } from '../sources/goTypes'
 import { formatList, formatNumber, formatSignificant, formatTime, plural } from '../text/format'
 
@@ -91,14 +92,16 @@ function ReorgDetails({ r }: { r: ReorgLogEntry & { nodes: string[] } }) {
 }
 
 function BlockList({ class: kind, label, ids, count }: { class: string; label: string; ids: string[]; count: number }) {
+  const { shown, more } = useMore(ids, 12)
   return (
     <ol class={kind} aria-label={label}>
-      {ids.slice(0, 12).map((id) => (
+      {shown.map((id) => (
         <li key={id}>
           <IdLink to="block" id={id} />
         </li>
       ))}
-      {count > 12 && <li>and {formatNumber(count - 12)} more</li>}
+      {more && <li>{more}</li>}
+      {count > ids.length && <li>({formatNumber(count - ids.length)} others are not recorded)</li>}
     </ol>
   )
 }

@@ -55,6 +55,7 @@ export class TimelineMerger {
       moves: [],
       txs: [],
       labels: {},
+      lineages: parts.flatMap((p) => p.timeline?.lineages ?? []),
     }
     this.started = true
     this.blocks(t, parts)

@@ -64,5 +64,6 @@ export const nodeSource: Source = {
   subscribe,
   now: () => Date.now(),
   limitsPayments: true,
+  givesVerdicts: true,
   real: { call: async (_, one) => (await call([one]))[0] },
 }

@@ -20,6 +20,8 @@ export interface Source {
   supports?(method: string): boolean
   /** True if gettimeline takes a limit on the number of payments, and then sums up the traffic. */
   limitsPayments?: boolean
+  /** True if getdepths adds the present verdicts on request. */
+  givesVerdicts?: boolean
   /** Peer ID of the node that answers calls whose result differs between nodes. The store sets it. */
   viewpoint?: string
   /** The nodes, links and faults. The source replaces the object on every change. */

@@ -54,10 +54,16 @@ export const formatTime = (ms: number): string =>
 export const formatDateTime = (ms: number): string =>
   timeOrigin ? sinceStart(ms) : new Date(ms).toLocaleString('en-GB')
 
-export const formatCoins = (n: number): string => `${n.toFixed(8).replace(/\.?0+$/, '')} CRN`
+/** Formats an amount in full. A number has 15 reliable digits, so the last decimals of a huge amount are rounded. */
+export function formatCoins(n: number): string {
+  const decimals = n < 2 ** 26 ? 8 : 15 - n.toFixed(0).length // below this, a number tells all grains apart
+  const rounded = n.toFixed(decimals)
+  return `${decimals < 8 && Number(rounded) !== n ? '≈ ' : ''}${rounded.replace(/\.?0+$/, '')} CRN`
+}
 
-/** Formats an amount rounded to four decimals, or to two from 100 CRN upwards. */
-export const formatAmount = (n: number): string => `${formatNumber(Number(n.toFixed(n < 100 ? 4 : 2)))} CRN`
+/** Formats an amount rounded to four decimals, or to two from 100 CRN upwards. A small one is not rounded. */
+export const formatAmount = (n: number): string =>
+  Math.abs(n) < 0.01 ? localised(formatCoins(n)) : `${formatNumber(Number(n.toFixed(n < 100 ? 4 : 2)))} CRN`
 
 /** Formats the lower limit of an amount, rounded down to three significant digits. */
 export function formatLeastAmount(n: number): string {
@@ -99,6 +105,14 @@ export const listParts = (words: string[]): string[] => lists.formatToParts(word
 
 export const formatDepth = (d: number | null | undefined): string =>
   d == null ? '?' : d < 0 ? '−1' : d === Infinity ? '✓' : String(d)
+
+export const maxWideColumns = 3 // more columns have no room for long numbers
+
+/** Formats a depth for one of several columns, in thousands if necessary. */
+export function formatColumnDepth(d: number | null | undefined, columns: number): string {
+  const text = formatDepth(d)
+  return columns > maxWideColumns && text.length > 3 ? `${text.slice(0, -3)}k` : text
+}
 
 export function describeDepth(d: number | null | undefined): string {
   if (d == null) return t('unknown')

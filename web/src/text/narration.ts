@@ -1,5 +1,6 @@
 // Generates a home page's heading: one sentence about the latest event in the network, and one of explanation.
 // The terminal has the same sentences. Both must pass cmd/internal/tui/testdata/headlines.json.
+import { ancestor, forkPoint } from '../model/ancestry'
 import { withheldBy, withholdsBlocks } from '../model/moment'
 import { latestDoubleSpend, paymentText, userPayments, type PaymentText } from '../model/payments'
 import {
@@ -15,7 +16,7 @@ import {
 } from '../model/reorg'
 import type { Store } from '../model/store'
 import { momentOf } from '../model/storeMoment'
-import { ancestor, forkPoint, type Peer } from '../model/timeline'
+import type { Peer } from '../model/timeline'
 import { behaviourOf, faultsAt, partitionPeriods, sidesOf } from '../model/topology'
 import { ownLabel } from '../model/transaction'
 import { triggerFor, type Trigger } from '../model/triggers'

@@ -1,8 +1,9 @@
 // Generates a sentence that says whether the nodes agree at the selected time.
-import { contains } from '../model/moment'
+import { ancestor, contains, forkPoint } from '../model/ancestry'
+import { lastTip } from '../model/lastDepth'
 import { byName } from '../model/nodeName'
 import type { Store } from '../model/store'
-import { ancestor, forkPoint, type Block, type NodeState, type Peer } from '../model/timeline'
+import type { Block, NodeState, Peer } from '../model/timeline'
 import { t, tn } from './catalogue'
 import { formatList, formatNumber, sentence } from './format'
 
@@ -62,7 +63,9 @@ export const chainStatus = (store: Store): ChainStatus => conflictStatus(store) 
 function tipStatus(store: Store): ChainStatus {
   const { timeline } = store
   const at = store.time()
-  const all = timeline.nodes().map((peer): PeerState => ({ peer, ...timeline.stateAt(peer, at) }))
+  const all = timeline
+    .nodes()
+    .map((peer): PeerState => ({ peer, ...timeline.stateAt(peer, at), lastReported: lastTip(store, peer) }))
   const reporting = all.filter((s) => s.known)
   const down = all.filter((s) => !s.known && s.peer.own) // these nodes report directly, so silence means they are down
   const silent = all.filter((s) => !s.known && !s.peer.own && s.lastReported)
@@ -147,7 +150,8 @@ function agreementStatus(reporting: PeerState[], all: number, note: string, part
 
 function forkStatus(parts: Side[], note: string): ChainStatus {
   const root = parts.map((s) => s.tip).reduce((a: Block | undefined, b) => forkPoint(a, b), parts[0].tip)
-  const over = parts.map((s) => s.tip.height - (root?.height ?? 0))
+  if (!root) return unrelatedStatus(parts, note)
+  const over = parts.map((s) => s.tip.height - root.height)
   const where = sharedBlocks(root)
   if (Math.max(...over) <= 1) {
     return {
@@ -166,6 +170,21 @@ function forkStatus(parts: Side[], note: string): ChainStatus {
     text: t('The network is split: {branches}.', { branches: formatList(branches) }),
     detail: [where, note].filter(Boolean).join(' '),
     severity: 'split',
+  }
+}
+
+/** Describes tips between which blocks are missing. */
+function unrelatedStatus(parts: Side[], note: string): ChainStatus {
+  const places = parts.slice(0, 3).map(({ peers, tip: { height } }) =>
+    tn('{nodes} is at block {height}', '{nodes} are at block {height}', peers.length, {
+      nodes: names(peers),
+      height,
+    }),
+  )
+  return {
+    text: `${formatList(places)}.`,
+    detail: `${t('It is not known yet whether they follow one branch.')} ${note}`.trim(),
+    severity: 'quiet',
   }
 }
 

@@ -1,6 +1,7 @@
 // Describes branches by their validity and work, which only the report of a run knows for every block.
+import { forkPoint } from '../model/ancestry'
 import type { Store } from '../model/store'
-import { forkPoint, type Block } from '../model/timeline'
+import type { Block } from '../model/timeline'
 import { formatList, formatNumber } from './format'
 import type { ChainStatus } from './status'
 
@@ -30,13 +31,18 @@ export function invalidStatus(store: Store): ChainStatus | undefined {
 /** Returns how much more work the chain of `a` has than that of `b`, or undefined if that is unknown. */
 export function extraWork(a: Block, b: Block): number | undefined {
   const root = forkPoint(a, b)
-  if (!root || a.work === undefined) return undefined
-  const sum = (tip: Block): number => {
-    let work = 0
-    for (let block = tip; block !== root; block = block.parent!) work += block.work!
-    return work
+  if (!root) return undefined
+  const [ours, theirs] = [workAbove(root, a), workAbove(root, b)]
+  return ours === undefined || theirs === undefined ? undefined : ours - theirs
+}
+
+function workAbove(root: Block, tip: Block): number | undefined {
+  let work = 0
+  for (let block: Block | undefined = tip; block !== root; block = block.parent) {
+    if (block?.work === undefined) return undefined
+    work += block.work
   }
-  return sum(a) - sum(b)
+  return work
 }
 
 /** Compares a node's tip with that of the viewpoint node. Heights are compared only on one valid chain. */

@@ -14,8 +14,8 @@ export function parseDepths(shown: string[][]): Depths {
   return depths
 }
 
-/** Returns the depths in the list of payments. */
-export async function listedDepths(page: Page, id: string): Promise<Depths> {
+/** Returns the depths in the list of payments. `withLast` includes the last depths of silent nodes. */
+export async function listedDepths(page: Page, id: string, { withLast = false } = {}): Promise<Depths> {
   const shown = await page.evaluate((id) => {
     const name = document.querySelector(`[data-payment="${id}"]`)
     const box = name?.closest('.double-spend, .row')
@@ -26,7 +26,7 @@ export async function listedDepths(page: Page, id: string): Promise<Depths> {
       ...all('.meter').map((e) => [e.title.split(':')[0], e.textContent]),
     ]
   }, id)
-  return parseDepths(shown)
+  return parseDepths(withLast ? shown.map(([names, text]) => [names, text.replace('(', '')]) : shown)
 }
 
 /** Selects a payment, and returns the depths at the ends of the chart's lines. */

@@ -239,7 +239,7 @@ test('the payment page explains a conflict, and shows the time to agreement', as
 test('the search finds heights, addresses and shortened IDs', async () => {
   const field = page.getByRole('searchbox')
   await page.goto(new URL('/#/', links.node3).href)
-  await field.waitFor({ state: 'detached' })
+  await page.locator('.bar .search').waitFor()
   await page.keyboard.press('/')
   await page.waitForFunction(() => document.activeElement?.matches('.search input'))
   const search = async (text: string) => {

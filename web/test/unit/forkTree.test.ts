@@ -41,6 +41,13 @@ test('layOutTree leaves nothing out if all blocks fit, or if no fork is named', 
   assert.deepEqual([branches.length, columns.gaps], [1, []])
 })
 
+test('layOutTree omits a longer abandoned branch, unless the heading names it', () => {
+  const { branches, step } = treeOf(600, 150, 'b150', rooms.laptop)
+  assert.deepEqual([branches.length, step], [1, rooms.laptop.step])
+  assert.ok(branches[0].stones.length > 10)
+  assert.equal(treeOf(600, 150, 'a600 b150', rooms.laptop).branches[1].length, 600)
+})
+
 test('layOutTree shows the block at which a peer was cut off', () => {
   assert.equal(treeOf(300, 1, 'a300', rooms.phone, '5 -').branches[0].stones[0].id, '5')
 })

@@ -2,7 +2,15 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { displayName } from '../../src/model/nodeName'
-import { formatDuration, formatHashRate, formatProbability, formatRisk, formatSignificant } from '../../src/text/format'
+import {
+  formatAmount,
+  formatCoins,
+  formatDuration,
+  formatHashRate,
+  formatProbability,
+  formatRisk,
+  formatSignificant,
+} from '../../src/text/format'
 
 test('formatted numbers have no exponent', () => {
   assert.deepEqual([0, 999.4, 999_499, 999_700, 1_254_000, 3e15].map(formatHashRate), [
@@ -17,6 +25,21 @@ test('formatted numbers have no exponent', () => {
   assert.equal(formatSignificant(4.6565e-10, 3), '0.000000000466')
   assert.deepEqual([1.2, 0.996, 0.00059, 1e-7].map(formatRisk), ['100 %', '100 %', '0.059 %', '<0.001 %'])
   assert.equal(formatProbability(3.14e-9, 1e-9), '0.00000031 %')
+})
+
+test('amounts neither vanish nor gain digits', () => {
+  assert.deepEqual([0, 0.00004, 0.00000001, 1.23456].map(formatAmount), [
+    '0 CRN',
+    '0.00004 CRN',
+    '0.00000001 CRN',
+    '1.2346 CRN',
+  ])
+  const amounts = ['21000000.12345678', '12345678900', '12345678901.12345678']
+  assert.deepEqual(amounts.map(Number).map(formatCoins), [
+    '21000000.12345678 CRN',
+    '12345678900 CRN',
+    '≈ 12345678901.1235 CRN',
+  ])
 })
 
 test('displayName shortens a long name, as package nodename does', () => {

@@ -15,9 +15,11 @@ test('findById accepts full, shortened and decorated IDs', async () => {
     `${id.slice(0, 30)} ${id.slice(30)}`,
     id.slice(0, 8),
     `…${id.slice(-8)}`,
+    `...${id.slice(-4)}`,
+    `${id.slice(0, 3)}…${id.slice(-3)}`,
     id.toUpperCase(),
   ]) {
-    assert.deepEqual(findById(timeline, cleanInput(text)), { kind: 'payment', id }, text)
+    assert.deepEqual(await findById(timeline, cleanInput(text)), [{ kind: 'payment', id }], text)
   }
 })
 
@@ -26,13 +28,18 @@ test('findNode ignores case and whitespace', async () => {
   const peer = timeline.peers.find((p) => p.name === 'node2')
   assert.ok(peer)
   assert.equal(findNode(timeline, cleanInput(' Node2 ')), peer)
+  peer.name = 'Ana Maria'
+  assert.equal(findNode(timeline, cleanInput('ana maria')), peer)
   assert.equal(findNode(timeline, 'nobody'), undefined)
 })
 
 test('findById leaves a number of fewer than eight digits to the search for a height', async () => {
   const { timeline } = await storeOf(await readRecording('split-node1'))
   const id = 'a'.repeat(56) + '12345678'
-  timeline.payments.push({ ...timeline.payments[0], id })
-  for (const height of ['345678', '2345678']) assert.equal(findById(timeline, height), undefined, height)
-  for (const end of ['…345678', '12345678']) assert.deepEqual(findById(timeline, end), { kind: 'payment', id }, end)
+  timeline.seen.set(id, 0)
+  for (const height of ['345678', '2345678']) assert.deepEqual(await findById(timeline, height), [], height)
+  for (const end of ['…345678', '12345678'])
+    assert.deepEqual(await findById(timeline, end), [{ kind: 'payment', id }], end)
+  timeline.seen.set('b' + id.slice(1), 0)
+  assert.equal((await findById(timeline, '…345678')).length, 2)
 })

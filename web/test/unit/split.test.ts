@@ -41,14 +41,11 @@ test('chainStatus names the silent peers, also when it looks back after the heal
   }
 })
 
-test('chainStatus names a peer that is silent but still connected', async () => {
-  for (const [name, during] of silences) {
+test('chainStatus calls no peer silent that its node still hears, however far behind it is', async () => {
+  for (const [name] of silences) {
     const moves = files[name].timeline.moves.filter(([, , tip]) => tip >= 0)
     const file = { ...files[name], timeline: { ...files[name].timeline, moves } }
-    assert.equal(chainStatus(await storeOf(file, began(file) + 30_000)).text, during)
-    const store = await storeOf(file)
-    store.seekExact(began(file) + 30_000)
-    assert.equal(chainStatus(store).text, during)
+    assert.equal(chainStatus(await storeOf(file, began(file) + 30_000)).text, 'All 3 nodes agree up to block 10.')
   }
 })
 

@@ -1,6 +1,7 @@
 // Tests how the page collects the facts of a verdict. sharedCases.test.ts tests the rule.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { NodeVerdicts } from '../../src/model/nodeVerdicts'
 import { paymentVerdict } from '../../src/model/verdict'
 import { settled } from '../helpers/recordings'
 import { storeOfStory } from '../helpers/story'
@@ -22,6 +23,39 @@ function verdictBeside(height: number, work_height?: number) {
     return `${outcome} ${awayRisk?.toPrecision(2)}`
   })
 }
+
+test('paymentVerdict rules out a payment of an abandoned reward once the other branch has 6 blocks', async () => {
+  for (const [blocks, outcome] of [
+    [5, 'not yet'],
+    [6, 'ruled out'],
+    [300, 'ruled out'],
+  ] as const) {
+    const store = storeOfStory({
+      lab: true,
+      branches: [branch('a', blocks)],
+      nodes: [`ann a${blocks}`, `ben a${blocks}`],
+    })
+    const depthsAt = (tips: string[]) => [{ blocks: [], depths: tips.map((tip) => (tip === 'g' ? 0 : -1)) }]
+    store.source.call = async (calls) =>
+      calls.map(([method, , tips]) => (method === 'getdepths' ? depthsAt(tips as string[]) : { vin: [], vout: [] }))
+    assert.equal(await settled(store, () => paymentVerdict(store, '0').outcome), outcome, `${blocks} blocks`)
+  }
+})
+
+test('NodeVerdicts keeps the answer of a slow node, and does not ask again meanwhile', async () => {
+  let now = 0
+  const replies: ((answers: unknown[]) => void)[] = []
+  const call = () => new Promise<unknown[]>((resolve) => replies.push(resolve))
+  const verdicts = new NodeVerdicts({ call, now: () => now, subscribe: () => () => {} })
+  assert.equal(verdicts.get('a'), undefined)
+  const first = verdicts.fetchPending()
+  now += 60_000
+  verdicts.get('a')
+  assert.equal(await verdicts.fetchPending(), false)
+  replies[0]([[{ txid: 'a', verdict: { outcome: 'confirmed', risk: 0.001 } }]])
+  assert.equal(await first, true)
+  assert.equal(verdicts.get('a')?.outcome, 'confirmed')
+})
 
 test('paymentVerdict measures the head start of a silent node in work', async () => {
   assert.equal(await verdictBeside(3), 'confirmed 0.00059')
