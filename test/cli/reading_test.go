@@ -129,7 +129,7 @@ func hasText(output, shown string) bool {
 			continue
 		}
 		words := regexp.QuoteMeta(strings.Join(strings.Fields(line), " "))
-		pattern += strings.NewReplacer("…", `(?s:.*)`, " ", `\s+`).Replace(words) + `\n`
+		pattern += ` *` + strings.NewReplacer("…", `(?s:.*)`, " ", `\s+`).Replace(words) + `\n`
 	}
 	return regexp.MustCompile(`\A` + pattern + `\z`).MatchString(output)
 }
