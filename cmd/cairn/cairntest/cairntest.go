@@ -90,6 +90,12 @@ func loopback(port int) string { return "127.0.0.1:" + strconv.Itoa(port) }
 
 // isFree reports whether a node can listen on an address with TCP and, where the system has it, with UDP.
 func isFree(address string) bool {
+	// A process that another test forks now would keep these sockets open until its exec. On macOS, package net takes
+	// this lock itself, so holding it could deadlock.
+	if runtime.GOOS == "linux" {
+		syscall.ForkLock.RLock()
+		defer syscall.ForkLock.RUnlock()
+	}
 	tcp, err := net.Listen("tcp", address)
 	if err != nil {
 		return false
