@@ -19,7 +19,7 @@ func New(t testing.TB, dir, network string, flags ...string) *testproc.Node {
 	n := testproc.NewNode(t, cairntest.Program(t), dir, flags...)
 	n.Network = "--network=" + network
 	n.LogFile = dir + ".log" // outside the data directory, which contains only the node's own files
-	n.ReservePorts(cairntest.FreePort)
+	n.ReserveRPC()
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		t.Fatal(err)
 	}

@@ -10,7 +10,6 @@ import (
 	"os/exec"
 	"path/filepath"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 )
@@ -24,7 +23,7 @@ type Node struct {
 	Home    string        // at first, the parent of Dir
 	Network string        // flag that selects the network, such as --network=regtest; may be ""
 	Flags   []string      // further flags of each start
-	Port    string        // for peers; "0" is replaced by the port that the node chooses at its first start
+	Port    string        // for peers; reserved for all starts
 	RPC     string        // HOST:PORT; with "", the node chooses a port at each start
 	Login   *url.Userinfo // for RPC calls; nil means the cookie
 	LogFile string        // receives the output of all processes; with "", Process.Log does
@@ -37,7 +36,7 @@ type Node struct {
 // NewNode prepares a node on the loopback interface, without starting it.
 func NewNode(t testing.TB, program, dir string, flags ...string) *Node {
 	n := &Node{
-		T: t, Program: program, Dir: dir, Home: filepath.Dir(dir), Flags: flags, Port: "0",
+		T: t, Program: program, Dir: dir, Home: filepath.Dir(dir), Flags: flags, Port: FreePort(t),
 		spawn: (*exec.Cmd).Start, transport: http.Transport{MaxIdleConnsPerHost: 64, IdleConnTimeout: 5 * time.Second},
 	}
 	t.Cleanup(n.transport.CloseIdleConnections)
@@ -53,10 +52,8 @@ type Host interface {
 // RunOn makes the node run on a host, and sends its RPC calls there.
 func (n *Node) RunOn(h Host) { n.spawn, n.transport.DialContext = h.Start, h.DialContext }
 
-// ReservePorts gives the node two free ports for all its starts.
-func (n *Node) ReservePorts(freePort func(testing.TB) string) {
-	n.Port, n.RPC = freePort(n.T), "127.0.0.1:"+freePort(n.T)
-}
+// ReserveRPC gives the node one RPC port for all its starts.
+func (n *Node) ReserveRPC() { n.RPC = "127.0.0.1:" + FreePort(n.T) }
 
 // String returns the name of the data directory.
 func (n *Node) String() string { return filepath.Base(n.Dir) }
@@ -129,12 +126,6 @@ func (n *Node) OpenLog() *os.File {
 func (n *Node) AwaitAnswer() {
 	n.T.Helper()
 	n.Process.Until(n.String()+" answers", func() bool { return n.hasWrittenAddress() && n.Call("getblockcount", nil) == nil })
-	if n.Port != "0" {
-		return
-	}
-	var info struct{ Listen []string }
-	n.Process.Until(n.String()+" listens", func() bool { return n.Call("getnetworkinfo", &info) == nil && len(info.Listen) > 0 })
-	n.Port = strings.Split(info.Listen[0], "/")[4] // /ip4/HOST/tcp/PORT/p2p/ID
 }
 
 const rpcAddrFile = "rpc.addr"

@@ -18,7 +18,6 @@ import (
 	"testing"
 	"time"
 
-	"cairn/cmd/cairn/cairntest"
 	"cairn/internal/testfile"
 	"cairn/internal/testproc"
 )
@@ -95,7 +94,7 @@ func startPrometheus(u *user, nodes []labNode) prometheus {
 	writeJSON(u, config, object{
 		"global": object{"scrape_interval": every, "evaluation_interval": every}, "rule_files": []string{rules}, "scrape_configs": jobs,
 	})
-	p := prometheus{u, "127.0.0.1:" + cairntest.FreePort(u)}
+	p := prometheus{u, "127.0.0.1:" + testproc.FreePort(u)}
 	testproc.Background(u, exec.Command("prometheus",
 		"--config.file", config, "--storage.tsdb.path", u.path("series"), "--web.listen-address", p.address))
 	u.until("Prometheus has scraped all nodes", func() bool {

@@ -6,7 +6,6 @@ import (
 	"strings"
 	"testing"
 
-	"cairn/cmd/cairn/cairntest"
 	"cairn/internal/testproc"
 	"cairn/rpc"
 )
@@ -52,7 +51,7 @@ func (c classmate) wordByID() string {
 
 // The teacher and sam are in the class from the start. Later, another node takes sam's name.
 func TestClassPaysByName(t *testing.T) {
-	port := cairntest.FreePort(t)
+	port := testproc.FreePort(t)
 	teacher, _ := newClassmate(newSlowUser(t, "starts four nodes"), "--name", "teacher", "--invite", "--listen", port)
 	join := func(flags ...string) (classmate, string) {
 		return newClassmate(newUser(t), append(flags, "--join", loopbackCode(port), "--listen", "0")...)

@@ -9,9 +9,9 @@ import (
 	"strings"
 	"testing"
 
-	"cairn/cmd/cairn/cairntest"
 	"cairn/internal/testenv"
 	"cairn/internal/testfile"
+	"cairn/internal/testproc"
 )
 
 // refused runs a command and checks its exit code and error message.
@@ -29,7 +29,7 @@ func TestErrorsExplainConflictsWithRunningNode(t *testing.T) {
 	testenv.SkipIfShort(t)
 	u := newUser(t)
 	t.Chdir(u.home)
-	n, closed := u.node("one"), "/ip4/127.0.0.1/tcp/"+cairntest.FreePort(t)
+	n, closed := u.node("one"), "/ip4/127.0.0.1/tcp/"+testproc.FreePort(t)
 	rpcAddr := strings.TrimSpace(testfile.Text(t, "one/rpc.addr"))
 	const second = "node --network regtest --data-dir two --listen "
 	const any = "/ip4/127.0.0.1/tcp/0 --rpc 127.0.0.1:0"
@@ -37,7 +37,7 @@ func TestErrorsExplainConflictsWithRunningNode(t *testing.T) {
 	u.refused(1, "node --network regtest --data-dir one --rpc 127.0.0.1:0",
 		fmt.Sprintf("process %d holds the data folder", n.process.Cmd.Process.Pid), "choose another")
 	u.refused(1, "node --network dev --data-dir one --rpc 127.0.0.1:0", `one holds the chain of network "regtest"`)
-	u.refused(1, second+n.address()+" --rpc 127.0.0.1:0", n.port,
+	u.refused(1, second+n.address()+" --rpc 127.0.0.1:0", n.Port,
 		"another program, perhaps a node, uses that port: stop it, or choose another port with --listen")
 	u.refused(1, second+"/ip4/127.0.0.1/tcp/0 --rpc "+rpcAddr, rpcAddr, "choose another port with --rpc")
 	u.refused(1, second+any+" --stratum "+rpcAddr, rpcAddr, "choose another port with --stratum")

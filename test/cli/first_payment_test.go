@@ -14,7 +14,6 @@ import (
 	"testing"
 
 	"cairn/chain"
-	"cairn/cmd/cairn/cairntest"
 	"cairn/internal/testenv"
 	"cairn/internal/testfile"
 	"cairn/internal/testproc"
@@ -30,10 +29,10 @@ type typist struct {
 }
 
 func newTypist(u *user, p *chain.Params) *typist {
-	y := &typist{user: u, port: cairntest.FreePort(u)}
 	own := *p
-	own.Ports.P2P, _ = strconv.Atoi(y.port)
-	own.Ports.RPC, _ = strconv.Atoi(cairntest.FreePort(u))
+	own.Ports.P2P = testproc.NetworkPort(u)
+	own.Ports.RPC = testproc.NetworkPort(u)
+	y := &typist{user: u, port: strconv.Itoa(own.Ports.P2P)}
 	testfile.Write(u, u.path("ports.json"), toJSON(u, &own))
 	y.env = []string{"CAIRN_NETWORK_FILE=" + u.path("ports.json"), u.searchPath()}
 	u.Cleanup(func() { u.run("node", "stop", "--all") })
@@ -133,10 +132,10 @@ func TestAddressFlagsAcceptTheSameForms(t *testing.T) {
 	for i, form := range []string{"%s", "localhost:%s", "/ip4/127.0.0.1/tcp/%s"} {
 		dir, line, ports := u.path(fmt.Sprint(i)), []string{"node", "--network", "regtest"}, map[string]string{}
 		for _, flag := range []string{"--listen", "--rpc", "--stratum", "--metrics"} {
-			ports[flag] = cairntest.FreePort(t)
+			ports[flag] = testproc.FreePort(t)
 			line = append(line, flag, fmt.Sprintf(form, ports[flag]))
 		}
-		p := u.background(append(line, "--data-dir", dir, "--peer", fmt.Sprintf(form, first.port))...)
+		p := u.background(append(line, "--data-dir", dir, "--peer", fmt.Sprintf(form, first.Port))...)
 		p.AwaitOutput("Next")
 		for _, port := range ports {
 			expectText(t, p.Log.String(), "127.0.0.1:"+port)
@@ -144,7 +143,7 @@ func TestAddressFlagsAcceptTheSameForms(t *testing.T) {
 		u.until("the nodes are connected", func() bool {
 			return strings.Contains(u.run("peers", "--data-dir", dir, "--rpc", fmt.Sprintf(form, ports["--rpc"])), "12D3")
 		})
-		first.run("peers", "add", fmt.Sprintf(form, cairntest.FreePort(t)))
+		first.run("peers", "add", fmt.Sprintf(form, testproc.FreePort(t)))
 	}
 }
 

@@ -6,13 +6,13 @@ import (
 	"testing"
 
 	"cairn/chain"
-	"cairn/cmd/cairn/cairntest"
+	"cairn/internal/testproc"
 	"cairn/rpc"
 )
 
 // Ann joins by an address, pays from a reward, loses another one, and leaves.
 func TestFriendKeepsHerNameAsMinerAndAfterHerGoodbye(t *testing.T) {
-	port := cairntest.FreePort(t)
+	port := testproc.FreePort(t)
 	hub, _ := newClassmate(newSlowUser(t, "starts two nodes"), "--name", "hub", "--invite", "--listen", port)
 	ann, message := newClassmate(newUser(t), "--name", "ann", "--join", "localhost:"+port, "--listen", "0")
 	expectText(t, message, "connected to hub")
@@ -40,7 +40,7 @@ func TestFriendKeepsHerNameAsMinerAndAfterHerGoodbye(t *testing.T) {
 
 func TestWalletWithARemoteNode(t *testing.T) {
 	server, eve := newSlowUser(t, "starts a node"), newUser(t)
-	login := []string{"--rpc", cairntest.FreePort(t), "--rpc-user", "eve", "--rpc-password", "secret"}
+	login := []string{"--rpc", testproc.FreePort(t), "--rpc-user", "eve", "--rpc-password", "secret"}
 	hub, _ := newClassmate(server, append(login, "--listen", "0")...)
 	history := slices.Concat([]string{"wallet", "history"}, login)
 	eve.run("wallet", "create", "--no-passphrase")

@@ -8,7 +8,6 @@ import (
 	"testing"
 
 	"cairn/chain"
-	"cairn/cmd/cairn/cairntest"
 	"cairn/internal/testenv"
 	"cairn/internal/testproc"
 	"cairn/rpc"
@@ -84,7 +83,7 @@ func skipReadmeStarts(steps []step) []step {
 
 // freePortFor returns a pause after which the reader types a free port in place of the page's.
 func freePortFor(shown string) func(*reader) {
-	return func(r *reader) { r.copied = append(r.copied, shown, cairntest.FreePort(r)) }
+	return func(r *reader) { r.copied = append(r.copied, shown, testproc.FreePort(r)) }
 }
 
 // decideFork lets the node that the flags select win against home, as the guides do before they reconnect a node. It

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"cairn/chain"
-	"cairn/cmd/cairn/cairntest"
+	"cairn/internal/testproc"
 )
 
 // loopbackCode returns the join code of a regtest node at a port on loopback, for which --invite prints none.
@@ -23,7 +23,7 @@ func loopbackCode(port string) string {
 }
 
 func TestJoinAsksBeforeReplacingTheInvitersChain(t *testing.T) {
-	student, teacher, port := newSlowUser(t, "starts four nodes"), newUser(t), cairntest.FreePort(t)
+	student, teacher, port := newSlowUser(t, "starts four nodes"), newUser(t), testproc.FreePort(t)
 	on := func(args ...string) []string { return append(args, "--network", "regtest") }
 	for _, u := range []*user{student, teacher} {
 		t.Cleanup(func() { u.run("node", "stop", "--all") })

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"cairn/cmd/cairn/cairntest"
+	"cairn/internal/testproc"
 	"cairn/rpc"
 )
 
@@ -64,7 +64,7 @@ func (c classmate) awaitOutput(text string, args ...string) {
 // Blocks are mined only on request until the last step. Rosa has paid before, so the coin that she spends twice is
 // change.
 func TestGuideToClassUndoesPaymentOfStudent(t *testing.T) {
-	port := cairntest.FreePort(t)
+	port := testproc.FreePort(t)
 	teacher, _ := newClassmate(newSlowUser(t, "starts three nodes"), "--name", "teacher", "--invite", "--listen", port, "--hashrate", "1")
 	rosa, _ := newClassmate(newUser(t), "--name", "rosa", "--join", loopbackCode(port), "--listen", "0")
 	sam, _ := newClassmate(newUser(t), "--name", "sam", "--join", loopbackCode(port), "--listen", "0")
@@ -120,7 +120,7 @@ func TestGuideToClassUndoesPaymentOfStudent(t *testing.T) {
 func newTeacher(u *user, rules ...string) {
 	u.Cleanup(func() { u.run("node", "stop", "--all") })
 	u.run(append([]string{"network", "new", "class", "--premine", "1000", "--difficulty", "2"}, rules...)...)
-	u.run("node", "start", "--network", "class", "--name", "teacher", "--invite", "--listen", cairntest.FreePort(u), "--rpc", "0")
+	u.run("node", "start", "--network", "class", "--name", "teacher", "--invite", "--listen", testproc.FreePort(u), "--rpc", "0")
 }
 
 func TestGuideToClassStartsValidatorInSecondLesson(t *testing.T) {
@@ -141,7 +141,7 @@ func TestGuideToClassStartsValidatorInSecondLesson(t *testing.T) {
 
 // The student has a stopped node and then a running one on dev, as after the README.
 func TestClassIsFoundFromNewTerminal(t *testing.T) {
-	port := cairntest.FreePort(t)
+	port := testproc.FreePort(t)
 	teacher, _ := newClassmate(newSlowUser(t, "starts three nodes"), "--name", "Ana Maria", "--invite", "--listen", port)
 	sam, _ := newClassmate(newUser(t), "--name", "sam", "--join", loopbackCode(port), "--listen", "0")
 	sam.run("mine", "generate", "2")
@@ -171,7 +171,7 @@ func TestClassIsFoundFromNewTerminal(t *testing.T) {
 
 // A node with a folder of its own cannot be renamed, so its user is told to join with another.
 func TestAdviceOnTakenNameWorksForNamedNode(t *testing.T) {
-	port := cairntest.FreePort(t)
+	port := testproc.FreePort(t)
 	teacher, _ := newClassmate(newSlowUser(t, "starts three nodes"), "--name", "rosa", "--invite", "--listen", port)
 	kim, message := newClassmate(newUser(t), "rosa", "--join", loopbackCode(port), "--listen", "0")
 	for _, said := range []string{message, kim.run("peers", "--node", "rosa")} {

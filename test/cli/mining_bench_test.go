@@ -20,7 +20,6 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
-	"cairn/cmd/cairn/cairntest"
 	"cairn/internal/testproc"
 	"cairn/miner/sha256d"
 	"cairn/rpc"
@@ -62,7 +61,7 @@ type miningWorld struct {
 func newMiningWorld(b *testing.B) *miningWorld {
 	w := &miningWorld{user: newUser(b), clock: newStopwatch()}
 	w.life, w.finish = context.WithCancel(context.Background())
-	stratumAddr := "127.0.0.1:" + cairntest.FreePort(b)
+	stratumAddr := "127.0.0.1:" + testproc.FreePort(b)
 	w.miner = w.start("miner", "--stratum", stratumAddr)
 	w.rival = w.start("rival", "--peer", w.miner.Address(), "--threads", "1", "--hashrate", "20M")
 	for i := range 3 {

@@ -32,9 +32,9 @@ func TestPeersCommandsTakeNames(t *testing.T) {
 	ann.run("peers", "drop", "ben")
 	ben.awaitPeers(0)
 
-	ben.run("rpc", "addnode", "127.0.0.1:"+ann.port, "onetry")
+	ben.run("rpc", "addnode", "127.0.0.1:"+ann.Port, "onetry")
 	ben.awaitPeers(1)
-	ben.run("rpc", "disconnectnode", "127.0.0.1:"+ann.port)
+	ben.run("rpc", "disconnectnode", "127.0.0.1:"+ann.Port)
 	ann.awaitPeers(0)
 }
 

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"cairn/cmd/cairn/cairntest"
+	"cairn/internal/testproc"
 )
 
 // serviceManual turns the manual's instructions for the service into scripts.
@@ -157,7 +157,7 @@ const awaitOutput = `await() {
 }`
 
 func TestServiceJoinsCoinOfFriend(t *testing.T) {
-	port := cairntest.FreePort(t)
+	port := testproc.FreePort(t)
 	s := newServer(t, "restarts a node three times", "hub.example.org:24100", "localhost:"+port)
 	steps := s.manual.ownCoinSteps()
 	// Version 0.12.0 saved the inviter's network, and then refused the folder.
@@ -172,7 +172,7 @@ func TestServiceJoinsCoinOfFriend(t *testing.T) {
 func TestServiceHostsOwnCoin(t *testing.T) {
 	s := newServer(t, "restarts a node")
 	steps := s.manual.ownCoinSteps()
-	s.follow(awaitOutput, "PORT="+cairntest.FreePort(t),
+	s.follow(awaitOutput, "PORT="+testproc.FreePort(t),
 		steps.moveAway, steps.createCoin, steps.editToHost, "systemctl start", "await outside cat node.log",
 		"cairn node --join localhost:$PORT --rpc 0 --listen 0 >guest.log 2>&1 &", "await peer:hub cairn peers --network pals")
 }

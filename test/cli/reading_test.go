@@ -8,12 +8,10 @@ import (
 	"os"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"testing"
 
 	"cairn/chain"
-	"cairn/cmd/cairn/cairntest"
 	"cairn/internal/advice"
 	"cairn/internal/testenv"
 	"cairn/internal/testfile"
@@ -115,8 +113,8 @@ func (u *user) useFreePorts(network string) {
 	file := u.path(".cairn", "networks", network+".json")
 	p, err := chain.ParseParams([]byte(testfile.Text(u, file)))
 	u.must(err)
-	p.Ports.P2P, _ = strconv.Atoi(cairntest.FreePort(u))
-	p.Ports.RPC, _ = strconv.Atoi(cairntest.FreePort(u))
+	p.Ports.P2P = testproc.NetworkPort(u)
+	p.Ports.RPC = testproc.NetworkPort(u)
 	testfile.Write(u, file, toJSON(u, p))
 }
 

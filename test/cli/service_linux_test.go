@@ -9,7 +9,6 @@ import (
 	"testing"
 	"time"
 
-	"cairn/cmd/cairn/cairntest"
 	"cairn/internal/testenv"
 	"cairn/internal/testfile"
 	"cairn/internal/testproc"
@@ -161,7 +160,7 @@ func TestServiceWhoseFirstJoinFailsIsKnownAndNotReady(t *testing.T) {
 	socket, entry := listenAsSystemd(t)
 	n := u.newNode(u.path("lib"))
 	u.must(os.Mkdir(n.dir, 0o700))
-	c := n.Command("node", "--join", "127.0.0.1:"+cairntest.FreePort(t))
+	c := n.Command("node", "--join", "127.0.0.1:"+testproc.FreePort(t))
 	c.Env = append(c.Env, entry, "STATE_DIRECTORY="+n.dir)
 	expectError(t, testproc.Try(t, c), exitFailure, "--join")
 	expectError(t, n.try("status"), exitFailure, "start the service with", "systemctl ")

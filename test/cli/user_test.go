@@ -144,8 +144,8 @@ func (u *user) until(what string, holds func() bool) {
 type node struct {
 	*user
 	*testproc.Node
-	dir, port string            // Dir, and Port once the node has answered
-	process   *testproc.Process // a test may start it from nodeCommand, and then call awaitAnswer
+	dir     string            // Dir
+	process *testproc.Process // a test may start it from nodeCommand, and then call awaitAnswer
 }
 
 var onRegtest = []string{"--network", "regtest"}
@@ -173,14 +173,13 @@ func (n *node) nodeCommand(flags ...string) *exec.Cmd { return n.NodeCommand(fla
 func (n *node) start(flags ...string) {
 	n.Helper()
 	n.Start(flags...)
-	n.process, n.port = n.Process, n.Port
+	n.process = n.Process
 }
 
 func (n *node) awaitAnswer() {
 	n.Helper()
 	n.Process = n.process
 	n.AwaitAnswer()
-	n.port = n.Port
 }
 
 func (n *node) try(args ...string) testproc.Result {

@@ -12,7 +12,6 @@ import (
 	"testing"
 	"time"
 
-	"cairn/cmd/cairn/cairntest"
 	"cairn/internal/testfile"
 	"cairn/internal/testproc"
 	"cairn/internal/validatorkey"
@@ -49,7 +48,6 @@ func newClubWithEpoch(t *testing.T, epoch time.Duration, validators ...string) *
 func (c *club) named(name string) *node {
 	if c.members[name] == nil {
 		c.members[name] = c.newNode(c.path(name))
-		c.members[name].ReservePorts(cairntest.FreePort) // peers need the port before its start
 	}
 	return c.members[name]
 }

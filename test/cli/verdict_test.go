@@ -12,9 +12,9 @@ import (
 	"time"
 
 	"cairn/chain"
-	"cairn/cmd/cairn/cairntest"
 	"cairn/internal/testenv"
 	"cairn/internal/testfile"
+	"cairn/internal/testproc"
 	"cairn/internal/validatorkey"
 	"cairn/rpc"
 )
@@ -107,7 +107,7 @@ func TestWalletSaysThatTheNodeHasNotReachedItsPeer(t *testing.T) {
 	testenv.SkipIfShort(t)
 	t.Parallel()
 	u := newUser(t)
-	n := u.member("new", true, onRegtest, "--peer", "/ip4/127.0.0.1/tcp/"+cairntest.FreePort(t))
+	n := u.member("new", true, onRegtest, "--peer", "/ip4/127.0.0.1/tcp/"+testproc.FreePort(t))
 	n.generate(1)
 	const why = "there is no recent word from"
 	words, other := u.path("words"), u.path("other.json")

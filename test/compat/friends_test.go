@@ -34,7 +34,7 @@ func TestRecordBaselineOfFriends(t *testing.T) {
 		if _, err := os.Stat(r.file(friendsArchive)); err == nil {
 			t.Skip("already recorded")
 		}
-		root, port := t.TempDir(), cairntest.FreePort(t)
+		root, port := t.TempDir(), testproc.FreePort(t)
 		createFriends(t, r.program(t), root, port)
 		replacePort(t, root, `\b`+port+`\b`, portMark)
 		r.pack(t, friendsArchive, root)
@@ -66,7 +66,7 @@ func createFriends(t *testing.T, program, root, port string) {
 // checkFriends checks that ann finds hub again without flags, and that hub names her as the miner of an old block.
 func checkFriends(t *testing.T, r release, program string) {
 	root := r.extract(t, friendsArchive)
-	replacePort(t, root, regexp.QuoteMeta(portMark), cairntest.FreePort(t))
+	replacePort(t, root, regexp.QuoteMeta(portMark), testproc.FreePort(t))
 	hub, ann := friendsIn(t, program, root)
 	for _, file := range must(filepath.Glob(filepath.Join(root, "*", ".cairn", "club", "peers.json"))) {
 		if err := os.Remove(file); err != nil { // so that only the remembered address can connect them

@@ -28,7 +28,7 @@ type node struct {
 func newNode(t testing.TB, program, dir string) *node {
 	n := testproc.NewNode(t, program, dir, "--discover", "none", "--nat", "off")
 	n.Network = "--network=regtest"
-	n.ReservePorts(cairntest.FreePort)
+	n.ReserveRPC()
 	return &node{TB: t, Node: n}
 }
 

@@ -44,7 +44,7 @@ func TestRecordBaselineOfService(t *testing.T) {
 // createService leaves a stopped node whose data directory is its home. It has mined two blocks of its own coin, and
 // has switched its network off while an idle peer was connected.
 func (u user) createService() {
-	ann, port := user{T: u.T, program: u.program, home: u.TempDir()}, cairntest.FreePort(u.T)
+	ann, port := user{T: u.T, program: u.program, home: u.TempDir()}, testproc.FreePort(u.T)
 	defer ann.ask("node stop --all")
 	defer u.ask("node stop --data-dir .")
 	u.ask("network new club --difficulty 2")

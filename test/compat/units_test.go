@@ -50,7 +50,7 @@ func createUnits(t *testing.T, program, root string) {
 	t.Setenv("STATE_DIRECTORY", stopped.Dir+":"+failed.Dir)
 	stopped.start()
 	stopped.stop()
-	testproc.Try(t, command(t, root, program, "node", "--data-dir", failed.Dir, "--join", "127.0.0.1:"+cairntest.FreePort(t)))
+	testproc.Try(t, command(t, root, program, "node", "--data-dir", failed.Dir, "--join", "127.0.0.1:"+testproc.FreePort(t)))
 }
 
 // checkUnits checks that the advice for both nodes names their unit.

@@ -62,12 +62,12 @@ func program(t *testing.T, name string) string {
 func start(t *testing.T) *node {
 	t.Helper()
 	n := testproc.NewNode(t, program(t, "cairn"), t.TempDir(), "--network", "regtest", "--mine-to", address(9))
+	n.ReserveRPC()
 	n.Login = url.UserPassword(user, password)
 	c := n.NodeCommand("--rpc-user", user)
 	c.Env = append(c.Env, "CAIRN_RPC_PASSWORD="+password)
 	n.Launch(c)
 	n.AwaitAnswer()
-	n.RPC = n.URL().Host
 	return &node{t, n}
 }
 

@@ -11,7 +11,6 @@ import (
 	"testing"
 	"time"
 
-	"cairn/cmd/cairn/cairntest"
 	"cairn/internal/testproc"
 )
 
@@ -24,7 +23,7 @@ func start(t testing.TB, k kind, program string) *node {
 	t.Helper()
 	n := testproc.NewNode(t, program, t.TempDir())
 	n.Login = url.UserPassword(user, password)
-	n.ReservePorts(cairntest.FreePort)
+	n.ReserveRPC()
 	cmd := testproc.Command(t.Context(), n.Dir, program, k.args(n.Dir, n.URL().Port(), n.Port)...)
 	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	n.Launch(cmd)
