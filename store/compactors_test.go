@@ -96,3 +96,21 @@ func TestBacklogHoldsWritesUntilCompactionOrFailure(t *testing.T) {
 		})
 	}
 }
+
+func TestBacklogFailsWritesIfTablesCannotBeVerified(t *testing.T) {
+	for tables, want := range map[int]error{maxBacklog - 1: nil, 2 * maxBacklog: syscall.EMFILE} {
+		synctest.Test(t, func(t *testing.T) {
+			db, log := openSmall(t), &badgerLog{}
+			fillMemtables(t, db, tables)
+			pause := func(*badger.DB) func() {
+				return func() { t.Error("the compactors resume without a verification") }
+			}
+			end := compactOnDemand(db, pause, func(context.Context) error { return syscall.EMFILE }, log)
+			defer end()
+			synctest.Wait()
+			if err := log.failure(); !errors.Is(err, want) {
+				t.Errorf("with %d tables, the failure is %v, want %v", tables, err, want)
+			}
+		})
+	}
+}
