@@ -112,11 +112,22 @@ func (n *relayNet) measureBurstAtHub(rate int, limit time.Duration) {
 	n.nodes[1].submitEach(n.chains(burstSize, 1))
 	time.Sleep(500 * time.Millisecond)
 	id := n.surprise(n.nodes[2], nil)
-	block := n.await(3*time.Minute, "the block arrives", func(p *testNode) bool { return p.tip().ID == id })
+	median := n.within(3*time.Minute, "the block reaches half of the nodes", func() bool { return 2*n.countAt(id) > len(n.nodes) })
+	worst := median + n.await(3*time.Minute, "the block arrives", func(p *testNode) bool { return p.tip().ID == id })
 	n.awaitStateOf(n.nodes[1], 3*time.Minute, "the burst arrives")
 	n.wantAtMost("seconds for the burst and the block", time.Since(began).Seconds(), limit.Seconds())
 	time.Sleep(20 * time.Second)
-	n.Logf("the block takes %v; %d disconnections", block, n.drops.Load()/2)
+	n.Logf("the block: median %v, worst %v; %d disconnections", median, worst, n.drops.Load()/2)
+}
+
+// countAt returns the number of nodes with the given tip.
+func (n *relayNet) countAt(tip chain.Hash) (count int) {
+	for _, p := range n.nodes {
+		if p.tip().ID == tip {
+			count++
+		}
+	}
+	return count
 }
 
 func (n *relayNet) measureChains() {

@@ -272,3 +272,32 @@ func TestReplayKeepsBlockOrderAndStopsOnError(t *testing.T) {
 		t.Errorf("after %d blocks: %v", taken, err)
 	}
 }
+
+// The blocks behind an invalidated one are all heavier than the tip. Each must not cost a new fork choice.
+func TestBuilderStoresBlocksBehindInvalidatedOneInBatches(t *testing.T) {
+	p := chaintest.Easy()
+	blocks := chaintest.Open(p).Grow(50, "best", chaintest.Address(1))
+	invalidated, last := blocks[2].ID(), blocks[len(blocks)-1].ID()
+	s := store.NewMemory(p)
+	if err := s.Put("daemon/ruled-out", invalidated[:]); err != nil {
+		t.Fatal(err)
+	}
+	b, err := daemon.NewImportBuilder(0, p, s, chain.Hash{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, block := range blocks {
+		if err := b.Add(block); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if _, err := s.Entry(blocks[3].ID()); !errors.Is(err, node.ErrUnknown) {
+		t.Errorf("a fork choice has written the child of the invalidated block (%v)", err)
+	}
+	if tip, err := b.Settle(); err != nil || tip.ID != blocks[1].ID() {
+		t.Errorf("the tip has height %d (%v), want 2", tip.Height, err)
+	}
+	if _, err := s.Entry(last); err != nil {
+		t.Errorf("the last block: %v", err)
+	}
+}
