@@ -14,6 +14,7 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
+	"syscall"
 	"time"
 
 	"cairn/chain"
@@ -22,6 +23,7 @@ import (
 	"cairn/internal/advice"
 	"cairn/internal/datadir"
 	"cairn/internal/notekeeper"
+	"cairn/internal/oserr"
 	"cairn/internal/owner"
 	"cairn/p2p"
 	"cairn/rpc"
@@ -67,7 +69,7 @@ type Node struct {
 	disk    *store.Badger  // chain in Config.Dir; nil if the chain is in memory
 	release func() error   // closes the store, and unlocks the data directory
 	daemon  *daemon.Daemon // nil while the node is stopped
-	listen  string         // address on which the node accepts peers; a restart does not change it
+	listen  string         // address on which the node accepts peers; see Peer
 	states  []savedState   // the first state has the number 1
 	closed  bool
 	failed  error // if the node is stopped, the error that made it fail, or that prevented a restart
@@ -94,7 +96,7 @@ func Start(cfg Config) (*Node, error) {
 	}
 	ended := make(chan struct{})
 	n := &Node{
-		cfg: cfg, params: chain.Regtest(), temporary: temporary, memory: memory, listen: "/ip4/127.0.0.1/tcp/0",
+		cfg: cfg, params: chain.Regtest(), temporary: temporary, memory: memory, listen: anyPort,
 		ended: ended, end: sync.OnceFunc(func() { close(ended) }),
 	}
 	if err := n.startDaemonAndRPC(); err != nil {
@@ -203,7 +205,7 @@ func (n *Node) startDaemon() error {
 			Params: n.params, Store: blocks, Pay: chain.Prefunded()[0], HasPay: true, Version: n.cfg.Version,
 			Network: p2p.Config{Key: key, Listen: []string{n.listen}, Agent: "cairn/" + n.cfg.Version, Logger: n.cfg.Logger},
 			Logger:  n.cfg.Logger, Place: n.cfg.Dir, Clock: n.now, Stop: n.end,
-			AutoMine: n.cfg.AutoMine, BlockTime: n.cfg.BlockTime,
+			AutoMine: n.cfg.AutoMine, BlockTime: n.cfg.BlockTime, Open: openNetwork,
 		}
 		if n.note != nil {
 			cfg.Generated = n.note.Update
@@ -223,6 +225,18 @@ func (n *Node) startDaemon() error {
 		}
 	}(n.daemon)
 	return nil
+}
+
+const anyPort = "/ip4/127.0.0.1/tcp/0"
+
+// openNetwork falls back to a free port, because the system can give the node's own to another socket during a restart.
+func openNetwork(ctx context.Context, cfg p2p.Config, h p2p.Handler) (*p2p.Network, error) {
+	network, err := p2p.New(ctx, cfg, h)
+	if !oserr.Is(err, syscall.EADDRINUSE) {
+		return network, err
+	}
+	cfg.Listen = []string{anyPort}
+	return p2p.New(ctx, cfg, h)
 }
 
 // stopDaemon stops the node, but leaves the RPC server running. The caller must hold mu.
@@ -253,7 +267,8 @@ func (n *Node) Addr() string { return n.server.Addr() }
 // Dir returns the data directory, for use with `cairn --data-dir`.
 func (n *Node) Dir() string { return n.cfg.Dir }
 
-// Peer returns the multiaddress to which other nodes can connect.
+// Peer returns the multiaddress to which other nodes can connect. It changes only if another socket takes its port
+// during a restart.
 func (n *Node) Peer() string {
 	n.mu.Lock()
 	defer n.mu.Unlock()

@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"flag"
+	"net"
+	"path"
 	"slices"
 	"strings"
 	"sync"
@@ -79,6 +81,27 @@ func isExpectedDuringRevert(method any, err error) bool {
 		return true
 	}
 	return err == nil
+}
+
+func TestRestartMovesToFreePortIfItsOwnIsTaken(t *testing.T) {
+	n := start(t)
+	before := n.Peer()
+	n.mu.Lock()
+	err := n.restart(func(*settings) error {
+		rival, err := net.Listen("tcp", "127.0.0.1:"+path.Base(before))
+		if err == nil {
+			t.Cleanup(func() { _ = rival.Close() })
+		}
+		return err
+	})
+	n.mu.Unlock()
+	if err != nil || n.Peer() == before {
+		t.Fatalf("the restart returns %v, and the node has moved from %s to %s", err, before, n.Peer())
+	}
+	call[any](t, n.Client(), "generate", 1)
+	peer := start(t).Client()
+	call[any](t, peer, "addnode", n.Peer(), "add")
+	eventually(t, "a peer has the block", func() bool { return call[int](t, peer, "getblockcount") == 1 })
 }
 
 func TestRevertWaitsForCallInProgress(t *testing.T) {
