@@ -11,7 +11,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/libp2p/go-libp2p/core/network"
 	"github.com/libp2p/go-libp2p/core/peer"
 	"github.com/libp2p/go-libp2p/p2p/net/swarm"
 	ma "github.com/multiformats/go-multiaddr"
@@ -383,8 +382,7 @@ func (n *Network) connect(ctx context.Context, t target) (id peer.ID, err error)
 		return id, fmt.Errorf("%s is this node itself", t.addr)
 	}
 	defer n.gater.allowDial(allowedDial{id, t.addr, t.bookEntry == ""})()
-	// A forced dial ignores libp2p's own backoff of up to five minutes.
-	err = n.host.Connect(network.WithForceDirectDial(ctx, "redial"), peer.AddrInfo{ID: id, Addrs: []ma.Multiaddr{t.addr}})
+	err = connectNow(ctx, n.host, peer.AddrInfo{ID: id, Addrs: []ma.Multiaddr{t.addr}})
 	if err != nil && !t.named {
 		id = ""
 	}

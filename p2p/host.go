@@ -1,6 +1,7 @@
 package p2p
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -18,11 +19,13 @@ import (
 	"github.com/libp2p/go-libp2p/core/host"
 	"github.com/libp2p/go-libp2p/core/metrics"
 	"github.com/libp2p/go-libp2p/core/network"
+	"github.com/libp2p/go-libp2p/core/peer"
 	"github.com/libp2p/go-libp2p/core/protocol"
 	"github.com/libp2p/go-libp2p/core/sec"
 	rcmgr "github.com/libp2p/go-libp2p/p2p/host/resource-manager"
 	"github.com/libp2p/go-libp2p/p2p/net/swarm"
 	"github.com/libp2p/go-libp2p/p2p/net/upgrader"
+	"github.com/libp2p/go-libp2p/p2p/protocol/identify"
 	"github.com/libp2p/go-libp2p/p2p/security/noise"
 	libp2ptls "github.com/libp2p/go-libp2p/p2p/security/tls"
 	libp2pquic "github.com/libp2p/go-libp2p/p2p/transport/quic"
@@ -152,6 +155,33 @@ func open(h host.Host, addr ma.Multiaddr) error {
 		return one.AddListenAddr(addr)
 	}
 	return h.Network().Listen(addr)
+}
+
+// connectNow connects to a peer despite libp2p's backoff of up to five minutes, and waits until its protocols are known.
+// A forced dial would do both, but panics in libp2p if the host closes at that moment.
+func connectNow(ctx context.Context, h host.Host, to peer.AddrInfo) error {
+	if s, ok := h.Network().(*swarm.Swarm); ok {
+		s.Backoff().Clear(to.ID)
+	}
+	if err := h.Connect(ctx, to); err != nil {
+		return err
+	}
+	return awaitIdentify(ctx, h, to.ID) // Connect does not wait if the peer has just dialled us
+}
+
+// awaitIdentify waits for the identify protocol on the newest connection to a peer.
+func awaitIdentify(ctx context.Context, h host.Host, id peer.ID) error {
+	basic, ok := h.(interface{ IDService() identify.IDService })
+	conns := h.Network().ConnsToPeer(id)
+	if !ok || len(conns) == 0 {
+		return nil
+	}
+	select {
+	case <-basic.IDService().IdentifyWait(conns[len(conns)-1]):
+		return nil
+	case <-ctx.Done():
+		return fmt.Errorf("identify the peer: %w", ctx.Err())
+	}
 }
 
 // resources returns libp2p's resource manager, which limits the connections, streams and memory of each peer and of

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"net"
 	"path/filepath"
 	"strings"
@@ -11,6 +12,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/libp2p/go-libp2p"
+	"github.com/libp2p/go-libp2p/core/connmgr"
 	"github.com/libp2p/go-libp2p/core/network"
 	"github.com/libp2p/go-libp2p/core/peer"
 	"github.com/libp2p/go-libp2p/p2p/net/swarm"
@@ -320,7 +323,26 @@ func TestNodeReconnectsAfterPeerRestarts(t *testing.T) {
 	awaitGossip(t, a, again)
 }
 
-// Without a forced dial, libp2p would refuse to dial again for five seconds, and longer each time.
+// closingGater closes its host's network while a dial chooses its addresses.
+type closingGater struct {
+	connmgr.ConnectionGater
+	network io.Closer
+}
+
+func (*closingGater) InterceptPeerDial(peer.ID) bool { return true }
+
+func (g *closingGater) InterceptAddrDial(peer.ID, ma.Multiaddr) bool { return g.network.Close() == nil }
+
+func TestConnectNowFailsIfHostClosesDuringDial(t *testing.T) {
+	gater := new(closingGater)
+	h, other := startHost(t, libp2p.ConnectionGater(gater), libp2p.NoListenAddrs), bare(t)
+	gater.network = h.Network()
+	if err := connectNow(t.Context(), h, peer.AddrInfo{ID: other.ID(), Addrs: other.Addrs()}); err == nil {
+		t.Error("a closed host has connected")
+	}
+}
+
+// By itself, libp2p would refuse to dial again for five seconds, and longer each time.
 func TestRedialBypassesLibp2pDialBackoff(t *testing.T) {
 	a := startPeer(t, dev())
 	dead := freePort(t) + "/p2p/" + bare(t).ID().String()
