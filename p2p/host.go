@@ -157,7 +157,7 @@ func open(h host.Host, addr ma.Multiaddr) error {
 	return h.Network().Listen(addr)
 }
 
-// connectNow connects to a peer despite libp2p's backoff of up to five minutes, and waits until its protocols are known.
+// connectNow connects to a peer despite libp2p's backoff of up to five minutes, and waits for its protocols.
 // A forced dial would do both, but panics in libp2p if the host closes at that moment.
 func connectNow(ctx context.Context, h host.Host, to peer.AddrInfo) error {
 	if s, ok := h.Network().(*swarm.Swarm); ok {
