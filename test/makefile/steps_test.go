@@ -114,7 +114,7 @@ func TestLongTestsCoverEachShortenedPackageOnce(t *testing.T) {
 	}
 }
 
-// No list in the Makefile names the package internal/new.
+// No list in test/steps.mk names the package internal/new.
 func TestRaceCoversEachPackageThatIsNoException(t *testing.T) {
 	w := newTreeForSteps(t)
 	w.write(filepath.Join(w.dir, "scripts", "require.sh"), "#!/bin/sh\n")
