@@ -8,6 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	pubsub "github.com/libp2p/go-libp2p-pubsub"
 	"github.com/libp2p/go-libp2p/core/network"
 )
 
@@ -113,4 +114,14 @@ func TestCoalescingResetsStreamAfterDelayedWriteFails(t *testing.T) {
 			t.Errorf("the next write returns %v", err)
 		}
 	})
+}
+
+func TestCoalescingHostDoesNotDial(t *testing.T) {
+	t.Parallel()
+	h, other := bare(t), bare(t)
+	other.SetStreamHandler(pubsub.GossipSubID_v11, func(s network.Stream) { _ = s.Close() })
+	h.Peerstore().AddAddrs(other.ID(), other.Addrs(), time.Hour)
+	if _, err := (coalescingHost{h}).NewStream(t.Context(), other.ID(), pubsub.GossipSubID_v11); err == nil {
+		t.Error("a stream has opened to a peer that was not connected")
+	}
 }
