@@ -32,6 +32,10 @@ func TestRelayCases(t *testing.T) {
 		"saturated hub": func(n *relayNet) { n.measureBurstAtHub(mbit, 3*time.Minute) },
 		"chains":        (*relayNet).measureChains,
 		"mute nodes":    (*relayNet).measureMuteNodes,
+		"late rooms":    func(n *relayNet) { n.measureLateLink(lateRooms(16)) },
+		"late hubs":     func(n *relayNet) { n.measureLateLink(lateHubs(16)) },
+		"ten servers":   func(n *relayNet) { n.measureCopies(tenServers, 30, 14, 21) },
+		"tied branches": (*relayNet).measureRefusedPayments,
 	} {
 		t.Run(name, func(t *testing.T) {
 			inBubble(t, func(t *testing.T) {
@@ -55,10 +59,22 @@ func (n *relayNet) wantDelays(what string, delays []time.Duration, limit time.Du
 }
 
 func (n *relayNet) measureStar() {
-	const rounds = 20
-	n.build(starShape, 31, rounds)
+	n.build(starShape, 31, promptRounds)
+	n.wantPromptDelivery()
+}
+
+func (n *relayNet) measureLateLink(s shape) {
+	n.build(s, 16, promptRounds)
+	time.Sleep(time.Minute)
+	n.wantPromptDelivery()
+}
+
+const promptRounds = 20
+
+// wantPromptDelivery sends payments and blocks from random nodes.
+func (n *relayNet) wantPromptDelivery() {
 	var payments, blocks []time.Duration
-	for range rounds {
+	for range promptRounds {
 		payments = append(payments, n.pay(n.anyNode(), n.chains(1, 1), time.Minute))
 		blocks = append(blocks, n.mine(n.anyNode(), time.Minute))
 		time.Sleep(time.Duration(n.r.IntN(3000)) * time.Millisecond)
@@ -156,6 +172,26 @@ func (n *relayNet) measureMuteNodes() {
 		time.Sleep(time.Duration(n.r.IntN(1000)) * time.Millisecond)
 	}
 	n.wantDelays("payments", delays, 1500*time.Millisecond)
+}
+
+// measureRefusedPayments connects two nodes on tied branches. One has 3 MB of payments that are valid only on its own.
+func (n *relayNet) measureRefusedPayments() {
+	const payments, minutes = 38, 3
+	apart := shape{name: "apart", dials: func(int, int) bool { return false }}
+	n.build(apart, 2, payments)
+	a, b := n.nodes[0], n.nodes[1]
+	a.submitEach(n.largePayments(payments))
+	b.generate(1)
+	n.addLink(b, a)
+	time.Sleep(minutes * time.Minute)
+	const polls = 2*minutes + 1 // every 30 s, and two after the handshake
+	const fullAnswer = 2.3      // MB, with the other messages of 30 s
+	n.wantAtMost("MB that the nodes exchange", float64(n.bytes.Load())/1e6, polls*fullAnswer)
+	if a.tip() == b.tip() {
+		n.Fatal("the branches are not tied: the test proves nothing")
+	}
+	n.surprise(a, nil)
+	n.awaitStateOf(a, recoveryLimit, "the payments arrive once they are valid")
 }
 
 // A node that joins at 1 Mbit/s keeps most of what it downloads.

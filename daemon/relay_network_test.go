@@ -37,6 +37,7 @@ type relayNet struct {
 	mute          func(i int) bool // whether a node neither accepts nor relays gossiped payments
 	periodicPolls bool
 
+	tap   wiretap
 	bytes byteCounter
 	polls atomic.Int64 // number of requests for a mempool
 	drops atomic.Int64 // number of times that a node has lost a peer
@@ -46,7 +47,12 @@ func newRelayNet(t *testing.T, p *chain.Params, seed uint64) *relayNet {
 	v := newVirtual(t, p)
 	v.r = rand.New(rand.NewPCG(seed, 0))
 	v.slow.Store(int64(relayDelay - linkDelay))
-	return &relayNet{virtual: v, rate: func(int) int { return linkRate }, mute: func(int) bool { return false }}
+	return &relayNet{
+		virtual: v,
+		rate:    func(int) int { return linkRate },
+		mute:    func(int) bool { return false },
+		tap:     wiretap{grafts: map[graft]int{}},
+	}
 }
 
 // slowFirst returns the rates of a network whose first node has the given one.
@@ -107,7 +113,10 @@ type shape struct {
 	dials  func(i, earlier int) bool
 	dht    bool // whether the nodes also find each other
 	campus bool // whether they share a public address range, in which a node chooses fewer peers than on a local network
-	isTree bool // whether each message has only one path, on which it must never wait for a heartbeat
+	isTree bool // whether each message has only one path
+
+	// addsLater reports whether one node adds another once all have filled their meshes. It is nil for most shapes.
+	addsLater func(i, j int) bool
 }
 
 func dialsFirst(_, earlier int) bool { return earlier == 0 }
@@ -116,12 +125,43 @@ var (
 	starShape   = shape{name: "star", dials: dialsFirst, isTree: true}
 	lineShape   = shape{name: "line", dials: func(i, j int) bool { return j == i-1 }, isTree: true}
 	twoServers  = shape{name: "two servers", dials: func(_, j int) bool { return j < 2 }}
+	tenServers  = shape{name: "ten servers", dials: func(i, j int) bool { return i >= 10 && j < 10 }}
 	twoRooms    = shape{name: "two rooms", dials: func(i, j int) bool { return j == 0 || i%2 == j%2 }}
 	fullMesh    = shape{name: "full mesh", dials: func(int, int) bool { return true }}
 	class       = shape{name: "class", dials: dialsFirst, dht: true}
 	campusClass = shape{name: "campus class", dials: dialsFirst, dht: true, campus: true}
 	largeLab    = shape{name: "lab", dials: func(i, j int) bool { return slices.Contains([]int{1, i, i / 2, i / 4}, i-j) }}
 )
+
+// bothWays is a full mesh in which every node has dialled half of the others. If a node has dialled fewer than two
+// members, gossipsub grafts a peer that it has dialled. In the other shapes, that alone can reunite the meshes after a
+// heal.
+var bothWays = shape{
+	name:      "full mesh, dialled both ways",
+	dials:     func(i, j int) bool { return i%2 == j%2 },
+	addsLater: func(i, j int) bool { return i%2 != j%2 && i < j },
+}
+
+// lateRooms consists of two full meshes, whose last nodes are linked later.
+func lateRooms(size int) shape {
+	border := size / 2
+	return shape{
+		name:      "late rooms",
+		dials:     func(i, j int) bool { return (i < border) == (j < border) },
+		addsLater: func(i, j int) bool { return i == size-1 && j == border-1 },
+	}
+}
+
+// lateHubs consists of two stars, whose hubs are linked later.
+func lateHubs(size int) shape {
+	border := size / 2
+	return shape{
+		name:      "late hubs",
+		dials:     func(i, j int) bool { return (i < border && j == 0) || j == border },
+		isTree:    true,
+		addsLater: func(i, j int) bool { return i == border && j == 0 },
+	}
+}
 
 // add starts the next node of a shape.
 func (n *relayNet) add(s shape) *testNode {
@@ -138,7 +178,11 @@ func (n *relayNet) add(s shape) *testNode {
 			cfg.Network.Listen = []string{fmt.Sprintf("/ip4/10.0.0.%d/udp/8000/quic-v1", i+1)}
 		}
 		cfg.Open = func(ctx context.Context, c p2p.Config, h p2p.Handler) (*p2p.Network, error) {
-			return n.openAt(ctx, c, observedHandler{h.(*daemon.Daemon), n, n.mute(i)}, n.rate(i), libp2p.BandwidthReporter(&n.bytes))
+			on, err := n.newHost(c, n.rate(i), libp2p.BandwidthReporter(&n.bytes))
+			if err != nil {
+				return nil, err
+			}
+			return p2p.NewOn(ctx, c, tappedHost{on, &n.tap}, observedHandler{h.(*daemon.Daemon), n, n.mute(i)})
 		}
 		if !n.periodicPolls {
 			cfg = cfg.WithoutPeriodicPolls()
@@ -148,7 +192,8 @@ func (n *relayNet) add(s shape) *testNode {
 }
 
 // build lets the nodes join in turn, each with a block that has the given number of coins. It returns 3 s after the
-// last has joined, or with the DHT once all have looked for peers, and claimed their tips again.
+// last has joined, or with the DHT once all have looked for peers, and claimed their tips again. It then adds the late
+// links, and waits until that block has crossed them.
 func (n *relayNet) build(s shape, size, coins int) {
 	funds := chaintest.Funds(n.p, 0)
 	out := chain.Output{Value: funds.Value / chain.Amount(coins+1), To: chaintest.Address(0)}
@@ -162,6 +207,28 @@ func (n *relayNet) build(s shape, size, coins int) {
 	time.Sleep(3 * time.Second)
 	if s.dht {
 		time.Sleep(20 * time.Second)
+	}
+	if s.addsLater != nil {
+		n.addLateLinks(s)
+	}
+}
+
+func (n *relayNet) addLateLinks(s shape) {
+	for i, from := range n.nodes {
+		for j, to := range n.nodes {
+			if s.addsLater(i, j) {
+				n.addLink(from, to)
+			}
+		}
+	}
+	n.awaitStateOf(n.nodes[0], 10*time.Second, "the block crosses the late links")
+}
+
+// addLink connects two nodes as cairn peers add does.
+func (n *relayNet) addLink(from, to *testNode) {
+	n.Helper()
+	if err := from.Backend.Network.AddNode(to.addr()); err != nil {
+		n.Fatal(err)
 	}
 }
 

@@ -19,19 +19,35 @@ const (
 	recoveryLimit = 10 * time.Second        // for an early request for a peer's mempool
 )
 
+// settleTime is the time after a new link within which the meshes must include it, if they need it. A node lists its
+// peers once the claims of the other group have reached it, and it claims its tip every 10 s.
+const settleTime = 22 * time.Second
+
+// maxGrafts is how often a node may graft one link: when it connects, after each end has pruned it once, and once as
+// the only link to a group. A link that flaps is grafted every 10 s.
+const maxGrafts = 4
+
 // In every shape of network, blocks and payments arrive promptly, at a bounded cost, and no node loses an honest peer.
-// The periodic polls of the mempools are off, because they would repair what this test looks for. Seed 0 is a star of
-// more than twelve. A seed repeats the network and its events, but not the choices of libp2p.
+// The periodic polls of the mempools are off, because they would repair what this test looks for. The first four seeds
+// have 15 nodes, which crowd a hub's mesh, and fill the meshes of each half. A seed repeats the network and its events,
+// but not the choices of libp2p.
+//
+// Once the meshes have settled, no message may wait for a heartbeat in any of these shapes. One exception is not drawn:
+// if two groups that were never connected get several links at once, and both ends of each link have a member among
+// their common peers, none of the links is grafted.
 func TestRelay(t *testing.T) {
-	shapes := []shape{starShape, class, twoServers, lineShape, campusClass, twoRooms}
 	for seed := range *relaySeeds {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			inBubble(t, func(t *testing.T) {
-				run := relayRun{relayNet: newRelayNet(t, chain.Regtest(), uint64(seed)), shape: shapes[seed%len(shapes)]}
+				run := relayRun{relayNet: newRelayNet(t, chain.Regtest(), uint64(seed))}
 				size := 2 + run.r.IntN(39)
-				if seed == 0 {
+				if seed < 4 {
 					size = 15
 				}
+				shapes := []shape{
+					starShape, lateRooms(size), lateHubs(size), bothWays, class, twoServers, lineShape, campusClass, twoRooms,
+				}
+				run.shape = shapes[seed%len(shapes)]
 				run.play(size)
 			})
 		})
@@ -41,15 +57,20 @@ func TestRelay(t *testing.T) {
 // relayRun is one random network of TestRelay.
 type relayRun struct {
 	*relayNet
-	shape   shape
-	slowest int // bits per second of the slowest link
+	shape    shape
+	slowest  int       // bits per second of the slowest link
+	linkedAt time.Time // when links were last added or restored
 }
 
 func (r *relayRun) play(size int) {
 	r.slowest = []int{2, 5, 20}[r.r.IntN(3)] * mbit
 	r.rate = func(int) int { return r.slowest * (1 + r.r.IntN(3)) }
 	r.Logf("%s of %d, with at least %d Mbit/s", r.shape.name, size, r.slowest/mbit)
-	r.build(r.shape, size, burstSize+50)
+	r.build(r.shape, size, burstSize+60)
+	r.linkedAt = time.Now()
+	if r.shape.addsLater != nil {
+		r.useOnlyMeshes()
+	}
 	events := []func(){
 		r.payAndMine, r.payAndMine, r.payInBurst, r.payInChains, r.spendNewReward, r.extendLongestChain, r.reconnect, r.undoPayment,
 	}
@@ -58,6 +79,30 @@ func (r *relayRun) play(size int) {
 		r.wantNoDrops()
 		time.Sleep(time.Duration(1000+r.r.IntN(2000)) * time.Millisecond)
 	}
+	r.useOnlyMeshes()
+	r.wantAtMost("grafts of one link", float64(r.tap.mostGrafts()), maxGrafts)
+}
+
+// useOnlyMeshes lets the meshes settle, and sends payments and blocks from both ends of the network. Their offers are
+// lost, so a message that would wait for a heartbeat, however briefly, does not arrive.
+func (r *relayRun) useOnlyMeshes() {
+	time.Sleep(settleTime - time.Since(r.linkedAt))
+	r.confirm()
+	r.tap.dropOffers.Store(true)
+	defer r.tap.dropOffers.Store(false)
+	for _, at := range []*testNode{r.nodes[0], r.nodes[len(r.nodes)-1]} {
+		r.pay(at, r.chains(1, 1), r.limit(1))
+		r.mine(at, r.limit(1))
+	}
+}
+
+// mayWaitForHeartbeat reports whether a link may still be missing from the meshes. A tree never lacks one, because a
+// new leaf grafts its only link.
+func (r *relayRun) mayWaitForHeartbeat() bool {
+	if r.shape.isTree && r.shape.addsLater == nil {
+		return false
+	}
+	return time.Since(r.linkedAt) < settleTime
 }
 
 // hops returns the number of links that a message may have to cross.
@@ -79,7 +124,7 @@ func (r *relayRun) limit(messages int) time.Duration {
 	if messages > 1 { // a node collects them in groups, and a connection begins slowly
 		limit += r.hops()*perHop + time.Second
 	}
-	if !r.shape.isTree {
+	if r.mayWaitForHeartbeat() {
 		limit += offerLimit
 	}
 	return limit
@@ -144,6 +189,7 @@ func (r *relayRun) extendLongestChain() {
 // awaitReconnection waits for the redials after a cut, and for the requests that follow the handshakes.
 func (r *relayRun) awaitReconnection() {
 	time.Sleep(recoveryLimit)
+	r.linkedAt = time.Now()
 	r.drops.Store(0)
 }
 
@@ -176,4 +222,5 @@ func (r *relayRun) undoPayment() {
 	r.awaitReconnection()
 	r.surprise(winner, nil)
 	r.await(r.limit(2)+recoveryLimit, "an undone payment arrives", func(p *testNode) bool { return p.Node.PoolInfo().Count == 1 })
+	r.useOnlyMeshes()
 }

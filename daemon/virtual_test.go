@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/libp2p/go-libp2p"
+	"github.com/libp2p/go-libp2p/core/host"
 	"github.com/libp2p/go-libp2p/core/network"
 	"github.com/libp2p/go-libp2p/x/simlibp2p"
 	"github.com/marcopolo/simnet"
@@ -126,23 +127,23 @@ func (v *virtual) clock() time.Time {
 
 // open creates a host with its own links.
 func (v *virtual) open(ctx context.Context, c p2p.Config, h p2p.Handler) (*p2p.Network, error) {
-	return v.openAt(ctx, c, h, linkRate)
+	on, err := v.newHost(c, linkRate)
+	if err != nil {
+		return nil, err
+	}
+	return p2p.NewOn(ctx, c, on, h)
 }
 
-// openAt is like open, for links of the given bits per second.
-func (v *virtual) openAt(ctx context.Context, c p2p.Config, h p2p.Handler, rate int, more ...libp2p.Option) (*p2p.Network, error) {
+// newHost creates a host whose links have the given bits per second.
+func (v *virtual) newHost(c p2p.Config, rate int, more ...libp2p.Option) (host.Host, error) {
 	link := simnet.LinkSettings{BitsPerSecond: rate}
-	host, err := libp2p.New(
+	return libp2p.New(
 		libp2p.ChainOptions(more...),
 		libp2p.Identity(c.Key), libp2p.UserAgent(c.Agent), libp2p.NoListenAddrs,
 		simlibp2p.QUICSimnet(v.net, simnet.NodeBiDiLinkSettings{Downlink: link, Uplink: link}),
 		libp2p.DisableIdentifyAddressDiscovery(), libp2p.DisableRelay(), libp2p.DisableMetrics(),
 		libp2p.ResourceManager(&network.NullResourceManager{}), libp2p.UDPBlackHoleSuccessCounter(nil), // as p2p.New does
 	)
-	if err != nil {
-		return nil, err
-	}
-	return p2p.NewOn(ctx, c, host, h)
 }
 
 // within waits until the condition holds, and returns the virtual time that this took.
