@@ -34,6 +34,7 @@ func TestRelayCases(t *testing.T) {
 		"mute nodes":    (*relayNet).measureMuteNodes,
 		"late rooms":    func(n *relayNet) { n.measureLateLink(lateRooms(16)) },
 		"late hubs":     func(n *relayNet) { n.measureLateLink(lateHubs(16)) },
+		"heal":          (*relayNet).measureHeal,
 		"ten servers":   func(n *relayNet) { n.measureCopies(tenServers, 30, 14, 21) },
 		"tied branches": (*relayNet).measureRefusedPayments,
 	} {
@@ -67,6 +68,24 @@ func (n *relayNet) measureLateLink(s shape) {
 	n.build(s, 16, promptRounds)
 	time.Sleep(time.Minute)
 	n.wantPromptDelivery()
+}
+
+// measureHeal cuts a full mesh into halves. Claims are lost until all links are back, because one that is sent in
+// between lists only its author's side, and so happens to reunite the meshes.
+func (n *relayNet) measureHeal() {
+	const size = 16
+	n.build(bothWays, size, promptRounds+burstSize)
+	n.part(size/2, true)
+	time.Sleep(3 * time.Second)
+	n.tap.dropClaims.Store(true)
+	n.part(size/2, false)
+	n.await(recoveryLimit, "all links are back", func(p *testNode) bool { return p.Gossiping() == size-1 })
+	n.tap.dropClaims.Store(false)
+	time.Sleep(settleTime)
+	n.drops.Store(0)
+	n.wantPromptDelivery()
+	_, mean := n.copiesSent(n.anyNode(), n.chains(burstSize, 1), time.Minute)
+	n.wantAtMost("copies that a node sends on average", mean, 10)
 }
 
 const promptRounds = 20

@@ -152,14 +152,15 @@ func lateRooms(size int) shape {
 	}
 }
 
-// lateHubs consists of two stars, whose hubs are linked later.
+// lateHubs consists of two stars, whose hubs are linked later. Each hub is the last node of its star, and dials the
+// others, so gossipsub has no reason to graft the link.
 func lateHubs(size int) shape {
 	border := size / 2
 	return shape{
 		name:      "late hubs",
-		dials:     func(i, j int) bool { return (i < border && j == 0) || j == border },
+		dials:     func(i, j int) bool { return i == border-1 || (i == size-1 && j >= border) },
 		isTree:    true,
-		addsLater: func(i, j int) bool { return i == border && j == 0 },
+		addsLater: func(i, j int) bool { return i == size-1 && j == border-1 },
 	}
 }
 

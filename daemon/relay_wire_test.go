@@ -18,9 +18,10 @@ import (
 	"google.golang.org/protobuf/proto"
 )
 
-// wiretap reads the packets of gossipsub that all nodes send, and can remove the offers from them.
+// wiretap reads the packets of gossipsub that all nodes send, and can remove offers or claims from them.
 type wiretap struct {
 	dropOffers atomic.Bool // whether a message can travel only through the meshes
+	dropClaims atomic.Bool // whether the claims that list their author's peers are lost
 
 	mu     sync.Mutex
 	grafts map[graft]int // guarded by mu
@@ -39,13 +40,16 @@ func (w *wiretap) mostGrafts() int {
 	return slices.Max(append(slices.Collect(maps.Values(w.grafts)), 0))
 }
 
-func (w *wiretap) inspect(on *tappedStream, control *pb.ControlMessage) {
-	if w.dropOffers.Load() {
-		control.Ihave = nil
+func (w *wiretap) inspect(on *tappedStream, packet *pb.RPC) {
+	if w.dropOffers.Load() && packet.Control != nil {
+		packet.Control.Ihave = nil
+	}
+	if w.dropClaims.Load() {
+		packet.Publish = slices.DeleteFunc(packet.Publish, func(m *pb.Message) bool { return strings.HasSuffix(m.GetTopic(), "/tip/2") })
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	for _, g := range control.GetGraft() {
+	for _, g := range packet.GetControl().GetGraft() {
 		w.grafts[graft{on, g.GetTopicID()}]++
 	}
 }
@@ -84,9 +88,7 @@ func (s *tappedStream) Write(b []byte) (int, error) {
 			return 0, err
 		}
 		rest = rest[length:]
-		if packet.Control != nil {
-			s.tap.inspect(s, packet.Control)
-		}
+		s.tap.inspect(s, &packet)
 		encoded, err := proto.Marshal(&packet)
 		if err != nil {
 			return 0, err
