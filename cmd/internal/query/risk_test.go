@@ -116,6 +116,24 @@ func TestRiskCommandPrintsReadableText(t *testing.T) {
 	}
 }
 
+func TestRiskEndsWithAdviceThatFitsTerminal(t *testing.T) {
+	testenv.SkipIfShort(t)
+	const rows = 24 // the last one has the next prompt
+	terminal := &cmdutil.OutputBuffer{Width: 80}
+	for typed, result := range map[string]string{
+		"":                  "with 40 % of the work: wait for depth",
+		"6 --adversary 0.1": "ever undoes a payment 6 blocks deep",
+	} {
+		lines := slices.Collect(strings.Lines(cmdutil.FitLines(terminal, runRisk(t, strings.Fields(typed)...).Out)))
+		visible := strings.Join(lines[max(0, len(lines)-(rows-1)):], "")
+		for _, want := range []string{result, "delay: unknown", "For a risk below 0.1 %", "with 10 % of the work: wait for depth 7"} {
+			if !strings.Contains(visible, want) {
+				t.Errorf("risk %s: the terminal does not show %q:\n%s", typed, want, visible)
+			}
+		}
+	}
+}
+
 // The effect of false block times depends on how fast the network's difficulty changes.
 func TestRiskAccountsForForgedTimestamps(t *testing.T) {
 	testenv.SkipIfShort(t)
