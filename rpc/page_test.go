@@ -91,6 +91,37 @@ func TestWebPageRequiresAccessToken(t *testing.T) {
 	}
 }
 
+// A browser sends a host's cookies to all its ports. A node on the browser's computer may listen on the same port as
+// the node behind the tunnel, so the tunnelled page must not replace the cookie for that port.
+func TestWebPageBehindTunnelKeepsCookieOfLocalNode(t *testing.T) {
+	s, link := servePage(t)
+	local := enter(t, s, link).cookies[0]
+	local.Value = "token-of-the-local-node"
+	for _, host := range []string{"127.0.0.1:1", "[::1]:1", "localhost"} {
+		tunnel := func(r *http.Request) { r.Host = host }
+		v := &browser{t: t, base: "http://" + s.Addr(), cookies: []*http.Cookie{local}}
+		answer, _ := v.fetch(http.MethodGet, strings.TrimPrefix(link, v.base), "", tunnel)
+		set := answer.Cookies()
+		if len(set) != 1 || set[0].Name == local.Name {
+			t.Fatalf("%s sets the cookies %v, want one that is not called %s", host, set, local.Name)
+		}
+		v.cookies = append(v.cookies, set[0])
+		if answer, _ := v.fetch(http.MethodGet, "/", "", tunnel); answer.StatusCode != http.StatusOK {
+			t.Errorf("the page at %s: status %d", host, answer.StatusCode)
+		}
+		if _, text := v.fetch(http.MethodPost, "/", countCall, tunnel, fromItself); !strings.Contains(text, `"height"`) {
+			t.Errorf("a call to %s: %s", host, text)
+		}
+	}
+}
+
+// A lab's page calls its nodes with this cookie, and they may run another release.
+func TestWebPageCookieIsNamedAfterPort(t *testing.T) {
+	s, link := servePage(t)
+	_, port, _ := strings.Cut(s.Addr(), ":")
+	equal(t, "the cookie's name", enter(t, s, link).cookies[0].Name, "cairn-page-"+port)
+}
+
 // If a page stays open after the node has restarted, the browser does not ask for a
 // password. Programs and directly opened pages such as /metrics get a password challenge.
 func TestWebPageGetsNoPasswordChallenge(t *testing.T) {
