@@ -51,6 +51,8 @@ func flagWords(f *pflag.Flag) cobra.CompletionFunc {
 		return oneOf("all", "quorum")
 	case value == "NODE":
 		return cmdutil.CompleteLabNodes
+	case strings.Contains(f.Usage, "`ADDRESS` or name"):
+		return allOf(cmdutil.CompleteNodes, walletAddresses)
 	case value == "ADDRESS":
 		return walletAddresses
 	}
@@ -59,6 +61,17 @@ func flagWords(f *pflag.Flag) cobra.CompletionFunc {
 
 func oneOf(words ...string) cobra.CompletionFunc {
 	return cobra.FixedCompletions(words, cobra.ShellCompDirectiveNoFileComp)
+}
+
+// allOf returns a function that suggests the words of all the given functions.
+func allOf(sources ...cobra.CompletionFunc) cobra.CompletionFunc {
+	return func(cmd *cobra.Command, args []string, begun string) (all []cobra.Completion, _ cobra.ShellCompDirective) {
+		for _, source := range sources {
+			words, _ := source(cmd, args, begun)
+			all = append(all, words...)
+		}
+		return all, cobra.ShellCompDirectiveNoFileComp
+	}
 }
 
 // firstOnly returns a function that completes the first argument with the given words, and suggests nothing for any
@@ -78,10 +91,14 @@ func argumentWords(cmd *cobra.Command) cobra.CompletionFunc {
 	switch {
 	case strings.HasPrefix(cmd.Use, "rpc "):
 		return firstOnly(oneOf(rpc.Methods()...))
+	case strings.HasPrefix(cmd.Use, "send ADDRESS"):
+		return firstOnly(cmdutil.CompleteNodes)
+	case strings.HasPrefix(cmd.Use, "wait "):
+		return firstOnly(allOf(cmdutil.CompleteNodes, fromNode(waitingTxs)))
 	case strings.Contains(cmd.Use, "TXID"):
 		return firstOnly(fromNode(waitingTxs))
 	case strings.Contains(cmd.Use, "PEER-ID"):
-		return firstOnly(namesAndPeerIDs)
+		return firstOnly(allOf(cmdutil.CompleteNodes, fromNode(peerIDs)))
 	case strings.Contains(cmd.Use, "NAME | HOST:PORT"):
 		return firstOnly(cmdutil.CompleteNodes)
 	case strings.Contains(cmd.Use, "FILE"), strings.Contains(cmd.Use, "DIRECTORY"):
@@ -118,12 +135,6 @@ func waitingTxs(ctx context.Context, node *rpc.Client) (list []string, err error
 		list = append(list, id.String())
 	}
 	return list, err
-}
-
-func namesAndPeerIDs(cmd *cobra.Command, args []string, begun string) ([]cobra.Completion, cobra.ShellCompDirective) {
-	names, _ := cmdutil.CompleteNodes(cmd, args, begun)
-	ids, directive := fromNode(peerIDs)(cmd, args, begun)
-	return append(names, ids...), directive
 }
 
 func peerIDs(ctx context.Context, node *rpc.Client) (list []string, err error) {

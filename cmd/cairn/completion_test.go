@@ -59,3 +59,26 @@ func TestShellCompletionSuggestsWords(t *testing.T) {
 		s.ExpectEscaped(t)
 	}
 }
+
+func TestShellCompletionSuggestsNodesAsPayees(t *testing.T) {
+	f := cmdtest.NewFakeNode(t)
+	f.Answer("getrawmempool", []chain.Hash{cmdtest.ID("one")})
+	aLab(t, f)
+	const names = "node1\nnode2\n"
+	for typed, want := range map[string]string{
+		"node stop":             names,
+		"send":                  names,
+		"send node1":            "",
+		"wait":                  names + cmdtest.ID("one").String() + "\n",
+		"mine reorg --to":       names,
+		"mine generate --to":    names,
+		"node start --mine-to":  names,
+		"course join --mine-to": "", // it accepts only an address
+		"lab send":              "", // its argument is an amount
+	} {
+		args := slices.Concat([]string{"__complete"}, strings.Fields(typed), []string{""})
+		if got, _, _ := strings.Cut(f.Run(t, args...).Out, ":"); got != want {
+			t.Errorf("%s: %q, want %q", typed, got, want)
+		}
+	}
+}
