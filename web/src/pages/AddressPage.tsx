@@ -33,7 +33,7 @@ export function AddressPage({ id }: { id: string }) {
         {rows.map((d) => (
           <tr key={d.txid}>
             {d.rewards > 1 ? <td>{d.rewards} rewards</td> : <IdCell to="payment" id={d.txid} />}
-            <td>{formatDateTime(d.time * 1000)}</td>
+            <td class="date">{formatDateTime(d.time * 1000)}</td>
             <td>{d.received ? formatCoins(d.received) : ''}</td>
             <td>{d.spent ? formatCoins(d.spent) : ''}</td>
             <td>

@@ -51,8 +51,21 @@ function sinceStart(ms: number): string {
 export const formatTime = (ms: number): string =>
   timeOrigin ? sinceStart(ms) : new Date(ms).toLocaleTimeString('en-GB')
 
-export const formatDateTime = (ms: number): string =>
-  timeOrigin ? sinceStart(ms) : new Date(ms).toLocaleString('en-GB')
+/** Formats the offset of a time zone, given in minutes east of UTC. */
+function formatZone(minutes: number): string {
+  if (minutes === 0) return 'UTC'
+  const twoDigits = (n: number) => String(Math.floor(n)).padStart(2, '0')
+  const size = Math.abs(minutes)
+  return `${minutes < 0 ? '-' : '+'}${twoDigits(size / 60)}:${twoDigits(size % 60)}`
+}
+
+/** Formats a local date and time as the CLI does, such as `2027-01-02 16:22:04 +01:00`. */
+export function formatDateTime(ms: number): string {
+  if (timeOrigin) return sinceStart(ms)
+  const offset = -new Date(ms).getTimezoneOffset()
+  const [date, time] = new Date(ms + offset * 60_000).toISOString().split(/[T.]/)
+  return `${date} ${time} ${formatZone(offset)}`
+}
 
 /** Formats an amount in full. A number has 15 reliable digits, so the last decimals of a huge amount are rounded. */
 export function formatCoins(n: number): string {

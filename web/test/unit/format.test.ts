@@ -5,6 +5,7 @@ import { displayName } from '../../src/model/nodeName'
 import {
   formatAmount,
   formatCoins,
+  formatDateTime,
   formatDuration,
   formatHashRate,
   formatProbability,
@@ -40,6 +41,23 @@ test('amounts neither vanish nor gain digits', () => {
     '12345678900 CRN',
     '≈ 12345678901.1235 CRN',
   ])
+})
+
+test('dates are written as the commands write them', (t) => {
+  const before = process.env.TZ
+  t.after(() => {
+    if (before === undefined) delete process.env.TZ
+    else process.env.TZ = before
+  })
+  for (const [zone, want] of [
+    ['UTC', '2027-01-02 00:22:04 UTC'],
+    ['Europe/Berlin', '2027-01-02 01:22:04 +01:00'],
+    ['Asia/Kathmandu', '2027-01-02 06:07:04 +05:45'],
+    ['America/St_Johns', '2027-01-01 20:52:04 -03:30'],
+  ]) {
+    process.env.TZ = zone
+    assert.equal(formatDateTime(Date.UTC(2027, 0, 2, 0, 22, 4, 999)), want)
+  }
 })
 
 test('displayName shortens a long name, as package nodename does', () => {
