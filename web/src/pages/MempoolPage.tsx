@@ -24,7 +24,7 @@ export function MempoolPage() {
       title={entries.length ? `${plural(entries.length, 'payment waits', 'payments wait')}` : 'Nothing waits'}
       note={
         entries.length
-          ? `${formatBytes(total)}, the best payer first: miners take them in this order.${store.source.network ? ' One that waits on a single node is listed too.' : ''}`
+          ? `${formatBytes(total)}, the best payer first.${store.source.network ? ' One that waits on a single node is listed too.' : ''}`
           : 'What comes is confirmed by the next block, or the one after.'
       }
     >

@@ -43,6 +43,12 @@ test('an open address shows an unconfirmed payment', async () => {
   await page.getByRole('cell', { name: '0.00004 CRN' }).waitFor()
 })
 
+test('the list of waiting payments promises no order of mining', async () => {
+  await go('#/waiting')
+  await heading('1 payment waits')
+  assert.match(await page.getByText('the best payer first').innerText(), /the best payer first\.$/)
+})
+
 test('the newest block gets a link to its successor', async () => {
   await go('#/block/' + (await home.tip()))
   await heading('Block 522')
