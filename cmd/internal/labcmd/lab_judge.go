@@ -209,7 +209,7 @@ func writePartition(w io.Writer, p *judge.Partition) {
 	}
 	fmt.Fprintf(w, "\n%s, from %s to %s\n", p.Text, seconds(p.From), seconds(p.To))
 	var t cmdutil.Table
-	t.Row("side", "payments served", "refused", "median answer", "slowest", "confirmed there", "undone later", "lost for good")
+	t.Row("side", "payments served", "refused", "median answer", "slowest", "in a block", "undone later", "lost for good")
 	for _, s := range p.Sides {
 		t.Row(strings.Join(s.Nodes, " "), s.Served, s.Refused, fmt.Sprintf("%d ms", s.Median),
 			fmt.Sprintf("%d ms", s.Slowest), s.Confirmed, s.EverUndone, s.Undone)

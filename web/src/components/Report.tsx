@@ -241,7 +241,7 @@ function PartitionCost({ cut }: { cut: Partition }) {
         'refused',
         'median answer',
         'slowest',
-        'confirmed there',
+        'in a block',
         'undone later',
         'lost for good',
       ]}

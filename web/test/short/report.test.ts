@@ -59,6 +59,7 @@ test('the report shows the title, the verdict, the checks and the command to rep
   assert.ok(checks.every((c: { meaning: string }) => c.meaning))
   assert.equal(await page.locator('.checks .verdict.fail').count(), 1)
   assert.equal(await page.locator('.scores tbody tr').count(), 4)
+  await page.getByRole('columnheader', { name: 'in a block' }).waitFor()
 })
 
 test('seeking into the partition shows each payment as conflicted on the other side', async () => {
