@@ -26,6 +26,9 @@ const (
 
 	// LossMemory is the time for which a node expects further losses after a lost message.
 	LossMemory chain.Time = 120_000
+
+	// ClockJump is the smallest change of the machine's clock after which a node repeats its handshakes.
+	ClockJump chain.Time = 1_000
 )
 
 // Reply returns the timeout for the first byte of a reply. It leaves time to repeat a lost request.

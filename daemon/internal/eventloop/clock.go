@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"cairn/chain"
+	"cairn/internal/timeouts"
 )
 
 // Clock is the node's clock. It never goes back, even if the machine's clock is set back. It never stops
@@ -37,7 +38,7 @@ func (t *Clock) DetectWallClockJump(moment time.Time) bool {
 }
 
 // leap is the smallest change of the machine's clock that DetectWallClockJump reports.
-const leap = time.Second
+const leap = time.Duration(timeouts.ClockJump) * time.Millisecond
 
 // now returns the node's time. The argument is the current time, of which only the monotonic reading is used.
 func (t *Clock) now(moment time.Time) chain.Time {
