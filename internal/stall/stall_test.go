@@ -211,6 +211,27 @@ func TestOfFindsPeerThatDoesNotFollow(t *testing.T) {
 	})
 }
 
+func TestOfPromisesNoRemedyForConflictingFinalBlocks(t *testing.T) {
+	halted := func(w *world) { w.Depths.Halted = true }
+	stuck := has("ben", Trouble{Lag: 15})
+	for name, changes := range map[string][]change{
+		"the validators' other choice": {halted, stuck, func(w *world) { w.Outvoted = true }},
+		"a heavier branch":             {halted, has("ben", Trouble{Lag: 15, Heavier: true})},
+		"a lighter branch":             {halted, stuck},
+		"a payment, at a timeout":      {halted, paidAt(9), stuck, timedOut},
+		"an unknown payment":           {halted, unseen, stuck},
+	} {
+		if got := causeAfter(changes); got != nil {
+			t.Errorf("%s: got %+v", name, got)
+		}
+	}
+	checkCauses(t, []causeCase{{
+		"a stopped peer is still named",
+		[]change{halted, joins("cat", 500e3), stuck, vanishes("cat")},
+		PeerAway, "cat is not connected", "cairn peers; cairn peers dismiss cat",
+	}})
+}
+
 func TestOfKeepsNamesOutOfCommands(t *testing.T) {
 	const byID = "cairn peers; cairn peers dismiss 12D3KooW-id-of-ben"
 	checkCauses(t, []causeCase{

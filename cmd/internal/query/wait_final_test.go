@@ -10,6 +10,7 @@ import (
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/finality"
+	"cairn/internal/stall"
 	"cairn/rpc"
 )
 
@@ -97,5 +98,42 @@ func TestWaitForFinalitySaysThatBlockIsTooShallowForVotes(t *testing.T) {
 	w := WaitResult{Result: pending, Depth: new(int64(1)), forFinal: true, voteDepth: 2}
 	if got := w.progressMessage(nil); !strings.HasSuffix(got, "only once it is 2 deep, so it needs 1 more block") {
 		t.Error(got)
+	}
+}
+
+func TestWaitNamesConflictOfFinalBlocksWithoutRemedy(t *testing.T) {
+	const halt = "finality has halted: two conflicting blocks are final"
+	for name, isKnown := range map[string]bool{"a known payment": true, "an unknown payment": false} {
+		t.Run(name, func(t *testing.T) {
+			f := cmdtest.NewFakeNode(t)
+			ctx, interrupt := context.WithCancel(t.Context())
+			defer interrupt()
+			info := rpc.ConvergenceInfo{Agreement: cmdtest.Agreement("9 -1"), FinalityInfo: rpc.FinalityInfo{FinalityNote: halt, Halted: true}}
+			info.Basis = &rpc.Basis{Halted: true}
+			info.Conditions = &rpc.Conditions{Outvoted: true, Trouble: map[string]stall.Trouble{info.Peers[0].Peer: {Lag: 60}}}
+			queries := 0
+			f.Answers["getconvergence"] = func(params []json.RawMessage) any {
+				if len(params) == 0 {
+					return info
+				}
+				if queries++; queries > 1 {
+					interrupt()
+				}
+				if !isKnown {
+					return rpc.Errorf(rpc.NotFound, "unknown")
+				}
+				return info
+			}
+			got := cmdtest.RunContext(t, ctx, "--data-dir", f.Dir, "wait", cmdtest.ID("tx").String())
+			got.Expect(t, cmdutil.ExitUnknown, halt)
+			if !strings.Contains(got.Err, halt) {
+				t.Errorf("the progress does not name the conflict:\n%s", got.Err)
+			}
+			for _, remedy := range []string{"wait until", "continue waiting"} {
+				if strings.Contains(got.Out+got.Err, remedy) {
+					t.Errorf("the wait advises %q:\n%s%s", remedy, got.Err, got.Out)
+				}
+			}
+		})
 	}
 }
