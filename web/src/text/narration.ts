@@ -52,7 +52,7 @@ const mystery: Narration = {
 
 /** `network` is undefined for a single node, which knows neither the links nor the faults. */
 export function narrate(store: Store, network?: Network): Narration {
-  if (!network) return narrateNode(store)
+  if (!network) return conflictStatus(store) ?? narrateNode(store)
   if (store.source.exercises?.current()?.exercise.asks?.includes('node')) return mystery
   const conflict = conflictStatus(store)
   if (conflict) return conflict
