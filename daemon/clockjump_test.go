@@ -149,7 +149,7 @@ func TestNodeWarnsIfTipTimestampIsInTheFuture(t *testing.T) {
 		t.Errorf("it warns of a block of its own time: %q", a.Control.Warnings())
 	}
 	clock.off.Store(0)
-	if !a.warns("the best block is 1") { // nearly 18,000 s
+	if !a.warns("the best block is in the future, so no block can follow it for 3 h") { // regtest allows 2 h
 		t.Errorf("it warns of %q", a.Control.Warnings())
 	}
 	if _, err := a.Daemon.Work().Template(t.Context()); !errors.Is(err, node.ErrFuture) {

@@ -1178,6 +1178,7 @@ export interface StallConditions {
   outvoted?: boolean
   unfinal?: number
   stored_invalid?: StallInvalid
+  future?: StallFuture
   on_demand?: boolean
   timed?: boolean
   spacing: number
@@ -1204,6 +1205,12 @@ export interface StallFormerPeer {
   name?: string
   age: number
   hashrate?: number
+}
+
+export interface StallFuture {
+  wait: number
+  genesis?: boolean
+  validators?: boolean
 }
 
 export interface StallInvalid {
@@ -1251,6 +1258,7 @@ export interface StallTrouble {
   gaining?: boolean
   heavier?: boolean
   offset?: number
+  future?: number
   invalid?: StallInvalid
   fork?: StallFork
   address?: string

@@ -1,0 +1,112 @@
+package daemon_test
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"cairn/chain"
+	"cairn/daemon"
+	"cairn/internal/stall"
+)
+
+// cause returns the cause that `cairn status` would name.
+func (p *testNode) cause() stall.Cause {
+	p.t.Helper()
+	return *cmp.Or(p.convergenceOf(p.tip().ID).StallOfNode(), &stall.Cause{})
+}
+
+// wantFutureCause checks the cause for a best block in the future. Neither it nor a warning may advise a restart or a
+// dismissal.
+func (p *testNode) wantFutureCause(code string, parts ...string) {
+	p.t.Helper()
+	cause := p.cause()
+	isMissing := func(part string) bool { return !strings.Contains(cause.Text, part) }
+	if cause.Code != code || len(cause.Commands) > 0 || isMissing("is in the future") || slices.ContainsFunc(parts, isMissing) {
+		p.t.Errorf("got %+v, want %s with %q and no commands", cause, code, parts)
+	}
+	for _, text := range append(p.Control.Warnings(), cause.Text) {
+		if strings.Contains(text, "restart") || strings.Contains(text, "dismiss") {
+			p.t.Errorf("futile advice: %s", text)
+		}
+	}
+}
+
+// joinWithFutureBlock starts a node that mines a block while its clock is ahead. The clock is then corrected.
+func (v *virtual) joinWithFutureBlock(ahead time.Duration) *testNode {
+	clock := newClock(ahead)
+	n := v.join(clock.drive)
+	n.generate(1)
+	clock.off.Store(0)
+	return n
+}
+
+func TestCauseNamesBestBlockInFutureOnBothSides(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
+		p := chain.Regtest()
+		v := newVirtual(t, p)
+		ann := v.joinWithFutureBlock(time.Duration(p.Ahead)*time.Second + 5*time.Minute)
+		ben := v.join(nil)
+		time.Sleep(time.Minute) // virtual time in which each node sees the other one lag
+		ann.wantFutureCause(stall.Clock, "for 4 min", "`cairn node reset`, which loses")
+		ben.wantFutureCause(stall.PeerClock, "for 4 min")
+		if text := ben.cause().Text; strings.Contains(text, "reset") {
+			t.Errorf("a reset of ben would not help: %s", text)
+		}
+
+		v.within(5*time.Minute, "ben accepts the block", sameTip(ann, ben))
+		for _, n := range v.nodes {
+			v.within(time.Minute, "the cause ends", func() bool { return n.cause().Code == "" })
+		}
+	})
+}
+
+func TestCauseKeepsCodeOfMinerThatBestBlockInFuturePauses(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
+		v := newVirtual(t, chain.Dev())
+		ann := v.joinWithFutureBlock(time.Hour)
+		if err := ann.Node.StartMining(t.Context(), 1); err != nil {
+			t.Fatal(err)
+		}
+		v.within(time.Minute, "the miner is paused", func() bool { return ann.cause().Code == stall.MinerPaused })
+		ann.wantFutureCause(stall.MinerPaused, "for 59 min", "`cairn node reset`, which loses")
+	})
+}
+
+func TestCauseNamesGenesisBlockInFuture(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
+		p := chain.Dev()
+		early := func(cfg daemon.Config) daemon.Config {
+			cfg.Clock = func() time.Time { return time.Unix(int64(p.Genesis.Header.Time)-p.Ahead-90, 0) }
+			return cfg
+		}
+		newVirtual(t, p).join(early).wantFutureCause(stall.Clock, "for 90 s", "clock is behind, correct it", "create a new network")
+	})
+}
+
+func TestCauseOffersNoResetOnNetworkWithValidators(t *testing.T) {
+	p, _ := withValidator(t)
+	clock := newClock(5 * time.Hour)
+	cfg := clock.drive(config(t, p))
+	cfg.Votes = t.TempDir()
+	ann := startWith(t, cfg)
+	ann.generate(1)
+	clock.off.Store(0)
+	ann.wantFutureCause(stall.Clock)
+	if text := ann.cause().Text; strings.Contains(text, "reset") {
+		t.Errorf("the reset would be refused: %s", text)
+	}
+}
+
+func TestCauseIgnoresBestBlockThatIsAheadWithinRules(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
+		p := chain.Regtest()
+		v := newVirtual(t, p)
+		ann := v.joinWithFutureBlock(time.Duration(p.Ahead) * time.Second)
+		if cause := ann.cause(); cause.Code != "" || ann.warns("the best block") {
+			t.Errorf("cause %+v, warnings %q", cause, ann.Control.Warnings())
+		}
+	})
+}

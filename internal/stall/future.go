@@ -1,0 +1,59 @@
+package stall
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+)
+
+// Future describes a best block whose time is further ahead of the node's clock than the rules allow. Either a clock
+// was ahead when the node accepted the block, or the node's clock is behind now.
+type Future struct {
+	Wait       int64 `json:"wait"`                 // seconds until a block can follow it
+	Genesis    bool  `json:"genesis,omitempty"`    // whether even the genesis block is in the future
+	Validators bool  `json:"validators,omitempty"` // whether the network has validators, so that the chain cannot be reset
+}
+
+const (
+	inFuture     = "in the future" // a part of every sentence about such blocks; see Cause.Same
+	correctClock = "if this node's clock is behind, correct it; otherwise wait"
+)
+
+// String returns the sentence of the cause, which is also the node's warning.
+func (f *Future) String() string {
+	text := fmt.Sprintf("the best block is %s, so no block can follow it for %s: %s", inFuture, duration(f.Wait), correctClock)
+	switch {
+	case f.Genesis: // a reset would keep that block
+		return text + ", or create a new network, because even the genesis block is in the future"
+	case f.Validators:
+		return text
+	}
+	return fmt.Sprintf("%s, or delete the chain with %s, which loses all blocks that no peer has", text, startOver)
+}
+
+// inBestBlock returns the cause if the best block is in the future. The reset is not among its commands, because a
+// program runs all of them, and this node may have the only copy of the chain.
+//
+// The cause replaces the symptom that it explains, which may be nil. A paused miner keeps its code, on which scripts
+// rely.
+func (f Facts) inBestBlock(symptom *Cause) *Cause {
+	switch {
+	case f.Future == nil:
+		return nil
+	case symptom != nil && symptom.Code == MinerPaused:
+		return newCause(MinerPaused, "%s", f.Future)
+	}
+	return newCause(Clock, "%s", f.Future)
+}
+
+// futureBranch returns the cause if this node does not accept the heavier branch of some peers yet. Neither a restart
+// nor a dismissal helps: that branch wins once its time has come, unless this node's chain has overtaken it.
+func (f Facts) futureBranch(apart group) *Cause {
+	g := apart.where(func(p Peer) bool { return f.Trouble[p.ID].Heavier && f.Trouble[p.ID].Future > 0 })
+	if len(g) == 0 {
+		return nil
+	}
+	latest := slices.MaxFunc(g, func(a, b Peer) int { return cmp.Compare(f.Trouble[a.ID].Future, f.Trouble[b.ID].Future) })
+	return newCause(PeerClock, "the best block of %s is %s, so this node cannot accept it for %s: %s",
+		g, inFuture, duration(f.Trouble[latest.ID].Future), correctClock)
+}
