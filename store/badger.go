@@ -44,9 +44,14 @@ type Config struct {
 	// cache, and every commit writes its index changes immediately.
 	Cache int64
 
-	// PauseCompactors stops Badger's compactors, and returns a function that restarts them. If it is set, they run only
-	// while they have work, and only after the tables have been verified. If it is nil, they wake the process 40 times a
-	// second, and silently delete the rest of a table after damage that Open has not found.
+	// PauseCompactors lets the store run Badger's compactors only while they have work, and only after the tables have
+	// been verified. It must stop the compactors, wait for them, and return a function that starts them. The database
+	// opens without compactors, so if that function does nothing, all writes block once level 0 is full, after about
+	// 670 MB.
+	//
+	// Badger exports no way to do either, so other programs should leave the field nil; cairn uses private methods, in
+	// cmd/internal/compactors. The compactors then wake the process 40 times a second, and silently delete the rest of
+	// a table after damage that Open has not found.
 	PauseCompactors func(*badger.DB) (resume func())
 
 	folder string     // name of the database folder in Dir; empty means databaseFolder
