@@ -43,6 +43,7 @@ var guides = []struct {
 		"cairn node restart --metrics": freePortFor("9100"),
 		"curl":                         func(r *reader) { testenv.Program(r, "curl") },
 	}},
+	{page: "who-counts.md"},
 	{page: "maintenance.md", pauses: pauses{"cairn node stop dan": typing("cairn node start dan")}},
 }
 
