@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -124,11 +125,46 @@ func TestGlossaryShowsGenerals(t *testing.T) {
 	newReader(newSlowUser(t, "simulates hundreds of races"), nil).follow(transcript(t, page(t, "terms.md")))
 }
 
-// TestProgrammingGuideExamplesSucceed runs the page's shell blocks as one script, and its Go program against the
-// node that they started. It then runs the program as a reader would change it, with another payee and amount.
-func TestProgrammingGuideExamplesSucceed(t *testing.T) {
+func TestMarkingGuideShowsMarks(t *testing.T) {
+	r := newReader(newSlowUser(t, "repeats a student's attacks"), nil)
+	r.must(os.Mkdir(r.path("submissions"), 0o700))
+	testfile.Write(t, r.path("submissions", "ada.txt"), testfile.Text(t, "testdata", "lesson.txt"))
+	r.follow(transcript(t, page(t, "marking.md")))
+}
+
+// regtestOnFreePorts keeps a regtest node away from the ports of other tests.
+var regtestOnFreePorts = []string{"CAIRN_NODE_RPC=127.0.0.1:0", "CAIRN_NODE_LISTEN=/ip4/127.0.0.1/tcp/0"}
+
+// TestProgrammingGuideOnRealNode saves the page's two programs, and types its transcript.
+func TestProgrammingGuideOnRealNode(t *testing.T) {
+	r := newReader(newSlowUser(t, "starts two nodes, and runs Python"), nil)
+	for _, tool := range []string{"bash", "curl", "python3"} {
+		testenv.Program(t, tool)
+	}
+	leaveDev(r)
+	r.env = append(r.env, regtestOnFreePorts...)
+	text := page(t, "program.md")
+	testfile.Write(t, r.path("watch.py"), codeBlocks(t, text, "python")[0])
+	testfile.Write(t, r.path("deposit-test.sh"), codeBlocks(t, text, "bash")[0])
+	r.follow(transcript(t, text))
+	returnToDev(r)
+	r.runBlocks(t, r.env, afterRecipe(t))
+}
+
+// programmingGuideSetup returns the commands with which program.md starts a node, and makes its first call.
+func programmingGuideSetup(t *testing.T) (lines []string) {
+	text, _, _ := strings.Cut(page(t, "program.md"), "\n## Commands with --json\n")
+	for _, s := range transcript(t, text) {
+		lines = append(lines, s.command)
+	}
+	return lines
+}
+
+// TestProgrammingReferenceExamplesSucceed runs the page's shell blocks and its Go program against the guide's node. It
+// then runs the program as a reader would change it, with another payee and amount.
+func TestProgrammingReferenceExamplesSucceed(t *testing.T) {
 	u := newSlowUser(t, "compiles the Go program on the page")
-	text, dir := page(t, "program.md"), t.TempDir()
+	text, dir := page(t, "integration.md"), t.TempDir()
 	const payee = "rcrn1qtj7lqerwtk6w4guc7djl96n6pc75rxm7qvcw888f90w7mjkylx7qzmgzl4"
 	program := codeBlocks(t, text, "go")[0]
 	adapt := strings.NewReplacer("w.NextAddress(wallet.Receive)", `params.ParseAddress("`+payee+`")`, "150_000_000", "7 * chain.CRN")
@@ -138,18 +174,13 @@ func TestProgrammingGuideExamplesSucceed(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	saveWatcher := "cat > watch.py <<'END'\n" + codeBlocks(t, text, "python")[0] + "END"
 	stopAtExit := strings.Replace(stopJobsAtExit, "kill", "cairn node stop --all; kill", 1)
-	examples, cleanUp, _ := strings.Cut(text, "\n## Clean up\n")
-	blocks := append([]string{stopAtExit, saveWatcher}, codeBlocks(t, examples, "sh")...)
+	blocks := slices.Concat([]string{stopAtExit}, programmingGuideSetup(t), codeBlocks(t, text, "sh"))
 	blocks = append(blocks, fmt.Sprintf("cd %q", root), fmt.Sprintf("go run %q/main.go", dir))
 	blocks = append(blocks, saveBalance(dir, "before"), fmt.Sprintf("go run %q/adapted.go", dir), saveBalance(dir, "after"))
 	blocks = append(blocks, fmt.Sprintf("cairn rpc getaddresscoins %s 0 > %q/payee", payee, dir))
-	blocks = append(blocks, codeBlocks(t, cleanUp, "sh")[0], afterRecipe(t))
-	env := []string{"CAIRN_NODE_RPC=127.0.0.1:0", "CAIRN_NODE_LISTEN=/ip4/127.0.0.1/tcp/0"}
-	out := u.runBlocks(t, env, blocks...)
+	out := u.runBlocks(t, regtestOnFreePorts, blocks...)
 	expectText(t, out, "block_connected", "paid 1.50000000 CRN", "paid 7.00000000 CRN", "height ", `"result":1`)
-	expectText(t, regexp.MustCompile(`[0-9a-f]{64}`).ReplaceAllString(out, "…"), codeBlocks(t, text, "text")[0])
 	expectPaid(t, dir, 7*chain.CRN)
 }
 

@@ -15,6 +15,12 @@ func TestMovedSectionsLinkToTheirNewPage(t *testing.T) {
 		{"docs/networks.md", "whose-change-is-it", "names.md"},
 		{"docs/lab.md", "reports", "verdicts.md#reports"},
 		{"docs/finality.md", "replace-a-lost-disk", "validators.md"},
+		{"docs/program.md", "events", "integration.md#events"},
+		{"docs/program.md", "go-packages", "integration.md#go-packages"},
+		{"docs/program.md", "mining-software", "integration.md#mining-software"},
+		{"docs/teaching.md", "mark-the-class", "marking.md#mark-the-lesson"},
+		{"docs/teaching.md", "mark-the-course", "marking.md#mark-the-course"},
+		{"docs/teaching.md", "translate", "translation.md"},
 	} {
 		_, rest, _ := strings.Cut(read(t, moved.page), `<a id="`+moved.anchor+`">`)
 		line, _, _ := strings.Cut(rest, "\n")
