@@ -15,6 +15,9 @@ import (
 // Payments enter the mempool in groups, and a lone payment is a group of one. A group needs one batch of signatures,
 // one turn of the event loop and, if the payments are the user's own, one write to disk. Gossip has its own queue, so
 // that it never waits for that write, and a flood from peers does not delay the user.
+//
+// After a first payment, further ones are collected for up to these times, or until the group is full. Own payments are
+// collected only while several calls are in progress.
 const (
 	gossipLinger = 50 * time.Millisecond
 	ownLinger    = 5 * time.Millisecond

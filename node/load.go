@@ -44,7 +44,8 @@ func (s plainScanner) Heavier(than chain.Work) ([]Entry, error) {
 }
 
 // loadRecentEntries loads the entries at the highest stored heights, when the node starts. They need not include the
-// tip, because a lighter branch can be much longer.
+// tip, because a lighter branch can be much longer. A crash may have prevented the switch to a heavier branch below
+// these heights. The node then switches when a peer claims that branch, or after Reconsider of any block.
 func (n *Node) loadRecentEntries() error {
 	return scannerOf(n.cfg.Store).ScanRecent(int(n.cfg.Window), func(s Entry) {
 		if s.State.ID == n.tip.id() {
@@ -56,8 +57,9 @@ func (n *Node) loadRecentEntries() error {
 	})
 }
 
-// loadEntriesHeavierThan ensures that all stored entries with more work than e, a complete block, are in memory. A
-// search of the store visits every height, so it includes a window of blocks below e, and later calls rarely need one.
+// loadEntriesHeavierThan ensures that all stored entries with more work than e, a complete block, are in memory. The
+// store has no index by work, so a search visits every height. It therefore includes a window of blocks below e, and
+// later calls rarely need one.
 func (n *Node) loadEntriesHeavierThan(e *entry) error {
 	if n.tree.holdsAllAbove(e.State.Work) {
 		return nil

@@ -262,7 +262,7 @@ func unlimited(ps []netip.Prefix) (limits []rcmgr.NetworkPrefixLimit) {
 const siteFactor = 5
 
 // connLimits returns the maximum number of connections per IPv4 address and per IPv6 subnet. All peers may share one
-// address, because eviction keeps slots available for peers from other addresses.
+// address, as a class behind one router does, because eviction keeps slots available for peers from other addresses.
 func connLimits(maxPeers int) (v4, v6 []rcmgr.ConnLimitPerSubnet) {
 	most := max(8, maxPeers)
 	return []rcmgr.ConnLimitPerSubnet{{PrefixLength: 32, ConnCount: most}},

@@ -330,7 +330,8 @@ func memTable(maxBlock int) int64 {
 }
 
 // badgerLog receives Badger's log messages. This is necessary because Badger reports some failures only in its log: a
-// transaction succeeds even if its value log could not be synced.
+// transaction succeeds even if its value log could not be synced. Such a failure counts as a failed write, which stops
+// the node. Otherwise, a power failure could lose the data that was not synced.
 type badgerLog struct {
 	log        func(slog.Level, string) // called with every message; may be nil
 	firstError atomic.Pointer[error]
