@@ -43,7 +43,6 @@ var guides = []struct {
 		"cairn node restart --metrics": freePortFor("9100"),
 		"curl":                         func(r *reader) { testenv.Program(r, "curl") },
 	}},
-	{page: "who-counts.md"},
 	{page: "maintenance.md", pauses: pauses{"cairn node stop dan": typing("cairn node start dan")}},
 }
 
@@ -72,6 +71,12 @@ func TestGuidesOnRealNodes(t *testing.T) {
 			t.Run(g.page+" alone", func(t *testing.T) { newReader(newSlowUser(t, slow), g.pauses).follow(steps) })
 		}
 	}
+}
+
+func TestWhoCountsOnRealNodes(t *testing.T) {
+	r := newReader(newSlowUser(t, "waits for a real miner"), nil)
+	r.followReadme(t)
+	r.follow(transcript(t, page(t, "who-counts.md")))
 }
 
 // skipReadmeStarts drops the first steps of a guide, which start home and ben "unless they already run".
