@@ -11,9 +11,9 @@ import (
 
 // Eviction. When inbound peers occupy all slots open to them, a new peer replaces the least useful one. The rules are
 // a simplified version of Bitcoin Core's (SelectNodeToEvict). New peers cannot be evicted during a grace period, and
-// neither can the more useful half of the others. Among the rest, the address range with the most peers loses one. An
-// evicted peer usually redials at once. It gets a slot if one is free, but cannot replace another peer for a while:
-// otherwise two peers could evict each other every second.
+// neither can the half of the others with the highest gossip scores. Among the rest, the address range with the most
+// peers loses one. An evicted peer usually redials at once. It gets a slot if one is free, but cannot replace another
+// peer for a while: otherwise two peers could evict each other every second.
 
 type evictable struct {
 	id       peer.ID

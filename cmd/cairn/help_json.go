@@ -71,7 +71,8 @@ var jsonFields = map[string]string{
 	"cairn watch":          "each payment in `txs` has its `transfer` and its `verdict`." + verdictFields,
 }
 
-const verdictFields = "\nA `verdict` has `outcome`, `risk`, `doubt`, `note`, and `dead` if paying again is safe.\n" +
+const verdictFields = "\nA `verdict` has `outcome`, `risk`, `doubt`, `note`, and `dead` if it is ruled out beyond\n" +
+	"doubt. Before you pay again, check that its rival, such as a bump, has not paid the recipient.\n" +
 	"`risk` is that of the plain attack, or null if `doubt` says why it is unknown."
 
 // addJSONFields appends the entries of jsonFields to the descriptions of their commands.

@@ -34,8 +34,8 @@ type State struct {
 	dead bool // see Dead
 }
 
-// Dead returns the state of a payment that can safely be paid again. The chain of one node cannot show that: package
-// verdict decides it.
+// Dead returns the state of a payment that is ruled out beyond doubt. The chain of one node cannot show that: package
+// verdict decides it. Paying again is then safe, unless a rival has paid the same recipient.
 func (s State) Dead() State {
 	s.dead = true
 	if s.Name == Held {

@@ -47,8 +47,8 @@ type Verdict struct {
 	AwayShare float64 `json:"away_share,omitempty"` // share of the hash rate that the risk adds to the attacker's
 	RiskDepth int64   `json:"risk_depth,omitempty"` // depth for which the risk holds, if that is less than the depth on this node
 	Needed    int64   `json:"needed,omitempty"`     // confirmations that this node needs, if nodes that are away make it more than requested
-	// whether paying again is safe: it is ruled out by a final block, or by at least 6 confirmations on all nodes and
-	// without a doubt
+	// whether it is ruled out by a final block, or by at least 6 confirmations on all nodes and without a doubt. Its
+	// rival may have paid the same recipient, as after a bump, so check that before paying again
 	Dead bool `json:"dead,omitempty"`
 	// whether it is confirmed or ruled out by the confirmations on a single node
 	Alone bool `json:"alone,omitempty"`
@@ -172,7 +172,7 @@ func (f Facts) judgeExcluded(g Goal) Verdict {
 	if rival.Met {
 		v.Outcome = RuledOut
 		v.Alone = rival.Count.Have == 1
-		v.Dead = f.isSafeToPayAgain()
+		v.Dead = f.isDead()
 	}
 	v.Note = f.describeExclusion(g, rival)
 	return v
@@ -181,9 +181,9 @@ func (f Facts) judgeExcluded(g Goal) Verdict {
 // rivalDepth returns the depth of the deciding block of an excluded payment or block on the node itself.
 func (f Facts) rivalDepth() int64 { return max(f.Nodes[0].Against, 1) }
 
-// isSafeToPayAgain reports whether the rival meets the usual goal without a doubt. A lower goal of the user does not
-// suffice: if the first payment returned, the user would have paid twice.
-func (f Facts) isSafeToPayAgain() bool { return f.Doubt() == "" && f.weigh(Usual, f.rivalDepth()).Met }
+// isDead reports whether the rival meets the usual goal without a doubt. A lower goal of the user does not suffice,
+// because the user may pay again, and would have paid twice if the first payment returned.
+func (f Facts) isDead() bool { return f.Doubt() == "" && f.weigh(Usual, f.rivalDepth()).Met }
 
 // risk returns the risk at a depth. It is rounded to twelve digits, because the last ones depend on the processor.
 func risk(share float64, depth int64) float64 {

@@ -302,7 +302,7 @@ func (s *replacementResult) formatDroppedPayments() string {
 	for _, id := range s.Drops {
 		note += fmt.Sprintf("  %v\n", id)
 	}
-	return note + "Until the replacement is confirmed, paying them again may pay twice.\n"
+	return note + "Until `cairn wait` says that they are ruled out, paying them again may pay twice.\n"
 }
 
 func (s *replacementResult) print(out io.Writer) {
