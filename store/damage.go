@@ -141,7 +141,7 @@ func recreateFolder(folder string) error {
 
 // run checks the files of a database before Badger opens them. Badger itself would create a new database if the
 // manifest is missing, delete the tables that a truncated manifest does not list, and end the process if it cannot
-// read a table.
+// read a table. It would also report disk corruption as a torn write.
 func (l *databaseCheck) run(o badger.Options) error {
 	if err := l.listFiles(); err != nil {
 		return damage(l.dir, wholeFolder, err)

@@ -39,7 +39,6 @@ var guides = []struct {
 	{page: "recovery.md", alone: true},
 	{page: "mining.md", alone: true, pauses: pauses{"cairn node restart --stratum": freePortFor("29423")}},
 	{page: "operating.md", alone: true, pauses: pauses{
-		"cairn peers off":              typing("cairn mine generate 3", "until cairn peers | grep '….*(dan)'; do sleep 0.2; done"),
 		"cairn node restart --metrics": freePortFor("9100"),
 		"curl":                         func(r *reader) { testenv.Program(r, "curl") },
 	}},
