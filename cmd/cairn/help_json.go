@@ -60,7 +60,9 @@ var jsonFields = map[string]string{
 		"the payment that completes the `amount`; `payments` lists those up to it, with their `total`." + verdictFields,
 	"cairn wallet address": "`address`; `repeated` if the wallet has run out of new ones.",
 	"cairn wallet balance": "`confirmed`, `dust`, `immature`, `unconfirmed`, `total`, `coins`, `height`;\n" +
-		"`syncing` and `incomplete` if coins may be missing.",
+		"`syncing` and `incomplete` if coins may be missing. With --all, each row also has its node's\n" +
+		"`name` and `data_dir`; `read_on` if another node has looked up its coins; and `unknown`, the\n" +
+		"reason, if its amounts are null.",
 	"cairn wallet history": "a list with `txid`, `kind` (`mined`, `received`, `sent`, or `moved` between\n" +
 		"your own addresses), `fate` (`confirmed`, `waiting`, or why it was undone),\n" +
 		"`confirmations`, `received`, `spent`, `fee`, `height`, `blockhash`, `time`, `to`, `memo`,\n" +

@@ -9,7 +9,8 @@ import (
 	"cairn/wallet"
 )
 
-// The numbers of old rewards among which coins are selected.
+// The numbers of old rewards among which coins are selected. To stay fast, the wallet caches only the total of the
+// rewards that are over 100 blocks deep. So send fetches someRewards of them, or allRewards if it needs more.
 const (
 	someRewards = 1000    // more than one transaction can spend
 	allRewards  = 200_000 // more than a mempool has room for by default
