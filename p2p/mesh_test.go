@@ -52,7 +52,7 @@ func numbered(i byte) peer.ID { return peer.ID([]byte{i}) }
 
 func newMeshTest(t *testing.T, members byte) *meshTest {
 	m := &meshTest{T: t}
-	m.meshes = newMeshes(func(_ peer.ID, change *pb.ControlMessage) {
+	m.meshes = newMeshes(numbered(ourNumber), func(_ peer.ID, change *pb.ControlMessage) {
 		m.sent = "graft"
 		if change.Prune != nil {
 			m.sent = "prune"
@@ -82,10 +82,10 @@ func (m *meshTest) prunedBy(from byte) {
 	m.receive(from, packet)
 }
 
-// claimListing returns a packet with a claim that lists us and the given peers.
-func claimListing(others ...byte) *pubsub.RPC {
+// claimListing returns a packet with a claim that lists the given peers.
+func claimListing(peers ...byte) *pubsub.RPC {
 	var prefix tipPrefix
-	for _, i := range append(others, ourNumber) {
+	for _, i := range peers {
 		prefix.served = append(prefix.served, shorten(numbered(i)))
 	}
 	packet := new(pubsub.RPC)
@@ -93,11 +93,11 @@ func claimListing(others ...byte) *pubsub.RPC {
 	return packet
 }
 
-// expectAnswer checks what we send after a peer's claim.
+// expectAnswer checks what we send after a peer's claim, which lists us and some others.
 func (m *meshTest) expectAnswer(want string, from byte, others ...byte) {
 	m.Helper()
 	m.sent = ""
-	m.receive(from, claimListing(others...))
+	m.receive(from, claimListing(append(others, ourNumber)...))
 	if m.sent != want {
 		m.Errorf("peer %d lists %v: sent %q, want %q", from, others, m.sent, want)
 	}
@@ -133,11 +133,21 @@ func TestMeshesLeavePeerThatPrunesUsToGossipsub(t *testing.T) {
 	m.expectAnswer("graft", 20, 21)
 }
 
+// A node that joins a class first lists only the members that it has chosen.
+func TestMeshesIgnoreListWithoutUs(t *testing.T) {
+	m := newMeshTest(t, meshDegree)
+	m.addPeer(numbered(20))
+	m.receive(20, claimListing(21, 22))
+	if m.sent != "" {
+		t.Errorf("sent %q", m.sent)
+	}
+}
+
 // Our own gossipsub refuses a peer with a negative score.
 func TestMeshesDoNotRepeatFailedGraft(t *testing.T) {
 	m := newMeshTest(t, meshDegree)
 	m.addPeer(numbered(20))
-	m.adjustToSender(numbered(20), claimListing(21))
+	m.adjustToSender(numbered(20), claimListing(21, ourNumber))
 	if m.sent != "graft" {
 		t.Fatalf("sent %q, want a graft", m.sent)
 	}
