@@ -220,6 +220,7 @@ func TestOfPromisesNoRemedyForConflictingFinalBlocks(t *testing.T) {
 		"a lighter branch":             {halted, stuck},
 		"a payment, at a timeout":      {halted, paidAt(9), stuck, timedOut},
 		"an unknown payment":           {halted, unseen, stuck},
+		"no miner on this branch":      {halted, stuck, nobodyMines, idle(60)},
 	} {
 		if got := causeAfter(changes); got != nil {
 			t.Errorf("%s: got %+v", name, got)
@@ -229,6 +230,10 @@ func TestOfPromisesNoRemedyForConflictingFinalBlocks(t *testing.T) {
 		"a stopped peer is still named",
 		[]change{halted, joins("cat", 500e3), stuck, vanishes("cat")},
 		PeerAway, "cat is not connected", "cairn peers; cairn peers dismiss cat",
+	}, {
+		"mining helps if all peers follow this branch",
+		[]change{halted, nobodyMines, idle(60)},
+		NoMiner, "no node mines", "cairn mine start",
 	}})
 }
 
