@@ -32,8 +32,9 @@ func TestRelayCases(t *testing.T) {
 		"saturated hub": func(n *relayNet) { n.measureBurstAtHub(mbit, 3*time.Minute) },
 		"chains":        (*relayNet).measureChains,
 		"mute nodes":    (*relayNet).measureMuteNodes,
-		"late rooms":    func(n *relayNet) { n.measureLateLink(lateRooms(16)) },
-		"late hubs":     func(n *relayNet) { n.measureLateLink(lateHubs(16)) },
+		"late rooms":    func(n *relayNet) { n.measureLateLink(lateRooms(16), 16) },
+		"late hubs":     func(n *relayNet) { n.measureLateLink(lateHubs(16), 16) },
+		"two busy hubs": func(n *relayNet) { n.measureLateLink(roomAtTwoHubs, 31) },
 		"heal":          (*relayNet).measureHeal,
 		"ten servers":   func(n *relayNet) { n.measureCopies(tenServers, 30, 14, 21) },
 		"tied branches": (*relayNet).measureRefusedPayments,
@@ -64,8 +65,21 @@ func (n *relayNet) measureStar() {
 	n.wantPromptDelivery()
 }
 
-func (n *relayNet) measureLateLink(s shape) {
-	n.build(s, 16, promptRounds)
+// In roomAtTwoHubs, the nodes 0 and 1 are linked hubs with eleven leaves each. The last seven nodes form a room, whose
+// last node adds both hubs. Its claim lists a member of each hub's mesh, the other hub, so both could prune it.
+var roomAtTwoHubs = shape{
+	name: "room at two hubs",
+	dials: func(i, j int) bool {
+		if i >= 24 {
+			return j >= 24
+		}
+		return j == i%2 || i == 1
+	},
+	addsLater: func(i, j int) bool { return i == 30 && j < 2 },
+}
+
+func (n *relayNet) measureLateLink(s shape, size int) {
+	n.build(s, size, promptRounds)
 	time.Sleep(time.Minute)
 	n.wantPromptDelivery()
 }

@@ -23,29 +23,27 @@ const (
 // peers once the claims of the other group have reached it, and it claims its tip every 10 s.
 const settleTime = 22 * time.Second
 
-// maxGrafts is how often a node may graft one link: when it connects, after each end has pruned it once, and once as
-// the only link to a group. A link that flaps is grafted every 10 s.
-const maxGrafts = 4
-
 // In every shape of network, blocks and payments arrive promptly, at a bounded cost, and no node loses an honest peer.
-// The periodic polls of the mempools are off, because they would repair what this test looks for. The first four seeds
-// have 15 nodes, which crowd a hub's mesh, and fill the meshes of each half. A seed repeats the network and its events,
-// but not the choices of libp2p.
+// The periodic polls of the mempools are off, because they would repair what this test looks for. The first star, and
+// the first network of each shape with late links, have 15 nodes, which crowd a hub's mesh and fill those of each half.
+// A seed repeats the network and its events, but not the choices of libp2p.
 //
-// Once the meshes have settled, no message may wait for a heartbeat in any of these shapes. One exception is not drawn:
-// if two groups that were never connected get several links at once, and both ends of each link have a member among
-// their common peers, none of the links is grafted.
+// Once the meshes have settled, no message may wait for a heartbeat in any of these shapes. Two cases are not drawn,
+// because a node cannot tell them from a network that needs no further members:
+//
+//   - Two groups get several links at once, and both ends of each link have a member among their common peers.
+//   - All nodes lose a further peer just after a heal, before the first claims have crossed the restored links.
 func TestRelay(t *testing.T) {
 	for seed := range *relaySeeds {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			inBubble(t, func(t *testing.T) {
 				run := relayRun{relayNet: newRelayNet(t, chain.Regtest(), uint64(seed))}
 				size := 2 + run.r.IntN(39)
-				if seed < 4 {
+				if slices.Contains([]int{0, 6, 7, 8}, seed) {
 					size = 15
 				}
 				shapes := []shape{
-					starShape, lateRooms(size), lateHubs(size), bothWays, class, twoServers, lineShape, campusClass, twoRooms,
+					starShape, class, twoServers, lineShape, campusClass, twoRooms, lateRooms(size), lateHubs(size), bothWays,
 				}
 				run.shape = shapes[seed%len(shapes)]
 				run.play(size)
@@ -79,8 +77,16 @@ func (r *relayRun) play(size int) {
 		r.wantNoDrops()
 		time.Sleep(time.Duration(1000+r.r.IntN(2000)) * time.Millisecond)
 	}
+	r.wantStableMeshes()
 	r.useOnlyMeshes()
-	r.wantAtMost("grafts of one link", float64(r.tap.mostGrafts()), maxGrafts)
+}
+
+// wantStableMeshes leaves the network alone. Each end of a link may still prune it once, after which it may return. A
+// link that flaps is grafted after every claim.
+func (r *relayRun) wantStableMeshes() {
+	r.tap.forgetGrafts()
+	time.Sleep(55 * time.Second)
+	r.wantAtMost("grafts of one link", float64(r.tap.mostGrafts()), 2)
 }
 
 // useOnlyMeshes lets the meshes settle, and sends payments and blocks from both ends of the network. Their offers are

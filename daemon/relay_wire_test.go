@@ -40,6 +40,12 @@ func (w *wiretap) mostGrafts() int {
 	return slices.Max(append(slices.Collect(maps.Values(w.grafts)), 0))
 }
 
+func (w *wiretap) forgetGrafts() {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	clear(w.grafts)
+}
+
 func (w *wiretap) inspect(on *tappedStream, packet *pb.RPC) {
 	if w.dropOffers.Load() && packet.Control != nil {
 		packet.Control.Ihave = nil

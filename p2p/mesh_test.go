@@ -154,13 +154,22 @@ func TestMeshesDoNotRepeatFailedGraft(t *testing.T) {
 	m.expectAnswer("", 20, 21)
 }
 
-func TestMeshesPrunePeerOnceAndGraftItIfItsOtherLinkIsLost(t *testing.T) {
+func TestMeshesGraftPrunedPeerIfItsOtherLinkIsLost(t *testing.T) {
 	m := newMeshTest(t, crowdedMesh+1)
+	m.expectAnswer("", 0, 1, 20, 21, 22, 23, 24, 25) // it leads to another group
 	m.expectAnswer("prune", 0, 1, 20, 21, 22, 23, 24)
 	m.expectAnswer("", 0, 1, 20, 21, 22, 23, 24)
 	m.removePeer(numbered(1))
 	m.expectAnswer("graft", 0, 20, 21, 22, 23, 24)
-	m.expectAnswer("", 0, 2, 20, 21, 22, 23, 24)
+}
+
+func TestMeshesKeepPeerThatReturnsUntilAnyPeerIsLost(t *testing.T) {
+	m := newMeshTest(t, crowdedMesh+1)
+	m.expectAnswer("prune", 0, 1, 2, 3, 4, 5, 6)
+	m.addMember(numbered(0), meshTopic)
+	m.expectAnswer("", 0, 1, 2, 3, 4, 5, 6)
+	m.removePeer(numbered(7))
+	m.expectAnswer("prune", 0, 1, 2, 3, 4, 5, 6)
 }
 
 func TestMeshesGraftOnePeerOfOtherSideAfterHeal(t *testing.T) {
