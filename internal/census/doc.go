@@ -7,6 +7,42 @@
 // Records are state, not events. They are saved, because a restart does not end a partition, and peers hand them over
 // as signed reports when they connect. A newcomer thereby learns who is missing, and a returning node who has left.
 //
+// # Rules that docs/who-counts.md only outlines
+//
+// A node with an unknown hash rate is treated as a miner.
+//
+// A distant node is one that is heard only through a relay. If the relay leaves, the distant node falls silent, but may
+// still be mining:
+//
+//   - A node that has seen the relay leave keeps the distant node until it is back, or dismissed. So does a node that
+//     sees any other node leave just as the distant one falls silent, because that may have been its relay.
+//   - A node that is not connected to the relay, and gets no goodbye, cannot tell which of the two was killed. It
+//     forgets the distant node after timeouts.Absence.
+//   - A relay that never returns must not block a network that can continue without it. So while two miners hear each
+//     other, the distant node expires, however strong it is. This node may be one of the two.
+//   - One heard miner is enough if the distant node has stated that it does not mine. Suppose that a class has one
+//     miner, and keeps the record of a closed laptop. A node that later runs `cairn peers off` discards all stated hash
+//     rates. The laptop's rate is then unknown instead of 0, and no wait on that node ends.
+//
+// A named peer counts until its goodbye, and in a lab even after it. A restarted node that hears nobody counts it again,
+// even after a goodbye or a dismissal.
+//
+// The chain of a stopped local node is judged by the fork choice. It wins with a lead of half a block's work, or with a
+// final block that this node lacks. It cannot undo this node's own final block. There are special cases:
+//
+//   - If this node has rejected or invalidated one of its blocks, it counts only while a third node counts, which might
+//     accept that block.
+//   - If one of its headers breaks this node's rules, this node does not store that header, and so cannot judge the
+//     chain. The stopped node counts until it is reset.
+//   - If it is dismissed and then started, it counts again as soon as its chain changes, because it may mine unheard.
+//   - A killed node also counts as a vanished peer. Its note can be a second old, and after a power failure half a
+//     minute or more.
+//   - A copy of a folder has not met the nodes that the original has met. Copies have the same id, but a test with a
+//     copied fixture must not wait for the nodes of an earlier test.
+//
+// A miner's blocks from the future are kept after its goodbye. Dropping them would only postpone the reorganisation
+// until its return.
+//
 // # Drivers
 //
 // Machine runs the protocol. Package daemon drives it in real time, and package lab/sim in virtual time. A driver must:
