@@ -24,8 +24,8 @@
 //     miner, and keeps the record of a closed laptop. A node that later runs `cairn peers off` discards all stated hash
 //     rates. The laptop's rate is then unknown instead of 0, and no wait on that node ends.
 //
-// A named peer counts until its goodbye, and in a lab even after it. A restarted node that hears nobody counts it again,
-// even after a goodbye or a dismissal.
+// A named peer counts until its goodbye, and in a lab even after it. A restarted node that hears nobody counts it
+// again, even after a goodbye or a dismissal.
 //
 // The chain of a stopped local node is judged by the fork choice. It wins with a lead of half a block's work, or with a
 // final block that this node lacks. It cannot undo this node's own final block. There are special cases:

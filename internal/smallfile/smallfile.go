@@ -11,7 +11,8 @@ import (
 	"cairn/internal/oserr"
 )
 
-// MaxSize is the size in bytes of the largest file that Read accepts.
+// MaxSize is the size in bytes of the largest file that Read accepts. It applies to files with keys, addresses or
+// passwords. A wallet's cache above this size is ignored.
 const MaxSize = 64 << 20
 
 // ErrTooLarge is wrapped by the error for a file above MaxSize.

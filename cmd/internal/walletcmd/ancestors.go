@@ -110,6 +110,12 @@ func (p poolEntries) withinLimitsInsteadOf(old rpc.PoolEntry, parents []chain.Ha
 // A backlog contains the unconfirmed payments that miners leave out as long as they can fill their blocks at a fee
 // rate. A payment that descends from them is mined at that rate only if it also pays what they lack (child pays for
 // parent). The zero value is an empty backlog.
+//
+// `cairn send` and `cairn bump` add that shortfall to the fee; `cairn cancel` never does. Nothing is added if:
+//   - the user has chosen a --fee-rate, even in a setting;
+//   - the wallet cannot afford it;
+//   - the fee would exceed 10 % of the amount, without --allow-high-fee;
+//   - it would not help, because the payment and its ancestors do not fit into one block.
 type backlog struct {
 	entries   poolEntries
 	rate      mempool.FeeRate
