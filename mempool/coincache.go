@@ -19,7 +19,8 @@ func (p *Pool) spender(o chain.OutPoint) spend {
 }
 
 // coinOrigin encodes the height of a coin and whether a coinbase created it. Zero means unknown: the coin is an
-// output of an unconfirmed transaction, or Learn was not called for it.
+// output of an unconfirmed transaction, or Learn was not called for it. The pool keeps it so that the block of a
+// payment need not read the coin from the store again.
 type coinOrigin uint64
 
 func originOf(c chain.Coin) coinOrigin {

@@ -6,6 +6,10 @@ import (
 	"cairn/chain"
 )
 
+// A higher branch can have less work: that of a slow miner can be thousands of blocks higher than the heaviest one. The
+// fork choice reads only the headers in memory, so the node must load those that could win. It does not search for them
+// at its start, because that would take time in proportion to the chain.
+
 // Stored entries are in memory only as a cache, but the fork choice reads only the memory. That suffices while the tip
 // gains work, because each new block enters the memory first. Before the tip loses work, the node loads the stored
 // entries that can then win, whatever their height.

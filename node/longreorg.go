@@ -11,6 +11,15 @@ import (
 // A reorg that is too long for one commit is a transaction of many commits, which are called strides. The node first
 // moves the store to the new tip, then updates the mempool, and only then changes its own tip. Until then, an Isolator
 // shows the old chain to all readers. If a block is invalid or the program crashes, the store returns to the old tip.
+//
+// During the reorg, queries report that the node is behind, and all other work waits.
+//
+// After a crash, the next start returns to the old tip before it answers queries, and then repeats the reorg. This
+// takes longer than continuing it, but needs no second way to return the payments. Until then, `cairn db export` writes
+// the old chain.
+//
+// The log of reorgs lists at most 10,000 blocks of each branch, and the fates of the last batch's payments. To find the
+// other blocks, a reader walks back from each tip to the common ancestor; the RPC method getbranch does that.
 
 // Isolator is a Store that lets a node reorganise at any depth in bounded memory. With other stores, the node reads
 // both branches into memory, and writes them in one commit.
