@@ -62,7 +62,7 @@ func (s State) Live() bool { return s.Name == Confirmed || s.Name == Waiting || 
 
 const (
 	payTwice = " may still be confirmed, so paying again may pay twice"
-	payAgain = "; paying again is safe"
+	payAgain = "; paying again is safe, unless this payment has replaced another"
 )
 
 // String returns the sentence that describes the state to users.
