@@ -6,13 +6,11 @@ import (
 	"cairn/chain"
 )
 
-// A higher branch can have less work: that of a slow miner can be thousands of blocks higher than the heaviest one. The
-// fork choice reads only the headers in memory, so the node must load those that could win. It does not search for them
-// at its start, because that would take time in proportion to the chain.
-
 // Stored entries are in memory only as a cache, but the fork choice reads only the memory. That suffices while the tip
 // gains work, because each new block enters the memory first. Before the tip loses work, the node loads the stored
-// entries that can then win, whatever their height.
+// entries that can then win. Their height does not matter, because a slow miner's branch can be thousands of blocks
+// higher than the heaviest one. The node does not search for them at its start, because that would take time in
+// proportion to the chain.
 
 // Scanner is a Store that can search its entries without reading them all into memory. With other stores, the node
 // calls Recent instead, and the first Invalidate or Reconsider reads the entries of all blocks.
