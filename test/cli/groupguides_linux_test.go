@@ -74,7 +74,8 @@ func inOwnLAN(t *testing.T) bool {
 	hosts := filepath.Join(t.TempDir(), "hosts")
 	testfile.Write(t, hosts, address+" hub.example.org\n")
 	lan.Replace("/etc/hosts", hosts)
-	again := exec.Command(os.Args[0], "-test.v", "-test.run=^"+t.Name()+"$", "-settle="+settleTime.String())
+	again := exec.Command(os.Args[0], "-test.v", "-test.run=^"+t.Name()+"$",
+		"-settle="+settleTime.String(), "-delay="+queryDelay.String())
 	again.Env = append(os.Environ(), inside+"=yes", "CAIRN_TEST_PROGRAM="+cairntest.Program(t))
 	t.Log(lan.MustOutput(again))
 	return false

@@ -43,7 +43,10 @@ func newReader(u *user, p pauses) *reader {
 	return r
 }
 
-var settleTime = flag.Duration("settle", testproc.Patience, "how long to repeat a guide's query until it prints what the page shows")
+var (
+	settleTime = flag.Duration("settle", testproc.Patience, "how long to repeat a guide's query until it prints what the page shows")
+	queryDelay = flag.Duration("delay", 0, "how long to wait before a guide's query, to find pages that show a transient state")
+)
 
 var (
 	// queries matches the commands that change nothing. A reader who types slowly gives the nodes time to reach the state
@@ -89,9 +92,13 @@ func (r *reader) adapt(line string) string { return strings.NewReplacer(r.copied
 
 // typeUntilSettled types a line, and repeats a query until its output has the shape that the page shows.
 func (r *reader) typeUntilSettled(line, shown string) string {
+	if !queries.MatchString(line) {
+		return r.typeLine(line)
+	}
+	time.Sleep(*queryDelay)
 	output := r.typeLine(line)
 	deadline := time.Now().Add(*settleTime)
-	for queries.MatchString(line) && !hasShape(output, shown) && time.Now().Before(deadline) {
+	for !hasShape(output, shown) && time.Now().Before(deadline) {
 		time.Sleep(200 * time.Millisecond)
 		output = r.typeLine(line)
 	}

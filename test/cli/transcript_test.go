@@ -48,6 +48,7 @@ var variables = []struct {
 	{regexp.MustCompile(`…?\b12D3KooW\w+`), "PEER"},
 	{regexp.MustCompile(`…\w{8}\b|…?\b[0-9a-f]{8,}\b`), "ID"},
 	{regexp.MustCompile(` \(deepest \d+\)`), ""}, // follows the number of reorganisations, which chance can raise from 0
+	{regexp.MustCompile(` and \d+ stale`), ""},   // chance can make a miner's block stale
 	{regexp.MustCompile(`connected to \w+ and \w+`), "connected to TWO_IN_ANY_ORDER"},
 	{regexp.MustCompile(`(?m)( UTC +)node\d$`), "${1}MINER"},
 	// A depth is unknown if a cut falls between a tip claim and its block.
