@@ -75,7 +75,7 @@ func inOwnLAN(t *testing.T) bool {
 	testfile.Write(t, hosts, address+" hub.example.org\n")
 	lan.Replace("/etc/hosts", hosts)
 	again := exec.Command(os.Args[0], "-test.v", "-test.run=^"+t.Name()+"$",
-		"-settle="+settleTime.String(), "-delay="+queryDelay.String())
+		"-settle="+settleTime.String(), "-delay="+stepDelay.String())
 	again.Env = append(os.Environ(), inside+"=yes", "CAIRN_TEST_PROGRAM="+cairntest.Program(t))
 	t.Log(lan.MustOutput(again))
 	return false

@@ -45,7 +45,7 @@ func newReader(u *user, p pauses) *reader {
 
 var (
 	settleTime = flag.Duration("settle", testproc.Patience, "how long to repeat a guide's query until it prints what the page shows")
-	queryDelay = flag.Duration("delay", 0, "how long to wait before a guide's query, to find pages that show a transient state")
+	stepDelay  = flag.Duration("delay", 0, "how long to wait before each command of a guide, to find output that depends on time")
 )
 
 var (
@@ -67,6 +67,7 @@ func (r *reader) follow(steps []step) {
 
 // followStep types a command. It may fail only if the page shows the failure, or then asks for its exit code.
 func (r *reader) followStep(s step, later []step) {
+	time.Sleep(*stepDelay)
 	for beginning, pause := range r.pauses {
 		if strings.HasPrefix(s.command, beginning) {
 			pause(r)
@@ -92,13 +93,9 @@ func (r *reader) adapt(line string) string { return strings.NewReplacer(r.copied
 
 // typeUntilSettled types a line, and repeats a query until its output has the shape that the page shows.
 func (r *reader) typeUntilSettled(line, shown string) string {
-	if !queries.MatchString(line) {
-		return r.typeLine(line)
-	}
-	time.Sleep(*queryDelay)
 	output := r.typeLine(line)
 	deadline := time.Now().Add(*settleTime)
-	for !hasShape(output, shown) && time.Now().Before(deadline) {
+	for queries.MatchString(line) && !hasShape(output, shown) && time.Now().Before(deadline) {
 		time.Sleep(200 * time.Millisecond)
 		output = r.typeLine(line)
 	}

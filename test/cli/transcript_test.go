@@ -51,6 +51,8 @@ var variables = []struct {
 	{regexp.MustCompile(` and \d+ stale`), ""},   // chance can make a miner's block stale
 	{regexp.MustCompile(`connected to \w+ and \w+`), "connected to TWO_IN_ANY_ORDER"},
 	{regexp.MustCompile(`(?m)( UTC +)node\d$`), "${1}MINER"},
+	// A node that lacks a payment is stopped or cut off, and falls silent after half a minute.
+	{regexp.MustCompile(`( 0| \?) \(no recent message\)`), "$1"},
 	// A depth is unknown if a cut falls between a tip claim and its block.
 	{regexp.MustCompile(`(?m) \?(,|$)`), " N$1"},
 	{regexp.MustCompile(`(\d),(\d{3})\b`), "$1$2"},
@@ -154,6 +156,19 @@ func TestHasShapeAllowsOnlyMarkedOmissions(t *testing.T) {
 	} {
 		if hasShape(c.output, c.shown) != c.want {
 			t.Errorf("%q for %q: want %v", c.output, c.shown, c.want)
+		}
+	}
+}
+
+func TestShapeIgnoresSilenceOnlyOfNodeWithoutPayment(t *testing.T) {
+	const shown = "counted: node1 5, node2 0\n"
+	for output, want := range map[string]bool{
+		"counted: node1 5, node2 0 (no recent message)\n":  true,
+		"counted: node1 5, node2 ? (no recent message)\n":  true,
+		"counted: node1 10 (no recent message), node2 0\n": false,
+	} {
+		if hasShape(output, shown) != want {
+			t.Errorf("%q: want %v", output, want)
 		}
 	}
 }
