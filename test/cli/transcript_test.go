@@ -51,7 +51,7 @@ var variables = []struct {
 	{regexp.MustCompile(` and \d+ stale`), ""},   // chance can make a miner's block stale
 	{regexp.MustCompile(`connected to \w+ and \w+`), "connected to TWO_IN_ANY_ORDER"},
 	{regexp.MustCompile(`(?m)( UTC +)node\d$`), "${1}MINER"},
-	// A node that lacks a payment is stopped or cut off, and falls silent after half a minute.
+	// If a guide keeps a payment from a node by a cut or a stop, that node falls silent after half a minute.
 	{regexp.MustCompile(`( 0| \?) \(no recent message\)`), "$1"},
 	// A depth is unknown if a cut falls between a tip claim and its block.
 	{regexp.MustCompile(`(?m) \?(,|$)`), " N$1"},
