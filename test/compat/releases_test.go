@@ -39,6 +39,7 @@ var releases = []release{
 	{"0.17.0", "77023c9e"},
 	{"0.18.0", "0cbf2faf"},
 	{"0.19.0", "f9ec11f7"},
+	{"0.20.0", "bdbddb40"},
 }
 
 const (
