@@ -8,6 +8,7 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
+	"net/netip"
 	"os"
 	"path/filepath"
 	"slices"
@@ -92,6 +93,39 @@ func TestStartCommandWaitsUntilNodeIsReady(t *testing.T) {
 	if err := r.Command(t.Context(), "wipe node1"); err == nil || !strings.Contains(err.Error(), "node1 exited right after it was started") {
 		t.Errorf("start of a node that exits immediately: %v", err)
 	}
+}
+
+// The nodes of this lab never listen, like nodes that have stopped.
+func TestPortsStayReservedUntilLabEnds(t *testing.T) {
+	l := plan(t, t.TempDir(), 2)
+	expectReserved := func(when string) {
+		t.Helper()
+		var other portReservation
+		defer other.release()
+		for _, n := range l.Nodes {
+			other.tryPort(n.P2P)
+			other.tryPort(int(netip.MustParseAddrPort(n.RPC).Port()))
+		}
+		if len(other.ports) > 0 {
+			t.Errorf("%s, another lab can choose the ports %v", when, other.ports)
+		}
+	}
+	expectReserved("before the start")
+	r, err := l.Up(Config{Program: []string{"sh", "-c", "exec cat"}})
+	if err == nil {
+		err = r.Command(t.Context(), "kill node2")
+	}
+	expectReserved("after a kill")
+	if err := errors.Join(err, r.Down()); err != nil {
+		t.Fatal(err)
+	}
+	for _, s := range l.reserved.sockets {
+		if s.Close() == nil {
+			t.Errorf("after the end, the lab still holds %v", s.LocalAddr())
+		}
+	}
+	l = resumed(t, l.Dir)
+	expectReserved("in a continued lab")
 }
 
 // State contains every active fault. Faults of links and clocks persist across a restart of the node.

@@ -78,7 +78,9 @@ type Lab struct {
 	Seed     uint64  `json:"seed"`
 	Purse    string  `json:"purse"` // secret from which the lab derives the keys for its own payments, in hex
 
-	lock *dirlock.Lock // lock on Dir, held from Plan or Resume until Down
+	// Both are held from Plan or Resume until Down.
+	lock     *dirlock.Lock   // lock on Dir
+	reserved portReservation // ports of the nodes
 }
 
 // Control is the address and token of the lab's control server.
@@ -130,7 +132,7 @@ func (l *Lab) Names() []string {
 }
 
 // Plan prepares a new lab: it chooses ports and creates the files, such as the network file and the wallets. It does
-// not start the nodes. The folder stays locked until Down is called or the process exits.
+// not start the nodes. The folder stays locked, and the ports reserved, until Down is called or the process exits.
 func Plan(ctx context.Context, cfg Config) (*Lab, error) {
 	s, err := cfg.scenarioOrEmpty()
 	if err != nil {
@@ -153,9 +155,15 @@ func Plan(ctx context.Context, cfg Config) (*Lab, error) {
 		err = l.createFiles(ctx, s)
 	}
 	if err != nil {
-		return nil, errors.Join(err, lock.Release())
+		return nil, errors.Join(err, l.release())
 	}
 	return l, nil
+}
+
+// release lets other labs use the folder and the ports.
+func (l *Lab) release() error {
+	l.reserved.release()
+	return l.lock.Release()
 }
 
 // createFiles creates the files in the lab's folder. It writes the plan file first, so that even after an interruption,

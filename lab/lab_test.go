@@ -49,10 +49,10 @@ func downAtEnd(t *testing.T, r *Running) {
 	})
 }
 
-// end releases the lock on a lab's folder, as the exit of its process does.
+// end releases a lab's folder and ports, as the exit of its process does.
 func end(t *testing.T, l *Lab) {
 	t.Helper()
-	if err := l.lock.Release(); err != nil {
+	if err := l.release(); err != nil {
 		t.Error(err)
 	}
 }

@@ -53,12 +53,14 @@ func (l *Lab) makeNodes() error {
 }
 
 func (l *Lab) choosePorts() error {
-	ports, err := FreePorts(2 * len(l.Nodes))
+	reserved, err := reservePorts(2 * len(l.Nodes))
 	if err != nil {
 		return err
 	}
+	l.reserved = reserved
 	for i := range l.Nodes {
-		l.Nodes[i].P2P, l.Nodes[i].RPC = ports[2*i], fmt.Sprintf("127.0.0.1:%d", ports[2*i+1])
+		l.Nodes[i].P2P = reserved.ports[2*i]
+		l.Nodes[i].RPC = fmt.Sprintf("127.0.0.1:%d", reserved.ports[2*i+1])
 	}
 	return nil
 }

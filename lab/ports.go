@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"net"
+	"slices"
 	"syscall"
 
 	"cairn/internal/oserr"
@@ -16,31 +17,62 @@ const lowestPort, highestPort = 10_000, 32_000
 // FreePorts returns n different loopback ports that are free for both TCP and UDP. Another process can still take one
 // of them before a node listens on it; the node then reports the conflict.
 func FreePorts(n int) ([]int, error) {
-	var ports []int
-	for tries := 0; len(ports) < n; tries++ {
-		if tries > 100*n {
-			return nil, fmt.Errorf("found only %d of %d free ports", len(ports), n)
-		}
-		port := lowestPort + rand.IntN(highestPort-lowestPort)
-		addr := fmt.Sprintf("127.0.0.1:%d", port)
-		l, err := net.Listen("tcp", addr)
-		if err != nil {
-			continue
-		}
-		defer l.Close()
-		if !takenForUDP(addr) {
-			ports = append(ports, port)
-		}
-	}
-	return ports, nil
+	r, err := reservePorts(n)
+	r.release()
+	return r.ports, err
 }
 
-// takenForUDP reports whether a UDP address is in use or reserved. Other errors do not count, because some systems,
-// such as Wine 8, cannot open Go's UDP sockets at all, and a lab's nodes need only TCP.
-func takenForUDP(addr string) bool {
-	u, err := net.ListenPacket("udp", addr)
-	if err == nil {
-		_ = u.Close()
+// A portReservation keeps other labs from choosing the ports of a node that has stopped, or has not started yet. It
+// holds each port for UDP: labs choose only ports that are free for both protocols, but their nodes use only TCP.
+type portReservation struct {
+	ports   []int
+	sockets []net.PacketConn
+}
+
+// reservePorts reserves n different loopback ports.
+func reservePorts(n int) (portReservation, error) {
+	var r portReservation
+	for tries := 0; len(r.ports) < n; tries++ {
+		if tries > 100*n {
+			r.release()
+			return portReservation{}, fmt.Errorf("found only %d of %d free ports", len(r.ports), n)
+		}
+		r.tryPort(lowestPort + rand.IntN(highestPort-lowestPort))
 	}
-	return oserr.Is(err, syscall.EADDRINUSE) || oserr.Is(err, syscall.EACCES)
+	return r, nil
+}
+
+// tryPort adds a port if it is free. It tries UDP first, so that it never listens on the TCP port of another lab.
+func (r *portReservation) tryPort(port int) {
+	if slices.Contains(r.ports, port) {
+		return
+	}
+	addr := fmt.Sprintf("127.0.0.1:%d", port)
+	udp, err := net.ListenPacket("udp", addr)
+	if oserr.Is(err, syscall.EADDRINUSE) || oserr.Is(err, syscall.EACCES) {
+		return
+	}
+	hasUDP := err == nil // some systems, such as Wine 8, cannot open Go's UDP sockets at all
+	if !isFreeForTCP(addr) {
+		if hasUDP {
+			_ = udp.Close()
+		}
+		return
+	}
+	r.ports = append(r.ports, port)
+	if hasUDP {
+		r.sockets = append(r.sockets, udp)
+	}
+}
+
+// release lets other labs choose the ports.
+func (r *portReservation) release() {
+	for _, s := range r.sockets {
+		_ = s.Close()
+	}
+}
+
+func isFreeForTCP(addr string) bool {
+	l, err := net.Listen("tcp", addr)
+	return err == nil && l.Close() == nil
 }

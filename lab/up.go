@@ -221,5 +221,5 @@ func (r *Running) Stop() error {
 	if dir, besideErr := resolve(r.Dir); besideErr == nil && r.hadBlocks() {
 		_ = forget(dir + olderTail) // ignore the error: it means that the folder is in use, which the next start reports
 	}
-	return errors.Join(err, r.lock.Release())
+	return errors.Join(err, r.release())
 }
