@@ -11,10 +11,12 @@ import (
 	"syscall"
 	"testing"
 
+	"cairn/internal/datadir"
 	"cairn/internal/testenv"
 	"cairn/internal/testfile"
 	"cairn/internal/testproc"
 	"cairn/lab"
+	"cairn/rpc"
 	"cairn/store"
 )
 
@@ -28,7 +30,8 @@ type labNode struct {
 
 type labStatus struct{ Nodes []labNode }
 
-// lab starts a lab of three nodes and waits until the coins of the genesis block are mature.
+// lab starts a lab of three nodes. It waits until each node counts all three, and the coins of the genesis block
+// are mature.
 func (u *user) lab() (dir string, up *testproc.Process) {
 	u.Helper()
 	dir = filepath.Join(u.TempDir(), "lab")
@@ -38,12 +41,22 @@ func (u *user) lab() (dir string, up *testproc.Process) {
 			return false
 		}
 		for _, n := range u.nodes(dir) {
-			if n.Error != "" || n.Height < 3 || n.Peers == 0 {
+			if n.Error != "" || n.Height < 3 || n.Peers < 2 {
 				return false
 			}
 		}
 		return true
 	})
+	for _, n := range u.nodes(dir) {
+		up.Until(n.Name+" counts all nodes", func() bool {
+			return ask[rpc.ConvergenceInfo](u, "rpc", "getconvergence", "--data-dir", n.Dir).Counted == 3
+		})
+		u.Cleanup(func() {
+			if u.Failed() { // the lab's errors only name this file
+				u.Logf("log of %s:\n%s", n.Name, testfile.Text(u, n.Dir, datadir.Log))
+			}
+		})
+	}
 	return dir, up
 }
 

@@ -3,6 +3,7 @@ package cli_test
 import (
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -30,9 +31,9 @@ func TestCommandsNameCureOfLab(t *testing.T) {
 		u.until(args[0]+" names the cures, and no dismissal", func() bool {
 			r := onNode(args...)
 			advice = r.Out
-			return strings.Contains(advice, cures[2]) && !strings.Contains(r.Out+r.Err, "dismiss")
+			isMissing := func(cure string) bool { return !strings.Contains(advice, cure) }
+			return !slices.ContainsFunc(cures, isMissing) && !strings.Contains(r.Out+r.Err, "dismiss")
 		})
-		expectText(t, advice, cures...)
 	}
 	onNode("status", "--json").Expect(t, exitOK, `"cairn peers dismiss`)
 	screen, watch := u.terminal(u.command(t.Context(), "watch", "--data-dir", filepath.Join(dir, "node1")))
@@ -47,6 +48,6 @@ func TestCommandsNameCureOfLab(t *testing.T) {
 	for _, found := range labCommand.FindAllStringSubmatch(advice, -1) {
 		testproc.Output(t, u.script(`"$C" `+found[1]))
 	}
-	onNode("wait", id, "--confirmations", "1").Expect(t, exitOK, "on 3 of 3 nodes")
+	onNode("wait", id, "--confirmations", "1", "--nodes", "3").Expect(t, exitOK, "on 3 of 3 nodes")
 	inLab("down").Expect(t, exitOK)
 }
