@@ -71,7 +71,8 @@ func TestClassPaysByName(t *testing.T) {
 	teacher.run("mine", "generate", "1")
 	sam.awaitBalance("1.00000000")
 	sam.awaitOffers("peer:teacher")
-	expectText(t, sam.run("block"), "  peer:teacher\n")
+	sam.run("rpc", "waitforblockheight", "3")    // the balance includes unconfirmed payments
+	sam.awaitOutput("  peer:teacher\n", "block") // the names in blocks lag behind the offers
 	term, p = sam.terminal(sam.command(context.Background(), "block", "3", "--network", "regtest"))
 	term.sees("miner   peer:teacher", 1)
 	term.sees("peer:teacher → you  1 CRN", 1)

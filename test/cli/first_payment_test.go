@@ -17,6 +17,7 @@ import (
 	"cairn/internal/testenv"
 	"cairn/internal/testfile"
 	"cairn/internal/testproc"
+	"cairn/rpc"
 	"cairn/wallet"
 )
 
@@ -113,7 +114,10 @@ func TestForegroundNodesLeadToWatchedPaymentInAnyOrder(t *testing.T) {
 				y.enter(lines[digit-'0'])
 			}
 			id := strings.Fields(y.enter("cairn send ben 5"))[1]
-			y.until("the nodes are connected", func() bool { return strings.Contains(y.enter("cairn peers"), "12D3") })
+			y.until("ann counts ben, and knows his name", func() bool {
+				info := testproc.Decode[rpc.ConvergenceInfo](y, y.enter("cairn rpc getconvergence"))
+				return info.Counted == 2 && strings.HasSuffix(info.Peers[0].Agent, "(ben)")
+			})
 			seen := y.enter("cairn watch --until 6 " + id)
 			if !regexp.MustCompile(`\(ann\) ([6-9]|\d\d), ben ([6-9]|\d\d)`).MatchString(seen) {
 				t.Errorf("the payment is not 6 deep on both nodes:\n%s", seen)

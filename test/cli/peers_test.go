@@ -27,6 +27,7 @@ func TestPeersCommandsTakeNames(t *testing.T) {
 	ann.awaitPeers(0)
 	ann.run("peers", "unban", "ben")
 	ann.awaitPeers(1)
+	ben.awaitPeers(1)
 	expectError(t, ben.try("peers", "forget", "ann"), 1, "has not added ann")
 	ann.run("peers", "forget", "ben")
 	ann.run("peers", "drop", "ben")
@@ -34,6 +35,7 @@ func TestPeersCommandsTakeNames(t *testing.T) {
 
 	ben.run("rpc", "addnode", "127.0.0.1:"+ann.Port, "onetry")
 	ben.awaitPeers(1)
+	ann.awaitPeers(1)
 	ben.run("rpc", "disconnectnode", "127.0.0.1:"+ann.Port)
 	ann.awaitPeers(0)
 }

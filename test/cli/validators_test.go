@@ -249,6 +249,7 @@ func TestDBCommandsKeepToFinalBlock(t *testing.T) {
 	c.waitFinal("ann", 4)
 	observer := c.up("max", "ann")
 	c.until("max has ann's tip", func() bool { return c.status("max").Height == 5 })
+	c.waitFinal("max", 4)
 	ann.Stop(syscall.SIGTERM)
 	observer.Stop(syscall.SIGTERM)
 	expect := func(height uint64, name string, args ...string) {

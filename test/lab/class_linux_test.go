@@ -119,10 +119,8 @@ func (l *laptop) pay(word string, coins int, miner *laptop, recipients ...*lapto
 func (l *laptop) awaitBalance() {
 	l.t.Helper()
 	testproc.Until(l.t, fmt.Sprintf("%s has %v CRN", l.name, l.balance), func() bool {
-		if l.status().Pool.Count > 0 {
-			return false
-		}
-		return chain.Amount(testproc.Decode[struct{ Total rpc.Amount }](l.t, l.run("wallet", "balance", "--json")).Total) == l.balance
+		total := testproc.Decode[struct{ Total rpc.Amount }](l.t, l.run("wallet", "balance", "--json")).Total
+		return chain.Amount(total) == l.balance && l.status().Pool.Count == 0 // in this order, because the total includes the mempool
 	})
 }
 
