@@ -50,10 +50,10 @@ func TestCauseNamesBestBlockInFutureOnBothSides(t *testing.T) {
 		ann := v.joinWithFutureBlock(time.Duration(p.Ahead)*time.Second + 5*time.Minute)
 		ben := v.join(nil)
 		time.Sleep(time.Minute) // virtual time in which each node sees the other one lag
-		ann.wantFutureCause(stall.Clock, "for 4 min", "`cairn node reset`, which loses")
+		ann.wantFutureCause(stall.Clock, "for 4 min", "`cairn help troubleshooting`")
 		ben.wantFutureCause(stall.PeerClock, "for 4 min")
-		if text := ben.cause().Text; strings.Contains(text, "reset") {
-			t.Errorf("a reset of ben would not help: %s", text)
+		if text := ben.cause().Text; strings.Contains(text, "troubleshooting") {
+			t.Errorf("the cures of the manual would not help ben: %s", text)
 		}
 
 		v.within(5*time.Minute, "ben accepts the block", sameTip(ann, ben))
@@ -71,7 +71,7 @@ func TestCauseKeepsCodeOfMinerThatBestBlockInFuturePauses(t *testing.T) {
 			t.Fatal(err)
 		}
 		v.within(time.Minute, "the miner is paused", func() bool { return ann.cause().Code == stall.MinerPaused })
-		ann.wantFutureCause(stall.MinerPaused, "for 59 min", "`cairn node reset`, which loses")
+		ann.wantFutureCause(stall.MinerPaused, "for 59 min", "`cairn help troubleshooting`")
 	})
 }
 
@@ -95,8 +95,8 @@ func TestCauseOffersNoResetOnNetworkWithValidators(t *testing.T) {
 	ann.generate(1)
 	clock.off.Store(0)
 	ann.wantFutureCause(stall.Clock)
-	if text := ann.cause().Text; strings.Contains(text, "reset") {
-		t.Errorf("the reset would be refused: %s", text)
+	if text := ann.cause().Text; strings.Contains(text, "troubleshooting") {
+		t.Errorf("the cures of the manual are not for validators: %s", text)
 	}
 }
 

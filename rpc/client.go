@@ -31,8 +31,9 @@ type Client struct {
 	once *http.Client  // HTTP client that opens a new connection for each request
 	last atomic.Uint64 // id of the last JSON-RPC request
 
-	advice func() string // returns the advice to add to the error if no node answers; nil means the default advice
-	denial func() error  // see ExplainDenial; may be nil
+	advice       func() string // returns the advice to add to the error if no node answers; nil means the default advice
+	hangUpAdvice func() string // see AdviseOnHangUp; may be nil
+	denial       func() error  // see ExplainDenial; may be nil
 }
 
 // Dial returns a client for the node at addr (host:port). The client connects when its first method is called.
@@ -65,6 +66,10 @@ func repeatable(name string) bool {
 // which the client adds to the error. If the result is "", the client adds its default advice. Call Advise before any
 // other method.
 func (c *Client) Advise(advice func() string) { c.advice = advice }
+
+// AdviseOnHangUp is like Advise for a connection that ends without an answer. A tunnel or a container's port behaves so
+// if no node is behind it. There is no default advice.
+func (c *Client) AdviseOnHangUp(advice func() string) { c.hangUpAdvice = advice }
 
 // ExplainDenial registers a function that the client calls if the node rejects its credentials. The client returns the
 // function's error instead of ErrDenied, unless that is nil. Call ExplainDenial before the first call to the node.
@@ -187,7 +192,15 @@ func (c *Client) unreachableError(err error) error {
 	if errors.Is(err, errPeerPort) {
 		return fmt.Errorf("%s is a node's port for peers: use its RPC port, which `cairn node` prints when it starts", c.addr)
 	}
-	return fmt.Errorf("call the node at %s: %w", c.addr, cause(err))
+	failure := fmt.Errorf("call the node at %s: %w", c.addr, cause(err))
+	hasGivenUp := errors.Is(err, context.Canceled) || errors.Is(err, context.DeadlineExceeded)
+	if c.hangUpAdvice == nil || hasGivenUp {
+		return failure
+	}
+	if advice := c.hangUpAdvice(); advice != "" {
+		return fmt.Errorf("%w: %s", failure, advice)
+	}
+	return failure
 }
 
 // cause removes the URL that net/http adds to its errors.

@@ -17,12 +17,12 @@ type health struct {
 func (s *Server) serveHealth(w http.ResponseWriter, r *http.Request) {
 	answer, status := health{Status: "ok"}, http.StatusOK
 	b, _, release := s.leaseBackend(r.Context())
-	control := b.Control
-	if control.Refuses() != nil {
+	if b.Control.Refuses() != nil {
 		answer.Status, status = "refuses", http.StatusServiceUnavailable
 	}
 	if s.hasPassword(r) {
-		answer.Warnings = warnings(control)
+		c := call{Backend: b, ctx: withAuthorization(r.Context())}
+		answer.Warnings = c.warnings()
 	}
 	release()
 	w.Header().Set("Content-Type", "application/json")

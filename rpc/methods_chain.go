@@ -79,7 +79,7 @@ func getBlockchainInfo(c *call, v *view, sync syncState) (*ChainInfo, error) {
 		Bits: s.Bits, Target: target(s.Bits), Difficulty: Difficulty(s.Bits), Time: s.Time, MedianTime: median,
 		Progress: sync.fraction, Syncing: sync.syncing, Sync: sync.progress, Work: s.Work, Disk: diskBytes(c.Control),
 		Genesis: c.Params.GenesisID(), Prefix: c.Params.Prefix, Maturity: c.Params.Maturity, Spacing: c.Params.Spacing,
-		Warnings: warning(c.Control),
+		Warnings: c.warning(),
 	}, nil
 }
 

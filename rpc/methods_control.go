@@ -1,8 +1,6 @@
 package rpc
 
 import (
-	"strings"
-
 	"cairn/chain"
 	"cairn/finality"
 )
@@ -86,23 +84,10 @@ func getStatus(c *call, v *view, sync syncState) (*Status, error) {
 		Headers: sync.headers, Syncing: sync.syncing, Sync: sync.progress,
 		Peers: len(c.Network.Peers()), Active: local.Active, Listen: list(local.Listen),
 		Pool: StatusPool{Count: pool.Count, Bytes: pool.Bytes, Changes: pool.Sequence}, Due: c.Control.Due(),
-		Mining: c.miningStatus(s), Stratum: c.stratumStatus(s), Reorgs: c.Control.Reorgs(), Warnings: c.statusWarnings(),
+		Mining: c.miningStatus(s), Stratum: c.stratumStatus(s), Reorgs: c.Control.Reorgs(), Warnings: c.warnings(),
 		Stall: c.selectThisNode(cause), SharedHeight: shared, NodeFlags: c.nodeFlags(), Finality: votes, FinalityInfo: final,
 	}, nil
 }
-
-// warnings returns the warnings for the operator. It escapes them, because they may contain text from peers.
-func warnings(control Control) []string {
-	said := control.Warnings()
-	clean := make([]string, len(said))
-	for i := range said {
-		clean[i] = Clean(said[i])
-	}
-	return clean
-}
-
-// warning returns all warnings in one string, as clients of Bitcoin Core expect.
-func warning(control Control) string { return strings.Join(warnings(control), "; ") }
 
 // Load is the result of getload.
 type Load struct {

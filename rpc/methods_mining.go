@@ -69,7 +69,7 @@ func getMiningInfo(c *call, v *view) (*MiningInfo, error) {
 		Blocks: s.Height, Bits: s.Bits, Target: target(s.Bits), Difficulty: Difficulty(s.Bits),
 		NetworkRate: rate, Pooled: c.Node.PoolInfo().Count, Chain: c.Params.Name, Next: next(c.Params, s),
 		Generate: mining.On, Threads: mining.Threads, Rate: mining.Hashrate, Mining: mining, Stratum: c.stratumStatus(s),
-		Warnings: warning(c.Control),
+		Warnings: c.warning(),
 	}
 	if mining.Pay != nil {
 		info.Pay = c.Params.FormatAddress(*mining.Pay)

@@ -175,7 +175,7 @@ func getNetworkInfo(c *call) (*NetworkInfo, error) {
 		Services: noServices, Names: []string{}, Networks: []string{},
 		Offset: int64(time.Duration(local.Offset) / time.Second), Active: local.Active, Peers: len(peers),
 		RelayFee: pool.RelayFee, Increment: pool.Increment, ID: local.ID, Listen: list(local.Listen),
-		Addresses: []LocalAddress{}, Warnings: warning(c.Control),
+		Addresses: []LocalAddress{}, Warnings: c.warning(),
 	}
 	for _, p := range peers {
 		if p.Inbound {

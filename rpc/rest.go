@@ -38,15 +38,19 @@ func (s *Server) serveREST(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, err.Message, status)
 		return
 	}
-	if q.password && !s.authorize(w, r) {
-		return
+	ctx := r.Context()
+	if q.password {
+		if !s.authorize(w, r) {
+			return
+		}
+		ctx = withAuthorization(ctx)
 	}
 	by := &s.users
 	if !s.hasPassword(r) && !s.hasBrowserSession(r) {
 		by = &s.strangers
 	}
 	j := &job{message: message{params: marshal(q.params)}, known: q.method}
-	s.invokeWithinQuota(r.Context(), by, j)
+	s.invokeWithinQuota(ctx, by, j)
 	if j.failure != nil {
 		status := http.StatusNotFound
 		// a height above the tip results in status 404, because the block may exist later

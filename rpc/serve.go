@@ -47,7 +47,7 @@ type httpRequest struct {
 	long   bool        // whether the path of the request was longPath
 	page   bool        // whether the caller is the web page, which has no password
 
-	authorized bool // whether the caller has the password or the page's token; never set for REST requests
+	authorized bool // whether the caller has the password or the page's token; never set for public routes
 }
 
 type httpRequestKey struct{}
@@ -59,6 +59,11 @@ func httpRequestOf(ctx context.Context) httpRequest {
 		v.header = http.Header{}
 	}
 	return v
+}
+
+// withAuthorization returns the context for a request outside JSON-RPC whose password has been checked.
+func withAuthorization(ctx context.Context) context.Context {
+	return context.WithValue(ctx, httpRequestKey{}, httpRequest{header: http.Header{}, authorized: true})
 }
 
 // serveCalls handles an HTTP request that contains JSON-RPC calls. The limit on concurrent calls applies only while a

@@ -28,14 +28,14 @@ type Diagnoser interface {
 }
 
 // StallOfNode returns the main reason why the node as a whole makes no progress, or nil if there is none.
-func (info *ConvergenceInfo) StallOfNode() *Stall { return findStall(info.stallFacts()) }
+func (info *ConvergenceInfo) StallOfNode() *Stall { return info.findStall(info.stallFacts()) }
 
 // StallOfWait returns the main reason why the transaction or block does not reach a goal, or nil if there is none. If
 // the wait has timed out, milder causes count too.
 func (info *ConvergenceInfo) StallOfWait(goal verdict.Goal, timedOut bool) *Stall {
 	f := info.stallFacts()
 	f.Subject, f.Goal, f.TimedOut = &info.ID, goal, timedOut
-	return findStall(f)
+	return info.findStall(f)
 }
 
 // StallOfDelivery returns the main reason why a transaction or block may not have reached the node, or nil if there is
@@ -43,7 +43,7 @@ func (info *ConvergenceInfo) StallOfWait(goal verdict.Goal, timedOut bool) *Stal
 func (info *ConvergenceInfo) StallOfDelivery(timedOut bool) *Stall {
 	f := info.stallFacts()
 	f.Unseen, f.TimedOut = true, timedOut
-	return findStall(f)
+	return info.findStall(f)
 }
 
 // StallOfBlocks returns the main reason why the node's chain will not grow by some blocks, or nil if there is none.
@@ -52,11 +52,16 @@ func (info *ConvergenceInfo) StallOfBlocks(blocks int64) *Stall {
 	return info.StallOfWait(verdict.Goal{Depth: 1 + blocks, Who: 1}, true)
 }
 
-// findStall escapes the sentence, because it may contain text from peers.
-func findStall(f stall.Facts) *Stall {
+// findStall escapes the sentence, because it may contain text from peers. Its commands have no flags, but the caller
+// gets those of the node's own cause, with which it can select the node on that node's computer.
+func (info *ConvergenceInfo) findStall(f stall.Facts) *Stall {
 	s := stall.Of(f)
-	if s != nil {
-		s.Text = Clean(s.Text)
+	if s == nil {
+		return nil
+	}
+	s.Text = Clean(s.Text)
+	if info.Stall != nil {
+		s.NodeFlags = info.Stall.NodeFlags
 	}
 	return s
 }

@@ -6,8 +6,8 @@ import (
 	"cairn/internal/advice"
 )
 
-// suggested completes a command line, so that it reaches this node. The result may reveal the data directory, so REST
-// requests, which need no password, never get it.
+// suggested completes a command line, so that it reaches this node. The result may reveal the data directory, so
+// requests that need no password never get it.
 func (c *call) suggested(line string) string {
 	if c.suggest == nil || !httpRequestOf(c.ctx).authorized {
 		return line
@@ -33,14 +33,15 @@ func (c *call) selectThisNode(s *Stall) *Stall {
 	return s
 }
 
-// statusWarnings returns the warnings. Their commands select this node only for the page: commands of the terminal add
-// their own flags.
-func (c *call) statusWarnings() []string {
-	list := warnings(c.Control)
-	if httpRequestOf(c.ctx).page {
-		for i := range list {
-			list[i] = advice.Rewrite(list[i], c.suggested)
-		}
+// warnings returns the warnings for the operator, with commands that reach this node. It escapes them, because they may
+// contain text from peers.
+func (c *call) warnings() []string {
+	list := []string{}
+	for _, warning := range c.Control.Warnings() {
+		list = append(list, advice.Rewrite(Clean(warning), c.suggested))
 	}
 	return list
 }
+
+// warning returns all warnings in one string, as clients of Bitcoin Core expect.
+func (c *call) warning() string { return strings.Join(c.warnings(), "; ") }

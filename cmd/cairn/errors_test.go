@@ -140,7 +140,7 @@ func TestCommandsFailClearlyWhenNoNodeRuns(t *testing.T) {
 	cmdtest.ExpectFailures(t, run, []cmdtest.Failure{
 		{
 			"status --rpc 127.0.0.1:1", cmdutil.ExitFailure,
-			[]string{"no node answers at 127.0.0.1:1: start one with `cairn node start`, or name another with --rpc"},
+			[]string{"no node answers at 127.0.0.1:1: check the server, container or tunnel"},
 		},
 		{"status --data-dir empty", cmdutil.ExitFailure, []string{"no node answers in empty: start one with `cairn node start --data-dir "}},
 		{"wallet balance --wallet peers.json", cmdutil.ExitFailure, []string{"not a Cairn wallet: peers.json; it was not changed"}},
@@ -163,7 +163,7 @@ func TestCommandsDoNotAdviseStartingANodeThatIsStarting(t *testing.T) {
 	cmdtest.ExpectFailures(t, run, []cmdtest.Failure{
 		{"status --data-dir stopped", cmdutil.ExitFailure, []string{"no node answers in stopped: the data directory is in use"}},
 		{"status --data-dir crashed", cmdutil.ExitFailure, []string{"no node answers at 127.0.0.1:1: the data directory is in use"}},
-		{"status --data-dir stopped --rpc 127.0.0.1:1", cmdutil.ExitFailure, []string{"start one with"}},
+		{"status --data-dir stopped --rpc 127.0.0.1:1", cmdutil.ExitFailure, []string{"check the server"}},
 	})
 }
 

@@ -111,20 +111,25 @@ func (n placedNode) stallOnPage() *rpc.Stall {
 	return s
 }
 
-// paste runs a command line as a shell reads it, and returns the nodes that it has called, or given a wallet.
-func paste(t *testing.T, line string, nodes []placedNode) (reached []string) {
-	creates := strings.HasPrefix(line, createWallet)
-	words, err := exec.CommandContext(t.Context(), "sh", "-c", `printf '%s\n' `+line+cmdutil.Unless(!creates, " --no-passphrase")).Output()
+func shellWords(t *testing.T, line string) []string {
+	words, err := exec.CommandContext(t.Context(), "sh", "-c", `printf '%s\n' `+line).Output()
 	if err != nil {
 		t.Fatalf("%s: %v", line, err)
 	}
+	return strings.Split(strings.TrimSpace(string(words)), "\n")
+}
+
+// paste runs a command line as a shell reads it, and returns the nodes that it has called, or given a wallet.
+func paste(t *testing.T, line string, nodes []placedNode) (reached []string) {
+	creates := strings.HasPrefix(line, createWallet)
+	words := shellWords(t, line+cmdutil.Unless(!creates, " --no-passphrase"))
 	for _, n := range nodes {
 		clear(n.Calls)
 		if creates {
 			_ = os.Remove(filepath.Join(n.Dir, datadir.Wallet)) // most nodes have none
 		}
 	}
-	cmdtest.Run(t, strings.Split(strings.TrimSpace(string(words)), "\n")[1:]...)
+	cmdtest.Run(t, words[1:]...)
 	for _, n := range nodes {
 		_, noWallet := os.Stat(filepath.Join(n.Dir, datadir.Wallet))
 		if len(n.Calls) > 0 || creates && noWallet == nil {

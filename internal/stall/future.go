@@ -28,11 +28,11 @@ func (f *Future) String() string {
 	case f.Validators:
 		return text
 	}
-	return fmt.Sprintf("%s, or delete the chain with %s, which loses all blocks that no peer has", text, startOver)
+	return text + ", or see \"Blocks in the future\" in `cairn help troubleshooting`"
 }
 
-// inBestBlock returns the cause if the best block is in the future. The reset is not among its commands, because a
-// program runs all of them, and this node may have the only copy of the chain.
+// inBestBlock returns the cause if the best block is in the future. It suggests no reset, because this node may have
+// the only copy of the chain.
 //
 // The cause replaces the symptom that it explains, which may be nil. A paused miner keeps its code, on which scripts
 // rely.

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-const resetOffer = "or delete the chain with `cairn node stop` and then `cairn node reset`, which loses all blocks that no peer has"
+const seeManual = "or see \"Blocks in the future\" in `cairn help troubleshooting`"
 
 func inAnHour(w *world) { w.Future = &Future{Wait: 3600} }
 
@@ -21,7 +21,7 @@ func leadsInFuture(name string, seconds int64) change {
 
 func TestOfFindsBestBlockInFuture(t *testing.T) {
 	const sentence = "the best block is in the future, so no block can follow it for 60 min: " +
-		"if this node's clock is behind, correct it; otherwise wait, " + resetOffer
+		"if this node's clock is behind, correct it; otherwise wait, " + seeManual
 	stuck := has("ben", Trouble{Lag: 60})
 	checkCauses(t, []causeCase{
 		{"at once", []change{inAnHour, starting}, Clock, sentence, ""},

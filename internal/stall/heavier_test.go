@@ -7,7 +7,8 @@ import (
 )
 
 func TestOfSaysWhatStartingAHeavierNodeCosts(t *testing.T) {
-	const start, reset = "cairn node start ben", "; if you no longer need its chain, run `cairn node reset ben` instead"
+	const start = "cairn node start ben"
+	const reset = "; if you no longer need its chain, run `cairn node reset ben` (on the node's computer) instead"
 	for fork, want := range map[Fork]string{
 		{Undone: 36, Exact: true}:    ", which undoes 36 blocks of this node" + reset,
 		{Undone: 36}:                 ", which may undo up to 36 blocks of this node" + reset,

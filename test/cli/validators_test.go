@@ -180,7 +180,7 @@ func TestSoleValidatorWithoutItsVotesWaitsForOperator(t *testing.T) {
 	c.named("max").run("peers", "on")
 	c.waitFinal("ann", 4)
 	c.expectNoTraitors("ann", "max")
-	if !c.warns("ann", "`cairn rpc resumevoting`") {
+	if !c.warns("ann", "`cairn rpc resumevoting --data-dir ") {
 		t.Fatalf("the warnings are %q", c.status("ann").Warnings)
 	}
 	c.named("ann").run("rpc", "resumevoting")

@@ -38,6 +38,9 @@ const (
 	overrides = "overrides"
 	// wasRead is the key of an annotation of the flag --config, which contains the path of the file that was read.
 	wasRead = "was-read"
+	// addressIn, followed by a source, is the key of an annotation of the flag --config. It contains the value of rpc in
+	// that source, also if the command lacks that flag.
+	addressIn = "address-in-"
 )
 
 // Possible sources of a flag's value.
@@ -114,6 +117,9 @@ func ConfigureFromEnvironment(cmd *cobra.Command) error {
 
 // fill sets the flags that have no value yet to the values from one source. It also replaces a leading ~ in paths.
 func fill(cmd *cobra.Command, s source) (wrong error) {
+	if address := s.value("rpc"); address != nil {
+		_ = cmd.Flags().SetAnnotation("config", addressIn+string(s.from), []string{fmt.Sprint(address)}) // every command has this flag
+	}
 	cmd.Flags().VisitAll(func(f *pflag.Flag) {
 		if configfile.IsSettable(f) && wrong == nil {
 			wrong = s.fillFlag(cmd, f)

@@ -28,6 +28,22 @@ func (env *Env) Target() target.Target {
 	return target.Target{Request: r}
 }
 
+// IgnoresServer reports whether the command has no --rpc, while the user's settings lead other commands to a server.
+func (env *Env) IgnoresServer() bool {
+	t := env.Target()
+	if t.IsClient || t.RPC.IsSet() { // --node outranks the settings
+		return false
+	}
+	t.IsClient = true
+	for _, from := range []target.Source{FromFile, FromEnvironment} {
+		if address := env.flags.Lookup("config").Annotations[addressIn+string(from)]; address != nil {
+			t.RPC = target.Setting{Value: address[0], From: from}
+		}
+	}
+	_, isOwn := t.SilentNode()
+	return !isOwn
+}
+
 func resolvedTarget(cmd *cobra.Command) (t target.Target, isResolved bool) {
 	if ctx := cmd.Context(); ctx != nil {
 		t, isResolved = ctx.Value(targetKey{}).(target.Target)
@@ -46,6 +62,7 @@ func (env *Env) setTarget(t target.Target) {
 // Request returns the flags that select a node, as the user has set them.
 func (env *Env) Request() target.Request {
 	r := target.Request{Command: env.cmd.CommandPath(), ReadNetwork: env.readNetwork}
+	r.IsClient = env.flags.Lookup("cookie") != nil // see WithNodeFlags
 	if r.Command == "cairn send" {
 		r.Payee = Sanitize(env.flags.Arg(0))
 		r.SendsAll, _ = env.flags.GetBool("all") // the command has this flag

@@ -42,6 +42,7 @@ type Start struct {
 	Wallet     string      `json:"wallet,omitempty"`    // relative if it is in the data directory, which may be moved or copied
 	PeerAddr   string      `json:"peer_addr,omitempty"` // IP:PORT at which nodes on this computer reach it
 	PeerID     string      `json:"peer_id,omitempty"`
+	RPCAddr    string      `json:"rpc_addr,omitempty"` // IP:PORT on which its RPC server listened
 	Labels     []string    `json:"labels,omitempty"`
 	Background bool        `json:"background,omitempty"`
 	Service    Service     `json:"service,omitzero"` // never set together with Background

@@ -64,13 +64,16 @@ func mineStatus(env *cmdutil.Env, node *rpc.Client, _ []string) error {
 	if err != nil {
 		return err
 	}
+	if raw, err = query.LocalMiningInfo(env, node, raw, &m); err != nil {
+		return err
+	}
 	return env.Show(raw, func(out io.Writer) {
 		var t cmdutil.Table
 		query.AddMiningRows(env, &t, &m.Mining, m.Stratum)
 		if len(m.Mining.Rates) > 1 {
 			t.Row("threads", threadWords(m.Mining.Rates))
 		}
-		t.Row("pays", cmp.Or(m.Pay, env.WithSameNode("no address yet: `cairn wallet create` makes one")))
+		t.Row("pays", cmp.Or(m.Pay, env.MessageOfNode("no address yet: `cairn wallet create` makes one", "")))
 		if ended := endedSubsidy(env, node, m.Next.Height); ended != "" {
 			t.Row("", ended)
 		}

@@ -40,6 +40,7 @@ func (p *process) recordStart(network *p2p.Network, started Started) {
 func (s Setup) startRecord(id string, started Started) localnode.Start {
 	record, last := s.Start, s.Before.Last
 	record.PeerID, record.PeerAddr = id, nearestAddress(started.PeerAddrs)
+	record.RPCAddr = started.RPC
 	record.PeerPort = s.Network.Port.toRemember(started.PeerPort, last.PeerPort)
 	record.RPCPort = s.RPC.Port.toRemember(started.RPCPort, last.RPCPort)
 	return record

@@ -2,7 +2,6 @@ package query
 
 import (
 	"cmp"
-	"encoding/json"
 	"fmt"
 	"io"
 	"slices"
@@ -24,28 +23,11 @@ func StatusCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			if raw, err = withLocalStall(env, raw, s.Stall); err != nil {
+			if raw, err = localStatus(env, raw, &s); err != nil {
 				return err
 			}
 			return env.Show(raw, func(out io.Writer) { sayStatus(env, out, &s) })
 		}))
-}
-
-// withLocalStall replaces the cause in a node's answer by that of LocalStall. It keeps all other fields, also unknown
-// ones, but sorts them.
-func withLocalStall(env *cmdutil.Env, raw json.RawMessage, s *rpc.Stall) (json.RawMessage, error) {
-	if s == nil {
-		return raw, nil
-	}
-	var fields map[string]json.RawMessage
-	err := json.Unmarshal(raw, &fields)
-	if err != nil {
-		return nil, err
-	}
-	if fields["stall"], err = json.Marshal(LocalStall(env, s)); err != nil {
-		return nil, err
-	}
-	return json.Marshal(fields)
 }
 
 // sayStatus prints the node's status. Problems come last, where the user looks first.
@@ -123,7 +105,7 @@ func shortWork(w chain.Work) string { return "0x" + w.Big().Text(16) }
 // AddMiningRows adds a row about the node's built-in miner to a table. If the node has a Stratum server, AddMiningRows
 // also adds rows about the external miners.
 func AddMiningRows(env *cmdutil.Env, t *cmdutil.Table, m *rpc.MiningStatus, miners *rpc.StratumStatus) {
-	t.Row("mining", env.WithSameNode(miningWords(m)))
+	t.Row("mining", env.MessageOfNode(miningWords(m), ""))
 	if m.Refused != "" {
 		t.Row("refused", rpc.Clean(m.Refused))
 	}

@@ -23,6 +23,7 @@ func (t Target) Dial() (*rpc.Client, error) {
 	}
 	node := rpc.Dial(addr, auth)
 	node.Advise(t.UnreachableAdvice)
+	node.AdviseOnHangUp(t.serverAdvice)
 	node.ExplainDenial(func() error { return t.strangerError(addr) })
 	return node, nil
 }

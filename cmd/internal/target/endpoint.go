@@ -37,7 +37,7 @@ func (t Target) address(dir string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	if given != "" && t.namesAddress() {
+	if given != "" && (t.namesAddress() || t.choosesAddress()) {
 		return ConnectableAddress(given), nil
 	}
 	announced, err := AnnouncedAddress(dir)

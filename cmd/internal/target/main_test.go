@@ -102,7 +102,7 @@ var sources = map[string]target.Source{"--": target.FromCommandLine, "$": target
 
 // request parses settings such as "--node=ben $network=dev file:rpc=1005".
 func (h home) request(settings string) target.Request {
-	r := target.Request{Command: "cairn send", Network: target.Setting{Value: target.DefaultNetwork}}
+	r := target.Request{Command: "cairn send", IsClient: true, Network: target.Setting{Value: target.DefaultNetwork}}
 	r.ReadNetwork = func(path string) (*chain.Params, error) { return chain.ParseParams(testfile.Read(h, path)) }
 	for flag, s := range r.Settings() {
 		s.Flag = flag

@@ -1,8 +1,6 @@
 package target
 
 import (
-	"fmt"
-	"net/netip"
 	"path/filepath"
 
 	"cairn/cmd/internal/localnode"
@@ -25,7 +23,7 @@ func (t Target) findNamed() (localnode.Node, error) {
 // flags to the commands that a node suggests, which contain --node.
 func (t Target) checkAgreement(n localnode.Node) error {
 	switch {
-	case t.RPC.IsTyped() && !servesAt(n, t.RPC):
+	case t.RPC.IsTyped() && !servesAt(n, t.RPC) && !prefersPort(n, t.RPC):
 		return t.conflict(t.RPC)
 	case t.Cookie.IsTyped() && !isCookieOf(n, t.Cookie.Value):
 		return t.conflict(t.Cookie)
@@ -46,20 +44,10 @@ func (t Target) conflict(s Setting) error {
 	return Usagef("--node %s and --%s conflict: use only one of them", t.Name.Value, s.Flag)
 }
 
-// servesAt reports whether --rpc is a node's address: the one that it has announced, or for a stopped node, its last.
-func servesAt(n localnode.Node, rpc Setting) bool {
-	given, err := HostPort(rpc.Flag, rpc.Value)
-	if err != nil {
-		return false
-	}
-	own, err := AnnouncedAddress(n.Dir)
-	if err != nil {
-		own = fmt.Sprint("127.0.0.1:", n.Last.RPCPort)
-	}
-	if at, err := netip.ParseAddrPort(own); err == nil && at.Addr().IsLoopback() && given == fmt.Sprint("localhost:", at.Port()) {
-		return true
-	}
-	return ConnectableAddress(given) == own
+// prefersPort reports whether --rpc has the port that a stopped node will try first, even if it last used another.
+func prefersPort(n localnode.Node, rpc Setting) bool {
+	n.Last = localnode.Start{RPCPort: n.Last.RPCPort}
+	return servesAt(n, rpc)
 }
 
 // isCookieOf also recognises the cookie of a stopped node, which does not exist.

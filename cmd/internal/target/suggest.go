@@ -89,7 +89,8 @@ func CompleteFor(n localnode.Node, nodeFlags, line string) string {
 	if completeLine.MatchString(line) {
 		return line
 	}
-	if walletLine.MatchString(line) && n.Wallet != filepath.Join(n.Dir, datadir.Wallet) {
+	lacksWallet := walletLine.MatchString(line) && !strings.Contains(line, " --wallet ")
+	if lacksWallet && n.Wallet != filepath.Join(n.Dir, datadir.Wallet) {
 		line += " --wallet " + advice.Quote(n.Wallet)
 	}
 	return line + nodeFlags
@@ -110,19 +111,24 @@ type Suggestion struct {
 	Command string                 // such as "cairn wallet address"
 	HasFlag func(name string) bool // reports whether Command accepts a flag
 	Shell   Shell
+	Author  Author
 }
 
 // Complete adds flags to a suggestion, so that it uses the target's node and wallet. It adds nothing if the line
 // already selects a node, or if the shell's environment does.
 func (t Target) Complete(s Suggestion) string {
+	if completeLine.MatchString(s.Line) {
+		return s.Line
+	}
+	if line := t.completeForFolder(s); line != "" {
+		return line
+	}
 	accepted := func(settings ...Setting) string {
 		return t.repeat(s.Shell, slices.DeleteFunc(settings, func(own Setting) bool {
 			return slices.Contains(strings.Fields(s.Line), "--"+own.Flag) || !s.HasFlag(own.Flag)
 		})...)
 	}
 	switch fromLab := OfLabOrSim(t.Command); {
-	case completeLine.MatchString(s.Line):
-		return s.Line
 	case fromLab && OfLabOrSim(s.Line):
 		return s.Line + t.repeat(s.Shell, t.Place()...) + accepted(t.Lab, t.Config)
 	case fromLab:
@@ -145,9 +151,12 @@ func OfLabOrSim(line string) bool {
 	return strings.HasPrefix(line+" ", "cairn lab ") || strings.HasPrefix(line+" ", "cairn sim ")
 }
 
-// StartCommand returns the command that starts the node.
+// StartCommand returns the command that starts the user's node at the address, or else that of the data directory.
 func (t Target) StartCommand() string {
 	n, err := t.Node()
+	if atAddress, isOwn := t.SilentNode(); isOwn {
+		n = atAddress
+	}
 	switch {
 	case err != nil:
 		return "cairn node start"

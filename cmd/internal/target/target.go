@@ -81,7 +81,7 @@ func (t Target) withNode(n localnode.Node) Target {
 func (t Target) withLabNode(l *Lab, n localnode.Node) Target {
 	t.DataDir.override(n.Dir)
 	t.NetworkFile.override(l.networkFile)
-	t.RPC.override(l.rpc[n.Name])
+	t.RPC.override(n.Last.RPCAddr)
 	t.Cookie.override(filepath.Join(n.Dir, datadir.Cookie))
 	t.User.overrideUnlessTyped("")
 	if n.Params != nil {

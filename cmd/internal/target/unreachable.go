@@ -11,25 +11,51 @@ import (
 	"cairn/rpc"
 )
 
-// UnreachableAdvice returns advice for a command that cannot reach its node: wait for the node, start it, or query
-// another.
+// UnreachableAdvice returns advice for a command that cannot reach its node: wait for the node, start it, query
+// another, or check the way to a server.
 func (t Target) UnreachableAdvice() string {
-	n, err := t.Node()
-	if err == nil && n.Kind == localnode.InLab {
+	switch n, err := t.Node(); {
+	case n.Kind == localnode.InLab && !t.choosesAddress():
 		return fmt.Sprintf("if %v is not running, start it with `%s`", n, NodeCommand("start", n))
-	}
-	if err == nil && !t.namesAddress() && n.OtherComputer() != "" {
+	case err != nil, t.namesAddress(): // the data directory says nothing about the node
+	case n.OtherComputer() != "":
 		return OtherComputerAdvice(n)
-	}
-	if err == nil && !t.namesAddress() && n.IsRunning() { // after a crash in a long reorganisation, a start takes minutes
+	case n.IsRunning(): // after a crash in a long reorganisation, a start takes minutes
 		return "the data directory is in use, so the node is probably starting or stopping: see its log, and try again later"
-	}
-	if err == nil && !t.namesAddress() && n.IsService() {
+	case n.IsService():
 		return stoppedServiceAdvice(n)
 	}
+	if check := t.serverAdvice(); check != "" {
+		return check
+	}
+	return t.startAdvice()
+}
+
+// serverAdvice returns the advice if nothing answers at an address that is not the user's own, and otherwise "". It
+// suggests no start, because the new node would take the address, and pass for the server.
+func (t Target) serverAdvice() string {
+	if _, isOwn := t.SilentNode(); isOwn {
+		return ""
+	}
+	check := "check the server, container or tunnel"
+	if t.RPC.From == FromFile { // the user may have meant the key for her own node's next start
+		check += "; the config file sets this address"
+	}
 	if other, found := t.LabNodeInstead(t.RPC); found {
-		return fmt.Sprintf("a lab is running: add --node %s%s, or start a single node with `cairn node start`",
-			other.Name, t.payingWalletFlag())
+		return fmt.Sprintf("%s; a lab is running: add --node %s%s to use that", check, other.Name, t.payingWalletFlag())
+	}
+	return check
+}
+
+// startAdvice returns the advice if one of the user's own nodes is not running.
+func (t Target) startAdvice() string {
+	n, _ := t.SilentNode()
+	if other, found := t.LabNodeInstead(t.RPC); found {
+		start := "cairn node start"
+		if t.choosesAddress() {
+			start = t.StartCommand()
+		}
+		return fmt.Sprintf("a lab is running: add --node %s%s, or start a single node with `%s`", other.Name, t.payingWalletFlag(), start)
 	}
 	if all := adviseAfterReboot(n); all != "" && !t.namesAddress() && t.adviseOtherNode() == "" {
 		return all
@@ -43,7 +69,7 @@ func (t Target) UnreachableAdvice() string {
 	if running := t.payers(t.runningNodes()); len(running) > 0 && !t.DataDir.IsSet() && !t.namesAddress() {
 		return fmt.Sprintf("start one with `%s`, or add%s", t.StartCommand(), t.FlagsFor(running[0]))
 	}
-	if err == nil && !n.IsNew() && !t.namesAddress() {
+	if !n.IsNew() && !t.namesAddress() {
 		return fmt.Sprintf("start it with `%s`", t.StartCommand())
 	}
 	return fmt.Sprintf("start one with `%s`, or name another with --rpc", t.StartCommand())

@@ -94,7 +94,7 @@ func chooseAll(class roster, isOwn func(address string) bool) (classPayment, err
 	reasons := []string{"no classmate can be paid now"}
 	hasJoined := func(n leftOut) bool { return hasOffer(n.Classmate) }
 	if invite := class.inviteCommand(); invite != "" && !slices.ContainsFunc(c.LeftOut, hasJoined) {
-		reasons[0] += ": students join with the code that `" + invite + "` prints"
+		reasons[0] += ": students join with the code that " + invite + " prints"
 	}
 	for _, n := range c.LeftOut {
 		reasons = append(reasons, describeClassmate(&n.Classmate)+" "+n.cause)

@@ -15,14 +15,16 @@ import (
 	"cairn/wallet"
 )
 
-// fundingAdvice returns a sentence that says how a wallet without coins gets some, given the state of its node.
+// fundingAdvice returns a sentence that says how a wallet without coins gets some, given the state of its node. It
+// returns "" if it cannot ask a node on a server, because a new node would take that one's address.
 func fundingAdvice(env *cmdutil.Env, w *wallet.Wallet) string {
 	p, err := Params(env, w)
-	if err != nil {
+	if err != nil || env.IgnoresServer() {
 		return ""
 	}
 	m, err := miningInfo(env)
-	isStopped := errors.Is(err, rpc.ErrNoNode)
+	_, isOwn := env.Target().SilentNode()
+	isStopped := isOwn && errors.Is(err, rpc.ErrNoNode)
 	if isStopped {
 		m.Blocks = env.Target().Nodes().On(p).Height()
 	}

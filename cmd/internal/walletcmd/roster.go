@@ -12,6 +12,7 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/target"
+	"cairn/internal/advice"
 	"cairn/internal/classmate"
 	"cairn/rpc"
 )
@@ -27,28 +28,34 @@ type roster struct {
 // fetchRoster requests the class from the node, sorted by name.
 func (s *spender) fetchRoster() (roster, error) {
 	class, err := cmdutil.Call[classmate.Class](s.env.Context(), s.Node, "listclassmates")
-	self, _ := s.env.Target().Node()
-	if errors.Is(err, rpc.UnknownMethod.Err()) {
-		restart := "cairn node restart"
-		if self.IsService() {
-			restart = target.RestartCommand(self)
-		}
-		err = fmt.Errorf("your node's version does not know the addresses of classmates: `%s` starts this version", restart)
-	}
 	slices.SortFunc(class, func(a, b rpc.Classmate) int { return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.ID, b.ID)) })
-	return roster{class, s.Params, s.env.Target().Nodes(), self}, err
+	self, _ := s.env.Target().AnsweringNode()
+	r := roster{class, s.Params, s.env.Target().Nodes(), self}
+	if errors.Is(err, rpc.UnknownMethod.Err()) {
+		err = fmt.Errorf("your node's version does not know the addresses of classmates: %s starts this version", r.restartCommand(""))
+	}
+	return r, err
 }
 
-// inviteCommand returns the command with which the node invites students. It returns "" for a student's node, for a
-// node that cannot invite, and for a supervised one, whose flags no command of Cairn changes.
-func (r roster) inviteCommand() string {
+// restartCommand returns the command, in backticks, that restarts the node with further flags.
+func (r roster) restartCommand(flags string) string {
+	line := "cairn node restart"
 	switch {
-	case !localnode.IsDevLike(r.params), r.self.Last.Role.Join != "", r.self.IsSupervised():
-		return ""
-	case r.self.IsNew():
-		return "cairn node restart --invite"
+	case r.self.Dir == "":
+		return advice.OnNodesComputer(line + " NAME" + flags)
+	case !r.self.IsNew(), r.self.IsService():
+		line = target.RestartCommand(r.self)
 	}
-	return target.NodeCommand("restart", r.self) + " --invite"
+	return "`" + line + flags + "`"
+}
+
+// inviteCommand returns the restartCommand with which the node invites students. It returns "" for a student's node,
+// for a node that cannot invite, and for a supervised one, whose flags no command of Cairn changes.
+func (r roster) inviteCommand() string {
+	if !localnode.IsDevLike(r.params) || r.self.Last.Role.Join != "" || r.self.IsSupervised() {
+		return ""
+	}
+	return r.restartCommand(" --invite")
 }
 
 func hasOffer(n rpc.Classmate) bool { return n.Address != "" }
