@@ -71,7 +71,7 @@ func (s State) String() string {
 	case s.By != nil:
 		return s.Name + ": " + s.describeRival()
 	case s.Name == Confirmed:
-		return s.Name
+		return "in a block" // users read "confirmed" as the verdict, which needs more depth
 	case s.Name == Waiting:
 		return "unconfirmed"
 	case s.Name == Returned:

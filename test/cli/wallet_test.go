@@ -186,7 +186,7 @@ func TestHistoryShowsOutcomeOfPayments(t *testing.T) {
 	history := say("wallet history --limit 0")
 	for _, c := range []struct{ told, says string }{
 		{back, "-3.00000230 CRN  unconfirmed again: its block is not on the best chain\n  " + undone},
-		{history, "-3.00000230 CRN  confirmed, 3 deep at height 3, risk 1.7 %, reconfirmed after a reorganisation\n  " + undone},
+		{history, "-3.00000230 CRN  in a block, 3 deep at height 3, risk 1.7 %, reconfirmed after a reorganisation\n  " + undone},
 		{history, "-2.00000232 CRN  canceled: the confirmed payment …"},
 		{history, "\n  " + canceled + "\n  by "},
 		{history, "-1.00000230 CRN  replaced: the confirmed payment …"},
