@@ -78,7 +78,7 @@ func (p *pool) addBodies(env *cmdutil.Env, node *rpc.Client) error {
 
 // print describes the transactions that have a body, and lists the others in a table.
 func (p *pool) print(out io.Writer) {
-	fmt.Fprintf(out, "%s, %d bytes, %v CRN of fees; minimum fee rate %v CRN per 1000 bytes\n",
+	fmt.Fprintf(out, "%s, %d bytes, %v CRN of fees; minimum fee rate %d grains per 1000 bytes\n",
 		cmdutil.Plural(p.Count, "transaction", "transactions"), p.Bytes, p.Fees, p.MinFee)
 	var others []poolTx
 	for _, e := range p.Txs {

@@ -217,6 +217,7 @@ func TestTipsAndMempoolCommandsListTheirEntries(t *testing.T) {
 	})
 	s := f.Run(t, "mempool")
 	s.Expect(t, cmdutil.ExitOK, "2 transactions, 460 bytes, 0.00001000 CRN of fees", "0.00000690  3000", "sent here")
+	s.Expect(t, cmdutil.ExitOK, "minimum fee rate 1000 grains per 1000 bytes")
 	if strings.Index(s.Out, cmdtest.ID("good").String()) > strings.Index(s.Out, cmdtest.ID("poor").String()) {
 		t.Error("the best payer does not come first")
 	}

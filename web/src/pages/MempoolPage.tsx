@@ -4,7 +4,7 @@ import { IdCell, Panel, refreshInterval } from '../components/details'
 import { useRpc, useStore, useThrottled } from '../hooks/common'
 import { useMore } from '../hooks/useMore'
 import type { RpcPoolEntry } from '../sources/goTypes'
-import { formatBytes, formatDuration, plural } from '../text/format'
+import { feeRate, feeRateUnit, formatBytes, formatDuration, plural } from '../text/format'
 
 export function MempoolPage() {
   const store = useStore()
@@ -14,7 +14,7 @@ export function MempoolPage() {
     true,
   )
   const entries = Object.entries(pool.value ?? {})
-    .map(([id, e]) => ({ id, ...e, rate: (e.fee * 1e8) / e.vsize }))
+    .map(([id, e]) => ({ id, ...e, rate: feeRate(e.fee, e.vsize) }))
     .sort((a, b) => b.rate - a.rate)
   const { shown, more } = useMore(entries, 300)
   const most = Math.max(1, ...entries.map((e) => e.rate))
@@ -31,7 +31,7 @@ export function MempoolPage() {
       {entries.length > 0 && (
         <Table
           caption="What waits, by fee rate"
-          columns={['payment', 'grains a byte', 'size', 'waits', 'from']}
+          columns={['payment', feeRateUnit, 'size', 'waits', 'from']}
           hide="caption"
           footer={more}
         >
@@ -40,7 +40,7 @@ export function MempoolPage() {
               <IdCell to="payment" id={e.id} />
               <td class="bar">
                 <span style={{ width: `${(e.rate / most) * 100}%` }} />
-                <b>{e.rate.toFixed(1)}</b>
+                <b>{e.rate}</b>
               </td>
               <td>{formatBytes(e.vsize)}</td>
               <td>{formatDuration(store.timeline.now() - e.time * 1000)}</td>

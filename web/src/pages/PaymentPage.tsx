@@ -2,7 +2,7 @@
 import { IdLink, Loading, NodeDepths, Panel, TxFlow } from '../components/details'
 import { useRpc, useStore } from '../hooks/common'
 import type { Convergence, Tx } from '../sources/rpcTypes'
-import { formatBytes, formatCoins, formatDateTime, formatDuration, shortId } from '../text/format'
+import { feeRate, feeRateUnit, formatBytes, formatCoins, formatDateTime, formatDuration, shortId } from '../text/format'
 
 export function PaymentPage({ id }: { id: string }) {
   const store = useStore()
@@ -29,7 +29,10 @@ export function PaymentPage({ id }: { id: string }) {
             <>
               <dt>fee</dt>
               <dd>
-                {formatCoins(body.fee)} <small>({((body.fee * 1e8) / body.size).toFixed(1)} grains a byte)</small>
+                {formatCoins(body.fee)}{' '}
+                <small>
+                  ({feeRate(body.fee, body.size)} {feeRateUnit})
+                </small>
               </dd>
             </>
           )}

@@ -85,6 +85,12 @@ export function formatLeastAmount(n: number): string {
   return `≥ ${least < 100 ? formatCoins(least) : formatAmount(least)}`
 }
 
+/** The unit of all fee rates that users see. The flag `--fee-rate` has it too. */
+export const feeRateUnit = 'grains per 1000 bytes'
+
+/** Returns the rate of a fee in CRN, rounded down. Show it without separators, so that `--fee-rate` accepts it. */
+export const feeRate = (fee: number, bytes: number): number => Math.floor((Math.round(fee * 1e8) * 1000) / bytes)
+
 export function formatHashRate(hashes: number): string {
   const units = ['', 'k', 'M', 'G', 'T']
   let [n, unit] = [Math.round(hashes), 0]

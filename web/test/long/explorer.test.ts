@@ -49,6 +49,18 @@ test('the list of waiting payments promises no order of mining', async () => {
   assert.match(await page.getByText('the best payer first').innerText(), /the best payer first\.$/)
 })
 
+test('fee rates are written as --fee-rate accepts them', async () => {
+  await go('#/waiting')
+  await page.getByRole('columnheader', { name: 'grains per 1000 bytes' }).waitFor()
+  await page.getByRole('cell', { name: '1000', exact: true }).waitFor()
+  await assertNoHorizontalScroll(page)
+  await screenshot(page, 'waiting-phone')
+  await go('#/payment/' + net.payments[1])
+  await page.getByText('(1000 grains per 1000 bytes)').waitFor()
+  await assertNoHorizontalScroll(page)
+  await screenshot(page, 'fee-phone')
+})
+
 test('the newest block gets a link to its successor', async () => {
   await go('#/block/' + (await home.tip()))
   await heading('Block 522')

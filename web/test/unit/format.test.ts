@@ -3,6 +3,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { displayName } from '../../src/model/nodeName'
 import {
+  feeRate,
   formatAmount,
   formatCoins,
   formatDateTime,
@@ -70,4 +71,9 @@ test('displayName shortens a long name, as package nodename does', () => {
     ['cairn/1', '…45678'],
   ])
     assert.equal(displayName('12345678', agent, false), name)
+})
+
+test('a fee rate is rounded down, but not by the inexact binary form of the fee', () => {
+  assert.equal(feeRate(0.0000031, 230), 1347)
+  for (let bytes = 100; bytes < 1000; bytes++) assert.equal(feeRate(bytes / 1e8, bytes), 1000)
 })
