@@ -1,6 +1,8 @@
 package main
 
 import (
+	"fmt"
+
 	"github.com/spf13/cobra"
 
 	"cairn/cmd/internal/cmdutil"
@@ -123,4 +125,13 @@ func addGuides(root *cobra.Command) {
 			cmd.Example = g.example
 		}
 	})
+}
+
+// showExamples runs for `cairn` without a command. It prints only the part of the help that a new user needs, because
+// the rest would push that off the screen.
+func showExamples(root *cobra.Command, _ []string) error {
+	text := root.Long + "\n\nExamples:\n" + root.Example + "\n\n`cairn --help` lists all commands and help topics."
+	out := root.OutOrStdout()
+	_, err := fmt.Fprintln(out, cmdutil.FitLines(out, text))
+	return err
 }
