@@ -91,6 +91,17 @@ func TestWebPageRequiresAccessToken(t *testing.T) {
 	}
 }
 
+func TestWebPageWithoutTokenSaysWhereLinksAre(t *testing.T) {
+	s, _ := servePage(t)
+	stranger := &browser{t: t, base: "http://" + s.Addr()}
+	_, text := stranger.fetch(http.MethodGet, "/", "")
+	for _, command := range []string{"`cairn node list`", "`cairn lab status`"} {
+		if !strings.Contains(text, command) {
+			t.Errorf("the refusal lacks %s: %s", command, text)
+		}
+	}
+}
+
 // A browser sends a host's cookies to all its ports. A node on the browser's computer may listen on the same port as
 // the node behind the tunnel, so the tunnelled page must not replace the cookie for that port.
 func TestWebPageBehindTunnelKeepsCookieOfLocalNode(t *testing.T) {
