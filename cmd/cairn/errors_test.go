@@ -78,6 +78,7 @@ func TestInvalidFlagsGiveClearErrors(t *testing.T) {
 		{"lab up --nodes 0", cmdutil.ExitFailure, []string{"a lab can have 1 to 64 nodes, not 0"}},
 		{"lab up --nodes few", cmdutil.ExitFailure, []string{`--nodes "few": expected a whole number`}},
 		{"lab send 1 2", cmdutil.ExitFailure, []string{`unexpected argument "2": expected AMOUNT alone`}},
+		{"lab send node2 5", cmdutil.ExitFailure, []string{"name the recipient with --to NODE"}},
 		{"lab send -1", cmdutil.ExitFailure, []string{`amount "-1" is negative`}},
 		{"lab page", cmdutil.ExitFailure, []string{"DIRECTORY is missing"}},
 		{"lab page a partition b", cmdutil.ExitFailure, []string{`unexpected argument "b": expected DIRECTORY SCENARIO alone`}},

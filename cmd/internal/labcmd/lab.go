@@ -289,7 +289,7 @@ func labSendCommand(send sender) *cobra.Command {
 	cmd := inLab(&cobra.Command{
 		Use: "send [AMOUNT]", Short: "Send a payment from one node's wallet to another's",
 		Example: "  cairn lab send 2.5 --from node1 --to node3",
-		Args:    cmdutil.RangeArgs(0, "AMOUNT"),
+		Args:    labSendArgs,
 		RunE: withLab(func(env *cmdutil.Env, l *lab.Lab, args []string) error {
 			p.amount, p.json = "1", env.JSON
 			if len(args) > 0 {
@@ -309,6 +309,14 @@ func labSendCommand(send sender) *cobra.Command {
 	f.StringVar(&p.memo, "memo", "", "attach a `TEXT` of up to 80 bytes")
 	f.BoolVar(&p.quiet, "quiet", false, "print only the payment's id, for scripts")
 	return cmd
+}
+
+// labSendArgs accepts an optional amount. Two arguments are probably a recipient and an amount, as for `cairn send`.
+func labSendArgs(cmd *cobra.Command, args []string) error {
+	if err := cmdutil.RangeArgs(0, "AMOUNT")(cmd, args); err != nil {
+		return fmt.Errorf("%w; name the recipient with --to NODE", err)
+	}
+	return nil
 }
 
 // Nodes between which a payment is made unless the user selects others.
