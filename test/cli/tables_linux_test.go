@@ -26,7 +26,7 @@ var tableScripts = map[string][]string{
 		"send a-node-with-a-long-name 2 2>&1" + mayFail,
 		"mempool", "mine generate 2", "wallet history", "wallet balance", "wallet balance --all",
 		"block", "block 10", "block 10 --bytes" + sameInPipe, "tx $(cat id)", "tx $(cat id) --bytes" + sameInPipe,
-		"mine reorg 2 --double-spend $(cat id)", "tips" + sameInPipe, "wallet history", "explain $(cat id)", "explain fork",
+		"mine reorg 2 --double-spend $(cat id)", "tips", "wallet history", "explain $(cat id)", "explain fork",
 		"peers ban 2001:db8:1234:5678::/64", "peers banned", "node stop --all",
 		"node reset --all 2>&1" + mayFail, "node rm a-node-with-a-long-name --yes",
 	},

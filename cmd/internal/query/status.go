@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -206,11 +207,31 @@ func TipsCommand() *cobra.Command {
 		})
 }
 
+// sayTips prints one line for each tip, or two if the terminal is too narrow for that.
 func sayTips(out io.Writer, tips []rpc.Tip) {
-	var t cmdutil.Table
+	var wide strings.Builder
+	wideTipTable(tips).Print(&wide, "")
+	if cmdutil.Fits(out, wide.String()) {
+		fmt.Fprint(out, wide.String())
+		return
+	}
+	narrowTipTable(tips).Print(out, "")
+}
+
+func wideTipTable(tips []rpc.Tip) (t cmdutil.Table) {
 	t.Row("HEIGHT", "STATUS", "BRANCH", "WORK", "TIME", "BLOCK")
 	for _, tip := range tips {
 		t.Row(tip.Height, tip.Status, tip.Branch, shortWork(tip.Work), cmdutil.FormatTime(tip.Time), tip.Hash)
 	}
-	t.Print(out, "")
+	return t
+}
+
+// narrowTipTable has a label at each figure instead of headings. The longest status and an id need 79 columns.
+func narrowTipTable(tips []rpc.Tip) (t cmdutil.Table) {
+	for _, tip := range tips {
+		t.Row(tip.Status, fmt.Sprintf("height %d, branch %d, work %s, %s",
+			tip.Height, tip.Branch, shortWork(tip.Work), cmdutil.FormatTime(tip.Time)))
+		t.Row("", tip.Hash)
+	}
+	return t
 }
