@@ -173,7 +173,30 @@ func (s Student) Unpack(ctx context.Context, to string) (program string, err err
 			break
 		}
 	}
-	return "", fmt.Errorf("no %s: ask for the whole folder, as a ZIP file", s.marker)
+	return s.restoreNames(to)
+}
+
+// restoreNames makes a program of the loose files in a folder, if Canvas has renamed them for a later attempt. Only a
+// renamed marker shows that, because a student may also choose a name such as stage-1.py.
+func (s Student) restoreNames(folder string) (program string, err error) {
+	names, _ := fs.Glob(os.DirFS(folder), "*") // the pattern is valid
+	markers := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !s.isMarker(uploadedName(name)) })
+	if len(markers) != 1 {
+		return "", fmt.Errorf("no %s: ask for the whole folder, as a ZIP file", s.marker)
+	}
+	for _, name := range names {
+		restored := filepath.Join(folder, uploadedName(name))
+		if name == markers[0] {
+			restored = filepath.Join(folder, s.marker) // the student's system may ignore case
+		}
+		if _, err := os.Lstat(restored); err == nil {
+			continue
+		}
+		if err := os.Rename(filepath.Join(folder, name), restored); err != nil {
+			return "", err
+		}
+	}
+	return folder, nil
 }
 
 // copier copies one student's files, within the limits on a submission.

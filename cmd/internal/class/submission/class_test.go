@@ -2,6 +2,7 @@ package submission
 
 import (
 	"fmt"
+	"io/fs"
 	"maps"
 	"os"
 	"path/filepath"
@@ -89,6 +90,39 @@ func TestOpenClassFindsOneProgramForEachStudent(t *testing.T) {
 	}
 }
 
+func TestUnpackRestoresNamesThatCanvasHasChanged(t *testing.T) {
+	for name, c := range map[string]struct{ handedIn, want string }{
+		"first attempt":      {"command.txt stage-1.py", "command.txt stage-1.py"},
+		"second attempt":     {"command-1.txt new.py node-1.py stage-1-1.py", "command.txt new.py node.py stage-1.py"},
+		"different numbers":  {"Command-2.txt Makefile-1 Node-12.java", "Makefile Node.java command.txt"},
+		"ninth attempt":      {"command-3f2b8c1e-9a4d-4e6f-8b7a-123456789012.txt node-7.py", "command.txt node.py"},
+		"several dots":       {"a-2.10-1.jar b-2.10.jar command-1.txt node-1.d.ts", "a-2.10.jar b-2.10.jar command.txt node.d.ts"},
+		"a name is taken":    {"command-1.txt node-1.py node.py", "command.txt node-1.py node.py"},
+		"a spare command":    {"command-1.txt command.txt stage-1.py", "command-1.txt command.txt stage-1.py"},
+		"two later attempts": {"command-1.txt command-2.txt", ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			files := tree{}
+			for i, file := range strings.Fields(c.handedIn) {
+				files[fmt.Sprintf("ann_11_%d_%s", 9001+i, file)] = ""
+			}
+			class, err := OpenClass(folderWith(t, files), "command.txt")
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer class.Close()
+			dir, err := class.Students[0].Unpack(t.Context(), t.TempDir())
+			var got []string
+			if err == nil {
+				got, err = fs.Glob(os.DirFS(dir), "*")
+			}
+			if strings.Join(got, " ") != c.want {
+				t.Errorf("got %q and %v, want %q", got, err, c.want)
+			}
+		})
+	}
+}
+
 func TestAccount(t *testing.T) {
 	for path, want := range map[string]string{
 		"all.zip/Ann Lee_12_assignsubmission_file/ben_1_234_a.txt": "Ann Lee_12",
@@ -120,7 +154,7 @@ func TestUnpackLeavesOutSymbolicLinks(t *testing.T) {
 func TestUnpackLimitsTheSize(t *testing.T) {
 	c := &copier{left: 1000}
 	dir := folderWith(t, tree{"large.zip": zipped("run", strings.Repeat("0", 1001))})
-	if err := c.unpack(t.Context(), filepath.Join(dir, "large.zip")); err == nil || !strings.Contains(err.Error(), "too large") {
+	if err := c.unpack(t.Context(), filepath.Join(dir, "large.zip")); err == nil || !strings.Contains(err.Error(), "more than 200 MB") {
 		t.Errorf("got %v", err)
 	}
 }

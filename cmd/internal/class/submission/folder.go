@@ -38,7 +38,7 @@ var (
 	errNoLink     = errors.New("no link from the lesson: ask for the file that “Hand in everything” saves")
 	errIncomplete = errors.New("the link is incomplete or damaged: ask for it again")
 	errLarge      = fmt.Errorf("larger than %d MB", MaxFileSize>>20)
-	errContents   = errors.New("the content is too large")
+	errContents   = fmt.Errorf("the content is too large: more than %d MB in total", maxContents>>20)
 )
 
 // Entry is a link in a submission, or the reason why a submission or a part of it cannot be read. Exactly one of

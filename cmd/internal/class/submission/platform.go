@@ -32,6 +32,14 @@ func cutPlatformPrefix(name string) (student, rest string) {
 	return cmp.Or(m[1:]...), name[len(m[0]):]
 }
 
+// renamedByCanvas matches a name that Canvas has made unique, because the student has uploaded it before
+// (make_unique_filename in app/models/attachment.rb). A number precedes the extensions, as in node-1.py. After
+// seven numbers, it uses a UUID.
+var renamedByCanvas = regexp.MustCompile(`^(.+)-(?:[1-9]\d?|[\da-f]{8}-[\da-f-]{27})((?:\.[A-Za-z][[:alnum:]]*)*)$`)
+
+// uploadedName returns a file's name as it was before Canvas made it unique.
+func uploadedName(name string) string { return renamedByCanvas.ReplaceAllString(name, "$1$2") }
+
 // attemptParts matches the parts of a student's prefix that differ between hand-ins. Blackboard's TASK ends at the
 // first underscore: a later one may be part of USER, and cutting there would merge students.
 var attemptParts = regexp.MustCompile(`^LATE_|_LATE|^(?:[^_]*_)?(.+)_attempt_[\d-]+$`)
