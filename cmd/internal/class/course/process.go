@@ -101,8 +101,10 @@ type process struct {
 	overflow bool          // whether the output ended with a line that was too long; set before lines is closed
 	spent    time.Duration // total time of all turns
 	input    bytes.Buffer  // all lines that were sent
+	answered []byte        // the last line that counted as an answer
 	log      logBuffer
-	stop     func() // ends the process and its descendants, and waits until the log is complete
+	kill     func() // ends the process and its descendants
+	wait     func() // waits until the process has ended, and its log is complete
 }
 
 func (p Program) start(ctx context.Context) (*process, error) {
@@ -113,8 +115,10 @@ func (p Program) start(ctx context.Context) (*process, error) {
 	if err := errors.Join(inErr, outErr); err != nil {
 		return nil, err
 	}
-	stopTree, err := proctree.Start(ctx, c.cmd)
+	ctx, c.kill = context.WithCancel(ctx)
+	waitForExit, err := proctree.Start(ctx, c.cmd)
 	if err != nil {
+		c.kill()
 		return nil, err
 	}
 	var writer sync.WaitGroup
@@ -125,14 +129,19 @@ func (p Program) start(ctx context.Context) (*process, error) {
 	})
 	go c.readLines(stdout)
 	c.stdin = stdin
-	c.stop = sync.OnceFunc(func() {
-		_ = stopTree() // this closes both pipes; cmd.ProcessState has the result
+	c.wait = sync.OnceFunc(func() {
+		_ = waitForExit() // this closes both pipes; cmd.ProcessState has the result
 		close(c.toStdin)
 		writer.Wait()
 		for range c.lines {
 		}
 	})
 	return c, nil
+}
+
+func (c *process) stop() {
+	c.kill()
+	c.wait()
 }
 
 func (c *process) readLines(stdout io.Reader) {
@@ -170,7 +179,8 @@ func (c *process) exchangeEvent(ctx context.Context, e event, verify func(*quest
 		case a == nil:
 			return nil, c.stopAndExplainTimeout(e.Turn, limit)
 		case a.Verify == nil && a.Turn != e.Turn:
-			return nil, failuref(`your answer has the "turn" %d instead of %d: answer each event exactly once, and repeat its turn`, a.Turn, e.Turn)
+			return nil, c.badAnswer(`your answer has the "turn" %d instead of %d: answer each event exactly once, and repeat its turn`,
+				a.Turn, e.Turn)
 		case a.Verify == nil:
 			return a, nil
 		}
@@ -201,10 +211,11 @@ func (c *process) readAnswer(ctx context.Context) (*answer, *Failure) {
 			return nil, nil
 		case line, open := <-c.lines:
 			if !open {
-				return nil, c.stopAndExplainExit()
+				return nil, c.stopAndExplainExit(ctx)
 			}
 			if text := answerIn(line); text != nil {
-				return decodeAnswer(text)
+				c.answered = line
+				return c.decodeAnswer(text)
 			}
 			fmt.Fprintf(&c.log, "%s\n", line)
 		}
@@ -228,7 +239,7 @@ func answerIn(line []byte) []byte {
 	return nil
 }
 
-func decodeAnswer(text []byte) (*answer, *Failure) {
+func (c *process) decodeAnswer(text []byte) (*answer, *Failure) {
 	a, d := new(answer), json.NewDecoder(bytes.NewReader(text))
 	d.DisallowUnknownFields()
 	err := d.Decode(a)
@@ -239,14 +250,28 @@ func decodeAnswer(text []byte) (*answer, *Failure) {
 	if wrong, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
 		why = fmt.Sprintf("%q cannot be a JSON %s", wrong.Field, wrong.Value)
 	}
-	return nil, &Failure{What: fmt.Sprintf("your answer has the wrong form: %.100s", why), Hint: fmt.Sprintf("you wrote %.200s", text)}
+	return nil, c.badAnswer("your answer has the wrong form: %.100s", why)
 }
 
-func (c *process) stopAndExplainExit() *Failure {
-	c.stop()
+// badAnswer returns a failure that quotes the last answer, which the student may have meant for the log.
+func (c *process) badAnswer(format string, args ...any) *Failure {
+	const rule = `a line that ends in JSON with "tip" or "verify" is an answer: to log such a line, use standard error`
+	f := failuref(format, args...)
+	f.Hint = fmt.Sprintf("you wrote %.200s\n%s", c.answered, rule)
+	return f
+}
+
+// stopAndExplainExit gives the program until ctx ends to exit. Its output may close shortly before that, and killing it
+// at once would hide its exit code.
+func (c *process) stopAndExplainExit(ctx context.Context) *Failure {
+	defer c.stop()
 	if c.overflow {
 		return failuref("your program wrote a line that is too long: more than %d MB", maxLine>>20)
 	}
+	unregister := context.AfterFunc(ctx, c.kill)
+	defer unregister()
+	_ = c.stdin.Close() // or a program that has only closed its output would wait for the next event
+	c.wait()
 	return exited(c.cmd, "your program ended without an answer")
 }
 
@@ -258,7 +283,8 @@ func (c *process) stopAndExplainTimeout(turn int, limit time.Duration) *Failure 
 	a, _ := c.readAnswer(ctx)
 	switch {
 	case a != nil:
-		return slow("your program answered only after %v, when its input was closed: read one line at a time, and flush each answer", limit)
+		return slow("your program answered only after %v, when its input was closed: "+
+			"read one line at a time, end each answer with a line break, and flush it", limit)
 	case strings.Contains(logOfTurns(c.log.String(), turn), "tip"):
 		return slow("your program gave no answer within %v: an answer is JSON on a single line of standard output", limit)
 	}

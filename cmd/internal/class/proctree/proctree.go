@@ -13,24 +13,11 @@ import (
 // open.
 const outputDelay = time.Second
 
-// Start starts cmd, and ends it and its descendants when ctx ends. The returned function ends them too, and returns the
-// result of cmd.Wait. It must be called, and may be called repeatedly.
+// Start starts cmd, and ends it and its descendants when ctx ends. The returned function waits until cmd has exited,
+// ends its descendants, and returns the result of cmd.Wait. It must be called, and may be called repeatedly.
 //
 // On Unix, a descendant that creates its own process group escapes. Only a sandbox prevents that.
-func Start(ctx context.Context, cmd *exec.Cmd) (stop func() error, err error) {
-	return start(ctx, cmd, true)
-}
-
-// Run runs cmd until it exits or ctx ends, and then ends its descendants.
-func Run(ctx context.Context, cmd *exec.Cmd) error {
-	wait, err := start(ctx, cmd, false)
-	if err != nil {
-		return err
-	}
-	return wait()
-}
-
-func start(ctx context.Context, cmd *exec.Cmd, killFirst bool) (wait func() error, err error) {
+func Start(ctx context.Context, cmd *exec.Cmd) (wait func() error, err error) {
 	cmd.WaitDelay = outputDelay
 	killTree, err := startTree(cmd)
 	if err != nil {
@@ -41,13 +28,19 @@ func start(ctx context.Context, cmd *exec.Cmd, killFirst bool) (wait func() erro
 	return sync.OnceValue(func() error {
 		defer unregister()
 		defer kill()
-		if killFirst {
-			kill()
-		}
 		err := cmd.Wait()
 		if cmd.ProcessState != nil && cmd.ProcessState.Success() {
 			return nil // ignore exec.ErrWaitDelay
 		}
 		return err
 	}), nil
+}
+
+// Run runs cmd until it exits or ctx ends, and then ends its descendants.
+func Run(ctx context.Context, cmd *exec.Cmd) error {
+	wait, err := Start(ctx, cmd)
+	if err != nil {
+		return err
+	}
+	return wait()
 }

@@ -42,7 +42,7 @@ func program(role string, out *os.File) *exec.Cmd {
 }
 
 func TestNoDescendantIsLeft(t *testing.T) {
-	for _, c := range []struct{ role, end string }{{"waits", "stop"}, {"waits", "cancel"}, {"exits", "stop"}, {"exits", "run"}} {
+	for _, c := range []struct{ role, end string }{{"waits", "cancel"}, {"exits", "cancel"}, {"exits", "wait"}, {"exits", "run"}} {
 		t.Run(c.role+" "+c.end, func(t *testing.T) {
 			r, w, err := os.Pipe()
 			if err != nil {
@@ -51,21 +51,21 @@ func TestNoDescendantIsLeft(t *testing.T) {
 			defer r.Close()
 			ctx, cancel := context.WithCancel(t.Context())
 			defer cancel()
-			stop := func() error { return nil }
+			wait := func() error { return nil }
 			if c.end == "run" {
 				err = Run(ctx, program(c.role, w))
-			} else if stop, err = Start(ctx, program(c.role, w)); err == nil {
+			} else if wait, err = Start(ctx, program(c.role, w)); err == nil {
 				_, err = bufio.NewReader(r).ReadString('\n')
 			}
 			if err != nil {
 				t.Fatal(err)
 			}
-			defer stop()
+			defer wait()
 			_ = w.Close()
 			if c.end == "cancel" {
 				cancel()
 			} else {
-				_ = stop()
+				_ = wait()
 			}
 			wantEnd(t, r)
 		})
