@@ -151,6 +151,20 @@ func TestProgrammingGuideOnRealNode(t *testing.T) {
 	r.runBlocks(t, r.env, afterRecipe(t))
 }
 
+// A run without an address, as in a terminal that lacks the variable, must not move the cursor.
+func TestProgrammingGuideWatcherKeepsDepositsIfAddressIsMissing(t *testing.T) {
+	u := newSlowUser(t, "starts a node, and runs Python")
+	watcher := filepath.Join(t.TempDir(), "watch.py")
+	testfile.Write(t, watcher, codeBlocks(t, page(t, "program.md"), "python")[0])
+	out := u.runBlocks(t, []string{"WATCHER=" + watcher}, `cairn regtest --automine 6 -- bash -c '
+		SHOP=$(cairn wallet address --new)
+		cairn send "$SHOP" 7 --yes
+		python3 "$WATCHER" || echo refused no address
+		python3 "$WATCHER" "" || echo refused an empty address
+		python3 "$WATCHER" "$SHOP"'`)
+	expectText(t, out, "refused no address", "refused an empty address", "credit 7.00000000")
+}
+
 // programmingGuideSetup returns the commands with which program.md starts a node, and makes its first call.
 func programmingGuideSetup(t *testing.T) (lines []string) {
 	text, _, _ := strings.Cut(page(t, "program.md"), "\n## Commands with --json\n")
@@ -160,28 +174,45 @@ func programmingGuideSetup(t *testing.T) (lines []string) {
 	return lines
 }
 
-// TestProgrammingReferenceExamplesSucceed runs the page's shell blocks and its Go program against the guide's node. It
-// then runs the program as a reader would change it, with another payee and amount.
+// TestProgrammingReferenceExamplesSucceed runs the page's shell blocks and its Go program against the guide's node, in
+// the page's module. It then runs the program as a reader would change it, with another payee and amount.
 func TestProgrammingReferenceExamplesSucceed(t *testing.T) {
 	u := newSlowUser(t, "compiles the Go program on the page")
 	text, dir := page(t, "integration.md"), t.TempDir()
 	const payee = "rcrn1qtj7lqerwtk6w4guc7djl96n6pc75rxm7qvcw888f90w7mjkylx7qzmgzl4"
 	program := codeBlocks(t, text, "go")[0]
 	adapt := strings.NewReplacer("w.NextAddress(wallet.Receive)", `params.ParseAddress("`+payee+`")`, "150_000_000", "7 * chain.CRN")
-	testfile.Write(t, filepath.Join(dir, "main.go"), program)
-	testfile.Write(t, filepath.Join(dir, "adapted.go"), adapt.Replace(program))
+	stopAtExit := strings.Replace(stopJobsAtExit, "kill", "cairn node stop --all; kill", 1)
+	blocks := slices.Concat([]string{stopAtExit}, programmingGuideSetup(t), codeBlocks(t, text, "sh"))
+	blocks = append(blocks, createModule(t, text), saveAndRun(t, text, program))
+	blocks = append(blocks, saveBalance(dir, "before"), saveAndRun(t, text, adapt.Replace(program)), saveBalance(dir, "after"))
+	blocks = append(blocks, fmt.Sprintf("cairn rpc getaddresscoins %s 0 > %q/payee", payee, dir))
+	noVet := "GOFLAGS=" + os.Getenv("GOFLAGS") + " -vet=off" // the page's `go test` would analyse all libraries
+	out := u.runBlocks(t, append([]string{noVet}, regtestOnFreePorts...), blocks...)
+	expectText(t, out, "block_connected", "--- PASS: Example", "paid 1.50000000 CRN", "paid 7.00000000 CRN", "height ", `"result":1`)
+	expectPaid(t, dir, 7*chain.CRN)
+}
+
+// createModule returns commands that enter an empty folder next to the checkout, followed by those with which
+// integration.md creates a module there. The first run downloads the modules that only the libraries' tests need.
+func createModule(t *testing.T, text string) string {
+	t.Helper()
 	root, err := filepath.Abs(filepath.Join("..", ".."))
 	if err != nil {
 		t.Fatal(err)
 	}
-	stopAtExit := strings.Replace(stopJobsAtExit, "kill", "cairn node stop --all; kill", 1)
-	blocks := slices.Concat([]string{stopAtExit}, programmingGuideSetup(t), codeBlocks(t, text, "sh"))
-	blocks = append(blocks, fmt.Sprintf("cd %q", root), fmt.Sprintf("go run %q/main.go", dir))
-	blocks = append(blocks, saveBalance(dir, "before"), fmt.Sprintf("go run %q/adapted.go", dir), saveBalance(dir, "after"))
-	blocks = append(blocks, fmt.Sprintf("cairn rpc getaddresscoins %s 0 > %q/payee", payee, dir))
-	out := u.runBlocks(t, regtestOnFreePorts, blocks...)
-	expectText(t, out, "block_connected", "paid 1.50000000 CRN", "paid 7.00000000 CRN", "height ", `"result":1`)
-	expectPaid(t, dir, 7*chain.CRN)
+	_, section, _ := strings.Cut(text, "\n### Write a test in Go\n")
+	return fmt.Sprintf("ln -s %q cairn\nmkdir shop\ncd shop\n%s", root, codeBlocks(t, section, "")[0])
+}
+
+// saveAndRun returns commands that save and run a Go program, with the name and the command that integration.md gives.
+func saveAndRun(t *testing.T, text, program string) string {
+	t.Helper()
+	m := regexp.MustCompile("Save it in that module as `(.+?)`, and run it with `(.+?)`").FindStringSubmatch(text)
+	if m == nil {
+		t.Fatal("the page does not say how to save and run its program")
+	}
+	return fmt.Sprintf("cat > %s <<'END'\n%sEND\n%s", m[1], program, m[2])
 }
 
 // saveBalance returns a command that writes the wallet's balance to a file.
