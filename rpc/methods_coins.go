@@ -2,6 +2,7 @@ package rpc
 
 import (
 	"cmp"
+	"context"
 	"slices"
 
 	"cairn/chain"
@@ -27,7 +28,8 @@ func coinMethods() []method {
 			param{name: "address", kind: address, doc: "address of this network"},
 			param{name: "count", kind: number, optional: true, doc: "maximum number of confirmed transactions; default 100, at most 1000"},
 			param{name: "height", kind: number, optional: true, doc: "for the next page: height of the last transaction on the previous one"},
-			param{name: "position", kind: number, optional: true, doc: "for the next page: position of that transaction; default 0"}),
+			param{name: "position", kind: number, optional: true, doc: "for the next page: position of that transaction; default 0"},
+			param{name: "include_rewards", kind: boolean, optional: true, doc: "whether to list and count coinbases; default true"}),
 		blocking(onChain("gettxoutsetinfo", "Returns statistics and a hash of all unspent outputs.", getTxOutSetInfo,
 			param{name: "hash_type", kind: text, optional: true, doc: "hash_serialized_3 or none; default hash_serialized_3"},
 			param{name: "hash_or_height", kind: blockName, optional: true, doc: "not supported: only the current set is available"},
@@ -214,11 +216,47 @@ func getAddressHistory(c *call) ([]Account, error) {
 	if err != nil {
 		return nil, err
 	}
-	deeds, err := v.History(owner, below, int(most))
+	var deeds []node.HistoryItem
+	if argOr(c, 4, true) {
+		deeds, err = v.History(owner, below, int(most))
+	} else {
+		deeds, err = v.paymentsBelow(c.ctx, owner, below, int(most))
+	}
 	if err != nil {
 		return nil, err
 	}
 	return v.appendConfirmedTxs(accounts, deeds)
+}
+
+// paymentsBelow is like History, but skips rewards. A miner can have millions of them, so it stops when ctx ends.
+func (v *view) paymentsBelow(ctx context.Context, owner chain.Address, below Place, most int) (payments []node.HistoryItem, _ error) {
+	err := v.eachHistoryItem(owner, below, func(item node.HistoryItem) bool {
+		if item.Position > 0 {
+			payments = append(payments, item)
+		}
+		return len(payments) < most && ctx.Err() == nil
+	})
+	return payments, cmp.Or(err, ctx.Err())
+}
+
+// eachHistoryItem visits the history of an address below a place, newest first, until visit returns false. It reads
+// pages of growing size, because most callers need only the newest items.
+func (v *view) eachHistoryItem(owner chain.Address, below Place, visit func(node.HistoryItem) (more bool)) error {
+	for size := 2 * summedDepth; ; size = min(2*size, 10*maxHistory) {
+		page, err := v.History(owner, below, size)
+		if err != nil {
+			return err
+		}
+		for _, item := range page {
+			if !visit(item) {
+				return nil
+			}
+		}
+		if len(page) < size {
+			return nil
+		}
+		below = page[size-1].Place
+	}
 }
 
 // parseHistoryStart returns the place that the caller has passed in the arguments height and position. The method's

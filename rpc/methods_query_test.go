@@ -59,6 +59,10 @@ func TestGetAddressHistory(t *testing.T) {
 	if all := tell(miner); !slices.Equal(pages, all) || len(all) != 6 {
 		t.Errorf("pages %q, all %q", pages, all)
 	}
+	same(t, "without rewards", tell(one, nil, nil, nil, false), want[:1])
+	same(t, "a confirmed payment", tell(payer, nil, nil, nil, false), tell(payer, 1))
+	equal(t, "below that payment", len(tell(payer, 1, 3, 1, false)), 0)
+	equal(t, "only rewards", getJSON(t, s, "getaddresshistory", miner, 2, nil, nil, false), "[]")
 	equal(t, "no history", getJSON(t, s, "getaddresshistory", w.p.FormatAddress(chain.Address{7})), "[]")
 }
 

@@ -156,26 +156,21 @@ func (s *summariser) summarise(p *chain.Params, earlier RewardSum) error {
 // historySince returns the newest payments above the anchor's height. changes contains these, and the rewards above an
 // earlier sum, but ends once they are too many to be worth applying.
 func (s *summariser) historySince(earlier RewardSum, anchor uint64) (changes, payments []node.HistoryItem, err error) {
-	for below, size := node.Newest, 2*summedDepth; ; size = min(2*size, 10*maxHistory) {
-		page, err := s.History(s.owner, below, size)
-		for _, item := range page {
-			switch {
-			case item.Height <= earlier.Height || len(payments) == maxHistory:
-				return changes, payments, err
-			case item.Position > 0 && item.Height <= anchor:
-				continue
-			case item.Position > 0:
-				payments = append(payments, item)
-			}
-			if len(changes)*lookupCost < earlier.Count {
-				changes = append(changes, item)
-			}
+	err = s.eachHistoryItem(s.owner, node.Newest, func(item node.HistoryItem) bool {
+		switch {
+		case item.Height <= earlier.Height || len(payments) == maxHistory:
+			return false
+		case item.Position > 0 && item.Height <= anchor:
+			return true
+		case item.Position > 0:
+			payments = append(payments, item)
 		}
-		if err != nil || len(page) < size {
-			return changes, payments, err
+		if len(changes)*lookupCost < earlier.Count {
+			changes = append(changes, item)
 		}
-		below = page[size-1].Place
-	}
+		return true
+	})
+	return changes, payments, err
 }
 
 // apply updates an earlier sum with the transactions since.
