@@ -48,6 +48,7 @@ var checkedCommands = []checkedCommand{
 	{name: "wallet balance", kind: readsWallet},
 	{name: "wallet balance --all", isVariant: true, kind: readsWallet},
 	{name: "wallet history --limit 0", kind: readsWallet},
+	{name: "wallet history --payments --limit 0", isVariant: true, kind: readsWallet},
 	{name: "wallet restore --gap 20 --no-passphrase --mnemonic-file words --wallet restored/w", isVariant: true, kind: readsWallet},
 	{name: "getwalletbalances", kind: readsWallet},
 	{name: "send SHOP --all --dry-run", isVariant: true, kind: readsWallet},

@@ -11,7 +11,8 @@ import (
 )
 
 // paymentReader reads the payments to some addresses, without mining rewards. A miner's address can have millions of
-// those, so it reads each history only back to the previous call.
+// those, so it reads each history only back to the previous call. Only the first page includes rewards: the newest one
+// marks how far a call has read.
 type paymentReader struct {
 	addresses func() ([]string, error) // called for each query, because a wallet gets new addresses
 	histories map[string]history
@@ -69,10 +70,10 @@ func (h history) updated(ctx context.Context, node *rpc.Client, address string, 
 				next.payments = append(next.payments, last)
 			}
 		}
-		if len(page) < size || last.Block == nil {
+		if len(page) < size || last.Height == nil || last.Position == nil {
 			return next, nil
 		}
-		page, err = cmdutil.Call[[]rpc.Account](ctx, node, "getaddresshistory", address, historyPage, last.Height, last.Position)
+		page, err = cmdutil.FetchPaymentPage(ctx, node, address, historyPage, rpc.Place{Height: *last.Height, Position: *last.Position})
 		if err != nil {
 			return next, err
 		}

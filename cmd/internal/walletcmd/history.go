@@ -102,20 +102,21 @@ func (o *historyOptions) run(env *cmdutil.Env, _ []string) error {
 	if o.limit < 0 {
 		return cmdutil.Usagef("--limit %d: must not be negative; 0 shows all", o.limit)
 	}
+	scope := walletview.WithRewards
+	if o.payments {
+		scope = walletview.OnlyPayments
+	}
 	var ledger *walletview.Ledger
 	var h walletview.History
 	v, err := o.openView(env, walletview.Options{Use: func(v *walletview.View) (err error) {
 		if ledger, err = v.Ledger(env.Context()); err != nil {
 			return err
 		}
-		h, err = ledger.History(o.limit)
+		h, err = ledger.History(o.limit, scope)
 		return err
 	}})
 	if err != nil {
 		return err
-	}
-	if o.payments {
-		h = h.WithoutRewards()
 	}
 	if env.IsSet("limit") && o.limit > 0 {
 		h = h.Newest(o.limit)

@@ -211,6 +211,7 @@ type proxy struct {
 	fault    fault
 	old      bool        // whether to hide getchangedaddresses and getbranch, which the node of 0.3.0 lacks
 	noSums   bool        // whether to hide getaddresssummary, which the node of 0.5.0 lacks
+	noFilter bool        // whether the fifth parameter of getaddresshistory is refused, as by the node of 0.20.0
 	bytes    int         // size of the node's answers
 	payments []*chain.Tx // payments that commands have tried to send
 	calls    int         // number of calls, including those in batches
@@ -242,6 +243,9 @@ func (p *proxy) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	p.with(func() {
 		if p.before != nil {
 			p.before(body)
+		}
+		if p.noFilter && bytes.Contains(body, []byte("getaddresshistory")) {
+			body = bytes.ReplaceAll(body, []byte(",false]"), []byte(",0,0,0]"))
 		}
 		if p.noSums {
 			body = bytes.ReplaceAll(body, []byte("getaddresssummary"), []byte("getaddressunknown"))

@@ -48,14 +48,14 @@ func (h History) Newest(n int) History {
 	return h
 }
 
-// WithoutRewards returns the history with only its payments.
-func (h History) WithoutRewards() History {
-	h.Entries = slices.DeleteFunc(slices.Clone(h.Entries), (*Entry).IsReward)
-	if h.Omitted == OmittedRewards {
-		h.Omitted = ""
-	}
-	return h
-}
+// A Scope says which entries a History lists.
+type Scope int
+
+// The scopes of a History.
+const (
+	WithRewards Scope = iota
+	OnlyPayments
+)
 
 // What a History leaves out.
 const (
@@ -69,17 +69,14 @@ const maxPage = 1000
 // History returns the wallet's newest limit payments, all payments that are neither confirmed nor ruled out, and the
 // rewards among the newest limit entries; everything if limit is 0. It adds payments to the journal if a reorganisation
 // could still undo them, because the node forgets such payments. Call it from Options.Use, so that Load writes them.
-func (l *Ledger) History(limit int) (h History, err error) {
+func (l *Ledger) History(limit int, scope Scope) (h History, err error) {
 	if err := l.journalDisconnectedTxs(); err != nil {
 		return h, err
 	}
 	limit = cmp.Or(min(limit, math.MaxInt/4), math.MaxInt/4)
 	enough := 2*limit + 1 // more than the list has room for, to find out whether it is complete
-	entries, err := l.mempoolAndChainEntries(enough)
+	entries, err := l.nodeEntries(enough, limit+1, scope)
 	if err != nil {
-		return h, err
-	}
-	if entries, err = l.withDisplacedPayments(entries, limit+1); err != nil {
 		return h, err
 	}
 	settled, err := l.addJournalEntries(entries, enough)
@@ -87,6 +84,9 @@ func (l *Ledger) History(limit int) (h History, err error) {
 		return h, err
 	}
 	sorted := slices.SortedFunc(maps.Values(entries), newestFirst)
+	if scope == OnlyPayments {
+		sorted = slices.DeleteFunc(sorted, (*Entry).IsReward)
+	}
 	if h, err = l.selectEntries(sorted, limit, settled); err != nil {
 		return h, err
 	}
@@ -109,11 +109,25 @@ func (l *Ledger) isRecorded(e *Entry) bool {
 	return isUnwritten || e.journalSum != 0
 }
 
+// nodeEntries returns at least the mempool's entries, the given number of confirmed payments and, if the scope has
+// rewards, the newest n confirmed entries. The node's search for payments passes all newer rewards, so it is used only
+// for more payments than the cache has places.
+func (l *Ledger) nodeEntries(n, payments int, scope Scope) (map[chain.Hash]*Entry, error) {
+	if scope == OnlyPayments && payments > maxPage {
+		return l.mempoolAndChainEntries(n, OnlyPayments)
+	}
+	entries, err := l.mempoolAndChainEntries(n, WithRewards)
+	if err != nil || len(entries) < n { // the wallet has no others
+		return entries, err
+	}
+	return l.withDisplacedPayments(entries, payments)
+}
+
 // withDisplacedPayments completes the result of mempoolAndChainEntries, so that it has the newest n confirmed
 // payments, however many rewards are newer.
 func (l *Ledger) withDisplacedPayments(entries map[chain.Hash]*Entry, n int) (map[chain.Hash]*Entry, error) {
 	v := l.view
-	if len(entries) < n || !slices.ContainsFunc(slices.Collect(maps.Values(entries)), (*Entry).isConfirmedReward) {
+	if !slices.ContainsFunc(slices.Collect(maps.Values(entries)), (*Entry).isConfirmedReward) {
 		return entries, nil
 	}
 	unknown := slices.DeleteFunc(v.allAddresses(), func(a *address) bool { return !a.confirmed || a.rewards != rpc.RewardSum{} })
@@ -126,7 +140,9 @@ func (l *Ledger) withDisplacedPayments(entries map[chain.Hash]*Entry, n int) (ma
 		}
 	}
 	if v.oldNode || n > maxPage {
-		return l.mempoolAndChainEntries(math.MaxInt)
+		payments, err := l.mempoolAndChainEntries(max(n, maxPage), OnlyPayments) // an old node fills its pages with rewards
+		maps.Copy(entries, payments)
+		return entries, err
 	}
 	owners := map[rpc.Place][]chain.Address{}
 	for _, a := range v.allAddresses() {
@@ -147,7 +163,7 @@ func (l *Ledger) withDisplacedPayments(entries map[chain.Hash]*Entry, n int) (ma
 	for _, c := range calls {
 		v.addPage(payments, slices.DeleteFunc(*c.Out.(*[]rpc.Account), func(item rpc.Account) bool {
 			return placeOf(item) != rpc.Place{Height: c.Params[2].(uint64), Position: c.Params[3].(uint32) - 1} // after a reorganisation
-		}))
+		}), OnlyPayments)
 	}
 	maps.Copy(entries, payments)
 	return entries, err
@@ -226,25 +242,29 @@ func newestFirst(a, b *Entry) int {
 	return cmp.Or(cmp.Compare(b.Time, a.Time), comparePlaces(place(b), place(a)), b.Tx.Compare(a.Tx))
 }
 
-// mempoolAndChainEntries returns the wallet's transactions in the mempool, and at least the newest limit ones on the
-// best chain.
-func (l *Ledger) mempoolAndChainEntries(limit int) (map[chain.Hash]*Entry, error) {
+// mempoolAndChainEntries returns the wallet's transactions in the mempool, and at least the newest limit ones of a
+// scope on the best chain.
+func (l *Ledger) mempoolAndChainEntries(limit int, scope Scope) (map[chain.Hash]*Entry, error) {
+	fetch := cmdutil.CallAll
+	if scope == OnlyPayments {
+		fetch = cmdutil.FetchPaymentPages
+	}
 	v, size := l.view, min(limit, maxPage)
-	addresses := v.recentlyActiveAddresses(limit)
+	addresses := v.recentlyActiveAddresses(limit, scope)
 	pages, calls := make([][]rpc.Account, len(addresses)), make([]rpc.BatchCall, len(addresses))
 	for i, a := range addresses {
 		calls[i] = rpc.BatchCall{Method: "getaddresshistory", Params: []any{a, size}, Out: &pages[i]}
 	}
-	if err := cmdutil.CallAll(l.ctx, v.Node, calls); err != nil {
+	if err := fetch(l.ctx, v.Node, calls); err != nil {
 		return nil, err
 	}
 	entries := map[chain.Hash]*Entry{}
 	for i, page := range pages {
-		for read := v.addPage(entries, page); isFullPage(page, size) && read < limit; read += v.addPage(entries, page) {
+		for read := v.addPage(entries, page, scope); isFullPage(page, size) && read < limit; read += v.addPage(entries, page, scope) {
 			last := placeOf(page[len(page)-1])
-			var err error
-			page, err = cmdutil.Call[[]rpc.Account](l.ctx, v.Node, "getaddresshistory", addresses[i], size, last.Height, last.Position)
-			if err != nil {
+			page = nil // decoding into the old page would overwrite the heights that the entries point to
+			next := rpc.BatchCall{Method: "getaddresshistory", Params: []any{addresses[i], size, last.Height, last.Position}, Out: &page}
+			if err := fetch(l.ctx, v.Node, []rpc.BatchCall{next}); err != nil {
 				return nil, err
 			}
 		}
@@ -253,14 +273,15 @@ func (l *Ledger) mempoolAndChainEntries(limit int) (map[chain.Hash]*Entry, error
 }
 
 // recentlyActiveAddresses returns the addresses that the transactions in the mempool and the newest n confirmed ones
-// can involve.
-func (v *View) recentlyActiveAddresses(n int) (list []string) {
+// of a scope can involve.
+func (v *View) recentlyActiveAddresses(n int, scope Scope) (list []string) {
 	used := slices.DeleteFunc(v.allAddresses(), func(a *address) bool { return !a.used() })
 	slices.SortFunc(used, func(a, b *address) int { return comparePlaces(b.newest, a.newest) })
 	places := 0
 	for i, a := range used {
 		isNewPlace := i == 0 || a.newest != used[i-1].newest
-		if isNewPlace && a.newest.Height <= v.Height {
+		isInScope := scope == WithRewards || a.newest.Position > 0
+		if isNewPlace && isInScope && a.newest.Height <= v.Height {
 			places++
 		}
 		if a.pooled || places <= n {
@@ -277,9 +298,9 @@ func isFullPage(page []rpc.Account, size int) bool {
 
 // addPage adds a page of one address's history to the entries, as it was at the view's height. It returns the number of
 // confirmed transactions that it has added.
-func (v *View) addPage(entries map[chain.Hash]*Entry, page []rpc.Account) (confirmed int) {
+func (v *View) addPage(entries map[chain.Hash]*Entry, page []rpc.Account, scope Scope) (confirmed int) {
 	for _, item := range page {
-		if v.isLaterReward(item) {
+		if v.isLaterReward(item) || (scope == OnlyPayments && isCoinbase(item)) {
 			continue
 		}
 		e := entries[item.Tx]
@@ -370,7 +391,9 @@ func (l *Ledger) beginsWithUndoneReward(sorted []*Entry) (bool, error) {
 	return false, nil
 }
 
-func (e *Entry) isConfirmedReward() bool { return e.Position != nil && *e.Position == 0 }
+func isCoinbase(item rpc.Account) bool { return item.Position != nil && *item.Position == 0 }
+
+func (e *Entry) isConfirmedReward() bool { return isCoinbase(e.Account) }
 
 // IsReward reports whether the entry is a block reward.
 func (e *Entry) IsReward() bool { return e.isConfirmedReward() || e.undone }

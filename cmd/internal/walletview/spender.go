@@ -68,7 +68,7 @@ const scanPage = 20
 
 // A spenderScan reads the confirmed transactions of an address, newest first. Most rivals are on the first page. After
 // that, it skips a miner's rewards by reading the payments of the address's summary. Beyond those, and on nodes without
-// summaries, it continues with the history.
+// summaries, it continues with the payments in the history.
 type spenderScan struct {
 	address  string
 	pages    int           // number of pages so far
@@ -86,10 +86,13 @@ func (s *spenderScan) nextPage(ctx context.Context, node *rpc.Client) (page []rp
 		s.payments = slices.DeleteFunc(summary.Payments, s.hasPassed)
 	}
 	s.pages++
-	if len(s.payments) > 0 {
+	switch {
+	case len(s.payments) > 0:
 		page = s.payments[:min(scanPage, len(s.payments))]
 		s.payments = s.payments[len(page):]
-	} else {
+	case s.pages > 1:
+		page, err = cmdutil.FetchPaymentPage(ctx, node, s.address, scanPage, s.below)
+	default:
 		page, err = cmdutil.Call[[]rpc.Account](ctx, node, "getaddresshistory", s.address, scanPage, s.below.Height, s.below.Position)
 	}
 	if err != nil || len(page) == 0 || s.hasPassed(page[len(page)-1]) {
