@@ -7,11 +7,13 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"time"
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/target"
+	"cairn/cmd/internal/walletview"
 	"cairn/internal/datadir"
 	"cairn/rpc"
 	"cairn/store"
@@ -99,11 +101,7 @@ func largestHolding(env *cmdutil.Env, n localnode.Node, w *wallet.Wallet, others
 	largest, err := holdingOnDisk(env, n, addresses)
 	readable, unread := chainsToCompare(n, others.On(n.Params))
 	for _, other := range readable {
-		read := holdingOnDisk
-		if other.IsRunning() {
-			read = askHolding
-		}
-		switch held, failed := read(env, other, addresses); {
+		switch held, failed := readHolding(env, other, w, addresses); {
 		case failed != nil:
 			unread = append(unread, other)
 		case err != nil, held.total > largest.total:
@@ -136,6 +134,13 @@ func chainsToCompare(n localnode.Node, others localnode.Nodes) (readable, unread
 	return readable, unread
 }
 
+func readHolding(env *cmdutil.Env, n localnode.Node, w *wallet.Wallet, addresses []chain.Address) (holding, error) {
+	if n.IsRunning() {
+		return askHolding(env, n, w, addresses)
+	}
+	return holdingOnDisk(env, n, addresses)
+}
+
 func holdingOnDisk(env *cmdutil.Env, n localnode.Node, addresses []chain.Address) (holding, error) {
 	held := holding{on: n}
 	if !hasChain(n) {
@@ -158,17 +163,21 @@ func holdingOnDisk(env *cmdutil.Env, n localnode.Node, addresses []chain.Address
 	return held, err
 }
 
-func askHolding(env *cmdutil.Env, n localnode.Node, addresses []chain.Address) (holding, error) {
+// holdingTimeout limits the reading of a wallet from a node that has answered. Millions of rewards take seconds.
+const holdingTimeout = time.Minute
+
+func askHolding(env *cmdutil.Env, n localnode.Node, w *wallet.Wallet, addresses []chain.Address) (holding, error) {
 	client, _, err := target.DialNode(n)
 	if err != nil {
 		return holding{}, err
 	}
-	descriptors := make([]string, len(addresses))
-	for i, a := range addresses {
-		descriptors[i] = "addr(" + n.Params.FormatAddress(a) + ")"
+	probe, cancelProbe := context.WithTimeout(env.Context(), cmdutil.NodeTimeout)
+	defer cancelProbe()
+	if _, err := cmdutil.Call[rpc.Status](probe, client, "getstatus"); err != nil {
+		return holding{}, err
 	}
-	ctx, cancel := context.WithTimeout(env.Context(), cmdutil.NodeTimeout)
+	ctx, cancel := context.WithTimeout(env.Context(), holdingTimeout)
 	defer cancel()
-	scan, err := cmdutil.Call[rpc.Scan](ctx, client, "scantxoutset", "start", descriptors)
-	return holding{total: scan.Total, height: scan.Height, on: n}, err
+	total, height, err := walletview.ChainValue(ctx, client, w, addresses)
+	return holding{total: total, height: height, on: n}, err
 }

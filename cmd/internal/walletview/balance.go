@@ -1,6 +1,7 @@
 package walletview
 
 import (
+	"context"
 	"errors"
 
 	"cairn/chain"
@@ -42,6 +43,31 @@ func (v *View) Balance() (b Balance) {
 	}
 	b.Total = b.Confirmed + b.Immature + b.Unconfirmed
 	return b
+}
+
+// ChainValue returns the value of the coins that some of a wallet's addresses have on a node's best chain, and the
+// height that it describes. Unlike a Balance, it ignores unconfirmed payments. It neither reads nor writes the cache.
+func ChainValue(ctx context.Context, node *rpc.Client, w *wallet.Wallet, of []chain.Address) (total rpc.Amount, height uint64, _ error) {
+	v, err := Load(ctx, node, w, Options{Gap: w.Gap(), Writes: NeverWrite, ignoresHeld: true})
+	if err != nil {
+		return 0, 0, err
+	}
+	if v.isInconsistent() {
+		return 0, 0, errors.New(string(v.inconsistency))
+	}
+	values := map[chain.Address]rpc.Amount{}
+	for a, rewards := range v.unlistedByAddress() {
+		values[a] = rewards.Total
+	}
+	for _, c := range v.Coins {
+		if c.Confirmed {
+			values[c.Owner] += rpc.Amount(c.Value)
+		}
+	}
+	for _, a := range of {
+		total += values[a]
+	}
+	return total, v.Height, nil
 }
 
 // Unreadable says in a few words why a wallet has no balance, given the error of opening it for a network.

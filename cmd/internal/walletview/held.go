@@ -47,7 +47,7 @@ func (v *View) countHeld(ctx context.Context) error {
 // applyHeld adds the outputs of the held payments to Coins, and marks the coins that they spend. It returns the owners
 // of the spent coins that are not in Coins.
 func (v *View) applyHeld() (unlisted map[chain.Address]bool) {
-	if len(v.held) == 0 {
+	if len(v.held) == 0 || v.ignoresHeld {
 		return nil
 	}
 	v.Coins = slices.DeleteFunc(v.Coins, func(c Coin) bool { return c.Held })

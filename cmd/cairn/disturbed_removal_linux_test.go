@@ -1,0 +1,62 @@
+package main
+
+import (
+	"fmt"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"cairn/cmd/internal/cmdtest"
+	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/localnode"
+	"cairn/internal/datadir"
+	"cairn/internal/testenv"
+	"cairn/internal/testfile"
+	"cairn/regtest"
+	"cairn/rpc"
+	"cairn/wallet"
+)
+
+// addStoppedNode creates ben, which has a copy of the wallet, and its own chain with so many rewards for it.
+func (w *world) addStoppedNode(rewards int) {
+	dir, err := localnode.NamedDir("ben")
+	w.must(err)
+	ben, err := regtest.Start(regtest.Config{Dir: dir})
+	w.must(err)
+	miner := w.p.FormatAddress(w.address(wallet.Receive, 0))
+	cmdtest.Run(w.T, "mine", "generate", fmt.Sprint(rewards), "--to", miner, "--data-dir", dir).Expect(w, cmdutil.ExitOK)
+	w.must(ben.Close())
+	testfile.Write(w, filepath.Join(dir, datadir.Wallet), w.wallet)
+	const mark = "store.json" // shows commands that the running node has a chain, although it is in memory
+	testfile.Write(w, filepath.Join(w.dir, mark), testfile.Read(w, dir, mark))
+}
+
+// Whenever an event happens, `node rm` names what one scan of the UTXO set finds before it, or after it.
+func TestDisturbedRemovalNamesHoldingAtOneHeight(t *testing.T) {
+	testenv.SkipIfShort(t)
+	w := newWorld(t)
+	w.addStoppedNode(1)
+	addresses, err := w.openWallet().Addresses(wallet.Gap)
+	w.must(err)
+	var descriptors []string
+	for _, a := range addresses {
+		descriptors = append(descriptors, "addr("+w.p.FormatAddress(a)+")")
+	}
+	scan := func() string {
+		s := ask[rpc.Scan](w, "scantxoutset", "start", descriptors)
+		return fmt.Sprintf("holds %v CRN at block %d of home", s.Total, s.Height)
+	}
+	remove := func(s *stepper) cmdtest.Result { return cmdtest.RunContext(t, s.ctx, "node", "rm", "ben") }
+	d := &disturber{world: w, command: checkedCommand{name: "node rm", execute: remove}, age: noCache}
+	before := scan()
+	quiet := d.run(d.command, undisturbed)
+	quiet.Expect(t, cmdutil.ExitFailure, before)
+	for _, e := range w.events() {
+		for index := range quiet.steps {
+			r := d.try(e.name, index, func(*run) delivery { e.happen(); return delivered }, delivered)
+			if after := scan(); !strings.Contains(r.Err, before) && !strings.Contains(r.Err, after) {
+				t.Errorf("%s: %s\nwant %q or %q", r.title, r.Err, before, after)
+			}
+		}
+	}
+}
