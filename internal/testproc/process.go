@@ -7,6 +7,7 @@ import (
 	"flag"
 	"os"
 	"os/exec"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -43,11 +44,13 @@ func Until(t testing.TB, what string, holds func() bool) {
 	}
 }
 
+var unfinishedWait = regexp.MustCompile("no answer for|the node has answered, but")
+
 // UntilAnswered calls run, which returns a command's output. On a busy machine, a short --timeout can end a wait before
-// the node has answered. UntilAnswered then repeats the call with twice the timeout.
+// its first result. UntilAnswered then repeats the call with twice the timeout.
 func UntilAnswered(args []string, run func(args []string) string) {
 	args, flag := slices.Clone(args), slices.Index(args, "--timeout")
-	for strings.Contains(run(args), "no answer for") && flag >= 0 {
+	for unfinishedWait.MatchString(run(args)) && flag >= 0 {
 		timeout, err := time.ParseDuration(args[flag+1])
 		if err != nil || timeout > time.Minute {
 			return

@@ -49,7 +49,8 @@ type addressWaiter struct {
 // recipient is what a wait for an amount watches.
 type recipient struct {
 	invoice.Request
-	name string // "" if the user gave an address
+	name      string // "" if the user gave an address
+	isChecked bool   // whether the node has named its network, to which Address belongs
 
 	// returns the addresses whose payments count; if it is nil, all that Address receives counts, also rewards
 	addresses func() ([]string, error)
@@ -65,6 +66,7 @@ func (o *WaitOptions) waitForRecipient(env *cmdutil.Env, args []string, read fun
 		return err
 	}
 	defer down()
+	w.HasAnswered = w.HasAnswered || to.isChecked
 	a := &addressWaiter{waiter: w, result: addressResult{Address: to.Address, Name: to.name, Amount: to.Amount, Payments: []rpc.Account{}}}
 	if to.addresses != nil {
 		a.reader = &paymentReader{addresses: to.addresses, histories: map[string]history{}}
@@ -111,6 +113,7 @@ func (o *WaitOptions) readAddress(env *cmdutil.Env, args []string) (r recipient,
 	if _, err := p.ParseAddress(r.Address); err != nil {
 		return r, cmdutil.Usagef("%w", err)
 	}
+	r.isChecked = true
 	return r, nil
 }
 

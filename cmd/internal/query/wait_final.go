@@ -63,6 +63,7 @@ func (w *Waiter) CheckFinal(ctx context.Context) error {
 	ctx, cancel := w.withTimeLimit(ctx)
 	defer cancel()
 	s, err := cmdutil.Call[rpc.Status](ctx, node, "getstatus")
+	w.HasAnswered = err == nil
 	if s.Finality != nil {
 		w.voteDepth, w.network = int64(s.Finality.Depth), s.Network
 	}

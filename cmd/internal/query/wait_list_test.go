@@ -155,3 +155,37 @@ func TestWaitBlamesNodeOnlyForOneSlowRequest(t *testing.T) {
 		})
 	}
 }
+
+// The wait times out in its first round, in which the node answers some requests, and then no more.
+func TestWaitSaysThatItsFirstRoundIsUnfinished(t *testing.T) {
+	for _, c := range []struct {
+		answeredBefore bool
+		answers        int
+		want           string
+	}{
+		{false, 0, "the node does not answer: no answer for"},
+		{true, 0, "is not finished; the last request"},
+		{false, 1, "is not finished; the last request"},
+		{false, 100, "the node has answered, but the first round of queries is not finished"},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			w := Waiter{Timeout: 10 * waitSeldom, HasAnswered: c.answeredBefore}
+			r, err := w.repeat(t.Context(), func(ctx context.Context) (WaitResult, error) {
+				trace := httptrace.ContextClientTrace(ctx)
+				for range c.answers {
+					cmdutil.Sleep(ctx, waitSeldom/2)
+					trace.GotFirstResponseByte()
+					trace.GetConn("node")
+				}
+				<-ctx.Done()
+				return WaitResult{}, ctx.Err()
+			})
+			var out strings.Builder
+			r.Print(&out)
+			text := strings.Join(strings.Fields(out.String()), " ")
+			if err != nil || !strings.Contains(text, c.want) || strings.Count(text, "the node") != 1 {
+				t.Errorf("%+v: %q, %v", c, text, err)
+			}
+		})
+	}
+}

@@ -40,6 +40,7 @@ func readName(env *cmdutil.Env, args []string) (r recipient, err error) {
 		return r, cmdutil.Usagef("%w", err)
 	}
 	r.name, r.Address = r.Address, p.FormatAddress(first)
+	r.isChecked = true
 	r.addresses = onlyAddress(r.Address)
 	if path := nodes.WalletOf(p, r.name); path != "" {
 		r.addresses = (&receivingAddresses{params: p, path: path}).list

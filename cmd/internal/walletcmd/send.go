@@ -285,6 +285,7 @@ func (s *spender) buildUnsigned(r wallet.Request) (draft, error) {
 // prints both at the end, as one object.
 func waitForDepth(env *cmdutil.Env, w *query.Waiter, pay *payment) error {
 	pay.waits = true
+	w.HasAnswered = true
 	if !env.JSON {
 		if err := env.ShowDone(pay, pay.print); err != nil {
 			return err
