@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"cairn/chain"
+	"cairn/internal/readcount"
 )
 
 // flushLimits contains the limits of the write-back cache: the memory use of unflushed changes in bytes, and the
@@ -106,6 +107,9 @@ func (b *chainDB) refreshSnapshot() error {
 			return b.fail(fmt.Errorf("what was written cannot be read: %w", err))
 		}
 		s = &overlaySnapshot{snapshot: s, layers: b.layerViews(tip.State.Height)}
+	}
+	if readcount.Enabled.Load() {
+		s = countedSnapshot{s}
 	}
 	b.stats.setUnflushed(b.layers)
 	b.latest.replace(&sharedSnapshot{snapshot: s, end: end})

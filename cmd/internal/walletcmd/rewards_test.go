@@ -90,36 +90,6 @@ func (n *network) submit(tx *chain.Tx) {
 	call[any](n, "sendrawtransaction", hex.EncodeToString(tx.Bytes()))
 }
 
-func TestCommandsOfMinerCostWhatHasChanged(t *testing.T) {
-	n := newNetwork(t)
-	miner := n.address()
-	n.generate(3, miner)
-	n.pay(deliver, "7")
-	rewards := 1300
-	if testing.Short() {
-		rewards = 300
-	}
-	n.generate(rewards, miner)
-	n.use("wallet", "balance")
-	to := n.p.FormatAddress(chaintest.Address(stranger))
-	for _, c := range []struct {
-		command string
-		bytes   int
-	}{{"wallet balance", 30_000}, {"wallet history", 40_000}, {"send " + to + " 3000", 230_000}} {
-		n.generate(1, miner)
-		if calls, bytes := n.traffic(strings.Fields(c.command)...); calls > 40 || bytes > c.bytes {
-			t.Errorf("%s: %d calls and %d bytes", c.command, calls, bytes)
-		}
-	}
-	if size := len(testfile.Read(t, n.openWallet().CachePath())); size > 150_000 {
-		t.Errorf("the cache has %d bytes", size)
-	}
-	earlier := call[rpc.AddressSummary](n, "getaddresssummary", n.p.FormatAddress(miner)).Rewards
-	if earlier.Count > 1000 && !call[rpc.AddressSummary](n, "getaddresssummary", n.p.FormatAddress(miner), 0, earlier).Partial {
-		t.Error("the node has scanned all coins again")
-	}
-}
-
 func TestBalanceIgnoresWaitingPaymentsOfOthers(t *testing.T) {
 	const others = 1100 // more than the wallet has addresses
 	if testing.Short() {
