@@ -64,7 +64,7 @@ type AddressSummary struct {
 
 const (
 	summedDepth = 100 // number of recent blocks whose rewards are listed, so that a reorganisation rarely changes the sum
-	lookupCost  = 8   // looking up one coin takes as long as scanning this many
+	lookupCost  = 32  // looking up one coin takes as long as scanning this many
 )
 
 // ownedScanner is an optional interface for a Snapshot that can visit the coins of an address without collecting them.

@@ -126,7 +126,7 @@ func TestSumOfRewardsMatchesListOfCoins(t *testing.T) {
 	n := newNetwork(t)
 	random, miner := rand.New(rand.NewPCG(*firstSeed, 0)), n.address()
 	t.Log("seed", *firstSeed)
-	n.generate(1800, miner)
+	n.generate(6000, miner) // enough for the node to continue most sums
 	n.use("wallet", "balance")
 	cache, own := n.openWallet().CachePath(), n.p.FormatAddress(miner)
 	copied := testfile.Read(t, cache)
