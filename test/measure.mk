@@ -48,9 +48,9 @@ link-cost: go ## compare the requests and CPU time of wait, send and balance wit
 wear: go ## measure what old nodes write in DURATION=3m, and what joining BLOCKS=432000 costs; PROGRAM=FILE measures another cairn
 	$(UNTIMED) -v -run '^TestWear' ./test/load -wear $(DURATION) -join $(BLOCKS) -program '$(abspath $(PROGRAM))'
 
-growth: go ## measure commands and calls on data of one size and ten times that; PROGRAM=FILE measures an older cairn first
-	$(if $(PROGRAM),$(UNTIMED) -v -run '^TestGrowth' ./test/load -growth -program '$(abspath $(PROGRAM))')
-	$(UNTIMED) -v -run '^TestGrowth' ./test/load -growth
+growth: go ## measure commands and calls on data of one size and ten times that, with up to BLOCKS=432000 rewards; PROGRAM=FILE measures an older cairn first
+	$(if $(PROGRAM),$(UNTIMED) -v -run '^TestGrowth' ./test/load -growth -rewards $(BLOCKS) -program '$(abspath $(PROGRAM))')
+	$(UNTIMED) -v -run '^TestGrowth' ./test/load -growth -rewards $(BLOCKS)
 
 network-cost: go ## measure an idle node, 24 nodes in a full mesh, an idle class of 24, and a lab of 64; PROGRAM=FILE measures another cairn (root)
 	@scripts/require.sh netns
