@@ -23,8 +23,8 @@ import (
 //     if it is not on the best chain, or if there is a doubt
 //   - Doubt (string): why the risk is unknown, although it is on the best chain
 //   - Note (string): how firmly the best chain excludes it, and what is missing to rule it out
-//   - Dead (bool): whether it is ruled out beyond doubt. Its rival may have paid the same recipient, as after a
-//     bump, so check that before paying again
+//   - Dead (bool): whether it is ruled out beyond doubt. That is not enough to pay again: see
+//     `cairn help wallet-limits`
 //   - Alone (bool): whether it is confirmed or ruled out by the confirmations on a single node
 //   - Away (string): how nodes that are away affect the risk
 //   - AwayShare (float64): the share of the hash rate that the risk adds to the attacker's

@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/query"
 )
 
 const bytesFields = "\nWith --bytes: `id`, a block's `target`, and `fields`, each with `hex` and `meaning`."
@@ -74,8 +75,7 @@ var jsonFields = map[string]string{
 }
 
 const verdictFields = "\nA `verdict` has `outcome`, `risk`, `doubt`, `note`, and `dead` if it is ruled out beyond\n" +
-	"doubt. Before you pay again, check that its rival, such as a bump, has not paid the recipient.\n" +
-	"`risk` is that of the plain attack, or null if `doubt` says why it is unknown."
+	"doubt. `risk` is that of the plain attack, or null if `doubt` says why it is unknown.\n" + query.PayAgainHelp
 
 // addJSONFields appends the entries of jsonFields to the descriptions of their commands.
 func addJSONFields(root *cobra.Command) {

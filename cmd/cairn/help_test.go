@@ -159,3 +159,13 @@ func TestHelpListsBooleanFlagsWithoutValues(t *testing.T) {
 		"\n      --force           overwrite", "\n  -h, --help            help for", "\n      --side-branches   also export",
 		"\n      --json                 print JSON\n")
 }
+
+func TestHelpOnRuledOutPaymentsPointsToWholeAdvice(t *testing.T) {
+	run := cmdtest.InEmptyHome(t)
+	for _, command := range []string{"wait", "tx", "watch", "wallet history"} {
+		run(strings.Fields("help "+command)...).Expect(t, cmdutil.ExitOK, `"Ruled out" is not enough`, "`cairn help wallet-limits`")
+	}
+	if page := run("help", "wallet-limits").Out; !strings.Contains(strings.ToLower(page), "when to pay again") {
+		t.Error("the page lacks the section")
+	}
+}

@@ -35,7 +35,7 @@ type State struct {
 }
 
 // Dead returns the state of a payment that is ruled out beyond doubt. The chain of one node cannot show that: package
-// verdict decides it. Paying again is then safe, unless a rival has paid the same recipient.
+// verdict decides it. That is not enough to pay again: see `cairn help wallet-limits`.
 func (s State) Dead() State {
 	s.dead = true
 	if s.Name == Held {

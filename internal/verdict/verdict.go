@@ -47,8 +47,8 @@ type Verdict struct {
 	AwayShare float64 `json:"away_share,omitempty"` // share of the hash rate that the risk adds to the attacker's
 	RiskDepth int64   `json:"risk_depth,omitempty"` // depth for which the risk holds, if that is less than the depth on this node
 	Needed    int64   `json:"needed,omitempty"`     // confirmations that this node needs, if nodes that are away make it more than requested
-	// whether it is ruled out by a final block, or by at least 6 confirmations on all nodes and without a doubt. Its
-	// rival may have paid the same recipient, as after a bump, so check that before paying again
+	// whether it is ruled out by a final block, or by at least 6 confirmations on all nodes and without a doubt. That is
+	// not enough to pay again: see `cairn help wallet-limits`
 	Dead bool `json:"dead,omitempty"`
 	// whether it is confirmed or ruled out by the confirmations on a single node
 	Alone bool `json:"alone,omitempty"`

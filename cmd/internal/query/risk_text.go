@@ -56,6 +56,11 @@ var RiskNote = fmt.Sprintf("risk: the probability that an attacker with %s of th
 var RiskHelp = fmt.Sprintf("The risk is the probability that an attacker with %s of the work ever undoes a payment,\n%s.",
 	FormatChance(UsualShare), PlainAttack)
 
+// PayAgainHelp is for the help of commands that can call a payment ruled out. It repeats none of the checks, because a
+// user who follows only some of them can pay twice.
+const PayAgainHelp = "\"Ruled out\" is not enough to pay again safely: first read \"When to pay again\" in\n" +
+	"`cairn help wallet-limits`."
+
 // Judged contains the fields with which the results of commands report a verdict.
 type Judged struct {
 	Risk    *float64         `json:"risk"`            // as in Verdict
