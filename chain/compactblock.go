@@ -113,24 +113,24 @@ func (b *CompactBlock) Expand(held []Hash) *Expansion {
 }
 
 // Search continues the search for the full ids. held contains the ids of further transactions that the node has.
-func (x *Expansion) Search(held []Hash) {
-	block := x.b.Header.ID()
-	at := make(map[uint64]int, len(x.b.Short))
-	for i, name := range x.b.Short {
+func (e *Expansion) Search(held []Hash) {
+	block := e.b.Header.ID()
+	at := make(map[uint64]int, len(e.b.Short))
+	for i, name := range e.b.Short {
 		at[name] = i
 	}
 	for _, id := range held {
-		if i, wanted := at[shortID(block, id, x.b.Width)]; wanted && !slices.Contains(x.ids[i], id) {
-			x.ids[i] = append(x.ids[i], id)
+		if i, wanted := at[shortID(block, id, e.b.Width)]; wanted && !slices.Contains(e.ids[i], id) {
+			e.ids[i] = append(e.ids[i], id)
 		}
 	}
 }
 
 // Missing returns the positions of the transactions that the node must request. For each of them, either no known id
 // matches the short id, or so many ids match that there are too many combinations to try.
-func (x *Expansion) Missing() (at []uint32) {
+func (e *Expansion) Missing() (at []uint32) {
 	guesses := 1
-	for i, ids := range x.ids {
+	for i, ids := range e.ids {
 		if n := len(ids); n == 0 || guesses*n > maxGuesses {
 			at = append(at, uint32(i))
 		} else {
@@ -141,38 +141,38 @@ func (x *Expansion) Missing() (at []uint32) {
 }
 
 // Fill sets the full id of the transaction at the given position.
-func (x *Expansion) Fill(at uint32, id Hash) { x.ids[at] = []Hash{id} }
+func (e *Expansion) Fill(at uint32, id Hash) { e.ids[at] = []Hash{id} }
 
 // Announcement returns the announcement with the full ids, or nil if any are missing. If a short id matches several
 // full ids, the merkle root determines the right one; Announcement also returns nil if no combination has this root.
-func (x *Expansion) Announcement() *Announcement {
-	if len(x.Missing()) > 0 {
+func (e *Expansion) Announcement() *Announcement {
+	if len(e.Missing()) > 0 {
 		return nil
 	}
-	leaves := append(make([]Hash, 0, 1+len(x.ids)), x.b.Coinbase.ID())
+	leaves := append(make([]Hash, 0, 1+len(e.ids)), e.b.Coinbase.ID())
 	var open []int // positions of those short ids that match several full ids
-	for i, ids := range x.ids {
+	for i, ids := range e.ids {
 		leaves = append(leaves, ids[0])
 		if len(ids) > 1 {
 			open = append(open, i)
 		}
 	}
-	if len(open) > 0 && !x.resolveIDsByMerkleRoot(growMerkle(leaves), open) {
+	if len(open) > 0 && !e.resolveIDsByMerkleRoot(growMerkle(leaves), open) {
 		return nil
 	}
-	return &Announcement{Header: x.b.Header, Coinbase: x.b.Coinbase, IDs: leaves[1:]}
+	return &Announcement{Header: e.b.Header, Coinbase: e.b.Coinbase, IDs: leaves[1:]}
 }
 
 // resolveIDsByMerkleRoot tries all combinations of the full ids that match at the open positions. It stores each
 // combination in the tree, until the tree has the merkle root that the header contains. It returns false if no
 // combination has this root.
-func (x *Expansion) resolveIDsByMerkleRoot(tree merkleTree, open []int) bool {
+func (e *Expansion) resolveIDsByMerkleRoot(tree merkleTree, open []int) bool {
 	if len(open) == 0 {
-		return tree.root() == x.b.Header.Root
+		return tree.root() == e.b.Header.Root
 	}
-	for _, id := range x.ids[open[0]] {
+	for _, id := range e.ids[open[0]] {
 		tree.updateLeaf(1+open[0], id)
-		if x.resolveIDsByMerkleRoot(tree, open[1:]) {
+		if e.resolveIDsByMerkleRoot(tree, open[1:]) {
 			return true
 		}
 	}

@@ -91,29 +91,29 @@ func newCoinView(p *Params, b CheckedBlock, height uint64) *coinView {
 	}
 }
 
-func (l *coinView) checkAndSpendInputs(t CheckedTx, found []*Coin) error {
+func (v *coinView) checkAndSpendInputs(t CheckedTx, found []*Coin) error {
 	for i := range t.tx.Inputs {
 		in := &t.tx.Inputs[i]
 		var coin Coin
 		var ok bool
-		switch by := l.makers[l.inputs]; {
-		case by == 0 && l.p.Maturity > 0: // the input spends the coinbase of the same block, which is immature
+		switch by := v.makers[v.inputs]; {
+		case by == 0 && v.p.Maturity > 0: // the input spends the coinbase of the same block, which is immature
 		case by >= 0:
-			coin, ok = l.spendSameBlockOutput(int(by), in.Prev)
+			coin, ok = v.spendSameBlockOutput(int(by), in.Prev)
 		default:
-			at := len(l.spent)
-			if ok = found[at] != nil && (l.doubleSpent == nil || !l.doubleSpent[at]); ok {
+			at := len(v.spent)
+			if ok = found[at] != nil && (v.doubleSpent == nil || !v.doubleSpent[at]); ok {
 				coin = *found[at]
 			}
-			l.spent = append(l.spent, coin)
+			v.spent = append(v.spent, coin)
 		}
 		if !ok {
 			return broken(MissingCoin, "%v", in.Prev)
 		}
-		if err := l.p.checkInput(in, coin, l.height); err != nil {
+		if err := v.p.checkInput(in, coin, v.height); err != nil {
 			return err
 		}
-		l.inputs++
+		v.inputs++
 	}
 	return nil
 }
@@ -121,27 +121,27 @@ func (l *coinView) checkAndSpendInputs(t CheckedTx, found []*Coin) error {
 // spendSameBlockOutput returns the coin that an earlier transaction in the same block created at the outpoint o, and
 // marks it as spent. leaf is the index of that transaction. The result is false if the output does not exist or is
 // already spent.
-func (l *coinView) spendSameBlockOutput(leaf int, o OutPoint) (Coin, bool) {
-	first, end := l.firstOutput[leaf], l.firstOutput[leaf+1]
+func (v *coinView) spendSameBlockOutput(leaf int, o OutPoint) (Coin, bool) {
+	first, end := v.firstOutput[leaf], v.firstOutput[leaf+1]
 	if uint64(o.Index) >= uint64(end-first) {
 		return Coin{}, false
 	}
-	gone := &l.spentHere[int(first)+int(o.Index)]
+	gone := &v.spentHere[int(first)+int(o.Index)]
 	if *gone {
 		return Coin{}, false
 	}
 	*gone = true
-	return l.outputCoin(leaf, int(o.Index)), true
+	return v.outputCoin(leaf, int(o.Index)), true
 }
 
 // outputCoin returns the coin that an output of the block creates. leaf is the index of the output's transaction, which
 // is 0 for the coinbase, and index is the output's index in that transaction.
-func (l *coinView) outputCoin(leaf, index int) Coin {
+func (v *coinView) outputCoin(leaf, index int) Coin {
 	if leaf == 0 {
-		return l.b.block.Coinbase.Out(l.b.cbID, index)
+		return v.b.block.Coinbase.Out(v.b.cbID, index)
 	}
-	t := l.b.txs[leaf-1]
-	return t.tx.Out(t.id, index, l.height)
+	t := v.b.txs[leaf-1]
+	return t.tx.Out(t.id, index, v.height)
 }
 
 // checkInput compares an input with c, the coin that it spends: the value and the owner that the input states must
@@ -158,12 +158,12 @@ func (p *Params) checkInput(in *Input, c Coin, height uint64) error {
 	return nil
 }
 
-func (l *coinView) checkReward(fees Amount) error {
-	allowed, ok := l.p.Subsidy(l.height).Plus(fees)
+func (v *coinView) checkReward(fees Amount) error {
+	allowed, ok := v.p.Subsidy(v.height).Plus(fees)
 	if !ok {
 		allowed = MaxAmount
 	}
-	paid, err := sumOutputs(l.b.block.Coinbase.Outputs)
+	paid, err := sumOutputs(v.b.block.Coinbase.Outputs)
 	if err != nil {
 		return err
 	}
@@ -175,21 +175,21 @@ func (l *coinView) checkReward(fees Amount) error {
 
 // allSpent and allCreated return lists sorted by outpoint, so that blocks with the same effect have equal diffs.
 
-func (l *coinView) allSpent() []Coin {
-	list := make([]Coin, len(l.spent))
-	for i, at := range l.needOrder {
-		list[i] = l.spent[at]
+func (v *coinView) allSpent() []Coin {
+	list := make([]Coin, len(v.spent))
+	for i, at := range v.needOrder {
+		list[i] = v.spent[at]
 	}
 	return list
 }
 
-func (l *coinView) allCreated() []Coin {
-	list := make([]Coin, 0, len(l.spentHere))
-	for _, leaf := range l.leafOrder {
-		first, end := int(l.firstOutput[leaf]), int(l.firstOutput[leaf+1])
+func (v *coinView) allCreated() []Coin {
+	list := make([]Coin, 0, len(v.spentHere))
+	for _, leaf := range v.leafOrder {
+		first, end := int(v.firstOutput[leaf]), int(v.firstOutput[leaf+1])
 		for i := range end - first {
-			if !l.spentHere[first+i] {
-				list = append(list, l.outputCoin(int(leaf), i))
+			if !v.spentHere[first+i] {
+				list = append(list, v.outputCoin(int(leaf), i))
 			}
 		}
 	}

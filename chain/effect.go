@@ -34,14 +34,14 @@ func (b CheckedBlock) Effect(births []Birth) (Diff, error) {
 }
 
 // spendUnchecked records that an input spends its coin, without checking the consensus rules.
-func (l *coinView) spendUnchecked(in *Input) error {
-	by := l.makers[l.inputs]
-	l.inputs++
+func (v *coinView) spendUnchecked(in *Input) error {
+	by := v.makers[v.inputs]
+	v.inputs++
 	if by < 0 {
-		l.spent = append(l.spent, Coin{OutPoint: in.Prev, Value: in.Value, Owner: in.Owner})
+		v.spent = append(v.spent, Coin{OutPoint: in.Prev, Value: in.Value, Owner: in.Owner})
 		return nil
 	}
-	if _, ok := l.spendSameBlockOutput(int(by), in.Prev); !ok {
+	if _, ok := v.spendSameBlockOutput(int(by), in.Prev); !ok {
 		return fmt.Errorf("%v does not exist or is already spent", in.Prev)
 	}
 	return nil

@@ -67,15 +67,15 @@ func newGambler(p *chain.Params, seed uint64) *randomBlocks {
 	return &randomBlocks{r: rand.New(rand.NewPCG(seed, 1)), p: p, seen: p.GenesisCoins().Created}
 }
 
-func (g *randomBlocks) one(n int) bool { return g.r.IntN(n) == 0 }
+func (r *randomBlocks) one(n int) bool { return r.r.IntN(n) == 0 }
 
-func (g *randomBlocks) address() chain.Address { return chaintest.Address(g.r.IntN(10)) }
+func (r *randomBlocks) address() chain.Address { return chaintest.Address(r.r.IntN(10)) }
 
 // pick chooses a coin: a spendable one if honest, else any that ever existed.
-func (g *randomBlocks) pick(honest bool, have naiveLedger, height uint64) (chain.Coin, bool) {
+func (r *randomBlocks) pick(honest bool, have naiveLedger, height uint64) (chain.Coin, bool) {
 	for range 30 {
-		c := g.seen[g.r.IntN(len(g.seen))]
-		if _, ok := have[c.OutPoint]; !honest || ok && g.p.Mature(c, height) {
+		c := r.seen[r.r.IntN(len(r.seen))]
+		if _, ok := have[c.OutPoint]; !honest || ok && r.p.Mature(c, height) {
 			return c, true
 		}
 	}
@@ -83,20 +83,20 @@ func (g *randomBlocks) pick(honest bool, have naiveLedger, height uint64) (chain
 }
 
 // tx spends one to three coins. Unless honest, it may claim wrong values and owners. It passes CheckTx.
-func (g *randomBlocks) tx(honest bool, have naiveLedger, height uint64) *chain.Tx {
+func (r *randomBlocks) tx(honest bool, have naiveLedger, height uint64) *chain.Tx {
 	tx := &chain.Tx{}
 	var in chain.Amount
-	for range 1 + g.r.IntN(3) {
-		c, ok := g.pick(honest, have, height)
+	for range 1 + r.r.IntN(3) {
+		c, ok := r.pick(honest, have, height)
 		if !ok || slices.ContainsFunc(tx.Inputs, func(i chain.Input) bool { return i.Prev == c.OutPoint }) {
 			continue
 		}
 		claimed := claim(c)
-		if !honest && g.one(8) {
+		if !honest && r.one(8) {
 			claimed.Value++
 		}
-		if !honest && g.one(8) {
-			claimed.Owner = g.address()
+		if !honest && r.one(8) {
+			claimed.Owner = r.address()
 		}
 		tx.Inputs = append(tx.Inputs, claimed)
 		in += claimed.Value
@@ -104,29 +104,29 @@ func (g *randomBlocks) tx(honest bool, have naiveLedger, height uint64) *chain.T
 	if in < 4 {
 		return nil
 	}
-	for range 1 + g.r.IntN(3) {
+	for range 1 + r.r.IntN(3) {
 		if in < 4 {
 			break
 		}
-		v := 1 + chain.Amount(g.r.Uint64N(uint64(in/4)))
-		tx.Outputs = append(tx.Outputs, chain.Output{Value: v, To: g.address()})
+		v := 1 + chain.Amount(r.r.Uint64N(uint64(in/4)))
+		tx.Outputs = append(tx.Outputs, chain.Output{Value: v, To: r.address()})
 		in -= v
 	}
 	var keys []schnorr.PrivateKey
 	for _, i := range tx.Inputs {
 		keys = append(keys, chaintest.Key(slices.Index(chain.Prefunded(), i.Owner)))
 	}
-	return chaintest.Sign(g.p, tx, keys...)
+	return chaintest.Sign(r.p, tx, keys...)
 }
 
 // block returns a block with up to six transactions, which may spend each other's outputs.
-func (g *randomBlocks) block(parent chain.State, coins chain.Coins) *chain.Block {
-	honest, height := !g.one(3), parent.Height+1
+func (r *randomBlocks) block(parent chain.State, coins chain.Coins) *chain.Block {
+	honest, height := !r.one(3), parent.Height+1
 	have := naiveLedger(maps.Clone(coins))
-	known := len(g.seen)
+	known := len(r.seen)
 	var txs []*chain.Tx
-	for range g.r.IntN(7) {
-		tx := g.tx(honest, have, height)
+	for range r.r.IntN(7) {
+		tx := r.tx(honest, have, height)
 		if tx == nil || slices.ContainsFunc(txs, func(o *chain.Tx) bool { return o.ID() == tx.ID() }) {
 			continue
 		}
@@ -135,34 +135,34 @@ func (g *randomBlocks) block(parent chain.State, coins chain.Coins) *chain.Block
 			delete(have, in.Prev)
 		}
 		have.create(tx.ID(), tx.Outputs, height, false)
-		g.seen = append(g.seen, chaintest.Outs(tx, height)...)
+		r.seen = append(r.seen, chaintest.Outs(tx, height)...)
 	}
 	if !honest {
-		g.r.Shuffle(len(txs), func(i, j int) { txs[i], txs[j] = txs[j], txs[i] })
-		if g.one(3) {
-			g.seen = g.seen[:known]
+		r.r.Shuffle(len(txs), func(i, j int) { txs[i], txs[j] = txs[j], txs[i] })
+		if r.one(3) {
+			r.seen = r.seen[:known]
 		}
 	}
-	b := chaintest.Block(g.p, parent, chaintest.Plan{Name: string(rune('a' + g.r.IntN(26))), Pay: g.address(), Txs: txs})
-	g.reward(honest, b)
-	return chaintest.Seal(g.p, b)
+	b := chaintest.Block(r.p, parent, chaintest.Plan{Name: string(rune('a' + r.r.IntN(26))), Pay: r.address(), Txs: txs})
+	r.reward(honest, b)
+	return chaintest.Seal(r.p, b)
 }
 
 // reward sometimes splits the reward, claims less of it or claims too much.
-func (g *randomBlocks) reward(honest bool, b *chain.Block) {
+func (r *randomBlocks) reward(honest bool, b *chain.Block) {
 	out := &b.Coinbase.Outputs[0]
-	if g.one(3) {
+	if r.one(3) {
 		out.Value--
-		b.Coinbase.Outputs = append(b.Coinbase.Outputs, chain.Output{Value: 1, To: g.address()})
+		b.Coinbase.Outputs = append(b.Coinbase.Outputs, chain.Output{Value: 1, To: r.address()})
 	}
-	if g.one(3) {
-		b.Coinbase.Outputs[0].Value -= 1 + chain.Amount(g.r.Uint64N(uint64(chain.CRN)))
+	if r.one(3) {
+		b.Coinbase.Outputs[0].Value -= 1 + chain.Amount(r.r.Uint64N(uint64(chain.CRN)))
 	}
-	if !honest && g.one(4) {
-		b.Coinbase.Outputs[0].Value += chain.Amount(g.r.Uint64N(uint64(2 * chain.CRN)))
+	if !honest && r.one(4) {
+		b.Coinbase.Outputs[0].Value += chain.Amount(r.r.Uint64N(uint64(2 * chain.CRN)))
 	}
-	if !honest && g.one(12) {
-		b.Coinbase.Height += uint64(1 + g.r.IntN(2))
+	if !honest && r.one(12) {
+		b.Coinbase.Height += uint64(1 + r.r.IntN(2))
 	}
 }
 

@@ -126,52 +126,52 @@ type proofReader struct {
 	err   error
 }
 
-func (c *proofReader) readSubtreeHash(level int, i uint32) Hash {
-	yes := c.readBit()
+func (r *proofReader) readSubtreeHash(level int, i uint32) Hash {
+	yes := r.readBit()
 	if level == 0 || !yes {
-		h := c.readHash()
+		h := r.readHash()
 		if yes {
-			c.found = append(c.found, h)
+			r.found = append(r.found, h)
 		}
 		return h
 	}
-	left := c.readSubtreeHash(level-1, 2*i)
+	left := r.readSubtreeHash(level-1, 2*i)
 	right := left
-	if 2*i+1 < width(c.p.Total, level-1) {
-		if right = c.readSubtreeHash(level-1, 2*i+1); right == left && c.err == nil {
-			c.err = broken(Mutated, "equal left and right (CVE-2012-2459)")
+	if 2*i+1 < width(r.p.Total, level-1) {
+		if right = r.readSubtreeHash(level-1, 2*i+1); right == left && r.err == nil {
+			r.err = broken(Mutated, "equal left and right (CVE-2012-2459)")
 		}
 	}
 	return pair(left, right)
 }
 
-func (c *proofReader) readBit() bool {
-	if c.bits/8 >= len(c.p.Flags) {
-		c.failTruncated()
+func (r *proofReader) readBit() bool {
+	if r.bits/8 >= len(r.p.Flags) {
+		r.failTruncated()
 		return false
 	}
-	yes := c.p.Flags[c.bits/8]>>(c.bits%8)&1 == 1
-	c.bits++
+	yes := r.p.Flags[r.bits/8]>>(r.bits%8)&1 == 1
+	r.bits++
 	return yes
 }
 
-func (c *proofReader) readHash() (h Hash) {
-	if c.used >= len(c.p.Hashes) {
-		c.failTruncated()
+func (r *proofReader) readHash() (h Hash) {
+	if r.used >= len(r.p.Hashes) {
+		r.failTruncated()
 		return h
 	}
-	c.used++
-	return c.p.Hashes[c.used-1]
+	r.used++
+	return r.p.Hashes[r.used-1]
 }
 
-func (c *proofReader) failTruncated() {
-	if c.err == nil {
-		c.err = broken(Malformed, "the proof ends too early")
+func (r *proofReader) failTruncated() {
+	if r.err == nil {
+		r.err = broken(Malformed, "the proof ends too early")
 	}
 }
 
 // hasPaddingBits reports whether any unused bit in the last byte of the flags is set. Such a proof is invalid, so that
 // every proof has exactly one encoding.
-func (c *proofReader) hasPaddingBits() bool {
-	return c.bits%8 != 0 && c.p.Flags[len(c.p.Flags)-1]>>(c.bits%8) != 0
+func (r *proofReader) hasPaddingBits() bool {
+	return r.bits%8 != 0 && r.p.Flags[len(r.p.Flags)-1]>>(r.bits%8) != 0
 }

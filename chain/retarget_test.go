@@ -135,39 +135,39 @@ func newSimulatedChain(p *chain.Params, rate float64, seed uint64) *simulatedCha
 func honest(w *simulatedChain) uint32 { return max(uint32(w.clock), w.tip.Time) }
 
 // mine finds one block and returns how many seconds it took.
-func (w *simulatedChain) mine(t *testing.T) (took float64) {
+func (c *simulatedChain) mine(t *testing.T) (took float64) {
 	t.Helper()
-	bits := chain.NextBits(w.p, w.tip)
+	bits := chain.NextBits(c.p, c.tip)
 	work, _ := new(big.Float).SetInt(bits.Work().Big()).Float64()
-	took = w.r.ExpFloat64() * work / w.rate
-	w.clock += took
+	took = c.r.ExpFloat64() * work / c.rate
+	c.clock += took
 	stamp := honest
-	if w.stamp != nil {
-		stamp = w.stamp
+	if c.stamp != nil {
+		stamp = c.stamp
 	}
-	h := chain.Header{Version: 1, Prev: w.tip.ID, Time: stamp(w), Bits: bits, Nonce: uint32(w.tip.Height)}
-	next, err := chain.ConnectHeader(w.p, w.tip, h)
+	h := chain.Header{Version: 1, Prev: c.tip.ID, Time: stamp(c), Bits: bits, Nonce: uint32(c.tip.Height)}
+	next, err := chain.ConnectHeader(c.p, c.tip, h)
 	if err != nil {
 		t.Fatal(err)
 	}
-	w.tip = next
+	c.tip = next
 	return took
 }
 
 // run mines n blocks. It returns the mean interval in units of the spacing, and the mean
 // and standard deviation of ln(hash rate expected by the difficulty / actual hash rate).
-func (w *simulatedChain) run(t *testing.T, n int) (mean, level, spread float64) {
+func (c *simulatedChain) run(t *testing.T, n int) (mean, level, spread float64) {
 	t.Helper()
 	var time, sum, squares float64
 	for range n {
-		time += w.mine(t)
-		work, _ := new(big.Float).SetInt(w.tip.Bits.Work().Big()).Float64()
-		x := math.Log(work / float64(w.p.Spacing) / w.rate)
+		time += c.mine(t)
+		work, _ := new(big.Float).SetInt(c.tip.Bits.Work().Big()).Float64()
+		x := math.Log(work / float64(c.p.Spacing) / c.rate)
 		sum += x
 		squares += x * x
 	}
 	level = sum / float64(n)
-	return time / float64(n) / float64(w.p.Spacing), level, math.Sqrt(squares/float64(n) - level*level)
+	return time / float64(n) / float64(c.p.Spacing), level, math.Sqrt(squares/float64(n) - level*level)
 }
 
 // If the hash rate changes by a factor f, the difficulty changes by the same factor. This takes half-life/spacing

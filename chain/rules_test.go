@@ -32,52 +32,52 @@ func newScene() *ruleFixture {
 }
 
 // bend changes the payment, signs it again and checks it.
-func (s *ruleFixture) bend(change func(*chain.Tx)) error {
-	change(s.tx)
-	_, err := chain.CheckTx(s.p, s.signed())
+func (f *ruleFixture) bend(change func(*chain.Tx)) error {
+	change(f.tx)
+	_, err := chain.CheckTx(f.p, f.signed())
 	return err
 }
 
-func (s *ruleFixture) signed() *chain.Tx {
-	return chaintest.Sign(s.p, s.tx, chaintest.Key(0), chaintest.Key(1))
+func (f *ruleFixture) signed() *chain.Tx {
+	return chaintest.Sign(f.p, f.tx, chaintest.Key(0), chaintest.Key(1))
 }
 
 // admit changes the payment, signs it again and calls Admit. connect puts it into a block and connects that.
-func (s *ruleFixture) admit(change func(*chain.Tx)) error {
-	change(s.tx)
-	_, err := s.Admit(chaintest.CheckTx(s.p, s.signed()))
+func (f *ruleFixture) admit(change func(*chain.Tx)) error {
+	change(f.tx)
+	_, err := f.Admit(chaintest.CheckTx(f.p, f.signed()))
 	return err
 }
 
-func (s *ruleFixture) connect(change func(*chain.Tx)) error {
-	change(s.tx)
-	return s.block(chaintest.Next(s.p, s.State, chaintest.Address(2), s.signed()))
+func (f *ruleFixture) connect(change func(*chain.Tx)) error {
+	change(f.tx)
+	return f.block(chaintest.Next(f.p, f.State, chaintest.Address(2), f.signed()))
 }
 
 // block checks and connects a block.
-func (s *ruleFixture) block(b *chain.Block) error {
-	txs, err := chain.CheckTxs(s.p, b.Txs)
+func (f *ruleFixture) block(b *chain.Block) error {
+	txs, err := chain.CheckTxs(f.p, b.Txs)
 	if err != nil {
 		return err
 	}
-	c, err := chain.CheckBlock(s.p, b.Header, b.Coinbase, txs)
+	c, err := chain.CheckBlock(f.p, b.Header, b.Coinbase, txs)
 	if err != nil {
 		return err
 	}
-	_, _, err = chain.Connect(s.p, s.State, c, s.Coins.Find(c.Needs()))
+	_, _, err = chain.Connect(f.p, f.State, c, f.Coins.Find(c.Needs()))
 	return err
 }
 
 // header changes the header, mines it and checks it.
-func (s *ruleFixture) header(change func(*chain.Header)) error {
-	change(&s.b.Header)
-	if target, ok := s.b.Header.Bits.Target(); ok && target.Cmp(easiest(s.p)) <= 0 {
-		chaintest.Mine(s.p, s.b)
+func (f *ruleFixture) header(change func(*chain.Header)) error {
+	change(&f.b.Header)
+	if target, ok := f.b.Header.Bits.Target(); ok && target.Cmp(easiest(f.p)) <= 0 {
+		chaintest.Mine(f.p, f.b)
 	}
-	if err := chain.CheckHeader(s.p, s.b.Header); err != nil {
+	if err := chain.CheckHeader(f.p, f.b.Header); err != nil {
 		return err
 	}
-	_, err := chain.ConnectHeader(s.p, s.State, s.b.Header)
+	_, err := chain.ConnectHeader(f.p, f.State, f.b.Header)
 	return err
 }
 
@@ -87,23 +87,23 @@ func easiest(p *chain.Params) chain.Target {
 }
 
 // coinbase changes the coinbase, seals the block and connects it.
-func (s *ruleFixture) coinbase(change func(*chain.Coinbase)) error {
-	change(s.b.Coinbase)
-	return s.block(chaintest.Seal(s.p, s.b))
+func (f *ruleFixture) coinbase(change func(*chain.Coinbase)) error {
+	change(f.b.Coinbase)
+	return f.block(chaintest.Seal(f.p, f.b))
 }
 
 // announce changes the announcement and checks it.
-func (s *ruleFixture) announce(change func(*chain.Announcement)) error {
-	a := s.b.Announce()
+func (f *ruleFixture) announce(change func(*chain.Announcement)) error {
+	a := f.b.Announce()
 	change(a)
-	_, err := chain.CheckAnnouncement(s.p, a)
+	_, err := chain.CheckAnnouncement(f.p, a)
 	return err
 }
 
 // huge adds a coin of any value to the ledger.
-func (s *ruleFixture) huge(i int, value chain.Amount) chain.Coin {
+func (f *ruleFixture) huge(i int, value chain.Amount) chain.Coin {
 	c := chain.Coin{OutPoint: chain.OutPoint{Tx: chain.Hash{byte(i)}}, Value: value, Owner: chaintest.Address(0)}
-	s.Coins[c.OutPoint] = c
+	f.Coins[c.OutPoint] = c
 	return c
 }
 
@@ -326,11 +326,11 @@ func checkTx(s *ruleFixture) error {
 }
 
 // young returns the oldest reward that the next block cannot spend yet.
-func (s *ruleFixture) young() chain.Coin { return s.reward(s.State.Height + 2 - s.p.Maturity) }
+func (f *ruleFixture) young() chain.Coin { return f.reward(f.State.Height + 2 - f.p.Maturity) }
 
 // reward returns the coin that the block at a height paid to its miner.
-func (s *ruleFixture) reward(height uint64) chain.Coin {
-	for _, c := range s.Coins {
+func (f *ruleFixture) reward(height uint64) chain.Coin {
+	for _, c := range f.Coins {
 		if c.Height == height {
 			return c
 		}

@@ -48,9 +48,9 @@ func spendsOf(leaves []Hash, sorted []int32, cb *Coinbase, txs []CheckedTx) *spe
 // It finds transactions by their ids with the function maker, which returns a transaction's index, or -1 if the block
 // does not contain it. Index 0 is the coinbase: transactions in the same block can spend it if the network has no
 // coinbase maturity.
-func (f *spends) findInBlockParents(txs []CheckedTx, inputs int, maker func(Hash) int) {
-	f.needs = make([]OutPoint, 0, inputs)
-	f.makers = make([]int32, 0, inputs)
+func (s *spends) findInBlockParents(txs []CheckedTx, inputs int, maker func(Hash) int) {
+	s.needs = make([]OutPoint, 0, inputs)
+	s.makers = make([]int32, 0, inputs)
 	for i, t := range txs {
 		for k := range t.tx.Inputs {
 			prev := t.tx.Inputs[k].Prev
@@ -59,23 +59,23 @@ func (f *spends) findInBlockParents(txs []CheckedTx, inputs int, maker func(Hash
 				by = -1
 			}
 			if by < 0 {
-				f.needs = append(f.needs, prev)
+				s.needs = append(s.needs, prev)
 			}
-			f.makers = append(f.makers, int32(by))
+			s.makers = append(s.makers, int32(by))
 		}
 	}
 }
 
 // markDoubleSpends fills doubleSpent. It uses needOrder, in which the indices of equal outpoints are adjacent.
-func (f *spends) markDoubleSpends() {
-	for i := 1; i < len(f.needOrder); i++ {
-		if f.needs[f.needOrder[i]] != f.needs[f.needOrder[i-1]] {
+func (s *spends) markDoubleSpends() {
+	for i := 1; i < len(s.needOrder); i++ {
+		if s.needs[s.needOrder[i]] != s.needs[s.needOrder[i-1]] {
 			continue
 		}
-		if f.doubleSpent == nil {
-			f.doubleSpent = make([]bool, len(f.needs))
+		if s.doubleSpent == nil {
+			s.doubleSpent = make([]bool, len(s.needs))
 		}
-		f.doubleSpent[f.needOrder[i]] = true
+		s.doubleSpent[s.needOrder[i]] = true
 	}
 }
 

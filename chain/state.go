@@ -51,10 +51,10 @@ func (p *Params) Mature(c Coin, height uint64) bool {
 type Coins map[OutPoint]Coin
 
 // Find returns the coins at the given outpoints, in the same order, with nil for each coin that is not in the set.
-func (s Coins) Find(want []OutPoint) []*Coin {
+func (cs Coins) Find(want []OutPoint) []*Coin {
 	found := make([]*Coin, len(want))
 	for i, o := range want {
-		if c, ok := s[o]; ok {
+		if c, ok := cs[o]; ok {
 			found[i] = &c
 		}
 	}
@@ -103,11 +103,11 @@ func sorted(m Coins) []Coin {
 }
 
 // Apply applies the diff to the coins in place.
-func (m Coins) Apply(d Diff) {
+func (cs Coins) Apply(d Diff) {
 	for _, c := range d.Spent {
-		delete(m, c.OutPoint)
+		delete(cs, c.OutPoint)
 	}
 	for _, c := range d.Created {
-		m[c.OutPoint] = c
+		cs[c.OutPoint] = c
 	}
 }

@@ -35,24 +35,24 @@ func newTestTree(branches ...string) *testTree {
 	return g
 }
 
-func (g *testTree) without(bodies ...string) *testTree {
+func (tt *testTree) without(bodies ...string) *testTree {
 	for _, b := range bodies {
-		g.no[b] = true
+		tt.no[b] = true
 	}
-	return g
+	return tt
 }
 
 // branch lists the names from the root to tip.
-func (g *testTree) branch(tip string) (names []string) {
-	for n := tip; n != ""; n = g.parent[n] {
+func (tt *testTree) branch(tip string) (names []string) {
+	for n := tip; n != ""; n = tt.parent[n] {
 		names = append(names, n)
 	}
 	slices.Reverse(names)
 	return names
 }
 
-func (g *testTree) name(h chain.Hash) (string, bool) {
-	for n := range g.parent {
+func (tt *testTree) name(h chain.Hash) (string, bool) {
+	for n := range tt.parent {
 		if id(n) == h {
 			return n, true
 		}
@@ -60,19 +60,19 @@ func (g *testTree) name(h chain.Hash) (string, bool) {
 	return "", false
 }
 
-func (g *testTree) Header(h chain.Hash) (parent chain.Hash, height uint64, complete, ok bool) {
-	n, ok := g.name(h)
+func (tt *testTree) Header(h chain.Hash) (parent chain.Hash, height uint64, complete, ok bool) {
+	n, ok := tt.name(h)
 	if !ok {
 		return chain.Hash{}, 0, false, false
 	}
-	branch := g.branch(n)
-	complete = !slices.ContainsFunc(branch, func(b string) bool { return g.no[b] })
-	return id(g.parent[n]), uint64(len(branch) - 1), complete, true
+	branch := tt.branch(n)
+	complete = !slices.ContainsFunc(branch, func(b string) bool { return tt.no[b] })
+	return id(tt.parent[n]), uint64(len(branch) - 1), complete, true
 }
 
-func (g *testTree) Ancestor(tip chain.Hash, height uint64) (chain.Hash, bool) {
-	n, ok := g.name(tip)
-	if branch := g.branch(n); ok && height < uint64(len(branch)) {
+func (tt *testTree) Ancestor(tip chain.Hash, height uint64) (chain.Hash, bool) {
+	n, ok := tt.name(tip)
+	if branch := tt.branch(n); ok && height < uint64(len(branch)) {
 		return id(branch[height]), true
 	}
 	return chain.Hash{}, false
@@ -88,8 +88,8 @@ func where(blocks string, conflicts ...string) (w Where) {
 	return w
 }
 
-func (g *testTree) ofTx(w Where) func(tip chain.Hash) Depth {
-	return func(tip chain.Hash) Depth { return OfTx(g, tip, w) }
+func (tt *testTree) ofTx(w Where) func(tip chain.Hash) Depth {
+	return func(tip chain.Hash) Depth { return OfTx(tt, tip, w) }
 }
 
 // depths checks the depth under each tip: "a4:3 b3:-1 b1:0 x:?".
@@ -145,15 +145,15 @@ func TestDepthIsUnknownIfBlockBodyIsMissing(t *testing.T) {
 }
 
 // walk is the depth as one reads it off a drawing.
-func (g *testTree) walk(tip string, in, against map[string]bool) string {
-	if _, ok := g.parent[tip]; !ok {
+func (tt *testTree) walk(tip string, in, against map[string]bool) string {
+	if _, ok := tt.parent[tip]; !ok {
 		return "?"
 	}
-	branch := g.branch(tip)
+	branch := tt.branch(tip)
 	unsure := false
 	for i, b := range slices.Backward(branch) {
 		switch {
-		case g.no[b]:
+		case tt.no[b]:
 			unsure = true
 		case in[b]:
 			return Depth{N: int64(len(branch) - i), Known: true}.String()

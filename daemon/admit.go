@@ -52,14 +52,14 @@ func (d *Daemon) setInitialSync(running bool) {
 }
 
 // SubmitTx returns nil only after the transaction has been written to disk, and has the blocks of Config.AutoMine.
-func (p nodeBackend) SubmitTx(ctx context.Context, tx *chain.Tx) error {
-	return p.SubmitTxs(ctx, []*chain.Tx{tx})[0]
+func (nb nodeBackend) SubmitTx(ctx context.Context, tx *chain.Tx) error {
+	return nb.SubmitTxs(ctx, []*chain.Tx{tx})[0]
 }
 
 // SubmitTxs implements rpc.GroupSubmitter. Each caller publishes its own payments, so that it does not delay the next
 // group while it waits for the rate limit.
-func (p nodeBackend) SubmitTxs(ctx context.Context, txs []*chain.Tx) []error {
-	results, err := p.d.submitted.admitPayments(ctx, node.Self, txs)
+func (nb nodeBackend) SubmitTxs(ctx context.Context, txs []*chain.Tx) []error {
+	results, err := nb.d.submitted.admitPayments(ctx, node.Self, txs)
 	if err != nil {
 		return slices.Repeat([]error{err}, len(txs))
 	}
@@ -67,15 +67,15 @@ func (p nodeBackend) SubmitTxs(ctx context.Context, txs []*chain.Tx) []error {
 	var now, later []netsync.Action
 	for i, r := range results {
 		if r.out.Verdict == node.Accept {
-			p.d.cfg.Record.Ack(r.tx.ID())
+			nb.d.cfg.Record.Ack(r.tx.ID())
 			now = append(now, r.actions...)
 		} else {
 			errs[i], later = r.out.Why, append(later, r.actions...)
 		}
 	}
-	p.d.finishActions(append(later, p.d.publishNow(now, "a transaction was not published; it will be resent later")...))
-	if p.d.auto != nil {
-		p.d.auto.Bury(ctx)
+	nb.d.finishActions(append(later, nb.d.publishNow(now, "a transaction was not published; it will be resent later")...))
+	if nb.d.auto != nil {
+		nb.d.auto.Bury(ctx)
 	}
 	return errs
 }

@@ -35,8 +35,8 @@ func forge(tx *chain.Tx) *chain.Tx {
 	return forged
 }
 
-func (p *testNode) submitAll(txs []*chain.Tx) []error {
-	return p.Node.(rpc.GroupSubmitter).SubmitTxs(p.t.Context(), txs)
+func (tn *testNode) submitAll(txs []*chain.Tx) []error {
+	return tn.Node.(rpc.GroupSubmitter).SubmitTxs(tn.t.Context(), txs)
 }
 
 func TestGroupOfPaymentsHasSameResultsAsSingleCalls(t *testing.T) {

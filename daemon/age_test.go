@@ -26,10 +26,10 @@ func paymentSeries(p *chain.Params) (next func() *chain.Tx) {
 }
 
 // confirm submits a payment and mines a block.
-func (p *testNode) confirm(tx *chain.Tx) chain.Hash {
-	p.t.Helper()
-	p.submit(tx)
-	return p.generate(1)[0]
+func (tn *testNode) confirm(tx *chain.Tx) chain.Hash {
+	tn.t.Helper()
+	tn.submit(tx)
+	return tn.generate(1)[0]
 }
 
 func TestFullTimelineForgetsOnlyOldestRecords(t *testing.T) {

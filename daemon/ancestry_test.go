@@ -20,10 +20,10 @@ const (
 
 const unknownDepth = -2 // in the result of testNode.depths
 
-func (p *testNode) wantDepth(tx *chain.Tx, on *sideBuilder, want int64) {
-	p.t.Helper()
-	if got := p.depths(tx.ID(), on.tip.ID)[0]; got != want {
-		p.t.Errorf("the depth on the branch %q is %d, want %d", on.name, got, want)
+func (tn *testNode) wantDepth(tx *chain.Tx, on *sideBuilder, want int64) {
+	tn.t.Helper()
+	if got := tn.depths(tx.ID(), on.tip.ID)[0]; got != want {
+		tn.t.Errorf("the depth on the branch %q is %d, want %d", on.name, got, want)
 	}
 }
 

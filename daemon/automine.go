@@ -78,9 +78,9 @@ func (d *Daemon) mineAutomaticBlock(ctx context.Context, template *chain.Block) 
 }
 
 // PauseAutomaticBlocks implements rpc.AutoMiner.
-func (m nodeBackend) PauseAutomaticBlocks(ctx context.Context) (resume func(withhold []chain.Hash) error, err error) {
-	if m.d.auto == nil {
+func (nb nodeBackend) PauseAutomaticBlocks(ctx context.Context) (resume func(withhold []chain.Hash) error, err error) {
+	if nb.d.auto == nil {
 		return func([]chain.Hash) error { return nil }, nil
 	}
-	return m.d.auto.Pause(ctx)
+	return nb.d.auto.Pause(ctx)
 }

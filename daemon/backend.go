@@ -37,12 +37,12 @@ type backend struct {
 	failed func(error) // see rpc.Fallible; may be nil
 }
 
-func (p nodeBackend) ReportingTo(failed func(error)) rpc.Node {
-	return nodeBackend{backend{p.d, failed}}
+func (nb nodeBackend) ReportingTo(failed func(error)) rpc.Node {
+	return nodeBackend{backend{nb.d, failed}}
 }
 
-func (n networkBackend) ReportingTo(failed func(error)) rpc.Network {
-	return networkBackend{backend{n.d, failed}}
+func (b networkBackend) ReportingTo(failed func(error)) rpc.Network {
+	return networkBackend{backend{b.d, failed}}
 }
 
 func (c controlBackend) ReportingTo(failed func(error)) rpc.Control {
@@ -72,11 +72,11 @@ func transport(addr string) string {
 	return "tcp"
 }
 
-func (p nodeBackend) TryTxs(ctx context.Context, txs []*chain.Tx) []error {
-	sound, errs := chain.CheckEach(p.d.p, txs)
+func (nb nodeBackend) TryTxs(ctx context.Context, txs []*chain.Tx) []error {
+	sound, errs := chain.CheckEach(nb.d.p, txs)
 	sound = slices.DeleteFunc(sound, func(tx chain.CheckedTx) bool { return tx.Tx() == nil })
 	var tried []error
-	err := p.d.loop.LookContext(ctx, func(v eventloop.View) { tried = v.Chain().TryInOrder(v.Now(), sound) })
+	err := nb.d.loop.LookContext(ctx, func(v eventloop.View) { tried = v.Chain().TryInOrder(v.Now(), sound) })
 	if err != nil {
 		return slices.Repeat([]error{err}, len(txs))
 	}
@@ -88,61 +88,61 @@ func (p nodeBackend) TryTxs(ctx context.Context, txs []*chain.Tx) []error {
 	return errs
 }
 
-func (p nodeBackend) PoolTx(id chain.Hash) (e mempool.Entry, ok bool) {
-	p.look(func(v eventloop.View) { e, ok = v.Pool().Get(id) })
+func (nb nodeBackend) PoolTx(id chain.Hash) (e mempool.Entry, ok bool) {
+	nb.look(func(v eventloop.View) { e, ok = v.Pool().Get(id) })
 	return e, ok
 }
 
 // OwnTx returns a payment by the node's own user that is held: it is not in the mempool, but nothing conflicts with it.
-func (p nodeBackend) OwnTx(id chain.Hash) (tx chain.CheckedTx, ok bool) {
-	p.look(func(v eventloop.View) { tx, ok = v.Chain().OwnTx(id) })
+func (nb nodeBackend) OwnTx(id chain.Hash) (tx chain.CheckedTx, ok bool) {
+	nb.look(func(v eventloop.View) { tx, ok = v.Chain().OwnTx(id) })
 	if !ok {
 		return tx, false
 	}
-	now, err := p.d.cfg.Store.Reader()
+	now, err := nb.d.cfg.Store.Reader()
 	if err != nil {
-		p.report(err)
+		nb.report(err)
 		return tx, false
 	}
 	defer now.Close()
-	hasRival, err := p.d.conflicts.HasRival(now, id)
-	p.report(err)
+	hasRival, err := nb.d.conflicts.HasRival(now, id)
+	nb.report(err)
 	return tx, err == nil && !hasRival
 }
 
 // TxDepth returns the depth that TxAgreement reports for this node. It is cheaper, above all for related transactions.
-func (p nodeBackend) TxDepth(id chain.Hash) (*int64, error) {
-	now, err := p.d.cfg.Store.Reader()
+func (nb nodeBackend) TxDepth(id chain.Hash) (*int64, error) {
+	now, err := nb.d.cfg.Store.Reader()
 	if err != nil {
 		return nil, err
 	}
 	defer now.Close()
-	depth, err := p.d.conflicts.OwnDepth(now, id)
+	depth, err := nb.d.conflicts.OwnDepth(now, id)
 	return number(depth), err
 }
 
 // HeldTxs implements rpc.HeldLister.
-func (p nodeBackend) HeldTxs() (txs []chain.CheckedTx, err error) {
-	if stopped := p.d.loop.Look(func(v eventloop.View) { txs, err = v.Chain().HeldTxs() }); stopped != nil {
+func (nb nodeBackend) HeldTxs() (txs []chain.CheckedTx, err error) {
+	if stopped := nb.d.loop.Look(func(v eventloop.View) { txs, err = v.Chain().HeldTxs() }); stopped != nil {
 		return nil, stopped
 	}
 	return txs, err
 }
 
-func (p nodeBackend) PoolTxs() []mempool.Entry {
-	return query(p.backend, func(v eventloop.View) []mempool.Entry { return v.Pool().All() })
+func (nb nodeBackend) PoolTxs() []mempool.Entry {
+	return query(nb.backend, func(v eventloop.View) []mempool.Entry { return v.Pool().All() })
 }
 
-func (p nodeBackend) PoolBytesByRate() map[mempool.FeeRate]int {
-	return query(p.backend, func(v eventloop.View) map[mempool.FeeRate]int { return v.Pool().BytesByRate() })
+func (nb nodeBackend) PoolBytesByRate() map[mempool.FeeRate]int {
+	return query(nb.backend, func(v eventloop.View) map[mempool.FeeRate]int { return v.Pool().BytesByRate() })
 }
 
-func (p nodeBackend) PoolTxsOf(a chain.Address) []mempool.Entry {
-	return query(p.backend, func(v eventloop.View) []mempool.Entry { return v.Pool().ByAddress(a) })
+func (nb nodeBackend) PoolTxsOf(a chain.Address) []mempool.Entry {
+	return query(nb.backend, func(v eventloop.View) []mempool.Entry { return v.Pool().ByAddress(a) })
 }
 
-func (p nodeBackend) PoolInfo() rpc.PoolInfo {
-	return query(p.backend, func(v eventloop.View) rpc.PoolInfo {
+func (nb nodeBackend) PoolInfo() rpc.PoolInfo {
+	return query(nb.backend, func(v eventloop.View) rpc.PoolInfo {
 		m := v.Pool()
 		least := rpc.Amount(m.Config().MinFeeRate)
 		return rpc.PoolInfo{
@@ -152,17 +152,17 @@ func (p nodeBackend) PoolInfo() rpc.PoolInfo {
 	})
 }
 
-func (p nodeBackend) PoolSpender(o chain.OutPoint) (tx chain.Hash, spent bool) {
-	p.look(func(v eventloop.View) { tx, spent = v.Pool().Spender(o) })
+func (nb nodeBackend) PoolSpender(o chain.OutPoint) (tx chain.Hash, spent bool) {
+	nb.look(func(v eventloop.View) { tx, spent = v.Pool().Spender(o) })
 	return tx, spent
 }
 
-func (n networkBackend) Peers() []rpc.Peer {
+func (b networkBackend) Peers() []rpc.Peer {
 	var now chain.Time
 	var inFlight map[node.Peer][]uint64
-	peers, claims, numbers := n.d.net.Peers(), map[node.Peer]node.Claim{}, map[node.Peer]int{}
-	n.look(func(v eventloop.View) {
-		now, inFlight = v.Now(), n.d.blocksInFlight(v)
+	peers, claims, numbers := b.d.net.Peers(), map[node.Peer]node.Claim{}, map[node.Peer]int{}
+	b.look(func(v eventloop.View) {
+		now, inFlight = v.Now(), b.d.blocksInFlight(v)
 		for _, c := range v.Chain().Claims() {
 			claims[c.Peer] = c
 		}
@@ -171,7 +171,7 @@ func (n networkBackend) Peers() []rpc.Peer {
 		}
 	})
 	named := map[node.Peer]bool{}
-	for _, w := range n.d.net.PersistentPeers() {
+	for _, w := range b.d.net.PersistentPeers() {
 		named[w.Peer] = true
 	}
 	var list []rpc.Peer
@@ -190,7 +190,7 @@ func (n networkBackend) Peers() []rpc.Peer {
 		}
 		r.InFlight = inFlight[p.Peer]
 		r.LastSend, r.LastRecv = unix(p.LastOut), unix(p.LastIn)
-		r.LastTx, r.LastBlock = n.d.contributions.lastDeliveryTimes(p.Peer)
+		r.LastTx, r.LastBlock = b.d.contributions.lastDeliveryTimes(p.Peer)
 		if c, ok := claims[p.Peer]; ok {
 			r.Tip, r.Height, r.Work = new(c.Header.ID()), c.Height, c.Work
 			r.Age, r.Offset = rpcvalue.Seconds(now-c.Made), rpcvalue.Seconds(c.Ahead)
@@ -216,54 +216,54 @@ func (d *Daemon) blocksInFlight(v eventloop.View) map[node.Peer][]uint64 {
 	return heights
 }
 
-func (n networkBackend) Local() rpc.Local {
-	all := n.d.net.Traffic()
-	behind := query(n.backend, func(v eventloop.View) chain.Time { return v.Chain().Behind() })
+func (b networkBackend) Local() rpc.Local {
+	all := b.d.net.Traffic()
+	behind := query(b.backend, func(v eventloop.View) chain.Time { return v.Chain().Behind() })
 	return rpc.Local{
-		ID: p2p.Name(n.d.net.ID()), Agent: n.d.cfg.Network.Agent, Listen: n.d.net.Addrs(),
-		Active: !n.d.census.IsOff(), Offset: rpcvalue.Seconds(behind), Sent: uint64(all.Out), Received: uint64(all.In),
+		ID: p2p.Name(b.d.net.ID()), Agent: b.d.cfg.Network.Agent, Listen: b.d.net.Addrs(),
+		Active: !b.d.census.IsOff(), Offset: rpcvalue.Seconds(behind), Sent: uint64(all.Out), Received: uint64(all.In),
 	}
 }
 
-func (n networkBackend) Connect(ctx context.Context, address string) error {
-	return n.d.net.Connect(ctx, address)
+func (b networkBackend) Connect(ctx context.Context, address string) error {
+	return b.d.net.Connect(ctx, address)
 }
 
-func (n networkBackend) Disconnect(peer string) error { return n.d.net.Disconnect(peer) }
+func (b networkBackend) Disconnect(peer string) error { return b.d.net.Disconnect(peer) }
 
-func (n networkBackend) SetActive(_ context.Context, on bool) error {
-	n.d.census.SwitchNetwork(on)
+func (b networkBackend) SetActive(_ context.Context, on bool) error {
+	b.d.census.SwitchNetwork(on)
 	return nil
 }
 
-func (m nodeBackend) MiningStatus() rpc.MiningStatus {
-	s := m.d.miner.Status()
+func (nb nodeBackend) MiningStatus() rpc.MiningStatus {
+	s := nb.d.miner.Status()
 	status := rpc.MiningStatus{
 		On: s.On, Hashrate: uint64(s.Current), Threads: s.Threads, Limit: uint64(s.Cap), Found: s.Blocks, Why: s.Waiting,
-		Refused: s.Refused, Stale: s.Stale, Hashes: s.Hashes, AutoMine: m.d.cfg.AutoMine, BlockTime: rpc.Seconds(m.d.cfg.BlockTime),
+		Refused: s.Refused, Stale: s.Stale, Hashes: s.Hashes, AutoMine: nb.d.cfg.AutoMine, BlockTime: rpc.Seconds(nb.d.cfg.BlockTime),
 	}
 	for _, r := range s.Rates {
 		status.Rates = append(status.Rates, uint64(r))
 	}
-	if pay, ok := m.d.payoutAddress(); ok {
+	if pay, ok := nb.d.payoutAddress(); ok {
 		status.Pay = &pay
 	}
 	return status
 }
 
-func (m nodeBackend) StartMining(_ context.Context, threads int) error {
-	if _, ok := m.d.payoutAddress(); !ok {
+func (nb nodeBackend) StartMining(_ context.Context, threads int) error {
+	if _, ok := nb.d.payoutAddress(); !ok {
 		return rpc.Errorf(rpc.Misc, noPayoutAddress)
 	}
 	if threads > 0 {
-		m.d.miner.SetThreads(threads)
+		nb.d.miner.SetThreads(threads)
 	}
-	m.d.miner.Start()
+	nb.d.miner.Start()
 	return nil
 }
 
-func (m nodeBackend) StopMining(context.Context) error {
-	m.d.miner.Stop()
+func (nb nodeBackend) StopMining(context.Context) error {
+	nb.d.miner.Stop()
 	return nil
 }
 

@@ -35,31 +35,31 @@ func (d *Daemon) saveRuledOutBlocks(ids []chain.Hash) error {
 	return d.cfg.Store.Put(keyRuledOut, raw)
 }
 
-func (b nodeBackend) Moved() <-chan struct{} { return b.d.Moved() }
+func (nb nodeBackend) Moved() <-chan struct{} { return nb.d.Moved() }
 
 // Invalidate marks a block as invalid. It also records this in the store, so that the block is still invalid after a
 // restart.
-func (b nodeBackend) Invalidate(ctx context.Context, id chain.Hash) error {
-	return b.overrideBlockValidity(ctx, id, history.Invalidate, (*node.Node).Invalidate)
+func (nb nodeBackend) Invalidate(ctx context.Context, id chain.Hash) error {
+	return nb.overrideBlockValidity(ctx, id, history.Invalidate, (*node.Node).Invalidate)
 }
 
-func (b nodeBackend) Reconsider(ctx context.Context, id chain.Hash) error {
-	return b.overrideBlockValidity(ctx, id, history.Reconsider, (*node.Node).Reconsider)
+func (nb nodeBackend) Reconsider(ctx context.Context, id chain.Hash) error {
+	return nb.overrideBlockValidity(ctx, id, history.Reconsider, (*node.Node).Reconsider)
 }
 
 // overrideBlockValidity calls f, which is Invalidate or Reconsider, on the node itself, even if the daemon simulates
 // Byzantine behaviour. If the program crashes after the node has switched chains, but before saveRuledOutBlocks has
 // saved the change, the next start returns to the previous chain. That is acceptable, because the caller has not yet
 // been told that the change succeeded.
-func (b nodeBackend) overrideBlockValidity(
+func (nb nodeBackend) overrideBlockValidity(
 	ctx context.Context, id chain.Hash, order string, f func(*node.Node, chain.Time, chain.Hash) (node.Outcome, error),
 ) error {
-	out, err := b.d.callNodeInLoop(ctx, func(t eventloop.Turn) (node.Outcome, error) {
+	out, err := nb.d.callNodeInLoop(ctx, func(t eventloop.Turn) (node.Outcome, error) {
 		n := t.Node()
-		b.d.cfg.Record.Order(order, id)
+		nb.d.cfg.Record.Order(order, id)
 		out, err := f(n, t.Now(), id)
 		if err == nil && out.Why == nil {
-			err = b.d.saveRuledOutBlocks(n.RuledOut())
+			err = nb.d.saveRuledOutBlocks(n.RuledOut())
 		}
 		return out, err
 	})
@@ -75,9 +75,9 @@ func (b nodeBackend) overrideBlockValidity(
 // Prefer makes the given block the tip, as if the node had received it before competing blocks. It has no effect if
 // another branch is heavier by at least half a block. The choice survives a restart, because the tip is stored on
 // disk.
-func (b nodeBackend) Prefer(ctx context.Context, id chain.Hash) error {
-	out, err := b.d.callNodeInLoop(ctx, func(t eventloop.Turn) (node.Outcome, error) {
-		b.d.cfg.Record.Order(history.Prefer, id)
+func (nb nodeBackend) Prefer(ctx context.Context, id chain.Hash) error {
+	out, err := nb.d.callNodeInLoop(ctx, func(t eventloop.Turn) (node.Outcome, error) {
+		nb.d.cfg.Record.Order(history.Prefer, id)
 		return t.Node().Prefer(t.Now(), id)
 	})
 	return cmp.Or(err, out.Why)
@@ -85,11 +85,11 @@ func (b nodeBackend) Prefer(ctx context.Context, id chain.Hash) error {
 
 // SubmitHeader processes a header as if a peer had sent it. If the node needs the block, it requests the block from
 // its peers.
-func (b nodeBackend) SubmitHeader(ctx context.Context, h chain.Header) error {
-	if err := chain.CheckHeader(b.d.p, h); err != nil {
+func (nb nodeBackend) SubmitHeader(ctx context.Context, h chain.Header) error {
+	if err := chain.CheckHeader(nb.d.p, h); err != nil {
 		return err
 	}
-	out, err := b.d.callNodeInLoop(ctx, func(t eventloop.Turn) (node.Outcome, error) {
+	out, err := nb.d.callNodeInLoop(ctx, func(t eventloop.Turn) (node.Outcome, error) {
 		return t.Player().Headers(t.Now(), node.Self, []chain.Header{h})
 	})
 	return cmp.Or(err, out.Why)

@@ -18,52 +18,52 @@ import (
 
 // Timeline returns the blocks, payments and tip changes that were recorded since an earlier call, which returned the
 // given cursor.
-func (r nodeBackend) Timeline(cursor string) (rpc.Timeline, error) {
-	t, err := r.timelineSince(cursor, true)
+func (nb nodeBackend) Timeline(cursor string) (rpc.Timeline, error) {
+	t, err := nb.timelineSince(cursor, true)
 	t.Conflicts = nil
 	return t, err
 }
 
 // timelineSince adds the time and the labels to the result of timeline.Timeline.Since.
-func (r nodeBackend) timelineSince(cursor string, needsAllTxs bool) (rpc.Timeline, error) {
-	now := r.d.now()
-	t, err := r.d.timeline.Since(cursor, needsAllTxs, r.listNodes, r.d.loop)
+func (nb nodeBackend) timelineSince(cursor string, needsAllTxs bool) (rpc.Timeline, error) {
+	now := nb.d.now()
+	t, err := nb.d.timeline.Since(cursor, needsAllTxs, nb.listNodes, nb.d.loop)
 	t.Now = int64(now)
 	if t.Whole {
-		t.Labels = r.d.cfg.Labels
+		t.Labels = nb.d.cfg.Labels
 	}
 	return t, err
 }
 
-func (r nodeBackend) listNodes(moved map[node.Peer]bool) ([]rpc.TimelineNode, error) {
-	self := rpc.TimelineNode{ID: p2p.Name(r.d.net.ID()), Agent: r.d.cfg.Network.Agent, Connected: true, Counted: true}
-	self.Hashrate = r.d.statedHashRate()
-	others, err := r.d.census.TimelineNodes(moved)
+func (nb nodeBackend) listNodes(moved map[node.Peer]bool) ([]rpc.TimelineNode, error) {
+	self := rpc.TimelineNode{ID: p2p.Name(nb.d.net.ID()), Agent: nb.d.cfg.Network.Agent, Connected: true, Counted: true}
+	self.Hashrate = nb.d.statedHashRate()
+	others, err := nb.d.census.TimelineNodes(moved)
 	return append([]rpc.TimelineNode{self}, others...), err
 }
 
 // AddressLabels returns the labels of addresses, by address.
-func (r nodeBackend) AddressLabels() map[string]rpc.Label {
-	if r.d.cfg.AllLabels == nil {
+func (nb nodeBackend) AddressLabels() map[string]rpc.Label {
+	if nb.d.cfg.AllLabels == nil {
 		return nil
 	}
-	return r.d.cfg.AllLabels()
+	return nb.d.cfg.AllLabels()
 }
 
 // Depths returns how deep a transaction is buried below each of the given tips. These may include tips that no node
 // follows any more.
-func (r nodeBackend) Depths(id chain.Hash, tips []chain.Hash) (rpc.TxDepths, error) {
-	now, err := r.d.cfg.Store.Reader()
+func (nb nodeBackend) Depths(id chain.Hash, tips []chain.Hash) (rpc.TxDepths, error) {
+	now, err := nb.d.cfg.Store.Reader()
 	if err != nil {
 		return rpc.TxDepths{}, err
 	}
 	defer now.Close()
-	s, err := r.d.conflicts.Find(now, id, tips...)
+	s, err := nb.d.conflicts.Find(now, id, tips...)
 	if err != nil {
 		return rpc.TxDepths{}, err
 	}
 	out := rpc.TxDepths{ID: id, Blocks: s.Where.Blocks, Depths: make([]*int64, len(tips))}
-	err = r.d.loop.Look(func(v eventloop.View) {
+	err = nb.d.loop.Look(func(v eventloop.View) {
 		for i, tip := range tips {
 			d := s.Depth(v.Chain(), tip)
 			out.Depths[i] = number(d)
@@ -72,26 +72,26 @@ func (r nodeBackend) Depths(id chain.Hash, tips []chain.Hash) (rpc.TxDepths, err
 			}
 		}
 	})
-	at, _ := r.d.timeline.TxArrival(id)
+	at, _ := nb.d.timeline.TxArrival(id)
 	out.Seen = int64(at)
 	return out, err
 }
 
 // ReorgRecords returns the recorded reorganisations, newest first.
-func (r nodeBackend) ReorgRecords() []rpc.ReorgRecord {
-	past, err := r.d.reorgs.Records()
-	r.report(err)
+func (nb nodeBackend) ReorgRecords() []rpc.ReorgRecord {
+	past, err := nb.d.reorgs.Records()
+	nb.report(err)
 	slices.Reverse(past)
 	return past
 }
 
 // Past returns when a block or transaction first arrived, and from which peer. If a transaction left the mempool,
 // Past also returns the reason. If a block is invalid, Past says so.
-func (r nodeBackend) Past(id chain.Hash) (p rpc.Past) {
-	r.look(func(v eventloop.View) {
+func (nb nodeBackend) Past(id chain.Hash) (p rpc.Past) {
+	nb.look(func(v eventloop.View) {
 		n := v.Chain()
 		p.Invalid = n.Invalid(id)
-		if s, ok := n.Sight(id); ok && s.Time > r.d.loadedAt {
+		if s, ok := n.Sight(id); ok && s.Time > nb.d.loadedAt {
 			p.Seen = sighting(s)
 		}
 		if f, ok := v.Pool().Fate(id); ok {
@@ -101,7 +101,7 @@ func (r nodeBackend) Past(id chain.Hash) (p rpc.Past) {
 	if p.Seen != nil {
 		return p
 	}
-	if at, ok := r.d.timeline.TxArrival(id); ok { // the transaction arrived in a block, so no peer is recorded
+	if at, ok := nb.d.timeline.TxArrival(id); ok { // the transaction arrived in a block, so no peer is recorded
 		p.Seen = &rpc.Sighting{At: int64(at)}
 	}
 	return p
@@ -117,14 +117,14 @@ func sighting(s node.Sight) *rpc.Sighting {
 
 // addDepthMilestones determines when the transaction reached each depth on all nodes, and on more than half of them. If
 // a reorganisation has reduced the depth again, the time is omitted.
-func (a nodeBackend) addDepthMilestones(s *conflicts.Search, id chain.Hash, report *depthReport) error {
-	since, moves := a.d.timeline.TipChangesSinceTx(id)
+func (nb nodeBackend) addDepthMilestones(s *conflicts.Search, id chain.Hash, report *depthReport) error {
+	since, moves := nb.d.timeline.TipChangesSinceTx(id)
 	if since == 0 {
 		return nil
 	}
-	report.out.Seen, report.out.SinceSeen = new(int64(since)), rpcvalue.Seconds(a.d.now()-since)
+	report.out.Seen, report.out.SinceSeen = new(int64(since)), rpcvalue.Seconds(nb.d.now()-since)
 	depths := map[chain.Hash]converge.Depth{{}: {}}
-	err := a.d.loop.Look(func(v eventloop.View) {
+	err := nb.d.loop.Look(func(v eventloop.View) {
 		for _, m := range moves {
 			if _, known := depths[m.Tip]; !known {
 				depths[m.Tip] = s.Confirmations(v.Chain(), m.Tip)
@@ -134,7 +134,7 @@ func (a nodeBackend) addDepthMilestones(s *conflicts.Search, id chain.Hash, repo
 	if err != nil {
 		return err
 	}
-	counted, err := a.d.census.CountedPeers()
+	counted, err := nb.d.census.CountedPeers()
 	report.out.Reached = timeline.Milestones(since, moves, append(counted, node.Self), depths, report.rows)
 	return err
 }

@@ -8,21 +8,21 @@ import (
 	"cairn/rpc"
 )
 
-func (p *testNode) timeline(cursor string) rpc.Timeline {
-	p.t.Helper()
-	t, err := p.Node.Timeline(cursor)
+func (tn *testNode) timeline(cursor string) rpc.Timeline {
+	tn.t.Helper()
+	t, err := tn.Node.Timeline(cursor)
 	if err != nil {
-		p.t.Fatal(err)
+		tn.t.Fatal(err)
 	}
 	return t
 }
 
 // depths returns the depths of a transaction, with −2 for unknown.
-func (p *testNode) depths(id chain.Hash, tips ...chain.Hash) (list []int64) {
-	p.t.Helper()
-	d, err := p.Node.Depths(id, tips)
+func (tn *testNode) depths(id chain.Hash, tips ...chain.Hash) (list []int64) {
+	tn.t.Helper()
+	d, err := tn.Node.Depths(id, tips)
 	if err != nil {
-		p.t.Fatal(err)
+		tn.t.Fatal(err)
 	}
 	for _, n := range d.Depths {
 		if n == nil {
@@ -35,8 +35,8 @@ func (p *testNode) depths(id chain.Hash, tips ...chain.Hash) (list []int64) {
 
 // follows returns the number of the block that a node follows according to the timeline: −1 if it is unknown, and
 // −2 if the timeline does not mention the node.
-func (p *testNode) follows(name string) int64 {
-	t, last := p.timeline(""), int64(-2)
+func (tn *testNode) follows(name string) int64 {
+	t, last := tn.timeline(""), int64(-2)
 	for _, m := range t.Moves {
 		if t.Nodes[m[1]].ID == name {
 			last = m[2]
@@ -129,8 +129,8 @@ func TestTimelineKeepsHistoryAfterReorg(t *testing.T) {
 }
 
 // reached reports whether every counted node has a transaction at the given depth.
-func (p *testNode) reached(id chain.Hash, depth int) bool {
-	p.t.Helper()
-	a := p.txAgreement(id)
+func (tn *testNode) reached(id chain.Hash, depth int) bool {
+	tn.t.Helper()
+	a := tn.txAgreement(id)
 	return len(a.Reached) >= depth && a.Reached[depth-1].All != nil && a.Seen != nil
 }

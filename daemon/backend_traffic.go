@@ -17,27 +17,27 @@ import (
 const maxOwnSearch = 4096
 
 // LimitedTimeline implements rpc.TimelineLimiter.
-func (r nodeBackend) LimitedTimeline(cursor string, most int) (rpc.Timeline, error) {
-	t, err := r.timelineSince(cursor, false)
+func (nb nodeBackend) LimitedTimeline(cursor string, most int) (rpc.Timeline, error) {
+	t, err := nb.timelineSince(cursor, false)
 	if err != nil {
 		return t, err
 	}
-	r.markOwnTxs(t.Txs[max(0, len(t.Txs)-maxOwnSearch):])
+	nb.markOwnTxs(t.Txs[max(0, len(t.Txs)-maxOwnSearch):])
 	kept := newestAndOwn(t.Txs, most)
 	t.Omitted += len(t.Txs) - len(kept)
 	t.Txs, t.Conflicts = kept, t.Conflicts[max(0, len(t.Conflicts)-most):]
-	traffic, err := r.traffic()
+	traffic, err := nb.traffic()
 	t.Traffic = &traffic
 	if t.Whole && t.Omitted == 0 { // otherwise newer payments fill the list
-		t.Earlier = newestAndOwn(append(r.earlierTxs(t.Blocks), r.restoredTxs(t.Txs)...), most)
+		t.Earlier = newestAndOwn(append(nb.earlierTxs(t.Blocks), nb.restoredTxs(t.Txs)...), most)
 	}
 	return t, err
 }
 
 // earlierTxs returns the newest payments in those of the blocks that were stored before the node started, and are on
 // the best chain. It skips blocks that cannot be read, so that the screens of a damaged node still open.
-func (r nodeBackend) earlierTxs(blocks []rpc.TimelineBlock) (txs []rpc.TimelineTx) {
-	now, err := r.d.cfg.Store.Reader()
+func (nb nodeBackend) earlierTxs(blocks []rpc.TimelineBlock) (txs []rpc.TimelineTx) {
+	now, err := nb.d.cfg.Store.Reader()
 	if err != nil {
 		return nil
 	}
@@ -47,34 +47,34 @@ func (r nodeBackend) earlierTxs(blocks []rpc.TimelineBlock) (txs []rpc.TimelineT
 		if b.Seen != 0 || len(txs) >= maxOwnSearch {
 			continue
 		}
-		seen := min(int64(b.Time)*1000, int64(r.d.loadedAt)) // blocks that are mined in a burst have future times
+		seen := min(int64(b.Time)*1000, int64(nb.d.loadedAt)) // blocks that are mined in a burst have future times
 		for _, tx := range slices.Backward(confirmedTxs(now, b)) {
 			txs, bodies = append(txs, rpc.TimelineTx{ID: tx.ID(), Seen: seen}), append(bodies, tx.Tx())
 		}
 	}
-	r.d.timeline.MarkOwn(r.AddressLabels(), txs, bodies)
+	nb.d.timeline.MarkOwn(nb.AddressLabels(), txs, bodies)
 	slices.Reverse(txs)
 	return txs
 }
 
 // restoredTxs returns payments that wait in the mempool, but are not among the arrivals since the start.
-func (r nodeBackend) restoredTxs(arrivals []rpc.TimelineTx) []rpc.TimelineTx {
+func (nb nodeBackend) restoredTxs(arrivals []rpc.TimelineTx) []rpc.TimelineTx {
 	arrived := map[chain.Hash]bool{}
 	for _, tx := range arrivals {
 		arrived[tx.ID] = true
 	}
-	txs := query(r.backend, func(v eventloop.View) (list []rpc.TimelineTx) {
+	txs := query(nb.backend, func(v eventloop.View) (list []rpc.TimelineTx) {
 		for id := range v.Pool().Held() {
 			if len(list) == maxOwnSearch {
 				break
 			}
 			if !arrived[id] {
-				list = append(list, rpc.TimelineTx{ID: id, Seen: int64(r.d.loadedAt)})
+				list = append(list, rpc.TimelineTx{ID: id, Seen: int64(nb.d.loadedAt)})
 			}
 		}
 		return list
 	})
-	r.markOwnTxs(txs)
+	nb.markOwnTxs(txs)
 	return txs
 }
 
@@ -98,22 +98,22 @@ func newestAndOwn(txs []rpc.TimelineTx, most int) []rpc.TimelineTx {
 }
 
 // markOwnTxs marks the payments from or to the user's wallet, among those that the mempool remembers.
-func (r nodeBackend) markOwnTxs(txs []rpc.TimelineTx) {
+func (nb nodeBackend) markOwnTxs(txs []rpc.TimelineTx) {
 	if len(txs) == 0 {
 		return
 	}
-	bodies := query(r.backend, func(v eventloop.View) (list []*chain.Tx) {
+	bodies := query(nb.backend, func(v eventloop.View) (list []*chain.Tx) {
 		for _, tx := range txs {
 			list = append(list, conflicts.Recall(v, tx.ID))
 		}
 		return list
 	})
-	r.d.timeline.MarkOwn(r.AddressLabels(), txs, bodies)
+	nb.d.timeline.MarkOwn(nb.AddressLabels(), txs, bodies)
 }
 
 // traffic counts the payments by how far they have come.
-func (r nodeBackend) traffic() (t rpc.Traffic, err error) {
-	now, err := r.d.cfg.Store.Reader()
+func (nb nodeBackend) traffic() (t rpc.Traffic, err error) {
+	now, err := nb.d.cfg.Store.Reader()
 	if err != nil {
 		return t, err
 	}
@@ -123,14 +123,14 @@ func (r nodeBackend) traffic() (t rpc.Traffic, err error) {
 		return t, err
 	}
 	var deep uint64
-	err = r.d.census.Look(func(v eventloop.View) {
-		r.d.timeline.RecordTip(v.Now(), v.Chain(), tip.State.ID)
-		t.Waiting, deep = v.Pool().Len(), r.d.confirmedHeight(v, tip.State)
+	err = nb.d.census.Look(func(v eventloop.View) {
+		nb.d.timeline.RecordTip(v.Now(), v.Chain(), tip.State.ID)
+		t.Waiting, deep = v.Pool().Len(), nb.d.confirmedHeight(v, tip.State)
 	})
 	if err != nil {
 		return t, err
 	}
-	t.Confirmed, t.Confirming, err = r.d.timeline.CountPayments(now, tip.State, deep)
+	t.Confirmed, t.Confirming, err = nb.d.timeline.CountPayments(now, tip.State, deep)
 	return t, err
 }
 

@@ -8,11 +8,11 @@ import (
 	"cairn/rpc"
 )
 
-func (p *testNode) limitedTimeline(cursor string, txs int) rpc.Timeline {
-	p.t.Helper()
-	t, err := p.Node.(rpc.TimelineLimiter).LimitedTimeline(cursor, txs)
+func (tn *testNode) limitedTimeline(cursor string, txs int) rpc.Timeline {
+	tn.t.Helper()
+	t, err := tn.Node.(rpc.TimelineLimiter).LimitedTimeline(cursor, txs)
 	if err != nil {
-		p.t.Fatal(err)
+		tn.t.Fatal(err)
 	}
 	return t
 }

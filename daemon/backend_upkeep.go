@@ -14,19 +14,19 @@ type Logs interface {
 	SetLogged(part string, on bool) error
 }
 
-func (u controlBackend) SavePool(ctx context.Context) (path string, err error) {
-	return u.d.cfg.Place, u.d.saver.Save(ctx)
+func (c controlBackend) SavePool(ctx context.Context) (path string, err error) {
+	return c.d.cfg.Place, c.d.saver.Save(ctx)
 }
 
-func (u controlBackend) Refuses() error {
-	if u.d.life.Err() != nil {
-		return context.Cause(u.d.life)
+func (c controlBackend) Refuses() error {
+	if c.d.life.Err() != nil {
+		return context.Cause(c.d.life)
 	}
-	return u.d.diskFullError()
+	return c.d.diskFullError()
 }
 
-func (u controlBackend) Due() *rpc.Due {
-	s, ok := u.d.disk.(metrics.Flusher)
+func (c controlBackend) Due() *rpc.Due {
+	s, ok := c.d.disk.(metrics.Flusher)
 	if !ok {
 		return nil
 	}
@@ -34,8 +34,8 @@ func (u controlBackend) Due() *rpc.Due {
 	return &rpc.Due{Blocks: is.Blocks, Bytes: is.Bytes, Flushes: is.Flushes, Failures: is.Failures, Seconds: is.Took.Seconds()}
 }
 
-func (u controlBackend) DiskBytes() int64 {
-	switch s := u.d.disk.(type) {
+func (c controlBackend) DiskBytes() int64 {
+	switch s := c.d.disk.(type) {
 	case metrics.Sizer:
 		is := s.Stats()
 		return is.TreeBytes + is.LogBytes
@@ -45,16 +45,16 @@ func (u controlBackend) DiskBytes() int64 {
 	return 0
 }
 
-func (u controlBackend) Logged() map[string]bool {
-	if u.d.cfg.Logs == nil {
+func (c controlBackend) Logged() map[string]bool {
+	if c.d.cfg.Logs == nil {
 		return map[string]bool{}
 	}
-	return u.d.cfg.Logs.Logged()
+	return c.d.cfg.Logs.Logged()
 }
 
-func (u controlBackend) SetLogged(part string, on bool) error {
-	if u.d.cfg.Logs == nil {
+func (c controlBackend) SetLogged(part string, on bool) error {
+	if c.d.cfg.Logs == nil {
 		return rpc.Errorf(rpc.Misc, "this node's log cannot be changed while it runs: restart it with --log-level")
 	}
-	return u.d.cfg.Logs.SetLogged(part, on)
+	return c.d.cfg.Logs.SetLogged(part, on)
 }

@@ -83,8 +83,8 @@ func TestPeersPostponeBlocksWithFutureTimestamps(t *testing.T) {
 }
 
 // warns reports whether one of the node's warnings starts with text.
-func (p *testNode) warns(text string) bool {
-	return slices.ContainsFunc(p.Control.Warnings(), func(w string) bool { return strings.HasPrefix(w, text) })
+func (tn *testNode) warns(text string) bool {
+	return slices.ContainsFunc(tn.Control.Warnings(), func(w string) bool { return strings.HasPrefix(w, text) })
 }
 
 // With only two clocks it is impossible to know which one is wrong. Both nodes warn and continue to mine. Once one

@@ -86,11 +86,11 @@ func (n heldNode) wantOneTip() {
 }
 
 // announce submits the headers of a new chain, and returns its blocks.
-func (p *testNode) announce(length int) []chain.CheckedBlock {
-	blocks := chaintest.Open(p.Params).Grow(length, "announced", chaintest.Address(1))
+func (tn *testNode) announce(length int) []chain.CheckedBlock {
+	blocks := chaintest.Open(tn.Params).Grow(length, "announced", chaintest.Address(1))
 	for _, b := range blocks {
-		if err := p.Node.(rpc.HeaderTaker).SubmitHeader(p.t.Context(), b.Header()); err != nil {
-			p.t.Fatal(err)
+		if err := tn.Node.(rpc.HeaderTaker).SubmitHeader(tn.t.Context(), b.Header()); err != nil {
+			tn.t.Fatal(err)
 		}
 	}
 	return blocks

@@ -46,8 +46,8 @@ func (s *sideBuilder) grow(blocks int) (rewards []chain.Coin) {
 // fork starts another branch at the tip.
 func (s *sideBuilder) fork(name string) *sideBuilder { return &sideBuilder{s.node, name, s.tip} }
 
-func (p *testNode) forkAtGenesis(name string) *sideBuilder {
-	return &sideBuilder{p, name, p.Params.GenesisState()}
+func (tn *testNode) forkAtGenesis(name string) *sideBuilder {
+	return &sideBuilder{tn, name, tn.Params.GenesisState()}
 }
 
 // combine returns a payment of coins of key 0 to that key.
@@ -62,17 +62,17 @@ func combine(p *chain.Params, coins ...chain.Coin) *chain.Tx {
 
 func outputOf(tx *chain.Tx) chain.Coin { return tx.Out(tx.ID(), 0, 0) }
 
-func (p *testNode) wantRuledOut(tx *chain.Tx, against int64) {
-	p.t.Helper()
-	a, err := p.Node.TxAgreement(tx.ID())
+func (tn *testNode) wantRuledOut(tx *chain.Tx, against int64) {
+	tn.t.Helper()
+	a, err := tn.Node.TxAgreement(tx.ID())
 	if err != nil {
-		p.t.Fatal(err)
+		tn.t.Fatal(err)
 	}
 	if !is(a.Self.Depth, -1) || a.Self.Against != against || !a.Verdict.Dead {
-		p.t.Errorf("the node has %+v and %+v, want the payment ruled out by %d blocks", a.Self, a.Verdict, against)
+		tn.t.Errorf("the node has %+v and %+v, want the payment ruled out by %d blocks", a.Self, a.Verdict, against)
 	}
 	if a.State != txstate.Undone || strings.Contains(a.Reason, "may still") {
-		p.t.Errorf("the payment is %s: %q", a.State, a.Reason)
+		tn.t.Errorf("the payment is %s: %q", a.State, a.Reason)
 	}
 }
 
@@ -194,15 +194,15 @@ func (s *sideBuilder) addChain(coin chain.Coin, count int) []*chain.Tx {
 	return txs
 }
 
-func (p *testNode) wantOwnDepth(tx *chain.Tx, want string) {
-	p.t.Helper()
-	agreement, err := p.Node.TxAgreement(tx.ID())
-	alone, failed := p.Node.(interface {
+func (tn *testNode) wantOwnDepth(tx *chain.Tx, want string) {
+	tn.t.Helper()
+	agreement, err := tn.Node.TxAgreement(tx.ID())
+	alone, failed := tn.Node.(interface {
 		TxDepth(chain.Hash) (*int64, error)
 	}).TxDepth(tx.ID())
 	got, _ := json.Marshal([]*int64{agreement.Self.Depth, alone})
 	if err != nil || failed != nil || string(got) != "["+want+","+want+"]" {
-		p.t.Errorf("TxAgreement and TxDepth give %s, want %s: %v, %v", got, want, err, failed)
+		tn.t.Errorf("TxAgreement and TxDepth give %s, want %s: %v, %v", got, want, err, failed)
 	}
 }
 

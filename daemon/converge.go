@@ -37,25 +37,25 @@ func (b blockSubject) Against(n eventloop.Chain, tip chain.Hash) int64 {
 
 // TxAgreement returns how deep a transaction is buried on each node whose tip is known here. It also lists the nodes
 // whose tip is unknown.
-func (a nodeBackend) TxAgreement(id chain.Hash) (rpc.Agreement, error) {
-	now, err := a.d.cfg.Store.Reader()
+func (nb nodeBackend) TxAgreement(id chain.Hash) (rpc.Agreement, error) {
+	now, err := nb.d.cfg.Store.Reader()
 	if err != nil {
 		return rpc.Agreement{}, err
 	}
 	defer now.Close()
-	s, err := a.d.conflicts.Find(now, id)
+	s, err := nb.d.conflicts.Find(now, id)
 	if err != nil {
 		return rpc.Agreement{}, err
 	}
-	r, err := a.newDepthReport(now, s, func(eventloop.Chain) {})
+	r, err := nb.newDepthReport(now, s, func(eventloop.Chain) {})
 	if err != nil {
 		return rpc.Agreement{}, err
 	}
-	state, err := a.d.conflicts.State(now, id)
+	state, err := nb.d.conflicts.State(now, id)
 	if err != nil {
 		return rpc.Agreement{}, err
 	}
-	err = a.addDepthMilestones(s, id, r)
+	err = nb.addDepthMilestones(s, id, r)
 	r.addTotalsAndVerdict()
 	r.addTxState(state)
 	return r.out, err
@@ -63,14 +63,14 @@ func (a nodeBackend) TxAgreement(id chain.Hash) (rpc.Agreement, error) {
 
 // BlockAgreement returns how deep a block is buried on each node whose tip is known here. It also lists the nodes
 // whose tip is unknown.
-func (a nodeBackend) BlockAgreement(id chain.Hash) (rpc.Agreement, error) {
-	now, err := a.d.cfg.Store.Reader()
+func (nb nodeBackend) BlockAgreement(id chain.Hash) (rpc.Agreement, error) {
+	now, err := nb.d.cfg.Store.Reader()
 	if err != nil {
 		return rpc.Agreement{}, err
 	}
 	defer now.Close()
 	found := false
-	r, err := a.newDepthReport(now, blockSubject(id), func(n eventloop.Chain) { _, found = n.Entry(id) })
+	r, err := nb.newDepthReport(now, blockSubject(id), func(n eventloop.Chain) { _, found = n.Entry(id) })
 	if err == nil && !found {
 		err = node.ErrUnknown
 	}
@@ -83,16 +83,16 @@ func (a nodeBackend) BlockAgreement(id chain.Hash) (rpc.Agreement, error) {
 
 // newDepthReport collects the subject's depth on this node and on the members of the census, and the basis of its
 // verdict. It then calls the given function, which runs in the event loop.
-func (a nodeBackend) newDepthReport(at *store.Reader, s subject, then func(eventloop.Chain)) (*depthReport, error) {
+func (nb nodeBackend) newDepthReport(at *store.Reader, s subject, then func(eventloop.Chain)) (*depthReport, error) {
 	tip, err := at.Tip()
 	if err != nil {
 		return nil, err
 	}
 	r := &depthReport{}
-	r.out.Self = rpc.Opinion{Peer: p2p.Name(a.d.net.ID()), Agent: a.d.cfg.Network.Agent, Connected: true, Counted: true}
-	r.out.Self.Hashrate = a.d.statedHashRate()
-	return r, a.d.census.Look(func(v eventloop.View) {
-		n, all := v.Chain(), a.d.census.In(v)
+	r.out.Self = rpc.Opinion{Peer: p2p.Name(nb.d.net.ID()), Agent: nb.d.cfg.Network.Agent, Connected: true, Counted: true}
+	r.out.Self.Hashrate = nb.d.statedHashRate()
+	return r, nb.d.census.Look(func(v eventloop.View) {
+		n, all := v.Chain(), nb.d.census.In(v)
 		r.addSelf(tip.State, s.Depth(n, tip.State.ID), s.Against(n, tip.State.ID))
 		for _, m := range all.Members(v.Now()) {
 			depth, against := depthOn(&m, s, n)

@@ -14,19 +14,19 @@ import (
 	"cairn/rpc"
 )
 
-func (p *testNode) txAgreement(tx chain.Hash) rpc.Agreement {
-	p.t.Helper()
-	a, err := p.Node.TxAgreement(tx)
+func (tn *testNode) txAgreement(tx chain.Hash) rpc.Agreement {
+	tn.t.Helper()
+	a, err := tn.Node.TxAgreement(tx)
 	if err != nil {
-		p.t.Fatal(err)
+		tn.t.Fatal(err)
 	}
 	return a
 }
 
 // opinion returns what a node knows about one peer's view of a transaction.
-func (p *testNode) opinion(tx chain.Hash, peer string) (rpc.Agreement, rpc.Opinion) {
-	p.t.Helper()
-	a := p.txAgreement(tx)
+func (tn *testNode) opinion(tx chain.Hash, peer string) (rpc.Agreement, rpc.Opinion) {
+	tn.t.Helper()
+	a := tn.txAgreement(tx)
 	for _, o := range a.Peers {
 		if o.Peer == peer {
 			return a, o

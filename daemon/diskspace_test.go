@@ -129,10 +129,10 @@ func (s *slowStore) duringCommit(a *testNode, queries func()) {
 	}
 }
 
-func (p *testNode) generateInBackground() <-chan error {
+func (tn *testNode) generateInBackground() <-chan error {
 	found := make(chan error, 1)
 	go func() {
-		_, err := p.Node.Generate(context.Background(), 1, chaintest.Address(9), 0)
+		_, err := tn.Node.Generate(context.Background(), 1, chaintest.Address(9), 0)
 		found <- err
 	}()
 	return found

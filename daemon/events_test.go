@@ -28,15 +28,15 @@ type stream struct {
 
 const rpcUser, rpcPassword = "me", "secret"
 
-func (p *testNode) serve() *rpc.Server {
-	p.t.Helper()
-	s, err := rpc.Start(rpc.Config{Listen: "127.0.0.1:0", User: rpcUser, Password: rpcPassword}, p.Backend)
+func (tn *testNode) serve() *rpc.Server {
+	tn.t.Helper()
+	s, err := rpc.Start(rpc.Config{Listen: "127.0.0.1:0", User: rpcUser, Password: rpcPassword}, tn.Backend)
 	if err != nil {
-		p.t.Fatal(err)
+		tn.t.Fatal(err)
 	}
-	p.t.Cleanup(func() {
+	tn.t.Cleanup(func() {
 		if err := s.Close(context.Background()); err != nil {
-			p.t.Error(err)
+			tn.t.Error(err)
 		}
 	})
 	return s
@@ -69,10 +69,10 @@ func listen(t *testing.T, s *rpc.Server, last string) *stream {
 }
 
 // read reads up to an empty line.
-func (w *stream) read() (e event) {
-	w.t.Helper()
-	for w.lines.Scan() {
-		key, value, _ := strings.Cut(w.lines.Text(), ": ")
+func (s *stream) read() (e event) {
+	s.t.Helper()
+	for s.lines.Scan() {
+		key, value, _ := strings.Cut(s.lines.Text(), ": ")
 		switch key {
 		case "":
 			return e
@@ -84,17 +84,17 @@ func (w *stream) read() (e event) {
 			e.data = value
 		}
 	}
-	w.t.Fatalf("the stream ended: %v", w.lines.Err())
+	s.t.Fatalf("the stream ended: %v", s.lines.Err())
 	return e
 }
 
 // until reads events up to the first one that fits.
-func (w *stream) until(fits func(event) bool) event {
-	w.t.Helper()
+func (s *stream) until(fits func(event) bool) event {
+	s.t.Helper()
 	for {
-		e := w.read()
+		e := s.read()
 		if e.name != "" {
-			w.heard = append(w.heard, e)
+			s.heard = append(s.heard, e)
 		}
 		if fits(e) {
 			return e
@@ -104,12 +104,12 @@ func (w *stream) until(fits func(event) bool) event {
 
 // ever returns an event that fits, from those already read or by reading more: a claim of a tip can arrive before
 // or after its blocks.
-func (w *stream) ever(fits func(event) bool) event {
-	w.t.Helper()
-	if i := slices.IndexFunc(w.heard, fits); i >= 0 {
-		return w.heard[i]
+func (s *stream) ever(fits func(event) bool) event {
+	s.t.Helper()
+	if i := slices.IndexFunc(s.heard, fits); i >= 0 {
+		return s.heard[i]
 	}
-	return w.until(fits)
+	return s.until(fits)
 }
 
 // about matches events with the given name that contain an id.
@@ -118,12 +118,12 @@ func about(name string, id chain.Hash) func(event) bool {
 }
 
 // follows replays the received block events on top of a chain, and checks that each one fits the previous one.
-func (w *stream) follows(tip chain.Hash) chain.Hash {
-	w.t.Helper()
-	for _, e := range w.heard {
+func (s *stream) follows(tip chain.Hash) chain.Hash {
+	s.t.Helper()
+	for _, e := range s.heard {
 		b := rpc.BlockEvent{}
 		if e.name == rpc.EventConnected || e.name == rpc.EventDisconnected {
-			b = testproc.Decode[rpc.BlockEvent](w.t, e.data)
+			b = testproc.Decode[rpc.BlockEvent](s.t, e.data)
 		}
 		switch {
 		case e.name == rpc.EventConnected && b.Prev == tip:
@@ -131,7 +131,7 @@ func (w *stream) follows(tip chain.Hash) chain.Hash {
 		case e.name == rpc.EventDisconnected && b.ID == tip:
 			tip = b.Prev
 		case b != rpc.BlockEvent{}, e.name == rpc.EventGap:
-			w.t.Errorf("unexpected event after block %v: %+v", tip, e)
+			s.t.Errorf("unexpected event after block %v: %+v", tip, e)
 		}
 	}
 	return tip

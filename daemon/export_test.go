@@ -23,7 +23,7 @@ func (d *Daemon) LimitSlots(most int) { d.saver.LimitSlots(most) }
 func (d *Daemon) LimitTimeline(most int) (indexed func() int) { return d.timeline.Limit(most) }
 
 // WithoutPeriodicPolls returns a configuration in which only handshakes and losses cause requests for a peer's mempool.
-func (c Config) WithoutPeriodicPolls() Config {
-	c.poolEvery = 1 << 40
-	return c
+func (cfg Config) WithoutPeriodicPolls() Config {
+	cfg.poolEvery = 1 << 40
+	return cfg
 }

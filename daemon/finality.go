@@ -119,20 +119,20 @@ func (l *absenceLog) logChanges(log *slog.Logger, s *finality.Status) {
 }
 
 // ResumeVoting implements rpc.VoteResumer.
-func (b nodeBackend) ResumeVoting() (err error) {
-	d := b.d
+func (nb nodeBackend) ResumeVoting() (err error) {
+	d := nb.d
 	stopped := d.loop.Do(func(t eventloop.Turn) { err = t.Gadget().Resume(t.Node().Wall(t.Now())) })
 	return cmp.Or(stopped, err)
 }
 
 // Finality implements rpc.Finalizer.
-func (b nodeBackend) Finality() *finality.Status { return query(b.backend, eventloop.View.Finality) }
+func (nb nodeBackend) Finality() *finality.Status { return query(nb.backend, eventloop.View.Finality) }
 
 // FinalHeight implements rpc.Finalizer.
-func (b nodeBackend) FinalHeight() uint64 { return b.d.finalHeight.Load() }
+func (nb nodeBackend) FinalHeight() uint64 { return nb.d.finalHeight.Load() }
 
 // Evidence implements rpc.Finalizer.
-func (b nodeBackend) Evidence() (e finality.Evidence, err error) {
-	err = b.d.loop.Look(func(v eventloop.View) { e = v.Votes().Evidence() })
+func (nb nodeBackend) Evidence() (e finality.Evidence, err error) {
+	err = nb.d.loop.Look(func(v eventloop.View) { e = v.Votes().Evidence() })
 	return e, err
 }

@@ -94,19 +94,19 @@ func startPair(t *testing.T, cfg daemon.Config) (a, b *testNode) {
 	return a, a.startPeer()
 }
 
-// startPeer starts a node that dials p, and waits until the two are linked.
-func (p *testNode) startPeer() *testNode {
-	p.t.Helper()
-	peer := start(p.t, p.Params, p)
-	linked(p.t, 1, p, peer)
+// startPeer starts a node that dials tn, and waits until the two are linked.
+func (tn *testNode) startPeer() *testNode {
+	tn.t.Helper()
+	peer := start(tn.t, tn.Params, tn)
+	linked(tn.t, 1, tn, peer)
 	return peer
 }
 
 // restart closes the node if it still runs, and returns a new one with the same configuration and store.
-func (p *testNode) restart() *testNode {
-	p.t.Helper()
-	p.Close()
-	return startWith(p.t, p.cfg)
+func (tn *testNode) restart() *testNode {
+	tn.t.Helper()
+	tn.Close()
+	return startWith(tn.t, tn.cfg)
 }
 
 // openStore opens a store on disk that the caller must close.
@@ -135,10 +135,10 @@ func badger(t testing.TB, p *chain.Params, dir string) *store.Badger {
 }
 
 // faults returns the number of faults of peers that the node has logged.
-func (p *testNode) faults() int { return strings.Count(p.log.String(), "a peer breaks the rules") }
+func (tn *testNode) faults() int { return strings.Count(tn.log.String(), "a peer breaks the rules") }
 
 // moves returns the number of switches to another branch that the node has logged.
-func (p *testNode) moves() int { return strings.Count(p.log.String(), "switched to another branch") }
+func (tn *testNode) moves() int { return strings.Count(tn.log.String(), "switched to another branch") }
 
 // until waits until the condition holds.
 func until(t *testing.T, what string, holds func() bool) {
@@ -170,100 +170,100 @@ func finish(t *testing.T, what string, work func()) {
 	}
 }
 
-func (p *testNode) addr() string { return p.Daemon.Network().Addrs()[0] }
+func (tn *testNode) addr() string { return tn.Daemon.Network().Addrs()[0] }
 
-func (p *testNode) peers() []rpc.Peer { return p.Backend.Network.Peers() }
+func (tn *testNode) peers() []rpc.Peer { return tn.Backend.Network.Peers() }
 
 // snapshot returns a snapshot of the chain that the caller must close.
-func (p *testNode) snapshot() rpc.Snapshot {
-	p.t.Helper()
-	s, err := p.Open()
+func (tn *testNode) snapshot() rpc.Snapshot {
+	tn.t.Helper()
+	s, err := tn.Open()
 	if err != nil {
-		p.t.Fatal(err)
+		tn.t.Fatal(err)
 	}
 	return s
 }
 
-func (p *testNode) tip() chain.State {
-	p.t.Helper()
-	s := p.snapshot()
+func (tn *testNode) tip() chain.State {
+	tn.t.Helper()
+	s := tn.snapshot()
 	defer s.Close()
 	e, err := s.Tip()
 	if err != nil {
-		p.t.Fatal(err)
+		tn.t.Fatal(err)
 	}
 	return e.State
 }
 
-func (p *testNode) generate(n int) []chain.Hash {
-	p.t.Helper()
-	ids, err := p.Node.Generate(context.Background(), n, chaintest.Address(9), 0)
+func (tn *testNode) generate(n int) []chain.Hash {
+	tn.t.Helper()
+	ids, err := tn.Node.Generate(context.Background(), n, chaintest.Address(9), 0)
 	if err != nil {
-		p.t.Fatal(err)
+		tn.t.Fatal(err)
 	}
 	return ids
 }
 
-func (p *testNode) submit(tx *chain.Tx) {
-	p.t.Helper()
-	if err := p.Node.SubmitTx(context.Background(), tx); err != nil {
-		p.t.Fatal(err)
+func (tn *testNode) submit(tx *chain.Tx) {
+	tn.t.Helper()
+	if err := tn.Node.SubmitTx(context.Background(), tx); err != nil {
+		tn.t.Fatal(err)
 	}
 }
 
-func (p *testNode) submitBlock(b *chain.Block) {
-	p.t.Helper()
-	if err := p.Node.SubmitBlock(p.t.Context(), b); err != nil {
-		p.t.Fatal(err)
+func (tn *testNode) submitBlock(b *chain.Block) {
+	tn.t.Helper()
+	if err := tn.Node.SubmitBlock(tn.t.Context(), b); err != nil {
+		tn.t.Fatal(err)
 	}
 }
 
-func (p *testNode) invalidate(id chain.Hash) {
-	p.t.Helper()
-	if err := p.Node.Invalidate(p.t.Context(), id); err != nil {
-		p.t.Fatal(err)
+func (tn *testNode) invalidate(id chain.Hash) {
+	tn.t.Helper()
+	if err := tn.Node.Invalidate(tn.t.Context(), id); err != nil {
+		tn.t.Fatal(err)
 	}
 }
 
-func (p *testNode) reconsider(id chain.Hash) {
-	p.t.Helper()
-	if err := p.Node.Reconsider(p.t.Context(), id); err != nil {
-		p.t.Fatal(err)
+func (tn *testNode) reconsider(id chain.Hash) {
+	tn.t.Helper()
+	if err := tn.Node.Reconsider(tn.t.Context(), id); err != nil {
+		tn.t.Fatal(err)
 	}
 }
 
-func (p *testNode) savePool() {
-	p.t.Helper()
-	if _, err := p.Control.SavePool(p.t.Context()); err != nil {
-		p.t.Fatal(err)
+func (tn *testNode) savePool() {
+	tn.t.Helper()
+	if _, err := tn.Control.SavePool(tn.t.Context()); err != nil {
+		tn.t.Fatal(err)
 	}
 }
 
-func (p *testNode) connect(to *testNode) {
-	p.t.Helper()
-	if err := p.Daemon.Network().Connect(p.t.Context(), to.addr()); err != nil {
-		p.t.Fatal(err)
+func (tn *testNode) connect(to *testNode) {
+	tn.t.Helper()
+	if err := tn.Daemon.Network().Connect(tn.t.Context(), to.addr()); err != nil {
+		tn.t.Fatal(err)
 	}
 }
 
-func (p *testNode) forgetNode(addr string) {
-	p.t.Helper()
-	if err := p.Backend.Network.ForgetNode(addr); err != nil {
-		p.t.Fatal(err)
+func (tn *testNode) forgetNode(addr string) {
+	tn.t.Helper()
+	if err := tn.Backend.Network.ForgetNode(addr); err != nil {
+		tn.t.Fatal(err)
 	}
 }
 
-func (p *testNode) wantNoBlame() {
-	p.t.Helper()
-	if n := p.faults(); n != 0 {
-		p.t.Errorf("the node blamed a peer %d times", n)
+func (tn *testNode) wantNoBlame() {
+	tn.t.Helper()
+	if n := tn.faults(); n != 0 {
+		tn.t.Errorf("the node blamed a peer %d times", n)
 	}
 }
 
-func (p *testNode) online(on bool) {
-	p.t.Helper()
-	if err := p.Backend.Network.SetActive(context.Background(), on); err != nil {
-		p.t.Fatal(err)
+func (tn *testNode) online(on bool) {
+	tn.t.Helper()
+	if err := tn.Backend.Network.SetActive(context.Background(), on); err != nil {
+		tn.t.Fatal(err)
 	}
 }
 

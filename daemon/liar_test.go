@@ -293,7 +293,7 @@ type delayedHandler struct {
 	settled chan node.Peer
 }
 
-func (l delayedHandler) Settled(p node.Peer) { l.settled <- p }
+func (h delayedHandler) Settled(p node.Peer) { h.settled <- p }
 
 // A new node catches up before it receives gossip, and then gets what was published in between.
 func TestSyncStartsBeforeGossip(t *testing.T) {

@@ -160,8 +160,8 @@ type neverRoom struct {
 	tried func()
 }
 
-func (s neverRoom) Commit(...node.Step) error {
-	s.tried()
+func (r neverRoom) Commit(...node.Step) error {
+	r.tried()
 	return &store.FullError{}
 }
 

@@ -10,11 +10,11 @@ import (
 )
 
 // counts gathers one metric family, and returns the value of one of its metrics.
-func (p *testNode) counts(name string, labels ...string) (v float64, found bool) {
-	p.t.Helper()
-	families, err := p.Metrics().Gather()
+func (tn *testNode) counts(name string, labels ...string) (v float64, found bool) {
+	tn.t.Helper()
+	families, err := tn.Metrics().Gather()
 	if err != nil {
-		p.t.Fatal(err)
+		tn.t.Fatal(err)
 	}
 	for _, f := range families {
 		if f.GetName() != name {

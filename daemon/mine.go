@@ -130,19 +130,19 @@ func (d *Daemon) submitBlockIfTip(ctx context.Context, b *chain.Block, tip *chai
 // Generate extends the best chain by n blocks, and returns their ids. If another block arrives during a search, it
 // searches again on the new tip. The last argument limits the total number of hashes; 0 means no limit. Once the limit
 // is reached, Generate returns the blocks found so far.
-func (m nodeBackend) Generate(ctx context.Context, n int, pay chain.Address, tries uint64) ([]chain.Hash, error) {
-	ctx, end := m.d.contextUntilStop(ctx)
+func (nb nodeBackend) Generate(ctx context.Context, n int, pay chain.Address, tries uint64) ([]chain.Hash, error) {
+	ctx, end := nb.d.contextUntilStop(ctx)
 	defer end()
-	defer m.Generated()
-	m.d.mining.generating.Add(1)
-	defer m.d.mining.generating.Add(-1)
-	left, solve := tries, m.d.miner.Solve
+	defer nb.Generated()
+	nb.d.mining.generating.Add(1)
+	defer nb.d.mining.generating.Add(-1)
+	left, solve := tries, nb.d.miner.Solve
 	if tries > 0 {
 		solve = func(ctx context.Context, b *chain.Block) (*chain.Block, error) { return try(ctx, b, &left) }
 	}
 	var ids []chain.Hash
 	for len(ids) < n && (tries == 0 || left > 0) {
-		b, err := m.d.mineOnTip(ctx, pay, solve)
+		b, err := nb.d.mineOnTip(ctx, pay, solve)
 		switch {
 		case errors.Is(err, errTipMoved):
 		case err != nil:
@@ -155,9 +155,9 @@ func (m nodeBackend) Generate(ctx context.Context, n int, pay chain.Address, tri
 }
 
 // Generated implements rpc.ReorgWatcher.
-func (m nodeBackend) Generated() {
-	if m.d.cfg.Generated != nil {
-		m.d.cfg.Generated()
+func (nb nodeBackend) Generated() {
+	if nb.d.cfg.Generated != nil {
+		nb.d.cfg.Generated()
 	}
 }
 
@@ -220,12 +220,12 @@ func try(ctx context.Context, b *chain.Block, left *uint64) (*chain.Block, error
 func (d *Daemon) SetHashRate(r float64) { d.miner.SetHashRate(r) }
 
 // LimitHashRate implements rpc.HashRateLimiter.
-func (m nodeBackend) LimitHashRate(limit uint64) { m.d.SetHashRate(float64(limit)) }
+func (nb nodeBackend) LimitHashRate(limit uint64) { nb.d.SetHashRate(float64(limit)) }
 
 // Solve implements rpc.Solver.
-func (m nodeBackend) Solve(ctx context.Context, b *chain.Block) (*chain.Block, error) {
-	m.d.mining.generating.Add(1)
-	defer m.d.mining.generating.Add(-1)
-	m.d.mining.workRequested.Store(int64(m.d.now()))
-	return m.d.miner.Solve(ctx, m.d.markOwnReward(b))
+func (nb nodeBackend) Solve(ctx context.Context, b *chain.Block) (*chain.Block, error) {
+	nb.d.mining.generating.Add(1)
+	defer nb.d.mining.generating.Add(-1)
+	nb.d.mining.workRequested.Store(int64(nb.d.now()))
+	return nb.d.miner.Solve(ctx, nb.d.markOwnReward(b))
 }

@@ -25,21 +25,21 @@ type templateRecorder struct {
 	all int                 // guarded by mu
 }
 
-func (w *templateRecorder) Template(now chain.Time, pay chain.Address) (*chain.Block, error) {
-	b, err := w.Behaviour.Template(now, pay)
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	w.all++
+func (r *templateRecorder) Template(now chain.Time, pay chain.Address) (*chain.Block, error) {
+	b, err := r.Behaviour.Template(now, pay)
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.all++
 	for i := range b.Txs {
-		w.txs[b.Txs[i].ID()] = true
+		r.txs[b.Txs[i].ID()] = true
 	}
 	return b, err
 }
 
-func (w *templateRecorder) templates() int {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	return w.all
+func (r *templateRecorder) templates() int {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.all
 }
 
 // watched makes a node's Behaviour record its templates.
@@ -52,10 +52,10 @@ func watched(cfg daemon.Config) (*templateRecorder, daemon.Config) {
 	return w, cfg
 }
 
-func (w *templateRecorder) saw(id chain.Hash) bool {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	return w.txs[id]
+func (r *templateRecorder) saw(id chain.Hash) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.txs[id]
 }
 
 // The test makes 40 payments, each after a template contains the previous one. As the miner fetches a template

@@ -26,8 +26,8 @@ func offering(name string, address chain.Address, peers ...*testNode) func(daemo
 }
 
 // classmate returns what the node knows about another one.
-func (p *testNode) classmate(other *testNode) rpc.Classmate {
-	class := p.Backend.Network.(rpc.ClassLister).Classmates()
+func (tn *testNode) classmate(other *testNode) rpc.Classmate {
+	class := tn.Backend.Network.(rpc.ClassLister).Classmates()
 	if i := slices.IndexFunc(class, func(n rpc.Classmate) bool { return n.ID == p2p.Name(other.self) }); i >= 0 {
 		return class[i]
 	}

@@ -252,10 +252,10 @@ func (n *relayNet) chains(count, length int) (txs []*chain.Tx) {
 	return txs
 }
 
-func (p *testNode) submitEach(txs []*chain.Tx) {
-	p.t.Helper()
+func (tn *testNode) submitEach(txs []*chain.Tx) {
+	tn.t.Helper()
 	for _, tx := range txs {
-		p.submit(tx)
+		tn.submit(tx)
 	}
 }
 

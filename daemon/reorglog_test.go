@@ -16,13 +16,13 @@ import (
 
 // branch returns the branch that ends at a block, from the tips that a node reports. The status of an unknown
 // block is HeaderOnly.
-func (p *testNode) branch(id chain.Hash) (b rpc.Branch) {
-	p.t.Helper()
-	s := p.snapshot()
+func (tn *testNode) branch(id chain.Hash) (b rpc.Branch) {
+	tn.t.Helper()
+	s := tn.snapshot()
 	defer s.Close()
 	tips, err := s.Tips()
 	if err != nil {
-		p.t.Fatal(err)
+		tn.t.Fatal(err)
 	}
 	i := slices.IndexFunc(tips, func(b rpc.Branch) bool { return b.State.ID == id })
 	if i < 0 {

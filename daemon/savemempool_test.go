@@ -235,14 +235,14 @@ func TestSavedPaymentWithMissingInputIsKept(t *testing.T) {
 
 // kept returns the size of a slot for own payments, once it is at most the given size or the node has had enough
 // time to check its slots.
-func (p *testNode) kept(place, most int) int {
-	p.t.Helper()
+func (tn *testNode) kept(place, most int) int {
+	tn.t.Helper()
 	size := 0
 	for range 100 {
-		p.savePool()
-		value, _, err := p.cfg.Store.Get(fmt.Sprintf("daemon/own/%d", place))
+		tn.savePool()
+		value, _, err := tn.cfg.Store.Get(fmt.Sprintf("daemon/own/%d", place))
 		if err != nil {
-			p.t.Fatal(err)
+			tn.t.Fatal(err)
 		}
 		if size = len(value); size <= most {
 			break

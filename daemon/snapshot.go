@@ -40,23 +40,23 @@ type snapshot struct {
 const headersAhead = 1000
 
 // Entry returns the entry of a header, whether or not the node has the block's body.
-func (m *snapshot) Entry(id chain.Hash) (node.Entry, error) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	if e, ok := m.headers[id]; ok {
+func (s *snapshot) Entry(id chain.Hash) (node.Entry, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if e, ok := s.headers[id]; ok {
 		return e, nil
 	}
-	e, err := m.Reader.Entry(id)
+	e, err := s.Reader.Entry(id)
 	if !errors.Is(err, node.ErrUnknown) {
 		return e, err
 	}
 	var ok bool
-	if err := m.loop.Look(func(v eventloop.View) {
+	if err := s.loop.Look(func(v eventloop.View) {
 		e, ok = v.Chain().Entry(id)
-		m.headers = map[chain.Hash]node.Entry{}
+		s.headers = map[chain.Hash]node.Entry{}
 		h, found := e, ok
-		for found && h.Status == node.HeaderOnly && len(m.headers) < headersAhead {
-			m.headers[h.State.ID] = h
+		for found && h.Status == node.HeaderOnly && len(s.headers) < headersAhead {
+			s.headers[h.State.ID] = h
 			h, found = v.Chain().Entry(h.Header.Prev)
 		}
 	}); err != nil {
@@ -71,11 +71,11 @@ func (m *snapshot) Entry(id chain.Hash) (node.Entry, error) {
 	return e, nil
 }
 
-func (m *snapshot) Tips() ([]rpc.Branch, error) {
+func (s *snapshot) Tips() ([]rpc.Branch, error) {
 	var leaves []node.Entry
 	var best chain.Hash // the tip in the event loop; if the store is ahead, a reorganisation may have disconnected it
 	excluded := map[chain.Hash]bool{}
-	if err := m.loop.Look(func(v eventloop.View) {
+	if err := s.loop.Look(func(v eventloop.View) {
 		n := v.Chain()
 		leaves, best = n.Leaves(), n.Best().ID
 		for _, l := range leaves {
@@ -84,24 +84,24 @@ func (m *snapshot) Tips() ([]rpc.Branch, error) {
 	}); err != nil {
 		return nil, err
 	}
-	lived, err := m.reorgs.Records()
+	lived, err := s.reorgs.Records()
 	if err != nil {
 		return nil, err
 	}
-	tip, err := m.Tip()
+	tip, err := s.Tip()
 	if err != nil {
 		return nil, err
 	}
 	tips := []rpc.Branch{{Entry: tip, Connected: true}}
 	for _, l := range leaves {
-		if best, err := conflicts.IsOnBestChain(m.Reader, l); err != nil {
+		if best, err := conflicts.IsOnBestChain(s.Reader, l); err != nil {
 			return nil, err
 			// skip this leaf, because it is not on a side branch: it is the tip or, if the store is ahead of the event loop, the
 			// tip's parent
 		} else if best {
 			continue
 		}
-		if l.Status, err = m.branchStatus(l); err != nil {
+		if l.Status, err = s.branchStatus(l); err != nil {
 			return nil, err
 		}
 		if l.State.ID == best && l.Status == node.HeaderOnly { // the node has connected this block since the snapshot
@@ -115,8 +115,8 @@ func (m *snapshot) Tips() ([]rpc.Branch, error) {
 }
 
 // branchStatus returns the status of a branch's tip at the time of the snapshot.
-func (m *snapshot) branchStatus(l node.Entry) (node.Status, error) {
-	e, err := m.Reader.Entry(l.State.ID)
+func (s *snapshot) branchStatus(l node.Entry) (node.Status, error) {
+	e, err := s.Reader.Entry(l.State.ID)
 	switch {
 	case err == nil && l.Status != node.Condemned:
 		return e.Status, nil
@@ -133,10 +133,10 @@ func (m *snapshot) branchStatus(l node.Entry) (node.Status, error) {
 }
 
 // ForkHeight implements rpc.ForkFinder. It searches in short steps, between which the event loop does other work.
-func (m *snapshot) ForkHeight(id chain.Hash) (height uint64, err error) {
+func (s *snapshot) ForkHeight(id chain.Hash) (height uint64, err error) {
 	at := chain.State{ID: id}
 	for found := false; !found && err == nil; {
-		stopped := m.loop.Look(func(v eventloop.View) { at, found, err = v.Chain().TowardFork(at.ID) })
+		stopped := s.loop.Look(func(v eventloop.View) { at, found, err = v.Chain().TowardFork(at.ID) })
 		err = cmp.Or(stopped, err)
 	}
 	return at.Height, err

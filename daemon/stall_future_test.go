@@ -13,23 +13,23 @@ import (
 )
 
 // cause returns the cause that `cairn status` would name.
-func (p *testNode) cause() stall.Cause {
-	p.t.Helper()
-	return *cmp.Or(p.convergenceOf(p.tip().ID).StallOfNode(), &stall.Cause{})
+func (tn *testNode) cause() stall.Cause {
+	tn.t.Helper()
+	return *cmp.Or(tn.convergenceOf(tn.tip().ID).StallOfNode(), &stall.Cause{})
 }
 
 // wantFutureCause checks the cause for a best block in the future. Neither it nor a warning may advise a restart or a
 // dismissal.
-func (p *testNode) wantFutureCause(code string, parts ...string) {
-	p.t.Helper()
-	cause := p.cause()
+func (tn *testNode) wantFutureCause(code string, parts ...string) {
+	tn.t.Helper()
+	cause := tn.cause()
 	isMissing := func(part string) bool { return !strings.Contains(cause.Text, part) }
 	if cause.Code != code || len(cause.Commands) > 0 || isMissing("is in the future") || slices.ContainsFunc(parts, isMissing) {
-		p.t.Errorf("got %+v, want %s with %q and no commands", cause, code, parts)
+		tn.t.Errorf("got %+v, want %s with %q and no commands", cause, code, parts)
 	}
-	for _, text := range append(p.Control.Warnings(), cause.Text) {
+	for _, text := range append(tn.Control.Warnings(), cause.Text) {
 		if strings.Contains(text, "restart") || strings.Contains(text, "dismiss") {
-			p.t.Errorf("futile advice: %s", text)
+			tn.t.Errorf("futile advice: %s", text)
 		}
 	}
 }

@@ -16,23 +16,23 @@ import (
 	"cairn/rpc"
 )
 
-func (p *testNode) convergenceOf(id chain.Hash) *rpc.ConvergenceInfo {
-	p.t.Helper()
-	a, err := p.Backend.Node.BlockAgreement(id)
+func (tn *testNode) convergenceOf(id chain.Hash) *rpc.ConvergenceInfo {
+	tn.t.Helper()
+	a, err := tn.Backend.Node.BlockAgreement(id)
 	if err != nil {
-		p.t.Fatal(err)
+		tn.t.Fatal(err)
 	}
 	info := rpc.ConvergenceInfo{ID: id, Agreement: a}
-	if info.Conditions, err = p.Backend.Node.(rpc.Diagnoser).Conditions(id); err != nil {
-		p.t.Fatal(err)
+	if info.Conditions, err = tn.Backend.Node.(rpc.Diagnoser).Conditions(id); err != nil {
+		tn.t.Fatal(err)
 	}
 	return &info
 }
 
 // causeAtTimeout returns the cause that a wait for a block would name if it timed out now.
-func (p *testNode) causeAtTimeout(id chain.Hash) stall.Cause {
-	p.t.Helper()
-	if cause := p.convergenceOf(id).StallOfWait(verdict.Usual, true); cause != nil {
+func (tn *testNode) causeAtTimeout(id chain.Hash) stall.Cause {
+	tn.t.Helper()
+	if cause := tn.convergenceOf(id).StallOfWait(verdict.Usual, true); cause != nil {
 		return *cause
 	}
 	return stall.Cause{}

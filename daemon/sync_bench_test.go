@@ -126,25 +126,25 @@ func newTill(p *chain.Params) *coinSplitter {
 }
 
 // payments signs independent payments on all cores.
-func (t *coinSplitter) payments(n int) (txs []*chain.Tx) {
+func (cs *coinSplitter) payments(n int) (txs []*chain.Tx) {
 	for len(txs) < n {
-		spent := t.coins[:min(n-len(txs), len(t.coins))]
-		t.coins = t.coins[len(spent):]
+		spent := cs.coins[:min(n-len(txs), len(cs.coins))]
+		cs.coins = cs.coins[len(spent):]
 		round := make([]*chain.Tx, len(spent))
-		first := t.next
-		t.next += 2 * len(spent)
+		first := cs.next
+		cs.next += 2 * len(spent)
 		var g errgroup.Group
 		g.SetLimit(runtime.GOMAXPROCS(0))
 		for i, s := range spent {
 			g.Go(func() error {
-				round[i] = t.pay(s, first+2*i)
+				round[i] = cs.pay(s, first+2*i)
 				return nil
 			})
 		}
 		_ = g.Wait()
 		for i, tx := range round {
 			for j, c := range chaintest.Outs(tx, 1) {
-				t.coins = append(t.coins, spendableCoin{c, t.key(first + 2*i + j)})
+				cs.coins = append(cs.coins, spendableCoin{c, cs.key(first + 2*i + j)})
 			}
 		}
 		txs = append(txs, round...)
@@ -152,25 +152,25 @@ func (t *coinSplitter) payments(n int) (txs []*chain.Tx) {
 	return txs
 }
 
-func (t *coinSplitter) key(i int) schnorr.PrivateKey { return t.keys[i%len(t.keys)] }
+func (cs *coinSplitter) key(i int) schnorr.PrivateKey { return cs.keys[i%len(cs.keys)] }
 
-func (t *coinSplitter) pay(from spendableCoin, to int) *chain.Tx {
+func (cs *coinSplitter) pay(from spendableCoin, to int) *chain.Tx {
 	c := from.coin
 	left := c.Value - 1000
-	return chaintest.Sign(t.p, &chain.Tx{
+	return chaintest.Sign(cs.p, &chain.Tx{
 		Inputs: []chain.Input{{Prev: c.OutPoint, Value: c.Value, Owner: c.Owner}},
 		Outputs: []chain.Output{
-			{Value: left / 2, To: t.key(to).Public()},
-			{Value: left - left/2, To: t.key(to + 1).Public()},
+			{Value: left / 2, To: cs.key(to).Public()},
+			{Value: left - left/2, To: cs.key(to + 1).Public()},
 		},
 	}, from.key)
 }
 
 // txs returns the transactions of the blocks from the first height to the last.
-func (l *benchChain) txs(b *testing.B, first, last uint64) (all []*chain.Tx) {
+func (c *benchChain) txs(b *testing.B, first, last uint64) (all []*chain.Tx) {
 	b.Helper()
 	for h := first; h <= last; h++ {
-		all = append(all, l.body(b, h).Block().Txs...)
+		all = append(all, c.body(b, h).Block().Txs...)
 	}
 	return all
 }
@@ -193,14 +193,14 @@ func verify(b *testing.B, p *chain.Params, txs []*chain.Tx) time.Duration {
 	return time.Since(start)
 }
 
-func (l *benchChain) daemon(b *testing.B, s daemon.Store, peers ...string) *daemon.Daemon {
+func (c *benchChain) daemon(b *testing.B, s daemon.Store, peers ...string) *daemon.Daemon {
 	b.Helper()
-	return newDaemon(b, l.config(b, s, peers...))
+	return newDaemon(b, c.config(b, s, peers...))
 }
 
-func (l *benchChain) config(b *testing.B, s daemon.Store, peers ...string) daemon.Config {
+func (c *benchChain) config(b *testing.B, s daemon.Store, peers ...string) daemon.Config {
 	b.Helper()
-	cfg := config(b, l.p)
+	cfg := config(b, c.p)
 	cfg.Store, cfg.Network.Peers = s, peers
 	return cfg
 }
@@ -215,24 +215,24 @@ type effort struct {
 type effortOf struct{ time, work time.Duration }
 
 // catchUp runs a new node with an empty store until it reaches the end of the chain.
-func (l *benchChain) catchUp(b *testing.B, peers []string) (e effort) {
+func (c *benchChain) catchUp(b *testing.B, peers []string) (e effort) {
 	b.Helper()
 	dir, err := os.MkdirTemp("", "cairn-bench-")
 	if err != nil {
 		b.Fatal(err)
 	}
 	defer os.RemoveAll(dir)
-	s, err := store.Open(store.Config{Dir: dir, Params: l.p, Cache: benchCache(b)})
+	s, err := store.Open(store.Config{Dir: dir, Params: c.p, Cache: benchCache(b)})
 	if err != nil {
 		b.Fatal(err)
 	}
 	defer s.Close()
-	end := l.at(b, uint64(l.blocks))
+	end := c.at(b, uint64(c.blocks))
 	defer debug.SetGCPercent(debug.SetGCPercent(daemon.GCPercent)) // the same setting as in cairn node
 	debug.FreeOSMemory()
 	stop := watchMemory(&e.peak)
 	start, before := time.Now(), work()
-	d := l.daemon(b, s, peers...)
+	d := c.daemon(b, s, peers...)
 	arrive(b, d, s, end)
 	e.time, e.work = time.Since(start), work()-before
 	if err := s.Settle(); err != nil {
@@ -547,20 +547,20 @@ func gossip(b *testing.B, d *daemon.Daemon, txs []*chain.Tx) {
 
 // shy is a daemon that does not list its mempool, because a peer without the payments would fetch and verify them
 // during the measurement.
-func (l *benchChain) shy(b *testing.B, s daemon.Store) *daemon.Daemon {
+func (c *benchChain) shy(b *testing.B, s daemon.Store) *daemon.Daemon {
 	b.Helper()
 	me := &liar{}
 	me.bend(hidePool)
-	cfg := l.config(b, s)
-	cfg.Pool.MaxBytes = max(20_000_000, l.blocks*paymentsABlock*chain.TxSize(1, 2, 0))
+	cfg := c.config(b, s)
+	cfg.Pool.MaxBytes = max(20_000_000, c.blocks*paymentsABlock*chain.TxSize(1, 2, 0))
 	return newDaemon(b, me.amid(cfg))
 }
 
 // first serves the first blocks of the chain. met receives the time of the first hello.
-func (l *benchChain) first(b *testing.B, blocks uint64) (d *daemon.Daemon, met <-chan time.Time, end func()) {
+func (c *benchChain) first(b *testing.B, blocks uint64) (d *daemon.Daemon, met <-chan time.Time, end func()) {
 	b.Helper()
-	s := openStore(b, l.p, b.TempDir())
-	l.copyTo(b, s, blocks)
+	s := openStore(b, c.p, b.TempDir())
+	c.copyTo(b, s, blocks)
 	me, hello := &liar{}, make(chan time.Time, 1)
 	me.bend(only(edit(func(*node.Answer) {
 		select {
@@ -568,7 +568,7 @@ func (l *benchChain) first(b *testing.B, blocks uint64) (d *daemon.Daemon, met <
 		default:
 		}
 	}), node.WantHello))
-	d = newDaemon(b, me.amid(l.config(b, s)))
+	d = newDaemon(b, me.amid(c.config(b, s)))
 	return d, hello, func() {
 		d.Close()
 		closeStore(b, s)
@@ -595,18 +595,18 @@ func arrive(b *testing.B, d *daemon.Daemon, s daemon.Store, end chain.Hash) {
 	}
 }
 
-func (l *benchChain) at(b *testing.B, height uint64) chain.Hash {
+func (c *benchChain) at(b *testing.B, height uint64) chain.Hash {
 	b.Helper()
-	id, err := l.store.At(height)
+	id, err := c.store.At(height)
 	if err != nil {
 		b.Fatal(err)
 	}
 	return id
 }
 
-func (l *benchChain) body(b *testing.B, height uint64) chain.CheckedBlock {
+func (c *benchChain) body(b *testing.B, height uint64) chain.CheckedBlock {
 	b.Helper()
-	block, err := l.store.Body(l.at(b, height))
+	block, err := c.store.Body(c.at(b, height))
 	if err != nil {
 		b.Fatal(err)
 	}
@@ -614,11 +614,11 @@ func (l *benchChain) body(b *testing.B, height uint64) chain.CheckedBlock {
 }
 
 // copyTo adds the first blocks to another store, and writes all index entries to disk.
-func (l *benchChain) copyTo(b *testing.B, s *store.Badger, blocks uint64) uint64 {
+func (c *benchChain) copyTo(b *testing.B, s *store.Badger, blocks uint64) uint64 {
 	b.Helper()
-	ledger := chaintest.Open(l.p)
+	ledger := chaintest.Open(c.p)
 	for h := uint64(1); h <= blocks; h++ {
-		if err := s.Commit(connectStep(ledger, l.body(b, h))); err != nil {
+		if err := s.Commit(connectStep(ledger, c.body(b, h))); err != nil {
 			b.Fatal(err)
 		}
 	}

@@ -24,19 +24,19 @@ type unreadableBlocks struct {
 
 // recordRead records whether reading a block body failed. It returns whether this is the first failure for this body,
 // and how many bodies are unreadable now.
-func (h *unreadableBlocks) recordRead(id chain.Hash, lost bool) (first bool, n int) {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	if _, before := h.of[id]; lost || before {
-		h.of[id] = lost
+func (b *unreadableBlocks) recordRead(id chain.Hash, lost bool) (first bool, n int) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if _, before := b.of[id]; lost || before {
+		b.of[id] = lost
 		first = !before
 	}
-	return first, h.countLocked()
+	return first, b.countLocked()
 }
 
 // countLocked returns how many bodies are unreadable now. The caller must hold mu.
-func (h *unreadableBlocks) countLocked() (n int) {
-	for _, lost := range h.of {
+func (b *unreadableBlocks) countLocked() (n int) {
+	for _, lost := range b.of {
 		if lost {
 			n++
 		}
@@ -44,10 +44,10 @@ func (h *unreadableBlocks) countLocked() (n int) {
 	return n
 }
 
-func (h *unreadableBlocks) count() int {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	return h.countLocked()
+func (b *unreadableBlocks) count() int {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.countLocked()
 }
 
 // trackUnreadableBody records whether a body that a peer requested could be read. If too many bodies are unreadable, it

@@ -19,21 +19,21 @@ type unreadableStore struct {
 	lost map[chain.Hash]bool // guarded by mu
 }
 
-func (r *unreadableStore) BodyBytes(id chain.Hash) ([]byte, error) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if r.lost[id] {
+func (s *unreadableStore) BodyBytes(id chain.Hash) ([]byte, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.lost[id] {
 		return nil, errRot
 	}
-	return r.Memory.BodyBytes(id)
+	return s.Memory.BodyBytes(id)
 }
 
-func (r *unreadableStore) rot(ids ...chain.Hash) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	clear(r.lost)
+func (s *unreadableStore) rot(ids ...chain.Hash) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	clear(s.lost)
 	for _, id := range ids {
-		r.lost[id] = true
+		s.lost[id] = true
 	}
 }
 

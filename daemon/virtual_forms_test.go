@@ -120,16 +120,16 @@ type gossipRelay struct {
 	heard chan time.Time
 }
 
-func (b gossipRelay) GossipBlock(context.Context, node.Peer, *chain.CompactBlock) node.Verdict {
-	b.heard <- time.Now()
+func (r gossipRelay) GossipBlock(context.Context, node.Peer, *chain.CompactBlock) node.Verdict {
+	r.heard <- time.Now()
 	return node.Accept
 }
 
 // wait returns when the next block was received.
-func (b gossipRelay) wait(t *testing.T) time.Time {
+func (r gossipRelay) wait(t *testing.T) time.Time {
 	t.Helper()
 	select {
-	case at := <-b.heard:
+	case at := <-r.heard:
 		return at
 	case <-time.After(time.Minute):
 		t.Fatal("a node did not receive the block")

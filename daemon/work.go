@@ -59,23 +59,23 @@ func withNewSalt(template *chain.Block) *chain.Block {
 }
 
 // Template returns a block template that pays the node's own address, if there is one.
-func (n nodeBackend) Template(ctx context.Context) (*chain.Block, error) {
-	n.d.mining.workRequested.Store(int64(n.d.now()))
-	n.d.mining.templateServed.Store(int64(n.d.now()))
-	pay, _ := n.d.payoutAddress()
-	return n.d.newBlockTemplate(ctx, pay)
+func (nb nodeBackend) Template(ctx context.Context) (*chain.Block, error) {
+	nb.d.mining.workRequested.Store(int64(nb.d.now()))
+	nb.d.mining.templateServed.Store(int64(nb.d.now()))
+	pay, _ := nb.d.payoutAddress()
+	return nb.d.newBlockTemplate(ctx, pay)
 }
 
 // Now returns the time with which the node compares the timestamp of a submitted block.
-func (n nodeBackend) Now() time.Time { return time.UnixMilli(int64(n.d.now())) }
+func (nb nodeBackend) Now() time.Time { return time.UnixMilli(int64(nb.d.now())) }
 
 // SubmitBlock checks and publishes a block that an external miner has submitted through the RPC interface.
-func (n nodeBackend) SubmitBlock(ctx context.Context, b *chain.Block) error {
-	return n.d.submitBlock(ctx, b)
+func (nb nodeBackend) SubmitBlock(ctx context.Context, b *chain.Block) error {
+	return nb.d.submitBlock(ctx, b)
 }
 
 // StratumStatus returns the status of the Stratum server, or nil if there is none.
-func (n nodeBackend) StratumStatus() *rpc.StratumStatus { return n.d.mining.stratumStatus() }
+func (nb nodeBackend) StratumStatus() *rpc.StratumStatus { return nb.d.mining.stratumStatus() }
 
 func (m *miningState) stratumStatus() *rpc.StratumStatus {
 	server := m.stratum.Load()

@@ -22,7 +22,7 @@ type convictions []conviction
 
 // convictClashingVoters convicts each validator that voted both for t and for a clashing link in the list. Two votes in
 // one epoch replace other evidence, because they are easier to understand.
-func (all *convictions) convictClashingVoters(t *Tally, list []*Tally) {
+func (cs *convictions) convictClashingVoters(t *Tally, list []*Tally) {
 	for _, other := range list {
 		if !Clash(&t.Link, &other.Link) {
 			continue
@@ -35,11 +35,11 @@ func (all *convictions) convictClashingVoters(t *Tally, list []*Tally) {
 			if other.Epoch > t.Epoch {
 				c[0], c[1] = c[1], c[0]
 			}
-			switch at := slices.IndexFunc(*all, func(o conviction) bool { return o.seat() == seat }); {
+			switch at := slices.IndexFunc(*cs, func(o conviction) bool { return o.seat() == seat }); {
 			case at < 0:
-				*all = append(*all, c)
-			case c.sameEpoch() && !(*all)[at].sameEpoch():
-				(*all)[at] = c
+				*cs = append(*cs, c)
+			case c.sameEpoch() && !(*cs)[at].sameEpoch():
+				(*cs)[at] = c
 			}
 		}
 	}
@@ -54,8 +54,8 @@ func convict(list []*Tally) (all convictions) {
 }
 
 // tallies returns the links of all convictions, except those of the given seats.
-func (all convictions) tallies(except []uint32) (list []*Tally) {
-	for _, c := range all {
+func (cs convictions) tallies(except []uint32) (list []*Tally) {
+	for _, c := range cs {
 		if !slices.Contains(except, uint32(c.seat())) {
 			list = append(list, c[:]...)
 		}

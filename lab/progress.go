@@ -72,20 +72,20 @@ func newExpectation(text string, v judge.Verdict, detail string) Expectation {
 
 // currentProgress returns the current state of the scenario. If the verdicts of the claims are outdated, it starts a
 // new evaluation in the background.
-func (d *liveScenario) currentProgress(now time.Time) *Progress {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	if now.After(d.next) {
+func (s *liveScenario) currentProgress(now time.Time) *Progress {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if now.After(s.next) {
 		// Prevents a second evaluation while this one is running; updateVerdicts sets the actual time when it has finished.
-		d.next = now.Add(time.Hour)
-		go d.updateVerdicts(now)
+		s.next = now.Add(time.Hour)
+		go s.updateVerdicts(now)
 	}
 	p := &Progress{
-		Title: d.plan.Title, Zero: d.zero.UnixMilli(), Until: d.zero.Add(d.plan.Until).UnixMilli(), Claims: slices.Clone(d.claims),
+		Title: s.plan.Title, Zero: s.zero.UnixMilli(), Until: s.zero.Add(s.plan.Until).UnixMilli(), Claims: slices.Clone(s.claims),
 	}
-	for i := range d.plan.Events {
-		if at := d.zero.Add(d.plan.Events[i].At); at.After(now) {
-			p.Next = &Planned{at.UnixMilli(), d.plan.Events[i].Text}
+	for i := range s.plan.Events {
+		if at := s.zero.Add(s.plan.Events[i].At); at.After(now) {
+			p.Next = &Planned{at.UnixMilli(), s.plan.Events[i].Text}
 			break
 		}
 	}
@@ -94,28 +94,28 @@ func (d *liveScenario) currentProgress(now time.Time) *Progress {
 
 // updateVerdicts evaluates the claims from the histories up to the given time, and stores the verdicts. If a history
 // cannot be read, the verdicts stay unchanged; the final report of the run returns the error.
-func (d *liveScenario) updateVerdicts(now time.Time) {
-	r, err := d.judgeHistories(now)
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	d.next = time.Now().Add(max(judgeInterval, 10*time.Since(now)))
+func (s *liveScenario) updateVerdicts(now time.Time) {
+	r, err := s.judgeHistories(now)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.next = time.Now().Add(max(judgeInterval, 10*time.Since(now)))
 	if err != nil {
 		return
 	}
-	d.claims = d.claims[:0:0]
+	s.claims = s.claims[:0:0]
 	for _, c := range r.Checks {
 		if text, found := strings.CutPrefix(c.Name, "expect "); found {
-			d.claims = append(d.claims, newExpectation(text, c.Verdict, c.Detail))
+			s.claims = append(s.claims, newExpectation(text, c.Verdict, c.Detail))
 		}
 	}
 }
 
-func (d *liveScenario) judgeHistories(now time.Time) (*judge.Report, error) {
+func (s *liveScenario) judgeHistories(now time.Time) (*judge.Report, error) {
 	j := &judge.Judge{Now: now.UnixMilli()}
-	if err := readFile(filepath.Join(d.lab.Dir, HistoryFile), j.Lab); err != nil {
+	if err := readFile(filepath.Join(s.lab.Dir, HistoryFile), j.Lab); err != nil {
 		return nil, err
 	}
-	for _, n := range d.lab.Nodes {
+	for _, n := range s.lab.Nodes {
 		if err := readFile(filepath.Join(n.Dir, NodeHistory), func(r io.Reader) error { return j.Node(n.Name, r) }); err != nil {
 			return nil, err
 		}

@@ -167,82 +167,82 @@ type fateCache struct {
 	byID    map[chain.Hash]uint64 // numbers of the fates, by transaction id
 }
 
-func (m *fateCache) slot(n uint64) *Fate { return &m.ring[n%uint64(len(m.ring))] }
+func (fc *fateCache) slot(n uint64) *Fate { return &fc.ring[n%uint64(len(fc.ring))] }
 
 // count returns the number of fates in the cache. Those that are not in byID yet have the numbers from indexed to
 // next-1, and none of these has been deleted.
-func (m *fateCache) count() int { return len(m.byID) + int(m.next-m.indexed) }
+func (fc *fateCache) count() int { return len(fc.byID) + int(fc.next-fc.indexed) }
 
-func (m *fateCache) findSeq(id chain.Hash) (n uint64, ok bool) {
-	for ; m.indexed < m.next; m.indexed++ {
-		m.byID[m.slot(m.indexed).Tx.ID()] = m.indexed
+func (fc *fateCache) findSeq(id chain.Hash) (n uint64, ok bool) {
+	for ; fc.indexed < fc.next; fc.indexed++ {
+		fc.byID[fc.slot(fc.indexed).Tx.ID()] = fc.indexed
 	}
-	n, ok = m.byID[id]
+	n, ok = fc.byID[id]
 	return n, ok
 }
 
-func (m *fateCache) get(id chain.Hash) (Fate, bool) {
-	n, ok := m.findSeq(id)
+func (fc *fateCache) get(id chain.Hash) (Fate, bool) {
+	n, ok := fc.findSeq(id)
 	if !ok {
 		return Fate{}, false
 	}
-	return *m.slot(n), true
+	return *fc.slot(n), true
 }
 
 // put adds a fate. The cache must not contain another one for the same transaction.
-func (m *fateCache) put(f Fate) {
-	if m.next-m.first == uint64(len(m.ring)) {
-		m.resize(max(2*m.count(), minRing))
+func (fc *fateCache) put(f Fate) {
+	if fc.next-fc.first == uint64(len(fc.ring)) {
+		fc.resize(max(2*fc.count(), minRing))
 	}
-	*m.slot(m.next) = f
-	m.next++
-	m.bytes += f.Tx.Size()
-	for m.bytes > m.most {
-		m.deleteBySeq(m.first)
+	*fc.slot(fc.next) = f
+	fc.next++
+	fc.bytes += f.Tx.Size()
+	for fc.bytes > fc.most {
+		fc.deleteBySeq(fc.first)
 	}
 }
 
-func (m *fateCache) deleteByID(id chain.Hash) {
-	if n, ok := m.findSeq(id); ok {
-		m.deleteBySeq(n)
+func (fc *fateCache) deleteByID(id chain.Hash) {
+	if n, ok := fc.findSeq(id); ok {
+		fc.deleteBySeq(n)
 	}
 }
 
 // deleteBySeq deletes fate number n, which must either be in byID or be the oldest.
-func (m *fateCache) deleteBySeq(n uint64) {
-	f := m.slot(n)
-	m.bytes -= f.Tx.Size()
-	if n < m.indexed {
-		delete(m.byID, f.Tx.ID())
+func (fc *fateCache) deleteBySeq(n uint64) {
+	f := fc.slot(n)
+	fc.bytes -= f.Tx.Size()
+	if n < fc.indexed {
+		delete(fc.byID, f.Tx.ID())
 	}
 	*f = Fate{}
-	for m.first < m.next && m.slot(m.first).isEmpty() {
-		m.first++
+	for fc.first < fc.next && fc.slot(fc.first).isEmpty() {
+		fc.first++
 	}
-	m.indexed = max(m.indexed, m.first)
+	fc.indexed = max(fc.indexed, fc.first)
 }
 
 // minRing is the minimum length of the ring.
 const minRing = 8
 
 // resize moves the fates to a ring of the given length.
-func (m *fateCache) resize(length int) {
-	if m.byID == nil {
-		m.byID = map[chain.Hash]uint64{}
+func (fc *fateCache) resize(length int) {
+	if fc.byID == nil {
+		fc.byID = map[chain.Hash]uint64{}
 	}
-	old := *m
-	m.ring, m.indexed, m.next = make([]Fate, length), m.first, m.first
+	old := *fc
+	fc.ring, fc.indexed, fc.next = make([]Fate, length), fc.first, fc.first
 	for n := old.first; n < old.next; n++ {
 		f := old.slot(n)
 		if f.isEmpty() {
 			continue
 		}
 		if n < old.indexed {
-			m.byID[f.Tx.ID()] = m.next
-			m.indexed++
+			fc.byID[f.Tx.ID()] = fc.next
+			fc.indexed++
 		}
-		*m.slot(m.next) = *f
-		m.next++
+		*fc.slot(fc.next) = *f
+		fc.next++
 	}
 }
 

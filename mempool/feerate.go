@@ -33,36 +33,36 @@ type Package struct {
 }
 
 // String returns the number of transactions, their size and their fee.
-func (k Package) String() string {
-	return fmt.Sprintf("%d transactions of %d bytes for %v CRN", k.Count, k.Bytes, k.Fee)
+func (p Package) String() string {
+	return fmt.Sprintf("%d transactions of %d bytes for %v CRN", p.Count, p.Bytes, p.Fee)
 }
 
 // Rate returns the fee rate, rounded down.
-func (k Package) Rate() FeeRate {
-	if k.Bytes == 0 {
+func (p Package) Rate() FeeRate {
+	if p.Bytes == 0 {
 		return 0
 	}
-	high, low := bits.Mul64(uint64(k.Fee), perRate)
-	if high >= uint64(k.Bytes) {
+	high, low := bits.Mul64(uint64(p.Fee), perRate)
+	if high >= uint64(p.Bytes) {
 		return FeeRate(chain.MaxAmount)
 	}
-	rate, _ := bits.Div64(high, low, uint64(k.Bytes))
+	rate, _ := bits.Div64(high, low, uint64(p.Bytes))
 	return FeeRate(rate)
 }
 
 // compareFeeRate compares the fee rates of two packages exactly, without rounding.
-func (k Package) compareFeeRate(o Package) int {
-	ah, al := bits.Mul64(uint64(k.Fee), uint64(o.Bytes))
-	bh, bl := bits.Mul64(uint64(o.Fee), uint64(k.Bytes))
+func (p Package) compareFeeRate(o Package) int {
+	ah, al := bits.Mul64(uint64(p.Fee), uint64(o.Bytes))
+	bh, bl := bits.Mul64(uint64(o.Fee), uint64(p.Bytes))
 	return cmp.Or(cmp.Compare(ah, bh), cmp.Compare(al, bl))
 }
 
-func (k Package) plus(o Package) Package {
-	return Package{Count: k.Count + o.Count, Bytes: k.Bytes + o.Bytes, Fee: k.Fee + o.Fee}
+func (p Package) plus(o Package) Package {
+	return Package{Count: p.Count + o.Count, Bytes: p.Bytes + o.Bytes, Fee: p.Fee + o.Fee}
 }
 
-func (k Package) minus(o Package) Package {
-	return Package{Count: k.Count - o.Count, Bytes: k.Bytes - o.Bytes, Fee: k.Fee - o.Fee}
+func (p Package) minus(o Package) Package {
+	return Package{Count: p.Count - o.Count, Bytes: p.Bytes - o.Bytes, Fee: p.Fee - o.Fee}
 }
 
 func single(tx chain.CheckedTx) Package {

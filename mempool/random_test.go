@@ -38,11 +38,11 @@ func newHarness() *harness {
 }
 
 // coins returns the unspent coins of the chain.
-func (w *harness) coins() (free []chain.OutPoint) {
+func (h *harness) coins() (free []chain.OutPoint) {
 	for i := range uint32(6) {
 		free = append(free, coin(i))
 	}
-	for _, b := range w.blocks {
+	for _, b := range h.blocks {
 		free = append(free, chain.OutPoint{Tx: b.CoinbaseID()})
 		for _, tx := range b.Txs() {
 			free = applied(free, tx)
@@ -63,10 +63,10 @@ func spends(tx chain.CheckedTx, o chain.OutPoint) bool {
 var errNoCoin = chain.MissingCoin.Err()
 
 // admit replaces chain.Admit, with the coins of the chain and the pool.
-func (w *harness) admit(tx chain.CheckedTx) error {
-	free := w.coins()
+func (h *harness) admit(tx chain.CheckedTx) error {
+	free := h.coins()
 	for _, in := range tx.Tx().Inputs {
-		if _, ok := w.p.Coin(in.Prev); !ok && !slices.Contains(free, in.Prev) {
+		if _, ok := h.p.Coin(in.Prev); !ok && !slices.Contains(free, in.Prev) {
 			return errNoCoin
 		}
 	}
@@ -77,63 +77,63 @@ func (w *harness) admit(tx chain.CheckedTx) error {
 var payees = []chain.Address{chaintest.Address(1), owner, chaintest.Address(2)}
 
 // draw returns a random transaction that spends some of these coins.
-func (w *harness) draw(t *rapid.T, from []chain.OutPoint) chain.CheckedTx {
+func (h *harness) draw(t *rapid.T, from []chain.OutPoint) chain.CheckedTx {
 	coins := rapid.SliceOfNDistinct(rapid.SampledFrom(from), 1, min(3, len(from)), rapid.ID).Draw(t, "coins")
 	outs, memo := rapid.IntRange(1, 3).Draw(t, "outputs"), rapid.SampledFrom([]int{0, 0, 80}).Draw(t, "memo")
 	size := chain.TxSize(len(coins), outs, memo)
 	halves := rapid.IntRange(1, 12).Draw(t, "half rates")
 	fee := chain.Amount((size*halves+1)/2 + rapid.IntRange(0, 1).Draw(t, "a grain"))
 	tx := paying(payees, memo, fee, outs, coins...)
-	w.made = append(w.made, tx)
+	h.made = append(h.made, tx)
 	return tx
 }
 
-func (w *harness) add(t *rapid.T) {
-	from := w.coins()
-	for _, g := range w.twin.list {
+func (h *harness) add(t *rapid.T) {
+	from := h.coins()
+	for _, g := range h.twin.list {
 		from = append(from, outs(g.tx)...)
 	}
 	var tx chain.CheckedTx
-	if len(w.made) > 0 && rapid.IntRange(0, 4).Draw(t, "again") == 0 {
-		tx = rapid.SampledFrom(w.made).Draw(t, "old")
+	if len(h.made) > 0 && rapid.IntRange(0, 4).Draw(t, "again") == 0 {
+		tx = rapid.SampledFrom(h.made).Draw(t, "old")
 	} else {
-		tx = w.draw(t, from)
+		tx = h.draw(t, from)
 	}
-	if w.admit(tx) != nil {
+	if h.admit(tx) != nil {
 		return
 	}
 	own := rapid.IntRange(0, 3).Draw(t, "own") == 0
-	replaced, err := w.p.Add(w.now, tx, own)
-	want, kind := w.twin.add(w.now, tx, own)
+	replaced, err := h.p.Add(h.now, tx, own)
+	want, kind := h.twin.add(h.now, tx, own)
 	if (err == nil) != (kind == "") || chain.KindOf(err) != kind {
 		t.Fatalf("Add returns %v, the naive model %q", err, kind)
 	}
 	sameTxs(t, "replaced", replaced, want)
 }
 
-func (w *harness) remove(t *rapid.T) {
-	if len(w.twin.list) == 0 {
+func (h *harness) remove(t *rapid.T) {
+	if len(h.twin.list) == 0 {
 		return
 	}
-	g := rapid.SampledFrom(w.twin.list).Draw(t, "removed")
-	got := w.p.Remove(g.id(), mempool.Dropped)
-	sameTxs(t, "removed", got, w.twin.leave(w.twin.withDescendants(g), mempool.Fate{Reason: mempool.Dropped}))
+	g := rapid.SampledFrom(h.twin.list).Draw(t, "removed")
+	got := h.p.Remove(g.id(), mempool.Dropped)
+	sameTxs(t, "removed", got, h.twin.leave(h.twin.withDescendants(g), mempool.Fate{Reason: mempool.Dropped}))
 }
 
-func (w *harness) expire(t *rapid.T) {
-	w.now += chain.Time(rapid.IntRange(1, 30).Draw(t, "later"))
-	got := w.p.Expire(w.now)
-	w.twin.decay(w.now)
-	old := w.twin.where(func(g modelTx) bool { return g.added+small.Expiry < w.now && !w.twin.held(g) })
-	if want := w.twin.leave(w.twin.withDescendants(old...), mempool.Fate{Reason: mempool.Expired}); len(got) != len(want) {
+func (h *harness) expire(t *rapid.T) {
+	h.now += chain.Time(rapid.IntRange(1, 30).Draw(t, "later"))
+	got := h.p.Expire(h.now)
+	h.twin.decay(h.now)
+	old := h.twin.where(func(g modelTx) bool { return g.added+small.Expiry < h.now && !h.twin.held(g) })
+	if want := h.twin.leave(h.twin.withDescendants(old...), mempool.Fate{Reason: mempool.Expired}); len(got) != len(want) {
 		t.Fatalf("%d expired, the naive model says %d", len(got), len(want))
 	}
 }
 
 // mine adds a block to the chain. It contains some of the candidates, which must
 // be sorted parents first, and possibly a transaction that was never in the pool.
-func (w *harness) mine(t *rapid.T, candidates []chain.CheckedTx) {
-	free := w.coins()
+func (h *harness) mine(t *rapid.T, candidates []chain.CheckedTx) {
+	free := h.coins()
 	var chosen []chain.CheckedTx
 	take := func(tx chain.CheckedTx) {
 		for _, in := range tx.Tx().Inputs {
@@ -145,49 +145,49 @@ func (w *harness) mine(t *rapid.T, candidates []chain.CheckedTx) {
 		chosen = append(chosen, tx)
 	}
 	if len(free) > 0 && rapid.Bool().Draw(t, "an unknown transaction") {
-		take(w.draw(t, free))
+		take(h.draw(t, free))
 	}
 	for _, tx := range candidates {
 		if rapid.Bool().Draw(t, "mined") {
 			take(tx)
 		}
 	}
-	w.n++
-	b := block(fmt.Sprint("block ", w.n), chosen...)
-	w.blocks = append(w.blocks, b)
-	w.p.Confirm(b)
-	w.twin.confirm(b)
+	h.n++
+	b := block(fmt.Sprint("block ", h.n), chosen...)
+	h.blocks = append(h.blocks, b)
+	h.p.Confirm(b)
+	h.twin.confirm(b)
 }
 
-func (w *harness) grow(t *rapid.T) { w.mine(t, w.p.Select(1_000_000)) }
+func (h *harness) grow(t *rapid.T) { h.mine(t, h.p.Select(1_000_000)) }
 
-func (w *harness) reorganise(t *rapid.T) {
+func (h *harness) reorganise(t *rapid.T) {
 	n := rapid.IntRange(1, 3).Draw(t, "undone")
-	if n > len(w.blocks) {
+	if n > len(h.blocks) {
 		return
 	}
-	undone := slices.Clone(w.blocks[len(w.blocks)-n:])
-	w.blocks = w.blocks[:len(w.blocks)-n]
+	undone := slices.Clone(h.blocks[len(h.blocks)-n:])
+	h.blocks = h.blocks[:len(h.blocks)-n]
 	var old []chain.CheckedTx
 	for _, b := range undone {
 		old = append(old, b.Txs()...)
 	}
 	slices.Reverse(undone)
 	for _, b := range undone {
-		w.p.Undo(b)
+		h.p.Undo(b)
 	}
-	w.twin.undo(undone)
+	h.twin.undo(undone)
 	for range rapid.IntRange(0, 2).Draw(t, "applied") {
-		w.mine(t, slices.Concat(old, w.p.Select(1_000_000)))
+		h.mine(t, slices.Concat(old, h.p.Select(1_000_000)))
 	}
-	got := w.p.Settle(w.now, w.admit)
-	sameTxs(t, "back", got, w.twin.settle(w.now, w.twinAdmits))
+	got := h.p.Settle(h.now, h.admit)
+	sameTxs(t, "back", got, h.twin.settle(h.now, h.twinAdmits))
 }
 
-func (w *harness) twinAdmits(tx chain.CheckedTx) error {
-	free := w.coins()
+func (h *harness) twinAdmits(tx chain.CheckedTx) error {
+	free := h.coins()
 	for _, in := range tx.Tx().Inputs {
-		if _, ok := w.twin.find(in.Prev.Tx); !ok && !slices.Contains(free, in.Prev) {
+		if _, ok := h.twin.find(in.Prev.Tx); !ok && !slices.Contains(free, in.Prev) {
 			return errNoCoin
 		}
 	}
@@ -208,43 +208,43 @@ func TestPoolMatchesNaiveModel(t *testing.T) {
 }
 
 // compare compares the results of all methods with those of the naive model.
-func (w *harness) compare(t *rapid.T) {
-	sum := total(w.twin.list)
-	if floor := max(w.twin.floor, uint64(small.MinFeeRate)); uint64(w.p.MinRate()) != floor {
-		t.Fatalf("the minimum rate is %d, the naive model says %d", w.p.MinRate(), floor)
+func (h *harness) compare(t *rapid.T) {
+	sum := total(h.twin.list)
+	if floor := max(h.twin.floor, uint64(small.MinFeeRate)); uint64(h.p.MinRate()) != floor {
+		t.Fatalf("the minimum rate is %d, the naive model says %d", h.p.MinRate(), floor)
 	}
-	if w.p.Len() != sum.Count || w.p.Bytes() != sum.Bytes || w.p.Fees() != sum.Fee {
-		t.Fatalf("%d in the pool, %d bytes, %v; the naive model says %v", w.p.Len(), w.p.Bytes(), w.p.Fees(), sum)
+	if h.p.Len() != sum.Count || h.p.Bytes() != sum.Bytes || h.p.Fees() != sum.Fee {
+		t.Fatalf("%d in the pool, %d bytes, %v; the naive model says %v", h.p.Len(), h.p.Bytes(), h.p.Fees(), sum)
 	}
-	for _, g := range w.twin.list {
-		e, ok := w.p.Get(g.id())
+	for _, g := range h.twin.list {
+		e, ok := h.p.Get(g.id())
 		if !ok || e.Time != g.added || e.Own != g.own {
 			t.Fatalf("%v: %+v, the naive model says %+v", g.id(), e, g)
 		}
-		if up, down := total(w.twin.withAncestors(g)), total(w.twin.withDescendants(g)); e.Ancestors != up || e.Descendants != down {
+		if up, down := total(h.twin.withAncestors(g)), total(h.twin.withDescendants(g)); e.Ancestors != up || e.Descendants != down {
 			t.Fatalf("%v: up %v, down %v; the naive model says %v, %v", g.id(), e.Ancestors, e.Descendants, up, down)
 		}
-		if _, ended := w.p.Fate(g.id()); ended {
+		if _, ended := h.p.Fate(g.id()); ended {
 			t.Fatalf("%v is in the pool and has a fate", g.id())
 		}
 	}
-	for id, want := range w.twin.fates {
-		got, ok := w.p.Fate(id)
+	for id, want := range h.twin.fates {
+		got, ok := h.p.Fate(id)
 		same := got.Reason == want.Reason && got.By == want.By && got.Block == want.Block && got.Own == want.Own
 		if !ok || !same || got.Time != want.Time || (want.Why != nil && !errors.Is(got.Why, want.Why)) {
 			t.Fatalf("%v: fate %+v, the naive model says %+v", id, got, want)
 		}
 	}
-	w.compareByAddress(t)
+	h.compareByAddress(t)
 	room := rapid.IntRange(0, small.MaxBytes).Draw(t, "room")
-	sameTxs(t, "selected", w.p.Select(room), w.twin.choose(room))
+	sameTxs(t, "selected", h.p.Select(room), h.twin.choose(room))
 }
 
 // compareByAddress compares the index by address with a search through all transactions.
-func (w *harness) compareByAddress(t *rapid.T) {
+func (h *harness) compareByAddress(t *rapid.T) {
 	for _, a := range payees {
 		var want []chain.CheckedTx
-		for _, e := range w.p.All() {
+		for _, e := range h.p.All() {
 			tx := e.Tx.Tx()
 			spends := slices.ContainsFunc(tx.Inputs, func(in chain.Input) bool { return in.Owner == a })
 			if spends || slices.ContainsFunc(tx.Outputs, func(o chain.Output) bool { return o.To == a }) {
@@ -252,7 +252,7 @@ func (w *harness) compareByAddress(t *rapid.T) {
 			}
 		}
 		var got []chain.CheckedTx
-		for _, e := range w.p.ByAddress(a) {
+		for _, e := range h.p.ByAddress(a) {
 			got = append(got, e.Tx)
 		}
 		sameTxs(t, "of an address", got, want)
@@ -260,13 +260,13 @@ func (w *harness) compareByAddress(t *rapid.T) {
 }
 
 // invariants checks conditions that must hold after every step.
-func (w *harness) invariants(t *rapid.T) {
-	if w.p.Bytes() > small.MaxBytes {
-		t.Fatalf("%d bytes", w.p.Bytes())
+func (h *harness) invariants(t *rapid.T) {
+	if h.p.Bytes() > small.MaxBytes {
+		t.Fatalf("%d bytes", h.p.Bytes())
 	}
 	before, spender := map[chain.Hash]bool{}, map[chain.OutPoint]bool{}
-	free := w.coins()
-	for _, e := range w.p.All() {
+	free := h.coins()
+	for _, e := range h.p.All() {
 		if e.Ancestors.Count > small.MaxAncestors || e.Descendants.Count > small.MaxDescendants ||
 			max(e.Ancestors.Bytes, e.Descendants.Bytes) > small.MaxFamily {
 			t.Fatalf("a package of %v up, %v down", e.Ancestors, e.Descendants)
@@ -276,7 +276,7 @@ func (w *harness) invariants(t *rapid.T) {
 				t.Fatalf("%v is spent twice", in.Prev)
 			}
 			spender[in.Prev] = true
-			if by, ok := w.p.Spender(in.Prev); !ok || by != e.Tx.ID() {
+			if by, ok := h.p.Spender(in.Prev); !ok || by != e.Tx.ID() {
 				t.Fatalf("%v is spent by %v", in.Prev, by)
 			}
 			if !before[in.Prev.Tx] && !slices.Contains(free, in.Prev) {
@@ -286,11 +286,11 @@ func (w *harness) invariants(t *rapid.T) {
 		before[e.Tx.ID()] = true
 	}
 	n := rapid.IntRange(0, 10).Draw(t, "ids")
-	best := w.p.Select(1 << 30)
-	if len(best) != w.p.Len() {
-		t.Fatalf("room for all, and %d of %d selected", len(best), w.p.Len())
+	best := h.p.Select(1 << 30)
+	if len(best) != h.p.Len() {
+		t.Fatalf("room for all, and %d of %d selected", len(best), h.p.Len())
 	}
-	for i, id := range w.p.IDs(n) {
+	for i, id := range h.p.IDs(n) {
 		if i >= n || best[i].ID() != id {
 			t.Fatalf("id %d of at most %d is %v", i, n, id)
 		}
@@ -298,27 +298,27 @@ func (w *harness) invariants(t *rapid.T) {
 }
 
 // read reads the journal, sometimes too slowly to get every change.
-func (w *harness) read(t *rapid.T) {
+func (h *harness) read(t *rapid.T) {
 	for rapid.IntRange(0, 3).Draw(t, "read") > 0 {
-		changes, next, gap := w.p.Since(w.seq, rapid.IntRange(0, 5).Draw(t, "most"))
-		if late := w.p.Seq()-w.seq > uint64(small.Journal); gap != late {
-			t.Fatalf("%d changes behind, gap %v", w.p.Seq()-w.seq, gap)
+		changes, next, gap := h.p.Since(h.seq, rapid.IntRange(0, 5).Draw(t, "most"))
+		if late := h.p.Seq()-h.seq > uint64(small.Journal); gap != late {
+			t.Fatalf("%d changes behind, gap %v", h.p.Seq()-h.seq, gap)
 		}
 		if gap {
-			w.seen = map[chain.Hash]bool{}
-			for _, e := range w.p.All() {
-				w.seen[e.Tx.ID()] = true
+			h.seen = map[chain.Hash]bool{}
+			for _, e := range h.p.All() {
+				h.seen[e.Tx.ID()] = true
 			}
 		}
 		for _, c := range changes {
-			w.seen[c.ID] = c.Reason == mempool.Added || c.Reason == mempool.Returned
+			h.seen[c.ID] = c.Reason == mempool.Added || c.Reason == mempool.Returned
 		}
-		if w.seq = next; w.seq < w.p.Seq() {
+		if h.seq = next; h.seq < h.p.Seq() {
 			continue
 		}
-		for id, waits := range w.seen {
-			if waits != w.p.Has(id) {
-				t.Fatalf("%v is in the pool: %v, according to the journal: %v", id, w.p.Has(id), waits)
+		for id, waits := range h.seen {
+			if waits != h.p.Has(id) {
+				t.Fatalf("%v is in the pool: %v, according to the journal: %v", id, h.p.Has(id), waits)
 			}
 		}
 	}

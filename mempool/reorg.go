@@ -72,38 +72,38 @@ type disconnectedTx struct {
 	rank      int  // for transactions from the pool: higher than the rank of every ancestor
 }
 
-func (a *disconnectedTxs) add(l *disconnectedTx) *disconnectedTx {
-	if a.byID == nil {
-		a.byID, a.spends = map[chain.Hash]*disconnectedTx{}, map[chain.OutPoint]*disconnectedTx{}
+func (d *disconnectedTxs) add(l *disconnectedTx) *disconnectedTx {
+	if d.byID == nil {
+		d.byID, d.spends = map[chain.Hash]*disconnectedTx{}, map[chain.OutPoint]*disconnectedTx{}
 	}
-	a.byID[l.tx.ID()] = l
+	d.byID[l.tx.ID()] = l
 	for i := range l.tx.Tx().Inputs {
-		a.spends[l.tx.Tx().Inputs[i].Prev] = l
+		d.spends[l.tx.Tx().Inputs[i].Prev] = l
 	}
 	return l
 }
 
-func (a *disconnectedTxs) remove(id chain.Hash) (*disconnectedTx, bool) {
-	l, ok := a.byID[id]
+func (d *disconnectedTxs) remove(id chain.Hash) (*disconnectedTx, bool) {
+	l, ok := d.byID[id]
 	if !ok {
 		return nil, false
 	}
-	delete(a.byID, id)
+	delete(d.byID, id)
 	for i := range l.tx.Tx().Inputs {
-		delete(a.spends, l.tx.Tx().Inputs[i].Prev)
+		delete(d.spends, l.tx.Tx().Inputs[i].Prev)
 	}
 	return l, true
 }
 
 // list returns all transactions, parents before children.
-func (a *disconnectedTxs) list() (all []*disconnectedTx) {
-	for _, block := range slices.Backward(a.blocks) {
+func (d *disconnectedTxs) list() (all []*disconnectedTx) {
+	for _, block := range slices.Backward(d.blocks) {
 		all = append(all, block...)
 	}
-	slices.SortStableFunc(a.dependents, func(x, y *disconnectedTx) int {
+	slices.SortStableFunc(d.dependents, func(x, y *disconnectedTx) int {
 		return cmp.Or(cmp.Compare(x.rank, y.rank), x.tx.ID().Compare(y.tx.ID()))
 	})
-	return append(all, a.dependents...)
+	return append(all, d.dependents...)
 }
 
 // Undo processes a block that a reorg disconnects. The block's transactions, and those in the pool that depend on its

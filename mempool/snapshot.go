@@ -20,8 +20,8 @@ func (p *Pool) Snapshot() *Pool {
 	return s
 }
 
-func (m *fateCache) clone() fateCache {
-	c := *m
-	c.ring, c.byID = slices.Clone(m.ring), maps.Clone(m.byID)
+func (fc *fateCache) clone() fateCache {
+	c := *fc
+	c.ring, c.byID = slices.Clone(fc.ring), maps.Clone(fc.byID)
 	return c
 }

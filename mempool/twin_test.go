@@ -23,24 +23,24 @@ type twin struct {
 }
 
 // decay lets the minimum fee rate decay.
-func (w *twin) decay(now chain.Time) {
-	w.now = now
-	step := w.cfg.Halving / 10
-	if bytes := total(w.list).Bytes; bytes < w.cfg.MaxBytes/4 {
+func (tw *twin) decay(now chain.Time) {
+	tw.now = now
+	step := tw.cfg.Halving / 10
+	if bytes := total(tw.list).Bytes; bytes < tw.cfg.MaxBytes/4 {
 		step /= 4
-	} else if bytes < w.cfg.MaxBytes/2 {
+	} else if bytes < tw.cfg.MaxBytes/2 {
 		step /= 2
 	}
-	for step = max(step, 1); w.drained && w.floor > 0 && w.fell+step <= now; w.fell += step {
-		if w.floor = w.floor * 93_303 / 100_000; w.floor < uint64(w.cfg.MinFeeRate)/2 {
-			w.floor = 0
+	for step = max(step, 1); tw.drained && tw.floor > 0 && tw.fell+step <= now; tw.fell += step {
+		if tw.floor = tw.floor * 93_303 / 100_000; tw.floor < uint64(tw.cfg.MinFeeRate)/2 {
+			tw.floor = 0
 		}
 	}
 }
 
 // held reports whether g or one of its descendants is an own transaction.
-func (w *twin) held(g modelTx) bool {
-	return slices.ContainsFunc(w.withDescendants(g), func(d modelTx) bool { return d.own })
+func (tw *twin) held(g modelTx) bool {
+	return slices.ContainsFunc(tw.withDescendants(g), func(d modelTx) bool { return d.own })
 }
 
 type modelTx struct {
@@ -49,13 +49,13 @@ type modelTx struct {
 	own   bool
 }
 
-func (g modelTx) id() chain.Hash { return g.tx.ID() }
+func (m modelTx) id() chain.Hash { return m.tx.ID() }
 
 func newTwin(cfg mempool.Config) *twin {
 	return &twin{cfg: cfg, fates: map[chain.Hash]mempool.Fate{}}
 }
 
-func (w *twin) find(id chain.Hash) (modelTx, bool) { return find(w.list, id) }
+func (tw *twin) find(id chain.Hash) (modelTx, bool) { return find(tw.list, id) }
 
 func find(list []modelTx, id chain.Hash) (modelTx, bool) {
 	i := slices.IndexFunc(list, func(g modelTx) bool { return g.id() == id })
@@ -66,8 +66,8 @@ func find(list []modelTx, id chain.Hash) (modelTx, bool) {
 }
 
 // where returns the transactions in the pool that match.
-func (w *twin) where(match func(modelTx) bool) []modelTx {
-	return slices.DeleteFunc(slices.Clone(w.list), func(g modelTx) bool { return !match(g) })
+func (tw *twin) where(match func(modelTx) bool) []modelTx {
+	return slices.DeleteFunc(slices.Clone(tw.list), func(g modelTx) bool { return !match(g) })
 }
 
 func drop(list []modelTx, id chain.Hash) []modelTx {
@@ -84,30 +84,30 @@ func clash(a, b chain.CheckedTx) bool {
 }
 
 // closure adds entries to the set until next matches no more. The result has the order of the list.
-func (w *twin) closure(set []modelTx, next func(g, member chain.CheckedTx) bool) []modelTx {
+func (tw *twin) closure(set []modelTx, next func(g, member chain.CheckedTx) bool) []modelTx {
 	in := map[chain.Hash]bool{}
 	for _, g := range set {
 		in[g.id()] = true
 	}
 	for grown := true; grown; {
 		grown = false
-		for _, g := range w.list {
-			if !in[g.id()] && slices.ContainsFunc(w.list, func(m modelTx) bool { return in[m.id()] && next(g.tx, m.tx) }) {
+		for _, g := range tw.list {
+			if !in[g.id()] && slices.ContainsFunc(tw.list, func(m modelTx) bool { return in[m.id()] && next(g.tx, m.tx) }) {
 				in[g.id()], grown = true, true
 			}
 		}
 	}
-	return w.where(func(g modelTx) bool { return in[g.id()] })
+	return tw.where(func(g modelTx) bool { return in[g.id()] })
 }
 
-func (w *twin) withDescendants(set ...modelTx) []modelTx { return w.closure(set, needs) }
+func (tw *twin) withDescendants(set ...modelTx) []modelTx { return tw.closure(set, needs) }
 
-func (w *twin) withAncestors(set ...modelTx) []modelTx {
-	return w.closure(set, func(g, m chain.CheckedTx) bool { return needs(m, g) })
+func (tw *twin) withAncestors(set ...modelTx) []modelTx {
+	return tw.closure(set, func(g, m chain.CheckedTx) bool { return needs(m, g) })
 }
 
-func (w *twin) ancestors(tx chain.CheckedTx) []modelTx {
-	return w.withAncestors(w.where(func(g modelTx) bool { return needs(tx, g.tx) })...)
+func (tw *twin) ancestors(tx chain.CheckedTx) []modelTx {
+	return tw.withAncestors(tw.where(func(g modelTx) bool { return needs(tx, g.tx) })...)
 }
 
 func total(list []modelTx) (k mempool.Package) {
@@ -122,10 +122,10 @@ func rate(a, b mempool.Package) int {
 }
 
 // order sorts by the number of ancestors, which puts parents first, then by id.
-func (w *twin) order(list []modelTx) []modelTx {
+func (tw *twin) order(list []modelTx) []modelTx {
 	count := map[chain.Hash]int{}
 	for _, g := range list {
-		count[g.id()] = len(w.ancestors(g.tx))
+		count[g.id()] = len(tw.ancestors(g.tx))
 	}
 	list = slices.Clone(list)
 	slices.SortFunc(list, func(a, b modelTx) int {
@@ -134,95 +134,95 @@ func (w *twin) order(list []modelTx) []modelTx {
 	return list
 }
 
-func (w *twin) leave(list []modelTx, f mempool.Fate) []chain.CheckedTx {
+func (tw *twin) leave(list []modelTx, f mempool.Fate) []chain.CheckedTx {
 	var out []chain.CheckedTx
-	for _, g := range w.order(list) {
-		w.setFate(g, f)
+	for _, g := range tw.order(list) {
+		tw.setFate(g, f)
 		out = append(out, g.tx)
 	}
 	for _, g := range list {
-		w.list = drop(w.list, g.id())
+		tw.list = drop(tw.list, g.id())
 	}
 	return out
 }
 
-func (w *twin) setFate(g modelTx, f mempool.Fate) {
-	f.Tx, f.Own, f.Time = g.tx, g.own, w.now
-	w.fates[g.id()] = f
+func (tw *twin) setFate(g modelTx, f mempool.Fate) {
+	f.Tx, f.Own, f.Time = g.tx, g.own, tw.now
+	tw.fates[g.id()] = f
 }
 
-func (w *twin) add(now chain.Time, tx chain.CheckedTx, own bool) ([]chain.CheckedTx, chain.Kind) {
-	w.decay(now)
-	for i := range w.list {
-		if w.list[i].id() == tx.ID() {
-			w.list[i].own = w.list[i].own || own
+func (tw *twin) add(now chain.Time, tx chain.CheckedTx, own bool) ([]chain.CheckedTx, chain.Kind) {
+	tw.decay(now)
+	for i := range tw.list {
+		if tw.list[i].id() == tx.ID() {
+			tw.list[i].own = tw.list[i].own || own
 			return nil, mempool.Known
 		}
 	}
-	if kind := w.alone(tx); kind != "" {
+	if kind := tw.alone(tx); kind != "" {
 		return nil, kind
 	}
-	if uint64(tx.Fee())*1000 < w.floor*uint64(tx.Size()) {
+	if uint64(tx.Fee())*1000 < tw.floor*uint64(tx.Size()) {
 		return nil, mempool.LowPoolFee
 	}
-	out, kind := w.enter(modelTx{tx: tx, added: now, own: own})
+	out, kind := tw.enter(modelTx{tx: tx, added: now, own: own})
 	if kind == "" {
-		delete(w.fates, tx.ID())
+		delete(tw.fates, tx.ID())
 	}
 	return out, kind
 }
 
-func (w *twin) enter(g modelTx) ([]chain.CheckedTx, chain.Kind) {
+func (tw *twin) enter(g modelTx) ([]chain.CheckedTx, chain.Kind) {
 	me := total([]modelTx{g})
-	up := w.ancestors(g.tx)
-	if kind := w.alone(g.tx); kind != "" {
+	up := tw.ancestors(g.tx)
+	if kind := tw.alone(g.tx); kind != "" {
 		return nil, kind
 	}
-	leaving, kind := w.replaced(g, up)
+	leaving, kind := tw.replaced(g, up)
 	if kind != "" {
 		return nil, kind
 	}
-	rest := &twin{list: w.where(func(o modelTx) bool { return !slices.Contains(leaving, o) })}
-	if len(up)+1 > w.cfg.MaxAncestors {
+	rest := &twin{list: tw.where(func(o modelTx) bool { return !slices.Contains(leaving, o) })}
+	if len(up)+1 > tw.cfg.MaxAncestors {
 		return nil, mempool.LongChain
 	}
-	if len(up) > 0 && total(up).Bytes+me.Bytes > w.cfg.MaxFamily {
+	if len(up) > 0 && total(up).Bytes+me.Bytes > tw.cfg.MaxFamily {
 		return nil, mempool.LongChain
 	}
 	for _, a := range up {
 		down := total(rest.withDescendants(a))
-		if down.Count+1 > w.cfg.MaxDescendants || down.Bytes+me.Bytes > w.cfg.MaxFamily {
+		if down.Count+1 > tw.cfg.MaxDescendants || down.Bytes+me.Bytes > tw.cfg.MaxFamily {
 			return nil, mempool.LongChain
 		}
 	}
-	evicted, dearest, ok := w.evicted(me, rest, up)
+	evicted, dearest, ok := tw.evicted(me, rest, up)
 	if !ok {
 		return nil, mempool.Full
 	}
-	if dearest += uint64(w.cfg.MinFeeRate); len(evicted) > 0 && dearest > w.floor {
-		w.floor, w.drained, w.fell = dearest, false, 0
+	if dearest += uint64(tw.cfg.MinFeeRate); len(evicted) > 0 && dearest > tw.floor {
+		tw.floor, tw.drained, tw.fell = dearest, false, 0
 	}
-	out := w.leave(leaving, mempool.Fate{Reason: mempool.Replaced, By: g.id()})
-	w.leave(evicted, mempool.Fate{Reason: mempool.Evicted})
-	w.list = append(w.list, g)
+	out := tw.leave(leaving, mempool.Fate{Reason: mempool.Replaced, By: g.id()})
+	tw.leave(evicted, mempool.Fate{Reason: mempool.Evicted})
+	tw.list = append(tw.list, g)
 	return out, ""
 }
 
-func (w *twin) alone(tx chain.CheckedTx) chain.Kind {
+func (tw *twin) alone(tx chain.CheckedTx) chain.Kind {
 	switch {
-	case tx.Size() > w.cfg.MaxTxSize:
+	case tx.Size() > tw.cfg.MaxTxSize:
 		return mempool.TooBig
-	case uint64(tx.Fee())*1000 < uint64(w.cfg.MinFeeRate)*uint64(tx.Size()):
+	case uint64(tx.Fee())*1000 < uint64(tw.cfg.MinFeeRate)*uint64(tx.Size()):
 		return mempool.LowFee
 	}
 	return ""
 }
 
-func (w *twin) replaced(g modelTx, up []modelTx) ([]modelTx, chain.Kind) {
+func (tw *twin) replaced(g modelTx, up []modelTx) ([]modelTx, chain.Kind) {
 	var rivals []modelTx
 	me := total([]modelTx{g})
 	for _, in := range g.tx.Tx().Inputs { // in the same order as the pool
-		for _, o := range w.list {
+		for _, o := range tw.list {
 			if !spends(o.tx, in.Prev) || slices.Contains(rivals, o) {
 				continue
 			}
@@ -235,23 +235,23 @@ func (w *twin) replaced(g modelTx, up []modelTx) ([]modelTx, chain.Kind) {
 			}
 		}
 	}
-	leaving := w.withDescendants(rivals...)
+	leaving := tw.withDescendants(rivals...)
 	if slices.ContainsFunc(up, func(a modelTx) bool { return slices.Contains(leaving, a) }) {
 		return nil, mempool.SpendsConflict
 	}
 	more := uint64(g.tx.Fee()-min(g.tx.Fee(), total(leaving).Fee)) * 1000
-	if len(rivals) > 0 && (g.tx.Fee() < total(leaving).Fee || more < uint64(w.cfg.MinFeeRate)*uint64(g.tx.Size())) {
+	if len(rivals) > 0 && (g.tx.Fee() < total(leaving).Fee || more < uint64(tw.cfg.MinFeeRate)*uint64(g.tx.Size())) {
 		return nil, mempool.LowReplacement
 	}
 	return leaving, ""
 }
 
 // evicted returns the entries to evict for me, by their rank before any eviction.
-func (w *twin) evicted(me mempool.Package, rest *twin, up []modelTx) (out []modelTx, dearest uint64, ok bool) {
-	need := total(rest.list).Bytes + me.Bytes - w.cfg.MaxBytes
+func (tw *twin) evicted(me mempool.Package, rest *twin, up []modelTx) (out []modelTx, dearest uint64, ok bool) {
+	need := total(rest.list).Bytes + me.Bytes - tw.cfg.MaxBytes
 	score := map[chain.Hash]mempool.Package{}
-	for _, g := range w.list {
-		own, all := total([]modelTx{g}), total(w.withDescendants(g))
+	for _, g := range tw.list {
+		own, all := total([]modelTx{g}), total(tw.withDescendants(g))
 		score[g.id()] = all
 		if rate(own, all) > 0 {
 			score[g.id()] = own
@@ -259,7 +259,7 @@ func (w *twin) evicted(me mempool.Package, rest *twin, up []modelTx) (out []mode
 	}
 	ranked := slices.Clone(rest.list)
 	slices.SortFunc(ranked, func(a, b modelTx) int {
-		if ours := w.held(a); ours != w.held(b) {
+		if ours := tw.held(a); ours != tw.held(b) {
 			return map[bool]int{true: 1, false: -1}[ours]
 		}
 		return cmp.Or(rate(score[a.id()], score[b.id()]), b.id().Compare(a.id()))
@@ -282,90 +282,90 @@ func (w *twin) evicted(me mempool.Package, rest *twin, up []modelTx) (out []mode
 	return out, dearest, need <= 0
 }
 
-func (w *twin) confirm(b chain.CheckedBlock) {
-	if !w.drained {
-		w.drained, w.fell = true, w.now
+func (tw *twin) confirm(b chain.CheckedBlock) {
+	if !tw.drained {
+		tw.drained, tw.fell = true, tw.now
 	}
 	for _, tx := range b.Txs() {
 		f := mempool.Fate{Reason: mempool.Confirmed, Block: b.ID()}
-		old, ended := w.fates[tx.ID()]
-		if g, ok := w.find(tx.ID()); ok {
-			w.list = drop(w.list, tx.ID())
-			w.setFate(g, f)
-		} else if g, ok := find(w.loose, tx.ID()); ok {
-			w.loose = drop(w.loose, tx.ID())
-			w.setFate(g, f)
+		old, ended := tw.fates[tx.ID()]
+		if g, ok := tw.find(tx.ID()); ok {
+			tw.list = drop(tw.list, tx.ID())
+			tw.setFate(g, f)
+		} else if g, ok := find(tw.loose, tx.ID()); ok {
+			tw.loose = drop(tw.loose, tx.ID())
+			tw.setFate(g, f)
 		} else if ended && old.Reason != mempool.Confirmed {
-			w.setFate(modelTx{tx: tx, own: old.Own}, f)
+			tw.setFate(modelTx{tx: tx, own: old.Own}, f)
 		}
 		f = mempool.Fate{Reason: mempool.Conflicted, By: tx.ID(), Block: b.ID()}
-		w.leave(w.withDescendants(w.where(func(g modelTx) bool { return clash(g.tx, tx) })...), f)
-		for _, g := range w.loose {
+		tw.leave(tw.withDescendants(tw.where(func(g modelTx) bool { return clash(g.tx, tx) })...), f)
+		for _, g := range tw.loose {
 			if clash(g.tx, tx) {
-				w.loose = drop(w.loose, g.id())
-				w.setFate(g, f)
+				tw.loose = drop(tw.loose, g.id())
+				tw.setFate(g, f)
 			}
 		}
 	}
 }
 
 // undo disconnects blocks, newest first.
-func (w *twin) undo(blocks []chain.CheckedBlock) {
+func (tw *twin) undo(blocks []chain.CheckedBlock) {
 	var heirs []modelTx
 	for _, b := range blocks {
 		var older []modelTx
 		for _, tx := range b.Txs() {
-			older = append(older, modelTx{tx: tx, added: w.now, own: w.fates[tx.ID()].Own})
-			delete(w.fates, tx.ID())
+			older = append(older, modelTx{tx: tx, added: tw.now, own: tw.fates[tx.ID()].Own})
+			delete(tw.fates, tx.ID())
 		}
-		w.loose = append(older, w.loose...)
-		for _, g := range w.list {
+		tw.loose = append(older, tw.loose...)
+		for _, g := range tw.list {
 			cb := slices.ContainsFunc(g.tx.Tx().Inputs, func(in chain.Input) bool { return in.Prev.Tx == b.CoinbaseID() })
 			if cb || slices.ContainsFunc(b.Txs(), func(tx chain.CheckedTx) bool { return needs(g.tx, tx) }) {
 				heirs = append(heirs, g)
 			}
 		}
 	}
-	for _, g := range w.order(w.withDescendants(heirs...)) {
-		w.list = drop(w.list, g.id())
-		w.loose = append(w.loose, g)
+	for _, g := range tw.order(tw.withDescendants(heirs...)) {
+		tw.list = drop(tw.list, g.id())
+		tw.loose = append(tw.loose, g)
 	}
 }
 
-func (w *twin) settle(now chain.Time, admit func(chain.CheckedTx) error) (back []chain.CheckedTx) {
-	w.decay(now)
-	loose := w.loose
-	w.loose = nil
+func (tw *twin) settle(now chain.Time, admit func(chain.CheckedTx) error) (back []chain.CheckedTx) {
+	tw.decay(now)
+	loose := tw.loose
+	tw.loose = nil
 	for _, g := range loose {
 		err := admit(g.tx)
 		kind := chain.KindOf(err)
 		if err == nil {
-			_, kind = w.enter(modelTx{tx: g.tx, added: g.added, own: g.own})
+			_, kind = tw.enter(modelTx{tx: g.tx, added: g.added, own: g.own})
 		}
 		if kind == "" {
-			delete(w.fates, g.id())
+			delete(tw.fates, g.id())
 			back = append(back, g.tx)
 			continue
 		}
 		f := mempool.Fate{Reason: mempool.Dropped, Why: kind.Err()}
 		for _, in := range slices.Backward(g.tx.Tx().Inputs) {
-			if p, ok := w.fates[in.Prev.Tx]; ok && p.By != (chain.Hash{}) {
+			if p, ok := tw.fates[in.Prev.Tx]; ok && p.By != (chain.Hash{}) {
 				f = mempool.Fate{Reason: p.Reason, By: p.By, Block: p.Block}
 			}
 		}
-		w.setFate(g, f)
+		tw.setFate(g, f)
 	}
 	return back
 }
 
 // choose fills a block: it repeatedly adds the best package that still fits.
-func (w *twin) choose(room int) (chosen []chain.CheckedTx) {
-	left := slices.Clone(w.list)
+func (tw *twin) choose(room int) (chosen []chain.CheckedTx) {
+	left := slices.Clone(tw.list)
 	for {
 		var best []modelTx
 		var top modelTx
 		for _, g := range left {
-			pack := slices.DeleteFunc(w.withAncestors(g), func(a modelTx) bool { return !slices.Contains(left, a) })
+			pack := slices.DeleteFunc(tw.withAncestors(g), func(a modelTx) bool { return !slices.Contains(left, a) })
 			c := rate(total(pack), total(best))
 			if total(pack).Bytes <= room && (best == nil || c > 0 || c == 0 && g.id().Compare(top.id()) < 0) {
 				best, top = pack, g
@@ -375,7 +375,7 @@ func (w *twin) choose(room int) (chosen []chain.CheckedTx) {
 			return chosen
 		}
 		room -= total(best).Bytes
-		for _, g := range w.order(best) {
+		for _, g := range tw.order(best) {
 			chosen = append(chosen, g.tx)
 			left = drop(left, g.id())
 		}
@@ -384,8 +384,8 @@ func (w *twin) choose(room int) (chosen []chain.CheckedTx) {
 
 // chooseSimply fills a block without packages: it repeatedly adds the
 // transaction with the highest fee rate whose parents are already added.
-func (w *twin) chooseSimply(room int) (fees chain.Amount) {
-	left := slices.Clone(w.list)
+func (tw *twin) chooseSimply(room int) (fees chain.Amount) {
+	left := slices.Clone(tw.list)
 	for {
 		best := -1
 		for i, g := range left {

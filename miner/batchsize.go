@@ -25,19 +25,19 @@ func newBatchSize(wide int) batchSize {
 	return p
 }
 
-// roundDown rounds n down to a multiple of p.wide. The result is at least p.wide.
-func (p *batchSize) roundDown(n uint64) uint64 { return max(n/p.wide, 1) * p.wide }
+// roundDown rounds n down to a multiple of s.wide. The result is at least s.wide.
+func (s *batchSize) roundDown(n uint64) uint64 { return max(n/s.wide, 1) * s.wide }
 
 // adjust records that a search of n hashes took the time d, and adjusts the batch size. It does so only after
 // several batches, because a single batch is too short for an accurate measurement with a coarse clock or on a busy
 // machine.
-func (p *batchSize) adjust(n uint64, d time.Duration) {
-	p.hashes += n
-	p.busy += d
-	if p.busy < measureTime {
+func (s *batchSize) adjust(n uint64, d time.Duration) {
+	s.hashes += n
+	s.busy += d
+	if s.busy < measureTime {
 		return
 	}
-	batch := float64(p.hashes) * float64(searchTime) / float64(p.busy)
-	p.size = p.roundDown(uint64(min(batch, maxBatch)))
-	p.hashes, p.busy = 0, 0
+	batch := float64(s.hashes) * float64(searchTime) / float64(s.busy)
+	s.size = s.roundDown(uint64(min(batch, maxBatch)))
+	s.hashes, s.busy = 0, 0
 }

@@ -101,60 +101,60 @@ func newFakeNode(bits chain.Bits) *fakeNode {
 	return &fakeNode{tip: parentID("genesis"), bits: bits, templates: map[chain.Hash]*chain.Block{}}
 }
 
-func (w *fakeNode) Template(ctx context.Context) (*chain.Block, error) {
-	w.mu.Lock()
-	w.asked++
-	w.mu.Unlock()
-	if w.gate != nil {
+func (n *fakeNode) Template(ctx context.Context) (*chain.Block, error) {
+	n.mu.Lock()
+	n.asked++
+	n.mu.Unlock()
+	if n.gate != nil {
 		select {
-		case <-w.gate:
+		case <-n.gate:
 		case <-ctx.Done():
 			return nil, ctx.Err()
 		}
 	}
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	if w.trouble != nil {
-		return nil, fmt.Errorf("%w, asked %d times", w.trouble, w.asked)
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if n.trouble != nil {
+		return nil, fmt.Errorf("%w, asked %d times", n.trouble, n.asked)
 	}
-	b := template(w.tip, w.bits, "world")
-	w.templates[w.tip] = b
+	b := template(n.tip, n.bits, "world")
+	n.templates[n.tip] = b
 	return b, nil
 }
 
-func (w *fakeNode) take(_ context.Context, b *chain.Block) error {
-	w.mu.Lock()
-	w.found = append(w.found, b)
-	err := w.refuse
-	w.mu.Unlock()
-	if w.onFound != nil {
-		w.onFound(b)
+func (n *fakeNode) take(_ context.Context, b *chain.Block) error {
+	n.mu.Lock()
+	n.found = append(n.found, b)
+	err := n.refuse
+	n.mu.Unlock()
+	if n.onFound != nil {
+		n.onFound(b)
 	}
 	return err
 }
 
-func (w *fakeNode) set(change func()) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
+func (n *fakeNode) set(change func()) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
 	change()
 }
 
-func (w *fakeNode) blocks() []*chain.Block {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	return append([]*chain.Block(nil), w.found...)
+func (n *fakeNode) blocks() []*chain.Block {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return append([]*chain.Block(nil), n.found...)
 }
 
-func (w *fakeNode) times() int {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	return w.asked
+func (n *fakeNode) times() int {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return n.asked
 }
 
 // miner returns a miner for this node. It is closed at the end of the test.
-func (w *fakeNode) miner(t testing.TB, threads int, cap float64, change ...func(*Config)) *Miner {
+func (n *fakeNode) miner(t testing.TB, threads int, cap float64, change ...func(*Config)) *Miner {
 	t.Helper()
-	cfg := Config{Params: regtest, Source: w, Found: w.take, Threads: threads, HashRate: cap}
+	cfg := Config{Params: regtest, Source: n, Found: n.take, Threads: threads, HashRate: cap}
 	for _, f := range change {
 		f(&cfg)
 	}
@@ -167,11 +167,11 @@ func (w *fakeNode) miner(t testing.TB, threads int, cap float64, change ...func(
 }
 
 // grow makes every found block the new tip until there are enough, and then closes done.
-func (w *fakeNode) grow(m *Miner, enough int) (done chan struct{}) {
+func (n *fakeNode) grow(m *Miner, enough int) (done chan struct{}) {
 	done = make(chan struct{})
-	w.onFound = func(b *chain.Block) {
-		w.set(func() { w.tip = b.ID() })
-		if len(w.blocks()) == enough {
+	n.onFound = func(b *chain.Block) {
+		n.set(func() { n.tip = b.ID() })
+		if len(n.blocks()) == enough {
 			m.Stop()
 			close(done)
 			return

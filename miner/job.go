@@ -40,11 +40,11 @@ func newJob(p *chain.Params, b *chain.Block) (*job, error) {
 }
 
 // withExtraNonce returns the header and the coinbase of the job with the given extra nonce.
-func (t *job) withExtraNonce(extra uint64) (chain.Header, *chain.Coinbase) {
-	cb := *t.block.Coinbase
+func (j *job) withExtraNonce(extra uint64) (chain.Header, *chain.Coinbase) {
+	cb := *j.block.Coinbase
 	cb.Extra = slices.Clone(cb.Extra)
 	binary.LittleEndian.PutUint64(cb.Extra, extra)
-	h := t.block.Header
-	h.Root = chain.MerkleFromBranch(cb.ID(), 0, t.branch)
+	h := j.block.Header
+	h.Root = chain.MerkleFromBranch(cb.ID(), 0, j.branch)
 	return h, &cb
 }

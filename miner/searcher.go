@@ -37,54 +37,54 @@ func newSearcher(m *Miner, wide int, also ...*atomic.Uint64) *searcher {
 
 // search computes about n hashes for the job t: at most n, except that it computes at least one for each header. It
 // returns the first block that it finds, or nil.
-func (d *searcher) search(t *job, n uint64) *chain.Block {
-	wide := uint64(len(d.headers))
-	first, n := d.claimNonces(t, max(n/wide, 1))
+func (s *searcher) search(t *job, n uint64) *chain.Block {
+	wide := uint64(len(s.headers))
+	first, n := s.claimNonces(t, max(n/wide, 1))
 	start := time.Now()
-	d.hits = d.tuner.Search(d.family, first, n, d.hits[:0])
-	d.batch.adjust(n*wide, time.Since(start))
-	for _, c := range d.counts {
+	s.hits = s.tuner.Search(s.family, first, n, s.hits[:0])
+	s.batch.adjust(n*wide, time.Since(start))
+	for _, c := range s.counts {
 		c.Add(n * wide)
 	}
-	if len(d.hits) == 0 {
+	if len(s.hits) == 0 {
 		return nil
 	}
-	return d.blockFromHit(d.hits[0])
+	return s.blockFromHit(s.hits[0])
 }
 
 // claimNonces claims up to n nonces that no thread has tried for t yet. They are consecutive and begin with first.
 // The greatest nonce is followed by 0.
-func (d *searcher) claimNonces(t *job, n uint64) (first uint32, claimed uint64) {
-	if d.job != t || d.left == 0 {
-		d.advanceExtraNonce(t)
+func (s *searcher) claimNonces(t *job, n uint64) (first uint32, claimed uint64) {
+	if s.job != t || s.left == 0 {
+		s.advanceExtraNonce(t)
 	}
-	first, claimed = d.nonce, min(n, d.left)
-	d.nonce += uint32(claimed)
-	d.left -= claimed
+	first, claimed = s.nonce, min(n, s.left)
+	s.nonce += uint32(claimed)
+	s.left -= claimed
 	return first, claimed
 }
 
 // advanceExtraNonce rebuilds the headers with the miner's next extra nonce, so that all nonces can be tried again.
-func (d *searcher) advanceExtraNonce(t *job) {
-	d.job = t
-	h, coinbase := t.withExtraNonce(d.m.extra.Add(1))
-	d.coinbase = coinbase
-	raw := make([]sha256d.Header, len(d.headers))
-	for i := range d.headers {
-		d.headers[i] = h
-		d.headers[i].Version ^= uint32(i) << firstRollingBit
-		raw[i] = d.headers[i].Bytes()
+func (s *searcher) advanceExtraNonce(t *job) {
+	s.job = t
+	h, coinbase := t.withExtraNonce(s.m.extra.Add(1))
+	s.coinbase = coinbase
+	raw := make([]sha256d.Header, len(s.headers))
+	for i := range s.headers {
+		s.headers[i] = h
+		s.headers[i].Version ^= uint32(i) << firstRollingBit
+		raw[i] = s.headers[i].Bytes()
 	}
 	family, err := sha256d.NewFamily(raw, &t.target)
 	if err != nil {
 		panic(err) // cannot happen, because the headers differ only in their version
 	}
-	d.family = family
-	d.nonce, d.left = rand.Uint32(), d.m.space
+	s.family = family
+	s.nonce, s.left = rand.Uint32(), s.m.space
 }
 
-func (d *searcher) blockFromHit(hit sha256d.Hit) *chain.Block {
-	h := d.headers[hit.Header]
+func (s *searcher) blockFromHit(hit sha256d.Hit) *chain.Block {
+	h := s.headers[hit.Header]
 	h.Nonce = hit.Nonce
-	return &chain.Block{Header: h, Coinbase: d.coinbase, Txs: d.job.block.Txs}
+	return &chain.Block{Header: h, Coinbase: s.coinbase, Txs: s.job.block.Txs}
 }

@@ -12,15 +12,15 @@ import (
 // sharedBudget is a work budget shared by all peers, in signatures.
 type sharedBudget struct{ left, refunded int }
 
-func (p *sharedBudget) Charge(_ node.Peer, signatures int) bool {
-	if p.left <= 0 {
+func (b *sharedBudget) Charge(_ node.Peer, signatures int) bool {
+	if b.left <= 0 {
 		return false
 	}
-	p.left -= signatures
+	b.left -= signatures
 	return true
 }
 
-func (p *sharedBudget) Refund(_ node.Peer, signatures int) { p.refunded += signatures }
+func (b *sharedBudget) Refund(_ node.Peer, signatures int) { b.refunded += signatures }
 
 // Verifying payments that spend nonexistent coins is work in vain. It stops when the peer's budget is used up, and
 // the peer is not blamed, since honest nodes can have different chains. Work on payments that the pool accepts is

@@ -51,25 +51,25 @@ type downloads struct {
 	kept   []chain.Hash // ids of the complete blocks that are kept, oldest first
 }
 
-func (s *downloads) tryAdd(block chain.Hash, d *download) bool {
-	if len(s.blocks)-len(s.kept) >= maxDownloads || s.blocks[block] != nil {
+func (dl *downloads) tryAdd(block chain.Hash, d *download) bool {
+	if len(dl.blocks)-len(dl.kept) >= maxDownloads || dl.blocks[block] != nil {
 		return false
 	}
-	s.blocks[block] = d
+	dl.blocks[block] = d
 	return true
 }
 
 // retainForPeers retains a complete block for peers that are still downloading it.
-func (s *downloads) retainForPeers(block chain.Hash, d *download) {
-	if s.blocks[block] != nil {
+func (dl *downloads) retainForPeers(block chain.Hash, d *download) {
+	if dl.blocks[block] != nil {
 		return
 	}
-	if len(s.kept) >= maxKept {
-		delete(s.blocks, s.kept[0])
-		s.kept = s.kept[1:]
+	if len(dl.kept) >= maxKept {
+		delete(dl.blocks, dl.kept[0])
+		dl.kept = dl.kept[1:]
 	}
-	s.blocks[block] = d
-	s.kept = append(s.kept, block)
+	dl.blocks[block] = d
+	dl.kept = append(dl.kept, block)
 }
 
 func newDownload(a node.Ask) *download {

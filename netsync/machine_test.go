@@ -38,19 +38,19 @@ func newHarness(t *testing.T, change func(*netsync.Config)) *harness {
 }
 
 // do queues the actions of a call.
-func (b *harness) do(actions []netsync.Action, err error) {
-	b.Helper()
+func (h *harness) do(actions []netsync.Action, err error) {
+	h.Helper()
 	if err != nil {
-		b.Fatal(err)
+		h.Fatal(err)
 	}
-	b.actions = append(b.actions, actions...)
+	h.actions = append(h.actions, actions...)
 }
 
 // request makes the node send requests.
-func (b *harness) request(asks ...node.Ask) {
-	b.Helper()
-	_, actions, err := b.m.Do(b.now, func(node.Behaviour, chain.Time) (node.Outcome, error) { return node.Outcome{Ask: asks}, nil })
-	b.do(actions, err)
+func (h *harness) request(asks ...node.Ask) {
+	h.Helper()
+	_, actions, err := h.m.Do(h.now, func(node.Behaviour, chain.Time) (node.Outcome, error) { return node.Outcome{Ask: asks}, nil })
+	h.do(actions, err)
 }
 
 // take removes the actions of one type from the queue and returns them.
@@ -66,37 +66,37 @@ func take[A netsync.Action](b *harness) (list []A) {
 }
 
 // work runs all queued checks.
-func (b *harness) work() {
-	b.Helper()
-	for list := take[netsync.Work](b); len(list) > 0; list = take[netsync.Work](b) {
+func (h *harness) work() {
+	h.Helper()
+	for list := take[netsync.Work](h); len(list) > 0; list = take[netsync.Work](h) {
 		for _, w := range list {
-			b.do(b.m.Run(b.now, w.Run(netsync.Checks{Params: b.p})))
+			h.do(h.m.Run(h.now, w.Run(netsync.Checks{Params: h.p})))
 		}
 	}
 }
 
 // answer answers a request.
-func (b *harness) answer(a *netsync.Ask, got node.Answer, err error) {
-	b.Helper()
-	b.do(b.m.Run(b.now, a.Answered(netsync.Checks{Params: b.p}, got, err)))
-	b.work()
+func (h *harness) answer(a *netsync.Ask, got node.Answer, err error) {
+	h.Helper()
+	h.do(h.m.Run(h.now, a.Answered(netsync.Checks{Params: h.p}, got, err)))
+	h.work()
 }
 
 // pass advances the clock and runs the steps whose wait has ended.
-func (b *harness) pass(ms chain.Time) {
-	b.Helper()
-	b.now += ms
-	for _, w := range take[netsync.Wait](b) {
+func (h *harness) pass(ms chain.Time) {
+	h.Helper()
+	h.now += ms
+	for _, w := range take[netsync.Wait](h) {
 		if w.For > ms {
 			w.For -= ms
-			b.actions = append(b.actions, w)
+			h.actions = append(h.actions, w)
 			continue
 		}
-		b.do(b.m.Run(b.now, w.Then))
+		h.do(h.m.Run(h.now, w.Then))
 	}
 }
 
-func (b *harness) hello() node.Answer { return node.Answer{Hello: b.n.OurHello(b.now)} }
+func (h *harness) hello() node.Answer { return node.Answer{Hello: h.n.OurHello(h.now)} }
 
 // A peer gets a hello when it connects, and another when it starts to receive our gossip. A failed hello is
 // repeated with increasing delays, unless the peer has left.

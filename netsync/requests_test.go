@@ -12,15 +12,15 @@ import (
 
 // serve answers every request with an empty answer. It returns the number of requests by peer, and the highest
 // number in flight.
-func (b *harness) serve() (asked map[node.Peer]int, most int) {
-	b.Helper()
+func (h *harness) serve() (asked map[node.Peer]int, most int) {
+	h.Helper()
 	asked = map[node.Peer]int{}
-	b.work()
-	for list := take[*netsync.Ask](b); len(list) > 0; list = take[*netsync.Ask](b) {
+	h.work()
+	for list := take[*netsync.Ask](h); len(list) > 0; list = take[*netsync.Ask](h) {
 		most = max(most, len(list))
 		for _, a := range list {
 			asked[a.To]++
-			b.answer(a, node.Answer{}, nil)
+			h.answer(a, node.Answer{}, nil)
 		}
 	}
 	return asked, most
@@ -49,11 +49,11 @@ func TestRequestsToOnePeerAreBounded(t *testing.T) {
 }
 
 // failures sends one request, answers it, and returns how many failures the machine has noted, and how many penalties.
-func (b *harness) failures(ask node.Ask, got node.Answer) (notes, penalties int) {
-	b.Helper()
-	b.request(ask)
-	b.answer(take[*netsync.Ask](b)[0], got, nil)
-	return len(take[netsync.Note](b)), len(take[netsync.Penalise](b))
+func (h *harness) failures(ask node.Ask, got node.Answer) (notes, penalties int) {
+	h.Helper()
+	h.request(ask)
+	h.answer(take[*netsync.Ask](h)[0], got, nil)
+	return len(take[netsync.Note](h)), len(take[netsync.Penalise](h))
 }
 
 func TestAnswerThatLacksABlockFailsWithoutPenalty(t *testing.T) {

@@ -27,33 +27,33 @@ func among(t *testing.T, others int) *harness {
 }
 
 // hearClaim delivers a claim about the node's own tip by gossip.
-func (b *harness) hearClaim(from, author node.Peer) {
-	claim := b.n.OurTip(b.now)
+func (h *harness) hearClaim(from, author node.Peer) {
+	claim := h.n.OurTip(h.now)
 	claim.Peer = author
-	b.do(b.m.GossipTip(b.now, &netsync.Message{From: from}, claim))
+	h.do(h.m.GossipTip(h.now, &netsync.Message{From: from}, claim))
 }
 
-func (b *harness) mineOn(parent chain.State, miner int) chain.State {
-	b.Helper()
-	block := chaintest.Block(b.p, parent, chaintest.Plan{Pay: chaintest.Address(miner)})
-	_, actions, err := b.m.SubmitBlock(b.now, chaintest.Check(b.p, block))
-	b.do(actions, err)
-	e, _ := b.n.Entry(block.Header.ID())
+func (h *harness) mineOn(parent chain.State, miner int) chain.State {
+	h.Helper()
+	block := chaintest.Block(h.p, parent, chaintest.Plan{Pay: chaintest.Address(miner)})
+	_, actions, err := h.m.SubmitBlock(h.now, chaintest.Check(h.p, block))
+	h.do(actions, err)
+	e, _ := h.n.Entry(block.Header.ID())
 	return e.State
 }
 
 // wantReaches lets time pass, and checks the claims that the node publishes meanwhile.
-func (b *harness) wantReaches(ms chain.Time, want ...netsync.Reach) {
-	b.Helper()
+func (h *harness) wantReaches(ms chain.Time, want ...netsync.Reach) {
+	h.Helper()
 	for range ms / 50 {
-		b.pass(50)
+		h.pass(50)
 	}
 	var got []netsync.Reach
-	for _, p := range take[netsync.PublishTip](b) {
+	for _, p := range take[netsync.PublishTip](h) {
 		got = append(got, p.Reach)
 	}
 	if !slices.Equal(got, want) {
-		b.Errorf("claims with the reaches %v, want %v", got, want)
+		h.Errorf("claims with the reaches %v, want %v", got, want)
 	}
 }
 

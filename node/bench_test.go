@@ -118,43 +118,43 @@ func TestNodeStaysWithinLimitsUnderRandomPeerInput(t *testing.T) {
 	}
 }
 
-func (s *harness) noise(r *rand.Rand, names []string) {
-	s.Helper()
+func (hn *harness) noise(r *rand.Rand, names []string) {
+	hn.Helper()
 	name := names[r.IntN(len(names)-1)]
-	b := s.blocks[name]
+	b := hn.blocks[name]
 	peer := node.Peer("peer" + strconv.Itoa(r.IntN(4)))
-	q := node.Request{Want: node.Want(1 + r.IntN(8)), IDs: ids(s, name, names[r.IntN(len(names))]), Locator: ids(s, name), Toward: b.ID()}
+	q := node.Request{Want: node.Want(1 + r.IntN(8)), IDs: ids(hn, name, names[r.IntN(len(names))]), Locator: ids(hn, name), Toward: b.ID()}
 	switch r.IntN(14) {
 	case 0, 1:
-		s.done(s.n.Block(s.now, peer, b))
+		hn.done(hn.n.Block(hn.now, peer, b))
 	case 2:
-		s.done(s.n.Announced(s.now, peer, b.Announce()))
+		hn.done(hn.n.Announced(hn.now, peer, b.Announce()))
 	case 3, 4:
-		s.done(s.n.Headers(s.now, peer, s.headers(name, names[r.IntN(len(names)-1)])))
+		hn.done(hn.n.Headers(hn.now, peer, hn.headers(name, names[r.IntN(len(names)-1)])))
 	case 5:
-		s.done(s.n.Failed(s.now, peer, q))
+		hn.done(hn.n.Failed(hn.now, peer, q))
 	case 6:
-		s.done(s.n.Filled(s.now, peer, b.ID(), nil))
+		hn.done(hn.n.Filled(hn.now, peer, b.ID(), nil))
 	case 7:
-		s.done(s.n.Broken(s.now, peer, s.falsehood(r), chain.BadSignature.Err()))
+		hn.done(hn.n.Broken(hn.now, peer, hn.falsehood(r), chain.BadSignature.Err()))
 	case 8:
-		s.meet(peer, names[r.IntN(len(names))])
+		hn.meet(peer, names[r.IntN(len(names))])
 	case 9:
-		s.n.Left(s.now, peer)
+		hn.n.Left(hn.now, peer)
 	case 10:
-		s.claims(peer, peer, name, r.Uint64())
+		hn.claims(peer, peer, name, r.Uint64())
 	case 11:
-		s.answer(peer, q)
+		hn.answer(peer, q)
 	case 12:
-		s.wait(chain.Time(r.IntN(100_000)))
+		hn.wait(chain.Time(r.IntN(100_000)))
 	case 13:
-		s.done(s.n.Broken(s.now, peer, b.ID(), chain.Mutated.Err()))
+		hn.done(hn.n.Broken(hn.now, peer, b.ID(), chain.Mutated.Err()))
 	}
 }
 
 // falsehood returns the id of an invalid or unknown block, as an argument for Broken.
-func (s *harness) falsehood(r *rand.Rand) chain.Hash {
-	list := slices.SortedFunc(maps.Keys(s.wrong), chain.Hash.Compare)
+func (hn *harness) falsehood(r *rand.Rand) chain.Hash {
+	list := slices.SortedFunc(maps.Keys(hn.wrong), chain.Hash.Compare)
 	list = append(list, chain.SumHash(nil))
 	return list[r.IntN(len(list))]
 }

@@ -64,19 +64,19 @@ func TestFakeBranchesInHandshakeAreRequestedOnlyOnce(t *testing.T) {
 }
 
 // serve passes the node's requests to another node, and the answers back, until there are no more requests.
-func (s *harness) serve(other *harness, name node.Peer) {
-	s.Helper()
-	asks := s.out.Ask
+func (hn *harness) serve(other *harness, name node.Peer) {
+	hn.Helper()
+	asks := hn.out.Ask
 	for len(asks) > 0 {
 		a := asks[0]
 		asks = asks[1:]
 		got := other.answer("us", a.Request)
 		switch a.Request.Want {
 		case node.WantHeaders:
-			asks = append(asks, s.done(s.n.Headers(s.now, name, got.Headers)).Ask...)
+			asks = append(asks, hn.done(hn.n.Headers(hn.now, name, got.Headers)).Ask...)
 		case node.WantBodies:
 			for _, id := range got.Load {
-				asks = append(asks, s.done(s.n.Block(s.now, name, s.blocks[s.names[id]])).Ask...)
+				asks = append(asks, hn.done(hn.n.Block(hn.now, name, hn.blocks[hn.names[id]])).Ask...)
 			}
 		}
 	}

@@ -99,18 +99,18 @@ func TestNodeRecoversFromFailureOfEachStoreCall(t *testing.T) {
 }
 
 // sendTree sends the node a tree with a reorg, an invalid branch, and blocks that arrive before their parents.
-func (o *faultTest) sendTree() {
-	o.grow("0", numbered("a", 1, 5)...)
-	o.grow("a2", numbered("b", 3, 6)...)
-	o.Greedy("a5", "x6")
-	o.all = append(o.all, "x6")
-	o.grow("x6", "x7")
-	o.start()
+func (f *faultTest) sendTree() {
+	f.grow("0", numbered("a", 1, 5)...)
+	f.grow("a2", numbered("b", 3, 6)...)
+	f.Greedy("a5", "x6")
+	f.all = append(f.all, "x6")
+	f.grow("x6", "x7")
+	f.start()
 	for _, name := range []string{"a1", "a2", "a3", "b3", "a4", "a5", "b5", "x7", "x6", "b4", "b6"} {
-		o.give(name)
-		o.replay()
+		f.give(name)
+		f.replay()
 	}
-	o.finish()
+	f.finish()
 }
 
 // TestNodeRecoversFromStoreFailuresInRandomBlockTrees does the same with random trees and several failures.
@@ -132,28 +132,28 @@ func TestNodeRecoversFromStoreFailuresInRandomBlockTrees(t *testing.T) {
 
 // finish sends all blocks again, because failures may have lost
 // some, until no call fails any more. Then it checks the result.
-func (o *faultTest) finish() {
-	for before := -1; before != len(o.disk.fails); {
-		before = len(o.disk.fails)
-		for _, name := range o.all {
-			o.give(name)
+func (f *faultTest) finish() {
+	for before := -1; before != len(f.disk.fails); {
+		before = len(f.disk.fails)
+		for _, name := range f.all {
+			f.give(name)
 		}
 	}
-	o.replay()
-	o.judge()
+	f.replay()
+	f.judge()
 }
 
 // plant creates a random tree with some invalid blocks.
-func (o *faultTest) plant(r *rapid.T) {
+func (f *faultTest) plant(r *rapid.T) {
 	places := []string{"0"}
 	for i := range rapid.IntRange(4, 14).Draw(r, "blocks") {
 		parent := places[max(0, len(places)-1-rapid.IntRange(0, 4).Draw(r, "back"))]
 		name := "b" + strconv.Itoa(i)
 		if rapid.IntRange(0, 9).Draw(r, "greedy") == 0 {
-			o.Greedy(parent, name)
-			o.all = append(o.all, name)
+			f.Greedy(parent, name)
+			f.all = append(f.all, name)
 		} else {
-			o.grow(parent, name)
+			f.grow(parent, name)
 		}
 		places = append(places, name)
 	}
@@ -161,71 +161,71 @@ func (o *faultTest) plant(r *rapid.T) {
 
 // grow adds consecutive blocks to parent. Each spends the genesis coin for its height, so that no branch spends a coin
 // twice.
-func (o *faultTest) grow(parent string, names ...string) {
+func (f *faultTest) grow(parent string, names ...string) {
 	for _, name := range names {
-		h := o.states[parent].Height + 1
+		h := f.states[parent].Height + 1
 		plan := chaintest.Plan{Name: name, Pay: chaintest.Address(9)}
-		if i := int(h - o.p.Maturity); h >= o.p.Maturity && i < 10 {
-			plan.Txs = []*chain.Tx{chaintest.Pay(o.p, chaintest.Funds(o.p, i), chaintest.Key(i), 1000)}
+		if i := int(h - f.p.Maturity); h >= f.p.Maturity && i < 10 {
+			plan.Txs = []*chain.Tx{chaintest.Pay(f.p, chaintest.Funds(f.p, i), chaintest.Key(i), 1000)}
 		}
-		o.Block(parent, plan)
-		o.all, parent = append(o.all, name), name
+		f.Block(parent, plan)
+		f.all, parent = append(f.all, name), name
 	}
 }
 
 // start starts the node, again and again until no store call fails.
-func (o *faultTest) start() {
+func (f *faultTest) start() {
 	for {
-		n, err := node.New(o.now, node.Config{Params: o.p, Store: o.disk, Peer: "me", Agent: "ordeal"})
+		n, err := node.New(f.now, node.Config{Params: f.p, Store: f.disk, Peer: "me", Agent: "ordeal"})
 		if err == nil {
-			o.n = n
+			f.n = n
 			return
 		}
-		o.must(err)
+		f.must(err)
 	}
 }
 
 // must fails the test if err is not the error of the store.
-func (o *faultTest) must(err error) {
+func (f *faultTest) must(err error) {
 	if !errors.Is(err, errDisk) {
-		o.Fatalf("the store failed, but the node returns %v", err)
+		f.Fatalf("the store failed, but the node returns %v", err)
 	}
 }
 
 // give sends the node a block. If the store fails, it restarts the node, as a driver would.
-func (o *faultTest) give(name string) {
-	before := len(o.disk.fails)
-	_, err := o.n.Block(o.now, "peer", o.blocks[name])
-	failed := len(o.disk.fails) < before
+func (f *faultTest) give(name string) {
+	before := len(f.disk.fails)
+	_, err := f.n.Block(f.now, "peer", f.blocks[name])
+	failed := len(f.disk.fails) < before
 	if err != nil {
-		o.must(err)
-		o.start()
+		f.must(err)
+		f.start()
 	} else if failed {
-		o.Fatalf("the store failed while the node accepted %s, but there was no error", name)
+		f.Fatalf("the store failed while the node accepted %s, but there was no error", name)
 	}
 }
 
 // replay compares the node with a replay of the stored chain.
-func (o *faultTest) replay() {
-	o.disk.quiet = true
-	defer func() { o.disk.quiet = false }()
-	checkNode(o.TB, o.n, o.disk.Memory)
+func (f *faultTest) replay() {
+	f.disk.quiet = true
+	defer func() { f.disk.quiet = false }()
+	checkNode(f.TB, f.n, f.disk.Memory)
 }
 
 // judge compares the tip with a brute-force fork choice, and checks that no valid block is marked as invalid.
-func (o *faultTest) judge() {
-	o.disk.quiet = true
+func (f *faultTest) judge() {
+	f.disk.quiet = true
 	most := uint64(0)
-	for _, name := range o.all {
-		id := o.blocks[name].ID()
-		if !o.branchHas(id, func(id chain.Hash) bool { return o.wrong[id] }) {
-			most = max(most, o.states[name].Height)
-			if e, ok := o.n.Entry(id); ok && e.Status == node.Condemned {
-				o.Fatalf("%s is valid but marked as invalid", name)
+	for _, name := range f.all {
+		id := f.blocks[name].ID()
+		if !f.branchHas(id, func(id chain.Hash) bool { return f.wrong[id] }) {
+			most = max(most, f.states[name].Height)
+			if e, ok := f.n.Entry(id); ok && e.Status == node.Condemned {
+				f.Fatalf("%s is valid but marked as invalid", name)
 			}
 		}
 	}
-	if got := o.n.Best().Height; got != most {
-		o.Fatalf("the tip %s is at height %d, the best valid branch reaches %d", o.name(o.n.Best().ID), got, most)
+	if got := f.n.Best().Height; got != most {
+		f.Fatalf("the tip %s is at height %d, the best valid branch reaches %d", f.name(f.n.Best().ID), got, most)
 	}
 }

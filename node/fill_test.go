@@ -24,28 +24,28 @@ func filling(t *testing.T) (*harness, []chain.CheckedTx) {
 	return s, slices.Clone(s.blocks["a1"].Txs())
 }
 
-func (s *harness) tx(from node.Peer, txs ...chain.CheckedTx) {
-	s.Helper()
+func (hn *harness) tx(from node.Peer, txs ...chain.CheckedTx) {
+	hn.Helper()
 	for _, tx := range txs {
-		s.done(s.n.Tx(s.now, from, tx))
+		hn.done(hn.n.Tx(hn.now, from, tx))
 	}
 }
 
-func (s *harness) fill(from node.Peer, name string, txs ...chain.CheckedTx) {
-	s.Helper()
-	s.done(s.n.Filled(s.now, from, s.blocks[name].ID(), txs))
+func (hn *harness) fill(from node.Peer, name string, txs ...chain.CheckedTx) {
+	hn.Helper()
+	hn.done(hn.n.Filled(hn.now, from, hn.blocks[name].ID(), txs))
 }
 
-func (s *harness) fail(from node.Peer, w node.Want, names ...string) {
-	s.Helper()
-	s.done(s.n.Failed(s.now, from, node.Request{Want: w, IDs: ids(s, names...)}))
+func (hn *harness) fail(from node.Peer, w node.Want, names ...string) {
+	hn.Helper()
+	hn.done(hn.n.Failed(hn.now, from, node.Request{Want: w, IDs: ids(hn, names...)}))
 }
 
 // bodies checks which bodies the last step requested from which peers.
-func (s *harness) bodies(want map[node.Peer][]string) {
-	s.Helper()
-	if got := s.asked(node.WantBodies); !maps.EqualFunc(got, want, slices.Equal) {
-		s.Fatalf("bodies asked: %v, want %v", got, want)
+func (hn *harness) bodies(want map[node.Peer][]string) {
+	hn.Helper()
+	if got := hn.asked(node.WantBodies); !maps.EqualFunc(got, want, slices.Equal) {
+		hn.Fatalf("bodies asked: %v, want %v", got, want)
 	}
 }
 

@@ -10,11 +10,11 @@ import (
 )
 
 // finalize makes a block final. From then on, the harness expects the heaviest branch that contains the final block.
-func (s *harness) finalize(name string) {
-	s.Helper()
-	out, err := s.n.Finalize(s.now, "peer", s.states[name].ID)
-	s.cfg.Final, s.best = s.n.Final().ID, s.n.Best()
-	s.done(out, err)
+func (hn *harness) finalize(name string) {
+	hn.Helper()
+	out, err := hn.n.Finalize(hn.now, "peer", hn.states[name].ID)
+	hn.cfg.Final, hn.best = hn.n.Final().ID, hn.n.Best()
+	hn.done(out, err)
 }
 
 // 0 ─ a1 ─ a2 ─ a3 ─ a4 ─ a5

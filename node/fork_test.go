@@ -360,22 +360,22 @@ func TestOrphanBlockFloodEvictsOnlyTheFloodersBlocks(t *testing.T) {
 }
 
 // pay returns a payment of prefunded coin i to address to.
-func (s *harness) pay(i, to int, fee chain.Amount) *chain.Tx {
-	return chaintest.Pay(s.p, chaintest.Funds(s.p, i), chaintest.Key(i), fee, chain.Output{Value: chain.CRN, To: chaintest.Address(to)})
+func (hn *harness) pay(i, to int, fee chain.Amount) *chain.Tx {
+	return chaintest.Pay(hn.p, chaintest.Funds(hn.p, i), chaintest.Key(i), fee, chain.Output{Value: chain.CRN, To: chaintest.Address(to)})
 }
 
 // sweep returns a transaction that pays a coin back to its owner, except for the fee.
-func (s *harness) sweep(c chain.Coin, fee chain.Amount) chain.CheckedTx {
-	return chaintest.CheckTx(s.p, chaintest.Pay(s.p, c, chaintest.Key(owner(c)), fee))
+func (hn *harness) sweep(c chain.Coin, fee chain.Amount) chain.CheckedTx {
+	return chaintest.CheckTx(hn.p, chaintest.Pay(hn.p, c, chaintest.Key(owner(c)), fee))
 }
 
 // floodOrphanTxs sends twice as many transactions with unknown coins as the node keeps.
-func (s *harness) floodOrphanTxs() {
-	s.Helper()
+func (hn *harness) floodOrphanTxs() {
+	hn.Helper()
 	for i := range 2 * node.MaxLoose {
-		c := chaintest.Funds(s.p, 0)
+		c := chaintest.Funds(hn.p, 0)
 		c.Tx = chain.SumHash([]byte{byte(i), byte(i >> 8)})
-		s.tx("enemy", s.sweep(c, 500))
+		hn.tx("enemy", hn.sweep(c, 500))
 	}
 }
 
@@ -580,31 +580,31 @@ func alternating(seed uint64) *chain.Params {
 	return chaintest.Easy()
 }
 
-func (s *harness) randomly(r *rand.Rand, name string) {
-	s.Helper()
+func (hn *harness) randomly(r *rand.Rand, name string) {
+	hn.Helper()
 	switch r.IntN(4) {
 	case 0:
-		s.done(s.n.Headers(s.now, "peer", s.headers(name)))
+		hn.done(hn.n.Headers(hn.now, "peer", hn.headers(name)))
 	case 1:
-		s.hear("peer", name)
+		hn.hear("peer", name)
 	}
-	s.give(name)
-	s.Logf("%s: verdict %d because %v, tip %s", name, s.out.Verdict, s.out.Why, s.name(s.n.Best().ID))
+	hn.give(name)
+	hn.Logf("%s: verdict %d because %v, tip %s", name, hn.out.Verdict, hn.out.Why, hn.name(hn.n.Best().ID))
 	if r.IntN(10) == 0 {
-		s.start()
+		hn.start()
 	}
 }
 
 // grow adds n random blocks to the tree.
-func (s *harness) grow(r *rand.Rand, n int) (names []string) {
+func (hn *harness) grow(r *rand.Rand, n int) (names []string) {
 	all := []string{"0"}
 	for i := range n {
 		parent := all[max(0, len(all)-1-r.IntN(5))]
 		name := "n" + strconv.Itoa(i)
 		if r.IntN(12) == 0 {
-			s.Greedy(parent, name)
+			hn.Greedy(parent, name)
 		} else {
-			s.Block(parent, chaintest.Plan{Name: name, Pay: chaintest.Address(r.IntN(9)), Gap: []int64{-1, 1, 2, 9, 60}[r.IntN(5)]})
+			hn.Block(parent, chaintest.Plan{Name: name, Pay: chaintest.Address(r.IntN(9)), Gap: []int64{-1, 1, 2, 9, 60}[r.IntN(5)]})
 		}
 		all = append(all, name)
 		names = append(names, name)

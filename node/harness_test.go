@@ -222,241 +222,241 @@ func newFunded(t *testing.T) *harness {
 }
 
 // start restarts the node with the state of the store.
-func (s *harness) start() {
-	s.Helper()
-	s.aside = s.offBest()
-	n, err := node.New(s.now, s.cfg)
+func (hn *harness) start() {
+	hn.Helper()
+	hn.aside = hn.offBest()
+	n, err := node.New(hn.now, hn.cfg)
 	if err != nil {
-		s.Fatal(err)
+		hn.Fatal(err)
 	}
-	s.n = n
-	s.best = n.Best()
-	s.given = slices.DeleteFunc(s.given, func(id chain.Hash) bool { // blocks that were only in memory are lost
-		_, err := s.disk.Memory.Entry(id)
+	hn.n = n
+	hn.best = n.Best()
+	hn.given = slices.DeleteFunc(hn.given, func(id chain.Hash) bool { // blocks that were only in memory are lost
+		_, err := hn.disk.Memory.Entry(id)
 		return err != nil
 	})
-	s.check()
+	hn.check()
 }
 
 // done records the outcome of a step and checks all invariants.
-func (s *harness) done(out node.Outcome, err error) node.Outcome {
-	s.Helper()
+func (hn *harness) done(out node.Outcome, err error) node.Outcome {
+	hn.Helper()
 	if err != nil {
-		s.Fatal(err)
+		hn.Fatal(err)
 	}
-	s.out = out
-	s.check()
-	s.best = s.n.Best()
+	hn.out = out
+	hn.check()
+	hn.best = hn.n.Best()
 	return out
 }
 
 // give sends complete blocks, each in an answer of its own.
-func (s *harness) give(names ...string) {
-	s.Helper()
+func (hn *harness) give(names ...string) {
+	hn.Helper()
 	for _, name := range names {
-		s.giveTogether(name)
+		hn.giveTogether(name)
 	}
 }
 
 // giveTogether sends complete blocks in one answer.
-func (s *harness) giveTogether(names ...string) {
-	s.Helper()
-	s.done(s.n.Block(s.now, "peer", s.deliver(names...)...))
+func (hn *harness) giveTogether(names ...string) {
+	hn.Helper()
+	hn.done(hn.n.Block(hn.now, "peer", hn.deliver(names...)...))
 }
 
 // deliver returns the named blocks, and records that the node gets their bodies.
-func (s *harness) deliver(names ...string) (all []chain.CheckedBlock) {
+func (hn *harness) deliver(names ...string) (all []chain.CheckedBlock) {
 	for _, name := range names {
-		s.given = append(s.given, s.blocks[name].ID())
-		all = append(all, s.blocks[name])
+		hn.given = append(hn.given, hn.blocks[name].ID())
+		all = append(all, hn.blocks[name])
 	}
 	return all
 }
 
 // extend adds consecutive blocks on top of parent, and sends them.
-func (s *harness) extend(parent string, names ...string) {
-	s.Helper()
-	s.Fork(parent, names...)
-	s.give(names...)
+func (hn *harness) extend(parent string, names ...string) {
+	hn.Helper()
+	hn.Fork(parent, names...)
+	hn.give(names...)
 }
 
 // confirm adds a block with the given transactions on top of parent, and sends it.
-func (s *harness) confirm(parent, name string, txs ...*chain.Tx) {
-	s.Helper()
-	s.Block(parent, chaintest.Plan{Name: name, Txs: txs})
-	s.give(name)
+func (hn *harness) confirm(parent, name string, txs ...*chain.Tx) {
+	hn.Helper()
+	hn.Block(parent, chaintest.Plan{Name: name, Txs: txs})
+	hn.give(name)
 }
 
 // offer connects a peer that claims the last of the named blocks, and sends their headers.
-func (s *harness) offer(peer node.Peer, names ...string) {
-	s.Helper()
-	s.meet(peer, names[len(names)-1])
-	s.done(s.n.Headers(s.now, peer, s.headers(names...)))
+func (hn *harness) offer(peer node.Peer, names ...string) {
+	hn.Helper()
+	hn.meet(peer, names[len(names)-1])
+	hn.done(hn.n.Headers(hn.now, peer, hn.headers(names...)))
 }
 
 // wait advances the time, and calls Tick.
-func (s *harness) wait(span chain.Time) node.Outcome {
-	s.Helper()
-	s.now += span
-	return s.done(s.n.Tick(s.now))
+func (hn *harness) wait(span chain.Time) node.Outcome {
+	hn.Helper()
+	hn.now += span
+	return hn.done(hn.n.Tick(hn.now))
 }
 
 // answer returns the node's answer to a request.
-func (s *harness) answer(from node.Peer, q node.Request) node.Answer {
-	s.Helper()
-	a, err := s.n.Answer(s.now, from, q)
+func (hn *harness) answer(from node.Peer, q node.Request) node.Answer {
+	hn.Helper()
+	a, err := hn.n.Answer(hn.now, from, q)
 	if err != nil {
-		s.Fatal(err)
+		hn.Fatal(err)
 	}
 	return a
 }
 
 // announce sends the announcement of a block that is not in the graph.
-func (s *harness) announce(from node.Peer, a *chain.Announcement) {
-	s.Helper()
-	checked, err := chain.CheckAnnouncement(s.p, a)
+func (hn *harness) announce(from node.Peer, a *chain.Announcement) {
+	hn.Helper()
+	checked, err := chain.CheckAnnouncement(hn.p, a)
 	if err != nil {
-		s.Fatal(err)
+		hn.Fatal(err)
 	}
-	s.done(s.n.Announced(s.now, from, checked))
+	hn.done(hn.n.Announced(hn.now, from, checked))
 }
 
 // hear sends an announcement. Without payments, it is a complete block.
-func (s *harness) hear(from node.Peer, name string) node.Outcome {
-	s.Helper()
-	if len(s.blocks[name].Txs()) == 0 {
-		s.deliver(name)
+func (hn *harness) hear(from node.Peer, name string) node.Outcome {
+	hn.Helper()
+	if len(hn.blocks[name].Txs()) == 0 {
+		hn.deliver(name)
 	}
-	a := s.blocks[name].Announce()
-	foreseen := s.n.Foresee(s.now, a.Announcement().Header)
-	out := s.done(s.n.Announced(s.now, from, a))
-	s.cameAs(foreseen, out)
+	a := hn.blocks[name].Announce()
+	foreseen := hn.n.Foresee(hn.now, a.Announcement().Header)
+	out := hn.done(hn.n.Announced(hn.now, from, a))
+	hn.cameAs(foreseen, out)
 	return out
 }
 
 // cameAs compares the result of Foresee with the outcome of Announced.
-func (s *harness) cameAs(foreseen error, out node.Outcome) {
-	s.Helper()
+func (hn *harness) cameAs(foreseen error, out node.Outcome) {
+	hn.Helper()
 	same := errors.Is(out.Why, foreseen) || chain.KindOf(foreseen) != "" && chain.KindOf(out.Why) == chain.KindOf(foreseen)
 	if foreseen != nil && (out.Verdict == node.Accept || !same) {
-		s.Errorf("foreseen: %v; verdict %d, %v", foreseen, out.Verdict, out.Why)
+		hn.Errorf("foreseen: %v; verdict %d, %v", foreseen, out.Verdict, out.Why)
 	}
 	for _, why := range []error{node.ErrKnown, node.ErrOrphan, node.ErrFuture, node.ErrWeak, chain.BadParent.Err(), chain.BadBits.Err()} {
 		if foreseen == nil && errors.Is(out.Why, why) {
-			s.Errorf("not foreseen: %v", out.Why)
+			hn.Errorf("not foreseen: %v", out.Why)
 		}
 	}
 }
 
 // meet connects a peer that claims the named tip.
-func (s *harness) meet(peer node.Peer, tip string) node.Outcome {
-	s.Helper()
-	return s.done(s.n.Hello(s.now, peer, s.helloOf(tip)))
+func (hn *harness) meet(peer node.Peer, tip string) node.Outcome {
+	hn.Helper()
+	return hn.done(hn.n.Hello(hn.now, peer, hn.helloOf(tip)))
 }
 
 // meetAt connects a peer at the genesis whose clock shows the given time.
-func (s *harness) meetAt(peer node.Peer, clock chain.Time) {
-	s.Helper()
-	h := s.helloOf("0")
+func (hn *harness) meetAt(peer node.Peer, clock chain.Time) {
+	hn.Helper()
+	h := hn.helloOf("0")
 	h.Time = clock
-	s.done(s.n.Hello(s.now, peer, h))
+	hn.done(hn.n.Hello(hn.now, peer, h))
 }
 
-func (s *harness) helloOf(tip string) node.Hello {
-	return node.Hello{Genesis: s.p.GenesisID(), Tip: s.claim("", tip, uint64(s.now)), Time: s.now}
+func (hn *harness) helloOf(tip string) node.Hello {
+	return node.Hello{Genesis: hn.p.GenesisID(), Tip: hn.claim("", tip, uint64(hn.now)), Time: hn.now}
 }
 
-func (s *harness) claim(peer node.Peer, tip string, counter uint64) node.TipClaim {
-	st := s.states[tip]
-	h := s.p.Genesis.Header
+func (hn *harness) claim(peer node.Peer, tip string, counter uint64) node.TipClaim {
+	st := hn.states[tip]
+	h := hn.p.Genesis.Header
 	if tip != "0" {
-		h = s.blocks[tip].Header()
+		h = hn.blocks[tip].Header()
 	}
 	return node.TipClaim{Peer: peer, Header: h, Height: st.Height, Work: st.Work, Counter: counter}
 }
 
 // tip checks the node's tip.
-func (s *harness) tip(want string) {
-	s.Helper()
-	if got := s.name(s.n.Best().ID); got != want {
-		s.Fatalf("the tip is %s, want %s", got, want)
+func (hn *harness) tip(want string) {
+	hn.Helper()
+	if got := hn.name(hn.n.Best().ID); got != want {
+		hn.Fatalf("the tip is %s, want %s", got, want)
 	}
 }
 
 // status checks the status of the named blocks.
-func (s *harness) status(want node.Status, names ...string) {
-	s.Helper()
+func (hn *harness) status(want node.Status, names ...string) {
+	hn.Helper()
 	for _, name := range names {
-		if e, ok := s.n.Entry(s.blocks[name].ID()); !ok || e.Status != want {
-			s.Errorf("%s has status %d, want %d; known: %v", name, e.Status, want, ok)
+		if e, ok := hn.n.Entry(hn.blocks[name].ID()); !ok || e.Status != want {
+			hn.Errorf("%s has status %d, want %d; known: %v", name, e.Status, want, ok)
 		}
 	}
 }
 
 // published checks that the last step published exactly the named block.
-func (s *harness) published(name string) {
-	s.Helper()
-	if list := s.out.Announce; len(list) != 1 || s.name(list[0].ID()) != name {
-		s.Errorf("published %+v, want %s", list, name)
+func (hn *harness) published(name string) {
+	hn.Helper()
+	if list := hn.out.Announce; len(list) != 1 || hn.name(list[0].ID()) != name {
+		hn.Errorf("published %+v, want %s", list, name)
 	}
 }
 
 // verdict checks the verdict of the last step.
-func (s *harness) verdict(want node.Verdict, why error) {
-	s.Helper()
-	if s.out.Verdict != want || why == nil != (s.out.Why == nil) || why != nil && !errors.Is(s.out.Why, why) {
-		s.Fatalf("verdict %d because %v, want %d because %v", s.out.Verdict, s.out.Why, want, why)
+func (hn *harness) verdict(want node.Verdict, why error) {
+	hn.Helper()
+	if hn.out.Verdict != want || why == nil != (hn.out.Why == nil) || why != nil && !errors.Is(hn.out.Why, why) {
+		hn.Fatalf("verdict %d because %v, want %d because %v", hn.out.Verdict, hn.out.Why, want, why)
 	}
 }
 
 // reorg checks the last reorg.
-func (s *harness) reorg(undone, applied []string) node.Reorg {
-	s.Helper()
-	list, _ := s.n.Reorgs(0)
+func (hn *harness) reorg(undone, applied []string) node.Reorg {
+	hn.Helper()
+	list, _ := hn.n.Reorgs(0)
 	if len(list) == 0 {
-		s.Fatal("there was no reorg")
+		hn.Fatal("there was no reorg")
 	}
 	r := list[len(list)-1]
-	if !slices.Equal(s.list(r.Undone), undone) || !slices.Equal(s.list(r.Applied), applied) {
-		s.Fatalf("undone %v, applied %v, want %v, %v", s.list(r.Undone), s.list(r.Applied), undone, applied)
+	if !slices.Equal(hn.list(r.Undone), undone) || !slices.Equal(hn.list(r.Applied), applied) {
+		hn.Fatalf("undone %v, applied %v, want %v, %v", hn.list(r.Undone), hn.list(r.Applied), undone, applied)
 	}
 	return r
 }
 
 // asked returns the ids that the last step requested, by peer.
-func (s *harness) asked(w node.Want) map[node.Peer][]string {
+func (hn *harness) asked(w node.Want) map[node.Peer][]string {
 	m := map[node.Peer][]string{}
-	for _, a := range s.out.Ask {
+	for _, a := range hn.out.Ask {
 		if a.Request.Want == w {
-			m[a.From] = append(m[a.From], s.list(a.Request.IDs)...)
+			m[a.From] = append(m[a.From], hn.list(a.Request.IDs)...)
 		}
 	}
 	return m
 }
 
 // check checks all invariants.
-func (s *harness) check() {
-	s.Helper()
-	s.checkState()
-	s.checkBest()
-	if got, want := s.n.Side(), s.offBest()-s.aside; got != want {
-		s.Fatalf("%d bytes off the best chain are counted, %d are stored", got, want)
+func (hn *harness) check() {
+	hn.Helper()
+	hn.checkState()
+	hn.checkBest()
+	if got, want := hn.n.Side(), hn.offBest()-hn.aside; got != want {
+		hn.Fatalf("%d bytes off the best chain are counted, %d are stored", got, want)
 	}
 }
 
 // checkState checks the node's internal state, and compares its tip, coins and mempool with a replay of the chain.
-func (s *harness) checkState() {
-	s.Helper()
-	if err := s.n.Sound(); err != nil {
-		s.Fatal(err)
+func (hn *harness) checkState() {
+	hn.Helper()
+	if err := hn.n.Sound(); err != nil {
+		hn.Fatal(err)
 	}
-	tip, err := s.disk.Tip()
-	if err != nil || tip.State != s.n.Best() {
-		s.Fatalf("stored tip %+v, %v, the node's is %+v", tip.State, err, s.n.Best())
+	tip, err := hn.disk.Tip()
+	if err != nil || tip.State != hn.n.Best() {
+		hn.Fatalf("stored tip %+v, %v, the node's is %+v", tip.State, err, hn.n.Best())
 	}
-	ledger, txs := s.replay()
-	s.checkCoins(ledger)
-	s.checkPool(ledger, txs)
+	ledger, txs := hn.replay()
+	hn.checkCoins(ledger)
+	hn.checkPool(ledger, txs)
 }
 
 // checkNode calls checkState for a node that has no harness.
@@ -467,19 +467,19 @@ func checkNode(t rapid.TB, n *node.Node, m *store.Memory) {
 }
 
 // offBest returns the size in bytes of the stored bodies that are not on the best chain.
-func (s *harness) offBest() (bytes int) {
-	s.Helper()
-	all, err := s.disk.Recent(1 << 20)
+func (hn *harness) offBest() (bytes int) {
+	hn.Helper()
+	all, err := hn.disk.Recent(1 << 20)
 	if err != nil {
-		s.Fatal(err)
+		hn.Fatal(err)
 	}
 	for _, e := range all {
-		if id, err := s.disk.At(e.State.Height); e.Status != node.Complete || err == nil && id == e.State.ID {
+		if id, err := hn.disk.At(e.State.Height); e.Status != node.Complete || err == nil && id == e.State.ID {
 			continue
 		}
-		b, err := s.disk.Memory.Body(e.State.ID)
+		b, err := hn.disk.Memory.Body(e.State.ID)
 		if err != nil {
-			s.Fatal(err)
+			hn.Fatal(err)
 		}
 		bytes += b.Size()
 	}
@@ -487,78 +487,78 @@ func (s *harness) offBest() (bytes int) {
 }
 
 // replay connects the stored best chain from the genesis on.
-func (s *harness) replay() (*chaintest.Ledger, map[chain.Hash]bool) {
-	s.Helper()
-	l, txs := chaintest.Open(s.p), map[chain.Hash]bool{}
-	for h := uint64(1); h <= s.n.Best().Height; h++ {
-		id, err := s.disk.At(h)
+func (hn *harness) replay() (*chaintest.Ledger, map[chain.Hash]bool) {
+	hn.Helper()
+	l, txs := chaintest.Open(hn.p), map[chain.Hash]bool{}
+	for h := uint64(1); h <= hn.n.Best().Height; h++ {
+		id, err := hn.disk.At(h)
 		if err != nil {
-			s.Fatal(err)
+			hn.Fatal(err)
 		}
-		b, err := s.disk.Memory.Body(id)
+		b, err := hn.disk.Memory.Body(id)
 		if err != nil {
-			s.Fatal(err)
+			hn.Fatal(err)
 		}
 		l.Connect(b)
 		for _, tx := range b.Txs() {
 			txs[tx.ID()] = true
 		}
 	}
-	if l.State != s.n.Best() {
-		s.Fatalf("replay ends at %+v, the tip is %+v", l.State, s.n.Best())
+	if l.State != hn.n.Best() {
+		hn.Fatalf("replay ends at %+v, the tip is %+v", l.State, hn.n.Best())
 	}
 	return l, txs
 }
 
-func (s *harness) checkCoins(l *chaintest.Ledger) {
-	s.Helper()
+func (hn *harness) checkCoins(l *chaintest.Ledger) {
+	hn.Helper()
 	var ops []chain.OutPoint
 	var sum, want chain.Amount
 	for op, c := range l.Coins {
 		ops = append(ops, op)
 		sum += c.Value
 	}
-	for _, c := range s.p.GenesisCoins().Created {
+	for _, c := range hn.p.GenesisCoins().Created {
 		want += c.Value
 	}
 	for h := uint64(1); h <= l.State.Height; h++ {
-		want += s.p.Subsidy(h)
+		want += hn.p.Subsidy(h)
 	}
 	if sum != want {
-		s.Fatalf("the coins sum up to %v, created were %v", sum, want)
+		hn.Fatalf("the coins sum up to %v, created were %v", sum, want)
 	}
-	got, err := s.disk.Memory.Coins(ops)
+	got, err := hn.disk.Memory.Coins(ops)
 	if err != nil {
-		s.Fatal(err)
+		hn.Fatal(err)
 	}
 	for i, op := range ops {
 		if c := l.Coins[op]; got[i] == nil || *got[i] != c {
-			s.Fatalf("coin %v is %v, replay says %v", op, got[i], c)
+			hn.Fatalf("coin %v is %v, replay says %v", op, got[i], c)
 		}
 	}
-	if n, err := s.disk.CoinCount(); err != nil || n != len(l.Coins) {
-		s.Fatalf("%d coins, %v, replay has %d", n, err, len(l.Coins))
+	if n, err := hn.disk.CoinCount(); err != nil || n != len(l.Coins) {
+		hn.Fatalf("%d coins, %v, replay has %d", n, err, len(l.Coins))
 	}
 }
 
-func (s *harness) checkPool(l *chaintest.Ledger, confirmed map[chain.Hash]bool) {
-	s.Helper()
+func (hn *harness) checkPool(l *chaintest.Ledger, confirmed map[chain.Hash]bool) {
+	hn.Helper()
 	spent := map[chain.OutPoint]bool{}
 	coins := maps.Clone(l.Coins)
-	for _, e := range s.n.Mempool().All() {
+	for _, e := range hn.n.Mempool().All() {
 		id := e.Tx.ID()
 		if confirmed[id] {
-			s.Fatalf("%v is confirmed and in the mempool", id)
+			hn.Fatalf("%v is confirmed and in the mempool", id)
 		}
 		for _, in := range e.Tx.Tx().Inputs {
 			if _, ok := coins[in.Prev]; !ok || spent[in.Prev] {
-				s.Fatalf("%v is in the mempool and spends %v, which does not exist", id, in.Prev)
+				hn.Fatalf("%v is in the mempool and spends %v, which does not exist", id, in.Prev)
 			}
 			spent[in.Prev] = true
-			if c, ok := s.n.Mempool().Recall(in.Prev); ok {
-				s.recalled++
+			if c, ok := hn.n.Mempool().Recall(in.Prev); ok {
+				hn.recalled++
 				if c != l.Coins[in.Prev] {
-					s.Fatalf("the pool recalls %v, replay says %v", c, l.Coins[in.Prev])
+					hn.Fatalf("the pool recalls %v, replay says %v", c, l.Coins[in.Prev])
 				}
 			}
 		}
@@ -570,23 +570,23 @@ func (s *harness) checkPool(l *chaintest.Ledger, confirmed map[chain.Hash]bool) 
 
 // checkBest is a brute-force fork choice. No branch of valid blocks with all
 // bodies may beat the tip, and the tip may only change to a branch that beats it.
-func (s *harness) checkBest() {
-	s.Helper()
-	got := s.n.Best()
+func (hn *harness) checkBest() {
+	hn.Helper()
+	got := hn.n.Best()
 	given := map[chain.Hash]bool{}
-	for _, id := range s.given {
+	for _, id := range hn.given {
 		given[id] = true
 	}
-	unusable := func(id chain.Hash) bool { return !given[id] || s.wrong[id] }
-	for _, id := range s.given {
-		if !s.branchHas(id, unusable) && s.containsFinal(id) {
-			if better := s.states[s.names[id]]; worthLeaving(got, better) && !s.slack {
-				s.Fatalf("the tip %s has work %v, the valid branch to %s %v", s.name(got.ID), got.Work, s.name(id), better.Work)
+	unusable := func(id chain.Hash) bool { return !given[id] || hn.wrong[id] }
+	for _, id := range hn.given {
+		if !hn.branchHas(id, unusable) && hn.containsFinal(id) {
+			if better := hn.states[hn.names[id]]; worthLeaving(got, better) && !hn.slack {
+				hn.Fatalf("the tip %s has work %v, the valid branch to %s %v", hn.name(got.ID), got.Work, hn.name(id), better.Work)
 			}
 		}
 	}
-	if got.ID != s.best.ID && !worthLeaving(s.best, got) {
-		s.Fatalf("moved from %s to %s without half a block more", s.name(s.best.ID), s.name(got.ID))
+	if got.ID != hn.best.ID && !worthLeaving(hn.best, got) {
+		hn.Fatalf("moved from %s to %s without half a block more", hn.name(hn.best.ID), hn.name(got.ID))
 	}
 }
 
@@ -596,7 +596,7 @@ func worthLeaving(tip, other chain.State) bool {
 	return more.Sign() > 0 && more.Lsh(more, 1).Cmp(other.Bits.Work().Big()) >= 0
 }
 
-func (s *harness) containsFinal(id chain.Hash) bool {
-	final := s.cfg.Final
-	return final == chain.Hash{} || final == s.p.GenesisID() || s.branchHas(id, func(id chain.Hash) bool { return id == final })
+func (hn *harness) containsFinal(id chain.Hash) bool {
+	final := hn.cfg.Final
+	return final == chain.Hash{} || final == hn.p.GenesisID() || hn.branchHas(id, func(id chain.Hash) bool { return id == final })
 }

@@ -17,15 +17,15 @@ import (
 
 // minutes advances the time, second by second. It answers no requests,
 // or reports them as failed, and returns their number by type.
-func (s *harness) minutes(n int, fails bool) (asked map[node.Want]int) {
-	s.Helper()
+func (hn *harness) minutes(n int, fails bool) (asked map[node.Want]int) {
+	hn.Helper()
 	asked = map[node.Want]int{}
 	for range 60 * n {
-		asks := s.wait(1000).Ask
+		asks := hn.wait(1000).Ask
 		for i := 0; i < len(asks) && i < 1000; i++ {
 			asked[asks[i].Request.Want]++
 			if fails {
-				asks = append(asks, s.done(s.n.Failed(s.now, asks[i].From, asks[i].Request)).Ask...)
+				asks = append(asks, hn.done(hn.n.Failed(hn.now, asks[i].From, asks[i].Request)).Ask...)
 			}
 		}
 	}
@@ -33,12 +33,12 @@ func (s *harness) minutes(n int, fails bool) (asked map[node.Want]int) {
 }
 
 // failBodyRequests reports the requests for bodies among asks as failed, and returns their number.
-func (s *harness) failBodyRequests(asks []node.Ask) (n int) {
-	s.Helper()
+func (hn *harness) failBodyRequests(asks []node.Ask) (n int) {
+	hn.Helper()
 	for _, a := range asks {
 		if a.Request.Want == node.WantBodies {
 			n++
-			s.done(s.n.Failed(s.now, a.From, a.Request))
+			hn.done(hn.n.Failed(hn.now, a.From, a.Request))
 		}
 	}
 	return n

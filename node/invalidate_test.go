@@ -13,32 +13,32 @@ import (
 )
 
 // ruleOut invalidates blocks like a user. The tip may move to a branch with less work.
-func (s *harness) ruleOut(names ...string) {
-	s.Helper()
-	s.slack = true // the heaviest branch may be ruled out
+func (hn *harness) ruleOut(names ...string) {
+	hn.Helper()
+	hn.slack = true // the heaviest branch may be ruled out
 	for _, name := range names {
-		out, err := s.n.Invalidate(s.now, s.blocks[name].ID())
-		s.best = s.n.Best()
-		s.done(out, err)
+		out, err := hn.n.Invalidate(hn.now, hn.blocks[name].ID())
+		hn.best = hn.n.Best()
+		hn.done(out, err)
 	}
 }
 
-func (s *harness) reconsider(name string) {
-	s.Helper()
-	out, err := s.n.Reconsider(s.now, s.blocks[name].ID())
-	if now := s.n.Best(); now.Work == s.best.Work {
-		s.best = now // the branch that was connected first
+func (hn *harness) reconsider(name string) {
+	hn.Helper()
+	out, err := hn.n.Reconsider(hn.now, hn.blocks[name].ID())
+	if now := hn.n.Best(); now.Work == hn.best.Work {
+		hn.best = now // the branch that was connected first
 	}
-	s.done(out, err)
-	s.slack = len(s.n.RuledOut()) > 0
-	s.check()
+	hn.done(out, err)
+	hn.slack = len(hn.n.RuledOut()) > 0
+	hn.check()
 }
 
 // again restarts the node with the invalidated blocks, which the driver stores.
-func (s *harness) again() {
-	s.Helper()
-	s.cfg.RuledOut = s.n.RuledOut()
-	s.start()
+func (hn *harness) again() {
+	hn.Helper()
+	hn.cfg.RuledOut = hn.n.RuledOut()
+	hn.start()
 }
 
 func TestInvalidateDisconnectsTheBlock(t *testing.T) {
@@ -220,21 +220,21 @@ func TestRandomInvalidateAndReconsiderEndOnHeaviestBranch(t *testing.T) {
 
 // soundlyRuledOut checks that the best chain has no invalidated
 // block, and that no complete branch without one is heavier.
-func (s *harness) soundlyRuledOut(seed uint64) {
-	s.Helper()
-	ruled := s.n.RuledOut()
-	best := s.states["0"].Work
-	for _, id := range s.given {
-		clean := !s.branchHas(id, func(at chain.Hash) bool { return slices.Contains(ruled, at) })
-		if w := s.states[s.name(id)].Work; clean && w.Cmp(best) > 0 {
+func (hn *harness) soundlyRuledOut(seed uint64) {
+	hn.Helper()
+	ruled := hn.n.RuledOut()
+	best := hn.states["0"].Work
+	for _, id := range hn.given {
+		clean := !hn.branchHas(id, func(at chain.Hash) bool { return slices.Contains(ruled, at) })
+		if w := hn.states[hn.name(id)].Work; clean && w.Cmp(best) > 0 {
 			best = w
 		}
-		if !clean && id == s.n.Best().ID {
-			s.Fatalf("seed %d: the tip %s builds on an invalidated block", seed, s.name(id))
+		if !clean && id == hn.n.Best().ID {
+			hn.Fatalf("seed %d: the tip %s builds on an invalidated block", seed, hn.name(id))
 		}
 	}
-	if best != s.n.Best().Work {
-		s.Fatalf("seed %d: the tip has work %v, the heaviest valid branch %v", seed, s.n.Best().Work, best)
+	if best != hn.n.Best().Work {
+		hn.Fatalf("seed %d: the tip has work %v, the heaviest valid branch %v", seed, hn.n.Best().Work, best)
 	}
 }
 

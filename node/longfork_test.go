@@ -63,11 +63,11 @@ func (d *isolatingDisk) EndReorg() error {
 }
 
 // isolate restarts the node with an Isolator and lowered limits.
-func (s *harness) isolate(shortBlocks uint64) *isolatingDisk {
-	d := &isolatingDisk{disk: s.disk, s: s}
-	s.cfg.Store = d
-	s.cfg.LowerLimits(shortBlocks)
-	s.start()
+func (hn *harness) isolate(shortBlocks uint64) *isolatingDisk {
+	d := &isolatingDisk{disk: hn.disk, s: hn}
+	hn.cfg.Store = d
+	hn.cfg.LowerLimits(shortBlocks)
+	hn.start()
 	return d
 }
 

@@ -13,15 +13,15 @@ type incomingBlock struct {
 	body     *chain.CheckedBlock // the complete block; nil if it was only announced
 }
 
-func (a incomingBlock) header() chain.Header { return a.announce.Announcement().Header }
-func (a incomingBlock) id() chain.Hash       { return a.announce.ID() }
+func (b incomingBlock) header() chain.Header { return b.announce.Announcement().Header }
+func (b incomingBlock) id() chain.Hash       { return b.announce.ID() }
 
 // size returns approximately how much memory the block uses, in bytes.
-func (a incomingBlock) size() int {
-	if a.body != nil {
-		return a.body.Size()
+func (b incomingBlock) size() int {
+	if b.body != nil {
+		return b.body.Size()
 	}
-	return chain.HeaderSize + chain.MaxCoinbase + len(chain.Hash{})*len(a.announce.Announcement().IDs)
+	return chain.HeaderSize + chain.MaxCoinbase + len(chain.Hash{})*len(b.announce.Announcement().IDs)
 }
 
 // blockQueue holds blocks that cannot be added to the header tree yet, in order of arrival. One queue is for orphans,
@@ -33,37 +33,37 @@ type blockQueue struct {
 
 // add adds a block to the queue. While the queue is too full, add removes a block. The function evict returns the
 // index of the block to remove.
-func (s *blockQueue) add(a incomingBlock, evict func([]incomingBlock) int) {
-	for i, old := range s.list {
+func (q *blockQueue) add(a incomingBlock, evict func([]incomingBlock) int) {
+	for i, old := range q.list {
 		if old.id() != a.id() {
 			continue
 		}
 		if old.body != nil || a.body == nil {
 			return
 		}
-		s.removeAt(i)
+		q.removeAt(i)
 		break
 	}
-	s.list = append(s.list, a)
-	s.bytes += a.size()
-	for len(s.list) > maxOrphans || s.bytes > maxOrphanBytes {
-		s.removeAt(evict(s.list))
+	q.list = append(q.list, a)
+	q.bytes += a.size()
+	for len(q.list) > maxOrphans || q.bytes > maxOrphanBytes {
+		q.removeAt(evict(q.list))
 	}
 }
 
-func (s *blockQueue) removeAt(i int) {
-	s.bytes -= s.list[i].size()
-	s.list = slices.Delete(s.list, i, i+1)
+func (q *blockQueue) removeAt(i int) {
+	q.bytes -= q.list[i].size()
+	q.list = slices.Delete(q.list, i, i+1)
 }
 
 // takeMatching removes the matching blocks from the queue and returns them.
-func (s *blockQueue) takeMatching(match func(incomingBlock) bool) (taken []incomingBlock) {
-	s.list = slices.DeleteFunc(s.list, func(a incomingBlock) bool {
+func (q *blockQueue) takeMatching(match func(incomingBlock) bool) (taken []incomingBlock) {
+	q.list = slices.DeleteFunc(q.list, func(a incomingBlock) bool {
 		if !match(a) {
 			return false
 		}
 		taken = append(taken, a)
-		s.bytes -= a.size()
+		q.bytes -= a.size()
 		return true
 	})
 	return taken

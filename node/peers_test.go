@@ -13,13 +13,13 @@ import (
 	"cairn/node"
 )
 
-func (s *harness) claims(from, of node.Peer, tip string, counter uint64) {
-	s.Helper()
-	s.done(s.n.Tip(s.now, from, s.claim(of, tip, counter)))
+func (hn *harness) claims(from, of node.Peer, tip string, counter uint64) {
+	hn.Helper()
+	hn.done(hn.n.Tip(hn.now, from, hn.claim(of, tip, counter)))
 }
 
-func (s *harness) claimers() (names []node.Peer) {
-	for _, c := range s.n.Claims() {
+func (hn *harness) claimers() (names []node.Peer) {
+	for _, c := range hn.n.Claims() {
 		names = append(names, c.Peer)
 	}
 	return names

@@ -33,25 +33,25 @@ func TestForkChoiceHoldsUnderRandomManualOverrides(t *testing.T) {
 }
 
 // chosen checks that no branch beats the tip, and that a restart changes nothing.
-func (s *harness) chosen(_ node.Outcome, err error) {
-	s.Helper()
+func (hn *harness) chosen(_ node.Outcome, err error) {
+	hn.Helper()
 	if err == nil {
-		err = s.n.Sound()
+		err = hn.n.Sound()
 	}
 	if err != nil {
-		s.Fatal(err)
+		hn.Fatal(err)
 	}
-	for _, e := range s.n.Leaves() {
-		if e.Status == node.Complete && e.State.Beats(s.n.Best()) {
-			s.Fatalf("the tip is %s although %s beats it", s.name(s.n.Best().ID), s.name(e.State.ID))
+	for _, e := range hn.n.Leaves() {
+		if e.Status == node.Complete && e.State.Beats(hn.n.Best()) {
+			hn.Fatalf("the tip is %s although %s beats it", hn.name(hn.n.Best().ID), hn.name(e.State.ID))
 		}
 	}
-	s.cfg.RuledOut = s.n.RuledOut()
-	again, err := node.New(s.now, s.cfg)
+	hn.cfg.RuledOut = hn.n.RuledOut()
+	again, err := node.New(hn.now, hn.cfg)
 	if err != nil {
-		s.Fatal(err)
+		hn.Fatal(err)
 	}
-	if again.Best() != s.n.Best() {
-		s.Fatalf("a restart moves the tip from %s to %s", s.name(s.n.Best().ID), s.name(again.Best().ID))
+	if again.Best() != hn.n.Best() {
+		hn.Fatalf("a restart moves the tip from %s to %s", hn.name(hn.n.Best().ID), hn.name(again.Best().ID))
 	}
 }

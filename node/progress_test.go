@@ -8,10 +8,10 @@ import (
 )
 
 // progress checks the node's progress. An empty phase means that it is not syncing.
-func (s *harness) progress(phase node.Phase, height, target uint64) {
-	s.Helper()
-	if p, ok := s.n.Progress(); ok != (phase != "") || p.Phase != phase || p.Height != height || p.Target != target {
-		s.Fatalf("progress %+v, %v; want %q, %d of %d", p, ok, phase, height, target)
+func (hn *harness) progress(phase node.Phase, height, target uint64) {
+	hn.Helper()
+	if p, ok := hn.n.Progress(); ok != (phase != "") || p.Phase != phase || p.Height != height || p.Target != target {
+		hn.Fatalf("progress %+v, %v; want %q, %d of %d", p, ok, phase, height, target)
 	}
 }
 

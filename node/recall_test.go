@@ -35,29 +35,29 @@ func open(t *testing.T, seed uint64) *paymentTree {
 }
 
 // pay returns a payment that spends some coins of a branch or outputs of recent payments.
-func (b *paymentTree) pay() chain.CheckedTx {
-	branch := b.know[len(b.know)-1-b.r.IntN(min(len(b.know), 4))]
-	coins := slices.Collect(maps.Values(b.at[branch]))
-	for _, tx := range b.all[max(0, len(b.all)-8):] {
+func (p *paymentTree) pay() chain.CheckedTx {
+	branch := p.know[len(p.know)-1-p.r.IntN(min(len(p.know), 4))]
+	coins := slices.Collect(maps.Values(p.at[branch]))
+	for _, tx := range p.all[max(0, len(p.all)-8):] {
 		coins = append(coins, chaintest.Outs(tx.Tx(), 0)...)
 	}
 	slices.SortFunc(coins, func(x, y chain.Coin) int { return x.OutPoint.Compare(y.OutPoint) })
-	b.r.Shuffle(len(coins), func(i, j int) { coins[i], coins[j] = coins[j], coins[i] })
+	p.r.Shuffle(len(coins), func(i, j int) { coins[i], coins[j] = coins[j], coins[i] })
 	tx := &chain.Tx{}
 	var keys []schnorr.PrivateKey
 	left := chain.Amount(0)
 	for _, c := range coins {
-		if k := owner(c); k >= 0 && c.Value > chain.CRN && !spends(tx, c.OutPoint) && len(keys) <= b.r.IntN(3) {
+		if k := owner(c); k >= 0 && c.Value > chain.CRN && !spends(tx, c.OutPoint) && len(keys) <= p.r.IntN(3) {
 			tx.Inputs = append(tx.Inputs, chain.Input{Prev: c.OutPoint, Value: c.Value, Owner: c.Owner})
 			keys, left = append(keys, chaintest.Key(k)), left+c.Value
 		}
 	}
-	left -= chain.Amount(1000 + b.r.IntN(5000))
+	left -= chain.Amount(1000 + p.r.IntN(5000))
 	tx.Outputs = []chain.Output{
-		{Value: left / 2, To: chaintest.Address(b.r.IntN(9))}, {Value: left - left/2, To: chaintest.Address(b.r.IntN(9))},
+		{Value: left / 2, To: chaintest.Address(p.r.IntN(9))}, {Value: left - left/2, To: chaintest.Address(p.r.IntN(9))},
 	}
-	checked := chaintest.CheckTx(b.p, chaintest.Sign(b.p, tx, keys...))
-	b.all = append(b.all, checked)
+	checked := chaintest.CheckTx(p.p, chaintest.Sign(p.p, tx, keys...))
+	p.all = append(p.all, checked)
 	return checked
 }
 
@@ -70,71 +70,71 @@ func spends(tx *chain.Tx, o chain.OutPoint) bool {
 
 // mine adds a block to a branch. One in eight contains an additional payment
 // that may be invalid there, because its coin is missing, spent or immature.
-func (b *paymentTree) mine() {
-	parent := b.know[max(0, len(b.know)-1-b.r.IntN(4))]
-	name := "n" + strconv.Itoa(len(b.know))
+func (p *paymentTree) mine() {
+	parent := p.know[max(0, len(p.know)-1-p.r.IntN(4))]
+	name := "n" + strconv.Itoa(len(p.know))
 	var txs []chain.CheckedTx
-	for _, tx := range b.all[max(0, len(b.all)-20):] {
-		if b.r.IntN(3) > 0 && b.stands(parent, append(txs, tx)) {
+	for _, tx := range p.all[max(0, len(p.all)-20):] {
+		if p.r.IntN(3) > 0 && p.stands(parent, append(txs, tx)) {
 			txs = append(txs, tx)
 		}
 	}
-	if b.r.IntN(8) == 0 && len(b.all) > 0 {
-		if odd := b.all[b.r.IntN(len(b.all))]; !slices.ContainsFunc(txs, func(t chain.CheckedTx) bool { return t.ID() == odd.ID() }) {
+	if p.r.IntN(8) == 0 && len(p.all) > 0 {
+		if odd := p.all[p.r.IntN(len(p.all))]; !slices.ContainsFunc(txs, func(t chain.CheckedTx) bool { return t.ID() == odd.ID() }) {
 			txs = append(txs, odd)
 		}
 	}
-	plan := chaintest.Plan{Name: name, Pay: chaintest.Address(b.r.IntN(9)), Gap: 1 + int64(b.r.IntN(3))}
-	block := b.checkedBlock(b.states[parent], plan, txs)
-	b.add(parent, name, block)
-	b.know = append(b.know, name)
-	b.at[name] = b.at[parent] // no valid block builds on an invalid one, but payments on its branch continue
-	_, d, err := chain.Connect(b.p, b.states[parent], block, b.at[parent].Find(block.Needs()))
-	b.wrong[block.ID()] = err != nil
+	plan := chaintest.Plan{Name: name, Pay: chaintest.Address(p.r.IntN(9)), Gap: 1 + int64(p.r.IntN(3))}
+	block := p.checkedBlock(p.states[parent], plan, txs)
+	p.add(parent, name, block)
+	p.know = append(p.know, name)
+	p.at[name] = p.at[parent] // no valid block builds on an invalid one, but payments on its branch continue
+	_, d, err := chain.Connect(p.p, p.states[parent], block, p.at[parent].Find(block.Needs()))
+	p.wrong[block.ID()] = err != nil
 	if err == nil {
-		b.at[name] = maps.Clone(b.at[parent])
-		b.at[name].Apply(d)
+		p.at[name] = maps.Clone(p.at[parent])
+		p.at[name].Apply(d)
 	}
 }
 
 // stands reports whether a block on top of parent can contain these payments.
-func (b *paymentTree) stands(parent string, txs []chain.CheckedTx) bool {
-	block := b.checkedBlock(b.states[parent], chaintest.Plan{}, txs)
-	_, _, err := chain.Connect(b.p, b.states[parent], block, b.at[parent].Find(block.Needs()))
+func (p *paymentTree) stands(parent string, txs []chain.CheckedTx) bool {
+	block := p.checkedBlock(p.states[parent], chaintest.Plan{}, txs)
+	_, _, err := chain.Connect(p.p, p.states[parent], block, p.at[parent].Find(block.Needs()))
 	return err == nil
 }
 
 // checkedBlock returns a child of parent with the given transactions, without verifying their signatures again.
-func (s *harness) checkedBlock(parent chain.State, plan chaintest.Plan, txs []chain.CheckedTx) chain.CheckedBlock {
+func (hn *harness) checkedBlock(parent chain.State, plan chaintest.Plan, txs []chain.CheckedTx) chain.CheckedBlock {
 	for _, tx := range txs {
 		plan.Txs = append(plan.Txs, tx.Tx())
 	}
-	raw := chaintest.Block(s.p, parent, plan)
-	c, err := chain.CheckBlock(s.p, raw.Header, raw.Coinbase, txs)
+	raw := chaintest.Block(hn.p, parent, plan)
+	c, err := chain.CheckBlock(hn.p, raw.Header, raw.Coinbase, txs)
 	if err != nil {
-		s.Fatal(err)
+		hn.Fatal(err)
 	}
 	return c
 }
 
 // live does one random operation with the node.
-func (b *paymentTree) live(next *int) {
-	switch k := b.r.IntN(10); {
+func (p *paymentTree) live(next *int) {
+	switch k := p.r.IntN(10); {
 	case k < 4:
-		tx := b.pay()
-		if b.r.IntN(5) > 0 { // the node does not get all payments
-			b.done(b.n.Tx(b.now, "peer", tx))
+		tx := p.pay()
+		if p.r.IntN(5) > 0 { // the node does not get all payments
+			p.done(p.n.Tx(p.now, "peer", tx))
 		}
-	case k < 5 && len(b.all) > 0:
-		b.done(b.n.Tx(b.now, node.Self, b.all[b.r.IntN(len(b.all))]))
+	case k < 5 && len(p.all) > 0:
+		p.done(p.n.Tx(p.now, node.Self, p.all[p.r.IntN(len(p.all))]))
 	case k < 8:
-		b.mine()
+		p.mine()
 	case k < 9:
-		n := min(1+b.r.IntN(5), len(b.know)-*next)
-		b.giveTogether(b.know[*next : *next+n]...)
+		n := min(1+p.r.IntN(5), len(p.know)-*next)
+		p.giveTogether(p.know[*next : *next+n]...)
 		*next += n
-	case b.r.IntN(6) == 0:
-		b.start()
+	case p.r.IntN(6) == 0:
+		p.start()
 	}
 }
 

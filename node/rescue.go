@@ -80,47 +80,47 @@ func (n *Node) shallowPayments(r route) (map[chain.Hash]bool, error) {
 }
 
 // consider rescues a disconnected payment, unless the new branch has buried it or spent its coins.
-func (s *rescue) consider(now chain.Time, tx chain.CheckedTx) error {
-	pool := s.n.pool
+func (r *rescue) consider(now chain.Time, tx chain.CheckedTx) error {
+	pool := r.n.pool
 	switch {
 	case tx.Size() > pool.Config().MaxTxSize:
-	case s.shallow[tx.ID()]:
-		s.adopt(tx, &s.otherRoom)
+	case r.shallow[tx.ID()]:
+		r.adopt(tx, &r.otherRoom)
 	case pool.Has(tx.ID()):
-		if s.adopt(tx, &s.otherRoom) {
-			s.n.waiting.markOwn(now, tx)
+		if r.adopt(tx, &r.otherRoom) {
+			r.n.waiting.markOwn(now, tx)
 		}
-	case !s.n.isConfirmed(tx.ID()):
-		return s.holdIfPayable(tx)
+	case !r.n.isConfirmed(tx.ID()):
+		return r.holdIfPayable(tx)
 	}
 	return nil
 }
 
 // holdIfPayable rescues a payment that is not in the mempool although its coins exist, usually because it has too many
 // unconfirmed ancestors.
-func (s *rescue) holdIfPayable(tx chain.CheckedTx) error {
-	if exist, err := s.n.coinsExist(tx, s.payable); err != nil || !exist {
+func (r *rescue) holdIfPayable(tx chain.CheckedTx) error {
+	if exist, err := r.n.coinsExist(tx, r.payable); err != nil || !exist {
 		return err
 	}
-	if len(s.payable) < maxPayable {
-		s.payable[tx.ID()] = true
+	if len(r.payable) < maxPayable {
+		r.payable[tx.ID()] = true
 	}
-	if s.adopt(tx, &s.heldRoom) {
-		s.n.Keep(tx)
-	} else if !s.kept[tx.ID()] {
-		s.noRoom++
+	if r.adopt(tx, &r.heldRoom) {
+		r.n.Keep(tx)
+	} else if !r.kept[tx.ID()] {
+		r.noRoom++
 	}
 	return nil
 }
 
 // adopt rescues a payment if it fits into the given room. Once one does not fit, no later one does, because it might be
 // a descendant.
-func (s *rescue) adopt(tx chain.CheckedTx, room *int) (fits bool) {
+func (r *rescue) adopt(tx chain.CheckedTx, room *int) (fits bool) {
 	if *room -= tx.Size(); *room < 0 {
 		return false
 	}
-	s.n.Adopt(tx.ID())
-	s.n.long.rescued = append(s.n.long.rescued, tx)
+	r.n.Adopt(tx.ID())
+	r.n.long.rescued = append(r.n.long.rescued, tx)
 	return true
 }
 

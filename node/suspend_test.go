@@ -28,18 +28,18 @@ func awaitingWithheldBodies(t *testing.T) *harness {
 
 // failRequestsFor lets some seconds pass, and calls Tick when it is due. It returns the requests for bodies, which all
 // fail, and the number of ticks.
-func (s *harness) failRequestsFor(seconds chain.Time) (requests []string, ticks int) {
-	end := s.now + seconds*1000
-	for ; s.n.Due(s.now) <= end; ticks++ {
-		asks := s.wait(s.n.Due(s.now) - s.now).Ask
+func (hn *harness) failRequestsFor(seconds chain.Time) (requests []string, ticks int) {
+	end := hn.now + seconds*1000
+	for ; hn.n.Due(hn.now) <= end; ticks++ {
+		asks := hn.wait(hn.n.Due(hn.now) - hn.now).Ask
 		for _, a := range asks {
-			for _, name := range s.list(a.Request.IDs) {
-				requests = append(requests, fmt.Sprintf("%d %s %s", s.now, a.From, name))
+			for _, name := range hn.list(a.Request.IDs) {
+				requests = append(requests, fmt.Sprintf("%d %s %s", hn.now, a.From, name))
 			}
 		}
-		s.failBodyRequests(asks)
+		hn.failBodyRequests(asks)
 	}
-	s.now = end
+	hn.now = end
 	return requests, ticks
 }
 

@@ -17,24 +17,24 @@ import (
 )
 
 // mined returns a template with its proof of work.
-func (s *harness) mined(pay chain.Address) chain.CheckedBlock {
-	s.Helper()
-	b, err := s.n.Template(s.now, pay)
+func (hn *harness) mined(pay chain.Address) chain.CheckedBlock {
+	hn.Helper()
+	b, err := hn.n.Template(hn.now, pay)
 	if err != nil {
-		s.Fatal(err)
+		hn.Fatal(err)
 	}
-	chaintest.Mine(s.p, b)
-	return chaintest.Check(s.p, b)
+	chaintest.Mine(hn.p, b)
+	return chaintest.Check(hn.p, b)
 }
 
 // take sends a mined block to the node and adds it to the graph.
-func (s *harness) take(b chain.CheckedBlock) {
-	s.Helper()
+func (hn *harness) take(b chain.CheckedBlock) {
+	hn.Helper()
 	name := "t" + b.ID().Short()
-	s.add(s.name(s.n.Best().ID), name, b)
-	s.done(s.n.Block(s.now, node.Self, s.deliver(name)...))
-	s.verdict(node.Accept, nil)
-	s.tip(name)
+	hn.add(hn.name(hn.n.Best().ID), name, b)
+	hn.done(hn.n.Block(hn.now, node.Self, hn.deliver(name)...))
+	hn.verdict(node.Accept, nil)
+	hn.tip(name)
 }
 
 // A template must always be valid, whatever is in the mempool, and pay the subsidy and all fees.
@@ -72,21 +72,21 @@ func TestBlockTemplatesAreValidForAnyMempool(t *testing.T) {
 	}
 }
 
-func (s *harness) confirmed() int {
-	_, txs := s.replay()
+func (hn *harness) confirmed() int {
+	_, txs := hn.replay()
 	return len(txs)
 }
 
 // spend pays with coin i, and returns the coins that are available afterwards.
-func (s *harness) spend(r *rand.Rand, coins []chain.Coin, i int) []chain.Coin {
+func (hn *harness) spend(r *rand.Rand, coins []chain.Coin, i int) []chain.Coin {
 	c := coins[i]
 	if c.Value <= 10*chain.CRN {
 		return coins
 	}
-	tx := chaintest.Pay(s.p, c, chaintest.Key(owner(c)), chain.Amount(400+r.IntN(5000)),
+	tx := chaintest.Pay(hn.p, c, chaintest.Key(owner(c)), chain.Amount(400+r.IntN(5000)),
 		chain.Output{Value: chain.CRN, To: chaintest.Address(r.IntN(10))})
-	s.tx(node.Self, chaintest.CheckTx(s.p, tx))
-	if s.out.Verdict != node.Accept {
+	hn.tx(node.Self, chaintest.CheckTx(hn.p, tx))
+	if hn.out.Verdict != node.Accept {
 		return coins
 	}
 	return slices.Concat(coins[:i], coins[i+1:], chaintest.Outs(tx, mempool.Height))

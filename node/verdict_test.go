@@ -198,13 +198,13 @@ func TestContextuallyInvalidBodyInvalidatesBlockNotSender(t *testing.T) {
 }
 
 // bent returns a block on top of r3, after change modified it.
-func (s *harness) bent(plan chaintest.Plan, change func(*chain.Block)) *chain.Block {
+func (hn *harness) bent(plan chaintest.Plan, change func(*chain.Block)) *chain.Block {
 	plan.Pay = chaintest.Address(9)
-	b := chaintest.Block(s.p, s.states["r3"], plan)
+	b := chaintest.Block(hn.p, hn.states["r3"], plan)
 	if change != nil {
 		change(b)
 	}
-	return chaintest.Seal(s.p, b)
+	return chaintest.Seal(hn.p, b)
 }
 
 func TestOrphanTransactionsAreAcceptedWhenParentsArrive(t *testing.T) {

@@ -20,18 +20,18 @@ type countingStore struct {
 	reads int
 }
 
-func (l *countingStore) Entry(id chain.Hash) (Entry, error) {
-	l.reads++
-	if e, ok := l.all[id]; ok {
+func (c *countingStore) Entry(id chain.Hash) (Entry, error) {
+	c.reads++
+	if e, ok := c.all[id]; ok {
 		return e, nil
 	}
 	return Entry{}, ErrUnknown
 }
 
-func (l *countingStore) At(height uint64) (chain.Hash, error) {
-	l.reads++
-	if height < uint64(len(l.best)) {
-		return l.best[height], nil
+func (c *countingStore) At(height uint64) (chain.Hash, error) {
+	c.reads++
+	if height < uint64(len(c.best)) {
+		return c.best[height], nil
 	}
 	return chain.Hash{}, ErrUnknown
 }
@@ -43,22 +43,22 @@ func settle(p *chain.Params) *countingStore {
 }
 
 // grow adds blocks on top of on. It returns their ids, starting with on.
-func (l *countingStore) grow(on chain.Hash, blocks int) []chain.Hash {
+func (c *countingStore) grow(on chain.Hash, blocks int) []chain.Hash {
 	ids := []chain.Hash{on}
 	for range blocks {
-		parent := l.all[ids[len(ids)-1]]
+		parent := c.all[ids[len(ids)-1]]
 		h := chain.Header{Prev: parent.State.ID}
-		binary.LittleEndian.PutUint64(h.Root[:], uint64(len(l.all)))
+		binary.LittleEndian.PutUint64(h.Root[:], uint64(len(c.all)))
 		s := parent.State
 		s.ID, s.Height = h.ID(), s.Height+1
-		l.all[s.ID] = Entry{Header: h, State: s, Status: Complete}
+		c.all[s.ID] = Entry{Header: h, State: s, Status: Complete}
 		ids = append(ids, s.ID)
 	}
 	return ids
 }
 
-func (l *countingStore) node() *Node {
-	return &Node{p: l.p, tree: newTree(l, maxSkips), tip: storedEntry(l.all[l.best[len(l.best)-1]], false)}
+func (c *countingStore) node() *Node {
+	return &Node{p: c.p, tree: newTree(c, maxSkips), tip: storedEntry(c.all[c.best[len(c.best)-1]], false)}
 }
 
 // A long side branch is stored on disk. Requests for its blocks may read only a

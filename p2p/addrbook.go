@@ -69,13 +69,13 @@ type addrEntry struct {
 	dialing  bool
 }
 
-func (p *addrEntry) wasNeverReached() bool { return p.Seen.IsZero() }
+func (e *addrEntry) wasNeverReached() bool { return e.Seen.IsZero() }
 
 // recentlySeen is how long after the end of a connection its address is redialled as that of a lost peer.
 const recentlySeen = 30 * time.Minute
 
 // isExpectedBack reports whether the address belongs to a peer that we expect to return.
-func (p *addrEntry) isExpectedBack() bool { return p.Inbound || time.Since(p.Seen) < recentlySeen }
+func (e *addrEntry) isExpectedBack() bool { return e.Inbound || time.Since(e.Seen) < recentlySeen }
 
 // newAddrEntry parses a multiaddress, which must include the peer's id.
 func newAddrEntry(text string) (*addrEntry, error) {
@@ -95,19 +95,19 @@ func newAddrBook(pace Pace) *addrBook {
 
 // load reads a saved address book and skips damaged entries. If raw cannot be decoded at all, load returns an error
 // and the address book stays empty.
-func (m *addrBook) load(raw []byte) error {
+func (ab *addrBook) load(raw []byte) error {
 	var list []addrEntry
 	if err := json.Unmarshal(raw, &list); err != nil {
 		return fmt.Errorf("the address book is damaged: %w", err)
 	}
-	m.mu.Lock()
-	defer m.mu.Unlock()
+	ab.mu.Lock()
+	defer ab.mu.Unlock()
 	now := time.Now()
 	for _, old := range list[:min(len(list), maxRemembered)] {
 		if p, err := newAddrEntry(old.Addr); err == nil {
 			p.Seen, p.Tried, p.Fails = notInFuture(old.Seen, now), notInFuture(old.Tried, now), max(old.Fails, 0)
 			p.Inbound = old.Inbound
-			m.entries[p.Addr] = p
+			ab.entries[p.Addr] = p
 		}
 	}
 	return nil
@@ -124,10 +124,10 @@ func notInFuture(t, now time.Time) time.Time {
 
 // addReached records that we have just reached a peer at an address, unless that is "". It reports whether this is the
 // first time.
-func (m *addrBook) addReached(addr string) (fresh bool) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	if p := m.findOrAdd(addr, false); p != nil {
+func (ab *addrBook) addReached(addr string) (fresh bool) {
+	ab.mu.Lock()
+	defer ab.mu.Unlock()
+	if p := ab.findOrAdd(addr, false); p != nil {
 		fresh = p.wasNeverReached()
 		p.Seen, p.Fails = time.Now(), 0
 	}
@@ -136,10 +136,10 @@ func (m *addrBook) addReached(addr string) (fresh bool) {
 
 // markSeen updates when the peer at an address was last seen, because it is still connected. It does nothing if the
 // address is not in the address book.
-func (m *addrBook) markSeen(addr string) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	if p := m.entries[addr]; p != nil && !p.wasNeverReached() {
+func (ab *addrBook) markSeen(addr string) {
+	ab.mu.Lock()
+	defer ab.mu.Unlock()
+	if p := ab.entries[addr]; p != nil && !p.wasNeverReached() {
 		p.Seen = time.Now()
 	}
 }
@@ -148,7 +148,7 @@ func (m *addrBook) markSeen(addr string) {
 // it added the address. It accepts only IP addresses: one attacker can have any number of DNS names, and we would have
 // to resolve each of them. The parameter teller is the address of the peer that reported the address, or nil for
 // mDNS.
-func (m *addrBook) addReportedAddr(text string, teller ma.Multiaddr) (fresh bool) {
+func (ab *addrBook) addReportedAddr(text string, teller ma.Multiaddr) (fresh bool) {
 	p, err := newAddrEntry(text)
 	if err != nil {
 		return false
@@ -156,31 +156,31 @@ func (m *addrBook) addReportedAddr(text string, teller ma.Multiaddr) (fresh bool
 	if ip, ok := ipOf(p.addr); !ok || !credible(ip, teller) {
 		return false
 	}
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	if m.entries[p.Addr] != nil || !m.makeRoom(true) {
+	ab.mu.Lock()
+	defer ab.mu.Unlock()
+	if ab.entries[p.Addr] != nil || !ab.makeRoom(true) {
 		return false
 	}
-	m.entries[p.Addr] = p
+	ab.entries[p.Addr] = p
 	return true
 }
 
 // setDialBackAddrs replaces the addresses at which we dial back a peer that has dialled us. They are hearsay until we
 // have reached the peer there. It reports whether one of them is new.
-func (m *addrBook) setDialBackAddrs(id peer.ID, addrs []string) (fresh bool) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	for a, p := range m.entries {
+func (ab *addrBook) setDialBackAddrs(id peer.ID, addrs []string) (fresh bool) {
+	ab.mu.Lock()
+	defer ab.mu.Unlock()
+	for a, p := range ab.entries {
 		if p.id != id || !p.Inbound || slices.Contains(addrs, a) {
 			continue
 		}
 		p.Inbound = false
 		if p.wasNeverReached() {
-			delete(m.entries, a)
+			delete(ab.entries, a)
 		}
 	}
 	for _, a := range addrs {
-		if p := m.findOrAdd(a, true); p != nil {
+		if p := ab.findOrAdd(a, true); p != nil {
 			fresh = fresh || !p.Inbound
 			p.Inbound, p.Fails = true, 0
 		}
@@ -190,45 +190,45 @@ func (m *addrBook) setDialBackAddrs(id peer.ID, addrs []string) (fresh bool) {
 
 // findOrAdd returns the entry of an address, which it adds if necessary. It returns nil if the address is invalid, or
 // if there is no room. The caller must hold mu.
-func (m *addrBook) findOrAdd(addr string, hearsay bool) *addrEntry {
-	if p := m.entries[addr]; p != nil {
+func (ab *addrBook) findOrAdd(addr string, hearsay bool) *addrEntry {
+	if p := ab.entries[addr]; p != nil {
 		return p
 	}
 	p, err := newAddrEntry(addr)
-	if err != nil || !m.makeRoom(hearsay) {
+	if err != nil || !ab.makeRoom(hearsay) {
 		return nil
 	}
-	m.entries[addr] = p
+	ab.entries[addr] = p
 	return p
 }
 
 // makeRoom reports whether another entry can be added. If the address book is full, it deletes the worst entry first.
 // Hearsay addresses and others have separate limits. The caller must hold mu.
-func (m *addrBook) makeRoom(hearsay bool) bool {
+func (ab *addrBook) makeRoom(hearsay bool) bool {
 	same := func(p *addrEntry) bool { return p.wasNeverReached() == hearsay }
 	n, most := 0, maxRemembered-maxHearsay
 	if hearsay {
 		most = maxHearsay
 	}
-	for _, p := range m.entries {
+	for _, p := range ab.entries {
 		if same(p) {
 			n++
 		}
 	}
-	return n < most || m.dropWorst(same)
+	return n < most || ab.dropWorst(same)
 }
 
 // dropWorst deletes the matching entry with the most consecutive failures or, among equals, the one seen longest ago.
 // It reports whether it deleted an entry.
-func (m *addrBook) dropWorst(match func(*addrEntry) bool) bool {
+func (ab *addrBook) dropWorst(match func(*addrEntry) bool) bool {
 	var worst *addrEntry
-	for _, p := range m.entries {
+	for _, p := range ab.entries {
 		if match(p) && !p.dialing && (worst == nil || byQuality(worst, p) < 0) {
 			worst = p
 		}
 	}
 	if worst != nil {
-		delete(m.entries, worst.Addr)
+		delete(ab.entries, worst.Addr)
 	}
 	return worst != nil
 }
@@ -241,18 +241,18 @@ func byQuality(a, b *addrEntry) int {
 
 // removeBySuffix deletes all addresses that end in the given text, which is either a full address, or /p2p/ID for all
 // addresses of one peer.
-func (m *addrBook) removeBySuffix(ending string) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	maps.DeleteFunc(m.entries, func(a string, _ *addrEntry) bool { return strings.HasSuffix(a, ending) })
+func (ab *addrBook) removeBySuffix(ending string) {
+	ab.mu.Lock()
+	defer ab.mu.Unlock()
+	maps.DeleteFunc(ab.entries, func(a string, _ *addrEntry) bool { return strings.HasSuffix(a, ending) })
 }
 
 // lastPeerAt returns the peer that we last reached at an address, or "" if there is none.
-func (m *addrBook) lastPeerAt(addr ma.Multiaddr) (id peer.ID) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
+func (ab *addrBook) lastPeerAt(addr ma.Multiaddr) (id peer.ID) {
+	ab.mu.Lock()
+	defer ab.mu.Unlock()
 	var seen time.Time
-	for _, p := range m.entries {
+	for _, p := range ab.entries {
 		if p.addr.Equal(addr) && p.Seen.After(seen) {
 			id, seen = p.id, p.Seen
 		}
@@ -263,12 +263,12 @@ func (m *addrBook) lastPeerAt(addr ma.Multiaddr) (id peer.ID) {
 // takeNextToDial returns the matching address to dial next, and marks it as being dialled. It returns nil if no address
 // is due. Addresses with the fewest failures come first, then those at which we have reached a peer. Ties are broken at
 // random, so that an attacker who fills the address book cannot predict which peers we dial.
-func (m *addrBook) takeNextToDial(now time.Time, match func(*addrEntry) bool) (best *addrEntry) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
+func (ab *addrBook) takeNextToDial(now time.Time, match func(*addrEntry) bool) (best *addrEntry) {
+	ab.mu.Lock()
+	defer ab.mu.Unlock()
 	least, ties := math.MaxInt, 0
-	for _, p := range m.entries {
-		if p.dialing || now.Before(m.nextDialTime(p)) || !match(p) {
+	for _, p := range ab.entries {
+		if p.dialing || now.Before(ab.nextDialTime(p)) || !match(p) {
 			continue
 		}
 		rank := 2 * p.Fails
@@ -293,22 +293,22 @@ func (m *addrBook) takeNextToDial(now time.Time, match func(*addrEntry) bool) (b
 }
 
 // nextDialTime returns the earliest time at which an address may be dialled again. The caller must hold mu.
-func (m *addrBook) nextDialTime(p *addrEntry) time.Time {
+func (ab *addrBook) nextDialTime(p *addrEntry) time.Time {
 	switch {
 	case p.Fails == 0:
 		return time.Time{}
 	case p.isExpectedBack():
-		return p.Tried.Add(m.pace.redialDelay(p.Fails))
+		return p.Tried.Add(ab.pace.redialDelay(p.Fails))
 	}
-	return p.Tried.Add(min(m.pace.Far, m.pace.Retry<<min(p.Fails, 16)))
+	return p.Tried.Add(min(ab.pace.Far, ab.pace.Retry<<min(p.Fails, 16)))
 }
 
 // recordDialResult records the result of a dial. A hearsay address is deleted after maxHearsayFails failures, unless it
 // belongs to a lost peer.
-func (m *addrBook) recordDialResult(addr string, worked bool) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	p := m.entries[addr]
+func (ab *addrBook) recordDialResult(addr string, worked bool) {
+	ab.mu.Lock()
+	defer ab.mu.Unlock()
+	p := ab.entries[addr]
 	if p == nil {
 		return
 	}
@@ -320,7 +320,7 @@ func (m *addrBook) recordDialResult(addr string, worked bool) {
 	p.Tried, p.Fails = time.Now(), p.Fails+1
 	p.Inbound = p.Inbound && p.Fails <= steadyRedials
 	if p.wasNeverReached() && !p.Inbound && p.Fails >= maxHearsayFails {
-		delete(m.entries, addr)
+		delete(ab.entries, addr)
 	}
 }
 
@@ -328,18 +328,18 @@ func (m *addrBook) recordDialResult(addr string, worked bool) {
 // resulting delay lets a node that has named the other dial first. Otherwise, the two would open two connections.
 const yieldFailures = 2
 
-func (m *addrBook) scheduleRedial(id peer.ID) { m.backOffPeer(id, yieldFailures) }
+func (ab *addrBook) scheduleRedial(id peer.ID) { ab.backOffPeer(id, yieldFailures) }
 
 // applyMaxBackoff delays the next dial of a peer's addresses as long as possible, because the peer belongs to another
 // network.
-func (m *addrBook) applyMaxBackoff(id peer.ID) { m.backOffPeer(id, steadyRedials+1) }
+func (ab *addrBook) applyMaxBackoff(id peer.ID) { ab.backOffPeer(id, steadyRedials+1) }
 
 // backOffPeer treats the addresses of a peer as if at least the given number of dials had failed, the last one just
 // now.
-func (m *addrBook) backOffPeer(id peer.ID, failures int) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	for _, p := range m.entries {
+func (ab *addrBook) backOffPeer(id peer.ID, failures int) {
+	ab.mu.Lock()
+	defer ab.mu.Unlock()
+	for _, p := range ab.entries {
 		if p.id == id {
 			p.Tried, p.Fails = time.Now(), max(p.Fails, failures)
 		}
@@ -347,10 +347,10 @@ func (m *addrBook) backOffPeer(id peer.ID, failures int) {
 }
 
 // dialingNetGroups returns the address range of each address that is being dialled.
-func (m *addrBook) dialingNetGroups() (groups []string) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	for _, p := range m.entries {
+func (ab *addrBook) dialingNetGroups() (groups []string) {
+	ab.mu.Lock()
+	defer ab.mu.Unlock()
+	for _, p := range ab.entries {
 		if p.dialing {
 			groups = append(groups, p.netGroup)
 		}
@@ -359,11 +359,11 @@ func (m *addrBook) dialingNetGroups() (groups []string) {
 }
 
 // list returns a copy of the entries, best first.
-func (m *addrBook) list() []addrEntry {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	list, now := make([]addrEntry, 0, len(m.entries)), time.Now()
-	for _, p := range m.entries {
+func (ab *addrBook) list() []addrEntry {
+	ab.mu.Lock()
+	defer ab.mu.Unlock()
+	list, now := make([]addrEntry, 0, len(ab.entries)), time.Now()
+	for _, p := range ab.entries {
 		kept := *p
 		kept.Seen, kept.Tried = onClock(p.Seen, now).UTC().Truncate(time.Second), onClock(p.Tried, now).UTC().Truncate(time.Second)
 		list = append(list, kept)

@@ -76,20 +76,20 @@ func newConnectedPeers(settle time.Duration) *connectedPeers {
 }
 
 // recordOpenedConn records a new connection. If stays is true, we keep the connection, and its peer occupies a slot.
-func (r *connectedPeers) recordOpenedConn(c network.Conn, stays bool) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	m := r.addConnLocked(c)
+func (cp *connectedPeers) recordOpenedConn(c network.Conn, stays bool) {
+	cp.mu.Lock()
+	defer cp.mu.Unlock()
+	m := cp.addConnLocked(c)
 	m.hasSlot = m.hasSlot || stays
-	r.queueDueNotifications(c.RemotePeer(), m)
+	cp.queueDueNotifications(c.RemotePeer(), m)
 }
 
 // countUsedSlots returns the number of peers of each kind that occupy a slot. It calls the given function to find out
 // whether a peer is persistent.
-func (r *connectedPeers) countUsedSlots(named func(peer.ID) bool) (n connCounts) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	for p, m := range r.peers {
+func (cp *connectedPeers) countUsedSlots(named func(peer.ID) bool) (n connCounts) {
+	cp.mu.Lock()
+	defer cp.mu.Unlock()
+	for p, m := range cp.peers {
 		if !m.hasSlot {
 			continue
 		}
@@ -106,8 +106,8 @@ func (r *connectedPeers) countUsedSlots(named func(peer.ID) bool) (n connCounts)
 }
 
 // countConns returns the number of open connections to p, or 0 if p has no slot.
-func (r *connectedPeers) countConns(p peer.ID) (n int) {
-	r.withPeer(p, func(m *connectedPeer) {
+func (cp *connectedPeers) countConns(p peer.ID) (n int) {
+	cp.withPeer(p, func(m *connectedPeer) {
 		if m.hasSlot {
 			n = len(m.conns)
 		}
@@ -117,11 +117,11 @@ func (r *connectedPeers) countConns(p peer.ID) (n int) {
 
 // addConnLocked adds a connection and returns the entry of its peer, which it creates if necessary. The caller must
 // hold mu.
-func (r *connectedPeers) addConnLocked(c network.Conn) *connectedPeer {
-	m := r.peers[c.RemotePeer()]
+func (cp *connectedPeers) addConnLocked(c network.Conn) *connectedPeer {
+	m := cp.peers[c.RemotePeer()]
 	if m == nil {
 		m = &connectedPeer{since: time.Now(), meshes: map[string]bool{}, health: health{answered: map[network.Conn]time.Time{}}}
-		r.peers[c.RemotePeer()] = m
+		cp.peers[c.RemotePeer()] = m
 	}
 	if !slices.Contains(m.conns, c) {
 		m.conns, m.health.newest = append(m.conns, c), time.Now()
@@ -132,11 +132,11 @@ func (r *connectedPeers) addConnLocked(c network.Conn) *connectedPeer {
 
 // removeConn removes a connection. It reports whether this was the last connection to its peer. If so, it also reports
 // whether the peer had settled, and returns an error if the peer did not speak our protocol.
-func (r *connectedPeers) removeConn(c network.Conn) (last, settled bool, useless error) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
+func (cp *connectedPeers) removeConn(c network.Conn) (last, settled bool, useless error) {
+	cp.mu.Lock()
+	defer cp.mu.Unlock()
 	p := c.RemotePeer()
-	m := r.peers[p]
+	m := cp.peers[p]
 	if m == nil {
 		return false, false, nil
 	}
@@ -145,12 +145,12 @@ func (r *connectedPeers) removeConn(c network.Conn) (last, settled bool, useless
 	if len(m.conns) > 0 {
 		return false, false, nil
 	}
-	delete(r.peers, p)
+	delete(cp.peers, p)
 	switch {
 	case m.joined && !m.dismissed:
-		r.queueNotification(notification{p, hasVanished})
+		cp.queueNotification(notification{p, hasVanished})
 	case m.joined:
-		r.queueNotification(notification{p, hasLeft})
+		cp.queueNotification(notification{p, hasLeft})
 	}
 	if m.identified && !m.speaks {
 		useless = m.uselessReason()
@@ -159,16 +159,16 @@ func (r *connectedPeers) removeConn(c network.Conn) (last, settled bool, useless
 }
 
 // uselessReason returns the reason why a peer that does not speak our protocol is of no use to us.
-func (m *connectedPeer) uselessReason() error {
-	if len(m.meshes) > 0 {
+func (p *connectedPeer) uselessReason() error {
+	if len(p.meshes) > 0 {
 		return ErrNoSync
 	}
 	return ErrOtherNetwork
 }
 
 // markSignsGossip records that a peer signs its gossip messages. It returns false if we already knew that.
-func (r *connectedPeers) markSignsGossip(p peer.ID) (fresh bool) {
-	r.withPeer(p, func(m *connectedPeer) {
+func (cp *connectedPeers) markSignsGossip(p peer.ID) (fresh bool) {
+	cp.withPeer(p, func(m *connectedPeer) {
 		fresh = !m.signs
 		m.signs = true
 	})
@@ -178,98 +178,98 @@ func (r *connectedPeers) markSignsGossip(p peer.ID) (fresh bool) {
 // recordIdentifyResult records whether a peer speaks our protocol, according to a description of itself. libp2p may
 // report that before it reports the connection. A peer sends another whenever its protocols or addresses change, and
 // the first may lack both if the peer has just started.
-func (r *connectedPeers) recordIdentifyResult(c network.Conn, speaks bool) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
+func (cp *connectedPeers) recordIdentifyResult(c network.Conn, speaks bool) {
+	cp.mu.Lock()
+	defer cp.mu.Unlock()
 	if c.IsClosed() {
 		return
 	}
-	m := r.addConnLocked(c)
+	m := cp.addConnLocked(c)
 	if m.joined && !m.updated {
 		m.updated = true
-		r.queueNotification(notification{c.RemotePeer(), wasUpdated})
+		cp.queueNotification(notification{c.RemotePeer(), wasUpdated})
 	}
 	m.identified = true
-	r.setSpeaksOurProtocol(c.RemotePeer(), m, speaks)
+	cp.setSpeaksOurProtocol(c.RemotePeer(), m, speaks)
 }
 
 // recordProtocolUpdate records whether a connected peer speaks our protocol, as reported by libp2p.
-func (r *connectedPeers) recordProtocolUpdate(p peer.ID, speaks bool) {
-	r.withPeer(p, func(m *connectedPeer) { r.setSpeaksOurProtocol(p, m, speaks) })
+func (cp *connectedPeers) recordProtocolUpdate(p peer.ID, speaks bool) {
+	cp.withPeer(p, func(m *connectedPeer) { cp.setSpeaksOurProtocol(p, m, speaks) })
 }
 
 // setSpeaksOurProtocol records whether a peer speaks our protocol. The caller must hold mu.
-func (r *connectedPeers) setSpeaksOurProtocol(p peer.ID, m *connectedPeer, speaks bool) {
+func (cp *connectedPeers) setSpeaksOurProtocol(p peer.ID, m *connectedPeer, speaks bool) {
 	switch {
 	case m.speaks:
 	case speaks:
 		m.speaks = true
-		r.queueDueNotifications(p, m)
+		cp.queueDueNotifications(p, m)
 	case m.silentSince.IsZero():
 		m.silentSince = time.Now()
 	}
 }
 
 // recordMeshJoin records that p has joined our gossip mesh for a topic.
-func (r *connectedPeers) recordMeshJoin(p peer.ID, topic string) {
-	r.withPeer(p, func(m *connectedPeer) {
+func (cp *connectedPeers) recordMeshJoin(p peer.ID, topic string) {
+	cp.withPeer(p, func(m *connectedPeer) {
 		m.meshes[topic] = true
-		r.queueDueNotifications(p, m)
+		cp.queueDueNotifications(p, m)
 	})
 }
 
 // endMeshWait records that a peer's time for joining the gossip meshes is over. The peer then settles even if it is not
 // in all of them, because both sides may have enough members. It then gets our messages from other peers.
-func (r *connectedPeers) endMeshWait(p peer.ID, m *connectedPeer) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if r.peers[p] == m {
+func (cp *connectedPeers) endMeshWait(p peer.ID, m *connectedPeer) {
+	cp.mu.Lock()
+	defer cp.mu.Unlock()
+	if cp.peers[p] == m {
 		m.waited = true
-		r.queueDueNotifications(p, m)
+		cp.queueDueNotifications(p, m)
 	}
 }
 
 // queueDueNotifications queues the notifications that are due for p. A peer joins when it speaks our protocol and has a
 // slot. It settles when it is in all gossip meshes or has waited long enough. Each happens once. The caller must hold
 // mu.
-func (r *connectedPeers) queueDueNotifications(p peer.ID, m *connectedPeer) {
+func (cp *connectedPeers) queueDueNotifications(p peer.ID, m *connectedPeer) {
 	if !m.joined && m.speaks && m.hasSlot {
 		m.joined = true
-		r.queueNotification(notification{p, hasJoined})
-		time.AfterFunc(r.settle, func() { r.endMeshWait(p, m) })
+		cp.queueNotification(notification{p, hasJoined})
+		time.AfterFunc(cp.settle, func() { cp.endMeshWait(p, m) })
 	}
-	if m.joined && !m.settled && (m.waited || len(m.meshes) >= r.topics) {
+	if m.joined && !m.settled && (m.waited || len(m.meshes) >= cp.topics) {
 		m.settled = true
-		r.queueNotification(notification{p, hasSettled})
+		cp.queueNotification(notification{p, hasSettled})
 	}
 }
 
 // notifyMissedTxs notifies the Handler that transactions from p may have been lost. It does nothing if an earlier
 // notification is still in the queue.
-func (r *connectedPeers) notifyMissedTxs(p peer.ID) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if m := r.peers[p]; m != nil && m.joined && !m.missed {
+func (cp *connectedPeers) notifyMissedTxs(p peer.ID) {
+	cp.mu.Lock()
+	defer cp.mu.Unlock()
+	if m := cp.peers[p]; m != nil && m.joined && !m.missed {
 		m.missed = true
-		r.queueNotification(notification{p, wasMissed})
+		cp.queueNotification(notification{p, wasMissed})
 	}
 }
 
 // queueNotification queues a notification. The caller must hold mu.
-func (r *connectedPeers) queueNotification(what notification) {
-	r.queue = append(r.queue, what)
-	signal(r.wakeUp)
+func (cp *connectedPeers) queueNotification(what notification) {
+	cp.queue = append(cp.queue, what)
+	signal(cp.wakeUp)
 }
 
-func (r *connectedPeers) popNotification() (notification, bool) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if len(r.queue) == 0 {
+func (cp *connectedPeers) popNotification() (notification, bool) {
+	cp.mu.Lock()
+	defer cp.mu.Unlock()
+	if len(cp.queue) == 0 {
 		return notification{}, false
 	}
-	what := r.queue[0]
-	r.queue = r.queue[1:]
-	if m := r.peers[what.peer]; m != nil {
+	what := cp.queue[0]
+	cp.queue = cp.queue[1:]
+	if m := cp.peers[what.peer]; m != nil {
 		switch what.kind {
 		case wasMissed:
 			m.missed = false
@@ -280,26 +280,26 @@ func (r *connectedPeers) popNotification() (notification, bool) {
 	return what, true
 }
 
-func (r *connectedPeers) isConnected(p peer.ID) bool {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	return r.peers[p] != nil
+func (cp *connectedPeers) isConnected(p peer.ID) bool {
+	cp.mu.Lock()
+	defer cp.mu.Unlock()
+	return cp.peers[p] != nil
 }
 
 // isIdentifyOverdue reports whether p has been connected for over a second, but has not listed its protocols.
-func (r *connectedPeers) isIdentifyOverdue(p peer.ID) (yes bool) {
-	r.withPeer(p, func(m *connectedPeer) { yes = !m.speaks && m.silentSince.IsZero() && time.Since(m.since) > time.Second })
+func (cp *connectedPeers) isIdentifyOverdue(p peer.ID) (yes bool) {
+	cp.withPeer(p, func(m *connectedPeer) { yes = !m.speaks && m.silentSince.IsZero() && time.Since(m.since) > time.Second })
 	return yes
 }
 
-func (r *connectedPeers) hasJoined(p peer.ID) (joined bool) {
-	r.withPeer(p, func(m *connectedPeer) { joined = m.joined })
+func (cp *connectedPeers) hasJoined(p peer.ID) (joined bool) {
+	cp.withPeer(p, func(m *connectedPeer) { joined = m.joined })
 	return joined
 }
 
 // settledConn returns the oldest connection to p, or nil if p has not settled or is about to leave.
-func (r *connectedPeers) settledConn(p peer.ID) (c network.Conn) {
-	r.withPeer(p, func(m *connectedPeer) {
+func (cp *connectedPeers) settledConn(p peer.ID) (c network.Conn) {
+	cp.withPeer(p, func(m *connectedPeer) {
 		if m.settled && !m.dismissed {
 			c = m.conns[0]
 		}
@@ -308,21 +308,21 @@ func (r *connectedPeers) settledConn(p peer.ID) (c network.Conn) {
 }
 
 // withPeer calls f with the entry of p, if p is connected.
-func (r *connectedPeers) withPeer(p peer.ID, f func(*connectedPeer)) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if m := r.peers[p]; m != nil {
+func (cp *connectedPeers) withPeer(p peer.ID, f func(*connectedPeer)) {
+	cp.mu.Lock()
+	defer cp.mu.Unlock()
+	if m := cp.peers[p]; m != nil {
 		f(m)
 	}
 }
 
 // lackingOurProtocol returns the connected peers that do not speak our protocol, each with the reason. It omits a peer
 // until the given time has passed since we learned this.
-func (r *connectedPeers) lackingOurProtocol(patience time.Duration) map[peer.ID]error {
-	r.mu.Lock()
-	defer r.mu.Unlock()
+func (cp *connectedPeers) lackingOurProtocol(patience time.Duration) map[peer.ID]error {
+	cp.mu.Lock()
+	defer cp.mu.Unlock()
 	all := map[peer.ID]error{}
-	for p, m := range r.peers {
+	for p, m := range cp.peers {
 		if !m.speaks && !m.silentSince.IsZero() && time.Since(m.silentSince) >= patience {
 			all[p] = m.uselessReason()
 		}
@@ -331,11 +331,11 @@ func (r *connectedPeers) lackingOurProtocol(patience time.Duration) map[peer.ID]
 }
 
 // joinedPeers returns the peers that speak our protocol and have a slot, each with its oldest connection.
-func (r *connectedPeers) joinedPeers() map[peer.ID]peerConn {
-	r.mu.Lock()
-	defer r.mu.Unlock()
+func (cp *connectedPeers) joinedPeers() map[peer.ID]peerConn {
+	cp.mu.Lock()
+	defer cp.mu.Unlock()
 	all := map[peer.ID]peerConn{}
-	for p, m := range r.peers {
+	for p, m := range cp.peers {
 		if m.joined {
 			all[p] = peerConn{m.conns[0], m.since, m.signs}
 		}

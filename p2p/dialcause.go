@@ -26,17 +26,17 @@ type dialError struct {
 	err   error
 }
 
-func (u *dialError) Error() string {
-	switch u.cause {
+func (e *dialError) Error() string {
+	switch e.cause {
 	case "":
-		return fmt.Sprintf("%s %v: %v", u.addr, ErrUnreached, u.err)
+		return fmt.Sprintf("%s %v: %v", e.addr, ErrUnreached, e.err)
 	case causeFull: // this cause is certain
-		return fmt.Sprintf("%s %v: %s", u.addr, ErrUnreached, u.cause)
+		return fmt.Sprintf("%s %v: %s", e.addr, ErrUnreached, e.cause)
 	}
-	return fmt.Sprintf("%s %v: %s (%v)", u.addr, ErrUnreached, u.cause, u.err)
+	return fmt.Sprintf("%s %v: %s (%v)", e.addr, ErrUnreached, e.cause, e.err)
 }
 
-func (u *dialError) Unwrap() []error { return []error{ErrUnreached, u.err} }
+func (e *dialError) Unwrap() []error { return []error{ErrUnreached, e.err} }
 
 // causeOf returns the likely cause of a failed dial, or "" if it is unknown.
 func causeOf(err error) string {

@@ -24,11 +24,11 @@ type evictable struct {
 
 // chooseInboundToEvict returns the inbound peer to evict, or "" if there is none. It never chooses persistent peers, or
 // peers that connected less than the grace period ago.
-func (r *connectedPeers) chooseInboundToEvict(grace time.Duration, named func(peer.ID) bool, score func(peer.ID) float64) peer.ID {
-	r.mu.Lock()
-	defer r.mu.Unlock()
+func (cp *connectedPeers) chooseInboundToEvict(grace time.Duration, named func(peer.ID) bool, score func(peer.ID) float64) peer.ID {
+	cp.mu.Lock()
+	defer cp.mu.Unlock()
 	var all []evictable
-	for p, m := range r.peers {
+	for p, m := range cp.peers {
 		if m.hasSlot && outboundConn(m.conns) == nil && !named(p) && time.Since(m.since) >= grace {
 			all = append(all, evictable{p, m.since, netGroup(m.conns[0].RemoteMultiaddr()), score(p)})
 		}
@@ -55,20 +55,20 @@ func chooseEvicted(all []evictable) (worst peer.ID) {
 }
 
 // evict frees the slot of p and records when p was evicted.
-func (r *connectedPeers) evict(p peer.ID) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if m := r.peers[p]; m != nil {
+func (cp *connectedPeers) evict(p peer.ID) {
+	cp.mu.Lock()
+	defer cp.mu.Unlock()
+	if m := cp.peers[p]; m != nil {
 		m.hasSlot = false
 	}
-	r.evicted[p] = time.Now()
+	cp.evicted[p] = time.Now()
 }
 
 // evictedWithin reports whether p was evicted less than d ago.
-func (r *connectedPeers) evictedWithin(d time.Duration, p peer.ID) bool {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	maps.DeleteFunc(r.evicted, func(_ peer.ID, at time.Time) bool { return time.Since(at) >= d })
-	_, recent := r.evicted[p]
+func (cp *connectedPeers) evictedWithin(d time.Duration, p peer.ID) bool {
+	cp.mu.Lock()
+	defer cp.mu.Unlock()
+	maps.DeleteFunc(cp.evicted, func(_ peer.ID, at time.Time) bool { return time.Since(at) >= d })
+	_, recent := cp.evicted[p]
 	return recent
 }

@@ -119,8 +119,8 @@ func (n *Network) receiveGoodbye(s network.Stream) {
 }
 
 // expectDisconnect records that p has not vanished when its connections end: it is shutting down, or we do not want it.
-func (r *connectedPeers) expectDisconnect(p peer.ID) {
-	r.withPeer(p, func(m *connectedPeer) { m.dismissed = true })
+func (cp *connectedPeers) expectDisconnect(p peer.ID) {
+	cp.withPeer(p, func(m *connectedPeer) { m.dismissed = true })
 }
 
 func (n *Network) notifyVanished(p node.Peer) {

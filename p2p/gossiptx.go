@@ -58,8 +58,8 @@ func (n *Network) PublishTx(tx *chain.Tx) error {
 }
 
 // isEmpty reports whether no peer is connected.
-func (r *connectedPeers) isEmpty() bool {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	return len(r.peers) == 0
+func (cp *connectedPeers) isEmpty() bool {
+	cp.mu.Lock()
+	defer cp.mu.Unlock()
+	return len(cp.peers) == 0
 }

@@ -84,53 +84,53 @@ func newTestHandler() *testHandler {
 	}
 }
 
-func (e *testHandler) judge(f func(from node.Peer, memo string) node.Verdict) {
-	e.mu.Lock()
-	defer e.mu.Unlock()
-	e.verdict = f
+func (h *testHandler) judge(f func(from node.Peer, memo string) node.Verdict) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.verdict = f
 }
 
-func (e *testHandler) answers(f func(context.Context, node.Peer, node.Request) (node.Answer, error)) {
-	e.mu.Lock()
-	defer e.mu.Unlock()
-	e.answer = f
+func (h *testHandler) answers(f func(context.Context, node.Peer, node.Request) (node.Answer, error)) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.answer = f
 }
 
-func (e *testHandler) GossipTx(_ context.Context, from node.Peer, tx *chain.Tx) node.Verdict {
-	e.mu.Lock()
-	verdict := e.verdict
-	e.mu.Unlock()
-	e.txs <- heard[*chain.Tx]{from, tx}
+func (h *testHandler) GossipTx(_ context.Context, from node.Peer, tx *chain.Tx) node.Verdict {
+	h.mu.Lock()
+	verdict := h.verdict
+	h.mu.Unlock()
+	h.txs <- heard[*chain.Tx]{from, tx}
 	if verdict == nil {
 		return node.Accept
 	}
 	return verdict(from, string(tx.Memo))
 }
 
-func (e *testHandler) GossipBlock(_ context.Context, from node.Peer, b *chain.CompactBlock) node.Verdict {
-	e.blocks <- heard[*chain.CompactBlock]{from, b}
+func (h *testHandler) GossipBlock(_ context.Context, from node.Peer, b *chain.CompactBlock) node.Verdict {
+	h.blocks <- heard[*chain.CompactBlock]{from, b}
 	return node.Accept
 }
 
-func (e *testHandler) GossipTip(_ context.Context, from node.Peer, t node.TipClaim) node.Verdict {
-	e.tips <- heard[node.TipClaim]{from, t}
+func (h *testHandler) GossipTip(_ context.Context, from node.Peer, t node.TipClaim) node.Verdict {
+	h.tips <- heard[node.TipClaim]{from, t}
 	return node.Accept
 }
 
-func (e *testHandler) Answer(ctx context.Context, from node.Peer, q node.Request) (node.Answer, error) {
-	e.mu.Lock()
-	answer := e.answer
-	e.mu.Unlock()
+func (h *testHandler) Answer(ctx context.Context, from node.Peer, q node.Request) (node.Answer, error) {
+	h.mu.Lock()
+	answer := h.answer
+	h.mu.Unlock()
 	if answer == nil {
 		return node.Answer{}, nil
 	}
 	return answer(ctx, from, q)
 }
 
-func (e *testHandler) Joined(p node.Peer)  { e.joined <- p }
-func (e *testHandler) Settled(p node.Peer) { e.settled <- p }
-func (e *testHandler) Left(p node.Peer)    { e.left <- p }
-func (e *testHandler) Missed(p node.Peer)  { e.missed <- p }
+func (h *testHandler) Joined(p node.Peer)  { h.joined <- p }
+func (h *testHandler) Settled(p node.Peer) { h.settled <- p }
+func (h *testHandler) Left(p node.Peer)    { h.left <- p }
+func (h *testHandler) Missed(p node.Peer)  { h.missed <- p }
 
 // testPeer is a Network with its Handler.
 type testPeer struct {
@@ -364,8 +364,8 @@ type readCharger struct {
 func (*readCharger) LogSentMessage(int64)                             {}
 func (*readCharger) LogRecvMessage(int64)                             {}
 func (*readCharger) LogSentMessageStream(int64, protocol.ID, peer.ID) {}
-func (g *readCharger) LogRecvMessageStream(n int64, of protocol.ID, from peer.ID) {
-	if charge := g.charge.Load(); charge != nil {
+func (c *readCharger) LogRecvMessageStream(n int64, of protocol.ID, from peer.ID) {
+	if charge := c.charge.Load(); charge != nil {
 		(*charge)(of, from, int(n))
 	}
 }

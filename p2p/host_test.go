@@ -102,7 +102,7 @@ type links struct {
 	looks int
 }
 
-func (l *disconnectingHost) Network() network.Network { return &l.links }
+func (h *disconnectingHost) Network() network.Network { return &h.links }
 
 func (l *links) Connectedness(peer.ID) network.Connectedness {
 	if l.looks++; l.looks == 1 {

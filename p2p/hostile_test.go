@@ -25,7 +25,7 @@ import (
 // syncLog is a log that can be read while it is written.
 type syncLog struct{ testproc.Buffer }
 
-func (d *syncLog) count(words string) int { return strings.Count(d.String(), words) }
+func (l *syncLog) count(words string) int { return strings.Count(l.String(), words) }
 
 // captureLog sets the logger of cfg, and returns its log.
 func captureLog(cfg *Config) *syncLog {
@@ -109,12 +109,12 @@ type blockedHandler struct {
 	hold      chan struct{}
 }
 
-func (s *blockedHandler) GossipTx(context.Context, node.Peer, *chain.Tx) node.Verdict {
-	if n := s.now.Add(1); n > s.most.Load() {
-		s.most.Store(n)
+func (h *blockedHandler) GossipTx(context.Context, node.Peer, *chain.Tx) node.Verdict {
+	if n := h.now.Add(1); n > h.most.Load() {
+		h.most.Store(n)
 	}
-	defer s.now.Add(-1)
-	<-s.hold
+	defer h.now.Add(-1)
+	<-h.hold
 	return node.Accept
 }
 

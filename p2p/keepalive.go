@@ -103,10 +103,10 @@ func (h *health) check(received time.Time, gossips bool) error {
 func age(t time.Time) time.Duration { return max(time.Since(t), time.Since(t.Round(0))) }
 
 // responsivePeers returns the peers that have answered the latest ping, and receive our gossip.
-func (r *connectedPeers) responsivePeers() (list []peer.ID) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	for p, m := range r.peers {
+func (cp *connectedPeers) responsivePeers() (list []peer.ID) {
+	cp.mu.Lock()
+	defer cp.mu.Unlock()
+	for p, m := range cp.peers {
 		answers := func(c network.Conn) bool { return age(m.health.answered[c]) <= duration(timeouts.Ping)+time.Second }
 		if m.settled && m.health.subscribed && m.health.gossipMisses == 0 && slices.ContainsFunc(m.conns, answers) {
 			list = append(list, p)

@@ -21,19 +21,19 @@ func libp2pLogger(l *slog.Logger) *slog.Logger {
 // debugHandler logs warnings and errors at debug level, and drops the rest.
 type debugHandler struct{ slog.Handler }
 
-func (q debugHandler) Enabled(ctx context.Context, l slog.Level) bool {
-	return l >= slog.LevelWarn && q.Handler.Enabled(ctx, slog.LevelDebug)
+func (h debugHandler) Enabled(ctx context.Context, l slog.Level) bool {
+	return l >= slog.LevelWarn && h.Handler.Enabled(ctx, slog.LevelDebug)
 }
 
-func (q debugHandler) Handle(ctx context.Context, r slog.Record) error {
+func (h debugHandler) Handle(ctx context.Context, r slog.Record) error {
 	r.Level = slog.LevelDebug
-	return q.Handler.Handle(ctx, r)
+	return h.Handler.Handle(ctx, r)
 }
 
-func (q debugHandler) WithAttrs(as []slog.Attr) slog.Handler {
-	return debugHandler{q.Handler.WithAttrs(as)}
+func (h debugHandler) WithAttrs(as []slog.Attr) slog.Handler {
+	return debugHandler{h.Handler.WithAttrs(as)}
 }
 
-func (q debugHandler) WithGroup(name string) slog.Handler {
-	return debugHandler{q.Handler.WithGroup(name)}
+func (h debugHandler) WithGroup(name string) slog.Handler {
+	return debugHandler{h.Handler.WithGroup(name)}
 }

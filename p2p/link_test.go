@@ -522,10 +522,10 @@ func TestRestartedPeerIsNotPenalised(t *testing.T) {
 }
 
 // meshed returns the number of peers in our mesh of a topic.
-func (r *connectedPeers) meshed(topic string) (n int) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	for _, m := range r.peers {
+func (cp *connectedPeers) meshed(topic string) (n int) {
+	cp.mu.Lock()
+	defer cp.mu.Unlock()
+	for _, m := range cp.peers {
 		for name := range m.meshes {
 			if strings.Contains(name, "/"+topic+"/") {
 				n++

@@ -34,16 +34,16 @@ func newMisbehaviourScores() *misbehaviourScores {
 }
 
 // setGossipScores receives gossipsub's scores, and stores them for eviction and for PeerInfo.
-func (l *misbehaviourScores) setGossipScores(scores map[peer.ID]float64) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	l.gossipScores = scores
+func (s *misbehaviourScores) setGossipScores(scores map[peer.ID]float64) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.gossipScores = scores
 }
 
-func (l *misbehaviourScores) gossipScore(p peer.ID) float64 {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.gossipScores[p]
+func (s *misbehaviourScores) gossipScore(p peer.ID) float64 {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.gossipScores[p]
 }
 
 type fault struct {
@@ -57,48 +57,48 @@ func (f fault) decayedCount() float64 {
 
 // addFault counts another fault of p, and reports whether p must now be banned. The count then restarts. Otherwise, an
 // answer that was already being checked could renew a ban that the user has just lifted.
-func (l *misbehaviourScores) addFault(p peer.ID) (tooMany bool) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if len(l.faults) >= maxFaulty {
-		l.evictLeastFaulty()
+func (s *misbehaviourScores) addFault(p peer.ID) (tooMany bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if len(s.faults) >= maxFaulty {
+		s.evictLeastFaulty()
 	}
-	f := fault{count: l.faults[p].decayedCount() + 1, at: time.Now()}
+	f := fault{count: s.faults[p].decayedCount() + 1, at: time.Now()}
 	if f.count > maxFaults-forgiven {
-		delete(l.faults, p)
+		delete(s.faults, p)
 		return true
 	}
-	l.faults[p] = f
+	s.faults[p] = f
 	return false
 }
 
 // evictLeastFaulty forgets the peers whose faults have expired. If there are none, it forgets the peer with the fewest
 // faults.
-func (l *misbehaviourScores) evictLeastFaulty() {
+func (s *misbehaviourScores) evictLeastFaulty() {
 	var least peer.ID
 	count := math.Inf(1)
-	for p, f := range l.faults {
+	for p, f := range s.faults {
 		if n := f.decayedCount(); n < forgiven {
-			delete(l.faults, p)
+			delete(s.faults, p)
 		} else if n < count {
 			least, count = p, n
 		}
 	}
-	if len(l.faults) >= maxFaulty {
-		delete(l.faults, least)
+	if len(s.faults) >= maxFaulty {
+		delete(s.faults, least)
 	}
 }
 
 // faultScore returns the contribution of p's faults to its gossipsub score.
-func (l *misbehaviourScores) faultScore(p peer.ID) float64 {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return faultWeight * l.faults[p].decayedCount()
+func (s *misbehaviourScores) faultScore(p peer.ID) float64 {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return faultWeight * s.faults[p].decayedCount()
 }
 
 // forgive deletes p's faults.
-func (l *misbehaviourScores) forgive(p peer.ID) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	delete(l.faults, p)
+func (s *misbehaviourScores) forgive(p peer.ID) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	delete(s.faults, p)
 }

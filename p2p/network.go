@@ -465,37 +465,37 @@ type taskGroup struct {
 
 // enter registers a goroutine or function call that is about to run. The caller must call leave when it ends. After
 // close, enter returns false and registers nothing.
-func (i *taskGroup) enter() bool {
-	i.mu.Lock()
-	defer i.mu.Unlock()
-	if i.closed {
+func (g *taskGroup) enter() bool {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if g.closed {
 		return false
 	}
-	i.running.Add(1)
+	g.running.Add(1)
 	return true
 }
 
-func (i *taskGroup) leave() { i.running.Done() }
+func (g *taskGroup) leave() { g.running.Done() }
 
 // run runs f in a new goroutine, for which Network.Close waits. After close, run returns false and starts nothing.
-func (i *taskGroup) run(f func()) bool {
-	if !i.enter() {
+func (g *taskGroup) run(f func()) bool {
+	if !g.enter() {
 		return false
 	}
 	go func() {
-		defer i.leave()
+		defer g.leave()
 		f()
 	}()
 	return true
 }
 
 // close ends the group: enter returns false from then on. The result is true for the first call to close.
-func (i *taskGroup) close() bool {
-	i.mu.Lock()
-	defer i.mu.Unlock()
-	was := i.closed
-	i.closed = true
+func (g *taskGroup) close() bool {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	was := g.closed
+	g.closed = true
 	return !was
 }
 
-func (i *taskGroup) wait() { i.running.Wait() }
+func (g *taskGroup) wait() { g.running.Wait() }

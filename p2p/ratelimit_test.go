@@ -26,8 +26,8 @@ type ignoringHandler struct {
 	checked atomic.Int32
 }
 
-func (u *ignoringHandler) GossipTx(context.Context, node.Peer, *chain.Tx) node.Verdict {
-	u.checked.Add(1)
+func (h *ignoringHandler) GossipTx(context.Context, node.Peer, *chain.Tx) node.Verdict {
+	h.checked.Add(1)
 	return node.Ignore
 }
 

@@ -42,25 +42,25 @@ func newBandwidthReporter() *bandwidthReporter {
 const anyone = peer.ID("")
 
 // LogSentMessageStream implements metrics.Reporter.
-func (s *bandwidthReporter) LogSentMessageStream(size int64, of protocol.ID, to peer.ID) {
-	s.BandwidthCounter.LogSentMessageStream(size, of, anyone)
-	s.add(to, Traffic{Out: size})
+func (r *bandwidthReporter) LogSentMessageStream(size int64, of protocol.ID, to peer.ID) {
+	r.BandwidthCounter.LogSentMessageStream(size, of, anyone)
+	r.add(to, Traffic{Out: size})
 }
 
 // LogRecvMessageStream implements metrics.Reporter. libp2p calls it after reading data and before processing it, so
 // it can delay the processing by blocking.
-func (s *bandwidthReporter) LogRecvMessageStream(size int64, of protocol.ID, from peer.ID) {
-	s.BandwidthCounter.LogRecvMessageStream(size, of, anyone)
-	s.add(from, Traffic{In: size})
-	if charge := s.charge.Load(); charge != nil {
+func (r *bandwidthReporter) LogRecvMessageStream(size int64, of protocol.ID, from peer.ID) {
+	r.BandwidthCounter.LogRecvMessageStream(size, of, anyone)
+	r.add(from, Traffic{In: size})
+	if charge := r.charge.Load(); charge != nil {
 		(*charge)(of, from, int(size))
 	}
 }
 
-func (s *bandwidthReporter) add(p peer.ID, more Traffic) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	t, now := s.peers[p], time.Now()
+func (r *bandwidthReporter) add(p peer.ID, more Traffic) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	t, now := r.peers[p], time.Now()
 	t.Traffic = Traffic{t.In + more.In, t.Out + more.Out}
 	if more.In > 0 {
 		t.lastIn = now
@@ -68,21 +68,21 @@ func (s *bandwidthReporter) add(p peer.ID, more Traffic) {
 	if more.Out > 0 {
 		t.lastOut = now
 	}
-	s.peers[p] = t
-	s.all = Traffic{s.all.In + more.In, s.all.Out + more.Out}
+	r.peers[p] = t
+	r.all = Traffic{r.all.In + more.In, r.all.Out + more.Out}
 }
 
-func (s *bandwidthReporter) trafficOf(p peer.ID) peerTraffic {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.peers[p]
+func (r *bandwidthReporter) trafficOf(p peer.ID) peerTraffic {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.peers[p]
 }
 
 // retainOnly retains only the counters of connected peers.
-func (s *bandwidthReporter) retainOnly(here func(peer.ID) bool) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	maps.DeleteFunc(s.peers, func(p peer.ID, _ peerTraffic) bool { return !here(p) })
+func (r *bandwidthReporter) retainOnly(here func(peer.ID) bool) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	maps.DeleteFunc(r.peers, func(p peer.ID, _ peerTraffic) bool { return !here(p) })
 }
 
 // Traffic returns the number of bytes on all streams since the start, including streams to peers that have

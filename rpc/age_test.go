@@ -71,11 +71,11 @@ type onlyCoin struct {
 	coin chain.Coin
 }
 
-func (s onlyCoin) Coins(want []chain.OutPoint) ([]*chain.Coin, error) {
+func (c onlyCoin) Coins(want []chain.OutPoint) ([]*chain.Coin, error) {
 	found := make([]*chain.Coin, len(want))
 	for i, at := range want {
-		if at == s.coin.OutPoint {
-			found[i] = &s.coin
+		if at == c.coin.OutPoint {
+			found[i] = &c.coin
 		}
 	}
 	return found, nil

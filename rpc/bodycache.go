@@ -16,13 +16,13 @@ type bodyCache struct {
 }
 
 // body returns a block, from the cache if it was the last one read.
-func (k *bodyCache) body(v Snapshot, id chain.Hash) (chain.CheckedBlock, error) {
-	if b := k.latest.Load(); b != nil && b.ID() == id {
+func (c *bodyCache) body(v Snapshot, id chain.Hash) (chain.CheckedBlock, error) {
+	if b := c.latest.Load(); b != nil && b.ID() == id {
 		return *b, nil
 	}
 	b, err := v.Body(id)
 	if err == nil {
-		k.latest.Store(&b)
+		c.latest.Store(&b)
 	}
 	return b, err
 }

@@ -70,11 +70,11 @@ func servePipes(t testing.TB, b Backend) (*Server, func(context.Context, string,
 // oneConn is a listener that accepts a single connection.
 type oneConn struct{ conn net.Conn }
 
-func (l *oneConn) Accept() (c net.Conn, err error) {
-	if l.conn == nil {
+func (o *oneConn) Accept() (c net.Conn, err error) {
+	if o.conn == nil {
 		return nil, net.ErrClosed
 	}
-	c, l.conn = l.conn, nil
+	c, o.conn = o.conn, nil
 	return c, nil
 }
 

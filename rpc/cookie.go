@@ -56,10 +56,10 @@ func hashCredential(user, password string) [sha256.Size]byte {
 	return sha256.Sum256([]byte(user + ":" + password))
 }
 
-func (k credentials) match(user, password string) bool {
+func (c credentials) match(user, password string) bool {
 	given, fits := hashCredential(user, password), 0
-	for i := range k {
-		fits |= subtle.ConstantTimeCompare(k[i][:], given[:])
+	for i := range c {
+		fits |= subtle.ConstantTimeCompare(c[i][:], given[:])
 	}
 	return fits == 1
 }

@@ -141,12 +141,12 @@ type feedEvent struct {
 }
 
 // encoded returns the event in the format in which it is sent to clients.
-func (t *feedEvent) encoded(life string) []byte {
-	t.once.Do(func() {
-		t.text = fmt.Appendf(nil, "id: %s-%d\nevent: %s\ndata: %s\n\n", life, t.number, t.event.Name, marshal(t.event.Value))
-		t.event = Event{}
+func (e *feedEvent) encoded(life string) []byte {
+	e.once.Do(func() {
+		e.text = fmt.Appendf(nil, "id: %s-%d\nevent: %s\ndata: %s\n\n", life, e.number, e.event.Name, marshal(e.event.Value))
+		e.event = Event{}
 	})
-	return t.text
+	return e.text
 }
 
 // size returns the approximate size of the encoded event in bytes.

@@ -94,15 +94,15 @@ func (c *Client) openEventStream(ctx context.Context, path, last string) (*http.
 }
 
 // parseLine parses one line of an event's text and sets the field that the line contains.
-func (t *StreamEvent) parseLine(line string) {
+func (e *StreamEvent) parseLine(line string) {
 	key, value, _ := strings.Cut(line, ":")
 	value = strings.TrimPrefix(value, " ")
 	switch key {
 	case "id":
-		t.ID = value
+		e.ID = value
 	case "event":
-		t.Name = value
+		e.Name = value
 	case "data":
-		t.Data = json.RawMessage(value)
+		e.Data = json.RawMessage(value)
 	}
 }

@@ -93,54 +93,54 @@ func newFakeNode(t testing.TB) *fakeNode {
 	return w
 }
 
-func (w *fakeNode) draw() {
-	genesis := w.p.GenesisState()
-	w.entries[genesis.ID] = node.Entry{Header: w.p.Genesis.Header, State: genesis, Status: node.Complete}
-	w.bodies[genesis.ID] = must(chain.CheckBlock(w.p, w.p.Genesis.Header, w.p.Genesis.Coinbase, nil))
-	w.best = []chain.Hash{genesis.ID}
-	side := chaintest.Open(w.p)
-	w.grow("a1")
-	c2 := chaintest.Check(w.p, chaintest.Block(w.p, w.ledger.State, chaintest.Plan{Name: "c2", Pay: chaintest.Address(9)}))
-	w.keep(c2, node.Condemned)
-	w.names["c2"] = c2
-	w.grow("a2")
-	w.grow("a3", w.paid)
-	w.grow("a4")
-	w.grow("a5")
+func (f *fakeNode) draw() {
+	genesis := f.p.GenesisState()
+	f.entries[genesis.ID] = node.Entry{Header: f.p.Genesis.Header, State: genesis, Status: node.Complete}
+	f.bodies[genesis.ID] = must(chain.CheckBlock(f.p, f.p.Genesis.Header, f.p.Genesis.Coinbase, nil))
+	f.best = []chain.Hash{genesis.ID}
+	side := chaintest.Open(f.p)
+	f.grow("a1")
+	c2 := chaintest.Check(f.p, chaintest.Block(f.p, f.ledger.State, chaintest.Plan{Name: "c2", Pay: chaintest.Address(9)}))
+	f.keep(c2, node.Condemned)
+	f.names["c2"] = c2
+	f.grow("a2")
+	f.grow("a3", f.paid)
+	f.grow("a4")
+	f.grow("a5")
 	for _, name := range []string{"b1", "b2", "b3", "h4"} {
 		plan := chaintest.Plan{Name: name, Pay: chaintest.Address(8)}
 		if name == "b3" { // the genesis outputs mature at height 3
-			plan.Txs = []*chain.Tx{w.rival}
+			plan.Txs = []*chain.Tx{f.rival}
 		}
-		w.names[name] = side.Add(plan)
-		w.keep(w.names[name], map[bool]node.Status{true: node.HeaderOnly, false: node.Complete}[name == "h4"])
+		f.names[name] = side.Add(plan)
+		f.keep(f.names[name], map[bool]node.Status{true: node.HeaderOnly, false: node.Complete}[name == "h4"])
 	}
 }
 
 // grow adds a block to the best chain.
-func (w *fakeNode) grow(name string, txs ...*chain.Tx) chain.CheckedBlock {
-	b := chaintest.Check(w.p, chaintest.Block(w.p, w.ledger.State, chaintest.Plan{Name: name, Pay: chaintest.Address(9), Txs: txs}))
-	w.diffs[b.ID()] = w.ledger.Connect(b)
-	w.keep(b, node.Complete)
-	w.best = append(w.best, b.ID())
-	w.names[name] = b
+func (f *fakeNode) grow(name string, txs ...*chain.Tx) chain.CheckedBlock {
+	b := chaintest.Check(f.p, chaintest.Block(f.p, f.ledger.State, chaintest.Plan{Name: name, Pay: chaintest.Address(9), Txs: txs}))
+	f.diffs[b.ID()] = f.ledger.Connect(b)
+	f.keep(b, node.Complete)
+	f.best = append(f.best, b.ID())
+	f.names[name] = b
 	return b
 }
 
-func (w *fakeNode) keep(b chain.CheckedBlock, s node.Status) {
-	parent := w.entries[b.Header().Prev]
-	w.entries[b.ID()] = node.Entry{Header: b.Header(), State: chaintest.After(w.p, parent.State, b.Block()), Status: s}
+func (f *fakeNode) keep(b chain.CheckedBlock, s node.Status) {
+	parent := f.entries[b.Header().Prev]
+	f.entries[b.ID()] = node.Entry{Header: b.Header(), State: chaintest.After(f.p, parent.State, b.Block()), Status: s}
 	if s == node.Complete {
-		w.bodies[b.ID()] = b
+		f.bodies[b.ID()] = b
 	}
 }
 
-func (w *fakeNode) fill() {
-	coin := chaintest.Funds(w.p, 1)
-	w.first = chaintest.Pay(w.p, coin, chaintest.Key(1), 1000, chain.Output{Value: chain.CRN, To: chaintest.Address(2)})
-	w.second = chaintest.Pay(w.p, chaintest.Outs(w.first, 0)[0], chaintest.Key(2), 9000)
-	for _, tx := range []*chain.Tx{w.first, w.second} {
-		if err := w.SubmitTx(context.Background(), tx); err != nil {
+func (f *fakeNode) fill() {
+	coin := chaintest.Funds(f.p, 1)
+	f.first = chaintest.Pay(f.p, coin, chaintest.Key(1), 1000, chain.Output{Value: chain.CRN, To: chaintest.Address(2)})
+	f.second = chaintest.Pay(f.p, chaintest.Outs(f.first, 0)[0], chaintest.Key(2), 9000)
+	for _, tx := range []*chain.Tx{f.first, f.second} {
+		if err := f.SubmitTx(context.Background(), tx); err != nil {
 			panic(err)
 		}
 	}
@@ -153,12 +153,12 @@ func must[T any](v T, err error) T {
 	return v
 }
 
-func (w *fakeNode) backend() Backend {
-	n := Node(w)
-	if w.work != nil {
-		n = w.work
+func (f *fakeNode) backend() Backend {
+	n := Node(f)
+	if f.work != nil {
+		n = f.work
 	}
-	return Backend{Params: w.p, Open: w.open, Node: n, Network: w, Control: w, Work: w.work != nil}
+	return Backend{Params: f.p, Open: f.open, Node: n, Network: f, Control: f, Work: f.work != nil}
 }
 
 // fakeSnapshot is a snapshot of a fakeNode.
@@ -168,87 +168,87 @@ type fakeSnapshot struct {
 	coins chain.Coins
 }
 
-func (w *fakeNode) open() (Snapshot, error) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	if w.broken != nil {
-		return nil, w.broken
+func (f *fakeNode) open() (Snapshot, error) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if f.broken != nil {
+		return nil, f.broken
 	}
-	if w.opening != nil {
-		w.opening()
-		w.opening = nil
+	if f.opening != nil {
+		f.opening()
+		f.opening = nil
 	}
-	w.opened++
-	return &fakeSnapshot{fakeNode: w, best: slices.Clone(w.best), coins: maps.Clone(w.ledger.Coins)}, nil
+	f.opened++
+	return &fakeSnapshot{fakeNode: f, best: slices.Clone(f.best), coins: maps.Clone(f.ledger.Coins)}, nil
 }
 
-func (m *fakeSnapshot) Close() {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	m.opened--
+func (s *fakeSnapshot) Close() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.opened--
 }
 
-func (m *fakeSnapshot) Tip() (node.Entry, error) { return m.Entry(m.best[len(m.best)-1]) }
+func (s *fakeSnapshot) Tip() (node.Entry, error) { return s.Entry(s.best[len(s.best)-1]) }
 
-func (m *fakeSnapshot) Entry(id chain.Hash) (node.Entry, error) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	e, ok := m.entries[id]
+func (s *fakeSnapshot) Entry(id chain.Hash) (node.Entry, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	e, ok := s.entries[id]
 	if !ok {
 		return e, node.ErrUnknown
 	}
 	return e, nil
 }
 
-func (m *fakeSnapshot) At(height uint64) (chain.Hash, error) {
-	if height >= uint64(len(m.best)) {
+func (s *fakeSnapshot) At(height uint64) (chain.Hash, error) {
+	if height >= uint64(len(s.best)) {
 		return chain.Hash{}, node.ErrUnknown
 	}
-	return m.best[height], nil
+	return s.best[height], nil
 }
 
-func (m *fakeSnapshot) Body(id chain.Hash) (chain.CheckedBlock, error) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	b, ok := m.bodies[id]
+func (s *fakeSnapshot) Body(id chain.Hash) (chain.CheckedBlock, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	b, ok := s.bodies[id]
 	if !ok {
 		return b, node.ErrUnknown
 	}
 	return b, nil
 }
 
-func (m *fakeSnapshot) Tips() (tips []Branch, err error) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
+func (s *fakeSnapshot) Tips() (tips []Branch, err error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
 	parents := map[chain.Hash]bool{}
-	for _, e := range m.entries {
+	for _, e := range s.entries {
 		parents[e.Header.Prev] = true
 	}
-	for id, e := range m.entries {
+	for id, e := range s.entries {
 		if !parents[id] {
-			tips = append(tips, Branch{Entry: e, Connected: m.left[id]})
+			tips = append(tips, Branch{Entry: e, Connected: s.left[id]})
 		}
 	}
 	return tips, nil
 }
 
-func (m *fakeSnapshot) TxBlocks(id chain.Hash) (blocks []chain.Hash, err error) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	for at, b := range m.bodies {
-		if _, ok := find(m.p, b, id); ok {
+func (s *fakeSnapshot) TxBlocks(id chain.Hash) (blocks []chain.Hash, err error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for at, b := range s.bodies {
+		if _, ok := find(s.p, b, id); ok {
 			blocks = append(blocks, at)
 		}
 	}
 	return blocks, nil
 }
 
-func (m *fakeSnapshot) Coins(want []chain.OutPoint) ([]*chain.Coin, error) {
-	return m.coins.Find(want), nil
+func (s *fakeSnapshot) Coins(want []chain.OutPoint) ([]*chain.Coin, error) {
+	return s.coins.Find(want), nil
 }
 
-func (m *fakeSnapshot) Owned(a chain.Address) (coins []chain.Coin, err error) {
-	for _, c := range m.coins {
+func (s *fakeSnapshot) Owned(a chain.Address) (coins []chain.Coin, err error) {
+	for _, c := range s.coins {
 		if c.Owner == a {
 			coins = append(coins, c)
 		}
@@ -256,18 +256,18 @@ func (m *fakeSnapshot) Owned(a chain.Address) (coins []chain.Coin, err error) {
 	return coins, nil
 }
 
-func (m *fakeSnapshot) History(a chain.Address, below Place, most int) (deeds []node.HistoryItem, err error) {
-	for h := len(m.best) - 1; h >= 0; h-- {
-		b, err := m.Body(m.best[h])
+func (s *fakeSnapshot) History(a chain.Address, below Place, most int) (deeds []node.HistoryItem, err error) {
+	for h := len(s.best) - 1; h >= 0; h-- {
+		b, err := s.Body(s.best[h])
 		if err != nil {
 			return nil, err
 		}
-		for i, tx := range slices.Backward(describeAll(m.p, b)) {
+		for i, tx := range slices.Backward(describeAll(s.p, b)) {
 			at := Place{Height: uint64(h), Position: uint32(i)}
 			if at.Height > below.Height || at.Height == below.Height && at.Position >= below.Position || len(deeds) == most {
 				continue
 			}
-			if d, ok := m.deed(a, at, tx); ok {
+			if d, ok := s.deed(a, at, tx); ok {
 				deeds = append(deeds, d)
 			}
 		}
@@ -275,9 +275,9 @@ func (m *fakeSnapshot) History(a chain.Address, below Place, most int) (deeds []
 	return deeds, nil
 }
 
-func (m *fakeSnapshot) deed(a chain.Address, at Place, tx *Tx) (d node.HistoryItem, touched bool) {
+func (s *fakeSnapshot) deed(a chain.Address, at Place, tx *Tx) (d node.HistoryItem, touched bool) {
 	d = node.HistoryItem{Place: at, Tx: tx.ID}
-	name := m.p.FormatAddress(a)
+	name := s.p.FormatAddress(a)
 	for _, in := range tx.Inputs {
 		if in.Address == name {
 			d.Spent, touched = d.Spent+chain.Amount(*in.Value), true
@@ -291,187 +291,187 @@ func (m *fakeSnapshot) deed(a chain.Address, at Place, tx *Tx) (d node.HistoryIt
 	return d, touched
 }
 
-func (m *fakeSnapshot) SetInfo(ctx context.Context) (info node.SetInfo, err error) {
-	tip, err := m.Tip()
+func (s *fakeSnapshot) SetInfo(ctx context.Context) (info node.SetInfo, err error) {
+	tip, err := s.Tip()
 	txs := map[chain.Hash]bool{}
-	for o, c := range m.coins {
+	for o, c := range s.coins {
 		txs[o.Tx] = true
 		info.Total += c.Value
 	}
-	info.Tip, info.Coins, info.Txs, info.Digest = tip.State, len(m.coins), len(txs), chain.Hash{0xd1}
+	info.Tip, info.Coins, info.Txs, info.Digest = tip.State, len(s.coins), len(txs), chain.Hash{0xd1}
 	return info, errors.Join(err, ctx.Err())
 }
 
-func (b *fakeNode) Moved() <-chan struct{} {
-	b.mu.Lock()
-	moved, asked, opened := b.moved, b.asked, b.opened
-	b.mu.Unlock()
+func (f *fakeNode) Moved() <-chan struct{} {
+	f.mu.Lock()
+	moved, asked, opened := f.moved, f.asked, f.opened
+	f.mu.Unlock()
 	if asked != nil {
 		asked <- opened // without the lock, which the test may need before it receives
 	}
 	return moved
 }
 
-func (w *fakeNode) listen(asked chan int) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	w.asked = asked
+func (f *fakeNode) listen(asked chan int) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.asked = asked
 }
 
-func (w *fakeNode) move() {
-	close(w.moved)
-	w.moved = make(chan struct{})
+func (f *fakeNode) move() {
+	close(f.moved)
+	f.moved = make(chan struct{})
 }
 
-func (b *fakeNode) Invalidate(_ context.Context, id chain.Hash) error {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	i := slices.Index(b.best, id)
+func (f *fakeNode) Invalidate(_ context.Context, id chain.Hash) error {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	i := slices.Index(f.best, id)
 	if i < 0 {
 		return node.ErrUnknown
 	}
-	b.whole, b.best = b.best, b.best[:i]
-	b.move()
+	f.whole, f.best = f.best, f.best[:i]
+	f.move()
 	return nil
 }
 
-func (b *fakeNode) Reconsider(_ context.Context, id chain.Hash) error {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	if !slices.Contains(b.whole, id) {
+func (f *fakeNode) Reconsider(_ context.Context, id chain.Hash) error {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if !slices.Contains(f.whole, id) {
 		return node.ErrUnknown
 	}
-	b.best = b.whole
-	b.move()
+	f.best = f.whole
+	f.move()
 	return nil
 }
 
 // Mempool.
 
-func (w *fakeNode) admit(tx *chain.Tx) (chain.CheckedTx, error) {
-	checked, err := chain.CheckTx(w.p, tx)
-	if err != nil || w.pool.Has(checked.ID()) {
+func (f *fakeNode) admit(tx *chain.Tx) (chain.CheckedTx, error) {
+	checked, err := chain.CheckTx(f.p, tx)
+	if err != nil || f.pool.Has(checked.ID()) {
 		return checked, err
 	}
 	found := make([]*chain.Coin, len(tx.Inputs))
 	for i := range tx.Inputs {
 		prev := tx.Inputs[i].Prev
-		if c, ok := w.pool.Coin(prev); ok {
+		if c, ok := f.pool.Coin(prev); ok {
 			found[i] = &c
-		} else if c, ok := w.ledger.Coins[prev]; ok {
+		} else if c, ok := f.ledger.Coins[prev]; ok {
 			found[i] = &c
 		}
 	}
-	_, err = chain.Admit(w.p, w.ledger.State, checked, found)
+	_, err = chain.Admit(f.p, f.ledger.State, checked, found)
 	return checked, err
 }
 
-func (w *fakeNode) SubmitTx(_ context.Context, tx *chain.Tx) error {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	if w.broken != nil {
-		return w.broken
+func (f *fakeNode) SubmitTx(_ context.Context, tx *chain.Tx) error {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if f.broken != nil {
+		return f.broken
 	}
-	checked, err := w.admit(tx)
+	checked, err := f.admit(tx)
 	if err != nil {
 		return err
 	}
-	_, err = w.pool.Add(1_800_000_000_000, checked, false)
+	_, err = f.pool.Add(1_800_000_000_000, checked, false)
 	return err
 }
 
-func (w *fakeNode) TryTxs(_ context.Context, txs []*chain.Tx) []error {
-	w.mu.Lock()
-	defer w.mu.Unlock()
+func (f *fakeNode) TryTxs(_ context.Context, txs []*chain.Tx) []error {
+	f.mu.Lock()
+	defer f.mu.Unlock()
 	errs := make([]error, len(txs))
 	for i, tx := range txs {
 		var checked chain.CheckedTx
-		checked, errs[i] = w.admit(tx)
-		if errs[i] == nil && w.pool.Has(checked.ID()) {
+		checked, errs[i] = f.admit(tx)
+		if errs[i] == nil && f.pool.Has(checked.ID()) {
 			errs[i] = node.ErrKnown
 		}
-		if errs[i] == nil && w.broken != nil {
-			errs[i] = w.broken
+		if errs[i] == nil && f.broken != nil {
+			errs[i] = f.broken
 		}
 	}
 	return errs
 }
 
-func (w *fakeNode) PoolTx(id chain.Hash) (mempool.Entry, bool) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	return w.pool.Get(id)
+func (f *fakeNode) PoolTx(id chain.Hash) (mempool.Entry, bool) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return f.pool.Get(id)
 }
 
-func (w *fakeNode) OwnTx(chain.Hash) (tx chain.CheckedTx, ok bool) { return tx, false }
+func (f *fakeNode) OwnTx(chain.Hash) (tx chain.CheckedTx, ok bool) { return tx, false }
 
-func (w *fakeNode) PoolTxs() []mempool.Entry {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	return w.pool.All()
+func (f *fakeNode) PoolTxs() []mempool.Entry {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return f.pool.All()
 }
 
-func (w *fakeNode) PoolTxsOf(a chain.Address) []mempool.Entry {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	return w.pool.ByAddress(a)
+func (f *fakeNode) PoolTxsOf(a chain.Address) []mempool.Entry {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return f.pool.ByAddress(a)
 }
 
-func (w *fakeNode) PoolInfo() PoolInfo {
-	w.mu.Lock()
-	defer w.mu.Unlock()
+func (f *fakeNode) PoolInfo() PoolInfo {
+	f.mu.Lock()
+	defer f.mu.Unlock()
 	return PoolInfo{
-		Loaded: true, Count: w.pool.Len(), Bytes: w.pool.Bytes(), Fees: Amount(w.pool.Fees()),
-		Max: w.pool.Config().MaxBytes, RelayFee: Amount(w.pool.Config().MinFeeRate),
+		Loaded: true, Count: f.pool.Len(), Bytes: f.pool.Bytes(), Fees: Amount(f.pool.Fees()),
+		Max: f.pool.Config().MaxBytes, RelayFee: Amount(f.pool.Config().MinFeeRate),
 	}
 }
 
-func (w *fakeNode) PoolSpender(o chain.OutPoint) (chain.Hash, bool) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	return w.pool.Spender(o)
+func (f *fakeNode) PoolSpender(o chain.OutPoint) (chain.Hash, bool) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return f.pool.Spender(o)
 }
 
 // Network.
-func (w *fakeNode) Peers() []Peer {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	return slices.Clone(w.peers)
+func (f *fakeNode) Peers() []Peer {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return slices.Clone(f.peers)
 }
 
-func (w *fakeNode) Local() Local {
-	w.mu.Lock()
-	defer w.mu.Unlock()
+func (f *fakeNode) Local() Local {
+	f.mu.Lock()
+	defer f.mu.Unlock()
 	return Local{
 		ID: "12D3KooWself", Agent: "cairn/1.2.3", Listen: []string{"/ip4/127.0.0.1/tcp/29421", "/dns4/example.org/tcp/1"},
-		Active: w.active, Offset: Seconds(2 * time.Second), Sent: 7, Received: 5,
+		Active: f.active, Offset: Seconds(2 * time.Second), Sent: 7, Received: 5,
 	}
 }
 
-func (w *fakeNode) Connect(_ context.Context, address string) error {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	w.peers = append(w.peers, Peer{Number: 9, ID: "12D3KooWnew", Address: address})
+func (f *fakeNode) Connect(_ context.Context, address string) error {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.peers = append(f.peers, Peer{Number: 9, ID: "12D3KooWnew", Address: address})
 	return nil
 }
 
-func (w *fakeNode) AddNode(address string) error {
-	w.mu.Lock()
-	defer w.mu.Unlock()
+func (f *fakeNode) AddNode(address string) error {
+	f.mu.Lock()
+	defer f.mu.Unlock()
 	if address == "nonsense" {
 		return errors.New("\"nonsense\" is no multiaddr")
 	}
-	if slices.Contains(w.kept, address) {
+	if slices.Contains(f.kept, address) {
 		return Errorf(AlreadyAdded, "Error: Node already added")
 	}
-	w.kept = append(w.kept, address)
+	f.kept = append(f.kept, address)
 	return nil
 }
 
-func (w *fakeNode) AddedNodes() (list []AddedNode) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	for i, address := range w.kept {
+func (f *fakeNode) AddedNodes() (list []AddedNode) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	for i, address := range f.kept {
 		a := AddedNode{Address: address, Connected: i == 0}
 		if a.Connected {
 			a.Addresses = []AddedAddress{{address + "/p2p/12D3KooWnew", "outbound"}}
@@ -481,65 +481,65 @@ func (w *fakeNode) AddedNodes() (list []AddedNode) {
 	return list
 }
 
-func (w *fakeNode) KnownNodes() []KnownNode { return slices.Clone(w.known) }
+func (f *fakeNode) KnownNodes() []KnownNode { return slices.Clone(f.known) }
 
-func (w *fakeNode) ForgetNode(address string) error {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	if !slices.Contains(w.kept, address) {
+func (f *fakeNode) ForgetNode(address string) error {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if !slices.Contains(f.kept, address) {
 		return Errorf(NotAdded, "Node could not be removed: it has not been added")
 	}
-	w.kept = slices.DeleteFunc(w.kept, func(s string) bool { return s == address })
+	f.kept = slices.DeleteFunc(f.kept, func(s string) bool { return s == address })
 	return nil
 }
 
-func (w *fakeNode) Disconnect(id string) error {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	w.peers = slices.DeleteFunc(w.peers, func(p Peer) bool { return p.ID == id })
+func (f *fakeNode) Disconnect(id string) error {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.peers = slices.DeleteFunc(f.peers, func(p Peer) bool { return p.ID == id })
 	return nil
 }
 
-func (w *fakeNode) SetActive(_ context.Context, on bool) error {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	w.active = on
+func (f *fakeNode) SetActive(_ context.Context, on bool) error {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.active = on
 	return nil
 }
 
-func (m *fakeNode) MiningStatus() MiningStatus {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	s, pay := m.mining, chaintest.Address(9)
+func (f *fakeNode) MiningStatus() MiningStatus {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	s, pay := f.mining, chaintest.Address(9)
 	s.Pay = &pay
 	return s
 }
 
-func (m *fakeNode) StartMining(_ context.Context, threads int) error {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	m.mining.On = true
+func (f *fakeNode) StartMining(_ context.Context, threads int) error {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.mining.On = true
 	if threads > 0 {
-		m.mining.Threads = threads
+		f.mining.Threads = threads
 	}
 	return nil
 }
 
-func (m *fakeNode) StopMining(context.Context) error {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	m.mining.On = false
+func (f *fakeNode) StopMining(context.Context) error {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.mining.On = false
 	return nil
 }
 
-func (m *fakeNode) Generate(ctx context.Context, n int, pay chain.Address, tries uint64) ([]chain.Hash, error) {
-	m.mu.Lock()
-	hold := m.hold
+func (f *fakeNode) Generate(ctx context.Context, n int, pay chain.Address, tries uint64) ([]chain.Hash, error) {
+	f.mu.Lock()
+	hold := f.hold
 	if hold != nil {
-		close(m.held)
+		close(f.held)
 	}
-	m.mu.Unlock()
-	if m.deaf {
+	f.mu.Unlock()
+	if f.deaf {
 		ctx = context.Background()
 	}
 	if hold != nil {
@@ -549,35 +549,35 @@ func (m *fakeNode) Generate(ctx context.Context, n int, pay chain.Address, tries
 			return nil, ctx.Err()
 		}
 	}
-	m.mu.Lock()
-	defer m.mu.Unlock()
+	f.mu.Lock()
+	defer f.mu.Unlock()
 	var ids []chain.Hash
 	for range n {
 		if tries == 1 {
 			break
 		}
-		b := m.ledger.Add(chaintest.Plan{Name: "found", Pay: pay})
-		m.keep(b, node.Complete)
-		m.best = append(m.best, b.ID())
-		m.move()
+		b := f.ledger.Add(chaintest.Plan{Name: "found", Pay: pay})
+		f.keep(b, node.Complete)
+		f.best = append(f.best, b.ID())
+		f.move()
 		ids = append(ids, b.ID())
 	}
 	return ids, nil
 }
 
-func (v *fakeNode) TxAgreement(id chain.Hash) (Agreement, error) {
+func (f *fakeNode) TxAgreement(id chain.Hash) (Agreement, error) {
 	var self, other int64
 	switch id {
-	case v.paid.ID():
+	case f.paid.ID():
 		self, other = 3, -1
-	case v.rival.ID():
+	case f.rival.ID():
 		self, other = -1, 2
-	case v.first.ID(), v.names["b2"].CoinbaseID():
+	case f.first.ID(), f.names["b2"].CoinbaseID():
 		self = 0
 	default:
 		return Agreement{}, node.ErrUnknown
 	}
-	paid := v.paid.ID()
+	paid := f.paid.ID()
 	return Agreement{
 		Self: Opinion{Peer: "12D3KooWself", Counted: true, Depth: &self}, Counted: 2,
 		Peers: []Opinion{{
@@ -588,10 +588,10 @@ func (v *fakeNode) TxAgreement(id chain.Hash) (Agreement, error) {
 	}, nil
 }
 
-func (v *fakeNode) BlockAgreement(id chain.Hash) (Agreement, error) {
-	v.mu.Lock()
-	defer v.mu.Unlock()
-	if _, ok := v.entries[id]; !ok {
+func (f *fakeNode) BlockAgreement(id chain.Hash) (Agreement, error) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if _, ok := f.entries[id]; !ok {
 		return Agreement{}, node.ErrUnknown
 	}
 	one := int64(1)
@@ -600,109 +600,109 @@ func (v *fakeNode) BlockAgreement(id chain.Hash) (Agreement, error) {
 
 // Control.
 
-func (w *fakeNode) Stop() {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	w.stopped = true
+func (f *fakeNode) Stop() {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.stopped = true
 }
 
-func (w *fakeNode) Uptime() time.Duration { return 90 * time.Second }
-func (w *fakeNode) Version() string       { return "v1.2.3-4-gabcdef" }
-func (w *fakeNode) Warnings() []string    { return []string{"peer \x1b[31mX says no"} }
-func (w *fakeNode) Reorgs() Reorgs        { return Reorgs{Count: 1, Deepest: 2} }
-func (w *fakeNode) Load() Load {
+func (f *fakeNode) Uptime() time.Duration { return 90 * time.Second }
+func (f *fakeNode) Version() string       { return "v1.2.3-4-gabcdef" }
+func (f *fakeNode) Warnings() []string    { return []string{"peer \x1b[31mX says no"} }
+func (f *fakeNode) Reorgs() Reorgs        { return Reorgs{Count: 1, Deepest: 2} }
+func (f *fakeNode) Load() Load {
 	return Load{Goroutines: 7, Heap: 1 << 20, LockWait: 0.5, Longest: 0.025}
 }
 
-func (w *fakeNode) Sync() *Sync { return w.sync }
+func (f *fakeNode) Sync() *Sync { return f.sync }
 
-func (w *fakeNode) SavePool(context.Context) (string, error) { return "/somewhere", w.saved }
+func (f *fakeNode) SavePool(context.Context) (string, error) { return "/somewhere", f.saved }
 
-func (w *fakeNode) Refuses() error { return w.refuses }
-func (w *fakeNode) Due() *Due      { return &Due{Blocks: 3, Bytes: 4096} }
+func (f *fakeNode) Refuses() error { return f.refuses }
+func (f *fakeNode) Due() *Due      { return &Due{Blocks: 3, Bytes: 4096} }
 
-func (w *fakeNode) Logged() map[string]bool { return maps.Clone(w.logged) }
+func (f *fakeNode) Logged() map[string]bool { return maps.Clone(f.logged) }
 
-func (w *fakeNode) SetLogged(part string, on bool) error {
-	w.logged[part] = on
+func (f *fakeNode) SetLogged(part string, on bool) error {
+	f.logged[part] = on
 	return nil
 }
 
-func (m *fakeSnapshot) Diff(of chain.CheckedBlock) (chain.Diff, error) {
-	d, ok := m.diffs[of.ID()]
+func (s *fakeSnapshot) Diff(of chain.CheckedBlock) (chain.Diff, error) {
+	d, ok := s.diffs[of.ID()]
 	if !ok {
 		return d, node.ErrUnknown
 	}
 	return d, nil
 }
 
-func (m *fakeSnapshot) TxCount(id chain.Hash) (int, error) {
-	b, err := m.Body(id)
+func (s *fakeSnapshot) TxCount(id chain.Hash) (int, error) {
+	b, err := s.Body(id)
 	return 1 + len(b.Txs()), err
 }
 
 // Bans.
 
-func (b *fakeNode) Bans() []Ban {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	return slices.Clone(b.bans)
+func (f *fakeNode) Bans() []Ban {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return slices.Clone(f.bans)
 }
 
-func (b *fakeNode) Ban(whom string, until time.Time) error {
-	b.mu.Lock()
-	defer b.mu.Unlock()
+func (f *fakeNode) Ban(whom string, until time.Time) error {
+	f.mu.Lock()
+	defer f.mu.Unlock()
 	switch {
 	case whom == "nonsense":
 		return Errorf(InvalidSubnet, "Error: Invalid IP/Subnet")
-	case slices.ContainsFunc(b.bans, func(x Ban) bool { return x.Address == whom }):
+	case slices.ContainsFunc(f.bans, func(x Ban) bool { return x.Address == whom }):
 		return Errorf(AlreadyAdded, "Error: IP/Subnet already banned")
 	}
-	b.bans = append(b.bans, Ban{Address: whom, Created: time.Now().Unix(), Until: until.Unix(), Reason: "bad\x1b words"})
+	f.bans = append(f.bans, Ban{Address: whom, Created: time.Now().Unix(), Until: until.Unix(), Reason: "bad\x1b words"})
 	return nil
 }
 
-func (b *fakeNode) Unban(whom string) error {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	before := len(b.bans)
-	b.bans = slices.DeleteFunc(b.bans, func(x Ban) bool { return x.Address == whom })
-	if len(b.bans) == before {
+func (f *fakeNode) Unban(whom string) error {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	before := len(f.bans)
+	f.bans = slices.DeleteFunc(f.bans, func(x Ban) bool { return x.Address == whom })
+	if len(f.bans) == before {
 		return Errorf(InvalidSubnet, "Error: Unban failed. It was not banned.")
 	}
 	return nil
 }
 
-func (b *fakeNode) ClearBans() {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	b.bans = nil
+func (f *fakeNode) ClearBans() {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.bans = nil
 }
 
 // Memory of past events: always empty.
 
-func (w *fakeNode) Template(context.Context) (*chain.Block, error) { return nil, node.ErrUnknown }
+func (f *fakeNode) Template(context.Context) (*chain.Block, error) { return nil, node.ErrUnknown }
 
-func (w *fakeNode) SubmitBlock(context.Context, *chain.Block) error { return node.ErrUnknown }
-func (w *fakeNode) StratumStatus() *StratumStatus                   { return w.stratum }
-func (w *fakeNode) Timeline(string) (Timeline, error)               { return Timeline{}, nil }
+func (f *fakeNode) SubmitBlock(context.Context, *chain.Block) error { return node.ErrUnknown }
+func (f *fakeNode) StratumStatus() *StratumStatus                   { return f.stratum }
+func (f *fakeNode) Timeline(string) (Timeline, error)               { return Timeline{}, nil }
 
-func (w *fakeNode) Depths(chain.Hash, []chain.Hash) (d TxDepths, err error) {
+func (f *fakeNode) Depths(chain.Hash, []chain.Hash) (d TxDepths, err error) {
 	return d, node.ErrUnknown
 }
-func (w *fakeNode) ReorgRecords() []ReorgRecord { return nil }
-func (w *fakeNode) Past(id chain.Hash) Past     { return Past{Invalid: id == w.invalid} }
+func (f *fakeNode) ReorgRecords() []ReorgRecord { return nil }
+func (f *fakeNode) Past(id chain.Hash) Past     { return Past{Invalid: id == f.invalid} }
 
 // Prefer only checks that the block exists. The fork choice is tested in package node.
-func (w *fakeNode) Prefer(_ context.Context, id chain.Hash) error {
-	if _, ok := w.entries[id]; !ok {
+func (f *fakeNode) Prefer(_ context.Context, id chain.Hash) error {
+	if _, ok := f.entries[id]; !ok {
 		return node.ErrUnknown
 	}
 	return nil
 }
 
-func (w *fakeNode) SubmitHeader(_ context.Context, h chain.Header) error {
-	if _, ok := w.entries[h.ID()]; ok {
+func (f *fakeNode) SubmitHeader(_ context.Context, h chain.Header) error {
+	if _, ok := f.entries[h.ID()]; ok {
 		return node.ErrKnown
 	}
 	return nil

@@ -77,24 +77,24 @@ type activeCall struct {
 func newActiveCalls() *activeCalls { return &activeCalls{calls: map[*activeCall]bool{}} }
 
 // begin registers a call as in progress. The caller must call leave when the call ends.
-func (r *activeCalls) begin(method string) (leave func()) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
+func (ac *activeCalls) begin(method string) (leave func()) {
+	ac.mu.Lock()
+	defer ac.mu.Unlock()
 	c := &activeCall{method, time.Now()}
-	r.calls[c] = true
+	ac.calls[c] = true
 	return func() {
-		r.mu.Lock()
-		defer r.mu.Unlock()
-		delete(r.calls, c)
+		ac.mu.Lock()
+		defer ac.mu.Unlock()
+		delete(ac.calls, c)
 	}
 }
 
 // list returns the calls in progress, longest duration first.
-func (r *activeCalls) list() []ActiveCall {
-	r.mu.Lock()
-	defer r.mu.Unlock()
+func (ac *activeCalls) list() []ActiveCall {
+	ac.mu.Lock()
+	defer ac.mu.Unlock()
 	now, active := time.Now(), []ActiveCall{}
-	for c := range r.calls {
+	for c := range ac.calls {
 		active = append(active, ActiveCall{c.method, now.Sub(c.since).Microseconds()})
 	}
 	slices.SortFunc(active, func(a, b ActiveCall) int {

@@ -153,76 +153,76 @@ type storyBuilder struct {
 
 func nameOf(e node.Entry) BlockName { return BlockName{ID: e.State.ID, Height: e.State.Height} }
 
-func (t *storyBuilder) explainTx(id chain.Hash) error {
+func (sb *storyBuilder) explainTx(id chain.Hash) error {
 	// read the mempool before taking the snapshot: a transaction that is confirmed in between is then in the snapshot
-	_, waits := t.Node.PoolTx(id)
-	blocks, err := t.v.TxBlocks(id)
+	_, waits := sb.Node.PoolTx(id)
+	blocks, err := sb.v.TxBlocks(id)
 	if err != nil {
 		return err
 	}
-	past := t.Node.Past(id)
-	a, failed := t.Node.TxAgreement(id)
+	past := sb.Node.Past(id)
+	a, failed := sb.Node.TxAgreement(id)
 	if len(blocks) == 0 && !waits && past.Left == nil && errors.Is(failed, node.ErrUnknown) {
 		return node.ErrUnknown
 	}
-	t.Kind, t.Waits, t.Seen, t.Left = KindTx, waits, past.Seen, past.Left
+	sb.Kind, sb.Waits, sb.Seen, sb.Left = KindTx, waits, past.Seen, past.Left
 	for _, b := range blocks {
-		e, err := t.v.Entry(b)
+		e, err := sb.v.Entry(b)
 		if err != nil {
 			return err
 		}
-		if err := t.addBlock(e); err != nil {
+		if err := sb.addBlock(e); err != nil {
 			return err
 		}
 	}
-	slices.SortFunc(t.Blocks, func(a, b StoryBlock) int { return int(int64(a.Height) - int64(b.Height)) })
-	if slices.ContainsFunc(t.Blocks, isOldSideBlock) {
-		t.Seen = nil // the node has only received it again
+	slices.SortFunc(sb.Blocks, func(a, b StoryBlock) int { return int(int64(a.Height) - int64(b.Height)) })
+	if slices.ContainsFunc(sb.Blocks, isOldSideBlock) {
+		sb.Seen = nil // the node has only received it again
 	}
-	if err := t.addReorgs(id); err != nil {
+	if err := sb.addReorgs(id); err != nil {
 		return err
 	}
-	t.State = a.State
+	sb.State = a.State
 	if a.State != "" && !(txstate.State{Name: a.State}).Live() {
-		t.Reason = Clean(a.Reason)
+		sb.Reason = Clean(a.Reason)
 	}
-	return t.addNodeAgreement(a, failed)
+	return sb.addNodeAgreement(a, failed)
 }
 
 // isOldSideBlock reports whether a block is on a side branch, and is older than the node's records of arrivals.
 func isOldSideBlock(b StoryBlock) bool { return b.Depth < 1 && b.Seen == nil }
 
-func (t *storyBuilder) explainBlock(id chain.Hash) error {
-	e, err := t.v.Entry(id)
+func (sb *storyBuilder) explainBlock(id chain.Hash) error {
+	e, err := sb.v.Entry(id)
 	if err != nil {
 		return err
 	}
-	t.Kind, t.Seen = KindBlock, t.Node.Past(id).Seen
-	if err := t.addBlock(e); err != nil {
+	sb.Kind, sb.Seen = KindBlock, sb.Node.Past(id).Seen
+	if err := sb.addBlock(e); err != nil {
 		return err
 	}
-	if err := t.addReorgs(id); err != nil {
+	if err := sb.addReorgs(id); err != nil {
 		return err
 	}
-	return t.addNodeAgreement(t.Node.BlockAgreement(id))
+	return sb.addNodeAgreement(sb.Node.BlockAgreement(id))
 }
 
 // maxSides is the maximum number of side branches in a Story.
 const maxSides = 20
 
-func (t *storyBuilder) explainFork() error {
-	t.Kind = KindFork
-	if len(t.past) > 0 {
-		t.Reorgs = append(t.Reorgs, t.summariseReorg(t.past[0]))
+func (sb *storyBuilder) explainFork() error {
+	sb.Kind = KindFork
+	if len(sb.past) > 0 {
+		sb.Reorgs = append(sb.Reorgs, sb.summariseReorg(sb.past[0]))
 	}
-	ends, err := t.branchTips()
+	ends, err := sb.branchTips()
 	if err != nil {
 		return err
 	}
 	slices.SortFunc(ends, func(a, b Branch) int { return b.State.Work.Cmp(a.State.Work) })
 	for _, e := range ends {
-		if e.State.ID != t.v.tip.State.ID && len(t.Blocks) < maxSides {
-			if err := t.addBlock(e.Entry); err != nil {
+		if e.State.ID != sb.v.tip.State.ID && len(sb.Blocks) < maxSides {
+			if err := sb.addBlock(e.Entry); err != nil {
 				return err
 			}
 		}
@@ -232,115 +232,115 @@ func (t *storyBuilder) explainFork() error {
 
 // addNodeAgreement adds to the Story the number of nodes on which the transaction or block is confirmed, and the
 // transaction that conflicts with it.
-func (t *storyBuilder) addNodeAgreement(a Agreement, err error) error {
+func (sb *storyBuilder) addNodeAgreement(a Agreement, err error) error {
 	if errors.Is(err, node.ErrUnknown) {
 		return nil // the node does not know the transaction or block at this moment, so the Story lacks these fields
 	}
 	if err != nil {
 		return err
 	}
-	t.Depth, t.Nodes, t.Verdict = a.Self.Depth, &StoryNodes{Counted: a.Counted}, a.Verdict
+	sb.Depth, sb.Nodes, sb.Verdict = a.Self.Depth, &StoryNodes{Counted: a.Counted}, a.Verdict
 	for _, o := range append(a.Peers, a.Self) {
 		switch {
 		case !o.Counted || o.Depth == nil || o.Peer != a.Self.Peer && !o.Recent():
 		case *o.Depth > 0:
-			t.Nodes.Have++
+			sb.Nodes.Have++
 		case *o.Depth < 0:
-			t.Nodes.Against++
+			sb.Nodes.Against++
 		}
 	}
 	if a.Conflict == nil {
 		return nil
 	}
-	t.Conflict = &StoryRival{Tx: *a.Conflict}
-	e, depth, err := t.v.blockContainingTx(*a.Conflict)
+	sb.Conflict = &StoryRival{Tx: *a.Conflict}
+	e, depth, err := sb.v.blockContainingTx(*a.Conflict)
 	if depth > 0 {
-		t.Conflict.Block = new(nameOf(e))
+		sb.Conflict.Block = new(nameOf(e))
 	}
 	return err
 }
 
-func (t *storyBuilder) addBlock(e node.Entry) error {
-	depth, err := t.v.confirmationsIfOnBest(e.State)
+func (sb *storyBuilder) addBlock(e node.Entry) error {
+	depth, err := sb.v.confirmationsIfOnBest(e.State)
 	if err != nil {
 		return err
 	}
-	past := t.Node.Past(e.State.ID)
+	past := sb.Node.Past(e.State.ID)
 	b := StoryBlock{ID: e.State.ID, Height: e.State.Height, Time: e.State.Time, Depth: depth, Seen: past.Seen, Status: "active"}
 	if depth < 1 {
 		if past.Invalid {
 			e.Status = node.Condemned // the snapshot does not contain invalidations by the operator
 		}
-		if b.Duel, err = t.compareBranches(e); err != nil {
+		if b.Duel, err = sb.compareBranches(e); err != nil {
 			return err
 		}
-		connected, err := t.wasOnBestChain(nameOf(e))
+		connected, err := sb.wasOnBestChain(nameOf(e))
 		if err != nil {
 			return err
 		}
 		b.Status = branchStatus(Branch{Entry: e, Connected: connected}, 1)
-		if d, ok := t.Node.(Diagnoser); ok && past.Invalid {
+		if d, ok := sb.Node.(Diagnoser); ok && past.Invalid {
 			b.Invalid = Clean(d.WhyInvalid(b.ID))
 		}
 	}
-	t.Blocks = append(t.Blocks, b)
+	sb.Blocks = append(sb.Blocks, b)
 	return nil
 }
 
 // wasOnBestChain reports whether a block on a side branch was once on the best chain. In that case, one of the past
 // reorganisations disconnected it.
-func (t *storyBuilder) wasOnBestChain(block BlockName) (bool, error) {
-	for _, r := range t.past {
-		if undone, err := t.branches.contains(r.From, r.Ancestor.Height, block); undone || err != nil {
+func (sb *storyBuilder) wasOnBestChain(block BlockName) (bool, error) {
+	for _, r := range sb.past {
+		if undone, err := sb.branches.contains(r.From, r.Ancestor.Height, block); undone || err != nil {
 			return undone, err
 		}
 	}
 	return false, nil
 }
 
-func (t *storyBuilder) branchTips() (ends []Branch, err error) {
-	if t.ends == nil {
-		t.ends, err = t.v.Tips()
+func (sb *storyBuilder) branchTips() (ends []Branch, err error) {
+	if sb.ends == nil {
+		sb.ends, err = sb.v.Tips()
 	}
-	return slices.Clone(t.ends), err
+	return slices.Clone(sb.ends), err
 }
 
 // compareBranches compares the best chain with a side branch that contains the given block. If there are several such
 // branches, it chooses the valid one with the most work.
-func (t *storyBuilder) compareBranches(e node.Entry) (*Duel, error) {
-	ends, err := t.branchTips()
+func (sb *storyBuilder) compareBranches(e node.Entry) (*Duel, error) {
+	ends, err := sb.branchTips()
 	if err != nil {
 		return nil, err
 	}
 	heaviest := e
 	for _, end := range ends {
 		if end.Status != node.Condemned && end.State.Work.Cmp(heaviest.State.Work) > 0 {
-			if through, err := t.branches.contains(nameOf(end.Entry), 0, nameOf(e)); err != nil {
+			if through, err := sb.branches.contains(nameOf(end.Entry), 0, nameOf(e)); err != nil {
 				return nil, err
 			} else if through {
 				heaviest = end.Entry
 			}
 		}
 	}
-	length, err := t.v.branchLength(e)
+	length, err := sb.v.branchLength(e)
 	if err != nil {
 		return nil, err
 	}
-	fork, err := t.v.blockAt(e.State.Height - length)
+	fork, err := sb.v.blockAt(e.State.Height - length)
 	if err != nil {
 		return nil, err
 	}
 	return &Duel{
-		Fork: nameOf(fork), Ours: nameOf(t.v.tip), Other: nameOf(heaviest),
-		OurWork: t.v.tip.State.Work.Minus(fork.State.Work), OtherWork: heaviest.State.Work.Minus(fork.State.Work),
-		Final: t.v.forkUndoesFinalBlock(fork.State.Height),
+		Fork: nameOf(fork), Ours: nameOf(sb.v.tip), Other: nameOf(heaviest),
+		OurWork: sb.v.tip.State.Work.Minus(fork.State.Work), OtherWork: heaviest.State.Work.Minus(fork.State.Work),
+		Final: sb.v.forkUndoesFinalBlock(fork.State.Height),
 	}, nil
 }
 
 // hasBlockBetween reports whether one of the Story's blocks is on the branch from an ancestor to a tip.
-func (t *storyBuilder) hasBlockBetween(ancestor, tip BlockName) (bool, error) {
-	for _, b := range t.Blocks {
-		if found, err := t.branches.contains(tip, ancestor.Height, BlockName{ID: b.ID, Height: b.Height}); found || err != nil {
+func (sb *storyBuilder) hasBlockBetween(ancestor, tip BlockName) (bool, error) {
+	for _, b := range sb.Blocks {
+		if found, err := sb.branches.contains(tip, ancestor.Height, BlockName{ID: b.ID, Height: b.Height}); found || err != nil {
 			return found, err
 		}
 	}
@@ -349,13 +349,13 @@ func (t *storyBuilder) hasBlockBetween(ancestor, tip BlockName) (bool, error) {
 
 // addReorgs adds past reorganisations to the Story: those that disconnected or connected one of its blocks, and
 // those that disconnected the transaction with this id.
-func (t *storyBuilder) addReorgs(id chain.Hash) (err error) {
-	for _, r := range slices.Backward(t.past) {
-		s := t.summariseReorg(r)
-		if s.Lost, err = t.hasBlockBetween(r.Ancestor, r.From); err != nil {
+func (sb *storyBuilder) addReorgs(id chain.Hash) (err error) {
+	for _, r := range slices.Backward(sb.past) {
+		s := sb.summariseReorg(r)
+		if s.Lost, err = sb.hasBlockBetween(r.Ancestor, r.From); err != nil {
 			return err
 		}
-		if s.Won, err = t.hasBlockBetween(r.Ancestor, r.To); err != nil {
+		if s.Won, err = sb.hasBlockBetween(r.Ancestor, r.To); err != nil {
 			return err
 		}
 		for i := range r.Txs {
@@ -365,15 +365,15 @@ func (t *storyBuilder) addReorgs(id chain.Hash) (err error) {
 			}
 		}
 		if s.Lost || s.Won {
-			t.Reorgs = append(t.Reorgs, s)
+			sb.Reorgs = append(sb.Reorgs, s)
 		}
 	}
 	return nil
 }
 
-func (t *storyBuilder) summariseReorg(r ReorgRecord) StoryReorg {
+func (sb *storyBuilder) summariseReorg(r ReorgRecord) StoryReorg {
 	return StoryReorg{
 		At: r.At, Ancestor: r.Ancestor, From: r.From, To: r.To, Undone: r.Depth, Applied: int(r.To.Height - r.Ancestor.Height),
-		LostWork: r.LostWork, WonWork: r.WonWork, Txs: len(r.Txs) + r.More, Final: t.v.forkUndoesFinalBlock(r.Ancestor.Height),
+		LostWork: r.LostWork, WonWork: r.WonWork, Txs: len(r.Txs) + r.More, Final: sb.v.forkUndoesFinalBlock(r.Ancestor.Height),
 	}
 }

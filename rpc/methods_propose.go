@@ -57,7 +57,7 @@ func bip22Answer(why error) (any, error) {
 // result that the client receives.
 type rejectReason string
 
-func (w rejectReason) Error() string { return string(w) }
+func (r rejectReason) Error() string { return string(r) }
 
 // checkProposal checks a block against all consensus rules except the proof of work.
 func checkProposal(p *chain.Params, v *view, b *chain.Block, now time.Time) error {

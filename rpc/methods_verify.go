@@ -54,54 +54,54 @@ type chainVerifier struct {
 }
 
 // run verifies the last n blocks, starting at the tip.
-func (a *chainVerifier) run(ctx context.Context, n int64) error {
-	e := a.v.tip
-	a.spent = newSpentCoins(a.v, e.State.Height+1-uint64(n))
+func (v *chainVerifier) run(ctx context.Context, n int64) error {
+	e := v.v.tip
+	v.spent = newSpentCoins(v.v, e.State.Height+1-uint64(n))
 	for range n {
 		if err := ctx.Err(); err != nil {
 			return err
 		}
-		parent, err := a.v.Entry(e.Header.Prev)
+		parent, err := v.v.Entry(e.Header.Prev)
 		if err != nil {
 			return err
 		}
-		if err := a.verifyBlock(parent.State, e); err != nil {
+		if err := v.verifyBlock(parent.State, e); err != nil {
 			return fmt.Errorf("block %v at height %d: %w", e.State.ID, e.State.Height, err)
 		}
 		e = parent
 	}
-	return a.spent.finish()
+	return v.spent.finish()
 }
 
 // verifyBlock verifies one block. From level 3 on, it also undoes the block's changes to the coins. At level 4, it
 // connects the block again.
-func (a *chainVerifier) verifyBlock(parent chain.State, e node.Entry) error {
-	if at, err := a.v.At(e.State.Height); err != nil || at != e.State.ID {
+func (v *chainVerifier) verifyBlock(parent chain.State, e node.Entry) error {
+	if at, err := v.v.At(e.State.Height); err != nil || at != e.State.ID {
 		return fmt.Errorf("the best chain has %v at this height (%v)", at, err)
 	}
-	body, err := a.v.Body(e.State.ID)
+	body, err := v.v.Body(e.State.ID)
 	if err != nil {
 		return err
 	}
 	if body.ID() != e.State.ID {
 		return fmt.Errorf("its body belongs to block %v", body.ID())
 	}
-	if a.level >= 1 {
-		if err := recheck(a.p, body.Block()); err != nil {
+	if v.level >= 1 {
+		if err := recheck(v.p, body.Block()); err != nil {
 			return err
 		}
 	}
-	if a.level < 2 {
+	if v.level < 2 {
 		return nil
 	}
-	diff, err := a.v.Diff(body)
-	if err != nil || a.level < 3 {
+	diff, err := v.v.Diff(body)
+	if err != nil || v.level < 3 {
 		return err
 	}
-	if err := a.spent.undo(diff, e.State.Height); err != nil || a.level < 4 {
+	if err := v.spent.undo(diff, e.State.Height); err != nil || v.level < 4 {
 		return err
 	}
-	return a.verifyReconnect(parent, e, body, diff)
+	return v.verifyReconnect(parent, e, body, diff)
 }
 
 // recheck repeats the checks that the node made when it received the block.
@@ -119,14 +119,14 @@ func recheck(p *chain.Params, b *chain.Block) error {
 
 // verifyReconnect connects a block again, with the coins that undoing it restores. It returns an error if the resulting
 // state or changes differ from those on disk.
-func (a *chainVerifier) verifyReconnect(parent chain.State, e node.Entry, body chain.CheckedBlock, kept chain.Diff) error {
+func (v *chainVerifier) verifyReconnect(parent chain.State, e node.Entry, body chain.CheckedBlock, kept chain.Diff) error {
 	var restored chain.Overlay
 	restored.Apply(kept.Inverse())
-	found, err := restored.Find(body.Needs(), a.v.Coins)
+	found, err := restored.Find(body.Needs(), v.v.Coins)
 	if err != nil {
 		return err
 	}
-	state, diff, err := chain.Connect(a.p, parent, body, found)
+	state, diff, err := chain.Connect(v.p, parent, body, found)
 	switch {
 	case err != nil:
 		return err

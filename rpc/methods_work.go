@@ -134,12 +134,12 @@ func (c *call) blockTemplate(poll string) (*BlockTemplate, error) {
 
 // longPollTemplate returns a template. If the id of an earlier template is given and the tip has not changed since, it
 // first waits for a new tip.
-func (d *workCache) longPollTemplate(ctx context.Context, id string) (*workTemplate, error) {
+func (c *workCache) longPollTemplate(ctx context.Context, id string) (*workTemplate, error) {
 	prev, err := chain.ParseHash(fmt.Sprintf("%.64s", id))
 	if err != nil { // without a valid id, the call does not wait
-		return d.currentTemplate(ctx)
+		return c.currentTemplate(ctx)
 	}
-	return d.awaitNewTipTemplate(ctx, prev)
+	return c.awaitNewTipTemplate(ctx, prev)
 }
 
 func (c *call) parentState(b *chain.Block) (chain.State, error) {
@@ -151,13 +151,13 @@ func (c *call) parentState(b *chain.Block) (chain.State, error) {
 	return e.State, err
 }
 
-func (d *workCache) newBlockTemplateResult(p *chain.Params, s *workTemplate, since uint32) *BlockTemplate {
-	b := d.copyWithUniqueExtraNonce(s)
+func (c *workCache) newBlockTemplateResult(p *chain.Params, s *workTemplate, since uint32) *BlockTemplate {
+	b := c.copyWithUniqueExtraNonce(s)
 	txs := templateTxs(b.Txs)
 	return &BlockTemplate{
 		Capabilities: []string{"coinbasetxn", "longpoll", "proposal"}, Rules: []string{}, Mutable: []string{"time"},
 		Version: b.Header.Version, Previous: b.Header.Prev, Time: b.Header.Time, Bits: b.Header.Bits,
-		Height: b.Coinbase.Height, Target: d.target(b).String(), MinTime: since,
+		Height: b.Coinbase.Height, Target: c.target(b).String(), MinTime: since,
 		Poll: fmt.Sprintf("%v%d", b.Header.Prev, s.number), Nonces: "00000000ffffffff",
 		MaxSigOps: p.MaxBlock, MaxSize: p.MaxBlock, MaxWeight: perByte * p.MaxBlock,
 		Coinbase: templateCoinbase(b, txs), Txs: txs,
@@ -326,16 +326,16 @@ func getWork(c *call) (any, error) {
 
 // templateForGetwork returns the template for a getwork call. A long poll waits for a new tip, unless the tip has
 // already changed since the calling host last received work.
-func (d *workCache) templateForGetwork(ctx context.Context, v httpRequest) (*workTemplate, error) {
-	s, err := d.currentTemplate(ctx)
+func (c *workCache) templateForGetwork(ctx context.Context, v httpRequest) (*workTemplate, error) {
+	s, err := c.currentTemplate(ctx)
 	if err != nil || !v.long {
 		return s, err
 	}
-	prev, known := d.lastTipSentTo(v.host)
+	prev, known := c.lastTipSentTo(v.host)
 	if !known {
 		prev = s.block.Header.Prev
 	}
-	return d.awaitNewTipTemplate(ctx, prev)
+	return c.awaitNewTipTemplate(ctx, prev)
 }
 
 // submitSolvedHeader submits a solved header in getwork's format. It returns "" if the block is on the best chain

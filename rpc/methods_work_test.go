@@ -36,59 +36,59 @@ func serveMiningNode(t testing.TB) (*miningNode, *Server) {
 	return w, serve(t, w.fakeNode)
 }
 
-func (s *miningNode) Template(context.Context) (*chain.Block, error) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.asked++
-	if s.never != nil {
-		return nil, s.never
+func (n *miningNode) Template(context.Context) (*chain.Block, error) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	n.asked++
+	if n.never != nil {
+		return nil, n.never
 	}
 	plan := chaintest.Plan{Name: "shop", Pay: chaintest.Address(9)}
-	for _, e := range slices.SortedFunc(slices.Values(s.pool.All()), func(a, b mempool.Entry) int { return int(a.Tx.Fee() - b.Tx.Fee()) }) {
+	for _, e := range slices.SortedFunc(slices.Values(n.pool.All()), func(a, b mempool.Entry) int { return int(a.Tx.Fee() - b.Tx.Fee()) }) {
 		plan.Txs = append(plan.Txs, e.Tx.Tx())
 	}
-	b := chaintest.Block(s.p, s.ledger.State, plan)
+	b := chaintest.Block(n.p, n.ledger.State, plan)
 	b.Header.Nonce = 0
 	return b, nil
 }
 
-func (s *miningNode) SubmitBlock(_ context.Context, b *chain.Block) error {
-	txs, err := chain.CheckTxs(s.p, b.Txs)
+func (n *miningNode) SubmitBlock(_ context.Context, b *chain.Block) error {
+	txs, err := chain.CheckTxs(n.p, b.Txs)
 	if err != nil {
 		return err
 	}
-	checked, err := chain.CheckBlock(s.p, b.Header, b.Coinbase, txs)
+	checked, err := chain.CheckBlock(n.p, b.Header, b.Coinbase, txs)
 	if err != nil {
 		return err
 	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	parent, known := s.entries[b.Header.Prev]
-	switch _, twice := s.entries[b.ID()]; {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	parent, known := n.entries[b.Header.Prev]
+	switch _, twice := n.entries[b.ID()]; {
 	case twice:
 		return fmt.Errorf("our own block was not taken: %w", node.ErrKnown)
 	case !known:
 		return node.ErrOrphan
-	case int64(b.Header.Time) > int64(parent.State.Time)+s.p.Ahead:
+	case int64(b.Header.Time) > int64(parent.State.Time)+n.p.Ahead:
 		return node.ErrFuture
 	}
-	s.keep(checked, node.Complete)
-	if b.Header.Prev != s.ledger.State.ID {
+	n.keep(checked, node.Complete)
+	if b.Header.Prev != n.ledger.State.ID {
 		return nil
 	}
-	s.ledger.Connect(checked)
-	s.best = append(s.best, b.ID())
-	s.pool = mempool.New(mempool.Config{})
-	s.move()
+	n.ledger.Connect(checked)
+	n.best = append(n.best, b.ID())
+	n.pool = mempool.New(mempool.Config{})
+	n.move()
 	return nil
 }
 
 // rival adds another miner's block to the best chain.
-func (s *miningNode) rival() chain.Hash {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	b := s.grow("rival")
-	s.move()
+func (n *miningNode) rival() chain.Hash {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	b := n.grow("rival")
+	n.move()
 	return b.ID()
 }
 

@@ -57,16 +57,16 @@ func ServeMetrics(addr string, g prometheus.Gatherer, log *slog.Logger) (*Metric
 }
 
 // Addr returns the address that the server listens on.
-func (d *MetricsServer) Addr() string { return d.listener.Addr().String() }
+func (s *MetricsServer) Addr() string { return s.listener.Addr().String() }
 
 // Close stops the server. It gives requests in progress one second to finish.
-func (d *MetricsServer) Close() error {
+func (s *MetricsServer) Close() error {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 	defer cancel()
-	err := d.http.Shutdown(ctx)
+	err := s.http.Shutdown(ctx)
 	if errors.Is(err, context.DeadlineExceeded) {
-		err = d.http.Close()
+		err = s.http.Close()
 	}
-	<-d.done
+	<-s.done
 	return err
 }

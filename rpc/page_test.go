@@ -21,14 +21,14 @@ type browser struct {
 	cookies []*http.Cookie
 }
 
-func (v *browser) fetch(method, path, body string, change ...func(*http.Request)) (*http.Response, string) {
-	v.t.Helper()
+func (b *browser) fetch(method, path, body string, change ...func(*http.Request)) (*http.Response, string) {
+	b.t.Helper()
 	addCookies := func(r *http.Request) {
-		for _, c := range v.cookies {
+		for _, c := range b.cookies {
 			r.AddCookie(c)
 		}
 	}
-	return fetch(v.t, method, v.base+path, body, slices.Insert(change, 0, addCookies)...)
+	return fetch(b.t, method, b.base+path, body, slices.Insert(change, 0, addCookies)...)
 }
 
 // servePage starts a server and returns the link to its web page.

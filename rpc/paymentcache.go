@@ -18,24 +18,24 @@ type paymentCache struct {
 	bytes int
 }
 
-func (k *paymentCache) get(id chain.Hash) (tx classmate.Origin, ok bool) {
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	tx, ok = k.txs[id]
+func (c *paymentCache) get(id chain.Hash) (tx classmate.Origin, ok bool) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	tx, ok = c.txs[id]
 	return tx, ok
 }
 
 // add adds the transactions of a block. A full cache is emptied first.
-func (k *paymentCache) add(b chain.CheckedBlock) {
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	if k.txs == nil || k.bytes+b.Size() > maxCachedBytes {
-		k.txs, k.bytes = map[chain.Hash]classmate.Origin{}, 0
+func (c *paymentCache) add(b chain.CheckedBlock) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.txs == nil || c.bytes+b.Size() > maxCachedBytes {
+		c.txs, c.bytes = map[chain.Hash]classmate.Origin{}, 0
 	}
-	k.bytes += b.Size()
-	k.txs[b.CoinbaseID()] = classmate.Origin{Coinbase: b.Block().Coinbase}
+	c.bytes += b.Size()
+	c.txs[b.CoinbaseID()] = classmate.Origin{Coinbase: b.Block().Coinbase}
 	for _, t := range b.Txs() {
-		k.txs[t.ID()] = classmate.Origin{Payment: t.Tx()}
+		c.txs[t.ID()] = classmate.Origin{Payment: t.Tx()}
 	}
 }
 

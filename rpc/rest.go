@@ -66,9 +66,9 @@ func (s *Server) serveREST(w http.ResponseWriter, r *http.Request) {
 
 // encodeResult converts the method's result to the requested format. It returns the content type and the body of the
 // response.
-func (q *restRequest) encodeResult(result json.RawMessage) (contentType string, answer []byte) {
-	if q.format == "json" {
-		if q.id {
+func (r *restRequest) encodeResult(result json.RawMessage) (contentType string, answer []byte) {
+	if r.format == "json" {
+		if r.id {
 			result = fmt.Appendf(nil, `{"blockhash":%s}`, result)
 		}
 		return "application/json", line(result)
@@ -77,14 +77,14 @@ func (q *restRequest) encodeResult(result json.RawMessage) (contentType string, 
 	if json.Unmarshal(result, &digits) != nil {
 		panic("a method of the REST interface answers no hex")
 	}
-	if q.format == "hex" {
+	if r.format == "hex" {
 		return "text/plain", line([]byte(digits))
 	}
 	raw, err := hex.DecodeString(digits)
 	if err != nil {
 		panic(err)
 	}
-	if q.id {
+	if r.id {
 		slices.Reverse(raw)
 	}
 	return "application/octet-stream", raw
@@ -134,7 +134,7 @@ const usualHeaders = 5
 
 // parseHeadersPath parses the rest of the path /rest/headers/. It is either HASH, with an optional count in the query,
 // or the older form COUNT/HASH.
-func (q *restRequest) parseHeadersPath(words []string, count string, verbose bool) *Error {
+func (r *restRequest) parseHeadersPath(words []string, count string, verbose bool) *Error {
 	if len(words) == 2 {
 		count, words = words[0], words[1:]
 	}
@@ -148,7 +148,7 @@ func (q *restRequest) parseHeadersPath(words []string, count string, verbose boo
 			return Errorf(InvalidParameter, "Header count is invalid or out of acceptable range (1-%d): %s", maxHeaders, Clean(count))
 		}
 	}
-	q.method, q.params = &restHeaders, []any{words[0], n, verbose}
+	r.method, r.params = &restHeaders, []any{words[0], n, verbose}
 	return nil
 }
 

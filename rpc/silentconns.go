@@ -16,27 +16,27 @@ type silentConns struct {
 
 // trackUntilFirstRequest tracks a new connection until the first request arrives or the connection is closed. The HTTP
 // server calls it whenever the state of a connection changes.
-func (f *silentConns) trackUntilFirstRequest(c net.Conn, state http.ConnState) {
-	f.mu.Lock()
-	defer f.mu.Unlock()
+func (s *silentConns) trackUntilFirstRequest(c net.Conn, state http.ConnState) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
 	switch {
 	case state != http.StateNew:
-		delete(f.conns, c)
-	case f.over:
+		delete(s.conns, c)
+	case s.over:
 		_ = c.Close()
-	case f.conns == nil:
-		f.conns = map[net.Conn]struct{}{c: {}}
+	case s.conns == nil:
+		s.conns = map[net.Conn]struct{}{c: {}}
 	default:
-		f.conns[c] = struct{}{}
+		s.conns[c] = struct{}{}
 	}
 }
 
 // close closes the tracked connections. After that, trackUntilFirstRequest closes new connections immediately.
-func (f *silentConns) close() {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	f.over = true
-	for c := range f.conns {
+func (s *silentConns) close() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.over = true
+	for c := range s.conns {
 		_ = c.Close() // this makes the server's pending read fail
 	}
 }

@@ -66,27 +66,27 @@ func easiestWork(p *chain.Params) chain.Target {
 }
 
 // target returns the target that miners get for block b.
-func (d *workCache) target(b *chain.Block) chain.Target {
+func (c *workCache) target(b *chain.Block) chain.Target {
 	t, _ := b.Header.Bits.Target()
-	if d.easiest.Cmp(t) < 0 {
-		return d.easiest
+	if c.easiest.Cmp(t) < 0 {
+		return c.easiest
 	}
 	return t
 }
 
 // currentTemplate returns a template for the current tip: the cached one if it is still valid, and otherwise a new one.
-func (d *workCache) currentTemplate(ctx context.Context) (*workTemplate, error) {
+func (c *workCache) currentTemplate(ctx context.Context) (*workTemplate, error) {
 	select {
-	case d.fetching <- struct{}{}:
-		defer func() { <-d.fetching }()
+	case c.fetching <- struct{}{}:
+		defer func() { <-c.fetching }()
 	case <-ctx.Done():
 		return nil, ctx.Err()
 	}
-	if s := d.latest; s != nil && !s.hasTipMoved() && time.Now().Before(s.expires) {
+	if s := c.latest; s != nil && !s.hasTipMoved() && time.Now().Before(s.expires) {
 		return s, nil
 	}
-	over := d.node.Moved()
-	b, err := d.node.Template(ctx)
+	over := c.node.Moved()
+	b, err := c.node.Template(ctx)
 	switch {
 	case err != nil:
 		return nil, err
@@ -94,16 +94,16 @@ func (d *workCache) currentTemplate(ctx context.Context) (*workTemplate, error) 
 		return nil, errors.New("the template has no room for an extra nonce")
 	}
 	s := &workTemplate{number: 1, block: b, branch: chain.MerkleBranch(b.Leaves(), 0), tipMoved: over, expires: time.Now().Add(templateLife)}
-	if d.latest != nil {
-		s.number = d.latest.number + 1
+	if c.latest != nil {
+		s.number = c.latest.number + 1
 	}
-	d.latest = s
+	c.latest = s
 	return s, nil
 }
 
-func (s *workTemplate) hasTipMoved() bool {
+func (t *workTemplate) hasTipMoved() bool {
 	select {
-	case <-s.tipMoved:
+	case <-t.tipMoved:
 		return true
 	default:
 		return false
@@ -112,11 +112,11 @@ func (s *workTemplate) hasTipMoved() bool {
 
 // awaitNewTipTemplate returns a template as soon as the tip differs from the given one. After longPollTime, it returns
 // the current template even if the tip is the same.
-func (d *workCache) awaitNewTipTemplate(ctx context.Context, prev chain.Hash) (*workTemplate, error) {
+func (c *workCache) awaitNewTipTemplate(ctx context.Context, prev chain.Hash) (*workTemplate, error) {
 	poll, cancel := context.WithTimeout(ctx, longPollTime)
 	defer cancel()
 	for {
-		s, err := d.currentTemplate(ctx)
+		s, err := c.currentTemplate(ctx)
 		if err != nil || s.block.Header.Prev != prev {
 			return s, err
 		}
@@ -132,17 +132,17 @@ func (d *workCache) awaitNewTipTemplate(ctx context.Context, prev chain.Hash) (*
 		case ctx.Err() != nil:
 			return nil, errors.New("the node is stopping, or the caller has disconnected")
 		case poll.Err() != nil:
-			return d.currentTemplate(ctx)
+			return c.currentTemplate(ctx)
 		}
 	}
 }
 
 // copyWithUniqueExtraNonce returns a copy of the template's block for one miner, with a unique extra nonce. The node's
 // own miner counts its extra nonces up from zero, so a high bit is set to avoid the same numbers.
-func (d *workCache) copyWithUniqueExtraNonce(s *workTemplate) *chain.Block {
+func (c *workCache) copyWithUniqueExtraNonce(s *workTemplate) *chain.Block {
 	cb := *s.block.Coinbase
 	cb.Extra = slices.Clone(cb.Extra)
-	binary.LittleEndian.PutUint64(cb.Extra, d.extra.Add(1)|1<<62)
+	binary.LittleEndian.PutUint64(cb.Extra, c.extra.Add(1)|1<<62)
 	h := s.block.Header
 	h.Root = chain.MerkleFromBranch(cb.ID(), 0, s.branch)
 	return &chain.Block{Header: h, Coinbase: &cb, Txs: s.block.Txs}
@@ -150,27 +150,27 @@ func (d *workCache) copyWithUniqueExtraNonce(s *workTemplate) *chain.Block {
 
 // storeIssuedBlock keeps a block whose header was sent to a miner, so that blockForSolvedHeader can find it. It deletes
 // blocks that are based on earlier tips.
-func (d *workCache) storeIssuedBlock(b *chain.Block) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	if len(d.issueOrder) > 0 && d.issued[d.issueOrder[0]].Header.Prev != b.Header.Prev {
-		clear(d.issued)
-		d.issueOrder = nil
+func (c *workCache) storeIssuedBlock(b *chain.Block) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if len(c.issueOrder) > 0 && c.issued[c.issueOrder[0]].Header.Prev != b.Header.Prev {
+		clear(c.issued)
+		c.issueOrder = nil
 	}
-	if len(d.issueOrder) >= maxIssued {
-		delete(d.issued, d.issueOrder[0])
-		d.issueOrder = d.issueOrder[1:]
+	if len(c.issueOrder) >= maxIssued {
+		delete(c.issued, c.issueOrder[0])
+		c.issueOrder = c.issueOrder[1:]
 	}
-	d.issued[b.Header.Root] = b
-	d.issueOrder = append(d.issueOrder, b.Header.Root)
+	c.issued[b.Header.Root] = b
+	c.issueOrder = append(c.issueOrder, b.Header.Root)
 }
 
 // blockForSolvedHeader returns the complete block for a header that a miner has solved. It returns nil if the header is
 // unknown or based on an earlier tip.
-func (d *workCache) blockForSolvedHeader(h chain.Header) *chain.Block {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	b := d.issued[h.Root]
+func (c *workCache) blockForSolvedHeader(h chain.Header) *chain.Block {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	b := c.issued[h.Root]
 	if b == nil || b.Header.Prev != h.Prev || b.Header.Bits != h.Bits {
 		return nil
 	}
@@ -178,19 +178,19 @@ func (d *workCache) blockForSolvedHeader(h chain.Header) *chain.Block {
 }
 
 // recordHostTip remembers the tip on which the work sent to a host was based.
-func (d *workCache) recordHostTip(host string, tip chain.Hash) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	if _, known := d.lastTips[host]; !known && len(d.lastTips) >= maxLastTips {
-		clear(d.lastTips) // as a result, a forgotten host may wait for the next tip in a long poll, although there is already new work for it
+func (c *workCache) recordHostTip(host string, tip chain.Hash) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if _, known := c.lastTips[host]; !known && len(c.lastTips) >= maxLastTips {
+		clear(c.lastTips) // as a result, a forgotten host may wait for the next tip in a long poll, although there is already new work for it
 	}
-	d.lastTips[host] = tip
+	c.lastTips[host] = tip
 }
 
 // lastTipSentTo returns the tip on which the last work sent to a host was based.
-func (d *workCache) lastTipSentTo(host string) (tip chain.Hash, known bool) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	tip, known = d.lastTips[host]
+func (c *workCache) lastTipSentTo(host string) (tip chain.Hash, known bool) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	tip, known = c.lastTips[host]
 	return tip, known
 }

@@ -225,8 +225,8 @@ func CutBlocks(chunk []byte) ([]Raw, error) {
 // Chain yields the blocks of the best chain in order of height, and returns their number n. If side is set, it also
 // yields the blocks of all other branches, after the best chain's block at the same height. It omits the genesis
 // block and condemned blocks.
-func (r queries) Chain(side bool) (n uint64, blocks iter.Seq2[Raw, error], err error) {
-	ids, err := query(r, func(s snapshot) ([]chain.Hash, error) {
+func (q queries) Chain(side bool) (n uint64, blocks iter.Seq2[Raw, error], err error) {
+	ids, err := query(q, func(s snapshot) ([]chain.Hash, error) {
 		tip, err := tipOf(s)
 		if err != nil {
 			return nil, err
@@ -237,25 +237,25 @@ func (r queries) Chain(side bool) (n uint64, blocks iter.Seq2[Raw, error], err e
 		}
 		return ids, err
 	})
-	return uint64(len(ids)), r.rawBlocks(ids), err
+	return uint64(len(ids)), q.rawBlocks(ids), err
 }
 
 // Branch is like Chain, for the given block and its ancestors, which need not be on the best chain.
-func (r queries) Branch(tip chain.Hash) (n uint64, blocks iter.Seq2[Raw, error], err error) {
+func (q queries) Branch(tip chain.Hash) (n uint64, blocks iter.Seq2[Raw, error], err error) {
 	var ids []chain.Hash
-	e, err := r.Entry(tip)
+	e, err := q.Entry(tip)
 	for err == nil && e.State.Height > 0 {
 		ids = append(ids, e.State.ID)
-		e, err = r.Entry(e.Header.Prev)
+		e, err = q.Entry(e.Header.Prev)
 	}
 	slices.Reverse(ids)
-	return uint64(len(ids)), r.rawBlocks(ids), err
+	return uint64(len(ids)), q.rawBlocks(ids), err
 }
 
-func (r queries) rawBlocks(ids []chain.Hash) iter.Seq2[Raw, error] {
+func (q queries) rawBlocks(ids []chain.Hash) iter.Seq2[Raw, error] {
 	return func(yield func(Raw, error) bool) {
 		for _, id := range ids {
-			raw, err := r.verifiedBodyBytes(id)
+			raw, err := q.verifiedBodyBytes(id)
 			if !yield(Raw{id, raw}, err) || err != nil {
 				return
 			}
@@ -264,8 +264,8 @@ func (r queries) rawBlocks(ids []chain.Hash) iter.Seq2[Raw, error] {
 }
 
 // verifiedBodyBytes returns the encoded body of a block. It returns an error if the body does not match the block's id.
-func (r queries) verifiedBodyBytes(id chain.Hash) ([]byte, error) {
-	raw, err := r.BodyBytes(id)
+func (q queries) verifiedBodyBytes(id chain.Hash) ([]byte, error) {
+	raw, err := q.BodyBytes(id)
 	if err != nil {
 		return nil, err
 	}

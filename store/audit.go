@@ -63,9 +63,9 @@ type Audit struct {
 
 // Audit flushes the write-back cache and returns a new Audit of the store. Nothing may be committed until the audit
 // has ended.
-func (b *chainDB) Audit() *Audit {
-	a := &Audit{queries: b.queries, p: b.params, want: map[byte]int{kindTip: 1}}
-	if err := b.Settle(); err != nil {
+func (db *chainDB) Audit() *Audit {
+	a := &Audit{queries: db.queries, p: db.params, want: map[byte]int{kindTip: 1}}
+	if err := db.Settle(); err != nil {
 		a.Fault("the indexes of the newest blocks cannot be written: %v", err)
 	}
 	a.checkGenesis()

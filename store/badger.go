@@ -155,23 +155,23 @@ func openStore(c Config, lock *dirlock.Lock, openChain func(*badgerKV) (*chainDB
 }
 
 // open opens the Badger database. It also prepares the checks of the folder and of the free disk space.
-func (d *badgerKV) open(c Config) (err error) {
+func (kv *badgerKV) open(c Config) (err error) {
 	folder := filepath.Join(c.Dir, cmp.Or(c.folder, databaseFolder))
 	if c.full != nil {
 		_ = os.Remove(filepath.Join(folder, reserveFile))
 	}
-	if d.folder, err = holdFolder(c.Dir, folder); err != nil {
+	if kv.folder, err = holdFolder(c.Dir, folder); err != nil {
 		return err
 	}
-	d.log, d.blocks = &badgerLog{log: c.Log}, newDiskBlocks(d.folder.handle)
-	if d.db, err = openDatabase(c, d.log); err != nil {
-		d.blocks.close()
-		d.folder.release()
+	kv.log, kv.blocks = &badgerLog{log: c.Log}, newDiskBlocks(kv.folder.handle)
+	if kv.db, err = openDatabase(c, kv.log); err != nil {
+		kv.blocks.close()
+		kv.folder.release()
 		return err
 	}
-	d.full, d.space = c.full, freeSpaceOf(c)
-	d.space.upkeep = d.maxBackgroundBytes
-	d.endCompactions = compactOnDemand(d.db, c.PauseCompactors, d.verifyTables, d.log)
+	kv.full, kv.space = c.full, freeSpaceOf(c)
+	kv.space.upkeep = kv.maxBackgroundBytes
+	kv.endCompactions = compactOnDemand(kv.db, c.PauseCompactors, kv.verifyTables, kv.log)
 	if c.full == nil {
 		keepReserve(folder)
 	}
@@ -192,20 +192,20 @@ func openNew(c Config) (*Badger, error) {
 
 // startWriteBack recovers the index changes that were not flushed before a crash, and starts the flusher. If the
 // database is read-only, the recovered changes stay in memory.
-func (b *chainDB) startWriteBack(c Config) error {
-	b.log = c.Log
+func (db *chainDB) startWriteBack(c Config) error {
+	db.log = c.Log
 	if c.full != nil {
-		b.readOnly = c.full
+		db.readOnly = c.full
 	}
-	if err := b.recoverUnflushed(); err != nil {
-		b.latest.replace(nil)
+	if err := db.recoverUnflushed(); err != nil {
+		db.latest.replace(nil)
 		if full := (*FullError)(nil); !errors.As(err, &full) {
 			err = damage(c.Dir, "the undo data of the newest blocks", err)
 		}
 		return err
 	}
-	if !b.limits.isDisabled() && b.readOnly == nil {
-		b.flusher = startFlusher(b)
+	if !db.limits.isDisabled() && db.readOnly == nil {
+		db.flusher = startFlusher(db)
 	}
 	return nil
 }
@@ -261,9 +261,9 @@ func openMarkedBook(c Config, m marker, d *badgerKV) (*chainDB, error) {
 }
 
 // checkNewestBlocks reads the newest blocks to detect damage. If they are readable, it updates the mark file.
-func (b *chainDB) checkNewestBlocks(c Config, m marker) error {
+func (db *chainDB) checkNewestBlocks(c Config, m marker) error {
 	if !m.Beginning {
-		if err := b.checkBlocksReadable(m.Suspect); err != nil {
+		if err := db.checkBlocksReadable(m.Suspect); err != nil {
 			return damage(c.Dir, "the newest blocks", err)
 		}
 	}
@@ -341,44 +341,45 @@ type badgerLog struct {
 
 // setErrorHandler registers f, to be called for every error that Badger logs. If Badger has already logged one,
 // setErrorHandler calls f immediately. f may be called during a write, so it must not wait for the write to end.
-func (c *badgerLog) setErrorHandler(f func(error)) {
-	c.onError.Store(&f)
-	if err := c.failure(); err != nil {
+func (bl *badgerLog) setErrorHandler(f func(error)) {
+	bl.onError.Store(&f)
+	if err := bl.failure(); err != nil {
 		f(err)
 	}
 }
 
 // failure returns the first error that Badger logged or that was passed to fail, or nil.
-func (c *badgerLog) failure() error {
-	if err := c.firstError.Load(); err != nil {
+func (bl *badgerLog) failure() error {
+	if err := bl.firstError.Load(); err != nil {
 		return *err
 	}
 	return nil
 }
 
 // fail makes all further writes fail, and calls the error handler.
-func (c *badgerLog) fail(err error) {
-	c.firstError.CompareAndSwap(nil, &err)
-	if f := c.onError.Load(); f != nil {
-		(*f)(c.failure())
+func (bl *badgerLog) fail(err error) {
+	bl.firstError.CompareAndSwap(nil, &err)
+	if f := bl.onError.Load(); f != nil {
+		(*f)(bl.failure())
 	}
 }
 
-func (c *badgerLog) record(l slog.Level, format string, args []any) {
+func (bl *badgerLog) record(l slog.Level, format string, args []any) {
 	text := strings.TrimSpace(fmt.Sprintf(format, args...))
 	if l >= slog.LevelError {
-		c.fail(fmt.Errorf("the database failed: %s", text))
+		bl.fail(fmt.Errorf("the database failed: %s", text))
 	}
-	if c.log != nil {
-		c.log(l, text)
+	if bl.log != nil {
+		bl.log(l, text)
 	}
 }
 
-func (c *badgerLog) Errorf(format string, args ...any)   { c.record(slog.LevelError, format, args) }
-func (c *badgerLog) Warningf(format string, args ...any) { c.record(slog.LevelWarn, format, args) }
+func (bl *badgerLog) Errorf(format string, args ...any) { bl.record(slog.LevelError, format, args) }
+
+func (bl *badgerLog) Warningf(format string, args ...any) { bl.record(slog.LevelWarn, format, args) }
 
 // Infof logs a debug message, because Badger's info messages are about routine work, such as compactions.
-func (c *badgerLog) Infof(format string, args ...any) { c.record(slog.LevelDebug, format, args) }
+func (bl *badgerLog) Infof(format string, args ...any) { bl.record(slog.LevelDebug, format, args) }
 
 // Debugf drops the message. Badger sends four for every write, which would cost a thirtieth of a payment's CPU time.
 func (*badgerLog) Debugf(string, ...any) {}
@@ -397,27 +398,27 @@ type badgerKV struct {
 
 // setFailureHandler registers f, to be called when the database can no longer be written to. f may be called more than
 // once. It must not wait for a write to end.
-func (d *badgerKV) setFailureHandler(f func(error)) {
-	d.log.setErrorHandler(f)
-	d.folder.watchForRemoval(f)
+func (kv *badgerKV) setFailureHandler(f func(error)) {
+	kv.log.setErrorHandler(f)
+	kv.folder.watchForRemoval(f)
 }
 
 // checkWritable returns the reason why the database cannot be written to, or nil if it can.
-func (d *badgerKV) checkWritable() error {
-	return cmp.Or(d.log.failure(), d.folder.checkStillAtPath(), d.space.require(0))
+func (kv *badgerKV) checkWritable() error {
+	return cmp.Or(kv.log.failure(), kv.folder.checkStillAtPath(), kv.space.require(0))
 }
 
 // awaitWritable is like checkWritable, but first waits while the compactions are far behind the writes.
-func (d *badgerKV) awaitWritable() error {
+func (kv *badgerKV) awaitWritable() error {
 	for {
-		if err := d.checkWritable(); err != nil || !hasBacklog(d.db) {
+		if err := kv.checkWritable(); err != nil || !hasBacklog(kv.db) {
 			return err
 		}
 		time.Sleep(100 * time.Millisecond)
 	}
 }
 
-func (d *badgerKV) close() error { return errors.Join(d.closeWithoutHanging(), d.lock.Release()) }
+func (kv *badgerKV) close() error { return errors.Join(kv.closeWithoutHanging(), kv.lock.Release()) }
 
 // closeRetries is the interval at which closeWithoutHanging checks whether the database can still be written to, while
 // it waits for Badger.
@@ -426,89 +427,89 @@ const closeRetries = 5 * time.Second
 // closeWithoutHanging closes Badger. To do so, Badger must write its memory tables, and retries forever if that fails.
 // If the database cannot be written to, closeWithoutHanging therefore does not wait for Badger, and leaves the files as
 // after a crash: all acknowledged writes are on disk, and the next open recovers them.
-func (d *badgerKV) closeWithoutHanging() error {
-	defer d.folder.release()
-	if d.full != nil {
-		d.blocks.close()
-		return d.closeBadger()
+func (kv *badgerKV) closeWithoutHanging() error {
+	defer kv.folder.release()
+	if kv.full != nil {
+		kv.blocks.close()
+		return kv.closeBadger()
 	}
-	if err := cmp.Or(d.folder.checkStillAtPath(), d.space.require(0)); err != nil {
+	if err := cmp.Or(kv.folder.checkStillAtPath(), kv.space.require(0)); err != nil {
 		return err
 	}
 	closed := make(chan error, 1)
-	go func() { closed <- d.closeBadger() }()
+	go func() { closed <- kv.closeBadger() }()
 	for {
 		select {
 		case err := <-closed:
-			d.blocks.close()
+			kv.blocks.close()
 			return err
 		case <-time.After(closeRetries):
-			if err := d.checkWritable(); err != nil {
+			if err := kv.checkWritable(); err != nil {
 				return err
 			}
 		}
 	}
 }
 
-func (d *badgerKV) closeBadger() error {
-	d.endCompactions()
-	return d.db.Close()
+func (kv *badgerKV) closeBadger() error {
+	kv.endCompactions()
+	return kv.db.Close()
 }
 
 // verify verifies the checksums of all tables. This is necessary because Badger reports no error for a damaged part
 // of a table, and treats the keys in it as missing.
-func (d *badgerKV) verify() error { return d.verifyTables(context.Background()) }
+func (kv *badgerKV) verify() error { return kv.verifyTables(context.Background()) }
 
 // verifyTables is like verify, but returns early if ctx ends.
-func (d *badgerKV) verifyTables(ctx context.Context) error {
-	for _, t := range d.db.Tables() {
+func (kv *badgerKV) verifyTables(ctx context.Context) error {
+	for _, t := range kv.db.Tables() {
 		if err := ctx.Err(); err != nil {
 			return err
 		}
-		_, err := salvage.CheckTable(filepath.Join(d.db.Opts().Dir, salvage.TableName(t.ID)), salvage.AllBlocks)
+		_, err := salvage.CheckTable(filepath.Join(kv.db.Opts().Dir, salvage.TableName(t.ID)), salvage.AllBlocks)
 		if errors.Is(err, fs.ErrNotExist) { // the table was compacted, or the folder has moved, which heldFolder reports
 			continue
 		}
-		if err != nil && d.hasTable(t.ID) { // a compaction truncates a table before it deletes it
-			return damage(d.space.dir, salvage.TableName(t.ID), err)
+		if err != nil && kv.hasTable(t.ID) { // a compaction truncates a table before it deletes it
+			return damage(kv.space.dir, salvage.TableName(t.ID), err)
 		}
 	}
 	return nil
 }
 
-func (d *badgerKV) hasTable(id uint64) bool {
-	return slices.ContainsFunc(d.db.Tables(), func(t badger.TableInfo) bool { return t.ID == id })
+func (kv *badgerKV) hasTable(id uint64) bool {
+	return slices.ContainsFunc(kv.db.Tables(), func(t badger.TableInfo) bool { return t.ID == id })
 }
 
 // batchLimit returns Badger's limit for a transaction, minus some room for the entries that Badger itself adds.
-func (d *badgerKV) batchLimit() batchSize {
-	return batchSize{d.db.MaxBatchCount() - 8, d.db.MaxBatchSize() - 1024}
+func (kv *badgerKV) batchLimit() batchSize {
+	return batchSize{kv.db.MaxBatchCount() - 8, kv.db.MaxBatchSize() - 1024}
 }
 
-func (d *badgerKV) view(f func(snapshot) error) error {
-	return d.db.View(func(txn *badger.Txn) error { return f(&badgerSnapshot{txn}) })
+func (kv *badgerKV) view(f func(snapshot) error) error {
+	return kv.db.View(func(txn *badger.Txn) error { return f(&badgerSnapshot{txn}) })
 }
 
-func (d *badgerKV) hold() (snapshot, func()) {
-	txn := d.db.NewTransaction(false)
+func (kv *badgerKV) hold() (snapshot, func()) {
+	txn := kv.db.NewTransaction(false)
 	return &badgerSnapshot{txn}, txn.Discard
 }
 
 // write writes a batch in one synced transaction. After a crash, either all or none of the batch is on disk. Once a
 // write has failed, all later ones fail too, because only the next open can determine what is on disk.
-func (d *badgerKV) write(b *batch) error {
-	if d.full != nil {
-		return d.full
+func (kv *badgerKV) write(b *batch) error {
+	if kv.full != nil {
+		return kv.full
 	}
-	if err := d.awaitWritable(); err != nil {
+	if err := kv.awaitWritable(); err != nil {
 		return err
 	}
-	written, err := d.blocks.allocateLogs(b)
+	written, err := kv.blocks.allocateLogs(b)
 	if err != nil {
-		return &FullError{Dir: d.space.dir, Least: d.space.kept}
+		return &FullError{Dir: kv.space.dir, Least: kv.space.kept}
 	}
 	defer written()
-	err = d.db.Update(func(txn *badger.Txn) error {
+	err = kv.db.Update(func(txn *badger.Txn) error {
 		run := make([]badger.Entry, len(b.run)) // allocate all entries at once
 		for i, p := range b.run {
 			run[i].Key, run[i].Value = p.key, p.value
@@ -522,7 +523,7 @@ func (d *badgerKV) write(b *batch) error {
 		return fmt.Errorf("a step of %d entries and %d bytes: %w", b.weight.entries, b.weight.bytes, err)
 	}
 	if err == nil {
-		err = d.log.failure()
+		err = kv.log.failure()
 	}
 	return err
 }
@@ -539,8 +540,8 @@ var errUnreadable = errors.New("it cannot be read")
 
 type badgerSnapshot struct{ txn *badger.Txn }
 
-func (v *badgerSnapshot) get(key []byte) ([]byte, error) {
-	item, err := v.txn.Get(key)
+func (snap *badgerSnapshot) get(key []byte) ([]byte, error) {
+	item, err := snap.txn.Get(key)
 	if errors.Is(err, badger.ErrKeyNotFound) {
 		return nil, nil
 	}
@@ -555,10 +556,10 @@ func (v *badgerSnapshot) get(key []byte) ([]byte, error) {
 	return nonNil(value), err
 }
 
-func (v *badgerSnapshot) each(s span, f func(key, value []byte) error) error {
+func (snap *badgerSnapshot) each(s span, f func(key, value []byte) error) error {
 	o := badger.DefaultIteratorOptions
 	o.Prefix, o.Reverse, o.PrefetchValues = s.prefix, s.backward, false
-	it := v.txn.NewIterator(o)
+	it := snap.txn.NewIterator(o)
 	defer it.Close()
 	for it.Seek(s.startKey()); it.Valid(); it.Next() {
 		if err := visit(it.Item(), s.keys, f); err != nil {

@@ -80,92 +80,92 @@ func openChainDB(p *chain.Params, d kvStore, g flushLimits) (*chainDB, error) {
 }
 
 // viewLatest calls f with the latest snapshot.
-func (b *chainDB) viewLatest(f func(snapshot) error) error {
-	h := b.latest.acquire()
-	defer b.latest.release(h)
+func (db *chainDB) viewLatest(f func(snapshot) error) error {
+	h := db.latest.acquire()
+	defer db.latest.release(h)
 	return f(h.snapshot)
 }
 
-func (b *chainDB) logf(level slog.Level, format string, args ...any) {
-	if b.log != nil {
-		b.log(level, fmt.Sprintf(format, args...))
+func (db *chainDB) logf(level slog.Level, format string, args ...any) {
+	if db.log != nil {
+		db.log(level, fmt.Sprintf(format, args...))
 	}
 }
 
 // writeGenesis writes the genesis block in one transaction. If a crash interrupts it, the store is still empty, and
 // the next open writes the genesis block again.
-func (b *chainDB) writeGenesis() error {
-	genesis, err := chain.DecodeTrusted(b.params.GenesisID(), b.params.Genesis.Bytes())
+func (db *chainDB) writeGenesis() error {
+	genesis, err := chain.DecodeTrusted(db.params.GenesisID(), db.params.Genesis.Bytes())
 	if err != nil {
-		return fmt.Errorf("the genesis of %s: %w", b.params.Name, err)
+		return fmt.Errorf("the genesis of %s: %w", db.params.Name, err)
 	}
-	s := b.params.GenesisState()
+	s := db.params.GenesisState()
 	e := node.Entry{Header: genesis.Header(), State: s, Status: node.Complete}
-	p := newPlan(&treeSnapshot{}, b.kv.batchLimit())
+	p := newPlan(&treeSnapshot{}, db.kv.batchLimit())
 	p.step = newBatch()
 	p.bodies[s.ID] = genesis
 	if err := p.addEntry(e, s.ID); err != nil {
 		return err
 	}
-	if err := p.writeTip(s, chain.Hash{}, b.params.GenesisCoins()); err != nil {
+	if err := p.writeTip(s, chain.Hash{}, db.params.GenesisCoins()); err != nil {
 		return err
 	}
-	return b.writeAndRefresh(p.step)
+	return db.writeAndRefresh(p.step)
 }
 
 // writeAndRefresh writes a batch, and makes it visible to queries.
-func (b *chainDB) writeAndRefresh(change *batch) error {
-	if err := b.kv.write(change); err != nil {
+func (db *chainDB) writeAndRefresh(change *batch) error {
+	if err := db.kv.write(change); err != nil {
 		return err
 	}
-	return b.refreshSnapshot()
+	return db.refreshSnapshot()
 }
 
 // Commit writes steps in order. They are durable when Commit returns nil. If the error wraps ErrLogic, nothing was
 // written. Commit merges the steps into their net effect and writes it in one transaction. If that is impossible
 // because the effect is too large, Commit uses several transactions, and never splits a step between them. A crash or
 // an error between two of them leaves a shorter, but valid chain.
-func (b *chainDB) Commit(steps ...node.Step) error {
-	return b.whileOpen(func() error {
-		b.writing.Lock()
-		defer b.writing.Unlock()
-		if err := b.commit(steps); err != nil {
+func (db *chainDB) Commit(steps ...node.Step) error {
+	return db.whileOpen(func() error {
+		db.writing.Lock()
+		defer db.writing.Unlock()
+		if err := db.commit(steps); err != nil {
 			return fmt.Errorf("commit: %w", err)
 		}
 		return nil
 	})
 }
 
-func (b *chainDB) commit(steps []node.Step) error {
-	behind, err := b.cacheStateForCommit(steps)
+func (db *chainDB) commit(steps []node.Step) error {
+	behind, err := db.cacheStateForCommit(steps)
 	if err != nil {
 		return err
 	}
-	p, err := b.planCommit(steps, behind)
-	if err == nil && b.condemnsNewBranch(steps) {
+	p, err := db.planCommit(steps, behind)
+	if err == nil && db.condemnsNewBranch(steps) {
 		// A condemned block stays condemned, and if a damaged table lacks a coin, a valid block that spends it seems invalid.
-		err = b.kv.verify()
+		err = db.kv.verify()
 	}
 	if err != nil {
 		return err
 	}
-	n, err := b.write(p.batches)
+	n, err := db.write(p.batches)
 	if n > 0 {
-		b.recordMoves(p.moves[:p.movesUpTo[n-1]])
+		db.recordMoves(p.moves[:p.movesUpTo[n-1]])
 	}
-	err = cmp.Or(err, b.refreshSnapshot())
-	b.scheduleFlush()
+	err = cmp.Or(err, db.refreshSnapshot())
+	db.scheduleFlush()
 	return err
 }
 
 // write writes batches until one fails, and returns how many are on disk. They may include the failed one, because a
 // write can take effect and still return an error.
-func (b *chainDB) write(batches []*batch) (n int, err error) {
+func (db *chainDB) write(batches []*batch) (n int, err error) {
 	for i, batch := range batches {
-		if err = b.kv.write(batch); err == nil {
+		if err = db.kv.write(batch); err == nil {
 			continue
 		}
-		if b.kv.view(batch.checkWritten) == nil {
+		if db.kv.view(batch.checkWritten) == nil {
 			i++
 		}
 		if full := (*FullError)(nil); i > 0 && errors.As(err, &full) {
@@ -181,22 +181,22 @@ func (b *chainDB) write(batches []*batch) (n int, err error) {
 // must write all index changes itself: either there is no cache, or the commit condemns a block whose index changes are
 // not flushed. In the latter case, it first flushes the cache, so that the commit can delete the block's index
 // entries.
-func (b *chainDB) cacheStateForCommit(steps []node.Step) (*unflushedState, error) {
-	if b.limits.isDisabled() {
-		return nil, b.writeFailure()
+func (db *chainDB) cacheStateForCommit(steps []node.Step) (*unflushedState, error) {
+	if db.limits.isDisabled() {
+		return nil, db.writeFailure()
 	}
-	if err := b.waitForCacheRoom(); err != nil {
+	if err := db.waitForCacheRoom(); err != nil {
 		return nil, err
 	}
-	if b.condemnsUnflushed(steps) {
-		return nil, b.flushAll()
+	if db.condemnsUnflushed(steps) {
+		return nil, db.flushAll()
 	}
-	return b.unflushedState(), nil
+	return db.unflushedState(), nil
 }
 
 // condemnsUnflushed reports whether a commit with the given steps condemns a block that has unflushed index changes,
 // or would have some after the commit.
-func (b *chainDB) condemnsUnflushed(steps []node.Step) bool {
+func (db *chainDB) condemnsUnflushed(steps []node.Step) bool {
 	bodies, undo := map[chain.Hash]bool{}, false
 	for _, s := range steps {
 		undo = undo || s.Undo // disconnecting a block adds unflushed index changes
@@ -205,18 +205,18 @@ func (b *chainDB) condemnsUnflushed(steps []node.Step) bool {
 		}
 	}
 	return slices.ContainsFunc(condemnedBlocks(steps), func(id chain.Hash) bool {
-		_, unflushed := b.filterOf(id)
+		_, unflushed := db.filterOf(id)
 		return unflushed || undo || bodies[id]
 	})
 }
 
 // condemnsNewBranch reports whether the steps condemn a block whose parent is not condemned before it. Only such a
 // decision depends on the coins.
-func (b *chainDB) condemnsNewBranch(steps []node.Step) bool {
+func (db *chainDB) condemnsNewBranch(steps []node.Step) bool {
 	var previous chain.Hash
 	for _, id := range condemnedBlocks(steps) {
 		var e, parent node.Entry
-		err := b.viewLatest(func(s snapshot) (err error) {
+		err := db.viewLatest(func(s snapshot) (err error) {
 			if e, err = entryOf(s, id); err == nil {
 				parent, err = entryOf(s, e.Header.Prev)
 			}
@@ -242,9 +242,9 @@ func condemnedBlocks(steps []node.Step) (ids []chain.Hash) {
 	return ids
 }
 
-func (b *chainDB) planCommit(steps []node.Step, cache *unflushedState) (p *plan, err error) {
-	err = b.viewLatest(func(s snapshot) error {
-		p = newPlan(s, b.kv.batchLimit())
+func (db *chainDB) planCommit(steps []node.Step, cache *unflushedState) (p *plan, err error) {
+	err = db.viewLatest(func(s snapshot) error {
+		p = newPlan(s, db.kv.batchLimit())
 		p.unflushed = cache
 		for i, step := range steps {
 			if err := p.addStep(step); err != nil {
@@ -258,7 +258,7 @@ func (b *chainDB) planCommit(steps []node.Step, cache *unflushedState) (p *plan,
 
 // Put stores a value of at most MaxNamed bytes under a name. The value is durable when Put returns nil. A nil value
 // deletes the name. Each package that uses Put has its own prefix for names.
-func (b *chainDB) Put(name string, value []byte) error {
+func (db *chainDB) Put(name string, value []byte) error {
 	if len(value) > MaxNamed {
 		return fmt.Errorf("%q: %d bytes, allowed %d", name, len(value), MaxNamed)
 	}
@@ -268,45 +268,45 @@ func (b *chainDB) Put(name string, value []byte) error {
 	} else {
 		change.put(keyNamed(name), value)
 	}
-	return b.whileOpen(func() error {
-		b.writing.Lock()
-		defer b.writing.Unlock()
-		return b.writeAndRefresh(change)
+	return db.whileOpen(func() error {
+		db.writing.Lock()
+		defer db.writing.Unlock()
+		return db.writeAndRefresh(change)
 	})
 }
 
 // Broken returns a channel that is closed when the store can no longer write. This happens if a flush or a background
 // task of the database fails, or if the data folder is gone. The method Why returns the reason. Without this channel,
 // the failure would only be noticed at the next commit, which may be hours later.
-func (b *chainDB) Broken() <-chan struct{} { return b.broken.Done() }
+func (db *chainDB) Broken() <-chan struct{} { return db.broken.Done() }
 
 // Why returns the reason why the store can no longer write, or nil if it can.
-func (b *chainDB) Why() error {
-	why := context.Cause(b.broken)
+func (db *chainDB) Why() error {
+	why := context.Cause(db.broken)
 	if why != nil {
-		b.writing.Lock()
-		defer b.writing.Unlock()
-		b.reported = true // the caller gets the error now, so Close does not return it again
+		db.writing.Lock()
+		defer db.writing.Unlock()
+		db.reported = true // the caller gets the error now, so Close does not return it again
 	}
 	return why
 }
 
 // Close waits for calls in progress, closes all Readers, flushes the write-back cache and closes the database. If the
 // disk is full, it does not flush, and the next open recovers the changes. Further calls of Close do nothing.
-func (b *chainDB) Close() error {
-	b.open.Lock()
-	defer b.open.Unlock()
-	if b.closed {
+func (db *chainDB) Close() error {
+	db.open.Lock()
+	defer db.open.Unlock()
+	if db.closed {
 		return nil
 	}
-	b.closed = true
-	b.readers.releaseSnapshots()
-	err := b.stopWriteBack()
-	b.latest.replace(nil)
-	closed := b.kv.close()
-	b.writing.Lock()
-	defer b.writing.Unlock()
-	if b.reported && errors.Is(closed, context.Cause(b.broken)) {
+	db.closed = true
+	db.readers.releaseSnapshots()
+	err := db.stopWriteBack()
+	db.latest.replace(nil)
+	closed := db.kv.close()
+	db.writing.Lock()
+	defer db.writing.Unlock()
+	if db.reported && errors.Is(closed, context.Cause(db.broken)) {
 		closed = nil
 	}
 	return errors.Join(err, closed)
@@ -314,10 +314,10 @@ func (b *chainDB) Close() error {
 
 // whileOpen calls f unless the store is closed. f must not call whileOpen again: if Close is already waiting for the
 // outer call, the inner call would wait for Close.
-func (b *chainDB) whileOpen(f func() error) error {
-	b.open.RLock()
-	defer b.open.RUnlock()
-	if b.closed {
+func (db *chainDB) whileOpen(f func() error) error {
+	db.open.RLock()
+	defer db.open.RUnlock()
+	if db.closed {
 		return ErrClosed
 	}
 	return f()

@@ -30,30 +30,30 @@ func newCoinChange(c chain.Coin) coinChange {
 	return coinChange{owner: c.Owner, value: c.Value, height: c.Height, coinbase: c.Coinbase}
 }
 
-func (f coinChange) coin(o chain.OutPoint) chain.Coin {
-	return chain.Coin{OutPoint: o, Value: f.value, Owner: f.owner, Height: f.height, Coinbase: f.coinbase}
+func (c coinChange) coin(o chain.OutPoint) chain.Coin {
+	return chain.Coin{OutPoint: o, Value: c.value, Owner: c.owner, Height: c.height, Coinbase: c.coinbase}
 }
 
 // unspentAt reports whether the coin is unspent when the tip is at the given height.
-func (f *coinChange) unspentAt(top uint64) bool {
-	return !f.uncreated && (f.spentAt == 0 || f.spentAt > top) && (!f.created || f.height <= top)
+func (c *coinChange) unspentAt(top uint64) bool {
+	return !c.uncreated && (c.spentAt == 0 || c.spentAt > top) && (!c.created || c.height <= top)
 }
 
 // unspent reports whether the coin is unspent after all changes in the layer.
-func (f *coinChange) unspent() bool { return !f.uncreated && f.spentAt == 0 }
+func (c *coinChange) unspent() bool { return !c.uncreated && c.spentAt == 0 }
 
 // unchanged reports whether the coin has the same state after all changes in the layer as before them.
-func (f *coinChange) unchanged() bool {
-	return f.unspent() == f.onDisk && !(f.onDisk && f.heightChanged)
+func (c *coinChange) unchanged() bool {
+	return c.unspent() == c.onDisk && !(c.onDisk && c.heightChanged)
 }
 
 // undoCreation records that the block that created the coin was disconnected.
-func (f *coinChange) undoCreation() { f.uncreated, f.created, f.spentAt = true, false, 0 }
+func (c *coinChange) undoCreation() { c.uncreated, c.created, c.spentAt = true, false, 0 }
 
 // recreate records that a block at the given height creates the coin again.
-func (f *coinChange) recreate(height uint64) {
-	f.heightChanged = f.onDisk && (f.heightChanged || f.height != height)
-	f.uncreated, f.created, f.spentAt, f.height = false, true, 0, height
+func (c *coinChange) recreate(height uint64) {
+	c.heightChanged = c.onDisk && (c.heightChanged || c.height != height)
+	c.uncreated, c.created, c.spentAt, c.height = false, true, 0, height
 }
 
 // coinChanges stores coin changes in insertion order, with a compact index. Most changes are written and read only
@@ -107,14 +107,14 @@ func outPointHash(o chain.OutPoint) uint64 {
 }
 
 // recordAt returns the record with number i.
-func (f *coinChanges) recordAt(i uint32) *coinRecord {
-	return &f.chunks[(i-1)/chunkRecords][(i-1)%chunkRecords]
+func (c *coinChanges) recordAt(i uint32) *coinRecord {
+	return &c.chunks[(i-1)/chunkRecords][(i-1)%chunkRecords]
 }
 
 // find returns the change of a coin, which the caller may modify in place. It returns nil if the coin has no record.
-func (f *coinChanges) find(o chain.OutPoint) *coinChange {
-	for i := f.index[outPointHash(o)]; i > 0; {
-		r := f.recordAt(i)
+func (c *coinChanges) find(o chain.OutPoint) *coinChange {
+	for i := c.index[outPointHash(o)]; i > 0; {
+		r := c.recordAt(i)
 		if r.OutPoint == o {
 			return &r.coinChange
 		}
@@ -124,28 +124,28 @@ func (f *coinChanges) find(o chain.OutPoint) *coinChange {
 }
 
 // add adds a record for a coin that does not have one yet.
-func (f *coinChanges) add(o chain.OutPoint, is coinChange) *coinChange {
-	last := (f.count + f.dropped) / chunkRecords
-	if last == len(f.chunks) {
+func (c *coinChanges) add(o chain.OutPoint, is coinChange) *coinChange {
+	last := (c.count + c.dropped) / chunkRecords
+	if last == len(c.chunks) {
 		room := 0 // the first chunk starts empty and grows, because most layers are small
 		if last > 0 {
 			room = chunkRecords
 		}
-		f.chunks = append(f.chunks, make([]coinRecord, 0, room))
+		c.chunks = append(c.chunks, make([]coinRecord, 0, room))
 	}
 	mark := outPointHash(o)
-	f.chunks[last] = append(f.chunks[last], coinRecord{o, f.index[mark], is})
-	f.count++
-	f.index[mark] = uint32(f.count + f.dropped)
-	return &f.recordAt(uint32(f.count + f.dropped)).coinChange
+	c.chunks[last] = append(c.chunks[last], coinRecord{o, c.index[mark], is})
+	c.count++
+	c.index[mark] = uint32(c.count + c.dropped)
+	return &c.recordAt(uint32(c.count + c.dropped)).coinChange
 }
 
 // drop removes the record of a coin, if it has one.
-func (f *coinChanges) drop(o chain.OutPoint) {
+func (c *coinChanges) drop(o chain.OutPoint) {
 	mark := outPointHash(o)
 	var newer *coinRecord
-	for i := f.index[mark]; i > 0; {
-		r := f.recordAt(i)
+	for i := c.index[mark]; i > 0; {
+		r := c.recordAt(i)
 		if r.OutPoint != o {
 			newer, i = r, r.previous
 			continue
@@ -154,20 +154,20 @@ func (f *coinChanges) drop(o chain.OutPoint) {
 		case newer != nil:
 			newer.previous = r.previous
 		case r.previous > 0:
-			f.index[mark] = r.previous
+			c.index[mark] = r.previous
 		default:
-			delete(f.index, mark)
+			delete(c.index, mark)
 		}
 		r.previous = droppedRecord
-		f.count, f.dropped = f.count-1, f.dropped+1
+		c.count, c.dropped = c.count-1, c.dropped+1
 		return
 	}
 }
 
 // records yields all records with their numbers.
-func (f *coinChanges) records() iter.Seq2[uint32, *coinRecord] {
+func (c *coinChanges) records() iter.Seq2[uint32, *coinRecord] {
 	return func(yield func(uint32, *coinRecord) bool) {
-		for n, list := range f.chunks {
+		for n, list := range c.chunks {
 			for i := range list {
 				if list[i].previous != droppedRecord && !yield(uint32(n*chunkRecords+i+1), &list[i]) {
 					return
@@ -178,16 +178,16 @@ func (f *coinChanges) records() iter.Seq2[uint32, *coinRecord] {
 }
 
 // clone returns a copy. If most records have been dropped, it omits them.
-func (f *coinChanges) clone() coinChanges {
-	if f.dropped > f.count {
+func (c *coinChanges) clone() coinChanges {
+	if c.dropped > c.count {
 		own := newCoinChanges()
-		for _, r := range f.records() {
+		for _, r := range c.records() {
 			own.add(r.OutPoint, r.coinChange)
 		}
 		return own
 	}
-	own := coinChanges{index: maps.Clone(f.index), count: f.count, dropped: f.dropped}
-	for _, list := range f.chunks {
+	own := coinChanges{index: maps.Clone(c.index), count: c.count, dropped: c.dropped}
+	for _, list := range c.chunks {
 		own.chunks = append(own.chunks, slices.Clone(list))
 	}
 	return own

@@ -194,24 +194,24 @@ func live(s *Badger, p *chain.Params, task string) error {
 }
 
 // liveOn acts, but condemns nothing: load does not know what was condemned.
-func (w *model) liveOn() []node.Step {
-	if w.rnd.IntN(4) == 0 {
-		if s := w.some(true); s != nil {
-			return w.reorganise(s)
+func (m *model) liveOn() []node.Step {
+	if m.rnd.IntN(4) == 0 {
+		if s := m.some(true); s != nil {
+			return m.reorganise(s)
 		}
 	}
-	parent := w.tip
-	if w.rnd.IntN(3) == 0 {
-		parent = w.order[max(0, len(w.order)-5)]
+	parent := m.tip
+	if m.rnd.IntN(3) == 0 {
+		parent = m.order[max(0, len(m.order)-5)]
 	}
-	s := w.grow(parent)
+	s := m.grow(parent)
 	switch {
-	case w.stones[s.id()] != nil:
+	case m.stones[s.id()] != nil:
 		return nil
-	case parent == w.tip:
-		return []node.Step{w.extend(s)}
+	case parent == m.tip:
+		return []node.Step{m.extend(s)}
 	}
-	return []node.Step{w.aside(s)}
+	return []node.Step{m.aside(s)}
 }
 
 // panicking stands in for a test in a process that runs none.

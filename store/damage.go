@@ -142,56 +142,56 @@ func recreateFolder(folder string) error {
 // run checks the files of a database before Badger opens them. Badger itself would create a new database if the
 // manifest is missing, delete the tables that a truncated manifest does not list, and end the process if it cannot
 // read a table. It would also report disk corruption as a torn write.
-func (l *databaseCheck) run(o badger.Options) error {
-	if err := l.listFiles(); err != nil {
-		return damage(l.dir, wholeFolder, err)
+func (c *databaseCheck) run(o badger.Options) error {
+	if err := c.listFiles(); err != nil {
+		return damage(c.dir, wholeFolder, err)
 	}
-	if err := checkOpenable(l.folder); err != nil {
-		return damage(l.dir, "its files", err)
+	if err := checkOpenable(c.folder); err != nil {
+		return damage(c.dir, "its files", err)
 	}
-	if err := l.readManifest(o); err != nil {
-		return damage(l.dir, badger.ManifestFilename, err)
+	if err := c.readManifest(o); err != nil {
+		return damage(c.dir, badger.ManifestFilename, err)
 	}
-	if _, err := badger.OpenKeyRegistry(badger.KeyRegistryOptions{Dir: l.folder, ReadOnly: true}); err != nil {
-		return damage(l.dir, badger.KeyRegistryFileName, err)
+	if _, err := badger.OpenKeyRegistry(badger.KeyRegistryOptions{Dir: c.folder, ReadOnly: true}); err != nil {
+		return damage(c.dir, badger.KeyRegistryFileName, err)
 	}
-	if l.logs == 0 && !l.suspect {
-		return damage(l.dir, "the value log is missing", nil)
+	if c.logs == 0 && !c.suspect {
+		return damage(c.dir, "the value log is missing", nil)
 	}
-	newest, err := l.checkListedTables()
+	newest, err := c.checkListedTables()
 	if err == nil {
-		err = l.checkMemtableLogs()
-	}
-	if err == nil {
-		err = l.checkUnlistedTables(newest)
+		err = c.checkMemtableLogs()
 	}
 	if err == nil {
-		err = l.checkNewestValueLog(newest)
+		err = c.checkUnlistedTables(newest)
+	}
+	if err == nil {
+		err = c.checkNewestValueLog(newest)
 	}
 	return err
 }
 
 // checkNewestValueLog keeps Badger from truncating that log at a damaged value. newest is the highest version in the
 // tables.
-func (l *databaseCheck) checkNewestValueLog(newest uint64) error {
-	if l.newestValueLog == "" {
+func (c *databaseCheck) checkNewestValueLog(newest uint64) error {
+	if c.newestValueLog == "" {
 		return nil
 	}
-	for version := range l.memtableVersions {
+	for version := range c.memtableVersions {
 		newest = max(newest, version)
 	}
 	largeKinds := []byte{kindBody, kindDiff, kindNamed}
-	if err := salvage.CheckValueLog(filepath.Join(l.folder, l.newestValueLog), largeKinds, newest); err != nil {
-		return damage(l.dir, l.newestValueLog, err)
+	if err := salvage.CheckValueLog(filepath.Join(c.folder, c.newestValueLog), largeKinds, newest); err != nil {
+		return damage(c.dir, c.newestValueLog, err)
 	}
 	return nil
 }
 
-func (l *databaseCheck) checkMemtableLogs() error {
-	l.memtableVersions = map[uint64]bool{}
-	for _, name := range l.memtableLogs {
-		if _, err := salvage.CheckMemtableLog(filepath.Join(l.folder, name), l.memtableVersions); err != nil {
-			return damage(l.dir, name, err)
+func (c *databaseCheck) checkMemtableLogs() error {
+	c.memtableVersions = map[uint64]bool{}
+	for _, name := range c.memtableLogs {
+		if _, err := salvage.CheckMemtableLog(filepath.Join(c.folder, name), c.memtableVersions); err != nil {
+			return damage(c.dir, name, err)
 		}
 	}
 	return nil
@@ -212,46 +212,46 @@ type databaseCheck struct {
 	compacted        map[uint64]bool // tables that the manifest records as deleted
 }
 
-func (l *databaseCheck) listFiles() error {
-	files, err := os.ReadDir(l.folder)
+func (c *databaseCheck) listFiles() error {
+	files, err := os.ReadDir(c.folder)
 	if err != nil {
 		return err
 	}
-	l.tables = map[uint64]int64{}
+	c.tables = map[uint64]int64{}
 	for _, f := range files {
 		info, err := f.Info()
 		if err != nil {
 			return err
 		}
-		l.recordFile(f.Name(), info.Size())
+		c.recordFile(f.Name(), info.Size())
 	}
 	return nil
 }
 
-func (l *databaseCheck) recordFile(name string, size int64) {
+func (c *databaseCheck) recordFile(name string, size int64) {
 	id, kind := salvage.FileKind(name)
 	switch kind {
 	case ".sst":
-		l.tables[id] = size
+		c.tables[id] = size
 		return
 	case salvage.ValueLog:
-		l.logs++
+		c.logs++
 	case ".mem":
 	default:
 		return
 	}
 	switch {
 	case size == 0:
-		l.emptyLogs = append(l.emptyLogs, name)
+		c.emptyLogs = append(c.emptyLogs, name)
 	case kind == ".mem":
-		l.memtableLogs = append(l.memtableLogs, name)
+		c.memtableLogs = append(c.memtableLogs, name)
 	default:
-		l.newestValueLog = max(l.newestValueLog, name)
+		c.newestValueLog = max(c.newestValueLog, name)
 	}
 }
 
-func (l *databaseCheck) readManifest(o badger.Options) error {
-	f, err := os.Open(filepath.Join(l.folder, badger.ManifestFilename))
+func (c *databaseCheck) readManifest(o badger.Options) error {
+	f, err := os.Open(filepath.Join(c.folder, badger.ManifestFilename))
 	if err != nil {
 		return err
 	}
@@ -264,8 +264,8 @@ func (l *databaseCheck) readManifest(o badger.Options) error {
 	if _, err := f.ReadAt(raw, 0); err != nil {
 		return err
 	}
-	l.manifest = m.Tables
-	l.compacted, err = deletedTables(raw)
+	c.manifest = m.Tables
+	c.compacted, err = deletedTables(raw)
 	return err
 }
 
@@ -293,7 +293,7 @@ func deletedTables(manifest []byte) (map[uint64]bool, error) {
 // anyway.
 const wholeTables = 256 << 20
 
-func (l *databaseCheck) checkTable(id uint64, t badger.TableManifest, total int64) (newest uint64, err error) {
+func (c *databaseCheck) checkTable(id uint64, t badger.TableManifest, total int64) (newest uint64, err error) {
 	blocks := salvage.LastBlock
 	switch {
 	// the blocks cannot be checked, because their checksums are those of the uncompressed data, and CheckTable does not
@@ -303,22 +303,22 @@ func (l *databaseCheck) checkTable(id uint64, t badger.TableManifest, total int6
 	case total <= wholeTables:
 		blocks = salvage.AllBlocks
 	}
-	return salvage.CheckTable(filepath.Join(l.folder, salvage.TableName(id)), blocks)
+	return salvage.CheckTable(filepath.Join(c.folder, salvage.TableName(id)), blocks)
 }
 
 // checkListedTables checks the tables that are in the manifest. It returns the highest version among their entries.
-func (l *databaseCheck) checkListedTables() (newest uint64, err error) {
+func (c *databaseCheck) checkListedTables() (newest uint64, err error) {
 	total := int64(0)
-	for _, size := range l.tables {
+	for _, size := range c.tables {
 		total += size
 	}
-	for id, t := range l.manifest {
-		if _, there := l.tables[id]; !there {
-			return 0, damage(l.dir, fmt.Sprintf("%s is missing", salvage.TableName(id)), nil)
+	for id, t := range c.manifest {
+		if _, there := c.tables[id]; !there {
+			return 0, damage(c.dir, fmt.Sprintf("%s is missing", salvage.TableName(id)), nil)
 		}
-		version, err := l.checkTable(id, t, total)
+		version, err := c.checkTable(id, t, total)
 		if err != nil {
-			return 0, damage(l.dir, salvage.TableName(id), err)
+			return 0, damage(c.dir, salvage.TableName(id), err)
 		}
 		newest = max(newest, version)
 	}
@@ -330,39 +330,39 @@ func (l *databaseCheck) checkListedTables() (newest uint64, err error) {
 // be newer than its output, which omits deleted keys. Tables that a compaction wrote contain no newer version than the
 // listed tables. Flushed memory tables contain newer ones, but the same entries are still in the log of the memory
 // table. Any other unlisted table means that the manifest is damaged.
-func (l *databaseCheck) checkUnlistedTables(newest uint64) error {
-	for id := range l.tables {
-		if _, named := l.manifest[id]; named {
+func (c *databaseCheck) checkUnlistedTables(newest uint64) error {
+	for id := range c.tables {
+		if _, named := c.manifest[id]; named {
 			continue
 		}
-		l.unlistedTables = append(l.unlistedTables, salvage.TableName(id))
-		version, err := salvage.CheckTable(filepath.Join(l.folder, salvage.TableName(id)), salvage.LastBlock)
+		c.unlistedTables = append(c.unlistedTables, salvage.TableName(id))
+		version, err := salvage.CheckTable(filepath.Join(c.folder, salvage.TableName(id)), salvage.LastBlock)
 		// if a table cannot be read, it was never completed and may be deleted
-		if err == nil && version > newest && !l.memtableVersions[version] && !l.compacted[id] {
-			return damage(l.dir, fmt.Sprintf("%s does not name %s", badger.ManifestFilename, salvage.TableName(id)), nil)
+		if err == nil && version > newest && !c.memtableVersions[version] && !c.compacted[id] {
+			return damage(c.dir, fmt.Sprintf("%s does not name %s", badger.ManifestFilename, salvage.TableName(id)), nil)
 		}
 	}
 	return nil
 }
 
 // hasEmptyValueLog reports whether there is an empty value log, which may mean that blocks are lost.
-func (l *databaseCheck) hasEmptyValueLog() bool {
-	return slices.ContainsFunc(l.emptyLogs, func(name string) bool { return filepath.Ext(name) == salvage.ValueLog })
+func (c *databaseCheck) hasEmptyValueLog() bool {
+	return slices.ContainsFunc(c.emptyLogs, func(name string) bool { return filepath.Ext(name) == salvage.ValueLog })
 }
 
 // removeLeftovers deletes files that a crash has left. These are empty logs, and tables that are not in the manifest
 // and could fill the disk. A log is left empty if the process crashes while Badger creates or deletes it. Badger
 // would fail to open a database with an empty log at the first attempt, and succeed at the next one.
-func (l *databaseCheck) removeLeftovers() error {
-	if len(l.emptyLogs)+len(l.unlistedTables) == 0 {
+func (c *databaseCheck) removeLeftovers() error {
+	if len(c.emptyLogs)+len(c.unlistedTables) == 0 {
 		return nil
 	}
-	for _, name := range append(l.emptyLogs, l.unlistedTables...) {
-		if err := os.Remove(filepath.Join(l.folder, name)); err != nil {
+	for _, name := range append(c.emptyLogs, c.unlistedTables...) {
+		if err := os.Remove(filepath.Join(c.folder, name)); err != nil {
 			return fmt.Errorf("remove what a crash left: %w", err)
 		}
 	}
-	atomicfile.SyncDir(l.folder)
+	atomicfile.SyncDir(c.folder)
 	return nil
 }
 
@@ -371,8 +371,8 @@ const newestBlocks = 16
 
 // checkBlocksReadable returns an error if one of the newest blocks or its undo data is unreadable. If all is set, it
 // reads all blocks.
-func (b *chainDB) checkBlocksReadable(all bool) error {
-	return b.kv.view(func(s snapshot) error {
+func (db *chainDB) checkBlocksReadable(all bool) error {
+	return db.kv.view(func(s snapshot) error {
 		if all {
 			return readAll(s)
 		}

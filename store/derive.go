@@ -57,14 +57,14 @@ type keyValue struct{ key, value []byte }
 
 // compare compares two entries by key. It first compares the 8 bytes after the kind, which are part of an id or
 // address, because that is fast and sufficient in most cases.
-func (p keyValue) compare(q keyValue) int {
+func (kv keyValue) compare(q keyValue) int {
 	const n = 1 + 8
-	if len(p.key) >= n && len(q.key) >= n && p.key[0] == q.key[0] {
-		if c := cmp.Compare(keyStart(p.key[1:]), keyStart(q.key[1:])); c != 0 {
+	if len(kv.key) >= n && len(q.key) >= n && kv.key[0] == q.key[0] {
+		if c := cmp.Compare(keyStart(kv.key[1:]), keyStart(q.key[1:])); c != 0 {
 			return c
 		}
 	}
-	return bytes.Compare(p.key, q.key)
+	return bytes.Compare(kv.key, q.key)
 }
 
 // coinKeyValue returns the database entry for an unspent coin. kind is either kindCoin or kindOwned.

@@ -304,28 +304,28 @@ func newBlockFilter(b chain.CheckedBlock) *blockFilter {
 	return &blockFilter{starts: slices.Clip(list), txs: txs}
 }
 
-func (n *blockFilter) sort() {
-	n.once.Do(func() {
-		slices.Sort(n.starts)
-		slices.SortFunc(n.txs, chain.Hash.Compare)
+func (f *blockFilter) sort() {
+	f.once.Do(func() {
+		slices.Sort(f.starts)
+		slices.SortFunc(f.txs, chain.Hash.Compare)
 	})
 }
 
-func (n *blockFilter) hasKeyStart(name uint64) bool {
-	n.sort()
-	_, found := slices.BinarySearch(n.starts, name)
+func (f *blockFilter) hasKeyStart(name uint64) bool {
+	f.sort()
+	_, found := slices.BinarySearch(f.starts, name)
 	return found
 }
 
 // txsWithPrefix returns those of the block's transaction ids that begin with the given prefix.
-func (n *blockFilter) txsWithPrefix(prefix []byte) []chain.Hash {
-	n.sort()
-	first, _ := slices.BinarySearchFunc(n.txs, prefix, func(id chain.Hash, p []byte) int { return bytes.Compare(id[:], p) })
+func (f *blockFilter) txsWithPrefix(prefix []byte) []chain.Hash {
+	f.sort()
+	first, _ := slices.BinarySearchFunc(f.txs, prefix, func(id chain.Hash, p []byte) int { return bytes.Compare(id[:], p) })
 	last := first
-	for last < len(n.txs) && bytes.HasPrefix(n.txs[last][:], prefix) {
+	for last < len(f.txs) && bytes.HasPrefix(f.txs[last][:], prefix) {
 		last++
 	}
-	return n.txs[first:last]
+	return f.txs[first:last]
 }
 
 // keyStart returns the first 8 bytes of an id or address, which is the part that a blockFilter stores.

@@ -19,10 +19,10 @@ const (
 
 // writeAllButLastBatch writes the keys of a frozen layer, except for the last batch, which it returns. The caller must
 // write that batch together with the flush marker.
-func (b *chainDB) writeAllButLastBatch(l *dirtyLayer) (rest *batch, err error) {
+func (db *chainDB) writeAllButLastBatch(l *dirtyLayer) (rest *batch, err error) {
 	l.applyPending()
-	room := b.kv.batchLimit()
-	s := &batchWriter{kv: b.kv, next: newBatch(), limit: batchSize{
+	room := db.kv.batchLimit()
+	s := &batchWriter{kv: db.kv, next: newBatch(), limit: batchSize{
 		min(room.entries, flushEntries) - 2, // leave room for the flush marker and the flush target, which the caller adds to the last batch
 		min(room.bytes, flushBytes) - entrySize(keyFlushed, keyTip) - 32 - entrySize(keyFlushTarget, nil),
 	}}
@@ -31,7 +31,7 @@ func (b *chainDB) writeAllButLastBatch(l *dirtyLayer) (rest *batch, err error) {
 			return nil, err
 		}
 	}
-	if err := b.viewLatest(func(now snapshot) error { return s.writeHistoryAndIndexes(now, l) }); err != nil {
+	if err := db.viewLatest(func(now snapshot) error { return s.writeHistoryAndIndexes(now, l) }); err != nil {
 		return nil, err
 	}
 	if err := s.flush(); err != nil {
@@ -54,38 +54,38 @@ type batchWriter struct {
 	next  *batch     // database transaction to which the next entries are added
 }
 
-// flush sorts the added entries, and writes them in full transactions. The remaining entries stay in s.next.
-func (s *batchWriter) flush() error {
-	slices.SortFunc(s.pairs, keyValue.compare)
-	for _, p := range s.pairs {
+// flush sorts the added entries, and writes them in full transactions. The remaining entries stay in w.next.
+func (w *batchWriter) flush() error {
+	slices.SortFunc(w.pairs, keyValue.compare)
+	for _, p := range w.pairs {
 		one := batchSize{1, entrySize(p.key, p.value)}
-		weight := s.next.weight.plus(one)
-		if !weight.fits(s.limit) && len(s.next.run) > 0 {
-			if err := s.kv.write(s.next); err != nil {
+		weight := w.next.weight.plus(one)
+		if !weight.fits(w.limit) && len(w.next.run) > 0 {
+			if err := w.kv.write(w.next); err != nil {
 				return err
 			}
-			s.next = newBatch()
+			w.next = newBatch()
 			weight = one
 		}
-		s.next.run, s.next.weight = append(s.next.run, p), weight
+		w.next.run, w.next.weight = append(w.next.run, p), weight
 	}
-	s.pairs = s.pairs[:0]
+	w.pairs = w.pairs[:0]
 	return nil
 }
 
-func (s *batchWriter) add(p keyValue) error {
-	s.pairs = append(s.pairs, p)
-	if len(s.pairs) < flushSorted {
+func (w *batchWriter) add(p keyValue) error {
+	w.pairs = append(w.pairs, p)
+	if len(w.pairs) < flushSorted {
 		return nil
 	}
-	return s.flush()
+	return w.flush()
 }
 
 // writeCoins writes the coin changes of a layer to one of the two coin indexes: kindCoin or kindOwned. To save
 // memory, it sorts and writes them in several parts. It skips coins that are the same as before the layer, such as
 // those that were created and spent in it. In a recovered layer, it writes all coins, because some of the changes may
 // be on disk.
-func (s *batchWriter) writeCoins(l *dirtyLayer, kind byte) error {
+func (w *batchWriter) writeCoins(l *dirtyLayer, kind byte) error {
 	parts := 1 + l.coins.count/flushSorted
 	for part := range parts {
 		for _, r := range l.coins.records() {
@@ -96,9 +96,9 @@ func (s *batchWriter) writeCoins(l *dirtyLayer, kind byte) error {
 			if !r.unspent() {
 				p.value = nil
 			}
-			s.pairs = append(s.pairs, p)
+			w.pairs = append(w.pairs, p)
 		}
-		if err := s.flush(); err != nil {
+		if err := w.flush(); err != nil {
 			return err
 		}
 	}
@@ -112,7 +112,7 @@ func (r *coinRecord) keyFraction(kind byte) int {
 
 // writeHistoryAndIndexes writes the history entries and the entries in the transaction and spend indexes for the blocks
 // in a layer. It derives them from the block bodies, which it reads from disk.
-func (s *batchWriter) writeHistoryAndIndexes(now snapshot, l *dirtyLayer) error {
+func (w *batchWriter) writeHistoryAndIndexes(now snapshot, l *dirtyLayer) error {
 	off, due := map[uint64]chain.Hash{}, map[chain.Hash]bool{}
 	for _, b := range l.disconnected {
 		off[b.height] = b.id
@@ -123,29 +123,29 @@ func (s *batchWriter) writeHistoryAndIndexes(now snapshot, l *dirtyLayer) error 
 	for _, on := range l.connected {
 		b, err := bodyOf(now, on.id)
 		if err == nil && due[on.id] {
-			err = s.writeTxAndSpendIndex(b)
+			err = w.writeTxAndSpendIndex(b)
 			delete(due, on.id)
 		}
 		if err == nil {
-			err = s.writeHistory(now, off, historyItems(b, on.height), on.height, l.recovered)
+			err = w.writeHistory(now, off, historyItems(b, on.height), on.height, l.recovered)
 		}
 		if err != nil {
 			return err
 		}
 	}
 	for height := range off {
-		if err := s.writeHistory(now, off, nil, height, l.recovered); err != nil {
+		if err := w.writeHistory(now, off, nil, height, l.recovered); err != nil {
 			return err
 		}
 	}
-	return s.indexStoredBlocks(now, due)
+	return w.indexStoredBlocks(now, due)
 }
 
 // writeHistory updates the history at one height. It deletes the items of the block that was disconnected at this
 // height, and writes those of the connected block. The parameter off contains the disconnected blocks by height;
 // writeHistory removes the one at this height from it. The parameter on contains the items of the connected block. An
 // item that both blocks have in common is already on disk, and is written only if again is set.
-func (s *batchWriter) writeHistory(
+func (w *batchWriter) writeHistory(
 	now snapshot, off map[uint64]chain.Hash, on map[historyKey]HistoryItem, height uint64, again bool,
 ) error {
 	var was map[historyKey]HistoryItem
@@ -163,12 +163,12 @@ func (s *batchWriter) writeHistory(
 		if there && old == item && !again {
 			continue
 		}
-		if err := s.add(keyValue{keyHistory(key.owner, key.at), encodeItem(item)}); err != nil {
+		if err := w.add(keyValue{keyHistory(key.owner, key.at), encodeItem(item)}); err != nil {
 			return err
 		}
 	}
 	for key := range was {
-		if err := s.add(keyValue{key: keyHistory(key.owner, key.at)}); err != nil {
+		if err := w.add(keyValue{key: keyHistory(key.owner, key.at)}); err != nil {
 			return err
 		}
 	}
@@ -176,20 +176,20 @@ func (s *batchWriter) writeHistory(
 }
 
 // writeTxAndSpendIndex writes the entries of a block in the transaction and spend indexes.
-func (s *batchWriter) writeTxAndSpendIndex(b chain.CheckedBlock) error {
+func (w *batchWriter) writeTxAndSpendIndex(b chain.CheckedBlock) error {
 	for _, key := range bodyKeys(b) {
-		if err := s.add(keyValue{key, []byte{}}); err != nil {
+		if err := w.add(keyValue{key, []byte{}}); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (s *batchWriter) indexStoredBlocks(now snapshot, ids map[chain.Hash]bool) error {
+func (w *batchWriter) indexStoredBlocks(now snapshot, ids map[chain.Hash]bool) error {
 	for id := range ids {
 		b, err := bodyOf(now, id)
 		if err == nil {
-			err = s.writeTxAndSpendIndex(b)
+			err = w.writeTxAndSpendIndex(b)
 		}
 		if err != nil {
 			return err

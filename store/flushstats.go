@@ -22,10 +22,10 @@ type flushTracker struct {
 }
 
 // Due returns the state of the write-back cache. It does not wait for writes to end.
-func (b *chainDB) Due() FlushStats {
-	b.stats.mu.Lock()
-	defer b.stats.mu.Unlock()
-	return b.stats.due
+func (db *chainDB) Due() FlushStats {
+	db.stats.mu.Lock()
+	defer db.stats.mu.Unlock()
+	return db.stats.due
 }
 
 // setUnflushed updates the number of unflushed blocks and their memory use.

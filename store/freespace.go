@@ -80,10 +80,10 @@ func (s freeSpace) require(bytes uint64) error {
 // maxBackgroundBytes returns how many bytes Badger may write in the background. This covers the memory tables and a
 // compaction of level 0 into the base level. The compaction needs space for the new tables before it deletes the old
 // ones.
-func (d *badgerKV) maxBackgroundBytes() uint64 {
-	o := d.db.Opts()
+func (kv *badgerKV) maxBackgroundBytes() uint64 {
+	o := kv.db.Opts()
 	sum := int64(o.NumMemtables) * o.MemTableSize
-	for _, l := range d.db.Levels() {
+	for _, l := range kv.db.Levels() {
 		if l.Level == 0 || l.IsBaseLevel {
 			sum += l.Size
 		}

@@ -9,19 +9,19 @@ import (
 
 // TxBlocks returns the ids of the stored blocks that contain a transaction, on any branch. The transaction may be a
 // coinbase. The ids are sorted.
-func (r queries) TxBlocks(tx chain.Hash) ([]chain.Hash, error) {
-	return r.idsAfterPrefix(keysTx(tx))
+func (q queries) TxBlocks(tx chain.Hash) ([]chain.Hash, error) {
+	return q.idsAfterPrefix(keysTx(tx))
 }
 
 // Spenders returns the ids of the transactions that spend an output, in stored blocks on any branch. These
 // transactions conflict with each other. The ids are sorted.
-func (r queries) Spenders(o chain.OutPoint) ([]chain.Hash, error) {
-	return r.idsAfterPrefix(keysSpend(o))
+func (q queries) Spenders(o chain.OutPoint) ([]chain.Hash, error) {
+	return q.idsAfterPrefix(keysSpend(o))
 }
 
 // idsAfterPrefix returns the ids that follow the given prefix in the keys of the database, without duplicates.
-func (r queries) idsAfterPrefix(prefix []byte) (ids []chain.Hash, err error) {
-	err = r.view(func(s snapshot) error {
+func (q queries) idsAfterPrefix(prefix []byte) (ids []chain.Hash, err error) {
+	err = q.view(func(s snapshot) error {
 		return s.each(span{prefix: prefix, keys: true}, func(key, _ []byte) error {
 			id := chain.Hash(key[len(prefix) : len(prefix)+32])
 			if n := len(ids); n == 0 || ids[n-1] != id {
@@ -34,8 +34,8 @@ func (r queries) idsAfterPrefix(prefix []byte) (ids []chain.Hash, err error) {
 }
 
 // Owned returns the unspent coins of an address at the tip, sorted by outpoint.
-func (r queries) Owned(a chain.Address) (coins []chain.Coin, err error) {
-	err = r.EachOwned(a, func(c chain.Coin) bool {
+func (q queries) Owned(a chain.Address) (coins []chain.Coin, err error) {
+	err = q.EachOwned(a, func(c chain.Coin) bool {
 		coins = append(coins, c)
 		return true
 	})
@@ -43,9 +43,9 @@ func (r queries) Owned(a chain.Address) (coins []chain.Coin, err error) {
 }
 
 // EachOwned visits the coins that Owned returns, until visit returns false.
-func (r queries) EachOwned(a chain.Address, visit func(chain.Coin) (more bool)) error {
+func (q queries) EachOwned(a chain.Address, visit func(chain.Coin) (more bool)) error {
 	prefix := keysOwned(a)
-	return r.view(func(s snapshot) error {
+	return q.view(func(s snapshot) error {
 		return enough(s.each(span{prefix: prefix}, func(key, value []byte) error {
 			c, err := decodeOwned(a, readOutPoint(key[len(prefix):]), value)
 			if err == nil && !visit(c) {
@@ -59,12 +59,12 @@ func (r queries) EachOwned(a chain.Address, visit func(chain.Coin) (more bool)) 
 // History returns how transactions changed the balance of an address, newest first. It returns only items before the
 // given place, and at most the given number. For the first page, pass Newest; for the next page, pass the place of
 // the last item.
-func (r queries) History(a chain.Address, below Place, most int) (items []HistoryItem, err error) {
+func (q queries) History(a chain.Address, below Place, most int) (items []HistoryItem, err error) {
 	last, ok := placeBefore(below)
 	if !ok || most <= 0 {
 		return nil, nil
 	}
-	err = r.eachItem(span{prefix: keysHistory(a), from: keyHistory(a, last), backward: true}, func(item HistoryItem) bool {
+	err = q.eachItem(span{prefix: keysHistory(a), from: keyHistory(a, last), backward: true}, func(item HistoryItem) bool {
 		items = append(items, item)
 		return len(items) < most
 	})
@@ -72,12 +72,12 @@ func (r queries) History(a chain.Address, below Place, most int) (items []Histor
 }
 
 // EachHistoryItem visits the history of an address from a height on, oldest first, until visit returns false.
-func (r queries) EachHistoryItem(a chain.Address, from uint64, visit func(HistoryItem) (more bool)) error {
-	return r.eachItem(span{prefix: keysHistory(a), from: keyHistory(a, Place{Height: from})}, visit)
+func (q queries) EachHistoryItem(a chain.Address, from uint64, visit func(HistoryItem) (more bool)) error {
+	return q.eachItem(span{prefix: keysHistory(a), from: keyHistory(a, Place{Height: from})}, visit)
 }
 
-func (r queries) eachItem(keys span, visit func(HistoryItem) (more bool)) error {
-	return r.view(func(s snapshot) error {
+func (q queries) eachItem(keys span, visit func(HistoryItem) (more bool)) error {
+	return q.view(func(s snapshot) error {
 		return enough(s.each(keys, func(key, value []byte) error {
 			item, err := decodeItem(readPlace(key[len(keys.prefix):]), value)
 			if err == nil && !visit(item) {
@@ -96,15 +96,15 @@ func enough(err error) error {
 }
 
 // CoinCount returns the number of unspent coins at the tip. It reads the keys of all coins.
-func (r queries) CoinCount() (n int, err error) {
-	err = r.eachKey(kindCoin, func([]byte) error { n++; return nil })
+func (q queries) CoinCount() (n int, err error) {
+	err = q.eachKey(kindCoin, func([]byte) error { n++; return nil })
 	return n, err
 }
 
 // SetInfo reads all coins in the UTXO set and summarises them. It uses one snapshot and does not block commits. If
 // ctx ends first, SetInfo returns the context's error.
-func (r queries) SetInfo(ctx context.Context) (SetInfo, error) {
-	return query(r, func(s snapshot) (SetInfo, error) { return setInfo(ctx, s) })
+func (q queries) SetInfo(ctx context.Context) (SetInfo, error) {
+	return query(q, func(s snapshot) (SetInfo, error) { return setInfo(ctx, s) })
 }
 
 func setInfo(ctx context.Context, s snapshot) (i SetInfo, err error) {

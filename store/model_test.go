@@ -61,7 +61,7 @@ type modelBlock struct {
 	parent *modelBlock // nil for the genesis
 }
 
-func (s *modelBlock) id() chain.Hash { return s.entry.State.ID }
+func (b *modelBlock) id() chain.Hash { return b.entry.State.ID }
 
 // model is a naive twin of a store: every block in one map, everything asked for
 // recomputed from bodies. Its steps lead a store through the same changes.
@@ -88,14 +88,14 @@ func newModel(p *chain.Params, seed uint64) *model {
 	return w
 }
 
-func (w *model) keep(s *modelBlock) {
-	w.stones[s.id()] = s
-	w.order = append(w.order, s)
+func (m *model) keep(s *modelBlock) {
+	m.stones[s.id()] = s
+	m.order = append(m.order, s)
 }
 
 // connect applies the consensus rules to a body on top of parent.
-func (w *model) connect(parent *modelBlock, body chain.CheckedBlock) (*modelBlock, error) {
-	state, diff, err := chain.Connect(w.p, parent.entry.State, body, parent.coins.Find(body.Needs()))
+func (m *model) connect(parent *modelBlock, body chain.CheckedBlock) (*modelBlock, error) {
+	state, diff, err := chain.Connect(m.p, parent.entry.State, body, parent.coins.Find(body.Needs()))
 	if err != nil {
 		return nil, err
 	}
@@ -108,46 +108,46 @@ func (w *model) connect(parent *modelBlock, body chain.CheckedBlock) (*modelBloc
 }
 
 // grow makes a block on parent with transactions old and new.
-func (w *model) grow(parent *modelBlock) *modelBlock {
+func (m *model) grow(parent *modelBlock) *modelBlock {
 	scratch := maps.Clone(parent.coins)
 	height := parent.entry.State.Height + 1
 	var txs []chain.CheckedTx
-	for _, t := range w.txs[max(0, len(w.txs)-4):] { // what other branches hold
-		if w.spend(scratch, t.Tx(), height) {
+	for _, t := range m.txs[max(0, len(m.txs)-4):] { // what other branches hold
+		if m.spend(scratch, t.Tx(), height) {
 			txs = append(txs, t)
 		}
 	}
-	for range w.rnd.IntN(4) {
-		if t, ok := w.payment(scratch, height); ok && w.spend(scratch, t.Tx(), height) {
-			w.txs, txs = append(w.txs, t), append(txs, t)
+	for range m.rnd.IntN(4) {
+		if t, ok := m.payment(scratch, height); ok && m.spend(scratch, t.Tx(), height) {
+			m.txs, txs = append(m.txs, t), append(txs, t)
 		}
 	}
-	plan := chaintest.Plan{Pay: w.anyone(), Name: string(rune('a' + w.rnd.IntN(26)))}
+	plan := chaintest.Plan{Pay: m.anyone(), Name: string(rune('a' + m.rnd.IntN(26)))}
 	for _, t := range txs {
 		plan.Txs = append(plan.Txs, t.Tx())
 	}
-	b := chaintest.Block(w.p, parent.entry.State, plan)
-	body, err := chain.CheckBlock(w.p, b.Header, b.Coinbase, txs)
+	b := chaintest.Block(m.p, parent.entry.State, plan)
+	body, err := chain.CheckBlock(m.p, b.Header, b.Coinbase, txs)
 	if err != nil {
 		panic(err)
 	}
-	if known := w.stones[body.ID()]; known != nil {
+	if known := m.stones[body.ID()]; known != nil {
 		return known
 	}
-	s, err := w.connect(parent, body)
+	s, err := m.connect(parent, body)
 	if err != nil {
 		panic(err)
 	}
 	return s
 }
 
-func (w *model) anyone() chain.Address { return chaintest.Address(w.rnd.IntN(10)) }
+func (m *model) anyone() chain.Address { return chaintest.Address(m.rnd.IntN(10)) }
 
 // spend applies t to coins if it may be spent there.
-func (w *model) spend(coins chain.Coins, t *chain.Tx, height uint64) bool {
+func (m *model) spend(coins chain.Coins, t *chain.Tx, height uint64) bool {
 	for i := range t.Inputs {
 		c, ok := coins[t.Inputs[i].Prev]
-		if !ok || !w.p.Mature(c, height) {
+		if !ok || !m.p.Mature(c, height) {
 			return false
 		}
 	}
@@ -161,12 +161,12 @@ func (w *model) spend(coins chain.Coins, t *chain.Tx, height uint64) bool {
 }
 
 // payment spends a random mature coin. It reports false if there is none.
-func (w *model) payment(coins chain.Coins, height uint64) (chain.CheckedTx, bool) {
-	list := slices.DeleteFunc(sortedCoins(coins), func(c chain.Coin) bool { return !w.p.Mature(c, height) || c.Value < 100 })
+func (m *model) payment(coins chain.Coins, height uint64) (chain.CheckedTx, bool) {
+	list := slices.DeleteFunc(sortedCoins(coins), func(c chain.Coin) bool { return !m.p.Mature(c, height) || c.Value < 100 })
 	if len(list) == 0 {
 		return chain.CheckedTx{}, false
 	}
-	return signedPayment(w.p, list[w.rnd.IntN(len(list))], w.anyone(), w.anyone()), true
+	return signedPayment(m.p, list[m.rnd.IntN(len(list))], m.anyone(), m.anyone()), true
 }
 
 // signedPayments caches the results of signedPayment. Many tests replay a seed, and would otherwise spend much of their
@@ -194,47 +194,47 @@ func arrival(s *modelBlock) ([]node.Entry, []chain.CheckedBlock) {
 	return []node.Entry{s.entry}, []chain.CheckedBlock{s.body}
 }
 
-// asNewTip returns the step that stores s and connects it to the tip.
-func (s *modelBlock) asNewTip() node.Step {
-	step := node.Step{Tip: s.id(), Diff: s.diff}
-	step.Entries, step.Bodies = arrival(s)
+// asNewTip returns the step that stores b and connects it to the tip.
+func (b *modelBlock) asNewTip() node.Step {
+	step := node.Step{Tip: b.id(), Diff: b.diff}
+	step.Entries, step.Bodies = arrival(b)
 	return step
 }
 
 // extend puts s, which the store has not seen, on the tip.
-func (w *model) extend(s *modelBlock) node.Step {
-	w.keep(s)
-	w.tip = s
+func (m *model) extend(s *modelBlock) node.Step {
+	m.keep(s)
+	m.tip = s
 	return s.asNewTip()
 }
 
 // aside stores s, which the store has not seen, on a side branch.
-func (w *model) aside(s *modelBlock) node.Step {
-	step := node.Step{Tip: w.tip.id()}
+func (m *model) aside(s *modelBlock) node.Step {
+	step := node.Step{Tip: m.tip.id()}
 	step.Entries, step.Bodies = arrival(s)
-	w.keep(s)
+	m.keep(s)
 	return step
 }
 
 // reorganise returns the steps from the tip to a stored block, one for each block.
-func (w *model) reorganise(to *modelBlock) (steps []node.Step) {
-	for !w.below(w.tip, to) {
-		steps = append(steps, node.Step{Tip: w.tip.parent.id(), Undo: true, Diff: w.tip.diff.Inverse()})
-		w.tip = w.tip.parent
+func (m *model) reorganise(to *modelBlock) (steps []node.Step) {
+	for !m.below(m.tip, to) {
+		steps = append(steps, node.Step{Tip: m.tip.parent.id(), Undo: true, Diff: m.tip.diff.Inverse()})
+		m.tip = m.tip.parent
 	}
 	var path []*modelBlock
-	for s := to; s != w.tip; s = s.parent {
+	for s := to; s != m.tip; s = s.parent {
 		path = append(path, s)
 	}
 	for _, s := range slices.Backward(path) {
 		steps = append(steps, node.Step{Tip: s.id(), Diff: s.diff})
 	}
-	w.tip = to
+	m.tip = to
 	return steps
 }
 
 // below tells whether a is s or an ancestor of s.
-func (w *model) below(a, s *modelBlock) bool {
+func (m *model) below(a, s *modelBlock) bool {
 	for s != nil && s.entry.State.Height > a.entry.State.Height {
 		s = s.parent
 	}
@@ -242,57 +242,57 @@ func (w *model) below(a, s *modelBlock) bool {
 }
 
 // condemn marks a stored block outside the best chain as invalid.
-func (w *model) condemn(s *modelBlock) node.Step {
+func (m *model) condemn(s *modelBlock) node.Step {
 	s.entry.Status = node.Condemned
-	return node.Step{Tip: w.tip.id(), Condemned: []chain.Hash{s.id()}}
+	return node.Step{Tip: m.tip.id(), Condemned: []chain.Hash{s.id()}}
 }
 
 // some returns a random complete block among the last few, optionally outside the best chain.
-func (w *model) some(off bool) *modelBlock {
-	list := slices.DeleteFunc(slices.Clone(w.order[max(0, len(w.order)-12):]), func(s *modelBlock) bool {
-		return s.entry.Status == node.Condemned || s.parent == nil || off && w.below(s, w.tip)
+func (m *model) some(off bool) *modelBlock {
+	list := slices.DeleteFunc(slices.Clone(m.order[max(0, len(m.order)-12):]), func(s *modelBlock) bool {
+		return s.entry.Status == node.Condemned || s.parent == nil || off && m.below(s, m.tip)
 	})
 	if len(list) == 0 {
 		return nil
 	}
-	return list[w.rnd.IntN(len(list))]
+	return list[m.rnd.IntN(len(list))]
 }
 
 // act does one random thing and gives the steps of it.
-func (w *model) act() []node.Step {
-	switch n := w.rnd.IntN(10); {
+func (m *model) act() []node.Step {
+	switch n := m.rnd.IntN(10); {
 	case n < 3: // a branch
-		if s := w.some(false); s != nil {
-			if child := w.grow(s); w.stones[child.id()] == nil {
-				return []node.Step{w.aside(child)}
+		if s := m.some(false); s != nil {
+			if child := m.grow(s); m.stones[child.id()] == nil {
+				return []node.Step{m.aside(child)}
 			}
 		}
 	case n < 6:
-		if s := w.some(true); s != nil {
-			return w.reorganise(s)
+		if s := m.some(true); s != nil {
+			return m.reorganise(s)
 		}
 	case n < 7:
-		if s := w.some(true); s != nil && !w.parent(s) {
-			return []node.Step{w.condemn(s)}
+		if s := m.some(true); s != nil && !m.parent(s) {
+			return []node.Step{m.condemn(s)}
 		}
 	}
-	s := w.grow(w.tip)
+	s := m.grow(m.tip)
 	switch {
-	case w.stones[s.id()] == nil:
-		return []node.Step{w.extend(s)}
+	case m.stones[s.id()] == nil:
+		return []node.Step{m.extend(s)}
 	case s.entry.Status == node.Complete:
-		return w.reorganise(s)
+		return m.reorganise(s)
 	}
 	return nil
 }
 
 // parent tells whether anything builds on s.
-func (w *model) parent(s *modelBlock) bool {
-	return slices.ContainsFunc(w.order, func(o *modelBlock) bool { return o.parent == s })
+func (m *model) parent(s *modelBlock) bool {
+	return slices.ContainsFunc(m.order, func(o *modelBlock) bool { return o.parent == s })
 }
 
-func (w *model) best() (chain []*modelBlock) {
-	for s := w.tip; s != nil; s = s.parent {
+func (m *model) best() (chain []*modelBlock) {
+	for s := m.tip; s != nil; s = s.parent {
 		chain = append(chain, s)
 	}
 	slices.Reverse(chain)
@@ -300,22 +300,22 @@ func (w *model) best() (chain []*modelBlock) {
 }
 
 // compare asks the store everything and holds each answer against the naive one.
-func (w *model) compare(t *testing.T, s querier) {
+func (m *model) compare(t *testing.T, s querier) {
 	t.Helper()
-	w.compareEntries(t, s)
-	w.compareCoins(t, s)
-	w.compareHistory(t, s)
-	w.compareIndexes(t, s)
+	m.compareEntries(t, s)
+	m.compareCoins(t, s)
+	m.compareHistory(t, s)
+	m.compareIndexes(t, s)
 	if t.Failed() {
 		t.FailNow()
 	}
 }
 
-func (w *model) compareEntries(t *testing.T, s querier) {
+func (m *model) compareEntries(t *testing.T, s querier) {
 	t.Helper()
 	tip, err := s.Tip()
-	equal(t, "tip", tip, w.tip.entry, err)
-	for _, o := range w.order {
+	equal(t, "tip", tip, m.tip.entry, err)
+	for _, o := range m.order {
 		e, err := s.Entry(o.id())
 		equal(t, "entry", e, o.entry, err)
 		raw, err := s.BodyBytes(o.id())
@@ -328,39 +328,39 @@ func (w *model) compareEntries(t *testing.T, s querier) {
 		equal(t, "body bytes", string(raw), string(o.body.Block().Bytes()), err)
 		equal(t, "body", body.ID(), o.id(), err2)
 		_, err = s.Diff(o.body)
-		if !w.below(o, w.tip) {
+		if !m.below(o, m.tip) {
 			unknown(t, "diff off the best chain", err)
 		}
 	}
-	for i, o := range w.best() {
+	for i, o := range m.best() {
 		id, err := s.At(uint64(i))
 		equal(t, "id at height", id, o.id(), err)
 		d, err := s.Diff(o.body)
 		equalDiff(t, d, o.diff, err)
 	}
-	_, err = s.At(w.tip.entry.State.Height + 1)
+	_, err = s.At(m.tip.entry.State.Height + 1)
 	unknown(t, "above the tip", err)
-	w.compareRecent(t, s)
+	m.compareRecent(t, s)
 }
 
-func (w *model) compareRecent(t *testing.T, s querier) {
+func (m *model) compareRecent(t *testing.T, s querier) {
 	t.Helper()
 	var top uint64
-	for _, o := range w.order {
+	for _, o := range m.order {
 		top = max(top, o.entry.State.Height)
 	}
 	for _, n := range []int{0, 1, 3, 1 << 30} {
 		got, err := s.Recent(n)
-		w.compareList(t, fmt.Sprint("recent ", n), got, err, func(e node.Entry) bool { return e.State.Height+uint64(n) > top })
+		m.compareList(t, fmt.Sprint("recent ", n), got, err, func(e node.Entry) bool { return e.State.Height+uint64(n) > top })
 	}
-	for _, than := range []chain.Work{{}, w.order[len(w.order)/2].entry.State.Work, w.tip.entry.State.Work} {
+	for _, than := range []chain.Work{{}, m.order[len(m.order)/2].entry.State.Work, m.tip.entry.State.Work} {
 		got, err := s.Heavier(than)
-		w.compareList(t, fmt.Sprint("heavier than ", than), got, err, func(e node.Entry) bool { return e.State.Work.Cmp(than) > 0 })
+		m.compareList(t, fmt.Sprint("heavier than ", than), got, err, func(e node.Entry) bool { return e.State.Work.Cmp(than) > 0 })
 	}
 }
 
 // compareList expects a list of all entries that match, in order of height.
-func (w *model) compareList(t *testing.T, what string, got []node.Entry, err error, match func(node.Entry) bool) {
+func (m *model) compareList(t *testing.T, what string, got []node.Entry, err error, match func(node.Entry) bool) {
 	t.Helper()
 	if err != nil {
 		t.Errorf("%s: %v", what, err)
@@ -373,7 +373,7 @@ func (w *model) compareList(t *testing.T, what string, got []node.Entry, err err
 		}
 	}
 	want := map[chain.Hash]node.Entry{}
-	for _, o := range w.order {
+	for _, o := range m.order {
 		if match(o.entry) {
 			want[o.id()] = o.entry
 		}
@@ -383,12 +383,12 @@ func (w *model) compareList(t *testing.T, what string, got []node.Entry, err err
 	}
 }
 
-func (w *model) compareCoins(t *testing.T, s querier) {
+func (m *model) compareCoins(t *testing.T, s querier) {
 	t.Helper()
 	coins := chain.Coins{} // replayed, not taken from the blocks
 	var ever []chain.OutPoint
 	var total chain.Amount
-	for _, o := range w.best() {
+	for _, o := range m.best() {
 		for _, c := range o.diff.Created {
 			ever = append(ever, c.OutPoint)
 		}
@@ -418,13 +418,13 @@ func (w *model) compareCoins(t *testing.T, s querier) {
 	equal(t, "total", info.Total, total, err)
 	equal(t, "count", info.Coins, len(coins), err)
 	equal(t, "transactions", info.Txs, len(txs), err)
-	equal(t, "tip", info.Tip, w.tip.entry.State, err)
+	equal(t, "tip", info.Tip, m.tip.entry.State, err)
 }
 
-func (w *model) compareHistory(t *testing.T, s querier) {
+func (m *model) compareHistory(t *testing.T, s querier) {
 	t.Helper()
 	for _, a := range chain.Prefunded() {
-		want := w.history(a)
+		want := m.history(a)
 		var got []HistoryItem
 		below := Newest
 		for {
@@ -445,8 +445,8 @@ func (w *model) compareHistory(t *testing.T, s querier) {
 }
 
 // history is what block after block says about one address, newest first.
-func (w *model) history(a chain.Address) (items []HistoryItem) {
-	for _, o := range w.best() {
+func (m *model) history(a chain.Address) (items []HistoryItem) {
+	for _, o := range m.best() {
 		b := o.body.Block()
 		for pos, id := range b.Leaves() {
 			item := HistoryItem{Place: Place{Height: o.entry.State.Height, Position: uint32(pos)}, Tx: id}
@@ -473,10 +473,10 @@ func (w *model) history(a chain.Address) (items []HistoryItem) {
 	return items
 }
 
-func (w *model) compareIndexes(t *testing.T, s querier) {
+func (m *model) compareIndexes(t *testing.T, s querier) {
 	t.Helper()
 	blocks, spenders := map[chain.Hash][]chain.Hash{}, map[chain.OutPoint][]chain.Hash{}
-	for _, o := range w.order {
+	for _, o := range m.order {
 		b := o.body.Block()
 		for pos, id := range b.Leaves() {
 			blocks[id] = append(blocks[id], nil...)

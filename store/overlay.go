@@ -33,21 +33,21 @@ func (b *writeBack) layerViews(top uint64) []layerView {
 	return list
 }
 
-func (m *overlaySnapshot) get(key []byte) ([]byte, error) {
+func (snap *overlaySnapshot) get(key []byte) ([]byte, error) {
 	switch {
 	case !isDerived(key[0]):
-		return m.snapshot.get(key)
+		return snap.snapshot.get(key)
 	case key[0] == kindCoin:
-		return m.encodedCoin(key)
+		return snap.encodedCoin(key)
 	}
-	more := m.unflushedEntries(span{prefix: key})
+	more := snap.unflushedEntries(span{prefix: key})
 	for {
 		due, err := more()
 		if err != nil {
 			return nil, err
 		}
 		if len(due) == 0 {
-			return m.snapshot.get(key)
+			return snap.snapshot.get(key)
 		}
 		for _, p := range due {
 			if bytes.Equal(p.key, key) {
@@ -57,25 +57,25 @@ func (m *overlaySnapshot) get(key []byte) ([]byte, error) {
 	}
 }
 
-func (m *overlaySnapshot) encodedCoin(key []byte) ([]byte, error) {
+func (snap *overlaySnapshot) encodedCoin(key []byte) ([]byte, error) {
 	o := readOutPoint(key[1:])
-	for _, v := range slices.Backward(m.layers) {
+	for _, v := range slices.Backward(snap.layers) {
 		if c, there, known := v.coinAtHeight(o, v.top); there {
 			return encodeCoin(c), nil
 		} else if known {
 			return nil, nil
 		}
 	}
-	return m.snapshot.get(key)
+	return snap.snapshot.get(key)
 }
 
 // each calls f for the unflushed entries and those on disk, merged in the order of the span.
-func (m *overlaySnapshot) each(s span, f func(key, value []byte) error) error {
+func (snap *overlaySnapshot) each(s span, f func(key, value []byte) error) error {
 	if !isDerived(s.prefix[0]) {
-		return m.snapshot.each(s, f)
+		return snap.snapshot.each(s, f)
 	}
-	w := mergeIterator{span: s, next: m.unflushedEntries(s), f: f}
-	if err := m.snapshot.each(s, w.mergeDiskEntry); err != nil {
+	w := mergeIterator{span: s, next: snap.unflushedEntries(s), f: f}
+	if err := snap.snapshot.each(s, w.mergeDiskEntry); err != nil {
 		return err
 	}
 	_, err := w.emitUpTo(nil)
@@ -98,45 +98,45 @@ type mergeIterator struct {
 	f         func(key, value []byte) error
 }
 
-func (w *mergeIterator) mergeDiskEntry(key, value []byte) error {
-	replaced, err := w.emitUpTo(key)
+func (it *mergeIterator) mergeDiskEntry(key, value []byte) error {
+	replaced, err := it.emitUpTo(key)
 	if err != nil || replaced {
 		return err
 	}
-	return w.f(key, value)
+	return it.f(key, value)
 }
 
 // emitUpTo emits the unflushed entries up to and including the given key, or all remaining ones if the key is nil. It
 // reports whether one of them has the given key. If so, that entry replaces the one on disk.
-func (w *mergeIterator) emitUpTo(key []byte) (due bool, err error) {
+func (it *mergeIterator) emitUpTo(key []byte) (due bool, err error) {
 	for {
-		if len(w.unflushed) == 0 {
-			if w.unflushed, err = w.next(); err != nil || len(w.unflushed) == 0 {
+		if len(it.unflushed) == 0 {
+			if it.unflushed, err = it.next(); err != nil || len(it.unflushed) == 0 {
 				return false, err
 			}
 		}
-		next, c := w.unflushed[0], -1
+		next, c := it.unflushed[0], -1
 		if key != nil {
-			c = w.compareKeys(next.key, key)
+			c = it.compareKeys(next.key, key)
 		}
 		if c > 0 {
 			return false, nil
 		}
-		w.unflushed = w.unflushed[1:]
-		if err := w.emit(next); err != nil || c == 0 {
+		it.unflushed = it.unflushed[1:]
+		if err := it.emit(next); err != nil || c == 0 {
 			return c == 0, err
 		}
 	}
 }
 
-func (w *mergeIterator) emit(p keyValue) error {
+func (it *mergeIterator) emit(p keyValue) error {
 	switch {
 	case p.value == nil:
 		return nil
-	case w.span.keys:
+	case it.span.keys:
 		p.value = nil
 	}
-	return w.f(p.key, p.value)
+	return it.f(p.key, p.value)
 }
 
 // latestSnapshot contains the latest snapshot, which all readers share.

@@ -82,26 +82,26 @@ func query[T any](r queries, f func(snapshot) (T, error)) (result T, err error) 
 }
 
 // Tip returns the entry of the last block on the best chain.
-func (r queries) Tip() (node.Entry, error) {
-	return query(r, func(s snapshot) (node.Entry, error) { return tipOf(s) })
+func (q queries) Tip() (node.Entry, error) {
+	return query(q, func(s snapshot) (node.Entry, error) { return tipOf(s) })
 }
 
 // Entry returns the entry of a complete or condemned block, or node.ErrUnknown if there is none.
-func (r queries) Entry(id chain.Hash) (node.Entry, error) {
-	return query(r, func(s snapshot) (node.Entry, error) { return entryOf(s, id) })
+func (q queries) Entry(id chain.Hash) (node.Entry, error) {
+	return query(q, func(s snapshot) (node.Entry, error) { return entryOf(s, id) })
 }
 
 // At returns the id of the best chain's block at a height, or node.ErrUnknown if there is none.
-func (r queries) At(height uint64) (id chain.Hash, err error) {
-	raw, err := r.valueOf(keyHeight(height))
+func (q queries) At(height uint64) (id chain.Hash, err error) {
+	raw, err := q.valueOf(keyHeight(height))
 	copy(id[:], raw)
 	return id, err
 }
 
 // TxCount returns the number of transactions in a complete block, including the coinbase. If the block is not
 // complete, it returns node.ErrUnknown. It decodes only the beginning of the body.
-func (r queries) TxCount(id chain.Hash) (int, error) {
-	raw, err := r.BodyBytes(id)
+func (q queries) TxCount(id chain.Hash) (int, error) {
+	raw, err := q.BodyBytes(id)
 	if err != nil {
 		return 0, err
 	}
@@ -115,16 +115,16 @@ func (r queries) TxCount(id chain.Hash) (int, error) {
 }
 
 // Recent returns all stored entries at the n greatest heights, in order of height.
-func (r queries) Recent(n int) (list []node.Entry, err error) {
-	err = r.ScanRecent(n, func(e node.Entry) { list = append(list, e) })
+func (q queries) Recent(n int) (list []node.Entry, err error) {
+	err = q.ScanRecent(n, func(e node.Entry) { list = append(list, e) })
 	return list, err
 }
 
 var _ node.Scanner = queries{}
 
 // ScanRecent calls visit for each entry that Recent would return. visit must not call the store.
-func (r queries) ScanRecent(n int, visit func(node.Entry)) error {
-	return r.view(func(s snapshot) error {
+func (q queries) ScanRecent(n int, visit func(node.Entry)) error {
+	return q.view(func(s snapshot) error {
 		least, err := lowest(s, n)
 		if err != nil {
 			return err
@@ -142,8 +142,8 @@ func (r queries) ScanRecent(n int, visit func(node.Entry)) error {
 
 // Heavier returns the stored entries of all branches that have more than the given work, in order of height. It visits
 // the keys of all heights, but reads few entries of a best chain without forks.
-func (r queries) Heavier(than chain.Work) (list []node.Entry, err error) {
-	err = r.view(func(s snapshot) error {
+func (q queries) Heavier(than chain.Work) (list []node.Entry, err error) {
+	err = q.view(func(s snapshot) error {
 		// A block that is alone at its height is an ancestor of all higher ones. Below the first such block that is too
 		// light, the others are too light as well.
 		loneAreLight := false
@@ -211,8 +211,8 @@ func lowest(s snapshot, n int) (uint64, error) {
 var errEnough = errors.New("enough")
 
 // Body returns the body of a complete block, or node.ErrUnknown if there is none.
-func (r queries) Body(id chain.Hash) (body chain.CheckedBlock, err error) {
-	raw, err := r.BodyBytes(id)
+func (q queries) Body(id chain.Hash) (body chain.CheckedBlock, err error) {
+	raw, err := q.BodyBytes(id)
 	if err != nil {
 		return body, err
 	}
@@ -222,18 +222,18 @@ func (r queries) Body(id chain.Hash) (body chain.CheckedBlock, err error) {
 
 // BodyBytes returns the canonical encoding of a complete block's body, or node.ErrUnknown if there is none. The
 // caller must not modify it.
-func (r queries) BodyBytes(id chain.Hash) (raw []byte, err error) {
-	return r.valueOf(keyBody(id))
+func (q queries) BodyBytes(id chain.Hash) (raw []byte, err error) {
+	return q.valueOf(keyBody(id))
 }
 
-func (r queries) valueOf(key []byte) ([]byte, error) {
-	return query(r, func(s snapshot) ([]byte, error) { return find(s, key) })
+func (q queries) valueOf(key []byte) ([]byte, error) {
+	return query(q, func(s snapshot) ([]byte, error) { return find(s, key) })
 }
 
 // Diff returns the changes that a block on the best chain made to the UTXO set. For other blocks, it returns
 // node.ErrUnknown.
-func (r queries) Diff(b chain.CheckedBlock) (chain.Diff, error) {
-	return query(r, func(s snapshot) (d chain.Diff, err error) {
+func (q queries) Diff(b chain.CheckedBlock) (chain.Diff, error) {
+	return query(q, func(s snapshot) (d chain.Diff, err error) {
 		id := b.ID()
 		e, err := entryOf(s, id)
 		if err != nil {
@@ -251,9 +251,9 @@ func (r queries) Diff(b chain.CheckedBlock) (chain.Diff, error) {
 }
 
 // Coins returns the coins at the given outpoints, in the same order. A coin is nil if it is not in the UTXO set.
-func (r queries) Coins(want []chain.OutPoint) ([]*chain.Coin, error) {
+func (q queries) Coins(want []chain.OutPoint) ([]*chain.Coin, error) {
 	found, room := make([]*chain.Coin, len(want)), make([]chain.Coin, len(want))
-	err := r.view(func(s snapshot) error {
+	err := q.view(func(s snapshot) error {
 		for i, o := range want {
 			raw, err := s.get(keyCoin(o))
 			if err != nil {
@@ -273,15 +273,15 @@ func (r queries) Coins(want []chain.OutPoint) ([]*chain.Coin, error) {
 }
 
 // eachKey calls f with every key of a kind.
-func (r queries) eachKey(kind byte, f func(key []byte) error) error {
-	return r.view(func(s snapshot) error {
+func (q queries) eachKey(kind byte, f func(key []byte) error) error {
+	return q.view(func(s snapshot) error {
 		return s.each(span{prefix: []byte{kind}, keys: true}, func(key, _ []byte) error { return f(key) })
 	})
 }
 
 // Get returns the value that Put stored under a name. ok is false if there is none.
-func (r queries) Get(name string) (value []byte, ok bool, err error) {
-	value, err = r.valueOf(keyNamed(name))
+func (q queries) Get(name string) (value []byte, ok bool, err error) {
+	value, err = q.valueOf(keyNamed(name))
 	if errors.Is(err, node.ErrUnknown) {
 		return nil, false, nil
 	}

@@ -12,12 +12,12 @@ type Reader struct {
 }
 
 // Reader returns a Reader for the latest snapshot. The caller must close it.
-func (b *chainDB) Reader() (*Reader, error) {
-	r := &Reader{book: b}
+func (db *chainDB) Reader() (*Reader, error) {
+	r := &Reader{book: db}
 	r.queries = queries{r.withSnapshot}
-	if err := b.whileOpen(func() error {
-		r.hold = b.latest.acquire()
-		b.readers.add(r)
+	if err := db.whileOpen(func() error {
+		r.hold = db.latest.acquire()
+		db.readers.add(r)
 		return nil
 	}); err != nil {
 		return nil, err
@@ -83,32 +83,32 @@ type readers struct {
 	all map[*Reader]struct{} // all open Readers; guarded by mu
 }
 
-func (o *readers) add(r *Reader) {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	if o.all == nil {
-		o.all = map[*Reader]struct{}{}
+func (rs *readers) add(r *Reader) {
+	rs.mu.Lock()
+	defer rs.mu.Unlock()
+	if rs.all == nil {
+		rs.all = map[*Reader]struct{}{}
 	}
-	o.all[r] = struct{}{}
+	rs.all[r] = struct{}{}
 }
 
-func (o *readers) drop(r *Reader) {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	delete(o.all, r)
+func (rs *readers) drop(r *Reader) {
+	rs.mu.Lock()
+	defer rs.mu.Unlock()
+	delete(rs.all, r)
 }
 
 // releaseSnapshots releases the snapshots of all Readers, before the database is closed or reopened. No call of a
 // Reader may be in progress.
-func (o *readers) releaseSnapshots() {
-	for r := range o.all {
+func (rs *readers) releaseSnapshots() {
+	for r := range rs.all {
 		r.releaseSnapshot()
 	}
 }
 
 // renewSnapshots gives all Readers the latest snapshot. Its content is the same as that of their previous one.
-func (o *readers) renewSnapshots(s *latestSnapshot) {
-	for r := range o.all {
+func (rs *readers) renewSnapshots(s *latestSnapshot) {
+	for r := range rs.all {
 		r.hold = s.acquire()
 	}
 }

@@ -13,7 +13,7 @@ import (
 // then the blocks to connect.
 type chainPath struct{ disconnect, connect []unflushedBlock }
 
-func (w chainPath) len() int { return len(w.disconnect) + len(w.connect) }
+func (p chainPath) len() int { return len(p.disconnect) + len(p.connect) }
 
 // pathBetween returns the path between two stored blocks.
 func pathBetween(s snapshot, from, to chain.Hash) (w chainPath, err error) {
@@ -49,22 +49,22 @@ type recovery struct {
 // recoverUnflushed derives the unflushed changes from the blocks on disk. It first replays the path from the flush
 // marker to the target of an interrupted flush, and then the path from there to the tip. Finally, it indexes blocks
 // on side branches.
-func (b *chainDB) recoverUnflushed() error {
-	b.writing.Lock()
-	defer b.writing.Unlock()
-	from, first, second, aside, err := b.findUnflushedBlocks()
+func (db *chainDB) recoverUnflushed() error {
+	db.writing.Lock()
+	defer db.writing.Unlock()
+	from, first, second, aside, err := db.findUnflushedBlocks()
 	if err != nil {
 		return err
 	}
-	if b.readOnly != nil && first.len() > 0 && len(second.disconnect) > 0 {
-		return b.readOnly // the interrupted flush may have written keys that must now be deleted, which is impossible in a read-only database
+	if db.readOnly != nil && first.len() > 0 && len(second.disconnect) > 0 {
+		return db.readOnly // the interrupted flush may have written keys that must now be deleted, which is impossible in a read-only database
 	}
-	f := recovery{chainDB: b, within: b.limits, tip: from, all: first.len() + second.len() + len(aside)}
+	f := recovery{chainDB: db, within: db.limits, tip: from, all: first.len() + second.len() + len(aside)}
 	if f.within.isDisabled() {
 		f.within = defaultFlushLimits
 	}
 	if f.all > 0 {
-		b.logf(slog.LevelInfo, "the last run ended before the indexes of %d blocks were written: deriving them again", f.all)
+		db.logf(slog.LevelInfo, "the last run ended before the indexes of %d blocks were written: deriving them again", f.all)
 	}
 	if err = f.replay(first); err == nil {
 		err = f.endInterruptedFlush()
@@ -86,8 +86,8 @@ func (b *chainDB) recoverUnflushed() error {
 // findUnflushedBlocks returns the blocks whose index changes were not flushed before a crash: those on the path from
 // the flush marker to the flush target, those on the path from there to the tip, and other blocks that lack transaction
 // and spend indexes. It also returns the flush marker, from.
-func (b *chainDB) findUnflushedBlocks() (from chain.Hash, first, second chainPath, aside []chain.Hash, err error) {
-	err = b.viewLatest(func(s snapshot) error {
+func (db *chainDB) findUnflushedBlocks() (from chain.Hash, first, second chainPath, aside []chain.Hash, err error) {
+	err = db.viewLatest(func(s snapshot) error {
 		ends := make([]chain.Hash, 3)
 		for i, key := range [][]byte{keyTip, keyFlushed, keyFlushTarget} {
 			raw, err := s.get(key)
@@ -98,7 +98,7 @@ func (b *chainDB) findUnflushedBlocks() (from chain.Hash, first, second chainPat
 			if raw == nil {
 				ends[i] = ends[0]
 			} else if i == 2 {
-				b.flushTarget = ends[i]
+				db.flushTarget = ends[i]
 			}
 		}
 		tip, toward := ends[0], ends[2]
@@ -118,35 +118,35 @@ func (b *chainDB) findUnflushedBlocks() (from chain.Hash, first, second chainPat
 }
 
 // flushAll flushes the derived changes. If the database is read-only, they stay in memory.
-func (f *recovery) flushAll() error {
-	if f.readOnly != nil {
-		return f.refreshSnapshot()
+func (r *recovery) flushAll() error {
+	if r.readOnly != nil {
+		return r.refreshSnapshot()
 	}
-	return f.chainDB.flushAll()
+	return r.chainDB.flushAll()
 }
 
 // endInterruptedFlush flushes the changes up to the flush target, and then deletes the target.
-func (f *recovery) endInterruptedFlush() error {
-	if f.readOnly != nil {
+func (r *recovery) endInterruptedFlush() error {
+	if r.readOnly != nil {
 		return nil
 	}
-	if err := f.flushAll(); err != nil || f.flushTarget == (chain.Hash{}) {
+	if err := r.flushAll(); err != nil || r.flushTarget == (chain.Hash{}) {
 		return err
 	}
 	change := newBatch() // delete the target, which still exists because it was not the tip of any flushed layer
 	change.remove(keyFlushTarget)
-	f.flushTarget = chain.Hash{}
-	return f.writeAndRefresh(change)
+	r.flushTarget = chain.Hash{}
+	return r.writeAndRefresh(change)
 }
 
-func (f *recovery) replay(w chainPath) error {
+func (r *recovery) replay(w chainPath) error {
 	for _, b := range w.disconnect {
-		if err := f.replayBlock(b, disconnected); err != nil {
+		if err := r.replayBlock(b, disconnected); err != nil {
 			return err
 		}
 	}
 	for _, b := range w.connect {
-		if err := f.replayBlock(b, connected); err != nil {
+		if err := r.replayBlock(b, connected); err != nil {
 			return err
 		}
 	}
@@ -155,29 +155,29 @@ func (f *recovery) replay(w chainPath) error {
 
 // replayBlock adds the index changes of a stored block to the active layer. If the layer is full, replayBlock flushes
 // it.
-func (f *recovery) replayBlock(due unflushedBlock, kind moveKind) error {
+func (r *recovery) replayBlock(due unflushedBlock, kind moveKind) error {
 	m := move{kind: kind, block: due, tip: due.id, fresh: true}
-	if err := f.viewLatest(func(s snapshot) error { return m.loadBlockAndChanges(s) }); err != nil {
+	if err := r.viewLatest(func(s snapshot) error { return m.loadBlockAndChanges(s) }); err != nil {
 		return err
 	}
-	l := f.activeLayer()
+	l := r.activeLayer()
 	if l == nil {
-		l = newDirtyLayer(f.tip)
+		l = newDirtyLayer(r.tip)
 		l.recovered = true
-		f.layers = append(f.layers, l)
+		r.layers = append(r.layers, l)
 	}
 	if kind == sideBranch {
 		m.tip = l.tip
 	}
 	l.addMove(m)
-	f.tip = l.tip
-	if f.done++; f.done < f.all && !f.within.isHalfFull(l) {
+	r.tip = l.tip
+	if r.done++; r.done < r.all && !r.within.isHalfFull(l) {
 		return nil
 	}
-	if err := f.flushAll(); err != nil {
+	if err := r.flushAll(); err != nil {
 		return err
 	}
-	f.logf(slog.LevelInfo, "derived the indexes of %d of %d blocks again", f.done, f.all)
+	r.logf(slog.LevelInfo, "derived the indexes of %d of %d blocks again", r.done, r.all)
 	return nil
 }
 

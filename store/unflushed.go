@@ -16,16 +16,16 @@ type entrySource func() ([]keyValue, error)
 
 // unflushedEntries returns a source for the unflushed entries of a span. The changes of coins are in memory. The
 // source derives all other entries from unflushed blocks.
-func (m *overlaySnapshot) unflushedEntries(s span) entrySource {
+func (snap *overlaySnapshot) unflushedEntries(s span) entrySource {
 	switch s.prefix[0] {
 	case kindCoin, kindOwned:
-		return m.unflushedCoins(s)
+		return snap.unflushedCoins(s)
 	case kindHistory:
-		return m.unflushedHistory(s)
+		return snap.unflushedHistory(s)
 	case kindTx:
-		return s.singleBatchSource(m.unflushedTxs)
+		return s.singleBatchSource(snap.unflushedTxs)
 	default:
-		return s.singleBatchSource(m.unflushedSpends)
+		return s.singleBatchSource(snap.unflushedSpends)
 	}
 }
 
@@ -65,9 +65,9 @@ func (s span) collectSortedEntries(derive func(prefix []byte, note func(key, val
 
 // unflushedTxs finds the unflushed entries in the transaction index whose transaction id begins with the given
 // prefix, and passes them to the function note. It does not have to read block bodies.
-func (m *overlaySnapshot) unflushedTxs(prefix []byte, note func(key, value []byte)) error {
+func (snap *overlaySnapshot) unflushedTxs(prefix []byte, note func(key, value []byte)) error {
 	prefix = prefix[:min(len(prefix), len(chain.Hash{}))]
-	for _, v := range m.layers {
+	for _, v := range snap.layers {
 		for _, due := range v.unindexed {
 			if !due.mayContain(prefix) {
 				continue
@@ -82,14 +82,14 @@ func (m *overlaySnapshot) unflushedTxs(prefix []byte, note func(key, value []byt
 
 // unflushedSpends finds the unflushed entries in the spend index whose outpoint begins with the given prefix, and
 // passes them to the function note. It reads the blocks that may contain such entries, on all branches.
-func (m *overlaySnapshot) unflushedSpends(prefix []byte, note func(key, value []byte)) error {
+func (snap *overlaySnapshot) unflushedSpends(prefix []byte, note func(key, value []byte)) error {
 	prefix = prefix[:min(len(prefix), outPointBytes)]
-	for _, v := range m.layers {
+	for _, v := range snap.layers {
 		for _, due := range v.unindexed {
 			if len(prefix) == outPointBytes && !due.filter.hasKeyStart(outPointHash(readOutPoint(prefix))) {
 				continue
 			}
-			b, err := blockOf(m.snapshot, due.id)
+			b, err := blockOf(snap.snapshot, due.id)
 			if err != nil {
 				return err
 			}
@@ -137,8 +137,8 @@ type historyBlock struct {
 
 // unflushedHistory returns a source for the unflushed history entries of a span. The source reads blocks in the order
 // of their heights. Blocks at the same height are read in the order in which they were connected or disconnected.
-func (m *overlaySnapshot) unflushedHistory(s span) entrySource {
-	list := m.historyBlocks(s)
+func (snap *overlaySnapshot) unflushedHistory(s span) entrySource {
+	list := snap.historyBlocks(s)
 	slices.SortStableFunc(list, func(a, b historyBlock) int {
 		if s.backward {
 			a, b = b, a
@@ -154,7 +154,7 @@ func (m *overlaySnapshot) unflushedHistory(s span) entrySource {
 			now := list[:n]
 			list = list[n:]
 			pairs, err := s.collectSortedEntries(func(prefix []byte, note func(key, value []byte)) error {
-				return m.historyChanges(now, prefix, note)
+				return snap.historyChanges(now, prefix, note)
 			})
 			if err != nil || len(pairs) > 0 {
 				return pairs, err
@@ -169,7 +169,7 @@ func (m *overlaySnapshot) unflushedHistory(s span) entrySource {
 const ownerBytes = 1 + len(chain.Address{})
 
 // historyBlocks returns the blocks that may change history entries in a span, layer by layer.
-func (m *overlaySnapshot) historyBlocks(s span) (list []historyBlock) {
+func (snap *overlaySnapshot) historyBlocks(s span) (list []historyBlock) {
 	low, high := s.bounds()
 	add := func(blocks []unflushedBlock, off bool) {
 		for _, due := range blocks {
@@ -184,7 +184,7 @@ func (m *overlaySnapshot) historyBlocks(s span) (list []historyBlock) {
 			}
 		}
 	}
-	for _, v := range m.layers {
+	for _, v := range snap.layers {
 		add(v.disconnected, true)
 		add(v.connected, false)
 	}
@@ -193,9 +193,9 @@ func (m *overlaySnapshot) historyBlocks(s span) (list []historyBlock) {
 
 // historyChanges finds the history entries that the given blocks add or delete, and passes them to the function note.
 // It omits transactions that involve no address with the given prefix. It reads the blocks from disk.
-func (m *overlaySnapshot) historyChanges(blocks []historyBlock, prefix []byte, note func(key, value []byte)) error {
+func (snap *overlaySnapshot) historyChanges(blocks []historyBlock, prefix []byte, note func(key, value []byte)) error {
 	for _, due := range blocks {
-		b, err := blockOf(m.snapshot, due.id)
+		b, err := blockOf(snap.snapshot, due.id)
 		if err != nil {
 			return err
 		}
@@ -212,15 +212,15 @@ func (m *overlaySnapshot) historyChanges(blocks []historyBlock, prefix []byte, n
 
 // unflushedCoins returns a source for the coin changes in a span, up to the snapshot's height. It sorts references to
 // the coin records instead of keys, because they need only a tenth of the memory.
-func (m *overlaySnapshot) unflushedCoins(s span) entrySource {
+func (snap *overlaySnapshot) unflushedCoins(s span) entrySource {
 	from, to := s.bounds()
 	low, high := []byte(from), []byte(to)
-	list, last := m.coinRefs(s), []byte(nil)
+	list, last := snap.coinRefs(s), []byte(nil)
 	pairs := make([]keyValue, 0, min(len(list), chunkRecords))
 	return func() ([]keyValue, error) {
 		pairs = pairs[:0] // the slice can be reused, because the caller no longer needs the entries from the previous call
 		for len(list) > 0 && len(pairs) < chunkRecords {
-			v := m.layers[list[0].layer]
+			v := snap.layers[list[0].layer]
 			p := v.coinEntryAt(s.prefix[0], list[0].at, v.top)
 			list = list[1:]
 			if bytes.Compare(p.key, low) >= 0 && bytes.Compare(p.key, high) <= 0 && !bytes.Equal(p.key, last) {
@@ -240,10 +240,10 @@ type coinRef struct {
 
 // coinRefs returns references to the records of coins whose keys may be in a span, in the order of the span. If
 // several layers change the same coin, the newest change comes first.
-func (m *overlaySnapshot) coinRefs(s span) (list []coinRef) {
+func (snap *overlaySnapshot) coinRefs(s span) (list []coinRef) {
 	kind := s.prefix[0]
-	known := make([]coinChanges, len(m.layers))
-	for i, v := range m.layers {
+	known := make([]coinChanges, len(snap.layers))
+	for i, v := range snap.layers {
 		if kind == kindOwned && !v.mayContain(s.prefix[1:]) {
 			continue
 		}

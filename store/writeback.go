@@ -21,12 +21,12 @@ type flushLimits struct {
 	blocks int
 }
 
-func (g flushLimits) isDisabled() bool { return g.bytes <= 0 || g.blocks <= 0 }
+func (f flushLimits) isDisabled() bool { return f.bytes <= 0 || f.blocks <= 0 }
 
 // isHalfFull reports whether a layer has reached half of a limit. It is then frozen, and further changes go to a new
 // layer.
-func (g flushLimits) isHalfFull(l *dirtyLayer) bool {
-	return 2*l.weight >= g.bytes || 2*l.blockCount() >= g.blocks
+func (f flushLimits) isHalfFull(l *dirtyLayer) bool {
+	return 2*l.weight >= f.bytes || 2*l.blockCount() >= f.blocks
 }
 
 // writeBack is the write-back cache of a chainDB. It contains the index changes of committed blocks until they are
@@ -98,35 +98,35 @@ func (b *writeBack) recordMoves(moves []move) {
 }
 
 // refreshSnapshot creates a new latest snapshot of the disk and the unflushed changes.
-func (b *chainDB) refreshSnapshot() error {
-	s, end := b.kv.hold()
-	if len(b.layers) > 0 {
+func (db *chainDB) refreshSnapshot() error {
+	s, end := db.kv.hold()
+	if len(db.layers) > 0 {
 		tip, err := tipOf(s)
 		if err != nil {
 			end()
-			return b.fail(fmt.Errorf("what was written cannot be read: %w", err))
+			return db.fail(fmt.Errorf("what was written cannot be read: %w", err))
 		}
-		s = &overlaySnapshot{snapshot: s, layers: b.layerViews(tip.State.Height)}
+		s = &overlaySnapshot{snapshot: s, layers: db.layerViews(tip.State.Height)}
 	}
 	if readcount.Enabled.Load() {
 		s = countedSnapshot{s}
 	}
-	b.stats.setUnflushed(b.layers)
-	b.latest.replace(&sharedSnapshot{snapshot: s, end: end})
+	db.stats.setUnflushed(db.layers)
+	db.latest.replace(&sharedSnapshot{snapshot: s, end: end})
 	return nil
 }
 
 // waitForCacheRoom waits until the write-back cache is within its limits.
-func (b *chainDB) waitForCacheRoom() error {
-	if b.countUnflushedBlocks() > logFrom && len(b.layers) > 1 && b.limits.isHalfFull(b.layers[1]) {
-		b.logf(slog.LevelInfo, "waiting until the indexes of the previous %d blocks are written", b.layers[0].blockCount())
+func (db *chainDB) waitForCacheRoom() error {
+	if db.countUnflushedBlocks() > logFrom && len(db.layers) > 1 && db.limits.isHalfFull(db.layers[1]) {
+		db.logf(slog.LevelInfo, "waiting until the indexes of the previous %d blocks are written", db.layers[0].blockCount())
 	}
-	for len(b.layers) > 1 && b.limits.isHalfFull(b.layers[1]) && b.failure == nil {
-		if err := b.flushOldestOrWait(); err != nil {
-			return cmp.Or(b.writeFailure(), err)
+	for len(db.layers) > 1 && db.limits.isHalfFull(db.layers[1]) && db.failure == nil {
+		if err := db.flushOldestOrWait(); err != nil {
+			return cmp.Or(db.writeFailure(), err)
 		}
 	}
-	return b.writeFailure()
+	return db.writeFailure()
 }
 
 // writeFailure returns the reason why the store can no longer write, or nil if it can.
@@ -137,61 +137,61 @@ func (b *writeBack) writeFailure() error {
 
 // Settle flushes the write-back cache. When it returns nil, the indexes on disk are complete. Calling it is rarely
 // necessary, because the cache is also flushed shortly after the last commit.
-func (b *chainDB) Settle() error {
-	return b.whileOpen(func() error {
-		b.writing.Lock()
-		defer b.writing.Unlock()
-		return b.flushAll()
+func (db *chainDB) Settle() error {
+	return db.whileOpen(func() error {
+		db.writing.Lock()
+		defer db.writing.Unlock()
+		return db.flushAll()
 	})
 }
 
 // flushAll flushes all layers. It then deletes the flush marker if the marker names the tip.
-func (b *chainDB) flushAll() error {
-	for len(b.layers) > 0 && b.failure == nil {
-		if err := b.flushOldestOrWait(); err != nil {
-			return cmp.Or(b.writeFailure(), err)
+func (db *chainDB) flushAll() error {
+	for len(db.layers) > 0 && db.failure == nil {
+		if err := db.flushOldestOrWait(); err != nil {
+			return cmp.Or(db.writeFailure(), err)
 		}
 	}
-	if b.failure == nil {
-		if err := b.failUnlessFull(b.removeStaleMarker()); err != nil {
-			return cmp.Or(b.writeFailure(), err)
+	if db.failure == nil {
+		if err := db.failUnlessFull(db.removeStaleMarker()); err != nil {
+			return cmp.Or(db.writeFailure(), err)
 		}
 	}
-	return b.writeFailure()
+	return db.writeFailure()
 }
 
 // removeStaleMarker deletes the flush marker if the marker names the tip and nothing is unflushed. A crash can leave
 // such a marker after the marked block was disconnected and connected again. It would prevent the next marker from
 // being written.
-func (b *chainDB) removeStaleMarker() error {
-	marked, tip, err := b.readFlushMarkerAndTip()
-	if none := (chain.Hash{}); err != nil || marked == none || marked != tip || b.flushTarget != none {
+func (db *chainDB) removeStaleMarker() error {
+	marked, tip, err := db.readFlushMarkerAndTip()
+	if none := (chain.Hash{}); err != nil || marked == none || marked != tip || db.flushTarget != none {
 		return err
 	}
 	change := newBatch()
 	change.remove(keyFlushed)
-	return b.writeAndRefresh(change)
+	return db.writeAndRefresh(change)
 }
 
 // flushOldestOrWait flushes the oldest layer. If a flush is already running, it waits for its end instead.
-func (b *chainDB) flushOldestOrWait() error {
-	if b.flushing {
-		b.flushEnded.Wait()
+func (db *chainDB) flushOldestOrWait() error {
+	if db.flushing {
+		db.flushEnded.Wait()
 		return nil
 	}
-	return b.flushOldest(func(write func()) { write() })
+	return db.flushOldest(func(write func()) { write() })
 }
 
 // flushAlongsideCommits flushes the oldest layer. Blocks can be committed during the flush.
-func (b *chainDB) flushAlongsideCommits() error {
-	b.writing.Lock()
-	defer b.writing.Unlock()
-	if b.flushing || len(b.layers) == 0 || b.failure != nil {
-		return b.failure
+func (db *chainDB) flushAlongsideCommits() error {
+	db.writing.Lock()
+	defer db.writing.Unlock()
+	if db.flushing || len(db.layers) == 0 || db.failure != nil {
+		return db.failure
 	}
-	return b.flushOldest(func(write func()) {
-		b.writing.Unlock()
-		defer b.writing.Lock()
+	return db.flushOldest(func(write func()) {
+		db.writing.Unlock()
+		defer db.writing.Lock()
 		write()
 	})
 }
@@ -203,75 +203,75 @@ func (b *chainDB) flushAlongsideCommits() error {
 // Only the first and the last transaction need the lock chainDB.writing. The others are written by a function that
 // flushOldest passes to the function aside. aside must call it, and may release the lock meanwhile. Blocks in the
 // layer may therefore be disconnected during the flush.
-func (b *chainDB) flushOldest(aside func(write func())) (err error) {
-	defer func(began time.Time) { b.stats.recordFlush(began, err) }(time.Now())
-	if err = b.writeFlushTarget(b.layers[0]); err == nil {
-		err = b.freezeAndFlush(b.layers[0], aside)
+func (db *chainDB) flushOldest(aside func(write func())) (err error) {
+	defer func(began time.Time) { db.stats.recordFlush(began, err) }(time.Now())
+	if err = db.writeFlushTarget(db.layers[0]); err == nil {
+		err = db.freezeAndFlush(db.layers[0], aside)
 	}
-	return b.failUnlessFull(err)
+	return db.failUnlessFull(err)
 }
 
 // failUnlessFull records the error of a failed flush. From then on, the store refuses to write. If the disk is full,
 // it does not record the error, because the flush will be repeated.
-func (b *chainDB) failUnlessFull(err error) error {
+func (db *chainDB) failUnlessFull(err error) error {
 	if full := (*FullError)(nil); err == nil || errors.As(err, &full) {
 		return err
 	}
-	return b.fail(fmt.Errorf("flush the indexes: %w", err))
+	return db.fail(fmt.Errorf("flush the indexes: %w", err))
 }
 
 // fail records the reason why the store can no longer write, and closes the channel that Broken returns. If a reason
 // is already recorded, fail does nothing. It returns the recorded reason.
-func (b *chainDB) fail(why error) error {
-	if b.failure == nil {
-		b.failure = why
-		b.logf(slog.LevelError, "%v", why)
-		b.markBroken(why)
+func (db *chainDB) fail(why error) error {
+	if db.failure == nil {
+		db.failure = why
+		db.logf(slog.LevelError, "%v", why)
+		db.markBroken(why)
 	}
-	return b.failure
+	return db.failure
 }
 
 // freezeAndFlush freezes a layer and writes it to disk. For most of that time, it does not hold the lock
 // chainDB.writing. The flush target must already be on disk.
-func (b *chainDB) freezeAndFlush(l *dirtyLayer, aside func(write func())) (err error) {
-	l.frozen, b.flushing = true, true
+func (db *chainDB) freezeAndFlush(l *dirtyLayer, aside func(write func())) (err error) {
+	l.frozen, db.flushing = true, true
 	var rest *batch
-	aside(func() { rest, err = b.writeAllButLastBatch(l) })
+	aside(func() { rest, err = db.writeAllButLastBatch(l) })
 	if err == nil {
-		err = b.finishFlush(l, rest)
+		err = db.finishFlush(l, rest)
 	}
-	b.flushing = false
-	b.flushEnded.Broadcast()
+	db.flushing = false
+	db.flushEnded.Broadcast()
 	return err
 }
 
 // writeFlushTarget writes the flush target: the tip of the layer that is about to be flushed. Without it, recovery
 // would miss keys of blocks that are disconnected before the flush marker moves. If the database still contains the
 // target of an interrupted flush, writeFlushTarget writes nothing.
-func (b *chainDB) writeFlushTarget(l *dirtyLayer) error {
-	if !l.changesTip() || b.flushTarget != (chain.Hash{}) {
+func (db *chainDB) writeFlushTarget(l *dirtyLayer) error {
+	if !l.changesTip() || db.flushTarget != (chain.Hash{}) {
 		return nil
 	}
 	change := newBatch()
 	change.put(keyFlushTarget, l.tip[:])
-	if err := b.kv.write(change); err != nil {
+	if err := db.kv.write(change); err != nil {
 		return err
 	}
-	b.flushTarget = l.tip
+	db.flushTarget = l.tip
 	return nil
 }
 
 // finishFlush writes the last keys of a layer, together with the flush marker.
-func (b *chainDB) finishFlush(l *dirtyLayer, rest *batch) error {
-	marked, tip, err := b.readFlushMarkerAndTip()
+func (db *chainDB) finishFlush(l *dirtyLayer, rest *batch) error {
+	marked, tip, err := db.readFlushMarkerAndTip()
 	if err != nil {
 		return err
 	}
 	none := chain.Hash{}
-	arrived := b.flushTarget == l.tip
+	arrived := db.flushTarget == l.tip
 	switch {
 	case marked == none:
-	case tip == l.tip && (arrived || b.flushTarget == none):
+	case tip == l.tip && (arrived || db.flushTarget == none):
 		rest.remove(keyFlushed)
 	default:
 		rest.put(keyFlushed, l.tip[:])
@@ -279,19 +279,19 @@ func (b *chainDB) finishFlush(l *dirtyLayer, rest *batch) error {
 	if arrived {
 		rest.remove(keyFlushTarget)
 	}
-	if err := b.kv.write(rest); err != nil {
+	if err := db.kv.write(rest); err != nil {
 		return err
 	}
 	if arrived {
-		b.flushTarget = none
+		db.flushTarget = none
 	}
-	b.layers = b.layers[1:]
-	return b.refreshSnapshot()
+	db.layers = db.layers[1:]
+	return db.refreshSnapshot()
 }
 
 // readFlushMarkerAndTip returns the flush marker and the tip. If there is no marker, both are zero.
-func (b *chainDB) readFlushMarkerAndTip() (marked, tip chain.Hash, err error) {
-	err = b.viewLatest(func(s snapshot) error {
+func (db *chainDB) readFlushMarkerAndTip() (marked, tip chain.Hash, err error) {
+	err = db.viewLatest(func(s snapshot) error {
 		raw, err := s.get(keyFlushed)
 		copy(marked[:], raw)
 		if err != nil || raw == nil {
@@ -306,18 +306,18 @@ func (b *chainDB) readFlushMarkerAndTip() (marked, tip chain.Hash, err error) {
 
 // scheduleFlush sends a signal to the flusher. If there is no flusher, it flushes the oldest layer itself, provided
 // that the layer is full. If the disk is full, the flush is repeated later.
-func (b *chainDB) scheduleFlush() {
-	if len(b.layers) == 0 {
+func (db *chainDB) scheduleFlush() {
+	if len(db.layers) == 0 {
 		return
 	}
-	newest := b.layers[len(b.layers)-1]
-	switch full := !newest.frozen && b.limits.isHalfFull(newest); {
-	case b.flusher == nil && b.limits.isHalfFull(b.layers[0]):
-		_ = b.flushOldestOrWait() // ignore the error: if the store can no longer write, the next commit returns it
-	case b.flusher != nil && full:
-		signal(b.flusher.full)
-	case b.flusher != nil:
-		signal(b.flusher.moved)
+	newest := db.layers[len(db.layers)-1]
+	switch full := !newest.frozen && db.limits.isHalfFull(newest); {
+	case db.flusher == nil && db.limits.isHalfFull(db.layers[0]):
+		_ = db.flushOldestOrWait() // ignore the error: if the store can no longer write, the next commit returns it
+	case db.flusher != nil && full:
+		signal(db.flusher.full)
+	case db.flusher != nil:
+		signal(db.flusher.moved)
 	}
 }
 
@@ -332,24 +332,24 @@ func (b *writeBack) countUnflushedBlocks() (n int) {
 }
 
 // stopWriteBack stops the flusher and flushes the cache.
-func (b *chainDB) stopWriteBack() error {
-	if b.flusher != nil {
-		b.flusher.stop()
+func (db *chainDB) stopWriteBack() error {
+	if db.flusher != nil {
+		db.flusher.stop()
 	}
-	b.writing.Lock()
-	defer b.writing.Unlock()
+	db.writing.Lock()
+	defer db.writing.Unlock()
 	switch {
-	case b.readOnly != nil: // the changes cannot be written now, but the next open recovers them
+	case db.readOnly != nil: // the changes cannot be written now, but the next open recovers them
 		return nil
-	case b.reported:
+	case db.reported:
 		return nil
-	case b.failure != nil: // a background flush has failed, and no caller has received the error yet
-		return b.failure
+	case db.failure != nil: // a background flush has failed, and no caller has received the error yet
+		return db.failure
 	}
-	if n := b.countUnflushedBlocks(); n > logFrom {
-		b.logf(slog.LevelInfo, "writing the indexes of the last %d blocks", n)
+	if n := db.countUnflushedBlocks(); n > logFrom {
+		db.logf(slog.LevelInfo, "writing the indexes of the last %d blocks", n)
 	}
-	err := b.flushAll()
+	err := db.flushAll()
 	if full := (*FullError)(nil); errors.As(err, &full) {
 		return nil
 	}

@@ -668,17 +668,17 @@ type writeCounter struct {
 	unsorted int
 }
 
-func (l *writeCounter) write(b *batch) error {
+func (c *writeCounter) write(b *batch) error {
 	last := ""
 	for _, p := range b.run {
-		l.keys[string(p.key)]++
+		c.keys[string(p.key)]++
 		if key := string(p.key); p.key[0] != kindOwned && key < last {
-			l.unsorted++
+			c.unsorted++
 		} else {
 			last = key
 		}
 	}
-	return l.kvStore.write(b)
+	return c.kvStore.write(b)
 }
 
 // Unflushed data uses about as much memory as estimated.

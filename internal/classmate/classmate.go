@@ -58,10 +58,10 @@ func (c Class) Find(word string) (found Class) {
 }
 
 // word returns the node's name without spaces, because commands remove them from an address.
-func (n *Classmate) word() string { return strings.Join(strings.Fields(n.Name), "") }
+func (c *Classmate) word() string { return strings.Join(strings.Fields(c.Name), "") }
 
 // IsCalled reports whether a word is the node's name, without its spaces.
-func (n *Classmate) IsCalled(word string) bool { return word != "" && nodename.Same(n.word(), word) }
+func (c *Classmate) IsCalled(word string) bool { return word != "" && nodename.Same(c.word(), word) }
 
 // IsNameTaken reports whether a node's name fits another node too.
 func (c Class) IsNameTaken(n *Classmate) bool { return len(c.Find(n.word())) > 1 }

@@ -36,9 +36,9 @@ func (f Facts) rejectedBranch(apart group) *Cause {
 const WhyRulesDiffer = "one of the programs may have been changed, or network.json differs between the data directories"
 
 // String says which rule the block breaks.
-func (b *Invalid) String() string {
-	if b.Rule == "" {
-		return fmt.Sprintf("block %d broke a rule of this node before its last start (the log names it)", b.Height)
+func (inv *Invalid) String() string {
+	if inv.Rule == "" {
+		return fmt.Sprintf("block %d broke a rule of this node before its last start (the log names it)", inv.Height)
 	}
-	return fmt.Sprintf("block %d breaks a rule of this node (%s)", b.Height, b.Rule)
+	return fmt.Sprintf("block %d breaks a rule of this node (%s)", inv.Height, inv.Rule)
 }

@@ -11,8 +11,8 @@ import (
 
 type tests func()
 
-func (run tests) Run() int {
-	run()
+func (ts tests) Run() int {
+	ts()
 	return 0
 }
 

@@ -48,20 +48,20 @@ func NewPayer(p *chain.Params, pieces int) (y *Payer, cuts []*chain.Tx) {
 }
 
 // Fund submits the transactions from NewPayer.
-func (y *Payer) Fund(to *testproc.Node, cuts []*chain.Tx) {
+func (p *Payer) Fund(to *testproc.Node, cuts []*chain.Tx) {
 	to.T.Helper()
 	for _, tx := range cuts {
 		testproc.Ask[any](to, "sendrawtransaction", Hex(tx))
-		y.Acked[tx.ID()] = tx
+		p.Acked[tx.ID()] = tx
 	}
 }
 
 // Lost returns the acknowledged payments that are neither in a node's mempool nor confirmed.
-func (y *Payer) Lost(on *testproc.Node) (ids []chain.Hash) {
+func (p *Payer) Lost(on *testproc.Node) (ids []chain.Hash) {
 	on.T.Helper()
 	waits := testproc.Ask[[]chain.Hash](on, "getrawmempool")
 	now := Replay(on)
-	for id := range y.Acked {
+	for id := range p.Acked {
 		if !now.Txs[id] && !slices.Contains(waits, id) {
 			ids = append(ids, id)
 		}
@@ -70,18 +70,18 @@ func (y *Payer) Lost(on *testproc.Node) (ids []chain.Hash) {
 }
 
 // next returns the lane's unacknowledged payment, or a new one.
-func (y *Payer) next(i int) *chain.Tx {
-	l := &y.Lanes[i]
+func (p *Payer) next(i int) *chain.Tx {
+	l := &p.Lanes[i]
 	if l.open == nil {
-		l.open = chaintest.Pay(y.p, l.Coin, chaintest.Key(l.Owner), Fee)
+		l.open = chaintest.Pay(p.p, l.Coin, chaintest.Key(l.Owner), Fee)
 	}
 	return l.open
 }
 
 // Offer submits the lane's payment. If the node refuses it as already confirmed, the lane continues without an
 // acknowledgement.
-func (y *Payer) Offer(i int, to *testproc.Node) error {
-	tx := y.next(i)
+func (p *Payer) Offer(i int, to *testproc.Node) error {
+	tx := p.next(i)
 	err := to.Call("sendrawtransaction", nil, Hex(tx))
 	var e *testproc.RPCError
 	known := errors.As(err, &e) && rpc.Code(e.Code) == rpc.TxInChain
@@ -89,9 +89,9 @@ func (y *Payer) Offer(i int, to *testproc.Node) error {
 		return err
 	}
 	if !known {
-		y.Acked[tx.ID()] = tx
+		p.Acked[tx.ID()] = tx
 	}
-	l, outs := &y.Lanes[i], chaintest.Outs(tx, 0)
+	l, outs := &p.Lanes[i], chaintest.Outs(tx, 0)
 	l.Coin, l.open = outs[len(outs)-1], nil
 	return nil
 }

@@ -63,21 +63,21 @@ func NewChain(p *chain.Params) *Chain {
 }
 
 // Connect validates a block completely: proof of work, signatures and coins.
-func (r *Chain) Connect(t testing.TB, raw []byte) {
+func (ch *Chain) Connect(t testing.TB, raw []byte) {
 	t.Helper()
-	b, err := CheckBlock(r.Params, raw)
+	b, err := CheckBlock(ch.Params, raw)
 	if err != nil {
-		t.Fatalf("height %d: %v", r.State.Height+1, err)
+		t.Fatalf("height %d: %v", ch.State.Height+1, err)
 	}
-	next, diff, err := chain.Connect(r.Params, r.State, b, r.Coins.Find(b.Needs()))
+	next, diff, err := chain.Connect(ch.Params, ch.State, b, ch.Coins.Find(b.Needs()))
 	if err != nil {
-		t.Fatalf("block %v at height %d: %v", b.ID(), r.State.Height+1, err)
+		t.Fatalf("block %v at height %d: %v", b.ID(), ch.State.Height+1, err)
 	}
-	r.State = next
-	r.Coins.Apply(diff)
-	r.Blocks, r.States, r.Bodies[b.ID()] = append(r.Blocks, b), append(r.States, next), b
+	ch.State = next
+	ch.Coins.Apply(diff)
+	ch.Blocks, ch.States, ch.Bodies[b.ID()] = append(ch.Blocks, b), append(ch.States, next), b
 	for _, tx := range b.Txs() {
-		r.Txs[tx.ID()] = true
+		ch.Txs[tx.ID()] = true
 	}
 }
 
@@ -108,8 +108,8 @@ func CheckBlock(p *chain.Params, raw []byte) (b chain.CheckedBlock, err error) {
 }
 
 // Digest returns the hash that gettxoutsetinfo must report: the double SHA-256 of all coins, sorted by outpoint.
-func (r *Chain) Digest() chain.Hash {
-	all := slices.SortedFunc(maps.Values(r.Coins), func(a, b chain.Coin) int { return bytes.Compare(placeOf(a), placeOf(b)) })
+func (ch *Chain) Digest() chain.Hash {
+	all := slices.SortedFunc(maps.Values(ch.Coins), func(a, b chain.Coin) int { return bytes.Compare(placeOf(a), placeOf(b)) })
 	sum := sha256.New()
 	for _, c := range all {
 		born := c.Height << 1

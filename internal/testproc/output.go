@@ -20,35 +20,35 @@ type Result struct {
 }
 
 // Expect fails the test unless the run has this exit code and printed all these texts.
-func (s Result) Expect(t testing.TB, code int, words ...string) {
+func (r Result) Expect(t testing.TB, code int, words ...string) {
 	t.Helper()
-	if s.Code != code {
-		t.Errorf("exit code %d, want %d", s.Code, code)
+	if r.Code != code {
+		t.Errorf("exit code %d, want %d", r.Code, code)
 	}
 	for _, w := range words {
-		if !strings.Contains(s.Out+s.Err, w) {
+		if !strings.Contains(r.Out+r.Err, w) {
 			t.Errorf("the output lacks %q", w)
 		}
 	}
 	if t.Failed() {
-		t.Fatalf("stdout:\n%s\nstderr:\n%s", s.Out, s.Err)
+		t.Fatalf("stdout:\n%s\nstderr:\n%s", r.Out, r.Err)
 	}
 }
 
 // ExpectAbsent fails the test if the run printed one of these texts.
-func (s Result) ExpectAbsent(t testing.TB, words ...string) {
+func (r Result) ExpectAbsent(t testing.TB, words ...string) {
 	t.Helper()
 	for _, w := range words {
-		if strings.Contains(s.Out+s.Err, w) {
-			t.Errorf("the output contains %q:\n%s%s", w, s.Out, s.Err)
+		if strings.Contains(r.Out+r.Err, w) {
+			t.Errorf("the output contains %q:\n%s%s", w, r.Out, r.Err)
 		}
 	}
 }
 
 // ExpectEscaped fails the test if text from peers is printed without escaping.
-func (s Result) ExpectEscaped(t testing.TB) {
+func (r Result) ExpectEscaped(t testing.TB) {
 	t.Helper()
-	s.ExpectAbsent(t, "\x1b", "\u202e")
+	r.ExpectAbsent(t, "\x1b", "\u202e")
 }
 
 // Decode parses a text as one JSON value.

@@ -94,8 +94,8 @@ func (s *signedBattle) forgeOppositeOrder(m signed) signed {
 }
 
 // digestForSigner returns the hash that the signer with index n signs. It covers the order and all previous signers.
-func (m *signed) digestForSigner(n int) [32]byte {
-	return sha256.Sum256(append([]byte{byte(m.order)}, m.signers[:n]...))
+func (s *signed) digestForSigner(n int) [32]byte {
+	return sha256.Sum256(append([]byte{byte(s.order)}, s.signers[:n]...))
 }
 
 func (s *signedBattle) sign(m *signed, by byte) {

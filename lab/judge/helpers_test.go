@@ -46,93 +46,93 @@ func newTestRun(t *testing.T, plan string) *testRun {
 	return w
 }
 
-func (w *testRun) write(name string, at int64, r history.Record) {
+func (tr *testRun) write(name string, at int64, r history.Record) {
 	r.Time = born + at
-	w.nodes[name] = append(w.nodes[name], &r)
+	tr.nodes[name] = append(tr.nodes[name], &r)
 }
 
-func (w *testRun) do(at int64, text string) {
-	w.lab = append(w.lab, &history.Record{Kind: history.Do, Time: born + at, Text: text})
+func (tr *testRun) do(at int64, text string) {
+	tr.lab = append(tr.lab, &history.Record{Kind: history.Do, Time: born + at, Text: text})
 }
 
-func (w *testRun) tip(name string) chain.Hash { return w.chain[name][len(w.chain[name])-1] }
+func (tr *testRun) tip(name string) chain.Hash { return tr.chain[name][len(tr.chain[name])-1] }
 
 // mine makes a block on a parent and gives it to some nodes, the miner first.
-func (w *testRun) mine(at int64, parent chain.Hash, to []string, txs ...*chain.Tx) chain.Hash {
-	w.count++
-	miner := slices.Index(w.names, to[0])
-	b := chaintest.Check(w.p, chaintest.Block(w.p, w.built[parent].state,
-		chaintest.Plan{Name: string(rune('a' + w.count)), Pay: chaintest.Address(miner), Txs: txs}))
-	w.built[b.ID()] = testBlock{chaintest.After(w.p, w.built[parent].state, b.Block()), b}
+func (tr *testRun) mine(at int64, parent chain.Hash, to []string, txs ...*chain.Tx) chain.Hash {
+	tr.count++
+	miner := slices.Index(tr.names, to[0])
+	b := chaintest.Check(tr.p, chaintest.Block(tr.p, tr.built[parent].state,
+		chaintest.Plan{Name: string(rune('a' + tr.count)), Pay: chaintest.Address(miner), Txs: txs}))
+	tr.built[b.ID()] = testBlock{chaintest.After(tr.p, tr.built[parent].state, b.Block()), b}
 	for _, name := range to {
-		w.store(name, at, b.ID())
-		w.follow(name, at, b.ID())
+		tr.store(name, at, b.ID())
+		tr.follow(name, at, b.ID())
 	}
 	return b.ID()
 }
 
-func (w *testRun) store(name string, at int64, id chain.Hash) {
-	b := w.built[id].block
-	w.write(name, at, history.Record{Kind: history.Block, ID: &id, Raw: history.Hex(b.Raw())})
+func (tr *testRun) store(name string, at int64, id chain.Hash) {
+	b := tr.built[id].block
+	tr.write(name, at, history.Record{Kind: history.Block, ID: &id, Raw: history.Hex(b.Raw())})
 }
 
 // follow moves a node's tip, whatever the rules say.
-func (w *testRun) follow(name string, at int64, id chain.Hash) {
+func (tr *testRun) follow(name string, at int64, id chain.Hash) {
 	path := []chain.Hash{id}
-	for path[0] != w.p.GenesisID() {
-		path = slices.Insert(path, 0, w.built[path[0]].block.Header().Prev)
+	for path[0] != tr.p.GenesisID() {
+		path = slices.Insert(path, 0, tr.built[path[0]].block.Header().Prev)
 	}
-	old, same := w.chain[name], 0
+	old, same := tr.chain[name], 0
 	for same < min(len(old), len(path)) && old[same] == path[same] {
 		same++
 	}
 	undo := slices.Clone(old[same:])
 	slices.Reverse(undo)
-	w.write(name, at, history.Record{Kind: history.Tip, Undo: undo, Apply: path[same:]})
-	w.chain[name] = path
+	tr.write(name, at, history.Record{Kind: history.Tip, Undo: undo, Apply: path[same:]})
+	tr.chain[name] = path
 }
 
 // run lets everybody mine one chain for some blocks, one a second.
-func (w *testRun) run(from int64, blocks int) {
+func (tr *testRun) run(from int64, blocks int) {
 	for i := range blocks {
-		w.mine(from+int64(i)*1000, w.tip("ann"), []string{w.names[i%3], w.names[(i+1)%3], w.names[(i+2)%3]})
+		tr.mine(from+int64(i)*1000, tr.tip("ann"), []string{tr.names[i%3], tr.names[(i+1)%3], tr.names[(i+2)%3]})
 	}
 }
 
-func (w *testRun) pay(at int64, name string, i int, amount chain.Amount, via string) *chain.Tx {
-	tx := chaintest.Pay(w.p, chaintest.Funds(w.p, i), chaintest.Key(i), 1000, chain.Output{Value: amount, To: chaintest.Address(9)})
-	w.lab = append(w.lab, &history.Record{Kind: history.Pay, Time: born + at, Name: name, Via: via, ID: new(tx.ID()), Took: 3})
+func (tr *testRun) pay(at int64, name string, i int, amount chain.Amount, via string) *chain.Tx {
+	tx := chaintest.Pay(tr.p, chaintest.Funds(tr.p, i), chaintest.Key(i), 1000, chain.Output{Value: amount, To: chaintest.Address(9)})
+	tr.lab = append(tr.lab, &history.Record{Kind: history.Pay, Time: born + at, Name: name, Via: via, ID: new(tx.ID()), Took: 3})
 	return tx
 }
 
 // judge ends the run and returns the report, with its checks by name.
-func (w *testRun) judge(end int64) (*Report, map[string]Check) {
-	w.t.Helper()
-	w.lab = append(w.lab, &history.Record{Kind: history.End, Time: born + end})
-	return w.report()
+func (tr *testRun) judge(end int64) (*Report, map[string]Check) {
+	tr.t.Helper()
+	tr.lab = append(tr.lab, &history.Record{Kind: history.End, Time: born + end})
+	return tr.report()
 }
 
 // load returns a judge that has read the histories.
-func (w *testRun) load() *Judge {
-	w.t.Helper()
-	j := &Judge{Params: w.p}
-	if err := j.Lab(text(w.t, w.lab)); err != nil {
-		w.t.Fatal(err)
+func (tr *testRun) load() *Judge {
+	tr.t.Helper()
+	j := &Judge{Params: tr.p}
+	if err := j.Lab(text(tr.t, tr.lab)); err != nil {
+		tr.t.Fatal(err)
 	}
-	for name, records := range w.nodes {
+	for name, records := range tr.nodes {
 		slices.SortStableFunc(records, func(a, b *history.Record) int { return int(a.Time - b.Time) })
-		if err := j.Node(name, text(w.t, records)); err != nil {
-			w.t.Fatal(err)
+		if err := j.Node(name, text(tr.t, records)); err != nil {
+			tr.t.Fatal(err)
 		}
 	}
 	return j
 }
 
-func (w *testRun) report() (*Report, map[string]Check) {
-	w.t.Helper()
-	r, err := w.load().Report()
+func (tr *testRun) report() (*Report, map[string]Check) {
+	tr.t.Helper()
+	r, err := tr.load().Report()
 	if err != nil {
-		w.t.Fatal(err)
+		tr.t.Fatal(err)
 	}
 	checks := map[string]Check{}
 	for _, c := range r.Checks {
@@ -152,9 +152,9 @@ func text(t *testing.T, records []*history.Record) *bytes.Buffer {
 	return b
 }
 
-func (w *testRun) want(c Check, v Verdict, says string) {
-	w.t.Helper()
+func (tr *testRun) want(c Check, v Verdict, says string) {
+	tr.t.Helper()
 	if c.Verdict != v || !strings.Contains(c.Detail, says) {
-		w.t.Errorf("%q: %s, %q; want %s with %q", c.Name, c.Verdict, c.Detail, v, says)
+		tr.t.Errorf("%q: %s, %q; want %s with %q", c.Name, c.Verdict, c.Detail, v, says)
 	}
 }

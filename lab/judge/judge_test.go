@@ -31,32 +31,32 @@ const split = "until 60s\nat 10s cut ann ben | cat\nat 40s heal\nexpect during t
 	"expect within 15s of the heal: all agree"
 
 // parted plays a split: ann and ben find ten blocks, cat five, then all follow the longer branch.
-func (w *testRun) parted(leak bool) (lost chain.Hash) {
-	w.run(1000, 5)
-	fork := w.tip("ann")
-	w.do(10_000, "cut ann ben | cat")
+func (tr *testRun) parted(leak bool) (lost chain.Hash) {
+	tr.run(1000, 5)
+	fork := tr.tip("ann")
+	tr.do(10_000, "cut ann ben | cat")
 	for i := range int64(10) {
-		id := w.mine(11_000+i*2000, w.tip("ann"), []string{"ann", "ben"})
+		id := tr.mine(11_000+i*2000, tr.tip("ann"), []string{"ann", "ben"})
 		if leak {
-			w.write("cat", 11_500+i*2000, history.Record{Kind: history.Heard, ID: &id})
+			tr.write("cat", 11_500+i*2000, history.Record{Kind: history.Heard, ID: &id})
 		}
 	}
 	for i := range int64(5) {
-		lost = w.mine(12_000+i*5000, fork, []string{"cat"})
+		lost = tr.mine(12_000+i*5000, fork, []string{"cat"})
 		fork = lost
 	}
-	w.heal()
-	w.run(42_000, 5)
+	tr.heal()
+	tr.run(42_000, 5)
 	return lost
 }
 
 // heal ends the split: cat fetches the blocks of ann since the fork, and follows them.
-func (w *testRun) heal() {
-	w.do(40_000, "heal")
-	for _, id := range w.chain["ann"][6:] {
-		w.store("cat", 40_500, id)
+func (tr *testRun) heal() {
+	tr.do(40_000, "heal")
+	for _, id := range tr.chain["ann"][6:] {
+		tr.store("cat", 40_500, id)
 	}
-	w.follow("cat", 41_000, w.tip("ann"))
+	tr.follow("cat", 41_000, tr.tip("ann"))
 }
 
 func TestHealedPartitionPasses(t *testing.T) {

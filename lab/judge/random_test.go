@@ -112,121 +112,121 @@ func newRandomRun(seed uint64, p *chain.Params, payments map[string]chain.Checke
 	return w
 }
 
-func (w *randomRun) time() int { return len(w.snapshots) }
+func (rr *randomRun) time() int { return len(rr.snapshots) }
 
-func (w *randomRun) write(i int, r history.Record) {
-	w.histories[i] = append(w.histories[i], history.Entry{Time: born + int64(w.time()), Record: &r})
+func (rr *randomRun) write(i int, r history.Record) {
+	rr.histories[i] = append(rr.histories[i], history.Entry{Time: born + int64(rr.time()), Record: &r})
 }
 
-func (w *randomRun) note(text string, r history.Record) {
-	w.text += fmt.Sprintf("at %dms %s\n", w.time(), text)
-	w.lab = append(w.lab, history.Entry{Time: born + int64(w.time()), Record: &r})
+func (rr *randomRun) note(text string, r history.Record) {
+	rr.text += fmt.Sprintf("at %dms %s\n", rr.time(), text)
+	rr.lab = append(rr.lab, history.Entry{Time: born + int64(rr.time()), Record: &r})
 }
 
-func (w *randomRun) do(text string) {
-	w.note(text, history.Record{Kind: history.Do, Text: text})
-	w.now.changed = true
+func (rr *randomRun) do(text string) {
+	rr.note(text, history.Record{Kind: history.Do, Text: text})
+	rr.now.changed = true
 }
 
-func (w *randomRun) pay() {
+func (rr *randomRun) pay() {
 	for _, name := range []string{"LEFT", "RIGHT", "OTHER"} {
-		tx := w.payments[name]
-		w.note("ann pays ben 1 as "+name, history.Record{Kind: history.Pay, Name: name, ID: new(tx.ID())})
-		w.write(0, history.Record{Kind: history.Pool, ID: new(tx.ID()), Raw: tx.Tx().Bytes()})
+		tx := rr.payments[name]
+		rr.note("ann pays ben 1 as "+name, history.Record{Kind: history.Pay, Name: name, ID: new(tx.ID())})
+		rr.write(0, history.Record{Kind: history.Pool, ID: new(tx.ID()), Raw: tx.Tx().Bytes()})
 	}
 }
 
-func (w *randomRun) tipOf(b branch) chain.Hash {
+func (rr *randomRun) tipOf(b branch) chain.Hash {
 	if len(b) == 0 {
-		return w.params.GenesisID()
+		return rr.params.GenesisID()
 	}
 	return b[len(b)-1].id
 }
 
-func (w *randomRun) start(i int) {
-	w.write(i, history.Record{Kind: history.Start, Peer: randomNames[i], Tip: new(w.tipOf(w.now.chains[i]))})
+func (rr *randomRun) start(i int) {
+	rr.write(i, history.Record{Kind: history.Start, Peer: randomNames[i], Tip: new(rr.tipOf(rr.now.chains[i]))})
 }
 
-func (w *randomRun) fault(a, b int) {
-	now := &w.now
-	switch kind := w.r.IntN(7); {
+func (rr *randomRun) fault(a, b int) {
+	now := &rr.now
+	switch kind := rr.r.IntN(7); {
 	case kind < 2 && now.divided:
-		w.do("heal")
+		rr.do("heal")
 		now.cut, now.healed, now.divided = [randomNodes][randomNodes]bool{}, true, false
 	case kind < 2 && a != b:
-		w.cut(a, b)
+		rr.cut(a, b)
 	case kind == 2 && now.divided && a != b:
-		w.do("heal " + randomNames[a] + " | " + randomNames[b])
+		rr.do("heal " + randomNames[a] + " | " + randomNames[b])
 		now.cut[a][b], now.cut[b][a] = false, false
 		now.healed = now.cut == [randomNodes][randomNodes]bool{}
 		now.divided = !now.healed
 	case kind == 3 && !now.stopped[a]:
-		w.do("stop " + randomNames[a])
+		rr.do("stop " + randomNames[a])
 		now.stopped[a] = true
 	case kind <= 4 && now.stopped[a]:
-		w.do("start " + randomNames[a])
+		rr.do("start " + randomNames[a])
 		now.stopped[a] = false
-		w.start(a)
-	case kind == 4 && (a > 0 || !w.votes): // ann may leave a final block, which a wipe would excuse
-		w.do("wipe " + randomNames[a])
+		rr.start(a)
+	case kind == 4 && (a > 0 || !rr.votes): // ann may leave a final block, which a wipe would excuse
+		rr.do("wipe " + randomNames[a])
 		now.chains[a], now.wiped[a] = nil, true
-		w.start(a)
+		rr.start(a)
 	case kind == 5 && a != b:
-		w.write(a, history.Record{Kind: history.Peer, Is: history.Banned, Who: randomNames[b]})
+		rr.write(a, history.Record{Kind: history.Peer, Is: history.Banned, Who: randomNames[b]})
 		now.bans[a][b] = true
 	case kind == 6:
-		w.deaf = !w.deaf
+		rr.deaf = !rr.deaf
 	}
 }
 
 // cut divides the nodes at random, with a and b on different sides.
-func (w *randomRun) cut(a, b int) {
-	sides := []int{w.r.IntN(2), w.r.IntN(2), w.r.IntN(2), w.r.IntN(2)}
+func (rr *randomRun) cut(a, b int) {
+	sides := []int{rr.r.IntN(2), rr.r.IntN(2), rr.r.IntN(2), rr.r.IntN(2)}
 	sides[a], sides[b] = 0, 1
 	var names [2][]string
 	for i, side := range sides {
 		names[side] = append(names[side], randomNames[i])
 		for k := range sides {
-			w.now.cut[i][k] = side != sides[k]
+			rr.now.cut[i][k] = side != sides[k]
 		}
 	}
-	w.do("cut " + strings.Join(names[0], " ") + " | " + strings.Join(names[1], " "))
-	w.now.sides, w.now.divided = sides, true
+	rr.do("cut " + strings.Join(names[0], " ") + " | " + strings.Join(names[1], " "))
+	rr.now.sides, rr.now.divided = sides, true
 }
 
 // linked reports whether a message can pass directly between two nodes.
-func (w *randomRun) linked(s *snapshot, a, b int) bool {
-	near := map[string]bool{"full": true, "ring": (a-b)%2 != 0, "star": a == 0 || b == 0}[w.topology]
+func (rr *randomRun) linked(s *snapshot, a, b int) bool {
+	near := map[string]bool{"full": true, "ring": (a-b)%2 != 0, "star": a == 0 || b == 0}[rr.topology]
 	return near && !s.cut[a][b] && !s.stopped[a] && !s.stopped[b]
 }
 
 // step lets a node find a block, make one final, convict dan, or adopt the longer chain of a neighbour.
-func (w *randomRun) step(i int) {
-	own, final, peer := w.now.chains[i], w.now.finals[i], w.r.IntN(randomNodes)
+func (rr *randomRun) step(i int) {
+	own, final, peer := rr.now.chains[i], rr.now.finals[i], rr.r.IntN(randomNodes)
 	switch {
-	case w.now.stopped[i] || w.now.wiped[i]:
-	case w.votes && w.r.IntN(10) == 0 && len(own) > len(final)+3 && own.contains(final):
-		w.now.finals[i] = own[:len(own)-3]
-		w.write(i, history.Record{Kind: history.Final, ID: new(w.tipOf(w.now.finals[i]))})
-	case w.votes && w.r.IntN(30) == 0:
-		w.now.convicts[i] = true
-		w.write(i, history.Record{Kind: history.Convicted, Who: "dan"})
-	case w.r.IntN(randomNodes*randomInterval) == 0:
-		b := &fakeBlock{id: chain.SumHash(fmt.Append(nil, len(w.blocks))), parent: w.tipOf(own), finder: i, time: w.time()}
-		b.work = w.params.GenesisState().Work.Plus(chain.NewWork(uint64(len(own) + 1)))
-		if name := []string{"LEFT", "RIGHT", "OTHER"}[w.r.IntN(3)]; w.time() > w.paidAt && own.depth(name) == 0 {
+	case rr.now.stopped[i] || rr.now.wiped[i]:
+	case rr.votes && rr.r.IntN(10) == 0 && len(own) > len(final)+3 && own.contains(final):
+		rr.now.finals[i] = own[:len(own)-3]
+		rr.write(i, history.Record{Kind: history.Final, ID: new(rr.tipOf(rr.now.finals[i]))})
+	case rr.votes && rr.r.IntN(30) == 0:
+		rr.now.convicts[i] = true
+		rr.write(i, history.Record{Kind: history.Convicted, Who: "dan"})
+	case rr.r.IntN(randomNodes*randomInterval) == 0:
+		b := &fakeBlock{id: chain.SumHash(fmt.Append(nil, len(rr.blocks))), parent: rr.tipOf(own), finder: i, time: rr.time()}
+		b.work = rr.params.GenesisState().Work.Plus(chain.NewWork(uint64(len(own) + 1)))
+		if name := []string{"LEFT", "RIGHT", "OTHER"}[rr.r.IntN(3)]; rr.time() > rr.paidAt && own.depth(name) == 0 {
 			b.payment = name
 		}
-		w.blocks = append(w.blocks, b)
-		w.write(i, history.Record{Kind: history.Block, ID: &b.id})
-		w.adopt(i, append(slices.Clone(own), b))
-	case !w.deaf && w.linked(&w.now, i, peer) && len(w.now.chains[peer]) > len(own) && (i == 0 || w.now.chains[peer].contains(final)):
-		w.adopt(i, w.now.chains[peer])
+		rr.blocks = append(rr.blocks, b)
+		rr.write(i, history.Record{Kind: history.Block, ID: &b.id})
+		rr.adopt(i, append(slices.Clone(own), b))
+	case !rr.deaf && rr.linked(&rr.now, i, peer) && len(rr.now.chains[peer]) > len(own) && (i == 0 || rr.now.chains[peer].contains(final)):
+		rr.adopt(i, rr.now.chains[peer])
 	}
 }
 
-func (w *randomRun) adopt(i int, to branch) {
-	from, move := w.now.chains[i], history.Record{Kind: history.Tip}
+func (rr *randomRun) adopt(i int, to branch) {
+	from, move := rr.now.chains[i], history.Record{Kind: history.Tip}
 	same := len(from.common(to))
 	for _, b := range slices.Backward(from[same:]) {
 		move.Undo = append(move.Undo, b.id)
@@ -234,8 +234,8 @@ func (w *randomRun) adopt(i int, to branch) {
 	for _, b := range to[same:] {
 		move.Apply = append(move.Apply, b.id)
 	}
-	w.write(i, move)
-	w.now.chains[i] = to
+	rr.write(i, move)
+	rr.now.chains[i] = to
 }
 
 // common returns the blocks that two branches share.
@@ -263,25 +263,25 @@ func (b branch) depth(name string) int {
 }
 
 // judgeAt returns the judge's verdicts on the claims of the plan, given the histories up to a time.
-func (w *randomRun) judgeAt(plan scenario.Scenario, now int) ([]Check, error) {
+func (rr *randomRun) judgeAt(plan scenario.Scenario, now int) ([]Check, error) {
 	plan.Interval = randomInterval * time.Millisecond
 	plan.Events = slices.DeleteFunc(slices.Clone(plan.Events), func(e scenario.Event) bool { return e.At.Milliseconds() <= int64(now) })
-	j := &Judge{Params: w.params, Plan: &plan, Now: born + int64(now)}
+	j := &Judge{Params: rr.params, Plan: &plan, Now: born + int64(now)}
 	j.Txs = func([]chain.NamedTx) ([]chain.CheckedTx, error) { return nil, nil }
 	j.Block = func(id chain.Hash) Block {
-		b := w.blocks[slices.IndexFunc(w.blocks, func(b *fakeBlock) bool { return b.id == id })]
+		b := rr.blocks[slices.IndexFunc(rr.blocks, func(b *fakeBlock) bool { return b.id == id })]
 		known := Block{Header: chain.Header{Prev: b.parent}, Miner: chain.Address{byte(b.finder + 1)}, State: chain.State{Work: b.work}}
 		if b.payment != "" {
-			known.Txs = []chain.CheckedTx{w.payments[b.payment]}
+			known.Txs = []chain.CheckedTx{rr.payments[b.payment]}
 		}
 		return known
 	}
 	soFar := func(list []history.Entry) []history.Entry {
 		return slices.DeleteFunc(slices.Clone(list), func(e history.Entry) bool { return e.Time > j.Now })
 	}
-	j.AddLab(soFar(w.lab))
+	j.AddLab(soFar(rr.lab))
 	for i, name := range randomNames {
-		j.AddNode(name, soFar(w.histories[i]))
+		j.AddNode(name, soFar(rr.histories[i]))
 	}
 	return j.Claims()
 }

@@ -67,9 +67,9 @@ type worstVerdict struct {
 	detail  string
 }
 
-func (f *worstVerdict) keepIfWorse(v Verdict, detail string) {
-	if f.verdict == "" || Worse(f.verdict, v) != f.verdict {
-		f.verdict, f.detail = v, detail
+func (w *worstVerdict) keepIfWorse(v Verdict, detail string) {
+	if w.verdict == "" || Worse(w.verdict, v) != w.verdict {
+		w.verdict, w.detail = v, detail
 	}
 }
 

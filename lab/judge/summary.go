@@ -147,34 +147,34 @@ type otherNodes struct {
 	blocksLow, blocksHigh int
 }
 
-func (c *otherNodes) addScore(s Score, power int64) {
-	c.nodes++
-	c.undone += min(1, s.Undone)
-	c.banned += min(1, s.Banned)
-	c.powerLow, c.powerHigh = min(c.powerLow, power), max(c.powerHigh, power)
-	c.blocksLow, c.blocksHigh = min(c.blocksLow, s.Blocks), max(c.blocksHigh, s.Blocks)
+func (n *otherNodes) addScore(s Score, power int64) {
+	n.nodes++
+	n.undone += min(1, s.Undone)
+	n.banned += min(1, s.Banned)
+	n.powerLow, n.powerHigh = min(n.powerLow, power), max(n.powerHigh, power)
+	n.blocksLow, n.blocksHigh = min(n.blocksLow, s.Blocks), max(n.blocksHigh, s.Blocks)
 }
 
-func (c *otherNodes) describe(others bool) string {
-	who, undone, banned := fmt.Sprintf("All %d nodes", c.nodes), "no payments lost", "none banned"
-	if c.nodes == 0 {
+func (n *otherNodes) describe(others bool) string {
+	who, undone, banned := fmt.Sprintf("All %d nodes", n.nodes), "no payments lost", "none banned"
+	if n.nodes == 0 {
 		return ""
 	}
 	if others {
-		who = english.PluralInWords(c.nodes, "other", "others")
+		who = english.PluralInWords(n.nodes, "other", "others")
 	}
-	if c.undone > 0 {
-		undone = "payments lost on " + strconv.Itoa(c.undone)
+	if n.undone > 0 {
+		undone = "payments lost on " + strconv.Itoa(n.undone)
 	}
-	if c.banned > 0 {
-		banned = strconv.Itoa(c.banned) + " banned"
+	if n.banned > 0 {
+		banned = strconv.Itoa(n.banned) + " banned"
 	}
-	power, blocks := percent(c.powerLow), english.PluralInWords(c.blocksHigh, "block", "blocks")
-	if most := percent(c.powerHigh); most != power {
+	power, blocks := percent(n.powerLow), english.PluralInWords(n.blocksHigh, "block", "blocks")
+	if most := percent(n.powerHigh); most != power {
 		power += " to " + most
 	}
-	if c.blocksLow < c.blocksHigh {
-		blocks = fmt.Sprintf("%d to %d blocks", c.blocksLow, c.blocksHigh)
+	if n.blocksLow < n.blocksHigh {
+		blocks = fmt.Sprintf("%d to %d blocks", n.blocksLow, n.blocksHigh)
 	}
 	return fmt.Sprintf("%s: %s %% of the power and %s each, %s, %s", who, power, blocks, undone, banned)
 }

@@ -116,26 +116,26 @@ func TestJudgeAgreesWithNaiveTwinOnRandomHistories(t *testing.T) {
 
 // verdicts returns the judge's verdicts on the whole run. It checks that those which the judge gives at a random moment
 // of the run are open, or pass or fail as they finally do.
-func (w *randomRun) verdicts(t *testing.T, seed uint64, expectations string) []Check {
+func (rr *randomRun) verdicts(t *testing.T, seed uint64, expectations string) []Check {
 	t.Helper()
-	plan, err := scenario.Parse(w.text + expectations)
+	plan, err := scenario.Parse(rr.text + expectations)
 	if err != nil {
 		t.Fatal(err)
 	}
-	final, err := w.judgeAt(*plan, randomEnd)
+	final, err := rr.judgeAt(*plan, randomEnd)
 	if err != nil {
 		t.Fatal(err)
 	}
-	now := 1 + w.r.IntN(randomEnd-1)
-	early, err := w.judgeAt(*plan, now)
+	now := 1 + rr.r.IntN(randomEnd-1)
+	early, err := rr.judgeAt(*plan, now)
 	if err != nil {
 		t.Fatal(err)
 	}
 	for i, c := range early {
 		// until the end, a user could still have made one
-		noCut := plan.Claims[i].Span == scenario.BeforeCut && !strings.Contains(w.text, "cut")
+		noCut := plan.Claims[i].Span == scenario.BeforeCut && !strings.Contains(rr.text, "cut")
 		if c.Verdict != Open && !noCut && (c.Verdict == Pass) != (final[i].Verdict == Pass) {
-			t.Fatalf("seed %d: at %d ms %+v, but in the end %+v\n%s", seed, now, c, final[i], w.text)
+			t.Fatalf("seed %d: at %d ms %+v, but in the end %+v\n%s", seed, now, c, final[i], rr.text)
 		}
 	}
 	return final
@@ -154,7 +154,7 @@ func times(from, to int) (list []int) {
 }
 
 // periods returns the first and last millisecond of each period that a time word selects.
-func (w *randomRun) periods(when, claim string) (list [][2]int) {
+func (rr *randomRun) periods(when, claim string) (list [][2]int) {
 	switch when {
 	case "always":
 		return [][2]int{{0, randomEnd}}
@@ -170,12 +170,12 @@ func (w *randomRun) periods(when, claim string) (list [][2]int) {
 		}
 		return [][2]int{{0, randomEnd}}
 	}
-	for t, s := range w.snapshots {
+	for t, s := range rr.snapshots {
 		switch {
 		case when == "before the cut" && s.sides != nil:
 			return [][2]int{{0, t}}
 		case when == "during the cut" && s.sides != nil:
-			list = append(list, [2]int{t, w.healedAfter(t)})
+			list = append(list, [2]int{t, rr.healedAfter(t)})
 		case when == "within 25ms of the heal" && s.healed:
 			list = append(list, [2]int{t, min(t+25, randomEnd)})
 		}
@@ -183,24 +183,24 @@ func (w *randomRun) periods(when, claim string) (list [][2]int) {
 	return list
 }
 
-func (w *randomRun) healedAfter(t int) int {
-	for t < randomEnd && !w.snapshots[t].healed {
+func (rr *randomRun) healedAfter(t int) int {
+	for t < randomEnd && !rr.snapshots[t].healed {
 		t++
 	}
 	return t
 }
 
-func (w *randomRun) isTrue(when, claim string, from, to int) bool {
+func (rr *randomRun) isTrue(when, claim string, from, to int) bool {
 	throughout := when == "always" || strings.HasPrefix(when, "after")
-	holds := func(t int) bool { return twinStates[claim](w, t) }
+	holds := func(t int) bool { return twinStates[claim](rr, t) }
 	switch {
 	case twinEvents[claim] != nil:
-		return twinEvents[claim](w, from, to)
+		return twinEvents[claim](rr, from, to)
 	case claim == "all agree" && throughout:
-		endsSplit := func(t int) bool { return (t == to || w.snapshots[t+1].changed) && w.split(t) }
-		return w.advances(from) && !slices.ContainsFunc(times(from, to+1), endsSplit) && w.agree(max(from, to-twinRecent), to)
+		endsSplit := func(t int) bool { return (t == to || rr.snapshots[t+1].changed) && rr.split(t) }
+		return rr.advances(from) && !slices.ContainsFunc(times(from, to+1), endsSplit) && rr.agree(max(from, to-twinRecent), to)
 	case claim == "all agree":
-		return w.agree(from, to) && (when != "at the end" || !w.split(to))
+		return rr.agree(from, to) && (when != "at the end" || !rr.split(to))
 	case when == "at the end":
 		return holds(to)
 	case throughout && (when != "always" || !slices.Contains(twinOnce, claim)):
@@ -211,11 +211,11 @@ func (w *randomRun) isTrue(when, claim string, from, to int) bool {
 
 // explainsShare reports whether a verdict on a share fits the periods. Chance makes most of these verdicts unknown, so
 // the figures in the explanation must be right too.
-func (w *randomRun) explainsShare(c Check, claim string, periods [][2]int) bool {
+func (rr *randomRun) explainsShare(c Check, claim string, periods [][2]int) bool {
 	holds, explained := true, len(periods) == 0 && c.Verdict == Unknown
 	for _, p := range periods {
-		own, blocks := w.earned(p[0], p[1])
-		mined, allMined := w.mined([]int{3}, p[0], p[1]), w.mined([]int{0, 1, 2, 3}, p[0], p[1])
+		own, blocks := rr.earned(p[0], p[1])
+		mined, allMined := rr.mined([]int{3}, p[0], p[1]), rr.mined([]int{0, 1, 2, 3}, p[0], p[1])
 		says := "no block was found"
 		if blocks > 0 {
 			says = fmt.Sprintf("dan has %d of %d blocks, with %v%% of",
@@ -227,9 +227,9 @@ func (w *randomRun) explainsShare(c Check, claim string, periods [][2]int) bool 
 }
 
 // earned counts dan's blocks, and all blocks, that a period added to the longest chain of an honest node.
-func (w *randomRun) earned(from, to int) (own, blocks int) {
-	chains := w.snapshots[to].chains
-	for _, b := range chains[slices.MaxFunc(w.honest(), func(a, b int) int { return len(chains[a]) - len(chains[b]) })] {
+func (rr *randomRun) earned(from, to int) (own, blocks int) {
+	chains := rr.snapshots[to].chains
+	for _, b := range chains[slices.MaxFunc(rr.honest(), func(a, b int) int { return len(chains[a]) - len(chains[b]) })] {
 		if b.time >= from {
 			blocks++
 			if b.finder == 3 {
@@ -241,8 +241,8 @@ func (w *randomRun) earned(from, to int) (own, blocks int) {
 }
 
 // mined returns for how many milliseconds in total the nodes ran, from one time until before another.
-func (w *randomRun) mined(nodes []int, from, to int) (sum int) {
-	for _, s := range w.snapshots[from:to] {
+func (rr *randomRun) mined(nodes []int, from, to int) (sum int) {
+	for _, s := range rr.snapshots[from:to] {
 		for _, i := range nodes {
 			if !s.stopped[i] {
 				sum++
@@ -252,49 +252,49 @@ func (w *randomRun) mined(nodes []int, from, to int) (sum int) {
 	return sum
 }
 
-func (w *randomRun) honest() []int {
-	return slices.DeleteFunc([]int{0, 1, 2, 3}, func(i int) bool { return i == w.traitor })
+func (rr *randomRun) honest() []int {
+	return slices.DeleteFunc([]int{0, 1, 2, 3}, func(i int) bool { return i == rr.traitor })
 }
 
-func (w *randomRun) running(t int) []int {
-	return slices.DeleteFunc(w.honest(), func(i int) bool { return w.snapshots[t].stopped[i] })
+func (rr *randomRun) running(t int) []int {
+	return slices.DeleteFunc(rr.honest(), func(i int) bool { return rr.snapshots[t].stopped[i] })
 }
 
 // onAll reports whether something is true of those of the nodes that are honest, and run at the time or later.
-func (w *randomRun) onAll(nodes []int, t int, is func(node int) bool) bool {
+func (rr *randomRun) onAll(nodes []int, t int, is func(node int) bool) bool {
 	nodes = slices.DeleteFunc(nodes, func(i int) bool {
-		return i == w.traitor || all(w.snapshots[t:], func(later snapshot) bool { return later.stopped[i] })
+		return i == rr.traitor || all(rr.snapshots[t:], func(later snapshot) bool { return later.stopped[i] })
 	})
 	return len(nodes) > 0 && all(nodes, is)
 }
 
-func (w *randomRun) confirmed(name string, t int) bool {
-	return w.onAll(w.honest(), t, func(i int) bool { return w.snapshots[t].chains[i].depth(name) >= 3 })
+func (rr *randomRun) confirmed(name string, t int) bool {
+	return rr.onAll(rr.honest(), t, func(i int) bool { return rr.snapshots[t].chains[i].depth(name) >= 3 })
 }
 
 // ever reports whether something is true of an honest node, from one time until before another.
-func (w *randomRun) ever(from, to int, is func(node, t int) bool) bool {
-	return slices.ContainsFunc(w.honest(), func(i int) bool {
+func (rr *randomRun) ever(from, to int, is func(node, t int) bool) bool {
+	return slices.ContainsFunc(rr.honest(), func(i int) bool {
 		return slices.ContainsFunc(times(from, to), func(t int) bool { return is(i, t) })
 	})
 }
 
-func (w *randomRun) everDeep(name string, depth, from, to int) bool {
-	return w.ever(from, to, func(i, t int) bool { return w.snapshots[t].chains[i].depth(name) >= depth })
+func (rr *randomRun) everDeep(name string, depth, from, to int) bool {
+	return rr.ever(from, to, func(i, t int) bool { return rr.snapshots[t].chains[i].depth(name) >= depth })
 }
 
-func (w *randomRun) bans(victims []int, from, to int) bool {
-	return w.ever(from, to, func(i, t int) bool {
-		return slices.ContainsFunc(victims, func(v int) bool { return w.snapshots[t].bans[i][v] })
+func (rr *randomRun) bans(victims []int, from, to int) bool {
+	return rr.ever(from, to, func(i, t int) bool {
+		return slices.ContainsFunc(victims, func(v int) bool { return rr.snapshots[t].bans[i][v] })
 	})
 }
 
 // undone reports whether a block that was deep enough in the period later left a node's chain, other than by a wipe.
-func (w *randomRun) undone(depth, from, to int) bool {
-	return w.ever(from, to, func(i, t int) bool {
-		before := w.snapshots[t].chains[i]
-		for later := t; later <= randomEnd && (later == t || !w.snapshots[later].wiped[i]); later++ {
-			if len(before)-len(before.common(w.snapshots[later].chains[i])) >= depth {
+func (rr *randomRun) undone(depth, from, to int) bool {
+	return rr.ever(from, to, func(i, t int) bool {
+		before := rr.snapshots[t].chains[i]
+		for later := t; later <= randomEnd && (later == t || !rr.snapshots[later].wiped[i]); later++ {
+			if len(before)-len(before.common(rr.snapshots[later].chains[i])) >= depth {
 				return true
 			}
 		}
@@ -303,30 +303,30 @@ func (w *randomRun) undone(depth, from, to int) bool {
 }
 
 // conflict reports whether the final blocks of two honest nodes are on different branches.
-func (w *randomRun) conflict(t int) bool {
-	finals := w.snapshots[t].finals
-	return !all(w.honest(), func(a int) bool {
-		return all(w.honest(), func(b int) bool { return finals[a].contains(finals[b]) || finals[b].contains(finals[a]) })
+func (rr *randomRun) conflict(t int) bool {
+	finals := rr.snapshots[t].finals
+	return !all(rr.honest(), func(a int) bool {
+		return all(rr.honest(), func(b int) bool { return finals[a].contains(finals[b]) || finals[b].contains(finals[a]) })
 	})
 }
 
 // leftFinal reports whether a node that had not been wiped moved to a chain without its final block.
-func (w *randomRun) leftFinal(from, to int) bool {
-	return w.ever(max(from, 1), to, func(i, t int) bool {
-		before, now := &w.snapshots[t-1], &w.snapshots[t]
+func (rr *randomRun) leftFinal(from, to int) bool {
+	return rr.ever(max(from, 1), to, func(i, t int) bool {
+		before, now := &rr.snapshots[t-1], &rr.snapshots[t]
 		moved := len(now.chains[i]) != len(before.chains[i])
-		return moved && !now.chains[i].contains(before.finals[i]) && all(w.snapshots[:t+1], func(s snapshot) bool { return !s.wiped[i] })
+		return moved && !now.chains[i].contains(before.finals[i]) && all(rr.snapshots[:t+1], func(s snapshot) bool { return !s.wiped[i] })
 	})
 }
 
-func (w *randomRun) sidesGrow(from, to int) (grown bool) {
-	for t, s := range w.snapshots {
-		first, last := max(from, t), min(to, w.healedAfter(t))
+func (rr *randomRun) sidesGrow(from, to int) (grown bool) {
+	for t, s := range rr.snapshots {
+		first, last := max(from, t), min(to, rr.healedAfter(t))
 		if s.sides == nil || first >= last {
 			continue
 		}
 		for side := range 2 {
-			if !slices.ContainsFunc(w.blocks, func(b *fakeBlock) bool {
+			if !slices.ContainsFunc(rr.blocks, func(b *fakeBlock) bool {
 				return s.sides[b.finder] == side && first <= b.time && b.time < last
 			}) {
 				return false
@@ -338,9 +338,9 @@ func (w *randomRun) sidesGrow(from, to int) (grown bool) {
 }
 
 // shared returns the blocks that all running honest nodes have, and the length of their longest chain.
-func (w *randomRun) shared(t int) (shared branch, longest int) {
-	for k, i := range w.running(t) {
-		own := w.snapshots[t].chains[i]
+func (rr *randomRun) shared(t int) (shared branch, longest int) {
+	for k, i := range rr.running(t) {
+		own := rr.snapshots[t].chains[i]
 		if k == 0 {
 			shared = own
 		}
@@ -349,40 +349,40 @@ func (w *randomRun) shared(t int) (shared branch, longest int) {
 	return shared, longest
 }
 
-func (w *randomRun) shareBlockSince(from, t int) bool {
-	shared, _ := w.shared(t)
+func (rr *randomRun) shareBlockSince(from, t int) bool {
+	shared, _ := rr.shared(t)
 	return slices.ContainsFunc(shared, func(b *fakeBlock) bool { return b.time >= from })
 }
 
-func (w *randomRun) agree(from, t int) bool {
-	return len(w.running(t)) > 1 && w.shareBlockSince(from, t)
+func (rr *randomRun) agree(from, t int) bool {
+	return len(rr.running(t)) > 1 && rr.shareBlockSince(from, t)
 }
 
 // split reports whether two honest nodes have no path to each other, and a chain has three blocks that not all share.
-func (w *randomRun) split(t int) bool {
-	shared, longest := w.shared(t)
+func (rr *randomRun) split(t int) bool {
+	shared, longest := rr.shared(t)
 	if longest-len(shared) < 3 {
 		return false
 	}
-	reached := w.running(t)[:1]
+	reached := rr.running(t)[:1]
 	for k := 0; k < len(reached); k++ {
 		for next := range randomNodes {
-			if w.linked(&w.snapshots[t], reached[k], next) && !slices.Contains(reached, next) {
+			if rr.linked(&rr.snapshots[t], reached[k], next) && !slices.Contains(reached, next) {
 				reached = append(reached, next)
 			}
 		}
 	}
-	return !all(w.running(t), func(i int) bool { return slices.Contains(reached, i) })
+	return !all(rr.running(t), func(i int) bool { return slices.Contains(reached, i) })
 }
 
 // advances reports whether the nodes come to share a newer block in time, from every moment on.
-func (w *randomRun) advances(since int) bool {
+func (rr *randomRun) advances(since int) bool {
 	return all(times(since, randomEnd), func(from int) bool {
-		newer := slices.DeleteFunc(slices.Clone(w.blocks), func(b *fakeBlock) bool { return b.time < from || b.finder == w.traitor })
+		newer := slices.DeleteFunc(slices.Clone(rr.blocks), func(b *fakeBlock) bool { return b.time < from || b.finder == rr.traitor })
 		if len(newer) < 3 {
 			return true
 		}
 		deadline := max(from+twinRecent, newer[2].time+1)
-		return deadline > randomEnd || slices.ContainsFunc(times(from, deadline+1), func(t int) bool { return w.shareBlockSince(from, t) })
+		return deadline > randomEnd || slices.ContainsFunc(times(from, deadline+1), func(t int) bool { return rr.shareBlockSince(from, t) })
 	})
 }

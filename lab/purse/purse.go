@@ -88,7 +88,7 @@ func empty(nodes int) *Purses {
 }
 
 // Address returns the address of a node's purse.
-func (b *Purses) Address(node int) string { return b.params.FormatAddress(b.own[node]) }
+func (ps *Purses) Address(node int) string { return ps.params.FormatAddress(ps.own[node]) }
 
 // Reserve prepares the purses for payments that a user makes while the scenario is running. Call it only for
 // scenarios with the statement `purses`. In other scenarios, it would change which coins the payments spend, and
@@ -98,63 +98,63 @@ func (b *Purses) Address(node int) string { return b.params.FormatAddress(b.own[
 // spend all coins, and only change would remain, which exists on one side of the partition only. A user could then
 // not double-spend it on the other side. After Reserve, Pay takes no additional coin from the purse for a payment
 // that double-spends the coin of another payment.
-func (b *Purses) Reserve() {
-	b.probes = make([][]chain.Coin, len(b.coins))
-	for i, coins := range b.coins {
+func (ps *Purses) Reserve() {
+	ps.probes = make([][]chain.Coin, len(ps.coins))
+	for i, coins := range ps.coins {
 		if len(coins) > 1 {
 			n := len(coins) - max(1, len(coins)/3)
-			b.coins[i], b.probes[i] = coins[:n:n], coins[n:]
+			ps.coins[i], ps.probes[i] = coins[:n:n], coins[n:]
 		}
 	}
 }
 
 // Update removes spent genesis coins from a node's purse, given all unspent coins of the purse's address. If the purse
 // is then empty, Update fills it with the change of earlier payments.
-func (b *Purses) Update(node int, unspent []chain.Coin) {
-	b.coins[node] = slices.DeleteFunc(b.coins[node], func(c chain.Coin) bool {
+func (ps *Purses) Update(node int, unspent []chain.Coin) {
+	ps.coins[node] = slices.DeleteFunc(ps.coins[node], func(c chain.Coin) bool {
 		return !slices.ContainsFunc(unspent, func(u chain.Coin) bool { return u.OutPoint == c.OutPoint })
 	})
-	if len(b.coins[node])+len(b.change[node]) > 0 {
+	if len(ps.coins[node])+len(ps.change[node]) > 0 {
 		return
 	}
 	for _, c := range unspent {
 		if c.Height > 0 && c.Value >= least {
-			c.Owner = b.own[node]
-			b.change[node] = append(b.change[node], c)
+			c.Owner = ps.own[node]
+			ps.change[node] = append(ps.change[node], c)
 		}
 	}
 }
 
 // Pay creates and signs the transaction for a payment. The payment's name becomes the transaction's memo.
-func (b *Purses) Pay(p *scenario.Payment) (*chain.Tx, error) {
-	coin, err := b.takeCoinForPayment(p)
+func (ps *Purses) Pay(p *scenario.Payment) (*chain.Tx, error) {
+	coin, err := ps.takeCoinForPayment(p)
 	if err != nil {
 		return nil, err
 	}
-	tx, err := b.newSignedTx(p.From, coin, chain.Output{Value: p.Amount, To: b.owners[p.To].Pays}, cmp.Or(p.Fee, Fee), p.Name)
+	tx, err := ps.newSignedTx(p.From, coin, chain.Output{Value: p.Amount, To: ps.owners[p.To].Pays}, cmp.Or(p.Fee, Fee), p.Name)
 	if err != nil {
 		return nil, err
 	}
 	if p.Name != "" {
-		b.made[p.Name] = tx
+		ps.made[p.Name] = tx
 	}
 	if p.CoinOf == "" {
-		b.change[p.From] = append(b.change[p.From], tx.Out(tx.ID(), 1, 0))
+		ps.change[p.From] = append(ps.change[p.From], tx.Out(tx.ID(), 1, 0))
 	}
 	return tx, nil
 }
 
 // takeCoinForPayment removes the coin that a payment spends from its purse, and returns it.
-func (b *Purses) takeCoinForPayment(p *scenario.Payment) (chain.Coin, error) {
+func (ps *Purses) takeCoinForPayment(p *scenario.Payment) (chain.Coin, error) {
 	if p.CoinOf == "" {
-		return b.takeCoinAbovePrice(&b.coins[p.From], p.From, cost(p))
+		return ps.takeCoinAbovePrice(&ps.coins[p.From], p.From, cost(p))
 	}
-	if b.probes == nil { // skip a coin, because recorded runs depend on which coins the later payments spend
-		if skipped, err := b.takeCoinAbovePrice(&b.coins[p.From], p.From, 0); err == nil {
-			b.unused[p.From] = append(b.unused[p.From], skipped)
+	if ps.probes == nil { // skip a coin, because recorded runs depend on which coins the later payments spend
+		if skipped, err := ps.takeCoinAbovePrice(&ps.coins[p.From], p.From, 0); err == nil {
+			ps.unused[p.From] = append(ps.unused[p.From], skipped)
 		}
 	}
-	rival := b.made[p.CoinOf]
+	rival := ps.made[p.CoinOf]
 	if rival == nil {
 		return chain.Coin{}, fmt.Errorf("%s has not been made yet, so its coin is unknown", p.CoinOf)
 	}
@@ -168,16 +168,16 @@ func cost(p *scenario.Payment) chain.Amount {
 }
 
 // Probe creates a probe: a payment of one grain from a node to itself.
-func (b *Purses) Probe(node int) (*chain.Tx, error) {
-	coins := &b.coins[node]
-	if b.probes != nil && len(b.probes[node]) > 0 {
-		coins = &b.probes[node]
+func (ps *Purses) Probe(node int) (*chain.Tx, error) {
+	coins := &ps.coins[node]
+	if ps.probes != nil && len(ps.probes[node]) > 0 {
+		coins = &ps.probes[node]
 	}
-	coin, err := b.takeCoinAbovePrice(coins, node, 1+Fee)
+	coin, err := ps.takeCoinAbovePrice(coins, node, 1+Fee)
 	if err != nil {
 		return nil, err
 	}
-	tx, err := b.newSignedTx(node, coin, chain.Output{Value: 1, To: b.own[node]}, Fee, "")
+	tx, err := ps.newSignedTx(node, coin, chain.Output{Value: 1, To: ps.own[node]}, Fee, "")
 	if err == nil {
 		*coins = append(*coins, tx.Out(tx.ID(), 1, 0))
 	}
@@ -186,36 +186,36 @@ func (b *Purses) Probe(node int) (*chain.Tx, error) {
 
 // Refused returns the coin of a rejected payment to its purse, and removes the payment's change. After Reserve, it
 // also forgets the payment's name.
-func (b *Purses) Refused(p *scenario.Payment, tx *chain.Tx) {
-	if b.probes != nil {
-		delete(b.made, p.Name)
+func (ps *Purses) Refused(p *scenario.Payment, tx *chain.Tx) {
+	if ps.probes != nil {
+		delete(ps.made, p.Name)
 	}
 	if p.CoinOf != "" {
 		return
 	}
 	in, id := tx.Inputs[0], tx.ID()
-	change := slices.DeleteFunc(b.change[p.From], func(c chain.Coin) bool { return c.OutPoint.Tx == id })
+	change := slices.DeleteFunc(ps.change[p.From], func(c chain.Coin) bool { return c.OutPoint.Tx == id })
 	// Spend the returned coin last, because it may no longer exist. In that case, the node rejected this payment
 	// because an earlier one, which created the coin, was double-spent.
-	b.change[p.From] = append(change, chain.Coin{OutPoint: in.Prev, Value: in.Value, Owner: in.Owner})
+	ps.change[p.From] = append(change, chain.Coin{OutPoint: in.Prev, Value: in.Value, Owner: in.Owner})
 }
 
 // Lend removes the last coins from a node's purse, and returns them. The node spends these coins while it is Byzantine.
 // If the purse contains fewer coins than Probes, Lend removes half of them.
-func (b *Purses) Lend(node int) []chain.Coin {
-	coins := b.coins[node]
+func (ps *Purses) Lend(node int) []chain.Coin {
+	coins := ps.coins[node]
 	left := len(coins) - Probes
 	if left < 0 {
 		left = (len(coins) + 1) / 2
 	}
-	b.coins[node] = coins[:left]
+	ps.coins[node] = coins[:left]
 	return slices.Clone(coins[left:])
 }
 
 // takeCoinAbovePrice removes and returns the first coin that is worth more than price. It searches the given coins of a
 // node, and then the node's change and skipped coins.
-func (b *Purses) takeCoinAbovePrice(first *[]chain.Coin, node int, price chain.Amount) (chain.Coin, error) {
-	for _, from := range []*[]chain.Coin{first, &b.change[node], &b.unused[node]} {
+func (ps *Purses) takeCoinAbovePrice(first *[]chain.Coin, node int, price chain.Amount) (chain.Coin, error) {
+	for _, from := range []*[]chain.Coin{first, &ps.change[node], &ps.unused[node]} {
 		if i := slices.IndexFunc(*from, func(c chain.Coin) bool { return c.Value > price }); i >= 0 {
 			coin := (*from)[i]
 			*from = slices.Delete(*from, i, i+1)
@@ -227,8 +227,8 @@ func (b *Purses) takeCoinAbovePrice(first *[]chain.Coin, node int, price chain.A
 
 // newSignedTx creates and signs a transaction that spends the given coin of a node. Its first output is the payment,
 // and its second output returns the change to the node's purse.
-func (b *Purses) newSignedTx(node int, coin chain.Coin, to chain.Output, fee chain.Amount, memo string) (*chain.Tx, error) {
-	key, own := b.owners[node].Key, b.own[node]
+func (ps *Purses) newSignedTx(node int, coin chain.Coin, to chain.Output, fee chain.Amount, memo string) (*chain.Tx, error) {
+	key, own := ps.owners[node].Key, ps.own[node]
 	if coin.Value <= to.Value+fee {
 		return nil, fmt.Errorf("a coin of %v CRN is not enough to pay %v CRN", coin.Value, to.Value)
 	}
@@ -237,10 +237,10 @@ func (b *Purses) newSignedTx(node int, coin chain.Coin, to chain.Output, fee cha
 		Outputs: []chain.Output{to, {Value: coin.Value - to.Value - fee, To: own}},
 		Memo:    []byte(memo),
 	}
-	if b.params == nil {
+	if ps.params == nil {
 		return tx, nil
 	}
-	if err := tx.Sign(b.params.GenesisID(), map[chain.Address]schnorr.PrivateKey{own: key}); err != nil {
+	if err := tx.Sign(ps.params.GenesisID(), map[chain.Address]schnorr.PrivateKey{own: key}); err != nil {
 		return nil, err
 	}
 	return tx, nil

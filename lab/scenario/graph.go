@@ -12,9 +12,9 @@ type EdgeList struct {
 }
 
 // Hops returns the number of links on the shortest path from one node to each node, or −1 if there is no path.
-func (g *EdgeList) Hops(from, nodes int) []int {
+func (l *EdgeList) Hops(from, nodes int) []int {
 	near := make([][]int, nodes)
-	for _, e := range g.Edges {
+	for _, e := range l.Edges {
 		near[e[0]], near[e[1]] = append(near[e[0]], e[1]), append(near[e[1]], e[0])
 	}
 	hops := slices.Repeat([]int{-1}, nodes)

@@ -58,20 +58,20 @@ const (
 )
 
 // Quantifier returns at which moments of its span the claim must be true. For a state, the time word decides.
-func (c *Expectation) Quantifier() Quantifier {
-	switch form := c.Kind.Form(); {
+func (e *Expectation) Quantifier() Quantifier {
+	switch form := e.Kind.Form(); {
 	case form == Absence:
 		return EveryMoment
-	case form == Proportion, c.Kind == EachSideGrow && c.Span != DuringCut: // such a span may contain several cuts
+	case form == Proportion, e.Kind == EachSideGrow && e.Span != DuringCut: // such a span may contain several cuts
 		return LastMoment
 	case form == Occurrence:
 		return Sometime
 	// no node is banned from the start, so `always` only selects the whole run
-	case c.Span == Throughout && forms[c.Kind].usual == Throughout:
+	case e.Span == Throughout && forms[e.Kind].usual == Throughout:
 		return Sometime
-	case c.Span == Throughout || c.Span == After:
+	case e.Span == Throughout || e.Span == After:
 		return EveryMoment
-	case c.Span == AtEnd || c.Kind == AllAgree: // all nodes agree at the start of a run, so agreement counts only at the deadline
+	case e.Span == AtEnd || e.Kind == AllAgree: // all nodes agree at the start of a run, so agreement counts only at the deadline
 		return LastMoment
 	}
 	return Sometime

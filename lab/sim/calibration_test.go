@@ -58,58 +58,58 @@ func newTrial(t *testing.T, seed uint64) *trial {
 }
 
 // build creates the network, with the given seconds between blocks and Limits.Window.
-func (x *trial) build(seed uint64, hosts []Host, graph *scenario.EdgeList, spacing int64, window int) {
+func (tr *trial) build(seed uint64, hosts []Host, graph *scenario.EdgeList, spacing int64, window int) {
 	p, err := experimentRules(&chain.Params{Spacing: spacing, HalfLife: 86_400, Ahead: 7200})
-	x.must(err)
-	x.Network, err = New(Config{
+	tr.must(err)
+	tr.Network, err = New(Config{
 		Params: p, Nodes: hosts, Seed: seed, Shape: scenario.Topology{Shape: scenario.Graph, Graph: graph}, Share: true, Census: true,
 		Links: scenario.Links{Delays: scenario.Uniform}, Limits: Limits{Window: window, Sights: 16, PoolEvery: 1 << 40},
 	})
-	x.must(err)
+	tr.must(err)
 }
 
 // namePeers lets each host name its neighbours, as --peer does.
-func (x *trial) namePeers() {
-	for _, h := range x.hosts {
+func (tr *trial) namePeers() {
+	for _, h := range tr.hosts {
 		h.census.network.Named = map[string]node.Peer{}
 		for _, id := range h.near {
-			h.census.network.Named[x.hosts[id].Name] = x.hosts[id].name
+			h.census.network.Named[tr.hosts[id].Name] = tr.hosts[id].name
 		}
 	}
 }
 
-func (x *trial) must(err error) {
-	x.t.Helper()
+func (tr *trial) must(err error) {
+	tr.t.Helper()
 	if err != nil {
-		x.t.Fatal(err)
+		tr.t.Fatal(err)
 	}
 }
 
-func (x *trial) pass(seconds int) { x.must(x.Run(x.Now() + chain.Time(1000*seconds))) }
+func (tr *trial) pass(seconds int) { tr.must(tr.Run(tr.Now() + chain.Time(1000*seconds))) }
 
-func (x *trial) apply(a scenario.Action, groups ...[]int) {
-	x.Do(&scenario.Event{Action: a, Groups: groups, Nodes: groups[0]})
+func (tr *trial) apply(a scenario.Action, groups ...[]int) {
+	tr.Do(&scenario.Event{Action: a, Groups: groups, Nodes: groups[0]})
 }
 
 // pay causes the faults, and returns the block with the payment, or nil if the seller's side finds none.
-func (x *trial) pay() *block {
-	x.pass(5)
-	for _, i := range x.away {
-		x.apply([]scenario.Action{scenario.Stop, scenario.Kill, scenario.Pause}[x.r.IntN(3)], []int{i})
+func (tr *trial) pay() *block {
+	tr.pass(5)
+	for _, i := range tr.away {
+		tr.apply([]scenario.Action{scenario.Stop, scenario.Kill, scenario.Pause}[tr.r.IntN(3)], []int{i})
 	}
-	x.apply(scenario.Cut, x.far, slices.Concat(x.near, x.away, []int{x.attacker}))
-	x.pass(x.r.IntN(3) * x.r.IntN(40))
-	if x.r.IntN(4) == 0 { // the seller restarts during the split
-		x.apply(scenario.Kill, []int{0})
-		x.apply(scenario.Start, []int{0})
-		x.pass(2)
+	tr.apply(scenario.Cut, tr.far, slices.Concat(tr.near, tr.away, []int{tr.attacker}))
+	tr.pass(tr.r.IntN(3) * tr.r.IntN(40))
+	if tr.r.IntN(4) == 0 { // the seller restarts during the split
+		tr.apply(scenario.Kill, []int{0})
+		tr.apply(scenario.Start, []int{0})
+		tr.pass(2)
 	}
-	x.apply(scenario.Cut, []int{x.attacker}, slices.Concat(x.near, x.away))
-	x.apply(scenario.Heal, []int{x.attacker}, x.far)
-	before := x.hosts[0].disk.tip
+	tr.apply(scenario.Cut, []int{tr.attacker}, slices.Concat(tr.near, tr.away))
+	tr.apply(scenario.Heal, []int{tr.attacker}, tr.far)
+	before := tr.hosts[0].disk.tip
 	for range 600 {
-		x.pass(1)
-		if b := x.hosts[0].disk.tip; b != before {
+		tr.pass(1)
+		if b := tr.hosts[0].disk.tip; b != before {
 			return b
 		}
 	}
@@ -117,16 +117,16 @@ func (x *trial) pay() *block {
 }
 
 // accept waits until the seller shows a risk at a random depth or later.
-func (x *trial) accept(payment *block) (v Verdict, depth int64) {
-	for want := int64(1 + x.r.IntN(4)*x.r.IntN(6)); depth < want+5 && x.Now() < 1_500_000; x.pass(1) {
-		depth = converge.OfBlock(x.hosts[0].node, x.Tip(0).ID, payment.id).N
+func (tr *trial) accept(payment *block) (v Verdict, depth int64) {
+	for want := int64(1 + tr.r.IntN(4)*tr.r.IntN(6)); depth < want+5 && tr.Now() < 1_500_000; tr.pass(1) {
+		depth = converge.OfBlock(tr.hosts[0].node, tr.Tip(0).ID, payment.id).N
 		if depth == converge.Off {
 			break
 		}
 		if depth >= want {
 			var err error
-			v, err = x.Verdict(0, payment.id)
-			x.must(err)
+			v, err = tr.Verdict(0, payment.id)
+			tr.must(err)
 		}
 		if v.Risk != nil {
 			break
@@ -137,8 +137,8 @@ func (x *trial) accept(payment *block) (v Verdict, depth int64) {
 
 // riskByPace returns the risk that the seller would show now if no node of its side had stated a rate. It returns nil
 // if there is none, or if no miner is away, so that the rates do not matter.
-func (x *trial) riskByPace(payment *block) *float64 {
-	f := x.hosts[0].factsAbout(payment.id)
+func (tr *trial) riskByPace(payment *block) *float64 {
+	f := tr.hosts[0].factsAbout(payment.id)
 	for _, nodes := range [][]rule.Node{f.Nodes, f.Distant} {
 		for i, n := range nodes {
 			if n.Fresh && n.Depth.Reaches(1) {
@@ -154,25 +154,25 @@ func (x *trial) riskByPace(payment *block) *float64 {
 
 // isUndone lets the race run, and heals the network as soon as a branch without the payment is heavier. The attacker
 // gives up at 12 blocks behind, or after 100 blocks.
-func (x *trial) isUndone(payment *block) bool {
-	seller := x.hosts[0]
+func (tr *trial) isUndone(payment *block) bool {
+	seller := tr.hosts[0]
 	for range 100 * trialSpacing / 2 {
-		rival := x.world.genesis
-		for _, h := range x.hosts {
+		rival := tr.world.genesis
+		for _, h := range tr.hosts {
 			if tip := h.disk.tip; !tip.descendsFrom(payment) && tip.entry.State.Beats(rival.entry.State) {
 				rival = tip
 			}
 		}
 		if rival.height() > seller.disk.tip.height() {
-			x.Mine(0)
-			x.Do(&scenario.Event{Action: scenario.Heal})
-			x.pass(20)
+			tr.Mine(0)
+			tr.Do(&scenario.Event{Action: scenario.Heal})
+			tr.pass(20)
 			break
 		}
 		if rival.height()+12 <= seller.disk.tip.height() || !seller.disk.tip.descendsFrom(payment) {
 			break
 		}
-		x.pass(2)
+		tr.pass(2)
 	}
 	return !seller.disk.tip.descendsFrom(payment)
 }
@@ -189,8 +189,8 @@ func newBands() bands {
 	return bands{{below: 0.001}, {below: 0.01}, {below: 0.1}, {below: 0.3}, {below: 1.1}}
 }
 
-func (all bands) add(risk float64, undone bool) {
-	b := &all[slices.IndexFunc(all, func(b band) bool { return risk < b.below })]
+func (bs bands) add(risk float64, undone bool) {
+	b := &bs[slices.IndexFunc(bs, func(b band) bool { return risk < b.below })]
 	b.payments++
 	b.stated += risk
 	if undone {
@@ -199,9 +199,9 @@ func (all bands) add(risk float64, undone bool) {
 }
 
 // isCalibrated logs the bands, and reports whether the excess of undone payments in each can be explained by chance.
-func (all bands) isCalibrated(t *testing.T) bool {
+func (bs bands) isCalibrated(t *testing.T) bool {
 	ok := true
-	for _, b := range all {
+	for _, b := range bs {
 		odds := converge.OddsOfMore(b.undone, b.payments, int64(b.stated*1e6), b.payments*1e6)
 		t.Logf("risk below %5.1f %%: %4d payments, %6.2f expected, %3d undone, by chance 1 in %d",
 			min(100, 100*b.below), b.payments, b.stated, b.undone, odds)

@@ -185,54 +185,54 @@ type generator struct {
 
 func name(node int) string { return fmt.Sprintf("node%d", node+1) }
 
-func (i *generator) randomEvent() string {
-	a, b := i.r.IntN(i.nodes), i.r.IntN(i.nodes)
-	switch kind := i.r.IntN(100); {
+func (g *generator) randomEvent() string {
+	a, b := g.r.IntN(g.nodes), g.r.IntN(g.nodes)
+	switch kind := g.r.IntN(100); {
 	case kind < 60:
-		return i.randomPaymentEvent(a, b)
+		return g.randomPaymentEvent(a, b)
 	case kind < 68:
-		return i.nextCutOrHealEvent()
+		return g.nextCutOrHealEvent()
 	case kind < 80:
-		return i.toggleFault(a, i.down, "start", []string{"kill", "kill", "stop"}[i.r.IntN(3)])
+		return g.toggleFault(a, g.down, "start", []string{"kill", "kill", "stop"}[g.r.IntN(3)])
 	case kind < 86:
-		return i.toggleFault(a, i.still, "resume", "pause")
-	case kind < 88 && !i.down[a] && !i.still[a]:
+		return g.toggleFault(a, g.still, "resume", "pause")
+	case kind < 88 && !g.down[a] && !g.still[a]:
 		return "wipe " + name(a)
 	case kind < 91:
-		i.cut = true
-		return fmt.Sprintf("lose %d%%", 5+i.r.IntN(40))
+		g.cut = true
+		return fmt.Sprintf("lose %d%%", 5+g.r.IntN(40))
 	case kind < 94 && a != b:
-		i.cut = true
-		return fmt.Sprintf("slow %s > %s by %dms", name(a), name(b), 100+i.r.IntN(3000))
+		g.cut = true
+		return fmt.Sprintf("slow %s > %s by %dms", name(a), name(b), 100+g.r.IntN(3000))
 	case kind < 97:
-		return fmt.Sprintf("power %s %d", name(a), i.r.IntN(5))
+		return fmt.Sprintf("power %s %d", name(a), g.r.IntN(5))
 	}
-	return fmt.Sprintf("skew %s by %+ds", name(a), i.r.IntN(40)-20)
+	return fmt.Sprintf("skew %s by %+ds", name(a), g.r.IntN(40)-20)
 }
 
 // randomPaymentEvent returns a payment event. One payment in three double-spends the coin of an earlier payment.
-func (i *generator) randomPaymentEvent(a, b int) string {
-	if n := len(i.paid); n > 0 && i.r.IntN(3) == 0 {
-		rival := max(0, n-1-i.r.IntN(5))
-		i.paid = append(i.paid, i.paid[rival])
+func (g *generator) randomPaymentEvent(a, b int) string {
+	if n := len(g.paid); n > 0 && g.r.IntN(3) == 0 {
+		rival := max(0, n-1-g.r.IntN(5))
+		g.paid = append(g.paid, g.paid[rival])
 		fee := ""
-		if i.r.IntN(2) == 0 {
+		if g.r.IntN(2) == 0 {
 			fee = " fee 0.01"
 		}
-		return fmt.Sprintf("%s pays %s 2%s as P%d with the coin of P%d via %s", name(i.paid[rival]), name(b), fee, n, rival, name(a))
+		return fmt.Sprintf("%s pays %s 2%s as P%d with the coin of P%d via %s", name(g.paid[rival]), name(b), fee, n, rival, name(a))
 	}
-	i.paid = append(i.paid, a)
-	return fmt.Sprintf("%s pays %s 1 as P%d", name(a), name(b), len(i.paid)-1)
+	g.paid = append(g.paid, a)
+	return fmt.Sprintf("%s pays %s 1 as P%d", name(a), name(b), len(g.paid)-1)
 }
 
-func (i *generator) nextCutOrHealEvent() string {
-	i.cut = !i.cut
-	if !i.cut {
+func (g *generator) nextCutOrHealEvent() string {
+	g.cut = !g.cut
+	if !g.cut {
 		return "heal"
 	}
 	var sides [2][]string
-	for n := i.traitors; n < i.nodes; n++ {
-		side := i.r.IntN(2)
+	for n := g.traitors; n < g.nodes; n++ {
+		side := g.r.IntN(2)
 		sides[side] = append(sides[side], name(n))
 	}
 	if len(sides[0]) == 0 || len(sides[1]) == 0 {
@@ -241,8 +241,8 @@ func (i *generator) nextCutOrHealEvent() string {
 	return "cut " + strings.Join(sides[0], " ") + " | " + strings.Join(sides[1], " ")
 }
 
-func (i *generator) toggleFault(n int, wrong map[int]bool, right, fault string) string {
-	if i.down[n] != i.still[n] && !wrong[n] {
+func (g *generator) toggleFault(n int, wrong map[int]bool, right, fault string) string {
+	if g.down[n] != g.still[n] && !wrong[n] {
 		return "" // a node must not be both stopped and paused
 	}
 	wrong[n] = !wrong[n]
@@ -253,16 +253,16 @@ func (i *generator) toggleFault(n int, wrong map[int]bool, right, fault string) 
 }
 
 // faultEndingEvents returns the events that end all active faults.
-func (i *generator) faultEndingEvents() []string {
+func (g *generator) faultEndingEvents() []string {
 	events := []string{"heal"}
-	for n := range i.nodes {
-		if i.down[n] {
+	for n := range g.nodes {
+		if g.down[n] {
 			events = append(events, "start "+name(n))
 		}
-		if i.still[n] {
+		if g.still[n] {
 			events = append(events, "resume "+name(n))
 		}
-		if n < i.traitors {
+		if n < g.traitors {
 			events = append(events, "turn "+name(n)+" honest")
 		}
 		events = append(events, "skew "+name(n)+" by 0s", "power "+name(n)+" 1")

@@ -12,21 +12,21 @@ import (
 // drawValidatorStatements chooses up to the given number of validators, and the traitors among them. It returns the
 // statements that declare them and start their attack. Half of the networks have traitors, but never a whole quorum,
 // which needs no honest vote.
-func (i *generator) drawValidatorStatements(most int, r *rand.Rand) []string {
-	n := min(most, i.nodes)
+func (g *generator) drawValidatorStatements(most int, r *rand.Rand) []string {
+	n := min(most, g.nodes)
 	if r.IntN(2) == 0 {
-		i.traitors = min(1+r.IntN(n), 2*n/3)
+		g.traitors = min(1+r.IntN(n), 2*n/3)
 	} else {
 		n = 1 + r.IntN(n)
 	}
 	lines := []string{fmt.Sprintf("validators %d", n), fmt.Sprintf("checkpoints %d deep every 2s", 1+r.IntN(3))}
-	for t := range i.traitors {
+	for t := range g.traitors {
 		lines = append(lines, fmt.Sprintf("at 0s turn %s %s", name(t), scenario.DoubleVoting), "at 0s power "+name(t)+" 0")
 	}
-	i.cut = i.traitors > 0 && i.nodes-i.traitors > 1
-	if i.cut { // random cuts rarely give the traitors two useful sides
+	g.cut = g.traitors > 0 && g.nodes-g.traitors > 1
+	if g.cut { // random cuts rarely give the traitors two useful sides
 		var sides [2]string
-		for h := i.traitors; h < i.nodes; h++ {
+		for h := g.traitors; h < g.nodes; h++ {
 			sides[h%2] += " " + name(h)
 		}
 		lines = append(lines, "at 0s cut"+sides[0]+" |"+sides[1])

@@ -74,83 +74,83 @@ func drawGraph(r *rand.Rand, size int) *scenario.EdgeList {
 	return graph
 }
 
-func (x *friends) note(format string, args ...any) {
-	x.story = append(x.story, fmt.Sprintf(format, args...))
+func (f *friends) note(format string, args ...any) {
+	f.story = append(f.story, fmt.Sprintf(format, args...))
 }
 
 // fault cuts a link, or stops, kills or starts a host at one of its ends, so that relays are hit most often. Then it
 // waits for up to two hours. The first host restarts at once.
-func (x *friends) fault() {
-	l := x.edges[x.r.IntN(len(x.edges))]
-	h := x.hosts[l.ends[x.r.IntN(2)]]
-	switch action := []scenario.Action{scenario.Stop, scenario.Stop, scenario.Kill, scenario.Cut}[x.r.IntN(4)]; {
+func (f *friends) fault() {
+	l := f.edges[f.r.IntN(len(f.edges))]
+	h := f.hosts[l.ends[f.r.IntN(2)]]
+	switch action := []scenario.Action{scenario.Stop, scenario.Stop, scenario.Kill, scenario.Cut}[f.r.IntN(4)]; {
 	case action == scenario.Cut:
-		x.note("cut %v", l.ends)
-		x.apply(action, []int{int(l.ends[0])}, []int{int(l.ends[1])})
+		f.note("cut %v", l.ends)
+		f.apply(action, []int{int(l.ends[0])}, []int{int(l.ends[1])})
 	case !h.up:
-		x.applyTo(h, scenario.Start)
+		f.applyTo(h, scenario.Start)
 	case h.id == 0:
-		x.applyTo(h, action)
-		x.applyTo(h, scenario.Start)
+		f.applyTo(h, action)
+		f.applyTo(h, scenario.Start)
 	default:
-		x.applyTo(h, action)
+		f.applyTo(h, action)
 	}
-	seconds := []int{5, 300, 2100, 7200}[x.r.IntN(4)]
-	x.note("wait %d s", seconds)
-	x.wait(seconds)
+	seconds := []int{5, 300, 2100, 7200}[f.r.IntN(4)]
+	f.note("wait %d s", seconds)
+	f.wait(seconds)
 }
 
-func (x *friends) applyTo(h *host, a scenario.Action) {
+func (f *friends) applyTo(h *host, a scenario.Action) {
 	verbs := map[scenario.Action]string{scenario.Stop: "stop", scenario.Kill: "kill", scenario.Start: "start"}
-	x.note("%s %s", verbs[a], h.Name)
-	delete(x.witnesses, h)
+	f.note("%s %s", verbs[a], h.Name)
+	delete(f.witnesses, h)
 	switch a {
 	case scenario.Stop:
-		x.witnesses[h] = x.sellers[h.id].reachable()
+		f.witnesses[h] = f.sellers[h.id].reachable()
 	case scenario.Start:
-		x.sellers[h.id].restarted = true
+		f.sellers[h.id].restarted = true
 	}
-	x.apply(a, []int{int(h.id)})
+	f.apply(a, []int{int(h.id)})
 }
 
 // healAll stops all mining, repairs every fault, and lets the hosts agree.
-func (x *friends) healAll() {
-	x.Mine(0)
-	x.Do(&scenario.Event{Action: scenario.Heal})
-	for i := range x.hosts {
-		x.apply(scenario.Start, []int{i})
+func (f *friends) healAll() {
+	f.Mine(0)
+	f.Do(&scenario.Event{Action: scenario.Heal})
+	for i := range f.hosts {
+		f.apply(scenario.Start, []int{i})
 	}
-	x.pass(120)
-	for _, h := range x.hosts {
-		for _, other := range x.hosts {
+	f.pass(120)
+	for _, h := range f.hosts {
+		for _, other := range f.hosts {
 			if other.disk.tip.entry.State.Beats(h.disk.tip.entry.State) {
-				x.t.Fatalf("%s has not adopted the chain of %s", h.Name, other.Name)
+				f.t.Fatalf("%s has not adopted the chain of %s", h.Name, other.Name)
 			}
 		}
 	}
 }
 
 // wait lets time pass, and adds it to the absences that the running hosts see.
-func (x *friends) wait(seconds int) {
-	for _, s := range x.sellers {
+func (f *friends) wait(seconds int) {
+	for _, s := range f.sellers {
 		if s.own.up {
 			s.addAbsences(seconds)
 		}
 	}
-	x.pass(seconds)
+	f.pass(seconds)
 }
 
-func (x *friends) minerOf(b *block) *host {
-	return x.hosts[slices.IndexFunc(x.hosts, func(h *host) bool { return h.Pay == b.miner })]
+func (f *friends) minerOf(b *block) *host {
+	return f.hosts[slices.IndexFunc(f.hosts, func(h *host) bool { return h.Pay == b.miner })]
 }
 
 // component returns a host, and then all hosts to which the usable ways lead from it.
-func (x *friends) component(from *host, isUsable func(*way) bool) []*host {
+func (f *friends) component(from *host, isUsable func(*way) bool) []*host {
 	list := []*host{from}
 	for i := 0; i < len(list); i++ {
 		for _, l := range list[i].links {
-			if w := l.directionFrom(list[i].id); isUsable(w) && !slices.Contains(list, x.hosts[w.to]) {
-				list = append(list, x.hosts[w.to])
+			if w := l.directionFrom(list[i].id); isUsable(w) && !slices.Contains(list, f.hosts[w.to]) {
+				list = append(list, f.hosts[w.to])
 			}
 		}
 	}

@@ -57,21 +57,21 @@ func (n *Network) leastDelay() chain.Time {
 
 // precomputeVerdicts finds messages that are certain to arrive by the given time, and lets other cores compute the
 // verdicts on them.
-func (a *lookahead) precomputeVerdicts(end chain.Time) {
-	q := &a.n.queue
-	q.examineUntil(min(end, q.now+a.reach-1), func(e *event, next bool) bool {
+func (l *lookahead) precomputeVerdicts(end chain.Time) {
+	q := &l.n.queue
+	q.examineUntil(min(end, q.now+l.reach-1), func(e *event, next bool) bool {
 		m, gossip := e.what.(*message)
 		if !next || !gossip || m.tx == nil && !m.hasAnnouncement() || m.receivedBy(e.host) {
 			return true
 		}
-		w := a.n.edges[e.link].directionTo(e.host)
-		if w.epoch != e.life || !a.n.isUndisturbed(w) || !a.n.hosts[e.host].canIgnoreSilentClaims() {
+		w := l.n.edges[e.link].directionTo(e.host)
+		if w.epoch != e.life || !l.n.isUndisturbed(w) || !l.n.hosts[e.host].canIgnoreSilentClaims() {
 			return true
 		}
-		if a.line.Full() {
+		if l.line.Full() {
 			return false
 		}
-		a.line.Put(judgement{host: a.n.hosts[e.host], of: m, from: a.n.edges[e.link].otherEnd(e.host), at: e.at})
+		l.line.Put(judgement{host: l.n.hosts[e.host], of: m, from: l.n.edges[e.link].otherEnd(e.host), at: e.at})
 		return true
 	})
 }
@@ -84,17 +84,17 @@ func (j *judgement) computeVerdict() {
 
 // takeOrComputeVerdict returns a host's verdict on a message that arrives now. It computes the verdict, unless another
 // core has already done so.
-func (a *lookahead) takeOrComputeVerdict(h *host, m *message, from int32) verdict {
+func (l *lookahead) takeOrComputeVerdict(h *host, m *message, from int32) verdict {
 	var j *judgement
-	if a != nil {
-		j = a.line.First()
+	if l != nil {
+		j = l.line.First()
 	}
 	if j == nil || j.host != h || j.of != m {
 		h.deliverClaimsIfNeeded()
 		return h.computeVerdict(h.n.now, m, from)
 	}
-	j = a.line.Take()
-	a.used++
+	j = l.line.Take()
+	l.used++
 	for _, steps := range j.commits {
 		h.n.cfg.Watch.Committed(int(h.id), h.n.now, steps)
 	}
@@ -103,9 +103,9 @@ func (a *lookahead) takeOrComputeVerdict(h *host, m *message, from int32) verdic
 
 // stopWorkers stops the goroutines that compute verdicts. It returns an error if a computed verdict was never used,
 // because the history may then be wrong.
-func (a *lookahead) stopWorkers() error {
-	a.line.Rest()
-	if a.line.First() != nil {
+func (l *lookahead) stopWorkers() error {
+	l.line.Rest()
+	if l.line.First() != nil {
 		return errUnheard
 	}
 	return nil

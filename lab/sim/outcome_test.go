@@ -37,17 +37,17 @@ type sale struct {
 }
 
 // awaitVerdicts begins a sale on each running host that reaches a miner, or is one. It returns once all have ended.
-func (x *friends) awaitVerdicts() (sales []*sale) {
-	for _, s := range x.sellers {
+func (f *friends) awaitVerdicts() (sales []*sale) {
+	for _, s := range f.sellers {
 		if s.own.up && s.miners() > 0 {
 			sales = append(sales, &sale{seller: s, height: s.own.disk.tip.height() + 1})
 		}
 	}
-	began := x.Now()
+	began := f.Now()
 	for slices.ContainsFunc(sales, func(s *sale) bool { return !s.ended }) {
-		x.wait(10)
+		f.wait(10)
 		for _, s := range sales {
-			s.query(x.Now()-began >= patienceMinutes*60_000)
+			s.query(f.Now()-began >= patienceMinutes*60_000)
 		}
 	}
 	return sales

@@ -51,54 +51,54 @@ func minedSlowly() *fakeNode {
 	return w
 }
 
-func (w *fakeNode) Template(context.Context) (*chain.Block, error) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	w.asked++
-	if w.broken != nil {
-		return nil, w.broken
+func (n *fakeNode) Template(context.Context) (*chain.Block, error) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	n.asked++
+	if n.broken != nil {
+		return nil, n.broken
 	}
-	b := chaintest.Block(w.ledger.Params, w.ledger.State, chaintest.Plan{Name: "pool", Gap: 1, Txs: w.txs})
+	b := chaintest.Block(n.ledger.Params, n.ledger.State, chaintest.Plan{Name: "pool", Gap: 1, Txs: n.txs})
 	b.Header.Nonce = 0
 	return b, nil
 }
 
-func (w *fakeNode) Submit(_ context.Context, b *chain.Block) error {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	if b.Header.Prev != w.ledger.State.ID {
+func (n *fakeNode) Submit(_ context.Context, b *chain.Block) error {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if b.Header.Prev != n.ledger.State.ID {
 		return errors.New("it builds on an old block")
 	}
-	w.ledger.Connect(chaintest.Check(w.ledger.Params, b))
-	w.blocks = append(w.blocks, b)
-	w.txs = nil
-	w.move()
+	n.ledger.Connect(chaintest.Check(n.ledger.Params, b))
+	n.blocks = append(n.blocks, b)
+	n.txs = nil
+	n.move()
 	return nil
 }
 
-func (w *fakeNode) move() {
-	close(w.moved)
-	w.moved = make(chan struct{})
+func (n *fakeNode) move() {
+	close(n.moved)
+	n.moved = make(chan struct{})
 }
 
-func (w *fakeNode) Moved() <-chan struct{} {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	return w.moved
+func (n *fakeNode) Moved() <-chan struct{} {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return n.moved
 }
 
 // rival adds another miner's block to the best chain.
-func (w *fakeNode) rival() {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	w.ledger.Add(chaintest.Plan{Name: "rival", Gap: 1})
-	w.move()
+func (n *fakeNode) rival() {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	n.ledger.Add(chaintest.Plan{Name: "rival", Gap: 1})
+	n.move()
 }
 
-func (w *fakeNode) found() []*chain.Block {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	return slices.Clone(w.blocks)
+func (n *fakeNode) found() []*chain.Block {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return slices.Clone(n.blocks)
 }
 
 var node = chaintest.Address(9)

@@ -84,8 +84,8 @@ func loginRefused(reason string) *protocolError {
 }
 
 // MarshalJSON returns the JSON list [code, "reason", null].
-func (r *protocolError) MarshalJSON() ([]byte, error) {
-	return json.Marshal([]any{r.code, r.reason, nil})
+func (e *protocolError) MarshalJSON() ([]byte, error) {
+	return json.Marshal([]any{e.code, e.reason, nil})
 }
 
 // encode returns v as JSON, followed by a newline.

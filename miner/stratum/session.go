@@ -64,22 +64,22 @@ func newSession(s *Server, conn net.Conn, extra1 [sizeOfExtra1]byte) *session {
 }
 
 // close closes the connection, which ends both goroutines of the session.
-func (c *session) close() {
-	c.once.Do(func() {
-		close(c.closed)
-		_ = c.conn.Close()
+func (sess *session) close() {
+	sess.once.Do(func() {
+		close(sess.closed)
+		_ = sess.conn.Close()
 	})
 }
 
 // readLoop handles the miner's messages until the connection is closed.
-func (c *session) readLoop() {
-	defer c.logout()
+func (sess *session) readLoop() {
+	defer sess.logout()
 	limit := rate.NewLimiter(perSecond, burst)
-	lines := bufio.NewReaderSize(c.conn, maxLine)
+	lines := bufio.NewReaderSize(sess.conn, maxLine)
 	for {
-		_ = c.conn.SetReadDeadline(c.deadline())
+		_ = sess.conn.SetReadDeadline(sess.deadline())
 		line, err := lines.ReadSlice('\n') // a line that exceeds maxLine arrives in parts, which decode rejects
-		if err != nil && !errors.Is(err, bufio.ErrBufferFull) || limit.Wait(c.s.life) != nil || !c.waitForQueueSpace() {
+		if err != nil && !errors.Is(err, bufio.ErrBufferFull) || limit.Wait(sess.s.life) != nil || !sess.waitForQueueSpace() {
 			return
 		}
 		if len(bytes.TrimSpace(line)) == 0 {
@@ -87,31 +87,31 @@ func (c *session) readLoop() {
 		}
 		m, err := decode(line)
 		if err != nil {
-			c.s.log.Debug("a miner sent an unreadable line", "from", c.conn.RemoteAddr(), "err", err)
-			c.replyAndClose(reply{ID: m.ID, Error: unreadable})
+			sess.s.log.Debug("a miner sent an unreadable line", "from", sess.conn.RemoteAddr(), "err", err)
+			sess.replyAndClose(reply{ID: m.ID, Error: unreadable})
 			return
 		}
-		c.handle(m)
+		sess.handle(m)
 	}
 }
 
 // replyAndClose sends the queued lines and a last reply, and then closes the connection.
-func (c *session) replyAndClose(last reply) {
-	c.queueMessage(last)
+func (sess *session) replyAndClose(last reply) {
+	sess.queueMessage(last)
 	select {
-	case c.out <- nil:
-		<-c.closed
-	case <-c.closed:
+	case sess.out <- nil:
+		<-sess.closed
+	case <-sess.closed:
 	}
 }
 
 // waitForQueueSpace waits while more than half of the queue of outgoing lines is full. This slows down miners that send
 // faster than they read. It returns false if the session has been closed.
-func (c *session) waitForQueueSpace() bool {
-	for len(c.out) > maxQueue/2 {
+func (sess *session) waitForQueueSpace() bool {
+	for len(sess.out) > maxQueue/2 {
 		select {
-		case <-c.written:
-		case <-c.closed:
+		case <-sess.written:
+		case <-sess.closed:
 			return false
 		}
 	}
@@ -119,43 +119,43 @@ func (c *session) waitForQueueSpace() bool {
 }
 
 // logout closes the session and logs its workers out.
-func (c *session) logout() {
-	c.close()
-	c.s.removeSession(c)
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	for name := range c.names {
-		c.s.workers.logout(name, time.Now())
+func (sess *session) logout() {
+	sess.close()
+	sess.s.removeSession(sess)
+	sess.mu.Lock()
+	defer sess.mu.Unlock()
+	for name := range sess.names {
+		sess.s.workers.logout(name, time.Now())
 	}
 }
 
-func (c *session) deadline() time.Time {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if c.ready() {
+func (sess *session) deadline() time.Time {
+	sess.mu.Lock()
+	defer sess.mu.Unlock()
+	if sess.ready() {
 		return time.Now().Add(idleTime)
 	}
-	return c.opened.Add(loginTime)
+	return sess.opened.Add(loginTime)
 }
 
 // writeLoop sends the queued lines. It closes the connection after a nil line, or if a line cannot be sent within
 // writeTime.
-func (c *session) writeLoop() {
-	defer c.close()
+func (sess *session) writeLoop() {
+	defer sess.close()
 	for {
 		select {
-		case <-c.closed:
+		case <-sess.closed:
 			return
-		case line := <-c.out:
+		case line := <-sess.out:
 			if line == nil {
 				return
 			}
-			_ = c.conn.SetWriteDeadline(time.Now().Add(writeTime))
-			if _, err := c.conn.Write(line); err != nil {
+			_ = sess.conn.SetWriteDeadline(time.Now().Add(writeTime))
+			if _, err := sess.conn.Write(line); err != nil {
 				return
 			}
 			select {
-			case c.written <- struct{}{}:
+			case sess.written <- struct{}{}:
 			default:
 			}
 		}
@@ -163,116 +163,116 @@ func (c *session) writeLoop() {
 }
 
 // queueMessage queues a message. It never blocks: if the queue is full, it closes the connection.
-func (c *session) queueMessage(v any) {
+func (sess *session) queueMessage(v any) {
 	select {
-	case c.out <- encode(v):
+	case sess.out <- encode(v):
 	default:
-		c.s.log.Debug("a miner reads too slowly", "from", c.conn.RemoteAddr())
-		c.close()
+		sess.s.log.Debug("a miner reads too slowly", "from", sess.conn.RemoteAddr())
+		sess.close()
 	}
 }
 
 // handle executes one request and sends the response.
-func (c *session) handle(m message) {
+func (sess *session) handle(m message) {
 	switch m.Method {
 	case "mining.subscribe":
-		c.subscribe(m)
+		sess.subscribe(m)
 	case "mining.authorize":
-		c.authorize(m)
+		sess.authorize(m)
 	case "mining.submit":
-		c.handleSubmit(m)
+		sess.handleSubmit(m)
 	case "mining.configure":
-		c.negotiateExtensions(m)
+		sess.negotiateExtensions(m)
 	case "mining.extranonce.subscribe": // accept the request, although extranonce1 never changes
-		c.queueMessage(reply{ID: m.ID, Result: true})
+		sess.queueMessage(reply{ID: m.ID, Result: true})
 	case "": // a response; ignore it, because the server sends no requests
 	default:
-		c.queueMessage(reply{ID: m.ID, Error: otherError("Unknown method")})
+		sess.queueMessage(reply{ID: m.ID, Error: otherError("Unknown method")})
 	}
 }
 
 // subscribe responds with the session's extranonce1. Miners reset their difficulty to 1 when they subscribe, so the
 // next job is sent after another set_difficulty.
-func (c *session) subscribe(m message) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.subscribed, c.lastLevel = true, nil
-	name := hex.EncodeToString(c.extra1[:])
-	c.queueMessage(reply{ID: m.ID, Result: []any{
+func (sess *session) subscribe(m message) {
+	sess.mu.Lock()
+	defer sess.mu.Unlock()
+	sess.subscribed, sess.lastLevel = true, nil
+	name := hex.EncodeToString(sess.extra1[:])
+	sess.queueMessage(reply{ID: m.ID, Result: []any{
 		[][]string{{"mining.set_difficulty", name}, {"mining.notify", name}}, name, sizeOfExtra2,
 	}})
-	c.sendFirstJobIfReady()
+	sess.sendFirstJobIfReady()
 }
 
 // authorize logs a worker in. It ignores the password.
-func (c *session) authorize(m message) {
+func (sess *session) authorize(m message) {
 	name := m.loginName()
-	pay, why := c.s.payoutAddress(name)
-	c.mu.Lock()
-	defer c.mu.Unlock()
+	pay, why := sess.s.payoutAddress(name)
+	sess.mu.Lock()
+	defer sess.mu.Unlock()
 	if why == nil {
-		why = c.addLoginName(name, pay)
+		why = sess.addLoginName(name, pay)
 	}
 	if why != nil {
-		c.queueMessage(reply{ID: m.ID, Error: why})
+		sess.queueMessage(reply{ID: m.ID, Error: why})
 		return
 	}
-	c.queueMessage(reply{ID: m.ID, Result: true})
-	if len(c.jobs) == 0 {
-		c.sendFirstJobIfReady()
+	sess.queueMessage(reply{ID: m.ID, Result: true})
+	if len(sess.jobs) == 0 {
+		sess.sendFirstJobIfReady()
 	}
 }
 
 // addLoginName adds a login name to the session. All names of a session must have the same payout address, because they
-// share its jobs. The caller must hold c.mu.
-func (c *session) addLoginName(name string, pay chain.Address) *protocolError {
+// share its jobs. The caller must hold sess.mu.
+func (sess *session) addLoginName(name string, pay chain.Address) *protocolError {
 	switch {
-	case c.names[name]:
+	case sess.names[name]:
 		return nil
-	case len(c.names) >= maxLogins:
+	case len(sess.names) >= maxLogins:
 		return loginRefused("too many names on one connection")
-	case len(c.names) > 0 && pay != c.pay:
+	case len(sess.names) > 0 && pay != sess.pay:
 		return loginRefused("one connection pays one address: open another for this one")
-	case !c.s.workers.login(name, pay, time.Now()):
+	case !sess.s.workers.login(name, pay, time.Now()):
 		return loginRefused("too many workers")
 	}
-	c.names[name], c.pay = true, pay
+	sess.names[name], sess.pay = true, pay
 	return nil
 }
 
-// followPayee switches to the node's new address, unless a login name is an address. The caller must hold c.mu.
-func (c *session) followPayee() {
-	pay := c.pay
-	for name := range c.names {
+// followPayee switches to the node's new address, unless a login name is an address. The caller must hold sess.mu.
+func (sess *session) followPayee() {
+	pay := sess.pay
+	for name := range sess.names {
 		var refused *protocolError
-		if pay, refused = c.s.payoutAddress(name); refused != nil || pay == c.pay {
+		if pay, refused = sess.s.payoutAddress(name); refused != nil || pay == sess.pay {
 			return
 		}
 	}
-	c.pay = pay
-	c.s.workers.setPay(c.names, pay)
+	sess.pay = pay
+	sess.s.workers.setPay(sess.names, pay)
 }
 
-// ready reports whether the miner is subscribed and logged in. The caller must hold c.mu.
-func (c *session) ready() bool { return c.subscribed && len(c.names) > 0 }
+// ready reports whether the miner is subscribed and logged in. The caller must hold sess.mu.
+func (sess *session) ready() bool { return sess.subscribed && len(sess.names) > 0 }
 
-// sendFirstJobIfReady sends the first job, if the session is ready. The caller must hold c.mu.
-func (c *session) sendFirstJobIfReady() {
-	if w := c.s.work.Load(); w != nil && c.ready() {
-		c.jobs = nil
-		c.sendJob(w)
+// sendFirstJobIfReady sends the first job, if the session is ready. The caller must hold sess.mu.
+func (sess *session) sendFirstJobIfReady() {
+	if w := sess.s.work.Load(); w != nil && sess.ready() {
+		sess.jobs = nil
+		sess.sendJob(w)
 	}
 }
 
 // negotiateExtensions negotiates protocol extensions, as defined in BIP310.
-func (c *session) negotiateExtensions(m message) {
+func (sess *session) negotiateExtensions(m message) {
 	var names []string
 	var options struct {
 		Mask string `json:"version-rolling.mask"`
 	}
 	if len(m.Params) > 0 && json.Unmarshal(m.Params[0], &names) != nil ||
 		len(m.Params) > 1 && json.Unmarshal(m.Params[1], &options) != nil {
-		c.queueMessage(reply{ID: m.ID, Error: otherError("Invalid parameters")})
+		sess.queueMessage(reply{ID: m.ID, Error: otherError("Invalid parameters")})
 		return
 	}
 	result := map[string]any{}
@@ -281,108 +281,110 @@ func (c *session) negotiateExtensions(m message) {
 			result[name] = name == "subscribe-extranonce"
 			continue
 		}
-		result[name], result[name+".mask"] = true, word(c.agreeVersionBits(options.Mask))
+		result[name], result[name+".mask"] = true, word(sess.agreeVersionBits(options.Mask))
 	}
-	c.queueMessage(reply{ID: m.ID, Result: result})
+	sess.queueMessage(reply{ID: m.ID, Result: result})
 }
 
 // agreeVersionBits returns the version bits that the miner may change: those in its requested mask that the chain
 // also allows.
-func (c *session) agreeVersionBits(mask string) uint32 {
+func (sess *session) agreeVersionBits(mask string) uint32 {
 	wanted, ok := readWord(mask)
 	if !ok {
 		wanted = chain.RollingBits
 	}
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.mask = wanted & chain.RollingBits
-	return c.mask
+	sess.mu.Lock()
+	defer sess.mu.Unlock()
+	sess.mask = wanted & chain.RollingBits
+	return sess.mask
 }
 
 // sendWorkIfReady sends new work to the miner, if the session is ready.
-func (c *session) sendWorkIfReady(w *work) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if n := len(c.jobs); !c.ready() || n > 0 && c.jobs[n-1].work.number >= w.number {
+func (sess *session) sendWorkIfReady(w *work) {
+	sess.mu.Lock()
+	defer sess.mu.Unlock()
+	if n := len(sess.jobs); !sess.ready() || n > 0 && sess.jobs[n-1].work.number >= w.number {
 		return // not ready, or the miner already got this work when it logged in
 	}
-	c.vardiff.adjust(time.Now(), c.shareLevel(w))
-	c.sendJob(w)
+	sess.vardiff.adjust(time.Now(), sess.shareLevel(w))
+	sess.sendJob(w)
 }
 
-// shareLevel returns the difficulty level for shares of the given work. The caller must hold c.mu.
-func (c *session) shareLevel(w *work) Level { return c.s.rules.jobLevel(c.vardiff.level, w.level) }
+// shareLevel returns the difficulty level for shares of the given work. The caller must hold sess.mu.
+func (sess *session) shareLevel(w *work) Level {
+	return sess.s.rules.jobLevel(sess.vardiff.level, w.level)
+}
 
 // sendJob sends w as a job, after set_difficulty if the level has changed. If w is on a new tip, the earlier jobs
-// become invalid. The caller must hold c.mu.
-func (c *session) sendJob(w *work) {
+// become invalid. The caller must hold sess.mu.
+func (sess *session) sendJob(w *work) {
 	clean := true
-	if n := len(c.jobs); n > 0 {
-		last := c.jobs[n-1].work
+	if n := len(sess.jobs); n > 0 {
+		last := sess.jobs[n-1].work
 		clean = last.block.Header.Prev != w.block.Header.Prev
 	}
 	if clean {
-		c.clearJobs(w.block.Header.Prev)
-	} else if len(c.jobs) >= maxJobs {
-		c.jobs = slices.Clone(c.jobs[1:])
+		sess.clearJobs(w.block.Header.Prev)
+	} else if len(sess.jobs) >= maxJobs {
+		sess.jobs = slices.Clone(sess.jobs[1:])
 	}
-	c.followPayee()
-	j := newJob(c.s.nextJobID(), w, c.pay, c.shareLevel(w))
-	c.jobs = append(c.jobs, j)
-	if c.lastLevel == nil || *c.lastLevel != j.level {
-		c.lastLevel = &j.level
-		c.queueMessage(notification{Method: "mining.set_difficulty", Params: []any{j.level.Difficulty()}})
+	sess.followPayee()
+	j := newJob(sess.s.nextJobID(), w, sess.pay, sess.shareLevel(w))
+	sess.jobs = append(sess.jobs, j)
+	if sess.lastLevel == nil || *sess.lastLevel != j.level {
+		sess.lastLevel = &j.level
+		sess.queueMessage(notification{Method: "mining.set_difficulty", Params: []any{j.level.Difficulty()}})
 	}
-	c.queueMessage(notification{Method: "mining.notify", Params: j.params(j.id, clean)})
+	sess.queueMessage(notification{Method: "mining.notify", Params: j.params(j.id, clean)})
 }
 
 // clearJobs removes the jobs on the previous tip. If the session itself found the new tip, their shares remain valid
 // for a grace period: the miner may send more of them before it gets its next job, and would look faulty if they were
-// rejected. The caller must hold c.mu.
-func (c *session) clearJobs(tip chain.Hash) {
-	c.graceJobs = nil
-	if slices.Contains(c.foundBlocks, tip) {
-		c.graceJobs, c.graceUntil = c.jobs, time.Now().Add(grace)
+// rejected. The caller must hold sess.mu.
+func (sess *session) clearJobs(tip chain.Hash) {
+	sess.graceJobs = nil
+	if slices.Contains(sess.foundBlocks, tip) {
+		sess.graceJobs, sess.graceUntil = sess.jobs, time.Now().Add(grace)
 	}
-	c.jobs, c.foundBlocks = nil, nil
+	sess.jobs, sess.foundBlocks = nil, nil
 }
 
-func (c *session) handleSubmit(m message) {
+func (sess *session) handleSubmit(m message) {
 	name, now := m.loginName(), time.Now()
-	j, s, why := c.checkShare(m, name, now)
+	j, s, why := sess.checkShare(m, name, now)
 	if why != nil {
 		if why != notSubscribed && why != unauthorized { // a share from a miner without a login belongs to no worker
-			c.s.workers.countRefused(name, now, why)
+			sess.s.workers.countRefused(name, now, why)
 		}
-		c.queueMessage(reply{ID: m.ID, Error: why})
+		sess.queueMessage(reply{ID: m.ID, Error: why})
 		return
 	}
-	c.s.workers.countAccepted(name, now, j.level)
-	c.queueMessage(reply{ID: m.ID, Result: true})
-	if c.meetsBlockTarget(j, s) {
-		c.s.queueBlock(foundBlock{name: name, job: j, extra1: c.extra1, share: s})
+	sess.s.workers.countAccepted(name, now, j.level)
+	sess.queueMessage(reply{ID: m.ID, Result: true})
+	if sess.meetsBlockTarget(j, s) {
+		sess.s.queueBlock(foundBlock{name: name, job: j, extra1: sess.extra1, share: s})
 	}
-	c.adjustDifficulty(j, now)
+	sess.adjustDifficulty(j, now)
 }
 
 // checkShare finds the job to which a share belongs, and validates the share. A job stays valid until the session
 // sends a job on another tip.
-func (c *session) checkShare(m message, name string, now time.Time) (*job, share, *protocolError) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
+func (sess *session) checkShare(m message, name string, now time.Time) (*job, share, *protocolError) {
+	sess.mu.Lock()
+	defer sess.mu.Unlock()
 	switch {
-	case !c.subscribed:
+	case !sess.subscribed:
 		return nil, share{}, notSubscribed
-	case !c.names[name]:
+	case !sess.names[name]:
 		return nil, share{}, unauthorized
 	}
-	j, late := c.findJob(m.stringParam(1), now)
+	j, late := sess.findJob(m.stringParam(1), now)
 	if j == nil {
 		return nil, share{}, jobNotFound
 	}
-	s, why := c.parseShare(m, j)
+	s, why := sess.parseShare(m, j)
 	if why == nil {
-		why = c.acceptShare(j, s, now)
+		why = sess.acceptShare(j, s, now)
 	}
 	if late && why != nil && why != duplicateShare {
 		why = jobNotFound
@@ -391,15 +393,15 @@ func (c *session) checkShare(m message, name string, now time.Time) (*job, share
 }
 
 // findJob returns the job with the given id, or nil. late reports whether the job is in its grace period. The caller
-// must hold c.mu.
-func (c *session) findJob(id string, now time.Time) (j *job, late bool) {
-	for _, j := range c.jobs {
+// must hold sess.mu.
+func (sess *session) findJob(id string, now time.Time) (j *job, late bool) {
+	for _, j := range sess.jobs {
 		if j.id == id {
 			return j, false
 		}
 	}
-	for _, j := range c.graceJobs {
-		if j.id == id && now.Before(c.graceUntil) {
+	for _, j := range sess.graceJobs {
+		if j.id == id && now.Before(sess.graceUntil) {
 			return j, true
 		}
 	}
@@ -407,23 +409,23 @@ func (c *session) findJob(id string, now time.Time) (j *job, late bool) {
 }
 
 // meetsBlockTarget reports whether an accepted share meets the block target. If so, it also adds the block's id to
-// c.foundBlocks.
-func (c *session) meetsBlockTarget(j *job, s share) bool {
-	h := j.header(c.extra1, s)
+// sess.foundBlocks.
+func (sess *session) meetsBlockTarget(j *job, s share) bool {
+	h := j.header(sess.extra1, s)
 	id := h.ID()
 	if !j.work.target.Met(id) {
 		return false
 	}
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if len(c.foundBlocks) < maxOwn {
-		c.foundBlocks = append(c.foundBlocks, id)
+	sess.mu.Lock()
+	defer sess.mu.Unlock()
+	if len(sess.foundBlocks) < maxOwn {
+		sess.foundBlocks = append(sess.foundBlocks, id)
 	}
 	return true
 }
 
-// parseShare parses the parameters of a mining.submit request. The caller must hold c.mu.
-func (c *session) parseShare(m message, j *job) (s share, why *protocolError) {
+// parseShare parses the parameters of a mining.submit request. The caller must hold sess.mu.
+func (sess *session) parseShare(m message, j *job) (s share, why *protocolError) {
 	extra, err := hex.DecodeString(m.stringParam(2))
 	if err != nil || len(extra) != sizeOfExtra2 {
 		return s, otherError("Invalid extranonce2: send %d bytes in hex", sizeOfExtra2)
@@ -440,42 +442,42 @@ func (c *session) parseShare(m message, j *job) (s share, why *protocolError) {
 		return s, nil
 	}
 	bits, ok := readWord(m.stringParam(5))
-	if !ok || bits&^c.mask != 0 {
-		return s, otherError("Invalid version bits: the negotiated mask is %s", word(c.mask))
+	if !ok || bits&^sess.mask != 0 {
+		return s, otherError("Invalid version bits: the negotiated mask is %s", word(sess.mask))
 	}
-	s.version = j.version&^c.mask | bits
+	s.version = j.version&^sess.mask | bits
 	return s, nil
 }
 
-// acceptShare validates a share against its job, and remembers it to reject duplicates. The caller must hold c.mu.
-func (c *session) acceptShare(j *job, s share, now time.Time) *protocolError {
-	late := max(now.Unix(), int64(j.time)) + c.s.cfg.Params.Ahead
+// acceptShare validates a share against its job, and remembers it to reject duplicates. The caller must hold sess.mu.
+func (sess *session) acceptShare(j *job, s share, now time.Time) *protocolError {
+	late := max(now.Unix(), int64(j.time)) + sess.s.cfg.Params.Ahead
 	if s.time < j.time || int64(s.time) > late {
 		return otherError("Ntime out of range")
 	}
 	if _, known := j.seen[s]; known {
 		return duplicateShare
 	}
-	if h := j.header(c.extra1, s); !j.meetsShareTarget(h.ID()) {
+	if h := j.header(sess.extra1, s); !j.meetsShareTarget(h.ID()) {
 		return lowDifficulty
 	}
 	if len(j.seen) >= maxSeen {
 		return jobNotFound
 	}
 	j.seen[s] = struct{}{}
-	c.vardiff.countShare(j.level)
+	sess.vardiff.countShare(j.level)
 	return nil
 }
 
 // adjustDifficulty adjusts the difficulty to the miner's hash rate. If the level changes, adjustDifficulty sends a new
 // job, because a new difficulty applies only to later jobs.
-func (c *session) adjustDifficulty(j *job, now time.Time) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	w := c.s.work.Load()
-	before := c.shareLevel(w)
+func (sess *session) adjustDifficulty(j *job, now time.Time) {
+	sess.mu.Lock()
+	defer sess.mu.Unlock()
+	w := sess.s.work.Load()
+	before := sess.shareLevel(w)
 	full := len(j.seen) >= maxSeen
-	if c.vardiff.adjust(now, before) && c.shareLevel(w) != before || full {
-		c.sendJob(w)
+	if sess.vardiff.adjust(now, before) && sess.shareLevel(w) != before || full {
+		sess.sendJob(w)
 	}
 }

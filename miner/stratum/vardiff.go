@@ -28,35 +28,35 @@ func newVardiff(every float64, wish Level, now time.Time) vardiff {
 }
 
 // countShare counts an accepted share and its difficulty.
-func (p *vardiff) countShare(at Level) {
-	p.shares++
-	p.sum += at.Difficulty()
+func (v *vardiff) countShare(at Level) {
+	v.shares++
+	v.sum += at.Difficulty()
 }
 
 // adjust changes the level if the accepted shares justify it, and reports whether it did. The parameter handed is the
 // level of the current job. adjust ignores small deviations from the intended interval as noise. These are deviations
 // by less than a factor of two or, while there are few shares, by less than a factor of four.
-func (p *vardiff) adjust(now time.Time, handed Level) bool {
-	elapsed := now.Sub(p.since)
-	if p.shares < fewShares && elapsed < firstAdjustTime {
+func (v *vardiff) adjust(now time.Time, handed Level) bool {
+	elapsed := now.Sub(v.since)
+	if v.shares < fewShares && elapsed < firstAdjustTime {
 		return false
 	}
-	step := p.levelChange(elapsed, handed)
-	if max(step, -step) < 2 && p.shares < manyShares && elapsed < adjustTime {
+	step := v.levelChange(elapsed, handed)
+	if max(step, -step) < 2 && v.shares < manyShares && elapsed < adjustTime {
 		return false
 	}
-	old := p.level
-	p.level = max(easiest, min(hardest, p.level+max(-maxLevelsDown, step)))
-	p.since, p.shares, p.sum = now, 0, 0
-	return p.level != old
+	old := v.level
+	v.level = max(easiest, min(hardest, v.level+max(-maxLevelsDown, step)))
+	v.since, v.shares, v.sum = now, 0, 0
+	return v.level != old
 }
 
 // levelChange returns the number of levels by which the difficulty should change. If there were no shares, it assumes
 // half a share at the level of the current job, because a short silence does not show that the worker is slow.
-func (p *vardiff) levelChange(elapsed time.Duration, handed Level) Level {
-	sum := max(p.sum, handed.Difficulty()/2)
+func (v *vardiff) levelChange(elapsed time.Duration, handed Level) Level {
+	sum := max(v.sum, handed.Difficulty()/2)
 	seconds := max(elapsed, time.Millisecond).Seconds()
-	return Level(math.Log2(sum/seconds*p.every) - float64(p.level)) // the conversion rounds toward zero
+	return Level(math.Log2(sum/seconds*v.every) - float64(v.level)) // the conversion rounds toward zero
 }
 
 // hashrate estimates a worker's hash rate from its shares. The weight of a share decays exponentially with its age.
@@ -66,24 +66,24 @@ type hashrate struct {
 }
 
 // addShare adds an accepted share to the estimate.
-func (s *hashrate) addShare(now time.Time, at Level) {
-	s.decay(now)
-	s.sum += at.hashesPerShare()
+func (h *hashrate) addShare(now time.Time, at Level) {
+	h.decay(now)
+	h.sum += at.hashesPerShare()
 }
 
-// decay applies the exponential decay since s.last to s.sum, and then sets s.last to the given time.
-func (s *hashrate) decay(now time.Time) {
-	if s.began.IsZero() {
-		s.began, s.last = now, now
+// decay applies the exponential decay since h.last to h.sum, and then sets h.last to the given time.
+func (h *hashrate) decay(now time.Time) {
+	if h.began.IsZero() {
+		h.began, h.last = now, now
 	}
-	s.sum *= math.Exp(-now.Sub(s.last).Seconds() / decayTime.Seconds())
-	s.last = now
+	h.sum *= math.Exp(-now.Sub(h.last).Seconds() / decayTime.Seconds())
+	h.last = now
 }
 
 // rate returns the estimated hash rate in hashes per second. In the first second it assumes that a whole second has
 // passed, because dividing by almost zero would give a far too high rate.
-func (s *hashrate) rate(now time.Time) float64 {
-	s.decay(now)
-	age := max(now.Sub(s.began), time.Second)
-	return s.sum / (decayTime.Seconds() * -math.Expm1(-age.Seconds()/decayTime.Seconds()))
+func (h *hashrate) rate(now time.Time) float64 {
+	h.decay(now)
+	age := max(now.Sub(h.began), time.Second)
+	return h.sum / (decayTime.Seconds() * -math.Expm1(-age.Seconds()/decayTime.Seconds()))
 }

@@ -52,10 +52,10 @@ const (
 )
 
 // Deleted reports whether the entry deletes its key.
-func (r *Entry) Deleted() bool { return r.meta&metaDeleted != 0 }
+func (e *Entry) Deleted() bool { return e.meta&metaDeleted != 0 }
 
 // Elsewhere reports whether the value is in a value log. If so, the field Value is only a reference to it.
-func (r *Entry) Elsewhere() bool { return r.meta&metaPointer != 0 }
+func (e *Entry) Elsewhere() bool { return e.meta&metaPointer != 0 }
 
 // ReadEntries passes each entry in the files of a database folder to the function visit, in no particular order. It
 // skips damaged parts, and returns a description of the damage in each file. After damage in a log, it continues with
@@ -161,11 +161,11 @@ func blockEntries(raw []byte, at Place, visit func(Entry) error) error {
 
 // parseInternalKey sets Key and Version from a key in Badger's internal format, which contains both. It returns false
 // if Badger itself added the entry, to mark the end of a transaction.
-func (r *Entry) parseInternalKey(key []byte) bool {
-	if len(key) <= 8 || r.meta&metaEnd != 0 {
+func (e *Entry) parseInternalKey(key []byte) bool {
+	if len(key) <= 8 || e.meta&metaEnd != 0 {
 		return false
 	}
-	r.Key, r.Version = key[:len(key)-8], math.MaxUint64-binary.BigEndian.Uint64(key[len(key)-8:])
+	e.Key, e.Version = key[:len(key)-8], math.MaxUint64-binary.BigEndian.Uint64(key[len(key)-8:])
 	return true
 }
 

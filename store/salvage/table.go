@@ -158,23 +158,23 @@ type backwardReader struct {
 	end  int64
 }
 
-func (t *backwardReader) readPrecedingBytes(n int64) ([]byte, error) {
-	if n < 0 || n > t.end {
+func (r *backwardReader) readPrecedingBytes(n int64) ([]byte, error) {
+	if n < 0 || n > r.end {
 		return nil, io.ErrUnexpectedEOF
 	}
 	raw := make([]byte, n)
-	if _, err := t.from.ReadAt(raw, t.end-n); err != nil {
+	if _, err := r.from.ReadAt(raw, r.end-n); err != nil {
 		return nil, err
 	}
-	t.end -= n
+	r.end -= n
 	return raw, nil
 }
 
 // readLengthSuffixed reads a field that is followed by its length.
-func (t *backwardReader) readLengthSuffixed() ([]byte, error) {
-	n, err := t.readPrecedingBytes(4)
+func (r *backwardReader) readLengthSuffixed() ([]byte, error) {
+	n, err := r.readPrecedingBytes(4)
 	if err != nil {
 		return nil, err
 	}
-	return t.readPrecedingBytes(int64(binary.BigEndian.Uint32(n)))
+	return r.readPrecedingBytes(int64(binary.BigEndian.Uint32(n)))
 }

@@ -21,19 +21,19 @@ type listedNode struct {
 	Mining, Started                   bool
 }
 
-func (y *typist) listed() map[string]listedNode {
-	y.Helper()
+func (ty *typist) listed() map[string]listedNode {
+	ty.Helper()
 	nodes := map[string]listedNode{}
-	for _, n := range testproc.Decode[[]listedNode](y, y.enter("cairn node list --json")) {
+	for _, n := range testproc.Decode[[]listedNode](ty, ty.enter("cairn node list --json")) {
 		nodes[n.Name] = n
 	}
 	return nodes
 }
 
 // fails types a line that must exit with 1, and print these texts.
-func (y *typist) fails(line string, texts ...string) {
-	y.Helper()
-	expectError(y, y.tryLine(line), 1, texts...)
+func (ty *typist) fails(line string, texts ...string) {
+	ty.Helper()
+	expectError(ty, ty.tryLine(line), 1, texts...)
 }
 
 func hasEnded(pid int) bool {

@@ -54,9 +54,9 @@ type nodeBalance struct {
 	Total, Confirmed *rpc.Amount
 }
 
-func (y *typist) allBalances() map[string]nodeBalance {
+func (ty *typist) allBalances() map[string]nodeBalance {
 	rows := map[string]nodeBalance{}
-	for _, row := range testproc.Decode[[]nodeBalance](y, y.enter("cairn wallet balance --all --json")) {
+	for _, row := range testproc.Decode[[]nodeBalance](ty, ty.enter("cairn wallet balance --all --json")) {
 		rows[row.Name] = row
 	}
 	return rows

@@ -45,29 +45,29 @@ func (u *user) searchPath() string {
 	return "PATH=" + filepath.Dir(u.program) + ":" + os.Getenv("PATH")
 }
 
-func (y *typist) shell(line string) *exec.Cmd {
+func (ty *typist) shell(line string) *exec.Cmd {
 	if !strings.HasPrefix(line, "until ") {
 		line = "exec " + line // so that signals reach the program
 	}
-	c := testproc.Command(y.Context(), y.home, "sh", "-c", line)
-	c.Dir, c.Env = y.home, append(c.Env, y.env...)
+	c := testproc.Command(ty.Context(), ty.home, "sh", "-c", line)
+	c.Dir, c.Env = ty.home, append(c.Env, ty.env...)
 	return c
 }
 
 // tryLine types a line that may fail. Like try, it lets a wait last until the node has answered.
-func (y *typist) tryLine(line string) (r testproc.Result) {
-	y.Helper()
+func (ty *typist) tryLine(line string) (r testproc.Result) {
+	ty.Helper()
 	testproc.UntilAnswered(strings.Split(line, " "), func(words []string) string {
-		r = testproc.Try(y, y.shell(strings.Join(words, " ")))
+		r = testproc.Try(ty, ty.shell(strings.Join(words, " ")))
 		return r.Out
 	})
 	return r
 }
 
 // generate mines blocks on a node, and returns their ids.
-func (y *typist) generate(blocks int, node string) []string {
-	y.Helper()
-	return strings.Fields(y.enter(fmt.Sprintf("cairn mine generate %d --node %s", blocks, node)))
+func (ty *typist) generate(blocks int, node string) []string {
+	ty.Helper()
+	return strings.Fields(ty.enter(fmt.Sprintf("cairn mine generate %d --node %s", blocks, node)))
 }
 
 var foregroundNode = regexp.MustCompile(`^cairn node( --|$)`)
@@ -76,27 +76,27 @@ var logLine = regexp.MustCompile(`(?m)^time=.*\n`)
 
 // startNode types a line that starts a node. It returns the start message without the lines of the log, because a peer
 // can connect before the node prints that message.
-func (y *typist) startNode(line string) (p *testproc.Process, message string) {
-	y.Helper()
-	p = testproc.Background(y, y.shell(line))
+func (ty *typist) startNode(line string) (p *testproc.Process, message string) {
+	ty.Helper()
+	p = testproc.Background(ty, ty.shell(line))
 	p.AwaitOutput("Next, in another terminal:\n  cairn ")
 	return p, logLine.ReplaceAllString(p.Log.String(), "")
 }
 
 // enter types a line that must succeed, and returns its output. A node keeps running.
-func (y *typist) enter(line string) string {
-	y.Helper()
+func (ty *typist) enter(line string) string {
+	ty.Helper()
 	if foregroundNode.MatchString(line) {
-		_, message := y.startNode(line)
+		_, message := ty.startNode(line)
 		return message
 	}
 	if strings.HasPrefix(line, "cairn watch") && !strings.Contains(line, "--until") {
-		testproc.Background(y, y.shell(line)).AwaitOutput("height ")
+		testproc.Background(ty, ty.shell(line)).AwaitOutput("height ")
 		return ""
 	}
-	r := y.tryLine(line)
+	r := ty.tryLine(line)
 	if r.Code != 0 {
-		y.Fatalf("%s: exit %d\n%s%s", line, r.Code, r.Out, r.Err)
+		ty.Fatalf("%s: exit %d\n%s%s", line, r.Code, r.Out, r.Err)
 	}
 	return r.Out
 }

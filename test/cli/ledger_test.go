@@ -276,8 +276,8 @@ type loss struct {
 	paid, rewards int64
 }
 
-func (a loss) plus(b loss) loss {
-	return loss{a.payments + b.payments, a.paid + b.paid, a.rewards + b.rewards}
+func (l loss) plus(b loss) loss {
+	return loss{l.payments + b.payments, l.paid + b.paid, l.rewards + b.rewards}
 }
 
 // lostPayments returns the payments of the abandoned blocks that are excluded by now, each with what its payee lacks.

@@ -16,18 +16,18 @@ import (
 )
 
 // crash kills a node once its note has reached a height.
-func (y *typist) crash(name string, height uint64) {
-	y.Helper()
-	dir := y.path(".cairn", "nodes", name)
-	y.until("the note has the tip", func() bool { note, _ := chainnote.Read(dir); return note.Height == height })
-	y.must(syscall.Kill(y.listed()[name].PID, syscall.SIGKILL))
-	y.until("the node has ended", func() bool { _, held := dirlock.Holder(dir); return !held })
+func (ty *typist) crash(name string, height uint64) {
+	ty.Helper()
+	dir := ty.path(".cairn", "nodes", name)
+	ty.until("the note has the tip", func() bool { note, _ := chainnote.Read(dir); return note.Height == height })
+	ty.must(syscall.Kill(ty.listed()[name].PID, syscall.SIGKILL))
+	ty.until("the node has ended", func() bool { _, held := dirlock.Holder(dir); return !held })
 }
 
 // stallOf returns the cause that a wait for a block would name at its timeout.
-func (y *typist) stallOf(block, flags string) string {
-	y.Helper()
-	info := testproc.Decode[rpc.ConvergenceInfo](y, y.enter("cairn rpc getconvergence "+block+" "+flags))
+func (ty *typist) stallOf(block, flags string) string {
+	ty.Helper()
+	info := testproc.Decode[rpc.ConvergenceInfo](ty, ty.enter("cairn rpc getconvergence "+block+" "+flags))
 	if cause := info.StallOfWait(verdict.Usual, true); cause != nil {
 		return cause.Text
 	}

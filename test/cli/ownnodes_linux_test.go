@@ -18,15 +18,15 @@ import (
 	"cairn/rpc"
 )
 
-func (y *typist) convergence(block, node string) rpc.ConvergenceInfo {
-	y.Helper()
-	return testproc.Decode[rpc.ConvergenceInfo](y, y.enter("cairn rpc getconvergence "+block+" --node "+node))
+func (ty *typist) convergence(block, node string) rpc.ConvergenceInfo {
+	ty.Helper()
+	return testproc.Decode[rpc.ConvergenceInfo](ty, ty.enter("cairn rpc getconvergence "+block+" --node "+node))
 }
 
-func (y *typist) expectOutcome(block, node, want string) {
-	y.Helper()
-	if got := y.convergence(block, node).Verdict; got.Outcome != want {
-		y.Errorf("the verdict on %s is %+v, want %s", node, got, want)
+func (ty *typist) expectOutcome(block, node, want string) {
+	ty.Helper()
+	if got := ty.convergence(block, node).Verdict; got.Outcome != want {
+		ty.Errorf("the verdict on %s is %+v, want %s", node, got, want)
 	}
 }
 

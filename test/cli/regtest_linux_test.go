@@ -77,22 +77,22 @@ func startRegtestRun(t *testing.T, line string) regtestRun {
 }
 
 // insist repeats a signal until cairn has ended, because signals in quick succession count as one.
-func (s regtestRun) insist(signal syscall.Signal) {
-	s.until("cairn ends", func() bool {
-		_ = syscall.Kill(s.pid, signal)
-		return strings.Contains(s.shown.String(), "ended with")
+func (r regtestRun) insist(signal syscall.Signal) {
+	r.until("cairn ends", func() bool {
+		_ = syscall.Kill(r.pid, signal)
+		return strings.Contains(r.shown.String(), "ended with")
 	})
 }
 
-func (s regtestRun) terminate() { _ = syscall.Kill(s.pid, syscall.SIGTERM) }
+func (r regtestRun) terminate() { _ = syscall.Kill(r.pid, syscall.SIGTERM) }
 
 // expectCleanEnd checks that the chain is gone, and that the script can read from a terminal in its former mode.
-func (s regtestRun) expectCleanEnd(code int) {
-	s.Helper()
-	s.sees(fmt.Sprint("ended with ", code), 1)
-	s.press("again\n")
-	s.sees("restored again", 1)
-	expectRemoved(s, s.data)
+func (r regtestRun) expectCleanEnd(code int) {
+	r.Helper()
+	r.sees(fmt.Sprint("ended with ", code), 1)
+	r.press("again\n")
+	r.sees("restored again", 1)
+	expectRemoved(r, r.data)
 }
 
 func TestRegtestRestoresTerminalAfterSignal(t *testing.T) {

@@ -30,17 +30,17 @@ func (u *user) watchOnTerminal(c *exec.Cmd) string {
 	return rest()
 }
 
-func (y *typist) height() int { return testproc.Decode[int](y, y.enter("cairn rpc getblockcount")) }
+func (ty *typist) height() int { return testproc.Decode[int](ty, ty.enter("cairn rpc getblockcount")) }
 
 // readmeExample returns the five commands of the README, which are also those of the program's help, and the screen
 // that the README shows for them.
-func (y *typist) readmeExample(t *testing.T) (lines []string, screen string) {
+func (ty *typist) readmeExample(t *testing.T) (lines []string, screen string) {
 	blocks := readmeBlocks(t)
 	lines = strings.Split(strings.TrimSpace(blocks[0]), "\n")
 	if len(lines) != 5 {
 		t.Fatalf("the README has these commands: %q", lines)
 	}
-	expectText(t, y.enter("cairn --help"), lines...)
+	expectText(t, ty.enter("cairn --help"), lines...)
 	return lines, blocks[1]
 }
 

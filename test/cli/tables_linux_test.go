@@ -136,21 +136,21 @@ func TestTablesOfEveryCommandAreChecked(t *testing.T) {
 	}
 }
 
-func (y *typist) checkTables(line string) {
-	shown := y.enterOnTerminal(line)
-	y.Logf("$ cairn %s\n%s", line, shown)
+func (ty *typist) checkTables(line string) {
+	shown := ty.enterOnTerminal(line)
+	ty.Logf("$ cairn %s\n%s", line, shown)
 	for row := range strings.SplitSeq(shown, "\n") {
 		if isTorn(row) {
-			y.Errorf("`cairn %s` tears this line:\n%s", line, row)
+			ty.Errorf("`cairn %s` tears this line:\n%s", line, row)
 		}
 	}
 	if rows := squeezed.FindString(shown); rows != "" {
-		y.Errorf("`cairn %s` squeezes a text against the edge:\n%s", line, rows)
+		ty.Errorf("`cairn %s` squeezes a text against the edge:\n%s", line, rows)
 	}
 	if !strings.Contains(line, sameInPipe) {
 		return
 	}
-	piped := y.tryLine("cairn " + line).Out
+	piped := ty.tryLine("cairn " + line).Out
 	for _, parts := range []*regexp.Regexp{anyWord, unbreakable} {
 		count := map[string]int{}
 		for _, part := range parts.FindAllString(shown, -1) {
@@ -159,7 +159,7 @@ func (y *typist) checkTables(line string) {
 		for _, part := range parts.FindAllString(piped, -1) {
 			count[part]--
 			if count[part] == -1 {
-				y.Errorf("`cairn %s` drops or splits %q", line, part)
+				ty.Errorf("`cairn %s` drops or splits %q", line, part)
 			}
 		}
 	}
@@ -185,9 +185,9 @@ func isTorn(line string) bool {
 var endingKeys = map[string]string{"[y/N] ": "n\n", "stops it\r\n": ctrlC}
 
 // enterOnTerminal types a line of tableScripts, and returns what the terminal shows.
-func (y *typist) enterOnTerminal(line string) string {
-	term, p := y.terminal(y.shell("2>messages cairn " + line))
-	y.until("the command ends or waits", func() bool {
+func (ty *typist) enterOnTerminal(line string) string {
+	term, p := ty.terminal(ty.shell("2>messages cairn " + line))
+	ty.until("the command ends or waits", func() bool {
 		for text, keys := range endingKeys {
 			if strings.HasSuffix(term.shown.String(), text) {
 				term.press(keys)
@@ -201,7 +201,7 @@ func (y *typist) enterOnTerminal(line string) string {
 	shown := strings.ReplaceAll(term.shown.String(), "\r\n", "\n")
 	isVerdict := strings.Contains(line, mayFail) && code <= exitUnknown && shown != ""
 	if code != exitOK && !isVerdict {
-		y.Fatalf("cairn %s: exit %d\n%s%s", line, code, shown, testfile.Text(y, y.path("messages")))
+		ty.Fatalf("cairn %s: exit %d\n%s%s", line, code, shown, testfile.Text(ty, ty.path("messages")))
 	}
 	return escapes.ReplaceAllString(overwritten.ReplaceAllString(shown, ""), "")
 }

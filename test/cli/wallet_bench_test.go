@@ -90,22 +90,22 @@ func newBusyWallet(b *testing.B, payments int, direction string) *busyWallet {
 	return u
 }
 
-func (u *busyWallet) round() {
-	shop := u.p.FormatAddress(chaintest.Address(1))
-	u.must(u.node.Client().Call(u.Context(), "generatetoaddress", nil, 1, shop))
-	u.run("balance", "wallet", "balance")
-	id := u.run("send", "send", shop, "0.01", "--quiet")
-	u.run("bump", "bump", id)
-	u.run("history", "wallet", "history")
+func (w *busyWallet) round() {
+	shop := w.p.FormatAddress(chaintest.Address(1))
+	w.must(w.node.Client().Call(w.Context(), "generatetoaddress", nil, 1, shop))
+	w.run("balance", "wallet", "balance")
+	id := w.run("send", "send", shop, "0.01", "--quiet")
+	w.run("bump", "bump", id)
+	w.run("history", "wallet", "history")
 }
 
 // run runs a command, records its CPU time under a name, and returns its output.
-func (u *busyWallet) run(name string, args ...string) string {
-	cmd := u.command(u.Context(), append(args, "--wallet", u.path("busy.json"), "--data-dir", u.node.Dir())...)
-	before := cpuTime(u, syscall.RUSAGE_SELF)
-	out := testproc.Output(u, cmd)
-	own := cpuTime(u, syscall.RUSAGE_SELF) - before
-	u.times[name] = append(u.times[name], own+cmd.ProcessState.UserTime()+cmd.ProcessState.SystemTime())
+func (w *busyWallet) run(name string, args ...string) string {
+	cmd := w.command(w.Context(), append(args, "--wallet", w.path("busy.json"), "--data-dir", w.node.Dir())...)
+	before := cpuTime(w, syscall.RUSAGE_SELF)
+	out := testproc.Output(w, cmd)
+	own := cpuTime(w, syscall.RUSAGE_SELF) - before
+	w.times[name] = append(w.times[name], own+cmd.ProcessState.UserTime()+cmd.ProcessState.SystemTime())
 	return strings.TrimSpace(out)
 }
 

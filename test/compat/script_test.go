@@ -110,12 +110,12 @@ func (s script) differences(was, now transcript) (list []string) {
 }
 
 // differences lists how a later reply to a line differs, except for added JSON fields.
-func (was reply) differences(line string, now reply) (list []string) {
-	if was.Code != now.Code {
-		list = append(list, fmt.Sprintf("%s: exit code %d was promised, it is %d", line, was.Code, now.Code))
+func (r reply) differences(line string, now reply) (list []string) {
+	if r.Code != now.Code {
+		list = append(list, fmt.Sprintf("%s: exit code %d was promised, it is %d", line, r.Code, now.Code))
 	}
-	if was.JSON != nil {
-		list = append(list, missing(line+": result", was.JSON, now.JSON)...)
+	if r.JSON != nil {
+		list = append(list, missing(line+": result", r.JSON, now.JSON)...)
 	}
 	return list
 }

@@ -113,16 +113,16 @@ func TestFlagsMetricsAndMethodsStillExist(t *testing.T) {
 }
 
 // covers reports every earlier name that is gone.
-func (now surface) covers(t *testing.T, was surface) {
+func (s surface) covers(t *testing.T, was surface) {
 	t.Helper()
-	gone(t, "command or flag", was.Flags, now.Flags)
-	gone(t, "metric", was.Metrics, now.Metrics)
+	gone(t, "command or flag", was.Flags, s.Flags)
+	gone(t, "metric", was.Metrics, s.Metrics)
 	for route, status := range was.Routes {
-		if now.Routes[route] != status {
-			t.Errorf("GET %s: status %d was promised, it is %d", route, status, now.Routes[route])
+		if s.Routes[route] != status {
+			t.Errorf("GET %s: status %d was promised, it is %d", route, status, s.Routes[route])
 		}
 	}
-	methods(t, was.RPC, now.RPC)
+	methods(t, was.RPC, s.RPC)
 }
 
 func TestConfigKeysOfEarlierReleasesAreStillRead(t *testing.T) {

@@ -54,33 +54,33 @@ type twins struct {
 	setups   []setup
 }
 
-func (w twins) test(t *testing.T) {
+func (tw twins) test(t *testing.T) {
 	for seed := *firstSeed; seed < *firstSeed+*seeds; seed++ {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()
-			w.compare(t, drawSuite(seed, w.setups))
+			tw.compare(t, drawSuite(seed, tw.setups))
 		})
 	}
 }
 
 // compare runs each line on both twins, and ends the test at the first difference.
-func (w twins) compare(t *testing.T, lines []string) {
-	first, second := newTwin(t, w.programs[0], w.folders[0]), newTwin(t, w.programs[1], w.folders[1])
+func (tw twins) compare(t *testing.T, lines []string) {
+	first, second := newTwin(t, tw.programs[0], tw.folders[0]), newTwin(t, tw.programs[1], tw.folders[1])
 	succeeded := 0
 	for i, line := range lines {
 		was, now := first.answer(line), second.answer(line)
-		if w.from != inMemory {
+		if tw.from != inMemory {
 			now.JSON = withoutNewFields(now.JSON, was.JSON)
 		}
 		was.JSON, now.JSON = first.ids.normalise(was.JSON, i), second.ids.normalise(now.JSON, i)
 		differences := was.differences(line, now)
-		if w.from == inMemory && differences == nil {
+		if tw.from == inMemory && differences == nil {
 			differences = now.differences(line, was)
 		}
-		differences = slices.DeleteFunc(differences, func(d string) bool { return isAllowed(w.from, d) })
+		differences = slices.DeleteFunc(differences, func(d string) bool { return isAllowed(tw.from, d) })
 		if len(differences) > 0 {
 			t.Fatalf("%s\nfirst:  %.2000s\nsecond: %.2000s\nTo repeat it, paste this into bash once for each twin:\n%s",
-				strings.Join(differences, "\n"), encode(was), encode(now), w.forBash(lines[:i+1]))
+				strings.Join(differences, "\n"), encode(was), encode(now), tw.forBash(lines[:i+1]))
 		}
 		if was.Code == 0 {
 			succeeded++
@@ -88,13 +88,13 @@ func (w twins) compare(t *testing.T, lines []string) {
 	}
 	t.Logf("%d commands, of which %d succeeded", len(lines), succeeded)
 	if succeeded < len(lines)/3 {
-		t.Errorf("the twins agree only because most commands fail:\n%s", w.forBash(lines))
+		t.Errorf("the twins agree only because most commands fail:\n%s", tw.forBash(lines))
 	}
 }
 
-func (w twins) forBash(lines []string) string {
+func (tw twins) forBash(lines []string) string {
 	script := []string{
-		fmt.Sprintf("cairn=%q folder=%s # the second twin: cairn=%q folder=%s", w.programs[0], w.folders[0], w.programs[1], w.folders[1]),
+		fmt.Sprintf("cairn=%q folder=%s # the second twin: cairn=%q folder=%s", tw.programs[0], tw.folders[0], tw.programs[1], tw.folders[1]),
 		`cd "$(mktemp -d)"; export HOME=$PWD; dir=$PWD; echo ` + wallet.PrefundedMnemonic + " >words",
 	}
 	for _, line := range slices.Concat(firstLines, lines) {
@@ -123,8 +123,8 @@ var randomFields = strings.Fields(`
 	mediantime blocktime last
 	pid rpc peer p2p page message node_flags started aside`)
 
-func (w twin) answer(line string) reply {
-	r := w.runLine(line)
+func (tw twin) answer(line string) reply {
+	r := tw.runLine(line)
 	if isCutShort(r.JSON) {
 		r.JSON = map[string]any{anyValue: "array"}
 	}

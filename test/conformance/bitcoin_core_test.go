@@ -26,27 +26,27 @@ func TestBitcoinCoreClientCallsEveryMethod(t *testing.T) {
 }
 
 // talkTo starts the process of a client. The function wait ends it.
-func (s *fixture) talkTo(program string, args ...string) (c client, wait func()) {
-	s.Helper()
+func (f *fixture) talkTo(program string, args ...string) (c client, wait func()) {
+	f.Helper()
 	process := exec.Command(program, args...)
 	in, err := process.StdinPipe()
 	if err != nil {
-		s.Fatal(err)
+		f.Fatal(err)
 	}
 	out, err := process.StdoutPipe()
 	if err != nil {
-		s.Fatal(err)
+		f.Fatal(err)
 	}
 	process.Stderr = os.Stderr
 	if err := process.Start(); err != nil {
-		s.Fatal(err)
+		f.Fatal(err)
 	}
 	c = client{json.NewEncoder(in), bufio.NewScanner(out)}
 	c.out.Buffer(nil, 1<<24)
 	return c, func() {
 		in.Close()
 		if err := process.Wait(); err != nil {
-			s.Error(err)
+			f.Error(err)
 		}
 	}
 }
@@ -63,22 +63,22 @@ type answer struct {
 	Error  string
 }
 
-func (s *fixture) put(c client, method, args any) (a answer) {
-	s.Helper()
+func (f *fixture) put(c client, method, args any) (a answer) {
+	f.Helper()
 	if err := c.in.Encode(map[string]any{"method": method, "args": args}); err != nil {
-		s.Fatal(err)
+		f.Fatal(err)
 	}
 	if !c.out.Scan() {
-		s.Fatalf("%s: no answer: %v", method, c.out.Err())
+		f.Fatalf("%s: no answer: %v", method, c.out.Err())
 	}
 	if err := json.Unmarshal(c.out.Bytes(), &a); err != nil {
-		s.Fatal(err)
+		f.Fatal(err)
 	}
 	return a
 }
 
 // special tests batches, named parameters and errors.
-func (s *fixture) special(c client) {
+func (f *fixture) special(c client) {
 	batch := []map[string]any{
 		{"method": "getblockcount"},
 		{"method": "getblockhash", "parameters": []any{99}},
@@ -96,26 +96,26 @@ func (s *fixture) special(c client) {
 		{"a number instead of a string", "getblock", []any{7}, "-3: blockhash"},
 		{"no parameter", "getblock", []any{}, "-1: blockhash is missing"},
 	} {
-		a := s.put(c, try.method, try.args)
+		a := f.put(c, try.method, try.args)
 		told := a.Error + string(a.Result)
 		if !strings.Contains(told, try.says) {
-			s.Errorf("%s: %s does not hold %q", try.what, told, try.says)
+			f.Errorf("%s: %s does not hold %q", try.what, told, try.says)
 		}
-		show(s.T, "bitcoin-core, "+try.what, told)
+		show(f.T, "bitcoin-core, "+try.what, told)
 	}
 }
 
 // talk makes all calls, one after another. It returns how many of them the client has a function for, and the names
 // of the other methods.
-func (s *fixture) talk(c client, name string) (known int, byName []string) {
-	for _, q := range s.questions() {
+func (f *fixture) talk(c client, name string) (known int, byName []string) {
+	for _, q := range f.questions() {
 		if q.args == nil {
 			q.args = []any{}
 		}
-		a := s.put(c, q.method, q.args)
+		a := f.put(c, q.method, q.args)
 		what := strings.Join(words(q), " ")
 		if a.Error != "" || !strings.Contains(string(a.Result), q.says) {
-			s.Errorf("%.200s: %q, %s does not hold %q", what, a.Error, a.Result, q.says)
+			f.Errorf("%.200s: %q, %s does not hold %q", what, a.Error, a.Result, q.says)
 			continue
 		}
 		if a.Known {
@@ -123,7 +123,7 @@ func (s *fixture) talk(c client, name string) (known int, byName []string) {
 		} else {
 			byName = append(byName, q.method)
 		}
-		show(s.T, cut(name+" "+what), string(a.Result))
+		show(f.T, cut(name+" "+what), string(a.Result))
 	}
 	return known, byName
 }

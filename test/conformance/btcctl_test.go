@@ -57,22 +57,22 @@ func words(q question) []string {
 }
 
 // config creates an empty configuration file. Without one, btcctl would write its own.
-func (s *fixture) config() string {
-	path := filepath.Join(s.Dir, "btcctl.conf")
+func (f *fixture) config() string {
+	path := filepath.Join(f.Dir, "btcctl.conf")
 	if err := os.WriteFile(path, nil, 0o600); err != nil {
-		s.Fatal(err)
+		f.Fatal(err)
 	}
 	return path
 }
 
-func (s *fixture) btcctl(q question) (string, error) {
-	s.Helper()
+func (f *fixture) btcctl(q question) (string, error) {
+	f.Helper()
 	args := append([]string{
-		"--configfile=" + s.config(), "--notls", "--rpcserver=" + s.RPC, "--rpcuser=" + user,
+		"--configfile=" + f.config(), "--notls", "--rpcserver=" + f.RPC, "--rpcuser=" + user,
 		"--rpcpass=" + password,
 	}, words(q)...)
-	c := exec.Command(program(s.T, "btcctl"), args...)
-	c.Env = append(os.Environ(), "HOME="+s.Dir)
+	c := exec.Command(program(f.T, "btcctl"), args...)
+	c.Env = append(os.Environ(), "HOME="+f.Dir)
 	out, err := c.CombinedOutput()
 	return string(out), err
 }

@@ -117,10 +117,10 @@ func newFixture(t *testing.T) *fixture {
 }
 
 // link connects the two nodes.
-func (s *fixture) link() {
-	s.Helper()
-	testproc.Ask[any](s.node, "addnode", s.otherMultiaddr, "onetry")
-	s.Process.Until("the nodes are connected", func() bool { return testproc.Ask[int](s.node, "getconnectioncount") > 0 })
+func (f *fixture) link() {
+	f.Helper()
+	testproc.Ask[any](f.node, "addnode", f.otherMultiaddr, "onetry")
+	f.Process.Until("the nodes are connected", func() bool { return testproc.Ask[int](f.node, "getconnectioncount") > 0 })
 }
 
 // show prints a call and its result, which it shortens.

@@ -16,13 +16,13 @@ type question struct {
 
 // questions returns calls of every method that Bitcoin Core also has. Their order takes side effects into account, and
 // the last call stops the node.
-func (s *fixture) questions() []question {
+func (f *fixture) questions() []question {
 	q := func(method, says string, args ...any) question { return question{method, args, says} }
-	b2, b4 := s.blocks[1], s.blocks[3]
-	paid, parent, child := s.paid.ID().String(), s.parent.ID().String(), s.child.ID().String()
-	fresh := s.fresh.ID().String()
-	proof := testproc.Ask[string](s.node, "gettxoutproof", []string{paid})
-	header := testproc.Ask[string](s.node, "getblockheader", b4, false)
+	b2, b4 := f.blocks[1], f.blocks[3]
+	paid, parent, child := f.paid.ID().String(), f.parent.ID().String(), f.child.ID().String()
+	fresh := f.fresh.ID().String()
+	proof := testproc.Ask[string](f.node, "gettxoutproof", []string{paid})
+	header := testproc.Ask[string](f.node, "getblockheader", b4, false)
 	return []question{
 		q("help", "getblockcount"),
 		q("help", "verbosity", "getblock"),
@@ -39,7 +39,7 @@ func (s *fixture) questions() []question {
 		q("getblock", paid, b2),
 		q("getblock", address(1), b2, 2),
 		q("getblockheader", "01000000", b2, false),
-		q("getblockheader", b4, s.blocks[2]),
+		q("getblockheader", b4, f.blocks[2]),
 		q("getblockstats", b2, 2),
 		q("getchaintips", "active"),
 		q("getchaintxstats", "txcount", 2, b4),
@@ -57,9 +57,9 @@ func (s *fixture) questions() []question {
 		q("verifytxoutproof", paid, proof),
 		q("getrawtransaction", "01", paid),
 		q("getrawtransaction", b2, paid, 1),
-		q("decoderawtransaction", paid, raw(s.paid)),
-		q("testmempoolaccept", "true", []string{raw(s.fresh), raw(s.orphan)}, 0.1), // btcctl requires the fee rate
-		q("sendrawtransaction", fresh, raw(s.fresh)),
+		q("decoderawtransaction", paid, raw(f.paid)),
+		q("testmempoolaccept", "true", []string{raw(f.fresh), raw(f.orphan)}, 0.1), // btcctl requires the fee rate
+		q("sendrawtransaction", fresh, raw(f.fresh)),
 		q("getrawmempool", child),
 		q("getrawmempool", "descendantcount", true),
 		q("getmempoolentry", "ancestorcount", child),
@@ -72,16 +72,16 @@ func (s *fixture) questions() []question {
 		q("gettxoutsetinfo", "hash_serialized"),
 		q("estimatesmartfee", "feerate", 6),
 		q("validateaddress", "true", address(1)),
-		q("addnode", "", s.otherMultiaddr, "add"),
-		q("getaddednodeinfo", "connected", true, s.otherMultiaddr),
+		q("addnode", "", f.otherMultiaddr, "add"),
+		q("getaddednodeinfo", "connected", true, f.otherMultiaddr),
 		q("getnodeaddresses", "", 8),
 		q("getpeerinfo", "subver"),
 		q("getconnectioncount", "1"),
 		q("getnettotals", "totalbytesrecv"),
 		q("ping", ""),
 		q("getnetworkinfo", "relayfee"),
-		q("addnode", "", s.otherMultiaddr, "remove"),
-		q("disconnectnode", "", s.otherMultiaddr),
+		q("addnode", "", f.otherMultiaddr, "remove"),
+		q("disconnectnode", "", f.otherMultiaddr),
 		q("setban", "", "192.0.2.7", "add", 3600),
 		q("listbanned", "192.0.2.7"),
 		q("clearbanned", ""),
@@ -96,9 +96,9 @@ func (s *fixture) questions() []question {
 		q("getwork", "target"),
 		q("generate", "", 1),
 		q("generatetoaddress", "", 1, address(9)),
-		q("invalidateblock", "", s.blocks[2]),
+		q("invalidateblock", "", f.blocks[2]),
 		q("getbestblockhash", b2),
-		q("reconsiderblock", "", s.blocks[2]),
+		q("reconsiderblock", "", f.blocks[2]),
 		q("getblockcount", "6"),
 		q("waitfornewblock", "height", 1),
 		q("waitforblock", "height", b4, 1),

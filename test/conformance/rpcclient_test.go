@@ -20,8 +20,8 @@ type cairnAddress struct {
 	text string
 }
 
-func (o cairnAddress) EncodeAddress() string { return o.text }
-func (o cairnAddress) String() string        { return o.text }
+func (a cairnAddress) EncodeAddress() string { return a.text }
+func (a cairnAddress) String() string        { return a.text }
 
 // call is a call of one of the client's functions, and a text that its result must contain.
 type call struct {
@@ -73,8 +73,8 @@ func hashOf(t *testing.T, text string) *chainhash.Hash {
 // nothing adapts a function that returns only an error.
 func nothing(err error) (any, error) { return nil, err }
 
-func (s *fixture) chainCalls() []call {
-	b2 := hashOf(s.T, s.blocks[1])
+func (f *fixture) chainCalls() []call {
+	b2 := hashOf(f.T, f.blocks[1])
 	return []call{
 		{"BackendVersion", "", func(c *rpcclient.Client) (any, error) {
 			v, err := c.BackendVersion()
@@ -83,7 +83,7 @@ func (s *fixture) chainCalls() []call {
 		{"GetBestBlockHash", "", func(c *rpcclient.Client) (any, error) { return c.GetBestBlockHash() }},
 		{"GetBlockCount", "4", func(c *rpcclient.Client) (any, error) { return c.GetBlockCount() }},
 		{"GetBlockHash", "", func(c *rpcclient.Client) (any, error) { return c.GetBlockHash(2) }},
-		{"GetBlockVerbose", s.paid.ID().String(), func(c *rpcclient.Client) (any, error) { return c.GetBlockVerbose(b2) }},
+		{"GetBlockVerbose", f.paid.ID().String(), func(c *rpcclient.Client) (any, error) { return c.GetBlockVerbose(b2) }},
 		{"GetBlockVerboseTx", address(1), func(c *rpcclient.Client) (any, error) { return c.GetBlockVerboseTx(b2) }},
 		{"GetBlockHeader", `"Bits":545259519`, func(c *rpcclient.Client) (any, error) { return c.GetBlockHeader(b2) }},
 		{"GetBlockHeaderVerbose", `"height":2`, func(c *rpcclient.Client) (any, error) { return c.GetBlockHeaderVerbose(b2) }},
@@ -103,52 +103,52 @@ func (s *fixture) chainCalls() []call {
 	}
 }
 
-func (s *fixture) txCalls() []call {
-	paid := hashOf(s.T, s.paid.ID().String())
+func (f *fixture) txCalls() []call {
+	paid := hashOf(f.T, f.paid.ID().String())
 	return []call{
-		{"GetRawTransactionVerbose", s.blocks[1], func(c *rpcclient.Client) (any, error) { return c.GetRawTransactionVerbose(paid) }},
-		{"DecodeRawTransaction", paid.String(), func(c *rpcclient.Client) (any, error) { return c.DecodeRawTransaction(s.paid.Bytes()) }},
+		{"GetRawTransactionVerbose", f.blocks[1], func(c *rpcclient.Client) (any, error) { return c.GetRawTransactionVerbose(paid) }},
+		{"DecodeRawTransaction", paid.String(), func(c *rpcclient.Client) (any, error) { return c.DecodeRawTransaction(f.paid.Bytes()) }},
 		{"GetTxOut", address(1), func(c *rpcclient.Client) (any, error) { return c.GetTxOut(paid, 0, true) }},
 		{"GetTxOutProof", `"Transactions":2`, func(c *rpcclient.Client) (any, error) { return c.GetTxOutProof([]string{paid.String()}, nil) }},
 		{"ValidateAddress", "true", func(c *rpcclient.Client) (any, error) { return c.ValidateAddress(cairnAddress{text: address(1)}) }},
 	}
 }
 
-func (s *fixture) poolCalls() []call {
+func (f *fixture) poolCalls() []call {
 	economical := btcjson.EstimateModeEconomical
 	return []call{
 		{"GetRawMempool", "", func(c *rpcclient.Client) (any, error) { return c.GetRawMempool() }},
-		{"GetRawMempoolVerbose", s.child.ID().String(), func(c *rpcclient.Client) (any, error) { return c.GetRawMempoolVerbose() }},
-		{"GetMempoolEntry", `"ancestorcount":2`, func(c *rpcclient.Client) (any, error) { return c.GetMempoolEntry(s.child.ID().String()) }},
-		{"GetTxSpendingPrevOut", s.child.ID().String(), func(c *rpcclient.Client) (any, error) {
-			return c.GetTxSpendingPrevOut([]wire.OutPoint{{Hash: *hashOf(s.T, s.parent.ID().String())}})
+		{"GetRawMempoolVerbose", f.child.ID().String(), func(c *rpcclient.Client) (any, error) { return c.GetRawMempoolVerbose() }},
+		{"GetMempoolEntry", `"ancestorcount":2`, func(c *rpcclient.Client) (any, error) { return c.GetMempoolEntry(f.child.ID().String()) }},
+		{"GetTxSpendingPrevOut", f.child.ID().String(), func(c *rpcclient.Client) (any, error) {
+			return c.GetTxSpendingPrevOut([]wire.OutPoint{{Hash: *hashOf(f.T, f.parent.ID().String())}})
 		}},
 		{"EstimateSmartFee", "feerate", func(c *rpcclient.Client) (any, error) { return c.EstimateSmartFee(6, &economical) }},
 	}
 }
 
-func (s *fixture) networkCalls() []call {
+func (f *fixture) networkCalls() []call {
 	return []call{
 		{"GetConnectionCount", "1", func(c *rpcclient.Client) (any, error) { return c.GetConnectionCount() }},
 		{"GetPeerInfo", "subver", func(c *rpcclient.Client) (any, error) { return c.GetPeerInfo() }},
 		{"GetNetworkInfo", "subversion", func(c *rpcclient.Client) (any, error) { return c.GetNetworkInfo() }},
 		{"GetNetTotals", "totalbytesrecv", func(c *rpcclient.Client) (any, error) { return c.GetNetTotals() }},
 		{"Ping", "", func(c *rpcclient.Client) (any, error) { return nothing(c.Ping()) }},
-		{"AddNode add", "", func(c *rpcclient.Client) (any, error) { return nothing(c.AddNode(s.otherMultiaddr, rpcclient.ANAdd)) }},
-		{"GetAddedNodeInfo", "connected", func(c *rpcclient.Client) (any, error) { return c.GetAddedNodeInfo(s.otherMultiaddr) }},
-		{"GetAddedNodeInfoNoDNS", s.otherMultiaddr, func(c *rpcclient.Client) (any, error) { return c.GetAddedNodeInfoNoDNS(s.otherMultiaddr) }},
+		{"AddNode add", "", func(c *rpcclient.Client) (any, error) { return nothing(c.AddNode(f.otherMultiaddr, rpcclient.ANAdd)) }},
+		{"GetAddedNodeInfo", "connected", func(c *rpcclient.Client) (any, error) { return c.GetAddedNodeInfo(f.otherMultiaddr) }},
+		{"GetAddedNodeInfoNoDNS", f.otherMultiaddr, func(c *rpcclient.Client) (any, error) { return c.GetAddedNodeInfoNoDNS(f.otherMultiaddr) }},
 		{"GetNodeAddresses", "", func(c *rpcclient.Client) (any, error) { return c.GetNodeAddresses(nil) }},
 		{"AddNode remove", "", func(c *rpcclient.Client) (any, error) {
-			return nothing(c.AddNode(s.otherMultiaddr, rpcclient.ANRemove))
+			return nothing(c.AddNode(f.otherMultiaddr, rpcclient.ANRemove))
 		}},
 		{"AddNode onetry", "", func(c *rpcclient.Client) (any, error) {
-			return nothing(c.AddNode(s.otherMultiaddr, rpcclient.ANOneTry))
+			return nothing(c.AddNode(f.otherMultiaddr, rpcclient.ANOneTry))
 		}},
 	}
 }
 
-func (s *fixture) miningCalls() []call {
-	b3 := hashOf(s.T, s.blocks[2])
+func (f *fixture) miningCalls() []call {
+	b3 := hashOf(f.T, f.blocks[2])
 	return []call{
 		{"GetMiningInfo", `"blocks":4`, func(c *rpcclient.Client) (any, error) { return c.GetMiningInfo() }},
 		{"GetNetworkHashPS", "", func(c *rpcclient.Client) (any, error) { return c.GetNetworkHashPS() }},
@@ -173,7 +173,7 @@ func (s *fixture) miningCalls() []call {
 }
 
 // rawCalls returns calls of methods for which the client has no function, or one that requires Bitcoin's encodings.
-func (s *fixture) rawCalls() []call {
+func (f *fixture) rawCalls() []call {
 	ask := func(name, says string, args ...any) call {
 		return call{"RawRequest " + name, says, func(c *rpcclient.Client) (any, error) {
 			var list []json.RawMessage
@@ -187,12 +187,12 @@ func (s *fixture) rawCalls() []call {
 			return c.RawRequest(name, list)
 		}}
 	}
-	fresh := hex.EncodeToString(s.fresh.Bytes())
+	fresh := hex.EncodeToString(f.fresh.Bytes())
 	return []call{
-		ask("getblock", "01000000", s.blocks[1], 0),
-		ask("getrawtransaction", raw(s.paid), s.paid.ID()),
-		ask("testmempoolaccept", "true", []string{fresh, raw(s.orphan)}),
-		ask("sendrawtransaction", s.fresh.ID().String(), fresh),
+		ask("getblock", "01000000", f.blocks[1], 0),
+		ask("getrawtransaction", raw(f.paid), f.paid.ID()),
+		ask("testmempoolaccept", "true", []string{fresh, raw(f.orphan)}),
+		ask("sendrawtransaction", f.fresh.ID().String(), fresh),
 		ask("uptime", ""),
 		ask("getmempoolinfo", "minrelaytxfee"),
 		ask("setnetworkactive", "true", true),

@@ -49,12 +49,12 @@ func audit(t *testing.T, p *chain.Params, dir string) *contents {
 
 // ignoreSideBranchDiffs removes the undo data of blocks on side branches. In the rebuilt store, they were never on the
 // best chain.
-func (f *contents) ignoreSideBranchDiffs(have, want map[string][]byte) {
+func (c *contents) ignoreSideBranchDiffs(have, want map[string][]byte) {
 	for key := range have {
 		if _, there := want[key]; there || key[0] != 'd' || len(key) != 1+32 {
 			continue
 		}
-		if e, known := f.entries[chain.Hash([]byte(key[1:]))]; known && e.Status == node.Complete {
+		if e, known := c.entries[chain.Hash([]byte(key[1:]))]; known && e.Status == node.Complete {
 			delete(have, key)
 		}
 	}
@@ -129,42 +129,42 @@ func readStore(t *testing.T, p *chain.Params, s *store.Badger) *contents {
 }
 
 // body reads a block, and validates it as if it came from a peer.
-func (f *contents) body(t *testing.T, s *store.Badger, id chain.Hash) chain.CheckedBlock {
+func (c *contents) body(t *testing.T, s *store.Badger, id chain.Hash) chain.CheckedBlock {
 	t.Helper()
 	raw, err := s.BodyBytes(id)
 	if err != nil {
 		t.Fatalf("body of %v: %v", id, err)
 	}
-	if id == f.Params.GenesisID() {
+	if id == c.Params.GenesisID() {
 		return chain.CheckedBlock{}
 	}
-	b, err := testpeer.CheckBlock(f.Params, raw)
+	b, err := testpeer.CheckBlock(c.Params, raw)
 	if err != nil || b.ID() != id {
 		t.Fatalf("body of %v is %v, %v", id, b.ID(), err)
 	}
-	f.Bodies[id] = b
+	c.Bodies[id] = b
 	return b
 }
 
 // refill commits the best chain, and then the side branches.
-func (f *contents) refill(t *testing.T, s *store.Badger) {
+func (c *contents) refill(t *testing.T, s *store.Badger) {
 	t.Helper()
-	l := chaintest.Open(f.Params)
+	l := chaintest.Open(c.Params)
 	best := map[chain.Hash]bool{l.State.ID: true}
-	for _, b := range f.Blocks {
+	for _, b := range c.Blocks {
 		best[b.ID()] = true
 		diff := l.Connect(b)
-		f.commit(t, s, node.Step{Entries: []node.Entry{f.entries[b.ID()]}, Bodies: []chain.CheckedBlock{b}, Tip: b.ID(), Diff: diff})
+		c.commit(t, s, node.Step{Entries: []node.Entry{c.entries[b.ID()]}, Bodies: []chain.CheckedBlock{b}, Tip: b.ID(), Diff: diff})
 	}
-	side := slices.SortedFunc(maps.Values(f.entries), func(a, b node.Entry) int { return int(a.State.Height) - int(b.State.Height) })
+	side := slices.SortedFunc(maps.Values(c.entries), func(a, b node.Entry) int { return int(a.State.Height) - int(b.State.Height) })
 	for _, e := range side {
 		if id := e.State.ID; !best[id] {
-			f.commit(t, s, node.Step{Entries: []node.Entry{e}, Bodies: []chain.CheckedBlock{f.Bodies[id]}, Tip: l.State.ID})
+			c.commit(t, s, node.Step{Entries: []node.Entry{e}, Bodies: []chain.CheckedBlock{c.Bodies[id]}, Tip: l.State.ID})
 		}
 	}
 }
 
-func (f *contents) commit(t *testing.T, s *store.Badger, step node.Step) {
+func (c *contents) commit(t *testing.T, s *store.Badger, step node.Step) {
 	t.Helper()
 	if err := s.Commit(step); err != nil {
 		t.Fatal(err)

@@ -93,15 +93,15 @@ type workload struct {
 }
 
 // run submits blocks and payments, and stops the node. It returns early if the node exits.
-func (l *workload) run(v *victim) {
+func (w *workload) run(v *victim) {
 	for i := range 4 {
 		var ids []chain.Hash
 		if v.Call("generate", &ids, 1) != nil {
 			return
 		}
-		l.blocks = append(l.blocks, ids...)
-		if v.Call("sendrawtransaction", nil, testpeer.Hex(l.cuts[i])) == nil {
-			l.payer.Acked[l.cuts[i].ID()] = l.cuts[i]
+		w.blocks = append(w.blocks, ids...)
+		if v.Call("sendrawtransaction", nil, testpeer.Hex(w.cuts[i])) == nil {
+			w.payer.Acked[w.cuts[i].ID()] = w.cuts[i]
 		}
 	}
 	_ = syscall.Kill(v.tr.pid, syscall.SIGTERM)
@@ -182,10 +182,10 @@ func refusedAsDamaged(t *testing.T, dir string) bool {
 }
 
 // restart starts the node again, and checks that it has the acknowledged payments.
-func (l *workload) restart(t *testing.T, v *victim) {
+func (w *workload) restart(t *testing.T, v *victim) {
 	t.Helper()
 	v.up()
-	for _, id := range l.payer.Lost(v.Node) {
+	for _, id := range w.payer.Lost(v.Node) {
 		t.Errorf("the payment %v was acknowledged and is lost", id)
 	}
 	testproc.Ask[any](v, "generate", 1)

@@ -31,55 +31,55 @@ func newImage(dir, kept string) *image {
 }
 
 // observe updates the image for a call that is about to happen.
-func (m *image) observe(o op) error {
+func (img *image) observe(o op) error {
 	switch {
 	case o.syncs():
-		return m.sync(o.path)
+		return img.sync(o.path)
 	case o.name == "rename":
-		if m.through[o.path] {
-			delete(m.through, o.path)
-			if err := m.sync(o.path); err != nil {
+		if img.through[o.path] {
+			delete(img.through, o.path)
+			if err := img.sync(o.path); err != nil {
 				return err
 			}
 		}
-		delete(m.gone, o.to)
-		err := os.Rename(filepath.Join(m.kept, o.path), filepath.Join(m.kept, o.to))
+		delete(img.gone, o.to)
+		err := os.Rename(filepath.Join(img.kept, o.path), filepath.Join(img.kept, o.to))
 		if errors.Is(err, fs.ErrNotExist) { // never synced, so the new name may have no data
-			return m.forget(o.to)
+			return img.forget(o.to)
 		}
 		return err
 	case o.name == "unlink":
-		m.gone[o.path] = true
+		img.gone[o.path] = true
 	case o.name == "create":
-		m.through[o.path] = o.through
-		if m.gone[o.path] {
-			delete(m.gone, o.path)
-			return m.forget(o.path)
+		img.through[o.path] = o.through
+		if img.gone[o.path] {
+			delete(img.gone, o.path)
+			return img.forget(o.path)
 		}
 	}
 	return nil
 }
 
-func (m *image) forget(path string) error {
-	if err := os.Remove(filepath.Join(m.kept, path)); !errors.Is(err, fs.ErrNotExist) {
+func (img *image) forget(path string) error {
+	if err := os.Remove(filepath.Join(img.kept, path)); !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
 	return nil
 }
 
 // sync copies a file to the image or, for a folder, removes the files that were unlinked.
-func (m *image) sync(path string) error {
-	info, err := os.Stat(filepath.Join(m.dir, path))
+func (img *image) sync(path string) error {
+	info, err := os.Stat(filepath.Join(img.dir, path))
 	if err != nil { // deleted while it was open
 		return nil
 	}
 	if !info.IsDir() {
-		return copySparse(filepath.Join(m.kept, path), filepath.Join(m.dir, path))
+		return copySparse(filepath.Join(img.kept, path), filepath.Join(img.dir, path))
 	}
-	for name := range m.gone {
+	for name := range img.gone {
 		if filepath.Dir(name) == path {
-			delete(m.gone, name)
-			if err := m.forget(name); err != nil {
+			delete(img.gone, name)
+			if err := img.forget(name); err != nil {
 				return err
 			}
 		}
@@ -88,31 +88,31 @@ func (m *image) sync(path string) error {
 }
 
 // adopt treats the whole directory as synced.
-func (m *image) adopt() error {
-	clear(m.gone)
-	clear(m.through)
-	if err := os.RemoveAll(m.kept); err != nil {
+func (img *image) adopt() error {
+	clear(img.gone)
+	clear(img.through)
+	if err := os.RemoveAll(img.kept); err != nil {
 		return err
 	}
-	return copyFolder(m.kept, m.dir)
+	return copyFolder(img.kept, img.dir)
 }
 
 // losePower changes the data directory as a power failure might: each unsynced change is lost, kept or partly kept.
-func (m *image) losePower(rnd *rand.Rand) error {
-	for _, name := range sortedUnion(filesOf(m.dir), filesOf(m.kept)) {
-		if err := m.lose(name, rnd); err != nil {
+func (img *image) losePower(rnd *rand.Rand) error {
+	for _, name := range sortedUnion(filesOf(img.dir), filesOf(img.kept)) {
+		if err := img.lose(name, rnd); err != nil {
 			return err
 		}
 	}
-	return m.adopt()
+	return img.adopt()
 }
 
-func (m *image) lose(name string, rnd *rand.Rand) error {
-	now, old := filepath.Join(m.dir, name), filepath.Join(m.kept, name)
+func (img *image) lose(name string, rnd *rand.Rand) error {
+	now, old := filepath.Join(img.dir, name), filepath.Join(img.kept, name)
 	_, missing := os.Stat(now)
 	_, fresh := os.Stat(old)
 	switch mode := rnd.IntN(3); {
-	case mode == 0, m.through[name]: // all writes are kept
+	case mode == 0, img.through[name]: // all writes are kept
 		return nil
 	case missing != nil: // the unlink is lost
 		return copySparse(now, old)

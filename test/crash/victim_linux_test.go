@@ -178,12 +178,12 @@ func (v *victim) listen() {
 	})
 }
 
-func (h *eventLog) take(name string, data []byte) {
-	h.mu.Lock()
-	defer h.mu.Unlock()
+func (l *eventLog) take(name string, data []byte) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
 	var e rpc.BlockEvent
 	if name == rpc.EventConnected && json.Unmarshal(data, &e) == nil {
-		h.blocks[e.ID] = true
+		l.blocks[e.ID] = true
 	}
 }
 

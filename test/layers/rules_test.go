@@ -15,15 +15,15 @@ type sample struct {
 	want string
 }
 
-func (c sample) check(t *testing.T) {
+func (s sample) check(t *testing.T) {
 	t.Helper()
-	violations := inspect(c.file, c.text)
+	violations := inspect(s.file, s.text)
 	got := strings.Join(violations, "\n")
 	switch {
-	case c.want == "" && len(violations) != 0:
-		t.Errorf("%s is valid, but:\n%s\n%s", c.file, got, c.text)
-	case c.want != "" && !strings.Contains(got, c.want):
-		t.Errorf("%s: want a violation with %q, got %q\n%s", c.file, c.want, got, c.text)
+	case s.want == "" && len(violations) != 0:
+		t.Errorf("%s is valid, but:\n%s\n%s", s.file, got, s.text)
+	case s.want != "" && !strings.Contains(got, s.want):
+		t.Errorf("%s: want a violation with %q, got %q\n%s", s.file, s.want, got, s.text)
 	}
 }
 

@@ -115,18 +115,18 @@ func median(n *preloadedNode, once func(round int) (cost, error)) (v cost, err e
 	return v, err
 }
 
-func (v cost) seconds() string {
-	if v.failed {
+func (c cost) seconds() string {
+	if c.failed {
 		return "refused"
 	}
-	return fmt.Sprintf("%.3f s", v.time.Seconds())
+	return fmt.Sprintf("%.3f s", c.time.Seconds())
 }
 
-func (v cost) megabytes() string {
-	if v.command > 0 {
-		return fmt.Sprintf("%.0f + %.0f MB", v.memory/1e6, v.command/1e6)
+func (c cost) megabytes() string {
+	if c.command > 0 {
+		return fmt.Sprintf("%.0f + %.0f MB", c.memory/1e6, c.command/1e6)
 	}
-	return fmt.Sprintf("%.0f MB", v.memory/1e6)
+	return fmt.Sprintf("%.0f MB", c.memory/1e6)
 }
 
 // table formats each row with both sizes, and the factor between them.

@@ -64,13 +64,13 @@ func newTraffic(p *chain.Params, peers ...*peer) *traffic {
 }
 
 // start begins to submit so many payments per second. stop ends that, and fails the test if a payment was refused.
-func (f *traffic) start(rate int) (stop func()) {
-	t := f.peers[0].T
+func (tr *traffic) start(rate int) (stop func()) {
+	t := tr.peers[0].T
 	ctx, cancel := context.WithCancel(t.Context())
-	began, errs := time.Now(), make([]error, len(f.peers))
+	began, errs := time.Now(), make([]error, len(tr.peers))
 	var all sync.WaitGroup
-	for i := range f.peers {
-		all.Go(func() { errs[i] = f.feed(ctx, i, began, rate) })
+	for i := range tr.peers {
+		all.Go(func() { errs[i] = tr.feed(ctx, i, began, rate) })
 	}
 	stop = sync.OnceFunc(func() {
 		cancel()
@@ -84,28 +84,28 @@ func (f *traffic) start(rate int) (stop func()) {
 }
 
 // feed submits one node's share of the payments until ctx ends. The nodes take turns at the numbers of the payments.
-func (f *traffic) feed(ctx context.Context, node int, began time.Time, rate int) error {
-	lanes := len(f.lanes) - len(f.lanes)%len(f.peers)
+func (tr *traffic) feed(ctx context.Context, node int, began time.Time, rate int) error {
+	lanes := len(tr.lanes) - len(tr.lanes)%len(tr.peers)
 	for next := node; ctx.Err() == nil; time.Sleep(trafficTick) {
 		var txs []*chain.Tx
-		for due := int(time.Since(began).Seconds() * float64(rate)); next < due && len(txs) < rpc.MaxBatch; next += len(f.peers) {
-			txs = append(txs, f.pay(&f.lanes[next%lanes]))
+		for due := int(time.Since(began).Seconds() * float64(rate)); next < due && len(txs) < rpc.MaxBatch; next += len(tr.peers) {
+			txs = append(txs, tr.pay(&tr.lanes[next%lanes]))
 		}
-		if err := f.submit(f.peers[node], txs); err != nil {
-			return fmt.Errorf("%s: %w", f.peers[node], err)
+		if err := tr.submit(tr.peers[node], txs); err != nil {
+			return fmt.Errorf("%s: %w", tr.peers[node], err)
 		}
 	}
 	return nil
 }
 
 // pay returns the next payment of a lane.
-func (f *traffic) pay(l *testpeer.Lane) *chain.Tx {
-	tx := chaintest.Pay(f.p, l.Coin, f.keys[l.Owner], testpeer.Fee, chain.Output{Value: trafficAmount, To: l.Coin.Owner})
+func (tr *traffic) pay(l *testpeer.Lane) *chain.Tx {
+	tx := chaintest.Pay(tr.p, l.Coin, tr.keys[l.Owner], testpeer.Fee, chain.Output{Value: trafficAmount, To: l.Coin.Owner})
 	l.Coin = chaintest.Outs(tx, 0)[1]
 	return tx
 }
 
-func (f *traffic) submit(to *peer, txs []*chain.Tx) error {
+func (tr *traffic) submit(to *peer, txs []*chain.Tx) error {
 	if len(txs) == 0 {
 		return nil
 	}
@@ -113,10 +113,10 @@ func (f *traffic) submit(to *peer, txs []*chain.Tx) error {
 	if err := to.submit(txs); err != nil {
 		return err
 	}
-	f.mu.Lock()
-	defer f.mu.Unlock()
+	tr.mu.Lock()
+	defer tr.mu.Unlock()
 	for _, tx := range txs {
-		f.sent[tx.ID()] = at
+		tr.sent[tx.ID()] = at
 	}
 	return nil
 }

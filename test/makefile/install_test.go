@@ -53,9 +53,9 @@ func TestInstallContainsTheManual(t *testing.T) {
 }
 
 // installed returns the files below PREFIX.
-func (w tree) installed() (files []string) {
-	w.Helper()
-	prefix := os.DirFS(filepath.Join(w.dir, "bin", "prefix"))
+func (tr tree) installed() (files []string) {
+	tr.Helper()
+	prefix := os.DirFS(filepath.Join(tr.dir, "bin", "prefix"))
 	err := fs.WalkDir(prefix, ".", func(name string, d fs.DirEntry, err error) error {
 		if err == nil && !d.IsDir() {
 			files = append(files, name)
@@ -63,7 +63,7 @@ func (w tree) installed() (files []string) {
 		return err
 	})
 	if err != nil {
-		w.Fatal(err)
+		tr.Fatal(err)
 	}
 	return files
 }

@@ -37,18 +37,18 @@ func newProgressTree(t *testing.T) tree {
 }
 
 // buildInTerminal runs build.sh with some variables, and returns what the terminal has received, and the exit code.
-func (w tree) buildInTerminal(variables string) (shown string, code int) {
-	out, err := w.run("script", "--quiet", "--return", "--flush", "--command", variables+" bash scripts/build.sh bin/cairn", "shown")
-	return strings.ReplaceAll(out, "\r\n", "\n"), w.exitCode(err)
+func (tr tree) buildInTerminal(variables string) (shown string, code int) {
+	out, err := tr.run("script", "--quiet", "--return", "--flush", "--command", variables+" bash scripts/build.sh bin/cairn", "shown")
+	return strings.ReplaceAll(out, "\r\n", "\n"), tr.exitCode(err)
 }
 
-func (w tree) exitCode(err error) int {
-	w.Helper()
+func (tr tree) exitCode(err error) int {
+	tr.Helper()
 	if exit, ok := errors.AsType[*exec.ExitError](err); ok {
 		return exit.ExitCode()
 	}
 	if err != nil {
-		w.Fatal(err)
+		tr.Fatal(err)
 	}
 	return 0
 }

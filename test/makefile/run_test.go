@@ -41,11 +41,11 @@ func newRunTree(t *testing.T) tree {
 	return w
 }
 
-func (w tree) read(name string) string {
-	w.Helper()
-	text, err := os.ReadFile(filepath.Join(w.dir, name))
+func (tr tree) read(name string) string {
+	tr.Helper()
+	text, err := os.ReadFile(filepath.Join(tr.dir, name))
 	if err != nil {
-		w.Fatal(err)
+		tr.Fatal(err)
 	}
 	return string(text)
 }

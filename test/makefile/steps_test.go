@@ -50,16 +50,16 @@ func checkStepsContinue(t *testing.T, option string) {
 }
 
 // testedPackages builds targets with a go command that lists the given packages, and returns those that it had to test.
-func (w tree) testedPackages(packages []string, targets ...string) []string {
-	w.Helper()
-	w.write(filepath.Join(w.path, "go"), `#!/bin/sh
+func (tr tree) testedPackages(packages []string, targets ...string) []string {
+	tr.Helper()
+	tr.write(filepath.Join(tr.path, "go"), `#!/bin/sh
 [ "$*" != 'list ./...' ] || printf '%s\n' `+strings.Join(packages, " ")+`
 [ "$1" != test ] || echo "$*" >>tested
 `)
 	for _, target := range targets {
-		w.make(target)
+		tr.make(target)
 	}
-	tested := strings.Fields(testfile.Text(w, w.dir, "tested"))
+	tested := strings.Fields(testfile.Text(tr, tr.dir, "tested"))
 	tested = slices.DeleteFunc(tested, func(word string) bool { return !strings.HasPrefix(word, "cairn/") })
 	return slices.Sorted(slices.Values(tested))
 }

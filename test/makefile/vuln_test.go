@@ -25,27 +25,27 @@ func newVulnTree(t *testing.T) tree {
 }
 
 // installVulnTools writes scripts in place of go and govulncheck. Only `go version FILE` reports the version.
-func (w tree) installVulnTools(version, goCommand, scanner string) {
+func (tr tree) installVulnTools(version, goCommand, scanner string) {
 	const script = `#!/bin/sh
 [ "$1 $#" != 'version 2' ] || { echo "$2: %s"; exit; }
 %s`
-	w.write(filepath.Join(w.path, "go"), fmt.Sprintf(script, version, goCommand))
-	w.write(filepath.Join(w.dir, "check"), scanner)
+	tr.write(filepath.Join(tr.path, "go"), fmt.Sprintf(script, version, goCommand))
+	tr.write(filepath.Join(tr.dir, "check"), scanner)
 }
 
 const releaseTargets = "linux/amd64 windows/arm64"
 
 // runVuln runs the check for a release or, without targets, for CI.
-func (w tree) runVuln(targets string) (output string, err error) {
-	return w.run("bash", "-c", "RELEASE='"+targets+"' bash scripts/vuln.sh sh check")
+func (tr tree) runVuln(targets string) (output string, err error) {
+	return tr.run("bash", "-c", "RELEASE='"+targets+"' bash scripts/vuln.sh sh check")
 }
 
 // checkVuln runs the check with two scripts in place of go and govulncheck. It returns its output in CI, and whether it
 // passes there and before a release.
-func (w tree) checkVuln(goCommand, scanner string) (output string, passes [2]bool) {
-	w.installVulnTools("go1.26.8", goCommand, scanner)
-	output, inCI := w.runVuln("")
-	_, inRelease := w.runVuln(releaseTargets)
+func (tr tree) checkVuln(goCommand, scanner string) (output string, passes [2]bool) {
+	tr.installVulnTools("go1.26.8", goCommand, scanner)
+	output, inCI := tr.runVuln("")
+	_, inRelease := tr.runVuln(releaseTargets)
 	return output, [2]bool{inCI == nil, inRelease == nil}
 }
 

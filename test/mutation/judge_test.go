@@ -55,8 +55,8 @@ var faultyNodes = []faultyNode{
 	{
 		bug{"acknowledges payments that are not on disk", []edit{{
 			"daemon/internal/savedpool/slots.go",
-			"m.cfg.Store.Put(fmt.Sprintf(keyOwn, i), sealSaved(raw))",
-			"m.cfg.Store.Put(fmt.Sprintf(keyOwn, i), sealSaved(raw[:0]))",
+			"sv.cfg.Store.Put(fmt.Sprintf(keyOwn, i), sealSaved(raw))",
+			"sv.cfg.Store.Put(fmt.Sprintf(keyOwn, i), sealSaved(raw[:0]))",
 		}}},
 		"rule: what was acknowledged", "../lab/testdata/killed.scenario", judgedOnRealNodes,
 	},
@@ -102,11 +102,11 @@ func TestJudgeDetectsFaultyNodes(t *testing.T) {
 }
 
 // check finds the rule in a report.
-func (b faultyNode) check(t *testing.T, r *judge.Report) judge.Check {
+func (n faultyNode) check(t *testing.T, r *judge.Report) judge.Check {
 	t.Helper()
-	i := slices.IndexFunc(r.Checks, func(c judge.Check) bool { return strings.HasPrefix(c.Name, b.rule) })
+	i := slices.IndexFunc(r.Checks, func(c judge.Check) bool { return strings.HasPrefix(c.Name, n.rule) })
 	if i < 0 {
-		t.Fatalf("the judge has no check %q", b.rule)
+		t.Fatalf("the judge has no check %q", n.rule)
 	}
 	return r.Checks[i]
 }
@@ -120,9 +120,9 @@ type simulated struct {
 }
 
 // simulate plays the scenario with faulty nodes and with correct ones, which must obey the rule.
-func (b faultyNode) simulate(t *testing.T, program string, seed uint64) *simulated {
+func (n faultyNode) simulate(t *testing.T, program string, seed uint64) *simulated {
 	t.Helper()
-	text, err := scenario.Text(b.scenario)
+	text, err := scenario.Text(n.scenario)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -133,7 +133,7 @@ func (b faultyNode) simulate(t *testing.T, program string, seed uint64) *simulat
 	if s.correct, err = sim.Play(t.Context().Err, s.plan, sim.Run{Seed: seed}); err != nil {
 		t.Fatal(err)
 	}
-	if c := b.check(t, s.correct.Report); c.Verdict != judge.Pass {
+	if c := n.check(t, s.correct.Report); c.Verdict != judge.Pass {
 		t.Fatalf("seed %d: correct nodes fail: %+v", seed, c)
 	}
 	file := filepath.Join(s.dir, "plan")

@@ -6,66 +6,66 @@ import (
 
 // observeOutcome records what becomes of a payment after its waits. If other nodes have other blocks, that takes a
 // reunion, which ends the fork. So it happens only if the plan wants it.
-func (u *namedRun) observeOutcome(waits []namedWait, mayReunite bool) {
+func (r *namedRun) observeOutcome(waits []namedWait, mayReunite bool) {
 	w := &waits[len(waits)-1]
-	if askHistory(u.run, func(h *history) bool { return h.isChallenged(u.state, w.Node) }) {
+	if askHistory(r.run, func(h *history) bool { return h.isChallenged(r.state, w.Node) }) {
 		if !mayReunite {
 			return
 		}
-		u.holdReunion(w.Node, w.Subject)
+		r.holdReunion(w.Node, w.Subject)
 	}
-	u.record(func(h *history) { h.Outcomes = append(h.Outcomes, outcome{waits, slices.Clone(u.state)}) })
+	r.record(func(h *history) { h.Outcomes = append(h.Outcomes, outcome{waits, slices.Clone(r.state)}) })
 }
 
 // holdReunion starts and reconnects the nodes of a network, without mining and with their own settings. It ends as soon
 // as the payer has given up the payment, because a further chain would hide which one has undone it.
-func (u *namedRun) holdReunion(payer int, subject string) {
-	u.note("→ reunion")
+func (r *namedRun) holdReunion(payer int, subject string) {
+	r.note("→ reunion")
 	stands := func() bool {
-		return askHistory(u.run, func(h *history) bool { return h.stands(&u.state[payer], subject) })
+		return askHistory(r.run, func(h *history) bool { return h.stands(&r.state[payer], subject) })
 	}
 	stoodBefore := stands()
-	u.liftCuts(payer)
-	for _, node := range u.state.others(payer) {
-		if u.belongsToReunion(payer, node) && stands() == stoodBefore {
-			u.start(node)
-			u.liftCuts(node)
-			u.redial(payer)
+	r.liftCuts(payer)
+	for _, node := range r.state.others(payer) {
+		if r.belongsToReunion(payer, node) && stands() == stoodBefore {
+			r.start(node)
+			r.liftCuts(node)
+			r.redial(payer)
 		}
 	}
-	u.look()
-	u.note("after the reunion:" + u.state.String())
+	r.look()
+	r.note("after the reunion:" + r.state.String())
 }
 
 // belongsToReunion reports whether the user starts a node. Two folders with one id must not run together, so a copy
 // takes its turn after the original, and only if it has something new.
-func (u *namedRun) belongsToReunion(payer, node int) bool {
-	if node == homeBackup || slices.Contains(u.state.twins(payer), node) {
+func (r *namedRun) belongsToReunion(payer, node int) bool {
+	if node == homeBackup || slices.Contains(r.state.twins(payer), node) {
 		return false
 	}
-	return !isCopy(node) || askHistory(u.run, func(h *history) bool { return h.lacks(&u.state[payer], u.state[node].Tip) })
+	return !isCopy(node) || askHistory(r.run, func(h *history) bool { return h.lacks(&r.state[payer], r.state[node].Tip) })
 }
 
 // redial restarts each running node of a network that misses a peer of its settings, instead of waiting for its next
 // attempt to connect.
-func (u *namedRun) redial(payer int) {
-	u.look()
-	for _, node := range u.state.on(u.state[payer].Network) {
-		if m := &u.state[node]; m.Running && !m.Off && !m.Old && u.state.missingPeer(node) != nobody {
-			u.stop(node)
-			u.start(node)
+func (r *namedRun) redial(payer int) {
+	r.look()
+	for _, node := range r.state.on(r.state[payer].Network) {
+		if m := &r.state[node]; m.Running && !m.Off && !m.Old && r.state.missingPeer(node) != nobody {
+			r.stop(node)
+			r.start(node)
 		}
 	}
 }
 
 // liftCuts switches a running node's network on, and lifts its bans.
-func (u *namedRun) liftCuts(node int) {
-	m := u.state[node]
+func (r *namedRun) liftCuts(node int) {
+	m := r.state[node]
 	if m.Off {
-		u.mustUse(node, "peers", "on")
+		r.mustUse(node, "peers", "on")
 	}
 	for _, id := range m.Bans {
-		u.mustUse(node, "peers", "unban", id)
+		r.mustUse(node, "peers", "unban", id)
 	}
 }
 

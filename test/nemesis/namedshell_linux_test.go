@@ -40,12 +40,12 @@ func exists(path ...string) bool {
 }
 
 // execute runs a command without a terminal. It outlasts Ctrl-C, so that tearDown finds a new node.
-func (u *namedRun) execute(in input) answer {
-	u.pause(0)
-	c := u.computers[in.shell.Computer]
+func (r *namedRun) execute(in input) answer {
+	r.pause(0)
+	c := r.computers[in.shell.Computer]
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
-	process := exec.CommandContext(ctx, u.program)
+	process := exec.CommandContext(ctx, r.program)
 	if in.program != "" {
 		process = exec.CommandContext(ctx, in.program)
 	}
@@ -57,43 +57,43 @@ func (u *namedRun) execute(in input) answer {
 	}
 	var out, stderr strings.Builder
 	process.Dir, process.Stdout, process.Stderr = c.home, &out, &stderr
-	a := answer{From: u.now(), Args: in.words, Unchecked: in.program != ""}
-	u.commands.Add(1)
+	a := answer{From: r.now(), Args: in.words, Unchecked: in.program != ""}
+	r.commands.Add(1)
 	_ = c.Run(process)
-	a.To, a.Exit, a.Out, a.Err = u.now(), process.ProcessState.ExitCode(), c.abbreviate(out.String()), c.abbreviate(stderr.String())
+	a.To, a.Exit, a.Out, a.Err = r.now(), process.ProcessState.ExitCode(), c.abbreviate(out.String()), c.abbreviate(stderr.String())
 	return a
 }
 
 // enter runs a command, and records it with its effect on all folders.
-func (u *namedRun) enter(in input) *typedCommand {
-	computer := u.computers[in.shell.Computer]
+func (r *namedRun) enter(in input) *typedCommand {
+	computer := r.computers[in.shell.Computer]
 	networks := computer.networks()
-	c := &typedCommand{Shell: in.shell, Advice: in.advice, Before: slices.Clone(u.state)}
-	c.answer = u.execute(in)
+	c := &typedCommand{Shell: in.shell, Advice: in.advice, Before: slices.Clone(r.state)}
+	c.answer = r.execute(in)
 	c.Message = messageOf(&c.answer)
 	c.Removed = slices.DeleteFunc(networks, func(name string) bool { return slices.Contains(computer.networks(), name) })
 	line := strings.Join(slices.Concat(in.shell.variables(), in.variables, []string{in.words.String()}), " ")
-	u.note(fmt.Sprintf("%s\n  exit %d: %.1500s", line, c.Exit, c.Message))
-	u.lookAtFolders()
+	r.note(fmt.Sprintf("%s\n  exit %d: %.1500s", line, c.Exit, c.Message))
+	r.lookAtFolders()
 	if c.words().is("rpc", "reconsiderblock") && c.Exit == 0 {
-		m := &u.state[u.state.reach(in.shell, in.words)[0]]
-		m.Invalidated = u.stillInvalid(m.Invalidated, in.words[2])
+		m := &r.state[r.state.reach(in.shell, in.words)[0]]
+		m.Invalidated = r.stillInvalid(m.Invalidated, in.words[2])
 	}
 	if c.words().is("peers", "dismiss") && c.Exit == 0 {
-		u.noteDismissal(u.state.reach(in.shell, in.words)[0], in.words.leading()[2:])
+		r.noteDismissal(r.state.reach(in.shell, in.words)[0], in.words.leading()[2:])
 	}
-	c.After = slices.Clone(u.state)
-	u.record(func(h *history) { h.Commands = append(h.Commands, *c) })
+	c.After = slices.Clone(r.state)
+	r.record(func(h *history) { h.Commands = append(h.Commands, *c) })
 	if !c.Unchecked {
-		u.parseSuggestions(c)
+		r.parseSuggestions(c)
 	}
 	return c
 }
 
 // stillInvalid returns the blocks that are neither ancestors nor descendants of a reconsidered one.
-func (u *namedRun) stillInvalid(blocks []string, reconsidered string) []string {
+func (r *namedRun) stillInvalid(blocks []string, reconsidered string) []string {
 	return slices.DeleteFunc(slices.Clone(blocks), func(block string) bool {
-		return u.depth(block, reconsidered) > 0 || u.depth(reconsidered, block) > 0
+		return r.depth(block, reconsidered) > 0 || r.depth(reconsidered, block) > 0
 	})
 }
 
@@ -124,17 +124,17 @@ var (
 )
 
 // parseSuggestions lets the program parse the commands in a message, with --help, so that they have no effect.
-func (u *namedRun) parseSuggestions(c *typedCommand) {
+func (r *namedRun) parseSuggestions(c *typedCommand) {
 	for _, w := range suggestions(c.Message) {
 		command := slices.DeleteFunc(slices.Clone(w.leading()), func(word string) bool { return !plainWord.MatchString(word) })
 		form := fmt.Sprint(command, slices.DeleteFunc(slices.Clone(w), func(word string) bool { return !isFlag(word) }))
 		if _, done := parsed.Load(form); done {
 			continue
 		}
-		help := u.execute(input{shell: c.Shell, words: append(w, "--help")})
+		help := r.execute(input{shell: c.Shell, words: append(w, "--help")})
 		group := helpOfGroup.FindStringSubmatch(help.Out)
 		if help.Exit != 0 || group != nil && group[1] != strings.Join(command, " ") && !w.is("help") {
-			u.trouble(unparsed, fmt.Sprintf("`%v` suggested `%v`: %s", c.words(), w, help.Err))
+			r.trouble(unparsed, fmt.Sprintf("`%v` suggested `%v`: %s", c.words(), w, help.Err))
 			continue
 		}
 		parsed.Store(form, true)
@@ -142,35 +142,35 @@ func (u *namedRun) parseSuggestions(c *typedCommand) {
 }
 
 // succeed ends the seed if a command has failed, and otherwise returns its output.
-func (u *namedRun) succeed(c *typedCommand) string {
+func (r *namedRun) succeed(c *typedCommand) string {
 	if c.Exit != 0 {
-		u.giveUp(refused, fmt.Sprintf("with %v, `%v` exited with %d: %s", c.Shell.variables(), c.words(), c.Exit, c.Message))
+		r.giveUp(refused, fmt.Sprintf("with %v, `%v` exited with %d: %s", c.Shell.variables(), c.words(), c.Exit, c.Message))
 	}
 	return strings.TrimSpace(c.Out)
 }
 
-func (u *namedRun) mustType(s shell, w ...string) string {
-	return u.succeed(u.enter(input{shell: s, words: w}))
+func (r *namedRun) mustType(s shell, w ...string) string {
+	return r.succeed(r.enter(input{shell: s, words: w}))
 }
 
 // shellOf returns the shell on a node's computer.
-func (u *namedRun) shellOf(node int) shell {
-	if computer := u.state[node].Computer; computer != u.shell.Computer {
+func (r *namedRun) shellOf(node int) shell {
+	if computer := r.state[node].Computer; computer != r.shell.Computer {
 		return shell{Computer: computer}
 	}
-	return u.shell
+	return r.shell
 }
 
 // use types a command for a node.
-func (u *namedRun) use(node int, w ...string) *typedCommand {
-	s := u.shellOf(node)
-	return u.enter(input{shell: s, words: slices.Concat(w, u.state.selector(s, node))})
+func (r *namedRun) use(node int, w ...string) *typedCommand {
+	s := r.shellOf(node)
+	return r.enter(input{shell: s, words: slices.Concat(w, r.state.selector(s, node))})
 }
 
-func (u *namedRun) mustUse(node int, w ...string) string { return u.succeed(u.use(node, w...)) }
+func (r *namedRun) mustUse(node int, w ...string) string { return r.succeed(r.use(node, w...)) }
 
 // mustManage types a subcommand of `cairn node` for a node.
-func (u *namedRun) mustManage(verb string, node int) {
-	s := u.shellOf(node)
-	u.mustType(s, u.state.nodeCommand(s, verb, node)...)
+func (r *namedRun) mustManage(verb string, node int) {
+	s := r.shellOf(node)
+	r.mustType(s, r.state.nodeCommand(s, verb, node)...)
 }

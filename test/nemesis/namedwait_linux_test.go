@@ -13,121 +13,121 @@ const (
 )
 
 // send pays a name, and returns the payment's id, or "" if the wallet refuses. An empty wallet first gets a reward.
-func (u *namedRun) send(node int, payee string) string {
-	if u.state[node].Mines { // the command would wait for its miner's first reward
-		u.generate(node, rewardBlocks)
+func (r *namedRun) send(node int, payee string) string {
+	if r.state[node].Mines { // the command would wait for its miner's first reward
+		r.generate(node, rewardBlocks)
 	}
-	sent := u.use(node, "send", payee, "0.1", "--yes", "--quiet")
+	sent := r.use(node, "send", payee, "0.1", "--yes", "--quiet")
 	if sent.Exit != 0 {
-		u.generate(node, rewardBlocks)
-		sent = u.use(node, "send", payee, "0.1", "--yes", "--quiet")
+		r.generate(node, rewardBlocks)
+		sent = r.use(node, "send", payee, "0.1", "--yes", "--quiet")
 	}
 	return strings.TrimSpace(sent.Out)
 }
 
 // pay returns the id of a new payment, after which it has mined the action's blocks, or else that of the node's tip.
-func (u *namedRun) pay(a action) string {
-	u.upgrade(a.Node)
-	id := u.send(a.Node, u.state[a.Node].Name)
+func (r *namedRun) pay(a action) string {
+	r.upgrade(a.Node)
+	id := r.send(a.Node, r.state[a.Node].Name)
 	if id == "" {
-		id = u.nodes[a.Node].status().Tip
+		id = r.nodes[a.Node].status().Tip
 	}
-	u.generate(a.Node, a.Blocks)
-	u.look()
+	r.generate(a.Node, a.Blocks)
+	r.look()
 	return id
 }
 
 // upgrade restarts a node that runs the earlier release, whose verdicts are not under test.
-func (u *namedRun) upgrade(node int) {
-	if u.state[node].Old {
-		u.stop(node)
-		u.start(node)
+func (r *namedRun) upgrade(node int) {
+	if r.state[node].Old {
+		r.stop(node)
+		r.start(node)
 	}
 }
 
 // wait waits for a payment or block, patiently if the wait must end. The caller must have called look.
-func (u *namedRun) wait(node int, subject string) *namedWait {
-	w := &namedWait{Subject: subject, Timeout: briefWait, Before: slices.Clone(u.state)}
-	u.record(func(h *history) {
-		if h.doubt(u.state, node, subject) == "" {
+func (r *namedRun) wait(node int, subject string) *namedWait {
+	w := &namedWait{Subject: subject, Timeout: briefWait, Before: slices.Clone(r.state)}
+	r.record(func(h *history) {
+		if h.doubt(r.state, node, subject) == "" {
 			w.Timeout = patientWait
 		}
 	})
-	w.answer = u.use(node, "wait", subject, "--timeout", w.Timeout.String(), "--json").answer
-	u.look()
-	w.Node, w.Cause, w.After = node, stallOf(&w.answer), slices.Clone(u.state)
-	u.note("after the wait:" + w.After.String())
-	u.record(func(h *history) { h.NamedWaits = append(h.NamedWaits, *w) })
+	w.answer = r.use(node, "wait", subject, "--timeout", w.Timeout.String(), "--json").answer
+	r.look()
+	w.Node, w.Cause, w.After = node, stallOf(&w.answer), slices.Clone(r.state)
+	r.note("after the wait:" + w.After.String())
+	r.record(func(h *history) { h.NamedWaits = append(h.NamedWaits, *w) })
 	return w
 }
 
 // waitWithCures pastes the first command of each wait that times out, until one ends. It returns all waits.
-func (u *namedRun) waitWithCures(node int, subject string) (waits []namedWait) {
-	for deadline := time.Now().Add(patience); ; u.look() {
-		w := u.wait(node, subject)
+func (r *namedRun) waitWithCures(node int, subject string) (waits []namedWait) {
+	for deadline := time.Now().Add(patience); ; r.look() {
+		w := r.wait(node, subject)
 		waits = append(waits, *w)
 		if w.Exit != timedOut {
 			return waits
 		}
 		if len(waits) == 1 { // the later waits depend on the program's cures
-			u.observeOutcome(waits, false)
+			r.observeOutcome(waits, false)
 		}
 		if time.Now().After(deadline) {
-			u.giveUp(endless, fmt.Sprintf("after %v, %v still says: %+v", patience, &u.state[node], w.Cause))
+			r.giveUp(endless, fmt.Sprintf("after %v, %v still says: %+v", patience, &r.state[node], w.Cause))
 		}
 		switch {
 		case w.Cause.firstCommand() != "":
-			u.cureStall(w)
-		case u.state[node].Network != regtest && u.depth(subject, u.state[node].Tip) < safeDepth: // it still expects a miner
-			u.generate(node, safeDepth)
+			r.cureStall(w)
+		case r.state[node].Network != regtest && r.depth(subject, r.state[node].Tip) < safeDepth: // it still expects a miner
+			r.generate(node, safeDepth)
 		}
 	}
 }
 
 // cureStall types the first command of a wait. If that merely lists the peers, the user reads the sentence.
-func (u *namedRun) cureStall(w *namedWait) {
-	s, first := u.shellOf(w.Node), suggestions("`" + w.Cause.firstCommand() + "`")[0]
+func (r *namedRun) cureStall(w *namedWait) {
+	s, first := r.shellOf(w.Node), suggestions("`" + w.Cause.firstCommand() + "`")[0]
 	switch {
 	case slices.Equal(first.leading(), words{"peers"}):
-		u.helpPeers(w)
+		r.helpPeers(w)
 	case first.is("mine", "start"): // a fast miner would keep the chains moving; the seeds u1, u2, … paste this cure
-		u.generate(w.Node, safeDepth)
-	case u.state.createsNode(s, first):
-		u.giveUp(misdirected, fmt.Sprintf("%v said: %s", &u.state[w.Node], w.Cause.Text))
-	case !u.paste(s, w.Cause.Text, first):
-		u.t.FailNow()
+		r.generate(w.Node, safeDepth)
+	case r.state.createsNode(s, first):
+		r.giveUp(misdirected, fmt.Sprintf("%v said: %s", &r.state[w.Node], w.Cause.Text))
+	case !r.paste(s, w.Cause.Text, first):
+		r.t.FailNow()
 	case first.is("node", "start"):
 		var undone int
-		u.record(func(h *history) { undone = h.silentlyUndone(w, w.After.reach(s, first)[0], u.state) })
+		r.record(func(h *history) { undone = h.silentlyUndone(w, w.After.reach(s, first)[0], r.state) })
 		if undone > 0 {
-			u.trouble(unannounced, fmt.Sprintf("%v lost %d blocks after this advice: %s%v", &u.state[w.Node], undone, w.Cause.Text, w.After))
+			r.trouble(unannounced, fmt.Sprintf("%v lost %d blocks after this advice: %s%v", &r.state[w.Node], undone, w.Cause.Text, w.After))
 		}
 	}
 }
 
 // helpPeers starts and reconnects the nodes that a wait names. If all have been deleted, it pastes the last resort.
-func (u *namedRun) helpPeers(w *namedWait) {
-	named := u.state.where(func(m *member) bool { return m.Exists && slices.Contains(w.Cause.Peers, m.ID) })
+func (r *namedRun) helpPeers(w *namedWait) {
+	named := r.state.where(func(m *member) bool { return m.Exists && slices.Contains(w.Cause.Peers, m.ID) })
 	if len(named) == 0 {
-		u.paste(u.shellOf(w.Node), w.Cause.Text, suggestions("`"+w.Cause.Commands[len(w.Cause.Commands)-1]+"`")...)
+		r.paste(r.shellOf(w.Node), w.Cause.Text, suggestions("`"+w.Cause.Commands[len(w.Cause.Commands)-1]+"`")...)
 	}
 	for _, node := range without(named, homeBackup) {
-		u.start(node)
-		u.endCuts(node)
+		r.start(node)
+		r.endCuts(node)
 	}
 }
 
 // waitUntilFinal waits for finality, and pastes the first cure if the validator is not running.
-func (u *namedRun) waitUntilFinal(node int, subject string) {
-	validator := &u.state[ben]
+func (r *namedRun) waitUntilFinal(node int, subject string) {
+	validator := &r.state[ben]
 	if !validator.IsValidator || validator.Running {
 		return
 	}
-	c := u.use(node, "wait", subject, "--final", "--timeout", briefWait.String())
+	c := r.use(node, "wait", subject, "--final", "--timeout", briefWait.String())
 	if c.Exit != timedOut {
 		return
 	}
-	if cure := suggestions(c.Message); len(cure) == 0 || u.paste(c.Shell, c.Message, cure[0]) && !validator.Running {
-		u.trouble(uncured, fmt.Sprintf("`%v` said: %s%v", c.words(), c.Message, c.Before))
+	if cure := suggestions(c.Message); len(cure) == 0 || r.paste(c.Shell, c.Message, cure[0]) && !validator.Running {
+		r.trouble(uncured, fmt.Sprintf("`%v` said: %s%v", c.words(), c.Message, c.Before))
 	}
 }

@@ -103,7 +103,7 @@ func TestPageTypesAreUpToDate(t *testing.T) {
 type interfaces map[string]string
 
 // typeOf returns the TypeScript type of a Go type's JSON encoding. It adds the interfaces that this type needs.
-func (all interfaces) typeOf(t types.Type) string {
+func (ifaces interfaces) typeOf(t types.Type) string {
 	t = types.Unalias(t)
 	if marshal, _, _ := types.LookupFieldOrMethod(t, true, nil, "MarshalText"); marshal != nil {
 		return "string"
@@ -116,20 +116,20 @@ func (all interfaces) typeOf(t types.Type) string {
 	}
 	switch u := t.Underlying().(type) {
 	case *types.Pointer:
-		return all.typeOf(u.Elem())
+		return ifaces.typeOf(u.Elem())
 	case *types.Interface:
 		return "unknown"
 	case *types.Map:
-		return fmt.Sprintf("{ [key: string]: %s }", all.typeOf(u.Elem()))
+		return fmt.Sprintf("{ [key: string]: %s }", ifaces.typeOf(u.Elem()))
 	case *types.Array:
-		return "[" + strings.Join(slices.Repeat([]string{all.typeOf(u.Elem())}, int(u.Len())), ", ") + "]"
+		return "[" + strings.Join(slices.Repeat([]string{ifaces.typeOf(u.Elem())}, int(u.Len())), ", ") + "]"
 	case *types.Slice:
 		if _, pointer := u.Elem().(*types.Pointer); pointer && structOf(u.Elem()) == nil {
-			return fmt.Sprintf("(%s | null)[]", all.typeOf(u.Elem()))
+			return fmt.Sprintf("(%s | null)[]", ifaces.typeOf(u.Elem()))
 		}
-		return all.typeOf(u.Elem()) + "[]"
+		return ifaces.typeOf(u.Elem()) + "[]"
 	case *types.Struct:
-		return all.declare(t.(*types.Named))
+		return ifaces.declare(t.(*types.Named))
 	case *types.Basic:
 		switch u.Kind() {
 		case types.String:
@@ -151,18 +151,18 @@ func structOf(t types.Type) *types.Struct {
 }
 
 // declare adds the interface of a struct, and returns its name, which begins with that of the package.
-func (all interfaces) declare(t *types.Named) string {
+func (ifaces interfaces) declare(t *types.Named) string {
 	capitalise := func(word string) string { return strings.ToUpper(word[:1]) + word[1:] }
 	name := capitalise(t.Obj().Pkg().Name()) + capitalise(t.Obj().Name())
-	if _, known := all[name]; !known {
-		all[name] = "" // ends the recursion if the type contains itself
-		all[name] = all.fields(t, structOf(t))
+	if _, known := ifaces[name]; !known {
+		ifaces[name] = "" // ends the recursion if the type contains itself
+		ifaces[name] = ifaces.fields(t, structOf(t))
 	}
 	return name
 }
 
 // fields returns the members of outer's interface that come from s, which is outer's struct or one that it embeds.
-func (all interfaces) fields(outer types.Type, s *types.Struct) (text string) {
+func (ifaces interfaces) fields(outer types.Type, s *types.Struct) (text string) {
 	for i := range s.NumFields() {
 		f := s.Field(i)
 		key, options, _ := strings.Cut(reflect.StructTag(s.Tag(i)).Get("json"), ",")
@@ -173,14 +173,14 @@ func (all interfaces) fields(outer types.Type, s *types.Struct) (text string) {
 		_, pointer := f.Type().(*types.Pointer)
 		switch {
 		case key == "" && f.Embedded() && structOf(f.Type()) != nil:
-			text += all.fields(outer, structOf(f.Type()))
+			text += ifaces.fields(outer, structOf(f.Type()))
 		case key == "" || key == "-" || visible != f:
 		case strings.Contains(options, "omit"):
-			text += fmt.Sprintf("  %s?: %s\n", key, all.typeOf(f.Type()))
+			text += fmt.Sprintf("  %s?: %s\n", key, ifaces.typeOf(f.Type()))
 		case pointer:
-			text += fmt.Sprintf("  %s: %s | null\n", key, all.typeOf(f.Type()))
+			text += fmt.Sprintf("  %s: %s | null\n", key, ifaces.typeOf(f.Type()))
 		default:
-			text += fmt.Sprintf("  %s: %s\n", key, all.typeOf(f.Type()))
+			text += fmt.Sprintf("  %s: %s\n", key, ifaces.typeOf(f.Type()))
 		}
 	}
 	return text

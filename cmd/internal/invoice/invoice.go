@@ -24,18 +24,18 @@ type Request struct {
 }
 
 // URI returns the payment request as a URI.
-func (v Request) URI() string {
+func (r Request) URI() string {
 	q := url.Values{}
-	if v.Amount > 0 {
-		q.Set("amount", strings.TrimSuffix(strings.TrimRight(v.Amount.String(), "0"), "."))
+	if r.Amount > 0 {
+		q.Set("amount", strings.TrimSuffix(strings.TrimRight(r.Amount.String(), "0"), "."))
 	}
-	if v.Label != "" {
-		q.Set("label", v.Label)
+	if r.Label != "" {
+		q.Set("label", r.Label)
 	}
-	if v.Message != "" {
-		q.Set("message", v.Message)
+	if r.Message != "" {
+		q.Set("message", r.Message)
 	}
-	s := uriScheme + ":" + v.Address
+	s := uriScheme + ":" + r.Address
 	if len(q) == 0 {
 		return s
 	}
@@ -68,7 +68,7 @@ func parseURI(s string) (v Request, err error) {
 	return v, nil
 }
 
-func (v *Request) setURIParam(key string, values []string) error {
+func (r *Request) setURIParam(key string, values []string) error {
 	switch {
 	case len(values) > 1 && slices.Contains([]string{"amount", "label", "message"}, key):
 		return fmt.Errorf("the payment request sets %q %d times: ask the recipient for a new one", key, len(values))
@@ -80,11 +80,11 @@ func (v *Request) setURIParam(key string, values []string) error {
 		if err != nil {
 			return fmt.Errorf("the payment request: %w", err)
 		}
-		v.Amount = rpc.Amount(amount)
+		r.Amount = rpc.Amount(amount)
 	case key == "label":
-		v.Label = values[0]
+		r.Label = values[0]
 	case key == "message":
-		v.Message = values[0]
+		r.Message = values[0]
 	case strings.HasPrefix(key, "req-"):
 		return fmt.Errorf("the payment request requires %q, which this program does not support: nothing was paid; "+
 			"ask the recipient for a request without it", rpc.Clean(key))

@@ -186,26 +186,26 @@ type narrator struct {
 	mu    sync.Mutex
 }
 
-func (t *narrator) printTimedLine(at time.Duration, format string, args ...any) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	when := fmt.Sprintf("%s%7s of %v  ", t.name, at.Round(time.Second), t.until)
-	cmdutil.Wrap(t.out, when, cmdutil.Printable(fmt.Sprintf(format, args...)))
+func (n *narrator) printTimedLine(at time.Duration, format string, args ...any) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	when := fmt.Sprintf("%s%7s of %v  ", n.name, at.Round(time.Second), n.until)
+	cmdutil.Wrap(n.out, when, cmdutil.Printable(fmt.Sprintf(format, args...)))
 }
 
 // Watch prints the link to the lab's web page.
-func (t *narrator) Watch(link string) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	cmdutil.Wrap(t.out, t.name+"watch in a browser: ", link)
+func (n *narrator) Watch(link string) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	cmdutil.Wrap(n.out, n.name+"watch in a browser: ", link)
 }
 
 // Now prints an event that has just been applied.
-func (t *narrator) Now(at time.Duration, event string) { t.printTimedLine(at, "%s", event) }
+func (n *narrator) Now(at time.Duration, event string) { n.printTimedLine(at, "%s", event) }
 
 // Trouble prints an event that could not be applied, and the reason.
-func (t *narrator) Trouble(at time.Duration, event string, err error) {
-	t.printTimedLine(at, "failed: %s: %v", event, err)
+func (n *narrator) Trouble(at time.Duration, event string, err error) {
+	n.printTimedLine(at, "failed: %s: %v", event, err)
 }
 
 // outcome is the result of one scenario in a run with --all.

@@ -11,9 +11,9 @@ import (
 
 // WaitForOneChain waits until all running nodes have had the same tip, and each knows that its peers have this block.
 // It returns the height of the block.
-func (v *Poller) WaitForOneChain(ctx context.Context) (height uint64, err error) {
+func (pl *Poller) WaitForOneChain(ctx context.Context) (height uint64, err error) {
 	var common *Node // a node at the time when all had the same tip; nil if they have not, or if that tip was undone
-	err = v.WaitUntil(ctx, func(nodes []Node) bool {
+	err = pl.WaitUntil(ctx, func(nodes []Node) bool {
 		running := slices.DeleteFunc(slices.Clone(nodes), func(n Node) bool { return n.Stopped() })
 		if len(running) == 0 {
 			return true
@@ -24,7 +24,7 @@ func (v *Poller) WaitForOneChain(ctx context.Context) (height uint64, err error)
 			}
 			common, height = &running[0], running[0].Height
 		}
-		followed, known := v.blockAdoptionStatus(ctx, nodes, common.Tip)
+		followed, known := pl.blockAdoptionStatus(ctx, nodes, common.Tip)
 		if !followed {
 			common = nil
 		}
@@ -35,11 +35,11 @@ func (v *Poller) WaitForOneChain(ctx context.Context) (height uint64, err error)
 
 // blockAdoptionStatus reports whether a block is on the best chain of every running node, and whether each of them
 // knows that of its peers. It ignores the claims of stopped or faulty peers, which may never tell the truth.
-func (v *Poller) blockAdoptionStatus(ctx context.Context, nodes []Node, block chain.Hash) (followed, known bool) {
+func (pl *Poller) blockAdoptionStatus(ctx context.Context, nodes []Node, block chain.Hash) (followed, known bool) {
 	views := make([]rpc.ConvergenceInfo, len(nodes))
-	v.Each(ctx, func(ctx context.Context, i int) {
+	pl.Each(ctx, func(ctx context.Context, i int) {
 		if !nodes[i].Stopped() {
-			views[i], _ = cmdutil.Call[rpc.ConvergenceInfo](ctx, v.Clients[i], "getconvergence", block) // after an error, the depth is unknown
+			views[i], _ = cmdutil.Call[rpc.ConvergenceInfo](ctx, pl.Clients[i], "getconvergence", block) // after an error, the depth is unknown
 		}
 	})
 	has := func(o rpc.Opinion) bool { return o.Depth != nil && *o.Depth > 0 }

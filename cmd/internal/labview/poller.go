@@ -69,9 +69,9 @@ func NewPoller(l *lab.Lab) *Poller {
 // Each calls the given function once for each node, with the node's index, and waits until all calls have returned.
 // The calls run concurrently, and each has its own time limit. A node that does not answer therefore does not delay
 // the calls to the others.
-func (v *Poller) Each(ctx context.Context, question func(ctx context.Context, i int)) {
+func (pl *Poller) Each(ctx context.Context, question func(ctx context.Context, i int)) {
 	var all sync.WaitGroup
-	for i := range v.Clients {
+	for i := range pl.Clients {
 		all.Go(func() {
 			ctx, cancel := context.WithTimeoutCause(ctx, cmdutil.NodeTimeout, fmt.Errorf("no answer within %v", cmdutil.NodeTimeout))
 			defer cancel()
@@ -82,30 +82,30 @@ func (v *Poller) Each(ctx context.Context, question func(ctx context.Context, i 
 }
 
 // Poll returns the current state of all nodes.
-func (v *Poller) Poll(ctx context.Context) []Node { return v.PollWithFaults(ctx, v.Faults(ctx)) }
+func (pl *Poller) Poll(ctx context.Context) []Node { return pl.PollWithFaults(ctx, pl.Faults(ctx)) }
 
 // PollWithFaults is like Poll, but does not request the active faults, because the caller passes them.
-func (v *Poller) PollWithFaults(ctx context.Context, s *lab.State) []Node {
-	views := make([]Node, len(v.Clients))
-	away := Unreachable(s, v.Lab.Names())
-	v.Each(ctx, func(ctx context.Context, i int) {
-		n := &v.Lab.Nodes[i]
+func (pl *Poller) PollWithFaults(ctx context.Context, s *lab.State) []Node {
+	views := make([]Node, len(pl.Clients))
+	away := Unreachable(s, pl.Lab.Names())
+	pl.Each(ctx, func(ctx context.Context, i int) {
+		n := &pl.Lab.Nodes[i]
 		views[i] = Node{
 			Name: n.Name, PID: n.PID, RPC: n.RPC, Dir: n.Dir, Wallet: n.Wallet, Address: n.Address,
 			PeerID: n.Peer, Away: away[n.Name], Faults: ActiveFaults(s, n.Name, len(views)),
 		}
 		// ignore the error: before a node's first start, there is no cookie file, and therefore no link to the node's page
 		views[i].Page, _ = rpc.PageLink(n.RPC, rpc.Cookie(filepath.Join(n.Dir, datadir.Cookie)))
-		views[i].refreshStatus(ctx, v.Clients[i])
+		views[i].refreshStatus(ctx, pl.Clients[i])
 	})
 	return views
 }
 
 // Faults returns the active faults of the lab. If the lab is shutting down, there are none.
-func (v *Poller) Faults(ctx context.Context) *lab.State {
+func (pl *Poller) Faults(ctx context.Context) *lab.State {
 	ctx, cancel := context.WithTimeout(ctx, cmdutil.NodeTimeout)
 	defer cancel()
-	s, _ := v.Lab.Faults(ctx)
+	s, _ := pl.Lab.Faults(ctx)
 	return &s
 }
 
@@ -140,8 +140,8 @@ func FinalityNotes(nodes []Node) (notes []string) {
 }
 
 // WaitUntil polls the nodes repeatedly, and returns once their states satisfy the given condition.
-func (v *Poller) WaitUntil(ctx context.Context, holds func([]Node) bool) error {
-	for !holds(v.Poll(ctx)) {
+func (pl *Poller) WaitUntil(ctx context.Context, holds func([]Node) bool) error {
+	for !holds(pl.Poll(ctx)) {
 		if !cmdutil.Sleep(ctx, PollInterval) {
 			return fmt.Errorf("stopped waiting: %w", context.Cause(ctx))
 		}
@@ -150,26 +150,26 @@ func (v *Poller) WaitUntil(ctx context.Context, holds func([]Node) bool) error {
 }
 
 // Ready waits until the lab can pay: every node answers and has a peer, and the coins of the genesis block are mature.
-func (v *Poller) Ready(ctx context.Context) error {
-	p, err := v.Lab.Params()
+func (pl *Poller) Ready(ctx context.Context) error {
+	p, err := pl.Lab.Params()
 	if err != nil {
 		return err
 	}
-	timeout := max(startupTimeout, time.Duration(len(v.Lab.Nodes))*startupPerNode)
-	err = v.waitForAll(ctx, timeout, "connect", func(n Node) bool { return n.Trouble == "" && (n.Peers > 0 || len(v.Clients) == 1) })
+	timeout := max(startupTimeout, time.Duration(len(pl.Lab.Nodes))*startupPerNode)
+	err = pl.waitForAll(ctx, timeout, "connect", func(n Node) bool { return n.Trouble == "" && (n.Peers > 0 || len(pl.Clients) == 1) })
 	if err != nil {
 		return err
 	}
 	mature := func(n Node) bool { return n.Height >= p.Maturity }
-	return v.waitForAll(ctx, timeout+maturityTimeout, fmt.Sprintf("mine %d blocks", p.Maturity), mature)
+	return pl.waitForAll(ctx, timeout+maturityTimeout, fmt.Sprintf("mine %d blocks", p.Maturity), mature)
 }
 
 // waitForAll waits until all nodes satisfy a condition. The goal describes it, for the error after the timeout.
-func (v *Poller) waitForAll(ctx context.Context, timeout time.Duration, goal string, holds func(Node) bool) error {
+func (pl *Poller) waitForAll(ctx context.Context, timeout time.Duration, goal string, holds func(Node) bool) error {
 	ctx, cancel := context.WithTimeoutCause(ctx, timeout,
-		fmt.Errorf("the nodes did not %s within %v: see their logs in %s", goal, timeout, v.Lab.Dir))
+		fmt.Errorf("the nodes did not %s within %v: see their logs in %s", goal, timeout, pl.Lab.Dir))
 	defer cancel()
-	return v.WaitUntil(ctx, func(s []Node) bool { return !slices.ContainsFunc(s, func(n Node) bool { return !holds(n) }) })
+	return pl.WaitUntil(ctx, func(s []Node) bool { return !slices.ContainsFunc(s, func(n Node) bool { return !holds(n) }) })
 }
 
 // Stopped reports whether the node is paused or not running.

@@ -21,11 +21,11 @@ func identify(path string) identity {
 	return identity{path, info}
 }
 
-func (a identity) equals(b identity) bool {
-	if a.info == nil || b.info == nil {
-		return a.path == b.path && a.path != ""
+func (id identity) equals(b identity) bool {
+	if id.info == nil || b.info == nil {
+		return id.path == b.path && id.path != ""
 	}
-	return os.SameFile(a.info, b.info)
+	return os.SameFile(id.info, b.info)
 }
 
 // MakeDir creates the node's data directory, unless it exists.

@@ -33,8 +33,8 @@ func (nodes Nodes) payees() (list []payee) {
 }
 
 // isCalled ignores the spaces in the payee's name, because commands remove them from an address.
-func (to payee) isCalled(word string) bool {
-	return isSameName(strings.Join(strings.Fields(to.name), ""), word)
+func (pe payee) isCalled(word string) bool {
+	return isSameName(strings.Join(strings.Fields(pe.name), ""), word)
 }
 
 // HasPayee reports whether a word is the name of a node or a label.
@@ -72,19 +72,19 @@ func (nodes Nodes) WalletOf(p *chain.Params, name string) string {
 
 // address returns the address to pay. For a wallet, that is its first one: no payment request contains it, so a payment
 // by name is never mistaken for a customer's, and the wallet's files need not change.
-func (to payee) address(p *chain.Params) (chain.Address, error) {
-	if a, err := p.ParseAddress(to.target); err == nil {
+func (pe payee) address(p *chain.Params) (chain.Address, error) {
+	if a, err := p.ParseAddress(pe.target); err == nil {
 		return a, nil
 	}
-	w, err := wallet.Open(to.target)
+	w, err := wallet.Open(pe.target)
 	if errors.Is(err, wallet.ErrMissing) {
-		return chain.Address{}, &NoWalletError{to.name, to.target}
+		return chain.Address{}, &NoWalletError{pe.name, pe.target}
 	}
 	if err == nil {
 		err = w.For(p.Name)
 	}
 	if err != nil {
-		return chain.Address{}, fmt.Errorf("%s cannot be paid: %w", to.name, err)
+		return chain.Address{}, fmt.Errorf("%s cannot be paid: %w", pe.name, err)
 	}
 	return w.Address(wallet.Receive, 0)
 }

@@ -48,11 +48,11 @@ type exportResult struct {
 }
 
 // destination returns the name of the exported file for the text output.
-func (x *exportResult) destination() string {
-	if x.File == "-" {
+func (r *exportResult) destination() string {
+	if r.File == "-" {
 		return "standard output"
 	}
-	return x.File
+	return r.File
 }
 
 func (o *exportOptions) run(env *cmdutil.Env, args []string) error {

@@ -109,7 +109,7 @@ func checkArchive(env *cmdutil.Env, p *chain.Params, f *os.File) (blocks uint64,
 }
 
 // importBlocks imports those blocks of a checked file that are not in the store yet.
-func (x *importResult) importBlocks(env *cmdutil.Env, p *chain.Params, dir string, s *store.Badger, f *os.File) error {
+func (r *importResult) importBlocks(env *cmdutil.Env, p *chain.Params, dir string, s *store.Badger, f *os.File) error {
 	if _, err := f.Seek(0, io.SeekStart); err != nil {
 		return err
 	}
@@ -121,7 +121,7 @@ func (x *importResult) importBlocks(env *cmdutil.Env, p *chain.Params, dir strin
 	if err != nil {
 		return err
 	}
-	step, finish := env.Progress(int64(x.Blocks), "reading", "blocks")
+	step, finish := env.Progress(int64(r.Blocks), "reading", "blocks")
 	defer finish()
 	err = daemon.Replay(env.Context(), p, unknownBlocks(env.Context(), s, a, step),
 		func(raw store.Raw, block chain.CheckedBlock, broken error) error {
@@ -131,7 +131,7 @@ func (x *importResult) importBlocks(env *cmdutil.Env, p *chain.Params, dir strin
 			}
 			if isInvalidBlock(broken) {
 				return fmt.Errorf("%s: block %v is invalid: %w; the blocks before it were imported: get a valid file for the rest",
-					x.File, raw.ID, broken)
+					r.File, raw.ID, broken)
 			}
 			return broken
 		})
@@ -139,7 +139,7 @@ func (x *importResult) importBlocks(env *cmdutil.Env, p *chain.Params, dir strin
 		return errors.Join(err, b.Flush())
 	}
 	tip, err := b.Settle()
-	x.Added, x.Height, x.Tip = b.Added(), tip.Height, tip.ID
+	r.Added, r.Height, r.Tip = b.Added(), tip.Height, tip.ID
 	return err
 }
 

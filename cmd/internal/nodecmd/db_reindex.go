@@ -117,23 +117,23 @@ func reindex(env *cmdutil.Env, p *chain.Params, dir string, r *store.Rebuild) (x
 	return x, err
 }
 
-func (x *reindexResult) print(out io.Writer) {
-	fmt.Fprintf(out, "rebuilt %s up to height %d, tip %v\n", cmdutil.Plural(x.Blocks, "block", "blocks"), x.Height, x.Tip)
-	if len(x.Broken) > 0 {
+func (r *reindexResult) print(out io.Writer) {
+	fmt.Fprintf(out, "rebuilt %s up to height %d, tip %v\n", cmdutil.Plural(r.Blocks, "block", "blocks"), r.Height, r.Tip)
+	if len(r.Broken) > 0 {
 		fmt.Fprintln(out, "These parts could not be recovered:")
-		printSome(out, x.Broken, 0)
+		printSome(out, r.Broken, 0)
 	}
-	if x.Lost > 0 {
+	if r.Lost > 0 {
 		fmt.Fprintf(out, "%s lost: the node downloads them again from its peers, or `cairn db import` reads them from a file\n",
-			cmdutil.Plural(x.Lost, "block is", "blocks are"))
+			cmdutil.Plural(r.Lost, "block is", "blocks are"))
 	}
-	if !x.SameTip {
+	if !r.SameTip {
 		fmt.Fprintln(out, "The tip differs from that of the old database.")
 	}
-	if x.target != "" {
+	if r.target != "" {
 		fmt.Fprintf(out, "The chain is a link, so the new database is beside the old one, %s.\n"+
-			"Delete that and the link %s once the node works.\n", x.target, x.Aside)
+			"Delete that and the link %s once the node works.\n", r.target, r.Aside)
 		return
 	}
-	fmt.Fprintf(out, "The old database is kept in %s; delete it once the node works.\n", x.Aside)
+	fmt.Fprintf(out, "The old database is kept in %s; delete it once the node works.\n", r.Aside)
 }

@@ -37,7 +37,7 @@ type removedNetwork struct {
 	Nodes []removedNode `json:"nodes"`
 }
 
-func (o *networkRemoval) run(env *cmdutil.Env, args []string) error {
+func (rm *networkRemoval) run(env *cmdutil.Env, args []string) error {
 	name := args[0]
 	if _, err := chain.Network(name); err == nil {
 		return cmdutil.Usagef("%s is built in, and cannot be deleted: `cairn node reset --all --network %[1]s` deletes its chains", name)
@@ -56,7 +56,7 @@ func (o *networkRemoval) run(env *cmdutil.Env, args []string) error {
 	}
 	question := fmt.Sprintf("Delete the network %s%s?", name,
 		cmdutil.Unless(len(nodes) == 0, " and "+english.Plural(len(nodes), "node", "nodes")))
-	removed, err := o.remove(env, nodes, question)
+	removed, err := rm.remove(env, nodes, question)
 	if err != nil {
 		return err
 	}

@@ -53,58 +53,58 @@ type foreground struct {
 	warnings startWarnings
 }
 
-func (o *foreground) run(env *cmdutil.Env, _ []string) error { return o.report(env, o.runNode(env)) }
+func (f *foreground) run(env *cmdutil.Env, _ []string) error { return f.report(env, f.runNode(env)) }
 
 // report sends an error to the command that has started this process in the background, and returns it.
-func (o *foreground) report(env *cmdutil.Env, err error) error {
-	if err != nil && o.background {
+func (f *foreground) report(env *cmdutil.Env, err error) error {
+	if err != nil && f.background {
 		_ = json.NewEncoder(env.Out).Encode(startReport{Error: env.WithSameNode(err.Error())}) // that command may have ended
 	}
 	return err
 }
 
 // reportEarlyErrors also reports the errors in the flags and the config file, which come before run.
-func (o *foreground) reportEarlyErrors(c *cobra.Command) {
+func (f *foreground) reportEarlyErrors(c *cobra.Command) {
 	c.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error {
-		return o.report(cmdutil.NewEnv(cmd), cmdutil.FlagError(cmd, err))
+		return f.report(cmdutil.NewEnv(cmd), cmdutil.FlagError(cmd, err))
 	})
 	c.PersistentPreRunE = func(cmd *cobra.Command, args []string) error {
 		err := cmd.Root().PersistentPreRunE(cmd, args)
-		return o.report(cmdutil.NewEnv(cmd), err)
+		return f.report(cmdutil.NewEnv(cmd), err)
 	}
 }
 
-func (o *foreground) runNode(env *cmdutil.Env) error {
-	mayBeService := !o.background && o.faults == nil
+func (f *foreground) runNode(env *cmdutil.Env) error {
+	mayBeService := !f.background && f.faults == nil
 	if mayBeService {
 		markNewService(env)
 	}
-	if err := o.check(); err != nil {
+	if err := f.check(); err != nil {
 		return err
 	}
-	given, err := selectNetworkToJoin(env, !o.background)
+	given, err := selectNetworkToJoin(env, !f.background)
 	if err != nil {
 		return err
 	}
-	if !o.background { // otherwise, `cairn node start` has done so
+	if !f.background { // otherwise, `cairn node start` has done so
 		if err := checkInviterChainInForeground(env); err != nil {
 			return err
 		}
 	}
-	logs, err := o.openLogs(env)
+	logs, err := f.openLogs(env)
 	if err != nil {
 		return err
 	}
-	setup, err := resolver{env: env, flags: o.nodeFlags, given: given, inLab: o.faults != nil, log: logs.Node()}.resolve()
-	if err != nil || o.checkOnly {
+	setup, err := resolver{env: env, flags: f.nodeFlags, given: given, inLab: f.faults != nil, log: logs.Node()}.resolve()
+	if err != nil || f.checkOnly {
 		return err
 	}
 	if _, err := makeDataDir(env); err != nil {
 		return err
 	}
-	host := noderun.Host{Logs: logs, Faults: o.faults, LimitStop: cmdutil.LimitStop, ReadBalances: newBalanceReader(setup).read}
+	host := noderun.Host{Logs: logs, Faults: f.faults, LimitStop: cmdutil.LimitStop, ReadBalances: newBalanceReader(setup).read}
 	host.Ready = func(started noderun.Started) error {
-		if err := (startMessage{setup, started, env, logs.Node()}).send(o.warnings.take()); err != nil || !mayBeService {
+		if err := (startMessage{setup, started, env, logs.Node()}).send(f.warnings.take()); err != nil || !mayBeService {
 			return err
 		}
 		if err := notifyReady(); err != nil {
@@ -112,27 +112,27 @@ func (o *foreground) runNode(env *cmdutil.Env) error {
 		}
 		return nil
 	}
-	if cmdutil.IsTerminal(o.bar.out) {
-		host.ShowProgress = o.bar.pollProgress
+	if cmdutil.IsTerminal(f.bar.out) {
+		host.ShowProgress = f.bar.pollProgress
 	}
 	return adviseOnServerError(noderun.Run(env.Context(), setup, host))
 }
 
 // openLogs returns the node's logs. From then on, a full pipe no longer blocks the command's output.
-func (o *foreground) openLogs(env *cmdutil.Env) (*noderun.Logs, error) {
+func (f *foreground) openLogs(env *cmdutil.Env) (*noderun.Logs, error) {
 	var level slog.Level
-	if err := level.UnmarshalText([]byte(o.logLevel)); err != nil {
-		return nil, fmt.Errorf("--log-level %q: choose debug, info, warn or error", o.logLevel)
+	if err := level.UnmarshalText([]byte(f.logLevel)); err != nil {
+		return nil, fmt.Errorf("--log-level %q: choose debug, info, warn or error", f.logLevel)
 	}
-	if o.logFormat != "text" && o.logFormat != "json" {
-		return nil, fmt.Errorf("--log-format %q: choose text or json", o.logFormat)
+	if f.logFormat != "text" && f.logFormat != "json" {
+		return nil, fmt.Errorf("--log-format %q: choose text or json", f.logFormat)
 	}
 	env.Unblock()
-	o.bar.out = env.Err
-	if o.background && !o.checkOnly {
-		o.bar.out = localnode.At(env.Target().TypedDir()).BoundLog(os.Stderr, localnode.MaxLog)
+	f.bar.out = env.Err
+	if f.background && !f.checkOnly {
+		f.bar.out = localnode.At(env.Target().TypedDir()).BoundLog(os.Stderr, localnode.MaxLog)
 	}
-	logs := noderun.NewLogs(cmdutil.PrintableWriter{Writer: &o.bar}, level, o.logFormat == "json", o.warnings.handler())
+	logs := noderun.NewLogs(cmdutil.PrintableWriter{Writer: &f.bar}, level, f.logFormat == "json", f.warnings.handler())
 	env.OnDropped(func(lines int) {
 		logs.Node().Warn("log lines were dropped, because they could not be written", "lines", lines)
 	})

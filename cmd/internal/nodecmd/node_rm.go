@@ -37,9 +37,9 @@ func nodeRemoveCommand() *cobra.Command {
 	return cmd
 }
 
-func (o *removal) addFlags(cmd *cobra.Command) {
-	addYesFlag(cmd, &o.yes)
-	o.addForceFlag(cmd)
+func (rm *removal) addFlags(cmd *cobra.Command) {
+	addYesFlag(cmd, &rm.yes)
+	rm.addForceFlag(cmd)
 }
 
 // removedNode is a node in the result of `cairn node rm`.
@@ -57,7 +57,7 @@ type removedNode struct {
 	deletesWallet bool
 }
 
-func (o *removal) run(env *cmdutil.Env, names []string) error {
+func (rm *removal) run(env *cmdutil.Env, names []string) error {
 	if len(names) == 0 && checkOneSelection(env, "") == nil { // the default node is never deleted by omission
 		return cmdutil.Usagef("NAME is missing: `cairn node list` shows your nodes")
 	}
@@ -65,7 +65,7 @@ func (o *removal) run(env *cmdutil.Env, names []string) error {
 	if err != nil {
 		return err
 	}
-	removed, err := o.remove(env, nodes, fmt.Sprintf("Delete %v?", nodes))
+	removed, err := rm.remove(env, nodes, fmt.Sprintf("Delete %v?", nodes))
 	if err != nil {
 		return err
 	}
@@ -77,8 +77,8 @@ func (o *removal) run(env *cmdutil.Env, names []string) error {
 }
 
 // remove says what the nodes hold, asks the question, and deletes them. It deletes nothing unless all are stopped.
-func (o *removal) remove(env *cmdutil.Env, nodes localnode.Nodes, question string) ([]removedNode, error) {
-	if err := o.confirmTakeover(env, nodes...); err != nil {
+func (rm *removal) remove(env *cmdutil.Env, nodes localnode.Nodes, question string) ([]removedNode, error) {
+	if err := rm.confirmTakeover(env, nodes...); err != nil {
 		return nil, err
 	}
 	all := localnode.List()
@@ -93,7 +93,7 @@ func (o *removal) remove(env *cmdutil.Env, nodes localnode.Nodes, question strin
 	for i, n := range nodes {
 		removed[i] = announceRemoval(env, n, all.Except(n.Dir), remaining)
 	}
-	if err := confirmDeletion(env, o.yes, question); err != nil {
+	if err := confirmDeletion(env, rm.yes, question); err != nil {
 		return nil, err
 	}
 	if lock, err := localnode.LockStarts(env.Context()); err == nil { // a node that starts now would remember a deleted one

@@ -40,22 +40,22 @@ func (r resolver) resolveServers(s noderun.Setup) (network noderun.Network, serv
 }
 
 // network returns the settings of the peer-to-peer network, without the peers and the default port.
-func (o nodeFlags) network(p *chain.Params, role localnode.Role) (n noderun.Network, err error) {
-	n = noderun.Network{MaxPeers: o.maxPeers, IsOpen: public(p) || role.InvitesOrJoins()}
-	for _, value := range o.listen {
+func (nf nodeFlags) network(p *chain.Params, role localnode.Role) (n noderun.Network, err error) {
+	n = noderun.Network{MaxPeers: nf.maxPeers, IsOpen: public(p) || role.InvitesOrJoins()}
+	for _, value := range nf.listen {
 		addrs, err := listenMultiaddrs(value)
 		if err != nil {
 			return n, err
 		}
 		n.Listen = append(n.Listen, addrs...)
 	}
-	switch o.nat {
+	switch nf.nat {
 	case "auto":
 		n.NAT = p.Name == "main"
 	case "on", "off":
-		n.NAT = o.nat == "on"
+		n.NAT = nf.nat == "on"
 	default:
-		return n, fmt.Errorf("--nat %q: choose auto, on or off", o.nat)
+		return n, fmt.Errorf("--nat %q: choose auto, on or off", nf.nat)
 	}
 	methods, err := discoveryMethods(p, role)
 	n.LAN, n.DHT = slices.Contains(methods, localnode.DiscoverLAN), slices.Contains(methods, localnode.DiscoverDHT)

@@ -84,12 +84,12 @@ type leveled struct {
 	level *slog.LevelVar
 }
 
-func (h leveled) Enabled(_ context.Context, l slog.Level) bool { return l >= h.level.Level() }
+func (lv leveled) Enabled(_ context.Context, l slog.Level) bool { return l >= lv.level.Level() }
 
-func (h leveled) WithAttrs(attrs []slog.Attr) slog.Handler {
-	return leveled{h.Handler.WithAttrs(attrs), h.level}
+func (lv leveled) WithAttrs(attrs []slog.Attr) slog.Handler {
+	return leveled{lv.Handler.WithAttrs(attrs), lv.level}
 }
 
-func (h leveled) WithGroup(name string) slog.Handler {
-	return leveled{h.Handler.WithGroup(name), h.level}
+func (lv leveled) WithGroup(name string) slog.Handler {
+	return leveled{lv.Handler.WithGroup(name), lv.level}
 }

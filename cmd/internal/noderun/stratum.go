@@ -48,25 +48,25 @@ func (c walletChain) PayoutAddress() (chain.Address, bool) { return c.payee() }
 
 // close stops the server and disconnects all miners.
 // address returns the server's HOST:PORT, or "" if there is none.
-func (d *stratumServer) address() string {
-	if d == nil {
+func (ss *stratumServer) address() string {
+	if ss == nil {
 		return ""
 	}
-	return d.server.Addr()
+	return ss.server.Addr()
 }
 
-func (d *stratumServer) close() {
-	if d != nil {
-		warn(d.cfg.Logger, "close stratum", d.server.Close())
+func (ss *stratumServer) close() {
+	if ss != nil {
+		warn(ss.cfg.Logger, "close stratum", ss.server.Close())
 	}
 }
 
 // Status returns the status of the Stratum server, in the form that the RPC interface uses.
-func (d *stratumServer) Status() rpc.StratumStatus {
-	s := d.server.Status()
+func (ss *stratumServer) Status() rpc.StratumStatus {
+	s := ss.server.Status()
 	sum := rpc.StratumStatus{Listen: s.Listen, Connections: s.Connections, Workers: make([]rpc.StratumWorker, len(s.Workers))}
 	for i := range s.Workers {
-		w := d.workerInfo(&s.Workers[i])
+		w := ss.workerInfo(&s.Workers[i])
 		sum.Workers[i] = w
 		sum.Hashrate += w.Hashrate
 		sum.Found += w.Found
@@ -76,9 +76,9 @@ func (d *stratumServer) Status() rpc.StratumStatus {
 	return sum
 }
 
-func (d *stratumServer) workerInfo(w *stratum.Worker) rpc.StratumWorker {
+func (ss *stratumServer) workerInfo(w *stratum.Worker) rpc.StratumWorker {
 	return rpc.StratumWorker{
-		Name: w.Name, Pay: d.cfg.Params.FormatAddress(w.Pay), Connections: w.Connections, Hashrate: uint64(w.HashRate),
+		Name: w.Name, Pay: ss.cfg.Params.FormatAddress(w.Pay), Connections: w.Connections, Hashrate: uint64(w.HashRate),
 		Shares: rpc.Shares{Accepted: w.Accepted, Stale: w.Stale, Duplicate: w.Duplicate, Low: w.Low, Invalid: w.Invalid},
 		Found:  w.Blocks, Lost: w.Lost, Difficulty: w.Difficulty, Last: seconds(w.Last),
 	}

@@ -104,10 +104,10 @@ func (p *pool) print(out io.Writer) {
 	t.Print(out, "")
 }
 
-func (e *poolTx) rate() uint64 { return PerKilobyte(e.Fees.Base, e.VSize) }
+func (tx *poolTx) rate() uint64 { return PerKilobyte(tx.Fees.Base, tx.VSize) }
 
-func (e *poolTx) waited() string {
-	return cmdutil.FormatDuration(max(time.Since(time.Unix(e.Time, 0)), 0))
+func (tx *poolTx) waited() string {
+	return cmdutil.FormatDuration(max(time.Since(time.Unix(tx.Time, 0)), 0))
 }
 
 // PerKilobyte returns a fee rate in grains per 1000 bytes.

@@ -242,20 +242,20 @@ func (c *change) print(out io.Writer) {
 	cmdutil.WrapNote(out, indent+"  ", c.summary)
 }
 
-func (tx *watched) print(out io.Writer, indent string, names cmdutil.PeerNames) {
+func (w *watched) print(out io.Writer, indent string, names cmdutil.PeerNames) {
 	risk := ""
 	switch {
-	case tx.Verdict.Outcome == verdict.Final:
+	case w.Verdict.Outcome == verdict.Final:
 		risk = "  " + query.FinalMark
-	case tx.Risk != nil:
+	case w.Risk != nil:
 		risk = fmt.Sprintf("  risk %s with %s of the hash rate, without mining in advance",
-			query.FormatRisk(tx.Verdict, tx.Depths[0].Depth, query.UsualShare), query.FormatChance(query.UsualShare))
+			query.FormatRisk(w.Verdict, w.Depths[0].Depth, query.UsualShare), query.FormatChance(query.UsualShare))
 	}
-	depths := query.DepthLabels(names, slices.Concat(tx.Depths, tx.Distant))
-	fmt.Fprintf(out, "%s  tx %s  depth %s%s\n", indent, cmdutil.Short(tx.ID), strings.Join(depths, ", "), risk)
-	already := cmdutil.Unless(!tx.Already, "already "+tx.Verdict.Outcome+" at the start")
-	alone := cmdutil.Unless(!tx.Verdict.Alone, tx.Verdict.Outcome+" on this node only")
-	for _, more := range []string{tx.title, cmdutil.ShortIDs(tx.Reason), tx.Verdict.Remark(), alone, already} {
+	depths := query.DepthLabels(names, slices.Concat(w.Depths, w.Distant))
+	fmt.Fprintf(out, "%s  tx %s  depth %s%s\n", indent, cmdutil.Short(w.ID), strings.Join(depths, ", "), risk)
+	already := cmdutil.Unless(!w.Already, "already "+w.Verdict.Outcome+" at the start")
+	alone := cmdutil.Unless(!w.Verdict.Alone, w.Verdict.Outcome+" on this node only")
+	for _, more := range []string{w.title, cmdutil.ShortIDs(w.Reason), w.Verdict.Remark(), alone, already} {
 		cmdutil.WrapNote(out, indent+"    ", more)
 	}
 }

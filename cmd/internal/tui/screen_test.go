@@ -316,7 +316,7 @@ func TestScreenRespondsToKeyPresses(t *testing.T) {
 // fakeSource is a sceneSource that the test controls.
 type fakeSource func() (*scene, error)
 
-func (e fakeSource) next(context.Context, choice) (*scene, error) { return e() }
+func (s fakeSource) next(context.Context, choice) (*scene, error) { return s() }
 
 func TestScreenPollsNeverOverlap(t *testing.T) {
 	looks := 0

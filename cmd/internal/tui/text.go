@@ -39,11 +39,11 @@ var lipglossStyles = map[style]lipgloss.Style{
 // sgr matches the escape sequences of styles.
 var sgr = regexp.MustCompile("\x1b\\[[0-9;]*m")
 
-func (t style) paint(s string) string {
-	if t == plainStyle || s == "" {
+func (st style) paint(s string) string {
+	if st == plainStyle || s == "" {
 		return s
 	}
-	return lipglossStyles[t].Render(s)
+	return lipglossStyles[st].Render(s)
 }
 
 // cut truncates a line to the given width. All widths on the screen are in columns.

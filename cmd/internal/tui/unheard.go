@@ -61,26 +61,26 @@ type nodeReport struct {
 
 // askUnheard replaces what the selected node has last heard of the user's other nodes with their own answers, and adds
 // the sides of the split.
-func (l *nodeSource) askUnheard(ctx context.Context, s *scene) {
+func (ns *nodeSource) askUnheard(ctx context.Context, s *scene) {
 	nodes := s.drawnNodes()
-	l.updateUnheard(nodes, s.At)
-	l.fetchReports(ctx)
-	s.At = l.now()
+	ns.updateUnheard(nodes, s.At)
+	ns.fetchReports(ctx)
+	s.At = ns.now()
 	for _, n := range nodes {
-		if u := l.unheard[n.Key]; u != nil {
-			l.describeUnheard(s, n, u)
+		if u := ns.unheard[n.Key]; u != nil {
+			ns.describeUnheard(s, n, u)
 		}
 	}
-	s.Sides = l.sidesOf(s, nodes)
+	s.Sides = ns.sidesOf(s, nodes)
 }
 
 // updateUnheard decides which nodes are queried.
-func (l *nodeSource) updateUnheard(nodes []*sceneNode, now time.Time) {
+func (ns *nodeSource) updateUnheard(nodes []*sceneNode, now time.Time) {
 	kept := map[string]*unheardNode{}
 	for _, n := range nodes[1:] {
-		u := l.unheard[n.Key]
-		if u == nil && n.Silent && l.own.client(n.Key, now) != nil {
-			u = &unheardNode{patience: l.patience}
+		u := ns.unheard[n.Key]
+		if u == nil && n.Silent && ns.own.client(n.Key, now) != nil {
+			u = &unheardNode{patience: ns.patience}
 		}
 		switch {
 		case u == nil:
@@ -88,46 +88,46 @@ func (l *nodeSource) updateUnheard(nodes []*sceneNode, now time.Time) {
 		case n.Silent:
 			u.silentAt = now
 		case now.Sub(u.silentAt) >= healTime:
-			l.timeline.setTip(n.Key, now, n.Tip)
+			ns.timeline.setTip(n.Key, now, n.Tip)
 			continue
 		}
-		u.client, u.isHeard = l.own.client(n.Key, now), !n.Silent
+		u.client, u.isHeard = ns.own.client(n.Key, now), !n.Silent
 		kept[n.Key] = u
 	}
-	l.unheard = kept
-	maps.DeleteFunc(l.timeline.feeds, func(key string, _ *feed) bool { return key != selfKey && kept[key] == nil })
+	ns.unheard = kept
+	maps.DeleteFunc(ns.timeline.feeds, func(key string, _ *feed) bool { return key != selfKey && kept[key] == nil })
 }
 
 // fetchReports queries the unheard nodes in parallel. It skips those that still owe an answer to an earlier poll.
-func (l *nodeSource) fetchReports(ctx context.Context) {
+func (ns *nodeSource) fetchReports(ctx context.Context) {
 	var started []string
-	for key, u := range l.unheard {
+	for key, u := range ns.unheard {
 		late, _ := u.request.collect()
-		l.addReport(key, late)
+		ns.addReport(key, late)
 		u.report = nil
 		if u.client == nil || u.failed || u.request.isPending() {
 			continue
 		}
-		client, cursor := u.client, l.timeline.cursorOf(key)
-		u.request.start(ctx, func(ctx context.Context) *nodeReport { return l.fetchReport(ctx, client, cursor) })
+		client, cursor := u.client, ns.timeline.cursorOf(key)
+		u.request.start(ctx, func(ctx context.Context) *nodeReport { return ns.fetchReport(ctx, client, cursor) })
 		started = append(started, key)
 	}
-	ctx, cancel := context.WithTimeout(ctx, l.patience)
+	ctx, cancel := context.WithTimeout(ctx, ns.patience)
 	defer cancel()
 	for _, key := range started {
-		u := l.unheard[key]
+		u := ns.unheard[key]
 		u.report, _ = u.request.await(ctx)
-		l.addReport(key, u.report)
+		ns.addReport(key, u.report)
 	}
 }
 
 // fetchReport returns nil if the node does not answer. It requests all arrivals, to show where a payment is not seen.
-func (l *nodeSource) fetchReport(ctx context.Context, node *rpc.Client, cursor string) *nodeReport {
+func (ns *nodeSource) fetchReport(ctx context.Context, node *rpc.Client, cursor string) *nodeReport {
 	update, err := (&feed{cursor: cursor}).fetch(ctx, node, rpc.MaxTimelineTxs)
 	if err != nil {
 		return nil
 	}
-	r := &nodeReport{update: update, at: l.now()}
+	r := &nodeReport{update: update, at: ns.now()}
 	if node.Call(ctx, "getconvergence", &r.tips) != nil {
 		return nil
 	}
@@ -136,26 +136,26 @@ func (l *nodeSource) fetchReport(ctx context.Context, node *rpc.Client, cursor s
 
 // addReport records a node's blocks and moves, and its arrivals of known payments. With othersPayments, its newest
 // payments are listed too. The report may be nil.
-func (l *nodeSource) addReport(key string, r *nodeReport) {
+func (ns *nodeSource) addReport(key string, r *nodeReport) {
 	if r == nil {
 		return
 	}
-	l.timeline.add(key, r.update, r.at, false)
+	ns.timeline.add(key, r.update, r.at, false)
 	arrivals, all := &rpc.Timeline{Now: r.update.Now}, slices.Concat(r.update.Earlier, r.update.Txs)
 	for i, tx := range all {
-		isNews := l.othersPayments && i >= len(all)-maxShown
-		if isNews || l.payments.byID[tx.ID] != nil {
+		isNews := ns.othersPayments && i >= len(all)-maxShown
+		if isNews || ns.payments.byID[tx.ID] != nil {
 			tx.Own = false // that node means its own wallet
 			arrivals.Txs = append(arrivals.Txs, tx)
 		}
 	}
-	l.payments.addArrivals(key, arrivals, r.at)
+	ns.payments.addArrivals(key, arrivals, r.at)
 }
 
 // describeUnheard gives a node of the scene the newest state that is known: from its answer, from the selected node, or
 // from its last answer.
-func (l *nodeSource) describeUnheard(s *scene, n *sceneNode, u *unheardNode) {
-	f := l.timeline.feeds[n.Key]
+func (ns *nodeSource) describeUnheard(s *scene, n *sceneNode, u *unheardNode) {
+	f := ns.timeline.feeds[n.Key]
 	switch {
 	case f == nil || f.tip == nil: // it has never answered
 		u.report = nil
@@ -166,9 +166,9 @@ func (l *nodeSource) describeUnheard(s *scene, n *sceneNode, u *unheardNode) {
 		n.Tip, n.Silent, n.FinalityInfo = f.tip, false, u.report.tips.FinalityInfo
 		n.client, n.direct = u, true
 	case !n.Silent:
-		l.timeline.setTip(n.Key, s.At, n.Tip)
+		ns.timeline.setTip(n.Key, s.At, n.Tip)
 	default:
-		l.timeline.setTip(n.Key, s.At, nil)
+		ns.timeline.setTip(n.Key, s.At, nil)
 		if u.isNewerThan(n.Tip) {
 			n.Tip, n.Note = u.tip, fmt.Sprintf("last heard %s ago", brief(s.At.Sub(u.shownAt)))
 			n.client, n.direct = nil, true
@@ -183,10 +183,10 @@ func (u *unheardNode) isNewerThan(heard *block) bool {
 }
 
 // finishPoll keeps the tips that a complete scene shows.
-func (l *nodeSource) finishPoll(s *scene) {
-	for key, u := range l.unheard {
+func (ns *nodeSource) finishPoll(s *scene) {
+	for key, u := range ns.unheard {
 		if u.report != nil {
-			u.tip, u.shownAt = l.timeline.feedOf(key).tip, s.At
+			u.tip, u.shownAt = ns.timeline.feedOf(key).tip, s.At
 		}
 		u.failed = false
 	}
@@ -194,13 +194,13 @@ func (l *nodeSource) finishPoll(s *scene) {
 
 // sidesOf groups nodes by their connections, or returns nil if there is only one side. The side of the selected node
 // comes first. It includes the nodes that are heard, and those without a report.
-func (l *nodeSource) sidesOf(s *scene, nodes []*sceneNode) (sides [][]int) {
-	if len(l.unheard) == 0 {
+func (ns *nodeSource) sidesOf(s *scene, nodes []*sceneNode) (sides [][]int) {
+	if len(ns.unheard) == 0 {
 		return nil
 	}
 	groups, self := peerGroups{}, s.Tips.Self.Peer
 	groups.connect(&s.Tips.Agreement)
-	for _, u := range l.unheard {
+	for _, u := range ns.unheard {
 		if u.report != nil {
 			groups.connect(&u.report.tips.Agreement)
 		}
@@ -208,7 +208,7 @@ func (l *nodeSource) sidesOf(s *scene, nodes []*sceneNode) (sides [][]int) {
 	var roots []string
 	for i, n := range nodes {
 		root := groups.root(self)
-		if u := l.unheard[n.Key]; u != nil && u.report != nil && !u.isHeard {
+		if u := ns.unheard[n.Key]; u != nil && u.report != nil && !u.isHeard {
 			root = groups.root(n.Key)
 		}
 		if !slices.Contains(roots, root) {

@@ -36,18 +36,18 @@ type nodeBalance struct {
 }
 
 // MarshalJSON returns the fields of the row and of its balance as one object.
-func (r nodeBalance) MarshalJSON() ([]byte, error) {
+func (b nodeBalance) MarshalJSON() ([]byte, error) {
 	type row nodeBalance // lacks this method
-	if r.balance != nil {
+	if b.balance != nil {
 		return json.Marshal(struct {
 			row
 			*balance
-		}{row(r), r.balance})
+		}{row(b), b.balance})
 	}
 	return json.Marshal(struct {
 		row
 		unknownBalance
-	}{row(r), unknownBalance{Network: r.network}})
+	}{row(b), unknownBalance{Network: b.network}})
 }
 
 // unknownBalance is the JSON form of an unknown balance: the usual fields, with null for all numbers.
@@ -114,26 +114,26 @@ func answeringNodes(ctx context.Context, nodes localnode.Nodes) map[string]*rpc.
 const noReader = "no running node has its chain"
 
 // read sets the row's balance, or says why it is unknown.
-func (r *nodeBalance) read(ctx context.Context, nodes localnode.Nodes, clients map[string]*rpc.Client, gap uint32) {
-	w, err := wallet.Open(r.node.Wallet)
+func (b *nodeBalance) read(ctx context.Context, nodes localnode.Nodes, clients map[string]*rpc.Client, gap uint32) {
+	w, err := wallet.Open(b.node.Wallet)
 	if err == nil {
-		err = w.For(r.network)
+		err = w.For(b.network)
 	}
 	if err != nil {
-		r.Unknown = walletview.Unreadable(err)
+		b.Unknown = walletview.Unreadable(err)
 		return
 	}
-	client := clients[r.Dir]
-	if r.stopped {
-		reader, found := readerFor(r.node, nodes, clients)
+	client := clients[b.Dir]
+	if b.stopped {
+		reader, found := readerFor(b.node, nodes, clients)
 		if !found {
-			r.Unknown = noReader
+			b.Unknown = noReader
 			return
 		}
-		client, r.ReadOn = clients[reader.Dir], cmp.Or(reader.Name, reader.Dir)
+		client, b.ReadOn = clients[reader.Dir], cmp.Or(reader.Name, reader.Dir)
 	}
 	if client == nil {
-		r.Unknown = "the node does not answer"
+		b.Unknown = "the node does not answer"
 		return
 	}
 	q := balanceQuery{gap: gap}
@@ -141,10 +141,10 @@ func (r *nodeBalance) read(ctx context.Context, nodes localnode.Nodes, clients m
 	o.Writes = walletview.NeverWrite
 	v, err := walletview.Load(ctx, client, w, o)
 	if err != nil {
-		r.Unknown, r.ReadOn = err.Error(), ""
+		b.Unknown, b.ReadOn = err.Error(), ""
 		return
 	}
-	r.balance = q.result(v)
+	b.balance = q.result(v)
 }
 
 // readerFor returns the running node on whose chain the wallet of a stopped node is read. It prefers those to which the
@@ -197,16 +197,16 @@ func printBalances(out io.Writer, rows []nodeBalance) {
 }
 
 // source says on which chain the balance was read, or why it is unknown.
-func (r *nodeBalance) source() string {
+func (b *nodeBalance) source() string {
 	switch {
-	case r.balance == nil && r.stopped:
-		return "stopped; " + r.Unknown
-	case r.balance == nil:
-		return r.Unknown
-	case r.stopped:
-		return fmt.Sprintf("stopped; on %s's chain", r.ReadOn)
+	case b.balance == nil && b.stopped:
+		return "stopped; " + b.Unknown
+	case b.balance == nil:
+		return b.Unknown
+	case b.stopped:
+		return fmt.Sprintf("stopped; on %s's chain", b.ReadOn)
 	}
-	return fmt.Sprintf("at height %d", r.balance.Height)
+	return fmt.Sprintf("at height %d", b.balance.Height)
 }
 
 // alignAmounts shortens the amounts below a column's heading, and aligns them at their decimal points.

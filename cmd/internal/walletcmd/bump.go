@@ -281,56 +281,56 @@ func (s *spender) describeReplacement(r wallet.Replacement, sum wallet.Summary) 
 }
 
 // isUnchanged reports whether the result is the old payment itself.
-func (s *replacementResult) isUnchanged() bool { return !s.Canceled && s.Fee == s.Before }
+func (r *replacementResult) isUnchanged() bool { return !r.Canceled && r.Fee == r.Before }
 
-func (s *replacementResult) confirmationPrompt() string {
-	if s.isUnchanged() {
-		return fmt.Sprintf("Send %v again?", s.Replaces)
+func (r *replacementResult) confirmationPrompt() string {
+	if r.isUnchanged() {
+		return fmt.Sprintf("Send %v again?", r.Replaces)
 	}
-	if s.Canceled {
-		return fmt.Sprintf("%sCancel %v for a fee of %v CRN?", s.formatDroppedPayments(), s.Replaces, s.Fee)
+	if r.Canceled {
+		return fmt.Sprintf("%sCancel %v for a fee of %v CRN?", r.formatDroppedPayments(), r.Replaces, r.Fee)
 	}
-	return fmt.Sprintf("%sRaise the fee from %v to %v CRN%s?", s.formatDroppedPayments(), s.Before, s.Fee, formatAncestorFee(s.AncestorFee))
+	return fmt.Sprintf("%sRaise the fee from %v to %v CRN%s?", r.formatDroppedPayments(), r.Before, r.Fee, formatAncestorFee(r.AncestorFee))
 }
 
 // formatDroppedPayments returns the lines that name the payments in Drops, or "" if there are none.
-func (s *replacementResult) formatDroppedPayments() string {
-	if len(s.Drops) == 0 {
+func (r *replacementResult) formatDroppedPayments() string {
+	if len(r.Drops) == 0 {
 		return ""
 	}
 	note := "The replacement drops the payments that depend on the original:\n"
-	for _, id := range s.Drops {
+	for _, id := range r.Drops {
 		note += fmt.Sprintf("  %v\n", id)
 	}
 	return note + "Until `cairn wait` says that they are ruled out, paying them again may pay twice.\n"
 }
 
-func (s *replacementResult) print(out io.Writer) {
+func (r *replacementResult) print(out io.Writer) {
 	action := "bumped"
-	if s.Canceled {
+	if r.Canceled {
 		action = "canceled"
 	}
 	switch {
-	case s.isUnchanged() && s.DryRun:
-		fmt.Fprintf(out, "would send %v again, unchanged (--dry-run)\n", s.Replaces)
-	case s.isUnchanged():
-		fmt.Fprintf(out, "sent %v again, unchanged\n", s.Replaces)
-	case s.DryRun:
-		fmt.Fprintf(out, "would replace %v (--dry-run)\n", s.Replaces)
+	case r.isUnchanged() && r.DryRun:
+		fmt.Fprintf(out, "would send %v again, unchanged (--dry-run)\n", r.Replaces)
+	case r.isUnchanged():
+		fmt.Fprintf(out, "sent %v again, unchanged\n", r.Replaces)
+	case r.DryRun:
+		fmt.Fprintf(out, "would replace %v (--dry-run)\n", r.Replaces)
 	default:
-		fmt.Fprintf(out, "%s %v\n  by %v\n", action, s.Replaces, s.ID)
+		fmt.Fprintf(out, "%s %v\n  by %v\n", action, r.Replaces, r.ID)
 	}
 	var t cmdutil.Table
-	t.Row("amount", s.Amount, "CRN to others")
-	t.Row("fee", s.Fee, fmt.Sprintf("CRN to the miner, for %d bytes%s; before %v", s.Size, formatAncestorFee(s.AncestorFee), s.Before))
-	t.Row("change", s.Change, "CRN back to this wallet")
+	t.Row("amount", r.Amount, "CRN to others")
+	t.Row("fee", r.Fee, fmt.Sprintf("CRN to the miner, for %d bytes%s; before %v", r.Size, formatAncestorFee(r.AncestorFee), r.Before))
+	t.Row("change", r.Change, "CRN back to this wallet")
 	t.Print(out, "  ")
-	fmt.Fprint(out, s.formatDroppedPayments())
-	if s.Canceled && !s.DryRun {
+	fmt.Fprint(out, r.formatDroppedPayments())
+	if r.Canceled && !r.DryRun {
 		fmt.Fprintln(out, "Until the wait below succeeds, the original may still be confirmed, so paying again may pay twice.")
 	}
-	if !s.DryRun {
-		fmt.Fprintf(out, "To wait for confirmations: %s\n", s.next)
+	if !r.DryRun {
+		fmt.Fprintf(out, "To wait for confirmations: %s\n", r.next)
 	}
 }
 

@@ -255,12 +255,12 @@ func markPartialRun(folded []*historyEntry) {
 }
 
 // continuesRun reports whether the entry shares a line with the next newer one.
-func (d *historyEntry) continuesRun(newer *historyEntry) bool {
-	if d.Kind != kindMined || newer.Kind != kindMined {
+func (e *historyEntry) continuesRun(newer *historyEntry) bool {
+	if e.Kind != kindMined || newer.Kind != kindMined {
 		return false
 	}
-	foldable := d.Fate == txstate.Confirmed || d.Fate == txstate.Undone
-	return foldable && d.Fate == newer.Fate && d.Final == newer.Final
+	foldable := e.Fate == txstate.Confirmed || e.Fate == txstate.Undone
+	return foldable && e.Fate == newer.Fate && e.Final == newer.Final
 }
 
 // sayHistory prints the entries. Only the newest doubt is explained, below its entry.
@@ -279,57 +279,57 @@ func sayHistory(out io.Writer, list []*historyEntry) {
 }
 
 // print prints an entry. The column for the amount has the given width.
-func (d *historyEntry) print(out io.Writer, width int) {
-	when := cmdutil.LocalTime("2006-01-02 15:04:05", time.Unix(d.Time, 0))
-	cmdutil.Wrap(out, fmt.Sprintf("%s  %-8s  %*s CRN  ", when, d.Kind, width, d.netAmount()), d.describeState())
-	if d.isPart {
-		fmt.Fprintf(out, "  at least this much: the sum has only the newest %d of these rewards\n", d.rewards+1)
+func (e *historyEntry) print(out io.Writer, width int) {
+	when := cmdutil.LocalTime("2006-01-02 15:04:05", time.Unix(e.Time, 0))
+	cmdutil.Wrap(out, fmt.Sprintf("%s  %-8s  %*s CRN  ", when, e.Kind, width, e.netAmount()), e.describeState())
+	if e.isPart {
+		fmt.Fprintf(out, "  at least this much: the sum has only the newest %d of these rewards\n", e.rewards+1)
 		return
 	}
-	if d.rewards > 0 && d.Fate == txstate.Undone {
-		fmt.Fprintf(out, "  %d such rewards; the time is that of the newest\n", d.rewards+1)
+	if e.rewards > 0 && e.Fate == txstate.Undone {
+		fmt.Fprintf(out, "  %d such rewards; the time is that of the newest\n", e.rewards+1)
 		return
 	}
-	if d.rewards > 0 {
-		fmt.Fprintf(out, "  %d rewards at heights %d to %d; time and depth are those of the newest\n", d.rewards+1, d.lowest, *d.Height)
+	if e.rewards > 0 {
+		fmt.Fprintf(out, "  %d rewards at heights %d to %d; time and depth are those of the newest\n", e.rewards+1, e.lowest, *e.Height)
 		return
 	}
-	fmt.Fprintf(out, "  %v\n", d.ID)
-	if d.By != nil {
-		fmt.Fprintf(out, "  by %v\n", d.By)
+	fmt.Fprintf(out, "  %v\n", e.ID)
+	if e.By != nil {
+		fmt.Fprintf(out, "  by %v\n", e.By)
 	}
-	if d.Note != "" && !d.Dead {
-		cmdutil.Wrap(out, "  ", d.Note)
+	if e.Note != "" && !e.Dead {
+		cmdutil.Wrap(out, "  ", e.Note)
 	}
-	for _, p := range d.parties {
+	for _, p := range e.parties {
 		cmdutil.Wrap(out, "  "+p.role+" ", p.text)
 	}
-	if d.Memo != "" {
-		fmt.Fprintf(out, "  memo %s\n", d.Memo)
+	if e.Memo != "" {
+		fmt.Fprintf(out, "  memo %s\n", e.Memo)
 	}
-	if d.advice != "" {
-		fmt.Fprintf(out, "  %s\n", d.advice)
+	if e.advice != "" {
+		fmt.Fprintf(out, "  %s\n", e.advice)
 	}
 }
 
 // netAmount returns the amount by which the transaction changes the wallet's balance, with a sign.
-func (d *historyEntry) netAmount() string {
-	if d.Received >= d.Spent {
-		return "+" + (d.Received - d.Spent).String()
+func (e *historyEntry) netAmount() string {
+	if e.Received >= e.Spent {
+		return "+" + (e.Received - e.Spent).String()
 	}
-	return "-" + (d.Spent - d.Received).String()
+	return "-" + (e.Spent - e.Received).String()
 }
 
-func (d *historyEntry) describeState() string {
-	if d.Fate != txstate.Confirmed {
-		return cmdutil.ShortIDs(d.state.String())
+func (e *historyEntry) describeState() string {
+	if e.Fate != txstate.Confirmed {
+		return cmdutil.ShortIDs(e.state.String())
 	}
-	risk := query.FormatRisk(d.verdict, query.DepthOf(&d.Confirmations), query.UsualShare)
-	if !d.Final {
+	risk := query.FormatRisk(e.verdict, query.DepthOf(&e.Confirmations), query.UsualShare)
+	if !e.Final {
 		risk = "risk " + risk
 	}
-	s := fmt.Sprintf("%v, %d deep at height %d, %s", d.state, d.Confirmations, *d.Height, risk)
-	if d.Undone > 0 {
+	s := fmt.Sprintf("%v, %d deep at height %d, %s", e.state, e.Confirmations, *e.Height, risk)
+	if e.Undone > 0 {
 		s += ", reconfirmed after a reorganisation"
 	}
 	return s

@@ -44,15 +44,15 @@ func isRemote(env *cmdutil.Env, node *rpc.Client) bool {
 }
 
 // describeParties says whom an entry has paid, or who has paid it. tx is nil if the entry has no payment.
-func (d *historyEntry) describeParties(tx *rpc.Tx) (list []party) {
+func (e *historyEntry) describeParties(tx *rpc.Tx) (list []party) {
 	switch {
 	case tx == nil:
 		return nil
-	case d.Kind == kindReceived:
+	case e.Kind == kindReceived:
 		return []party{{"from", describePayers(tx)}}
 	}
 	for _, o := range tx.Outputs {
-		if to := o.Script.Address; slices.Contains(d.To, to) {
+		if to := o.Script.Address; slices.Contains(e.To, to) {
 			list = append(list, party{"to", fmt.Sprintf("%s%s, %v CRN", to, query.InParentheses(tx.NameOf(to)), o.Value)})
 		}
 	}

@@ -229,8 +229,8 @@ func TestBalanceAndSendCountHeldPayments(t *testing.T) {
 // cutRecords is a node whose records of reorganisations are cut like those of very long ones.
 type cutRecords struct{ rpc.Node }
 
-func (n cutRecords) ReorgRecords() []rpc.ReorgRecord {
-	list := n.Node.ReorgRecords()
+func (c cutRecords) ReorgRecords() []rpc.ReorgRecord {
+	list := c.Node.ReorgRecords()
 	for i := range list {
 		r := &list[i]
 		r.Undone, r.Applied, r.Txs, r.More = r.Undone[:1], r.Applied[:1], nil, len(r.Txs)

@@ -31,29 +31,29 @@ const atOnce = 64
 func newExclusions() exclusions { return exclusions{rivals: map[chain.Hash]bool{}} }
 
 // addReward adds a coinbase. It ignores a transaction that no block contains.
-func (x *exclusions) addReward(l *ledger, id chain.Hash) error {
+func (ex *exclusions) addReward(l *ledger, id chain.Hash) error {
 	blocks, err := l.blocksOf(id)
 	if err != nil || len(blocks) == 0 {
 		return err
 	}
 	e, err := l.now.Entry(blocks[0])
-	x.rewards = append(x.rewards, reward{e.State.Height, blocks})
+	ex.rewards = append(ex.rewards, reward{e.State.Height, blocks})
 	return err
 }
 
 // addRivals adds the other transactions, in blocks on any branch, that spend a coin of tx. If the search has
 // found as many as it may look up coins, addRivals returns txstate.ErrTooDeep.
-func (x *exclusions) addRivals(l *ledger, id chain.Hash, tx *chain.Tx) error {
+func (ex *exclusions) addRivals(l *ledger, id chain.Hash, tx *chain.Tx) error {
 	for _, in := range tx.Inputs {
 		spenders, err := l.now.Spenders(in.Prev)
 		if err != nil {
 			return err
 		}
 		for _, by := range spenders {
-			if by == id || x.rivals[by] {
+			if by == id || ex.rivals[by] {
 				continue
 			}
-			if err := x.addRival(l, by); err != nil {
+			if err := ex.addRival(l, by); err != nil {
 				return err
 			}
 		}
@@ -61,28 +61,28 @@ func (x *exclusions) addRivals(l *ledger, id chain.Hash, tx *chain.Tx) error {
 	return nil
 }
 
-func (x *exclusions) addRival(l *ledger, by chain.Hash) error {
-	if len(x.conflicts) >= txstate.SearchLimits.Coins {
+func (ex *exclusions) addRival(l *ledger, by chain.Hash) error {
+	if len(ex.conflicts) >= txstate.SearchLimits.Coins {
 		return txstate.ErrTooDeep
 	}
-	x.rivals[by] = true
+	ex.rivals[by] = true
 	blocks, err := l.blocksOf(by)
 	for _, b := range blocks {
-		x.conflicts = append(x.conflicts, converge.Conflict{Block: b, By: by})
+		ex.conflicts = append(ex.conflicts, converge.Conflict{Block: b, By: by})
 	}
 	return err
 }
 
 // deciding returns a few conflicts and rewards that give the same depths as all of them, at the given tips and at their
 // ancestors.
-func (x *exclusions) deciding(loop *eventloop.Loop, tips []chain.Hash) (conflicts []converge.Conflict, rewards [][]chain.Hash, err error) {
-	conflicts, err = firstAndDeepest(loop, tips, x.conflicts, func(c converge.Conflict) converge.Where {
+func (ex *exclusions) deciding(loop *eventloop.Loop, tips []chain.Hash) (conflicts []converge.Conflict, rewards [][]chain.Hash, err error) {
+	conflicts, err = firstAndDeepest(loop, tips, ex.conflicts, func(c converge.Conflict) converge.Where {
 		return converge.Where{Conflicts: []converge.Conflict{c}}
 	})
 	if err != nil {
 		return nil, nil, err
 	}
-	if rewards, err = newestOfEachRun(loop, x.rewards); err != nil {
+	if rewards, err = newestOfEachRun(loop, ex.rewards); err != nil {
 		return nil, nil, err
 	}
 	rewards, err = firstAndDeepest(loop, tips, rewards, func(blocks []chain.Hash) converge.Where {

@@ -305,10 +305,10 @@ type indexed struct {
 }
 
 // Header implements converge.Tree.
-func (t indexed) Header(id chain.Hash) (parent chain.Hash, height uint64, complete, ok bool) {
-	parent, height, complete, ok = t.Chain.Header(id)
+func (idx indexed) Header(id chain.Hash) (parent chain.Hash, height uint64, complete, ok bool) {
+	parent, height, complete, ok = idx.Chain.Header(id)
 	if complete {
-		e, err := t.now.Entry(id)
+		e, err := idx.now.Entry(id)
 		complete = err == nil && e.Status == node.Complete
 	}
 	return parent, height, complete, ok

@@ -71,9 +71,9 @@ func (s *Series) continueSearch(now *store.Reader, id chain.Hash) (height uint64
 // rivalsFirst is a ledger that prefers a rival to a reward, and a newer reward to an older one.
 type rivalsFirst struct{ *ledger }
 
-func (l rivalsFirst) Weigh(e txstate.Exclusion) (int64, error) {
+func (r rivalsFirst) Weigh(e txstate.Exclusion) (int64, error) {
 	if e.IsReward {
-		return int64(l.rewardHeights[e.Tx]), nil
+		return int64(r.rewardHeights[e.Tx]), nil
 	}
 	return txstate.Decisive, nil
 }

@@ -26,14 +26,14 @@ type Clock struct {
 
 // DetectWallClockJump reports whether the machine's clock was set or the machine slept since the last call. In both
 // cases, the wall clock and the monotonic clock have advanced by different amounts.
-func (t *Clock) DetectWallClockJump(moment time.Time) bool {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	set := time.Duration(t.WallTime())*time.Millisecond - moment.Sub(t.start)
-	if (set - t.set).Abs() < leap {
+func (c *Clock) DetectWallClockJump(moment time.Time) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	set := time.Duration(c.WallTime())*time.Millisecond - moment.Sub(c.start)
+	if (set - c.set).Abs() < leap {
 		return false
 	}
-	t.set = set
+	c.set = set
 	return true
 }
 
@@ -41,32 +41,32 @@ func (t *Clock) DetectWallClockJump(moment time.Time) bool {
 const leap = time.Duration(timeouts.ClockJump) * time.Millisecond
 
 // now returns the node's time. The argument is the current time, of which only the monotonic reading is used.
-func (t *Clock) now(moment time.Time) chain.Time {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	clock := t.WallTime()
-	if clock >= t.last {
-		t.last, t.slow = clock, false
+func (c *Clock) now(moment time.Time) chain.Time {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	clock := c.WallTime()
+	if clock >= c.last {
+		c.last, c.slow = clock, false
 		return clock
 	}
-	if !t.slow {
-		t.slow, t.from, t.since = true, t.last, moment
+	if !c.slow {
+		c.slow, c.from, c.since = true, c.last, moment
 	}
-	t.last = max(t.last, t.from+chain.Time(moment.Sub(t.since).Milliseconds()/2))
-	return t.last
+	c.last = max(c.last, c.from+chain.Time(moment.Sub(c.since).Milliseconds()/2))
+	return c.last
 }
 
 // LeadOverWallClock returns how far the node's clock is ahead of the machine's clock. The result is 0 unless the
 // machine's clock was set back.
-func (t *Clock) LeadOverWallClock() chain.Time {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	return max(0, t.last-t.WallTime())
+func (c *Clock) LeadOverWallClock() chain.Time {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return max(0, c.last-c.WallTime())
 }
 
 // WallTime returns the time of the machine's clock, which may have been set back.
-func (t *Clock) WallTime() chain.Time { return chain.Time(t.clock().UnixMilli()) }
+func (c *Clock) WallTime() chain.Time { return chain.Time(c.clock().UnixMilli()) }
 
 // Now returns the node's time. All recorded events use it, so an event never has an earlier time than the one before
 // it, even if the machine's clock is set back.
-func (t *Clock) Now() chain.Time { return t.now(time.Now()) }
+func (c *Clock) Now() chain.Time { return c.now(time.Now()) }

@@ -36,8 +36,8 @@ func NewCursor(v eventloop.View, record *recorder.Recorder) *Cursor {
 }
 
 // AddFinality queues a change of finality, for which the node has no journal.
-func (h *Cursor) AddFinality(_ eventloop.View, a netsync.FinalityChanged) {
-	h.finality = append(h.finality, rpc.Event{Name: rpc.EventFinality, Value: rpc.FinalityEvent{
+func (cur *Cursor) AddFinality(_ eventloop.View, a netsync.FinalityChanged) {
+	cur.finality = append(cur.finality, rpc.Event{Name: rpc.EventFinality, Value: rpc.FinalityEvent{
 		Kind: a.Kind, ID: rpcvalue.HashOrNil(a.Block), Height: a.Height, Validator: a.Validator, Why: a.Why,
 	}})
 }
@@ -45,24 +45,24 @@ func (h *Cursor) AddFinality(_ eventloop.View, a netsync.FinalityChanged) {
 // Next returns the new events, and reports whether there are more for a later call. Events for blocks precede
 // those for finality and the mempool, which refer to these blocks. If there are too many blocks for one call, the other
 // events follow in a later one.
-func (h *Cursor) Next(t eventloop.Turn, reorgs []node.Reorg, claims []node.Claim) (list []rpc.Event, more bool) {
+func (cur *Cursor) Next(t eventloop.Turn, reorgs []node.Reorg, claims []node.Claim) (list []rpc.Event, more bool) {
 	n := t.Node()
-	list = h.reorgEvents(n, reorgs)
-	list, more = h.blockEvents(n, list)
+	list = cur.reorgEvents(n, reorgs)
+	list, more = cur.blockEvents(n, list)
 	if more {
 		return list, true
 	}
-	list, h.finality = append(list, h.finality...), nil
-	changes, next, gap := n.Mempool().Since(h.changes, maxNews)
-	h.changes = next
+	list, cur.finality = append(list, cur.finality...), nil
+	changes, next, gap := n.Mempool().Since(cur.changes, maxNews)
+	cur.changes = next
 	if gap {
 		list = append(list, gapOf("the mempool changed faster than its events could be published: read it again"))
 	}
 	for _, c := range changes {
 		list = append(list, changeOf(c))
-		h.record.Pool(&c, n.Mempool().Tx)
+		cur.record.Pool(&c, n.Mempool().Tx)
 	}
-	return h.tipEvents(claims, list), next < n.Mempool().Seq()
+	return cur.tipEvents(claims, list), next < n.Mempool().Seq()
 }
 
 func gapOf(why string) rpc.Event {
@@ -72,16 +72,16 @@ func gapOf(why string) rpc.Event {
 // reorgEvents adds events for new reorganisations. Each of them is preceded by events for the blocks that were
 // connected or disconnected up to then. If the blocks since the last published event are no longer known, reorgEvents
 // adds only the reorganisation, and blockEvents adds the events for blocks.
-func (h *Cursor) reorgEvents(n *node.Node, reorgs []node.Reorg) (list []rpc.Event) {
+func (cur *Cursor) reorgEvents(n *node.Node, reorgs []node.Reorg) (list []rpc.Event) {
 	for _, r := range reorgs {
 		if len(r.Undone) < r.Depth() || len(r.Applied) < r.Length() {
 			list = append(list, gapOf("a reorganisation replaced too many blocks to list: read the chain again"))
-			h.tip = r.To.ID
-		} else if way, ok := h.blocksSinceLastTip(n, r.From.ID); ok {
+			cur.tip = r.To.ID
+		} else if way, ok := cur.blocksSinceLastTip(n, r.From.ID); ok {
 			list = blockEvents(n, list, rpc.EventConnected, way)
 			list = blockEvents(n, list, rpc.EventDisconnected, r.Undone)
 			list = blockEvents(n, list, rpc.EventConnected, r.Applied)
-			h.tip = r.To.ID
+			cur.tip = r.To.ID
 		}
 		list = append(list, rpc.Event{Name: rpc.EventReorg, Value: reorglog.Event(r)})
 	}
@@ -90,9 +90,9 @@ func (h *Cursor) reorgEvents(n *node.Node, reorgs []node.Reorg) (list []rpc.Even
 
 // blocksSinceLastTip returns the blocks after the last published tip, up to and including the given block, oldest
 // first. If the published tip is not an ancestor of that block, or is too far back, ok is false.
-func (h *Cursor) blocksSinceLastTip(n *node.Node, to chain.Hash) (way []chain.Hash, ok bool) {
+func (cur *Cursor) blocksSinceLastTip(n *node.Node, to chain.Hash) (way []chain.Hash, ok bool) {
 	for at := to; len(way) < maxWalk; {
-		if at == h.tip {
+		if at == cur.tip {
 			slices.Reverse(way)
 			return way, true
 		}
@@ -106,18 +106,18 @@ func (h *Cursor) blocksSinceLastTip(n *node.Node, to chain.Hash) (way []chain.Ha
 }
 
 // blockEvents adds events for the blocks that were disconnected or connected since the last published event.
-func (h *Cursor) blockEvents(n *node.Node, list []rpc.Event) ([]rpc.Event, bool) {
-	if h.tip == n.Best().ID {
+func (cur *Cursor) blockEvents(n *node.Node, list []rpc.Event) ([]rpc.Event, bool) {
+	if cur.tip == n.Best().ID {
 		return list, false
 	}
-	move, err := n.Since(h.tip, maxNews)
+	move, err := n.Since(cur.tip, maxNews)
 	if err != nil {
-		h.tip = n.Best().ID
+		cur.tip = n.Best().ID
 		return append(list, gapOf("the blocks between the last event and the best chain are no longer known: read it again")), false
 	}
 	list = blockEvents(n, list, rpc.EventDisconnected, move.Undone)
 	list = blockEvents(n, list, rpc.EventConnected, move.Applied)
-	h.tip = move.Tip.ID
+	cur.tip = move.Tip.ID
 	return list, move.More
 }
 
@@ -132,17 +132,17 @@ func blockEvents(n *node.Node, list []rpc.Event, name string, ids []chain.Hash) 
 }
 
 // tipEvents adds an event for each peer whose claimed tip has changed since the last call.
-func (h *Cursor) tipEvents(claims []node.Claim, list []rpc.Event) []rpc.Event {
+func (cur *Cursor) tipEvents(claims []node.Claim, list []rpc.Event) []rpc.Event {
 	for _, c := range claims {
-		if h.claims[c.Peer] != c.ID {
-			h.claims[c.Peer] = c.ID
+		if cur.claims[c.Peer] != c.ID {
+			cur.claims[c.Peer] = c.ID
 			list = append(list, rpc.Event{Name: rpc.EventTip, Value: rpc.TipEvent{Peer: p2p.Name(c.Peer), ID: c.ID, Height: c.Height}})
 		}
 	}
-	if len(h.claims) > len(claims) { // some claims have expired
-		clear(h.claims)
+	if len(cur.claims) > len(claims) { // some claims have expired
+		clear(cur.claims)
 		for _, c := range claims {
-			h.claims[c.Peer] = c.ID
+			cur.claims[c.Peer] = c.ID
 		}
 	}
 	return list

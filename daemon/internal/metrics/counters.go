@@ -73,9 +73,9 @@ func histogram(name, help string, buckets []float64, labels ...string) *promethe
 }
 
 // Gatherer returns the node's metrics for Prometheus.
-func (m *Counters) Gatherer() prometheus.Gatherer {
+func (c *Counters) Gatherer() prometheus.Gatherer {
 	return prometheus.GathererFunc(func() ([]*dto.MetricFamily, error) {
-		families, err := m.registry.Gather()
+		families, err := c.registry.Gather()
 		for _, f := range families {
 			if name, odd := odd[f.GetName()]; odd {
 				f.Name = &name
@@ -95,51 +95,51 @@ var odd = map[string]string{
 }
 
 // CountEvents adds published events to the metrics. It must not be called concurrently.
-func (m *Counters) CountEvents(events []rpc.Event) {
+func (c *Counters) CountEvents(events []rpc.Event) {
 	for _, e := range events {
 		switch v := e.Value.(type) {
 		case rpc.ReorgEvent:
-			m.reorgs.Observe(float64(v.Depth))
+			c.reorgs.Observe(float64(v.Depth))
 		case rpc.TxEvent:
-			m.pool.WithLabelValues(v.Reason).Inc()
+			c.pool.WithLabelValues(v.Reason).Inc()
 		case rpc.BlockEvent:
 			if e.Name != rpc.EventConnected {
 				continue
 			}
-			if v.Prev == m.last.ID && v.Height > 1 { // ignore the interval after the genesis block, because it can last for years
-				m.interval.Observe(float64(v.Time - m.last.Time))
+			if v.Prev == c.last.ID && v.Height > 1 { // ignore the interval after the genesis block, because it can last for years
+				c.interval.Observe(float64(v.Time - c.last.Time))
 			}
-			m.last = v
+			c.last = v
 		}
 	}
 }
 
 // RecordAdoptionTime records how long it took until more than half of the nodes, or all of them, had adopted a block.
 // The time starts when the block arrived at this node, and is given in milliseconds.
-func (m *Counters) RecordAdoptionTime(quorum bool, after chain.Time) {
-	m.agreement.WithLabelValues(map[bool]string{true: "quorum", false: "all"}[quorum]).Observe(float64(after) / 1000)
+func (c *Counters) RecordAdoptionTime(quorum bool, after chain.Time) {
+	c.agreement.WithLabelValues(map[bool]string{true: "quorum", false: "all"}[quorum]).Observe(float64(after) / 1000)
 }
 
 // Registerer returns the registry, for further metrics.
-func (m *Counters) Registerer() prometheus.Registerer { return m.registry }
+func (c *Counters) Registerer() prometheus.Registerer { return c.registry }
 
 // RecordCommit records the duration of a commit that has just ended.
-func (m *Counters) RecordCommit(began time.Time) { m.commits.Observe(time.Since(began).Seconds()) }
+func (c *Counters) RecordCommit(began time.Time) { c.commits.Observe(time.Since(began).Seconds()) }
 
 // RecordPropagation records how long after its timestamp gossip has delivered a block.
-func (m *Counters) RecordPropagation(after time.Duration) { m.travel.Observe(max(0, after.Seconds())) }
+func (c *Counters) RecordPropagation(after time.Duration) { c.travel.Observe(max(0, after.Seconds())) }
 
 // RecordCheckTime records the duration of n checks that began together at the given time. Each gets an equal share.
-func (m *Counters) RecordCheckTime(what string, since time.Time, n int) {
-	checks, seconds := m.checks.WithLabelValues(what), time.Since(since).Seconds()
+func (c *Counters) RecordCheckTime(what string, since time.Time, n int) {
+	checks, seconds := c.checks.WithLabelValues(what), time.Since(since).Seconds()
 	for range n {
 		checks.Observe(seconds / float64(n))
 	}
 }
 
 // CountVerdict counts the verdict on a gossip message, and returns it.
-func (m *Counters) CountVerdict(what string, out node.Outcome) node.Verdict {
-	m.verdicts.WithLabelValues(what, verdictNames[out.Verdict], reasonOf(out.Why)).Inc()
+func (c *Counters) CountVerdict(what string, out node.Outcome) node.Verdict {
+	c.verdicts.WithLabelValues(what, verdictNames[out.Verdict], reasonOf(out.Why)).Inc()
 	return out.Verdict
 }
 

@@ -32,12 +32,12 @@ type reorgRecord struct {
 	Reorg  rpc.ReorgRecord `json:"reorg"`
 }
 
-func (t reorgRecord) pieceKey(piece int) string {
-	return fmt.Sprintf(keyReorg, t.Number%maxReorgs, piece)
+func (r reorgRecord) pieceKey(piece int) string {
+	return fmt.Sprintf(keyReorg, r.Number%maxReorgs, piece)
 }
 
 // load reads the records from disk. It deletes records that a crash has left incomplete.
-func (s *records) load(from Store) error {
+func (recs *records) load(from Store) error {
 	for slot := range maxReorgs {
 		t := reorgRecord{Number: slot}
 		raw, _, err := t.read(from)
@@ -49,41 +49,41 @@ func (s *records) load(from Store) error {
 			_ = reorgRecord{Number: slot}.deletePieces(from)
 			continue
 		}
-		s.list = append(s.list, t)
-		s.next = max(s.next, t.Number+1)
+		recs.list = append(recs.list, t)
+		recs.next = max(recs.next, t.Number+1)
 	}
-	slices.SortFunc(s.list, func(a, b reorgRecord) int { return a.Number - b.Number })
+	slices.SortFunc(recs.list, func(a, b reorgRecord) int { return a.Number - b.Number })
 	return nil
 }
 
 // addNew adds records for new reorganisations. If there are too many records, it removes the oldest. It returns the
 // records that must be deleted from disk, and those that must be written.
-func (s *records) addNew(lived []node.Reorg) (gone, fresh []reorgRecord) {
-	s.list = append(s.list, s.preview(lived)...)
-	s.next += len(lived)
+func (recs *records) addNew(lived []node.Reorg) (gone, fresh []reorgRecord) {
+	recs.list = append(recs.list, recs.preview(lived)...)
+	recs.next += len(lived)
 	undone := 0
-	for _, t := range s.list {
+	for _, t := range recs.list {
 		undone += len(t.Reorg.Txs)
 	}
-	for len(s.list) > maxReorgs || undone > maxUndone && len(s.list) > 1 {
-		undone -= len(s.list[0].Reorg.Txs)
-		gone, s.list = append(gone, s.list[0]), slices.Clone(s.list[1:])
+	for len(recs.list) > maxReorgs || undone > maxUndone && len(recs.list) > 1 {
+		undone -= len(recs.list[0].Reorg.Txs)
+		gone, recs.list = append(gone, recs.list[0]), slices.Clone(recs.list[1:])
 	}
-	return gone, slices.Clone(s.list[max(0, len(s.list)-len(lived)):])
+	return gone, slices.Clone(recs.list[max(0, len(recs.list)-len(lived)):])
 }
 
 // preview returns the records that addNew will create for the given reorganisations.
-func (s *records) preview(lived []node.Reorg) (list []reorgRecord) {
+func (recs *records) preview(lived []node.Reorg) (list []reorgRecord) {
 	for i, r := range lived {
-		list = append(list, reorgRecord{s.next + i, recordOf(r)})
+		list = append(list, reorgRecord{recs.next + i, recordOf(r)})
 	}
 	return list
 }
 
 // read returns the encoded record from disk, and the number of pieces it consists of.
-func (t reorgRecord) read(from Store) (raw []byte, pieces int, err error) {
+func (r reorgRecord) read(from Store) (raw []byte, pieces int, err error) {
 	for {
-		part, ok, err := from.Get(t.pieceKey(pieces))
+		part, ok, err := from.Get(r.pieceKey(pieces))
 		if err != nil || !ok {
 			return raw, pieces, err
 		}
@@ -92,14 +92,14 @@ func (t reorgRecord) read(from Store) (raw []byte, pieces int, err error) {
 	}
 }
 
-func (t reorgRecord) write(to Store) error {
-	raw, err := json.Marshal(t)
+func (r reorgRecord) write(to Store) error {
+	raw, err := json.Marshal(r)
 	if err != nil {
 		return err
 	}
 	pieces := 0
 	for part := range slices.Chunk(raw, maxPiece) {
-		if err := to.Put(t.pieceKey(pieces), part); err != nil {
+		if err := to.Put(r.pieceKey(pieces), part); err != nil {
 			return err
 		}
 		pieces++
@@ -109,10 +109,10 @@ func (t reorgRecord) write(to Store) error {
 
 // deletePieces deletes the pieces of a record from disk, beginning with the last. If a crash interrupts it, the
 // remaining pieces are still numbered consecutively, so load can find and delete them.
-func (t reorgRecord) deletePieces(in Store) error {
-	_, pieces, err := t.read(in)
+func (r reorgRecord) deletePieces(in Store) error {
+	_, pieces, err := r.read(in)
 	for ; err == nil && pieces > 0; pieces-- {
-		err = in.Put(t.pieceKey(pieces-1), nil)
+		err = in.Put(r.pieceKey(pieces-1), nil)
 	}
 	return err
 }

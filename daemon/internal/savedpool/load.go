@@ -14,56 +14,56 @@ import (
 )
 
 // Load adds the saved transactions to the mempool when the node starts.
-func (m *Saver) Load(t eventloop.Turn, self node.Peer) error {
+func (sv *Saver) Load(t eventloop.Turn, self node.Peer) error {
 	n := t.Node()
-	all, err := m.readMempoolFile()
+	all, err := sv.readMempoolFile()
 	if err != nil {
 		return err
 	}
-	pool, err := m.readSavedTxsFromStore(keyPool)
+	pool, err := sv.readSavedTxsFromStore(keyPool)
 	if err != nil {
 		return err
 	}
-	own, err := m.readSavedTxsFromStore(keyOwn)
+	own, err := sv.readSavedTxsFromStore(keyOwn)
 	if err != nil {
 		return err
 	}
-	m.oldValues = len(pool)
+	sv.oldValues = len(pool)
 	for _, list := range pool {
 		all = append(all, list...)
 	}
-	m.unchecked = len(own)
+	sv.unchecked = len(own)
 	for i, list := range own {
 		var ids []chain.Hash
 		for _, k := range list {
 			ids = append(ids, k.tx.ID())
 		}
-		m.fillSlot(i, slot{ids: ids})
+		sv.fillSlot(i, slot{ids: ids})
 		all = append(all, list...)
 	}
-	m.queueForSlots(m.withoutSlot(all))
-	if err := m.restoreSavedTxs(n, self, all); err != nil {
+	sv.queueForSlots(sv.withoutSlot(all))
+	if err := sv.restoreSavedTxs(n, self, all); err != nil {
 		return err
 	}
 	if rescued := n.TakeRescued(); len(rescued) > 0 { // a final block has forced a long reorganisation in node.New
-		m.queueForSlots(rescued)
-		_ = m.writeMempool(entriesToSave(n), n.Mempool().Seq()) // logs its errors
+		sv.queueForSlots(rescued)
+		_ = sv.writeMempool(entriesToSave(n), n.Mempool().Seq()) // logs its errors
 	}
 	return nil
 }
 
 // withoutSlot returns the own payments that only the mempool's file contains.
-func (m *Saver) withoutSlot(all []savedTx) (txs []chain.CheckedTx) {
-	own := slices.DeleteFunc(slices.Clone(all), func(k savedTx) bool { return !k.own || m.saved[k.tx.ID()] })
-	for _, k := range m.filterValidSavedTxs(own) {
+func (sv *Saver) withoutSlot(all []savedTx) (txs []chain.CheckedTx) {
+	own := slices.DeleteFunc(slices.Clone(all), func(k savedTx) bool { return !k.own || sv.saved[k.tx.ID()] })
+	for _, k := range sv.filterValidSavedTxs(own) {
 		txs = append(txs, k.tx)
 	}
 	return txs
 }
 
 // restoreSavedTxs submits the unconfirmed transactions to the node, and makes it adopt the confirmed own payments.
-func (m *Saver) restoreSavedTxs(n *node.Node, self node.Peer, all []savedTx) error {
-	all, confirmed, err := m.splitConfirmed(all)
+func (sv *Saver) restoreSavedTxs(n *node.Node, self node.Peer, all []savedTx) error {
+	all, confirmed, err := sv.splitConfirmed(all)
 	for _, k := range confirmed {
 		if k.own {
 			n.Adopt(k.tx.ID())
@@ -72,21 +72,21 @@ func (m *Saver) restoreSavedTxs(n *node.Node, self node.Peer, all []savedTx) err
 	if err != nil || len(all) == 0 {
 		return err
 	}
-	err = m.resubmitSavedTxs(n, self, all)
-	m.cfg.Log.Info("restored the mempool", "kept", len(all), "waiting", n.Mempool().Len())
+	err = sv.resubmitSavedTxs(n, self, all)
+	sv.cfg.Log.Info("restored the mempool", "kept", len(all), "waiting", n.Mempool().Len())
 	return err
 }
 
 // readMempoolFile returns the transactions in the mempool's file. If the file does not exist, there are none.
-func (m *Saver) readMempoolFile() ([]savedTx, error) {
-	raw, err := m.cfg.Store.ReadFile(store.MempoolFile)
+func (sv *Saver) readMempoolFile() ([]savedTx, error) {
+	raw, err := sv.cfg.Store.ReadFile(store.MempoolFile)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}
 	if err != nil {
 		return nil, fmt.Errorf("read the mempool of the last run: %w", err)
 	}
-	list := m.decodeSavedTxsOrWarn(store.MempoolFile, raw)
+	list := sv.decodeSavedTxsOrWarn(store.MempoolFile, raw)
 	for i := range list {
 		list[i].yields = true
 	}
@@ -94,10 +94,10 @@ func (m *Saver) readMempoolFile() ([]savedTx, error) {
 }
 
 // decodeSavedTxsOrWarn is like decodeSaved, but if the data is damaged, it logs a warning and returns nil.
-func (m *Saver) decodeSavedTxsOrWarn(name string, raw []byte) []savedTx {
+func (sv *Saver) decodeSavedTxsOrWarn(name string, raw []byte) []savedTx {
 	list, err := decodeSaved(raw)
 	if err != nil {
-		m.cfg.Log.Warn("saved payments are damaged, so the node starts without them", "value", name, "err", err)
+		sv.cfg.Log.Warn("saved payments are damaged, so the node starts without them", "value", name, "err", err)
 	}
 	return list
 }
@@ -106,9 +106,9 @@ func (m *Saver) decodeSavedTxsOrWarn(name string, raw []byte) []savedTx {
 const maxGap = 256
 
 // readSavedTxsFromStore reads numbered values. It treats those that the repair of a damaged database has lost as empty.
-func (m *Saver) readSavedTxsFromStore(key string) (values [][]savedTx, err error) {
+func (sv *Saver) readSavedTxsFromStore(key string) (values [][]savedTx, err error) {
 	for i := 0; i < min(len(values)+maxGap, maxValues); i++ {
-		raw, ok, err := m.cfg.Store.Get(fmt.Sprintf(key, i))
+		raw, ok, err := sv.cfg.Store.Get(fmt.Sprintf(key, i))
 		if err != nil {
 			return nil, fmt.Errorf("read the saved payments: %w", err)
 		}
@@ -116,17 +116,17 @@ func (m *Saver) readSavedTxsFromStore(key string) (values [][]savedTx, err error
 			continue
 		}
 		values = append(values, make([][]savedTx, i-len(values))...)
-		values = append(values, m.decodeSavedTxsOrWarn(fmt.Sprintf(key, i), raw))
+		values = append(values, sv.decodeSavedTxsOrWarn(fmt.Sprintf(key, i), raw))
 	}
 	return values, nil
 }
 
 // splitConfirmed separates the transactions that can return to the mempool from those that are in the best chain.
-func (m *Saver) splitConfirmed(all []savedTx) (left, confirmed []savedTx, err error) {
+func (sv *Saver) splitConfirmed(all []savedTx) (left, confirmed []savedTx, err error) {
 	if len(all) == 0 {
 		return nil, nil, nil
 	}
-	s, err := m.cfg.Loop.Reader()
+	s, err := sv.cfg.Loop.Reader()
 	if err != nil {
 		return nil, nil, err
 	}
@@ -146,9 +146,9 @@ func (m *Saver) splitConfirmed(all []savedTx) (left, confirmed []savedTx, err er
 
 // resubmitSavedTxs submits saved transactions to the node. A transaction may come before its parent, so those with a
 // missing parent are submitted again after the others.
-func (m *Saver) resubmitSavedTxs(n *node.Node, self node.Peer, all []savedTx) error {
-	now := m.cfg.Loop.Clock().WallTime()
-	checked := m.filterValidSavedTxs(all)
+func (sv *Saver) resubmitSavedTxs(n *node.Node, self node.Peer, all []savedTx) error {
+	now := sv.cfg.Loop.Clock().WallTime()
+	checked := sv.filterValidSavedTxs(all)
 	for came := true; came && len(checked) > 0; {
 		came = false
 		var again []recheckedTx
@@ -180,13 +180,13 @@ type recheckedTx struct {
 	own, yields bool // as in savedTx
 }
 
-func (m *Saver) filterValidSavedTxs(all []savedTx) (sound []recheckedTx) {
+func (sv *Saver) filterValidSavedTxs(all []savedTx) (sound []recheckedTx) {
 	for part := range slices.Chunk(all, checkBatch) {
 		txs := make([]*chain.Tx, len(part))
 		for i := range part {
 			txs[i] = part[i].tx
 		}
-		checked, errs := chain.CheckEach(m.cfg.Params, txs)
+		checked, errs := chain.CheckEach(sv.cfg.Params, txs)
 		for i, k := range part {
 			if errs[i] == nil {
 				sound = append(sound, recheckedTx{checked[i], k.own, k.yields})

@@ -90,59 +90,59 @@ func New(life context.Context, cfg Config) *Saver {
 }
 
 // Run writes the mempool to disk periodically, and once more when the node stops.
-func (m *Saver) Run() {
+func (sv *Saver) Run() {
 	every := time.NewTicker(saveEvery)
 	defer every.Stop()
 	for {
 		// only one slot is checked at a time, so that new payments do not have to wait for all of them
 		var lock chansync.Semaphore
-		if m.unchecked > 0 {
-			lock = m.lock
+		if sv.unchecked > 0 {
+			lock = sv.lock
 		}
 		select {
-		case <-m.life.Done():
-			m.lock <- struct{}{} // never released: no payment may be written once Close has returned
-			m.cfg.Loop.DoAfterStop(m.saveAtShutdown)
+		case <-sv.life.Done():
+			sv.lock <- struct{}{} // never released: no payment may be written once Close has returned
+			sv.cfg.Loop.DoAfterStop(sv.saveAtShutdown)
 			return
-		case done := <-m.saveNow:
-			done <- m.saveMempool()
-		case <-m.slotNow:
-			m.assignSlots()
+		case done := <-sv.saveNow:
+			done <- sv.saveMempool()
+		case <-sv.slotNow:
+			sv.assignSlots()
 		case lock <- struct{}{}:
-			m.clearSlotIfSettled()
-			if m.unchecked <= 0 {
-				m.exclusions.Reset()
+			sv.clearSlotIfSettled()
+			if sv.unchecked <= 0 {
+				sv.exclusions.Reset()
 			}
 			lock.Release()
 		case <-every.C:
-			m.unchecked = maxValues // clearSlotIfSettled reduces it to the number of slots
-			m.assignSlots()
-			_ = m.saveMempool()
+			sv.unchecked = maxValues // clearSlotIfSettled reduces it to the number of slots
+			sv.assignSlots()
+			_ = sv.saveMempool()
 		}
 	}
 }
 
-func (m *Saver) saveAtShutdown(t eventloop.Turn) {
-	if seq := t.Pool().Seq(); seq != m.seq.Load() {
-		_ = m.writeMempool(entriesToSave(t.Node()), seq) // logs its errors
+func (sv *Saver) saveAtShutdown(t eventloop.Turn) {
+	if seq := t.Pool().Seq(); seq != sv.seq.Load() {
+		_ = sv.writeMempool(entriesToSave(t.Node()), seq) // logs its errors
 	}
 }
 
 // Checkpoint writes the mempool and the rescued payments, before and after a long reorganisation.
-func (m *Saver) Checkpoint(t eventloop.Turn) {
+func (sv *Saver) Checkpoint(t eventloop.Turn) {
 	all, seq, rescued := entriesToSave(t.Node()), t.Pool().Seq(), t.Node().TakeRescued()
 	_ = t.ServeLooksDuring(func() error {
-		m.queueForSlots(rescued)
-		return m.writeMempool(all, seq) // logs its errors
+		sv.queueForSlots(rescued)
+		return sv.writeMempool(all, seq) // logs its errors
 	})
 }
 
 // Save writes the mempool's file now, if it is outdated.
-func (m *Saver) Save(ctx context.Context) error {
+func (sv *Saver) Save(ctx context.Context) error {
 	done := make(chan error, 1)
 	select {
-	case m.saveNow <- done:
-	case <-m.life.Done():
+	case sv.saveNow <- done:
+	case <-sv.life.Done():
 		return eventloop.ErrStopped
 	case <-ctx.Done():
 		return context.Cause(ctx)
@@ -150,27 +150,27 @@ func (m *Saver) Save(ctx context.Context) error {
 	select {
 	case err := <-done:
 		return err
-	case <-m.life.Done():
+	case <-sv.life.Done():
 		return eventloop.ErrStopped
 	}
 }
 
 // Flush writes the queued payments and the mempool, for a caller that does not call Run.
-func (m *Saver) Flush() error {
-	m.assignSlots()
-	return m.saveMempool()
+func (sv *Saver) Flush() error {
+	sv.assignSlots()
+	return sv.saveMempool()
 }
 
-func (m *Saver) saveMempool() error {
+func (sv *Saver) saveMempool() error {
 	var all []mempool.Entry
 	var seq uint64
-	err := m.cfg.Loop.Do(func(t eventloop.Turn) {
-		if seq = t.Node().Mempool().Seq(); seq != m.seq.Load() {
+	err := sv.cfg.Loop.Do(func(t eventloop.Turn) {
+		if seq = t.Node().Mempool().Seq(); seq != sv.seq.Load() {
 			all = entriesToSave(t.Node())
 		}
 	})
-	if err == nil && seq != m.seq.Load() {
-		err = m.writeMempool(all, seq)
+	if err == nil && seq != sv.seq.Load() {
+		err = sv.writeMempool(all, seq)
 	}
 	return err
 }
@@ -189,29 +189,29 @@ func entriesToSave(n *node.Node) []mempool.Entry {
 
 // writeMempool replaces the mempool's file. It also deletes the database values in which an older version saved the
 // mempool. It deletes the last value first, so that the others are still numbered consecutively after a crash.
-func (m *Saver) writeMempool(all []mempool.Entry, seq uint64) error {
-	m.file.Lock()
-	defer m.file.Unlock()
-	if seq < m.seq.Load() { // a newer state was written in the meantime
+func (sv *Saver) writeMempool(all []mempool.Entry, seq uint64) error {
+	sv.file.Lock()
+	defer sv.file.Unlock()
+	if seq < sv.seq.Load() { // a newer state was written in the meantime
 		return nil
 	}
 	var raw []byte
 	for _, e := range all {
 		raw = appendSavedTx(raw, e.Tx, e.Own)
 	}
-	for _, tx := range m.unslotted {
+	for _, tx := range sv.unslotted {
 		raw = appendSavedTx(raw, tx, true)
 	}
-	err := m.cfg.Store.WriteFile(store.MempoolFile, sealSaved(raw))
-	for err == nil && m.oldValues > 0 {
-		if err = m.cfg.Store.Put(fmt.Sprintf(keyPool, m.oldValues-1), nil); err == nil {
-			m.oldValues--
+	err := sv.cfg.Store.WriteFile(store.MempoolFile, sealSaved(raw))
+	for err == nil && sv.oldValues > 0 {
+		if err = sv.cfg.Store.Put(fmt.Sprintf(keyPool, sv.oldValues-1), nil); err == nil {
+			sv.oldValues--
 		}
 	}
 	if err != nil {
-		m.cfg.Log.Warn("the mempool was not written to disk", "err", err)
+		sv.cfg.Log.Warn("the mempool was not written to disk", "err", err)
 		return err
 	}
-	m.seq.Store(seq)
+	sv.seq.Store(seq)
 	return nil
 }

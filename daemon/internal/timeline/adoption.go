@@ -11,7 +11,7 @@ import (
 
 // recordAdoptions records which blocks of this node's best chain have now been adopted by more than half of the nodes,
 // or by all of them.
-func (c *Timeline) recordAdoptions(now chain.Time, n eventloop.Chain, counted []node.Peer, tips map[node.Peer]chain.Hash) {
+func (tl *Timeline) recordAdoptions(now chain.Time, n eventloop.Chain, counted []node.Peer, tips map[node.Peer]chain.Hash) {
 	best := n.Best()
 	shared := []uint64{best.Height} // for each node that counts towards agreement, the height up to which its chain is the same as ours
 	known := map[chain.Hash]uint64{}
@@ -20,8 +20,8 @@ func (c *Timeline) recordAdoptions(now chain.Time, n eventloop.Chain, counted []
 	}
 	slices.Sort(shared)
 	slices.Reverse(shared)
-	c.markAdoptedUpTo(n, best.ID, shared[len(shared)/2], func(b *blockRecord) *chain.Time { return &b.Quorum }, now)
-	c.markAdoptedUpTo(n, best.ID, shared[len(shared)-1], func(b *blockRecord) *chain.Time { return &b.All }, now)
+	tl.markAdoptedUpTo(n, best.ID, shared[len(shared)/2], func(b *blockRecord) *chain.Time { return &b.Quorum }, now)
+	tl.markAdoptedUpTo(n, best.ID, shared[len(shared)-1], func(b *blockRecord) *chain.Time { return &b.All }, now)
 }
 
 // longestWalk is the number of blocks that SharedHeight examines one by one, before it bisects.
@@ -60,10 +60,12 @@ func SharedHeight(n eventloop.Chain, best chain.State, tip chain.Hash, known map
 // markAdoptedUpTo records that more than half of the nodes, or all of them, have adopted the block at the given height.
 // They have then adopted its ancestors as well. The given function selects the field for the time:
 // Quorum or All. markAdoptedUpTo stops at the first block that already has a time in this field.
-func (c *Timeline) markAdoptedUpTo(n eventloop.Chain, best chain.Hash, height uint64, when func(*blockRecord) *chain.Time, now chain.Time) {
+func (tl *Timeline) markAdoptedUpTo(
+	n eventloop.Chain, best chain.Hash, height uint64, when func(*blockRecord) *chain.Time, now chain.Time,
+) {
 	id, ok := n.Ancestor(best, height)
 	for ok {
-		b := c.blockRecord(id)
+		b := tl.blockRecord(id)
 		if b == nil {
 			return
 		}
@@ -73,7 +75,7 @@ func (c *Timeline) markAdoptedUpTo(n eventloop.Chain, best chain.Hash, height ui
 		}
 		*t = now
 		if b.Seen != 0 {
-			c.agree(t == &b.Quorum, now-b.Seen)
+			tl.agree(t == &b.Quorum, now-b.Seen)
 		}
 		id = b.Prev
 	}

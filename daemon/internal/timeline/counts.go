@@ -36,15 +36,15 @@ type subtotal struct {
 // CountPayments returns the numbers of payments on the best chain up to a height, and from there up to its tip. The
 // count begins with the oldest recorded block. It begins again if that block is undone, or if the chain has grown by
 // more than keptBlocks since the last call.
-func (c *Timeline) CountPayments(best BestChain, tip chain.State, height uint64) (upTo, above int, err error) {
-	p := &c.counter
+func (tl *Timeline) CountPayments(best BestChain, tip chain.State, height uint64) (upTo, above int, err error) {
+	p := &tl.counter
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if err := p.dropUndone(best, tip.Height); err != nil {
 		return 0, 0, err
 	}
 	if len(p.subtotals) == 0 || p.last().height+keptBlocks < tip.Height {
-		p.subtotals = []subtotal{c.baseOf(tip)}
+		p.subtotals = []subtotal{tl.baseOf(tip)}
 	}
 	all, err := p.countUpTo(best, tip.Height)
 	if err != nil {
@@ -56,11 +56,11 @@ func (c *Timeline) CountPayments(best BestChain, tip chain.State, height uint64)
 }
 
 // baseOf returns the newest block of a branch that is not recorded, or else the genesis block.
-func (c *Timeline) baseOf(tip chain.State) subtotal {
-	c.mu.Lock()
-	defer c.mu.Unlock()
+func (tl *Timeline) baseOf(tip chain.State) subtotal {
+	tl.mu.Lock()
+	defer tl.mu.Unlock()
 	base := subtotal{id: tip.ID, height: tip.Height}
-	for b := c.blockRecord(tip.ID); b != nil && base.height > 0; b = c.blockRecord(b.Prev) {
+	for b := tl.blockRecord(tip.ID); b != nil && base.height > 0; b = tl.blockRecord(b.Prev) {
 		base = subtotal{id: b.Prev, height: base.height - 1}
 	}
 	return base

@@ -19,11 +19,11 @@ const cursorFormat = ".%d.%d.%d.%d"
 
 // parseCursor returns the position of a cursor. If the cursor is invalid, or the client has missed records that it
 // needs, whole is true, and the position is that of the oldest records. The caller must hold mu.
-func (c *Timeline) parseCursor(text string, needsAllTxs bool) (at timelineCursor, whole bool) {
-	_, err := fmt.Sscanf(text, c.life+cursorFormat, &at.blocks, &at.moves, &at.txs, &at.conflicts)
-	missedTxs := needsAllTxs && !c.txs.hasAllFrom(at.txs)
-	if err != nil || missedTxs || !c.blocks.hasAllFrom(at.blocks) || !c.moves.hasAllFrom(at.moves) {
-		return timelineCursor{c.blocks.first, c.moves.first, c.txs.first, c.conflicts.first}, true
+func (tl *Timeline) parseCursor(text string, needsAllTxs bool) (at timelineCursor, whole bool) {
+	_, err := fmt.Sscanf(text, tl.life+cursorFormat, &at.blocks, &at.moves, &at.txs, &at.conflicts)
+	missedTxs := needsAllTxs && !tl.txs.hasAllFrom(at.txs)
+	if err != nil || missedTxs || !tl.blocks.hasAllFrom(at.blocks) || !tl.moves.hasAllFrom(at.moves) {
+		return timelineCursor{tl.blocks.first, tl.moves.first, tl.txs.first, tl.conflicts.first}, true
 	}
 	return at, false
 }
@@ -33,20 +33,20 @@ type NodeLister func(moved map[node.Peer]bool) ([]rpc.TimelineNode, error)
 
 // Since returns all records since a cursor. If needsAllTxs is false, it counts the payments that are no longer
 // recorded as omitted, instead of returning the whole timeline.
-func (c *Timeline) Since(cursor string, needsAllTxs bool, nodes NodeLister, loop *eventloop.Loop) (t rpc.Timeline, err error) {
-	c.mu.Lock()
-	c.recordQueuedTxs()
-	from, whole := c.parseCursor(cursor, needsAllTxs)
-	t.Cursor = fmt.Sprintf(c.life+cursorFormat, c.blocks.nextSeq(), c.moves.nextSeq(), c.txs.nextSeq(), c.conflicts.nextSeq())
-	t.Whole, t.First, t.Omitted = whole, from.blocks, int(c.txs.first-min(from.txs, c.txs.first))
-	t.Conflicts = c.conflicts.copyLatest(from.conflicts, keptConflicts)
-	blocks, moves, txs := c.blocks.copyFrom(from.blocks), c.moves.copyFrom(from.moves), c.txs.copyLatest(from.txs, keptTxs)
+func (tl *Timeline) Since(cursor string, needsAllTxs bool, nodes NodeLister, loop *eventloop.Loop) (t rpc.Timeline, err error) {
+	tl.mu.Lock()
+	tl.recordQueuedTxs()
+	from, whole := tl.parseCursor(cursor, needsAllTxs)
+	t.Cursor = fmt.Sprintf(tl.life+cursorFormat, tl.blocks.nextSeq(), tl.moves.nextSeq(), tl.txs.nextSeq(), tl.conflicts.nextSeq())
+	t.Whole, t.First, t.Omitted = whole, from.blocks, int(tl.txs.first-min(from.txs, tl.txs.first))
+	t.Conflicts = tl.conflicts.copyLatest(from.conflicts, keptConflicts)
+	blocks, moves, txs := tl.blocks.copyFrom(from.blocks), tl.moves.copyFrom(from.moves), tl.txs.copyLatest(from.txs, keptTxs)
 	tips := make([]int64, len(moves))
 	for i, m := range moves {
-		tips[i] = c.blockSeq(m.Tip)
+		tips[i] = tl.blockSeq(m.Tip)
 	}
-	tipOf := maps.Clone(c.tipOf)
-	c.mu.Unlock() // unlock early, because the event loop needs this lock, and the rest takes some time
+	tipOf := maps.Clone(tl.tipOf)
+	tl.mu.Unlock() // unlock early, because the event loop needs this lock, and the rest takes some time
 	for _, n := range blocks {
 		t.Blocks = append(t.Blocks, rpc.TimelineBlock{ID: n.ID, Prev: n.Prev, Height: n.Height, Time: n.Time, Seen: int64(n.Seen)})
 	}
@@ -60,7 +60,7 @@ func (c *Timeline) Since(cursor string, needsAllTxs bool, nodes NodeLister, loop
 		_, t.Nodes[i].Heard = tipOf[rpcvalue.ParsePeerName(t.Nodes[i].ID)]
 	}
 	own := tipOf[node.Self]
-	if unlinked := c.unlinkedTips(own, t.Nodes, moves); len(unlinked) > 0 {
+	if unlinked := tl.unlinkedTips(own, t.Nodes, moves); len(unlinked) > 0 {
 		t.Lineages, err = eventloop.Read(loop, func(v eventloop.View) []rpc.Lineage { return lineages(v.Chain(), own, unlinked) })
 	}
 	return t, err
@@ -68,8 +68,8 @@ func (c *Timeline) Since(cursor string, needsAllTxs bool, nodes NodeLister, loop
 
 // blockSeq returns the sequence number of a block, or −1 if the timeline does not contain the block. The caller must
 // hold mu.
-func (c *Timeline) blockSeq(id chain.Hash) int64 {
-	if number, known := c.numbers[id]; known {
+func (tl *Timeline) blockSeq(id chain.Hash) int64 {
+	if number, known := tl.numbers[id]; known {
 		return int64(number)
 	}
 	return -1

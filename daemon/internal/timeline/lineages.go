@@ -17,12 +17,12 @@ const (
 
 // unlinkedTips returns the tips in a result from which a short walk through the records finds no block in common with
 // this node's tip.
-func (c *Timeline) unlinkedTips(own chain.Hash, nodes []rpc.TimelineNode, moves []Move) (tips []chain.Hash) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
+func (tl *Timeline) unlinkedTips(own chain.Hash, nodes []rpc.TimelineNode, moves []Move) (tips []chain.Hash) {
+	tl.mu.Lock()
+	defer tl.mu.Unlock()
 	examined := map[chain.Hash]bool{{}: true}
 	examine := func(tip chain.Hash) {
-		if !examined[tip] && len(tips) < lineageTips && !c.areLinked(own, tip) {
+		if !examined[tip] && len(tips) < lineageTips && !tl.areLinked(own, tip) {
 			tips = append(tips, tip)
 		}
 		examined[tip] = true
@@ -40,16 +40,16 @@ func (c *Timeline) unlinkedTips(own chain.Hash, nodes []rpc.TimelineNode, moves 
 }
 
 // areLinked reports whether the records of two branches meet within firstLook steps. The caller must hold mu.
-func (c *Timeline) areLinked(one, other chain.Hash) bool {
-	a, b := c.blockRecord(one), c.blockRecord(other)
+func (tl *Timeline) areLinked(one, other chain.Hash) bool {
+	a, b := tl.blockRecord(one), tl.blockRecord(other)
 	for steps := 0; a != nil && b != nil && steps < firstLook; steps++ {
 		switch {
 		case a == b:
 			return true
 		case a.Height >= b.Height:
-			a = c.blockRecord(a.Prev)
+			a = tl.blockRecord(a.Prev)
 		default:
-			b = c.blockRecord(b.Prev)
+			b = tl.blockRecord(b.Prev)
 		}
 	}
 	return false

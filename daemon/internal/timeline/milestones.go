@@ -24,14 +24,14 @@ const (
 
 // TipChangesSinceTx returns when a transaction arrived, or 0 if that is unknown. It also returns the tip changes since
 // that time, and up to mostBack earlier ones.
-func (c *Timeline) TipChangesSinceTx(id chain.Hash) (since chain.Time, moves []Move) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	since, known := c.txArrivalTime(id)
+func (tl *Timeline) TipChangesSinceTx(id chain.Hash) (since chain.Time, moves []Move) {
+	tl.mu.Lock()
+	defer tl.mu.Unlock()
+	since, known := tl.txArrivalTime(id)
 	if !known {
 		return 0, nil
 	}
-	list := c.moves.list
+	list := tl.moves.list
 	first, _ := slices.BinarySearchFunc(list, since, func(m Move, at chain.Time) int { return cmp.Compare(m.At, at) })
 	tips := map[chain.Hash]bool{}
 	end := first

@@ -17,11 +17,11 @@ type ownAddresses struct {
 }
 
 // MarkOwn sets the field Own of each payment, given its body, which may be nil.
-func (c *Timeline) MarkOwn(labels map[string]rpc.Label, txs []rpc.TimelineTx, bodies []*chain.Tx) {
-	o := &c.own
+func (tl *Timeline) MarkOwn(labels map[string]rpc.Label, txs []rpc.TimelineTx, bodies []*chain.Tx) {
+	o := &tl.own
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	o.update(c.p, labels)
+	o.update(tl.p, labels)
 	for i, body := range bodies {
 		txs[i].Own = body != nil && o.involves(body)
 	}

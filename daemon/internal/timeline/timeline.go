@@ -98,66 +98,66 @@ func New(p *chain.Params, agree func(quorum bool, after chain.Time)) *Timeline {
 }
 
 // RecordStoredBlocks records the blocks that were in the store when the node started. Their arrival times are unknown.
-func (c *Timeline) RecordStoredBlocks(n eventloop.Chain) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.recordBranch(n, n.Best().ID, 0, firstLook)
-	c.recordSideBranches(n, 0)
+func (tl *Timeline) RecordStoredBlocks(n eventloop.Chain) {
+	tl.mu.Lock()
+	defer tl.mu.Unlock()
+	tl.recordBranch(n, n.Best().ID, 0, firstLook)
+	tl.recordSideBranches(n, 0)
 }
 
 // RecordChanges records new blocks and tip changes. claims lacks those that a peer made
 // before it disconnected, so the timeline shows a split at once. counted lists the peers that count towards agreement.
-func (c *Timeline) RecordChanges(now chain.Time, n eventloop.Chain, claims []node.Claim, counted []node.Peer) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.recordBranch(n, n.Best().ID, now, longestGap)
-	if now-c.leaves >= leavesWait {
-		c.leaves = now
-		c.recordSideBranches(n, now)
+func (tl *Timeline) RecordChanges(now chain.Time, n eventloop.Chain, claims []node.Claim, counted []node.Peer) {
+	tl.mu.Lock()
+	defer tl.mu.Unlock()
+	tl.recordBranch(n, n.Best().ID, now, longestGap)
+	if now-tl.leaves >= leavesWait {
+		tl.leaves = now
+		tl.recordSideBranches(n, now)
 	}
-	moved := c.recordTipChange(now, node.Self, n.Best().ID)
+	moved := tl.recordTipChange(now, node.Self, n.Best().ID)
 	tips := RecentTips(claims, now)
 	heard := maps.Clone(tips)
 	for _, claim := range claims {
-		c.recordClaimedBlock(now, n, claim)
-		if c.isOverdue(now, n, claim) {
+		tl.recordClaimedBlock(now, n, claim)
+		if tl.isOverdue(now, n, claim) {
 			delete(heard, claim.Peer)
 		}
 	}
 	for who, tip := range heard {
-		moved = c.recordTipChange(now, who, tip) || moved
+		moved = tl.recordTipChange(now, who, tip) || moved
 	}
-	for who := range c.tipOf {
+	for who := range tl.tipOf {
 		if _, fresh := heard[who]; !fresh && who != node.Self {
-			moved = c.recordTipChange(now, who, chain.Hash{}) || moved
-			delete(c.tipOf, who)
+			moved = tl.recordTipChange(now, who, chain.Hash{}) || moved
+			delete(tl.tipOf, who)
 		}
 	}
 	if moved {
-		c.recordAdoptions(now, n, counted, tips)
+		tl.recordAdoptions(now, n, counted, tips)
 	}
 }
 
 // recordClaimedBlock records a peer's tip, if the node has its header or the header is plausible.
-func (c *Timeline) recordClaimedBlock(now chain.Time, n eventloop.Chain, claim node.Claim) {
-	if c.blockRecord(claim.ID) != nil {
+func (tl *Timeline) recordClaimedBlock(now chain.Time, n eventloop.Chain, claim node.Claim) {
+	if tl.blockRecord(claim.ID) != nil {
 		return
 	}
 	h, height := claim.Header, claim.Height
-	if _, known := n.Entry(claim.ID); !known && !c.plausibleHeader(h, n.Best()) {
+	if _, known := n.Entry(claim.ID); !known && !tl.plausibleHeader(h, n.Best()) {
 		return
 	}
 	if parent, ok := n.Entry(h.Prev); ok { // the claim's height may be false
 		height = parent.State.Height + 1
 	}
-	c.appendBlockRecord(blockRecord{ID: claim.ID, Prev: h.Prev, Height: height, Time: h.Time, Seen: now})
+	tl.appendBlockRecord(blockRecord{ID: claim.ID, Prev: h.Prev, Height: height, Time: h.Time, Seen: now})
 }
 
 // isOverdue reports whether a peer has fallen behind in work, and has not repeated its claim in time. This reveals a
 // cut that leaves the connection open.
-func (c *Timeline) isOverdue(now chain.Time, n eventloop.Chain, claim node.Claim) bool {
+func (tl *Timeline) isOverdue(now chain.Time, n eventloop.Chain, claim node.Claim) bool {
 	best := n.Best()
-	if now-claim.Made < timeouts.ClaimOverdue(chain.Time(c.p.Spacing*1000)) || best.Height < timeouts.OverdueLag {
+	if now-claim.Made < timeouts.ClaimOverdue(chain.Time(tl.p.Spacing*1000)) || best.Height < timeouts.OverdueLag {
 		return false
 	}
 	id, _ := n.At(best.Height - timeouts.OverdueLag)
@@ -169,8 +169,8 @@ func (c *Timeline) isOverdue(now chain.Time, n eventloop.Chain, claim node.Claim
 // plausibleHeader reports whether a block probably exists, given the header that a peer claims as its tip. To prevent
 // false claims from filling the timeline, the header must have a valid proof of work, with at least a sixteenth of the
 // best block's difficulty.
-func (c *Timeline) plausibleHeader(h chain.Header, best chain.State) bool {
-	return chain.CheckHeader(c.p, h) == nil && h.Bits.Work().Times(16).Cmp(best.Bits.Work()) >= 0
+func (tl *Timeline) plausibleHeader(h chain.Header, best chain.State) bool {
+	return chain.CheckHeader(tl.p, h) == nil && h.Bits.Work().Times(16).Cmp(best.Bits.Work()) >= 0
 }
 
 // RecentTips returns the tip of each peer that claimed one recently.
@@ -189,83 +189,83 @@ func isRecent(now, at chain.Time) bool {
 }
 
 // AddBlock adds a block and its payments to the timeline, unless they are already there.
-func (c *Timeline) AddBlock(now chain.Time, a *chain.Announcement) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.appendBlockRecord(blockRecord{ID: a.Header.ID(), Prev: a.Header.Prev, Height: a.Coinbase.Height, Time: a.Header.Time, Seen: now})
-	c.queueTxs(a.IDs, now)
+func (tl *Timeline) AddBlock(now chain.Time, a *chain.Announcement) {
+	tl.mu.Lock()
+	defer tl.mu.Unlock()
+	tl.appendBlockRecord(blockRecord{ID: a.Header.ID(), Prev: a.Header.Prev, Height: a.Coinbase.Height, Time: a.Header.Time, Seen: now})
+	tl.queueTxs(a.IDs, now)
 }
 
-func (c *Timeline) appendBlockRecord(b blockRecord) {
-	if _, known := c.numbers[b.ID]; known {
+func (tl *Timeline) appendBlockRecord(b blockRecord) {
+	if _, known := tl.numbers[b.ID]; known {
 		return
 	}
-	c.numbers[b.ID] = c.blocks.nextSeq()
-	if gone, full := c.blocks.add(b); full {
-		delete(c.numbers, gone.ID)
+	tl.numbers[b.ID] = tl.blocks.nextSeq()
+	if gone, full := tl.blocks.add(b); full {
+		delete(tl.numbers, gone.ID)
 	}
 }
 
-func (c *Timeline) recordTipChange(now chain.Time, who node.Peer, tip chain.Hash) bool {
-	if at, known := c.tipOf[who]; known && at == tip {
+func (tl *Timeline) recordTipChange(now chain.Time, who node.Peer, tip chain.Hash) bool {
+	if at, known := tl.tipOf[who]; known && at == tip {
 		return false
 	}
-	c.moves.add(Move{now, who, tip, c.tipOf[who]})
-	c.tipOf[who] = tip
+	tl.moves.add(Move{now, who, tip, tl.tipOf[who]})
+	tl.tipOf[who] = tip
 	return true
 }
 
 // recordBranch records the blocks of the branch with the given tip. It starts at the tip, and stops at the first block
 // that it has recorded before, or after the given number of blocks.
-func (c *Timeline) recordBranch(n eventloop.Chain, tip chain.Hash, now chain.Time, most int) {
+func (tl *Timeline) recordBranch(n eventloop.Chain, tip chain.Hash, now chain.Time, most int) {
 	var way []blockRecord
 	for id := tip; len(way) < most; {
 		e, ok := n.Entry(id)
-		if b := c.blockRecord(id); !ok || b != nil && b.linked {
+		if b := tl.blockRecord(id); !ok || b != nil && b.linked {
 			break
 		}
 		way = append(way, blockRecord{ID: id, Prev: e.Header.Prev, Height: e.State.Height, Time: e.State.Time, Seen: now})
 		id = e.Header.Prev
 	}
 	for _, b := range slices.Backward(way) {
-		c.appendBlockRecord(b)
-		c.blockRecord(b.ID).linked = true
+		tl.appendBlockRecord(b)
+		tl.blockRecord(b.ID).linked = true
 	}
 }
 
 // recordSideBranches adds the blocks of recent side branches to the timeline.
-func (c *Timeline) recordSideBranches(n eventloop.Chain, now chain.Time) {
+func (tl *Timeline) recordSideBranches(n eventloop.Chain, now chain.Time) {
 	for _, e := range n.Leaves() {
 		if n.Best().Height-min(n.Best().Height, e.State.Height) < keptBlocks/4 {
-			c.recordBranch(n, e.State.ID, now, firstLook)
+			tl.recordBranch(n, e.State.ID, now, firstLook)
 		}
 	}
 }
 
 // RecordTip records a branch whose events may not be published yet.
-func (c *Timeline) RecordTip(now chain.Time, n eventloop.Chain, tip chain.Hash) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.recordBranch(n, tip, now, longestGap)
+func (tl *Timeline) RecordTip(now chain.Time, n eventloop.Chain, tip chain.Hash) {
+	tl.mu.Lock()
+	defer tl.mu.Unlock()
+	tl.recordBranch(n, tip, now, longestGap)
 }
 
 // blockRecord returns nil if the block is not recorded. The caller must hold mu.
-func (c *Timeline) blockRecord(id chain.Hash) *blockRecord {
-	if number, known := c.numbers[id]; known {
-		return &c.blocks.list[number-c.blocks.first]
+func (tl *Timeline) blockRecord(id chain.Hash) *blockRecord {
+	if number, known := tl.numbers[id]; known {
+		return &tl.blocks.list[number-tl.blocks.first]
 	}
 	return nil
 }
 
 // Limit lowers the number of blocks, tip changes and payments that the timeline keeps, so that tests can reach it. It
 // returns a function that counts the entries in the indexes.
-func (c *Timeline) Limit(most int) (indexed func() int) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.blocks.most, c.moves.most, c.txs.most = most, most, most
+func (tl *Timeline) Limit(most int) (indexed func() int) {
+	tl.mu.Lock()
+	defer tl.mu.Unlock()
+	tl.blocks.most, tl.moves.most, tl.txs.most = most, most, most
 	return func() int {
-		c.mu.Lock()
-		defer c.mu.Unlock()
-		return len(c.numbers) + len(c.seen)
+		tl.mu.Lock()
+		defer tl.mu.Unlock()
+		return len(tl.numbers) + len(tl.seen)
 	}
 }

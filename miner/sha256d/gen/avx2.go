@@ -91,106 +91,106 @@ type ymm struct {
 	follow bool // whether the field xors holds a^b of the last round
 }
 
-func (s *ymm) emitNonceInit() {
-	s.swap = s.addVector(0x00010203, 0x04050607, 0x08090a0b, 0x0c0d0e0f, 0x00010203, 0x04050607, 0x08090a0b, 0x0c0d0e0f)
-	s.step = s.addVector(8, 8, 8, 8, 8, 8, 8, 8)
-	s.VMOVD(s.first, reg.X15)
-	s.VPBROADCASTD(reg.X15, reg.Y15)
-	s.VPADDD(s.addVector(0, 1, 2, 3, 4, 5, 6, 7), reg.Y15, reg.Y15)
-	s.move(reg.Y15, s.count)
+func (ym *ymm) emitNonceInit() {
+	ym.swap = ym.addVector(0x00010203, 0x04050607, 0x08090a0b, 0x0c0d0e0f, 0x00010203, 0x04050607, 0x08090a0b, 0x0c0d0e0f)
+	ym.step = ym.addVector(8, 8, 8, 8, 8, 8, 8, 8)
+	ym.VMOVD(ym.first, reg.X15)
+	ym.VPBROADCASTD(reg.X15, reg.Y15)
+	ym.VPADDD(ym.addVector(0, 1, 2, 3, 4, 5, 6, 7), reg.Y15, reg.Y15)
+	ym.move(reg.Y15, ym.count)
 }
 
-func (s *ymm) broadcast(from operand.Mem, to op) { s.VPBROADCASTD(from, to) }
+func (ym *ymm) broadcast(from operand.Mem, to op) { ym.VPBROADCASTD(from, to) }
 
-func (s *ymm) add(x, y, to op) {
+func (ym *ymm) add(x, y, to op) {
 	if operand.IsMem(y) {
 		x, y = y, x
 	}
 	if operand.IsMem(y) {
-		s.VMOVDQU(y, to)
+		ym.VMOVDQU(y, to)
 		y = to
 	}
-	s.VPADDD(x, y, to)
+	ym.VPADDD(x, y, to)
 }
 
-func (s *ymm) addWord(word operand.Mem, x, to op) {
-	t := s.temp[3]
-	s.broadcast(word, t)
+func (ym *ymm) addWord(word operand.Mem, x, to op) {
+	t := ym.temp[3]
+	ym.broadcast(word, t)
 	if operand.IsMem(to) {
-		s.VPADDD(x, t, t)
-		s.move(t, to)
+		ym.VPADDD(x, t, t)
+		ym.move(t, to)
 		return
 	}
-	s.VPADDD(x, t, to)
+	ym.VPADDD(x, t, to)
 }
 
-func (s *ymm) move(from, to op) { s.VMOVDQU(from, to) }
+func (ym *ymm) move(from, to op) { ym.VMOVDQU(from, to) }
 
 // emitSigma combines the results of two shifts with xor, because AVX2 has no rotation.
-func (s *ymm) emitSigma(x op, how spin) op {
-	t := s.temp
+func (ym *ymm) emitSigma(x op, how spin) op {
+	t := ym.temp
 	if operand.IsMem(x) {
-		s.move(x, t[2])
+		ym.move(x, t[2])
 		x = t[2]
 	}
-	s.VPSRLD(operand.U8(how.by[0]), x, t[0])
+	ym.VPSRLD(operand.U8(how.by[0]), x, t[0])
 	for i, by := range how.by {
 		if i > 0 {
-			s.VPSRLD(operand.U8(by), x, t[1])
-			s.VPXOR(t[1], t[0], t[0])
+			ym.VPSRLD(operand.U8(by), x, t[1])
+			ym.VPXOR(t[1], t[0], t[0])
 		}
 		if i < 2 || !how.shift {
-			s.VPSLLD(operand.U8(32-by), x, t[1])
-			s.VPXOR(t[1], t[0], t[0])
+			ym.VPSLLD(operand.U8(32-by), x, t[1])
+			ym.VPXOR(t[1], t[0], t[0])
 		}
 	}
 	return t[0]
 }
 
-func (s *ymm) choose(e, f, g op) op {
-	t := s.temp[0]
-	s.VPXOR(f, g, t)
-	s.VPAND(e, t, t)
-	s.VPXOR(g, t, t)
+func (ym *ymm) choose(e, f, g op) op {
+	t := ym.temp[0]
+	ym.VPXOR(f, g, t)
+	ym.VPAND(e, t, t)
+	ym.VPXOR(g, t, t)
 	return t
 }
 
 // majority returns b where b equals a or c, and c elsewhere: b ^ (a^b & b^c).
-func (s *ymm) majority(a, b, c op) op {
-	before, now := s.xors[0], s.xors[1]
-	if !s.follow {
-		s.VPXOR(b, c, before)
-		s.follow = true
+func (ym *ymm) majority(a, b, c op) op {
+	before, now := ym.xors[0], ym.xors[1]
+	if !ym.follow {
+		ym.VPXOR(b, c, before)
+		ym.follow = true
 	}
-	s.VPXOR(a, b, now)
-	s.VPAND(now, before, before)
-	s.VPXOR(b, before, before)
-	s.xors = [2]op{now, before}
+	ym.VPXOR(a, b, now)
+	ym.VPAND(now, before, before)
+	ym.VPXOR(b, before, before)
+	ym.xors = [2]op{now, before}
 	return before
 }
 
-func (s *ymm) work(op) op { return s.sum }
+func (ym *ymm) work(op) op { return ym.sum }
 
-func (s *ymm) begin() { s.follow = false }
+func (ym *ymm) begin() { ym.follow = false }
 
-func (s *ymm) nonces(to op) {
-	t, next := s.temp[0], s.temp[1]
-	s.move(s.count, t)
-	s.VPADDD(s.step, t, next)
-	s.move(next, s.count)
-	s.VPSHUFB(s.swap, t, t)
-	s.move(t, to)
+func (ym *ymm) nonces(to op) {
+	t, next := ym.temp[0], ym.temp[1]
+	ym.move(ym.count, t)
+	ym.VPADDD(ym.step, t, next)
+	ym.move(next, ym.count)
+	ym.VPSHUFB(ym.swap, t, t)
+	ym.move(t, to)
 }
 
 // emitTargetCheck tests whether the digest's last word is at most the target's word. AVX2 has no unsigned comparison,
 // so emitTargetCheck tests whether the digest's word equals the minimum of the two. It leaves the 8 bits of the mask in
 // R9.
-func (s *ymm) emitTargetCheck(last op, iv, top operand.Mem) {
-	t, limit := s.temp[0], s.temp[1]
-	s.addWord(iv, last, t)
-	s.VPSHUFB(s.swap, t, t)
-	s.broadcast(top, limit)
-	s.VPMINUD(limit, t, limit)
-	s.VPCMPEQD(limit, t, t)
-	s.VMOVMSKPS(t, reg.R9L)
+func (ym *ymm) emitTargetCheck(last op, iv, top operand.Mem) {
+	t, limit := ym.temp[0], ym.temp[1]
+	ym.addWord(iv, last, t)
+	ym.VPSHUFB(ym.swap, t, t)
+	ym.broadcast(top, limit)
+	ym.VPMINUD(limit, t, limit)
+	ym.VPCMPEQD(limit, t, t)
+	ym.VMOVMSKPS(t, reg.R9L)
 }

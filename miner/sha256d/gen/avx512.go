@@ -61,91 +61,91 @@ type zmm struct {
 }
 
 // emitNonceInit sets the nonces of the first batch. They begin at the first nonce of the search plus the given offset.
-func (s *zmm) emitNonceInit(from uint32) {
+func (z *zmm) emitNonceInit(from uint32) {
 	lanes := make([]uint32, 16)
 	for i := range lanes {
 		lanes[i] = from + uint32(i)
 	}
-	s.VBROADCASTI32X4(s.literals.byteSwapMask(), s.swap)
-	s.VPBROADCASTD(s.first, s.count)
-	s.VPADDD(s.addVector(lanes...), s.count, s.count)
+	z.VBROADCASTI32X4(z.literals.byteSwapMask(), z.swap)
+	z.VPBROADCASTD(z.first, z.count)
+	z.VPADDD(z.addVector(lanes...), z.count, z.count)
 }
 
-func (s *zmm) broadcast(from operand.Mem, to op) { s.VPBROADCASTD(from, to) }
+func (z *zmm) broadcast(from operand.Mem, to op) { z.VPBROADCASTD(from, to) }
 
-func (s *zmm) add(x, y, to op) { s.VPADDD(x, s.ensureInRegister(y, to), to) }
+func (z *zmm) add(x, y, to op) { z.VPADDD(x, z.ensureInRegister(y, to), to) }
 
-func (s *zmm) addWord(word operand.Mem, x, to op) {
+func (z *zmm) addWord(word operand.Mem, x, to op) {
 	if operand.IsMem(to) {
-		s.VPADDD_BCST(word, x, s.sum)
-		s.move(s.sum, to)
+		z.VPADDD_BCST(word, x, z.sum)
+		z.move(z.sum, to)
 		return
 	}
-	s.VPADDD_BCST(word, s.ensureInRegister(x, to), to)
+	z.VPADDD_BCST(word, z.ensureInRegister(x, to), to)
 }
 
 // ensureInRegister returns x if it is a register. Otherwise, it loads x from memory into the given register, and
 // returns that register.
-func (s *zmm) ensureInRegister(x, to op) op {
+func (z *zmm) ensureInRegister(x, to op) op {
 	if operand.IsMem(x) {
-		s.move(x, to)
+		z.move(x, to)
 		return to
 	}
 	return x
 }
 
-func (s *zmm) move(from, to op) { s.VMOVDQA32(from, to) }
+func (z *zmm) move(from, to op) { z.VMOVDQA32(from, to) }
 
-func (s *zmm) emitSigma(x op, how spin) op {
-	t := s.temp
-	x = s.ensureInRegister(x, t[3])
-	s.VPRORD(operand.U8(how.by[0]), x, t[0])
-	s.VPRORD(operand.U8(how.by[1]), x, t[1])
+func (z *zmm) emitSigma(x op, how spin) op {
+	t := z.temp
+	x = z.ensureInRegister(x, t[3])
+	z.VPRORD(operand.U8(how.by[0]), x, t[0])
+	z.VPRORD(operand.U8(how.by[1]), x, t[1])
 	if how.shift {
-		s.VPSRLD(operand.U8(how.by[2]), x, t[2])
+		z.VPSRLD(operand.U8(how.by[2]), x, t[2])
 	} else {
-		s.VPRORD(operand.U8(how.by[2]), x, t[2])
+		z.VPRORD(operand.U8(how.by[2]), x, t[2])
 	}
-	s.VPTERNLOGD(xor3, t[2], t[1], t[0])
+	z.VPTERNLOGD(xor3, t[2], t[1], t[0])
 	return t[0]
 }
 
-func (s *zmm) choose(e, f, g op) op {
-	s.VPTERNLOGD(ifElse, f, e, g)
+func (z *zmm) choose(e, f, g op) op {
+	z.VPTERNLOGD(ifElse, f, e, g)
 	return g
 }
 
-func (s *zmm) majority(a, b, c op) op {
-	s.move(a, s.temp[0])
-	s.VPTERNLOGD(most, c, b, s.temp[0])
-	return s.temp[0]
+func (z *zmm) majority(a, b, c op) op {
+	z.move(a, z.temp[0])
+	z.VPTERNLOGD(most, c, b, z.temp[0])
+	return z.temp[0]
 }
 
-func (s *zmm) work(slot op) op {
-	if s.sum != nil {
-		return s.sum
+func (z *zmm) work(slot op) op {
+	if z.sum != nil {
+		return z.sum
 	}
 	return slot
 }
 
-func (s *zmm) begin() {}
+func (z *zmm) begin() {}
 
-func (s *zmm) nonces(to op) {
-	words := s.work(to)
-	s.VPSHUFB(s.swap, s.count, words)
+func (z *zmm) nonces(to op) {
+	words := z.work(to)
+	z.VPSHUFB(z.swap, z.count, words)
 	if words != to {
-		s.move(words, to)
+		z.move(words, to)
 	}
-	s.addWord(s.internWord(s.step), s.count, s.count)
+	z.addWord(z.internWord(z.step), z.count, z.count)
 }
 
 // emitTargetCheck reverses the bytes of the word before comparing it, because digest words are big-endian and the
 // target is little-endian.
-func (s *zmm) emitTargetCheck(last op, iv, top operand.Mem) {
-	t := s.temp[0]
-	s.addWord(iv, last, t)
-	s.VPSHUFB(s.swap, t, t)
+func (z *zmm) emitTargetCheck(last op, iv, top operand.Mem) {
+	t := z.temp[0]
+	z.addWord(iv, last, t)
+	z.VPSHUFB(z.swap, t, t)
 	const atMost = operand.U8(2)
-	s.VPCMPUD_BCST(atMost, top, t, reg.K1)
-	s.KMOVW(reg.K1, s.masks)
+	z.VPCMPUD_BCST(atMost, top, t, reg.K1)
+	z.KMOVW(reg.K1, z.masks)
 }

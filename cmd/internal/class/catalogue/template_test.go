@@ -106,14 +106,14 @@ type extractor struct {
 	messages []*message
 }
 
-func (x *extractor) add(e entry, file, note string) {
-	i := slices.IndexFunc(x.messages, func(m *message) bool { return m.key() == e.key() })
+func (ex *extractor) add(e entry, file, note string) {
+	i := slices.IndexFunc(ex.messages, func(m *message) bool { return m.key() == e.key() })
 	if i < 0 {
-		i, x.messages = len(x.messages), append(x.messages, &message{entry: e})
+		i, ex.messages = len(ex.messages), append(ex.messages, &message{entry: e})
 	}
-	m := x.messages[i]
+	m := ex.messages[i]
 	if m.plural != e.plural {
-		x.t.Errorf("%s: %q has another plural in %s", file, e.id, m.files[0])
+		ex.t.Errorf("%s: %q has another plural in %s", file, e.id, m.files[0])
 	}
 	if !slices.Contains(m.files, file) {
 		m.files = append(m.files, file)
@@ -122,15 +122,15 @@ func (x *extractor) add(e entry, file, note string) {
 }
 
 // addChoices adds the choices that are not numbers, in the context in which the page looks them up.
-func (x *extractor) addChoices(c *lesson.Chapter, question string, choices []string) {
+func (ex *extractor) addChoices(c *lesson.Chapter, question string, choices []string) {
 	for _, choice := range choices {
 		if _, err := strconv.Atoi(choice); err != nil {
-			x.add(entry{context: "chapter " + c.Name, id: choice}, "cmd/internal/class/lesson", "An answer to: "+question)
+			ex.add(entry{context: "chapter " + c.Name, id: choice}, "cmd/internal/class/lesson", "An answer to: "+question)
 		}
 	}
 }
 
-func (x *extractor) addSources(root fs.FS) {
+func (ex *extractor) addSources(root fs.FS) {
 	done := map[string]bool{"web/src/text/catalogue.ts": true}
 	for _, folder := range folders {
 		err := fs.WalkDir(root, folder, func(file string, _ fs.DirEntry, err error) error {
@@ -140,11 +140,11 @@ func (x *extractor) addSources(root fs.FS) {
 			}
 			done[file] = true
 			source, err := fs.ReadFile(root, file)
-			x.addCalls(file, string(source), calls)
+			ex.addCalls(file, string(source), calls)
 			return err
 		})
 		if err != nil {
-			x.t.Fatal(err)
+			ex.t.Fatal(err)
 		}
 	}
 }
@@ -161,7 +161,7 @@ var (
 	notePattern     = regexp.MustCompile(`Translators: (.*?)(?: \*/\}?)?\n.*$`)
 )
 
-func (x *extractor) addCalls(file, source string, calls *regexp.Regexp) {
+func (ex *extractor) addCalls(file, source string, calls *regexp.Regexp) {
 	for _, at := range calls.FindAllStringSubmatchIndex(source, -1) {
 		if at[3] > at[2] { // a declaration, or a method of the same name
 			continue
@@ -179,14 +179,14 @@ func (x *extractor) addCalls(file, source string, calls *regexp.Regexp) {
 			argument := argumentPattern.FindString(rest)
 			*text, rest = valueOf(argument), rest[len(argument):]
 			if *text == "" {
-				x.t.Fatalf("%s:%d: a text for the catalogue must be a string literal", file, 1+strings.Count(before, "\n"))
+				ex.t.Fatalf("%s:%d: a text for the catalogue must be a string literal", file, 1+strings.Count(before, "\n"))
 			}
 		}
 		note := ""
 		if found := notePattern.FindStringSubmatch(before[max(0, len(before)-400):]); found != nil {
 			note = found[1]
 		}
-		x.add(e, file, note)
+		ex.add(e, file, note)
 	}
 }
 

@@ -42,49 +42,49 @@ func randomBytes(r *rand.Rand, n int) (b []byte) {
 }
 
 // spendableCoins returns the builder's coins that a child of parent can spend, in random order. It omits small ones.
-func (u *builder) spendableCoins(parent *block) (list []chain.Coin) {
+func (bld *builder) spendableCoins(parent *block) (list []chain.Coin) {
 	for b := parent; b != nil; b = b.parent {
 		for _, c := range b.diff.Created {
-			usable := slices.Contains(u.owners, c.Owner) && c.Value > chain.CRN/100
-			if usable && u.tree.params.Mature(c, parent.state.Height+1) && parent.unspentCoin(c.OutPoint) != nil {
+			usable := slices.Contains(bld.owners, c.Owner) && c.Value > chain.CRN/100
+			if usable && bld.tree.params.Mature(c, parent.state.Height+1) && parent.unspentCoin(c.OutPoint) != nil {
 				list = append(list, c)
 			}
 		}
 	}
-	return shuffled(u.rand, list)
+	return shuffled(bld.rand, list)
 }
 
 // newPayment returns a signed payment with two outputs and a fee.
-func (u *builder) newPayment(coins ...chain.Coin) *chain.Tx {
-	tx := &chain.Tx{Memo: randomBytes(u.rand, u.rand.IntN(9))}
+func (bld *builder) newPayment(coins ...chain.Coin) *chain.Tx {
+	tx := &chain.Tx{Memo: randomBytes(bld.rand, bld.rand.IntN(9))}
 	var sum chain.Amount
 	for _, c := range coins {
 		tx.Inputs = append(tx.Inputs, chain.Input{Prev: c.OutPoint, Value: c.Value, Owner: c.Owner})
 		sum += c.Value
 	}
-	fee := chain.Amount(1000 + u.rand.IntN(9000))
-	tx.Outputs = []chain.Output{{Value: sum / 2, To: pick(u.rand, u.owners)}, {Value: sum - sum/2 - fee, To: pick(u.rand, u.owners)}}
-	return u.sign(tx)
+	fee := chain.Amount(1000 + bld.rand.IntN(9000))
+	tx.Outputs = []chain.Output{{Value: sum / 2, To: pick(bld.rand, bld.owners)}, {Value: sum - sum/2 - fee, To: pick(bld.rand, bld.owners)}}
+	return bld.sign(tx)
 }
 
 // newLargePayment returns a payment with the given number of further outputs.
-func (u *builder) newLargePayment(c chain.Coin, outputs int) *chain.Tx {
-	tx := u.newPayment(c)
+func (bld *builder) newLargePayment(c chain.Coin, outputs int) *chain.Tx {
+	tx := bld.newPayment(c)
 	tx.Outputs[0].Value -= chain.Amount(outputs)
 	tx.Outputs = append(tx.Outputs, slices.Repeat([]chain.Output{{Value: 1, To: c.Owner}}, outputs)...)
-	return u.sign(tx)
+	return bld.sign(tx)
 }
 
 // newPaymentOfSize returns a payment of exactly the given number of bytes.
-func (u *builder) newPaymentOfSize(c chain.Coin, size int) *chain.Tx {
+func (bld *builder) newPaymentOfSize(c chain.Coin, size int) *chain.Tx {
 	const emptyPayment, output = 240, 40 // upper bounds in bytes
-	tx := u.newLargePayment(c, (size-emptyPayment)/output)
-	tx.Memo = append(tx.Memo, randomBytes(u.rand, size-tx.Size())...)
-	return u.sign(tx)
+	tx := bld.newLargePayment(c, (size-emptyPayment)/output)
+	tx.Memo = append(tx.Memo, randomBytes(bld.rand, size-tx.Size())...)
+	return bld.sign(tx)
 }
 
-func (u *builder) sign(tx *chain.Tx) *chain.Tx {
-	_ = tx.Sign(u.tree.params.GenesisID(), u.keys) // the builder spends only coins whose keys it has
+func (bld *builder) sign(tx *chain.Tx) *chain.Tx {
+	_ = tx.Sign(bld.tree.params.GenesisID(), bld.keys) // the builder spends only coins whose keys it has
 	return tx
 }
 
@@ -103,16 +103,16 @@ type draft struct {
 }
 
 // newDraft returns a valid child of parent.
-func (u *builder) newDraft(parent *block, txs ...*chain.Tx) *draft {
-	p, height := u.tree.params, parent.state.Height+1
+func (bld *builder) newDraft(parent *block, txs ...*chain.Tx) *draft {
+	p, height := bld.tree.params, parent.state.Height+1
 	header := chain.Header{
 		Version: chain.HeaderVersion, Prev: parent.id, Time: parent.state.Time + uint32(p.Spacing), Bits: chain.NextBits(p, parent.state),
 	}
 	coinbase := &chain.Coinbase{
-		Height: height, Outputs: []chain.Output{{Value: p.Subsidy(height), To: pick(u.rand, u.owners)}},
-		Extra: randomBytes(u.rand, chain.MinCoinbase-4+u.rand.IntN(9)), // long enough for a coinbase without outputs
+		Height: height, Outputs: []chain.Output{{Value: p.Subsidy(height), To: pick(bld.rand, bld.owners)}},
+		Extra: randomBytes(bld.rand, chain.MinCoinbase-4+bld.rand.IntN(9)), // long enough for a coinbase without outputs
 	}
-	d := &draft{builder: u, parent: parent, Block: &chain.Block{Header: header, Coinbase: coinbase}}
+	d := &draft{builder: bld, parent: parent, Block: &chain.Block{Header: header, Coinbase: coinbase}}
 	d.addPayments(txs...)
 	return d
 }
@@ -198,11 +198,11 @@ func (d *draft) mineAndAddToTree() *block {
 }
 
 // buildBlocksOn returns n valid blocks on top of parent, oldest first. If gaps are given, each block has one of them.
-func (u *builder) buildBlocksOn(parent *block, n int, gaps ...uint32) (list []*block) {
+func (bld *builder) buildBlocksOn(parent *block, n int, gaps ...uint32) (list []*block) {
 	for range n {
-		d := u.newDraft(parent)
+		d := bld.newDraft(parent)
 		if len(gaps) > 0 {
-			d.Header.Time = parent.state.Time + pick(u.rand, gaps)
+			d.Header.Time = parent.state.Time + pick(bld.rand, gaps)
 		}
 		parent = d.mineAndAddToTree()
 		list = append(list, parent)
@@ -211,6 +211,6 @@ func (u *builder) buildBlocksOn(parent *block, n int, gaps ...uint32) (list []*b
 }
 
 // buildBranchFrom returns first, followed by n valid blocks on top of it.
-func (u *builder) buildBranchFrom(first *block, n int) []*block {
-	return append([]*block{first}, u.buildBlocksOn(first, n)...)
+func (bld *builder) buildBranchFrom(first *block, n int) []*block {
+	return append([]*block{first}, bld.buildBlocksOn(first, n)...)
 }

@@ -29,58 +29,58 @@ func newGateway(n Node, send func(message)) *gateway {
 }
 
 // sendTipIfChanged sends the node's tip if it has changed.
-func (w *gateway) sendTipIfChanged() {
-	if tip := w.node.Tip(); tip != w.announced && tip != (chain.Hash{}) {
-		w.announced = tip
-		w.handle(message{Type: typeGet, ID: &tip})
+func (g *gateway) sendTipIfChanged() {
+	if tip := g.node.Tip(); tip != g.announced && tip != (chain.Hash{}) {
+		g.announced = tip
+		g.handle(message{Type: typeGet, ID: &tip})
 	}
 }
 
 // sendTipAndNewPayments sends the node's tip again, and its new payments.
-func (w *gateway) sendTipAndNewPayments() {
-	w.announced = chain.Hash{}
-	w.sendTipIfChanged()
-	for _, raw := range w.node.Payments() {
-		if id := chain.SumHash(raw); !w.offered[id] {
-			w.offered[id] = true
-			w.send(message{Type: typePayment, Hex: raw})
+func (g *gateway) sendTipAndNewPayments() {
+	g.announced = chain.Hash{}
+	g.sendTipIfChanged()
+	for _, raw := range g.node.Payments() {
+		if id := chain.SumHash(raw); !g.offered[id] {
+			g.offered[id] = true
+			g.send(message{Type: typePayment, Hex: raw})
 		}
 	}
 }
 
 // handle handles a message from a guest.
-func (w *gateway) handle(m message) {
+func (g *gateway) handle(m message) {
 	switch m.Type {
 	case typeGet:
-		if raw := w.node.Block(*m.ID); raw != nil {
-			w.send(message{Type: typeBlock, To: m.From, Hex: raw})
+		if raw := g.node.Block(*m.ID); raw != nil {
+			g.send(message{Type: typeBlock, To: m.From, Hex: raw})
 		}
 	case typePayment:
 		if tx, err := chain.DecodeTx(m.Hex); err == nil {
-			w.node.Pay(tx)
+			g.node.Pay(tx)
 		}
 	case typeBlock:
-		if b, err := chain.DecodeBlock(m.Hex); err == nil && w.node.Block(b.ID()) == nil {
-			w.submitWithAncestors(b, m.From)
+		if b, err := chain.DecodeBlock(m.Hex); err == nil && g.node.Block(b.ID()) == nil {
+			g.submitWithAncestors(b, m.From)
 		}
 	}
 }
 
 // submitWithAncestors submits b and its ancestors, or requests the first one that is missing. The descendants of b
 // follow when the guest next sends its tip.
-func (w *gateway) submitWithAncestors(b *chain.Block, from string) {
-	w.orphans[b.ID()] = b
+func (g *gateway) submitWithAncestors(b *chain.Block, from string) {
+	g.orphans[b.ID()] = b
 	path := []*chain.Block{b}
-	for w.orphans[b.Header.Prev] != nil {
-		b = w.orphans[b.Header.Prev]
+	for g.orphans[b.Header.Prev] != nil {
+		b = g.orphans[b.Header.Prev]
 		path = append(path, b)
 	}
-	if w.node.Block(b.Header.Prev) == nil {
-		w.send(message{Type: typeGet, To: from, ID: &b.Header.Prev})
+	if g.node.Block(b.Header.Prev) == nil {
+		g.send(message{Type: typeGet, To: from, ID: &b.Header.Prev})
 		return
 	}
 	for _, b := range slices.Backward(path) {
-		w.node.Submit(b)
-		delete(w.orphans, b.ID())
+		g.node.Submit(b)
+		delete(g.orphans, b.ID())
 	}
 }

@@ -139,25 +139,25 @@ func (p Program) start(ctx context.Context) (*process, error) {
 	return c, nil
 }
 
-func (c *process) stop() {
-	c.kill()
-	c.wait()
+func (p *process) stop() {
+	p.kill()
+	p.wait()
 }
 
-func (c *process) readLines(stdout io.Reader) {
-	defer close(c.lines)
+func (p *process) readLines(stdout io.Reader) {
+	defer close(p.lines)
 	lines := bufio.NewScanner(stdout)
 	lines.Buffer(nil, maxLine)
 	for lines.Scan() {
-		c.lines <- bytes.Clone(lines.Bytes())
+		p.lines <- bytes.Clone(lines.Bytes())
 	}
-	c.overflow = errors.Is(lines.Err(), bufio.ErrTooLong)
+	p.overflow = errors.Is(lines.Err(), bufio.ErrTooLong)
 }
 
 // exchangeEvent sends an event and returns the answer. It calls verify for each question that the program asks before.
-func (c *process) exchangeEvent(ctx context.Context, e event, verify func(*question) (bool, *Failure)) (*answer, *Failure) {
-	limit := c.program.Timeout
-	if limit > 0 && c.spent > runTimeouts*limit {
+func (p *process) exchangeEvent(ctx context.Context, e event, verify func(*question) (bool, *Failure)) (*answer, *Failure) {
+	limit := p.program.Timeout
+	if limit > 0 && p.spent > runTimeouts*limit {
 		return nil, slow("your program needed more than %v for one run", runTimeouts*limit)
 	}
 	if e.Turn == 1 {
@@ -168,18 +168,18 @@ func (c *process) exchangeEvent(ctx context.Context, e event, verify func(*quest
 		defer cancel()
 		ctx = limited
 	}
-	defer func(begun time.Time) { c.spent += time.Since(begun) }(time.Now())
-	c.log.beginTurn(e.Turn)
-	c.send(ctx, e)
+	defer func(begun time.Time) { p.spent += time.Since(begun) }(time.Now())
+	p.log.beginTurn(e.Turn)
+	p.send(ctx, e)
 	for {
-		a, f := c.readAnswer(ctx)
+		a, f := p.readAnswer(ctx)
 		switch {
 		case f != nil:
 			return nil, f
 		case a == nil:
-			return nil, c.stopAndExplainTimeout(e.Turn, limit)
+			return nil, p.stopAndExplainTimeout(e.Turn, limit)
 		case a.Verify == nil && a.Turn != e.Turn:
-			return nil, c.badAnswer(`your answer has the "turn" %d instead of %d: answer each event exactly once, and repeat its turn`,
+			return nil, p.badAnswer(`your answer has the "turn" %d instead of %d: answer each event exactly once, and repeat its turn`,
 				a.Turn, e.Turn)
 		case a.Verify == nil:
 			return a, nil
@@ -188,36 +188,36 @@ func (c *process) exchangeEvent(ctx context.Context, e event, verify func(*quest
 		if f != nil {
 			return nil, f
 		}
-		c.send(ctx, map[string]bool{"valid": valid})
+		p.send(ctx, map[string]bool{"valid": valid})
 	}
 }
 
-func (c *process) send(ctx context.Context, v any) {
+func (p *process) send(ctx context.Context, v any) {
 	line, _ := json.Marshal(v) // events always have an encoding
 	line = append(line, '\n')
-	c.input.Write(line)
+	p.input.Write(line)
 	select {
-	case c.toStdin <- line:
+	case p.toStdin <- line:
 	case <-ctx.Done():
 	}
 }
 
 // readAnswer returns the next answer, and adds all other lines to the log. It returns neither an answer nor a failure
 // if ctx ends first.
-func (c *process) readAnswer(ctx context.Context) (*answer, *Failure) {
+func (p *process) readAnswer(ctx context.Context) (*answer, *Failure) {
 	for {
 		select {
 		case <-ctx.Done():
 			return nil, nil
-		case line, open := <-c.lines:
+		case line, open := <-p.lines:
 			if !open {
-				return nil, c.stopAndExplainExit(ctx)
+				return nil, p.stopAndExplainExit(ctx)
 			}
 			if text := answerIn(line); text != nil {
-				c.answered = line
-				return c.decodeAnswer(text)
+				p.answered = line
+				return p.decodeAnswer(text)
 			}
-			fmt.Fprintf(&c.log, "%s\n", line)
+			fmt.Fprintf(&p.log, "%s\n", line)
 		}
 	}
 }
@@ -239,7 +239,7 @@ func answerIn(line []byte) []byte {
 	return nil
 }
 
-func (c *process) decodeAnswer(text []byte) (*answer, *Failure) {
+func (p *process) decodeAnswer(text []byte) (*answer, *Failure) {
 	a, d := new(answer), json.NewDecoder(bytes.NewReader(text))
 	d.DisallowUnknownFields()
 	err := d.Decode(a)
@@ -250,42 +250,42 @@ func (c *process) decodeAnswer(text []byte) (*answer, *Failure) {
 	if wrong, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
 		why = fmt.Sprintf("%q cannot be a JSON %s", wrong.Field, wrong.Value)
 	}
-	return nil, c.badAnswer("your answer has the wrong form: %.100s", why)
+	return nil, p.badAnswer("your answer has the wrong form: %.100s", why)
 }
 
 // badAnswer returns a failure that quotes the last answer, which the student may have meant for the log.
-func (c *process) badAnswer(format string, args ...any) *Failure {
+func (p *process) badAnswer(format string, args ...any) *Failure {
 	const rule = `a line that ends in JSON with "tip" or "verify" is an answer: to log such a line, use standard error`
 	f := failuref(format, args...)
-	f.Hint = fmt.Sprintf("you wrote %.200s\n%s", c.answered, rule)
+	f.Hint = fmt.Sprintf("you wrote %.200s\n%s", p.answered, rule)
 	return f
 }
 
 // stopAndExplainExit gives the program until ctx ends to exit. Its output may close shortly before that, and killing it
 // at once would hide its exit code.
-func (c *process) stopAndExplainExit(ctx context.Context) *Failure {
-	defer c.stop()
-	if c.overflow {
+func (p *process) stopAndExplainExit(ctx context.Context) *Failure {
+	defer p.stop()
+	if p.overflow {
 		return failuref("your program wrote a line that is too long: more than %d MB", maxLine>>20)
 	}
-	unregister := context.AfterFunc(ctx, c.kill)
+	unregister := context.AfterFunc(ctx, p.kill)
 	defer unregister()
-	_ = c.stdin.Close() // or a program that has only closed its output would wait for the next event
-	c.wait()
-	return exited(c.cmd, "your program ended without an answer")
+	_ = p.stdin.Close() // or a program that has only closed its output would wait for the next event
+	p.wait()
+	return exited(p.cmd, "your program ended without an answer")
 }
 
 // stopAndExplainTimeout closes the program's input, which makes most programs flush their output and end.
-func (c *process) stopAndExplainTimeout(turn int, limit time.Duration) *Failure {
+func (p *process) stopAndExplainTimeout(turn int, limit time.Duration) *Failure {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 	defer cancel()
-	_ = c.stdin.Close() // this also ends a write that is blocked
-	a, _ := c.readAnswer(ctx)
+	_ = p.stdin.Close() // this also ends a write that is blocked
+	a, _ := p.readAnswer(ctx)
 	switch {
 	case a != nil:
 		return slow("your program answered only after %v, when its input was closed: "+
 			"read one line at a time, end each answer with a line break, and flush it", limit)
-	case strings.Contains(logOfTurns(c.log.String(), turn), "tip"):
+	case strings.Contains(logOfTurns(p.log.String(), turn), "tip"):
 		return slow("your program gave no answer within %v: an answer is JSON on a single line of standard output", limit)
 	}
 	return slow("your program gave no answer within %v: look for an endless loop, or an event that it does not answer", limit)

@@ -15,19 +15,19 @@ func newIndex[T any](list []T, keys func(T) []string) index {
 	return x
 }
 
-func (x index) add(keys []string, position int) {
+func (idx index) add(keys []string, position int) {
 	for _, key := range keys {
-		if at, found := slices.BinarySearch(x[key], position); !found {
-			x[key] = slices.Insert(x[key], at, position)
+		if at, found := slices.BinarySearch(idx[key], position); !found {
+			idx[key] = slices.Insert(idx[key], at, position)
 		}
 	}
 }
 
 // first returns the lowest position that has one of the keys and matches, or -1.
-func (x index) first(keys []string, matches func(position int) bool) int {
+func (idx index) first(keys []string, matches func(position int) bool) int {
 	lowest := -1
 	for _, key := range keys {
-		candidates := x[key]
+		candidates := idx[key]
 		if lowest >= 0 {
 			end, _ := slices.BinarySearch(candidates, lowest)
 			candidates = candidates[:end]
@@ -40,9 +40,9 @@ func (x index) first(keys []string, matches func(position int) bool) int {
 }
 
 // all returns the positions that have one of the keys.
-func (x index) all(keys []string) (positions []int) {
+func (idx index) all(keys []string) (positions []int) {
 	for _, key := range keys {
-		positions = append(positions, x[key]...)
+		positions = append(positions, idx[key]...)
 	}
 	slices.Sort(positions)
 	return slices.Compact(positions)
