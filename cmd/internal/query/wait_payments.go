@@ -11,8 +11,8 @@ import (
 )
 
 // paymentReader reads the payments to some addresses, without mining rewards. A miner's address can have millions of
-// those, so it reads each history only back to the previous call. Only the first page includes rewards: the newest one
-// marks how far a call has read.
+// those, so it reads each history only back to the previous call. Only the newest pages include rewards, because
+// one of them may mark how far that call has read.
 type paymentReader struct {
 	addresses func() ([]string, error) // called for each query, because a wallet gets new addresses
 	histories map[string]history
@@ -73,11 +73,28 @@ func (h history) updated(ctx context.Context, node *rpc.Client, address string, 
 		if len(page) < size || last.Height == nil || last.Position == nil {
 			return next, nil
 		}
-		page, err = cmdutil.FetchPaymentPage(ctx, node, address, historyPage, rpc.Place{Height: *last.Height, Position: *last.Position})
+		page, err = h.nextPage(ctx, node, address, rpc.Place{Height: *last.Height, Position: *last.Position})
 		if err != nil {
 			return next, err
 		}
 	}
+}
+
+// nextPage continues a history below a place. It includes rewards only if h.newest is near, because finding that spares
+// the node a search through all older ones.
+func (h history) nextPage(ctx context.Context, node *rpc.Client, address string, below rpc.Place) ([]rpc.Account, error) {
+	if h.endsShortlyBelow(below.Height) {
+		return cmdutil.Call[[]rpc.Account](ctx, node, "getaddresshistory", address, historyPage, below.Height, below.Position)
+	}
+	return cmdutil.FetchPaymentPage(ctx, node, address, historyPage, below)
+}
+
+func (h history) endsShortlyBelow(height uint64) bool {
+	if h.newest == nil || h.newest.Height == nil {
+		return false
+	}
+	end := *h.newest.Height
+	return end <= height && height < end+historyPage
 }
 
 // endsWith reports whether a transaction is the newest confirmed one of h, in the same block. The older ones are then
