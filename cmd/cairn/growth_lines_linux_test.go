@@ -39,10 +39,12 @@ var refusedLines = map[string]string{
 
 // unmeasured lists commands and methods. With a star, it includes all subcommands.
 var unmeasured = byReason{
-	"make their own chains, or use none":        "course *, lab *, sim *, config *, finality *, network new, node logs, mine bench, man",
-	"handle every block by their nature":        "db *",
+	"make their own chains, or use none": `course *, lab *, sim *, config *, network new, node logs, mine bench, man,
+		finality key, finality network, finality verify`,
+	"handle every block by their nature":        "db verify, db reindex, db export, db import",
 	"reads as node rm":                          "network rm",
-	"start or stop a node, as revertstate does": "node, node start, node restart, node stop, regtest, rpc stop",
+	"start a node, as revertstate does":         "node, node start, regtest",
+	"list all blocks once, for a new neighbour": "node stop, node restart, rpc stop",
 	"start a miner, which reads as generate":    "mine start, rpc setgenerate",
 	"need validators, and read only votes":      "rpc getevidence, rpc resumevoting",
 	"needs a node with wallets: see measureAll": "rpc getwalletbalances",
