@@ -151,10 +151,10 @@ func OfLabOrSim(line string) bool {
 	return strings.HasPrefix(line+" ", "cairn lab ") || strings.HasPrefix(line+" ", "cairn sim ")
 }
 
-// StartCommand returns the command that starts the user's node at the address, or else that of the data directory.
+// StartCommand returns the command that starts the stopped node at the address, or else that of the data directory.
 func (t Target) StartCommand() string {
 	n, err := t.Node()
-	if atAddress, isOwn := t.SilentNode(); isOwn {
+	if atAddress, isOwn := t.SilentNode(); isOwn && !atAddress.IsRunning() {
 		n = atAddress
 	}
 	switch {
