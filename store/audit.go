@@ -26,9 +26,13 @@ func CheckFiles(c Config) error {
 }
 
 func checkTables(c Config) error {
-	l := databaseCheck{dir: c.Dir, folder: filepath.Join(c.Dir, databaseFolder)}
+	m, _ := readMark(c.Dir) // Open reports the error
+	if m.Beginning {
+		return nil // Open creates the database again
+	}
+	l := databaseCheck{dir: c.Dir, folder: m.currentDatabase(c.Dir)}
 	if err := l.listFiles(); err != nil {
-		return damage(c.Dir, "the folder", err)
+		return damage(c.Dir, wholeFolder, err)
 	}
 	if err := l.readManifest(badgerOptions(c)); err != nil {
 		return nil // do not return the error, because Open describes it in more detail

@@ -49,6 +49,16 @@ type marker struct {
 	Swap string `json:"swap,omitempty"`
 }
 
+// currentDatabase returns the path of the database that the next Open uses. During a swap, that is the new one, also
+// before it has been renamed.
+func (m marker) currentDatabase(dir string) string {
+	rebuilt := filepath.Join(dir, newFolder)
+	if _, err := os.Lstat(rebuilt); err == nil && m.Swap != "" {
+		return rebuilt
+	}
+	return filepath.Join(dir, databaseFolder)
+}
+
 // LockedError is returned if another process uses the data folder.
 type LockedError = dirlock.LockedError
 
@@ -189,15 +199,11 @@ func isExpected(patterns []string, name string) bool {
 // mark writes the file instead. This happens before the database is created. If a crash interrupts that, the next
 // open recognizes the folder by the file, and creates the database.
 func mark(c Config) (marker, error) {
-	raw, err := smallfile.Read(filepath.Join(c.Dir, markFile))
+	m, err := readMark(c.Dir)
 	if errors.Is(err, fs.ErrNotExist) {
 		m := marker{Format: format, Network: c.Params.Name, Genesis: c.Params.GenesisID(), Beginning: true}
 		return m, writeMark(c, m)
 	}
-	if err != nil {
-		return marker{}, fmt.Errorf("read whose folder %s is: %w", c.Dir, err)
-	}
-	m, err := parseMark(c.Dir, raw)
 	switch {
 	case err != nil:
 		return m, err
@@ -207,6 +213,14 @@ func mark(c Config) (marker, error) {
 		return m, &GenesisError{Dir: c.Dir, Network: m.Network, Have: m.Genesis, Want: c.Params.GenesisID()}
 	}
 	return m, nil
+}
+
+func readMark(dir string) (marker, error) {
+	raw, err := smallfile.Read(filepath.Join(dir, markFile))
+	if err != nil {
+		return marker{}, fmt.Errorf("read whose folder %s is: %w", dir, err)
+	}
+	return parseMark(dir, raw)
 }
 
 // writeMark atomically replaces the mark file. It also syncs the folders, because a power failure could otherwise
@@ -228,9 +242,10 @@ func writeMark(c Config, m marker) error {
 	return nil
 }
 
-// Remove deletes the store in a folder and keeps all other files. The store must not be open.
+// Remove deletes the store in a folder and keeps all other files. The store must not be open. Remove also deletes the
+// database of an interrupted Rebuild, from which the next Rebuild would bring the deleted blocks back.
 func Remove(dir string) error {
-	for _, name := range []string{databaseFolder, MempoolFile, markFile} {
+	for _, name := range []string{newFolder, databaseFolder, MempoolFile, markFile} {
 		if err := os.RemoveAll(filepath.Join(dir, name)); err != nil {
 			return err
 		}

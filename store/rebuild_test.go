@@ -124,7 +124,8 @@ func TestTwoRebuildsInOneSecondKeepBothBackups(t *testing.T) {
 	}
 }
 
-// After a crash between any two renames of the swap, the next Open completes it.
+// After a crash between any two renames of the swap, CheckFiles reads the new database, and the next Open completes
+// the swap.
 func TestOpenCompletesInterruptedRebuildSwap(t *testing.T) {
 	p := chaintest.Easy()
 	from, _, want := livedFolder(t, p)
@@ -149,6 +150,14 @@ func TestOpenCompletesInterruptedRebuildSwap(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
+		old := m.Swap
+		if moves == 0 {
+			old = databaseFolder
+		}
+		edit(t, first(t, dir, old+"/*.sst"), bent(20))
+		if err := CheckFiles(c); err != nil {
+			t.Errorf("after %d moves: %v", moves, err)
+		}
 		again := openBadger(t, p, dir)
 		sameDisks(t, flushedKeys(t, again.chainDB), withoutPast(t, again, want))
 		if _, err := os.Stat(at(newFolder)); !errors.Is(err, fs.ErrNotExist) {
@@ -157,6 +166,18 @@ func TestOpenCompletesInterruptedRebuildSwap(t *testing.T) {
 		if m, err := mark(c); err != nil || m.Swap != "" {
 			t.Errorf("the mark still says %+v, %v", m, err)
 		}
+	}
+}
+
+// A crash during the first Open can leave the mark file without the database's folder.
+func TestCheckFilesAcceptsInterruptedFirstOpen(t *testing.T) {
+	c := Config{Dir: t.TempDir(), Params: chaintest.Easy()}
+	if _, err := mark(c); err != nil {
+		t.Fatal(err)
+	}
+	remove(t, c.Dir, databaseFolder)
+	if err := CheckFiles(c); err != nil {
+		t.Error(err)
 	}
 }
 

@@ -98,7 +98,11 @@ func (n Node) Label() string {
 func (n Node) Is(dir string) bool { return SameFile(n.Dir, dir) }
 
 // HasDatabase reports whether the node has a chain.
-func (n Node) HasDatabase() bool { return exists(filepath.Join(n.Dir, "chain")) }
+func (n Node) HasDatabase() bool {
+	has := func(name string) bool { return exists(filepath.Join(n.Dir, name)) }
+	isBeingRebuilt := has("chain.new") && has("store.json") // a killed reindex may have renamed only the old database
+	return has("chain") || isBeingRebuilt
+}
 
 // IsRunning reports whether a process holds the node's data directory. It may still be starting.
 func (n Node) IsRunning() bool {
