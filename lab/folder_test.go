@@ -272,6 +272,9 @@ func TestKilledLabCanBeResumed(t *testing.T) {
 		t.Fatalf("resume: %v", err)
 	}
 	end(t, again)
+	if last, err := lastLab(dir); err != nil || last.Nodes[0].RPC != again.Nodes[0].RPC {
+		t.Errorf("the plan lacks the last address, %s: %+v, %v", again.Nodes[0].RPC, last, err)
+	}
 	plan(t, dir, 1)
 }
 

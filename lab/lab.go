@@ -39,7 +39,7 @@ const MaxNodes = 64
 // Files in a lab's folder.
 const (
 	stateFile   = labdir.StateFile // description of the lab; deleted when the lab ends
-	planFile    = "plan.json"      // description of the lab; remains after the lab has ended, so that it can be continued
+	planFile    = labdir.PlanFile  // description of the lab; remains after the lab has ended, so that it can be continued
 	networkFile = datadir.Network  // consensus rules and genesis block
 	HistoryFile = "lab.jsonl"      // events and payments of the lab
 	NodeHistory = datadir.History  // history of one node, in the node's folder
@@ -205,6 +205,9 @@ func Resume(dir string) (*Lab, error) {
 		return nil, errors.Join(err, lock.Release())
 	}
 	l.lock = lock
+	if err := l.saveDescription(planFile); err != nil { // commands recognise the new ports also after the lab's end
+		return nil, errors.Join(err, l.release())
+	}
 	return l, nil
 }
 

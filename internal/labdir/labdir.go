@@ -18,6 +18,9 @@ import (
 // StateFile is the name of the file that describes a lab. It is deleted when the lab ends.
 const StateFile = "lab.json"
 
+// PlanFile is the name of a description that remains after the lab has ended, so that the lab can be continued.
+const PlanFile = "plan.json"
+
 // ErrNone is returned if no lab is running in a folder.
 var ErrNone = errors.New("no lab is running")
 

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"cairn/cmd/internal/localnode"
+	"cairn/internal/labdir"
 	"cairn/rpc"
 )
 
@@ -27,9 +28,41 @@ func (t Target) AnsweringNode() (n localnode.Node, isOwn bool) {
 	})
 }
 
-// SilentNode is like AnsweringNode for a command that gets no answer. A stopped node counts with its last address.
+// SilentNode is like AnsweringNode for a command that gets no answer. A stopped node counts with its last address. The
+// address of a lab that has ended is the user's own too, but none of its nodes can start, so n is the selected node.
 func (t Target) SilentNode() (n localnode.Node, isOwn bool) {
-	return t.addressedNode(func(localnode.Node) bool { return true })
+	n, isOwn = t.addressedNode(func(localnode.Node) bool { return true })
+	if isOwn || !t.isAddressOfLastLab() {
+		return n, isOwn
+	}
+	selected, _ := t.Node() // Dial reports the error
+	return selected, true
+}
+
+// isAddressOfLastLab reports whether --rpc was the address of a node of the lab in LabDir, or of the lab whose folder
+// contains --cookie or the data directory.
+func (t Target) isAddressOfLastLab() bool {
+	var dirs []string
+	if dir, err := t.LabDir(); err == nil {
+		dirs = append(dirs, dir)
+	}
+	if t.Cookie.Value != "" {
+		dirs = append(dirs, filepath.Join(t.Cookie.Value, "..", ".."))
+	}
+	if t.DataDir.Value != "" {
+		dirs = append(dirs, filepath.Join(t.DataDir.Value, ".."))
+	}
+	given, _ := HostPort(t.RPC.Flag, t.RPC.Value) // Dial reports the error
+	for _, dir := range dirs {
+		var plan struct{ Nodes []struct{ RPC string } }
+		_ = labdir.Read(filepath.Join(dir, labdir.PlanFile), &plan) // most folders have had no lab
+		for _, n := range plan.Nodes {
+			if leadsTo(ConnectableAddress(given), n.RPC) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 func (t Target) addressedNode(isCandidate func(localnode.Node) bool) (n localnode.Node, isOwn bool) {

@@ -8,6 +8,7 @@ import (
 	"cairn/cmd/internal/localnode"
 	"cairn/dirlock"
 	"cairn/internal/datadir"
+	"cairn/internal/labdir"
 )
 
 func TestOwnAddresses(t *testing.T) {
@@ -21,6 +22,8 @@ func TestOwnAddresses(t *testing.T) {
 	h.lab(usualLab, "127.0.0.1:1005")
 	h.lab("course", "127.0.0.1:1006")
 	h.write("course/node1", datadir.RPCAddr, "127.0.0.1:1006")
+	h.write(usualLab, labdir.PlanFile, `{"nodes":[{"rpc":"127.0.0.1:1007"}]}`)
+	h.write("ended", labdir.PlanFile, `{"nodes":[{"rpc":"127.0.0.1:1008"}]}`)
 
 	cases := map[string]struct{ answering, silent string }{
 		"":                     {"home", "home"},
@@ -37,10 +40,14 @@ func TestOwnAddresses(t *testing.T) {
 		"$rpc=192.0.2.1:1003":  {},
 		"$rpc=1004":            {"", "cat"},
 		"$rpc=1005":            {"", "node1"},
+		"$rpc=1007":            {"", "home"},
+		"$rpc=192.0.2.1:1007":  {},
+		"$rpc=1008":            {},
 
 		"--rpc=1001 --node=home":                   {"home", "home"},
 		"file:rpc=9000 --data-dir=" + ben:          {"ben", "ben"},
 		"--rpc=1006 --cookie=course/node1/.cookie": {"node1", "node1"},
+		"--rpc=1008 --cookie=ended/node1/.cookie":  {"", "home"},
 	}
 	interfaces, _ := net.InterfaceAddrs() // nothing is called at these addresses
 	for _, a := range interfaces {
