@@ -46,6 +46,7 @@ func TestAdviceReachesItsNodeOrSaysWhere(t *testing.T) {
 			for _, line := range lines {
 				s.checkAdvice(line, s.node.Dir)
 			}
+			s.checkAdvice(bumpWithNodesWallet, s.node.Dir)
 			for _, line := range commandsFor(s.neighbour) {
 				s.checkAdvice(line, s.neighbour.Dir)
 			}
@@ -55,6 +56,9 @@ func TestAdviceReachesItsNodeOrSaysWhere(t *testing.T) {
 	t.Run("raw warnings", checkRawWarnings)
 	t.Run("raw deletions", checkRawDeletions)
 }
+
+// bumpWithNodesWallet calls its node, but names a file on that node's computer.
+const bumpWithNodesWallet = "cairn bump TXID --wallet /srv/shop.json"
 
 // notFromNode lists the folders and files whose texts no running node sends about itself. Those of the commands are
 // left to checkSilentServer, and rpc/unsupported.go is about the caller's wallet.
@@ -220,7 +224,8 @@ func (s seat) checkAdvice(line, dir string) {
 	if len(printed) != 6 {
 		s.Fatalf("%s is not in each message once: %s", line, output)
 	}
-	worksHere := !s.hasServer || (dir == s.node.Dir && callsNode(line))
+	needsOnlyRPC := dir == s.node.Dir && callsNode(line) && line != bumpWithNodesWallet
+	worksHere := !s.hasServer || needsOnlyRPC
 	for _, p := range slices.CompactFunc(printed, slices.Equal) {
 		switch command, saysWhere := p[1], p[2] != ""; {
 		case saysWhere == worksHere:
