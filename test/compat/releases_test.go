@@ -40,6 +40,7 @@ var releases = []release{
 	{"0.18.0", "0cbf2faf"},
 	{"0.19.0", "f9ec11f7"},
 	{"0.20.0", "bdbddb40"},
+	{"0.21.0", "315a965e"},
 }
 
 const (
