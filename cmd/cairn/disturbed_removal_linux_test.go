@@ -9,6 +9,7 @@ import (
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
+	"cairn/cmd/internal/target"
 	"cairn/internal/datadir"
 	"cairn/internal/testenv"
 	"cairn/internal/testfile"
@@ -59,4 +60,32 @@ func TestDisturbedRemovalNamesHoldingAtOneHeight(t *testing.T) {
 			}
 		}
 	}
+}
+
+// An interrupt makes the reading of a holding fail, but a removal continues after other such failures.
+func TestInterruptedRemovalDeletesNothing(t *testing.T) {
+	w := newWorld(t)
+	w.addStoppedNode(1)
+	ben, err := localnode.NamedDir("ben")
+	w.must(err)
+	removal := checkedCommand{name: "node rm", execute: func(s *stepper) cmdtest.Result {
+		return cmdtest.RunContext(t, s.ctx, "node", "rm", "ben", "--yes")
+	}}
+	hasWallet := func() bool { return target.Exists(filepath.Join(ben, datadir.Wallet)) }
+	for request := 1; hasWallet(); request++ {
+		wasInTime := false
+		r := w.run(removal, func(r *run) delivery {
+			if len(r.steps) == request && hasWallet() {
+				wasInTime = true
+				r.interrupt()
+			}
+			return delivered
+		})
+		if !wasInTime && request > 1 {
+			r.Expect(t, cmdutil.ExitOK, "deleted ben")
+			return
+		}
+		r.Expect(t, cmdutil.ExitUnknown, "nothing was deleted")
+	}
+	t.Error("an interrupted removal has deleted the wallet")
 }

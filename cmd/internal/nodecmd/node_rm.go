@@ -99,6 +99,9 @@ func (rm *removal) remove(env *cmdutil.Env, nodes localnode.Nodes, question stri
 	if lock, err := localnode.LockStarts(env.Context()); err == nil { // a node that starts now would remember a deleted one
 		defer lock.Close()
 	}
+	if env.Context().Err() != nil { // the steps above continue after an error, and so after Ctrl-C
+		return nil, cmdutil.Unknown(errors.New("interrupted: nothing was deleted"))
+	}
 	err := whileLocked(nodes, func() error {
 		for i := range removed {
 			if err := removed[i].deleteFiles(); err != nil {
