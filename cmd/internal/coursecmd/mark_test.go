@@ -1,6 +1,7 @@
 package coursecmd
 
 import (
+	"context"
 	"fmt"
 	"net"
 	"os"
@@ -13,10 +14,15 @@ import (
 	"cairn/cmd/internal/cmdtest"
 	"cairn/internal/testenv"
 	"cairn/internal/testfile"
+	"cairn/internal/testproc"
 )
 
+func markArgs(sandbox string) []string {
+	return []string{"course", "mark", "class", "results", "--sandbox", sandbox, "--seeds", "1", "--timeout", "0", "--jobs", "1"}
+}
+
 func markClass(t *testing.T, sandbox string) cmdtest.Result {
-	return cmdtest.Run(t, "course", "mark", "class", "results", "--sandbox", sandbox, "--seeds", "1", "--timeout", "0", "--jobs", "1")
+	return cmdtest.Run(t, markArgs(sandbox)...)
 }
 
 func TestMarkWritesOneRowForEachStudent(t *testing.T) {
@@ -100,6 +106,38 @@ func TestMarkKeepsTheFailureOfEachMark(t *testing.T) {
 	folders, _ := os.ReadDir("results/failures")
 	if len(rows) != 2 || len(folders) != 2 || rows[1]["folder in failures"] != folders[1].Name() {
 		t.Errorf("the folders are %v for %v", folders, rows)
+	}
+}
+
+func TestMarkKeepsFeedbackOfUnfinishedStudentsAfterInterrupt(t *testing.T) {
+	testenv.Program(t, "sh")
+	const commands = "sh build.sh\nsh node.sh"
+	inFolderWith(t, map[string]string{
+		"class/ann/" + commandFile: commands, "class/ann/build.sh": "exit 3",
+		"class/ben/" + commandFile: commands, "class/ben/build.sh": "exit 4",
+		"class/cat/" + commandFile: commands, "class/cat/build.sh": "exit 5",
+	})
+	markClass(t, "none").Expect(t, 0)
+	building, err := filepath.Abs("building")
+	if err != nil {
+		t.Fatal(err)
+	}
+	testfile.Write(t, "class/ann/build.sh", "exit 6")
+	testfile.Write(t, "class/ben/build.sh", fmt.Sprintf(": >%q; exec sleep 600", filepath.ToSlash(building)))
+	ctx, interrupt := context.WithCancel(t.Context())
+	defer interrupt()
+	ended := make(chan cmdtest.Result, 1)
+	go func() { ended <- cmdtest.RunContext(t, ctx, markArgs("none")...) }()
+	testproc.Until(t, "ben's build runs", func() bool {
+		_, err := os.Stat(building)
+		return err == nil
+	})
+	interrupt()
+	(<-ended).Expect(t, 2, "interrupted")
+	for student, want := range map[string]string{"ann": "exit status 6", "ben": "exit status 4", "cat": "exit status 5"} {
+		if got := testfile.Text(t, "results/failures", student, failureFile); !strings.Contains(got, want) {
+			t.Errorf("the failure of %s lacks %q:\n%s", student, want, got)
+		}
 	}
 }
 
