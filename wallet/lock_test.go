@@ -3,6 +3,8 @@ package wallet_test
 import (
 	"context"
 	"errors"
+	"runtime"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -74,8 +76,12 @@ func TestLockExcludesOthersAndReloadsWalletFile(t *testing.T) {
 	}
 	next(t, mine, wallet.Change) // the holder of the lock can lock again
 	hurry := wallet.HurryLock()
-	if _, err := other.NextAddress(wallet.Change); !errors.Is(err, wallet.ErrInUse) {
-		t.Errorf("advanced a counter while another program held the lock: %v", err)
+	_, err = other.NextAddress(wallet.Change)
+	if !errors.Is(err, wallet.ErrInUse) {
+		t.Fatalf("advanced a counter while another program held the lock: %v", err)
+	}
+	if hasJobControl := runtime.GOOS != "windows"; strings.Contains(err.Error(), "`fg`") != hasJobControl {
+		t.Errorf("the advice is wrong for %s: %v", runtime.GOOS, err)
 	}
 	hurry()
 	gone, cancel := context.WithCancel(t.Context())

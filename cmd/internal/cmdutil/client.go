@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"cairn/internal/advice"
 	"cairn/rpc"
 )
 
@@ -66,7 +67,7 @@ func WithAnswerTimeout(run func(*Env, *rpc.Client, []string) error) func(*Env, *
 		err := run(env.WithContext(ctx), node, args)
 		if errors.Is(ctx.Err(), context.DeadlineExceeded) && err != nil {
 			return Unknown(fmt.Errorf("the node accepted the call but did not answer within %v: its process may be suspended, "+
-				"or its machine overloaded", answerTimeout))
+				"or its machine overloaded%s", answerTimeout, advice.IfSuspended()))
 		}
 		return err
 	}

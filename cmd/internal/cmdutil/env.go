@@ -15,6 +15,7 @@ type Env struct {
 	Out     io.Writer // for results, which may be data; text should pass through Printable
 	Err     io.Writer // for progress, warnings and prompts
 	JSON    bool      // whether results are printed as JSON
+	Quiet   bool      // whether the user has given --quiet
 	Version string    // version of the program
 
 	ctx   context.Context
@@ -28,7 +29,9 @@ func NewEnv(cmd *cobra.Command) *Env {
 		In: cmd.InOrStdin(), Out: Verbatim(cmd.OutOrStdout()), Err: cmd.ErrOrStderr(),
 		Version: cmd.Root().Version, ctx: cmd.Context(), cmd: cmd, flags: cmd.Flags(),
 	}
-	env.JSON, _ = env.flags.GetBool("json") // false if the command has no such flag
+	// Each is false if the command has no such flag.
+	env.JSON, _ = env.flags.GetBool("json")
+	env.Quiet, _ = env.flags.GetBool("quiet")
 	return env
 }
 

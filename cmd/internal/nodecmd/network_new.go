@@ -129,7 +129,7 @@ func localValidators(p *chain.Params) (list []*chain.Validator) {
 
 // createNetwork adds a named network with its first nodes. If it fails, it leaves nothing behind.
 func createNetwork(env *cmdutil.Env, rules networkRules) (p *chain.Params, err error) {
-	lock, err := localnode.LockStarts(env.Context())
+	lock, err := lockStarts(env)
 	if err != nil {
 		return nil, err
 	}

@@ -96,7 +96,7 @@ func (rm *removal) remove(env *cmdutil.Env, nodes localnode.Nodes, question stri
 	if err := confirmDeletion(env, rm.yes, question); err != nil {
 		return nil, err
 	}
-	if lock, err := localnode.LockStarts(env.Context()); err == nil { // a node that starts now would remember a deleted one
+	if lock, err := lockStarts(env); err == nil { // a node that starts now would remember a deleted one
 		defer lock.Close()
 	}
 	if env.Context().Err() != nil { // the steps above continue after an error, and so after Ctrl-C

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
 	"slices"
 	"strings"
 	"time"
@@ -163,21 +164,24 @@ func (o *startOptions) prepare(env *cmdutil.Env, names []string) (r startRequest
 
 // withStartLock calls start with the command's node. Other starts wait until it returns, so it must not ask the user.
 func withStartLock(env *cmdutil.Env, start func(localnode.Node) error) error {
-	before, err := env.Target().Node()
-	if err != nil {
-		return err
-	}
-	note, logs := env.Notes(), cmdutil.NodeCommand("logs", before)
-	slow := time.AfterFunc(slowNote, func() { note("still starting: `cairn node list` and `" + logs + "` show more") })
-	defer slow.Stop()
-	if lock, err := localnode.LockStarts(env.Context()); err == nil { // without it, the directory still admits only one node
+	if lock, err := lockStarts(env); err == nil { // without it, the directory still admits only one node
 		defer lock.Close()
 	}
 	n, err := env.Target().Node() // another start may have changed it
 	if err := cmp.Or(env.Context().Err(), err); err != nil {
 		return err
 	}
+	note, logs := env.Notes(), cmdutil.NodeCommand("logs", n)
+	slow := time.AfterFunc(slowNote, func() { note("still starting: `cairn node list` and `" + logs + "` show more") })
+	defer slow.Stop()
 	return start(n)
+}
+
+// lockStarts is like localnode.LockStarts, but explains a long wait.
+func lockStarts(env *cmdutil.Env) (*os.File, error) {
+	stopNote := env.NoteLockWait("another command that is starting or deleting a node, or creating a network")
+	defer stopNote()
+	return localnode.LockStarts(env.Context())
 }
 
 // warnOfOtherNetwork warns if the node that the user has named belongs to another network than the selected one. The

@@ -8,6 +8,7 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/target"
+	"cairn/internal/advice"
 )
 
 // showRunning is the result of `cairn node start` for a node that already runs.
@@ -17,7 +18,8 @@ func (r startRequest) showRunning(n localnode.Node) error {
 		if err := checkCookie(n); err != nil {
 			return err
 		}
-		return fmt.Errorf("process %d holds %s, but does not answer: it may be starting or stopping, so try again later", result.PID, n.Dir)
+		return fmt.Errorf("process %d holds %s, but does not answer: it may be starting or stopping, so try again later%s",
+			result.PID, n.Dir, advice.IfSuspended())
 	}
 	given := r.flagsForKnownNode(n)
 	result.Ignored = flagsOnlyIn(given, n.Last.Flags)

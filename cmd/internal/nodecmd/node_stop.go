@@ -17,6 +17,7 @@ import (
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/target"
 	"cairn/dirlock"
+	"cairn/internal/advice"
 	"cairn/internal/datadir"
 )
 
@@ -128,8 +129,8 @@ func stopNode(env *cmdutil.Env, n localnode.Node) (outcome string, err error) {
 		}
 	}
 	if process.Wait(ctx) != nil {
-		return "is still running", fmt.Errorf("process %d of %v has not ended: try again, or kill it; its next start recovers the chain",
-			process.PID, n)
+		return "is still running", fmt.Errorf("process %d of %v has not ended: try again, or kill it; its next start recovers the chain%s",
+			process.PID, n, advice.IfSuspended())
 	}
 	return "has stopped", nil
 }

@@ -19,9 +19,9 @@ import (
 
 type sendOptions struct {
 	spendOptions
-	wait                 query.WaitOptions
-	memo                 string
-	all, signOnly, quiet bool
+	wait          query.WaitOptions
+	memo          string
+	all, signOnly bool
 }
 
 // SendCommand returns the command `cairn send`.
@@ -59,7 +59,7 @@ func SendCommand() *cobra.Command {
 	f.BoolVar(&o.signOnly, "sign-only", false,
 		"print the signed payment in hex without sending it; send it with a node's page or cairn rpc sendrawtransaction "+
 			"before your next payment, which may spend the same coins")
-	f.BoolVar(&o.quiet, "quiet", false, "print only the payment's id, for scripts")
+	f.Bool("quiet", false, "print only the payment's id, for scripts")
 	return cmd
 }
 
@@ -88,7 +88,7 @@ func (o *sendOptions) run(env *cmdutil.Env, args []string) error {
 		pay.next = o.wait.CommandLine(env, pay.txIDs()...)
 		pay.watch = env.ToSameNode("cairn watch " + pay.shortIDs() + " --until 6")
 	}
-	pay.quiet = o.quiet
+	pay.quiet = env.Quiet
 	switch {
 	case pay.sent && wait.Depth > 0:
 		return waitForDepth(env, wait, pay)
@@ -176,7 +176,7 @@ func (o *sendOptions) listClass(s *spender, pay *payment) {
 	case o.willAsk(s):
 		pay.printList(s.env.Err, each)
 	case s.env.JSON:
-	case o.quiet, o.signOnly:
+	case s.env.Quiet, o.signOnly:
 		pay.printList(s.env.Err, each)
 	default:
 		pay.printList(s.env.Out, each)

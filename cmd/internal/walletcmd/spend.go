@@ -49,7 +49,9 @@ func (o *spendOptions) withSpender(env *cmdutil.Env, read func(*walletview.View)
 		return err
 	}
 	if !o.dryRun {
+		stopNote := env.NoteLockWait("another command that uses the wallet, and may be asking a question")
 		release, err := w.Lock(env.Context())
+		stopNote()
 		if err != nil {
 			return err
 		}
