@@ -53,6 +53,7 @@ func TestAdviceReachesItsNodeOrSaysWhere(t *testing.T) {
 		})
 	}
 	t.Run("silent server", checkSilentServer)
+	t.Run("first node", checkFirstNode)
 	t.Run("raw warnings", checkRawWarnings)
 	t.Run("raw deletions", checkRawDeletions)
 }
@@ -320,6 +321,42 @@ func runWithAnyArguments(t *testing.T, cmd *cobra.Command) string {
 	}
 	return output
 }
+
+// checkFirstNode runs the commands that suggest a first node in an empty home. That node would take a tunnel's port.
+func checkFirstNode(t *testing.T) {
+	for _, c := range []struct {
+		variable, file string
+		want           string
+	}{
+		{variable: "CAIRN_RPC=9000", want: "CAIRN_RPC sets the RPC address 127.0.0.1:9000; if that is a server's, remove it"},
+		{file: "rpc = 9001", want: "the config file sets the RPC address 127.0.0.1:9001; if that is a server's, remove it"},
+		{variable: "CAIRN_RPC=9000", file: "rpc = 9001", want: "CAIRN_RPC sets the RPC address 127.0.0.1:9000"},
+		{want: firstNode},
+		{variable: "CAIRN_RPC=0", want: firstNode},
+		{variable: "CAIRN_NODE_RPC=9000", want: firstNode},
+		{file: "[node]\nrpc = 9001", want: firstNode},
+	} {
+		t.Run(c.variable+c.file, func(t *testing.T) {
+			run := cmdtest.InEmptyHome(t)
+			if name, value, isSet := strings.Cut(c.variable, "="); isSet {
+				t.Setenv(name, value)
+			}
+			if err := os.MkdirAll(".cairn/dev", 0o700); err != nil {
+				t.Fatal(err)
+			}
+			testfile.Write(t, ".cairn/dev/cairn.toml", c.file)
+			for line, code := range map[string]int{"node list": cmdutil.ExitOK, "node start --all": cmdutil.ExitFailure} {
+				r := run(strings.Fields(line)...)
+				r.Expect(t, code, c.want)
+				if c.want != firstNode {
+					r.ExpectAbsent(t, "`cairn")
+				}
+			}
+		})
+	}
+}
+
+const firstNode = "`cairn node start --mine` starts"
 
 // checkRawWarnings asks a real node for its warnings in each way. The page calls getstatus.
 func checkRawWarnings(t *testing.T) {

@@ -28,20 +28,21 @@ func (env *Env) Target() target.Target {
 	return target.Target{Request: r}
 }
 
-// IgnoresServer reports whether the command has no --rpc, while the user's settings lead other commands to a server.
-func (env *Env) IgnoresServer() bool {
+// IgnoredServer returns the setting that leads other commands to a server, if this command calls no node.
+func (env *Env) IgnoredServer() (setting target.Setting, found bool) {
 	t := env.Target()
-	if t.IsClient || t.RPC.IsSet() { // --node outranks the settings
-		return false
+	if t.IsClient || t.RPC.From == target.FromNode { // --node outranks the settings
+		return setting, false
 	}
 	t.IsClient = true
+	t.RPC = target.Setting{} // the --rpc of a start is where the new node listens
 	for _, from := range []target.Source{FromFile, FromEnvironment} {
 		if address := env.flags.Lookup("config").Annotations[addressIn+string(from)]; address != nil {
 			t.RPC = target.Setting{Value: address[0], From: from}
 		}
 	}
 	_, isOwn := t.SilentNode()
-	return !isOwn
+	return t.RPC, !isOwn
 }
 
 func resolvedTarget(cmd *cobra.Command) (t target.Target, isResolved bool) {

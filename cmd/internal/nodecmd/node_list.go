@@ -66,7 +66,13 @@ func listNodes(env *cmdutil.Env, _ []string) error {
 	}
 	warnOfBrokenConfigs(env, nodes)
 	states := fetchStates(env, nodes)
-	return env.Show(states, func(out io.Writer) { printStates(out, states, firstNodeCommand(env)) })
+	return env.Show(states, func(out io.Writer) {
+		if len(states) == 0 {
+			fmt.Fprintln(out, "you have no nodes yet:", firstNodeAdvice(env, "starts one"))
+			return
+		}
+		printStates(out, states)
+	})
 }
 
 // fetchStates queries nodes concurrently, so that the timeouts of suspended ones do not add up.
@@ -113,17 +119,25 @@ func fetchState(env *cmdutil.Env, n localnode.Node) nodeState {
 	return s
 }
 
-// firstNodeCommand returns the command that starts the first node on the network that the command line names.
-func firstNodeCommand(env *cmdutil.Env) string {
-	return "cairn node start --mine" + env.Target().NetworkFlags()
+// firstNodeAdvice quotes the command that starts the first node on the network that the command line names, followed
+// by its effect. If the user's settings may lead to a server, it quotes none, because that node would pass for the
+// server.
+func firstNodeAdvice(env *cmdutil.Env, effect string) string {
+	server, hasServer := env.IgnoredServer()
+	if !hasServer {
+		return fmt.Sprintf("`%s` %s", "cairn node start --mine"+env.Target().NetworkFlags(), effect)
+	}
+	source := "the config file"
+	if server.From == cmdutil.FromEnvironment {
+		source = cmdutil.EnvName("rpc")
+	}
+	address, _ := target.HostPort("rpc", server.Value) // commands that call it report an invalid one
+	return fmt.Sprintf("%s sets the RPC address %s; if that is a server's, remove it from your settings before you start a node here",
+		source, cmp.Or(address, server.Value))
 }
 
-// printStates prints a table of nodes, or the given command if there are none.
-func printStates(out io.Writer, states []nodeState, start string) {
-	if len(states) == 0 {
-		fmt.Fprintf(out, "you have no nodes yet: `%s` starts one\n", start)
-		return
-	}
+// printStates prints a table of nodes.
+func printStates(out io.Writer, states []nodeState) {
 	var table, pages cmdutil.Table
 	table.Row("NAME", "NETWORK", "STATE", "HEIGHT", "PEERS", "MINING", "FOLDER")
 	for _, s := range states {

@@ -22,7 +22,7 @@ func (o *startOptions) startAll(env *cmdutil.Env, names []string) error {
 		return err
 	}
 	if len(nodes) == 0 {
-		return fmt.Errorf("you have no such nodes yet: `%s` starts the first", firstNodeCommand(env))
+		return fmt.Errorf("you have no such nodes yet: %s", firstNodeAdvice(env, "starts the first"))
 	}
 	warnOfNodesBeyondScope(env, nodes)
 	results := []startResult{}

@@ -19,7 +19,7 @@ import (
 // returns "" if it cannot ask a node on a server, because a new node would take that one's address.
 func fundingAdvice(env *cmdutil.Env, w *wallet.Wallet) string {
 	p, err := Params(env, w)
-	if err != nil || env.IgnoresServer() {
+	if _, hasServer := env.IgnoredServer(); err != nil || hasServer {
 		return ""
 	}
 	m, err := miningInfo(env)
