@@ -2,6 +2,7 @@ package target_test
 
 import (
 	"net"
+	"strings"
 	"testing"
 
 	"cairn/chain"
@@ -90,4 +91,19 @@ func TestUnreachableAdviceStartsOnlyNodeOfAddress(t *testing.T) {
 	expect("$rpc=1001", "a lab is running: add --node node1, or start a single node with `cairn node start ben`")
 	h.write(usualLab+"/node1", datadir.HostKey, "key")
 	expect("--rpc=1005", "start one with `cairn lab start node1`, or name another with --rpc")
+}
+
+// A lab records its folders as the user has given them, and a node with a relative folder counts as new.
+func TestUnreachableAdviceStartsNodeOfLabWithRelativeFolder(t *testing.T) {
+	h := newHome(t)
+	h.lab("course", "127.0.0.1:1006")
+	h.write("course/node1", datadir.HostKey, "key")
+	h.writeJSON("course", labdir.StateFile, map[string]any{
+		"dir": "course", "nodes": []any{map[string]any{"name": "node1", "rpc": "127.0.0.1:1006", "data_dir": "course/node1"}},
+	})
+	for _, settings := range []string{"--rpc=1006 --data-dir=course/node1", "$rpc=1006 $data-dir=course/node1"} {
+		if got := h.resolve(settings).UnreachableAdvice(); !strings.Contains(got, "`cairn lab start node1 --dir ") {
+			t.Errorf("%s: %s", settings, got)
+		}
+	}
 }

@@ -160,10 +160,10 @@ func (t Target) StartCommand() string {
 	switch {
 	case err != nil:
 		return "cairn node start"
-	case n.IsNew() && !n.IsService(): // the directory does not know its network yet
-		return "cairn node start" + t.repeat(SameShell, append(t.Place(), t.Config)...)
+	case !n.IsNew(), n.IsService(), n.Kind == localnode.InLab: // its directory, unit or lab knows its network
+		return StartCommand(n)
 	}
-	return StartCommand(n)
+	return "cairn node start" + t.repeat(SameShell, append(t.Place(), t.Config)...)
 }
 
 // NetworkFlags returns the flags of the command line that select a network, with a leading space.
