@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/query"
 )
 
 // guide contains the long description and the examples in the help of a command.
@@ -28,7 +29,8 @@ var guides = map[string]guide{
 			"it shows that block: its header, its confirmations, the risk that it is undone, and who\n" +
 			"paid whom. In a pipe, its transactions are a table. --bytes shows what is inside that\n" +
 			"block, or the newest one, and its hash beside the target.\n\n" +
-			"A number of fewer than eight digits is a height. For the end of an id, write …1844.",
+			"A number of fewer than eight digits is a height. For the end of an id, write …1844.\n\n" +
+			query.PayAgainHelp,
 		"  cairn block\n  cairn block 1 --bytes\n  cairn block 120 --json",
 	},
 	"cairn config":      {example: "  cairn config init"},
@@ -89,7 +91,8 @@ var guides = map[string]guide{
 			"transaction is confirmed there. RISK is the probability that an attacker ever undoes the\n" +
 			"transaction, if he starts when it is made; `cairn risk` covers every attack. It is unknown\n" +
 			"unless all these nodes have recently confirmed the transaction, and final once the network's\n" +
-			"validators have voted for its block.",
+			"validators have voted for its block.\n\n" +
+			query.PayAgainHelp,
 		"  cairn tx TXID\n  cairn tx TXID --bytes\n  cairn tx TXID --json",
 	},
 	"cairn version": {example: "  cairn version --json\n  cairn version --licences"},

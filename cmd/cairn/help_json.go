@@ -6,7 +6,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"cairn/cmd/internal/cmdutil"
-	"cairn/cmd/internal/query"
 )
 
 const bytesFields = "\nWith --bytes: `id`, a block's `target`, and `fields`, each with `hex` and `meaning`."
@@ -69,13 +68,13 @@ var jsonFields = map[string]string{
 		"`confirmations`, `received`, `spent`, `fee`, `height`, `blockhash`, `time`, `to`, `memo`,\n" +
 		"and `by`, the payment that replaced it. Each reward has its own entry. If the list is cut\n" +
 		"short, its last entry has `omitted`: `rewards` if no payment is missing, otherwise\n" +
-		"`payments`; and `omitted_open`, the number of those that may still be confirmed.",
+		"`payments`; and `omitted_open`, the number of those that may still enter a block.",
 	"cairn wallet request": "`address`, `uri` and `amount`; `repeated` if the address is not new.",
 	"cairn watch":          "each payment in `txs` has its `transfer` and its `verdict`." + verdictFields,
 }
 
 const verdictFields = "\nA `verdict` has `outcome`, `risk`, `doubt`, `note`, and `dead` if it is ruled out beyond\n" +
-	"doubt. `risk` is that of the plain attack, or null if `doubt` says why it is unknown.\n" + query.PayAgainHelp
+	"doubt. `risk` is that of the plain attack, or null if `doubt` says why it is unknown."
 
 // addJSONFields appends the entries of jsonFields to the descriptions of their commands.
 func addJSONFields(root *cobra.Command) {

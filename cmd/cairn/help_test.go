@@ -13,6 +13,7 @@ import (
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/labcmd"
+	"cairn/cmd/internal/query"
 	"cairn/rpc"
 )
 
@@ -43,6 +44,17 @@ func TestHelpExamplesAreValid(t *testing.T) {
 			t.Errorf("JSON fields of %q, which is no command", path)
 		}
 	}
+}
+
+// A reader who wants no JSON skips the paragraph on it.
+func TestHelpWarnsOfPayingAgainInOwnParagraph(t *testing.T) {
+	cmdutil.EachCommand(rootCommand(), func(cmd *cobra.Command) {
+		text, _, _ := strings.Cut(cmd.Long, "With --json:")
+		canRuleOut := strings.Contains(cmd.Long, verdictFields) || cmd.CommandPath() == "cairn wallet history"
+		if canRuleOut && !strings.Contains(text, "\n\n"+query.PayAgainHelp+"\n\n") {
+			t.Errorf("the help of %s lacks that paragraph:\n%s", cmd.CommandPath(), cmd.Long)
+		}
+	})
 }
 
 // pflag takes the first backticks in a flag's description for the name of its value.

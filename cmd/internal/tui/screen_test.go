@@ -381,7 +381,7 @@ func TestScreenShowsWholeErrorOfKeyBesideKeysUntilItExpires(t *testing.T) {
 }
 
 func TestScreenClosesAtRequestedConfirmationDepth(t *testing.T) {
-	for chapter, want := range []string{calm: "<nil>", split: "interrupted before", healed: "is ruled out"} {
+	for chapter, want := range []string{calm: "<nil>", split: "interrupted before", healed: "may have paid the recipient"} {
 		w := story(t, true, 3, chapter)
 		var out, kept strings.Builder
 		s := &screen{title: "watch", until: condition{depth: 2}, source: w.source, result: &kept}

@@ -127,7 +127,8 @@ func (c *condition) exitError(err error) error {
 	case err != nil:
 		return cmdutil.Unknown(err)
 	case c.decided && c.ruledOut:
-		return cmdutil.NegativeResult(fmt.Errorf("a transaction is ruled out, so it will not reach depth %d", c.depth))
+		return cmdutil.NegativeResult(fmt.Errorf("a transaction is ruled out, so it will not reach depth %d; but a bump or other rival "+
+			"may have paid the recipient: read `cairn help wallet-limits` before you pay again", c.depth))
 	case c.decided:
 		return nil
 	case c.trouble != nil:

@@ -11,6 +11,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/query"
 	"cairn/lab"
 	"cairn/rpc"
 )
@@ -38,6 +39,7 @@ func WatchCommand(pay LabPayer) *cobra.Command {
 			"given by --until. Payments that had this depth at the start are marked, and end the\n" +
 			"command only if there is no other; --only-new ignores earlier payments. Later payments\n" +
 			"count too, so give a TXID if others keep paying. Set NO_COLOR to turn off colours.\n\n" +
+			query.PayAgainHelp + "\n\n" +
 			"Exit codes with --until: 0 all transactions have the depth, 1 one is ruled out as in\n" +
 			"`cairn wait`, 2 the command ended before that.",
 		Example: "  cairn watch\n  cairn watch TXID --until 6\n  cairn watch --json | jq .txs",

@@ -46,11 +46,11 @@ func walletHistoryCommand() *cobra.Command {
 			"it depends on, or if it is the reward of an abandoned block; held if it cannot enter the\n" +
 			"mempool at present; lost if the node will not send it again; and unknown if the node is\n" +
 			"behind. A payment in any of these states may still be confirmed, so paying again may pay\n" +
-			"twice. It is ruled out once its rival is 6 deep on all nodes, or final.\n" +
+			"twice. It is ruled out once its rival is 6 deep on all nodes, or final.\n\n" +
 			query.PayAgainHelp + "\n\n" +
 			query.RiskHelp + "\n\n" +
 			"Without --limit, it lists the newest 20 payments, the rewards among the newest 20 entries,\n" +
-			"and all payments that are neither confirmed nor ruled out. Successive rewards share a line,\n" +
+			"and all payments that are neither in a block nor ruled out. Successive rewards share a line,\n" +
 			"and so do older payments that may belong to another chain.",
 		RunE: cmdutil.RunE(o.run),
 	})
@@ -86,7 +86,7 @@ type historyEntry struct {
 	Undone   int         `json:"undone,omitempty"` // number of blocks on side branches that contain the transaction
 	// on the last entry of a list that is cut short: "rewards" if it lacks only rewards, otherwise "payments"
 	Omitted string `json:"omitted,omitempty"`
-	// on the same entry, the number of omitted payments that are neither confirmed nor ruled out
+	// on the same entry, the number of omitted payments that are neither in a block nor ruled out
 	OmittedOpen int `json:"omitted_open,omitempty"`
 
 	rewards int    // number of older rewards whose amounts the text adds to this one
@@ -193,9 +193,9 @@ func omissionNote(h walletview.History) string {
 	switch {
 	case h.Open > 0:
 		open := english.Plural(h.Open, "payment", "payments")
-		return "older entries are left out, among them " + open + " that may still be confirmed; --limit 0 shows all"
+		return "older entries are left out, among them " + open + " that may still enter a block; --limit 0 shows all"
 	case h.Omitted == walletview.OmittedPayments:
-		return "older entries are left out, all of them confirmed or ruled out; --limit 0 shows all"
+		return "older entries are left out, all of them in a block or ruled out; --limit 0 shows all"
 	case h.Omitted == walletview.OmittedRewards:
 		return "older rewards are left out, but no payments; --limit 0 shows all"
 	}

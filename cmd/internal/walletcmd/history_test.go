@@ -7,6 +7,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/walletview"
 	"cairn/rpc"
 )
 
@@ -42,6 +43,17 @@ func TestHistoryReadsEveryPage(t *testing.T) {
 	if n := strings.Count(s.Out, "mined"); n != 1 {
 		t.Errorf("%d lines:\n%s", n, s.Out)
 	}
+}
+
+// "Confirmed" is the verdict at depth 6, but a history also leaves out payments that are only 1 deep.
+func TestHistoryDoesNotCallOmittedPaymentsConfirmed(t *testing.T) {
+	for _, open := range []int{0, 1} {
+		note := omissionNote(walletview.History{Omitted: walletview.OmittedPayments, Open: open})
+		if !strings.Contains(note, "a block") || strings.Contains(note, "confirmed") {
+			t.Errorf("with %d open payments: %s", open, note)
+		}
+	}
+	cmdtest.Run(t, "wallet", "history", "--help").Expect(t, cmdutil.ExitOK, "neither in a block nor ruled out")
 }
 
 func TestHistoryOfEmptyWalletListsNoPayments(t *testing.T) {
