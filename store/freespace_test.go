@@ -3,6 +3,7 @@ package store
 import (
 	"bytes"
 	"errors"
+	"os"
 	"path/filepath"
 	"runtime"
 	"strings"
@@ -78,7 +79,11 @@ func TestStoreStopsWritingOnLowDiskSpaceAndResumes(t *testing.T) {
 // once space is available.
 func TestCrashedStoreOpensOnFullDiskWithoutDataLoss(t *testing.T) {
 	needReadOnlyMode(t)
-	p, dir := chaintest.Easy(), killedFolder(t)
+	p := chaintest.Easy()
+	dir := filepath.Join(t.TempDir(), "Course [2027]") // as a pattern, it does not match itself
+	if err := os.Rename(killedFolder(t), dir); err != nil {
+		t.Fatal(err)
+	}
 	left := uint64(0)
 	s := openWith(t, Config{Dir: dir, Params: p, Free: func(string) (uint64, error) { return left, nil }})
 	w := load(t, p, s, 0)

@@ -2,6 +2,7 @@ package store
 
 import (
 	"errors"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -25,11 +26,12 @@ func openFull(c Config, full *FullError) (Config, error) {
 // trimMemtables truncates the logs of memory tables after their last complete transaction. This is necessary because
 // Badger creates logs that are longer than their content, and cannot open such a log read-only.
 func trimMemtables(folder string) error {
-	logs, err := filepath.Glob(filepath.Join(folder, "*.mem"))
+	logs, err := fs.Glob(os.DirFS(folder), "*.mem")
 	if err != nil {
 		return err
 	}
-	for _, name := range logs {
+	for _, log := range logs {
+		name := filepath.Join(folder, log)
 		end, err := salvage.CheckMemtableLog(name, map[uint64]bool{})
 		if err == nil && end == salvage.LogHeader {
 			err = os.Remove(name)

@@ -3,6 +3,7 @@ package main
 import (
 	"encoding/binary"
 	"fmt"
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -12,6 +13,7 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/internal/testenv"
 	"cairn/internal/testfile"
+	"cairn/lab"
 	"cairn/wallet"
 )
 
@@ -51,8 +53,7 @@ func TestTextFilesAreReadInCommonEncodings(t *testing.T) {
 // Histories are streamed, so they may be larger than other text files.
 func TestHistoryFilesAreReadInCommonEncodings(t *testing.T) {
 	run := cmdtest.InEmptyHome(t)
-	network := cmdtest.QuotedJSON(t, chain.Regtest())
-	text := fmt.Sprintf(`{"k":"start","t":1,"v":1,"tip":%q,"network":%s}`+"\n"+`{"k":"stop","t":2}`+"\n", chain.Regtest().GenesisID(), network)
+	text := shortHistory(t)
 	want := run("lab", "judge", writeHistory(t, text))
 	if want.Code == cmdutil.ExitUsage {
 		t.Fatal(want.Err)
@@ -62,6 +63,27 @@ func TestHistoryFilesAreReadInCommonEncodings(t *testing.T) {
 			t.Errorf("%s: %+v, want %+v", how, got, want)
 		}
 	}
+}
+
+// As a pattern, run[1] matches its neighbour run1.
+func TestLabJudgeReadsFolderWithBrackets(t *testing.T) {
+	run := cmdtest.InEmptyHome(t)
+	for folder, text := range map[string]string{"run[1]/ann": shortHistory(t), "run1/ben": "damaged", "plain/ann": shortHistory(t)} {
+		if err := os.MkdirAll(folder, 0o755); err != nil {
+			t.Fatal(err)
+		}
+		testfile.Write(t, filepath.Join(folder, lab.NodeHistory), text)
+	}
+	want := run("lab", "judge", "plain")
+	if got := run("lab", "judge", "run[1]"); got != want || want.Code == cmdutil.ExitUsage {
+		t.Errorf("got %+v, want %+v", got, want)
+	}
+}
+
+// shortHistory returns the history of a node that has started and stopped.
+func shortHistory(t *testing.T) string {
+	network := cmdtest.QuotedJSON(t, chain.Regtest())
+	return fmt.Sprintf(`{"k":"start","t":1,"v":1,"tip":%q,"network":%s}`+"\n"+`{"k":"stop","t":2}`+"\n", chain.Regtest().GenesisID(), network)
 }
 
 func writeHistory(t *testing.T, text string) string {

@@ -159,6 +159,7 @@ func inspect(name, text string) []string {
 		return s.violations
 	}
 	s.trustedDecoding()
+	s.globs()
 	if r.pure && !generator(file) {
 		s.purity()
 	}
@@ -239,6 +240,17 @@ func (s *source) external(spec *ast.ImportSpec, name string, test bool) {
 	if !test || testTools.match(name) == "" {
 		s.violation(spec.Pos(), "%s imports %s: not allowed in %s", s.folder, name, tableFile)
 	}
+}
+
+// globs rejects filepath.Glob, which would read a user's folder such as "Course [2027]" as part of the pattern.
+func (s *source) globs() {
+	names := s.names()
+	ast.Inspect(s.file, func(n ast.Node) bool {
+		if n, ok := n.(*ast.SelectorExpr); ok && names[text(n.X)] == "path/filepath" && n.Sel.Name == "Glob" {
+			s.violation(n.Pos(), "filepath.Glob takes the folder for a pattern: use fs.Glob with os.DirFS")
+		}
+		return true
+	})
 }
 
 // trustedDecoding checks that only stores call chain.DecodeTrusted…, which returns a checked block without verifying

@@ -182,6 +182,15 @@ func TestInspectRejectsTrustedDecodingOutsideStores(t *testing.T) {
 	}
 }
 
+func TestInspectRejectsPathsInPatterns(t *testing.T) {
+	for _, c := range []sample{
+		{"store/disk.go", "package x\n\nimport \"path/filepath\"\n\nvar logs, _ = filepath.Glob(dir)\n", "use fs.Glob"},
+		{"store/disk.go", "package x\n\nimport \"io/fs\"\n\nvar logs, _ = fs.Glob(folder, pattern)\n", ""},
+	} {
+		c.check(t)
+	}
+}
+
 func TestInspectRejectsLongFunctions(t *testing.T) {
 	body := func(lines int) string { return "{\n" + strings.Repeat("\t_ = 1\n", lines-2) + "}\n" }
 	for _, c := range []sample{

@@ -75,7 +75,7 @@ func judgeFolder(path string) (*judge.Report, error) {
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}
-	files, err := filepath.Glob(filepath.Join(path, "*", lab.NodeHistory))
+	files, err := fs.Glob(os.DirFS(path), "*/"+lab.NodeHistory)
 	if err != nil {
 		return nil, err
 	}
@@ -83,8 +83,8 @@ func judgeFolder(path string) (*judge.Report, error) {
 		return nil, fmt.Errorf("%s contains no histories of nodes: specify the folder of a lab", path)
 	}
 	for _, f := range files {
-		name := filepath.Base(filepath.Dir(f))
-		if err := readHistory(f, func(r io.Reader) error { return j.Node(name, r) }); err != nil {
+		name := filepath.Dir(f)
+		if err := readHistory(filepath.Join(path, f), func(r io.Reader) error { return j.Node(name, r) }); err != nil {
 			return nil, err
 		}
 	}

@@ -4,6 +4,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
+	"os"
 	"path/filepath"
 	"slices"
 
@@ -44,9 +46,10 @@ func walletListCommand() *cobra.Command {
 
 // listWallets lists the wallets in a directory. For a damaged wallet, the entry contains the error.
 func listWallets(dir string) ([]walletEntry, error) {
-	paths, err := filepath.Glob(filepath.Join(dir, "*.json"))
+	names, err := fs.Glob(os.DirFS(dir), "*.json")
 	list := []walletEntry{}
-	for _, path := range paths {
+	for _, name := range names {
+		path := filepath.Join(dir, name)
 		w, err := wallet.Open(path)
 		switch {
 		case errors.Is(err, wallet.ErrForeign):

@@ -16,3 +16,11 @@ func TestWalletListPrintsWalletsInCurrentFolder(t *testing.T) {
 	list.Expect(t, cmdutil.ExitOK, "\nrosa.json")
 	list.ExpectAbsent(t, "package.json")
 }
+
+func TestWalletListReadsFolderWithBrackets(t *testing.T) {
+	run := cmdtest.InEmptyHome(t)
+	run("wallet", "create", "--no-passphrase", "--data-dir", "Course [2027]").Expect(t, cmdutil.ExitOK)
+	list := run("wallet", "list", "--data-dir", "Course [2027]")
+	list.Expect(t, cmdutil.ExitOK, "wallet.json")
+	list.ExpectAbsent(t, "no wallet")
+}
