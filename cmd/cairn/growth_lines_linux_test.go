@@ -71,7 +71,7 @@ var growsInReads = byReason{
 	"search an index that has payments among the rewards": `wait home 7, wait MINER 7 --payments, wallet history --limit 1000,
 		wallet history --payments --limit 1000, wallet history --payments --limit 0, rpc getaddresshistory MINER 9 null null false`,
 	"add up coins without an earlier sum": `node rm ben, rpc getaddresssummary MINER, rpc gettxoutsetinfo,
-		wallet restore --no-passphrase --mnemonic-file words --wallet restored.json`,
+		wallet balance without a cache, wallet restore --no-passphrase --mnemonic-file words --wallet restored.json`,
 	"counts all transactions, once after each start":     "rpc getchaintxstats 10",
 	"reads the blocks since an old one, up to its limit": "rpc getchangedaddresses OLDBLOCK",
 	"search all heights for other branches":              "rpc invalidateblock TIP, rpc reconsiderblock OLDBLOCK",

@@ -125,14 +125,46 @@ func (w *oldWorld) measureAll() map[string]cost {
 		w.reset(currentCache)
 		costs[line] = w.measure(func() { w.runLine(line) })
 	}
+	w.reset(noCache)
+	costs["wallet balance without a cache"] = w.measure(func() { w.runLine("wallet balance") })
+	w.reset(currentCache)
+	costs["wait home 1000 in its second poll"] = w.measure(w.pollTwice)
 	w.reset(currentCache)
 	costs["rpc getwalletbalances"] = w.measure(func() { w.walletBalances(&stepper{ctx: w.Context()}).Expect(w, cmdutil.ExitOK) })
 	return costs
 }
 
-func (w *oldWorld) measure(work func()) cost {
+// pollTwice runs a wait that cannot succeed, and mines a burst of rewards at the end of its first poll. It then clears
+// the counters, because the first poll may search the whole history, but later ones may not.
+func (w *oldWorld) pollTwice() {
+	const burst = 50 // more than the first page of a poll
+	wait := checkedCommand{name: "wait", execute: func(s *stepper) cmdtest.Result {
+		return cmdtest.RunContext(w.T, s.ctx, "wait", "home", "1000")
+	}}
+	polls := 0
+	r := w.run(wait, func(r *run) delivery {
+		if r.steps[len(r.steps)-1].name != "getconvergence" { // the last request of a poll
+			return delivered
+		}
+		polls++
+		if polls == 1 {
+			ask[any](w.world, "generatetoaddress", burst, w.names.Replace("MINER"))
+			w.clearCounters()
+		} else {
+			r.interrupt()
+		}
+		return delivered
+	})
+	r.Expect(w, cmdutil.ExitUnknown, "interrupted")
+}
+
+func (w *oldWorld) clearCounters() {
 	readcount.Keys.Store(0)
 	w.received.Store(0)
+}
+
+func (w *oldWorld) measure(work func()) cost {
+	w.clearCounters()
 	work()
 	cache := testfile.Read(w, w.openWallet().CachePath())
 	return cost{reads: readcount.Keys.Load(), bytes: w.received.Load() + int64(len(cache))}
