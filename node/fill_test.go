@@ -94,6 +94,18 @@ func TestMissingTransactionsOfAnnouncedBlockAreRequested(t *testing.T) {
 	s.verdict(node.Ignore, node.ErrKnown)
 }
 
+// A repeated announcement is not relayed, but the transactions may have reached the mempool since the first one.
+func TestIgnoredAnnouncementCompletesBlockFromMempool(t *testing.T) {
+	s, txs := filling(t)
+	s.hear("peer", "a1")
+	s.tx("other", txs...)
+	s.tip("r3")
+	s.deliver("a1")
+	s.hear("other", "a1")
+	s.verdict(node.Ignore, node.ErrKnown)
+	s.tip("a1")
+}
+
 // Foresee returns the same error as Announced for a header, and for
 // announcements that were already accepted. It changes nothing.
 func TestHeaderPrecheckAgreesWithAnnouncementHandling(t *testing.T) {
