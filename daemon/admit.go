@@ -28,7 +28,8 @@ func (d *Daemon) initAdmissionQueues() {
 	d.submitted = &groupQueue{process: d.admitOwnPayments, linger: ownLinger, closedLoop: true, turn: make(chansync.Semaphore, 1)}
 }
 
-// GossipTx processes a transaction that a peer published by gossip.
+// GossipTx checks a transaction that a peer published by gossip, and passes it to the node: it waits until
+// admitPeerPayments has done both for a whole group. During the initial sync, GossipTx ignores all transactions.
 func (d *Daemon) GossipTx(ctx context.Context, from node.Peer, tx *chain.Tx) node.Verdict {
 	if d.initialSync.Load() {
 		return node.Ignore
@@ -51,13 +52,14 @@ func (d *Daemon) setInitialSync(running bool) {
 	}
 }
 
-// SubmitTx returns nil only after the transaction has been written to disk, and has the blocks of Config.AutoMine.
+// SubmitTx returns nil only after the transaction has been written to disk. With Config.AutoMine, it also waits for
+// the attempt to mine the blocks that confirm the transaction.
 func (nb nodeBackend) SubmitTx(ctx context.Context, tx *chain.Tx) error {
 	return nb.SubmitTxs(ctx, []*chain.Tx{tx})[0]
 }
 
-// SubmitTxs implements rpc.GroupSubmitter. Each caller publishes its own payments, so that it does not delay the next
-// group while it waits for the rate limit.
+// SubmitTxs implements rpc.GroupSubmitter. It waits until admitOwnPayments has processed the payments, and publishes
+// the accepted ones. Each caller publishes its own, so that waiting for the rate limit does not delay the next group.
 func (nb nodeBackend) SubmitTxs(ctx context.Context, txs []*chain.Tx) []error {
 	results, err := nb.d.submitted.admitPayments(ctx, node.Self, txs)
 	if err != nil {
@@ -162,8 +164,8 @@ func (d *Daemon) admitPaymentGroup(ctx context.Context, members []*admission) (r
 	return results, height, err
 }
 
-// checkPaymentsStateless checks the payments of a group against the rules that do not depend on the chain. The results
-// of valid payments contain only the payment.
+// checkPaymentsStateless checks the payments of a group against the rules that do not depend on the chain. For a valid
+// payment, the result's out.Why is nil, and admitPayment sets the verdict later.
 func (d *Daemon) checkPaymentsStateless(members []*admission) []admitted {
 	var txs []*chain.Tx
 	for _, a := range members {
@@ -182,7 +184,7 @@ func (d *Daemon) checkPaymentsStateless(members []*admission) []admitted {
 // admitPayment passes a payment to the node unless it is invalid, and completes its result.
 func (d *Daemon) admitPayment(t eventloop.Turn, from node.Peer, r *admitted) (err error) {
 	if r.out.Why != nil {
-		return nil
+		return nil // checkPaymentsStateless has refused it
 	}
 	if from == node.Self {
 		r.out, r.actions, err = t.Sync().SubmitTx(t.Now(), r.tx)
@@ -193,6 +195,7 @@ func (d *Daemon) admitPayment(t eventloop.Turn, from node.Peer, r *admitted) (er
 	if from != node.Self || r.out.Verdict == node.Accept {
 		return err
 	}
+	// The mempool has refused a payment of our user, but the node may have it already.
 	if t.Node().Mempool().Has(r.tx.ID()) { // the user repeats a payment, or submits one that a peer has sent
 		r.out = node.Outcome{Verdict: node.Accept}
 	} else {

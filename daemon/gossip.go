@@ -13,8 +13,8 @@ import (
 	"cairn/p2p"
 )
 
-// GossipBlock processes a compact block that a peer published by gossip. The node relays the block once it has all of
-// the block's transactions.
+// GossipBlock processes a compact block that a peer published by gossip. The node relays the block once it knows the
+// full ids of the block's transactions, even if some of the transactions are still missing.
 func (d *Daemon) GossipBlock(ctx context.Context, from node.Peer, b *chain.CompactBlock) node.Verdict {
 	if err := chain.CheckCompactBlock(d.p, b); err != nil {
 		return d.metrics.CountVerdict("block", netsync.Refusal(err))

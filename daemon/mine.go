@@ -73,6 +73,7 @@ func (d *Daemon) unmarkedTemplate(ctx context.Context, pay chain.Address) (*chai
 	return b, errors.Join(err, fault)
 }
 
+// submitMinedBlock receives the blocks that the built-in miner finds.
 func (d *Daemon) submitMinedBlock(ctx context.Context, b *chain.Block) error {
 	err := d.submitBlock(ctx, b)
 	if err == nil {
@@ -81,8 +82,8 @@ func (d *Daemon) submitMinedBlock(ctx context.Context, b *chain.Block) error {
 	return err
 }
 
-// submitBlock checks a block from the built-in miner or an external one, in the same way as a block from a peer, and
-// publishes it.
+// submitBlock checks a block from the built-in miner or an external one, by the same rules as a block from a peer. It
+// passes the block to the node, and publishes it if the node accepts it.
 func (d *Daemon) submitBlock(ctx context.Context, b *chain.Block) error {
 	return d.submitBlockIfTip(ctx, b, nil)
 }
