@@ -158,6 +158,7 @@ func (p *Params) checkInput(in *Input, c Coin, height uint64) error {
 	return nil
 }
 
+// checkReward checks that the coinbase pays no more than the subsidy and the fees. It may pay less.
 func (v *coinView) checkReward(fees Amount) error {
 	allowed, ok := v.p.Subsidy(v.height).Plus(fees)
 	if !ok {

@@ -7,8 +7,8 @@ import (
 )
 
 // spends states, for each input of a block, whether the spent coin comes from the same block or from an earlier one.
-// This can be determined without the UTXO set. It is therefore done when blocks are checked, which uses several
-// cores, and not when they are connected.
+// This does not depend on the UTXO set, so it is computed when the block is checked. For a block from DecodeTrusted,
+// spendIndex computes it on demand.
 type spends struct {
 	needs       []OutPoint // outpoints of those spent coins that come from earlier blocks, in the order of the inputs
 	doubleSpent []bool     // by index in needs: whether an earlier input spends the same coin; nil if there are no double spends

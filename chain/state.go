@@ -14,10 +14,10 @@ func (t Time) Seconds() int64 { return int64(t) / 1000 }
 
 // State contains everything about a chain that is needed to check the next block, except for the UTXO set.
 type State struct {
-	Height uint64
-	ID     Hash
+	Height uint64 // height of the last block; 0 for the genesis block
+	ID     Hash   // id of the last block
 	Work   Work   // total work of the chain, which the fork choice compares
-	Bits   Bits   //
+	Bits   Bits   // target of the last block
 	Time   uint32 // timestamp of the last block, in Unix seconds
 	Gap    uint32 // time in seconds between the last block and its parent, which affects the next target
 }
