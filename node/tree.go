@@ -17,7 +17,7 @@ type entry struct {
 	stored      bool
 	invalidated bool // whether the user invalidated this block or an ancestor
 	extended    bool // whether the block has a stored child that need not be in memory
-	announced   bool // whether the block's announcement was relayed, or the block was loaded from the store
+	announced   bool // whether the block was announced to us, came from our own miner, or was loaded from the store
 	// whether the node has decided to request the body; it then accepts the body even if the disk space for side branches
 	// is used up
 	wanted   bool
@@ -26,7 +26,7 @@ type entry struct {
 	seq      uint64              // order in which entries became complete; among entries with the same work, the lowest wins
 	children []*entry            // all child entries that are in memory
 	reason   error               // why the block is invalid; nil if it was already marked as invalid when the node started
-	source   Peer                // the last peer that announced the block
+	source   Peer                // the last peer that announced or sent the block
 }
 
 // bodyRequests is the state of the requests for a block's body.
