@@ -2,11 +2,13 @@ package node
 
 // Limits on what a node stores and requests.
 const (
-	window       = 2016     // number of heights below the tip whose entries are kept in memory
-	maxBehind    = 288      // branches are ignored if they are behind the tip by more than the work of this many blocks
-	maxOrphanTxs = 128      // maximum number of orphan transactions, which spend unknown coins
-	maxEntries   = 1 << 18  // maximum number of tree entries in memory
-	maxAhead     = 1 << 15  // maximum number of blocks by which the headers of a heavier branch are ahead of its bodies
+	window       = 2016    // number of heights below the tip whose entries are kept in memory
+	maxBehind    = 288     // branches are ignored if they are behind the tip by more than the work of this many blocks
+	maxOrphanTxs = 128     // maximum number of orphan transactions, which spend unknown coins
+	maxEntries   = 1 << 18 // maximum number of tree entries in memory
+	// The download of a heavier branch's headers pauses once they are this many blocks ahead of the bodies. The lead can
+	// still grow, because a peer's new blocks and tip claims cause further requests.
+	maxAhead     = 1 << 15
 	maxHeldBytes = 64 << 20 // maximum total size in bytes of the bodies in memory whose parent's body is missing
 	maxSide      = 1 << 30  // maximum total size in bytes of side branch bodies stored since the start
 	maxInFlight  = 256      // maximum number of bodies requested at a time; lower if they are large
@@ -42,7 +44,7 @@ const (
 type limits struct {
 	entries      int    // maximum number of tree entries in memory
 	fullAnswer   int    // number of headers in an answer from which on the peer probably has more
-	headersAhead uint64 // number of blocks by which the headers of a heavier branch may be ahead of its bodies
+	headersAhead uint64 // lead of a heavier branch's headers over its bodies at which their download pauses
 
 	shortBlocks uint64 // maximum number of blocks that one commit disconnects, and that it connects
 	shortBytes  int    // maximum size of the bodies that the node reads from the store for one commit
