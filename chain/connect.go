@@ -55,10 +55,10 @@ func Connect(p *Params, parent State, b CheckedBlock, found []*Coin) (State, Dif
 	if h := b.block.Coinbase.Height; h != next.Height {
 		return State{}, Diff{}, broken(BadHeight, "says height %d, is at %d", h, next.Height)
 	}
-	l := newCoinView(p, b, next.Height)
+	view := newCoinView(p, b, next.Height)
 	var fees Amount
 	for _, t := range b.txs {
-		if err := l.checkAndSpendInputs(t, found); err != nil {
+		if err := view.checkAndSpendInputs(t.tx, found); err != nil {
 			return State{}, Diff{}, err
 		}
 		var ok bool
@@ -66,10 +66,10 @@ func Connect(p *Params, parent State, b CheckedBlock, found []*Coin) (State, Dif
 			return State{}, Diff{}, broken(TooLarge, "fees sum up to more than %v", MaxAmount)
 		}
 	}
-	if err := l.checkReward(fees); err != nil {
+	if err := view.checkReward(fees); err != nil {
 		return State{}, Diff{}, err
 	}
-	return next, Diff{Spent: l.allSpent(), Created: l.allCreated()}, nil
+	return next, Diff{Spent: view.allSpent(), Created: view.allCreated()}, nil
 }
 
 // coinView tracks which coins a block spends and creates while it is being connected.
@@ -84,63 +84,74 @@ type coinView struct {
 }
 
 func newCoinView(p *Params, b CheckedBlock, height uint64) *coinView {
-	f := b.spendIndex()
+	s := b.spendIndex()
+	outputs := s.firstOutput[1+len(b.txs)]
 	return &coinView{
-		spends: f, p: p, b: b, height: height,
-		spent: make([]Coin, 0, len(f.needs)), spentHere: make([]bool, f.firstOutput[1+len(b.txs)]),
+		spends: s, p: p, b: b, height: height,
+		spent: make([]Coin, 0, len(s.needs)), spentHere: make([]bool, outputs),
 	}
 }
 
-func (v *coinView) checkAndSpendInputs(t CheckedTx, found []*Coin) error {
-	for i := range t.tx.Inputs {
-		in := &t.tx.Inputs[i]
-		var coin Coin
-		var ok bool
-		switch by := v.makers[v.inputs]; {
-		case by == 0 && v.p.Maturity > 0: // the input spends the coinbase of the same block, which is immature
-		case by >= 0:
-			coin, ok = v.spendSameBlockOutput(int(by), in.Prev)
-		default:
-			at := len(v.spent)
-			if ok = found[at] != nil && (v.doubleSpent == nil || !v.doubleSpent[at]); ok {
-				coin = *found[at]
-			}
-			v.spent = append(v.spent, coin)
-		}
+// checkAndSpendInputs spends the coin of each input of t, and checks the input against that coin. It must be called
+// for the block's transactions in order. found contains the coins that the block needs from earlier blocks.
+func (v *coinView) checkAndSpendInputs(t *Tx, found []*Coin) error {
+	for i := range t.Inputs {
+		in := &t.Inputs[i]
+		coin, ok := v.spendCoin(in, found)
 		if !ok {
 			return broken(MissingCoin, "%v", in.Prev)
 		}
 		if err := v.p.checkInput(in, coin, v.height); err != nil {
 			return err
 		}
-		v.inputs++
 	}
 	return nil
 }
 
-// spendSameBlockOutput returns the coin that an earlier transaction in the same block created at the outpoint o, and
-// marks it as spent. leaf is the index of that transaction. The result is false if the output does not exist or is
-// already spent.
-func (v *coinView) spendSameBlockOutput(leaf int, o OutPoint) (Coin, bool) {
-	first, end := v.firstOutput[leaf], v.firstOutput[leaf+1]
-	if uint64(o.Index) >= uint64(end-first) {
-		return Coin{}, false
+// spendCoin marks the coin of the block's next input as spent, and returns it. It returns false if the coin does not
+// exist or is already spent, which is the rule against double spends.
+func (v *coinView) spendCoin(in *Input, found []*Coin) (Coin, bool) {
+	creator := v.creators[v.inputs]
+	v.inputs++
+	if creator == coinbaseIndex && v.p.Maturity > 0 {
+		return Coin{}, false // the block's own reward cannot be spent yet, and counts as missing, not as immature
 	}
-	gone := &v.spentHere[int(first)+int(o.Index)]
-	if *gone {
-		return Coin{}, false
+	if creator != notInBlock {
+		return v.spendSameBlockOutput(int(creator), in.Prev)
 	}
-	*gone = true
-	return v.outputCoin(leaf, int(o.Index)), true
+	next := len(v.spent) // found is in the order of the inputs
+	if found[next] == nil {
+		return Coin{}, false // the coin never existed, or an earlier block has spent it
+	}
+	if v.doubleSpent != nil && v.doubleSpent[next] {
+		return Coin{}, false // an earlier input of this block has spent it
+	}
+	v.spent = append(v.spent, *found[next])
+	return *found[next], true
 }
 
-// outputCoin returns the coin that an output of the block creates. leaf is the index of the output's transaction, which
-// is 0 for the coinbase, and index is the output's index in that transaction.
-func (v *coinView) outputCoin(leaf, index int) Coin {
-	if leaf == 0 {
+// spendSameBlockOutput marks the coin at o as spent, and returns it. creator is the index of the earlier transaction in
+// the same block that o refers to. The result is false if the output does not exist or is already spent.
+func (v *coinView) spendSameBlockOutput(creator int, o OutPoint) (Coin, bool) {
+	first, end := v.firstOutput[creator], v.firstOutput[creator+1]
+	if uint64(o.Index) >= uint64(end-first) {
+		return Coin{}, false // the transaction has no such output
+	}
+	output := int(first) + int(o.Index)
+	if v.spentHere[output] {
+		return Coin{}, false // an earlier input of this block has spent it
+	}
+	v.spentHere[output] = true
+	return v.outputCoin(creator, int(o.Index)), true
+}
+
+// outputCoin returns the coin that an output of the block creates. creator is the index of the transaction in the
+// block, and index that of the output in the transaction.
+func (v *coinView) outputCoin(creator, index int) Coin {
+	if creator == coinbaseIndex {
 		return v.b.block.Coinbase.Out(v.b.cbID, index)
 	}
-	t := v.b.txs[leaf-1]
+	t := &v.b.txs[creator-1] // txs omits the coinbase
 	return t.tx.Out(t.id, index, v.height)
 }
 
@@ -186,11 +197,11 @@ func (v *coinView) allSpent() []Coin {
 
 func (v *coinView) allCreated() []Coin {
 	list := make([]Coin, 0, len(v.spentHere))
-	for _, leaf := range v.leafOrder {
-		first, end := int(v.firstOutput[leaf]), int(v.firstOutput[leaf+1])
+	for _, creator := range v.txOrder {
+		first, end := int(v.firstOutput[creator]), int(v.firstOutput[creator+1])
 		for i := range end - first {
 			if !v.spentHere[first+i] {
-				list = append(list, v.outputCoin(int(leaf), i))
+				list = append(list, v.outputCoin(int(creator), i))
 			}
 		}
 	}

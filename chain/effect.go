@@ -15,18 +15,18 @@ func (c Coin) Birth() Birth { return Birth{c.Height, c.Coinbase} }
 // Effect reconstructs the Diff that Connect returned for the block, without access to the UTXO set. births contains
 // the Birth of each coin in Diff.Spent, in the same order. Effect returns an error if their number is wrong.
 func (b CheckedBlock) Effect(births []Birth) (Diff, error) {
-	l := newCoinView(nil, b, b.block.Coinbase.Height)
-	if len(births) != len(l.needs) {
-		return Diff{}, fmt.Errorf("got the births of %d coins, the block spends %d", len(births), len(l.needs))
+	view := newCoinView(nil, b, b.block.Coinbase.Height)
+	if len(births) != len(view.needs) {
+		return Diff{}, fmt.Errorf("got the births of %d coins, the block spends %d", len(births), len(view.needs))
 	}
 	for _, t := range b.txs {
 		for i := range t.tx.Inputs {
-			if err := l.spendUnchecked(&t.tx.Inputs[i]); err != nil {
+			if err := view.spendUnchecked(&t.tx.Inputs[i]); err != nil {
 				return Diff{}, err
 			}
 		}
 	}
-	d := Diff{Spent: l.allSpent(), Created: l.allCreated()}
+	d := Diff{Spent: view.allSpent(), Created: view.allCreated()}
 	for i, born := range births {
 		d.Spent[i].Height, d.Spent[i].Coinbase = born.Height, born.Coinbase
 	}
@@ -35,13 +35,13 @@ func (b CheckedBlock) Effect(births []Birth) (Diff, error) {
 
 // spendUnchecked records that an input spends its coin, without checking the consensus rules.
 func (v *coinView) spendUnchecked(in *Input) error {
-	by := v.makers[v.inputs]
+	creator := v.creators[v.inputs]
 	v.inputs++
-	if by < 0 {
+	if creator == notInBlock {
 		v.spent = append(v.spent, Coin{OutPoint: in.Prev, Value: in.Value, Owner: in.Owner})
 		return nil
 	}
-	if _, ok := v.spendSameBlockOutput(int(by), in.Prev); !ok {
+	if _, ok := v.spendSameBlockOutput(int(creator), in.Prev); !ok {
 		return fmt.Errorf("%v does not exist or is already spent", in.Prev)
 	}
 	return nil

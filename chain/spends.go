@@ -13,55 +13,57 @@ type spends struct {
 	needs       []OutPoint // outpoints of those spent coins that come from earlier blocks, in the order of the inputs
 	doubleSpent []bool     // by index in needs: whether an earlier input spends the same coin; nil if there are no double spends
 	needOrder   []int32    // indices of all elements of needs, sorted by outpoint
-	// for each input, the index of the earlier transaction in this block that created the coin; -1 if the coin is from an
-	// earlier block
-	makers []int32
+	creators    []int32    // for each input, the index of the earlier transaction that created its coin, or notInBlock
 	// for each transaction, the index of its first output among all outputs of the block; the last element is the total
 	// number of outputs
 	firstOutput []int32
-	leafOrder   []int32 // indices of the block's transactions, sorted by id
+	txOrder     []int32 // indices of the block's transactions, sorted by id
 }
+
+// Special values for the index of a transaction in its block.
+const (
+	coinbaseIndex = 0
+	notInBlock    = -1 // the coin must come from an earlier block
+)
 
 // spendsOf computes the spends of a block. leaves are the ids of all transactions, sorted contains the indices of the
 // leaves in the order of their ids, and txs are the transactions after the coinbase.
 func spendsOf(leaves []Hash, sorted []int32, cb *Coinbase, txs []CheckedTx) *spends {
-	f := &spends{firstOutput: make([]int32, 2+len(txs)), leafOrder: sorted}
-	f.firstOutput[1] = int32(len(cb.Outputs))
+	s := &spends{firstOutput: make([]int32, 2+len(txs)), txOrder: sorted}
+	s.firstOutput[1] = int32(len(cb.Outputs))
 	inputs := 0
 	for i, t := range txs {
 		inputs += len(t.tx.Inputs)
-		f.firstOutput[2+i] = f.firstOutput[1+i] + int32(len(t.tx.Outputs))
+		s.firstOutput[2+i] = s.firstOutput[1+i] + int32(len(t.tx.Outputs))
 	}
-	f.findInBlockParents(txs, inputs, func(id Hash) int {
+	s.findCreators(txs, inputs, func(id Hash) int {
 		at, ok := slices.BinarySearchFunc(sorted, id, func(i int32, id Hash) int { return leaves[i].Compare(id) })
 		if !ok {
-			return -1
+			return notInBlock
 		}
 		return int(sorted[at])
 	})
-	f.needOrder = order(len(f.needs), func(i int) OutPoint { return f.needs[i] })
-	f.markDoubleSpends()
-	return f
+	s.needOrder = order(len(s.needs), func(i int) OutPoint { return s.needs[i] })
+	s.markDoubleSpends()
+	return s
 }
 
-// findInBlockParents determines, for each input, which earlier transaction in the block created the spent coin, if any.
-// It finds transactions by their ids with the function maker, which returns a transaction's index, or -1 if the block
-// does not contain it. Index 0 is the coinbase: transactions in the same block can spend it if the network has no
-// coinbase maturity.
-func (s *spends) findInBlockParents(txs []CheckedTx, inputs int, maker func(Hash) int) {
+// findCreators fills creators and needs. The function indexOf returns the index of the transaction with the given id,
+// or notInBlock. The coinbase can be a creator too, because a network without coinbase maturity allows that.
+func (s *spends) findCreators(txs []CheckedTx, inputs int, indexOf func(Hash) int) {
 	s.needs = make([]OutPoint, 0, inputs)
-	s.makers = make([]int32, 0, inputs)
+	s.creators = make([]int32, 0, inputs)
 	for i, t := range txs {
 		for k := range t.tx.Inputs {
 			prev := t.tx.Inputs[k].Prev
-			by := maker(prev.Tx)
-			if by >= 1+i { // a transaction cannot spend its own outputs or those of later transactions
-				by = -1
+			creator := indexOf(prev.Tx)
+			if creator >= 1+i { // a transaction cannot spend its own outputs or those of later transactions
+				creator = notInBlock
 			}
-			if by < 0 {
+			if creator == notInBlock {
 				s.needs = append(s.needs, prev)
 			}
-			s.makers = append(s.makers, int32(by))
+			s.creators = append(s.creators, int32(creator))
 		}
 	}
 }
