@@ -65,7 +65,7 @@ func checkAmounts(named NamedTx) (CheckedTx, error) {
 	if len(t.Outputs) == 0 {
 		return none, broken(NoOutputs, "a transaction makes at least one output")
 	}
-	in, err := sumInputs(t.Inputs)
+	in, err := sumDistinctInputs(t.Inputs)
 	if err != nil {
 		return none, err
 	}
@@ -79,7 +79,9 @@ func checkAmounts(named NamedTx) (CheckedTx, error) {
 	return CheckedTx{tx: t, id: named.id, size: t.Size(), fee: in - out}, nil
 }
 
-func sumInputs(ins []Input) (sum Amount, err error) {
+// sumDistinctInputs returns the total value of the inputs. Two inputs must not spend the same coin, because its value
+// would count twice.
+func sumDistinctInputs(ins []Input) (sum Amount, err error) {
 	seen := make(map[OutPoint]bool, len(ins))
 	for i := range ins {
 		in := &ins[i]
@@ -108,16 +110,18 @@ func sumOutputs(outs []Output) (sum Amount, err error) {
 	return sum, nil
 }
 
+// checkSignatures verifies the signature of every input. The error names the first input whose signature is invalid.
 func checkSignatures(p *Params, txs []CheckedTx) error {
 	bad := schnorr.FirstFalse(signaturesOf(p, txs))
-	for _, t := range txs {
-		if n := len(t.tx.Inputs); bad >= n {
-			bad -= n
-		} else if bad >= 0 {
-			return broken(BadSignature, "input %d of %v", bad, t.id)
-		}
+	if bad < 0 {
+		return nil
 	}
-	return nil
+	// bad is an index into the inputs of all transactions, so skip the transactions before it.
+	for bad >= len(txs[0].tx.Inputs) {
+		bad -= len(txs[0].tx.Inputs)
+		txs = txs[1:]
+	}
+	return broken(BadSignature, "input %d of %v", bad, txs[0].id)
 }
 
 // signaturesOf returns the signatures of all inputs, in order.
