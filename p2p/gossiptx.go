@@ -23,21 +23,25 @@ const (
 	publishPause = time.Second * publishBurst / publishRate * 7 / 8
 )
 
-// validateTx validates a transaction. It ignores the transaction if the peer has used up its rate limit. The node
-// still gets it later, when it compares its mempool with the peer's.
+// validateTx decodes a gossiped transaction, and returns the handler's verdict on it. Verifying signatures is
+// expensive, so they count towards the peer's rate limit unless the transaction is accepted.
 func (n *Network) validateTx(ctx context.Context, from peer.ID, data []byte) (node.Verdict, error) {
 	tx, err := chain.DecodeTx(data)
 	if err != nil {
 		return node.Reject, err
 	}
-	if !n.Charge(node.Peer(from), len(tx.Inputs)) {
-		return node.Ignore, nil
+	signatures := len(tx.Inputs)
+	if !n.Charge(node.Peer(from), signatures) {
+		return node.Ignore, nil // the node gets the transaction later, when it compares its mempool with the peer's
 	}
 	verdict := n.handler.GossipTx(ctx, node.Peer(from), tx)
-	if verdict == node.Accept {
-		n.Refund(node.Peer(from), len(tx.Inputs))
+	if verdict == node.Reject {
+		return node.Reject, errInvalidTx
 	}
-	return verdict, errInvalidTx
+	if verdict == node.Accept {
+		n.Refund(node.Peer(from), signatures)
+	}
+	return verdict, nil
 }
 
 // PublishTx broadcasts a transaction that this node has accepted. If no peer is connected, it does nothing. PublishTx
