@@ -104,30 +104,41 @@ func (d *Daemon) admitOwnPayments(ctx context.Context, members []*admission) err
 	if err != nil {
 		return err
 	}
-	var accepted []chain.CheckedTx
 	for i, r := range results {
-		if r.kept {
-			if _, held := (nodeBackend{backend{d: d}}).OwnTx(r.tx.ID()); held { // the node will send it when it can
-				results[i].out = node.Outcome{Verdict: node.Accept}
-			}
-		}
-		if results[i].out.Verdict == node.Accept {
-			accepted = append(accepted, r.tx)
+		if d.mayEnterMempoolLater(r) { // the node retries the payment, so the user need not
+			results[i].out = node.Outcome{Verdict: node.Accept}
 		}
 	}
-	saved, err := d.saver.SaveOwnPayments(accepted, height)
-	for i, r := range results {
-		if r.out.Verdict != node.Accept {
-			continue
-		}
-		if saved == 0 {
-			results[i] = admitted{out: node.Outcome{Verdict: node.Ignore, Why: err}}
-		} else {
-			saved--
-		}
-	}
+	d.saveAccepted(results, height)
 	handOut(members, results)
 	return nil
+}
+
+// mayEnterMempoolLater reports whether the node keeps a payment that the mempool has refused, and no transaction in
+// the mempool or the best chain conflicts with it.
+func (d *Daemon) mayEnterMempoolLater(r admitted) bool {
+	if !r.kept {
+		return false
+	}
+	_, ok := nodeBackend{backend{d: d}}.OwnTx(r.tx.ID()) // unlike Node.OwnTx, this omits payments that have a conflict
+	return ok
+}
+
+// saveAccepted writes the accepted payments to disk, in order. If a write fails, it replaces the results of the unsaved
+// payments with the error. That also drops their actions, so SubmitTxs does not publish them.
+func (d *Daemon) saveAccepted(results []admitted, height uint64) {
+	var accepted []*admitted
+	var txs []chain.CheckedTx
+	for i, r := range results {
+		if r.out.Verdict == node.Accept {
+			accepted = append(accepted, &results[i])
+			txs = append(txs, r.tx)
+		}
+	}
+	saved, err := d.saver.SaveOwnPayments(txs, height)
+	for _, unsaved := range accepted[saved:] {
+		*unsaved = admitted{out: node.Outcome{Verdict: node.Ignore, Why: err}}
+	}
 }
 
 // handOut gives each member of a group its part of the results.
