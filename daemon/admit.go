@@ -66,16 +66,18 @@ func (nb nodeBackend) SubmitTxs(ctx context.Context, txs []*chain.Tx) []error {
 		return slices.Repeat([]error{err}, len(txs))
 	}
 	errs := make([]error, len(txs))
-	var now, later []netsync.Action
+	var ofAccepted, ofRefused []netsync.Action
 	for i, r := range results {
 		if r.out.Verdict == node.Accept {
 			nb.d.cfg.Record.Ack(r.tx.ID())
-			now = append(now, r.actions...)
+			ofAccepted = append(ofAccepted, r.actions...)
 		} else {
-			errs[i], later = r.out.Why, append(later, r.actions...)
+			errs[i] = r.out.Why
+			ofRefused = append(ofRefused, r.actions...)
 		}
 	}
-	nb.d.finishActions(append(later, nb.d.publishNow(now, "a transaction was not published; it will be resent later")...))
+	remaining := nb.d.publishNow(ofAccepted, "a transaction was not published; it will be resent later")
+	nb.d.finishActions(append(ofRefused, remaining...))
 	if nb.d.auto != nil {
 		nb.d.auto.Bury(ctx)
 	}
@@ -159,13 +161,13 @@ func (d *Daemon) admitPaymentGroup(ctx context.Context, members []*admission) (r
 		height = t.Node().Best().Height
 		rest := results
 		for _, a := range members {
-			own := rest[:len(a.txs)]
-			rest = rest[len(own):]
+			memberResults := rest[:len(a.txs)]
+			rest = rest[len(a.txs):]
 			if a.taken.Swap(true) {
-				continue
+				continue // the caller has given up
 			}
-			for i := range own {
-				if err := d.admitPayment(t, a.from, &own[i]); err != nil {
+			for i := range memberResults {
+				if err := d.admitPayment(t, a.from, &memberResults[i]); err != nil {
 					return nil, err
 				}
 			}

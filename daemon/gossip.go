@@ -43,11 +43,11 @@ func (d *Daemon) validateGossip(
 ) (*netsync.Message, node.Verdict) {
 	verdict := make(chan node.Outcome, 1)
 	msg := &netsync.Message{From: from, Judge: func(out node.Outcome) { verdict <- out }}
-	beside, err := d.callInLoop(ctx, func(t eventloop.Turn) ([]netsync.Action, error) { return f(t, msg) })
+	remaining, err := d.callInLoop(ctx, func(t eventloop.Turn) ([]netsync.Action, error) { return f(t, msg) })
 	if err != nil {
 		return msg, node.Ignore
 	}
-	d.finishActions(beside)
+	d.finishActions(remaining)
 	var out node.Outcome
 	select {
 	case out = <-verdict:

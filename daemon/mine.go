@@ -108,7 +108,7 @@ func (d *Daemon) submitBlockIfTip(ctx context.Context, b *chain.Block, tip *chai
 	}
 	var out node.Outcome
 	var moved bool
-	beside, err := d.callInLoop(ctx, func(t eventloop.Turn) (actions []netsync.Action, err error) {
+	remaining, err := d.callInLoop(ctx, func(t eventloop.Turn) (actions []netsync.Action, err error) {
 		moved = tip != nil && *tip != t.Node().Best().ID
 		if !moved {
 			out, actions, err = t.Sync().SubmitBlock(t.Now(), checked)
@@ -118,7 +118,7 @@ func (d *Daemon) submitBlockIfTip(ctx context.Context, b *chain.Block, tip *chai
 	if err != nil {
 		return err
 	}
-	d.finishActions(d.publishNow(beside, "a block was not published"))
+	d.finishActions(d.publishNow(remaining, "a block was not published"))
 	if moved {
 		return errTipMoved
 	}

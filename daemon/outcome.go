@@ -15,14 +15,14 @@ func (d *Daemon) callNodeInLoop(ctx context.Context, f func(eventloop.Turn) (nod
 	if err := d.diskFullError(); err != nil {
 		return node.Outcome{Verdict: node.Ignore, Why: err}, err
 	}
-	beside, err := d.callInLoop(ctx, func(t eventloop.Turn) (actions []netsync.Action, err error) {
+	remaining, err := d.callInLoop(ctx, func(t eventloop.Turn) (actions []netsync.Action, err error) {
 		out, actions, err = t.Sync().Do(t.Now(), func(node.Behaviour, chain.Time) (node.Outcome, error) { return f(t) })
 		return actions, err
 	})
 	if err != nil {
 		return node.Outcome{Verdict: node.Ignore, Why: err}, err
 	}
-	d.finishActions(beside)
+	d.finishActions(remaining)
 	return out, nil
 }
 
