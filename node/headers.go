@@ -51,7 +51,8 @@ func (n *Node) addHeaders(now chain.Time, from Peer, hs []chain.Header, out *Out
 	var refused *chain.Header
 	had := len(n.tree.m)
 	for _, h := range hs {
-		e, err := n.findOrAddHeader(now, from, h, h.ID(), true, out)
+		const allowWeak = true // the node has requested these headers, and later ones may add the missing work
+		e, err := n.findOrAddHeader(now, from, h, h.ID(), allowWeak, out)
 		if err != nil {
 			if err := out.setVerdictFromError(err); err != nil {
 				return nil, false, err
