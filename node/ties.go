@@ -9,7 +9,14 @@ import (
 // prefersToTip reports whether the node would leave its tip for the branch that ends at e. That branch must beat the
 // tip, or win a random tie with it.
 func (n *Node) prefersToTip(e *entry) bool {
-	return e.State.Beats(n.tip.State) || n.randomTies && n.tieBreakNumber(e).Compare(n.tieBreakNumber(n.tip)) < 0 && !n.hasBetterBranch(e)
+	if e.State.Beats(n.tip.State) {
+		return true
+	}
+	if !n.randomTies {
+		return false // in a tie, the node stays on its branch
+	}
+	drawsLower := n.tieBreakNumber(e).Compare(n.tieBreakNumber(n.tip)) < 0
+	return drawsLower && !n.hasBetterBranch(e) // it is no tie if the tip or a third branch beats e
 }
 
 // tieBreakNumber returns the number that this node draws for a block. Of several branches that tie, the one with the

@@ -31,8 +31,8 @@ var simulatorBugs = []bug{
 		"{ return e.State.Height > o.State.Height }",
 	}, {
 		"node/ties.go",
-		"return e.State.Beats(n.tip.State) ||",
-		"return e.heavier(n.tip) ||",
+		"if e.State.Beats(n.tip.State) {",
+		"if e.heavier(n.tip) {",
 	}}},
 	{"maturity off by one", []edit{{
 		"chain/state.go",
