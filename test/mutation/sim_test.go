@@ -41,12 +41,12 @@ var simulatorBugs = []bug{
 	}}},
 	{"undo drops a coin", []edit{{
 		"node/forkchoice.go",
-		"\tv.Apply(d.Inverse())\n",
-		"\tback := d.Inverse()\n\tback.Created = back.Created[:max(0, len(back.Created)-1)]\n\tv.Apply(back)\n",
+		"\tcoins.Apply(d.Inverse())\n",
+		"\tback := d.Inverse()\n\tback.Created = back.Created[:max(0, len(back.Created)-1)]\n\tcoins.Apply(back)\n",
 	}}},
 	{"a branch forgets its own coins", []edit{{
 		"node/forkchoice.go",
-		"\tv.Apply(diff)\n",
+		"\tcoins.Apply(diff)\n",
 		"",
 	}}},
 	{"miners take a grain too much", excessReward},
