@@ -27,21 +27,29 @@ func (n *Node) Tx(now chain.Time, from Peer, tx chain.CheckedTx) (Outcome, error
 	return out, err
 }
 
+// addToMempool checks tx against the coins of the best chain and the mempool, and adds it to the mempool. The error is
+// either a reason to refuse tx or an internal error.
 func (n *Node) addToMempool(now chain.Time, from Peer, tx chain.CheckedTx, out *Outcome) error {
-	if n.pool.Has(tx.ID()) && from != Self || n.isConfirmed(tx.ID()) {
+	if from != Self && n.pool.Has(tx.ID()) { // if our user repeats a transaction, Add must still mark it as own
+		return ErrKnown
+	}
+	if n.isConfirmed(tx.ID()) {
 		return ErrKnown
 	}
 	found, err := n.checkTxInputs(n.pool, n.tip.State, tx)
 	if err != nil {
 		return err
 	}
-	_, kept := n.OwnTx(tx.ID()) // a peer may return a user's payment
-	replaced, err := n.pool.Add(now, tx, from == Self || kept)
+	_, kept := n.OwnTx(tx.ID())
+	own := from == Self || kept // our user's payment remains own if it comes back from a peer
+	replaced, err := n.pool.Add(now, tx, own)
+	// Whatever the result, the node must not lose own payments that have left the mempool, such as those that tx has
+	// just replaced or evicted.
 	n.waiting.keepRemovedOwnTxs()
 	if err != nil {
 		return err
 	}
-	n.pool.Learn(tx, found)
+	n.pool.Learn(tx, found) // saves reading the coins again when a block confirms tx
 	out.Fees = true
 	if kept {
 		n.waiting.removeOwnTx(tx.ID())
@@ -51,6 +59,7 @@ func (n *Node) addToMempool(now chain.Time, from Peer, tx chain.CheckedTx, out *
 	return n.waiting.retryOwnTxsAfterReplace(now, replaced, out)
 }
 
+// isConfirmed reports whether the mempool remembers that a block has confirmed a transaction. It forgets old ones.
 func (n *Node) isConfirmed(id chain.Hash) bool {
 	f, ok := n.pool.Fate(id)
 	return ok && f.Reason == mempool.Confirmed
@@ -83,12 +92,13 @@ func (n *Node) unspentCoins(want []chain.OutPoint) ([]*chain.Coin, error) {
 // findCoins returns the wanted coins. It looks up each one with the given function first, and reads the remaining
 // ones from the store.
 func (n *Node) findCoins(want []chain.OutPoint, known func(chain.OutPoint) (chain.Coin, bool)) ([]*chain.Coin, error) {
-	found, room := make([]*chain.Coin, len(want)), make([]chain.Coin, len(want))
+	found := make([]*chain.Coin, len(want))
+	coins := make([]chain.Coin, len(want)) // one allocation for all known coins
 	var rest []chain.OutPoint
 	for i, o := range want {
 		var ok bool
-		if room[i], ok = known(o); ok {
-			found[i] = &room[i]
+		if coins[i], ok = known(o); ok {
+			found[i] = &coins[i]
 		} else {
 			rest = append(rest, o)
 		}
