@@ -173,7 +173,9 @@ func (n *Node) updateMempool(now chain.Time, p *reorgPlan, from *entry, out *Out
 	for _, s := range p.applySteps() {
 		n.pool.Confirm(s.Bodies[0])
 	}
-	if err := n.recheckMempool(now, n.tip.State, len(p.undone) > 0, n.tip.State.Height < from.State.Height); err != nil {
+	anyUndone := len(p.undone) > 0
+	shorter := n.tip.State.Height < from.State.Height
+	if err := n.recheckMempool(now, n.tip.State, anyUndone, shorter); err != nil {
 		return nil, err
 	}
 	n.waiting.keepRemovedOwnTxs()
@@ -205,9 +207,9 @@ func idsOf(blocks []chain.CheckedBlock) map[chain.Hash]bool {
 	return ids
 }
 
-// recheckMempool checks the transactions from disconnected blocks again. If the chain became shorter, it checks the
-// whole mempool, because coinbases may have become immature.
-func (n *Node) recheckMempool(now chain.Time, tip chain.State, undone, shorter bool) error {
+// recheckMempool checks the transactions from disconnected blocks against the new tip, and returns the valid ones to
+// the mempool. If the chain became shorter, it checks the whole mempool, because coinbases may have become immature.
+func (n *Node) recheckMempool(now chain.Time, tip chain.State, anyUndone, shorter bool) error {
 	var fault error
 	admit := func(tx chain.CheckedTx) error {
 		_, err := n.checkTxInputs(n.pool, tip, tx)
@@ -216,7 +218,7 @@ func (n *Node) recheckMempool(now chain.Time, tip chain.State, undone, shorter b
 		}
 		return err
 	}
-	if undone {
+	if anyUndone {
 		n.pool.Settle(now, admit)
 	}
 	if shorter {
