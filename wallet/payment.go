@@ -129,14 +129,10 @@ func Build(r Request) (*chain.Tx, Summary, error) {
 	if err != nil {
 		return nil, Summary{}, err
 	}
-	usable, later := r.spendableCoinsByValue()
+	usable, unspendable := r.spendableCoinsByValue()
 	coins, err := r.selectCoins(usable, due)
 	if short, ok := errors.AsType[*NotEnough](err); ok {
-		short.Immature, short.Wait, short.Until, short.Dust = later.Immature, later.Wait, later.Until, later.Dust
-		short.ImmatureFee = later.ImmatureFee
-		if short.Have == 0 { // Need already includes the fee for one input
-			short.ImmatureFee -= min(short.ImmatureFee, r.feeForSize(inputSize))
-		}
+		r.addUnspendable(short, unspendable)
 	}
 	if err != nil {
 		return nil, Summary{}, err
@@ -144,9 +140,19 @@ func Build(r Request) (*chain.Tx, Summary, error) {
 	tx, change := r.buildTx(coins)
 	sum := summarize(tx, change)
 	if r.All {
-		sum.Dust = later.Dust
+		sum.Dust = unspendable.Dust
 	}
 	return tx, sum, nil
+}
+
+// addUnspendable adds the details about immature coins and dust to the error short.
+func (r *Request) addUnspendable(short *NotEnough, unspendable NotEnough) {
+	short.Dust = unspendable.Dust
+	short.Immature, short.ImmatureFee = unspendable.Immature, unspendable.ImmatureFee
+	short.Wait, short.Until = unspendable.Wait, unspendable.Until
+	if short.Have == 0 { // Need already includes the fee for one input
+		short.ImmatureFee -= min(short.ImmatureFee, r.feeForSize(inputSize))
+	}
 }
 
 // validateAndSumOutputs returns an error if the request is invalid, regardless of the available coins. Otherwise, it
@@ -191,27 +197,27 @@ func (r *Request) sumOutputs() (due chain.Amount, err error) {
 
 // spendableCoinsByValue returns the coins that can be spent now, without duplicates and sorted by value, largest first.
 // It also returns a NotEnough that describes the immature coins and the dust.
-func (r *Request) spendableCoinsByValue() (usable []chain.Coin, later NotEnough) {
+func (r *Request) spendableCoinsByValue() (usable []chain.Coin, unspendable NotEnough) {
 	coins := distinct(r.Coins)
 	for _, c := range coins {
-		mature := c.Height + r.coinbaseMaturity()
-		if !c.Coinbase || mature <= r.Height {
+		matureAt := c.Height + r.coinbaseMaturity()
+		if !c.Coinbase || matureAt <= r.Height {
 			usable = append(usable, c)
 			continue
 		}
 		if !r.isWorthSpending(c) {
 			continue
 		}
-		later.ImmatureFee += r.feeForSize(inputSize)
-		if wait := mature - r.Height; later.Immature == 0 || wait < later.Wait {
-			later.Wait, later.Until = wait, mature
+		unspendable.ImmatureFee += r.feeForSize(inputSize)
+		if wait := matureAt - r.Height; unspendable.Immature == 0 || wait < unspendable.Wait {
+			unspendable.Wait, unspendable.Until = wait, matureAt
 		}
-		if sum, ok := later.Immature.Plus(c.Value); ok {
-			later.Immature = sum
+		if sum, ok := unspendable.Immature.Plus(c.Value); ok {
+			unspendable.Immature = sum
 		}
 	}
-	later.Dust = DustIn(coins, r.FeeRate)
-	return usable, later
+	unspendable.Dust = DustIn(coins, r.FeeRate)
+	return usable, unspendable
 }
 
 func distinct(coins []chain.Coin) []chain.Coin {
