@@ -12,5 +12,6 @@
 // and passes them to Config.Found, unless the chain has moved in the meantime. Once a block has been found, the
 // threads do not search for a sibling of it.
 //
-// Package sha256d implements the hash function.
+// Package sha256d implements the hash function, and compares each hash with the target. It is faster for several
+// headers that differ only in their version, so a thread may also vary the bits in [chain.RollingBits].
 package miner

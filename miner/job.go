@@ -34,12 +34,13 @@ func newJob(p *chain.Params, b *chain.Block) (*job, error) {
 		return nil, fmt.Errorf("template: %w", err)
 	}
 	target, _ := b.Header.Bits.Target()
-	t := &job{block: b, branch: chain.MerkleBranch(b.Leaves(), 0), target: target.LittleEndian()}
-	t.hashes, _ = b.Header.Bits.Work().Big().Float64()
-	return t, nil
+	j := &job{block: b, branch: chain.MerkleBranch(b.Leaves(), 0), target: target.LittleEndian()}
+	j.hashes, _ = b.Header.Bits.Work().Big().Float64()
+	return j, nil
 }
 
-// withExtraNonce returns the header and the coinbase of the job with the given extra nonce.
+// withExtraNonce returns the header and the coinbase of the job with the given extra nonce. Another coinbase has
+// another id, so the header gets another merkle root.
 func (j *job) withExtraNonce(extra uint64) (chain.Header, *chain.Coinbase) {
 	cb := *j.block.Coinbase
 	cb.Extra = slices.Clone(cb.Extra)

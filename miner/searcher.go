@@ -29,22 +29,22 @@ type searcher struct {
 	left     uint64          // number of nonces that have not been tried with this coinbase yet
 }
 
-// newSearcher returns a searcher that searches several headers together; wide is their number. The searcher adds the
+// newSearcher returns a searcher that searches several headers together; width is their number. The searcher adds the
 // number of hashes that it computes to the miner's counter, and to any additional counters.
-func newSearcher(m *Miner, wide int, also ...*atomic.Uint64) *searcher {
-	return &searcher{m: m, batch: newBatchSize(wide), counts: append(also, &m.hashes), headers: make([]chain.Header, wide)}
+func newSearcher(m *Miner, width int, also ...*atomic.Uint64) *searcher {
+	return &searcher{m: m, batch: newBatchSize(width), counts: append(also, &m.hashes), headers: make([]chain.Header, width)}
 }
 
-// search computes about n hashes for the job t: at most n, except that it computes at least one for each header. It
+// search computes about n hashes for the job j: at most n, except that it computes at least one for each header. It
 // returns the first block that it finds, or nil.
-func (s *searcher) search(t *job, n uint64) *chain.Block {
-	wide := uint64(len(s.headers))
-	first, n := s.claimNonces(t, max(n/wide, 1))
+func (s *searcher) search(j *job, n uint64) *chain.Block {
+	width := uint64(len(s.headers))
+	first, n := s.claimNonces(j, max(n/width, 1))
 	start := time.Now()
 	s.hits = s.tuner.Search(s.family, first, n, s.hits[:0])
-	s.batch.adjust(n*wide, time.Since(start))
+	s.batch.adjust(n*width, time.Since(start))
 	for _, c := range s.counts {
-		c.Add(n * wide)
+		c.Add(n * width)
 	}
 	if len(s.hits) == 0 {
 		return nil
@@ -52,11 +52,11 @@ func (s *searcher) search(t *job, n uint64) *chain.Block {
 	return s.blockFromHit(s.hits[0])
 }
 
-// claimNonces claims up to n nonces that no thread has tried for t yet. They are consecutive and begin with first.
+// claimNonces claims up to n nonces that no thread has tried for j yet. They are consecutive and begin with first.
 // The greatest nonce is followed by 0.
-func (s *searcher) claimNonces(t *job, n uint64) (first uint32, claimed uint64) {
-	if s.job != t || s.left == 0 {
-		s.advanceExtraNonce(t)
+func (s *searcher) claimNonces(j *job, n uint64) (first uint32, claimed uint64) {
+	if s.job != j || s.left == 0 {
+		s.advanceExtraNonce(j)
 	}
 	first, claimed = s.nonce, min(n, s.left)
 	s.nonce += uint32(claimed)
@@ -65,9 +65,10 @@ func (s *searcher) claimNonces(t *job, n uint64) (first uint32, claimed uint64) 
 }
 
 // advanceExtraNonce rebuilds the headers with the miner's next extra nonce, so that all nonces can be tried again.
-func (s *searcher) advanceExtraNonce(t *job) {
-	s.job = t
-	h, coinbase := t.withExtraNonce(s.m.extra.Add(1))
+// The headers differ only in the version bits that miners may change, which lets the kernel share work between them.
+func (s *searcher) advanceExtraNonce(j *job) {
+	s.job = j
+	h, coinbase := j.withExtraNonce(s.m.extra.Add(1))
 	s.coinbase = coinbase
 	raw := make([]sha256d.Header, len(s.headers))
 	for i := range s.headers {
@@ -75,7 +76,7 @@ func (s *searcher) advanceExtraNonce(t *job) {
 		s.headers[i].Version ^= uint32(i) << firstRollingBit
 		raw[i] = s.headers[i].Bytes()
 	}
-	family, err := sha256d.NewFamily(raw, &t.target)
+	family, err := sha256d.NewFamily(raw, &j.target)
 	if err != nil {
 		panic(err) // cannot happen, because the headers differ only in their version
 	}
