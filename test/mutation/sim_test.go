@@ -57,7 +57,7 @@ var simulatorBugs = []bug{
 	}}},
 	{"undone payments are forgotten", []edit{dropUndonePayments}},
 	{"an orphan's child is not retried", []edit{{
-		"node/acceptblock.go",
+		"node/acceptheader.go",
 		"\tif err := n.admitOrphans(now, e, out); err != nil {\n\t\treturn nil, err\n\t}\n",
 		"",
 	}}},
