@@ -8,7 +8,7 @@ import "math/big"
 // The new target is that of parent, multiplied by 2^((gap − Spacing) / HalfLife). The gap is the time between parent
 // and its own parent, but at most Spacing + HalfLife, so the target at most doubles with each block. The original
 // ASERT instead compares block times with an absolute schedule: after a night without miners, blocks would come too
-// fast until the chain had caught up with the schedule. The relative variant recovers within minutes.
+// fast until the chain had caught up with the schedule. The relative variant needs only a few half-lives.
 func NextBits(p *Params, parent State) Bits {
 	if p.OnDemand {
 		return p.Easiest

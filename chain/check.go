@@ -24,6 +24,7 @@ func CheckHeader(p *Params, h Header) error {
 	return nil
 }
 
+// hasValidWork compares the hash of the header with its target, unless Params.Proof replaces that check.
 func (p *Params) hasValidWork(h Header, t Target) bool {
 	if p.Proof != nil {
 		return p.Proof(h)

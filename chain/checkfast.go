@@ -89,7 +89,7 @@ func CheckFilled(p *Params, a CheckedAnnouncement, txs []CheckedTx) (CheckedBloc
 }
 
 // CheckAnnouncement checks the proof of work, the coinbase and the merkle root of an announcement. Forging an
-// announcement therefore takes as much work as mining a block.
+// announcement therefore takes as much work as mining a block with the target that its header claims.
 func CheckAnnouncement(p *Params, a *Announcement) (CheckedAnnouncement, error) {
 	if err := CheckHeader(p, a.Header); err != nil {
 		return CheckedAnnouncement{}, err

@@ -22,11 +22,11 @@ const HeaderVersion = 1
 // Header is a block header. Its encoding has the same 80-byte format as Bitcoin's.
 type Header struct {
 	Version uint32
-	Prev    Hash
+	Prev    Hash   // id of the parent block
 	Root    Hash   // merkle root of the block's transactions
 	Time    uint32 // Unix time in seconds
-	Bits    Bits
-	Nonce   uint32
+	Bits    Bits   // target, which the header's hash must not exceed
+	Nonce   uint32 // number that miners vary to get another hash
 }
 
 // Append appends the encoded header to b.

@@ -189,7 +189,7 @@ func (d *Daemon) checkPaymentsStateless(members []*admission) []admitted {
 	d.metrics.RecordCheckTime("transaction", began, len(txs))
 	results := make([]admitted, len(txs))
 	for i, err := range errs {
-		results[i] = admitted{tx: checked[i], out: netsync.Refusal(err)}
+		results[i] = admitted{tx: checked[i], out: netsync.Refusal(err)} // only a placeholder if err is nil
 	}
 	return results
 }

@@ -40,8 +40,9 @@ func (n *Node) addToMempool(now chain.Time, from Peer, tx chain.CheckedTx, out *
 	if err != nil {
 		return err
 	}
-	_, kept := n.OwnTx(tx.ID())
+	_, kept := n.OwnTx(tx.ID()) // whether tx is our user's, and has been waiting outside the mempool
 	own := from == Self || kept // our user's payment remains own if it comes back from a peer
+	// If other transactions in the mempool spend the same coins, Add either refuses tx or replaces them.
 	replaced, err := n.pool.Add(now, tx, own)
 	// Whatever the result, the node must not lose own payments that have left the mempool, such as those that tx has
 	// just replaced or evicted.
@@ -65,8 +66,8 @@ func (n *Node) isConfirmed(id chain.Hash) bool {
 	return ok && f.Reason == mempool.Confirmed
 }
 
-// checkTxInputs checks whether the block after tip could include tx after the transactions in the given pool. It
-// returns the coins that tx spends, in the order of its inputs.
+// checkTxInputs checks tx against the coins at tip and the outputs of the pool's transactions. It returns the coins
+// that tx spends, in the order of its inputs. It leaves conflicts with the pool's transactions to Pool.Add.
 func (n *Node) checkTxInputs(pool *mempool.Pool, tip chain.State, tx chain.CheckedTx) ([]*chain.Coin, error) {
 	want := make([]chain.OutPoint, len(tx.Tx().Inputs))
 	for i := range want {

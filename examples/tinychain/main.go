@@ -162,8 +162,8 @@ func (p *peer) mine() {
 }
 
 // receiveBlock treats the peer's own blocks like any others. CheckBlock verifies the proof of work, and that the header
-// commits to these payments. The node stores the block. If its branch now has the most work, the node checks the
-// coins that it spends, and switches to it. When Block returns, all of that is on disk.
+// commits to these payments. The node stores the block. If its branch now leads by half a block's work, the node
+// checks the coins that it spends, and switches to it. When Block returns, all of that is on disk.
 func (p *peer) receiveBlock(from node.Peer, raw []byte) {
 	b := must(chain.DecodeBlock(raw))
 	txs := must(chain.CheckTxs(p.rules, b.Txs))
