@@ -119,15 +119,15 @@ func (v *coinView) spendCoin(in *Input, found []*Coin) (Coin, bool) {
 	if creator != notInBlock {
 		return v.spendSameBlockOutput(int(creator), in.Prev)
 	}
-	next := len(v.spent) // found is in the order of the inputs
-	if found[next] == nil {
+	need := len(v.spent) // found and spent omit the inputs whose coins this block has created
+	if found[need] == nil {
 		return Coin{}, false // the coin never existed, or an earlier block has spent it
 	}
-	if v.doubleSpent != nil && v.doubleSpent[next] {
-		return Coin{}, false // an earlier input of this block has spent it
+	if v.doubleSpent != nil && v.doubleSpent[need] {
+		return Coin{}, false // an earlier input of this block has spent it, as markDoubleSpends has found
 	}
-	v.spent = append(v.spent, *found[next])
-	return *found[next], true
+	v.spent = append(v.spent, *found[need])
+	return *found[need], true
 }
 
 // spendSameBlockOutput marks the coin at o as spent, and returns it. creator is the index of the earlier transaction in

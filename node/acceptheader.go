@@ -46,11 +46,11 @@ func (n *Node) validateHeader(now chain.Time, parent *entry, h chain.Header, id 
 		// The sender is not at fault: a node cannot know that the parent is invalid until it has the bodies.
 		return nil, &chain.RuleError{Kind: chain.BadParent, Detail: "builds on an invalid block"}
 	}
-	of, err := n.newOrSharedEntry(parent, h, id)
+	connected, err := n.connectHeader(parent, h, id)
 	if err != nil {
 		return nil, err
 	}
-	e := newEntry(of)
+	e := newEntry(connected)
 	switch {
 	case !allowWeak && n.tooFarBehind(e):
 		return nil, ErrWeak
@@ -60,9 +60,9 @@ func (n *Node) validateHeader(now chain.Time, parent *entry, h chain.Header, id 
 	return e, nil
 }
 
-// newOrSharedEntry returns the entry for h, a child of parent. If another node in this process has connected the block,
-// both share the same Entry to save memory.
-func (n *Node) newOrSharedEntry(parent *entry, h chain.Header, id chain.Hash) (*Entry, error) {
+// connectHeader checks h against the state of its parent, and returns its Entry. If another node in this process has
+// connected the block, both share the same Entry to save memory.
+func (n *Node) connectHeader(parent *entry, h chain.Header, id chain.Hash) (*Entry, error) {
 	if step := n.sharedConnectStep(id); step != nil {
 		return &step.Entries[0], nil
 	}

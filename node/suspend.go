@@ -48,7 +48,7 @@ func (n *Node) ResumePolls(now chain.Time) {
 // peer is asked next, when, and for how many bodies. It must be called before a backoff is compared with the time.
 func (f *fetcher) failOmittedRetries(now chain.Time) {
 	for _, e := range f.omitted {
-		for e.lacksBody() && e.askedAt == 0 && e.retry != 0 && e.retry <= now {
+		for e.awaitsBody() && e.askedAt == 0 && e.retry != 0 && e.retry <= now {
 			p := f.choosePeerForBody(e, &requestBatch{})
 			if p == nil {
 				break
