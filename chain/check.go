@@ -44,7 +44,7 @@ func CheckTx(p *Params, t *Tx) (CheckedTx, error) {
 	return c, nil
 }
 
-// checkFields performs all checks of CheckTx except for the signatures. Every transaction passes through it, on its
+// checkFields performs all checks of CheckTx except for the signatures. Every payment passes through it, on its
 // own or in a block, so a new rule belongs here unless it needs the chain.
 func checkFields(named NamedTx) (CheckedTx, error) {
 	c, err := checkAmounts(named)

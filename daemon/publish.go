@@ -7,9 +7,9 @@ import (
 	"cairn/node"
 )
 
-// The event loop must not publish messages. When a message is published, libp2p calls our validator in the same
-// goroutine, and the validator waits for the event loop. Two other goroutines therefore publish the messages: one for
-// blocks and one for transactions, so that slow transactions do not delay blocks.
+// The event loop must not publish messages, because that can block: PublishTx waits for its rate limit, and libp2p for
+// room in its queue. Two other goroutines therefore publish the messages: one for blocks and one for transactions, so
+// that slow transactions do not delay blocks.
 
 // maxOutbox is the capacity of each channel in the outbox. An element is a list of messages.
 const maxOutbox = 256

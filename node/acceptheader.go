@@ -8,7 +8,8 @@ import (
 
 // findOrAddHeader returns the tree entry for h, which is never a condemned one. If the header is new, findOrAddHeader
 // validates it and adds it to the tree. The error is either a reason to refuse the header or an internal error.
-// allowWeak says whether to accept a header whose branch is too far behind the best chain.
+// The caller has checked the proof of work. allowWeak says whether to accept a header whose branch is too far behind
+// the best chain.
 func (n *Node) findOrAddHeader(now chain.Time, from Peer, h chain.Header, id chain.Hash, allowWeak bool, out *Outcome) (*entry, error) {
 	parent, e, err := n.tree.findWithParent(h, id)
 	if err != nil {

@@ -2,7 +2,7 @@ package node
 
 import "cairn/chain"
 
-// Headers accepts the headers in an answer to WantHeaders.
+// Headers accepts the headers in an answer to WantHeaders. They must have passed chain.CheckHeader.
 func (n *Node) Headers(now chain.Time, from Peer, hs []chain.Header) (Outcome, error) {
 	var out Outcome
 	var err error

@@ -60,7 +60,7 @@ func (n *Network) validateVotes(ctx context.Context, from peer.ID, data []byte) 
 	return n.handler.(VoteHandler).GossipVotes(ctx, node.Peer(from), data), errInvalidVotes
 }
 
-// PublishVotes broadcasts a proposal or vote on a network with validators. Like PublishBlock, it never blocks.
+// PublishVotes broadcasts a proposal or vote on a network with validators. Like PublishBlock, it has no rate limit.
 func (n *Network) PublishVotes(raw []byte) error { return n.publish(n.gossip.votes, raw) }
 
 // SendVotes sends a proposal or vote to one peer, which treats it like gossip. Only a validator that simulates a

@@ -286,7 +286,7 @@ func holdsGenesis(d kvStore) error {
 	})
 }
 
-// badgerOptions returns Badger's options, which were chosen by measurement. Block bodies and large diffs are stored
+// badgerOptions returns Badger's options, which were chosen by measurement. Large block bodies and diffs are stored
 // in the value log. In the LSM tree, every compaction would rewrite them and need gigabytes of memory.
 func badgerOptions(c Config) badger.Options {
 	return badger.DefaultOptions(filepath.Join(c.Dir, cmp.Or(c.folder, databaseFolder))).
