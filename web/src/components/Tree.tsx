@@ -191,7 +191,7 @@ function Gaps({ branch: { stones, lane }, grid: { x, y, columns, gap, narrow } }
       {crossed.map(({ from, to }) => (
         <g key={from} class="left-out" transform={`translate(${x(from)} ${y(lane)})`}>
           <rect x={-11} y={-4} width={22} height={8} />
-          <path d="M-6 0h0M0 0h0M6 0h0" />
+          <path d="M-6 0h.01M0 0h.01M6 0h.01" />
           {gap >= 32 && !narrow && <text y={21}>{tn('{n} block', '{n} blocks', to - from + 1)}</text>}
         </g>
       ))}
