@@ -298,16 +298,16 @@ function Row({ payment: { id }, peers, beliefs, sides, selected, respend, namesF
         </Select>
         <small>
           {text.memo && <>{text.sum} · </>}
-          <PaymentStatus {...{ id, namesFinder }} depths={depths.filter((_, i) => !showsLastDepth(store, peers[i]))} />
+          {/* The button precedes the status, whose changes would move it from under the pointer. */}
           {respend && (
             <>
-              {' '}
-              ·{' '}
               <button class="link-like" onClick={() => respend(id)}>
                 {t('spend the coin again')}
-              </button>
+              </button>{' '}
+              ·{' '}
             </>
           )}
+          <PaymentStatus {...{ id, namesFinder }} depths={depths.filter((_, i) => !showsLastDepth(store, peers[i]))} />
         </small>
       </div>
       {id === selected ? (

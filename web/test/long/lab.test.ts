@@ -40,6 +40,18 @@ const errorText = () =>
     .locator('.error')
     .allTextContents()
     .then((all) => all.join(''))
+/** Collects the positions in pixels that a button has in its row, after each change of the page. */
+const recordPlaces = (name: string) =>
+  page.evaluateHandle((name) => {
+    const places = new Set<string>()
+    new MutationObserver(() => {
+      const target = [...document.querySelectorAll('.row button')].find((b) => b.textContent === name)
+      if (!target) return
+      const [box, row] = [target, target.closest('.row')!].map((e) => e.getBoundingClientRect())
+      places.add(`${Math.round(box.x - row.x)},${Math.round(box.y - row.y)}`)
+    }).observe(document.body, { subtree: true, childList: true, characterData: true })
+    return places
+  }, name)
 /**
  * Waits until both payments have arrived, and mines on both sides of the partition. The side of node1 and node3 gets
  * more blocks. node2 gets two, so that its reorganisation outranks any one-block fork in the heading.
@@ -61,7 +73,13 @@ test('a double spend across a partition can be made with the mouse, and is undon
   assert.deepEqual([await lines('cut'), await lines('whole')], [['node1 node2', 'node2 node3'], ['node1 node3']])
   await button('Send a payment').click()
   await heading('Whom does node1 pay? Click a node.')
+  const places = await recordPlaces('spend the coin again')
   await node('node3').click()
+  await button('spend the coin again').waitFor()
+  await generate('node1', 1)
+  await page.locator('.pay .rows a[href^="#/block/"]').waitFor()
+  const distinct = await places.evaluate((all) => [...all])
+  assert.equal(distinct.length, 1, `the button has moved: ${distinct.join(' → ')}`)
   await button('spend the coin again').click()
   await heading('Whom does node1 pay with the same coin? Click a node.')
   await node('node2').click()
