@@ -87,8 +87,8 @@ func (p *page) requireSession(do http.HandlerFunc) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, req *http.Request) {
 		web.Guard(w.Header())
 		if !p.hasValidSession(req) {
-			http.Error(w, "Open the link with ?token=… that `cairn lab status` prints. The token changes with each lab.",
-				http.StatusUnauthorized)
+			http.Error(w, "Paste the link with ?token=… into the address bar. "+
+				"`cairn lab status` prints it, and it changes with each lab.", http.StatusUnauthorized)
 			return
 		}
 		p.asked.Store(time.Now().UnixMilli())

@@ -99,6 +99,9 @@ func TestWebPageRejectsUnauthorisedRequests(t *testing.T) {
 	if strings.Contains(r.PageLink(), r.Control.Token) {
 		t.Error("the link contains the token that can shut down the lab")
 	}
+	if _, text := stranger.fetch("GET", pageView, ""); !strings.Contains(text, "into the address bar") {
+		t.Errorf("the refusal does not say to paste the link: %s", text)
+	}
 	for _, c := range []struct{ method, path, body string }{
 		{"GET", "/", ""},
 		{"GET", "/?lab", ""},

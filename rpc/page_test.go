@@ -74,6 +74,10 @@ func TestWebPageRequiresAccessToken(t *testing.T) {
 			t.Errorf("a stranger's GET %s: status %d", path, answer.StatusCode)
 		}
 	}
+	// A link that is clicked on another site's page loses its cookie, so opening it again would not help.
+	if _, text := stranger.fetch(http.MethodGet, "/", ""); !strings.Contains(text, "into the address bar") {
+		t.Errorf("the refusal does not say to paste the link: %s", text)
+	}
 	if answer, _ := stranger.fetch(http.MethodPost, "/", countCall, fromItself); answer.StatusCode != http.StatusUnauthorized {
 		t.Errorf("a stranger's call: status %d", answer.StatusCode)
 	}
