@@ -83,7 +83,7 @@ export function NodeDepths({ c }: { c: Convergence }) {
       </ul>
       {c.reason && (
         <p class="reason">
-          {c.reason}
+          {c.reason}.
           {c.conflict && (
             <>
               {' '}

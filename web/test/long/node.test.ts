@@ -231,6 +231,7 @@ test('the fork tree is a single tab stop, with arrow keys between blocks', async
 test('the payment page explains a conflict, and shows the time to agreement', async () => {
   await page.goto(new URL('/#/payment/' + second, links.node3).href)
   await page.locator('.reason', { hasText: 'spends the same coin' }).waitFor()
+  assert.match(await page.locator('.reason').first().innerText(), /\w\. See \S+\.$/)
   await page.goto(new URL('/#/payment/' + first, links.node3).href)
   await page.getByRole('cell', { name: / s$/ }).first().waitFor()
   await screenshot(page, 'payment')
