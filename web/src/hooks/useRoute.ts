@@ -8,7 +8,8 @@ export function useRoute(): string[] {
   useWindowEvent('hashchange', () => {
     set(location.hash)
     window.scrollTo(0, 0)
-    document.getElementById('content')?.focus() // makes screen readers announce the new page
+    // The focus makes screen readers announce the new page. WebKit would scroll the top bar out of the window.
+    document.getElementById('content')?.focus({ preventScroll: true })
   })
   useEffect(restoreScroll, [hash])
   useWindowEvent('click', (e) => {
