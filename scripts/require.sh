@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Usage: require.sh go|compiler|npm|chromium|tmux|curl|netns|slurm|systemd|hostile|wine|clients|recorders|kubernetes|prometheus|sandbox|emulator
+# Usage: require.sh go|compiler|npm|chromium|browsers|tmux|curl|netns|slurm|systemd|hostile|wine|clients|recorders|kubernetes|prometheus|sandbox|emulator
 # Checks for a prerequisite of the Makefile. As root on a system with apt, it installs a missing one, except Go.
 set -euo pipefail
 
@@ -23,10 +23,18 @@ provide() {
 	$check
 }
 
+# npm_install FOLDER installs the npm packages of the folder, unless they are up to date.
+npm_install() {
+	[ "$1/node_modules/.package-lock.json" -nt "$1/package-lock.json" ] || npm --prefix "$1" ci --silent ||
+		fail "npm could not install the packages in $1/package-lock.json: check that its registry can be reached"
+}
+
 has_compiler() { printf '#include <stdlib.h>\nint main(void) { return 0; }\n' | $(go env CC) -x c -o /dev/null - 2>/dev/null; }
 has_npm() { has npm; }
 has_node() { has npm && node -e "process.exit(process.versions.node.localeCompare('$node_version', 'en', {numeric: true}) < 0 ? 1 : 0)"; }
 has_chromium() { [ -x "$CHROMIUM" ]; }
+has_browsers() { has WebKitWebDriver && has firefox && has xvfb-run && has xauth; }
+has_geckodriver() { PATH=$PATH:bin/geckodriver/bin has geckodriver; }
 has_tmux() { has tmux; }
 has_curl() { has curl; }
 has_prometheus() { has prometheus && has promtool; }
@@ -56,12 +64,21 @@ compiler)
 npm)
 	provide has_node npm ||
 		fail "missing: npm with Node.js $node_version or newer, which are needed to build and test the page. Install it from https://nodejs.org (Debian 13: apt-get install npm)."
-	[ web/node_modules/.package-lock.json -nt web/package-lock.json ] || npm --prefix web ci --silent ||
-		fail 'npm could not install the packages in web/package-lock.json: check that its registry can be reached'
+	npm_install web
 	;;
 chromium)
 	provide has_chromium --no-install-recommends chromium-headless-shell fonts-liberation ||
 		fail "missing: $CHROMIUM, in which the page is tested. Install Chromium (Debian: apt-get install chromium-headless-shell), or name another one: make CHROMIUM=/path/to/chrome"
+	;;
+browsers)
+	provide has_browsers --no-install-recommends webkit2gtk-driver firefox-esr xvfb xauth fonts-liberation ||
+		fail "missing: WebKitGTK's driver, Firefox or xvfb-run (Debian: apt-get install webkit2gtk-driver firefox-esr xvfb xauth)"
+	if ! has_geckodriver; then
+		has micromamba ||
+			fail 'missing: geckodriver. Put it on the PATH, or install micromamba, with which make downloads it from conda-forge.'
+		micromamba create -q -y -p "$PWD/bin/geckodriver" --override-channels -c conda-forge geckodriver
+	fi
+	npm_install web/test/browsers
 	;;
 tmux)
 	provide has_tmux --no-install-recommends tmux || fail 'missing: tmux, in which the terminal is compared with the page (Debian: apt-get install tmux)'

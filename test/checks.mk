@@ -75,6 +75,11 @@ wine: go ## test the program for Windows under Wine: a lab of three nodes, and e
 	@scripts/require.sh wine
 	scripts/wine.sh
 
+browsers: build npm ## compare chapter 1 and a shared link in WebKitGTK and Firefox; writes screenshots to SHOTS=bin/browsers
+	@scripts/require.sh browsers
+	PATH="$$PATH:$(CURDIR)/bin/geckodriver/bin" SHOTS='$(abspath $(or $(SHOTS),bin/browsers))' \
+		$(NPM) test:browsers
+
 conformance: go ## test the RPC server and evidence with third-party libraries, which the first run downloads
 	@scripts/require.sh clients
 	go -C test/conformance vet ./...

@@ -49,7 +49,7 @@ export interface TestPage extends Page {
 }
 
 /** Runs in the browser, and logs an error whenever the page shows "NaN" or "undefined", also in a tooltip or label. */
-function reportBrokenValues(): void {
+export function reportBrokenValues(): void {
   new MutationObserver((changes) => {
     for (const { target, attributeName, addedNodes, type } of changes) {
       const shown = [...(type === 'characterData' ? [target] : addedNodes)].filter(

@@ -156,9 +156,11 @@ export function studentAt(page: Page, options: Options): Student {
   }
 }
 
-/** Makes the page draw this number for a new student. It decides the student's luck, so the tests repeat exactly. */
-export const drawStudent = (page: Page, student: number) =>
-  page.addInitScript(`crypto.getRandomValues = (list) => list.fill(${student})`)
+/** Returns a script that makes the page draw this number for a new student. */
+export const studentScript = (student: number) => `crypto.getRandomValues = (list) => list.fill(${student})`
+
+/** Fixes the number of a new student. It decides the student's luck, so the tests repeat exactly. */
+export const drawStudent = (page: Page, student: number) => page.addInitScript(studentScript(student))
 
 /** Asserts that the screen fits the window, and that the card or side panel needs no scrolling. */
 export async function assertNothingCutOff(page: Page, label: string): Promise<void> {
