@@ -28,6 +28,19 @@ func TestNotekeeperDoesNotDependOnTheStore(t *testing.T) {
 	forbidDependencies(t, "internal/notekeeper", module+"/store")
 }
 
+// Smallnode is a second implementation, which its reader must understand without the real node.
+func TestSmallnodeImportsOnlyChain(t *testing.T) {
+	pkg, err := build.ImportDir("../../examples/smallnode", 0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, imported := range pkg.Imports {
+		if under(imported, module) && imported != module+"/chain" {
+			t.Errorf("examples/smallnode imports %s", imported)
+		}
+	}
+}
+
 // forbidDependencies fails the test if a package imports one of the others, also through further packages of this
 // module.
 func forbidDependencies(t *testing.T, start string, others ...string) {
