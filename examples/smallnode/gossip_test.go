@@ -30,7 +30,7 @@ func TestGossipAloneCarriesPaymentsAndBlocksBetweenRealNodes(t *testing.T) {
 	}
 	west.awaitTip(east.mine(1).ID)
 
-	own := grow(t, small.node, tipOf(small.node), "small", pay(rules, 1, 9))
+	own := grow(t, small.node, small.node.tip(), "small", pay(rules, 1, 9))
 	small.publishBlock(own.body)
 	east.awaitTip(own.ID)
 	west.awaitTip(own.ID)
@@ -41,7 +41,7 @@ func TestHearRelaysOnlyValidMessages(t *testing.T) {
 	t.Parallel()
 	rules := easyRules(t)
 	n := openTestNetwork(t, rules)
-	b := grow(t, n.node, tipOf(n.node), "a", pay(rules, 0, 9))
+	b := grow(t, n.node, n.node.tip(), "a", pay(rules, 0, 9))
 	compact := b.body.Announce().Brief(1).Bytes()
 	report := n.encodeReport(n.claim())
 	stolen := chaintest.Funds(rules, 2)
@@ -73,7 +73,7 @@ func TestHearRelaysOnlyValidMessages(t *testing.T) {
 			t.Errorf("%s: %v", c.name, err)
 		}
 	}
-	if _, err := n.signedFarewell(changed(n.encodeGoodbye(n.claim()), 100)); err == nil {
+	if _, err := n.decodeGoodbye(changed(n.encodeGoodbye(n.claim()), 100)); err == nil {
 		t.Error("a forged farewell is published")
 	}
 }

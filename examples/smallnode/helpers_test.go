@@ -81,11 +81,6 @@ func grow(t *testing.T, n *node, parent *block, name string, txs ...*chain.Tx) *
 	return n.block(b.ID())
 }
 
-func tipOf(n *node) *block {
-	tip, _ := n.tip()
-	return tip
-}
-
 // openTestNetwork returns a node that serves peers, but runs none of the loops of run. So it gets news only by gossip.
 func openTestNetwork(t *testing.T, rules *chain.Params, args ...string) *network {
 	t.Helper()

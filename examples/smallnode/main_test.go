@@ -127,9 +127,9 @@ func (p *program) saveBranch(rules *chain.Params, name string, blocks int) chain
 	check(p.t, err)
 	defer n.close()
 	for range blocks {
-		grow(p.t, n, tipOf(n), name)
+		grow(p.t, n, n.tip(), name)
 	}
-	return tipOf(n).State
+	return n.tip().State
 }
 
 func TestProgramsFormNetworkOfTheirOwn(t *testing.T) {

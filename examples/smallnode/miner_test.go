@@ -40,7 +40,7 @@ func TestCandidateFillsBlockAndClaimsWholeReward(t *testing.T) {
 				tx = payOn(rules, tx, 0)
 			}
 			for height := range uint64(3) { // a full block, the rest, and an empty block
-				tip, waiting := n.tip()
+				waiting, tip := n.waiting()
 				b := candidate(rules, tip, waiting, chaintest.Address(9))
 				b.Header = *search(b.Header, 1<<20)
 				check(t, n.addBlock(b))
@@ -72,7 +72,7 @@ func TestMineFindsBlocksBelowOneHashPerRound(t *testing.T) {
 		published = b
 		stop()
 	})
-	if published == nil || published.ID() != tipOf(n).ID {
+	if published == nil || published.ID() != n.tip().ID {
 		t.Errorf("the miner has published %+v", published)
 	}
 }

@@ -16,7 +16,7 @@ import (
 )
 
 func waitingIDs(n *node) (ids []chain.Hash) {
-	_, waiting := n.tip()
+	waiting, _ := n.waiting()
 	for _, payment := range waiting {
 		ids = append(ids, payment.ID())
 	}
@@ -30,7 +30,7 @@ func waitingIDs(n *node) (ids []chain.Hash) {
 func TestReorganisationReturnsOnlyValidPaymentsToMempool(t *testing.T) {
 	rules := easyRules(t)
 	n := openTestNode(t, rules)
-	genesis := tipOf(n)
+	genesis := n.tip()
 	kept, returns, lost := pay(rules, 0, 9), pay(rules, 1, 9), pay(rules, 2, 9)
 	child := payOn(rules, returns, 1)
 	grow(t, n, grow(t, n, genesis, "a", kept, returns, lost), "a", child, payOn(rules, lost, 2))
@@ -66,7 +66,7 @@ func TestRestartRestoresAllBranchesAndTheIdentity(t *testing.T) {
 	before, err := openNode(rules, dir)
 	check(t, err)
 	for i := range 6 {
-		parent := tipOf(before)
+		parent := before.tip()
 		grow(t, before, parent, "first", pay(rules, i, 9))
 		grow(t, before, parent, "rival", pay(rules, i, 8))
 	}
@@ -112,7 +112,7 @@ func TestOpenNodeLeavesRealNodesDatabaseAlone(t *testing.T) {
 	}
 	beside, err := openNode(rules, dir)
 	check(t, err)
-	grow(t, beside, tipOf(beside), "a")
+	grow(t, beside, beside.tip(), "a")
 	check(t, beside.close())
 	if after := files(); !maps.Equal(after, before) {
 		t.Errorf("the database had the files %v, and now has %v", before, after)
@@ -138,19 +138,19 @@ func TestLogNewTipFollowsConfirmations(t *testing.T) {
 		}
 		return parent
 	}
-	tipLine := func() string { return fmt.Sprintf("the tip is block %d %s", tipOf(n).Height, tipOf(n).ID.Short()) }
+	tipLine := func() string { return fmt.Sprintf("the tip is block %d %s", n.tip().Height, n.tip().ID.Short()) }
 	first, second := pay(rules, 0, 9), pay(rules, 1, 9)
 	one := "  block 2 with payment " + first.ID().String()[56:]
 	three := "  block 3 with payment " + second.ID().String()[56:] + " and 2 more"
 
-	fork := extend(tipOf(n), "a", 1)
+	fork := extend(n.tip(), "a", 1)
 	want(tipLine())
 	grow(t, n, fork, "a", first)
 	want(tipLine(), one+": confirmations 1")
-	grow(t, n, tipOf(n), "a", second, pay(rules, 2, 9), pay(rules, 3, 9))
-	extend(tipOf(n), "a", 4)
+	grow(t, n, n.tip(), "a", second, pay(rules, 2, 9), pay(rules, 3, 9))
+	extend(n.tip(), "a", 4)
 	want(tipLine(), three+": confirmations 5", one+": confirmations 6")
-	extend(tipOf(n), "a", 1)
+	extend(n.tip(), "a", 1)
 	want(tipLine(), three+": confirmations 6")
 
 	rival := extend(fork, "b", 7)

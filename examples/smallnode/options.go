@@ -26,7 +26,7 @@ type options struct {
 	hashRate uint64 // 0 unless the node mines
 }
 
-// maxHashRate is low enough for any laptop, so the rate that the node states to its peers is true.
+// maxHashRate is so low that a laptop reaches it. A node that fell short would state a false rate to its peers.
 const maxHashRate = 1_000_000
 
 func parseOptions(args []string) (*options, error) {

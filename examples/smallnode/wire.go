@@ -1,26 +1,19 @@
 package main
 
 import (
-	"bufio"
-	"bytes"
-	"crypto/ed25519"
 	"crypto/sha256"
 	"encoding/binary"
-	"errors"
-	"io"
 	"slices"
 
 	pb "github.com/libp2p/go-libp2p-pubsub/pb"
-	p2p "github.com/libp2p/go-libp2p/core/network"
-	"github.com/libp2p/go-libp2p/core/peer"
 
 	"cairn/chain"
 )
 
-// This file turns messages into bytes and back, as docs/protocol.md specifies. A chain.Reader remembers its first
-// error, so a decoder reads all fields, and then checks once.
+// This file has the names and the bytes that docs/protocol.md specifies. A chain.Reader remembers its first error, so a
+// decoder reads all fields, and then checks once.
 
-// The topics of gossip, the protocols of streams, the tags of signatures, and the fixed parts of reports and goodbyes.
+// The short names of gossip's topics, and of the protocols for streams.
 const (
 	paymentTopic = "tx/1"
 	blockTopic   = "block/3"
@@ -30,79 +23,37 @@ const (
 	syncProtocol    = "sync/1"
 	reportProtocol  = "census/1"
 	goodbyeProtocol = "goodbye/1"
-
-	claimTag = "cairn/tip"
-	cardTag  = "cairn/card"
-
-	reportAges   = 3 // the number of varints at the beginning of a report
-	cardFollows  = 1
-	rateFollows  = 1
-	shuttingDown = 1
 )
 
-// A want is the first byte of a request.
-type want byte
-
+// Limits that keep each message as short as real nodes demand. They ban a peer that repeatedly sends longer ones.
 const (
-	wantHello        want = 1
-	wantHeaders      want = 2
-	wantBlocks       want = 3
-	wantAnnouncement want = 5 // the ids of a block's payments; only real nodes ask for them
-	wantMempool      want = 6
-	wantPayments     want = 7
+	maxHeaders    = 2000    // in an answer
+	maxMempoolIDs = 5000    // in an answer
+	maxPayments   = 1000    // in a request
+	maxListBytes  = 2 << 20 // of an answer, without its last item
+	maxNameBytes  = 64 - len("smallnode()")
 )
 
-// The protocol's limits. A real node bans a peer that exceeds them.
-const (
-	maxHeaders     = 2000    // in an answer
-	maxMempoolIDs  = 5000    // in an answer
-	maxPayments    = 1000    // in a request
-	maxListBytes   = 2 << 20 // of an answer, without its last item
-	maxNameBytes   = 64 - len("smallnode()")
-	maxAuthorBytes = 128
-)
-
-// fullName returns the name of a topic or protocol on one network, so that its nodes ignore most other networks.
+// fullName puts eight digits of the genesis block's id before a short name, which keeps most networks apart.
 func fullName(genesis chain.Hash, name string) string {
 	return "/cairn/" + genesis.String()[:8] + "/" + name
 }
 
+// messageID returns the hash by which gossipsub recognises the copies of a message.
 func messageID(m *pb.Message) string {
 	sum := sha256.Sum256(append([]byte(m.GetTopic()), m.Data...))
 	return string(sum[:20])
 }
 
-// writeFrame sends a message after its length, as the only one in this direction of the stream.
-func writeFrame(s p2p.Stream, message []byte) error {
-	length := binary.AppendUvarint(nil, uint64(len(message)))
-	if _, err := s.Write(append(length, message...)); err != nil {
-		return err
-	}
-	return s.CloseWrite()
-}
-
-func readFrame(s p2p.Stream) ([]byte, error) {
-	r := bufio.NewReader(s)
-	length, err := binary.ReadUvarint(r)
-	if err != nil {
-		return nil, err
-	}
-	if length > 2*chain.MaxBlockLimit { // longer than any answer to smallnode's requests
-		return nil, errors.New("the message is too long")
-	}
-	message := make([]byte, length)
-	_, err = io.ReadFull(r, message)
-	return message, err
-}
-
-func (n *network) encodeRequest(r request) []byte {
+// encodeRequest returns the want as one byte, followed by our own hello, or by the ids.
+func (net *network) encodeRequest(r request) []byte {
 	b := []byte{byte(r.want)}
 	switch r.want {
 	case wantHello:
-		return append(b, n.encodeHello(n.claim())...)
+		return append(b, net.encodeHello(net.claim())...)
 	case wantHeaders:
-		var bestChain chain.Hash // in place of the tip of a certain branch
-		return append(chain.AppendHashes(b, r.ids), bestChain[:]...)
+		var tip chain.Hash // names the wanted branch. The peer knows no block with this id, so it takes its best chain
+		return append(chain.AppendHashes(b, r.ids), tip[:]...)
 	}
 	return chain.AppendHashes(b, r.ids)
 }
@@ -117,10 +68,12 @@ func decodeRequest(message []byte) (request, error) {
 	return q, r.Err()
 }
 
-func (n *network) encodeAnswer(a answer, w want) []byte {
+// encodeAnswer returns the wanted field of an answer.
+func (net *network) encodeAnswer(a answer, w want) []byte {
+	const wantAnnouncement = 5 // the ids of a block's payments, which only real nodes ask for
 	switch w {
 	case wantHello:
-		return n.encodeHello(a.claim)
+		return net.encodeHello(a.claim)
 	case wantHeaders:
 		return encodeList(a.headers, func(h chain.Header) []byte { return h.Append(nil) })
 	case wantBlocks:
@@ -130,20 +83,21 @@ func (n *network) encodeAnswer(a answer, w want) []byte {
 	case wantPayments:
 		return encodeList(a.payments, (*chain.Tx).Bytes)
 	case wantAnnouncement:
-		return nil // it is not a list, so it has no count
+		return nil // the only empty answer that is not a list with the count 0
 	}
-	return chain.AppendVarint(nil, 0) // an empty list
+	return chain.AppendVarint(nil, 0)
 }
 
-func (n *network) decodeAnswer(message []byte, w want) (a answer, err error) {
+// decodeAnswer is the inverse of encodeAnswer.
+func (net *network) decodeAnswer(message []byte, w want) (a answer, err error) {
 	r := chain.NewReader(message)
 	switch w {
 	case wantHello:
-		if r.Array32() != n.genesis {
-			return a, errOtherNetwork
+		if r.Array32() != net.genesis {
+			return a, errOtherNetwork // although the eight digits in fullName are the same
 		}
 		a.claim = readClaim(r)
-		return a, r.Err() // smallnode does not need the rest
+		return a, r.Err() // smallnode does not need the rest of a hello
 	case wantHeaders:
 		a.headers = readList(r, chain.ReadHeader)
 	case wantBlocks:
@@ -174,91 +128,10 @@ func readList[T any](r *chain.Reader, read func(*chain.Reader) T) (items []T) {
 	return items
 }
 
-func (n *network) encodeHello(c claim) []byte {
-	b := slices.Concat(n.genesis[:], c.encode())
+// encodeHello returns the message with which two peers introduce themselves.
+func (net *network) encodeHello(c claim) []byte {
+	b := slices.Concat(net.genesis[:], c.encode())
 	b = binary.LittleEndian.AppendUint64(b, c.millis) // our clock, which a real node compares with its own
-	b = chain.AppendBytes(b, []byte(n.program))
+	b = chain.AppendBytes(b, []byte(net.program))
 	return chain.AppendHashes(b, nil) // the tips of side branches, which are optional
-}
-
-func (c claim) encode() []byte {
-	work := c.work.Bytes()
-	b := chain.AppendBytes(nil, []byte(c.author))
-	b = c.tip.Append(b)
-	b = chain.AppendVarint(b, c.height)
-	b = append(b, work[:]...)
-	return binary.LittleEndian.AppendUint64(b, c.millis)
-}
-
-func readClaim(r *chain.Reader) claim {
-	return claim{
-		author: peer.ID(r.Bytes(maxAuthorBytes)),
-		tip:    chain.ReadHeader(r),
-		height: r.Varint(),
-		work:   chain.WorkFromBytes(r.Array32()),
-		millis: r.Uint64(),
-	}
-}
-
-func (n *network) encodeSignedClaim(c claim) []byte { return n.appendSignature(c.encode(), claimTag) }
-
-// checkClaim returns an error unless a message is a claim that its author has signed.
-func (n *network) checkClaim(message []byte) error {
-	r := chain.NewReader(message)
-	c := readClaim(r)
-	n.readSignature(r, c.author, c.encode(), claimTag)
-	return r.Close()
-}
-
-func (n *network) encodeReport(c claim) []byte {
-	card := binary.LittleEndian.AppendUint64(nil, c.millis)
-	card = chain.AppendBytes(card, []byte(n.program))
-	card = append(card, rateFollows)
-	card = binary.LittleEndian.AppendUint64(card, n.hashRate)
-	ages := make([]byte, reportAges) // they say how old the claim is, and ours is new
-	return slices.Concat(ages, n.encodeSignedClaim(c), []byte{cardFollows}, n.appendSignature(card, cardTag))
-}
-
-// checkReport returns an error unless a message is a report whose claim and card its author has signed.
-func (n *network) checkReport(message []byte) error {
-	r := chain.NewReader(message)
-	for range reportAges {
-		r.Varint()
-	}
-	c := readClaim(r)
-	n.readSignature(r, c.author, c.encode(), claimTag)
-	if r.Byte() == cardFollows {
-		card := r.Take(max(0, r.Left()-ed25519.SignatureSize))
-		n.readSignature(r, c.author, card, cardTag)
-	}
-	return r.Close()
-}
-
-func (n *network) encodeGoodbye(farewell claim) []byte {
-	return append([]byte{shuttingDown}, n.encodeSignedClaim(farewell)...)
-}
-
-// signedFarewell returns the farewell in a goodbye. There is none if a real node hangs up, but keeps running.
-func (n *network) signedFarewell(goodbye []byte) ([]byte, error) {
-	farewell := bytes.TrimPrefix(goodbye, []byte{shuttingDown})
-	return farewell, n.checkClaim(farewell)
-}
-
-// appendSignature signs a claim or card. The signature also covers a tag and the network, so it fits nothing else.
-func (n *network) appendSignature(content []byte, tag string) []byte {
-	digest := chain.TaggedHash(tag, n.genesis[:], content)
-	return append(content, ed25519.Sign(n.key, digest[:])...)
-}
-
-// readSignature reads a signature, and makes r fail unless the author has signed the content with it.
-func (n *network) readSignature(r *chain.Reader, author peer.ID, content []byte, tag string) {
-	key, err := author.ExtractPublicKey() // a node's id contains its public key
-	if err != nil {
-		r.Fail("its author has no key")
-		return
-	}
-	digest := chain.TaggedHash(tag, n.genesis[:], content)
-	if valid, _ := key.Verify(digest[:], r.Take(ed25519.SignatureSize)); !valid {
-		r.Fail("it is not signed by its author")
-	}
 }

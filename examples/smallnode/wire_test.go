@@ -56,7 +56,7 @@ func TestRealNodeAcceptsAnswerToEachRequest(t *testing.T) {
 	rules := easyRules(t)
 	name := strings.Repeat("n", maxNameBytes)
 	small, real := openTestNetwork(t, rules, "-name", name), startRealNode(t, rules)
-	b := grow(t, small.node, tipOf(small.node), "a", pay(rules, 0, 9))
+	b := grow(t, small.node, small.node.tip(), "a", pay(rules, 0, 9))
 	waiting := pay(rules, 1, 9)
 	check(t, small.node.addPayment(waiting))
 	check(t, real.Network().Connect(t.Context(), addressOf(small)))
