@@ -2,10 +2,15 @@ package nodecmd
 
 import (
 	"fmt"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
+	"cairn/chain"
+	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/localnode"
+	"cairn/internal/datadir"
 )
 
 func TestRepeatLastStartNeverStartsAnotherNodeInSilence(t *testing.T) {
@@ -23,6 +28,23 @@ func TestRepeatLastStartNeverStartsAnotherNodeInSilence(t *testing.T) {
 		err := plan.repeatLastStart(false)
 		if got := fmt.Sprint(plan.warnings, err); !strings.Contains(got, c.want) {
 			t.Errorf("%+v: %s", c.last, got)
+		}
+	}
+}
+
+// A failed first start leaves a key and no record. So did every start before 0.7.0, which had no named nodes.
+func TestPlanGivesDefaultsOnlyToNamedNodeWithoutRecord(t *testing.T) {
+	for dir, want := range map[string]string{".cairn/nodes/ben": "--name ben --peer all", ".cairn/dev": "", "elsewhere": ""} {
+		cmdtest.InEmptyHome(t)
+		n := stoppedNode(t, dir, chain.Dev(), localnode.Start{})
+		if got := restartPlan(t, "--data-dir "+dir); got != "" {
+			t.Errorf("%s has recorded no flags, and gets %q", dir, got)
+		}
+		if err := os.Remove(filepath.Join(n.Dir, datadir.LastStart)); err != nil {
+			t.Fatal(err)
+		}
+		if got := restartPlan(t, "--data-dir "+dir); got != want {
+			t.Errorf("%s has no record, and gets %q, want %q", dir, got, want)
 		}
 	}
 }
