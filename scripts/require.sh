@@ -40,6 +40,7 @@ has_curl() { has curl; }
 has_prometheus() { has prometheus && has promtool; }
 has_netns() { has ip && has tc && has nft && has conntrack && has vde_switch && has wirefilter; }
 has_sandbox() { has bwrap && [ -x /usr/bin/python3 ]; }
+has_strace() { has strace; }
 has_emulator() { has qemu-aarch64; }
 has_slurm() { has slurmctld; }
 has_guest_tools() { has qemu-system-x86_64 && has mmdebstrap && has mke2fs; }
@@ -104,6 +105,8 @@ netns)
 sandbox)
 	provide has_sandbox --no-install-recommends bubblewrap python3 ||
 		echo 'missing: bubblewrap or Python 3 (Debian: apt-get install bubblewrap python3). Some tests of cairn course need them.' >&2
+	provide has_strace --no-install-recommends strace ||
+		echo 'missing: strace (Debian: apt-get install strace). A test needs it to deny a command the reading of a file.' >&2
 	;;
 emulator)
 	provide has_emulator --no-install-recommends qemu-user ||

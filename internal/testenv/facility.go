@@ -71,6 +71,7 @@ var programs = map[string]program{
 	"promtool":        {probe: once("promtool", "--version")},
 	"python3":         {probe: once("python3", "-S", "-c", "import hashlib")},
 	"sh":              {probe: once("sh", "-c", ":")},
+	"strace":          {probe: once("strace", "-o", os.DevNull, "true")},
 	"systemd-analyze": {probe: once("systemd-analyze", "--version"), extra: true},
 }
 

@@ -1,12 +1,16 @@
 package cli_test
 
 import (
+	"fmt"
+	"path/filepath"
 	"strings"
 	"syscall"
 	"testing"
 
 	"cairn/chain"
+	"cairn/dirlock"
 	"cairn/internal/filelock"
+	"cairn/internal/testenv"
 	"cairn/internal/testfile"
 	"cairn/internal/testproc"
 )
@@ -83,6 +87,30 @@ func TestRemovalDeletesNothingAfterSignalAtLock(t *testing.T) {
 				t.Error("the wallet has changed")
 			}
 			y.enter("cairn db verify --network club")
+		})
+	}
+}
+
+// enterAsOnSMB enters a command that cannot read the lock file of a data directory. On an SMB mount, only the holder
+// of a lock can read its file: see "CIFS details" in flock(2).
+func (ty *typist) enterAsOnSMB(dir, line string) {
+	ty.Helper()
+	const strace = "strace -f -b execve -qq -o reads.log -e trace=read,pread64 -e inject=read,pread64:error=EACCES"
+	ty.enter(fmt.Sprintf("%s -P %q %s", strace, filepath.Join(dir, dirlock.File), line))
+	expectText(ty, testfile.Text(ty, ty.path("reads.log")), "INJECTED")
+}
+
+func TestStopAndRestartWorkIfLockedFileCannotBeRead(t *testing.T) {
+	for command, want := range map[string]string{"stop": "stopped", "restart": "running"} {
+		t.Run(command, func(t *testing.T) {
+			y := newTypist(newSlowUser(t, "traces a command"), chain.Regtest())
+			testenv.Program(t, "strace")
+			y.enter("cairn node start")
+			before := y.listed()["home"]
+			y.enterAsOnSMB(y.path(".cairn", "regtest"), "cairn node "+command)
+			if after := y.listed()["home"]; after.State != want || after.PID == before.PID {
+				t.Errorf("home was %+v, and is %+v", before, after)
+			}
 		})
 	}
 }
