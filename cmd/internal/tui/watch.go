@@ -38,7 +38,7 @@ func WatchCommand(pay LabPayer) *cobra.Command {
 			"payments (1024 with --json), and sums up the rest. It ends on Ctrl-C, or at the depth\n" +
 			"given by --until. Payments that had this depth at the start are marked, and end the\n" +
 			"command only if there is no other; --only-new ignores earlier payments. Later payments\n" +
-			"count too, so give a TXID if others keep paying. Set NO_COLOR to turn off colours.\n\n" +
+			"count too, so give a TXID if others keep paying. NO_COLOR=1 turns off colours.\n\n" +
 			query.PayAgainHelp + "\n\n" +
 			"Exit codes with --until: 0 all transactions have the depth, 1 one is ruled out as in\n" +
 			"`cairn wait`, 2 the command ended before that.",
