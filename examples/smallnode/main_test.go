@@ -145,15 +145,19 @@ func TestProgramsFormNetworkOfTheirOwn(t *testing.T) {
 
 	t.Log("a real node hears bob's card through ann, so its waits would survive the loss of either")
 	real := startRealNode(t, rules)
-	check(t, real.Network().Connect(t.Context(), ann.address))
+	check(t, real.Network().AddPersistent(ann.address))
 	real.awaitTip(longer.ID)
 	testproc.Until(t, "it has the card", func() bool {
 		o := real.opinion(bob.address)
 		return o != nil && o.Hashrate != nil && o.Agent == "smallnode(bob)"
 	})
 
-	t.Log("a suspended peer does not keep ann from exiting")
+	t.Log("ann waits for a suspended peer as she leaves; meanwhile, the real node must not find her again")
 	bob.Signal(syscall.SIGSTOP)
 	defer bob.Signal(syscall.SIGCONT)
 	ann.interrupt()
+	testproc.Until(t, "it has lost the connection", func() bool { return len(real.Network().Peers()) == 0 })
+	if o := real.opinion(ann.address); o != nil && o.Counted {
+		t.Errorf("it still waits for ann: %+v", o)
+	}
 }

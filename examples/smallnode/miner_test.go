@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"slices"
 	"testing"
 
 	"cairn/chain"
@@ -59,6 +60,22 @@ func TestCandidateFillsBlockAndClaimsWholeReward(t *testing.T) {
 				t.Errorf("%d payments still wait", len(left))
 			}
 		})
+	}
+}
+
+// A payment that no block can hold would stay at the head of the mempool, and keep all later ones out of blocks.
+func TestMempoolAcceptsPaymentOnlyIfCandidateHoldsIt(t *testing.T) {
+	rules := easyRules(t)
+	outputs := slices.Repeat([]chain.Output{{Value: 1, To: chaintest.Address(1)}}, 300)
+	tx := chaintest.Pay(rules, chaintest.Funds(rules, 0), chaintest.Key(0), 1000, outputs...)
+	for spare, want := range map[int]int{255: 0, 256: 1} {
+		rules.MaxBlock = tx.Size() + spare
+		n := openTestNode(t, rules)
+		err := n.addPayment(tx)
+		waiting, tip := n.waiting()
+		if b := candidate(rules, tip, waiting, chaintest.Address(9)); len(waiting) != want || len(b.Txs) != want {
+			t.Errorf("with %d bytes to spare, %d wait and %d are mined: %v", spare, len(waiting), len(b.Txs), err)
+		}
 	}
 }
 

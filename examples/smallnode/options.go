@@ -80,7 +80,7 @@ func (o *options) loadRules(file string) error {
 	}
 	o.rules, err = chain.ParseParams(bytes.TrimPrefix(text, []byte("\ufeff"))) // some editors begin a file with this mark
 	if err != nil {
-		return fmt.Errorf("it needs JSON in UTF-8, as `cairn network new` writes it: %w", err)
+		return fmt.Errorf("%w (`cairn network new` writes such a file, in UTF-8)", err)
 	}
 	if o.rules.Validators != nil {
 		return errors.New("smallnode cannot follow the votes of validators: choose a network without them")

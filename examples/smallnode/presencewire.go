@@ -18,13 +18,15 @@ import (
 //	card          clock, program, rateFollows, hash rate
 //	report        ages, signed claim, cardFollows, card, signature
 //	goodbye       shuttingDown, signed claim
+//
+// The card has a signature of its own, so that a real node can pass it on with a later claim of the same author.
 
 const (
 	rateFollows  = 1 // a real node that does not know its rate sends 0 instead
 	cardFollows  = 1 // a real node that has no card for the author sends 0 instead
 	shuttingDown = 1 // a real node that only hangs up sends another byte, and no claim
 
-	reportAges     = 3 // varints that say how old the report's claim is
+	reportAges     = 3 // varints about the time for which the sender has not heard the author
 	maxAuthorBytes = 128
 
 	claimTag = "cairn/tip"
@@ -67,7 +69,7 @@ func (net *network) encodeReport(c claim) []byte {
 	card = chain.AppendBytes(card, []byte(net.program))
 	card = append(card, rateFollows)
 	card = binary.LittleEndian.AppendUint64(card, net.hashRate)
-	ages := make([]byte, reportAges) // all zero, because our claim is new
+	ages := make([]byte, reportAges) // all zero in a node's report on itself
 	return slices.Concat(ages, net.encodeSignedClaim(c), []byte{cardFollows}, net.appendSignature(card, cardTag))
 }
 
