@@ -7,12 +7,14 @@ import (
 	"os"
 	"os/exec"
 	"regexp"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
+	"cairn/internal/testenv"
 	"cairn/internal/testproc"
 )
 
@@ -118,6 +120,49 @@ func TestProgramLinksTwoRealNodes(t *testing.T) {
 	westAddress := west.address()
 	west.Close()
 	testproc.Until(t, "east forgets west", func() bool { return east.opinion(westAddress) == nil })
+	small.interrupt()
+}
+
+// fullBlock returns a child of the genesis block with the largest allowed size. Its one payment creates thousands of
+// coins.
+func fullBlock(t *testing.T, rules *chain.Params) *chain.Block {
+	const outputBytes = 40
+	outputs := slices.Repeat([]chain.Output{{Value: chain.CRN / 10, To: chaintest.Address(0)}}, (rules.MaxBlock-400)/outputBytes)
+	split := chaintest.Pay(rules, chaintest.Funds(rules, 0), chaintest.Key(0), 1000, outputs...)
+	b := chaintest.Next(rules, rules.GenesisState(), chaintest.Address(9), split)
+	b.Coinbase.Memo = make([]byte, rules.MaxBlock-len(b.Bytes()))
+	if size := len(chaintest.Seal(rules, b).Bytes()); size != rules.MaxBlock {
+		t.Fatalf("the block has %d bytes", size)
+	}
+	return b
+}
+
+func TestProgramFollowsAndMinesFullBlocks(t *testing.T) {
+	testenv.SkipIfShort(t)
+	t.Parallel()
+	rules := easyRules(t)
+	east, west, small := startRealNode(t, rules), startRealNode(t, rules), newProgram(t, rules)
+	both := east.address() + "," + west.address()
+	small.start("-peer", both)
+	full := fullBlock(t, rules)
+	check(t, east.Backend().Node.SubmitBlock(t.Context(), full))
+	west.awaitTip(full.ID())
+
+	t.Log("2,000 payments cross the link; they fill almost two blocks")
+	const payments = 2000
+	for _, coin := range chaintest.Outs(full.Txs[0], 1)[:payments] {
+		east.submit(chaintest.Pay(rules, coin, chaintest.Key(0), 1000, chain.Output{Value: 1, To: chaintest.Address(1)}))
+	}
+	small.Until("all wait", func() bool { return strings.Count(small.Log.String(), "waits for a block") == payments })
+	small.interrupt()
+
+	small.start("-peer", both, "-mine-to", rules.FormatAddress(chaintest.Address(7)), "-hashrate", "20")
+	for _, real := range []*realNode{east, west} {
+		testproc.Until(t, "a real node has confirmed all", func() bool {
+			coins, err := real.disk.Owned(chaintest.Address(1))
+			return err == nil && len(coins) == 1+payments // one is prefunded
+		})
+	}
 	small.interrupt()
 }
 
