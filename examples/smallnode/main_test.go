@@ -84,7 +84,10 @@ func TestProgramLinksTwoRealNodes(t *testing.T) {
 	won := west.mine(4)
 
 	t.Log("smallnode is killed; east still counts it, and knows that it does not mine")
-	testproc.Until(t, "east has its card", func() bool { return east.opinion(small.address).Hashrate != nil })
+	testproc.Until(t, "east has its card", func() bool {
+		o := east.opinion(small.address)
+		return o != nil && o.Hashrate != nil
+	})
 	small.Stop(syscall.SIGKILL)
 	testproc.Until(t, "east misses it", func() bool { return !east.opinion(small.address).Connected })
 	if o := east.opinion(small.address); !o.Counted || *o.Hashrate != 0 {
