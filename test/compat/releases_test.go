@@ -42,6 +42,7 @@ var releases = []release{
 	{"0.20.0", "bdbddb40"},
 	{"0.21.0", "315a965e"},
 	{"0.22.0", "4d4943cf"},
+	{"0.23.0", "624b412c"},
 }
 
 const (
@@ -54,6 +55,7 @@ const (
 	firstWithService    = "0.13.0" // first release whose service keeps networks in its data directory; see service_test.go
 	firstWithUnits      = "0.14.0" // first release that records a service's unit in start.json; see units_test.go
 	firstWithRivals     = "0.15.0" // first release whose wallet cache lists rivals; see rivals_test.go
+	firstWithSmallnode  = "0.23.0" // see smallnode_test.go
 )
 
 // usuallyBuilt lists the releases whose programs CI builds. Their number is fixed, because each takes a minute.
@@ -113,11 +115,17 @@ func TestEveryReleaseInChangelogIsRecorded(t *testing.T) {
 // file returns a path in the release's folder of testdata.
 func (r release) file(name string) string { return filepath.Join("testdata", r.version, name) }
 
-// program builds the release from the git history, and keeps the program in bin/compat.
+// program returns the release's program cairn.
 func (r release) program(t *testing.T) string {
 	t.Helper()
+	return r.build(t, "./cmd/cairn")
+}
+
+// build builds a main package of the release from the git history, and keeps the program in bin/compat.
+func (r release) build(t *testing.T, folder string) string {
+	t.Helper()
 	root := must(filepath.Abs("../.."))
-	program := filepath.Join(root, "bin", "compat", "cairn-"+r.commit)
+	program := filepath.Join(root, "bin", "compat", filepath.Base(folder)+"-"+r.commit)
 	if _, err := os.Stat(program); err == nil {
 		return program
 	}
@@ -128,7 +136,7 @@ func (r release) program(t *testing.T) string {
 	tree := filepath.Join(source, "tree.tar")
 	testproc.Output(t, exec.Command("git", "-C", root, "archive", "-o", tree, r.commit))
 	testproc.Output(t, exec.Command("tar", "-xf", tree, "-C", source))
-	build := exec.Command("go", "build", "-buildvcs=false", "-trimpath", "-ldflags=-s -w", "-o", program+".new", "./cmd/cairn")
+	build := exec.Command("go", "build", "-buildvcs=false", "-trimpath", "-ldflags=-s -w", "-o", program+".new", folder)
 	build.Dir = source
 	testproc.Output(t, build)
 	if err := os.Rename(program+".new", program); err != nil {
