@@ -88,10 +88,14 @@ func (d *Daemon) Joined(p node.Peer) {
 	d.sendOffersTo(p)
 }
 
-// Settled is called once a peer can receive our gossip messages. It repeats the handshake, because the peer has
-// missed all messages that were published since the first handshake.
+// Settled is called once a peer can receive our gossip messages. It repeats the handshake and the request for reports,
+// because each side has missed the messages that the other has published since Joined.
 func (d *Daemon) Settled(p node.Peer) {
-	d.callAndRunActions(func(t eventloop.Turn) ([]netsync.Action, error) { return t.Sync().Settled(t.Now(), p) })
+	d.callAndRunActions(func(t eventloop.Turn) ([]netsync.Action, error) {
+		request := d.census.In(t.View()).Settled(p)
+		d.spawn(func() { d.census.FetchReports(request) })
+		return t.Sync().Settled(t.Now(), p)
+	})
 }
 
 // Left is called when a peer has said goodbye as it shut down, or when we have dropped it.
