@@ -10,6 +10,7 @@ import (
 	"runtime"
 	"slices"
 	"strconv"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -38,6 +39,14 @@ type virtual struct {
 	names int          // number of nodes ever started
 	down  atomic.Bool  // whether all packets are lost
 	slow  atomic.Int64 // additional delay of all packets, as a time.Duration
+
+	stall atomic.Pointer[linkStall] // the latest one, or nil
+}
+
+// A linkStall holds back the packets for one node, and then delivers them all at once.
+type linkStall struct {
+	address string // of the node, as IP:PORT
+	end     time.Time
 }
 
 const (
@@ -69,11 +78,21 @@ func newVirtual(t *testing.T, p *chain.Params) *virtual {
 	return v
 }
 
-func (v *virtual) latency(*simnet.Packet) time.Duration {
+func (v *virtual) latency(p *simnet.Packet) time.Duration {
 	if v.down.Load() {
 		return 1000 * time.Hour
 	}
-	return linkDelay + time.Duration(v.slow.Load())
+	delay := linkDelay + time.Duration(v.slow.Load())
+	if s := v.stall.Load(); s != nil && s.address == p.To.String() {
+		return max(delay, time.Until(s.end))
+	}
+	return delay
+}
+
+// stallUntil lets a node receive nothing until the given time.
+func (v *virtual) stallUntil(n *testNode, end time.Time) {
+	parts := strings.Split(n.addr(), "/") // /ip4/IP/udp/PORT/…
+	v.stall.Store(&linkStall{address: parts[2] + ":" + parts[4], end: end})
 }
 
 func (v *virtual) close() {

@@ -190,12 +190,24 @@ func TestTipAnnouncementsAreRateLimited(t *testing.T) {
 		{5, true},
 		{5, false}, // a replay
 		{4, false}, // an older one
-		{6, true},  // replays did not count
-		{7, false}, // too soon
+		{6, true},
 	} {
 		if got := c.allow(claimOf("a", want.counter), nobody); got != want.heard {
 			t.Errorf("claim %d, counter %d: heard %v, want %v", i, want.counter, got, want.heard)
 		}
+	}
+	heard := 2
+	for counter := range uint64(100) {
+		if c.allow(claimOf("a", 7+counter), nobody) {
+			heard++
+		}
+	}
+	if heard != 30 { // the replays did not count
+		t.Errorf("%d claims were heard at once, but docs/protocol.md promises 30", heard)
+	}
+	last := claimOf("a", 200)
+	if farewell := last.Farewell(); c.wouldAllow(farewell, nobody) || c.allow(farewell, nobody) {
+		t.Error("a farewell is exempt from the limit")
 	}
 	c.claimers["a"].last = c.claimers["a"].last.Add(-2 * claimerGone)
 	c.claimers["a"].rate = rate.NewLimiter(rate.Inf, 1)

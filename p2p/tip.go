@@ -20,10 +20,15 @@ import (
 const (
 	tipSigBytes = 64          // length of an Ed25519 signature
 	claimerGone = time.Minute // time without claims after which a peer is forgotten
+
+	// claimBurst is the number of one author's claims that may arrive at once, as they do after a stall. The last one
+	// matters most, because it may be a farewell, which is never repeated. So there is room for one claim per second of
+	// timeouts.ClaimFresh. Farewells are not exempt from the limit: the first claim after a restart would be lost instead.
+	claimBurst = 30
 )
 
 // PublishTip signs and broadcasts a claim about our tip. It sets the claim's peer id to ours. Like PublishBlock, it
-// never blocks. Other nodes accept one claim per Pace.Claim, with a burst of two, and relay it at once.
+// never blocks. Other nodes accept one claim per Pace.Claim, with a burst of 30, and relay it at once.
 func (n *Network) PublishTip(t node.TipClaim) error {
 	data, err := n.signOwnTip(t)
 	if err != nil {
@@ -161,8 +166,7 @@ func (c *tipClaimLimits) allow(t node.TipClaim, connected func(peer.ID) bool) bo
 		if len(c.claimers) >= maxClaimers && !c.makeRoom(connected(p), connected) {
 			return false
 		}
-		// The burst is two, because claims that are sent a second apart may arrive closer together.
-		who = &claimer{rate: rate.NewLimiter(rate.Every(c.every), 2)}
+		who = &claimer{rate: rate.NewLimiter(rate.Every(c.every), claimBurst)}
 		c.claimers[p] = who
 	}
 	if t.Counter <= who.counter && !who.hasStoppedClaiming() || !who.rate.Allow() {
