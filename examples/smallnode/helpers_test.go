@@ -20,11 +20,28 @@ import (
 	realstore "cairn/store"
 )
 
-// asProgram is the variable that makes the test binary run main, so that the race detector watches the program too.
-const asProgram = "TEST_RUN_SMALLNODE"
+const (
+	// asProgram is the variable that makes the test binary run main, so that the race detector watches the program too.
+	asProgram = "TEST_RUN_SMALLNODE"
+	// hangAfter is the variable with a text, after which the program's log blocks for ever.
+	hangAfter = "TEST_HANG_AFTER"
+)
+
+type hangingLog struct{ lastWords string }
+
+func (l hangingLog) Write(line []byte) (int, error) {
+	n, err := os.Stderr.Write(line)
+	if strings.Contains(string(line), l.lastWords) {
+		select {}
+	}
+	return n, err
+}
 
 func TestMain(m *testing.M) {
 	if os.Getenv(asProgram) != "" {
+		if text := os.Getenv(hangAfter); text != "" {
+			log.SetOutput(hangingLog{text})
+		}
 		main()
 		return
 	}
@@ -62,6 +79,20 @@ func pay(rules *chain.Params, owner, payee int) *chain.Tx {
 func payOn(rules *chain.Params, parent *chain.Tx, owner int) *chain.Tx {
 	coins := chaintest.Outs(parent, 0)
 	return chaintest.Pay(rules, coins[len(coins)-1], chaintest.Key(owner), 1000)
+}
+
+// fullBlock returns a child of the genesis block with the largest allowed size. Its one payment creates thousands of
+// coins.
+func fullBlock(t *testing.T, rules *chain.Params) *chain.Block {
+	const outputBytes = 40
+	outputs := slices.Repeat([]chain.Output{{Value: chain.CRN / 100, To: chaintest.Address(0)}}, (rules.MaxBlock-400)/outputBytes)
+	split := chaintest.Pay(rules, chaintest.Funds(rules, 0), chaintest.Key(0), 1000, outputs...)
+	b := chaintest.Next(rules, rules.GenesisState(), chaintest.Address(9), split)
+	b.Coinbase.Memo = make([]byte, rules.MaxBlock-len(b.Bytes()))
+	if size := len(chaintest.Seal(rules, b).Bytes()); size != rules.MaxBlock {
+		t.Fatalf("the block has %d bytes", size)
+	}
+	return b
 }
 
 // openTestNode opens a node in a new folder, and closes it at the end of the test.

@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -15,6 +15,7 @@ import (
 	"cairn/chain"
 	"cairn/chain/chaintest"
 	"cairn/internal/testenv"
+	"cairn/internal/testfile"
 	"cairn/internal/testproc"
 )
 
@@ -23,6 +24,7 @@ type program struct {
 	*testproc.Process
 	t         *testing.T
 	file, dir string
+	env       []string // further variables
 	address   string
 }
 
@@ -32,13 +34,19 @@ func newProgram(t *testing.T, rules *chain.Params) *program {
 
 var listens = regexp.MustCompile(`listens (\S+)\n`)
 
-func (p *program) start(args ...string) {
+func (p *program) command(args ...string) *exec.Cmd {
 	p.t.Helper()
 	self, err := os.Executable()
 	check(p.t, err)
 	c := exec.Command(self, append([]string{"-network-file", p.file, "-dir", p.dir}, args...)...)
 	c.Env = append(os.Environ(), asProgram+"=1", "GORACE=halt_on_error=1 atexit_sleep_ms=0")
-	p.Process = testproc.Background(p.t, c)
+	c.Env = append(c.Env, p.env...)
+	return c
+}
+
+func (p *program) start(args ...string) {
+	p.t.Helper()
+	p.Process = testproc.Background(p.t, p.command(args...))
 	p.Until("it listens", func() bool { return listens.MatchString(p.Log.String()) })
 	p.address = listens.FindStringSubmatch(p.Log.String())[1]
 }
@@ -126,20 +134,6 @@ func TestProgramLinksTwoRealNodes(t *testing.T) {
 	small.interrupt()
 }
 
-// fullBlock returns a child of the genesis block with the largest allowed size. Its one payment creates thousands of
-// coins.
-func fullBlock(t *testing.T, rules *chain.Params) *chain.Block {
-	const outputBytes = 40
-	outputs := slices.Repeat([]chain.Output{{Value: chain.CRN / 10, To: chaintest.Address(0)}}, (rules.MaxBlock-400)/outputBytes)
-	split := chaintest.Pay(rules, chaintest.Funds(rules, 0), chaintest.Key(0), 1000, outputs...)
-	b := chaintest.Next(rules, rules.GenesisState(), chaintest.Address(9), split)
-	b.Coinbase.Memo = make([]byte, rules.MaxBlock-len(b.Bytes()))
-	if size := len(chaintest.Seal(rules, b).Bytes()); size != rules.MaxBlock {
-		t.Fatalf("the block has %d bytes", size)
-	}
-	return b
-}
-
 func TestProgramFollowsAndMinesFullBlocks(t *testing.T) {
 	testenv.SkipIfShort(t)
 	t.Parallel()
@@ -167,6 +161,24 @@ func TestProgramFollowsAndMinesFullBlocks(t *testing.T) {
 		})
 	}
 	small.interrupt()
+}
+
+// The miner logs a new tip with the node's mutex held, so the whole node hangs there.
+func TestProgramEndsAtLaterInterruptAfterDeadlock(t *testing.T) {
+	testenv.SkipIfShort(t)
+	t.Parallel()
+	rules := easyRules(t)
+	small := newProgram(t, rules)
+	small.env = []string{hangAfter + "=the tip is"}
+	small.start("-mine-to", rules.FormatAddress(chaintest.Address(7)))
+	small.AwaitOutput("the tip is")
+	testproc.Until(t, "Ctrl-C ends it", func() bool {
+		_ = small.Cmd.Process.Signal(os.Interrupt) // fails once it has ended
+		return !small.Running()
+	})
+	if status := small.Cmd.ProcessState.Sys().(syscall.WaitStatus); status.Signal() != syscall.SIGINT {
+		t.Errorf("it has ended with %v", small.Cmd.ProcessState)
+	}
 }
 
 // saveBranch puts a branch into a stopped program's folder, and returns its tip.
@@ -207,5 +219,25 @@ func TestProgramsFormNetworkOfTheirOwn(t *testing.T) {
 	testproc.Until(t, "it has lost the connection", func() bool { return len(real.Network().Peers()) == 0 })
 	if o := real.opinion(ann.address); o != nil && o.Counted {
 		t.Errorf("it still waits for ann: %+v", o)
+	}
+}
+
+// A crash between the creation of a file and its growth leaves it empty.
+func TestProgramStartsAtSecondTryBesideEmptyFile(t *testing.T) {
+	for _, name := range []string{"00001.mem", "000002.vlog"} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			rules := easyRules(t)
+			small := newProgram(t, rules)
+			small.saveBranch(rules, "a", 3)
+			testfile.Write(t, filepath.Join(databaseFolder(small.dir, rules), name), "")
+			testproc.Try(t, small.command()).Expect(t, 1, "After a crash, try again")
+			small.start()
+			small.AwaitOutput("starting at block 3\n")
+
+			t.Log("a folder that is in use is refused")
+			testproc.Try(t, small.command()).Expect(t, 1, "choose another -dir")
+			small.interrupt()
+		})
 	}
 }

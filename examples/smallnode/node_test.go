@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"maps"
 	"os"
@@ -44,6 +45,24 @@ func TestReorganisationReturnsOnlyValidPaymentsToMempool(t *testing.T) {
 	grow(t, n, b2, "b")
 	if got, want := waitingIDs(n), []chain.Hash{returns.ID(), child.ID(), grandchild.ID()}; !slices.Equal(got, want) {
 		t.Errorf("%v wait, want %v", got, want)
+	}
+}
+
+func TestAddPaymentSaysWhyMempoolRefuses(t *testing.T) {
+	rules := easyRules(t)
+	rules.Maturity = 2 // so after one block, the prefunded coins are mature, and its reward is not
+	n := openTestNode(t, rules)
+	coinbase := grow(t, n, n.tip(), "a").body.Coinbase
+	reward := chain.Coin{OutPoint: chain.OutPoint{Tx: coinbase.ID()}, Value: coinbase.Outputs[0].Value, Owner: chaintest.Address(9)}
+	check(t, n.addPayment(pay(rules, 0, 9)))
+	for want, tx := range map[chain.Kind]*chain.Tx{
+		chain.ImmatureCoin: chaintest.Pay(rules, reward, chaintest.Key(9), 1000),
+		chain.MissingCoin:  pay(rules, 0, 8),
+	} {
+		err := n.addPayment(tx)
+		if broken, ok := errors.AsType[*chain.RuleError](err); !ok || broken.Kind != want {
+			t.Errorf("the error is %v, want %s", err, want)
+		}
 	}
 }
 
