@@ -42,6 +42,31 @@ func started(t *testing.T, folder string, p *chain.Params, last Start) Node {
 	return At(dir)
 }
 
+func TestNeedsDefaultsOnlyIfEveryStartHasFailed(t *testing.T) {
+	for _, c := range []struct {
+		folder string
+		files  []string // besides the key
+		want   bool
+	}{
+		{".cairn/dev", []string{datadir.Log}, true},
+		{".cairn/dev", []string{datadir.Log, datadir.LastStart}, false},
+		{".cairn/dev", []string{datadir.LastStart}, false},
+		{".cairn/dev", nil, false}, // from a version that wrote neither
+		{".cairn/nodes/ben", nil, true},
+		{".cairn/nodes/ben", []string{datadir.LastStart}, false},
+		{"shop", []string{datadir.Log}, false},
+	} {
+		dir := filepath.Join(testenv.NewHome(t), c.folder)
+		must(t, os.MkdirAll(dir, 0o700))
+		for _, name := range append(c.files, datadir.HostKey) {
+			testfile.Write(t, filepath.Join(dir, name), "{}")
+		}
+		if got := At(dir).NeedsDefaults(); got != c.want {
+			t.Errorf("%s with %v: %v", c.folder, c.files, got)
+		}
+	}
+}
+
 func TestCheckName(t *testing.T) {
 	for _, name := range []string{"ben", "Zoë", "node-2_b", "李", "connie"} {
 		must(t, CheckName(name))
