@@ -25,7 +25,7 @@ const (
 	goodbyeProtocol = "goodbye/1"
 )
 
-// Limits that keep each message as short as real nodes demand. They ban a peer that repeatedly sends longer ones.
+// These keep each message as short as real nodes demand. A peer that repeatedly sends longer ones gets banned.
 const (
 	maxHeaders    = 2000    // in an answer
 	maxMempoolIDs = 5000    // in an answer
