@@ -83,7 +83,10 @@ func (m *Machine) Joined(now chain.Time, p node.Peer) *Request {
 
 // Settled returns a second request for a connected peer's reports, once gossip flows. A peer that links two groups
 // may have got the other group's reports after its first answer, and relayed them before this node could hear that.
-func (m *Machine) Settled(p node.Peer) *Request { return &Request{Peer: p, link: m.links[p]} }
+func (m *Machine) Settled(p node.Peer) *Request {
+	const pause = 500 // a busy peer could otherwise answer before it has read that this node joins its mesh
+	return &Request{Peer: p, After: pause, link: m.links[p]}
+}
 
 // Retry returns the request that follows a failed one, or nil if the connection has ended.
 func (m *Machine) Retry(failed *Request) *Request {

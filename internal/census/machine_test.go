@@ -40,6 +40,20 @@ func TestObserveAppliesTheNetwork(t *testing.T) {
 	}
 }
 
+func TestSettledRequestWaitsAndEndsWithItsConnection(t *testing.T) {
+	o := newObserver("self")
+	m := o.machine()
+	m.Joined(o.now, "ann")
+	second := m.Settled("ann")
+	if second.After == 0 || m.Retry(second) == nil {
+		t.Errorf("the second request can overtake the graft, or is not repeated: %+v", second)
+	}
+	m.Left(o.now, "ann", true)
+	if m.Retry(second) != nil {
+		t.Error("it has outlived its connection")
+	}
+}
+
 func TestRequestBelongsToOneConnection(t *testing.T) {
 	o := newObserver("self")
 	m := o.machine()
