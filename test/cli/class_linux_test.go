@@ -80,6 +80,7 @@ func TestClassPaysByName(t *testing.T) {
 
 	impostor, message := join()
 	expectText(t, message, "you have not chosen one: `cairn node restart home --name NAME`")
+	impostor.awaitOutput("(sam)", "rpc", "getconvergence") // sam issues his first card a second after his start
 	expectText(t, impostor.run("node", "restart", "home", "--name", "Sam"), "another node is called Sam too", "--name NAME")
 	teacher.awaitOffers(sam.wordByID(), impostor.wordByID())
 	expectError(t, teacher.try("send", "peer:sam", "2"), 1, "fits 2 nodes", sam.wordByID(), impostor.wordByID())
