@@ -24,7 +24,7 @@ const (
 	maxServedEach = 16 // maximum number of requests that we serve at a time for one peer
 
 	// maximum number of our unanswered requests to one peer; below maxServedEach, because the peer counts a request as
-	// open until shortly after we receive the answer
+	// open until shortly after we receive the answer; see errPeerBusy for the cases in which this margin is too small
 	maxAsksEach = 12
 
 	// maximum total size in bytes of the large answers that we are sending; the same limit applies to those that we are

@@ -1,6 +1,7 @@
 package p2p
 
 import (
+	"bufio"
 	"bytes"
 	"context"
 	"errors"
@@ -14,6 +15,7 @@ import (
 	"github.com/libp2p/go-libp2p/core/host"
 	"github.com/libp2p/go-libp2p/core/network"
 	"github.com/libp2p/go-libp2p/core/peer"
+	"github.com/libp2p/go-libp2p/core/protocol"
 	"github.com/multiformats/go-varint"
 
 	"cairn/chain"
@@ -280,16 +282,74 @@ func TestConcurrentRequestsPerPeerAreLimited(t *testing.T) {
 		}
 	}
 	eventually(t, "b serves the other as well", func() bool { return now.Load() == maxAsksEach+maxServedEach })
-	one := rawStream(t, h, b)
-	_, _ = one.Write(pool)
-	if _, err := io.ReadAll(one); err == nil {
-		t.Error("a request beyond the limit was answered")
+	for _, version := range []protocol.ID{b.protocol, b.withReceipts} { // all versions share the limit
+		one := openTo(t, h, b.host.ID(), version)
+		_ = one.SetReadDeadline(time.Now().Add(patience))
+		_, _ = one.Write(pool)
+		if _, err := io.ReadAll(one); !errors.Is(err, errPeerBusy) {
+			t.Errorf("a request of %s beyond the limit ended with %v, want %v", version, err, errPeerBusy)
+		}
 	}
 	close(hold)
 	for range questions {
 		if err := next(t, done); err != nil {
 			t.Error(err)
 		}
+	}
+}
+
+// A peer resets the first streams of a request, and would answer the next one.
+func TestRefusedRequestIsSentAgainOnlyToBusyPeer(t *testing.T) {
+	const busy = network.StreamResourceLimitExceeded
+	cases := map[string]struct {
+		code     network.StreamErrorCode
+		refusals int32
+		want     error
+	}{
+		"busy once":       {busy, 1, nil},
+		"busy four times": {busy, 4, nil},
+		"busy five times": {busy, 5, errPeerBusy},
+		"declined":        {declined, 1, &network.StreamError{ErrorCode: declined, Remote: true}},
+	}
+	for transport, addr := range transports {
+		for _, receipts := range []bool{false, true} {
+			t.Run(fmt.Sprintf("%s, receipts %v", transport, receipts), func(t *testing.T) {
+				a, h := startPeer(t, dev()), bare(t, addr)
+				refuser := &refusingPeer{}
+				h.SetStreamHandler(a.protocol, refuser.handler(nil))
+				if receipts {
+					h.SetStreamHandler(a.withReceipts, refuser.handler([]byte{byte(Answering)}))
+				}
+				dialHost(t, a, h)
+				expect(t, a.joined, node.Peer(h.ID()))
+				for name, c := range cases {
+					refuser.code.Store(uint32(c.code))
+					refuser.left.Store(c.refusals)
+					if _, err := a.Ask(t.Context(), node.Peer(h.ID()), poolRequest); !errors.Is(err, c.want) || blamesPeer(err) {
+						t.Errorf("%s: got %v, want %v", name, err, c.want)
+					}
+				}
+			})
+		}
+	}
+}
+
+// refusingPeer resets a number of streams, and answers poolRequest on later ones.
+type refusingPeer struct {
+	left atomic.Int32  // number of streams still to reset
+	code atomic.Uint32 // error code of the resets
+}
+
+// handler returns a stream handler whose answers begin with prefix.
+func (p *refusingPeer) handler(prefix []byte) network.StreamHandler {
+	answer := say(slices.Concat(prefix, framed(chain.AppendHashes(nil, nil))), true)
+	return func(s network.Stream) {
+		if p.left.Add(-1) >= 0 {
+			_ = s.ResetWithError(network.StreamErrorCode(p.code.Load()))
+			return
+		}
+		_, _ = readFrame(bufio.NewReader(s), maxRequest)
+		answer(s)
 	}
 }
 
