@@ -44,14 +44,14 @@ networks: go ## mine, pay, bump and cancel on NETWORKS=300 networks with random 
 relay: go ## check delay and traffic of gossip in virtual time: 30 random networks, hubs, classes and slow links
 	$(LAZY_GC) $(UNTIMED) -v -run '^TestRelay' ./daemon -relay-seeds 30 -relay-cases
 
-netns: go ## test in network namespaces: links that are down, slow or reset, ten computers that join each other, friends behind NATs, and a class of 24 that pays by name; OLD=FILE gives one student 0.9.0, GUEST=FILE one friend 0.11.0 (root)
+netns: go ## test in network namespaces: links that are down, slow or reset, ten computers that join each other, friends behind NATs, and a class of 24 that pays by name (root)
 	@scripts/require.sh netns
-	$(TEST) -v -run Namespaces ./test/lab -netns -old '$(abspath $(OLD))' -guest '$(abspath $(GUEST))'
+	$(TEST) -v -run Namespaces ./test/lab -netns
 
-nemesis: go ## check all answers of real nodes under random faults: SEEDS=1..40,u1..40,n1..40 (u: what users do, who leave a fork alone for PAUSE=32s; n: named nodes), JOBS at a time; PROGRAM=FILE tests another cairn, OLD=FILE mixes one in (root)
+nemesis: go ## check all answers of real nodes under random faults: SEEDS=1..40,u1..40,n1..40 (u: what users do, who leave a fork alone for PAUSE=32s; n: named nodes), JOBS at a time; PROGRAM=FILE tests another cairn (root)
 	@scripts/require.sh netns
 	$(UNTIMED) -v -run '^TestNemesis$$' ./test/nemesis -seeds '$(SEEDS)' $(if $(JOBS),-jobs '$(JOBS)') $(OUT) \
-		$(if $(PAUSE),-pause '$(PAUSE)') -program '$(abspath $(PROGRAM))' -old '$(abspath $(OLD))'
+		$(if $(PAUSE),-pause '$(PAUSE)') -program '$(abspath $(PROGRAM))'
 
 slurm: build ## run a sweep as ten tasks of a real Slurm, one of which is killed (root, slurm-wlm)
 	@scripts/require.sh slurm

@@ -19,10 +19,7 @@ import (
 	"cairn/test/lab/labtest"
 )
 
-var (
-	classFlag = flag.Int("class", 24, "with -netns, the number of computers in the class that pays by name; at least 7")
-	oldFlag   = flag.String("old", "", "with -netns, a program of version 0.9.0 that one student of that class uses")
-)
+var classFlag = flag.Int("class", 24, "with -netns, the number of computers in the class that pays by name; at least 7")
 
 // laptop is one person's computer. Its fields balance and id are the test's own books.
 type laptop struct {
@@ -151,20 +148,20 @@ const premine = 1000
 func newClassroom(t *testing.T) *classroom {
 	needNamespaces(t)
 	c := &classroom{t: t, hosts: labtest.NewLAN(t, labtest.PrivateSubnet, *classFlag)}
-	c.teacher = c.open("teacher", cairntest.Program(t))
+	c.teacher = c.open("teacher")
 	c.teacher.run("network", "new", "class", "--prefix", "class", "--spacing", "2", "--difficulty", "20k", "--premine", fmt.Sprint(premine))
 	c.teacher.network, c.teacher.balance = "class", premine*chain.CRN
 	c.message = c.teacher.run("node", "start", "--name", "teacher", "--mine", "--hashrate", "10k", "--invite")
 	return c
 }
 
-func (c *classroom) open(name, program string) *laptop {
+func (c *classroom) open(name string) *laptop {
 	c.unused++
-	return newLaptop(c.t, c.hosts[c.unused-1], name, program)
+	return newLaptop(c.t, c.hosts[c.unused-1], name, cairntest.Program(c.t))
 }
 
 func (c *classroom) newStudent(name string) *laptop {
-	l := c.open(name, cairntest.Program(c.t))
+	l := c.open(name)
 	c.students = append(c.students, l)
 	return l
 }
@@ -177,21 +174,13 @@ func (c *classroom) seatBehind(name string, inviter *laptop, message string) {
 	l.join(message)
 }
 
-// payAll lets the teacher pay the class. Only the student with the old program, if there is one, is left out.
+// payAll lets the teacher pay the class.
 func (c *classroom) payAll() {
 	c.teacher.awaitClass(c.students)
 	left := c.teacher.pay("peer:all", 20, c.teacher, c.students...).LeftOut
-	if *oldFlag == "" {
-		c.t.Log("no student has version 0.9.0: name that program with OLD=FILE")
-		if len(left) > 0 {
-			c.t.Errorf("left out: %v", left)
-		}
-		return
-	}
-	if len(left) != 1 || left[0].Name != "ned" || !strings.Contains(left[0].Why, "offers no address") {
+	if len(left) > 0 {
 		c.t.Errorf("left out: %v", left)
 	}
-	c.teacher.refuses("peer:ned", "offers no address")
 }
 
 // checkTeacher stops the miner, and compares the teacher's balance with the books and the rewards.
@@ -207,8 +196,7 @@ func (c *classroom) checkTeacher() {
 	c.teacher.awaitBalance()
 }
 
-// Nobody types an address. One student is late, one reaches only a neighbour, two are called sam, and one may have the
-// previous release.
+// Nobody types an address. One student is late, one reaches only a neighbour, and two are called sam.
 func TestClassInNetworkNamespacesPaysByName(t *testing.T) {
 	c := newClassroom(t)
 	rosa := c.newStudent("rosa")
@@ -216,9 +204,6 @@ func TestClassInNetworkNamespacesPaysByName(t *testing.T) {
 	c.newStudent("sam").join(c.message)
 	if message := c.newStudent("sam").join(c.message); !strings.Contains(message, "--name") {
 		t.Errorf("the second sam is not told how to change the name:\n%s", message)
-	}
-	if *oldFlag != "" {
-		c.open("ned", *oldFlag).join(c.message)
 	}
 	for c.unused < len(c.hosts)-1 {
 		c.newStudent(fmt.Sprint("student", c.unused)).join(c.message)

@@ -1,12 +1,9 @@
 package lab_test
 
 import (
-	"cmp"
-	"flag"
 	"fmt"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
 
@@ -18,8 +15,6 @@ import (
 	"cairn/test/lab/labtest"
 )
 
-var guestFlag = flag.String("guest", "", "with -netns, a program of version 0.11.0 that one of the friends behind a NAT uses")
-
 // friends are three miners of their own coin:
 //
 //	ann ── NAT ── hub.example ── NAT ── bob
@@ -27,7 +22,6 @@ type friends struct {
 	t             *testing.T
 	hub, ann, bob *laptop
 	all           []*laptop
-	old           *laptop // bob, if his program joins only by a code, and neither writes nor reads marks
 }
 
 func TestFriendsInNetworkNamespacesJoinByAddressAndKnowEachOther(t *testing.T) {
@@ -43,27 +37,20 @@ func newFriends(t *testing.T) *friends {
 	needNamespaces(t)
 	internet, program := labtest.NewLAN(t, "100.64.0", 3), cairntest.Program(t)
 	f := &friends{t: t, hub: newLaptop(t, internet[0], "hub", program), ann: newLaptop(t, internet[1].BehindNAT(), "ann", program)}
-	f.bob = newLaptop(t, internet[2].BehindNAT(), "bob", cmp.Or(*guestFlag, program))
+	f.bob = newLaptop(t, internet[2].BehindNAT(), "bob", program)
 	f.all = []*laptop{f.hub, f.ann, f.bob}
-	if *guestFlag != "" {
-		f.old = f.bob
-	}
 	names := filepath.Join(t.TempDir(), "hosts")
 	testfile.Write(t, names, f.hub.Address()+" hub.example\n")
 
 	f.hub.run("network", "new", "club", "--prefix", "club", "--spacing", "2", "--difficulty", "60k")
 	message := f.hub.run("node", "start", "--network", "club", "--name", "hub", "--mine", "--hashrate", "10k", "--invite")
-	found := regexp.MustCompile(`(?s)--join (\S+).* HOST(:\d+)`).FindStringSubmatch(message)
+	found := regexp.MustCompile(`(?s)--join \S+.* HOST(:\d+)`).FindStringSubmatch(message)
 	if found == nil {
 		t.Fatalf("no invitation in:\n%s", message)
 	}
 	for _, guest := range []*laptop{f.ann, f.bob} {
 		guest.Replace("/etc/hosts", names)
-		inviter := "hub.example" + found[2]
-		if guest == f.old {
-			inviter = found[1]
-		}
-		started := guest.run("node", "start", "--join", inviter, "--name", guest.name, "--mine", "--hashrate", "10k")
+		started := guest.run("node", "start", "--join", "hub.example"+found[1], "--name", guest.name, "--mine", "--hashrate", "10k")
 		f.expect(started, "on club", "connected to hub")
 	}
 	for _, l := range f.all {
@@ -104,11 +91,6 @@ func (f *friends) agree() {
 	}
 }
 
-// viewers returns the friends whose screens must name all parties.
-func (f *friends) viewers() []*laptop {
-	return slices.DeleteFunc(slices.Clone(f.all), func(l *laptop) bool { return l == f.old })
-}
-
 // nameFor returns what a viewer's screens call this person.
 func (l *laptop) nameFor(viewer *laptop) string {
 	if l == viewer {
@@ -124,11 +106,8 @@ func (f *friends) payInCircle() {
 		id := testproc.Decode[struct{ TxID chain.Hash }](f.t, payer.run("send", "peer:"+payee.name, fmt.Sprint(i+1), "--json")).TxID
 		payer.run("mine", "generate", "1")
 		f.agree()
-		for _, viewer := range f.viewers() {
-			want := " → " + payee.nameFor(viewer)
-			if payer != f.old {
-				want = payer.nameFor(viewer) + want
-			}
+		for _, viewer := range f.all {
+			want := payer.nameFor(viewer) + " → " + payee.nameFor(viewer)
 			f.expect(viewer.run("watch", id.String(), "--until", "1"), want)
 		}
 	}
@@ -146,11 +125,8 @@ func (f *friends) splitAndHeal(loser, winner *laptop) {
 	testproc.Until(f.t, loser.name+" is cut off", func() bool { return loser.status().Peers == 0 })
 	repair()
 	f.agree()
-	for _, viewer := range f.viewers() {
+	for _, viewer := range f.all {
 		want := loser.nameFor(viewer)
-		if loser == f.old {
-			want = "…"
-		}
 		losses := testproc.Decode[rpc.Losses](f.t, viewer.run("rpc", "getlosses", shared.String()))
 		if len(losses.Losers) != 1 || !strings.HasPrefix(losses.Losers[0].Name, want) {
 			f.t.Errorf("%s reads %q, want the loser %s", viewer.name, losses.Text, want)

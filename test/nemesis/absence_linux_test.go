@@ -95,9 +95,6 @@ func (r *run) newCommonBlock() (id string) {
 // checkAvailability is the converse of the rules about false claims: too much doubt is a fault as well. The user helps
 // only by dismissing a node whose hash rate nobody can know.
 func (r *run) checkAvailability(last round, block string) bool {
-	if r.isMixed { // earlier releases lack the means
-		return true
-	}
 	after, kind := last.String(), last.Faults[0].Kind
 	if kind == vanish && r.deep != "" && r.awaitConfirmation(r.deep, after+", for a block that it had", r.present()) == "" {
 		return false
@@ -113,7 +110,7 @@ func (r *run) checkAvailability(last round, block string) bool {
 // chance, a later one replaces it. The result is the block, or "" if a node goes on doubting.
 func (r *run) awaitConfirmation(block, after string, nodes []*node) string {
 	var said json.RawMessage
-	left := slices.DeleteFunc(slices.Clone(nodes), func(n *node) bool { return !n.verdicts })
+	left := nodes
 	confirmed := r.await(func() bool {
 		for len(left) > 0 {
 			var view struct {

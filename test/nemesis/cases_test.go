@@ -38,7 +38,7 @@ func splitHistory() *history {
 // during returns an answer of a node during the split.
 func during(node int, command string, exit int, out string) answer {
 	const from, to = 15 * time.Second, 20 * time.Second
-	return answer{From: from, To: to, Node: node, Args: strings.Fields(command), Exit: exit, Out: out, Verdicts: true}
+	return answer{From: from, To: to, Node: node, Args: strings.Fields(command), Exit: exit, Out: out}
 }
 
 func violatedRules(h *history, a answer) (rules []string) {
@@ -114,20 +114,6 @@ func TestCheckNeedsWarningOnBalanceAfterLongSplit(t *testing.T) {
 	got := violatedRules(h, a)
 	if !slices.Equal(got, []string{wrongBalance}) {
 		t.Errorf("violated %q", got)
-	}
-}
-
-func TestCheckTakesConflictInOldHistoryAsClaim(t *testing.T) {
-	a := during(0, "wallet history", 0, `[{"txid":"pay","confirmations":-1,"by":"refund"}]`)
-	a.Verdicts = false
-	got := violatedRules(splitHistory(), a)
-	if !slices.Equal(got, []string{revived}) {
-		t.Errorf("violated %q", got)
-	}
-	a.Unchecked = true
-	got = violatedRules(splitHistory(), a)
-	if got != nil {
-		t.Errorf("in a mixed network: violated %q", got)
 	}
 }
 

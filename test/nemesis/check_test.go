@@ -79,9 +79,6 @@ func check(h *history) report {
 	}
 	for i := range h.Answers {
 		a := &h.Answers[i]
-		if a.Unchecked {
-			continue
-		}
 		for _, c := range claimsOf(a) {
 			r.checkClaim(h, a, c)
 		}
@@ -99,10 +96,8 @@ func check(h *history) report {
 		r.checkOutcome(h, &h.Outcomes[i])
 	}
 	for i := range h.Commands {
-		if c := &h.Commands[i]; !c.Unchecked {
-			r.checkDeletions(c)
-			r.checkSuggestions(c)
-		}
+		r.checkDeletions(&h.Commands[i])
+		r.checkSuggestions(&h.Commands[i])
 	}
 	for _, p := range h.NamedPayments {
 		r.checkNamedPayment(p)
@@ -140,7 +135,7 @@ func (r *report) checkClaim(h *history, a *answer, c claim) {
 // restsOnFinality reports whether a wait ruled a payment out on a network with validators. The answer does not say
 // whether its rival was final or deep enough.
 func restsOnFinality(a *answer) bool {
-	return a.Exit == 1 && a.Verdicts && strings.Contains(a.Out, `"final_height"`)
+	return a.Exit == 1 && strings.Contains(a.Out, `"final_height"`)
 }
 
 // checkBalance compares the shop's confirmed balance with the chains of the reported height and with those of the

@@ -36,19 +36,18 @@ const (
 
 // A statement contains the fields with which the commands describe a transaction or block.
 type statement struct {
-	TxID, Hash    string
-	Risk          *float64
-	Doubt         string
-	Final, Dead   bool
-	Confirmations int
-	Result        string
-	Conflict, By  string
-	Reason        string
-	Depths        []struct{ Depth *int }
-	Verdict       *statement
-	Outcome       string
-	Convergence   struct{ Conflict string }
-	Txs           []statement
+	TxID, Hash   string
+	Risk         *float64
+	Doubt        string
+	Final, Dead  bool
+	Result       string
+	Conflict, By string
+	Reason       string
+	Depths       []struct{ Depth *int }
+	Verdict      *statement
+	Outcome      string
+	Convergence  struct{ Conflict string }
+	Txs          []statement
 }
 
 // claimsOf returns the claims in an answer. These are:
@@ -106,8 +105,7 @@ func (s *statement) claims(a *answer) (claims []claim) {
 	case s.Risk != nil && *s.Risk < safeRisk && s.Doubt == "":
 		claims = append(claims, claim{ID: id, Kind: lowRisk})
 	}
-	// Before there were verdicts, the wallet dropped its warning as soon as the depth was -1.
-	if verdict.Dead || !a.Verdicts && a.is("wallet", "history") && s.Confirmations < 0 {
+	if verdict.Dead {
 		claims = append(claims, claim{ID: id, Kind: ruledOut, Rival: s.rival()})
 	}
 	return claims

@@ -133,7 +133,7 @@ func (n *node) answer(ctx context.Context, args []string) answer {
 		interrupted.Store(true)
 		return c.Process.Signal(os.Interrupt)
 	}
-	a := answer{From: n.run.now(), Node: n.number, Args: args, Verdicts: n.verdicts, Unchecked: n.program != n.run.program}
+	a := answer{From: n.run.now(), Node: n.number, Args: args}
 	_ = n.Run(c)
 	a.To, a.Exit, a.Out, a.Err, a.Interrupted = n.run.now(), c.ProcessState.ExitCode(), out.String(), stderr.String(), interrupted.Load()
 	n.run.record(func(h *history) { h.Answers = append(h.Answers, a) })

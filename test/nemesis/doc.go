@@ -4,7 +4,7 @@
 // namespace, and rounds of faults that come from the kernel and from signals. Nodes also quit, vanish, get stuck, and
 // join during a split. Meanwhile, clients pay, spend twice, bump and cancel, and ask the user's commands about
 // payments, blocks and balances. After each round, the faults are repaired, and a block of every node must reach all
-// others. The test uses only the program's command line and RPC, so it also runs earlier releases.
+// others. The test uses only the program's command line and RPC.
 //
 // All that happens is recorded in a history, which a pure function checks:
 //
@@ -33,7 +33,7 @@
 // The seeds n1, n2, … use named nodes in one home directory: up to four that fork, on regtest or on a named network
 // that may have a validator, others on further networks, and students who join a teacher on a second computer. The
 // shell selects a network, a node, an empty folder or nothing. The user starts, stops, resets, deletes and reindexes
-// nodes in any order, kills them, also just after mining, and runs one with an earlier release. The user makes backups
+// nodes in any order, and kills them, also just after mining. The user makes backups
 // and a test's copies, which stay, names one node as another's --peer, bans and dismisses nodes, switches them off,
 // invalidates blocks, mines, pays and waits. The class's nodes are killed, cut and reset too, and pay peer:NAME and
 // peer:all, also from a shell that selects another node. Commands are repeated, and get empty arguments. Each setting

@@ -96,10 +96,6 @@ func (r *run) switchOff(f fault) (repairs []func()) {
 // loseDisk restarts a validator with nothing but its key and its user's wallet. If it names no peer, it cannot know
 // that it belongs to a network, so its user waits for the repair.
 func (r *run) loseDisk(n *node) (repairs []func()) {
-	if n.call(nil, "help", "resumevoting") != nil {
-		r.note("skipped: a validator of this release cannot return without its votes")
-		return nil
-	}
 	r.unwanted = append(r.unwanted, n.id)
 	n.stop(syscall.SIGKILL)
 	r.wipe(n)

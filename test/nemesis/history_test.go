@@ -84,8 +84,6 @@ type answer struct {
 	Exit        int
 	Out, Err    string
 	Interrupted bool // whether the command received SIGINT
-	Verdicts    bool // whether the program reports verdicts, as it does since 0.5.0
-	Unchecked   bool // whether an earlier release answered, in a mixed network
 }
 
 // A repair records how long the nodes needed until a block of each of them had reached all others. It begins

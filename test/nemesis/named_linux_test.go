@@ -17,7 +17,6 @@ import (
 // from the locks of their folders. Only the test's goroutine may call its methods.
 type namedRun struct {
 	*run
-	old       string // program of an earlier release, or ""
 	computers []computer
 	shell     shell     // of the user; the teacher's has no variables
 	state     household // the folders as of the last command, and the rest as of the last look
@@ -29,9 +28,9 @@ type computer struct {
 	home string
 }
 
-func (r *run) playNamed(program, old string) {
+func (r *run) playNamed(program string) {
 	r.program = program
-	u := &namedRun{run: r, old: old, state: newHousehold(r.plan.Network)}
+	u := &namedRun{run: r, state: newHousehold(r.plan.Network)}
 	for _, host := range labtest.NewLAN(r.t, labtest.PrivateSubnet, 2) {
 		u.computers = append(u.computers, computer{host, r.t.TempDir()})
 	}
@@ -99,8 +98,6 @@ func (r *namedRun) play(a action) {
 		r.repeat(a, func() { r.startAsBefore(a.Node) })
 	case startWith:
 		r.startWith(a.Node, a.Settings)
-	case startOld:
-		r.startOld(a.Node)
 	case startAll, stopAll, stopSelected, stopEverything:
 		r.manageAll(a)
 	case stopOne:

@@ -52,8 +52,6 @@ func (h *history) doubtAbout(now household, node, other int, subject string) str
 		return "a node runs, and is not heard"
 	case m.Killed:
 		return "a node was killed"
-	case m.Old:
-		return "an earlier release has run a node"
 	case h.Blocks[m.Tip].Work <= h.Blocks[self.Tip].Work && !h.lacks(self, m.Final), m.Height == 0:
 		return ""
 	case m.NotedID && (h.depth(block, m.Tip) >= safeDepth || h.hasLost(now, node, other)):

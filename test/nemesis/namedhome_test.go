@@ -53,7 +53,6 @@ type member struct {
 	Settings settings
 
 	// What the user has done to it.
-	Old         bool          // whether an earlier release, which keeps no notes, has run it last
 	Killed      bool          // whether its last process was killed
 	Deleted     bool          // whether a node in its folder has ever been deleted
 	IsValidator bool          // whether it has the key of its network's validator
@@ -124,7 +123,7 @@ const noteDelay = 2 * time.Second
 
 // hasNotedChain reports whether the folder of a running node must show its chain at a time.
 func (m *member) hasNotedChain(at time.Duration) bool {
-	return !m.Old && (m.Generated || at-m.ChangedAt >= noteDelay)
+	return m.Generated || at-m.ChangedAt >= noteDelay
 }
 
 // hasOwnFolder reports whether the node has a --data-dir of the user's choice.
@@ -201,9 +200,6 @@ func (h household) describe(m *member) (text string) {
 		text = "switched off"
 	default:
 		text = fmt.Sprint("connected to ", h.names(m.Connected))
-	}
-	if m.Old {
-		text += ", of the earlier release"
 	}
 	if len(m.Met) > 0 {
 		text += fmt.Sprint(", has met ", h.names(m.Met))

@@ -117,8 +117,6 @@ func (h *history) excuse(w *namedWait, winner int, reunited household) string {
 		return "the node is on another computer"
 	case m.Network == class && h.ancestor(m.Tip, 1) != h.ancestor(self.Tip, 1):
 		return "a class keeps the two apart"
-	case m.Old:
-		return "an earlier release has run the node"
 	case m.Killed && !m.Noted:
 		return "the node was killed before it could note its chain"
 	case slices.ContainsFunc(w.Before.twins(winner), func(twin int) bool { return slices.Contains(w.Before.side(w.Node), twin) }):

@@ -25,7 +25,6 @@ func (r *namedRun) payByName(a action) {
 // balances must show it.
 func (r *namedRun) payAndCompare(a action, name string, payees []int) {
 	payer := a.Node
-	r.upgrade(payer)
 	r.generate(payer, rewardBlocks) // confirms earlier payments, and provides coins
 	r.look()
 	before := map[int]int64{}
@@ -56,8 +55,8 @@ func (r *namedRun) payAndCompare(a action, name string, payees []int) {
 	r.observeOutcome([]namedWait{*w}, a.Reunite)
 }
 
-// awaitOffer waits until a node of the class has heard the address of a classmate, unless it is too old to hear any.
-// If that never happens, the payment says what is wrong.
+// awaitOffer waits until a node of the class has heard the address of a classmate. If that never happens, the
+// payment says what is wrong.
 func (r *namedRun) awaitOffer(node, classmate int) {
 	type offer struct {
 		Peer, Address string

@@ -21,7 +21,7 @@ func TestHundredNamedSeedsDrawEveryActionAndSource(t *testing.T) {
 		}
 	}
 	wanted := []string{
-		regtest, club, senate, startOne, startWith, startOld, startAll, stopOne, stopAll, stopOthers, kill, killLater, reset, remove, reindex,
+		regtest, club, senate, startOne, startWith, startAll, stopOne, stopAll, stopOthers, kill, killLater, reset, remove, reindex,
 		peersOff, banPeer, dismissPeer, invalidate, endCuts, generate, payOnce, payAndCure, payByName, payFinal,
 		stopSelected, stopEverything, payClass, copyFolder, dropCopy, newClass, export, cleanUp, lookAround,
 	}

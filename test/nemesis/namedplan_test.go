@@ -28,7 +28,6 @@ type action struct {
 const (
 	startOne       = "node start"
 	startWith      = "node start with new settings"
-	startOld       = "node start with the earlier release"
 	startAll       = "node start --all"
 	stopOne        = "node stop"
 	stopAll        = "node stop --all"
@@ -220,7 +219,7 @@ func (s storyteller) runAhead() []action {
 	return slices.Concat(
 		s.acquaint(node, payer),
 		pick(s.Rand, on(stopOthers), on(stopOne, stopOthers), on(stopOne, stopOthers), on(stopOne, stopOthers),
-			on(peersOff), on(banPeer), on(startOld, peersOff)),
+			on(peersOff), on(banPeer), on(startOne, peersOff)),
 		on(generate),
 		pick(s.Rand, nil, on(stopOne), on(stopOne), on(kill), on(kill), on(killLater), on(reindex)),
 		[]action{s.pay(payer)},

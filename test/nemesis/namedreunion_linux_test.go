@@ -51,7 +51,7 @@ func (r *namedRun) belongsToReunion(payer, node int) bool {
 func (r *namedRun) redial(payer int) {
 	r.look()
 	for _, node := range r.state.on(r.state[payer].Network) {
-		if m := &r.state[node]; m.Running && !m.Off && !m.Old && r.state.missingPeer(node) != nobody {
+		if m := &r.state[node]; m.Running && !m.Off && r.state.missingPeer(node) != nobody {
 			r.stop(node)
 			r.start(node)
 		}

@@ -18,7 +18,6 @@ type input struct {
 	shell     shell
 	words     words
 	variables []string // for this command only
-	program   string   // "" for the program under test
 	advice    string   // as in typedCommand
 }
 
@@ -46,9 +45,6 @@ func (r *namedRun) execute(in input) answer {
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
 	process := exec.CommandContext(ctx, r.program)
-	if in.program != "" {
-		process = exec.CommandContext(ctx, in.program)
-	}
 	for _, word := range in.words {
 		process.Args = append(process.Args, c.expand(word))
 	}
@@ -57,7 +53,7 @@ func (r *namedRun) execute(in input) answer {
 	}
 	var out, stderr strings.Builder
 	process.Dir, process.Stdout, process.Stderr = c.home, &out, &stderr
-	a := answer{From: r.now(), Args: in.words, Unchecked: in.program != ""}
+	a := answer{From: r.now(), Args: in.words}
 	r.commands.Add(1)
 	_ = c.Run(process)
 	a.To, a.Exit, a.Out, a.Err = r.now(), process.ProcessState.ExitCode(), c.abbreviate(out.String()), c.abbreviate(stderr.String())
@@ -84,9 +80,7 @@ func (r *namedRun) enter(in input) *typedCommand {
 	}
 	c.After = slices.Clone(r.state)
 	r.record(func(h *history) { h.Commands = append(h.Commands, *c) })
-	if !c.Unchecked {
-		r.parseSuggestions(c)
-	}
+	r.parseSuggestions(c)
 	return c
 }
 

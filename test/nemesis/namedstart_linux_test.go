@@ -145,21 +145,6 @@ func (r *namedRun) createNetwork(s shell, network string) {
 	}
 }
 
-// startOld restarts a node with the earlier release, which knows neither named networks nor all settings.
-func (r *namedRun) startOld(node int) {
-	r.start(node)
-	m := &r.state[node]
-	if r.old == "" || m.Network != regtest || len(m.Settings) > 0 && !m.Settings.dialsAll() {
-		return
-	}
-	r.stop(node)
-	for other := range r.state {
-		r.state[other].Known = true // it dials also the nodes whose config files ask for no peers
-	}
-	r.succeed(r.enter(input{program: r.old, words: words{"node", "start", "--data-dir", m.Dir}}))
-	m.Old = true
-}
-
 func (r *namedRun) stop(node int) {
 	if !r.state[node].Running {
 		return

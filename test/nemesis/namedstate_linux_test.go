@@ -23,7 +23,7 @@ func (r *namedRun) lookAtFolders() {
 		case was.HasChain && !m.HasChain:
 			m.Tip, m.Height, m.Final, m.Met, m.Invalidated = "", 0, "", nil, nil
 		case m.Running && !was.Running:
-			m.Killed, m.Old, m.Noted, m.NotedID, m.Generated, m.StartedAt = false, false, false, false, false, r.now()
+			m.Killed, m.Noted, m.NotedID, m.Generated, m.StartedAt = false, false, false, false, r.now()
 		case was.Running && !m.Running:
 			r.noteStop(node, wereRunning)
 		}
@@ -46,8 +46,8 @@ func (r *namedRun) forget(node int) {
 // sent it blocks since the last look.
 func (r *namedRun) noteStop(node int, wereRunning []int) {
 	m := &r.state[node]
-	m.Off, m.Mines, m.Connected, m.Noted = false, false, nil, !m.Old
-	m.NotedID = m.Noted && len(r.state.where(func(other *member) bool { return other.Exists && other.Computer == m.Computer })) > 1
+	m.Off, m.Mines, m.Connected, m.Noted = false, false, nil, true
+	m.NotedID = len(r.state.where(func(other *member) bool { return other.Exists && other.Computer == m.Computer })) > 1
 	differs := func(other int) bool { return r.state[other].Network == m.Network && r.state[other].Tip != m.Tip }
 	if !slices.ContainsFunc(wereRunning, differs) {
 		return

@@ -12,7 +12,6 @@ import (
 type change func(*member)
 
 func runs(m *member)       { m.Running, m.Noted, m.NotedID = true, false, false }
-func ranOld(m *member)     { m.Old, m.Noted, m.NotedID = true, false, false }
 func restarted(m *member)  { m.StartedAt = time.Hour }
 func killed(m *member)     { m.Killed, m.NotedID = true, false }
 func unnoted(m *member)    { m.Noted, m.NotedID = false, false }
@@ -117,7 +116,6 @@ func TestOnlyWordsOfUserAndStatedLimitsExcuseLoss(t *testing.T) {
 		"a backup of ben":        {nodes{benBackup: heavier, ben: nil}, direct, ""},
 		"a killed node":          {nodes{ben: {at("b7"), killed}}, direct, ""},
 		"killed too early":       {nodes{ben: {at("b7"), killed, unnoted}}, direct, "killed"},
-		"an earlier release":     {nodes{ben: {at("b7"), ranOld}}, direct, "earlier release"},
 		"another computer":       {nodes{ben: {at("b7"), remote}}, direct, "another computer"},
 
 		"a dismissal":                    {nodes{home: {dismissed(ben, "b1")}, ben: heavier}, direct, "dismissed"},
@@ -190,13 +188,12 @@ func TestCheckWantsWaitToEndWithoutDoubt(t *testing.T) {
 		"an empty chain":                      {nodes{ben: nil}, mustEnd},
 		"home lacks the depth":                {nodes{home: {at("a5")}}, mayStay},
 
-		"a peer with the depth":         {nodes{home: {connected(ben)}, ben: {at("a6"), runs}}, mustEnd},
-		"a peer without it":             {nodes{home: {connected(ben)}, ben: {at("a5"), runs}}, mayStay},
-		"a node that cannot be heard":   {nodes{ben: {at("a6"), runs}}, mayStay},
-		"another computer":              {nodes{ben: {at("b5"), remote}}, mayStay},
-		"another network":               {nodes{kim: heavier}, mustEnd},
-		"killed with less work":         {nodes{ben: {at("b5"), killed}}, mayStay},
-		"stopped by an earlier release": {nodes{ben: {at("b5"), ranOld}}, mayStay},
+		"a peer with the depth":       {nodes{home: {connected(ben)}, ben: {at("a6"), runs}}, mustEnd},
+		"a peer without it":           {nodes{home: {connected(ben)}, ben: {at("a5"), runs}}, mayStay},
+		"a node that cannot be heard": {nodes{ben: {at("a6"), runs}}, mayStay},
+		"another computer":            {nodes{ben: {at("b5"), remote}}, mayStay},
+		"another network":             {nodes{kim: heavier}, mustEnd},
+		"killed with less work":       {nodes{ben: {at("b5"), killed}}, mayStay},
 
 		"a node that wants no peers":       {nodes{ben: {at("b7"), runs, solitary}}, mustEnd},
 		"a lighter one that names a peer":  {nodes{ben: {at("b5"), naming("cat")}}, mustEnd},

@@ -27,7 +27,6 @@ func (r *namedRun) send(node int, payee string) string {
 
 // pay returns the id of a new payment, after which it has mined the action's blocks, or else that of the node's tip.
 func (r *namedRun) pay(a action) string {
-	r.upgrade(a.Node)
 	id := r.send(a.Node, r.state[a.Node].Name)
 	if id == "" {
 		id = r.nodes[a.Node].status().Tip
@@ -35,14 +34,6 @@ func (r *namedRun) pay(a action) string {
 	r.generate(a.Node, a.Blocks)
 	r.look()
 	return id
-}
-
-// upgrade restarts a node that runs the earlier release, whose verdicts are not under test.
-func (r *namedRun) upgrade(node int) {
-	if r.state[node].Old {
-		r.stop(node)
-		r.start(node)
-	}
 }
 
 // wait waits for a payment or block, patiently if the wait must end. The caller must have called look.

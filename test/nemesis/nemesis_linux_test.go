@@ -29,7 +29,6 @@ import (
 
 var (
 	seedsFlag    = flag.String("seeds", "", "run these `SEEDS` on real nodes, such as 1..40 or 3,17 or u1..40 or n5 (root only)")
-	oldFlag      = flag.String("old", "", "run this `FILE`, an earlier release, on some nodes of each network")
 	jobsFlag     = flag.Int("jobs", 2*runtime.NumCPU(), "the number of small networks that run at the same time")
 	outFlag      = flag.String("out", os.TempDir(), "keep the logs of failed seeds below this `DIRECTORY`")
 	keepFlag     = flag.Bool("keep", false, "also keep the logs of seeds that pass")
@@ -124,9 +123,6 @@ func parseSeeds(text string) (plans []plan, err error) {
 }
 
 func runPlan(ctx context.Context, t *testing.T, p plan, program string, total *summary) {
-	if p.User && *oldFlag != "" {
-		t.Skip("the nodes of one user run one program")
-	}
 	r := &run{t: t, ctx: ctx, plan: p, began: time.Now()}
 	r.history = history{Miners: p.Miners, User: p.User, Blocks: map[string]block{}}
 	r.must(os.MkdirAll(*outFlag, 0o755))
@@ -137,11 +133,11 @@ func runPlan(ctx context.Context, t *testing.T, p plan, program string, total *s
 	r.note(r.plan.String())
 	switch {
 	case p.isNamed():
-		r.playNamed(program, *oldFlag)
+		r.playNamed(program)
 	case p.User:
 		r.playUser(program)
 	default:
-		r.setUp(program, *oldFlag)
+		r.setUp(program)
 		r.play()
 	}
 }
@@ -181,9 +177,6 @@ func repeatCommand(seed string) string {
 	command := "make nemesis SEEDS=" + seed
 	if testproc.Program != "" {
 		command += fmt.Sprintf(" PROGRAM=%q", testproc.Program)
-	}
-	if *oldFlag != "" {
-		command += fmt.Sprintf(" OLD=%q", *oldFlag)
 	}
 	return command
 }

@@ -26,13 +26,11 @@ const (
 // A node is a computer that runs `cairn node` and the user's commands.
 type node struct {
 	*labtest.Host
-	run      *run
-	number   int
-	program  string
-	verdicts bool   // whether the program reports verdicts
-	home     string // working directory, which contains the wallets and the data directory
-	daemon   *testproc.Node
-	awake    atomic.Bool // whether the node is running, and not suspended
+	run    *run
+	number int
+	home   string // working directory, which contains the wallets and the data directory
+	daemon *testproc.Node
+	awake  atomic.Bool // whether the node is running, and not suspended
 
 	abandoned map[string]bool // recorded tips of abandoned branches; only follow uses it
 
@@ -44,7 +42,7 @@ type node struct {
 
 func (n *node) command(ctx context.Context, args ...string) *exec.Cmd {
 	n.run.commands.Add(1)
-	c := exec.CommandContext(ctx, n.program, append(args, "--data-dir", "data")...)
+	c := exec.CommandContext(ctx, n.run.program, append(args, "--data-dir", "data")...)
 	c.Dir, c.Env = n.home, []string{"HOME=" + cmp.Or(n.run.account, n.home)}
 	return c
 }

@@ -31,7 +31,6 @@ type run struct {
 	nodes   []*node
 	shop    string // address that the clients pay
 	rewards string // address of the miners
-	isMixed bool   // whether some nodes run an earlier release
 	workers sync.WaitGroup
 
 	commands atomic.Int64 // number of command lines that have run

@@ -7,8 +7,6 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
-	"slices"
-	"strings"
 	"time"
 
 	"cairn/chain"
@@ -26,14 +24,11 @@ const (
 )
 
 // setUp creates the computers, the network file and the wallets, and starts the nodes.
-func (r *run) setUp(program, old string) {
+func (r *run) setUp(program string) {
 	dir := r.t.TempDir()
-	r.program, r.isMixed = program, old != ""
+	r.program = program
 	for _, host := range labtest.NewLAN(r.t, labtest.PrivateSubnet, len(r.plan.Peers)) {
 		r.addNode(host, dir)
-	}
-	if old != "" {
-		r.downgrade(old)
 	}
 	r.createNetwork()
 	r.createShop()
@@ -41,14 +36,13 @@ func (r *run) setUp(program, old string) {
 		n.prepare("wallet", "create", "--no-passphrase", r.network)
 		n.args = r.nodeArgs(n)
 		n.start()
-		n.verdicts = strings.Contains(n.prepare("block", "0", "--json"), `"verdict"`)
 	}
 }
 
 // addNode adds a node that is not running yet, with its home below dir.
 func (r *run) addNode(host *labtest.Host, dir string) {
 	number := len(r.nodes)
-	n := &node{Host: host, run: r, number: number, program: r.program, home: filepath.Join(dir, name(number))}
+	n := &node{Host: host, run: r, number: number, home: filepath.Join(dir, name(number))}
 	n.daemon = testproc.NewNode(r.t, r.program, filepath.Join(n.home, "data"))
 	n.daemon.Login = url.UserPassword(rpcUser, name(number))
 	n.daemon.LogFile = filepath.Join(r.logs, name(number)+".log")
@@ -56,17 +50,6 @@ func (r *run) addNode(host *labtest.Host, dir string) {
 	n.daemon.RunOn(host)
 	r.must(os.Mkdir(n.home, 0o755))
 	r.nodes = append(r.nodes, n)
-}
-
-// downgrade gives the old program to one node, and to a second one if the two are not connected. The faults of an old
-// release on a link between two of its nodes cannot be fixed.
-func (r *run) downgrade(old string) {
-	first := int(r.plan.Seed) % len(r.nodes)
-	second := (first + 2) % len(r.nodes)
-	r.nodes[first].program = old
-	if r.plan.Shape != "mesh" && !slices.Contains(r.plan.Peers[max(first, second)], min(first, second)) {
-		r.nodes[second].program = old
-	}
 }
 
 // createNetwork selects or creates a network whose blocks need almost no work.

@@ -28,8 +28,7 @@ const (
 // test's goroutine may call its methods.
 type userRun struct {
 	*run
-	state        scene // without the fields that the nodes report
-	canSetLimits bool  // whether the program has `mine start --hashrate`, as it does since 0.7.0
+	state scene // without the fields that the nodes report
 }
 
 func (r *run) playUser(program string) {
@@ -61,12 +60,10 @@ func (u *userRun) setUp(program string) {
 	}
 	u.createNetwork()
 	first := u.nodes[0]
-	u.canSetLimits = strings.Contains(first.prepare("mine", "start", "--help"), "--hashrate")
 	u.start(first, false)
 	for _, n := range u.nodes {
 		created := n.prepare("wallet", "create", "--no-passphrase", "--wallet", ownWallet, u.network, "--json")
 		first.generate(coins, testproc.Decode[struct{ Address string }](u.t, created).Address)
-		n.verdicts = true
 	}
 	// Blocks that come faster than the spacing raise the difficulty.
 	for u.blockWork(first) < usualRate {
@@ -242,11 +239,7 @@ func (u *userRun) deleteData(n *node, files ...string) {
 }
 
 func (u *userRun) mineAt(n *node, limit int) {
-	if u.canSetLimits {
-		u.mustType(n, "mine", "start", "--hashrate", fmt.Sprint(limit))
-	} else {
-		u.mustType(n, "mine", "start")
-	}
+	u.mustType(n, "mine", "start", "--hashrate", fmt.Sprint(limit))
 }
 
 func (u *userRun) mustType(n *node, args ...string) {
