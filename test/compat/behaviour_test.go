@@ -14,7 +14,7 @@ import (
 	"cairn/cmd/cairn/cairntest"
 )
 
-var previous = flag.String("previous", releases[len(releases)-1].version, "compare the behaviour of scripts with that of this `release`")
+var previous = flag.String("previous", newest.version, "compare the behaviour of scripts with that of this `release`")
 
 // rewards is the number of blocks that separate the old payments from the new ones. It exceeds a page of the RPC
 // methods, and the limits of all lists.

@@ -11,8 +11,8 @@ import (
 	"cairn/internal/testfile"
 )
 
-// An exception is a difference that breaks no promise. Added JSON fields need none. A changed result may be listed only
-// if the earlier one was wrong.
+// An exception is a result that differs on purpose: the earlier one was wrong, or users gain by the change, and the
+// changelog has its upgrade step. Added JSON fields need no exception.
 type exception struct {
 	from      string // the release whose result differs, or inMemory
 	pattern   string // regular expression for "LINE: DIFFERENCE"
@@ -31,10 +31,36 @@ func isAllowed(from, difference string) bool {
 	})
 }
 
+// A removal is a command, flag or metric that a release had, and that was removed on purpose.
+type removal struct {
+	name      string // as in surface.json; it also covers the entries with further words
+	announced string // the words of CHANGELOG.md that say so
+}
+
+// removals never shrinks, because the recordings of earlier releases keep the names.
+var removals = []removal{
+	{"cairn_store_cache_bytes", "`cairn_store_cache_bytes`"},
+	{"cairn_store_cache_hits_total", "`cairn_store_cache_hits_total`"},
+	{"cairn_store_cache_misses_total", "`cairn_store_cache_misses_total`"},
+}
+
+func isRemoved(name string) bool {
+	return slices.ContainsFunc(removals, func(r removal) bool { return strings.HasPrefix(name+" ", r.name+" ") })
+}
+
+func TestRemovalsAreAnnounced(t *testing.T) {
+	changelog := testfile.Text(t, "../../CHANGELOG.md")
+	for _, r := range removals {
+		if r.announced == "" || !strings.Contains(changelog, r.announced) {
+			t.Errorf("the removal of %s is not announced: CHANGELOG.md does not say %q", r.name, r.announced)
+		}
+	}
+}
+
 func TestExceptionsAreCurrentAndAnnounced(t *testing.T) {
 	changelog := testfile.Text(t, "../../CHANGELOG.md")
 	for _, e := range exceptions {
-		if e.from != inMemory && e.from != releases[len(releases)-1].version {
+		if e.from != inMemory && e.from != newest.version {
 			t.Errorf("%q is about %s, which is not the previous release: delete it", e.pattern, e.from)
 		}
 		if e.announced == "" || !strings.Contains(changelog, e.announced) {

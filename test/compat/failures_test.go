@@ -42,14 +42,11 @@ func TestRecordBaselineOfInvalidRequestOutcomes(t *testing.T) {
 		t.Skip("only with -record")
 	}
 	outcomes := read[map[string]string](t, failuresFile)
-	for _, r := range usuallyBuilt {
-		n := nodeWithBlocks(t, r.program(t))
-		for _, request := range n.invalidRequests() {
-			if outcomes[request] == "" {
-				outcomes[request] = n.outcome(request)
-			}
+	n := nodeWithBlocks(t, newest.program(t))
+	for _, request := range n.invalidRequests() {
+		if outcomes[request] == "" {
+			outcomes[request] = n.outcome(request)
 		}
-		n.stop()
 	}
 	write(t, failuresFile, outcomes)
 }

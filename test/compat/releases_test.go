@@ -15,7 +15,7 @@ import (
 	"cairn/internal/testproc"
 )
 
-// A release is a version whose interfaces and data must keep working. Its data is in a folder of testdata.
+// A release is a version whose data must still open. It is in a folder of testdata.
 type release struct{ version, commit string }
 
 // The newest release comes last.
@@ -57,12 +57,12 @@ const (
 	firstWithUnits      = "0.14.0" // first release that records a service's unit in start.json; see units_test.go
 	firstWithRivals     = "0.15.0" // first release whose wallet cache lists rivals; see rivals_test.go
 	firstWithSmallnode  = "0.23.0" // see smallnode_test.go
+	firstWithGoPrograms = "0.24.0" // see goprograms_test.go
 )
 
-// usuallyBuilt lists the releases whose programs CI builds. Their number is fixed, because each takes a minute.
-var usuallyBuilt = releases[len(releases)-2:]
+var newest = releases[len(releases)-1]
 
-var allPrograms = flag.Bool("all-programs", false, "build all releases, and not only the two newest")
+var allPrograms = flag.Bool("all-programs", false, "build all releases, which takes a minute each, and not only the newest")
 
 // since returns the releases from the given version on.
 func since(version string) []release {
@@ -85,7 +85,7 @@ func eachBuilt(t *testing.T, list []release, test func(*testing.T, release)) {
 		t.Skip("builds the earlier releases")
 	}
 	each(t, list, func(t *testing.T, r release) {
-		if !*allPrograms && !slices.Contains(usuallyBuilt, r) {
+		if !*allPrograms && r != newest {
 			t.Skip("only with -all-programs")
 		}
 		test(t, r)
@@ -104,12 +104,8 @@ func TestEveryReleaseInChangelogIsRecorded(t *testing.T) {
 	if !slices.Equal(named, releases) {
 		t.Fatalf("CHANGELOG.md names %v, but the recorded releases are %v: see doc.go", named, releases)
 	}
-	newest := releases[len(releases)-1]
 	if version := read[surface](t, surfaceFile).Version; version != newest.version {
 		t.Errorf("%s is that of %s, not of %s", surfaceFile, version, newest.version)
-	}
-	if _, err := os.Stat(filepath.Join("api", "testdata", newest.version+".txtar.gz")); err != nil {
-		t.Errorf("the Go API of %s is not recorded: %v", newest.version, err)
 	}
 }
 

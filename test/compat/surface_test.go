@@ -107,7 +107,7 @@ func (n *node) metrics() (names []string) {
 	return slices.DeleteFunc(slices.Compact(names), func(name string) bool { return !strings.HasPrefix(name, "cairn_") })
 }
 
-// Each release has all names of the earlier ones, so the newest release covers them all.
+// Apart from the removals, each release has all names of the earlier ones, so the newest covers them all.
 func TestFlagsMetricsAndMethodsStillExist(t *testing.T) {
 	surfaceOf(t, cairntest.Program(t)).covers(t, read[surface](t, surfaceFile))
 }
@@ -131,10 +131,11 @@ func TestConfigKeysOfEarlierReleasesAreStillRead(t *testing.T) {
 	})
 }
 
+// gone reports the promised names that are missing, unless their removal was announced.
 func gone(t *testing.T, what string, promised, now []string) {
 	t.Helper()
 	for _, name := range promised {
-		if !slices.Contains(now, name) {
+		if !slices.Contains(now, name) && !isRemoved(name) {
 			t.Errorf("promised %s is gone: %s", what, name)
 		}
 	}
