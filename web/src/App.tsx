@@ -37,8 +37,9 @@ const detailPages = [
 ]
 
 export function App() {
-  const [page, id] = useRoute()
-  const { source, timeline } = useStore()
+  const store = useStore()
+  const { source, timeline } = store
+  const [page, id] = useRoute(store)
   const hasLesson = useContext(LessonContext) !== undefined
   const inLesson = hasLesson && isLessonRoute(page)
   const isDetail = page !== '' && !inLesson // these pages are not translated
@@ -54,7 +55,7 @@ export function App() {
       : source.network
         ? 'lab'
         : timeline.status?.network
-  useSearchShortcut()
+  useSearchShortcut(store)
   return (
     <>
       <SkipLink />

@@ -3,7 +3,7 @@ import { useContext, useEffect, useRef, useState } from 'preact/hooks'
 import { StoreContext, useWindowEvent } from '../hooks/common'
 import { cleanInput, findById, findNode } from '../model/search'
 import type { Store } from '../model/store'
-import { viewQuery } from '../model/urlState'
+import { navigate } from '../model/urlState'
 import { rpc, RpcError } from '../sources/source'
 import { t } from '../text/catalogue'
 import { Form } from './Form'
@@ -11,14 +11,14 @@ import { Form } from './Form'
 let focusOnMount = false
 
 /** Makes the / key focus the search field. If the current page has none, it opens a page that does. */
-export function useSearchShortcut(): void {
+export function useSearchShortcut(store: Store): void {
   useWindowEvent('keydown', (e) => {
     if (e.key !== '/' || (e.target as Element).closest('input, select, textarea')) return
     e.preventDefault()
     const field = document.querySelector<HTMLElement>('.search input')
     focusOnMount = !field
     if (field) field.focus()
-    else location.hash = '#/nodes'
+    else navigate(store, '#/nodes')
   })
 }
 
@@ -27,7 +27,7 @@ async function routesTo(store: Store, text: string, signal: AbortSignal): Promis
   const node = findNode(store.timeline, text)
   if (node) {
     store.setViewpoint(node.id)
-    return ['#/?' + viewQuery(store)]
+    return ['#/']
   }
   const found = await findById(store.timeline, text, signal)
   if (found.length > 0) return found.map(({ kind, id }) => `#/${kind}/${id}`)
@@ -62,7 +62,7 @@ export function SearchBox() {
     if (routes.length > 1) return setMessage(t('several ids match: give more digits'))
     setMessage('')
     field.current!.value = ''
-    location.hash = routes[0]
+    navigate(store, routes[0])
   }
   return (
     <Form role="search" class="search" onSubmit={() => void search(cleanInput(field.current?.value ?? ''))}>

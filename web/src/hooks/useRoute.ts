@@ -1,9 +1,11 @@
 // Follows the URL's fragment, which selects the page.
 import { useEffect, useState } from 'preact/hooks'
+import type { Store } from '../model/store'
+import { navigate } from '../model/urlState'
 import { useWindowEvent } from './common'
 
-/** Returns the parts of the fragment's path. */
-export function useRoute(): string[] {
+/** Returns the parts of the fragment's path. Links within the page keep the store's view. */
+export function useRoute(store: Store): string[] {
   const [hash, set] = useState(location.hash)
   useWindowEvent('hashchange', () => {
     set(location.hash)
@@ -14,11 +16,11 @@ export function useRoute(): string[] {
   useEffect(restoreScroll, [hash])
   useWindowEvent('click', (e) => {
     const href = (e.target as Element).closest('a')?.getAttribute('href')
-    if (!href?.startsWith('#') || e.defaultPrevented) return
-    if (location.protocol !== 'about:') return history.replaceState({ scrollY }, '')
-    // In a srcdoc frame, the browser would resolve these links against the parent's URL, and leave the page.
-    e.preventDefault()
-    location.hash = href
+    const opensTab = e.ctrlKey || e.metaKey || e.shiftKey
+    if (!href?.startsWith('#') || e.defaultPrevented || opensTab) return
+    if (location.protocol !== 'about:') history.replaceState({ scrollY }, '')
+    e.preventDefault() // in a srcdoc frame, the browser would also resolve the link against the parent's URL
+    navigate(store, href)
   })
   return hash
     .replace(/^#\/?|\?.*/g, '')

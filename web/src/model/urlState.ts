@@ -1,8 +1,11 @@
-// Mirrors the selected time, the picked payment and the viewpoint node in the URL's fragment.
+// The URL's fragment decides the view. It names the page, and then the selected time, the picked payment and the
+// viewpoint node, as in "#/payments?at=…". So Back, a reload and a pasted link all lead to the same view.
 import type { Store } from './store'
 
+const writeInterval = 500 // in ms; browsers limit how often a page may rewrite its address
+
 /** Encodes the view as a query string. It is empty for the default view. */
-export function viewQuery({ view, picked }: Store): string {
+function viewQuery({ view, picked }: Store): string {
   const q = new URLSearchParams()
   if (view.at !== 'live') q.set('at', new Date(view.at).toISOString())
   if (picked) q.set('pick', picked)
@@ -10,30 +13,54 @@ export function viewQuery({ view, picked }: Store): string {
   return q.toString().replaceAll('%3A', ':')
 }
 
-/** Restores the view from a query string. */
-export function applyViewQuery(store: Store, query: string): void {
+/** Restores the view from a query string. A time that the source has not reached stands for the present. */
+function applyViewQuery(store: Store, query: string): void {
   const q = new URLSearchParams(query)
   const at = Date.parse(q.get('at') ?? '')
   store.picked = q.get('pick') ?? ''
   store.setViewpoint(q.get('from') ?? '')
-  if (Number.isNaN(at)) store.goLive()
-  else store.seekExact(at)
+  store.goLive() // also ends a replay
+  if (at <= store.timeline.now()) store.seekExact(at)
 }
 
-/** Keeps the home page's URL and the view in sync, in both directions. */
+/** Returns the fragment that shows a route, such as "#/nodes", with the store's view. */
+function fragmentOf(store: Store, route: string): string {
+  const query = viewQuery(store)
+  return query ? `${route}?${query}` : route
+}
+
+/** Opens a route, such as "#/nodes", and keeps the view. */
+export function navigate(store: Store, route: string): void {
+  location.hash = fragmentOf(store, route)
+}
+
+const addressQuery = (): string => /\?(.*)/.exec(location.hash)?.[1] ?? ''
+
+/**
+ * Applies each new address to the view, and writes each change of the view into the address. A step between the present
+ * and the past gets its own entry in the browser's history, so that Back undoes it.
+ */
 export function syncUrl(store: Store): void {
-  const currentQuery = () => /^#\/?\?(.*)/.exec(location.hash)?.[1]
-  const apply = () => {
-    const query = currentQuery()
-    if (query !== undefined && query !== viewQuery(store)) applyViewQuery(store, query)
-  }
-  addEventListener('hashchange', apply)
-  apply()
-  window.setInterval(() => {
-    const onHomePage = /^#?\/?(\?|$)/.test(location.hash)
-    if (!onHomePage || store.view.playing || (currentQuery() ?? '') === viewQuery(store)) return
+  let synced = '' // the fragment as it was last read or written
+  const write = (method: 'pushState' | 'replaceState') => {
     const url = new URL(location.href) // a relative URL would resolve against the parent of a srcdoc frame
-    url.hash = '#/' + (viewQuery(store) && '?' + viewQuery(store))
-    history.replaceState(null, '', url)
-  }, 500)
+    url.hash = fragmentOf(store, location.hash.replace(/\?.*/, '') || '#/')
+    if (addressQuery() !== viewQuery(store)) history[method](null, '', url)
+    synced = location.hash
+  }
+  const read = () => {
+    if (addressQuery() !== viewQuery(store)) applyViewQuery(store, addressQuery())
+    write('replaceState')
+  }
+  const sync = () => {
+    const wasLive = !new URLSearchParams(addressQuery()).has('at')
+    if (location.hash !== synced) read()
+    else if (wasLive !== (store.view.at === 'live')) write('pushState')
+    else if (!store.view.playing) write('replaceState')
+  }
+  read()
+  addEventListener('hashchange', sync)
+  // After the user's input, the address must be current before a link or Back leaves it.
+  for (const type of ['pointerup', 'click', 'keyup']) document.addEventListener(type, sync)
+  window.setInterval(sync, writeInterval)
 }

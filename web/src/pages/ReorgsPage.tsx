@@ -3,6 +3,7 @@ import { Table } from '../components/Table'
 import { IdCell, IdLink, Loading, Panel, refreshInterval } from '../components/details'
 import { useRpc, useStore, useThrottled } from '../hooks/common'
 import { useMore } from '../hooks/useMore'
+import { navigate } from '../model/urlState'
 import type { RpcReorgRecord } from '../sources/goTypes'
 import { formatList, formatNumber, formatSignificant, formatTime, plural } from '../text/format'
 
@@ -71,7 +72,7 @@ function ReorgDetails({ r }: { r: ReorgLogEntry & { nodes: string[] } }) {
           class="quiet"
           onClick={() => {
             store.seekExact(r.at - 1)
-            location.hash = '#/'
+            navigate(store, '#/')
           }}
         >
           see it happen
