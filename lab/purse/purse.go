@@ -63,6 +63,7 @@ type Purses struct {
 	coins  [][]chain.Coin  // genesis coins of each node, in the order in which they are spent
 	change [][]chain.Coin  // change from each node's payments; spent last, because it becomes invalid if the payment is double-spent
 	unused [][]chain.Coin  // coins that Pay has skipped for a double spend; spent only if no other coin is enough
+	rivals [][]chain.Coin  // change from each node's double spends; spent only after Update has found that it exists
 	probes [][]chain.Coin  // coins of each node for probes only; nil unless Reserve was called
 	made   map[string]*chain.Tx
 }
@@ -84,6 +85,7 @@ func empty(nodes int) *Purses {
 	return &Purses{
 		owners: make([]Owner, nodes), own: make([]chain.Address, nodes), made: map[string]*chain.Tx{},
 		coins: make([][]chain.Coin, nodes), change: make([][]chain.Coin, nodes), unused: make([][]chain.Coin, nodes),
+		rivals: make([][]chain.Coin, nodes),
 	}
 }
 
@@ -108,12 +110,17 @@ func (ps *Purses) Reserve() {
 	}
 }
 
-// Update removes spent genesis coins from a node's purse, given all unspent coins of the purse's address. If the purse
-// is then empty, Update fills it with the change of earlier payments.
+// Update adapts a node's purse to a real node, given all unspent coins of the purse's address there. It removes spent
+// genesis coins, and adds the change of double spends that have won. Change that the node lacks goes last: its payment
+// has lost, or is on the other side of a cut. If the purse is empty, Update fills it with the change of earlier runs.
+//
+// The simulator does not call Update, because recorded runs depend on which coins their payments spend.
 func (ps *Purses) Update(node int, unspent []chain.Coin) {
-	ps.coins[node] = slices.DeleteFunc(ps.coins[node], func(c chain.Coin) bool {
-		return !slices.ContainsFunc(unspent, func(u chain.Coin) bool { return u.OutPoint == c.OutPoint })
-	})
+	ps.coins[node], _ = partition(ps.coins[node], unspent)
+	change, lacking := partition(ps.change[node], unspent)
+	won, undecided := partition(ps.rivals[node], unspent)
+	ps.change[node] = slices.Concat(change, won, lacking)
+	ps.rivals[node] = undecided
 	if len(ps.coins[node])+len(ps.change[node]) > 0 {
 		return
 	}
@@ -124,6 +131,21 @@ func (ps *Purses) Update(node int, unspent []chain.Coin) {
 		}
 	}
 }
+
+// partition separates the coins that are among the unspent ones from the others, and keeps their order.
+func partition(coins, unspent []chain.Coin) (found, others []chain.Coin) {
+	for _, c := range coins {
+		if slices.ContainsFunc(unspent, func(u chain.Coin) bool { return u.OutPoint == c.OutPoint }) {
+			found = append(found, c)
+		} else {
+			others = append(others, c)
+		}
+	}
+	return found, others
+}
+
+// Remember adds a named payment of an earlier run, so that Pay can spend its coin again.
+func (ps *Purses) Remember(name string, tx *chain.Tx) { ps.made[name] = tx }
 
 // Pay creates and signs the transaction for a payment. The payment's name becomes the transaction's memo.
 func (ps *Purses) Pay(p *scenario.Payment) (*chain.Tx, error) {
@@ -138,8 +160,11 @@ func (ps *Purses) Pay(p *scenario.Payment) (*chain.Tx, error) {
 	if p.Name != "" {
 		ps.made[p.Name] = tx
 	}
+	change := tx.Out(tx.ID(), 1, 0)
 	if p.CoinOf == "" {
-		ps.change[p.From] = append(ps.change[p.From], tx.Out(tx.ID(), 1, 0))
+		ps.change[p.From] = append(ps.change[p.From], change)
+	} else {
+		ps.rivals[p.From] = append(ps.rivals[p.From], change)
 	}
 	return tx, nil
 }

@@ -146,3 +146,26 @@ func TestCoinsAreSpreadOverLargeNetwork(t *testing.T) {
 		}
 	}
 }
+
+// The change of a payment that has lost a double spend does not exist, but that of the winner does.
+func TestUpdateAvoidsChangeOfLostPayment(t *testing.T) {
+	for _, coins := range []string{"1", "2", "6"} {
+		p, _, purses := open(t, "nodes ann ben\nuntil 60s\npurses "+coins, 0)
+		purses.Reserve()
+		unspent := slices.DeleteFunc(p.GenesisCoins().Created, func(c chain.Coin) bool { return c.Owner != purses.own[0] })
+		confirm := func(tx *chain.Tx) {
+			t.Helper()
+			i := slices.IndexFunc(unspent, func(c chain.Coin) bool { return c.OutPoint == tx.Inputs[0].Prev })
+			if i < 0 {
+				t.Fatalf("purses %s: a payment spends %v, which does not exist", coins, tx.Inputs[0].Prev)
+			}
+			unspent[i] = tx.Out(tx.ID(), 1, 1)
+		}
+		pay(t, purses, &scenario.Payment{To: 1, Amount: 1, Name: "LOST"})
+		confirm(pay(t, purses, &scenario.Payment{To: 1, Amount: 2, CoinOf: "LOST"}))
+		for range 20 {
+			purses.Update(0, unspent)
+			confirm(pay(t, purses, oneGrain))
+		}
+	}
+}
