@@ -3,9 +3,6 @@ package lab
 import (
 	"slices"
 	"time"
-
-	"cairn/chain"
-	"cairn/lab/scenario"
 )
 
 // Change records an event that changed the lab's faults, and all faults that were active after it.
@@ -41,23 +38,6 @@ func (r *Running) Past(since int64) []Change {
 		first--
 	}
 	return append([]Change{}, r.past[first:]...)
-}
-
-// undoRejectedPayment undoes a rejected payment: it returns the coin to its purse, and makes the payment's name
-// available again.
-func (r *Running) undoRejectedPayment(p *scenario.Payment, tx *chain.Tx) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.purses.Refused(p, tx)
-	r.made = slices.DeleteFunc(r.made, func(o *scenario.Payment) bool { return o == p })
-}
-
-// namedPayments returns the named payments made so far. Later events can refer to these names to double-spend the
-// coins.
-func (r *Running) namedPayments() []*scenario.Payment {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	return slices.Clone(r.made)
 }
 
 // Labels maps addresses to display names.

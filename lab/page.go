@@ -128,6 +128,8 @@ type Network struct {
 	Past   []Change      `json:"past"`             // changes of the faults since the time in the request, oldest first
 	Labels Labels        `json:"labels,omitempty"` // display names for the addresses from which the lab pays
 
+	LastPayment int `json:"last_payment,omitempty"` // highest number in the name of a payment such as P1, as the page names them
+
 	Behaviours []scenario.Misbehaviour `json:"behaviours"` // behaviours that the user can give to a node
 	Told       []summary.Sentence      `json:"told"`       // sentences that describe what Byzantine nodes do, oldest first
 	Scenario   *Progress               `json:"scenario,omitempty"`
@@ -150,7 +152,7 @@ type NetworkNode struct {
 func (p *page) describeNetwork(since int64) Network {
 	n := Network{
 		Nodes: []NetworkNode{}, Links: append([][2]int{}, p.lab.sortedLinks()...), Faults: p.lab.State(),
-		Past: p.lab.Past(since), Labels: p.labels, Behaviours: scenario.Misbehaviours,
+		Past: p.lab.Past(since), Labels: p.labels, Behaviours: scenario.Misbehaviours, LastPayment: p.lab.lastPaymentNumber(),
 	}
 	p.lab.mu.Lock()
 	for i, node := range p.lab.Nodes {

@@ -100,7 +100,7 @@ export function newPaymentName(timeline: Timeline): string {
   const used = timeline.payments
     .slice(-400)
     .map((p) => Number(/^P(\d+)$/.exec(timeline.summary(p.id)?.memo ?? '')?.[1] ?? 0))
-  lastNumber = Math.max(lastNumber, ...used) + 1
+  lastNumber = Math.max(lastNumber, timeline.source.network?.last_payment ?? 0, ...used) + 1
   return `P${lastNumber}`
 }
 

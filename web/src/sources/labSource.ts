@@ -10,6 +10,7 @@ import { RpcError, type FaultChange, type Hop, type Network, type RpcCall, type 
 const silenceTimeout = 5000 // a node counts as silent after this many ms without a response
 const clockTolerance = 500 // smaller clock differences (in ms) are ignored
 const maxFaultChanges = 400
+const maxTimelineTxs = 16_384 // the highest limit that gettimeline accepts
 const pollInterval = 500 // in ms
 
 const successes = <T>(answers: unknown[]) => answers.filter((a) => !(a instanceof RpcError)) as T[]
@@ -123,9 +124,14 @@ export class LabSource implements Source {
     return this.merger.arrivals(id)
   }
 
-  /** Replaces the cursor of a gettimeline call with the given node's own cursor. */
+  /**
+   * Replaces the cursor of a gettimeline call with the given node's own cursor. The first call has a limit instead,
+   * because only then does the node add the payments from before its start.
+   */
   private forNode(name: string, call: RpcCall): RpcCall {
-    return call[0] === 'gettimeline' ? ['gettimeline', this.cursors.get(name) ?? ''] : call
+    if (call[0] !== 'gettimeline') return call
+    const cursor = this.cursors.get(name)
+    return cursor ? ['gettimeline', cursor] : ['gettimeline', '', maxTimelineTxs]
   }
 
   private merge(answers: Map<string, unknown>, statuses: Map<string, unknown>): TimelineUpdate {

@@ -119,6 +119,11 @@ export class TimelineMerger {
         if (!this.txs.has(txid)) found.set(txid, earliest(found.get(txid), seen - part.ahead))
       }
     }
+    // The time of a payment from before a node's start is an estimate, so any node's arrival takes precedence.
+    const earlier = parts.flatMap(({ timeline, ahead }) =>
+      (timeline?.earlier ?? []).map(({ txid, seen }) => ({ txid, seen: seen - ahead })),
+    )
+    for (const { txid, seen } of earlier) if (!this.txs.has(txid) && !found.has(txid)) found.set(txid, seen)
     t.txs = [...found].map(([txid, seen]) => ({ txid, seen })).sort((a, b) => a.seen - b.seen)
     for (const { txid } of t.txs) this.txs.add(txid)
   }

@@ -160,6 +160,8 @@ export interface Network {
   scenario?: ScenarioState
   /** Display names for addresses that the nodes have no label for, such as those of the lab's wallets. */
   labels?: { [address: string]: string }
+  /** The highest number in a payment's name such as "P1". A lab knows more payments than its nodes remember. */
+  last_payment?: number
 }
 
 export type NetworkNode = Omit<Go.LabNetworkNode, 'power'> & {

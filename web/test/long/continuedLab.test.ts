@@ -1,0 +1,41 @@
+// Tests the page of a lab that has been shut down and continued.
+import assert from 'node:assert/strict'
+import { join } from 'node:path'
+import { after, test } from 'node:test'
+import { assertNoErrors, launchForTests, open, screenshot } from '../helpers/browser'
+import { cairn, labLink } from '../helpers/cairn'
+import { tempFolder } from '../helpers/tempFolder'
+
+const dir = join(tempFolder('continued'), 'lab')
+const browser = await launchForTests()
+after(() => cairn('lab', 'down', '--dir', dir))
+
+test('a continued lab lists its earlier payments, names new ones freely, and can spend an earlier coin again', async () => {
+  const page = await open(browser)
+  const apply = (event: string) =>
+    page.evaluate(
+      async (body) => (await fetch('do', { method: 'POST', headers: { 'X-Cairn-Page': '1' }, body })).text(),
+      event,
+    )
+  const pay = async (button: string, to: string) => {
+    await page.getByRole('button', { name: button, exact: true }).click()
+    const response = page.waitForResponse((r) => r.url().endsWith('/do'))
+    await page.locator(`.node[data-at="${to}"] .disc`).click()
+    const answer = await response
+    return `${answer.request().postData()}${answer.ok() ? '' : `: ${await answer.text()}`}`
+  }
+  await page.goto(labLink(await cairn('lab', 'up', '--detach', '--dir', dir, '--nodes', '2')))
+  assert.equal(await pay('Send a payment', 'node2'), 'node1 pays node2 5 as P1')
+  await page.locator('.pay .rows a[href^="#/block/"]').waitFor()
+  assert.equal(await apply('node2 pays node2 1 as P7'), '')
+  await page.goto('about:blank')
+  await cairn('lab', 'down', '--dir', dir)
+
+  await page.goto(labLink(await cairn('lab', 'up', '--detach', '--dir', dir, '--continue')))
+  await page.locator('.pay .rows a[href^="#/block/"]').first().waitFor()
+  await screenshot(page, 'lab-continued')
+  assert.equal(await pay('Send a payment', 'node2'), 'node1 pays node2 5 as P8')
+  assertNoErrors(page)
+  assert.match(await apply('node1 pays node2 6 with the coin of P1'), /^node1 rejected the payment: .*missingorspent/)
+  assert.match(await apply('node1 pays node2 6 as P1'), /^two payments have the name P1/)
+})
