@@ -20,6 +20,7 @@ export GOOS=windows GOARCH=amd64
 go build -o "$work/cairn.exe" ./cmd/cairn
 go test -c -o "$work/test.exe" ./test/windows
 go test -c -o "$work/proctree.exe" ./cmd/internal/class/proctree
+go test -c -o "$work/atomicfile.exe" ./atomicfile
 
 wine wineboot --init
 # Go's runtime gets random numbers from a library that Wine 8 lacks. Wine has an equivalent function in another library.
@@ -30,5 +31,6 @@ if [ ! -e "$library" ]; then
 fi
 
 wine "$work/proctree.exe" -test.v </dev/null 2>&1 | cat
+wine "$work/atomicfile.exe" -test.v -test.run SyncDir </dev/null 2>&1 | cat
 # Wine's drive Z: is the root directory. The pipe lets Wine write to any kind of standard output.
 wine "$work/test.exe" -test.v -test.timeout 10m -program "Z:$work/cairn.exe" </dev/null 2>&1 | cat

@@ -10,6 +10,7 @@ import (
 	"sort"
 
 	"cairn/chain"
+	"cairn/internal/oserr"
 )
 
 const idBytes = 8
@@ -130,7 +131,7 @@ func WriteIDs(dir string, height uint64, at BlockAt) error {
 
 // RecoverIDs moves the file of ids from a database that was set aside to the present one.
 func RecoverIDs(dir, oldDatabase string) error {
-	return os.Rename(filepath.Join(oldDatabase, filepath.Base(idsFile)), filepath.Join(dir, idsFile))
+	return oserr.Rename(filepath.Join(oldDatabase, filepath.Base(idsFile)), filepath.Join(dir, idsFile))
 }
 
 func readID(ids io.ReaderAt, height uint64) (id ShortID, ok bool) {

@@ -6,8 +6,10 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"strings"
 	"syscall"
 	"testing"
+	"time"
 
 	"golang.org/x/sys/windows"
 
@@ -63,8 +65,8 @@ func TestAtomicWriteKeepsOldFileIfReaderNeverCloses(t *testing.T) {
 	reader, err := os.Open(path)
 	must(t, err)
 	defer reader.Close()
-	if err := atomicfile.Write(path, []byte("new")); err == nil {
-		t.Error("replaced a file that is open")
+	if err := atomicfile.Write(path, []byte("new")); err == nil || !strings.Contains(err.Error(), "close other programs") {
+		t.Errorf("replacing a file that is open: %v", err)
 	}
 	content, err := os.ReadFile(path)
 	must(t, err)
@@ -93,4 +95,13 @@ func TestRetryWhileOpenSucceedsOnceReaderHasClosed(t *testing.T) {
 			t.Errorf("%s: %v, after the attempts %v; only the first should fail", name, err, attempts)
 		}
 	}
+}
+
+func TestRenameWaitsForReaderToClose(t *testing.T) {
+	path := filepath.Join(tempDir(t), "file")
+	must(t, atomicfile.Write(path, []byte("text")))
+	reader, err := os.Open(path)
+	must(t, err)
+	time.AfterFunc(100*time.Millisecond, func() { _ = reader.Close() })
+	must(t, oserr.Rename(path, path+".moved"))
 }

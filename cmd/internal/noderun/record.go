@@ -3,7 +3,6 @@ package noderun
 import (
 	"cmp"
 	"net/netip"
-	"os"
 	"path/filepath"
 	"reflect"
 	"strings"
@@ -11,6 +10,7 @@ import (
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/target"
 	"cairn/internal/datadir"
+	"cairn/internal/oserr"
 	"cairn/p2p"
 )
 
@@ -26,7 +26,7 @@ func (p *process) recordStart(network *p2p.Network, started Started) {
 		path := filepath.Join(p.Before.Dir, datadir.LastStart)
 		p.log.Warn("the node has chosen its ports again; to get the old ones, stop it, correct the copy, and move that back",
 			"err", damaged, "copy", path+localnode.DamagedSuffix)
-		warn(p.log, "keep the damaged file", os.Rename(path, path+localnode.DamagedSuffix))
+		warn(p.log, "keep the damaged file", oserr.Rename(path, path+localnode.DamagedSuffix))
 	}
 	if reflect.DeepEqual(now, last) {
 		return

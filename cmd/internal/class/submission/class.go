@@ -13,6 +13,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"cairn/internal/oserr"
 )
 
 // Class contains the programs that students have handed in. A program is a folder that contains a marker file.
@@ -159,7 +161,7 @@ func (s Student) Unpack(ctx context.Context, to string) (program string, err err
 		switch {
 		case len(found) == 1:
 			program = filepath.Join(to, path.Dir(found[0]))
-			return program, os.Rename(filepath.Join(to, found[0]), filepath.Join(program, s.marker)) // the student's system may ignore case
+			return program, oserr.Rename(filepath.Join(to, found[0]), filepath.Join(program, s.marker)) // the student's system may ignore case
 		case len(found) > 1:
 			return "", fmt.Errorf("several programs, %s and %s: keep one, or mark this folder as a class", found[0], found[1])
 		}
@@ -192,7 +194,7 @@ func (s Student) restoreNames(folder string) (program string, err error) {
 		if _, err := os.Lstat(restored); err == nil {
 			continue
 		}
-		if err := os.Rename(filepath.Join(folder, name), restored); err != nil {
+		if err := oserr.Rename(filepath.Join(folder, name), restored); err != nil {
 			return "", err
 		}
 	}
@@ -208,7 +210,7 @@ type copier struct {
 // unpack replaces an archive with a folder of the same name.
 func (c *copier) unpack(ctx context.Context, name string) error {
 	packed := name + ".packed"
-	if err := os.Rename(name, packed); err != nil {
+	if err := oserr.Rename(name, packed); err != nil {
 		return err
 	}
 	defer os.Remove(packed)
