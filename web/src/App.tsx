@@ -2,6 +2,7 @@
 import type { ComponentChildren } from 'preact'
 import { useContext } from 'preact/hooks'
 import { ConnectionBanner } from './components/ConnectionBanner'
+import { NoValue } from './components/details'
 import { HelpDialog } from './components/HelpDialog'
 import { SearchBox, useSearchShortcut } from './components/SearchBox'
 import { ShareMenu } from './components/ShareMenu'
@@ -10,6 +11,7 @@ import { useStore } from './hooks/common'
 import { useRoute } from './hooks/useRoute'
 import { ChapterBar, isLessonRoute, LessonPage } from './lesson/LessonPage'
 import { LessonContext } from './lesson/useChapter'
+import type { Store } from './model/store'
 import { AddressPage } from './pages/AddressPage'
 import { AgreementPage } from './pages/AgreementPage'
 import { BlockPage } from './pages/BlockPage'
@@ -22,7 +24,6 @@ import { PlayPage } from './pages/PlayPage'
 import { ReorgsPage } from './pages/ReorgsPage'
 import { RiskPage } from './pages/RiskPage'
 import { SendPage } from './pages/SendPage'
-import type { Source } from './sources/source'
 import { t, tc } from './text/catalogue'
 
 /** The detail pages: route, title, and the RPC method that the source must support for the page to be listed. */
@@ -87,7 +88,7 @@ export function App() {
             <SearchBox />
           </div>
         )}
-        {inLesson ? <LessonPage page={page} name={id} /> : route(source, page, id)}
+        {inLesson ? <LessonPage page={page} name={id} /> : route(store, page, id)}
       </main>
     </>
   )
@@ -113,7 +114,9 @@ function NavLink({ to, name, current }: { to: string; name: string; current: boo
   )
 }
 
-function route(source: Source, page: string, id = '') {
+function route({ source, timeline }: Store, page: string, id = '') {
+  if (source.real && timeline.certainty() === 'unknown')
+    return <NoValue what="The network" failure={timeline.failure} />
   switch (page) {
     case 'payment':
       return <PaymentPage key={id} id={id} />

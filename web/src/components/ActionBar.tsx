@@ -2,7 +2,7 @@
 import { useRef } from 'preact/hooks'
 import { useFocusRecovery } from '../hooks/common'
 import { type Controls, type PendingPayment } from '../hooks/useControls'
-import { ownNodes, sidesOf, splitInHalves } from '../model/topology'
+import { isStopped, ownNodes, sidesOf, splitInHalves } from '../model/topology'
 import type { Network } from '../sources/source'
 import { t } from '../text/catalogue'
 import { ErrorMessage } from './ErrorMessage'
@@ -23,11 +23,28 @@ export function ActionBar(props: Props) {
   const row = useRef<HTMLDivElement>(null)
   useFocusRecovery(row)
   return (
-    <div class="actions" ref={row}>
+    <div class="actions" ref={row} onClickCapture={useDoubleClickGuard()}>
       {paying ? <PaymentOptions {...props} paying={paying} /> : <Actions {...props} />}
       <ErrorMessage text={error} />
     </div>
   )
+}
+
+const doubleClick = { time: 800, distance: 8 } // in ms and pixels; generous, because some users click slowly
+
+/** Returns a handler that stops the second click of a double click, which would hit the next button in that place. */
+function useDoubleClickGuard(): (e: MouseEvent) => void {
+  const last = useRef<MouseEvent | undefined>(undefined)
+  return (e) => {
+    if (e.detail === 0) return // a key has pressed the button
+    const before = last.current
+    const isSecond =
+      before &&
+      e.timeStamp - before.timeStamp < doubleClick.time &&
+      Math.hypot(e.clientX - before.clientX, e.clientY - before.clientY) < doubleClick.distance
+    if (isSecond) e.stopPropagation()
+    else last.current = e
+  }
 }
 
 function PaymentOptions({ network, controls, paying }: Props & { paying: PendingPayment }) {
@@ -39,7 +56,9 @@ function PaymentOptions({ network, controls, paying }: Props & { paying: Pending
           <span class="hidden">{t('Who pays')}</span>
           <select value={paying.from} onChange={(e) => startPayment(e.currentTarget.value)}>
             {ownNodes(network).map((n) => (
-              <option key={n.name}>{n.name}</option>
+              <option key={n.name} disabled={isStopped(controls.faults ?? network.faults, n.name)}>
+                {n.name}
+              </option>
             ))}
           </select>
         </label>

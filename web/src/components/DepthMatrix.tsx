@@ -2,24 +2,16 @@
 import { useStore } from '../hooks/common'
 import { faceOf, type Beliefs } from '../model/beliefs'
 import { hasLongDepths, listedDepth } from '../model/lastDepth'
-import { arePaymentsLoading, paymentText } from '../model/payments'
+import { paymentText } from '../model/payments'
 import type { Store } from '../model/store'
-import { agreedDepths, type Depth, type Payment, type Peer } from '../model/timeline'
+import { agreedDepths, type Payment, type Peer } from '../model/timeline'
 import { paymentVerdict } from '../model/verdict'
-import type { RiskCurve } from '../sources/rpcTypes'
-import {
-  describeDepth,
-  formatColumnDepth,
-  formatDepth,
-  formatDuration,
-  formatRisk,
-  shortId,
-  maxWideColumns,
-} from '../text/format'
+import { describeDepth, formatColumnDepth, formatDepth, formatDuration, shortId, maxWideColumns } from '../text/format'
 import { DepthStrip } from './DepthStrip'
 import { depthClass } from './colour'
 import { NodeName } from './Face'
-import { VerdictLabel } from './VerdictLabel'
+import { NoPayments } from './NoPayments'
+import { describeRisk, riskMeaning, VerdictLabel } from './VerdictLabel'
 
 /** Returns the payments to list: the latest ones at the selected time, conflicted ones, and the picked one. */
 export function visiblePayments(store: Store, peers: Peer[], limit: number): Payment[] {
@@ -43,19 +35,17 @@ interface Props {
   peers: Peer[]
   beliefs: Beliefs
   width: number
-  risk?: RiskCurve[]
 }
 
-export function DepthMatrix({ payments, peers, beliefs, width, risk }: Props) {
+export function DepthMatrix({ payments, peers, beliefs, width }: Props) {
   const store = useStore()
-  if (payments.length === 0 && arePaymentsLoading(store)) return null
-  if (payments.length === 0)
+  if (payments.length === 0 || store.isBeforeRecord())
     return (
-      <p class="empty">
+      <NoPayments class="empty">
         {store.source.run
           ? 'No payment was made until then.'
           : 'No payments yet. Send one, and see how many blocks deep it lies on each node.'}
-      </p>
+      </NoPayments>
     )
   return (
     <table class="matrix">
@@ -78,18 +68,14 @@ export function DepthMatrix({ payments, peers, beliefs, width, risk }: Props) {
           <th scope="col" class="sum" title="The lowest depth on any node">
             min
           </th>
-          <th
-            scope="col"
-            class="sum risk"
-            title="How likely an attacker with a tenth of all work ever undoes it, if he starts when the payment is made. Unknown unless all nodes confirm it"
-          >
+          <th scope="col" class="sum risk" title={`${riskMeaning}. Unknown unless all nodes confirm it`}>
             risk
           </th>
         </tr>
       </thead>
       <tbody>
         {payments.map((p) => (
-          <Row key={p.id} store={store} payment={p} peers={peers} width={width} risk={risk} />
+          <Row key={p.id} store={store} payment={p} peers={peers} width={width} />
         ))}
       </tbody>
     </table>
@@ -184,19 +170,15 @@ interface RowProps {
   payment: Payment
   peers: Peer[]
   width: number
-  risk?: RiskCurve[]
 }
 
-/** Returns the verdict on a payment for the column "risk". If no node is away, it is that at the lowest depth. */
-function riskText(store: Store, id: string, depths: Depth[], odds?: number[]): string {
-  const { outcome, hasRisk, awayRisk, loading } = paymentVerdict(store, id)
-  if (outcome === 'final' || outcome === 'ruled out') return outcome
-  if (loading || !odds || !depths.some((d) => (d ?? 0) > 0)) return ''
-  if (awayRisk !== undefined) return formatRisk(awayRisk)
-  return hasRisk ? formatRisk(odds[Math.min(agreedDepths(depths).all ?? 0, odds.length - 1)]) : 'unknown'
+/** Returns the text of the column "risk", which also has the verdicts that hold for good. */
+function riskText(store: Store, id: string): string {
+  const { outcome } = paymentVerdict(store, id)
+  return outcome === 'final' || outcome === 'ruled out' ? outcome : describeRisk(store, id)
 }
 
-function Row({ store, payment, peers, width, risk }: RowProps) {
+function Row({ store, payment, peers, width }: RowProps) {
   const { timeline } = store
   const at = store.time()
   const states = peers.map((n) => timeline.stateAt(n, at))
@@ -224,7 +206,7 @@ function Row({ store, payment, peers, width, risk }: RowProps) {
       })}
       <td class="sum">{formatDepth(all)}</td>
       <td class="sum risk">
-        {riskText(store, payment.id, depths, risk?.[0]?.odds)}
+        {riskText(store, payment.id)}
         {paymentVerdict(store, payment.id).alone && <small>1 node only</small>}
       </td>
     </tr>

@@ -2,6 +2,7 @@
 import { useMemo } from 'preact/hooks'
 import { useStore, useTitle } from '../hooks/common'
 import type { Beliefs } from '../model/beliefs'
+import { qualify } from '../model/knowledge'
 import { paymentText } from '../model/payments'
 import { conflictedBy, findReorgs, wonByVote, type Reorg } from '../model/reorg'
 import type { Store } from '../model/store'
@@ -37,10 +38,7 @@ export function Headline({ beliefs, reorgs }: { beliefs: Beliefs; reorgs: Reorg[
   useTitle(run ? `${run.title}: ${run.verdict}` : text)
   return (
     <header class={`headline ${timeline.lost ? 'quiet' : severity}`}>
-      <Title>
-        {timeline.lost && 'Last known: '}
-        {text}
-      </Title>
+      <Title>{qualify(timeline.certainty(), text)}</Title>
       <p class="hidden" role="status">
         {spoken}
       </p>
@@ -65,7 +63,7 @@ export function Headline({ beliefs, reorgs }: { beliefs: Beliefs; reorgs: Reorg[
           <span>difficulty {formatSignificant(mining.difficulty, 3)}</span>
           <a href="#/waiting">{plural(status.mempool.count, 'payment waits', 'payments wait')}</a>
           <a href="#/reorganisations">
-            {plural(status.reorgs.count, 'reorganisation', 'reorganisations')} here
+            {plural(status.reorgs.count, 'reorganisation', 'reorganisations')} since the node started
             {status.reorgs.count > 0 && `, deepest ${status.reorgs.deepest}`}
           </a>
         </p>

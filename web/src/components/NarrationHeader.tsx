@@ -1,6 +1,7 @@
 // The heading of a home page, which describes the latest event in the network.
 import { useRef } from 'preact/hooks'
 import { useFocusRecovery, useStore, useTitle } from '../hooks/common'
+import { qualify } from '../model/knowledge'
 import { t } from '../text/catalogue'
 import { formatTime } from '../text/format'
 import { narrateLosses, type Narration } from '../text/narration'
@@ -32,7 +33,7 @@ export function NarrationHeader({
   const losses = narrateLosses(store)
   return (
     <header ref={box} tabIndex={-1} class={`narration ${timeline.lost ? 'quiet' : severity}`}>
-      <h1>{timeline.lost ? `Last known: ${text}` : text}</h1>
+      <h1>{qualify(timeline.certainty(), text)}</h1>
       <p class="hidden" role="status">
         {spoken}
       </p>

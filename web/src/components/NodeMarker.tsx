@@ -21,7 +21,8 @@ const spoken: { [face in Face]?: string } = {
 
 /** Describes why a node is stopped, or its Byzantine behaviour and clock skew. */
 function conditionOf({ stopped, behaviour, skew }: NodeMoment): string {
-  if (stopped) return { stopped: t('stopped'), paused: t('paused'), silent: t('silent') }[stopped]
+  if (stopped)
+    return { stopped: t('stopped'), paused: t('paused'), silent: t('silent'), unrecorded: t('not recorded') }[stopped]
   const time = formatDuration(Math.abs(skew ?? 0))
   const clock = skew && (skew > 0 ? t('clock {time} ahead', { time }) : t('clock {time} behind', { time }))
   return [behaviour, clock].filter(Boolean).join(', ')

@@ -5,7 +5,6 @@ import { pageScale, StoreContext, useNarrow, useStore } from '../hooks/common'
 import { faceOf, type Beliefs } from '../model/beliefs'
 import { hasLongDepths, listedDepth, showsLastDepth } from '../model/lastDepth'
 import {
-  arePaymentsLoading,
   blockWith,
   latestDoubleSpend,
   listedPayments,
@@ -22,6 +21,7 @@ import { rich, t, tn } from '../text/catalogue'
 import { describeDepth, describeTraffic, formatColumnDepth, formatDepthState, formatList } from '../text/format'
 import { depthClass } from './colour'
 import { NodeName } from './Face'
+import { NoPayments } from './NoPayments'
 import { describeVerdict, VerdictLabel } from './VerdictLabel'
 
 interface Props {
@@ -66,7 +66,7 @@ function useRowCount(box: { current: HTMLElement | null }, payments: number, nod
 export function PaymentList({ peers, beliefs, sides, selected, followed, respend, children }: Props) {
   const store = useStore()
   const box = useRef<HTMLElement>(null)
-  const payments = userPayments(store)
+  const payments = store.isBeforeRecord() ? [] : userPayments(store)
   const pair = shownDoubleSpend(store, payments, peers)
   const groups = sides.length > 1 ? sides : [peers]
   const others = payments.filter((p) => !pair?.includes(p.id))
@@ -91,7 +91,7 @@ export function PaymentList({ peers, beliefs, sides, selected, followed, respend
         </header>
       )}
       {traffic && <p class="traffic soft">{describeTraffic(traffic)}</p>}
-      {payments.length === 0 && !arePaymentsLoading(store) && <NoPayments canPay={!!respend} />}
+      {payments.length === 0 && <NoPayments class="soft">{invitation(store, !!respend)}</NoPayments>}
       {others.length > 0 && room > 0 && (
         <div
           class={peers.length > maxColumns ? 'rows many' : 'rows'}
@@ -138,15 +138,14 @@ const LinkToAll = ({ count }: { count: number }) => (
   <a href="#/payments">{count < maxListed ? t('All payments ({count})', { count }) : t('Latest payments')}</a>
 )
 
-function NoPayments({ canPay }: { canPay: boolean }) {
-  const { source, timeline } = useContext(StoreContext)!
-  if (canPay) return <p class="soft">{t('None yet. Send one, and see how many blocks deep it lies on each node.')}</p>
-  if (source.network) return <p class="soft">{t('None yet.')}</p>
+function invitation({ source, timeline }: Store, canPay: boolean): ComponentChildren {
+  if (canPay) return t('None yet. Send one, and see how many blocks deep it lies on each node.')
+  if (source.network) return t('None yet.')
   return (
-    <p class="soft">
+    <>
       None yet. Send one with <code>cairn send{timeline.status?.node_flags}</code>, and see how many blocks deep it lies
       on each node.
-    </p>
+    </>
   )
 }
 

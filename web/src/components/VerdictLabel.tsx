@@ -1,20 +1,35 @@
-// The verdict on a payment, for the live page of a node or lab.
+// The verdict on a payment, and its risk.
 import { useStore } from '../hooks/common'
+import { listedDepth } from '../model/lastDepth'
 import type { Verdict } from '../model/nodeVerdicts'
-import { isVerdictLoading, paymentVerdict } from '../model/verdict'
+import type { Store } from '../model/store'
+import { isVerdictLoading, paymentRisk, paymentVerdict } from '../model/verdict'
 import { t } from '../text/catalogue'
+import { formatRisk } from '../text/format'
 
 export function VerdictLabel({ id }: { id: string }) {
   const store = useStore()
   const { timeline } = store
   const verdict = paymentVerdict(store, id)
-  if (timeline.lost) return <b class="outcome">{t('unknown')}</b>
+  if (timeline.lost || store.isBeforeRecord()) return <b class="outcome">{t('unknown')}</b>
   if (isVerdictLoading(store, id)) return <b class="outcome">…</b>
   return (
     <b class="outcome" data-outcome={verdict.outcome}>
       {describeVerdict(verdict)}
     </b>
   )
+}
+
+export const riskMeaning =
+  'How likely an attacker with a tenth of all work ever undoes it, if he starts when the payment is made'
+
+/** Describes the risk of a payment that is in a block, and not decided for good. Otherwise it returns ''. */
+export function describeRisk(store: Store, id: string): string {
+  const { outcome, loading } = paymentVerdict(store, id)
+  const isInBlock = store.timeline.shownNodes().some((p) => (listedDepth(store, id, p) ?? 0) > 0)
+  if (loading || !isInBlock || outcome === 'final' || outcome === 'ruled out') return ''
+  const risk = paymentRisk(store, id)
+  return risk === undefined ? 'unknown' : formatRisk(risk)
 }
 
 export function describeVerdict({ outcome, alone }: Verdict): string {

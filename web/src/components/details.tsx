@@ -1,39 +1,67 @@
 // Components that the detail pages share.
 import type { ComponentChildren } from 'preact'
-import { useStore, useTitle } from '../hooks/common'
-import { finalDepth, type Timeline } from '../model/timeline'
+import { useContext } from 'preact/hooks'
+import { StoreContext, useStore, useTitle } from '../hooks/common'
+import { qualify, type Certainty, type Knowledge } from '../model/knowledge'
+import { lastTip } from '../model/lastDepth'
+import type { Store } from '../model/store'
+import { finalDepth, type Depth, type Peer } from '../model/timeline'
 import { classmateOf } from '../model/transaction'
 import { isVoid } from '../model/verdict'
 import type { Convergence, NodeDepth, Tx } from '../sources/rpcTypes'
-import { describeDepth, formatCoins, formatDepth, formatDuration, shortId } from '../text/format'
+import { describeDepth, formatCoins, formatDepth, formatDuration, formatList, shortId } from '../text/format'
 import { depthClass } from './colour'
 import { Table } from './Table'
 import { TextWithCommands } from './Warnings'
 
-export function Panel({ title, children, note }: { title: string; note?: string; children: ComponentChildren }) {
-  useTitle(title)
+interface PanelProps {
+  title: string
+  note?: string
+  certainty?: Certainty // of the title and the children
+  missing?: string[] // as in Coverage
+  children?: ComponentChildren
+}
+
+export function Panel({ title, note, certainty = 'known', missing = [], children }: PanelProps) {
+  const heading = qualify(certainty, title)
+  useTitle(heading)
   return (
     <section class="panel">
-      <h1>{title}</h1>
+      <h1>{heading}</h1>
       {note && <p class="aside">{note}</p>}
+      <MissingNodes names={missing} />
       {children}
     </section>
   )
 }
 
-export function Loading({ error, what }: { error?: string; what: string }) {
-  return (
-    <Panel title={error ? 'Not found' : what}>
-      {error ? <p class="aside">{error}</p> : <p class="aside">asking …</p>}
-    </Panel>
+/** Names the nodes of a lab whose part of a result is unknown. */
+export const MissingNodes = ({ names }: { names: string[] }) =>
+  names.length === 0 ? null : (
+    <p class="warning">
+      {formatList(names)} {names.length > 1 ? 'do' : 'does'} not answer. What only{' '}
+      {names.length > 1 ? 'they know' : 'it knows'} is missing here.
+    </p>
   )
+
+/** Replaces a page whose subject has no value: it does not exist, is unknown, or is still loading. */
+export function NoValue({ what, denial, failure, missing }: { what: string } & Partial<Knowledge<unknown>>) {
+  if (denial) return <Panel title="Not found" note={denial} />
+  if (failure) return <Panel title={`${what}: unknown`} note={failure.message} missing={missing} />
+  return <Panel title={what} note="asking …" />
 }
 
-export const IdLink = ({ to, id, all }: { to: 'block' | 'payment' | 'address'; id: string; all?: boolean }) => (
-  <a class={all ? 'id whole' : 'id'} href={`#/${to}/${id}`} title={id}>
-    {all ? id : to === 'address' ? id.slice(0, 16) + '…' : shortId(id)}
-  </a>
-)
+/** Shows an ID, as a link if the source can describe its subject. */
+export function IdLink({ to, id, all }: { to: 'block' | 'payment' | 'address'; id: string; all?: boolean }) {
+  const { source } = useContext(StoreContext)!
+  const hasPage = to !== 'address' || (source.supports?.('getaddresshistory') ?? true)
+  const Tag = hasPage ? 'a' : 'span'
+  return (
+    <Tag class={all ? 'id whole' : 'id'} href={hasPage ? `#/${to}/${id}` : undefined} title={id}>
+      {all ? id : to === 'address' ? id.slice(0, 16) + '…' : shortId(id)}
+    </Tag>
+  )
+}
 
 /** The first cell of a table's row about a block or payment. */
 export const IdCell = ({ to, id }: { to: 'block' | 'payment'; id: string }) => (
@@ -42,45 +70,85 @@ export const IdCell = ({ to, id }: { to: 'block' | 'payment'; id: string }) => (
   </th>
 )
 
-const maxClaimAge = 30 // seconds after which a peer's tip no longer counts; see converge.Fresh
-
-/** As Opinion.Recent of package rpc. */
-const isRecent = (o: NodeDepth): boolean => o.age < maxClaimAge && !hasStopped(o)
-
-/** A node that counts for its heavier chain or its final block has stopped. */
-const hasStopped = (o: NodeDepth): boolean => o.why === 'heavier' || o.why === 'final'
-
-function isFinal(timeline: Timeline, { peer, depth, tip }: NodeDepth): boolean {
-  const node = timeline.peers.find((p) => p.id === peer)
-  const votes = node && timeline.finalityAt(node, timeline.now())
-  if (!node || !votes || isVoid(votes)) return false
-  return timeline.markFinal(depth, node, timeline.now(), timeline.byID.get(tip ?? '')) === finalDepth
+/** A node's row in a list of depths. */
+interface DepthRow {
+  node: Peer
+  depth: Depth
+  isFinal: boolean
+  silence: string // why the depth may be outdated, or ''
 }
 
-/** Shows the depth of a payment or block on each node, and how long the nodes took to reach each depth. */
-export function NodeDepths({ c }: { c: Convergence }) {
+function depthRow({ timeline }: Store, node: Peer, at: number, depth: Depth, opinion?: NodeDepth): DepthRow {
+  const votes = timeline.finalityAt(node, at)
+  const isFinal = !!votes && !isVoid(votes) && timeline.markFinal(depth, node, at) === finalDepth
+  const row = { node, depth, isFinal, silence: '' }
+  if (timeline.stateAt(node, at).known) return row
+  if (timeline.isUnrecorded(node, at)) return { ...row, silence: 'not recorded' }
+  // A node that counts for its heavier chain or its final block has stopped.
+  if (opinion?.why === 'heavier' || opinion?.why === 'final') return { ...row, silence: 'stopped' }
+  return { ...row, silence: opinion?.age ? `last heard ${formatDuration(opinion.age * 1000)} ago` : 'silent' }
+}
+
+const opinionOf = (c: Convergence, node: Peer) => [c.self, ...c.peers].find((o) => o.peer === node.id)
+
+/** Shows a block's present depth on each node. */
+export function BlockDepths({ c }: { c: Convergence }) {
+  const store = useStore()
+  const rows = store.timeline.shownNodes().map((node) => {
+    const opinion = opinionOf(c, node)
+    return depthRow(store, node, store.timeline.now(), opinion?.depth ?? null, opinion)
+  })
+  return (
+    <>
+      <DepthList rows={rows} />
+      <Remarks c={c} />
+    </>
+  )
+}
+
+/** Shows a payment's depth on each node at the selected time. As in the lists of payments, it comes from the timeline. */
+export function PaymentDepths({ id, c }: { id: string; c: Convergence }) {
+  const store = useStore()
+  const { timeline } = store
+  const isLive = store.view.at === 'live'
+  const rows = timeline.shownNodes().map((node) => {
+    const tip = lastTip(store, node)
+    const depth = timeline.depth(id, tip)
+    const shown = depth === undefined && tip?.parent ? timeline.depth(id, tip.parent) : depth
+    return depthRow(store, node, store.time(), shown, isLive ? opinionOf(c, node) : undefined)
+  })
+  return (
+    <>
+      <DepthList rows={rows} />
+      {isLive && <Remarks c={c} />}
+    </>
+  )
+}
+
+const DepthList = ({ rows }: { rows: DepthRow[] }) => (
+  <ul class="depths" aria-label="Depth on every node">
+    {rows.map(({ node, depth, isFinal, silence }) => (
+      <li key={node.id}>
+        <span class={`depth d${depthClass(depth)}${silence ? ' unheard' : ''}`}>{formatDepth(depth)}</span>
+        <span>{node.name}</span>
+        <small>
+          {depth === undefined ? '…' : describeDepth(depth)}
+          {isFinal && <b>, final</b>}
+          {silence && `; ${silence}`}
+        </small>
+      </li>
+    ))}
+  </ul>
+)
+
+/** Shows what a node says about the present depths, and how long the nodes took to reach each one. */
+function Remarks({ c }: { c: Convergence }) {
   const store = useStore()
   const name = (id: string) => store.timeline.peers.find((p) => p.id === id)?.name ?? '…' + id.slice(-5)
-  const order = store.timeline.shownNodes().map((p) => p.id)
   const peers = [c.self, ...c.peers]
-    .filter((o) => o.counted || (o.distant && order.includes(o.peer)))
-    .sort((a, b) => order.indexOf(a.peer) - order.indexOf(b.peer))
   const remark = c.verdict?.doubt ?? c.verdict?.note
   return (
     <>
-      <ul class="depths" aria-label="Depth on every node">
-        {peers.map((o) => (
-          <li key={o.peer}>
-            <span class={`depth d${depthClass(o.depth)}${isRecent(o) ? '' : ' unheard'}`}>{formatDepth(o.depth)}</span>
-            <span>{name(o.peer)}</span>
-            <small>
-              {describeDepth(o.depth)}
-              {isFinal(store.timeline, o) && <b>, final</b>}
-              {!isRecent(o) && (hasStopped(o) ? '; stopped' : `; last heard ${formatDuration(o.age * 1000)} ago`)}
-            </small>
-          </li>
-        ))}
-      </ul>
       {c.reason && (
         <p class="reason">
           {c.reason}.
@@ -99,14 +167,14 @@ export function NodeDepths({ c }: { c: Convergence }) {
           <TextWithCommands text={c.stall.text} />
         </p>
       )}
-      {c.reached && c.reached.length > 0 && <Milestones c={c} />}
+      {c.reached && c.reached.length > 0 && <Milestones c={c} observer={name(c.self.peer)} />}
     </>
   )
 }
 
-const Milestones = ({ c }: { c: Convergence }) => (
+const Milestones = ({ c, observer }: { c: Convergence; observer: string }) => (
   <Table
-    caption="When the nodes came to agree, in time since this node saw it"
+    caption={`When the nodes came to agree, in time since ${observer} saw it`}
     columns={['depth', 'on more than half', `on all ${c.counted}`]}
   >
     {c.reached!.map((m) => (

@@ -2,7 +2,6 @@
 import { createContext } from 'preact'
 import { useContext, useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
 import type { Store } from '../model/store'
-import { rpc, RpcError } from '../sources/source'
 
 export const StoreContext = createContext<Store | undefined>(undefined)
 
@@ -63,6 +62,7 @@ export function useWindowEvent<K extends keyof WindowEventMap>(type: K, handler:
 /** After each render, fetches the data that the render missed in the timeline's caches, and then renders again. */
 export function usePendingRequests(store: Store): void {
   useEffect(() => {
+    if (store.timeline.lost) return
     const fast = (store.source.time?.speed ?? 0) > 10 // a fast simulation re-renders often enough anyway
     void store.timeline.fetchPending().then(
       (fetched) => fetched && !fast && store.notify(),
@@ -125,49 +125,6 @@ export function useSize<T extends Element>(): [{ current: T | null }, { width: n
 export function useWidth<T extends Element>(): [{ current: T | null }, number] {
   const [ref, { width }] = useSize<T>()
   return [ref, width]
-}
-
-const notFound = -5 // the code of an RpcError
-
-interface RpcResult<T> {
-  value?: T // the last successful result, which is kept unless the source no longer knows the subject
-  error?: string
-}
-
-/**
- * Makes an RPC call and returns its result. The call is repeated when its arguments or `refreshKey` change, but only
- * after the previous call has finished.
- */
-export function useRpc<T>(refreshKey: number | string, ...call: [string, ...unknown[]]): RpcResult<T> {
-  const { source } = useContext(StoreContext) as Store
-  const [state, set] = useState<RpcResult<T> & { key: string }>({ key: '' })
-  const [, turn] = useState(0)
-  const request = useRef({ asked: '', open: false, over: false })
-  const key = JSON.stringify(call)
-  useEffect(() => {
-    const q = request.current
-    const wanted = `${key} ${refreshKey}`
-    if (q.open || q.asked === wanted) return
-    Object.assign(q, { asked: wanted, open: true })
-    const done = (a: RpcResult<T>) => {
-      q.open = false
-      if (q.over) return
-      set((before) => ({ key, ...(before.key === key && { value: before.value }), ...a }))
-      turn((n) => n + 1)
-    }
-    rpc<T>(source, ...call).then(
-      (value) => done({ value, error: undefined }),
-      (e: Error) =>
-        done({ error: e.message, ...(e instanceof RpcError && e.code === notFound && { value: undefined }) }),
-    )
-  })
-  useEffect(
-    () => () => {
-      request.current.over = true
-    },
-    [],
-  )
-  return state.key === key ? state : {}
 }
 
 /** Returns `n`, updated at most once per `interval` ms. */

@@ -3,7 +3,7 @@ import { useRef, useState } from 'preact/hooks'
 import { newPaymentName, paymentName } from '../model/payments'
 import type { Store } from '../model/store'
 import { faultsAt, isStopped, sidesOf } from '../model/topology'
-import type { Faults, Network } from '../sources/source'
+import { NoAnswerError, type Faults, type Network } from '../sources/source'
 
 /** Applies scenario events. Resolves to an error message, or to '' on success. */
 export type ApplyEvents = (...events: string[]) => Promise<string>
@@ -70,6 +70,7 @@ function eventApplier(store: Store, network: Network, start: number): ApplyEvent
       await store.applyEvents(...events)
       return ''
     } catch (e) {
+      if (e instanceof NoAnswerError) return 'The lab does not answer.'
       return explainRejection((e as Error).message)
     }
   }

@@ -23,7 +23,8 @@ export function addressRows(history: RpcAccount[], payments: RpcAccount[], limit
   let paid = 0
   for (const [i, d] of [...history, ...older].entries()) {
     const last = rows.at(-1)
-    if (d.position !== 0) {
+    const isReward = d.position === 0 && d.height !== 0 // nobody has mined the genesis's coins
+    if (!isReward) {
       if (d.confirmations > 0 && ++paid > limit) omitted = 'payments'
       else rows.push({ ...d, rewards: 0 })
     } else if (i >= limit) omitted ??= 'rewards'

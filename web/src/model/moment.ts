@@ -17,7 +17,7 @@ export interface NodeMoment {
   name: string
   tip?: ChainBlock // for a stopped node, its last known tip
   moves: { at: number; tip: ChainBlock }[] // the latest changes of the tip, oldest first
-  stopped?: 'stopped' | 'paused' | 'silent'
+  stopped?: 'stopped' | 'paused' | 'silent' | 'unrecorded'
   behaviour?: string // set if the node is Byzantine, such as "censoring ann"
   skew?: number // how far the node's clock is ahead, in ms
   finality?: Finality

@@ -1,4 +1,5 @@
 // Looks up the search field's input. Shortened IDs are read and searched as by ResolveID of package cmdutil.
+import type { RpcReorgRecord } from '../sources/goTypes'
 import type { TimelineUpdate } from '../sources/rpcTypes'
 import { rpc, RpcError, type RpcCall, type Source } from '../sources/source'
 import type { Peer, Timeline } from './timeline'
@@ -52,11 +53,16 @@ export async function findById(timeline: Timeline, text: string, signal?: AbortS
 
 type Ids = Record<SearchResult['kind'], string[]>
 
-/** Yields the recent IDs and then, if the nodes are real, those of the best chain, beginning with its newest blocks. */
+/**
+ * Yields the recent IDs. If the nodes are real, it continues with those that reorganisations have undone, and those of
+ * the best chain, beginning with its newest blocks.
+ */
 async function* searchedIds(timeline: Timeline): AsyncGenerator<Ids> {
   const { source, status } = timeline
   yield await recentIds(timeline)
   if (!source.real || !status) return
+  const reorgs = await rpc<RpcReorgRecord[]>(source, 'getreorgs')
+  yield { block: reorgs.flatMap((r) => r.undone), payment: reorgs.flatMap((r) => r.transactions.map((t) => t.txid)) }
   const lowest = Math.max(0, status.height - searchedDepth)
   for (let top = status.height; top >= lowest; top -= searchedPage) {
     const length = Math.min(searchedPage, top - lowest + 1)

@@ -26,7 +26,6 @@ export class Store {
   readonly timeline: Timeline
   readonly money = new Money()
   view: View = { at: 'live', width: 90_000, playing: 0, from: '' }
-  sessionExpired = false
   picked = '' // ID of the highlighted payment, or ''
   followed = { id: '', unsettledAt: -Infinity } // the followed payment, and when it was last seen unsettled, in ms
   zoomed = false // true once the user has chosen the visible range
@@ -44,6 +43,14 @@ export class Store {
     return peers.find((p) => p.id === this.view.from) ?? peers.find((p) => p.own && p.connected) ?? peers[0]
   }
 
+  /** Returns the viewpoint node or, if it is silent at the selected time, the first node that answers then. */
+  witness(): Peer | undefined {
+    const { timeline } = this
+    const viewpoint = this.viewpoint()
+    if (viewpoint && timeline.stateAt(viewpoint, this.time()).known) return viewpoint
+    return timeline.peers.find((p) => timeline.answers(p, this.time())) ?? viewpoint
+  }
+
   setViewpoint(peer: string): void {
     this.view = { ...this.view, from: peer }
     this.source.viewpoint = peer
@@ -53,6 +60,11 @@ export class Store {
   /** Returns the selected time in ms since 1970, by the node's clock. */
   time(): number {
     return this.view.at === 'live' ? this.timeline.now() : this.view.at
+  }
+
+  /** Reports whether the selected time is before the timeline's start, so that nothing is known about it. */
+  isBeforeRecord(): boolean {
+    return this.view.at !== 'live' && this.view.at < this.timeline.startTime
   }
 
   /** Reports whether the page shows the present of a node or lab, and not the past, a simulation or a report. */
@@ -104,16 +116,16 @@ export class Store {
     if (width !== this.view.width) this.view = { ...this.view, width }
   }
 
-  /** Selects a time. Seeking to the present or beyond switches to live. */
+  /** Selects the nearest time in the timeline. Seeking to the present or beyond switches to live. */
   seek(at: number): void {
-    if (at >= this.timeline.now()) this.goLive()
-    else this.seekExact(at)
+    const now = this.timeline.now()
+    if (at >= now) this.goLive()
+    else this.seekExact(Math.max(Math.min(this.timeline.startTime || now, now), at))
   }
 
-  /** Selects a time without switching to live, even if it is the present. */
+  /** Selects a time without switching to live, even if it is the present, or before the timeline's start. */
   seekExact(at: number): void {
-    const now = this.timeline.now()
-    this.view = { ...this.view, at: Math.max(Math.min(this.timeline.startTime || now, now), at) }
+    this.view = { ...this.view, at }
     this.notify()
   }
 

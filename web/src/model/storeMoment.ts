@@ -1,4 +1,5 @@
 // Derives the moment and the nodes' beliefs from the store, at its selected time.
+import type { Faults } from '../sources/source'
 import { forkPoint } from './ancestry'
 import { beliefsOf, isRival, type Beliefs, type Order } from './beliefs'
 import type { Moment, NodeMoment } from './moment'
@@ -28,10 +29,18 @@ export function momentOf(store: Store, now = store.time()): Moment {
       ...(faults.down.includes(name) && { stopped: 'stopped' }),
       ...(faults.paused.includes(name) && { stopped: 'paused' }),
     })),
-    links: network ? linksOf(network, faults, view.at === 'live') : source.run ? [] : ownLinks(store, peers, now),
+    links: linksAt(store, faults, now),
     hops: (id) => source.hops?.(id).map((h) => ({ ...h, from: nameOf(h.from), to: nameOf(h.to) })) ?? [],
     blocksWith: (id) => timeline.placement(id).blocks.flatMap((b) => timeline.byID.get(b) ?? []),
   }
+}
+
+function linksAt(store: Store, faults: Faults, now: number): Link[] {
+  const { source, timeline, view } = store
+  if (source.run || store.isBeforeRecord()) return []
+  return source.network
+    ? linksOf(source.network, faults, view.at === 'live')
+    : ownLinks(store, timeline.shownNodes(), now)
 }
 
 /**
@@ -61,7 +70,7 @@ function stateOf({ timeline }: Store, peer: Peer, now: number): Omit<NodeMoment,
   return {
     tip: tip ?? lastReported,
     moves,
-    stopped: known ? undefined : 'silent',
+    stopped: known ? undefined : timeline.isUnrecorded(peer, now) ? 'unrecorded' : 'silent',
     finality: timeline.finalityAt(peer, now),
   }
 }

@@ -5,6 +5,7 @@ import type { Finality, MiningInfo, Status, TimelineUpdate, Traffic, Tx, TxDepth
 import { RpcError, type RpcCall, type Source } from '../sources/source'
 import { ancestor, below, forkPoint, landmarks, link } from './ancestry'
 import { logFinality, type FinalityLog } from './finalityLog'
+import { certaintyOf, type Certainty } from './knowledge'
 import { byName, displayName } from './nodeName'
 import { NodeVerdicts } from './nodeVerdicts'
 import { PaymentQuota } from './paymentQuota'
@@ -40,8 +41,11 @@ export interface Peer {
 
 interface TipChange {
   at: number // in ms since 1970
-  tip: number // block number of the new tip, or -1 if the node disconnected or timed out
+  tip: number // block number of the new tip, or else silentTip or unrecordedTip
 }
+
+export const silentTip = -1 // the node has disconnected or timed out
+export const unrecordedTip = -Infinity // the node has forgotten its tips from here to the next change
 
 /** What is known about a node's tip at a given time. */
 export interface NodeState {
@@ -88,6 +92,9 @@ export class Timeline {
   startTime = 0 // earliest time in the timeline, in ms
   loadedAt?: number // time of the update that brought the whole history, in ms
   version = 0 // incremented on every change, for cache invalidation
+  updates = 0 // number of updates that have succeeded
+  outages = 0 // how often the source has stopped responding
+  failure?: Error // why the last update has failed
 
   readonly verdicts: NodeVerdicts
 
@@ -107,10 +114,19 @@ export class Timeline {
   private pendingFinders = new Set<string>()
   private sortedNodes?: { version: number; peers: Peer[] } // cached result of nodes()
   private lastResponse = 0 // when the source last responded, in ms
-  lost = false // true while the source does not respond
 
   constructor(readonly source: Source) {
     this.verdicts = new NodeVerdicts(source)
+  }
+
+  /** True while the source does not respond. */
+  get lost(): boolean {
+    return !!this.failure
+  }
+
+  /** Returns how certain everything is that the timeline says about the present. */
+  certainty(): Certainty {
+    return certaintyOf(this.loadedAt !== undefined, !this.lost)
   }
 
   /** Returns the current time by the node's clock. It is frozen while the source does not respond. */
@@ -123,18 +139,22 @@ export class Timeline {
     const limit = this.source.limitsPayments ? [this.quota.available(this.source.now())] : []
     const calls: RpcCall[] = [['gettimeline', this.cursor, ...limit], ['getstatus'], ['getmininginfo']]
     if (!this.cursor) calls.push(['getblockchaininfo'])
-    const answers = await this.source.call(calls).catch((e: unknown) => {
-      this.lost = true
+    try {
+      const [t, ...others] = await this.source.call(calls)
+      if (t instanceof RpcError) throw t
+      const [status, mining, info] = others.map((answer) => (answer instanceof RpcError ? undefined : answer))
+      this.status = status as Status | undefined
+      this.mining = mining as MiningInfo | undefined
+      if (info) this.spacing = (info as { spacing: number }).spacing || 2
+      this.apply(t as TimelineUpdate)
+    } catch (e) {
+      if (!this.lost) this.outages++
+      this.failure = e as Error
       throw e
-    })
-    for (const answer of answers) if (answer instanceof RpcError) throw answer
-    const [t, status, mining, info] = answers
-    this.lost = false
+    }
+    this.failure = undefined
     this.lastResponse = this.source.now()
-    this.status = status as Status
-    this.mining = mining as MiningInfo
-    if (info) this.spacing = (info as { spacing: number }).spacing || 2
-    this.apply(t as TimelineUpdate)
+    this.updates++
   }
 
   apply(update: TimelineUpdate): void {
@@ -164,7 +184,7 @@ export class Timeline {
   /** A single node remembers its tip changes for longer than their blocks. The timeline begins where it has both. */
   private earliestTime(now: number): number {
     const own = this.source.network || this.source.run ? [] : (this.peers.at(0)?.tipChanges ?? [])
-    const forgotten = own.findLastIndex((m) => m.tip === -1)
+    const forgotten = own.findLastIndex((m) => m.tip === silentTip)
     if (forgotten >= 0) return own.at(forgotten + 1)?.at ?? now
     return Math.min(now, ...this.peers.flatMap((p) => p.tipChanges.slice(0, 1).map((m) => m.at)))
   }
@@ -371,6 +391,25 @@ export class Timeline {
     return p.own && this.stateAt(p, at).known
   }
 
+  /**
+   * Reports whether a node's tip at a time is missing from the history, so that the node must not be called silent. A
+   * real node remembers only the tips since its start, which are all if it has started at the genesis.
+   */
+  isUnrecorded(p: Peer, at: number): boolean {
+    if (at < this.startTime) return true
+    const change = p.tipChanges[lastBefore(p.tipChanges, at)]
+    if (change) return change.tip === unrecordedTip
+    const hasAllTips = this.blocks.get(p.tipChanges.at(0)?.tip ?? silentTip)?.height === 0
+    return !!this.source.real && p.own && at < (this.loadedAt ?? 0) && !hasAllTips
+  }
+
+  /** Returns the lowest height of the blocks that the source has sent. Older payments are missing from the timeline. */
+  firstHeight(): number {
+    let lowest = Infinity
+    for (const b of this.blocks.values()) if (b.prev) lowest = Math.min(lowest, b.height)
+    return lowest === Infinity ? 0 : lowest
+  }
+
   /** Returns what is known about a node's tip at a time. */
   stateAt(p: Peer, at: number): NodeState {
     let i = lastBefore(p.tipChanges, at)
@@ -378,6 +417,7 @@ export class Timeline {
     const reported = this.blocks.get(p.tipChanges[i].tip)
     if (reported) return { known: true, tip: reported, lastReported: reported, since: p.tipChanges[i].at }
     const since = p.tipChanges[i].at
+    if (p.tipChanges[i].tip === unrecordedTip) return { known: false, since }
     while (i > 0 && !this.blocks.has(p.tipChanges[i].tip)) i--
     const last = this.blocks.get(p.tipChanges[i].tip)
     const branch = this.inferredBranch(p, i + 1, last)
@@ -584,11 +624,18 @@ export class Timeline {
       this.finders.set(id, undefined)
     }
     const depths = queries.map((q): RpcCall => ['getdepths', [q.tx], q.list.map((b) => b.id)])
-    const answers = await this.source.call([
-      ...depths,
-      ...summaries.map((id): RpcCall => ['getrawtransaction', id, 1]),
-      ...found.map((id): RpcCall => ['getblock', id, 1]),
-    ])
+    const answers = await this.source
+      .call([
+        ...depths,
+        ...summaries.map((id): RpcCall => ['getrawtransaction', id, 1]),
+        ...found.map((id): RpcCall => ['getblock', id, 1]),
+      ])
+      .catch((e: unknown) => {
+        // A later render asks again.
+        for (const id of summaries) this.summaries.delete(id)
+        for (const id of found) this.finders.delete(id)
+        throw e
+      })
     queries.forEach((q, i) => this.storeDepths(q.tx, q.list, answers[i]))
     summaries.forEach((id, i) => {
       const body = answers[queries.length + i]

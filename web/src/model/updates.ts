@@ -1,5 +1,4 @@
 // Keeps the store up to date: fetches changes from the source, and advances the displayed time.
-import { SessionExpiredError } from '../sources/source'
 import { setTimeOrigin } from '../text/format'
 import { updateMoney } from './moneyRequests'
 import type { Store } from './store'
@@ -24,18 +23,18 @@ export function startUpdates(store: Store): void {
     updateRequested = false
     try {
       await store.timeline.update()
-      store.sessionExpired = false
       void updateMoney(store) // a wallet's first search takes a while
       if (store.source.applyEvent) setTimeOrigin(store.source.network?.scenario?.zero ?? store.timeline.startTime)
       if (!loaded) syncUrl(store) // the URL refers to times and nodes, which are unknown before the first update
       loaded = true
-    } catch (e) {
-      store.sessionExpired = e instanceof SessionExpiredError
+    } catch {
+      // the timeline has kept the failure
     }
     store.notify()
     window.setTimeout(() => {
       updating = false
-      if (updateRequested) void update()
+      // In a hidden tab, Chrome runs intervals only once a minute, but not a timeout that follows a response.
+      if (updateRequested || document.hidden) void update()
     }, updateInterval)
   }
   document.addEventListener('visibilitychange', () => void update())

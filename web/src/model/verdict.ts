@@ -6,13 +6,14 @@ import { ancestor } from './ancestry'
 import { lastTip, listedDepth } from './lastDepth'
 import type { Verdict } from './nodeVerdicts'
 import type { Store } from './store'
-import { finalDepth, type Block, type Peer } from './timeline'
+import { agreedDepths, finalDepth, type Block, type Peer } from './timeline'
 
 export const usualDepth = 6
 
 const usualShare = 0.1
 const paceSlack = 1.5
 const maxExcluding = 100 // number of blocks that are searched for the first one that excludes a payment
+const maxRiskDepth = 60 // the risk at this depth is too small to be shown
 const undecided: Verdict = { outcome: 'not yet', hasRisk: false }
 
 export interface NodeFacts {
@@ -112,6 +113,17 @@ export function paymentVerdict(store: Store, id: string): Verdict {
   return verdict === null ? derivedVerdict(store, id) : (verdict ?? { ...undecided, loading: true })
 }
 
+/**
+ * Returns the probability that an attacker with the usual share undoes a payment, or undefined if it is unknown. If no
+ * node is away, it is that at the lowest depth.
+ */
+export function paymentRisk(store: Store, id: string): number | undefined {
+  const { hasRisk, awayRisk } = paymentVerdict(store, id)
+  if (awayRisk !== undefined || !hasRisk) return awayRisk
+  const { all } = agreedDepths(store.timeline.shownNodes().map((p) => listedDepth(store, id, p)))
+  return all && all > 0 ? reversal(usualShare, Math.min(all, maxRiskDepth)) : undefined
+}
+
 /** Reports whether answers are missing that could change a payment's outcome. */
 export function isVerdictLoading(store: Store, id: string): boolean {
   const depths = store.timeline.nodes().map((p) => listedDepth(store, id, p))
@@ -147,7 +159,7 @@ function excludingDepth({ timeline }: Store, id: string, tip: Block): number {
 /** Derives the verdict on a payment from the timeline. */
 export function derivedVerdict(store: Store, id: string): Verdict {
   const { timeline } = store
-  const [at, own] = [store.time(), store.viewpoint()]
+  const [at, own] = [store.time(), store.witness()]
   if (!own) return undecided
   /** Returns the payment's depth below a tip, as NodeFacts has it. */
   const depthAt = (tip: Block): number | null => {

@@ -1,8 +1,9 @@
 // The balance and the history of an address.
 import { Table } from '../components/Table'
 import { depthClass } from '../components/colour'
-import { IdCell, Loading, Panel, refreshInterval } from '../components/details'
-import { useRpc, useStore, useThrottled } from '../hooks/common'
+import { IdCell, NoValue, Panel, refreshInterval } from '../components/details'
+import { useStore, useThrottled } from '../hooks/common'
+import { useRpc } from '../hooks/useRpc'
 import { addressBalance, addressRows } from '../model/address'
 import type { RpcAccount, RpcAddressSummary } from '../sources/goTypes'
 import { formatCoins, formatDateTime, formatDepth, plural } from '../text/format'
@@ -20,13 +21,15 @@ export function AddressPage({ id }: { id: string }) {
   const state = `${status?.tip} ${useThrottled(status?.mempool?.changes ?? 0, refreshInterval / 2)}`
   const history = useRpc<RpcAccount[]>(state, 'getaddresshistory', id, 2 * listed + 1)
   const summary = useRpc<RpcAddressSummary>(state, 'getaddresssummary', id)
-  if (!history.value || !summary.value) return <Loading error={history.error ?? summary.error} what="Address" />
+  if (!history.value || !summary.value) return <NoValue {...(history.value ? summary : history)} what="Address" />
+  const asked = summary.answered.at(0) ?? store.timeline.peers.at(0)?.name
   const { total, coins } = addressBalance(summary.value)
   const { rows, omitted } = addressRows(history.value, summary.value.payments, listed)
   return (
     <Panel
       title={formatCoins(total)}
-      note={`${plural(coins, 'unspent coin', 'unspent coins')} under the tip of ${store.viewpoint()?.name ?? 'this node'}.`}
+      note={`${plural(coins, 'unspent coin', 'unspent coins')} under the tip of ${asked}.`}
+      certainty={history.certainty === 'known' ? summary.certainty : history.certainty}
     >
       <p class="full id whole">{id}</p>
       <Table caption="History, newest first" columns={['payment', 'time', 'received', 'spent', 'depth']}>

@@ -8,12 +8,11 @@ import { Headline, notableReorgs } from '../components/Headline'
 import { ReportDetails, ReportHeader } from '../components/Report'
 import { SpaceTimeDiagram } from '../components/SpaceTimeDiagram'
 import { handleTimeKey, TimeControls } from '../components/TimeControls'
-import { usePendingRequests, useRpc, useStore, useWidth } from '../hooks/common'
+import { usePendingRequests, useStore, useWidth } from '../hooks/common'
 import { faceOf, type Beliefs } from '../model/beliefs'
 import { heightsOf } from '../model/reorg'
 import { currentBeliefs } from '../model/storeMoment'
 import type { Peer } from '../model/timeline'
-import type { RiskCurve } from '../sources/rpcTypes'
 import { formatDuration, formatNumber, formatTime, timeOrigin } from '../text/format'
 import { chainStatus } from '../text/status'
 import { describePosition } from '../text/validity'
@@ -24,7 +23,6 @@ export function AgreementPage() {
   const [rows, setRows] = useState(8)
   const peers = store.timeline.shownNodes()
   const payments = visiblePayments(store, peers, rows)
-  const risk = useRpc<RiskCurve[]>(0, 'getrisk', 60).value
   const beliefs = currentBeliefs(store)
   const reorgs = notableReorgs(store)
   store.fit(width)
@@ -53,7 +51,7 @@ export function AgreementPage() {
           />
         )}
         <Ruler box={box} width={width} />
-        <DepthMatrix payments={payments} peers={peers} beliefs={beliefs} width={width} risk={risk} />
+        <DepthMatrix payments={payments} peers={peers} beliefs={beliefs} width={width} />
         {store.timeline.payments.filter((p) => p.seen <= store.time()).length > payments.length && (
           <button class="quiet more" onClick={() => setRows(rows + 20)}>
             older payments
@@ -80,6 +78,7 @@ function Legend({ peers, beliefs }: { peers: Peer[]; beliefs: Beliefs }) {
       {peers.map((p, i) => {
         const { known, tip, lastReported, since } = store.timeline.stateAt(p, at)
         const block = tip ?? lastReported
+        const absence = store.timeline.isUnrecorded(p, at) ? 'not recorded' : 'not heard of'
         return (
           <li key={p.id} class={known ? '' : 'unheard'}>
             <button
@@ -91,7 +90,7 @@ function Legend({ peers, beliefs }: { peers: Peer[]; beliefs: Beliefs }) {
                 <span aria-hidden="true">{i + 1}</span>
               </NodeName>
               <span class="who">{p.name}</span>
-              <span class="where">{block ? formatNumber(block.height) : 'not heard of'}</span>
+              <span class="where">{block ? formatNumber(block.height) : absence}</span>
             </button>
             <span class="stance">
               {known ? describePosition(tip!, ours) : block && `silent ${formatDuration(at - since)}`}

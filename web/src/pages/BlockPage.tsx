@@ -1,8 +1,9 @@
 // One block: its depth on each node, its header and its transactions.
 import { Table } from '../components/Table'
-import { IdCell, IdLink, Loading, NodeDepths, Panel } from '../components/details'
-import { useRpc, useStore } from '../hooks/common'
+import { BlockDepths, IdCell, IdLink, NoValue, Panel } from '../components/details'
+import { useStore } from '../hooks/common'
 import { useMore } from '../hooks/useMore'
+import { useRpc } from '../hooks/useRpc'
 import { summaryText } from '../model/payments'
 import { learnLabels, summarizeTx, transferOf } from '../model/transaction'
 import type { RpcFullBlock } from '../sources/goTypes'
@@ -22,14 +23,14 @@ type BlockDetails = Pick<RpcFullBlock, 'hash' | 'height' | 'confirmations' | 'ti
 
 export function BlockPage({ id }: { id: string }) {
   const store = useStore()
-  const { status, version, loadedAt } = store.timeline
+  const { status, version } = store.timeline
   const convergence = useRpc<Convergence>(version, 'getconvergence', id).value
-  // A block is large, so it is requested again only if its successor may have changed, or the node has restarted.
+  // A block is large, so it is requested again only if its successor may have changed.
   const isTip = status?.tip === id
   const isOnChain = (convergence?.self.depth ?? 1) > 0
-  const b = useRpc<BlockDetails>([isTip, isOnChain, status?.reorgs?.count, loadedAt].join(), 'getblock', id, 2)
+  const b = useRpc<BlockDetails>([isTip, isOnChain, status?.reorgs?.count].join(), 'getblock', id, 2)
   const { shown, more } = useMore(b.value?.tx ?? [], 500)
-  if (!b.value) return <Loading error={b.error} what={'Block ' + shortId(id)} />
+  if (!b.value) return <NoValue {...b} what={'Block ' + shortId(id)} />
   const block = b.value
   const known = store.timeline.byID.get(block.hash)
   const { labels } = store.timeline
@@ -37,6 +38,7 @@ export function BlockPage({ id }: { id: string }) {
   return (
     <Panel
       title={`Block ${formatNumber(block.height)}`}
+      certainty={b.certainty}
       note={[
         formatDateTime(block.time * 1000),
         plural(block.tx.length, 'transaction', 'transactions'),
@@ -49,7 +51,7 @@ export function BlockPage({ id }: { id: string }) {
     >
       <p class="full id whole">{block.hash}</p>
       {known?.invalid && <p class="warning">This block is invalid: {known.invalid}.</p>}
-      {convergence && <NodeDepths c={convergence} />}
+      {convergence && <BlockDepths c={convergence} />}
       {block.merkleroot && <HeaderFields block={block} />}
       <p>
         {block.previousblockhash && (

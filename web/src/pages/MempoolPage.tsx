@@ -1,8 +1,9 @@
 // The unconfirmed payments, sorted by fee rate.
 import { Table } from '../components/Table'
-import { IdCell, Panel, refreshInterval } from '../components/details'
-import { useRpc, useStore, useThrottled } from '../hooks/common'
+import { IdCell, NoValue, Panel, refreshInterval } from '../components/details'
+import { useStore, useThrottled } from '../hooks/common'
 import { useMore } from '../hooks/useMore'
+import { useRpc } from '../hooks/useRpc'
 import type { RpcPoolEntry } from '../sources/goTypes'
 import { feeRate, feeRateUnit, formatBytes, formatDuration, plural } from '../text/format'
 
@@ -17,11 +18,15 @@ export function MempoolPage() {
     .map(([id, e]) => ({ id, ...e, rate: feeRate(e.fee, e.vsize) }))
     .sort((a, b) => b.rate - a.rate)
   const { shown, more } = useMore(entries, 300)
+  if (!pool.value) return <NoValue {...pool} what="Waiting payments" />
+  const none = pool.missing.length > 0 ? 'Nothing waits on the nodes that answer' : 'Nothing waits'
   const most = Math.max(1, ...entries.map((e) => e.rate))
   const total = entries.reduce((s, e) => s + e.vsize, 0)
   return (
     <Panel
-      title={entries.length ? `${plural(entries.length, 'payment waits', 'payments wait')}` : 'Nothing waits'}
+      title={entries.length ? plural(entries.length, 'payment waits', 'payments wait') : none}
+      certainty={pool.certainty}
+      missing={pool.missing}
       note={
         entries.length
           ? `${formatBytes(total)}, the best payer first.${store.source.network ? ' One that waits on a single node is listed too.' : ''}`

@@ -1,11 +1,14 @@
 // The nodes with their tips and connections, and the tips of all known branches.
-import { IdCell, IdLink } from '../components/details'
+import type { ComponentChildren } from 'preact'
+import { IdCell, IdLink, MissingNodes, NoValue, Panel } from '../components/details'
 import { Table } from '../components/Table'
-import { useRpc, useStore, useThrottled, useTitle } from '../hooks/common'
+import { useStore, useThrottled } from '../hooks/common'
 import { useMore } from '../hooks/useMore'
+import { useRpc } from '../hooks/useRpc'
+import { qualify, type Knowledge } from '../model/knowledge'
 import { powerShare } from '../model/topology'
 import type { RpcPeer, RpcTip } from '../sources/goTypes'
-import type { Network } from '../sources/source'
+import type { Network, NetworkNode } from '../sources/source'
 import { formatBytes, formatDuration, formatList, formatNumber, plural } from '../text/format'
 
 type Tip = RpcTip & { node?: string } // a lab adds the name of the reporting node
@@ -27,12 +30,9 @@ export function NodesPage() {
 function LabNodes({ network }: { network: Network }) {
   const store = useStore()
   const { timeline } = store
-  const { faults } = network
   const nodes = timeline.nodes()
-  useTitle('Nodes')
   return (
-    <section class="panel">
-      <h1>{plural(network.nodes.length, 'node', 'nodes')}</h1>
+    <Panel title={plural(network.nodes.length, 'node', 'nodes')} certainty={timeline.certainty()}>
       <Table
         caption="The nodes of the lab"
         columns={['node', 'follows', 'hash power', 'connected to', 'state']}
@@ -40,12 +40,8 @@ function LabNodes({ network }: { network: Network }) {
       >
         {network.nodes.map((n, i) => {
           const peer = nodes.find((p) => p.id === n.peer)
-          const tip = peer && timeline.tip(peer, timeline.now())
-          const state = faults.down.includes(n.name)
-            ? 'does not run'
-            : faults.paused.includes(n.name)
-              ? 'stands still'
-              : (faults.behaviours[n.name] ?? (n.via ? 'guest' : 'honest'))
+          const { known = false, tip } = peer ? timeline.stateAt(peer, timeline.now()) : {}
+          const peers = network.connected?.flatMap(([a, b]) => (a === i ? b : b === i ? a : []))
           return (
             <tr key={n.peer}>
               <th scope="row" title={n.peer}>
@@ -55,38 +51,42 @@ function LabNodes({ network }: { network: Network }) {
                 {tip && (
                   <>
                     <IdLink to="block" id={tip.id} /> {formatNumber(tip.height)}
+                    {!known && <small> when last heard</small>}
                   </>
                 )}
               </td>
               <td>{powerShare(network, n.power)}</td>
-              <td>
-                {formatList(
-                  network.connected
-                    ?.flatMap(([a, b]) => (a === i ? network.nodes[b].name : b === i ? network.nodes[a].name : []))
-                    .sort() ?? [],
-                ) || 'nobody'}
-              </td>
-              <td>{state}</td>
+              <td>{peers ? formatList(peers.map((j) => network.nodes[j].name).sort()) || 'nobody' : 'unknown'}</td>
+              <td>{describeNode(network, n, known)}</td>
             </tr>
           )
         })}
       </Table>
       <LabTips />
-    </section>
+    </Panel>
   )
+}
+
+function describeNode({ faults }: Network, { name, via }: NetworkNode, answers: boolean): string {
+  if (faults.down.includes(name)) return 'does not run'
+  if (faults.paused.includes(name)) return 'stands still'
+  if (!answers) return 'does not answer'
+  return faults.behaviours[name] ?? (via ? 'guest' : 'honest')
 }
 
 /** Lists the tips of all branches, with the nodes that follow or have abandoned each one. */
 function LabTips() {
-  const { timeline } = useStore()
+  const { source, timeline } = useStore()
   const nodes = timeline.nodes()
   const refreshKey = useThrottled(timeline.version, 2000)
-  const tips = useRpc<Tip[]>(refreshKey, 'getchaintips').value ?? []
-  const ends = [...new Map(tips.map((t) => [t.hash, t])).values()].sort((a, b) => b.height - a.height)
+  const tips = useRpc<Tip[]>(refreshKey, 'getchaintips')
+  const ends = [...new Map(tips.value?.map((t) => [t.hash, t])).values()].sort((a, b) => b.height - a.height)
   const branchStatus = (t: Tip): string => {
     const block = timeline.byID.get(t.hash)
     const now = nodes.filter((p) => block && timeline.tip(p, timeline.now()) === block)
-    if (now.length) return `followed by ${formatList(now.map((p) => p.name))}`
+    const heard = now.filter((p) => timeline.stateAt(p, timeline.now()).known)
+    if (heard.length) return `followed by ${formatList(heard.map((p) => p.name))}`
+    if (now.length) return `followed by ${formatList(now.map((p) => p.name))} when last heard`
     const before = nodes.filter((p) => block && p.tipChanges.some((m) => m.tip === block.number))
     return before.length
       ? `given up by ${formatList(before.map((p) => p.name))}`
@@ -95,9 +95,9 @@ function LabTips() {
         : 'followed by no node'
   }
   const { shown, more } = useMore(ends, 100)
-  if (ends.length === 0) return null
+  if (source.supports?.('getchaintips') === false) return null
   return (
-    <Table caption="Ends of branches" columns={['block', 'height', 'what became of it']} footer={more}>
+    <TipTable tips={tips} columns={['block', 'height', 'what became of it']} footer={more}>
       {shown.map((t) => (
         <tr key={t.hash}>
           <IdCell to="block" id={t.hash} />
@@ -105,7 +105,24 @@ function LabTips() {
           <td>{branchStatus(t)}</td>
         </tr>
       ))}
-    </Table>
+    </TipTable>
+  )
+}
+
+interface TipTableProps {
+  tips: Knowledge<Tip[]>
+  columns: string[]
+  footer: ComponentChildren
+  children: ComponentChildren
+}
+
+function TipTable({ tips, ...table }: TipTableProps) {
+  if (!tips.value) return tips.failure ? <p class="aside">The ends of branches are unknown.</p> : null
+  return (
+    <>
+      <Table caption={qualify(tips.certainty, 'Ends of branches')} {...table} />
+      <MissingNodes names={tips.missing} />
+    </>
   )
 }
 
@@ -114,15 +131,18 @@ function Peers() {
   const peers = useRpc<RpcPeer[]>(store.timeline.version, 'getpeerinfo')
   const name = (id: string) => store.timeline.peers.find((p) => p.id === id)?.name ?? '…' + id.slice(-5)
   const lost = store.timeline.nodes().filter((p) => !p.connected)
-  const rows = peers.value ?? []
+  const rows = peers.value
+  if (!rows) return <NoValue {...peers} what="Peers" />
   return (
-    <section class="panel">
-      <h1>{rows.length ? `${plural(rows.length, 'peer', 'peers')} of this node` : 'No peers'}</h1>
-      <p class="aside">
-        {lost.length
+    <Panel
+      title={rows.length ? `${plural(rows.length, 'peer', 'peers')} of this node` : 'No peers'}
+      note={
+        lost.length
           ? `There is no connection to ${lost.map((p) => p.name).join(', ')}.`
-          : 'All nodes that count are connected.'}
-      </p>
+          : 'All nodes that count are connected.'
+      }
+      certainty={peers.certainty}
+    >
       <Table
         caption="Peers and the tips that they claim"
         columns={['node', 'follows', 'heard', 'round trip', 'since', 'in / out', 'opened by']}
@@ -153,7 +173,7 @@ function Peers() {
         ))}
       </Table>
       <NodeTips />
-    </section>
+    </Panel>
   )
 }
 
@@ -162,7 +182,7 @@ function NodeTips() {
   const tips = useRpc<Tip[]>(store.timeline.version, 'getchaintips')
   const { shown, more } = useMore(tips.value ?? [], 100)
   return (
-    <Table caption="Ends of branches" columns={['block', 'height', 'length', 'what it is']} footer={more}>
+    <TipTable tips={tips} columns={['block', 'height', 'length', 'what it is']} footer={more}>
       {shown.map((t) => (
         <tr key={t.hash}>
           <IdCell to="block" id={t.hash} />
@@ -171,6 +191,6 @@ function NodeTips() {
           <td>{statuses[t.status] ?? t.status}</td>
         </tr>
       ))}
-    </Table>
+    </TipTable>
   )
 }

@@ -1,10 +1,10 @@
 // All recent payments, with their depth over time on each node.
 import { useState } from 'preact/hooks'
 import { DepthMatrix, gridAttributes } from '../components/DepthMatrix'
-import { usePendingRequests, useRpc, useStore, useTitle, useWidth } from '../hooks/common'
+import { usePendingRequests, useStore, useTitle, useWidth } from '../hooks/common'
+import { qualify } from '../model/knowledge'
 import { userPayments } from '../model/payments'
 import { currentBeliefs } from '../model/storeMoment'
-import type { RiskCurve } from '../sources/rpcTypes'
 
 export function PaymentsPage() {
   const store = useStore()
@@ -13,18 +13,17 @@ export function PaymentsPage() {
   const peers = store.timeline.shownNodes()
   const all = userPayments(store)
   const payments = all.slice(0, rows)
-  const risk = useRpc<RiskCurve[]>(0, 'getrisk', 60).value
   store.fit(width)
   useTitle('Payments')
   usePendingRequests(store)
   return (
     <section {...gridAttributes(store, payments, peers)} aria-labelledby="payments">
-      <h1 id="payments">Payments</h1>
+      <h1 id="payments">{qualify(store.timeline.certainty(), 'Payments')}</h1>
       <div class="stage" aria-hidden="true">
         <div />
         <div ref={box} />
       </div>
-      <DepthMatrix beliefs={currentBeliefs(store)} payments={payments} peers={peers} width={width} risk={risk} />
+      <DepthMatrix beliefs={currentBeliefs(store)} payments={payments} peers={peers} width={width} />
       {all.length > payments.length && (
         <button class="quiet more" onClick={() => setRows(rows + 20)}>
           older payments

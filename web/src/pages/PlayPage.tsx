@@ -127,7 +127,7 @@ function NetworkPanel(props: DiagramProps) {
       ...layout.places[i],
       ...beliefs.nodes[i],
       peer: network.nodes[i].peer,
-      stopped: stopped && stopped !== 'silent' ? stopped : '',
+      stopped: stopped === 'stopped' || stopped === 'paused' ? stopped : '',
     }
   }
   return (

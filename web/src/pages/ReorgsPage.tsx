@@ -1,8 +1,9 @@
 // The log of reorganisations, and what each one did to payments.
 import { Table } from '../components/Table'
-import { IdCell, IdLink, Loading, Panel, refreshInterval } from '../components/details'
-import { useRpc, useStore, useThrottled } from '../hooks/common'
+import { IdCell, IdLink, NoValue, Panel, refreshInterval } from '../components/details'
+import { useStore, useThrottled } from '../hooks/common'
 import { useMore } from '../hooks/useMore'
+import { useRpc } from '../hooks/useRpc'
 import { navigate } from '../model/urlState'
 import type { RpcReorgRecord } from '../sources/goTypes'
 import { formatList, formatNumber, formatSignificant, formatTime, plural } from '../text/format'
@@ -38,15 +39,14 @@ export function ReorgsPage() {
     useThrottled(lab ? store.timeline.version : (store.timeline.status?.reorgs.count ?? 0), refreshInterval / 2),
     'getreorgs',
   )
-  if (!log.value) return <Loading error={log.error} what="Reorganisations" />
+  if (!log.value) return <NoValue {...log} what="Reorganisations" />
   const list = groupReorgs(log.value)
+  const none = log.missing.length > 0 ? 'on the nodes that answer' : lab ? 'yet on any node' : 'yet'
   return (
     <Panel
-      title={
-        list.length
-          ? plural(list.length, 'reorganisation', 'reorganisations')
-          : `No reorganisation yet${lab ? ' on any node' : ''}`
-      }
+      title={list.length ? plural(list.length, 'reorganisation', 'reorganisations') : `No reorganisation ${none}`}
+      certainty={log.certainty}
+      missing={log.missing}
       note="When a branch with more work appears, blocks are undone and others take their place."
     >
       {list.slice(0, 60).map((r) => (

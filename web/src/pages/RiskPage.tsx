@@ -3,9 +3,10 @@ import { useEffect, useRef } from 'preact/hooks'
 import uPlot from 'uplot'
 import 'uplot/dist/uPlot.min.css'
 import { cssColour } from '../components/colour'
-import { Panel } from '../components/details'
+import { NoValue, Panel } from '../components/details'
 import { Table } from '../components/Table'
-import { useRpc, useWidth } from '../hooks/common'
+import { useWidth } from '../hooks/common'
+import { useRpc } from '../hooks/useRpc'
 import type { RiskCurve } from '../sources/rpcTypes'
 import { formatProbability } from '../text/format'
 
@@ -14,6 +15,11 @@ const formatOdds = (p: number): string => formatProbability(p, leastOdds)
 
 export function RiskPage() {
   const curves = useRpc<RiskCurve[]>(0, 'getrisk', 40)
+  // The curves are the same at all times, so the last known ones need no mark.
+  return curves.value ? <Risks curves={curves.value} /> : <NoValue {...curves} what="Risk" />
+}
+
+function Risks({ curves }: { curves: RiskCurve[] }) {
   const [box, width] = useWidth<HTMLDivElement>()
   return (
     <Panel
@@ -21,10 +27,10 @@ export function RiskPage() {
       note="How likely an attacker with a share of all work ever undoes a payment that lies so deep (Grunspan and Pérez-Marco, 2018). He starts a branch of his own when the payment is made, and never gives up. An attacker who mines in advance does better."
     >
       <div ref={box} class="plot">
-        {curves.value && width > 0 && <RiskChart curves={curves.value} width={width} />}
+        {width > 0 && <RiskChart curves={curves} width={width} />}
       </div>
-      {curves.value && <RiskTable curves={curves.value} />}
-      {curves.value && <SafeDepths curves={curves.value} />}
+      <RiskTable curves={curves} />
+      <SafeDepths curves={curves} />
     </Panel>
   )
 }

@@ -7,6 +7,7 @@ import type { SimBlockUpdate, SimTrip, SimTxUpdate, SimUpdate, SimView } from '.
 import type { Finality, TimelineUpdate } from '../sources/rpcTypes'
 import type { Check } from '../sources/runReport'
 import {
+  denialCodes,
   RpcError,
   type Diagnostics,
   type Expectation,
@@ -506,7 +507,7 @@ export class SimSource implements Source {
   }
 }
 
-const notFound = new RpcError('The simulated nodes do not know that.', -1)
+const notFound = new RpcError('The simulated nodes do not know that.', denialCodes.notFound)
 
 /** Parses the name of a check, such as "expect within 40s of the heal: all agree", into its time and its condition. */
 function toExpectation({ name, verdict, detail }: Check): Expectation {

@@ -1,11 +1,21 @@
 // The Source for a lab of real nodes. The lab's server forwards calls to the nodes, and this class merges the results.
-import { faultOf, isStopped, linkPairs } from '../model/topology'
+import { faultOf, isStopped, linkPairs, ownNodes } from '../model/topology'
 import type { LabGuest, LabNetwork } from './goTypes'
 import { guestTimeline, withGuests } from './guests'
 import { encodeCall, request, resultOf, type Reply } from './jsonRpc'
 import { connections, firstSuccess, mergeConvergence, mergeDepths, TimelineMerger, type NodeTimeline } from './merge'
 import type { Status, TimelineUpdate } from './rpcTypes'
-import { RpcError, type FaultChange, type Hop, type Network, type RpcCall, type Source } from './source'
+import {
+  NoAnswerError,
+  RpcError,
+  type FaultChange,
+  type Hop,
+  type Network,
+  type NetworkNode,
+  type RpcCall,
+  type Source,
+  type Survey,
+} from './source'
 
 const silenceTimeout = 5000 // a node counts as silent after this many ms without a response
 const clockTolerance = 500 // smaller clock differences (in ms) are ignored
@@ -15,22 +25,28 @@ const pollInterval = 500 // in ms
 
 const successes = <T>(answers: unknown[]) => answers.filter((a) => !(a instanceof RpcError)) as T[]
 
+const hasFailed = (answer: unknown): boolean => answer instanceof RpcError && !answer.isDenial()
+
 /** Concatenates the nodes' result lists, and adds the reporting node's name to each row. */
-const tagWithNode = (lists: unknown[], names: string[]): unknown[] =>
+const tagWithNode = (lists: unknown[], nodes: NetworkNode[]): unknown[] =>
   lists.flatMap((rows, i) =>
-    rows instanceof RpcError ? [] : (rows as object[]).map((row) => ({ ...row, node: names[i] })),
+    rows instanceof RpcError ? [] : (rows as object[]).map((row) => ({ ...row, node: nodes[i].name })),
   )
 
 /**
  * The methods that are sent to every node, each with the function that merges the results. Other methods, except
  * gettimeline, are sent only to the viewpoint node.
  */
-const broadcastMerges: { [method: string]: (answers: unknown[], names: string[]) => unknown } = {
+const broadcastMerges: { [method: string]: (answers: unknown[], nodes: NetworkNode[]) => unknown } = {
   getreorgs: tagWithNode,
   getchaintips: tagWithNode,
   getrawmempool: (a) => Object.assign({}, ...successes(a).reverse()) as unknown,
   getdepths: (a) => mergeDepths(successes(a)),
-  getconvergence: (a) => (firstSuccess(a) instanceof RpcError ? a[0] : mergeConvergence(successes(a))),
+  getconvergence: (a, nodes) => {
+    const unaware = nodes.filter((_, i) => a[i] instanceof RpcError).map((n) => n.peer)
+    return unaware.length === a.length ? a[0] : mergeConvergence(successes(a), unaware)
+  },
+  getblockchaininfo: firstSuccess,
   getstatus: firstSuccess, // every node's finality goes into the timeline
   getrawtransaction: firstSuccess,
   getblock: firstSuccess,
@@ -46,39 +62,53 @@ export class LabSource implements Source {
   }
   private merger = new TimelineMerger()
   private cursors = new Map<string, string>()
-  private lastResponse = new Map<string, number>() // time of each node's last response, by name
+  private unanswered = new Map<string, number>() // since when a node has missed all updates, in ms by name
   private onChange = () => {}
   private past: FaultChange[] = []
   private guests: LabGuest[] = []
   private lastGuestTip = 0 // when the lab saw the newest tip of a guest that has been merged, in ms
 
   async call(calls: RpcCall[]): Promise<unknown[]> {
+    return (await this.surveyAll(calls)).map((s) => s.result)
+  }
+
+  async survey(call: RpcCall): Promise<Survey> {
+    const [survey] = await this.surveyAll([call])
+    if (survey.answered.length === 0) throw new NoAnswerError()
+    return survey
+  }
+
+  private async surveyAll(calls: RpcCall[]): Promise<Survey[]> {
     const timeline = calls.find(([method]) => method === 'gettimeline')
     if (timeline && !timeline[1]) [this.merger, this.cursors, this.lastGuestTip] = [new TimelineMerger(), new Map(), 0]
     if (!this.network || timeline) this.network = await this.fetchNetwork()
-    const { nodes, faults } = this.network
-    const up = nodes
-      .filter((n) => !n.via && !isStopped(faults, n.name))
-      .sort((a, b) => Number(b.peer === this.viewpoint) - Number(a.peer === this.viewpoint))
+    const { faults } = this.network
+    const nodes = ownNodes(this.network)
+    const rank = (n: NetworkNode) => (this.isSilent(n.name) ? 2 : n.peer === this.viewpoint ? 0 : 1)
+    const up = nodes.filter((n) => !isStopped(faults, n.name)).sort((a, b) => rank(a) - rank(b))
+    const isForAll = ([method]: RpcCall) => method === 'gettimeline' || method in broadcastMerges
     const answers = await this.send(
-      up.map((n, i) => [
-        n.name,
-        calls.map((c) =>
-          i === 0 || c[0] === 'gettimeline' || broadcastMerges[c[0]] ? this.forNode(n.name, c) : undefined,
-        ),
-      ]),
+      up.map((n, i) => [n.name, calls.map((c) => (i === 0 || isForAll(c) ? this.forNode(n.name, c) : undefined))]),
     )
-    if (answers.size === 0) throw new Error('no node of the lab answers')
+    if (answers.size === 0) throw new Error('No node of the lab answers.')
     const answersTo = (method: string) =>
       new Map([...answers].map(([name, a]) => [name, a[calls.findIndex((c) => c[0] === method)]]))
-    return calls.map(([method], i) => {
-      const replied = [...answers].filter(([, a]) => a[i] !== undefined)
-      if (method === 'gettimeline') return this.merge(answersTo(method), answersTo('getstatus'))
-      return (broadcastMerges[method] ?? firstSuccess)(
-        replied.map(([, a]) => a[i]),
-        replied.map(([name]) => name),
-      )
+    return calls.map((call, i) => {
+      const [method] = call
+      const answerOf = (n: NetworkNode) => answers.get(n.name)?.[i]
+      const replied = up.filter((n) => answerOf(n) !== undefined)
+      const result =
+        method === 'gettimeline'
+          ? this.merge(answersTo(method), answersTo('getstatus'))
+          : (broadcastMerges[method] ?? firstSuccess)(replied.map(answerOf), replied)
+      const answered = replied.filter((n) => !hasFailed(answerOf(n))).map((n) => n.name)
+      const missing = isForAll(call) ? nodes.map((n) => n.name).filter((name) => !answered.includes(name)) : []
+      return { result, answered, missing }
     })
+  }
+
+  private isSilent(name: string): boolean {
+    return this.unanswered.has(name) && this.now() - this.unanswered.get(name)! > silenceTimeout
   }
 
   private async callNode(peer: string, call: RpcCall): Promise<unknown> {
@@ -89,8 +119,8 @@ export class LabSource implements Source {
   /** Fetches the network's state, and appends new fault changes to the stored history. */
   private async fetchNetwork(): Promise<Network> {
     const since = this.past.at(-1)?.at ?? 0
-    const response = await this.fetch(`network?since=${since}&tips_since=${this.lastGuestTip}`)
-    const network = (await response.json()) as Network & Pick<LabNetwork, 'guests' | 'hashrate'>
+    const text = await request(`network?since=${since}&tips_since=${this.lastGuestTip}`)
+    const network = JSON.parse(text) as Network & Pick<LabNetwork, 'guests' | 'hashrate'>
     if (network.scenario?.report) location.reload() // the run has ended, and the same URL now serves its report
     if (network.past?.length) this.past = [...this.past, ...network.past].slice(-maxFaultChanges)
     const before = this.guests.map((g) => g.name).join()
@@ -144,10 +174,10 @@ export class LabSource implements Source {
       const timeline = answer instanceof RpcError ? undefined : (answer as TimelineUpdate | undefined)
       if (timeline) {
         this.cursors.set(name, timeline.cursor)
-        this.lastResponse.set(name, now)
-      }
+        this.unanswered.delete(name)
+      } else if (!this.unanswered.has(name)) this.unanswered.set(name, now)
       const ahead = timeline ? timeline.now - now : 0
-      const silent = isStopped(faults, name) || now - (this.lastResponse.get(name) ?? now) > silenceTimeout
+      const silent = isStopped(faults, name) || this.isSilent(name)
       return { id: peer, name, timeline, silent, ahead: Math.abs(ahead) < clockTolerance ? 0 : ahead }
     })
     this.lastGuestTip = Math.max(this.lastGuestTip, ...this.guests.map((g) => g.tips.at(-1)!.seen))
@@ -170,8 +200,8 @@ export class LabSource implements Source {
    */
   private async send(batches: [string, (RpcCall | undefined)[]][]): Promise<Map<string, unknown[]>> {
     const body = batches.map(([name, calls]) => [name, calls.flatMap((c) => (c ? encodeCall(c) : []))])
-    const answer = await this.fetch('ask', JSON.stringify(Object.fromEntries(body)))
-    const responses = (await answer.json()) as { [name: string]: Reply[] }
+    const answer = await request('ask', JSON.stringify(Object.fromEntries(body)))
+    const responses = JSON.parse(answer) as { [name: string]: Reply[] }
     return new Map(
       batches
         .filter(([name]) => Array.isArray(responses[name]))
@@ -182,14 +212,10 @@ export class LabSource implements Source {
     )
   }
 
-  private async fetch(path: string, body?: string): Promise<Response> {
-    const answer = await request(path, body)
-    if (!answer.ok) throw new Error(await answer.text())
-    return answer
-  }
-
+  /** It first waits for a sign of life, because a suspended lab would apply the event whenever it continues. */
   async applyEvent(event: string): Promise<void> {
-    await this.fetch('do', event)
+    await request(`network?since=${this.now()}&tips_since=${this.now()}`)
+    await request('do', event)
     this.onChange()
   }
 

@@ -1,5 +1,5 @@
 // Merges the RPC results of a lab's nodes into one view of the whole network.
-import { agreedDepths } from '../model/timeline'
+import { agreedDepths, silentTip, unrecordedTip } from '../model/timeline'
 import type { Convergence, TimelineUpdate, TxDepths } from './rpcTypes'
 import { RpcError } from './source'
 
@@ -14,8 +14,9 @@ export interface NodeTimeline {
 
 interface LastTip {
   at: number // time of the node's latest tip change, in ms
-  tip: number // block number, or -1 while the node is silent
-  last: number // the last tip other than -1
+  tip: number // as in TipChange
+  last: number // the last tip that was a block's number
+  heard: number // time of the node's latest response, in ms
 }
 
 const maxArrivals = 2000 // number of blocks and payments whose arrival times are kept
@@ -130,7 +131,7 @@ export class TimelineMerger {
 
   /** Adds the tip changes that a node reports about itself. It skips those that a restarted node reports again. */
   private moves(t: TimelineUpdate, p: NodeTimeline, index: number): void {
-    const s = this.lastTips.get(p.id) ?? { at: 0, tip: -1, last: -1 }
+    const s = this.lastTips.get(p.id) ?? { at: 0, tip: silentTip, last: silentTip, heard: 0 }
     const move = (time: number, tip: number) => {
       if (tip === s.tip) return
       const at = Math.max(time, s.at) // a slow response changes the estimate of the node's clock
@@ -139,10 +140,14 @@ export class TimelineMerger {
     }
     const own = p.timeline?.moves.filter(([, node]) => node === 0) ?? []
     const repeated = p.timeline?.whole ? s.at : -Infinity
+    // The node has restarted between two updates, and has forgotten what it did after the first.
+    if (p.timeline?.whole && s.tip >= 0 && (own.at(0)?.[0] ?? 0) - p.ahead > s.heard) move(s.heard, unrecordedTip)
     own.forEach(([at, , tip], i) => {
-      if (at - p.ahead > repeated || i === own.length - 1) move(at - p.ahead, this.local.get(p.id)?.get(tip) ?? -1)
+      if (at - p.ahead > repeated || i === own.length - 1)
+        move(at - p.ahead, this.local.get(p.id)?.get(tip) ?? unrecordedTip)
     })
-    if (p.silent) move(t.now, -1)
+    if (p.timeline) s.heard = t.now
+    if (p.silent) move(t.now, silentTip)
     else if (p.timeline && s.tip < 0) move(t.now, s.last) // the node is back, with its previous tip
     this.lastTips.set(p.id, s)
   }
@@ -192,20 +197,27 @@ export function mergeDepths(answers: TxDepths[][]): TxDepths[] {
   return [...found.values()]
 }
 
-/** Merges getconvergence results, using each node's own depth rather than its peers' view of it. */
-export function mergeConvergence(answers: Convergence[]): Convergence {
-  const [one, ...others] = answers
-  const answered = answers.map((a) => ({ ...a.self, counted: true }))
-  // A node that is down, or has never seen the payment, still counts.
-  const all = [...answered, ...one.peers.filter((p) => p.counted && !answered.some((a) => a.peer === p.peer))]
+/**
+ * Merges getconvergence results, using each node's own depth rather than its peers' view of it. `unaware` are the peer
+ * IDs of the nodes that have never heard of the subject. The times are those of the node that has seen it first. No
+ * node's verdict holds for the whole lab.
+ */
+export function mergeConvergence(answers: Convergence[], unaware: string[]): Convergence {
+  const [first] = answers.toSorted((a, b) => (b.since_seen ?? 0) - (a.since_seen ?? 0))
+  const answered = [first, ...answers.filter((a) => a !== first)].map((a) => ({ ...a.self, counted: true }))
+  const others = first.peers
+    .filter((p) => p.counted && !answered.some((a) => a.peer === p.peer))
+    .map((p) => (unaware.includes(p.peer) ? { ...p, depth: null } : p))
+  const all = [...answered, ...others]
   return {
-    ...one,
+    ...first,
     ...agreedDepths(all.map((o) => o.depth)),
     self: all[0],
     peers: all.slice(1),
     counted: all.length,
-    reason: one.reason ?? others.find((o) => o.reason)?.reason,
-    conflict: one.conflict ?? others.find((o) => o.conflict)?.conflict,
+    reason: answers.find((a) => a.reason)?.reason,
+    conflict: answers.find((a) => a.conflict)?.conflict,
+    verdict: undefined,
   }
 }
 

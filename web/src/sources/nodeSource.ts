@@ -16,8 +16,7 @@ const eventInterval = 250 // in ms; an event only causes an update, so the lates
 
 async function call(calls: RpcCall[]): Promise<unknown[]> {
   const answer = await request('/', JSON.stringify(calls.map(encodeCall)))
-  if (!answer.ok) throw new Error(`the node answers ${answer.status}`)
-  return ((await answer.json()) as Reply[]).map(resultOf)
+  return (JSON.parse(answer) as Reply[]).map(resultOf)
 }
 
 /** A browser has only six connections to a server, for all tabs together. So a hidden tab gives up its stream. */

@@ -10,6 +10,8 @@ export type RpcCall = [method: string, ...params: unknown[]]
 export interface Source {
   /** Makes a batch of RPC calls. Each result is a value or an RpcError. Rejects if the source is unreachable. */
   call(calls: RpcCall[]): Promise<unknown[]>
+  /** Makes one call, and also names the nodes behind its result. Only a lab has this member. */
+  survey?(call: RpcCall): Promise<Survey>
   /**
    * Calls `onChange` after each change, and `onConnection` on connect and disconnect. Returns an unsubscribe function.
    */
@@ -49,6 +51,16 @@ export interface Source {
   editing?: ScenarioEditing
   /** Starts and marks exercises. */
   exercises?: ExerciseSource
+}
+
+/** The names of the lab's nodes that a result comes from, and of those that it should also come from. */
+export interface Coverage {
+  answered: string[]
+  missing: string[]
+}
+
+export interface Survey extends Coverage {
+  result: unknown // a value or an RpcError
 }
 
 export interface RealNodes {
@@ -176,6 +188,9 @@ export type LogEntry = Go.SummarySentence
 export type ScenarioState = Omit<Go.LabProgress, 'claims' | 'ended'> & { claims: Expectation[]; ended?: boolean }
 export type Expectation = Go.LabExpectation & { verdict: Verdict }
 
+/** The codes of package rpc by which a node says that a block, payment or address does not exist. */
+export const denialCodes = { notFound: -5, invalidParameter: -8 }
+
 /** An error that a node returned for an RPC call. */
 export class RpcError extends Error {
   constructor(
@@ -184,10 +199,29 @@ export class RpcError extends Error {
   ) {
     super(message)
   }
+
+  isDenial(): boolean {
+    return Object.values(denialCodes).includes(this.code)
+  }
 }
 
 /** The server rejected the session cookie, because it has restarted or the link with the token was never opened. */
-export class SessionExpiredError extends Error {}
+export class SessionExpiredError extends Error {
+  constructor() {
+    super('The link of this page is no longer valid.')
+  }
+}
+
+/** The server of the node or lab is unreachable, or has been silent for too long. */
+export class NoAnswerError extends Error {
+  constructor() {
+    super('No answer has come.')
+  }
+}
+
+/** As Source.survey, for any source. */
+export const survey = async (source: Source, call: RpcCall): Promise<Survey> =>
+  source.survey?.(call) ?? { result: (await source.call([call]))[0], answered: [], missing: [] }
 
 export async function rpc<T>(source: Source, ...call: RpcCall): Promise<T> {
   const [answer] = await source.call([call])

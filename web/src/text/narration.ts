@@ -17,13 +17,13 @@ import {
 import type { Store } from '../model/store'
 import { momentOf } from '../model/storeMoment'
 import type { Peer } from '../model/timeline'
-import { behaviourOf, faultsAt, partitionPeriods, sidesOf } from '../model/topology'
+import { behaviourOf, faultsAt, isStopped, linksOf, partitionPeriods, sidesOf } from '../model/topology'
 import { ownLabel } from '../model/transaction'
 import { triggerFor, type Trigger } from '../model/triggers'
 import type { Faults, Network } from '../sources/source'
 import { t, tn } from './catalogue'
 import { formatHashRate, formatNumber, plural, sentence } from './format'
-import { chainStatus, conflictStatus, distantNote, names, sharedBlocks } from './status'
+import { chainStatus, conflictStatus, distantNote, names, sharedBlocks, unrecordedNodes } from './status'
 import { currentStall } from './warnings'
 
 export interface Narration {
@@ -52,6 +52,7 @@ const mystery: Narration = {
 
 /** `network` is undefined for a single node, which knows neither the links nor the faults. */
 export function narrate(store: Store, network?: Network): Narration {
+  if (store.isBeforeRecord()) return chainStatus(store)
   if (!network) return conflictStatus(store) ?? narrateNode(store)
   if (store.source.exercises?.current()?.exercise.asks?.includes('node')) return mystery
   const conflict = conflictStatus(store)
@@ -63,7 +64,15 @@ export function narrate(store: Store, network?: Network): Narration {
   const now =
     faults && sidesOf(network, faults).length > 1
       ? narratePartition(store, network, faults)
-      : (byzantineNode ?? narrateReorg(store, network) ?? narrateLag(store, base) ?? narrateAgreement(store, base))
+      : (byzantineNode ??
+        narrateReorg(store, network) ??
+        narrateLag(store, network, base) ??
+        narrateAgreement(store, base))
+  const unrecorded = unrecordedNodes(store).filter((p) => !faults || !isStopped(faults, p.name))
+  if (unrecorded.length > 0) {
+    const text = t('That time is not recorded for {nodes}.', { nodes: names(unrecorded) })
+    return { text, detail: now.text, severity: 'quiet' }
+  }
   const entry = network.told?.findLast((t) => t.at <= at && t.at > at - logEntryLifetime)
   if (!entry || (now === byzantineNode && faults?.behaviours[entry.nodes[0]])) return now
   if (entry.text === now.text) return now
@@ -274,8 +283,8 @@ function narrateReorg(store: Store, network?: Network): Narration | undefined {
   }
 }
 
-/** Describes nodes that are on different branches without a partition, which resolves as soon as blocks propagate. */
-function narrateLag(store: Store, base: Narration): Narration | undefined {
+/** Describes nodes that are on different branches without a partition. */
+function narrateLag(store: Store, network: Network, base: Narration): Narration | undefined {
   if (base.severity !== 'split') return undefined
   const nodes = store.timeline.nodes()
   const at = store.time()
@@ -290,11 +299,26 @@ function narrateLag(store: Store, base: Narration): Narration | undefined {
       few.length,
       { nodes: names(few) },
     ),
-    detail: store.timeline.hasValidators()
-      ? t('Each node follows the branch with the most work that contains its final block.')
-      : t('The links are whole, so all will follow the branch with more work.'),
+    detail: describeOutlook(store, network, few),
     severity: 'fork',
   }
+}
+
+/** Says whether some nodes can learn of the others' branch. A ban ends a connection without any fault of its link. */
+function describeOutlook(store: Store, network: Network, few: Peer[]): string {
+  const isAmongFew = (i: number) => few.some((p) => p.id === network.nodes[i].peer)
+  const links = linksOf(network, network.faults, true)
+  const open = links.filter((l) => l.state === 'whole' || l.state === 'slow')
+  const isLive = store.view.at === 'live' // past connections are not recorded
+  if (isLive && !open.some(({ ends: [a, b] }) => isAmongFew(a) !== isAmongFew(b)))
+    return tn('{nodes} is not connected to them.', '{nodes} are not connected to them.', few.length, {
+      nodes: names(few),
+    })
+  if (store.timeline.hasValidators())
+    return t('Each node follows the branch with the most work that contains its final block.')
+  return isLive && open.length === links.length
+    ? t('The links are whole, so all will follow the branch with more work.')
+    : t('Each node follows the branch with the most work that it knows.')
 }
 
 /** Describes nodes that agree: which node mined the latest block, and how far that block has propagated. */

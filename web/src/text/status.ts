@@ -60,14 +60,26 @@ export function conflictStatus(store: Store): ChainStatus | undefined {
 
 export const chainStatus = (store: Store): ChainStatus => conflictStatus(store) ?? tipStatus(store)
 
+/** Returns the nodes of which the selected time is not recorded. */
+export const unrecordedNodes = (store: Store): Peer[] =>
+  store.timeline.nodes().filter((p) => store.timeline.isUnrecorded(p, store.time()))
+
+const unrecordedStatus = ({ source }: Store): ChainStatus => ({
+  text: t('That time is not recorded.'),
+  detail: source.real ? 'A node remembers its tips only since its last start, and for some hours.' : '',
+  severity: 'quiet',
+})
+
 function tipStatus(store: Store): ChainStatus {
   const { timeline } = store
   const at = store.time()
   const all = timeline
     .nodes()
     .map((peer): PeerState => ({ peer, ...timeline.stateAt(peer, at), lastReported: lastTip(store, peer) }))
+  const unrecorded = unrecordedNodes(store)
   const reporting = all.filter((s) => s.known)
-  const down = all.filter((s) => !s.known && s.peer.own) // these nodes report directly, so silence means they are down
+  // These nodes report directly, so silence means they are down.
+  const down = all.filter((s) => !s.known && s.peer.own && !unrecorded.includes(s.peer))
   const silent = all.filter((s) => !s.known && !s.peer.own && s.lastReported)
   const unknown = all.filter((s) => !s.lastReported && !s.peer.own)
   const note = unknown.length
@@ -75,6 +87,7 @@ function tipStatus(store: Store): ChainStatus {
     : down.length
       ? tn('{nodes} does not answer.', '{nodes} do not answer.', down.length, { nodes: names(peersOf(down)) })
       : ''
+  if (reporting.length === 0 && unrecorded.length > 0) return unrecordedStatus(store)
   if (reporting.length === 0) return { text: t('Nothing is known of that time.'), detail: '', severity: 'quiet' }
   const first = reporting[0]
   if (all.length === 1)

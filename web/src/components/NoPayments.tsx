@@ -1,0 +1,19 @@
+// What a list of payments says while it is empty.
+import type { ComponentChildren } from 'preact'
+import { useStore } from '../hooks/common'
+import { arePaymentsLoading } from '../model/payments'
+import { t } from '../text/catalogue'
+import { formatNumber } from '../text/format'
+
+/** Shows its children only if it is known that there have been no payments. */
+export function NoPayments({ class: kind, children }: { class: string; children: ComponentChildren }) {
+  const store = useStore()
+  const { source, timeline } = store
+  if (store.isBeforeRecord()) return <p class={kind}>{t('That time is not recorded.')}</p>
+  if (timeline.lost) return <p class={kind}>The payments are unknown.</p>
+  if (arePaymentsLoading(store)) return null
+  const first = source.real ? timeline.firstHeight() : 0
+  return (
+    <p class={kind}>{first > 1 ? `None since block ${formatNumber(first)}. Older ones are not listed.` : children}</p>
+  )
+}
