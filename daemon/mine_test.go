@@ -225,3 +225,19 @@ func TestGenerateFailsOnClosedNode(t *testing.T) {
 		t.Errorf("got error %v, but the caller did not cancel", err)
 	}
 }
+
+func TestStartMiningWithMinusOneUsesEachCore(t *testing.T) {
+	cfg := config(t, hard(t))
+	cfg.Threads = 0
+	cfg.HashRate = 1
+	a := startWith(t, cfg)
+	cores := a.Node.MiningStatus().Threads
+	for _, step := range []struct{ threads, want int }{{cores + 1, cores + 1}, {0, cores + 1}, {-1, cores}} {
+		if err := a.Node.StartMining(t.Context(), step.threads); err != nil {
+			t.Fatal(err)
+		}
+		if got := a.Node.MiningStatus().Threads; got != step.want {
+			t.Errorf("after %d, the miner has %d threads, want %d", step.threads, got, step.want)
+		}
+	}
+}

@@ -32,6 +32,12 @@ type Source interface {
 	Template(ctx context.Context) (*chain.Block, error)
 }
 
+// Pause is an error with which a Source withholds templates on purpose. Unlike other errors, it is not logged, and the
+// measurement of Status.Rates restarts when it begins and ends.
+type Pause string
+
+func (p Pause) Error() string { return string(p) }
+
 // Config configures a Miner.
 type Config struct {
 	Params *chain.Params // parameters of the network to mine for
@@ -173,6 +179,15 @@ func (m *Miner) restartThreads() {
 		meter := newRateMeter(time.Now())
 		m.searching[i] = meter
 		m.all.Go(func() { runOnOwnThread(m.cfg.Nice, func() { s.runSearchThread(ctx, limit, meter) }) })
+	}
+}
+
+// restartMeasurement replaces the threads of a session, and thereby their rate meters, unless the session has ended.
+func (m *Miner) restartMeasurement(s *session) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if m.session == s {
+		m.restartThreads()
 	}
 }
 

@@ -410,3 +410,31 @@ func TestMinerMethodsAreSafeForConcurrentUse(t *testing.T) {
 		mustProve(t, w.templates[b.Header.Prev], b)
 	}
 }
+
+// A rate that included the pause would be too low, and other nodes would underestimate the miner.
+func TestPauseIsNeitherLoggedNorMeasured(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newFakeNode(never)
+		var log strings.Builder
+		m := w.miner(t, 1, 1000, func(c *Config) { c.Log = slog.New(slog.NewTextHandler(&log, nil)) })
+		change := func(trouble error, lasts time.Duration) Status {
+			w.set(func() { w.trouble = trouble })
+			m.Renew()
+			time.Sleep(lasts)
+			return m.Status()
+		}
+		m.Start()
+		change(nil, 20*time.Second)
+		if st := change(Pause("alone"), time.Second); st.Current != 0 || !strings.HasPrefix(st.Waiting, "alone") {
+			t.Errorf("after a second of the pause: %+v", st)
+		}
+		time.Sleep(20 * time.Second)
+		if st := change(nil, 3*time.Second); st.Current < 800 || st.Period > 3*time.Second {
+			t.Errorf("three seconds after the pause: %+v", st)
+		}
+		m.Close()
+		if log.Len() > 0 {
+			t.Errorf("the miner has logged %s", &log)
+		}
+	})
+}

@@ -2,6 +2,7 @@ package miner
 
 import (
 	"context"
+	"errors"
 	"sync/atomic"
 	"time"
 
@@ -29,6 +30,7 @@ type session struct {
 	shown  atomic.Pointer[show] // the current job, or why there is none; written only by the coordinator
 	again  *time.Timer          // fires when the next template should be fetched; owned by the coordinator
 	warned map[string]bool      // faults that were logged and still persist; owned by the coordinator
+	paused bool                 // whether the Source has last returned a Pause; owned by the coordinator
 	renew  chan struct{}        // receives a signal for each call to Renew; has capacity 1, so that calls are coalesced
 	solved chan *chain.Block
 
@@ -80,6 +82,14 @@ func (s *session) runCoordinator() {
 
 func (s *session) refreshTemplate() {
 	b, err := s.m.cfg.Source.Template(s.ctx)
+	if _, paused := errors.AsType[Pause](err); paused != s.paused {
+		s.paused = paused
+		defer s.m.restartMeasurement(s)
+	}
+	if s.paused {
+		s.pause(err)
+		return
+	}
 	var t *job
 	if err == nil {
 		t, err = newJob(s.m.cfg.Params, b)
@@ -99,13 +109,18 @@ const (
 	refused    = "own block refused"
 )
 
-// pauseAfterFault pauses the threads until Renew is called or retry has passed. It logs the fault only once while the
-// fault persists, even if the text of err changes. Status shows the current text.
+// pauseAfterFault is like pause, but logs the fault. It does so only once while the fault persists, even if the text of
+// err changes.
 func (s *session) pauseAfterFault(fault string, err error) {
 	if s.ctx.Err() == nil && !s.warned[fault] {
 		s.warned[fault] = true
 		s.m.cfg.Log.Warn(fault, "err", err)
 	}
+	s.pause(err)
+}
+
+// pause stops the search until Renew is called or retry has passed. Status shows the text of err.
+func (s *session) pause(err error) {
 	s.publishJob(nil, err.Error())
 	s.again.Reset(retry)
 }

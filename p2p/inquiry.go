@@ -19,7 +19,7 @@ import (
 // An inquiry is one question to a node from a program that is no node yet. It has a temporary identity and offers no
 // protocols, so the node neither syncs with it nor remembers it.
 
-// ErrNotSupported is returned by FetchNetwork, FetchTip and SendOffers if a node answers, but lacks the protocol.
+// ErrNotSupported is returned by the Fetch functions and SendOffers if a node answers, but lacks the protocol.
 var ErrNotSupported = errors.New("the node does not answer this question")
 
 // FetchNetwork requests the network file of the node at a TCP address, given as HOST:PORT or as a multiaddress. Any
@@ -37,9 +37,22 @@ func FetchNetwork(ctx context.Context, addr string) (p *chain.Params, err error)
 
 // FetchTip requests the tip that the node at a TCP address claims to follow. Nodes of other networks cause
 // ErrNotSupported.
-func FetchTip(ctx context.Context, addr string, p *chain.Params) (tip node.TipClaim, err error) {
+func FetchTip(ctx context.Context, addr string, p *chain.Params) (node.TipClaim, error) {
+	hello := node.Hello{Genesis: p.GenesisID(), Tip: node.TipClaim{Header: p.Genesis.Header}}
+	a, err := fetchAnswer(ctx, addr, p, node.Request{Want: node.WantHello, Hello: hello})
+	return a.Hello.Tip, err
+}
+
+// FetchHeaders requests headers of the best chain of the node at a TCP address. They begin after the first block of the
+// locator that is on this chain.
+func FetchHeaders(ctx context.Context, addr string, p *chain.Params, locator []chain.Hash) ([]chain.Header, error) {
+	a, err := fetchAnswer(ctx, addr, p, node.Request{Want: node.WantHeaders, Locator: locator})
+	return a.Headers, err
+}
+
+// fetchAnswer sends one request of the sync protocol.
+func fetchAnswer(ctx context.Context, addr string, p *chain.Params, q node.Request) (a node.Answer, err error) {
 	id, withReceipts := syncProtocols(Config{Genesis: p.GenesisID(), Validators: p.Validators != nil})
-	q := node.Request{Want: node.WantHello, Hello: node.Hello{Genesis: p.GenesisID(), Tip: node.TipClaim{Header: p.Genesis.Header}}}
 	err = inquire(ctx, addr, id, func(s *bufio.ReadWriter) error {
 		_, _ = s.Write(frame(q.Append(newFrame())).withLengthPrefix(0)) // Flush returns the error
 		if err := s.Flush(); err != nil {
@@ -50,15 +63,14 @@ func FetchTip(ctx context.Context, addr string, p *chain.Params) (tip node.TipCl
 				return err
 			}
 		}
-		raw, err := readFrame(s.Reader, maxHello)
+		raw, err := readFrame(s.Reader, uint64(maxAnswer(q, p.MaxBlock)))
 		if err != nil {
 			return err
 		}
-		a, err := node.DecodeAnswer(raw, q)
-		tip = a.Hello.Tip
+		a, err = node.DecodeAnswer(raw, q)
 		return err
 	})
-	return tip, err
+	return a, err
 }
 
 // inquire connects to a node, and passes a stream with the given protocol to exchange.

@@ -25,6 +25,12 @@ type PersistentPeer struct {
 	Failed      bool      // whether it is not connected, although the node has already dialled it, or because it has banned it
 }
 
+// IsAt reports whether the peer was added under an address, which is written as in Config.Peers.
+func (w PersistentPeer) IsAt(addr string) bool {
+	t, err := parseTarget(addr)
+	return err == nil && t.key() == w.Addr
+}
+
 // Reasons why a peer is useless to us although it answers.
 var (
 	ErrOtherNetwork = errors.New("it belongs to another network")

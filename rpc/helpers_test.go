@@ -519,7 +519,7 @@ func (f *fakeNode) StartMining(_ context.Context, threads int) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.mining.On = true
-	if threads > 0 {
+	if threads != 0 {
 		f.mining.Threads = threads
 	}
 	return nil

@@ -24,7 +24,7 @@ func adminMethods() []method {
 
 // SavedPool is the result of savemempool.
 type SavedPool struct {
-	Path string `json:"filename"` // path of the file
+	Path string `json:"filename"` // path of the data directory, whose database contains the mempool
 }
 
 func saveMempool(c *call) (*SavedPool, error) {

@@ -442,6 +442,8 @@ func TestMiningMethodsControlMinerAndGenerateBlocks(t *testing.T) {
 	equal(t, "next", info.Next.Height, 6)
 	equal(t, "pays", info.Pay, w.p.FormatAddress(chaintest.Address(9)))
 	equal(t, "network, 2 hashes in 2 s", info.NetworkRate, 1)
+	get[any](t, s, "setgenerate", true, -1)
+	equal(t, "one per core", get[MiningInfo](t, s, "getmininginfo").Threads, -1)
 	get[any](t, s, "setgenerate", false)
 	equal(t, "off", get[MiningInfo](t, s, "getmininginfo").Generate, false)
 

@@ -25,6 +25,9 @@ const (
 	longGap = 5
 )
 
+// PausedAlone describes the miner of a node that has joined a network, and is not connected to it.
+const PausedAlone = "paused until a node of its network is connected"
+
 // hashPower is what is known about the mining on this node's chain.
 type hashPower struct {
 	rate    float64 // sum of the known hash rates
@@ -78,7 +81,7 @@ func (f Facts) hasDepthForVotes() bool { return f.Goal.Final && f.ownDepth() >= 
 
 // awaitedRequest returns the cause on a network that has blocks only on request. At rest, such a network is healthy.
 func (f Facts) awaitedRequest() *Cause {
-	if f.Subject == nil || f.Miner.On || f.Idle < patience[int64](f, shortIdle, 0) {
+	if f.Subject == nil || (f.Miner.On && !f.Miner.Alone) || f.Idle < patience[int64](f, shortIdle, 0) {
 		return nil
 	}
 	needed := max(f.Goal.Depth, verdict.Of(f.Depths, f.Goal).Needed)
@@ -100,6 +103,8 @@ func (f Facts) noMining(h hashPower) *Cause {
 		return nil
 	case f.Miner.On && f.Miner.NoPayee:
 		return newCause(MinerPaused, "%s, because the miner has no address for its rewards: run %s", idle, command("cairn wallet create"))
+	case f.Miner.On && f.Miner.Alone:
+		return newCause(MinerPaused, "%s, because the miner is "+PausedAlone, idle)
 	case f.Miner.Paused != "":
 		return newCause(MinerPaused, "%s, because the miner is paused: %s", idle, f.Miner.Paused)
 	case f.Miner.On: // its rate is not measured yet
@@ -126,6 +131,8 @@ func (f Facts) minerStopped(idle string) *Cause {
 // noMiner returns the cause whose cure is to mine on this node. idle says for how long there has been no block.
 func (f Facts) noMiner(h hashPower, idle string) *Cause {
 	switch {
+	case f.Miner.Alone: // its miner would only pause
+		return newCause(Alone, "%s, because no node of its network is connected: start or reconnect one", idle)
 	case h.unknown:
 		return newCause(NoMiner, "%s, and no node is known to mine: run %s", idle, f.startMining())
 	case !f.hasConnection():

@@ -268,6 +268,13 @@ func TestOfFindsCauseInMining(t *testing.T) {
 		},
 		{"too shallow for votes", []change{nobodyMines, idle(10), paidAt(1), goal(verdict.Goal{Depth: 2, Final: true})}, NoMiner, "mines", start},
 		{"paused", []change{nobodyMines, miner(Miner{On: true, Paused: "why"}), idle(10)}, MinerPaused, "paused: why", ""},
+		{"joined, but alone", []change{alone, miner(Miner{On: true, Alone: true, Paused: "why"}), idle(10)}, MinerPaused, PausedAlone, ""},
+		{"joined, alone and off", []change{alone, miner(Miner{Alone: true}), idle(10)}, Alone, "start or reconnect one", ""},
+		{
+			"joined, but alone on regtest",
+			[]change{regtest, miner(Miner{On: true, Alone: true}), paidAt(2), idle(10)},
+			OnDemand, "only on request", "cairn mine generate 4",
+		},
 		{"refused", []change{nobodyMines, miner(Miner{On: true, Rate: 1e6, Refused: "why"}), idle(100)}, MinerPaused, "miner: why", ""},
 		{"paused without wallet", []change{nobodyMines, unpaid, idle(10)}, MinerPaused, "", "cairn wallet create"},
 		{"regtest", []change{regtest, paidAt(2), idle(10)}, OnDemand, "only on request", "cairn mine generate 4"},

@@ -11,15 +11,15 @@ import (
 	"cairn/test/lab/labtest"
 )
 
-// A node invites, another joins, and the link between them is down for two minutes. `cairn wait` succeeds on neither,
-// although each confirms the payments. It succeeds once the link is back.
+// The link between two miners is down for two minutes. `cairn wait` succeeds on neither, although each confirms the
+// payments. It succeeds once the link is back. The second node uses --peer, because with --join its miner would pause.
 func TestWaitBlocksWhileLinkBetweenNamespacesIsDown(t *testing.T) {
 	c := newComputers(t, labtest.PrivateSubnet, 2)
 	for i := range 2 {
 		c.run(i, "wallet", "create", "--no-passphrase")
 	}
 	c.node(0, "--mine", "--threads", "1", "--hashrate", "500k", "--invite")
-	c.node(1, "--mine", "--threads", "1", "--hashrate", "500k", "--join", c.code())
+	c.node(1, "--mine", "--threads", "1", "--hashrate", "500k", "--invite", "--peer", c.all[0].Address()+":29421")
 	for i := range 2 {
 		c.run(i, "wait", c.payOneself(i), "--confirmations", "1", "--nodes", "2", "--timeout", "2m")
 	}

@@ -52,3 +52,24 @@ func TestEstimateSlowdownIsNilIfDifficultyCannotFall(t *testing.T) {
 		t.Errorf("%+v", s)
 	}
 }
+
+func TestMineStartPassesOnEachValueOfThreads(t *testing.T) {
+	f := cmdtest.NewFakeNode(t)
+	f.Answer("setgenerate", nil)
+	for _, line := range []string{"mine start", "mine start --threads 3", "mine start --threads 0"} {
+		f.Run(t, strings.Fields(line)...).Expect(t, cmdutil.ExitOK)
+	}
+	f.Run(t, "mine", "start", "--hashrate", "").Expect(t, cmdutil.ExitFailure, "give hashes per second")
+	f.ExpectCalls(t, "setgenerate[true] setgenerate[true,3] setgenerate[true,-1]", "setgenerate")
+}
+
+func TestMineStartAndStatusSayThatJoinedMinerPauses(t *testing.T) {
+	f := cmdtest.NewFakeNode(t)
+	f.Answer("setgenerate", nil)
+	f.Answer("getmininginfo", rpc.MiningInfo{Mining: rpc.MiningStatus{On: true, Threads: 2, Alone: true}})
+	for _, command := range []string{"start", "status"} {
+		r := f.Run(t, "mine", command)
+		r.Expect(t, cmdutil.ExitOK, "paused until a node of its network is connected")
+		r.ExpectAbsent(t, "peers off")
+	}
+}

@@ -43,8 +43,9 @@ type nodeState struct {
 	RPC      string          `json:"rpc,omitempty"`
 	Page     string          `json:"page,omitempty"`
 
-	node  localnode.Node
-	isOff bool // whether its network is switched off
+	node    localnode.Node
+	isOff   bool // whether its network is switched off
+	isAlone bool // as rpc.MiningStatus.Alone
 }
 
 func nodeListCommand() *cobra.Command {
@@ -115,6 +116,7 @@ func fetchState(env *cmdutil.Env, n localnode.Node) nodeState {
 	s.State, s.RPC, s.Height = stateRunning, addr, &status.Height
 	s.Computer, s.PID, s.Version = "", n.Process().PID, status.Version
 	s.Peers, s.Mining, s.isOff = status.Peers, status.Mining.On, !status.Active
+	s.isAlone = status.Mining.Alone
 	s.Page, _ = rpc.PageLink(addr, rpc.Cookie(filepath.Join(n.Dir, datadir.Cookie))) // the call has just read the cookie
 	return s
 }
@@ -146,7 +148,10 @@ func printStates(out io.Writer, states []nodeState) {
 			height, peers, mining = fmt.Sprint(*s.Height), fmt.Sprint(s.Peers), "no"
 			pages.Row(s.node.String(), s.Page)
 		}
-		if s.Mining {
+		switch {
+		case s.Mining && s.isAlone:
+			mining = "paused"
+		case s.Mining:
 			mining = "yes"
 		}
 		if s.isOff {

@@ -15,18 +15,14 @@ import (
 	"cairn/cmd/internal/target"
 )
 
-// presentPeers returns the addresses and names of the node's peers, with the inviter.
+// presentPeers returns the addresses and names of the node's peers, without the inviter.
 func (r resolver) presentPeers(s noderun.Setup) (peers []string) {
-	role := s.Start.Role
-	for _, peer := range role.Peers {
+	for _, peer := range s.Start.Role.Peers {
 		if r.wasAccepted(s.Before.Last.Role.Peers, peer) && r.isDeletedNode(peer) {
 			r.warnOfGone(s.Before, "peer", peer)
 		} else {
 			peers = append(peers, cmdutil.PeerAddress(peer))
 		}
-	}
-	if at, err := inviterAddress(role); err == nil { // selectNetworkToJoin has refused a wrong one
-		peers = append(peers, at)
 	}
 	return peers
 }

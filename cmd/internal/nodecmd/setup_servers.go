@@ -24,6 +24,10 @@ func (r resolver) resolveServers(s noderun.Setup) (network noderun.Network, serv
 		return network, server, err
 	}
 	peers := r.presentPeers(s)
+	if at, err := inviterAddress(s.Start.Role); err == nil { // selectNetworkToJoin has refused a wrong one
+		network.Inviter = at
+		peers = append(peers, at)
+	}
 	if network.Peers, err = r.peerAddresses(s.Before, peers); err != nil {
 		return network, server, err
 	}

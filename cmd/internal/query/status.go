@@ -13,6 +13,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/internal/english"
+	"cairn/internal/stall"
 	"cairn/rpc"
 )
 
@@ -176,6 +177,9 @@ func DescribeAutomaticBlocks(depth int, interval time.Duration) string {
 func miningWords(m *rpc.MiningStatus) string {
 	if !m.On {
 		return "off" + foundWords(m.Found, m.Stale, 0)
+	}
+	if m.Alone {
+		return stall.PausedAlone + foundWords(m.Found, m.Stale, 0)
 	}
 	s := fmt.Sprintf("on, %s with %s%s", cmdutil.FormatHashRate(m.Hashrate),
 		cmdutil.Plural(m.Threads, "thread", "threads"), foundWords(m.Found, m.Stale, m.Expected))

@@ -11,6 +11,7 @@ import (
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/walletview"
 	"cairn/internal/english"
+	"cairn/internal/stall"
 	"cairn/rpc"
 	"cairn/wallet"
 )
@@ -39,6 +40,8 @@ func fundingAdvice(env *cmdutil.Env, w *wallet.Wallet) string {
 		return fmt.Sprintf("to mine some, run `%s`", env.ToSameNode(fmt.Sprint("cairn mine generate ", p.Maturity+1)))
 	case !minesFor(m, p, w):
 		return ""
+	case m.Mining.On && m.Mining.Alone:
+		return "the node's miner is " + stall.PausedAlone
 	case !m.Mining.On:
 		return fmt.Sprintf("to mine some, run `%s`", env.ToSameNode("cairn mine start"))
 	}
@@ -124,5 +127,5 @@ func (s *spender) rewardWillCover(short *wallet.NotEnough) bool {
 		return false
 	}
 	m, err := miningInfo(s.env)
-	return err == nil && m.Mining.On && minesFor(m, p, s.Wallet)
+	return err == nil && m.Mining.On && !m.Mining.Alone && minesFor(m, p, s.Wallet)
 }

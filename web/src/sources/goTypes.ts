@@ -620,6 +620,7 @@ export interface RpcMiningStatus {
   hashes: number
   expected_time?: number
   why?: string
+  alone?: boolean
   refused?: string
   automine?: number
   block_time?: number
@@ -1226,6 +1227,7 @@ export interface StallMiner {
   hashrate: number
   limit?: number
   paused?: string
+  alone?: boolean
   refused?: string
   no_payee?: boolean
   external?: boolean
