@@ -69,3 +69,31 @@ func TestResolvePeerAcceptsNames(t *testing.T) {
 		}
 	}
 }
+
+func TestPeersCommandsAcceptNamesOfClassmates(t *testing.T) {
+	f := cmdtest.NewFakeNode(t)
+	const rosa, sam, twin, kim = "12D3KooWrosa1111", "12D3KooWsam22222", "12D3KooWsam33333", "12D3KooWkim44444"
+	const address = "/ip4/192.0.2.7/tcp/29421"
+	f.Answer("listclassmates", []rpc.Classmate{{ID: rosa, Name: "rosa"}, {ID: sam, Name: "sam"}, {ID: twin, Name: "sam"}})
+	f.Answer("getconvergence", rpc.ConvergenceInfo{})
+	f.Answer("listbanned", []rpc.Ban{{Address: kim, Agent: "cairn/1.0(kim)"}})
+	f.Answer("getnodeaddresses", []rpc.KnownNode{{Multiaddr: address + "/p2p/" + rosa}})
+	f.Answer("getaddednodeinfo", []rpc.AddedNode{{Address: address, ID: rosa}})
+	var got string
+	for _, method := range []string{"addnode", "disconnectnode", "dismisspeer", "setban"} {
+		f.Answers[method] = func(params []json.RawMessage) any { got = string(params[0]); return nil }
+	}
+	for line, want := range map[string]string{
+		"add peer:rosa": address + "/p2p/" + rosa, "forget peer:rosa": address, "drop peer:rosa": rosa, "dismiss peer:rosa": rosa,
+		"ban PEER:Rosa": rosa, "ban peer:sam33333": twin, "ban peer:" + sam: sam, "unban peer:kim": kim, "add peer:29421": "peer:29421",
+	} {
+		got = ""
+		f.Run(t, strings.Fields("peers "+line)...).Expect(t, cmdutil.ExitOK)
+		if got != `"`+want+`"` {
+			t.Errorf("peers %s: the node got %s, want %s", line, got, want)
+		}
+	}
+	for word, want := range map[string]string{"peer:sam": "ambiguous", "peer:ada": "no peer is called", "peer:all": "name one node"} {
+		f.Run(t, "peers", "ban", word).Expect(t, cmdutil.ExitFailure, want)
+	}
+}
