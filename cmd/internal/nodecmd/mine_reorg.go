@@ -48,6 +48,9 @@ func (o *reorgOptions) run(env *cmdutil.Env, node *rpc.Client, args []string) er
 	if err != nil || depth < 1 {
 		return cmdutil.Usagef(invalidDepth, args[0])
 	}
+	if err := o.checkSigningFlags(env); err != nil {
+		return err
+	}
 	drop, err := env.ResolveIDs(o.drop)
 	if err != nil {
 		return err
@@ -71,6 +74,17 @@ func (o *reorgOptions) run(env *cmdutil.Env, node *rpc.Client, args []string) er
 		return err
 	}
 	return env.ShowDone(result, func(out io.Writer) { printReorg(env, out, &result) })
+}
+
+// checkSigningFlags refuses the flags that have no effect because nothing is signed.
+func (o *reorgOptions) checkSigningFlags(env *cmdutil.Env) error {
+	switch {
+	case len(o.doubleSpend) > 0:
+		return nil
+	case env.Origin("passphrase-file") == cmdutil.FromCommandLine:
+		return cmdutil.Usagef("--passphrase-file is only for --double-spend: omit it")
+	}
+	return o.checkOnePayee(env)
 }
 
 // signRivals returns a rival for each payment of --double-spend, and these payments.

@@ -203,6 +203,9 @@ func networkShowCommand() *cobra.Command {
 func showNetwork(env *cmdutil.Env, names []string) error {
 	find := env.Target().Params
 	if len(names) > 0 {
+		if err := checkOneNetwork(env, names[0]); err != nil {
+			return err
+		}
 		find = func() (*chain.Params, error) { return localnode.Network(names[0]) }
 	}
 	p, err := find()
@@ -211,4 +214,15 @@ func showNetwork(env *cmdutil.Env, names []string) error {
 	}
 	info := describeNetwork(p, env.Target().Nodes())
 	return env.Show(info, info.print)
+}
+
+// checkOneNetwork refuses a flag that selects another network or a node, because the command's argument names a network.
+func checkOneNetwork(env *cmdutil.Env, name string) error {
+	switch r := env.Request(); {
+	case r.Network.IsTyped() && r.Network.Value != name:
+		return cmdutil.Usagef("%s and --network %s conflict: use only one of them", name, r.Network.Value)
+	case r.NetworkFile.IsTyped():
+		return cmdutil.Usagef("%s and --network-file conflict: use only one of them", name)
+	}
+	return checkOneSelection(env, name)
 }

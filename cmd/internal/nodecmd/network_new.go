@@ -53,6 +53,9 @@ func (o *newNetworkOptions) run(env *cmdutil.Env, args []string) error {
 	if err := localnode.CheckNetworkName(name); err != nil {
 		return cmdutil.Usagef("%w", err)
 	}
+	if err := checkOneNetwork(env, name); err != nil {
+		return err
+	}
 	rules, err := o.rules.rules(env, name)
 	if err != nil {
 		return err

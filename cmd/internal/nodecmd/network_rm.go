@@ -42,6 +42,9 @@ func (rm *networkRemoval) run(env *cmdutil.Env, args []string) error {
 	if _, err := chain.Network(name); err == nil {
 		return cmdutil.Usagef("%s is built in, and cannot be deleted: `cairn node reset --all --network %[1]s` deletes its chains", name)
 	}
+	if err := checkOneNetwork(env, name); err != nil {
+		return err
+	}
 	p, err := localnode.Network(name)
 	if err != nil {
 		return err
