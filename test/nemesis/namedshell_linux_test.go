@@ -81,6 +81,10 @@ func (r *namedRun) enter(in input) *typedCommand {
 	c.After = slices.Clone(r.state)
 	r.record(func(h *history) { h.Commands = append(h.Commands, *c) })
 	r.parseSuggestions(c)
+	if c.Exit != 0 && strings.Contains(c.Message, "to join anyway, add --force") { // the class has continued without its teacher
+		in.words = slices.Concat(in.words, words{"--force"})
+		return r.enter(in)
+	}
 	return c
 }
 

@@ -76,6 +76,14 @@ func TestInvitationMentionsCustomNetworkFile(t *testing.T) {
 	}
 }
 
+func TestInvitationListsLinkLocalAddressesLast(t *testing.T) {
+	var out strings.Builder
+	sayInvitation(&out, true, chain.Dev(), "", []string{"/ip4/169.254.3.4/tcp/29421", "/ip4/192.168.1.20/tcp/29421"})
+	if lines := strings.Split(out.String(), "\n"); !strings.Contains(lines[0], "192.168.1.20") || !strings.Contains(lines[1], "169.254.3.4") {
+		t.Errorf("got\n%s", &out)
+	}
+}
+
 // Every wrong character is detected, and so is every exchange of two characters.
 func TestJoinCodeDetectsTypos(t *testing.T) {
 	for _, code := range []joinCode{codeAt(t, "dev", "192.168.1.20:29421"), codeAt(t, "dev", "192.168.1.20:4000")} {

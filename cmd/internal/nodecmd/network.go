@@ -216,7 +216,7 @@ func showNetwork(env *cmdutil.Env, names []string) error {
 	return env.Show(info, info.print)
 }
 
-// checkOneNetwork refuses a flag that selects another network or a node, because the command's argument names a network.
+// checkOneNetwork refuses a flag that selects another network or a node, because the argument names a network.
 func checkOneNetwork(env *cmdutil.Env, name string) error {
 	switch r := env.Request(); {
 	case r.Network.IsTyped() && r.Network.Value != name:

@@ -48,7 +48,8 @@ func (plan *startPlan) launch(env *cmdutil.Env) (r startResult, err error) {
 	if !r.New {
 		r.Added, r.Removed = flagsOnlyIn(plan.flags, n.Last.Flags), flagsOnlyIn(n.Last.Flags, plan.flags)
 	}
-	if r.Message, err = plan.runDetached(env.Context()); err != nil {
+	report, err := plan.runDetached(env.Context())
+	if err != nil {
 		if env.Context().Err() != nil { // the node is still using its files
 			return r, err
 		}
@@ -60,6 +61,7 @@ func (plan *startPlan) launch(env *cmdutil.Env) (r startResult, err error) {
 		}
 		return r, err
 	}
+	r.Message, r.Invitation = report.Message, report.Invitation
 	r.Tried = awaitPeers(env, n)
 	r.Started, r.Warnings, r.nodeState = true, plan.warnings, fetchState(env, localnode.At(n.Dir))
 	r.Warnings = append(r.Warnings, adviseOnSilentInviter(r.node, r.Tried)...)
@@ -92,19 +94,19 @@ func (r *startResult) warnOfOtherRules() {
 
 // runDetached runs the node until it has sent its start message. It adds what the node has warned of by then to the
 // plan's warnings.
-func (plan *startPlan) runDetached(ctx context.Context) (string, error) {
+func (plan *startPlan) runDetached(ctx context.Context) (startReport, error) {
 	log, err := plan.node.OpenLog()
 	if err != nil {
-		return "", err
+		return startReport{}, err
 	}
 	defer log.Close()
 	process, err := cmdutil.NewDetached(log, plan.args()...)
 	if err != nil {
-		return "", err
+		return startReport{}, err
 	}
 	out, in, err := os.Pipe() // that of StdoutPipe would close before the error of an ended process is read
 	if err != nil {
-		return "", err
+		return startReport{}, err
 	}
 	defer out.Close()
 	process.Dir, process.Env, process.Stdout = plan.node.Dir, plan.environment(), in
@@ -115,14 +117,14 @@ func (plan *startPlan) runDetached(ctx context.Context) (string, error) {
 	err = process.RunUntil(ctx, isReady.Load)
 	_ = in.Close()
 	if ctx.Err() != nil {
-		return "", ctx.Err()
+		return startReport{}, ctx.Err()
 	}
 	reader.Wait()
 	if report.Error != "" {
-		return "", errors.New(report.Error)
+		return startReport{}, errors.New(report.Error)
 	}
 	plan.warnings = append(plan.warnings, report.Warnings...)
-	return report.Message, err
+	return report, err
 }
 
 func (plan *startPlan) args() []string {

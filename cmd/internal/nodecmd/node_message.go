@@ -33,6 +33,7 @@ type startMessage struct {
 // startReport is what a node in the background sends to `cairn node start`, through its standard output.
 type startReport struct {
 	Message, Error string
+	Invitation     string   // the lines of Message with the join codes
 	Warnings       []string // what the node has logged before its message
 }
 
@@ -42,10 +43,13 @@ func (m startMessage) send(warnings []string) error {
 	m.print(&text)
 	if m.Start.Background {
 		m.log.Info("started", "version", m.Version, "peer", strings.Join(m.peerAddresses(), ","), "rpc", m.started.RPC)
-		return json.NewEncoder(m.env.Out).Encode(startReport{Message: text.String(), Warnings: warnings})
+		return json.NewEncoder(m.env.Out).Encode(startReport{Message: text.String(), Invitation: m.invitation(), Warnings: warnings})
 	}
 	if lost := flagsOnlyIn(m.Before.Last.Flags, m.Start.Flags); len(lost) > 0 && !m.InLab {
 		m.log.Warn("this run replaces the remembered flags " + flagWords(lost))
+	}
+	if m.env.JSON {
+		return cmdutil.WriteJSON(m.env.Out, map[string]string{"message": text.String()}, "")
 	}
 	_, err := io.WriteString(m.env.Out, cmdutil.FitLines(m.env.Out, text.String()))
 	return err
@@ -107,11 +111,19 @@ func (m startMessage) print(w io.Writer) {
 	}
 }
 
+// invitation returns the lines with the join codes, or "" if the node does not invite.
+func (m startMessage) invitation() string {
+	if !m.Start.Role.Invites {
+		return ""
+	}
+	var text strings.Builder
+	sayInvitation(&text, m.Start.Background, m.Params, cmp.Or(m.env.Target().NetworkFile.Value, datadir.Network), m.started.PeerAddrs)
+	return text.String()
+}
+
 // printServers prints the join codes, and the addresses of the page and the optional servers.
 func (m startMessage) printServers(w io.Writer) {
-	if m.Start.Role.Invites {
-		sayInvitation(w, m.Start.Background, m.Params, cmp.Or(m.env.Target().NetworkFile.Value, datadir.Network), m.started.PeerAddrs)
-	}
+	fmt.Fprint(w, m.invitation())
 	link, err := rpc.PageLink(cmdutil.ConnectableAddress(m.started.RPC), rpc.Cookie(filepath.Join(m.Dir, datadir.Cookie)))
 	if err == nil {
 		fmt.Fprintf(w, "  page     %s\n", link)

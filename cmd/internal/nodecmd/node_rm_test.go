@@ -140,10 +140,12 @@ func TestNodeOnOtherComputerIsNamedAndProtected(t *testing.T) {
 	home := stoppedNode(t, ".cairn/dev", chain.Dev(), localnode.Start{Computer: "pc-1"})
 	testfile.Write(t, filepath.Join(home.Dir, dirlock.File), "13\n") // as without shared locks
 	testfile.Write(t, filepath.Join(home.Dir, datadir.RPCAddr), "127.0.0.1:0\n")
-	writers := []string{"node start", "node restart", "node reset home --yes", "node rm home --yes"}
+	writers := []string{"node start", "node restart", "node reset home --yes", "node rm home --yes", "db reindex", "db import x"}
 	for _, line := range writers {
 		run(strings.Fields(line)...).Expect(t, cmdutil.ExitFailure, "on the computer pc-1, and may still run there", "--force")
 	}
+	run("db", "verify").Expect(t, cmdutil.ExitUnknown, "may still run there", "--force")
+	run("db", "export", "x", "--force").Expect(t, cmdutil.ExitFailure, "may still run there", "`cairn db verify --force`")
 	const wayOut = "`cairn node start home --force`"
 	run("node", "list").Expect(t, cmdutil.ExitOK, "killed, or on pc-1")
 	run("node", "list", "--json").Expect(t, cmdutil.ExitOK, `"state": "killed"`, `"computer": "pc-1"`)
@@ -160,6 +162,15 @@ func TestNodeOnOtherComputerIsNamedAndProtected(t *testing.T) {
 		run(strings.Fields(line+" --force")...).Expect(t, cmdutil.ExitFailure, "home runs on the computer pc-1")
 	}
 	run("node", "stop").Expect(t, cmdutil.ExitFailure, "home runs on the computer pc-1")
+}
+
+func TestDBVerifyWithForceEndsTheDoubtAboutAnotherComputer(t *testing.T) {
+	run := cmdtest.InEmptyHome(t)
+	home := nodeWithCoins(t, ".cairn/dev", chain.Dev(), localnode.Start{Computer: "pc-1"})
+	testfile.Write(t, filepath.Join(home.Dir, dirlock.File), "13\n")
+	run("db", "export", "chain.cairn").Expect(t, cmdutil.ExitFailure, "may still run there")
+	run("db", "verify", "--force").Expect(t, cmdutil.ExitOK)
+	run("db", "export", "chain.cairn").Expect(t, cmdutil.ExitOK)
 }
 
 func TestRemoveLooksForCoinsOnHeavierChainOfStoppedNode(t *testing.T) {
