@@ -14,6 +14,7 @@ import (
 	"golang.org/x/time/rate"
 
 	"cairn/chain"
+	"cairn/internal/timeouts"
 	"cairn/node"
 )
 
@@ -24,7 +25,7 @@ const (
 	// claimBurst is the number of one author's claims that may arrive at once, as they do after a stall. The last one
 	// matters most, because it may be a farewell, which is never repeated. So there is room for one claim per second of
 	// timeouts.ClaimFresh. Farewells are not exempt from the limit: the first claim after a restart would be lost instead.
-	claimBurst = 30
+	claimBurst = int(timeouts.ClaimFresh / 1000)
 )
 
 // PublishTip signs and broadcasts a claim about our tip. It sets the claim's peer id to ours. Like PublishBlock, it
