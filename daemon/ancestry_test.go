@@ -3,6 +3,7 @@ package daemon_test
 import (
 	"runtime"
 	"slices"
+	"strings"
 	"testing"
 
 	"cairn/chain"
@@ -92,6 +93,9 @@ func TestSearchEndsEarlyOnlyIfStaleRewardDecidesOnAllBranches(t *testing.T) {
 		got, err := a.Node.TxAgreement(payment.ID())
 		if err != nil || (got.By != nil) != isNamed || (got.Conflict != nil) != isNamed {
 			t.Errorf("with %d inputs, the rivals are %v and %v: %v", len(payment.Inputs), got.By, got.Conflict, err)
+		}
+		if note := got.Verdict.Note; strings.Contains(note, "its rival") != isNamed {
+			t.Errorf("with %d inputs, the note is %q", len(payment.Inputs), note)
 		}
 	}
 }

@@ -56,8 +56,7 @@ func (nb nodeBackend) TxAgreement(id chain.Hash) (rpc.Agreement, error) {
 		return rpc.Agreement{}, err
 	}
 	err = nb.addDepthMilestones(s, id, r)
-	r.addTotalsAndVerdict()
-	r.addTxState(state)
+	r.addTxVerdict(state)
 	return r.out, err
 }
 
@@ -181,14 +180,18 @@ func number(d converge.Depth) *int64 {
 	return &d.N
 }
 
-// addTxState adds the transaction's state to a depthReport that has a verdict.
-func (r *depthReport) addTxState(s txstate.State) {
-	if r.out.Verdict.Dead {
-		s = s.Dead()
-	}
-	r.out.State, r.out.By = s.Name, s.By
+// addTxVerdict is like addTotalsAndVerdict, but also adds a transaction's state. The verdict's sentences depend on the
+// rival, and the state depends on the verdict.
+func (r *depthReport) addTxVerdict(s txstate.State) {
+	r.out.State = s.Name
+	r.out.By = s.By
 	if r.own.Known && r.own.N == converge.Off {
 		r.out.Conflict = rpcvalue.HashOrNil(r.own.By)
+	}
+	r.addTotalsAndVerdict()
+	if r.out.Verdict.Dead {
+		s = s.Dead()
+		r.out.State = s.Name
 	}
 	if !s.Live() {
 		r.out.Reason = s.String()

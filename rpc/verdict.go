@@ -41,7 +41,7 @@ type Basis = verdict.Basis
 
 // Facts returns the input of a verdict. label returns the name under which the verdict mentions a peer.
 func (a *Agreement) Facts(label func(peer string) string) verdict.Facts {
-	var f verdict.Facts
+	f := verdict.Facts{HasNoRival: a.State != "" && a.Conflict == nil} // only a transaction has a state
 	if a.Basis != nil {
 		f.Basis = *a.Basis
 	}

@@ -11,6 +11,11 @@ import (
 type Facts struct {
 	Nodes   []Node // counted nodes, beginning with the node itself
 	Distant []Node // nodes whose tips only peers relay; they cannot confirm anything, but can raise a doubt
+
+	// whether it is a transaction that no payment on the best chain conflicts with, so that only a stale reward can
+	// exclude it
+	HasNoRival bool
+
 	Basis
 }
 
@@ -142,7 +147,7 @@ func (f Facts) IsEverywhere() bool {
 // Opposite returns the facts about a payment whose rival is described by f. The payment's depth on a node that has not
 // confirmed the rival is taken to be 0.
 func (f Facts) Opposite() Facts {
-	return Facts{opposite(f.Nodes), opposite(f.Distant), f.Basis}
+	return Facts{Nodes: opposite(f.Nodes), Distant: opposite(f.Distant), Basis: f.Basis}
 }
 
 func opposite(nodes []Node) (others []Node) {

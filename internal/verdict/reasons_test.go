@@ -96,3 +96,17 @@ func TestFormatNeededRoundsLargeNumbersDown(t *testing.T) {
 		}
 	}
 }
+
+func TestNoteNamesNoRivalOfPaymentThatNeedsStaleReward(t *testing.T) {
+	for depths, want := range map[string]string{
+		"-6 -6": "ruled out: the block that excludes it is at least 6 deep on all 2 nodes",
+		"-6 3": "not ruled out yet: the block that excludes it is 6 deep on this node, and must be 6 deep on all 2 nodes; " +
+			"b did not confirm that block",
+	} {
+		f := parse(depths, Basis{})
+		f.HasNoRival = true
+		if got := Of(f, Usual).Note; !strings.HasPrefix(got, want) {
+			t.Errorf("%s: %q, want %q", depths, got, want)
+		}
+	}
+}
