@@ -46,7 +46,8 @@ func (n Node) workHeight() uint64 { return *cmp.Or(n.WorkHeight, &n.Height) }
 // excludes it.
 type Basis struct {
 	Final bool `json:"final,omitempty"` // whether the votes have made the deciding block final on this node
-	// whether the node has the headers of a branch with more work that lacks the deciding block
+	// whether the node has the headers of a branch with more work that lacks the deciding block, even if it has postponed
+	// them as too far in the future
 	Outweighed bool `json:"outweighed,omitempty"`
 	// whether the validators have chosen a block on a branch that lacks the deciding block, or that the node has not
 	// received
