@@ -12,10 +12,13 @@ const maxStep = 5_000
 
 // link describes the connection to a peer.
 type link struct {
-	since    chain.Time
-	claimed  bool // whether the peer has claimed a tip on this connection
-	reported bool // whether the peer has handed over its reports, or cannot do so
-	off      bool // whether the peer has announced that it is switching its network off
+	since   chain.Time
+	claimed bool // whether the peer has claimed a tip on this connection
+	off     bool // whether the peer has announced that it is switching its network off
+
+	gossiped bool // whether a block has arrived by gossip on this connection
+	needed   int  // number of the Request that verdicts wait for; 0 if there was none
+	answered int  // highest number of a Request that the peer has answered, or lacks the protocol for
 }
 
 // isFirstClaim reports whether a claim is the first that the peer has made on this connection. l may be nil.
@@ -175,7 +178,7 @@ func (c *Census) hasJoinedOurChain(older, newer tipAt) bool {
 	return !c.isOnOurChain(older.id, older.height) && c.isOnOurChain(newer.id, newer.height)
 }
 
-// Joined records that a peer has connected. Reported must follow.
+// Joined records that a peer has connected.
 func (c *Census) Joined(now chain.Time, p node.Peer) { c.links[p] = &link{since: now} }
 
 // Goodbye records the farewell that a peer sends as it shuts down. Left must follow.

@@ -41,7 +41,7 @@
 //     copied fixture must not wait for the nodes of an earlier test.
 //
 // A miner's blocks from the future are kept after its goodbye. Dropping them would only postpone the reorganisation
-// until its return.
+// until its return. They hold up verdicts while their branch has more work; see Outweighed.
 //
 // # Drivers
 //
@@ -51,6 +51,7 @@
 //   - report connections with Joined, Goodbye, SwitchingOff and Left, and signed claims with Attest;
 //   - call SetLocal and CompareChains before Observe, if the user can have other nodes on the same computer;
 //   - send each Request, call Retry if it fails, and answer those of peers with Handover;
+//   - call Settled, HeadersArrived and BlockGossiped, if gossip can be lost while a connection is new;
 //   - pass incoming reports to Screen, verify the signatures of the rest, and pass the valid ones to Accept;
 //   - publish the reports that Tick, Accept and Withdraw return, and sign those on its own node.
 //
@@ -94,9 +95,9 @@
 // decides which nodes count, and members.go lists them for a verdict. local.go receives the folders of the user's other
 // nodes. folders.go decides which of them would connect, rivals.go which could make this node give up blocks, and
 // forks.go compares their blocks with this node's. exported.go converts the form in which other programs give them.
-// card.go and report.go define what a node publishes, and merge.go what it believes.
+// card.go and report.go define what a node publishes, request.go when it asks, and merge.go what it believes.
 // absence.go decides when a missing node is forgotten.
 // isolation.go covers the time in which the user has switched the network off.
 // workheight.go measures the work of another node's chain in blocks of this node's.
-// outweighed.go finds heavier branches of other nodes that are still being downloaded.
+// outweighed.go finds heavier branches of other nodes that are postponed, or still being downloaded.
 package census

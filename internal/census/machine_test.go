@@ -1,7 +1,6 @@
 package census
 
 import (
-	"slices"
 	"testing"
 
 	"cairn/chain"
@@ -37,46 +36,6 @@ func TestObserveAppliesTheNetwork(t *testing.T) {
 	m.Observe(start, Network{Off: true})
 	if o.member("ann").Rate != nil {
 		t.Error("a node that is switched off still trusts a rate")
-	}
-}
-
-func TestSettledRequestWaitsAndEndsWithItsConnection(t *testing.T) {
-	o := newObserver("self")
-	m := o.machine()
-	m.Joined(o.now, "ann")
-	second := m.Settled("ann")
-	if second.After == 0 || m.Retry(second) == nil {
-		t.Errorf("the second request can overtake the graft, or is not repeated: %+v", second)
-	}
-	m.Left(o.now, "ann", true)
-	if m.Retry(second) != nil {
-		t.Error("it has outlived its connection")
-	}
-}
-
-func TestRequestBelongsToOneConnection(t *testing.T) {
-	o := newObserver("self")
-	m := o.machine()
-	old := m.Joined(o.now, "ann")
-	var pauses []chain.Time
-	for r := old; len(pauses) < 11; r = m.Retry(r) {
-		pauses = append(pauses, r.After)
-	}
-	if !slices.Equal(pauses, []chain.Time{0, 250, 500, 1000, 2000, 4000, 8000, 16_000, 32_000, 60_000, 60_000}) {
-		t.Errorf("pauses %v", pauses)
-	}
-	m.Left(o.now, "ann", true)
-	current := m.Joined(o.now, "ann")
-	o.hear("ann", 1)
-	m.Accept(o.now, Delivery{Answers: old})
-	if m.Retry(old) != nil || !m.Uninformed(o.now) {
-		t.Error("a request has outlived its connection")
-	}
-	ann := newObserver("ann")
-	ann.meet("bob", 1)
-	relay := m.Accept(o.now, m.Screen(o.now, Delivery{ann.machine().Handover(ann.now), current}))
-	if len(relay) != 1 || relay[0].Claim.Peer != "bob" || m.Uninformed(o.now) {
-		t.Errorf("after the handover, it relays %+v; uninformed: %v", relay, m.Uninformed(o.now))
 	}
 }
 

@@ -123,7 +123,7 @@ func (c *Census) newMember(now chain.Time, p node.Peer) Member {
 	}
 	m.Distant = r.State == Active && !m.Counted
 	m.Hidden = c.isolation.hides(r)
-	m.Relayed = !m.Connected && r.isHeard(now) && r.Heard-r.lost > inFlight
+	m.Relayed = !m.Connected && r.isRelayed(now)
 	if c.isAbsent(now, p) && c.canExpire(&m) {
 		m.Expires = max(timeouts.Absence-r.Absent, 1)
 	}
@@ -140,6 +140,9 @@ func (c *Census) newMember(now chain.Time, p node.Peer) Member {
 	}
 	return m
 }
+
+// isRelayed reports whether a node without a connection is heard through other nodes.
+func (r *Record) isRelayed(now chain.Time) bool { return r.isHeard(now) && r.Heard-r.lost > inFlight }
 
 // hasHealedUnheard reports whether a node's note shows that it left the branch of its last claim before it was killed.
 func (c *Census) hasHealedUnheard(r *Record, f neighbour.Folder) bool {
@@ -193,18 +196,4 @@ func hashRate(work chain.Work, in chain.Time) uint64 {
 		return math.MaxUint64
 	}
 	return rate.Uint64()
-}
-
-// Uninformed reports whether a peer that has just connected has yet to hand over its reports. It may know of missing
-// nodes.
-func (c *Census) Uninformed(now chain.Time) bool {
-	for p, l := range c.links {
-		switch {
-		case l.reported:
-		case now-l.since >= timeouts.ClaimFresh: // a peer that withholds its reports must not stop all waits
-		case c.counts(p): // a connection without a claim may not be a node at all
-			return true
-		}
-	}
-	return false
 }

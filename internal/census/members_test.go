@@ -204,25 +204,6 @@ func (c chainWithWork) Best() chain.State {
 	return best
 }
 
-func TestUninformedUntilNewPeerHasReportedOrTakenTooLong(t *testing.T) {
-	for name, c := range map[string]struct {
-		then       func(*observer)
-		uninformed bool
-	}{
-		"no claim":          {func(*observer) {}, false},
-		"a claim":           {func(o *observer) { o.hear("ann", 1) }, true},
-		"and its reports":   {func(o *observer) { o.hear("ann", 1); o.Reported("ann") }, false},
-		"another's reports": {func(o *observer) { o.hear("ann", 1); o.Reported("bob") }, true},
-		"no reports":        {func(o *observer) { o.hear("ann", 1); o.run(timeouts.ClaimFresh) }, false},
-	} {
-		o := newObserver("self").connected()
-		c.then(o)
-		if got := o.Uninformed(o.now); got != c.uninformed {
-			t.Errorf("%s: %v", name, got)
-		}
-	}
-}
-
 func TestMemberIsRelayedOnlyByClaimsAfterItsConnection(t *testing.T) {
 	o := stranger().named()
 	o.meet("ann", 1)

@@ -159,10 +159,3 @@ func (r *Record) mergePause(news *Report) {
 		r.setResumed(0, false)
 	}
 }
-
-// Reported records that a peer has handed over its reports, or lacks the protocol for that.
-func (c *Census) Reported(p node.Peer) {
-	if l := c.links[p]; l != nil {
-		l.reported = true
-	}
-}

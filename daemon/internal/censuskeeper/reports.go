@@ -95,17 +95,36 @@ func (k *Keeper) accept(ctx context.Context, d census.Delivery) (relay []census.
 	return relay
 }
 
-// FetchReports sends a request, and its repetitions if it fails.
+// FetchReports sends a request, and its repetitions if it fails. r may be nil.
 func (k *Keeper) FetchReports(r *census.Request) {
-	for r != nil && k.sleep(r.After) && k.cfg.AwaitNetwork() {
-		if raw, err := k.cfg.Network().FetchReports(k.life, r.Peer); err == nil {
-			k.receiveHandover(r, raw)
-			return
-		}
-		if k.cfg.Loop.Look(func(v eventloop.View) { r = k.In(v).Retry(r) }) != nil {
-			return
-		}
+	for r != nil {
+		r = k.fetchOnce(r)
 	}
+}
+
+// FetchReportsForHeaders must be called before the node accepts an answer with headers; see
+// census.Machine.HeadersArrived. If it fails, it returns a request for FetchReports.
+func (k *Keeper) FetchReportsForHeaders(p node.Peer) (retry *census.Request) {
+	var r *census.Request
+	if k.cfg.Loop.Look(func(v eventloop.View) { r = k.In(v).HeadersArrived(v.Now(), p) }) != nil || r == nil {
+		return nil
+	}
+	return k.fetchOnce(r)
+}
+
+// fetchOnce sends a request, and returns its repetition if one is needed.
+func (k *Keeper) fetchOnce(r *census.Request) (retry *census.Request) {
+	if !k.sleep(r.After) || !k.cfg.AwaitNetwork() {
+		return nil
+	}
+	if raw, err := k.cfg.Network().FetchReports(k.life, r.Peer); err == nil {
+		k.receiveHandover(r, raw)
+		return nil
+	}
+	if k.cfg.Loop.Look(func(v eventloop.View) { retry = k.In(v).Retry(r) }) != nil {
+		return nil
+	}
+	return retry
 }
 
 func (k *Keeper) receiveHandover(r *census.Request, raw []byte) {
