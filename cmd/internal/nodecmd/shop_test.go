@@ -69,23 +69,49 @@ func TestMineGeneratePaysAddressOfPrefundedWallet(t *testing.T) {
 	s.run(0, s.run(0, "", "wallet", "address"), "mine", "generate", "1", "--json")
 }
 
+// addNamedWallet creates a named node that has a wallet, and returns the wallet's path.
+func (s shop) addNamedWallet(name string) string {
+	s.Helper()
+	dir, err := localnode.NamedDir(name)
+	if err != nil {
+		s.Fatal(err)
+	}
+	path := filepath.Join(dir, datadir.Wallet)
+	s.run(0, "", "wallet", "create", "--no-passphrase", "--wallet", path)
+	testfile.Write(s.T, filepath.Join(dir, datadir.HostKey), "")
+	if err := localnode.RecordNetwork(dir, chain.Regtest()); err != nil {
+		s.Fatal(err)
+	}
+	return path
+}
+
+func TestWaitCountsNoCoinsThatRecipientPaysToItself(t *testing.T) {
+	testenv.SkipIfShort(t)
+	testenv.NewHome(t)
+	s := newShop(t, regtest.Config{AutoMine: 6})
+	path := s.addNamedWallet("ben")
+	first := s.run(0, "", "wallet", "address", "--wallet", path)
+	s.run(0, "", "send", first, "5")
+	s.run(0, "", "send", first, "--all", "--yes", "--wallet", path)
+	const missing = "4.00000000 of 9.00000000 CRN are still missing"
+	s.timesOut(missing, first, "9")
+	s.timesOut(missing, first, "9", "--payments")
+	s.timesOut(missing, "ben", "9")
+
+	for _, amount := range []string{"1", "3"} { // the second payment needs the change of the first
+		s.run(0, "", "send", s.run(0, "", "wallet", "address", "--new", "--wallet", path), amount, "--wallet", path)
+		s.timesOut(missing, "ben", "9")
+	}
+	s.run(0, "", "send", "ben", "4")
+	s.run(0, "received 9.00000000 CRN in 2 payments", "wait", "ben", "9")
+}
+
 func TestWaitForNameCountsPaymentsToAllReceivingAddresses(t *testing.T) {
 	testenv.SkipIfShort(t)
 	testenv.NewHome(t)
 	s := newShop(t, regtest.Config{AutoMine: 6})
-	var path string
-	for _, name := range []string{"beef", "ben"} {
-		dir, err := localnode.NamedDir(name)
-		if err != nil {
-			t.Fatal(err)
-		}
-		path = filepath.Join(dir, datadir.Wallet)
-		s.run(0, "", "wallet", "create", "--no-passphrase", "--wallet", path)
-		testfile.Write(t, filepath.Join(dir, datadir.HostKey), "")
-		if err := localnode.RecordNetwork(dir, chain.Regtest()); err != nil {
-			t.Fatal(err)
-		}
-	}
+	s.addNamedWallet("beef")
+	path := s.addNamedWallet("ben")
 	s.run(0, "", "send", "ben", "2")
 	s.run(0, "", "mine", "generate", "30", "--to", "ben") // more than the first page of the history
 	s.run(0, "", "send", chain.Regtest().FormatAddress(chain.Prefunded()[0]), "1", "--wallet", path)

@@ -34,7 +34,7 @@ type addressResult struct {
 	Name     string        `json:"name,omitempty"`
 	Amount   rpc.Amount    `json:"amount,omitempty"` // 0 if any amount suffices
 	Payments []rpc.Account `json:"payments"`         // oldest first, up to the deciding one
-	Total    rpc.Amount    `json:"total"`            // their sum, which is confirmed only if the result is Agreed
+	Total    rpc.Amount    `json:"total"`            // sum of their gains, which is confirmed only if the result is Agreed
 }
 
 // addressWaiter finds the deciding payment again for each query of a Waiter, because payments can be replaced or
@@ -52,8 +52,7 @@ type recipient struct {
 	name      string // "" if the user gave an address
 	isChecked bool   // whether the node has named its network, to which Address belongs
 
-	// returns the addresses whose payments count; if it is nil, all that Address receives counts, also rewards
-	addresses func() ([]string, error)
+	payee payee // if it is nil, the payments and rewards to Address count
 }
 
 func (o *WaitOptions) waitForRecipient(env *cmdutil.Env, args []string, read func(*cmdutil.Env, []string) (recipient, error)) error {
@@ -68,8 +67,8 @@ func (o *WaitOptions) waitForRecipient(env *cmdutil.Env, args []string, read fun
 	defer down()
 	w.HasAnswered = w.HasAnswered || to.isChecked
 	a := &addressWaiter{waiter: w, result: addressResult{Address: to.Address, Name: to.name, Amount: to.Amount, Payments: []rpc.Account{}}}
-	if to.addresses != nil {
-		a.reader = &paymentReader{addresses: to.addresses, histories: map[string]history{}}
+	if to.payee != nil {
+		a.reader = &paymentReader{payee: to.payee, histories: map[string]history{}}
 	}
 	end, err := w.repeat(env.Context(), a.query)
 	if err != nil {
@@ -98,7 +97,7 @@ func (o *WaitOptions) readAddress(env *cmdutil.Env, args []string) (r recipient,
 		return r, err
 	}
 	if o.payments {
-		r.addresses = onlyAddress(r.Address)
+		r.payee = singleAddress(r.Address)
 	}
 	node, err := env.Target().Dial()
 	if err != nil {
@@ -152,7 +151,7 @@ func (a *addressWaiter) queryWithRewards(ctx context.Context, node *rpc.Client) 
 			return WaitResult{}, err
 		}
 		for _, last = range page {
-			if last.Received > 0 {
+			if gain(last) > 0 {
 				received = append(received, last)
 			}
 		}
@@ -174,7 +173,7 @@ func (r *addressResult) withPayments(newestFirst []rpc.Account) addressResult {
 	next := addressResult{Address: r.Address, Name: r.Name, Amount: r.Amount, Payments: []rpc.Account{}}
 	for _, p := range slices.Backward(newestFirst) {
 		next.Payments = append(next.Payments, p)
-		if next.Total += p.Received; next.Total >= next.Amount {
+		if next.Total += gain(p); next.Total >= next.Amount {
 			next.Deciding = &p.Tx
 			break
 		}
@@ -257,7 +256,7 @@ func (a *addressWaiter) show(what string, newestFirst []rpc.Account) {
 		newestFirst = newestFirst[:fewPayments]
 	}
 	for _, p := range slices.Backward(newestFirst) {
-		a.waiter.Note(fmt.Sprintf("%s: %v CRN in %v%s", what, p.Received, p.Tx, cmdutil.Unless(!isReward(p), " (mining reward)")))
+		a.waiter.Note(fmt.Sprintf("%s: %v CRN in %v%s", what, gain(p), p.Tx, cmdutil.Unless(!isReward(p), " (mining reward)")))
 	}
 }
 

@@ -10,13 +10,33 @@ import (
 	"cairn/rpc"
 )
 
-// paymentReader reads the payments to some addresses, without mining rewards. A miner's address can have millions of
-// those, so it reads each history only back to the previous call. Only the newest pages include rewards, because
-// one of them may mark how far that call has read.
+// paymentReader reads the payments to a payee, without mining rewards. A miner's address can have millions of those, so
+// it reads each history only back to the previous call. Only the newest pages include rewards, because one of them may
+// mark how far that call has read.
 type paymentReader struct {
-	addresses func() ([]string, error) // called for each query, because a wallet gets new addresses
+	payee     payee
 	histories map[string]history
 }
+
+// A payee owns one address, or a wallet.
+type payee interface {
+	// addresses returns those at which it expects payments. It is called for each query, because a wallet gets new ones.
+	addresses() ([]string, error)
+	// complete adds the amounts that the histories of those addresses lack to their merged payments.
+	complete(ctx context.Context, node *rpc.Client, payments []rpc.Account) ([]rpc.Account, error)
+}
+
+type singleAddress string
+
+func (a singleAddress) addresses() ([]string, error) { return []string{string(a)}, nil }
+
+func (a singleAddress) complete(_ context.Context, _ *rpc.Client, payments []rpc.Account) ([]rpc.Account, error) {
+	return payments, nil
+}
+
+// gain returns the amount that a transaction brings from outside. The payee's own coins do not count again if it moves
+// them, or gets change.
+func gain(p rpc.Account) rpc.Amount { return p.Received - min(p.Spent, p.Received) }
 
 // history is the part of an address's history that has been read.
 type history struct {
@@ -28,9 +48,9 @@ type history struct {
 // that are new since the previous call of read.
 const firstPage = 20
 
-// read returns the payments, newest first. A payment to several of the addresses is listed once.
+// read returns the payments with a gain, newest first. A payment to several of the addresses is listed once.
 func (r *paymentReader) read(ctx context.Context, node *rpc.Client) ([]rpc.Account, error) {
-	addresses, err := r.addresses()
+	addresses, err := r.payee.addresses()
 	if err != nil {
 		return nil, err
 	}
@@ -51,7 +71,8 @@ func (r *paymentReader) read(ctx context.Context, node *rpc.Client) ([]rpc.Accou
 			r.histories[a], all = h, append(all, h.payments...)
 		}
 	}
-	return mergePayments(all), nil
+	all, err = r.payee.complete(ctx, node, mergePayments(all))
+	return slices.DeleteFunc(all, func(p rpc.Account) bool { return gain(p) == 0 }), err
 }
 
 // updated returns the present history of an address, given its first page.
@@ -116,14 +137,13 @@ func (h history) confirmedPayments(confirmations int64) (list []rpc.Account) {
 
 func isReward(p rpc.Account) bool { return p.Position != nil && *p.Position == 0 }
 
-// mergePayments sorts the payments to several addresses, newest first, and sums the entries of each transaction.
+// mergePayments sorts the payments to several addresses, newest first, and sums each transaction's outputs.
 func mergePayments(all []rpc.Account) (merged []rpc.Account) {
 	slices.SortStableFunc(all, func(a, b rpc.Account) int { return compareArrival(b, a) })
 	index := map[chain.Hash]int{}
 	for _, p := range all {
 		if i, seen := index[p.Tx]; seen {
 			merged[i].Received += p.Received
-			merged[i].Spent += p.Spent
 			continue
 		}
 		index[p.Tx], merged = len(merged), append(merged, p)

@@ -37,7 +37,7 @@ func TestPaymentReaderSearchesAgainOnlyAfterManyRewards(t *testing.T) {
 		return page
 	}
 	node := rpc.Dial(f.Addr, rpc.Cookie(filepath.Join(f.Dir, datadir.Cookie)))
-	r := paymentReader{addresses: func() ([]string, error) { return []string{"miner"}, nil }, histories: map[string]history{}}
+	r := paymentReader{payee: singleAddress("miner"), histories: map[string]history{}}
 	for _, mined := range []uint64{5 * historyPage, firstPage - 1, firstPage, historyPage, 2 * historyPage} {
 		tip += mined
 		hasSearched = false
