@@ -28,7 +28,7 @@ import (
 )
 
 var (
-	seedsFlag    = flag.String("seeds", "", "run these `SEEDS` on real nodes, such as 1..40 or 3,17 or u1..40 or n5 (root only)")
+	seedsFlag    = flag.String("seeds", "", "run these `SEEDS` on real nodes, such as 1..40 or 3,17 or u1..40 or n5 or b2 (root only)")
 	jobsFlag     = flag.Int("jobs", 2*runtime.NumCPU(), "the number of small networks that run at the same time")
 	outFlag      = flag.String("out", os.TempDir(), "keep the logs of failed seeds below this `DIRECTORY`")
 	keepFlag     = flag.Bool("keep", false, "also keep the logs of seeds that pass")
@@ -105,6 +105,8 @@ func parseSeeds(text string) (plans []plan, err error) {
 			prefix, draw = userPrefix, drawUserPlan
 		case strings.HasPrefix(part, namedPrefix):
 			prefix, draw = namedPrefix, drawNamedPlan
+		case strings.HasPrefix(part, bridgePrefix):
+			prefix, draw = bridgePrefix, drawBridgePlan
 		}
 		from, to, isRange := strings.Cut(part[len(prefix):], "..")
 		if !isRange {
@@ -136,6 +138,8 @@ func runPlan(ctx context.Context, t *testing.T, p plan, program string, total *s
 		r.playNamed(program)
 	case p.User:
 		r.playUser(program)
+	case p.Bridge:
+		r.playBridge(program)
 	default:
 		r.setUp(program)
 		r.play()

@@ -25,6 +25,8 @@ type plan struct {
 	OneAccount bool // whether a user's nodes share a home directory, and so know of each other
 	Episodes   []episode
 
+	Bridge bool // whether the last node links two groups, in place of Rounds
+
 	// A plan for named nodes has only Seed and these fields.
 	Network string // on which most of them are
 	Actions []action
@@ -238,6 +240,8 @@ func (p *plan) label() string {
 		return fmt.Sprint(namedPrefix, p.Seed)
 	case p.User:
 		return fmt.Sprint(userPrefix, p.Seed)
+	case p.Bridge:
+		return fmt.Sprint(bridgePrefix, p.Seed)
 	}
 	return fmt.Sprint(p.Seed)
 }
@@ -248,6 +252,8 @@ func (p *plan) String() string {
 		return p.describeNamed()
 	case p.User:
 		return p.describeUser()
+	case p.Bridge:
+		return p.describeBridge()
 	}
 	how := "--peer"
 	if p.Invite {

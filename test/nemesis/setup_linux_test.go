@@ -23,8 +23,16 @@ const (
 	measuring = 8 * time.Second // twice the time that a miner needs to measure and state its hash rate
 )
 
-// setUp creates the computers, the network file and the wallets, and starts the nodes.
+// setUp creates the computers, and starts their nodes.
 func (r *run) setUp(program string) {
+	r.createComputers(program)
+	for _, n := range r.nodes {
+		r.launch(n)
+	}
+}
+
+// createComputers creates the computers, with the network file and the shop's wallet.
+func (r *run) createComputers(program string) {
 	dir := r.t.TempDir()
 	r.program = program
 	for _, host := range labtest.NewLAN(r.t, labtest.PrivateSubnet, len(r.plan.Peers)) {
@@ -32,11 +40,13 @@ func (r *run) setUp(program string) {
 	}
 	r.createNetwork()
 	r.createShop()
-	for _, n := range r.nodes {
-		n.prepare("wallet", "create", "--no-passphrase", r.network)
-		n.args = r.nodeArgs(n)
-		n.start()
-	}
+}
+
+// launch gives a node a wallet, and starts it for the first time.
+func (r *run) launch(n *node) {
+	n.prepare("wallet", "create", "--no-passphrase", r.network)
+	n.args = r.nodeArgs(n)
+	n.start()
 }
 
 // addNode adds a node that is not running yet, with its home below dir.
