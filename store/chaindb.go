@@ -13,7 +13,8 @@ import (
 	"cairn/node"
 )
 
-// ErrClosed is returned by all methods after Close has been called.
+// ErrClosed is returned by the methods that read or write the database, after Close has been called. Stats, Why and
+// Close do not return it.
 var ErrClosed = errors.New("the store is closed")
 
 // MaxNamed is the maximum size in bytes of a value that Put stores.
@@ -121,10 +122,10 @@ func (db *chainDB) writeAndRefresh(change *batch) error {
 	return db.refreshSnapshot()
 }
 
-// Commit writes steps in order. They are durable when Commit returns nil. If the error wraps ErrLogic, nothing was
-// written. Commit merges the steps into their net effect and writes it in one transaction. If that is impossible
-// because the effect is too large, Commit uses several transactions, and never splits a step between them. A crash or
-// an error between two of them leaves a shorter, but valid chain.
+// Commit writes steps in order. They are durable when Commit returns nil, unless all have SyncLater. If the error wraps
+// ErrLogic, nothing was written. Commit merges the steps into their net effect and writes it in one transaction. If
+// that is impossible because the effect is too large, Commit uses several transactions, and never splits a step between
+// them. A crash or an error between two of them leaves a shorter, but valid chain.
 func (db *chainDB) Commit(steps ...node.Step) error {
 	return db.whileOpen(func() error {
 		db.writing.Lock()
@@ -150,6 +151,9 @@ func (db *chainDB) commit(steps []node.Step) error {
 		return err
 	}
 	n, err := db.write(p.batches)
+	if err == nil && slices.ContainsFunc(steps, func(s node.Step) bool { return !s.SyncLater }) {
+		err = db.kv.syncDrive()
+	}
 	if n > 0 {
 		db.recordMoves(p.moves[:p.movesUpTo[n-1]])
 	}
@@ -271,9 +275,15 @@ func (db *chainDB) Put(name string, value []byte) error {
 	return db.whileOpen(func() error {
 		db.writing.Lock()
 		defer db.writing.Unlock()
-		return db.writeAndRefresh(change)
+		if err := db.writeAndRefresh(change); err != nil {
+			return err
+		}
+		return db.kv.syncDrive()
 	})
 }
+
+// SyncDrive makes the steps durable that were committed with SyncLater.
+func (db *chainDB) SyncDrive() error { return db.whileOpen(db.kv.syncDrive) }
 
 // Broken returns a channel that is closed when the store can no longer write. This happens if a flush or a background
 // task of the database fails, or if the data folder is gone. The method Why returns the reason. Without this channel,

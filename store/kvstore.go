@@ -13,8 +13,10 @@ type kvStore interface {
 	// hold returns a snapshot that several goroutines may read. The caller must call end exactly once, when no
 	// goroutine reads the snapshot any more.
 	hold() (s snapshot, end func())
-	// write applies a batch atomically. The changes are durable when write returns nil.
+	// write applies a batch atomically. The changes have reached the drive when write returns nil.
 	write(*batch) error
+	// syncDrive makes all writes durable that may still be in the drive's own cache.
+	syncDrive() error
 	// verify returns an error if a file of the database is damaged. It reads all of them.
 	verify() error
 	// batchLimit returns the maximum size of a batch.

@@ -65,6 +65,8 @@ func (t *tree) batchLimit() batchSize { return batchSize{math.MaxInt64, math.Max
 
 func (t *tree) verify() error { return nil }
 
+func (t *tree) syncDrive() error { return nil }
+
 func (t *tree) close() error { return nil }
 
 func (t *tree) snapshot() *treeSnapshot {
