@@ -7,6 +7,7 @@ import (
 	"io"
 	"math"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -396,6 +397,23 @@ func TestScreenClosesAtRequestedConfirmationDepth(t *testing.T) {
 		}
 		if strings.Contains(kept.String(), "node1 → node2") != (chapter != split) {
 			t.Errorf("chapter %d: the terminal keeps %q", chapter, kept.String())
+		}
+	}
+}
+
+func TestScreenHasNoColoursWithAnyValueOfNoColor(t *testing.T) {
+	colour := regexp.MustCompile(`\x1b\[(\d+;)*[349][0-8][;m]`)
+	t.Setenv("TERM", "xterm-256color")
+	t.Setenv("TTY_FORCE", "1") // lets Bubble Tea treat the buffer as a terminal
+	for _, value := range []string{"", "1", "yes", "0"} {
+		t.Setenv("NO_COLOR", value)
+		var out strings.Builder
+		s := &screen{title: "watch", until: condition{depth: 2}, source: story(t, true, 3, calm).source, result: io.Discard}
+		if err := live(t.Context(), s, tea.WithInput(nil), tea.WithOutput(&out), tea.WithWindowSize(80, 24)); err != nil {
+			t.Fatal(err)
+		}
+		if got := colour.FindString(out.String()); (got != "") != (value == "") {
+			t.Errorf("NO_COLOR=%s: the first colour is %q", value, got)
 		}
 	}
 }

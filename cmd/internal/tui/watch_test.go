@@ -209,3 +209,16 @@ func TestWatchShowsPaymentFromBeforeRestart(t *testing.T) {
 	w.watchScript("--until 6", func() { w.mine(3, "", 0, 1) }).Expect(t, cmdutil.ExitOK, "ben 6")
 	w.expectToAwaitNext("--until 6") // by now, it is too deep to be the awaited one
 }
+
+// A script takes the exit code 1 for a payment that is ruled out.
+func TestWatchExitsLikeWaitOnWrongCommandLine(t *testing.T) {
+	run := cmdtest.InEmptyHome(t)
+	id := cmdtest.ID("tx").String()
+	for _, args := range [][]string{{id, "--node", "nobody"}, {""}, {id, "--unknown"}, {id, "--config", "missing.toml"}} {
+		watch := run(append([]string{"watch", "--until", "6"}, args...)...)
+		wait := run(append([]string{"wait"}, args...)...)
+		if watch.Code != wait.Code || watch.Code == cmdutil.ExitFailure {
+			t.Errorf("%q: watch exits with %d, and wait with %d: %s", args, watch.Code, wait.Code, watch.Err)
+		}
+	}
+}
