@@ -272,7 +272,7 @@ func TestKilledLabCanBeResumed(t *testing.T) {
 		t.Fatalf("resume: %v", err)
 	}
 	end(t, again)
-	if last, err := lastLab(dir); err != nil || last.Nodes[0].RPC != again.Nodes[0].RPC {
+	if last, err := Last(dir); err != nil || last.Nodes[0].RPC != again.Nodes[0].RPC {
 		t.Errorf("the plan lacks the last address, %s: %+v, %v", again.Nodes[0].RPC, last, err)
 	}
 	plan(t, dir, 1)

@@ -41,6 +41,7 @@ func TestPaymentProofVerifiesWithHeadersOnly(t *testing.T) {
 		says string
 	}{
 		"another transaction": {[]string{proof, "--txid", strings.Repeat("0", 64)}, 1, "does not include"},
+		"an empty id":         {[]string{proof, "--txid", ""}, 64, "not an id"},
 		"a bent proof":        {[]string{bent}, 1, "proof"},
 		"no proof":            {[]string{"paid.prof"}, 64, "neither a file nor a proof"},
 		"no file of headers":  {[]string{proof, "--headers", "chain.header"}, 2, "no such file"},

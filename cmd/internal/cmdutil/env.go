@@ -52,3 +52,7 @@ func (env *Env) WithContext(ctx context.Context) *Env {
 
 // IsSet reports whether the user has set a flag, on the command line, in the environment or in the config file.
 func (env *Env) IsSet(flag string) bool { return env.Origin(flag) != FromDefault }
+
+// IsTyped reports whether a flag is on the command line. A command refuses such a flag if it cannot follow it, but
+// ignores a setting, which may be meant for other command lines.
+func (env *Env) IsTyped(flag string) bool { return env.Origin(flag) == FromCommandLine }

@@ -88,11 +88,14 @@ func (env *Env) ArgumentFor(flag string, args []string) error {
 	if len(args) == 0 {
 		return nil
 	}
-	if env.Origin(flag) == FromCommandLine {
+	if env.IsTyped(flag) {
 		return Usagef("%q and --%s set the same value: give only one of them", args[0], flag)
 	}
+	f := env.flags.Lookup(flag)
+	f.Changed = false // forget any setting, so that the value counts as typed, also for CommandLineFlags
+	delete(f.Annotations, comesFrom)
 	if err := env.flags.Set(flag, args[0]); err != nil {
-		return Usagef("%w", badValue(strings.ToUpper(flag), env.flags.Lookup(flag), args[0]))
+		return Usagef("%w", badValue(strings.ToUpper(flag), f, args[0]))
 	}
 	return nil
 }

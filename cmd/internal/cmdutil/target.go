@@ -97,15 +97,24 @@ func (env *Env) resolveForAdvice() {
 	}
 }
 
-// checkSelection refuses --node and --dir if the command would ignore them.
+// ownNetwork lists the commands that build a network from their own flags, so that --network would seem to choose its
+// rules. For commands that take a scenario, or no network at all, it only selects the config file.
+var ownNetwork = []string{"cairn lab up", "cairn sim race", "cairn sim selfish", "cairn sim stale"}
+
+// checkSelection refuses the flags that select a node or a network if the command would ignore them.
 func (env *Env) checkSelection() error {
 	r := env.Request()
 	usesLab := env.cmd.LocalNonPersistentFlags().Lookup(r.Lab.Flag) != nil ||
 		slices.Contains([]string{"cairn course join", "cairn watch"}, r.Command)
+	isRegtest := r.Command == "cairn regtest"
 	switch {
+	case r.HasTypedNetwork() && slices.Contains(ownNetwork, r.Command):
+		return Usagef("%s creates its own network: omit --network and --network-file", r.Command)
+	case isRegtest && (r.NetworkFile.IsTyped() || r.Network.IsTyped() && r.Network.Value != "regtest"):
+		return Usagef("%s runs only network regtest: for another one, use `cairn node start`", r.Command)
 	case r.Name.Value == "" && r.Lab.IsTyped() && !usesLab:
 		return Usagef("--dir selects a lab: select one of its nodes with --node")
-	case r.Name.Value != "" && (target.OfLabOrSim(r.Command) || r.Command == target.Foreground):
+	case r.Name.Value != "" && (target.OfLabOrSim(r.Command) || r.Command == target.Foreground || isRegtest):
 		return Usagef("%s does not accept --node: only commands that query a node do, like `cairn status --node %s`", r.Command, r.Name.Value)
 	}
 	return nil

@@ -189,7 +189,7 @@ func (o *verifyProofOptions) run(env *cmdutil.Env, args []string) error {
 	if err != nil {
 		return cmdutil.NegativeResult(fmt.Errorf("invalid proof: %w", err))
 	}
-	if o.txid != "" {
+	if o.txid != "" || env.IsTyped("txid") { // an unset variable must not switch the check off
 		id, err := env.ResolveID(o.txid)
 		if err != nil {
 			return err

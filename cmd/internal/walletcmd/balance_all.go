@@ -68,6 +68,9 @@ func showAll(env *cmdutil.Env, gap uint32) error {
 	if t.Wallet.IsTyped() {
 		return cmdutil.Usagef("--all shows the wallets of your nodes, and --wallet selects one file: omit one of them")
 	}
+	if t.RPC.IsTyped() {
+		return cmdutil.Usagef("--all asks your nodes on this computer, and --rpc selects one node: omit one of them")
+	}
 	p, err := t.Params()
 	if err != nil {
 		return err

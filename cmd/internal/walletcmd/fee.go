@@ -34,10 +34,13 @@ func (o *feeOptions) addFlags(cmd *cobra.Command) {
 	f.BoolVar(&o.allowHigh, "allow-high-fee", false, "allow a fee above 10 % of the amount")
 }
 
-// feeRate returns the fee rate that --fee-rate sets. If the flag is not set, feeRate returns the node's estimate. The
-// result is never below the current minimum of the node's mempool.
+// hasFixedRate reports whether --fee-rate applies. A typed --within overrides a rate from the settings.
+func hasFixedRate(env *cmdutil.Env) bool { return env.IsSet("fee-rate") && !env.IsTyped("within") }
+
+// feeRate returns the fee rate that --fee-rate sets, or else the node's estimate. The result is never below the current
+// minimum of the node's mempool.
 func (o *feeOptions) feeRate(env *cmdutil.Env, node *rpc.Client) (chain.Amount, error) {
-	if !env.IsSet("fee-rate") {
+	if !hasFixedRate(env) {
 		return estimateFeeRate(env.Context(), node, o.within)
 	}
 	info, err := cmdutil.Call[rpc.PoolInfo](env.Context(), node, "getmempoolinfo")
@@ -49,7 +52,7 @@ func (o *feeOptions) feeRate(env *cmdutil.Env, node *rpc.Client) (chain.Amount, 
 
 // paysForAncestors reports whether a fee also covers what the payment's unconfirmed ancestors lack. A rate that the
 // user has given applies only to the payment's own size.
-func (s *spender) paysForAncestors() bool { return !s.env.IsSet("fee-rate") }
+func (s *spender) paysForAncestors() bool { return !hasFixedRate(s.env) }
 
 // estimateFeeRate returns the fee rate at which the node expects a payment to be confirmed within the given number of
 // blocks.

@@ -388,3 +388,39 @@ func TestSendPaysNoMoreForDistantTarget(t *testing.T) {
 		}
 	}
 }
+
+func TestSendRefusesFlagsThatItWouldIgnore(t *testing.T) {
+	f, _ := cmdtest.NewFakeNodeWithCoins(t, cmdtest.Coin("a", 150))
+	acceptPayment(t, f)
+	to := cmdtest.OtherAddress()
+	cmdtest.ExpectFailures(t, func(args ...string) cmdtest.Result { return f.Run(t, args...) }, []cmdtest.Failure{
+		{"send cairn:" + to + "?amount=1.5 --all --yes", cmdutil.ExitFailure, []string{"asks for 1.50000000 CRN, not for all"}},
+		{"send " + to + " 5 --nodes quorum", cmdutil.ExitFailure, []string{"add --wait"}},
+		{"send " + to + " 5 --timeout 1m", cmdutil.ExitFailure, []string{"add --wait"}},
+		{"send " + to + " 5 --sign-only --wait 3", cmdutil.ExitFailure, []string{"nothing to wait for"}},
+		{"send " + to + " 5 --fee-rate 3000 --within 1", cmdutil.ExitFailure, []string{"both set the fee"}},
+		{"bump " + cmdtest.ID("tx").String() + " --fee-rate 3000 --within 1", cmdutil.ExitFailure, []string{"both set the fee"}},
+		{"send " + to + " 5 --node=", cmdutil.ExitFailure, []string{"--node is empty"}},
+		{"send " + to + " 5 --wallet=", cmdutil.ExitFailure, []string{"--wallet is empty"}},
+		{"wallet balance --all --rpc 127.0.0.1:1", cmdutil.ExitFailure, []string{"--rpc selects one node"}},
+	})
+	expectSent(t, f, 0)
+
+	t.Setenv("CAIRN_NODES", "quorum") // a setting is meant for the commands that wait
+	f.Run(t, "send", "cairn:"+to, "--all", "--dry-run").Expect(t, cmdutil.ExitOK)
+	f.Run(t, "send", to, "5", "--wait", "0", "--timeout", "1m").Expect(t, cmdutil.ExitOK)
+	expectSent(t, f, 1)
+}
+
+func TestSendPrefersTypedWithinToFeeRateOfSettings(t *testing.T) {
+	f, _ := cmdtest.NewFakeNodeWithCoins(t, cmdtest.Coin("a", 150))
+	rate := func(flags ...string) uint64 {
+		args := append([]string{"send", cmdtest.OtherAddress(), "5", "--dry-run", "--json"}, flags...)
+		return cmdtest.DecodeOK[payment](t, f.Run(t, args...)).FeeRate
+	}
+	estimate := rate()
+	t.Setenv("CAIRN_FEE_RATE", "77000")
+	if set, typed := rate(), rate("--within", "2"); set != 77000 || typed != estimate {
+		t.Errorf("pays %d without --within, and %d with it; the estimate is %d", set, typed, estimate)
+	}
+}

@@ -11,6 +11,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/target"
 	"cairn/cmd/internal/walletview"
 	"cairn/rpc"
 	"cairn/wallet"
@@ -44,6 +45,9 @@ type spender struct {
 // withSpender opens the wallet, locks it, reads it and calls do. The lock prevents other programs from spending the
 // same coins at the same time. With --dry-run, the wallet is not locked. For read, see walletview.Options.Use.
 func (o *spendOptions) withSpender(env *cmdutil.Env, read func(*walletview.View) error, do func(*spender) error) error {
+	if err := checkSpendFlags(env); err != nil {
+		return err
+	}
 	w, err := o.Open(env)
 	if err != nil {
 		return err
@@ -66,6 +70,21 @@ func (o *spendOptions) withSpender(env *cmdutil.Env, read func(*walletview.View)
 		return err
 	}
 	return do(&spender{o, v, env})
+}
+
+// checkSpendFlags refuses flags that a payment would ignore. An empty one, as from a script's unset variable, would let
+// the default wallet pay.
+func checkSpendFlags(env *cmdutil.Env) error {
+	if env.IsTyped("fee-rate") && env.IsTyped("within") {
+		return cmdutil.Usagef("--fee-rate and --within both set the fee: omit one of them")
+	}
+	r := env.Request()
+	for _, payer := range []target.Setting{r.Name, r.DataDir, r.Wallet} {
+		if payer.IsTyped() && payer.Value == "" {
+			return cmdutil.Usagef("--%s is empty, so nothing was sent: give it a value, or omit it", payer.Flag)
+		}
+	}
+	return nil
 }
 
 // writeMode returns whether a reading must write the wallet's files. If so, the wallet must be locked.
