@@ -52,14 +52,9 @@ func (d *Daemon) setInitialSync(running bool) {
 	}
 }
 
-// SubmitTx returns nil only after the transaction has been written to disk. With Config.AutoMine, it also waits for
-// the attempt to mine the blocks that confirm the transaction.
-func (nb nodeBackend) SubmitTx(ctx context.Context, tx *chain.Tx) error {
-	return nb.SubmitTxs(ctx, []*chain.Tx{tx})[0]
-}
-
-// SubmitTxs implements rpc.GroupSubmitter. It waits until admitOwnPayments has processed the payments, and publishes
-// the accepted ones. Each caller publishes its own, so that waiting for the rate limit does not delay the next group.
+// SubmitTxs waits until admitOwnPayments has processed the payments and written them to disk, and publishes the
+// accepted ones. Each caller publishes its own, so that waiting for the rate limit does not delay the next group. With
+// Config.AutoMine, it also waits for the attempt to mine the blocks that confirm them.
 func (nb nodeBackend) SubmitTxs(ctx context.Context, txs []*chain.Tx) []error {
 	results, err := nb.d.submitted.admitPayments(ctx, node.Self, txs)
 	if err != nil {

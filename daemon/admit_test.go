@@ -13,7 +13,6 @@ import (
 	"cairn/chain/chaintest"
 	"cairn/daemon"
 	"cairn/node"
-	"cairn/rpc"
 	"cairn/store"
 )
 
@@ -36,7 +35,7 @@ func forge(tx *chain.Tx) *chain.Tx {
 }
 
 func (tn *testNode) submitAll(txs []*chain.Tx) []error {
-	return tn.Node.(rpc.GroupSubmitter).SubmitTxs(tn.t.Context(), txs)
+	return tn.Node.SubmitTxs(tn.t.Context(), txs)
 }
 
 func TestGroupOfPaymentsHasSameResultsAsSingleCalls(t *testing.T) {
@@ -49,7 +48,7 @@ func TestGroupOfPaymentsHasSameResultsAsSingleCalls(t *testing.T) {
 	accepted := []bool{false, true, true, true, true, true, true, false, false, true, false, false}
 	single, grouped := start(t, p), start(t, p)
 	for i, got := range grouped.submitAll(txs) {
-		want := single.Node.SubmitTx(t.Context(), txs[i])
+		want := single.submitTx(t.Context(), txs[i])
 		if fmt.Sprint(got) != fmt.Sprint(want) || accepted[i] != (got == nil) {
 			t.Errorf("payment %d: %v in a group, and %v alone", i, got, want)
 		}
@@ -109,7 +108,7 @@ func TestForgedPaymentsAmongConcurrentOnesFailAlone(t *testing.T) {
 				if got := a.GossipTx(t.Context(), from, tx); got != want {
 					t.Errorf("payment %d from the %s peer: verdict %v", i, from, got)
 				}
-			} else if err := a.Node.SubmitTx(t.Context(), tx); chain.KindOf(err) != kind {
+			} else if err := a.submitTx(t.Context(), tx); chain.KindOf(err) != kind {
 				t.Errorf("payment %d from the %s user: %v", i, from, err)
 			}
 			e, pooled := a.Node.PoolTx(tx.ID())

@@ -92,7 +92,7 @@ func TestFullPaymentSlotsAreReusedOnceSettled(t *testing.T) {
 	}
 	a.generate(1)
 	refused := next()
-	if err := a.Node.SubmitTx(t.Context(), refused); err == nil || !strings.Contains(err.Error(), "wait for further blocks") {
+	if err := a.submitTx(t.Context(), refused); err == nil || !strings.Contains(err.Error(), "wait for further blocks") {
 		t.Fatalf("with all slots in use, the result is %v", err)
 	}
 	a.generate(50)

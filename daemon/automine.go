@@ -77,7 +77,7 @@ func (d *Daemon) mineAutomaticBlock(ctx context.Context, template *chain.Block) 
 	return err == nil, err
 }
 
-// PauseAutomaticBlocks implements rpc.AutoMiner.
+// PauseAutomaticBlocks implements rpc.Mining.
 func (nb nodeBackend) PauseAutomaticBlocks(ctx context.Context) (resume func(withhold []chain.Hash) error, err error) {
 	if nb.d.auto == nil {
 		return func([]chain.Hash) error { return nil }, nil

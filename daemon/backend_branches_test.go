@@ -50,14 +50,13 @@ func TestSubmittedHeadersAreKnownBeforeTheirBlocks(t *testing.T) {
 	ids := b.generate(3)
 	s := b.snapshot()
 	defer s.Close()
-	taker := a.Node.(rpc.HeaderTaker)
 	var e node.Entry
 	var err error
 	for _, id := range ids {
 		if e, err = s.Entry(id); err != nil {
 			t.Fatal(err)
 		}
-		if err := taker.SubmitHeader(t.Context(), e.Header); err != nil {
+		if err := a.Node.SubmitHeader(t.Context(), e.Header); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -72,7 +71,7 @@ func TestSubmittedHeadersAreKnownBeforeTheirBlocks(t *testing.T) {
 		t.Errorf("the genesis: %+v, %v", known, err)
 	}
 	e.Header.Bits++
-	if err := taker.SubmitHeader(t.Context(), e.Header); chain.KindOf(err) == "" {
+	if err := a.Node.SubmitHeader(t.Context(), e.Header); chain.KindOf(err) == "" {
 		t.Errorf("an invalid header: %v", err)
 	}
 }
@@ -85,7 +84,7 @@ func TestPreferredTipSurvivesRestart(t *testing.T) {
 	second := a.generate(1)[0]
 	a.reconsider(first)
 	for _, id := range []chain.Hash{second, first, second} {
-		if err := a.Node.(rpc.Chooser).Prefer(t.Context(), id); err != nil {
+		if err := a.Node.Prefer(t.Context(), id); err != nil {
 			t.Fatal(err)
 		}
 		if tip := a.tip(); tip.ID != id {

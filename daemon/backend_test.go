@@ -21,7 +21,7 @@ func TestSubmitDetectsDuplicateAndConflictingPayments(t *testing.T) {
 	for range 2 {
 		a.submit(first)
 	}
-	if err := a.Node.SubmitTx(t.Context(), rival); chain.KindOf(err) != mempool.Conflict {
+	if err := a.submitTx(t.Context(), rival); chain.KindOf(err) != mempool.Conflict {
 		t.Errorf("a second spend for less: %v", err)
 	}
 	errs := a.Node.TryTxs(t.Context(), []*chain.Tx{first, rival, pay(p, 1, 1000, 2)})
@@ -30,7 +30,7 @@ func TestSubmitDetectsDuplicateAndConflictingPayments(t *testing.T) {
 	}
 	forged := pay(p, 3, 1000, 1)
 	forged.Inputs[0].Sig[0] ^= 1
-	if err := a.Node.SubmitTx(t.Context(), forged); chain.KindOf(err) != chain.BadSignature {
+	if err := a.submitTx(t.Context(), forged); chain.KindOf(err) != chain.BadSignature {
 		t.Errorf("a forged payment: %v", err)
 	}
 	if by, ok := a.Node.PoolSpender(chaintest.Funds(p, 0).OutPoint); !ok || by != first.ID() {
@@ -41,7 +41,7 @@ func TestSubmitDetectsDuplicateAndConflictingPayments(t *testing.T) {
 	}
 	gone, leave := context.WithCancel(t.Context())
 	leave()
-	if err := a.Node.SubmitTx(gone, pay(p, 4, 1000, 1)); err != nil && !errors.Is(err, context.Canceled) {
+	if err := a.submitTx(gone, pay(p, 4, 1000, 1)); err != nil && !errors.Is(err, context.Canceled) {
 		t.Errorf("a cancelled call returned %v", err)
 	}
 }

@@ -18,7 +18,10 @@ import (
 
 // Timeline returns the blocks, payments and tip changes that were recorded since an earlier call, which returned the
 // given cursor.
-func (nb nodeBackend) Timeline(cursor string) (rpc.Timeline, error) {
+func (nb nodeBackend) Timeline(cursor string, txs int) (rpc.Timeline, error) {
+	if txs != rpc.AllTxs {
+		return nb.limitedTimeline(cursor, txs)
+	}
 	t, err := nb.timelineSince(cursor, true)
 	t.Conflicts = nil
 	return t, err

@@ -10,7 +10,7 @@ import (
 
 func (tn *testNode) timeline(cursor string) rpc.Timeline {
 	tn.t.Helper()
-	t, err := tn.Node.Timeline(cursor)
+	t, err := tn.Node.Timeline(cursor, rpc.AllTxs)
 	if err != nil {
 		tn.t.Fatal(err)
 	}

@@ -12,12 +12,12 @@ import (
 	"cairn/store"
 )
 
-// maxOwnSearch is the number of the newest payments among which LimitedTimeline searches for the user's own. It bounds
+// maxOwnSearch is the number of the newest payments among which limitedTimeline searches for the user's own. It bounds
 // the time that the call takes in the event loop.
 const maxOwnSearch = 4096
 
-// LimitedTimeline implements rpc.TimelineLimiter.
-func (nb nodeBackend) LimitedTimeline(cursor string, most int) (rpc.Timeline, error) {
+// limitedTimeline is Timeline for a limited number of transactions.
+func (nb nodeBackend) limitedTimeline(cursor string, most int) (rpc.Timeline, error) {
 	t, err := nb.timelineSince(cursor, false)
 	if err != nil {
 		return t, err

@@ -10,7 +10,7 @@ import (
 
 func (tn *testNode) limitedTimeline(cursor string, txs int) rpc.Timeline {
 	tn.t.Helper()
-	t, err := tn.Node.(rpc.TimelineLimiter).LimitedTimeline(cursor, txs)
+	t, err := tn.Node.Timeline(cursor, txs)
 	if err != nil {
 		tn.t.Fatal(err)
 	}

@@ -3,9 +3,7 @@ package daemon
 import (
 	"context"
 
-	"cairn/daemon/internal/metrics"
 	"cairn/rpc"
-	"cairn/store"
 )
 
 // Logs enables and disables categories of debug messages in the log.
@@ -25,25 +23,12 @@ func (c controlBackend) Refuses() error {
 	return c.d.diskFullError()
 }
 
-func (c controlBackend) Due() *rpc.Due {
-	s, ok := c.d.disk.(metrics.Flusher)
-	if !ok {
-		return nil
-	}
-	is := s.Due()
-	return &rpc.Due{Blocks: is.Blocks, Bytes: is.Bytes, Flushes: is.Flushes, Failures: is.Failures, Seconds: is.Took.Seconds()}
+func (c controlBackend) FlushStats() rpc.Due {
+	s := c.d.disk.FlushStats()
+	return rpc.Due{Blocks: s.Blocks, Bytes: s.Bytes, Flushes: s.Flushes, Failures: s.Failures, Seconds: s.Took.Seconds()}
 }
 
-func (c controlBackend) DiskBytes() int64 {
-	switch s := c.d.disk.(type) {
-	case metrics.Sizer:
-		is := s.Stats()
-		return is.TreeBytes + is.LogBytes
-	case *store.Memory:
-		return s.Size()
-	}
-	return 0
-}
+func (c controlBackend) DiskBytes() int64 { return c.d.disk.Size() }
 
 func (c controlBackend) Logged() map[string]bool {
 	if c.d.cfg.Logs == nil {

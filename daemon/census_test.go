@@ -83,7 +83,7 @@ func (c *classroom) wantCounted(on *testNode, want int) {
 }
 
 func dismiss(on *testNode, peer string) []string {
-	return on.Backend.Network.(rpc.Dismisser).Dismiss(peer)
+	return on.Backend.Network.Dismiss(peer)
 }
 
 func TestUnreachablePeerStillCountsTowardAgreement(t *testing.T) {

@@ -89,7 +89,7 @@ func (n heldNode) wantOneTip() {
 func (tn *testNode) announce(length int) []chain.CheckedBlock {
 	blocks := chaintest.Open(tn.Params).Grow(length, "announced", chaintest.Address(1))
 	for _, b := range blocks {
-		if err := tn.Node.(rpc.HeaderTaker).SubmitHeader(tn.t.Context(), b.Header()); err != nil {
+		if err := tn.Node.SubmitHeader(tn.t.Context(), b.Header()); err != nil {
 			tn.t.Fatal(err)
 		}
 	}

@@ -2,6 +2,7 @@ package daemon_test
 
 import (
 	"context"
+	"crypto/ed25519"
 	"errors"
 	"fmt"
 	"sync/atomic"
@@ -203,7 +204,8 @@ func TestTipAnnouncementsAwaitingBlocksAreLimited(t *testing.T) {
 			h := chain.Header{Version: 1, Nonce: uint32(i)}
 			waiting.Add(1)
 			go func() {
-				b.GossipTip(t.Context(), crook.self, node.TipClaim{Peer: node.Peer(fmt.Sprint("name ", i)), Header: h, Counter: 1})
+				claim := node.TipClaim{Peer: node.Peer(fmt.Sprint("name ", i)), Header: h, Counter: 1}
+				b.GossipTip(t.Context(), crook.self, claim, make([]byte, ed25519.SignatureSize))
 				waiting.Add(-1)
 			}()
 		}

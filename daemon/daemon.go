@@ -34,7 +34,7 @@ var ErrStopped = eventloop.ErrStopped
 // Daemon is a running node, with its network connections and its miner.
 type Daemon struct {
 	cfg  runConfig
-	disk any // Config.Store, only for its optional methods, which report its size and its failures
+	disk storeStatus // of Config.Store
 	p    *chain.Params
 	log  *slog.Logger
 	*lifetime

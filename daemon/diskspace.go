@@ -32,20 +32,14 @@ func (d *Daemon) watchDisk(wasFull bool) (full bool) {
 	return full
 }
 
-// asyncStore is a store that writes in the background, so a write can fail even if no commit is running.
-type asyncStore interface {
-	Broken() <-chan struct{} // returns a channel that is closed once the store can no longer write
-	Why() error              // returns the reason why the store can no longer write
-}
-
 // watchStoreErrors stops the node as soon as the store can no longer write. Without it, the node would notice this only
 // at the next commit, which may be hours later.
-func (d *Daemon) watchStoreErrors(s asyncStore) {
+func (d *Daemon) watchStoreErrors() {
 	select {
 	case <-d.life.Done():
-	case <-s.Broken():
+	case <-d.disk.Broken():
 		if d.life.Err() == nil { // do nothing if the node has already failed, probably with the same error
-			d.fail(s.Why())
+			d.fail(d.disk.Why())
 		}
 	}
 }

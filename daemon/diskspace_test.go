@@ -69,7 +69,7 @@ func TestNodeWaitsForDiskSpace(t *testing.T) {
 func refusedWithoutRoom(t *testing.T, a *testNode) {
 	t.Helper()
 	ctx := context.Background()
-	if err := a.Node.SubmitTx(ctx, pay(a.Params, 1, 1000, 1)); !errors.Is(err, errFull) {
+	if err := a.submitTx(ctx, pay(a.Params, 1, 1000, 1)); !errors.Is(err, errFull) {
 		t.Errorf("a payment: %v", err)
 	}
 	if _, err := a.Node.Generate(ctx, 1, chaintest.Address(9), 0); !errors.Is(err, errFull) {

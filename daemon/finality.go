@@ -118,20 +118,20 @@ func (l *absenceLog) logChanges(log *slog.Logger, s *finality.Status) {
 	l.absent = s.Absent
 }
 
-// ResumeVoting implements rpc.VoteResumer.
+// ResumeVoting implements rpc.Votes.
 func (nb nodeBackend) ResumeVoting() (err error) {
 	d := nb.d
 	stopped := d.loop.Do(func(t eventloop.Turn) { err = t.Gadget().Resume(t.Node().Wall(t.Now())) })
 	return cmp.Or(stopped, err)
 }
 
-// Finality implements rpc.Finalizer.
+// Finality implements rpc.Votes.
 func (nb nodeBackend) Finality() *finality.Status { return query(nb.backend, eventloop.View.Finality) }
 
-// FinalHeight implements rpc.Finalizer.
+// FinalHeight implements rpc.Votes.
 func (nb nodeBackend) FinalHeight() uint64 { return nb.d.finalHeight.Load() }
 
-// Evidence implements rpc.Finalizer.
+// Evidence implements rpc.Votes.
 func (nb nodeBackend) Evidence() (e finality.Evidence, err error) {
 	err = nb.d.loop.Look(func(v eventloop.View) { e = v.Votes().Evidence() })
 	return e, err

@@ -69,7 +69,7 @@ func TestValidatorListensIfItsVotesAreAnOlderCopy(t *testing.T) {
 			ann.cfg.Votes = folder
 			ann = ann.restart()
 			v.nodes[0] = ann
-			if why := ann.Node.(rpc.Finalizer).Finality().Abstains; (why != "") != (folder == backup) {
+			if why := ann.Node.Finality().Abstains; (why != "") != (folder == backup) {
 				t.Errorf("the validator abstains because %q", why)
 			}
 		}
@@ -77,7 +77,7 @@ func TestValidatorListensIfItsVotesAreAnOlderCopy(t *testing.T) {
 		ann.cfg.Votes = t.TempDir() // a backup from before the first vote
 		testfile.Write(t, filepath.Join(ann.cfg.Votes, finality.RecordKey), string(finality.UnusedRecord(key.Public())))
 		v.nodes[0] = ann.restart()
-		if v.nodes[0].Node.(rpc.Finalizer).Finality().Abstains == "" {
+		if v.nodes[0].Node.Finality().Abstains == "" {
 			t.Error("the validator takes its key for unused")
 		}
 	})
@@ -97,7 +97,7 @@ func TestValidatorVotesAgainWheneverItHasStopped(t *testing.T) {
 			ann.Close()
 			ann = ann.restart()
 			v.nodes[0] = ann
-			if why := ann.Node.(rpc.Finalizer).Finality().Abstains; why != "" {
+			if why := ann.Node.Finality().Abstains; why != "" {
 				t.Fatalf("after a run of %v, the validator abstains because %q", run, why)
 			}
 		}

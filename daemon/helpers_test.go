@@ -204,9 +204,14 @@ func (tn *testNode) generate(n int) []chain.Hash {
 	return ids
 }
 
+// submitTx submits a single payment, and returns why it was rejected.
+func (tn *testNode) submitTx(ctx context.Context, tx *chain.Tx) error {
+	return tn.Node.SubmitTxs(ctx, []*chain.Tx{tx})[0]
+}
+
 func (tn *testNode) submit(tx *chain.Tx) {
 	tn.t.Helper()
-	if err := tn.Node.SubmitTx(context.Background(), tx); err != nil {
+	if err := tn.submitTx(context.Background(), tx); err != nil {
 		tn.t.Fatal(err)
 	}
 }

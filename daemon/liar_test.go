@@ -69,11 +69,11 @@ func (l *liar) GossipTx(ctx context.Context, from node.Peer, tx *chain.Tx) node.
 	return l.Handler.GossipTx(ctx, from, tx)
 }
 
-func (l *liar) GossipTip(ctx context.Context, from node.Peer, c node.TipClaim) node.Verdict {
+func (l *liar) GossipTip(ctx context.Context, from node.Peer, c node.TipClaim, sig []byte) node.Verdict {
 	if l.deafTip {
 		return node.Ignore
 	}
-	return l.Handler.GossipTip(ctx, from, c)
+	return l.Handler.GossipTip(ctx, from, c, sig)
 }
 
 func (l *liar) Answer(ctx context.Context, from node.Peer, q node.Request) (node.Answer, error) {

@@ -13,7 +13,6 @@ import (
 	"cairn/chain/chaintest"
 	"cairn/daemon"
 	"cairn/node"
-	"cairn/rpc"
 	"cairn/store"
 )
 
@@ -92,7 +91,7 @@ func TestLongReorgHidesItsStridesAndSurvivesACrash(t *testing.T) {
 	if loser.tip() != heavier {
 		t.Errorf("the tip is at height %d", loser.tip().Height)
 	}
-	if fork, err := loser.snapshot().(rpc.ForkFinder).ForkHeight(old.ID); fork != 0 || err != nil {
+	if fork, err := loser.snapshot().ForkHeight(old.ID); fork != 0 || err != nil {
 		t.Errorf("the old branch forks at height %d; %v", fork, err)
 	}
 	again := startOn(t, p, crashed)

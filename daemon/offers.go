@@ -36,7 +36,7 @@ func (d *Daemon) sendOffersTo(p node.Peer) {
 	})
 }
 
-// Offers implements p2p.OfferHandler.
+// Offers implements p2p.Handler.
 func (d *Daemon) Offers(from node.Peer, raw []byte) node.Verdict {
 	switch {
 	case !d.waitForNetwork():
@@ -64,7 +64,7 @@ func (d *Daemon) markOwnReward(template *chain.Block) *chain.Block {
 	return classmate.WithMark(template, offered)
 }
 
-// Classmates implements rpc.ClassLister.
+// Classmates implements rpc.Class.
 func (b networkBackend) Classmates() []rpc.Classmate {
 	var members []census.Member
 	b.report(b.d.census.Look(func(v eventloop.View) { members = b.d.census.In(v).Members(v.Now()) }))
@@ -112,13 +112,13 @@ type peerNameCache struct {
 	at    time.Time
 }
 
-// PeerNames implements rpc.ClassLister.
+// PeerNames implements rpc.Class.
 func (b networkBackend) PeerNames() map[string]string { return b.classAddresses().peerNames }
 
-// OfferNames implements rpc.OfferNamer.
+// OfferNames implements rpc.Class.
 func (b networkBackend) OfferNames() map[string]string { return b.classAddresses().offerNames }
 
-// OfferedAddresses implements rpc.OfferLister.
+// OfferedAddresses implements rpc.Class.
 func (b networkBackend) OfferedAddresses() map[chain.Address]bool { return b.classAddresses().offered }
 
 func (b networkBackend) classAddresses() classAddresses {

@@ -27,7 +27,7 @@ func offering(name string, address chain.Address, peers ...*testNode) func(daemo
 
 // classmate returns what the node knows about another one.
 func (tn *testNode) classmate(other *testNode) rpc.Classmate {
-	class := tn.Backend.Network.(rpc.ClassLister).Classmates()
+	class := tn.Backend.Network.Classmates()
 	if i := slices.IndexFunc(class, func(n rpc.Classmate) bool { return n.ID == p2p.Name(other.self) }); i >= 0 {
 		return class[i]
 	}
@@ -124,7 +124,7 @@ func TestPeerNamesOmitAddressThatTwoNodesOffer(t *testing.T) {
 		v.awaitOffer(hub, ann, "peer:ann", chaintest.Address(1))
 		v.awaitOffer(hub, bob, "peer:bob", chaintest.Address(2))
 		v.awaitOffer(hub, copycat, "peer:cat", chaintest.Address(2))
-		if names := hub.Backend.Network.(rpc.ClassLister).PeerNames(); len(names) != 1 || names[hub.classmate(ann).Address] != "peer:ann" {
+		if names := hub.Backend.Network.PeerNames(); len(names) != 1 || names[hub.classmate(ann).Address] != "peer:ann" {
 			t.Errorf("the names are %v", names)
 		}
 	})
@@ -143,7 +143,7 @@ func TestMarkIsOnlyOnRewardsForTheOwnWallet(t *testing.T) {
 		return ok && mark == offered
 	}
 	branch := func(pay chain.Address) (*chain.Block, error) {
-		return ann.Node.(rpc.Solver).Solve(t.Context(), node.NewTemplate(cfg.Params, ann.tip(), ann.tip().Time, 0, pay, nil))
+		return ann.Node.Solve(t.Context(), node.NewTemplate(cfg.Params, ann.tip(), ann.tip().Time, 0, pay, nil))
 	}
 	for name, c := range map[string]struct{ got, want bool }{
 		"a template":                   {isMarked(ann.Node.Template(t.Context())), true},

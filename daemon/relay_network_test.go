@@ -97,14 +97,9 @@ func (h observedHandler) Answer(ctx context.Context, from node.Peer, q node.Requ
 	return h.Daemon.Answer(ctx, from, q)
 }
 
-func (h observedHandler) Left(p node.Peer) {
+func (h observedHandler) Left(p node.Peer, vanished bool) {
 	h.in.drops.Add(1)
-	h.Daemon.Left(p)
-}
-
-func (h observedHandler) Vanished(p node.Peer) {
-	h.in.drops.Add(1)
-	h.Daemon.Vanished(p)
+	h.Daemon.Left(p, vanished)
 }
 
 // A shape says which of the earlier nodes a new one dials.

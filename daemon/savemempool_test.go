@@ -96,7 +96,7 @@ func TestAcknowledgedPaymentsSurviveKill(t *testing.T) {
 	var users sync.WaitGroup
 	for _, tx := range txs[2:] {
 		users.Go(func() {
-			if err := a.Node.SubmitTx(t.Context(), tx); err != nil {
+			if err := a.submitTx(t.Context(), tx); err != nil {
 				t.Error(err)
 			}
 		})

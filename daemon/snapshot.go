@@ -132,7 +132,7 @@ func (s *snapshot) branchStatus(l node.Entry) (node.Status, error) {
 	return l.Status, nil
 }
 
-// ForkHeight implements rpc.ForkFinder. It searches in short steps, between which the event loop does other work.
+// ForkHeight implements rpc.Chain. It searches in short steps, between which the event loop does other work.
 func (s *snapshot) ForkHeight(id chain.Hash) (height uint64, err error) {
 	at := chain.State{ID: id}
 	for found := false; !found && err == nil; {

@@ -23,7 +23,7 @@ func (tn *testNode) convergenceOf(id chain.Hash) *rpc.ConvergenceInfo {
 		tn.t.Fatal(err)
 	}
 	info := rpc.ConvergenceInfo{ID: id, Agreement: a}
-	if info.Conditions, err = tn.Backend.Node.(rpc.Diagnoser).Conditions(id); err != nil {
+	if info.Conditions, err = tn.Backend.Node.Conditions(id); err != nil {
 		tn.t.Fatal(err)
 	}
 	return &info
@@ -47,7 +47,7 @@ func TestNodeSaysWhyItRejectsItsPeersChain(t *testing.T) {
 	b := start(t, checked(t, &stingy), a)
 	blamesRules := func() bool { return b.causeAtTimeout(b.tip().ID).Code == stall.OtherRules }
 	until(t, "b blames the rules", blamesRules)
-	if why := b.Backend.Node.(rpc.Diagnoser).WhyInvalid(first); !strings.Contains(why, "block 1 breaks a rule of this node ("+rule) {
+	if why := b.Backend.Node.WhyInvalid(first); !strings.Contains(why, "block 1 breaks a rule of this node ("+rule) {
 		t.Errorf("the block is invalid, because %q", why)
 	}
 
@@ -131,7 +131,7 @@ func TestConditionsGivePlaceInMempool(t *testing.T) {
 	a.submit(cheap)
 	a.submit(dear)
 	ahead := func(tx *chain.Tx) float64 {
-		c, err := a.Backend.Node.(rpc.Diagnoser).Conditions(tx.ID())
+		c, err := a.Backend.Node.Conditions(tx.ID())
 		if err != nil || c.Queue == nil {
 			t.Fatalf("conditions %+v, error %v", c, err)
 		}

@@ -59,7 +59,7 @@ func TestStoreFailureStopsNode(t *testing.T) {
 	if _, err := b.Node.Generate(t.Context(), 1, chaintest.Address(9), 0); err == nil {
 		t.Error("a stopped node mined blocks")
 	}
-	if err := b.Node.SubmitTx(t.Context(), pay(p, 0, 1000, 1)); err == nil {
+	if err := b.submitTx(t.Context(), pay(p, 0, 1000, 1)); err == nil {
 		t.Error("a stopped node accepted a payment")
 	}
 	finish(t, "b closes", b.Close)
@@ -155,7 +155,7 @@ func TestNodesCloseCleanlyUnderLoad(t *testing.T) {
 
 // bother sends all kinds of queries to a node and ignores the answers.
 func bother(n *testNode, tx *chain.Tx) {
-	_ = n.Node.SubmitTx(context.Background(), tx)
+	_ = n.submitTx(context.Background(), tx)
 	_ = n.Node.TryTxs(context.Background(), []*chain.Tx{tx})
 	_, _ = n.Node.TxAgreement(tx.ID())
 	_, _ = n.Node.Generate(context.Background(), 1, chaintest.Address(8), 10)

@@ -79,7 +79,7 @@ func TestPaymentConflictEndsWhenRivalBlockIsDisconnected(t *testing.T) {
 		if restart {
 			r.wants(payment, txstate.Conflicted, "spends the same coin")
 		}
-		if err := r.Node.SubmitTx(t.Context(), payment); err == nil {
+		if err := r.submitTx(t.Context(), payment); err == nil {
 			t.Error("the node accepts a payment that is ruled out")
 		}
 		r.invalidate(b)

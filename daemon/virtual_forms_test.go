@@ -141,7 +141,7 @@ func (gossipRelay) GossipTx(context.Context, node.Peer, *chain.Tx) node.Verdict 
 	return node.Accept
 }
 
-func (gossipRelay) GossipTip(context.Context, node.Peer, node.TipClaim) node.Verdict {
+func (gossipRelay) GossipTip(context.Context, node.Peer, node.TipClaim, []byte) node.Verdict {
 	return node.Accept
 }
 

@@ -84,3 +84,6 @@ func (m *miningState) stratumStatus() *rpc.StratumStatus {
 	}
 	return new((*server).Status())
 }
+
+// PayoutAddress returns the address that receives the block rewards, if there is one.
+func (d *Daemon) PayoutAddress() (chain.Address, bool) { return d.payoutAddress() }

@@ -291,18 +291,6 @@ func (n *Network) Blame(p node.Peer, fault error) {
 	}
 }
 
-// BanWatcher is an optional interface of a Handler. Banned is called when a peer is banned for violating the
-// protocol, or when a persistent peer gets a cooldown instead of a ban.
-type BanWatcher interface {
-	Banned(p node.Peer, why string, lasts time.Duration)
-}
-
-func (n *Network) notifyBan(p peer.ID, why string, lasts time.Duration) {
-	if w, ok := n.handler.(BanWatcher); ok {
-		w.Banned(node.Peer(p), why, lasts)
-	}
-}
-
 // ban bans a peer for violating the protocol. A persistent peer gets a cooldown instead.
 func (n *Network) ban(p peer.ID, why string) {
 	if n.gater.isPersistent(p) {
@@ -319,7 +307,7 @@ func (n *Network) ban(p peer.ID, why string) {
 	default:
 		n.log.Info("banning a peer", "peer", p, "why", why, "for", n.cfg.Pace.Ban)
 		n.saveBans() // save now, so that a crash does not lose the ban
-		n.notifyBan(p, why, n.cfg.Pace.Ban)
+		n.handler.Banned(node.Peer(p), why, n.cfg.Pace.Ban)
 	}
 	n.disconnect(p)
 }
@@ -332,7 +320,7 @@ func (n *Network) disconnectForAWhile(p peer.ID, why string) {
 	if !n.gater.startCooldown(p, cooldown) {
 		return
 	}
-	n.notifyBan(p, why, n.cfg.Pace.Cooldown)
+	n.handler.Banned(node.Peer(p), why, n.cfg.Pace.Cooldown)
 	n.log.Warn("a peer that you named broke the rules: disconnecting it for a while", "peer", p, "why", why, "for", n.cfg.Pace.Cooldown)
 	n.disconnect(p)
 }

@@ -13,19 +13,6 @@ import (
 	"cairn/node"
 )
 
-// CensusHandler is an optional interface of a Handler that exchanges reports on nodes: their last signed tip claims
-// and hash rates. docs/protocol.md specifies the encoding.
-type CensusHandler interface {
-	// SignedTip is called instead of GossipTip. The signature is not verified if the author is the sender.
-	SignedTip(ctx context.Context, from node.Peer, t node.TipClaim, sig []byte) node.Verdict
-	// Goodbye receives the verified farewell of a peer that is shutting down. It is called before Left.
-	Goodbye(farewell node.TipClaim, sig []byte)
-	// GossipReport receives a report whose signatures are not verified.
-	GossipReport(ctx context.Context, from node.Peer, raw []byte) node.Verdict
-	// Reports returns the reports for a peer that calls FetchReports.
-	Reports(ctx context.Context) ([]byte, error)
-}
-
 const (
 	censusTopic = "census/1"
 	maxReport   = 1 << 10         // maximum size of a report in bytes
@@ -38,30 +25,21 @@ var errInvalidReport = errors.New("an invalid report on a node")
 func censusProtocol(genesis chain.Hash) protocol.ID { return protocol.ID(topic(genesis, censusTopic)) }
 
 func (n *Network) openCensus() (err error) {
-	h, ok := n.handler.(CensusHandler)
-	if !ok {
-		return nil
-	}
 	id := censusProtocol(n.cfg.Genesis)
-	n.host.SetStreamHandler(id, func(s network.Stream) { n.handOverReports(s, h) })
+	n.host.SetStreamHandler(id, n.handOverReports)
 	n.gossip.census, err = n.joinTopic(string(id), func(ctx context.Context, from peer.ID, data []byte) (node.Verdict, error) {
 		if len(data) > maxReport {
 			return node.Reject, errInvalidReport
 		}
-		return h.GossipReport(ctx, node.Peer(from), data), errInvalidReport
+		return n.handler.GossipReport(ctx, node.Peer(from), data), errInvalidReport
 	}, tipsAtOnce)
 	return err
 }
 
-// PublishReport broadcasts a report. It does nothing unless the Handler is a CensusHandler.
-func (n *Network) PublishReport(raw []byte) error {
-	if n.gossip.census == nil {
-		return nil
-	}
-	return n.publish(n.gossip.census, raw)
-}
+// PublishReport broadcasts a report.
+func (n *Network) PublishReport(raw []byte) error { return n.publish(n.gossip.census, raw) }
 
-func (n *Network) handOverReports(s network.Stream, h CensusHandler) {
+func (n *Network) handOverReports(s network.Stream) {
 	const cost = 20 // in signatures
 	if !n.Charge(node.Peer(s.Conn().RemotePeer()), cost) || !n.tasks.enter() {
 		_ = s.Reset()
@@ -71,13 +49,14 @@ func (n *Network) handOverReports(s network.Stream, h CensusHandler) {
 	ctx, cancel := n.withTimeout(n.ctx, validation)
 	defer cancel()
 	stop := context.AfterFunc(ctx, func() { _ = s.Reset() })
-	raw, err := h.Reports(ctx)
+	raw, err := n.handler.Reports(ctx)
 	if err == nil && n.newWire(s).send(append(newFrame(), raw...)) == nil && s.Close() == nil {
 		stop()
 	}
 }
 
-// FetchReports requests the reports of a connected peer. A peer of an earlier release has none, which is no error.
+// FetchReports requests the reports of a connected peer. A peer without this optional protocol has none, which is no
+// error.
 func (n *Network) FetchReports(ctx context.Context, from node.Peer) ([]byte, error) {
 	if !n.tasks.enter() {
 		return nil, ErrClosed

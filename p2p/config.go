@@ -2,7 +2,6 @@ package p2p
 
 import (
 	"cmp"
-	"context"
 	"errors"
 	"log/slog"
 	"time"
@@ -14,30 +13,6 @@ import (
 	"cairn/internal/timeouts"
 	"cairn/node"
 )
-
-// Handler validates gossip messages and answers requests. The methods with a context are called concurrently and may
-// block until it ends. Joined, Settled, Left and Missed are called one at a time, in order, and must return quickly.
-// No method may call Network.Close, which waits for them to return.
-type Handler interface {
-	GossipTx(ctx context.Context, from node.Peer, tx *chain.Tx) node.Verdict
-	GossipBlock(ctx context.Context, from node.Peer, b *chain.CompactBlock) node.Verdict
-	// GossipTip receives a tip claim with a valid signature. The parameter from is the peer that sent us the claim;
-	// the claim's author may be another peer.
-	GossipTip(ctx context.Context, from node.Peer, t node.TipClaim) node.Verdict
-	// Answer returns the answer to a request or a hello. If it returns an error, the peer's stream is reset.
-	Answer(ctx context.Context, from node.Peer, q node.Request) (node.Answer, error)
-	// Joined is called once a connected peer is known to speak our protocol. The handler should send it a hello.
-	Joined(p node.Peer)
-	// Settled is called when a joined peer starts to receive our gossip, but no later than Pace.Settle after Joined.
-	// The handler should send the peer another hello, because the peer missed the messages published before. Settled
-	// is called at most once per connected peer.
-	Settled(p node.Peer)
-	// Left is called when the last connection to a joined peer has closed. See also VanishWatcher.
-	Left(p node.Peer)
-	// Missed is called when transactions from a peer may have been lost, as when too many arrive at once. Gossip
-	// does not send them again, so the handler should request them from the peer's mempool.
-	Missed(p node.Peer)
-}
 
 // Config configures a Network.
 type Config struct {
@@ -72,7 +47,7 @@ type Config struct {
 	Metrics prometheus.Registerer // registry for libp2p's metrics; nil disables them
 	Pace    Pace                  // timeouts, delays and rates; zero fields have default values
 
-	Validators bool // whether the network has validators; the Handler must then be a VoteHandler
+	Validators bool // whether the network has validators, whose votes the Handler receives
 
 	// Params, if not nil, is sent to any computer that asks, and compared with that of each new peer: see FetchNetwork
 	// and Network.OtherRules.

@@ -423,9 +423,9 @@ func (n *Network) notifyHandler(what notification) {
 		n.handler.Settled(p)
 	case hasLeft:
 		n.addrBook.setDialBackAddrs(what.peer, nil)
-		n.handler.Left(p)
+		n.handler.Left(p, false)
 	case hasVanished:
-		n.notifyVanished(p)
+		n.handler.Left(p, true)
 	case wasMissed:
 		n.handler.Missed(p)
 	case wasUpdated:

@@ -17,19 +17,6 @@ import (
 // The way in which a connection ends does not show the peer's intention: a firewall's reset looks like an orderly
 // close. So a node that leaves on purpose says goodbye first.
 
-// VanishWatcher is an optional interface of a Handler. Vanished is called instead of Left if the peer may still be
-// running where we cannot reach it. Left is then called only for a peer that said goodbye as it shut down, or that we
-// dropped or banned.
-type VanishWatcher interface {
-	Vanished(p node.Peer)
-}
-
-// OffWatcher is an optional interface of a Handler. SwitchingOff is called before Vanished if the peer has called
-// SwitchOff.
-type OffWatcher interface {
-	SwitchingOff(p node.Peer)
-}
-
 // goodbye is the first byte of a goodbye message. After shuttingDown, the sender's last tip claim may follow, which the
 // receiver publishes for the nodes that are not connected to the sender.
 type goodbye byte
@@ -96,8 +83,8 @@ func (n *Network) receiveGoodbye(s network.Stream) {
 	p := s.Conn().RemotePeer()
 	claim, err := verifyTip(n.cfg.Genesis, message[1:])
 	isFarewell := err == nil && claim.Peer == node.Peer(p) && claim.IsFarewell()
-	if h, ok := n.handler.(CensusHandler); ok && isFarewell && n.tasks.enter() {
-		h.Goodbye(claim, message[len(message)-tipSigBytes:])
+	if isFarewell && n.tasks.enter() {
+		n.handler.Goodbye(claim, message[len(message)-tipSigBytes:])
 		n.tasks.leave()
 	}
 	switch goodbye(message[0]) {
@@ -105,8 +92,8 @@ func (n *Network) receiveGoodbye(s network.Stream) {
 		n.connected.expectDisconnect(p)
 		n.addrBook.setDialBackAddrs(p, nil)
 	case switchingOff:
-		if w, ok := n.handler.(OffWatcher); ok && n.tasks.enter() {
-			w.SwitchingOff(node.Peer(p))
+		if n.tasks.enter() {
+			n.handler.SwitchingOff(node.Peer(p))
 			n.tasks.leave()
 		}
 	case dropping: // it is dialled again only if it is a persistent peer
@@ -121,12 +108,4 @@ func (n *Network) receiveGoodbye(s network.Stream) {
 // expectDisconnect records that p has not vanished when its connections end: it is shutting down, or we do not want it.
 func (cp *connectedPeers) expectDisconnect(p peer.ID) {
 	cp.withPeer(p, func(m *connectedPeer) { m.dismissed = true })
-}
-
-func (n *Network) notifyVanished(p node.Peer) {
-	if w, ok := n.handler.(VanishWatcher); ok {
-		w.Vanished(p)
-		return
-	}
-	n.handler.Left(p)
 }

@@ -16,8 +16,7 @@ type departures struct {
 	vanished chan bool
 }
 
-func (d departures) Left(node.Peer)     { d.vanished <- false }
-func (d departures) Vanished(node.Peer) { d.vanished <- true }
+func (d departures) Left(_ node.Peer, vanished bool) { d.vanished <- vanished }
 
 // watchDeparture connects a new network to the peer at addr, and returns the network's Handler.
 func watchDeparture(t *testing.T, addr string) departures {

@@ -57,8 +57,8 @@ type heard[T any] struct {
 	what T
 }
 
-// testHandler is a Handler that passes all calls to the test. By default it accepts transactions, and its answers
-// are empty.
+// testHandler is a Handler that passes payments, blocks, tips and peers to the test. By default it accepts all
+// messages, and its answers are empty.
 type testHandler struct {
 	txs          chan heard[*chain.Tx]
 	blocks       chan heard[*chain.CompactBlock]
@@ -112,7 +112,7 @@ func (h *testHandler) GossipBlock(_ context.Context, from node.Peer, b *chain.Co
 	return node.Accept
 }
 
-func (h *testHandler) GossipTip(_ context.Context, from node.Peer, t node.TipClaim) node.Verdict {
+func (h *testHandler) GossipTip(_ context.Context, from node.Peer, t node.TipClaim, _ []byte) node.Verdict {
 	h.tips <- heard[node.TipClaim]{from, t}
 	return node.Accept
 }
@@ -127,10 +127,19 @@ func (h *testHandler) Answer(ctx context.Context, from node.Peer, q node.Request
 	return answer(ctx, from, q)
 }
 
-func (h *testHandler) Joined(p node.Peer)  { h.joined <- p }
-func (h *testHandler) Settled(p node.Peer) { h.settled <- p }
-func (h *testHandler) Left(p node.Peer)    { h.left <- p }
-func (h *testHandler) Missed(p node.Peer)  { h.missed <- p }
+func (h *testHandler) Joined(p node.Peer)       { h.joined <- p }
+func (h *testHandler) Settled(p node.Peer)      { h.settled <- p }
+func (h *testHandler) Left(p node.Peer, _ bool) { h.left <- p }
+func (h *testHandler) Missed(p node.Peer)       { h.missed <- p }
+
+func (*testHandler) GossipReport(context.Context, node.Peer, []byte) node.Verdict { return node.Accept }
+
+func (*testHandler) GossipVotes(context.Context, node.Peer, []byte) node.Verdict { return node.Accept }
+func (*testHandler) Reports(context.Context) ([]byte, error)                     { return nil, nil }
+func (*testHandler) Offers(node.Peer, []byte) node.Verdict                       { return node.Accept }
+func (*testHandler) Goodbye(node.TipClaim, []byte)                               {}
+func (*testHandler) SwitchingOff(node.Peer)                                      {}
+func (*testHandler) Banned(node.Peer, string, time.Duration)                     {}
 
 // testPeer is a Network with its Handler.
 type testPeer struct {

@@ -13,14 +13,6 @@ import (
 	"cairn/node"
 )
 
-// OfferHandler is an optional interface of a Handler that exchanges offers: the signed addresses at which nodes want to
-// be paid. docs/protocol.md specifies the encoding.
-type OfferHandler interface {
-	// Offers receives a message whose signatures are not verified. The sender repeats it later if the verdict is Ignore,
-	// and is blamed if it is Reject.
-	Offers(from node.Peer, raw []byte) node.Verdict
-}
-
 const (
 	maxOffers      = 128 << 10 // maximum size of a message in bytes
 	offersAccepted = 1         // the byte with which the receiver answers
@@ -30,13 +22,7 @@ var errInvalidOffer = errors.New("an invalid offer of an address")
 
 func offerProtocol(genesis chain.Hash) protocol.ID { return protocol.ID(topic(genesis, "offers/1")) }
 
-func (n *Network) openOffers() {
-	if h, ok := n.handler.(OfferHandler); ok {
-		n.host.SetStreamHandler(offerProtocol(n.cfg.Genesis), func(s network.Stream) { n.receiveOffers(s, h) })
-	}
-}
-
-func (n *Network) receiveOffers(s network.Stream, h OfferHandler) {
+func (n *Network) receiveOffers(s network.Stream) {
 	if !n.tasks.enter() {
 		_ = s.Reset()
 		return
@@ -53,7 +39,7 @@ func (n *Network) receiveOffers(s network.Stream, h OfferHandler) {
 	if err != nil || w.lost() {
 		return
 	}
-	switch h.Offers(from, raw) {
+	switch n.handler.Offers(from, raw) {
 	case node.Reject:
 		n.Blame(from, errInvalidOffer)
 	case node.Accept:
@@ -63,8 +49,8 @@ func (n *Network) receiveOffers(s network.Stream, h OfferHandler) {
 	}
 }
 
-// SendOffers sends a message to a connected peer, and waits until the peer has accepted it. A peer of an earlier
-// release causes ErrNotSupported.
+// SendOffers sends a message to a connected peer, and waits until the peer has accepted it. A peer without this
+// optional protocol causes ErrNotSupported.
 func (n *Network) SendOffers(ctx context.Context, to node.Peer, raw []byte) error {
 	if !n.tasks.enter() {
 		return ErrClosed

@@ -71,10 +71,7 @@ func (n *Network) decodeAndValidateTip(
 		return claim, node.Ignore, nil
 	}
 	claim.Held = chain.Time(prefix.held.Milliseconds())
-	if h, ok := n.handler.(CensusHandler); ok {
-		return claim, h.SignedTip(ctx, node.Peer(from), claim, slices.Clone(sig)), errInvalidTip
-	}
-	return claim, n.handler.GossipTip(ctx, node.Peer(from), claim), errInvalidTip
+	return claim, n.handler.GossipTip(ctx, node.Peer(from), claim, slices.Clone(sig)), errInvalidTip
 }
 
 // signTip encodes a tip claim and signs it with this node's key. gossipsub cannot do that, because it signs the

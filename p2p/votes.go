@@ -15,12 +15,6 @@ import (
 	"cairn/node"
 )
 
-// VoteHandler is an optional interface for a Handler. It is required if Config.Validators is set.
-type VoteHandler interface {
-	// GossipVotes receives an encoded proposal or vote. It must charge the sender for the signatures that it verifies.
-	GossipVotes(ctx context.Context, from node.Peer, raw []byte) node.Verdict
-}
-
 // syncProtocols returns the ids of the sync protocol that every peer must support, and of the one with receipts. A
 // network with validators has only version 3, which adds node.WantVotes to version 2. So nodes that would ignore the
 // votes cannot join it.
@@ -43,9 +37,6 @@ var (
 
 // startReceivingVotes starts to receive votes, by gossip and from single peers.
 func (n *Network) startReceivingVotes() (err error) {
-	if _, ok := n.handler.(VoteHandler); !ok {
-		return errors.New("p2p: a network with validators needs a VoteHandler")
-	}
 	id := voteProtocol(n.cfg.Genesis)
 	if n.gossip.votes, err = n.joinTopic(string(id), n.validateVotes, votesAtOnce); err == nil {
 		n.host.SetStreamHandler(id, n.receiveVotes)
@@ -57,7 +48,7 @@ func (n *Network) validateVotes(ctx context.Context, from peer.ID, data []byte) 
 	if len(data) > maxGossipVotes {
 		return node.Reject, errLongVotes
 	}
-	return n.handler.(VoteHandler).GossipVotes(ctx, node.Peer(from), data), errInvalidVotes
+	return n.handler.GossipVotes(ctx, node.Peer(from), data), errInvalidVotes
 }
 
 // PublishVotes broadcasts a proposal or vote on a network with validators. Like PublishBlock, it has no rate limit.

@@ -12,7 +12,6 @@ import (
 
 	"cairn/daemon"
 	"cairn/internal/datadir"
-	"cairn/rpc"
 	"cairn/store"
 	"cairn/wallet"
 )
@@ -83,7 +82,7 @@ func (n *Node) Save() (id int64, err error) {
 }
 
 func (n *Node) pauseAutomaticBlocks() (resume func(), err error) {
-	withhold, err := n.daemon.Backend().Node.(rpc.AutoMiner).PauseAutomaticBlocks(context.Background())
+	withhold, err := n.daemon.Backend().Node.PauseAutomaticBlocks(context.Background())
 	return func() { _ = withhold(nil) }, err // without payments, it cannot fail
 }
 

@@ -7,7 +7,7 @@
 // A [Server] supports JSON-RPC 1.0, 1.1 and 2.0 over HTTP. Method names, parameter order, field names and error codes
 // are those of Bitcoin Core wherever the meaning is the same, so that existing clients work unchanged. The server
 // stores no chain state: it reads everything from a [Backend], and each method that needs several values reads them
-// from one [Snapshot].
+// from one [Snapshot]. The files backend*.go declare all that a node must provide.
 //
 // The table in table.go contains each method's name, parameters, result type and handler. It is used to dispatch
 // calls, to write help texts and the OpenRPC document, and to parse command lines.

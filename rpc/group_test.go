@@ -12,7 +12,7 @@ import (
 	"cairn/chain/chaintest"
 )
 
-// groupNode is a fakeNode that implements GroupSubmitter. It first passes each group to a function.
+// groupNode is a fakeNode that first passes each group of submitted payments to a function.
 type groupNode struct {
 	*fakeNode
 	observe func(txs []*chain.Tx)
@@ -20,8 +20,10 @@ type groupNode struct {
 
 func (n groupNode) SubmitTxs(ctx context.Context, txs []*chain.Tx) []error {
 	n.observe(txs)
-	return submitTxs(ctx, n.fakeNode, txs)
+	return n.fakeNode.SubmitTxs(ctx, txs)
 }
+
+func (n groupNode) ReportingTo(func(error)) Node { return n }
 
 func sendCall(tx *chain.Tx) string {
 	return fmt.Sprintf(`{"id":1,"method":"sendrawtransaction","params":["%x"]}`, tx.Bytes())

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"maps"
+	"math"
 	"slices"
 	"sync"
 	"testing"
@@ -13,6 +14,7 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
+	"cairn/finality"
 	"cairn/mempool"
 	"cairn/node"
 )
@@ -140,7 +142,7 @@ func (f *fakeNode) fill() {
 	f.first = chaintest.Pay(f.p, coin, chaintest.Key(1), 1000, chain.Output{Value: chain.CRN, To: chaintest.Address(2)})
 	f.second = chaintest.Pay(f.p, chaintest.Outs(f.first, 0)[0], chaintest.Key(2), 9000)
 	for _, tx := range []*chain.Tx{f.first, f.second} {
-		if err := f.SubmitTx(context.Background(), tx); err != nil {
+		if err := f.submit(tx); err != nil {
 			panic(err)
 		}
 	}
@@ -158,8 +160,18 @@ func (f *fakeNode) backend() Backend {
 	if f.work != nil {
 		n = f.work
 	}
-	return Backend{Params: f.p, Open: f.open, Node: n, Network: f, Control: f, Work: f.work != nil}
+	return Backend{Params: f.p, Open: f.open, Node: n, Network: fakeNetwork{f}, Control: fakeControl{f}, Work: f.work != nil}
 }
+
+// fakeNetwork and fakeControl are a fakeNode with the ReportingTo of these parts.
+type (
+	fakeNetwork struct{ *fakeNode }
+	fakeControl struct{ *fakeNode }
+)
+
+func (f *fakeNode) ReportingTo(func(error)) Node      { return f }
+func (n fakeNetwork) ReportingTo(func(error)) Network { return n }
+func (c fakeControl) ReportingTo(func(error)) Control { return c }
 
 // fakeSnapshot is a snapshot of a fakeNode.
 type fakeSnapshot struct {
@@ -232,6 +244,27 @@ func (s *fakeSnapshot) Tips() (tips []Branch, err error) {
 	return tips, nil
 }
 
+func (s *fakeSnapshot) ForkHeight(id chain.Hash) (uint64, error) {
+	e, err := s.Entry(id)
+	for err == nil && !slices.Contains(s.best, e.State.ID) {
+		e, err = s.Entry(e.Header.Prev)
+	}
+	return e.State.Height, err
+}
+
+func (s *fakeSnapshot) Spenders(o chain.OutPoint) (ids []chain.Hash, err error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, b := range s.bodies {
+		for _, tx := range b.Txs() {
+			if slices.ContainsFunc(tx.Tx().Inputs, func(in chain.Input) bool { return in.Prev == o }) {
+				ids = append(ids, tx.ID())
+			}
+		}
+	}
+	return ids, nil
+}
+
 func (s *fakeSnapshot) TxBlocks(id chain.Hash) (blocks []chain.Hash, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -254,6 +287,22 @@ func (s *fakeSnapshot) Owned(a chain.Address) (coins []chain.Coin, err error) {
 		}
 	}
 	return coins, nil
+}
+
+func (s *fakeSnapshot) EachOwned(a chain.Address, visit func(chain.Coin) bool) error {
+	coins, err := s.Owned(a)
+	slices.Values(coins)(visit)
+	return err
+}
+
+func (s *fakeSnapshot) EachHistoryItem(a chain.Address, from uint64, visit func(node.HistoryItem) bool) error {
+	items, err := s.History(a, node.Newest, math.MaxInt)
+	for _, item := range slices.Backward(items) {
+		if item.Height >= from && !visit(item) {
+			break
+		}
+	}
+	return err
 }
 
 func (s *fakeSnapshot) History(a chain.Address, below Place, most int) (deeds []node.HistoryItem, err error) {
@@ -366,7 +415,15 @@ func (f *fakeNode) admit(tx *chain.Tx) (chain.CheckedTx, error) {
 	return checked, err
 }
 
-func (f *fakeNode) SubmitTx(_ context.Context, tx *chain.Tx) error {
+func (f *fakeNode) SubmitTxs(_ context.Context, txs []*chain.Tx) []error {
+	errs := make([]error, len(txs))
+	for i, tx := range txs {
+		errs[i] = f.submit(tx)
+	}
+	return errs
+}
+
+func (f *fakeNode) submit(tx *chain.Tx) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.broken != nil {
@@ -404,6 +461,14 @@ func (f *fakeNode) PoolTx(id chain.Hash) (mempool.Entry, bool) {
 }
 
 func (f *fakeNode) OwnTx(chain.Hash) (tx chain.CheckedTx, ok bool) { return tx, false }
+
+func (f *fakeNode) HeldTxs() ([]chain.CheckedTx, error) { return nil, nil }
+
+func (f *fakeNode) PoolBytesByRate() map[mempool.FeeRate]int {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return f.pool.BytesByRate()
+}
 
 func (f *fakeNode) PoolTxs() []mempool.Entry {
 	f.mu.Lock()
@@ -500,6 +565,13 @@ func (f *fakeNode) Disconnect(id string) error {
 	return nil
 }
 
+func (f *fakeNode) PeerAt(context.Context, string) string    { return "" }
+func (f *fakeNode) Dismiss(string) []string                  { return nil }
+func (f *fakeNode) Classmates() []Classmate                  { return nil }
+func (f *fakeNode) PeerNames() map[string]string             { return nil }
+func (f *fakeNode) OfferNames() map[string]string            { return nil }
+func (f *fakeNode) OfferedAddresses() map[chain.Address]bool { return nil }
+
 func (f *fakeNode) SetActive(_ context.Context, on bool) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -530,6 +602,22 @@ func (f *fakeNode) StopMining(context.Context) error {
 	defer f.mu.Unlock()
 	f.mining.On = false
 	return nil
+}
+
+func (f *fakeNode) LimitHashRate(limit uint64) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.mining.Limit = limit
+}
+
+func (f *fakeNode) Solve(context.Context, *chain.Block) (*chain.Block, error) {
+	return nil, errors.New("the fake node mines only on its tip")
+}
+
+func (f *fakeNode) Generated() {}
+
+func (f *fakeNode) PauseAutomaticBlocks(context.Context) (func([]chain.Hash) error, error) {
+	return func([]chain.Hash) error { return nil }, nil
 }
 
 func (f *fakeNode) Generate(ctx context.Context, n int, pay chain.Address, tries uint64) ([]chain.Hash, error) {
@@ -588,6 +676,11 @@ func (f *fakeNode) TxAgreement(id chain.Hash) (Agreement, error) {
 	}, nil
 }
 
+func (f *fakeNode) TxDepth(id chain.Hash) (*int64, error) {
+	a, _ := f.TxAgreement(id) // the depth of an unknown transaction is nil
+	return a.Self.Depth, nil
+}
+
 func (f *fakeNode) BlockAgreement(id chain.Hash) (Agreement, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -614,12 +707,24 @@ func (f *fakeNode) Load() Load {
 	return Load{Goroutines: 7, Heap: 1 << 20, LockWait: 0.5, Longest: 0.025}
 }
 
-func (f *fakeNode) Sync() *Sync { return f.sync }
+func (f *fakeNode) Now() time.Time { return time.Now() }
+
+func (f *fakeNode) Sync() (_ *Sync, heaviest chain.State) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	for _, e := range f.entries {
+		if f.sync != nil && (Branch{Entry: e}).Beats(heaviest) {
+			heaviest = e.State
+		}
+	}
+	return f.sync, heaviest
+}
 
 func (f *fakeNode) SavePool(context.Context) (string, error) { return "/somewhere", f.saved }
 
-func (f *fakeNode) Refuses() error { return f.refuses }
-func (f *fakeNode) Due() *Due      { return &Due{Blocks: 3, Bytes: 4096} }
+func (f *fakeNode) Refuses() error   { return f.refuses }
+func (f *fakeNode) DiskBytes() int64 { return 1 << 20 }
+func (f *fakeNode) FlushStats() Due  { return Due{Blocks: 3, Bytes: 4096} }
 
 func (f *fakeNode) Logged() map[string]bool { return maps.Clone(f.logged) }
 
@@ -685,13 +790,24 @@ func (f *fakeNode) Template(context.Context) (*chain.Block, error) { return nil,
 
 func (f *fakeNode) SubmitBlock(context.Context, *chain.Block) error { return node.ErrUnknown }
 func (f *fakeNode) StratumStatus() *StratumStatus                   { return f.stratum }
-func (f *fakeNode) Timeline(string) (Timeline, error)               { return Timeline{}, nil }
+func (f *fakeNode) Timeline(string, int) (Timeline, error)          { return Timeline{}, nil }
 
 func (f *fakeNode) Depths(chain.Hash, []chain.Hash) (d TxDepths, err error) {
 	return d, node.ErrUnknown
 }
 func (f *fakeNode) ReorgRecords() []ReorgRecord { return nil }
 func (f *fakeNode) Past(id chain.Hash) Past     { return Past{Invalid: id == f.invalid} }
+
+func (f *fakeNode) Conditions(chain.Hash) (*Conditions, error) { return &Conditions{}, nil }
+func (f *fakeNode) WhyInvalid(chain.Hash) string               { return "" }
+func (f *fakeNode) AddressLabels() map[string]Label            { return nil }
+
+// Votes: the network has no validators, so the server must not ask for them.
+
+func (f *fakeNode) Finality() *finality.Status           { panic("no validators") }
+func (f *fakeNode) FinalHeight() uint64                  { panic("no validators") }
+func (f *fakeNode) Evidence() (finality.Evidence, error) { panic("no validators") }
+func (f *fakeNode) ResumeVoting() error                  { panic("no validators") }
 
 // Prefer only checks that the block exists. The fork choice is tested in package node.
 func (f *fakeNode) Prefer(_ context.Context, id chain.Hash) error {

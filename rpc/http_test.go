@@ -413,10 +413,15 @@ func TestConnectionsBeyondLimitWaitForFreeSlot(t *testing.T) {
 	wg.Wait()
 }
 
+// panickingNode panics in all other methods, because its Node is nil.
+type panickingNode struct{ Node }
+
+func (n panickingNode) ReportingTo(func(error)) Node { return n }
+
 // A panic in a handler fails only that call, and its snapshot is closed.
 func TestHandlerPanicFailsOnlyItsCall(t *testing.T) {
 	w, s := serveFakeNode(t)
-	s.backend.Load().Node = nil
+	s.backend.Load().Node = panickingNode{}
 	wantError(t, s, Internal, "getmempoolinfo")
 	wantError(t, s, Internal, "getaddresscoins", w.p.FormatAddress(chaintest.Address(1))) // panics after taking a snapshot
 	equal(t, "next", get[int](t, s, "uptime"), 90)

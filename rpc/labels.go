@@ -16,12 +16,6 @@ type Label struct {
 	Node string // if Name is empty, the name of the user's other node whose wallet has the address
 }
 
-// Labeller is an optional interface for a Node that knows the names of some addresses.
-type Labeller interface {
-	// AddressLabels returns the labels by address. The caller must not change the map.
-	AddressLabels() map[string]Label
-}
-
 // Transfer says who pays whom how much in a transaction. A party is named by its label or, if it has none, by "…" and
 // the last characters of its address.
 type Transfer struct {
@@ -90,11 +84,10 @@ func (t *Tx) addTransfers(labels map[string]Label) {
 // addLabels sets the labels of the transactions' inputs and outputs. They reveal which coins are the user's, so REST
 // requests, which need no password, never get them. It returns the labels that the caller may know, by address.
 func (c *call) addLabels(txs ...*Tx) map[string]Label {
-	labeller, ok := c.Node.(Labeller)
-	if !ok || !httpRequestOf(c.ctx).authorized {
+	if !httpRequestOf(c.ctx).authorized {
 		return nil
 	}
-	labels := labeller.AddressLabels()
+	labels := c.Node.AddressLabels()
 	for _, t := range txs {
 		for i := range t.Inputs {
 			t.Inputs[i].Label = Clean(labels[t.Inputs[i].Address].Name)

@@ -50,6 +50,7 @@ type labellingNode struct {
 	labels map[string]Label
 }
 
+func (n labellingNode) ReportingTo(func(error)) Node    { return n }
 func (n labellingNode) AddressLabels() map[string]Label { return n.labels }
 
 func TestLabelsNeedThePassword(t *testing.T) {

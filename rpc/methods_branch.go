@@ -40,11 +40,7 @@ func reconsiderBlock(c *call) (any, error) {
 }
 
 func preciousBlock(c *call) (any, error) {
-	chooser, ok := c.Node.(Chooser)
-	if !ok {
-		return nil, Errorf(Misc, "this node cannot prefer a branch")
-	}
-	return nil, unknownBlock(chooser.Prefer(c.ctx, arg[chain.Hash](c, 0)))
+	return nil, unknownBlock(c.Node.Prefer(c.ctx, arg[chain.Hash](c, 0)))
 }
 
 func unknownBlock(err error) error {

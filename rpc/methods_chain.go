@@ -77,18 +77,10 @@ func getBlockchainInfo(c *call, v *view, sync syncState) (*ChainInfo, error) {
 	return &ChainInfo{
 		Chain: c.Params.Name, Blocks: s.Height, Headers: sync.headers, Best: s.ID,
 		Bits: s.Bits, Target: target(s.Bits), Difficulty: Difficulty(s.Bits), Time: s.Time, MedianTime: median,
-		Progress: sync.fraction, Syncing: sync.syncing, Sync: sync.progress, Work: s.Work, Disk: diskBytes(c.Control),
+		Progress: sync.fraction, Syncing: sync.syncing, Sync: sync.progress, Work: s.Work, Disk: c.Control.DiskBytes(),
 		Genesis: c.Params.GenesisID(), Prefix: c.Params.Prefix, Maturity: c.Params.Maturity, Spacing: c.Params.Spacing,
 		Warnings: c.warning(),
 	}, nil
-}
-
-// diskBytes returns the size of the database in bytes, or 0 if it is unknown.
-func diskBytes(control Control) int64 {
-	if disk, ok := control.(Disk); ok {
-		return disk.DiskBytes()
-	}
-	return 0
 }
 
 func target(b chain.Bits) string {

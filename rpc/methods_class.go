@@ -10,29 +10,6 @@ import (
 // Classmate is an element of the result of listclassmates.
 type Classmate = classmate.Classmate
 
-// ClassLister is an optional interface for a Network that knows the addresses that nodes offer. Its methods escape
-// the strings that come from peers.
-type ClassLister interface {
-	// Classmates returns this node, followed by the others that it hears or misses.
-	Classmates() []Classmate
-	// PeerNames returns the field Payee of other nodes, by the address that only they offer. The caller must not change
-	// the map.
-	PeerNames() map[string]string
-}
-
-// OfferLister is an optional interface for a ClassLister. With it, classmates keep their names when they spend change.
-type OfferLister interface {
-	// OfferedAddresses returns the addresses that nodes offer, including this one and those that have left. The caller
-	// must not change the map.
-	OfferedAddresses() map[chain.Address]bool
-}
-
-// OfferNamer is an optional interface for a ClassLister. With it, classmates keep their names after they have left.
-type OfferNamer interface {
-	// OfferNames is like PeerNames, but includes the nodes that have left. The caller must not change the map.
-	OfferNames() map[string]string
-}
-
 func classMethods() []method {
 	return []method{
 		define("listclassmates", "Returns this node and the others that it hears or misses, with the addresses that they offer. "+
@@ -40,31 +17,19 @@ func classMethods() []method {
 	}
 }
 
-func listClassmates(c *call) ([]Classmate, error) {
-	if lister, ok := c.Network.(ClassLister); ok {
-		return list(lister.Classmates()), nil
-	}
-	return []Classmate{}, nil
-}
+func listClassmates(c *call) ([]Classmate, error) { return list(c.Network.Classmates()), nil }
 
 // addClassNames sets the transactions' fields PeerNames and TracedNames, for the addresses without a label.
 func (c *call) addClassNames(txs []*Tx, labels map[string]Label) {
-	lister, ok := c.Network.(ClassLister)
-	if !ok || !httpRequestOf(c.ctx).authorized { // the gaps would reveal which addresses have labels
+	if !httpRequestOf(c.ctx).authorized { // the gaps would reveal which addresses have labels
 		return
 	}
-	present := lister.PeerNames()
-	names := classNames{params: c.Params, labels: labels, peers: present}
-	if namer, ok := c.Network.(OfferNamer); ok {
-		names.peers = namer.OfferNames()
-	}
+	present := c.Network.PeerNames()
+	names := classNames{params: c.Params, labels: labels, peers: c.Network.OfferNames()}
 	if len(names.peers) == 0 {
 		return
 	}
-	var offered map[chain.Address]bool
-	if offers, ok := c.Network.(OfferLister); ok {
-		offered = offers.OfferedAddresses()
-	}
+	offered := c.Network.OfferedAddresses()
 	finder := &paymentFinder{call: c}
 	for _, t := range txs {
 		t.PeerNames, t.TracedNames = map[string]string{}, names.ofOwners(traceOwners(t, offered, finder))

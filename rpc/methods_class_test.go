@@ -18,9 +18,9 @@ type classNetwork struct {
 
 func (n classNetwork) OfferedAddresses() map[chain.Address]bool { return n.offered }
 
-func (classNetwork) Classmates() []Classmate { return nil }
-
-func (n classNetwork) PeerNames() map[string]string { return n.names }
+func (n classNetwork) ReportingTo(func(error)) Network { return n }
+func (n classNetwork) OfferNames() map[string]string   { return n.names }
+func (n classNetwork) PeerNames() map[string]string    { return n.names }
 
 func TestPeerNamesYieldToLabelsAndLeaveOtherFieldsUnchanged(t *testing.T) {
 	w := newFakeNode(t)
@@ -70,7 +70,7 @@ func TestTracedNamesFollowChangeThroughBlocksAndMempool(t *testing.T) {
 	}
 	block := w.grow("a6", txs[0])
 	for _, tx := range txs[1:] {
-		if err := w.SubmitTx(t.Context(), tx); err != nil {
+		if err := w.submit(tx); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -106,7 +106,7 @@ func getAddressCoins(c *call) ([]Coin, error) {
 		return nil, err
 	}
 	var found []chain.Coin
-	err = v.eachOwned(owner, func(c chain.Coin) bool {
+	err = v.EachOwned(owner, func(c chain.Coin) bool {
 		if v.confirmations(c.Height) >= least {
 			found = append(found, c)
 		}

@@ -83,7 +83,7 @@ func getStatus(c *call, v *view, sync syncState) (*Status, error) {
 		Height: s.Height, Tip: s.ID, Work: s.Work, Time: s.Time, Bits: s.Bits,
 		Headers: sync.headers, Syncing: sync.syncing, Sync: sync.progress,
 		Peers: len(c.Network.Peers()), Active: local.Active, Listen: list(local.Listen),
-		Pool: StatusPool{Count: pool.Count, Bytes: pool.Bytes, Changes: pool.Sequence}, Due: c.Control.Due(),
+		Pool: StatusPool{Count: pool.Count, Bytes: pool.Bytes, Changes: pool.Sequence}, Due: new(c.Control.FlushStats()),
 		Mining: c.miningStatus(s), Stratum: c.stratumStatus(s), Reorgs: c.Control.Reorgs(), Warnings: c.warnings(),
 		Stall: c.selectThisNode(cause), SharedHeight: shared, NodeFlags: c.nodeFlags(), Finality: votes, FinalityInfo: final,
 	}, nil

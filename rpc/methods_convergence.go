@@ -59,7 +59,7 @@ func getConvergence(c *call, v *view) (*ConvergenceInfo, error) {
 		info.Final = new(info.Verdict.Outcome == verdict.Final)
 	}
 	_, info.FinalityInfo = c.finalityStatus(v)
-	if info.Conditions, err = c.conditions(info.ID); err != nil {
+	if info.Conditions, err = c.Node.Conditions(info.ID); err != nil {
 		return nil, err
 	}
 	if c.args[0] == nil {
@@ -103,10 +103,7 @@ func dismissPeer(c *call) ([]string, error) {
 	if c.args[0] != nil && peer == "" {
 		return nil, Errorf(InvalidParameter, "peer is empty: omit it to dismiss all peers that are not connected")
 	}
-	var names []string
-	if d, ok := c.Network.(Dismisser); ok {
-		names = d.Dismiss(peer)
-	}
+	names := c.Network.Dismiss(peer)
 	if peer != "" && len(names) == 0 {
 		return nil, Errorf(NotAdded, "No missing peer has this id or address: getconvergence lists them as counted and not connected")
 	}

@@ -102,7 +102,7 @@ func getDeposits(c *call, v *view) (*Deposits, error) {
 	}
 	result.Alone = judge.alone && len(result.Added) > 0
 	if held := judge.held; held != nil {
-		held.Conditions, err = c.conditions(held.ID)
+		held.Conditions, err = c.Node.Conditions(held.ID)
 		result.Held, result.Stall = judge.why, c.selectThisNode(held.StallOfWait(judge.goal, false))
 	}
 	return result, err

@@ -279,8 +279,8 @@ func (sb *storyBuilder) addBlock(e node.Entry) error {
 			return err
 		}
 		b.Status = branchStatus(Branch{Entry: e, Connected: connected}, 1)
-		if d, ok := sb.Node.(Diagnoser); ok && past.Invalid {
-			b.Invalid = Clean(d.WhyInvalid(b.ID))
+		if past.Invalid {
+			b.Invalid = Clean(sb.Node.WhyInvalid(b.ID))
 		}
 	}
 	sb.Blocks = append(sb.Blocks, b)

@@ -3,7 +3,6 @@ package rpc
 import (
 	"cmp"
 	"maps"
-	"math"
 	"slices"
 	"strings"
 
@@ -51,7 +50,7 @@ func estimateSmartFee(c *call, v *view) (*Estimate, error) {
 	}
 	rate := max(floor, worstStretch(past, int(target)))
 	if room := int(target) * roomForOthers(c.Params); info.Bytes > room {
-		rate = max(rate, outbid(bytesByRate(c.Node), room))
+		rate = max(rate, outbid(c.Node.PoolBytesByRate(), room))
 	}
 	return &Estimate{Rate: Amount(rate), Blocks: target}, nil
 }
@@ -59,24 +58,6 @@ func estimateSmartFee(c *call, v *view) (*Estimate, error) {
 // roomForOthers returns the number of bytes that other payments may take in a block that also has a usual one, with
 // one input and change. In earlier blocks, the same margin covers the gap into which no further payment fits.
 func roomForOthers(p *chain.Params) int { return mempool.BlockRoom(p) - chain.TxSize(1, 2, 0) }
-
-// bytesByRate returns the result of mempool.Pool.BytesByRate. Unless the node offers it, that takes a copy of the
-// mempool.
-func bytesByRate(n Node) map[mempool.FeeRate]int {
-	if pool, ok := n.(interface {
-		PoolBytesByRate() map[mempool.FeeRate]int
-	}); ok {
-		return pool.PoolBytesByRate()
-	}
-	const unlimited = math.MaxInt32
-	pool := mempool.New(mempool.Config{
-		MinFeeRate: 1, MaxBytes: unlimited, MaxTxSize: unlimited, MaxAncestors: unlimited, MaxDescendants: unlimited, MaxFamily: unlimited,
-	})
-	for _, e := range n.PoolTxs() {
-		_, _ = pool.Add(e.Time, e.Tx, false) // it refuses only a payment without a fee, which any other outbids
-	}
-	return pool.BytesByRate()
-}
 
 // outbid returns the lowest fee rate that places a new transaction in the first part of the mempool, sorted by
 // descending fee rate. The parameter room is the size of that part in bytes. If the whole mempool fits into that

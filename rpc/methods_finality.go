@@ -8,24 +8,12 @@ import (
 	"cairn/finality"
 )
 
-// Finalizer is an optional interface for a Node. The server uses it only on a network with validators.
-type Finalizer interface {
-	Finality() *finality.Status // returns nil if the node is shutting down
-	FinalHeight() uint64        // returns the height up to which the best chain is final, in all snapshots that are opened later
-	Evidence() (finality.Evidence, error)
-}
-
-// VoteResumer is an optional interface for a Finalizer.
-type VoteResumer interface {
-	ResumeVoting() error // see finality.Gadget.Resume
-}
-
 // finalizer returns nil if the network has no validators.
-func (b *Backend) finalizer() Finalizer {
-	if f, ok := b.Node.(Finalizer); ok && b.Params.Validators != nil {
-		return f
+func (b *Backend) finalizer() Votes {
+	if b.Params.Validators == nil {
+		return nil
 	}
-	return nil
+	return b.Node
 }
 
 func finalityMethods() []method {
@@ -46,11 +34,11 @@ func getEvidence(c *call) (finality.Evidence, error) {
 }
 
 func resumeVoting(c *call) (any, error) {
-	r, ok := c.finalizer().(VoteResumer)
-	if !ok {
+	f := c.finalizer()
+	if f == nil {
 		return nil, Errorf(Misc, "Network %s has no validators, so there are no votes", c.Params.Name)
 	}
-	err := r.ResumeVoting()
+	err := f.ResumeVoting()
 	if errors.Is(err, finality.ErrNotListening) || errors.Is(err, finality.ErrTwin) {
 		return nil, Errorf(Misc, "Nothing was changed, because %v", err)
 	}

@@ -115,19 +115,10 @@ func (c *call) exclusionOf(v *view, t *Tx) (rivals []*Tx, excluded bool, _ error
 	return rivals, true, err
 }
 
-// A spenderFinder is a Snapshot that knows which transactions spend a coin, on any branch.
-type spenderFinder interface {
-	Spenders(chain.OutPoint) ([]chain.Hash, error)
-}
-
 // appendRivals appends the other transactions that spend a payment's coins, until the list has maxRivals ids.
 func (v *view) appendRivals(ids []chain.Hash, t *Tx) ([]chain.Hash, error) {
-	finder, ok := v.Snapshot.(spenderFinder)
-	if !ok {
-		return ids, nil
-	}
 	for _, in := range t.Inputs {
-		spenders, err := finder.Spenders(in.outPoint())
+		spenders, err := v.Spenders(in.outPoint())
 		if err != nil {
 			return nil, err
 		}

@@ -1,7 +1,6 @@
 package rpc
 
 import (
-	"context"
 	"errors"
 	"net"
 	"net/netip"
@@ -221,12 +220,6 @@ func versionNumber(version string) int {
 	return number
 }
 
-// PeerFinder is an optional interface for a Network that recognises its peers by the addresses that Connect accepts.
-type PeerFinder interface {
-	// PeerAt returns the id of the connected peer at an address, or "" if there is none.
-	PeerAt(ctx context.Context, address string) string
-}
-
 func disconnectNode(c *call) (any, error) {
 	address, number := argOr(c, 0, ""), argOr(c, 1, int64(-1))
 	if (address == "") == (c.args[1] == nil) {
@@ -237,10 +230,8 @@ func disconnectNode(c *call) (any, error) {
 			return nil, c.Network.Disconnect(p.ID)
 		}
 	}
-	if finder, ok := c.Network.(PeerFinder); ok {
-		if id := finder.PeerAt(c.ctx, address); id != "" {
-			return nil, c.Network.Disconnect(id)
-		}
+	if id := c.Network.PeerAt(c.ctx, address); id != "" {
+		return nil, c.Network.Disconnect(id)
 	}
 	return nil, Errorf(NotConnected, "Node not found in connected nodes")
 }

@@ -37,11 +37,6 @@ func poolMethods() []method {
 	}
 }
 
-// HeldLister is a Node that lists the transactions that wait for their turn to enter the mempool.
-type HeldLister interface {
-	HeldTxs() ([]chain.CheckedTx, error)
-}
-
 // HeldTx is an element of the result of getheldtransactions.
 type HeldTx struct {
 	ID  chain.Hash `json:"txid"` // id of the transaction
@@ -50,11 +45,7 @@ type HeldTx struct {
 
 func getHeldTransactions(c *call) ([]HeldTx, error) {
 	held := []HeldTx{}
-	lister, ok := c.Node.(HeldLister)
-	if !ok {
-		return held, nil
-	}
-	txs, err := lister.HeldTxs()
+	txs, err := c.Node.HeldTxs()
 	for _, tx := range txs {
 		held = append(held, HeldTx{ID: tx.ID(), Hex: tx.Tx().Append(nil)})
 	}

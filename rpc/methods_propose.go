@@ -29,15 +29,7 @@ func (c *call) checkBlockProposal(data string) (any, error) {
 	if c.Node.Past(b.ID()).Invalid { // the snapshot does not contain invalidations by the operator
 		return duplicateInvalid, nil
 	}
-	return bip22Answer(checkProposal(c.Params, v, b, nodeTime(c.Node)))
-}
-
-// nodeTime returns the time on the node's clock, which setmocktime can change.
-func nodeTime(n Node) time.Time {
-	if clock, ok := n.(interface{ Now() time.Time }); ok {
-		return clock.Now()
-	}
-	return time.Now()
+	return bip22Answer(checkProposal(c.Params, v, b, c.Node.Now()))
 }
 
 // bip22Answer converts the error from validating a block to the result that BIP22 specifies.

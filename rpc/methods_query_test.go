@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -136,7 +135,6 @@ func TestEstimateSmartFee(t *testing.T) {
 	first, _ := w.pool.Get(w.first.ID())
 	second, _ := w.pool.Get(w.second.ID())
 	waiting := w.pool.BytesByRate()
-	equal(t, "the same from a copy", maps.Equal(waiting, bytesByRate(w)), true)
 	both := w.first.Size() + w.second.Size()
 	equal(t, "all fit", outbid(waiting, both), 0)
 	equal(t, "the child lifts its parent", outbid(waiting, both-1), second.Ancestors.Rate()+1)

@@ -1,7 +1,6 @@
 package rpc
 
 import (
-	"context"
 	"errors"
 
 	"cairn/chain"
@@ -17,24 +16,6 @@ func reorgMethods() []method {
 			param{name: "rivals", kind: rawTxs, optional: true, doc: "signed payments to mine in place of those that spend the same coins"},
 			param{name: "address", kind: address, optional: true, doc: "payout address; default: the node's own"})),
 	}
-}
-
-// Solver is an optional interface for a Node that can search for the proof of work of a block on any branch. Solve
-// returns the solved block without submitting it.
-type Solver interface {
-	Solve(context.Context, *chain.Block) (*chain.Block, error)
-}
-
-// ReorgWatcher is an optional interface for a Node. Generated is called before generatereorg answers.
-type ReorgWatcher interface {
-	Generated()
-}
-
-// AutoMiner is an optional interface for a Node that may mine blocks without a request. PauseAutomaticBlocks waits for
-// those in progress, and prevents further ones until resume is called. They then leave out the payments that were
-// passed to resume.
-type AutoMiner interface {
-	PauseAutomaticBlocks(context.Context) (resume func(withhold []chain.Hash) error, err error)
 }
 
 // GeneratedReorg is the result of generatereorg.
@@ -56,14 +37,12 @@ type OmittedTx struct {
 }
 
 func generateReorg(c *call) (result *GeneratedReorg, err error) {
-	var dropped []chain.Hash
-	if auto, ok := c.Node.(AutoMiner); ok {
-		resume, stopped := auto.PauseAutomaticBlocks(c.ctx)
-		if stopped != nil {
-			return nil, stopped
-		}
-		defer func() { err = errors.Join(err, resume(dropped)) }()
+	resume, err := c.Node.PauseAutomaticBlocks(c.ctx)
+	if err != nil {
+		return nil, err
 	}
+	var dropped []chain.Hash
+	defer func() { err = errors.Join(err, resume(dropped)) }()
 	plan, err := c.planReorg()
 	if err != nil {
 		return nil, err
@@ -90,14 +69,8 @@ func (c *call) planReorg() (*reorg.Plan, error) {
 }
 
 func (c *call) runReorg(plan *reorg.Plan) (*GeneratedReorg, error) {
-	solver, ok := c.Node.(Solver)
-	if !ok {
-		return nil, Errorf(Misc, "this node cannot mine a branch")
-	}
-	if watcher, ok := c.Node.(ReorgWatcher); ok {
-		defer watcher.Generated()
-	}
-	blocks, lagging, err := plan.Run(c.ctx, branchMiner{c.Node, solver, c.Open})
+	defer c.Node.Generated()
+	blocks, lagging, err := plan.Run(c.ctx, branchMiner{c.Node, c.Open})
 	if err != nil {
 		return nil, err
 	}
@@ -185,7 +158,6 @@ func (v *view) checkRivals(p *chain.Params, rivals []*chain.Tx) ([]chain.Checked
 // branchMiner implements reorg.Node.
 type branchMiner struct {
 	Node
-	Solver
 	open func() (Snapshot, error)
 }
 

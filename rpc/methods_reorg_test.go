@@ -5,12 +5,8 @@ import (
 	"testing"
 
 	"cairn/chain"
-	"cairn/internal/deposit"
 	"cairn/node"
-	"cairn/store"
 )
-
-var _ deposit.Index = (*store.Reader)(nil)
 
 func TestCheckReorgDepthProtectsFinalAndPublicBlocks(t *testing.T) {
 	v := &view{tip: node.Entry{State: chain.State{Height: 10}}, final: new(uint64(7))}

@@ -51,10 +51,7 @@ func getChainStates(c *call, v *view, sync syncState) (*ChainStates, error) {
 	tip := v.tip.State
 	s := ChainState{
 		Blocks: tip.Height, Best: tip.ID, Difficulty: Difficulty(tip.Bits),
-		Progress: sync.fraction, Validated: true,
-	}
-	if due := c.Control.Due(); due != nil {
-		s.TipCache = due.Bytes
+		Progress: sync.fraction, Validated: true, TipCache: c.Control.FlushStats().Bytes,
 	}
 	return &ChainStates{Headers: sync.headers, States: []ChainState{s}}, nil
 }

@@ -67,11 +67,6 @@ const (
 	lookupCost  = 32  // looking up one coin takes as long as scanning this many
 )
 
-// ownedScanner is an optional interface for a Snapshot that can visit the coins of an address without collecting them.
-type ownedScanner interface {
-	EachOwned(a chain.Address, visit func(chain.Coin) (more bool)) error
-}
-
 // A summariser computes an AddressSummary.
 type summariser struct {
 	*view
@@ -138,7 +133,7 @@ func (s *summariser) summarise(p *chain.Params, earlier RewardSum) error {
 		err = s.apply(changes, earlier)
 	} else {
 		s.Rewards.Height = height
-		err = s.eachOwned(s.owner, func(c chain.Coin) bool { s.add(c); return !s.listsTooMany() })
+		err = s.EachOwned(s.owner, func(c chain.Coin) bool { s.add(c); return !s.listsTooMany() })
 	}
 	if err != nil {
 		return err
@@ -234,7 +229,7 @@ func (s *summariser) listRewards(n int64) error {
 		return nil
 	}
 	want := len(s.listed) + int(n)
-	return s.eachOwned(s.owner, func(c chain.Coin) bool {
+	return s.EachOwned(s.owner, func(c chain.Coin) bool {
 		if s.Rewards.Covers(c) {
 			s.list(c)
 		}
@@ -250,16 +245,6 @@ func (s *summariser) eachUnspent(outputs []chain.OutPoint, visit func(chain.Coin
 			visit(*c)
 		}
 	}
-	return err
-}
-
-// eachOwned visits the unspent coins of an address until visit returns false.
-func (v *view) eachOwned(a chain.Address, visit func(chain.Coin) bool) error {
-	if s, ok := v.Snapshot.(ownedScanner); ok {
-		return s.EachOwned(a, visit)
-	}
-	coins, err := v.Owned(a)
-	slices.Values(coins)(visit)
 	return err
 }
 

@@ -66,13 +66,6 @@ type Traffic struct {
 	Confirmed  int `json:"confirmed"`  // payments in the blocks below these
 }
 
-// TimelineLimiter is an optional interface for a Node whose timeline can leave out transactions.
-type TimelineLimiter interface {
-	// LimitedTimeline is like Node.Timeline, but returns only the given number of the newest transactions, and as many
-	// from or to the user's wallet. It adds the double spends and the traffic.
-	LimitedTimeline(cursor string, txs int) (Timeline, error)
-}
-
 // TimelineNode is this node, a connected or vanished peer, a peer added with --peer or addnode, or another node that
 // has changed its tip.
 type TimelineNode struct {
@@ -181,10 +174,10 @@ func readTimeline(c *call) (Timeline, error) {
 	if txs < 0 || txs > MaxTimelineTxs {
 		return Timeline{}, Errorf(InvalidParameter, "txs must be between 0 and %d", MaxTimelineTxs)
 	}
-	if limiter, ok := c.Node.(TimelineLimiter); ok && c.args[1] != nil {
-		return limiter.LimitedTimeline(cursor, int(txs))
+	if c.args[1] == nil {
+		txs = AllTxs
 	}
-	return c.Node.Timeline(cursor)
+	return c.Node.Timeline(cursor, int(txs))
 }
 
 func getDepths(c *call) ([]TxDepths, error) {

@@ -1,7 +1,6 @@
 package rpc
 
 import (
-	"context"
 	"errors"
 	"strings"
 	"unicode/utf8"
@@ -402,25 +401,8 @@ func (c *call) setChainPosition(v *view, t *Tx, e node.Entry) error {
 	}
 	// The block is on a side branch. The transaction may also be in a block on the best chain, be unconfirmed, or
 	// conflict with the best chain.
-	t.Confirmations, err = txDepth(c.Node, t.ID)
+	t.Confirmations, err = c.Node.TxDepth(t.ID)
 	return err
-}
-
-// A depthFinder is a Node that finds the depth of a transaction on its own chain at a lower cost than TxAgreement.
-type depthFinder interface {
-	TxDepth(chain.Hash) (*int64, error)
-}
-
-// txDepth returns the depth of a transaction on the best chain, or nil if it is unknown.
-func txDepth(n Node, id chain.Hash) (*int64, error) {
-	if finder, ok := n.(depthFinder); ok {
-		return finder.TxDepth(id)
-	}
-	a, err := n.TxAgreement(id)
-	if errors.Is(err, node.ErrUnknown) {
-		return nil, nil
-	}
-	return a.Self.Depth, err
 }
 
 // defaultMaxFeeRate is the highest fee rate that sendrawtransaction accepts by default, in grains per 1000 bytes. It
@@ -441,22 +423,10 @@ func sendRawTransactions(calls []*call) {
 	if len(sent) == 0 {
 		return
 	}
-	for i, err := range submitTxs(sent[0].ctx, sent[0].Node, txs) {
+	for i, err := range sent[0].Node.SubmitTxs(sent[0].ctx, txs) {
 		c := sent[i]
 		c.result, c.err = c.sendRawTxResult(txs[i].ID(), err)
 	}
-}
-
-// submitTxs submits transactions in order, and together if the node can do that.
-func submitTxs(ctx context.Context, n Node, txs []*chain.Tx) []error {
-	if group, ok := n.(GroupSubmitter); ok {
-		return group.SubmitTxs(ctx, txs)
-	}
-	errs := make([]error, len(txs))
-	for i, tx := range txs {
-		errs[i] = n.SubmitTx(ctx, tx)
-	}
-	return errs
 }
 
 // sendRawTxResult converts the node's answer to a submitted transaction to the result of sendrawtransaction.

@@ -222,10 +222,6 @@ func readBlock(data string) (*chain.Block, error) {
 }
 
 func submitHeader(c *call) (any, error) {
-	taker, ok := c.Node.(HeaderTaker)
-	if !ok {
-		return nil, Errorf(Misc, "this node accepts only whole blocks: use submitblock")
-	}
 	raw, err := decodeHex(arg[string](c, 0))
 	if err != nil || len(raw) != chain.HeaderSize {
 		return nil, Errorf(Decoding, "Block header decode failed")
@@ -238,7 +234,7 @@ func submitHeader(c *call) (any, error) {
 	if _, err := v.Entry(h.Prev); errors.Is(err, node.ErrUnknown) {
 		return nil, Errorf(TxError, "Must submit previous header (%v) first", h.Prev)
 	}
-	err = taker.SubmitHeader(c.ctx, h)
+	err = c.Node.SubmitHeader(c.ctx, h)
 	if errors.Is(err, node.ErrKnown) {
 		return nil, nil
 	}

@@ -36,6 +36,8 @@ func serveMiningNode(t testing.TB) (*miningNode, *Server) {
 	return w, serve(t, w.fakeNode)
 }
 
+func (n *miningNode) ReportingTo(func(error)) Node { return n }
+
 func (n *miningNode) Template(context.Context) (*chain.Block, error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()

@@ -19,14 +19,6 @@ type Conditions = stall.Conditions
 // Neighbour describes another node of the same user on this computer, which the advice in a Stall can refer to.
 type Neighbour = stall.Neighbour
 
-// Diagnoser is an optional interface for a Node that can say why it makes no progress.
-type Diagnoser interface {
-	// Conditions returns the node's conditions. If the id is that of a payment in the mempool, they include its place.
-	Conditions(id chain.Hash) (*Conditions, error)
-	// WhyInvalid says why a block is invalid. It returns "" if the block is not known to be invalid.
-	WhyInvalid(id chain.Hash) string
-}
-
 // StallOfNode returns the main reason why the node as a whole makes no progress, or nil if there is none.
 func (info *ConvergenceInfo) StallOfNode() *Stall { return info.findStall(info.stallFacts()) }
 
@@ -87,19 +79,11 @@ func (info *ConvergenceInfo) stallFacts() stall.Facts {
 	return f
 }
 
-// conditions returns nil if the node does not report its conditions.
-func (c *call) conditions(id chain.Hash) (*Conditions, error) {
-	if d, ok := c.Node.(Diagnoser); ok {
-		return d.Conditions(id)
-	}
-	return nil, nil
-}
-
 // diagnose returns the fields Stall and SharedHeight of a Status. Both are nil if the node cannot be examined, because
 // getstatus must also answer while it is stopping.
 func (c *call) diagnose(tip chain.Hash) (cause *Stall, sharedHeight *uint64) {
-	conditions, err := c.conditions(tip)
-	if conditions == nil || err != nil {
+	conditions, err := c.Node.Conditions(tip)
+	if err != nil {
 		return nil, nil
 	}
 	info, err := agreement(tip, KindBlock, c.Node.BlockAgreement)
@@ -115,10 +99,8 @@ func (c *call) diagnose(tip chain.Hash) (cause *Stall, sharedHeight *uint64) {
 
 // explainMissingBody replaces the error for a block without a body, if the node has dropped the body as invalid.
 func (c *call) explainMissingBody(id chain.Hash, err error) error {
-	if d, ok := c.Node.(Diagnoser); ok {
-		if why := d.WhyInvalid(id); why != "" {
-			return Errorf(Misc, "Block is invalid: %s", Clean(why))
-		}
+	if why := c.Node.WhyInvalid(id); why != "" {
+		return Errorf(Misc, "Block is invalid: %s", Clean(why))
 	}
 	return err
 }

@@ -101,19 +101,6 @@ func (v *view) preferBestChainBlock(blocks []chain.Hash) (e node.Entry, depth in
 	return e, depth, nil
 }
 
-// heaviestHeader returns the last header on the known branch with the most work. It differs from the tip while blocks
-// on that branch are missing.
-func (v *view) heaviestHeader() (chain.State, error) {
-	best := v.tip.State
-	tips, err := v.Tips()
-	for _, e := range tips {
-		if e.Beats(best) {
-			best = e.State
-		}
-	}
-	return best, err
-}
-
 // medianTime returns the median timestamp of a block and the ten blocks before it. Bitcoin Core's results contain
 // this value, but no consensus rule of this network uses it.
 func (v *view) medianTime(e node.Entry) (uint32, error) {
@@ -129,13 +116,7 @@ func (v *view) medianTime(e node.Entry) (uint32, error) {
 	return times[len(times)/2], nil
 }
 
-// ForkFinder is a Snapshot that can find the beginning of a long side branch without reading all of its blocks.
-type ForkFinder interface {
-	// ForkHeight returns the height of the last block that a block's branch has in common with the best chain.
-	ForkHeight(chain.Hash) (uint64, error)
-}
-
-// longBranch is the number of blocks after which branchLength asks a ForkFinder.
+// longBranch is the number of blocks after which branchLength calls ForkHeight.
 const longBranch = 256
 
 // branchLength returns the number of blocks between the best chain and e, including e. It returns 0 if e is on the
@@ -146,8 +127,8 @@ func (v *view) branchLength(e node.Entry) (n uint64, err error) {
 		if err != nil || depth > 0 {
 			return n, err
 		}
-		if finder, ok := v.Snapshot.(ForkFinder); ok && n == longBranch {
-			fork, err := finder.ForkHeight(e.State.ID)
+		if n == longBranch {
+			fork, err := v.ForkHeight(e.State.ID)
 			return n + e.State.Height - fork, err
 		}
 		if e, err = v.Entry(e.Header.Prev); err != nil {

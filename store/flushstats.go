@@ -21,8 +21,8 @@ type flushTracker struct {
 	due FlushStats // the statistics; guarded by mu
 }
 
-// Due returns the state of the write-back cache. It does not wait for writes to end.
-func (db *chainDB) Due() FlushStats {
+// FlushStats returns the state of the write-back cache. It does not wait for writes to end.
+func (db *chainDB) FlushStats() FlushStats {
 	db.stats.mu.Lock()
 	defer db.stats.mu.Unlock()
 	return db.stats.due

@@ -157,7 +157,7 @@ func TestUnflushedTransactionLookupReadsNoBlockBodies(t *testing.T) {
 	for range 60 {
 		commit(t, s, w.act()...)
 	}
-	if s.Due().Blocks == 0 {
+	if s.FlushStats().Blocks == 0 {
 		t.Fatal("nothing is due: the test proves nothing")
 	}
 	r := reader(t, s)

@@ -28,6 +28,12 @@ func (b *Badger) Stats() (s Stats) {
 	return s
 }
 
+// Size returns the disk usage of the database in bytes.
+func (b *Badger) Size() int64 {
+	s := b.Stats()
+	return s.TreeBytes + s.LogBytes
+}
+
 // databaseSize returns the disk usage in bytes of the LSM tree, including the logs of memory tables, and of the value
 // log. Badger itself reports these sizes only as metrics, which all databases in a process share.
 func databaseSize(folder string) (tree, values int64) {

@@ -471,20 +471,20 @@ func TestBackgroundFlushErrorIsLoggedAndReturnedByClose(t *testing.T) {
 func TestStatsReportUnflushedBlocksAndFlushes(t *testing.T) {
 	s, d := openGated(t, 100, idle)
 	growing(t, s, 6)
-	if due := s.Due(); due.Blocks != s.countUnflushedBlocks() || due.Blocks == 0 || due.Bytes != s.layers[0].weight {
+	if due := s.FlushStats(); due.Blocks != s.countUnflushedBlocks() || due.Blocks == 0 || due.Bytes != s.layers[0].weight {
 		t.Errorf("%d blocks are unflushed, but the stats are %+v", s.countUnflushedBlocks(), due)
 	}
 	full := &FullError{}
 	d.set(nil, func(int) error { return full })
 	_ = s.flushAlongsideCommits()
 	d.set(nil, nil)
-	if due := s.Due(); due.Failures != 1 || due.Blocks == 0 {
+	if due := s.FlushStats(); due.Failures != 1 || due.Blocks == 0 {
 		t.Errorf("after a failed flush, the stats are %+v", due)
 	}
 	if err := s.Settle(); err != nil {
 		t.Fatal(err)
 	}
-	if due := s.Due(); due.Blocks != 0 || due.Bytes != 0 || due.Flushes != 1 || due.Took <= 0 {
+	if due := s.FlushStats(); due.Blocks != 0 || due.Bytes != 0 || due.Flushes != 1 || due.Took <= 0 {
 		t.Errorf("after a flush, the stats are %+v", due)
 	}
 }

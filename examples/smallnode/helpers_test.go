@@ -177,7 +177,7 @@ func (r *realNode) mine(blocks int) chain.State {
 
 func (r *realNode) submit(tx *chain.Tx) {
 	r.t.Helper()
-	check(r.t, r.Backend().Node.SubmitTx(context.Background(), tx))
+	check(r.t, r.Backend().Node.SubmitTxs(context.Background(), []*chain.Tx{tx})[0])
 }
 
 func (r *realNode) awaitPayment(tx *chain.Tx) {

@@ -3,7 +3,6 @@ package deposit
 import (
 	"slices"
 
-	"cairn/chain"
 	"cairn/node"
 )
 
@@ -33,18 +32,12 @@ func (p *pager) confirmedEnd(from uint64) (uint64, error) {
 	return low, nil
 }
 
-// Index is an optional interface for a Chain. With it, Since skips the blocks that pay none of the addresses.
-type Index interface {
-	// EachHistoryItem visits the history of an address from a height on, oldest first, until visit returns false.
-	EachHistoryItem(a chain.Address, from uint64, visit func(node.HistoryItem) (more bool)) error
-}
-
 // heightsToRead returns the heights in [from, end) that may contain deposits, or enough of the first ones to end the
 // page. It uses the index only if there are more blocks than addresses, because looking up an address costs about as
 // much as reading a small block.
 func (p *pager) heightsToRead(from, end uint64) (heights []uint64, err error) {
-	if index, ok := p.chain.(Index); ok && end-from > uint64(len(p.watched)) {
-		return p.paidHeights(index, from, end)
+	if end-from > uint64(len(p.watched)) {
+		return p.paidHeights(from, end)
 	}
 	for height := from; height < min(end, from+maxBlocks); height++ {
 		heights = append(heights, height)
@@ -54,7 +47,7 @@ func (p *pager) heightsToRead(from, end uint64) (heights []uint64, err error) {
 
 // paidHeights returns the heights of the first payments in [from, end). Those at the height from may be in the ledger
 // already, so it collects one more of the others than the page has room for.
-func (p *pager) paidHeights(index Index, from, end uint64) ([]uint64, error) {
+func (p *pager) paidHeights(from, end uint64) ([]uint64, error) {
 	var heights []uint64 // one for each payment, ascending
 	visit := func(item node.HistoryItem) bool {
 		if item.Height >= end {
@@ -70,7 +63,7 @@ func (p *pager) paidHeights(index Index, from, end uint64) ([]uint64, error) {
 		return true
 	}
 	for a := range p.watched { // not Addresses, in which a duplicate would count its payments twice
-		if err := index.EachHistoryItem(a, from+1, visit); err != nil {
+		if err := p.chain.EachHistoryItem(a, from+1, visit); err != nil {
 			return nil, err
 		}
 	}

@@ -14,6 +14,8 @@ type Chain interface {
 	Entry(chain.Hash) (node.Entry, error)
 	At(height uint64) (chain.Hash, error)
 	Body(chain.Hash) (chain.CheckedBlock, error)
+	// EachHistoryItem visits the history of an address from a height on, oldest first, until visit returns false.
+	EachHistoryItem(a chain.Address, from uint64, visit func(node.HistoryItem) (more bool)) error
 }
 
 // Query selects deposits.

@@ -10,12 +10,6 @@ import (
 // minAddress is the length from which a word in a login name is treated as a mistyped address.
 const minAddress = 40
 
-// Payee is an optional interface of a Chain whose own address may change while the server runs.
-type Payee interface {
-	// PayoutAddress returns the address that replaces Config.Pay in new jobs, if there is one.
-	PayoutAddress() (chain.Address, bool)
-}
-
 // payoutAddress returns the payout address for a miner's blocks, given its login name. The name is an address,
 // optionally followed by a dot and a name for the machine. With any other name, the blocks pay the node's own address.
 // A name with a misplaced or mistyped address is rejected.
@@ -30,15 +24,12 @@ func (s *Server) payoutAddress(name string) (pay chain.Address, why *protocolErr
 	if fault := addressFault(s.cfg.Params, name, owner); fault != "" {
 		return pay, loginRefused(fault)
 	}
-	if node, ok := s.cfg.Chain.(Payee); ok {
-		if pay, ok := node.PayoutAddress(); ok {
+	if s.cfg.Pay != nil {
+		if pay, ok := s.cfg.Pay(); ok {
 			return pay, nil
 		}
 	}
-	if s.cfg.Pay == nil {
-		return pay, loginRefused("this node has no address of its own: log in with the address to pay")
-	}
-	return *s.cfg.Pay, nil
+	return pay, loginRefused("this node has no address of its own: log in with the address to pay")
 }
 
 // addressOfLogin returns the part of a login name before the first dot, which should be an address. The machine's name

@@ -37,10 +37,13 @@ type Chain interface {
 type Config struct {
 	Params   *chain.Params
 	Chain    Chain
-	Listen   string         // address as host:port; the default host is 127.0.0.1, and port 0 selects any free port
-	Pay      *chain.Address // payout address for login names that are not an address; if nil, such names are rejected
-	MaxConns int            // maximum number of connections; 0 means 256, or fewer if the limit of open files is lower
-	Log      *slog.Logger   // receives log messages; nil disables logging
+	Listen   string       // address as host:port; the default host is 127.0.0.1, and port 0 selects any free port
+	MaxConns int          // maximum number of connections; 0 means 256, or fewer if the limit of open files is lower
+	Log      *slog.Logger // receives log messages; nil disables logging
+
+	// returns the payout address for login names that are not an address, which may change while the server runs; if
+	// there is none, or Pay is nil, such names are rejected
+	Pay func() (chain.Address, bool)
 }
 
 const (

@@ -59,25 +59,16 @@ func TestLoggedInMinerFindsBlockAndBuildsOnIt(t *testing.T) {
 	workersOf(s, func(list []Worker) bool { return list[0].Connections == 0 })
 }
 
-// payingNode is a node whose own address can change.
-type payingNode struct {
-	*fakeNode
-	pay atomic.Value
-}
-
-func (n *payingNode) PayoutAddress() (chain.Address, bool) {
-	pay, ok := n.pay.Load().(chain.Address)
-	return pay, ok
-}
-
 func TestConnectedMinerFollowsNodesAddressUnlessItNamesOne(t *testing.T) {
 	wallet := chaintest.Address(3)
 	for name, want := range map[string]chain.Address{"rig": wallet, chaintest.Easy().FormatAddress(node): node} {
-		w := &payingNode{fakeNode: newFakeNode()}
-		s := open(t, w.fakeNode, func(s *Server) { s.cfg.Chain = w })
+		var own atomic.Pointer[chain.Address]
+		own.Store(&node)
+		w := newFakeNode()
+		s := open(t, w, func(s *Server) { s.cfg.Pay = func() (chain.Address, bool) { return *own.Load(), true } })
 		c := dial(t, s).login(name)
 		c.want("mining.notify")
-		w.pay.Store(wallet)
+		own.Store(&wallet)
 		w.rival()
 		c.mustShare(name, c.want("mining.notify").Params, "00000000")
 		worker := workersOf(s, func(list []Worker) bool { return list[0].Blocks == 1 })[0]

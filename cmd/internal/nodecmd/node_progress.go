@@ -97,7 +97,7 @@ func (c *catchUp) endProgress(height uint64, now time.Time) {
 // pollProgress reads the progress of the sync from the node, and updates the bar. It ignores errors, because the node
 // logs them.
 func (c *catchUp) pollProgress(at rpc.Backend) {
-	if s := at.Node.Sync(); s != nil {
+	if s, _ := at.Node.Sync(); s != nil {
 		c.showProgress(s, time.Now())
 		return
 	}

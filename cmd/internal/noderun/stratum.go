@@ -3,7 +3,6 @@ package noderun
 import (
 	"time"
 
-	"cairn/chain"
 	"cairn/daemon"
 	"cairn/miner/stratum"
 	"cairn/rpc"
@@ -22,14 +21,7 @@ func startStratum(listen string, d *daemon.Daemon, cfg daemon.Config) (*stratumS
 	if listen == "" {
 		return nil, nil
 	}
-	c := stratum.Config{Params: cfg.Params, Chain: d.Work(), Listen: listen, Log: cfg.Logger}
-	if cfg.HasPay {
-		c.Pay = &cfg.Pay
-	}
-	if cfg.Payee != nil {
-		c.Chain = walletChain{c.Chain, cfg.Payee}
-	}
-	s, err := stratum.Start(c)
+	s, err := stratum.Start(stratum.Config{Params: cfg.Params, Chain: d.Work(), Pay: d.PayoutAddress, Listen: listen, Log: cfg.Logger})
 	if err != nil {
 		return nil, err
 	}
@@ -38,15 +30,6 @@ func startStratum(listen string, d *daemon.Daemon, cfg daemon.Config) (*stratumS
 	return open, nil
 }
 
-// walletChain implements stratum.Payee with an address of the user's wallet.
-type walletChain struct {
-	stratum.Chain
-	payee func() (chain.Address, bool)
-}
-
-func (c walletChain) PayoutAddress() (chain.Address, bool) { return c.payee() }
-
-// close stops the server and disconnects all miners.
 // address returns the server's HOST:PORT, or "" if there is none.
 func (ss *stratumServer) address() string {
 	if ss == nil {
@@ -55,6 +38,7 @@ func (ss *stratumServer) address() string {
 	return ss.server.Addr()
 }
 
+// close stops the server and disconnects all miners.
 func (ss *stratumServer) close() {
 	if ss != nil {
 		warn(ss.cfg.Logger, "close stratum", ss.server.Close())

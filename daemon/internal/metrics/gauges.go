@@ -25,7 +25,7 @@ type Gauges struct {
 	Params  *chain.Params
 	Loop    *eventloop.Loop
 	Network *p2p.Network
-	Store   any // may implement Flusher and Sizer
+	Store   interface{ FlushStats() store.FlushStats } // may also be a Sizer
 	Miner   func() miner.Status
 	Stratum func() *rpc.StratumStatus   // returns nil if there is no Stratum server
 	Counted func() ([]node.Peer, error) // returns the peers that count towards agreement
@@ -296,16 +296,13 @@ func (g Gauges) emitStratum(tell teller, s rpc.StratumStatus) {
 	tell.counter("stratum_shares_total", shares, float64(s.Shares.Invalid), "outcome", "invalid")
 }
 
-// Flusher is implemented by stores that write the index entries of a block some time after the block itself.
-type Flusher interface{ Due() store.FlushStats }
-
 // Sizer is implemented by stores that are on disk.
 type Sizer interface{ Stats() store.Stats }
 
+var _ Sizer = (*store.Badger)(nil)
+
 func (g Gauges) emitDisk(tell teller) {
-	if s, ok := g.Store.(Flusher); ok {
-		g.emitUnflushed(tell, s.Due())
-	}
+	g.emitUnflushed(tell, g.Store.FlushStats())
 	disk, ok := g.Store.(Sizer)
 	if !ok {
 		return
