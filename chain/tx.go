@@ -4,9 +4,7 @@ import (
 	"cmp"
 	"crypto/sha256"
 	"encoding/binary"
-	"fmt"
 	"strconv"
-	"strings"
 )
 
 // Size limits, versions and field sizes of transactions. All sizes are in bytes.
@@ -31,17 +29,6 @@ type OutPoint struct {
 // String returns the outpoint in the form "txid:index".
 func (o OutPoint) String() string {
 	return o.Tx.String() + ":" + strconv.FormatUint(uint64(o.Index), 10)
-}
-
-// ParseOutPoint parses an outpoint in the form "txid:index".
-func ParseOutPoint(s string) (OutPoint, error) {
-	id, index, ok := strings.Cut(s, ":")
-	n, err := strconv.ParseUint(index, 10, 32)
-	if !ok || err != nil {
-		return OutPoint{}, fmt.Errorf("%q is not an output: write TXID:INDEX", s)
-	}
-	h, err := ParseHash(id)
-	return OutPoint{Tx: h, Index: uint32(n)}, err
 }
 
 // Input spends the coin at Prev. It repeats the coin's value and owner, so that signatures and fees can be checked

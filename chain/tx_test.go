@@ -62,19 +62,8 @@ func TestSignFailsIfAnInputKeyIsMissing(t *testing.T) {
 	}
 }
 
-func TestOutPointRoundTrip(t *testing.T) {
+func TestOutPointsAreOrdered(t *testing.T) {
 	o := chain.OutPoint{Tx: chain.SumHash([]byte{1}), Index: 1<<32 - 1}
-	if got, err := chain.ParseOutPoint(o.String()); err != nil || got != o {
-		t.Errorf("%v reads as %v, %v", o, got, err)
-	}
-	for _, bad := range []string{
-		"", ":", "1", o.Tx.String(), o.Tx.String() + ":", o.Tx.String() + ":4294967296",
-		"ab:1", o.Tx.String() + ":-1",
-	} {
-		if _, err := chain.ParseOutPoint(bad); err == nil {
-			t.Errorf("%q is read", bad)
-		}
-	}
 	a, b := chain.OutPoint{Index: 1}, chain.OutPoint{Index: 2}
 	if a.Compare(b) >= 0 || b.Compare(a) <= 0 || a.Compare(a) != 0 || o.Compare(a) <= 0 {
 		t.Error("Compare does not order outpoints")

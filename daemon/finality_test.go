@@ -31,21 +31,28 @@ func withValidator(t *testing.T) (*chain.Params, *schnorr.PrivateKey) {
 	return checked(t, p), &key
 }
 
-func voting(t *testing.T, cfg daemon.Config, key *schnorr.PrivateKey) *testNode {
+// unusedVotes returns a folder for votes which proves that a key has never voted.
+func unusedVotes(t *testing.T, key *schnorr.PrivateKey) string {
 	t.Helper()
-	cfg.Votes, cfg.Validator = t.TempDir(), key
+	votes := t.TempDir()
+	testfile.Write(t, filepath.Join(votes, finality.RecordKey), finality.UnusedRecord(key.Public()))
+	return votes
+}
+
+// voting starts a node whose folder for votes is given. The key is nil for an observer.
+func voting(t *testing.T, cfg daemon.Config, votes string, key *schnorr.PrivateKey) *testNode {
+	t.Helper()
+	cfg.Votes, cfg.Validator = votes, key
 	return startWith(t, cfg)
 }
 
-func TestValidatorWithoutVotesListensOnlyIfGuarded(t *testing.T) {
+func TestValidatorWithoutVotesListensUnlessItsKeyIsUnused(t *testing.T) {
 	p, key := withValidator(t)
-	for _, guarded := range []bool{false, true} {
-		cfg := config(t, p)
-		cfg.GuardLostVotes = guarded
+	for votes, listens := range map[string]bool{t.TempDir(): true, unusedVotes(t, key): false} {
 		var status rpc.Status
-		asking(t, voting(t, cfg, key))(&status, "getstatus")
-		if why := status.Finality.Abstains; (why != "") != guarded {
-			t.Errorf("GuardLostVotes is %v, and the validator abstains because %q", guarded, why)
+		asking(t, voting(t, config(t, p), votes, key))(&status, "getstatus")
+		if why := status.Finality.Abstains; (why != "") != listens {
+			t.Errorf("the validator abstains because %q; it should listen: %v", why, listens)
 		}
 	}
 }
@@ -54,7 +61,7 @@ func TestValidatorListensIfItsVotesAreAnOlderCopy(t *testing.T) {
 	testenv.SkipIfShort(t)
 	inBubble(t, func(t *testing.T) {
 		p, key := withValidator(t)
-		v, votes, backup := newVirtual(t, p), t.TempDir(), t.TempDir()
+		v, votes, backup := newVirtual(t, p), unusedVotes(t, key), t.TempDir()
 		ann := v.join(func(cfg daemon.Config) daemon.Config {
 			cfg.Votes, cfg.Validator = votes, key
 			return cfg
@@ -74,8 +81,7 @@ func TestValidatorListensIfItsVotesAreAnOlderCopy(t *testing.T) {
 			}
 		}
 		ann.Close()
-		ann.cfg.Votes = t.TempDir() // a backup from before the first vote
-		testfile.Write(t, filepath.Join(ann.cfg.Votes, finality.RecordKey), string(finality.UnusedRecord(key.Public())))
+		ann.cfg.Votes = unusedVotes(t, key) // a backup from before the first vote
 		v.nodes[0] = ann.restart()
 		if v.nodes[0].Node.Finality().Abstains == "" {
 			t.Error("the validator takes its key for unused")
@@ -86,7 +92,7 @@ func TestValidatorListensIfItsVotesAreAnOlderCopy(t *testing.T) {
 func TestValidatorVotesAgainWheneverItHasStopped(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		p, key := withValidator(t)
-		v, votes := newVirtual(t, p), t.TempDir()
+		v, votes := newVirtual(t, p), unusedVotes(t, key)
 		ann := v.join(func(cfg daemon.Config) daemon.Config {
 			cfg.Votes, cfg.Validator = votes, key
 			return cfg
@@ -109,8 +115,8 @@ func TestValidatorVotesAgainWheneverItHasStopped(t *testing.T) {
 //	╰── five blocks, which the observer ignores
 func TestFinalBlockReachesObserverAndOutweighsWork(t *testing.T) {
 	p, key := withValidator(t)
-	ann := voting(t, config(t, p), key)
-	observer := voting(t, config(t, p, ann), nil)
+	ann := voting(t, config(t, p), unusedVotes(t, key), key)
+	observer := voting(t, config(t, p, ann), t.TempDir(), nil)
 	events, ask := listen(t, observer.serve(), ""), asking(t, observer)
 	ids := ann.generate(3)
 	events.until(about(rpc.EventFinality, ids[1]))

@@ -6,9 +6,6 @@ import (
 	"cairn/internal/census"
 )
 
-// LocalNode describes another node of the same user on this computer, which a verdict may have to take into account.
-type LocalNode = census.LocalNode
-
 // depthOn returns the depth of a subject, and that of its rival, on a member's chain. If this node lacks the chain of a
 // local node, the part up to the fork point decides.
 func depthOn(m *census.Member, s subject, n eventloop.Chain) (depth converge.Depth, against int64) {

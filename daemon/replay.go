@@ -113,20 +113,10 @@ type Builder struct {
 // buildAtOnce is the total size of block bodies, in bytes, at which a Builder writes its pending steps to disk.
 const buildAtOnce = 4 << 20
 
-// NewBuilder returns a Builder that adds blocks to the given store.
-func NewBuilder(now chain.Time, p *chain.Params, s node.Store) (*Builder, error) {
-	return NewFinalBuilder(now, p, s, chain.Hash{})
-}
-
-// NewFinalBuilder is like NewBuilder, but its fork choice obeys a final block, as returned by FinalBlock.
-func NewFinalBuilder(now chain.Time, p *chain.Params, s node.Store, final chain.Hash) (*Builder, error) {
-	b := &Builder{p: p, now: now, store: s, final: final, refused: map[chain.Hash]bool{}}
-	return b, b.start()
-}
-
-// NewImportBuilder is like NewFinalBuilder, for the store of a stopped daemon. Its reorganisations have the same effect
-// as the daemon's: they avoid invalidated blocks, are recorded, and return the old branch's payments to the saved
-// mempool. It first completes a long reorganisation that was interrupted.
+// NewImportBuilder returns a Builder for the store of a stopped daemon. Its fork choice obeys a final block, as
+// returned by FinalBlock. Its reorganisations have the same effect as the daemon's: they avoid invalidated blocks, are
+// recorded, and return the old branch's payments to the saved mempool. It first completes a long reorganisation that
+// was interrupted.
 func NewImportBuilder(now chain.Time, p *chain.Params, s Store, final chain.Hash) (*Builder, error) {
 	ruledOut, err := loadRuledOutBlocks(s.Get)
 	if err != nil {
@@ -136,8 +126,8 @@ func NewImportBuilder(now chain.Time, p *chain.Params, s Store, final chain.Hash
 	return b, b.start()
 }
 
-// NewReindexBuilder is like NewFinalBuilder, for the new database of a Rebuild. It avoids the blocks that are
-// invalidated in the old database, whose tip wins a tie.
+// NewReindexBuilder returns a Builder for the new database of a Rebuild. Its fork choice obeys a final block, and
+// avoids the blocks that are invalidated in the old database, whose tip wins a tie.
 func NewReindexBuilder(now chain.Time, p *chain.Params, r *store.Rebuild, final chain.Hash) (*Builder, error) {
 	ruledOut, err := loadRuledOutBlocks(r.Get)
 	if err != nil {

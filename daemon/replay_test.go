@@ -55,7 +55,7 @@ func fork(p *chain.Params, n int) (best, side []*chain.Block) {
 // build adds blocks to a store, and moves to the heaviest branch.
 func build(t *testing.T, p *chain.Params, s *store.Memory, blocks []*chain.Block) (tip chain.State, refused map[chain.Hash]error) {
 	t.Helper()
-	b, err := daemon.NewBuilder(chain.Time(blocks[len(blocks)-1].Header.Time)*1000, p, s)
+	b, err := daemon.NewImportBuilder(chain.Time(blocks[len(blocks)-1].Header.Time)*1000, p, s, chain.Hash{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -128,7 +128,7 @@ func TestBuilderSwitchesToHeavierBranchImmediately(t *testing.T) {
 	l := chaintest.Open(p)
 	own := l.Grow(3, "own", chaintest.Address(5))
 	s := store.NewMemory(p)
-	b, err := daemon.NewBuilder(0, p, s)
+	b, err := daemon.NewImportBuilder(0, p, s, chain.Hash{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -176,7 +176,7 @@ func TestBuilderSwitchesToShorterHeavierBranch(t *testing.T) {
 	build(t, p, s, light)
 	interrupted := s.Clone()
 
-	b, err := daemon.NewBuilder(0, p, s)
+	b, err := daemon.NewImportBuilder(0, p, s, chain.Hash{})
 	for _, block := range heavy {
 		err = cmp.Or(err, b.Add(chaintest.Check(p, block)))
 	}

@@ -44,22 +44,6 @@ func (f voteFolder) removeTempFiles() {
 	}
 }
 
-// newKeyStore is a finality.Store in which a missing record means that the key is unused. That is an assumption, so it
-// is never written.
-type newKeyStore struct {
-	finality.Store
-	validator chain.PublicKey
-}
-
-// Get implements finality.Store.
-func (s newKeyStore) Get(key string) ([]byte, bool, error) {
-	value, found, err := s.Store.Get(key)
-	if key == finality.RecordKey && !found && err == nil {
-		return finality.UnusedRecord(s.validator), true, nil
-	}
-	return value, found, err
-}
-
 // openVotes loads the votes from disk.
 func (cfg Config) openVotes(committee *finality.Committee) (*finality.Gadget, error) {
 	if cfg.Votes == "" {
@@ -70,10 +54,7 @@ func (cfg Config) openVotes(committee *finality.Committee) (*finality.Gadget, er
 	}
 	atomicfile.SyncDir(filepath.Dir(cfg.Votes))
 	voteFolder(cfg.Votes).removeTempFiles()
-	var votes finality.Store = voteFolder(cfg.Votes)
-	if cfg.Validator != nil && !cfg.GuardLostVotes {
-		votes = newKeyStore{votes, cfg.Validator.Public()}
-	}
+	votes := voteFolder(cfg.Votes)
 	if cfg.Validator != nil && cfg.areVotesOutdated() {
 		if err := votes.Put(finality.RecordKey, nil); err != nil { // without a valid record, the validator listens
 			return nil, cfg.addVoteErrorAdvice(err)
@@ -95,7 +76,7 @@ const (
 // areVotesOutdated reports whether the folder Votes is an older copy: the database has seen a later link become final.
 func (cfg Config) areVotesOutdated() bool {
 	g, damaged := finality.Open(finality.New(cfg.Params), nil, voteFolder(cfg.Votes))
-	files, _ := os.ReadDir(cfg.Votes) // an empty folder is a case for Config.GuardLostVotes
+	files, _ := os.ReadDir(cfg.Votes) // finality.OpenGuarded handles an empty folder
 	if damaged != nil || len(files) == 0 {
 		return false
 	}
@@ -127,8 +108,6 @@ func (cfg Config) addVoteErrorAdvice(err error) error {
 		return fmt.Errorf("%w: use another data directory, or move the key out of this one", err)
 	case errors.As(err, new(*fs.PathError)):
 		return fmt.Errorf("votes in %s: %w", cfg.Votes, err)
-	case cfg.Validator != nil && !cfg.GuardLostVotes:
-		return fmt.Errorf("votes in %s: %w. Move this folder away, keep the validator's key, and set GuardLostVotes", cfg.Votes, err)
 	case cfg.Validator != nil:
 		return fmt.Errorf("votes in %s: %w. Move this folder away, but keep the validator's key: "+
 			"the node then listens until it can vote safely", cfg.Votes, err)

@@ -3,11 +3,13 @@ package lab
 import (
 	"errors"
 	"os/exec"
+
+	"cairn/internal/detach"
 )
 
 // newProcessGroup starts a child process without a console, so that Ctrl-C reaches only this process, which then stops
 // the child.
-func newProcessGroup(c *exec.Cmd) { Detach(c) }
+func newProcessGroup(c *exec.Cmd) { detach.Command(c) }
 
 // interrupt does nothing, because Windows has no signal for a process without a console.
 func interrupt(*exec.Cmd) error { return nil }

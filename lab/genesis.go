@@ -1,7 +1,6 @@
 package lab
 
 import (
-	"context"
 	"runtime"
 	"time"
 
@@ -34,9 +33,4 @@ func threadRate() float64 {
 	began := time.Now()
 	sha256d.NewJob(new([chain.HeaderSize]byte), new([32]byte)).Search(0, nonces, nil)
 	return nonces / time.Since(began).Seconds()
-}
-
-// NewGenesis mines the genesis block of a new network, with the current time and the initial difficulty of dev.
-func NewGenesis(ctx context.Context, memo string, funds []chain.Output) (*chain.Block, error) {
-	return genesis.Mine(ctx, chain.Dev().Genesis.Header.Bits, memo, funds)
 }

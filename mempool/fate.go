@@ -100,18 +100,6 @@ func (p *Pool) TakeRemoved() []Fate {
 	return list
 }
 
-// TakeDropped is like TakeRemoved, but returns only the transactions that were dropped or evicted.
-//
-// Deprecated: use TakeRemoved, because a reorg can also undo a conflict.
-func (p *Pool) TakeDropped() (list []chain.CheckedTx) {
-	for _, f := range p.TakeRemoved() {
-		if f.Reason == Dropped || f.Reason == Evicted {
-			list = append(list, f.Tx)
-		}
-	}
-	return list
-}
-
 func (p *Pool) newJournalChange(tx chain.CheckedTx, f Fate) Change {
 	return Change{
 		ID: tx.ID(), Bytes: tx.Size(), Fee: tx.Fee(),

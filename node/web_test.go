@@ -278,7 +278,7 @@ func (h *host) hear(from *host, pass func()) *netsync.Message {
 
 func (h *host) tellBlock(from *host, b *chain.CompactBlock) {
 	h.gossip("block"+string(b.Bytes()), from, func(o *host) {
-		if err := chain.CheckBrief(h.p, b); err != nil {
+		if err := chain.CheckCompactBlock(h.p, b); err != nil {
 			h.Fatal(err)
 		}
 		o.do(o.sync.GossipBlock(h.now, o.hear(h, func() { o.tellBlock(h, b) }), b))

@@ -146,7 +146,7 @@ func TestHostWithoutGossipIsAcceptedAsPeer(t *testing.T) {
 	addPersistent(t, a, addr)
 	for before := wait(); wait() < cfg.Pace.Near; before = wait() {
 		expect(t, a.joined, him)
-		if _, err := a.Ask(t.Context(), him, poolRequest); err != nil {
+		if _, err := a.Ask(t.Context(), him, poolRequest, nil); err != nil {
 			t.Fatal(err)
 		}
 		if n := len(a.Peers()); n != 1 {
@@ -438,7 +438,7 @@ func TestCloseWaitsForTheHandler(t *testing.T) {
 		})
 		done, closed := make(chan error, 1), make(chan struct{}, 2)
 		go func() {
-			_, err := a.Ask(t.Context(), b.ID(), poolRequest)
+			_, err := a.Ask(t.Context(), b.ID(), poolRequest, nil)
 			done <- err
 		}()
 		next(t, asked)
@@ -482,7 +482,7 @@ func TestPeersCommunicateOverSimulatedLinkInVirtualTime(t *testing.T) {
 		publishTx(t, a, "far")
 		expectTx(t, b, "far")
 		asked := time.Now()
-		if _, err := a.Ask(t.Context(), b.ID(), poolRequest); err != nil {
+		if _, err := a.Ask(t.Context(), b.ID(), poolRequest, nil); err != nil {
 			t.Fatal(err)
 		}
 		if took := time.Since(asked); took < 2*latency {

@@ -102,7 +102,7 @@ func TestSlowReaderDoesNotBlockOtherPeers(t *testing.T) {
 	a := startPeer(t, cfg)
 	link(t, a, b)
 	for range 5 {
-		if got, err := a.Ask(t.Context(), b.ID(), q); err != nil || len(got.Blocks) != 4 {
+		if got, err := a.Ask(t.Context(), b.ID(), q, nil); err != nil || len(got.Blocks) != 4 {
 			t.Fatalf("another peer gets %d blocks: %v", len(got.Blocks), err)
 		}
 	}

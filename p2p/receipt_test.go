@@ -28,7 +28,7 @@ func TestSlowRequestIsAcknowledgedBeforeItIsAnswered(t *testing.T) {
 			return node.Answer{}, ctx.Err()
 		})
 		var reported []Progress
-		_, err := a.AskWithProgress(t.Context(), b.ID(), poolRequest, func(p Progress) {
+		_, err := a.Ask(t.Context(), b.ID(), poolRequest, func(p Progress) {
 			reported = append(reported, p)
 			if p == Received {
 				close(acknowledged)
@@ -50,7 +50,7 @@ func TestCancellingRequestCancelsRemoteHandler(t *testing.T) {
 		stopped <- ctx.Err()
 		return node.Answer{}, ctx.Err()
 	})
-	if _, err := a.Ask(asking, b.ID(), poolRequest); !errors.Is(err, context.Canceled) {
+	if _, err := a.Ask(asking, b.ID(), poolRequest, nil); !errors.Is(err, context.Canceled) {
 		t.Errorf("Ask returned %v", err)
 	}
 	if err := <-stopped; !errors.Is(err, context.Canceled) {
@@ -64,7 +64,7 @@ func TestInjectedMessageLossIsNoticedOnlyByTimeout(t *testing.T) {
 		a, b := simulatedPair(t, time.Millisecond)
 		a.Lose(b.ID(), 100)
 		for lost, ends := range map[string][2]testPeer{"answer": {a, b}, "request": {b, a}} {
-			_, err := ends[0].AskWithProgress(t.Context(), ends[1].ID(), poolRequest, func(p Progress) {
+			_, err := ends[0].Ask(t.Context(), ends[1].ID(), poolRequest, func(p Progress) {
 				t.Errorf("progress %d although the %s was lost", p, lost)
 			})
 			if !errors.Is(err, ErrSlow) || errors.Is(err, network.ErrReset) {
@@ -84,7 +84,7 @@ func TestMalformedAcknowledgementCountsAsMisbehaviour(t *testing.T) {
 		})
 		dialHost(t, a, h)
 		expect(t, a.joined, node.Peer(h.ID()))
-		if _, err := a.Ask(t.Context(), node.Peer(h.ID()), poolRequest); !blamesPeer(err) {
+		if _, err := a.Ask(t.Context(), node.Peer(h.ID()), poolRequest, nil); !blamesPeer(err) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}

@@ -64,7 +64,7 @@ func TestEveryRequestTypeIsAnswered(t *testing.T) {
 				}
 				return e.a, nil
 			})
-			got, err := a.Ask(t.Context(), b.ID(), e.q)
+			got, err := a.Ask(t.Context(), b.ID(), e.q, nil)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -90,7 +90,7 @@ func TestLargestPossibleResponseIsDelivered(t *testing.T) {
 	b.answers(func(context.Context, node.Peer, node.Request) (node.Answer, error) { return full, nil })
 	q := node.Request{Want: node.WantBodies, IDs: make([]chain.Hash, node.MaxBodies)}
 	for range 3 {
-		got, err := a.Ask(t.Context(), b.ID(), q)
+		got, err := a.Ask(t.Context(), b.ID(), q, nil)
 		if err != nil || len(got.Blocks) != len(full.Blocks) {
 			t.Fatalf("%d blocks came: %v", len(got.Blocks), err)
 		}
@@ -99,12 +99,12 @@ func TestLargestPossibleResponseIsDelivered(t *testing.T) {
 
 func TestRequestWithoutConnectionReturnsError(t *testing.T) {
 	a := startPeer(t, dev())
-	_, err := a.Ask(t.Context(), node.Peer(bare(t).ID()), poolRequest)
+	_, err := a.Ask(t.Context(), node.Peer(bare(t).ID()), poolRequest, nil)
 	if !errors.Is(err, ErrGone) {
 		t.Errorf("got %v, want ErrGone", err)
 	}
 	a.Close()
-	if _, err := a.Ask(t.Context(), "", node.Request{}); !errors.Is(err, ErrClosed) {
+	if _, err := a.Ask(t.Context(), "", node.Request{}, nil); !errors.Is(err, ErrClosed) {
 		t.Errorf("got %v, want ErrClosed", err)
 	}
 	if err := a.PublishTx(tx("late")); !errors.Is(err, ErrClosed) {
@@ -149,7 +149,7 @@ func TestMalformedResponsesFailTheRequest(t *testing.T) {
 			h.SetStreamHandler(syncProtocol(cfg.Genesis), liar.say)
 			dialHost(t, a, h)
 			expect(t, a.joined, node.Peer(h.ID()))
-			_, err := a.Ask(t.Context(), node.Peer(h.ID()), poolRequest)
+			_, err := a.Ask(t.Context(), node.Peer(h.ID()), poolRequest, nil)
 			mustFail(t, err, h.ID().String())
 			if blamesPeer(err) != liar.bad {
 				t.Errorf("blames the peer: %v, want %v: %v", !liar.bad, liar.bad, err)
@@ -239,7 +239,7 @@ func TestHandlerErrorsDoNotPenalisePeer(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			b.answers(answer)
-			_, err := a.Ask(t.Context(), b.ID(), poolRequest)
+			_, err := a.Ask(t.Context(), b.ID(), poolRequest, nil)
 			mustFail(t, err)
 			if blamesPeer(err) {
 				t.Errorf("blames the peer: %v", err)
@@ -268,7 +268,7 @@ func TestConcurrentRequestsPerPeerAreLimited(t *testing.T) {
 	done := make(chan error, questions)
 	for range questions {
 		go func() {
-			_, err := a.Ask(t.Context(), b.ID(), poolRequest)
+			_, err := a.Ask(t.Context(), b.ID(), poolRequest, nil)
 			done <- err
 		}()
 	}
@@ -325,7 +325,7 @@ func TestRefusedRequestIsSentAgainOnlyToBusyPeer(t *testing.T) {
 				for name, c := range cases {
 					refuser.code.Store(uint32(c.code))
 					refuser.left.Store(c.refusals)
-					if _, err := a.Ask(t.Context(), node.Peer(h.ID()), poolRequest); !errors.Is(err, c.want) || blamesPeer(err) {
+					if _, err := a.Ask(t.Context(), node.Peer(h.ID()), poolRequest, nil); !errors.Is(err, c.want) || blamesPeer(err) {
 						t.Errorf("%s: got %v, want %v", name, err, c.want)
 					}
 				}
@@ -365,7 +365,7 @@ func TestPendingRequestEndsOnCancelAndOnClose(t *testing.T) {
 	ctx, cancel := context.WithCancelCause(t.Context())
 	done := make(chan error, 1)
 	ask := func(ctx context.Context) {
-		_, err := a.Ask(ctx, b.ID(), poolRequest)
+		_, err := a.Ask(ctx, b.ID(), poolRequest, nil)
 		done <- err
 	}
 	go ask(ctx)
@@ -410,7 +410,7 @@ func TestBrokenConnectionDoesNotPenalisePeer(t *testing.T) {
 		for range 8 {
 			dialHost(t, a, h)
 			expect(t, a.joined, node.Peer(h.ID()))
-			_, err := a.Ask(t.Context(), node.Peer(h.ID()), poolRequest)
+			_, err := a.Ask(t.Context(), node.Peer(h.ID()), poolRequest, nil)
 			if err == nil || blamesPeer(err) {
 				t.Errorf("%s: blames the disconnected peer: %v", listen, err)
 			}

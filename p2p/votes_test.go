@@ -71,7 +71,7 @@ func TestVotesAreRequestedWithTheSyncProtocol(t *testing.T) {
 	b.answers(func(context.Context, node.Peer, node.Request) (node.Answer, error) {
 		return node.Answer{Votes: []byte("missed")}, nil
 	})
-	if got, err := a.Ask(t.Context(), b.ID(), node.Request{Want: node.WantVotes}); err != nil || string(got.Votes) != "missed" {
+	if got, err := a.Ask(t.Context(), b.ID(), node.Request{Want: node.WantVotes}, nil); err != nil || string(got.Votes) != "missed" {
 		t.Errorf("%q, %v", got.Votes, err)
 	}
 }

@@ -44,16 +44,9 @@ type WalletBalances struct {
 	Wallets []WalletBalance `json:"wallets"` // in the same order on each of the user's nodes
 }
 
-// BalanceReader returns the result of getwalletbalances. It is called concurrently, and may call the server.
-type BalanceReader func(context.Context) (*WalletBalances, error)
-
-type sinceKey struct{}
-
-// BalancesSince returns the parameter since of the call that a BalanceReader answers, or nil if it was not given.
-func BalancesSince(ctx context.Context) *uint64 {
-	since, _ := ctx.Value(sinceKey{}).(*uint64)
-	return since
-}
+// BalanceReader returns the result of getwalletbalances, whose parameter since is nil if it was not given. It is called
+// concurrently, and may call the server.
+type BalanceReader func(ctx context.Context, since *uint64) (*WalletBalances, error)
 
 func balanceMethods() []method {
 	return []method{
@@ -68,11 +61,11 @@ func getWalletBalances(c *call) (*WalletBalances, error) {
 		return nil, Errorf(Misc, "this node knows no wallets: getaddresssummary returns the coins of an address")
 	}
 	if c.args[0] == nil {
-		return c.balances(c.ctx)
+		return c.balances(c.ctx, nil)
 	}
 	since := arg[int64](c, 0)
 	if since < 0 {
 		return nil, Errorf(InvalidParameter, "since must be a height of 0 or more")
 	}
-	return c.balances(context.WithValue(c.ctx, sinceKey{}, new(uint64(since))))
+	return c.balances(c.ctx, new(uint64(since)))
 }

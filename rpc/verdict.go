@@ -70,22 +70,6 @@ func (o Opinion) node(label func(peer string) string, fresh bool) verdict.Node {
 	return n
 }
 
-// MissingShare returns the share of the hash rate that the missing and silent nodes have. ok is false if it is unknown,
-// or too large for any risk to be known.
-func (a *Agreement) MissingShare() (share float64, ok bool) {
-	away, present := []verdict.Node{}, []verdict.Node{a.Self.node(Clean, true)}
-	for _, o := range a.Peers {
-		switch {
-		case !o.Counted && !o.Distant:
-		case o.Missing() || !o.Recent():
-			away = append(away, o.node(Clean, false))
-		default:
-			present = append(present, o.node(Clean, true))
-		}
-	}
-	return verdict.AwayShare(away, present)
-}
-
 // finalityIsVoid reports whether the node has proof that final blocks cannot be trusted.
 func (c *call) finalityIsVoid() bool {
 	f := c.finalizer()

@@ -154,7 +154,7 @@ func BenchmarkQuestions(b *testing.B) {
 		"spenders":            func() error { _, err := s.Spenders(tx.Tx().Inputs[0].Prev); return err },
 		"coins of one":        func() error { _, err := s.Owned(tx.Tx().Outputs[0].To); return err },
 		"coins of a miner":    func() error { _, err := s.Owned(chaintest.Address(0)); return err },
-		"history of a miner":  func() error { _, err := s.History(chaintest.Address(0), Newest, 10); return err },
+		"history of a miner":  func() error { _, err := s.History(chaintest.Address(0), node.Newest, 10); return err },
 		"set of coins":        func() error { _, err := s.SetInfo(b.Context()); return err },
 	} {
 		b.Run(name, func(b *testing.B) {

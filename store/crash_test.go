@@ -336,7 +336,7 @@ func watch(t *testing.T, p *chain.Params, s testStore, over <-chan struct{}) {
 		if _, err := s.Body(tip.State.ID); err != nil {
 			t.Errorf("body of the tip: %v", err)
 		}
-		if _, err := s.History(chaintest.Address(1), Newest, 5); err != nil {
+		if _, err := s.History(chaintest.Address(1), node.Newest, 5); err != nil {
 			t.Error(err)
 		}
 	}

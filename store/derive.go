@@ -17,10 +17,6 @@ type (
 	SetInfo     = node.SetInfo
 )
 
-// Newest is later than the Place of any transaction. History returns the newest transactions if it is called with
-// Newest.
-var Newest = node.Newest
-
 // placeBefore returns the last place before p. ok is false if there is none.
 func placeBefore(p Place) (q Place, ok bool) {
 	if p.Position > 0 {

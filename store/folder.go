@@ -59,9 +59,6 @@ func (m marker) currentDatabase(dir string) string {
 	return filepath.Join(dir, databaseFolder)
 }
 
-// LockedError is returned if another process uses the data folder.
-type LockedError = dirlock.LockedError
-
 // ForeignError is returned if a folder contains other files, but no store.
 type ForeignError struct {
 	Dir  string

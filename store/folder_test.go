@@ -84,7 +84,7 @@ func TestFolderIsLockedAgainstOtherProcesses(t *testing.T) {
 		t.Fatal("the other process did not open the store")
 	}
 	_, err := Open(Config{Dir: dir, Params: p})
-	if locked, ok := errors.AsType[*LockedError](err); !ok || locked.PID != c.Process.Pid || locked.Dir != dir {
+	if locked, ok := errors.AsType[*dirlock.LockedError](err); !ok || locked.PID != c.Process.Pid || locked.Dir != dir {
 		t.Errorf("second opener: %v, want that process %d holds %s", err, c.Process.Pid, dir)
 	} else if text := err.Error(); !strings.Contains(text, fmt.Sprint(c.Process.Pid)) {
 		t.Errorf("%q does not name the process", text)
@@ -101,7 +101,7 @@ func TestFolderIsLockedWithinProcess(t *testing.T) {
 	p, dir := chaintest.Easy(), t.TempDir()
 	first := openBadger(t, p, dir)
 	_, err := Open(Config{Dir: dir, Params: p})
-	if locked, ok := errors.AsType[*LockedError](err); !ok || locked.PID != os.Getpid() {
+	if locked, ok := errors.AsType[*dirlock.LockedError](err); !ok || locked.PID != os.Getpid() {
 		t.Errorf("second opener: %v", err)
 	}
 	if err := first.Close(); err != nil {

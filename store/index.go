@@ -57,7 +57,7 @@ func (q queries) EachOwned(a chain.Address, visit func(chain.Coin) (more bool)) 
 }
 
 // History returns how transactions changed the balance of an address, newest first. It returns only items before the
-// given place, and at most the given number. For the first page, pass Newest; for the next page, pass the place of
+// given place, and at most the given number. For the first page, pass node.Newest; for the next page, pass the place of
 // the last item.
 func (q queries) History(a chain.Address, below Place, most int) (items []HistoryItem, err error) {
 	last, ok := placeBefore(below)

@@ -426,7 +426,7 @@ func (m *model) compareHistory(t *testing.T, s querier) {
 	for _, a := range chain.Prefunded() {
 		want := m.history(a)
 		var got []HistoryItem
-		below := Newest
+		below := node.Newest
 		for {
 			page, err := s.History(a, below, 3)
 			if err != nil {

@@ -11,6 +11,7 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
+	"cairn/node"
 )
 
 // answers is all that can be asked about blocks, transactions and addresses, as
@@ -39,7 +40,7 @@ func answers(t *testing.T, s querier, blocks []*modelBlock, txs []chain.CheckedT
 	}
 	for i := range 10 {
 		note(s.Owned(chaintest.Address(i)))
-		note(s.History(chaintest.Address(i), Newest, 1000))
+		note(s.History(chaintest.Address(i), node.Newest, 1000))
 	}
 	return all.String()
 }

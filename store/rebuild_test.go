@@ -11,6 +11,7 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
+	"cairn/dirlock"
 	"cairn/internal/testenv"
 	"cairn/node"
 )
@@ -226,7 +227,7 @@ func TestRebuildRecoversCorruptDatabase(t *testing.T) {
 func TestRebuildRejectsLockedOrUnrelatedFolder(t *testing.T) {
 	p, dir := chaintest.Easy(), t.TempDir()
 	s := openBadger(t, p, dir)
-	var locked *LockedError
+	var locked *dirlock.LockedError
 	if _, err := StartRebuild(Config{Dir: dir, Params: p}); !errors.As(err, &locked) || locked.PID != os.Getpid() {
 		t.Errorf("while another holds it: %v", err)
 	}

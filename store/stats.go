@@ -10,9 +10,6 @@ import (
 type Stats struct {
 	TreeBytes, LogBytes int64 // disk usage in bytes: of the LSM tree, which contains keys and small values, and of the value log
 	Tables              []int // number of tables on each level of the LSM tree
-
-	// Deprecated: These are always 0, because the operating system caches the tables, and Badger does not.
-	BlockHits, BlockMiss, IndexHits, IndexMiss, BlockBytes, IndexSize uint64
 }
 
 // Stats returns statistics about the database. After Close, they are all zero.

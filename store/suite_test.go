@@ -136,9 +136,9 @@ func knowsNothingElse(t *testing.T, _ *model, s testStore) {
 	equal(t, "spenders", len(ids), 0, err)
 	coins, err := s.Owned(chain.Address{1})
 	equal(t, "coins", len(coins), 0, err)
-	items, err := s.History(chain.Address{1}, Newest, 10)
+	items, err := s.History(chain.Address{1}, node.Newest, 10)
 	equal(t, "history", len(items), 0, err)
-	items, err = s.History(chaintest.Address(0), Newest, 0)
+	items, err = s.History(chaintest.Address(0), node.Newest, 0)
 	equal(t, "no history", len(items), 0, err)
 }
 

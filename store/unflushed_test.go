@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"cairn/chain/chaintest"
+	"cairn/node"
 )
 
 // sameSpans reads keys that begin alike, from some key up or down.
@@ -84,10 +85,10 @@ func TestQueriesReadOnlyNeededUnflushedBlocks(t *testing.T) {
 	}
 	for a := range 10 {
 		owner := chaintest.Address(a)
-		for _, below := range []Place{Newest, {Height: blocks / 2}, {Height: 3}} {
+		for _, below := range []Place{node.Newest, {Height: blocks / 2}, {Height: 3}} {
 			reads("a page of history", 5, func() error {
 				page, err := r.History(owner, below, 5)
-				if err == nil && len(page) < 5 && below == Newest {
+				if err == nil && len(page) < 5 && below == node.Newest {
 					err = errors.New("it does not stand in many blocks")
 				}
 				return err

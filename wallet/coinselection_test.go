@@ -149,6 +149,7 @@ func TestTightRequestsIncludePaymentsWithAndWithoutChange(t *testing.T) {
 // drawTight returns a random request, for an amount that is close to the sum of some of the coins.
 func drawTight(t *rapid.T) wallet.Request {
 	r := wallet.Request{
+		Params:  params,
 		Change:  change,
 		FeeRate: chain.Amount(rapid.SampledFrom([]uint64{0, 1, 999, 1000, 5000}).Draw(t, "fee rate")),
 		Draw:    rapid.Uint64().Draw(t, "draw"),

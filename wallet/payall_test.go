@@ -15,7 +15,7 @@ func TestBuildAllSpendsEveryCoinOnceAcrossTransactions(t *testing.T) {
 	const each = 50 * chain.CRN
 	for _, n := range []int{1, 713, 714, 1426, 1427, 10_000} {
 		many := equalCoins(n, each)
-		list, err := wallet.BuildAll(wallet.Request{Coins: many, To: pay(0), FeeRate: 1000})
+		list, err := wallet.BuildAll(wallet.Request{Params: params, Coins: many, To: pay(0), FeeRate: 1000})
 		if err != nil {
 			t.Fatal(n, err)
 		}
@@ -58,17 +58,18 @@ func TestBuildAndBuildAllKeepToTheBlocksOfTheNetwork(t *testing.T) {
 func TestBuildAllLeavesDustUnspentAndReportsIt(t *testing.T) {
 	many := equalCoins(713, chain.CRN)
 	many = append(many, coin(713, 150), coin(714, 100)) // worth more than their fee of 140, and less
-	list, err := wallet.BuildAll(wallet.Request{Coins: many, To: pay(0), FeeRate: 1000})
+	list, err := wallet.BuildAll(wallet.Request{Params: params, Coins: many, To: pay(0), FeeRate: 1000})
 	if want := (wallet.Dust{Coins: 2, Value: 250}); err != nil || len(list) != 1 || list[0].Dust != want {
 		t.Errorf("%v, %+v", err, list)
 	}
-	if _, err := wallet.BuildAll(wallet.Request{Coins: coins(150), To: pay(0), FeeRate: 1000}); !errors.Is(err, wallet.ErrNotEnough) {
+	dust := wallet.Request{Params: params, Coins: coins(150), To: pay(0), FeeRate: 1000}
+	if _, err := wallet.BuildAll(dust); !errors.Is(err, wallet.ErrNotEnough) {
 		t.Error(err)
 	}
 }
 
 func TestBuildAllPaysAncestorFeeOnce(t *testing.T) {
-	r := wallet.Request{Coins: equalCoins(714, chain.CRN), To: pay(0), FeeRate: 1000, AncestorFee: 5000}
+	r := wallet.Request{Params: params, Coins: equalCoins(714, chain.CRN), To: pay(0), FeeRate: 1000, AncestorFee: 5000}
 	list, err := wallet.BuildAll(r)
 	if err != nil || len(list) != 2 || list[0].Fee != fee(1000, list[0].Size)+5000 || list[1].Fee != fee(1000, list[1].Size) {
 		t.Errorf("%v, %+v", err, list)
@@ -80,7 +81,7 @@ func TestBuildAllPaysAncestorFeeOnce(t *testing.T) {
 }
 
 func TestBuildAllRefusesMemoThatLeavesNoRoomForCoins(t *testing.T) {
-	_, err := wallet.BuildAll(wallet.Request{Coins: coins(chain.CRN), To: pay(0), Memo: make([]byte, wallet.MaxSize)})
+	_, err := wallet.BuildAll(wallet.Request{Params: params, Coins: coins(chain.CRN), To: pay(0), Memo: make([]byte, wallet.MaxSize)})
 	if err == nil || !strings.Contains(err.Error(), "is too long") {
 		t.Error(err)
 	}

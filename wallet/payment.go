@@ -21,12 +21,14 @@ const MaxSize = mempool.DefaultMaxTxSize
 // be a mistake.
 const MaxFeeRate = 1000 * chain.CRN
 
+var errNoParams = errors.New("wallet: Params is nil: set it to the rules of the network, such as chain.Dev()")
+
 // inputSize is the size of an input in bytes.
 var inputSize = chain.TxSize(1, 0, 0) - chain.TxSize(0, 0, 0)
 
 // Request describes a payment, and lists the coins that can be used for it.
 type Request struct {
-	Params  *chain.Params  // rules of the network
+	Params  *chain.Params  // rules of the network; required
 	Coins   []chain.Coin   // confirmed coins owned by the wallet, in any order; Build skips immature ones
 	Height  uint64         // height of the next block, which is the first one that can contain the payment
 	To      []chain.Output // outputs to create, without change
@@ -42,28 +44,10 @@ type Request struct {
 	// AncestorFee is added to the fee, so that miners also take the unconfirmed payments that created the coins (child
 	// pays for parent). BuildAll adds it to its first payment.
 	AncestorFee chain.Amount
-
-	// Maturity is used instead of Params.Maturity if Params is nil.
-	//
-	// Deprecated: set Params.
-	Maturity uint64
-}
-
-// coinbaseMaturity returns the number of blocks after which a coinbase can be spent.
-func (r *Request) coinbaseMaturity() uint64 {
-	if r.Params == nil {
-		return r.Maturity
-	}
-	return r.Params.Maturity
 }
 
 // maxSize returns the size in bytes of the largest transaction that the network's mempools accept.
-func (r *Request) maxSize() int {
-	if r.Params == nil {
-		return MaxSize
-	}
-	return mempool.Config{}.ForNetwork(r.Params).MaxTxSize
-}
+func (r *Request) maxSize() int { return mempool.Config{}.ForNetwork(r.Params).MaxTxSize }
 
 // Summary describes a transaction. All amounts are in grains.
 type Summary struct {
@@ -159,6 +143,8 @@ func (r *Request) addUnspendable(short *NotEnough, unspendable NotEnough) {
 // returns the sum of the outputs and AncestorFee.
 func (r *Request) validateAndSumOutputs() (due chain.Amount, err error) {
 	switch {
+	case r.Params == nil:
+		return 0, errNoParams
 	case len(r.To) == 0:
 		return 0, errors.New("a payment needs at least one output")
 	case r.All && len(r.To) != 1:
@@ -200,7 +186,7 @@ func (r *Request) sumOutputs() (due chain.Amount, err error) {
 func (r *Request) spendableCoinsByValue() (usable []chain.Coin, unspendable NotEnough) {
 	coins := distinct(r.Coins)
 	for _, c := range coins {
-		matureAt := c.Height + r.coinbaseMaturity()
+		matureAt := c.Height + r.Params.Maturity
 		if !c.Coinbase || matureAt <= r.Height {
 			usable = append(usable, c)
 			continue

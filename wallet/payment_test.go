@@ -25,6 +25,13 @@ var (
 	them   = chain.Address(keyring[2].Public())
 )
 
+// params are the rules of the tests' network. Its rewards mature after ten blocks.
+var params = func() *chain.Params {
+	p := chain.Dev()
+	p.Maturity = 10
+	return p
+}()
+
 // coin returns the n-th test coin, confirmed in block 1.
 func coin(n int, value chain.Amount) chain.Coin {
 	return chain.Coin{
@@ -49,7 +56,7 @@ func pay(value chain.Amount) []chain.Output { return []chain.Output{{Value: valu
 
 func build(t testing.TB, r wallet.Request) (*chain.Tx, wallet.Summary) {
 	t.Helper()
-	r.Change = change
+	r.Params, r.Change = params, change
 	tx, s, err := wallet.Build(r)
 	if err != nil {
 		t.Fatal(err)
@@ -113,6 +120,20 @@ func TestBuildAllowsZeroFeeRate(t *testing.T) {
 	}
 }
 
+func TestBuildAndReplaceRequireParams(t *testing.T) {
+	r := wallet.Request{Coins: coins(chain.CRN), To: pay(1), Change: change, FeeRate: 1000}
+	w := replacementOf(build(t, r))
+	w.Params = nil
+	_, _, ofBuild := wallet.Build(r)
+	_, ofBuildAll := wallet.BuildAll(r)
+	_, _, ofReplace := wallet.Replace(w)
+	for _, err := range []error{ofBuild, ofBuildAll, ofReplace} {
+		if err == nil || !strings.Contains(err.Error(), "Params is nil") {
+			t.Errorf("got %v", err)
+		}
+	}
+}
+
 func TestBuildSkipsImmatureCoins(t *testing.T) {
 	p := chain.Main()
 	mined := coin(0, 50*chain.CRN)
@@ -120,7 +141,7 @@ func TestBuildSkipsImmatureCoins(t *testing.T) {
 	for height := uint64(201); height < 305; height++ {
 		_, _, err := wallet.Build(wallet.Request{
 			Coins: []chain.Coin{mined}, To: pay(chain.CRN), Change: change, FeeRate: 1000,
-			Height: height, Maturity: p.Maturity,
+			Height: height, Params: p,
 		})
 		if (err == nil) != p.Mature(mined, height) {
 			t.Errorf("height %d: %v, but mature is %v", height, err, p.Mature(mined, height))
@@ -140,9 +161,9 @@ func TestBuildAdvisesWaitingOnlyIfTheImmatureCoinsWillPay(t *testing.T) {
 			rewards[i].Coinbase, rewards[i].Height = true, 10
 		}
 		for amount := chain.Amount(1); amount < 10*reward; amount += 37 {
-			r := wallet.Request{Coins: rewards, To: pay(amount), Change: change, FeeRate: 1000, Height: 11, Maturity: 5}
+			r := wallet.Request{Params: params, Coins: rewards, To: pay(amount), Change: change, FeeRate: 1000, Height: 11}
 			_, _, now := wallet.Build(r)
-			r.Height = 15
+			r.Height = 20
 			if _, _, later := wallet.Build(r); strings.Contains(now.Error(), "wait for those") != (later == nil) {
 				t.Fatalf("%v CRN from rewards of %v: first %q, then %v", amount, reward, now, later)
 			}
@@ -155,7 +176,7 @@ func TestInsufficientFundsErrorExplainsShortfall(t *testing.T) {
 	later.Coinbase, later.Height = true, 98
 	r := wallet.Request{
 		Coins: append(coins(chain.CRN, chain.CRN), later), To: pay(2 * chain.CRN), Change: change, FeeRate: 1000,
-		Height: 100, Maturity: 10,
+		Height: 100, Params: params,
 	}
 	_, _, err := wallet.Build(r)
 	const want = "not enough coins: 2.00000000 CRN can be spent, 2.00000324 CRN are needed with the fee; " +
@@ -192,7 +213,7 @@ func TestBuildRejectsInvalidPaymentRequests(t *testing.T) {
 		{"dear", "give a lower one", wallet.Request{To: pay(1), FeeRate: wallet.MaxFeeRate + 1}},
 		{"crowd", "several payments", wallet.Request{To: make([]chain.Output, 2500)}},
 	} {
-		c.r.Coins = rich
+		c.r.Params, c.r.Coins = params, rich
 		if c.r.Change == (chain.Address{}) {
 			c.r.Change = change
 		}
@@ -205,7 +226,7 @@ func TestBuildRejectsInvalidPaymentRequests(t *testing.T) {
 // At this fee rate, all listed coins but one are dust.
 func TestNotEnoughCountsUnlistedCoins(t *testing.T) {
 	list := append(equalCoins(1000, 100), coin(1000, chain.CRN))
-	r := wallet.Request{Coins: list, Unlisted: 5 * chain.CRN, To: pay(5 * chain.CRN), Change: change, FeeRate: 1000}
+	r := wallet.Request{Params: params, Coins: list, Unlisted: 5 * chain.CRN, To: pay(5 * chain.CRN), Change: change, FeeRate: 1000}
 	if _, _, err := wallet.Build(r); !errors.Is(err, wallet.ErrTooManyCoins) {
 		t.Errorf("5 of 6 CRN: %v", err)
 	}
@@ -221,7 +242,7 @@ func TestNotEnoughCountsUnlistedCoins(t *testing.T) {
 func TestTooManyCoinsErrorStatesLargestPayableAmount(t *testing.T) {
 	const each = 1000
 	many := equalCoins(1000, each)
-	r := wallet.Request{Coins: many, To: pay(0), All: true, Change: change, FeeRate: 1000}
+	r := wallet.Request{Params: params, Coins: many, To: pay(0), All: true, Change: change, FeeRate: 1000}
 	_, _, err := wallet.Build(r)
 	if err == nil || !strings.Contains(err.Error(), "too many coins for one transaction") {
 		t.Fatal(err)
@@ -256,7 +277,7 @@ func TestBuildDoesNotOverflowOnImpossibleAmounts(t *testing.T) {
 		coins(math.MaxUint64, math.MaxUint64), coins(chain.MaxAmount, chain.MaxAmount), coins(0, 0),
 	} {
 		for _, all := range []bool{true, false} {
-			r := wallet.Request{Coins: list, All: all, To: pay(0), Change: change, FeeRate: 1000}
+			r := wallet.Request{Params: params, Coins: list, All: all, To: pay(0), Change: change, FeeRate: 1000}
 			if !all {
 				r.To = pay(chain.MaxAmount)
 			}
@@ -344,7 +365,7 @@ func drawRequest(t *rapid.T) wallet.Request {
 		FeeRate: chain.Amount(rapid.SampledFrom([]uint64{0, 1, 999, 1000, 1001, 12345, 1e6}).Draw(t, "fee rate")),
 		Memo:    rapid.SliceOfN(rapid.Byte(), 0, chain.MaxMemo).Draw(t, "memo"),
 		All:     rapid.Bool().Draw(t, "all"),
-		Height:  50, Maturity: 10,
+		Height:  50, Params: params,
 	}
 	for i, v := range rapid.SliceOfN(amount, 0, 12).Draw(t, "coins") {
 		c := coin(i, v)
@@ -398,7 +419,7 @@ func checkRefusal(t *rapid.T, r wallet.Request, err error) {
 	useful := map[chain.OutPoint]chain.Amount{}
 	var have, due chain.Amount
 	for _, c := range r.Coins {
-		if (!c.Coinbase || c.Height+r.Maturity <= r.Height) && c.Value > fee(r.FeeRate, 140) {
+		if (!c.Coinbase || c.Height+r.Params.Maturity <= r.Height) && c.Value > fee(r.FeeRate, 140) {
 			useful[c.OutPoint] = c.Value
 		}
 	}

@@ -26,13 +26,10 @@ type Replacement struct {
 	AncestorFee chain.Amount
 
 	Coins  []chain.Coin  // more coins owned by the wallet, which are spent if the change is not sufficient; must not include outputs of Tx
-	Params *chain.Params // rules of the network
+	Params *chain.Params // rules of the network; required
 	Height uint64        // height of the next block, which is the first one that can contain the replacement
 	Change chain.Address // address that receives the change if Tx has no change output, and the whole value if Cancel is set
 	Draw   uint64        // random number that determines the position of a new change output; not used if Tx has one, whose position is kept
-
-	// Deprecated: set Params.
-	Maturity uint64
 }
 
 // Replace returns an unsigned transaction that replaces another one in the mempool. The new transaction spends the
@@ -41,6 +38,9 @@ type Replacement struct {
 // accept, which is the sum of all replaced fees plus Step for its own size (BIP125, rules 3 and 4). The fee rate is
 // higher than that of the old transaction. If the coins are not sufficient, the error is a *NotEnough.
 func Replace(r Replacement) (*chain.Tx, Summary, error) {
+	if r.Params == nil {
+		return nil, Summary{}, errNoParams
+	}
 	if r.FeeRate > MaxFeeRate || r.Step > MaxFeeRate {
 		return nil, Summary{},
 			fmt.Errorf("a fee rate of %d grains per 1000 bytes is above %d: give a lower one", max(r.FeeRate, r.Step), MaxFeeRate)
@@ -75,7 +75,7 @@ func Replace(r Replacement) (*chain.Tx, Summary, error) {
 // toRequest returns a Request for the outputs of the replacement, without the change.
 func (r *Replacement) toRequest() Request {
 	base := Request{
-		Params: r.Params, Maturity: r.Maturity, Coins: r.Coins, Height: r.Height, Change: r.Change,
+		Params: r.Params, Coins: r.Coins, Height: r.Height, Change: r.Change,
 		FeeRate: r.FeeRate, Memo: r.Tx.Memo, Draw: r.Draw,
 	}
 	if r.Cancel {

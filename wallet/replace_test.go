@@ -21,7 +21,7 @@ func waiting(t testing.TB, value chain.Amount, from ...chain.Amount) (*chain.Tx,
 }
 
 func replacementOf(tx *chain.Tx, s wallet.Summary) wallet.Replacement {
-	return wallet.Replacement{Tx: tx, Back: changeIndex(tx), Leaving: s.Fee, Step: 1000, Change: change}
+	return wallet.Replacement{Params: params, Tx: tx, Back: changeIndex(tx), Leaving: s.Fee, Step: 1000, Change: change}
 }
 
 // changeIndex returns the index of the change output, or −1.
@@ -96,7 +96,7 @@ func TestReplacementAddsInputIfPaymentHasNoChange(t *testing.T) {
 	}
 	young := coin(8, 9*chain.CRN)
 	young.Coinbase, young.Height = true, 99
-	r.Coins, r.Height, r.Maturity = []chain.Coin{coin(7, chain.CRN), young}, 100, 10
+	r.Coins, r.Height = []chain.Coin{coin(7, chain.CRN), young}, 100
 	tx, s := replace(t, r)
 	if len(tx.Inputs) != 2 || tx.Inputs[1].Prev != coin(7, 0).OutPoint || s.Sent != 3*chain.CRN || s.Change == 0 {
 		t.Errorf("%+v of %+v", s, tx)
@@ -163,7 +163,7 @@ func TestMempoolAcceptsReplacementsAtMinimumFee(t *testing.T) {
 		}
 		w := replacementOf(old, s)
 		w.Cancel = rapid.Bool().Draw(t, "cancel")
-		w.Coins, w.Height, w.Maturity, w.Draw = r.Coins, r.Height, r.Maturity, r.Draw
+		w.Coins, w.Height, w.Draw = r.Coins, r.Height, r.Draw
 		tx, sum, err := wallet.Replace(w)
 		if errors.Is(err, wallet.ErrNotEnough) {
 			t.Skip("too poor to replace")

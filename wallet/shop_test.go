@@ -32,7 +32,7 @@ func simulateShop(t *testing.T) (result shopResult) {
 			owned = append(owned, coin(i, amount))
 			continue
 		}
-		tx, sum, err := wallet.Build(wallet.Request{Coins: owned, To: pay(amount), Change: change, FeeRate: rate})
+		tx, sum, err := wallet.Build(wallet.Request{Params: params, Coins: owned, To: pay(amount), Change: change, FeeRate: rate})
 		if errors.Is(err, wallet.ErrNotEnough) {
 			continue
 		}

@@ -264,16 +264,10 @@ func (a *Account) deriveAddresses(b Branch, from, to uint32) ([]chain.Address, e
 }
 
 // Discover searches for used addresses, which is necessary after restoring a wallet (BIP44, "Account discovery"). It
-// advances the counter of each branch past the last used address. Discover passes Gap addresses at a time to the
-// given function, which must return those that have been used. The search of a branch ends when this function returns
-// none.
-func (w *Wallet) Discover(used func([]chain.Address) (map[chain.Address]bool, error)) error {
-	return w.DiscoverBeyond(Gap, used)
-}
-
-// DiscoverBeyond is like Discover, but passes gap addresses at a time. It is for wallets that may have more than Gap
-// consecutive unused addresses.
-func (w *Wallet) DiscoverBeyond(gap uint32, used func([]chain.Address) (map[chain.Address]bool, error)) error {
+// advances the counter of each branch past the last used address. Discover passes gap addresses at a time, usually
+// Gap, to the given function, which must return those that have been used. The search of a branch ends when this
+// function returns none.
+func (w *Wallet) Discover(gap uint32, used func([]chain.Address) (map[chain.Address]bool, error)) error {
 	before := w.file.Next
 	for _, b := range []Branch{Receive, Change} {
 		if err := w.scanForUsedAddresses(b, gap, used); err != nil {

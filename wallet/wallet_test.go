@@ -392,7 +392,7 @@ func TestDiscoverFindsUsedAddressesWithinGapLimit(t *testing.T) {
 		used[a] = true
 	}
 	ask := func([]chain.Address) (map[chain.Address]bool, error) { return used, nil }
-	if err := w.Discover(ask); err != nil {
+	if err := w.Discover(wallet.Gap, ask); err != nil {
 		t.Fatal(err)
 	}
 	again := open(t, w.Path())
@@ -404,14 +404,14 @@ func TestDiscoverFindsUsedAddressesWithinGapLimit(t *testing.T) {
 		t.Fatal(err)
 	}
 	used[far] = true
-	if err := again.Discover(ask); err != nil || again.Next(wallet.Receive) != 46 {
+	if err := again.Discover(wallet.Gap, ask); err != nil || again.Next(wallet.Receive) != 46 {
 		t.Errorf("counter %d, %v: found an address after 50 unused ones", again.Next(wallet.Receive), err)
 	}
-	if err := again.DiscoverBeyond(51, ask); err != nil || again.Next(wallet.Receive) != 97 {
+	if err := again.Discover(51, ask); err != nil || again.Next(wallet.Receive) != 97 {
 		t.Errorf("counter %d, %v; want 97", again.Next(wallet.Receive), err)
 	}
 	lost := errors.New("node is gone")
-	err = again.Discover(func([]chain.Address) (map[chain.Address]bool, error) { return nil, lost })
+	err = again.Discover(wallet.Gap, func([]chain.Address) (map[chain.Address]bool, error) { return nil, lost })
 	if !errors.Is(err, lost) {
 		t.Errorf("%v, want %v", err, lost)
 	}

@@ -63,7 +63,7 @@ func TestRealNodeAcceptsAnswerToEachRequest(t *testing.T) {
 	id := realnode.Peer(small.host.ID())
 	ask := func(r realnode.Request) realnode.Answer {
 		t.Helper()
-		a, err := real.Network().Ask(t.Context(), id, r)
+		a, err := real.Network().Ask(t.Context(), id, r, nil)
 		check(t, err)
 		return a
 	}

@@ -94,7 +94,7 @@
 // record.go defines a record, and census.go applies the events. room.go bounds the number of records. counts.go
 // decides which nodes count, and members.go lists them for a verdict. local.go receives the folders of the user's other
 // nodes. folders.go decides which of them would connect, rivals.go which could make this node give up blocks, and
-// forks.go compares their blocks with this node's. exported.go converts the form in which other programs give them.
+// forks.go compares their blocks with this node's.
 // card.go and report.go define what a node publishes, request.go when it asks, and merge.go what it believes.
 // absence.go decides when a missing node is forgotten.
 // isolation.go covers the time in which the user has switched the network off.

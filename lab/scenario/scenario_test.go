@@ -74,7 +74,7 @@ func TestParseReadsBuiltInPartitionScenario(t *testing.T) {
 	if c := s.Claims[2]; c.Span != DuringCut || c.Kind != IsDeep || c.Deep != 2 || len(c.Nodes) != 2 || c.Payments[0] != "LEFT" {
 		t.Errorf("%+v", c)
 	}
-	if c := s.Claims[6]; c.Span != BeforeCut || c.Kind != NoneUndone || !c.Kind.Always() {
+	if c := s.Claims[6]; c.Span != BeforeCut || c.Kind != NoneUndone || c.Kind.Form() != Absence {
 		t.Errorf("%+v", c)
 	}
 }

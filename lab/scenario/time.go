@@ -44,9 +44,6 @@ var forms = map[Kind]struct {
 // Form returns the form of claims of this kind.
 func (k Kind) Form() Form { return forms[k].form }
 
-// Always reports whether the kind of claim sets a limit that holds for the claim's whole span, whatever its time word.
-func (k Kind) Always() bool { return k.Form() == Absence || k == EarnsAtMost }
-
 // Quantifier says at which moments of its span a claim must be true.
 type Quantifier uint8
 

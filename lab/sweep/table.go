@@ -136,10 +136,3 @@ func (t *Table) Write(to io.Writer) error {
 	w.Flush()
 	return w.Error()
 }
-
-// IsTable reports whether a file may contain the table of a sweep, judging by the beginning of its text.
-//
-// Deprecated: Use [Read], which also recognises tables that another program has saved.
-func IsTable(begin string) bool {
-	return strings.Contains(begin, seedColumn+","+sourceColumn+",") || strings.Contains(begin, seedColumn+","+sourceColumn+"\n")
-}

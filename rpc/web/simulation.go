@@ -24,9 +24,6 @@ type Simulation struct {
 	Until    int64  `json:"until"` // simulated time from which the page shows the network, in milliseconds
 	Address  string `json:"program,omitempty"`
 
-	// Deprecated: the page ignores Partition.
-	Partition Partition `json:"-"`
-
 	// Lesson makes the page open with the lesson instead of Scenario, unless it is nil.
 	Lesson *Outline `json:"lesson,omitempty"`
 

@@ -14,8 +14,8 @@ import (
 
 	"cairn/chain"
 	"cairn/finality"
+	"cairn/internal/datadir"
 	"cairn/internal/testfile"
-	"cairn/lab"
 	"cairn/rpc"
 )
 
@@ -43,7 +43,7 @@ func TestValidatorRemembersItsVoteAfterKillAndWipe(t *testing.T) {
 	first := vote()
 
 	u.run("lab", "kill", "ann", "--dir", dir)
-	votes := filepath.Join(dir, "ann", lab.VotesFolder)
+	votes := filepath.Join(dir, "ann", datadir.Votes)
 	record := filepath.Join(votes, finality.RecordKey)
 	unused := strings.Replace(testfile.Text(t, record), "complete", "unused", 1)
 	err := errors.Join(os.RemoveAll(votes), os.Mkdir(votes, 0o700), os.WriteFile(record, []byte(unused), 0o600))

@@ -72,7 +72,7 @@ func storesDueForCompaction(t *testing.T) (stopped, killed string) {
 			name = fmt.Sprint("test/", run)
 			plan.Txs = []*chain.Tx{chaintest.Pay(p, chaintest.Funds(p, run), chaintest.Key(run), testpeer.Fee, outs...)}
 		}
-		b, err := daemon.NewBuilder(0, p, s)
+		b, err := daemon.NewImportBuilder(0, p, s, chain.Hash{})
 		succeed(t, err, s.Put(name, large), b.Add(l.Add(plan)))
 		for _, block := range l.Grow(200, "", chaintest.Address(3)) {
 			succeed(t, b.Add(block))

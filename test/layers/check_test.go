@@ -255,19 +255,17 @@ func (s *source) globs() {
 
 // trustedDecoding checks that only stores call chain.DecodeTrusted…, which returns a checked block without verifying
 // its signatures. A store reads only blocks that were checked before it wrote them. lab/sim stores the simulated nodes'
-// blocks. The deprecated name Remembered has the same restriction.
+// blocks.
 func (s *source) trustedDecoding() {
 	if s.row.dir == "store" || s.row.dir == "lab/sim" {
 		return
 	}
-	trusted := func(name string) bool {
-		return strings.HasPrefix(name, "DecodeTrusted") || strings.HasPrefix(name, "Remembered")
-	}
+	trusted := func(name string) bool { return strings.HasPrefix(name, "DecodeTrusted") }
 	names := s.names()
 	ast.Inspect(s.file, func(n ast.Node) bool {
 		switch n := n.(type) {
 		case *ast.FuncDecl:
-			return s.folder != "chain" || !trusted(n.Name.Name) // the deprecated name calls the new one
+			return s.folder != "chain" || !trusted(n.Name.Name) // these functions may call each other
 		case *ast.SelectorExpr:
 			if names[text(n.X)] == module+"/chain" && trusted(n.Sel.Name) {
 				s.violation(n.Pos(), "chain.%s is for stores only", n.Sel.Name)

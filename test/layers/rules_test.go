@@ -166,13 +166,12 @@ func TestInspectRejectsTrustedDecodingOutsideStores(t *testing.T) {
 	}
 	for _, c := range []sample{
 		{"node/tree.go", calling(`"cairn/chain"`, "chain.DecodeTrusted(id, raw)"), "for stores only"},
-		{"node/tree.go", calling(`"cairn/chain"`, "chain.Remembered(id, raw)"), "for stores only"},
 		{"node/tree.go", calling(`"cairn/chain"`, "chain.DecodeTrustedTx"), "for stores only"},
 		{"daemon/node.go", calling(`c "cairn/chain"`, "c.DecodeTrustedBlock(raw)"), "for stores only"},
 		{"daemon/node.go", calling(`. "cairn/chain"`, "DecodeTrustedBlock(raw)"), "a dot import hides"},
 		{"chain/block.go", "package chain\n\nvar b = DecodeTrustedBlock(raw)\n", "for stores only"},
 		{"chain/block.go", "package chain\n\nfunc DecodeTrustedBlock(raw []byte) {}\n", ""},
-		{"chain/block.go", "package chain\n\nfunc Remembered() { DecodeTrusted() }\n", ""},
+		{"chain/block.go", "package chain\n\nfunc DecodeTrustedTx() { DecodeTrusted() }\n", ""},
 		{"chain/block.go", "package chain\n\nfunc Decode() { DecodeTrusted() }\n", "for stores only"},
 		{"store/disk.go", calling(`"cairn/chain"`, "chain.DecodeTrusted(id, raw)"), ""},
 		{"lab/sim/pack.go", calling(`"cairn/chain"`, "chain.DecodeTrusted(id, raw)"), ""},

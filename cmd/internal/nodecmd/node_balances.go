@@ -26,7 +26,7 @@ func newBalanceReader(s noderun.Setup) *balanceReader {
 }
 
 // read implements noderun.Host.ReadBalances.
-func (b *balanceReader) read(ctx context.Context, wallets []noderun.NodeWallet) (_ *rpc.WalletBalances, err error) {
+func (b *balanceReader) read(ctx context.Context, wallets []noderun.NodeWallet, since *uint64) (_ *rpc.WalletBalances, err error) {
 	select {
 	case b.busy <- struct{}{}:
 		defer func() { <-b.busy }()
@@ -48,7 +48,7 @@ func (b *balanceReader) read(ctx context.Context, wallets []noderun.NodeWallet) 
 			usable = append(usable, walletview.Party{Wallet: w.Wallet, Purse: w.Purse})
 		}
 	}
-	result, err := b.tracker.ReadParties(ctx, usable, rpc.BalancesSince(ctx))
+	result, err := b.tracker.ReadParties(ctx, usable, since)
 	if err != nil {
 		return nil, err
 	}

@@ -30,8 +30,8 @@ func (p *process) balanceReader() rpc.BalanceReader {
 		return nil
 	}
 	files := &walletFiles{network: p.Params.Name}
-	return func(ctx context.Context) (*rpc.WalletBalances, error) {
-		return p.ReadBalances(ctx, files.open(p.walletPaths()))
+	return func(ctx context.Context, since *uint64) (*rpc.WalletBalances, error) {
+		return p.ReadBalances(ctx, files.open(p.walletPaths()), since)
 	}
 }
 

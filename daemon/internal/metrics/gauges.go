@@ -313,12 +313,6 @@ func (g Gauges) emitDisk(tell teller) {
 	for level, n := range s.Tables {
 		tell.gauge("store_tables", "Files of the database's LSM tree.", float64(n), "level", strconv.Itoa(level))
 	}
-	const unused = "Always 0: the database has no read cache of its own."
-	for _, cache := range []string{"block", "index"} { // dashboards may still query these
-		tell.counter("store_cache_hits_total", unused, 0, "cache", cache)
-		tell.counter("store_cache_misses_total", unused, 0, "cache", cache)
-		tell.gauge("store_cache_bytes", unused, 0, "cache", cache)
-	}
 }
 
 func (g Gauges) emitUnflushed(tell teller, s store.FlushStats) {
