@@ -23,7 +23,7 @@ import (
 var ErrNotSupported = errors.New("the node does not answer this question")
 
 // FetchNetwork requests the network file of the node at a TCP address, given as HOST:PORT or as a multiaddress. Any
-// computer can answer with any valid network. Nodes before version 0.9.0 cause ErrNotSupported.
+// computer can answer with any valid network. A node without this optional protocol causes ErrNotSupported.
 func FetchNetwork(ctx context.Context, addr string) (p *chain.Params, err error) {
 	err = inquire(ctx, addr, rulesProtocol, func(s *bufio.ReadWriter) error {
 		file, err := readFrame(s.Reader, maxNetworkFile)

@@ -26,8 +26,8 @@ func TestFetchNetworkNeedsNoGenesis(t *testing.T) {
 	}
 	expectNone(t, inviter.joined)
 
-	older := startPeer(t, dev())
-	if _, err := FetchNetwork(t.Context(), older.addrWithoutID()); !errors.Is(err, ErrNotSupported) {
+	other := startPeer(t, dev())
+	if _, err := FetchNetwork(t.Context(), other.addrWithoutID()); !errors.Is(err, ErrNotSupported) {
 		t.Errorf("a node without the protocol: %v", err)
 	}
 }

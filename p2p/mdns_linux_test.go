@@ -46,7 +46,7 @@ func (f *finder) HandlePeerFound(p peer.AddrInfo) {
 	}
 }
 
-// Earlier releases use the service of libp2p.
+// Other implementations may use the service of libp2p.
 func TestLANDiscoveryMeetsServiceOfLibp2p(t *testing.T) {
 	if !inOwnNetwork(t, syscall.IFF_MULTICAST) {
 		return

@@ -40,7 +40,7 @@ func TestSendTipIsRelayedOnlyOnRequestAndWithItsAge(t *testing.T) {
 	}
 }
 
-// Nodes up to version 0.4.0 do not know the topic for batches.
+// The topic for batches is optional.
 func TestSendTipReachesPeersWithoutBatches(t *testing.T) {
 	t.Parallel()
 	a := startPeer(t, dev())

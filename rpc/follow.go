@@ -32,8 +32,7 @@ func (c *Client) Follow(ctx context.Context, last string, tell func(StreamEvent)
 }
 
 // FollowLatest is like Follow, but the node sends only its latest event, and then pauses for the given time, which must
-// be between a millisecond and a minute. It suits clients that use events only as a signal to poll. Nodes before
-// version 0.7.0 send all events.
+// be between a millisecond and a minute. It suits clients that use events only as a signal to poll.
 func (c *Client) FollowLatest(ctx context.Context, every time.Duration, tell func(StreamEvent)) error {
 	return c.follow(ctx, fmt.Sprintf("%s?every=%d", eventsPath, every.Milliseconds()), "", tell)
 }

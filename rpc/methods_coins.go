@@ -325,7 +325,7 @@ type TxOutSet struct {
 	Bogo int `json:"bogosize"`
 	// SHA-256d hash of all coins in a fixed order; nodes with the same UTXO set have the same hash
 	Hash  *chain.Hash `json:"hash_serialized_3,omitempty"`
-	Older *chain.Hash `json:"hash_serialized_2,omitempty"` // the same as hash_serialized_3, for older clients
+	Older *chain.Hash `json:"hash_serialized_2,omitempty"` // the same as hash_serialized_3, for older Bitcoin clients
 	Txs   int         `json:"transactions"`                // number of transactions with unspent outputs
 	Disk  int         `json:"disk_size"`                   // the same as bogosize
 	Total Amount      `json:"total_amount"`                // total value of the outputs

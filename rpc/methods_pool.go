@@ -56,7 +56,7 @@ func getHeldTransactions(c *call) ([]HeldTx, error) {
 // cover only transactions in the mempool, and include this transaction itself.
 type PoolEntry struct {
 	VSize  int    `json:"vsize"`  // size in bytes
-	Size   int    `json:"size"`   // the same as vsize; the fields size and fee exist for older clients
+	Size   int    `json:"size"`   // the same as vsize; the fields size and fee exist for older Bitcoin clients
 	Weight int    `json:"weight"` // four times the size
 	Fee    Amount `json:"fee"`    // fee of the transaction
 	Time   int64  `json:"time"`   // when the transaction entered the mempool, seconds since 1970

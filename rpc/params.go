@@ -133,7 +133,7 @@ func readBoolean(_ *chain.Params, name string, raw json.RawMessage) (bool, error
 	return raw[0] == 't', nil
 }
 
-// readVerbosity parses a number. It also accepts booleans, because older clients send them.
+// readVerbosity parses a number. It also accepts booleans, because older Bitcoin clients send them.
 func readVerbosity(p *chain.Params, name string, raw json.RawMessage) (int64, error) {
 	switch string(raw) {
 	case "true":

@@ -211,7 +211,7 @@ func (s *Server) executeRequestBody(ctx context.Context, body []byte) (int, []by
 func line(b []byte) []byte { return append(b, '\n') }
 
 // statusOf returns the HTTP status for a failed call. It is 200 for JSON-RPC 2.0, and the same as in Bitcoin Core for
-// earlier versions.
+// earlier versions of JSON-RPC.
 func statusOf(two bool, c Code) int {
 	switch {
 	case two:

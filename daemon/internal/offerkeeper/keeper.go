@@ -216,7 +216,7 @@ func (k *Keeper) Departed(class classmate.Class) (departed classmate.Class) {
 
 func (k *Keeper) describe(p node.Peer, agent string, o offer.Offer) classmate.Classmate {
 	n := classmate.Classmate{ID: p2p.Name(p), Agent: rpc.Clean(agent), Name: rpc.Clean(nodename.Full(agent))}
-	if !o.IsWithdrawal() && o.Agent == agent { // an earlier release cannot withdraw the offer of a later one
+	if !o.IsWithdrawal() && o.Agent == agent { // a program without offers cannot withdraw one of the same key
 		n.Address = k.cfg.Params.FormatAddress(o.Address)
 	}
 	return n
