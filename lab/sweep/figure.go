@@ -215,6 +215,9 @@ func (f *Figure) layOutYAxis() {
 	const wide = 100
 	if len(means) > 0 && slices.Min(all) >= 0 && slices.Max(means) > wide*slices.Min(means) {
 		f.y = newScale(append(means, slices.Max(all)), true)
+		if slices.Min(all) == 0 {
+			f.y.addZero()
+		}
 	} else {
 		f.y = newScale(append(all, 0), false)
 	}
@@ -286,9 +289,6 @@ func (l *line) draw(put func(string, ...any), x, y func(float64) float64, lower 
 	var path strings.Builder
 	for _, d := range l.dots {
 		at := y(d.y)
-		if math.IsInf(at, 0) { // the value is 0, which a logarithmic scale cannot show
-			continue
-		}
 		fmt.Fprintf(&path, "%s%.1f %.1f", map[bool]string{true: "M", false: "L"}[path.Len() == 0], x(d.x), at)
 		if l.source == "" {
 			put(`<path d="M%.1f %.1fV%.1f" stroke="%s"/><path class="dot" d="M%.1f %.1f%s" fill="none" stroke="%s" stroke-width="1.5"/>`,

@@ -21,10 +21,10 @@ type tick struct {
 	text string
 }
 
-// position converts a value to its position on the axis, from 0 to 1.
+// position converts a value to its position on the axis, from 0 to 1. On a logarithmic axis, lower values are at its start.
 func (s *scale) position(v float64) float64 {
 	if s.logarithmic {
-		return math.Log(v/s.from) / math.Log(s.to/s.from)
+		return math.Log(max(v, s.from)/s.from) / math.Log(s.to/s.from)
 	}
 	return (v - s.from) / (s.to - s.from)
 }
@@ -58,6 +58,12 @@ func newScale(values []float64, logarithmic bool) scale {
 		s.addTick(i * step)
 	}
 	return s
+}
+
+// addZero extends a logarithmic scale downwards by one step, which stands for 0.
+func (s *scale) addZero() {
+	s.from /= 10
+	s.ticks = slices.Insert(s.ticks, 0, tick{0, "0"})
 }
 
 func (s *scale) addTick(at float64) {
