@@ -101,7 +101,7 @@ func (p *page) requireSession(do http.HandlerFunc) http.Handler {
 func (p *page) logInAndServePage(w http.ResponseWriter, req *http.Request) {
 	query := req.URL.Query()
 	if subtle.ConstantTimeCompare([]byte(query.Get("token")), []byte(p.token)) == 1 {
-		http.SetCookie(w, &http.Cookie{Name: p.cookie, Value: p.token, Path: "/", HttpOnly: true, SameSite: http.SameSiteStrictMode})
+		http.SetCookie(w, web.SessionCookie(p.cookie, p.token))
 		w.Header().Set("Cache-Control", "no-store")
 		web.Guard(w.Header())
 		http.Redirect(w, req, pageView, http.StatusSeeOther)

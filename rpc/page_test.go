@@ -53,7 +53,7 @@ func enter(t *testing.T, s *Server, link string) *browser {
 		t.Fatalf("the link: status %d to %q", answer.StatusCode, answer.Header.Get("Location"))
 	}
 	v.cookies = answer.Cookies()
-	if len(v.cookies) != 1 || !v.cookies[0].HttpOnly || v.cookies[0].SameSite != http.SameSiteStrictMode {
+	if len(v.cookies) != 1 || !v.cookies[0].HttpOnly || v.cookies[0].SameSite != http.SameSiteLaxMode {
 		t.Fatalf("cookies: %+v", v.cookies)
 	}
 	return v
@@ -74,7 +74,6 @@ func TestWebPageRequiresAccessToken(t *testing.T) {
 			t.Errorf("a stranger's GET %s: status %d", path, answer.StatusCode)
 		}
 	}
-	// A link that is clicked on another site's page loses its cookie, so opening it again would not help.
 	if _, text := stranger.fetch(http.MethodGet, "/", ""); !strings.Contains(text, "into the address bar") {
 		t.Errorf("the refusal does not say to paste the link: %s", text)
 	}
@@ -92,6 +91,34 @@ func TestWebPageRequiresAccessToken(t *testing.T) {
 	}
 	if strings.Contains(link, cookieUser) || strings.Contains(link, s.cookie.text[len(cookieUser)+1:]) {
 		t.Error("the link tells the cookie's secret")
+	}
+}
+
+func TestWebPageLinkOfLastingUserEndsWithTheServer(t *testing.T) {
+	start := func(change func(*Config)) (*Server, string) {
+		s := serve(t, newFakeNode(t), change)
+		link, err := Dial(s.Addr(), Password(s.cfg.User, s.cfg.Password)).PageLink(t.Context())
+		if err != nil {
+			t.Fatal(err)
+		}
+		return s, link
+	}
+	for name, change := range map[string]func(*Config){"with": func(*Config) {}, "without": func(c *Config) { c.Cookie = "" }} {
+		first, link := start(change)
+		if _, text := enter(t, first, link).fetch(http.MethodPost, "/", countCall, fromItself); !strings.Contains(text, `"height"`) {
+			t.Errorf("%s a cookie file, a call of the page: %s", name, text)
+		}
+		next, _ := start(change)
+		v := &browser{t: t, base: "http://" + next.Addr()}
+		_, earlier, _ := strings.Cut(link, "token=")
+		for _, token := range []string{earlier, pageToken(next.cfg.Password)} {
+			if answer, _ := v.fetch(http.MethodGet, "/?token="+token, ""); answer.StatusCode != http.StatusUnauthorized {
+				t.Errorf("%s a cookie file, the next start takes the token %s: status %d", name, token, answer.StatusCode)
+			}
+		}
+		if link, err := Dial(next.Addr(), Password(next.cfg.User, "wrong")).PageLink(t.Context()); err == nil {
+			t.Errorf("a wrong password gets %s", link)
+		}
 	}
 }
 

@@ -3,6 +3,7 @@ package rpc
 import (
 	"cmp"
 	"context"
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -70,8 +71,8 @@ type Server struct {
 	restarting  sync.RWMutex // locked by Restart, and for reading by each call that uses the backend
 	log         *slog.Logger
 	credentials credentials
-	cookie      *cookie     // the cookie file and its content; nil if there is none
-	tokens      credentials // tokens for the web page, one for each password, stored as passwords of an empty user name
+	cookie      *cookie // the cookie file and its content; nil if there is none
+	token       string  // of the web page's link; new at each start
 	pages       http.Handler
 	hosts       hosts
 	users       quota         // quota for callers with a password
@@ -110,6 +111,7 @@ func Start(cfg Config, b Backend) (*Server, error) {
 		}
 		user, password, _ := Cookie(cfg.Cookie).loadCredentials()
 		s.addUser(user, password)
+		s.token = pageToken(password)
 	}
 	s.listenOnOptionalAddrs()
 	go s.serve()
@@ -158,7 +160,7 @@ func newServer(cfg Config, b Backend, listener net.Listener) *Server {
 	s := &Server{
 		cfg: cfg, log: cmp.Or(cfg.Log, slog.Default()), hosts: newHosts(cfg.Listen, cfg.Hosts...), listener: listener, stop: stop,
 		blocking: make(chan struct{}, maxBlocking),
-		running:  newActiveCalls(), pages: web.Handler(),
+		running:  newActiveCalls(), pages: web.Handler(), token: rand.Text(),
 		served: make(chan struct{}), watchers: make(chan struct{}, maxWatchers),
 	}
 	calls := cmp.Or(cfg.MaxCalls, 8*runtime.NumCPU())
@@ -205,11 +207,9 @@ func (s *Server) Replace(b Backend) error {
 	return nil
 }
 
-// addUser makes the server accept a user name and password, and also the web page's token that is derived from this
-// password.
+// addUser makes the server accept a user name and password.
 func (s *Server) addUser(user, password string) {
 	s.credentials = append(s.credentials, hashCredential(user, password))
-	s.tokens = append(s.tokens, hashCredential("", pageToken(password)))
 }
 
 func (s *Server) routes(events bool) http.Handler {

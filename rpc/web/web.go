@@ -71,6 +71,13 @@ func Static(files map[string][]byte) http.Handler {
 	})
 }
 
+// SessionCookie returns the cookie in which a browser keeps the token of a page's link. It is lax, because a strict
+// cookie would be missing if the user follows the link from another site. Browsers still send it only when they open
+// the page, and not with the calls, forms or frames of another site.
+func SessionCookie(name, token string) *http.Cookie {
+	return &http.Cookie{Name: name, Value: token, Path: "/", HttpOnly: true, SameSite: http.SameSiteLaxMode}
+}
+
 // Guard sets HTTP headers that isolate the page from other sites. In particular, the browser must not send the page's
 // address as a referrer, because the link that opens the page contains a token.
 func Guard(h http.Header) {

@@ -71,15 +71,15 @@ func addChainRows(t *cmdutil.Table, s *rpc.Status) {
 	t.Row("work", shortWork(s.Work))
 }
 
-// addAddressRows adds the node's RPC address, and the link to its web page. The link contains a secret from the cookie
-// file, so it is omitted if that file cannot be read.
+// addAddressRows adds the node's RPC address, and the link to its web page. The link contains a secret, and is
+// omitted if neither the cookie file nor the node provides that.
 func addAddressRows(env *cmdutil.Env, t *cmdutil.Table) {
 	addr, auth, err := env.Target().Endpoint()
 	if err != nil {
 		return
 	}
 	t.Row("rpc", addr)
-	if link, err := rpc.PageLink(addr, auth); err == nil {
+	if link, err := rpc.Dial(addr, auth).PageLink(env.Context()); err == nil {
 		t.Row("page", link)
 	}
 }

@@ -173,6 +173,6 @@ func pageLink(env *cmdutil.Env) string {
 	if err != nil {
 		return ""
 	}
-	link, _ := rpc.PageLink(addr, auth)
+	link, _ := rpc.Dial(addr, auth).PageLink(env.Context())
 	return link
 }
