@@ -61,7 +61,8 @@ func check() int64 {
 	report := struct {
 		Errors   []problem `json:"errors"`
 		Warnings []problem `json:"warnings"`
-	}{[]problem{}, []problem{}}
+		Seed     *uint64   `json:"seed,omitempty"` // nil unless the scenario has the statement seed
+	}{Errors: []problem{}, Warnings: []problem{}}
 	s, err := scenario.Parse(string(input))
 	var wrong scenario.Errors
 	if errors.As(err, &wrong) {
@@ -72,6 +73,9 @@ func check() int64 {
 	}
 	if err != nil {
 		return result(nil, err)
+	}
+	if s.Seeded {
+		report.Seed = &s.Seed
 	}
 	if started, err := scenario.Parse(s.WithPurses()); err == nil { // check the purses that begin adds, but keep the line numbers
 		s.Purses = started.Purses
@@ -186,7 +190,7 @@ func trips() int64 {
 func news() int64 {
 	n := live.News()
 	if secret {
-		n.Done = []sim.TimedEvent{}
+		n.Done = []sim.EventUpdate{}
 		for i := range n.Nodes {
 			n.Nodes[i].Behaviour, n.Nodes[i].Power = "", 0
 		}

@@ -49,6 +49,7 @@ type run struct {
 	Finders []int   `json:"finders"` // for each block, the index of the node that found it; −1 if the node is unknown or not drawn
 	// for each block, the expected number of hashes that it took, so that the page can compare branches
 	Works   []float64             `json:"works"`
+	Counts  []int                 `json:"counts"`            // for each block, the number of its payments, including those that the recording omits
 	Invalid map[chain.Hash]string `json:"invalid,omitempty"` // for each invalid block, the rule that it breaks
 	// arrivals of blocks at nodes, each with the number of the block, the index of the node and the time
 	Took [][3]int64 `json:"took"`
@@ -150,6 +151,7 @@ func (r *recording) addBlocks(t *judge.Trace, from int64) map[int]int64 {
 		r.Timeline.Blocks = append(r.Timeline.Blocks,
 			rpc.TimelineBlock{ID: b.ID, Prev: b.Prev, Height: b.Height, Time: uint32(b.Found / 1000), Seen: b.Found})
 		r.Run.Finders = append(r.Run.Finders, b.Finder)
+		r.Run.Counts = append(r.Run.Counts, len(b.Txs))
 		work, _ := b.Bits.Work().Big().Float64() // rounding does not matter
 		r.Run.Works = append(r.Run.Works, work)
 		if b.Invalid != nil {
@@ -269,14 +271,16 @@ func (r *recording) addFinality(t *judge.Trace, from int64) {
 
 // addRPCResponses adds the responses to RPC calls that the page would otherwise send to a node.
 func (r *recording) addRPCResponses(t *judge.Trace) {
-	height := uint64(0)
+	tip := new(judge.TracedBlock)
 	for i := range t.Blocks {
-		if t.Blocks[i].Best {
-			height = max(height, t.Blocks[i].Height)
+		if b := &t.Blocks[i]; b.Best && b.Height >= tip.Height {
+			tip = b
 		}
 	}
 	r.Answers = map[string]any{
-		"getstatus":         map[string]any{"network": t.Params.Name, "version": r.Run.Version, "height": height, "warnings": []string{}},
+		"getstatus": map[string]any{
+			"network": t.Params.Name, "version": r.Run.Version, "height": tip.Height, "tip": tip.ID, "warnings": []string{},
+		},
 		"getmininginfo":     map[string]any{},
 		"getblockchaininfo": map[string]any{"spacing": t.Params.Spacing},
 		"getrisk":           rpc.RiskCurves(riskDepth),

@@ -28,6 +28,7 @@ func NewLive(s *scenario.Scenario, seed uint64) (*Live, error) {
 	p.rec.short, p.n.world.packs = true, true
 	l := &Live{p: p, updateState: newUpdateState(len(s.Nodes))}
 	p.n.sent = l.recordGossipTrip
+	p.applied = l.recordEvent
 	if err := p.warmUp(never); err != nil {
 		return nil, err
 	}

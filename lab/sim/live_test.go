@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"encoding/json"
 	"slices"
 	"strings"
 	"testing"
@@ -133,26 +134,41 @@ func TestManualEventsWithoutEffectAreRejected(t *testing.T) {
 
 // The updates from many small steps add up to the update from a single call at the end.
 func TestIncrementalUpdatesMatchSingleUpdate(t *testing.T) {
-	const text = "nodes 6\npurses 2\nuntil 5m\nevery 3s from 1s until 4m node1 pays node2 1\n" +
-		"at 1m cut node1 | node2 node3 node4 node5 node6\nat 2m heal\nat 3m kill node4"
-	whole, pieces := open(t, text, 3), open(t, text, 3)
-	count := func(n *Update, sum []int) {
-		for i, more := range []int{len(n.Blocks), len(n.Moves), len(n.Txs), len(n.Holds)} {
-			sum[i] += more
+	const text = "nodes 6\npurses 2\nuntil 5m\nevery 3s from 1s until 4m node6 pays node2 1\n" +
+		"at 1m cut node1 | node2 node3 node4 node5 node6\nat 2m heal\nat 3m kill node4\nat 200s start node4\nat 4m stop node3"
+	// Each entry is a line, because the order of simultaneous entries does not matter.
+	play := func(step int64) (lines []string) {
+		l := open(t, text, 3)
+		for l.Now() < 300_000 {
+			l.pass(t, l.Now()+step)
+			n := l.News()
+			lines = slices.Concat(lines, jsonLines(t, n.Blocks), jsonLines(t, n.Moves), jsonLines(t, n.Txs),
+				jsonLines(t, n.Holds), jsonLines(t, n.Done))
+		}
+		slices.Sort(lines)
+		return lines
+	}
+	whole, pieces := play(300_000), play(777)
+	if len(whole) < 500 || len(whole) != len(pieces) {
+		t.Fatalf("%d entries at once, %d in pieces", len(whole), len(pieces))
+	}
+	for i := range whole {
+		if whole[i] != pieces[i] {
+			t.Fatalf("at once %s, in pieces %s", whole[i], pieces[i])
 		}
 	}
-	a, b := make([]int, 4), make([]int, 4)
-	for at := int64(0); at <= 300_000; at += 777 {
-		pieces.pass(t, at)
-		count(pieces.News(), b)
+}
+
+func jsonLines[T any](t *testing.T, list []T) (lines []string) {
+	t.Helper()
+	for _, entry := range list {
+		line, err := json.Marshal(entry)
+		if err != nil {
+			t.Fatal(err)
+		}
+		lines = append(lines, string(line))
 	}
-	whole.pass(t, 300_000)
-	pieces.pass(t, 300_000)
-	count(whole.News(), a)
-	count(pieces.News(), b)
-	if a[0] < 100 || a[2] < 50 || a[0] != b[0] || a[1] != b[1] || a[2] != b[2] || a[3] != b[3] {
-		t.Errorf("blocks, moves, payments and confirmations: %v at once, %v in pieces", a, b)
-	}
+	return lines
 }
 
 // After a long partition, a user can still spend a coin on one side and again on the other.

@@ -20,28 +20,41 @@ type Update struct {
 	// stopped
 	Moves [][3]int64 `json:"moves"`
 
-	Txs   []TxUpdate   `json:"txs"`
-	Holds [][2]string  `json:"holds"` // pairs of a payment's txid and the id of a block that contains the payment
-	Nodes []NodeUpdate `json:"nodes"` // current state of every node
-	Links []LinkUpdate `json:"links"` // current state of every link
-	Done  []TimedEvent `json:"done"`  // events that were applied, except payments
+	Txs   []TxUpdate    `json:"txs"`
+	Holds [][2]string   `json:"holds"` // pairs of a payment's txid and the id of a block that contains the payment
+	Nodes []NodeUpdate  `json:"nodes"` // current state of every node
+	Links []LinkUpdate  `json:"links"` // current state of every link
+	Done  []EventUpdate `json:"done"`  // events that were applied, except payments
 }
 
-// NodeUpdate is the state of a node.
-type NodeUpdate struct {
+// EventUpdate is an event that was applied, with the state of the network right after it.
+type EventUpdate struct {
+	At    int64        `json:"at"`
+	Text  string       `json:"text"`
+	Nodes []NodeState  `json:"nodes"`
+	Links []LinkUpdate `json:"links"` // only those with a fault
+}
+
+// NodeState is the part of a node's state that its tip changes do not tell.
+type NodeState struct {
 	Up        bool   `json:"up"`
 	Paused    bool   `json:"paused,omitempty"`
 	Behaviour string `json:"behaviour,omitempty"` // Byzantine behaviour; "" if the node is honest
 	Skew      int64  `json:"skew_ms,omitempty"`
-	Power     int64  `json:"power"`
-	Tip       int64  `json:"tip"` // number of the block that is the node's tip; see Update.Blocks
-	Height    uint64 `json:"height"`
-	Waiting   int    `json:"waiting"` // number of payments in the node's mempool
-	Peers     int    `json:"peers"`
-	Reorgs    uint64 `json:"reorgs"`
-	Deepest   int    `json:"deepest"` // largest number of blocks that the node disconnected in a single reorganisation
 
 	Finality *finality.Status `json:"finality,omitempty"` // nil if the node is not running, or the network has no validators
+}
+
+// NodeUpdate is the current state of a node.
+type NodeUpdate struct {
+	NodeState
+	Power   int64  `json:"power"`
+	Tip     int64  `json:"tip"` // number of the block that is the node's tip; see Update.Blocks
+	Height  uint64 `json:"height"`
+	Waiting int    `json:"waiting"` // number of payments in the node's mempool
+	Peers   int    `json:"peers"`
+	Reorgs  uint64 `json:"reorgs"`
+	Deepest int    `json:"deepest"` // largest number of blocks that the node disconnected in a single reorganisation
 }
 
 // LinkUpdate is the state of a link.
@@ -67,6 +80,7 @@ type BlockUpdate struct {
 	Time   int64      `json:"time"` // header timestamp, in Unix seconds
 	Seen   int64      `json:"seen"`
 	Finder int        `json:"finder"` // index of the node that found the block; −1 for the genesis block
+	Txs    int        `json:"nTx"`    // number of payments, including those that News omits
 }
 
 // TxUpdate describes a payment in the format of the RPC method getrawtransaction.
@@ -95,16 +109,24 @@ type updateState struct {
 	read   []int                // number of records that were already read from each node's history
 	lab    int                  // number of records that were already read from the lab's history
 	places map[chain.Hash]int64 // number of each block; see Update.Blocks
-	tips   []int64              // number of the block that is each node's tip; −1 if the node is not running
+	done   []EventUpdate        // events that News has not returned yet
+	stops  [][]stop             // stops of each node that News has not returned yet
+	down   []bool               // whether each node was down at the last call of recordStops
 	seen   map[chain.Hash]bool  // payments that News has already returned
 	probes map[chain.Hash]bool  // payments that the lab itself makes to measure availability; News omits them
 	trips  map[chain.Hash][]Trip
 	sent   []chain.Hash // keys of trips, oldest first, so that the oldest can be deleted
 }
 
+// stop is the time at which a node stopped, which its own history does not record.
+type stop struct {
+	at      int64
+	records int // length of the node's history at that time
+}
+
 func newUpdateState(nodes int) updateState {
 	return updateState{
-		read: make([]int, nodes), tips: make([]int64, nodes), places: map[chain.Hash]int64{},
+		read: make([]int, nodes), stops: make([][]stop, nodes), down: make([]bool, nodes), places: map[chain.Hash]int64{},
 		seen: map[chain.Hash]bool{}, probes: map[chain.Hash]bool{}, trips: map[chain.Hash][]Trip{},
 	}
 }
@@ -170,12 +192,38 @@ func (l *Live) keepEarliestTrip(id chain.Hash, from int32, e *event) {
 // empty if the block or payment is too old.
 func (l *Live) Trips(id chain.Hash) []Trip { return append([]Trip{}, l.trips[id]...) }
 
+// recordEvent keeps the state after an event for News, which may be called only after further events.
+func (l *Live) recordEvent(e *scenario.Event) {
+	done := EventUpdate{At: int64(l.p.n.now), Text: e.Text, Links: []LinkUpdate{}}
+	for _, h := range l.p.n.hosts {
+		done.Nodes = append(done.Nodes, newNodeState(h))
+	}
+	for _, edge := range l.p.n.edges {
+		if link := linkUpdate(edge); len(link.Ways) > 0 {
+			done.Links = append(done.Links, link)
+		}
+	}
+	l.done = append(l.done, done)
+	l.recordStops()
+}
+
+// recordStops notes the nodes that have stopped since its last call.
+func (l *Live) recordStops() {
+	for i, h := range l.p.n.hosts {
+		if !h.up && !l.down[i] {
+			l.stops[i] = append(l.stops[i], stop{int64(l.p.n.now), len(l.p.rec.lines[i])})
+		}
+		l.down[i] = !h.up
+	}
+}
+
 // News returns what has changed since its last call.
 func (l *Live) News() *Update {
 	t := &Update{
 		Now: int64(l.p.n.now), Blocks: []BlockUpdate{}, Moves: [][3]int64{}, Txs: []TxUpdate{},
-		Holds: [][2]string{}, Done: []TimedEvent{},
+		Holds: [][2]string{}, Done: append([]EventUpdate{}, l.done...),
 	}
+	l.done = nil
 	if len(l.places) == 0 {
 		l.addBlockToUpdate(t, l.p.n.world.genesis.id, int64(l.p.n.world.genesis.entry.Header.Time)*1000)
 	}
@@ -183,19 +231,11 @@ func (l *Live) News() *Update {
 		if r.Probe && r.ID != nil {
 			l.probes[*r.ID] = true
 		}
-		if r.Kind == history.Do {
-			t.Done = append(t.Done, TimedEvent{r.Time, r.Text})
-		}
 	}
-	l.addFoundBlocks(t)
+	l.addBlocksAndPayments(t)
+	l.recordStops()
 	for i, h := range l.p.n.hosts {
-		for _, r := range l.p.rec.lines[i][l.read[i]:] {
-			l.addRecordToUpdate(t, i, r)
-		}
-		if !h.up && l.tips[i] >= 0 {
-			l.tips[i] = -1
-			t.Moves = append(t.Moves, [3]int64{int64(l.p.n.now), int64(i), -1})
-		}
+		l.addTipMoves(t, i)
 		t.Nodes = append(t.Nodes, l.newNodeUpdate(h))
 	}
 	slices.SortStableFunc(t.Moves, func(a, b [3]int64) int { return cmp.Compare(a[0], b[0]) })
@@ -224,40 +264,56 @@ func (l *Live) dropPaymentRecords() {
 	}
 }
 
-// addFoundBlocks adds new blocks to t in the order in which they were found, so that parents come before their
-// children.
-func (l *Live) addFoundBlocks(t *Update) {
-	var blocks []history.Entry
+// addBlocksAndPayments adds the new blocks and payments to t in the order in which the first node had them. So parents
+// come before their children, and a payment's time does not depend on when News is called.
+func (l *Live) addBlocksAndPayments(t *Update) {
+	var arrivals []history.Entry
 	for i, lines := range l.p.rec.lines {
 		for _, r := range lines[l.read[i]:] {
-			if r.Kind == history.Block {
-				blocks = append(blocks, r)
+			if r.Kind == history.Block || (r.Kind == history.Pool && r.Raw != nil) {
+				arrivals = append(arrivals, r)
 			}
 		}
 	}
-	slices.SortStableFunc(blocks, func(a, b history.Entry) int {
-		return cmp.Or(cmp.Compare(a.Time, b.Time), cmp.Compare(l.p.n.world.blocks[*a.ID].height(), l.p.n.world.blocks[*b.ID].height()))
+	height := func(r history.Entry) uint64 {
+		if r.Kind == history.Pool {
+			return 0
+		}
+		return l.p.n.world.blocks[*r.ID].height()
+	}
+	slices.SortStableFunc(arrivals, func(a, b history.Entry) int {
+		return cmp.Or(cmp.Compare(a.Time, b.Time), cmp.Compare(height(a), height(b)))
 	})
-	for _, r := range blocks {
-		l.addBlockToUpdate(t, *r.ID, r.Time)
+	for _, r := range arrivals {
+		if r.Kind == history.Pool {
+			l.addPaymentToUpdate(t, *r.ID, r.Time)
+		} else {
+			l.addBlockToUpdate(t, *r.ID, r.Time)
+		}
 	}
 }
 
-// addRecordToUpdate adds to the Update t the change that is described by a record of the node's history.
-func (l *Live) addRecordToUpdate(t *Update, node int, r history.Entry) {
-	switch {
-	case r.Kind == history.Start:
-		l.addTipMove(t, r.Time, node, *r.Tip)
-	case r.Kind == history.Tip && len(r.Apply) > 0:
-		l.addTipMove(t, r.Time, node, r.Apply[len(r.Apply)-1])
-	case r.Kind == history.Pool && r.Raw != nil:
-		l.addPaymentToUpdate(t, *r.ID, r.Time)
+// addTipMoves adds the new tip changes and stops of a node to t, in the order in which they happened.
+func (l *Live) addTipMoves(t *Update, node int) {
+	add := func(at, tip int64) { t.Moves = append(t.Moves, [3]int64{at, int64(node), tip}) }
+	addRecords := func(lines []history.Entry) {
+		for _, r := range lines {
+			switch {
+			case r.Kind == history.Start:
+				add(r.Time, l.places[*r.Tip])
+			case r.Kind == history.Tip && len(r.Apply) > 0:
+				add(r.Time, l.places[r.Apply[len(r.Apply)-1]])
+			}
+		}
 	}
-}
-
-func (l *Live) addTipMove(t *Update, at int64, node int, tip chain.Hash) {
-	l.tips[node] = l.places[tip]
-	t.Moves = append(t.Moves, [3]int64{at, int64(node), l.tips[node]})
+	lines, from := l.p.rec.lines[node], l.read[node]
+	for _, s := range l.stops[node] {
+		addRecords(lines[from:s.records])
+		add(s.at, -1)
+		from = s.records
+	}
+	addRecords(lines[from:])
+	l.stops[node] = nil
 }
 
 func (l *Live) addBlockToUpdate(t *Update, id chain.Hash, at int64) {
@@ -267,8 +323,9 @@ func (l *Live) addBlockToUpdate(t *Update, id chain.Hash, at int64) {
 	b := l.p.n.world.blocks[id]
 	l.places[id] = int64(len(l.places))
 	finder := slices.IndexFunc(l.p.n.hosts, func(h *host) bool { return b.parent != nil && h.Pay == b.miner })
-	t.Blocks = append(t.Blocks, BlockUpdate{id, b.entry.Header.Prev, b.height(), int64(b.entry.Header.Time), at, finder})
-	for _, tx := range b.contents().body.Txs() {
+	txs := b.contents().body.Txs()
+	t.Blocks = append(t.Blocks, BlockUpdate{id, b.entry.Header.Prev, b.height(), int64(b.entry.Header.Time), at, finder, len(txs)})
+	for _, tx := range txs {
 		l.addPaymentToUpdate(t, tx.ID(), at)
 		if !l.probes[tx.ID()] {
 			t.Holds = append(t.Holds, [2]string{tx.ID().String(), id.String()})
@@ -301,14 +358,10 @@ func (l *Live) hostIndexByAddress(a chain.Address) int {
 }
 
 func (l *Live) newNodeUpdate(h *host) NodeUpdate {
-	n := NodeUpdate{
-		Up: h.up, Paused: h.paused, Skew: int64(h.clock.offset), Power: h.Power,
-		Tip: l.places[h.disk.tip.id], Height: h.disk.tip.height(),
-	}
+	n := NodeUpdate{NodeState: newNodeState(h), Power: h.Power, Tip: l.places[h.disk.tip.id], Height: h.disk.tip.height()}
 	if !h.up {
 		return n
 	}
-	n.Finality = h.finalityStatus()
 	reorgs := h.node.ReorgStats()
 	n.Waiting, n.Reorgs, n.Deepest = h.node.Mempool().Len(), reorgs.Count, reorgs.Deepest
 	for _, e := range h.links {
@@ -316,6 +369,15 @@ func (l *Live) newNodeUpdate(h *host) NodeUpdate {
 			n.Peers++
 		}
 	}
+	return n
+}
+
+func newNodeState(h *host) NodeState {
+	n := NodeState{Up: h.up, Paused: h.paused, Skew: int64(h.clock.offset)}
+	if !h.up {
+		return n
+	}
+	n.Finality = h.finalityStatus()
 	if h.player != nil && h.player.Behaviour() != scenario.Honest {
 		n.Behaviour = string(h.player.Behaviour())
 	}

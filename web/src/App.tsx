@@ -4,6 +4,7 @@ import { useContext } from 'preact/hooks'
 import { ConnectionBanner } from './components/ConnectionBanner'
 import { NoValue } from './components/details'
 import { HelpDialog } from './components/HelpDialog'
+import { MomentNote } from './components/MomentNote'
 import { SearchBox, useSearchShortcut } from './components/SearchBox'
 import { ShareMenu } from './components/ShareMenu'
 import { ThemeToggle } from './components/ThemeToggle'
@@ -88,6 +89,7 @@ export function App() {
             <SearchBox />
           </div>
         )}
+        {isDetail && page !== 'agreement' && <MomentNote followsTime={page === 'payments'} />}
         {inLesson ? <LessonPage page={page} name={id} /> : route(store, page, id)}
       </main>
     </>

@@ -85,10 +85,12 @@ export function notableReorgs(store: Store): Reorg[] {
 /** Describes a reorganisation and the payments that it undid. */
 function ReorgNotice({ store, reorg }: { store: Store; reorg: Reorg }) {
   const lost = conflictedBy(store, reorg)
+  const voted = wonByVote(store, reorg)
   return (
     <p class="change">
       {formatList(reorg.peers.map((p) => p.name))} gave up {plural(reorg.undone, 'block', 'blocks')} for {reorg.applied}{' '}
-      {wonByVote(store, reorg) ? 'on the final branch' : describeSwitch(reorg.from, reorg.to)}.{' '}
+      {voted === undefined ? 'on another branch' : voted ? 'on the final branch' : describeSwitch(reorg.from, reorg.to)}
+      .{' '}
       {lost.map((id) => {
         const { sum, from, to } = paymentText(store.timeline, id)
         return (

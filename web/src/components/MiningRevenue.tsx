@@ -1,8 +1,8 @@
 // Compares a selfish miner's share of the hash power with its share of the blocks on the best chain.
 import { useStore } from '../hooks/common'
-import { totalPower } from '../model/topology'
+import { powerShare } from '../model/topology'
 import type { Faults, Network } from '../sources/source'
-import { plural } from '../text/format'
+import { formatShare, plural } from '../text/format'
 
 const maxCountedBlocks = 100 // only the latest blocks are counted
 
@@ -18,11 +18,10 @@ export function MiningRevenue({ network, faults }: { network: Network; faults?: 
   for (let b = tip; b && b.at > withholdingSince(network, name, at) && finders.length < maxCountedBlocks; b = b.parent)
     finders.push(timeline.finder(b) ?? '')
   const known = finders.filter(Boolean)
-  const power = network.nodes.map((n) => ({ ...n, power: faults.down.includes(n.name) ? 0 : (n.power ?? 1) }))
-  const share = (part: number, whole: number): number => Math.round((100 * part) / Math.max(1, whole))
-  const rows: [string, number][] = [
-    ['hash power', share(power.find((n) => n.name === name)?.power ?? 0, totalPower(power))],
-    ['blocks', share(known.filter((f) => f === name).length, known.length)],
+  const own = known.filter((f) => f === name)
+  const rows: [string, number | undefined][] = [
+    ['hash power', powerShare(network, name, store.view.at)],
+    ['blocks', known.length ? Math.round((100 * own.length) / known.length) : undefined],
   ]
   return (
     <div class="gain">
@@ -33,9 +32,9 @@ export function MiningRevenue({ network, faults }: { network: Network; faults?: 
             {name}’s {what}
           </span>
           <span class="track">
-            <i style={{ width: `${percent}%` }} />
+            <i style={{ width: `${percent ?? 0}%` }} />
           </span>
-          <b>{known.length || what !== 'blocks' ? `${percent} %` : '–'}</b>
+          <b>{formatShare(percent) || '–'}</b>
         </p>
       ))}
       <p class="key">

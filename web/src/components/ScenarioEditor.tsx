@@ -1,5 +1,6 @@
 // A dialog for editing the simulated network's scenario and restarting it.
 import { useEffect, useRef, useState } from 'preact/hooks'
+import { load, store } from '../model/storage'
 import type { Diagnostic, Diagnostics, ScenarioEditing } from '../sources/source'
 import { t } from '../text/catalogue'
 import { Form } from './Form'
@@ -24,10 +25,26 @@ export function ScenarioEditor({ edit }: { edit: ScenarioEditing }) {
   )
 }
 
+interface Draft {
+  text: string
+  seed: number
+}
+
+/** Returns the editor's contents, and a function that changes them. They last until the tab is closed. */
+function useDraft(edit: ScenarioEditing): [Draft, (change: Partial<Draft>) => void] {
+  const key = `scenario ${location.pathname}${location.search}`
+  const [draft, set] = useState(() => load<Draft>('sessionStorage', key) ?? { text: edit.text(), seed: edit.seed() })
+  const update = (change: Partial<Draft>) => {
+    const changed = { ...draft, ...change }
+    store('sessionStorage', key, changed)
+    set(changed)
+  }
+  return [draft, update]
+}
+
 function EditorForm({ edit, close }: { edit: ScenarioEditing; close: () => void }) {
-  const [text, setText] = useState(edit.text())
-  const [seed, setSeed] = useState(edit.seed())
-  const [{ errors, warnings }, setDiagnostics] = useState<Diagnostics>({ errors: [], warnings: [] })
+  const [{ text, seed }, update] = useDraft(edit)
+  const [{ errors, warnings, seed: statedSeed }, setDiagnostics] = useState<Diagnostics>({ errors: [], warnings: [] })
   const [error, setError] = useState('')
   const field = useRef<HTMLTextAreaElement>(null)
   useEffect(() => {
@@ -39,18 +56,8 @@ function EditorForm({ edit, close }: { edit: ScenarioEditing; close: () => void 
   return (
     <Form onSubmit={start}>
       <header>
-        <BuiltinPicker edit={edit} onPick={setText} />
-        <label>
-          Random seed{' '}
-          <input
-            type="number"
-            min="0"
-            step="1"
-            required
-            value={seed}
-            onInput={(e) => setSeed(Number(e.currentTarget.value))}
-          />
-        </label>
+        <ScenarioPicker edit={edit} onPick={(text) => update({ text })} />
+        <SeedField seed={seed} stated={statedSeed} onInput={(seed) => update({ seed })} />
       </header>
       <textarea
         ref={field}
@@ -58,7 +65,7 @@ function EditorForm({ edit, close }: { edit: ScenarioEditing; close: () => void 
         spellcheck={false}
         rows={16}
         value={text}
-        onInput={(e) => setText(e.currentTarget.value)}
+        onInput={(e) => update({ text: e.currentTarget.value })}
       />
       <ul class="problems" role="status">
         {error && <li class="wrong">{error}</li>}
@@ -74,18 +81,37 @@ function EditorForm({ edit, close }: { edit: ScenarioEditing; close: () => void 
           Start
         </button>{' '}
         <button type="button" onClick={close}>
-          Cancel
+          Close
         </button>
       </footer>
     </Form>
   )
 }
 
-function BuiltinPicker({ edit, onPick }: { edit: ScenarioEditing; onPick: (text: string) => void }) {
-  const [list, setList] = useState<{ name: string; title: string; text: string }[]>([])
+/** The field for the seed. If the scenario states a seed, the field only shows that. */
+function SeedField({ seed, stated, onInput }: { seed: number; stated?: number; onInput: (seed: number) => void }) {
+  return (
+    <label>
+      {stated === undefined ? 'Random seed' : 'Seed in the text'}{' '}
+      <input
+        type="number"
+        min="0"
+        step="1"
+        required
+        disabled={stated !== undefined}
+        value={stated ?? seed}
+        onInput={(e) => onInput(Number(e.currentTarget.value))}
+      />
+    </label>
+  )
+}
+
+function ScenarioPicker({ edit, onPick }: { edit: ScenarioEditing; onPick: (text: string) => void }) {
+  const [builtins, setBuiltins] = useState<{ name: string; title: string; text: string }[]>([])
   useEffect(() => {
-    void edit.builtins().then(setList, () => {})
+    void edit.builtins().then(setBuiltins, () => {})
   }, [edit])
+  const list = [{ name: 'running', title: 'The running scenario', text: edit.text() }, ...builtins]
   const pick = (name: string) => {
     const found = list.find((s) => s.name === name)
     if (found) onPick(found.text)

@@ -18,6 +18,7 @@ export function ScenarioProgress({ scenario, folded }: { scenario: ScenarioState
   const now = Math.min(store.time(), until)
   const since = (at: number) => formatTime(Math.max(zero, at))
   const open = now < until // until the scenario ends, an unknown verdict is shown as open
+  const live = store.view.at === 'live' // the next event and the verdicts are those of the present
   const shown = claims.map((c) => (open && c.verdict === 'unknown' ? { ...c, verdict: 'open' as const } : c))
   return (
     <div class="plot">
@@ -26,21 +27,25 @@ export function ScenarioProgress({ scenario, folded }: { scenario: ScenarioState
         {store.source.editing && <ScenarioEditor edit={store.source.editing} />}
         <span class="soft">{t('{time} of {end}', { time: since(now), end: since(until) })}</span>
       </header>
-      {next && next.at > now && (
+      {live && next && next.at > now && (
         <p class="next">
           <span>Next: {next.text}</span>
           <b>in {formatDuration(next.at - now)}</b>
         </p>
       )}
-      {folded && shown.length > 0 ? (
-        <details>
-          <summary>Expectations: {tally(shown)}</summary>
-          <Claims claims={shown} />
-        </details>
-      ) : (
-        <Claims claims={shown} />
-      )}
+      {shown.length > 0 && <Expectations claims={shown} folded={folded} live={live} />}
     </div>
+  )
+}
+
+function Expectations({ claims, folded, live }: { claims: Expectation[]; folded: boolean; live: boolean }) {
+  if (!live) return <p class="key">{t('Expectations are shown only for the present.')}</p>
+  if (!folded) return <Claims claims={claims} />
+  return (
+    <details>
+      <summary>Expectations: {tally(claims)}</summary>
+      <Claims claims={claims} />
+    </details>
   )
 }
 

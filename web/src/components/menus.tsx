@@ -8,7 +8,7 @@ import type { Point } from '../model/layout'
 import { behaviourOf, faultOf, ownNodes, powerShare, totalPower } from '../model/topology'
 import type { Behaviour, Faults, LinkFault, Network, NetworkNode } from '../sources/source'
 import { t, tc } from '../text/catalogue'
-import { capitalise, formatDuration, formatNumber } from '../text/format'
+import { capitalise, formatDuration, formatNumber, formatShare } from '../text/format'
 import { ErrorMessage } from './ErrorMessage'
 import { NodeName } from './Face'
 
@@ -65,7 +65,7 @@ export function NodeMenu({ node, network, faults, applyEvents, pay, close }: Nod
   const [error, setError] = useState('')
   const { name } = node
   const power = network.nodes.find((n) => n.name === name)?.power
-  const share = powerShare(network, power)
+  const share = formatShare(powerShare(network, name, store.view.at))
   const behaviour = faults?.behaviours[name] ?? 'honest'
   const skew = faults?.skew_ms[name] ?? 0
   const state = { stopped: t('It does not run.'), paused: t('It stands still.'), '': describeRunning(behaviour, share) }
@@ -90,7 +90,7 @@ export function NodeMenu({ node, network, faults, applyEvents, pay, close }: Nod
         <button aria-pressed={store.view.from !== '' && store.view.from === node.peer} onClick={from}>
           {t('View the chain from {node}', { node: name })}
         </button>
-        {applyEvents && share && (
+        {applyEvents && share && !node.stopped && (
           <PowerStepper
             share={share}
             atZero={power === 0}

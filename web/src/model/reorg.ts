@@ -182,10 +182,20 @@ export const leaveSameBranch = (a: Reorg, b: Reorg): boolean => (forkPoint(a.fro
 /** Returns the heights at which the abandoned branch forks, begins and ends. */
 export const heightsOf = (r: Reorg): number[] => [rootHeight(r), rootHeight(r) + 1, r.from.height]
 
-/** Reports whether a branch with no more blocks won because it contains a final block. */
-export function wonByVote(store: Store, { peers, to, applied, undone }: Reorg): boolean {
-  const final = store.timeline.finalityAt(peers[0], store.time())?.final
-  return applied <= undone && !!final && final.height > to.height - applied
+const finalityDelay = 1000 // how much later than a reorganisation the page may hear of the final block, in ms
+
+/**
+ * Reports whether a branch with no more blocks won because one of them was final by then. Returns undefined if there are
+ * validators, but the page has heard of their votes only later.
+ */
+export function wonByVote(store: Store, { at, from, to, applied, undone }: Reorg): boolean | undefined {
+  const { timeline } = store
+  const nodes = timeline.nodes().filter((p) => p.finality.length > 0)
+  if (applied > undone || nodes.length === 0) return false
+  const states = nodes.flatMap((p) => timeline.finalityAt(p, at + finalityDelay) ?? [])
+  if (states.length === 0) return undefined
+  const finals = states.flatMap(({ final }) => timeline.byID.get(final.hash) ?? [])
+  return finals.some((final) => (forkPoint(final, to)?.height ?? 0) > from.height - undone)
 }
 
 /** Returns the payments of the abandoned blocks that are conflicted now. */

@@ -35,6 +35,7 @@ export class Store {
 
   constructor(readonly source: Source) {
     this.timeline = new Timeline(source)
+    if (source.time) source.time.onRestart = () => this.goLive() // the selected time belongs to the previous run
   }
 
   /** Returns the viewpoint node, whose chain is drawn as the main chain. */

@@ -17,10 +17,17 @@ export const ownNodes = ({ nodes }: Network) => nodes.filter((n) => !n.via)
 
 export const totalPower = (nodes: NetworkNode[]): number => nodes.reduce((sum, n) => sum + (n.power ?? 0), 0)
 
-/** Returns a node's share of the hash power as a percentage, or '' if it is unknown. */
-export function powerShare({ nodes }: Network, power: number | undefined): string {
-  const all = totalPower(nodes)
-  return power === undefined || all === 0 ? '' : `${Math.round((100 * power) / all)} %`
+/**
+ * Returns a node's percentage of the hash power of the running nodes, or undefined if it is unknown. Sources report only
+ * the present powers, so it is unknown before their last change.
+ */
+export function powerShare(network: Network, name: string, at: number | 'live'): number | undefined {
+  const faults = faultsAt(network, at)
+  const hasChanged = at !== 'live' && network.past?.some((c) => c.at > at && c.text.startsWith('power '))
+  if (!faults || hasChanged) return undefined
+  const running = network.nodes.filter((n) => !isStopped(faults, n.name))
+  const all = totalPower(running)
+  return all ? Math.round((100 * totalPower(running.filter((n) => n.name === name))) / all) : undefined
 }
 
 export const noFaults: Faults = { links: [], down: [], paused: [], skew_ms: {}, behaviours: {} }

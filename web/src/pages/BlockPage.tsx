@@ -32,6 +32,7 @@ export function BlockPage({ id }: { id: string }) {
   const { shown, more } = useMore(b.value?.tx ?? [], 500)
   if (!b.value) return <NoValue {...b} what={'Block ' + shortId(id)} />
   const block = b.value
+  const count = block.nTx ?? block.tx.length
   const known = store.timeline.byID.get(block.hash)
   const { labels } = store.timeline
   const finder = minerOf(block, labels) ?? (known && store.timeline.finder(known)) ?? block.finder
@@ -41,7 +42,7 @@ export function BlockPage({ id }: { id: string }) {
       certainty={b.certainty}
       note={[
         formatDateTime(block.time * 1000),
-        plural(block.tx.length, 'transaction', 'transactions'),
+        plural(count, 'transaction', 'transactions'),
         block.size && formatBytes(block.size),
         finder && `found by ${finder}`,
         block.coinbase?.text && `“${block.coinbase.text}”`,
@@ -76,6 +77,12 @@ export function BlockPage({ id }: { id: string }) {
           </tr>
         ))}
       </Table>
+      {count > block.tx.length && (
+        <p class="aside">
+          {plural(count - block.tx.length, 'payment is', 'payments are')} not listed. This page keeps no test payments,
+          and a report only 300 others.
+        </p>
+      )}
     </Panel>
   )
 }
@@ -125,7 +132,7 @@ function HeaderFields({ block: b }: { block: BlockDetails }) {
       {b.target && (
         <p class="aside">
           {b.hash <= b.target
-            ? 'The hash is below the target, so the block counts.'
+            ? 'The hash is below the target, so its proof of work is valid.'
             : 'The hash is above the target. Only the first block may be so.'}
         </p>
       )}

@@ -9,7 +9,7 @@ import { qualify, type Knowledge } from '../model/knowledge'
 import { powerShare } from '../model/topology'
 import type { RpcPeer, RpcTip } from '../sources/goTypes'
 import type { Network, NetworkNode } from '../sources/source'
-import { formatBytes, formatDuration, formatList, formatNumber, plural } from '../text/format'
+import { formatBytes, formatDuration, formatList, formatNumber, formatShare, plural } from '../text/format'
 
 type Tip = RpcTip & { node?: string } // a lab adds the name of the reporting node
 
@@ -55,7 +55,7 @@ function LabNodes({ network }: { network: Network }) {
                   </>
                 )}
               </td>
-              <td>{powerShare(network, n.power)}</td>
+              <td>{formatShare(powerShare(network, n.name, 'live'))}</td>
               <td>{peers ? formatList(peers.map((j) => network.nodes[j].name).sort()) || 'nobody' : 'unknown'}</td>
               <td>{describeNode(network, n, known)}</td>
             </tr>

@@ -3,7 +3,7 @@
 import { blockDepth, paymentDepth, type Ledger } from '../model/depth'
 import { logFinality, type FinalityLog } from '../model/finalityLog'
 import { convergenceOf, nodeDepth } from '../sources/convergence'
-import type { SimBlockUpdate, SimTrip, SimTxUpdate, SimUpdate, SimView } from '../sources/goTypes'
+import type { SimBlockUpdate, SimEventUpdate, SimTrip, SimTxUpdate, SimUpdate, SimView } from '../sources/goTypes'
 import type { Finality, TimelineUpdate } from '../sources/rpcTypes'
 import type { Check } from '../sources/runReport'
 import {
@@ -110,6 +110,8 @@ export class SimSource implements Source {
       case 'begun':
         this.info = message.info
         this.truncate({ blocks: 0, moves: 0, txs: 0, holds: 0, done: 0 })
+        this.checks = []
+        this.time.onRestart?.()
         return
       case 'news':
         this.applyUpdate(message.update)
@@ -168,7 +170,8 @@ export class SimSource implements Source {
       this.byHash.set(block.hash, block)
     }
     this.moves.push(...update.moves)
-    update.nodes.forEach((n, i) => n.finality && logFinality((this.finality[i] ??= []), update.now, n.finality))
+    for (const { at, nodes } of [...update.done, { at: update.now, nodes: update.nodes }])
+      nodes.forEach((n, i) => n.finality && logFinality((this.finality[i] ??= []), at, n.finality))
     for (const t of update.txs) {
       const p = { ...t, blocks: [] }
       this.payments.set(t.txid, p)
@@ -180,14 +183,13 @@ export class SimSource implements Source {
       }
     }
     for (const [tx, block] of update.holds) this.payments.get(tx)?.blocks.push(this.byHash.get(block)!)
-    const faults = this.faults(update)
-    for (const { at, text } of update.done) this.past.push({ at, text, faults })
+    for (const event of update.done) this.past.push({ at: event.at, text: event.text, faults: this.faults(event) })
     const { names, misbehaviours, addresses } = this.info!
     this.network = {
       nodes: names.map((n, i) => ({ name: n, peer: n, power: update.nodes[i].power })),
       links: update.links.map((l) => l.ends),
       connected: update.links.filter((l) => l.on).map(({ ends: [a, b] }) => (a < b ? [a, b] : [b, a])),
-      faults,
+      faults: this.faults(update),
       past: this.past,
       behaviours: misbehaviours,
       scenario: this.scenarioState(),
@@ -195,9 +197,9 @@ export class SimSource implements Source {
     }
   }
 
-  private faults({ nodes, links }: SimUpdate): Faults {
+  private faults({ nodes, links }: Pick<SimEventUpdate, 'nodes' | 'links'>): Faults {
     const { names } = this.info!
-    const named = <T>(f: (n: SimUpdate['nodes'][0]) => T | undefined): { [node: string]: T } =>
+    const named = <T>(f: (n: SimEventUpdate['nodes'][0]) => T | undefined): { [node: string]: T } =>
       Object.fromEntries(nodes.flatMap((n, i) => (f(n) ? [[names[i], f(n)!]] : [])))
     return {
       links: links.flatMap(({ ends, ways = [] }) =>
@@ -326,7 +328,7 @@ export class SimSource implements Source {
     text: () => this.info?.scenario ?? '',
     seed: () => this.seed,
     check: async (text) => await this.query<Diagnostics>({ name: 'check', text }),
-    start: (scenario, seed) => this.begin({ scenario, seed }),
+    start: async (scenario, seed) => this.begin({ scenario, seed: (await this.editing.check(scenario)).seed ?? seed }),
     builtins: async () => await this.query<{ name: string; title: string; text: string }[]>({ name: 'builtins' }),
   }
 
@@ -382,6 +384,7 @@ export class SimSource implements Source {
           hash: b.hash,
           height: b.height,
           time: b.time,
+          nTx: b.nTx,
           previousblockhash: b.parent?.hash,
           finder: this.info!.names[b.finder],
           tx: this.paymentList.filter((p) => p.blocks.includes(b)).map((p) => this.transaction(p)),

@@ -431,6 +431,7 @@ export interface ReportRun {
   events: ReportEvent[]
   finders: number[]
   works: number[]
+  counts: number[]
   invalid?: { [key: string]: string }
   took: [number, number, number][]
   validators?: string[]
@@ -1057,6 +1058,7 @@ export interface SimBlockUpdate {
   time: number
   seen: number
   finder: number
+  nTx: number
 }
 
 export interface SimClaim {
@@ -1081,10 +1083,25 @@ export interface SimDirection {
   lost_percent?: number
 }
 
+export interface SimEventUpdate {
+  at: number
+  text: string
+  nodes: SimNodeState[]
+  links: SimLinkUpdate[]
+}
+
 export interface SimLinkUpdate {
   ends: [number, number]
   on: boolean
   ways?: SimDirection[]
+}
+
+export interface SimNodeState {
+  up: boolean
+  paused?: boolean
+  behaviour?: string
+  skew_ms?: number
+  finality?: FinalityStatus
 }
 
 export interface SimNodeUpdate {
@@ -1092,6 +1109,7 @@ export interface SimNodeUpdate {
   paused?: boolean
   behaviour?: string
   skew_ms?: number
+  finality?: FinalityStatus
   power: number
   tip: number
   height: number
@@ -1099,7 +1117,6 @@ export interface SimNodeUpdate {
   peers: number
   reorgs: number
   deepest: number
-  finality?: FinalityStatus
 }
 
 export interface SimRaceScore {
@@ -1138,7 +1155,7 @@ export interface SimUpdate {
   holds: [string, string][]
   nodes: SimNodeUpdate[]
   links: SimLinkUpdate[]
-  done: SimTimedEvent[]
+  done: SimEventUpdate[]
 }
 
 export interface SimView {

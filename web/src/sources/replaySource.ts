@@ -3,7 +3,7 @@
 import { blockDepth, paymentDepth, type Ledger } from '../model/depth'
 import { convergenceOf, nodeDepth } from './convergence'
 import type { ReportPayment } from './goTypes'
-import type { Convergence, Finality, TimelineUpdate, Tx, TxDepths } from './rpcTypes'
+import type { Convergence, Finality, Status, TimelineUpdate, Tx, TxDepths } from './rpcTypes'
 import type { PaymentRelay, RunReport } from './runReport'
 import { RpcError, type RpcCall, type Source } from './source'
 
@@ -20,6 +20,11 @@ export function replaySource(file: Recording, at: number = file.timeline.now): S
   const txs = new Map(file.txs.map((t) => [t.txid, t]))
   const blocks = new Map(file.timeline.blocks.map((b, i) => [b.hash, { ...b, number: i }]))
   const depth = depthFunction(file)
+  const onBestChain = (height: number): string | undefined => {
+    let b = blocks.get((file.answers.getstatus as Status).tip)
+    while (b && b.height > height) b = blocks.get(b.prev)
+    return b?.height === height ? b.hash : undefined
+  }
   const answer = ([method, ...params]: RpcCall): unknown => {
     const id = params[0] as string
     switch (method) {
@@ -45,12 +50,13 @@ export function replaySource(file: Recording, at: number = file.timeline.now): S
               ...b,
               previousblockhash: blocks.get(b.prev)?.hash,
               tx: held,
+              nTx: file.run?.counts[b.number],
               finder: timeline.nodes[file.run?.finders[b.number] ?? -1]?.id,
             }
           : notRecorded
       }
       case 'getblockhash':
-        return timeline.blocks.findLast((b) => b.height === params[0])?.hash ?? notRecorded
+        return onBestChain(params[0] as number) ?? notRecorded
     }
     return file.answers[method] ?? notRecorded
   }

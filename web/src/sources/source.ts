@@ -112,7 +112,7 @@ export interface ScenarioEditing {
   seed(): number
   /** Validates a scenario, like `cairn lab check`. */
   check(text: string): Promise<Diagnostics>
-  /** Starts a scenario from the beginning. If it is invalid, the previous run continues. */
+  /** Starts a scenario from the beginning, with `seed` unless it states one. If it is invalid, the previous run continues. */
   start(text: string, seed: number): Promise<void>
   /** Returns the built-in scenarios. */
   builtins(): Promise<{ name: string; title: string; text: string }[]>
@@ -121,6 +121,7 @@ export interface ScenarioEditing {
 export interface Diagnostics {
   errors: Diagnostic[]
   warnings: Diagnostic[]
+  seed?: number // the seed that the scenario itself states
 }
 
 export interface Diagnostic {
@@ -139,6 +140,8 @@ export interface TimeControl {
    * event while a past time is selected.
    */
   rewind(at: number): Promise<void>
+  /** Called when another run begins, such as an edited scenario or an exercise. The store sets it. */
+  onRestart?: () => void
 }
 
 /** A message from one node to another. */

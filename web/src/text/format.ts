@@ -150,3 +150,6 @@ export function formatDepthState(d: number): string {
 /** Sums up a node's payments in the words of the terminal. Only a single node counts them, so this is not translated. */
 export const describeTraffic = ({ waiting, confirming, confirmed }: Traffic): string =>
   `In all: ${formatNumber(waiting)} waiting, ${formatNumber(confirming)} on their way, ${formatNumber(confirmed)} confirmed on all nodes`
+
+/** Formats a whole percentage, or returns '' if it is unknown. */
+export const formatShare = (percent: number | undefined): string => (percent === undefined ? '' : `${percent} %`)

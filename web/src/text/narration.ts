@@ -13,6 +13,7 @@ import {
   reorgLifetime,
   reorgToTell,
   wonByVote,
+  type Reorg,
 } from '../model/reorg'
 import type { Store } from '../model/store'
 import { momentOf } from '../model/storeMoment'
@@ -252,19 +253,7 @@ function narrateReorg(store: Store, network?: Network): Narration | undefined {
   const voted = wonByVote(store, told)
   const status = chainStatus(store)
   const others = status.severity === 'split' ? t('The others follow as soon as they hear.') : status.text
-  const won = voted
-    ? tn(
-        'The branch with the final block won, {n} block to {undone}.',
-        'The branch with the final block won, {n} blocks to {undone}.',
-        applied,
-        { undone },
-      )
-    : tn(
-        'The branch with more work won, {n} block to {undone}.',
-        'The branch with more work won, {n} blocks to {undone}.',
-        applied,
-        { undone },
-      )
+  const won = describeWinner(told, voted)
   const loss = lost && describeLoss(lost)
   const blocks = tn('{n} block', '{n} blocks', undone)
   const change = tn(
@@ -273,7 +262,7 @@ function narrateReorg(store: Store, network?: Network): Narration | undefined {
     peers.length,
     { who, blocks, applied },
   )
-  const harder = applied <= undone && !voted && t('Those were harder to find.')
+  const harder = applied <= undone && voted === false && t('Those were harder to find.')
   return {
     text: loss ? `${won} ${loss}` : won,
     detail: [change, harder, others].filter(Boolean).join(' '),
@@ -345,4 +334,28 @@ function narrateAgreement(store: Store, base: Narration): Narration {
     detail: `${t('{node} has found block {height}.', { node: finder, height: newest.height })} ${where}`,
     action: { kind: 'travel', block: newest.id },
   }
+}
+
+/** Says why a branch has won. `voted` is the result of wonByVote. */
+function describeWinner({ applied, undone }: Reorg, voted: boolean | undefined): string {
+  if (voted === undefined)
+    return tn(
+      'The other branch won, {n} block to {undone}.',
+      'The other branch won, {n} blocks to {undone}.',
+      applied,
+      { undone },
+    )
+  return voted
+    ? tn(
+        'The branch with the final block won, {n} block to {undone}.',
+        'The branch with the final block won, {n} blocks to {undone}.',
+        applied,
+        { undone },
+      )
+    : tn(
+        'The branch with more work won, {n} block to {undone}.',
+        'The branch with more work won, {n} blocks to {undone}.',
+        applied,
+        { undone },
+      )
 }

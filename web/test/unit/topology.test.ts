@@ -1,8 +1,10 @@
-// Tests the geometry that decides whether the backgrounds of two sides overlap.
+// Tests the nodes' shares of the hash power, and the geometry that decides whether the backgrounds of two sides overlap.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 
-import { convexHull, hullDistance } from '../../src/model/topology'
+import { convexHull, hullDistance, noFaults, powerShare } from '../../src/model/topology'
+import type { Network } from '../../src/sources/source'
+
 const side = (...points: [number, number][]) => convexHull(points.map(([x, y]) => ({ x, y })))
 
 test('hullDistance measures the gap between two hulls, and detects overlap', () => {
@@ -11,4 +13,20 @@ test('hullDistance measures the gap between two hulls, and detects overlap', () 
   assert.equal(hullDistance(side([5, 12]), square), 2, 'from a corner to an edge')
   assert.ok(hullDistance(square, side([5, 5])) <= 0, 'one inside of the other')
   assert.ok(hullDistance(side([0, 0], [10, 10]), side([0, 10], [10, 0])) <= 0, 'two lines that cross')
+})
+
+test('powerShare counts the nodes that ran at the time, and is unknown before a power has changed', () => {
+  const faults = { ...noFaults, down: ['cat'] }
+  const network: Network = {
+    nodes: ['ann', 'ben', 'cat'].map((name, i) => ({ name, peer: name, power: i === 2 ? 2 : 1 })),
+    links: [],
+    faults,
+    past: [
+      { at: 10, text: 'power cat 2', faults: noFaults },
+      { at: 20, text: 'stop cat', faults },
+    ],
+  }
+  const shares = ([5, 15, 25, 'live'] as const).map((at) => powerShare(network, 'ann', at))
+  assert.deepEqual(shares, [undefined, 25, 50, 50])
+  assert.equal(powerShare(network, 'cat', 'live'), 0)
 })
