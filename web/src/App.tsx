@@ -89,7 +89,7 @@ export function App() {
             <SearchBox />
           </div>
         )}
-        {isDetail && page !== 'agreement' && <MomentNote followsTime={page === 'payments'} />}
+        {isDetail && page !== 'agreement' && <MomentNote followsTime={page === 'payments' || page === 'payment'} />}
         {inLesson ? <LessonPage page={page} name={id} /> : route(store, page, id)}
       </main>
     </>

@@ -46,17 +46,7 @@ export function PaymentPage({ id }: { id: string }) {
           )}
           <dt>blocks</dt>
           <dd>
-            {body.blocks?.length ? (
-              body.blocks.map((b) => (
-                <>
-                  <IdLink to="block" id={b} />{' '}
-                </>
-              ))
-            ) : body.blockhash ? (
-              <IdLink to="block" id={body.blockhash} />
-            ) : (
-              'none yet'
-            )}
+            <Blocks tx={body} />
           </dd>
         </dl>
       )}
@@ -64,13 +54,26 @@ export function PaymentPage({ id }: { id: string }) {
   )
 }
 
+/** Lists the blocks that contain a payment, except those after the selected time. */
+function Blocks({ tx }: { tx: Tx }) {
+  const { timeline, view } = useStore()
+  const all = tx.blocks?.length ? tx.blocks : tx.blockhash ? [tx.blockhash] : []
+  const ids = all.filter((id) => view.at === 'live' || (timeline.byID.get(id)?.at ?? 0) <= view.at)
+  if (ids.length === 0) return <>none yet</>
+  return ids.map((id) => (
+    <>
+      <IdLink to="block" id={id} />{' '}
+    </>
+  ))
+}
+
 /** Says when the first node has received a payment, if that is known. */
-function describeArrival({ source, timeline }: Store, id: string, c: Convergence): string | undefined {
-  const arrivals = [...(source.arrivals?.(id).values() ?? [])]
+function describeArrival(store: Store, id: string, c: Convergence): string | undefined {
+  const arrivals = [...(store.source.arrivals?.(id).values() ?? [])]
   const seen = arrivals.length > 0 ? Math.min(...arrivals) : c.seen
-  return seen
-    ? `Seen ${formatDuration(Math.max(0, timeline.now() - seen))} ago, at ${formatDateTime(seen)}.`
-    : undefined
+  if (!seen) return undefined
+  if (store.view.at !== 'live' && seen > store.view.at) return `Seen only later, at ${formatDateTime(seen)}.`
+  return `Seen ${formatDuration(Math.max(0, store.time() - seen))} ago, at ${formatDateTime(seen)}.`
 }
 
 function Outcome({ id }: { id: string }) {

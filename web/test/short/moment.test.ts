@@ -55,6 +55,18 @@ test('Back, a reload and a pasted address lead to the moment that the address na
   assertNoErrors(page)
 })
 
+test('the page of a payment shows the selected moment', async (t) => {
+  const page = await site.open(t)
+  await page.goto(site.url('run.html#/'))
+  await page.locator('.matrix tbody tr', { hasText: 'LEFT' }).locator('a.what').click()
+  await page.locator('.facts-list a[href^="#/block/"]').first().waitFor()
+  const seen = await page.evaluate(() => JSON.parse(document.getElementById('recording')!.textContent).txs[0].seen)
+  await page.goto(`${page.url()}?at=${new Date(seen + 1).toISOString()}`)
+  await page.getByText('This page shows 0:32.').waitFor()
+  await page.getByText('none yet', { exact: true }).waitFor()
+  assertNoErrors(page)
+})
+
 test('a report counts all payments of a block, and finds a height on the best chain', async (t) => {
   const [head, ...lines] = (await readFile(join(site.folder, 'run.csv'), 'utf8')).trim().split('\n')
   const blocks = lines.map((line) => Object.fromEntries(line.split(',').map((cell, i) => [head.split(',')[i], cell])))
