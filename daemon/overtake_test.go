@@ -8,6 +8,7 @@ import (
 
 	"cairn/chain"
 	"cairn/daemon"
+	"cairn/internal/testenv"
 	"cairn/internal/timeouts"
 	"cairn/internal/verdict"
 	"cairn/node"
@@ -112,6 +113,45 @@ func TestPostponedBranchHoldsVerdictUntilItIsOvertaken(t *testing.T) {
 		time.Sleep(6 * time.Minute)
 		if !isConfirmed(block) {
 			t.Error("the block was undone")
+		}
+	})
+}
+
+// In a class of twelve, many links join no mesh, so that a rule that waits for gossip would hold up all verdicts.
+func TestNewLinksInFullClassHoldVerdictsOnlyBriefly(t *testing.T) {
+	testenv.SkipIfShort(t)
+	inBubble(t, func(t *testing.T) {
+		v := newVirtual(t, chain.Regtest())
+		for range 12 {
+			v.join(dialling(v.nodes...))
+		}
+		linked(t, 11, v.nodes...)
+		teacher := v.nodes[0]
+		block := teacher.generate(6)[0]
+		isConfirmed := func() bool { return teacher.convergenceOf(block).Verdict.Outcome == verdict.Confirmed }
+		v.within(time.Minute, "the block is confirmed", isConfirmed)
+		heldDuring := func(span time.Duration) (held time.Duration) {
+			const step = 50 * time.Millisecond
+			for range span / step {
+				time.Sleep(step)
+				if !isConfirmed() {
+					held += step
+				}
+			}
+			return held
+		}
+
+		v.join(dialling(v.nodes...))
+		byNewcomer := heldDuring(6 * time.Second)
+		var byMembers time.Duration
+		block = teacher.generate(6)[0]
+		for i := range 10 { // each of two members reconnects every 2 s
+			teacher.Daemon.Network().Reconnect(v.nodes[10+i%2].self)
+			byMembers += heldDuring(time.Second)
+		}
+		t.Logf("a newcomer holds the verdict for %v, and reconnecting members for %v of 10s", byNewcomer, byMembers)
+		if byNewcomer > 3*time.Second || byMembers > 5*time.Second {
+			t.Error("that is too long")
 		}
 	})
 }
