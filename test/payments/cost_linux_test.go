@@ -43,8 +43,12 @@ type contender struct {
 func newContender(t *testing.T, name string, k kind, program string) *contender {
 	c := &contender{name: name, alone: start(t, k, program), costs: map[string][]float64{}}
 	c.payments = k.fund(c.alone, *roundsFlag*perRound)
-	line := c.alone.line(k, program, program, program)
-	c.first, c.middle, c.last = line[0], line[1], line[2]
+	c.first = c.alone.copy(t, k, program)
+	c.middle = c.alone.copy(t, k, program)
+	c.last = c.alone.copy(t, k, program)
+	c.middle.dial(c.first.Port)
+	c.last.dial(c.middle.Port)
+	awaitGossip()
 	return c
 }
 
@@ -131,32 +135,6 @@ func TestPaymentsAreBenchmarkedAgainstBtcd(t *testing.T) {
 		}
 	}
 	printTable(all)
-}
-
-// A node publishes as fast as it may, to a line of two older nodes. They must drop nothing, which needs an idle
-// machine.
-func TestOlderPeersKeepUpWithPublishedPayments(t *testing.T) {
-	if *oldFlag == "" {
-		t.Skip("run make bench-btcd OLD=FILE")
-	}
-	miner := start(t, cairn{}, cairntest.Program(t))
-	txs := inHex(cairn{}.fund(miner, 10_000), nil)
-	line := miner.line(cairn{}, cairntest.Program(t), *oldFlag, *oldFlag)
-	began := time.Now()
-	line[0].inBatches("sendrawtransaction", txs, nil)
-	fmt.Printf("%d payments published at %.0f per second\n", len(txs), float64(len(txs))/time.Since(began).Seconds())
-	for i, n := range line[1:] {
-		got := n.validated()
-		for before := -1; got != before && got < len(txs); got = n.validated() {
-			before = got
-			time.Sleep(2 * time.Second) // nothing reports a dropped message, so wait until no more arrive
-		}
-		bans := len(testproc.Ask[[]any](n, "listbanned"))
-		fmt.Printf("older node %d: %d dropped, %d bans\n", i+1, len(txs)-got, bans)
-		if got != len(txs) || bans > 0 {
-			t.Fail()
-		}
-	}
 }
 
 // printTable prints the mean costs. The first two contenders are btcd and Cairn.

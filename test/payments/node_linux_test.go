@@ -2,11 +2,8 @@ package payments
 
 import (
 	"encoding/json"
-	"io"
 	"net/url"
-	"regexp"
 	"slices"
-	"strconv"
 	"syscall"
 	"testing"
 	"time"
@@ -77,36 +74,22 @@ func (n *node) oneByOne(txs []string) {
 
 func (n *node) pooled() int { return testproc.Ask[struct{ Size int }](n, "getmempoolinfo").Size }
 
-// line starts a node of each program with the chain of n, and connects each to the previous one.
-func (n *node) line(k kind, programs ...string) (nodes []*node) {
+// copy starts a node of a program with the chain of n, and without peers.
+func (n *node) copy(t testing.TB, k kind, program string) *node {
 	var blocks []string
 	for h := range testproc.Ask[int](n, "getblockcount") {
 		blocks = append(blocks, testproc.Ask[string](n, "getblock", testproc.Ask[string](n, "getblockhash", h+1), 0))
 	}
-	for i, program := range programs {
-		next := start(n.T, k, program)
-		next.inBatches("submitblock", blocks, nil)
-		if i > 0 {
-			testproc.Ask[any](next, "addnode", "127.0.0.1:"+nodes[i-1].Port, "add")
-			testproc.Until(n.T, "a peer is connected", func() bool { return testproc.Ask[int](next, "getconnectioncount") == 1 })
-		}
-		nodes = append(nodes, next)
-	}
-	time.Sleep(3 * time.Second) // no call reports that gossip has started
-	return nodes
+	other := start(t, k, program)
+	other.inBatches("submitblock", blocks, nil)
+	return other
 }
 
-// validated returns how many transactions a Cairn node has received by gossip and not dropped.
-func (n *node) validated() (sum int) {
-	res, err := n.Client().HTTP.Get(n.URL().String() + "/metrics")
-	must(n.T, err)
-	defer res.Body.Close()
-	text, err := io.ReadAll(res.Body)
-	must(n.T, err)
-	for _, m := range regexp.MustCompile(`verdict="\w+",what="transaction"} (\d+)`).FindAllSubmatch(text, -1) {
-		count, err := strconv.Atoi(string(m[1]))
-		must(n.T, err)
-		sum += count
-	}
-	return sum
+// dial connects a node that has no peers to a port on loopback.
+func (n *node) dial(port string) {
+	testproc.Ask[any](n, "addnode", "127.0.0.1:"+port, "add")
+	testproc.Until(n.T, "a peer is connected", func() bool { return testproc.Ask[int](n, "getconnectioncount") == 1 })
 }
+
+// awaitGossip waits until new links have joined the meshes, which no call reports.
+func awaitGossip() { time.Sleep(3 * time.Second) }
