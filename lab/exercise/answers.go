@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"unicode"
 
 	"cairn/converge"
 	"cairn/internal/phrase"
@@ -26,8 +27,7 @@ func (a *attempt) checkEvidence() Check {
 	}
 	text := phrase.New("{payment} proves it", "payment", said)
 	proves, otherwise := a.isSpentTwice(said), phrase.New("its coin was spent only once")
-	number := strings.TrimSpace(strings.TrimPrefix(said, "BLOCK"))
-	if height, err := strconv.ParseUint(number, 10, 64); err == nil {
+	if height, found := onlyNumber(said); found && !a.mentionsPayment(said) {
 		text = phrase.New("block {height} proves it", "height", height)
 		proves, otherwise = a.wasBlockWithheld(height), phrase.New("no node withheld a block of that height")
 	}
@@ -35,6 +35,46 @@ func (a *attempt) checkEvidence() Check {
 		proves, otherwise = false, phrase.New("it is no evidence against the node that you named")
 	}
 	return worded(text, proves, otherwise)
+}
+
+// onlyNumber returns the number in a text that has exactly one, in the digits of any script.
+func onlyNumber(text string) (n uint64, found bool) {
+	numbers := strings.FieldsFunc(text, func(r rune) bool { return !unicode.IsDigit(r) })
+	if len(numbers) != 1 {
+		return 0, false
+	}
+	n, err := strconv.ParseUint(strings.Map(asciiDigit, numbers[0]), 10, 64)
+	return n, err == nil
+}
+
+// asciiDigit converts a digit of any script. Unicode encodes decimal digits in runs from 0 to 9, which may be adjacent.
+func asciiDigit(digit rune) rune {
+	zero := digit
+	for unicode.IsDigit(zero - 1) {
+		zero--
+	}
+	return '0' + (digit-zero)%10
+}
+
+// mentionsPayment reports whether a text contains the name of a payment, apart from its number: the 3 in "ORDER 3" is
+// not a height.
+func (a *attempt) mentionsPayment(text string) bool {
+	return slices.ContainsFunc(a.Scenario.Events, func(e scenario.Event) bool {
+		return e.Payment != nil && strings.Contains(text, strings.TrimRightFunc(e.Payment.Name, unicode.IsDigit))
+	})
+}
+
+// lateRepairAdvice returns advice if the network has not recovered and the student was still repairing it after the
+// scenario's payment, and otherwise "".
+func (a *attempt) lateRepairAdvice() string {
+	payment := slices.IndexFunc(a.Scenario.Events, func(e scenario.Event) bool { return e.Payment != nil })
+	deadline := a.Scenario.Events[payment].At.Milliseconds()
+	actedLate := slices.ContainsFunc(a.acts, func(act sim.TimedEvent) bool { return act.At >= deadline })
+	recovered := !slices.ContainsFunc(a.claims, func(c judge.Check) bool { return c.Verdict != judge.Pass })
+	if recovered || !actedLate {
+		return ""
+	}
+	return phrase.Mark("You were too late: NEWS was due at 5:30, before your last action. Try again, and pause the time while you think.")
 }
 
 // failedAttackAdvice returns advice for an attack that failed for another reason than bad luck, and otherwise "".

@@ -267,3 +267,39 @@ func TestTraitorExerciseOpensWhenAllAgree(t *testing.T) {
 		t.Error("no opening was delayed")
 	}
 }
+
+func TestTraitorExerciseAcceptsBlockNumberInAnyLanguage(t *testing.T) {
+	testenv.SkipIfShort(t)
+	i := open(t, "exercise traitor@2 1 Ada")
+	n := strings.TrimPrefix(secretBlock(t, i), "block ")
+	arabic := strings.Map(func(digit rune) rune { return digit - '0' + '٠' }, n)
+	for proof, solved := range map[string]bool{
+		"bloque " + n: true, "el bloque n.º " + n + ".": true, "第" + n + "块": true, arabic: true,
+		n + " o 999": false, "bloque": false, "order " + n: false,
+	} {
+		marks(t, &Solution{Ref: i.Ref.String(), Answer: Answer{Node: i.first, Proof: proof}}, solved, "")
+	}
+}
+
+func TestPartitionExerciseSaysThatRepairsCameTooLate(t *testing.T) {
+	testenv.SkipIfShort(t)
+	i := open(t, "exercise heal 1 Ada")
+	crashed, skewed := i.Wording.Values["crashed"], i.Wording.Values["skewed"]
+	repairs := []string{"heal", fmt.Sprint("start ", crashed), fmt.Sprint("skew ", skewed, " by 0s")}
+	for _, c := range []struct {
+		at      int64
+		repairs []string
+		hint    string
+	}{
+		{340_000, repairs, "too late"},
+		{40_000, repairs[:1], "still broken"},
+	} {
+		s := &Solution{Ref: i.Ref.String()}
+		for _, text := range c.repairs {
+			s.Acts = append(s.Acts, sim.TimedEvent{At: c.at, Text: text})
+		}
+		if got := marks(t, s, false, "").Hint; !strings.Contains(got, c.hint) {
+			t.Errorf("after %q at %d ms, the hint is %q, want %q", c.repairs, c.at, got, c.hint)
+		}
+	}
+}

@@ -57,6 +57,8 @@ func (s *Solution) outcomeForResult(r *Result) (outcome Outcome, why string) {
 	case !s.Altered(r):
 	case s.Solved == r.Solved:
 		remark = "the page simulated another history, with the same result"
+	case s.Hash == r.Hash && r.Solved:
+		remark = "the page did not accept this right answer"
 	case s.Seal == "" && (s.Hash == r.Hash || s.Hash == ""):
 		return Tampered, "the link claims another result than its actions lead to"
 	default:

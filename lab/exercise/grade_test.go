@@ -46,6 +46,10 @@ func TestGradeDistinguishesRightWrongAndAlteredSolutions(t *testing.T) {
 		{"other result and version", wrong, func(s *Solution) { s.Solved, s.Version = true, "0.1.0" }, Tampered, "were changed"},
 		{"other result, no seal", wrong, func(s *Solution) { s.Solved, s.Seal = true, "" }, Tampered, "claims another result"},
 		{"result removed", right, func(s *Solution) { s.Solved, s.Hash, s.Seal = false, "", "" }, Solved, "no result from the page"},
+		{"right answer that the page rejected", right, func(s *Solution) {
+			s.Solved, s.Seal = false, s.checksum(false, s.Hash)
+		}, Solved, "did not accept"},
+		{"right answer that the page rejected, no seal", right, func(s *Solution) { s.Solved, s.Seal = false, "" }, Solved, "did not accept"},
 		{"other simulator, same result", right, otherSimulator(true), Solved, "another history"},
 		{"other simulator, solved there", wrong, otherSimulator(true), Uncheckable, "with cairn 0.4.0-1a2b3c4d"},
 		{"other simulator, solved here", right, otherSimulator(false), Uncheckable, "with cairn 0.4.0-1a2b3c4d"},

@@ -15,7 +15,7 @@ var Worksheet []byte
 // superseded lists the earlier revisions of the exercises in All, because their links must keep their marks.
 //
 // Only the texts of a revision may change. To change its scenarios, shares, start or rules, copy it here, and give the
-// changed exercise in All the next number.
+// changed exercise in All the next number. A rule that has rejected a right answer is corrected in all revisions.
 var superseded = []Exercise{firstTraitor}
 
 // All lists the latest revisions of the exercises. The lesson offers heal and traitor, so only these are translated.
@@ -39,7 +39,8 @@ at 20s   skew $4 by +10m
 at 330s  $3 pays $1 5 as NEWS
 expect   ` + phrase.Mark("all agree") + `
 expect   ` + phrase.Mark("NEWS is 2 deep on all") + "\n"},
-		rules: func(a *attempt) []Check { return []Check{a.checkNodesRepaired(), a.checkEventLimit(3)} },
+		rules:  func(a *attempt) []Check { return []Check{a.checkNodesRepaired(), a.checkEventLimit(3)} },
+		advice: (*attempt).lateRepairAdvice,
 	},
 	undo("undo-2", "Undo a payment", "two", 2, 5),
 	undo("undo-6", "Undo it six deep", "six", 6, 12),
