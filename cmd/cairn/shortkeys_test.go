@@ -92,8 +92,8 @@ func TestShortKeyLeavesOtherMeaningsAlone(t *testing.T) {
 	}{
 		{"nodes", "quorum", "wait", "quorum", "lab up", "3", false},
 		{"nodes", "5", "wait", "5", "lab up", "5", true},
-		{"listen", "/ip4/127.0.0.1/tcp/7", "node", "[/ip4/127.0.0.1/tcp/7]", "lab play", "127.0.0.1:0", false},
-		{"listen", "29431", "node", "[29431]", "lab play", "127.0.0.1:0", false},
+		{"listen", "/ip4/127.0.0.1/tcp/7", "node", "[/ip4/127.0.0.1/tcp/7]", "lab play", "127.0.0.1:29420", false},
+		{"listen", "29431", "node", "[29431]", "lab play", "127.0.0.1:29420", false},
 		{"label", "shop=dcrn1", "node", "[shop=dcrn1]", "wallet request", "", false},
 		{"wait", "6", "send", "6", "lab heal", "false", false},
 		{"all", "true", "lab run", "true", "send", "false", false},

@@ -1,6 +1,8 @@
 package labcmd
 
 import (
+	"context"
+	"net"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -58,4 +60,36 @@ func TestLabPageEmbedsTranslationAsText(t *testing.T) {
 	saveIn(t, dir, "broken.po", "msgid \"\"\nmsgstr \"\"\n\"Language: de\n")
 	cmdtest.Run(t, "lab", "page", dir, "--language", filepath.Join(dir, "broken.po")).Expect(t, cmdutil.ExitUsage, "broken.po: line 3: ")
 	cmdtest.Run(t, "lab", "page", dir, "--language", "fr").Expect(t, cmdutil.ExitUsage, "use en, es, or a translated copy")
+}
+
+// A browser keeps the lesson's work for each port separately.
+func TestLabPlayKeepsItsPortUnlessItIsTaken(t *testing.T) {
+	before := simulator
+	t.Cleanup(func() { simulator = before })
+	simulator = []byte("a program")
+	stopped, stop := context.WithCancel(t.Context())
+	stop()
+	play := func(flags ...string) cmdtest.Result {
+		return cmdtest.RunContext(t, stopped, append([]string{"lab", "play", "--no-open"}, flags...)...)
+	}
+	const usual = "127.0.0.1:29420"
+	other, err := net.Listen("tcp", usual)
+	if err != nil {
+		t.Skip(err)
+	}
+	aside, refused := play(), play("--listen", usual)
+	if err := other.Close(); err != nil {
+		t.Fatal(err)
+	}
+	if !strings.HasPrefix(aside.Out, "http://127.0.0.1:") || !strings.Contains(aside.Err, "work that the browser has saved") {
+		t.Errorf("while the port is taken: %+v", aside)
+	}
+	if refused.Out != "" || !strings.Contains(refused.Err, "choose another port") {
+		t.Errorf("with --listen: %+v", refused)
+	}
+	for range 2 {
+		if got := play(); got.Out != "http://"+usual+"/\n" {
+			t.Errorf("while the port is free: %+v", got)
+		}
+	}
 }
