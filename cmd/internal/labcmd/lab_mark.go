@@ -71,6 +71,9 @@ func (o *markOptions) run(env *cmdutil.Env, args []string) error {
 	if err != nil {
 		return err
 	}
+	if err := os.MkdirAll(filepath.Dir(target), 0o755); err != nil {
+		return err
+	}
 	if err := list.Save(env.Err, list.MergeRows(rows)); err != nil {
 		return err
 	}

@@ -295,3 +295,21 @@ func TestLabMarkKeepsTablesOfEarlierVersion(t *testing.T) {
 	}
 	wantIn(t, dir, "marks.csv", "Ana,lesson,0,solved", ",1,,,1,,,,,,,,#1\n")
 }
+
+func TestLabMarkCountsFurthestVersionOfWorkInStatistics(t *testing.T) {
+	for _, names := range [][2]string{{"Ben", "Ben Okafor"}, {"Ben Okafor", "Ben"}} {
+		dir := t.TempDir()
+		saveIn(t, dir, "early.txt", handIn(t, lesson.Work{Format: 1, Name: names[0], Student: 1}))
+		saveIn(t, dir, "late.txt", oneAnswer(t, names[1], 1, true))
+		cmdtest.Run(t, "lab", "mark", dir).Expect(t, cmdutil.ExitOK)
+		if text := classText(t, dir); !strings.Contains(text, "closing answer 1 of 1") {
+			t.Errorf("the answer of %s is not counted:\n%s", names[1], text[strings.Index(text, "Hide names"):])
+		}
+	}
+}
+
+func TestLabMarkCreatesFolderOfList(t *testing.T) {
+	dir := t.TempDir()
+	markFile(t, dir, "a.txt", oneAnswer(t, "Ana", 1, true), "--csv", filepath.Join(dir, "class1", "monday.csv"))
+	wantIn(t, filepath.Join(dir, "class1"), "grades.csv", "\nAna,1,1,1,")
+}

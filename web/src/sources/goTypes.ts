@@ -369,6 +369,7 @@ export interface LessonWork {
   name: string
   student: number
   chapters: { [key: string]: LessonProgress }
+  revision?: number
   exercises: { [key: string]: unknown }
 }
 

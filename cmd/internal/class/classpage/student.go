@@ -53,20 +53,19 @@ func studentsOf(rows []marks.Row, columns []column) (list []*student) {
 
 func (s *student) nameHash() string { return fmt.Sprintf("%x", sha256.Sum256([]byte(s.Name))) }
 
-// withoutCopies returns the students whose work counts in the statistics: of those with the same number, only the
-// first.
-func withoutCopies(students []*student) (list []*student) {
-	seen := map[uint64]bool{}
+// withoutCopies returns the students whose work counts in the statistics: of those with the same number, only the one
+// who has got furthest.
+func withoutCopies(students []*student) []*student {
+	furthest := map[uint64]*student{}
 	for _, s := range students {
-		if s.Number != nil {
-			if seen[*s.Number] {
-				continue
-			}
-			seen[*s.Number] = true
+		if s.Number == nil {
+			continue
 		}
-		list = append(list, s)
+		if other := furthest[*s.Number]; other == nil || s.IsAheadOf(other.Student) {
+			furthest[*s.Number] = s
+		}
 	}
-	return list
+	return slices.DeleteFunc(slices.Clone(students), func(s *student) bool { return s.Number != nil && furthest[*s.Number] != s })
 }
 
 // Answers returns "right", "wrong" or "unanswered" for each closing question, or nil if the student has answered none.

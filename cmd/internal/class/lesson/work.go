@@ -5,6 +5,9 @@ import "encoding/json"
 // Format is the version of Work that the page writes.
 const Format = 1
 
+// ClosingRequired is the first Work.Revision in which a chapter is unfinished until its closing question is answered.
+const ClosingRequired = 1
+
 // Work is everything that a student has done. The page saves it in the browser and in the file that the student hands
 // in. The page adds some fields that only it needs, and omits those with omitempty until they have a value.
 type Work struct {
@@ -13,6 +16,9 @@ type Work struct {
 	Name     string              `json:"name"`
 	Student  uint64              `json:"student"`  // random number below 2^32 that selects the student's races; copies of a file share it
 	Chapters map[string]Progress `json:"chapters"` // by Chapter.Name; a missing chapter has not been begun
+
+	// Revision selects the rules for marking. The page sets it when the student begins, so that work keeps its marks.
+	Revision int `json:"revision,omitempty"`
 
 	// Exercises contains the extra exercises by name, each as an exercise.Solution.
 	Exercises map[string]json.RawMessage `json:"exercises"`

@@ -33,7 +33,7 @@ var Course = &Layout{
 	matches:  []func(was, now cells) bool{sameID, repeatsOldResult},
 	repeats:  repeatsOldResult,
 	outranks: func(was, now cells) bool {
-		before, _ := strconv.Atoi(was[stages]) // the program has written both numbers
+		before, _ := strconv.Atoi(was[stages]) // 0 if the teacher has written a text
 		after, _ := strconv.Atoi(now[stages])
 		return now[result] == string(judge.Unknown) && after < before
 	},

@@ -79,14 +79,20 @@ func (t *Table) MergeGrades(list *Table) (kept []string) {
 	if len(t.rows) == 0 {
 		t.separator = list.separator
 	}
+	var marked []cells
 	for i, s := range list.before {
+		if s.now != nil {
+			marked = append(marked, s.now)
+		}
 		if !s.intact && s.now != nil {
 			list.before[i].was = s.now // 0.5.0 ignored corrections
 		}
 	}
 	t.layout = gradesLayout(studentsIn(list.before))
+	merged := list.savedRows()
+	List.pair(merged, marked)
 	var results []cells
-	for _, s := range studentsIn(list.savedRows()) {
+	for _, s := range studentsIn(merged) {
 		if s.HasMarks() || s.Account != "" || s.Rows[0].Student != "" {
 			results = append(results, s.grades(filepath.Base(list.path)))
 		}
@@ -107,6 +113,9 @@ func studentsIn(list []savedRow) []*Student {
 		r := s.was.row()
 		if r.HasMark() && r.Exercise != Lesson && !slices.Contains(gradedExercises, r.Exercise) {
 			r.unread = append(r.unread, fmt.Sprintf("the exercise %q in the list has no column here", r.Exercise))
+		}
+		if now := s.now.row(); !s.intact && now.Progress.exceeds(r.Progress) {
+			r.unread = append(r.unread, "your corrected row in the list counts, but "+now.File+" has more work: delete the row to count that")
 		}
 		if !s.intact && intact[s.was[fingerprint]] {
 			r.typed = "" // the teacher has added a student by copying a row

@@ -192,3 +192,32 @@ func TestMergeRecognisesStudentInTwoAssignments(t *testing.T) {
 		}
 	}
 }
+
+func TestMergeKeepsCorrectionAndAddsFurtherWork(t *testing.T) {
+	for _, later := range []string{"a.txt", "b.txt"} {
+		f := folder{}
+		f.mark(t, "marks.csv", lessonRows("Di", 4, "a.txt", 4, "")...)
+		f.edit(t, "marks.csv", "a.txt,4,1,1,1,", "a.txt,4,1,1,0,")
+		f.edit(t, "marks.csv", "Di,", "Diana,")
+		f.mark(t, "marks.csv", lessonRows("Di", 4, "a.txt", 4, "")...)
+		f.wantGrades(t, "Diana,3,4,4,1,1,0,1,,,,,")
+		for range 2 {
+			f.mark(t, "marks.csv", lessonRows("Di", 4, later, 7, "")...)
+			f.wantGrades(t, "Diana,6,7,7,1,1,0,1,1,1,1,,,,,,,,")
+		}
+		f.mark(t, "marks.csv", lessonRows("Di", 4, "earlier.txt", 2, "")...)
+		f.wantGrades(t, "Diana,6,7,7,")
+		f.mark(t, "marks.csv", lessonRows("Di", 4, "last.txt", 8, "")...)
+		f.wantGrades(t, "Diana,7,8,8,")
+	}
+}
+
+func TestMergeNotesFurtherWorkThatConflictsWithCorrection(t *testing.T) {
+	f := folder{}
+	f.mark(t, "marks.csv", lessonRows("Di", 4, "a.txt", 4, "")...)
+	f.edit(t, "marks.csv", "a.txt,4,", "a.txt,5,")
+	for range 2 {
+		f.mark(t, "marks.csv", lessonRows("Di", 4, "b.txt", 8, "")...)
+		f.wantGrades(t, `Di,4,4,5,1,1,1,1,,,,,,,,,,"your corrected row in the list counts, but b.txt has more work`)
+	}
+}

@@ -44,6 +44,11 @@ func (p *Progress) Right() (n int) {
 	return n
 }
 
+// exceeds reports whether p has more finished chapters or more answers than other. It is false if either is nil.
+func (p *Progress) exceeds(other *Progress) bool {
+	return p != nil && other != nil && (p.Finished > other.Finished || len(p.Closing) > len(other.Closing))
+}
+
 // work is a lesson that is being marked.
 type work struct {
 	lesson.Work
@@ -154,8 +159,11 @@ func (w *work) addLessonRow(checked map[*lesson.Chapter]exercise.Outcome) {
 	row := Row{Exercise: Lesson, Result: exercise.Solved, Progress: w.betsAndClosingAnswers()}
 	var open, unchecked []string
 	for i, c := range lesson.Chapters {
-		switch result, repeated := checked[c]; {
-		case result == exercise.Solved || !repeated && w.Chapters[c.Name].Done:
+		result, repeated := checked[c]
+		done := result == exercise.Solved || (!repeated && w.Chapters[c.Name].Done)
+		_, answered := row.Progress.Closing[c.Name]
+		switch {
+		case done && (answered || w.Revision < lesson.ClosingRequired):
 			row.Progress.Finished++
 		case result == exercise.Uncheckable:
 			unchecked = append(unchecked, strconv.Itoa(i+1))

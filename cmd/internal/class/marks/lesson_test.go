@@ -34,3 +34,14 @@ func TestLessonCannotBeCheckedIfItsAttackIsNotRepeated(t *testing.T) {
 		t.Errorf("got %+v, want two rows that cannot be checked", rows)
 	}
 }
+
+// Work that was begun before revision 1 keeps its marks.
+func TestLessonChapterIsFinishedWithItsClosingAnswer(t *testing.T) {
+	for revision, want := range []int{2, 1} {
+		const chapters = `{"split": {"done": true}, "final": {"done": true, "closing": 0}}`
+		work := fmt.Appendf(nil, `{"format": 1, "revision": %d, "student": 1, "chapters": %s}`, revision, chapters)
+		if got := Mark(submission.Entry{Lesson: work}, "0.25.0", t.Context().Err)[0].Progress.Finished; got != want {
+			t.Errorf("revision %d: %d chapters are finished, want %d", revision, got, want)
+		}
+	}
+}

@@ -39,7 +39,8 @@ var List = &Layout{
 			return sameAttempt(was, now) && !improved
 		},
 	},
-	repeats: repeatsMark,
+	corrections: 5, // bounds the search in Layout.original to about 13,000 checksums
+	repeats:     repeatsMark,
 	outranks: func(was, now cells) bool {
 		a, b := was.row(), now.row()
 		further := a.File != b.File && (a.Progress == nil) == (b.Progress == nil) && compareWork(&a, &b) > 0

@@ -101,7 +101,7 @@ func TestMergeHandlesRenamedAndRemovedSubmissions(t *testing.T) {
 		"renamed archive": {
 			edited,
 			[]Row{row("Bo", bo.Result, bo.Why, "new.zip/bo.txt"), row("Ana", ana.Result, "", "new.zip/ana.txt")},
-			strings.Replace(anaLine, "all", "new", 1) + strings.Replace(boLine, "not solved", "half", 1),
+			strings.NewReplacer("all", "new", "not solved", "half").Replace(anaLine + boLine),
 		},
 		"removed archive":       {first, []Row{cy}, anaLine + boLine + cyLine},
 		"no longer checkable":   {first, []Row{unchecked, bo}, anaLine + boLine},

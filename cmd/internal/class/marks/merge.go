@@ -2,6 +2,7 @@ package marks
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"strings"
 
@@ -9,8 +10,8 @@ import (
 )
 
 // merge adds sealed results to the table. It updates the rows that the program has written, and appends the other
-// results. It never changes a row that the teacher has edited or added, or a cell in another column. A row without a
-// result stays, unless it is unedited and obsolete, which may be nil, accepts it.
+// results. It never changes a cell that the teacher has edited, a row that the teacher has added, or another column.
+// A row without a result stays, unless it is unedited and obsolete, which may be nil, accepts it.
 //
 // merge returns the students whose rows differ from their results.
 func (t *Table) merge(results []cells, obsolete func(cells) bool) (kept []string) {
@@ -63,7 +64,7 @@ func (t *Table) savedRows() (list []savedRow) {
 				s.annotated = true
 			}
 		}
-		s.intact = strings.HasSuffix(s.was[fingerprint], "-"+t.layout.checksum(s.was))
+		s.intact = t.layout.isIntact(s.was)
 		list = append(list, s)
 	}
 	return list
@@ -72,22 +73,53 @@ func (t *Table) savedRows() (list []savedRow) {
 // update writes a result into its row, as far as that loses nothing. It reports whether the row then equals the result.
 func (t *Table) update(s savedRow) (equal bool) {
 	l := t.layout
-	if (s.intact || s.was[fingerprint] == "") && s.was != nil && l.outranks(s.was, s.now) {
+	original, known := l.original(s)
+	if s.was != nil && l.outranks(original, s.now) {
 		return false
 	}
-	replace := s.intact || s.was[fingerprint] == "" && l.repeats(s.was, s.now)
+	replace := s.intact || (s.was[fingerprint] == "" && l.repeats(s.was, s.now))
 	extend := !l.usesAdded(s.was) // an earlier version has written the row
 	equal = true
 	for _, title := range append(l.allTitles(), fingerprint) {
+		unedited := known && original[title] == s.was[title]
 		switch column := t.column(title); {
 		case column < 0:
-		case replace || title == fingerprint || s.was[title] == s.now[title] || extend && slices.Contains(l.added, title):
+		case replace || unedited || title == fingerprint || s.was[title] == s.now[title] || extend && slices.Contains(l.added, title):
 			s.row[column] = s.now[title]
 		default:
 			equal = false
 		}
 	}
 	return equal
+}
+
+// original returns a saved row as the program wrote it, if that is known, and otherwise as it is.
+//
+// A cell that differs from the new result was changed either by the teacher, or by the student's further work. In the
+// first case, the new result still has its original value. So original takes some of these cells from the result,
+// until the row has the checksum in its fingerprint. That fails if both have changed the same cell.
+func (l *Layout) original(s savedRow) (row cells, known bool) {
+	if s.was[fingerprint] == "" {
+		return s.was, false
+	}
+	row = maps.Clone(s.was)
+	var undo func(titles []string, most int) bool
+	undo = func(titles []string, most int) bool {
+		if l.isIntact(row) {
+			return true
+		}
+		for i := 0; i < len(titles) && most > 0; i++ {
+			title := titles[i]
+			row[title] = s.now[title]
+			if undo(titles[i+1:], most-1) {
+				return true
+			}
+			row[title] = s.was[title]
+		}
+		return false
+	}
+	differing := slices.DeleteFunc(l.allTitles(), func(title string) bool { return s.was[title] == s.now[title] })
+	return row, undo(differing, l.corrections)
 }
 
 // pair finds the result that belongs to each saved row, and returns the results that belong to none. Intact rows choose

@@ -38,7 +38,7 @@ type Row struct {
 
 	typed  string   // hash of the name in the lesson's file, if the row comes from a List, where Student may be corrected
 	copies int      // number of files like SameAs
-	unread []string // notes about the cells that could not be read, if the row comes from a List
+	unread []string // notes about the cells and the work that do not count, if the row comes from a List
 }
 
 // Mark returns the rows for an entry: one for a link, and several for a lesson. The arguments version and ended are

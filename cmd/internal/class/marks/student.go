@@ -104,12 +104,23 @@ func (s *Student) Best(name string) (best *Row) {
 	return best
 }
 
-// compareWork returns a positive number if row a shows more work than row b of the same exercise.
+// compareWork returns a positive number if row a shows more work than row b of the same exercise. A nil row
+// shows none.
 func compareWork(a, b *Row) int { return slices.Compare(a.progressCounts(), b.progressCounts()) }
+
+// IsAheadOf reports whether the student has got further than another, in the lesson or else in an exercise.
+func (s *Student) IsAheadOf(other *Student) bool {
+	for _, name := range slices.Concat([]string{Lesson}, gradedExercises) {
+		if order := compareWork(s.Best(name), other.Best(name)); order != 0 {
+			return order > 0
+		}
+	}
+	return false
+}
 
 func (r *Row) progressCounts() []int {
 	switch {
-	case !r.HasMark():
+	case r == nil || !r.HasMark():
 		return nil
 	case r.Progress != nil:
 		// The page accepts one answer to each question. If two files differ only in that, the better one is a second try.

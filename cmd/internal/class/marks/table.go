@@ -39,8 +39,10 @@ type Layout struct {
 	matches []func(was, now cells) bool
 	// repeats reports whether a result contains all that a row without a fingerprint says.
 	repeats func(was, now cells) bool
-	// outranks reports whether a row that is unedited or has no fingerprint counts instead of its result.
+	// outranks reports whether a saved row counts instead of its result.
 	outranks func(was, now cells) bool
+	// corrections is the number of cells that a teacher can edit in a row whose other cells are still updated.
+	corrections int
 }
 
 func (l *Layout) allTitles() []string { return slices.Concat(l.titles, l.added) }
@@ -65,6 +67,9 @@ func (l *Layout) checksum(c cells) string {
 	}
 	return digest(texts...)
 }
+
+// isIntact reports whether a row has the checksum in its fingerprint.
+func (l *Layout) isIntact(c cells) bool { return strings.HasSuffix(c[fingerprint], "-"+l.checksum(c)) }
 
 func (l *Layout) usesAdded(c cells) bool {
 	return slices.ContainsFunc(l.added, func(title string) bool { return c[title] != "" })
