@@ -171,6 +171,9 @@ test('a page that is loaded after a crash keeps its verdicts, and shows that nod
   await page.locator('.double-spend').getByText('confirmed', { exact: true }).waitFor()
   assert.equal(await page.getByText('not heard of').count(), 0)
   await screenshot(page, 'balances-killed')
+  await resize(page, laptop.viewport)
+  await screenshot(page, 'balances-killed-laptop')
+  assert.deepEqual(await overflowing('.double-spend .head'), [])
   assertNoErrors(page)
 })
 

@@ -1,7 +1,15 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { setTimeout } from 'node:timers/promises'
-import { assertNoErrors, launchForTests, open, patience, phone } from '../helpers/browser'
+import {
+  assertNoErrors,
+  assertNoHorizontalScroll,
+  launchForTests,
+  open,
+  patience,
+  phone,
+  screenshot,
+} from '../helpers/browser'
 import { startFakeNode } from '../helpers/fakeNode'
 
 const browser = await launchForTests()
@@ -61,6 +69,19 @@ test('a phone shows the chain above the payments, and marks a verdict of one nod
   const top = async (selector: string) => (await page.locator(selector).boundingBox())!.y
   assert.ok((await top('.play > .time')) < (await top('.pay')))
   assertNoErrors(page)
+})
+
+test('a phone shows the risk of a payment', async (t) => {
+  const node = await startFakeNode({ blocks: 12 })
+  t.after(node.close)
+  const page = await open(browser, phone)
+  await page.goto(node.url)
+  await page.getByRole('link', { name: 'Details' }).click()
+  const risk = page.locator('.matrix td.risk:not(:empty)').first()
+  await risk.waitFor({ state: 'attached' })
+  assert.ok(await risk.isVisible())
+  await assertNoHorizontalScroll(page)
+  await screenshot(page, 'risk-phone', true)
 })
 
 test('a page does not deny payments while they are loading', async (t) => {
