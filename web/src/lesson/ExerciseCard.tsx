@@ -7,9 +7,16 @@ import { Form } from '../components/Form'
 import { TextWithTerms } from '../components/TextWithTerms'
 import { useStore } from '../hooks/common'
 import type { ApplyEvents } from '../hooks/useControls'
-import type { Answer, Exercise, ExerciseProgress, ExerciseSource, MarkResult, Network } from '../sources/source'
+import type {
+  Answer,
+  Exercise,
+  ExerciseProgress,
+  ExerciseSource,
+  MarkResult,
+  Network,
+  RunningExercise,
+} from '../sources/source'
 import { say, t, type Phrase } from '../text/catalogue'
-import { useLesson } from './useChapter'
 
 const speedAfterTool = 10 // simulation speed after the student has used a tool, such as starting an attack
 
@@ -34,25 +41,19 @@ export function ExercisePanel({ network, applyEvents }: { network: Network; appl
   )
 }
 
-interface ExerciseCardProps {
+interface ExerciseCardProps extends RunningExercise {
   exercises: ExerciseSource
-  exercise: Exercise
-  student: string
-  attempt: number
-  progress: ExerciseProgress
   network: Network
   applyEvents: ApplyEvents
 }
 
-function ExerciseCard({ exercises, exercise, student, attempt, progress, network, applyEvents }: ExerciseCardProps) {
-  const { name, title, hint, lesson, asks, tools } = exercise
+function ExerciseCard({ exercises, network, applyEvents, ...running }: ExerciseCardProps) {
+  const { exercise, student, attempt, progress, isExtra } = running
+  const { title, hint, lesson, asks, tools } = exercise
   const store = useStore()
   const [error, setError] = useState('')
   const { answer, mark, toolsUsed } = progress
-  const { workbook } = useLesson()
-  const isExtra = student === `#${workbook.work.student}`
-  const keep = (mark: MarkResult) => isExtra && workbook.saveSolution(name, mark.solution)
-  const { busy, update, check } = useProgress(exercises, progress, keep, setError)
+  const { busy, update, check } = useProgress(exercises, progress, setError)
   const card = useRef<HTMLElement>(null)
   useLayoutEffect(() => card.current?.focus({ preventScroll: true }), [])
   const fail = (e: Error) => setError(e.message)
@@ -65,7 +66,7 @@ function ExerciseCard({ exercises, exercise, student, attempt, progress, network
       update({ toolsUsed: i + 1 })
       void store.source.time?.setSpeed(speedAfterTool)
     })
-  const another = () => void exercises.start(name, student, attempt + 1).catch(fail)
+  const another = () => void exercises.tryAgain().catch(fail)
   const leave = () => void exercises.leave().then(() => isExtra && (location.hash = '#/lesson'), fail)
   return (
     <section ref={card} class="exercise" tabIndex={-1} aria-label={t('Exercise: {title}', { title: say(title) })}>
@@ -104,12 +105,7 @@ function ExerciseCard({ exercises, exercise, student, attempt, progress, network
 }
 
 /** Updates the progress, which the source keeps so that it outlives this component and a reload. */
-function useProgress(
-  exercises: ExerciseSource,
-  progress: ExerciseProgress,
-  keep: (mark: MarkResult) => void,
-  setError: (message: string) => void,
-) {
+function useProgress(exercises: ExerciseSource, progress: ExerciseProgress, setError: (message: string) => void) {
   const store = useStore()
   const [busy, setBusy] = useState(false)
   const update = (change: Partial<ExerciseProgress>) => {
@@ -124,10 +120,7 @@ function useProgress(
     exercises
       .mark(answer)
       .then(
-        (mark) => {
-          keep(mark)
-          update({ mark })
-        },
+        (mark) => update({ mark }),
         (e: Error) => setError(e.message),
       )
       .finally(() => setBusy(false))

@@ -3,9 +3,9 @@ import { useRef, useState } from 'preact/hooks'
 import { CopyField, copyText } from '../components/CopyField'
 import { saveFile } from '../components/saveFile'
 import { useFocusRecovery } from '../hooks/common'
-import type { Work } from '../model/work'
-import { handInName, handInText, readHandIn } from '../sim/handIn'
+import { handInName, handInText } from '../sim/handIn'
 import { t } from '../text/catalogue'
+import { ReplaceWork } from './ReplaceWork'
 import { scoreOf, statusOf, summaryOf } from './summary'
 import { Tick } from './Tick'
 import { useLesson } from './useChapter'
@@ -33,9 +33,12 @@ export function HandIn() {
     if (await copyText(text)) setMessage(t('Copied. Paste it where your teacher asks.'))
     else setFallback({ label: t('Copy this text'), text })
   })
+  const report = (message: string) => {
+    setMessage(message)
+    setFallback(undefined) // it contains the earlier work
+  }
   const rename = (name: string) => {
-    setMessage('')
-    setFallback(undefined)
+    report('')
     workbook.change(() => ({ name }))
   }
   return (
@@ -58,7 +61,10 @@ export function HandIn() {
           {t('Copy as text')}
         </button>
       </p>
-      <Replace report={setMessage} />
+      <ReplaceWork
+        replaced={(fromFile) => report(fromFile ? t('The work from the file is restored.') : '')}
+        failed={report}
+      />
     </section>
   )
 }
@@ -78,52 +84,6 @@ function Marks() {
           </li>
         ))}
       </ol>
-    </div>
-  )
-}
-
-/** Replaces the work with that of a file, or with none. It asks first if work would be lost. */
-function Replace({ report }: { report: (message: string) => void }) {
-  const { workbook } = useLesson()
-  const picker = useRef<HTMLInputElement>(null)
-  const [pending, setPending] = useState<{ work?: Work }>()
-  const replace = (work?: Work) => {
-    workbook.replace(work)
-    setPending(undefined)
-    report(work ? t('The work from the file is restored.') : '')
-  }
-  const { chapters, exercises } = workbook.work
-  const ask = (work?: Work) =>
-    Object.keys({ ...chapters, ...exercises }).length ? setPending({ work }) : replace(work)
-  const open = async (input: HTMLInputElement) => {
-    const text = await input.files![0]?.text()
-    input.value = '' // so that choosing the same file again is a change
-    if (text !== undefined) ask(await readHandIn(text))
-  }
-  if (pending)
-    return (
-      <div key="question" class="replace" role="alert">
-        <span>{pending.work ? t('Replace the work in this browser?') : t('Delete the work in this browser?')}</span>
-        <button class="strong" onClick={() => setPending(undefined)}>
-          {t('No')}
-        </button>
-        <button onClick={() => replace(pending.work)}>{t('Yes')}</button>
-      </div>
-    )
-  return (
-    <div class="replace">
-      <input
-        ref={picker}
-        type="file"
-        hidden
-        onChange={(e) => open(e.currentTarget).catch((e: Error) => report(e.message))}
-      />
-      <button class="link-like" onClick={() => picker.current!.click()}>
-        {t('Continue from a file')}
-      </button>
-      <button class="link-like" onClick={() => ask()}>
-        {t('Not you? Start afresh')}
-      </button>
     </div>
   )
 }

@@ -38,6 +38,10 @@ function ChapterScreen({ chapter }: { chapter: Chapter }) {
   const [error, retry] = useErrorBoundary() as [Error | undefined, () => void]
   const parts = screens[chapter.name]
   const Screen = parts[workbook.progress(chapter.name).part ?? 'story'] ?? parts.story
+  // Another part replaces the whole screen, with the button that had the focus. It is announced like another page.
+  useLayoutEffect(() => {
+    if (document.activeElement === document.body) document.getElementById('content')?.focus({ preventScroll: true })
+  }, [Screen])
   const restart = () => {
     workbook.saveProgress(chapter.name, { step: 0, data: undefined, done: false, part: undefined, dial: undefined })
     retry()

@@ -6,7 +6,7 @@ import type { Chapter } from '../sim/chapterRun'
 import { say, t, translationCredit } from '../text/catalogue'
 import { Headline } from './Frame'
 import { HandIn } from './HandIn'
-import { exerciseTitles, statusOf, statusTexts } from './summary'
+import { countFinished, exerciseTitles, statusOf, statusTexts } from './summary'
 import { Tick } from './Tick'
 import { TilePicture } from './TilePicture'
 import { chapterLink, useLesson } from './useChapter'
@@ -15,10 +15,9 @@ import './overview.css'
 export function Overview() {
   const { chapters, workbook } = useLesson()
   useTitle(t('Lesson'))
-  const finished = chapters.filter((c) => workbook.progress(c.name).done).length
   const next = chapters.find((c) => workbook.progress(c.name).closing === undefined)
   const [name] = workbook.work.name.trim().split(/\s+/)
-  const values = { name, n: finished, total: chapters.length }
+  const values = { name, n: countFinished(chapters, workbook.work), total: chapters.length }
   const headline =
     name && name.length < 20
       ? t('{name}, you have finished {n} of {total} chapters.', values)
@@ -71,10 +70,10 @@ function Extras() {
   const { workbook } = useLesson()
   const { exercises } = useStore().source
   const [error, setError] = useState('')
-  const { student, exercises: solutions } = workbook.work
+  const solutions = workbook.work.exercises
   const exercise = ([name, title]: [string, string]) => {
     const open = () =>
-      exercises!.resume(name, `#${student}`, solutions[name]).then(
+      exercises!.resume(name).then(
         () => (location.hash = '#/'),
         (e: Error) => setError(e.message),
       )

@@ -1,16 +1,19 @@
 // The first screen: a running network, and one button.
 import type { ComponentChildren } from 'preact'
-import { useMemo } from 'preact/hooks'
+import { useMemo, useRef, useState } from 'preact/hooks'
+import { ErrorMessage } from '../components/ErrorMessage'
 import { Caption } from '../components/Face'
 import { Tree } from '../components/Tree'
-import { useTitle } from '../hooks/common'
+import { useFocusRecovery, useTitle } from '../hooks/common'
 import { beliefsOf, isRival, type Beliefs } from '../model/beliefs'
 import { branchesOf } from '../model/branches'
+import { isBegun } from '../model/work'
 import { ChapterRun } from '../sim/chapterRun'
 import type { Scene } from '../sim/scene'
 import type { WebOutline } from '../sources/goTypes'
 import { rich, t, tn, translationCredit } from '../text/catalogue'
 import { Headline, TimeStrip } from './Frame'
+import { ReplaceWork } from './ReplaceWork'
 import { NetworkStage } from './Stage'
 import { chapterLink, useLesson } from './useChapter'
 import { prefersStill, slowAfterChanges, useClock } from './useRun'
@@ -30,7 +33,8 @@ export function Welcome() {
   useTitle(t('A live blockchain'))
   const beliefs = beliefsOf(run.scene, { turnedFor: 200 })
   const forked = beliefs.nodes.some((n) => isRival(n.face))
-  const begun = Object.keys(workbook.work.chapters).length > 0
+  const begun = isBegun(workbook.work)
+  const [error, setError] = useState('')
   return (
     <div class="lesson">
       <Headline
@@ -51,6 +55,11 @@ export function Welcome() {
         <p class="lesson-note">
           {rich('Eight short chapters, or {play}', { play: <a href="#/">{t('play freely')}</a> })}
         </p>
+        <ReplaceWork
+          replaced={(fromFile) => (fromFile ? (location.hash = '#/lesson') : setError(''))}
+          failed={setError}
+        />
+        <ErrorMessage text={error} />
         {translationCredit && <p class="lesson-note">{translationCredit}</p>}
       </Invitation>
       <TimeStrip clock={clock}>
@@ -95,8 +104,10 @@ function Legend({ beliefs, forked }: { beliefs: Beliefs; forked: boolean }) {
 }
 
 function Invitation({ children }: { children: ComponentChildren }) {
+  const section = useRef<HTMLElement>(null)
+  useFocusRecovery(section)
   return (
-    <section class="lesson-invitation">
+    <section ref={section} class="lesson-invitation">
       <h2>
         {t('One of them is you.')}
         <br />
@@ -132,6 +143,7 @@ export function LoadingWelcome({ names, links }: WebOutline) {
       <Invitation>
         <span class="lesson-button strong loading">{t('Start: mine a block')}</span>
         <p class="lesson-note">&nbsp;</p>
+        <div class="replace" />
       </Invitation>
       <section class="lesson-time" />
     </div>

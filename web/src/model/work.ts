@@ -5,6 +5,8 @@ import { load, store } from './storage'
 
 export const workFormat = 1
 
+const closingRequired = 1 // as lesson.ClosingRequired
+
 export interface Progress<Data = unknown> extends LessonProgress {
   data?: Data
   part?: 'dial' | 'closing' // the part after the result that is on the screen; only the page uses this and `dial`
@@ -49,6 +51,26 @@ export function isWork(value: unknown): value is Work {
   )
 }
 
+export const isBegun = ({ chapters, exercises }: Work): boolean => Object.keys({ ...chapters, ...exercises }).length > 0
+
+/** Reports whether a chapter counts as finished when the work is marked. */
+export function isFinished({ chapters, revision = 0 }: Work, chapter: string): boolean {
+  const { done = false, closing } = chapters[chapter] ?? {}
+  return done && (closing !== undefined || revision < closingRequired)
+}
+
+/** Returns a text that is equal for two solutions with the same attempt, actions and answer. */
+export const entriesOf = ({ scenario, acts, answer }: Solution): string =>
+  JSON.stringify([scenario, acts ?? [], answer])
+
+/** Reports whether the present state of an extra exercise is to be saved instead of an earlier one. */
+export function supersedes(now: Solution, saved: Solution | undefined): boolean {
+  if (saved?.solved && !now.solved) return false
+  if (now.seal) return now.seal !== saved?.seal
+  if (now.scenario === saved?.scenario) return entriesOf(now) !== entriesOf(saved)
+  return !!now.acts?.length || Object.values(now.answer).some(Boolean) // to open an attempt is no work yet
+}
+
 /** Keeps the work, and saves it after every change. */
 export class Workbook {
   work: Work
@@ -67,7 +89,8 @@ export class Workbook {
 
   private blank(): Work {
     const [student] = crypto.getRandomValues(new Uint32Array(1))
-    return { format: workFormat, version: this.version, name: '', student, chapters: {}, exercises: {} }
+    const { version } = this
+    return { format: workFormat, revision: closingRequired, version, name: '', student, chapters: {}, exercises: {} }
   }
 
   subscribe(listener: () => void): () => void {
@@ -112,9 +135,7 @@ export class Workbook {
     })
   }
 
-  /** Keeps the solution of an extra exercise, unless it is wrong and an earlier one was right. */
   saveSolution(exercise: string, solution: Solution): void {
-    if (solution.solved || !this.work.exercises[exercise]?.solved)
-      this.change(({ exercises }) => ({ exercises: { ...exercises, [exercise]: solution } }))
+    this.change(({ exercises }) => ({ exercises: { ...exercises, [exercise]: solution } }))
   }
 }

@@ -32,14 +32,15 @@ export async function startSimulation(config: PageConfig): Promise<{ source: Sim
   const link = new URLSearchParams(location.search).get('run')
   const sim = Object.assign(new SimSource(createWorker()), { version: config.version, initialRun: config })
   const [run, program] = await Promise.all([link ? decodeRun(link) : config, loadProgram(config).then(compile)])
-  const restored = sim.exercises.restore()
+  const workbook = new Workbook(config.version)
+  // A page that Back restores from the browser's cache has missed the changes of storage.
+  for (const event of ['storage', 'pageshow']) addEventListener(event, () => workbook.reload())
+  const restored = sim.exercises.restore(workbook)
   const [engine] = await Promise.all([Engine.start(program), sim.begin(restored ?? run, program)])
   if (!restored) await sim.exercises.showResult(run)
   setInterval(() => sim.info?.exercise && void sim.exercises.save(), saveInterval)
   Object.assign(window, { sim }) // used by browser tests and benchmarks
   const chapters = engine.callJson<Pick<Lesson, 'chapters' | 'six'>>('chapters')
-  const workbook = new Workbook(config.version)
-  addEventListener('storage', () => workbook.reload())
   return { source: sim, lesson: { engine, ...chapters, workbook } }
 }
 

@@ -72,17 +72,25 @@ export interface RealNodes {
 
 export interface ExerciseSource {
   /** Returns the running exercise, if any. */
-  current(): { exercise: Exercise; student: string; attempt: number; progress: ExerciseProgress } | undefined
-  /** Starts an exercise. The student's name and the attempt number determine its variant. */
-  start(name: string, student: string, attempt: number): Promise<void>
-  /** Continues the student's attempt if it is running, else opens the saved solution, else starts the exercise. */
-  resume(name: string, student: string, solution?: Solution): Promise<void>
+  current(): RunningExercise | undefined
+  /** Opens one of the lesson's extra exercises where the student has left it. */
+  resume(name: string): Promise<void>
+  /** Starts the next attempt at the running exercise. The student and the attempt's number determine its variant. */
+  tryAgain(): Promise<void>
   /** Returns to the run that was shown before the first exercise. */
   leave(): Promise<void>
   /** Marks the student's actions and answer. The result includes the link to hand in. */
   mark(answer: Answer): Promise<MarkResult>
   /** Saves the running exercise's progress for the next reload. Call it after each change. */
   saveProgress(): void
+}
+
+export interface RunningExercise {
+  exercise: Exercise
+  student: string
+  attempt: number
+  progress: ExerciseProgress
+  isExtra: boolean // whether it is saved with the lesson; otherwise it was opened from a link
 }
 
 /** What the student has entered in one attempt at an exercise, and its result. */
@@ -105,7 +113,9 @@ export interface MarkResult extends Pick<Go.ExerciseResult, 'solved' | 'hint'> {
   link: string // contains the solution
 }
 
-export type Solution = Pick<Go.ExerciseSolution, 'scenario' | 'answer' | 'solved'> & { seed: number }
+/** A solution has the fields `solved` and `seal` only if the student has had it checked. */
+export type Solution = Pick<Go.ExerciseSolution, 'scenario' | 'answer'> &
+  Partial<Pick<Go.ExerciseSolution, 'acts' | 'solved' | 'seal'>> & { seed: number }
 
 export interface ScenarioEditing {
   text(): string

@@ -186,3 +186,16 @@ export async function marksOf(file: string): Promise<{ [exercise: string]: strin
   const rows = JSON.parse(await cairn('lab', 'mark', dirname(file), '--json')) as { exercise: string; result: string }[]
   return Object.fromEntries(rows.map((r) => [r.exercise, r.result]))
 }
+
+/** Makes one of the three repairs of "Heal the network" in English, and waits until the tab has saved it. */
+export async function repair(page: Page, fault: 'heal' | 'start' | 'skew'): Promise<void> {
+  const button = (name: string) => page.getByRole('button', { name, exact: true })
+  const [, crashed, skewed] = /(\w+) has crashed, and (\w+)’s clock/.exec(await page.locator('.exercise').innerText())!
+  if (fault === 'heal') await button('Heal all').click()
+  else {
+    await page.locator(`.node[data-at="${fault === 'start' ? crashed : skewed}"] .disc`).click()
+    await button(fault === 'start' ? 'Start' : 'Correct its clock, 10 min ahead').click()
+    await button('Close').click()
+  }
+  await page.waitForFunction((text) => Object.values(sessionStorage).join().includes(text), `"text":"${fault}`)
+}

@@ -1,10 +1,12 @@
 // Solves the extra exercises of the lesson, and opens the exercise links of earlier releases.
 import assert from 'node:assert/strict'
 import { readFile } from 'node:fs/promises'
+import { join } from 'node:path'
 import { test } from 'node:test'
-import { assertNoErrors, assertNoHorizontalScroll, open, phone, screenshot, tabTo } from '../helpers/browser'
+import { assertNoErrors, assertNoHorizontalScroll, laptop, open, phone, screenshot, tabTo } from '../helpers/browser'
+import { cairn } from '../helpers/cairn'
 import { attack } from '../helpers/walks'
-import { drawStudent, handIn, marksOf, studentAt } from '../helpers/lesson'
+import { drawStudent, handIn, marksOf, repair, studentAt } from '../helpers/lesson'
 import { startSite } from '../helpers/site'
 
 const site = await startSite()
@@ -61,7 +63,7 @@ test('the exercise "Find the Byzantine node" can be solved by touch', async () =
     throw new Error('no block was withheld')
   })
   await page.locator('.exercise select').selectOption(node)
-  await page.getByLabel('Proof').fill(height)
+  await page.getByLabel('Proof').fill(`bloque ${height}`)
   await press('Check')
   await result('Solved')
   await press('Leave')
@@ -97,4 +99,46 @@ test('the links of 0.3.0 open with their marks', async () => {
     await page.getByLabel('Hand in this link').waitFor()
   }
   assertNoErrors(page)
+})
+
+test('repairs without Check are handed in, and the next student neither sees nor inherits them', async (t) => {
+  const page = await site.open(t, laptop)
+  await page.goto(site.file('network.html') + '#/lesson')
+  const student = studentAt(page, { input: 'mouse' })
+  const start = async () => {
+    await student.press(/Heal the network/)
+    await page.locator('.exercise').waitFor()
+  }
+  await start()
+  for (const fault of ['heal', 'start', 'skew'] as const) await repair(page, fault)
+  await student.press('Lesson')
+  const file = await handIn(student, 'Ada', site.folder)
+  assert.match(await readFile(file, 'utf8'), /Heal the network: not checked/)
+  assert.match((await marksOf(file)).heal, /^(not )?solved$/) // the mining is random
+  const second = await page.context().newPage() // a tab that stays on the exercise
+  await second.goto(site.file('network.html') + '#/lesson')
+  await second.getByRole('button', { name: 'Heal the network' }).click()
+  await second.locator('.exercise').waitFor()
+  await student.press('Not you? Start afresh')
+  await student.press('Yes')
+  await page.goBack()
+  for (const tab of [page, second]) await tab.getByRole('button', { name: 'Edit' }).waitFor()
+  await student.press('Lesson')
+  await start()
+  await repair(page, 'skew')
+  assert.equal((await page.evaluate(() => window.sim.currentRun())).acts!.length, 1)
+  assertNoErrors(page)
+})
+
+test('in Spanish on a phone, the task, the nodes and the time line are in view together', async (t) => {
+  await cairn('lab', 'page', join(site.folder, 'es'), '--language', 'es')
+  const page = await site.open(t, phone)
+  await page.goto(site.file('es/network.html') + '#/lesson')
+  await studentAt(page, { input: 'touch' }).press(/Encuentra el nodo bizantino/)
+  await page.getByRole('heading', { name: '¿Qué nodo es el bizantino?' }).waitFor()
+  await assertNoHorizontalScroll(page)
+  const bottom = (part: string) => page.locator(part).evaluate((e) => e.getBoundingClientRect().bottom)
+  const { y: card } = (await page.locator('.exercise').boundingBox())!
+  for (const part of ['.net-drawing', '.axis']) assert.ok((await bottom(part)) <= card, `the card covers ${part}`)
+  assert.ok((await bottom('.exercise footer')) <= phone.viewport.height, 'the buttons are below the window')
 })

@@ -12,6 +12,9 @@ import { assertNothingCutOff, drawStudent, handIn, marksOf, ready, studentAt } f
 import { startSite } from '../helpers/site'
 
 const site = await startSite()
+const oldWork = fileURLToPath(
+  new URL('../../../cmd/internal/class/marks/testdata/lesson-format-1.txt', import.meta.url),
+)
 
 async function visit(t: TestContext, options: BrowserContextOptions, route: string): Promise<TestPage> {
   const page = await site.open(t, options)
@@ -91,10 +94,9 @@ test('votes travel along the links, and stop at the cut', async (t) => {
 })
 
 test('work from before the closing questions opens in every chapter, and keeps its marks', async (t) => {
-  const old = new URL('../../../cmd/internal/class/marks/testdata/lesson-format-1.txt', import.meta.url)
   const page = await visit(t, laptop, '#/lesson')
   const student = studentAt(page, { input: 'mouse' })
-  await page.locator('input[type=file]').setInputFiles(fileURLToPath(old))
+  await page.locator('input[type=file]').setInputFiles(oldWork)
   await student.see(/Ada, you have finished 8 of 8/)
   assert.equal(await page.getByText('question open').count(), 7) // the first tile invites to continue instead
   for (const link of await page.locator('.tile').evaluateAll((tiles) => tiles.map((a) => a.getAttribute('href')))) {
@@ -179,6 +181,8 @@ test('a bad file is explained, and work is replaced only after a question', asyn
     await page.getByText(message).waitFor()
   }
   await choose(fileOf(work))
+  await page.getByText('In this browser: no name · 0 of 8 chapters').waitFor()
+  await page.getByText('In the file: Bob · 0 of 8 chapters').waitFor()
   await student.press('No')
   await page.getByRole('link', { name: /Cut the network.*(?<!not) begun/ }).waitFor()
   await choose(fileOf(work).replace(/.{60}/g, '$&\r\n'))
@@ -186,4 +190,30 @@ test('a bad file is explained, and work is replaced only after a question', asyn
   await student.press(/^Undo a payment/)
   await student.press('Start the chapter again')
   await student.see(/ben serves a coffee/)
+})
+
+test('the first screen continues from a file, also in UTF-16', async (t) => {
+  const text = await readFile(oldWork, 'utf8')
+  const page = await visit(t, laptop, '')
+  await page.getByRole('button', { name: 'Continue from a file' }).waitFor()
+  const buffer = Buffer.from(`\ufeff${text}`, 'utf16le')
+  await page.locator('input[type=file]').setInputFiles({ name: 'a.txt', mimeType: 'text/plain', buffer })
+  await studentAt(page, { input: 'mouse' }).see(/Ada, you have finished 8 of 8/)
+  assertNoErrors(page)
+})
+
+test('Back keeps the block of chapter 1, and its next part gets the focus', async (t) => {
+  const page = await visit(t, laptop, '#/lesson')
+  const { press, see } = studentAt(page, { input: 'keyboard' })
+  await page.locator('input[type=file]').setInputFiles(oldWork)
+  await see(/Ada, you have finished/)
+  await press(/^Mine a block/)
+  await see(/You found block/)
+  await press('Back')
+  await press('Continue the lesson')
+  await press(/^Mine a block/)
+  await see(/You found block/)
+  await press('Closing question')
+  await page.getByRole('radio').first().waitFor()
+  assert.equal(await page.evaluate(() => document.activeElement!.id), 'content')
 })

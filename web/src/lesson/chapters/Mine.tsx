@@ -31,7 +31,7 @@ function Search() {
     <Frame
       {...narrate(state)}
       clock={clock}
-      back={tries ? () => restart(amount) : undefined}
+      back={tries && !found ? () => restart(amount) : undefined}
       stage={
         <div class="mine">
           <Draft block={state.block} amount={amount} change={tries ? undefined : restart} />

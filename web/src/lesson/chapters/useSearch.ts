@@ -6,7 +6,7 @@ import { useChapter, useLesson } from '../useChapter'
 import { prefersStill, useFrames, type Clock } from '../useRun'
 import { firstAmount } from './mining'
 
-type Data = LessonSearch & LessonSearches // the current search, and the last one that ended
+type Data = LessonSearch & LessonSearches // the current search, and the one that has ended
 
 const spreadTime = 1000 // virtual ms after which all nodes have the block
 const slowMotion = 0.12
@@ -14,7 +14,7 @@ const slowMotion = 0.12
 /** Returns the state of the search. It shows a try per ms, and then the block's way through the network. */
 export function useSearch() {
   const { work, save } = useChapter<Data>()
-  const data = work.data ?? { amount: firstAmount, tries: 0 }
+  const data = { amount: firstAmount, tries: 0, ...work.data, ...work.data?.found } // a found block is never given up
   const { amount } = data
   const [unseen, setUnseen] = useState(0) // saved tries that are not shown yet
   const [since, setSince] = useState(spreadTime)
