@@ -49,6 +49,7 @@ export class SimSource implements Source {
   seed = 0
   version = ''
   initialRun?: SharedRun // the run that `cairn lab page` embedded in the page
+  private nextInfo?: ScenarioInfo // of a run that has begun; until its first update, the previous run is shown
   private update?: SimUpdate // the latest update from the worker
   private blocks: Block[] = []
   private byHash = new Map<string, Block>()
@@ -108,12 +109,10 @@ export class SimSource implements Source {
   private onMessage(message: WorkerMessage): void {
     switch (message.kind) {
       case 'begun':
-        this.info = message.info
-        this.truncate({ blocks: 0, moves: 0, txs: 0, holds: 0, done: 0 })
-        this.checks = []
-        this.time.onRestart?.()
+        this.nextInfo = message.info
         return
       case 'news':
+        if (this.nextInfo) this.restart(this.nextInfo)
         this.applyUpdate(message.update)
         this.setClock(message.update.now - Math.floor(message.at) + message.at, message.actualSpeed)
         if (this.blocks.length) this.hops(this.blocks.at(-1)!.hash) // prefetch for "Watch it travel"
@@ -134,6 +133,14 @@ export class SimSource implements Source {
       }
     }
     this.onChange()
+  }
+
+  private restart(info: ScenarioInfo): void {
+    this.info = info
+    this.nextInfo = undefined
+    this.truncate({ blocks: 0, moves: 0, txs: 0, holds: 0, done: 0 })
+    this.checks = []
+    this.time.onRestart?.()
   }
 
   private setClock(at: number, reached: number): void {

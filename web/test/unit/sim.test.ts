@@ -47,7 +47,7 @@ async function start() {
       driver.tick()
     }
   }
-  return { sim, pass }
+  return { sim, pass, worker }
 }
 
 /** Saves the run as a scenario. Returns the history hash that `cairn sim run` computes, and the one in the file. */
@@ -102,4 +102,16 @@ test('the compressed page and simulator total at most 4 MB', { skip }, () => {
     .map((f) => gzipSync(readFileSync(join(f.parentPath, f.name))).length)
   const all = page.reduce((sum, size) => sum + size, readFileSync(program).length)
   assert.ok(all <= 4_000_000, `${all} bytes`)
+})
+
+test('a simulation answers calls while a run with more nodes begins', { skip }, async () => {
+  const { sim, worker } = await start()
+  const answers: Promise<unknown>[] = []
+  const deliver = worker.onmessage!.bind(worker)
+  worker.onmessage = (message) => {
+    deliver(message)
+    answers.push(sim.call([['gettimeline', '']]))
+  }
+  await sim.begin({ scenario: scenario.replace('fay', 'fay gus'), seed: 7 })
+  await assert.doesNotReject(Promise.all(answers))
 })
