@@ -202,7 +202,7 @@ func (l *Lab) sendControlRequest(ctx context.Context, method, path, body string)
 
 // Gone waits until the lab has shut down. Call End first.
 func (l *Lab) Gone(ctx context.Context) error {
-	for labdir.IsRunning(l.Dir, l.Names()) {
+	for labdir.IsRunning(l.Dir) {
 		select {
 		case <-ctx.Done():
 			return context.Cause(ctx)

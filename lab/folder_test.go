@@ -278,30 +278,6 @@ func TestKilledLabCanBeResumed(t *testing.T) {
 	plan(t, dir, 1)
 }
 
-// Version 0.2.0 locked only the nodes' folders.
-func TestOpenDetectsRunningLabOfEarlierVersion(t *testing.T) {
-	dir := filepath.Join(t.TempDir(), "lab")
-	l := played(t, dir, 2)
-	if err := errors.Join(os.Remove(filepath.Join(dir, dirlock.File)), l.saveDescription(stateFile)); err != nil {
-		t.Fatal(err)
-	}
-	node, err := dirlock.Acquire(l.Nodes[1].Dir)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if _, err := Open(dir); err != nil {
-		t.Errorf("open a running lab: %v", err)
-	}
-	refused(t, dir, "a lab is already running")
-	if err := node.Release(); err != nil {
-		t.Fatal(err)
-	}
-	if _, err := Open(dir); !errors.Is(err, ErrNone) {
-		t.Errorf("opened a lab that has ended: %v", err)
-	}
-	resumed(t, dir)
-}
-
 func TestResumeRestoresLabFromMovedFolder(t *testing.T) {
 	dir, moved := filepath.Join(t.TempDir(), "lab"), filepath.Join(t.TempDir(), "lab")
 	if _, err := Resume(dir); err == nil || !strings.Contains(err.Error(), "--continue") {

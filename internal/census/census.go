@@ -189,7 +189,6 @@ func (c *Census) Goodbye(now chain.Time, farewell node.TipClaim, sig []byte) {
 		return
 	}
 	r.setSignedClaim(farewell, sig, now)
-	farewell.Counter = max(farewell.Counter, r.Counter) // in version 0.5.0, a hello can have a higher counter
 	c.accept(r, &farewell, r.Tip, now)
 }
 

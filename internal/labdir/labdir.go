@@ -9,7 +9,6 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"slices"
 
 	"cairn/dirlock"
 	"cairn/internal/smallfile"
@@ -35,19 +34,14 @@ func Default() (string, error) {
 
 // ReadRunning decodes the description of the lab that is running in dir. If none is, the error wraps ErrNone.
 func ReadRunning(dir string, description any) error {
-	var l struct{ Nodes []struct{ Name string } }
-	err := Read(filepath.Join(dir, StateFile), description, &l)
+	err := Read(filepath.Join(dir, StateFile), description)
 	if errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("%w in %s: start one with `cairn lab up`, or specify its folder with --dir", ErrNone, dir)
 	}
 	if err != nil {
 		return err
 	}
-	var names []string
-	for _, n := range l.Nodes {
-		names = append(names, n.Name)
-	}
-	if !IsRunning(dir, names) {
+	if !IsRunning(dir) {
 		return fmt.Errorf("%w in %s: the previous one has ended", ErrNone, dir)
 	}
 	return nil
@@ -67,16 +61,8 @@ func Read(path string, values ...any) error {
 	return nil
 }
 
-// IsRunning reports whether a process is running the lab in dir. If the folder has no lock file, the lab counts as
-// running while one of the given nodes is, because versions up to 0.2.0 locked only their folders.
-func IsRunning(dir string, nodes []string) bool {
-	if _, err := os.Stat(filepath.Join(dir, dirlock.File)); err != nil {
-		return slices.ContainsFunc(nodes, func(name string) bool { return isHeld(filepath.Join(dir, name)) })
-	}
-	return isHeld(dir)
-}
-
-func isHeld(dir string) bool {
+// IsRunning reports whether a process is running the lab in dir.
+func IsRunning(dir string) bool {
 	_, held := dirlock.Holder(dir)
 	return held
 }

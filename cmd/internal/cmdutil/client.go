@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -54,6 +55,14 @@ func IsNotFound(err error) bool { return errors.Is(err, rpc.NotFound.Err()) }
 
 // IsRefusal reports whether the node answered with an error. It returns false if the node could not be reached.
 func IsRefusal(err error) bool { return errors.As(err, new(*rpc.Error)) }
+
+var errOldNode = errors.New("the node runs a version that is too old for this command: stop it, and start it with this version of cairn")
+
+// isFromOldNode reports whether a node lacks a method or a parameter that a command has used. Too many parameters have
+// no code of their own, but every release refuses them with the same words.
+func isFromOldNode(refusal *rpc.Error) bool {
+	return refusal.Code == rpc.UnknownMethod || (refusal.Code == rpc.Misc && strings.Contains(refusal.Message, " parameters, at most "))
+}
 
 // answerTimeout limits how long `cairn status` and similar commands wait for the node's answer.
 const answerTimeout = 10 * time.Second

@@ -7,18 +7,14 @@ import (
 	"cairn/rpc"
 )
 
-// FetchPaymentPages is like CallAll for calls of getaddresshistory, but asks the node to leave out rewards. A node
-// before version 0.21.0 refuses that. It then gets the calls as they are, so the caller must still skip rewards.
+// FetchPaymentPages is like CallAll for calls of getaddresshistory, but asks the node to leave out rewards.
 func FetchPaymentPages(ctx context.Context, node *rpc.Client, calls []rpc.BatchCall) error {
 	filtered := slices.Clone(calls)
 	for i, c := range calls {
 		filtered[i].Params = []any{nil, nil, nil, nil, false} // address, count, height, position, include_rewards
 		copy(filtered[i].Params, c.Params)
 	}
-	if err := CallAll(ctx, node, filtered); !IsRefusal(err) {
-		return err
-	}
-	return CallAll(ctx, node, calls)
+	return CallAll(ctx, node, filtered)
 }
 
 // FetchPaymentPage is like FetchPaymentPages for one page, which continues an address's history below a place.

@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"cairn/chain"
-	"cairn/converge"
 	"cairn/internal/verdict"
 	"cairn/rpc"
 )
@@ -24,7 +23,7 @@ func (k *Knowledge) Judge(g verdict.Goal) verdict.Verdict { return verdict.Of(k.
 // unknown id.
 func FetchKnowledge(ctx context.Context, node *rpc.Client, id chain.Hash) (*Knowledge, error) {
 	info, err := Call[rpc.ConvergenceInfo](ctx, node, "getconvergence", id)
-	return knowledgeOf(ctx, node, info, err)
+	return knowledgeOf(info, err)
 }
 
 // maxKnowledgeBatch limits a request of FetchEachKnowledge, so that even a busy node answers it soon.
@@ -46,7 +45,7 @@ func FetchEachKnowledge(ctx context.Context, node *rpc.Client, ids []chain.Hash)
 				return
 			}
 			for i, c := range calls {
-				if !yield(knowledgeOf(ctx, node, answers[i], c.Err)) {
+				if !yield(knowledgeOf(answers[i], c.Err)) {
 					return
 				}
 			}
@@ -56,20 +55,16 @@ func FetchEachKnowledge(ctx context.Context, node *rpc.Client, ids []chain.Hash)
 }
 
 // knowledgeOf completes the result of a call of getconvergence.
-func knowledgeOf(ctx context.Context, node *rpc.Client, info rpc.ConvergenceInfo, err error) (*Knowledge, error) {
-	if err == nil && info.Basis == nil {
-		err = completeOldAnswer(ctx, node, &info)
-	}
+func knowledgeOf(info rpc.ConvergenceInfo, err error) (*Knowledge, error) {
 	if err != nil {
 		return nil, err
 	}
+	if info.Basis == nil { // a verdict without it would assume that nothing is wrong
+		return nil, errOldNode
+	}
 	sorted := info.Agreement
 	sorted.Peers = PeersByName(&sorted)
-	k := &Knowledge{info, sorted.Facts(NamesOf(&sorted).Label)}
-	if k.Final != nil && k.Facts.Void() {
-		k.Final = new(false)
-	}
-	return k, nil
+	return &Knowledge{info, sorted.Facts(NamesOf(&sorted).Label)}, nil
 }
 
 // SameTips reports whether every node has the same tip in two answers.
@@ -82,58 +77,4 @@ func sameTip(a, b rpc.Opinion) bool {
 		return a.Peer == b.Peer && a.Tip == b.Tip
 	}
 	return a.Peer == b.Peer && *a.Tip == *b.Tip
-}
-
-// completeOldAnswer adds the facts that nodes before version 0.5.0 omit, as far as other methods reveal them.
-func completeOldAnswer(ctx context.Context, node *rpc.Client, info *rpc.ConvergenceInfo) error {
-	info.Basis = &rpc.Basis{Final: info.Final != nil && *info.Final, Halted: info.Halted}
-	if info.FinalityNote != "" {
-		s, err := Call[rpc.Status](ctx, node, "getstatus")
-		if err != nil {
-			return err
-		}
-		info.Basis.Betrayed = s.Finality.Betrayed()
-	}
-	if info.Self.Depth == nil || *info.Self.Depth != converge.Off {
-		return nil
-	}
-	against, err := askAgainst(ctx, node, info)
-	if IsNotFound(err) {
-		return nil
-	}
-	if against == nil {
-		return err
-	}
-	info.Self.Against = against(info.Self)
-	for i, o := range info.Peers {
-		info.Peers[i].Against = against(o)
-	}
-	info.Basis.Final = info.Self.Against > 0 && info.IsFinal(info.Self.Height+1-uint64(info.Self.Against))
-	return nil
-}
-
-// askAgainst returns a function that gives a lower bound of Opinion.Against.
-func askAgainst(ctx context.Context, node *rpc.Client, info *rpc.ConvergenceInfo) (func(rpc.Opinion) int64, error) {
-	if info.Kind == rpc.KindBlock {
-		h, err := Call[rpc.Header](ctx, node, "getblockheader", info.ID)
-		if err != nil {
-			return nil, err
-		}
-		return func(o rpc.Opinion) int64 { return max(int64(o.Height)-int64(h.Height)+1, 0) }, nil
-	}
-	if info.Conflict == nil {
-		return nil, nil
-	}
-	rival, err := Call[rpc.ConvergenceInfo](ctx, node, "getconvergence", info.Conflict)
-	if err != nil {
-		return nil, err
-	}
-	all := append(rival.Peers, rival.Self)
-	return func(o rpc.Opinion) int64 {
-		i := slices.IndexFunc(all, func(r rpc.Opinion) bool { return r.Peer == o.Peer && r.Height == o.Height })
-		if i < 0 || all[i].Depth == nil {
-			return 0
-		}
-		return max(*all[i].Depth, 0)
-	}, nil
 }

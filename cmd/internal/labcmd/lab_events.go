@@ -160,7 +160,7 @@ func waitForOneChain(env *cmdutil.Env, v *labView) error {
 func sayHashRates(env *cmdutil.Env, l *lab.Lab) error {
 	network, err := l.Describe(env.Context(), time.Now().UnixMilli())
 	if err != nil {
-		return sayFaults(env, l) // an earlier version runs the lab
+		return err
 	}
 	var all int64
 	for _, n := range network.Nodes {

@@ -169,22 +169,22 @@ func askForNetwork(env *cmdutil.Env, at string, known []*chain.Params) (*chain.P
 	case env.Context().Err() != nil:
 		return nil, env.Context().Err()
 	case errors.Is(err, p2p.ErrNotSupported):
-		return networkOfOlderInviter(ctx, at, known)
+		return findInvitersNetwork(ctx, at, known)
 	case err != nil:
 		return nil, silentInviterError{err}
 	}
 	return cmp.Or(withGenesisOf(offered, known), offered), nil
 }
 
-// networkOfOlderInviter finds the network of an inviter that is too old to send its rules. It requests the inviter's
+// findInvitersNetwork finds the network of an inviter that sends no rules, such as smallnode. It requests the inviter's
 // tip on each candidate network, and returns the first on which it gets an answer.
-func networkOfOlderInviter(ctx context.Context, at string, candidates []*chain.Params) (*chain.Params, error) {
+func findInvitersNetwork(ctx context.Context, at string, candidates []*chain.Params) (*chain.Params, error) {
 	for _, p := range candidates {
 		if _, err := p2p.FetchTip(ctx, at, p); err == nil {
 			return p, nil
 		}
 	}
-	return nil, errors.New("the network has its own rules, and the inviter's version cannot send them: " +
+	return nil, errors.New("the network has its own rules, and the inviter does not send them: " +
 		"ask for the file network.json in its data directory, and add --network-file FILE")
 }
 

@@ -67,9 +67,6 @@ func (o *reorgOptions) run(env *cmdutil.Env, node *rpc.Client, args []string) er
 	err = withSpinner(env, "mining a heavier branch", func() error {
 		return node.Call(env.Context(), "generatereorg", &result, depth, reorg.WithTargets(drop, targets), rivals, to)
 	})
-	if errors.Is(err, rpc.UnknownMethod.Err()) {
-		return errors.New("the node is older than version 0.8.0: restart it with this program")
-	}
 	if err != nil {
 		return err
 	}

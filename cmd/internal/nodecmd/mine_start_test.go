@@ -25,8 +25,6 @@ func TestMineStartSetsLimit(t *testing.T) {
 	t.Setenv("CAIRN_HASHRATE", "7") // is meant for `cairn node`
 	f.Run(t, "mine", "start").Expect(t, cmdutil.ExitOK)
 	f.ExpectCalls(t, "sethashrate[0] sethashrate[2000000] sethashrate[1]", "sethashrate")
-	f.Answer("sethashrate", &rpc.Error{Code: rpc.UnknownMethod, Message: "Method not found"})
-	f.Run(t, "mine", "start", "--hashrate", "2M").Expect(t, cmdutil.ExitFailure, "restart it with --hashrate 2M")
 }
 
 func TestMineStartSaysHowLongLowerLimitStalls(t *testing.T) {

@@ -49,7 +49,7 @@ func listPeers(env *cmdutil.Env, node *rpc.Client, _ []string) error {
 	}
 	known, _ := cmdutil.Call[rpc.ConvergenceInfo](env.Context(), node, "getconvergence") // without it, peers have no names
 	names := cmdutil.NamesOf(&known.Agreement)
-	class, _ := cmdutil.Call[[]rpc.Classmate](env.Context(), node, "listclassmates") // earlier releases lack the method
+	class, _ := cmdutil.Call[[]rpc.Classmate](env.Context(), node, "listclassmates") // the list is useful without it
 	return env.Show(raw, func(out io.Writer) {
 		sayClass(env, out, class)
 		switch {

@@ -183,7 +183,7 @@ func TestRiskCountsStaleBlocks(t *testing.T) {
 		{Height: 9, Hash: cmdtest.ID("b9"), Branch: 2, Status: "headers-only"},
 		{Height: 8, Hash: cmdtest.ID("i8"), Branch: 1, Status: "invalid"},
 	})
-	answerHeaders(t, f, parents)
+	answerBranches(t, f, parents)
 	got := cmdtest.Decode[risk](t, f.Run(t, "risk", "--json"))
 	if got.Stale == nil || *got.Stale != (staleRate{Stale: 3, Window: 9, Rate: 0.25}) {
 		t.Errorf("%+v", got.Stale)
@@ -231,11 +231,11 @@ func TestRiskReadsLongSideBranchInFewRequests(t *testing.T) {
 	}
 }
 
-// answerHeaders sets the answers to getblockheader for blocks with the given parents.
-func answerHeaders(t *testing.T, f *cmdtest.FakeNode, parents map[string]string) {
-	f.Answer("getblockheader", rpc.Errorf(rpc.NotFound, "Block not found"))
+// answerBranches sets the answers to getbranch for blocks with the given parents. Each ends at the parent.
+func answerBranches(t *testing.T, f *cmdtest.FakeNode, parents map[string]string) {
+	f.Answer("getbranch", rpc.Errorf(rpc.NotFound, "Block not found"))
 	for name, parent := range parents {
-		f.AnswerFor(t, "getblockheader", cmdtest.ID(name), rpc.Header{Hash: cmdtest.ID(name), Previous: new(cmdtest.ID(parent))})
+		f.AnswerFor(t, "getbranch", cmdtest.ID(name), []chain.Hash{cmdtest.ID(name), cmdtest.ID(parent)})
 	}
 }
 
@@ -262,7 +262,7 @@ func TestRiskEstimatesDelayWithoutBranchOfPartition(t *testing.T) {
 		{Height: 20, Hash: cmdtest.ID("short"), Branch: 1, Status: "valid-fork"},
 		{Height: 140, Hash: cmdtest.ID("a140"), Branch: 40, Status: "valid-fork"},
 	})
-	answerHeaders(t, f, parents)
+	answerBranches(t, f, parents)
 	got := cmdtest.Decode[risk](t, f.Run(t, "risk", "--adversary", "10%", "--json"))
 	if d := got.Delay; !sameNineDigits(d.Seconds/d.Interval, 1./200) || got.Stale.Stale != 41 || *got.Wait[0].Safe > 8 {
 		t.Errorf("delay %+v, stale %+v, depth %d", d, got.Stale, *got.Wait[0].Safe)

@@ -36,12 +36,6 @@ func TestStatusShowsStallOnceWithWorkingCommand(t *testing.T) {
 	}
 }
 
-func TestStatusListsNoPartOfRemedyOfOlderNode(t *testing.T) {
-	f := cmdtest.NewFakeNode(t)
-	f.Answer("getstatus", rpc.Status{Stall: &rpc.Stall{Commands: []string{"sudo systemctl start cairn", "cairn peers add 127.0.0.1:29421"}}})
-	f.Run(t, "status", "--json").Expect(t, cmdutil.ExitOK, `"commands": []`)
-}
-
 func TestStatusOffersNoDismissalWhileLabReconnects(t *testing.T) {
 	f := cmdtest.NewFakeNode(t)
 	f.Answer("getstatus", rpc.Status{Stall: &rpc.Stall{Code: stall.PeerAway, Text: "dismiss node2", Peers: []string{"node2"}}})

@@ -46,11 +46,9 @@ func TestWaitForFinalityEndsOnlyWithAFinalAnswer(t *testing.T) {
 					interrupt()
 				}
 				info.Final = new(info.ID == c.final)
+				info.Basis = &rpc.Basis{Final: c.final != chain.Hash{}, Halted: c.info.Halted}
 				if *info.Self.Depth < 0 {
 					info.Conflict = new(cmdtest.ID("rival"))
-				}
-				if info.ID == cmdtest.ID("rival") {
-					info.Agreement = cmdtest.Agreement(map[bool]string{true: "2 -1", false: "1 -1"}[*info.Final])
 				}
 				return info
 			}
@@ -67,7 +65,6 @@ func TestWaitForFinalityExplainsThatThereAreNoValidators(t *testing.T) {
 		"`cairn lab up --validators 4`")
 }
 
-// The node is of version 0.4.0, which calls blocks final whatever it knows about the validators.
 func TestCommandsDoNotVouchForFinalityThatIsVoid(t *testing.T) {
 	votes := &finality.Status{Validators: []string{"ann", "ben", "eve", "fay"}, Quorum: 3}
 	for why, c := range map[string]struct {
@@ -77,7 +74,9 @@ func TestCommandsDoNotVouchForFinalityThatIsVoid(t *testing.T) {
 		f, id := cmdtest.NewFakeNode(t), cmdtest.ID("tx")
 		info := rpc.FinalityInfo{FinalHeight: new(uint64(8)), FinalityNote: "eve is convicted", Halted: c.halted}
 		votes.Convicted = make([]finality.Conviction, c.convicted)
-		f.Answer("getconvergence", rpc.ConvergenceInfo{ID: id, Agreement: cmdtest.Agreement("3 3"), Final: new(true), FinalityInfo: info})
+		agreement := cmdtest.Agreement("3 3")
+		agreement.Basis = &rpc.Basis{Final: true, Halted: c.halted, Betrayed: votes.Betrayed()}
+		f.Answer("getconvergence", rpc.ConvergenceInfo{ID: id, Agreement: agreement, Final: new(why == ""), FinalityInfo: info})
 		f.Answer("getstatus", rpc.Status{Finality: votes, FinalityInfo: info})
 		f.Answer("getrawtransaction", rpc.Tx{})
 		tx, wait := f.Run(t, "tx", id.String()), f.Run(t, "wait", id.String(), "--final")
@@ -85,7 +84,7 @@ func TestCommandsDoNotVouchForFinalityThatIsVoid(t *testing.T) {
 		got := cmdtest.Decode[txView](t, f.Run(t, "tx", id.String(), "--json"))
 		for what, vouches := range map[string]bool{
 			"tx": strings.Contains(tx.Out, "no amount of mining"), "wait": wait.Code != cmdutil.ExitUnknown,
-			"final": *got.Final, "risk": got.Risk != nil,
+			"risk": got.Risk != nil,
 		} {
 			if vouches != (why == "") {
 				t.Errorf("%q: %s vouches for it: %v", why, what, vouches)

@@ -123,20 +123,6 @@ func TestWaitSaysThatTheLastQueryFailed(t *testing.T) {
 	}
 }
 
-// Nodes before version 0.5.0 do not report the depth of the rival.
-func TestWaitAsksOldNodeAboutTheRival(t *testing.T) {
-	for rivalDepths, want := range map[string]string{"6 6": ruledOut, "6 5": pending} {
-		f := cmdtest.NewFakeNode(t)
-		info := rpc.ConvergenceInfo{Agreement: cmdtest.Agreement("-1 -1")}
-		info.Conflict, info.Self.Against, info.Peers[0].Against = new(cmdtest.ID("rival")), 0, 0
-		f.Answer("getconvergence", info)
-		f.AnswerFor(t, "getconvergence", info.Conflict, rpc.ConvergenceInfo{Agreement: cmdtest.Agreement(rivalDepths)})
-		if got := cmdtest.Decode[WaitResult](t, interruptWait(t, f, 3, "--json")); got.Result != want {
-			t.Errorf("rival at depths %s: %s", rivalDepths, got.Result)
-		}
-	}
-}
-
 func TestWaitTimesOut(t *testing.T) {
 	f := cmdtest.NewFakeNode(t)
 	f.AnswerDepths("2 1 ?")

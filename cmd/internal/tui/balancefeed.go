@@ -3,7 +3,6 @@ package tui
 import (
 	"cmp"
 	"context"
-	"errors"
 	"reflect"
 	"slices"
 	"time"
@@ -217,8 +216,8 @@ func (a balanceAnswer) renew(ctx context.Context, c contact, q balanceQuery) bal
 	if a.holds(c.status, q) {
 		return a
 	}
-	balances, err := fetchBalances(ctx, c.client, q.since)
-	if err != nil && !errors.Is(err, rpc.UnknownMethod.Err()) { // earlier versions lack the method
+	balances, err := cmdutil.Call[*rpc.WalletBalances](ctx, c.client, "getwalletbalances", q.since)
+	if err != nil {
 		return failure
 	}
 	next := balanceAnswer{balances: balances, stamp: stampOf(c.status), since: q.since, at: q.now}
@@ -234,15 +233,4 @@ func (a balanceAnswer) renew(ctx context.Context, c contact, q balanceQuery) bal
 // keepsChanging reports whether the node has given up reading a balance. b may be nil.
 func keepsChanging(b *rpc.WalletBalances) bool {
 	return b != nil && slices.ContainsFunc(b.Wallets, func(w rpc.WalletBalance) bool { return w.Unknown == walletview.KeepsChanging })
-}
-
-// fetchBalances requests a node's balances, with sums unless since is nil or the node is from before version 0.12.0.
-func fetchBalances(ctx context.Context, node *rpc.Client, since *uint64) (*rpc.WalletBalances, error) {
-	if since != nil {
-		balances, err := cmdutil.Call[*rpc.WalletBalances](ctx, node, "getwalletbalances", *since)
-		if !errors.Is(err, rpc.Misc.Err()) { // the code for too many parameters
-			return balances, err
-		}
-	}
-	return cmdutil.Call[*rpc.WalletBalances](ctx, node, "getwalletbalances")
 }

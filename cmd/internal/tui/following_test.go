@@ -195,19 +195,3 @@ func TestKnowledgeNeedsNoCallForEachPayment(t *testing.T) {
 		}
 	}
 }
-
-func TestNodeSourceReadsNodeThatCannotLimitPayments(t *testing.T) {
-	w := newWorld(t, false, "ann")
-	w.follow("g", 0)
-	answer := w.nodes[0].Answers["gettimeline"]
-	w.nodes[0].Answers["gettimeline"] = func(p []json.RawMessage) any {
-		if len(p) > 1 {
-			return rpc.Errorf(rpc.Misc, "2 parameters, at most 1 are allowed")
-		}
-		return answer(p)
-	}
-	w.payMany(3)
-	if s := w.poll(); len(s.Txs) != 3 || s.Traffic != nil {
-		t.Errorf("%+v", s)
-	}
-}

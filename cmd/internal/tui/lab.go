@@ -80,7 +80,7 @@ type labSource struct {
 
 func (l *labSource) next(ctx context.Context, c choice) (*scene, error) {
 	network, err := l.v.Lab.Describe(ctx, l.changed)
-	if err != nil { // the lab is shutting down, or an earlier version runs it
+	if err != nil { // the lab is shutting down
 		network.Faults = *l.v.Faults(ctx)
 	}
 	views := l.v.PollWithFaults(ctx, &network.Faults)

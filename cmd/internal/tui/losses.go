@@ -28,7 +28,7 @@ func (o *observer) addLosses(ctx context.Context, s *scene, r *reorg) {
 	a, rivals := o.losses[r.From.ID], s.confirmedRivals(r)
 	if node := s.tellerFor(s.Nodes[r.Nodes[0]].client); node != nil && !a.holds(r, rivals, s.At) {
 		a = lossAnswer{payments: r.Excluded, rivals: rivals, at: s.At}
-		// Ignore the error: earlier versions lack the method, and the screen is useful without the sentence.
+		// Ignore the error: the node may lack the blocks, and the screen is useful without the sentence.
 		if l, err := call[rpc.Losses](ctx, node, "getlosses", r.From.ID, r.Excluded); err == nil && l.Text != "" {
 			a.losses = &l
 		}

@@ -328,11 +328,7 @@ func (s *scene) tellerFor(witness caller) caller {
 
 // rename returns a transaction with the names that a node has for its addresses. The node only decodes it.
 func rename(ctx context.Context, node caller, tx *rpc.Tx) (*rpc.Tx, error) {
-	named, err := call[*rpc.Tx](ctx, node, "decoderawtransaction", tx.Hex, false, true)
-	if cmdutil.IsRefusal(err) { // an earlier version
-		return &rpc.Tx{ID: tx.ID, Inputs: tx.Inputs}, nil
-	}
-	return named, err
+	return call[*rpc.Tx](ctx, node, "decoderawtransaction", tx.Hex, false, true)
 }
 
 // isProbe reports whether a payment has no memo, and pays only the addresses that it spends from. A lab's probes and

@@ -3,7 +3,6 @@ package tui
 import (
 	"cmp"
 	"context"
-	"errors"
 	"maps"
 	"slices"
 	"sort"
@@ -50,20 +49,11 @@ type feed struct {
 	cursor  string
 	numbers map[int64]*block // the node refers to blocks by number
 	tip     *block           // the node's own tip; while a lab's node is silent, the last one that is known
-	isOld   bool             // whether the node is from before version 0.7.0, and cannot limit the payments
 }
 
 // fetch requests a node's timeline since the last answer, with at most about so many payments, and the traffic.
 func (f *feed) fetch(ctx context.Context, node *rpc.Client, txs int) (*rpc.Timeline, error) {
-	if f.isOld {
-		return f.fetchAll(ctx, node)
-	}
-	u, err := cmdutil.Call[*rpc.Timeline](ctx, node, "gettimeline", f.cursor, txs)
-	if errors.Is(err, rpc.Misc.Err()) { // the code for too many parameters
-		u, err = f.fetchAll(ctx, node)
-		f.isOld = err == nil
-	}
-	return u, err
+	return cmdutil.Call[*rpc.Timeline](ctx, node, "gettimeline", f.cursor, txs)
 }
 
 // fetchAll is like fetch, but returns all payments, and no traffic.

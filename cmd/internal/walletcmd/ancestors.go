@@ -27,7 +27,7 @@ func (s *spender) fetchAncestors(parents []chain.Hash) (poolEntries, error) {
 	for i, id := range parents {
 		err := cmp.Or(calls[2*i].Err, calls[2*i+1].Err)
 		switch {
-		case cmdutil.IsRefusal(err): // a block has just confirmed the payment, or the node lacks the method
+		case cmdutil.IsRefusal(err): // a block has just confirmed the payment
 		case err != nil:
 			return nil, err
 		default:

@@ -109,7 +109,7 @@ func TestSendSpendsOwnUnconfirmedChange(t *testing.T) {
 	spent.SpentBy = new(old.ID())
 	gift.Confirmations, gift.Height, change.Confirmations, change.Height = 0, 0, 0, 0
 	change.Tx, change.Index = old.ID(), 0
-	f.AnswerFor(t, "getaddresscoins", cmdtest.FirstAddress(), []rpc.Coin{spent, gift, change})
+	f.AnswerFor(t, "getaddresssummary", cmdtest.FirstAddress(), rpc.AddressSummary{Coins: []rpc.Coin{spent, gift, change}})
 	f.Answer("getrawtransaction", rpc.Tx{Hex: cmdtest.IncomingTx().Bytes()})
 	f.AnswerFor(t, "getrawtransaction", old.ID(), rpc.Tx{Hex: old.Bytes()})
 	f.Run(t, "send", cmdtest.OtherAddress(), "9").Expect(t, cmdutil.ExitFailure, "7.00000000 CRN can be spent",
@@ -132,7 +132,7 @@ func TestFeeBumpDoesNotCountOwnInputsTwice(t *testing.T) {
 	spent, back := cmdtest.Coin("large", 20), cmdtest.Coin("back", 19)
 	spent.SpentBy = new(old.ID())
 	back.Tx, back.Index, back.Confirmations, back.Height = old.ID(), 0, 0, 0
-	f.AnswerFor(t, "getaddresscoins", cmdtest.FirstAddress(), []rpc.Coin{spent, back})
+	f.AnswerFor(t, "getaddresssummary", cmdtest.FirstAddress(), rpc.AddressSummary{Coins: []rpc.Coin{spent, back}})
 	s := f.Run(t, "bump", old.ID().String(), "--fee-rate", "50000000000")
 	s.Expect(t, cmdutil.ExitFailure, "not enough coins: 20.00000000 CRN can be spent")
 	s.ExpectAbsent(t, "payments spend another", "once they are confirmed")

@@ -25,8 +25,6 @@ type classPayment struct {
 type leftOut struct {
 	rpc.Classmate
 	Why string `json:"why"`
-
-	cause string // like Why, but with only the causes that can apply
 }
 
 // chooseClassmates returns the classmates that the word after peer: means.
@@ -97,17 +95,13 @@ func chooseAll(class roster, isOwn func(address string) bool) (classPayment, err
 		reasons[0] += ": students join with the code that " + invite + " prints"
 	}
 	for _, n := range c.LeftOut {
-		reasons = append(reasons, describeClassmate(&n.Classmate)+" "+n.cause)
+		reasons = append(reasons, describeClassmate(&n.Classmate)+" "+n.Why)
 	}
 	return c, cmdutil.Usagef("%s", strings.Join(reasons, "; "))
 }
 
-func (c *classPayment) leaveOut(n rpc.Classmate, cause string) {
-	why := cause
-	if n.Heard && !hasOffer(n) {
-		why = allCauses(n)
-	}
-	c.LeftOut = append(c.LeftOut, leftOut{n, why, cause})
+func (c *classPayment) leaveOut(n rpc.Classmate, why string) {
+	c.LeftOut = append(c.LeftOut, leftOut{n, why})
 }
 
 // quote quotes a peer's text. It removes backticks, which would make a part of it a suggested command.
@@ -173,7 +167,7 @@ func (c *classPayment) printList(out io.Writer, each rpc.Amount) {
 	fmt.Fprintf(out, "%v CRN each to:\n", each)
 	paid.Print(out, "  ")
 	for _, n := range c.LeftOut {
-		others.Row(describeClassmate(&n.Classmate), n.cause)
+		others.Row(describeClassmate(&n.Classmate), n.Why)
 	}
 	if len(others) > 0 {
 		fmt.Fprintln(out, "left out:")

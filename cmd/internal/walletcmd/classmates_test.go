@@ -39,7 +39,7 @@ func newClass(t *testing.T) (*cmdtest.FakeNode, *chain.Tx) {
 		{ID: "12D3KooWTTTTTTTT", Name: "twin", Address: address(1), Heard: true},
 		{ID: "12D3KooWMMMMMMMM", Name: "mirror", Address: cmdtest.FirstAddress(), Heard: true},
 		{ID: "12D3KooWZZZZZZZZ", Name: "zoe", Address: address(5)},
-		{ID: "12D3KooWNNNNNNNN", Name: "ned", Agent: "cairn/0.9.0(ned)", Heard: true},
+		{ID: "12D3KooWNNNNNNNN", Name: "ned", Heard: true},
 	}
 	class.SetPayees(func(string) bool { return false })
 	f.Answer("listclassmates", class)
@@ -95,7 +95,7 @@ func TestSendRefusesUnclearClassmate(t *testing.T) {
 		"peer: 5":              "fits no node",
 		"peer:zoe 5":           "is not heard now",
 		"peer:rosa 5":          "is this node",
-		"peer:ned 5":           `offers no address: it runs "cairn/0.9.0", and needs version 0.10.0 or later; you can`,
+		"peer:ned 5":           "offers no address: it needs a wallet, and --join or --invite; you can",
 		"peer:all --all":       "give an AMOUNT",
 		"peer:all 30":          "30.00000000 CRN for each of 4 classmates",
 		"kim 5":                "`cairn send peer:kim 5",
@@ -130,18 +130,17 @@ func TestSendToAllPaysEachAddressOnce(t *testing.T) {
 	if len(got.Peers) != 4 || len(got.LeftOut) != 4 || got.Amount.String() != "80.00000000" {
 		t.Errorf("got %+v", got)
 	}
-	expectWords(t, got.LeftOut[1].Why, `it runs "cairn/0.9.0", and needs version 0.10.0 or later, a wallet, and --join or --invite; nodes of`)
+	expectWords(t, got.LeftOut[1].Why, "offers no address: it needs a wallet, and --join or --invite")
 }
 
 func TestWhyNoOfferGivesOnlyCausesThatCanApply(t *testing.T) {
 	const needs = "it needs a wallet, and --join or --invite"
-	kim, ned := rpc.Classmate{ID: "kim", Agent: "cairn/0.10.0(kim)"}, rpc.Classmate{ID: "ned", Agent: "cairn/0.9.0(ned)"}
+	kim := rpc.Classmate{ID: "kim"}
 	own := localnode.Nodes{{Name: "judge", Last: localnode.Start{PeerID: "kim"}}}
 	for want, class := range map[string]roster{
 		needs: {Class: classmate.Class{kim}, params: chain.Dev()},
-		needs + "; nodes before version 0.10.0 also do not relay its offer": {Class: classmate.Class{kim, ned}, params: chain.Dev()},
-		"it is your own node, so pay it as judge":                           {Class: classmate.Class{kim}, params: chain.Dev(), own: own},
-		"no node on main does, because anybody can take any name":           {Class: classmate.Class{kim}, params: chain.Main()},
+		"it is your own node, so pay it as judge":                 {Class: classmate.Class{kim}, params: chain.Dev(), own: own},
+		"no node on main does, because anybody can take any name": {Class: classmate.Class{kim}, params: chain.Main()},
 	} {
 		if got := class.whyNoOffer(kim); got != want {
 			t.Errorf("got %q, want %q", got, want)

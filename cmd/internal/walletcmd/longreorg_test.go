@@ -251,12 +251,9 @@ func TestHistoryAndExplainFindBlocksThatARecordOmits(t *testing.T) {
 		u.confirmMempool()
 	}
 	u.overtake(fork, map[int][]*chain.Tx{1: {conflict}})
-	for _, old := range []bool{false, true} {
-		u.proxy.with(func() { u.proxy.old = old })
-		u.restore("--gap", "20")
-		u.update(u.network)
-		u.checkHistory()
-	}
+	u.restore("--gap", "20")
+	u.update(u.network)
+	u.checkHistory()
 	lost, won := call[rpc.Story](u.network, "getstory", receipt.ID()), call[rpc.Story](u.network, "getstory", conflict.ID())
 	if lost.Blocks[0].Status != "valid-fork" || len(lost.Reorgs) != 1 || !lost.Reorgs[0].Lost || lost.Reorgs[0].Won {
 		t.Errorf("story of the receipt: %+v", lost)

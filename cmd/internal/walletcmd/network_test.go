@@ -209,9 +209,6 @@ type proxy struct {
 
 	mu       sync.Mutex
 	fault    fault
-	old      bool        // whether to hide getchangedaddresses and getbranch, which the node of 0.3.0 lacks
-	noSums   bool        // whether to hide getaddresssummary, which the node of 0.5.0 lacks
-	noFilter bool        // whether the fifth parameter of getaddresshistory is refused, as by the node of 0.20.0
 	bytes    int         // size of the node's answers
 	payments []*chain.Tx // payments that commands have tried to send
 	calls    int         // number of calls, including those in batches
@@ -244,12 +241,6 @@ func (p *proxy) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		if p.before != nil {
 			p.before(body)
 		}
-		if p.noFilter && bytes.Contains(body, []byte("getaddresshistory")) {
-			body = bytes.ReplaceAll(body, []byte(",false]"), []byte(",0,0,0]"))
-		}
-		if p.noSums {
-			body = bytes.ReplaceAll(body, []byte("getaddresssummary"), []byte("getaddressunknown"))
-		}
 	})
 	r.Body = io.NopCloser(bytes.NewReader(body))
 	var c struct {
@@ -261,9 +252,6 @@ func (p *proxy) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	var refusal *rpc.Error
 	p.with(func() {
 		p.calls += bytes.Count(body, []byte(`"method"`))
-		if p.old && (c.Method == "getchangedaddresses" || c.Method == "getbranch") {
-			refusal = rpc.Errorf(rpc.UnknownMethod, "Method not found")
-		}
 		if c.Method != "sendrawtransaction" {
 			return
 		}

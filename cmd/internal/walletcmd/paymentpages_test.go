@@ -38,7 +38,7 @@ func (n *network) payAmongRewards(miner chain.Address, groups int) (ids []chain.
 	return ids
 }
 
-// The payments fill more than two pages. The results are the same if the node cannot leave out rewards.
+// The payments fill more than two pages.
 func TestHistoryAndWaitFindAllPaymentsAmongRewards(t *testing.T) {
 	testenv.SkipIfShort(t)
 	n := newNetwork(t)
@@ -61,12 +61,9 @@ func TestHistoryAndWaitFindAllPaymentsAmongRewards(t *testing.T) {
 			t.Errorf("the wait counts %d payments, which are not the %d that were made", len(got), len(paid))
 		}
 	}
-	for _, isOld := range []bool{true, false} {
-		n.proxy.with(func() { n.proxy.noFilter = isOld })
-		wantHistory("0", paid)
-		wantHistory("1000", paid[len(paid)-1000:])
-		wantWait("0")
-	}
+	wantHistory("0", paid)
+	wantHistory("1000", paid[len(paid)-1000:])
+	wantWait("0")
 	n.whenRequested(",false]", sync.OnceFunc(func() { // between the first two pages
 		n.callOrReport("generatereorg", 60)
 		n.callOrReport("generatetoaddress", 30, address)

@@ -14,6 +14,7 @@ import (
 	"cairn/internal/testenv"
 	"cairn/internal/testfile"
 	"cairn/rpc"
+	"cairn/wallet"
 )
 
 // generate lets the node mine blocks.
@@ -37,8 +38,7 @@ func TestHistoryKeepsPaymentsAmongRewards(t *testing.T) {
 	n.generate(5, miner)
 	confirmed := n.pay(deliver, "7").ID()
 	n.generate(25, miner)
-	for _, old := range []bool{false, true, false} {
-		n.proxy.with(func() { n.proxy.noSums = old })
+	for range 2 { // the second time with a cache
 		n.generate(1, miner)
 		r := n.use("wallet", "history")
 		r.Expect(t, cmdutil.ExitOK, confirmed.String(), "+1000.00000000 CRN", "20 rewards at heights", "but no payments")
@@ -117,8 +117,37 @@ func TestBalanceIgnoresWaitingPaymentsOfOthers(t *testing.T) {
 	}
 }
 
-// A miner spends, receives and loses old rewards. Her cache is sometimes old or damaged, and her node an old release.
-// The balance must always be that of a wallet that lists every coin.
+type coinSums struct {
+	confirmed, immature, unconfirmed, total rpc.Amount
+	count                                   int
+}
+
+// sumListedCoins adds up the coins that getaddresscoins lists for the wallet's addresses.
+func (n *network) sumListedCoins() (s coinSums) {
+	addresses, err := n.openWallet().Addresses(wallet.Gap)
+	n.must(err)
+	next := call[uint64](n, "getblockcount") + 1
+	for _, a := range addresses {
+		for _, c := range call[[]rpc.Coin](n, "getaddresscoins", n.p.FormatAddress(a), 0) {
+			switch {
+			case c.SpentBy != nil:
+				continue
+			case c.Confirmations < 1:
+				s.unconfirmed += c.Amount
+			case !n.p.Mature(chain.Coin{Height: c.Height, Coinbase: c.Coinbase}, next):
+				s.immature += c.Amount
+			default:
+				s.confirmed += c.Amount
+			}
+			s.total += c.Amount
+			s.count++
+		}
+	}
+	return s
+}
+
+// A miner spends, receives and loses old rewards. Her cache is sometimes old or damaged. The balance must
+// always match the node's list of her coins.
 func TestSumOfRewardsMatchesListOfCoins(t *testing.T) {
 	if testing.Short() {
 		t.Skip("mines thousands of blocks")
@@ -149,14 +178,8 @@ func TestSumOfRewardsMatchesListOfCoins(t *testing.T) {
 	for i := range *stepCount / 2 {
 		step := random.IntN(len(steps))
 		steps[step]()
-		n.proxy.with(func() { n.proxy.noSums = random.IntN(8) == 0 })
-		got := result[balance](n, "wallet", "balance")
-		kept := testfile.Read(t, cache)
-		n.proxy.with(func() { n.proxy.noSums = true })
-		want := result[balance](n, "wallet", "balance", "--gap", "1000")
-		n.proxy.with(func() { n.proxy.noSums = false })
-		testfile.Write(t, cache, kept)
-		if got != want {
+		b := result[balance](n, "wallet", "balance")
+		if got, want := (coinSums{b.Confirmed, b.Immature, b.Unconfirmed, b.Total, b.Coins}), n.sumListedCoins(); got != want {
 			t.Fatalf("step %d, of kind %d: %+v, want %+v", i, step, got, want)
 		}
 	}
@@ -202,8 +225,6 @@ func TestHistoryFindsRivalWithoutReadingRewards(t *testing.T) {
 	if calls := wantRival(later[0]); calls >= len(later) {
 		t.Errorf("%d calls, although the cache has the rival", calls)
 	}
-	n.proxy.with(func() { n.proxy.noSums = true })
-	search()
 
 	n.setValid(block, false) // the cached rival loses too
 	third := chaintest.Pay(n.p, chaintest.Funds(n.p, 0), key, 2000)

@@ -2,9 +2,6 @@ package walletcmd
 
 import (
 	"cmp"
-	"errors"
-	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -30,11 +27,7 @@ func (s *spender) fetchRoster() (roster, error) {
 	class, err := cmdutil.Call[classmate.Class](s.env.Context(), s.Node, "listclassmates")
 	slices.SortFunc(class, func(a, b rpc.Classmate) int { return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.ID, b.ID)) })
 	self, _ := s.env.Target().AnsweringNode()
-	r := roster{class, s.Params, s.env.Target().Nodes(), self}
-	if errors.Is(err, rpc.UnknownMethod.Err()) {
-		err = fmt.Errorf("your node's version does not know the addresses of classmates: %s starts this version", r.restartCommand(""))
-	}
-	return r, err
+	return roster{class, s.Params, s.env.Target().Nodes(), self}, err
 }
 
 // restartCommand returns the command, in backticks, that restarts the node with further flags.
@@ -77,37 +70,14 @@ func (r roster) obstacle(n rpc.Classmate) string {
 
 // whyNoOffer gives the causes that can apply to a node without an offer.
 func (r roster) whyNoOffer(n rpc.Classmate) string {
-	const needs = "it needs a wallet, and --join or --invite"
 	own := r.own.Where(func(own localnode.Node) bool { return own.Last.PeerID == n.ID && own.Name != "" })
 	switch {
 	case len(own) > 0:
 		return "it is your own node, so pay it as " + own[0].Name
 	case !localnode.IsDevLike(r.params):
 		return "no node on " + r.params.Name + " does, because anybody can take any name"
-	case predatesOffers(n):
-		return fmt.Sprintf("it runs %s, and needs version 0.10.0 or later", programOf(n))
-	case slices.ContainsFunc(r.Class, predatesOffers):
-		return needs + "; nodes before version 0.10.0 also do not relay its offer"
 	}
-	return needs
-}
-
-// allCauses lists every possible cause of a missing offer. It is the value of the JSON field why, whose text must not
-// change.
-func allCauses(n rpc.Classmate) string {
-	return fmt.Sprintf("offers no address: it runs %s, and needs version 0.10.0 or later, a wallet, and --join or --invite; "+
-		"nodes of earlier versions also do not relay its offer", programOf(n))
-}
-
-var beforeOffers = regexp.MustCompile(`^cairn/0\.\d\.`)
-
-// predatesOffers reports whether a node runs a version that neither makes nor relays offers.
-func predatesOffers(n rpc.Classmate) bool { return beforeOffers.MatchString(n.Agent) }
-
-// programOf returns a node's program and version, in quotes.
-func programOf(n rpc.Classmate) string {
-	program, _, _ := strings.Cut(n.Agent, "(")
-	return quote(program)
+	return "it needs a wallet, and --join or --invite"
 }
 
 // describeChoices lists the words that can be paid.

@@ -335,7 +335,7 @@ func TestBalanceDiscoversUsedAddresses(t *testing.T) {
 	f, w := cmdtest.NewFakeNodeWithCoins(t)
 	for index, coin := range map[uint32]rpc.Coin{12: cmdtest.Coin("near", 1), 25: cmdtest.Coin("far", 2)} {
 		address := chain.Dev().FormatAddress(addressAt(t, w, wallet.Receive, index))
-		f.AnswerFor(t, "getaddresscoins", address, []rpc.Coin{coin})
+		f.AnswerFor(t, "getaddresssummary", address, rpc.AddressSummary{Coins: []rpc.Coin{coin}})
 		f.AnswerFor(t, "getaddresshistory", address, []rpc.Account{{Height: new(uint64(7)), Position: new(uint32(1))}})
 	}
 	got := cmdtest.DecodeOK[balance](t, f.Run(t, "wallet", "balance", "--json"))

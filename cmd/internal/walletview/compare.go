@@ -80,8 +80,6 @@ func (v *View) tolerates(a *address, payment rpc.Account, counted map[chain.Hash
 		return true
 	case v.hasLedger: // its answers may include the change
 		return false
-	case v.oldNode: // it does not reveal whether the coins are those of a later block
-		return false
 	case a.waiting[payment.Tx]: // it has been confirmed since
 		return true
 	case counted[payment.Tx]: // it would count only in part

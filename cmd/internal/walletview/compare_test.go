@@ -57,7 +57,6 @@ func TestCompareWithHistoryJudgesEachChange(t *testing.T) {
 		check("balance", View{}, c.balance)
 		check("send", View{maySpend: true}, c.send)
 		check("history", View{attempt: attempt{hasLedger: true}}, c.strict)
-		check("old node", View{oldNode: true}, c.strict)
 	}
 }
 

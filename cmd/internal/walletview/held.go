@@ -9,10 +9,10 @@ import (
 	"cairn/rpc"
 )
 
-// fetchHeld requests the payments that the node will add to its mempool when it can. Older nodes do not list them.
+// fetchHeld requests the payments that the node will add to its mempool when it can.
 func fetchHeld(ctx context.Context, node *rpc.Client) (held []*chain.Tx, _ error) {
 	list, err := cmdutil.Call[[]rpc.HeldTx](ctx, node, "getheldtransactions")
-	if err != nil && !cmdutil.IsRefusal(err) {
+	if err != nil {
 		return nil, err
 	}
 	for _, h := range list {

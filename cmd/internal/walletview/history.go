@@ -131,16 +131,13 @@ func (l *Ledger) withDisplacedPayments(entries map[chain.Hash]*Entry, n int) (ma
 		return entries, nil
 	}
 	unknown := slices.DeleteFunc(v.allAddresses(), func(a *address) bool { return !a.confirmed || a.rewards != rpc.RewardSum{} })
-	for part := range slices.Chunk(unknown, rpc.MaxBatch/2) { // an older node has described these
-		if v.oldNode {
-			break
-		}
+	for part := range slices.Chunk(unknown, rpc.MaxBatch/2) {
 		if err := v.queryAddresses(l.ctx, part, 0); err != nil {
 			return nil, err
 		}
 	}
-	if v.oldNode || n > maxPage {
-		payments, err := l.mempoolAndChainEntries(max(n, maxPage), OnlyPayments) // an old node fills its pages with rewards
+	if n > maxPage {
+		payments, err := l.mempoolAndChainEntries(n, OnlyPayments)
 		maps.Copy(entries, payments)
 		return entries, err
 	}

@@ -67,8 +67,8 @@ func (l *Ledger) searchSpender(coin chain.OutPoint, scan *spenderScan) (*chain.H
 const scanPage = 20
 
 // A spenderScan reads the confirmed transactions of an address, newest first. Most rivals are on the first page. After
-// that, it skips a miner's rewards by reading the payments of the address's summary. Beyond those, and on nodes without
-// summaries, it continues with the payments in the history.
+// that, it skips a miner's rewards by reading the payments of the address's summary. Beyond those, it continues with
+// the payments in the history.
 type spenderScan struct {
 	address  string
 	pages    int           // number of pages so far
@@ -80,7 +80,7 @@ type spenderScan struct {
 func (s *spenderScan) nextPage(ctx context.Context, node *rpc.Client) (page []rpc.Account, err error) {
 	if s.pages == 1 {
 		summary, err := cmdutil.Call[rpc.AddressSummary](ctx, node, "getaddresssummary", s.address)
-		if err != nil && !cmdutil.IsRefusal(err) {
+		if err != nil && !cmdutil.IsRefusal(err) { // the node refuses a summary with too many coins
 			return nil, err
 		}
 		s.payments = slices.DeleteFunc(summary.Payments, s.hasPassed)

@@ -99,9 +99,8 @@ async function refreshBalances(
   const now = store.source.now()
   if (feed.pending || (feed.since === since && holds(feed, status, now))) return false
   feed.pending = true
-  const ask = (...params: number[]) => answerOf<RpcWalletBalances>(real.call(id, ['getwalletbalances', ...params]))
-  const withSums = since === undefined ? undefined : await ask(since) // nodes before 0.12.0 refuse the parameter
-  recordAnswer(feed, withSums ?? (await ask()), now)
+  const params = since === undefined ? [] : [since]
+  recordAnswer(feed, await answerOf<RpcWalletBalances>(real.call(id, ['getwalletbalances', ...params])), now)
   Object.assign(feed, { at: now, pending: false, status, since })
   return true
 }

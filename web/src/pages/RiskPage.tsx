@@ -35,7 +35,7 @@ function Risks({ curves }: { curves: RiskCurve[] }) {
   )
 }
 
-/** Names the depths that are enough against every attack. Older nodes do not report them. */
+/** Names the depths that are enough against every attack. */
 function SafeDepths({ curves }: { curves: RiskCurve[] }) {
   const depths = curves.filter((c) => c.safe).map((c) => `${c.safe} against ${c.adversary * 100} % of the work`)
   if (depths.length === 0) return null

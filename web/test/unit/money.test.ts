@@ -52,16 +52,6 @@ test('one node of each side is asked for balances, and again only after a change
   assert.deepEqual([asked, calls], [['ann'], ['getwalletbalances ann']])
 })
 
-test('a node that refuses sums is asked for totals', async () => {
-  const { store } = withMoney({ lab: true, cut: ['ben'], branches: ['g 1 a2', '1 b2'], nodes: ['ann a2', 'ben b2'] })
-  const real = store.source.real!
-  const refusal = Promise.resolve(new RpcError('too many parameters', -1))
-  store.source.real = { ...real, call: (peer, c) => (peer === 'ben' && c.length > 1 ? refusal : real.call(peer, c)) }
-  await updateMoney(store)
-  assert.equal(store.money.sides().length, 2)
-  assert.equal(commonStart(walletRows(store.money.sides())), undefined)
-})
-
 test('a request that has failed is repeated after a pause', async () => {
   const { store } = withMoney({ lab: true, branches: ['g 1'], nodes: ['ann 1'] })
   const { real } = store.source
