@@ -111,23 +111,6 @@ func DevLike(name string, genesis *Block) *Params {
 	}
 }
 
-// Linux uses ports from 32768 on for outgoing connections, so another program may occupy such a port. The ports of
-// regtest have therefore changed: the current ones are below that range, and above the ports of the lab's nodes.
-var (
-	regtestPorts       = Ports{P2P: 32421, RPC: 32422, Stratum: 32423}
-	formerRegtestPorts = Ports{P2P: 39421, RPC: 39422, Stratum: 39423}
-)
-
-// FormerPorts returns the default ports that earlier versions used for this network. ok is false if the default ports
-// have not changed. A node that listens on the default ports also listens on the former ones if they are free, for
-// programs that still use them.
-func (p *Params) FormerPorts() (former Ports, ok bool) {
-	if p.Name != "regtest" || p.Ports != regtestPorts {
-		return Ports{}, false
-	}
-	return formerRegtestPorts, true
-}
-
 // Regtest returns the parameters of the regtest network, where blocks are mined on demand.
 func Regtest() *Params { return must(builtIn(regtestRules())) }
 
@@ -135,7 +118,7 @@ func regtestRules() *Params {
 	return &Params{
 		Name: "regtest", Prefix: "rcrn", OnDemand: true,
 		Easiest: 0x207fffff, Maturity: 1, MaxBlock: 1_000_000, Ahead: 7200,
-		Ports:   regtestPorts,
+		Ports:   Ports{P2P: 32421, RPC: 32422, Stratum: 32423}, // below 32768, where Linux's outgoing connections begin
 		Genesis: genesis(0x207fffff, 2, "Strangers agree by piling stones: the regtest cairn", PrefundedOutputs()),
 	}
 }

@@ -47,20 +47,6 @@ func TestNetworkFileRoundTrip(t *testing.T) {
 // firstEphemeral is the lowest port that Linux assigns to outgoing connections.
 const firstEphemeral = 32768
 
-// Existing programs use regtest's former ports. A network file that sets other ports has no former ones.
-func TestRegtestHasLegacyPortsUnlessPortsAreOverridden(t *testing.T) {
-	p := chain.Regtest()
-	if former, ok := p.FormerPorts(); !ok || former != (chain.Ports{P2P: 39421, RPC: 39422, Stratum: 39423}) {
-		t.Errorf("regtest: %+v, %v", former, ok)
-	}
-	p.Ports.RPC++
-	for _, p := range []*chain.Params{p, chain.Dev(), chain.Test(), chain.Main()} {
-		if former, ok := p.FormerPorts(); ok {
-			t.Errorf("%s with ports %+v: %+v", p.Name, p.Ports, former)
-		}
-	}
-}
-
 // The parameters of the built-in networks are published, so they must not change.
 func TestBuiltInNetworkParametersMatchPublishedValues(t *testing.T) {
 	type rules struct {

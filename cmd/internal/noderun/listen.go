@@ -43,11 +43,7 @@ func (s Setup) addressesAt(port int) (listen, ifFree []string) {
 	if s.Network.IsOpen {
 		return TCPAndQUIC("/ip4/0.0.0.0", port), TCPAndQUIC("/ip6/::", port)
 	}
-	const loopback = "/ip4/127.0.0.1"
-	if former, ok := s.Params.FormerPorts(); ok && port == s.Params.Ports.P2P {
-		ifFree = TCPAndQUIC(loopback, former.P2P)
-	}
-	return TCPAndQUIC(loopback, port), ifFree
+	return TCPAndQUIC("/ip4/127.0.0.1", port), nil
 }
 
 // TCPAndQUIC returns the two multiaddresses of a port. ip is their beginning, such as /ip4/127.0.0.1.

@@ -9,24 +9,20 @@ import (
 	"cairn/cmd/internal/localnode"
 )
 
-// Nodes also listen on regtest's former ports, unless the user sets the addresses.
-func TestNodeAlsoListensOnLegacyRegtestPorts(t *testing.T) {
-	typed := Setup{Params: chain.Regtest(), RPC: RPC{Listen: "127.0.0.1:0"}, Network: Network{Listen: []string{"/ip4/127.0.0.1/tcp/0"}}}
-	for _, c := range []struct {
-		Setup
-		rpc   []string
-		peers int
-	}{
-		{Setup{Params: chain.Regtest()}, []string{"[::1]:32422", "127.0.0.1:39422"}, 2},
-		{Setup{Params: chain.Dev()}, []string{"[::1]:29422"}, 0},
-		{typed, nil, 0},
-	} {
-		if cfg := c.P2PConfig(); len(cfg.IfFree) != c.peers || c.peers > 0 && cfg.IfFree[0] != "/ip4/127.0.0.1/tcp/39421" {
-			t.Errorf("%s: peers may use %q", c.Params.Name, cfg.IfFree)
-		}
-		if got := c.rpcConfig(c.Params.Ports.RPC).IfFree; !slices.Equal(got, c.rpc) {
-			t.Errorf("%s: callers may use %q, want %q", c.Params.Name, got, c.rpc)
-		}
+func TestRegtestNodeOpensOnlyItsTwoPorts(t *testing.T) {
+	s := Setup{Params: chain.Regtest()}
+	peers, callers := s.P2PConfig(), s.rpcConfig(s.Params.Ports.RPC)
+	got := slices.Concat(peers.Listen, peers.IfFree, []string{callers.Listen}, callers.IfFree)
+	want := []string{"/ip4/127.0.0.1/tcp/32421", "/ip4/127.0.0.1/udp/32421/quic-v1", "127.0.0.1:32422", "[::1]:32422"}
+	if !slices.Equal(got, want) {
+		t.Errorf("it listens on %q, want %q", got, want)
+	}
+}
+
+func TestNodeAddsNoAddressToThoseOfTheUser(t *testing.T) {
+	s := Setup{Params: chain.Regtest(), RPC: RPC{Listen: "127.0.0.1:0"}, Network: Network{Listen: []string{"/ip4/127.0.0.1/tcp/0"}}}
+	if added := slices.Concat(s.P2PConfig().IfFree, s.rpcConfig(s.Params.Ports.RPC).IfFree); len(added) > 0 {
+		t.Errorf("it also listens on %q", added)
 	}
 }
 
