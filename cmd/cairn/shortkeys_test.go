@@ -83,24 +83,22 @@ func configureAll(t *testing.T, file, flag string) (values map[string]string, wa
 	return values, log.String()
 }
 
-// A flag of another meaning ignores a short key, unless the value worked for it in earlier versions.
+// A flag of another meaning ignores a short key, even if the value would be valid for it.
 func TestShortKeyLeavesOtherMeaningsAlone(t *testing.T) {
 	testenv.SkipIfShort(t)
-	for _, c := range []struct {
-		key, value, owner, want, other, kept string
-		warns                                bool
-	}{
-		{"nodes", "quorum", "wait", "quorum", "lab up", "3", false},
-		{"nodes", "5", "wait", "5", "lab up", "5", true},
-		{"listen", "/ip4/127.0.0.1/tcp/7", "node", "[/ip4/127.0.0.1/tcp/7]", "lab play", "127.0.0.1:29420", false},
-		{"listen", "29431", "node", "[29431]", "lab play", "127.0.0.1:29420", false},
-		{"label", "shop=dcrn1", "node", "[shop=dcrn1]", "wallet request", "", false},
-		{"wait", "6", "send", "6", "lab heal", "false", false},
-		{"all", "true", "lab run", "true", "send", "false", false},
-		{"until", "6", "watch", "6", "sim replay", "0s", false},
+	for _, c := range []struct{ key, value, owner, want, other, kept string }{
+		{"nodes", "quorum", "wait", "quorum", "lab up", "3"},
+		{"nodes", "5", "wait", "5", "lab up", "3"},
+		{"label", "shop", "node", "[shop]", "wallet request", ""},
+		{"listen", "/ip4/127.0.0.1/tcp/7", "node", "[/ip4/127.0.0.1/tcp/7]", "lab play", "127.0.0.1:29420"},
+		{"listen", "29431", "node", "[29431]", "lab play", "127.0.0.1:29420"},
+		{"label", "shop=dcrn1", "node", "[shop=dcrn1]", "wallet request", ""},
+		{"wait", "6", "send", "6", "lab heal", "false"},
+		{"all", "true", "lab run", "true", "send", "false"},
+		{"until", "6", "watch", "6", "sim replay", "0s"},
 	} {
 		check := func(values map[string]string, warnings string) {
-			if values[c.owner] != c.want || values[c.other] != c.kept || (warnings != "") != c.warns {
+			if values[c.owner] != c.want || values[c.other] != c.kept || warnings != "" {
 				t.Errorf("%s = %s: %q\n%s", c.key, c.value, values, warnings)
 			}
 		}

@@ -64,7 +64,7 @@ func commonFlags(commands []*cobra.Command) []*pflag.Flag {
 	for _, name := range slices.Sorted(maps.Keys(uses)) {
 		first := uses[name][0]
 		another := func(f *pflag.Flag) bool { return f.DefValue != first.DefValue || f.Value.Type() != first.Value.Type() }
-		if len(uses[name]) >= commonUses && !slices.ContainsFunc(uses[name], another) && shortKeys[name].owners == nil {
+		if len(uses[name]) >= commonUses && !slices.ContainsFunc(uses[name], another) && shortKeys[name] == nil {
 			list = append(list, first)
 		}
 	}
