@@ -26,14 +26,7 @@ type Kernel struct {
 	// SearchFamily does the same as Search for every header of a family, in any order, and faster than separate
 	// calls. It may be nil.
 	SearchFamily func(family *Family, first uint32, n uint64, hits []Hit) []Hit
-
-	// AliasOf is empty, unless Name belongs to a kernel of an earlier release. It is then the name of the kernel that
-	// Search runs instead.
-	AliasOf string
 }
-
-// formerNames maps the name of a kernel to the name of a removed kernel that it replaces.
-var formerNames = map[string]string{"shani": "hybrid"}
 
 // known lists the kernels of this build in the order of their expected speed, fastest last. Files that are built for
 // only one type of processor append their kernels in init.
@@ -58,18 +51,8 @@ type ranking struct {
 }
 
 // Kernels returns the kernels that this machine can run and that passed their self-test, in the order of their
-// measured speed, fastest last. An alias comes right before the kernel that it stands for.
-func Kernels() []Kernel { return withAliases(tried().alone) }
-
-func withAliases(kernels []Kernel) (all []Kernel) {
-	for _, k := range kernels {
-		if former := formerNames[k.Name]; former != "" {
-			all = append(all, Kernel{Name: former, Available: k.Available, Search: k.Search, AliasOf: k.Name})
-		}
-		all = append(all, k)
-	}
-	return all
-}
+// measured speed, fastest last.
+func Kernels() []Kernel { return slices.Clone(tried().alone) }
 
 // Rejected returns one error for each kernel that this machine can run but that failed its self-test.
 func Rejected() []error { return slices.Clone(tried().rejected) }

@@ -37,17 +37,6 @@ func TestCallersCannotModifySharedKernelList(t *testing.T) {
 	}
 }
 
-func TestKernelsListHybridAsAliasOfSHANI(t *testing.T) {
-	standIn := Kernel{Name: "shani", Available: everywhere, Search: searchPortable}
-	all := withAliases([]Kernel{stdlib, standIn})
-	if got := names(all); !slices.Equal(got, []string{"stdlib", "hybrid", "shani"}) {
-		t.Fatalf("kernels are %v", got)
-	}
-	if err := selfTest(all[1]); err != nil || all[1].AliasOf != "shani" {
-		t.Errorf("hybrid is an alias of %q, and its self-test returns %v", all[1].AliasOf, err)
-	}
-}
-
 // Each of these kernels has one fault that is typical of fast kernels.
 func TestSelfTestRejectsFaultyHashKernels(t *testing.T) {
 	type search = func(*Job, uint32, uint64, []uint32) []uint32

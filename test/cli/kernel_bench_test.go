@@ -63,7 +63,7 @@ func (h hashing) perCPUSecond() float64 { return h.millions / h.cpu.Seconds() }
 
 // takeTurns returns the totals of the node and of the fastest kernel, after 20 turns of each.
 func (w *miningWorld) takeTurns(b *testing.B) (node, best hashing) {
-	kernels := slices.DeleteFunc(sha256d.Kernels(), func(k sha256d.Kernel) bool { return k.AliasOf != "" })
+	kernels := sha256d.Kernels()
 	totals := make([]hashing, len(kernels))
 	hashes, cpu, began, paused := w.hashes(), w.cpu(), time.Now(), time.Duration(0)
 	for range 20 {

@@ -22,10 +22,7 @@ var (
 	oldFlag    = flag.String("old", "", "the `FILE` of another cairn program, which serves the branch, and is measured as well")
 )
 
-const (
-	queryEvery = 50 * time.Millisecond
-	oldLimit   = 250_000 // releases up to 0.6.0 never resolve deeper forks
-)
+const queryEvery = 50 * time.Millisecond
 
 func TestMain(m *testing.M) {
 	testproc.DefineProgramFlag()
@@ -47,7 +44,7 @@ func TestDeepForkIsMeasured(t *testing.T) {
 		t.Run(text, func(t *testing.T) {
 			server := start(t, cmp.Or(*oldFlag, cairntest.Program(t)), winner)
 			t.Run("this", func(t *testing.T) { resolve(t, start(t, cairntest.Program(t), loser), server) })
-			if *oldFlag != "" && depth < oldLimit {
+			if *oldFlag != "" {
 				t.Run("old", func(t *testing.T) { resolve(t, start(t, *oldFlag, loser), server) })
 			}
 		})
