@@ -1,7 +1,6 @@
 package sheet
 
 import (
-	"bufio"
 	"bytes"
 	"errors"
 	"fmt"
@@ -13,20 +12,8 @@ import (
 	"golang.org/x/text/transform"
 )
 
-// ToUTF8 returns a reader that converts a text in UTF-8 or UTF-16 to UTF-8, and removes the byte-order mark. It
-// recognises UTF-16 by this mark or, without one, by a zero byte in the first character.
-func ToUTF8(r io.Reader) io.Reader {
-	ahead := bufio.NewReader(r)
-	first, _ := ahead.Peek(2) // an error means that the text has fewer than two bytes, and is therefore not in UTF-16
-	as := transform.Transformer(transform.Nop)
-	if len(first) == 2 && first[0] != 0 && first[1] == 0 {
-		as = unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM).NewDecoder()
-	}
-	if len(first) == 2 && first[0] == 0 && first[1] != 0 {
-		as = unicode.UTF16(unicode.BigEndian, unicode.IgnoreBOM).NewDecoder()
-	}
-	return transform.NewReader(ahead, unicode.BOMOverride(as))
-}
+// ToUTF8 returns a reader that removes a text's byte-order mark, and converts UTF-16 with such a mark to UTF-8.
+func ToUTF8(r io.Reader) io.Reader { return transform.NewReader(r, unicode.BOMOverride(transform.Nop)) }
 
 // Decode returns the text of a file in UTF-8 or UTF-16, as ToUTF8 converts it, and with \n at the end of its lines. It
 // does not guess any other encoding, because a wrong guess would change names unnoticed.
@@ -42,7 +29,7 @@ func Decode(data []byte) (string, error) {
 	number := 0
 	for line := range strings.Lines(text) {
 		number++
-		if !utf8.ValidString(line) {
+		if !utf8.ValidString(line) || strings.Contains(line, "\x00") { // UTF-16 without a mark has zero bytes
 			return "", fmt.Errorf("line %d is not in UTF-8: save the file as UTF-8", number)
 		}
 	}

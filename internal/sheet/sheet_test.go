@@ -21,18 +21,17 @@ func read(file string) (*Sheet, error) {
 func TestParseReadsEveryCSVDialect(t *testing.T) {
 	const plain = "name,note\nZoë,\"a,b;c\"\nBo,\n"
 	for name, file := range map[string]string{
-		"plain":                 plain,
-		"byte-order mark":       "\ufeff" + plain,
-		"UTF-16":                testfile.UTF16("\ufeff"+plain, binary.LittleEndian),
-		"UTF-16 without a mark": testfile.UTF16(plain, binary.BigEndian),
-		"CRLF":                  strings.ReplaceAll(plain, "\n", "\r\n"),
-		"CR":                    strings.ReplaceAll(plain, "\n", "\r"),
-		"semicolons":            "sep=;\nname;note\nZoë;\"a,b;c\"\nBo;",
-		"tabs":                  "\tname\tnote\n\tZoë\ta,b;c\n\tBo\t\n",
-		"quotes":                "\"name\";\"note\"\n\"Zoë\";\"a,b;c\"\n\"Bo\";\"\"\n",
-		"spaces":                "name , note\nZoë , \"a,b;c\"\nBo , \n",
-		"title":                 "Class 5\", May; 2026\n\n" + plain,
-		"empty rows, columns":   ",,,,\n,name,,note,\n,Zoë,,\"a,b;c\",\n,,,,\n,Bo\n\n",
+		"plain":               plain,
+		"byte-order mark":     "\ufeff" + plain,
+		"UTF-16":              testfile.UTF16("\ufeff"+plain, binary.LittleEndian),
+		"CRLF":                strings.ReplaceAll(plain, "\n", "\r\n"),
+		"CR":                  strings.ReplaceAll(plain, "\n", "\r"),
+		"semicolons":          "sep=;\nname;note\nZoë;\"a,b;c\"\nBo;",
+		"tabs":                "\tname\tnote\n\tZoë\ta,b;c\n\tBo\t\n",
+		"quotes":              "\"name\";\"note\"\n\"Zoë\";\"a,b;c\"\n\"Bo\";\"\"\n",
+		"spaces":              "name , note\nZoë , \"a,b;c\"\nBo , \n",
+		"title":               "Class 5\", May; 2026\n\n" + plain,
+		"empty rows, columns": ",,,,\n,name,,note,\n,Zoë,,\"a,b;c\",\n,,,,\n,Bo\n\n",
 	} {
 		s, err := read(file)
 		if err != nil {
@@ -55,6 +54,9 @@ func TestParseErrorsExplainWhyFileIsInvalid(t *testing.T) {
 		"\ufeffname,note\nZo\xeb,\n":      "line 2 is not in UTF-8",
 		"name,note\nAna,\"late\nBo,\nCy,": "line 2: a quotation mark",
 		"PK\x03\x04":                      "office document",
+
+		testfile.UTF16("name,note\nBo,\n", binary.BigEndian):    "save the file as UTF-8",
+		testfile.UTF16("name,note\nBo,\n", binary.LittleEndian): "save the file as UTF-8",
 	} {
 		if _, err := read(file); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v, want %s", file, err, want)

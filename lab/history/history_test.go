@@ -43,6 +43,7 @@ func TestReadToleratesUnknownFieldsAndRejectsInvalidLines(t *testing.T) {
 		`{"k":"start","t":1,"v":1}` + "\n" + "noise\n": "line 2",
 		`{"k":"block","t":1,"raw":"xy"}` + "\n":        "line 1",
 		`{"k":"ack","t":1}` + "\n":                     "without an id",
+		"{\x00}\x00\n\x00":                             "save the file as UTF-8",
 	} {
 		if err := read(text); err == nil || !strings.Contains(err.Error(), message) {
 			t.Errorf("%q: %v, want %q", text, err, message)

@@ -39,7 +39,7 @@ func readText(from io.Reader) (string, error) {
 	case err != nil && !errors.Is(err, io.EOF):
 		return "", err
 	case err == nil && !hasTitles(begin):
-		return "", errNoTable
+		return "", fmt.Errorf("%w; if it has, save the file as UTF-8", errNoTable)
 	}
 	data, err := sheet.ReadAll(ahead, MaxFileSize)
 	if err != nil {

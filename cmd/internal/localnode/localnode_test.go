@@ -138,7 +138,7 @@ func TestAddressComesOnlyFromOwnNodesAndLabelsOfNetwork(t *testing.T) {
 func TestReadStartAcceptsEditedFilesAndNamesDamagedOnes(t *testing.T) {
 	const old = "{\r\n\"peer_port\": 32431, \"flags\": {\"mine\": [\"true\"]}}\r\n"
 	dir := t.TempDir()
-	for _, text := range []string{old, "\ufeff" + old, testfile.UTF16(old, binary.LittleEndian)} {
+	for _, text := range []string{old, "\ufeff" + old, testfile.UTF16("\ufeff"+old, binary.LittleEndian)} {
 		testfile.Write(t, filepath.Join(dir, datadir.LastStart), text)
 		if s, err := ReadStart(dir); err != nil || s.PeerPort != 32431 || s.Complete || s.Flags.Value("mine") != "true" {
 			t.Errorf("%q: %+v, %v", text, s, err)

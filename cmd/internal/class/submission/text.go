@@ -19,7 +19,7 @@ func decode(data []byte) (text string, ok bool) {
 	if err != nil && bytes.IndexByte(data, 0) < 0 {
 		text, err = sheet.Decode([]byte(fromWindows(data)))
 	}
-	return text, err == nil && !strings.Contains(text, "\x00")
+	return text, err == nil
 }
 
 func fromWindows(data []byte) string {
