@@ -7,13 +7,13 @@ import (
 	"golang.org/x/time/rate"
 )
 
-// The limit is that of p2p/tip.go in version 0.23.0. A late claim arrives just before the next one, and they use it up.
+// The peer allows a burst of two. A late claim arrives just before the next one, and they use it up.
 func TestPresenceIntervalLeavesRoomForGoodbyeAfterLateClaim(t *testing.T) {
 	limit := rate.NewLimiter(rate.Every(time.Second), 2)
 	now := time.Now()
 	limit.AllowN(now, 2)
 	now = now.Add(presenceInterval)
 	if !limit.AllowN(now, 2) {
-		t.Error("an older node drops the next claim, or a goodbye that follows it at once")
+		t.Error("the peer drops the next claim, or a goodbye that follows it at once")
 	}
 }

@@ -16,7 +16,7 @@ type Card struct {
 }
 
 // holdsAt reports whether a card is current, given the counter of its author's last claim. Counters follow the author's
-// clock in milliseconds. Cards stop arriving if only an earlier release relays the claims.
+// clock in milliseconds. Cards stop arriving if the only relay of the claims forwards no cards.
 func (c *Card) holdsAt(counter uint64) bool {
 	const life = uint64(2*timeouts.Card + timeouts.ClaimLife) // one card may get lost
 	return c.Counter != 0 && distance(counter, c.Counter) <= life

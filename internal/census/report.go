@@ -17,7 +17,7 @@ type Report struct {
 	Claim    node.TipClaim
 	ClaimSig []byte
 	Card     Card
-	CardSig  []byte     // empty if there is no card, as for a node of an earlier release
+	CardSig  []byte     // empty if there is no card, which is optional
 	Absent   chain.Time // as in the sender's Record; not signed
 	Pause    chain.Time // time from Made to Resumed in the sender's Record, or 0; not signed
 }

@@ -105,9 +105,8 @@ func stable(a, b any) any {
 }
 
 // unstable lists the fields of which only the type is compared: values that depend on the machine, the build or the
-// time, such as the traffic so far; prose; estimates that may be corrected; default ports, which may change while a
-// node also serves the old ones; the judge's checks, which may grow; and transport_protocol_type, which must be one of
-// Bitcoin Core's values.
+// time, such as the traffic so far; prose; estimates that may be corrected; default ports, which 0.2.0 has moved;
+// the judge's checks, which may grow; and transport_protocol_type, which must be one of Bitcoin Core's values.
 var unstable = strings.Fields(`
 	version subversion subver agent go platform genproclimit threads goroutines uptime seconds ping pingtime minping pingwait age score seen
 	timeoffset warnings flushes failures hashes rate verificationprogress size_on_disk done assumptions

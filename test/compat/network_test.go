@@ -89,6 +89,19 @@ func opensKilled(t *testing.T, r release) {
 	}
 }
 
+// Users replace the program before they stop its node.
+func TestNodeStopStopsOldRelease(t *testing.T) {
+	eachBuilt(t, releases, func(t *testing.T, r release) {
+		n := newNode(t, r.program(t), filepath.Join(t.TempDir(), "node"))
+		n.start()
+		n.Program = cairntest.Program(t)
+		n.ask("node", "stop")
+		if n.try("rpc", "getblockcount").Code == 0 {
+			t.Error("the node still answers")
+		}
+	})
+}
+
 // Each of two validators needs the other's vote.
 func TestOldAndNewValidatorsFinaliseTogether(t *testing.T) {
 	eachBuilt(t, []release{newest}, func(t *testing.T, r release) {

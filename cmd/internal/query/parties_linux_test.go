@@ -11,7 +11,7 @@ import (
 	"cairn/rpc"
 )
 
-// payment returns a transaction as getblock and older nodes send it, without a transfer.
+// payment returns a transaction as getblock sends it, without a transfer.
 func payment(memo string, from rpc.Input, outputs ...rpc.Output) *rpc.Tx {
 	return &rpc.Tx{ID: cmdtest.ID(memo), Fee: new(rpc.Amount(224)), MemoText: memo, Inputs: []rpc.Input{from}, Outputs: outputs}
 }
