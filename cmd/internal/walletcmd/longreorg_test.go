@@ -229,6 +229,10 @@ func TestBalanceAndSendCountHeldPayments(t *testing.T) {
 // cutRecords is a node whose records of reorganisations are cut like those of very long ones.
 type cutRecords struct{ rpc.Node }
 
+func (c cutRecords) ReportingTo(failed func(error)) rpc.Node {
+	return cutRecords{c.Node.ReportingTo(failed)}
+}
+
 func (c cutRecords) ReorgRecords() []rpc.ReorgRecord {
 	list := c.Node.ReorgRecords()
 	for i := range list {
