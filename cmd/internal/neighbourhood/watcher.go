@@ -79,8 +79,8 @@ func (w *Watcher) readRunning() (changed bool) {
 	return changed
 }
 
-// wasStarted reports whether a node may have been started by a program that announces nothing, such as version 0.8.0.
-// Each start adds files to the folder.
+// wasStarted reports whether a node may have been started, and has not announced itself yet. Each start adds files to
+// the folder.
 func (w *Watcher) wasStarted() bool {
 	if time.Since(w.statAt) < statEvery {
 		return false

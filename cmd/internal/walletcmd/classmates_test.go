@@ -110,8 +110,8 @@ func TestSendRefusesUnclearClassmate(t *testing.T) {
 			t.Errorf("send %s ends with %d, and prints %q", line, r.Code, r.Out)
 		}
 	}
-	delete(f.Answers, "listclassmates")
-	expectWords(t, f.Run(t, "send", "peer:kim", "5").Err, "cairn node restart")
+	f.Answer("listclassmates", rpc.Errorf(rpc.UnknownMethod, "Method not found"))
+	expectWords(t, f.Run(t, "send", "peer:kim", "5").Err, "too old for this command")
 	expectSent(t, f, 0)
 }
 
