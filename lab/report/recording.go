@@ -49,7 +49,7 @@ type run struct {
 	Finders []int   `json:"finders"` // for each block, the index of the node that found it; −1 if the node is unknown or not drawn
 	// for each block, the expected number of hashes that it took, so that the page can compare branches
 	Works   []float64             `json:"works"`
-	Counts  []int                 `json:"counts"`            // for each block, the number of its payments, including those that the recording omits
+	Counts  []int                 `json:"counts"`            // for each block, the number of all its payments
 	Invalid map[chain.Hash]string `json:"invalid,omitempty"` // for each invalid block, the rule that it breaks
 	// arrivals of blocks at nodes, each with the number of the block, the index of the node and the time
 	Took [][3]int64 `json:"took"`

@@ -21,7 +21,7 @@ type tick struct {
 	text string
 }
 
-// position converts a value to its position on the axis, from 0 to 1. On a logarithmic axis, lower values are at its start.
+// position converts a value to its position on the axis, from 0 to 1. A logarithmic axis has 0 at its start.
 func (s *scale) position(v float64) float64 {
 	if s.logarithmic {
 		return math.Log(max(v, s.from)/s.from) / math.Log(s.to/s.from)

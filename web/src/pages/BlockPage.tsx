@@ -29,7 +29,6 @@ export function BlockPage({ id }: { id: string }) {
   const isTip = status?.tip === id
   const isOnChain = (convergence?.self.depth ?? 1) > 0
   const b = useRpc<BlockDetails>([isTip, isOnChain, status?.reorgs?.count].join(), 'getblock', id, 2)
-  const { shown, more } = useMore(b.value?.tx ?? [], 500)
   if (!b.value) return <NoValue {...b} what={'Block ' + shortId(id)} />
   const block = b.value
   const count = block.nTx ?? block.tx.length
@@ -66,6 +65,17 @@ export function BlockPage({ id }: { id: string }) {
           </>
         )}
       </p>
+      <Transactions txs={block.tx} count={count} />
+    </Panel>
+  )
+}
+
+/** Lists a block's transactions. Reports and simulations have fewer than `count`. */
+function Transactions({ txs, count }: { txs: Tx[]; count: number }) {
+  const { labels } = useStore().timeline
+  const { shown, more } = useMore(txs, 500)
+  return (
+    <>
       <Table caption="Transactions" columns={['id', 'from → to', 'pays', 'fee', 'size']} footer={more}>
         {shown.map((t) => (
           <tr key={t.txid}>
@@ -77,13 +87,13 @@ export function BlockPage({ id }: { id: string }) {
           </tr>
         ))}
       </Table>
-      {count > block.tx.length && (
+      {count > txs.length && (
         <p class="aside">
-          {plural(count - block.tx.length, 'payment is', 'payments are')} not listed. This page keeps no test payments,
-          and a report only 300 others.
+          {plural(count - txs.length, 'payment is', 'payments are')} not listed. This page keeps no test payments, and a
+          report only 300 others.
         </p>
       )}
-    </Panel>
+    </>
   )
 }
 
