@@ -49,7 +49,7 @@ export class SimSource implements Source {
   seed = 0
   version = ''
   initialRun?: SharedRun // the run that `cairn lab page` embedded in the page
-  private nextInfo?: ScenarioInfo // of a run that has begun; until its first update, the previous run is shown
+  private beforeUpdate?: () => void // a restart or rewind waits for its first update, so that no call sees half of it
   private update?: SimUpdate // the latest update from the worker
   private blocks: Block[] = []
   private byHash = new Map<string, Block>()
@@ -109,10 +109,14 @@ export class SimSource implements Source {
   private onMessage(message: WorkerMessage): void {
     switch (message.kind) {
       case 'begun':
-        this.nextInfo = message.info
+        this.beforeUpdate = () => this.restart(message.info)
+        return
+      case 'back':
+        this.beforeUpdate = () => this.truncate(message.sent)
         return
       case 'news':
-        if (this.nextInfo) this.restart(this.nextInfo)
+        this.beforeUpdate?.()
+        this.beforeUpdate = undefined
         this.applyUpdate(message.update)
         this.setClock(message.update.now - Math.floor(message.at) + message.at, message.actualSpeed)
         if (this.blocks.length) this.hops(this.blocks.at(-1)!.hash) // prefetch for "Watch it travel"
@@ -121,9 +125,6 @@ export class SimSource implements Source {
         this.checks = message.checks
         if (this.network) this.network = { ...this.network, scenario: this.scenarioState() }
         break
-      case 'back':
-        this.truncate(message.sent)
-        return
       case 'answer': {
         const request = this.pending.get(message.id)
         this.pending.delete(message.id)
@@ -137,7 +138,6 @@ export class SimSource implements Source {
 
   private restart(info: ScenarioInfo): void {
     this.info = info
-    this.nextInfo = undefined
     this.truncate({ blocks: 0, moves: 0, txs: 0, holds: 0, done: 0 })
     this.checks = []
     this.time.onRestart?.()

@@ -104,14 +104,16 @@ test('the compressed page and simulator total at most 4 MB', { skip }, () => {
   assert.ok(all <= 4_000_000, `${all} bytes`)
 })
 
-test('a simulation answers calls while a run with more nodes begins', { skip }, async () => {
-  const { sim, worker } = await start()
-  const answers: Promise<unknown>[] = []
+test('a simulation answers with a whole moment while it rewinds, or begins with more nodes', { skip }, async () => {
+  const { sim, pass, worker } = await start()
+  await pass(20_000)
+  const answers: Promise<unknown[]>[] = []
   const deliver = worker.onmessage!.bind(worker)
   worker.onmessage = (message) => {
     deliver(message)
     answers.push(sim.call([['gettimeline', '']]))
   }
-  await sim.begin({ scenario: scenario.replace('fay', 'fay gus'), seed: 7 })
-  await assert.doesNotReject(Promise.all(answers))
+  await sim.time.rewind(sim.info!.zero + 10_000)
+  await sim.begin({ scenario: scenario.replace('fay', 'fay gus'), seed: 7, until: 10_000 })
+  for (const [timeline] of await Promise.all(answers)) assert.notEqual((timeline as TimelineUpdate).moves.length, 0)
 })
