@@ -64,7 +64,7 @@ func (nb nodeBackend) restoredTxs(arrivals []rpc.TimelineTx) []rpc.TimelineTx {
 		arrived[tx.ID] = true
 	}
 	txs := query(nb.backend, func(v eventloop.View) (list []rpc.TimelineTx) {
-		for id := range v.Pool().Held() {
+		for id := range v.Pool().AllIDs() {
 			if len(list) == maxOwnSearch {
 				break
 			}

@@ -69,7 +69,7 @@ func (d *Daemon) runPublishLoop(from <-chan []netsync.Action) {
 func (d *Daemon) publish(a netsync.Action) error {
 	switch a := a.(type) {
 	case netsync.PublishBlock:
-		return d.net.PublishBlock(a.Brief())
+		return d.net.PublishBlock(a.CompactBlock())
 	case netsync.PublishTip:
 		if a.Reach == netsync.AllNow {
 			return d.net.PublishTip(a.Claim)

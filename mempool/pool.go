@@ -150,8 +150,8 @@ func (p *Pool) Fees() chain.Amount { return p.fees }
 // Has reports whether a transaction is in the pool.
 func (p *Pool) Has(id chain.Hash) bool { return p.entries[id] != nil }
 
-// Held returns the ids of all transactions in the pool, in no particular order.
-func (p *Pool) Held() iter.Seq[chain.Hash] { return maps.Keys(p.entries) }
+// AllIDs returns the ids of all transactions in the pool, in no particular order.
+func (p *Pool) AllIDs() iter.Seq[chain.Hash] { return maps.Keys(p.entries) }
 
 // LatestConfirmed returns the ids of up to n transactions that left the pool because a block confirmed them, latest
 // first.

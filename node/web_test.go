@@ -226,7 +226,7 @@ func (h *host) do(actions []netsync.Action, err error) {
 		case netsync.Reply:
 			a.Send(a.Txs)
 		case netsync.PublishBlock:
-			h.tellBlock(nil, a.Brief())
+			h.tellBlock(nil, a.CompactBlock())
 		case netsync.PublishTx:
 			h.tellTx(nil, a.Tx)
 		case netsync.PublishTip:

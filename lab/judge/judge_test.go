@@ -263,8 +263,8 @@ func TestReportOmitsMinerScoresForSingleNodeHistory(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if r.Scores[0].Power != 1000 || len(r.Brief().Scores) > 0 {
-		t.Errorf("power %d ‰, and scores %+v are shown", r.Scores[0].Power, r.Brief().Scores)
+	if r.Scores[0].Power != 1000 || len(r.Summarise().Scores) > 0 {
+		t.Errorf("power %d ‰, and scores %+v are shown", r.Scores[0].Power, r.Summarise().Scores)
 	}
 }
 

@@ -26,9 +26,9 @@ type Summary struct {
 	Others  string // one sentence about the nodes that are not listed; "" if there are none
 }
 
-// Brief returns a shortened report. In a large network, it omits the scores of nodes that do not stand out, and
+// Summarise returns a shortened report. In a large network, it omits the scores of nodes that do not stand out, and
 // abbreviates long lists of node names.
-func (r *Report) Brief() Summary {
+func (r *Report) Summarise() Summary {
 	b := Summary{Report: r}
 	for _, s := range r.Scores {
 		b.Blocks += s.Blocks

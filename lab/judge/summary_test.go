@@ -37,7 +37,7 @@ func TestSummaryListsOutlierNodes(t *testing.T) {
 			}
 		}, "", "payments lost on 250, none banned"},
 	} {
-		b := crowded(500, c.change).Brief()
+		b := crowded(500, c.change).Summarise()
 		if got := strings.Join(scored(b.Scores), " "); got != c.few || !strings.Contains(b.Others, c.others) {
 			t.Errorf("%s: %q stand out, and %q", name, got, b.Others)
 		}
@@ -66,7 +66,7 @@ func TestLongNodeListsAreShortened(t *testing.T) {
 		}
 	}
 	small := crowded(fewNodes, func([]Score) {})
-	if b := small.Brief(); b.Report != small || b.Others != "" || b.Blocks != fewNodes {
+	if b := small.Summarise(); b.Report != small || b.Others != "" || b.Blocks != fewNodes {
 		t.Errorf("the report of a small network is shortened: %+v", b)
 	}
 }

@@ -78,7 +78,7 @@ type event struct {
 // draw returns the recording of a run as JSON. If it would exceed maxBytes, draw omits the beginning of the run.
 func draw(t *judge.Trace, about summary) ([]byte, error) {
 	all := len(t.Nodes)
-	brief := about.Brief()
+	brief := about.Summarise()
 	t = selectNodes(t, brief.Scores)
 	short := about.Short // abbreviates long lists of node names
 	about.Report = brief.Report

@@ -174,7 +174,7 @@ func (h *host) sumMempool() {
 		return
 	}
 	q.poolSum, q.poolLen, q.summedSeq = 0, h.node.Mempool().Len(), q.poolSeq
-	for id := range h.node.Mempool().Held() {
+	for id := range h.node.Mempool().AllIDs() {
 		q.poolSum += binary.LittleEndian.Uint64(id[:])
 	}
 }

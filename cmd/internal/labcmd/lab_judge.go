@@ -133,7 +133,7 @@ func verdictReason(r *judge.Report) string {
 }
 
 func writeReport(w io.Writer, r *judge.Report) {
-	brief := r.Brief()
+	brief := r.Summarise()
 	for _, c := range brief.Checks {
 		line := ""
 		if c.Line > 0 {

@@ -33,7 +33,7 @@ func (b *burial) update(n *node.Node, left withheld) {
 	}
 	if gap { // any payment may be new, and the tip may contain one
 		clear(b.waiting)
-		for id := range n.Mempool().Held() {
+		for id := range n.Mempool().AllIDs() {
 			b.accept(id)
 		}
 		b.confirmedAt(n.Best().Height)
@@ -70,7 +70,7 @@ func (b *burial) accept(id chain.Hash) {
 // idle returns the payments in the mempool that cause no blocks, as of the last update.
 func (b *burial) idle(n *node.Node) idSet {
 	ids := idSet{}
-	for id := range n.Mempool().Held() {
+	for id := range n.Mempool().AllIDs() {
 		if !b.waiting[id] {
 			ids[id] = true
 		}
