@@ -90,7 +90,7 @@ func (nb nodeBackend) SubmitHeader(ctx context.Context, h chain.Header) error {
 		return err
 	}
 	out, err := nb.d.callNodeInLoop(ctx, func(t eventloop.Turn) (node.Outcome, error) {
-		return t.Player().Headers(t.Now(), node.Self, []chain.Header{h})
+		return t.Behaviour().Headers(t.Now(), node.Self, []chain.Header{h})
 	})
 	return cmp.Or(err, out.Why)
 }

@@ -8,12 +8,12 @@ import (
 
 // Logs enables and disables categories of debug messages in the log.
 type Logs interface {
-	Logged() map[string]bool
-	SetLogged(part string, on bool) error
+	DebugLogs() map[string]bool
+	SetDebugLog(part string, on bool) error
 }
 
 func (c controlBackend) SavePool(ctx context.Context) (path string, err error) {
-	return c.d.cfg.Place, c.d.saver.Save(ctx)
+	return c.d.cfg.DataDir, c.d.saver.Save(ctx)
 }
 
 func (c controlBackend) Refuses() error {
@@ -30,16 +30,16 @@ func (c controlBackend) FlushStats() rpc.Due {
 
 func (c controlBackend) DiskBytes() int64 { return c.d.disk.Size() }
 
-func (c controlBackend) Logged() map[string]bool {
+func (c controlBackend) DebugLogs() map[string]bool {
 	if c.d.cfg.Logs == nil {
 		return map[string]bool{}
 	}
-	return c.d.cfg.Logs.Logged()
+	return c.d.cfg.Logs.DebugLogs()
 }
 
-func (c controlBackend) SetLogged(part string, on bool) error {
+func (c controlBackend) SetDebugLog(part string, on bool) error {
 	if c.d.cfg.Logs == nil {
 		return rpc.Errorf(rpc.Misc, "this node's log cannot be changed while it runs: restart it with --log-level")
 	}
-	return c.d.cfg.Logs.SetLogged(part, on)
+	return c.d.cfg.Logs.SetDebugLog(part, on)
 }

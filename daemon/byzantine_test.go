@@ -57,7 +57,7 @@ func TestWithheldBlockIsFetchedOnceByzantineNodeAnswers(t *testing.T) {
 		crook := &withholder{late: chain.Time(late.Milliseconds())}
 		honest := v.join(nil)
 		a := v.join(func(cfg daemon.Config) daemon.Config {
-			cfg.Player = func(n *node.Node) node.Behaviour {
+			cfg.Behaviour = func(n *node.Node) node.Behaviour {
 				crook.Node = n
 				return crook
 			}

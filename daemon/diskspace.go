@@ -7,10 +7,10 @@ package daemon
 // diskFullError returns an error if the disk is too full to accept blocks or payments. It checks the disk on each call,
 // because other programs can fill the disk in less than a second.
 func (d *Daemon) diskFullError() error {
-	if d.cfg.Room == nil {
+	if d.cfg.CheckDiskSpace == nil {
 		return nil
 	}
-	return d.cfg.Room()
+	return d.cfg.CheckDiskSpace()
 }
 
 // watchDisk reports whether the disk is nearly full, and logs a message if that has changed.

@@ -34,7 +34,7 @@ func TestNodeWaitsForDiskSpace(t *testing.T) {
 	p := chain.Regtest()
 	var d disk
 	cfg := config(t, p)
-	cfg.Room = d.room
+	cfg.CheckDiskSpace = d.room
 	a, b := startPair(t, cfg)
 	kept := pay(p, 0, 1000, 1)
 	a.submit(kept)

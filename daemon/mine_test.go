@@ -45,7 +45,7 @@ func (r *templateRecorder) templates() int {
 // watched makes a node's Behaviour record its templates.
 func watched(cfg daemon.Config) (*templateRecorder, daemon.Config) {
 	w := &templateRecorder{txs: map[chain.Hash]bool{}}
-	cfg.Player = func(n *node.Node) node.Behaviour {
+	cfg.Behaviour = func(n *node.Node) node.Behaviour {
 		w.Behaviour = n
 		return w
 	}
@@ -159,7 +159,7 @@ func (r rejectingBehaviour) Block(now chain.Time, from node.Peer, bs ...chain.Ch
 func TestNodeReportsRejectionOfBlockItMined(t *testing.T) {
 	p := quick(t)
 	cfg := config(t, p)
-	cfg.Player = func(n *node.Node) node.Behaviour { return rejectingBehaviour{n} }
+	cfg.Behaviour = func(n *node.Node) node.Behaviour { return rejectingBehaviour{n} }
 	a := startWith(t, cfg)
 	if _, err := a.Node.Generate(t.Context(), 1, chaintest.Address(1), 0); !errors.Is(err, node.ErrFull) {
 		t.Errorf("got error %v, want %v", err, node.ErrFull)

@@ -26,7 +26,7 @@ func (d *Daemon) callNodeInLoop(ctx context.Context, f func(eventloop.Turn) (nod
 	return out, nil
 }
 
-// Act runs f in the event loop. f may change the Byzantine behaviour of the node.Behaviour that Config.Player returned.
+// Act runs f in the event loop. f may change the Byzantine node.Behaviour that Config.Behaviour returned.
 // The miner then gets a new template, because the previous one was built with the old behaviour.
 func (d *Daemon) Act(f func(now chain.Time) (node.Outcome, error)) error {
 	_, err := d.callNodeInLoop(d.life, func(t eventloop.Turn) (node.Outcome, error) { return f(t.Now()) })

@@ -72,7 +72,7 @@ func TestFormerBestBranchIsReportedAsConnected(t *testing.T) {
 func TestSaveMempoolWritesToDiskBeforeReturning(t *testing.T) {
 	p := chain.Regtest()
 	cfg := config(t, p)
-	cfg.Place = "/somewhere"
+	cfg.DataDir = "/somewhere"
 	a := startWith(t, cfg)
 	a.submit(pay(p, 0, 1000, 1))
 	if _, err := cfg.Store.ReadFile(store.MempoolFile); !errors.Is(err, fs.ErrNotExist) {

@@ -100,7 +100,7 @@ func TestFailureInByzantineBehaviourCodeStopsNode(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			a := start(t, p)
 			cfg := config(t, p, a)
-			cfg.Player = func(n *node.Node) node.Behaviour {
+			cfg.Behaviour = func(n *node.Node) node.Behaviour {
 				flaw.Behaviour = n
 				return flaw
 			}

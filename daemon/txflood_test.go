@@ -35,7 +35,7 @@ func TestOrphanTransactionFloodDoesNotBlockValidPayments(t *testing.T) {
 	})
 	var seen atomic.Int64
 	cfg := config(t, p, bent)
-	cfg.Player = func(n *node.Node) node.Behaviour { return &signatureCounter{Node: n, signatures: &seen} }
+	cfg.Behaviour = func(n *node.Node) node.Behaviour { return &signatureCounter{Node: n, signatures: &seen} }
 	victim := startWith(t, cfg)
 	until(t, "it looked at the pool", func() bool { return crook.count(node.WantPoolTxs) > 0 && seen.Load() > 1000 })
 	honest := start(t, p, victim)

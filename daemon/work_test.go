@@ -48,7 +48,7 @@ func TestBlockTemplateNeedsRewardAddressExceptOverStratum(t *testing.T) {
 	cfg := config(t, chain.Regtest())
 	cfg.HasPay = false
 	a := startWith(t, cfg)
-	if a.Backend.Work {
+	if a.Backend.HasPayout {
 		t.Error("RPC provided a template")
 	}
 	if b, err := a.Daemon.Work().Template(context.Background()); err != nil || b.Coinbase.Height != 1 {

@@ -42,7 +42,7 @@ func TestByzantineNodeCanForgeCensorAndWithholdMessages(t *testing.T) {
 	crook := &traitor{}
 	b := newHarness(t, func(c *netsync.Config) {
 		crook.Node = c.Node
-		c.Player = crook
+		c.Behaviour = crook
 	})
 	for range b.p.Maturity {
 		b.mineOn(b.n.Best(), 0)

@@ -204,7 +204,7 @@ func (n *Node) startDaemon() error {
 		cfg := daemon.Config{
 			Params: n.params, Store: blocks, Pay: chain.Prefunded()[0], HasPay: true, Version: n.cfg.Version,
 			Network: p2p.Config{Key: key, Listen: []string{n.listen}, Agent: "cairn/" + n.cfg.Version, Logger: n.cfg.Logger},
-			Logger:  n.cfg.Logger, Place: n.cfg.Dir, Clock: n.now, Stop: n.end,
+			Logger:  n.cfg.Logger, DataDir: n.cfg.Dir, Clock: n.now, Stop: n.end,
 			AutoMine: n.cfg.AutoMine, BlockTime: n.cfg.BlockTime, Open: openNetwork,
 		}
 		if n.note != nil {
@@ -254,7 +254,7 @@ func (n *Node) now() time.Time { return time.Now().Add(time.Duration(n.ahead.Loa
 
 func (n *Node) backend() rpc.Backend {
 	b := n.daemon.Backend()
-	b.Trial = n
+	b.TestControl = n
 	return b
 }
 

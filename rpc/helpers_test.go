@@ -160,7 +160,7 @@ func (f *fakeNode) backend() Backend {
 	if f.work != nil {
 		n = f.work
 	}
-	return Backend{Params: f.p, Open: f.open, Node: n, Network: fakeNetwork{f}, Control: fakeControl{f}, Work: f.work != nil}
+	return Backend{Params: f.p, Open: f.open, Node: n, Network: fakeNetwork{f}, Control: fakeControl{f}, HasPayout: f.work != nil}
 }
 
 // fakeNetwork and fakeControl are a fakeNode with the ReportingTo of these parts.
@@ -726,9 +726,9 @@ func (f *fakeNode) Refuses() error   { return f.refuses }
 func (f *fakeNode) DiskBytes() int64 { return 1 << 20 }
 func (f *fakeNode) FlushStats() Due  { return Due{Blocks: 3, Bytes: 4096} }
 
-func (f *fakeNode) Logged() map[string]bool { return maps.Clone(f.logged) }
+func (f *fakeNode) DebugLogs() map[string]bool { return maps.Clone(f.logged) }
 
-func (f *fakeNode) SetLogged(part string, on bool) error {
+func (f *fakeNode) SetDebugLog(part string, on bool) error {
 	f.logged[part] = on
 	return nil
 }

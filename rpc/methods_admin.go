@@ -104,7 +104,7 @@ func (ac *activeCalls) list() []ActiveCall {
 }
 
 func logging(c *call) (map[string]bool, error) {
-	known := c.Control.Logged()
+	known := c.Control.DebugLogs()
 	on, err := parts(known, argOr(c, 0, []string(nil)))
 	if err != nil {
 		return nil, err
@@ -114,11 +114,11 @@ func logging(c *call) (map[string]bool, error) {
 		return nil, err
 	}
 	for i, p := range slices.Concat(on, off) {
-		if err := c.Control.SetLogged(p, i < len(on)); err != nil {
+		if err := c.Control.SetDebugLog(p, i < len(on)); err != nil {
 			return nil, err
 		}
 	}
-	return c.Control.Logged(), nil
+	return c.Control.DebugLogs(), nil
 }
 
 // parts returns the parts of the program whose names are in words. The words "all" and "1" select every part.

@@ -27,10 +27,10 @@ func regtestMethods() []method {
 // TestControl.
 func onTestNode[T any](name, doc string, run func(*call, TestControl) (T, error), params ...param) method {
 	m := blocking(define(name, doc, func(c *call) (result T, err error) {
-		if c.Trial == nil {
+		if c.TestControl == nil {
 			return result, Errorf(Misc, "%s requires a node started by `cairn regtest`", name)
 		}
-		return run(c, c.Trial)
+		return run(c, c.TestControl)
 	}, params...))
 	m.restarts = true
 	return m

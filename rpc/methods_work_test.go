@@ -217,7 +217,7 @@ func TestSubmitBlockWorksOnNodeWithoutBlockTemplates(t *testing.T) {
 	w, s := serveMiningNode(t)
 	b, raw := solve(t, new(get[BlockTemplate](t, s, "getblocktemplate")))
 	without := w.backend()
-	without.Work = false
+	without.HasPayout = false
 	s.setBackend(without)
 	for what, bad := range map[string]string{"no hex": "xyz", "no block": "00", "a long block": raw + "00"} {
 		equal(t, what, get[string](t, s, "submitblock", bad), "malformed")

@@ -72,7 +72,7 @@ func withAuthorization(ctx context.Context) context.Context {
 func (s *Server) serveCalls(w http.ResponseWriter, r *http.Request) {
 	s.active.Add(1)
 	defer s.active.Add(-1)
-	long := r.URL.Path == longPath && s.backend.Load().Work
+	long := r.URL.Path == longPath && s.backend.Load().HasPayout
 	if r.URL.Path != "/" && !strings.HasPrefix(r.URL.Path, walletPath) && !long {
 		refuse(w, http.StatusNotFound, "Unknown path: send calls to /.")
 		return

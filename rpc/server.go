@@ -186,7 +186,7 @@ func newServer(cfg Config, b Backend, listener net.Listener) *Server {
 func (s *Server) setBackend(b Backend) {
 	b.running, b.txCounts, b.bodies, b.log = s.running, new(txCounts), new(bodyCache), s.log
 	b.suggest, b.balances = s.cfg.Suggest, s.cfg.Balances
-	if b.Work {
+	if b.HasPayout {
 		b.workCache = newWorkCache(b.Params, b.Node)
 	}
 	b.used, b.replaced = context.WithCancel(context.Background())

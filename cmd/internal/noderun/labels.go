@@ -16,7 +16,7 @@ import (
 // need not exist yet, and the names of the user's other nodes for their wallets.
 func setLabels(cfg *daemon.Config, labels []Label, own string) {
 	cfg.Labels = map[string]string{}
-	book := &addressBook{params: cfg.Params, dir: cfg.Place, labels: map[string]rpc.Label{}}
+	book := &addressBook{params: cfg.Params, dir: cfg.DataDir, labels: map[string]rpc.Label{}}
 	for _, l := range labels {
 		if l.Wallet != "" {
 			book.wallets = append(book.wallets, &labelledWallet{name: l.Name, file: &userWallet{path: l.Wallet, network: cfg.Params.Name}})

@@ -55,8 +55,8 @@ func redirectStandardLog(to *slog.Logger) {
 	log.SetOutput(slog.NewLogLogger(to.Handler(), slog.LevelDebug).Writer())
 }
 
-// Logged reports for each log category whether its debug messages are enabled.
-func (l *Logs) Logged() map[string]bool {
+// DebugLogs reports for each log category whether its debug messages are enabled.
+func (l *Logs) DebugLogs() map[string]bool {
 	on := map[string]bool{}
 	for part, level := range l.parts {
 		on[part] = level.Level() <= slog.LevelDebug
@@ -64,8 +64,8 @@ func (l *Logs) Logged() map[string]bool {
 	return on
 }
 
-// SetLogged enables or disables the debug messages of a log category.
-func (l *Logs) SetLogged(part string, on bool) error {
+// SetDebugLog enables or disables the debug messages of a log category.
+func (l *Logs) SetDebugLog(part string, on bool) error {
 	level, ok := l.parts[part]
 	switch {
 	case !ok:

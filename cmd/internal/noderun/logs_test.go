@@ -17,12 +17,12 @@ func TestLogLevelsCanBeSetPerComponent(t *testing.T) {
 	l, out := bufferedLogs(slog.LevelInfo, false)
 	net := l.logger(logP2P).With("peer", "x").WithGroup("of")
 	net.Debug("unheard")
-	if err := l.SetLogged(logP2P, true); err != nil {
+	if err := l.SetDebugLog(logP2P, true); err != nil {
 		t.Fatal(err)
 	}
 	net.Debug("heard", "what", 1)
 	l.logger(logNode).Debug("unheard as well")
-	if err := l.SetLogged(logP2P, false); err != nil {
+	if err := l.SetDebugLog(logP2P, false); err != nil {
 		t.Fatal(err)
 	}
 	net.Debug("unheard again")
@@ -31,10 +31,10 @@ func TestLogLevelsCanBeSetPerComponent(t *testing.T) {
 	if strings.Contains(got, "unheard") || !strings.Contains(got, "msg=heard peer=x of.what=1") || !strings.Contains(got, "said") {
 		t.Errorf("the log says %q", got)
 	}
-	if on := l.Logged(); on[logP2P] || len(on) != 4 {
+	if on := l.DebugLogs(); on[logP2P] || len(on) != 4 {
 		t.Errorf("logged: %v", on)
 	}
-	if err := l.SetLogged("gossip", true); err == nil {
+	if err := l.SetDebugLog("gossip", true); err == nil {
 		t.Error("a part that is none was set")
 	}
 }

@@ -43,11 +43,11 @@ type Config struct {
 	Log     *slog.Logger
 	Changed chan struct{} // receives a signal when the members may have changed
 
-	AwaitNetwork func() bool // waits until Network may be called, and reports whether the node is still running
-	Network      func() *p2p.Network
-	Blame        func(node.Peer, error) // records that a peer has violated the protocol
-	HashRate     func() *uint64         // returns the rate that the node states to others, or nil
-	Room         func() error           // returns an error if the disk is too full
+	AwaitNetwork   func() bool // waits until Network may be called, and reports whether the node is still running
+	Network        func() *p2p.Network
+	Blame          func(node.Peer, error) // records that a peer has violated the protocol
+	HashRate       func() *uint64         // returns the rate that the node states to others, or nil
+	CheckDiskSpace func() error           // returns an error if the disk is too full
 
 	Folders func() *neighbour.List // returns the user's other nodes; nil if the node must not know them
 }
@@ -176,7 +176,7 @@ func (k *Keeper) Dismiss(selected func(*census.Member) bool) (names []string, er
 // Tick publishes the node's card and saves the census, if either is due. A crash loses the changes since the last call.
 func (k *Keeper) Tick() {
 	k.restate()
-	if k.cfg.Room() != nil {
+	if k.cfg.CheckDiskSpace() != nil {
 		return
 	}
 	var raw []byte
@@ -197,7 +197,7 @@ func (k *Keeper) restate() {
 // Close saves the census, once the event loop has ended.
 func (k *Keeper) Close() {
 	k.closing.Do(func() {
-		if k.cfg.Room() != nil {
+		if k.cfg.CheckDiskSpace() != nil {
 			return
 		}
 		k.cfg.Loop.LookAfterStop(func(v eventloop.View) {

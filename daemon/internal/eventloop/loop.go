@@ -25,13 +25,13 @@ type Recorder interface {
 
 // Config configures a Loop. All fields are required.
 type Config struct {
-	Store     Store
-	Clock     func() time.Time
-	Room      func() error          // returns an error if the disk is too full for a commit
-	Closing   <-chan struct{}       // once closed, ends a long reorganisation, and a commit that waits for disk space
-	Committed func(began time.Time) // called after each commit
-	Record    Recorder
-	Log       *slog.Logger
+	Store          Store
+	Clock          func() time.Time
+	CheckDiskSpace func() error          // returns an error if the disk is too full for a commit
+	Closing        <-chan struct{}       // once closed, ends a long reorganisation, and a commit that waits for disk space
+	Committed      func(began time.Time) // called after each commit
+	Record         Recorder
+	Log            *slog.Logger
 }
 
 // Loop is the event loop. Its methods are safe for concurrent use, once Open has returned.

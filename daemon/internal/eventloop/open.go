@@ -8,9 +8,9 @@ import (
 
 // Machines describes the state machines that a Loop owns.
 type Machines struct {
-	Node   node.Config                     // without Store and Interrupted
-	Sync   netsync.Config                  // without Node and Player
-	Player func(*node.Node) node.Behaviour // wraps the node to simulate Byzantine behaviour; nil for an honest node
+	Node      node.Config                     // without Store and Interrupted
+	Sync      netsync.Config                  // without Node and Behaviour
+	Behaviour func(*node.Node) node.Behaviour // wraps the node to simulate Byzantine behaviour; nil for an honest node
 
 	// Restore loads the rest of the last run's state. It is called before the player and the sync protocol exist.
 	Restore func(Turn) error
@@ -37,10 +37,10 @@ func (l *Loop) Open(m Machines) (err error) {
 		return err
 	}
 	l.player, l.checkpoint = l.node, m.Checkpoint
-	if m.Player != nil {
-		l.player = m.Player(l.node)
+	if m.Behaviour != nil {
+		l.player = m.Behaviour(l.node)
 	}
-	m.Sync.Node, m.Sync.Player = l.node, l.player
+	m.Sync.Node, m.Sync.Behaviour = l.node, l.player
 	l.sync = netsync.New(m.Sync)
 	return nil
 }

@@ -109,7 +109,7 @@ func (s *loopStore) writeWhenDiskHasRoom(write func() error) error {
 			case <-s.loop.cfg.Closing:
 				return ErrStopped
 			case <-retry.C:
-				err = s.loop.cfg.Room()
+				err = s.loop.cfg.CheckDiskSpace()
 			}
 		}
 	}

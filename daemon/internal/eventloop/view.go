@@ -62,8 +62,8 @@ func (t Turn) View() View { return t.view }
 // resulting actions, as the daemon's callNodeInLoop does. Otherwise, peers and the miner never learn of the change.
 func (t Turn) Node() *node.Node { return t.loop.node }
 
-// Player returns the node, or its wrapper that simulates Byzantine behaviour.
-func (t Turn) Player() node.Behaviour { return t.loop.player }
+// Behaviour returns the node, or its wrapper that simulates Byzantine behaviour.
+func (t Turn) Behaviour() node.Behaviour { return t.loop.player }
 
 // Sync returns the sync protocol.
 func (t Turn) Sync() *netsync.Machine { return t.loop.sync }
