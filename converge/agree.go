@@ -139,8 +139,8 @@ func (w Who) requiredNodeCount(n int) int {
 	return int(w)
 }
 
-// Verdict is the result of Agreed: whether enough nodes have reached a depth.
-type Verdict struct {
+// Count is the result of Agreed: whether enough nodes have reached a depth.
+type Count struct {
 	Yes   bool     `json:"agreed"`
 	Have  int      `json:"have"`  // number of nodes that have reached the depth given to Agreed
 	Need  int      `json:"need"`  // number of nodes that must have reached the depth given to Agreed
@@ -150,8 +150,8 @@ type Verdict struct {
 
 // Agreed reports whether enough nodes have reached the depth n. The last argument says how many nodes are enough. A
 // node does not count as having reached n if its depth is unknown or its claim about its tip is too old.
-func Agreed(rows []Row, n int64, who Who) Verdict {
-	v := Verdict{Need: who.requiredNodeCount(len(rows)), Nodes: names(rows), Note: note(rows)}
+func Agreed(rows []Row, n int64, who Who) Count {
+	v := Count{Need: who.requiredNodeCount(len(rows)), Nodes: names(rows), Note: note(rows)}
 	for _, r := range rows {
 		if r.depthIfClaimFresh().Reaches(n) {
 			v.Have++

@@ -30,7 +30,7 @@ func (d *Daemon) initAdmissionQueues() {
 
 // GossipTx checks a transaction that a peer published by gossip, and passes it to the node: it waits until
 // admitPeerPayments has done both for a whole group. During the initial sync, GossipTx ignores all transactions.
-func (d *Daemon) GossipTx(ctx context.Context, from node.Peer, tx *chain.Tx) node.Verdict {
+func (d *Daemon) GossipTx(ctx context.Context, from node.Peer, tx *chain.Tx) node.Disposition {
 	if d.initialSync.Load() {
 		return node.Ignore
 	}
@@ -38,7 +38,7 @@ func (d *Daemon) GossipTx(ctx context.Context, from node.Peer, tx *chain.Tx) nod
 	if err != nil {
 		return node.Ignore
 	}
-	return d.recordGossipVerdict("transaction", tx.ID(), from, results[0].out)
+	return d.recordGossipDisposition("transaction", tx.ID(), from, results[0].out)
 }
 
 // setInitialSync records whether the initial sync is running. When it ends, the node requests the transactions that
@@ -63,7 +63,7 @@ func (nb nodeBackend) SubmitTxs(ctx context.Context, txs []*chain.Tx) []error {
 	errs := make([]error, len(txs))
 	var ofAccepted, ofRefused []netsync.Action
 	for i, r := range results {
-		if r.out.Verdict == node.Accept {
+		if r.out.Disposition == node.Accept {
 			nb.d.cfg.Record.Ack(r.tx.ID())
 			ofAccepted = append(ofAccepted, r.actions...)
 		} else {
@@ -94,8 +94,8 @@ func (d *Daemon) admitPeerPayments(ctx context.Context, members []*admission) er
 	return nil
 }
 
-// admitOwnPayments processes a group of the user's own payments. A payment's verdict is node.Accept only if it is on
-// disk.
+// admitOwnPayments processes a group of the user's own payments. A payment's disposition is node.Accept only if it is
+// on disk.
 func (d *Daemon) admitOwnPayments(ctx context.Context, members []*admission) error {
 	results, height, err := d.admitPaymentGroup(ctx, members)
 	if err != nil {
@@ -103,7 +103,7 @@ func (d *Daemon) admitOwnPayments(ctx context.Context, members []*admission) err
 	}
 	for i, r := range results {
 		if d.mayEnterMempoolLater(r) { // the node retries the payment, so the user need not
-			results[i].out = node.Outcome{Verdict: node.Accept}
+			results[i].out = node.Outcome{Disposition: node.Accept}
 		}
 	}
 	d.saveAccepted(results, height)
@@ -127,14 +127,14 @@ func (d *Daemon) saveAccepted(results []admitted, height uint64) {
 	var accepted []*admitted
 	var txs []chain.CheckedTx
 	for i, r := range results {
-		if r.out.Verdict == node.Accept {
+		if r.out.Disposition == node.Accept {
 			accepted = append(accepted, &results[i])
 			txs = append(txs, r.tx)
 		}
 	}
 	saved, err := d.saver.SaveOwnPayments(txs, height)
 	for _, unsaved := range accepted[saved:] {
-		*unsaved = admitted{out: node.Outcome{Verdict: node.Ignore, Why: err}}
+		*unsaved = admitted{out: node.Outcome{Disposition: node.Ignore, Why: err}}
 	}
 }
 
@@ -173,7 +173,7 @@ func (d *Daemon) admitPaymentGroup(ctx context.Context, members []*admission) (r
 }
 
 // checkPaymentsStateless checks the payments of a group against the rules that do not depend on the chain. For a valid
-// payment, the result's out.Why is nil, and admitPayment sets the verdict later.
+// payment, the result's out.Why is nil, and admitPayment sets the disposition later.
 func (d *Daemon) checkPaymentsStateless(members []*admission) []admitted {
 	var txs []*chain.Tx
 	for _, a := range members {
@@ -200,12 +200,12 @@ func (d *Daemon) admitPayment(t eventloop.Turn, from node.Peer, r *admitted) (er
 		r.out, r.actions, err = t.Sync().JudgeTx(t.Now(), from, r.tx)
 	}
 	r.actions = d.startActions(t.View(), r.actions)
-	if from != node.Self || r.out.Verdict == node.Accept {
+	if from != node.Self || r.out.Disposition == node.Accept {
 		return err
 	}
 	// The mempool has refused a payment of our user, but the node may have it already.
 	if t.Node().Mempool().Has(r.tx.ID()) { // the user repeats a payment, or submits one that a peer has sent
-		r.out = node.Outcome{Verdict: node.Accept}
+		r.out = node.Outcome{Disposition: node.Accept}
 	} else {
 		_, r.kept = t.Node().OwnTx(r.tx.ID())
 	}

@@ -30,7 +30,7 @@ func TestIncompleteCompactBlockCausesOneRequestToPeer(t *testing.T) {
 		brief   *chain.CompactBlock
 		answer  *chain.Announcement // nil means no answer
 		fault   error
-		verdict node.Verdict
+		verdict node.Disposition
 		follows bool // the whole block is fetched
 	}{
 		"true":                           {secret.Announce().Brief(1), secret.Announce(), nil, node.Accept, true},
@@ -118,7 +118,7 @@ func TestCompactBlockArrivingAfterFullBlockIsRelayedOnce(t *testing.T) {
 	for _, c := range []struct {
 		name  string
 		brief *chain.CompactBlock
-		want  node.Verdict
+		want  node.Disposition
 	}{
 		{"forged", forged, node.Reject},
 		{"true", found.Announce().Brief(1), node.Accept},

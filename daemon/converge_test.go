@@ -184,29 +184,29 @@ func TestDepthSkipsAncestorSearchWithoutFork(t *testing.T) {
 // deaf is a Handler that ignores all gossip.
 type deaf struct{ p2p.Handler }
 
-func (deaf) GossipTx(context.Context, node.Peer, *chain.Tx) node.Verdict { return node.Ignore }
-func (deaf) GossipBlock(context.Context, node.Peer, *chain.CompactBlock) node.Verdict {
+func (deaf) GossipTx(context.Context, node.Peer, *chain.Tx) node.Disposition { return node.Ignore }
+func (deaf) GossipBlock(context.Context, node.Peer, *chain.CompactBlock) node.Disposition {
 	return node.Ignore
 }
 
-func (deaf) GossipTip(context.Context, node.Peer, node.TipClaim, []byte) node.Verdict {
+func (deaf) GossipTip(context.Context, node.Peer, node.TipClaim, []byte) node.Disposition {
 	return node.Ignore
 }
-func (deaf) GossipReport(context.Context, node.Peer, []byte) node.Verdict { return node.Ignore }
-func (deaf) GossipVotes(context.Context, node.Peer, []byte) node.Verdict  { return node.Ignore }
+func (deaf) GossipReport(context.Context, node.Peer, []byte) node.Disposition { return node.Ignore }
+func (deaf) GossipVotes(context.Context, node.Peer, []byte) node.Disposition  { return node.Ignore }
 
 // observer is a peer that is connected, but sends and answers nothing.
 type observer struct{ deaf }
 
-func (observer) Joined(node.Peer)                        {}
-func (observer) Settled(node.Peer)                       {}
-func (observer) Left(node.Peer, bool)                    {}
-func (observer) Goodbye(node.TipClaim, []byte)           {}
-func (observer) SwitchingOff(node.Peer)                  {}
-func (observer) Banned(node.Peer, string, time.Duration) {}
-func (observer) Reports(context.Context) ([]byte, error) { return nil, nil }
-func (observer) Offers(node.Peer, []byte) node.Verdict   { return node.Ignore }
-func (observer) Missed(node.Peer)                        {}
+func (observer) Joined(node.Peer)                          {}
+func (observer) Settled(node.Peer)                         {}
+func (observer) Left(node.Peer, bool)                      {}
+func (observer) Goodbye(node.TipClaim, []byte)             {}
+func (observer) SwitchingOff(node.Peer)                    {}
+func (observer) Banned(node.Peer, string, time.Duration)   {}
+func (observer) Reports(context.Context) ([]byte, error)   { return nil, nil }
+func (observer) Offers(node.Peer, []byte) node.Disposition { return node.Ignore }
+func (observer) Missed(node.Peer)                          {}
 func (observer) Answer(context.Context, node.Peer, node.Request) (node.Answer, error) {
 	return node.Answer{}, errors.New("only watching")
 }

@@ -28,10 +28,10 @@ func (d *Daemon) saveFinalHeight(s *finality.Status, saved *uint64) {
 }
 
 // GossipVotes processes a proposal or vote from a peer.
-func (d *Daemon) GossipVotes(ctx context.Context, from node.Peer, raw []byte) node.Verdict {
+func (d *Daemon) GossipVotes(ctx context.Context, from node.Peer, raw []byte) node.Disposition {
 	votes, err := d.committee.Decode(raw)
 	if err != nil {
-		return d.metrics.CountVerdict("votes", netsync.Refusal(err))
+		return d.metrics.CountDisposition("votes", netsync.Refusal(err))
 	}
 	_, v := d.validateGossip(ctx, "votes", chain.SumHash(raw), from,
 		func(t eventloop.Turn, msg *netsync.Message) ([]netsync.Action, error) {

@@ -62,14 +62,14 @@ func only(f answerFunc, wants ...node.Want) answerFunc {
 	}
 }
 
-func (l *liar) GossipTx(ctx context.Context, from node.Peer, tx *chain.Tx) node.Verdict {
+func (l *liar) GossipTx(ctx context.Context, from node.Peer, tx *chain.Tx) node.Disposition {
 	if l.deafTx {
 		return node.Ignore
 	}
 	return l.Handler.GossipTx(ctx, from, tx)
 }
 
-func (l *liar) GossipTip(ctx context.Context, from node.Peer, c node.TipClaim, sig []byte) node.Verdict {
+func (l *liar) GossipTip(ctx context.Context, from node.Peer, c node.TipClaim, sig []byte) node.Disposition {
 	if l.deafTip {
 		return node.Ignore
 	}

@@ -151,7 +151,7 @@ type rejectingBehaviour struct{ node.Behaviour }
 
 func (r rejectingBehaviour) Block(now chain.Time, from node.Peer, bs ...chain.CheckedBlock) (node.Outcome, error) {
 	if from == node.Self {
-		return node.Outcome{Verdict: node.Ignore, Why: node.ErrFull}, nil
+		return node.Outcome{Disposition: node.Ignore, Why: node.ErrFull}, nil
 	}
 	return r.Behaviour.Block(now, from, bs...)
 }

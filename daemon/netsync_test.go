@@ -28,8 +28,8 @@ func TestTimelineRecordsArrivalsWithinStepOfEventLoop(t *testing.T) {
 		want   chain.Time
 	}{
 		"downloaded":            {netsync.Received{Blocks: []chain.CheckedBlock{block}}, testTime},
-		"gossiped":              {netsync.Judged{Message: gossip, Outcome: node.Outcome{Verdict: node.Accept}}, testTime},
-		"gossiped and rejected": {netsync.Judged{Message: gossip, Outcome: node.Outcome{Verdict: node.Reject}}, 0},
+		"gossiped":              {netsync.Judged{Message: gossip, Outcome: node.Outcome{Disposition: node.Accept}}, testTime},
+		"gossiped and rejected": {netsync.Judged{Message: gossip, Outcome: node.Outcome{Disposition: node.Reject}}, 0},
 	} {
 		d := &Daemon{timeline: timeline.New(p, nil)}
 		if err := loop.Look(func(v eventloop.View) { d.startActions(v, []netsync.Action{c.action}) }); err != nil {

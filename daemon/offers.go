@@ -37,7 +37,7 @@ func (d *Daemon) sendOffersTo(p node.Peer) {
 }
 
 // Offers implements p2p.Handler.
-func (d *Daemon) Offers(from node.Peer, raw []byte) node.Verdict {
+func (d *Daemon) Offers(from node.Peer, raw []byte) node.Disposition {
 	switch {
 	case !d.waitForNetwork():
 		return node.Ignore

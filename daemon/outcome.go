@@ -13,14 +13,14 @@ import (
 // actions.
 func (d *Daemon) callNodeInLoop(ctx context.Context, f func(eventloop.Turn) (node.Outcome, error)) (out node.Outcome, err error) {
 	if err := d.diskFullError(); err != nil {
-		return node.Outcome{Verdict: node.Ignore, Why: err}, err
+		return node.Outcome{Disposition: node.Ignore, Why: err}, err
 	}
 	remaining, err := d.callInLoop(ctx, func(t eventloop.Turn) (actions []netsync.Action, err error) {
 		out, actions, err = t.Sync().Do(t.Now(), func(node.Behaviour, chain.Time) (node.Outcome, error) { return f(t) })
 		return actions, err
 	})
 	if err != nil {
-		return node.Outcome{Verdict: node.Ignore, Why: err}, err
+		return node.Outcome{Disposition: node.Ignore, Why: err}, err
 	}
 	d.finishActions(remaining)
 	return out, nil

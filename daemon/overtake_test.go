@@ -18,7 +18,9 @@ import (
 // reportLoser receives no reports by gossip, as on a link whose mesh does not exist yet.
 type reportLoser struct{ *daemon.Daemon }
 
-func (reportLoser) GossipReport(context.Context, node.Peer, []byte) node.Verdict { return node.Ignore }
+func (reportLoser) GossipReport(context.Context, node.Peer, []byte) node.Disposition {
+	return node.Ignore
+}
 
 func (v *virtual) joinLosingReports() *testNode {
 	return v.join(func(cfg daemon.Config) daemon.Config {

@@ -83,7 +83,7 @@ type observedHandler struct {
 	mute bool
 }
 
-func (h observedHandler) GossipTx(ctx context.Context, from node.Peer, tx *chain.Tx) node.Verdict {
+func (h observedHandler) GossipTx(ctx context.Context, from node.Peer, tx *chain.Tx) node.Disposition {
 	if h.mute {
 		return node.Ignore
 	}

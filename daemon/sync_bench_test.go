@@ -688,7 +688,7 @@ func giveAll(b *testing.B, p *chain.Params, n *node.Node, now chain.Time, blocks
 	b.Helper()
 	start := time.Now()
 	for _, block := range blocks {
-		if out, err := n.Block(now, "somebody", checkOnAllCores(b, p, block)); err != nil || out.Verdict != node.Accept {
+		if out, err := n.Block(now, "somebody", checkOnAllCores(b, p, block)); err != nil || out.Disposition != node.Accept {
 			b.Fatal(out.Why, err)
 		}
 	}

@@ -120,7 +120,7 @@ type gossipRelay struct {
 	heard chan time.Time
 }
 
-func (r gossipRelay) GossipBlock(context.Context, node.Peer, *chain.CompactBlock) node.Verdict {
+func (r gossipRelay) GossipBlock(context.Context, node.Peer, *chain.CompactBlock) node.Disposition {
 	r.heard <- time.Now()
 	return node.Accept
 }
@@ -137,11 +137,11 @@ func (r gossipRelay) wait(t *testing.T) time.Time {
 	}
 }
 
-func (gossipRelay) GossipTx(context.Context, node.Peer, *chain.Tx) node.Verdict {
+func (gossipRelay) GossipTx(context.Context, node.Peer, *chain.Tx) node.Disposition {
 	return node.Accept
 }
 
-func (gossipRelay) GossipTip(context.Context, node.Peer, node.TipClaim, []byte) node.Verdict {
+func (gossipRelay) GossipTip(context.Context, node.Peer, node.TipClaim, []byte) node.Disposition {
 	return node.Accept
 }
 

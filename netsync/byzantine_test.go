@@ -59,22 +59,22 @@ func TestByzantineNodeCanForgeCensorAndWithholdMessages(t *testing.T) {
 	tx := chaintest.CheckTx(b.p, chaintest.Pay(b.p, chaintest.Funds(b.p, 0), chaintest.Key(0), 1000))
 	out, actions, err := b.m.SubmitTx(b.now, tx)
 	b.do(actions, err)
-	if out.Verdict != node.Accept || !b.n.Mempool().Has(tx.ID()) || len(take[netsync.PublishTx](b)) != 0 {
+	if out.Disposition != node.Accept || !b.n.Mempool().Has(tx.ID()) || len(take[netsync.PublishTx](b)) != 0 {
 		t.Errorf("a withheld payment was published, or is not in the pool: %v", out.Why)
 	}
-	var verdict node.Outcome
+	var disposition node.Outcome
 	heard := chaintest.CheckTx(b.p, chaintest.Pay(b.p, chaintest.Funds(b.p, 3), chaintest.Key(3), 1000))
-	b.do(b.m.GossipTx(b.now, &netsync.Message{From: "a", Judge: func(out node.Outcome) { verdict = out }}, heard))
+	b.do(b.m.GossipTx(b.now, &netsync.Message{From: "a", Judge: func(out node.Outcome) { disposition = out }}, heard))
 	for _, j := range take[netsync.Judged](b) {
 		j.Message.Judge(j.Outcome)
 	}
-	if verdict.Verdict != node.Ignore || !b.n.Mempool().Has(heard.ID()) {
+	if disposition.Disposition != node.Ignore || !b.n.Mempool().Has(heard.ID()) {
 		t.Error("a censored payment was relayed, or is not in the pool")
 	}
 	block := chaintest.Block(b.p, b.n.Best(), chaintest.Plan{})
 	out, actions, err = b.m.SubmitBlock(b.now, chaintest.Check(b.p, block))
 	b.do(actions, err)
-	if out.Verdict != node.Accept || b.n.Best().Height != height+1 || len(take[netsync.PublishBlock](b)) != 0 {
+	if out.Disposition != node.Accept || b.n.Best().Height != height+1 || len(take[netsync.PublishBlock](b)) != 0 {
 		t.Error("a withheld block was published, or is not the tip")
 	}
 	if said := take[netsync.PublishRaw](b); len(said) != 1 || said[0].Message.Tx != forged || len(said[0].Message.To) != 1 {

@@ -152,7 +152,7 @@ func TestOwnTipIsAnnouncedPeriodically(t *testing.T) {
 		c := chaintest.Check(b.p, chaintest.Block(b.p, b.n.Best(), chaintest.Plan{}))
 		out, actions, err := b.m.SubmitBlock(b.now, c)
 		b.do(actions, err)
-		if out.Verdict != node.Accept {
+		if out.Disposition != node.Accept {
 			t.Fatal(out.Why)
 		}
 		b.pass(50)

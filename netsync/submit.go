@@ -10,7 +10,7 @@ import (
 func (m *Machine) SubmitBlock(now chain.Time, b chain.CheckedBlock) (out node.Outcome, actions []Action, err error) {
 	actions, err = m.Run(now, Step{func(now chain.Time) {
 		out = m.callPlayer(now, func(p node.Behaviour) (node.Outcome, error) { return p.Block(now, node.Self, b) })
-		if out.Verdict == node.Accept && !out.Quiet {
+		if out.Disposition == node.Accept && !out.Quiet {
 			m.addAction(m.newPublishAction(b.Announce()))
 		}
 	}})
@@ -22,7 +22,7 @@ func (m *Machine) SubmitBlock(now chain.Time, b chain.CheckedBlock) (out node.Ou
 func (m *Machine) SubmitTx(now chain.Time, tx chain.CheckedTx) (out node.Outcome, actions []Action, err error) {
 	actions, err = m.Run(now, Step{func(now chain.Time) {
 		out = m.passTx(now, node.Self, tx)
-		if !out.Quiet && (out.Verdict == node.Accept || m.node.Mempool().Has(tx.ID())) {
+		if !out.Quiet && (out.Disposition == node.Accept || m.node.Mempool().Has(tx.ID())) {
 			m.addAction(PublishTx{tx.Tx()})
 		}
 	}})

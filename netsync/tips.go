@@ -164,7 +164,7 @@ func (m *Machine) knowsHeader(id chain.Hash) bool {
 
 func (m *Machine) judgeClaim(now chain.Time, c *heldClaim) {
 	if !c.judged {
-		m.reportVerdict(c.Message, m.callPlayer(now, func(p node.Behaviour) (node.Outcome, error) { return p.Tip(now, c.From, c.claim) }))
+		m.reportDisposition(c.Message, m.callPlayer(now, func(p node.Behaviour) (node.Outcome, error) { return p.Tip(now, c.From, c.claim) }))
 		m.watchPeerReorg(now, c.claim.Peer, c.claim)
 	}
 }

@@ -73,7 +73,7 @@ func (o *observer) proposal(age uint64) *finality.Tally {
 	return t
 }
 
-func (o *observer) gossip(raw []byte) node.Verdict {
+func (o *observer) gossip(raw []byte) node.Disposition {
 	o.Helper()
 	votes, err := o.signers[0].Decode(raw)
 	if err != nil {
@@ -81,7 +81,7 @@ func (o *observer) gossip(raw []byte) node.Verdict {
 	}
 	o.do(o.m.GossipVotes(o.now, &netsync.Message{From: "peer"}, votes))
 	o.work()
-	return take[netsync.Judged](o.harness)[0].Outcome.Verdict
+	return take[netsync.Judged](o.harness)[0].Outcome.Disposition
 }
 
 func TestGossipVotesBoundsVerification(t *testing.T) {
@@ -92,7 +92,7 @@ func TestGossipVotesBoundsVerification(t *testing.T) {
 	for _, c := range []struct {
 		name               string
 		raw                []byte
-		verdict            node.Verdict
+		disposition        node.Disposition
 		verified, refunded int
 	}{
 		{"news", finality.Encode(fresh), node.Accept, 1, 1},
@@ -102,13 +102,13 @@ func TestGossipVotesBoundsVerification(t *testing.T) {
 		{"three links", finality.Encode(stale, stale, stale), node.Reject, 0, 0},
 	} {
 		o.verified, o.budget = 0, sharedBudget{left: 10}
-		if got := o.gossip(c.raw); got != c.verdict || o.verified != c.verified || o.budget != (sharedBudget{10 - c.verified, c.refunded}) {
-			t.Errorf("%s: verdict %d, %d verified, budget %+v", c.name, got, o.verified, o.budget)
+		if got := o.gossip(c.raw); got != c.disposition || o.verified != c.verified || o.budget != (sharedBudget{10 - c.verified, c.refunded}) {
+			t.Errorf("%s: disposition %d, %d verified, budget %+v", c.name, got, o.verified, o.budget)
 		}
 	}
 	o.verified, o.budget = 0, sharedBudget{}
 	if got := o.gossip(finality.Encode(stale)); got != node.Ignore || o.verified > 0 {
-		t.Errorf("without a budget: verdict %d, %d verified", got, o.verified)
+		t.Errorf("without a budget: disposition %d, %d verified", got, o.verified)
 	}
 }
 

@@ -17,7 +17,7 @@ func TestBlockBodiesOfOneResponseAreStoredTogether(t *testing.T) {
 	s.disk.commits = 0
 	s.giveTogether("a3", "a1", "a2", "a5", "a4")
 	s.tip("a5")
-	s.verdict(node.Accept, nil)
+	s.disposition(node.Accept, nil)
 	if s.disk.commits != 1 {
 		t.Errorf("five blocks took %d commits", s.disk.commits)
 	}
@@ -36,7 +36,7 @@ func TestInvalidBodyInResponseDoesNotDiscardValidOnes(t *testing.T) {
 	s.done(s.n.Headers(s.now, "peer", s.headers("b2", "b3")))
 	s.giveTogether("a1", "a2", "a3", "a4", "b2", "b3")
 	s.tip("b3")
-	s.verdict(node.Ignore, chain.BadReward.Err())
+	s.disposition(node.Ignore, chain.BadReward.Err())
 	s.status(node.Condemned, "a3", "a4")
 }
 
@@ -50,7 +50,7 @@ func TestUnrequestedBodiesInResponseAreAccepted(t *testing.T) {
 	s.offer("peer", "a1", "a2")
 	s.giveTogether("a1", "b2", "a2", "a1", "b1", "a3") // b2 waits for b1, a1 comes twice, a3 is new
 	s.tip("a3")
-	s.verdict(node.Ignore, node.ErrOrphan)
+	s.disposition(node.Ignore, node.ErrOrphan)
 	s.status(node.Complete, "b2")
 }
 

@@ -39,7 +39,7 @@ func learner(b testing.TB, p *chain.Params, hs []chain.Header) *node.Node {
 		b.Fatal(err)
 	}
 	for batch := range slices.Chunk(hs, node.MaxHeaders) {
-		if out, err := n.Headers(now, "peer", batch); err != nil || out.Verdict != node.Accept {
+		if out, err := n.Headers(now, "peer", batch); err != nil || out.Disposition != node.Accept {
 			b.Fatal(out.Why, err)
 		}
 	}

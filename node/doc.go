@@ -20,7 +20,7 @@
 //     missing transactions, and check the result with chain.CheckAnnouncement. Only then call Announced, because
 //     nodes relay a block before they can serve its transactions.
 //   - Publish OurTip every ten seconds, and after every change of the tip. Publish the block's announcement first.
-//   - If the verdict for a message is Accept, relay the message. Also publish what Outcome.Announce and
+//   - If the disposition of a message is Accept, relay the message. Also publish what Outcome.Announce and
 //     Outcome.Relay contain. Call Missed if transactions from a peer were dropped unread.
 //   - Send the requests in Outcome.Ask, and pass the answers to Headers, Block, Filled or Pool. If the answer
 //     contains transactions from a mempool, pass each one to Tx. If no peer answers, or an answer is incomplete,

@@ -200,11 +200,11 @@ func (n *Node) soundStored(e *entry) error {
 	return nil
 }
 
-// Refuse returns the verdict for an error, or the error if it is internal.
-func Refuse(err error) (v Verdict, why, ours error) {
+// Refuse returns the disposition of an error, or the error if it is internal.
+func Refuse(err error) (v Disposition, why, ours error) {
 	var out Outcome
-	ours = out.setVerdictFromError(err)
-	return out.Verdict, out.Why, ours
+	ours = out.setDispositionFromError(err)
+	return out.Disposition, out.Why, ours
 }
 
 // Reasons returns the errors for which a message is ignored.

@@ -45,7 +45,7 @@ func (n *Node) Filled(now chain.Time, from Peer, id chain.Hash, txs []chain.Chec
 	part := n.fetch.partialBlock(id)
 	e, err := n.tree.get(id)
 	if err != nil || e == nil || part == nil {
-		out.Verdict, out.Why = Ignore, ErrKnown
+		out.Disposition, out.Why = Ignore, ErrKnown
 		return out, err
 	}
 	given := map[chain.Hash]chain.CheckedTx{}
@@ -77,7 +77,7 @@ func (n *Node) acceptFilledBlock(now chain.Time, e *entry, part *partial, out *O
 	if !chain.KindOf(err).Condemns() {
 		return fmt.Errorf("an announcement is valid, but its block is not: %w", err)
 	}
-	out.Verdict, out.Why = Ignore, err
+	out.Disposition, out.Why = Ignore, err
 	n.markInvalid(e, err)
 	return n.activateBestChain(now, out)
 }

@@ -54,20 +54,20 @@ func TestAnnouncedBlockIsReconstructedFromMempool(t *testing.T) {
 	s.tx("peer", txs...)
 	s.deliver("a1")
 	s.hear("peer", "a1")
-	s.verdict(node.Accept, nil)
+	s.disposition(node.Accept, nil)
 	s.tip("a1")
 	if len(s.out.Ask) > 0 || s.n.Mempool().Len() > 0 {
 		t.Errorf("asks %+v", s.out.Ask)
 	}
 	s.hear("other", "a1")
-	s.verdict(node.Ignore, node.ErrKnown)
+	s.disposition(node.Ignore, node.ErrKnown)
 }
 
 func TestMissingTransactionsOfAnnouncedBlockAreRequested(t *testing.T) {
 	s, txs := filling(t)
 	s.tx("peer", txs[1], txs[3])
 	s.hear("peer", "a1")
-	s.verdict(node.Accept, nil) // relayed before it is complete
+	s.disposition(node.Accept, nil) // relayed before it is complete
 	s.tip("r3")
 	want := node.Ask{
 		From:    "peer",
@@ -79,7 +79,7 @@ func TestMissingTransactionsOfAnnouncedBlockAreRequested(t *testing.T) {
 		t.Fatalf("asks %+v, want %+v", s.out.Ask, want)
 	}
 	s.hear("other", "a1")
-	s.verdict(node.Ignore, node.ErrKnown)
+	s.disposition(node.Ignore, node.ErrKnown)
 	if len(s.out.Ask) > 0 {
 		t.Errorf("asks again: %+v", s.out.Ask)
 	}
@@ -91,7 +91,7 @@ func TestMissingTransactionsOfAnnouncedBlockAreRequested(t *testing.T) {
 	s.fill("peer", "a1", txs[0], txs[2], txs[4])
 	s.tip("a1")
 	s.fill("peer", "a1", txs[0], txs[2], txs[4]) // once more
-	s.verdict(node.Ignore, node.ErrKnown)
+	s.disposition(node.Ignore, node.ErrKnown)
 }
 
 // A repeated announcement is not relayed, but the transactions may have reached the mempool since the first one.
@@ -102,7 +102,7 @@ func TestIgnoredAnnouncementCompletesBlockFromMempool(t *testing.T) {
 	s.tip("r3")
 	s.deliver("a1")
 	s.hear("other", "a1")
-	s.verdict(node.Ignore, node.ErrKnown)
+	s.disposition(node.Ignore, node.ErrKnown)
 	s.tip("a1")
 }
 
@@ -117,7 +117,7 @@ func TestHeaderPrecheckAgreesWithAnnouncementHandling(t *testing.T) {
 	}
 	as := func(*chain.Header) {}
 	s.hear("peer", "r3") // received as a complete block before
-	s.verdict(node.Accept, nil)
+	s.disposition(node.Accept, nil)
 	for what, c := range map[string]struct {
 		block  string
 		change func(*chain.Header)
@@ -143,7 +143,7 @@ func TestHeaderPrecheckAgreesWithAnnouncementHandling(t *testing.T) {
 		t.Errorf("only its header is known: %v", err)
 	}
 	s.hear("peer", "a1")
-	s.verdict(node.Accept, nil)
+	s.disposition(node.Accept, nil)
 	if err := foresee("a1", as); !errors.Is(err, node.ErrKnown) {
 		t.Errorf("its transactions are incomplete: %v", err)
 	}
@@ -217,15 +217,15 @@ func TestInvalidBodyDoesNotPenaliseSender(t *testing.T) {
 	s.done(s.n.Headers(s.now, "peer", s.headers("b1", "b2")))
 	why := chain.BadSignature.Err()
 	s.done(s.n.Broken(s.now, "peer", s.blocks["a1"].ID(), why))
-	s.verdict(node.Ignore, why)
+	s.disposition(node.Ignore, why)
 	s.slack = true
 	s.give("a2")
-	s.verdict(node.Ignore, node.ErrKnown)
+	s.disposition(node.Ignore, node.ErrKnown)
 	s.start()
 	s.hear("peer", "a1")
-	s.verdict(node.Ignore, node.ErrKnown)
+	s.disposition(node.Ignore, node.ErrKnown)
 	s.hear("peer", "a2")
-	s.verdict(node.Ignore, chain.BadParent.Err())
+	s.disposition(node.Ignore, chain.BadParent.Err())
 	s.give("b1", "b2")
 	s.tip("b2")
 	s.done(s.n.Broken(s.now, "peer", s.blocks["b2"].ID(), why)) // already on the best chain
@@ -277,7 +277,7 @@ func TestOversizedBlockIsMarkedInvalid(t *testing.T) {
 		checked = append(checked, chaintest.CheckTx(p, tx))
 	}
 	s.done(s.n.Filled(s.now, "peer", b.ID(), checked))
-	s.verdict(node.Ignore, chain.BadLength.Err())
+	s.disposition(node.Ignore, chain.BadLength.Err())
 	if e, _ := s.n.Entry(b.ID()); e.Status != node.Condemned {
 		t.Errorf("status %d", e.Status)
 	}
@@ -344,7 +344,7 @@ func TestHeavierBranchIsAcceptedDespiteSideBranchLimit(t *testing.T) {
 	s.aside -= s.n.FillSide()
 	s.slack = true
 	s.give("b1")
-	s.verdict(node.Ignore, node.ErrFull)
+	s.disposition(node.Ignore, node.ErrFull)
 	s.now += 10_000
 	s.offer("peer", "b1", "b2", "b3", "b4")
 	s.bodies(map[node.Peer][]string{"peer": {"b1", "b2", "b3", "b4"}})
@@ -412,7 +412,7 @@ func TestOutOfOrderBodiesBeyondLimitAreDroppedAndRefetched(t *testing.T) {
 	s.slack = true
 	for _, name := range names[1:] {
 		s.give(name)
-		if full := s.out.Verdict == node.Ignore; full != (name > "a6" || len(name) > 2) {
+		if full := s.out.Disposition == node.Ignore; full != (name > "a6" || len(name) > 2) {
 			t.Errorf("%s: full %v", name, full)
 		}
 		if len(s.asked(node.WantBodies)) > 0 {

@@ -30,9 +30,9 @@ func TestFinalizeOverridesWork(t *testing.T) {
 	s.tip("b3")
 
 	s.finalize("a5")
-	s.verdict(node.Ignore, node.ErrConflict)
+	s.disposition(node.Ignore, node.ErrConflict)
 	s.done(s.n.Invalidate(s.now, s.states["b1"].ID))
-	s.verdict(node.Ignore, node.ErrFinal)
+	s.disposition(node.Ignore, node.ErrFinal)
 	s.done(s.n.Prefer(s.now, s.states["a5"].ID))
 	s.done(s.n.Reconsider(s.now, s.states["a5"].ID))
 	s.start()

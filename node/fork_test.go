@@ -21,7 +21,7 @@ func TestHeavierSideBranchBecomesTheBestChain(t *testing.T) {
 	s.give("a1", "a2", "a3")
 	s.tip("a3")
 	s.give("b2")
-	if s.out.Moved || s.out.Verdict != node.Accept {
+	if s.out.Moved || s.out.Disposition != node.Accept {
 		t.Fatalf("a side branch gave %+v", s.out)
 	}
 	s.give("b3") // equal work: the first one stays
@@ -92,16 +92,16 @@ func TestDescendantsOfInvalidBlocksAreInvalid(t *testing.T) {
 	}
 	s.Fork("x6", "x7")
 	s.hear("peer", "x7")
-	s.verdict(node.Ignore, chain.BadParent.Err())
+	s.disposition(node.Ignore, chain.BadParent.Err())
 	s.hear("peer", "x4")
-	s.verdict(node.Ignore, node.ErrKnown)
+	s.disposition(node.Ignore, node.ErrKnown)
 
 	s.start() // the store remembers the invalid blocks
 	s.tip("b3")
 	s.hear("peer", "x4")
-	s.verdict(node.Ignore, node.ErrKnown)
+	s.disposition(node.Ignore, node.ErrKnown)
 	s.hear("peer", "x5")
-	s.verdict(node.Ignore, chain.BadParent.Err())
+	s.disposition(node.Ignore, chain.BadParent.Err())
 	s.give("c1", "c2", "c3", "c4")
 	s.tip("c4")
 }
@@ -133,7 +133,7 @@ func TestStoredSideBranchIsMarkedInvalidWhenReorgFails(t *testing.T) {
 		t.Fatalf("x4 is %v, %v", e.Status, err)
 	}
 	s.give("x5")
-	s.verdict(node.Ignore, chain.BadReward.Err())
+	s.disposition(node.Ignore, chain.BadReward.Err())
 	s.tip("a4")
 	for _, name := range []string{"x1", "x2", "x3", "x4"} {
 		if e, err := s.disk.Memory.Entry(s.blocks[name].ID()); err != nil || e.Status != node.Condemned {
@@ -150,7 +150,7 @@ func TestOrphanBlocksReceivedInReverseOrderAreConnected(t *testing.T) {
 	s.Fork("0", names...)
 	for _, name := range slices.Backward(names[1:]) {
 		s.give(name)
-		s.verdict(node.Ignore, node.ErrOrphan)
+		s.disposition(node.Ignore, node.ErrOrphan)
 	}
 	s.give("a1")
 	s.tip("a50")
@@ -303,11 +303,11 @@ func TestBlocksFromTheFutureAreRetried(t *testing.T) {
 	s.Fork("a1", "a2")
 	s.slack = true
 	s.hear("peer", "a1")
-	s.verdict(node.Ignore, node.ErrFuture)
+	s.disposition(node.Ignore, node.ErrFuture)
 	s.give("a1")
-	s.verdict(node.Ignore, node.ErrFuture)
+	s.disposition(node.Ignore, node.ErrFuture)
 	s.give("a2")
-	s.verdict(node.Ignore, node.ErrOrphan)
+	s.disposition(node.Ignore, node.ErrOrphan)
 	for range 2 {
 		s.wait(1000)
 		s.tip("0")
@@ -391,14 +391,14 @@ func TestReorgDropsDoubleSpentTransactionAndItsChild(t *testing.T) {
 	s.give("r1", "r2", "r3", "r4")
 	for _, tx := range []*chain.Tx{mine, heir, other, both} {
 		s.done(s.n.Tx(s.now, "peer", chaintest.CheckTx(s.p, tx)))
-		s.verdict(node.Accept, nil)
+		s.disposition(node.Accept, nil)
 	}
 	s.give("a5")
 	if s.n.Mempool().Len() != 1 {
 		t.Fatalf("%d in the mempool, want only the heir", s.n.Mempool().Len())
 	}
 	s.done(s.n.Tx(s.now, "peer", chaintest.CheckTx(s.p, yours)))
-	s.verdict(node.Ignore, chain.MissingCoin.Err()) // already spent on this branch, but valid on others
+	s.disposition(node.Ignore, chain.MissingCoin.Err()) // already spent on this branch, but valid on others
 	s.give("b5", "b6")
 	s.tip("b6")
 	r := s.reorg([]string{"a5"}, []string{"b5", "b6"})
@@ -440,7 +440,7 @@ func TestReorgToShorterBranchEvictsImmatureCoinbaseSpends(t *testing.T) {
 	coin := s.blocks["r5"].Block().Coinbase.Out(s.blocks["r5"].CoinbaseID(), 0)
 	tx := s.sweep(coin, 1000)
 	s.tx("peer", tx)
-	s.verdict(node.Accept, nil)
+	s.disposition(node.Accept, nil)
 	s.give(numbered("b", 6, 10)...)
 	s.tip("b10")
 	if s.n.Best().Height >= s.states["a14"].Height || s.n.Mempool().Has(tx.ID()) {
@@ -468,9 +468,9 @@ func TestLowWorkBranchNearGenesisIsIgnored(t *testing.T) {
 	s.tip("a700")
 	s.slack = true
 	s.hear("peer", "b1")
-	s.verdict(node.Ignore, node.ErrWeak)
+	s.disposition(node.Ignore, node.ErrWeak)
 	s.give("b1")
-	s.verdict(node.Ignore, node.ErrWeak)
+	s.disposition(node.Ignore, node.ErrWeak)
 	if _, err := s.disk.Memory.Entry(s.blocks["b1"].ID()); err == nil {
 		t.Error("a cheap branch is stored")
 	}
@@ -492,7 +492,7 @@ func TestInvalidBranchCompletedByOrphanBlockIsRejected(t *testing.T) {
 	s.give("x3")
 	s.done(s.n.Headers(s.now, "peer", s.headers("x1")))
 	s.giveTogether("x1", "x2")
-	s.verdict(node.Ignore, node.ErrKnown)
+	s.disposition(node.Ignore, node.ErrKnown)
 	s.tip("0")
 }
 
@@ -509,7 +509,7 @@ func TestPrunedBranchCompletedByOrphanBlockIsIgnored(t *testing.T) {
 	s.done(s.n.Headers(s.now, "peer", s.headers("x1")))
 	s.done(s.n.Headers(s.now, "peer", s.headers(numbered("a", 1, 6)...)))
 	s.giveTogether(append(numbered("a", 1, 6), "x2")...)
-	s.verdict(node.Ignore, node.ErrWeak)
+	s.disposition(node.Ignore, node.ErrWeak)
 	s.tip("a6")
 }
 
@@ -589,7 +589,7 @@ func (hn *harness) randomly(r *rand.Rand, name string) {
 		hn.hear("peer", name)
 	}
 	hn.give(name)
-	hn.Logf("%s: verdict %d because %v, tip %s", name, hn.out.Verdict, hn.out.Why, hn.name(hn.n.Best().ID))
+	hn.Logf("%s: disposition %d because %v, tip %s", name, hn.out.Disposition, hn.out.Why, hn.name(hn.n.Best().ID))
 	if r.IntN(10) == 0 {
 		hn.start()
 	}

@@ -338,8 +338,8 @@ func (hn *harness) hear(from node.Peer, name string) node.Outcome {
 func (hn *harness) cameAs(foreseen error, out node.Outcome) {
 	hn.Helper()
 	same := errors.Is(out.Why, foreseen) || chain.KindOf(foreseen) != "" && chain.KindOf(out.Why) == chain.KindOf(foreseen)
-	if foreseen != nil && (out.Verdict == node.Accept || !same) {
-		hn.Errorf("foreseen: %v; verdict %d, %v", foreseen, out.Verdict, out.Why)
+	if foreseen != nil && (out.Disposition == node.Accept || !same) {
+		hn.Errorf("foreseen: %v; disposition %d, %v", foreseen, out.Disposition, out.Why)
 	}
 	for _, why := range []error{node.ErrKnown, node.ErrOrphan, node.ErrFuture, node.ErrWeak, chain.BadParent.Err(), chain.BadBits.Err()} {
 		if foreseen == nil && errors.Is(out.Why, why) {
@@ -401,11 +401,11 @@ func (hn *harness) published(name string) {
 	}
 }
 
-// verdict checks the verdict of the last step.
-func (hn *harness) verdict(want node.Verdict, why error) {
+// disposition checks the disposition of the last step.
+func (hn *harness) disposition(want node.Disposition, why error) {
 	hn.Helper()
-	if hn.out.Verdict != want || why == nil != (hn.out.Why == nil) || why != nil && !errors.Is(hn.out.Why, why) {
-		hn.Fatalf("verdict %d because %v, want %d because %v", hn.out.Verdict, hn.out.Why, want, why)
+	if hn.out.Disposition != want || why == nil != (hn.out.Why == nil) || why != nil && !errors.Is(hn.out.Why, why) {
+		hn.Fatalf("disposition %d because %v, want %d because %v", hn.out.Disposition, hn.out.Why, want, why)
 	}
 }
 

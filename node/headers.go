@@ -28,7 +28,7 @@ func (n *Node) acceptHeaders(now chain.Time, from Peer, hs []chain.Header, out *
 		return err
 	}
 	n.updateInitialSync(now)
-	more := len(hs) >= n.limits.fullAnswer && out.Verdict == Accept
+	more := len(hs) >= n.limits.fullAnswer && out.Disposition == Accept
 	if err := n.fetch.recordHeadersAnswer(now, from, grew || n.fetch.updatePeerHighestHeader(from, last)); err != nil {
 		return err
 	}
@@ -42,8 +42,8 @@ func (n *Node) acceptHeaders(now chain.Time, from Peer, hs []chain.Header, out *
 	return n.maybeRequestMoreHeaders(now, from, last, more, out)
 }
 
-// addHeaders adds headers to the tree, up to the first one that the node does not accept, which determines the verdict.
-// It returns the last accepted header, and whether the tree has grown.
+// addHeaders adds headers to the tree, up to the first one that the node does not accept, which determines the
+// disposition. It returns the last accepted header, and whether the tree has grown.
 func (n *Node) addHeaders(now chain.Time, from Peer, hs []chain.Header, out *Outcome) (last *entry, grew bool, err error) {
 	if err := n.makeRoomForHeaders(hs); err != nil {
 		return nil, false, err
@@ -54,7 +54,7 @@ func (n *Node) addHeaders(now chain.Time, from Peer, hs []chain.Header, out *Out
 		const allowWeak = true // the node has requested these headers, and later ones may add the missing work
 		e, err := n.findOrAddHeader(now, from, h, h.ID(), allowWeak, out)
 		if err != nil {
-			if err := out.setVerdictFromError(err); err != nil {
+			if err := out.setDispositionFromError(err); err != nil {
 				return nil, false, err
 			}
 			refused = new(h)

@@ -73,7 +73,7 @@ func TestHeavyHeaderChainWithoutBodiesDoesNotStallNode(t *testing.T) {
 	s.give("a1", "a2")
 	s.tip("a2")
 	s.tx("friend", chaintest.CheckTx(s.p, s.pay(0, 9, 500)))
-	s.verdict(node.Accept, nil)
+	s.disposition(node.Accept, nil)
 }
 
 // The attacker announces valid headers whose transactions no peer has.
@@ -142,7 +142,7 @@ func TestInvalidBlockFromManyPeersIsCheckedOnce(t *testing.T) {
 		p := node.Peer("p" + strconv.Itoa(i))
 		s.meet(p, "bad")
 		out := s.done(s.n.Announced(s.now, p, bad.Announce()))
-		if out.Verdict == node.Reject {
+		if out.Disposition == node.Reject {
 			t.Fatalf("%s is blamed for relaying it: %v", p, out.Why)
 		}
 		for _, ask := range out.Ask {
@@ -152,7 +152,7 @@ func TestInvalidBlockFromManyPeersIsCheckedOnce(t *testing.T) {
 			bodies++
 			out = s.done(s.n.Broken(s.now, p, bad.ID(), chain.BadSignature.Err()))
 			condemned++
-			if out.Verdict == node.Reject {
+			if out.Disposition == node.Reject {
 				t.Fatalf("%s is blamed for serving it: %v", p, out.Why)
 			}
 		}
@@ -179,7 +179,7 @@ func TestFloodOfConflictingTransactionsKeepsOnlyTheFirst(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if out.Verdict != node.Ignore || len(out.Ask)+len(out.Relay) > 0 {
+		if out.Disposition != node.Ignore || len(out.Ask)+len(out.Relay) > 0 {
 			t.Fatalf("conflict %d: %+v", i, out)
 		}
 	}

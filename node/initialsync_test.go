@@ -24,13 +24,13 @@ func TestInitialSyncIgnoresTransactions(t *testing.T) {
 	}
 	theirs, ours := chaintest.CheckTx(s.p, s.pay(0, 9, 500)), chaintest.CheckTx(s.p, s.pay(1, 9, 500))
 	s.done(s.n.Tx(s.now, "a", theirs))
-	s.verdict(node.Ignore, node.ErrSyncing)
+	s.disposition(node.Ignore, node.ErrSyncing)
 	s.tx(node.Self, ours)
 	if s.out.Why == node.ErrSyncing {
 		t.Error("a transaction of our own user is rejected")
 	}
 	s.meet("a", "a400")
-	s.verdict(node.Accept, nil)
+	s.disposition(node.Accept, nil)
 	if len(s.asked(node.WantPool)) != 0 {
 		t.Errorf("requests a mempool: %v", s.out.Ask)
 	}
@@ -43,7 +43,7 @@ func TestInitialSyncIgnoresTransactions(t *testing.T) {
 		t.Error("at the tip, and still joining")
 	}
 	s.done(s.n.Tx(s.now, "a", theirs))
-	s.verdict(node.Accept, nil)
+	s.disposition(node.Accept, nil)
 }
 
 // A long branch whose bodies no peer serves delays the end of initial sync only once, by a minute.
@@ -98,7 +98,7 @@ func oneClock(t *testing.T, sign chain.Time) {
 		Name: "future", Gap: int64(s.now+ahead)/1000 - int64(s.p.Genesis.Header.Time),
 	})
 	s.announce("one", future.Announce())
-	s.verdict(node.Ignore, node.ErrFuture)
+	s.disposition(node.Ignore, node.ErrFuture)
 	mines(true)
 }
 

@@ -51,7 +51,7 @@ func TestInvalidateDisconnectsTheBlock(t *testing.T) {
 	s.ruleOut("a3") // b3 is higher than a2
 	s.tip("b3")
 	s.reorg([]string{"a5", "a4", "a3", "a2"}, []string{"b2", "b3"})
-	if !s.out.Moved || s.out.Verdict != node.Accept {
+	if !s.out.Moved || s.out.Disposition != node.Accept {
 		t.Errorf("outcome %+v", s.out)
 	}
 	if m, err := s.n.Since(seen, 0); err != nil || len(m.Undone) != 4 || len(m.Applied) != 2 {
@@ -82,9 +82,9 @@ func TestInvalidatedBlocksCannotBeExtended(t *testing.T) {
 	s.ruleOut("a2")
 	s.tip("a1")
 	s.give("a4")
-	s.verdict(node.Ignore, chain.BadParent.Err())
+	s.disposition(node.Ignore, chain.BadParent.Err())
 	s.give("a3")
-	s.verdict(node.Ignore, node.ErrKnown)
+	s.disposition(node.Ignore, node.ErrKnown)
 	s.tip("a1")
 	s.extend("a1", "c2")
 	s.tip("c2")
@@ -147,7 +147,7 @@ func TestInvalidateAndReconsiderRejectIneligibleBlocks(t *testing.T) {
 	refused := func(name string, id chain.Hash, want error, f func(chain.Time, chain.Hash) (node.Outcome, error)) {
 		t.Helper()
 		out, err := f(s.now, id)
-		if err != nil || out.Verdict != node.Ignore || out.Why != want {
+		if err != nil || out.Disposition != node.Ignore || out.Why != want {
 			t.Errorf("%s: %+v, %v, want %v", name, out, err, want)
 		}
 	}

@@ -84,7 +84,7 @@ func (n *Node) acceptBranchHeaders(now chain.Time, from Peer, b *longBranch, hs 
 	case n.isProven(b):
 		var reached uint64
 		reached, err = n.addBranchHeaders(now, from, b, b.provenPart(hs), out)
-		advanced = reached > at.State.Height && out.Verdict == Accept
+		advanced = reached > at.State.Height && out.Disposition == Accept
 	default:
 		advanced, err = n.weighHeaders(now, b, hs, out)
 	}
@@ -108,7 +108,7 @@ func (n *Node) weighHeaders(now chain.Time, b *longBranch, hs []chain.Header, ou
 	state, hasFinal := b.end, false
 	for _, h := range hs {
 		if state, err = chain.ConnectHeader(n.p, state, h); err != nil {
-			return false, out.setVerdictFromError(err)
+			return false, out.setDispositionFromError(err)
 		}
 		hasFinal = hasFinal || n.isFetchingFinalBlock() && state.ID == n.final.sought
 	}

@@ -12,7 +12,7 @@ import (
 func (n *Node) Tx(now chain.Time, from Peer, tx chain.CheckedTx) (Outcome, error) {
 	var out Outcome
 	if from != Self && n.Joining() {
-		err := out.setVerdictFromError(ErrSyncing)
+		err := out.setDispositionFromError(ErrSyncing)
 		return out, err
 	}
 	err := n.addToMempool(now, from, tx, &out)
@@ -23,7 +23,7 @@ func (n *Node) Tx(now chain.Time, from Peer, tx chain.CheckedTx) (Outcome, error
 	if chain.KindOf(err) == chain.MissingCoin && from != Self { // only orphans from peers are kept; our own users get an error instead
 		n.waiting.keepOrphanTx(from, tx)
 	}
-	err = out.setVerdictFromError(err)
+	err = out.setDispositionFromError(err)
 	return out, err
 }
 

@@ -157,7 +157,7 @@ func (n *modelNode) mineBlock() {
 	}
 	b := n.model.build(n.tip(), blockPlan{level: n.level, txs: template.Txs})
 	out, actions, err := n.sync.SubmitBlock(n.now, b.body)
-	if err == nil && out.Verdict != node.Accept {
+	if err == nil && out.Disposition != node.Accept {
 		n.Fatalf("%s refuses its own block %s: %v", n.name, b.name, out.Why)
 	}
 	n.do(actions, err)

@@ -67,7 +67,7 @@ func TestAnnouncementIsRelayedOnceEvenIfBlockArrivedFirst(t *testing.T) {
 	if err := n.Foresee(w.now+3, side.Header()); err != nil {
 		t.Errorf("foreseen: %v", err)
 	}
-	if out, err := n.Announced(w.now+3, "y", side.Announce()); err != nil || out.Verdict != node.Accept || len(out.Ask) > 0 {
+	if out, err := n.Announced(w.now+3, "y", side.Announce()); err != nil || out.Disposition != node.Accept || len(out.Ask) > 0 {
 		t.Errorf("the first announcement: %+v, %v", out, err)
 	}
 	if err := n.Foresee(w.now+4, side.Header()); !errors.Is(err, node.ErrKnown) {
@@ -95,7 +95,7 @@ func TestLocalUserCanExtendLowWorkBranch(t *testing.T) {
 	}
 	h.n.FreeSide(more)
 	for i, b := range side {
-		if out := h.take(h.n.Block(w.now, node.Self, b)); out.Verdict != node.Accept {
+		if out := h.take(h.n.Block(w.now, node.Self, b)); out.Disposition != node.Accept {
 			t.Fatalf("our own user's block %d: %v", i+1, out.Why)
 		}
 	}

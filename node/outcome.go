@@ -7,15 +7,15 @@ import (
 	"cairn/chain"
 )
 
-// setVerdictFromError sets the verdict for a message that was not accepted because of err. If err is an internal error,
-// it leaves the verdict unchanged and returns err.
-func (out *Outcome) setVerdictFromError(err error) error {
+// setDispositionFromError sets the disposition of a message that was not accepted because of err. If err is an internal
+// error, it leaves the disposition unchanged and returns err.
+func (out *Outcome) setDispositionFromError(err error) error {
 	if isInternal(err) {
 		return err
 	}
-	out.Verdict, out.Why = Ignore, err
+	out.Disposition, out.Why = Ignore, err
 	if k := chain.KindOf(err); k.Everywhere() && k != chain.BadParent {
-		out.Verdict = Reject
+		out.Disposition = Reject
 	}
 	return nil
 }
@@ -26,15 +26,15 @@ func isInternal(err error) bool {
 	return err != nil && chain.KindOf(err) == "" && !slices.ContainsFunc(reasons, func(reason error) bool { return errors.Is(err, reason) })
 }
 
-// ignoreIfInvalid changes the verdict from Accept to Ignore if the block turned out to be invalid, so that it is not
-// relayed.
+// ignoreIfInvalid changes the disposition from Accept to Ignore if the block turned out to be invalid, so that it is
+// not relayed.
 func (out *Outcome) ignoreIfInvalid(e *entry) {
-	if !e.valid() && out.Verdict == Accept {
-		out.Verdict, out.Why = Ignore, e.reason
+	if !e.valid() && out.Disposition == Accept {
+		out.Disposition, out.Why = Ignore, e.reason
 	}
 }
 
-// merge adds the requests and messages of another outcome, but not its verdict.
+// merge adds the requests and messages of another outcome, but not its disposition.
 func (out *Outcome) merge(o Outcome) {
 	out.Ask = append(out.Ask, o.Ask...)
 	out.Announce = append(out.Announce, o.Announce...)

@@ -12,11 +12,11 @@ import (
 // the mempool.
 func (n *Node) Resubmit(now chain.Time, tx chain.CheckedTx) (out Outcome, err error) {
 	if _, kept := n.OwnTx(tx.ID()); kept && n.waiting.hasMempoolConflict(tx) {
-		err = out.setVerdictFromError(ErrKnown)
+		err = out.setDispositionFromError(ErrKnown)
 		return out, err
 	}
 	out, err = n.Tx(now, Self, tx)
-	if err == nil && out.Verdict != Accept && !errors.Is(out.Why, ErrKnown) {
+	if err == nil && out.Disposition != Accept && !errors.Is(out.Why, ErrKnown) {
 		n.Keep(tx)
 	}
 	return out, err

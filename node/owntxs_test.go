@@ -27,7 +27,7 @@ func TestOwnPaymentIsKeptUntilParentTransactionArrives(t *testing.T) {
 		ours := s.sweep(chaintest.Outs(first, 0)[0], 500)
 		s.tx("peer", chaintest.CheckTx(s.p, first))
 		s.tx(node.Self, ours)
-		s.verdict(node.Accept, nil)
+		s.disposition(node.Accept, nil)
 
 		s.start()
 		s.done(s.n.Resubmit(s.now, ours))

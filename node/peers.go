@@ -92,7 +92,7 @@ func (f *fetcher) claims() []Claim {
 // data, but does not reset pending requests or a pause after useless answers.
 func (n *Node) Hello(now chain.Time, from Peer, h Hello) (Outcome, error) {
 	if h.Genesis != n.p.GenesisID() {
-		return Outcome{Verdict: Reject, Why: &chain.RuleError{
+		return Outcome{Disposition: Reject, Why: &chain.RuleError{
 			Kind: "wrong-genesis", Detail: "the peer's network has the genesis " + h.Genesis.String(),
 		}}, nil
 	}
@@ -108,7 +108,7 @@ func (n *Node) Hello(now chain.Time, from Peer, h Hello) (Outcome, error) {
 	if err == nil {
 		err = n.fetch.requestBodiesFromNewPeer(now, p, &out)
 	}
-	out.Verdict, out.Why = Accept, nil
+	out.Disposition, out.Why = Accept, nil
 	if n.cfg.PoolEvery < 0 {
 		p.nextPoolLook = never
 		return out, err
@@ -192,14 +192,14 @@ func (f *fetcher) disconnect(name Peer) {
 func (n *Node) Tip(now chain.Time, from Peer, t TipClaim) (Outcome, error) {
 	var out Outcome
 	if t.Peer == n.cfg.Peer || t.Peer == Self {
-		return Outcome{Verdict: Ignore, Why: ErrKnown}, nil
+		return Outcome{Disposition: Ignore, Why: ErrKnown}, nil
 	}
 	p := n.fetch.findOrAddPeer(t.Peer, false)
 	if p == nil {
-		return Outcome{Verdict: Ignore, Why: ErrFull}, nil
+		return Outcome{Disposition: Ignore, Why: ErrFull}, nil
 	}
 	if t.Counter <= p.claim.Counter {
-		return Outcome{Verdict: Ignore, Why: ErrKnown}, nil
+		return Outcome{Disposition: Ignore, Why: ErrKnown}, nil
 	}
 	n.fetch.recordClaim(now, p, t, n.HeaderID(&t.Header))
 	if p.claimsMoreWork(n.tip) {

@@ -30,17 +30,17 @@ func TestTipAnnouncementsAreDeduplicatedAndExpire(t *testing.T) {
 	s.Fork("0", "a1", "a2")
 	s.meet("direct", "0")
 	s.claims("direct", "far", "a1", 5)
-	s.verdict(node.Accept, nil)
+	s.disposition(node.Accept, nil)
 	s.claims("direct", "far", "a2", 5)
-	s.verdict(node.Ignore, node.ErrKnown)
+	s.disposition(node.Ignore, node.ErrKnown)
 	s.claims("direct", "far", "a2", 4)
-	s.verdict(node.Ignore, node.ErrKnown)
+	s.disposition(node.Ignore, node.ErrKnown)
 	s.claims("direct", "far", "a2", 6)
-	s.verdict(node.Accept, nil)
+	s.disposition(node.Accept, nil)
 	s.claims("direct", "me", "a2", 99)
-	s.verdict(node.Ignore, node.ErrKnown)
+	s.disposition(node.Ignore, node.ErrKnown)
 	s.claims("direct", node.Self, "a2", 99)
-	s.verdict(node.Ignore, node.ErrKnown)
+	s.disposition(node.Ignore, node.ErrKnown)
 	if c := s.n.Claims(); len(c) != 2 || c[0].Peer != "direct" || !c[0].Direct || c[1].Peer != "far" ||
 		c[1].Height != 2 || c[1].Seen != s.now {
 		t.Errorf("claims %+v", c)
@@ -50,11 +50,11 @@ func TestTipAnnouncementsAreDeduplicatedAndExpire(t *testing.T) {
 		t.Errorf("still %v", c)
 	}
 	s.claims("direct", "direct", "0", 1) // an old claim of a peer that is still connected
-	s.verdict(node.Ignore, node.ErrKnown)
+	s.disposition(node.Ignore, node.ErrKnown)
 	s.n.Left(s.now, "direct")
 	s.done(s.n.Tick(s.now))
 	s.claims("x", "direct", "0", 1)
-	s.verdict(node.Accept, nil)
+	s.disposition(node.Accept, nil)
 }
 
 func TestTipsOfConnectedPeersDisplaceRelayedTips(t *testing.T) {
@@ -63,7 +63,7 @@ func TestTipsOfConnectedPeersDisplaceRelayedTips(t *testing.T) {
 		s.claims("x", node.Peer("far"+strconv.Itoa(i)), "0", 1)
 	}
 	s.claims("x", "late", "0", 1)
-	s.verdict(node.Accept, nil)
+	s.disposition(node.Accept, nil)
 	names := s.claimers()
 	if len(names) != node.MaxClaims || slices.Contains(names, "far0") || !slices.Contains(names, "late") {
 		t.Errorf("%d claims, far0 there: %v", len(names), slices.Contains(names, "far0"))
@@ -72,10 +72,10 @@ func TestTipsOfConnectedPeersDisplaceRelayedTips(t *testing.T) {
 		s.meet(node.Peer("near"+strconv.Itoa(i)), "0")
 	}
 	s.claims("x", "later", "0", 1)
-	s.verdict(node.Ignore, node.ErrFull)
+	s.disposition(node.Ignore, node.ErrFull)
 	s.Fork("0", "a1")
 	s.meet("one more", "a1")
-	s.verdict(node.Accept, nil)
+	s.disposition(node.Accept, nil)
 	if len(s.asked(node.WantHeaders)) == 0 {
 		t.Error("the headers of a connected peer are not requested")
 	}
@@ -86,7 +86,7 @@ func TestPeersOfOtherNetworksAreRejected(t *testing.T) {
 	h := s.helloOf("0")
 	h.Genesis = chain.Regtest().GenesisID()
 	s.done(s.n.Hello(s.now, "stranger", h))
-	if s.out.Verdict != node.Reject || s.out.Why == nil || len(s.out.Ask) > 0 {
+	if s.out.Disposition != node.Reject || s.out.Why == nil || len(s.out.Ask) > 0 {
 		t.Errorf("%+v", s.out)
 	}
 }
@@ -95,7 +95,7 @@ func TestHandshakeTriggersHeaderAndMempoolRequests(t *testing.T) {
 	s := newHarness(t, chaintest.Easy())
 	s.Fork("0", "a1", "a2")
 	s.meet("peer", "a2")
-	if len(s.asked(node.WantHeaders)) != 1 || len(s.asked(node.WantPool)) != 1 || s.out.Verdict != node.Accept {
+	if len(s.asked(node.WantHeaders)) != 1 || len(s.asked(node.WantPool)) != 1 || s.out.Disposition != node.Accept {
 		t.Errorf("asks %+v", s.out.Ask)
 	}
 	s.give("a1", "a2")

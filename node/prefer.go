@@ -11,7 +11,7 @@ func (n *Node) Prefer(now chain.Time, id chain.Hash) (Outcome, error) {
 	case err != nil:
 		return out, err
 	case e == nil:
-		return Outcome{Verdict: Ignore, Why: ErrUnknown}, nil
+		return Outcome{Disposition: Ignore, Why: ErrUnknown}, nil
 	case !e.hasAllBodies() || n.tip.State.Beats(e.State):
 		return out, nil
 	case n.tip.heavier(e): // a block that is not in memory may beat e, although it does not beat the tip

@@ -173,7 +173,7 @@ func TestCachedInputCoinIsUpdatedWhenParentChangesHeight(t *testing.T) {
 	s.give("r1", "r2", "r3")
 	for _, tx := range []*chain.Tx{parent, heir} {
 		s.done(s.n.Tx(s.now, "peer", chaintest.CheckTx(s.p, tx)))
-		s.verdict(node.Accept, nil)
+		s.disposition(node.Accept, nil)
 	}
 	coin := chaintest.Outs(parent, 4)[0]
 	if _, ok := s.n.Mempool().Recall(coin.OutPoint); ok {

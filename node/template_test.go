@@ -33,7 +33,7 @@ func (hn *harness) take(b chain.CheckedBlock) {
 	name := "t" + b.ID().Short()
 	hn.add(hn.name(hn.n.Best().ID), name, b)
 	hn.done(hn.n.Block(hn.now, node.Self, hn.deliver(name)...))
-	hn.verdict(node.Accept, nil)
+	hn.disposition(node.Accept, nil)
 	hn.tip(name)
 }
 
@@ -86,7 +86,7 @@ func (hn *harness) spend(r *rand.Rand, coins []chain.Coin, i int) []chain.Coin {
 	tx := chaintest.Pay(hn.p, c, chaintest.Key(owner(c)), chain.Amount(400+r.IntN(5000)),
 		chain.Output{Value: chain.CRN, To: chaintest.Address(r.IntN(10))})
 	hn.tx(node.Self, chaintest.CheckTx(hn.p, tx))
-	if hn.out.Verdict != node.Accept {
+	if hn.out.Disposition != node.Accept {
 		return coins
 	}
 	return slices.Concat(coins[:i], coins[i+1:], chaintest.Outs(tx, mempool.Height))
@@ -101,7 +101,7 @@ func TestBlockTemplateFillsButNeverExceedsSizeLimit(t *testing.T) {
 		for range 8 {
 			tx := chaintest.Pay(p, coin, chaintest.Key(i), 500)
 			s.tx(node.Self, chaintest.CheckTx(p, tx))
-			s.verdict(node.Accept, nil)
+			s.disposition(node.Accept, nil)
 			coin = chaintest.Outs(tx, 0)[0]
 		}
 	}

@@ -191,7 +191,7 @@ func (h *host) neighbours() (list []*host) {
 
 // take carries out the actions of an outcome.
 func (h *host) take(out node.Outcome, err error) node.Outcome {
-	fmt.Fprintln(h.record, h.now, h.name, out.Verdict, out.Why, out.Moved, out.Fees, len(out.Announce), len(out.Relay))
+	fmt.Fprintln(h.record, h.now, h.name, out.Disposition, out.Why, out.Moved, out.Fees, len(out.Announce), len(out.Relay))
 	_, actions, err := h.sync.Do(h.now, func(node.Behaviour, chain.Time) (node.Outcome, error) { return out, err })
 	h.do(actions, err)
 	return out
@@ -221,7 +221,7 @@ func (h *host) do(actions []netsync.Action, err error) {
 		case netsync.Wait:
 			h.later(a.For, func() { h.step(a.Then) })
 		case netsync.Judged:
-			fmt.Fprintln(h.record, a.Outcome.Verdict, a.Outcome.Why)
+			fmt.Fprintln(h.record, a.Outcome.Disposition, a.Outcome.Why)
 			a.Message.Judge(a.Outcome)
 		case netsync.Reply:
 			a.Send(a.Txs)
@@ -270,7 +270,7 @@ func (h *host) gossip(key string, from *host, say func(*host)) {
 // hear returns a received message, which is relayed if the node accepts it.
 func (h *host) hear(from *host, pass func()) *netsync.Message {
 	return &netsync.Message{From: from.name, Judge: func(out node.Outcome) {
-		if out.Verdict == node.Accept {
+		if out.Disposition == node.Accept {
 			pass()
 		}
 	}}
@@ -415,7 +415,7 @@ func (h *host) mine(blocks int) {
 		chaintest.Mine(h.p, b)
 		out, actions, err := h.sync.SubmitBlock(h.now, chaintest.Check(h.p, b))
 		h.do(actions, err)
-		if out.Verdict != node.Accept {
+		if out.Disposition != node.Accept {
 			h.Fatalf("our own block: %v", out.Why)
 		}
 	}

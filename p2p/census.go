@@ -27,7 +27,7 @@ func censusProtocol(genesis chain.Hash) protocol.ID { return protocol.ID(topic(g
 func (n *Network) openCensus() (err error) {
 	id := censusProtocol(n.cfg.Genesis)
 	n.host.SetStreamHandler(id, n.handOverReports)
-	n.gossip.census, err = n.joinTopic(string(id), func(ctx context.Context, from peer.ID, data []byte) (node.Verdict, error) {
+	n.gossip.census, err = n.joinTopic(string(id), func(ctx context.Context, from peer.ID, data []byte) (node.Disposition, error) {
 		if len(data) > maxReport {
 			return node.Reject, errInvalidReport
 		}

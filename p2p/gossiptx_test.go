@@ -24,7 +24,7 @@ func TestValidateTxRefundsAcceptedTransaction(t *testing.T) {
 func TestValidateTxGivesReasonForBan(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		a, _ := simulatedPair(t, 0)
-		a.judge(func(node.Peer, string) node.Verdict { return node.Reject })
+		a.judge(func(node.Peer, string) node.Disposition { return node.Reject })
 		_, sender := newIdentity(t)
 		for range maxFaults {
 			if a.validateAndChargeGossip(t.Context(), a.validateTx, sender, tx("forged").Bytes()) != pubsub.ValidationReject {

@@ -20,16 +20,16 @@ type Handler interface {
 // Gossip validates the messages that peers broadcast. The parameter from is the peer that sent us a message; its author
 // may be another one.
 type Gossip interface {
-	GossipTx(ctx context.Context, from node.Peer, tx *chain.Tx) node.Verdict
-	GossipBlock(ctx context.Context, from node.Peer, b *chain.CompactBlock) node.Verdict
+	GossipTx(ctx context.Context, from node.Peer, tx *chain.Tx) node.Disposition
+	GossipBlock(ctx context.Context, from node.Peer, b *chain.CompactBlock) node.Disposition
 	// GossipTip receives a tip claim and its signature. The signature is verified unless the author is the sender, whom
 	// the connection authenticates.
-	GossipTip(ctx context.Context, from node.Peer, t node.TipClaim, sig []byte) node.Verdict
+	GossipTip(ctx context.Context, from node.Peer, t node.TipClaim, sig []byte) node.Disposition
 	// GossipReport receives a report on a node: its last tip claim and hash rate. The signatures are not verified.
-	GossipReport(ctx context.Context, from node.Peer, raw []byte) node.Verdict
+	GossipReport(ctx context.Context, from node.Peer, raw []byte) node.Disposition
 	// GossipVotes receives a proposal or vote. It must charge the sender for the signatures that it verifies. It is
 	// called only if Config.Validators is set.
-	GossipVotes(ctx context.Context, from node.Peer, raw []byte) node.Verdict
+	GossipVotes(ctx context.Context, from node.Peer, raw []byte) node.Disposition
 }
 
 // Requests answers the messages that a peer sends to this node alone.
@@ -40,7 +40,7 @@ type Requests interface {
 	Reports(ctx context.Context) ([]byte, error)
 	// Offers receives the addresses at which nodes want to be paid. The signatures are not verified. The sender repeats
 	// the message later if the result is Ignore, and is blamed if it is Reject.
-	Offers(from node.Peer, raw []byte) node.Verdict
+	Offers(from node.Peer, raw []byte) node.Disposition
 }
 
 // Presence learns when peers come and go. Joined, Settled, Missed and Left are called one at a time, in order, and

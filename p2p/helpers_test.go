@@ -67,9 +67,9 @@ type testHandler struct {
 	settled      chan node.Peer
 	missed       chan node.Peer
 
-	mu      sync.Mutex
-	verdict func(from node.Peer, memo string) node.Verdict // guarded by mu; of transactions
-	answer  func(context.Context, node.Peer, node.Request) (node.Answer, error)
+	mu          sync.Mutex
+	disposition func(from node.Peer, memo string) node.Disposition // guarded by mu; of transactions
+	answer      func(context.Context, node.Peer, node.Request) (node.Answer, error)
 }
 
 func newTestHandler() *testHandler {
@@ -84,10 +84,10 @@ func newTestHandler() *testHandler {
 	}
 }
 
-func (h *testHandler) judge(f func(from node.Peer, memo string) node.Verdict) {
+func (h *testHandler) judge(f func(from node.Peer, memo string) node.Disposition) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.verdict = f
+	h.disposition = f
 }
 
 func (h *testHandler) answers(f func(context.Context, node.Peer, node.Request) (node.Answer, error)) {
@@ -96,23 +96,23 @@ func (h *testHandler) answers(f func(context.Context, node.Peer, node.Request) (
 	h.answer = f
 }
 
-func (h *testHandler) GossipTx(_ context.Context, from node.Peer, tx *chain.Tx) node.Verdict {
+func (h *testHandler) GossipTx(_ context.Context, from node.Peer, tx *chain.Tx) node.Disposition {
 	h.mu.Lock()
-	verdict := h.verdict
+	disposition := h.disposition
 	h.mu.Unlock()
 	h.txs <- heard[*chain.Tx]{from, tx}
-	if verdict == nil {
+	if disposition == nil {
 		return node.Accept
 	}
-	return verdict(from, string(tx.Memo))
+	return disposition(from, string(tx.Memo))
 }
 
-func (h *testHandler) GossipBlock(_ context.Context, from node.Peer, b *chain.CompactBlock) node.Verdict {
+func (h *testHandler) GossipBlock(_ context.Context, from node.Peer, b *chain.CompactBlock) node.Disposition {
 	h.blocks <- heard[*chain.CompactBlock]{from, b}
 	return node.Accept
 }
 
-func (h *testHandler) GossipTip(_ context.Context, from node.Peer, t node.TipClaim, _ []byte) node.Verdict {
+func (h *testHandler) GossipTip(_ context.Context, from node.Peer, t node.TipClaim, _ []byte) node.Disposition {
 	h.tips <- heard[node.TipClaim]{from, t}
 	return node.Accept
 }
@@ -132,14 +132,18 @@ func (h *testHandler) Settled(p node.Peer)      { h.settled <- p }
 func (h *testHandler) Left(p node.Peer, _ bool) { h.left <- p }
 func (h *testHandler) Missed(p node.Peer)       { h.missed <- p }
 
-func (*testHandler) GossipReport(context.Context, node.Peer, []byte) node.Verdict { return node.Accept }
+func (*testHandler) GossipReport(context.Context, node.Peer, []byte) node.Disposition {
+	return node.Accept
+}
 
-func (*testHandler) GossipVotes(context.Context, node.Peer, []byte) node.Verdict { return node.Accept }
-func (*testHandler) Reports(context.Context) ([]byte, error)                     { return nil, nil }
-func (*testHandler) Offers(node.Peer, []byte) node.Verdict                       { return node.Accept }
-func (*testHandler) Goodbye(node.TipClaim, []byte)                               {}
-func (*testHandler) SwitchingOff(node.Peer)                                      {}
-func (*testHandler) Banned(node.Peer, string, time.Duration)                     {}
+func (*testHandler) GossipVotes(context.Context, node.Peer, []byte) node.Disposition {
+	return node.Accept
+}
+func (*testHandler) Reports(context.Context) ([]byte, error)   { return nil, nil }
+func (*testHandler) Offers(node.Peer, []byte) node.Disposition { return node.Accept }
+func (*testHandler) Goodbye(node.TipClaim, []byte)             {}
+func (*testHandler) SwitchingOff(node.Peer)                    {}
+func (*testHandler) Banned(node.Peer, string, time.Duration)   {}
 
 // testPeer is a Network with its Handler.
 type testPeer struct {

@@ -109,7 +109,7 @@ type blockedHandler struct {
 	hold      chan struct{}
 }
 
-func (h *blockedHandler) GossipTx(context.Context, node.Peer, *chain.Tx) node.Verdict {
+func (h *blockedHandler) GossipTx(context.Context, node.Peer, *chain.Tx) node.Disposition {
 	if n := h.now.Add(1); n > h.most.Load() {
 		h.most.Store(n)
 	}

@@ -503,7 +503,7 @@ func TestRestartedPeerIsNotPenalised(t *testing.T) {
 	for range 12 {
 		startPeer(t, to(eagerly, hub))
 	}
-	hub.judge(func(node.Peer, string) node.Verdict { return node.Ignore }) // so the node gains no score
+	hub.judge(func(node.Peer, string) node.Disposition { return node.Ignore }) // so the node gains no score
 	eventually(t, "the mesh is full", func() bool { return hub.connected.meshed("tx") == 12 })
 	cfg := to(eagerly, hub)
 	cfg.Key = newKey(t)

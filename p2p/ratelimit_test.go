@@ -26,7 +26,7 @@ type ignoringHandler struct {
 	checked atomic.Int32
 }
 
-func (h *ignoringHandler) GossipTx(context.Context, node.Peer, *chain.Tx) node.Verdict {
+func (h *ignoringHandler) GossipTx(context.Context, node.Peer, *chain.Tx) node.Disposition {
 	h.checked.Add(1)
 	return node.Ignore
 }

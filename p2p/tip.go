@@ -44,16 +44,16 @@ func (n *Network) signOwnTip(t node.TipClaim) ([]byte, error) {
 	return signTip(n.key, n.cfg.Genesis, t)
 }
 
-func (n *Network) validateTip(ctx context.Context, from peer.ID, data []byte) (node.Verdict, error) {
-	_, verdict, err := n.decodeAndValidateTip(ctx, from, data, tipPrefix{relay: true})
-	return verdict, err
+func (n *Network) validateTip(ctx context.Context, from peer.ID, data []byte) (node.Disposition, error) {
+	_, disposition, err := n.decodeAndValidateTip(ctx, from, data, tipPrefix{relay: true})
+	return disposition, err
 }
 
 // decodeAndValidateTip validates a tip claim. It ignores a claim that follows its author's previous one too soon. The
 // peer that relayed the claim is not blamed, because it cannot know when we received the previous one.
 func (n *Network) decodeAndValidateTip(
 	ctx context.Context, from peer.ID, data []byte, prefix tipPrefix,
-) (node.TipClaim, node.Verdict, error) {
+) (node.TipClaim, node.Disposition, error) {
 	claim, sig, err := readTip(data)
 	if err != nil {
 		return claim, node.Reject, err

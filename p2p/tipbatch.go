@@ -158,12 +158,12 @@ func (n *Network) SendTip(t node.TipClaim, relay bool) error {
 
 // validateAndQueueTip validates a claim, and queues it for the next batch. It never returns node.Accept, because
 // gossipsub must not relay the message.
-func (n *Network) validateAndQueueTip(ctx context.Context, from peer.ID, data []byte) (node.Verdict, error) {
+func (n *Network) validateAndQueueTip(ctx context.Context, from peer.ID, data []byte) (node.Disposition, error) {
 	arrived := time.Now()
 	prefix, signed := splitTip(data)
-	t, verdict, err := n.decodeAndValidateTip(ctx, from, signed, prefix)
-	if verdict != node.Accept {
-		return verdict, err
+	t, disposition, err := n.decodeAndValidateTip(ctx, from, signed, prefix)
+	if disposition != node.Accept {
+		return disposition, err
 	}
 	n.Refund(node.Peer(from), 1)
 	if t.Peer != node.Peer(from) {

@@ -91,8 +91,8 @@ func TestBatchedTipPrefixDecidesRelaying(t *testing.T) {
 		if c.fromAuthor {
 			from = peer.ID(author)
 		}
-		if verdict, err := n.validateAndQueueTip(t.Context(), from, data); verdict != node.Ignore {
-			t.Fatalf("%s: %v, %v", name, verdict, err)
+		if disposition, err := n.validateAndQueueTip(t.Context(), from, data); disposition != node.Ignore {
+			t.Fatalf("%s: %v, %v", name, disposition, err)
 		}
 		if got := next(t, h.tips).what.Held; got != chain.Time(c.held.Milliseconds()) {
 			t.Errorf("%s: held for %d ms", name, got)
@@ -107,7 +107,7 @@ func TestBatchedTipPrefixDecidesRelaying(t *testing.T) {
 func TestBatchedTipNeedsSignatureUnlessItStaysWithItsAuthorsPeer(t *testing.T) {
 	for _, c := range []struct {
 		fromAuthor, relay bool
-		want              node.Verdict
+		want              node.Disposition
 	}{{true, false, node.Ignore}, {true, true, node.Reject}, {false, false, node.Reject}, {false, true, node.Reject}} {
 		n, _ := unconnected()
 		author, data := batchedClaim(t, tipPrefix{relay: c.relay})
@@ -117,7 +117,7 @@ func TestBatchedTipNeedsSignatureUnlessItStaysWithItsAuthorsPeer(t *testing.T) {
 			from = peer.ID(author)
 		}
 		if got, _ := n.validateAndQueueTip(t.Context(), from, data); got != c.want || len(n.tipQueue.takeAll()) > 0 {
-			t.Errorf("%+v: the verdict is %v, or the claim was queued", c, got)
+			t.Errorf("%+v: the disposition is %v, or the claim was queued", c, got)
 		}
 	}
 }
@@ -128,8 +128,8 @@ func FuzzBatchedTipWithoutSignatureIsRejected(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, data []byte) {
 		n, _ := unconnected()
-		if verdict, _ := n.validateAndQueueTip(t.Context(), "relay", data); verdict != node.Reject {
-			t.Errorf("the verdict is %v", verdict)
+		if disposition, _ := n.validateAndQueueTip(t.Context(), "relay", data); disposition != node.Reject {
+			t.Errorf("the disposition is %v", disposition)
 		}
 	})
 }

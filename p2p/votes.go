@@ -44,7 +44,7 @@ func (n *Network) startReceivingVotes() (err error) {
 	return err
 }
 
-func (n *Network) validateVotes(ctx context.Context, from peer.ID, data []byte) (node.Verdict, error) {
+func (n *Network) validateVotes(ctx context.Context, from peer.ID, data []byte) (node.Disposition, error) {
 	if len(data) > maxGossipVotes {
 		return node.Reject, errLongVotes
 	}

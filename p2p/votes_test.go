@@ -20,7 +20,7 @@ type voteHandler struct {
 	votes chan heard[string]
 }
 
-func (h voteHandler) GossipVotes(_ context.Context, from node.Peer, raw []byte) node.Verdict {
+func (h voteHandler) GossipVotes(_ context.Context, from node.Peer, raw []byte) node.Disposition {
 	h.votes <- heard[string]{from, string(raw)}
 	return node.Accept
 }

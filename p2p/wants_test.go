@@ -189,7 +189,7 @@ func newServer(t *testing.T) *server {
 	s.machine = netsync.New(netsync.Config{Node: s.node, Finality: gadget})
 
 	accepted := func(out node.Outcome, _ []netsync.Action, err error) {
-		if err != nil || out.Verdict != node.Accept {
+		if err != nil || out.Disposition != node.Accept {
 			t.Fatal(out.Why, err)
 		}
 	}

@@ -31,7 +31,7 @@ import (
 //   - RiskDepth (int64): the depth for which the risk holds, if that is less than the depth on this node
 //   - Needed (int64): the confirmations that this node needs, if nodes that are away make it more than requested
 //   - Met (bool): whether the requested confirmations or finality are reached; not sent over RPC
-//   - Count (converge.Verdict): how many nodes have the requested confirmations; not sent over RPC
+//   - Count (converge.Count): how many nodes have the requested confirmations; not sent over RPC
 //
 // Its method Remark returns the sentence that must accompany the outcome, or "".
 type Verdict = verdict.Verdict

@@ -53,8 +53,8 @@ type Verdict struct {
 	// whether it is confirmed or ruled out by the confirmations on a single node
 	Alone bool `json:"alone,omitempty"`
 
-	Met   bool             `json:"-"` // whether the goal is reached; a final payment may still lack the requested confirmations
-	Count converge.Verdict `json:"-"` // how many nodes have the requested confirmations
+	Met   bool           `json:"-"` // whether the goal is reached; a final payment may still lack the requested confirmations
+	Count converge.Count `json:"-"` // how many nodes have the requested confirmations
 }
 
 // Remark returns the sentence that must accompany the verdict, or "".
@@ -114,7 +114,7 @@ func (f Facts) weigh(g Goal, own int64) Verdict {
 }
 
 // count counts the nodes that have the goal's depth. It omits the silent nodes among those whose price is paid.
-func (f Facts) count(g Goal, paidFor []Node) converge.Verdict {
+func (f Facts) count(g Goal, paidFor []Node) converge.Count {
 	var rows []converge.Row
 	for i, n := range f.oriented(f.Nodes) {
 		switch {
@@ -135,7 +135,7 @@ func (f Facts) count(g Goal, paidFor []Node) converge.Verdict {
 }
 
 // meets reports whether the deciding block, at the given depth on this node, meets the goal.
-func (f Facts) meets(g Goal, own int64, count converge.Verdict, q quote) bool {
+func (f Facts) meets(g Goal, own int64, count converge.Count, q quote) bool {
 	switch {
 	case g.Final: // votes prove a block final to every node, so the peers do not matter
 		return own > 0 && f.isFinal()

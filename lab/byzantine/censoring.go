@@ -22,7 +22,7 @@ func (c *censoring) censors(tx *chain.Tx) bool {
 func (c *censoring) Tx(now chain.Time, from node.Peer, tx chain.CheckedTx) (node.Outcome, error) {
 	if from != node.Self && c.censors(tx.Tx()) {
 		c.recordDeviation("did not relay a payment of its victim")
-		return node.Outcome{Verdict: node.Ignore, Why: node.ErrFull}, nil
+		return node.Outcome{Disposition: node.Ignore, Why: node.ErrFull}, nil
 	}
 	return c.Node.Tx(now, from, tx)
 }

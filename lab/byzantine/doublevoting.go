@@ -103,7 +103,7 @@ func (d *doubleVoting) Block(now chain.Time, from node.Peer, bs ...chain.Checked
 		return nothing, nil
 	}
 	out, err := d.Node.Block(now, from, bs...)
-	if out.Verdict == node.Accept {
+	if out.Disposition == node.Accept {
 		out.Quiet, d.private = true, append(d.private, bs...)
 	}
 	return out, err

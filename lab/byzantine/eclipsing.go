@@ -18,7 +18,7 @@ func (e *eclipsing) ignoresPeer(from node.Peer) bool {
 	return from != node.Self && from != e.victim.Peer
 }
 
-var nothing = node.Outcome{Verdict: node.Ignore, Why: node.ErrKnown}
+var nothing = node.Outcome{Disposition: node.Ignore, Why: node.ErrKnown}
 
 // Block accepts blocks only from the victim, and sends the node's own blocks only to the victim.
 func (e *eclipsing) Block(now chain.Time, from node.Peer, bs ...chain.CheckedBlock) (node.Outcome, error) {
@@ -26,7 +26,7 @@ func (e *eclipsing) Block(now chain.Time, from node.Peer, bs ...chain.CheckedBlo
 		return nothing, nil
 	}
 	out, err := e.Node.Block(now, from, bs...)
-	if from == node.Self && out.Verdict == node.Accept {
+	if from == node.Self && out.Disposition == node.Accept {
 		out.Quiet = true
 		for _, b := range bs {
 			a := b.Announce().Announcement()

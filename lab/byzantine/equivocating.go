@@ -45,11 +45,11 @@ func (e *equivocating) Tx(now chain.Time, from node.Peer, tx chain.CheckedTx) (n
 		if len(first) > 0 && e.Mempool().Has(rival) {
 			e.recordDeviation("sent some peers one payment, and others another that spends the same coin")
 		}
-		return node.Outcome{Verdict: node.Accept, Quiet: true, Say: []node.Message{{To: second, Tx: tx.Tx()}}}, nil
+		return node.Outcome{Disposition: node.Accept, Quiet: true, Say: []node.Message{{To: second, Tx: tx.Tx()}}}, nil
 	}
 	e.said[coin] = tx.ID()
 	out, err := e.Node.Tx(now, from, tx)
-	if out.Verdict == node.Accept && len(first) > 0 {
+	if out.Disposition == node.Accept && len(first) > 0 {
 		out.Quiet, out.Say = true, []node.Message{{To: first, Tx: tx.Tx()}}
 	}
 	return out, err

@@ -45,7 +45,7 @@ func (s *selfish) Template(now chain.Time, pay chain.Address) (*chain.Block, err
 // Block withholds the node's own blocks.
 func (s *selfish) Block(now chain.Time, from node.Peer, bs ...chain.CheckedBlock) (node.Outcome, error) {
 	out, err := s.Node.Block(now, from, bs...)
-	if err == nil && from == node.Self && out.Verdict == node.Accept {
+	if err == nil && from == node.Self && out.Disposition == node.Accept {
 		out.Quiet, out.Moved = true, true // the miner needs a new template even if the node's best chain is another one
 		err = s.onOwnBlock(now, bs[0], &out)
 	}

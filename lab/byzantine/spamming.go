@@ -46,7 +46,7 @@ func (s *spamming) Tick(now chain.Time) (node.Outcome, error) {
 		if err != nil {
 			return out, err
 		}
-		if taken.Verdict != node.Accept {
+		if taken.Disposition != node.Accept {
 			s.next++ // the chain of unconfirmed payments is too long, or the coin is not confirmed yet
 			continue
 		}

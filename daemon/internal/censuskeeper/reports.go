@@ -139,7 +139,7 @@ func (k *Keeper) receiveHandover(r *census.Request, raw []byte) {
 }
 
 // GossipReport processes a report from gossip. The node relays it only if it is news.
-func (k *Keeper) GossipReport(ctx context.Context, from node.Peer, raw []byte) node.Verdict {
+func (k *Keeper) GossipReport(ctx context.Context, from node.Peer, raw []byte) node.Disposition {
 	list, err := census.DecodeReports(raw, k.now())
 	if err != nil || len(list) != 1 {
 		return node.Reject

@@ -15,16 +15,16 @@ import (
 
 // Counters contains the metrics that count events. Metrics that describe the node's current state are in Gauges.
 type Counters struct {
-	registry  *prometheus.Registry // each node has its own registry, because a process may run several nodes
-	verdicts  *prometheus.CounterVec
-	checks    *prometheus.HistogramVec
-	commits   prometheus.Histogram
-	travel    prometheus.Histogram
-	interval  prometheus.Histogram
-	agreement *prometheus.HistogramVec
-	reorgs    prometheus.Histogram
-	pool      *prometheus.CounterVec
-	last      rpc.BlockEvent // block that was connected most recently; only CountEvents uses it
+	registry     *prometheus.Registry // each node has its own registry, because a process may run several nodes
+	dispositions *prometheus.CounterVec
+	checks       *prometheus.HistogramVec
+	commits      prometheus.Histogram
+	travel       prometheus.Histogram
+	interval     prometheus.Histogram
+	agreement    *prometheus.HistogramVec
+	reorgs       prometheus.Histogram
+	pool         *prometheus.CounterVec
+	last         rpc.BlockEvent // block that was connected most recently; only CountEvents uses it
 }
 
 var (
@@ -36,7 +36,7 @@ var (
 func New() *Counters {
 	m := &Counters{
 		registry: prometheus.NewRegistry(),
-		verdicts: prometheus.NewCounterVec(prometheus.CounterOpts{
+		dispositions: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "cairn_verdicts_total",
 			Help: "Verdicts on gossip: accepted, ignored (no peer's fault) or rejected (the sender's fault).",
 		},
@@ -60,7 +60,7 @@ func New() *Counters {
 	}
 	m.registry.MustRegister(
 		collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}),
-		m.verdicts, m.checks, m.commits, m.travel, m.interval, m.agreement, m.reorgs, m.pool,
+		m.dispositions, m.checks, m.commits, m.travel, m.interval, m.agreement, m.reorgs, m.pool,
 	)
 	for _, who := range []string{"all", "quorum"} {
 		m.agreement.WithLabelValues(who)
@@ -137,13 +137,13 @@ func (c *Counters) RecordCheckTime(what string, since time.Time, n int) {
 	}
 }
 
-// CountVerdict counts the verdict on a gossip message, and returns it.
-func (c *Counters) CountVerdict(what string, out node.Outcome) node.Verdict {
-	c.verdicts.WithLabelValues(what, verdictNames[out.Verdict], reasonOf(out.Why)).Inc()
-	return out.Verdict
+// CountDisposition counts the disposition of a gossip message, and returns it.
+func (c *Counters) CountDisposition(what string, out node.Outcome) node.Disposition {
+	c.dispositions.WithLabelValues(what, dispositionNames[out.Disposition], reasonOf(out.Why)).Inc()
+	return out.Disposition
 }
 
-var verdictNames = map[node.Verdict]string{node.Accept: "accept", node.Ignore: "ignore", node.Reject: "reject"}
+var dispositionNames = map[node.Disposition]string{node.Accept: "accept", node.Ignore: "ignore", node.Reject: "reject"}
 
 var reasonNames = map[error]string{
 	node.ErrKnown: "known", node.ErrOrphan: "orphan", node.ErrFuture: "future", node.ErrFull: "full",

@@ -155,7 +155,7 @@ func (k *Keeper) send(m offer.Message) {
 
 // Receive processes a peer's message. Every node verifies an offer before it relays it, so an invalid one is the
 // sender's fault, and nothing of its message is believed.
-func (k *Keeper) Receive(from node.Peer, raw []byte) node.Verdict {
+func (k *Keeper) Receive(from node.Peer, raw []byte) node.Disposition {
 	list, err := offer.Decode(raw)
 	if err != nil {
 		return node.Reject

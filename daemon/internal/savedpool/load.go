@@ -164,7 +164,7 @@ func (sv *Saver) resubmitSavedTxs(n *node.Node, self node.Peer, all []savedTx) e
 			if err != nil {
 				return fmt.Errorf("restore the mempool: %w", err)
 			}
-			came = came || out.Verdict == node.Accept
+			came = came || out.Disposition == node.Accept
 			if chain.KindOf(out.Why) == chain.MissingCoin {
 				again = append(again, k)
 			}

@@ -12,10 +12,10 @@ import (
 	"cairn/node"
 )
 
-// rule describes the effect of a kind of error: the verdict for a message
+// rule describes the effect of a kind of error: the disposition of a message
 // with it, and whether a body with it makes the block id invalid.
 type rule struct {
-	loose    node.Verdict
+	loose    node.Disposition
 	condemns bool
 }
 
@@ -57,7 +57,7 @@ var rules = map[chain.Kind]rule{
 	mempool.Full:            {node.Ignore, true},
 }
 
-func TestEveryErrorKindMapsToExpectedGossipVerdict(t *testing.T) {
+func TestEveryErrorKindMapsToExpectedGossipDisposition(t *testing.T) {
 	kinds := slices.Concat(chain.Kinds(), mempool.Kinds())
 	if len(kinds) != len(rules) {
 		t.Errorf("%d kinds, %d rules", len(kinds), len(rules))
@@ -69,12 +69,12 @@ func TestEveryErrorKindMapsToExpectedGossipVerdict(t *testing.T) {
 		}
 		err := fmt.Errorf("somewhere: %w", &chain.RuleError{Kind: k, Detail: "some"})
 		if v, why, ours := node.Refuse(err); v != want.loose || why == nil || ours != nil {
-			t.Errorf("%s: verdict %d, want %d, %v", k, v, want.loose, ours)
+			t.Errorf("%s: disposition %d, want %d, %v", k, v, want.loose, ours)
 		}
 	}
 	for _, err := range node.Reasons() {
 		if v, why, ours := node.Refuse(err); v != node.Ignore || !errors.Is(why, err) || ours != nil {
-			t.Errorf("%v: verdict %d, %v", err, v, ours)
+			t.Errorf("%v: disposition %d, %v", err, v, ours)
 		}
 	}
 	if _, _, ours := node.Refuse(errDisk); !errors.Is(ours, errDisk) {
@@ -94,8 +94,8 @@ func TestBodyErrorInvalidatesBlockOrTriggersRefetch(t *testing.T) {
 		s.offer("peer", "a1")
 		s.done(s.n.Broken(s.now, "peer", s.blocks["a1"].ID(), k.Err()))
 		e, _ := s.n.Entry(s.blocks["a1"].ID())
-		if s.out.Verdict == node.Reject || (e.Status == node.Condemned) != rules[k].condemns {
-			t.Errorf("%s: verdict %d, status %d", k, s.out.Verdict, e.Status)
+		if s.out.Disposition == node.Reject || (e.Status == node.Condemned) != rules[k].condemns {
+			t.Errorf("%s: disposition %d, status %d", k, s.out.Disposition, e.Status)
 		}
 		if again := s.n.Flying() > 0; again == rules[k].condemns {
 			t.Errorf("%s: asked again: %v", k, again)
@@ -118,7 +118,7 @@ func TestInvalidUnconfirmedTransactionsAreRejected(t *testing.T) {
 	for _, c := range []struct {
 		name string
 		tx   chain.CheckedTx
-		want node.Verdict
+		want node.Disposition
 		why  error
 	}{
 		{"good", good, node.Accept, nil},
@@ -133,8 +133,8 @@ func TestInvalidUnconfirmedTransactionsAreRejected(t *testing.T) {
 	} {
 		err := s.n.TryInOrder(s.now, []chain.CheckedTx{c.tx})[0]
 		s.tx("peer", c.tx)
-		if s.out.Verdict != c.want || c.why != nil && !errors.Is(s.out.Why, c.why) {
-			t.Errorf("%s: verdict %d because %v, want %d because %v", c.name, s.out.Verdict, s.out.Why, c.want, c.why)
+		if s.out.Disposition != c.want || c.why != nil && !errors.Is(s.out.Why, c.why) {
+			t.Errorf("%s: disposition %d because %v, want %d because %v", c.name, s.out.Disposition, s.out.Why, c.want, c.why)
 		}
 		if !errors.Is(err, c.why) {
 			t.Errorf("%s: TryInOrder returns %v", c.name, err)
@@ -142,7 +142,7 @@ func TestInvalidUnconfirmedTransactionsAreRejected(t *testing.T) {
 	}
 	s.confirm("r3", "a4", good.Tx())
 	s.tx("peer", good)
-	s.verdict(node.Ignore, node.ErrKnown)
+	s.disposition(node.Ignore, node.ErrKnown)
 }
 
 func TestInvalidHeadersAreRejected(t *testing.T) {
@@ -155,9 +155,9 @@ func TestInvalidHeadersAreRejected(t *testing.T) {
 		b := chaintest.Block(s.p, s.states["a2"], chaintest.Plan{Name: string(name)})
 		change(&b.Header)
 		s.announce("peer", b.Announce())
-		s.verdict(node.Reject, name.Err())
+		s.disposition(node.Reject, name.Err())
 		s.done(s.n.Headers(s.now, "peer", []chain.Header{b.Header}))
-		s.verdict(node.Reject, name.Err())
+		s.disposition(node.Reject, name.Err())
 	}
 }
 
@@ -187,13 +187,13 @@ func TestContextuallyInvalidBodyInvalidatesBlockNotSender(t *testing.T) {
 		s := newFunded(t)
 		b := chaintest.Check(p, plan(s))
 		s.done(s.n.Block(s.now, "peer", b))
-		s.verdict(node.Ignore, k.Err())
+		s.disposition(node.Ignore, k.Err())
 		if e, ok := s.n.Entry(b.ID()); !ok || e.Status != node.Condemned {
 			t.Errorf("%s: status %d", k, e.Status)
 		}
 		s.start()
 		s.done(s.n.Block(s.now, "peer", b))
-		s.verdict(node.Ignore, node.ErrKnown)
+		s.disposition(node.Ignore, node.ErrKnown)
 	}
 }
 
@@ -222,7 +222,7 @@ func TestOrphanTransactionsAreAcceptedWhenParentsArrive(t *testing.T) {
 	}
 	own := s.sweep(chaintest.Outs(s.pay(5, 1, 500), 0)[0], 500)
 	s.tx(node.Self, own)
-	s.verdict(node.Ignore, chain.MissingCoin.Err())
+	s.disposition(node.Ignore, chain.MissingCoin.Err())
 	if s.n.Loose() != 0 {
 		t.Error("a rejected transaction of our own user is kept")
 	}
