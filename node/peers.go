@@ -227,7 +227,7 @@ func (f *fetcher) recordClaim(now chain.Time, p *peer, t TipClaim, id chain.Hash
 	p.claim, p.tip = t, id
 	p.seen, f.claimsDue = now, 0
 	p.delay.estimate(now, t.Counter, p.connected)
-	p.delay.latest = max(p.delay.latest, t.Held)
+	p.delay.latest = max(p.delay.latest, t.Delay)
 }
 
 // isBranchWorthFetching reports whether a branch with the given work is not too far behind ours.

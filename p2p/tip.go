@@ -70,7 +70,7 @@ func (n *Network) decodeAndValidateTip(
 	if !n.tipClaims.allow(claim, n.connected.isConnected) {
 		return claim, node.Ignore, nil
 	}
-	claim.Held = chain.Time(prefix.held.Milliseconds())
+	claim.Delay = chain.Time(prefix.held.Milliseconds())
 	return claim, n.handler.GossipTip(ctx, node.Peer(from), claim, slices.Clone(sig)), errInvalidTip
 }
 

@@ -35,7 +35,7 @@ func TestSendTipIsRelayedOnlyOnRequestAndWithItsAge(t *testing.T) {
 	}
 	sendTip(t, a, 2, true)
 	got := next(t, c.tips)
-	if got.what.Counter != 2 || got.what.Peer != a.ID() || got.what.Held < chain.Time(holdEach.Milliseconds()) {
+	if got.what.Counter != 2 || got.what.Peer != a.ID() || got.what.Delay < chain.Time(holdEach.Milliseconds()) {
 		t.Errorf("the distant node heard %+v", got.what)
 	}
 }
@@ -94,7 +94,7 @@ func TestBatchedTipPrefixDecidesRelaying(t *testing.T) {
 		if disposition, err := n.validateAndQueueTip(t.Context(), from, data); disposition != node.Ignore {
 			t.Fatalf("%s: %v, %v", name, disposition, err)
 		}
-		if got := next(t, h.tips).what.Held; got != chain.Time(c.held.Milliseconds()) {
+		if got := next(t, h.tips).what.Delay; got != chain.Time(c.held.Milliseconds()) {
 			t.Errorf("%s: held for %d ms", name, got)
 		}
 		q := n.tipQueue.takeAll()[author]

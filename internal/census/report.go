@@ -74,7 +74,7 @@ func (c *Census) Attest(now chain.Time, t node.TipClaim, sig []byte) {
 	}
 	r := c.recordOf(t.Peer)
 	if r != nil && t.Counter > r.report.Claim.Counter {
-		r.setSignedClaim(t, sig, now-t.Held)
+		r.setSignedClaim(t, sig, now-t.Delay)
 	}
 }
 
