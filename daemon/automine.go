@@ -58,7 +58,7 @@ func (d *Daemon) runAutoMiner() {
 }
 
 func (d *Daemon) payeeOfAutomaticBlocks() (chain.Address, error) {
-	pay, ok := d.payoutAddress()
+	pay, ok := d.PayoutAddress()
 	if !ok {
 		return pay, errors.New(noPayoutAddress)
 	}

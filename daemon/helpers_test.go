@@ -50,7 +50,7 @@ func config(t testing.TB, p *chain.Params, peers ...*testNode) daemon.Config {
 		t.Fatal(err)
 	}
 	cfg := daemon.Config{
-		Params: p, Store: store.NewMemory(p), Pay: chaintest.Address(9), HasPay: true, Threads: 1,
+		Params: p, Store: store.NewMemory(p), Pay: new(chaintest.Address(9)), Threads: 1,
 		Network: p2p.Config{Key: key, Listen: []string{"/ip4/127.0.0.1/tcp/0"}, Agent: "cairn/test"},
 	}
 	return dialling(peers...)(cfg)

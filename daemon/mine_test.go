@@ -186,7 +186,7 @@ func TestMinerContinuesAfterEachBlock(t *testing.T) {
 
 func TestMiningRequiresRewardAddress(t *testing.T) {
 	cfg := config(t, chain.Regtest())
-	cfg.HasPay = false
+	cfg.Pay = nil
 	a := startWith(t, cfg)
 	if err := a.Node.StartMining(t.Context(), 1); err == nil || !strings.Contains(err.Error(), "--mine-to") {
 		t.Errorf("got error %v", err)

@@ -38,7 +38,7 @@ func (w work) Submit(ctx context.Context, b *chain.Block) error { return w.d.sub
 // Template returns a block template without a mark, because the Stratum server replaces its address with the miner's.
 func (w work) Template(ctx context.Context) (*chain.Block, error) {
 	w.d.mining.workRequested.Store(int64(w.d.now())) // not templateServed: the server asks even if it has no miner
-	pay, _ := w.d.payoutAddress()
+	pay, _ := w.d.PayoutAddress()
 	b, err := w.d.unmarkedTemplate(ctx, pay)
 	if err != nil {
 		return nil, err
@@ -62,7 +62,7 @@ func withNewSalt(template *chain.Block) *chain.Block {
 func (nb nodeBackend) Template(ctx context.Context) (*chain.Block, error) {
 	nb.d.mining.workRequested.Store(int64(nb.d.now()))
 	nb.d.mining.templateServed.Store(int64(nb.d.now()))
-	pay, _ := nb.d.payoutAddress()
+	pay, _ := nb.d.PayoutAddress()
 	return nb.d.newBlockTemplate(ctx, pay)
 }
 
@@ -84,6 +84,3 @@ func (m *miningState) stratumStatus() *rpc.StratumStatus {
 	}
 	return new((*server).Status())
 }
-
-// PayoutAddress returns the address that receives the block rewards, if there is one.
-func (d *Daemon) PayoutAddress() (chain.Address, bool) { return d.payoutAddress() }

@@ -46,7 +46,7 @@ func TestBlockFromExternalMinerBecomesTip(t *testing.T) {
 // has its own address.
 func TestBlockTemplateNeedsRewardAddressExceptOverStratum(t *testing.T) {
 	cfg := config(t, chain.Regtest())
-	cfg.HasPay = false
+	cfg.Pay = nil
 	a := startWith(t, cfg)
 	if a.Backend.HasPayout {
 		t.Error("RPC provided a template")

@@ -77,7 +77,7 @@ func realTrio(t *testing.T, p *chain.Params) *realNodes {
 			t.Fatal(err)
 		}
 		d, err := daemon.New(daemon.Config{
-			Params: p, Store: store.NewMemory(p), Pay: chaintest.Address(9), HasPay: true, Threads: 1, Logger: slog.New(slog.DiscardHandler),
+			Params: p, Store: store.NewMemory(p), Pay: new(chaintest.Address(9)), Threads: 1, Logger: slog.New(slog.DiscardHandler),
 			Network: p2p.Config{Key: key, Listen: []string{"/ip4/127.0.0.1/tcp/0"}, Agent: "cairn/test", Peers: slices.Clone(peers)},
 		})
 		if err != nil {

@@ -202,7 +202,7 @@ func (n *Node) startDaemon() error {
 	}
 	if err == nil {
 		cfg := daemon.Config{
-			Params: n.params, Store: blocks, Pay: chain.Prefunded()[0], HasPay: true, Version: n.cfg.Version,
+			Params: n.params, Store: blocks, Pay: new(chain.Prefunded()[0]), Version: n.cfg.Version,
 			Network: p2p.Config{Key: key, Listen: []string{n.listen}, Agent: "cairn/" + n.cfg.Version, Logger: n.cfg.Logger},
 			Logger:  n.cfg.Logger, DataDir: n.cfg.Dir, Clock: n.now, Stop: n.end,
 			AutoMine: n.cfg.AutoMine, BlockTime: n.cfg.BlockTime, Open: openNetwork,

@@ -48,7 +48,7 @@ func node(t *testing.T) prometheus.Gatherer {
 		t.Fatal(err)
 	}
 	d, err := daemon.New(daemon.Config{
-		Params: p, Store: disk, Pay: chaintest.Address(9), HasPay: true, Threads: 1, Votes: t.TempDir(),
+		Params: p, Store: disk, Pay: new(chaintest.Address(9)), Threads: 1, Votes: t.TempDir(),
 		Network: p2p.Config{Key: key, Listen: []string{"/ip4/127.0.0.1/tcp/0"}},
 	})
 	if err != nil {
