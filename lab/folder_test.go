@@ -9,7 +9,6 @@ import (
 	"strings"
 	"testing"
 
-	"cairn/dirlock"
 	"cairn/internal/datadir"
 	"cairn/internal/testenv"
 	"cairn/internal/testfile"
