@@ -93,12 +93,10 @@ func opensKilled(t *testing.T, r release) {
 func TestNodeStopStopsOldRelease(t *testing.T) {
 	eachBuilt(t, releases, func(t *testing.T, r release) {
 		n := newNode(t, r.program(t), filepath.Join(t.TempDir(), "node"))
-		n.start()
+		n.Start()
 		n.Program = cairntest.Program(t)
 		n.ask("node", "stop")
-		if n.try("rpc", "getblockcount").Code == 0 {
-			t.Error("the node still answers")
-		}
+		n.until("it has ended", func() bool { return !n.Process.Running() })
 	})
 }
 
