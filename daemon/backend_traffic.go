@@ -1,6 +1,7 @@
 package daemon
 
 import (
+	"math"
 	"slices"
 
 	"cairn/chain"
@@ -30,6 +31,7 @@ func (nb nodeBackend) limitedTimeline(cursor string, most int) (rpc.Timeline, er
 	t.Traffic = &traffic
 	if t.Whole && t.Omitted == 0 { // otherwise newer payments fill the list
 		t.Earlier = newestAndOwn(append(nb.earlierTxs(t.Blocks), nb.restoredTxs(t.Txs)...), most)
+		t.Undone = newestAndOwn(nb.undoneTxs(&t), most)
 	}
 	return t, err
 }
@@ -75,6 +77,31 @@ func (nb nodeBackend) restoredTxs(arrivals []rpc.TimelineTx) []rpc.TimelineTx {
 		return list
 	})
 	nb.markOwnTxs(txs)
+	return txs
+}
+
+// undoneTxs returns the payments that were undone within the blocks of a timeline before the node started, and that the
+// timeline does not list yet. They are ordered by their reorganisations, oldest first.
+func (nb nodeBackend) undoneTxs(t *rpc.Timeline) (txs []rpc.TimelineTx) {
+	lowest := uint64(math.MaxUint64)
+	for _, b := range t.Blocks {
+		lowest = min(lowest, b.Height)
+	}
+	listed := map[chain.Hash]bool{}
+	for _, tx := range slices.Concat(t.Earlier, t.Txs) {
+		listed[tx.ID] = true
+	}
+	for _, r := range slices.Backward(nb.ReorgRecords()) {
+		if r.At > int64(nb.d.loadedAt) || max(r.From.Height, r.To.Height) < lowest {
+			continue
+		}
+		for _, fate := range r.Txs {
+			if !listed[fate.ID] {
+				listed[fate.ID] = true
+				txs = append(txs, rpc.TimelineTx{ID: fate.ID, Seen: r.At})
+			}
+		}
+	}
 	return txs
 }
 

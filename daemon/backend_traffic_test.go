@@ -96,3 +96,23 @@ func TestLimitedTimelineListsPaymentsFromBeforeTheStart(t *testing.T) {
 		t.Errorf("the timeline repeats itself: %+v", again.Earlier)
 	}
 }
+
+func TestLimitedTimelineListsUndonePaymentsAfterRestart(t *testing.T) {
+	p := chain.Regtest()
+	a, b := startPair(t, config(t, p))
+	b.online(false)
+	undone, rival, kept := pay(p, 2, 1000, 9), pay(p, 2, 1000, 8), pay(p, 1, 1000, 9)
+	a.submit(undone)
+	a.submit(kept) // returns to the mempool
+	b.submit(rival)
+	a.generate(1)
+	b.generate(2)
+	b.online(true)
+	until(t, "the double spend is reported", func() bool { return len(a.limitedTimeline("", 8).Conflicts) > 0 })
+	if got := a.limitedTimeline("", 8).Undone; len(got) > 0 {
+		t.Errorf("before the restart: %+v", got)
+	}
+	if got := a.restart().limitedTimeline("", 8).Undone; len(got) != 1 || got[0].ID != undone.ID() {
+		t.Errorf("after the restart: %+v, want only %v", got, undone.ID())
+	}
+}

@@ -892,6 +892,7 @@ export interface RpcTimeline {
   conflicts?: RpcTimelineConflict[]
   traffic?: RpcTraffic
   earlier?: RpcTimelineTx[]
+  undone?: RpcTimelineTx[]
   lineages?: RpcLineage[]
 }
 
