@@ -39,8 +39,7 @@ export function Panel({ title, note, certainty = 'known', missing = [], children
 export const MissingNodes = ({ names }: { names: string[] }) =>
   names.length === 0 ? null : (
     <p class="warning">
-      {formatList(names)} {names.length > 1 ? 'do' : 'does'} not answer. What only{' '}
-      {names.length > 1 ? 'they know' : 'it knows'} is missing here.
+      {formatList(names)} {names.length > 1 ? 'do' : 'does'} not answer, so this page may be incomplete.
     </p>
   )
 

@@ -140,11 +140,11 @@ export class Timeline {
     const calls: RpcCall[] = [['gettimeline', this.cursor, ...limit], ['getstatus'], ['getmininginfo']]
     if (!this.cursor) calls.push(['getblockchaininfo'])
     try {
-      const [t, ...others] = await this.source.call(calls)
-      if (t instanceof RpcError) throw t
-      const [status, mining, info] = others.map((answer) => (answer instanceof RpcError ? undefined : answer))
-      this.status = status as Status | undefined
-      this.mining = mining as MiningInfo | undefined
+      const [t, status, mining, info] = await this.source.call(calls)
+      for (const answer of [t, status, info]) if (answer instanceof RpcError) throw answer
+      this.status = status as Status
+      // A lab asks only one node for this, which may be shutting down while the others answer.
+      this.mining = mining instanceof RpcError ? undefined : (mining as MiningInfo)
       if (info) this.spacing = (info as { spacing: number }).spacing || 2
       this.apply(t as TimelineUpdate)
     } catch (e) {
@@ -209,12 +209,13 @@ export class Timeline {
     return this.byID.get(hash)!
   }
 
-  private addPayments({ txs, earlier = [], conflicts = [], traffic, whole, now }: TimelineUpdate): void {
+  private addPayments(update: TimelineUpdate): void {
+    const { txs, conflicts = [], traffic, whole, now } = update
     const rivals = new Set(conflicts.flatMap(({ txid, by }) => [txid, by]))
     // A rival that the source has left out is older than the payments that it has sent.
     const leftOut = [...rivals].filter((id) => !txs.some((tx) => tx.txid === id))
     const arrivals: typeof txs = [
-      ...earlier,
+      ...paymentsBeforeStart(update),
       ...leftOut.map((txid) => ({ txid, seen: txs.at(0)?.seen ?? now })),
       ...txs,
     ]
@@ -666,6 +667,12 @@ export class Timeline {
     if (known) for (const [tip, depth] of known) if (depth === null) known.delete(tip)
   }
 }
+
+/** Returns the payments that a node lists from before its start, oldest first. Their times are estimates. */
+export const paymentsBeforeStart = ({
+  earlier = [],
+  undone = [],
+}: Partial<TimelineUpdate> = {}): TimelineUpdate['txs'] => [...earlier, ...undone].sort((a, b) => a.seen - b.seen)
 
 /** Returns the index of the last entry at or before `at` in a sorted list, or -1. */
 export function lastBefore(list: { at: number }[], at: number): number {

@@ -88,7 +88,7 @@ function Outcome({ id }: { id: string }) {
         <>
           <dt title={riskMeaning}>risk</dt>
           <dd>
-            {risk} <small>against a tenth of all work</small>
+            {risk} {risk !== 'unknown' && <small>against a tenth of all work</small>}
           </dd>
         </>
       )}

@@ -1,5 +1,5 @@
 // Merges the RPC results of a lab's nodes into one view of the whole network.
-import { agreedDepths, silentTip, unrecordedTip } from '../model/timeline'
+import { agreedDepths, paymentsBeforeStart, silentTip, unrecordedTip } from '../model/timeline'
 import type { Convergence, TimelineUpdate, TxDepths } from './rpcTypes'
 import { RpcError } from './source'
 
@@ -122,7 +122,7 @@ export class TimelineMerger {
     }
     // The time of a payment from before a node's start is an estimate, so any node's arrival takes precedence.
     const earlier = parts.flatMap(({ timeline, ahead }) =>
-      (timeline?.earlier ?? []).map(({ txid, seen }) => ({ txid, seen: seen - ahead })),
+      paymentsBeforeStart(timeline).map(({ txid, seen }) => ({ txid, seen: seen - ahead })),
     )
     for (const { txid, seen } of earlier) if (!this.txs.has(txid) && !found.has(txid)) found.set(txid, seen)
     t.txs = [...found].map(([txid, seen]) => ({ txid, seen })).sort((a, b) => a.seen - b.seen)
@@ -203,7 +203,7 @@ export function mergeDepths(answers: TxDepths[][]): TxDepths[] {
  * node's verdict holds for the whole lab.
  */
 export function mergeConvergence(answers: Convergence[], unaware: string[]): Convergence {
-  const [first] = answers.toSorted((a, b) => (b.since_seen ?? 0) - (a.since_seen ?? 0))
+  const [first] = answers.toSorted((a, b) => (a.seen || Infinity) - (b.seen || Infinity))
   const answered = [first, ...answers.filter((a) => a !== first)].map((a) => ({ ...a.self, counted: true }))
   const others = first.peers
     .filter((p) => p.counted && !answered.some((a) => a.peer === p.peer))

@@ -1,5 +1,5 @@
 // Tests the page of a scenario run on real nodes. When the run ends, its report must replace the page, even if the page
-// was opened at the last moment.
+// is hidden, or was opened at the last moment.
 import assert from 'node:assert/strict'
 import { spawn } from 'node:child_process'
 import { writeFile } from 'node:fs/promises'
@@ -18,6 +18,12 @@ at 1s    ann pays ben 5 as EARLY
 expect   by 15s: all agree
 expect   no honest node is banned
 `
+
+/** Runs in the browser. While `document.hidden` is true, it skips all intervals, as Chrome does for a minute. */
+function throttleIntervals(): void {
+  const { setInterval } = window
+  Object.assign(window, { setInterval: (f: () => void, ms: number) => setInterval(() => document.hidden || f(), ms) })
+}
 
 const browser = await launchForTests()
 
@@ -43,8 +49,13 @@ test('the report replaces the page when the run ends', async (t) => {
       void ended.then(() => reject(new Error(output)))
     })
   const link = await waitForOutput(/(http:\S+token=\S+)/)
+  await page.addInitScript(throttleIntervals)
   await page.goto(link)
   await page.locator('.claims .verdict', { hasText: '✓ passed' }).first().waitFor()
+  await page.evaluate(() => {
+    Object.defineProperty(document, 'hidden', { value: true })
+    document.dispatchEvent(new Event('visibilitychange'))
+  })
   await waitForOutput(/(histories, logs)/)
   await late.goto(link)
   assert.equal(await ended, 0, output)

@@ -37,3 +37,11 @@ test('addressBalance counts a listed reward of the sum once', () => {
     coins: 12,
   })
 })
+
+test('addressRows does not count the coins of the genesis as a reward', () => {
+  const { rows } = addressRows([entry(2, 0), entry(1, 0), entry(0, 0)], [], 10)
+  assert.deepEqual(
+    rows.map((r) => r.rewards),
+    [2, 0],
+  )
+})

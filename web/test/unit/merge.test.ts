@@ -5,6 +5,7 @@ import type { TimelineUpdate, TxDepths } from '../../src/sources/rpcTypes'
 import { readRecording, settled, storeOf } from '../helpers/recordings'
 
 import { currentBeliefs } from '../../src/model/storeMoment'
+import { unrecordedTip } from '../../src/model/timeline'
 import { connections, mergeDepths, TimelineMerger, type NodeTimeline } from '../../src/sources/merge'
 import { chainStatus } from '../../src/text/status'
 const files = { node1: await readRecording('split-node1'), node3: await readRecording('split-node3') }
@@ -138,6 +139,15 @@ test('a killed node becomes silent, keeps its index, and resumes after a restart
   assert.equal(again.moves.length, 1)
   assert.equal(again.moves[0][1], 1)
   assert.ok(again.moves[0][2] >= 0)
+})
+
+test('the time that a node has forgotten between two updates is marked as unrecorded', () => {
+  const [one] = parts
+  const merger = new TimelineMerger()
+  merger.merge([one], now)
+  const moves: TimelineUpdate['moves'] = [[now + 60_000, 0, one.timeline.first + 3]]
+  const restarted = merger.merge([{ ...one, timeline: { ...one.timeline, moves } }], now + 90_000)
+  assert.deepEqual(restarted.moves, [[now, 0, unrecordedTip], ...moves])
 })
 
 test('a tip is not lost if it changes within a millisecond, or if the response is slow', () => {
