@@ -1,5 +1,5 @@
 // Reads what a node's home page says, from Chromium or from the page's model alone.
-import type { Browser } from 'playwright-core'
+import type { Browser, Page } from 'playwright-core'
 import { isRival } from '../../src/model/beliefs'
 import { listedDepth } from '../../src/model/lastDepth'
 import { blockWith, userPayments } from '../../src/model/payments'
@@ -29,6 +29,7 @@ export interface Shown {
 }
 
 export interface NodeView {
+  page?: Page // undefined for the model
   read(): Promise<Shown>
   /** Continues after the node has restarted on another port. */
   reconnect(): Promise<void>
@@ -66,7 +67,7 @@ export async function browserView(browser: Browser, node: RealNode): Promise<Nod
     return shown
   }
   await reconnect()
-  return { read, reconnect, close: () => page.context().close() }
+  return { page, read, reconnect, close: () => page.context().close() }
 }
 
 /** Runs in the browser. It leaves out the depths. */

@@ -13,4 +13,9 @@ export class Random {
   pick<T>(choices: readonly T[]): T {
     return choices[this.below(choices.length)]
   }
+
+  shuffle<T>(choices: readonly T[]): T[] {
+    const left = [...choices]
+    return choices.map(() => left.splice(this.below(left.length), 1)[0])
+  }
 }

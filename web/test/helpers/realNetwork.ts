@@ -129,11 +129,19 @@ export class RealNetwork {
     await this.rest()
   }
 
-  async restart(node: RealNode): Promise<void> {
+  /** `meanwhile` is called while the node is down. */
+  async restart(node: RealNode, meanwhile?: () => Promise<void>): Promise<void> {
     this.story.push(`${node.name} restarts`)
     await node.stop('SIGINT')
+    await meanwhile?.()
     await node.start()
     await node.rpc('setnetworkactive', !this.off.has(node))
+    await this.rest()
+  }
+
+  async suspend(node: RealNode, meanwhile: () => Promise<void>): Promise<void> {
+    this.story.push(`${node.name} is suspended`)
+    await node.suspend(meanwhile)
     await this.rest()
   }
 

@@ -24,52 +24,17 @@ export async function until(obstacle: () => Promise<string>, limit = patience): 
   }
 }
 
-export class RealNode {
-  id = ''
-  private multiaddr = ''
+/** Calls a running node. */
+export class NodeClient {
   private url = ''
   private cookie = ''
-  private link = ''
-  private process?: ChildProcess
-  private readonly dir: string
 
-  /** `network` are the flags that select the network. */
-  constructor(
-    readonly name: string,
-    folder: string,
-    private readonly network = ['--network', 'regtest'],
-  ) {
-    this.dir = join(folder, name)
-  }
+  constructor(readonly name: string) {}
 
-  async start(): Promise<void> {
-    this.link = ''
-    await rm(join(this.dir, 'rpc.addr'), { force: true })
-    const flags = ['--name', this.name, '--discover', 'none', '--listen', '127.0.0.1:0', '--rpc', '127.0.0.1:0']
-    const child = spawn(cairnPath, ['node', '--data-dir', this.dir, ...this.network, ...flags], {
-      env: { ...process.env, GOMAXPROCS: '1' },
-      stdio: ['ignore', 'ignore', 'pipe'],
-    })
-    this.process = child
-    let log = ''
-    child.stderr.on('data', (text) => (log = (log + text).slice(-2000)))
-    await until(() => {
-      assert.equal(child.exitCode, null, log)
-      return this.readAddresses().then(() => '', String)
-    })
-  }
-
-  private async readAddresses(): Promise<void> {
-    const read = async (file: string) => (await readFile(join(this.dir, file), 'utf8')).trim()
-    this.url = `http://${await read('rpc.addr')}/`
-    this.cookie = await read('.cookie')
-    const { listen } = await this.rpc<{ listen: string[] }>('getnetworkinfo')
-    this.multiaddr = listen.find((address) => address.includes('/tcp/'))!
-    this.id = this.multiaddr.split('/').at(-1)!
-  }
-
-  async stop(signal: NodeJS.Signals = 'SIGKILL'): Promise<void> {
-    if (this.process?.kill(signal)) await once(this.process, 'exit')
+  /** `address` is HOST:PORT, and `dir` the node's data directory. */
+  async connect(address: string, dir: string): Promise<void> {
+    this.url = `http://${address}/`
+    this.cookie = (await readFile(join(dir, '.cookie'), 'utf8')).trim()
   }
 
   /** As Source.call. */
@@ -91,6 +56,71 @@ export class RealNode {
     return answer instanceof RpcError ? undefined : (answer as T)
   }
 
+  tip(): Promise<string> {
+    return this.rpc('getbestblockhash')
+  }
+
+  height(): Promise<number> {
+    return this.rpc('getblockcount')
+  }
+
+  /** Reports whether a block is on the node's best chain. */
+  async follows(block: string): Promise<boolean> {
+    return ((await this.attempt<{ confirmations: number }>('getblockheader', block))?.confirmations ?? 0) > 0
+  }
+}
+
+export class RealNode extends NodeClient {
+  id = ''
+  private multiaddr = ''
+  private link = ''
+  private process?: ChildProcess
+  private readonly dir: string
+
+  /** `network` are the flags that select the network. */
+  constructor(
+    name: string,
+    folder: string,
+    private readonly network = ['--network', 'regtest'],
+  ) {
+    super(name)
+    this.dir = join(folder, name)
+  }
+
+  async start(): Promise<void> {
+    this.link = ''
+    await rm(join(this.dir, 'rpc.addr'), { force: true })
+    const flags = ['--name', this.name, '--discover', 'none', '--listen', '127.0.0.1:0', '--rpc', '127.0.0.1:0']
+    const child = spawn(cairnPath, ['node', '--data-dir', this.dir, ...this.network, ...flags], {
+      env: { ...process.env, GOMAXPROCS: '1' },
+      stdio: ['ignore', 'ignore', 'pipe'],
+    })
+    this.process = child
+    let log = ''
+    child.stderr.on('data', (text) => (log = (log + text).slice(-2000)))
+    await until(() => {
+      assert.equal(child.exitCode, null, log)
+      return this.readAddresses().then(() => '', String)
+    })
+  }
+
+  private async readAddresses(): Promise<void> {
+    await this.connect((await readFile(join(this.dir, 'rpc.addr'), 'utf8')).trim(), this.dir)
+    const { listen } = await this.rpc<{ listen: string[] }>('getnetworkinfo')
+    this.multiaddr = listen.find((address) => address.includes('/tcp/'))!
+    this.id = this.multiaddr.split('/').at(-1)!
+  }
+
+  async stop(signal: NodeJS.Signals = 'SIGKILL'): Promise<void> {
+    if (this.process?.kill(signal)) await once(this.process, 'exit')
+  }
+
+  /** Calls `meanwhile` while the node's process is suspended. */
+  async suspend(meanwhile: () => Promise<void>): Promise<void> {
+    this.process!.kill('SIGSTOP')
+    await meanwhile().finally(() => this.process!.kill('SIGCONT'))
+  }
+
   /** Runs a command on this node. */
   run(...args: string[]): Promise<string> {
     return cairn(...args, '--data-dir', this.dir, ...this.network)
@@ -103,18 +133,5 @@ export class RealNode {
 
   async dial(other: RealNode): Promise<void> {
     await this.attempt('addnode', other.multiaddr, 'onetry')
-  }
-
-  tip(): Promise<string> {
-    return this.rpc('getbestblockhash')
-  }
-
-  height(): Promise<number> {
-    return this.rpc('getblockcount')
-  }
-
-  /** Reports whether a block is on the node's best chain. */
-  async follows(block: string): Promise<boolean> {
-    return ((await this.attempt<{ confirmations: number }>('getblockheader', block))?.confirmations ?? 0) > 0
   }
 }

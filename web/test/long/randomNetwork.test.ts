@@ -1,19 +1,24 @@
-// Holds a node's page to its node. Each seed draws faults on real nodes. Whenever these are at rest, a page that was
-// open all the time, and one that has just been opened, must say what RPC says.
-// SEEDS selects the seeds for the page's model, and BROWSER_SEEDS those for Chromium, such as 7,12..15.
+// Holds the pages of a node and of a lab to their nodes. Each seed draws faults on real nodes. Whenever these are at
+// rest, a page that was open all the time, and one that has just been opened, must say what RPC says. In Chromium, the
+// page's own server also stops and hangs, the user reloads and goes Back, and every route is checked after each step.
+// SEEDS selects the seeds for the page's model, BROWSER_SEEDS those for a node in Chromium, and LAB_SEEDS those for a
+// lab, such as 7,12..15.
 import assert from 'node:assert/strict'
 import { rm } from 'node:fs/promises'
 import { suite, test } from 'node:test'
 import { setTimeout } from 'node:timers/promises'
-import { isDeepStrictEqual } from 'node:util'
+import type { Page } from 'playwright-core'
 import type { RpcConvergenceInfo, RpcTimeline } from '../../src/sources/goTypes'
-import { launchForTests } from '../helpers/browser'
+import { launchForTests, open } from '../helpers/browser'
 import { browserView, modelView, type NodeView, type Shown, type ShownPayment } from '../helpers/nodeViews'
 import { Random } from '../helpers/random'
+import { RealLab } from '../helpers/realLab'
 import { areForked, createTemplates, RealNetwork } from '../helpers/realNetwork'
-import { until, type RealNode } from '../helpers/realNode'
+import { until, type NodeClient, type RealNode } from '../helpers/realNode'
+import { checkRoutes, compare, firstWindow } from '../helpers/routes'
+import { parseSeeds } from '../helpers/seeds'
+import { lookAtForgotten, lookBack, reload, stayOnList } from '../helpers/user'
 
-const firstWindow = 500 // number of blocks that a node sends after its start
 const episodes = 2
 const few = [1, 2, 5, 6, 7, 9]
 const maxDelay = 25_000 // in ms; after 30 s, a node's own timeouts could make a wrong page right
@@ -28,10 +33,6 @@ function longStretch(seed: number, random: Random): number {
   if (seed % 100 === 0) return 20_100
   return seed % 50 === 0 ? 4200 : random.pick([20, 120, firstWindow - 15, firstWindow + 10, firstWindow + 30])
 }
-
-/** Returns a line about a difference, or none. */
-const compare = (what: string, shown: unknown, wanted: unknown): string[] =>
-  isDeepStrictEqual(shown, wanted) ? [] : [`${what}: ${JSON.stringify(shown)} instead of ${JSON.stringify(wanted)}`]
 
 async function headingFaults(net: RealNetwork, { heading, hasRival }: Shown): Promise<string[]> {
   const { peers } = await net.home.rpc<RpcConvergenceInfo>('getconvergence')
@@ -98,8 +99,8 @@ async function trafficFaults({ home, payments }: RealNetwork, old: number): Prom
 
 async function viewFaults(net: RealNetwork, view: NodeView): Promise<string[]> {
   const shown = await view.read()
-  const { txs, earlier = [] } = await net.home.rpc<RpcTimeline>('gettimeline', '', 100)
-  const ids = [...new Set([...earlier, ...txs].map((tx) => tx.txid))]
+  const { txs, earlier = [], undone = [] } = await net.home.rpc<RpcTimeline>('gettimeline', '', 100)
+  const ids = [...new Set([...earlier, ...undone, ...txs].map((tx) => tx.txid))]
   // The node cannot describe a payment that has lost before any block contained it.
   const sent = (await Promise.all(ids.map((id) => net.home.attempt('getrawtransaction', id)))).filter(Boolean).length
   return [
@@ -113,10 +114,12 @@ type Opener = (node: RealNode) => NodeView | Promise<NodeView>
 
 class Trial {
   private old = 0 // as in trafficFaults
+  private block = '' // as in Truth
 
   constructor(
     private readonly net: RealNetwork,
     private readonly random: Random,
+    private readonly user: Random, // draws apart, so that a seed has the same faults with and without a browser
     private readonly openView: Opener,
     private readonly early: NodeView,
   ) {}
@@ -145,8 +148,42 @@ class Trial {
     await this.check()
   }
 
+  /** Stops and suspends the page's own node, reloads, and goes Back, in some order. A payment waits meanwhile. */
+  async disturb(page: Page): Promise<void> {
+    const { net, user } = this
+    const steps = [
+      async () => {
+        const before = Date.now()
+        await this.restart(net.home)
+        await lookAtForgotten(page, before, /^That time is not recorded\.$/)
+      },
+      () => net.suspend(net.home, () => this.checkOutage(page)),
+      () => reload(page, user),
+      () => lookBack(page),
+    ]
+    await net.pay([net.home])
+    for (const step of user.shuffle(steps)) {
+      await step()
+      await this.checkRoutes(page, [net.home])
+    }
+    await this.check()
+  }
+
+  private async checkOutage(page: Page): Promise<void> {
+    await this.checkRoutes(page, [])
+    await stayOnList(page, this.user)
+  }
+
+  private async checkRoutes(page: Page, nodes: RealNode[]): Promise<void> {
+    const { home, payments } = this.net
+    if (nodes.length > 0) this.block = await home.tip()
+    const address = templates.addresses.savings
+    await checkRoutes(page, { isLab: false, nodes, stopped: [], payments, address, block: this.block }, maxDelay)
+  }
+
   private async restart(node: RealNode): Promise<void> {
-    await this.net.restart(node)
+    const { page } = this.early
+    await this.net.restart(node, page && node === this.net.home ? () => this.checkOutage(page) : undefined)
     if (node === this.net.home) await this.early.reconnect()
     await this.check()
   }
@@ -167,6 +204,7 @@ class Trial {
       ...(await trafficFaults(net, this.old)),
     ]
     await until(async () => (await faults()).join('\n'), maxDelay).finally(() => late.close())
+    if (this.early.page) await this.checkRoutes(this.early.page, [net.home])
   }
 }
 
@@ -177,9 +215,10 @@ async function runSeed(seed: number, openView: Opener): Promise<void> {
   try {
     await net.start()
     early = await openView(net.home)
-    const trial = new Trial(net, random, openView, early)
+    const trial = new Trial(net, random, new Random(-seed), openView, early)
     const long = random.below(episodes)
     for (let i = 0; i < episodes; i++) await trial.episode(i === long ? longStretch(seed, random) : random.pick(few))
+    if (early.page) await trial.disturb(early.page)
   } catch (cause) {
     throw new Error(`after: ${net.story.join('; ')}`, { cause })
   } finally {
@@ -189,11 +228,104 @@ async function runSeed(seed: number, openView: Opener): Promise<void> {
   }
 }
 
-function parseSeeds(text: string): number[] {
-  assert.match(text, /^(\d+(\.\.\d+)?(,|$))*$/, 'seeds are written like 7,12..15')
-  return [...text.matchAll(/(\d+)(?:\.\.(\d+))?/g)].flatMap(([, first, last = first]) =>
-    Array.from({ length: Number(last) - Number(first) + 1 }, (_, i) => Number(first) + i),
-  )
+class LabTrial {
+  private block = '' // as in Truth
+
+  constructor(
+    private readonly lab: RealLab,
+    private readonly random: Random,
+    private readonly page: Page,
+  ) {}
+
+  /** Makes a reorganisation on one node, and then disturbs the lab and its page in some order. */
+  async run(): Promise<void> {
+    const { lab, random, page } = this
+    await page.goto(lab.link)
+    await this.check()
+    const loser = await this.fork()
+    const steps = [
+      () => this.restart(random.pick([loser, loser, ...lab.nodes])),
+      () => this.continueLab(),
+      () => lab.suspend(() => this.checkOutage()),
+      () => reload(page, random),
+      () => lookBack(page),
+    ]
+    for (const step of random.shuffle(steps)) {
+      await step()
+      await this.check()
+    }
+  }
+
+  /** Lets one node confirm a payment beyond a cut, whose coin the others may spend too. Returns that node. */
+  private async fork(): Promise<NodeClient> {
+    const { lab, random } = this
+    const [loser, winner, third] = random.shuffle(lab.nodes)
+    await lab.apply('cut', loser.name)
+    await lab.pay(loser, third)
+    await lab.pay(random.pick([loser, winner]), winner, winner)
+    await lab.mine(loser, random.pick([1, 2]))
+    await lab.mine(winner, (await loser.height()) - (await winner.height()) + random.pick([3, 8]))
+    await lab.apply('heal')
+    await lab.agree()
+    await lab.pay(third, winner)
+    await this.check()
+    return loser
+  }
+
+  /** A page that is opened after a node's restart cannot know what that node did before. */
+  private async restart(node: NodeClient): Promise<void> {
+    const { lab, random, page } = this
+    const before = Date.now()
+    await lab.stop(node)
+    await this.check()
+    await stayOnList(page, random)
+    await lab.start(node)
+    await this.check()
+    await reload(page, random)
+    await lookAtForgotten(page, before, new RegExp(`^That time is not recorded for ${node.name}\\.$`))
+  }
+
+  private async continueLab(): Promise<void> {
+    const { lab, page } = this
+    const before = Date.now()
+    await lab.down()
+    await this.checkOutage()
+    assert.match(await page.locator('.banner').innerText(), /cairn lab status/)
+    await lab.up()
+    await page.goto(lab.link)
+    await lookAtForgotten(page, before, /^That time is not recorded\.$/)
+  }
+
+  private async checkOutage(): Promise<void> {
+    await this.check([])
+    await stayOnList(this.page, this.random)
+  }
+
+  private async check(nodes = this.lab.running()): Promise<void> {
+    const { lab, page } = this
+    if (nodes.length > 0) this.block = await nodes[0].tip()
+    const stopped = lab.nodes.filter((n) => !nodes.includes(n)).map((n) => n.name)
+    const address = lab.address(lab.nodes[1])
+    await checkRoutes(
+      page,
+      { isLab: true, nodes, stopped, payments: lab.payments, address, block: this.block },
+      maxDelay,
+    )
+  }
+}
+
+async function runLabSeed(seed: number): Promise<void> {
+  const lab = new RealLab()
+  const page = await open(browser, { viewport: { width: 800, height: 600 } })
+  try {
+    await lab.up()
+    await new LabTrial(lab, new Random(seed), page).run()
+  } catch (cause) {
+    throw new Error(`after: ${lab.story.join('; ')}`, { cause })
+  } finally {
+    await page.context().close()
+    await lab.down().catch(() => {}) // it may have ended already
+  }
 }
 
 const templates = await createTemplates()
@@ -205,7 +337,8 @@ suite('the model says what its node knows', { concurrency: 4 }, () => {
 })
 
 // The default seeds draw a peer beyond the window, a spent reward that is abandoned, and a stuck peer.
-suite('the page in Chromium says what its node knows', () => {
+suite('the page in Chromium says what its nodes know', { concurrency: 2 }, () => {
+  for (const seed of parseSeeds(process.env.LAB_SEEDS ?? '1')) test(`lab, seed ${seed}`, () => runLabSeed(seed))
   for (const seed of parseSeeds(process.env.BROWSER_SEEDS ?? '14,17,33'))
     test(`seed ${seed}`, () => runSeed(seed, (node) => browserView(browser, node)))
 })
