@@ -70,7 +70,7 @@ func (d *Daemon) mineAutomaticBlock(ctx context.Context, template *chain.Block) 
 	if err != nil {
 		return false, err
 	}
-	err = d.submitBlockIfTip(ctx, b, &b.Header.Prev)
+	err = d.submit(ctx, b, submission{tip: &b.Header.Prev})
 	if errors.Is(err, errTipMoved) {
 		return false, nil
 	}

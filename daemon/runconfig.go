@@ -25,6 +25,7 @@ type sharedStore interface {
 	BodyBytes(chain.Hash) ([]byte, error)
 	Get(name string) (value []byte, ok bool, err error)
 	Put(name string, value []byte) error
+	SyncDrive() error
 }
 
 // isolatedStore is a sharedStore whose readers never see a long reorganisation half done.

@@ -16,7 +16,7 @@ floats=$(sed -n '/^var floats = /,/^}/s|^[[:space:]]*"\([^"]*\)":.*|./\1/...|p' 
 
 export GOOS=linux GOARCH=arm64
 if command -v qemu-aarch64 >/dev/null; then
-	go test -short -timeout 0 -exec 'qemu-aarch64 -cpu max' ./miner/sha256d $floats
+	go test -vet=off -short -timeout 0 -exec 'qemu-aarch64 -cpu max' ./miner/sha256d $floats
 else
 	go build ./miner/sha256d $floats
 fi

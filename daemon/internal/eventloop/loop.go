@@ -48,6 +48,7 @@ type Loop struct {
 	sync       *netsync.Machine
 	gadget     *finality.Gadget
 	checkpoint func(Turn)
+	syncsLater bool // see Turn.SyncLater
 
 	turns     chan func(View)
 	looks     chan func(View)

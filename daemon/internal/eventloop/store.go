@@ -60,6 +60,9 @@ func (s *loopStore) Heavier(than chain.Work) ([]node.Entry, error) {
 
 // Commit writes the steps, and returns once they are on disk.
 func (s *loopStore) Commit(steps ...node.Step) error {
+	for i := range steps {
+		steps[i].SyncLater = s.loop.syncsLater
+	}
 	if err := s.write(func() error { return s.commitTimed(steps) }); err != nil {
 		return err
 	}

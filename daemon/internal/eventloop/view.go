@@ -71,6 +71,12 @@ func (t Turn) Sync() *netsync.Machine { return t.loop.sync }
 // Gadget returns the state of the votes, or nil if the network has no validators.
 func (t Turn) Gadget() *finality.Gadget { return t.loop.gadget }
 
+// SyncLater sets node.Step.SyncLater in all commits until end is called, which must happen in the same turn.
+func (t Turn) SyncLater() (end func()) {
+	t.loop.syncsLater = true
+	return func() { t.loop.syncsLater = false }
+}
+
 // ServeLooksDuring calls work in another goroutine, and serves calls of Look until it has returned. work must not use
 // the turn.
 func (t Turn) ServeLooksDuring(work func() error) error { return t.loop.serveReadsDuring(work) }
