@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { after, test } from 'node:test'
 import { assertNoErrors, launchForTests, open, screenshot } from '../helpers/browser'
 import { cairn, labLink } from '../helpers/cairn'
+import { until } from '../helpers/realNode'
 import { tempFolder } from '../helpers/tempFolder'
 
 const dir = join(tempFolder('continued'), 'lab')
@@ -24,15 +25,22 @@ test('a continued lab lists its earlier payments, names new ones freely, and can
     const answer = await response
     return `${answer.request().postData()}${answer.ok() ? '' : `: ${await answer.text()}`}`
   }
+  const bothConfirmed = () => page.locator('.pay .rows a[href^="#/block/"]').nth(1).waitFor()
   await page.goto(labLink(await cairn('lab', 'up', '--detach', '--dir', dir, '--nodes', '2')))
   assert.equal(await pay('Send a payment', 'node2'), 'node1 pays node2 5 as P1')
-  await page.locator('.pay .rows a[href^="#/block/"]').waitFor()
   assert.equal(await apply('node2 pays node2 1 as P7'), '')
+  await bothConfirmed()
+  // A waiting payment would be relayed again after the restart, and so be listed as a new one.
+  for (const node of ['node1', 'node2'])
+    await until(async () => {
+      const waiting = await cairn('rpc', 'getrawmempool', '--data-dir', join(dir, node))
+      return JSON.parse(waiting).join()
+    })
   await page.goto('about:blank')
   await cairn('lab', 'down', '--dir', dir)
 
   await page.goto(labLink(await cairn('lab', 'up', '--detach', '--dir', dir, '--continue')))
-  await page.locator('.pay .rows a[href^="#/block/"]').first().waitFor()
+  await bothConfirmed()
   await screenshot(page, 'lab-continued')
   assert.equal(await pay('Send a payment', 'node2'), 'node1 pays node2 5 as P8')
   assertNoErrors(page)
