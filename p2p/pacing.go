@@ -18,7 +18,7 @@ const (
 	// loses transactions at twice that rate.
 	slowPace = time.Second * publishBurst / 1500
 
-	// fastPace is the shortest time between two bursts. It protects the nodes behind our peers, because relays do not wait.
+	// fastPace is the shortest time between two bursts. It protects nodes behind our peers, because relays do not wait.
 	fastPace = time.Second * publishBurst / 6000
 
 	// lagBackoff is how long no peer is asked after one has lagged, because the requests would share its slow link.
