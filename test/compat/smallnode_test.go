@@ -111,11 +111,11 @@ func createSmallnode(t *testing.T, r release, end os.Signal) (root string) {
 func checkSmallnode(t *testing.T, program, root string) {
 	was := read[smallnodeRecord](t, filepath.Join(root, smallnodeFile))
 	gone(t, "flag", was.Flags, smallnodeFlags(t, program))
+	n := newNode(t, cairntest.Program(t), filepath.Join(t.TempDir(), "new")) // a build can outlast smallnode's time limit
 	_, address := startSmallnode(t, program, root)
 	if id := filepath.Base(address); id != was.ID {
 		t.Errorf("the id was %s, and is %s", was.ID, id)
 	}
-	n := newNode(t, cairntest.Program(t), filepath.Join(t.TempDir(), "new"))
 	n.start("--peer", address)
 	n.until("it has the recorded tip", func() bool { return n.tip() == was.Tip })
 }
