@@ -9,7 +9,7 @@ import (
 	"github.com/btcsuite/btcd/address/v2/bech32"
 
 	"cairn/chain"
-	"cairn/internal/testfile"
+	"cairn/test/testfile"
 )
 
 // These vectors test bech32m decoding in the library that ParseAddress uses.

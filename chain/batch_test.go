@@ -9,7 +9,7 @@ import (
 	"cairn/chain"
 	"cairn/chain/chaintest"
 	"cairn/chain/schnorr"
-	"cairn/internal/testenv"
+	"cairn/test/testenv"
 )
 
 // payments returns transactions that spend all prefunded coins, one to three coins each.

@@ -10,7 +10,7 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
-	"cairn/internal/testenv"
+	"cairn/test/testenv"
 )
 
 func expandsTo(t *testing.T, when string, got, want *chain.Announcement) {

@@ -7,9 +7,9 @@ import (
 	"testing"
 
 	"cairn/chain"
-	"cairn/internal/testenv"
-	"cairn/internal/testfile"
-	"cairn/internal/testproc"
+	"cairn/test/testenv"
+	"cairn/test/testfile"
+	"cairn/test/testproc"
 )
 
 // seeds returns the golden encodings of one kind.

@@ -9,7 +9,7 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
-	"cairn/internal/testfile"
+	"cairn/test/testfile"
 )
 
 // samples returns a transaction and a block with a value of every encoded type, made

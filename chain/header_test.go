@@ -14,7 +14,7 @@ import (
 	"pgregory.net/rapid"
 
 	"cairn/chain"
-	"cairn/internal/testfile"
+	"cairn/test/testfile"
 )
 
 // mainChain holds the Bitcoin blocks of the published file bitcoin.txt.

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"testing"
 
-	"cairn/internal/testfile"
+	"cairn/test/testfile"
 )
 
 // The example is the merkleblock message in Bitcoin's developer reference

@@ -9,8 +9,8 @@ import (
 	"testing"
 
 	"cairn/chain"
-	"cairn/internal/testenv"
-	"cairn/internal/testfile"
+	"cairn/test/testenv"
+	"cairn/test/testfile"
 )
 
 // golden compares got with the lines of a testdata file. Rewriting the file with -update changes consensus.

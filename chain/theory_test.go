@@ -6,7 +6,7 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
-	"cairn/internal/testfile"
+	"cairn/test/testfile"
 )
 
 // theory has a row for each half-life, in spacings.

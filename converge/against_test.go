@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"cairn/chain"
-	"cairn/internal/testfile"
+	"cairn/test/testfile"
 )
 
 // depthCases is testdata/depths.json, which the page's tests read too.

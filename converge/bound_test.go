@@ -4,7 +4,7 @@ import (
 	"math"
 	"testing"
 
-	"cairn/internal/testfile"
+	"cairn/test/testfile"
 )
 
 func TestReversalBoundsMatchGuoAndRensTable(t *testing.T) {

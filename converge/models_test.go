@@ -4,7 +4,7 @@ import (
 	"math"
 	"testing"
 
-	"cairn/internal/testfile"
+	"cairn/test/testfile"
 )
 
 // The probability that the attacker gets ahead matches the direct sum, which loses precision only for small

@@ -8,8 +8,8 @@ import (
 	"cairn/chain"
 	"cairn/daemon/internal/chansync"
 	"cairn/daemon/internal/eventloop"
-	"cairn/netsync"
 	"cairn/node"
+	"cairn/p2p/netsync"
 )
 
 // Payments enter the mempool in groups, and a lone payment is a group of one. A group needs one batch of signatures,

@@ -8,9 +8,9 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
-	"cairn/internal/testenv"
-	"cairn/internal/txstate"
+	"cairn/converge/txstate"
 	"cairn/node"
+	"cairn/test/testenv"
 )
 
 // The tests in this file cross the limits that an honest dev network reaches as it grows older.

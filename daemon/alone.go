@@ -5,8 +5,8 @@ import (
 
 	"golang.org/x/time/rate"
 
-	"cairn/internal/neighbour"
-	"cairn/internal/stall"
+	"cairn/converge/neighbour"
+	"cairn/converge/stall"
 	"cairn/miner"
 	"cairn/p2p"
 )

@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"cairn/converge/neighbour"
 	"cairn/daemon"
-	"cairn/internal/neighbour"
 	"cairn/p2p"
 )
 

@@ -8,8 +8,8 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
-	"cairn/internal/testenv"
-	"cairn/internal/txstate"
+	"cairn/converge/txstate"
+	"cairn/test/testenv"
 )
 
 // The limits of a search once a payment's fate is known.

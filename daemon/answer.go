@@ -8,8 +8,8 @@ import (
 	"cairn/chain"
 	"cairn/daemon/internal/chansync"
 	"cairn/daemon/internal/eventloop"
-	"cairn/netsync"
 	"cairn/node"
+	"cairn/p2p/netsync"
 )
 
 // Answer returns the answer to a peer's request. It reads from disk outside the event loop, so the loop does not have

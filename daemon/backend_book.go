@@ -5,8 +5,8 @@ import (
 	"context"
 	"errors"
 
+	"cairn/converge/census"
 	"cairn/daemon/internal/eventloop"
-	"cairn/internal/census"
 	"cairn/node"
 	"cairn/p2p"
 	"cairn/rpc"

@@ -6,8 +6,8 @@ import (
 	"fmt"
 
 	"cairn/chain"
+	"cairn/daemon/history"
 	"cairn/daemon/internal/eventloop"
-	"cairn/lab/history"
 	"cairn/node"
 )
 

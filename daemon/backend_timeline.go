@@ -10,8 +10,8 @@ import (
 	"cairn/daemon/internal/reorglog"
 	"cairn/daemon/internal/rpcvalue"
 	"cairn/daemon/internal/timeline"
-	"cairn/mempool"
 	"cairn/node"
+	"cairn/node/mempool"
 	"cairn/p2p"
 	"cairn/rpc"
 )

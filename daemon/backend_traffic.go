@@ -5,10 +5,10 @@ import (
 	"slices"
 
 	"cairn/chain"
+	"cairn/converge/verdict"
 	"cairn/daemon/internal/conflicts"
 	"cairn/daemon/internal/eventloop"
 	"cairn/daemon/internal/timeline"
-	"cairn/internal/verdict"
 	"cairn/rpc"
 	"cairn/store"
 )

@@ -9,9 +9,9 @@ import (
 
 	"cairn/chain"
 	"cairn/daemon"
-	"cairn/internal/testenv"
 	"cairn/p2p"
 	"cairn/rpc"
+	"cairn/test/testenv"
 )
 
 // classroom is a teacher's node and a student's. Only the student has the other as a persistent peer. Both have

@@ -15,7 +15,7 @@ import (
 	"cairn/daemon/internal/conflicts"
 	"cairn/daemon/internal/eventloop"
 	"cairn/daemon/internal/metrics"
-	"cairn/netsync"
+	"cairn/p2p/netsync"
 )
 
 // allCores implements netsync.Checker. It distributes the checks over all CPU cores.

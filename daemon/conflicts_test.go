@@ -8,8 +8,8 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
-	"cairn/internal/testenv"
-	"cairn/internal/txstate"
+	"cairn/converge/txstate"
+	"cairn/test/testenv"
 )
 
 // limitSearch changes the limits of a search through ancestors. Call it before a node starts.

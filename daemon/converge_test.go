@@ -9,10 +9,10 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
-	"cairn/internal/testenv"
 	"cairn/node"
 	"cairn/p2p"
 	"cairn/rpc"
+	"cairn/test/testenv"
 )
 
 func (tn *testNode) txAgreement(tx chain.Hash) rpc.Agreement {

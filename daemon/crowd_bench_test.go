@@ -16,9 +16,9 @@ import (
 	"cairn/chain"
 	"cairn/chain/chaintest"
 	"cairn/daemon"
-	"cairn/internal/testproc"
 	"cairn/rpc"
 	"cairn/store"
+	"cairn/test/testproc"
 )
 
 const crowd = 1000 // concurrent clients

@@ -21,10 +21,10 @@ import (
 	"cairn/daemon/internal/reorglog"
 	"cairn/daemon/internal/savedpool"
 	"cairn/daemon/internal/timeline"
-	"cairn/finality"
 	"cairn/miner"
-	"cairn/netsync"
+	"cairn/node/finality"
 	"cairn/p2p"
+	"cairn/p2p/netsync"
 	"cairn/rpc"
 )
 

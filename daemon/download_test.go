@@ -6,8 +6,8 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
-	"cairn/internal/testenv"
 	"cairn/node"
+	"cairn/test/testenv"
 )
 
 // surprise mines a block of payments that no other node has, and announces it.

@@ -11,9 +11,9 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
-	"cairn/internal/testproc"
-	"cairn/mempool"
+	"cairn/node/mempool"
 	"cairn/rpc"
+	"cairn/test/testproc"
 )
 
 // event is an event as received by a client.

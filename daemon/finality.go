@@ -8,12 +8,12 @@ import (
 	"slices"
 
 	"cairn/chain"
+	"cairn/daemon/history"
 	"cairn/daemon/internal/eventloop"
-	"cairn/finality"
-	"cairn/lab/history"
-	"cairn/netsync"
 	"cairn/node"
+	"cairn/node/finality"
 	"cairn/p2p"
+	"cairn/p2p/netsync"
 )
 
 // saveFinalHeight notes the final block for areVotesOutdated, if it is new. The folder Votes contains that block

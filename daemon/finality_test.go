@@ -11,10 +11,10 @@ import (
 	"cairn/chain/chaintest"
 	"cairn/chain/schnorr"
 	"cairn/daemon"
-	"cairn/finality"
-	"cairn/internal/testenv"
-	"cairn/internal/testfile"
+	"cairn/node/finality"
 	"cairn/rpc"
+	"cairn/test/testenv"
+	"cairn/test/testfile"
 )
 
 // withValidator returns a network whose only validator votes for blocks with two confirmations, and her key.

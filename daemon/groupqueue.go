@@ -8,8 +8,8 @@ import (
 
 	"cairn/chain"
 	"cairn/daemon/internal/chansync"
-	"cairn/netsync"
 	"cairn/node"
+	"cairn/p2p/netsync"
 )
 
 // maxGroup is the number of signatures at which a group is full. In larger groups, a signature is hardly cheaper.

@@ -11,8 +11,8 @@ import (
 
 	"cairn/chain"
 	"cairn/daemon/internal/chansync"
-	"cairn/internal/testproc"
 	"cairn/node"
+	"cairn/test/testproc"
 )
 
 // testQueue is a groupQueue whose groups take a millisecond each. The result of a payment names its sender.

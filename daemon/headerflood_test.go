@@ -9,8 +9,8 @@ import (
 	"cairn/chain"
 	"cairn/chain/chaintest"
 	"cairn/daemon"
-	"cairn/internal/testenv"
 	"cairn/node"
+	"cairn/test/testenv"
 )
 
 // lightChain is an endless chain of headers with the lowest work that the rules allow.

@@ -12,11 +12,11 @@ import (
 	"cairn/chain"
 	"cairn/chain/chaintest"
 	"cairn/daemon"
-	"cairn/internal/testproc"
 	"cairn/node"
 	"cairn/p2p"
 	"cairn/rpc"
 	"cairn/store"
+	"cairn/test/testproc"
 )
 
 // libp2p's bandwidth meter keeps one goroutine for the whole process.

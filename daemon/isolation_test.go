@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"cairn/chain"
-	"cairn/internal/testenv"
-	"cairn/internal/verdict"
+	"cairn/converge/verdict"
+	"cairn/test/testenv"
 )
 
 func (c *classroom) wantOutcome(block chain.Hash, want string) {

@@ -11,10 +11,10 @@ import (
 	"cairn/chain"
 	"cairn/chain/chaintest"
 	"cairn/daemon"
-	"cairn/internal/testenv"
 	"cairn/node"
 	"cairn/p2p"
 	"cairn/rpc"
+	"cairn/test/testenv"
 )
 
 // liar sits between a network and a node, and modifies what the node receives and answers. Unset functions modify

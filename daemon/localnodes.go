@@ -2,8 +2,8 @@ package daemon
 
 import (
 	"cairn/converge"
+	"cairn/converge/census"
 	"cairn/daemon/internal/eventloop"
-	"cairn/internal/census"
 )
 
 // depthOn returns the depth of a subject, and that of its rival, on a member's chain. If this node lacks the chain of a

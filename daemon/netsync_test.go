@@ -8,8 +8,8 @@ import (
 	"cairn/chain/chaintest"
 	"cairn/daemon/internal/eventloop"
 	"cairn/daemon/internal/timeline"
-	"cairn/netsync"
 	"cairn/node"
+	"cairn/p2p/netsync"
 )
 
 // A payment's milestones are found among the changes of tip since its arrival. If the arrival were recorded after the

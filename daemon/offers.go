@@ -5,13 +5,13 @@ import (
 	"time"
 
 	"cairn/chain"
+	"cairn/converge/census"
 	"cairn/daemon/internal/eventloop"
 	"cairn/daemon/internal/offerkeeper"
-	"cairn/internal/census"
-	"cairn/internal/classmate"
 	"cairn/internal/nodename"
 	"cairn/node"
 	"cairn/rpc"
+	"cairn/wallet/classmate"
 )
 
 func (d *Daemon) openOffers(self node.Peer) {

@@ -8,12 +8,12 @@ import (
 	"cairn/chain"
 	"cairn/chain/chaintest"
 	"cairn/daemon"
-	"cairn/internal/classmate"
-	"cairn/internal/offer"
-	"cairn/internal/testenv"
+	"cairn/daemon/internal/offer"
 	"cairn/node"
 	"cairn/p2p"
 	"cairn/rpc"
+	"cairn/test/testenv"
+	"cairn/wallet/classmate"
 )
 
 // offering is an argument to join for a node with a name and an offer, which dials the given peers.

@@ -5,8 +5,8 @@ import (
 
 	"cairn/chain"
 	"cairn/daemon/internal/eventloop"
-	"cairn/netsync"
 	"cairn/node"
+	"cairn/p2p/netsync"
 )
 
 // callNodeInLoop runs f in the event loop, on behalf of the local user or a timer, and carries out the resulting

@@ -7,12 +7,12 @@ import (
 	"time"
 
 	"cairn/chain"
+	"cairn/converge/verdict"
 	"cairn/daemon"
-	"cairn/internal/testenv"
-	"cairn/internal/timeouts"
-	"cairn/internal/verdict"
 	"cairn/node"
+	"cairn/node/timeouts"
 	"cairn/p2p"
+	"cairn/test/testenv"
 )
 
 // reportLoser receives no reports by gossip, as on a link whose mesh does not exist yet.

@@ -2,9 +2,9 @@ package daemon
 
 import (
 	"cairn/chain"
-	"cairn/internal/stall"
-	"cairn/internal/timeouts"
+	"cairn/converge/stall"
 	"cairn/node"
+	"cairn/node/timeouts"
 )
 
 // progressWatch measures for how long the tip has not changed, the node has been downloading, and each other node has

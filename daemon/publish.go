@@ -3,8 +3,8 @@ package daemon
 import (
 	"errors"
 
-	"cairn/netsync"
 	"cairn/node"
+	"cairn/p2p/netsync"
 )
 
 // The event loop must not publish messages, because that can block: PublishTx waits for its rate limit, and libp2p for

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"cairn/chain"
-	"cairn/internal/testenv"
-	"cairn/internal/verdict"
+	"cairn/converge/verdict"
+	"cairn/test/testenv"
 )
 
 // The times are virtual, so they do not depend on the machine.

@@ -11,9 +11,9 @@ import (
 	"cairn/chain"
 	"cairn/chain/chaintest"
 	"cairn/daemon"
-	"cairn/internal/testenv"
 	"cairn/node"
 	"cairn/store"
+	"cairn/test/testenv"
 )
 
 // raws returns blocks in the form that a store or a file contains.

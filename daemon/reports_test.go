@@ -8,14 +8,14 @@ import (
 	"time"
 
 	"cairn/chain"
+	"cairn/converge/census"
+	"cairn/converge/verdict"
 	"cairn/daemon"
-	"cairn/internal/census"
-	"cairn/internal/testenv"
-	"cairn/internal/timeouts"
-	"cairn/internal/verdict"
 	"cairn/node"
+	"cairn/node/timeouts"
 	"cairn/p2p"
 	"cairn/rpc"
+	"cairn/test/testenv"
 )
 
 // star is a hub and two leaves, which know each other only through the hub.

@@ -5,10 +5,10 @@ import (
 	"slices"
 
 	"cairn/chain"
+	"cairn/converge/census"
+	"cairn/converge/stall"
 	"cairn/daemon/internal/rpcvalue"
-	"cairn/internal/census"
 	"cairn/internal/nodename"
-	"cairn/internal/stall"
 	"cairn/p2p"
 	"cairn/rpc"
 )

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"cairn/chain"
+	"cairn/converge/stall"
 	"cairn/daemon"
-	"cairn/internal/stall"
 )
 
 // cause returns the cause that `cairn status` would name.

@@ -9,11 +9,11 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
-	"cairn/internal/stall"
-	"cairn/internal/testenv"
-	"cairn/internal/verdict"
+	"cairn/converge/stall"
+	"cairn/converge/verdict"
 	"cairn/p2p"
 	"cairn/rpc"
+	"cairn/test/testenv"
 )
 
 func (tn *testNode) convergenceOf(id chain.Hash) *rpc.ConvergenceInfo {

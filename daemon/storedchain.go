@@ -4,7 +4,7 @@ import (
 	"sync"
 
 	"cairn/chain"
-	"cairn/internal/stall"
+	"cairn/converge/stall"
 	"cairn/node"
 	"cairn/store"
 )

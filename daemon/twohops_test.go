@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"cairn/chain"
+	"cairn/converge/verdict"
 	"cairn/daemon"
-	"cairn/internal/verdict"
 	"cairn/p2p"
 	"cairn/rpc"
 )

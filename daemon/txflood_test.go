@@ -7,8 +7,8 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
-	"cairn/internal/testenv"
 	"cairn/node"
+	"cairn/test/testenv"
 )
 
 // A peer's mempool is full of large payments that spend nonexistent coins. The victim still receives honest

@@ -6,7 +6,7 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
-	"cairn/internal/txstate"
+	"cairn/converge/txstate"
 )
 
 // restarting is a node whose test checks each state both before and after a restart.

@@ -12,9 +12,9 @@ import (
 	"github.com/marcopolo/simnet"
 
 	"cairn/chain"
-	"cairn/internal/testproc"
 	"cairn/node"
 	"cairn/p2p"
+	"cairn/test/testproc"
 )
 
 // TestVirtualNetworkMeasuresGossipTimePerBlockEncoding compares the encodings in which a block of 2,000 payments can be

@@ -24,8 +24,8 @@ import (
 	"cairn/chain"
 	"cairn/chain/chaintest"
 	"cairn/daemon"
-	"cairn/internal/testproc"
 	"cairn/p2p"
+	"cairn/test/testproc"
 )
 
 // virtual is a network of complete nodes (network, loop, node, and a store in memory) on simulated links and in

@@ -8,9 +8,9 @@ import (
 	"path/filepath"
 	"strings"
 
-	"cairn/atomicfile"
 	"cairn/chain"
-	"cairn/finality"
+	"cairn/internal/atomicfile"
+	"cairn/node/finality"
 )
 
 // evidenceFile is the file in Config.Votes to which the node writes its evidence against traitors.

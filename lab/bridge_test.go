@@ -9,12 +9,12 @@ import (
 	"cairn/chain"
 	"cairn/chain/chaintest"
 	"cairn/daemon"
-	"cairn/internal/testproc"
 	"cairn/lab/scenario"
 	"cairn/lab/sim"
 	"cairn/p2p"
 	"cairn/rpc"
 	"cairn/store"
+	"cairn/test/testproc"
 )
 
 // trio is a network of three linked nodes, real or simulated.

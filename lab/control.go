@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"cairn/internal/datadir"
-	"cairn/internal/labdir"
+	"cairn/lab/labdir"
 	"cairn/lab/scenario"
 )
 

@@ -5,8 +5,8 @@ import (
 	"net/http"
 	"testing"
 
-	"cairn/internal/testproc"
 	"cairn/lab/scenario"
+	"cairn/test/testproc"
 )
 
 // The page draws the links at any moment in the past, so it receives each change of the faults once.

@@ -10,9 +10,9 @@ import (
 	"testing"
 
 	"cairn/internal/datadir"
-	"cairn/internal/testenv"
-	"cairn/internal/testfile"
 	"cairn/store"
+	"cairn/test/testenv"
+	"cairn/test/testfile"
 	"cairn/wallet"
 )
 

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"cairn/chain"
-	"cairn/internal/genesis"
 	"cairn/lab/scenario"
+	"cairn/miner/genesis"
 	"cairn/miner/sha256d"
 )
 

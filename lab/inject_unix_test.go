@@ -17,10 +17,10 @@ import (
 	"testing"
 	"time"
 
+	"cairn/daemon/history"
 	"cairn/internal/datadir"
-	"cairn/internal/testfile"
-	"cairn/lab/history"
 	"cairn/lab/scenario"
+	"cairn/test/testfile"
 )
 
 // upWithEchoes starts a lab whose nodes only write the lab's orders to their logs.

@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"cairn/chain"
+	"cairn/daemon/history"
 	"cairn/lab/byzantine"
-	"cairn/lab/history"
 	"cairn/lab/scenario"
 	"cairn/wallet"
 )

@@ -11,7 +11,7 @@ import (
 	"sync"
 	"time"
 
-	"cairn/lab/history"
+	"cairn/daemon/history"
 	"cairn/lab/summary"
 )
 

@@ -3,7 +3,7 @@ package lab
 import (
 	"testing"
 
-	"cairn/internal/testenv"
+	"cairn/test/testenv"
 )
 
 func TestMain(m *testing.M) { testenv.Run(m) }

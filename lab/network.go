@@ -15,12 +15,12 @@ import (
 	"cairn/chain"
 	"cairn/chain/schnorr"
 	"cairn/internal/datadir"
-	"cairn/internal/genesis"
-	"cairn/internal/hostkey"
 	"cairn/internal/smallfile"
-	"cairn/internal/validatorkey"
 	"cairn/lab/purse"
 	"cairn/lab/scenario"
+	"cairn/miner/genesis"
+	"cairn/node/finality/validatorkey"
+	"cairn/p2p/hostkey"
 	"cairn/wallet"
 )
 

@@ -11,9 +11,9 @@ import (
 	"time"
 
 	"cairn/internal/datadir"
-	"cairn/internal/testenv"
-	"cairn/internal/testfile"
 	"cairn/lab/links"
+	"cairn/test/testenv"
+	"cairn/test/testfile"
 )
 
 // browser is an HTTP client with the cookies of a lab's page. It does not follow redirects.

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"cairn/chain"
-	"cairn/lab/history"
+	"cairn/daemon/history"
 	"cairn/lab/scenario"
 )
 

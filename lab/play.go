@@ -9,8 +9,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"cairn/daemon/history"
 	"cairn/internal/datadir"
-	"cairn/lab/history"
 	"cairn/lab/purse"
 	"cairn/lab/scenario"
 	"cairn/rpc"

@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"cairn/internal/testfile"
 	"cairn/lab/scenario"
+	"cairn/test/testfile"
 )
 
 // After a run, the page of the lab is replaced by the report, for browsers that have opened the page's link.

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"cairn/chain"
-	"cairn/internal/testenv"
+	"cairn/test/testenv"
 )
 
 // These tests run in synctest bubbles, where time advances only while every goroutine sleeps. Hashing takes no

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"cairn/chain"
-	"cairn/internal/testenv"
+	"cairn/test/testenv"
 )
 
 func mustJob(t testing.TB, b *chain.Block) *job {

@@ -10,10 +10,10 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
-	"cairn/internal/testenv"
-	"cairn/internal/testproc"
 	"cairn/node"
 	"cairn/store"
+	"cairn/test/testenv"
+	"cairn/test/testproc"
 )
 
 // chainOf returns n connected headers.

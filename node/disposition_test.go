@@ -8,8 +8,8 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
-	"cairn/mempool"
 	"cairn/node"
+	"cairn/node/mempool"
 )
 
 // rule describes the effect of a kind of error: the disposition of a message

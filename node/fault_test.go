@@ -10,9 +10,9 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
-	"cairn/internal/testenv"
 	"cairn/node"
 	"cairn/store"
+	"cairn/test/testenv"
 )
 
 // failureMode is what a failed call of the store has done.

@@ -9,9 +9,9 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
-	"cairn/internal/testenv"
-	"cairn/mempool"
 	"cairn/node"
+	"cairn/node/mempool"
+	"cairn/test/testenv"
 )
 
 func TestHeavierSideBranchBecomesTheBestChain(t *testing.T) {

@@ -13,8 +13,8 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
-	"cairn/mempool"
 	"cairn/node"
+	"cairn/node/mempool"
 	"cairn/store"
 )
 

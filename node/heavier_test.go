@@ -9,9 +9,9 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
-	"cairn/internal/testenv"
 	"cairn/node"
 	"cairn/store"
+	"cairn/test/testenv"
 )
 
 // The tests of this file have branches whose heights say nothing about their work. Unless stated otherwise, they use

@@ -8,8 +8,8 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
-	"cairn/mempool"
 	"cairn/node"
+	"cairn/node/mempool"
 )
 
 // isolatingDisk is a disk that supports long reorgs. Whenever a driver could answer a query, it checks that the node

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"cairn/chain"
-	"cairn/mempool"
+	"cairn/node/mempool"
 )
 
 // unconfirmed is a copy of the mempool, and of the own payments outside it.

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"cairn/chain"
-	"cairn/mempool"
+	"cairn/node/mempool"
 )
 
 // Tx accepts an unconfirmed transaction. Transactions from our own users are rebroadcast periodically until they are

@@ -6,9 +6,9 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
-	"cairn/internal/testenv"
-	"cairn/mempool"
 	"cairn/node"
+	"cairn/node/mempool"
+	"cairn/test/testenv"
 )
 
 // Our payment spends an output of another user's unconfirmed transaction. After a restart, the

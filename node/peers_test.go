@@ -9,8 +9,8 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
-	"cairn/internal/testenv"
 	"cairn/node"
+	"cairn/test/testenv"
 )
 
 func (hn *harness) claims(from, of node.Peer, tip string, counter uint64) {

@@ -5,8 +5,8 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
-	"cairn/internal/testenv"
 	"cairn/node"
+	"cairn/test/testenv"
 )
 
 // catchUp syncs a new node from peers. paces holds the milliseconds that each peer needs

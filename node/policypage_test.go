@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"cairn/chain"
-	"cairn/internal/testfile"
-	"cairn/mempool"
+	"cairn/node/mempool"
+	"cairn/test/testfile"
 )
 
 func TestPolicyInManualMatchesDefaults(t *testing.T) {

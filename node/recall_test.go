@@ -11,8 +11,8 @@ import (
 	"cairn/chain"
 	"cairn/chain/chaintest"
 	"cairn/chain/schnorr"
-	"cairn/internal/testenv"
 	"cairn/node"
+	"cairn/test/testenv"
 )
 
 // paymentTree is a random tree whose blocks contain payments, some of them invalid on their branch. The

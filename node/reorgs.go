@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"cairn/chain"
-	"cairn/mempool"
+	"cairn/node/mempool"
 )
 
 // Reorg describes a reorganisation of this node's best chain. Undone and Applied may be cut short: to visit all blocks,

@@ -6,7 +6,7 @@ import (
 	"math"
 
 	"cairn/chain"
-	"cairn/mempool"
+	"cairn/node/mempool"
 )
 
 // ExtraNonce is the number of bytes at the start of the coinbase's Extra field that miners may change freely.

@@ -11,9 +11,9 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
-	"cairn/internal/testenv"
-	"cairn/mempool"
 	"cairn/node"
+	"cairn/node/mempool"
+	"cairn/test/testenv"
 )
 
 // mined returns a template with its proof of work.

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"cairn/chain"
-	"cairn/mempool"
+	"cairn/node/mempool"
 )
 
 // TryInOrder returns one error for each transaction: the reason why Tx would reject it if our own user submitted it,

@@ -6,9 +6,9 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
-	"cairn/internal/testenv"
-	"cairn/mempool"
 	"cairn/node"
+	"cairn/node/mempool"
+	"cairn/test/testenv"
 )
 
 func TestDryRunAcceptanceHandlesDependentTransactions(t *testing.T) {

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"cairn/chain"
-	"cairn/mempool"
+	"cairn/node/mempool"
 )
 
 // waitingTxs holds the transactions that may enter the mempool later, and tries them again when they have a chance.

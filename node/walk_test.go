@@ -8,7 +8,7 @@ import (
 
 	"cairn/chain"
 	"cairn/converge"
-	"cairn/internal/testenv"
+	"cairn/test/testenv"
 )
 
 // countingStore is a store that only has entries, and counts its reads.

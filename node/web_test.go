@@ -13,8 +13,8 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
-	"cairn/netsync"
 	"cairn/node"
+	"cairn/p2p/netsync"
 	"cairn/store"
 )
 

@@ -6,8 +6,8 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
-	"cairn/internal/testproc"
 	"cairn/node"
+	"cairn/test/testproc"
 )
 
 // questions returns one or more requests of every type.

@@ -19,7 +19,7 @@ import (
 	ma "github.com/multiformats/go-multiaddr"
 	manet "github.com/multiformats/go-multiaddr/net"
 
-	"cairn/atomicfile"
+	"cairn/internal/atomicfile"
 	"cairn/internal/smallfile"
 )
 

@@ -10,8 +10,8 @@ import (
 	"time"
 	"unsafe"
 
-	"cairn/internal/testfile"
 	"cairn/node"
+	"cairn/test/testfile"
 
 	"github.com/libp2p/go-libp2p/core/host"
 	"github.com/libp2p/go-libp2p/core/peer"

@@ -10,8 +10,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"cairn/chain"
-	"cairn/internal/timeouts"
 	"cairn/node"
+	"cairn/node/timeouts"
 )
 
 // Config configures a Network.

@@ -11,7 +11,7 @@ import (
 	"github.com/libp2p/go-libp2p/core/peer"
 	ma "github.com/multiformats/go-multiaddr"
 
-	"cairn/internal/testenv"
+	"cairn/test/testenv"
 )
 
 // oneWay is a connection with a direction and a remote address.

@@ -16,8 +16,8 @@ import (
 	ma "github.com/multiformats/go-multiaddr"
 	manet "github.com/multiformats/go-multiaddr/net"
 
-	"cairn/internal/timeouts"
 	"cairn/node"
+	"cairn/node/timeouts"
 )
 
 const (

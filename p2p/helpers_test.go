@@ -22,8 +22,8 @@ import (
 	"go.uber.org/goleak"
 
 	"cairn/chain"
-	"cairn/internal/testproc"
 	"cairn/node"
+	"cairn/test/testproc"
 )
 
 func TestMain(m *testing.M) {

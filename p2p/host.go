@@ -33,7 +33,7 @@ import (
 	"github.com/libp2p/go-libp2p/x/rate"
 	ma "github.com/multiformats/go-multiaddr"
 
-	"cairn/internal/timeouts"
+	"cairn/node/timeouts"
 )
 
 // newHost creates a libp2p host without relaying or discovery. NAT traversal is enabled only if Config.NAT is set.

@@ -17,9 +17,9 @@ import (
 	"github.com/multiformats/go-varint"
 
 	"cairn/chain"
-	"cairn/internal/testenv"
-	"cairn/internal/testproc"
 	"cairn/node"
+	"cairn/test/testenv"
+	"cairn/test/testproc"
 )
 
 // syncLog is a log that can be read while it is written.

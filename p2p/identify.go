@@ -16,7 +16,7 @@ import (
 	ma "github.com/multiformats/go-multiaddr"
 	"github.com/multiformats/go-multistream"
 
-	"cairn/internal/timeouts"
+	"cairn/node/timeouts"
 )
 
 // maxIdentify is the maximum size in bytes of a peer's description of itself, as in libp2p.

@@ -17,8 +17,8 @@ import (
 	"github.com/multiformats/go-multistream"
 
 	"cairn/chain"
-	"cairn/internal/timeouts"
 	"cairn/node"
+	"cairn/node/timeouts"
 )
 
 // A connection can stay open although it no longer works: a router has forgotten it, an address has changed, or

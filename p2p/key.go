@@ -3,7 +3,7 @@ package p2p
 import (
 	"github.com/libp2p/go-libp2p/core/crypto"
 
-	"cairn/internal/hostkey"
+	"cairn/p2p/hostkey"
 )
 
 // NewKey generates an Ed25519 key, which identifies a node.

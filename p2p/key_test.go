@@ -11,7 +11,7 @@ import (
 
 	"github.com/libp2p/go-libp2p/core/crypto"
 
-	"cairn/internal/testfile"
+	"cairn/test/testfile"
 )
 
 func TestIdentityKeyIsCreatedOnce(t *testing.T) {

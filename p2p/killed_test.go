@@ -12,8 +12,8 @@ import (
 
 	"github.com/libp2p/go-libp2p/core/peer"
 
-	"cairn/internal/testproc"
 	"cairn/node"
+	"cairn/test/testproc"
 )
 
 // childKey names the key file of a child process of this test binary, and childListen the address where

@@ -20,8 +20,8 @@ import (
 	ma "github.com/multiformats/go-multiaddr"
 
 	"cairn/chain"
-	"cairn/internal/testenv"
 	"cairn/node"
+	"cairn/test/testenv"
 )
 
 // eager is a configuration that redials quickly.

@@ -7,7 +7,7 @@ import (
 
 	"github.com/libp2p/go-libp2p/core/peer"
 
-	"cairn/internal/timeouts"
+	"cairn/node/timeouts"
 )
 
 const (

@@ -11,7 +11,7 @@ import (
 	"unsafe"
 
 	"cairn/chain"
-	"cairn/internal/testenv"
+	"cairn/test/testenv"
 )
 
 // alone is set in a process with its own network namespace.

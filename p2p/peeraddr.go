@@ -15,8 +15,8 @@ import (
 	manet "github.com/multiformats/go-multiaddr/net"
 	"github.com/multiformats/go-multistream"
 
-	"cairn/internal/timeouts"
 	"cairn/node"
+	"cairn/node/timeouts"
 )
 
 // Name returns the text form of a peer id, in base58.

@@ -16,8 +16,8 @@ import (
 	"github.com/libp2p/go-libp2p/p2p/protocol/ping"
 
 	"cairn/chain"
-	"cairn/internal/testenv"
 	"cairn/node"
+	"cairn/test/testenv"
 )
 
 // ignoringHandler is a driver that counts transactions and ignores them.

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"cairn/internal/testproc"
+	"cairn/test/testproc"
 )
 
 // startFullPeer starts a node whose only slot is taken by a guest.

@@ -14,8 +14,8 @@ import (
 	"golang.org/x/time/rate"
 
 	"cairn/chain"
-	"cairn/internal/timeouts"
 	"cairn/node"
+	"cairn/node/timeouts"
 )
 
 const (

@@ -14,10 +14,10 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
-	"cairn/finality"
-	"cairn/netsync"
 	"cairn/node"
+	"cairn/node/finality"
 	"cairn/p2p"
+	"cairn/p2p/netsync"
 	"cairn/store"
 )
 
@@ -47,7 +47,7 @@ var wantSwitches = map[string]string{
 // A forgotten case would give a new kind of request a size limit of 0, the default cost, an empty answer or no retry.
 func TestEveryWantIsInEverySwitch(t *testing.T) {
 	wants, found := declaredWants(), map[string]bool{}
-	for _, pkg := range []string{"node", "netsync", "p2p"} {
+	for _, pkg := range []string{"node", "p2p/netsync", "p2p"} {
 		for function, cases := range casesByFunction(pkg, wants) {
 			found[function] = true
 			for _, w := range wants {
@@ -92,7 +92,7 @@ func casesByFunction(pkg string, wants []string) map[string][]string {
 		if !ok {
 			continue
 		}
-		function := pkg + "." + f.Name.Name
+		function := filepath.Base(pkg) + "." + f.Name.Name
 		for n := range ast.Preorder(f) {
 			clause, ok := n.(*ast.CaseClause)
 			if !ok {

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"cairn/internal/testenv"
-	"cairn/internal/testfile"
+	"cairn/test/testenv"
+	"cairn/test/testfile"
 )
 
 // check runs another program, and returns its output. It skips the test if the program does not work.

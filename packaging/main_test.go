@@ -17,7 +17,7 @@ import (
 	"strings"
 	"testing"
 
-	"cairn/internal/testfile"
+	"cairn/test/testfile"
 )
 
 // packed returns an archive of two files, which differ in time and mode from call to call.

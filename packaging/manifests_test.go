@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"cairn/internal/testfile"
+	"cairn/test/testfile"
 )
 
 // findAll returns the first group of each match of pattern in text. It fails the test if nothing matches.

@@ -9,9 +9,9 @@ import (
 	"strings"
 	"testing"
 
-	"cairn/internal/testenv"
-	"cairn/internal/testfile"
-	"cairn/internal/testproc"
+	"cairn/test/testenv"
+	"cairn/test/testfile"
+	"cairn/test/testproc"
 )
 
 // withScripts returns a new folder with shell scripts, which stand in for the programs at their paths.
@@ -63,14 +63,14 @@ func TestPostinstallSucceedsIfNodeFailsOrHangs(t *testing.T) {
 // nfpm copies the times and the modes of the files that it packs.
 func TestDistGivesPackagesFixedTimesAndModes(t *testing.T) {
 	testenv.Program(t, "bash")
-	c := exec.Command("bash", "-c", "umask 077\n"+testfile.Text(t, "../scripts/dist.sh"), "dist.sh", "linux/amd64")
+	c := exec.Command("bash", "-c", "umask 077\n"+testfile.Text(t, "../tools/scripts/dist.sh"), "dist.sh", "linux/amd64")
 	c.Env = append(os.Environ(), "SOURCE_DATE_EPOCH=1798099358", "TZ=JST-9")
 	c.Dir = withScripts(t, map[string]string{
-		"scripts/version.sh":  "echo 1.0.0",
-		"scripts/install.sh":  "mkdir -p $1/bin $1/share/doc/cairn; touch $1/bin/cairn; cd $1/share/doc/cairn; touch LICENSE THIRD-PARTY.txt",
-		"scripts/build.sh":    "touch $1",
-		"bin/tools/nfpm":      "find bin/stage -exec stat -c '%Y %a %n' {} + >bin/dist/staged",
-		"bin/tools/packaging": "",
+		"tools/scripts/version.sh": "echo 1.0.0",
+		"tools/scripts/install.sh": "d=$1/share/doc/cairn; mkdir -p $1/bin $d; touch $1/bin/cairn; cd $d; touch LICENSE THIRD-PARTY.txt",
+		"tools/scripts/build.sh":   "touch $1",
+		"bin/tools/nfpm":           "find bin/stage -exec stat -c '%Y %a %n' {} + >bin/dist/staged",
+		"bin/tools/packaging":      "",
 	})
 	testproc.Output(t, c)
 	for _, line := range testfile.Lines(t, c.Dir, "bin/dist/staged") {

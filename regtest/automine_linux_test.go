@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"cairn/chain"
-	"cairn/internal/testproc"
 	"cairn/rpc"
+	"cairn/test/testproc"
 )
 
 // BenchmarkAutoMine compares the CPU time, with the client's, of 1,000 payments that each get a block, and of a second

@@ -5,7 +5,7 @@ import (
 	"errors"
 
 	"cairn/chain"
-	"cairn/mempool"
+	"cairn/node/mempool"
 	"cairn/rpc"
 )
 

@@ -10,8 +10,8 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
-	"cairn/internal/deposit"
 	"cairn/rpc"
+	"cairn/rpc/deposit"
 )
 
 var (

@@ -19,15 +19,15 @@ import (
 
 	"cairn/chain"
 	"cairn/daemon"
-	"cairn/dirlock"
 	"cairn/internal/advice"
 	"cairn/internal/datadir"
-	"cairn/internal/notekeeper"
+	"cairn/internal/dirlock"
 	"cairn/internal/oserr"
 	"cairn/internal/owner"
 	"cairn/p2p"
 	"cairn/rpc"
 	"cairn/store"
+	"cairn/store/notekeeper"
 	"cairn/wallet"
 )
 

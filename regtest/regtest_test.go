@@ -14,8 +14,8 @@ import (
 	"time"
 
 	"cairn/chain"
-	"cairn/dirlock"
 	"cairn/internal/datadir"
+	"cairn/internal/dirlock"
 	"cairn/rpc"
 	"cairn/store"
 	"cairn/wallet"

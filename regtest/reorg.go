@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"cairn/chain"
-	"cairn/internal/reorg"
+	"cairn/miner/reorg"
 	"cairn/rpc"
 )
 

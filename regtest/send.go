@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"cairn/chain"
+	"cairn/converge/stall"
 	"cairn/internal/datadir"
-	"cairn/internal/stall"
 	"cairn/rpc"
 	"cairn/wallet"
 )

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"cairn/chain"
-	"cairn/internal/testproc"
+	"cairn/test/testproc"
 )
 
 // BenchmarkSend measures the CPU time of many calls of Send on a new node, with that of the node and its blocks.

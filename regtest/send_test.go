@@ -12,9 +12,9 @@ import (
 	"cairn/chain/schnorr"
 	"cairn/daemon"
 	"cairn/internal/datadir"
-	"cairn/internal/testenv"
-	"cairn/mempool"
+	"cairn/node/mempool"
 	"cairn/rpc"
+	"cairn/test/testenv"
 	"cairn/wallet"
 )
 

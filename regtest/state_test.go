@@ -6,11 +6,11 @@ import (
 	"testing"
 	"time"
 
-	"cairn/internal/chainnote"
 	"cairn/internal/datadir"
-	"cairn/internal/testenv"
-	"cairn/internal/testfile"
 	"cairn/rpc"
+	"cairn/store/chainnote"
+	"cairn/test/testenv"
+	"cairn/test/testfile"
 	"cairn/wallet"
 )
 

@@ -4,9 +4,9 @@ import (
 	"testing"
 
 	"cairn/chain"
-	"cairn/internal/testenv"
 	"cairn/regtest"
 	"cairn/rpc"
+	"cairn/test/testenv"
 )
 
 // Looking up a tenth of the rewards one by one is slower than scanning all of them.

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"cairn/chain"
-	"cairn/finality"
-	"cairn/mempool"
+	"cairn/node/finality"
+	"cairn/node/mempool"
 )
 
 // Node gives access to a node's mempool, chain and miner, and to what it knows about other nodes.

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"cairn/internal/testenv"
+	"cairn/test/testenv"
 )
 
 func TestCallBatchReturnsResultOrErrorPerCall(t *testing.T) {

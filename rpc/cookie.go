@@ -11,7 +11,7 @@ import (
 	"os"
 	"strings"
 
-	"cairn/atomicfile"
+	"cairn/internal/atomicfile"
 	"cairn/internal/smallfile"
 )
 

@@ -9,7 +9,7 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
-	"cairn/internal/testfile"
+	"cairn/test/testfile"
 )
 
 // published compiles the schema for OpenRPC documents and the one that it refers to.

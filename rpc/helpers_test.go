@@ -14,9 +14,9 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
-	"cairn/finality"
-	"cairn/mempool"
 	"cairn/node"
+	"cairn/node/finality"
+	"cairn/node/mempool"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

@@ -19,8 +19,8 @@ import (
 	"testing"
 
 	"cairn/chain/chaintest"
-	"cairn/internal/testenv"
-	"cairn/internal/testproc"
+	"cairn/test/testenv"
+	"cairn/test/testproc"
 )
 
 func TestServerRejectsUnauthorisedRequests(t *testing.T) {

@@ -13,7 +13,7 @@ import (
 	"strings"
 	"testing"
 
-	"cairn/internal/testfile"
+	"cairn/test/testfile"
 )
 
 const manualFile = "../docs/rpc.md"
@@ -233,7 +233,7 @@ func errorCodes(t *testing.T) (rows []string) {
 
 // resultSources returns the Go files of the packages whose types appear in results.
 func resultSources(t *testing.T) (names []string) {
-	for _, folder := range []string{".", "../chain", "../finality", "../internal/classmate", "../internal/stall", "../internal/verdict"} {
+	for _, folder := range []string{".", "../chain", "../node/finality", "../wallet/classmate", "../converge/stall", "../converge/verdict"} {
 		files, err := filepath.Glob(folder + "/*.go")
 		if err != nil {
 			t.Fatal(err)

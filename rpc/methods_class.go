@@ -4,7 +4,7 @@ import (
 	"cmp"
 
 	"cairn/chain"
-	"cairn/internal/classmate"
+	"cairn/wallet/classmate"
 )
 
 // Classmate is an element of the result of listclassmates.

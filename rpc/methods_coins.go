@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"cairn/chain"
-	"cairn/mempool"
 	"cairn/node"
+	"cairn/node/mempool"
 )
 
 func coinMethods() []method {

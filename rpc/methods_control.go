@@ -2,7 +2,7 @@ package rpc
 
 import (
 	"cairn/chain"
-	"cairn/finality"
+	"cairn/node/finality"
 )
 
 func controlMethods() []method {

@@ -4,7 +4,7 @@ import (
 	"errors"
 
 	"cairn/chain"
-	"cairn/internal/verdict"
+	"cairn/converge/verdict"
 	"cairn/node"
 )
 

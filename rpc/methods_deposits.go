@@ -9,9 +9,9 @@ import (
 
 	"cairn/chain"
 	"cairn/converge"
-	"cairn/internal/deposit"
+	"cairn/converge/verdict"
 	"cairn/internal/nodename"
-	"cairn/internal/verdict"
+	"cairn/rpc/deposit"
 )
 
 // Limits of getdeposits.

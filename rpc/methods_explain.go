@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"cairn/chain"
-	"cairn/internal/txstate"
+	"cairn/converge/txstate"
 	"cairn/node"
 )
 

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"cairn/chain"
-	"cairn/mempool"
+	"cairn/node/mempool"
 )
 
 func feeMethods() []method {

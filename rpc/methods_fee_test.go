@@ -5,7 +5,7 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
-	"cairn/mempool"
+	"cairn/node/mempool"
 )
 
 // crowdedNode reports a mempool in which all payments have the same fee rate.

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"cairn/chain"
-	"cairn/finality"
+	"cairn/node/finality"
 )
 
 // finalizer returns nil if the network has no validators.

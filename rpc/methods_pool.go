@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"cairn/chain"
-	"cairn/mempool"
+	"cairn/node/mempool"
 )
 
 func poolMethods() []method {

@@ -10,7 +10,7 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
-	"cairn/mempool"
+	"cairn/node/mempool"
 )
 
 func TestGetAddressCoinsCanIncludeUnconfirmedCoins(t *testing.T) {

@@ -4,7 +4,7 @@ import (
 	"errors"
 
 	"cairn/chain"
-	"cairn/internal/reorg"
+	"cairn/miner/reorg"
 )
 
 func reorgMethods() []method {

@@ -16,8 +16,8 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
-	"cairn/mempool"
 	"cairn/node"
+	"cairn/node/mempool"
 )
 
 func TestGetBlockchainInfo(t *testing.T) {

@@ -6,8 +6,8 @@ import (
 	"unicode/utf8"
 
 	"cairn/chain"
-	"cairn/mempool"
 	"cairn/node"
+	"cairn/node/mempool"
 )
 
 func txMethods() []method {

@@ -14,8 +14,8 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
-	"cairn/mempool"
 	"cairn/node"
+	"cairn/node/mempool"
 )
 
 // miningNode is a fakeNode that provides block templates with the transactions of the mempool.

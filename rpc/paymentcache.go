@@ -4,7 +4,7 @@ import (
 	"sync"
 
 	"cairn/chain"
-	"cairn/internal/classmate"
+	"cairn/wallet/classmate"
 )
 
 // maxCachedBytes limits the encoded size of a paymentCache, and that of the blocks that one call reads to fill it.

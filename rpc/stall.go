@@ -4,9 +4,9 @@ import (
 	"time"
 
 	"cairn/chain"
-	"cairn/internal/census"
-	"cairn/internal/stall"
-	"cairn/internal/verdict"
+	"cairn/converge/census"
+	"cairn/converge/stall"
+	"cairn/converge/verdict"
 )
 
 // Stall is the main reason why a node, or the wait for a payment, makes no progress. Its fields are Code, which is

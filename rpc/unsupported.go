@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"cairn/spelling"
+	"cairn/internal/spelling"
 )
 
 // unsupportedMethods is a group of Bitcoin Core's methods that this node does not support for the same reason.

@@ -4,9 +4,9 @@ import (
 	"time"
 
 	"cairn/converge"
-	"cairn/internal/census"
-	"cairn/internal/timeouts"
-	"cairn/internal/verdict"
+	"cairn/converge/census"
+	"cairn/converge/verdict"
+	"cairn/node/timeouts"
 )
 
 // Verdict says whether a transaction or block is confirmed, final or ruled out, and gives its risk.

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"cairn/internal/testfile"
-	"cairn/internal/verdict"
+	"cairn/converge/verdict"
+	"cairn/test/testfile"
 )
 
 // go doc does not follow an alias of an internal type, so the alias's comment must describe the type.

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"cairn/chain/chaintest"
-	"cairn/internal/testproc"
+	"cairn/test/testproc"
 )
 
 // Without the hook of the program, each of these writes costs half a megabyte on a file system with large folios.

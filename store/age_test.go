@@ -12,10 +12,10 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
-	"cairn/internal/testenv"
-	"cairn/internal/testproc"
 	"cairn/node"
 	"cairn/store/salvage"
+	"cairn/test/testenv"
+	"cairn/test/testproc"
 )
 
 // Badger judges its own health once a minute, which no test with real nodes waits for. This one uses virtual time.

@@ -8,7 +8,7 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
-	"cairn/internal/testenv"
+	"cairn/test/testenv"
 )
 
 // archived is the chain of a store in a file, and its blocks.

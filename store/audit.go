@@ -10,7 +10,7 @@ import (
 	"slices"
 
 	"cairn/chain"
-	"cairn/dirlock"
+	"cairn/internal/dirlock"
 	"cairn/node"
 	"cairn/store/salvage"
 )

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"cairn/chain"
-	"cairn/internal/testenv"
+	"cairn/test/testenv"
 )
 
 // A list of coin changes and its clones behave like maps, even for ids that were chosen to collide.

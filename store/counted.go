@@ -1,6 +1,6 @@
 package store
 
-import "cairn/internal/readcount"
+import "cairn/store/readcount"
 
 // A countedSnapshot adds its reads to readcount.Keys.
 type countedSnapshot struct{ snapshot }

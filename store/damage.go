@@ -17,8 +17,8 @@ import (
 	"github.com/dgraph-io/badger/v4/pb"
 	"google.golang.org/protobuf/proto"
 
-	"cairn/atomicfile"
 	"cairn/chain"
+	"cairn/internal/atomicfile"
 	"cairn/store/salvage"
 )
 

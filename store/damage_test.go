@@ -17,9 +17,9 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
-	"cairn/dirlock"
-	"cairn/internal/testenv"
-	"cairn/internal/testfile"
+	"cairn/internal/dirlock"
+	"cairn/test/testenv"
+	"cairn/test/testfile"
 )
 
 // stopped returns a cleanly closed folder with a model's chain.

@@ -8,7 +8,7 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
-	"cairn/internal/testfile"
+	"cairn/test/testfile"
 )
 
 // encodeWhole is how formats up to 3 wrote a diff.

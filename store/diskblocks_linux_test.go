@@ -13,7 +13,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"cairn/chain/chaintest"
-	"cairn/internal/testenv"
+	"cairn/test/testenv"
 )
 
 // The logs never grow beyond the blocks that were allocated for them.

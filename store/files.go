@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 	"sync"
 
-	"cairn/atomicfile"
+	"cairn/internal/atomicfile"
 )
 
 // MempoolFile is the name of the file in which the daemon saves the mempool. The mempool is not saved with Put,

@@ -10,9 +10,9 @@ import (
 	"path/filepath"
 	"slices"
 
-	"cairn/atomicfile"
 	"cairn/chain"
-	"cairn/dirlock"
+	"cairn/internal/atomicfile"
+	"cairn/internal/dirlock"
 	"cairn/internal/smallfile"
 )
 

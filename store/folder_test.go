@@ -18,7 +18,7 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
-	"cairn/dirlock"
+	"cairn/internal/dirlock"
 	"cairn/node"
 )
 

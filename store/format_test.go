@@ -8,8 +8,8 @@ import (
 	"testing"
 
 	"cairn/chain"
-	"cairn/internal/testfile"
 	"cairn/node"
+	"cairn/test/testfile"
 )
 
 // The golden file has the exact bytes of a small chain on disk. A change needs a new format number, or old

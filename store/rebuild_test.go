@@ -11,9 +11,9 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
-	"cairn/dirlock"
-	"cairn/internal/testenv"
+	"cairn/internal/dirlock"
 	"cairn/node"
+	"cairn/test/testenv"
 )
 
 // copyBlocks puts at most so many blocks into the new database, as the caller of a Rebuild does.

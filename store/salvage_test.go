@@ -11,8 +11,8 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
-	"cairn/internal/testenv"
 	"cairn/store/salvage"
+	"cairn/test/testenv"
 )
 
 // flippedIn makes a store with a body in the value log and one in a table, and

@@ -7,8 +7,8 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
-	"cairn/internal/testenv"
 	"cairn/node"
+	"cairn/test/testenv"
 )
 
 func unknown(t *testing.T, what string, err error) {

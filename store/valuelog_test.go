@@ -10,8 +10,8 @@ import (
 	"github.com/dgraph-io/badger/v4"
 
 	"cairn/chain/chaintest"
-	"cairn/internal/testfile"
 	"cairn/store/salvage"
+	"cairn/test/testfile"
 )
 
 // Windows allocates the whole length of each file, so the files of a new store must fit into the space that Open

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"cairn/chain"
-	"cairn/internal/readcount"
+	"cairn/store/readcount"
 )
 
 // flushLimits contains the limits of the write-back cache: the memory use of unflushed changes in bytes, and the

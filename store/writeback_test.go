@@ -14,8 +14,8 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
-	"cairn/internal/testenv"
 	"cairn/node"
+	"cairn/test/testenv"
 )
 
 // gatedDisk is a disk whose writes of what is unflushed can fail, and be held up but for the first.

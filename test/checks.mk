@@ -9,7 +9,7 @@ DISK     ?= 1030
 SEEDS    ?= 1..40,u1..40,n1..40
 
 vuln-release: tools ## check the programs for all TARGETS for vulnerabilities, including those of your Go's standard library
-	@RELEASE='$(TARGETS)' scripts/vuln.sh $(TOOLS)/govulncheck
+	@RELEASE='$(TARGETS)' tools/scripts/vuln.sh $(TOOLS)/govulncheck
 
 kill: go ## kill a node ROUNDS=200 times at selected disk operations; writes to REPORTS=bin/reports
 	$(UNTIMED) -run '^TestKill' ./test/crash -rounds $(ROUNDS) $(OUT)
@@ -33,7 +33,7 @@ mutation-finality: go ## check that a test notices the removal of each rule of f
 	$(UNTIMED) -v -run '^TestFinality' ./test/mutation -finality
 
 mutation-course: go sandbox ## check that the stages of cairn course fail mechanical mutants of the Python node
-	$(UNTIMED) -v -run '^TestMutantsFail' ./cmd/internal/class/course -mutant-seeds 1
+	$(UNTIMED) -v -run '^TestMutantsFail' ./lab/class/course -mutant-seeds 1
 
 disturb: go ## disturb each command that shows or moves money at every request, with every event and age of the cache (Linux)
 	$(UNTIMED) -v -run '^TestDisturbed' ./cmd/cairn -disturb-all
@@ -45,43 +45,43 @@ relay: go ## check delay and traffic of gossip in virtual time: 30 random networ
 	$(LAZY_GC) $(UNTIMED) -v -run '^TestRelay' ./daemon -relay-seeds 30 -relay-cases
 
 netns: go ## test in network namespaces: links that are down, slow or reset, ten computers that join each other, friends behind NATs, and a class of 24 that pays by name (root)
-	@scripts/require.sh netns
+	@tools/scripts/require.sh netns
 	$(TEST) -v -run Namespaces ./test/lab -netns
 
 nemesis: go ## check all answers of real nodes under random faults: SEEDS=1..40,u1..40,n1..40,b1..30 (u: what users do, who leave a fork alone for PAUSE=32s; n: named nodes; b: a new node links two groups), JOBS at a time; PROGRAM=FILE tests another cairn (root)
-	@scripts/require.sh netns
+	@tools/scripts/require.sh netns
 	$(UNTIMED) -v -run '^TestNemesis$$' ./test/nemesis -seeds '$(SEEDS)' $(if $(JOBS),-jobs '$(JOBS)') $(OUT) \
 		$(if $(PAUSE),-pause '$(PAUSE)') -program '$(abspath $(PROGRAM))'
 
 slurm: build ## run a sweep as ten tasks of a real Slurm, one of which is killed (root, slurm-wlm)
-	@scripts/require.sh slurm
+	@tools/scripts/require.sh slurm
 	unshare --net test/cli/testdata/slurm.sh bin/cairn
 
 systemd: go ## follow the manual's procedures for the service under a real systemd, in QEMU; DIST=DIR tests the files of another make dist, ONLY=Join selects stories (root, Debian on amd64)
-	@scripts/require.sh systemd
+	@tools/scripts/require.sh systemd
 	$(if $(DIST),,$(MAKE) dist TARGETS=linux/amd64)
-	scripts/guest.sh bin/guest
+	tools/scripts/guest.sh bin/guest
 	$(UNTIMED) -v -run '^TestSystemd$$/$(ONLY)' ./test/cli -guest '$(CURDIR)/bin/guest' -dist '$(abspath $(or $(DIST),bin/dist))'
 
 kubernetes: build ## run the manifests on a real Kubernetes API server, at the level "restricted" (root, micromamba)
-	@scripts/require.sh kubernetes
+	@tools/scripts/require.sh kubernetes
 	PATH="$$PATH:$(CURDIR)/bin/kubernetes/bin" unshare --net test/cli/testdata/kubernetes.sh bin/cairn
 
 hostile: go ## run make test as a user with the newest Go, unusual settings, a running miner and broken programs; ONLY='./lab ./p2p' selects packages, TOOLCHAIN=local your Go (root)
-	@scripts/require.sh hostile
-	scripts/hostile.sh $(ONLY)
+	@tools/scripts/require.sh hostile
+	tools/scripts/hostile.sh $(ONLY)
 
 wine: go ## test the program for Windows under Wine: a lab of three nodes, and error messages
-	@scripts/require.sh wine
-	scripts/wine.sh
+	@tools/scripts/require.sh wine
+	tools/scripts/wine.sh
 
 browsers: build npm ## compare chapter 1 and a shared link in WebKitGTK and Firefox; writes screenshots to SHOTS=bin/browsers
-	@scripts/require.sh browsers
+	@tools/scripts/require.sh browsers
 	PATH="$$PATH:$(CURDIR)/bin/geckodriver/bin" SHOTS='$(abspath $(or $(SHOTS),bin/browsers))' \
 		$(NPM) test:browsers
 
 conformance: go ## test the RPC server and evidence with third-party libraries, which the first run downloads
-	@scripts/require.sh clients
+	@tools/scripts/require.sh clients
 	go -C test/conformance vet ./...
 	go -C test/conformance test -count=1 -v ./...
 
@@ -92,11 +92,11 @@ finality: go ## measure how soon blocks become final, and test finality with man
 	$(UNTIMED) -v -run '^TestFinal' ./lab/sim -finality
 
 course: go sandbox ## run the reference nodes of cairn course with 100 seeds, and each of their known bugs with 5
-	$(UNTIMED) -v ./cmd/internal/class/course -reference-seeds 100 -bug-seeds 5
+	$(UNTIMED) -v ./lab/class/course -reference-seeds 100 -bug-seeds 5
 
 lost-disks: go ## delete all files of a real validator except its key, 20 times, and let validators lose votes in 500 random runs
 	$(UNTIMED) -v -run '^TestValidatorVotesAgain' ./test/cli -lost-disks 20
-	$(UNTIMED) -v -run '^TestLostVotes' ./finality -mishaps 500
+	$(UNTIMED) -v -run '^TestLostVotes' ./node/finality -mishaps 500
 
 alerts: go prometheus ## inject faults into a lab that a real Prometheus scrapes (25 minutes), and record the series for promtool
 	$(UNTIMED) -v -run '^TestAlertsFireInRealPrometheus$$' ./test/cli -alerts -record-alerts
@@ -105,7 +105,7 @@ ebb-and-flow: go ## reproduce Figure 10 of "Ebb-and-Flow Protocols" with 100 sim
 	$(UNTIMED) -v -run '^TestEbbAndFlow' ./lab/sim -finality
 
 fuzz: go ## run every fuzz target for FUZZTIME=20s
-	@scripts/fuzz.sh $(FUZZTIME)
+	@tools/scripts/fuzz.sh $(FUZZTIME)
 
 repeat: go ## find tests that depend on luck: repeat each short test of PACKAGES=./... for EACH=3 seconds, JOBS=8 at a time
-	@JOBS=$(JOBS) scripts/repeat.sh $(EACH) $(PACKAGES)
+	@JOBS=$(JOBS) tools/scripts/repeat.sh $(EACH) $(PACKAGES)

@@ -28,7 +28,7 @@ bench-mine: go ## compare a mining node with its best kernel, and with cpuminer-
 	$(UNTIMED) -run '^$$' -bench NodeAgainstBestKernel -benchtime 5x ./test/cli -cpuminer '$(abspath $(CPUMINER))'
 
 first-run: go ## measure the CPU time of make run with an empty build cache; COMMITS='OLD HEAD' compares commits
-	@scripts/first-run.sh $(COMMITS)
+	@tools/scripts/first-run.sh $(COMMITS)
 
 soak: go ## run five nodes under load for DURATION=3m, and write their use of resources to REPORTS/soak.csv
 	$(UNTIMED) -v -run '^TestSoak' ./test/load -soak $(DURATION) $(OUT)
@@ -53,7 +53,7 @@ growth: go ## measure commands and calls on data of one size and ten times that,
 	$(UNTIMED) -v -run '^TestGrowth' ./test/load -growth -rewards $(BLOCKS)
 
 network-cost: go ## measure an idle node, 24 nodes in a full mesh, an idle class of 24, and a lab of 64; PROGRAM=FILE measures another cairn (root)
-	@scripts/require.sh netns
+	@tools/scripts/require.sh netns
 	$(UNTIMED) -v -run '^TestCostOf' ./test/lab -cost 40s -program '$(abspath $(PROGRAM))'
 
 web-cost: npm chromium ## measure how much data and CPU time the page uses with 20 nodes and 5,000 blocks

@@ -8,7 +8,7 @@ import (
 	"github.com/btcsuite/btcd/btcutil/v2/hdkeychain"
 	"github.com/btcsuite/btcd/chaincfg/v2"
 
-	"cairn/internal/testfile"
+	"cairn/test/testfile"
 )
 
 // indexes parses a path in the notation of BIP32, such as m/0H/1.

@@ -16,8 +16,8 @@ import (
 	"slices"
 	"strconv"
 
-	"cairn/atomicfile"
 	"cairn/chain"
+	"cairn/internal/atomicfile"
 	"cairn/internal/owner"
 )
 

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"cairn/chain"
-	"cairn/internal/testfile"
+	"cairn/test/testfile"
 	"cairn/wallet"
 )
 

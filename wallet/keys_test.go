@@ -6,7 +6,7 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/schnorr"
-	"cairn/internal/testfile"
+	"cairn/test/testfile"
 	"cairn/wallet"
 )
 

@@ -12,7 +12,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"cairn/internal/testfile"
+	"cairn/test/testfile"
 	"cairn/wallet"
 )
 

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"cairn/chain"
-	"cairn/mempool"
+	"cairn/node/mempool"
 	"cairn/wallet"
 )
 

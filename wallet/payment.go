@@ -8,9 +8,9 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/schnorr"
+	"cairn/converge/txstate"
 	"cairn/internal/english"
-	"cairn/internal/txstate"
-	"cairn/mempool"
+	"cairn/node/mempool"
 )
 
 // MaxSize is the maximum size in bytes of a transaction that Build creates. Mempools do not accept larger ones.

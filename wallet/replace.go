@@ -8,7 +8,7 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/schnorr"
-	"cairn/internal/txstate"
+	"cairn/converge/txstate"
 )
 
 // Replacement describes how to replace a transaction that is in the mempool.

@@ -9,7 +9,7 @@ import (
 	"pgregory.net/rapid"
 
 	"cairn/chain"
-	"cairn/mempool"
+	"cairn/node/mempool"
 	"cairn/wallet"
 )
 

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"cairn/chain"
-	"cairn/internal/testenv"
+	"cairn/test/testenv"
 	"cairn/wallet"
 )
 

@@ -15,8 +15,8 @@ import (
 	"filippo.io/age/armor"
 
 	"cairn/chain"
-	"cairn/internal/testenv"
-	"cairn/internal/testfile"
+	"cairn/test/testenv"
+	"cairn/test/testfile"
 	"cairn/wallet"
 )
 

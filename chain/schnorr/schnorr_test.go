@@ -8,7 +8,7 @@ import (
 
 	"github.com/btcsuite/btcd/btcec/v2"
 
-	"cairn/internal/testfile"
+	"cairn/test/testfile"
 )
 
 type vector struct {

@@ -7,7 +7,7 @@ import (
 
 	"github.com/btcsuite/btcd/btcec/v2"
 
-	"cairn/internal/testenv"
+	"cairn/test/testenv"
 )
 
 func randomScalar(r *rand.Rand) *btcec.ModNScalar {

@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"cairn/cmd/internal/cmdutil"
-	"cairn/internal/testfile"
+	"cairn/test/testfile"
 )
 
 const commandsFile = "../../docs/commands.md"

@@ -15,8 +15,8 @@ import (
 	"cairn/cmd/internal/configfile"
 	"cairn/cmd/internal/target"
 	"cairn/internal/datadir"
-	"cairn/internal/testenv"
-	"cairn/internal/testfile"
+	"cairn/test/testenv"
+	"cairn/test/testfile"
 )
 
 func TestConfigSourcesApplyInOrderOfPrecedence(t *testing.T) {

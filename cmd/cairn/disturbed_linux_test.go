@@ -11,9 +11,9 @@ import (
 	"cairn/chain/chaintest"
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
-	"cairn/internal/testenv"
-	"cairn/internal/testfile"
 	"cairn/rpc"
+	"cairn/test/testenv"
+	"cairn/test/testfile"
 )
 
 var disturbAll = flag.Bool("disturb-all", false, "disturb every command at every step, and also with an old cache, and with none")

@@ -19,8 +19,8 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
-	"cairn/internal/testproc"
 	"cairn/rpc"
+	"cairn/test/testproc"
 )
 
 // A step is a point at which a command waits for others: a request, or its question.

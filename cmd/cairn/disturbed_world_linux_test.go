@@ -13,12 +13,12 @@ import (
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/target"
 	"cairn/cmd/internal/walletview"
-	"cairn/dirlock"
 	"cairn/internal/datadir"
-	"cairn/internal/testenv"
-	"cairn/internal/testfile"
+	"cairn/internal/dirlock"
 	"cairn/regtest"
 	"cairn/rpc"
+	"cairn/test/testenv"
+	"cairn/test/testfile"
 	"cairn/wallet"
 )
 

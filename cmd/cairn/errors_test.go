@@ -11,10 +11,10 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
-	"cairn/dirlock"
 	"cairn/internal/datadir"
-	"cairn/internal/testfile"
+	"cairn/internal/dirlock"
 	"cairn/rpc"
+	"cairn/test/testfile"
 	"cairn/wallet"
 )
 

@@ -13,9 +13,9 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/hint"
 	"cairn/cmd/internal/localnode"
-	"cairn/dirlock"
 	"cairn/internal/datadir"
-	"cairn/internal/testfile"
+	"cairn/internal/dirlock"
+	"cairn/test/testfile"
 )
 
 var guessRow = regexp.MustCompile(`^([^#].*) ([-=~!]>) ?(.*)$`)

@@ -14,7 +14,7 @@ import (
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/internal/smallfile"
-	"cairn/internal/testfile"
+	"cairn/test/testfile"
 )
 
 func TestLargeFilesAreRefused(t *testing.T) {

@@ -29,7 +29,7 @@ func init() {
 }
 
 // builtFrom returns the version of a program that was built with the go command instead of make. It must
-// agree with scripts/version.sh.
+// agree with tools/scripts/version.sh.
 func builtFrom(info *debug.BuildInfo) string {
 	settings := map[string]string{}
 	for _, s := range info.Settings {

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"cairn/cmd/internal/cmdtest"
-	"cairn/internal/testproc"
+	"cairn/test/testproc"
 )
 
 func TestMain(m *testing.M) {

@@ -10,11 +10,11 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
-	"cairn/dirlock"
 	"cairn/internal/datadir"
-	"cairn/internal/testfile"
+	"cairn/internal/dirlock"
 	"cairn/lab"
 	"cairn/rpc"
+	"cairn/test/testfile"
 )
 
 // aLab creates the state file of a lab with one fake node in the default folder. This process acts as the one

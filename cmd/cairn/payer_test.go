@@ -13,9 +13,9 @@ import (
 	"cairn/cmd/internal/hint"
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/noderun"
-	"cairn/dirlock"
 	"cairn/internal/datadir"
-	"cairn/internal/testfile"
+	"cairn/internal/dirlock"
+	"cairn/test/testfile"
 	"cairn/wallet"
 )
 

@@ -11,9 +11,9 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/query"
 	"cairn/converge"
-	"cairn/internal/testenv"
-	"cairn/internal/testproc"
 	"cairn/rpc"
+	"cairn/test/testenv"
+	"cairn/test/testproc"
 )
 
 // Every command that shows a depth also shows the remaining risk, as text and in JSON.

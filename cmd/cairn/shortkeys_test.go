@@ -15,8 +15,8 @@ import (
 
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/configfile"
-	"cairn/internal/testenv"
-	"cairn/internal/testfile"
+	"cairn/test/testenv"
+	"cairn/test/testfile"
 )
 
 // oneMeaning lists the flags whose type or description differs between commands, although their meaning does not.

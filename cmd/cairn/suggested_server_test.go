@@ -26,12 +26,12 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/target"
+	"cairn/converge/stall"
 	"cairn/internal/datadir"
-	"cairn/internal/stall"
-	"cairn/internal/testenv"
-	"cairn/internal/testfile"
 	"cairn/regtest"
 	"cairn/rpc"
+	"cairn/test/testenv"
+	"cairn/test/testfile"
 )
 
 // Nodes are called home and ben on many computers, so a command that is meant for a server also runs on a laptop.
@@ -64,7 +64,7 @@ const bumpWithNodesWallet = "cairn bump TXID --wallet /srv/shop.json"
 // notFromNode lists the folders and files whose texts no running node sends about itself. Those of the commands are
 // left to checkSilentServer, and rpc/unsupported.go is about the caller's wallet.
 var notFromNode = strings.Fields(`.git bin web cmd examples lab packaging test tools wallet
-	internal/labdir rpc/client.go rpc/page.go rpc/unsupported.go`)
+	rpc/client.go rpc/page.go rpc/unsupported.go`)
 
 // forNoNode lists the texts that look like commands for a node, but are none.
 var forNoNode = []string{
@@ -87,7 +87,7 @@ func commandsInSource(t *testing.T) []string {
 		}
 		for _, line := range commandsInFile(testfile.Read(t, filepath.Join("../..", path))) {
 			found[line] = true
-			if deletion.MatchString(line) && path != "internal/stall/rules.go" {
+			if deletion.MatchString(line) && path != "converge/stall/rules.go" {
 				t.Errorf("%s suggests `%s`, but only the causes of package stall say where to delete a chain", path, line)
 			}
 		}

@@ -18,9 +18,9 @@ import (
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/target"
 	"cairn/internal/datadir"
-	"cairn/internal/testenv"
-	"cairn/internal/testfile"
 	"cairn/rpc"
+	"cairn/test/testenv"
+	"cairn/test/testfile"
 )
 
 const createWallet = "cairn wallet create"
@@ -51,7 +51,7 @@ func TestSuggestedResetSelectsItsNode(t *testing.T) {
 }
 
 func TestSuggestedCommandsCoverAllCauses(t *testing.T) {
-	files, _ := filepath.Glob("../../internal/stall/*.go")
+	files, _ := filepath.Glob("../../converge/stall/*.go")
 	var source string
 	for _, file := range files {
 		source += cmdutil.Unless(strings.HasSuffix(file, "_test.go"), testfile.Text(t, file))

@@ -11,9 +11,9 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
-	"cairn/internal/testenv"
-	"cairn/internal/testfile"
 	"cairn/lab"
+	"cairn/test/testenv"
+	"cairn/test/testfile"
 	"cairn/wallet"
 )
 

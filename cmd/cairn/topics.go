@@ -14,8 +14,8 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/hint"
 	"cairn/docs"
+	"cairn/internal/spelling"
 	"cairn/lab/terms"
-	"cairn/spelling"
 )
 
 // topic is a page of the manual, or a section of one, that `cairn help` prints.

@@ -10,7 +10,7 @@ import (
 	"unsafe"
 
 	"cairn/chain"
-	"cairn/lab/exercise"
+	"cairn/lab/class/exercise"
 	"cairn/lab/purse"
 	"cairn/lab/scenario"
 	"cairn/lab/sim"

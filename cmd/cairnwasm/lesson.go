@@ -5,7 +5,7 @@ package main
 import (
 	"encoding/json"
 
-	"cairn/cmd/internal/class/lesson"
+	"cairn/lab/class/lesson"
 	"cairn/lab/sim"
 )
 

@@ -7,7 +7,7 @@ import (
 	"runtime"
 	"sync"
 
-	"cairn/cmd/internal/class/handmine"
+	"cairn/lab/class/handmine"
 )
 
 // The chapters about mining have networks of their own, so they do not disturb the simulation.

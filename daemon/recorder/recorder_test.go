@@ -8,11 +8,11 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
-	"cairn/internal/testfile"
-	"cairn/lab/history"
-	"cairn/mempool"
+	"cairn/daemon/history"
 	"cairn/node"
+	"cairn/node/mempool"
 	"cairn/store"
+	"cairn/test/testfile"
 )
 
 // A node writes its history, is killed in the middle of a line, and continues the history after a restart.

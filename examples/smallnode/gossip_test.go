@@ -8,7 +8,7 @@ import (
 	pb "github.com/libp2p/go-libp2p-pubsub/pb"
 
 	"cairn/chain/chaintest"
-	"cairn/internal/testproc"
+	"cairn/test/testproc"
 )
 
 // Sync would hide a failure of gossip, so it does not run here.

@@ -13,11 +13,11 @@ import (
 	"cairn/chain"
 	"cairn/chain/chaintest"
 	"cairn/daemon"
-	"cairn/internal/testenv"
-	"cairn/internal/testproc"
 	"cairn/p2p"
 	"cairn/rpc"
 	realstore "cairn/store"
+	"cairn/test/testenv"
+	"cairn/test/testproc"
 )
 
 const (

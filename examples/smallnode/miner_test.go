@@ -7,7 +7,7 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
-	"cairn/internal/testproc"
+	"cairn/test/testproc"
 )
 
 func TestSearchTriesExactlyTheNoncesBelowItsLimit(t *testing.T) {

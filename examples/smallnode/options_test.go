@@ -8,7 +8,7 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
-	"cairn/internal/testfile"
+	"cairn/test/testfile"
 )
 
 // writeRules returns the path of a new network file, whose text begins with prefix.

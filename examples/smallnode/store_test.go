@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"cairn/chain"
-	"cairn/internal/testenv"
+	"cairn/test/testenv"
 )
 
 func databaseFolder(dir string, rules *chain.Params) string {

@@ -11,7 +11,7 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
-	"cairn/internal/census"
+	"cairn/converge/census"
 	realnode "cairn/node"
 )
 

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"cairn/chain"
-	"cairn/internal/testfile"
+	"cairn/test/testfile"
 )
 
 const story = `1. Alice pays Bob. Her payment waits in both mempools, until a block confirms it.

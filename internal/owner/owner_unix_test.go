@@ -9,8 +9,8 @@ import (
 	"path/filepath"
 	"testing"
 
-	"cairn/internal/testenv"
-	"cairn/internal/testfile"
+	"cairn/test/testenv"
+	"cairn/test/testfile"
 )
 
 const otherUser, otherGroup, thirdUser = 1001, 1002, 1003

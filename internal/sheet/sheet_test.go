@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"cairn/internal/testfile"
+	"cairn/test/testfile"
 )
 
 func read(file string) (*Sheet, error) {

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"cairn/chain"
-	"cairn/internal/txstate"
+	"cairn/converge/txstate"
 	"cairn/node"
 )
 

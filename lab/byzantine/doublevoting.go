@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"cairn/chain"
-	"cairn/finality"
 	"cairn/node"
+	"cairn/node/finality"
 )
 
 // doubleVoting is the behaviour of a validator that helps each side of a partition to finalise its own blocks. It votes

@@ -2,7 +2,7 @@ package byzantine
 
 import (
 	"cairn/chain"
-	"cairn/lab/history"
+	"cairn/daemon/history"
 	"cairn/node"
 )
 

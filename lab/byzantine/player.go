@@ -5,10 +5,10 @@ import (
 	"slices"
 
 	"cairn/chain"
-	"cairn/finality"
-	"cairn/lab/history"
+	"cairn/daemon/history"
 	"cairn/lab/scenario"
 	"cairn/node"
+	"cairn/node/finality"
 )
 
 // Player is a node whose behaviour can be changed with Turn. At first, it is honest.

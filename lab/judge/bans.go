@@ -3,7 +3,7 @@ package judge
 import (
 	"fmt"
 
-	"cairn/lab/history"
+	"cairn/daemon/history"
 )
 
 func (j *Judge) bannedState(n *node) *state {

@@ -7,7 +7,7 @@ import (
 
 	"cairn/chain"
 	"cairn/converge"
-	"cairn/internal/skiplist"
+	"cairn/lab/internal/skiplist"
 )
 
 // block is a block that at least one node stored. If several nodes stored it, they share one value of this type.

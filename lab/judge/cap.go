@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"cairn/chain"
-	"cairn/lab/history"
+	"cairn/daemon/history"
 )
 
 // CAP describes how partitions affected the network, in the terms of the CAP theorem: during a partition, nodes

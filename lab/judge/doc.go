@@ -8,5 +8,5 @@
 // Most expectations are about a state, which is true or false at each moment. Their time word says whether it must be
 // true at some moment, at every moment or at the last one: see state.go.
 //
-// The histories (package lab/history) are the only input, so anyone who has them can reproduce the verdict.
+// The histories (package daemon/history) are the only input, so anyone who has them can reproduce the verdict.
 package judge

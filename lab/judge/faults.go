@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"cairn/chain"
+	"cairn/daemon/history"
 	"cairn/internal/english"
-	"cairn/lab/history"
 	"cairn/lab/scenario"
 )
 

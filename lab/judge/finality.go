@@ -8,8 +8,8 @@ import (
 	"sort"
 	"strings"
 
+	"cairn/daemon/history"
 	"cairn/internal/english"
-	"cairn/lab/history"
 	"cairn/lab/scenario"
 )
 

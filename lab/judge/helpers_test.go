@@ -8,7 +8,7 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
-	"cairn/lab/history"
+	"cairn/daemon/history"
 )
 
 const born = 1_800_000_000_000 // ms; time 0 of every run

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"cairn/converge"
-	"cairn/lab/history"
+	"cairn/daemon/history"
 	"cairn/lab/scenario"
 )
 

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"cairn/chain"
-	"cairn/lab/history"
+	"cairn/daemon/history"
 	"cairn/lab/scenario"
 )
 

@@ -9,7 +9,7 @@ import (
 	"cairn/chain"
 	"cairn/chain/chaintest"
 	"cairn/converge"
-	"cairn/lab/history"
+	"cairn/daemon/history"
 )
 
 func TestRunWithoutFaultsPasses(t *testing.T) {

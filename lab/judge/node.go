@@ -9,7 +9,7 @@ import (
 	"sort"
 
 	"cairn/chain"
-	"cairn/lab/history"
+	"cairn/daemon/history"
 )
 
 // records is the history of a node or of the lab, in the order in which it was written.

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"cairn/lab/history"
+	"cairn/daemon/history"
 )
 
 // Records are found by time quickly, even if the machine's clock was set back.

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"cairn/chain/chaintest"
-	"cairn/lab/history"
+	"cairn/daemon/history"
 )
 
 func TestFewBlocksFailOnlyIfHashRateDoesNotExplainThem(t *testing.T) {

@@ -6,7 +6,7 @@ import (
 	"iter"
 
 	"cairn/chain"
-	"cairn/lab/history"
+	"cairn/daemon/history"
 )
 
 // Payments counts what became of the payments that the scenario planned or a user added. It does not count the

@@ -9,7 +9,7 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
-	"cairn/lab/history"
+	"cairn/daemon/history"
 	"cairn/lab/scenario"
 )
 

@@ -3,7 +3,7 @@ package judge
 import (
 	"math"
 
-	"cairn/lab/history"
+	"cairn/daemon/history"
 	"cairn/lab/scenario"
 )
 

@@ -6,8 +6,8 @@ import (
 
 	"cairn/chain"
 	"cairn/converge"
+	"cairn/daemon/history"
 	"cairn/internal/english"
-	"cairn/lab/history"
 )
 
 // In a short run, bad luck can make an expectation fail. The functions named odds… therefore compute how unlikely a

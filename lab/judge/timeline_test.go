@@ -8,10 +8,10 @@ import (
 	"strings"
 	"testing"
 
-	"cairn/internal/testenv"
 	"cairn/lab/judge"
 	"cairn/lab/scenario"
 	"cairn/lab/sim"
+	"cairn/test/testenv"
 )
 
 var names = []string{"ann", "ben", "cat", "dan"}

@@ -3,7 +3,7 @@ package judge
 import (
 	"math"
 
-	"cairn/lab/history"
+	"cairn/daemon/history"
 )
 
 // Wait describes what it cost to wait for the payments that one side of a partition accepted. The waiting shop asks the

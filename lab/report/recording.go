@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"cairn/chain"
-	"cairn/lab/history"
+	"cairn/daemon/history"
 	"cairn/lab/judge"
 	"cairn/rpc"
 )

@@ -9,10 +9,10 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
-	"cairn/internal/testenv"
-	"cairn/lab/history"
+	"cairn/daemon/history"
 	"cairn/lab/judge"
 	"cairn/lab/scenario"
+	"cairn/test/testenv"
 )
 
 const hostile = `</script><script>alert(1)</script><!--`

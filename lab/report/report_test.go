@@ -9,11 +9,11 @@ import (
 	"strings"
 	"testing"
 
-	"cairn/internal/testfile"
 	"cairn/lab/judge"
 	"cairn/lab/report"
 	"cairn/lab/scenario"
 	"cairn/lab/sim"
+	"cairn/test/testfile"
 )
 
 const hostile = `</script><script>alert(1)</script><!--`

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"cairn/spelling"
+	"cairn/internal/spelling"
 )
 
 // Error describes an error in one line of a scenario.

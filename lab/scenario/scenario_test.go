@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"cairn/chain"
-	"cairn/internal/testproc"
+	"cairn/test/testproc"
 )
 
 func parse(t *testing.T, text string) *Scenario {

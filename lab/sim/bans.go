@@ -4,8 +4,8 @@ import (
 	"fmt"
 
 	"cairn/chain"
-	"cairn/internal/timeouts"
 	"cairn/node"
+	"cairn/node/timeouts"
 )
 
 // oneFault is the unit of peerFaults.count, which is a fixed-point number.

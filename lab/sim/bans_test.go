@@ -4,10 +4,10 @@ import (
 	"testing"
 
 	"cairn/chain"
-	"cairn/internal/testenv"
-	"cairn/internal/timeouts"
-	"cairn/lab/history"
+	"cairn/daemon/history"
 	"cairn/lab/judge"
+	"cairn/node/timeouts"
+	"cairn/test/testenv"
 )
 
 // Eve is the only link between ann and ben, so they agree only if they accept her again.

@@ -9,7 +9,7 @@ import (
 
 	"cairn/chain"
 	"cairn/converge"
-	rule "cairn/internal/verdict"
+	rule "cairn/converge/verdict"
 	"cairn/lab/scenario"
 	"cairn/node"
 )

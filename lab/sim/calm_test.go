@@ -6,8 +6,8 @@ import (
 	"reflect"
 	"testing"
 
-	"cairn/internal/testenv"
 	"cairn/lab/scenario"
+	"cairn/test/testenv"
 )
 
 // If no messages are lost, omitting the measures against losses changes nothing: each node moves to the same blocks

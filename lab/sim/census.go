@@ -6,10 +6,10 @@ import (
 
 	"cairn/chain"
 	"cairn/converge"
-	"cairn/internal/census"
-	"cairn/internal/timeouts"
-	rule "cairn/internal/verdict"
+	"cairn/converge/census"
+	rule "cairn/converge/verdict"
 	"cairn/node"
+	"cairn/node/timeouts"
 )
 
 // Verdict says whether a block is confirmed or ruled out, and gives its risk.

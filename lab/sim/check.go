@@ -10,10 +10,10 @@ import (
 	"time"
 
 	"cairn/chain"
-	"cairn/lab/history"
+	"cairn/daemon/history"
 	"cairn/lab/judge"
 	"cairn/lab/scenario"
-	"cairn/mempool"
+	"cairn/node/mempool"
 )
 
 // CheckConfig limits the size of the random networks that Check generates.

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"cairn/internal/testenv"
+	"cairn/test/testenv"
 )
 
 func TestInvariantsHoldOnRandomNetworksWithFaults(t *testing.T) {

@@ -13,8 +13,8 @@ import (
 	"testing"
 	"time"
 
-	"cairn/internal/testfile"
-	"cairn/internal/testproc"
+	"cairn/test/testfile"
+	"cairn/test/testproc"
 )
 
 var measureCosts = flag.Bool("costs", false, "measure the CPU time and memory of cairn sim run")

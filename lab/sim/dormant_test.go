@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
-	"cairn/internal/testenv"
 	"cairn/lab/judge"
+	"cairn/test/testenv"
 )
 
 var dormantSeeds = flag.Uint64("dormant.seeds", 0, "number of seeds in TestDormantHostsKeepStatistics")

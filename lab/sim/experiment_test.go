@@ -7,7 +7,7 @@ import (
 
 	"cairn/chain"
 	"cairn/converge"
-	"cairn/internal/testenv"
+	"cairn/test/testenv"
 )
 
 // grid makes the tests run all points of the experiments; see `make experiments`.

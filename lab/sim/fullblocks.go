@@ -5,7 +5,7 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/schnorr"
-	"cairn/mempool"
+	"cairn/node/mempool"
 )
 
 // maxFilled is the maximum total size of the full blocks in a run, in bytes. They stay in memory with all their coins.

@@ -6,7 +6,7 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/schnorr"
-	"cairn/lab/history"
+	"cairn/daemon/history"
 	"cairn/lab/judge"
 	"cairn/lab/scenario"
 )

@@ -7,10 +7,10 @@ import (
 	"testing"
 	"time"
 
-	"cairn/internal/testenv"
-	"cairn/lab/history"
+	"cairn/daemon/history"
 	"cairn/lab/judge"
 	"cairn/lab/scenario"
+	"cairn/test/testenv"
 )
 
 // open starts a run of a scenario.

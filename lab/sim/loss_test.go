@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"cairn/chain"
-	"cairn/lab/history"
+	"cairn/daemon/history"
 	"cairn/lab/judge"
 )
 

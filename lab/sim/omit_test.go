@@ -13,8 +13,8 @@ import (
 	"testing"
 
 	"cairn/chain"
-	"cairn/internal/testenv"
 	"cairn/lab/scenario"
+	"cairn/test/testenv"
 )
 
 // Leaving out messages whose result is known does not change the history, whatever faults occur.

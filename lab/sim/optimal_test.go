@@ -7,9 +7,9 @@ import (
 	"testing"
 
 	"cairn/converge"
-	"cairn/internal/testenv"
-	"cairn/internal/testfile"
 	"cairn/lab/scenario"
+	"cairn/test/testenv"
+	"cairn/test/testfile"
 )
 
 const optimalFile = "../../docs/examples/optimal.strategy"

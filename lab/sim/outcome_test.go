@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	rule "cairn/internal/verdict"
+	rule "cairn/converge/verdict"
 )
 
 var outcomeRuns = flag.Int("outcomes", 20, "the number of seeds of TestConfirmedPaymentStandsBetweenComputers")

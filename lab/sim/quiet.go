@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"cairn/chain"
-	"cairn/internal/timeouts"
 	"cairn/lab/scenario"
+	"cairn/node/timeouts"
 )
 
 // Config.skipsQuiet suspends a host's periodic claims and requests for mempools while they would bring no news. All

@@ -9,9 +9,9 @@ import (
 	"slices"
 	"testing"
 
-	"cairn/internal/testenv"
 	"cairn/lab/judge"
 	"cairn/lab/scenario"
+	"cairn/test/testenv"
 )
 
 var quietSeeds = flag.Uint64("quiet.seeds", 4, "number of seeds with which runs that skip quiet time are compared with whole runs")

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"cairn/chain"
-	"cairn/lab/history"
+	"cairn/daemon/history"
 )
 
 // Each of many nodes has a complete history, but together they need few records.

@@ -5,7 +5,7 @@ import (
 	_ "embed"
 	"testing"
 
-	"cairn/lab/history"
+	"cairn/daemon/history"
 )
 
 // The starts, blocks and tip changes that a real node recorded in `cairn lab run clock-skew`.

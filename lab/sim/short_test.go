@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"cairn/lab/history"
+	"cairn/daemon/history"
 	"cairn/lab/judge"
 	"cairn/lab/scenario"
 )

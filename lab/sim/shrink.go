@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"cairn/lab/history"
+	"cairn/daemon/history"
 	"cairn/lab/scenario"
 )
 

@@ -4,8 +4,8 @@ import (
 	"strings"
 	"testing"
 
-	"cairn/internal/testenv"
 	"cairn/lab/judge"
+	"cairn/test/testenv"
 )
 
 func TestTimeWordsMeanWhatTheySay(t *testing.T) {

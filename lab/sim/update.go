@@ -6,9 +6,9 @@ import (
 	"slices"
 
 	"cairn/chain"
-	"cairn/finality"
-	"cairn/lab/history"
+	"cairn/daemon/history"
 	"cairn/lab/scenario"
+	"cairn/node/finality"
 )
 
 // Update lists what has changed in the network since the last call of Live.News. Times are in milliseconds since 1970.

@@ -3,8 +3,8 @@ package sim
 import (
 	"cairn/chain"
 	"cairn/chain/schnorr"
-	"cairn/finality"
 	"cairn/lab/scenario"
+	"cairn/node/finality"
 )
 
 // newValidators returns the validators of a scenario, or nil if it has none, and the key with which each node votes.

@@ -14,9 +14,9 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
-	"cairn/internal/testenv"
-	"cairn/lab/history"
+	"cairn/daemon/history"
 	"cairn/lab/judge"
+	"cairn/test/testenv"
 )
 
 var finalityFlag = flag.Bool("finality", false, "measure finality with many seeds, and reproduce Figure 10 of Ebb-and-Flow")

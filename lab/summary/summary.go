@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"cairn/chain"
+	"cairn/daemon/history"
 	"cairn/internal/english"
-	"cairn/lab/history"
 	"cairn/lab/scenario"
 )
 

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"cairn/chain"
-	"cairn/lab/history"
+	"cairn/daemon/history"
 )
 
 // ann and ben are honest. eve becomes Byzantine, misbehaves and is banned.

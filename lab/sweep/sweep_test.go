@@ -9,8 +9,8 @@ import (
 	"strings"
 	"testing"
 
-	"cairn/internal/testenv"
 	"cairn/lab/scenario"
+	"cairn/test/testenv"
 )
 
 func axes(t *testing.T, texts ...string) (list []Axis) {

@@ -8,9 +8,9 @@ import (
 	"strings"
 	"testing"
 
-	"cairn/internal/testenv"
 	"cairn/lab/judge"
 	"cairn/lab/scenario"
+	"cairn/test/testenv"
 )
 
 // swept runs a whole sweep with the seeds from 1.

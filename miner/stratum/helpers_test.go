@@ -17,7 +17,7 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
-	"cairn/internal/testfile"
+	"cairn/test/testfile"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

@@ -16,7 +16,7 @@ import (
 	"time"
 
 	"cairn/chain"
-	"cairn/connlimit"
+	"cairn/internal/connlimit"
 )
 
 // Chain is the interface to the node that provides block templates. Its methods must be safe for concurrent use.

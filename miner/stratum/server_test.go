@@ -15,7 +15,7 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
-	"cairn/internal/testenv"
+	"cairn/test/testenv"
 )
 
 // A miner logs in with an address, finds a block that contains a payment, and continues

@@ -18,11 +18,11 @@ import (
 	"cairn/chain/chaintest"
 	"cairn/chain/schnorr"
 	"cairn/daemon"
-	"cairn/internal/testenv"
-	"cairn/internal/testfile"
 	"cairn/p2p"
 	"cairn/rpc"
 	"cairn/store"
+	"cairn/test/testenv"
+	"cairn/test/testfile"
 )
 
 // node is a daemon that has counted at least one of everything that it counts.

@@ -18,8 +18,8 @@ import (
 	"testing"
 	"time"
 
-	"cairn/internal/testfile"
-	"cairn/internal/testproc"
+	"cairn/test/testfile"
+	"cairn/test/testproc"
 )
 
 var (

@@ -9,9 +9,9 @@ import (
 	"testing"
 
 	"cairn/chain"
-	"cairn/internal/testenv"
-	"cairn/internal/testfile"
-	"cairn/internal/testproc"
+	"cairn/test/testenv"
+	"cairn/test/testfile"
+	"cairn/test/testproc"
 )
 
 // listedNode is a node in the results of `cairn node list` and start.

@@ -10,9 +10,9 @@ import (
 
 	"cairn/chain"
 	"cairn/internal/datadir"
-	"cairn/internal/testfile"
-	"cairn/internal/testproc"
 	"cairn/rpc"
+	"cairn/test/testfile"
+	"cairn/test/testproc"
 	"cairn/wallet"
 )
 

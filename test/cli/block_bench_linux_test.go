@@ -12,9 +12,9 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
-	"cairn/internal/testproc"
 	"cairn/regtest"
 	"cairn/rpc"
+	"cairn/test/testproc"
 )
 
 var earlierProgram = flag.String("earlier", "", "path of an earlier cairn, for BenchmarkBlockCommands")

@@ -16,8 +16,8 @@ import (
 	"strings"
 	"testing"
 
-	"cairn/internal/testfile"
-	"cairn/internal/testproc"
+	"cairn/test/testfile"
+	"cairn/test/testproc"
 )
 
 // Any change to the package chain compiles most of the program again, so the test of docs/reading.md builds one program

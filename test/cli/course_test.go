@@ -9,9 +9,9 @@ import (
 	"syscall"
 	"testing"
 
-	"cairn/internal/testenv"
-	"cairn/internal/testproc"
 	"cairn/lab"
+	"cairn/test/testenv"
+	"cairn/test/testproc"
 )
 
 func TestCourseTestLeavesNoProcess(t *testing.T) {
@@ -67,7 +67,7 @@ func TestCourseJoinFollowsCutAndHeal(t *testing.T) {
 	}
 	join := []string{
 		"course", "join", "--dir", dir, "--name", "ada", "--timeout", "0", "--",
-		"python3", "../../cmd/internal/class/course/testdata/python/node.py",
+		"python3", "../../lab/class/course/testdata/python/node.py",
 	}
 	student := u.background(join...)
 	guest := func() (g lab.Guest, tip string) {

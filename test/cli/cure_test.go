@@ -8,10 +8,10 @@ import (
 	"strings"
 	"testing"
 
-	"cairn/internal/testenv"
-	"cairn/internal/testfile"
-	"cairn/internal/testproc"
 	"cairn/rpc"
+	"cairn/test/testenv"
+	"cairn/test/testfile"
+	"cairn/test/testproc"
 )
 
 // annAndBen starts two connected nodes, which agree on ann's five blocks.

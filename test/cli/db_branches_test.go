@@ -11,10 +11,10 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
-	"cairn/internal/chainnote"
-	"cairn/internal/testenv"
-	"cairn/internal/testproc"
 	"cairn/store"
+	"cairn/store/chainnote"
+	"cairn/test/testenv"
+	"cairn/test/testproc"
 )
 
 // mineFirstBlock submits a block with the given payments at height 1. The node does not know them as its user's.

@@ -15,10 +15,10 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
-	"cairn/internal/testenv"
-	"cairn/internal/testfile"
-	"cairn/internal/testproc"
 	"cairn/rpc"
+	"cairn/test/testenv"
+	"cairn/test/testfile"
+	"cairn/test/testproc"
 )
 
 var diskFlag = flag.Int("disk", 515, "megabytes that are free when TestNodeSurvivesFullDisk starts its node")

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"unicode/utf8"
 
-	"cairn/internal/testfile"
+	"cairn/test/testfile"
 )
 
 // errorOnTerminal runs a command that must fail, and returns what the terminal shows.

@@ -13,10 +13,10 @@ import (
 	"testing"
 
 	"cairn/chain"
-	"cairn/finality"
 	"cairn/internal/datadir"
-	"cairn/internal/testfile"
+	"cairn/node/finality"
 	"cairn/rpc"
+	"cairn/test/testfile"
 )
 
 // The only validator votes once, because the epoch outlasts the test. If its files falsely say that it has never

@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"cairn/chain"
-	"cairn/internal/testproc"
 	"cairn/rpc"
+	"cairn/test/testproc"
 )
 
 // Ann joins by an address, pays from a reward, loses another one, and leaves.

@@ -8,9 +8,9 @@ import (
 	"testing"
 
 	"cairn/cmd/cairn/cairntest"
-	"cairn/internal/testenv"
-	"cairn/internal/testfile"
 	"cairn/test/lab/labtest"
+	"cairn/test/testenv"
+	"cairn/test/testfile"
 )
 
 // A group types a transcript in which each person has their own home. It maps their names to their readers.

@@ -8,8 +8,8 @@ import (
 	"testing"
 
 	"cairn/chain"
-	"cairn/internal/testfile"
-	"cairn/internal/testproc"
+	"cairn/test/testfile"
+	"cairn/test/testproc"
 )
 
 var (

@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"cairn/internal/testproc"
+	"cairn/test/testproc"
 )
 
 // guestPatience limits the wait for a boot or a script. The guest's agent ends a script earlier.
@@ -20,8 +20,8 @@ const guestPatience = 6 * time.Minute
 // With norandmaps, programs always load at the same addresses, so QEMU need not translate their code at each start.
 const kernelOptions = "root=/dev/nvme0n1 rw console=ttyS0 quiet mitigations=off norandmaps"
 
-// A guest is a virtual machine without a network card. scripts/guest.sh builds its disk, and describes the agent that
-// runs scripts in it.
+// A guest is a virtual machine without a network card. tools/scripts/guest.sh builds its disk, and describes the agent
+// that runs scripts in it.
 type guest struct {
 	t      *testing.T // owns QEMU, which outlives the subtest that reboots it
 	kernel string

@@ -8,9 +8,9 @@ import (
 	"testing"
 
 	"cairn/chain"
-	"cairn/internal/testenv"
-	"cairn/internal/testproc"
 	"cairn/rpc"
+	"cairn/test/testenv"
+	"cairn/test/testproc"
 )
 
 // guides lists the pages whose transcripts one reader can type after the README.

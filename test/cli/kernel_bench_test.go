@@ -13,9 +13,9 @@ import (
 	"testing"
 	"time"
 
-	"cairn/internal/testproc"
 	"cairn/miner"
 	"cairn/miner/sha256d"
+	"cairn/test/testproc"
 )
 
 var cpuminer = flag.String("cpuminer", "", "path of cpuminer-opt, for BenchmarkNodeAgainstBestKernel")

@@ -12,12 +12,12 @@ import (
 	"testing"
 
 	"cairn/internal/datadir"
-	"cairn/internal/testenv"
-	"cairn/internal/testfile"
-	"cairn/internal/testproc"
 	"cairn/lab"
 	"cairn/rpc"
 	"cairn/store"
+	"cairn/test/testenv"
+	"cairn/test/testfile"
+	"cairn/test/testproc"
 )
 
 type labNode struct {

@@ -8,7 +8,7 @@ import (
 	"syscall"
 	"testing"
 
-	"cairn/internal/testproc"
+	"cairn/test/testproc"
 )
 
 var labCommand = regexp.MustCompile("`cairn (lab [^`]*)`")

@@ -8,11 +8,11 @@ import (
 	"testing"
 
 	"cairn/chain"
-	"cairn/dirlock"
+	"cairn/internal/dirlock"
 	"cairn/internal/filelock"
-	"cairn/internal/testenv"
-	"cairn/internal/testfile"
-	"cairn/internal/testproc"
+	"cairn/test/testenv"
+	"cairn/test/testfile"
+	"cairn/test/testproc"
 )
 
 // holdStarts stands for a suspended `cairn node start`, until release is called. The user must have had a node.

@@ -8,7 +8,7 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 
 	"cairn/cmd/cairn/cairntest"
-	"cairn/internal/testenv"
+	"cairn/test/testenv"
 )
 
 func TestMain(m *testing.M) {

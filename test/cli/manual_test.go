@@ -14,10 +14,10 @@ import (
 	"testing"
 
 	"cairn/chain"
-	"cairn/internal/testenv"
-	"cairn/internal/testfile"
-	"cairn/internal/testproc"
 	"cairn/rpc"
+	"cairn/test/testenv"
+	"cairn/test/testfile"
+	"cairn/test/testproc"
 	"cairn/wallet"
 )
 

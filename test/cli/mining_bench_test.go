@@ -20,9 +20,9 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
-	"cairn/internal/testproc"
 	"cairn/miner/sha256d"
 	"cairn/rpc"
+	"cairn/test/testproc"
 )
 
 // BenchmarkWholeNode mines on all cores in a real node that has four peers and receives

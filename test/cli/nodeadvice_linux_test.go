@@ -6,9 +6,9 @@ import (
 	"testing"
 
 	"cairn/chain"
-	"cairn/dirlock"
 	"cairn/internal/datadir"
-	"cairn/internal/testfile"
+	"cairn/internal/dirlock"
+	"cairn/test/testfile"
 )
 
 func TestCuresNameTheNodesThatTheyConcern(t *testing.T) {

@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"cairn/chain"
-	"cairn/internal/testproc"
 	"cairn/rpc"
+	"cairn/test/testproc"
 )
 
 // A homeLine is a user's two nodes, and a friend's node that hears ben only through home:

@@ -8,11 +8,11 @@ import (
 	"testing"
 
 	"cairn/chain"
-	"cairn/dirlock"
-	"cairn/internal/chainnote"
-	"cairn/internal/testproc"
-	"cairn/internal/verdict"
+	"cairn/converge/verdict"
+	"cairn/internal/dirlock"
 	"cairn/rpc"
+	"cairn/store/chainnote"
+	"cairn/test/testproc"
 )
 
 // crash kills a node once its note has reached a height.

@@ -12,9 +12,9 @@ import (
 
 	"cairn/cmd/cairn/cairntest"
 	"cairn/internal/datadir"
-	"cairn/internal/testenv"
-	"cairn/internal/testfile"
-	"cairn/internal/testproc"
+	"cairn/test/testenv"
+	"cairn/test/testfile"
+	"cairn/test/testproc"
 )
 
 // Two users who need no account.

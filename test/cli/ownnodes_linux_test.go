@@ -12,10 +12,10 @@ import (
 
 	"cairn/chain"
 	"cairn/internal/datadir"
-	"cairn/internal/hostkey"
-	"cairn/internal/testfile"
-	"cairn/internal/testproc"
+	"cairn/p2p/hostkey"
 	"cairn/rpc"
+	"cairn/test/testfile"
+	"cairn/test/testproc"
 )
 
 func (ty *typist) convergence(block, node string) rpc.ConvergenceInfo {

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"cairn/internal/testproc"
+	"cairn/test/testproc"
 )
 
 // serviceManual turns the manual's instructions for the service into scripts.

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"cairn/chain"
-	"cairn/internal/testproc"
+	"cairn/test/testproc"
 )
 
 // A reader types the commands of a guide's transcript, and compares their output with the page.

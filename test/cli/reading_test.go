@@ -13,9 +13,9 @@ import (
 
 	"cairn/chain"
 	"cairn/internal/advice"
-	"cairn/internal/testenv"
-	"cairn/internal/testfile"
-	"cairn/internal/testproc"
+	"cairn/test/testenv"
+	"cairn/test/testfile"
+	"cairn/test/testproc"
 )
 
 func TestReadingPageShowsItsPatches(t *testing.T) {

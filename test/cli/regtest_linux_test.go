@@ -8,9 +8,9 @@ import (
 	"syscall"
 	"testing"
 
-	"cairn/internal/testenv"
-	"cairn/internal/testfile"
-	"cairn/internal/testproc"
+	"cairn/test/testenv"
+	"cairn/test/testfile"
+	"cairn/test/testproc"
 )
 
 // script returns a command that runs a script in the home directory, with the program in $C.

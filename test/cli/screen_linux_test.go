@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"cairn/chain"
-	"cairn/internal/testproc"
+	"cairn/test/testproc"
 )
 
 var (

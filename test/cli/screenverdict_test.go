@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"cairn/internal/testproc"
+	"cairn/test/testproc"
 )
 
 // An outcome is what a verdict says about a payment.

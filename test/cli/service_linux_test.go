@@ -9,9 +9,9 @@ import (
 	"testing"
 	"time"
 
-	"cairn/internal/testenv"
-	"cairn/internal/testfile"
-	"cairn/internal/testproc"
+	"cairn/test/testenv"
+	"cairn/test/testfile"
+	"cairn/test/testproc"
 )
 
 // startWith starts a regtest node through a shell, which first sets some variables. In them, $$ is the node's id.

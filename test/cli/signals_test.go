@@ -11,7 +11,7 @@ import (
 	"syscall"
 	"testing"
 
-	"cairn/internal/testenv"
+	"cairn/test/testenv"
 )
 
 // A node whose data directory is moved or deleted exits with an error that says so. The moved

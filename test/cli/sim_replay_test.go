@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"cairn/internal/testenv"
+	"cairn/test/testenv"
 )
 
 // A simulated node repeats the calls of invalidateblock, reconsiderblock and preciousblock that the real node recorded.

@@ -11,7 +11,7 @@ import (
 )
 
 var (
-	guestFlag = flag.String("guest", "", "run TestSystemd with the folder that scripts/guest.sh has filled")
+	guestFlag = flag.String("guest", "", "run TestSystemd with the folder that tools/scripts/guest.sh has filled")
 	distFlag  = flag.String("dist", "", "the folder of make dist whose files TestSystemd tests")
 )
 

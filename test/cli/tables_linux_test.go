@@ -10,7 +10,7 @@ import (
 	"unicode/utf8"
 
 	"cairn/chain"
-	"cairn/internal/testfile"
+	"cairn/test/testfile"
 )
 
 // tableScripts has the lines that TestTablesFitTerminal types after "cairn". Standard output is a terminal, and so is

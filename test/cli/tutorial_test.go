@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"cairn/internal/testfile"
+	"cairn/test/testfile"
 )
 
 // newTutorialReader returns a reader with settings that apply only to a single node, and that a lab must ignore.

@@ -13,9 +13,9 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
-	"cairn/internal/testfile"
-	"cairn/internal/testproc"
 	"cairn/rpc"
+	"cairn/test/testfile"
+	"cairn/test/testproc"
 )
 
 // twoChains is a network in which height is not work. Two chains leave its genesis block:

@@ -13,8 +13,8 @@ import (
 	"testing"
 
 	"cairn/cmd/cairn/cairntest"
-	"cairn/internal/testproc"
 	"cairn/rpc"
+	"cairn/test/testproc"
 )
 
 // The program's exit codes.

@@ -12,10 +12,10 @@ import (
 	"testing"
 	"time"
 
-	"cairn/internal/testfile"
-	"cairn/internal/testproc"
-	"cairn/internal/validatorkey"
+	"cairn/node/finality/validatorkey"
 	"cairn/rpc"
+	"cairn/test/testfile"
+	"cairn/test/testproc"
 )
 
 var lostDisks = flag.Int("lost-disks", 1, "how often a real validator loses all its files except the key")

@@ -12,11 +12,11 @@ import (
 	"time"
 
 	"cairn/chain"
-	"cairn/internal/testenv"
-	"cairn/internal/testfile"
-	"cairn/internal/testproc"
-	"cairn/internal/validatorkey"
+	"cairn/node/finality/validatorkey"
 	"cairn/rpc"
+	"cairn/test/testenv"
+	"cairn/test/testfile"
+	"cairn/test/testproc"
 )
 
 // member starts a node of the network that the flags select, with a wallet. The wallet has the prefunded coins if

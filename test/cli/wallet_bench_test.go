@@ -11,8 +11,8 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
-	"cairn/internal/testproc"
 	"cairn/regtest"
+	"cairn/test/testproc"
 	"cairn/wallet"
 )
 

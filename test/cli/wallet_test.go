@@ -9,9 +9,9 @@ import (
 	"sync"
 	"testing"
 
-	"cairn/internal/testenv"
-	"cairn/internal/testfile"
-	"cairn/internal/testproc"
+	"cairn/test/testenv"
+	"cairn/test/testfile"
+	"cairn/test/testproc"
 	"cairn/wallet"
 )
 

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"cairn/internal/testfile"
+	"cairn/test/testfile"
 )
 
 // An exception is a result that differs on purpose: the earlier one was wrong, or users gain by the change, and the

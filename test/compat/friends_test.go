@@ -11,9 +11,9 @@ import (
 	"testing"
 
 	"cairn/cmd/cairn/cairntest"
-	"cairn/internal/testenv"
-	"cairn/internal/testfile"
-	"cairn/internal/testproc"
+	"cairn/test/testenv"
+	"cairn/test/testfile"
+	"cairn/test/testproc"
 )
 
 const (

@@ -12,7 +12,7 @@ import (
 	"testing"
 
 	"cairn/cmd/cairn/cairntest"
-	"cairn/internal/testproc"
+	"cairn/test/testproc"
 )
 
 // goProgramsArchive contains a module with the Go programs that a release's manual shows or names.

@@ -13,8 +13,8 @@ import (
 	"cairn/chain"
 	"cairn/chain/chaintest"
 	"cairn/cmd/cairn/cairntest"
-	"cairn/internal/testproc"
 	"cairn/rpc"
+	"cairn/test/testproc"
 )
 
 // The archive contains a node whose old branch has a chain of payments, twice: in the folder "interrupted", it was

@@ -11,8 +11,8 @@ import (
 	"slices"
 	"testing"
 
-	"cairn/internal/testfile"
-	"cairn/internal/testproc"
+	"cairn/test/testfile"
+	"cairn/test/testproc"
 )
 
 // A release is a version whose data must still open. It is in a folder of testdata.

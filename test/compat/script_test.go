@@ -14,8 +14,8 @@ import (
 	"strings"
 	"testing"
 
-	"cairn/internal/testfile"
-	"cairn/internal/testproc"
+	"cairn/test/testfile"
+	"cairn/test/testproc"
 )
 
 // A script is a list of lines for a shell. The data directory is $dir/a.

@@ -11,9 +11,9 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/cairn/cairntest"
-	"cairn/internal/testenv"
-	"cairn/internal/testproc"
 	"cairn/store"
+	"cairn/test/testenv"
+	"cairn/test/testproc"
 )
 
 const serviceArchive = "service.tar.gz"

@@ -16,7 +16,7 @@ import (
 	"testing"
 	"time"
 
-	"cairn/internal/testproc"
+	"cairn/test/testproc"
 )
 
 // A shell runs the lines of a script with one program. Each line is one of these:

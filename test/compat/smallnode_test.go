@@ -12,8 +12,8 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/cairn/cairntest"
-	"cairn/internal/testenv"
-	"cairn/internal/testproc"
+	"cairn/test/testenv"
+	"cairn/test/testproc"
 )
 
 const (

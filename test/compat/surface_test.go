@@ -13,8 +13,8 @@ import (
 	"testing"
 
 	"cairn/cmd/cairn/cairntest"
-	"cairn/internal/testfile"
-	"cairn/internal/testproc"
+	"cairn/test/testfile"
+	"cairn/test/testproc"
 )
 
 // A surface lists the names that scripts and programs may use.

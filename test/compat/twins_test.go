@@ -14,7 +14,7 @@ import (
 	"testing"
 
 	"cairn/cmd/cairn/cairntest"
-	"cairn/internal/testfile"
+	"cairn/test/testfile"
 	"cairn/wallet"
 )
 

@@ -9,8 +9,8 @@ import (
 	"testing"
 
 	"cairn/cmd/cairn/cairntest"
-	"cairn/internal/testenv"
-	"cairn/internal/testproc"
+	"cairn/test/testenv"
+	"cairn/test/testproc"
 )
 
 const unitsArchive = "units.tar.gz"

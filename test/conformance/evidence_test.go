@@ -9,9 +9,9 @@ import (
 	"strings"
 	"testing"
 
-	"cairn/finality"
 	"cairn/lab/scenario"
 	"cairn/lab/sim"
+	"cairn/node/finality"
 )
 
 // evidenceOfTraitors returns what an honest validator knows at the end of the scenario finality-traitors.

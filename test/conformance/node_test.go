@@ -14,7 +14,7 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
-	"cairn/internal/testproc"
+	"cairn/test/testproc"
 )
 
 const user, password = "someone", "hunter2"

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"cairn/internal/testproc"
+	"cairn/test/testproc"
 )
 
 // question is a call, and a text that its result must contain.

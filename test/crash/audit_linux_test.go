@@ -16,9 +16,9 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
-	"cairn/internal/testpeer"
 	"cairn/node"
 	"cairn/store"
+	"cairn/test/testpeer"
 )
 
 // contents is what a data directory holds, after it has been checked against its block bodies.

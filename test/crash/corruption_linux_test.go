@@ -18,9 +18,9 @@ import (
 	"cairn/chain"
 	"cairn/chain/chaintest"
 	"cairn/cmd/cairn/cairntest"
-	"cairn/internal/testpeer"
-	"cairn/internal/testproc"
 	"cairn/node"
+	"cairn/test/testpeer"
+	"cairn/test/testproc"
 )
 
 // A corruption is a way in which a bad disk damages a file.

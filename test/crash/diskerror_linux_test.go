@@ -17,10 +17,10 @@ import (
 	"text/tabwriter"
 
 	"cairn/chain"
-	"cairn/internal/testfile"
-	"cairn/internal/testpeer"
-	"cairn/internal/testproc"
 	"cairn/store"
+	"cairn/test/testfile"
+	"cairn/test/testpeer"
+	"cairn/test/testproc"
 )
 
 var faultsFlag = flag.Int("faults", 8, "how many calls are made to fail; 0 means every call, both with and without effect")

@@ -19,11 +19,11 @@ import (
 	"cairn/chain"
 	"cairn/chain/chaintest"
 	"cairn/daemon"
-	"cairn/internal/testenv"
-	"cairn/internal/testfile"
-	"cairn/internal/testpeer"
-	"cairn/internal/testproc"
 	"cairn/store"
+	"cairn/test/testenv"
+	"cairn/test/testfile"
+	"cairn/test/testpeer"
+	"cairn/test/testproc"
 )
 
 // This test flips a bit in each kind of file, and then uses the store in random order. That must not enlarge the

@@ -19,8 +19,8 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
-	"cairn/internal/testpeer"
-	"cairn/internal/testproc"
+	"cairn/test/testpeer"
+	"cairn/test/testproc"
 )
 
 var (

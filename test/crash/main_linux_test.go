@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"cairn/cmd/cairn/cairntest"
-	"cairn/internal/testenv"
-	"cairn/internal/testproc"
+	"cairn/test/testenv"
+	"cairn/test/testproc"
 )
 
 func TestMain(m *testing.M) {

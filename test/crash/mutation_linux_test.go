@@ -13,9 +13,9 @@ import (
 	"testing"
 	"text/tabwriter"
 
-	"cairn/internal/testenv"
-	"cairn/internal/testpeer"
-	"cairn/internal/testproc"
+	"cairn/test/testenv"
+	"cairn/test/testpeer"
+	"cairn/test/testproc"
 )
 
 var mutateFlag = flag.Bool("mutate", false, "apply known bugs to copies of the source tree, and report which tests detect them")

@@ -11,8 +11,8 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
-	"cairn/internal/testpeer"
-	"cairn/internal/testproc"
+	"cairn/test/testpeer"
+	"cairn/test/testproc"
 )
 
 // One database transaction holds the changes of about two blocks with this many outputs.

@@ -18,7 +18,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"cairn/internal/testenv"
+	"cairn/test/testenv"
 )
 
 // A traced process stops at each system call that could change the data on disk, and its tracer decides what happens. A

@@ -12,10 +12,10 @@ import (
 	"time"
 
 	"cairn/chain"
-	"cairn/internal/testfile"
-	"cairn/internal/testpeer"
-	"cairn/internal/testproc"
 	"cairn/rpc"
+	"cairn/test/testfile"
+	"cairn/test/testpeer"
+	"cairn/test/testproc"
 )
 
 // A victim is a traced node that can be killed at a chosen system call.

@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"cairn/cmd/cairn/cairntest"
-	"cairn/internal/testenv"
-	"cairn/internal/testproc"
+	"cairn/test/testenv"
+	"cairn/test/testproc"
 )
 
 var (

@@ -13,10 +13,10 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/cairn/cairntest"
-	"cairn/internal/testfile"
-	"cairn/internal/testproc"
 	"cairn/rpc"
 	"cairn/test/lab/labtest"
+	"cairn/test/testfile"
+	"cairn/test/testproc"
 )
 
 var classFlag = flag.Int("class", 24, "with -netns, the number of computers in the class that pays by name; at least 7")

@@ -13,9 +13,9 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/cairn/cairntest"
-	"cairn/internal/testproc"
 	"cairn/lab"
 	"cairn/test/lab/labtest"
+	"cairn/test/testproc"
 )
 
 var (

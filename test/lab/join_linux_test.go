@@ -10,9 +10,9 @@ import (
 	"testing"
 	"time"
 
-	"cairn/internal/testfile"
-	"cairn/internal/testproc"
 	"cairn/test/lab/labtest"
+	"cairn/test/testfile"
+	"cairn/test/testproc"
 )
 
 // computers are computers on one switch. Each runs a node with the default ports.

@@ -16,15 +16,15 @@ import (
 	"cairn/chain"
 	"cairn/chain/schnorr"
 	"cairn/cmd/cairn/cairntest"
-	"cairn/internal/testfile"
-	"cairn/internal/testproc"
+	"cairn/daemon/history"
 	"cairn/lab"
-	"cairn/lab/history"
 	"cairn/lab/judge"
 	"cairn/lab/purse"
 	"cairn/lab/scenario"
 	"cairn/rpc"
 	"cairn/test/lab/labtest"
+	"cairn/test/testfile"
+	"cairn/test/testproc"
 )
 
 var netnsFlag = flag.Bool("netns", false, "run the tests that put nodes in network namespaces (root only)")

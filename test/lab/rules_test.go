@@ -12,12 +12,12 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/cairn/cairntest"
-	"cairn/internal/testfile"
+	"cairn/daemon/history"
 	"cairn/lab"
-	"cairn/lab/history"
 	"cairn/lab/judge"
 	"cairn/lab/purse"
 	"cairn/test/lab/labtest"
+	"cairn/test/testfile"
 )
 
 // otherRules sets every rule. The links are so slow that many blocks compete with another. Each burst of payments

@@ -13,11 +13,11 @@ import (
 	"time"
 
 	"cairn/cmd/cairn/cairntest"
-	"cairn/internal/testenv"
-	"cairn/internal/testfile"
-	"cairn/internal/testproc"
 	"cairn/lab/judge"
 	"cairn/test/lab/labtest"
+	"cairn/test/testenv"
+	"cairn/test/testfile"
+	"cairn/test/testproc"
 )
 
 func TestMain(m *testing.M) {

@@ -15,8 +15,9 @@ func TestCmdutilDependsOnNeitherLibp2pNorBadger(t *testing.T) {
 
 // The libp2p host doubles the time that a test program takes to link.
 func TestTestHelpersDoNotDependOnP2P(t *testing.T) {
-	forbidDependencies(t, "cmd/internal/cmdtest", module+"/p2p")
-	forbidDependencies(t, "cmd/cairn/cairntest", module+"/p2p")
+	const gossipsub = "github.com/libp2p/go-libp2p-pubsub"
+	forbidDependencies(t, "cmd/internal/cmdtest", gossipsub)
+	forbidDependencies(t, "cmd/cairn/cairntest", gossipsub)
 }
 
 // A node runs from its resolved settings, and knows no flags.
@@ -24,8 +25,8 @@ func TestNoderunDoesNotDependOnCobra(t *testing.T) {
 	forbidDependencies(t, "cmd/internal/noderun", "github.com/spf13")
 }
 
-func TestNotekeeperDoesNotDependOnTheStore(t *testing.T) {
-	forbidDependencies(t, "internal/notekeeper", module+"/store")
+func TestNotekeeperDoesNotDependOnBadger(t *testing.T) {
+	forbidDependencies(t, "store/notekeeper", "github.com/dgraph-io")
 }
 
 // Smallnode is a second implementation, which its reader must understand without the real node.

@@ -80,7 +80,7 @@ func TestInspectRejectsForbiddenImports(t *testing.T) {
 		importing("store/disk_x_test.go", "cairn/store/storetest", ""),
 		importing("store/disk.go", "cairn/store/storetest", "which is for tests"),
 		importing("daemon/node.go", "cairn/chain/chaintest", "which is for tests"),
-		importing("daemon/node.go", "cairn/internal/testfile", "which is for tests"),
+		importing("daemon/node.go", "cairn/test/testfile", "which is for tests"),
 	} {
 		c.check(t)
 	}

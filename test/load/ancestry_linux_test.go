@@ -6,9 +6,9 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
-	"cairn/internal/testpeer"
-	"cairn/internal/testproc"
 	"cairn/rpc"
+	"cairn/test/testpeer"
+	"cairn/test/testproc"
 )
 
 // measureConfirmedAncestry asks about the last of many chained payments, while a peer has vanished on a stale block.

@@ -13,9 +13,9 @@ import (
 	"cairn/chain"
 	"cairn/chain/chaintest"
 	"cairn/cmd/cairn/cairntest"
-	"cairn/internal/testfile"
-	"cairn/internal/testpeer"
-	"cairn/internal/testproc"
+	"cairn/test/testfile"
+	"cairn/test/testpeer"
+	"cairn/test/testproc"
 	"cairn/wallet"
 )
 

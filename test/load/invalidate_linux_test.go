@@ -9,7 +9,7 @@ import (
 	"cairn/chain"
 	"cairn/chain/chaintest"
 	"cairn/cmd/cairn/cairntest"
-	"cairn/internal/testproc"
+	"cairn/test/testproc"
 )
 
 // Test suites invalidate and reconsider the tip again and again. Only the first call after a start searches all

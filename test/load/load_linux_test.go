@@ -14,8 +14,8 @@ import (
 	"time"
 
 	"cairn/chain"
-	"cairn/internal/testproc"
 	"cairn/rpc"
+	"cairn/test/testproc"
 )
 
 var (

@@ -4,9 +4,9 @@ import (
 	"testing"
 
 	"cairn/cmd/cairn/cairntest"
-	"cairn/internal/testenv"
-	"cairn/internal/testpeer"
-	"cairn/internal/testproc"
+	"cairn/test/testenv"
+	"cairn/test/testpeer"
+	"cairn/test/testproc"
 )
 
 func TestMain(m *testing.M) {

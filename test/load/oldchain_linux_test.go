@@ -8,8 +8,8 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
-	"cairn/internal/testproc"
 	"cairn/store"
+	"cairn/test/testproc"
 )
 
 // writeChain writes an archive of blocks. plan returns the plan of the child of a block.

@@ -8,8 +8,8 @@ import (
 	"testing"
 
 	"cairn/chain"
-	"cairn/internal/testfile"
-	"cairn/internal/testproc"
+	"cairn/test/testfile"
+	"cairn/test/testproc"
 )
 
 // This test runs the commands of the README on nodes that have mined for hours and were restarted, while others pay.

@@ -17,10 +17,10 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
-	"cairn/internal/testfile"
-	"cairn/internal/testpeer"
-	"cairn/internal/testproc"
 	"cairn/rpc"
+	"cairn/test/testfile"
+	"cairn/test/testpeer"
+	"cairn/test/testproc"
 	"cairn/wallet"
 )
 

@@ -6,7 +6,7 @@ import (
 	"text/tabwriter"
 	"time"
 
-	"cairn/internal/testpeer"
+	"cairn/test/testpeer"
 )
 
 // A resource is a quantity that must not grow without bound.

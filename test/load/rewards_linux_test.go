@@ -18,9 +18,9 @@ import (
 	"cairn/chain"
 	"cairn/chain/chaintest"
 	"cairn/internal/datadir"
-	"cairn/internal/testfile"
-	"cairn/internal/testproc"
 	"cairn/rpc"
+	"cairn/test/testfile"
+	"cairn/test/testproc"
 )
 
 var (

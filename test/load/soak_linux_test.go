@@ -18,9 +18,9 @@ import (
 	"time"
 
 	"cairn/chain"
-	"cairn/internal/testpeer"
-	"cairn/internal/testproc"
 	"cairn/rpc"
+	"cairn/test/testpeer"
+	"cairn/test/testproc"
 )
 
 var (

@@ -13,9 +13,9 @@ import (
 	"cairn/chain"
 	"cairn/chain/chaintest"
 	"cairn/chain/schnorr"
-	"cairn/internal/testpeer"
-	"cairn/internal/testproc"
 	"cairn/rpc"
+	"cairn/test/testpeer"
+	"cairn/test/testproc"
 )
 
 const (

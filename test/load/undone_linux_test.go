@@ -6,8 +6,8 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
-	"cairn/internal/testpeer"
-	"cairn/internal/testproc"
+	"cairn/test/testpeer"
+	"cairn/test/testproc"
 	"cairn/wallet"
 )
 

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"cairn/chain/chaintest"
-	"cairn/internal/testproc"
 	"cairn/rpc"
+	"cairn/test/testproc"
 )
 
 var oldWalletFlag = flag.String("old-wallet", "", "an earlier `program`, with whose CPU time that of the wallet's commands is compared")

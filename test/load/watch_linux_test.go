@@ -15,9 +15,9 @@ import (
 	"time"
 
 	"cairn/chain"
-	"cairn/internal/testenv"
-	"cairn/internal/testproc"
 	"cairn/rpc"
+	"cairn/test/testenv"
+	"cairn/test/testproc"
 )
 
 var watchFlag = flag.Duration("watch", 0, "how long each measurement of `cairn watch` lasts; 0 skips them")

@@ -11,7 +11,7 @@ import (
 	"cairn/chain/chaintest"
 	"cairn/cmd/cairn/cairntest"
 	"cairn/internal/datadir"
-	"cairn/internal/testproc"
+	"cairn/test/testproc"
 	"cairn/wallet"
 )
 

@@ -13,10 +13,10 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
-	"cairn/internal/testfile"
-	"cairn/internal/testproc"
-	"cairn/internal/validatorkey"
+	"cairn/node/finality/validatorkey"
 	"cairn/rpc"
+	"cairn/test/testfile"
+	"cairn/test/testproc"
 )
 
 var (

@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"cairn/internal/testenv"
+	"cairn/test/testenv"
 )
 
 func TestSimulatorIsRebuiltWhenASourceChanges(t *testing.T) {
@@ -23,7 +23,7 @@ func TestSimulatorIsRebuiltWhenASourceChanges(t *testing.T) {
 	}
 	for changed, want := range map[string]bool{
 		"lab/scenario/builtin/partition.scenario": true,
-		"spelling/spelling.go":                    true,
+		"internal/spelling/spelling.go":           true,
 		"cmd/cairnwasm/build/main.go":             true,
 		"cmd/cairnwasm/exports.go":                true,
 		"go.sum":                                  true,

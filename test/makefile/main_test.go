@@ -3,7 +3,7 @@ package makefile_test
 import (
 	"testing"
 
-	"cairn/internal/testenv"
+	"cairn/test/testenv"
 )
 
 func TestMain(m *testing.M) { testenv.Run(m) }

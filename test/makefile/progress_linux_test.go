@@ -38,7 +38,7 @@ func newProgressTree(t *testing.T) tree {
 
 // buildInTerminal runs build.sh with some variables, and returns what the terminal has received, and the exit code.
 func (tr tree) buildInTerminal(variables string) (shown string, code int) {
-	out, err := tr.run("script", "--quiet", "--return", "--flush", "--command", variables+" bash scripts/build.sh bin/cairn", "shown")
+	out, err := tr.run("script", "--quiet", "--return", "--flush", "--command", variables+" bash tools/scripts/build.sh bin/cairn", "shown")
 	return strings.ReplaceAll(out, "\r\n", "\n"), tr.exitCode(err)
 }
 
@@ -84,7 +84,7 @@ func TestBuildKeepsErrorsAndExitCode(t *testing.T) {
 	if shown, code := w.buildInTerminal(variables); code != 3 || screen(shown) != want {
 		t.Errorf("in a terminal: exit code %d and %q", code, shown)
 	}
-	if out, err := w.run("bash", "-c", variables+" bash scripts/build.sh bin/cairn"); w.exitCode(err) != 3 || out != want {
+	if out, err := w.run("bash", "-c", variables+" bash tools/scripts/build.sh bin/cairn"); w.exitCode(err) != 3 || out != want {
 		t.Errorf("in a pipe: %v and %q", err, out)
 	}
 }

@@ -7,14 +7,14 @@ import (
 	"strings"
 	"testing"
 
-	"cairn/internal/testenv"
-	"cairn/internal/testfile"
+	"cairn/test/testenv"
+	"cairn/test/testfile"
 )
 
 func TestBuildAddsExtensionForWindows(t *testing.T) {
 	w := newTree(t)
 	w.write(filepath.Join(w.path, "go"), "#!/bin/sh\nif [ \"$*\" = 'env GOEXE' ]; then echo .exe; else echo \"$*\"; fi\n")
-	if out, err := w.run("bash", "scripts/build.sh", "bin/cairn"); err != nil || !strings.Contains(out, " -o bin/cairn.exe ") {
+	if out, err := w.run("bash", "tools/scripts/build.sh", "bin/cairn"); err != nil || !strings.Contains(out, " -o bin/cairn.exe ") {
 		t.Errorf("%v: %s", err, out)
 	}
 }
@@ -45,7 +45,7 @@ func TestShortenedFindsPropertyTests(t *testing.T) {
 	for name, text := range map[string]string{"plain": "t.Run", "short": "testing.Short()", "drawn": "rapid.Check"} {
 		w.write(filepath.Join(w.dir, name, "a_test.go"), text)
 	}
-	out, err := w.run("bash", "-c", `printf 'cairn/%s\n' plain short drawn | bash scripts/shortened.sh`)
+	out, err := w.run("bash", "-c", `printf 'cairn/%s\n' plain short drawn | bash tools/scripts/shortened.sh`)
 	if err != nil || strings.TrimSpace(out) != "cairn/short\ncairn/drawn" {
 		t.Errorf("%v: %s", err, out)
 	}
@@ -55,7 +55,7 @@ func TestCIRunNamesFolderOfVectorsIfItExists(t *testing.T) {
 	w := newTree(t)
 	script := testfile.Text(t, root, ".ci", "run")
 	w.write(filepath.Join(w.dir, ".ci", "run"), script)
-	w.write(filepath.Join(w.dir, "scripts", "steps.sh"), "#!/bin/sh\nprintf %s \"$TEST_VECTORS\"\n")
+	w.write(filepath.Join(w.dir, "tools", "scripts", "steps.sh"), "#!/bin/sh\nprintf %s \"$TEST_VECTORS\"\n")
 	if out, err := w.run(".ci/run"); err != nil || out != "" {
 		t.Errorf("without the folder, TEST_VECTORS is %q: %v", out, err)
 	}

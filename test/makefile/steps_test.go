@@ -9,10 +9,10 @@ import (
 	"strings"
 	"testing"
 
-	"cairn/internal/testfile"
+	"cairn/test/testfile"
 )
 
-// newTreeForSteps returns a tree whose PATH has the programs that scripts/steps.sh needs.
+// newTreeForSteps returns a tree whose PATH has the programs that tools/scripts/steps.sh needs.
 func newTreeForSteps(t *testing.T) tree {
 	t.Helper()
 	w := newTree(t)
@@ -31,7 +31,7 @@ func checkStepsContinue(t *testing.T, option string) {
 	for _, failing := range []string{"none", "first", "second", "aside"} {
 		w := newTreeForSteps(t)
 		w.write(filepath.Join(w.dir, "Makefile"), "first second third aside last:\n\t@echo output of $@; [ $@ != "+failing+" ]\n")
-		out, err := w.run("scripts/steps.sh", "first", "second", "third", option, "aside", "last")
+		out, err := w.run("tools/scripts/steps.sh", "first", "second", "third", option, "aside", "last")
 		if (err == nil) != (failing == "none") {
 			t.Errorf("failing step %s: the result is %v\n%s", failing, err, out)
 		}
@@ -100,7 +100,7 @@ func TestShortTestsFailIfGoTestFails(t *testing.T) {
 
 func TestLongTestsCoverEachShortenedPackageOnce(t *testing.T) {
 	w := newTreeForSteps(t)
-	w.write(filepath.Join(w.dir, "scripts", "require.sh"), "#!/bin/sh\n")
+	w.write(filepath.Join(w.dir, "tools", "scripts", "require.sh"), "#!/bin/sh\n")
 	for folder, text := range map[string]string{
 		"chain": "testing.Short()", "lab/sim": "testing.Short()", "cmd/cairnwasm": "testenv.Need(t)", "cmd/cairn": "testenv.SkipIfShort(t)",
 		"wallet": "", "node": "",
@@ -117,7 +117,7 @@ func TestLongTestsCoverEachShortenedPackageOnce(t *testing.T) {
 // No list in test/steps.mk names the package internal/new.
 func TestRaceCoversEachPackageThatIsNoException(t *testing.T) {
 	w := newTreeForSteps(t)
-	w.write(filepath.Join(w.dir, "scripts", "require.sh"), "#!/bin/sh\n")
+	w.write(filepath.Join(w.dir, "tools", "scripts", "require.sh"), "#!/bin/sh\n")
 	want := []string{"cairn/cmd/internal/tui", "cairn/daemon", "cairn/internal/new", "cairn/lab"}
 	if got := w.testedPackages(somePackages, "race"); !slices.Equal(got, want) {
 		t.Errorf("make race tests %v, want %v", got, want)

@@ -37,7 +37,7 @@ const releaseTargets = "linux/amd64 windows/arm64"
 
 // runVuln runs the check for a release or, without targets, for CI.
 func (tr tree) runVuln(targets string) (output string, err error) {
-	return tr.run("bash", "-c", "RELEASE='"+targets+"' bash scripts/vuln.sh sh check")
+	return tr.run("bash", "-c", "RELEASE='"+targets+"' bash tools/scripts/vuln.sh sh check")
 }
 
 // checkVuln runs the check with two scripts in place of go and govulncheck. It returns its output in CI, and whether it

@@ -13,12 +13,12 @@ import (
 	"text/tabwriter"
 
 	"cairn/cmd/cairn/cairntest"
-	"cairn/internal/testfile"
-	"cairn/internal/testproc"
 	"cairn/lab/judge"
 	"cairn/lab/scenario"
 	"cairn/lab/sim"
 	"cairn/test/lab/labtest"
+	"cairn/test/testfile"
+	"cairn/test/testproc"
 )
 
 var judgeFlag = flag.Bool("judge", false, "build a faulty node for each rule of the judge, and check that the judge detects it")

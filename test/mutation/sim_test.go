@@ -10,8 +10,8 @@ import (
 	"text/tabwriter"
 	"time"
 
-	"cairn/internal/testproc"
 	"cairn/lab/sim"
+	"cairn/test/testproc"
 )
 
 var simFlag = flag.Bool("sim", false, "build known bugs into the simulator, and look for each in random networks")
@@ -51,7 +51,7 @@ var simulatorBugs = []bug{
 	}}},
 	{"miners take a grain too much", excessReward},
 	{"a conflict stays in the mempool", []edit{{
-		"mempool/reorg.go",
+		"node/mempool/reorg.go",
 		"p.removeWithFate(p.withDescendants(rivals...), f)",
 		"_ = f",
 	}}},
@@ -83,7 +83,7 @@ var excessReward = []edit{
 	{"node/template.go", "reward := p.Subsidy(height)", "reward := p.Subsidy(height) + 1"},
 }
 
-var dropUndonePayments = edit{"mempool/reorg.go", "for _, l := range a.list() {", "for _, l := range a.list()[:0] {"}
+var dropUndonePayments = edit{"node/mempool/reorg.go", "for _, l := range a.list() {", "for _, l := range a.list()[:0] {"}
 
 // Correct nodes must pass in the network in which a bug shows up.
 func TestSimCheckDetectsInjectedBugs(t *testing.T) {

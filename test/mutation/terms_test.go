@@ -15,14 +15,14 @@ import (
 	"strings"
 	"testing"
 
-	"cairn/internal/testfile"
-	"cairn/internal/testproc"
+	"cairn/test/testfile"
+	"cairn/test/testproc"
 )
 
 var termsFlag = flag.Bool("terms", false, "remove each term of each condition of the census and the verdict, and check that a test notices")
 
 // termPackages are the folders whose own tests must notice the removal of each term.
-var termPackages = []string{"internal/census", "internal/verdict"}
+var termPackages = []string{"converge/census", "converge/verdict"}
 
 // harmlessTerms contains the terms that no test can notice, with the reason. A key is a function, and a term in it.
 var harmlessTerms = map[string]string{

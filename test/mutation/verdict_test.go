@@ -11,30 +11,30 @@ var verdictFlag = flag.Bool("verdict", false, "remove rules of the census and th
 var verdictRules = []missingRule{
 	{
 		"a node whose clock was set back returns", "TestUpdateRevives",
-		edit{"internal/census/census.go", "case r.isRevivedBy(claim):", "case false:"},
+		edit{"converge/census/census.go", "case r.isRevivedBy(claim):", "case false:"},
 	},
 	{
 		"a stuck node counts again only on our chain", "TestDismissLastsUntil",
-		edit{"internal/census/census.go", "return !c.isOnOurChain(tip, height)", "return false"},
+		edit{"converge/census/census.go", "return !c.isOnOurChain(tip, height)", "return false"},
 	},
-	{"a named peer is never forgotten", "TestUpdateNeverForgetsNamed", edit{"internal/census/absence.go", " && !c.isNamed(p)", ""}},
+	{"a named peer is never forgotten", "TestUpdateNeverForgetsNamed", edit{"converge/census/absence.go", " && !c.isNamed(p)", ""}},
 	{
 		"a named peer is never evicted", "TestEvictKeeps",
-		edit{"internal/census/room.go", "r.State == Active || c.isPinned(p)", "r.State == Active || c.isConnected(p)"},
+		edit{"converge/census/room.go", "r.State == Active || c.isPinned(p)", "r.State == Active || c.isConnected(p)"},
 	},
 	{
 		"the rate of a departed node is unknown", "TestMembersKnowNoRate",
-		edit{"internal/census/members.go", "case r.State == Gone: ", "case false: "},
+		edit{"converge/census/members.go", "case r.State == Gone: ", "case false: "},
 	},
-	{"outdated reports are ignored", "TestMergeIgnores", edit{"internal/census/merge.go", "case news.isOutdated(now):", "case false:"}},
+	{"outdated reports are ignored", "TestMergeIgnores", edit{"converge/census/merge.go", "case news.isOutdated(now):", "case false:"}},
 	{
 		"a correction does not end a dismissal", "TestIsNews",
-		edit{"internal/census/merge.go", "case r.State == Dismissed:", "case false:"},
+		edit{"converge/census/merge.go", "case r.State == Dismissed:", "case false:"},
 	},
-	{"outdated cards are ignored", "TestMergeKeeps", edit{"internal/census/merge.go", "case !card.holdsAt(counter):", "case false:"}},
+	{"outdated cards are ignored", "TestMergeKeeps", edit{"converge/census/merge.go", "case !card.holdsAt(counter):", "case false:"}},
 	{
 		"paying again needs the usual goal", "TestOfJudges",
-		edit{"internal/verdict/verdict.go", " && f.weigh(Usual, f.rivalDepth()).Met", ""},
+		edit{"converge/verdict/verdict.go", " && f.weigh(Usual, f.rivalDepth()).Met", ""},
 	},
 }
 

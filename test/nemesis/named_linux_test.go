@@ -8,9 +8,9 @@ import (
 	"strings"
 	"syscall"
 
-	"cairn/dirlock"
-	"cairn/internal/testproc"
+	"cairn/internal/dirlock"
 	"cairn/test/lab/labtest"
+	"cairn/test/testproc"
 )
 
 // A namedRun carries out the actions of a plan. Cairn starts and stops the processes, so the test learns about them

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"cairn/internal/testproc"
+	"cairn/test/testproc"
 )
 
 // payByName pays another node by its name, which in a class is what the node calls itself.

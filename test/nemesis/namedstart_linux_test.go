@@ -7,7 +7,7 @@ import (
 	"regexp"
 	"slices"
 
-	"cairn/internal/testfile"
+	"cairn/test/testfile"
 )
 
 const configFile = "cairn.toml"

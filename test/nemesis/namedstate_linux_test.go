@@ -6,7 +6,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	"cairn/internal/testproc"
+	"cairn/test/testproc"
 )
 
 // lookAtFolders notes which nodes have appeared, started, stopped or lost files since the last command.

@@ -22,9 +22,9 @@ import (
 	"golang.org/x/sync/semaphore"
 
 	"cairn/cmd/cairn/cairntest"
-	"cairn/internal/testenv"
-	"cairn/internal/testproc"
 	"cairn/test/lab/labtest"
+	"cairn/test/testenv"
+	"cairn/test/testproc"
 )
 
 var (

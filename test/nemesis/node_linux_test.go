@@ -12,8 +12,8 @@ import (
 	"syscall"
 	"time"
 
-	"cairn/internal/testproc"
 	"cairn/test/lab/labtest"
+	"cairn/test/testproc"
 )
 
 const (

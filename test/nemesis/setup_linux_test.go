@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"cairn/chain"
-	"cairn/internal/testfile"
-	"cairn/internal/testproc"
 	"cairn/test/lab/labtest"
+	"cairn/test/testfile"
+	"cairn/test/testproc"
 )
 
 const (

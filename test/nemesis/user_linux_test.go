@@ -14,9 +14,9 @@ import (
 	"syscall"
 
 	"cairn/chain"
-	"cairn/internal/testfile"
-	"cairn/internal/testproc"
 	"cairn/test/lab/labtest"
+	"cairn/test/testfile"
+	"cairn/test/testproc"
 )
 
 const (

@@ -1,6 +1,6 @@
 // Nocaps runs a command as on Ubuntu 24.04, where a process can create a user namespace, but has no capabilities in it.
 // It imitates this with a seccomp filter, which refuses to mount file systems and to bring network devices up.
-// scripts/hostile.sh uses it.
+// tools/scripts/hostile.sh uses it.
 //
 // Usage:
 //

@@ -17,8 +17,8 @@ import (
 	"strings"
 	"testing"
 
-	"cairn/internal/testfile"
-	"cairn/internal/testproc"
+	"cairn/test/testfile"
+	"cairn/test/testproc"
 )
 
 const generated = "../../web/src/sources/goTypes.ts"
@@ -30,13 +30,13 @@ var roots = map[string][]string{
 		"Status", "ConvergenceInfo", "Timeline", "Tx", "TxDepths", "RiskCurve", "MiningInfo", "FullBlock", "Account", "PoolEntry",
 		"Peer", "Tip", "ReorgRecord", "Coin", "Tried", "AddressSummary", "WalletBalances", "Losses",
 	},
-	"rpc/web":                     {"Simulation"},
-	"lab":                         {"Network"},
-	"lab/exercise":                {"Exercise", "Solution", "Result"},
-	"lab/report":                  {"run", "payment"},
-	"lab/sim":                     {"About", "Update", "View", "Trip", "VoteTrip", "RaceScore"},
-	"cmd/internal/class/handmine": {"SearchState", "ForgeryState"},
-	"cmd/internal/class/lesson":   {"Chapter", "Problem", "Score", "Shop", "Searches", "Attempts", "Depths", "Work"},
+	"rpc/web":            {"Simulation"},
+	"lab":                {"Network"},
+	"lab/class/exercise": {"Exercise", "Solution", "Result"},
+	"lab/report":         {"run", "payment"},
+	"lab/sim":            {"About", "Update", "View", "Trip", "VoteTrip", "RaceScore"},
+	"lab/class/handmine": {"SearchState", "ForgeryState"},
+	"lab/class/lesson":   {"Chapter", "Problem", "Score", "Shop", "Searches", "Attempts", "Depths", "Work"},
 }
 
 // load type-checks the package in a folder. Unlike reflection, this also reaches unexported types and internal

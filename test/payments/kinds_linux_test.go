@@ -16,7 +16,7 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/schnorr"
-	"cairn/internal/testproc"
+	"cairn/test/testproc"
 	"cairn/wallet"
 )
 

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"cairn/internal/testproc"
+	"cairn/test/testproc"
 )
 
 const user, password = "user", "password-for-measuring"

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"cairn/cmd/cairn/cairntest"
-	"cairn/internal/testproc"
+	"cairn/test/testproc"
 )
 
 // startRegtest runs `cairn regtest` with a temporary data directory.

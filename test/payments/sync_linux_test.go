@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"cairn/cmd/cairn/cairntest"
-	"cairn/internal/testproc"
+	"cairn/test/testproc"
 )
 
 var blocksFlag = flag.Int("blocks", 20_000, "the number of empty blocks that new nodes download")

@@ -13,7 +13,7 @@ import (
 
 	"golang.org/x/sys/windows"
 
-	"cairn/atomicfile"
+	"cairn/internal/atomicfile"
 	"cairn/internal/filelock"
 	"cairn/internal/oserr"
 	"cairn/store/salvage"

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"cairn/cmd/cairn/cairntest"
-	"cairn/internal/testproc"
+	"cairn/test/testproc"
 )
 
 func TestMain(m *testing.M) {

@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
-	"cairn/atomicfile"
-	"cairn/lab/history"
+	"cairn/daemon/history"
+	"cairn/internal/atomicfile"
 )
 
 func TestLabStopsCleanlyAndLeavesFewMegabytes(t *testing.T) {

@@ -8,9 +8,9 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/cairn/cairntest"
-	"cairn/internal/testfile"
-	"cairn/internal/testproc"
 	"cairn/lab"
+	"cairn/test/testfile"
+	"cairn/test/testproc"
 )
 
 func TestReadmeStartsPaysAndWatchesByName(t *testing.T) {

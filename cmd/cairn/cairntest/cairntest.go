@@ -12,7 +12,7 @@ import (
 	"testing"
 
 	"cairn/cmd/internal/mmaphook"
-	"cairn/internal/testproc"
+	"cairn/test/testproc"
 )
 
 // workshop is the directory with the built program, or "" before the build.

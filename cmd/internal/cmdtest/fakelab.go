@@ -9,10 +9,10 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"cairn/dirlock"
-	"cairn/internal/labdir"
-	"cairn/internal/testfile"
+	"cairn/internal/dirlock"
 	"cairn/lab"
+	"cairn/lab/labdir"
+	"cairn/test/testfile"
 )
 
 // A FakeLab is a running lab in the default folder. It has two linked nodes, whose names are also their peer ids.

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"cairn/internal/testproc"
+	"cairn/test/testproc"
 )
 
 // RunOnTerminal is like Run, but standard output is a terminal of 80 columns.

@@ -7,7 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"cairn/internal/testproc"
+	"cairn/test/testproc"
 )
 
 func TestNoteLockWaitSpeaksOnlyLateAndToPeople(t *testing.T) {

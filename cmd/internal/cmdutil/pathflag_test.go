@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"cairn/internal/datadir"
-	"cairn/internal/testenv"
-	"cairn/internal/testfile"
+	"cairn/test/testenv"
+	"cairn/test/testfile"
 )
 
 func TestPathVarDecidesWhatIsAPathWhateverTheHelpSays(t *testing.T) {

@@ -7,7 +7,7 @@ import (
 
 	"charm.land/lipgloss/v2"
 
-	"cairn/internal/testproc"
+	"cairn/test/testproc"
 )
 
 func TestNewBarKeepsToOneLine(t *testing.T) {

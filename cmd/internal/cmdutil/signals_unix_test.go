@@ -12,7 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"cairn/internal/testproc"
+	"cairn/test/testproc"
 )
 
 // asProgram is set in the environment of a test that runs as a program of its own, so that it can receive signals.

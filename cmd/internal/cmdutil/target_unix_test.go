@@ -15,10 +15,10 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/target"
-	"cairn/dirlock"
 	"cairn/internal/datadir"
-	"cairn/internal/testenv"
-	"cairn/internal/testfile"
+	"cairn/internal/dirlock"
+	"cairn/test/testenv"
+	"cairn/test/testfile"
 )
 
 // The table has a command line after each "$ ", and below it the node that the command selects. After adding a line,

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"cairn/internal/classmate"
 	"cairn/internal/english"
 	"cairn/rpc"
+	"cairn/wallet/classmate"
 )
 
 // FormatParties returns the payer and the recipients of a transfer. It counts the recipients if there are many.

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"cairn/chain"
-	"cairn/internal/verdict"
+	"cairn/converge/verdict"
 	"cairn/rpc"
 )
 

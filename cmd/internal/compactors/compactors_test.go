@@ -8,7 +8,7 @@ import (
 
 	"github.com/dgraph-io/badger/v4"
 
-	"cairn/internal/testproc"
+	"cairn/test/testproc"
 )
 
 // This test fails if an upgrade of Badger changes the methods that Pause calls.

@@ -12,9 +12,9 @@ import (
 	"time"
 
 	"cairn/chain"
-	"cairn/internal/testenv"
-	"cairn/internal/testfile"
 	"cairn/store"
+	"cairn/test/testenv"
+	"cairn/test/testfile"
 )
 
 // dueAt is the number of tables at which Badger compacts.

@@ -16,8 +16,8 @@ import (
 	"time"
 	"unicode"
 
-	"cairn/cmd/internal/class/course"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/lab/class/course"
 )
 
 // commandFile contains the commands that build and start the program in its folder, one on each line.

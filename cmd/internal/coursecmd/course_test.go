@@ -13,8 +13,8 @@ import (
 
 	"cairn/cmd/internal/cmdtest"
 	"cairn/docs"
-	"cairn/internal/testenv"
-	"cairn/internal/testfile"
+	"cairn/test/testenv"
+	"cairn/test/testfile"
 )
 
 func TestMain(m *testing.M) {
@@ -24,7 +24,7 @@ func TestMain(m *testing.M) {
 // pythonNode returns the reference node, after replacing each old text with the new one that follows it.
 func pythonNode(t *testing.T, oldNew ...string) string {
 	testenv.Program(t, "python3")
-	text := testfile.Text(t, "../class/course/testdata/python/node.py")
+	text := testfile.Text(t, "../../../lab/class/course/testdata/python/node.py")
 	for i := 0; i < len(oldNew); i += 2 {
 		if !strings.Contains(text, oldNew[i]) {
 			t.Fatalf("the node lacks %q", oldNew[i])

@@ -9,8 +9,8 @@ import (
 	"slices"
 	"strings"
 
-	"cairn/cmd/internal/class/course"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/lab/class/course"
 	"cairn/lab/judge"
 	"cairn/lab/report"
 )

@@ -12,9 +12,9 @@ import (
 	"testing"
 
 	"cairn/cmd/internal/cmdtest"
-	"cairn/internal/testenv"
-	"cairn/internal/testfile"
-	"cairn/internal/testproc"
+	"cairn/test/testenv"
+	"cairn/test/testfile"
+	"cairn/test/testproc"
 )
 
 func markArgs(sandbox string) []string {

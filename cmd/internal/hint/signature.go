@@ -9,8 +9,8 @@ import (
 	"cairn/cmd/internal/invoice"
 	"cairn/cmd/internal/localnode"
 	"cairn/internal/nodename"
+	"cairn/internal/spelling"
 	"cairn/rpc"
-	"cairn/spelling"
 )
 
 // A kind says which words make sense as an argument or a value. It must accept every word that the command accepts.

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"unicode"
 
-	"cairn/spelling"
+	"cairn/internal/spelling"
 )
 
 // A word is one argument of the program.

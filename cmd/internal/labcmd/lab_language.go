@@ -11,8 +11,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"cairn/cmd/internal/class/catalogue"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/lab/class/catalogue"
 	"cairn/rpc/web"
 )
 

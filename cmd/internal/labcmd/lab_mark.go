@@ -15,14 +15,14 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"cairn/atomicfile"
-	"cairn/cmd/internal/class/classpage"
-	"cairn/cmd/internal/class/lesson"
-	"cairn/cmd/internal/class/marks"
-	"cairn/cmd/internal/class/submission"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/internal/atomicfile"
 	"cairn/internal/sheet"
-	"cairn/lab/exercise"
+	"cairn/lab/class/classpage"
+	"cairn/lab/class/exercise"
+	"cairn/lab/class/lesson"
+	"cairn/lab/class/marks"
+	"cairn/lab/class/submission"
 )
 
 type markOptions struct {

@@ -13,15 +13,15 @@ import (
 	"strings"
 	"testing"
 
-	"cairn/cmd/internal/class/handmine"
-	"cairn/cmd/internal/class/lesson"
-	"cairn/cmd/internal/class/marks"
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
-	"cairn/internal/testenv"
-	"cairn/internal/testfile"
-	"cairn/internal/testproc"
-	"cairn/lab/exercise"
+	"cairn/lab/class/exercise"
+	"cairn/lab/class/handmine"
+	"cairn/lab/class/lesson"
+	"cairn/lab/class/marks"
+	"cairn/test/testenv"
+	"cairn/test/testfile"
+	"cairn/test/testproc"
 )
 
 var classFolder = flag.String("class", "", "keep the scripted class and its class.html in this empty `folder`")

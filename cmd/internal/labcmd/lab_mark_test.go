@@ -15,13 +15,13 @@ import (
 	"strings"
 	"testing"
 
-	"cairn/cmd/internal/class/marks"
-	"cairn/cmd/internal/class/submission"
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
-	"cairn/internal/testenv"
-	"cairn/internal/testfile"
-	"cairn/lab/exercise"
+	"cairn/lab/class/exercise"
+	"cairn/lab/class/marks"
+	"cairn/lab/class/submission"
+	"cairn/test/testenv"
+	"cairn/test/testfile"
 )
 
 // linkTo checks a solution and packs it into a link, as the page does. change edits the solution after the check.

@@ -17,10 +17,10 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/nodecmd"
 	"cairn/daemon"
+	"cairn/daemon/history"
 	"cairn/daemon/recorder"
 	"cairn/lab"
 	"cairn/lab/byzantine"
-	"cairn/lab/history"
 	"cairn/node"
 	"cairn/p2p"
 )

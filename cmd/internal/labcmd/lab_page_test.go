@@ -7,10 +7,10 @@ import (
 	"strings"
 	"testing"
 
-	"cairn/cmd/internal/class/catalogue"
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
-	"cairn/internal/testfile"
+	"cairn/lab/class/catalogue"
+	"cairn/test/testfile"
 )
 
 func TestLabPageWritesHTMLFileAndStaticSite(t *testing.T) {

@@ -13,11 +13,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"cairn/cmd/internal/cmdutil"
+	"cairn/internal/spelling"
 	"cairn/lab/purse"
 	"cairn/lab/scenario"
 	"cairn/lab/sweep"
 	"cairn/lab/terms"
-	"cairn/spelling"
 )
 
 // openScenario reads the scenario in the file with the given name. If there is no such file, it returns the built-in

@@ -9,8 +9,8 @@ import (
 
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
-	"cairn/internal/testfile"
 	"cairn/lab"
+	"cairn/test/testfile"
 )
 
 func TestLabAcceptsDataDirFlag(t *testing.T) {

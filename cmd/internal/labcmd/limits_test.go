@@ -7,8 +7,8 @@ import (
 
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
-	"cairn/internal/testfile"
 	"cairn/lab/sweep"
+	"cairn/test/testfile"
 )
 
 func TestTablesHaveSizeLimit(t *testing.T) {

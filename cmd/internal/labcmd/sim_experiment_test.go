@@ -11,8 +11,8 @@ import (
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/converge"
-	"cairn/internal/testenv"
 	"cairn/lab/sweep"
+	"cairn/test/testenv"
 )
 
 // experimentJSON contains fields of the JSON output of all experiments.

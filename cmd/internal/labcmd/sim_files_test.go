@@ -7,7 +7,7 @@ import (
 
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
-	"cairn/internal/testfile"
+	"cairn/test/testfile"
 )
 
 // withStrategyFiles changes to a new folder with two strategies: that of Eyal and Sirer, and honest mining.

@@ -10,10 +10,10 @@ import (
 
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
-	"cairn/internal/testenv"
-	"cairn/internal/testfile"
 	"cairn/lab/judge"
 	"cairn/lab/sim"
+	"cairn/test/testenv"
+	"cairn/test/testfile"
 )
 
 // A seed always gives the same history, and the report contains the memory per node.

@@ -13,8 +13,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"cairn/atomicfile"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/internal/atomicfile"
 	"cairn/lab/report"
 	"cairn/lab/sweep"
 )

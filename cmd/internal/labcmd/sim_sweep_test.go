@@ -10,7 +10,7 @@ import (
 
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
-	"cairn/internal/testfile"
+	"cairn/test/testfile"
 )
 
 // An interrupted sweep keeps its finished runs, and the same command runs only the others.

@@ -9,8 +9,8 @@ import (
 	"os"
 	"path/filepath"
 
-	"cairn/atomicfile"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/internal/atomicfile"
 	"cairn/internal/filelock"
 	"cairn/lab/sweep"
 )

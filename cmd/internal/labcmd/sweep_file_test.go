@@ -10,7 +10,7 @@ import (
 
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
-	"cairn/internal/testfile"
+	"cairn/test/testfile"
 )
 
 // inFolderOfRelease changes to a temporary folder with the sweeps that release 0.3.0 has written.

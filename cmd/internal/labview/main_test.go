@@ -3,7 +3,7 @@ package labview
 import (
 	"testing"
 
-	"cairn/internal/testenv"
+	"cairn/test/testenv"
 )
 
 func TestMain(m *testing.M) { testenv.Run(m) }

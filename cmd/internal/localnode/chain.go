@@ -1,6 +1,6 @@
 package localnode
 
-import "cairn/internal/chainnote"
+import "cairn/store/chainnote"
 
 // Chain is what a node notes about its best chain for the user's other nodes.
 type Chain = chainnote.Note

@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 	"sync"
 
-	"cairn/atomicfile"
+	"cairn/internal/atomicfile"
 	"cairn/internal/datadir"
 	"cairn/internal/owner"
 )

@@ -7,8 +7,8 @@ import (
 	"path/filepath"
 
 	"cairn/chain"
-	"cairn/dirlock"
 	"cairn/internal/datadir"
+	"cairn/internal/dirlock"
 )
 
 // Kind says where a node's data directory is.

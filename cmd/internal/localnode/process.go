@@ -6,7 +6,7 @@ import (
 	"path/filepath"
 	"time"
 
-	"cairn/dirlock"
+	"cairn/internal/dirlock"
 	"cairn/internal/filelock"
 	"cairn/internal/owner"
 )

@@ -5,9 +5,9 @@ import (
 	"path/filepath"
 	"testing"
 
-	"cairn/dirlock"
 	"cairn/internal/datadir"
-	"cairn/internal/testfile"
+	"cairn/internal/dirlock"
+	"cairn/test/testfile"
 )
 
 func TestServiceOfComparesValuesOfVariables(t *testing.T) {

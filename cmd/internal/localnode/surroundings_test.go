@@ -10,10 +10,10 @@ import (
 	"testing"
 
 	"cairn/chain"
-	"cairn/dirlock"
 	"cairn/internal/datadir"
-	"cairn/internal/testenv"
-	"cairn/internal/testfile"
+	"cairn/internal/dirlock"
+	"cairn/test/testenv"
+	"cairn/test/testfile"
 )
 
 func TestReadStartFollowsMovedDirectory(t *testing.T) {

@@ -10,8 +10,8 @@ import (
 	"testing"
 
 	"cairn/internal/datadir"
-	"cairn/internal/testenv"
-	"cairn/internal/testfile"
+	"cairn/test/testenv"
+	"cairn/test/testfile"
 )
 
 func TestRegisterAsRootLeavesTheListToTheOwnerOfHome(t *testing.T) {

@@ -10,7 +10,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"cairn/internal/testfile"
+	"cairn/test/testfile"
 )
 
 // This test fails, or hangs, if an upgrade of golang.org/x/sys changes the variable that Install modifies.

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"cairn/cmd/internal/target"
-	"cairn/internal/neighbour"
+	"cairn/converge/neighbour"
 	"cairn/rpc"
 )
 

@@ -9,10 +9,10 @@ import (
 	"slices"
 
 	"cairn/cmd/internal/localnode"
-	"cairn/internal/chainnote"
+	"cairn/converge/neighbour"
 	"cairn/internal/datadir"
-	"cairn/internal/neighbour"
 	"cairn/internal/smallfile"
+	"cairn/store/chainnote"
 )
 
 // Read returns the folders of the other nodes on the network of self, sorted so that the nodes which are most likely to

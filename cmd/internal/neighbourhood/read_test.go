@@ -9,10 +9,10 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/localnode"
-	"cairn/dirlock"
+	"cairn/converge/neighbour"
 	"cairn/internal/datadir"
-	"cairn/internal/neighbour"
-	"cairn/internal/testfile"
+	"cairn/internal/dirlock"
+	"cairn/test/testfile"
 )
 
 // nodeWith creates a node from words such as "rosa join=X elsewhere first=class". The value of first stands for its

@@ -3,8 +3,8 @@ package neighbourhood
 import (
 	"cairn/chain"
 	"cairn/cmd/internal/localnode"
-	"cairn/internal/chainnote"
-	"cairn/internal/neighbour"
+	"cairn/converge/neighbour"
+	"cairn/store/chainnote"
 )
 
 // OnSameChain returns the folders whose nodes connect to the node self automatically, or have the same block 1. A

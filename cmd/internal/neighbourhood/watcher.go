@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"cairn/cmd/internal/localnode"
-	"cairn/internal/neighbour"
+	"cairn/converge/neighbour"
 	"cairn/rpc"
 )
 

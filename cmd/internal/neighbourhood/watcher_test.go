@@ -8,7 +8,7 @@ import (
 
 	"cairn/cmd/internal/localnode"
 	"cairn/internal/datadir"
-	"cairn/internal/testfile"
+	"cairn/test/testfile"
 )
 
 func TestWasStartedNoticesAProgramThatAnnouncesNothing(t *testing.T) {

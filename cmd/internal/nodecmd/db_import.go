@@ -15,9 +15,9 @@ import (
 	"cairn/cmd/internal/localnode"
 	"cairn/daemon"
 	"cairn/internal/datadir"
-	"cairn/internal/notekeeper"
 	"cairn/node"
 	"cairn/store"
+	"cairn/store/notekeeper"
 )
 
 func dbImportCommand() *cobra.Command {

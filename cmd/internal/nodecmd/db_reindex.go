@@ -15,8 +15,8 @@ import (
 	"cairn/cmd/internal/localnode"
 	"cairn/daemon"
 	"cairn/internal/datadir"
-	"cairn/internal/notekeeper"
 	"cairn/store"
+	"cairn/store/notekeeper"
 )
 
 func dbReindexCommand() *cobra.Command {

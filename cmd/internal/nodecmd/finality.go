@@ -14,13 +14,13 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"cairn/atomicfile"
 	"cairn/chain"
 	"cairn/chain/schnorr"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/query"
-	"cairn/finality"
-	"cairn/internal/validatorkey"
+	"cairn/internal/atomicfile"
+	"cairn/node/finality"
+	"cairn/node/finality/validatorkey"
 	"cairn/store"
 )
 

@@ -6,7 +6,7 @@ import (
 
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
-	"cairn/internal/testfile"
+	"cairn/test/testfile"
 )
 
 func TestCommandsRefuseFlagsWithoutEffect(t *testing.T) {

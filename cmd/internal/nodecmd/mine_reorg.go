@@ -13,7 +13,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/walletcmd"
-	"cairn/internal/reorg"
+	"cairn/miner/reorg"
 	"cairn/rpc"
 )
 

@@ -11,8 +11,8 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/walletcmd"
-	"cairn/finality"
 	"cairn/internal/english"
+	"cairn/node/finality"
 	"cairn/rpc"
 )
 

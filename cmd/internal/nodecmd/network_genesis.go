@@ -9,7 +9,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
-	"cairn/internal/genesis"
+	"cairn/miner/genesis"
 )
 
 // A search for a genesis block is first reported after genesisPatience, and then at intervals of genesisReports.

@@ -18,7 +18,7 @@ import (
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/noderun"
 	"cairn/internal/datadir"
-	"cairn/internal/validatorkey"
+	"cairn/node/finality/validatorkey"
 	"cairn/p2p"
 	"cairn/wallet"
 )

@@ -20,9 +20,9 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
 	"cairn/internal/datadir"
-	"cairn/internal/testenv"
-	"cairn/internal/testproc"
 	"cairn/rpc"
+	"cairn/test/testenv"
+	"cairn/test/testproc"
 )
 
 var (

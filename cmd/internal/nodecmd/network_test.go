@@ -15,9 +15,9 @@ import (
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
-	"cairn/dirlock"
 	"cairn/internal/datadir"
-	"cairn/internal/validatorkey"
+	"cairn/internal/dirlock"
+	"cairn/node/finality/validatorkey"
 	"cairn/rpc"
 	"cairn/wallet"
 )

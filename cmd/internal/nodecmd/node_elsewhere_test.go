@@ -11,7 +11,7 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/noderun"
-	"cairn/internal/testfile"
+	"cairn/test/testfile"
 )
 
 // nodesOfUser creates nodes with wallets from words such as "dev/home club/kim+". A plus marks a running node.

@@ -15,9 +15,9 @@ import (
 	"cairn/cmd/internal/noderun"
 	"cairn/cmd/internal/query"
 	"cairn/cmd/internal/target"
+	"cairn/converge/neighbour"
 	"cairn/internal/datadir"
 	"cairn/internal/english"
-	"cairn/internal/neighbour"
 	"cairn/rpc"
 	"cairn/wallet"
 )

@@ -8,7 +8,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/localnode"
-	"cairn/internal/testfile"
+	"cairn/test/testfile"
 )
 
 // expectWarning fails the test unless a plan has one warning, which contains a text. For "", it must have none.

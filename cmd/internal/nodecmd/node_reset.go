@@ -10,7 +10,7 @@ import (
 
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
-	"cairn/dirlock"
+	"cairn/internal/dirlock"
 	"cairn/internal/english"
 	"cairn/internal/oserr"
 	"cairn/store"

@@ -8,7 +8,7 @@ import (
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
-	"cairn/internal/testfile"
+	"cairn/test/testfile"
 )
 
 // restartPlan returns the flags with which `cairn node restart` would start home, or its error.

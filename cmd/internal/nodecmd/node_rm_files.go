@@ -11,12 +11,12 @@ import (
 	"regexp"
 	"slices"
 
-	"cairn/atomicfile"
 	"cairn/cmd/internal/localnode"
-	"cairn/dirlock"
-	"cairn/finality"
+	"cairn/internal/atomicfile"
 	"cairn/internal/datadir"
+	"cairn/internal/dirlock"
 	"cairn/internal/oserr"
+	"cairn/node/finality"
 	"cairn/store"
 	"cairn/wallet"
 )

@@ -14,10 +14,10 @@ import (
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/noderun"
 	"cairn/cmd/internal/target"
-	"cairn/dirlock"
 	"cairn/internal/datadir"
-	"cairn/internal/testfile"
+	"cairn/internal/dirlock"
 	"cairn/store"
+	"cairn/test/testfile"
 	"cairn/wallet"
 )
 

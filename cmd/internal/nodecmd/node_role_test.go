@@ -17,10 +17,10 @@ import (
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/neighbourhood"
 	"cairn/cmd/internal/target"
+	"cairn/converge/neighbour"
 	"cairn/internal/datadir"
-	"cairn/internal/neighbour"
-	"cairn/internal/testenv"
-	"cairn/internal/testfile"
+	"cairn/test/testenv"
+	"cairn/test/testfile"
 )
 
 const rolesHeading = `# How a setting of the node solo relates it to home, which runs with --peer all. Each has a chain of its own.

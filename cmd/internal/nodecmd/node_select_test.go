@@ -11,10 +11,10 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/target"
-	"cairn/dirlock"
 	"cairn/internal/datadir"
-	"cairn/internal/testenv"
-	"cairn/internal/testfile"
+	"cairn/internal/dirlock"
+	"cairn/test/testenv"
+	"cairn/test/testfile"
 )
 
 // stoppedNode leaves the files of a node that has run in a folder below the current one. Its chain cannot be opened.

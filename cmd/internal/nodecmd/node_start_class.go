@@ -11,9 +11,9 @@ import (
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/query"
 	"cairn/cmd/internal/target"
-	"cairn/internal/classmate"
 	"cairn/internal/nodename"
 	"cairn/rpc"
+	"cairn/wallet/classmate"
 )
 
 const (

@@ -9,7 +9,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
-	"cairn/internal/testfile"
+	"cairn/test/testfile"
 )
 
 // Commands do not overwrite files with other data.

@@ -9,8 +9,8 @@ import (
 	"testing"
 
 	"cairn/cmd/internal/cmdtest"
-	"cairn/internal/testproc"
 	"cairn/rpc"
+	"cairn/test/testproc"
 )
 
 // startRegtest runs `cairn regtest` until the test ends.

@@ -16,7 +16,7 @@ import (
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/internal/datadir"
-	"cairn/internal/testfile"
+	"cairn/test/testfile"
 )
 
 func TestRegtestReturnsCommandExitCode(t *testing.T) {

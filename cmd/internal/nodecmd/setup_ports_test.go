@@ -10,7 +10,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/noderun"
-	"cairn/dirlock"
+	"cairn/internal/dirlock"
 )
 
 func TestChoosePortsKeepsThoseOfDataDirectory(t *testing.T) {

@@ -13,7 +13,7 @@ import (
 	"cairn/cmd/internal/configfile"
 	"cairn/cmd/internal/noderun"
 	"cairn/internal/datadir"
-	"cairn/internal/testfile"
+	"cairn/test/testfile"
 )
 
 // configured parses the arguments of `cairn node` or of a command below it, and applies the environment and the config

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"cairn/cmd/internal/localnode"
-	"cairn/internal/census"
-	"cairn/internal/neighbour"
+	"cairn/converge/census"
+	"cairn/converge/neighbour"
 	"cairn/rpc"
 )
 

@@ -5,8 +5,8 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/localnode"
-	"cairn/internal/census"
-	"cairn/internal/neighbour"
+	"cairn/converge/census"
+	"cairn/converge/neighbour"
 	"cairn/rpc"
 )
 

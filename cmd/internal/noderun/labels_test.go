@@ -11,10 +11,10 @@ import (
 	"cairn/cmd/internal/localnode"
 	"cairn/daemon"
 	"cairn/internal/datadir"
-	"cairn/internal/testenv"
-	"cairn/internal/testfile"
-	"cairn/internal/testproc"
 	"cairn/rpc"
+	"cairn/test/testenv"
+	"cairn/test/testfile"
+	"cairn/test/testproc"
 	"cairn/wallet"
 )
 

@@ -9,7 +9,7 @@ import (
 
 	"cairn/cmd/internal/localnode"
 	"cairn/internal/datadir"
-	"cairn/internal/testfile"
+	"cairn/test/testfile"
 	"cairn/wallet"
 )
 

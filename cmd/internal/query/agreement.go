@@ -9,7 +9,7 @@ import (
 
 	"cairn/cmd/internal/cmdutil"
 	"cairn/converge"
-	"cairn/internal/verdict"
+	"cairn/converge/verdict"
 	"cairn/rpc"
 )
 

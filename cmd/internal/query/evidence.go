@@ -11,7 +11,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
-	"cairn/finality"
+	"cairn/node/finality"
 )
 
 // VerifyEvidenceCommand returns the command `cairn finality verify`.

@@ -6,7 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"cairn/cmd/internal/cmdtest"
-	"cairn/internal/testproc"
+	"cairn/test/testproc"
 )
 
 func TestMain(m *testing.M) {

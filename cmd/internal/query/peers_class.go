@@ -8,9 +8,9 @@ import (
 
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
-	"cairn/internal/classmate"
 	"cairn/internal/nodename"
 	"cairn/rpc"
+	"cairn/wallet/classmate"
 )
 
 // NamePlaceholder stands for a student's name in suggested commands.

@@ -7,8 +7,8 @@ import (
 
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
-	"cairn/internal/classmate"
 	"cairn/rpc"
+	"cairn/wallet/classmate"
 )
 
 func TestPeersFitTerminal(t *testing.T) {

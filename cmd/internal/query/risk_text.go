@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"cairn/converge"
-	"cairn/internal/verdict"
+	"cairn/converge/verdict"
 )
 
 // UsualShare is the share of all work that an attacker is assumed to have if the user specifies none.

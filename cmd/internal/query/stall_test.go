@@ -9,11 +9,11 @@ import (
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/converge"
-	"cairn/internal/stall"
-	"cairn/internal/testproc"
-	"cairn/internal/verdict"
+	"cairn/converge/stall"
+	"cairn/converge/verdict"
 	"cairn/lab"
 	"cairn/rpc"
+	"cairn/test/testproc"
 )
 
 func TestStatusShowsStallOnceWithWorkingCommand(t *testing.T) {

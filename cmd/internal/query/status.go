@@ -12,8 +12,8 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/converge/stall"
 	"cairn/internal/english"
-	"cairn/internal/stall"
 	"cairn/rpc"
 )
 

@@ -9,8 +9,8 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
-	"cairn/finality"
-	"cairn/internal/stall"
+	"cairn/converge/stall"
+	"cairn/node/finality"
 	"cairn/rpc"
 )
 

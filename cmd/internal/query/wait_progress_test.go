@@ -10,7 +10,7 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
 	"cairn/internal/datadir"
-	"cairn/internal/testfile"
+	"cairn/test/testfile"
 )
 
 func TestWaitPrintsALineOnlyWhenItsResultGetsNearer(t *testing.T) {

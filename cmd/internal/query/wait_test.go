@@ -10,8 +10,8 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/converge"
 	"cairn/internal/datadir"
-	"cairn/internal/testfile"
 	"cairn/rpc"
+	"cairn/test/testfile"
 )
 
 func TestWaitOutcomeFollowsFromConfirmationDepths(t *testing.T) {

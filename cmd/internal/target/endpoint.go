@@ -7,8 +7,8 @@ import (
 	"path/filepath"
 	"strings"
 
-	"cairn/dirlock"
 	"cairn/internal/datadir"
+	"cairn/internal/dirlock"
 	"cairn/internal/smallfile"
 	"cairn/rpc"
 )

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"cairn/internal/testproc"
+	"cairn/test/testproc"
 )
 
 func TestLabCureNamesEachFaultThatSeparatesPeers(t *testing.T) {

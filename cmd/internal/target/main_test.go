@@ -10,11 +10,11 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/target"
-	"cairn/dirlock"
 	"cairn/internal/datadir"
-	"cairn/internal/labdir"
-	"cairn/internal/testenv"
-	"cairn/internal/testfile"
+	"cairn/internal/dirlock"
+	"cairn/lab/labdir"
+	"cairn/test/testenv"
+	"cairn/test/testfile"
 )
 
 func TestMain(m *testing.M) { testenv.Run(m) }

@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"cairn/cmd/internal/localnode"
-	"cairn/internal/labdir"
+	"cairn/lab/labdir"
 	"cairn/rpc"
 )
 

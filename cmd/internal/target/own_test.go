@@ -7,9 +7,9 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/localnode"
-	"cairn/dirlock"
 	"cairn/internal/datadir"
-	"cairn/internal/labdir"
+	"cairn/internal/dirlock"
+	"cairn/lab/labdir"
 )
 
 func TestOwnAddresses(t *testing.T) {

@@ -11,7 +11,7 @@ import (
 	"cairn/cmd/internal/localnode"
 	"cairn/internal/advice"
 	"cairn/internal/datadir"
-	"cairn/internal/labdir"
+	"cairn/lab/labdir"
 )
 
 // Every suggested command gets its node here, so that it works as pasted, in any folder.

@@ -9,9 +9,9 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/target"
-	"cairn/dirlock"
 	"cairn/internal/datadir"
-	"cairn/internal/labdir"
+	"cairn/internal/dirlock"
+	"cairn/lab/labdir"
 )
 
 // newHomeWithNodes has ben, who runs on dev, and cat and the folder shop, which have stopped on regtest.

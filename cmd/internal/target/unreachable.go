@@ -6,8 +6,8 @@ import (
 	"io/fs"
 
 	"cairn/cmd/internal/localnode"
-	"cairn/dirlock"
 	"cairn/internal/advice"
+	"cairn/internal/dirlock"
 	"cairn/rpc"
 )
 

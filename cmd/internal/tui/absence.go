@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"cairn/cmd/internal/labview"
+	"cairn/converge/verdict"
 	"cairn/internal/english"
-	"cairn/internal/verdict"
 )
 
 // absenceSentence names the silent nodes of a lab, and the commands that bring them back, which end with labFlag. It

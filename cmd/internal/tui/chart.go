@@ -10,7 +10,7 @@ import (
 
 	"cairn/chain"
 	"cairn/converge"
-	"cairn/internal/verdict"
+	"cairn/converge/verdict"
 )
 
 const (

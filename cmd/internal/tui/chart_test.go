@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"cairn/internal/verdict"
+	"cairn/converge/verdict"
 )
 
 func TestDepthScaleHasEqualStepsAndOneTopRow(t *testing.T) {

@@ -8,10 +8,10 @@ import (
 
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
-	"cairn/internal/stall"
-	"cairn/internal/testproc"
+	"cairn/converge/stall"
 	"cairn/lab"
 	"cairn/rpc"
+	"cairn/test/testproc"
 )
 
 func peerAway(name string) *rpc.Stall {

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"cairn/converge"
-	"cairn/internal/verdict"
+	"cairn/converge/verdict"
 	"cairn/rpc"
 )
 

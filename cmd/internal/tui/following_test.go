@@ -9,10 +9,10 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdtest"
-	"cairn/internal/testenv"
-	"cairn/internal/testfile"
-	"cairn/internal/verdict"
+	"cairn/converge/verdict"
 	"cairn/rpc"
+	"cairn/test/testenv"
+	"cairn/test/testfile"
 )
 
 type followCase struct {

@@ -10,7 +10,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdtest"
-	"cairn/internal/testfile"
+	"cairn/test/testfile"
 )
 
 type headlineCase struct {

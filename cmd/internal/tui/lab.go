@@ -12,7 +12,7 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/labview"
 	"cairn/cmd/internal/query"
-	"cairn/internal/verdict"
+	"cairn/converge/verdict"
 	"cairn/lab"
 	"cairn/rpc"
 )

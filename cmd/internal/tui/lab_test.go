@@ -16,7 +16,7 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/labview"
 	"cairn/converge"
-	"cairn/internal/verdict"
+	"cairn/converge/verdict"
 	"cairn/lab"
 	"cairn/rpc"
 )

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"cairn/cmd/internal/cmdutil"
-	"cairn/internal/verdict"
+	"cairn/converge/verdict"
 )
 
 // lastPicture returns the text that remains on the terminal after --until, without colours: the sentence, the awaited

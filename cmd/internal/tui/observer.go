@@ -9,7 +9,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/converge"
-	"cairn/internal/verdict"
+	"cairn/converge/verdict"
 )
 
 // observer contains what both sources remember between polls, and turns the state of the nodes into a scene.

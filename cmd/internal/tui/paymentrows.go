@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"cairn/chain"
-	"cairn/internal/verdict"
+	"cairn/converge/verdict"
 )
 
 // rowPriority orders the payments that compete for rows. The lowest value comes first.

@@ -17,11 +17,11 @@ import (
 
 	"cairn/cmd/internal/cmdtest"
 	"cairn/converge"
-	"cairn/internal/stall"
-	"cairn/internal/testenv"
-	"cairn/internal/testfile"
-	"cairn/internal/verdict"
+	"cairn/converge/stall"
+	"cairn/converge/verdict"
 	"cairn/rpc"
+	"cairn/test/testenv"
+	"cairn/test/testfile"
 )
 
 func golden(t *testing.T, name string, s *screen) {

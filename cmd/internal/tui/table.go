@@ -9,7 +9,7 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/query"
 	"cairn/converge"
-	"cairn/internal/verdict"
+	"cairn/converge/verdict"
 )
 
 const (

@@ -7,7 +7,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
-	"cairn/internal/verdict"
+	"cairn/converge/verdict"
 )
 
 // condition is the flag --until, and what the last poll has shown of it.

@@ -10,9 +10,9 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
-	"cairn/internal/testproc"
-	"cairn/internal/verdict"
+	"cairn/converge/verdict"
 	"cairn/rpc"
+	"cairn/test/testproc"
 )
 
 // watchScript runs the command in a pipe. The first poll finds the world as it is, and each later one takes a step.

@@ -7,7 +7,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
-	"cairn/mempool"
+	"cairn/node/mempool"
 	"cairn/rpc"
 )
 

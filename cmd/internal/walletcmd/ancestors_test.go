@@ -7,10 +7,10 @@ import (
 	"cairn/chain"
 	"cairn/chain/chaintest"
 	"cairn/cmd/internal/cmdutil"
-	"cairn/internal/testenv"
-	"cairn/mempool"
+	"cairn/node/mempool"
 	"cairn/rpc"
 	"cairn/store"
+	"cairn/test/testenv"
 )
 
 // newNetworkWithRules returns a network whose rules differ from those of regtest. Only its node can mine.

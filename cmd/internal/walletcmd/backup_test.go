@@ -10,7 +10,7 @@ import (
 	"cairn/cmd/internal/target"
 	"cairn/internal/advice"
 	"cairn/internal/datadir"
-	"cairn/internal/testfile"
+	"cairn/test/testfile"
 )
 
 func TestWalletBackupAndRestoreFileSayWhatToDo(t *testing.T) {

@@ -16,8 +16,8 @@ import (
 	"cairn/cmd/internal/neighbourhood"
 	"cairn/cmd/internal/target"
 	"cairn/cmd/internal/walletview"
+	"cairn/converge/neighbour"
 	"cairn/internal/english"
-	"cairn/internal/neighbour"
 	"cairn/rpc"
 	"cairn/wallet"
 )

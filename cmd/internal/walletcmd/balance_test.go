@@ -10,9 +10,9 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/walletview"
 	"cairn/internal/datadir"
-	"cairn/internal/testenv"
-	"cairn/internal/testfile"
 	"cairn/rpc"
+	"cairn/test/testenv"
+	"cairn/test/testfile"
 	"cairn/wallet"
 )
 

@@ -12,7 +12,7 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/query"
 	"cairn/cmd/internal/walletview"
-	"cairn/internal/txstate"
+	"cairn/converge/txstate"
 	"cairn/rpc"
 	"cairn/wallet"
 )

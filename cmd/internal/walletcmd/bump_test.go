@@ -7,7 +7,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
-	"cairn/internal/txstate"
+	"cairn/converge/txstate"
 	"cairn/rpc"
 	"cairn/wallet"
 )

@@ -12,8 +12,8 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/walletview"
 	"cairn/internal/datadir"
-	"cairn/internal/testenv"
 	"cairn/rpc"
+	"cairn/test/testenv"
 )
 
 // A waiting payment spends old rewards, and the node claims to hold one that spends others.

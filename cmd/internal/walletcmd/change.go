@@ -8,7 +8,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/walletview"
-	"cairn/mempool"
+	"cairn/node/mempool"
 	"cairn/rpc"
 	"cairn/wallet"
 )

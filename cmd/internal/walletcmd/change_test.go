@@ -10,7 +10,7 @@ import (
 	"cairn/chain/chaintest"
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
-	"cairn/mempool"
+	"cairn/node/mempool"
 	"cairn/rpc"
 	"cairn/wallet"
 )

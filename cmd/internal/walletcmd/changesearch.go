@@ -6,7 +6,7 @@ import (
 	"sort"
 
 	"cairn/chain"
-	"cairn/mempool"
+	"cairn/node/mempool"
 )
 
 // maxChangeTries limits the number of steps of a changeSearch.

@@ -11,7 +11,7 @@ import (
 	"cairn/chain"
 	"cairn/chain/chaintest"
 	"cairn/cmd/internal/cmdtest"
-	"cairn/mempool"
+	"cairn/node/mempool"
 	"cairn/rpc"
 )
 

@@ -8,9 +8,9 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
-	"cairn/internal/classmate"
 	"cairn/internal/english"
 	"cairn/rpc"
+	"cairn/wallet/classmate"
 )
 
 // classPayment says which classmates a payment pays.

@@ -11,10 +11,10 @@ import (
 	"cairn/chain/schnorr"
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/localnode"
-	"cairn/internal/classmate"
 	"cairn/internal/datadir"
-	"cairn/internal/testenv"
 	"cairn/rpc"
+	"cairn/test/testenv"
+	"cairn/wallet/classmate"
 )
 
 // studentAddress returns an address that the wallet of the fake node does not own.

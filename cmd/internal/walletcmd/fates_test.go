@@ -16,11 +16,11 @@ import (
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/query"
-	"cairn/internal/testenv"
-	"cairn/internal/testproc"
-	"cairn/internal/txstate"
-	"cairn/mempool"
+	"cairn/converge/txstate"
+	"cairn/node/mempool"
 	"cairn/rpc"
+	"cairn/test/testenv"
+	"cairn/test/testproc"
 	"cairn/wallet"
 )
 

@@ -10,8 +10,8 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/walletview"
+	"cairn/converge/stall"
 	"cairn/internal/english"
-	"cairn/internal/stall"
 	"cairn/rpc"
 	"cairn/wallet"
 )

@@ -13,9 +13,9 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/query"
 	"cairn/cmd/internal/walletview"
+	"cairn/converge/txstate"
+	"cairn/converge/verdict"
 	"cairn/internal/english"
-	"cairn/internal/txstate"
-	"cairn/internal/verdict"
 	"cairn/rpc"
 )
 

@@ -5,7 +5,7 @@ import (
 
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
-	"cairn/internal/testfile"
+	"cairn/test/testfile"
 )
 
 func TestWalletListPrintsWalletsInCurrentFolder(t *testing.T) {

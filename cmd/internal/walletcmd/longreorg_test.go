@@ -17,13 +17,13 @@ import (
 	"cairn/cmd/internal/cmdtest"
 	"cairn/daemon"
 	"cairn/internal/datadir"
-	"cairn/internal/testenv"
-	"cairn/internal/testfile"
-	"cairn/internal/testproc"
-	"cairn/mempool"
+	"cairn/node/mempool"
 	"cairn/p2p"
 	"cairn/rpc"
 	"cairn/store"
+	"cairn/test/testenv"
+	"cairn/test/testfile"
+	"cairn/test/testproc"
 )
 
 // forgetDepth is the number of blocks after which a node no longer knows that its user submitted a payment.

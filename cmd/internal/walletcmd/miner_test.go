@@ -12,7 +12,7 @@ import (
 	"cairn/chain/schnorr"
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
-	"cairn/internal/txstate"
+	"cairn/converge/txstate"
 	"cairn/rpc"
 	"cairn/wallet"
 )

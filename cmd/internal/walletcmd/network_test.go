@@ -26,11 +26,11 @@ import (
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/internal/datadir"
-	"cairn/internal/testenv"
-	"cairn/internal/testfile"
-	"cairn/internal/testproc"
 	"cairn/regtest"
 	"cairn/rpc"
+	"cairn/test/testenv"
+	"cairn/test/testfile"
+	"cairn/test/testproc"
 )
 
 var program = flag.String("program", "", "test this cairn `PROGRAM`, and its node, instead of the source")

@@ -6,7 +6,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/invoice"
-	"cairn/internal/classmate"
+	"cairn/wallet/classmate"
 )
 
 // paymentOrder contains the recipients and the amount that the user has specified.

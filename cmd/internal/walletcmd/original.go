@@ -7,8 +7,8 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/walletview"
+	"cairn/converge/txstate"
 	"cairn/internal/english"
-	"cairn/internal/txstate"
 	"cairn/rpc"
 )
 

@@ -6,7 +6,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
-	"cairn/mempool"
+	"cairn/node/mempool"
 )
 
 // wantDrops checks that `cairn cancel` and `cairn bump` name exactly the given payments.

@@ -9,9 +9,9 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/target"
-	"cairn/internal/classmate"
 	"cairn/rpc"
 	"cairn/wallet"
+	"cairn/wallet/classmate"
 )
 
 // A new terminal lacks the variable that selects the class's network, so commands there use the user's node on dev.

@@ -8,7 +8,7 @@ import (
 
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
-	"cairn/internal/testfile"
+	"cairn/test/testfile"
 )
 
 // If a result cannot be written to standard output, it is printed on standard error.

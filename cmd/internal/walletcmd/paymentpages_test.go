@@ -10,8 +10,8 @@ import (
 	"cairn/chain"
 	"cairn/chain/chaintest"
 	"cairn/cmd/internal/cmdtest"
-	"cairn/internal/testenv"
 	"cairn/rpc"
+	"cairn/test/testenv"
 )
 
 // payAmongRewards lets a stranger pay 1 CRN to a miner, in groups of 100 with 50 rewards after each. One more payment

@@ -17,9 +17,9 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/query"
 	"cairn/cmd/internal/walletview"
-	"cairn/internal/testenv"
-	"cairn/internal/testproc"
 	"cairn/rpc"
+	"cairn/test/testenv"
+	"cairn/test/testproc"
 	"cairn/wallet"
 )
 

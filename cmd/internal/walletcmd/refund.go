@@ -8,7 +8,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
-	"cairn/internal/reorg"
+	"cairn/miner/reorg"
 )
 
 // Refunder signs the rivals for `cairn mine reorg --double-spend`.

@@ -7,9 +7,9 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdtest"
-	"cairn/internal/testenv"
 	"cairn/regtest"
 	"cairn/rpc"
+	"cairn/test/testenv"
 )
 
 // sharedWallet is a regtest node whose wallet pays a shop, both in Go and by commands.

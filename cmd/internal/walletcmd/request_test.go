@@ -10,8 +10,8 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/invoice"
 	"cairn/internal/datadir"
-	"cairn/internal/testfile"
 	"cairn/rpc"
+	"cairn/test/testfile"
 	"cairn/wallet"
 )
 

@@ -10,8 +10,8 @@ import (
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/target"
 	"cairn/internal/advice"
-	"cairn/internal/classmate"
 	"cairn/rpc"
+	"cairn/wallet/classmate"
 )
 
 // A roster lists the nodes that the node hears or misses, and the node itself, and says why some cannot be paid.

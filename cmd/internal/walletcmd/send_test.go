@@ -14,9 +14,9 @@ import (
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/query"
-	"cairn/internal/testenv"
-	"cairn/internal/testfile"
 	"cairn/rpc"
+	"cairn/test/testenv"
+	"cairn/test/testfile"
 	"cairn/wallet"
 )
 

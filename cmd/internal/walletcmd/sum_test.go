@@ -6,8 +6,8 @@ import (
 	"cairn/chain"
 	"cairn/chain/chaintest"
 	"cairn/cmd/internal/walletview"
-	"cairn/internal/testenv"
 	"cairn/rpc"
+	"cairn/test/testenv"
 )
 
 // sumSince returns the wallet's sum as the screens get it.

@@ -5,7 +5,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
-	"cairn/internal/testenv"
+	"cairn/test/testenv"
 )
 
 // At the high rate, so many rewards are dust that the listed ones do not even fill a payment.

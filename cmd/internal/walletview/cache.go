@@ -6,8 +6,8 @@ import (
 	"hash/crc32"
 	"slices"
 
-	"cairn/atomicfile"
 	"cairn/chain"
+	"cairn/internal/atomicfile"
 	"cairn/internal/smallfile"
 	"cairn/rpc"
 	"cairn/wallet"

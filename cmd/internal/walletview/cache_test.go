@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"cairn/internal/smallfile"
-	"cairn/internal/testfile"
+	"cairn/test/testfile"
 	"cairn/wallet"
 )
 

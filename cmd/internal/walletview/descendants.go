@@ -6,7 +6,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
-	"cairn/internal/txstate"
+	"cairn/converge/txstate"
 	"cairn/rpc"
 )
 

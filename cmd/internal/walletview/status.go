@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"cairn/cmd/internal/cmdutil"
-	"cairn/internal/stall"
+	"cairn/converge/stall"
 	"cairn/rpc"
 )
 

@@ -7,7 +7,7 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"cairn/internal/stall"
+	"cairn/converge/stall"
 	"cairn/rpc"
 )
 

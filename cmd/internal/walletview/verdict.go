@@ -9,9 +9,9 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/converge"
-	"cairn/internal/txstate"
-	"cairn/internal/verdict"
-	"cairn/mempool"
+	"cairn/converge/txstate"
+	"cairn/converge/verdict"
+	"cairn/node/mempool"
 	"cairn/rpc"
 )
 

@@ -2,8 +2,8 @@ package automine
 
 import (
 	"cairn/chain"
-	"cairn/mempool"
 	"cairn/node"
+	"cairn/node/mempool"
 )
 
 // burial follows each accepted payment until it has its confirmations, whichever miner confirms it. A payment that a

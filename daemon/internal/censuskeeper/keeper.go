@@ -11,11 +11,11 @@ import (
 	"time"
 
 	"cairn/chain"
+	"cairn/converge/census"
+	"cairn/converge/neighbour"
 	"cairn/daemon/internal/chansync"
 	"cairn/daemon/internal/eventloop"
 	"cairn/daemon/internal/rpcvalue"
-	"cairn/internal/census"
-	"cairn/internal/neighbour"
 	"cairn/node"
 	"cairn/p2p"
 	"cairn/rpc"

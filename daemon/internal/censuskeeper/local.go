@@ -4,9 +4,9 @@ import (
 	"maps"
 
 	"cairn/chain"
+	"cairn/converge/neighbour"
 	"cairn/daemon/internal/eventloop"
 	"cairn/daemon/internal/rpcvalue"
-	"cairn/internal/neighbour"
 )
 
 // readFolders reads the folders of the user's other nodes. It runs outside the event loop, which must not wait for the

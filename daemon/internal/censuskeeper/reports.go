@@ -4,9 +4,9 @@ import (
 	"context"
 	"slices"
 
+	"cairn/converge/census"
 	"cairn/daemon/internal/chansync"
 	"cairn/daemon/internal/eventloop"
-	"cairn/internal/census"
 	"cairn/node"
 )
 

@@ -6,8 +6,8 @@ import (
 	"sync"
 	"time"
 
+	"cairn/converge/census"
 	"cairn/daemon/internal/eventloop"
-	"cairn/internal/census"
 )
 
 // receiptWait is how much longer than a few round trips a node waits for a peer to show which rate it knows.

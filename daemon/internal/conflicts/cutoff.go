@@ -5,9 +5,9 @@ import (
 
 	"cairn/chain"
 	"cairn/converge"
+	"cairn/converge/txstate"
+	"cairn/converge/verdict"
 	"cairn/daemon/internal/eventloop"
-	"cairn/internal/txstate"
-	"cairn/internal/verdict"
 )
 
 // A cutoff is a ledger for the search of one transaction, which it ends early if a stale reward decides.

@@ -6,8 +6,8 @@ import (
 
 	"cairn/chain"
 	"cairn/converge"
+	"cairn/converge/txstate"
 	"cairn/daemon/internal/eventloop"
-	"cairn/internal/txstate"
 )
 
 // exclusions collects everything that excludes a transaction from some branch. That may be thousands of rewards and

@@ -4,7 +4,7 @@ import (
 	"errors"
 
 	"cairn/chain"
-	"cairn/internal/txstate"
+	"cairn/converge/txstate"
 	"cairn/node"
 	"cairn/store"
 )

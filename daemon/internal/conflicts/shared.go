@@ -6,8 +6,8 @@ import (
 
 	"cairn/chain"
 	"cairn/converge"
+	"cairn/converge/txstate"
 	"cairn/daemon/internal/eventloop"
-	"cairn/internal/txstate"
 	"cairn/node"
 	"cairn/store"
 )

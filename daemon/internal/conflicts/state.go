@@ -6,10 +6,10 @@ import (
 
 	"cairn/chain"
 	"cairn/converge"
+	"cairn/converge/txstate"
 	"cairn/daemon/internal/eventloop"
-	"cairn/internal/txstate"
-	"cairn/mempool"
 	"cairn/node"
+	"cairn/node/mempool"
 	"cairn/store"
 )
 

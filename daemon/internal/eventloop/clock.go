@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"cairn/chain"
-	"cairn/internal/timeouts"
+	"cairn/node/timeouts"
 )
 
 // Clock is the node's clock. It never goes back, even if the machine's clock is set back. It never stops

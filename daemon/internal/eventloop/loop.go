@@ -8,9 +8,9 @@ import (
 	"sync/atomic"
 	"time"
 
-	"cairn/finality"
-	"cairn/netsync"
 	"cairn/node"
+	"cairn/node/finality"
+	"cairn/p2p/netsync"
 )
 
 // ErrStopped is returned once the node is shutting down.

@@ -1,8 +1,8 @@
 package eventloop
 
 import (
-	"cairn/netsync"
 	"cairn/node"
+	"cairn/p2p/netsync"
 	"cairn/store"
 )
 

@@ -2,9 +2,9 @@ package eventloop
 
 import (
 	"cairn/chain"
-	"cairn/finality"
-	"cairn/netsync"
 	"cairn/node"
+	"cairn/node/finality"
+	"cairn/p2p/netsync"
 )
 
 // A View lets a function in the loop read the node's state.

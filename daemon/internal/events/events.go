@@ -8,10 +8,10 @@ import (
 	"cairn/daemon/internal/reorglog"
 	"cairn/daemon/internal/rpcvalue"
 	"cairn/daemon/recorder"
-	"cairn/mempool"
-	"cairn/netsync"
 	"cairn/node"
+	"cairn/node/mempool"
 	"cairn/p2p"
+	"cairn/p2p/netsync"
 	"cairn/rpc"
 )
 

@@ -9,13 +9,13 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/schnorr"
-	"cairn/internal/census"
-	"cairn/internal/classmate"
+	"cairn/converge/census"
+	"cairn/daemon/internal/offer"
 	"cairn/internal/nodename"
-	"cairn/internal/offer"
 	"cairn/node"
 	"cairn/p2p"
 	"cairn/rpc"
+	"cairn/wallet/classmate"
 )
 
 const offerTag = "cairn/offer" // the purpose for which a node signs

@@ -7,8 +7,8 @@ import (
 
 	"cairn/chain"
 	"cairn/daemon/internal/rpcvalue"
-	"cairn/mempool"
 	"cairn/node"
+	"cairn/node/mempool"
 	"cairn/rpc"
 )
 

@@ -6,7 +6,7 @@ import (
 	"github.com/libp2p/go-libp2p/core/peer"
 
 	"cairn/chain"
-	"cairn/internal/census"
+	"cairn/converge/census"
 	"cairn/node"
 	"cairn/p2p"
 	"cairn/rpc"

@@ -12,8 +12,8 @@ import (
 	"cairn/daemon/internal/chansync"
 	"cairn/daemon/internal/conflicts"
 	"cairn/daemon/internal/eventloop"
-	"cairn/mempool"
 	"cairn/node"
+	"cairn/node/mempool"
 	"cairn/store"
 )
 

@@ -2,7 +2,7 @@ package timeline
 
 import (
 	"cairn/chain"
-	"cairn/mempool"
+	"cairn/node/mempool"
 	"cairn/rpc"
 )
 

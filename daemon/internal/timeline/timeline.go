@@ -11,8 +11,8 @@ import (
 	"cairn/chain"
 	"cairn/converge"
 	"cairn/daemon/internal/eventloop"
-	"cairn/internal/timeouts"
 	"cairn/node"
+	"cairn/node/timeouts"
 	"cairn/rpc"
 )
 

@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"cairn/chain"
-	"cairn/internal/timeouts"
 	"cairn/node"
+	"cairn/node/timeouts"
 	"cairn/store"
 )
 

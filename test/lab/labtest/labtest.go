@@ -6,8 +6,8 @@ import (
 	"net/http"
 	"testing"
 
-	"cairn/internal/testproc"
 	"cairn/lab/judge"
+	"cairn/test/testproc"
 )
 
 // Run runs a command whose exit code is a verdict, and returns its standard output.

@@ -31,7 +31,7 @@ func CheckNamespaces() error {
 	for _, tool := range []string{"ip", "tc", "nft", "conntrack", "vde_switch", "wirefilter"} {
 		_, err := exec.LookPath(tool)
 		if err != nil {
-			return fmt.Errorf("missing: %s. As root, scripts/require.sh netns installs it", tool)
+			return fmt.Errorf("missing: %s. As root, tools/scripts/require.sh netns installs it", tool)
 		}
 	}
 	probe := exec.Command("sh", "-c", "nft add table ip probe && ip link add type veth && ip tuntap add mode tap")

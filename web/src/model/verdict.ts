@@ -1,5 +1,5 @@
 // What the page may claim about a payment. A node's page shows the node's verdict. No node can be asked about past
-// times, whole labs, recordings or simulations, so this repeats the rule of package internal/verdict for its usual goal.
+// times, whole labs, recordings or simulations, so this repeats the rule of package converge/verdict for its usual goal.
 // Both must pass the cases in that package's testdata.
 import type { Finality } from '../sources/rpcTypes'
 import { ancestor } from './ancestry'

@@ -1,4 +1,4 @@
-// A student's work on the lesson. Package cmd/internal/class/lesson documents the fields.
+// A student's work on the lesson. Package lab/class/lesson documents the fields.
 import type { LessonCase, LessonProgress, LessonWork } from '../sources/goTypes'
 import type { Solution } from '../sources/source'
 import { load, store } from './storage'

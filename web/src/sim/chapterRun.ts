@@ -1,5 +1,5 @@
 // Drives the run of a chapter. The lesson's networks are small, so they run on the main thread, and every call is
-// synchronous. Package cmd/internal/class/lesson defines the steps.
+// synchronous. Package lab/class/lesson defines the steps.
 import type { Case } from '../model/work'
 import type { LessonChapter, SimUpdate, SimVoteTrip } from '../sources/goTypes'
 import type { ScenarioInfo } from './driver'

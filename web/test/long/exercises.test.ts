@@ -91,7 +91,7 @@ test('the extra exercises open with their results, and are handed in with the le
 })
 
 test('the links of 0.3.0 open with their marks', async () => {
-  const table = await readFile(new URL('../../../lab/exercise/testdata/c85e8a79.links', import.meta.url), 'utf8')
+  const table = await readFile(new URL('../../../lab/class/exercise/testdata/c85e8a79.links', import.meta.url), 'utf8')
   for (const name of ['heal-clock-still-wrong', 'safe-10-right', 'traitor-equivocating-1', 'undo-2-ahead-1']) {
     const [, mark, query] = new RegExp(`^${name}\t(.*)\t.*(\\?run=.*)$`, 'm').exec(table)!
     await page.goto(site.file('network.html') + query)

@@ -13,7 +13,7 @@ import { startSite } from '../helpers/site'
 
 const site = await startSite()
 const oldWork = fileURLToPath(
-  new URL('../../../cmd/internal/class/marks/testdata/lesson-format-1.txt', import.meta.url),
+  new URL('../../../lab/class/marks/testdata/lesson-format-1.txt', import.meta.url),
 )
 
 async function visit(t: TestContext, options: BrowserContextOptions, route: string): Promise<TestPage> {

@@ -64,7 +64,7 @@ test('verdicts are those of package verdict', async () => {
     const depth = digits ? Number(digits) : null
     return { depth, silent: !!mark, height: 99 + Math.abs(depth ?? 0), workHeight, rate, minPace, pace }
   }
-  for (const c of await read<Case[]>('internal/verdict/testdata/usual.json')) {
+  for (const c of await read<Case[]>('converge/verdict/testdata/usual.json')) {
     const got = verdictOf({ ...c, nodes: c.depths.map(parse), distant: c.distant?.map(parse) })
     const awayRisk = got.awayRisk && Number(got.awayRisk.toPrecision(3))
     assert.deepEqual([got.outcome, got.hasRisk, awayRisk], [c.outcome, c.hasRisk, c.awayRisk], JSON.stringify(c))

@@ -13,7 +13,7 @@ import (
 	"path/filepath"
 	"strconv"
 
-	"cairn/lab/history"
+	"cairn/daemon/history"
 	"cairn/lab/scenario"
 	"cairn/lab/sim"
 )

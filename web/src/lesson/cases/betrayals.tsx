@@ -8,7 +8,7 @@ import { DialFrame, useDial } from './Dial'
 import { Tally } from './Tally'
 import { winsOf } from './useExperiments'
 
-// Package cmd/internal/class/lesson seats the validators in the same way. They differ only in their names.
+// Package lab/class/lesson seats the validators in the same way. They differ only in their names.
 const names = ['ann', 'ben', 'cat', 'dan', 'eve', 'fay', 'gus', 'hal', 'ida', 'joe']
 
 function seatsOf({ validators, traitors = [] }: Case): Seats {

@@ -4,7 +4,7 @@ import { Cup } from '../../components/Face'
 import type { Scene, SceneBlock } from '../../sim/scene'
 import { t } from '../../text/catalogue'
 
-// Package cmd/internal/class/lesson makes the payments, and has the same numbers.
+// Package lab/class/lesson makes the payments, and has the same numbers.
 export const servedAt = 2 // the depth at which shop A serves
 const honestCustomers = [0, 1, 2, 3]
 

@@ -1,4 +1,4 @@
-// The attacks on the student's shop in chapter 6. Package cmd/internal/class/lesson documents the fields.
+// The attacks on the student's shop in chapter 6. Package lab/class/lesson documents the fields.
 import { useEffect, useState } from 'preact/hooks'
 import { useLatest } from '../../hooks/common'
 import { stonesOf, type Branch } from '../../model/branches'

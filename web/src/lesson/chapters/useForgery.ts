@@ -1,4 +1,4 @@
-// The student's forged copy of the chain in chapter 2. Package cmd/internal/class/handmine documents the fields.
+// The student's forged copy of the chain in chapter 2. Package lab/class/handmine documents the fields.
 import { useMemo, useState } from 'preact/hooks'
 import type { HandmineForgeryState } from '../../sources/goTypes'
 import { useChapter, useLesson } from '../useChapter'

@@ -1,4 +1,4 @@
-// The student's search for a nonce in chapter 1. Package cmd/internal/class/handmine documents the fields.
+// The student's search for a nonce in chapter 1. Package lab/class/handmine documents the fields.
 import { useLayoutEffect, useMemo, useState } from 'preact/hooks'
 import type { ChainBlock, Moment } from '../../model/moment'
 import type { HandmineSearchState, LessonSearch, LessonSearches } from '../../sources/goTypes'

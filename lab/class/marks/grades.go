@@ -1,0 +1,171 @@
+package marks
+
+import (
+	"cmp"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+
+	"cairn/lab/class/exercise"
+	"cairn/lab/class/lesson"
+)
+
+// Titles in the table of grades.
+const (
+	rightAnswers = "closing questions right"
+	allAnswers   = "closing questions answered"
+	note         = "note"
+	source       = "from the list"
+)
+
+// gradedExercises lists the exercises that have a column in the table of grades.
+var gradedExercises = []string{UndoTwo, Safe, "heal", "traitor", UndoSix}
+
+var gradeTitles = slices.Concat(
+	[]string{student, rightAnswers, allAnswers, finished}, forEachChapter("question"), gradedExercises, []string{note},
+)
+
+// Grades is the layout with one row for each student of a List. A question or an exercise has 1 if it is right, 0 if it
+// is wrong, and otherwise an empty cell. The tables of 0.5.0 have no fingerprints.
+var Grades = &Layout{
+	titles:   gradeTitles,
+	required: 2,
+	added:    []string{account, source},
+	matches: []func(was, now cells) bool{
+		sameID,
+		func(was, now cells) bool { return was[fingerprint] == "" && sameGrades(was, now) },
+		// The id changes when the student's number or account becomes known.
+		func(was, now cells) bool { return was[source] == now[source] && was.owner().is(now.owner()) },
+		func(was, now cells) bool { // the teacher has corrected the name in the list
+			_, before, _ := strings.Cut(was.id(), "n")
+			return was[source] == now[source] && before != "" && strings.HasSuffix(now.id(), "n"+before)
+		},
+	},
+}
+
+func sameGrades(was, now cells) bool { return agrees(was, now, now) && agrees(now, was, was) }
+
+// agrees reports whether each grade in a row is empty, or equals that in one of two other rows.
+func agrees(row, a, b cells) bool {
+	return !slices.ContainsFunc(gradeTitles, func(t string) bool { return row[t] != "" && row[t] != a[t] && row[t] != b[t] })
+}
+
+// gradesLayout returns Grades with the rules for the rows of 0.5.0. Such a row belongs to a student who was in the list
+// before the merge. It counts as unedited if that list or the new result accounts for each of its cells.
+func gradesLayout(earlier []*Student) *Layout {
+	byOwner := newIndex(earlier, func(s *Student) []string { return s.owner().keys() })
+	find := func(c cells) int {
+		return byOwner.first(c.owner().keys(), func(i int) bool { return earlier[i].owner().is(c.owner()) })
+	}
+	l := *Grades
+	l.matches = append(slices.Clip(l.matches), func(was, now cells) bool {
+		return was[fingerprint] == "" && was.owner().is(now.owner()) && find(was) >= 0
+	})
+	l.repeats = func(was, now cells) bool {
+		i := find(was)
+		return sameGrades(was, now) || i >= 0 && agrees(was, now, earlier[i].oldGrades(was))
+	}
+	l.outranks = func(was, now cells) bool { // until the student's files are marked again, the list lacks answers and account
+		return now[finished] == "" && (was[finished] != "" || was[fingerprint]+now[account] == "" && !l.repeats(was, now))
+	}
+	return &l
+}
+
+// MergeGrades derives the grades from a List, and merges them into a table of Grades. It returns the
+// students whose rows differ from those grades. The rows from other lists stay.
+func (t *Table) MergeGrades(list *Table) (kept []string) {
+	if len(t.rows) == 0 {
+		t.separator = list.separator
+	}
+	var marked []cells
+	for i, s := range list.before {
+		if s.now != nil {
+			marked = append(marked, s.now)
+		}
+		if !s.intact && s.now != nil {
+			list.before[i].was = s.now // 0.5.0 ignored corrections
+		}
+	}
+	t.layout = gradesLayout(studentsIn(list.before))
+	merged := list.savedRows()
+	List.pair(merged, marked)
+	var results []cells
+	for _, s := range studentsIn(merged) {
+		if s.HasMarks() || s.Account != "" || s.Rows[0].Student != "" {
+			results = append(results, s.grades(filepath.Base(list.path)))
+		}
+	}
+	return t.merge(results, nil)
+}
+
+// studentsIn returns the students in the rows of a List.
+func studentsIn(list []savedRow) []*Student {
+	intact := map[string]bool{} // by fingerprint
+	for _, s := range list {
+		if s.intact {
+			intact[s.was[fingerprint]] = true
+		}
+	}
+	var rows []Row
+	for _, s := range list {
+		r := s.was.row()
+		if r.HasMark() && r.Exercise != Lesson && !slices.Contains(gradedExercises, r.Exercise) {
+			r.unread = append(r.unread, fmt.Sprintf("the exercise %q in the list has no column here", r.Exercise))
+		}
+		if now := s.now.row(); !s.intact && now.Progress.exceeds(r.Progress) {
+			r.unread = append(r.unread, "your corrected row in the list counts, but "+now.File+" has more work: delete the row to count that")
+		}
+		if !s.intact && intact[s.was[fingerprint]] {
+			r.typed = "" // the teacher has added a student by copying a row
+		}
+		if r.Result != "" || r.Exercise != "" { // other rows are the teacher's, such as a total
+			rows = append(rows, r)
+		}
+	}
+	findCopies(rows)
+	return Students(rows)
+}
+
+// oldGrades returns the grades that 0.5.0 has derived. Its list has no closing answers, so their sums are those of row.
+func (s *Student) oldGrades(row cells) cells {
+	c, points := s.grades(""), ""
+	for _, title := range forEachChapter("question") {
+		points += row[title]
+	}
+	c[rightAnswers], c[allAnswers] = strconv.Itoa(strings.Count(points, "1")), strconv.Itoa(len(points))
+	if r := s.Best(Lesson); r != nil {
+		_, left, _ := strings.Cut(r.Why, "chapters left:")
+		c[finished] = strconv.Itoa(len(lesson.Chapters) - len(strings.Fields(left)))
+	}
+	return c
+}
+
+func (s *Student) grades(list string) cells {
+	c := cells{student: s.Name, account: s.Account, source: list, note: strings.Join(s.Notes(), "; ")}
+	if p := s.Progress(); p != nil {
+		c[rightAnswers], c[allAnswers] = strconv.Itoa(p.Right()), strconv.Itoa(len(p.Closing))
+		c.setProgress(p, "question")
+	}
+	for _, name := range gradedExercises {
+		r := s.Best(name)
+		marked := r != nil && r.HasMark()
+		c[name] = point(marked && r.Result == exercise.Solved, marked)
+	}
+	id := digest(list, cmp.Or(s.Account, nameKey(s.Name)))
+	if s.Number != nil {
+		id += "n" + digest(strconv.FormatUint(*s.Number, 10))
+	}
+	return Grades.seal(id, c)
+}
+
+func point(right, marked bool) string {
+	switch {
+	case !marked:
+		return ""
+	case right:
+		return "1"
+	}
+	return "0"
+}

@@ -1,0 +1,181 @@
+package marks
+
+import (
+	"bytes"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"cairn/internal/sheet"
+	"cairn/lab/class/exercise"
+	"cairn/lab/class/lesson"
+)
+
+// Titles in the list of a lesson.
+const (
+	task         = "exercise"
+	try          = "try"
+	number       = "number of the work"
+	finished     = "chapters finished"
+	otherAnswers = "other answers in"
+)
+
+// List is the layout of the marks of a lesson, with one row for each Row. The lists of 0.3.0 have no fingerprints.
+var List = &Layout{
+	titles:   []string{student, task, try, result, why, file},
+	required: 6,
+	added:    slices.Concat([]string{finished}, forEachChapter("closing answer"), []string{otherAnswers, account, number}),
+	matches: []func(was, now cells) bool{
+		func(was, now cells) bool { return was[file] == now[file] && was[fingerprint] == now[fingerprint] },
+		func(was, now cells) bool { return was[file] == now[file] && sameID(was, now) },
+		func(was, now cells) bool { return sameID(was, now) && sameOwner(was, now) }, // a copy has the same id
+		func(was, now cells) bool { return sameAttempt(was, now) && repeatsMark(was, now) },
+		func(was, now cells) bool { return sameAttempt(was, now) && was[result] == now[result] },
+		func(was, now cells) bool {
+			// If the row still has the form of a failed check, the teacher has not changed the mark: the student has
+			// replaced the file with a better solution, which must not be hidden.
+			improved := was[result] == string(exercise.NotSolved) && strings.Contains(was[why], ": ") && now[result] == string(exercise.Solved)
+			return sameAttempt(was, now) && !improved
+		},
+	},
+	corrections: 5, // bounds the search in Layout.original to about 13,000 checksums
+	repeats:     repeatsMark,
+	outranks: func(was, now cells) bool {
+		a, b := was.row(), now.row()
+		further := a.File != b.File && (a.Progress == nil) == (b.Progress == nil) && compareWork(&a, &b) > 0
+		return was[fingerprint] != "" && (a.HasMark() && b.Result == exercise.Uncheckable || further)
+	},
+}
+
+// forEachChapter returns a numbered title for each chapter.
+func forEachChapter(title string) (titles []string) {
+	for i := range lesson.Chapters {
+		titles = append(titles, fmt.Sprintf("%s %d", title, i+1))
+	}
+	return titles
+}
+
+// sameOwner reports whether two rows with one id are from the same student, even if the teacher has corrected the name.
+// The id of a link includes the typed name. For a lesson, the fingerprints of 0.5.0 have it only in their checksum.
+func sameOwner(was, now cells) bool {
+	a, b := was.row(), now.row()
+	sum := func(c cells) string { return digest(now[student], c[task], c[try], c[result], c[why], was[file]) }
+	if b.Number == nil || strings.HasSuffix(was[fingerprint], sum(was)) || strings.HasSuffix(was[fingerprint], sum(now)) {
+		a.Student = b.Student
+	}
+	return a.owner().is(b.owner())
+}
+
+func repeatsMark(was, now cells) bool {
+	return was[result] == now[result] && strings.Contains(now[why], was[why])
+}
+
+// sameAttempt reports whether a row without a fingerprint describes the same attempt in the same file as a result. For
+// a solution in an archive, 0.3.0 named only the archive.
+func sameAttempt(was, now cells) bool {
+	if was[fingerprint] != "" || was[student] != now[student] || was[task] != now[task] || was[try] != now[try] {
+		return false
+	}
+	saved := strings.ReplaceAll(was[file], `\`, "/")
+	return saved == now[file] || now[student] != "" && strings.HasPrefix(now[file], saved+"/")
+}
+
+// MergeRows merges results into a List, and returns the students whose rows differ from their results. It removes the
+// rows of replaced hand-ins, and of errors in files that can now be read.
+func (t *Table) MergeRows(rows []Row) (kept []string) {
+	type handIn struct{ id, file string }
+	var results []cells
+	read, replaced := map[string]bool{}, map[handIn]bool{} // read has each file, and the folders and archives around it
+	for _, r := range rows {
+		now := r.cells()
+		results = append(results, now)
+		for end := len(now[file]); end >= 0; end = strings.LastIndex(now[file][:end], "/") {
+			read[now[file][:end]] = true
+		}
+		for _, name := range r.Replaces {
+			replaced[handIn{r.id, sheet.Guard(oneLine(name, 1000))}] = true
+		}
+	}
+	return t.merge(results, func(was cells) bool {
+		return was[result] == string(exercise.Unreadable) && read[was[file]] || replaced[handIn{was.id(), was[file]}]
+	})
+}
+
+// cells returns the row as it is written to a List.
+func (r Row) cells() cells {
+	r = r.Plain()
+	c := cells{
+		student: r.Student, task: r.Exercise, try: strconv.Itoa(r.Try), result: string(r.Result), why: r.Why, file: r.File,
+		account: r.Account, otherAnswers: r.OtherAnswers,
+	}
+	if r.Number != nil {
+		c[number] = fmt.Sprintf("#%d", *r.Number) // as text, which no spreadsheet rounds
+		r.id += "-" + digest(nameKey(r.Student))  // see Row.typed
+	}
+	if r.Progress != nil {
+		c.setProgress(r.Progress, "closing answer")
+	}
+	return List.seal(r.id, c)
+}
+
+func (c cells) setProgress(p *Progress, title string) {
+	c[finished] = strconv.Itoa(p.Finished)
+	for i, title := range forEachChapter(title) {
+		right, answered := p.Closing[lesson.Chapters[i].Name]
+		c[title] = point(right, answered)
+	}
+}
+
+// row returns a row of a List, with the teacher's corrections. It has no bets and no attacks.
+func (c cells) row() Row {
+	r := Row{
+		Student: c[student], Account: c[account], Exercise: strings.ToLower(c[task]), Result: exercise.Outcome(strings.ToLower(c[result])),
+		Why: c[why], File: c[file], OtherAnswers: c[otherAnswers], id: c.id(),
+	}
+	if parts := strings.Split(c[fingerprint], "-"); len(parts) == 3 {
+		r.typed = parts[1]
+	}
+	r.Try, _ = r.readCount(c, try, 1<<30)
+	if n, err := strconv.ParseUint(strings.TrimPrefix(c[number], "#"), 10, 64); err == nil {
+		r.Number = &n
+	}
+	p := &Progress{Closing: map[string]bool{}}
+	for i, title := range forEachChapter("closing answer") {
+		if points, answered := r.readCount(c, title, 1); answered {
+			p.Closing[lesson.Chapters[i].Name] = points == 1
+		}
+	}
+	var counted bool
+	if p.Finished, counted = r.readCount(c, finished, len(lesson.Chapters)); counted || len(p.Closing) > 0 {
+		r.Progress = p
+	}
+	return r
+}
+
+// readCount returns the whole number in a cell. If the cell has another value, it adds a note to the row.
+func (r *Row) readCount(c cells, title string, most int) (n int, ok bool) {
+	x, ok := sheet.Number(strings.Replace(c[title], ",", ".", 1), '.')
+	ok = ok && x >= 0 && x <= float64(most) && x == float64(int(x))
+	if !ok && !sheet.Missing(c[title]) {
+		r.unread = append(r.unread, fmt.Sprintf("%s is %q in the list, and does not count: write a whole number up to %d", title, c[title], most))
+	}
+	if !ok {
+		return 0, false
+	}
+	return int(x), true
+}
+
+func (c cells) owner() owner { return owner{name: c[student], account: c[account]} }
+
+// IsTable reports whether a file is a List or a table of Grades, possibly edited, and contains no work.
+func IsTable(name string, data []byte) bool {
+	if !strings.Contains(strings.ToLower(name), ".csv") || len(data) == 0 || len(data) > MaxFileSize {
+		return false
+	}
+	if _, err := List.parse(name, data); err == nil {
+		return true
+	}
+	_, err := Grades.parse(name, data)
+	return err == nil && !bytes.Contains(data, []byte("run="))
+}
