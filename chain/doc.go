@@ -9,4 +9,11 @@
 //
 // The package uses no I/O, goroutines, clocks, randomness or floating-point numbers, so the same arguments have the
 // same result on every machine.
+//
+// # Parts
+//
+// Begin with check.go and connect.go. The rules use the first subpackage, and only tests use the second:
+//
+//	schnorr    BIP340 signatures, also verified in batches
+//	chaintest  valid transactions and blocks for tests
 package chain

@@ -14,4 +14,14 @@
 //
 // Package sha256d implements the hash function, and compares each hash with the target. It is faster for several
 // headers that differ only in their version, so a thread may also vary the bits in [chain.RollingBits].
+//
+// # Parts
+//
+// Read this package first, and then:
+//
+//	sha256d      the hash function, with kernels for several kinds of processors
+//	sha256d/gen  generates their assembly; a separate module
+//	stratum      serves external miners
+//	genesis      mines the genesis block of a new network
+//	reorg        mines a heavier branch on request, for the tests of other programs
 package miner

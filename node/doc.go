@@ -31,5 +31,32 @@
 //   - Call Tick about once a second, or at the time that Due returns.
 //   - If a method returns an error, stop the node: the fault is in its disk or its logic, not with a peer.
 //
-// A node resolves forks of any length. It needs bounded memory for that only if its Store is an Isolator.
+// A node resolves forks of any length. It needs bounded memory for that only if its Store is an Isolator. Of the header
+// tree, it keeps in memory the tip, the newest 2,016 heights, and the newest header of each side branch.
+//
+// # Terms
+//
+//	long branch  a peer's branch whose headers are downloaded in two passes; Node.Rivals returns these
+//	long reorg   a reorganisation in several commits
+//	stride       one commit of a long reorg
+//	route        the way from one tip down to the fork, and up to another
+//	skip         a cached jump across many blocks of a side branch
+//	condemned    a block that breaks a rule, or builds on such a block
+//	invalidated  a block that the operator has excluded
+//	fate         why a payment left the mempool, or what became of it in a reorganisation
+//	own          a payment that the node saves and resends until it or its rival is deep enough
+//	kept         an own payment outside both the mempool and the best chain
+//	held         a payment that is not in the mempool, but may enter it later
+//	adopted      marked as own by its id, so that it is kept if its block is disconnected
+//	rescued      made own by a long reorg, which cannot tell who submitted it
+//
+// # Parts
+//
+// Read this package first, and then:
+//
+//	mempool                unconfirmed payments, ordered by fee rate
+//	timeouts               how long real and simulated nodes wait for a peer
+//	finality               optional: validators vote on blocks to make them final (Streamlet); evidence against
+//	                       traitors
+//	finality/validatorkey  reads and writes the file with a validator's key
 package node

@@ -11,4 +11,12 @@
 //
 // The table in table.go contains each method's name, parameters, result type and handler. It is used to dispatch
 // calls, to write help texts and the OpenRPC document, and to parse command lines.
+//
+// # Parts
+//
+// Read this package first, and then:
+//
+//	deposit  the deposits to credit and to take back since a cursor
+//	metrics  serves metrics to Prometheus; a dashboard and alert rules
+//	web      serves the web page, whose built files it embeds
 package rpc

@@ -13,7 +13,7 @@
 //	coinchange.go, flush.go         memory and are flushed later
 //	overlay.go, unflushed.go        snapshots: the disk plus the unflushed changes
 //	recovery.go                     crash recovery: derives the unflushed changes again
-//	damage.go, rebuild.go, salvage  detect damage, and recover blocks from a damaged database
+//	damage.go, rebuild.go           detect damage, and recover blocks from a damaged database
 //	compactors.go                   verifies the tables before Badger compacts them
 //	freespace.go, fulldisk.go       a nearly full disk
 //	diskblocks_linux.go             allocates disk blocks before Badger writes to them
@@ -34,4 +34,13 @@
 //
 // All methods are safe for concurrent use. Every read uses one snapshot and never blocks on
 // writes. Writes are serialized. A Reader runs several queries on the same snapshot.
+//
+// # Parts
+//
+// Read this package first, and then:
+//
+//	salvage     reads damaged databases
+//	chainnote   the note from which a user's other nodes learn of a node's best chain
+//	notekeeper  keeps that note up to date while the database is open for writing
+//	readcount   lets a test count the keys that stores read
 package store

@@ -15,4 +15,10 @@
 //
 // Deriving keys, Build, Replace and Sign are pure functions. Create, Open, and the methods that advance a counter or
 // write to the journal access the disk. A lock ensures that only one program at a time changes the files.
+//
+// # Parts
+//
+// Read this package first, and then:
+//
+//	classmate  which node a word such as peer:sam means, and which coins are a classmate's rewards or change
 package wallet

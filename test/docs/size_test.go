@@ -77,7 +77,7 @@ func TestReadmeStatesSizeOfEachPart(t *testing.T) {
 		wantRoughly(t, row[1], row[2], sums[i])
 	}
 	wantRoughly(t, "the whole source", total[1], all)
-	if blockchain := sums[0] + sums[1] + sums[2] + sums[3]; blockchain >= all/4 {
-		t.Errorf("README.md calls the blockchain less than a quarter of the source, but it has %d of %d lines", blockchain, all)
+	if blockchain := sums[0] + sums[1] + sums[2] + sums[3] + sums[4]; blockchain < all/5 || blockchain > all*3/10 {
+		t.Errorf("README.md calls the blockchain about a quarter of the source, but it has %d of %d lines", blockchain, all)
 	}
 }

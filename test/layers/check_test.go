@@ -144,7 +144,7 @@ func inspect(name, text string) []string {
 		return []string{name + ": the root holds no Go files"}
 	}
 	r, known := rowOf(folder)
-	if !known {
+	if !known && len(file.Decls) > 0 { // a folder that only groups packages has nothing but its comment
 		return []string{fmt.Sprintf("%s: the package %s is in no layer: add it to %s", name, folder, tableFile)}
 	}
 	s := &source{row: r, folder: folder, file: file, files: files}
@@ -218,6 +218,8 @@ func (s *source) internal(spec *ast.ImportSpec, name string, test bool) {
 		s.violation(spec.Pos(), "%s is in no layer: add it to %s", name, tableFile)
 	case !test && forTests(name):
 		s.violation(spec.Pos(), "%s imports %s, which is for tests", s.folder, name)
+	case !test && floorViolation(s.folder, name) != "":
+		s.violation(spec.Pos(), "%s imports %s: %s", s.folder, name, floorViolation(s.folder, name))
 	case target.dir == s.row.dir && (under(name, s.folder) || forTests(s.folder)):
 	case target.dir == s.row.dir:
 		s.violation(spec.Pos(), "%s imports %s: a subpackage never imports its parent or a sibling", s.folder, name)
