@@ -35,17 +35,22 @@ type pacer struct {
 	lagged time.Time // when a peer last failed to receive a burst within slowPace
 }
 
+func (p *pacer) beginBurst() {
+	p.began = time.Now()
+	p.count = 0
+}
+
 // paceTx blocks until a transaction may be published, and adds it to the current burst.
 func (n *Network) paceTx(tx *chain.Tx) {
 	p := &n.pacer
 	p.turn <- struct{}{}
 	defer func() { <-p.turn }()
-	if p.count == publishBurst {
+	switch {
+	case time.Since(p.began) >= slowPace:
+		p.beginBurst()
+	case p.count == publishBurst:
 		n.awaitNextBurst(p)
-		p.count = 0
-	}
-	if p.count == 0 {
-		p.began = time.Now()
+		p.beginBurst()
 	}
 	p.count++
 	p.last = tx
@@ -55,7 +60,7 @@ func (n *Network) paceTx(tx *chain.Tx) {
 func (n *Network) awaitNextBurst(p *pacer) {
 	ctx, cancel := context.WithDeadline(n.ctx, p.began.Add(slowPace))
 	defer cancel()
-	if ctx.Err() != nil || time.Since(p.lagged) < lagBackoff {
+	if time.Since(p.lagged) < lagBackoff {
 		<-ctx.Done()
 		return
 	}

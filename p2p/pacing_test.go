@@ -45,6 +45,8 @@ func TestPaceFollowsThePeer(t *testing.T) {
 					}
 					return node.Answer{}, nil
 				})
+				publishTx(t, a, "an earlier one, which must not lengthen the first burst")
+				time.Sleep(time.Second)
 				if pace := publishBursts(t, a); pace < c.least || pace > c.most {
 					t.Errorf("a burst took %v, want %v to %v", pace, c.least, c.most)
 				}
