@@ -3,7 +3,7 @@ import type { ComponentChildren } from 'preact'
 import { useContext } from 'preact/hooks'
 import { StoreContext, useStore, useTitle } from '../hooks/common'
 import { qualify, type Certainty, type Knowledge } from '../model/knowledge'
-import { lastTip } from '../model/lastDepth'
+import { lastTip, listedTip } from '../model/lastDepth'
 import type { Store } from '../model/store'
 import { finalDepth, type Depth, type Peer } from '../model/timeline'
 import { classmateOf } from '../model/transaction'
@@ -111,7 +111,7 @@ export function PaymentDepths({ id, c }: { id: string; c: Convergence }) {
   const { timeline } = store
   const isLive = store.view.at === 'live'
   const rows = timeline.shownNodes().map((node) => {
-    const tip = lastTip(store, node)
+    const tip = listedTip(store, node) ?? lastTip(store, node)
     const depth = timeline.depth(id, tip)
     const shown = depth === undefined && tip?.parent ? timeline.depth(id, tip.parent) : depth
     return depthRow(store, node, store.time(), shown, isLive ? opinionOf(c, node) : undefined)

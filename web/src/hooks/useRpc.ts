@@ -1,6 +1,7 @@
 // Asks the source for data that the timeline does not keep.
 import { useEffect, useRef, useState } from 'preact/hooks'
 import { afterFailure, afterResult, nothingKnown, type Knowledge } from '../model/knowledge'
+import type { Peer } from '../model/timeline'
 import { survey, type RpcCall } from '../sources/source'
 import { useStore } from './common'
 
@@ -13,8 +14,8 @@ interface Attempt<T> {
 
 /**
  * Makes an RPC call, and returns what is known about its result. The call is repeated when its arguments or `refreshKey`
- * change, and when the source is back or has restarted. One that has failed, or lacks a node's part, is repeated after
- * each update of the timeline. Only one call is open at a time.
+ * change, and when the source is back or has restarted. One that has failed, or lacks the part of a node that is not
+ * silent, is repeated after each update of the timeline. Only one call is open at a time.
  */
 export function useRpc<T>(refreshKey: number | string, ...call: RpcCall): Knowledge<T> {
   const { source, timeline } = useStore()
@@ -25,7 +26,8 @@ export function useRpc<T>(refreshKey: number | string, ...call: RpcCall): Knowle
   const { outages, updates } = timeline
   useEffect(() => {
     const wanted = [key, refreshKey, outages, timeline.loadedAt, source.viewpoint].join()
-    const isRetryDue = (latest.failure || latest.missing.length > 0) && request.current.updates !== updates
+    const canAnswerNow = (p: Peer) => latest.missing.includes(p.name) && timeline.stateAt(p, timeline.now()).known
+    const isRetryDue = (latest.failure || timeline.nodes().some(canAnswerNow)) && request.current.updates !== updates
     if (request.current.open || timeline.lost || (request.current.asked === wanted && !isRetryDue)) return
     request.current = { asked: wanted, updates, open: true }
     void survey(source, call)

@@ -14,13 +14,13 @@ export function lastTip(store: Store, peer: Peer): Block | undefined {
 export const showsLastDepth = (store: Store, peer: Peer): boolean =>
   store.isLiveAndReal() && !store.timeline.stateAt(peer, store.time()).known
 
+/** Returns the tip from which the lists count a node's depths. */
+export const listedTip = (store: Store, peer: Peer): Block | undefined =>
+  showsLastDepth(store, peer) ? lastTip(store, peer) : store.timeline.tip(peer, store.time())
+
 /** Returns a payment's depth on a node, as the lists show it. */
-export function listedDepth(store: Store, id: string, peer: Peer): Depth {
-  const { timeline } = store
-  const at = store.time()
-  const tip = showsLastDepth(store, peer) ? lastTip(store, peer) : timeline.tip(peer, at)
-  return timeline.depthOn(id, peer, at, tip)
-}
+export const listedDepth = (store: Store, id: string, peer: Peer): Depth =>
+  store.timeline.depthOn(id, peer, store.time(), listedTip(store, peer))
 
 /** Reports whether some payment's depth on some node has more than three digits. */
 export const hasLongDepths = (store: Store, payments: Payment[], peers: Peer[]): boolean =>

@@ -33,6 +33,7 @@ export function guestTimeline(guest: LabGuest, peer: string | undefined, now: nu
     name: guest.name,
     ahead: 0,
     silent: false,
+    isGuest: true,
     timeline: {
       cursor: '',
       whole: true,

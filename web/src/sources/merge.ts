@@ -10,6 +10,7 @@ export interface NodeTimeline {
   timeline?: TimelineUpdate // undefined if the node did not respond
   ahead: number // how far the node's clock is ahead of the browser's, in ms
   silent: boolean // true if the node is stopped or has timed out
+  isGuest?: boolean // a guest's responses are all whole, but list only its new tips
 }
 
 interface LastTip {
@@ -141,7 +142,8 @@ export class TimelineMerger {
     const own = p.timeline?.moves.filter(([, node]) => node === 0) ?? []
     const repeated = p.timeline?.whole ? s.at : -Infinity
     // The node has restarted between two updates, and has forgotten what it did after the first.
-    if (p.timeline?.whole && s.tip >= 0 && (own.at(0)?.[0] ?? 0) - p.ahead > s.heard) move(s.heard, unrecordedTip)
+    const hasRestarted = p.timeline?.whole && !p.isGuest
+    if (hasRestarted && s.tip >= 0 && (own.at(0)?.[0] ?? 0) - p.ahead > s.heard) move(s.heard, unrecordedTip)
     own.forEach(([at, , tip], i) => {
       if (at - p.ahead > repeated || i === own.length - 1)
         move(at - p.ahead, this.local.get(p.id)?.get(tip) ?? unrecordedTip)

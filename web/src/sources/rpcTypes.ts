@@ -61,4 +61,4 @@ export type Status = Pick<
   | 'stall'
   | 'node_flags'
   | 'shared_height'
-> & { mining: Pick<Go.RpcMiningStatus, 'on' | 'hashrate'> }
+> & { mining: Pick<Go.RpcMiningStatus, 'on' | 'hashrate' | 'why'> }

@@ -96,9 +96,13 @@ function narrateNode(store: Store): Narration {
   if (reorg) return { ...reorg, detail: `${reorg.detail} ${distantNote(store)}`.trim() }
   if (base.severity !== 'calm' || store.view.at !== 'live') return base
   if (stall) return { ...base, detail: distantNote(store), severity: 'quiet' }
+  return { ...base, detail: `${distantNote(store)} ${describeMiner(store)}`.trim() }
+}
+
+function describeMiner(store: Store): string {
   const mining = store.timeline.status?.mining
-  const work = mining?.on ? `This node mines at ${formatHashRate(mining.hashrate)}.` : 'This node does not mine.'
-  return { ...base, detail: `${distantNote(store)} ${work}`.trim() }
+  if (!mining?.on) return 'This node does not mine.'
+  return mining.why ? "This node's miner is paused." : `This node mines at ${formatHashRate(mining.hashrate)}.`
 }
 
 /** Describes a partition: the length of each side's branch, or a coin that is spent on both sides. */

@@ -24,3 +24,10 @@ test('guestTimeline adds each tip once, although the lab repeats the current one
   const later = guestTimeline({ ...ada, tips: [tip(2), tip(3)] }, 'node1', 3000)
   assert.equal(merger.merge([later], 3000).moves.join(' '), '3000,0,2')
 })
+
+test('guestTimeline leaves no gap if the lab omits the tips that it has sent', () => {
+  const merger = new TimelineMerger()
+  merger.merge([guestTimeline(ada, 'node1', 2500)], 2500)
+  const later = guestTimeline({ ...ada, tips: [tip(3)] }, 'node1', 3000)
+  assert.equal(merger.merge([later], 3000).moves.join(' '), '3000,0,2')
+})
