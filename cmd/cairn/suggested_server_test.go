@@ -63,7 +63,7 @@ const bumpWithNodesWallet = "cairn bump TXID --wallet /srv/shop.json"
 
 // notFromNode lists the folders and files whose texts no running node sends about itself. Those of the commands are
 // left to checkSilentServer, and rpc/unsupported.go is about the caller's wallet.
-var notFromNode = strings.Fields(`.git bin web cmd examples lab packaging test tools wallet
+var notFromNode = strings.Fields(`.git bin web cmd examples lab packaging test tools wallet/*.go
 	rpc/client.go rpc/page.go rpc/unsupported.go`)
 
 // forNoNode lists the texts that look like commands for a node, but are none.
@@ -79,7 +79,11 @@ var commandInLiteral = regexp.MustCompile("(?:^|`)(cairn(?: [a-z]+)+)")
 func commandsInSource(t *testing.T) []string {
 	found := map[string]bool{}
 	err := fs.WalkDir(os.DirFS("../.."), ".", func(path string, entry fs.DirEntry, err error) error {
-		switch isExempt := slices.Contains(notFromNode, path); {
+		matches := func(pattern string) bool {
+			matched, _ := filepath.Match(pattern, path) // the patterns are valid
+			return matched
+		}
+		switch isExempt := slices.ContainsFunc(notFromNode, matches); {
 		case isExempt && entry.IsDir():
 			return fs.SkipDir
 		case isExempt, !strings.HasSuffix(path, ".go"), strings.HasSuffix(path, "_test.go"):
@@ -212,7 +216,10 @@ func (s seat) checkAdvice(line, dir string) {
 	if dir == s.node.Dir {
 		sent += nodeFlags
 	}
-	cause := &rpc.Stall{Text: "cause: `" + sent + "`", Commands: []string{sent}, NodeFlags: nodeFlags}
+	cause := &rpc.Stall{Text: "cause: `" + sent + "`", NodeFlags: nodeFlags}
+	if strings.HasPrefix(line, "cairn ") { // a node lists no commands of other programs
+		cause.Commands = []string{sent}
+	}
 	warning := "warning: `" + sent + "`"
 	s.node.Answer("getstatus", rpc.Status{Stall: cause, Warnings: []string{warning, cause.Text}, NodeFlags: nodeFlags})
 	s.node.Answer("getmininginfo", rpc.MiningInfo{Warnings: warning})

@@ -197,7 +197,7 @@ func newCause(code, format string, args ...any) *Cause {
 			c.Peers = arg.ids()
 		}
 	}
-	if !IsWithinCairn(c.Commands) {
+	if !isWithinCairn(c.Commands) {
 		c.Commands = []string{}
 	}
 	return c
@@ -209,9 +209,9 @@ func isPartOfReset(line string) bool {
 	return slices.ContainsFunc(startOver, func(step command) bool { return strings.HasPrefix(line, string(step)) })
 }
 
-// IsWithinCairn reports whether all steps of a remedy are commands of Cairn. If one is not, such as the start of a
+// isWithinCairn reports whether all steps of a remedy are commands of Cairn. If one is not, such as the start of a
 // service, Cause.Commands must be empty, because the other steps are useless without it.
-func IsWithinCairn(commands []string) bool {
+func isWithinCairn(commands []string) bool {
 	return !slices.ContainsFunc(commands, func(line string) bool { return !strings.HasPrefix(line, "cairn ") })
 }
 
