@@ -12,9 +12,7 @@ import { assertNothingCutOff, drawStudent, handIn, marksOf, ready, studentAt } f
 import { startSite } from '../helpers/site'
 
 const site = await startSite()
-const oldWork = fileURLToPath(
-  new URL('../../../lab/class/marks/testdata/lesson-format-1.txt', import.meta.url),
-)
+const oldWork = fileURLToPath(new URL('../../../lab/class/marks/testdata/lesson-format-1.txt', import.meta.url))
 
 async function visit(t: TestContext, options: BrowserContextOptions, route: string): Promise<TestPage> {
   const page = await site.open(t, options)
