@@ -23,7 +23,9 @@ type exception struct {
 const inMemory = "memory"
 
 // exceptions lists all allowed differences. Those from a release are deleted when the next one is recorded.
-var exceptions = []exception{}
+var exceptions = []exception{
+	{"0.24.0", `verdict\.note: .*its rival .* was promised, it is .*the block that excludes it `, "speaks of no rival"},
+}
 
 func isAllowed(from, difference string) bool {
 	return slices.ContainsFunc(exceptions, func(e exception) bool {

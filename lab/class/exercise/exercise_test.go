@@ -225,7 +225,8 @@ func secretBlock(t *testing.T, i *Instance) string {
 	for _, b := range news.Blocks {
 		first := news.Now
 		for _, m := range news.Moves {
-			if b.Finder >= 0 && int(m[1]) != b.Finder && news.Blocks[m[2]].Height >= b.Height {
+			hasStopped := m[2] < 0
+			if !hasStopped && int(m[1]) != b.Finder && news.Blocks[m[2]].Height >= b.Height {
 				first = min(first, m[0])
 			}
 		}
