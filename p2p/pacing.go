@@ -10,7 +10,7 @@ import (
 
 // Gossip has no flow control. It drops the transactions that a peer or its link cannot take in time, and a comparison
 // of mempools recovers only the best node.MaxPoolIDs. Our own transactions are therefore published in bursts, and a
-// burst begins early only if all peers have reached the previous one. `make bench-btcd` measures what slow peers get.
+// burst begins early only if all peers have the previous one. `make bench-btcd` measures what slow peers receive.
 const (
 	publishBurst = gossipQueue / 4 // leaves room in each peer's queue for relayed messages
 
@@ -31,14 +31,13 @@ type pacer struct {
 
 	began  time.Time // when the current burst began
 	count  int       // number of its transactions
-	first  *chain.Tx
-	lagged time.Time // when a peer last failed to reach a burst within slowPace
+	last   *chain.Tx
+	lagged time.Time // when a peer last failed to receive a burst within slowPace
 }
 
-func (p *pacer) beginBurst(first *chain.Tx) {
+func (p *pacer) beginBurst() {
 	p.began = time.Now()
 	p.count = 0
-	p.first = first
 }
 
 // paceTx blocks until a transaction may be published, and adds it to the current burst.
@@ -48,16 +47,17 @@ func (n *Network) paceTx(tx *chain.Tx) {
 	defer func() { <-p.turn }()
 	switch {
 	case time.Since(p.began) >= slowPace:
-		p.beginBurst(tx)
+		p.beginBurst()
 	case p.count == publishBurst:
 		n.awaitNextBurst(p)
-		p.beginBurst(tx)
+		p.beginBurst()
 	}
 	p.count++
+	p.last = tx
 }
 
-// awaitNextBurst blocks until every peer has the first transaction of the burst, or slowPace has passed. The peers
-// then work on the rest while the next burst is published, so they are never idle, and at most two bursts behind.
+// awaitNextBurst blocks until every peer has the last transaction of the burst, or slowPace has passed. Waiting only
+// for the first one would be faster, but smallnode then loses more.
 func (n *Network) awaitNextBurst(p *pacer) {
 	ctx, cancel := context.WithDeadline(n.ctx, p.began.Add(slowPace))
 	defer cancel()
@@ -66,7 +66,7 @@ func (n *Network) awaitNextBurst(p *pacer) {
 		return
 	}
 	sleep(ctx, time.Until(p.began.Add(fastPace)))
-	if !n.awaitDelivery(ctx, p.first.ID()) {
+	if !n.awaitDelivery(ctx, p.last.ID()) {
 		p.lagged = time.Now()
 	}
 }

@@ -41,7 +41,7 @@ func TestPaceFollowsThePeer(t *testing.T) {
 				var requests atomic.Int32
 				b.answers(func(context.Context, node.Peer, node.Request) (node.Answer, error) {
 					if c.has(requests.Add(1)) {
-						return node.Answer{Txs: []*chain.Tx{tx("the first one")}}, nil
+						return node.Answer{Txs: []*chain.Tx{tx("the last one")}}, nil
 					}
 					return node.Answer{}, nil
 				})
