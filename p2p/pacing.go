@@ -29,10 +29,12 @@ const (
 type pacer struct {
 	turn chan struct{} // guards the fields below; not a mutex, because it is held while a caller waits for peers
 
-	began  time.Time // when the current burst began
-	count  int       // number of its transactions
-	last   *chain.Tx
-	lagged time.Time // when a peer last failed to receive a burst within slowPace
+	began time.Time // when the current burst began
+	count int       // number of its transactions
+	last  *chain.Tx
+
+	took   time.Duration // how long the previous burst needed to reach all peers
+	lagged time.Time     // when a peer last failed to receive a burst within slowPace
 }
 
 func (p *pacer) beginBurst() {
@@ -65,10 +67,12 @@ func (n *Network) awaitNextBurst(p *pacer) {
 		<-ctx.Done()
 		return
 	}
-	sleep(ctx, time.Until(p.began.Add(fastPace)))
+	// A request costs both sides CPU time, so the first is sent only shortly before the expected delivery.
+	sleep(ctx, time.Until(p.began.Add(max(fastPace, p.took*4/5))))
 	if !n.awaitDelivery(ctx, p.last.ID()) {
 		p.lagged = time.Now()
 	}
+	p.took = time.Since(p.began)
 }
 
 // awaitDelivery reports whether a transaction enters the mempool of every peer before ctx ends. It asks one peer at a

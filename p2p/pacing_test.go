@@ -25,28 +25,32 @@ func publishBursts(t *testing.T, from testPeer) time.Duration {
 func TestPaceFollowsThePeer(t *testing.T) {
 	for name, c := range map[string]struct {
 		latency     time.Duration
-		has         func(request int32) bool
+		needs       time.Duration // for a burst
 		least, most time.Duration
 		requests    int32 // at most
 	}{
-		"keeps up":        {time.Millisecond, func(int32) bool { return true }, fastPace, 2 * fastPace, testBursts},
-		"is a bit behind": {time.Millisecond, func(i int32) bool { return i%3 == 0 }, fastPace * 3 / 2, slowPace * 3 / 4, 3 * testBursts},
-		"lags":            {time.Millisecond, func(int32) bool { return false }, slowPace, slowPace, 12},
-		"is distant":      {50 * time.Millisecond, func(int32) bool { return true }, slowPace, slowPace, 1},
+		"keeps up":        {time.Millisecond, 0, fastPace, 2 * fastPace, testBursts},
+		"is a bit behind": {time.Millisecond, slowPace * 2 / 3, slowPace * 2 / 3, slowPace * 4 / 5, 4 * testBursts},
+		"lags":            {time.Millisecond, time.Hour, slowPace, slowPace, 12},
+		"is distant":      {50 * time.Millisecond, 0, slowPace, slowPace, 1},
 	} {
 		t.Run(name, func(t *testing.T) {
 			inBubble(t, func(t *testing.T) {
 				a, b := simulatedPair(t, c.latency)
 				b.Network.handler = &ignoringHandler{testHandler: b.testHandler}
 				var requests atomic.Int32
+				var began atomic.Pointer[time.Time] // of the current burst
 				b.answers(func(context.Context, node.Peer, node.Request) (node.Answer, error) {
-					if c.has(requests.Add(1)) {
-						return node.Answer{Txs: []*chain.Tx{tx("the last one")}}, nil
+					requests.Add(1)
+					if time.Since(*began.Load()) < c.needs {
+						return node.Answer{}, nil
 					}
-					return node.Answer{}, nil
+					began.Store(new(time.Now()))
+					return node.Answer{Txs: []*chain.Tx{tx("the last one")}}, nil
 				})
 				publishTx(t, a, "an earlier one, which must not lengthen the first burst")
 				time.Sleep(time.Second)
+				began.Store(new(time.Now()))
 				if pace := publishBursts(t, a); pace < c.least || pace > c.most {
 					t.Errorf("a burst took %v, want %v to %v", pace, c.least, c.most)
 				}
