@@ -20,12 +20,17 @@ func TestCommandsRefuseFlagsWithoutEffect(t *testing.T) {
 		"network new pals --network regtest":                        "pals and --network regtest conflict",
 		"network show club --network dev":                           "club and --network dev conflict",
 		"network rm club --yes --node ben":                          "club and --node conflict",
+		"network list --network club":                               "this lists all networks",
+		"network list --node ben":                                   "this lists all networks",
+		"node list --node ben":                                      "run `cairn status --node ben` for one",
+		"node list --data-dir mine":                                 "this lists all nodes",
 		"node start --all --config other.toml":                      "--all starts each node with its last flags",
 		"node start --all --rpc-password secret":                    "set CAIRN_RPC_PASSWORD instead",
 	} {
 		run(strings.Fields(line)...).Expect(t, cmdutil.ExitFailure, want)
 	}
 	t.Setenv("CAIRN_NETWORK", "dev")
+	run("network", "list").Expect(t, cmdutil.ExitOK, "club")
 	run("network", "show", "club").Expect(t, cmdutil.ExitOK)
 	run("network", "show", "club", "--network", "club").Expect(t, cmdutil.ExitOK)
 

@@ -167,6 +167,9 @@ func networkListCommand() *cobra.Command {
 }
 
 func listNetworks(env *cmdutil.Env, _ []string) error {
+	if env.Target().IsTyped() {
+		return cmdutil.Usagef("this lists all networks: select no network or node, or run `cairn network show NAME` for one")
+	}
 	var list []networkInfo
 	nodes := localnode.List()
 	for _, name := range append(chain.Networks(), localnode.NetworkNames()...) {

@@ -61,6 +61,9 @@ func nodeListCommand() *cobra.Command {
 }
 
 func listNodes(env *cmdutil.Env, _ []string) error {
+	if r := env.Request(); r.Name.IsTyped() || r.DataDir.IsTyped() {
+		return cmdutil.Usagef("this lists all nodes: omit --node and --data-dir, or run `cairn status` for one")
+	}
 	nodes, err := onTypedNetwork(env, env.Target().Nodes())
 	if err != nil {
 		return err

@@ -22,6 +22,8 @@ func (t Target) Endpoint() (addr string, auth rpc.Auth, err error) {
 	switch {
 	case t.User.Value != "":
 		auth = rpc.Password(t.User.Value, t.Password.Value)
+	case t.Password.IsTyped() && t.Password.Value != "":
+		return "", auth, Usagef("--rpc-password needs --rpc-user: add that, or omit the password to use the node's cookie")
 	case t.Cookie.Value != "":
 		auth = rpc.Cookie(t.Cookie.Value)
 	default:

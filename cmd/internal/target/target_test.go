@@ -93,6 +93,10 @@ func TestEndpointPrefersAnnouncedAddressToConfigFile(t *testing.T) {
 		"--data-dir=crashed":                  "error: in crashed",
 		"--data-dir=crashed file:rpc=1009":    "error: in crashed",
 		"--data-dir=crashed --rpc=shop.test:": "error: a port is a number",
+
+		"--rpc=7 --rpc-password=secret":               "error: needs --rpc-user",
+		"--rpc=7 --rpc-password=secret $rpc-user=eve": "127.0.0.1:7",
+		"--rpc=7 $rpc-password=secret":                "127.0.0.1:7",
 	} {
 		got, _, err := h.resolve(settings).Endpoint()
 		h.expect(settings, got, err, want)
