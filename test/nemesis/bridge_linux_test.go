@@ -33,6 +33,9 @@ func (r *run) playBridge(program string) {
 	for _, args := range [][]string{{"wait", id}, {"wait", r.shop, "1"}, {"watch", id, "--until", fmt.Sprint(safeDepth)}} {
 		r.workers.Go(func() { shop.answer(waits, args) })
 	}
+	for _, args := range [][]string{{"rpc", "getdeposits", `["` + r.shop + `"]`}, {"wallet", "history", "--wallet", shopWallet}} {
+		r.workers.Go(func() { shop.poll(waits, args) })
+	}
 	r.pause(time.Second) // the commands are usually polling by then
 	launch(r.nodes[last])
 	if !r.await(func() bool { return shop.confirmations(id) >= safeDepth }) {
@@ -48,6 +51,13 @@ func (r *run) playBridge(program string) {
 	r.awaitConfirmation(shop.generateDeepBlock(), "the return of "+name(leaverNode), r.nodes)
 	stopWaits()
 	r.finish()
+}
+
+// poll repeats a command that does not wait, as a shop's program would, until ctx ends.
+func (n *node) poll(ctx context.Context, args []string) {
+	for pause(ctx, 200*time.Millisecond) {
+		n.answer(ctx, args)
+	}
 }
 
 // generateDeepBlock mines a block, and enough others to confirm it.

@@ -55,13 +55,14 @@ type statement struct {
 //   - "final", and a risk below 0.1 % without a doubt, wherever they appear;
 //   - exit code 0 or 1 of `wait` and `watch --until`, unless the user asked for fewer nodes or confirmations than the
 //     default: such a wait may succeed on one side of a split;
+//   - a deposit that getdeposits adds;
 //   - a payment that is shown as ruled out, without the warning that paying again may pay twice.
 func claimsOf(a *answer) (claims []claim) {
 	all := statementsOf(a)
 	for _, s := range all {
 		claims = append(claims, s.claims(a)...)
 	}
-	claims = append(claims, exitClaims(a, all)...)
+	claims = slices.Concat(claims, exitClaims(a, all), depositClaims(a))
 	slices.SortStableFunc(claims, func(a, b claim) int { return cmp.Compare(a.ID+a.Kind, b.ID+b.Kind) })
 	return slices.Compact(claims)
 }
@@ -140,6 +141,18 @@ func exitClaims(a *answer, all []statement) []claim {
 		return nil
 	}
 	return []claim{c}
+}
+
+// depositClaims returns the claims of a call of getdeposits with the default number of confirmations.
+func depositClaims(a *answer) (claims []claim) {
+	var deposits struct{ Added []statement }
+	if !a.is("rpc", "getdeposits") || json.Unmarshal([]byte(a.Out), &deposits) != nil {
+		return nil
+	}
+	for _, d := range deposits.Added {
+		claims = append(claims, claim{ID: d.TxID, Kind: confirmed, Depth: safeDepth})
+	}
+	return claims
 }
 
 func (s *statement) showsConflict() bool {

@@ -18,8 +18,9 @@
 //     dismisses only a node that is stuck, or that has vanished with an unknown hash rate.
 //   - In the end, all nodes have the same coins.
 //
-// The seeds b1, b2, … start a shop's waits before a new node links it to the payer's group. Only the payer knows that a
-// miner is missing, whose chain later undoes the payment. The same rules apply.
+// The seeds b1, b2, … start a shop's waits, and its polls of deposits and history, before a new node links it to the
+// payer's group. Only the payer knows that a miner is missing, whose chain later undoes the payment. The same rules
+// apply.
 //
 // The seeds u1, u2, … do what a user does instead, through the commands, with two or three nodes on one computer that
 // choose their own ports: `peers off`, start and stop mining, change the limit, restart in any order, recreate a data
