@@ -19,11 +19,13 @@ const (
 // drawBridgePlan draws two groups that have never met, and a new node that links them:
 //
 //	leaver ╌╌ payer ── bridge ── (gate ──) shop
+//
+// A gate gives the reports more time to arrive before the blocks, so most plans have none.
 func drawBridgePlan(seed uint64) plan {
 	r := rand.New(rand.NewPCG(seed, 3))
 	p := plan{Seed: seed, Bridge: true, Shape: "chain", Transport: pick(r, "tcp", "quic", "both"), Miners: r.IntN(3) == 0}
 	p.Peers = [][]int{leaverNode: nil, payerNode: {leaverNode}, shopNode: nil}
-	if r.IntN(2) == 0 {
+	if r.IntN(4) == 0 {
 		p.Peers = append(p.Peers, []int{shopNode})
 	}
 	ends := []int{payerNode, len(p.Peers) - 1}
