@@ -259,15 +259,16 @@ func narrateFork(s *scene, t *timeline, groups [][]int, note string) headline {
 // narrateReorg describes the scene's reorganisation.
 func narrateReorg(s *scene, tips headline) (h headline) {
 	r := s.Reorg
-	winner, score := "more work", blocks(r.Applied)
+	winner, score := "The branch with more work", blocks(r.Applied)
 	switch {
-	case r.Applied > r.Undone:
-	case s.Nodes[r.Nodes[0]].IsFinal(r.Root.Height + 1):
-		winner = "the final block"
-	default:
+	case r.Cause == wonByVote:
+		winner = "The branch with the final block"
+	case r.Cause == unknownCause:
+		winner = "The other branch"
+	case r.Applied <= r.Undone:
 		score = strings.Replace(score, " block", " harder block", 1)
 	}
-	h.Text = fmt.Sprintf("The branch with %s won, %s to %s.", winner, score, formatHeight(r.Undone))
+	h.Text = fmt.Sprintf("%s won, %s to %s.", winner, score, formatHeight(r.Undone))
 	if undone := s.undonePayment(); undone != nil {
 		h.Text += " " + undone.undoneSentence()
 	}

@@ -19,6 +19,7 @@ type observer struct {
 	statuses map[chain.Hash]string    // of the tips that no node follows, according to getchaintips
 	roots    map[[2]chain.Hash]*block // answers of fetchRoot, by the tips before and after a move
 	marks    []mark                   // a lab's latest events
+	finality finalityLog
 	balances balanceFeeds
 	losses   map[chain.Hash]lossAnswer // by the abandoned tip
 	cutAt    time.Time                 // when the latest cut began; zero if none is known

@@ -26,6 +26,7 @@ type reorg struct {
 
 	Excluded []chain.Hash // the listed payments of the abandoned blocks that are now excluded, newest first
 	Losses   *rpc.Losses  // nil if none are known
+	Cause    winCause     // set only in scene.Told
 }
 
 // recordCut records that a cut began at the given time, unless a later one is known.

@@ -14,6 +14,7 @@ import (
 // addToldReorg selects the reorganisation that the screen tells of, and adds its losses. There is none during a cut.
 func (o *observer) addToldReorg(ctx context.Context, s *scene) {
 	o.forgetLosses(s)
+	o.finality.record(s)
 	if len(s.Reorgs) == 0 || len(s.Sides) > 1 {
 		return
 	}
@@ -23,6 +24,7 @@ func (o *observer) addToldReorg(ctx context.Context, s *scene) {
 		}
 	}
 	s.Told = new(o.withWholeBranches(s, reorgToTell(s.Reorgs)))
+	s.Told.Cause = o.finality.causeOf(s.Told, o.timeline)
 	o.addLosses(ctx, s, s.Told)
 	if s.Told.isNotable() {
 		s.Reorg = s.Told

@@ -186,7 +186,8 @@ const finalityDelay = 1000 // how much later than a reorganisation the page may 
 
 /**
  * Reports whether a branch with no more blocks won because one of them was final by then. Returns undefined if there are
- * validators, but the page has heard of their votes only later.
+ * validators, but the page has heard of their votes only later. The terminal has the same rule; both must pass
+ * cmd/internal/tui/testdata/winners.json.
  */
 export function wonByVote(store: Store, { at, from, to, applied, undone }: Reorg): boolean | undefined {
   const { timeline } = store

@@ -1,52 +1,34 @@
-// Tests why the page says that a branch has won.
+// Tests why the page says that a branch has won, with the cases that the terminal's tests read too.
 import assert from 'node:assert/strict'
+import { readFile } from 'node:fs/promises'
 import { test } from 'node:test'
-import { findReorgs, wonByVote } from '../../src/model/reorg'
-import type { TimelineUpdate } from '../../src/sources/rpcTypes'
-import { storeOf } from '../helpers/recordings'
+import { narrate } from '../../src/text/narration'
+import { storeOfStory, storyStart } from '../helpers/story'
 
-const healedAt = 10_000
-
-/** At the heal, ben leaves his block b for ann's block a. `finals` lists when which node has which final block. */
-async function voted(...finals: [at: number, node: number, hash: string][]) {
-  const block = (hash: string, prev: string, height: number) => ({ hash, prev, height, time: 1, seen: 1000 })
-  const timeline: TimelineUpdate = {
-    cursor: '',
-    whole: true,
-    now: 20_000,
-    first: 0,
-    nodes: ['ann', 'ben'].map((id) => ({
-      id,
-      agent: `cairn(${id})`,
-      connected: true,
-      counted: true,
-      ping: 0,
-      own: true,
-    })),
-    blocks: [block('root', '', 0), block('a', 'root', 1), block('b', 'root', 1)],
-    moves: [
-      [1000, 0, 1],
-      [1000, 1, 2],
-      [healedAt, 1, 1],
-    ],
-    txs: [],
-  }
-  const store = await storeOf({
-    timeline,
-    txs: [],
-    answers: { getstatus: {}, getmininginfo: {}, getblockchaininfo: {} },
-  })
-  for (const [at, node, hash] of finals) {
-    const final = { hash, height: store.timeline.byID.get(hash)!.height, voters: [] }
-    store.timeline.peers[node].finality.push({ at, status: { validators: ['ann'], final } })
-  }
-  return wonByVote(store, findReorgs(store, 2000, store.time())[0])
+interface Case {
+  about: string
+  finals: { at: number; node: string; block: string }[]
+  cause: keyof typeof texts
 }
 
-test('wonByVote looks at the final blocks of the time of the switch', async () => {
-  assert.equal(await voted(), false, 'without validators')
-  assert.equal(await voted([0, 1, 'root'], [healedAt + 4000, 1, 'a']), false, 'final only afterwards')
-  assert.equal(await voted([0, 1, 'root'], [healedAt + 300, 1, 'a']), true, 'heard with the next update')
-  assert.equal(await voted([0, 1, 'root'], [5000, 0, 'a']), true, 'final on the winning side')
-  assert.equal(await voted([healedAt + 4000, 1, 'a']), undefined, 'the page was opened later')
+const texts = {
+  work: 'The branch with more work won, 2 blocks to 2.',
+  vote: 'The branch with the final block won, 2 blocks to 2.',
+  unknown: 'The other branch won, 2 blocks to 2.',
+}
+
+test('wonByVote gives the causes of the terminal', async () => {
+  const file = new URL('../../../cmd/internal/tui/testdata/winners.json', import.meta.url)
+  const { cases } = JSON.parse(await readFile(file, 'utf8')) as { cases: Case[] }
+  const switchAt = storyStart + 10_000
+  for (const { about, finals, cause } of cases) {
+    const nodes = ['ann a2', `ben ${'b2 '.repeat(10)}${'a2 '.repeat(10)}`.trim()]
+    const store = storeOfStory({ lab: true, branches: ['g a1 a2', 'g b1 b2'], nodes })
+    for (const { at, node, block } of finals) {
+      const final = { hash: block, height: store.timeline.byID.get(block)!.height, voters: [] }
+      const peer = store.timeline.peers.find((p) => p.name === node)!
+      peer.finality.push({ at: switchAt + at, status: { validators: ['ann'], final } })
+    }
+    assert.equal(narrate(store, store.source.network).text, texts[cause], about)
+  }
 })
