@@ -36,8 +36,19 @@ var answerTimeout = 5 * time.Second
 // strategies.
 const MaxEvent = 1 << 20
 
+// listenForControl prefers the port of the address that a continued lab had before. A browser's tab from that run then
+// gets the hint at the new link, instead of the browser's own error.
+func listenForControl(previous string) (net.Listener, error) {
+	if _, port, err := net.SplitHostPort(previous); err == nil {
+		if l, err := net.Listen("tcp", "127.0.0.1:"+port); err == nil {
+			return l, nil
+		}
+	}
+	return net.Listen("tcp", "127.0.0.1:0")
+}
+
 func (r *Running) startControlServer() (*control, error) {
-	l, err := net.Listen("tcp", "127.0.0.1:0")
+	l, err := listenForControl(r.Control.Addr)
 	if err != nil {
 		return nil, fmt.Errorf("listen for the lab's commands: %w", err)
 	}

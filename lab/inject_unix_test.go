@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"io"
+	"net"
 	"net/http"
 	"net/http/httptest"
 	"net/netip"
@@ -183,6 +184,28 @@ func awaitOrders(t *testing.T, r *Running, i int, want string) {
 		if err != nil || t.Context().Err() != nil || r.procs[i].exited() {
 			t.Fatalf("orders to %s:\n%s, want at the end\n%s (%v)", r.Nodes[i].Name, log, want, err)
 		}
+	}
+}
+
+func TestContinuedLabKeepsPortOfPageIfFree(t *testing.T) {
+	run := func(l *Lab) Control {
+		t.Helper()
+		r, err := l.Up(Config{Program: []string{"sh", "-c", "exec cat"}})
+		if err := errors.Join(err, r.Down()); err != nil {
+			t.Fatal(err)
+		}
+		return r.Control
+	}
+	dir := t.TempDir()
+	first := run(plan(t, dir, 1))
+	taken, err := net.Listen("tcp", first.Addr)
+	if err != nil {
+		t.Skipf("another process has taken the port: %v", err)
+	}
+	defer taken.Close()
+	second := run(resumed(t, dir))
+	if third := run(resumed(t, dir)); third.Addr != second.Addr || third.Token == second.Token {
+		t.Errorf("%+v after %+v, want only a new token", third, second)
 	}
 }
 

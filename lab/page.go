@@ -49,6 +49,7 @@ type page struct {
 	token  string
 	cookie string // name of the cookie that contains the token
 	labels Labels
+	start  time.Time
 	guests guestList
 	files  http.Handler
 	client *http.Client
@@ -60,7 +61,7 @@ func (r *Running) newPage() *page {
 	_, token, _ := strings.Cut(r.PageLink(), "token=")
 	_, port, _ := net.SplitHostPort(r.Control.Addr)
 	return &page{
-		lab: r, nodes: slices.Clone(r.Nodes), token: token, cookie: pageCookie + port,
+		lab: r, nodes: slices.Clone(r.Nodes), token: token, cookie: pageCookie + port, start: time.Now(),
 		labels: r.purseLabels(), files: web.Handler(), client: &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: 4}},
 	}
 }
@@ -88,7 +89,7 @@ func (p *page) requireSession(do http.HandlerFunc) http.Handler {
 		web.Guard(w.Header())
 		if !p.hasValidSession(req) {
 			http.Error(w, "Paste the link with ?token=… into the address bar. "+
-				"`cairn lab status` prints it, and it changes with each lab.", http.StatusUnauthorized)
+				"`cairn lab status` prints it, and it changes with each start.", http.StatusUnauthorized)
 			return
 		}
 		p.asked.Store(time.Now().UnixMilli())
@@ -122,6 +123,7 @@ func (p *page) logInAndServePage(w http.ResponseWriter, req *http.Request) {
 
 // Network describes the lab to its page: nodes, links, faults and the scenario.
 type Network struct {
+	Start  int64         `json:"start"` // when the lab was started or continued, in Unix milliseconds
 	Nodes  []NetworkNode `json:"nodes"`
 	Links  [][2]int      `json:"links"` // pairs of linked nodes, as indexes in Nodes; the first node dials the second
 	Faults State         `json:"faults"`
@@ -151,6 +153,7 @@ type NetworkNode struct {
 // given time, in Unix milliseconds.
 func (p *page) describeNetwork(since int64) Network {
 	n := Network{
+		Start: p.start.UnixMilli(),
 		Nodes: []NetworkNode{}, Links: append([][2]int{}, p.lab.sortedLinks()...), Faults: p.lab.State(),
 		Past: p.lab.Past(since), Labels: p.labels, Behaviours: scenario.Misbehaviours, LastPayment: p.lab.lastPaymentNumber(),
 	}

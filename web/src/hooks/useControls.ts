@@ -1,5 +1,5 @@
 // The state behind the play page's controls: the open menu, the payment being made, and the last error.
-import { useRef, useState } from 'preact/hooks'
+import { useEffect, useRef, useState } from 'preact/hooks'
 import { newPaymentName, paymentName } from '../model/payments'
 import type { Store } from '../model/store'
 import { faultsAt, isStopped, sidesOf } from '../model/topology'
@@ -24,6 +24,8 @@ export function useControls(store: Store, network: Network) {
   const [paying, setPaying] = useState<PendingPayment>()
   const [amount, setAmount] = useState('5')
   const [error, setError] = useState('')
+  const { lost } = store.timeline
+  useEffect(() => setError(''), [lost]) // the banner reports an outage, and its errors end with it
   const opener = useRef<Element | null>(null) // gets the focus back when the menu closes
   const faults = faultsAt(network, store.view.at)
   const { asks, tools, start = 0 } = store.source.exercises?.current()?.exercise ?? {}

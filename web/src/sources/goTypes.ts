@@ -242,6 +242,7 @@ export interface LabLinkState {
 }
 
 export interface LabNetwork {
+  start: number
   nodes: LabNetworkNode[]
   links: [number, number][]
   faults: LabState

@@ -64,6 +64,7 @@ export class LabSource implements Source {
   private cursors = new Map<string, string>()
   private unanswered = new Map<string, number>() // since when a node has missed all updates, in ms by name
   private onChange = () => {}
+  private start = 0 // as in LabNetwork
   private past: FaultChange[] = []
   private guests: LabGuest[] = []
   private lastGuestTip = 0 // when the lab saw the newest tip of a guest that has been merged, in ms
@@ -80,7 +81,7 @@ export class LabSource implements Source {
 
   private async surveyAll(calls: RpcCall[]): Promise<Survey[]> {
     const timeline = calls.find(([method]) => method === 'gettimeline')
-    if (timeline && !timeline[1]) [this.merger, this.cursors, this.lastGuestTip] = [new TimelineMerger(), new Map(), 0]
+    if (timeline && !timeline[1]) this.resetTimeline()
     if (!this.network || timeline) this.network = await this.fetchNetwork()
     const { faults } = this.network
     const nodes = ownNodes(this.network)
@@ -107,6 +108,13 @@ export class LabSource implements Source {
     })
   }
 
+  /** Makes the next update a whole one. */
+  private resetTimeline(): void {
+    this.merger = new TimelineMerger()
+    this.cursors.clear()
+    this.lastGuestTip = 0
+  }
+
   private isSilent(name: string): boolean {
     return this.unanswered.has(name) && this.now() - this.unanswered.get(name)! > silenceTimeout
   }
@@ -120,8 +128,14 @@ export class LabSource implements Source {
   private async fetchNetwork(): Promise<Network> {
     const since = this.past.at(-1)?.at ?? 0
     const text = await request(`network?since=${since}&tips_since=${this.lastGuestTip}`)
-    const network = JSON.parse(text) as Network & Pick<LabNetwork, 'guests' | 'hashrate'>
+    const network = JSON.parse(text) as Network & Pick<LabNetwork, 'start' | 'guests' | 'hashrate'>
     if (network.scenario?.report) location.reload() // the run has ended, and the same URL now serves its report
+    if (network.start !== this.start) {
+      // A continued lab has the same address, but none of the earlier faults.
+      this.start = network.start
+      this.past = []
+      this.resetTimeline()
+    }
     if (network.past?.length) this.past = [...this.past, ...network.past].slice(-maxFaultChanges)
     const before = this.guests.map((g) => g.name).join()
     this.guests = network.guests ?? []

@@ -5,6 +5,7 @@ import { after, test } from 'node:test'
 import { assertNoErrors, launchForTests, open, screenshot } from '../helpers/browser'
 import { cairn, labLink } from '../helpers/cairn'
 import { until } from '../helpers/realNode'
+import { visit } from '../helpers/routes'
 import { tempFolder } from '../helpers/tempFolder'
 
 const dir = join(tempFolder('continued'), 'lab')
@@ -46,4 +47,29 @@ test('a continued lab lists its earlier payments, names new ones freely, and can
   assertNoErrors(page)
   assert.match(await apply('node1 pays node2 6 with the coin of P1'), /^node1 rejected the payment: .*missingorspent/)
   assert.match(await apply('node1 pays node2 6 as P1'), /^two payments have the name P1/)
+})
+
+test('a tab from before the lab was continued names the new link, and then shows no earlier fault', async () => {
+  const old = await open(browser)
+  await old.goto(labLink(await cairn('lab', 'status', '--dir', dir)))
+  const reloaded = await old.context().newPage()
+  await reloaded.goto(old.url())
+  await cairn('lab', 'cut', 'node2', '--dir', dir)
+  await old.getByRole('button', { name: 'Heal all' }).waitFor()
+  await cairn('lab', 'down', '--dir', dir)
+  await old.locator('.banner').waitFor()
+  await old.getByRole('button', { name: 'Heal all' }).click()
+  const error = old.getByText('The lab does not answer.', { exact: true })
+  await error.waitFor()
+  const link = labLink(await cairn('lab', 'up', '--detach', '--dir', dir, '--continue'))
+  const continuedAt = new Date().toISOString()
+  await old.getByText('The lab has a new link').waitFor()
+  await reloaded.reload()
+  await reloaded.getByText('`cairn lab status` prints it').waitFor()
+  await reloaded.goto(link)
+  await old.locator('.banner').waitFor({ state: 'detached' })
+  await error.waitFor({ state: 'detached' })
+  await visit(old, `?at=${continuedAt}`)
+  await old.getByRole('button', { name: 'back to live' }).waitFor()
+  assert.equal(await old.locator('.net-drawing .link.cut').count(), 0)
 })
