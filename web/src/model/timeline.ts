@@ -9,6 +9,7 @@ import { certaintyOf, type Certainty } from './knowledge'
 import { byName, displayName } from './nodeName'
 import { NodeVerdicts } from './nodeVerdicts'
 import { PaymentQuota } from './paymentQuota'
+import { isWipedAfter } from './topology'
 import { learnLabels, summarizeTx, type TxSummary } from './transaction'
 
 export interface Block {
@@ -394,14 +395,16 @@ export class Timeline {
 
   /**
    * Reports whether a node's tip at a time is missing from the history, so that the node must not be called silent. A
-   * real node remembers only the tips since its start, which are all if it has started at the genesis.
+   * real node remembers only the tips since its start, which are all if it has started at the genesis without a wipe.
    */
   isUnrecorded(p: Peer, at: number): boolean {
     if (at < this.startTime) return true
     const change = p.tipChanges[lastBefore(p.tipChanges, at)]
     if (change) return change.tip === unrecordedTip
-    const hasAllTips = this.blocks.get(p.tipChanges.at(0)?.tip ?? silentTip)?.height === 0
-    return !!this.source.real && p.own && at < (this.loadedAt ?? 0) && !hasAllTips
+    const { network, real } = this.source
+    const beginsAtGenesis = this.blocks.get(p.tipChanges.at(0)?.tip ?? silentTip)?.height === 0
+    const hasAllTips = beginsAtGenesis && !(network && isWipedAfter(network, p.name, at))
+    return !!real && p.own && at < (this.loadedAt ?? 0) && !hasAllTips
   }
 
   /** Returns the lowest height of the blocks that the source has sent. Older payments are missing from the timeline. */

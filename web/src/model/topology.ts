@@ -30,6 +30,10 @@ export function powerShare(network: Network, name: string, at: number | 'live'):
   return all ? Math.round((100 * totalPower(running.filter((n) => n.name === name))) / all) : undefined
 }
 
+/** Reports whether a node has lost its chain after a time. */
+export const isWipedAfter = ({ past = [] }: Network, name: string, at: number): boolean =>
+  past.some((c) => c.at > at && c.text.startsWith('wipe ') && c.text.split(' ').includes(name))
+
 export const noFaults: Faults = { links: [], down: [], paused: [], skew_ms: {}, behaviours: {} }
 
 /** Reports whether a node is stopped or paused, and therefore cannot respond. */

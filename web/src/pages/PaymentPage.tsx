@@ -69,8 +69,8 @@ function Blocks({ tx }: { tx: Tx }) {
 
 /** Says when the first node has received a payment, if that is known. */
 function describeArrival(store: Store, id: string, c: Convergence): string | undefined {
-  const arrivals = [...(store.source.arrivals?.(id).values() ?? [])]
-  const seen = arrivals.length > 0 ? Math.min(...arrivals) : c.seen
+  const arrivals = store.timeline.seen.has(id) ? store.source.arrivals?.(id) : undefined
+  const [seen] = arrivals ? [...arrivals.values()].sort((a, b) => a - b) : [c.seen]
   if (!seen) return undefined
   if (store.view.at !== 'live' && seen > store.view.at) return `Seen only later, at ${formatDateTime(seen)}.`
   return `Seen ${formatDuration(Math.max(0, store.time() - seen))} ago, at ${formatDateTime(seen)}.`

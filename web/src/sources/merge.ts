@@ -33,17 +33,34 @@ export class TimelineMerger {
   private local = new Map<string, Map<number, number>>() // per node: maps its block numbers to the merged ones
   // Maps a block or payment ID to its arrival time (ms) at each node.
   private arrivalTimes = new Map<string, Map<string, number>>()
+  // Maps a block or payment ID to the earliest start (ms) of a node that has had it from before.
+  private existedBy = new Map<string, number>()
 
   /** Returns the time at which each node received a block or payment, by peer ID. */
   arrivals(id: string): Map<string, number> {
     return this.arrivalTimes.get(id) ?? new Map<string, number>()
   }
 
-  private noteArrival(id: string, { id: node, ahead }: NodeTimeline, seen: number): void {
-    if (!seen) return // the node loaded it from disk, so the arrival time is unknown
+  /** Records which blocks and payments a node has loaded from disk. Their arrival times there are unknown. */
+  private noteLoaded({ timeline, ahead }: NodeTimeline): void {
+    if (!timeline?.whole) return
+    const start = (timeline.moves.find(([, node]) => node === 0)?.[0] ?? timeline.now) - ahead
+    const blocks = timeline.blocks.filter((b) => !b.seen).map((b) => b.hash)
+    for (const id of [...blocks, ...paymentsBeforeStart(timeline).map((p) => p.txid)])
+      this.existedBy.set(id, earliest(this.existedBy.get(id), start))
+  }
+
+  /**
+   * Records an arrival, and returns its time by the browser's clock. It returns 0 if that is unknown, or says nothing
+   * about the age of the block or payment, because the node has only caught up, such as after a wipe.
+   */
+  private noteArrival(id: string, { id: node, ahead }: NodeTimeline, seen: number): number {
+    const at = seen - ahead
+    if (!seen || at > (this.existedBy.get(id) ?? Infinity)) return 0
     const times = this.arrivalTimes.get(id) ?? new Map<string, number>()
-    if (!times.has(node)) times.set(node, seen - ahead)
+    if (!times.has(node)) times.set(node, at)
     this.arrivalTimes.set(id, times)
+    return at
   }
 
   merge(parts: NodeTimeline[], now: number): TimelineUpdate {
@@ -60,6 +77,7 @@ export class TimelineMerger {
       lineages: parts.flatMap((p) => p.timeline?.lineages ?? []),
     }
     this.started = true
+    for (const part of parts) this.noteLoaded(part)
     this.blocks(t, parts)
     this.payments(t, parts)
     parts.forEach((p, i) => {
@@ -78,6 +96,7 @@ export class TimelineMerger {
     })
     trim(this.numbers)
     trim(this.arrivalTimes, maxArrivals)
+    trim(this.existedBy)
     trim(this.txs)
     return t
   }
@@ -93,11 +112,10 @@ export class TimelineMerger {
   private blocks(t: TimelineUpdate, parts: NodeTimeline[]): void {
     const found = new Map<string, TimelineUpdate['blocks'][0]>()
     for (const part of parts) {
-      const { timeline, ahead } = part
-      for (const b of timeline?.blocks ?? []) {
-        this.noteArrival(b.hash, part, b.seen)
+      for (const b of part.timeline?.blocks ?? []) {
+        const at = this.noteArrival(b.hash, part, b.seen)
         if (this.numbers.has(b.hash)) continue
-        found.set(b.hash, { ...b, seen: earliest(found.get(b.hash)?.seen, b.seen && b.seen - ahead) })
+        found.set(b.hash, { ...b, seen: earliest(found.get(b.hash)?.seen, at) })
       }
     }
     // Replace the header's timestamp, which is when mining began, with the first arrival, which is when it ended.
@@ -117,11 +135,11 @@ export class TimelineMerger {
     const found = new Map<string, number>()
     for (const part of parts) {
       for (const { txid, seen } of part.timeline?.txs ?? []) {
-        this.noteArrival(txid, part, seen)
-        if (!this.txs.has(txid)) found.set(txid, earliest(found.get(txid), seen - part.ahead))
+        const at = this.noteArrival(txid, part, seen)
+        if (at && !this.txs.has(txid)) found.set(txid, earliest(found.get(txid), at))
       }
     }
-    // The time of a payment from before a node's start is an estimate, so any node's arrival takes precedence.
+    // The time of a payment from before a node's start is an estimate, so an arrival takes precedence.
     const earlier = parts.flatMap(({ timeline, ahead }) =>
       paymentsBeforeStart(timeline).map(({ txid, seen }) => ({ txid, seen: seen - ahead })),
     )

@@ -181,3 +181,24 @@ test('connections lists a pair if either node reports it', () => {
   assert.deepEqual(connections([parts[0], apart[1]]), [[0, 1]])
   assert.deepEqual(connections(apart), [])
 })
+
+test('a node that catches up does not date the blocks and payments that another has had before its start', () => {
+  const part = (name: string, start: number, seen: number, payments: Partial<TimelineUpdate>): NodeTimeline => ({
+    ...parts[0],
+    id: name,
+    timeline: {
+      ...parts[0].timeline,
+      blocks: [{ hash: 'b', prev: 'g', height: 1, time: 1, seen }],
+      moves: [[start, 0, 0]],
+      txs: [],
+      ...payments,
+    },
+  })
+  const restarted = part('ann', 5000, 0, { earlier: [{ txid: 'p', seen: 1000 }] })
+  const times = (at: number) => {
+    const { blocks, txs } = mergeTimelines([part('ben', at, at, { txs: [{ txid: 'p', seen: at }] }), restarted], 10_000)
+    return [blocks[0].time * 1000, txs[0].seen]
+  }
+  assert.deepEqual(times(2000), [2000, 2000])
+  assert.deepEqual(times(9000), [1000, 1000])
+})

@@ -1,0 +1,46 @@
+// Tests the page of a lab in which a node is stopped or wiped. Its nodes mine only on request.
+import assert from 'node:assert/strict'
+import { after, test } from 'node:test'
+import type { Request } from 'playwright-core'
+import { assertNoErrors, launchForTests, open } from '../helpers/browser'
+import { RealLab } from '../helpers/realLab'
+import { visit } from '../helpers/routes'
+import { lookAtForgotten } from '../helpers/user'
+
+const lab = new RealLab()
+const page = await open(await launchForTests())
+await lab.up()
+after(() => lab.down())
+await page.goto(lab.link)
+
+test('a block is not requested again while a node is stopped, but once it is back', async () => {
+  const asksForBlock = (r: Request) => /"getblock","params":\["\w+",2\]/.test(r.postData() ?? '')
+  const updates = async (count: number) => {
+    for (let i = 0; i < count; i++) await page.waitForResponse((r) => !!r.request().postData()?.includes('gettimeline'))
+  }
+  await lab.stop(lab.nodes[2])
+  await page.locator('.node.down').waitFor()
+  await visit(page, `block/${await lab.nodes[0].rpc('getblockhash', 0)}`)
+  await page.getByRole('heading', { name: 'Block 0', exact: true }).waitFor()
+  await updates(2)
+  let requests = 0
+  page.on('request', (r) => asksForBlock(r) && requests++)
+  await updates(4)
+  assert.equal(requests, 0)
+  await Promise.all([page.waitForRequest(asksForBlock), lab.start(lab.nodes[2])])
+})
+
+test('the time before a wipe is not recorded for that node', async () => {
+  await lab.pay(lab.nodes[0], lab.nodes[1])
+  await lab.agree()
+  const before = Date.now()
+  await lab.apply('wipe', 'node2')
+  await visit(page, '')
+  await page.reload()
+  await page
+    .getByText(/All 3 nodes agree/)
+    .first()
+    .waitFor()
+  await lookAtForgotten(page, before, /^That time is not recorded for node2\.$/)
+  assertNoErrors(page)
+})
