@@ -102,7 +102,7 @@ function narrateNode(store: Store): Narration {
 function describeMiner(store: Store): string {
   const mining = store.timeline.status?.mining
   if (!mining?.on) return 'This node does not mine.'
-  return mining.why ? "This node's miner is paused." : `This node mines at ${formatHashRate(mining.hashrate)}.`
+  return mining.why ? 'This node’s miner is paused.' : `This node mines at ${formatHashRate(mining.hashrate)}.`
 }
 
 /** Describes a partition: the length of each side's branch, or a coin that is spent on both sides. */

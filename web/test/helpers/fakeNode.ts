@@ -56,6 +56,22 @@ class World {
     }
     this.height++
   }
+
+  /** Lets a peer fall silent, mine some blocks, and report the last one after ten more block intervals. */
+  mineApart(node: number, count: number): void {
+    const seen = this.now() + (count + 10) * spacing
+    this.moves.push([this.now(), node, -1])
+    for (let i = 0, prev = this.tip; i < count; i++) {
+      const { height } = this
+      const hash = id('a', height)
+      this.blocks.push({ hash, prev, height, time: Math.floor(this.now() / 1000), seen })
+      this.heights.set(hash, height)
+      prev = hash
+      this.height++
+    }
+    this.height += 10
+    this.moves.push([seen, node, this.blocks.length - 1])
+  }
 }
 
 const methodsOf = (w: World): Record<string, (...params: never[]) => unknown> => ({
@@ -119,7 +135,7 @@ const methodsOf = (w: World): Record<string, (...params: never[]) => unknown> =>
     })),
 })
 
-const moneyMethodsOf = (w: World): ReturnType<typeof methodsOf> => ({
+const detailMethodsOf = (w: World): ReturnType<typeof methodsOf> => ({
   getwalletbalances: () => ({
     tip: w.tip,
     height: w.height,
@@ -127,6 +143,7 @@ const moneyMethodsOf = (w: World): ReturnType<typeof methodsOf> => ({
       { name: 'node1', balance: { confirmed: 50 * w.height, immature: 0, unconfirmed: 0, total: 50 * w.height } },
     ],
   }),
+  getconvergence: () => ({ self: { peer: 'node0' }, peers: [] }),
   getlosses: () => ({ text: '', losers: [], payments: [] }),
 })
 
@@ -134,7 +151,7 @@ const moneyMethodsOf = (w: World): ReturnType<typeof methodsOf> => ({
 export async function startFakeNode({ nodes = 3, blocks = 1, payments = 2 }) {
   const w = new World(nodes, Date.now() - blocks * spacing, payments)
   while (w.height < blocks) w.grow()
-  const methods = { ...methodsOf(w), ...moneyMethodsOf(w) }
+  const methods = { ...methodsOf(w), ...detailMethodsOf(w) }
   let events: ServerResponse | undefined
   const server = createServer(async (request, response) => {
     if (request.url!.startsWith('/events')) {

@@ -103,6 +103,8 @@ test('the space-time diagram draws nodes, blocks, payments and the partition', a
 test('the report links to pages for payments and blocks', async () => {
   await row('EARLY').locator('a.what').click()
   await page.getByRole('heading', { name: /^Payment/ }).waitFor()
+  await page.locator('.flow span.id').first().waitFor()
+  assert.equal(await page.locator('a[href^="#/address/"]').count(), 0, 'a report has no pages of addresses')
   await page.locator('.facts-list a[href^="#/block/"]').first().click()
   await page.getByRole('heading', { name: /^Block \d+$/ }).waitFor()
   await page.getByText(/found by (ann|ben|cat|dan)/).waitFor()

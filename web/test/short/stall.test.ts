@@ -10,7 +10,10 @@ import {
   phone,
   screenshot,
 } from '../helpers/browser'
-import { startFakeNode } from '../helpers/fakeNode'
+import { spacing, startFakeNode } from '../helpers/fakeNode'
+import { listedDepths } from '../helpers/homePage'
+import { until } from '../helpers/realNode'
+import { compare, visit } from '../helpers/routes'
 
 const browser = await launchForTests()
 
@@ -102,5 +105,20 @@ test('a page does not deny payments while they are loading', async (t) => {
   assert.equal(await page.getByText('No payments yet').count(), 0)
   release()
   await page.getByText('confirmed', { exact: true }).first().waitFor()
+  assertNoErrors(page)
+})
+
+test('in the past, a payment’s page counts the blocks that a silent peer has reported later, as the list does', async (t) => {
+  const node = await startFakeNode({ nodes: 2, blocks: 4, payments: 10 })
+  t.after(node.close)
+  const [{ txid }] = node.world.txs
+  const at = new Date(node.world.now() + 5 * spacing).toISOString()
+  node.world.mineApart(1, 2)
+  const page = await open(browser)
+  await page.goto(`${node.url}#/?at=${at}`)
+  await until(async () => compare('listed', await listedDepths(page, txid), { node1: 3, node2: 5 }).join())
+  await visit(page, `payment/${txid}?at=${at}`)
+  await page.getByText('; silent').waitFor()
+  assert.deepEqual(await page.locator('.depths .depth').allTextContents(), ['3', '5'])
   assertNoErrors(page)
 })

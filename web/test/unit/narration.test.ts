@@ -13,3 +13,14 @@ test('a node’s heading names conflicting final blocks, even while the node cat
   store.timeline.finalityAt = () => halted as Finality
   assert.equal(narrate(store).text, 'Two conflicting blocks are final.')
 })
+
+test('a node’s heading gives no hash rate for a paused miner', () => {
+  const store = storeOfStory({ branches: ['g a1'], nodes: ['ann a1', 'ben a1'] })
+  const detail = (mining: Status['mining']) => {
+    store.timeline.status = { mining } as Status
+    return narrate(store).detail
+  }
+  assert.equal(detail({ on: false, hashrate: 0 }), 'This node does not mine.')
+  assert.match(detail({ on: true, hashrate: 5000 }), /^This node mines at 5/)
+  assert.equal(detail({ on: true, hashrate: 0, why: 'no peer is connected' }), 'This node’s miner is paused.')
+})
