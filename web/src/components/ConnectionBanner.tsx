@@ -49,5 +49,5 @@ function describeNodeOutage({ timeline }: Store): ComponentChildren {
         Opened in any window, it brings this page back too.
       </>
     )
-  return 'The node does not answer. It is asked again all the time; until then this is what was last known.'
+  return 'The node does not answer. The page keeps asking, and shows what was last known.'
 }

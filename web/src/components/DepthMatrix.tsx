@@ -172,10 +172,16 @@ interface RowProps {
   width: number
 }
 
-/** Returns the text of the column "risk", which also has the verdicts that hold for good. */
-function riskText(store: Store, id: string): string {
-  const { outcome } = paymentVerdict(store, id)
-  return outcome === 'final' || outcome === 'ruled out' ? outcome : describeRisk(store, id)
+/** The cell of the column "risk", which also has the verdicts that hold for good. A phone shows its label. */
+function RiskCell({ store, id }: { store: Store; id: string }) {
+  const { outcome, alone } = paymentVerdict(store, id)
+  const isDecided = outcome === 'final' || outcome === 'ruled out'
+  return (
+    <td class="sum risk" data-label={isDecided ? 'verdict' : 'risk'}>
+      {isDecided ? outcome : describeRisk(store, id)}
+      {alone && <small>1 node only</small>}
+    </td>
+  )
 }
 
 function Row({ store, payment, peers, width }: RowProps) {
@@ -205,10 +211,7 @@ function Row({ store, payment, peers, width }: RowProps) {
         )
       })}
       <td class="sum">{formatDepth(all)}</td>
-      <td class="sum risk">
-        {riskText(store, payment.id)}
-        {paymentVerdict(store, payment.id).alone && <small>1 node only</small>}
-      </td>
+      <RiskCell store={store} id={payment.id} />
     </tr>
   )
 }
