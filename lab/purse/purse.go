@@ -110,14 +110,11 @@ func (ps *Purses) Reserve() {
 	}
 }
 
-// Coins returns a new list of the coins about which Update needs to know. Some of them may not exist.
-func (ps *Purses) Coins(node int) []chain.Coin {
-	return slices.Concat(ps.coins[node], ps.change[node], ps.rivals[node])
-}
-
-// Update adapts a purse to the node that gets the next payment, given the purse's unspent coins there. It removes spent
+// Update adapts a node's purse to a real node, given all unspent coins of the purse's address there. It removes spent
 // genesis coins, and adds the change of double spends that have won. Change that the node lacks goes last: its payment
 // has lost, or is on the other side of a cut. If the purse is empty, Update fills it with the change of earlier runs.
+//
+// The simulator does not call Update, because recorded runs depend on which coins their payments spend.
 func (ps *Purses) Update(node int, unspent []chain.Coin) {
 	ps.coins[node], _ = partition(ps.coins[node], unspent)
 	change, lacking := partition(ps.change[node], unspent)

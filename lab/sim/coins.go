@@ -95,11 +95,3 @@ func (c coinLives) dropCoinReferences(b *block, created []chain.Coin) {
 		c[created[i].OutPoint] = life
 	}
 }
-
-// lacksCoin reports whether a coin is missing or spent on a running host, taking its mempool into account.
-func (h *host) lacksCoin(c chain.Coin) bool {
-	pool := h.node.Mempool()
-	_, isSpent := pool.Spender(c.OutPoint)
-	_, isUnconfirmed := pool.Coin(c.OutPoint)
-	return isSpent || (!isUnconfirmed && h.disk.world.unspentCoinOnBranch(h.disk.tip, c.OutPoint) == nil)
-}

@@ -29,22 +29,6 @@ func TestPaymentLoadContinuesAfterRefusals(t *testing.T) {
 	}
 }
 
-// The page always uses `purses`, so a node soon pays with its change. That of LOST does not exist after the heal.
-func TestPaymentsContinueAfterLostDoubleSpend(t *testing.T) {
-	r := playReport(t, `nodes ann ben cat
-power 0 1 1
-purses 6
-until 2m
-at 1s cut ann | ben cat
-at 2s ann pays ben 5 as LOST
-at 2s ann pays cat 5 with the coin of LOST via cat
-at 20s heal
-every 1s from 41s until 60s ann pays ben 1`)
-	if want := (judge.Payments{Planned: 22, Confirmed: 21, Unconfirmed: 1}); r.Payments != want {
-		t.Errorf("payments: %v, want %v", r.Payments, want)
-	}
-}
-
 func TestReportNamesEventsThatDidNothing(t *testing.T) {
 	for events, want := range map[string]string{
 		"at 5s stop ann\nevery 1s from 6s until 8s ann pays ben 1": "ann pays ben 1 (line 4) did nothing 3 times, " +
