@@ -14,56 +14,59 @@ type winCause int
 const (
 	wonByWork    winCause = iota
 	wonByVote             // the branch had no more blocks, but one of them was final
-	unknownCause          // there are validators, but the screen has heard of their votes only later
+	unknownCause          // the branch has a final block, but the screen cannot tell whether it had one then
 )
 
 // finalityDelay is how much later than a reorganisation the screen may hear of the final block.
 const finalityDelay = time.Second
 
-// finalityChange records that the highest final block of all nodes has changed.
+// finalityChange records that the highest final block of all nodes has changed between two polls.
 type finalityChange struct {
-	at     time.Time
-	height uint64
-	tip    *block // contains the final block
+	after, at time.Time // after is zero for the first change
+	height    uint64
+	tip       *block // contains the final block
 }
 
-// finalityLog contains the changes of the last reorgLifetime, oldest first, preceded by the one that was in force then.
-// Nodes report only their present state. The log is empty on a network without validators.
-type finalityLog []finalityChange
+// finalityLog remembers when blocks have become final, because nodes report only their present state.
+type finalityLog struct {
+	changes []finalityChange // those of the last reorgLifetime, oldest first, preceded by the one that was in force then
+	polled  time.Time        // when a node last reported a final block
+}
 
 // record adds the highest final block of a scene, if it has changed.
 func (l *finalityLog) record(s *scene) {
-	var highest finalityChange
+	highest := finalityChange{after: l.polled, at: s.At}
 	for _, n := range s.Nodes {
 		if n.IsFinal(highest.height) && n.Tip != nil {
-			highest = finalityChange{s.At, *n.FinalHeight, n.Tip}
+			highest.height = *n.FinalHeight
+			highest.tip = n.Tip
 		}
 	}
-	log := *l
-	if highest.tip != nil && (len(log) == 0 || log[len(log)-1].height != highest.height) {
-		log = append(log, highest)
+	if highest.tip == nil {
+		return
 	}
-	for len(log) > 1 && s.At.Sub(log[1].at) > reorgLifetime {
-		log = log[1:]
+	l.polled = s.At
+	if len(l.changes) == 0 || l.changes[len(l.changes)-1].height != highest.height {
+		l.changes = append(l.changes, highest)
 	}
-	*l = log
+	for len(l.changes) > 1 && s.At.Sub(l.changes[1].at) > reorgLifetime {
+		l.changes = l.changes[1:]
+	}
 }
 
-// causeOf judges by the final blocks at the time of the reorganisation, because any winner becomes final soon after.
-func (l finalityLog) causeOf(r *reorg, t *timeline) winCause {
-	if r.Applied > r.Undone || len(l) == 0 {
-		return wonByWork
-	}
-	deadline := r.At.Add(finalityDelay)
-	isOnWinner := func(c finalityChange) bool {
+// causeOf judges by when the winner first had a final block, because any winner becomes final soon after.
+func (l *finalityLog) causeOf(r *reorg, t *timeline) winCause {
+	first := slices.IndexFunc(l.changes, func(c finalityChange) bool {
 		shared := t.forkPoint(c.tip, r.To)
-		return !c.at.After(deadline) && shared != nil && min(c.height, shared.Height) > r.Root.Height
-	}
+		return shared != nil && min(c.height, shared.Height) > r.Root.Height
+	})
 	switch {
-	case l[0].at.After(deadline):
-		return unknownCause
-	case slices.ContainsFunc(l, isOnWinner):
+	case r.Applied > r.Undone, first < 0:
+		return wonByWork
+	case !l.changes[first].at.After(r.At.Add(finalityDelay)):
 		return wonByVote
+	case l.changes[first].after.Before(r.At):
+		return unknownCause
 	}
 	return wonByWork
 }

@@ -2,16 +2,21 @@
 // each change that it sees.
 import type { Finality } from '../sources/rpcTypes'
 
-export type FinalityLog = { at: number; status: Finality }[] // oldest first
+/** The changes, oldest first. Each has happened between `after` and `at`. */
+export type FinalityLog = { after: number; at: number; status: Finality }[]
 
 const maxEntries = 2000
 
 const shown = (s: Finality): string =>
   [s.final.hash, s.votes?.voters, s.stall, s.rival?.hash, s.convicted?.length].join(' ')
 
-/** Appends a node's state to its log, unless it is older than the last entry or would look the same. */
-export function logFinality(log: FinalityLog, at: number, status: Finality): void {
+/**
+ * Appends a node's state to its log, unless it is older than the last entry or would look the same. `polled` is the time
+ * of the previous poll, if the exact time of the change is unknown.
+ */
+export function logFinality(log: FinalityLog, at: number, status: Finality, polled = at): void {
   const last = log.at(-1)
   if (last && (at < last.at || shown(last.status) === shown(status))) return
-  if (log.push({ at, status }) > maxEntries) log.splice(0, maxEntries / 4)
+  const after = last ? polled : -Infinity
+  if (log.push({ after, at, status }) > maxEntries) log.splice(0, maxEntries / 4)
 }

@@ -1,5 +1,6 @@
 // Derives reorganisations from the nodes' tip changes.
 import type { RpcLosses } from '../sources/goTypes'
+import type { Finality } from '../sources/rpcTypes'
 import { ancestor, contains, forkPoint } from './ancestry'
 import type { LossQuestion, LossRequest } from './money'
 import { userPayments } from './payments'
@@ -185,18 +186,22 @@ export const heightsOf = (r: Reorg): number[] => [rootHeight(r), rootHeight(r) +
 const finalityDelay = 1000 // how much later than a reorganisation the page may hear of the final block, in ms
 
 /**
- * Reports whether a branch with no more blocks won because one of them was final by then. Returns undefined if there are
- * validators, but the page has heard of their votes only later. The terminal has the same rule; both must pass
- * cmd/internal/tui/testdata/winners.json.
+ * Reports whether a branch with no more blocks won because one of them was final by then. Returns undefined if one is
+ * final, but the page cannot tell since when, because it was hidden or not yet open. The terminal has the same rule; both
+ * must pass cmd/internal/tui/testdata/winners.json.
  */
-export function wonByVote(store: Store, { at, from, to, applied, undone }: Reorg): boolean | undefined {
-  const { timeline } = store
-  const nodes = timeline.nodes().filter((p) => p.finality.length > 0)
-  if (applied > undone || nodes.length === 0) return false
-  const states = nodes.flatMap((p) => timeline.finalityAt(p, at + finalityDelay) ?? [])
-  if (states.length === 0) return undefined
-  const finals = states.flatMap(({ final }) => timeline.byID.get(final.hash) ?? [])
-  return finals.some((final) => (forkPoint(final, to)?.height ?? 0) > from.height - undone)
+export function wonByVote({ timeline }: Store, { at, from, to, applied, undone }: Reorg): boolean | undefined {
+  if (applied > undone) return false
+  const root = from.height - undone
+  const isOnWinner = ({ final }: Finality) => {
+    const block = final.height > root ? timeline.byID.get(final.hash) : undefined
+    return !!block && (forkPoint(block, to)?.height ?? 0) > root
+  }
+  const changes = timeline.nodes().flatMap((p) => p.finality.find(({ status }) => isOnWinner(status)) ?? [])
+  const first = changes.sort((a, b) => a.at - b.at).at(0)
+  if (!first) return false
+  if (first.at <= at + finalityDelay) return true
+  return first.after < at ? undefined : false
 }
 
 /** Returns the payments of the abandoned blocks that are conflicted now. */

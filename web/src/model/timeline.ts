@@ -172,8 +172,9 @@ export class Timeline {
     update.nodes.forEach((n, i) => this.addStatedTip(index[i], n, update.now))
     this.verdicts.observe(update, this.status)
     const own = this.status?.finality
+    const polled = this.source.real && this.lastResponse + this.ahead
     for (const [at, node, status] of update.finality ?? (own ? [[update.now, 0, own] as const] : []))
-      logFinality(index[node].finality, at, status)
+      logFinality(index[node].finality, at, status, polled)
     this.addPayments(update)
     for (const [address, name] of Object.entries({ ...update.labels, ...this.source.network?.labels }))
       this.labels.set(address, name)

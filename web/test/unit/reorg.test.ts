@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict'
 import { readFile } from 'node:fs/promises'
 import { test } from 'node:test'
+import { logFinality } from '../../src/model/finalityLog'
 import { narrate } from '../../src/text/narration'
 import { storeOfStory, storyStart } from '../helpers/story'
 
@@ -24,10 +25,12 @@ test('wonByVote gives the causes of the terminal', async () => {
   for (const { about, finals, cause } of cases) {
     const nodes = ['ann a2', `ben ${'b2 '.repeat(10)}${'a2 '.repeat(10)}`.trim()]
     const store = storeOfStory({ lab: true, branches: ['g a1 a2', 'g b1 b2'], nodes })
+    let polled = 0
     for (const { at, node, block } of finals) {
       const final = { hash: block, height: store.timeline.byID.get(block)!.height, voters: [] }
       const peer = store.timeline.peers.find((p) => p.name === node)!
-      peer.finality.push({ at: switchAt + at, status: { validators: ['ann'], final } })
+      logFinality(peer.finality, switchAt + at, { validators: ['ann'], final }, polled)
+      polled = switchAt + at
     }
     assert.equal(narrate(store, store.source.network).text, texts[cause], about)
   }
