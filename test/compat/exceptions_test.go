@@ -23,9 +23,7 @@ type exception struct {
 const inMemory = "memory"
 
 // exceptions lists all allowed differences. Those from a release are deleted when the next one is recorded.
-var exceptions = []exception{
-	{"0.24.0", `verdict\.note: .*its rival .* was promised, it is .*the block that excludes it `, "speaks of no rival"},
-}
+var exceptions = []exception{}
 
 func isAllowed(from, difference string) bool {
 	return slices.ContainsFunc(exceptions, func(e exception) bool {
