@@ -51,6 +51,8 @@ type Conditions struct {
 	Outvoted bool   `json:"outvoted,omitempty"`  // whether the validators have chosen a block that is not on its chain
 	Unfinal  uint64 `json:"unfinal,omitempty"`   // on a network with validators, the number of its blocks that are not final
 
+	Downloading bool `json:"downloading,omitempty"` // whether the sync is in the phase "blocks", and so needs a peer that has them
+
 	Stored *Invalid `json:"stored_invalid,omitempty"` // block of its own chain that breaks its rules, which have changed
 	Future *Future  `json:"future,omitempty"`         // only if the best block is too far in the future to be extended
 

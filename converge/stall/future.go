@@ -14,14 +14,11 @@ type Future struct {
 	Validators bool  `json:"validators,omitempty"` // whether the network has validators, so that the chain cannot be reset
 }
 
-const (
-	inFuture     = "in the future" // a part of every sentence about such blocks; see Cause.Same
-	correctClock = "if this node's clock is behind, correct it; otherwise wait"
-)
+const correctClock = "if this node's clock is behind, correct it; otherwise wait"
 
 // String returns the sentence of the cause, which is also the node's warning.
 func (f *Future) String() string {
-	text := fmt.Sprintf("the best block is %s, so no block can follow it for %s: %s", inFuture, duration(f.Wait), correctClock)
+	text := fmt.Sprintf("the best block is in the future, so no block can follow it for %s: %s", duration(f.Wait), correctClock)
 	switch {
 	case f.Genesis: // a reset would keep that block
 		return text + ", or create a new network, because even the genesis block is in the future"
@@ -41,9 +38,9 @@ func (f Facts) inBestBlock(symptom *Cause) *Cause {
 	case f.Future == nil:
 		return nil
 	case symptom != nil && symptom.Code == MinerPaused:
-		return newCause(MinerPaused, "%s", f.Future)
+		return newCause(MinerPaused, "%s", f.Future).as(FutureTip)
 	}
-	return newCause(Clock, "%s", f.Future)
+	return newCause(Clock, "%s", f.Future).as(FutureTip)
 }
 
 // futureBranch returns the cause if this node does not accept the heavier branch of some peers yet. Neither a restart
@@ -54,6 +51,6 @@ func (f Facts) futureBranch(apart group) *Cause {
 		return nil
 	}
 	latest := slices.MaxFunc(g, func(a, b Peer) int { return cmp.Compare(f.Trouble[a.ID].Future, f.Trouble[b.ID].Future) })
-	return newCause(PeerClock, "the best block of %s is %s, so this node cannot accept it for %s: %s",
-		g, inFuture, duration(f.Trouble[latest.ID].Future), correctClock)
+	return newCause(PeerClock, "the best block of %s is in the future, so this node cannot accept it for %s: %s",
+		g, duration(f.Trouble[latest.ID].Future), correctClock).as(FutureBranch)
 }

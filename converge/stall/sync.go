@@ -3,37 +3,25 @@ package stall
 import (
 	"cmp"
 	"slices"
-	"strings"
 )
-
-// Commands also get these two texts from nodes of other versions, so they must not change.
-const (
-	// Downloading begins Conditions.Sync while blocks are missing. A switch of branches needs no peer.
-	Downloading = "catching up: "
-
-	noSource = "no connected peer has those blocks"
-)
-
-// LacksSource reports whether a cause is a sync without a known source. It has the same code as one with a source.
-func LacksSource(c *Cause) bool { return c.Code == CatchingUp && strings.Contains(c.Text, noSource) }
 
 // inSync returns the cause during a long sync. It offers no dismissal, because the headers hold the verdict up.
 func (f Facts) inSync() *Cause {
-	if !strings.HasPrefix(f.Sync, Downloading) || f.mayHaveSource() {
+	if !f.Downloading || f.mayHaveSource() {
 		return newCause(CatchingUp, "this node is %s; wait until it has finished", f.Sync)
 	}
-	lack := "this node is " + f.Sync + ", but " + noSource
+	lack := "this node is " + f.Sync + ", but no connected peer has those blocks"
 	away := group(f.Peers).where(f.mayHaveBlocks)
 	if c := cmp.Or(f.ownBan(away), f.curableAbsence(CatchingUp, away)); c != nil {
 		c.Code = CatchingUp
 		c.Text = lack + "; " + c.Text
-		return c
+		return c.as(NoSource)
 	}
 	cure := "connect a node that has them"
 	if f.hasConnection() { // a peer's last claim may be older than the headers
 		cure = "wait, or " + cure
 	}
-	return newCause(CatchingUp, "%s: %s; the last resort is to restart this node, after which confirmed payments may be undone", lack, cure)
+	return newCause(CatchingUp, "%s: %s; "+lastResort, lack, cure, "to restart this node").as(NoSource)
 }
 
 // mayHaveSource reports whether the missing blocks can still arrive.

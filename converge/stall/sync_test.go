@@ -2,7 +2,11 @@ package stall
 
 import "testing"
 
-func downloading(w *world) { w.Sync, w.SyncTime = Downloading+"block 100 of 900", longSync }
+func downloading(w *world) {
+	w.Sync, w.SyncTime, w.Downloading = "at block 100 of 900", longSync, true
+}
+
+const noSource = "no connected peer has those blocks"
 
 func leads(w *world) { w.peer("ben").Height = 900 }
 
@@ -21,7 +25,7 @@ func TestOfSaysWhetherSyncHasSource(t *testing.T) {
 		{"a higher, lighter peer", []change{downloading, leads, hasWorkOf(5)}, CatchingUp, restart, ""},
 		{"a dismissed peer", []change{downloading, func(w *world) { w.Ignored = 1 }}, CatchingUp, wait, ""},
 		{"the validators' lighter branch", []change{downloading, outvoted}, CatchingUp, wait, ""},
-		{"a switch", []change{downloading, alone, func(w *world) { w.Sync = "switching" }}, CatchingUp, wait, ""},
+		{"a switch", []change{downloading, alone, func(w *world) { w.Downloading = false }}, CatchingUp, wait, ""},
 		{"no peer", []change{downloading, outvoted, alone}, CatchingUp, restart, ""},
 		{"the source was reset", []change{downloading}, CatchingUp, restart, ""},
 		{"the source has vanished", []change{downloading, gone, leads}, CatchingUp, restart, ""},
@@ -45,5 +49,16 @@ func TestOfAdvisesWaitingForSyncOnlyBesideConnectedPeer(t *testing.T) {
 func TestSameNoticesLossOfSource(t *testing.T) {
 	if causeAfter([]change{downloading, leads}).Same(causeAfter([]change{downloading})) {
 		t.Error("a sync with a source is the same as one without")
+	}
+}
+
+func TestSameIgnoresWording(t *testing.T) {
+	for _, changes := range [][]change{{downloading}, {inAnHour}, {leadsInFuture("ben", 3600)}} {
+		cause := causeAfter(changes)
+		reworded := *cause
+		reworded.Text = "other words"
+		if cause.Variant == "" || !cause.Same(&reworded) {
+			t.Errorf("only its text identifies %+v", cause)
+		}
 	}
 }

@@ -254,8 +254,9 @@ func TestScreenShowsWholeCauseOfUsersPaymentOnly(t *testing.T) {
 func TestScreenRepeatsSyncOnlyIfItLacksSource(t *testing.T) {
 	s := story(t, false, 3, calm).screen(80, 24)
 	s.now.Status.Sync = &rpc.Sync{Phase: "blocks", Height: 10, Target: 900}
+	syncing := stall.Conditions{Sync: s.now.Status.Sync.String(), SyncTime: 60, Downloading: true}
 	for otherPeers, want := range []bool{true, false} {
-		s.now.Stall = stall.Of(stall.Facts{Ignored: otherPeers, Conditions: stall.Conditions{Sync: s.now.Status.Sync.String(), SyncTime: 60}})
+		s.now.Stall = stall.Of(stall.Facts{Ignored: otherPeers, Conditions: syncing})
 		if note := s.mainNote(); (note != "") != want {
 			t.Errorf("the note for %q is %q", s.now.Stall.Text, note)
 		}

@@ -1183,6 +1183,7 @@ export interface SimWaiting {
 
 export interface StallCause {
   code: string
+  variant?: string
   text: string
   commands: string[]
   peers?: string[]
@@ -1199,6 +1200,7 @@ export interface StallConditions {
   sync_time?: number
   outvoted?: boolean
   unfinal?: number
+  downloading?: boolean
   stored_invalid?: StallInvalid
   future?: StallFuture
   on_demand?: boolean
