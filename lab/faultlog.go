@@ -3,13 +3,16 @@ package lab
 import (
 	"slices"
 	"time"
+
+	"cairn/lab/scenario"
 )
 
 // Change records an event that changed the lab's faults, and all faults that were active after it.
 type Change struct {
-	At     int64  `json:"at"`   // time of the event in Unix milliseconds, different for each change
-	Text   string `json:"text"` // the event, in the syntax of scenario files
-	Faults State  `json:"faults"`
+	At     int64           `json:"at"`   // time of the event in Unix milliseconds, different for each change
+	Text   string          `json:"text"` // the event, in the syntax of scenario files
+	Effect scenario.Effect `json:"effect"`
+	Faults State           `json:"faults"`
 }
 
 // maxPast is the maximum number of changes to keep in memory. A single change can be large: after a cut of 64 nodes
@@ -18,12 +21,12 @@ const maxPast = 200
 
 // recordEventWithFaults appends an event to past, together with all faults that are active now. The caller must hold
 // mu.
-func (r *Running) recordEventWithFaults(event string) {
+func (r *Running) recordEventWithFaults(e *scenario.Event) {
 	at := time.Now().UnixMilli()
 	if n := len(r.past); n > 0 {
 		at = max(at, r.past[n-1].At+1)
 	}
-	r.past = append(r.past, Change{At: at, Text: event, Faults: r.stateLocked()})
+	r.past = append(r.past, Change{At: at, Text: e.Text, Effect: e.Effect(r.Names()), Faults: r.stateLocked()})
 	if len(r.past) > maxPast {
 		r.past = slices.Delete(r.past, 0, maxPast/4)
 	}

@@ -27,7 +27,7 @@ func TestWebPageReceivesEachFaultChangeOnce(t *testing.T) {
 	if len(n.Past) != 2 || n.Past[0].Text != "cut node1" || len(n.Past[0].Faults.Links) != 2 || len(n.Past[1].Faults.Links) != 0 {
 		t.Fatalf("changes: %+v", n.Past)
 	}
-	if later := network(n.Past[0].At); len(later.Past) != 1 || later.Past[0].Text != "heal" {
+	if later := network(n.Past[0].At); len(later.Past) != 1 || later.Past[0].Effect.Action != "heal" {
 		t.Errorf("changes after the cut: %+v", later.Past)
 	}
 	if len(n.Labels) != 2 || n.Nodes[1].Power != r.Nodes[1].Power {

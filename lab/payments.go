@@ -5,8 +5,6 @@ import (
 	"fmt"
 	"io"
 	"slices"
-	"strconv"
-	"strings"
 
 	"cairn/chain"
 	"cairn/daemon/history"
@@ -24,10 +22,7 @@ func (r *Running) namedPayments() []*scenario.Payment {
 // lastPaymentNumber returns the highest number in the name of a payment such as P1, or 0 if there is none.
 func (r *Running) lastPaymentNumber() (last int) {
 	for _, p := range r.namedPayments() {
-		digits, found := strings.CutPrefix(p.Name, "P")
-		if n, err := strconv.ParseInt(digits, 10, 32); found && err == nil {
-			last = max(last, int(n))
-		}
+		last = max(last, p.Number())
 	}
 	return last
 }

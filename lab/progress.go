@@ -5,7 +5,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -55,19 +54,10 @@ type liveScenario struct {
 
 func newLiveScenario(l *Lab, s *scenario.Scenario, zero time.Time) *liveScenario {
 	d := &liveScenario{lab: l, plan: s, zero: zero, next: zero.Add(judgeInterval)}
-	for i := range s.Claims {
-		d.claims = append(d.claims, newExpectation(s.Claims[i].Text, judge.Open, ""))
+	for _, c := range s.Claims {
+		d.claims = append(d.claims, Expectation{Text: c.Condition, When: c.When, Verdict: judge.Open})
 	}
 	return d
-}
-
-// newExpectation creates an Expectation from the text of an `expect` statement, such as "at the end: all agree".
-func newExpectation(text string, v judge.Verdict, detail string) Expectation {
-	when, what, timed := strings.Cut(text, ": ")
-	if !timed {
-		when, what = "", text
-	}
-	return Expectation{Text: what, When: when, Verdict: v, Detail: detail}
 }
 
 // currentProgress returns the current state of the scenario. If the verdicts of the claims are outdated, it starts a
@@ -104,8 +94,8 @@ func (s *liveScenario) updateVerdicts(now time.Time) {
 	}
 	s.claims = s.claims[:0:0]
 	for _, c := range r.Checks {
-		if text, found := strings.CutPrefix(c.Name, "expect "); found {
-			s.claims = append(s.claims, newExpectation(text, c.Verdict, c.Detail))
+		if c.Kind == judge.OfClaim {
+			s.claims = append(s.claims, Expectation{Text: c.Condition, When: c.When, Verdict: c.Verdict, Detail: c.Detail})
 		}
 	}
 }

@@ -20,7 +20,9 @@ func (j *Judge) checkClaim(c *scenario.Expectation) Check {
 	if worst.verdict == "" {
 		worst.keepIfWorse(Unknown, "the run ended before that time")
 	}
-	return newCheck("expect "+c.Text, c.Line, worst.verdict, "%s", worst.detail)
+	check := newCheck(OfClaim, c.Text, c.Line, worst.verdict, "%s", worst.detail)
+	check.When, check.Condition = c.When, c.Condition
+	return check
 }
 
 // claimPeriods returns the periods to which a claim applies. While the run is in progress, these include periods of

@@ -44,7 +44,6 @@ func (j *Judge) checkFaultsHadEffect() []Check {
 // checkFaultHadEffect checks that the lab executed a planned event, and that the event had an effect according to the
 // function proof. The map left contains the executed events that have not been matched with a planned event yet.
 func (j *Judge) checkFaultHadEffect(planned *scenario.Event, proof func(*event) (bool, string), left map[string][]*event) Check {
-	name := "fault: " + planned.Text
 	for list := left[planned.Text]; len(list) > 0; list = list[1:] {
 		if list[0].time < j.unixMS(planned.At) {
 			continue
@@ -52,17 +51,17 @@ func (j *Judge) checkFaultHadEffect(planned *scenario.Event, proof func(*event) 
 		left[planned.Text] = list[1:] // so that no other planned event is matched with it
 		ok, detail := proof(list[0])
 		if j.unfinished() && j.effectUndecided(list[0], ok) {
-			return newCheck(name, planned.Line, Open, "%s", detail)
+			return newCheck(OfFault, planned.Text, planned.Line, Open, "%s", detail)
 		}
 		if ok {
-			return newCheck(name, planned.Line, Pass, "%s", detail)
+			return newCheck(OfFault, planned.Text, planned.Line, Pass, "%s", detail)
 		}
-		return newCheck(name, planned.Line, Unknown, "the fault had no effect: %s", detail)
+		return newCheck(OfFault, planned.Text, planned.Line, Unknown, "the fault had no effect: %s", detail)
 	}
 	if slices.Contains(j.upcoming, planned) {
-		return newCheck(name, planned.Line, Open, "planned for %v", planned.At)
+		return newCheck(OfFault, planned.Text, planned.Line, Open, "planned for %v", planned.At)
 	}
-	return newCheck(name, planned.Line, Unknown, "the fault had no effect: the run has no such event at %v", planned.At)
+	return newCheck(OfFault, planned.Text, planned.Line, Unknown, "the fault had no effect: the run has no such event at %v", planned.At)
 }
 
 // effectTestFor returns the function that checks whether a planned event had an effect, or nil if the event needs no

@@ -13,7 +13,7 @@ import (
 	"cairn/lab/scenario"
 )
 
-const ruleFinal = "rule: final blocks stay, and only traitors are convicted"
+const ruleFinal = "final blocks stay, and only traitors are convicted"
 
 // Numbers of epochs within which a block that is deep enough must become final.
 const (
@@ -118,23 +118,23 @@ func (j *Judge) checkFinalitySafety() Check {
 	for _, n := range j.honestNodes(nil) {
 		finals += len(n.finals)
 		if text := j.describeUndoneFinalBlock(n, always); text != "" {
-			return newCheck(ruleFinal, 0, Fail, "%s", text)
+			return newRuleCheck(ruleFinal, Fail, "%s", text)
 		}
 		r := n.firstRecord(func(r *history.Record) bool { return r.Kind == history.Convicted && !slices.Contains(traitors, r.Who) })
 		if r.Record != nil && j.wallets != nil {
-			return newCheck(ruleFinal, 0, Fail, "%s convicted %s, which was honest: it %s", n.name, r.Who, r.Why)
+			return newRuleCheck(ruleFinal, Fail, "%s convicted %s, which was honest: it %s", n.name, r.Who, r.Why)
 		}
 	}
 	_, conflict := j.firstFinalityConflict()
 	switch {
 	case conflict == "":
-		return newCheck(ruleFinal, 0, Pass, "%d checked", finals)
+		return newRuleCheck(ruleFinal, Pass, "%d checked", finals)
 	case j.wallets == nil:
-		return newCheck(ruleFinal, 0, Unknown, "%s. Without the lab's history, the number of traitors is unknown", conflict)
+		return newRuleCheck(ruleFinal, Unknown, "%s. Without the lab's history, the number of traitors is unknown", conflict)
 	case j.whyNoConflictPossible() != "":
-		return newCheck(ruleFinal, 0, Fail, "%s, although %s", conflict, j.whyNoConflictPossible())
+		return newRuleCheck(ruleFinal, Fail, "%s, although %s", conflict, j.whyNoConflictPossible())
 	}
-	return newCheck(ruleFinal, 0, Pass, "no node undid its own final blocks, "+
+	return newRuleCheck(ruleFinal, Pass, "no node undid its own final blocks, "+
 		"but more than a third of the validators were traitors (%s): %s", strings.Join(traitors, " "), conflict)
 }
 

@@ -88,7 +88,7 @@ func (j *Judge) Report() (*Report, error) {
 		r.Verdict = Open
 	}
 	for _, c := range j.checkRules(supply) {
-		r.addCheck(c, ruleMeanings[c.Name])
+		r.addCheck(c, ruleMeanings[c.Text])
 	}
 	if j.plan != nil {
 		for _, c := range j.checkFaultsHadEffect() {

@@ -24,7 +24,7 @@ func TestRunWithoutFaultsPasses(t *testing.T) {
 		t.Errorf("%s: %+v", r.Verdict, r.Checks)
 	}
 	w.want(checks["expect LETTER is confirmed"], Pass, "at ")
-	w.want(checks[ruleWhole], Pass, "36 blocks of 3 nodes")
+	w.want(checks["rule: "+ruleWhole], Pass, "36 blocks of 3 nodes")
 }
 
 const split = "until 60s\nat 10s cut ann ben | cat\nat 40s heal\nexpect during the cut: each side grows\n" +
@@ -219,7 +219,7 @@ func TestInvalidBlockIsDetected(t *testing.T) {
 	w.mine(6000, w.tip("ann"), w.names, tx) // the coin is spent already
 	w.run(7000, 3)
 	_, checks := w.judge(15_000)
-	w.want(checks[ruleValid], Fail, string(chain.MissingCoin))
+	w.want(checks["rule: "+ruleValid], Fail, string(chain.MissingCoin))
 }
 
 func TestNodeIgnoringHeavierChainIsDetected(t *testing.T) {
@@ -229,7 +229,7 @@ func TestNodeIgnoringHeavierChainIsDetected(t *testing.T) {
 	w.store("cat", 5000, best) // and does not follow it
 	w.write("cat", 20_000, history.Record{Kind: history.Heard, ID: &best})
 	_, checks := w.judge(20_000)
-	w.want(checks[ruleHeaviest], Fail, "cat stayed at height 3")
+	w.want(checks["rule: "+ruleHeaviest], Fail, "cat stayed at height 3")
 }
 
 // A node breaks no rule by leaving a best chain that its user invalidated, even after a restart.
@@ -291,7 +291,7 @@ func TestDataLossAcrossNodeRestartIsDetected(t *testing.T) {
 		})
 		w.run(10_000, 5)
 		_, checks := w.judge(20_000)
-		if got := checks[ruleAck]; got.Verdict != c.want || !strings.Contains(got.Detail, c.says) {
+		if got := checks["rule: "+ruleAck]; got.Verdict != c.want || !strings.Contains(got.Detail, c.says) {
 			t.Errorf("%s: %+v", name, got)
 		}
 	}
@@ -314,7 +314,7 @@ func TestPaymentMissingFromMempoolAfterReorgIsDetected(t *testing.T) {
 		}
 		w.run(7000, 10)
 		_, checks := w.judge(20_000)
-		if got := checks[ruleUndone]; got.Verdict != want {
+		if got := checks["rule: "+ruleUndone]; got.Verdict != want {
 			t.Errorf("returned %v: %+v", returned, got)
 		}
 	}
@@ -336,7 +336,7 @@ func TestPaymentThatNeedsAbandonedRewardIsRuledOut(t *testing.T) {
 	}
 	w.follow("cat", 4000, w.tip("ann"))
 	r, checks := w.judge(20_000)
-	w.want(checks[ruleUndone], Pass, "1 checked")
+	w.want(checks["rule: "+ruleUndone], Pass, "1 checked")
 	if got := r.Trace().Payments[0].Rewards; len(got) != 1 || !slices.Equal(got[0], []chain.Hash{rewarded}) {
 		t.Errorf("the payment needs the rewards of %v, want %v", got, rewarded)
 	}
@@ -379,7 +379,7 @@ func TestRunFailsIfNodesNeverAgreeOnTip(t *testing.T) {
 		other = w.mine(3000+i*2000, other, []string{"cat"})
 	}
 	_, checks := w.judge(90_000)
-	w.want(checks[ruleConverge], Fail, "never had the same tip")
+	w.want(checks["rule: "+ruleConverge], Fail, "never had the same tip")
 	w.want(checks["expect all agree"], Fail, "the last common block, at height 2, is older")
 }
 
@@ -416,7 +416,7 @@ func TestInterruptedRunLeavesUnreachedEventsUntested(t *testing.T) {
 	w.want(checks["expect all agree"], Unknown, "interrupted")
 	w.want(checks["expect within 15s of the heal: all agree"], Unknown, "interrupted")
 	w.want(checks["expect during the cut: each side grows"], Pass, "each side")
-	w.want(checks[ruleValid], Pass, "")
+	w.want(checks["rule: "+ruleValid], Pass, "")
 }
 
 // A real process starts some time after the lab's event. Until then, the other nodes agree without it.
@@ -432,6 +432,6 @@ func TestConvergenceRuleWaitsForStartingNode(t *testing.T) {
 		w.do(30_000, event)
 		w.write("cat", 30_300, history.Record{Kind: history.Start, Version: 1, Tip: new(w.p.GenesisID())})
 		_, checks := w.judge(60_000)
-		w.want(checks[ruleConverge], Unknown, "nodes may need 40s to agree")
+		w.want(checks["rule: "+ruleConverge], Unknown, "nodes may need 40s to agree")
 	}
 }

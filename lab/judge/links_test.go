@@ -29,7 +29,7 @@ func TestConvergenceRuleAppliesToNodesWithPath(t *testing.T) {
 				w.mine(3000+i*2000, w.tip("cat"), []string{"cat"})
 			}
 			_, checks := w.judge(90_000)
-			w.want(checks[ruleConverge], c.want, c.says)
+			w.want(checks["rule: "+ruleConverge], c.want, c.says)
 		})
 	}
 }

@@ -12,7 +12,7 @@ import (
 // While messages are lost, nodes rarely have the same tip, but the chain that they share must keep growing. The limit
 // is a number of blocks, not a time, so that luck in mining does not matter.
 const (
-	ruleLive     = "rule: the shared chain grows although messages are lost"
+	ruleLive     = "the shared chain grows although messages are lost"
 	stallBlocks  = 60  // maximum number of blocks that honest nodes may find while their shared chain does not grow
 	heaviestLoss = 60  // percentage of lost messages above which correct nodes exceed stallBlocks in some runs
 	backlogShare = 100 // one more block is allowed for each of this many blocks that a node lacks when a period begins
@@ -37,21 +37,21 @@ func (j *Judge) checkLiveness() (Check, bool) {
 	if worst.verdict == Pass {
 		worst.detail = fmt.Sprintf("at most %s found while it did not grow", english.PluralInWords(longest, "block was", "blocks were"))
 	}
-	return newCheck(ruleLive, 0, worst.verdict, "%s", worst.detail), worst.verdict != ""
+	return newRuleCheck(ruleLive, worst.verdict, "%s", worst.detail), worst.verdict != ""
 }
 
 // checkLivenessDuring checks one period, and also returns the number of blocks in its longest stall.
 func (j *Judge) checkLivenessDuring(c *conditions) (int64, Check) {
 	s := j.longestStall(c.span)
 	if s.blocks <= s.allowed {
-		return s.blocks, newCheck(ruleLive, 0, Pass, "the shared chain kept growing")
+		return s.blocks, newRuleCheck(ruleLive, Pass, "the shared chain kept growing")
 	}
 	what := fmt.Sprintf("honest nodes found %d blocks from %s to %s, but the last block that they share stayed at height %d",
 		s.blocks, j.formatTime(s.from), j.formatTime(s.to), s.shared.height)
 	if why := j.whyStallIsAllowed(c); why != "" {
-		return s.blocks, newCheck(ruleLive, 0, Unknown, "%s. Correct nodes may do that, because %s", what, why)
+		return s.blocks, newRuleCheck(ruleLive, Unknown, "%s. Correct nodes may do that, because %s", what, why)
 	}
-	return s.blocks, newCheck(ruleLive, 0, Fail, "%s", what)
+	return s.blocks, newRuleCheck(ruleLive, Fail, "%s", what)
 }
 
 // explainLagUnderLoss returns the verdict on the claim that all nodes agree, if messages are lost at the given time and

@@ -87,7 +87,7 @@ func (j *Judge) openUnlessDecided(c *scenario.Expectation, s span, v Verdict) Ve
 func (j *Judge) markUndecidedRulesOpen(rules []Check) []Check {
 	for i := range rules {
 		c := &rules[i]
-		if j.unfinished() && !j.interrupted && (c.Verdict != Fail || c.Name == ruleUndone || c.Name == ruleConverge) {
+		if j.unfinished() && !j.interrupted && (c.Verdict != Fail || c.Text == ruleUndone || c.Text == ruleConverge) {
 			c.Verdict = Open
 		}
 	}

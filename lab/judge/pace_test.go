@@ -35,8 +35,8 @@ func TestRestartOnLighterBranchIsAllowedOnlyAfterRandomTie(t *testing.T) {
 		w.do(7000, "kill cat")
 		w.do(9000, "start cat")
 		w.write("cat", 9100, history.Record{Kind: history.Start, Version: 1, Tip: &lighter, Height: 5})
-		if _, checks := w.judge(10_000); checks[ruleAck].Verdict != want {
-			t.Errorf("random ties %v: got %+v, want %s", random, checks[ruleAck], want)
+		if _, checks := w.judge(10_000); checks["rule: "+ruleAck].Verdict != want {
+			t.Errorf("random ties %v: got %+v, want %s", random, checks["rule: "+ruleAck], want)
 		}
 	}
 }

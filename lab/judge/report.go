@@ -27,11 +27,35 @@ func Worse(a, b Verdict) Verdict {
 
 // Check is the result of one check.
 type Check struct {
-	Name    string  `json:"name"`           // name of a rule, or "fault:" or "expect" followed by the text in the scenario
-	Line    int     `json:"line,omitempty"` // line number in the scenario; 0 for a rule
-	Verdict Verdict `json:"verdict"`
-	Detail  string  `json:"detail"`
-	Meaning string  `json:"meaning"` // one sentence that explains what the check means
+	Name    string    `json:"name"` // Text, after "rule:", "fault:" or "expect"
+	Kind    CheckKind `json:"kind"`
+	Text    string    `json:"text"`           // the rule, or the event or claim as in the scenario
+	Line    int       `json:"line,omitempty"` // line number in the scenario; 0 for a rule
+	Verdict Verdict   `json:"verdict"`
+	Detail  string    `json:"detail"`
+	Meaning string    `json:"meaning"` // one sentence that explains what the check means
+
+	// the parts of a claim's Text, as in scenario.Expectation
+	When      string `json:"when,omitempty"`
+	Condition string `json:"condition,omitempty"`
+}
+
+// CheckKind says what a Check is about.
+type CheckKind string
+
+// The kinds of checks.
+const (
+	OfClaim CheckKind = "claim" // whether an `expect` statement holds
+	OfFault CheckKind = "fault" // whether a planned event had an effect
+	OfRule  CheckKind = "rule"  // whether the nodes kept a rule that holds in every run
+)
+
+// Name returns the name of a check of this kind.
+func (k CheckKind) Name(text string) string {
+	if k == OfClaim {
+		return "expect " + text
+	}
+	return string(k) + ": " + text
 }
 
 // Report is the result of evaluating a run.
@@ -61,6 +85,10 @@ func (r *Report) addCheck(c Check, meaning string) {
 }
 
 // newCheck returns a Check. Its detail is formatted as by fmt.Sprintf.
-func newCheck(name string, line int, v Verdict, format string, args ...any) Check {
-	return Check{Name: name, Line: line, Verdict: v, Detail: fmt.Sprintf(format, args...)}
+func newCheck(kind CheckKind, text string, line int, v Verdict, format string, args ...any) Check {
+	return Check{Name: kind.Name(text), Kind: kind, Text: text, Line: line, Verdict: v, Detail: fmt.Sprintf(format, args...)}
+}
+
+func newRuleCheck(rule string, v Verdict, format string, args ...any) Check {
+	return newCheck(OfRule, rule, 0, v, format, args...)
 }

@@ -12,6 +12,7 @@ func (p *parser) parseClaim(w *words, first string) {
 	}
 	c := Expectation{Line: w.line, Text: strings.Join(w.left, " ")}
 	timed := p.parsePeriodWithColon(w, &c)
+	c.Condition = strings.Join(w.left, " ")
 	p.parseCondition(w, &c)
 	w.expectEnd()
 	if !timed {
@@ -37,6 +38,7 @@ func (p *parser) parsePeriodWithColon(w *words, c *Expectation) bool {
 	when[end] = strings.TrimSuffix(when[end], ":")
 	rest := w.left[end+1:]
 	t := &words{left: strings.Fields(strings.Join(when, " ")), line: w.line}
+	c.When = strings.Join(t.left, " ")
 	if !p.parsePeriod(t, c) {
 		t.fail("%q is not a valid time for a claim: write `before the cut`, `during the cut`, `within 40s of the heal`, "+
 			"`by 60s`, `after 60s`, `always` or `at the end`", strings.Join(t.left, " "))

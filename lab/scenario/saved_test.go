@@ -66,7 +66,8 @@ func withoutZeros(tree any) any {
 	case map[string]any:
 		for key, v := range tree {
 			withoutZeros(v)
-			if key == "Text" || v == nil || v == 0.0 || v == "" || v == false {
+			isWording := key == "Text" || key == "When" || key == "Condition"
+			if isWording || v == nil || v == 0.0 || v == "" || v == false {
 				delete(tree, key)
 			}
 		}

@@ -2,7 +2,6 @@ package scenario
 
 import (
 	"slices"
-	"strings"
 	"time"
 )
 
@@ -77,11 +76,10 @@ func (e *Expectation) Quantifier() Quantifier {
 // warnOfMisleadingTimeWord warns about a claim whose time word does not mean what it seems to, and suggests a better
 // wording.
 func (c *checker) warnOfMisleadingTimeWord(claim *Expectation) {
-	when, what, timed := strings.Cut(claim.Text, ":")
-	if !timed {
+	when, what := claim.When, claim.Condition
+	if when == "" {
 		return
 	}
-	when, what = strings.TrimSpace(when), strings.TrimSpace(what)
 	line, form := Event{Line: claim.Line}, claim.Kind.Form()
 	throughout := claim.Span == Throughout || claim.Span == After
 	switch paid, known := c.firstPaymentTime(claim.Payments); {

@@ -14,8 +14,9 @@ import (
 // Live is a run that a user controls. Its time advances only while Pass is called, and the user can add events
 // between these calls. An added event has the same effect as an event of the scenario at the same time.
 type Live struct {
-	p      *play
-	byHand []scenario.Event // events that the user added, in chronological order
+	p           *play
+	byHand      []scenario.Event // events that the user added, in chronological order
+	lastPayment int              // see Update.LastPayment
 	updateState
 }
 
@@ -27,6 +28,9 @@ func NewLive(s *scenario.Scenario, seed uint64) (*Live, error) {
 	}
 	p.rec.short, p.n.world.packs = true, true
 	l := &Live{p: p, updateState: newUpdateState(len(s.Nodes))}
+	for i := range s.Events {
+		l.lastPayment = max(l.lastPayment, s.Events[i].Payment.Number())
+	}
 	p.n.sent = l.recordGossipTrip
 	p.applied = l.recordEvent
 	if err := p.warmUp(never); err != nil {
@@ -65,6 +69,7 @@ func (l *Live) Do(text string) error {
 	}
 	e.At = time.Duration(l.Now()) * time.Millisecond
 	l.byHand = append(l.byHand, e)
+	l.lastPayment = max(l.lastPayment, e.Payment.Number())
 	if err := p.applyEvent(&e); err != nil {
 		return fmt.Errorf("%s refuses the payment: %w", p.s.Nodes[e.Payment.Via].Name, err)
 	}

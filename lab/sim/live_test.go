@@ -272,3 +272,20 @@ expect one of LEFT RIGHT is confirmed`
 		t.Errorf("%+v\nwant %+v", claims, all)
 	}
 }
+
+func TestNewsCountsNamesOfPlannedAndRefusedPayments(t *testing.T) {
+	l := open(t, "nodes ann ben\npurses 4\nuntil 60s\nat 50s ann pays ben 1 as P2", 1)
+	if last := l.News().LastPayment; last != 2 {
+		t.Errorf("with P2 planned, the last payment is %d", last)
+	}
+	if err := l.Do("ann pays ben 1 as P3"); err != nil {
+		t.Fatal(err)
+	}
+	l.pass(t, 30_000)
+	if err := l.Do("ann pays ben 2 as P4 with the coin of P3"); err == nil {
+		t.Fatal("the double spend was accepted")
+	}
+	if last := l.News().LastPayment; last != 4 {
+		t.Errorf("with P4 refused, the last payment is %d", last)
+	}
+}

@@ -25,14 +25,18 @@ type Update struct {
 	Nodes []NodeUpdate  `json:"nodes"` // current state of every node
 	Links []LinkUpdate  `json:"links"` // current state of every link
 	Done  []EventUpdate `json:"done"`  // events that were applied, except payments
+
+	// highest number in a name such as P1, among the planned payments and those that the user has added, even if refused
+	LastPayment int `json:"last_payment,omitempty"`
 }
 
 // EventUpdate is an event that was applied, with the state of the network right after it.
 type EventUpdate struct {
-	At    int64        `json:"at"`
-	Text  string       `json:"text"`
-	Nodes []NodeState  `json:"nodes"`
-	Links []LinkUpdate `json:"links"` // only those with a fault
+	At     int64           `json:"at"`
+	Text   string          `json:"text"`
+	Effect scenario.Effect `json:"effect"`
+	Nodes  []NodeState     `json:"nodes"`
+	Links  []LinkUpdate    `json:"links"` // only those with a fault
 }
 
 // NodeState is the part of a node's state that its tip changes do not tell.
@@ -194,7 +198,7 @@ func (l *Live) Trips(id chain.Hash) []Trip { return append([]Trip{}, l.trips[id]
 
 // recordEvent keeps the state after an event for News, which may be called only after further events.
 func (l *Live) recordEvent(e *scenario.Event) {
-	done := EventUpdate{At: int64(l.p.n.now), Text: e.Text, Links: []LinkUpdate{}}
+	done := EventUpdate{At: int64(l.p.n.now), Text: e.Text, Effect: e.Effect(l.p.s.Names()), Links: []LinkUpdate{}}
 	for _, h := range l.p.n.hosts {
 		done.Nodes = append(done.Nodes, newNodeState(h))
 	}
@@ -221,7 +225,7 @@ func (l *Live) recordStops() {
 func (l *Live) News() *Update {
 	t := &Update{
 		Now: int64(l.p.n.now), Blocks: []BlockUpdate{}, Moves: [][3]int64{}, Txs: []TxUpdate{},
-		Holds: [][2]string{}, Done: append([]EventUpdate{}, l.done...),
+		Holds: [][2]string{}, Done: append([]EventUpdate{}, l.done...), LastPayment: l.lastPayment,
 	}
 	l.done = nil
 	if len(l.places) == 0 {

@@ -6,12 +6,14 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"strings"
 	"sync/atomic"
 	"testing"
 
 	"cairn/internal/dirlock"
 	"cairn/lab"
 	"cairn/lab/labdir"
+	"cairn/lab/scenario"
 	"cairn/test/testfile"
 )
 
@@ -58,7 +60,8 @@ func holdDefaultLabDir(t *testing.T) string {
 
 // Change sets the lab's only recent event, in the syntax of scenarios, and the faults after it.
 func (f *FakeLab) Change(event string, faults lab.State) {
-	f.change.Store(&lab.Change{Text: event, Faults: faults})
+	verb, _, _ := strings.Cut(event, " ")
+	f.change.Store(&lab.Change{Text: event, Effect: scenario.Effect{Action: verb}, Faults: faults})
 }
 
 // ServeHTTP answers every request with the lab's description.

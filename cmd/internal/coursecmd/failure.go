@@ -83,7 +83,10 @@ func saveFailure(dir string, r *course.Result, again, version string) error {
 		}
 	}
 	judged.Verdict, judged.Seed = r.Verdict, r.Seed
-	judged.Checks = []judge.Check{{Name: "rule: each answer is correct", Verdict: r.Verdict, Detail: strings.Join(details, " ")}}
+	const rule = "each answer is correct"
+	judged.Checks = []judge.Check{{
+		Name: judge.OfRule.Name(rule), Kind: judge.OfRule, Text: rule, Verdict: r.Verdict, Detail: strings.Join(details, " "),
+	}}
 	page := report.Run{
 		Report: judged, Version: version, Simulated: true, Command: again, Verdicts: &report.Verdicts{Invalid: f.Invalid},
 		Title: fmt.Sprintf("Stage “%s”: %s", r.Stage, f.What), About: cmdutil.Unless(f.Case == "", "The case: "+f.Case+"."),

@@ -63,12 +63,12 @@ type labNetwork struct {
 	Nodes  []struct{ Name, Peer string }
 	Links  [][2]int // as indexes in Nodes
 	Faults labFaults
-	Past   []struct{ Text string } // recent events, oldest first, in the syntax of scenarios
+	Past   []struct{ Effect struct{ Action string } } // recent events, oldest first
 }
 
 func (n *labNetwork) hasRecentCure() bool {
 	for _, event := range n.Past {
-		switch action, _, _ := strings.Cut(event.Text, " "); action {
+		switch event.Effect.Action {
 		case "heal", "start", "resume":
 			return true
 		}

@@ -237,9 +237,8 @@ func (l *labSource) addChange(c lab.Change, links [][2]int) {
 	if sides > max(l.sides, 1) {
 		l.recordCut(at)
 	}
-	verb, _, _ := strings.Cut(c.Text, " ")
 	l.changed, l.sides = c.At, sides
-	l.marks = append(l.marks[max(0, len(l.marks)-maxMarks):], mark{at, rpc.Clean(verb)})
+	l.marks = append(l.marks[max(0, len(l.marks)-maxMarks):], mark{at, rpc.Clean(c.Effect.Action)})
 }
 
 // readTx combines what each node says about its own branch. The verdict is that of the viewpoint, but proof against the

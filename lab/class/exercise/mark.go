@@ -87,7 +87,7 @@ func mark(s *Solution, ended func() error) (*Result, error) {
 	}
 	r := &Result{Solved: true, Hash: a.live.Hash()[:hashDigits]}
 	for _, c := range a.claims {
-		r.Checks = append(r.Checks, Check{Text: strings.TrimPrefix(c.Name, "expect "), Verdict: c.Verdict, Detail: c.Detail, Claim: true})
+		r.Checks = append(r.Checks, Check{Text: c.Text, Verdict: c.Verdict, Detail: c.Detail, Claim: true})
 	}
 	r.Checks = append(r.Checks, i.rules(a)...)
 	for _, c := range r.Checks {

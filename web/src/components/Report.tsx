@@ -13,7 +13,7 @@ export function ReportHeader({ run }: { run: RunReport }) {
     run.verdict === 'pass'
       ? `All ${run.checks.length} checks hold.`
       : `${plural(off.length, 'check', 'checks')} of ${run.checks.length} ${run.verdict === 'fail' ? 'did not hold' : 'could not be decided'}: ${off[0]?.name}.`
-  const claims = run.checks.filter((c) => c.name.startsWith('expect '))
+  const claims = run.checks.filter((c) => c.kind === 'claim')
   const saved = new URLSearchParams(location.search).get('report') // set when the lab's page turned into this report
   return (
     <header class="report-header">
@@ -36,7 +36,7 @@ export function ReportHeader({ run }: { run: RunReport }) {
         <ul class="claims" aria-label="Claims">
           {claims.map((c) => (
             <li key={`${c.line} ${c.name}`}>
-              <VerdictBadge verdict={c.verdict} /> <span>{c.name.slice('expect '.length)}</span>
+              <VerdictBadge verdict={c.verdict} /> <span>{c.text}</span>
             </li>
           ))}
         </ul>
@@ -82,15 +82,15 @@ const VerdictBadge = ({ verdict }: { verdict: Verdict }) => <b class={`verdict $
 
 export function ReportDetails({ run }: { run: RunReport }) {
   const kinds = [
-    ['expect ', 'What the scenario expects'],
-    ['fault: ', 'What had to go wrong'],
-    ['rule: ', 'What must hold whatever happens'],
+    ['claim', 'What the scenario expects'],
+    ['fault', 'What had to go wrong'],
+    ['rule', 'What must hold whatever happens'],
   ]
   return (
     <section class="panel report" id="checks">
       <h2>Checks</h2>
       {kinds.map(([kind, title]) => (
-        <Checks key={kind} title={title} checks={run.checks.filter((c) => c.name.startsWith(kind))} kind={kind} />
+        <Checks key={kind} title={title} checks={run.checks.filter((c) => c.kind === kind)} />
       ))}
       <Payments run={run} />
       {run.cap.cuts.length > 0 && (
@@ -114,7 +114,7 @@ export function ReportDetails({ run }: { run: RunReport }) {
   )
 }
 
-function Checks({ title, checks, kind }: { title: string; checks: Check[]; kind: string }) {
+function Checks({ title, checks }: { title: string; checks: Check[] }) {
   if (checks.length === 0) return null
   return (
     <Table class="checks" caption={<>{title}</>} columns={['verdict', 'check', 'what was found']} hide="columns">
@@ -124,7 +124,7 @@ function Checks({ title, checks, kind }: { title: string; checks: Check[]; kind:
             <VerdictBadge verdict={c.verdict} />
           </td>
           <th scope="row">
-            {c.name.slice(kind.length)}
+            {c.text}
             <small>{c.meaning}</small>
           </th>
           <td>{c.detail}</td>

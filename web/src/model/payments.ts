@@ -93,14 +93,11 @@ export function blockWith(store: Store, id: string): { height: number; id?: stri
 export const paymentName = (timeline: Timeline, id: string): string =>
   /^[A-Z][A-Z0-9]*$/.exec(timeline.summary(id)?.memo ?? '')?.[0] ?? ''
 
-let lastNumber = 0 // kept here because rejected payments use up names without appearing in the timeline
+let lastNumber = 0 // the source learns of a name only with its next update
 
 /** Returns an unused payment name of the form "P1". */
 export function newPaymentName(timeline: Timeline): string {
-  const used = timeline.payments
-    .slice(-400)
-    .map((p) => Number(/^P(\d+)$/.exec(timeline.summary(p.id)?.memo ?? '')?.[1] ?? 0))
-  lastNumber = Math.max(lastNumber, timeline.source.network?.last_payment ?? 0, ...used) + 1
+  lastNumber = Math.max(lastNumber, timeline.source.network?.last_payment ?? 0) + 1
   return `P${lastNumber}`
 }
 

@@ -1,5 +1,5 @@
 // The connectivity of the network: link states, the sides of partitions, and their outlines in the diagram.
-import type { Faults, LinkFault, Network, NetworkNode } from '../sources/source'
+import type { FaultChange, Faults, LinkFault, Network, NetworkNode } from '../sources/source'
 import { ringLayout, type Point } from './layout'
 
 /** Splits the nodes into those drawn on the left and those drawn on the right. */
@@ -23,16 +23,19 @@ export const totalPower = (nodes: NetworkNode[]): number => nodes.reduce((sum, n
  */
 export function powerShare(network: Network, name: string, at: number | 'live'): number | undefined {
   const faults = faultsAt(network, at)
-  const hasChanged = at !== 'live' && network.past?.some((c) => c.at > at && c.text.startsWith('power '))
+  const hasChanged = at !== 'live' && network.past?.some((c) => c.at > at && c.effect.action === 'power')
   if (!faults || hasChanged) return undefined
   const running = network.nodes.filter((n) => !isStopped(faults, n.name))
   const all = totalPower(running)
   return all ? Math.round((100 * totalPower(running.filter((n) => n.name === name))) / all) : undefined
 }
 
+const isDoneTo = ({ effect }: FaultChange, action: string, name: string): boolean =>
+  effect.action === action && !!effect.nodes?.includes(name)
+
 /** Reports whether a node has lost its chain after a time. */
 export const isWipedAfter = ({ past = [] }: Network, name: string, at: number): boolean =>
-  past.some((c) => c.at > at && c.text.startsWith('wipe ') && c.text.split(' ').includes(name))
+  past.some((c) => c.at > at && isDoneTo(c, 'wipe', name))
 
 export const noFaults: Faults = { links: [], down: [], paused: [], skew_ms: {}, behaviours: {} }
 
@@ -53,10 +56,8 @@ export function faultsAt(network: Network, at: number | 'live'): Faults | undefi
  */
 export function behaviourOf({ past = [] }: Network, name: string, is: string): [kind: string, victim: string] {
   const [kind, victim] = is.split(' ')
-  return [
-    kind,
-    victim ?? past.findLast((c) => c.text.startsWith(`turn ${name} ${kind} `))?.text.split(' ')[3] ?? 'its victim',
-  ]
+  const turn = past.findLast((c) => isDoneTo(c, 'turn', name) && c.faults.behaviours[name] === is)
+  return [kind, victim ?? turn?.effect.others?.[0] ?? 'its victim']
 }
 
 /** Returns the configured links and the actual connections without duplicates, as pairs of ascending node indexes. */

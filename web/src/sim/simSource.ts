@@ -190,7 +190,8 @@ export class SimSource implements Source {
       }
     }
     for (const [tx, block] of update.holds) this.payments.get(tx)?.blocks.push(this.byHash.get(block)!)
-    for (const event of update.done) this.past.push({ at: event.at, text: event.text, faults: this.faults(event) })
+    for (const event of update.done)
+      this.past.push({ at: event.at, text: event.text, effect: event.effect, faults: this.faults(event) })
     const { names, misbehaviours, addresses } = this.info!
     this.network = {
       nodes: names.map((n, i) => ({ name: n, peer: n, power: update.nodes[i].power })),
@@ -201,6 +202,7 @@ export class SimSource implements Source {
       behaviours: misbehaviours,
       scenario: this.scenarioState(),
       labels: Object.fromEntries(addresses.map((a, i) => [a, names[i]])),
+      last_payment: update.last_payment,
     }
   }
 
@@ -519,10 +521,8 @@ export class SimSource implements Source {
 
 const notFound = new RpcError('The simulated nodes do not know that.', denialCodes.notFound)
 
-/** Parses the name of a check, such as "expect within 40s of the heal: all agree", into its time and its condition. */
-function toExpectation({ name, verdict, detail }: Check): Expectation {
-  const [, when = '', text] = /^expect (?:(.*?): )?(.*)$/.exec(name)!
-  return { when, text, verdict, detail }
+function toExpectation({ when = '', condition = '', verdict, detail }: Check): Expectation {
+  return { when, text: condition, verdict, detail }
 }
 
 /** Returns the height that a block's skip pointer leads to, as in Bitcoin Core's block index. */

@@ -148,10 +148,14 @@ export interface JudgeCAP {
 
 export interface JudgeCheck {
   name: string
+  kind: string
+  text: string
   line?: number
   verdict: string
   detail: string
   meaning: string
+  when?: string
+  condition?: string
 }
 
 export interface JudgeIdleEvent {
@@ -214,6 +218,7 @@ export interface JudgeWait {
 export interface LabChange {
   at: number
   text: string
+  effect: ScenarioEffect
   faults: LabState
 }
 
@@ -1032,6 +1037,12 @@ export interface RpcWalletBalances {
   wallets: RpcWalletBalance[]
 }
 
+export interface ScenarioEffect {
+  action: string
+  nodes?: string[]
+  others?: string[]
+}
+
 export interface ScenarioMisbehaviour {
   name: string
   victim: boolean
@@ -1089,6 +1100,7 @@ export interface SimDirection {
 export interface SimEventUpdate {
   at: number
   text: string
+  effect: ScenarioEffect
   nodes: SimNodeState[]
   links: SimLinkUpdate[]
 }
@@ -1159,6 +1171,7 @@ export interface SimUpdate {
   nodes: SimNodeUpdate[]
   links: SimLinkUpdate[]
   done: SimEventUpdate[]
+  last_payment?: number
 }
 
 export interface SimView {

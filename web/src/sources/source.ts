@@ -185,7 +185,7 @@ export interface Network {
   scenario?: ScenarioState
   /** Display names for addresses that the nodes have no label for, such as those of the lab's wallets. */
   labels?: { [address: string]: string }
-  /** The highest number in a payment's name such as "P1". A lab knows more payments than its nodes remember. */
+  /** The highest number in a payment's name such as "P1", also of a payment that the timeline lacks. */
   last_payment?: number
 }
 

@@ -40,8 +40,8 @@ function networkOf({ cut = [], healed }: Story, names: string[]): Network {
       .filter(({ from, to }) => side.includes(from) !== side.includes(to)),
   })
   const past = healed && [
-    { at: storyStart + 1000 * healed.at, text: 'cut', faults: cutting(healed.cut) },
-    { at: storyStart + 1000 * healed.at + 1, text: 'heal', faults: noFaults },
+    { at: storyStart + 1000 * healed.at, text: 'cut', effect: { action: 'cut' }, faults: cutting(healed.cut) },
+    { at: storyStart + 1000 * healed.at + 1, text: 'heal', effect: { action: 'heal' }, faults: noFaults },
   ]
   return { nodes: names.map((name) => ({ name, peer: name })), links, faults: cutting(cut), past }
 }

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 
-import { convexHull, hullDistance, noFaults, powerShare } from '../../src/model/topology'
+import { behaviourOf, convexHull, hullDistance, isWipedAfter, noFaults, powerShare } from '../../src/model/topology'
 import type { Network } from '../../src/sources/source'
 
 const side = (...points: [number, number][]) => convexHull(points.map(([x, y]) => ({ x, y })))
@@ -22,11 +22,28 @@ test('powerShare counts the nodes that ran at the time, and is unknown before a 
     links: [],
     faults,
     past: [
-      { at: 10, text: 'power cat 2', faults: noFaults },
-      { at: 20, text: 'stop cat', faults },
+      { at: 10, text: '', effect: { action: 'power', nodes: ['cat'] }, faults: noFaults },
+      { at: 20, text: '', effect: { action: 'stop', nodes: ['cat'] }, faults },
     ],
   }
   const shares = ([5, 15, 25, 'live'] as const).map((at) => powerShare(network, 'ann', at))
   assert.deepEqual(shares, [undefined, 25, 50, 50])
   assert.equal(powerShare(network, 'cat', 'live'), 0)
+})
+
+test('a wipe and a victim are read from the effect of an event, whatever its text', () => {
+  const faults = { ...noFaults, behaviours: { ann: 'censoring' } }
+  const turn = { action: 'turn', nodes: ['ann'], others: ['ben'] }
+  const network: Network = {
+    nodes: [],
+    links: [],
+    faults,
+    past: [
+      { at: 10, text: 'wipe all', effect: { action: 'wipe', nodes: ['ann', 'ben'] }, faults: noFaults },
+      { at: 20, text: 'turn ann censoring ben', effect: turn, faults },
+    ],
+  }
+  assert.ok(isWipedAfter(network, 'ben', 5))
+  assert.ok(!isWipedAfter(network, 'ben', 15))
+  assert.deepEqual(behaviourOf(network, 'ann', 'censoring'), ['censoring', 'ben'])
 })
