@@ -133,7 +133,9 @@ func TestPeerNamesOmitAddressThatTwoNodesOffer(t *testing.T) {
 func TestMarkIsOnlyOnRewardsForTheOwnWallet(t *testing.T) {
 	offered, own := chaintest.Address(1), chaintest.Address(2)
 	cfg := offering("ann", offered)(config(t, chain.Regtest()))
-	cfg.Payee = func() (chain.Address, bool) { return own, true }
+	cfg.Payee = func() (daemon.Payee, bool) { return daemon.Payee{Address: own, IsOwn: true}, true }
+	byName := offering("cat", offered)(config(t, chain.Regtest()))
+	byName.Payee = func() (daemon.Payee, bool) { return daemon.Payee{Address: own}, true }
 	ann, donor := startWith(t, cfg), startWith(t, offering("bob", offered)(config(t, chain.Regtest())))
 	isMarked := func(b *chain.Block, err error) bool {
 		if err != nil {
@@ -150,6 +152,7 @@ func TestMarkIsOnlyOnRewardsForTheOwnWallet(t *testing.T) {
 		"a branch":                     {isMarked(branch(own)), true},
 		"a branch for another address": {isMarked(branch(chaintest.Address(3))), false},
 		"Stratum":                      {isMarked(ann.Daemon.Work().Template(t.Context())), false},
+		"another's wallet":             {isMarked(startWith(t, byName).Node.Template(t.Context())), false},
 		"a fixed address":              {isMarked(donor.Node.Template(t.Context())), false},
 	} {
 		if c.got != c.want {

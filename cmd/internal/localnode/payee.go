@@ -60,14 +60,15 @@ func (nodes Nodes) IsPayee(n Node, word string) bool {
 	return slices.ContainsFunc(own, func(a chain.Address) bool { return strings.Contains(word, n.Params.FormatAddress(a)) })
 }
 
-// WalletOf returns the path of the wallet that a name means on a network, or "" if it means only an address.
-func (nodes Nodes) WalletOf(p *chain.Params, name string) string {
+// WalletsOf returns the paths of the wallets that a name means on a network. The result of Address depends on no other
+// files.
+func (nodes Nodes) WalletsOf(p *chain.Params, name string) (paths []string) {
 	for _, to := range nodes.On(p).payees() {
 		if _, err := p.ParseAddress(to.target); err != nil && to.isCalled(name) {
-			return to.target
+			paths = append(paths, to.target)
 		}
 	}
-	return ""
+	return paths
 }
 
 // address returns the address to pay. For a wallet, that is its first one: no payment request contains it, so a payment
@@ -138,4 +139,11 @@ func onlyAddress(p *chain.Params, found []payee) (chain.Address, error) {
 		}
 	}
 	return first, err
+}
+
+// RemembersPayee reports whether the record in a data directory has a recipient of the block rewards. A record that
+// cannot be read may have one.
+func RemembersPayee(dir string) bool {
+	last, err := ReadStart(dir)
+	return err != nil || last.Flags.Value("mine-to") != ""
 }

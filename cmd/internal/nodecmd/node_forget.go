@@ -47,9 +47,6 @@ func (r *removedNode) tellOthers(env *cmdutil.Env) {
 		if slices.ContainsFunc(last.Role.Peers, gone.isPeer) {
 			warn("still has %v as a peer: remove it from the config file", r.node)
 		}
-		if other.IsRunning() && dropped["mine-to"] != nil {
-			warn("pays it the rewards until `%s`", target.RestartCommand(other))
-		}
 		var err error
 		if len(dropped) > 0 {
 			r.Forgotten[other.Label()], err = dropped, last.Write(other.Dir)

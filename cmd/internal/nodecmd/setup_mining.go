@@ -31,6 +31,9 @@ func (r resolver) resolveMining(s noderun.Setup) (m noderun.Mining, err error) {
 	if m.To, err = r.rewardAddress(s); err != nil {
 		return m, err
 	}
+	if _, err := s.Params.ParseAddress(cmdutil.Sanitize(f.mineTo)); m.To != nil && err != nil {
+		m.ToName = cmdutil.Sanitize(f.mineTo)
+	}
 	if hasPrefundedCoins(s.Params) {
 		m.Fallback = new(chain.Prefunded()[0])
 	}

@@ -18,7 +18,7 @@ import (
 	"cairn/wallet"
 )
 
-func createWalletToLabel(t *testing.T, path, network string) *wallet.Wallet {
+func createWalletToLabel(t testing.TB, path, network string) *wallet.Wallet {
 	t.Helper()
 	words, err := wallet.NewMnemonic(rand.Reader)
 	if err != nil {

@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 
 	"cairn/chain"
+	"cairn/daemon"
 	"cairn/wallet"
 )
 
@@ -29,7 +30,7 @@ func (u *userWallet) open() (*wallet.Wallet, error) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	now, err := os.Stat(u.path)
-	if err == nil && u.file != nil && os.SameFile(now, u.file) && now.ModTime().Equal(u.file.ModTime()) {
+	if err == nil && isSameVersion(now, u.file) {
 		return u.wallet, nil
 	}
 	w, err := wallet.Open(u.path)
@@ -40,6 +41,15 @@ func (u *userWallet) open() (*wallet.Wallet, error) {
 		u.file, u.wallet, u.first = now, w, nil
 	}
 	return u.wallet, err
+}
+
+// isSameVersion reports whether a file was neither replaced nor changed between two calls of os.Stat. A missing file is
+// nil.
+func isSameVersion(a, b os.FileInfo) bool {
+	if a == nil || b == nil {
+		return a == nil && b == nil
+	}
+	return os.SameFile(a, b) && a.ModTime().Equal(b.ModTime())
 }
 
 // current returns the user's wallet, or nil if there is none yet.
@@ -113,24 +123,24 @@ func miningAddress(w *wallet.Wallet) (chain.Address, error) {
 // payee returns a function for daemon.Config.Payee. If reserve is set, a wallet that exists now receives the rewards at
 // a new address. Otherwise, and in a later wallet, the first address does, because handing out a new one would wait for
 // the wallet's lock.
-func (u *userWallet) payee(reserve bool, log *slog.Logger) func() (chain.Address, bool) {
+func (u *userWallet) payee(reserve bool, log *slog.Logger) func() (daemon.Payee, bool) {
 	var first, fresh chain.Address
 	if reserve {
 		first, fresh = u.reserveAddress(log)
 	}
 	var warned atomic.Value // text of the last error that was logged
-	return func() (chain.Address, bool) {
+	return func() (daemon.Payee, bool) {
 		w, err := u.open()
 		if err != nil && !errors.Is(err, wallet.ErrMissing) && warned.Swap(err.Error()) != err.Error() {
 			log.Warn("the wallet cannot receive rewards", "err", err)
 		}
 		if w == nil {
-			return chain.Address{}, false
+			return daemon.Payee{}, false
 		}
 		a, err := w.Address(wallet.Receive, 0)
 		if a == first {
 			a = fresh
 		}
-		return a, err == nil
+		return daemon.Payee{Address: a, IsOwn: true}, err == nil
 	}
 }
