@@ -10,6 +10,8 @@ import (
 	"testing"
 
 	"cairn/internal/datadir"
+	"cairn/internal/dirlock"
+	"cairn/lab/labdir"
 	"cairn/store"
 	"cairn/test/testenv"
 	"cairn/test/testfile"
@@ -321,5 +323,22 @@ func TestWipeDeletesOnlyChainAndPeerData(t *testing.T) {
 		if !exists(filepath.Join(dir, name)) {
 			t.Errorf("%s was deleted", name)
 		}
+	}
+}
+
+func TestPlanAndResumeRecordTheirComputer(t *testing.T) {
+	dir := t.TempDir()
+	l := plan(t, dir, 1)
+	if got := labdir.LastPlace(dir); got != dirlock.Here(dir) {
+		t.Errorf("a new lab has recorded %+v", got)
+	}
+	l.Place = dirlock.Place{Computer: "pc-1"}
+	if err := l.saveDescription(planFile); err != nil {
+		t.Fatal(err)
+	}
+	end(t, l)
+	resumed(t, dir)
+	if got := labdir.LastPlace(dir); got != dirlock.Here(dir) {
+		t.Errorf("a continued lab has recorded %+v", got)
 	}
 }

@@ -41,10 +41,27 @@ func ReadRunning(dir string, description any) error {
 	if err != nil {
 		return err
 	}
-	if !IsRunning(dir) {
-		return fmt.Errorf("%w in %s: the previous one has ended", ErrNone, dir)
+	if IsRunning(dir) {
+		return nil
 	}
-	return nil
+	if computer := OtherComputer(dir); computer != "" {
+		return fmt.Errorf("%w on this computer: %s", ErrNone, MayRunOn(dir, computer))
+	}
+	return fmt.Errorf("%w in %s: the previous one has ended", ErrNone, dir)
+}
+
+// LastPlace returns where the lab in dir has last started. It is empty if that is unknown.
+func LastPlace(dir string) (place dirlock.Place) {
+	_ = Read(filepath.Join(dir, PlanFile), &place) // most folders have had no lab, and a start reports a damaged file
+	return place
+}
+
+// OtherComputer returns the name of another computer on which the lab in dir may be running, or "".
+func OtherComputer(dir string) string { return LastPlace(dir).OtherComputer(dir) }
+
+// MayRunOn states the doubt about a lab that has an OtherComputer, although no process holds its folder.
+func MayRunOn(dir, computer string) string {
+	return fmt.Sprintf("the lab in %s was not stopped on the computer %s, and may still run there", dir, computer)
 }
 
 // Read decodes a lab's description into each of the given values.

@@ -13,7 +13,8 @@ import (
 // log, so CreateLog does not replace it. The last two texts are from version 0.2.0.
 var labLogs = []string{"cairn", "making a network with a genesis", "the whole lab"}
 
-// detachLab runs `cairn lab up` in the background, and waits until the lab can pay.
+// detachLab runs `cairn lab up` in the background, and waits until the lab can pay. The caller must have
+// called confirmTakeover, because that process cannot ask.
 func detachLab(env *cmdutil.Env, dir string) error {
 	if old, err := lab.Open(dir); err == nil {
 		return occupied(&lab.UpError{Dir: dir, PID: old.PID})
@@ -27,7 +28,7 @@ func detachLab(env *cmdutil.Env, dir string) error {
 		return err
 	}
 	defer log.Close()
-	args := append([]string{"lab", "up", "--no-watch"}, env.CommandLineFlags("detach", "no-watch", "json")...)
+	args := append([]string{"lab", "up", "--no-watch", "--force"}, env.CommandLineFlags("detach", "no-watch", "force", "json")...)
 	fmt.Fprintln(log, "cairn", cmdutil.ShellJoin(args))
 	keeper, err := cmdutil.NewDetached(log, args...)
 	if err != nil {

@@ -1,25 +1,18 @@
 package localnode
 
 import (
-	"os"
-	"strings"
+	"path/filepath"
+
+	"cairn/lab/labdir"
 )
 
-// ThisComputer returns the name of this computer, or "" if it is unknown.
-func ThisComputer() string {
-	name, _ := os.Hostname()
-	return name
-}
-
 // OtherComputer returns the name of the computer on which the node may be running, or "" if that is this one, or if the
-// node has stopped cleanly. Computers that share a home directory need not share its locks, so a node on another one
-// can look like a killed node. A computer's name can also change: a node that answers here runs here.
+// node has ended. Computers that share a home directory need not share its locks, so a node on another one can look
+// like a killed node. A computer's name can also change: a node that answers here runs here.
 func (n Node) OtherComputer() string {
-	if n.Last.Computer == "" || strings.EqualFold(n.Last.Computer, ThisComputer()) {
-		return ""
+	place := n.Last.Place
+	if place.Computer == "" { // the nodes of a lab keep no record
+		place = labdir.LastPlace(filepath.Dir(n.Dir))
 	}
-	if n.WasKilled() || n.IsRunning() {
-		return n.Last.Computer
-	}
-	return ""
+	return place.OtherComputer(n.Dir)
 }

@@ -51,10 +51,7 @@ func (p Process) holdsDirectory() bool {
 }
 
 // WasKilled reports whether the last process of a stopped node ended without releasing its directory.
-func (n Node) WasKilled() bool {
-	info, err := os.Stat(filepath.Join(n.Dir, dirlock.File))
-	return err == nil && info.Size() > 0
-}
+func (n Node) WasKilled() bool { return dirlock.IsUnreleased(n.Dir) }
 
 // LockStarts waits until no other command of this user is starting a node. Nodes that start one at a time see each
 // other's ports and addresses. Closing the file releases the lock.

@@ -78,9 +78,9 @@ func TestLogContinuesAfterRotationAndDeletion(t *testing.T) {
 
 func TestOtherComputerIsNamedUntilCleanStop(t *testing.T) {
 	for _, c := range []struct{ computer, lock, want string }{
-		{"pc-1", "13\n", "pc-1"}, {"pc-1", "", ""}, {ThisComputer(), "13\n", ""}, {"", "13\n", ""},
+		{"pc-1", "13\n", "pc-1"}, {"pc-1", "", ""}, {dirlock.ThisComputer(), "13\n", ""}, {"", "13\n", ""},
 	} {
-		n := Node{Dir: t.TempDir(), Last: Start{Computer: c.computer}}
+		n := Node{Dir: t.TempDir(), Last: Start{Place: dirlock.Place{Computer: c.computer}}}
 		testfile.Write(t, filepath.Join(n.Dir, dirlock.File), c.lock)
 		if got := n.OtherComputer(); got != c.want {
 			t.Errorf("%+v: %q", c, got)

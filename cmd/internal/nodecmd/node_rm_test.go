@@ -137,7 +137,7 @@ func TestRemoveKeepsLinkedWalletAndThatOfAnotherNetwork(t *testing.T) {
 
 func TestNodeOnOtherComputerIsNamedAndProtected(t *testing.T) {
 	run := cmdtest.InEmptyHome(t)
-	home := stoppedNode(t, ".cairn/dev", chain.Dev(), localnode.Start{Computer: "pc-1"})
+	home := stoppedNode(t, ".cairn/dev", chain.Dev(), localnode.Start{Place: dirlock.Place{Computer: "pc-1"}})
 	testfile.Write(t, filepath.Join(home.Dir, dirlock.File), "13\n") // as without shared locks
 	testfile.Write(t, filepath.Join(home.Dir, datadir.RPCAddr), "127.0.0.1:0\n")
 	writers := []string{"node start", "node restart", "node reset home --yes", "node rm home --yes", "db reindex", "db import x"}
@@ -166,7 +166,7 @@ func TestNodeOnOtherComputerIsNamedAndProtected(t *testing.T) {
 
 func TestDBVerifyWithForceEndsTheDoubtAboutAnotherComputer(t *testing.T) {
 	run := cmdtest.InEmptyHome(t)
-	home := nodeWithCoins(t, ".cairn/dev", chain.Dev(), localnode.Start{Computer: "pc-1"})
+	home := nodeWithCoins(t, ".cairn/dev", chain.Dev(), localnode.Start{Place: dirlock.Place{Computer: "pc-1"}})
 	testfile.Write(t, filepath.Join(home.Dir, dirlock.File), "13\n")
 	run("db", "export", "chain.cairn").Expect(t, cmdutil.ExitFailure, "may still run there")
 	run("db", "verify", "--force").Expect(t, cmdutil.ExitOK)

@@ -78,3 +78,14 @@ func TestSuggestedCommandsQuotePaths(t *testing.T) {
 		}
 	}
 }
+
+func TestRegtestHidesTheVariablesOfSingleCommands(t *testing.T) {
+	run := cmdtest.InEmptyHome(t)
+	setVariables(t, "WAIT_DATA_DIR=own WAIT_RPC=127.0.0.1:1 MINE_GENERATE_WALLET=own.json NODE_NETWORK=dev WAIT_NODES=all SUITE_CONFIG=x")
+	const suite = `echo "[$CAIRN_WAIT_DATA_DIR$CAIRN_WAIT_RPC$CAIRN_MINE_GENERATE_WALLET$CAIRN_NODE_NETWORK]" \
+		$CAIRN_WAIT_NODES $CAIRN_SUITE_CONFIG >seen`
+	run("regtest", "--", "sh", "-c", suite).Expect(t, cmdutil.ExitOK)
+	if got := testfile.Text(t, "seen"); got != "[] all x\n" {
+		t.Errorf("the suite sees %q", got)
+	}
+}

@@ -78,7 +78,7 @@ func (r resolver) recordOf(s noderun.Setup) localnode.Start {
 		Role: localnode.RoleOf(r.env.Settings()), Rules: r.rulesSource(s), Name: f.name,
 		Wallet: target.AbsolutePath(s.Wallet), Labels: absoluteLabels(r.presentLabels(s.Before)),
 		Background: f.background, Reserved: f.background || s.Before.Last.Reserved,
-		Dir: s.Before.Dir, Computer: localnode.ThisComputer(),
+		Dir: s.Before.Dir,
 	}
 	if !f.background && !r.inLab {
 		record.Service = ownService(s.Before)

@@ -10,6 +10,7 @@ import (
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/target"
 	"cairn/internal/datadir"
+	"cairn/internal/dirlock"
 	"cairn/internal/oserr"
 	"cairn/p2p"
 )
@@ -41,6 +42,7 @@ func (s Setup) startRecord(id string, started Started) localnode.Start {
 	record, last := s.Start, s.Before.Last
 	record.PeerID, record.PeerAddr = id, nearestAddress(started.PeerAddrs)
 	record.RPCAddr = started.RPC
+	record.Place = dirlock.Here(s.Before.Dir)
 	record.PeerPort = s.Network.Port.toRemember(started.PeerPort, last.PeerPort)
 	record.RPCPort = s.RPC.Port.toRemember(started.RPCPort, last.RPCPort)
 	return record
