@@ -117,6 +117,9 @@ func (o *mergeOptions) run(env *cmdutil.Env, args []string) error {
 	if err != nil {
 		return cmdutil.BadInput(err)
 	}
+	if err := env.Context().Err(); err != nil {
+		return err
+	}
 	if err := saveTable(whole, all); err != nil {
 		return err
 	}

@@ -63,6 +63,9 @@ func (rm *networkRemoval) run(env *cmdutil.Env, args []string) error {
 	if err != nil {
 		return err
 	}
+	if env.Context().Err() != nil {
+		return cmdutil.Unknown(fmt.Errorf("interrupted: the network %s has no nodes left, but was not deleted", name))
+	}
 	var nodeLines strings.Builder // while the network exists, its home is called by both names
 	for _, r := range removed {
 		r.print(&nodeLines)

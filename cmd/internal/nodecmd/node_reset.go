@@ -1,6 +1,8 @@
 package nodecmd
 
 import (
+	"context"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -59,7 +61,7 @@ func (o *resetOptions) run(env *cmdutil.Env, names []string) error {
 	if err := o.confirm(env, nodes); err != nil {
 		return err
 	}
-	if err := deleteChains(nodes); err != nil {
+	if err := deleteChains(env.Context(), nodes); err != nil {
 		return err
 	}
 	return env.ShowDone(fetchStates(env, nodes), func(out io.Writer) {
@@ -175,23 +177,20 @@ func (o *resetOptions) confirm(env *cmdutil.Env, nodes localnode.Nodes) error {
 	return confirmDeletion(env, false, "Delete the blocks in these folders, and with them all coins?")
 }
 
-func deleteChains(nodes localnode.Nodes) error {
-	return whileLocked(nodes, func() error {
-		for _, n := range nodes {
-			if err := removeChain(n); err != nil {
-				return fmt.Errorf("delete the chain of %v: %w", n, err)
-			}
-		}
-		return nil
-	})
+func deleteChains(ctx context.Context, nodes localnode.Nodes) error {
+	return deleteEach(ctx, nodes, "the chain of ", func(i int) error { return removeChain(nodes[i]) })
 }
 
 func removeChain(n localnode.Node) error {
 	return oserr.RetryWhileOpen(func() error { return store.Remove(n.Dir) })
 }
 
-// whileLocked locks all directories before it calls remove, because a node may have started during a question.
-func whileLocked(nodes localnode.Nodes, remove func() error) error {
+// deleteEach calls remove with the index of each node, until that fails or ctx ends. It first locks all directories,
+// because a node may have started during a question. In messages, part precedes the names of the nodes.
+func deleteEach(ctx context.Context, nodes localnode.Nodes, part string, remove func(i int) error) error {
+	if ctx.Err() != nil { // earlier steps continue after an error, and so after Ctrl-C
+		return cmdutil.Unknown(errors.New("interrupted: nothing was deleted"))
+	}
 	defer localnode.Announce() // after the release, because a locked node counts as running
 	for _, n := range nodes {
 		lock, err := dirlock.Acquire(n.Dir)
@@ -200,5 +199,13 @@ func whileLocked(nodes localnode.Nodes, remove func() error) error {
 		}
 		defer lock.Release()
 	}
-	return remove()
+	for i, n := range nodes {
+		if i > 0 && ctx.Err() != nil {
+			return cmdutil.Unknown(fmt.Errorf("interrupted: deleted %s%v, and left %v alone", part, nodes[:i], nodes[i:]))
+		}
+		if err := remove(i); err != nil {
+			return fmt.Errorf("delete %s%v: %w", part, n, err)
+		}
+	}
+	return nil
 }

@@ -2,6 +2,7 @@ package nodecmd
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -55,6 +56,7 @@ type removedNode struct {
 
 	node          localnode.Node
 	deletesWallet bool
+	isDeleted     bool // set by deleteFiles
 }
 
 func (rm *removal) run(env *cmdutil.Env, names []string) error {
@@ -99,19 +101,10 @@ func (rm *removal) remove(env *cmdutil.Env, nodes localnode.Nodes, question stri
 	if lock, err := lockStarts(env); err == nil { // a node that starts now would remember a deleted one
 		defer lock.Close()
 	}
-	if env.Context().Err() != nil { // the steps above continue after an error, and so after Ctrl-C
-		return nil, cmdutil.Unknown(errors.New("interrupted: nothing was deleted"))
-	}
-	err := whileLocked(nodes, func() error {
-		for i := range removed {
-			if err := removed[i].deleteFiles(); err != nil {
-				return fmt.Errorf("delete %v: %w", removed[i].node, err)
-			}
-		}
-		return nil
-	})
+	err := deleteEach(env.Context(), nodes, "", func(i int) error { return removed[i].deleteFiles() })
+	env = env.WithContext(context.WithoutCancel(env.Context())) // a repeated command could not finish a deleted node
 	for i := range removed {
-		if removed[i].node.IsNew() { // otherwise, its deletion has failed
+		if removed[i].isDeleted {
 			removed[i].deleteFolder()
 			removed[i].tellOthers(env)
 		}

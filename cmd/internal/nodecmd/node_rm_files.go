@@ -47,6 +47,7 @@ func (r *removedNode) deleteFiles() error {
 			}
 		}
 	}
+	r.isDeleted = true
 	return nil
 }
 

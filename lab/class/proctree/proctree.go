@@ -18,6 +18,9 @@ const outputDelay = time.Second
 //
 // On Unix, a descendant that creates its own process group escapes. Only a sandbox prevents that.
 func Start(ctx context.Context, cmd *exec.Cmd) (wait func() error, err error) {
+	if err := ctx.Err(); err != nil {
+		return nil, err
+	}
 	cmd.WaitDelay = outputDelay
 	killTree, err := startTree(cmd)
 	if err != nil {
