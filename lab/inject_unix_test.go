@@ -3,6 +3,7 @@
 package lab
 
 import (
+	"context"
 	"encoding/json"
 	"errors"
 	"io"
@@ -33,6 +34,20 @@ func upWithEchoes(t *testing.T, l *Lab) *Running {
 		t.Fatal(err)
 	}
 	return r
+}
+
+func TestInterruptedEventLeavesNodesAlone(t *testing.T) {
+	l := plan(t, t.TempDir(), 2)
+	r := upWithEchoes(t, l)
+	e, err := scenario.Command(l.Names(), "kill all")
+	if err != nil {
+		t.Fatal(err)
+	}
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	if err := r.Do(ctx, &e); !errors.Is(err, context.Canceled) || slices.Contains(r.processes(), nil) {
+		t.Errorf("error %v, processes %v", err, r.processes())
+	}
 }
 
 // If an event fails on some nodes, it still applies to the others, and the history names those.
