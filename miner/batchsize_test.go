@@ -110,7 +110,7 @@ func TestStatusCurrentForgetsEarlierLimit(t *testing.T) {
 		time.Sleep(2 * time.Second)
 		m.SetHashRate(500)
 		time.Sleep(3 * time.Second)
-		if st := m.Status(); st.Current < 400 || st.Current > 600 || st.Period != 3*time.Second {
+		if st := m.Status(); st.Current < 400 || st.Current > 600 || st.Steady != st.Current {
 			t.Errorf("status %+v", st)
 		}
 		m.Close()

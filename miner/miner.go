@@ -183,12 +183,31 @@ func (m *Miner) restartThreads() {
 }
 
 // restartMeasurement replaces the threads of a session, and thereby their rate meters, unless the session has ended.
-func (m *Miner) restartMeasurement(s *session) {
+// The coordinator calls it when a Pause begins or ends.
+func (m *Miner) restartMeasurement(s *session, paused bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.session == s {
+		s.earlier = earlierRate{rate: m.steadyRate(time.Now()), threads: m.threads, limit: m.rate, paused: paused}
 		m.restartThreads()
 	}
+}
+
+// steadyRate returns Status.Steady. The caller must hold m.mu.
+func (m *Miner) steadyRate(now time.Time) (sum float64) {
+	const warmUp = 3 * time.Second // an earlier measurement is too low
+	switch s := m.session; {
+	case len(m.searching) == 0:
+		return 0
+	case !s.earlier.paused && m.searching[0].period(now) >= warmUp:
+		for _, meter := range m.searching {
+			sum += meter.rate(now)
+		}
+		return sum
+	case s.earlier.threads == m.threads && s.earlier.limit == m.rate:
+		return s.earlier.rate
+	}
+	return 0
 }
 
 // sampleHashRates adds the current hash count of each thread to its rate meter.
@@ -231,7 +250,9 @@ type Status struct {
 
 	// Current is the sum of Rates. Unlike HashRate, it does not include the time before a change of the limit.
 	Current float64
-	Period  time.Duration // time over which Rates were measured
+	// Steady is Current, once that has been measured for some seconds. During a Pause, and for some seconds after it, it
+	// is the value from before. It is 0 if there is none since Start, or since the last change of Threads or Cap.
+	Steady float64
 }
 
 // Status returns the miner's current state.
@@ -242,8 +263,8 @@ func (m *Miner) Status() Status {
 	for i, meter := range m.searching {
 		st.Rates[i] = meter.rate(now)
 		st.Current += st.Rates[i]
-		st.Period = meter.period(now)
 	}
+	st.Steady = m.steadyRate(now)
 	s := m.session
 	m.mu.Unlock()
 	st.Blocks, st.Stale, st.Hashes = m.blocks.Load(), m.stale.Load(), m.hashes.Load()

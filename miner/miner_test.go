@@ -429,12 +429,51 @@ func TestPauseIsNeitherLoggedNorMeasured(t *testing.T) {
 			t.Errorf("after a second of the pause: %+v", st)
 		}
 		time.Sleep(20 * time.Second)
-		if st := change(nil, 3*time.Second); st.Current < 800 || st.Period > 3*time.Second {
+		if st := change(nil, 3*time.Second); st.Current < 800 || st.Steady != st.Current {
 			t.Errorf("three seconds after the pause: %+v", st)
 		}
 		m.Close()
 		if log.Len() > 0 {
 			t.Errorf("the miner has logged %s", &log)
+		}
+	})
+}
+
+func TestSteadyRateOutlastsPausesButNotNewSettings(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newFakeNode(never)
+		m := w.miner(t, 1, 1000)
+		defer m.Close()
+		pause := func(trouble error) func() {
+			return func() {
+				w.set(func() { w.trouble = trouble })
+				m.Renew()
+			}
+		}
+		for _, step := range []struct {
+			name  string
+			do    func()
+			lasts time.Duration
+			want  float64
+		}{
+			{"start", m.Start, 2 * time.Second, 0},
+			{"measured", func() {}, 20 * time.Second, 1000},
+			{"long pause", pause(Pause("alone")), time.Minute, 1000},
+			{"brief return", pause(nil), 2 * time.Second, 1000},
+			{"second pause", pause(Pause("alone")), time.Minute, 1000},
+			{"same limit", func() { m.SetHashRate(1000) }, time.Minute, 1000},
+			{"new limit", func() { m.SetHashRate(4000) }, time.Minute, 0},
+			{"return with it", pause(nil), 2 * time.Second, 0},
+			{"measured again", func() {}, 20 * time.Second, 4000},
+			{"third pause", pause(Pause("alone")), time.Minute, 4000},
+			{"new threads", func() { m.SetThreads(2) }, time.Minute, 0},
+			{"stop", m.Stop, time.Second, 0},
+		} {
+			step.do()
+			time.Sleep(step.lasts)
+			if got := m.Status().Steady; got < 0.8*step.want || got > 1.2*step.want {
+				t.Errorf("%s: the steady rate is %.0f, want %.0f", step.name, got, step.want)
+			}
 		}
 	})
 }

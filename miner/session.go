@@ -24,6 +24,7 @@ type session struct {
 	ctx         context.Context
 	end         context.CancelFunc
 	stopThreads context.CancelFunc // ends the threads but not the coordinator; guarded by Miner.mu
+	earlier     earlierRate        // guarded by Miner.mu
 	since       time.Time
 	meter       *rateMeter // counts the hashes of all threads of the session
 
@@ -35,6 +36,14 @@ type session struct {
 	solved chan *chain.Block
 
 	refusal atomic.Pointer[string] // why Found rejected the last block; nil if it accepted it
+}
+
+// earlierRate is the steady hash rate when a Pause last began or ended, with the settings of that time.
+type earlierRate struct {
+	rate    float64
+	threads int
+	limit   float64
+	paused  bool // whether the Pause began then
 }
 
 // A show is published by the coordinator to the threads. It contains a job, or the reason why there is none.
@@ -84,7 +93,7 @@ func (s *session) refreshTemplate() {
 	b, err := s.m.cfg.Source.Template(s.ctx)
 	if _, paused := errors.AsType[Pause](err); paused != s.paused {
 		s.paused = paused
-		defer s.m.restartMeasurement(s)
+		defer s.m.restartMeasurement(s, paused)
 	}
 	if s.paused {
 		s.pause(err)
