@@ -51,6 +51,14 @@ func (q *blockQueue) add(a incomingBlock, evict func([]incomingBlock) int) {
 	}
 }
 
+func (q *blockQueue) find(id chain.Hash) (b incomingBlock, found bool) {
+	i := slices.IndexFunc(q.list, func(a incomingBlock) bool { return a.id() == id })
+	if i < 0 {
+		return incomingBlock{}, false
+	}
+	return q.list[i], true
+}
+
 func (q *blockQueue) removeAt(i int) {
 	q.bytes -= q.list[i].size()
 	q.list = slices.Delete(q.list, i, i+1)

@@ -39,6 +39,7 @@ type Chain interface {
 	Claims() []node.Claim
 	Best() chain.State
 	Ancestor(tip chain.Hash, height uint64) (chain.Hash, bool)
+	CanWeigh(id chain.Hash) bool
 }
 
 // Census contains the records of one node. It is not safe for concurrent use.

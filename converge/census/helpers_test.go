@@ -17,6 +17,8 @@ type observer struct {
 	now    chain.Time
 	height uint64
 	claims map[node.Peer]node.Claim
+
+	postponed chain.Hash // a block from the future that the node holds
 }
 
 func newObserver(self node.Peer) *observer {
@@ -43,6 +45,8 @@ func (o *observer) Ancestor(_ chain.Hash, height uint64) (chain.Hash, bool) {
 	}
 	return blockAt(height), true
 }
+
+func (o *observer) CanWeigh(id chain.Hash) bool { return id == o.postponed }
 
 func (o *observer) Claims() (list []node.Claim) {
 	for _, c := range o.claims {

@@ -57,6 +57,8 @@ type Record struct {
 	lost     chain.Time // when the last connection to it ended, or this node started
 	cutOff   chain.Time // when `cairn peers off` last separated it from this node; its rate is unknown until it is heard again
 	restored bool       // whether nothing has happened to it since it was read from disk
+
+	withWork node.TipClaim // its last signed claim other than a farewell, which states no work
 }
 
 // tipAt is the tip of a node, with its height.
@@ -131,6 +133,9 @@ func (r *Record) setSignedClaim(t node.TipClaim, sig []byte, made chain.Time) {
 	r.report.Claim = t
 	r.report.ClaimSig = sig
 	r.report.Made = made
+	if !t.IsFarewell() {
+		r.withWork = t
+	}
 }
 
 func (r *Record) hasSignedClaim() bool { return r.report.Claim.Peer != "" }
