@@ -1,25 +1,33 @@
 package daemon_test
 
 import (
+	"errors"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
+	"cairn/chain"
 	"cairn/converge/neighbour"
+	"cairn/converge/stall"
 	"cairn/daemon"
 	"cairn/p2p"
 )
 
-// joinedMiner starts a miner that has joined the inviter, and whose user also owns the given nodes.
-func (v *virtual) joinedMiner(inviter *testNode, own ...*testNode) *testNode {
+func foldersOf(own []*testNode) func() *neighbour.List {
 	var folders []neighbour.Folder
 	for _, n := range own {
 		folders = append(folders, neighbour.Folder{PeerID: p2p.Name(n.self), State: neighbour.Running})
 	}
 	list := neighbour.NewList(folders...)
+	return func() *neighbour.List { return list }
+}
+
+// joinedMiner starts a miner that has joined the inviter, and whose user also owns the given nodes.
+func (v *virtual) joinedMiner(inviter *testNode, own ...*testNode) *testNode {
 	return v.join(func(cfg daemon.Config) daemon.Config {
-		cfg.Inviter = inviter.addr()
-		cfg.Folders = func() *neighbour.List { return list }
+		cfg.Class = &daemon.Class{Inviter: inviter.addr(), SetApart: func(bool) error { return nil }}
+		cfg.Folders = foldersOf(own)
 		cfg.Mine = true
 		cfg.HashRate = 1000
 		return cfg
@@ -62,6 +70,63 @@ func TestJoinedMinerPausesWhileAlone(t *testing.T) {
 		time.Sleep(time.Minute)
 		linked(t, 1, teacher, rosa)
 		rosa.expectMining(true, "back in class")
+	})
+}
+
+// member starts a class's node that does not mine and dials no inviter. Its user also owns the given nodes.
+func (v *virtual) member(setApart func(bool) error, own ...*testNode) *testNode {
+	return v.join(func(cfg daemon.Config) daemon.Config {
+		cfg.Class = &daemon.Class{Remote: true, SetApart: setApart}
+		cfg.Folders = foldersOf(own)
+		return cfg
+	})
+}
+
+func TestClassNodeDoesNotTakeAnotherProgramForItsClass(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
+		v := newVirtual(t, hard(t))
+		small := v.join(func(cfg daemon.Config) daemon.Config {
+			cfg.Network.Agent = "smallnode(sam)"
+			return cfg
+		})
+		sam := v.member(nil)
+		linked(t, 1, small, sam)
+		time.Sleep(time.Minute)
+		if _, err := sam.Work().Template(t.Context()); err == nil || !sam.Node.MiningStatus().Alone {
+			t.Errorf("beside smallnode, an external miner gets a template: %v", err)
+		}
+		linked(t, 2, small, sam, v.join(nil))
+		until(t, "a classmate ends the pause", func() bool { return !sam.Node.MiningStatus().Alone })
+	})
+}
+
+func TestClassNodeAddsNoBlockUnlessItIsMarkedApart(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
+		var isApart atomic.Bool
+		errDisk := errors.New("the disk is full")
+		failure := errDisk
+		sam := newVirtual(t, chain.Regtest()).member(func(apart bool) error {
+			isApart.Store(apart && failure == nil)
+			return failure
+		})
+		generate := func() error {
+			_, err := sam.Node.Generate(t.Context(), 1, chain.Address{}, 0)
+			return err
+		}
+		if err := generate(); err == nil || !strings.Contains(err.Error(), stall.PausedAlone) {
+			t.Errorf("alone: %v", err)
+		}
+		sam.online(false)
+		if err := generate(); !errors.Is(err, errDisk) {
+			t.Errorf("without its mark: %v", err)
+		}
+		failure = nil
+		if err := generate(); err != nil || !isApart.Load() {
+			t.Errorf("switched off: %v, and marked: %v", err, isApart.Load())
+		}
+		if sam.online(true); isApart.Load() {
+			t.Error("the mark has outlasted the switch")
+		}
 	})
 }
 

@@ -72,7 +72,12 @@ var guides = map[string]guide{
 			"    cairn peers off --node ben\n    cairn send cat 4 --wallet ~/.cairn/nodes/ben/wallet.json\n" +
 			"    cairn send home 4 --node ben\n    cairn peers on --node ben",
 	},
-	"cairn peers on":    {example: "  cairn peers on"},
+	"cairn peers on": {
+		"Ends `cairn peers off`. If a node that has joined a class has mined meanwhile, the command\n" +
+			"first compares its chain with the inviter's, and asks if the class could lose blocks.\n" +
+			"Until then, such a node also starts with its network off, unless the start can compare.",
+		"  cairn peers on",
+	},
 	"cairn peers unban": {example: "  cairn peers unban 192.0.2.0/24"},
 	"cairn status": {
 		"Shows the node's best chain, peers, transaction pool, mining and warnings.",

@@ -13,7 +13,7 @@ const (
 	graceFraction = 10
 )
 
-// isolation is the state of the switch of `cairn peers off`. It is not saved, because a node always starts switched on.
+// isolation is the state of the switch of `cairn peers off`. It is not saved: Machine.Observe reports it after a start.
 type isolation struct {
 	off   bool
 	grace chain.Time   // running time that former peers have left to reconnect; it runs once the network is on

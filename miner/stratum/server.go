@@ -17,6 +17,7 @@ import (
 
 	"cairn/chain"
 	"cairn/internal/connlimit"
+	"cairn/miner"
 )
 
 // Chain is the interface to the node that provides block templates. Its methods must be safe for concurrent use.
@@ -209,7 +210,7 @@ func (s *Server) fetchTemplatesLoop() {
 		err := s.fetchTemplate(number, over)
 		if err != nil {
 			wait = retry
-			if !isFailing && s.life.Err() == nil {
+			if _, isPaused := errors.AsType[miner.Pause](err); !isPaused && !isFailing && s.life.Err() == nil {
 				s.log.Warn("no block template for miners", "err", err)
 			}
 		}

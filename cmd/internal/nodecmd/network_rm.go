@@ -70,6 +70,9 @@ func (rm *networkRemoval) run(env *cmdutil.Env, args []string) error {
 	for _, r := range removed {
 		r.print(&nodeLines)
 	}
+	if err := localnode.ForgetInviter(name); err != nil {
+		return err
+	}
 	if err := os.Remove(path); err != nil { // last, so that an interrupted command can be repeated
 		return err
 	}

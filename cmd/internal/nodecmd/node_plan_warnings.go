@@ -10,7 +10,8 @@ import (
 	"cairn/cmd/internal/localnode"
 )
 
-// warnOfLeftClass warns if the user's flags replace --join or --invite, without which the node leaves its class.
+// warnOfLeftClass warns if the user's flags replace --join or --invite, without which the node leaves its class,
+// or no longer dials it.
 func (plan *startPlan) warnOfLeftClass(env *cmdutil.Env) {
 	n, lost := plan.node, localnode.Flags{}
 	had, settings := localnode.RoleOf(n.Last.Flags), env.SettingsOfNode(n, plan.flags)
@@ -20,10 +21,14 @@ func (plan *startPlan) warnOfLeftClass(env *cmdutil.Env) {
 	if had.Invites && plan.flags["invite"] == nil && !localnode.RoleOf(settings).Invites {
 		lost["invite"] = n.Last.Flags["invite"]
 	}
-	if len(lost) > 0 {
-		plan.warnings = append(plan.warnings, fmt.Sprintf("new flags replace all old ones, so %v has left its class: `%s` brings it back",
-			n, restartCommand(n, lost)))
+	if len(lost) == 0 {
+		return
 	}
+	effect := "has left its class: `%s` brings it back"
+	if localnode.ClassOf(n.Params, localnode.RoleOf(settings)).Exists() {
+		effect = "may not find its classmates, nor they it: `%s` mends that"
+	}
+	plan.warnings = append(plan.warnings, fmt.Sprintf("new flags replace all old ones, so %v "+effect, n, restartCommand(n, lost)))
 }
 
 // warnOfTakenName warns if --name gives a node the name of another one, which the user has probably meant to select.

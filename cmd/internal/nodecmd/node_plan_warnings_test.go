@@ -43,6 +43,16 @@ func TestStartWarnsIfItDropsJoinOrInvite(t *testing.T) {
 	}
 }
 
+func TestStartWithoutJoinDoesNotLeaveAReceivedClass(t *testing.T) {
+	cmdtest.InEmptyHome(t)
+	p := networkWithByte(t, "club")
+	if err := localnode.KeepNetwork(p, "192.0.2.1:20421"); err != nil {
+		t.Fatal(err)
+	}
+	stoppedNode(t, ".cairn/club", p, localnode.Start{Flags: localnode.Flags{"join": {"192.0.2.1:20421"}}})
+	expectWarning(t, planOfStart(t, []string{"--mine", "--network", "club"}), "may not find its classmates")
+}
+
 func TestStartWarnsIfNameIsThatOfAnotherNode(t *testing.T) {
 	cmdtest.InEmptyHome(t)
 	stoppedNode(t, ".cairn/dev", chain.Dev(), localnode.Start{})

@@ -61,7 +61,7 @@ func leftoversOf(path string) []string {
 // inOwnFolders has patterns for the files that Cairn writes to the folders of a database and of votes.
 var inOwnFolders = []string{
 	"[0-9]*.sst", "[0-9]*.vlog", "[0-9]*.mem", "MANIFEST", "MANIFEST-REWRITE", "KEYREGISTRY", "REWRITE-KEYREGISTRY", "DISCARD", "LOCK",
-	"reserve", "ids", "tip.json", "tip.json.*",
+	"reserve", "ids", "tip.json", "tip.json.*", "apart",
 	finality.RecordKey, finality.RecordKey + ".new*", "state", "state.new*", "links-[0-9]*", "evidence.json", "evidence.json.new*",
 }
 

@@ -11,6 +11,7 @@ import (
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/query"
 	"cairn/cmd/internal/target"
+	"cairn/converge/stall"
 	"cairn/internal/nodename"
 	"cairn/rpc"
 	"cairn/wallet/classmate"
@@ -38,6 +39,16 @@ func (r *startResult) meetClass(env *cmdutil.Env) {
 			r.Warnings = append(r.Warnings, fmt.Sprintf("another node is called %s too, so classmates can pay you only as %s: %s",
 				n.Name, n.Payee, query.RenameAdvice(r.node)))
 		}
+	}
+}
+
+// warnOfPause warns if a class's node has started with its network off, or its miner waits for the class.
+func (r *startResult) warnOfPause() {
+	switch {
+	case isApart(r.node, r.node.Last.Role):
+		r.Warnings = append(r.Warnings, describeStartApart(r.node))
+	case r.Mining && r.isAlone:
+		r.Warnings = append(r.Warnings, stall.PauseAdvice)
 	}
 }
 

@@ -175,11 +175,13 @@ func DescribeAutomaticBlocks(depth int, interval time.Duration) string {
 }
 
 func miningWords(m *rpc.MiningStatus) string {
-	if !m.On {
-		return "off" + foundWords(m.Found, m.Stale, 0)
-	}
-	if m.Alone {
-		return stall.PausedAlone + foundWords(m.Found, m.Stale, 0)
+	switch found := foundWords(m.Found, m.Stale, 0); {
+	case m.On && m.Alone:
+		return stall.PausedAlone + found
+	case m.Alone:
+		return "off" + found + "; all other mining is " + stall.PausedAlone
+	case !m.On:
+		return "off" + found
 	}
 	s := fmt.Sprintf("on, %s with %s%s", cmdutil.FormatHashRate(m.Hashrate),
 		cmdutil.Plural(m.Threads, "thread", "threads"), foundWords(m.Found, m.Stale, m.Expected))

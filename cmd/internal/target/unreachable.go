@@ -152,7 +152,7 @@ func MayRunElsewhere(n localnode.Node) string {
 // RejoinAdvice says what to do if a node that has joined a class cannot connect to its inviter.
 func RejoinAdvice(n localnode.Node) string {
 	const cause = "if the inviter has a new address or a new network"
-	if n.Last.Role.JoinsByAddress() {
+	if n.Class().IsByAddress() {
 		return cause + ", " + FlagAdvice(n, "--join HOST:PORT")
 	}
 	return cause + ", ask for the new code, and " + FlagAdvice(n, "--join CODE")

@@ -40,8 +40,8 @@ func fundingAdvice(env *cmdutil.Env, w *wallet.Wallet) string {
 		return fmt.Sprintf("to mine some, run `%s`", env.ToSameNode(fmt.Sprint("cairn mine generate ", p.Maturity+1)))
 	case !minesFor(m, p, w):
 		return ""
-	case m.Mining.On && m.Mining.Alone:
-		return "the node's miner is " + stall.PausedAlone
+	case m.Mining.Alone:
+		return "the node's mining is " + stall.PausedAlone
 	case !m.Mining.On:
 		return fmt.Sprintf("to mine some, run `%s`", env.ToSameNode("cairn mine start"))
 	}

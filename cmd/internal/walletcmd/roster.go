@@ -45,7 +45,7 @@ func (r roster) restartCommand(flags string) string {
 // inviteCommand returns the restartCommand with which the node invites students. It returns "" for a student's node,
 // for a node that cannot invite, and for a supervised one, whose flags no command of Cairn changes.
 func (r roster) inviteCommand() string {
-	if !localnode.IsDevLike(r.params) || r.self.Last.Role.Join != "" || r.self.IsSupervised() {
+	if !localnode.IsDevLike(r.params) || r.self.Class().Exists() || r.self.IsSupervised() {
 		return ""
 	}
 	return r.restartCommand(" --invite")

@@ -1,0 +1,166 @@
+package nodecmd
+
+import (
+	"fmt"
+	"maps"
+	"path/filepath"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/configfile"
+	"cairn/cmd/internal/localnode"
+	"cairn/cmd/internal/target"
+	"cairn/internal/datadir"
+	"cairn/store/chainnote"
+)
+
+// checkInviterChain guards the start of a class's node with the given settings. If its chain would replace the
+// inviter's, it returns an error unless the user agrees on a terminal. With force, it returns a warning instead. The
+// node may be running.
+//
+// A node that has mined apart starts with its network off, unless this check removes its mark.
+func (t *takeover) checkInviterChain(env *cmdutil.Env, n localnode.Node, settings localnode.Flags) (warnings []string, err error) {
+	role := localnode.RoleOf(settings)
+	c := compareWithInviter(env, n, role)
+	switch {
+	case env.Context().Err() != nil:
+		return nil, env.Context().Err()
+	case c.outcome == chainsUnknown, c.outcome == chainReplaces && t.isService && isApart(n, role):
+		return nil, nil
+	case c.outcome == chainReplaces:
+		warnings, err = t.ask(env, n, c.question(env, n, settings))
+	}
+	if err != nil {
+		return nil, err
+	}
+	return warnings, chainnote.SetApart(n.Dir, false)
+}
+
+// checkPlan is checkInviterChain for the start that a plan describes, with the node's config file.
+func (t *takeover) checkPlan(env *cmdutil.Env, plan *startPlan) (warnings []string, err error) {
+	return t.checkInviterChain(env, plan.node, env.SettingsOfNode(plan.node, plan.flags))
+}
+
+// GuardPeersOn returns the command `cairn peers`, whose subcommand `on` now asks as a start does if the node has mined
+// apart. It also asks if the inviter does not answer.
+func GuardPeersOn(peers *cobra.Command) *cobra.Command {
+	on, _, _ := peers.Find([]string{"on"})
+	t := new(takeover)
+	on.Flags().BoolVar(&t.force, "force", false, "continue without asking if the node's chain may replace that of its class")
+	configfile.CommandLineOnly(on, "force")
+	on.PreRunE = cmdutil.RunE(func(env *cmdutil.Env, _ []string) error { return t.checkReconnection(env) })
+	return peers
+}
+
+func (t *takeover) checkReconnection(env *cmdutil.Env) error {
+	n, isOwn := env.Target().AnsweringNode()
+	if t.force || !isOwn || !n.IsRunning() || !isApart(n, n.Last.Role) {
+		return nil
+	}
+	c := compareWithInviter(env, n, n.Last.Role)
+	if err := env.Context().Err(); err != nil || c.outcome == chainIsHarmless {
+		return err
+	}
+	settings := env.SettingsOfNode(n, n.Last.Flags)
+	_, err := t.ask(env, n, c.question(env, n, settings))
+	return err
+}
+
+// isApart reports whether a node in a role is a class's node that has mined with its network off.
+func isApart(n localnode.Node, role localnode.Role) bool {
+	return chainnote.IsApart(n.Dir) && localnode.ClassOf(n.Params, role).Exists()
+}
+
+func describeStartApart(n localnode.Node) string {
+	return fmt.Sprintf("%v has mined apart from its class, so its network stays off: in class, run `%s`",
+		n, "cairn peers on"+cmdutil.NodeFlags(n))
+}
+
+// A question has the clauses with which Cairn asks whether a node may connect to its class.
+type question struct {
+	danger  string // what the node has
+	effect  string // what joining does
+	instead string // the purpose of cure
+	cure    string
+}
+
+func (c comparison) question(env *cmdutil.Env, n localnode.Node, settings localnode.Flags) question {
+	if c.outcome == chainsUnknown {
+		return question{
+			danger: fmt.Sprintf("%v has mined apart from its class, and the inviter does not answer", n),
+			effect: "may undo the class's payments", instead: "be safe", cure: "try again in class; " + target.RejoinAdvice(n),
+		}
+	}
+	work, verb := "more work (height %d) than", "replaces"
+	if c.isTie {
+		work, verb = "as much work (height %d) as", "with one more block replaces"
+	}
+	q := question{
+		danger:  fmt.Sprintf("%v has a chain of its own with "+work+" the inviter's (height %d)", n, c.own, c.inviter),
+		effect:  verb + " the inviter's chain for everybody, and undoes " + c.describeLoss(),
+		instead: "get the class's chain",
+	}
+	join := localnode.ClassOf(n.Params, localnode.RoleOf(settings)).Join
+	switch {
+	case n.Params.Validators != nil: // such a chain cannot be reset
+		q.cure = "try again once the inviter has a newer final block"
+	case c.firstLost == 1:
+		q.instead = "keep both chains"
+		q.cure = "join with a new node: `" + joinWithNewNode(env, n, settings, join) + "`"
+	default: // a new node would connect to this one, and relay its chain
+		q.cure = "delete this one: " + joinAfterReset(n, join)
+	}
+	return q
+}
+
+// ask returns an error unless the user agrees on a terminal. With force, it returns a warning instead.
+func (t *takeover) ask(env *cmdutil.Env, n localnode.Node, q question) (warnings []string, err error) {
+	if t.force {
+		return []string{fmt.Sprintf("%s, so joining %s; next time, %s", q.danger, q.effect, q.cure)}, nil
+	}
+	choice := fmt.Sprintf("%s.\nJoining %s. That is right if the class has continued without the inviter.\nTo %s instead, %s",
+		q.danger, q.effect, q.instead, q.cure)
+	if !canAsk(env) {
+		return nil, fmt.Errorf("%s\n%v has not joined: to join anyway, %s", choice, n, t.forceAdvice())
+	}
+	fmt.Fprintln(env.Err, cmdutil.FitLines(env.Err, cmdutil.Printable(choice)))
+	if !env.Confirm("Replace the inviter's chain?") {
+		return nil, fmt.Errorf("%v has not joined; %s", n, q.cure)
+	}
+	return nil, nil
+}
+
+// joinAfterReset returns the steps with which a node deletes its chain, and joins an inviter.
+func joinAfterReset(n localnode.Node, join string) string {
+	steps := fmt.Sprintf("run `%s`, and then ", cmdutil.NodeCommand("reset", n))
+	if n.IsRunning() {
+		steps = fmt.Sprintf("run `%s` and `%s`, and then ", cmdutil.NodeCommand("stop", n), cmdutil.NodeCommand("reset", n))
+	}
+	if join != n.Last.Role.Join { // the node remembers only the flags of a start that has succeeded
+		return steps + target.FlagAdvice(n, "--join "+cmdutil.ShellQuote(join))
+	}
+	return steps + "`" + target.StartCommand(n) + "`"
+}
+
+// joinWithNewNode returns the command that joins with a new node instead of n. Of n's flags, it keeps those for mining.
+func joinWithNewNode(env *cmdutil.Env, n localnode.Node, flags localnode.Flags, join string) string {
+	kept := localnode.Flags{}
+	maps.Copy(kept, flags)
+	maps.DeleteFunc(kept, func(name string, _ []string) bool {
+		return !slices.Contains([]string{"mine", "hashrate", "threads"}, name)
+	})
+	kept["join"] = []string{join}
+	wish := flags.Value("name")
+	if wish == "" || wish == localnode.Home || n.Kind == localnode.Named {
+		wish = "class"
+	}
+	line := fmt.Sprintf("cairn node start %s %s", freeName(env.Target().Nodes(), wish), flagWords(kept))
+	if needsFileToJoin(n.Params) {
+		line += " --network-file " + cmdutil.ShellQuote(filepath.Join(n.Dir, datadir.Network))
+	} else if public(n.Params) && localnode.RoleOf(kept).JoinsByAddress() {
+		line += " --network " + n.Params.Name
+	}
+	return line
+}

@@ -1,0 +1,30 @@
+package noderun
+
+import (
+	"cairn/cmd/internal/localnode"
+	"cairn/cmd/internal/target"
+	"cairn/daemon"
+	"cairn/store/chainnote"
+)
+
+// joinClass configures a class's node, and leaves other nodes as they are. If the node has mined apart from its class,
+// it starts with its network off; the command that starts it has removed that mark if the chain may return.
+func (p *process) joinClass(cfg *daemon.Config) {
+	class := p.Node().Class()
+	if !class.Exists() {
+		return
+	}
+	// A node that only repeats its --join may have an older one than the note.
+	if join := p.Start.Role.Join; class.Received && join != "" && join != p.Before.Last.Role.Join {
+		warn(p.log, "note the inviter", localnode.NoteInviter(p.Params, join))
+	}
+	cfg.RejoinAdvice = target.RejoinAdvice(p.Node())
+	if p.Params.OnDemand { // a test asks for each block, also while it has stopped the inviter
+		return
+	}
+	cfg.Network.Off = chainnote.IsApart(p.Dir)
+	cfg.Class = &daemon.Class{
+		Inviter: p.Network.Inviter, Remote: class.Received,
+		SetApart: func(apart bool) error { return chainnote.SetApart(p.Dir, apart) },
+	}
+}

@@ -1,0 +1,369 @@
+package cli_test
+
+import (
+	"context"
+	"os"
+	"regexp"
+	"strconv"
+	"strings"
+	"syscall"
+	"testing"
+
+	"cairn/internal/dirlock"
+	"cairn/rpc"
+	"cairn/test/lab/labtest"
+	"cairn/test/testenv"
+	"cairn/test/testproc"
+)
+
+const (
+	pausedAlone = "paused until a node of its network is connected"
+	staysOff    = "has mined apart from its class, so its network stays off"
+)
+
+// A desk is one person's computer on the Wi-Fi of a class.
+type desk struct {
+	*labtest.Host
+	u       *user
+	network string // the value of CAIRN_NETWORK
+}
+
+// newDesks returns some computers, for a parallel test that needs network namespaces.
+func newDesks(t *testing.T, n int) (desks []*desk) {
+	testenv.SkipIfShort(t)
+	if err := labtest.CheckNamespaces(); err != nil {
+		t.Skip(err)
+	}
+	t.Parallel()
+	for _, host := range labtest.NewLAN(t, labtest.PrivateSubnet, n) {
+		d := &desk{Host: host, u: newUser(t)}
+		t.Cleanup(func() {
+			d.network = ""
+			d.do("node stop --all")
+		})
+		desks = append(desks, d)
+	}
+	return desks
+}
+
+// try types a line without a terminal.
+func (d *desk) try(line string) testproc.Result {
+	d.u.Helper()
+	ctx, cancel := context.WithTimeout(context.Background(), testproc.Patience)
+	defer cancel()
+	var out, errs strings.Builder
+	c := d.u.command(ctx, strings.Fields(strings.TrimPrefix(line, "cairn "))...)
+	c.Stdout, c.Stderr = &out, &errs
+	if d.network != "" {
+		c.Env = append(c.Env, "CAIRN_NETWORK="+d.network)
+	}
+	if err := d.Run(c); c.ProcessState == nil {
+		d.u.Fatalf("%s: %v", line, err)
+	}
+	d.u.Logf("%s$ %s\n%s%s", d.Address(), line, &out, &errs)
+	return testproc.Result{Code: c.ProcessState.ExitCode(), Out: out.String(), Err: errs.String()}
+}
+
+// do is try for a line that must succeed. It returns the output as one line.
+func (d *desk) do(line string) string {
+	d.u.Helper()
+	r := d.try(line)
+	if r.Code != 0 {
+		d.u.Fatalf("`%s` exits with %d", line, r.Code)
+	}
+	return oneLine(r.Out)
+}
+
+// refuses types a line that must fail with all these texts, and returns its error as one line.
+func (d *desk) refuses(line string, texts ...string) string {
+	d.u.Helper()
+	r := d.try(line)
+	if r.Code == 0 {
+		d.u.Fatalf("`%s` has succeeded", line)
+	}
+	expectText(d.u, oneLine(r.Err), texts...)
+	return oneLine(r.Err)
+}
+
+func oneLine(text string) string { return strings.Join(strings.Fields(text), " ") }
+
+func (d *desk) status() rpc.Status {
+	d.u.Helper()
+	return testproc.Decode[rpc.Status](d.u, d.do("rpc getstatus"))
+}
+
+func (d *desk) awaitChainOf(other *desk) {
+	d.u.Helper()
+	d.u.until("both have the same tip", func() bool { return d.do("rpc getbestblockhash") == other.do("rpc getbestblockhash") })
+}
+
+func (d *desk) awaitBlocks(n uint64) {
+	d.u.Helper()
+	d.do("rpc waitforblockheight " + strconv.FormatUint(d.status().Height+n, 10))
+}
+
+// crash kills the node in the usual folder of the network class.
+func (d *desk) crash() {
+	d.u.Helper()
+	pid := testproc.Decode[[]struct{ PID int }](d.u, d.do("node list --json"))[0].PID
+	d.u.must(syscall.Kill(pid, syscall.SIGKILL))
+	d.u.until("the node has ended", func() bool {
+		lock, err := dirlock.Acquire(d.u.path(".cairn", "class"))
+		if err == nil {
+			lock.Release()
+		}
+		return err == nil
+	})
+}
+
+var (
+	joinCode     = regexp.MustCompile(`--join (` + joinCodePattern + `)`)
+	quotedAdvice = regexp.MustCompile("`(cairn [^`]*)`")
+)
+
+// invite types a start that prints an invitation, and returns its code.
+func (d *desk) invite(line string) string {
+	d.u.Helper()
+	return joinCode.FindStringSubmatch(d.do(line))[1]
+}
+
+// openClass creates the network class, and starts the teacher's node without a miner. It returns the code.
+func (d *desk) openClass(rules string) string {
+	d.do("network new class --premine 1000 --difficulty 200 " + rules)
+	d.network = "class"
+	return d.invite("node start --name teacher --invite")
+}
+
+func (d *desk) join(code, flags string) (message string) {
+	message = d.do("node start --join " + code + " " + flags)
+	d.network = "class"
+	return message
+}
+
+// payOneself confirms a payment eight blocks deep, and returns the command that succeeds for as long as it stands.
+func (d *desk) payOneself() (check string) {
+	id := d.do("send " + d.do("wallet address") + " 1 --quiet")
+	d.do("mine generate 8")
+	return "wait " + id + " --confirmations 8 --nodes 1 --timeout 1m"
+}
+
+// firstLesson returns a teacher and a student who share five blocks. Only the student's node still runs.
+func firstLesson(t *testing.T, rules string) (teacher, sam *desk, code string) {
+	desks := newDesks(t, 2)
+	teacher, sam = desks[0], desks[1]
+	code = teacher.openClass(rules)
+	sam.join(code, "--name sam")
+	teacher.do("mine generate 5")
+	sam.awaitChainOf(teacher)
+	teacher.do("node stop")
+	sam.u.until("the teacher has left", func() bool { return sam.status().Peers == 0 })
+	return teacher, sam, code
+}
+
+func TestClassNodeMakesNoBlocksAtHome(t *testing.T) {
+	teacher, sam, code := firstLesson(t, "")
+	expectPause := func(node string) {
+		t.Helper()
+		for _, line := range []string{"mine generate 1", "mine reorg 1", "rpc getblocktemplate"} {
+			sam.refuses(line+" --node "+node, pausedAlone, "`cairn network new practice`")
+		}
+		expectText(t, sam.do("status --node "+node), pausedAlone)
+	}
+	expectPause("sam")
+	expectText(t, sam.do("mine start"), pausedAlone, "`cairn network new practice`")
+	sam.do("node stop")
+	if message := sam.do("node start --mine --name sam"); !strings.Contains(message, pausedAlone) || strings.Contains(message, "left its class") {
+		t.Errorf("without --join, the start says: %s", message)
+	}
+	expectPause("sam")
+	own := sam.invite("node restart --invite")
+	expectPause("sam")
+	for node, flags := range map[string]string{"second": "", "named": "--peer sam", "guest": "--join " + own} {
+		expectText(t, sam.do("node start "+node+" --mine "+flags), pausedAlone)
+		expectPause(node)
+	}
+	sam.do("node stop named guest")
+	if height := sam.status().Height; height != 5 {
+		t.Errorf("the chain has grown to the height %d", height)
+	}
+
+	sam.do("network new practice --difficulty 200")
+	sam.do("node start --network practice")
+	sam.do("mine generate 3 --network practice")
+
+	teacher.do("node start")
+	sam.do("node restart --join " + code + " --without mine")
+	teacher.awaitBlocks(2) // those of the second node, which reaches the class only through the first
+}
+
+func TestWaitNamesThePauseOfAnExternalMiner(t *testing.T) {
+	teacher, sam, _ := firstLesson(t, "")
+	teacher.do("node start")
+	sam.u.until("the teacher is back", func() bool { return !sam.status().Mining.Alone })
+	sam.do("mine generate 5")
+	teacher.do("node stop")
+	sam.u.until("the teacher has left", func() bool { return sam.status().Mining.Alone })
+	if message := sam.do("node restart --stratum 3333"); strings.Contains(message, "no block template") {
+		t.Errorf("the start shows a log line: %s", message)
+	}
+	sam.refuses("rpc getblocktemplate", pausedAlone)
+	r := sam.try("send " + sam.do("wallet address") + " 1 --yes --wait 1 --timeout 2s")
+	expectText(t, oneLine(r.Out+r.Err), pausedAlone)
+}
+
+func TestHomeworkStaysApartUntilTheStudentAgrees(t *testing.T) {
+	teacher, sam, _ := firstLesson(t, "")
+	sam.do("peers off")
+	sam.do("mine generate 20")
+	sam.refuses("peers on", "the inviter does not answer", "--join CODE")
+	sam.crash()
+	sam.do("db reindex")
+	expectText(t, sam.do("node start"), staysOff, "`cairn peers on")
+	expectText(t, sam.do("node restart --without join"), staysOff)
+
+	teacher.Move(100)
+	code := teacher.invite("node start")
+	stands := teacher.payOneself()
+	sam.do("peers add " + teacher.status().Listen[0])
+	sam.do("node stop")
+	service := sam.u.command(context.Background(), "node", "--join", code, "--network", "class")
+	stopService := sam.Launch(service)
+	sam.u.until("the service answers", func() bool { return sam.try("rpc getstatus").Code == 0 })
+	if sam.status().Active {
+		t.Error("the service has switched its network on")
+	}
+	const loss = "undoes its blocks 6 to 13"
+	sam.refuses("peers on", loss)
+	sam.do("node stop")
+	stopService()
+
+	sam.refuses("node start --all", loss)
+	for _, step := range quotedAdvice.FindAllStringSubmatch(sam.refuses("node restart --join "+code, loss, "node reset"), -1) {
+		if strings.Contains(step[1], "reset") {
+			step[1] += " --yes"
+		}
+		sam.do(step[1])
+	}
+	sam.awaitChainOf(teacher)
+	teacher.do(stands)
+}
+
+func TestHomeworkReturnsInSilenceIfTheClassLosesNothing(t *testing.T) {
+	teacher, sam, _ := firstLesson(t, "")
+	sam.do("peers off")
+	sam.do("mine generate 2")
+	teacher.do("node start")
+	stands := teacher.payOneself()
+	sam.do("peers on")
+	sam.awaitChainOf(teacher)
+	teacher.do(stands)
+
+	teacher.do("node stop")
+	if message := sam.do("node restart"); strings.Contains(message, staysOff) || !sam.status().Active {
+		t.Errorf("the mark has outlasted the return: %s", message)
+	}
+}
+
+func TestHomeworkYieldsToAFinalBlockWithoutAQuestion(t *testing.T) {
+	teacher, sam, _ := firstLesson(t, "--validators judge")
+	sam.do("peers off")
+	sam.do("mine generate 30")
+	sam.do("node stop")
+	teacher.do("node start")
+	stands := teacher.payOneself()
+	sam.refuses("node start", "try again once the inviter has a newer final block")
+
+	teacher.do("node start judge")
+	teacher.u.until("a block after the fork is final", func() bool {
+		final := testproc.Decode[rpc.ConvergenceInfo](t, teacher.do("rpc getconvergence")).FinalHeight
+		return final != nil && *final > 5
+	})
+	sam.do("node start")
+	sam.awaitChainOf(teacher)
+	teacher.do(stands)
+}
+
+func TestTeacherIsNotPausedAfterARehearsal(t *testing.T) {
+	teacher := newDesks(t, 1)[0]
+	code := teacher.openClass("")
+	teacher.do("node start rosa --join " + code)
+	teacher.do("mine generate 2 --node rosa")
+	teacher.do("node stop --all")
+
+	teacher.do("node start")
+	teacher.do("mine generate 1")
+	teacher.do("node start second --discover none")
+	teacher.do("mine generate 1 --node second")
+}
+
+func TestReadmeIsNotPausedAfterAClassOnDev(t *testing.T) {
+	desks := newDesks(t, 2)
+	teacher, sam := desks[0], desks[1]
+	sam.do("node start --name sam --join " + teacher.invite("node start --name teacher --invite"))
+	sam.do("mine generate 1")
+	teacher.do("node stop")
+	sam.do("peers off")
+	sam.do("mine generate 1")
+	sam.do("node stop --all")
+
+	for _, line := range []string{"node start --mine", "node start ben", "send ben 5 --yes", "watch --until 6", "node stop --all"} {
+		if output := sam.do(line); strings.Contains(output, pausedAlone) || strings.Contains(output, staysOff) {
+			t.Fatalf("`%s` says: %s", line, output)
+		}
+	}
+}
+
+func TestNewNetworkWithTheNameOfADeletedClassIsNotPaused(t *testing.T) {
+	_, sam, _ := firstLesson(t, "")
+	note := sam.u.path(".cairn", "networks", "class.inviter")
+	noted, err := os.ReadFile(note)
+	sam.u.must(err)
+	sam.do("node stop --all")
+	sam.do("network rm class --yes")
+	if _, err := os.Stat(note); err == nil {
+		t.Error("the note has outlasted its network")
+	}
+
+	sam.u.must(os.WriteFile(note, noted, 0o600)) // as if she had deleted the other files by hand
+	sam.openClass("")
+	sam.do("mine generate 1")
+}
+
+func TestStudentsMineOnWhileTheTeacherIsAway(t *testing.T) {
+	const mining = " --mine --threads 1 --hashrate 100"
+	const blocksInAMinute = 25
+	for name, leave := range map[string]func(teacher *desk) (comeBack func()){
+		"crash": func(teacher *desk) func() {
+			repair := teacher.Unplug() // so that her system closes no connection
+			teacher.crash()
+			return func() {
+				repair()
+				teacher.do("node start")
+			}
+		},
+		"lost Wi-Fi": func(teacher *desk) func() { return teacher.Unplug() },
+	} {
+		t.Run(name, func(t *testing.T) {
+			desks := newDesks(t, 3)
+			teacher, students := desks[0], desks[1:]
+			code := teacher.openClass("")
+			teacher.do("node restart" + mining)
+			for i, d := range students {
+				if message := d.join(code, "--name student"+strconv.Itoa(i)+mining); strings.Contains(message, "warning") {
+					t.Errorf("a normal start has warned: %s", message)
+				}
+			}
+			awaitPeers := func(n int) {
+				for _, d := range students {
+					d.u.until("a student has "+strconv.Itoa(n)+" peers", func() bool { return d.status().Peers == n })
+				}
+			}
+			awaitPeers(2)
+			comeBack := leave(teacher)
+			awaitPeers(1)
+			students[0].awaitBlocks(blocksInAMinute)
+			comeBack()
+			teacher.do("wait " + teacher.do("send "+students[0].do("wallet address")+" 1 --quiet") + " --confirmations 2 --nodes 3")
+		})
+	}
+}
