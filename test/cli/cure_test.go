@@ -130,3 +130,17 @@ func TestSendNamesMissingBlocksAndShowsIDBeforeItWaits(t *testing.T) {
 	ann.mine(1)
 	expectExit(t, p, 0, "depth 1 on 1 of 1 node")
 }
+
+// In a lab, a named peer counts even after its goodbye. A node that records its history is not in a lab.
+func TestRecordingNodeDoesNotWaitForPeerThatSaidGoodbye(t *testing.T) {
+	u := newSlowUser(t, "runs several nodes")
+	u.run("wallet", "create", "--no-passphrase", "--network", "regtest", "--data-dir", u.path("ann"))
+	ben := u.named("ben")
+	ann := u.named("ann", "--peer", ben.address(), "--record", u.path("history.jsonl"))
+	ann.mine(1)
+	ann.awaitTipOn("2")
+	u.must(os.RemoveAll(u.path(".cairn", "nodes"))) // so that ben is like a node on another computer
+	ben.process.Stop(os.Interrupt)
+	ann.mine(1)
+	ann.run("wait", ann.tip(), "--confirmations", "1", "--timeout", "30s")
+}
