@@ -63,7 +63,7 @@ type Purses struct {
 	coins  [][]chain.Coin  // genesis coins of each node, in the order in which they are spent
 	change [][]chain.Coin  // change from each node's payments; spent last, because it becomes invalid if the payment is double-spent
 	unused [][]chain.Coin  // coins that Pay has skipped for a double spend; spent only if no other coin is enough
-	rivals [][]chain.Coin  // change from each node's double spends; spent only after Update has found that it exists
+	unsure [][]chain.Coin  // change of double spends, and coins of refused probes; spent only if Update or PayWith finds them
 	probes [][]chain.Coin  // coins of each node for probes only; nil unless Reserve was called
 	made   map[string]*chain.Tx
 }
@@ -85,7 +85,7 @@ func empty(nodes int) *Purses {
 	return &Purses{
 		owners: make([]Owner, nodes), own: make([]chain.Address, nodes), made: map[string]*chain.Tx{},
 		coins: make([][]chain.Coin, nodes), change: make([][]chain.Coin, nodes), unused: make([][]chain.Coin, nodes),
-		rivals: make([][]chain.Coin, nodes),
+		unsure: make([][]chain.Coin, nodes),
 	}
 }
 
@@ -114,13 +114,14 @@ func (ps *Purses) Reserve() {
 // genesis coins, and adds the change of double spends that have won. Change that the node lacks goes last: its payment
 // has lost, or is on the other side of a cut. If the purse is empty, Update fills it with the change of earlier runs.
 //
-// The simulator does not call Update, because recorded runs depend on which coins their payments spend.
+// The simulator does not call Update, because recorded runs depend on which coins their payments spend. It
+// calls PayWith after a refusal.
 func (ps *Purses) Update(node int, unspent []chain.Coin) {
 	ps.coins[node], _ = partition(ps.coins[node], unspent)
 	change, lacking := partition(ps.change[node], unspent)
-	won, undecided := partition(ps.rivals[node], unspent)
+	won, undecided := partition(ps.unsure[node], unspent)
 	ps.change[node] = slices.Concat(change, won, lacking)
-	ps.rivals[node] = undecided
+	ps.unsure[node] = undecided
 	if len(ps.coins[node])+len(ps.change[node]) > 0 {
 		return
 	}
@@ -153,6 +154,22 @@ func (ps *Purses) Pay(p *scenario.Payment) (*chain.Tx, error) {
 	if err != nil {
 		return nil, err
 	}
+	return ps.spend(p, coin)
+}
+
+// PayWith is like Pay for a payment that spends no other payment's coin, but takes the first coin for which exists
+// returns true. That may be the change of a double spend. If it returns an error, the purse is unchanged.
+func (ps *Purses) PayWith(p *scenario.Payment, exists func(chain.OutPoint) bool) (*chain.Tx, error) {
+	fits := func(c chain.Coin) bool { return c.Value > cost(p) && exists(c.OutPoint) }
+	coin, found := takeFirst(fits, &ps.coins[p.From], &ps.change[p.From], &ps.unsure[p.From], &ps.unused[p.From])
+	if !found {
+		return nil, noCoinError(cost(p))
+	}
+	return ps.spend(p, coin)
+}
+
+// spend creates the transaction for a payment from the given coin, and adds its change to the purse.
+func (ps *Purses) spend(p *scenario.Payment, coin chain.Coin) (*chain.Tx, error) {
 	tx, err := ps.newSignedTx(p.From, coin, chain.Output{Value: p.Amount, To: ps.owners[p.To].Pays}, cmp.Or(p.Fee, Fee), p.Name)
 	if err != nil {
 		return nil, err
@@ -164,7 +181,7 @@ func (ps *Purses) Pay(p *scenario.Payment) (*chain.Tx, error) {
 	if p.CoinOf == "" {
 		ps.change[p.From] = append(ps.change[p.From], change)
 	} else {
-		ps.rivals[p.From] = append(ps.rivals[p.From], change)
+		ps.unsure[p.From] = append(ps.unsure[p.From], change)
 	}
 	return tx, nil
 }
@@ -183,8 +200,7 @@ func (ps *Purses) takeCoinForPayment(p *scenario.Payment) (chain.Coin, error) {
 	if rival == nil {
 		return chain.Coin{}, fmt.Errorf("%s has not been made yet, so its coin is unknown", p.CoinOf)
 	}
-	in := rival.Inputs[0]
-	return chain.Coin{OutPoint: in.Prev, Value: in.Value, Owner: in.Owner}, nil
+	return coinOf(rival), nil
 }
 
 // cost returns the sum of a payment's amount and fee, or chain.MaxAmount if the sum is higher.
@@ -218,11 +234,23 @@ func (ps *Purses) Refused(p *scenario.Payment, tx *chain.Tx) {
 	if p.CoinOf != "" {
 		return
 	}
-	in, id := tx.Inputs[0], tx.ID()
+	id := tx.ID()
 	change := slices.DeleteFunc(ps.change[p.From], func(c chain.Coin) bool { return c.OutPoint.Tx == id })
 	// Spend the returned coin last, because it may no longer exist. In that case, the node rejected this payment
 	// because an earlier one, which created the coin, was double-spent.
-	ps.change[p.From] = append(change, chain.Coin{OutPoint: in.Prev, Value: in.Value, Owner: in.Owner})
+	ps.change[p.From] = append(change, coinOf(tx))
+}
+
+// ProbeRefused keeps the coin of a rejected probe for PayWith, because it may be the node's only one. Later probes do
+// not get it, because the marks of exercises depend on which probes are accepted.
+func (ps *Purses) ProbeRefused(node int, tx *chain.Tx) {
+	ps.unsure[node] = append(ps.unsure[node], coinOf(tx))
+}
+
+// coinOf returns the coin that a payment or probe spends.
+func coinOf(tx *chain.Tx) chain.Coin {
+	in := tx.Inputs[0]
+	return chain.Coin{OutPoint: in.Prev, Value: in.Value, Owner: in.Owner}
 }
 
 // Lend removes the last coins from a node's purse, and returns them. The node spends these coins while it is Byzantine.
@@ -240,14 +268,27 @@ func (ps *Purses) Lend(node int) []chain.Coin {
 // takeCoinAbovePrice removes and returns the first coin that is worth more than price. It searches the given coins of a
 // node, and then the node's change and skipped coins.
 func (ps *Purses) takeCoinAbovePrice(first *[]chain.Coin, node int, price chain.Amount) (chain.Coin, error) {
-	for _, from := range []*[]chain.Coin{first, &ps.change[node], &ps.unused[node]} {
-		if i := slices.IndexFunc(*from, func(c chain.Coin) bool { return c.Value > price }); i >= 0 {
-			coin := (*from)[i]
-			*from = slices.Delete(*from, i, i+1)
-			return coin, nil
+	coin, found := takeFirst(func(c chain.Coin) bool { return c.Value > price }, first, &ps.change[node], &ps.unused[node])
+	if !found {
+		return coin, noCoinError(price)
+	}
+	return coin, nil
+}
+
+// takeFirst removes the first coin that fits from its list, and returns it.
+func takeFirst(fits func(chain.Coin) bool, lists ...*[]chain.Coin) (coin chain.Coin, found bool) {
+	for _, list := range lists {
+		if i := slices.IndexFunc(*list, fits); i >= 0 {
+			coin = (*list)[i]
+			*list = slices.Delete(*list, i, i+1)
+			return coin, true
 		}
 	}
-	return chain.Coin{}, fmt.Errorf("the payer has no coin that is worth more than %v CRN, the amount plus the fee", price)
+	return coin, false
+}
+
+func noCoinError(price chain.Amount) error {
+	return fmt.Errorf("the payer has no coin that is worth more than %v CRN, the amount plus the fee", price)
 }
 
 // newSignedTx creates and signs a transaction that spends the given coin of a node. Its first output is the payment,

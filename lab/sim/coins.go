@@ -95,3 +95,14 @@ func (c coinLives) dropCoinReferences(b *block, created []chain.Coin) {
 		c[created[i].OutPoint] = life
 	}
 }
+
+// hasUnspentCoin reports whether a running host has a coin on its best chain or in its mempool, and no payment that
+// spends it.
+func (h *host) hasUnspentCoin(at chain.OutPoint) bool {
+	pool := h.node.Mempool()
+	if _, isSpent := pool.Spender(at); isSpent {
+		return false
+	}
+	_, isUnconfirmed := pool.Coin(at)
+	return isUnconfirmed || h.disk.world.unspentCoinOnBranch(h.disk.tip, at) != nil
+}

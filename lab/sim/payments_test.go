@@ -1,10 +1,13 @@
 package sim
 
 import (
+	"flag"
 	"fmt"
+	"math/rand/v2"
 	"strings"
 	"testing"
 
+	"cairn/chain"
 	"cairn/lab/judge"
 )
 
@@ -27,6 +30,117 @@ func TestPaymentLoadContinuesAfterRefusals(t *testing.T) {
 	if p := r.Payments; p.Planned != 600 || p.Refused < 200 || p.Refused > 220 || p.Confirmed != p.Planned-p.Refused {
 		t.Errorf("payments: %v", p)
 	}
+}
+
+// The page always uses `purses`, so a node soon pays with its change. That of LOST does not exist after the heal. With
+// one coin, only the change of the other payment is left. Without `purses`, a long load reaches the change too.
+func TestPaymentsContinueAfterLostDoubleSpend(t *testing.T) {
+	for _, purses := range []string{"purses 6", "purses 1", ""} {
+		r := playReport(t, `nodes ann ben cat
+power 0 1 1
+`+purses+`
+until 4m
+at 1s cut ann | ben cat
+at 1s ann pays ben 5 as LOST
+at 1s ann pays cat 5 with the coin of LOST via cat
+at 20s heal
+every 1s from 41s until 190s ann pays ben 1`)
+		if p := r.Payments; p.Planned != 152 || p.Refused != 0 || p.Confirmed != 151 {
+			t.Errorf("%q: payments: %v", purses, p)
+		}
+	}
+}
+
+// A link must keep its coins. Here, cat has not heard of FIRST when it gets the second payment, which is no reason to
+// spend the change of FIRST later.
+func TestAcceptedPaymentsKeepTheOrderOfCoins(t *testing.T) {
+	l := open(t, `nodes ann ben cat
+purses 4
+until 1m
+at 1s ann pays ben 5 as FIRST
+at 1s ann pays ben 5 via cat
+at 1s ann pays ben 5 via cat
+at 30s ann pays ben 5 as LAST`, 1)
+	l.pass(t, 40_000)
+	named := map[string]TxUpdate{}
+	for _, tx := range l.News().Txs {
+		named[tx.Memo] = tx
+	}
+	if last := named["LAST"].In; len(last) != 1 || *last[0].Tx != named["FIRST"].ID {
+		t.Errorf("LAST does not spend the change of FIRST: %v", last)
+	}
+}
+
+var (
+	purseSeeds     = flag.Uint64("purse.seeds", 12, "number of seeds of TestHonestPaymentsNeverMissTheirCoin; a quarter with -short")
+	firstPurseSeed = flag.Uint64("purse.first", 1, "first seed of TestHonestPaymentsNeverMissTheirCoin")
+)
+
+// A user of the page cuts, heals, stops nodes and spends coins twice. Whichever rival wins, its change belongs to the
+// payer, so a payment through the payer's own node always has a coin.
+func TestHonestPaymentsNeverMissTheirCoin(t *testing.T) {
+	seeds := *purseSeeds
+	if testing.Short() {
+		seeds = max(1, seeds/4)
+	}
+	for i := range seeds {
+		seed := *firstPurseSeed + i
+		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
+			r := rand.New(rand.NewPCG(seed, 0))
+			text := fmt.Sprintf("nodes 4\npower %d 3 3 %d\npurses %d\nblocks every 5s\nuntil 12h\n", r.IntN(9), r.IntN(9), 1+r.IntN(8))
+			u := &purseUser{t: t, r: r, live: open(t, text, seed), script: text}
+			for range 60 {
+				u.act()
+				u.live.pass(t, u.live.Now()+int64(r.IntN(3)*r.IntN(10_000)))
+			}
+		})
+	}
+}
+
+// purseUser acts at random on a simulation of four nodes.
+type purseUser struct {
+	t      *testing.T
+	r      *rand.Rand
+	live   *Live
+	script string // the scenario, with the events so far
+	paid   int    // number of honest payments
+}
+
+func (u *purseUser) act() {
+	order := u.r.Perm(4)
+	name := func(i int) string { return u.live.p.s.Nodes[i].Name }
+	payer := name(u.r.IntN(2)) // two payers use up their coins sooner than four
+	switch u.r.IntN(10) {
+	case 0, 1:
+		_ = u.do("cut %s | %s %s %s", name(order[0]), name(order[1]), name(order[2]), name(order[3]))
+	case 2:
+		_ = u.do("cut %s %s | %s %s", name(order[0]), name(order[1]), name(order[2]), name(order[3]))
+	case 3, 4:
+		_ = u.do("heal")
+	case 5:
+		_ = u.do("stop %s", name(order[0]))
+		_ = u.do("start %s", name(order[0]))
+	default:
+		u.paid++
+		err := u.do("%s pays %s %d as P%d", payer, name(2), 1+u.r.IntN(5), u.paid)
+		if chain.KindOf(err) == chain.MissingCoin {
+			u.t.Fatalf("%v, after\n%s", err, u.script)
+		}
+		if u.r.IntN(2) == 0 { // the node refuses it if it knows the first payment, or not its coin
+			_ = u.do("%s pays %s 1 with the coin of P%d via %s", payer, name(3), u.paid, name(order[0]))
+		}
+	}
+}
+
+// do applies an event, and returns the error of a refused payment.
+func (u *purseUser) do(format string, args ...any) error {
+	event := fmt.Sprintf(format, args...)
+	u.script += fmt.Sprintf("at %dms %s\n", u.live.Now(), event)
+	err := u.live.Do(event)
+	if err != nil && !strings.Contains(event, " pays ") {
+		u.t.Fatalf("%s: %v", event, err)
+	}
+	return err
 }
 
 func TestReportNamesEventsThatDidNothing(t *testing.T) {
