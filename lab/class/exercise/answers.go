@@ -2,6 +2,7 @@ package exercise
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -25,17 +26,25 @@ func (a *attempt) checkEvidence() Check {
 	if said == "" {
 		return worded(phrase.New("a block or payment proves it"), false, phrase.New("no answer"))
 	}
-	text := phrase.New("{payment} proves it", "payment", said)
-	proves, otherwise := a.isSpentTwice(said), phrase.New("its coin was spent only once")
-	if height, found := onlyNumber(said); found && !a.mentionsPayment(said) {
-		text = phrase.New("block {height} proves it", "height", height)
-		proves, otherwise = a.wasBlockWithheld(height), phrase.New("no node withheld a block of that height")
+	number, found := onlyNumber(clockTime.ReplaceAllString(said, " "))
+	if !found {
+		return worded(phrase.New("a block or payment proves it"), false, phrase.New("answer with one number"))
+	}
+	text := phrase.New("block {height} proves it", "height", number)
+	proves, otherwise := a.wasBlockWithheld(number), phrase.New("no node withheld a block of that height")
+	if series := a.mentionedPayments(said); series != "" {
+		name := fmt.Sprint(series, number)
+		text = phrase.New("{payment} proves it", "payment", name)
+		proves, otherwise = a.isSpentTwice(name), phrase.New("its coin was spent only once")
 	}
 	if a.accusedNode() != a.first {
 		proves, otherwise = false, phrase.New("it is no evidence against the node that you named")
 	}
 	return worded(text, proves, otherwise)
 }
+
+// clockTime matches a moment on the time line, such as 3:25, whose numbers name no block or payment.
+var clockTime = regexp.MustCompile(`\p{Nd}+([:：]\p{Nd}{2})+`)
 
 // onlyNumber returns the number in a text that has exactly one, in the digits of any script.
 func onlyNumber(text string) (n uint64, found bool) {
@@ -56,12 +65,18 @@ func asciiDigit(digit rune) rune {
 	return '0' + (digit-zero)%10
 }
 
-// mentionsPayment reports whether a text contains the name of a payment, apart from its number: the 3 in "ORDER 3" is
-// not a height.
-func (a *attempt) mentionsPayment(text string) bool {
-	return slices.ContainsFunc(a.Scenario.Events, func(e scenario.Event) bool {
-		return e.Payment != nil && strings.Contains(text, strings.TrimRightFunc(e.Payment.Name, unicode.IsDigit))
-	})
+// mentionedPayments returns the name of a payment without its number if a text contains it, and otherwise "". The 3 in
+// "ORDER 3" is not a height.
+func (a *attempt) mentionedPayments(text string) (series string) {
+	for _, e := range a.Scenario.Events {
+		if e.Payment == nil {
+			continue
+		}
+		if series = strings.TrimRightFunc(e.Payment.Name, unicode.IsDigit); strings.Contains(text, series) {
+			return series
+		}
+	}
+	return ""
 }
 
 // lateRepairAdvice returns advice if the network has not recovered and the student was still repairing it after the
