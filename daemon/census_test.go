@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"cairn/chain"
+	"cairn/converge/census"
 	"cairn/daemon"
 	"cairn/p2p"
 	"cairn/rpc"
@@ -107,6 +108,25 @@ func TestUnreachablePeerStillCountsTowardAgreement(t *testing.T) {
 }
 
 // The teacher does not dial the student, so no other line of its log names her.
+func TestIntroducedNodeHandsOverItsNameBeforeItsFirstTick(t *testing.T) {
+	const agent = "cairn(judge)"
+	inBubble(t, func(t *testing.T) {
+		judge := newVirtual(t, chain.Regtest()).join(func(cfg daemon.Config) daemon.Config {
+			cfg.Network.Agent = agent
+			return cfg
+		})
+		judge.Introduce()
+		raw, err := judge.Reports(t.Context())
+		if err != nil {
+			t.Fatal(err)
+		}
+		reports, err := census.DecodeReports(raw, 0)
+		if err != nil || len(reports) != 1 || reports[0].Card.Agent != agent {
+			t.Errorf("it hands over %+v, %v", reports, err)
+		}
+	})
+}
+
 func TestLogReportsLossAndReturnOfLastPeer(t *testing.T) {
 	inClassroom(t, func(c *classroom) {
 		logs := func(text string) func() bool {

@@ -70,15 +70,11 @@ func (d *Daemon) reportFinalityChange(v eventloop.View, a netsync.FinalityChange
 	d.publishFinalBlock(v)
 	d.cfg.Record.Write(history.Finality(a.Kind, a.Block, a.Height, a.Validator, a.Why))
 	d.events.AddFinality(v, a)
-	switch {
-	case a.Kind == netsync.Stalled && a.Why == "":
-		d.log.Info("finality advances again")
-	case a.Kind == netsync.Stalled:
-		d.log.Warn("finality is stalled", "why", a.Why)
-	case a.Kind == netsync.Convicted:
+	switch a.Kind { // absenceLog logs a stall
+	case netsync.Convicted:
 		d.log.Warn("a validator is convicted", "validator", a.Validator, "why", a.Why)
 		d.saveEvidence(v.Votes().Evidence())
-	case a.Kind == netsync.Conflicted:
+	case netsync.Conflicted:
 		d.log.Error("finality has halted, because a conflicting block is final too", "block", a.Block, "height", a.Height)
 		d.saveEvidence(v.Votes().Evidence())
 	}
@@ -95,15 +91,21 @@ func (d *Daemon) saveEvidence(e finality.Evidence) {
 	}
 }
 
-// absenceLog logs when validators stop or resume voting.
+// absenceLog logs when validators stop or resume voting, and when finality stalls or advances again.
 type absenceLog struct {
 	absent []finality.Absence
+	stall  string
+	age    chain.Time // time since the node started
 }
 
-// logChanges logs how a status differs from the previous one.
+// logChanges logs how a status differs from the previous one. It must be called once a second.
 func (l *absenceLog) logChanges(log *slog.Logger, s *finality.Status) {
+	l.age += 1000
 	if s == nil || s.Rival != nil {
 		return
+	}
+	if l.age >= settleTime { // every node starts without recent votes, until its peers have sent them
+		l.logStall(log, s.Stall)
 	}
 	for _, a := range s.Absent {
 		if !slices.Contains(l.absent, a) {
@@ -116,6 +118,17 @@ func (l *absenceLog) logChanges(log *slog.Logger, s *finality.Status) {
 		}
 	}
 	l.absent = s.Absent
+}
+
+func (l *absenceLog) logStall(log *slog.Logger, why string) {
+	switch why {
+	case l.stall:
+	case "":
+		log.Info("finality advances again")
+	default:
+		log.Warn("finality is stalled", "why", why)
+	}
+	l.stall = why
 }
 
 // ResumeVoting implements rpc.Votes.

@@ -50,7 +50,11 @@ func (f Facts) Blindness(subject string) string {
 		return f.describeNews()
 	}
 	s := f.sides()
-	return f.describeUnpriced(subject, slices.Concat(s.lacking, s.silent))
+	away := slices.Concat(s.lacking, s.silent)
+	if f.Final && !f.Void() { // a node that is heard, but lacks a final block, has no branch that could win
+		away = slices.DeleteFunc(away, func(n Node) bool { return n.Fresh })
+	}
+	return f.describeUnpriced(subject, away)
 }
 
 // describeNews names the news that the node is receiving, and that may change its best chain. It returns "" if there is

@@ -139,6 +139,23 @@ func TestBlindnessDoesNotAccuseDistantNodeThatLags(t *testing.T) {
 	}
 }
 
+func TestBlindnessIgnoresHeardNodeThatLacksFinalBlock(t *testing.T) {
+	for _, c := range []struct {
+		depths string
+		basis  Basis
+		blind  bool
+	}{
+		{"6 0", Basis{}, true},
+		{"6 0", Basis{Final: true}, false},
+		{"6 0", Basis{Final: true, Halted: true}, true},
+		{"6 !0", Basis{Final: true}, true}, // later blocks may be missing
+	} {
+		if why := parse(c.depths, c.basis).Blindness("it"); (why != "") != c.blind {
+			t.Errorf("%s, %+v: %q", c.depths, c.basis, why)
+		}
+	}
+}
+
 func TestOfMatchesTheCasesSharedWithThePage(t *testing.T) {
 	var cases []struct {
 		Depths, Distant              []json.RawMessage

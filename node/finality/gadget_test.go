@@ -539,3 +539,31 @@ func FuzzHear(f *testing.F) {
 		}
 	})
 }
+
+func TestStallNamesOnlyValidatorOnce(t *testing.T) {
+	h := newHarness(t, false)
+	c := newCommittee(&chain.Validators{Epoch: 1000, Depth: 2, Members: h.Members[:1]}, chain.Hash{}, 0)
+	observer, err := Open(c, nil, &files{values: map[string][]byte{}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	h.Gadget, h.signers[ann].Committee = observer, c
+	expect := func(epoch uint64, want string) {
+		t.Helper()
+		h.epoch = epoch
+		h.hear()
+		if s := h.Status(h.now(), ours); s.Stall != want || len(s.Absences()) > 0 {
+			t.Errorf("epoch %d: %q and %q, want only %q", epoch, s.Stall, s.Absences(), want)
+		}
+	}
+	const absent = "the validator ann is not voting, or cut off from this node"
+	expect(5, absent)
+	h.hear(h.series(h.root, 3, 5, ours, 3, ann)...)
+	expect(6, "")
+	expect(9, absent)
+	for epoch := uint64(11); epoch <= 23; epoch += 2 {
+		h.epoch = epoch
+		h.hear(h.link(h.best, epoch, ours, 3, ann))
+	}
+	expect(23, "ann votes, but never in three epochs in a row")
+}

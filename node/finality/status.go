@@ -109,19 +109,51 @@ func (g *Gadget) Stall(now chain.Time, on Chain) string {
 		return fmt.Sprintf("block %d is final, but it is not on this node's chain", wanted.Height)
 	case max(epoch, g.grewAt)-min(epoch, g.grewAt) <= maxSilent: // the clock may have been set back
 		if g.best.Length > wanted.Length+maxUnproven {
-			return fmt.Sprintf("no three epochs in a row had %d votes", g.Quorum())
+			return g.describeIrregularVotes()
 		}
 		if g.repeats > maxRepeats && g.hasVotableBlockAbove(on, &g.best.Link) {
-			return fmt.Sprintf("the validators repeat block %d, because their chains lack this node's later blocks", g.best.Height)
+			return g.describeRepetition()
 		}
 		return ""
 	case g.best.Epoch > epoch+1:
 		return fmt.Sprintf("the clock shows epoch %d, but validators have already voted in epoch %d", epoch, g.best.Epoch)
+	case len(g.Members) == 1: // only its votes begin a round, so attendance cannot miss it
+		return g.describeOnlyValidator(epoch)
 	}
 	if names := g.futureEpochVoters(epoch); len(names) > 0 {
 		return g.describeMissingVotes(epoch) + ", and " + subject(names, "has", "have") + " voted in a future epoch"
 	}
 	return g.describeMissingVotes(epoch)
+}
+
+func (g *Gadget) describeIrregularVotes() string {
+	if len(g.Members) == 1 {
+		return g.Members[0].Name + " votes, but never in three epochs in a row"
+	}
+	return fmt.Sprintf("no three epochs in a row had %d votes", g.Quorum())
+}
+
+func (g *Gadget) describeRepetition() string {
+	if len(g.Members) == 1 {
+		return fmt.Sprintf("%s repeats block %d, because its chain lacks this node's later blocks", g.Members[0].Name, g.best.Height)
+	}
+	return fmt.Sprintf("the validators repeat block %d, because their chains lack this node's later blocks", g.best.Height)
+}
+
+// describeOnlyValidator says that the votes of the only validator are missing, and why, if this node can tell.
+func (g *Gadget) describeOnlyValidator(epoch uint64) string {
+	text := "the validator " + g.Members[0].Name + " is not voting"
+	why, _ := g.whyOtherIsAbsent(0, epoch, true)
+	if g.isOwnSeat(0) {
+		why, _ = g.whyAbstaining(epoch)
+	}
+	switch {
+	case why != "":
+		return text + ", because " + why
+	case g.isOwnSeat(0):
+		return text
+	}
+	return text + ", or cut off from this node"
 }
 
 // describeMissingVotes says what the latest round lacks.
@@ -163,6 +195,9 @@ func subject(names []string, singular, plural string) string {
 
 // Absences returns sentences that name the absent validators, one for each reason, and the margin that they leave.
 func (s *Status) Absences() (sentences []string) {
+	if len(s.Validators) == 1 && s.Stall != "" { // the stall names it
+		return nil
+	}
 	names := map[string][]string{}
 	for _, a := range s.Absent {
 		names[a.Why] = append(names[a.Why], a.Validator)

@@ -160,9 +160,17 @@ func printVoting(w io.Writer, p *chain.Params, key *schnorr.PrivateKey) {
 	if v == nil {
 		return
 	}
-	role := "observes"
-	if seat := seatOf(p, key); seat >= 0 {
+	role, seat := "observes", seatOf(p, key)
+	if seat >= 0 {
 		role = "is validator " + v.Members[seat].Name
 	}
-	fmt.Fprintf(w, "  finality %s; %d of %d validators must agree\n", role, finality.New(p).Quorum(), len(v.Members))
+	rule := fmt.Sprintf("%d of %d validators must agree", finality.New(p).Quorum(), len(v.Members))
+	switch {
+	case len(v.Members) > 1:
+	case seat >= 0:
+		rule = "there is no other"
+	default:
+		rule = query.OnlyValidator(v.Members[0].Name)
+	}
+	fmt.Fprintf(w, "  finality %s; %s\n", role, rule)
 }

@@ -10,6 +10,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
+	"cairn/cmd/internal/query"
 	"cairn/cmd/internal/walletcmd"
 	"cairn/internal/english"
 	"cairn/node/finality"
@@ -109,7 +110,10 @@ func (n networkInfo) print(out io.Writer) {
 	if n.Supply != nil {
 		table.Row("supply", "at most "+inCRN(*n.Supply))
 	}
-	if n.Validators != nil {
+	switch {
+	case len(n.Validators) == 1:
+		table.Row("finality", query.OnlyValidator(n.Validators[0]))
+	case len(n.Validators) > 1:
 		table.Row("finality", fmt.Sprintf("%d of the validators %s must agree", n.Quorum, english.List(n.Validators)))
 	}
 	table.Row("addresses", fmt.Sprintf("begin with %s1", n.Prefix))

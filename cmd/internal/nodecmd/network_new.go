@@ -71,7 +71,10 @@ func (o *newNetworkOptions) run(env *cmdutil.Env, args []string) error {
 	return env.ShowDone(info, func(out io.Writer) {
 		info.print(out)
 		fmt.Fprintf(out, "Next:\n  %s\n  cairn node start --mine\n", cmdutil.ShellExport(cmdutil.EnvName("network"), name))
-		if len(info.Nodes) > 0 {
+		switch {
+		case len(info.Nodes) == 1:
+			fmt.Fprintf(out, "  cairn node start %s\n", info.Nodes[0])
+		case len(info.Nodes) > 1:
 			fmt.Fprintf(out, "  cairn node start --all --network %s\n", name)
 		}
 		fmt.Fprintln(out, "To let other computers join, add --invite to --mine.")

@@ -1,37 +1,49 @@
 package nodecmd
 
 import (
+	"context"
 	"log/slog"
 	"strings"
 	"sync"
+
+	"cairn/cmd/internal/cmdutil"
+	"cairn/rpc"
 )
 
-// startWarnings collects the warnings and errors that a node logs until it has started. It is safe for concurrent use.
+// startWarnings is a log handler that collects the warnings and errors of a node until it has started, as sentences
+// for the user. It is safe for concurrent use.
 type startWarnings struct {
 	mu    sync.Mutex // guards the fields below
 	lines []string
 	taken bool
 }
 
-// handler returns the log handler that collects them, each as its message and attributes.
-func (s *startWarnings) handler() slog.Handler {
-	dropTimeAndLevel := func(_ []string, a slog.Attr) slog.Attr {
-		if a.Key == slog.TimeKey || a.Key == slog.LevelKey {
-			return slog.Attr{}
-		}
-		return a
-	}
-	return slog.NewTextHandler(s, &slog.HandlerOptions{Level: slog.LevelWarn, ReplaceAttr: dropTimeAndLevel})
+func (*startWarnings) Enabled(_ context.Context, level slog.Level) bool {
+	return level >= slog.LevelWarn
 }
 
-// Write receives one record from the handler.
-func (s *startWarnings) Write(line []byte) (int, error) {
+// WithAttrs and WithGroup drop a logger's context, which only helps to search a log.
+func (s *startWarnings) WithAttrs([]slog.Attr) slog.Handler { return s }
+func (s *startWarnings) WithGroup(string) slog.Handler      { return s }
+
+func (s *startWarnings) Handle(_ context.Context, r slog.Record) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if !s.taken {
-		s.lines = append(s.lines, strings.TrimPrefix(strings.TrimSpace(string(line)), slog.MessageKey+"="))
+		s.lines = append(s.lines, rpc.Clean(describeRecord(r)))
 	}
-	return len(line), nil
+	return nil
+}
+
+// describeRecord returns a record's message, followed by its attributes in parentheses. An error needs no label.
+func describeRecord(r slog.Record) string {
+	var details []string
+	r.Attrs(func(a slog.Attr) bool {
+		_, isError := a.Value.Any().(error)
+		details = append(details, cmdutil.Unless(isError, a.Key+": ")+a.Value.String())
+		return true
+	})
+	return r.Message + cmdutil.Unless(details == nil, " ("+strings.Join(details, "; ")+")")
 }
 
 // take returns the warnings, and ends their collection.

@@ -2,6 +2,7 @@ package nodecmd
 
 import (
 	"bytes"
+	"errors"
 	"slices"
 	"strings"
 	"testing"
@@ -29,10 +30,11 @@ func TestStartWarningsAreTheSameInBothLogFormats(t *testing.T) {
 	for _, format := range []string{"text", "json"} {
 		o, logs, out := openTestLogs(t, format)
 		logs.Node().Info("opened")
-		logs.Node().Warn("a file is damaged", "copy", "x")
+		logs.Node().Warn("a file is damaged", "copy", "x", "err", errors.New("too short"))
 		o.warnings.take()
 		logs.Node().Warn("too late")
-		if got := o.warnings.take(); !slices.Equal(got, []string{`"a file is damaged" copy=x`}) || strings.Count(out.String(), "\n") != 3 {
+		want := []string{"a file is damaged (copy: x; too short)"}
+		if got := o.warnings.take(); !slices.Equal(got, want) || strings.Count(out.String(), "\n") != 3 {
 			t.Errorf("%s: %q; the log has %q", format, got, out)
 		}
 	}
@@ -52,7 +54,7 @@ func TestLogsEscapeControlCharacters(t *testing.T) {
 func TestStartWarnsOnceOfOtherRules(t *testing.T) {
 	const rules, damaged = "halving is 2 there, and 100 here", "a file is damaged"
 	want := []string{damaged, "ann has other rules: " + rules + "; all nodes need the same network file"}
-	for _, logged := range [][]string{{damaged}, {`"a peer has other rules" peer=ANN rules="` + rules + `"`, damaged}} {
+	for _, logged := range [][]string{{damaged}, {"a peer has other rules (peer: ANN; rules: " + rules + ")", damaged}} {
 		r := startResult{Warnings: logged, Tried: []triedPeer{{Peer: "ann", id: "ANN", otherRules: rules}, {Peer: "ben", id: "BEN"}}}
 		r.warnOfOtherRules()
 		if !slices.Equal(r.Warnings, want) {

@@ -17,7 +17,10 @@ import (
 const FinalMark = "final"
 
 // FinalNote explains what it means that a payment or block is final.
-const FinalNote = "final: no amount of mining can undo it, unless at least a third of the validators are traitors"
+const FinalNote = "final: no amount of mining can undo it, as long as the validators keep the rules"
+
+// OnlyValidator says who makes blocks final on a network with a single validator.
+func OnlyValidator(name string) string { return "the validator " + name + " alone makes blocks final" }
 
 // IsFinal interprets the field final of an RPC result, which is absent on a network without validators.
 func IsFinal(final *bool) bool { return final != nil && *final }
@@ -65,7 +68,9 @@ func (w *Waiter) CheckFinal(ctx context.Context) error {
 	s, err := cmdutil.Call[rpc.Status](ctx, node, "getstatus")
 	w.HasAnswered = err == nil
 	if s.Finality != nil {
-		w.voteDepth, w.network = int64(s.Finality.Depth), s.Network
+		w.voteDepth = int64(s.Finality.Depth)
+		w.validators = len(s.Finality.Validators)
+		w.network = s.Network
 	}
 	if err != nil || s.FinalHeight != nil {
 		return err

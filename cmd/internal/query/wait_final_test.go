@@ -58,6 +58,24 @@ func TestWaitForFinalityEndsOnlyWithAFinalAnswer(t *testing.T) {
 	}
 }
 
+func TestSuccessfulWaitMentionsStalledFinalityOnce(t *testing.T) {
+	const note = "finality is stalled"
+	for _, depths := range [][]string{{"6 6"}, {"1 1", "6 6"}} {
+		f := cmdtest.NewFakeNode(t)
+		f.Answers["getconvergence"] = func([]json.RawMessage) any {
+			info := rpc.ConvergenceInfo{Kind: rpc.KindTx, Agreement: cmdtest.Agreement(depths[0])}
+			info.FinalityNote = note
+			depths = depths[min(1, len(depths)-1):]
+			return info
+		}
+		s := f.Run(t, "wait", cmdtest.ID("tx").String())
+		s.Expect(t, cmdutil.ExitOK)
+		if all := s.Err + s.Out; strings.Count(all, note) != 1 {
+			t.Errorf("it prints\n%s", all)
+		}
+	}
+}
+
 func TestWaitForFinalityExplainsThatThereAreNoValidators(t *testing.T) {
 	f := cmdtest.NewFakeNode(t)
 	f.Answer("getstatus", rpc.Status{Network: "dev"})

@@ -34,9 +34,9 @@ func TestAdviseOnValidatorsStartsNoOtherNode(t *testing.T) {
 	a, b, miner := stopped("a", true), stopped("b", true), stopped("miner", false)
 	for want, nodes := range map[string]localnode.Nodes{
 		"": {miner},
-		"; your validator a is not running: run `cairn node start a`":                                  {a, miner},
-		"; your validators a and b are not running: run `cairn node start --all --network dev`":        {a, b},
-		"; your validators a and b are not running: run `cairn node start a` and `cairn node start b`": {a, b, miner},
+		"your validator a is not running: run `cairn node start a`":                                  {a, miner},
+		"your validators a and b are not running: run `cairn node start --all --network dev`":        {a, b},
+		"your validators a and b are not running: run `cairn node start a` and `cairn node start b`": {a, b, miner},
 	} {
 		if got := adviseOnValidators(nodes, "dev"); got != want {
 			t.Errorf("got %q, want %q", got, want)

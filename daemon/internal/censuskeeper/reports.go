@@ -59,6 +59,9 @@ func (k *Keeper) publishResult(f func(eventloop.View) []census.Report) bool {
 	return len(list) > 0
 }
 
+// Introduce publishes the node's first card, unless Tick has already done that.
+func (k *Keeper) Introduce() { k.restate() }
+
 // HandOver returns the encoded answer to a peer's request.
 func (k *Keeper) HandOver(ctx context.Context) ([]byte, error) {
 	var list []census.Report
