@@ -53,10 +53,9 @@ var Final = &Chapter{
 			}, purchases()),
 			Until: func(r *Run) bool { return r.Elapsed() >= longCut && r.Agree(west...) && r.Agree(farEast...) },
 			Holds: func(r *Run) bool {
-				const stall = "2 of 4 votes, 3 needed"
 				lead := r.Grown("ann") - r.Grown("kim")
 				return r.Depth("A", "hal") == r.Grown("kim") && r.Depth("B", "kim") >= 3 && lead >= 1 && lead <= 3 &&
-					r.finalityStatus("ann").Stall == stall && r.finalityStatus("kim").Stall == stall && r.countNodesFinalSinceCut() == 0 &&
+					r.stallsWithTwoVotes("ann") && r.stallsWithTwoVotes("kim") && r.countNodesFinalSinceCut() == 0 &&
 					r.countServableCustomers() == [2]int{customers, 0}
 			},
 		},
@@ -136,6 +135,12 @@ var warmUpVotes = Step{
 }
 
 func (r *Run) finalityStatus(node string) *finality.Status { return r.Finality(r.nodeIndex(node)) }
+
+// stallsWithTwoVotes reports whether finality stalls on a node only because just two validators vote.
+func (r *Run) stallsWithTwoVotes(node string) bool {
+	s := r.finalityStatus(node)
+	return s.TooFew && len(s.Votes.Voters) == 2
+}
 
 // countNodesFinalSinceCut returns on how many of the given nodes a block above forkHeight is final. Without arguments,
 // it counts all nodes.

@@ -47,7 +47,7 @@ var Traitors = &Chapter{
 				return r.countNodesFinalSinceCut(farEast...) == len(farEast) && r.Grown("ann") >= 2 && r.Agree(west...) && r.Agree(farEast...)
 			},
 			Holds: func(r *Run) bool {
-				return r.countNodesFinalSinceCut(west...) == 0 && r.finalityStatus("ann").Stall == "2 of 4 votes, 3 needed" &&
+				return r.countNodesFinalSinceCut(west...) == 0 && r.stallsWithTwoVotes("ann") &&
 					max(r.Grown("ann"), r.Grown("joe")) <= 4
 			},
 		},
