@@ -47,7 +47,7 @@ type replacementResult struct {
 	ID       *chain.Hash `json:"txid,omitempty"` // id of the new payment; nil if it was not sent
 	Replaces chain.Hash  `json:"replaces"`
 	Canceled bool        `json:"canceled"`
-	Amount   rpc.Amount  `json:"amount"` // amount paid to other wallets
+	Amount   rpc.Amount  `json:"amount"` // amount paid to the recipients, without the change
 	Fee      rpc.Amount  `json:"fee"`
 	Before   rpc.Amount  `json:"fee_before"`
 	Change   rpc.Amount  `json:"change"`   // amount returned to this wallet
@@ -60,7 +60,8 @@ type replacementResult struct {
 	AncestorFee rpc.Amount   `json:"ancestor_fee,omitempty"` // the part of the fee that pays for unconfirmed ancestors
 	Drops       []chain.Hash `json:"drops,omitempty"`        // unconfirmed payments that depend on the old one
 
-	next string // command line that waits until the new payment is confirmed
+	next   string     // command line that waits until the new payment is confirmed
+	toSelf rpc.Amount // the part of Amount that goes to this wallet
 }
 
 func (o *replaceOptions) run(env *cmdutil.Env, args []string) error {
@@ -277,7 +278,18 @@ func (s *spender) describeReplacement(r wallet.Replacement, sum wallet.Summary) 
 		Replaces: r.Tx.ID(), Canceled: r.Cancel, Amount: rpc.Amount(sum.Sent), Fee: rpc.Amount(sum.Fee), Before: rpc.Amount(txstate.Fee(r.Tx)),
 		Change: rpc.Amount(sum.Change), Inputs: sum.Inputs, Size: sum.Size, Network: s.Params.Name,
 		FeeRate: query.PerKilobyte(rpc.Amount(sum.Fee), sum.Size), DryRun: s.dryRun, AncestorFee: rpc.Amount(r.AncestorFee),
+		toSelf: s.paidToSelf(r),
 	}
+}
+
+// paidToSelf returns the amount that a replacement pays to the wallet itself, apart from the change.
+func (s *spender) paidToSelf(r wallet.Replacement) (sum rpc.Amount) {
+	for i, o := range r.Tx.Outputs {
+		if !r.Cancel && i != r.Back && s.Owns(o.To) {
+			sum += rpc.Amount(o.Value)
+		}
+	}
+	return sum
 }
 
 // isUnchanged reports whether the result is the old payment itself.
@@ -321,7 +333,12 @@ func (r *replacementResult) print(out io.Writer) {
 		fmt.Fprintf(out, "%s %v\n  by %v\n", action, r.Replaces, r.ID)
 	}
 	var t cmdutil.Table
-	t.Row("amount", r.Amount, "CRN to others")
+	if r.toSelf == 0 || r.toSelf < r.Amount {
+		t.Row("amount", r.Amount-r.toSelf, "CRN to others")
+	}
+	if r.toSelf > 0 {
+		t.Row("amount", r.toSelf, "CRN to this wallet")
+	}
 	t.Row("fee", r.Fee, fmt.Sprintf("CRN to the miner, for %d bytes%s; before %v", r.Size, formatAncestorFee(r.AncestorFee), r.Before))
 	t.Row("change", r.Change, "CRN back to this wallet")
 	t.Print(out, "  ")

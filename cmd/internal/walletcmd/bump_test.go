@@ -56,6 +56,16 @@ func TestBumpRaisesTheFee(t *testing.T) {
 	expectSent(t, f, 2)
 }
 
+func TestBumpOfPaymentToOneselfPaysNoOthers(t *testing.T) {
+	f, w := cmdtest.NewFakeNodeWithCoins(t, cmdtest.Coin("large", 20))
+	tx := acceptPayment(t, f)
+	f.Run(t, "send", chain.Dev().FormatAddress(addressAt(t, w, wallet.Receive, 0)), "7").Expect(t, cmdutil.ExitOK)
+	showInPool(t, f, tx)
+	r := f.Run(t, "bump", tx.ID().String(), "--dry-run")
+	r.Expect(t, cmdutil.ExitOK, "7.00000000", "CRN to this wallet")
+	r.ExpectAbsent(t, "to others")
+}
+
 func TestCancelPaysBackToWallet(t *testing.T) {
 	f, w := cmdtest.NewFakeNodeWithCoins(t, cmdtest.Coin("large", 20))
 	old := pendingPayment(t, f)
