@@ -11,8 +11,12 @@ import (
 	"github.com/spf13/pflag"
 )
 
-// pathFlag is the key of the annotation that MarkPath sets.
-const pathFlag = "path"
+// The keys of the annotations that MarkPath and MarkNamedPaths set.
+const (
+	pathFlag       = "path"
+	pathKeywords   = "path-keywords"
+	namedPathsFlag = "named-paths"
+)
 
 // PathVar defines a flag whose value is the path of a file or directory, and is empty by default. A leading ~ is
 // expanded, a value in the config file is relative to that file, and a node remembers the absolute path.
@@ -21,8 +25,37 @@ func PathVar(flags *pflag.FlagSet, p *string, name, usage string) {
 	MarkPath(flags, name)
 }
 
-// MarkPath makes an existing string flag behave like one from PathVar.
-func MarkPath(flags *pflag.FlagSet, name string) { annotate(flags.Lookup(name), pathFlag, "true") }
+// MarkPath makes an existing string flag behave like one from PathVar, unless its value is one of the keywords.
+func MarkPath(flags *pflag.FlagSet, name string, keywords ...string) {
+	f := flags.Lookup(name)
+	annotate(f, pathFlag, "true")
+	f.Annotations[pathKeywords] = keywords
+}
+
+// MarkNamedPaths marks a list of NAME=VALUE, whose values may be paths. As with PathVar, a leading ~ is expanded, and a
+// path in the config file is relative to that file.
+func MarkNamedPaths(flags *pflag.FlagSet, name string) {
+	annotate(flags.Lookup(name), namedPathsFlag, "true")
+}
+
+// replaceNamedValues replaces each VALUE of a flag from MarkNamedPaths. It does not change other flags.
+func replaceNamedValues(f *pflag.Flag, replace func(value string) (string, error)) error {
+	list, isList := f.Value.(pflag.SliceValue)
+	if !isList || f.Annotations[namedPathsFlag] == nil {
+		return nil
+	}
+	texts := list.GetSlice()
+	for i, text := range texts {
+		if name, value, ok := strings.Cut(text, "="); ok {
+			value, err := replace(value)
+			if err != nil {
+				return err
+			}
+			texts[i] = name + "=" + value
+		}
+	}
+	return list.Replace(texts)
+}
 
 // IsPath reports whether the value of a flag is a path.
 func IsPath(f *pflag.Flag) bool { return f.Annotations[pathFlag] != nil }
@@ -39,6 +72,7 @@ func annotate(f *pflag.Flag, key, value string) {
 func expandHome(cmd *cobra.Command) (wrong error) {
 	cmd.Flags().VisitAll(func(f *pflag.Flag) {
 		if !IsPath(f) {
+			wrong = cmp.Or(wrong, replaceNamedValues(f, withHome))
 			return
 		}
 		path, err := withHome(f.Value.String())

@@ -19,6 +19,7 @@ import (
 func languageFlag(cmd *cobra.Command, language *string) {
 	cmd.Flags().StringVar(language, "language", "en",
 		"the lesson's `LANGUAGE`: en, es (translated by a model), a PO file, or pseudo to test layouts")
+	cmdutil.MarkPath(cmd.Flags(), "language", "en", "es", "pseudo")
 }
 
 // openTranslation returns the translation that --language names, which is nil for English. For a PO file, it also

@@ -68,7 +68,7 @@ func simSelfishCommand() *cobra.Command {
 		Example: "  cairn sim selfish --alpha 0.4 --gamma 0.5\n  cairn sim selfish --alpha 30% --gamma 0 --blocks 100000 --json\n" +
 			"  cairn sim selfish --alpha 45% --gamma 0 --strategy optimal.strategy",
 	})
-	cmdutil.MarkPath(cmd.Flags(), "strategy")
+	cmdutil.MarkPath(cmd.Flags(), "strategy", "selfish")
 	return cmd
 }
 

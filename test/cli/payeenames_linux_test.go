@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"cairn/chain"
+	"cairn/test/testfile"
 	"cairn/test/testproc"
 )
 
@@ -33,4 +34,19 @@ func TestMineToFollowsNameToNewWallet(t *testing.T) {
 		t.Errorf("the deleted node is said to get rewards:\n%s", out)
 	}
 	expectRewardsFor("cat")
+}
+
+func TestLabelInConfigFileMeansWalletBesideIt(t *testing.T) {
+	y := newTypist(newSlowUser(t, "starts a node twice"), chain.Regtest())
+	create := func(path string) string {
+		return testproc.Decode[struct{ Address string }](t, y.enter("cairn wallet create --no-passphrase --json --wallet "+path)).Address
+	}
+	y.enter("mkdir shop")
+	testfile.Write(t, y.path("shop", "cairn.toml"), `label = ["till=till.json"]`)
+	shops := create("shop/till.json")
+	create("./till.json")
+	for _, start := range []string{"cairn node start --config shop/cairn.toml", "cairn node restart"} {
+		y.enter(start)
+		expectText(t, y.enter("cairn mine generate 1 --json --to till"), shops)
+	}
 }
