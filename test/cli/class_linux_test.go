@@ -70,6 +70,9 @@ func TestClassPaysByName(t *testing.T) {
 	expectExit(t, p, 0)
 	teacher.run("mine", "generate", "1")
 	sam.awaitBalance("1.00000000")
+	expectText(t, teacher.run("wait", "peer:sam", "1", "--confirmations", "1"), "received 1.00000000 CRN")
+	expectText(t, sam.run("wait", "peer:sam", "1", "--confirmations", "1"), "received 1.00000000 CRN")
+	expectError(t, teacher.try("wait", "peer:guest"), 64, "offers no address")
 	sam.awaitOffers("peer:teacher")
 	sam.run("rpc", "waitforblockheight", "3")    // the balance includes unconfirmed payments
 	sam.awaitOutput("  peer:teacher\n", "block") // the names in blocks lag behind the offers
@@ -108,4 +111,12 @@ func TestClassPaysByName(t *testing.T) {
 	teacher.run("send", "peer:sam", "1")
 	teacher.run("mine", "generate", "1")
 	impostor.awaitBalance("6.00000000")
+	teacher.run("wait", "peer:sam", "1", "--confirmations", "1")
+	rewarded := func(name string) string {
+		return ask[struct{ To string }](teacher, "mine", "generate", "1", "--to", name).To
+	}
+	if got, want := rewarded("peer:sam"), strings.TrimSpace(impostor.run("wallet", "address")); got != want {
+		t.Errorf("the reward for the label peer:sam goes to %s, want %s", got, want)
+	}
+	expectText(t, teacher.run("send", "peer:kim", "1", "--dry-run"), rewarded("peer:kim"))
 }

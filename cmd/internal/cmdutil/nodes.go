@@ -1,6 +1,7 @@
 package cmdutil
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"path/filepath"
@@ -9,6 +10,8 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/localnode"
+	"cairn/rpc"
+	"cairn/wallet/classmate"
 )
 
 // PayeeAddress is like nodes.Address for a word that the user has typed or pasted.
@@ -20,6 +23,48 @@ func PayeeAddress(nodes localnode.Nodes, p *chain.Params, word string) (chain.Ad
 		}
 	}
 	return a, err
+}
+
+// IsPayeeName reports whether a word that has passed Sanitize is one of the user's names, or stands for a classmate.
+func (env *Env) IsPayeeName(word string) bool {
+	_, isClassmate := classmate.CutPrefix(word)
+	return isClassmate || env.Target().Nodes().HasPayee(word)
+}
+
+// AddressOfName returns the address that `cairn send` pays for a name on the node's network p. The user's own nodes and
+// labels win over classmates. A name that means no single address is a usage error.
+func (env *Env) AddressOfName(ctx context.Context, node *rpc.Client, p *chain.Params, name string) (chain.Address, error) {
+	nodes := env.Target().Nodes()
+	if word, ok := classmate.CutPrefix(name); ok && !nodes.On(p).HasPayee(name) {
+		return offeredAddress(ctx, node, p, word)
+	}
+	a, err := PayeeAddress(nodes, p, name)
+	if err != nil {
+		return a, Usagef("%w", err)
+	}
+	return a, nil
+}
+
+// offeredAddress returns the address of the classmate that a word without classmate.Prefix means. That may be the node
+// itself, or one that is not heard now.
+func offeredAddress(ctx context.Context, node *rpc.Client, p *chain.Params, word string) (a chain.Address, err error) {
+	if classmate.IsAll(word) {
+		return a, Usagef("peer:all means several addresses: name one classmate")
+	}
+	class, err := Call[classmate.Class](ctx, node, "listclassmates")
+	if err != nil {
+		return a, Unknown(err)
+	}
+	switch found, typed := class.Find(word), classmate.Prefix+word; {
+	case len(found) == 0:
+		return a, Usagef("%q fits no node that is heard now: `cairn peers` lists the classmates", typed)
+	case len(found) > 1:
+		return a, Usagef("%q fits %d nodes: `cairn peers` shows the word that means each", typed, len(found))
+	case found[0].Address == "":
+		return a, Usagef("%q offers no address: it needs a wallet, and --join or --invite", typed)
+	default:
+		return p.ParseAddress(found[0].Address)
+	}
 }
 
 // CompleteNodes completes the name of one of the user's nodes.

@@ -1,0 +1,34 @@
+package query
+
+import (
+	"testing"
+
+	"cairn/chain"
+	"cairn/cmd/internal/cmdtest"
+	"cairn/cmd/internal/cmdutil"
+	"cairn/rpc"
+	"cairn/test/testproc"
+)
+
+func TestWaitForClassmateWatchesOfferedAddress(t *testing.T) {
+	f := cmdtest.NewFakeNode(t)
+	f.Answer("getnetworkparams", chain.Dev())
+	f.Answer("getaddresshistory", []rpc.Account{})
+	f.Answer("listclassmates", []rpc.Classmate{
+		{ID: "id1", Name: "rosa", Address: cmdtest.OtherAddress()},
+		{ID: "id2", Name: "sam", Address: cmdtest.FirstAddress()},
+		{ID: "id3", Name: "sam"},
+		{ID: "id4", Name: "guest"},
+	})
+	var r cmdtest.Result
+	testproc.UntilAnswered([]string{"wait", "--timeout", "50ms", "peer:rosa", "5", "--json"}, func(args []string) string {
+		r = f.Run(t, args...)
+		return r.Out
+	})
+	r.Expect(t, cmdutil.ExitUnknown, `"address": "`+cmdtest.OtherAddress(), `"name": "peer:rosa"`)
+	for name, why := range map[string]string{
+		"peer:sam": "fits 2 nodes", "peer:guest": "offers no address", "peer:kim": "fits no node", "peer:all": "name one classmate",
+	} {
+		f.Run(t, "wait", name, "5").Expect(t, cmdutil.ExitUsage, why)
+	}
+}
