@@ -180,30 +180,86 @@ func (w *Wallet) Address(b Branch, index uint32) (chain.Address, error) {
 // NextAddress returns the next unused address on a branch and marks it as used. The mark is on disk when NextAddress
 // returns, so no address is returned twice. A restored wallet may not find the address if too many of the earlier ones
 // stay unused; see ReceiveLimit.
-func (w *Wallet) NextAddress(b Branch) (chain.Address, error) { return w.takeAddress(b, false) }
+func (w *Wallet) NextAddress(b Branch) (a chain.Address, err error) {
+	err = w.withLock(func() error {
+		a, err = w.takeAddress(b)
+		return err
+	})
+	return a, err
+}
 
 // NextRewardAddress is like NextAddress for a receiving address that no customer gets. It becomes the RewardAddress.
-func (w *Wallet) NextRewardAddress() (chain.Address, error) { return w.takeAddress(Receive, true) }
+func (w *Wallet) NextRewardAddress() (a chain.Address, err error) {
+	err = w.withLock(func() error {
+		a, err = w.takeRewardAddress()
+		return err
+	})
+	return a, err
+}
 
-// RewardAddress returns an address for the wallet's own mining rewards: the last result of NextRewardAddress, or else
-// the first receiving address. Rewards at a customer's address would look like a payment.
+// RewardAddress returns the wallet's own address, which no customer gets: the last result of NextRewardAddress, or else
+// the first receiving address. Rewards and other payments at a customer's address would look like that customer's.
 func (w *Wallet) RewardAddress() (chain.Address, error) {
 	return w.account.Address(Receive, w.file.Rewards)
 }
 
-func (w *Wallet) takeAddress(b Branch, forRewards bool) (a chain.Address, err error) {
+// LimitError is returned by NextCustomerAddress if a restored wallet might not find a further address.
+type LimitError struct {
+	// Own is an address of no customer, whose payment raises ReceiveLimit once it is buried. It is nil if there is none.
+	Own *chain.Address
+}
+
+func (*LimitError) Error() string {
+	return fmt.Sprintf("none of the last %d addresses is paid for good, so the words might not restore coins at a newer one", RestoreGap)
+}
+
+// NextCustomerAddress is like NextAddress for a receiving address that tells its payer from all others. It never returns
+// the first address, which gets the payments by name. The last address within ReceiveLimit becomes the RewardAddress
+// instead, so that the owner can raise the limit without paying a customer's address; the error is then a *LimitError.
+func (w *Wallet) NextCustomerAddress() (a chain.Address, err error) {
 	err = w.withLock(func() error {
-		next := w.file.Next.forBranch(b)
-		if a, err = w.account.Address(b, *next); err != nil {
-			return err
+		w.file.raiseAddressCounters(Usage{Receive: 1})
+		if w.Next(Receive)+1 >= w.ReceiveLimit() {
+			return w.refuseAtLimit()
 		}
-		if forRewards {
-			w.file.Rewards = *next
-		}
-		*next++
-		return w.file.overwrite(w.path)
+		a, err = w.takeAddress(Receive)
+		return err
 	})
 	return a, err
+}
+
+// refuseAtLimit returns a *LimitError, unless it fails. The caller must hold the lock.
+func (w *Wallet) refuseAtLimit() error {
+	if w.Next(Receive) < w.ReceiveLimit() {
+		if _, err := w.takeRewardAddress(); err != nil {
+			return err
+		}
+	}
+	if paymentHelps := w.Next(Receive) < w.file.Rewards+RestoreGap; !paymentHelps {
+		return &LimitError{}
+	}
+	own, err := w.RewardAddress()
+	if err != nil {
+		return err
+	}
+	return &LimitError{Own: &own}
+}
+
+// takeRewardAddress implements NextRewardAddress. The caller must hold the lock.
+func (w *Wallet) takeRewardAddress() (chain.Address, error) {
+	w.file.Rewards = w.Next(Receive)
+	return w.takeAddress(Receive)
+}
+
+// takeAddress implements NextAddress. The caller must hold the lock.
+func (w *Wallet) takeAddress(b Branch) (chain.Address, error) {
+	next := w.file.Next.forBranch(b)
+	a, err := w.account.Address(b, *next)
+	if err != nil {
+		return a, err
+	}
+	*next++
+	return a, w.file.overwrite(w.path)
 }
 
 // ReceiveLimit returns the index of the first receiving address that a restored wallet is not certain to find.

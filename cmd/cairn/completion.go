@@ -13,7 +13,6 @@ import (
 	"cairn/cmd/internal/nodecmd"
 	"cairn/cmd/internal/walletcmd"
 	"cairn/rpc"
-	"cairn/wallet"
 )
 
 // completionPatience limits how long shell completion waits for an answer from the node. Tests change it.
@@ -52,9 +51,9 @@ func flagWords(f *pflag.Flag) cobra.CompletionFunc {
 	case value == "NODE":
 		return cmdutil.CompleteLabNodes
 	case strings.Contains(f.Usage, "`ADDRESS` or name"):
-		return allOf(cmdutil.CompleteNodes, walletAddresses)
+		return allOf(cmdutil.CompleteNodes, walletAddress)
 	case value == "ADDRESS":
-		return walletAddresses
+		return walletAddress
 	}
 	return nil
 }
@@ -145,8 +144,8 @@ func peerIDs(ctx context.Context, node *rpc.Client) (list []string, err error) {
 	return list, err
 }
 
-// walletAddresses completes an address with the wallet's own receiving addresses, newest first.
-func walletAddresses(cmd *cobra.Command, _ []string, _ string) (list []cobra.Completion, d cobra.ShellCompDirective) {
+// walletAddress completes an address for rewards with the wallet's own one. The others may be customers'.
+func walletAddress(cmd *cobra.Command, _ []string, _ string) ([]cobra.Completion, cobra.ShellCompDirective) {
 	const none = cobra.ShellCompDirectiveNoFileComp
 	if cmdutil.Configure(cmd) != nil {
 		return nil, none
@@ -159,11 +158,9 @@ func walletAddresses(cmd *cobra.Command, _ []string, _ string) (list []cobra.Com
 	if err != nil {
 		return nil, none
 	}
-	next := w.Next(wallet.Receive)
-	for i := next; i > next-min(next, wallet.Gap); i-- {
-		if a, err := w.Address(wallet.Receive, i-1); err == nil {
-			list = append(list, p.FormatAddress(a))
-		}
+	own, err := w.RewardAddress()
+	if err != nil {
+		return nil, none
 	}
-	return list, none
+	return []cobra.Completion{p.FormatAddress(own)}, none
 }

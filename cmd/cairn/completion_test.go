@@ -18,6 +18,9 @@ func TestShellCompletionSuggestsWords(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	if _, err := w.NextAddress(wallet.Receive); err != nil { // a customer's, which must get no rewards
+		t.Fatal(err)
+	}
 	mine := chain.Dev().FormatAddress(first)
 	f.Answer("getrawmempool", []chain.Hash{cmdtest.ID("one"), cmdtest.ID("two")})
 	f.Answer("getpeerinfo", []rpc.Peer{{ID: "12D3KooWone", Address: "/ip4/127.0.0.1/tcp/1" + cmdtest.Hostile}})

@@ -47,9 +47,10 @@ var jsonFields = map[string]string{
 	"cairn risk": "`rows`, each with `probability` (the plain attack), `in_advance` and `bound`;\n" +
 		"`wait`, each with `depth`, `safe_depth` and `depth_against_false_times`.",
 	"cairn send": "`txid`, `to`, `name`, `amount`, `fee`, `change`, `fee_rate` (grains per 1000 bytes),\n" +
-		"`size`, `network`; `hex` with `--sign-only`. If `--all` made several payments, `payments`\n" +
-		"lists the `txid` or `hex` of each, and the amounts are totals. `immature`, `unconfirmed`\n" +
-		"and `still_mining` say what `--all` leaves behind.",
+		"`size`, `network`; `hex` with `--sign-only`; the `label` and `message` of a payment\n" +
+		"request. If `--all` made several payments, `payments` lists the `txid` or `hex` of each,\n" +
+		"and the amounts are totals. `immature`, `unconfirmed` and `still_mining` say what `--all`\n" +
+		"leaves behind.",
 	"cairn status": "the fields of `getstatus`.",
 	"cairn tips":   "the fields of `getchaintips`.",
 	"cairn tx": "`depth`, `risk`, `verdict`, and `tx`, the result of `getrawtransaction`;\n" +
@@ -58,7 +59,7 @@ var jsonFields = map[string]string{
 		"queried node, `depths` on all nodes, `risk`, `verdict`; `trouble` if its last query\n" +
 		"failed; `stall` if something holds it up. For an address or `name`, these describe `txid`,\n" +
 		"the payment that completes the `amount`; `payments` lists those up to it, with their `total`." + verdictFields,
-	"cairn wallet address": "`address`; `repeated` if the wallet has run out of new ones.",
+	"cairn wallet address": "`address`.",
 	"cairn wallet balance": "`confirmed`, `dust`, `immature`, `unconfirmed`, `total`, `coins`, `height`;\n" +
 		"`syncing` and `incomplete` if coins may be missing. With --all, each row also has its node's\n" +
 		"`name` and `data_dir`; `read_on` if another node has looked up its coins; and `unknown`, the\n" +
@@ -69,7 +70,7 @@ var jsonFields = map[string]string{
 		"and `by`, the payment that replaced it. Each reward has its own entry. If the list is cut\n" +
 		"short, its last entry has `omitted`: `rewards` if no payment is missing, otherwise\n" +
 		"`payments`; and `omitted_open`, the number of those that may still enter a block.",
-	"cairn wallet request": "`address`, `uri` and `amount`; `repeated` if the address is not new.",
+	"cairn wallet request": "`address`, `uri` and `amount`.",
 	"cairn watch":          "each payment in `txs` has its `transfer` and its `verdict`." + verdictFields,
 }
 

@@ -4,6 +4,7 @@ package invoice
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"net/url"
 	"slices"
 	"strings"
@@ -48,10 +49,10 @@ func IsURI(s string) bool {
 	return ok && strings.EqualFold(scheme, uriScheme)
 }
 
-// parseURI parses a payment request. If it contains an unknown parameter whose name begins with "req-", parseURI
-// returns an error, as BIP21 requires.
+// parseURI parses a payment request. Unlike BIP21, it refuses every unknown parameter, because that may be a mistyped
+// amount, without which any payment would count.
 func parseURI(s string) (v Request, err error) {
-	u, err := url.Parse(s)
+	u, err := url.Parse(strings.ReplaceAll(s, "#", "%23")) // a request has no fragment, so # is text
 	if err != nil || u.Opaque == "" {
 		return v, fmt.Errorf("invalid payment request %.80q: expected a URI like %s:ADDRESS?amount=1.5", s, uriScheme)
 	}
@@ -60,8 +61,13 @@ func parseURI(s string) (v Request, err error) {
 	if err != nil {
 		return v, fmt.Errorf("the payment request %.80q is mistyped or incomplete: %w", s, err)
 	}
+	params := url.Values{}
 	for key, values := range q {
-		if err := v.setURIParam(key, values); err != nil {
+		key = strings.ToLower(key) // QR codes are smaller in capitals
+		params[key] = append(params[key], values...)
+	}
+	for _, key := range slices.Sorted(maps.Keys(params)) {
+		if err := v.setURIParam(key, params[key]); err != nil {
 			return v, err
 		}
 	}
@@ -69,10 +75,8 @@ func parseURI(s string) (v Request, err error) {
 }
 
 func (r *Request) setURIParam(key string, values []string) error {
-	switch {
-	case len(values) > 1 && slices.Contains([]string{"amount", "label", "message"}, key):
-		return fmt.Errorf("the payment request sets %q %d times: ask the recipient for a new one", key, len(values))
-	case key == "amount":
+	switch key {
+	case "amount":
 		amount, err := chain.ParseAmount(values[0])
 		if err == nil && amount == 0 {
 			err = errors.New("the amount must be above 0")
@@ -81,13 +85,16 @@ func (r *Request) setURIParam(key string, values []string) error {
 			return fmt.Errorf("the payment request: %w", err)
 		}
 		r.Amount = rpc.Amount(amount)
-	case key == "label":
+	case "label":
 		r.Label = values[0]
-	case key == "message":
+	case "message":
 		r.Message = values[0]
-	case strings.HasPrefix(key, "req-"):
-		return fmt.Errorf("the payment request requires %q, which this program does not support: nothing was paid; "+
-			"ask the recipient for a request without it", rpc.Clean(key))
+	default:
+		return fmt.Errorf("the payment request has the part %.40q, but this program knows only amount, label and message: "+
+			"correct it, or ask the recipient for a new request", key)
+	}
+	if len(values) > 1 {
+		return fmt.Errorf("the payment request sets %q %d times: ask the recipient for a new one", key, len(values))
 	}
 	return nil
 }

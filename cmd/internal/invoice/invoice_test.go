@@ -35,9 +35,11 @@ func TestRequestURIRoundTrip(t *testing.T) {
 func TestParseURI(t *testing.T) {
 	a := address
 	for uri, want := range map[string]Request{
-		"cairn:" + a:                             {Address: a},
-		"CAIRN:" + a + "?amount=50":              {Address: a, Amount: rpc.Amount(50 * chain.CRN)},
-		"cairn:" + a + "?label=a+b&somethingnew": {Address: a, Label: "a+b"},
+		"cairn:" + a:                              {Address: a},
+		"CAIRN:" + a + "?amount=50":               {Address: a, Amount: rpc.Amount(50 * chain.CRN)},
+		"cairn:" + a + "?label=a+b":               {Address: a, Label: "a+b"},
+		"cairn:" + a + "?label=Order#12&amount=3": {Address: a, Amount: rpc.Amount(3 * chain.CRN), Label: "Order#12"},
+		"CAIRN:" + a + "?AMOUNT=3&Message=HI":     {Address: a, Amount: rpc.Amount(3 * chain.CRN), Message: "HI"},
 	} {
 		if got, err := parseURI(uri); err != nil || got != want {
 			t.Errorf("%s: %+v, %v", uri, got, err)
@@ -51,6 +53,10 @@ func TestParseURI(t *testing.T) {
 		"cairn:" + a + "?amount=0.123456789": "decimals",
 		"cairn:" + a + "?amount=1&amount=2":  "2 times",
 		"cairn:" + a + "?req-escrow=1":       "req-escrow",
+		"cairn:" + a + "?amount=1&AMOUNT=2":  "2 times",
+		"cairn:" + a + "?amount=1#2":         "1#2",
+		"cairn:" + a + "?ammount=3":          `"ammount"`,
+		"cairn:" + a + "?label=Tom&Jerry":    `"jerry"`,
 		"cairn:" + a + "?label=%zz":          "mistyped",
 	} {
 		if _, err := parseURI(uri); err == nil || !strings.Contains(err.Error(), says) {

@@ -63,6 +63,27 @@ func TestMineGeneratePaysNoAddressThatWasHandedOut(t *testing.T) {
 	s.timesOut("no payment to the address", own, "--payments")
 }
 
+func TestWalletAddressShowsNoAddressOfACustomer(t *testing.T) {
+	s := newShop(t, regtest.Config{AutoMine: 6})
+	customer := s.run(0, "", "wallet", "address", "--new")
+	s.run(0, "", "wallet", "create", "--no-passphrase", "--wallet", filepath.Join(s.dir, "payer.json"))
+	s.run(0, "", "send", s.run(0, "", "wallet", "address", "--wallet", "payer.json"), "5")
+	s.run(0, "", "send", s.run(0, "", "wallet", "address"), "4", "--wallet", "payer.json")
+	s.timesOut("no payment to the address", customer, "4")
+}
+
+func TestWaitCountsWholeAmountOfRequest(t *testing.T) {
+	s := newShop(t, regtest.Config{AutoMine: 6})
+	path := filepath.Join(s.dir, "shop.json")
+	s.run(0, "", "wallet", "create", "--no-passphrase", "--wallet", path)
+	customer := s.run(0, "", "wallet", "address", "--new", "--wallet", path)
+	s.run(0, "", "send", customer, "0.01")
+	for _, uri := range []string{"cairn:" + customer + "?label=Order#12&amount=3", strings.ToUpper("cairn:" + customer + "?amount=3")} {
+		s.timesOut("2.99000000 of 3.00000000 CRN are still missing", uri)
+	}
+	s.run(cmdutil.ExitUsage, `"ammount"`, "wait", "cairn:"+customer+"?ammount=3")
+}
+
 func TestMineGeneratePaysAddressOfPrefundedWallet(t *testing.T) {
 	s := newShop(t, regtest.Config{})
 	s.run(0, "", "wallet", "balance")

@@ -24,8 +24,8 @@ func walletAddressCommand() *cobra.Command {
 	var o addressOptions
 	cmd := cmdutil.WithNodeFlags(&cobra.Command{
 		Use: "address", Short: "Show an address for receiving payments", Args: cmdutil.ExactArgs(),
-		Long: "Shows the newest of the wallet's addresses, all of which stay valid. It may also get the\n" +
-			"wallet's mining rewards. An address from --new never does, so give those to customers.",
+		Long: "Shows the wallet's own address, which may also get its mining rewards. Give customers an\n" +
+			"address from --new, which is shown only once, and gets no rewards. All addresses stay valid.",
 		RunE: cmdutil.RunE(o.run),
 	})
 	o.AddFlag(cmd)
@@ -42,19 +42,18 @@ func (o *addressOptions) run(env *cmdutil.Env, _ []string) error {
 		return err
 	}
 	if !o.fresh && !env.JSON && result.Address != result.first && cmdutil.IsTerminal(env.Out) {
-		fmt.Fprintf(env.Err, "That is the wallet's newest address. A payment by name goes to its first one:\n  %s\n", result.first)
+		fmt.Fprintf(env.Err, "A payment by name goes to another address, the wallet's first one:\n  %s\n", result.first)
 	}
 	return nil
 }
 
 // shownAddress is the result of `cairn wallet address`.
 type shownAddress struct {
-	Address  string `json:"address"`
-	Repeated bool   `json:"repeated,omitempty"` // whether the wallet has run out of new addresses
-	first    string // the wallet's first address
+	Address string `json:"address"`
+	first   string // the wallet's first address
 }
 
-// receiveAddress opens the wallet, and returns the result of newestAddress as text.
+// receiveAddress opens the wallet, and returns its own address or, if fresh is set, a new one for a customer.
 func (s *Selection) receiveAddress(env *cmdutil.Env, fresh bool) (shownAddress, error) {
 	w, err := s.Open(env)
 	if err != nil {
@@ -69,8 +68,13 @@ func (s *Selection) receiveAddress(env *cmdutil.Env, fresh bool) (shownAddress, 
 		return shownAddress{}, err
 	}
 	sayWhereAddressBelongs(env, p)
-	a, repeated, err := newestAddress(env, w, fresh)
-	return shownAddress{p.FormatAddress(a), repeated, p.FormatAddress(first)}, err
+	var a chain.Address
+	if fresh {
+		a, err = customerAddress(env, w, p)
+	} else {
+		a, err = OwnAddress(env, w)
+	}
+	return shownAddress{p.FormatAddress(a), p.FormatAddress(first)}, err
 }
 
 // sayWhereAddressBelongs names the wallet's network if the user may have meant another, whose addresses look the same.
@@ -89,61 +93,42 @@ func sayWhereAddressBelongs(env *cmdutil.Env, p *chain.Params) {
 	}
 }
 
-// newestAddress returns the wallet's newest receiving address. If fresh is set, or if there is none yet, it creates a
-// new address, after all those that the node knows to be paid. It never returns an address that a restored wallet might
-// not find. When it runs out of others, it repeats an address and says so.
-func newestAddress(env *cmdutil.Env, w *wallet.Wallet, fresh bool) (a chain.Address, repeated bool, err error) {
-	create := fresh || w.Next(wallet.Receive) == 0
-	safe := func() bool {
-		next := w.Next(wallet.Receive)
-		return next < w.ReceiveLimit() || !create && next == w.ReceiveLimit()
-	}
-	if create || !safe() {
-		err := skipPaidAddresses(env, w)
-		offline := errors.Is(err, rpc.ErrNoNode) && safe() // a wallet needs no node for a new address
-		if err != nil && !offline {
-			fmt.Fprintf(env.Err, "could not ask the node which addresses have been paid: %v\n", err)
-		}
-	}
-	switch {
-	case !safe():
-		fmt.Fprintf(env.Err, "warning: this address was shown before: the words might not restore coins at a newer one, "+
-			"until one of the last %d addresses has a payment that is 100 blocks deep\n", wallet.RestoreGap)
-		a, err = w.Address(wallet.Receive, w.ReceiveLimit()-1)
-		return a, true, err
-	case fresh:
-		a, err = customerAddress(w)
-	case create:
-		a, err = w.NextRewardAddress()
-	default:
-		a, err = w.Address(wallet.Receive, w.Next(wallet.Receive)-1)
-	}
-	return a, false, err
-}
-
-// customerAddress hands out a new address. That is never the first one, which gets rewards and payments by name.
-func customerAddress(w *wallet.Wallet) (chain.Address, error) {
-	if err := w.Advance(wallet.Usage{Receive: 1}); err != nil {
-		return chain.Address{}, err
-	}
-	return w.NextAddress(wallet.Receive)
-}
-
-// GeneratedRewardAddress returns the address for the rewards of blocks on request. It is the one that
-// `cairn wallet address` shows, unless a customer may have got that one.
-func GeneratedRewardAddress(env *cmdutil.Env, w *wallet.Wallet) (chain.Address, error) {
-	next, prefunded := w.Next(wallet.Receive), chain.Prefunded()
-	if next == 0 {
-		if _, _, err := newestAddress(env, w, false); err != nil {
-			return chain.Address{}, err
-		}
+// OwnAddress returns the wallet's address that no customer gets. `cairn wallet address` shows it, and blocks on request
+// pay their rewards to it.
+func OwnAddress(env *cmdutil.Env, w *wallet.Wallet) (chain.Address, error) {
+	if w.Next(wallet.Receive) > 0 {
 		return w.RewardAddress()
 	}
-	// A search leaves the prefunded wallet at the last address that the genesis block pays, which is no customer's.
-	if newest, err := w.Address(wallet.Receive, next-1); err != nil || newest == prefunded[len(prefunded)-1] {
-		return newest, err
+	prepareNewAddress(env, w)
+	if w.LowOnAddresses() {
+		return w.RewardAddress()
 	}
-	return w.RewardAddress()
+	return w.NextRewardAddress()
+}
+
+// customerAddress hands out a new address, or says how to get further ones.
+func customerAddress(env *cmdutil.Env, w *wallet.Wallet, p *chain.Params) (chain.Address, error) {
+	prepareNewAddress(env, w)
+	a, err := w.NextCustomerAddress()
+	switch limit, ok := errors.AsType[*wallet.LimitError](err); {
+	case !ok:
+		return a, err
+	case limit.Own == nil:
+		return a, fmt.Errorf("%w: try again once a payment to one of them is %d blocks deep, or use another wallet",
+			err, walletview.BuriedDepth)
+	default:
+		return a, fmt.Errorf("%w: pay any amount to the wallet's own address %s, and try again once that payment is %d blocks deep",
+			err, p.FormatAddress(*limit.Own), walletview.BuriedDepth)
+	}
+}
+
+// prepareNewAddress calls skipPaidAddresses, and warns if that fails. Until it is low on addresses, a wallet needs no
+// node for a new one.
+func prepareNewAddress(env *cmdutil.Env, w *wallet.Wallet) {
+	err := skipPaidAddresses(env, w)
+	if err != nil && (!errors.Is(err, rpc.ErrNoNode) || w.LowOnAddresses()) {
+		fmt.Fprintf(env.Err, "could not ask the node which addresses have been paid: %v\n", err)
+	}
 }
 
 // skipPaidAddresses advances the wallet's counters past the addresses that the node knows to be used. The file may be

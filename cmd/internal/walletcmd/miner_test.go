@@ -90,7 +90,11 @@ func TestSendAllNamesWhatStays(t *testing.T) {
 			t.Errorf("%s: %+v, want %+v", c.name, got, c.want)
 		}
 	}
-	f.Run(t, "send", stranger, "--all").Expect(t, cmdutil.ExitOK, "50.00000000 CRN in immature rewards", "--mine-to", "goes on mining")
+	r := f.Run(t, "send", stranger, "--all")
+	r.Expect(t, cmdutil.ExitOK, "50.00000000 CRN in immature rewards", "--mine-to", "goes on mining")
+	if _, advice, _ := strings.Cut(r.Out, "--mine-to"); strings.Contains(advice, stranger) {
+		t.Errorf("the advice is to mine to an address that may be a customer's:\n%s", r.Out)
+	}
 }
 
 func TestBumpTakesFeeFromCombinedCoins(t *testing.T) {

@@ -16,10 +16,11 @@ import (
 // the amounts are totals, and Parts contains the id and the hex of each transaction.
 type payment struct {
 	paymentTx
-	To     string     `json:"to"`
-	Name   string     `json:"name,omitempty"`  // the name that the user gave instead of an address
-	Label  string     `json:"label,omitempty"` // name of the recipient according to the payment request
-	Change rpc.Amount `json:"change"`
+	To      string     `json:"to"`
+	Name    string     `json:"name,omitempty"`    // the name that the user gave instead of an address
+	Label   string     `json:"label,omitempty"`   // name of the recipient according to the payment request
+	Message string     `json:"message,omitempty"` // purpose according to the payment request
+	Change  rpc.Amount `json:"change"`
 	// with --all, total value of the coins that were not spent, because they cost more to spend than they are worth
 	Left    rpc.Amount        `json:"left,omitempty"`
 	FeeRate uint64            `json:"fee_rate"` // fee rate in grains per 1000 bytes
@@ -126,10 +127,15 @@ func (p *payment) recipient() string {
 	return cmdutil.Unless(p.Name == "", p.Name+", ") + p.To
 }
 
+// requestText returns the label and the message of the payment request, or "" if there are none.
+func (p *payment) requestText() string {
+	return p.Label + cmdutil.Unless(p.Label == "" || p.Message == "", ": ") + p.Message
+}
+
 func (p *payment) confirmationPrompt() string {
 	to := p.recipient()
-	if p.Label != "" {
-		to = fmt.Sprintf("%s (%s)", to, p.Label)
+	if text := p.requestText(); text != "" {
+		to = fmt.Sprintf("%s (%s)", to, text)
 	}
 	if n := len(p.txs); n > 1 {
 		to = fmt.Sprintf("%s in %d payments", to, n)
@@ -165,13 +171,16 @@ func (p *payment) print(out io.Writer) {
 	t.Row("fee", p.Fee, fmt.Sprintf("CRN to the miner, for %d bytes%s", p.Size, formatAncestorFee(p.AncestorFee)))
 	t.Row("change", p.Change, "CRN back to this wallet")
 	t.Print(out, "  ")
+	if text := p.requestText(); text != "" {
+		cmdutil.Wrap(out, "  ", "requested as "+quote(text))
+	}
 	if n := len(p.txs); n > 1 {
 		fmt.Fprintf(out, "  %d payments, because one can spend at most %d coins\n", n, p.Parts[0].Inputs)
 	}
 	if p.dust.Coins > 0 {
 		fmt.Fprintf(out, "  not spent: %v\n", p.dust)
 	}
-	p.remainder.print(out, p.To)
+	p.remainder.print(out, cmdutil.Unless(p.Name == "" || len(p.Peers) > 0, cmdutil.ShellQuote(p.Name)))
 	if p.Incomplete != "" {
 		fmt.Fprintf(out, "  the wallet may have further coins: %s\n", p.Incomplete)
 	}

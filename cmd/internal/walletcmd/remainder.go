@@ -1,6 +1,7 @@
 package walletcmd
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 
@@ -49,8 +50,9 @@ func (s *spender) nodeMinesForWallet() bool {
 	return err == nil && s.Owns(payee)
 }
 
-// print prints the remainder, if there is one. recipient is the address that has received the other coins.
-func (r remainder) print(out io.Writer, recipient string) {
+// print prints the remainder, if there is one. name is the user's name for the recipient of the other coins, or "".
+// It does not suggest the paid address for rewards, because that may be one for a customer.
+func (r remainder) print(out io.Writer, name string) {
 	var parts []string
 	if r.Immature > 0 {
 		parts = append(parts, fmt.Sprintf("%v CRN in immature rewards", r.Immature))
@@ -62,6 +64,7 @@ func (r remainder) print(out io.Writer, recipient string) {
 		cmdutil.Wrap(out, "  ", english.List(parts)+" stay in this wallet: run the command again after some more blocks")
 	}
 	if r.StillMining {
-		cmdutil.Wrap(out, "  ", "the node goes on mining for this wallet; to mine for the recipient, restart it with --mine-to "+recipient)
+		cmdutil.Wrap(out, "  ", "the node goes on mining for this wallet; to mine for the recipient, restart it with --mine-to "+
+			cmp.Or(name, "and the address that the recipient's `cairn wallet address` prints"))
 	}
 }

@@ -62,8 +62,7 @@ func (o *requestOptions) run(env *cmdutil.Env, args []string) error {
 	result := struct {
 		URI string `json:"uri"`
 		invoice.Request
-		Repeated bool `json:"repeated,omitempty"`
-	}{v.URI(), v, to.Repeated}
+	}{v.URI(), v}
 	qr := o.qr || cmdutil.IsTerminal(env.Out) && !cmdutil.LegacyLocale() // the code is drawn in UTF-8
 	return env.ShowDone(result, func(out io.Writer) { printRequest(out, result.URI, qr) })
 }

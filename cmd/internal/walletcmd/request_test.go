@@ -31,6 +31,14 @@ func TestSendPaysPaymentRequestURI(t *testing.T) {
 		cmdutil.ExitFailure, "belongs to another network")
 }
 
+func TestSendShowsLabelAndMessageOfRequest(t *testing.T) {
+	f, _ := cmdtest.NewFakeNodeWithCoins(t, cmdtest.Coin("a", 20))
+	uri := "cairn:" + cmdtest.OtherAddress() + "?label=Order#12&message=ten%20stones&amount=3"
+	f.Run(t, "send", uri, "--dry-run").Expect(t, cmdutil.ExitOK, "3.00000000", `requested as "Order#12: ten stones"`)
+	f.Run(t, "send", uri, "--dry-run", "--json").Expect(t, cmdutil.ExitOK, `"message": "ten stones"`)
+	f.Run(t, "send", uri+"&message=x", "--dry-run").Expect(t, cmdutil.ExitFailure, "2 times")
+}
+
 // Every request has a new address, and its QR code fits into 80 columns.
 func TestPaymentRequestPrintsQRCode(t *testing.T) {
 	dir := t.TempDir()
