@@ -60,7 +60,9 @@ func (d *desk) try(line string) testproc.Result {
 	if err := d.Run(c); c.ProcessState == nil {
 		d.u.Fatalf("%s: %v", line, err)
 	}
-	d.u.Logf("%s$ %s\n%s%s", d.Address(), line, &out, &errs)
+	if !strings.HasPrefix(line, "rpc get") || errs.Len() > 0 { // the tests poll these
+		d.u.Logf("%s$ %s\n%s%s", d.Address(), line, &out, &errs)
+	}
 	return testproc.Result{Code: c.ProcessState.ExitCode(), Out: out.String(), Err: errs.String()}
 }
 
@@ -117,7 +119,7 @@ func (d *desk) crash() {
 }
 
 var (
-	joinCode     = regexp.MustCompile(`--join (` + joinCodePattern + `)`)
+	joinCode     = regexp.MustCompile(`--join (\S+) --name`)
 	quotedAdvice = regexp.MustCompile("`(cairn [^`]*)`")
 )
 
@@ -246,6 +248,42 @@ func TestHomeworkStaysApartUntilTheStudentAgrees(t *testing.T) {
 	}
 	sam.awaitChainOf(teacher)
 	teacher.do(stands)
+}
+
+// Rosa's node has the teacher's former address, and has not seen this lesson's blocks.
+func TestHomeworkIsNotComparedWithAClassmateAtTheInvitersAddress(t *testing.T) {
+	desks := newDesks(t, 3)
+	teacher, rosa, sam := desks[0], desks[1], desks[2]
+	code := teacher.openClass("")
+	teacher.do("mine generate 5")
+	for name, d := range map[string]*desk{"rosa": rosa, "sam": sam} {
+		d.join(code, "--name "+name)
+		d.awaitChainOf(teacher)
+	}
+	sam.do("peers off")
+	sam.do("mine generate 20")
+	teacher.do("node stop")
+	teacher.Move(100)
+	rosa.Move(1)
+	sam.IP("neighbour flush all")
+	sam.refuses("peers on", "the inviter does not answer")
+	expectText(t, sam.do("node restart"), staysOff)
+
+	sam.do("node restart --join " + teacher.invite("node start"))
+	teacher.awaitChainOf(sam)
+	sam.do("node restart --without join")
+	sam.do("peers off")
+	sam.do("mine generate 1")
+	sam.do("peers on") // it has noted the new address
+}
+
+func TestHomeworkThatTiesWithTheClassIsAskedAbout(t *testing.T) {
+	teacher, sam, _ := firstLesson(t, "")
+	sam.do("peers off")
+	sam.do("mine generate 1")
+	teacher.do("node start")
+	teacher.do("mine generate 1")
+	sam.refuses("peers on", "as much work", "undoes its block 6")
 }
 
 func TestHomeworkReturnsInSilenceIfTheClassLosesNothing(t *testing.T) {

@@ -16,15 +16,24 @@ import (
 
 // Class is the class, or the group of friends, to which a node belongs. The zero value means that it has none.
 type Class struct {
-	Join     string // the inviter's code or address, as in --join
-	Received bool   // whether an inviter has sent the network's rules, so that none of the user's nodes is the teacher's
+	Join string // the inviter's code or address, as in --join
+
+	// Sender is the inviter that has sent the network's rules to this user. It is zero if they have come in another way,
+	// as for the teacher.
+	Sender Inviter
+}
+
+// Inviter is a node that has sent the rules of a named network.
+type Inviter struct {
+	Join   string `json:"join"` // the last --join at which it has answered
+	PeerID string `json:"peer_id"`
 }
 
 // ClassOf returns the class of a node that runs on a network in a role. A class's node is one that has --join, or any
 // node on a named network whose rules an inviter has sent to this user. No other code decides this.
 func ClassOf(p *chain.Params, role Role) Class {
-	noted := notedInviter(p)
-	return Class{Join: cmp.Or(role.Join, noted), Received: noted != ""}
+	sender := notedInviter(p)
+	return Class{Join: cmp.Or(role.Join, sender.Join), Sender: sender}
 }
 
 // Class returns the class of the node as it last started.
@@ -33,13 +42,16 @@ func (n Node) Class() Class { return ClassOf(n.Params, n.Last.Role) }
 // Exists reports whether the node is a class's node.
 func (c Class) Exists() bool { return c.Join != "" }
 
+// IsReceived reports whether the network has come from an inviter, so that none of the user's nodes is the teacher's.
+func (c Class) IsReceived() bool { return c.Sender != Inviter{} }
+
 // IsByAddress reports whether Join is meant as HOST:PORT.
 func (c Class) IsByAddress() bool { return Role{Join: c.Join}.JoinsByAddress() }
 
 // inviterNote is the file NAME.inviter, which is beside the file of a network that an inviter has sent.
 type inviterNote struct {
 	Genesis chain.Hash `json:"genesis"` // a note that outlives its network must not apply to a new one with that name
-	Join    string     `json:"join"`    // the newest --join for this network
+	Inviter
 }
 
 const inviterSuffix = ".inviter"
@@ -49,30 +61,30 @@ func inviterPath(network string) (string, error) {
 	return strings.TrimSuffix(path, networkSuffix) + inviterSuffix, err
 }
 
-// notedInviter returns the --join in a network's note, or "" if there is none. p may be nil.
-func notedInviter(p *chain.Params) string {
+// notedInviter returns the inviter in a network's note, or the zero value if there is none. p may be nil.
+func notedInviter(p *chain.Params) Inviter {
 	if p == nil {
-		return ""
+		return Inviter{}
 	}
 	path, err := inviterPath(p.Name)
 	if err != nil {
-		return ""
+		return Inviter{}
 	}
 	var note inviterNote
 	text, err := readText(path)
 	if err != nil || json.Unmarshal([]byte(text), &note) != nil || note.Genesis != p.GenesisID() {
-		return ""
+		return Inviter{}
 	}
-	return note.Join
+	return note.Inviter
 }
 
 // NoteInviter records that the rules of a named network are from an inviter, and where that one is now.
-func NoteInviter(p *chain.Params, join string) error {
+func NoteInviter(p *chain.Params, sender Inviter) error {
 	path, err := inviterPath(p.Name)
 	if err != nil {
 		return err
 	}
-	text, err := json.Marshal(inviterNote{Genesis: p.GenesisID(), Join: join})
+	text, err := json.Marshal(inviterNote{Genesis: p.GenesisID(), Inviter: sender})
 	if err != nil {
 		return err
 	}

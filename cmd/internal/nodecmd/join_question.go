@@ -60,7 +60,7 @@ func (t *takeover) checkReconnection(env *cmdutil.Env) error {
 		return nil
 	}
 	c := compareWithInviter(env, n, n.Last.Role)
-	if err := env.Context().Err(); err != nil || c.outcome == chainIsHarmless {
+	if err := env.Context().Err(); err != nil || c.isHarmless() {
 		return err
 	}
 	settings := env.SettingsOfNode(n, n.Last.Flags)
@@ -82,6 +82,7 @@ func describeStartApart(n localnode.Node) string {
 type question struct {
 	danger  string // what the node has
 	effect  string // what joining does
+	excuse  string // a sentence on when joining is right, with a leading space; may be empty
 	instead string // the purpose of cure
 	cure    string
 }
@@ -102,7 +103,11 @@ func (c comparison) question(env *cmdutil.Env, n localnode.Node, settings localn
 		effect:  verb + " the inviter's chain for everybody, and undoes " + c.describeLoss(),
 		instead: "get the class's chain",
 	}
-	join := localnode.ClassOf(n.Params, localnode.RoleOf(settings)).Join
+	role := localnode.RoleOf(settings)
+	if !isApart(n, role) {
+		q.excuse = " That is right if the class has continued without the inviter."
+	}
+	join := localnode.ClassOf(n.Params, role).Join
 	switch {
 	case n.Params.Validators != nil: // such a chain cannot be reset
 		q.cure = "try again once the inviter has a newer final block"
@@ -120,8 +125,7 @@ func (t *takeover) ask(env *cmdutil.Env, n localnode.Node, q question) (warnings
 	if t.force {
 		return []string{fmt.Sprintf("%s, so joining %s; next time, %s", q.danger, q.effect, q.cure)}, nil
 	}
-	choice := fmt.Sprintf("%s.\nJoining %s. That is right if the class has continued without the inviter.\nTo %s instead, %s",
-		q.danger, q.effect, q.instead, q.cure)
+	choice := fmt.Sprintf("%s.\nJoining %s.%s\nTo %s instead, %s", q.danger, q.effect, q.excuse, q.instead, q.cure)
 	if !canAsk(env) {
 		return nil, fmt.Errorf("%s\n%v has not joined: to join anyway, %s", choice, n, t.forceAdvice())
 	}

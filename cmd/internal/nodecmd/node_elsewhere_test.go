@@ -112,7 +112,7 @@ func TestOfferedNetworkIsKeptBesideOnlyAConfigFile(t *testing.T) {
 			t.Fatal(err)
 		}
 		testfile.Write(t, filepath.Join(dir, file), "")
-		if err := localnode.KeepNetwork(p, "192.0.2.1:20421"); (err == nil) != isKept {
+		if err := localnode.KeepNetwork(p, localnode.Inviter{Join: "192.0.2.1:20421"}); (err == nil) != isKept {
 			t.Errorf("beside %s: %v", file, err)
 		}
 	}

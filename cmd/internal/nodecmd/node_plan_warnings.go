@@ -26,7 +26,7 @@ func (plan *startPlan) warnOfLeftClass(env *cmdutil.Env) {
 	}
 	effect := "has left its class: `%s` brings it back"
 	if localnode.ClassOf(n.Params, localnode.RoleOf(settings)).Exists() {
-		effect = "may not find its classmates, nor they it: `%s` mends that"
+		effect = "may lose touch with its class: `%s` prevents that"
 	}
 	plan.warnings = append(plan.warnings, fmt.Sprintf("new flags replace all old ones, so %v "+effect, n, restartCommand(n, lost)))
 }

@@ -46,11 +46,11 @@ func TestStartWarnsIfItDropsJoinOrInvite(t *testing.T) {
 func TestStartWithoutJoinDoesNotLeaveAReceivedClass(t *testing.T) {
 	cmdtest.InEmptyHome(t)
 	p := networkWithByte(t, "club")
-	if err := localnode.KeepNetwork(p, "192.0.2.1:20421"); err != nil {
+	if err := localnode.KeepNetwork(p, localnode.Inviter{Join: "192.0.2.1:20421"}); err != nil {
 		t.Fatal(err)
 	}
 	stoppedNode(t, ".cairn/club", p, localnode.Start{Flags: localnode.Flags{"join": {"192.0.2.1:20421"}}})
-	expectWarning(t, planOfStart(t, []string{"--mine", "--network", "club"}), "may not find its classmates")
+	expectWarning(t, planOfStart(t, []string{"--mine", "--network", "club"}), "may lose touch with its class")
 }
 
 func TestStartWarnsIfNameIsThatOfAnotherNode(t *testing.T) {

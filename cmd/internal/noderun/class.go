@@ -1,7 +1,6 @@
 package noderun
 
 import (
-	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/target"
 	"cairn/daemon"
 	"cairn/store/chainnote"
@@ -14,17 +13,13 @@ func (p *process) joinClass(cfg *daemon.Config) {
 	if !class.Exists() {
 		return
 	}
-	// A node that only repeats its --join may have an older one than the note.
-	if join := p.Start.Role.Join; class.Received && join != "" && join != p.Before.Last.Role.Join {
-		warn(p.log, "note the inviter", localnode.NoteInviter(p.Params, join))
-	}
 	cfg.RejoinAdvice = target.RejoinAdvice(p.Node())
 	if p.Params.OnDemand { // a test asks for each block, also while it has stopped the inviter
 		return
 	}
 	cfg.Network.Off = chainnote.IsApart(p.Dir)
 	cfg.Class = &daemon.Class{
-		Inviter: p.Network.Inviter, Remote: class.Received,
+		Inviter: p.Network.Inviter, Remote: class.IsReceived(),
 		SetApart: func(apart bool) error { return chainnote.SetApart(p.Dir, apart) },
 	}
 }
