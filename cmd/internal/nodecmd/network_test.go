@@ -117,6 +117,12 @@ func TestNetworkNewMakesValidatorsNodes(t *testing.T) {
 	}
 }
 
+func TestNetworkNewNamesItsOnlyValidator(t *testing.T) {
+	cmdtest.InEmptyHome(t)
+	cmdtest.Run(t, "network", "new", "class", "--validators", "judge", "--difficulty", "1k").Expect(t, cmdutil.ExitOK,
+		"the validator judge alone makes blocks final", "  cairn node start judge\n")
+}
+
 func TestNetworkNewRefusesBadInputAndCreatesNothing(t *testing.T) {
 	run := cmdtest.InEmptyHome(t)
 	newNetwork(t, "club --validators ann")

@@ -65,8 +65,11 @@ func addChainRows(t *cmdutil.Table, s *rpc.Status) {
 	t.Row("height", fmt.Sprintf("%d%s", s.Height, syncWords(s)))
 	t.Row("tip", fmt.Sprintf("%v, of %s", s.Tip, cmdutil.FormatTime(s.Time)))
 	if f := s.Finality; f != nil {
-		t.Row("final", fmt.Sprintf("height %d, block %s; %d of these validators must vote: %s", f.Final.Height,
-			cmdutil.Short(f.Final.Block), f.Quorum, english.List(f.Validators)))
+		rule := fmt.Sprintf("%d of these validators must vote: %s", f.Quorum, english.List(f.Validators))
+		if len(f.Validators) == 1 {
+			rule = OnlyValidator(f.Validators[0])
+		}
+		t.Row("final", fmt.Sprintf("height %d, block %s; %s", f.Final.Height, cmdutil.Short(f.Final.Block), rule))
 	}
 	t.Row("work", shortWork(s.Work))
 }

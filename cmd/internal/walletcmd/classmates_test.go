@@ -135,10 +135,13 @@ func TestSendToAllPaysEachAddressOnce(t *testing.T) {
 
 func TestWhyNoOfferGivesOnlyCausesThatCanApply(t *testing.T) {
 	const needs = "it needs a wallet, and --join or --invite"
-	kim := rpc.Classmate{ID: "kim"}
+	kim := rpc.Classmate{ID: "kim", Name: "kim"}
+	judged := *chain.Dev()
+	judged.Validators = &chain.Validators{Members: []chain.Validator{{Name: "kim"}}}
 	own := localnode.Nodes{{Name: "judge", Last: localnode.Start{PeerID: "kim"}}}
 	for want, class := range map[string]roster{
-		needs: {Class: classmate.Class{kim}, params: chain.Dev()},
+		needs:                                   {Class: classmate.Class{kim}, params: chain.Dev()},
+		"it is a validator, and needs no coins": {Class: classmate.Class{kim}, params: &judged},
 		"it is your own node, so pay it as judge":                 {Class: classmate.Class{kim}, params: chain.Dev(), own: own},
 		"no node on main does, because anybody can take any name": {Class: classmate.Class{kim}, params: chain.Main()},
 	} {

@@ -57,13 +57,21 @@ func isPayable(n rpc.Classmate) bool { return !n.Self && n.Heard && hasOffer(n) 
 
 // obstacle says why a node cannot be paid, or returns "" if it can.
 func (r roster) obstacle(n rpc.Classmate) string {
+	if !n.Self && n.Heard && !hasOffer(n) {
+		return briefObstacle(n) + ": " + r.whyNoOffer(n)
+	}
+	return briefObstacle(n)
+}
+
+// briefObstacle is like obstacle, but does not explain a missing offer.
+func briefObstacle(n rpc.Classmate) string {
 	switch {
 	case n.Self:
 		return "is this node"
 	case !n.Heard:
 		return "is not heard now"
 	case !hasOffer(n):
-		return "offers no address: " + r.whyNoOffer(n)
+		return "offers no address"
 	}
 	return ""
 }
@@ -74,10 +82,18 @@ func (r roster) whyNoOffer(n rpc.Classmate) string {
 	switch {
 	case len(own) > 0:
 		return "it is your own node, so pay it as " + own[0].Name
+	case r.hasValidatorsName(n):
+		return "it is a validator, and needs no coins"
 	case !localnode.IsDevLike(r.params):
 		return "no node on " + r.params.Name + " does, because anybody can take any name"
 	}
 	return "it needs a wallet, and --join or --invite"
+}
+
+// hasValidatorsName reports whether a node calls itself like a validator. Any node can, so that may only explain things.
+func (r roster) hasValidatorsName(n rpc.Classmate) bool {
+	v := r.params.Validators
+	return v != nil && slices.ContainsFunc(v.Members, func(m chain.Validator) bool { return n.IsCalled(m.Name) })
 }
 
 // describeChoices lists the words that can be paid.
@@ -98,7 +114,7 @@ func (r roster) describeChoices() string {
 func (r roster) describeRivals(found classmate.Class) string {
 	var list []string
 	for _, n := range found {
-		why, _, _ := strings.Cut(r.obstacle(n), ":")
+		why := briefObstacle(n)
 		list = append(list, n.Payee+cmdutil.Unless(why == "", " ("+why+")"))
 	}
 	return strings.Join(list, ", ")
