@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"cairn/daemon/history"
+	"cairn/lab/judge"
 	"cairn/lab/scenario"
 )
 
@@ -78,7 +79,7 @@ func calmAtEnd(s *scenario.Scenario) bool {
 
 // kindOf returns the kind of a violation: its description without the details.
 func kindOf(violation string) string {
-	kind, _, _ := strings.Cut(strings.TrimPrefix(violation, "rule: "), ":")
+	kind, _, _ := strings.Cut(strings.TrimPrefix(violation, judge.OfRule.Name("")), ":")
 	return kind
 }
 

@@ -10,6 +10,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/labview"
 	"cairn/rpc"
 )
 
@@ -365,7 +366,10 @@ func (s *scene) branchLabel(b *branch, width int) string {
 		words = append(words, warnStyle.paint(s.label(behind, 12)+" behind"))
 	}
 	if n := &s.Nodes[b.Nodes[0]]; len(b.Nodes) == 1 && !n.Silent && n.Away != "" {
-		reason, _, _ := strings.Cut(n.Away, " from ")
+		reason := n.Away
+		if strings.HasPrefix(reason, labview.CutOff) { // without the nodes from which it is cut off
+			reason = labview.CutOff
+		}
 		words[0] += ", " + reason
 	}
 	var own, all int64

@@ -81,16 +81,16 @@ function eventApplier(store: Store, network: Network, start: number): ApplyEvent
 /** Plain explanations for the reject codes that users run into. */
 const reasons: [RegExp, string][] = [
   [
-    /missingorspent|txn-mempool-conflict/,
+    /\S*(missingorspent|txn-mempool-conflict).*/s,
     'it knows that the coin is spent. A node on the other side of a cut does not.',
   ],
-  [/premature-spend-of-coinbase/, 'the coin is too new. Try again after the next blocks.'],
+  [/\S*premature-spend-of-coinbase.*/s, 'the coin is too new. Try again after the next blocks.'],
 ]
 
-/** Replaces a known reject code in an error message with its explanation. */
+/** Replaces a known reject code in an error message, and the details that follow it, with its explanation. */
 function explainRejection(message: string): string {
   const reason = reasons.find(([code]) => code.test(message))
-  return reason ? message.replace(/ the payment: .*/s, ` the payment: ${reason[1]}`) : message
+  return reason ? message.replace(...reason) : message
 }
 
 /** Returns the viewpoint node if it is running, and otherwise the first running node. */
