@@ -12,6 +12,7 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
+	"cairn/test/testenv"
 )
 
 // asUser runs f as a user who may do nothing special, and owns all in a folder but what
@@ -36,6 +37,7 @@ func asUser(t *testing.T, dir, but string, f func()) {
 	if err := errors.Join(err, os.Chmod(foreign, 0o600), os.Chmod(filepath.Dir(dir), 0o755)); err != nil {
 		t.Fatal(err)
 	}
+	var unreachable error
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
@@ -44,9 +46,12 @@ func asUser(t *testing.T, dir, but string, f func()) {
 			t.Error(err)
 			return
 		}
-		f()
+		if _, unreachable = os.Stat(dir); unreachable == nil {
+			f()
+		}
 	}()
 	<-done
+	testenv.Need(t, "a temporary folder that the user nobody can reach", unreachable)
 }
 
 func wantAccessError(t *testing.T, err error, words ...string) {
