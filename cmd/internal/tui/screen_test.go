@@ -384,20 +384,19 @@ func TestScreenShowsWholeErrorOfKeyBesideKeysUntilItExpires(t *testing.T) {
 
 func TestScreenClosesAtRequestedConfirmationDepth(t *testing.T) {
 	for chapter, want := range []string{calm: "<nil>", split: "interrupted before", healed: "may have paid the recipient"} {
-		w := story(t, true, 3, chapter)
-		var out, kept strings.Builder
-		s := &screen{title: "watch", until: condition{depth: 2}, source: w.source, result: &kept}
 		var keys io.Reader
 		if chapter == split {
 			keys = strings.NewReader("q")
 		}
-		err := live(t.Context(), s, tea.WithInput(keys), tea.WithOutput(&out), tea.WithWindowSize(80, 24),
-			tea.WithEnvironment([]string{"TERM=xterm"}))
-		if !strings.Contains(fmt.Sprint(err), want) || !strings.Contains(out.String(), "cairn watch") {
-			t.Errorf("chapter %d: %v, want %v; the screen shows %q", chapter, err, want, out.String())
+		out, kept, err := story(t, true, 3, chapter).watchUntil(2, keys, tea.WithEnvironment([]string{"TERM=xterm"}))
+		if !strings.Contains(fmt.Sprint(err), want) {
+			t.Errorf("chapter %d: %v, want %v", chapter, err, want)
 		}
-		if strings.Contains(kept.String(), "node1 → node2") != (chapter != split) {
-			t.Errorf("chapter %d: the terminal keeps %q", chapter, kept.String())
+		if chapter != split && !strings.Contains(out, "PAYMENTS") { // the key may close the screen before its first poll
+			t.Errorf("chapter %d: the screen shows %q", chapter, out)
+		}
+		if strings.Contains(kept, "node1 → node2") != (chapter != split) {
+			t.Errorf("chapter %d: the terminal keeps %q", chapter, kept)
 		}
 	}
 }
@@ -408,12 +407,11 @@ func TestScreenHasNoColoursWithAnyValueOfNoColor(t *testing.T) {
 	t.Setenv("TTY_FORCE", "1") // lets Bubble Tea treat the buffer as a terminal
 	for _, value := range []string{"", "1", "yes", "0"} {
 		t.Setenv("NO_COLOR", value)
-		var out strings.Builder
-		s := &screen{title: "watch", until: condition{depth: 2}, source: story(t, true, 3, calm).source, result: io.Discard}
-		if err := live(t.Context(), s, tea.WithInput(nil), tea.WithOutput(&out), tea.WithWindowSize(80, 24)); err != nil {
+		out, _, err := story(t, true, 3, calm).watchUntil(2, nil)
+		if err != nil {
 			t.Fatal(err)
 		}
-		if got := colour.FindString(out.String()); (got != "") != (value == "") {
+		if got := colour.FindString(out); (got != "") != (value == "") {
 			t.Errorf("NO_COLOR=%s: the first colour is %q", value, got)
 		}
 	}
