@@ -43,7 +43,7 @@ func (n *node) followAdvice(id, text string) {
 	n.Helper()
 	var cause *rpc.Stall
 	n.until("a wait says "+text, func() bool {
-		cause = testproc.Decode[struct{ Stall *rpc.Stall }](n, n.try("wait", id, "--timeout", "500ms", "--json").Out).Stall
+		cause = testproc.Decode[struct{ Stall *rpc.Stall }](n, n.try("wait", id, "--timeout", "1ms", "--json").Out).Stall
 		return cause != nil && strings.Contains(cause.Text, text)
 	})
 	n.user.Logf("%s", cause.Text)

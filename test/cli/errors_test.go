@@ -65,7 +65,7 @@ func TestErrorsExplainConflictsWithRunningNode(t *testing.T) {
 	u.refused(2, "tx "+none+" --data-dir one", "the node does not know "+none)
 	u.refused(2, "block "+none+" --data-dir one", "the node has no block "+none)
 	u.refused(2, "block 99999 --data-dir one", "no block at height 99999")
-	u.refused(2, "wait "+none+" --timeout 100ms --data-dir one", "timed out after", "the node does not know "+none)
+	u.refused(2, "wait "+none+" --timeout 1ms --data-dir one", "timed out after", "the node does not know "+none)
 	u.refused(1, "rpc generatetoaddress 1 nonsense --data-dir one", `"nonsense" is not an address`)
 	u.refused(1, "mine start --threads 5000 --data-dir one", "give a number from 1 to 1024")
 	if err := os.Remove(filepath.Join("one", ".cookie")); err != nil {

@@ -55,13 +55,11 @@ func (ty *typist) shell(line string) *exec.Cmd {
 }
 
 // tryLine types a line that may fail. Like try, it lets a wait last until the node has answered.
-func (ty *typist) tryLine(line string) (r testproc.Result) {
+func (ty *typist) tryLine(line string) testproc.Result {
 	ty.Helper()
-	testproc.UntilAnswered(strings.Split(line, " "), func(words []string) string {
-		r = testproc.Try(ty, ty.shell(strings.Join(words, " ")))
-		return r.Out
+	return testproc.UntilAnswered(strings.Split(line, " "), func(words []string) testproc.Result {
+		return testproc.Try(ty, ty.shell(strings.Join(words, " ")))
 	})
-	return r
 }
 
 // generate mines blocks on a node, and returns their ids.

@@ -114,7 +114,7 @@ func (w waitAnswer) hasEarlierRisk() bool {
 func (c *screenCheck) askWait(tx *ledgerTx) waitAnswer {
 	if _, asked := c.waits[tx]; !asked {
 		c.until("a wait gets an answer in time", func() bool {
-			wait := c.try("wait", tx.ID.String(), "--timeout", "300ms", "--json", "--data-dir", c.dirs[c.viewpointName()])
+			wait := c.try("wait", tx.ID.String(), "--timeout", "1ms", "--json", "--data-dir", c.dirs[c.viewpointName()])
 			c.waits[tx] = testproc.Decode[waitAnswer](c, wait.Out)
 			return c.waits[tx].Trouble == ""
 		})

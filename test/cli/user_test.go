@@ -59,15 +59,13 @@ func (u *user) command(ctx context.Context, args ...string) *exec.Cmd {
 	return testproc.Command(ctx, u.home, u.program, args...)
 }
 
-func (u *user) try(args ...string) (r testproc.Result) {
+func (u *user) try(args ...string) testproc.Result {
 	u.Helper()
-	testproc.UntilAnswered(args, func(args []string) string {
+	return testproc.UntilAnswered(args, func(args []string) testproc.Result {
 		ctx, cancel := context.WithTimeout(context.Background(), testproc.Patience)
 		defer cancel()
-		r = testproc.Try(u, u.command(ctx, args...))
-		return r.Out
+		return testproc.Try(u, u.command(ctx, args...))
 	})
-	return r
 }
 
 // run is try for commands that must succeed.

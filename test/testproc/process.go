@@ -46,16 +46,24 @@ func Until(t testing.TB, what string, holds func() bool) {
 
 var unfinishedWait = regexp.MustCompile("no answer for|the node has answered, but")
 
-// UntilAnswered calls run, which returns a command's output. On a busy machine, a short --timeout can end a wait before
-// its first result. UntilAnswered then repeats the call with twice the timeout.
-func UntilAnswered(args []string, run func(args []string) string) {
-	args, flag := slices.Clone(args), slices.Index(args, "--timeout")
-	for unfinishedWait.MatchString(run(args)) && flag >= 0 {
-		timeout, err := time.ParseDuration(args[flag+1])
-		if err != nil || timeout > time.Minute {
-			return
+// UntilAnswered runs a command, and returns its result. A short --timeout can end a wait before the node's first answer.
+// UntilAnswered then repeats the command with twice the timeout.
+//
+// A test that expects a wait to time out gives it --timeout 1ms. It then waits no longer than it must, and without
+// UntilAnswered it fails at once, and not only on a busy machine.
+func UntilAnswered(args []string, run func(args []string) Result) Result {
+	args = slices.Clone(args)
+	value := slices.Index(args, "--timeout") + 1
+	for {
+		r := run(args)
+		if value == 0 || !unfinishedWait.MatchString(r.Out) {
+			return r
 		}
-		args[flag+1] = (2 * timeout).String()
+		timeout, err := time.ParseDuration(args[value])
+		if err != nil || timeout > time.Minute {
+			return r
+		}
+		args[value] = (2 * timeout).String()
 	}
 }
 

@@ -58,10 +58,10 @@ func Tree(commands ...*cobra.Command) *cobra.Command {
 // Result is the output and exit code of one run of the program.
 type Result = testproc.Result
 
-// Run runs the program in this process.
+// Run runs the program in this process. A wait lasts until the node has answered: see testproc.UntilAnswered.
 func Run(t *testing.T, args ...string) Result {
 	t.Helper()
-	return RunContext(t, t.Context(), args...)
+	return testproc.UntilAnswered(args, func(args []string) Result { return RunContext(t, t.Context(), args...) })
 }
 
 // RunContext runs the program until it ends or ctx is cancelled.

@@ -24,7 +24,7 @@ func TestMineReorgUndoesPaymentThatWaitHasCounted(t *testing.T) {
 	request := "cairn:" + shop + "?amount=5"
 	timesOut := func(want string) {
 		t.Helper()
-		run(cmdutil.ExitUnknown, want, "wait", request, "--timeout", "50ms")
+		run(cmdutil.ExitUnknown, want, "wait", request, "--timeout", "1ms")
 	}
 	timesOut("no payment to the address")
 	first := run(0, "", "send", shop, "2", "--quiet")

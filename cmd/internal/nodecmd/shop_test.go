@@ -13,7 +13,6 @@ import (
 	"cairn/regtest"
 	"cairn/test/testenv"
 	"cairn/test/testfile"
-	"cairn/test/testproc"
 	"cairn/wallet"
 )
 
@@ -34,11 +33,7 @@ func newShop(t *testing.T, cfg regtest.Config) shop {
 
 func (s shop) run(code int, want string, args ...string) string {
 	s.Helper()
-	var r cmdtest.Result
-	testproc.UntilAnswered(append(args, "--data-dir", s.dir), func(args []string) string {
-		r = cmdtest.Run(s.T, args...)
-		return r.Out
-	})
+	r := cmdtest.Run(s.T, append(args, "--data-dir", s.dir)...)
 	if r.Code != code || !strings.Contains(r.Out+r.Err, want) {
 		s.Fatalf("%v exits with %d, want %d and %q:\n%s%s", args, r.Code, code, want, r.Err, r.Out)
 	}
@@ -47,7 +42,7 @@ func (s shop) run(code int, want string, args ...string) string {
 
 func (s shop) timesOut(want string, args ...string) {
 	s.Helper()
-	s.run(cmdutil.ExitUnknown, want, append([]string{"wait", "--timeout", "50ms"}, args...)...)
+	s.run(cmdutil.ExitUnknown, want, append([]string{"wait", "--timeout", "1ms"}, args...)...)
 }
 
 func TestMineGeneratePaysNoAddressThatWasHandedOut(t *testing.T) {

@@ -38,7 +38,7 @@ func TestWaitExplainsThePriceOfAMissingMiner(t *testing.T) {
 	a.Basis, a.Self.Height, a.Peers[1].Height = &rpc.Basis{}, 109, 100
 	a.Self.Hashrate, a.Peers[0].Hashrate, a.Peers[1].Hashrate = new(uint64(8)), new(uint64(7)), new(uint64(1))
 	f.Answer("getconvergence", rpc.ConvergenceInfo{Agreement: a})
-	s := f.Run(t, "wait", cmdtest.ID("tx").String(), "--timeout", "1s")
+	s := f.Run(t, "wait", cmdtest.ID("tx").String(), "--timeout", "1ms")
 	s.Expect(t, cmdutil.ExitUnknown, "but that is not enough", "1 of 3 miners is away, so 10 confirmations are needed instead of 6")
 	if strings.Contains(s.Err, "dismiss") || !strings.Contains(s.Out, "dismiss") { // the price is small, so only the timeout suggests it
 		t.Errorf("stderr:\n%s\nstdout:\n%s", s.Err, s.Out)

@@ -7,7 +7,6 @@ import (
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/rpc"
-	"cairn/test/testproc"
 )
 
 func TestWaitForClassmateWatchesOfferedAddress(t *testing.T) {
@@ -20,11 +19,7 @@ func TestWaitForClassmateWatchesOfferedAddress(t *testing.T) {
 		{ID: "id3", Name: "sam"},
 		{ID: "id4", Name: "guest"},
 	})
-	var r cmdtest.Result
-	testproc.UntilAnswered([]string{"wait", "--timeout", "50ms", "peer:rosa", "5", "--json"}, func(args []string) string {
-		r = f.Run(t, args...)
-		return r.Out
-	})
+	r := f.Run(t, "wait", "--timeout", "1ms", "peer:rosa", "5", "--json")
 	r.Expect(t, cmdutil.ExitUnknown, `"address": "`+cmdtest.OtherAddress(), `"name": "peer:rosa"`)
 	for name, why := range map[string]string{
 		"peer:sam": "fits 2 nodes", "peer:guest": "offers no address", "peer:kim": "fits no node", "peer:all": "name one classmate",

@@ -126,7 +126,7 @@ func TestWaitSaysThatTheLastQueryFailed(t *testing.T) {
 func TestWaitTimesOut(t *testing.T) {
 	f := cmdtest.NewFakeNode(t)
 	f.AnswerDepths("2 1 ?")
-	s := f.Run(t, "wait", cmdtest.ID("tx").String(), "--confirmations", "2", "--timeout", "300ms")
+	s := f.Run(t, "wait", cmdtest.ID("tx").String(), "--confirmations", "2", "--timeout", "1ms")
 	s.Expect(t, cmdutil.ExitUnknown, "timed out after", "1 of 3 nodes reached depth 2, 3 needed", "…ooWpeerC ? (no recent message)",
 		"to continue waiting: cairn wait "+cmdtest.ID("tx").String()+" --confirmations 2 --data-dir "+f.Dir)
 }

@@ -20,7 +20,6 @@ import (
 	"cairn/node/mempool"
 	"cairn/rpc"
 	"cairn/test/testenv"
-	"cairn/test/testproc"
 	"cairn/wallet"
 )
 
@@ -405,11 +404,7 @@ func fateInHistory(e historyEntry) fate {
 func (f *forker) checkCommands(id chain.Hash, want fate, isBeyond bool) (state string) {
 	tx := cmdtest.DecodeOK[struct{ Convergence rpc.ConvergenceInfo }](f.T, f.run("tx", id.String(), "--json")).Convergence
 	story := cmdtest.DecodeOK[rpc.Story](f.T, f.run("explain", id.String(), "--json"))
-	var r cmdtest.Result
-	testproc.UntilAnswered([]string{"wait", id.String(), "--timeout", "20ms", "--json"}, func(args []string) string {
-		r = f.run(args...)
-		return r.Out
-	})
+	r := f.run("wait", id.String(), "--timeout", "1ms", "--json")
 	wait := cmdtest.Decode[query.WaitResult](f.T, r)
 	if isBeyond && tx.State == txstate.Unknown {
 		want = unknownFate

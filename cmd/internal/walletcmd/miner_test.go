@@ -56,7 +56,7 @@ func TestWaitForSeveralPaymentsNeedsAll(t *testing.T) {
 	n.generate(1, other)
 	waiting := n.pay(deliver, "2").ID().String()
 	for _, ids := range [][]string{{confirmed, waiting}, {waiting, confirmed}} {
-		n.run("wait", ids[0], ids[1], "--confirmations", "1", "--timeout", "200ms").Expect(t, cmdutil.ExitUnknown, ids[0]+" "+ids[1])
+		n.run("wait", ids[0], ids[1], "--confirmations", "1", "--timeout", "1ms").Expect(t, cmdutil.ExitUnknown, ids[0]+" "+ids[1])
 	}
 	n.generate(1, other)
 	n.run("wait", confirmed, waiting, "--confirmations", "1").Expect(t, cmdutil.ExitOK)

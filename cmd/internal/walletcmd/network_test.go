@@ -116,7 +116,9 @@ func (n *network) runExactly(args ...string) cmdtest.Result {
 	if *program == "" {
 		return cmdtest.Run(n.T, args...)
 	}
-	return testproc.Try(n.T, exec.CommandContext(n.Context(), *program, args...))
+	return testproc.UntilAnswered(args, func(args []string) cmdtest.Result {
+		return testproc.Try(n.T, exec.CommandContext(n.Context(), *program, args...))
+	})
 }
 
 // use runs a command with the wallet.

@@ -19,7 +19,6 @@ import (
 	"cairn/cmd/internal/walletview"
 	"cairn/rpc"
 	"cairn/test/testenv"
-	"cairn/test/testproc"
 	"cairn/wallet"
 )
 
@@ -423,12 +422,7 @@ func (u *user) checkWait(list []historyEntry) {
 	if u.rewardLostBy(e.ID) > 0 {
 		depth = -1
 	}
-	var r cmdtest.Result
-	args := []string{"wait", e.ID.String(), "--confirmations", fmt.Sprint(max(depth, 0)), "--timeout", "5s", "--json"}
-	testproc.UntilAnswered(args, func(args []string) string {
-		r = u.run(args...)
-		return r.Out
-	})
+	r := u.run("wait", e.ID.String(), "--confirmations", fmt.Sprint(max(depth, 0)), "--timeout", "5s", "--json")
 	got := cmdtest.Decode[query.WaitResult](u.T, r)
 	if got.Depth == nil || *got.Depth != depth || (r.Code == cmdutil.ExitOK) != (depth >= 0) {
 		u.fault("wait", "exit code %d and depth %s for %s, want depth %d", r.Code, cmdutil.FormatDepth(got.Depth), e.ID.Short(), depth)

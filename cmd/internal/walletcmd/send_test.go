@@ -303,7 +303,7 @@ func TestSendWithWaitFlagWaitsForConfirmations(t *testing.T) {
 	f.AnswerDepths("0 0", "-2 -2")
 	f.Run(t, "send", cmdtest.OtherAddress(), "1", "--wait", "2").Expect(t, cmdutil.ExitFailure, "sent ", "ruled out")
 	f.AnswerDepths("0 0")
-	f.Run(t, "send", cmdtest.OtherAddress(), "1", "--wait", "2", "--nodes", "quorum", "--timeout", "300ms").
+	f.Run(t, "send", cmdtest.OtherAddress(), "1", "--wait", "2", "--nodes", "quorum", "--timeout", "1ms").
 		Expect(t, cmdutil.ExitUnknown, "sent ", fmt.Sprintf("cairn wait %v --confirmations 2 --nodes quorum --data-dir", tx.ID()))
 }
 
