@@ -213,9 +213,11 @@ func (*LimitError) Error() string {
 	return fmt.Sprintf("none of the last %d addresses is paid for good, so the words might not restore coins at a newer one", RestoreGap)
 }
 
-// NextCustomerAddress is like NextAddress for a receiving address that tells its payer from all others. It never returns
-// the first address, which gets the payments by name. The last address within ReceiveLimit becomes the RewardAddress
-// instead, so that the owner can raise the limit without paying a customer's address; the error is then a *LimitError.
+// NextCustomerAddress is like NextAddress for a receiving address that tells its payer from all others. It never
+// returns the first address, which gets the payments by name.
+//
+// The last address within ReceiveLimit becomes the RewardAddress instead, so that the owner can raise the limit without
+// paying a customer's address. The error is then a *LimitError.
 func (w *Wallet) NextCustomerAddress() (a chain.Address, err error) {
 	err = w.withLock(func() error {
 		w.file.raiseAddressCounters(Usage{Receive: 1})

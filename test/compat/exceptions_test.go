@@ -23,7 +23,9 @@ type exception struct {
 const inMemory = "memory"
 
 // exceptions lists all allowed differences. Those from a release are deleted when the next one is recorded.
-var exceptions = []exception{}
+var exceptions = []exception{
+	{"0.25.0", `^wallet address: .*address`, "no longer shows a customer's address"},
+}
 
 func isAllowed(from, difference string) bool {
 	return slices.ContainsFunc(exceptions, func(e exception) bool {

@@ -60,6 +60,7 @@ func drawSuite(seed uint64, setups []setup) []string {
 	actions := []func(){
 		s.pay, s.pay, s.pay, s.replace, s.replace, s.request, s.generate, s.generate, s.reorganise, s.reorganise, s.invalidate, s.reconsider,
 		s.save, s.revert, s.setClock, s.query, s.query, s.query, s.query, s.askForDeposits, s.askForDeposits, s.restart, s.err,
+		s.askForOwnAddress,
 	}
 	for len(s.lines) < suiteLength {
 		actions[s.IntN(len(actions))]()
@@ -84,7 +85,14 @@ func (s *suite) recent(kind string) string {
 }
 
 func (s *suite) request() {
-	s.assign("address", ".address", s.oneOf("wallet address --new", "wallet request 2.5 --label shop", "wallet address"))
+	s.assign("address", ".address", s.oneOf("wallet address --new", "wallet request 2.5 --label shop"))
+}
+
+// askForOwnAddress names an address that also gets rewards. It takes the node's, because releases differ in
+// the wallet's.
+func (s *suite) askForOwnAddress() {
+	s.add("wallet address")
+	s.assign("address", ".pay", "rpc getmininginfo")
 }
 
 // pay uses another amount each time, so that no two coins are equal.
