@@ -1,6 +1,8 @@
 package labcmd
 
 import (
+	"log"
+	"os"
 	"testing"
 
 	"github.com/spf13/cobra"
@@ -9,6 +11,10 @@ import (
 )
 
 func TestMain(m *testing.M) {
+	// A lab starts its own executable. If a failing test got that far, each copy would run the tests, and start another.
+	if len(os.Args) > 1 && os.Args[1] == "lab" {
+		log.Fatal("a test has started a process of a lab")
+	}
 	cmdtest.Main(m, func() *cobra.Command {
 		return cmdtest.Tree(LabCommand(cmdtest.NewTree), SimCommand())
 	})
