@@ -28,7 +28,7 @@ func (a *attempt) checkEvidence() Check {
 	}
 	number, found := onlyNumber(clockTime.ReplaceAllString(said, " "))
 	if !found {
-		return worded(phrase.New("a block or payment proves it"), false, phrase.New("answer with one number"))
+		return worded(phrase.New("{payment} proves it", "payment", said), false, phrase.New("answer with one number"))
 	}
 	text := phrase.New("block {height} proves it", "height", number)
 	proves, otherwise := a.wasBlockWithheld(number), phrase.New("no node withheld a block of that height")
