@@ -33,6 +33,10 @@ func NewLive(s *scenario.Scenario, seed uint64) (*Live, error) {
 	}
 	p.n.sent = l.recordGossipTrip
 	p.applied = l.recordEvent
+	p.n.connectionChanged = l.recordConnection
+	for _, e := range p.n.edges {
+		l.recordConnection(e)
+	}
 	if err := p.warmUp(never); err != nil {
 		return nil, err
 	}

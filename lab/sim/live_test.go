@@ -143,7 +143,7 @@ func TestIncrementalUpdatesMatchSingleUpdate(t *testing.T) {
 			l.pass(t, l.Now()+step)
 			n := l.News()
 			lines = slices.Concat(lines, jsonLines(t, n.Blocks), jsonLines(t, n.Moves), jsonLines(t, n.Txs),
-				jsonLines(t, n.Holds), jsonLines(t, n.Done))
+				jsonLines(t, n.Holds), jsonLines(t, n.Done), jsonLines(t, n.Arrivals), jsonLines(t, n.Connections))
 		}
 		slices.Sort(lines)
 		return lines
@@ -155,6 +155,33 @@ func TestIncrementalUpdatesMatchSingleUpdate(t *testing.T) {
 	for i := range whole {
 		if whole[i] != pieces[i] {
 			t.Fatalf("at once %s, in pieces %s", whole[i], pieces[i])
+		}
+	}
+}
+
+func TestNewsReportsArrivalsAndConnections(t *testing.T) {
+	l := open(t, "nodes ann ben cat\npurses 2\nuntil 1h\nat 10s stop cat\nat 20s ann pays ben 5", 1)
+	l.pass(t, 30_000)
+	news := l.News()
+	var receivers []int64
+	for _, a := range news.Arrivals {
+		receivers = append(receivers, a[1])
+		if payment := news.Txs[a[2]]; a[0] < payment.Seen {
+			t.Errorf("node %d has the payment at %d, before it exists at %d", a[1], a[0], payment.Seen)
+		}
+	}
+	if !slices.Equal(receivers, []int64{0, 1}) {
+		t.Errorf("the payment has reached the nodes %v, want ann and ben", receivers)
+	}
+	last := map[[2]int32]ConnectionUpdate{}
+	for _, c := range news.Connections {
+		last[c.Ends] = c
+	}
+	stopped := l.About().Zero + 10_000
+	for _, link := range news.Links {
+		c, reported := last[link.Ends]
+		if !reported || c.On != link.On || (!c.On && c.At != stopped) {
+			t.Errorf("the last change of %+v is %+v, and cat has stopped at %d", link, c, stopped)
 		}
 	}
 }

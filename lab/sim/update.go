@@ -9,6 +9,7 @@ import (
 	"cairn/daemon/history"
 	"cairn/lab/scenario"
 	"cairn/node/finality"
+	"cairn/node/mempool"
 )
 
 // Update lists what has changed in the network since the last call of Live.News. Times are in milliseconds since 1970.
@@ -26,6 +27,12 @@ type Update struct {
 	Links []LinkUpdate  `json:"links"` // current state of every link
 	Done  []EventUpdate `json:"done"`  // events that were applied, except payments
 
+	// payments that have entered a mempool, each with the time, the index of the node, and the number of the payment.
+	// Payments are numbered from 0 in the order of Txs, across all calls of News.
+	Arrivals [][3]int64 `json:"arrivals"`
+
+	Connections []ConnectionUpdate `json:"connections"` // state of every link at the start, and then each change
+
 	// highest number in a name such as P1, among the planned payments and those that the user has added, even if refused
 	LastPayment int `json:"last_payment,omitempty"`
 }
@@ -37,6 +44,13 @@ type EventUpdate struct {
 	Effect scenario.Effect `json:"effect"`
 	Nodes  []NodeState     `json:"nodes"`
 	Links  []LinkUpdate    `json:"links"` // only those with a fault
+}
+
+// ConnectionUpdate is the beginning or the end of a connection between two nodes.
+type ConnectionUpdate struct {
+	At   int64    `json:"at"`
+	Ends [2]int32 `json:"ends"`
+	On   bool     `json:"on"`
 }
 
 // NodeState is the part of a node's state that its tip changes do not tell.
@@ -116,10 +130,12 @@ type updateState struct {
 	done   []EventUpdate        // events that News has not returned yet
 	stops  [][]stop             // stops of each node that News has not returned yet
 	down   []bool               // whether each node was down at the last call of recordStops
-	seen   map[chain.Hash]bool  // payments that News has already returned
+	seen   map[chain.Hash]int64 // number of each payment that News has already returned; see Update.Arrivals
 	probes map[chain.Hash]bool  // payments that the lab itself makes to measure availability; News omits them
 	trips  map[chain.Hash][]Trip
 	sent   []chain.Hash // keys of trips, oldest first, so that the oldest can be deleted
+
+	connections []ConnectionUpdate // changes that News has not returned yet
 }
 
 // stop is the time at which a node stopped, which its own history does not record.
@@ -131,7 +147,7 @@ type stop struct {
 func newUpdateState(nodes int) updateState {
 	return updateState{
 		read: make([]int, nodes), stops: make([][]stop, nodes), down: make([]bool, nodes), places: map[chain.Hash]int64{},
-		seen: map[chain.Hash]bool{}, probes: map[chain.Hash]bool{}, trips: map[chain.Hash][]Trip{},
+		seen: map[chain.Hash]int64{}, probes: map[chain.Hash]bool{}, trips: map[chain.Hash][]Trip{},
 	}
 }
 
@@ -211,6 +227,11 @@ func (l *Live) recordEvent(e *scenario.Event) {
 	l.recordStops()
 }
 
+// recordConnection keeps the present state of a link for News.
+func (l *Live) recordConnection(e *link) {
+	l.connections = append(l.connections, ConnectionUpdate{int64(l.p.n.now), e.ends, e.alive()})
+}
+
 // recordStops notes the nodes that have stopped since its last call.
 func (l *Live) recordStops() {
 	for i, h := range l.p.n.hosts {
@@ -226,8 +247,10 @@ func (l *Live) News() *Update {
 	t := &Update{
 		Now: int64(l.p.n.now), Blocks: []BlockUpdate{}, Moves: [][3]int64{}, Txs: []TxUpdate{},
 		Holds: [][2]string{}, Done: append([]EventUpdate{}, l.done...), LastPayment: l.lastPayment,
+		Arrivals: [][3]int64{}, Connections: append([]ConnectionUpdate{}, l.connections...),
 	}
 	l.done = nil
+	l.connections = nil
 	if len(l.places) == 0 {
 		l.addBlockToUpdate(t, l.p.n.world.genesis.id, int64(l.p.n.world.genesis.entry.Header.Time)*1000)
 	}
@@ -240,6 +263,7 @@ func (l *Live) News() *Update {
 	l.recordStops()
 	for i, h := range l.p.n.hosts {
 		l.addTipMoves(t, i)
+		l.addArrivals(t, i)
 		t.Nodes = append(t.Nodes, l.newNodeUpdate(h))
 	}
 	slices.SortStableFunc(t.Moves, func(a, b [3]int64) int { return cmp.Compare(a[0], b[0]) })
@@ -320,6 +344,19 @@ func (l *Live) addTipMoves(t *Update, node int) {
 	l.stops[node] = nil
 }
 
+// addArrivals adds the payments that have entered a node's mempool to t, except those that News omits.
+func (l *Live) addArrivals(t *Update, node int) {
+	for _, r := range l.p.rec.lines[node][l.read[node]:] {
+		hasEntered := r.Kind == history.Pool && (r.Why == string(mempool.Added) || r.Why == string(mempool.Returned))
+		if !hasEntered {
+			continue
+		}
+		if number, listed := l.seen[*r.ID]; listed {
+			t.Arrivals = append(t.Arrivals, [3]int64{r.Time, int64(node), number})
+		}
+	}
+}
+
 func (l *Live) addBlockToUpdate(t *Update, id chain.Hash, at int64) {
 	if _, known := l.places[id]; known {
 		return
@@ -341,10 +378,11 @@ func (l *Live) addBlockToUpdate(t *Update, id chain.Hash, at int64) {
 // availability.
 func (l *Live) addPaymentToUpdate(t *Update, id chain.Hash, at int64) {
 	checked, known := l.p.n.world.txs[id]
-	if !known || l.probes[id] || l.seen[id] {
+	_, listed := l.seen[id]
+	if !known || l.probes[id] || listed {
 		return
 	}
-	l.seen[id] = true
+	l.seen[id] = int64(len(l.seen))
 	tx := checked.Tx()
 	n := TxUpdate{ID: id, Seen: at, Memo: string(tx.Memo), Size: tx.Size(), Fee: crn(checked.Fee())}
 	for i := range tx.Inputs {

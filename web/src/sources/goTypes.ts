@@ -1090,6 +1090,12 @@ export interface SimCoinUpdate {
   owner: number
 }
 
+export interface SimConnectionUpdate {
+  at: number
+  ends: [number, number]
+  on: boolean
+}
+
 export interface SimDirection {
   from: number
   cut?: boolean
@@ -1171,6 +1177,8 @@ export interface SimUpdate {
   nodes: SimNodeUpdate[]
   links: SimLinkUpdate[]
   done: SimEventUpdate[]
+  arrivals: [number, number, number][]
+  connections: SimConnectionUpdate[]
   last_payment?: number
 }
 
