@@ -18,6 +18,7 @@ import {
 } from '../text/format'
 import { chainStatus } from '../text/status'
 import { describeSwitch, invalidStatus } from '../text/validity'
+import { FinalityNote } from './MomentNote'
 import { Votes } from './Votes'
 import { Warnings } from './Warnings'
 
@@ -50,6 +51,7 @@ export function Headline({ beliefs, reorgs }: { beliefs: Beliefs; reorgs: Reorg[
               : `${formatTime(at)}, ${formatDuration(timeline.source.now() + timeline.ahead - at)} ago.`}{' '}
           </strong>
         )}
+        <FinalityNote />
         {detail}
       </p>
       <Votes beliefs={beliefs} />

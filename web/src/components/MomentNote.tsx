@@ -1,5 +1,6 @@
 // Says which moment a detail page shows while a past time is selected.
 import { useStore } from '../hooks/common'
+import { t } from '../text/catalogue'
 import { formatTime } from '../text/format'
 import { LiveButton } from './TimeControls'
 
@@ -12,7 +13,17 @@ export function MomentNote({ followsTime }: { followsTime: boolean }) {
   return (
     <div class="moment-note">
       <strong>{followsTime ? `This page shows ${time}.` : `This page shows ${present}, not ${time}.`}</strong>
+      {followsTime && <FinalityNote />}
       <LiveButton />
     </div>
   )
+}
+
+/** Says that blocks may have been final at the selected time, although they are not drawn so. */
+export function FinalityNote() {
+  const store = useStore()
+  const { timeline } = store
+  const at = store.time()
+  if (!timeline.nodes().some((p) => timeline.answers(p, at) && timeline.isFinalityUnrecorded(p, at))) return null
+  return <span>{t('Finality is not recorded for that time.')} </span>
 }

@@ -6,6 +6,7 @@ import { t } from '../text/catalogue'
 import { formatTime } from '../text/format'
 import { narrateLosses, type Narration } from '../text/narration'
 import { describeReplay, type Replay } from '../hooks/useReplay'
+import { FinalityNote } from './MomentNote'
 import { TextWithTerms } from './TextWithTerms'
 import { Warnings } from './Warnings'
 
@@ -40,6 +41,7 @@ export function NarrationHeader({
       {losses && <p class="losses">{losses}</p>}
       <p>
         {view.at !== 'live' && <strong>{t('At {time}.', { time: formatTime(store.time()) })} </strong>}
+        <FinalityNote />
         {replay ? describeReplay(replay, name) : <TextWithTerms text={detail} />}{' '}
         {action?.kind === 'travel' && replayBlock && !replay && view.at === 'live' && (
           <button class="link-like" onClick={() => replayBlock(action.block)}>

@@ -3,8 +3,8 @@ import type { ComponentChildren } from 'preact'
 import { useState } from 'preact/hooks'
 import type { Target } from '../hooks/useControls'
 import { countOf, isRival, type Beliefs, type Face } from '../model/beliefs'
-import type { Layout } from '../model/layout'
-import { convexHull, hullDistance, type Link } from '../model/topology'
+import { placeLabels, type Layout, type LineLabel, type Point } from '../model/layout'
+import { convexHull, hullDistance, isImpaired, type Link } from '../model/topology'
 import { t, tc, tn } from '../text/catalogue'
 import { formatDuration } from '../text/format'
 import { diagramInput, type Focus } from './diagramInput'
@@ -31,6 +31,7 @@ export function NetworkDiagram(props: NetworkDiagramProps) {
   const [tabStop, setTabStop] = useState(nodes[0]?.name) // the diagram's only element in the tab order
   const focus: Focus | undefined = choose && { tabStop, setTabStop }
   const waves = wavesOf(beliefs)
+  const labels = labelsOf(moment.links, layout)
   const ringed = [props.you, picked && 'node' in picked && picked.node]
   const ringOf = (name: string) => (ringed.includes(name) ? 'ring' : name === props.viewpoint ? 'ring from' : undefined)
   const keys = ' ' + t('Left and right go from node to node, down to its links, Enter opens a menu.')
@@ -45,7 +46,11 @@ export function NetworkDiagram(props: NetworkDiagramProps) {
       <Background beliefs={beliefs} layout={layout} />
       <Halos waves={waves} layout={layout} />
       {moment.links.map((link) => (
-        <LinkLine key={link.ends.join()} {...{ link, beliefs, layout, waves, picked, focus }} />
+        <LinkLine
+          key={link.ends.join()}
+          {...{ link, beliefs, layout, waves, picked, focus }}
+          label={labels.get(link)}
+        />
       ))}
       {arrowsFrom && <Arrows from={arrowsFrom} beliefs={beliefs} layout={layout} />}
       <Flights waves={waves} layout={layout} now={moment.now} />
@@ -105,8 +110,35 @@ function Background({ beliefs: { moment, nodes, sides }, layout }: { beliefs: Be
   )
 }
 
+interface Label extends Point {
+  text: string
+  size: number // of the font
+}
+
+/** Returns the largest delay and loss of a link's directions. */
+const impairmentOf = ({ directions }: Link) => ({
+  slow: Math.max(0, ...(directions ?? []).map((w) => w.slow_ms)),
+  lost: Math.max(0, ...(directions ?? []).map((w) => w.lost_percent)),
+})
+
+/** Returns the labels of the links that are slow or lossy. */
+function labelsOf(links: Link[], { places, radius }: Layout): Map<Link, Label> {
+  const size = radius * 0.43
+  const impaired = links.filter((l) => (l.state === 'slow' || l.state === 'unrecorded') && isImpaired(l.directions))
+  const texts = impaired
+    .map(impairmentOf)
+    .map(({ slow, lost }) => [slow && `+${formatDuration(slow)}`, lost && `−${lost} %`].filter(Boolean).join(' '))
+  const boxes = impaired.map(({ ends: [a, b] }, i): LineLabel => {
+    return { ends: [places[a], places[b]], width: (texts[i].length + 1) * size * 0.6, height: size * 1.4 }
+  })
+  return new Map(
+    placeLabels(boxes).map(({ x, y }, i) => [impaired[i], { x, y: y - radius * 0.3, text: texts[i], size }]),
+  )
+}
+
 interface LinkLineProps {
   link: Link
+  label?: Label
   beliefs: Beliefs
   layout: Layout
   waves: Wave[]
@@ -114,13 +146,12 @@ interface LinkLineProps {
   focus?: Focus
 }
 
-function LinkLine({ link, beliefs, layout: { places, radius }, waves, picked, focus }: LinkLineProps) {
+function LinkLine({ link, label, beliefs, layout: { places, radius }, waves, picked, focus }: LinkLineProps) {
   const ends = link.ends.map((i) => beliefs.nodes[i])
   const [a, b] = link.ends.map((i) => places[i])
   const at = ends.map((n) => n.name).join(' ')
   const directions = link.directions ?? []
-  const slow = Math.max(0, ...directions.map((w) => w.slow_ms))
-  const lost = Math.max(0, ...directions.map((w) => w.lost_percent))
+  const { slow, lost } = impairmentOf(link)
   const deaf = directions.filter((w) => w.cut).length === 1 ? directions.find((w) => w.cut)!.to : undefined
   const status = {
     off: t('not connected'),
@@ -129,6 +160,7 @@ function LinkLine({ link, beliefs, layout: { places, radius }, waves, picked, fo
       .filter(Boolean)
       .join(', '),
     whole: t('connected'),
+    unrecorded: t('connection not recorded'),
   }[link.state]
   const reached = waves.some((w) => ends.every((n) => n.tip === w.block))
   const tint = ends.every((n) => isRival(n.face)) ? ' other' : reached ? ' reached' : ''
@@ -148,9 +180,9 @@ function LinkLine({ link, beliefs, layout: { places, radius }, waves, picked, fo
     >
       <line x1={a.x} y1={a.y} x2={b.x} y2={b.y} />
       {focus && <line class="hit" x1={a.x} y1={a.y} x2={b.x} y2={b.y} />}
-      {link.state === 'slow' && (
-        <text x={(a.x + b.x) / 2} y={(a.y + b.y) / 2 - radius * 0.3} font-size={radius * 0.43}>
-          {[slow && `+${formatDuration(slow)}`, lost && `−${lost} %`].filter(Boolean).join(' ')}
+      {label && (
+        <text x={label.x} y={label.y} font-size={label.size}>
+          {label.text}
         </text>
       )}
       {link.state === 'cut' && deaf && (

@@ -207,12 +207,12 @@ function Name({ name, peers }: { name: string; peers: Peer[] }) {
 /** Returns a payment's depth on each node. */
 function useDepths(id: string, peers: Peer[]): Depth[] {
   const store = useStore()
-  const depths = peers.map((p) => listedDepth(store, id, p))
-  const arrivals = depths.includes(0) ? store.source.arrivals?.(id) : undefined
-  if (!arrivals?.size) return depths
   // Depth 0 only means that the branch lacks the payment. If the node has not received it, report null instead.
-  const lacksPayment = (p: Peer) => !showsLastDepth(store, p) && (arrivals.get(p.id) ?? Infinity) > store.time()
-  return depths.map((d, i) => (d === 0 && lacksPayment(peers[i]) ? null : d))
+  const lacksPayment = (p: Peer) => !showsLastDepth(store, p) && store.source.lacksPayment?.(p.id, id, store.time())
+  return peers.map((p) => {
+    const depth = listedDepth(store, id, p)
+    return depth === 0 && lacksPayment(p) ? null : depth
+  })
 }
 
 interface StatusProps {
@@ -234,7 +234,7 @@ function PaymentStatus({ id, depths, namesFinder }: StatusProps) {
         <VerdictLabel id={id} /> · {place}
       </>
     )
-  if (verdict.outcome === 'final' || verdict.alone)
+  if (verdict.outcome === 'final' || verdict.alone || verdict.mayBeFinal)
     return (
       <>
         <b>{describeVerdict(verdict)}, </b>

@@ -43,20 +43,23 @@ function useDraft(edit: ScenarioEditing): [Draft, (change: Partial<Draft>) => vo
 }
 
 function EditorForm({ edit, close }: { edit: ScenarioEditing; close: () => void }) {
-  const [{ text, seed }, update] = useDraft(edit)
+  const [draft, update] = useDraft(edit)
+  const { text, seed } = draft
   const [{ errors, warnings, seed: statedSeed }, setDiagnostics] = useState<Diagnostics>({ errors: [], warnings: [] })
-  const [error, setError] = useState('')
+  const [failure, setFailure] = useState<{ draft: Draft; message: string }>()
+  // The diagnostics describe a wrong text better, because they have its lines.
+  const error = failure?.draft === draft && errors.length === 0 && failure.message
   const field = useRef<HTMLTextAreaElement>(null)
   useEffect(() => {
-    const check = () => void edit.check(text).then(setDiagnostics, (e: Error) => setError(e.message))
-    const timer = setTimeout(check, checkDelay)
+    const fail = ({ message }: Error) => setFailure({ draft, message })
+    const timer = setTimeout(() => void edit.check(draft.text).then(setDiagnostics, fail), checkDelay)
     return () => clearTimeout(timer)
-  }, [edit, text])
-  const start = () => void edit.start(text, seed).then(close, (e: Error) => setError(e.message))
+  }, [edit, draft])
+  const start = () => void edit.start(text, seed).then(close, ({ message }: Error) => setFailure({ draft, message }))
   return (
     <Form onSubmit={start}>
       <header>
-        <ScenarioPicker edit={edit} onPick={(text) => update({ text })} />
+        <ScenarioPicker edit={edit} text={text} onPick={(text) => update({ text })} />
         <SeedField seed={seed} stated={statedSeed} onInput={(seed) => update({ seed })} />
       </header>
       <textarea
@@ -106,7 +109,16 @@ function SeedField({ seed, stated, onInput }: { seed: number; stated?: number; o
   )
 }
 
-function ScenarioPicker({ edit, onPick }: { edit: ScenarioEditing; onPick: (text: string) => void }) {
+interface PickerProps {
+  edit: ScenarioEditing
+  text: string // in the editor
+  onPick: (text: string) => void
+}
+
+/** Offers other scenarios. It asks first if they would replace a text that it does not offer. */
+function ScenarioPicker({ edit, text, onPick }: PickerProps) {
+  const [pending, setPending] = useState<{ title: string; text: string }>()
+  const select = useRef<HTMLSelectElement>(null)
   const [builtins, setBuiltins] = useState<{ name: string; title: string; text: string }[]>([])
   useEffect(() => {
     void edit.builtins().then(setBuiltins, () => {})
@@ -114,20 +126,40 @@ function ScenarioPicker({ edit, onPick }: { edit: ScenarioEditing; onPick: (text
   const list = [{ name: 'running', title: 'The running scenario', text: edit.text() }, ...builtins]
   const pick = (name: string) => {
     const found = list.find((s) => s.name === name)
-    if (found) onPick(found.text)
+    const isTyped = text.trim() !== '' && list.every((s) => s.text.trim() !== text.trim())
+    setPending(isTyped ? found : undefined)
+    if (found && !isTyped) onPick(found.text)
+  }
+  const answer = (yes: boolean) => {
+    if (yes) onPick(pending!.text)
+    setPending(undefined)
+    select.current!.focus()
   }
   return (
-    <label>
-      Scenario{' '}
-      <select value="" onChange={(e) => pick(e.currentTarget.value)}>
-        <option value="">choose another…</option>
-        {list.map((s) => (
-          <option key={s.name} value={s.name}>
-            {s.title}
-          </option>
-        ))}
-      </select>
-    </label>
+    <>
+      <label>
+        Scenario{' '}
+        <select ref={select} value="" onChange={(e) => pick(e.currentTarget.value)}>
+          <option value="">choose another…</option>
+          {list.map((s) => (
+            <option key={s.name} value={s.name}>
+              {s.title}
+            </option>
+          ))}
+        </select>
+      </label>
+      {pending && (
+        <p role="alert">
+          <b>Replace your text with “{pending.title}”?</b>{' '}
+          <button type="button" onClick={() => answer(false)}>
+            No
+          </button>{' '}
+          <button type="button" onClick={() => answer(true)}>
+            Yes
+          </button>
+        </p>
+      )}
+    </>
   )
 }
 

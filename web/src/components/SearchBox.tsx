@@ -1,11 +1,12 @@
 // The search field.
 import { useContext, useEffect, useRef, useState } from 'preact/hooks'
 import { StoreContext, useWindowEvent } from '../hooks/common'
-import { cleanInput, findById, findNode } from '../model/search'
+import { cleanInput, findNode, search, type SearchResult } from '../model/search'
 import type { Store } from '../model/store'
 import { navigate } from '../model/urlState'
-import { rpc, RpcError } from '../sources/source'
+import { RpcError } from '../sources/source'
 import { t } from '../text/catalogue'
+import { formatList } from '../text/format'
 import { Form } from './Form'
 
 let focusOnMount = false
@@ -22,18 +23,12 @@ export function useSearchShortcut(store: Store): void {
   })
 }
 
-/** Returns the routes to a node's name, a full or shortened ID, a block height or an address, tried in this order. */
-async function routesTo(store: Store, text: string, signal: AbortSignal): Promise<string[]> {
-  const node = findNode(store.timeline, text)
-  if (node) {
-    store.setViewpoint(node.id)
-    return ['#/']
-  }
-  const found = await findById(store.timeline, text, signal)
-  if (found.length > 0) return found.map(({ kind, id }) => `#/${kind}/${id}`)
-  if (/^\d+$/.test(text)) return ['#/block/' + (await rpc<string>(store.source, 'getblockhash', Number(text)))]
-  await rpc(store.source, 'getaddresshistory', text, 1)
-  return ['#/address/' + text]
+/** Says why a search has not led to one page. Only real nodes can be missing, so that text is not translated. */
+function describeMiss({ matches, missing, failure }: SearchResult): string {
+  if (matches.length > 1) return t('several ids match: give more digits')
+  if (missing.length > 0) return `unknown: ${formatList(missing)} ${missing.length > 1 ? 'do' : 'does'} not answer`
+  if (failure) return failure instanceof RpcError ? failure.message : t('the node does not answer')
+  return t('nothing is known by that name')
 }
 
 export function SearchBox() {
@@ -50,22 +45,29 @@ export function SearchBox() {
     running.current?.abort()
     setMessage('')
   }
-  const search = async (text: string) => {
+  const show = (route: string) => {
+    setMessage('')
+    field.current!.value = ''
+    navigate(store, route)
+  }
+  const submit = async (text: string) => {
     cancel()
+    const node = findNode(store.timeline, text)
+    if (node) {
+      store.setViewpoint(node.id)
+      return show('#/')
+    }
     running.current = new AbortController()
     const { signal } = running.current
     setMessage(t('searching …'))
-    const routes = await routesTo(store, text, signal).catch((e) => (e instanceof RpcError ? [] : undefined))
+    const result = await search(store, text, signal)
     if (signal.aborted) return
-    if (!routes) return setMessage(t('the node does not answer'))
-    if (routes.length === 0) return setMessage(t('nothing is known by that name'))
-    if (routes.length > 1) return setMessage(t('several ids match: give more digits'))
-    setMessage('')
-    field.current!.value = ''
-    navigate(store, routes[0])
+    if (result.matches.length !== 1) return setMessage(describeMiss(result))
+    const [{ kind, id }] = result.matches
+    show(`#/${kind}/${id}`)
   }
   return (
-    <Form role="search" class="search" onSubmit={() => void search(cleanInput(field.current?.value ?? ''))}>
+    <Form role="search" class="search" onSubmit={() => void submit(cleanInput(field.current?.value ?? ''))}>
       <input
         ref={field}
         type="search"

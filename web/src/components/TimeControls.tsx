@@ -4,21 +4,19 @@ import { replaySpeeds, type Store } from '../model/store'
 import { t, tc } from '../text/catalogue'
 import { formatDuration, formatTime } from '../text/format'
 
-/** Controls the speed of a live simulation. In all other cases, it controls the replay of the past. */
+/** Controls the speed of a running simulation. In all other cases, it controls the replay of the past. */
 export function PlayButton() {
   const store = useStore()
-  const {
-    view,
-    source: { time, run },
-  } = store
+  const { view, source } = store
   const live = view.at === 'live'
-  const own = live ? time : undefined
-  const paused = own ? own.speed === 0 : live ? !!run : view.playing === 0
+  const atEnd = live && store.hasEnded()
+  const own = live && !atEnd ? source.time : undefined
+  const paused = own ? own.speed === 0 : live ? atEnd : view.playing === 0
   const speed = own ? own.speed : view.playing
   const list = own ? own.speeds : replaySpeeds
   const setSpeed = (speed: number) => {
     if (own) return void own.setSpeed(speed)
-    if (live && run) store.seek(0) // a report that is at its end plays from the start
+    if (atEnd) store.seek(0) // a run that has ended is replayed from its start
     store.play(speed)
   }
   return (
@@ -46,7 +44,7 @@ export function LiveButton() {
       </div>
     )
   const live = store.view.at === 'live'
-  const [latest, back] = store.source.run ? ['the end', 'back to the end'] : [t('live'), t('back to live')]
+  const [latest, back] = store.hasEnded() ? [t('the end'), t('back to the end')] : [t('live'), t('back to live')]
   return (
     <div>
       <button class="bare live" aria-pressed={live} onClick={() => store.goLive()}>
@@ -59,9 +57,12 @@ export function LiveButton() {
 /** Describes the selected time for screen readers. */
 export function describeTime(store: Store): string {
   const time = formatTime(store.time())
-  if (store.view.at === 'live') return store.source.run ? `${time}, the end` : t('{time}, live', { time })
+  const ended = store.hasEnded()
+  if (store.view.at === 'live') return ended ? t('{time}, the end', { time }) : t('{time}, live', { time })
   const duration = formatDuration(store.timeline.now() - store.time())
-  return store.source.run ? `${time}, ${duration} before the end` : t('{time}, {duration} ago', { time, duration })
+  return ended
+    ? t('{time}, {duration} before the end', { time, duration })
+    : t('{time}, {duration} ago', { time, duration })
 }
 
 /** The controls of Play, with a slider for the whole history, and zoom buttons. */

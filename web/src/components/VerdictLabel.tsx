@@ -3,15 +3,14 @@ import { useStore } from '../hooks/common'
 import { listedDepth } from '../model/lastDepth'
 import type { Verdict } from '../model/nodeVerdicts'
 import type { Store } from '../model/store'
-import { isVerdictLoading, paymentRisk, paymentVerdict } from '../model/verdict'
+import { isBlockInTransit, isVerdictLoading, isVerdictUnknown, paymentRisk, paymentVerdict } from '../model/verdict'
 import { t } from '../text/catalogue'
 import { formatRisk } from '../text/format'
 
 export function VerdictLabel({ id }: { id: string }) {
   const store = useStore()
-  const { timeline } = store
   const verdict = paymentVerdict(store, id)
-  if (timeline.lost || store.isBeforeRecord()) return <b class="outcome">{t('unknown')}</b>
+  if (isVerdictUnknown(store, id)) return <b class="outcome">{t('unknown')}</b>
   if (isVerdictLoading(store, id)) return <b class="outcome">…</b>
   return (
     <b class="outcome" data-outcome={verdict.outcome}>
@@ -23,16 +22,26 @@ export function VerdictLabel({ id }: { id: string }) {
 export const riskMeaning =
   'How likely an attacker with a tenth of all work ever undoes it, if he starts when the payment is made'
 
-/** Describes the risk of a payment that is in a block, and not decided for good. Otherwise it returns ''. */
+/**
+ * Describes the risk of a payment that is in a block, and not decided for good. Otherwise it returns '', as it does
+ * while the risk only waits for the block to reach all nodes.
+ */
 export function describeRisk(store: Store, id: string): string {
-  const { outcome, loading } = paymentVerdict(store, id)
+  const { outcome, loading, mayBeFinal } = paymentVerdict(store, id)
   const isInBlock = store.timeline.shownNodes().some((p) => (listedDepth(store, id, p) ?? 0) > 0)
-  if (loading || !isInBlock || outcome === 'final' || outcome === 'ruled out') return ''
+  if (loading || mayBeFinal || !isInBlock || outcome === 'final' || outcome === 'ruled out') return ''
   const risk = paymentRisk(store, id)
-  return risk === undefined ? 'unknown' : formatRisk(risk)
+  if (risk !== undefined) return formatRisk(risk)
+  return isBlockInTransit(store, id) ? '' : 'unknown'
 }
 
-export function describeVerdict({ outcome, alone }: Verdict): string {
+export function describeVerdict(verdict: Verdict): string {
+  if (!verdict.mayBeFinal) return describeOutcome(verdict)
+  const gap = t('finality not recorded')
+  return verdict.outcome === 'not yet' ? gap : `${describeOutcome(verdict)}; ${gap}`
+}
+
+function describeOutcome({ outcome, alone }: Verdict): string {
   switch (outcome) {
     case 'final':
       return t('final')

@@ -74,13 +74,14 @@ interface DepthRow {
   node: Peer
   depth: Depth
   isFinal: boolean
+  mayBeFinal: boolean
   silence: string // why the depth may be outdated, or ''
 }
 
 function depthRow({ timeline }: Store, node: Peer, at: number, depth: Depth, opinion?: NodeDepth): DepthRow {
   const votes = timeline.finalityAt(node, at)
   const isFinal = !!votes && !isVoid(votes) && timeline.markFinal(depth, node, at) === finalDepth
-  const row = { node, depth, isFinal, silence: '' }
+  const row = { node, depth, isFinal, mayBeFinal: timeline.mayBeFinal(depth, node, at), silence: '' }
   if (timeline.stateAt(node, at).known) return row
   if (timeline.isUnrecorded(node, at)) return { ...row, silence: 'not recorded' }
   // A node that counts for its heavier chain or its final block has stopped.
@@ -126,13 +127,14 @@ export function PaymentDepths({ id, c }: { id: string; c: Convergence }) {
 
 const DepthList = ({ rows }: { rows: DepthRow[] }) => (
   <ul class="depths" aria-label="Depth on every node">
-    {rows.map(({ node, depth, isFinal, silence }) => (
+    {rows.map(({ node, depth, isFinal, mayBeFinal, silence }) => (
       <li key={node.id}>
         <span class={`depth d${depthClass(depth)}${silence ? ' unheard' : ''}`}>{formatDepth(depth)}</span>
         <span>{node.name}</span>
         <small>
           {depth === undefined ? '…' : describeDepth(depth)}
           {isFinal && <b>, final</b>}
+          {mayBeFinal && '; finality not recorded'}
           {silence && `; ${silence}`}
         </small>
       </li>

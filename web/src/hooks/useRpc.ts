@@ -1,8 +1,8 @@
 // Asks the source for data that the timeline does not keep.
 import { useEffect, useRef, useState } from 'preact/hooks'
-import { afterFailure, afterResult, nothingKnown, type Knowledge } from '../model/knowledge'
+import { afterFailure, inquire, nothingKnown, type Knowledge } from '../model/knowledge'
 import type { Peer } from '../model/timeline'
-import { survey, type RpcCall } from '../sources/source'
+import type { RpcCall } from '../sources/source'
 import { useStore } from './common'
 
 /** The outcome of the latest attempt, with the call and the timeline's number of outages at its beginning. */
@@ -30,15 +30,10 @@ export function useRpc<T>(refreshKey: number | string, ...call: RpcCall): Knowle
     const isRetryDue = (latest.failure || timeline.nodes().some(canAnswerNow)) && request.current.updates !== updates
     if (request.current.open || timeline.lost || (request.current.asked === wanted && !isRetryDue)) return
     request.current = { asked: wanted, updates, open: true }
-    void survey(source, call)
-      .then(
-        ({ result, ...coverage }) => afterResult(latest, result, coverage),
-        (e: Error) => afterFailure(latest, e),
-      )
-      .then((knowledge) => {
-        request.current.open = false
-        setAttempt({ key, outages, knowledge })
-      })
+    void inquire(source, call, latest).then((knowledge) => {
+      request.current.open = false
+      setAttempt({ key, outages, knowledge })
+    })
   })
   return timeline.lost || attempt?.outages !== outages ? afterFailure(latest, timeline.failure) : latest
 }

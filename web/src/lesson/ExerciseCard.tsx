@@ -25,7 +25,7 @@ export function ExercisePanel({ network, applyEvents }: { network: Network; appl
   const { exercises, time } = useStore().source
   const now = exercises?.current()
   const isQuestion = !!now?.exercise.asks?.length
-  // Leaving the lesson resumes the time of Play, but a question is about the past, and new blocks could answer it.
+  // A question is about the past, and new blocks could answer it.
   useEffect(() => {
     if (isQuestion) void time?.setSpeed(0)
   }, [isQuestion, time])
@@ -76,7 +76,7 @@ function ExerciseCard({ exercises, network, applyEvents, ...running }: ExerciseC
           {[!isExtra && student, attempt > 1 && t('attempt {number}', { number: attempt })].filter(Boolean).join(', ')}
         </small>
       </h2>
-      {!mark?.solved && <Paragraph text={exercise.wording ?? exercise.task} />}
+      {!mark?.solved && <Task exercise={exercise} isOver={!!network.scenario?.ended} />}
       <Form onSubmit={check}>
         <Tools tools={tools} used={toolsUsed} run={runTool} />
         <AnswerFields asks={asks} answer={answer} network={network} update={edit} />
@@ -197,6 +197,12 @@ function AnswerFields({ asks, answer, network, update }: AnswerFieldsProps) {
       )}
     </>
   )
+}
+
+/** Shows the task. Once the scenario is over, only a question can still be answered. */
+function Task({ exercise: { wording, task, asks }, isOver }: { exercise: Exercise; isOver: boolean }) {
+  if (isOver && !asks?.length) return <p role="status">{t('The time is up. Check your result, or try again.')}</p>
+  return <Paragraph text={wording ?? task} />
 }
 
 const Paragraph = ({ text }: { text: Phrase | string }) => (

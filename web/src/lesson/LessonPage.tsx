@@ -19,11 +19,10 @@ function useNamedChapter(name?: string): Chapter | undefined {
 
 export function LessonPage({ page, name }: { page: string; name?: string }) {
   const { time } = useStore().source
-  // The network of Play waits while it is hidden. Unlike useEffect, this cleans up before an exercise can pause it.
+  // The network of Play waits while it is hidden.
   useLayoutEffect(() => {
-    const { speed } = time!
-    void time!.setSpeed(0)
-    return () => void time!.setSpeed(speed)
+    void time!.hold(true)
+    return () => void time!.hold(false)
   }, [time])
   useSingleClicks()
   const chapter = useNamedChapter(name)

@@ -1,9 +1,10 @@
 // The history of what one node has reported about finality. Nodes report only their present state, so the page keeps
 // each change that it sees.
 import type { Finality } from '../sources/rpcTypes'
+import type { Change } from '../sources/source'
 
-/** The changes, oldest first. Each has happened between `after` and `at`. */
-export type FinalityLog = { after: number; at: number; status: Finality }[]
+/** The changes, oldest first. */
+export type FinalityLog = (Change & { status: Finality })[]
 
 const maxEntries = 2000
 

@@ -1,5 +1,5 @@
 // What the page knows about the answer to a question. A missing answer is never an empty list, a zero or "not found".
-import { RpcError, type Coverage } from '../sources/source'
+import { RpcError, survey, type Change, type Coverage, type RpcCall, type Source } from '../sources/source'
 
 /**
  * - known: the source has answered, and still does.
@@ -32,6 +32,26 @@ export function afterResult<T>(before: Knowledge<T>, result: unknown, coverage: 
 /** Returns what is known after an attempt has failed. It keeps the last value, but not a denial. */
 export function afterFailure<T>(before: Knowledge<T>, failure?: Error): Knowledge<T> {
   return { ...before, certainty: certaintyOf(before.value !== undefined, false), denial: undefined, failure }
+}
+
+/** Makes a call, and returns what is known afterwards. */
+export const inquire = <T>(source: Source, call: RpcCall, before: Knowledge<T> = nothingKnown): Promise<Knowledge<T>> =>
+  survey(source, call).then(
+    ({ result, ...coverage }) => afterResult(before, result, coverage),
+    (e: Error) => afterFailure(before, e),
+  )
+
+const maxPollGap = 6000 // in ms; a visible page polls more often
+
+/**
+ * Returns how certain the state at a time is, given all its recorded changes, oldest first. It is unknown before the
+ * first one, and only last known if the next one has happened while the page was not polling.
+ */
+export function certaintyAt(changes: Change[], at: number): Certainty {
+  const last = changes.findLastIndex((c) => c.at <= at)
+  const next = changes.at(last + 1)
+  const isInGap = !!next && at > next.after && next.at - next.after > maxPollGap
+  return certaintyOf(last >= 0, !isInGap)
 }
 
 /** Marks a heading that may be outdated. */

@@ -62,6 +62,36 @@ export function lessonLayout(names: string[], narrow: boolean): Layout {
   return narrow ? { width: 358, height: 268, radius: 17, places } : { width: 797, height: 385, radius: 26, places }
 }
 
+export interface LineLabel {
+  ends: [Point, Point]
+  width: number
+  height: number
+}
+
+const labelParts = [0.5, 0.35, 0.65, 0.25, 0.75] // where a label may be along its line, best first
+const maxPlacedLabels = 50 // more labels cover each other anyway, and are costly to place
+
+/**
+ * Returns the middle of each label: the best place on its line at which it covers the fewest earlier labels and middles
+ * of other lines. At such a middle, it would be unclear which line it belongs to.
+ */
+export function placeLabels(labels: LineLabel[]): Point[] {
+  const middles = labels.map(({ ends }) => between(...ends, labelParts[0]))
+  if (labels.length > maxPlacedLabels) return middles
+  const places: Point[] = []
+  for (const label of labels) {
+    const covers = (p: Point, other: Point, i: number) =>
+      labels[i] !== label &&
+      Math.abs(p.x - other.x) < (label.width + labels[i].width) / 2 &&
+      Math.abs(p.y - other.y) < (label.height + labels[i].height) / 2
+    const count = (p: Point, others: Point[]) => others.filter((other, i) => covers(p, other, i)).length
+    const candidates = labelParts.map((part) => between(...label.ends, part))
+    const costs = candidates.map((p) => labels.length * count(p, places) + count(p, middles))
+    places.push(candidates[costs.indexOf(Math.min(...costs))])
+  }
+  return places
+}
+
 export const between = (a: Point, b: Point, part: number): Point => ({
   x: a.x + (b.x - a.x) * part,
   y: a.y + (b.y - a.y) * part,

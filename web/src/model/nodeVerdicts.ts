@@ -8,6 +8,7 @@ export interface Verdict {
   hasRisk: boolean // the payment is confirmed, and there is no reason to doubt its risk
   alone?: boolean // it is confirmed or ruled out, but only the viewpoint has the depth
   awayRisk?: number // the risk, if a node is silent or lacks the payment
+  mayBeFinal?: boolean // finality is not recorded for the selected time, and could change the outcome
   loading?: boolean // the node has yet to answer
 }
 

@@ -1,13 +1,25 @@
 // Looks up the search field's input. Shortened IDs are read and searched as by ResolveID of package cmdutil.
 import type { RpcReorgRecord } from '../sources/goTypes'
 import type { TimelineUpdate } from '../sources/rpcTypes'
-import { rpc, RpcError, type RpcCall, type Source } from '../sources/source'
+import { RpcError, type RpcCall } from '../sources/source'
+import { below, contains } from './ancestry'
+import { inquire } from './knowledge'
+import type { Store } from './store'
 import type { Peer, Timeline } from './timeline'
 
-export interface SearchResult {
-  kind: 'payment' | 'block'
+export interface Match {
+  kind: 'payment' | 'block' | 'address'
   id: string
 }
+
+/** Without matches, the subject does not exist only if there is neither a missing node nor a failure. */
+export interface SearchResult {
+  matches: Match[]
+  missing: string[] // as in Coverage
+  failure?: Error
+}
+
+type Ids = { payment: string[]; block: string[] }
 
 const minIdLength = 4 // minimum number of hex digits in a shortened ID
 const heightPattern = /^\d{1,7}$/ // such a number is only a height, because it could match an ID by chance
@@ -33,54 +45,110 @@ function idPattern(text: string): RegExp | undefined {
   return new RegExp(mark ? `^${first}.*${last}$` : `^${first}|${first}$`)
 }
 
-/** Finds the payments and blocks with a full or shortened ID. It gives up once `signal` is aborted. */
-export async function findById(timeline: Timeline, text: string, signal?: AbortSignal): Promise<SearchResult[]> {
-  const pattern = idPattern(text)
-  if (!pattern) return []
-  if (/^[0-9a-f]{64}$/i.test(text)) {
-    const id = text.toLowerCase()
-    const { kind } = await rpc<{ kind: string }>(timeline.source, 'getconvergence', id)
-    return [{ kind: kind === 'tx' ? 'payment' : 'block', id }]
-  }
-  for await (const ids of searchedIds(timeline)) {
-    const found = (['payment', 'block'] as const).flatMap((kind) =>
-      [...new Set(ids[kind].filter((id) => pattern.test(id)))].map((id) => ({ kind, id })),
-    )
-    if (found.length > 0 || signal?.aborted) return found
-  }
-  return []
+/** Finds a block's height, a full or shortened ID, or an address. It gives up once `signal` is aborted. */
+export async function search(store: Store, text: string, signal?: AbortSignal): Promise<SearchResult> {
+  const lookup = new Lookup(store)
+  const matches = await lookup.find(text, signal)
+  return { matches, missing: [...lookup.missing], failure: lookup.failure }
 }
 
-type Ids = Record<SearchResult['kind'], string[]>
+/** One search in the timeline and the source. It notes the answers that it has lacked. */
+class Lookup {
+  readonly missing = new Set<string>()
+  failure?: Error
 
-/**
- * Yields the recent IDs. If the nodes are real, it continues with those that reorganisations have undone, and those of
- * the best chain, beginning with its newest blocks.
- */
-async function* searchedIds(timeline: Timeline): AsyncGenerator<Ids> {
-  const { source, status } = timeline
-  yield await recentIds(timeline)
-  if (!source.real || !status) return
-  const reorgs = await rpc<RpcReorgRecord[]>(source, 'getreorgs')
-  yield { block: reorgs.flatMap((r) => r.undone), payment: reorgs.flatMap((r) => r.transactions.map((t) => t.txid)) }
-  const lowest = Math.max(0, status.height - searchedDepth)
-  for (let top = status.height; top >= lowest; top -= searchedPage) {
-    const length = Math.min(searchedPage, top - lowest + 1)
-    const heights = Array.from({ length }, (_, i) => top - i)
-    const block = await callEach<number, string>(source, heights, (height) => ['getblockhash', height])
-    const bodies = await callEach<string, { tx: string[] }>(source, block, (id) => ['getblock', id, 1])
-    yield { block, payment: bodies.flatMap((b) => b.tx) }
+  constructor(private readonly store: Store) {}
+
+  async find(text: string, signal?: AbortSignal): Promise<Match[]> {
+    if (heightPattern.test(text)) return this.findHeight(Number(text))
+    if (/^[0-9a-f]{64}$/i.test(text)) return this.findFullId(text.toLowerCase())
+    const pattern = idPattern(text)
+    if (pattern) return this.findShortId(pattern, signal)
+    return (await this.ask('getaddresshistory', text, 1)) ? [{ kind: 'address', id: text }] : []
+  }
+
+  /** Returns a call's result, or undefined if it has none. */
+  private async ask<T>(...call: RpcCall): Promise<T | undefined> {
+    const { value, missing, failure } = await inquire<T>(this.store.source, call)
+    for (const name of missing) this.missing.add(name)
+    this.failure ??= failure
+    return value
+  }
+
+  /** Prefers the viewpoint's chain, then those of the other nodes, and then an abandoned block. */
+  private async findHeight(height: number): Promise<Match[]> {
+    const { timeline } = this.store
+    const tips = timeline.nodes().map((p) => timeline.stateAt(p, timeline.now()).lastReported)
+    const recorded = [...timeline.blocks.values()].filter((b) => b.height === height)
+    const block = recorded.find((b) => tips.some((tip) => contains(tip, b))) ?? recorded.at(0)
+    const id = (await this.ask<string>('getblockhash', height)) ?? block?.id
+    return id ? [{ kind: 'block', id }] : []
+  }
+
+  private async findFullId(id: string): Promise<Match[]> {
+    const { seen, byID } = this.store.timeline
+    if (seen.has(id)) return [{ kind: 'payment', id }]
+    if (byID.has(id)) return [{ kind: 'block', id }]
+    const found = await this.ask<{ kind: string }>('getconvergence', id)
+    return found ? [{ kind: found.kind === 'tx' ? 'payment' : 'block', id }] : []
+  }
+
+  private async findShortId(pattern: RegExp, signal?: AbortSignal): Promise<Match[]> {
+    for await (const ids of this.searchedIds()) {
+      const found = (['payment', 'block'] as const).flatMap((kind) =>
+        [...new Set(ids[kind].filter((id) => pattern.test(id)))].map((id) => ({ kind, id })),
+      )
+      if (found.length > 0 || this.failure || signal?.aborted) return found
+    }
+    return []
+  }
+
+  /**
+   * Yields the recent IDs. If the nodes are real, it continues with those that reorganisations have undone, those of the
+   * other branches, and those of the best chain, beginning with its newest blocks.
+   */
+  private async *searchedIds(): AsyncGenerator<Ids> {
+    const { source, status, byID, blocks } = this.store.timeline
+    yield await this.recentIds()
+    if (!source.real || !status) return
+    const reorgs = (await this.ask<RpcReorgRecord[]>('getreorgs')) ?? []
+    yield { block: reorgs.flatMap((r) => r.undone), payment: reorgs.flatMap((r) => r.transactions.map((t) => t.txid)) }
+    const others = new Set(blocks.values())
+    for (let b = byID.get(status.tip); b; b = below(b)) others.delete(b)
+    yield await this.idsIn([...others].slice(-searchedPage).map((b) => b.id))
+    const lowest = Math.max(0, status.height - searchedDepth)
+    for (let top = status.height; top >= lowest; top -= searchedPage) {
+      const length = Math.min(searchedPage, top - lowest + 1)
+      yield await this.idsIn(await this.askEach(Array.from({ length }, (_, i) => ['getblockhash', top - i])))
+    }
+  }
+
+  private async recentIds(): Promise<Ids> {
+    const { source, seen, byID } = this.store.timeline
+    const received = source.limitsPayments ? await this.ask<TimelineUpdate>('gettimeline') : undefined
+    // A lab merges only the verbose form of its nodes' mempools.
+    const pool = (source.real && (await this.ask<string[] | object>('getrawmempool', !!source.network))) ?? []
+    const waiting = Array.isArray(pool) ? pool : Object.keys(pool)
+    return {
+      payment: [...seen.keys(), ...(received?.txs ?? []).map((tx) => tx.txid), ...waiting],
+      block: [...byID.keys()],
+    }
+  }
+
+  /** Returns the IDs of some blocks, and those of their transactions. */
+  private async idsIn(block: string[]): Promise<Ids> {
+    const bodies = await this.askEach<{ tx: string[] }>(block.map((id) => ['getblock', id, 1]))
+    return { block, payment: bodies.flatMap((b) => b.tx) }
+  }
+
+  /** Makes a batch of calls. It omits their errors, because the chain may have become shorter. */
+  private async askEach<T>(calls: RpcCall[]): Promise<T[]> {
+    if (calls.length === 0) return []
+    try {
+      return (await this.store.source.call(calls)).filter((answer) => !(answer instanceof RpcError)) as T[]
+    } catch (e) {
+      this.failure ??= e as Error
+      return []
+    }
   }
 }
-
-async function recentIds({ source, seen, byID }: Timeline): Promise<Ids> {
-  const received = source.limitsPayments ? (await rpc<TimelineUpdate>(source, 'gettimeline')).txs : []
-  // A lab merges only the verbose form of its nodes' mempools.
-  const pool = source.real ? await rpc<string[] | object>(source, 'getrawmempool', !!source.network) : []
-  const waiting = Array.isArray(pool) ? pool : Object.keys(pool)
-  return { payment: [...seen.keys(), ...received.map((tx) => tx.txid), ...waiting], block: [...byID.keys()] }
-}
-
-/** Makes a call for each argument. It omits the errors, because the chain may have become shorter. */
-const callEach = async <A, T>(source: Source, args: A[], call: (arg: A) => RpcCall): Promise<T[]> =>
-  (await source.call(args.map(call))).filter((answer) => !(answer instanceof RpcError)) as T[]

@@ -73,6 +73,11 @@ export class Store {
     return this.view.at === 'live' && !!this.source.real
   }
 
+  /** Reports whether the run has ended, so that its latest moment is not the present. */
+  hasEnded(): boolean {
+    return !!this.source.run || !!this.source.network?.scenario?.ended
+  }
+
   /** Reports whether the source's own node has its network switched off. That is known only for the present. */
   isSwitchedOff(): boolean {
     return this.view.at === 'live' && this.timeline.status?.network_active === false

@@ -38,9 +38,7 @@ export function momentOf(store: Store, now = store.time()): Moment {
 function linksAt(store: Store, faults: Faults, now: number): Link[] {
   const { source, timeline, view } = store
   if (source.run || store.isBeforeRecord()) return []
-  return source.network
-    ? linksOf(source.network, faults, view.at === 'live')
-    : ownLinks(store, timeline.shownNodes(), now)
+  return source.network ? linksOf(source.network, faults, view.at) : ownLinks(store, timeline.shownNodes(), now)
 }
 
 /**

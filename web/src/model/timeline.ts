@@ -1,11 +1,20 @@
 // The page's copy of the network's history: blocks, payments, and every change of each node's tip. A payment's depth
 // depends only on the tip, so the tip changes are enough to reconstruct the state at any past time.
 import type { RpcBlockName } from '../sources/goTypes'
-import type { Finality, MiningInfo, Status, TimelineUpdate, Traffic, Tx, TxDepths } from '../sources/rpcTypes'
+import type {
+  Finality,
+  FinalityChange,
+  MiningInfo,
+  Status,
+  TimelineUpdate,
+  Traffic,
+  Tx,
+  TxDepths,
+} from '../sources/rpcTypes'
 import { RpcError, type RpcCall, type Source } from '../sources/source'
 import { ancestor, below, forkPoint, landmarks, link } from './ancestry'
 import { logFinality, type FinalityLog } from './finalityLog'
-import { certaintyOf, type Certainty } from './knowledge'
+import { certaintyAt, certaintyOf, type Certainty } from './knowledge'
 import { byName, displayName } from './nodeName'
 import { NodeVerdicts } from './nodeVerdicts'
 import { PaymentQuota } from './paymentQuota'
@@ -100,6 +109,7 @@ export class Timeline {
   readonly verdicts: NodeVerdicts
 
   private cursor = ''
+  private hasSpacing = false // false until the source has stated `spacing` for its present run
   private quota = new PaymentQuota()
   private depths = new Map<string, Map<number, number | null>>()
   private pendingDepths = new Map<string, Set<number>>()
@@ -139,14 +149,17 @@ export class Timeline {
   async update(): Promise<void> {
     const limit = this.source.limitsPayments ? [this.quota.available(this.source.now())] : []
     const calls: RpcCall[] = [['gettimeline', this.cursor, ...limit], ['getstatus'], ['getmininginfo']]
-    if (!this.cursor) calls.push(['getblockchaininfo'])
+    if (!this.hasSpacing) calls.push(['getblockchaininfo'])
     try {
       const [t, status, mining, info] = await this.source.call(calls)
-      for (const answer of [t, status, info]) if (answer instanceof RpcError) throw answer
-      this.status = status as Status
-      // A lab asks only one node for this, which may be shutting down while the others answer.
+      if (t instanceof RpcError) throw t
+      // A lab has a timeline even if none of its nodes answers the other calls.
+      if (!(status instanceof RpcError)) this.status = status as Status
       this.mining = mining instanceof RpcError ? undefined : (mining as MiningInfo)
-      if (info) this.spacing = (info as { spacing: number }).spacing || 2
+      if (info && !(info instanceof RpcError)) {
+        this.spacing = (info as { spacing: number }).spacing || 2
+        this.hasSpacing = true
+      }
       this.apply(t as TimelineUpdate)
     } catch (e) {
       if (!this.lost) this.outages++
@@ -173,8 +186,8 @@ export class Timeline {
     this.verdicts.observe(update, this.status)
     const own = this.status?.finality
     const polled = this.source.real && this.lastResponse + this.ahead
-    for (const [at, node, status] of update.finality ?? (own ? [[update.now, 0, own] as const] : []))
-      logFinality(index[node].finality, at, status, polled)
+    const finality: FinalityChange[] = update.finality ?? (own ? [[update.now, 0, own]] : [])
+    for (const [at, node, status, after = polled] of finality) logFinality(index[node].finality, at, status, after)
     this.addPayments(update)
     for (const [address, name] of Object.entries({ ...update.labels, ...this.source.network?.labels }))
       this.labels.set(address, name)
@@ -226,6 +239,7 @@ export class Timeline {
       this.payments.push({ id: txid, seen, notable: own })
       this.seen.set(txid, seen)
     }
+    if (arrivals.length > 0) this.payments.sort((a, b) => a.seen - b.seen) // a lab's node may answer late
     if (rivals.size > 0) for (const p of this.payments) p.notable ||= rivals.has(p.id)
     if (!whole) this.quota.spend(txs.length)
     this.traffic = traffic
@@ -291,6 +305,7 @@ export class Timeline {
     this.labels.clear()
     this.startTime = 0
     this.loadedAt = undefined
+    this.hasSpacing = false
   }
 
   private updatePeer(n: TimelineUpdate['nodes'][0], self: boolean): Peer {
@@ -476,6 +491,19 @@ export class Timeline {
   /** Returns what a node had last reported about finality at a time, if the network has validators. */
   finalityAt(p: Peer, at: number): Finality | undefined {
     return p.finality[lastBefore(p.finality, at)]?.status
+  }
+
+  /** Reports whether a node's state of finality at a time is missing from the history. */
+  isFinalityUnrecorded(p: Peer, at: number): boolean {
+    return p.finality.length > 0 && certaintyAt(p.finality, at) !== 'known'
+  }
+
+  /** Reports whether the block that has the given depth on a node may be final there, without a record of it. */
+  mayBeFinal(depth: Depth, p: Peer, at: number): boolean {
+    const tip = this.tip(p, at)
+    const next = p.finality.at(lastBefore(p.finality, at) + 1)?.status
+    if (!tip || !next || !depth || depth < 0 || !this.isFinalityUnrecorded(p, at)) return false
+    return depth > tip.height - next.final.height && this.markFinal(depth, p, at) !== finalDepth
   }
 
   /** Returns `finalDepth` if the block that has the given depth on a node is final there, and otherwise the depth. */

@@ -1,5 +1,6 @@
 // The connectivity of the network: link states, the sides of partitions, and their outlines in the diagram.
 import type { FaultChange, Faults, LinkFault, Network, NetworkNode } from '../sources/source'
+import { wasConnected } from './connectionLog'
 import { ringLayout, type Point } from './layout'
 
 /** Splits the nodes into those drawn on the left and those drawn on the right. */
@@ -17,14 +18,18 @@ export const ownNodes = ({ nodes }: Network) => nodes.filter((n) => !n.via)
 
 export const totalPower = (nodes: NetworkNode[]): number => nodes.reduce((sum, n) => sum + (n.power ?? 0), 0)
 
-/**
- * Returns a node's percentage of the hash power of the running nodes, or undefined if it is unknown. Sources report only
- * the present powers, so it is unknown before their last change.
- */
+/** Sources report only the present powers, so these are unknown before their last change. */
+const arePowersKnown = ({ past = [] }: Network, at: number | 'live'): boolean =>
+  at === 'live' || !past.some((c) => c.at > at && c.effect.action === 'power')
+
+/** Returns the hash power of the node with a peer ID at a time, or undefined if it is unknown. */
+export const powerAt = (network: Network, peer: string, at: number | 'live'): number | undefined =>
+  arePowersKnown(network, at) ? network.nodes.find((n) => n.peer === peer)?.power : undefined
+
+/** Returns a node's percentage of the hash power of the running nodes, or undefined if it is unknown. */
 export function powerShare(network: Network, name: string, at: number | 'live'): number | undefined {
   const faults = faultsAt(network, at)
-  const hasChanged = at !== 'live' && network.past?.some((c) => c.at > at && c.effect.action === 'power')
-  if (!faults || hasChanged) return undefined
+  if (!faults || !arePowersKnown(network, at)) return undefined
   const running = network.nodes.filter((n) => !isStopped(faults, n.name))
   const all = totalPower(running)
   return all ? Math.round((100 * totalPower(running.filter((n) => n.name === name))) / all) : undefined
@@ -70,7 +75,7 @@ export function linkPairs({ links, connected = [] }: Network): [number, number][
 
 export interface Link {
   ends: [number, number]
-  state: 'whole' | 'cut' | 'slow' | 'off'
+  state: 'whole' | 'cut' | 'slow' | 'off' | 'unrecorded'
   directions?: [LinkFault, LinkFault] // faults from ends[0] to ends[1], and the reverse
 }
 
@@ -79,23 +84,23 @@ const noFault = (from: string, to: string): LinkFault => ({ from, to, cut: false
 export const faultOf = (faults: Faults, from: string, to: string): LinkFault =>
   faults.links.find((l) => l.from === from && l.to === to) ?? noFault(from, to)
 
-export function linksOf(network: Network, faults: Faults, live: boolean): Link[] {
-  const on = new Set(network.connected?.map((l) => l.join()))
-  return linkPairs(network).map((ends) => {
+/** Reports whether a direction of a link is slow or lossy. */
+export const isImpaired = (directions: LinkFault[] = []): boolean =>
+  directions.some((w) => w.slow_ms > 0 || w.lost_percent > 0)
+
+/** Returns the links at a time. `faults` are those of that time. */
+export function linksOf(network: Network, faults: Faults, at: number | 'live'): Link[] {
+  const present = network.connected && new Set(network.connected.map((ends) => ends.join()))
+  return linkPairs(network).map((ends): Link => {
     const [a, b] = ends.map((i) => network.nodes[i].name)
     const directions: [LinkFault, LinkFault] = [faultOf(faults, a, b), faultOf(faults, b, a)]
-    const disturbed = directions.some((w) => w.slow_ms > 0 || w.lost_percent > 0)
-    const state =
-      isStopped(faults, a) || isStopped(faults, b)
-        ? 'off'
-        : directions.some((w) => w.cut)
-          ? 'cut'
-          : live && network.connected && !on.has(ends.join())
-            ? 'off'
-            : disturbed
-              ? 'slow'
-              : 'whole'
-    return { ends, state, directions }
+    const link = { ends, directions }
+    if (isStopped(faults, a) || isStopped(faults, b)) return { ...link, state: 'off' }
+    if (directions.some((w) => w.cut)) return { ...link, state: 'cut' }
+    const connected = at === 'live' ? (present?.has(ends.join()) ?? true) : wasConnected(network.connections, a, b, at)
+    if (connected === undefined) return { ...link, state: 'unrecorded' }
+    if (!connected) return { ...link, state: 'off' }
+    return { ...link, state: isImpaired(directions) ? 'slow' : 'whole' }
   })
 }
 

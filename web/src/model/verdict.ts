@@ -2,11 +2,12 @@
 // times, whole labs, recordings or simulations, so this repeats the rule of package converge/verdict for its usual goal.
 // Both must pass the cases in that package's testdata.
 import type { Finality } from '../sources/rpcTypes'
-import { ancestor } from './ancestry'
+import { ancestor, contains } from './ancestry'
 import { lastTip, listedDepth } from './lastDepth'
 import type { Verdict } from './nodeVerdicts'
 import type { Store } from './store'
-import { agreedDepths, finalDepth, type Block, type Peer } from './timeline'
+import { agreedDepths, finalDepth, type Block, type Depth, type Peer } from './timeline'
+import { powerAt } from './topology'
 
 export const usualDepth = 6
 
@@ -14,6 +15,7 @@ const usualShare = 0.1
 const paceSlack = 1.5
 const maxExcluding = 100 // number of blocks that are searched for the first one that excludes a payment
 const maxRiskDepth = 60 // the risk at this depth is too small to be shown
+const minTransitTime = 3000 // in ms; a block counts as new for one block interval, but at least this long
 const undecided: Verdict = { outcome: 'not yet', hasRisk: false }
 
 export interface NodeFacts {
@@ -124,11 +126,35 @@ export function paymentRisk(store: Store, id: string): number | undefined {
   return all && all > 0 ? reversal(usualShare, Math.min(all, maxRiskDepth)) : undefined
 }
 
+/** Reports whether all nodes answer, and some have yet to receive the new block that contains a payment. */
+export function isBlockInTransit(store: Store, id: string): boolean {
+  const { timeline } = store
+  const states = timeline.shownNodes().map((p) => timeline.stateAt(p, store.time()))
+  const isNew = (b: Block) => store.time() - b.at < Math.max(minTransitTime, timeline.spacing * 1000)
+  const isInTransit = (b: Block) =>
+    states.some(({ tip }) => !contains(tip, b)) &&
+    states.every(({ known, tip }) => known && (contains(tip, b) || contains(b, tip!)))
+  const blocks = timeline.placement(id).blocks.flatMap((b) => timeline.byID.get(b) ?? [])
+  return blocks.some((b) => isNew(b) && isInTransit(b))
+}
+
+const listedDepths = (store: Store, id: string): Depth[] => store.timeline.nodes().map((p) => listedDepth(store, id, p))
+
+const mayBeDecided = (depths: Depth[]): boolean => depths.some((d) => d === -1 || (d ?? 0) >= usualDepth)
+
 /** Reports whether answers are missing that could change a payment's outcome. */
 export function isVerdictLoading(store: Store, id: string): boolean {
-  const depths = store.timeline.nodes().map((p) => listedDepth(store, id, p))
-  const mayBeDecided = depths.some((d) => d === -1 || (d ?? 0) >= usualDepth)
-  return depths.includes(undefined) || (mayBeDecided && nodeVerdict(store, id) === undefined)
+  const depths = listedDepths(store, id)
+  return depths.includes(undefined) || (mayBeDecided(depths) && nodeVerdict(store, id) === undefined)
+}
+
+/** Reports whether no node answers at the selected time, or the outcome depends on one whose tip is not recorded. */
+export function isVerdictUnknown(store: Store, id: string): boolean {
+  const { timeline } = store
+  const at = store.time()
+  if (timeline.lost || store.isBeforeRecord() || !timeline.peers.some((p) => timeline.answers(p, at))) return true
+  const hasGap = timeline.nodes().some((p) => timeline.isUnrecorded(p, at))
+  return hasGap && paymentVerdict(store, id).outcome === 'not yet' && mayBeDecided(listedDepths(store, id))
 }
 
 /** Returns the verdict of the node that serves the page: undefined while it loads, and null if there is none. */
@@ -156,6 +182,10 @@ function excludingDepth({ timeline }: Store, id: string, tip: Block): number {
   return depth
 }
 
+/** Returns the hash rate of a simulated node, in any unit. A real node's power is only what the lab has asked for. */
+const simulatedRate = ({ source: { time, network }, view }: Store, p: Peer): number | undefined =>
+  time && network && powerAt(network, p.id, view.at)
+
 /** Derives the verdict on a payment from the timeline. */
 export function derivedVerdict(store: Store, id: string): Verdict {
   const { timeline } = store
@@ -172,7 +202,7 @@ export function derivedVerdict(store: Store, id: string): Verdict {
     const stated = store.view.at === 'live' ? p.stated : undefined // past hash rates are not recorded
     const last = lastTip(store, p)
     const depth = last && !timeline.lost && (known || p !== own) ? depthAt(last) : null
-    const rates = { rate: stated?.hashrate, pace: stated?.pace, minPace: stated?.min_pace }
+    const rates = { rate: stated?.hashrate ?? simulatedRate(store, p), pace: stated?.pace, minPace: stated?.min_pace }
     return { depth, silent: !known, height: last?.height ?? stated?.height, workHeight: stated?.work_height, ...rates }
   }
   const nodes = [own, ...timeline.nodes().filter((p) => p !== own)].map(factsOn)
@@ -182,7 +212,7 @@ export function derivedVerdict(store: Store, id: string): Verdict {
   const voted = votes && timeline.byID.get(votes.hash)
   const outvoted = !!block && !!voted && ancestor(voted, block.height) !== ancestor(block, voted.height)
   const shared = store.source.network ? undefined : timeline.status?.shared_height
-  return verdictOf({
+  const verdict = verdictOf({
     nodes,
     unshared: tip && shared !== undefined ? Math.max(0, tip.height - shared) : undefined,
     distant: timeline.peers.filter((p) => p.distant).map(factsOn),
@@ -190,4 +220,5 @@ export function derivedVerdict(store: Store, id: string): Verdict {
     losing: outvoted || (store.view.at === 'live' && timeline.status?.syncing && !store.source.network),
     void: timeline.nodes().some((p) => [timeline.finalityAt(p, at) ?? []].flat().some(isVoid)),
   })
+  return timeline.mayBeFinal(deciding, own, at) ? { ...verdict, mayBeFinal: true } : verdict
 }

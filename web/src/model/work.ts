@@ -98,10 +98,10 @@ export class Workbook {
     return () => void this.listeners.delete(listener)
   }
 
-  /** Replaces all work, or starts afresh. */
+  /** Replaces all work, or starts afresh. Work that is not begun gets the present rules for marking. */
   replace(work = this.blank()): void {
-    this.work = work
-    this.lasting = store('localStorage', key, work)
+    this.work = isBegun(work) ? work : { ...work, revision: closingRequired }
+    this.lasting = store('localStorage', key, this.work)
     this.notify()
   }
 

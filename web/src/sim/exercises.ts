@@ -89,31 +89,35 @@ export class SimExercises implements ExerciseSource {
       if (this.current() && this.basis?.name === name) return
       const { work } = this.workbook
       const run = work.exercises[name] ?? (await this.prepare(name, `#${work.student}`, 1))
-      await this.open(run, basisIn(work, name))
+      await this.open(name, run, basisIn(work, name))
       await this.showResult(run)
     })
   }
 
   tryAgain(): Promise<void> {
     const { exercise, student, attempt } = this.current()!
+    const { name } = exercise
     return this.enqueue(async () => {
-      if (this.current()) await this.open(await this.prepare(exercise.name, student, attempt + 1), this.basis)
+      if (this.current()) await this.open(name, await this.prepare(name, student, attempt + 1), this.basis)
     })
   }
 
-  /** Returns the run with which an attempt opens, and sets its speed. */
+  /** Returns the run with which an attempt opens. */
   private async prepare(name: string, student: string, attempt: number): Promise<SharedRun> {
-    const list = await this.sim.query<Exercise[]>({ name: 'exercises' })
-    const { revision, asks, tools } = list.find((e) => e.name === name)!
-    const scenario = `exercise ${name}@${revision} ${attempt} ${student}`
+    const scenario = `exercise ${name}@${(await this.exercise(name)).revision} ${attempt} ${student}`
     const until = await this.sim.query<number>({ name: 'opening', text: scenario })
-    // Exercises with questions or tools start paused, so that nothing happens while the student reads the task.
-    this.sim.time.speed = asks?.length || tools?.length ? 0 : 1
     return { scenario, seed: 0, until }
   }
 
-  private async open(run: SharedRun & Partial<Solution>, basis: Basis | undefined): Promise<void> {
+  private async exercise(name: string): Promise<Exercise> {
+    return (await this.sim.query<Exercise[]>({ name: 'exercises' })).find((e) => e.name === name)!
+  }
+
+  private async open(name: string, run: SharedRun & Partial<Solution>, basis: Basis | undefined): Promise<void> {
     if (!this.sim.info?.exercise) this.runBeforeExercises = await this.sim.currentRun()
+    const { asks, tools } = await this.exercise(name)
+    // Exercises with questions or tools start paused, so that nothing happens while the student reads the task.
+    this.sim.time.speed = asks?.length || tools?.length ? 0 : 1
     const previous = this.basis
     this.basis = basis
     this.progress.set(run.scenario, { answer: run.answer ?? {}, toolsUsed: 0 })

@@ -1,14 +1,24 @@
 // The Source for a simulated network. A worker runs the node code in virtual time. This class stores the worker's
 // updates, and answers the page's RPC calls from them.
+import { logConnection } from '../model/connectionLog'
 import { blockDepth, paymentDepth, type Ledger } from '../model/depth'
 import { logFinality, type FinalityLog } from '../model/finalityLog'
 import { convergenceOf, nodeDepth } from '../sources/convergence'
-import type { SimBlockUpdate, SimEventUpdate, SimTrip, SimTxUpdate, SimUpdate, SimView } from '../sources/goTypes'
-import type { Finality, TimelineUpdate } from '../sources/rpcTypes'
+import type {
+  SimBlockUpdate,
+  SimConnectionUpdate,
+  SimEventUpdate,
+  SimTrip,
+  SimTxUpdate,
+  SimUpdate,
+  SimView,
+} from '../sources/goTypes'
+import type { FinalityChange, TimelineUpdate } from '../sources/rpcTypes'
 import type { Check } from '../sources/runReport'
 import {
   denialCodes,
   RpcError,
+  type ConnectionLogs,
   type Diagnostics,
   type Expectation,
   type Exports,
@@ -21,7 +31,15 @@ import {
   type Source,
   type TimeControl,
 } from '../sources/source'
-import type { Command, Commands, ScenarioInfo, SentCounts, TimedEvent, WorkerMessage } from './driver'
+import {
+  nothingSent,
+  type Command,
+  type Commands,
+  type ScenarioInfo,
+  type SentCounts,
+  type TimedEvent,
+  type WorkerMessage,
+} from './driver'
 import { SimExercises } from './exercises'
 import { linkTo, type SharedRun } from './runLink'
 import { hopsOf } from './scene'
@@ -34,6 +52,7 @@ interface Block extends SimBlockUpdate {
 
 interface Payment extends SimTxUpdate {
   blocks: Block[]
+  arrivals: number[] // when it first entered each node's mempool, in ms; Infinity if it has not
 }
 
 /** Minimum real time in ms between two requests for the hops of a block or payment that is still propagating. */
@@ -49,7 +68,7 @@ export class SimSource implements Source {
   seed = 0
   version = ''
   initialRun?: SharedRun // the run that `cairn lab page` embedded in the page
-  private beforeUpdate?: () => void // a restart or rewind waits for its first update, so that no call sees half of it
+  private beforeUpdate?: (now: number) => void // a restart or rewind waits for its first update, so that no call sees half of it
   private update?: SimUpdate // the latest update from the worker
   private blocks: Block[] = []
   private byHash = new Map<string, Block>()
@@ -58,13 +77,17 @@ export class SimSource implements Source {
   private paymentList: Payment[] = [] // the values of `payments`, in the order of arrival
   private spenders = new Map<string, Payment[]>() // maps a payment's ID to the payments that spend its outputs
   private past: FaultChange[] = []
+  private connectionChanges: SimConnectionUpdate[] = []
+  private connections: ConnectionLogs = new Map() // the same changes, by link
   private finality: FinalityLog[] = [] // by node
+  private finalityPolled = 0 // virtual time up to which `finality` is complete, in ms
   private checks: Check[] = []
   private epoch = 0 // incremented on every restart or rewind, which invalidates cursors
   private onChange = () => {}
   private at = 0 // virtual time of the latest update, in ms since 1970
   private receivedAt = 0 // real time at which `at` was set, by performance.now()
   private pace = 0 // virtual ms per real ms
+  private held = false // see TimeControl.hold
   private pending = new Map<number, { resolve: (value: unknown) => void; reject: (e: Error) => void }>()
   private workerError?: Error
   private lastId = 0
@@ -94,7 +117,7 @@ export class SimSource implements Source {
   async begin({ scenario, seed, acts = [], until = 0 }: SharedRun, program?: WebAssembly.Module): Promise<void> {
     await this.send('begin', { scenario, seed, acts, until, program })
     this.seed = seed
-    await this.time.setSpeed(this.time.speed)
+    await this.applySpeed()
   }
 
   /** Rejects all pending and future commands, and shows the worker's error in the page's heading. */
@@ -112,10 +135,10 @@ export class SimSource implements Source {
         this.beforeUpdate = () => this.restart(message.info)
         return
       case 'back':
-        this.beforeUpdate = () => this.truncate(message.sent)
+        this.beforeUpdate = (now) => this.truncate(message.sent, now)
         return
       case 'news':
-        this.beforeUpdate?.()
+        this.beforeUpdate?.(message.update.now)
         this.beforeUpdate = undefined
         this.applyUpdate(message.update)
         this.setClock(message.update.now - Math.floor(message.at) + message.at, message.actualSpeed)
@@ -138,7 +161,7 @@ export class SimSource implements Source {
 
   private restart(info: ScenarioInfo): void {
     this.info = info
-    this.truncate({ blocks: 0, moves: 0, txs: 0, holds: 0, done: 0 })
+    this.truncate(nothingSent, 0)
     this.checks = []
     this.time.onRestart?.()
   }
@@ -146,14 +169,27 @@ export class SimSource implements Source {
   private setClock(at: number, reached: number): void {
     this.at = at
     this.receivedAt = performance.now()
-    this.pace = Math.min(this.time.speed, Math.max(reached, this.time.speed <= 1 ? this.time.speed : 0))
+    const speed = this.effectiveSpeed()
+    this.pace = Math.min(speed, Math.max(reached, speed <= 1 ? speed : 0))
   }
 
-  /** Removes the entries that a rewind or restart has undone. */
-  private truncate(sent: SentCounts): void {
+  private effectiveSpeed(): number {
+    return this.held ? 0 : this.time.speed
+  }
+
+  private async applySpeed(): Promise<void> {
+    const speed = this.effectiveSpeed()
+    this.setClock(this.now(), speed)
+    await this.send('run', { speed })
+    this.onChange()
+  }
+
+  /** Removes the entries that a rewind or restart has undone. The run continues at the time `now`. */
+  private truncate(sent: SentCounts, now: number): void {
     for (const b of this.blocks.splice(sent.blocks)) this.byHash.delete(b.hash)
     this.moves.length = sent.moves
-    this.finality = this.finality.map((log) => log.filter(({ at }) => at <= (this.moves.at(-1)?.[0] ?? 0)))
+    this.finalityPolled = this.moves.at(-1)?.[0] ?? 0
+    this.finality = this.finality.map((log) => log.filter(({ at }) => at <= this.finalityPolled))
     for (const p of this.paymentList.splice(sent.txs)) {
       this.payments.delete(p.txid)
       for (const { txid } of p.vin)
@@ -162,8 +198,15 @@ export class SimSource implements Source {
           this.spenders.get(txid!)!.filter((other) => other !== p),
         )
     }
-    for (const p of this.paymentList) p.blocks = p.blocks.filter((b) => this.byHash.has(b.hash))
+    for (const p of this.paymentList) {
+      p.blocks = p.blocks.filter((b) => this.byHash.has(b.hash))
+      p.arrivals = p.arrivals.map((at) => (at <= now ? at : Infinity))
+    }
     this.past.length = sent.done
+    const kept = this.connectionChanges.slice(0, sent.connections)
+    this.connectionChanges = []
+    this.connections = new Map()
+    this.addConnections(kept)
     this.hopCache.clear()
     this.epoch++
   }
@@ -177,10 +220,36 @@ export class SimSource implements Source {
       this.byHash.set(block.hash, block)
     }
     this.moves.push(...update.moves)
-    for (const { at, nodes } of [...update.done, { at: update.now, nodes: update.nodes }])
-      nodes.forEach((n, i) => n.finality && logFinality((this.finality[i] ??= []), at, n.finality))
-    for (const t of update.txs) {
-      const p = { ...t, blocks: [] }
+    this.addFinality(update)
+    this.addPayments(update)
+    this.addConnections(update.connections)
+    for (const event of update.done)
+      this.past.push({ at: event.at, text: event.text, effect: event.effect, faults: this.faults(event) })
+    const { names, misbehaviours, addresses } = this.info!
+    this.network = {
+      nodes: names.map((n, i) => ({ name: n, peer: n, power: update.nodes[i].power })),
+      links: update.links.map((l) => l.ends),
+      connected: update.links.filter((l) => l.on).map(({ ends: [a, b] }) => (a < b ? [a, b] : [b, a])),
+      connections: this.connections,
+      faults: this.faults(update),
+      past: this.past,
+      behaviours: misbehaviours,
+      scenario: this.scenarioState(),
+      labels: Object.fromEntries(addresses.map((a, i) => [a, names[i]])),
+      last_payment: update.last_payment,
+    }
+  }
+
+  private addFinality(update: SimUpdate): void {
+    for (const { at, nodes } of [...update.done, { at: update.now, nodes: update.nodes }]) {
+      nodes.forEach((n, i) => n.finality && logFinality((this.finality[i] ??= []), at, n.finality, this.finalityPolled))
+      this.finalityPolled = at
+    }
+  }
+
+  private addPayments({ txs, holds, arrivals, nodes }: SimUpdate): void {
+    for (const t of txs) {
+      const p = { ...t, blocks: [], arrivals: nodes.map(() => Infinity) }
       this.payments.set(t.txid, p)
       this.paymentList.push(p)
       for (const coin of t.vin) {
@@ -189,20 +258,19 @@ export class SimSource implements Source {
         this.spenders.set(coin.txid!, [...(this.spenders.get(coin.txid!) ?? []), p])
       }
     }
-    for (const [tx, block] of update.holds) this.payments.get(tx)?.blocks.push(this.byHash.get(block)!)
-    for (const event of update.done)
-      this.past.push({ at: event.at, text: event.text, effect: event.effect, faults: this.faults(event) })
-    const { names, misbehaviours, addresses } = this.info!
-    this.network = {
-      nodes: names.map((n, i) => ({ name: n, peer: n, power: update.nodes[i].power })),
-      links: update.links.map((l) => l.ends),
-      connected: update.links.filter((l) => l.on).map(({ ends: [a, b] }) => (a < b ? [a, b] : [b, a])),
-      faults: this.faults(update),
-      past: this.past,
-      behaviours: misbehaviours,
-      scenario: this.scenarioState(),
-      labels: Object.fromEntries(addresses.map((a, i) => [a, names[i]])),
-      last_payment: update.last_payment,
+    for (const [tx, block] of holds) this.payments.get(tx)?.blocks.push(this.byHash.get(block)!)
+    for (const [at, node, number] of arrivals) {
+      const times = this.paymentList[number].arrivals
+      times[node] = Math.min(times[node], at)
+    }
+  }
+
+  private addConnections(changes: SimConnectionUpdate[]): void {
+    const { names } = this.info!
+    for (const change of changes) {
+      const { at, ends, on } = change
+      this.connectionChanges.push(change)
+      logConnection(this.connections, names[ends[0]], names[ends[1]], { after: at, at, connected: on })
     }
   }
 
@@ -234,6 +302,7 @@ export class SimSource implements Source {
       title,
       zero,
       until: zero + until,
+      ended: this.update!.now >= zero + until,
       next: next && { at: zero + next.at, text: next.text },
       claims: this.checks.map(toExpectation),
     }
@@ -261,11 +330,13 @@ export class SimSource implements Source {
   readonly time: TimeControl = {
     speed: 1,
     speeds: [0.02, 0.1, 1, 10, 60, 300],
-    setSpeed: async (speed) => {
+    setSpeed: (speed) => {
       this.time.speed = speed
-      this.setClock(this.now(), speed)
-      await this.send('run', { speed })
-      this.onChange()
+      return this.applySpeed()
+    },
+    hold: (held) => {
+      this.held = held
+      return this.applySpeed()
     },
     rewind: async (at) => {
       await this.send('back', { at: Math.max(0, at - this.info!.zero) })
@@ -281,19 +352,19 @@ export class SimSource implements Source {
     if (!over && (!known || performance.now() - known.receivedAt > hopRefreshInterval)) {
       this.hopCache.set(id, { hops: known?.hops ?? [], receivedAt: performance.now() })
       void this.query<SimTrip[]>({ name: 'trips', text: id }).then((trips) => {
-        this.hopCache.set(id, { hops: hopsOf(trips, this.info!.names), receivedAt: performance.now() })
+        // The simulator forgets old trips.
+        const hops = trips.length > 0 ? hopsOf(trips, this.info!.names) : (this.hopCache.get(id)?.hops ?? [])
+        this.hopCache.set(id, { hops, receivedAt: performance.now() })
         if (!known) this.onChange()
       })
     }
     return known?.hops ?? []
   }
 
-  arrivals(id: string): Map<string, number> {
-    const hops = this.hops(id)
-    return new Map([
-      ...hops.map((t): [string, number] => [t.from, t.sent]),
-      ...hops.map((t): [string, number] => [t.to, t.arrives]),
-    ])
+  lacksPayment(peer: string, id: string, at: number): boolean {
+    const arrival = this.payments.get(id)?.arrivals[this.info!.names.indexOf(peer)] ?? 0
+    // A node that has a rival receives the payment, but keeps it out of its mempool.
+    return arrival > at && !this.hops(id).some((h) => h.to === peer && h.arrives <= at)
   }
 
   readonly share: Exports = {
@@ -400,7 +471,10 @@ export class SimSource implements Source {
         }
       )
     },
-    getblockhash: (height: number) => ancestor(this.tip(this.viewpointIndex()), height)?.hash,
+    getblockhash: (height: number) => {
+      const block = ancestor(this.tip(this.viewpointIndex()), height)
+      return block?.height === height ? block.hash : undefined
+    },
     getconvergence: (id: string) => this.convergence(id),
     getrawmempool: async () => {
       const view = await this.query<SimView>({ name: 'view', node: this.viewpointIndex() })
@@ -473,7 +547,7 @@ export class SimSource implements Source {
       finality: this.finality.flatMap((log, node) =>
         log
           .filter(({ at }) => whole || at >= since)
-          .map(({ at, status }): [number, number, Finality] => [at, node, status]),
+          .map(({ at, status, after }): FinalityChange => [at, node, status, after]),
       ),
     }
   }

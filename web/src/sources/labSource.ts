@@ -1,4 +1,5 @@
 // The Source for a lab of real nodes. The lab's server forwards calls to the nodes, and this class merges the results.
+import { logConnection } from '../model/connectionLog'
 import { faultOf, isStopped, linkPairs, ownNodes } from '../model/topology'
 import type { LabGuest, LabNetwork } from './goTypes'
 import { guestTimeline, withGuests } from './guests'
@@ -6,8 +7,8 @@ import { encodeCall, request, resultOf, type Reply } from './jsonRpc'
 import { connections, firstSuccess, mergeConvergence, mergeDepths, TimelineMerger, type NodeTimeline } from './merge'
 import type { Status, TimelineUpdate } from './rpcTypes'
 import {
-  NoAnswerError,
   RpcError,
+  type ConnectionLogs,
   type FaultChange,
   type Hop,
   type Network,
@@ -22,6 +23,8 @@ const clockTolerance = 500 // smaller clock differences (in ms) are ignored
 const maxFaultChanges = 400
 const maxTimelineTxs = 16_384 // the highest limit that gettimeline accepts
 const pollInterval = 500 // in ms
+
+const noAnswer = new RpcError('No node of the lab answers.', -1)
 
 const successes = <T>(answers: unknown[]) => answers.filter((a) => !(a instanceof RpcError)) as T[]
 
@@ -50,6 +53,7 @@ const broadcastMerges: { [method: string]: (answers: unknown[], nodes: NetworkNo
   getstatus: firstSuccess, // every node's finality goes into the timeline
   getrawtransaction: firstSuccess,
   getblock: firstSuccess,
+  getblockhash: firstSuccess,
   getblockheader: firstSuccess,
 }
 
@@ -66,6 +70,8 @@ export class LabSource implements Source {
   private onChange = () => {}
   private start = 0 // as in LabNetwork
   private past: FaultChange[] = []
+  private connections: ConnectionLogs = new Map()
+  private lastMerge = 0 // when the nodes were last polled, in ms
   private guests: LabGuest[] = []
   private lastGuestTip = 0 // when the lab saw the newest tip of a guest that has been merged, in ms
 
@@ -75,7 +81,7 @@ export class LabSource implements Source {
 
   async survey(call: RpcCall): Promise<Survey> {
     const [survey] = await this.surveyAll([call])
-    if (survey.answered.length === 0) throw new NoAnswerError()
+    if (survey.answered.length === 0) return { ...survey, result: noAnswer }
     return survey
   }
 
@@ -83,7 +89,7 @@ export class LabSource implements Source {
     const timeline = calls.find(([method]) => method === 'gettimeline')
     if (timeline && !timeline[1]) this.resetTimeline()
     if (!this.network || timeline) this.network = await this.fetchNetwork()
-    const { faults } = this.network
+    const { faults, scenario } = this.network
     const nodes = ownNodes(this.network)
     const rank = (n: NetworkNode) => (this.isSilent(n.name) ? 2 : n.peer === this.viewpoint ? 0 : 1)
     const up = nodes.filter((n) => !isStopped(faults, n.name)).sort((a, b) => rank(a) - rank(b))
@@ -91,7 +97,7 @@ export class LabSource implements Source {
     const answers = await this.send(
       up.map((n, i) => [n.name, calls.map((c) => (i === 0 || isForAll(c) ? this.forNode(n.name, c) : undefined))]),
     )
-    if (answers.size === 0) throw new Error('No node of the lab answers.')
+    if (answers.size === 0 && scenario?.ended) throw noAnswer // the page keeps the run's last state
     const answersTo = (method: string) =>
       new Map([...answers].map(([name, a]) => [name, a[calls.findIndex((c) => c[0] === method)]]))
     return calls.map((call, i) => {
@@ -104,7 +110,7 @@ export class LabSource implements Source {
           : (broadcastMerges[method] ?? firstSuccess)(replied.map(answerOf), replied)
       const answered = replied.filter((n) => !hasFailed(answerOf(n))).map((n) => n.name)
       const missing = isForAll(call) ? nodes.map((n) => n.name).filter((name) => !answered.includes(name)) : []
-      return { result, answered, missing }
+      return { result: result === undefined ? noAnswer : result, answered, missing }
     })
   }
 
@@ -134,6 +140,7 @@ export class LabSource implements Source {
       // A continued lab has the same address, but none of the earlier faults.
       this.start = network.start
       this.past = []
+      this.connections = new Map()
       this.resetTimeline()
     }
     if (network.past?.length) this.past = [...this.past, ...network.past].slice(-maxFaultChanges)
@@ -141,7 +148,12 @@ export class LabSource implements Source {
     this.guests = network.guests ?? []
     const samePlaces = before === this.guests.map((g) => g.name).join()
     const connected = samePlaces ? this.network?.connected : undefined
-    return { ...withGuests(network, this.guests, network.hashrate), past: this.past, connected }
+    return {
+      ...withGuests(network, this.guests, network.hashrate),
+      past: this.past,
+      connected,
+      connections: this.connections,
+    }
   }
 
   /**
@@ -166,6 +178,11 @@ export class LabSource implements Source {
 
   arrivals(id: string): Map<string, number> {
     return this.merger.arrivals(id)
+  }
+
+  lacksPayment(peer: string, id: string, at: number): boolean {
+    const reportsPayments = ownNodes(this.network!).some((n) => n.peer === peer) // a guest reports only its tips
+    return reportsPayments && this.merger.lacksPayment(peer, id, at)
   }
 
   /**
@@ -196,6 +213,7 @@ export class LabSource implements Source {
     })
     this.lastGuestTip = Math.max(this.lastGuestTip, ...this.guests.map((g) => g.tips.at(-1)!.seen))
     this.network = { ...this.network!, connected: connections(parts) }
+    this.logConnections(now)
     this.real.statuses.clear()
     for (const { name, peer } of nodes) {
       const status = statuses.get(name)
@@ -206,6 +224,16 @@ export class LabSource implements Source {
       return status ? [[now, i, status]] : []
     })
     return { ...this.merger.merge(parts, now), finality }
+  }
+
+  private logConnections(now: number): void {
+    const { nodes, connected } = this.network!
+    const present = new Set(connected!.map((ends) => ends.join()))
+    for (const ends of linkPairs(this.network!)) {
+      const change = { after: this.lastMerge, at: now, connected: present.has(ends.join()) }
+      logConnection(this.connections, nodes[ends[0]].name, nodes[ends[1]].name, change)
+    }
+    this.lastMerge = now
   }
 
   /**

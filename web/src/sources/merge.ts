@@ -35,6 +35,21 @@ export class TimelineMerger {
   private arrivalTimes = new Map<string, Map<string, number>>()
   // Maps a block or payment ID to the earliest start (ms) of a node that has had it from before.
   private existedBy = new Map<string, number>()
+  // Maps a payment's ID to the time (ms) since which each node has listed it. Unlike an arrival, that may be an estimate.
+  private listedSince = new Map<string, Map<string, number>>()
+
+  /** Reports whether other nodes list a payment, but the node with a peer ID did not at a time. */
+  lacksPayment(peer: string, id: string, at: number): boolean {
+    const times = this.listedSince.get(id)
+    return !!times && (times.get(peer) ?? Infinity) > at
+  }
+
+  private noteListed({ id: peer, timeline, ahead }: NodeTimeline): void {
+    for (const { txid, seen } of [...paymentsBeforeStart(timeline), ...(timeline?.txs ?? [])]) {
+      const times = this.listedSince.get(txid) ?? new Map<string, number>()
+      this.listedSince.set(txid, times.set(peer, earliest(times.get(peer), seen - ahead)))
+    }
+  }
 
   /** Returns the time at which each node received a block or payment, by peer ID. */
   arrivals(id: string): Map<string, number> {
@@ -77,7 +92,10 @@ export class TimelineMerger {
       lineages: parts.flatMap((p) => p.timeline?.lineages ?? []),
     }
     this.started = true
-    for (const part of parts) this.noteLoaded(part)
+    for (const part of parts) {
+      this.noteLoaded(part)
+      this.noteListed(part)
+    }
     this.blocks(t, parts)
     this.payments(t, parts)
     parts.forEach((p, i) => {
@@ -97,6 +115,7 @@ export class TimelineMerger {
     trim(this.numbers)
     trim(this.arrivalTimes, maxArrivals)
     trim(this.existedBy)
+    trim(this.listedSince)
     trim(this.txs)
     return t
   }

@@ -3,7 +3,7 @@
 import { blockDepth, paymentDepth, type Ledger } from '../model/depth'
 import { convergenceOf, nodeDepth } from './convergence'
 import type { ReportPayment } from './goTypes'
-import type { Convergence, Finality, Status, TimelineUpdate, Tx, TxDepths } from './rpcTypes'
+import type { Convergence, Finality, FinalityChange, Status, TimelineUpdate, Tx, TxDepths } from './rpcTypes'
 import type { PaymentRelay, RunReport } from './runReport'
 import { RpcError, type RpcCall, type Source } from './source'
 
@@ -86,15 +86,20 @@ function timelineUntil({ timeline: t, run }: Recording, at: number): TimelineUpd
     blocks: t.blocks.filter((b) => b.seen <= at),
     moves: t.moves.filter(([when]) => when <= at),
     txs: t.txs.filter((x) => x.seen <= at),
-    finality: run && finalityOf(run).filter(([when]) => when <= at),
+    finality: run && finalityOf(run, nodes.length).filter(([when]) => when <= at),
   }
 }
 
-/** Returns each node's state of finality after each of its records. Histories do not record single votes. */
-function finalityOf({ validators = [], finality = [] }: RunReport): NonNullable<TimelineUpdate['finality']> {
-  const states = new Map<number, Finality>()
-  return finality.map(({ at, node, kind, hash = '', height = 0, who = '', why = '' }) => {
-    const before = states.get(node) ?? { validators, final: { hash: '', height: 0, voters: [] } }
+/**
+ * Returns each node's state of finality at the beginning, and after each of its records. Histories do not record single
+ * votes.
+ */
+function finalityOf({ validators = [], finality = [] }: RunReport, nodes: number): FinalityChange[] {
+  const initial: Finality = { validators, final: { hash: '', height: 0, voters: [] } }
+  const states = Array<Finality>(validators.length > 0 ? nodes : 0).fill(initial)
+  const beginnings = states.map((status, node): FinalityChange => [0, node, status])
+  const changes = finality.map(({ at, node, kind, hash = '', height = 0, who = '', why = '' }): FinalityChange => {
+    const before = states.at(node) ?? initial
     const others = before.convicted?.filter((c) => c.validator !== who) ?? []
     const change: Partial<Finality> = {
       final: { final: { hash, height, voters: [] } },
@@ -102,9 +107,10 @@ function finalityOf({ validators = [], finality = [] }: RunReport): NonNullable<
       conflict: { rival: { hash, height, voters: [] } },
       convicted: { convicted: [...others, { validator: who, why, votes: [] }] },
     }[kind]
-    states.set(node, { ...before, ...change })
-    return [at, node, states.get(node)!]
+    states[node] = { ...before, ...change }
+    return [at, node, states[node]]
   })
+  return [...beginnings, ...changes]
 }
 
 /** Returns a function that computes the depth of a payment or block, or null if the recording starts too late. */

@@ -30,8 +30,11 @@ export type Tx = Pick<
 
 export interface TimelineUpdate extends Go.RpcTimeline {
   nodes: (Go.RpcTimelineNode & { own?: boolean })[] // `own` defaults to true for the first node only
-  finality?: [at: number, node: number, status: Finality][] // added by the sources that know several nodes
+  finality?: FinalityChange[] // added by the sources that know several nodes
 }
+
+/** A node's new state of finality. `after` is as in Change; only a source that polls on its own states it. */
+export type FinalityChange = [at: number, node: number, status: Finality, after?: number]
 
 /** A block that validators have voted for. */
 export type Ballot = Pick<Go.FinalityBallot, 'height' | 'hash' | 'voters'>

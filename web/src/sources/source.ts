@@ -45,6 +45,8 @@ export interface Source {
   hops?(id: string): Hop[]
   /** Returns when each node received a payment, in ms by peer ID. The map is empty if the times are unknown. */
   arrivals?(id: string): Map<string, number>
+  /** Reports whether it is known that the node with a peer ID has not received a payment by a time. */
+  lacksPayment?(peer: string, id: string, at: number): boolean
   /** Exports the run as a link or a file. */
   share?: Exports
   /** Edits and restarts the scenario. */
@@ -145,6 +147,8 @@ export interface TimeControl {
   /** The speeds that the user can choose, in ascending order, excluding 0. */
   speeds: number[]
   setSpeed(speed: number): Promise<void>
+  /** Stops the time, or lets it continue, without changing `speed`. */
+  hold(held: boolean): Promise<void>
   /**
    * Rewinds to a time (ms since 1970) and discards everything after it. The store calls this when the user applies an
    * event while a past time is selected.
@@ -174,6 +178,7 @@ export interface Network {
   nodes: NetworkNode[]
   links: [number, number][] // configured links, as indexes into `nodes`
   connected?: [number, number][] // actual connections, with the smaller index first
+  connections?: ConnectionLogs // their history
   faults: Faults
   /** The history of the faults, oldest first. It is needed to draw the links at a past time. */
   past?: FaultChange[]
@@ -188,6 +193,17 @@ export interface Network {
   /** The highest number in a payment's name such as "P1", also of a payment that the timeline lacks. */
   last_payment?: number
 }
+
+/** A change of a state that may have been polled. It has happened between `after` and `at`, in ms. */
+export interface Change {
+  after: number
+  at: number
+}
+
+export type ConnectionChange = Change & { connected: boolean }
+
+/** The changes of each link, oldest first. See model/connectionLog.ts. */
+export type ConnectionLogs = Map<string, ConnectionChange[]>
 
 export type NetworkNode = Omit<Go.LabNetworkNode, 'power'> & {
   power?: number

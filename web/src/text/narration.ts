@@ -18,7 +18,7 @@ import {
 import type { Store } from '../model/store'
 import { momentOf } from '../model/storeMoment'
 import type { Peer } from '../model/timeline'
-import { behaviourOf, faultsAt, isStopped, linksOf, partitionPeriods, sidesOf } from '../model/topology'
+import { behaviourOf, faultsAt, isStopped, linksOf, noFaults, partitionPeriods, sidesOf } from '../model/topology'
 import { ownLabel } from '../model/transaction'
 import { triggerFor, type Trigger } from '../model/triggers'
 import type { Faults, Network } from '../sources/source'
@@ -300,16 +300,16 @@ function narrateLag(store: Store, network: Network, base: Narration): Narration 
 /** Says whether some nodes can learn of the others' branch. A ban ends a connection without any fault of its link. */
 function describeOutlook(store: Store, network: Network, few: Peer[]): string {
   const isAmongFew = (i: number) => few.some((p) => p.id === network.nodes[i].peer)
-  const links = linksOf(network, network.faults, true)
+  const links = linksOf(network, faultsAt(network, store.view.at) ?? noFaults, store.view.at)
   const open = links.filter((l) => l.state === 'whole' || l.state === 'slow')
-  const isLive = store.view.at === 'live' // past connections are not recorded
-  if (isLive && !open.some(({ ends: [a, b] }) => isAmongFew(a) !== isAmongFew(b)))
+  const isRecorded = links.every((l) => l.state !== 'unrecorded')
+  if (isRecorded && !open.some(({ ends: [a, b] }) => isAmongFew(a) !== isAmongFew(b)))
     return tn('{nodes} is not connected to them.', '{nodes} are not connected to them.', few.length, {
       nodes: names(few),
     })
   if (store.timeline.hasValidators())
     return t('Each node follows the branch with the most work that contains its final block.')
-  return isLive && open.length === links.length
+  return open.length === links.length
     ? t('The links are whole, so all will follow the branch with more work.')
     : t('Each node follows the branch with the most work that it knows.')
 }

@@ -88,7 +88,8 @@ function tipStatus(store: Store): ChainStatus {
       ? tn('{nodes} does not answer.', '{nodes} do not answer.', down.length, { nodes: names(peersOf(down)) })
       : ''
   if (reporting.length === 0 && unrecorded.length > 0) return unrecordedStatus(store)
-  if (reporting.length === 0) return { text: t('Nothing is known of that time.'), detail: '', severity: 'quiet' }
+  if (reporting.length === 0)
+    return { text: note || t('Nothing is known of that time.'), detail: '', severity: 'quiet' }
   const first = reporting[0]
   if (all.length === 1)
     return {

@@ -1,7 +1,8 @@
 // Tests that a missing answer, or missing history, is never taken for an empty one.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { afterFailure, afterResult, nothingKnown } from '../../src/model/knowledge'
+import { logFinality } from '../../src/model/finalityLog'
+import { afterFailure, afterResult, certaintyAt, nothingKnown } from '../../src/model/knowledge'
 import { currentBeliefs } from '../../src/model/storeMoment'
 import { paymentVerdict } from '../../src/model/verdict'
 import { denialCodes, NoAnswerError, RpcError } from '../../src/sources/source'
@@ -33,6 +34,37 @@ test('a value outlasts a failure as last known, and only a denial of all nodes r
       ['unknown', undefined],
     ],
   )
+})
+
+test('a polled state is unknown before its first record, and last known in a long gap between two polls', () => {
+  const changes = [
+    { after: -Infinity, at: 10_000 },
+    { after: 11_000, at: 11_500 },
+    { after: 20_000, at: 60_000 },
+  ]
+  assert.deepEqual(
+    [9000, 11_200, 20_000, 30_000, 60_000].map((at) => certaintyAt(changes, at)),
+    ['unknown', 'known', 'known', 'last known', 'known'],
+  )
+})
+
+test('before the first record of finality, a payment is not final, but may be if that record has its block', async () => {
+  const store = storeOfStory({
+    lab: true,
+    branches: ['g a1 a2 a3'],
+    nodes: ['ann a3 a3 a3', 'ben a3 a3 a3'],
+    payments: ['a2', 'a3'].map((block) => ({ from: 'ann', to: 'ben', coin: block, block })),
+  })
+  const status = { validators: ['ann'], final: { hash: 'a2', height: 2, voters: [] } }
+  for (const p of store.timeline.peers) logFinality(p.finality, storyStart + 2000, status)
+  const verdictsAt = (at: number) => {
+    store.seekExact(storyStart + at)
+    return settled(store, () =>
+      ['0', '1'].map((id) => paymentVerdict(store, id)).map((v) => `${v.outcome} ${!!v.mayBeFinal}`),
+    )
+  }
+  assert.deepEqual(await verdictsAt(1000), ['not yet true', 'not yet false'])
+  assert.deepEqual(await verdictsAt(2000), ['final false', 'not yet false'])
 })
 
 test('the timeline asks again for a payment whose request has failed', async () => {

@@ -3,11 +3,14 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { readRecording, storeOf } from '../helpers/recordings'
 
-import { cleanInput, findById, findNode } from '../../src/model/search'
+import { cleanInput, findNode, search } from '../../src/model/search'
+import type { Store } from '../../src/model/store'
 
-test('findById accepts full, shortened and decorated IDs', async () => {
-  const { timeline } = await storeOf(await readRecording('split-node1'))
-  const { id } = timeline.payments[0]
+const find = async (store: Store, text: string) => (await search(store, text)).matches
+
+test('search accepts full, shortened and decorated IDs', async () => {
+  const store = await storeOf(await readRecording('split-node1'))
+  const { id } = store.timeline.payments[0]
   for (const text of [
     id,
     ` 0x${id}\n`,
@@ -19,7 +22,7 @@ test('findById accepts full, shortened and decorated IDs', async () => {
     `${id.slice(0, 3)}…${id.slice(-3)}`,
     id.toUpperCase(),
   ]) {
-    assert.deepEqual(await findById(timeline, cleanInput(text)), [{ kind: 'payment', id }], text)
+    assert.deepEqual(await find(store, cleanInput(text)), [{ kind: 'payment', id }], text)
   }
 })
 
@@ -33,13 +36,13 @@ test('findNode ignores case and whitespace', async () => {
   assert.equal(findNode(timeline, 'nobody'), undefined)
 })
 
-test('findById leaves a number of fewer than eight digits to the search for a height', async () => {
-  const { timeline } = await storeOf(await readRecording('split-node1'))
+test('search takes a number of fewer than eight digits only for a height', async () => {
+  const store = await storeOf(await readRecording('split-node1'))
+  const { timeline } = store
   const id = 'a'.repeat(56) + '12345678'
   timeline.seen.set(id, 0)
-  for (const height of ['345678', '2345678']) assert.deepEqual(await findById(timeline, height), [], height)
-  for (const end of ['…345678', '12345678'])
-    assert.deepEqual(await findById(timeline, end), [{ kind: 'payment', id }], end)
+  for (const height of ['345678', '2345678']) assert.deepEqual(await find(store, height), [], height)
+  for (const end of ['…345678', '12345678']) assert.deepEqual(await find(store, end), [{ kind: 'payment', id }], end)
   timeline.seen.set('b' + id.slice(1), 0)
-  assert.equal((await findById(timeline, '…345678')).length, 2)
+  assert.equal((await find(store, '…345678')).length, 2)
 })
