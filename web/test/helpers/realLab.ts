@@ -19,10 +19,15 @@ export class RealLab {
   private stopped = new Set<NodeClient>()
   private readonly dir = join(tempFolder('lab'), 'lab')
 
+  /** `flags` are those of `lab up` for the first start. */
+  constructor(private readonly flags: string[] = []) {}
+
   /** Starts the lab, or continues it after `down`. A low hash rate makes the blocks cheap. */
   async up(): Promise<void> {
     this.story.push(this.state ? 'the lab continues' : 'the lab starts')
-    this.link = labLink(await this.run('up', '--detach', ...(this.state ? ['--continue'] : ['--hashrate', '3k'])))
+    this.link = labLink(
+      await this.run('up', '--detach', ...(this.state ? ['--continue'] : ['--hashrate', '3k', ...this.flags])),
+    )
     this.stopped.clear()
     await this.takeOver(this.nodes)
   }
@@ -49,15 +54,18 @@ export class RealLab {
     return this.state!.nodes.find((n) => n.name === node.name)!.address
   }
 
-  async stop(node: NodeClient): Promise<void> {
-    await this.apply('stop', node.name)
+  async stop(node: NodeClient, how: 'stop' | 'kill' = 'stop'): Promise<void> {
+    await this.apply(how, node.name)
     this.stopped.add(node)
   }
 
-  async start(node: NodeClient): Promise<void> {
-    await this.apply('start', node.name)
-    this.stopped.delete(node)
-    await this.takeOver([node])
+  /** Starts some nodes. `startNode` can do so in another way than by the command. */
+  async start(nodes: NodeClient[], startNode = (name: string) => this.apply('start', name)): Promise<void> {
+    for (const node of nodes) {
+      await startNode(node.name)
+      this.stopped.delete(node)
+    }
+    await this.takeOver(nodes)
   }
 
   async apply(...event: string[]): Promise<void> {

@@ -9,8 +9,8 @@ import { until, type NodeClient } from './realNode'
 /** What a page is compared with. */
 export interface Truth {
   isLab: boolean
-  nodes: NodeClient[] // those that the page can ask; none during an outage
-  stopped: string[] // names of a lab's other nodes
+  nodes: NodeClient[] // those that the page can ask
+  stopped: string[] // names of a lab's other nodes; during an outage, both lists are empty
   payments: string[] // all that the test has made
   address: string // has received some of them
   block: string // any block of the best chain
@@ -153,14 +153,29 @@ function readScreen(): Screen {
   }
 }
 
+/** While all nodes are stopped, the lab still shows them, and denies nothing. */
+function stoppedLabFaults({ heading, text, rows, outcome }: Screen, route: string, { stopped }: Truth): string[] {
+  const faults = compare('denial', /Not found|None yet|No payments yet|Nothing waits/.exec(text)?.[0], undefined)
+  if (route === '') return [...faults, ...compare('marked', marked.test(heading), false)]
+  if (route === 'nodes') return [...faults, ...compare('nodes', rows[0], stopped)]
+  const isFromTimeline = ['payments', 'agreement', 'send'].includes(route) || (route === 'risk' && rows.length > 0)
+  return [
+    ...faults,
+    ...compare('marked', isFromTimeline || marked.test(heading), true),
+    ...compare('verdict', outcome, undefined),
+  ]
+}
+
 async function screenFaults(page: Page, route: string, check: Check, truth: Truth): Promise<string[]> {
   const screen = await page.evaluate(readScreen)
-  const isOutage = truth.nodes.length === 0
+  const isOutage = truth.nodes.length + truth.stopped.length === 0
   const faults = compare('banner', screen.hasBanner, isOutage)
   if (isOutage) {
     const isTimeless = route === 'send' || (route === 'risk' && screen.rows.length > 0)
     faults.push(...compare('marked', isTimeless || marked.test(screen.heading), true))
     faults.push(...compare('live', screen.text.includes('● live'), false))
+  } else if (truth.nodes.length === 0) {
+    faults.push(...stoppedLabFaults(screen, route, truth))
   } else {
     const mayBeUnknown = truth.stopped.length > 0 && route.startsWith('payment/')
     if (!mayBeUnknown) faults.push(...compare('marked', marked.test(screen.heading), false))

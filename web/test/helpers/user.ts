@@ -15,6 +15,16 @@ export async function reload(page: Page, random: Random): Promise<void> {
   await page.locator('main h1').waitFor()
 }
 
+/** Starts a lab's node from its menu, and waits until it answers. */
+export async function startFromMenu(page: Page, name: string): Promise<void> {
+  await visit(page, '')
+  await page.locator(`.node[data-at="${name}"]`).press('Enter')
+  const done = page.waitForResponse((r) => r.url().endsWith('/do'))
+  await page.locator('.node-menu').getByRole('button', { name: 'Start' }).click()
+  assert.ok((await done).ok(), `${name} has not started`)
+  await page.keyboard.press('Escape')
+}
+
 /** Opens the home page at a time. */
 async function visitMoment(page: Page, at: number): Promise<void> {
   await visit(page, `?at=${new Date(at).toISOString()}`)

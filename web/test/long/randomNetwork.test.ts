@@ -1,6 +1,7 @@
 // Holds the pages of a node and of a lab to their nodes. Each seed draws faults on real nodes. Whenever these are at
 // rest, a page that was open all the time, and one that has just been opened, must say what RPC says. In Chromium, the
-// page's own server also stops and hangs, the user reloads and goes Back, and every route is checked after each step.
+// page's own server also stops and hangs, the user reloads and goes Back, and every route and the search are
+// checked after each step. A lab also loses all its nodes, and is opened in a second tab at a past moment.
 // SEEDS selects the seeds for the page's model, BROWSER_SEEDS those for a node in Chromium, and LAB_SEEDS those for a
 // lab, such as 7,12..15.
 import assert from 'node:assert/strict'
@@ -8,7 +9,7 @@ import { rm } from 'node:fs/promises'
 import { suite, test } from 'node:test'
 import { setTimeout } from 'node:timers/promises'
 import type { Page } from 'playwright-core'
-import type { RpcConvergenceInfo, RpcTimeline } from '../../src/sources/goTypes'
+import type { RpcConvergenceInfo, RpcStatus, RpcTimeline } from '../../src/sources/goTypes'
 import { launchForTests, open } from '../helpers/browser'
 import { browserView, modelView, type NodeView, type Shown, type ShownPayment } from '../helpers/nodeViews'
 import { Random } from '../helpers/random'
@@ -16,8 +17,10 @@ import { RealLab } from '../helpers/realLab'
 import { areForked, createTemplates, RealNetwork } from '../helpers/realNetwork'
 import { until, type NodeClient, type RealNode } from '../helpers/realNode'
 import { checkRoutes, compare, firstWindow } from '../helpers/routes'
+import { checkSearch } from '../helpers/search'
+import { compareSecondTab } from '../helpers/secondTab'
 import { parseSeeds } from '../helpers/seeds'
-import { lookAtForgotten, lookBack, reload, stayOnList } from '../helpers/user'
+import { lookAtForgotten, lookBack, reload, startFromMenu, stayOnList } from '../helpers/user'
 
 const episodes = 2
 const few = [1, 2, 5, 6, 7, 9]
@@ -179,6 +182,7 @@ class Trial {
     if (nodes.length > 0) this.block = await home.tip()
     const address = templates.addresses.savings
     await checkRoutes(page, { isLab: false, nodes, stopped: [], payments, address, block: this.block }, maxDelay)
+    if (nodes.length > 0) await checkSearch(page, this.user)
   }
 
   private async restart(node: RealNode): Promise<void> {
@@ -230,6 +234,7 @@ async function runSeed(seed: number, openView: Opener): Promise<void> {
 
 class LabTrial {
   private block = '' // as in Truth
+  private checkedAt = 0 // the last time at which the page was found to be right, in ms
 
   constructor(
     private readonly lab: RealLab,
@@ -245,10 +250,12 @@ class LabTrial {
     const loser = await this.fork()
     const steps = [
       () => this.restart(random.pick([loser, loser, ...lab.nodes])),
+      () => this.restartAll(),
       () => this.continueLab(),
       () => lab.suspend(() => this.checkOutage()),
       () => reload(page, random),
       () => lookBack(page),
+      () => this.openSecondTab(),
     ]
     for (const step of random.shuffle(steps)) {
       await step()
@@ -258,13 +265,15 @@ class LabTrial {
 
   /** Lets one node confirm a payment beyond a cut, whose coin the others may spend too. Returns that node. */
   private async fork(): Promise<NodeClient> {
-    const { lab, random } = this
+    const { lab, random, page } = this
     const [loser, winner, third] = random.shuffle(lab.nodes)
     await lab.apply('cut', loser.name)
     await lab.pay(loser, third)
     await lab.pay(random.pick([loser, winner]), winner, winner)
     await lab.mine(loser, random.pick([1, 2]))
     await lab.mine(winner, (await loser.height()) - (await winner.height()) + random.pick([3, 8]))
+    for (const node of [loser, winner]) await page.locator(`[data-block="${await node.tip()}"]`).waitFor()
+    await checkSearch(page, random)
     await lab.apply('heal')
     await lab.agree()
     await lab.pay(third, winner)
@@ -279,10 +288,35 @@ class LabTrial {
     await lab.stop(node)
     await this.check()
     await stayOnList(page, random)
-    await lab.start(node)
+    await lab.start([node])
     await this.check()
     await reload(page, random)
     await lookAtForgotten(page, before, new RegExp(`^That time is not recorded for ${node.name}\\.$`))
+  }
+
+  /** A lab whose nodes are all stopped can be started from its page, also from one that has never seen them run. */
+  private async restartAll(): Promise<void> {
+    const { lab, random, page } = this
+    for (const node of random.shuffle(lab.nodes)) await lab.stop(node, random.pick(['stop', 'kill']))
+    await this.check()
+    await reload(page, random)
+    await this.check()
+    lab.story.push('the page starts all nodes')
+    await lab.start(random.shuffle(lab.nodes), (name) => startFromMenu(page, name))
+  }
+
+  /** Lets the payments get their verdicts, and then compares that moment in two tabs. */
+  private async openSecondTab(): Promise<void> {
+    const { lab, random, page } = this
+    await lab.mine(random.pick(lab.nodes), 7)
+    await lab.agree()
+    await until(async () => {
+      const { finality, height } = await lab.nodes[0].rpc<RpcStatus>('getstatus')
+      return !finality || finality.final.height > height - 7 ? '' : 'the new blocks are not final yet'
+    })
+    await this.check()
+    lab.story.push('a second tab opens')
+    await compareSecondTab(page, this.checkedAt, ['', ...lab.payments.map((id) => `payment/${id}`)], maxDelay)
   }
 
   private async continueLab(): Promise<void> {
@@ -297,14 +331,21 @@ class LabTrial {
   }
 
   private async checkOutage(): Promise<void> {
-    await this.check([])
+    await this.checkRoutes([], [])
     await stayOnList(this.page, this.random)
   }
 
-  private async check(nodes = this.lab.running()): Promise<void> {
-    const { lab, page } = this
+  private async check(): Promise<void> {
+    const nodes = this.lab.running()
+    const stopped = this.lab.nodes.filter((n) => !nodes.includes(n)).map((n) => n.name)
     if (nodes.length > 0) this.block = await nodes[0].tip()
-    const stopped = lab.nodes.filter((n) => !nodes.includes(n)).map((n) => n.name)
+    await this.checkRoutes(nodes, stopped)
+    this.checkedAt = Date.now()
+    await checkSearch(this.page, this.random)
+  }
+
+  private async checkRoutes(nodes: NodeClient[], stopped: string[]): Promise<void> {
+    const { lab, page } = this
     const address = lab.address(lab.nodes[1])
     await checkRoutes(
       page,
@@ -315,7 +356,7 @@ class LabTrial {
 }
 
 async function runLabSeed(seed: number): Promise<void> {
-  const lab = new RealLab()
+  const lab = new RealLab(seed % 2 ? ['--validators', '3'] : [])
   const page = await open(browser, { viewport: { width: 800, height: 600 } })
   try {
     await lab.up()

@@ -2,9 +2,10 @@
 import assert from 'node:assert/strict'
 import { after, test } from 'node:test'
 import type { Request } from 'playwright-core'
-import { assertNoErrors, launchForTests, open } from '../helpers/browser'
+import { assertNoErrors, launchForTests, open, screenshot } from '../helpers/browser'
 import { RealLab } from '../helpers/realLab'
 import { visit } from '../helpers/routes'
+import { search } from '../helpers/search'
 import { lookAtForgotten } from '../helpers/user'
 
 const lab = new RealLab()
@@ -27,7 +28,7 @@ test('a block is not requested again while a node is stopped, but once it is bac
   page.on('request', (r) => asksForBlock(r) && requests++)
   await updates(4)
   assert.equal(requests, 0)
-  await Promise.all([page.waitForRequest(asksForBlock), lab.start(lab.nodes[2])])
+  await Promise.all([page.waitForRequest(asksForBlock), lab.start([lab.nodes[2]])])
 })
 
 test('the time before a wipe is not recorded for that node', async () => {
@@ -42,5 +43,33 @@ test('the time before a wipe is not recorded for that node', async () => {
     .first()
     .waitFor()
   await lookAtForgotten(page, before, /^That time is not recorded for node2\.$/)
+  assertNoErrors(page)
+})
+
+test('a node that answers late keeps its payments in order, and the search denies nothing while it is stopped', async () => {
+  const [node1, node2, node3] = lab.nodes
+  const listed = () => page.locator('.matrix tbody a.what').evaluateAll((all) => all.map((a) => a.getAttribute('href')))
+  await lab.apply('cut', 'node3')
+  await lab.pay(node3, node1)
+  await lab.pay(node1, node2)
+  const [older, newer] = lab.payments.slice(-2).map((id) => `#/payment/${id}`)
+  await lab.mine(node3, 2)
+  await lab.apply('pause', 'node3')
+  await visit(page, 'payments')
+  await page.reload()
+  await page.locator(`a[href="${newer}"]`).waitFor()
+  await lab.apply('resume', 'node3')
+  await page.locator(`a[href="${older}"]`).waitFor()
+  assert.deepEqual((await listed()).slice(0, 2), [newer, older])
+
+  const [height, tip] = [String(await node3.height()), await node3.tip()]
+  assert.equal(await search(page, height), `#/block/${tip}`)
+  assert.equal(await search(page, 'f'.repeat(64)), 'nothing is known by that name')
+  await lab.stop(node3, 'kill')
+  assert.equal(await search(page, height), `#/block/${tip}`)
+  assert.equal(await search(page, older.slice(-64)), older)
+  for (const text of ['f'.repeat(64), 'f'.repeat(12), '99999'])
+    assert.equal(await search(page, text), 'unknown: node3 does not answer')
+  await screenshot(page, 'search-stopped')
   assertNoErrors(page)
 })
