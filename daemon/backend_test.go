@@ -92,16 +92,16 @@ func TestNetworkingCanBeDisabledAndEnabledAgain(t *testing.T) {
 	a, b := startPair(t, config(t, p))
 	a.online(false)
 	linked(t, 0, a, b)
-	if a.Backend.Network.Local().Active || len(a.Control.Warnings()) != 1 || !strings.Contains(a.Control.Warnings()[0], "cairn peers on") {
-		t.Errorf("warnings with the network disabled: %q", a.Control.Warnings())
+	if a.Backend.Network.Local().Active || len(a.warnings()) != 1 || !strings.Contains(a.warnings()[0], "cairn peers on") {
+		t.Errorf("warnings with the network disabled: %q", a.warnings())
 	}
 	a.generate(2) // mining does not need peers
 	b.generate(1)
 	a.online(true)
 	linked(t, 1, a, b)
 	until(t, "b follows a", sameTip(a, b))
-	if !a.Backend.Network.Local().Active || len(a.Control.Warnings()) != 0 {
-		t.Errorf("warnings with the network enabled: %q", a.Control.Warnings())
+	if !a.Backend.Network.Local().Active || len(a.warnings()) != 0 {
+		t.Errorf("warnings with the network enabled: %q", a.warnings())
 	}
 }
 
@@ -254,8 +254,8 @@ func TestNodeAdvisesGuestOnOtherNetworkToRejoin(t *testing.T) {
 	cfg := config(t, chain.Regtest(), start(t, chain.Dev()))
 	cfg.RejoinAdvice = "join again"
 	guest := startWith(t, cfg)
-	until(t, "a warning appears", func() bool { return len(guest.Control.Warnings()) == 1 })
-	if w := guest.Control.Warnings()[0]; !strings.Contains(w, "regtest: join again; otherwise, start") {
+	until(t, "a warning appears", func() bool { return len(guest.warnings()) == 1 })
+	if w := guest.warnings()[0]; !strings.Contains(w, "regtest: join again; otherwise, start") {
 		t.Errorf("warning: %q", w)
 	}
 }
@@ -264,8 +264,8 @@ func TestNodeAdvisesGuestOnOtherNetworkToRejoin(t *testing.T) {
 func TestNodeWarnsAboutPersistentPeerOnOtherNetwork(t *testing.T) {
 	other := start(t, chain.Dev())
 	a := start(t, chain.Regtest(), other)
-	until(t, "a warning appears", func() bool { return len(a.Control.Warnings()) == 1 })
-	if w := a.Control.Warnings()[0]; !strings.Contains(w, other.addr()) || !strings.Contains(w, "regtest") ||
+	until(t, "a warning appears", func() bool { return len(a.warnings()) == 1 })
+	if w := a.warnings()[0]; !strings.Contains(w, other.addr()) || !strings.Contains(w, "regtest") ||
 		!strings.Contains(w, "--network") {
 		t.Errorf("warnings: %q", w)
 	}
@@ -273,7 +273,7 @@ func TestNodeWarnsAboutPersistentPeerOnOtherNetwork(t *testing.T) {
 		t.Errorf("added: %+v", list)
 	}
 	a.forgetNode(other.addr())
-	if w := a.Control.Warnings(); len(w) != 0 {
+	if w := a.warnings(); len(w) != 0 {
 		t.Errorf("warnings after the peer was removed: %q", w)
 	}
 }

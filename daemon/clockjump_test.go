@@ -84,7 +84,7 @@ func TestPeersPostponeBlocksWithFutureTimestamps(t *testing.T) {
 
 // warns reports whether one of the node's warnings starts with text.
 func (tn *testNode) warns(text string) bool {
-	return slices.ContainsFunc(tn.Control.Warnings(), func(w string) bool { return strings.HasPrefix(w, text) })
+	return slices.ContainsFunc(tn.warnings(), func(w string) bool { return strings.HasPrefix(w, text) })
 }
 
 // With only two clocks it is impossible to know which one is wrong. Both nodes warn and continue to mine. Once one
@@ -146,11 +146,11 @@ func TestNodeWarnsIfTipTimestampIsInTheFuture(t *testing.T) {
 	a := startWith(t, clock.drive(config(t, chain.Regtest())))
 	a.generate(1)
 	if a.warns("the best block is") {
-		t.Errorf("it warns of a block of its own time: %q", a.Control.Warnings())
+		t.Errorf("it warns of a block of its own time: %q", a.warnings())
 	}
 	clock.off.Store(0)
 	if !a.warns("the best block is in the future, so no block can follow it for 3 h") { // regtest allows 2 h
-		t.Errorf("it warns of %q", a.Control.Warnings())
+		t.Errorf("it warns of %q", a.warnings())
 	}
 	if _, err := a.Daemon.Work().Template(t.Context()); !errors.Is(err, node.ErrFuture) {
 		t.Errorf("it mines on a block from the future: %v", err)

@@ -53,7 +53,7 @@ func TestNodeWaitsForDiskSpace(t *testing.T) {
 	}
 
 	d.full.Store(false)
-	until(t, "the warning is gone", func() bool { return len(a.Control.Warnings()) == 0 && a.Control.Refuses() == nil })
+	until(t, "the warning is gone", func() bool { return len(a.warnings()) == 0 && a.Control.Refuses() == nil })
 	a.submit(pay(p, 2, 1000, 1))
 	next := b.generate(1)
 	until(t, "it has caught up", func() bool { return a.tip().ID == next[0] })

@@ -203,7 +203,7 @@ func TestMiningPausesIfClockIsBehindPeers(t *testing.T) {
 	clock := newClock(-time.Duration(p.Ahead)*time.Second - time.Minute)
 	late := startWith(t, clock.drive(config(t, p, a, b)))
 	until(t, "it warns of its clock", func() bool {
-		return slices.ContainsFunc(late.Control.Warnings(), func(w string) bool { return strings.Contains(w, "clock") })
+		return slices.ContainsFunc(late.warnings(), func(w string) bool { return strings.Contains(w, "clock") })
 	})
 	until(t, "both peers' word stops its miner", func() bool {
 		_, err := late.Node.Generate(t.Context(), 1, chaintest.Address(1), 0)

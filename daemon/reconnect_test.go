@@ -44,7 +44,7 @@ func TestInvitingNodeDialsBackFromItsNewAddress(t *testing.T) {
 		}
 		c.student.generate(1)
 		c.within(time.Second, "the block arrives by gossip", sameTip(c.teacher, c.student))
-		if w := append(c.teacher.Control.Warnings(), c.student.Control.Warnings()...); len(w) > 0 {
+		if w := append(c.teacher.warnings(), c.student.warnings()...); len(w) > 0 {
 			c.Errorf("warnings: %q", w)
 		}
 	})

@@ -27,7 +27,7 @@ func (tn *testNode) wantFutureCause(code string, parts ...string) {
 	if cause.Code != code || len(cause.Commands) > 0 || isMissing("is in the future") || slices.ContainsFunc(parts, isMissing) {
 		tn.t.Errorf("got %+v, want %s with %q and no commands", cause, code, parts)
 	}
-	for _, text := range append(tn.Control.Warnings(), cause.Text) {
+	for _, text := range append(tn.warnings(), cause.Text) {
 		if strings.Contains(text, "restart") || strings.Contains(text, "dismiss") {
 			tn.t.Errorf("futile advice: %s", text)
 		}
@@ -106,7 +106,7 @@ func TestCauseIgnoresBestBlockThatIsAheadWithinRules(t *testing.T) {
 		v := newVirtual(t, p)
 		ann := v.joinWithFutureBlock(time.Duration(p.Ahead) * time.Second)
 		if cause := ann.cause(); cause.Code != "" || ann.warns("the best block") {
-			t.Errorf("cause %+v, warnings %q", cause, ann.Control.Warnings())
+			t.Errorf("cause %+v, warnings %q", cause, ann.warnings())
 		}
 	})
 }

@@ -29,6 +29,13 @@ func (tn *testNode) convergenceOf(id chain.Hash) *rpc.ConvergenceInfo {
 	return &info
 }
 
+func (tn *testNode) warnings() (texts []string) {
+	for _, w := range tn.Control.Warnings() {
+		texts = append(texts, w.Text)
+	}
+	return texts
+}
+
 // causeAtTimeout returns the cause that a wait for a block would name if it timed out now.
 func (tn *testNode) causeAtTimeout(id chain.Hash) stall.Cause {
 	tn.t.Helper()
@@ -54,8 +61,11 @@ func TestNodeSaysWhyItRejectsItsPeersChain(t *testing.T) {
 	a.generate(5) // b refuses these headers, so it does not know a's tip
 	until(t, "b hears of the new tip", func() bool { return b.peers()[0].Height == 8 })
 	until(t, "b still blames the rules", blamesRules)
-	if w := b.Control.Warnings(); len(w) != 1 || !strings.Contains(w[0], rule) {
+	if w := b.warnings(); len(w) != 1 || !strings.Contains(w[0], rule) {
 		t.Errorf("warnings: %q", w)
+	}
+	if cause, w := b.causeAtTimeout(b.tip().ID), b.Control.Warnings()[0]; !cause.Covers(w) {
+		t.Errorf("%+v does not cover %+v", cause, w)
 	}
 	until(t, "b logs the rule", func() bool { return strings.Contains(b.log.String(), "a block breaks a rule") })
 	if log := b.log.String(); strings.Count(log, rule) != 1 {
@@ -92,8 +102,8 @@ func TestCauseNamesInvalidatedBlockUntilItIsReconsidered(t *testing.T) {
 		return cause.Code == stall.Invalidated && cause.Commands[0] == "cairn rpc reconsiderblock "+ids[1].String()
 	})
 	b.reconsider(ids[1])
-	if cause := b.causeAtTimeout(ids[0]); cause.Code != stall.OnDemand || len(b.Control.Warnings()) != 0 {
-		t.Errorf("cause %+v, warnings %q", cause, b.Control.Warnings())
+	if cause := b.causeAtTimeout(ids[0]); cause.Code != stall.OnDemand || len(b.warnings()) != 0 {
+		t.Errorf("cause %+v, warnings %q", cause, b.warnings())
 	}
 }
 

@@ -109,7 +109,7 @@ func TestFailureInByzantineBehaviourCodeStopsNode(t *testing.T) {
 			if err := b.Err(); !errors.Is(err, errLogic) || !strings.Contains(err.Error(), "the node stopped") {
 				t.Errorf("b stopped with %v", err)
 			}
-			if w := b.Control.Warnings(); len(w) != 1 || !strings.Contains(w[0], errLogic.Error()) {
+			if w := b.warnings(); len(w) != 1 || !strings.Contains(w[0], errLogic.Error()) {
 				t.Errorf("b warns of %q", w)
 			}
 		})
@@ -161,7 +161,7 @@ func bother(n *testNode, tx *chain.Tx) {
 	_, _ = n.Node.Generate(context.Background(), 1, chaintest.Address(8), 10)
 	n.peers()
 	n.Node.PoolTxs()
-	n.Control.Warnings()
+	n.warnings()
 	n.Backend.Network.Local()
 	if s, err := n.Open(); err == nil {
 		_, _ = s.Tips()

@@ -51,7 +51,7 @@ func TestNodeWarnsAndServesOtherBlocksIfOneIsUnreadable(t *testing.T) {
 	fresh := start(t, p, a)
 	until(t, "the newcomer has what is whole", func() bool { return fresh.tip().Height == 10 })
 	until(t, "the node warns", func() bool {
-		w := a.Control.Warnings()
+		w := a.warnings()
 		return len(w) == 1 && strings.Contains(w[0], "1 blocks cannot be read from disk") && strings.Contains(w[0], "cairn db verify")
 	})
 	fresh.connect(whole)
@@ -62,7 +62,7 @@ func TestNodeWarnsAndServesOtherBlocksIfOneIsUnreadable(t *testing.T) {
 	disk.rot()
 	another := start(t, p, a)
 	until(t, "the disk gives it back", sameTip(a, another))
-	if w := a.Control.Warnings(); len(w) != 0 || a.Err() != nil {
+	if w := a.warnings(); len(w) != 0 || a.Err() != nil {
 		t.Errorf("warnings %q, stopped with %v", w, a.Err())
 	}
 

@@ -701,7 +701,7 @@ func (f *fakeNode) Stop() {
 
 func (f *fakeNode) Uptime() time.Duration { return 90 * time.Second }
 func (f *fakeNode) Version() string       { return "v1.2.3-4-gabcdef" }
-func (f *fakeNode) Warnings() []string    { return []string{"peer \x1b[31mX says no"} }
+func (f *fakeNode) Warnings() []Warning   { return []Warning{{Text: "peer \x1b[31mX says no"}} }
 func (f *fakeNode) Reorgs() Reorgs        { return Reorgs{Count: 1, Deepest: 2} }
 func (f *fakeNode) Load() Load {
 	return Load{Goroutines: 7, Heap: 1 << 20, LockWait: 0.5, Longest: 0.025}

@@ -46,6 +46,9 @@ type Status struct {
 	Warnings []string       `json:"warnings"`          // problems that the operator should know of
 	Stall    *Stall         `json:"stall,omitempty"`   // main reason why the node makes no progress; absent if there is none
 
+	// indexes, from 0, of the warnings that the stall repeats, or that are about the same peers
+	CoveredWarnings []int `json:"covered_warnings,omitempty"`
+
 	// while the switched-off network keeps the node from hearing its former peers, the height of its last block that
 	// another node had; later blocks confirm nothing
 	SharedHeight *uint64 `json:"shared_height,omitempty"`
@@ -78,13 +81,15 @@ func getStatus(c *call, v *view, sync syncState) (*Status, error) {
 	s, local, pool := v.tip.State, c.Network.Local(), c.Node.PoolInfo()
 	votes, final := c.finalityStatus(v)
 	cause, shared := c.diagnose(s.ID)
+	warnings, covered := c.warningsBeside(cause)
 	return &Status{
 		Network: c.Params.Name, Version: c.Control.Version(), ID: local.ID, Uptime: int64(c.Control.Uptime().Seconds()),
 		Height: s.Height, Tip: s.ID, Work: s.Work, Time: s.Time, Bits: s.Bits,
 		Headers: sync.headers, Syncing: sync.syncing, Sync: sync.progress,
 		Peers: len(c.Network.Peers()), Active: local.Active, Listen: list(local.Listen),
 		Pool: StatusPool{Count: pool.Count, Bytes: pool.Bytes, Changes: pool.Sequence}, Due: new(c.Control.FlushStats()),
-		Mining: c.miningStatus(s), Stratum: c.stratumStatus(s), Reorgs: c.Control.Reorgs(), Warnings: c.warnings(),
+		Mining: c.miningStatus(s), Stratum: c.stratumStatus(s), Reorgs: c.Control.Reorgs(),
+		Warnings: warnings, CoveredWarnings: covered,
 		Stall: c.selectThisNode(cause), SharedHeight: shared, NodeFlags: c.nodeFlags(), Finality: votes, FinalityInfo: final,
 	}, nil
 }

@@ -13,6 +13,9 @@ import (
 // stable; Text, one sentence; Commands, which remove the cause; and Peers, the ids of the nodes that it is about.
 type Stall = stall.Cause
 
+// Warning is a problem that a node's operator should know of.
+type Warning = stall.Warning
+
 // Conditions is what a node observes about itself, its chain and its peers in order to find the cause of a stall.
 type Conditions = stall.Conditions
 

@@ -36,11 +36,20 @@ func (c *call) selectThisNode(s *Stall) *Stall {
 // warnings returns the warnings for the operator, with commands that reach this node. It escapes them, because they may
 // contain text from peers.
 func (c *call) warnings() []string {
-	list := []string{}
-	for _, warning := range c.Control.Warnings() {
-		list = append(list, advice.Rewrite(Clean(warning), c.suggested))
-	}
+	list, _ := c.warningsBeside(nil)
 	return list
+}
+
+// warningsBeside is like warnings, but also returns the indexes of those that a cause covers. The cause may be nil.
+func (c *call) warningsBeside(cause *Stall) (list []string, covered []int) {
+	list = []string{}
+	for i, warning := range c.Control.Warnings() {
+		list = append(list, advice.Rewrite(Clean(warning.Text), c.suggested))
+		if cause.Covers(warning) {
+			covered = append(covered, i)
+		}
+	}
+	return list, covered
 }
 
 // warning returns all warnings in one string, as clients of Bitcoin Core expect.

@@ -12,6 +12,7 @@ import (
 	"cairn/converge/stall"
 	"cairn/converge/verdict"
 	"cairn/lab"
+	"cairn/node/finality"
 	"cairn/rpc"
 	"cairn/test/testproc"
 )
@@ -19,7 +20,7 @@ import (
 func TestStatusShowsStallOnceWithWorkingCommand(t *testing.T) {
 	f := cmdtest.NewFakeNode(t)
 	f.Answer("getstatus", rpc.Status{
-		Warnings: []string{stall.NetworkOffText, "no gossip from 12D3KooWben", "something else"},
+		Warnings: []string{stall.NetworkOffText, "no gossip from 12D3KooWben", "something else"}, CoveredWarnings: []int{0, 1},
 		Stall: &rpc.Stall{
 			Code: stall.NetworkOff, Text: stall.NetworkOffText, Commands: []string{"cairn peers on"}, Peers: []string{"12D3KooWben"},
 		},
@@ -34,6 +35,12 @@ func TestStatusShowsStallOnceWithWorkingCommand(t *testing.T) {
 	if len(got.Warnings) != 3 || got.Stall.Code != stall.NetworkOff || !slices.Equal(got.Stall.Commands, []string{command}) {
 		t.Errorf("warnings %q, stall %+v", got.Warnings, got.Stall)
 	}
+}
+
+func TestStatusNamesOnlyValidator(t *testing.T) {
+	f := cmdtest.NewFakeNode(t)
+	f.Answer("getstatus", rpc.Status{Finality: &finality.Status{Validators: []string{"judge"}, Quorum: 1}})
+	f.Run(t, "status").Expect(t, cmdutil.ExitOK, "; the validator judge alone makes blocks final")
 }
 
 func TestStatusOffersNoDismissalWhileLabReconnects(t *testing.T) {

@@ -836,6 +836,7 @@ export interface RpcStatus {
   reorgs: RpcReorgs
   warnings: string[]
   stall?: StallCause
+  covered_warnings?: number[]
   shared_height?: number
   node_flags?: string
   finality?: FinalityStatus

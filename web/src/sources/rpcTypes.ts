@@ -60,6 +60,7 @@ export type Status = Pick<
   | 'mempool'
   | 'reorgs'
   | 'warnings'
+  | 'covered_warnings'
   | 'finality'
   | 'stall'
   | 'node_flags'

@@ -10,10 +10,10 @@ export function currentStall({ source, view, timeline }: Store): Stall | undefin
   return source.network || view.at !== 'live' || timeline.lost ? undefined : timeline.status?.stall
 }
 
-/** Returns the node's warnings, without those that the stall repeats, as OtherWarnings of package query does. */
+/** Returns the node's warnings, without those that the shown stall covers. */
 export function otherWarnings(store: Store): string[] {
-  const stall = currentStall(store)
-  const isCovered = (warning: string) =>
-    stall?.text.includes(warning) || stall?.peers?.some((id) => warning.includes(id))
-  return store.view.at === 'live' ? (store.timeline.status?.warnings ?? []).filter((w) => !isCovered(w)) : []
+  const { status } = store.timeline
+  if (!status || store.view.at !== 'live') return []
+  const covered = (currentStall(store) && status.covered_warnings) ?? []
+  return status.warnings.filter((_, i) => !covered.includes(i))
 }

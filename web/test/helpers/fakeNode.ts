@@ -27,7 +27,7 @@ class World {
   txs: TimelineUpdate['txs'] = []
   heights = new Map<string, number>() // by block ID
   confirmedAt = new Map<string, number>() // height of each payment's block
-  trouble: Pick<Status, 'stall' | 'warnings'> = { warnings: [] }
+  trouble: Pick<Status, 'stall' | 'warnings' | 'covered_warnings'> = { warnings: [] }
 
   constructor(
     readonly nodes: number,

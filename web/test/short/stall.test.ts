@@ -25,6 +25,7 @@ test('the page states the cause of a stall once, as text, until it ends', async 
   node.world.trouble = {
     stall: { code: 'peer_away', text, commands: ['cairn peers dismiss'], peers: ['node2'] },
     warnings: ['the peer node2 cannot be used', 'the clock went back'],
+    covered_warnings: [0],
   }
   await page.goto(node.url)
   const notes = page.locator('.warning')
