@@ -2,45 +2,30 @@ package nemesis_test
 
 import (
 	"os"
-	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
-	"syscall"
 
-	"cairn/internal/dirlock"
-	"cairn/test/lab/labtest"
 	"cairn/test/testproc"
 )
 
 // A namedRun carries out the actions of a plan. Cairn starts and stops the processes, so the test learns about them
 // from the locks of their folders. Only the test's goroutine may call its methods.
 type namedRun struct {
-	*run
-	computers []computer
-	shell     shell     // of the user; the teacher's has no variables
-	state     household // the folders as of the last command, and the rest as of the last look
-	code      string    // the teacher's latest
-}
-
-type computer struct {
-	*labtest.Host
-	home string
+	*site
+	shell shell     // of the user; the teacher's has no variables
+	state household // the folders as of the last command, and the rest as of the last look
+	code  string    // the teacher's latest
 }
 
 func (r *run) playNamed(program string) {
-	r.program = program
-	u := &namedRun{run: r, state: newHousehold(r.plan.Network)}
-	for _, host := range labtest.NewLAN(r.t, labtest.PrivateSubnet, 2) {
-		u.computers = append(u.computers, computer{host, r.t.TempDir()})
-	}
+	u := &namedRun{site: r.newSite(program, 2), state: newHousehold(r.plan.Network)}
 	r.must(os.Mkdir(u.computers[0].expand(emptyFolder), 0o755))
 	for number, m := range u.state {
 		daemon := testproc.NewNode(r.t, program, u.dir(number))
 		daemon.RunOn(u.computers[m.Computer].Host)
 		r.nodes = append(r.nodes, &node{run: r, number: number, daemon: daemon, abandoned: map[string]bool{}})
 	}
-	r.t.Cleanup(u.tearDown)
 	for _, a := range r.plan.Actions {
 		u.note("→ " + a.describe(u.state))
 		u.play(a)
@@ -49,44 +34,11 @@ func (r *run) playNamed(program string) {
 	r.record(func(h *history) { h.Finished = true })
 }
 
-// giveUp records a trouble after which the rest of the plan would prove nothing, and ends the seed.
-func (r *namedRun) giveUp(rule, text string) {
-	r.trouble(rule, text+r.state.String())
-	r.t.FailNow()
-}
+// giveUp is like fail, and adds the state of all nodes.
+func (r *namedRun) giveUp(rule, text string) { r.fail(rule, text+r.state.String()) }
 
 func (r *namedRun) dir(node int) string {
 	return r.computers[r.state[node].Computer].expand(r.state[node].Dir)
-}
-
-// tearDown kills the nodes, which would outlive their namespace, and keeps their logs.
-func (r *namedRun) tearDown() {
-	for _, c := range r.computers {
-		for _, pattern := range []string{"~/*", "~/*/*", "~/.cairn/nodes/*"} { // a faulty command may start a node anywhere
-			dirs, _ := filepath.Glob(c.expand(pattern)) // the patterns are valid
-			for _, dir := range dirs {
-				r.killIn(dir)
-			}
-		}
-	}
-	for node, m := range r.state {
-		if log, err := os.ReadFile(filepath.Join(r.dir(node), "log")); err == nil {
-			r.must(os.WriteFile(filepath.Join(r.logs, m.Name+"-"+m.Network+".log"), log, 0o644))
-		}
-	}
-}
-
-// killIn ends the node in a directory with SIGKILL, and waits until the directory is free.
-func (r *namedRun) killIn(dir string) {
-	if pid, _ := dirlock.Holder(dir); pid > 0 {
-		r.must(syscall.Kill(pid, syscall.SIGKILL))
-	}
-	testproc.Until(r.t, dir+" is free", func() bool { return !isHeld(dir) })
-}
-
-func isHeld(dir string) bool {
-	_, held := dirlock.Holder(dir)
-	return held
 }
 
 func (r *namedRun) play(a action) {

@@ -1,30 +1,15 @@
 package nemesis_test
 
 import (
-	"context"
 	"encoding/json"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 	"sync"
 )
-
-// An input is a command line that the user enters.
-type input struct {
-	shell     shell
-	words     words
-	variables []string // for this command only
-	advice    string   // as in typedCommand
-}
-
-// expand replaces the ~ at the start of a path, also after the name of a variable.
-func (c computer) expand(word string) string { return strings.Replace(word, "~/", c.home+"/", 1) }
-
-func (c computer) abbreviate(text string) string { return strings.ReplaceAll(text, c.home+"/", "~/") }
 
 // networks returns the named networks whose files the computer has.
 func (c computer) networks() []string {
@@ -36,28 +21,6 @@ func (c computer) networks() []string {
 func exists(path ...string) bool {
 	_, err := os.Stat(filepath.Join(path...))
 	return err == nil
-}
-
-// execute runs a command without a terminal. It outlasts Ctrl-C, so that tearDown finds a new node.
-func (r *namedRun) execute(in input) answer {
-	r.pause(0)
-	c := r.computers[in.shell.Computer]
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
-	defer cancel()
-	process := exec.CommandContext(ctx, r.program)
-	for _, word := range in.words {
-		process.Args = append(process.Args, c.expand(word))
-	}
-	for _, variable := range slices.Concat([]string{"HOME=" + c.home}, in.shell.variables(), in.variables) {
-		process.Env = append(process.Env, c.expand(variable))
-	}
-	var out, stderr strings.Builder
-	process.Dir, process.Stdout, process.Stderr = c.home, &out, &stderr
-	a := answer{From: r.now(), Args: in.words}
-	r.commands.Add(1)
-	_ = c.Run(process)
-	a.To, a.Exit, a.Out, a.Err = r.now(), process.ProcessState.ExitCode(), c.abbreviate(out.String()), c.abbreviate(stderr.String())
-	return a
 }
 
 // enter runs a command, and records it with its effect on all folders.

@@ -260,8 +260,11 @@ func (r *run) describeNodes() (text string) {
 }
 
 // await reports whether a condition holds before patience has passed.
-func (r *run) await(holds func() bool) bool {
-	for deadline := time.Now().Add(patience); !holds(); r.pause(50 * time.Millisecond) {
+func (r *run) await(holds func() bool) bool { return r.within(patience, holds) }
+
+// within reports whether a condition holds before the limit has passed.
+func (r *run) within(limit time.Duration, holds func() bool) bool {
+	for deadline := time.Now().Add(limit); !holds(); r.pause(50 * time.Millisecond) {
 		if time.Now().After(deadline) {
 			return false
 		}
@@ -314,6 +317,12 @@ func (r *run) depth(id, top string) (depth int) {
 
 func (r *run) trouble(rule, text string) {
 	r.record(func(h *history) { h.Troubles = append(h.Troubles, trouble{r.now(), rule, text}) })
+}
+
+// fail records a trouble after which the rest of the plan would prove nothing, and ends the seed.
+func (r *run) fail(rule, text string) {
+	r.trouble(rule, text)
+	r.t.FailNow()
 }
 
 func (r *run) hasTrouble(rule string) (has bool) {
