@@ -48,7 +48,7 @@ netns: go ## test in network namespaces: links that are down, slow or reset, ten
 	@tools/scripts/require.sh netns
 	$(TEST) -v -run Namespaces ./test/lab -netns
 
-nemesis: go ## check all answers of real nodes under random faults: SEEDS=1..40,u1..40,n1..40,b1..30 (u: what users do, who leave a fork alone for PAUSE=32s; n: named nodes; b: a new node links two groups), JOBS at a time; PROGRAM=FILE tests another cairn (root)
+nemesis: go ## check all answers of real nodes under random faults: SEEDS=1..40,u1..40,n1..40,b1..30,t1..20 (u: what users do, who leave a fork alone for PAUSE=32s; n: named nodes; b: a new node links two groups; t: a class's term), JOBS at a time; PROGRAM=FILE tests another cairn (root)
 	@tools/scripts/require.sh netns
 	$(UNTIMED) -v -run '^TestNemesis$$' ./test/nemesis -seeds '$(SEEDS)' $(if $(JOBS),-jobs '$(JOBS)') $(OUT) \
 		$(if $(PAUSE),-pause '$(PAUSE)') -program '$(abspath $(PROGRAM))'

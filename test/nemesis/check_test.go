@@ -39,6 +39,9 @@ const (
 	refused      = "a correct command failed"
 	ignored      = "a node did not follow its settings"
 	unpaid       = "a confirmed payment to a name was missing from the balance of that node"
+	lostPayment  = "a student who agreed to nothing undid a payment of her teacher"
+	lockedOut    = "a student could not rejoin her class by what Cairn printed"
+	noPractice   = "a student who wanted to mine at home was shown no way to do so"
 )
 
 // timedOut is the exit code of a wait without a result.

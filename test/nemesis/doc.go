@@ -63,6 +63,19 @@
 //     heavier chain whose blocks it then fetches from a running peer.
 //   - A confirmed payment to a name, such as ben, peer:rosa or peer:all, appears in the balance of each payee.
 //
+// The seeds t1, t2, … play a term of three weeks, with a laptop for the teacher, a student and a classmate. A third of
+// the classes have one validator. In class and at home, the student starts nodes, restarts them with other flags, mines,
+// generates blocks, switches the network off, runs a second node or smallnode, and crashes or closes the lid. She
+// returns before or after the teacher, who may have a new address, and may start before her link is up. She pastes
+// every command that she has read, at once or later. She may reset her chain, but answers no other question.
+//
+//   - Each payment of the teacher stays in its block, once it is eight blocks deep, or final if there is a validator.
+//   - In each lesson, the student's first node gets the teacher's chain by the commands that Cairn prints.
+//   - If her miner pauses at home, those commands lead to a block on another network.
+//
+// Without a validator, more work wins. So the teacher leaves last, the classmate never mines, and the teacher matches
+// the blocks that the student finds before her nodes notice that the class is gone.
+//
 // A seed determines the plan and the clients' choices, but not the timing of real processes. So a failure may need
 // several runs of its seed to appear again.
 package nemesis

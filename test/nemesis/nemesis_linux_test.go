@@ -28,7 +28,7 @@ import (
 )
 
 var (
-	seedsFlag    = flag.String("seeds", "", "run these `SEEDS` on real nodes, such as 1..40 or 3,17 or u1..40 or n5 or b2 (root only)")
+	seedsFlag    = flag.String("seeds", "", "run these `SEEDS` on real nodes, such as 1..40 or 3,17 or u1..40, n5, b2 or t9 (root only)")
 	jobsFlag     = flag.Int("jobs", 2*runtime.NumCPU(), "the number of small networks that run at the same time")
 	outFlag      = flag.String("out", os.TempDir(), "keep the logs of failed seeds below this `DIRECTORY`")
 	keepFlag     = flag.Bool("keep", false, "also keep the logs of seeds that pass")
@@ -79,7 +79,7 @@ func TestNemesis(t *testing.T) {
 	networks, users := semaphore.NewWeighted(int64(*jobsFlag)), semaphore.NewWeighted(int64(usersPerJob**jobsFlag))
 	for _, p := range plans {
 		jobs, weight := networks, int64(min(max(len(p.Power)/4, 1), *jobsFlag)) // on an overloaded machine, repairs take too long
-		if p.User || p.isNamed() {
+		if p.User || p.isNamed() || p.isTerm() {
 			jobs = users
 		}
 		if jobs.Acquire(ctx, weight) != nil {
@@ -107,6 +107,8 @@ func parseSeeds(text string) (plans []plan, err error) {
 			prefix, draw = namedPrefix, drawNamedPlan
 		case strings.HasPrefix(part, bridgePrefix):
 			prefix, draw = bridgePrefix, drawBridgePlan
+		case strings.HasPrefix(part, termPrefix):
+			prefix, draw = termPrefix, drawTermPlan
 		}
 		from, to, isRange := strings.Cut(part[len(prefix):], "..")
 		if !isRange {
@@ -140,6 +142,8 @@ func runPlan(ctx context.Context, t *testing.T, p plan, program string, total *s
 		r.playUser(program)
 	case p.Bridge:
 		r.playBridge(program)
+	case p.isTerm():
+		r.playTerm(program)
 	default:
 		r.setUp(program)
 		r.play()

@@ -27,6 +27,8 @@ type plan struct {
 
 	Bridge bool // whether the last node links two groups, in place of Rounds
 
+	Weeks []week // of a term, which has only these, Seed and Validators
+
 	// A plan for named nodes has only Seed and these fields.
 	Network string // on which most of them are
 	Actions []action
@@ -242,6 +244,8 @@ func (p *plan) label() string {
 		return fmt.Sprint(userPrefix, p.Seed)
 	case p.Bridge:
 		return fmt.Sprint(bridgePrefix, p.Seed)
+	case p.isTerm():
+		return fmt.Sprint(termPrefix, p.Seed)
 	}
 	return fmt.Sprint(p.Seed)
 }
@@ -254,6 +258,8 @@ func (p *plan) String() string {
 		return p.describeUser()
 	case p.Bridge:
 		return p.describeBridge()
+	case p.isTerm():
+		return p.describeTerm()
 	}
 	how := "--peer"
 	if p.Invite {
