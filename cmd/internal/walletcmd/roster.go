@@ -90,7 +90,7 @@ func (r roster) whyNoOffer(n rpc.Classmate) string {
 	return "it needs a wallet, and --join or --invite"
 }
 
-// hasValidatorsName reports whether a node calls itself like a validator. Any node can, so that may only explain things.
+// hasValidatorsName reports whether a node calls itself like a validator. Any node can, so this proves nothing.
 func (r roster) hasValidatorsName(n rpc.Classmate) bool {
 	v := r.params.Validators
 	return v != nil && slices.ContainsFunc(v.Members, func(m chain.Validator) bool { return n.IsCalled(m.Name) })
