@@ -46,8 +46,8 @@ func Until(t testing.TB, what string, holds func() bool) {
 
 var unfinishedWait = regexp.MustCompile("no answer for|the node has answered, but")
 
-// UntilAnswered runs a command, and returns its result. A short --timeout can end a wait before the node's first answer.
-// UntilAnswered then repeats the command with twice the timeout.
+// UntilAnswered runs a command, and returns its result. A short --timeout can end a wait before the node's first
+// answer. UntilAnswered then repeats the command with twice the timeout.
 //
 // A test that expects a wait to time out gives it --timeout 1ms. It then waits no longer than it must, and without
 // UntilAnswered it fails at once, and not only on a busy machine.
