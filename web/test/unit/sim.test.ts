@@ -117,3 +117,16 @@ test('a simulation answers with a whole moment while it rewinds, or begins with 
   await sim.begin({ scenario: scenario.replace('fay', 'fay gus'), seed: 7, until: 10_000 })
   for (const [timeline] of await Promise.all(answers)) assert.notEqual((timeline as TimelineUpdate).moves.length, 0)
 })
+
+test('a shared run knows the names of its refused payments, and the parts of its claims', { skip }, async () => {
+  const { sim, pass } = await start()
+  await sim.applyEvent('ann pays ben 5 as P1')
+  await pass(30_000)
+  await assert.rejects(sim.applyEvent('ann pays dan 5 as P2 with the coin of P1'), /missingorspent|conflict/)
+  await pass(1000)
+  const { sim: shared } = await start()
+  await shared.begin(await sim.currentRun())
+  assert.equal(shared.network!.last_payment, 2)
+  const [{ when, text }] = sim.network!.scenario!.claims
+  assert.deepEqual([when, text], ['within 2m of the heal', 'all agree'])
+})
