@@ -1,25 +1,20 @@
 package noderun
 
 import (
-	"context"
 	"errors"
 	"log/slog"
 	"os"
 	"sync"
-	"time"
 
 	"cairn/chain"
 	"cairn/cmd/internal/localnode"
 	"cairn/daemon"
 )
 
-// relistInterval is the time after which a namedPayee lists the nodes although no change was announced.
-const relistInterval = time.Minute
-
 // namedPayee pays the block rewards to the address that a name means now, as a payment by name would. While the name
 // cannot be paid, the node's own wallet receives them. It is safe for concurrent use.
 //
-// A template only checks whether the name's wallet files have changed. The nodes are listed in the background, because
+// A template only checks whether the name's wallet files have changed. The nodes are listed by followNames, because
 // that reads files of each of them.
 type namedPayee struct {
 	setup Setup
@@ -35,7 +30,7 @@ type namedPayee struct {
 
 func newNamedPayee(s Setup, own func() (daemon.Payee, bool), log *slog.Logger) *namedPayee {
 	n := &namedPayee{setup: s, own: own, log: log, address: *s.Mining.To}
-	n.listNodes()
+	n.refresh(s.otherNodes(), false)
 	return n
 }
 
@@ -83,55 +78,17 @@ func (n *namedPayee) setResult(address chain.Address, err error) {
 	n.address, n.err = address, err
 }
 
-// listNodes reads the records of the user's nodes, and looks up the name among them.
-func (n *namedPayee) listNodes() {
-	nodes := localnode.Nodes{n.setup.Node()}
-	if !n.setup.InLab {
-		nodes = append(nodes, localnode.List().On(n.setup.Params).Except(n.setup.Dir)...)
-	}
+// refresh looks up the name among this node and the given ones. wasRemembered says whether this node's record had the
+// name at the start: deleting a node removes it there, and a later node with that name must then not get the rewards.
+func (n *namedPayee) refresh(others localnode.Nodes, wasRemembered bool) {
+	isDeleted := wasRemembered && !localnode.RemembersPayee(n.setup.Dir)
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	n.nodes = nodes
-	n.lookUp()
-}
-
-// follow keeps the name up to date until the returned function is called. The node must have recorded its start.
-func (n *namedPayee) follow(ctx context.Context, d *daemon.Daemon) (stop func()) {
-	ctx, cancel := context.WithCancel(ctx)
-	var following sync.WaitGroup
-	wasRemembered := localnode.RemembersPayee(n.setup.Dir)
-	following.Go(func() {
-		var revision string
-		var listed time.Time
-		ticks := time.Tick(listInterval)
-		for {
-			select {
-			case <-ctx.Done():
-				return
-			case <-ticks:
-			}
-			if now := localnode.Revision(); now != revision || time.Since(listed) >= relistInterval {
-				revision, listed = now, time.Now()
-				n.refresh(wasRemembered)
-			}
-			d.PayoutAddress() // makes the miner drop a template for an earlier address
-		}
-	})
-	return func() {
-		cancel()
-		following.Wait()
-	}
-}
-
-// refresh lists the nodes again. Deleting a node removes its name from this node's record, and a later node with that
-// name must then not get the rewards.
-func (n *namedPayee) refresh(wasRemembered bool) {
-	if !wasRemembered || localnode.RemembersPayee(n.setup.Dir) {
-		n.listNodes()
+	if isDeleted {
+		n.wallets = nil
+		n.setResult(chain.Address{}, errors.New("that node was deleted"))
 		return
 	}
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	n.wallets = nil
-	n.setResult(chain.Address{}, errors.New("that node was deleted"))
+	n.nodes = append(localnode.Nodes{n.setup.Node()}, others...)
+	n.lookUp()
 }

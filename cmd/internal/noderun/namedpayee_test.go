@@ -120,7 +120,7 @@ func TestNamedPayeeFollowsRecordsOfNodes(t *testing.T) {
 	}
 	record(ann, localnode.Start{Flags: localnode.Flags{"mine-to": {"ben"}}})
 	n := startPaying(t, ann, ben, "ben")
-	defer n.named.follow(t.Context(), n.daemon)()
+	defer n.followNames(t.Context(), n.daemon)()
 
 	ben.Wallet = createWalletToLabel(t, filepath.Join(t.TempDir(), "savings.json"), "regtest").Path()
 	record(ben, localnode.Start{Wallet: ben.Wallet})
@@ -159,9 +159,7 @@ func BenchmarkTemplateWith64Nodes(b *testing.B) {
 			testenv.NewHome(b)
 			self, to := addManyNodes(b, 64)
 			n := startPaying(b, self, to, c.name)
-			if n.named != nil {
-				defer n.named.follow(b.Context(), n.daemon)()
-			}
+			defer n.followNames(b.Context(), n.daemon)()
 			for b.Loop() {
 				n.rewardAddress()
 			}

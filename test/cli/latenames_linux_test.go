@@ -50,3 +50,18 @@ func TestLabelInConfigFileMeansWalletBesideIt(t *testing.T) {
 		expectText(t, y.enter("cairn mine generate 1 --json --to till"), shops)
 	}
 }
+
+func TestPeerByNameFollowsNodeToNewPort(t *testing.T) {
+	y := newTypist(newSlowUser(t, "starts two nodes, and one of them twice"), chain.Regtest())
+	y.enter("cairn node start ben")
+	y.enter("cairn node start cat --peer ben")
+	port := testproc.FreePort(t)
+	y.enter("cairn node restart ben --listen 127.0.0.1:" + port)
+	y.until("cat dials the new port", func() bool {
+		return strings.Contains(y.enter("cairn rpc getaddednodeinfo --node cat"), "/tcp/"+port+"/")
+	})
+	y.until("ben is connected", func() bool { return y.listed()["ben"].Peers == 1 })
+	if added := testproc.Decode[[]any](t, y.enter("cairn rpc getaddednodeinfo --node cat")); len(added) != 1 {
+		t.Errorf("cat still dials the old port: %v", added)
+	}
+}

@@ -1,0 +1,90 @@
+package noderun
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"cairn/cmd/internal/localnode"
+	"cairn/daemon"
+	"cairn/p2p"
+)
+
+// relistInterval is the time after which followNames lists the nodes although no change was announced.
+const relistInterval = time.Minute
+
+// followNames keeps the meaning of the names in the node's settings up to date, until the returned function is called.
+// The node must have recorded its start.
+func (p *process) followNames(ctx context.Context, d *daemon.Daemon) (stop func()) {
+	peers := newNamedPeers(p.Setup)
+	if p.named == nil && len(peers.names) == 0 {
+		return func() {}
+	}
+	ctx, cancel := context.WithCancel(ctx)
+	var following sync.WaitGroup
+	remembersPayee := localnode.RemembersPayee(p.Dir)
+	following.Go(func() {
+		var revision string
+		var listed time.Time
+		ticks := time.Tick(listInterval)
+		for {
+			select {
+			case <-ctx.Done():
+				return
+			case <-ticks:
+			}
+			if now := localnode.Revision(); now != revision || time.Since(listed) >= relistInterval {
+				revision, listed = now, time.Now()
+				others := p.otherNodes()
+				peers.redial(d.Network(), others)
+				if p.named != nil {
+					p.named.refresh(others, remembersPayee)
+				}
+			}
+			if p.named != nil {
+				d.PayoutAddress() // makes the miner drop a template for an earlier address
+			}
+		}
+	})
+	return func() {
+		cancel()
+		following.Wait()
+	}
+}
+
+// otherNodes lists the user's other nodes on the node's network. The node of a lab knows none.
+func (s Setup) otherNodes() localnode.Nodes {
+	if s.InLab {
+		return nil
+	}
+	return localnode.List().On(s.Params).Except(s.Dir)
+}
+
+// namedPeers are the peers that the user has given by the names of other nodes.
+type namedPeers struct {
+	names []string
+	addrs []string // of all given peers, as last resolved
+}
+
+func newNamedPeers(s Setup) namedPeers {
+	isOther := func(peer string) bool { return peer == localnode.All || !localnode.IsName(peer) }
+	return namedPeers{slices.DeleteFunc(slices.Clone(s.Start.Role.Peers), isOther), slices.Clone(s.Network.Peers)}
+}
+
+// redial replaces the address of each peer that has restarted at another one, unless the user has removed that peer.
+func (n namedPeers) redial(network *p2p.Network, others localnode.Nodes) {
+	for _, name := range n.names {
+		peer, unknown := others.Find(name)
+		now, err := peer.PeerAddress()
+		i := slices.IndexFunc(n.addrs, func(addr string) bool { return strings.HasSuffix(addr, "/p2p/"+peer.Last.PeerID) })
+		if unknown != nil || err != nil || i < 0 || slices.Contains(n.addrs, now) {
+			continue
+		}
+		if network.RemovePersistent(n.addrs[i]) == nil {
+			_ = network.AddPersistent(now) // the user may have added it already
+		}
+		n.addrs[i] = now
+	}
+}
