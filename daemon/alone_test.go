@@ -124,7 +124,8 @@ func TestClassNodeAddsNoBlockUnlessItIsMarkedApart(t *testing.T) {
 		if err := generate(); err != nil || !isApart.Load() {
 			t.Errorf("switched off: %v, and marked: %v", err, isApart.Load())
 		}
-		if sam.online(true); isApart.Load() {
+		sam.online(true)
+		if isApart.Load() {
 			t.Error("the mark has outlasted the switch")
 		}
 	})

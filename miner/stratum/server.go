@@ -17,7 +17,6 @@ import (
 
 	"cairn/chain"
 	"cairn/internal/connlimit"
-	"cairn/miner"
 )
 
 // Chain is the interface to the node that provides block templates. Its methods must be safe for concurrent use.
@@ -32,6 +31,12 @@ type Chain interface {
 	Submit(ctx context.Context, b *chain.Block) error
 	// Moved returns a channel that is closed at the next change of the best chain.
 	Moved() <-chan struct{}
+}
+
+// A pause is an error with which a Chain withholds templates on purpose. The server does not log it.
+type pause interface {
+	error
+	IsPause()
 }
 
 // Config holds the parameters of a Server.
@@ -210,7 +215,7 @@ func (s *Server) fetchTemplatesLoop() {
 		err := s.fetchTemplate(number, over)
 		if err != nil {
 			wait = retry
-			if _, isPaused := errors.AsType[miner.Pause](err); !isPaused && !isFailing && s.life.Err() == nil {
+			if _, isPaused := errors.AsType[pause](err); !isPaused && !isFailing && s.life.Err() == nil {
 				s.log.Warn("no block template for miners", "err", err)
 			}
 		}

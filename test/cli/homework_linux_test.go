@@ -57,7 +57,8 @@ func (d *desk) try(line string) testproc.Result {
 	if d.network != "" {
 		c.Env = append(c.Env, "CAIRN_NETWORK="+d.network)
 	}
-	if err := d.Run(c); c.ProcessState == nil {
+	err := d.Run(c)
+	if c.ProcessState == nil {
 		d.u.Fatalf("%s: %v", line, err)
 	}
 	if !strings.HasPrefix(line, "rpc get") || errs.Len() > 0 { // the tests poll these
@@ -174,7 +175,8 @@ func TestClassNodeMakesNoBlocksAtHome(t *testing.T) {
 	expectPause("sam")
 	expectText(t, sam.do("mine start"), pausedAlone, "`cairn network new practice`")
 	sam.do("node stop")
-	if message := sam.do("node start --mine --name sam"); !strings.Contains(message, pausedAlone) || strings.Contains(message, "left its class") {
+	message := sam.do("node start --mine --name sam")
+	if !strings.Contains(message, pausedAlone) || strings.Contains(message, "left its class") {
 		t.Errorf("without --join, the start says: %s", message)
 	}
 	expectPause("sam")

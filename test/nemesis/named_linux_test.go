@@ -174,7 +174,7 @@ func (r *namedRun) endCuts(node int) {
 }
 
 func (r *namedRun) generate(node, blocks int) {
-	if blocks == 0 {
+	if blocks == 0 || !r.endPause(node) {
 		return
 	}
 	m := &r.state[node]

@@ -126,6 +126,23 @@ func (r *namedRun) checkStart(started *typedCommand, node int) {
 	}
 }
 
+// endPause brings the teacher back if a student's node is alone, because it makes no blocks until then. It reports
+// whether the node can mine.
+func (r *namedRun) endPause(node int) bool {
+	canMine := func() bool {
+		var s struct{ Mining struct{ Alone bool } }
+		r.must(r.nodes[node].call(&s, "getstatus"))
+		return !s.Mining.Alone
+	}
+	if r.state[node].Network != class || canMine() {
+		return true
+	}
+	r.start(teacher)
+	r.liftCuts(teacher)
+	r.redial(node)
+	return canMine()
+}
+
 func (r *namedRun) lacksNetwork(s shell, network string) bool {
 	return slices.Contains(namedNetworks, network) && !slices.Contains(r.computers[s.Computer].networks(), network)
 }

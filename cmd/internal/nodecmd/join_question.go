@@ -115,7 +115,7 @@ func (c comparison) question(env *cmdutil.Env, n localnode.Node, settings localn
 		q.instead = "keep both chains"
 		q.cure = "join with a new node: `" + joinWithNewNode(env, n, settings, join) + "`"
 	default: // a new node would connect to this one, and relay its chain
-		q.cure = "delete this one: " + joinAfterReset(n, join)
+		q.cure = "delete this node's chain: " + joinAfterReset(n, join)
 	}
 	return q
 }
