@@ -219,7 +219,7 @@ func TestStatusReportsValidatorsThatOnlyRepeat(t *testing.T) {
 	c.waitFinal("ann", 5)
 	c.named("ann").run("rpc", "invalidateblock", c.status("max").Tip.String())
 	c.generate("max", "5")
-	c.until("max reports the stall", func() bool { return strings.Contains(c.status("max").FinalityNote, "the validators repeat block 5") })
+	c.until("max reports the stall", func() bool { return strings.Contains(c.status("max").FinalityNote, "ann repeats block 5") })
 }
 
 func TestStatusReportsValidatorWithWrongClock(t *testing.T) {

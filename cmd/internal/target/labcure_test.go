@@ -37,7 +37,8 @@ func TestLabCureNamesEachFaultThatSeparatesPeers(t *testing.T) {
 
 func TestLabNetworkHasRecentCureOnlyAfterSuchEvent(t *testing.T) {
 	for past, want := range map[string]bool{
-		`{"text":"cut cat"}`: false, `{"text":"heal"}`: true, `{"text":"resume ben"}`: true, `{"text":"start ben"},{"text":"cut cat"}`: true,
+		`{"effect":{"action":"cut"}}`: false, `{"effect":{"action":"heal"}}`: true, `{"effect":{"action":"resume"}}`: true,
+		`{"effect":{"action":"start"}},{"effect":{"action":"cut"}}`: true,
 	} {
 		if n := testproc.Decode[labNetwork](t, `{"past":[`+past+`]}`); n.hasRecentCure() != want {
 			t.Errorf("after %s: want %v", past, want)
