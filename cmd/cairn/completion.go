@@ -50,7 +50,7 @@ func flagWords(f *pflag.Flag) cobra.CompletionFunc {
 		return oneOf("all", "quorum")
 	case value == "NODE":
 		return cmdutil.CompleteLabNodes
-	case strings.Contains(f.Usage, "`ADDRESS` or name"):
+	case cmdutil.AcceptsName(f):
 		return allOf(cmdutil.CompleteNodes, walletAddress)
 	case value == "ADDRESS":
 		return walletAddress

@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"cairn/chain"
 	"cairn/cmd/internal/localnode"
@@ -80,3 +81,13 @@ func CompleteLabNodes(cmd *cobra.Command, _ []string, _ string) ([]cobra.Complet
 	}
 	return l.Nodes.Names(), cobra.ShellCompDirectiveNoFileComp
 }
+
+const acceptsName = "cairn_accepts_name" // annotation of a flag
+
+// MarkAcceptsName marks a flag whose value is an address, or the name of one of the user's nodes.
+func MarkAcceptsName(flags *pflag.FlagSet, name string) {
+	_ = flags.SetAnnotation(name, acceptsName, []string{"true"}) // this fails only if there is no such flag
+}
+
+// AcceptsName reports whether MarkAcceptsName has marked a flag.
+func AcceptsName(f *pflag.Flag) bool { return f.Annotations[acceptsName] != nil }
