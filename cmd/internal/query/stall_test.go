@@ -63,7 +63,7 @@ func TestWaitNamesCauseAtTimeout(t *testing.T) {
 	f, a := cmdtest.NewFakeNode(t), cmdtest.Agreement("0 0")
 	a.Basis, a.Peers[0].Hashrate = &rpc.Basis{}, new(uint64(0))
 	f.Answer("getconvergence", rpc.ConvergenceInfo{Agreement: a, Conditions: &rpc.Conditions{Spacing: 2, Idle: 3}})
-	got := cmdtest.Decode[WaitResult](t, f.Run(t, "wait", cmdtest.ID("tx").String(), "--timeout", "1s", "--json"))
+	got := cmdtest.Decode[WaitResult](t, f.Run(t, "wait", cmdtest.ID("tx").String(), "--timeout", "1ms", "--json"))
 	want := []string{"cairn mine start --data-dir " + f.Dir}
 	if got.Stall == nil || got.Stall.Code != stall.NoMiner || !slices.Equal(got.Stall.Commands, want) {
 		t.Errorf("stall: %+v", got.Stall)
