@@ -25,10 +25,16 @@ func New() (crypto.PrivKey, error) {
 // Load reads the node's identity from a file. If the file does not exist, Load generates a new identity and
 // writes it to a file that only its owner can read.
 func Load(path string) (crypto.PrivKey, error) {
-	raw, err := smallfile.Read(path)
+	key, err := Read(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return create(path)
 	}
+	return key, err
+}
+
+// Read is like Load, but never creates the file.
+func Read(path string) (crypto.PrivKey, error) {
+	raw, err := smallfile.Read(path)
 	if err != nil {
 		return nil, fmt.Errorf("host key: %w", err)
 	}

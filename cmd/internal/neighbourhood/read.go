@@ -12,6 +12,7 @@ import (
 	"cairn/converge/neighbour"
 	"cairn/internal/datadir"
 	"cairn/internal/smallfile"
+	"cairn/p2p/hostkey"
 	"cairn/store/chainnote"
 )
 
@@ -37,6 +38,7 @@ func read(self localnode.Node, others localnode.Nodes) []entry {
 	for i, n := range nodes {
 		all[i].Node = n
 		all[i].readNote()
+		all[i].readFirstID()
 	}
 	v := viewpoint{self: all[0], nodes: nodes, sides: findSides(all), book: addressBook(self)}
 	entries := all[1:]
@@ -56,6 +58,16 @@ func (e *entry) readNote() {
 		e.state = neighbour.Running
 	default:
 		e.state = neighbour.Killed
+	}
+}
+
+// readFirstID gives a node its id during its first start, in which it dials the others before it writes its record.
+func (e *entry) readFirstID() {
+	if e.Last.PeerID != "" || !e.isRunning() {
+		return
+	}
+	if key, err := hostkey.Read(filepath.Join(e.Dir, datadir.HostKey)); err == nil {
+		e.Last.PeerID = hostkey.ID(key)
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 	"cairn/converge/neighbour"
 	"cairn/internal/datadir"
 	"cairn/internal/dirlock"
+	"cairn/p2p/hostkey"
 	"cairn/test/testfile"
 )
 
@@ -182,6 +183,25 @@ func TestReadGivesEachFolderOneState(t *testing.T) {
 		if got := seenFrom(nodeWith(t, "a"), n).State; got != c.want {
 			t.Errorf("%+v: the state is %d", c, got)
 		}
+	}
+}
+
+func TestReadKnowsTheIDOfANodeInItsFirstStart(t *testing.T) {
+	starting := localnode.Node{Dir: t.TempDir()}
+	key, err := hostkey.Load(filepath.Join(starting.Dir, datadir.HostKey))
+	if err != nil {
+		t.Fatal(err)
+	}
+	lock, err := dirlock.Acquire(starting.Dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer lock.Release()
+	if err := os.Mkdir(filepath.Join(starting.Dir, "chain"), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	if got := seenFrom(localnode.Node{Dir: t.TempDir()}, starting).PeerID; got != hostkey.ID(key) {
+		t.Errorf("its id is %q", got)
 	}
 }
 

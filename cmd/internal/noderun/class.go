@@ -1,6 +1,7 @@
 package noderun
 
 import (
+	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/target"
 	"cairn/daemon"
 	"cairn/store/chainnote"
@@ -17,6 +18,9 @@ func (p *process) joinClass(cfg *daemon.Config) {
 	if p.Params.OnDemand { // a test asks for each block, also while it has stopped the inviter
 		return
 	}
+	// The user's other nodes must know this one before it dials them, or they take it for a classmate, and mine.
+	_ = p.Before.Register() // recordStart tries again, and logs the error
+	localnode.Announce()
 	cfg.Network.Off = chainnote.IsApart(p.Dir)
 	cfg.Class = &daemon.Class{
 		Inviter: p.Network.Inviter, Remote: class.IsReceived(),
