@@ -304,6 +304,21 @@ func TestHomeworkReturnsInSilenceIfTheClassLosesNothing(t *testing.T) {
 	}
 }
 
+// A node without --join may connect to nobody, so its homework would be harmless only until the teacher's next block.
+func TestHomeworkOfASecondNodeReturnsOnlyTogetherWithAConnection(t *testing.T) {
+	teacher, sam, _ := firstLesson(t, "")
+	sam.do("node start second")
+	sam.do("rpc waitforblockheight 5 --node second")
+	sam.do("peers off --node second")
+	sam.do("mine generate 20 --node second")
+	sam.do("node stop --all")
+
+	teacher.do("node start")
+	expectText(t, sam.do("node start second"), staysOff, "`cairn peers on --node second`")
+	sam.do("peers on --node second")
+	teacher.do("rpc waitforblockheight 25")
+}
+
 func TestHomeworkYieldsToAFinalBlockWithoutAQuestion(t *testing.T) {
 	teacher, sam, _ := firstLesson(t, "--validators judge")
 	sam.do("peers off")

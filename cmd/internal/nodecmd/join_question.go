@@ -29,6 +29,8 @@ func (t *takeover) checkInviterChain(env *cmdutil.Env, n localnode.Node, setting
 		return nil, env.Context().Err()
 	case c.outcome == chainsUnknown, c.outcome == chainReplaces && t.isService && isApart(n, role):
 		return nil, nil
+	case c.needsDial(role): // peers on does that
+		return nil, nil
 	case c.outcome == chainReplaces:
 		warnings, err = t.ask(env, n, c.question(env, n, settings))
 	}
@@ -43,6 +45,12 @@ func (t *takeover) checkPlan(env *cmdutil.Env, plan *startPlan) (warnings []stri
 	return t.checkInviterChain(env, plan.node, env.SettingsOfNode(plan.node, plan.flags))
 }
 
+// needsDial reports whether the chain of a node in a role is harmless only until the inviter's next block, although the
+// node would not connect to the inviter by itself.
+func (c comparison) needsDial(role localnode.Role) bool {
+	return c.outcome == chainExtends && role.Join == ""
+}
+
 // GuardPeersOn returns the command `cairn peers`, whose subcommand `on` now asks as a start does if the node has mined
 // apart. It also asks if the inviter does not answer.
 func GuardPeersOn(peers *cobra.Command) *cobra.Command {
@@ -50,22 +58,47 @@ func GuardPeersOn(peers *cobra.Command) *cobra.Command {
 	t := new(takeover)
 	on.Flags().BoolVar(&t.force, "force", false, "continue without asking if the node's chain may replace that of its class")
 	configfile.CommandLineOnly(on, "force")
-	on.PreRunE = cmdutil.RunE(func(env *cmdutil.Env, _ []string) error { return t.checkReconnection(env) })
+	switchOn := on.RunE
+	on.RunE = cmdutil.RunE(func(env *cmdutil.Env, args []string) error {
+		return t.reconnect(env, func() error { return switchOn(on, args) })
+	})
 	return peers
 }
 
-func (t *takeover) checkReconnection(env *cmdutil.Env) error {
+// reconnect calls switchOn, unless the selected node has mined apart, and the user does not agree to its return.
+func (t *takeover) reconnect(env *cmdutil.Env, switchOn func() error) error {
 	n, isOwn := env.Target().AnsweringNode()
 	if t.force || !isOwn || !n.IsRunning() || !isApart(n, n.Last.Role) {
-		return nil
+		return switchOn()
 	}
 	c := compareWithInviter(env, n, n.Last.Role)
-	if err := env.Context().Err(); err != nil || c.isHarmless() {
+	err := env.Context().Err()
+	if err == nil && !c.isHarmless() {
+		_, err = t.ask(env, n, c.question(env, n, env.SettingsOfNode(n, n.Last.Flags)))
+	}
+	if err != nil {
 		return err
 	}
-	settings := env.SettingsOfNode(n, n.Last.Flags)
-	_, err := t.ask(env, n, c.question(env, n, settings))
-	return err
+	if err := switchOn(); err != nil || !c.needsDial(n.Last.Role) {
+		return err
+	}
+	return dialInviter(env, n)
+}
+
+// dialInviter connects a running node without --join to its inviter once.
+func dialInviter(env *cmdutil.Env, n localnode.Node) error {
+	addr, err := inviterAddress(localnode.Role{Join: n.Class().Join})
+	if err != nil {
+		return err
+	}
+	client, _, err := target.DialNode(n)
+	if err != nil {
+		return err
+	}
+	if _, err := cmdutil.Call[any](env.Context(), client, "addnode", addr, "onetry"); err != nil {
+		return fmt.Errorf("%v has not reached the inviter: %w; %s", n, err, target.RejoinAdvice(n))
+	}
+	return nil
 }
 
 // isApart reports whether a node in a role is a class's node that has mined with its network off.
