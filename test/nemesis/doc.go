@@ -64,8 +64,8 @@
 //   - A confirmed payment to a name, such as ben, peer:rosa or peer:all, appears in the balance of each payee.
 //
 // The seeds t1, t2, … play a term of three weeks, with a laptop for the teacher, a student and a classmate. A third of
-// the classes have one validator. In class and at home, the student starts nodes, restarts them with other flags, mines,
-// generates blocks, switches the network off, runs a second node or smallnode, and crashes or closes the lid. She
+// the classes have one validator. In class and at home, the student starts nodes, restarts them with other flags,
+// mines, generates blocks, switches the network off, runs a second node or smallnode, crashes, and closes the lid. She
 // returns before or after the teacher, who may have a new address, and may start before her link is up. She pastes
 // every command that she has read, at once or later. She may reset her chain, but answers no other question.
 //

@@ -51,6 +51,7 @@ func (r *run) playTerm(program string) {
 	u.holdFirstLesson()
 	for i, w := range r.plan.Weeks {
 		u.note(fmt.Sprintf("→ week %d: in class", i+1))
+		u.newestFirst = w.NewestFirst
 		u.do(w.InClass)
 		u.endLesson(w)
 		u.note("→ at home")
@@ -148,14 +149,18 @@ func (r *termRun) beginLesson(w week) {
 	if w.Classmate {
 		r.admitClassmate()
 	}
-	if w.Order != teacherFirst {
+	r.known = r.board
+	switch w.Order {
+	case studentFirst:
 		r.pay()
-	}
-	if w.Order != studentFirst {
-		r.known = r.board
+	case teacherFirst:
+		r.arrive(w)
+		r.awaitHerBlocks()
+		r.pay()
+	case studentLate:
+		r.pay()
 		r.arrive(w)
 	}
-	r.known = r.board
 	r.paste()
 	r.rejoin()
 	r.pay()

@@ -25,6 +25,8 @@ type week struct {
 	Classmate  bool   // whether a second student comes, directly after the teacher
 	Arrival    []deed
 	BeforeWiFi bool // whether Arrival comes before the student's link is up
+
+	NewestFirst bool // whether she pastes the commands of her last message before older ones
 }
 
 // The orders of arrival.
@@ -90,6 +92,8 @@ var (
 		{"node stop --all", startBoth},
 		{stopFirst, startFirst},
 		{stopFirst, boardLine},
+		{stopFirst, "node start --mine", "peers"},
+		{"node stop --all", "node start sam2", "peers" + onSecond},
 		{"node restart --join CODE"},
 		{stopFirst, "node --join CODE --name sam"}, // as with nohup
 	}
@@ -100,14 +104,15 @@ func drawTermPlan(seed uint64) plan {
 	p := plan{Seed: seed, Validators: pick(r, 0, 0, 1)}
 	for i := range termLength {
 		w := week{
-			InClass:    append(drawDeeds(r, classHabits, r.IntN(3)), drawDeeds(r, departures, 1)...),
-			PaysLate:   r.IntN(3) != 0,
-			AtHome:     drawDeeds(r, homeHabits, 1+r.IntN(2)),
-			Address:    pick(r, 0, 100+i),
-			Order:      pick(r, studentFirst, teacherFirst, studentLate),
-			Classmate:  r.IntN(2) == 0,
-			Arrival:    drawDeeds(r, arrivals, 1),
-			BeforeWiFi: r.IntN(3) == 0,
+			InClass:     append(drawDeeds(r, classHabits, r.IntN(3)), drawDeeds(r, departures, 1)...),
+			PaysLate:    r.IntN(3) != 0,
+			AtHome:      drawDeeds(r, homeHabits, 1+r.IntN(2)),
+			Address:     pick(r, 0, 100+i),
+			Order:       pick(r, studentFirst, teacherFirst, studentLate),
+			Classmate:   r.IntN(2) == 0,
+			Arrival:     drawDeeds(r, arrivals, 1),
+			BeforeWiFi:  r.IntN(3) == 0,
+			NewestFirst: r.IntN(2) == 0,
 		}
 		p.Weeks = append(p.Weeks, w)
 	}
@@ -134,6 +139,9 @@ func (p *plan) describeTerm() string {
 	for i, w := range p.Weeks {
 		s += fmt.Sprintf("\n  week %d\n    in class: %s\n    at home: %s", i+1, describeDeeds(w.InClass), describeDeeds(w.AtHome))
 		s += fmt.Sprintf("\n    back %s: %s", w.describeReturn(), describeDeeds(w.Arrival))
+		if w.NewestFirst {
+			s += "\n    she pastes the newest commands first"
+		}
 	}
 	return s
 }
@@ -172,7 +180,7 @@ func TestFortyTermSeedsDrawEveryDeedWithAndWithoutValidator(t *testing.T) {
 		}
 		drawn[p.Validators] += p.String()
 	}
-	wanted := []string{studentFirst, teacherFirst + ":", studentLate, "new address", "classmate", "Wi-Fi", "paste"}
+	wanted := []string{studentFirst, teacherFirst + ":", studentLate, "new address", "classmate", "Wi-Fi", "; paste", "newest"}
 	for _, habits := range [][]habit{classHabits, departures, homeHabits, arrivals} {
 		for _, h := range habits {
 			wanted = append(wanted, strings.Join(h, "; "))

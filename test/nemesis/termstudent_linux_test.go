@@ -18,9 +18,10 @@ import (
 
 // A student is what the test remembers about the student whose deeds a plan lists.
 type student struct {
-	known     invitationText // the last one that she has seen
-	unpasted  []input        // commands that she has read
-	practised bool           // whether she has mined a block on another network than the class's
+	known       invitationText // the last one that she has seen
+	unpasted    []input        // commands that she has read
+	newestFirst bool           // as in week
+	practised   bool           // whether she has mined a block on another network than the class's
 
 	workSeen       chain.Work // the most that one of her nodes has had in this lesson, while its network was on
 	homeworkHeight int        // at which her chain beats the teacher's of the next lesson
@@ -151,7 +152,12 @@ func (r *termRun) typeIn(in input) {
 		a := r.enter(in.shell, in.words)
 		output = a.Err + a.Out
 	}
-	r.unpasted = append(r.unpasted, commandsIn(output, in.shell)...)
+	read := commandsIn(output, in.shell)
+	if r.newestFirst {
+		r.unpasted = append(read, r.unpasted...)
+	} else {
+		r.unpasted = append(r.unpasted, read...)
+	}
 }
 
 // runInForeground runs `cairn node` until another command stops it, and returns the output of its start.
