@@ -16,7 +16,8 @@ async function searchEach(texts: string[]): Promise<string[]> {
     do await frame()
     while (field.value && form.textContent.endsWith('…'))
     results.push(field.value ? form.textContent : location.hash.replace(/\?.*/, ''))
-    await frame() // a detail page has another field than the home page
+    // The detail page that opens has another field than the home page.
+    while (!field.value && !document.querySelector('.details .search')) await frame()
   }
   return results
 }

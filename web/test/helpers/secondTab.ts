@@ -17,17 +17,19 @@ function readFacts(): Facts {
   ])
 }
 
+/** Returns the facts of a tab, or undefined while they are loading. A page that is unknown as a whole has none. */
+async function factsOf(tab: Page): Promise<Facts | undefined> {
+  const facts = await tab.evaluate(readFacts)
+  const texts = Object.values(facts)
+  if (texts.length > 0) return texts.includes('…') ? undefined : facts
+  return isUnknown((await tab.locator('main h1').allTextContents()).join()) ? facts : undefined
+}
+
 /** Returns the differences between two tabs that show one route. */
 async function differences(first: Page, second: Page): Promise<string[]> {
-  const [known, shown] = await Promise.all([first, second].map((tab) => tab.evaluate(readFacts)))
-  const heading = (await second.locator('main h1').allTextContents()).join()
-  if (Object.keys(shown).length === 0) return isUnknown(heading) ? [] : [`the second tab shows only "${heading}"`]
-  if (
-    Object.values({ ...shown })
-      .concat(Object.values(known))
-      .includes('…')
-  )
-    return ['a tab is still loading']
+  const [known, shown] = await Promise.all([first, second].map(factsOf))
+  if (!known || !shown) return ['a tab is still loading']
+  if (Object.keys(shown).length === 0) return []
   return Object.keys(known)
     .filter((subject) => !isUnknown(known[subject]) && !isUnknown(shown[subject] ?? ''))
     .flatMap((subject) => compare(subject, shown[subject], known[subject]))
