@@ -82,6 +82,29 @@ func (v *virtual) member(setApart func(bool) error, own ...*testNode) *testNode 
 	})
 }
 
+func TestNodeThatHasJoinedItsUsersFirstNodeHearsTheClassThroughIt(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
+		v := newVirtual(t, hard(t))
+		teacher := v.join(nil)
+		first := v.member(nil)
+		second := v.join(func(cfg daemon.Config) daemon.Config {
+			cfg.Network.Peers = []string{first.addr()}
+			cfg.Class = &daemon.Class{Inviter: first.addr(), Remote: true}
+			cfg.Folders = foldersOf([]*testNode{first})
+			return cfg
+		})
+		time.Sleep(time.Minute)
+		if peers, isAlone := len(second.peers()), second.Node.MiningStatus().Alone; peers != 1 || isAlone {
+			t.Errorf("in class, it has %d peers, and is paused: %v", peers, isAlone)
+		}
+		teacher.online(false)
+		time.Sleep(time.Minute)
+		if !second.Node.MiningStatus().Alone {
+			t.Error("it is not paused although it hears only the first node")
+		}
+	})
+}
+
 func TestClassNodeDoesNotTakeAnotherProgramForItsClass(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		v := newVirtual(t, hard(t))

@@ -107,7 +107,6 @@ func TestUnreachablePeerStillCountsTowardAgreement(t *testing.T) {
 	})
 }
 
-// The teacher does not dial the student, so no other line of its log names her.
 func TestIntroducedNodeHandsOverItsNameBeforeItsFirstTick(t *testing.T) {
 	const agent = "cairn(judge)"
 	inBubble(t, func(t *testing.T) {
@@ -127,6 +126,7 @@ func TestIntroducedNodeHandsOverItsNameBeforeItsFirstTick(t *testing.T) {
 	})
 }
 
+// The teacher does not dial the student, so no other line of its log names her.
 func TestLogReportsLossAndReturnOfLastPeer(t *testing.T) {
 	inClassroom(t, func(c *classroom) {
 		logs := func(text string) func() bool {
