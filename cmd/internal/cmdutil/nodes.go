@@ -62,7 +62,7 @@ func offeredAddress(ctx context.Context, node *rpc.Client, p *chain.Params, word
 	case len(found) > 1:
 		return a, Usagef("%q fits %d nodes: `cairn peers` shows the word that means each", typed, len(found))
 	case found[0].Address == "":
-		return a, Usagef("%q offers no address: it needs a wallet, and --join or --invite", typed)
+		return a, Usagef("%q offers no address: type the address instead of the name", typed)
 	default:
 		return p.ParseAddress(found[0].Address)
 	}
