@@ -75,7 +75,7 @@ var guides = map[string]guide{
 	"cairn peers on": {
 		"Ends `cairn peers off`. If a node that has joined a class has mined meanwhile, the command\n" +
 			"first compares its chain with the inviter's, and asks if the class could lose blocks.\n" +
-			"Until then, such a node also starts with its network off, unless the start can compare.",
+			"Until then, such a node may also start with its network off, and says so.",
 		"  cairn peers on",
 	},
 	"cairn peers unban": {example: "  cairn peers unban 192.0.2.0/24"},
