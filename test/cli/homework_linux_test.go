@@ -11,6 +11,7 @@ import (
 
 	"cairn/internal/dirlock"
 	"cairn/rpc"
+	"cairn/store/chainnote"
 	"cairn/test/lab/labtest"
 	"cairn/test/testenv"
 	"cairn/test/testproc"
@@ -49,10 +50,16 @@ func newDesks(t *testing.T, n int) (desks []*desk) {
 // try types a line without a terminal.
 func (d *desk) try(line string) testproc.Result {
 	d.u.Helper()
+	return testproc.UntilAnswered(strings.Fields(strings.TrimPrefix(line, "cairn ")), d.tryOnce)
+}
+
+func (d *desk) tryOnce(args []string) testproc.Result {
+	d.u.Helper()
+	line := strings.Join(args, " ")
 	ctx, cancel := context.WithTimeout(context.Background(), testproc.Patience)
 	defer cancel()
 	var out, errs strings.Builder
-	c := d.u.command(ctx, strings.Fields(strings.TrimPrefix(line, "cairn "))...)
+	c := d.u.command(ctx, args...)
 	c.Stdout, c.Stderr = &out, &errs
 	if d.network != "" {
 		c.Env = append(c.Env, "CAIRN_NETWORK="+d.network)
@@ -211,7 +218,7 @@ func TestWaitNamesThePauseOfAnExternalMiner(t *testing.T) {
 		t.Errorf("the start shows a log line: %s", message)
 	}
 	sam.refuses("rpc getblocktemplate", pausedAlone)
-	r := sam.try("send " + sam.do("wallet address") + " 1 --yes --wait 1 --timeout 2s")
+	r := sam.try("wait " + sam.do("send "+sam.do("wallet address")+" 1 --quiet") + " --timeout 1ms")
 	expectText(t, oneLine(r.Out+r.Err), pausedAlone)
 }
 
@@ -301,6 +308,45 @@ func TestHomeworkReturnsInSilenceIfTheClassLosesNothing(t *testing.T) {
 	teacher.do("node stop")
 	if message := sam.do("node restart"); strings.Contains(message, staysOff) || !sam.status().Active {
 		t.Errorf("the mark has outlasted the return: %s", message)
+	}
+}
+
+func TestHomeworkStaysApartAfterAStartThatFails(t *testing.T) {
+	teacher, sam, code := firstLesson(t, "")
+	sam.do("node restart --rpc 4444")
+	sam.do("peers off")
+	sam.do("mine generate 20")
+	teacher.do("node start") // the homework extends her chain, so each start may let it return
+	expectApart := func(after string) {
+		t.Helper()
+		if !chainnote.IsApart(sam.u.path(".cairn", "class")) || sam.status().Active {
+			t.Fatalf("after %s, the node has lost its mark, or is online", after)
+		}
+	}
+	sam.refuses("node restart --max-peers 0", "keeps running")
+	expectApart("a refused flag")
+	sam.refuses("node --join " + code)
+	expectApart("a second process")
+	sam.do("node stop")
+	sam.refuses("node restart --stratum 4444", "did not start")
+	if !chainnote.IsApart(sam.u.path(".cairn", "class")) {
+		t.Fatal("the node has lost its mark, although a port was in use")
+	}
+
+	teacher.payOneself()
+	sam.refuses("node start", "undoes its blocks 6 to 13")
+}
+
+func TestHomeworkReturnsByForceAlthoughItsMinerRuns(t *testing.T) {
+	teacher, sam, _ := firstLesson(t, "")
+	sam.do("peers off")
+	sam.do("mine generate 5")
+	teacher.do("node start")
+	teacher.do("mine generate 1")
+	sam.do("mine start")
+	message := sam.do("node restart --force")
+	if strings.Contains(message, staysOff) || !sam.status().Active || chainnote.IsApart(sam.u.path(".cairn", "class")) {
+		t.Errorf("the node has not returned: %s", message)
 	}
 }
 

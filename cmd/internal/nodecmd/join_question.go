@@ -16,33 +16,43 @@ import (
 	"cairn/store/chainnote"
 )
 
+// A clearance is the result of checkInviterChain. Without one, a node that has mined apart starts with its network off.
+type clearance struct {
+	mayReturn bool // see noderun.Setup.MayReturn
+	isAgreed  bool // whether the user accepts that the inviter loses blocks
+}
+
 // checkInviterChain guards the start of a class's node with the given settings. If its chain would replace the
 // inviter's, it returns an error unless the user agrees on a terminal. With force, it returns a warning instead. The
 // node may be running.
-//
-// A node that has mined apart starts with its network off, unless this check removes its mark.
-func (t *takeover) checkInviterChain(env *cmdutil.Env, n localnode.Node, settings localnode.Flags) (warnings []string, err error) {
+func (t *takeover) checkInviterChain(env *cmdutil.Env, n localnode.Node, settings localnode.Flags) (clearance, []string, error) {
 	role := localnode.RoleOf(settings)
 	c := compareWithInviter(env, n, role)
 	switch {
 	case env.Context().Err() != nil:
-		return nil, env.Context().Err()
-	case c.outcome == chainsUnknown, c.outcome == chainReplaces && t.isService && isApart(n, role):
-		return nil, nil
-	case c.needsDial(role): // peers on does that
-		return nil, nil
-	case c.outcome == chainReplaces:
-		warnings, err = t.ask(env, n, c.question(env, n, settings))
+		return clearance{}, nil, env.Context().Err()
+	case c.outcome != chainReplaces, t.isService && isApart(n, role):
+		return clearance{mayReturn: c.allowsStart(role)}, nil, nil
 	}
-	if err != nil {
-		return nil, err
-	}
-	return warnings, chainnote.SetApart(n.Dir, false)
+	warnings, err := t.ask(env, n, c.question(env, n, settings))
+	return clearance{mayReturn: err == nil, isAgreed: err == nil}, warnings, err
 }
 
 // checkPlan is checkInviterChain for the start that a plan describes, with the node's config file.
-func (t *takeover) checkPlan(env *cmdutil.Env, plan *startPlan) (warnings []string, err error) {
+func (t *takeover) checkPlan(env *cmdutil.Env, plan *startPlan) (clearance, []string, error) {
 	return t.checkInviterChain(env, plan.node, env.SettingsOfNode(plan.node, plan.flags))
+}
+
+// recheck compares the chains again once the node has stopped, because its miner may have overtaken the inviter.
+func (plan *startPlan) recheck(env *cmdutil.Env) {
+	if role := plan.role(env); plan.mayReturn && !plan.isAgreed && isApart(plan.node, role) {
+		plan.mayReturn = compareWithInviter(env, plan.node, role).allowsStart(role)
+	}
+}
+
+// allowsStart reports whether a node in a role that has mined apart may start with its network on, without a question.
+func (c comparison) allowsStart(role localnode.Role) bool {
+	return c.isHarmless() && !c.needsDial(role)
 }
 
 // needsDial reports whether the chain of a node in a role is harmless only until the inviter's next block, although the

@@ -51,7 +51,7 @@ func (r resolver) resolve() (s noderun.Setup, err error) {
 // resolveNode returns the part of the setup that says which node starts: its files, network, name and role.
 func (r resolver) resolveNode() (s noderun.Setup, err error) {
 	s = noderun.Setup{
-		InLab: r.inLab, Version: r.env.Version, NewWallet: r.flags.newWallet,
+		InLab: r.inLab, Version: r.env.Version, NewWallet: r.flags.newWallet, MayReturn: r.flags.mayReturn,
 		History: r.flags.record, GivenFiles: append(r.env.Target().GivenFiles(), r.flags.record),
 		Cache: cmp.Or(int64(r.flags.dbCache)<<20, -1),
 	}
