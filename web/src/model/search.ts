@@ -1,7 +1,7 @@
 // Looks up the search field's input. Shortened IDs are read and searched as by ResolveID of package cmdutil.
 import type { RpcReorgRecord } from '../sources/goTypes'
 import type { TimelineUpdate } from '../sources/rpcTypes'
-import { RpcError, type RpcCall } from '../sources/source'
+import { hasFailed, RpcError, type RpcCall } from '../sources/source'
 import { below, contains } from './ancestry'
 import { inquire } from './knowledge'
 import type { Store } from './store'
@@ -141,11 +141,13 @@ class Lookup {
     return { block, payment: bodies.flatMap((b) => b.tx) }
   }
 
-  /** Makes a batch of calls. It omits their errors, because the chain may have become shorter. */
+  /** Makes a batch of calls. It omits denials, because the chain may have become shorter. */
   private async askEach<T>(calls: RpcCall[]): Promise<T[]> {
     if (calls.length === 0) return []
     try {
-      return (await this.store.source.call(calls)).filter((answer) => !(answer instanceof RpcError)) as T[]
+      const answers = await this.store.source.call(calls)
+      this.failure ??= answers.find(hasFailed)
+      return answers.filter((answer) => !(answer instanceof RpcError)) as T[]
     } catch (e) {
       this.failure ??= e as Error
       return []

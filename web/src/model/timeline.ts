@@ -11,7 +11,7 @@ import type {
   Tx,
   TxDepths,
 } from '../sources/rpcTypes'
-import { RpcError, type RpcCall, type Source } from '../sources/source'
+import { hasFailed, RpcError, type RpcCall, type Source } from '../sources/source'
 import { ancestor, below, forkPoint, landmarks, link } from './ancestry'
 import { logFinality, type FinalityLog } from './finalityLog'
 import { certaintyAt, certaintyOf, type Certainty } from './knowledge'
@@ -85,6 +85,7 @@ const maxWithDistant = 8 // size of a network up to which the depths on distant 
 const maxFinders = 2000
 const maxCachedDepths = 160 // number of payments in the LRU cache of depths
 const maxNewRows = 4 // number of the newest payments whose depths are requested together with their summaries
+const retryDelay = 4000 // time after which a request without a useful answer is repeated, in ms
 const minBlockGap = 60 // distance between a block and its parent on the time axis if their times are closer, in ms
 
 export class Timeline {
@@ -187,7 +188,7 @@ export class Timeline {
     const own = this.status?.finality
     const polled = this.source.real && this.lastResponse + this.ahead
     const finality: FinalityChange[] = update.finality ?? (own ? [[update.now, 0, own]] : [])
-    for (const [at, node, status, after = polled] of finality) logFinality(index[node].finality, at, status, after)
+    for (const [at, node, status] of finality) logFinality(index[node].finality, at, status, polled)
     this.addPayments(update)
     for (const [address, name] of Object.entries({ ...update.labels, ...this.source.network?.labels }))
       this.labels.set(address, name)
@@ -590,7 +591,14 @@ export class Timeline {
   /** Stores the miner of a block. A node sends only the IDs of the transactions, so this requests the coinbase. */
   private async storeFinder(id: string, answer: unknown): Promise<void> {
     const { finder, tx = [] } = answer instanceof RpcError ? {} : (answer as { finder?: string; tx?: (Tx | string)[] })
-    const bodies = typeof tx[0] === 'string' ? await this.source.call([['getrawtransaction', tx[0], 1, id]]) : tx
+    const bodies =
+      typeof tx[0] === 'string'
+        ? await this.source.call([['getrawtransaction', tx[0], 1, id]]).catch(() => undefined)
+        : tx
+    if (!bodies || [answer, ...bodies].some(hasFailed)) {
+      setTimeout(() => this.finders.delete(id), retryDelay)
+      return
+    }
     const coinbase = (bodies as Partial<Tx>[]).find((t) => t.vin?.[0]?.coinbase !== undefined)
     const reward = coinbase?.vout?.[0]
     const address = reward?.scriptPubKey.address ?? ''
@@ -673,7 +681,7 @@ export class Timeline {
     summaries.forEach((id, i) => {
       const body = answers[queries.length + i]
       if (body instanceof RpcError)
-        setTimeout(() => this.summaries.delete(id), 4000) // retry later: the node may not have it yet
+        setTimeout(() => this.summaries.delete(id), retryDelay) // retry later: the node may not have it yet
       else this.storeSummary(id, body as Tx)
     })
     await Promise.all(found.map((id, i) => this.storeFinder(id, answers[queries.length + summaries.length + i])))
@@ -690,7 +698,7 @@ export class Timeline {
     tips.forEach((b, i) => known.set(b.number, found?.depths[i] ?? null))
     this.depths.set(tx, known)
     if (found) this.known.set(tx, found)
-    if (tips.some((_, i) => found?.depths[i] == null)) setTimeout(() => this.dropUnknownDepths(tx), 4000)
+    if (tips.some((_, i) => found?.depths[i] == null)) setTimeout(() => this.dropUnknownDepths(tx), retryDelay)
   }
 
   /** Removes a payment's unknown depths from the cache, so that they are requested again. */

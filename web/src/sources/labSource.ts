@@ -7,6 +7,7 @@ import { encodeCall, request, resultOf, type Reply } from './jsonRpc'
 import { connections, firstSuccess, mergeConvergence, mergeDepths, TimelineMerger, type NodeTimeline } from './merge'
 import type { Status, TimelineUpdate } from './rpcTypes'
 import {
+  hasFailed,
   RpcError,
   type ConnectionLogs,
   type FaultChange,
@@ -27,8 +28,6 @@ const pollInterval = 500 // in ms
 const noAnswer = new RpcError('No node of the lab answers.', -1)
 
 const successes = <T>(answers: unknown[]) => answers.filter((a) => !(a instanceof RpcError)) as T[]
-
-const hasFailed = (answer: unknown): boolean => answer instanceof RpcError && !answer.isDenial()
 
 /** Concatenates the nodes' result lists, and adds the reporting node's name to each row. */
 const tagWithNode = (lists: unknown[], nodes: NetworkNode[]): unknown[] =>
@@ -180,9 +179,12 @@ export class LabSource implements Source {
     return this.merger.arrivals(id)
   }
 
+  /** A guest reports only its tips, but it gets the lab's payments from its peer alone. */
   lacksPayment(peer: string, id: string, at: number): boolean {
-    const reportsPayments = ownNodes(this.network!).some((n) => n.peer === peer) // a guest reports only its tips
-    return reportsPayments && this.merger.lacksPayment(peer, id, at)
+    const { nodes } = this.network!
+    const node = nodes.find((n) => n.peer === peer)
+    const reporter = node?.via ? nodes.find((n) => n.name === node.via) : node
+    return !!reporter && this.merger.lacksPayment(reporter.peer, id, at)
   }
 
   /**
@@ -212,8 +214,7 @@ export class LabSource implements Source {
       return { id: peer, name, timeline, silent, ahead: Math.abs(ahead) < clockTolerance ? 0 : ahead }
     })
     this.lastGuestTip = Math.max(this.lastGuestTip, ...this.guests.map((g) => g.tips.at(-1)!.seen))
-    this.network = { ...this.network!, connected: connections(parts) }
-    this.logConnections(now)
+    this.updateConnections(parts, now)
     this.real.statuses.clear()
     for (const { name, peer } of nodes) {
       const status = statuses.get(name)
@@ -226,13 +227,22 @@ export class LabSource implements Source {
     return { ...this.merger.merge(parts, now), finality }
   }
 
-  private logConnections(now: number): void {
-    const { nodes, connected } = this.network!
-    const present = new Set(connected!.map((ends) => ends.join()))
-    for (const ends of linkPairs(this.network!)) {
-      const change = { after: this.lastMerge, at: now, connected: present.has(ends.join()) }
-      logConnection(this.connections, nodes[ends[0]].name, nodes[ends[1]].name, change)
+  /** If neither end of a link has answered or is stopped, the link keeps its state, and its history gets a gap. */
+  private updateConnections(parts: NodeTimeline[], now: number): void {
+    const network = this.network!
+    const reported = connections(parts)
+    const [present, before] = [reported, network.connected ?? linkPairs(network)].map(
+      (pairs) => new Set(pairs.map(String)),
+    )
+    const isKnown = (p: NodeTimeline) => (!!p.timeline && !p.isGuest) || isStopped(network.faults, p.name)
+    const connected = []
+    for (const ends of linkPairs({ ...network, connected: [...reported, ...(network.connected ?? [])] })) {
+      const [a, b] = ends.map((i) => parts[i])
+      const state = isKnown(a) || isKnown(b) ? present.has(String(ends)) : undefined
+      logConnection(this.connections, a.name, b.name, { after: this.lastMerge, at: now, connected: state })
+      if (state ?? before.has(String(ends))) connected.push(ends)
     }
+    this.network = { ...network, connected }
     this.lastMerge = now
   }
 

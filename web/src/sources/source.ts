@@ -200,7 +200,7 @@ export interface Change {
   at: number
 }
 
-export type ConnectionChange = Change & { connected: boolean }
+export type ConnectionChange = Change & { connected: boolean | undefined } // undefined if neither end has answered
 
 /** The changes of each link, oldest first. See model/connectionLog.ts. */
 export type ConnectionLogs = Map<string, ConnectionChange[]>
@@ -233,6 +233,9 @@ export class RpcError extends Error {
     return Object.values(denialCodes).includes(this.code)
   }
 }
+
+/** Reports whether the result of a call is an error that says nothing about its subject. */
+export const hasFailed = (result: unknown): result is RpcError => result instanceof RpcError && !result.isDenial()
 
 /** The server rejected the session cookie, because it has restarted or the link with the token was never opened. */
 export class SessionExpiredError extends Error {

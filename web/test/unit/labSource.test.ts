@@ -1,0 +1,109 @@
+// Tests LabSource with a fake server, whose nodes can miss a request.
+import assert from 'node:assert/strict'
+import { test, type TestContext } from 'node:test'
+import { search } from '../../src/model/search'
+import { Store } from '../../src/model/store'
+import { linksOf, noFaults } from '../../src/model/topology'
+import { LabSource } from '../../src/sources/labSource'
+import { denialCodes } from '../../src/sources/source'
+
+type Call = { method: string; params: unknown[] }
+
+const names = ['ann', 'ben']
+const tip = { hash: 'b1', prev: 'b0', height: 1, time: 1, seen: 1000 }
+const guest = { name: 'ada', via: 'ben', address: 'dcrn1', hashrate: 0, found: 0, tips: [tip] }
+const oldPayment = 'abcd'.repeat(16) // is in block 1, but not in the timeline
+
+/** A lab of two connected nodes and a guest of ben. Only ann has the payment "new". */
+class FakeLab {
+  now = 10_000
+  faults = noFaults
+  misses = '' // no node answers a request that contains this method
+
+  respond(path: string, body: string): object {
+    const nodes = names.map((name) => ({ name, peer: name, power: 1 }))
+    if (path !== 'ask') return { start: 1, hashrate: 1, nodes, links: [[0, 1]], faults: this.faults, guests: [guest] }
+    const batches = Object.entries(JSON.parse(body) as { [name: string]: Call[] })
+    if (batches.some(([, calls]) => calls.some((c) => c.method === this.misses))) return {}
+    return Object.fromEntries(batches.map(([name, calls]) => [name, calls.map((c) => this.reply(name, c))]))
+  }
+
+  private reply(name: string, { method, params }: Call): object {
+    const results: { [method: string]: unknown } = {
+      gettimeline: {
+        ...{ cursor: '1', whole: !params[0], now: this.now, first: 0, blocks: [tip], moves: [[tip.seen, 0, 0]] },
+        nodes: [name, ...names.filter((n) => n !== name)].map((id) => ({ id, connected: true })),
+        txs: name === 'ann' ? [{ txid: 'new', seen: 2000 }] : [],
+      },
+      getstatus: { tip: tip.hash, height: 1 },
+      getreorgs: [],
+      getrawmempool: {},
+      getblockhash: params[0] === 1 ? tip.hash : undefined,
+      getblock: { tx: [oldPayment] },
+      getrawtransaction: { vin: [{ coinbase: '' }], vout: [{ label: 'ann', scriptPubKey: {} }] },
+    }
+    return results[method] ? { result: results[method] } : { error: { code: denialCodes.notFound, message: 'none' } }
+  }
+}
+
+/** Returns a page that has polled a FakeLab once. Each further `poll` comes a second later. */
+async function openLab(t: TestContext) {
+  const lab = new FakeLab()
+  const source = new LabSource()
+  t.mock.method(source, 'now', () => lab.now)
+  t.mock.method(globalThis, 'fetch', (path: string, { body }: { body: string }) =>
+    Promise.resolve(Response.json(lab.respond(path, body))),
+  )
+  const store = new Store(source)
+  const poll = (misses = '') => {
+    Object.assign(lab, { misses, now: lab.now + 1000 })
+    return store.timeline.update()
+  }
+  await poll()
+  return { lab, source, store, poll }
+}
+
+test('the search denies nothing if no node has answered a request for blocks', async (t) => {
+  const { lab, store } = await openLab(t)
+  assert.deepEqual((await search(store, 'abcdabcd')).matches, [{ kind: 'payment', id: oldPayment }])
+  assert.deepEqual(await search(store, 'ffff'), { matches: [], missing: [], failure: undefined })
+  for (lab.misses of ['getblockhash', 'getblock'])
+    assert.equal((await search(store, 'abcdabcd')).failure?.message, 'No node of the lab answers.', lab.misses)
+})
+
+for (const method of ['getblock', 'getrawtransaction'])
+  test(`the timeline asks again for a miner if no node has answered ${method}`, async (t) => {
+    t.mock.timers.enable({ apis: ['setTimeout'] })
+    const { lab, store } = await openLab(t)
+    const { timeline } = store
+    const finder = async () => {
+      timeline.finder(timeline.byID.get(tip.hash)!)
+      await timeline.fetchPending()
+      return timeline.finder(timeline.byID.get(tip.hash)!)
+    }
+    lab.misses = method
+    assert.equal(await finder(), undefined)
+    lab.misses = ''
+    t.mock.timers.tick(60_000)
+    assert.equal(await finder(), 'ann')
+  })
+
+test('a link whose ends miss a poll is not called disconnected, unless one is stopped', async (t) => {
+  const { lab, source, poll } = await openLab(t)
+  const states = (at: number | 'live') => linksOf(source.network!, noFaults, at).map((link) => link.state)
+  await poll('gettimeline')
+  assert.deepEqual(states('live'), ['whole', 'whole'])
+  await poll()
+  assert.deepEqual(states(lab.now - 1000), ['unrecorded', 'unrecorded'])
+  assert.deepEqual(states(lab.now), ['whole', 'whole'])
+  lab.faults = { ...noFaults, down: ['ben'] }
+  await poll('gettimeline')
+  assert.deepEqual(states('live'), ['off', 'off'])
+  assert.deepEqual(states(lab.now), ['off', 'off'])
+})
+
+test('a guest lacks a payment that its peer lacks', async (t) => {
+  const { lab, source } = await openLab(t)
+  const lacking = source.network!.nodes.filter((n) => source.lacksPayment(n.peer, 'new', lab.now))
+  assert.equal(lacking.map((n) => n.name).join(), 'ben,ada')
+})
