@@ -37,6 +37,10 @@ func NewLive(s *scenario.Scenario, seed uint64) (*Live, error) {
 	for _, e := range p.n.edges {
 		l.recordConnection(e)
 	}
+	p.n.finalityChanged = l.recordFinality
+	for _, h := range p.n.hosts {
+		l.recordFinality(h)
+	}
 	if err := p.warmUp(never); err != nil {
 		return nil, err
 	}

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"cairn/chain"
 	"cairn/daemon/history"
 	"cairn/lab/judge"
 	"cairn/lab/scenario"
@@ -183,6 +184,35 @@ func TestNewsReportsArrivalsAndConnections(t *testing.T) {
 		if !reported || c.On != link.On || (!c.On && c.At != stopped) {
 			t.Errorf("the last change of %+v is %+v, and cat has stopped at %d", link, c, stopped)
 		}
+	}
+}
+
+// A single call of News tells the final block that each node had at every second.
+func TestNewsReportsEveryFinalBlock(t *testing.T) {
+	l := open(t, "nodes ann ben cat\nvalidators ann ben\nblocks every 5s\nuntil 1h\nat 40s kill cat\nat 60s start cat", 1)
+	var seen []FinalityUpdate
+	for second := range int64(120) {
+		l.pass(t, 1000*second)
+		for _, h := range l.p.n.hosts {
+			if h.up {
+				seen = append(seen, FinalityUpdate{int64(l.p.n.now), h.id, *h.finalityStatus()})
+			}
+		}
+	}
+	changes := l.News().Finality
+	for _, want := range seen {
+		var got chain.Hash
+		for _, c := range changes {
+			if c.Node == want.Node && c.At <= want.At {
+				got = c.Status.Final.Block
+			}
+		}
+		if got != want.Status.Final.Block {
+			t.Fatalf("at %d, node %d has the final block %v, want %+v", want.At, want.Node, got, want.Status.Final)
+		}
+	}
+	if seen[len(seen)-1].Status.Final.Height == 0 {
+		t.Error("no block has become final")
 	}
 }
 

@@ -33,6 +33,10 @@ type Update struct {
 
 	Connections []ConnectionUpdate `json:"connections"` // state of every link at the start, and then each change
 
+	// state of each running node at the start and after each event, and whenever its final block, its stall, a conflict
+	// or a conviction has changed; empty if the network has no validators
+	Finality []FinalityUpdate `json:"finality"`
+
 	// highest number in a name such as P1, among the planned payments and those that the user has added, even if refused
 	LastPayment int `json:"last_payment,omitempty"`
 }
@@ -53,14 +57,19 @@ type ConnectionUpdate struct {
 	On   bool     `json:"on"`
 }
 
-// NodeState is the part of a node's state that its tip changes do not tell.
+// FinalityUpdate is the state of finality that a node had at a time.
+type FinalityUpdate struct {
+	At     int64           `json:"at"`
+	Node   int32           `json:"node"`
+	Status finality.Status `json:"status"`
+}
+
+// NodeState is the part of a node's state that events change.
 type NodeState struct {
 	Up        bool   `json:"up"`
 	Paused    bool   `json:"paused,omitempty"`
 	Behaviour string `json:"behaviour,omitempty"` // Byzantine behaviour; "" if the node is honest
 	Skew      int64  `json:"skew_ms,omitempty"`
-
-	Finality *finality.Status `json:"finality,omitempty"` // nil if the node is not running, or the network has no validators
 }
 
 // NodeUpdate is the current state of a node.
@@ -73,6 +82,8 @@ type NodeUpdate struct {
 	Peers   int    `json:"peers"`
 	Reorgs  uint64 `json:"reorgs"`
 	Deepest int    `json:"deepest"` // largest number of blocks that the node disconnected in a single reorganisation
+
+	Finality *finality.Status `json:"finality,omitempty"` // nil if the node is not running, or the network has no validators
 }
 
 // LinkUpdate is the state of a link.
@@ -136,6 +147,7 @@ type updateState struct {
 	sent   []chain.Hash // keys of trips, oldest first, so that the oldest can be deleted
 
 	connections []ConnectionUpdate // changes that News has not returned yet
+	finality    []FinalityUpdate   // likewise
 }
 
 // stop is the time at which a node stopped, which its own history does not record.
@@ -217,6 +229,7 @@ func (l *Live) recordEvent(e *scenario.Event) {
 	done := EventUpdate{At: int64(l.p.n.now), Text: e.Text, Effect: e.Effect(l.p.s.Names()), Links: []LinkUpdate{}}
 	for _, h := range l.p.n.hosts {
 		done.Nodes = append(done.Nodes, newNodeState(h))
+		l.recordFinality(h)
 	}
 	for _, edge := range l.p.n.edges {
 		if link := linkUpdate(edge); len(link.Ways) > 0 {
@@ -230,6 +243,13 @@ func (l *Live) recordEvent(e *scenario.Event) {
 // recordConnection keeps the present state of a link for News.
 func (l *Live) recordConnection(e *link) {
 	l.connections = append(l.connections, ConnectionUpdate{int64(l.p.n.now), e.ends, e.alive()})
+}
+
+// recordFinality keeps the present state of finality on a host for News.
+func (l *Live) recordFinality(h *host) {
+	if h.up && h.gadget != nil {
+		l.finality = append(l.finality, FinalityUpdate{int64(l.p.n.now), h.id, *h.finalityStatus()})
+	}
 }
 
 // recordStops notes the nodes that have stopped since its last call.
@@ -248,9 +268,11 @@ func (l *Live) News() *Update {
 		Now: int64(l.p.n.now), Blocks: []BlockUpdate{}, Moves: [][3]int64{}, Txs: []TxUpdate{},
 		Holds: [][2]string{}, Done: append([]EventUpdate{}, l.done...), LastPayment: l.lastPayment,
 		Arrivals: [][3]int64{}, Connections: append([]ConnectionUpdate{}, l.connections...),
+		Finality: append([]FinalityUpdate{}, l.finality...),
 	}
 	l.done = nil
 	l.connections = nil
+	l.finality = nil
 	if len(l.places) == 0 {
 		l.addBlockToUpdate(t, l.p.n.world.genesis.id, int64(l.p.n.world.genesis.entry.Header.Time)*1000)
 	}
@@ -404,6 +426,7 @@ func (l *Live) newNodeUpdate(h *host) NodeUpdate {
 	if !h.up {
 		return n
 	}
+	n.Finality = h.finalityStatus()
 	reorgs := h.node.ReorgStats()
 	n.Waiting, n.Reorgs, n.Deepest = h.node.Mempool().Len(), reorgs.Count, reorgs.Deepest
 	for _, e := range h.links {
@@ -419,7 +442,6 @@ func newNodeState(h *host) NodeState {
 	if !h.up {
 		return n
 	}
-	n.Finality = h.finalityStatus()
 	if h.player != nil && h.player.Behaviour() != scenario.Honest {
 		n.Behaviour = string(h.player.Behaviour())
 	}

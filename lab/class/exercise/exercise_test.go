@@ -133,6 +133,9 @@ func TestDoubleSpendExerciseCanBeWonAndLost(t *testing.T) {
 			t.Fatalf("attack %d: %v", try, err)
 		case r.Solved:
 			won = true
+			if c := r.Checks[1]; c.Condition != "COFFEE is ruled out" {
+				t.Errorf("the claim %q has the condition %q", c.Text, c.Condition)
+			}
 			s.Acts = append([]sim.TimedEvent{{At: 0, Text: "power " + i.first + " 900"}}, s.Acts...)
 			marks(t, s, false, i.first+" cannot do this")
 		default:

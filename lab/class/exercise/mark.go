@@ -52,7 +52,8 @@ type Check struct {
 	Verdict judge.Verdict `json:"verdict"`
 	Detail  string        `json:"detail"`
 	// whether the check is an `expect` statement of the scenario; if so, Detail is the judge's explanation
-	Claim bool `json:"claim"`
+	Claim     bool   `json:"claim"`
+	Condition string `json:"condition,omitempty"` // Text of a claim without its time, such as "by 30m:"
 
 	Wording *Wording `json:"wording,omitempty"` // nil if the page does not translate the check
 }
@@ -87,7 +88,7 @@ func mark(s *Solution, ended func() error) (*Result, error) {
 	}
 	r := &Result{Solved: true, Hash: a.live.Hash()[:hashDigits]}
 	for _, c := range a.claims {
-		r.Checks = append(r.Checks, Check{Text: c.Text, Verdict: c.Verdict, Detail: c.Detail, Claim: true})
+		r.Checks = append(r.Checks, Check{Text: c.Text, Verdict: c.Verdict, Detail: c.Detail, Claim: true, Condition: c.Condition})
 	}
 	r.Checks = append(r.Checks, i.rules(a)...)
 	for _, c := range r.Checks {

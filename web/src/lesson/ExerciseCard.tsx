@@ -223,7 +223,7 @@ function Result({ mark: { solved, checks, link }, more, saved }: { mark: MarkRes
       <ul class="checks">
         {checks.map((c) => (
           <li key={c.text} class={c.verdict}>
-            <b>{c.verdict === 'pass' ? '✓' : '✕'}</b> {say(c.wording?.text ?? c.text.replace(/^by \w+: /, ''))}
+            <b>{c.verdict === 'pass' ? '✓' : '✕'}</b> {say(c.wording?.text ?? c.condition ?? c.text)}
             {c.detail && !c.claim && <small>: {say(c.wording?.detail ?? c.detail)}</small>}
           </li>
         ))}

@@ -80,7 +80,6 @@ export class SimSource implements Source {
   private connectionChanges: SimConnectionUpdate[] = []
   private connections: ConnectionLogs = new Map() // the same changes, by link
   private finality: FinalityLog[] = [] // by node
-  private finalityPolled = 0 // virtual time up to which `finality` is complete, in ms
   private checks: Check[] = []
   private epoch = 0 // incremented on every restart or rewind, which invalidates cursors
   private onChange = () => {}
@@ -188,8 +187,7 @@ export class SimSource implements Source {
   private truncate(sent: SentCounts, now: number): void {
     for (const b of this.blocks.splice(sent.blocks)) this.byHash.delete(b.hash)
     this.moves.length = sent.moves
-    this.finalityPolled = this.moves.at(-1)?.[0] ?? 0
-    this.finality = this.finality.map((log) => log.filter(({ at }) => at <= this.finalityPolled))
+    this.finality = this.finality.map((log) => log.filter(({ at }) => at < now))
     for (const p of this.paymentList.splice(sent.txs)) {
       this.payments.delete(p.txid)
       for (const { txid } of p.vin)
@@ -240,11 +238,10 @@ export class SimSource implements Source {
     }
   }
 
-  private addFinality(update: SimUpdate): void {
-    for (const { at, nodes } of [...update.done, { at: update.now, nodes: update.nodes }]) {
-      nodes.forEach((n, i) => n.finality && logFinality((this.finality[i] ??= []), at, n.finality, this.finalityPolled))
-      this.finalityPolled = at
-    }
+  /** Logs the changes, and then the present state, whose votes may be newer. */
+  private addFinality({ finality, nodes, now }: SimUpdate): void {
+    for (const { at, node, status } of finality) logFinality((this.finality[node] ??= []), at, status)
+    nodes.forEach((n, i) => n.finality && logFinality((this.finality[i] ??= []), now, n.finality))
   }
 
   private addPayments({ txs, holds, arrivals, nodes }: SimUpdate): void {
@@ -545,9 +542,7 @@ export class SimSource implements Source {
       txs: this.paymentList.slice(whole ? 0 : txs).map(({ txid, seen }) => ({ txid, seen })),
       labels: this.network!.labels,
       finality: this.finality.flatMap((log, node) =>
-        log
-          .filter(({ at }) => whole || at >= since)
-          .map(({ at, status, after }): FinalityChange => [at, node, status, after]),
+        log.filter(({ at }) => whole || at >= since).map(({ at, status }): FinalityChange => [at, node, status]),
       ),
     }
   }

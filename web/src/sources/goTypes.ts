@@ -12,6 +12,7 @@ export interface ExerciseCheck {
   verdict: string
   detail: string
   claim: boolean
+  condition?: string
   wording?: ExerciseWording
 }
 
@@ -1112,6 +1113,12 @@ export interface SimEventUpdate {
   links: SimLinkUpdate[]
 }
 
+export interface SimFinalityUpdate {
+  at: number
+  node: number
+  status: FinalityStatus
+}
+
 export interface SimLinkUpdate {
   ends: [number, number]
   on: boolean
@@ -1123,7 +1130,6 @@ export interface SimNodeState {
   paused?: boolean
   behaviour?: string
   skew_ms?: number
-  finality?: FinalityStatus
 }
 
 export interface SimNodeUpdate {
@@ -1131,7 +1137,6 @@ export interface SimNodeUpdate {
   paused?: boolean
   behaviour?: string
   skew_ms?: number
-  finality?: FinalityStatus
   power: number
   tip: number
   height: number
@@ -1139,6 +1144,7 @@ export interface SimNodeUpdate {
   peers: number
   reorgs: number
   deepest: number
+  finality?: FinalityStatus
 }
 
 export interface SimRaceScore {
@@ -1180,6 +1186,7 @@ export interface SimUpdate {
   done: SimEventUpdate[]
   arrivals: [number, number, number][]
   connections: SimConnectionUpdate[]
+  finality: SimFinalityUpdate[]
   last_payment?: number
 }
 

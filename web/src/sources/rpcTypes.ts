@@ -33,8 +33,8 @@ export interface TimelineUpdate extends Go.RpcTimeline {
   finality?: FinalityChange[] // added by the sources that know several nodes
 }
 
-/** A node's new state of finality. `after` is as in Change; only a source that polls on its own states it. */
-export type FinalityChange = [at: number, node: number, status: Finality, after?: number]
+/** A node's new state of finality. */
+export type FinalityChange = [at: number, node: number, status: Finality]
 
 /** A block that validators have voted for. */
 export type Ballot = Pick<Go.FinalityBallot, 'height' | 'hash' | 'voters'>

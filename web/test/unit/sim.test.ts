@@ -4,6 +4,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { gzipSync } from 'node:zlib'
+import { Timeline } from '../../src/model/timeline'
 import { Driver, type Command, type WorkerMessage } from '../../src/sim/driver'
 import { compile } from '../../src/sim/engine'
 import { decodeRun, encodeRun } from '../../src/sim/runLink'
@@ -129,4 +130,27 @@ test('a shared run knows the names of its refused payments, and the parts of its
   assert.equal(shared.network!.last_payment, 2)
   const [{ when, text }] = sim.network!.scenario!.claims
   assert.deepEqual([when, text], ['within 2m of the heal', 'all agree'])
+})
+
+test('a simulation has the finality of every moment, whether watched, shared or rewound', { skip }, async () => {
+  const run = { scenario: `${scenario}validators ann ben cat dan\nat 40s kill eve\nat 60s start eve\n`, seed: 7 }
+  const finalHeights = async (sim: SimSource) => {
+    const timeline = new Timeline(sim)
+    await timeline.update()
+    const times = Array.from({ length: 100 }, (_, second) => sim.info!.zero + 1000 * second)
+    return timeline.peers.map((p) =>
+      times.map((at) =>
+        timeline.isFinalityUnrecorded(p, at) ? 'unrecorded' : timeline.finalityAt(p, at)!.final.height,
+      ),
+    )
+  }
+  const { sim, pass } = await start()
+  await sim.begin(run)
+  await pass(120_000)
+  const watched = await finalHeights(sim)
+  for (const heights of watched) assert.ok(new Set(heights).size > 3 && !heights.includes('unrecorded'), heights.join())
+  await sim.time.rewind(sim.info!.zero + 100_000)
+  assert.deepEqual(await finalHeights(sim), watched)
+  await sim.begin({ ...run, until: 100_000 })
+  assert.deepEqual(await finalHeights(sim), watched)
 })
