@@ -5,7 +5,7 @@ import type { Page } from 'playwright-core'
 import { encodeRun } from '../../src/sim/runLink'
 import { assertNoErrors, laptop, screenshot } from '../helpers/browser'
 import { until } from '../helpers/realNode'
-import { visit } from '../helpers/routes'
+import { compare, visit } from '../helpers/routes'
 import { search } from '../helpers/search'
 import { startSite } from '../helpers/site'
 
@@ -32,9 +32,11 @@ async function visitMoment(page: Page, route: string, at: number): Promise<void>
 test('a payment stays unheard of beyond a long cut, where the search still finds the blocks', async (t) => {
   const page = await openRun(t, 'at 10s cut kim lou | max ned\nat 20s kim pays lou 5 as P1\n', 400)
   const cells = page.locator('.pay .meter, .pay .bars > :not(.node-names)')
-  await until(async () => ((await cells.allTextContents()).slice(2).every((c) => c.trim()) ? '' : 'still loading'))
+  await until(async () => {
+    const beyond = (await cells.allTextContents()).slice(2).join()
+    return /^(–|not heard of),(–|not heard of)$/.test(beyond) ? '' : `max and ned show "${beyond}"`
+  })
   await screenshot(page, 'long-cut')
-  assert.match((await cells.allTextContents()).slice(2).join(), /^(–|not heard of),(–|not heard of)$/)
   const { hash, height } = await page.evaluate(() => window.sim['blocks'].toSorted((a, b) => b.height - a.height)[0])
   await visit(page, 'nodes?from=max')
   assert.equal(await search(page, String(height)), `#/block/${hash}`)
@@ -46,11 +48,14 @@ test('the past has the connections of its time', async (t) => {
   const page = await openRun(t, 'at 30s turn ned spamming\n', 60)
   const zero = await page.evaluate(() => window.sim.info!.zero)
   const links = async () => await page.locator('.link[data-at$=ned]').evaluateAll((all) => all.map((e) => e.ariaLabel))
-  const all = (state: string) => ['kim', 'lou', 'max'].map((name) => `${name} – ned: ${state}`)
+  const waitForAll = (state: string) => {
+    const expected = ['kim', 'lou', 'max'].map((name) => `${name} – ned: ${state}`)
+    return until(async () => compare('links', await links(), expected).join())
+  }
   await visitMoment(page, '', zero + 55_000)
-  assert.deepEqual(await links(), all('not connected'))
+  await waitForAll('not connected')
   await visitMoment(page, '', zero + 25_000)
-  assert.deepEqual(await links(), all('connected'))
+  await waitForAll('connected')
   assertNoErrors(page)
 })
 
@@ -72,6 +77,7 @@ test('the risk of a payment is never unknown while its block travels', async (t)
 
 test('the labels of crossing links do not cover each other', async (t) => {
   const page = await openRun(t, 'at 1s slow kim > max by 1s\nat 1s slow lou > ned by 3s\n', 5)
+  await page.locator('.link text').nth(1).waitFor()
   const labels = await page.locator('.link text').all()
   const [a, b] = await Promise.all(labels.map(async (label) => (await label.boundingBox())!))
   await screenshot(page, 'crossing-labels')
