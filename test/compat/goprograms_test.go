@@ -42,7 +42,7 @@ func TestGoProgramsOfEarlierManualsStillWork(t *testing.T) {
 type module string
 
 // unpackModule extracts a release's programs, and makes them import this tree. Unlike a replace directive, a workspace
-// reuses the tree's compiled packages, and needs no download.
+// reuses the tree's compiled packages. It may download go.mod files of modules that the tree itself does not build.
 func unpackModule(t *testing.T, r release) module {
 	m := module(r.extract(t, goProgramsArchive))
 	m.run(t, "work", "init", ".", must(filepath.Abs("../..")))
@@ -54,7 +54,7 @@ func (m module) run(t *testing.T, args ...string) string {
 	t.Helper()
 	c := exec.Command("go", args...)
 	c.Dir = string(m)
-	c.Env = append(c.Environ(), "GOWORK="+filepath.Join(c.Dir, "go.work"), "GOPROXY=off")
+	c.Env = append(c.Environ(), "GOWORK="+filepath.Join(c.Dir, "go.work"))
 	return testproc.Output(t, c)
 }
 
