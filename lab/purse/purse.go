@@ -63,7 +63,7 @@ type Purses struct {
 	coins  [][]chain.Coin  // genesis coins of each node, in the order in which they are spent
 	change [][]chain.Coin  // change from each node's payments; spent last, because it becomes invalid if the payment is double-spent
 	unused [][]chain.Coin  // coins that Pay has skipped for a double spend; spent only if no other coin is enough
-	unsure [][]chain.Coin  // change of double spends, and coins of refused probes; spent only if Update or PayWith finds them
+	rivals [][]chain.Coin  // change from each node's double spends; spent only after Prefer has found that it exists
 	probes [][]chain.Coin  // coins of each node for probes only; nil unless Reserve was called
 	made   map[string]*chain.Tx
 }
@@ -85,7 +85,7 @@ func empty(nodes int) *Purses {
 	return &Purses{
 		owners: make([]Owner, nodes), own: make([]chain.Address, nodes), made: map[string]*chain.Tx{},
 		coins: make([][]chain.Coin, nodes), change: make([][]chain.Coin, nodes), unused: make([][]chain.Coin, nodes),
-		unsure: make([][]chain.Coin, nodes),
+		rivals: make([][]chain.Coin, nodes),
 	}
 }
 
@@ -111,17 +111,16 @@ func (ps *Purses) Reserve() {
 }
 
 // Update adapts a node's purse to a real node, given all unspent coins of the purse's address there. It removes spent
-// genesis coins, and adds the change of double spends that have won. Change that the node lacks goes last: its payment
-// has lost, or is on the other side of a cut. If the purse is empty, Update fills it with the change of earlier runs.
+// genesis coins, and calls Prefer. If the purse is empty, Update fills it with the change of earlier runs.
 //
 // The simulator does not call Update, because recorded runs depend on which coins their payments spend. It
-// calls PayWith after a refusal.
+// calls Prefer after a refusal.
 func (ps *Purses) Update(node int, unspent []chain.Coin) {
-	ps.coins[node], _ = partition(ps.coins[node], unspent)
-	change, lacking := partition(ps.change[node], unspent)
-	won, undecided := partition(ps.unsure[node], unspent)
-	ps.change[node] = slices.Concat(change, won, lacking)
-	ps.unsure[node] = undecided
+	exists := func(at chain.OutPoint) bool {
+		return slices.ContainsFunc(unspent, func(c chain.Coin) bool { return c.OutPoint == at })
+	}
+	ps.coins[node], _ = partition(ps.coins[node], exists)
+	ps.Prefer(node, exists)
 	if len(ps.coins[node])+len(ps.change[node]) > 0 {
 		return
 	}
@@ -133,10 +132,23 @@ func (ps *Purses) Update(node int, unspent []chain.Coin) {
 	}
 }
 
-// partition separates the coins that are among the unspent ones from the others, and keeps their order.
-func partition(coins, unspent []chain.Coin) (found, others []chain.Coin) {
+// Prefer reorders a node's purse, so that the coins that exist are spent first. These include the change of double
+// spends that have won. Missing coins go last: their payments have lost, or are on the other side of a cut.
+func (ps *Purses) Prefer(node int, exists func(chain.OutPoint) bool) {
+	coins, missingCoins := partition(ps.coins[node], exists)
+	change, missingChange := partition(ps.change[node], exists)
+	won, undecided := partition(ps.rivals[node], exists)
+	skipped, missingSkipped := partition(ps.unused[node], exists)
+	ps.coins[node] = coins
+	ps.change[node] = slices.Concat(change, won, skipped, missingCoins, missingChange)
+	ps.rivals[node] = undecided
+	ps.unused[node] = missingSkipped
+}
+
+// partition separates the coins that exist from the others, and keeps their order.
+func partition(coins []chain.Coin, exists func(chain.OutPoint) bool) (found, others []chain.Coin) {
 	for _, c := range coins {
-		if slices.ContainsFunc(unspent, func(u chain.Coin) bool { return u.OutPoint == c.OutPoint }) {
+		if exists(c.OutPoint) {
 			found = append(found, c)
 		} else {
 			others = append(others, c)
@@ -154,22 +166,6 @@ func (ps *Purses) Pay(p *scenario.Payment) (*chain.Tx, error) {
 	if err != nil {
 		return nil, err
 	}
-	return ps.spend(p, coin)
-}
-
-// PayWith is like Pay for a payment that spends no other payment's coin, but takes the first coin for which exists
-// returns true. That may be the change of a double spend. If it returns an error, the purse is unchanged.
-func (ps *Purses) PayWith(p *scenario.Payment, exists func(chain.OutPoint) bool) (*chain.Tx, error) {
-	fits := func(c chain.Coin) bool { return c.Value > cost(p) && exists(c.OutPoint) }
-	coin, found := takeFirst(fits, &ps.coins[p.From], &ps.change[p.From], &ps.unsure[p.From], &ps.unused[p.From])
-	if !found {
-		return nil, noCoinError(cost(p))
-	}
-	return ps.spend(p, coin)
-}
-
-// spend creates the transaction for a payment from the given coin, and adds its change to the purse.
-func (ps *Purses) spend(p *scenario.Payment, coin chain.Coin) (*chain.Tx, error) {
 	tx, err := ps.newSignedTx(p.From, coin, chain.Output{Value: p.Amount, To: ps.owners[p.To].Pays}, cmp.Or(p.Fee, Fee), p.Name)
 	if err != nil {
 		return nil, err
@@ -181,7 +177,7 @@ func (ps *Purses) spend(p *scenario.Payment, coin chain.Coin) (*chain.Tx, error)
 	if p.CoinOf == "" {
 		ps.change[p.From] = append(ps.change[p.From], change)
 	} else {
-		ps.unsure[p.From] = append(ps.unsure[p.From], change)
+		ps.rivals[p.From] = append(ps.rivals[p.From], change)
 	}
 	return tx, nil
 }
@@ -210,10 +206,7 @@ func cost(p *scenario.Payment) chain.Amount {
 
 // Probe creates a probe: a payment of one grain from a node to itself.
 func (ps *Purses) Probe(node int) (*chain.Tx, error) {
-	coins := &ps.coins[node]
-	if ps.probes != nil && len(ps.probes[node]) > 0 {
-		coins = &ps.probes[node]
-	}
+	coins := ps.coinsForProbes(node)
 	coin, err := ps.takeCoinAbovePrice(coins, node, 1+Fee)
 	if err != nil {
 		return nil, err
@@ -225,6 +218,14 @@ func (ps *Purses) Probe(node int) (*chain.Tx, error) {
 	return tx, err
 }
 
+// coinsForProbes returns the list from which a node's probes take their coin, and to which they add their change.
+func (ps *Purses) coinsForProbes(node int) *[]chain.Coin {
+	if ps.probes != nil && len(ps.probes[node]) > 0 {
+		return &ps.probes[node]
+	}
+	return &ps.coins[node]
+}
+
 // Refused returns the coin of a rejected payment to its purse, and removes the payment's change. After Reserve, it
 // also forgets the payment's name.
 func (ps *Purses) Refused(p *scenario.Payment, tx *chain.Tx) {
@@ -234,17 +235,18 @@ func (ps *Purses) Refused(p *scenario.Payment, tx *chain.Tx) {
 	if p.CoinOf != "" {
 		return
 	}
-	id := tx.ID()
-	change := slices.DeleteFunc(ps.change[p.From], func(c chain.Coin) bool { return c.OutPoint.Tx == id })
-	// Spend the returned coin last, because it may no longer exist. In that case, the node rejected this payment
-	// because an earlier one, which created the coin, was double-spent.
-	ps.change[p.From] = append(change, coinOf(tx))
+	undo(&ps.change[p.From], tx)
 }
 
-// ProbeRefused keeps the coin of a rejected probe for PayWith, because it may be the node's only one. Later probes do
-// not get it, because the marks of exercises depend on which probes are accepted.
-func (ps *Purses) ProbeRefused(node int, tx *chain.Tx) {
-	ps.unsure[node] = append(ps.unsure[node], coinOf(tx))
+// ProbeRefused is like Refused, for a probe.
+func (ps *Purses) ProbeRefused(node int, tx *chain.Tx) { undo(ps.coinsForProbes(node), tx) }
+
+// undo removes the change of a rejected transaction from a list, and appends the transaction's coin. That coin is spent
+// last, because it may no longer exist: the payment that created it may have lost a double spend.
+func undo(coins *[]chain.Coin, tx *chain.Tx) {
+	id := tx.ID()
+	others := slices.DeleteFunc(*coins, func(c chain.Coin) bool { return c.OutPoint.Tx == id })
+	*coins = append(others, coinOf(tx))
 }
 
 // coinOf returns the coin that a payment or probe spends.
@@ -268,27 +270,14 @@ func (ps *Purses) Lend(node int) []chain.Coin {
 // takeCoinAbovePrice removes and returns the first coin that is worth more than price. It searches the given coins of a
 // node, and then the node's change and skipped coins.
 func (ps *Purses) takeCoinAbovePrice(first *[]chain.Coin, node int, price chain.Amount) (chain.Coin, error) {
-	coin, found := takeFirst(func(c chain.Coin) bool { return c.Value > price }, first, &ps.change[node], &ps.unused[node])
-	if !found {
-		return coin, noCoinError(price)
-	}
-	return coin, nil
-}
-
-// takeFirst removes the first coin that fits from its list, and returns it.
-func takeFirst(fits func(chain.Coin) bool, lists ...*[]chain.Coin) (coin chain.Coin, found bool) {
-	for _, list := range lists {
-		if i := slices.IndexFunc(*list, fits); i >= 0 {
-			coin = (*list)[i]
-			*list = slices.Delete(*list, i, i+1)
-			return coin, true
+	for _, from := range []*[]chain.Coin{first, &ps.change[node], &ps.unused[node]} {
+		if i := slices.IndexFunc(*from, func(c chain.Coin) bool { return c.Value > price }); i >= 0 {
+			coin := (*from)[i]
+			*from = slices.Delete(*from, i, i+1)
+			return coin, nil
 		}
 	}
-	return coin, false
-}
-
-func noCoinError(price chain.Amount) error {
-	return fmt.Errorf("the payer has no coin that is worth more than %v CRN, the amount plus the fee", price)
+	return chain.Coin{}, fmt.Errorf("the payer has no coin that is worth more than %v CRN, the amount plus the fee", price)
 }
 
 // newSignedTx creates and signs a transaction that spends the given coin of a node. Its first output is the payment,

@@ -6,8 +6,10 @@ import (
 	"math/rand/v2"
 	"strings"
 	"testing"
+	"time"
 
 	"cairn/chain"
+	"cairn/daemon/history"
 	"cairn/lab/judge"
 )
 
@@ -51,6 +53,31 @@ every 1s from 41s until 190s ann pays ben 1`)
 	}
 }
 
+// During the first cut, ann makes more probes than can wait in a row. Without hash power, she refuses the later ones.
+// With it, the heal undoes them, and she has to keep those that do not fit into her mempool.
+func TestLongCutCostsNoCoins(t *testing.T) {
+	for _, power := range []string{"0", "1"} {
+		r := playReport(t, `nodes ann ben cat
+power `+power+` 3 3
+until 14m
+at 1s cut ann | ben cat
+at 11m heal
+at 12m ann pays ben 5
+at 13m cut ann | ben cat
+at 810s heal`)
+		first, second := r.CAP.Cuts[0].Sides[0], r.CAP.Cuts[1].Sides[0]
+		if first.Refused+first.EverUndone == 0 || first.Undone > 0 {
+			t.Errorf("power %s, first cut: %+v", power, first)
+		}
+		if second.Served != 30 || second.Refused > 0 {
+			t.Errorf("power %s, second cut: %+v", power, second)
+		}
+		if r.Payments != (judge.Payments{Planned: 1, Confirmed: 1}) {
+			t.Errorf("power %s, payments: %v", power, r.Payments)
+		}
+	}
+}
+
 // A link must keep its coins. Here, cat has not heard of FIRST when it gets the second payment, which is no reason to
 // spend the change of FIRST later.
 func TestAcceptedPaymentsKeepTheOrderOfCoins(t *testing.T) {
@@ -77,7 +104,7 @@ var (
 )
 
 // A user of the page cuts, heals, stops nodes and spends coins twice. Whichever rival wins, its change belongs to the
-// payer, so a payment through the payer's own node always has a coin.
+// payer, so a payment through the payer's own node always has a coin. So has a probe, even after a long cut.
 func TestHonestPaymentsNeverMissTheirCoin(t *testing.T) {
 	seeds := *purseSeeds
 	if testing.Short() {
@@ -92,6 +119,13 @@ func TestHonestPaymentsNeverMissTheirCoin(t *testing.T) {
 			for range 60 {
 				u.act()
 				u.live.pass(t, u.live.Now()+int64(r.IntN(3)*r.IntN(10_000)))
+			}
+			u.cutAllFor(time.Duration(r.IntN(7)) * time.Minute)
+			u.live.pass(t, u.live.Now()+5*time.Minute.Milliseconds())
+			for _, line := range u.cutAllFor(10 * time.Second) {
+				if line.Probe && line.Why != "" {
+					t.Fatalf("%s refuses a probe: %s, after\n%s", line.Via, line.Why, u.script)
+				}
 			}
 		})
 	}
@@ -130,6 +164,15 @@ func (u *purseUser) act() {
 			_ = u.do("%s pays %s 1 with the coin of P%d via %s", payer, name(3), u.paid, name(order[0]))
 		}
 	}
+}
+
+// cutAllFor separates all nodes for the given time, and returns what the lab has recorded meanwhile.
+func (u *purseUser) cutAllFor(d time.Duration) []history.Entry {
+	before := len(u.live.p.rec.labLines)
+	_ = u.do("cut node1 | node2 | node3 | node4")
+	u.live.pass(u.t, u.live.Now()+d.Milliseconds())
+	_ = u.do("heal")
+	return u.live.p.rec.labLines[before:]
 }
 
 // do applies an event, and returns the error of a refused payment.
