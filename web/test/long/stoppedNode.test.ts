@@ -32,6 +32,7 @@ test('a block is not requested again while a node is stopped, but once it is bac
 })
 
 test('the time before a wipe is not recorded for that node', async () => {
+  const withoutPayments = Date.now()
   await lab.pay(lab.nodes[0], lab.nodes[1])
   await lab.agree()
   const before = Date.now()
@@ -42,7 +43,7 @@ test('the time before a wipe is not recorded for that node', async () => {
     .getByText(/All 3 nodes agree/)
     .first()
     .waitFor()
-  await lookAtForgotten(page, before, /^That time is not recorded for node2\.$/)
+  for (const at of [withoutPayments, before]) await lookAtForgotten(page, at, /^That time is not recorded for node2\.$/)
   assertNoErrors(page)
 })
 
