@@ -63,6 +63,11 @@ func TestShardedSweepMatchesSingleMachineSweep(t *testing.T) {
 	cmdtest.Run(t, "sim", "merge", merged).Expect(t, cmdutil.ExitUnknown, "7 of 10 runs finished", "missing parts: 2/3 (3 runs)")
 	t.Setenv("SLURM_ARRAY_TASK_ID", "2")
 	cmdtest.Run(t, append(args, merged, "--part", "i/3")...).Expect(t, cmdutil.ExitOK)
+	incomplete := testfile.Text(t, merged)
+	interruptedRun(t)("sim", "merge", merged).Expect(t, cmdutil.ExitUnknown)
+	if testfile.Text(t, merged) != incomplete {
+		t.Error("the table was replaced after Ctrl-C")
+	}
 	cmdtest.Run(t, "sim", "merge", merged).Expect(t, cmdutil.ExitOK, "10 of 10 runs finished")
 	if testfile.Text(t, merged) != testfile.Text(t, whole) {
 		t.Error("the merged file differs from that of a single machine")

@@ -50,6 +50,19 @@ func TestInterruptSparesTheRemainingNodes(t *testing.T) {
 	}
 }
 
+func TestInterruptSparesTheNetworkAfterItsLastNode(t *testing.T) {
+	run := cmdtest.InEmptyHome(t)
+	newNetwork(t, "club")
+	club, err := localnode.Network("club")
+	if err != nil {
+		t.Fatal(err)
+	}
+	stoppedNode(t, ".cairn/nodes/ann", club, localnode.Start{})
+	hasNoNodes := func() bool { return len(nodesWithHome(club)) == 0 }
+	runInterrupted(t, "network rm club --yes", hasNoNodes).Expect(t, cmdutil.ExitUnknown, "was not deleted")
+	run("network", "rm", "club", "--yes").Expect(t, cmdutil.ExitOK, "deleted the network club")
+}
+
 func TestInterruptIsNoFailureOfTheRemainingNodes(t *testing.T) {
 	cmdtest.InEmptyHome(t)
 	stoppedNode(t, ".cairn/nodes/ann", chain.Dev(), localnode.Start{})
