@@ -4,7 +4,6 @@ import (
 	"flag"
 	"fmt"
 	"math/rand/v2"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -144,8 +143,7 @@ type purseUser struct {
 func (u *purseUser) act() {
 	order := u.r.Perm(4)
 	name := func(i int) string { return u.live.p.s.Nodes[i].Name }
-	from := u.r.IntN(2) // two payers use up their coins sooner than four
-	payer := name(from)
+	payer := name(u.r.IntN(2)) // two payers use up their coins sooner than four
 	switch u.r.IntN(10) {
 	case 0, 1:
 		_ = u.do("cut %s | %s %s %s", name(order[0]), name(order[1]), name(order[2]), name(order[3]))
@@ -157,27 +155,32 @@ func (u *purseUser) act() {
 		_ = u.do("stop %s", name(order[0]))
 		_ = u.do("start %s", name(order[0]))
 	default:
-		u.paid++
-		err := u.do("%s pays %s %d as P%d", payer, name(2), 1+u.r.IntN(5), u.paid)
-		if chain.KindOf(err) == chain.MissingCoin && !u.hasOnlyCoinQueued(from) {
-			u.t.Fatalf("%v, after\n%s", err, u.script)
-		}
+		u.payHonestly(payer, name(2), 1+u.r.IntN(5))
 		if u.r.IntN(2) == 0 { // the node refuses it if it knows the first payment, or not its coin
 			_ = u.do("%s pays %s 1 with the coin of P%d via %s", payer, name(3), u.paid, name(order[0]))
 		}
 	}
 }
 
-// hasOnlyCoinQueued reports whether a node's only coin is behind a full row of unconfirmed payments, as after a heal
-// that has undone many probes. No further payment can enter the mempool before the next block.
-func (u *purseUser) hasOnlyCoinQueued(node int) bool {
-	h := u.live.p.n.hosts[node]
-	pool := h.node.Mempool()
-	return u.live.p.s.Purses == 1 && slices.ContainsFunc(h.node.OwnTxs(), func(tx chain.CheckedTx) bool {
-		coin := tx.Tx().Inputs[0].Prev
-		parent, found := pool.Get(coin.Tx)
-		return found && parent.Ancestors.Count == pool.Config().MaxAncestors && h.hasUnspentCoin(coin)
-	})
+// payHonestly makes a payment that must not miss its coin. A purse's only coin is shared with the probes, and can be
+// unavailable until those that a reorg has undone are confirmed again. The payment must then succeed after a heal.
+func (u *purseUser) payHonestly(from, to string, amount int) {
+	pay := func() error {
+		u.paid++ // a refused payment keeps its name
+		return u.do("%s pays %s %d as P%d", from, to, amount, u.paid)
+	}
+	err := pay()
+	if chain.KindOf(err) != chain.MissingCoin {
+		return
+	}
+	if u.live.p.s.Purses == 1 {
+		_ = u.do("heal")
+		u.live.pass(u.t, u.live.Now()+2*time.Minute.Milliseconds())
+		err = pay()
+	}
+	if err != nil {
+		u.t.Fatalf("%v, after\n%s", err, u.script)
+	}
 }
 
 // cutAllFor separates all nodes for the given time, and returns what the lab has recorded meanwhile.
