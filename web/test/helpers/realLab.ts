@@ -68,6 +68,12 @@ export class RealLab {
     await this.takeOver(nodes)
   }
 
+  /** Wipes a node. That restarts it with its miner, which must be stopped again. */
+  async wipe(node: NodeClient): Promise<void> {
+    await this.apply('wipe', node.name)
+    await this.takeOver([node])
+  }
+
   async apply(...event: string[]): Promise<void> {
     this.story.push(event.join(' '))
     await this.run(...event)

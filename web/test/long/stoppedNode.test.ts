@@ -36,7 +36,7 @@ test('the time before a wipe is not recorded for that node', async () => {
   await lab.pay(lab.nodes[0], lab.nodes[1])
   await lab.agree()
   const before = Date.now()
-  await lab.apply('wipe', 'node2')
+  await lab.wipe(lab.nodes[1])
   await visit(page, '')
   await page.reload()
   await page
