@@ -23,9 +23,7 @@ type exception struct {
 const inMemory = "memory"
 
 // exceptions lists all allowed differences. Those from a release are deleted when the next one is recorded.
-var exceptions = []exception{
-	{"0.25.0", `^wallet address: .*address`, "no longer shows a customer's address"},
-}
+var exceptions = []exception{}
 
 // recordedExceptions lists the differences from the recorded answers about a home directory. They stay, as those do.
 var recordedExceptions = []exception{

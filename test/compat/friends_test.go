@@ -51,16 +51,23 @@ func friendsIn(t *testing.T, program, root string) (hub, ann user) {
 func createFriends(t *testing.T, program, root, port string) {
 	hub, ann := friendsIn(t, program, root)
 	for _, u := range []user{hub, ann} {
-		if err := os.Mkdir(u.home, 0o700); err != nil {
-			t.Fatal(err)
-		}
 		defer u.ask("node stop --all")
+	}
+	joinClub(hub, ann, port)
+	ann.ask("mine generate 2 --network club")
+	hub.ask("rpc waitforblockheight 2 --network club")
+}
+
+// joinClub creates both home directories and the network club, and starts a node for each user.
+func joinClub(hub, ann user, port string) {
+	for _, u := range []user{hub, ann} {
+		if err := os.Mkdir(u.home, 0o700); err != nil {
+			u.Fatal(err)
+		}
 	}
 	hub.ask("network new club --difficulty 2")
 	hub.ask("node start --network club --name hub --invite --listen 127.0.0.1:" + port + withFreePorts)
 	ann.ask("node start --join localhost:" + port + " --name ann --listen 127.0.0.1:0" + withFreePorts)
-	ann.ask("mine generate 2 --network club")
-	hub.ask("rpc waitforblockheight 2 --network club")
 }
 
 // checkFriends checks that ann finds hub again without flags, and that hub names her as the miner of an old block.
@@ -82,9 +89,10 @@ func checkFriends(t *testing.T, r release, program string) {
 	})
 }
 
-// replacePort replaces a pattern in the flags that the nodes remember.
+// replacePort replaces a pattern in the flags that the nodes remember, and in the note on the inviter.
 func replacePort(t *testing.T, root, pattern, port string) {
-	for _, file := range must(filepath.Glob(filepath.Join(root, "*", ".cairn", "club", "start.json"))) {
+	find := func(name string) []string { return must(filepath.Glob(filepath.Join(root, "*", ".cairn", name))) }
+	for _, file := range append(find("club/start.json"), find("networks/club.inviter")...) {
 		save(t, file, regexp.MustCompile(pattern).ReplaceAllLiteralString(testfile.Text(t, file), port))
 	}
 }

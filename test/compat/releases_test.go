@@ -45,6 +45,7 @@ var releases = []release{
 	{"0.23.0", "624b412c"},
 	{"0.24.0", "1d2e3896"},
 	{"0.25.0", "8d99dfdc"},
+	{"0.26.0", "1314ae4e"},
 }
 
 const (
@@ -59,6 +60,7 @@ const (
 	firstWithRivals     = "0.15.0" // first release whose wallet cache lists rivals; see rivals_test.go
 	firstWithSmallnode  = "0.23.0" // see smallnode_test.go
 	firstWithGoPrograms = "0.24.0" // see goprograms_test.go
+	firstWithHomework   = "0.26.0" // first release with NAME.inviter and chain/apart; see homework_test.go
 )
 
 var newest = releases[len(releases)-1]
