@@ -95,7 +95,7 @@ func TestPaymentIsReplacedByConflictRestoredInReorg(t *testing.T) {
 	r.submit(payment)
 	b, _ := r.add("B", rival)
 	r.invalidate(b)
-	r.wants(payment, txstate.Replaced, "the unconfirmed payment "+rival.ID().String())
+	r.wants(payment, txstate.Replaced, "the waiting payment "+rival.ID().String())
 	r.wants(rival, txstate.Returned, "")
 }
 
@@ -110,5 +110,5 @@ func TestFeeBumpChangesStateOfPaymentAndItsChild(t *testing.T) {
 	r.wants(payment, txstate.Replaced, "this payment may still be confirmed")
 	r.add("B", bumped)
 	r.wants(payment, txstate.Replaced, "may differ only in its fee")
-	r.wants(child, txstate.Undone, "the confirmed payment "+bumped.ID().String())
+	r.wants(child, txstate.Undone, bumped.ID().String()+", which is in a block")
 }

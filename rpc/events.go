@@ -73,7 +73,7 @@ type BlockName struct {
 // TxFate describes what happened to a transaction whose block was disconnected.
 type TxFate struct {
 	ID    chain.Hash  `json:"txid"`            // id of the transaction
-	Fate  string      `json:"fate"`            // returned (to the mempool), confirmed, replaced, conflicted, evicted, expired or dropped
+	Fate  string      `json:"fate"`            // returned (to the mempool), `confirmed` (in a block), replaced, conflicted, evicted, expired or dropped
 	By    *chain.Hash `json:"by,omitempty"`    // the transaction that replaced this one or conflicts with it
 	Block *chain.Hash `json:"block,omitempty"` // the block that contains this transaction or the conflicting one
 	Why   string      `json:"why,omitempty"`   // further explanation, for people
@@ -84,7 +84,7 @@ type TxEvent struct {
 	ID   chain.Hash `json:"txid"`
 	Size int        `json:"size"` // size in bytes
 	Fee  Amount     `json:"fee"`  // fee in CRN
-	// added or returned if the transaction entered the mempool; confirmed, replaced, conflicted, evicted, expired or
+	// added or returned if the transaction entered the mempool; `confirmed` (in a block), replaced, conflicted, evicted, expired or
 	// dropped if it left
 	Reason string      `json:"reason"`
 	By     *chain.Hash `json:"by,omitempty"`

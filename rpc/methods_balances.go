@@ -6,8 +6,8 @@ import (
 	"cairn/chain"
 )
 
-// Balance is the value of a wallet's coins. It ignores the coins that an unconfirmed payment spends. The change from
-// that payment is a separate coin, which counts as unconfirmed.
+// Balance is the value of a wallet's coins. It ignores the coins that a waiting payment spends. The change from
+// that payment is a separate coin, which counts as waiting.
 type Balance struct {
 	Confirmed   Amount `json:"confirmed"`   // value of the coins that can be spent now
 	Immature    Amount `json:"immature"`    // value of the rewards that need more confirmations before they can be spent

@@ -26,7 +26,7 @@ func coinMethods() []method {
 		define("getaddresshistory", "Returns the transactions that pay or spend from an address, newest first: "+
 			"those in the mempool, then those on the best chain.", getAddressHistory,
 			param{name: "address", kind: address, doc: "address of this network"},
-			param{name: "count", kind: number, optional: true, doc: "maximum number of confirmed transactions; default 100, at most 1000"},
+			param{name: "count", kind: number, optional: true, doc: "maximum number of transactions in blocks; default 100, at most 1000"},
 			param{name: "height", kind: number, optional: true, doc: "for the next page: height of the last transaction on the previous one"},
 			param{name: "position", kind: number, optional: true, doc: "for the next page: position of that transaction; default 0"},
 			param{name: "include_rewards", kind: boolean, optional: true, doc: "whether to list and count coinbases; default true"}),

@@ -77,7 +77,7 @@ func readWatched(p *chain.Params, name string, raw json.RawMessage) ([]chain.Add
 func getDeposits(c *call, v *view) (*Deposits, error) {
 	depth, limit := argOr(c, 2, int64(verdict.UsualDepth)), argOr(c, 3, int64(maxDeposits))
 	if depth < 1 {
-		return nil, Errorf(InvalidParameter, "confirmations must be at least 1: getaddresshistory lists unconfirmed payments")
+		return nil, Errorf(InvalidParameter, "confirmations must be at least 1: getaddresshistory lists waiting payments")
 	}
 	if limit < 1 || limit > maxDeposits {
 		return nil, Errorf(InvalidParameter, "limit must be between 1 and %d", maxDeposits)

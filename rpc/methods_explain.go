@@ -45,10 +45,10 @@ type Story struct {
 	// reorganisations, oldest first: for a block, those that connected or disconnected it; for a transaction, those that
 	// connected or disconnected a block containing it; for a fork, only the latest reorganisation
 	Reorgs []StoryReorg `json:"reorganisations"`
-	// number of nodes on which the transaction or block is confirmed, and of nodes whose branch conflicts with it
+	// number of nodes whose best chain contains the transaction or block, and of nodes whose branch conflicts with it
 	Nodes   *StoryNodes `json:"nodes,omitempty"`
 	State   string      `json:"state,omitempty"`   // current state of a transaction on this node, as in getconvergence
-	Reason  string      `json:"reason,omitempty"`  // description of the state if the transaction is neither confirmed nor in the mempool
+	Reason  string      `json:"reason,omitempty"`  // description of the state if the transaction is neither in a block nor in the mempool
 	Verdict *Verdict    `json:"verdict,omitempty"` // verdict on the transaction or block, as in getconvergence
 }
 
@@ -112,7 +112,7 @@ type StoryReorg struct {
 	Final    bool       `json:"final,omitempty"` // whether a block above the ancestor is final by now
 }
 
-// StoryNodes contains the number of nodes on which a transaction or block is confirmed, and the number of nodes whose
+// StoryNodes contains the number of nodes whose best chain contains a transaction or block, and the number of nodes whose
 // branch conflicts with it, as far as this node knows. Agreement.Counted says which nodes are counted.
 type StoryNodes struct {
 	Counted int `json:"counted"` // number of counted nodes, including this one

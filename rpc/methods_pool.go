@@ -21,7 +21,7 @@ func poolMethods() []method {
 		define("getmempoolentry", "Returns a transaction in the mempool.", getMempoolEntry,
 			param{name: "txid", kind: id, doc: "id of the transaction"}),
 		define("getmempoolancestors", "Returns the ancestors of a transaction in the mempool: "+
-			"unconfirmed transactions whose outputs it spends, directly or indirectly.", getKin(parents),
+			"waiting transactions whose outputs it spends, directly or indirectly.", getKin(parents),
 			param{name: "txid", kind: id, doc: "id of the transaction"},
 			param{name: "verbose", kind: boolean, optional: true, doc: "true returns the same details as getmempoolentry; default false"}),
 		define("getmempooldescendants",
@@ -32,7 +32,7 @@ func poolMethods() []method {
 			param{name: "outputs", kind: places, doc: `list of {"txid": …, "vout": …}, at least one`}),
 		define("getmempoolinfo", "Returns the state of the mempool.", getMempoolInfo),
 		define("getheldtransactions", "Returns the transactions that this node will add to its mempool when it can, parents first. "+
-			"Their coins are unspent, but they have too many unconfirmed ancestors, spend an immature reward, or found the mempool full.",
+			"Their coins are unspent, but they have too many waiting ancestors, spend an immature reward, or found the mempool full.",
 			getHeldTransactions),
 	}
 }
@@ -71,9 +71,9 @@ type PoolEntry struct {
 	Depends         []chain.Hash `json:"depends"`            // ids of its parents in the mempool
 	SpentBy         []chain.Hash `json:"spentby"`            // ids of its children in the mempool
 	Replaceable     bool         `json:"bip125-replaceable"` // always true: any transaction can be replaced by one with a higher fee
-	Unbroadcast     bool         `json:"unbroadcast"`        // always false: gossip does not confirm whether peers have received a transaction
+	Unbroadcast     bool         `json:"unbroadcast"`        // always false: gossip does not report whether peers have received a transaction
 	// whether the transaction was submitted to this node, or returned by a long reorganisation; if so, the node announces
-	// it repeatedly until it is confirmed
+	// it repeatedly until it is in a block
 	Own bool `json:"own"`
 }
 

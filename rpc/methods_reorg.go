@@ -149,7 +149,7 @@ func (v *view) checkRivals(p *chain.Params, rivals []*chain.Tx) ([]chain.Checked
 		case errs[i] != nil:
 			return nil, Errorf(TxRejected, "the rival %v is invalid: %v", tx.ID(), errs[i])
 		case confirmations > 0:
-			return nil, Errorf(TxInChain, "the rival %v is already confirmed: sign another payment of the same coins", tx.ID())
+			return nil, Errorf(TxInChain, "the rival %v is already in a block: sign another payment of the same coins", tx.ID())
 		}
 	}
 	return checked, nil

@@ -53,7 +53,7 @@ type AddressSummary struct {
 	// unspent outputs, including those in the mempool; of the rewards in the sum, only those that the mempool spends, and
 	// as many others as requested
 	Coins []Coin `json:"coins"`
-	// the newest 1000 confirmed transactions that are not rewards, newest first
+	// the newest 1000 transactions in blocks that are not rewards, newest first
 	Payments []Account `json:"payments"`
 	// whether payments omits those up to the earlier anchor; never true without the parameter rewards
 	Continued bool `json:"continued"`

@@ -117,8 +117,8 @@ type TxDepths struct {
 	// when this node received the transaction, milliseconds since 1970; 0 if the node does not remember it
 	Seen   int64        `json:"seen"`
 	Blocks []chain.Hash `json:"blocks"` // blocks on any branch that contain the transaction
-	// for each tip, the number of confirmations on the branch that ends there; 0 if the transaction can still be confirmed
-	// on that branch, −1 if it conflicts with the branch, null if unknown
+	// for each tip, the number of confirmations on the branch that ends there; 0 if the transaction can still enter
+	// that branch, −1 if it conflicts with the branch, null if unknown
 	Depths   []*int64    `json:"depths"`
 	Conflict *chain.Hash `json:"conflict,omitempty"` // conflicting transaction on one of these branches
 	Verdict  *Verdict    `json:"verdict,omitempty"`  // as in getconvergence; only with the parameter verdicts

@@ -55,7 +55,7 @@ type Tx struct {
 	Active   *bool       `json:"in_active_chain,omitempty"` // whether the transaction's block is on the best chain
 	Block    *chain.Hash `json:"blockhash,omitempty"`       // id of the transaction's block
 	Height   *uint64     `json:"blockheight,omitempty"`     // height of that block
-	// number of confirmations on the best chain; 0 if the transaction is unconfirmed, −1 if it conflicts with the best
+	// number of confirmations on the best chain; 0 if the transaction is waiting, −1 if it conflicts with the best
 	// chain
 	Confirmations *int64       `json:"confirmations,omitempty"`
 	Time          uint32       `json:"time,omitempty"`      // the same as blocktime

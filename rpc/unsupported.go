@@ -49,7 +49,7 @@ var unsupported = []unsupportedMethods{
 		"the node holds no keys: see `cairn wallet --help`",
 	},
 	{"bumpfee psbtbumpfee prioritisetransaction getprioritisedtransactions", "only fees determine the order: `cairn bump TXID` raises one"},
-	{"abandontransaction", "`cairn cancel TXID` cancels an unconfirmed payment"},
+	{"abandontransaction", "`cairn cancel TXID` cancels a waiting payment"},
 	{
 		"createrawtransaction fundrawtransaction signrawtransactionwithkey signrawtransactionwithwallet combinerawtransaction",
 		"transactions have their own format: `cairn send --sign-only` builds and signs one",

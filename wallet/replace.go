@@ -62,7 +62,7 @@ func Replace(r Replacement) (*chain.Tx, Summary, error) {
 	for n := range len(usable) + 1 {
 		if base.txSize(len(old)+n, len(base.To)+1) > base.maxSize() {
 			return nil, Summary{}, fmt.Errorf("a replacement would need more coins than fit into one transaction of %d bytes: "+
-				"wait until the payment is confirmed, or cancel it", base.maxSize())
+				"wait until the payment is in a block, or cancel it", base.maxSize())
 		}
 		taken := append(slices.Clone(old), usable[:n]...)
 		if tx, change, ok := r.buildTx(&base, taken); ok {

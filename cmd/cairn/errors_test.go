@@ -254,7 +254,7 @@ func TestInvalidPaymentsGiveClearErrors(t *testing.T) {
 		{"send " + to + " 50", cmdutil.ExitFailure, []string{
 			"not enough coins: 20.00000000 CRN can be spent",
 			"1000.00000000 CRN more are immature, the first of them for 2 more blocks",
-			"unconfirmed payments spend another 100.00000000 CRN",
+			"waiting payments spend another 100.00000000 CRN",
 		}},
 		{
 			"send " + to + " 1 --fee-rate 1000000000", cmdutil.ExitFailure,

@@ -14,7 +14,7 @@ const bytesFields = "\nWith --bytes: `id`, a block's `target`, and `fields`, eac
 var jsonFields = map[string]string{
 	"cairn block": "the fields of `getblock`, `risk` and `verdict`; without an argument, a list\n" +
 		"of results of `getblock`." + bytesFields + verdictFields +
-		"\nThe verdict is only the block's: other blocks may confirm the payments of a `dead` one.",
+		"\nThe verdict is only the block's: other blocks may contain the payments of a `dead` one.",
 	"cairn explain": "the fields of `getstory`.",
 	"cairn lab status": "`page` and `dir` of the lab; active `faults`; `told`, a list of sentences\n" +
 		"about what Byzantine nodes are doing; and `nodes`, each with `name`, `height`, `tip`,\n" +

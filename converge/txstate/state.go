@@ -71,11 +71,11 @@ func (s State) String() string {
 	case s.By != nil:
 		return s.Name + ": " + s.describeRival()
 	case s.Name == Confirmed:
-		return "in a block" // users read "confirmed" as the verdict, which needs more depth
+		return "in a block" // in texts for people, "confirmed" is the verdict
 	case s.Name == Waiting:
-		return "unconfirmed"
+		return "waiting"
 	case s.Name == Returned:
-		return "unconfirmed again: its block is not on the best chain"
+		return "waiting again: its block is not on the best chain"
 	case s.Name == Undone && s.Obstacle == None:
 		return "undone: it is the reward of a block on an abandoned branch"
 	case s.Obstacle == Oversized:
@@ -88,10 +88,10 @@ func (s State) String() string {
 
 // describeRival describes the transaction By.
 func (s State) describeRival() string {
-	rival := fmt.Sprintf("the unconfirmed payment %v", s.By)
+	rival := fmt.Sprintf("the waiting payment %v", s.By)
 	end := "; this payment" + payTwice
 	if s.RivalConfirmed {
-		rival = fmt.Sprintf("the confirmed payment %v", s.By)
+		rival = fmt.Sprintf("payment %v, which is in a block,", s.By)
 	}
 	if s.dead {
 		end = "" // do not invite another payment: the rival may pay the same recipient
@@ -111,7 +111,7 @@ func (s State) describeRival() string {
 func (s State) whyNotInMempool() string {
 	switch {
 	case s.Obstacle == TooDeep:
-		return "it depends on too many unconfirmed payments to tell"
+		return "it depends on too many waiting payments to tell"
 	case s.Name == Unknown:
 		return "the node is catching up, and has not seen it in a block yet"
 	case s.Obstacle == Abandoned:

@@ -36,7 +36,7 @@ func main() {
 	defer func() { east.close(); west.close() }()
 
 	first := alice.pay(rules, coins[0], bob, 7*chain.CRN)
-	fmt.Printf("1. Alice pays %s. Her payment waits in both mempools, until a block confirms it.\n", first.payee)
+	fmt.Printf("1. Alice pays %s. Her payment waits in both mempools, until a block includes it.\n", first.payee)
 	east.receivePayment(first.Bytes())
 	west.receivePayment(first.Bytes())
 	showDepth(first, east, west)
@@ -56,7 +56,7 @@ func main() {
 	east.mine()
 	west.mine()
 	west.mine()
-	fmt.Println("   Each node's branch confirms one of the two payments, and so excludes the other.")
+	fmt.Println("   Each node's branch contains one of the two payments, and so excludes the other.")
 	showAll()
 
 	fmt.Printf("\n3. The cut heals. The branch with more work wins, so east undoes its block, and %s loses %s.\n", loser.payee, loser.amount)

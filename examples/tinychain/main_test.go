@@ -10,7 +10,7 @@ import (
 	"cairn/test/testfile"
 )
 
-const story = `1. Alice pays Bob. Her payment waits in both mempools, until a block confirms it.
+const story = `1. Alice pays Bob. Her payment waits in both mempools, until a block includes it.
       7 CRN to Bob       east: depth  0   west: depth  0
    east mines block 1: id …, nonce …, payments 1, reward 50.01000000 CRN
    west receives block 1 of east, and appends it
@@ -20,7 +20,7 @@ const story = `1. Alice pays Bob. Her payment waits in both mempools, until a bl
    east mines block 2: id …, nonce …, payments 1, reward 50.01000000 CRN
    west mines block 2: id …, nonce …, payments 1, reward 50.01000000 CRN
    west mines block 3: id …, nonce …, payments 0, reward 50.00000000 CRN
-   Each node's branch confirms one of the two payments, and so excludes the other.
+   Each node's branch contains one of the two payments, and so excludes the other.
       7 CRN to Bob       east: depth  2   west: depth  3
       15 CRN to Bob      east: depth  1   west: excluded
       15 CRN to Carol    east: excluded   west: depth  2

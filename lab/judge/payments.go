@@ -28,9 +28,9 @@ func (p Payments) Plus(other Payments) Payments {
 }
 
 func (p Payments) String() string {
-	text := fmt.Sprintf("%d planned, %d refused, %d confirmed", p.Planned, p.Refused, p.Confirmed)
+	text := fmt.Sprintf("%d planned, %d refused, %d in blocks", p.Planned, p.Refused, p.Confirmed)
 	if p.Unconfirmed > 0 {
-		text += fmt.Sprintf(", %d accepted but not confirmed at the end", p.Unconfirmed)
+		text += fmt.Sprintf(", %d accepted but in no block at the end", p.Unconfirmed)
 	}
 	if rest := p.Planned - p.Refused - p.Confirmed - p.Unconfirmed; rest > 0 {
 		text += fmt.Sprintf(", %d not made", rest)

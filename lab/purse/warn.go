@@ -122,7 +122,7 @@ func overload(s *scenario.Scenario, coins []grant) []scenario.Warning {
 		}
 		waiting[from] = own
 		if room := perCoin * len(b.coins[from]); room > 0 && len(own) > room {
-			return warning(e, fmt.Sprintf("nodes accept only %d unconfirmed payments of %s, %d for each coin, but more would be waiting by %v",
+			return warning(e, fmt.Sprintf("nodes accept only %d waiting payments of %s, %d for each coin, but there would be more by %v",
 				room, s.Nodes[from].Name, perCoin, e.At))
 		}
 	}

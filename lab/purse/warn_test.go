@@ -41,9 +41,9 @@ func TestWarningsNameOnlyLoadsThatExceedLimits(t *testing.T) {
 		two + "at 1s ann pays ben 90000000000 fee 90000000000":                             "cannot be funded",
 		two + "at 9s ann pays ben 1 as A\nat 1s ann pays ann 1 with the coin of A via ben": "A has not been made yet",
 		two + "blocks every 60s\nevery 10ms from 1s until 40s ann pays ben 1": "line 4: nodes accept " +
-			"only 3325 unconfirmed payments of ann",
+			"only 3325 waiting payments of ann",
 		two + "block-size 11kB\nevery 20ms from 1s until 200s ann pays ben 1": "line 4: nodes accept " +
-			"only 3325 unconfirmed payments of ann",
+			"only 3325 waiting payments of ann",
 		two + "block-size 11kB\nevery 40ms from 1s until 299s ann pays ben 1": "line 4: the blocks until the end have no room",
 		two + "block-size 11kB\nevery 40ms from 1s until 200s ann pays ben 1": "",
 	} {

@@ -53,7 +53,7 @@ var Misbehaviours = []Misbehaviour{
 	},
 	{
 		Name: Equivocating, Does: "sends one payment to half of its peers, and a conflicting payment to the others",
-		Needs: "two payments that spend the same coin, both submitted to it while they are unconfirmed",
+		Needs: "two payments that spend the same coin, both submitted to it while they are in no block",
 	},
 	{Name: Lying, Does: "claims more work than it has done, and a wrong time", Needs: "a peer"},
 	{Name: Spamming, Does: "floods its peers with payments of the lowest fee, some of them invalid", Needs: "a peer, and coins"},

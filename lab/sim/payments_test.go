@@ -234,7 +234,7 @@ at 2s ann pays cat 5 with the coin of A via cat
 at 3s ann pays ann 5 with the coin of A
 at 20s heal
 at 95s ann pays ben 1`)
-	got, want := r.Payments.String(), "4 planned, 1 refused, 1 confirmed, 1 accepted but not confirmed at the end, 1 not made"
+	got, want := r.Payments.String(), "4 planned, 1 refused, 1 in blocks, 1 accepted but in no block at the end, 1 not made"
 	if got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}

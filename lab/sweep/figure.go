@@ -55,7 +55,7 @@ var labels = map[string]string{
 	"payments_undone":    "payments undone",
 	"payments_planned":   "payments planned",
 	"payments_refused":   "payments refused",
-	"payments_confirmed": "payments confirmed at the end",
+	"payments_confirmed": "payments in blocks at the end",
 	"deepest_undone":     "deepest reorganisation, blocks",
 	"delay_ms":           "time until a block has reached another node, ms",
 	"median_delay_ms":    "time until a block has reached half of the nodes, ms",

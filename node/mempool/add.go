@@ -78,7 +78,7 @@ func (p *Pool) planAdmission(tx chain.CheckedTx) (s admissionPlan, err error) {
 	s.parents = p.parents(tx)
 	if len(s.parents) >= p.cfg.MaxAncestors {
 		return admissionPlan{}, refused(LongChain,
-			"%d unconfirmed parents, allowed %d ancestors; it can be sent when a block confirms some of them", len(s.parents), p.cfg.MaxAncestors-1)
+			"%d waiting parents, allowed %d ancestors; it can be sent when some of them are in a block", len(s.parents), p.cfg.MaxAncestors-1)
 	}
 	ancestors := p.reachableEntries(s.parents, parentsOf)
 	if s.replaced, err = p.txsToReplace(tx, ancestors); err != nil {
@@ -161,10 +161,10 @@ func (p *Pool) checkPackageLimits(tx chain.CheckedTx, ancestors, leaving []*entr
 	all := sum(ancestors).plus(single(tx))
 	switch {
 	case all.Count > p.cfg.MaxAncestors:
-		return refused(LongChain, "%d with its ancestors, allowed %d; it can be sent when a block confirms some of them",
+		return refused(LongChain, "%d with its ancestors, allowed %d; it can be sent when some of them are in a block",
 			all.Count, p.cfg.MaxAncestors)
 	case all.Bytes > p.cfg.MaxFamily:
-		return refused(LongChain, "%d bytes with its ancestors, allowed %d; it can be sent when a block confirms some of them",
+		return refused(LongChain, "%d bytes with its ancestors, allowed %d; it can be sent when some of them are in a block",
 			all.Bytes, p.cfg.MaxFamily)
 	}
 	fewer := map[*entry]Package{}
@@ -177,11 +177,11 @@ func (p *Pool) checkPackageLimits(tx chain.CheckedTx, ancestors, leaving []*entr
 		down := a.descendants.minus(fewer[a]).plus(single(tx))
 		switch {
 		case down.Count > p.cfg.MaxDescendants:
-			return refused(LongChain, "%v would have %d descendants, allowed %d; it can be sent when a block confirms some of them",
+			return refused(LongChain, "%v would have %d descendants, allowed %d; it can be sent when some of them are in a block",
 				a.tx.ID(), down.Count, p.cfg.MaxDescendants)
 		case down.Bytes > p.cfg.MaxFamily:
 			return refused(LongChain, "%v would have %d bytes with its descendants, allowed %d; "+
-				"it can be sent when a block confirms some of them", a.tx.ID(), down.Bytes, p.cfg.MaxFamily)
+				"it can be sent when some of them are in a block", a.tx.ID(), down.Bytes, p.cfg.MaxFamily)
 		}
 	}
 	return nil

@@ -88,7 +88,7 @@ func TestGuideToClassUndoesPaymentOfStudent(t *testing.T) {
 	teacher.awaitOutput("(peer:rosa)", "tx", e.id)
 	e.typeUpTo("mine generate")
 	e.awaitTipOf("teacher", "sam")
-	expectText(t, e.typeUpTo("wallet balance"), "confirmed    30.00000000")
+	expectText(t, e.typeUpTo("wallet balance"), "in blocks  30.00000000")
 	if r := sam.try("wait", e.id, "--timeout", "1s"); r.Code != exitUnknown {
 		t.Errorf("while rosa is away, the wait ends with %d:\n%s", r.Code, r.Out)
 	}

@@ -23,7 +23,7 @@ var (
 	oldColumnPattern = regexp.MustCompile(`last (seen|saw)|old: `)
 	heightPattern    = regexp.MustCompile(`at block ([\d,]+)`)
 	morePattern      = regexp.MustCompile(`^ and (\d+) more`)
-	totalPattern     = regexp.MustCompile(`^ *([\d,.]+)(?: CRN)? *(?:\((?:([\d,.]+) immature)?(?:, )?(?:([\d,.]+) unconfirmed)?\))?`)
+	totalPattern     = regexp.MustCompile(`^ *([\d,.]+)(?: CRN)? *(?:\((?:([\d,.]+) immature)?(?:, )?(?:([\d,.]+) waiting)?\))?`)
 	sumPattern       = regexp.MustCompile(`^ *(?:nothing|([−+]?[\d,.]+) (paid|got|net))? *` +
 		`(?:(−[\d,.]+) fee)? *(?:\+([\d,.]+) mined)? *(…)? *(?:= *([\d,.]+))? *$`)
 )

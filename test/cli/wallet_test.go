@@ -122,7 +122,7 @@ func TestCancelReplacesPayment(t *testing.T) {
 	p.run("send", p.stranger("other"), "--all")
 	// After --all, only the change of the first payment is left. This payment spends it, and depends on the first.
 	heir := p.send(p.stranger("third"), "1")
-	expectError(t, p.try("send", p.stranger("fourth"), "100000"), 1, "not enough coins", "unconfirmed payments spend")
+	expectError(t, p.try("send", p.stranger("fourth"), "100000"), 1, "not enough coins", "waiting payments spend")
 	second := ask[sent](p, "cancel", first).TxID
 	if got := p.fate(first); got.Fate != "canceled" || got.By != second {
 		t.Errorf("%+v", got)
@@ -185,11 +185,11 @@ func TestHistoryShowsOutcomeOfPayments(t *testing.T) {
 	say("mine generate 3")
 	history := say("wallet history --limit 0")
 	for _, c := range []struct{ told, says string }{
-		{back, "-3.00000230 CRN  unconfirmed again: its block is not on the best chain\n  " + undone},
-		{history, "-3.00000230 CRN  in a block, 3 deep at height 3, risk 1.7 %, reconfirmed after a reorganisation\n  " + undone},
-		{history, "-2.00000232 CRN  canceled: the confirmed payment …"},
+		{back, "-3.00000230 CRN  waiting again: its block is not on the best chain\n  " + undone},
+		{history, "-3.00000230 CRN  in a block, 3 deep at height 3, risk 1.7 %, included again after a reorganisation\n  " + undone},
+		{history, "-2.00000232 CRN  canceled: payment …"},
 		{history, "\n  " + canceled + "\n  by "},
-		{history, "-1.00000230 CRN  replaced: the confirmed payment …"},
+		{history, "-1.00000230 CRN  replaced: payment …"},
 		{history, "\n  " + bumped + "\n  by " + heir},
 	} {
 		expectText(t, c.told, c.says)
@@ -232,7 +232,7 @@ func TestWalletHistoryShowsPaymentDoubleSpentInReorg(t *testing.T) {
 	if got := mine.fate(winner); got.Fate != "confirmed" || got.Confirmations != 4 {
 		t.Errorf("the other payment: %+v", got)
 	}
-	expectError(t, mine.try("bump", doomed), 1, "conflicted: the confirmed payment "+winner)
+	expectError(t, mine.try("bump", doomed), 1, "conflicted: payment "+winner)
 	t.Log(mine.run("wallet", "history", "--limit", "3"))
 }
 

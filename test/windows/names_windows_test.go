@@ -31,7 +31,7 @@ func TestReadmeStartsPaysAndWatchesByName(t *testing.T) {
 		{"node start ben", "connected to home"},
 		{"send ben 5", "CRN to ben, dcrn1"},
 		{"watch --until 6", ", ben "},
-		{"wallet balance --node ben", "confirmed    5.00000000"},
+		{"wallet balance --node ben", "in blocks  5.00000000"},
 		{"node stop --all", "ben has stopped"},
 		{"node logs ben", "msg=stopping"},
 	} {

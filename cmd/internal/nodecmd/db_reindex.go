@@ -24,7 +24,7 @@ func dbReindexCommand() *cobra.Command {
 		Use: "reindex", Short: "Rebuild the database from its blocks",
 		Long: "Reads the blocks directly from the database's files, even if the database no longer\n" +
 			"opens, validates them, and rebuilds the coins, undo data and indexes in a new database.\n" +
-			"Your own unconfirmed payments are copied too. The old database stays in place until the\n" +
+			"Your own waiting payments are copied too. The old database stays in place until the\n" +
 			"new one is complete, and is then renamed, so the disk must have room for both. If the\n" +
 			"command is interrupted, run it again to continue.",
 		Example: "  cairn db reindex\n  cairn db reindex --data-dir second",

@@ -38,7 +38,7 @@ func mineReorgCommand() *cobra.Command {
 	o.refunder.AddFlags(cmd)
 	cmdutil.RefuseNegative(cmd, invalidDepth)
 	cmd.Flags().StringArrayVar(&o.drop, "drop", nil,
-		"leave the payment `TXID` unconfirmed, until the next block that is not from --automine or --block-time")
+		"leave the payment `TXID` waiting, until the next block that is not from --automine or --block-time")
 	cmd.Flags().StringArrayVar(&o.doubleSpend, "double-spend", nil, "pay the coins of the payment `TXID` back to the wallet that sent it")
 	return cmd
 }

@@ -63,10 +63,14 @@ func standing(o rpc.Opinion) string {
 	return ""
 }
 
-// excluded describes a transaction at depth −1 on one node. Only a verdict can say that it is ruled out.
-const excluded = "excluded"
+// The states of a transaction on one node. Only a verdict can say that it is confirmed or ruled out.
+const (
+	inBlock   = "in a block"
+	inNoBlock = "waiting"
+	excluded  = "excluded"
+)
 
-// tally says on how many nodes a transaction is confirmed, unconfirmed, excluded or unknown.
+// tally says on how many nodes a transaction is in a block, waiting, excluded or unknown.
 func tally(rows []converge.Row) string {
 	everywhere := fmt.Sprintf("all %d nodes", len(rows))
 	if len(rows) == 1 {
@@ -80,7 +84,7 @@ func tally(rows []converge.Row) string {
 		counts[depthState(r)]++
 	}
 	var parts []string
-	for _, state := range []string{"confirmed", "unconfirmed", excluded, unseen} {
+	for _, state := range []string{inBlock, inNoBlock, excluded, unseen} {
 		switch n := counts[state]; {
 		case n == len(rows):
 			return state + " on " + everywhere
@@ -100,7 +104,7 @@ func depthState(r converge.Row) string {
 	case r.Depth.N == converge.Off:
 		return excluded
 	case r.Depth.N == 0:
-		return "unconfirmed"
+		return inNoBlock
 	}
-	return "confirmed"
+	return inBlock
 }

@@ -10,11 +10,11 @@ func TestTallySaysAllOnlyIfEveryNodeAgrees(t *testing.T) {
 	for depths, want := range map[string]string{
 		"4 5 6":        "depth at least 4 on all 3 nodes",
 		"4":            "depth at least 4 on this node",
-		"4 -1 -1":      "confirmed on 1 of 3 nodes, excluded on 2",
+		"4 -1 -1":      "in a block on 1 of 3 nodes, excluded on 2",
 		"-1 -1 -1":     "excluded on all 3 nodes",
 		"-1 -1 !-1":    "excluded on 2 of 3 nodes, unknown on 1",
-		"0 0":          "unconfirmed on all 2 nodes",
-		"4 0 vanished": "confirmed on 1 of 3 nodes, unconfirmed on 1, unknown on 1",
+		"0 0":          "waiting on all 2 nodes",
+		"4 0 vanished": "in a block on 1 of 3 nodes, waiting on 1, unknown on 1",
 		"4 4 (0)":      "depth at least 4 on all 2 nodes",
 	} {
 		if got := tally(CountedRows(cmdtest.Agreement(depths))); got != want {

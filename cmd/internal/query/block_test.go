@@ -115,7 +115,7 @@ func TestBlockCommandKeepsVerdictApartFromPayments(t *testing.T) {
 	for depths, want := range map[string]string{"-5": "This block is not ruled out yet: ", "-6": "This block is ruled out: "} {
 		f.AnswerDepths(depths)
 		r := f.Run(t, "block", id.String())
-		r.Expect(t, cmdutil.ExitOK, want, "Its payments may be confirmed in other blocks")
+		r.Expect(t, cmdutil.ExitOK, want, "Its payments may also be in other blocks")
 		r.ExpectAbsent(t, "\nnext")
 	}
 }

@@ -17,7 +17,7 @@ const describedPayments = 50
 
 // MempoolCommand returns the command `cairn mempool`.
 func MempoolCommand() *cobra.Command {
-	return cmdutil.ClientCommand("mempool", "List the unconfirmed transactions", cmdutil.ExactArgs(),
+	return cmdutil.ClientCommand("mempool", "List the transactions that wait for a block", cmdutil.ExactArgs(),
 		func(env *cmdutil.Env, node *rpc.Client, _ []string) error {
 			p, err := fetchPool(env, node)
 			if err != nil {

@@ -185,7 +185,7 @@ func (s *screen) balancePageLines() []string {
 	notes := []string{
 		s.now.lossSentence(),
 		"Each figure is a total in CRN. Of that total, immature rewards can be spent after some more blocks, " +
-			"and unconfirmed coins are not in a block yet.",
+			"and waiting coins are not in a block yet.",
 	}
 	if slices.ContainsFunc(rows, walletRow.hasPurse) {
 		notes = append(notes, "The key d, the page and scenarios pay from a node's purse. Commands use only its wallet.")

@@ -127,7 +127,7 @@ func (t *totalTable) total(w rpc.WalletBalance) string {
 		parts = append(parts, t.format(b.Immature)+" immature")
 	}
 	if b.Unconfirmed > 0 {
-		parts = append(parts, t.format(b.Unconfirmed)+" unconfirmed")
+		parts = append(parts, t.format(b.Unconfirmed)+" waiting")
 	}
 	room := t.cell - columns(total) - len(" ()")
 	note := fitting(strings.Join(parts, ", "), room)

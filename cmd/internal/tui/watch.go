@@ -33,7 +33,7 @@ func WatchCommand(pay LabPayer) *cobra.Command {
 			"the chain's branches. Press ? for help, q to quit. Otherwise, and with --lines, prints\n" +
 			"a line for each change of a tip, followed by the depths; with --json, an object for\n" +
 			"each change. If no node is running but a lab is, the command shows that lab.\n\n" +
-			"A depth is ? if unknown, 0 if unconfirmed on that node, and -1 if excluded there by\n" +
+			"A depth is ? if unknown, 0 if waiting on that node, and -1 if excluded there by\n" +
 			"a conflicting transaction. Without a TXID, the command follows the latest 24\n" +
 			"payments (1024 with --json), and sums up the rest. It ends on Ctrl-C, or at the depth\n" +
 			"given by --until. Payments that had this depth at the start are marked, and end the\n" +

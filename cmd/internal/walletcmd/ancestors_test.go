@@ -69,7 +69,7 @@ func TestSendPaysForCheapParent(t *testing.T) {
 	for _, amount := range []string{"2", "--all"} {
 		n, _, lack := withCheapParent(t)
 		dry := n.use("send", n.p.FormatAddress(other), amount, "--dry-run")
-		unwrapped(dry).Expect(t, cmdutil.ExitOK, "including "+lack.String()+" for its unconfirmed ancestors")
+		unwrapped(dry).Expect(t, cmdutil.ExitOK, "including "+lack.String()+" for its waiting ancestors")
 		got := n.send(amount)
 		if got.AncestorFee != lack || got.Fee != busyFee(got.Size)+lack {
 			t.Errorf("%s: %+v, want %v for the parent", amount, got, lack)

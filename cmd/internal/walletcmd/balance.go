@@ -123,16 +123,16 @@ func (b *balance) print(out io.Writer) {
 	if b.Incomplete != "" {
 		spendable = "may be out of date or incomplete: " + b.Incomplete
 	}
-	t.Row("confirmed", b.Confirmed, "CRN", spendable)
+	t.Row("in blocks", b.Confirmed, "CRN", spendable)
 	if b.Final != nil {
 		t.Row("  final", b.Final, "CRN", "of these, in final blocks")
 	}
 	t.Row("immature", b.Immature, "CRN", "mined, can be spent after some more blocks")
-	t.Row("unconfirmed", b.Unconfirmed, "CRN", "not in a block yet")
+	t.Row("waiting", b.Unconfirmed, "CRN", "not in a block yet")
 	t.Row("total", b.Total, "CRN", fmt.Sprintf("on %s at height %d", b.Network, b.Height))
 	t.Print(out, "")
 	cmdutil.WrapNote(out, "", b.FinalityNote)
 	if b.dust.Coins > 0 {
-		fmt.Fprintf(out, "of the confirmed coins, `cairn send` does not spend %v\n", b.dust)
+		fmt.Fprintf(out, "of the coins in blocks, `cairn send` does not spend %v\n", b.dust)
 	}
 }

@@ -174,7 +174,7 @@ func sayNoNodes(env *cmdutil.Env, out io.Writer, p *chain.Params) {
 }
 
 func printBalances(out io.Writer, rows []nodeBalance) {
-	t := cmdutil.Table{{"node", "total CRN", "confirmed", "immature", "unconfirmed", ""}}
+	t := cmdutil.Table{{"node", "total CRN", "in blocks", "immature", "waiting", ""}}
 	for _, r := range rows {
 		b := r.balance
 		if b == nil {

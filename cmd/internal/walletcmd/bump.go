@@ -20,8 +20,8 @@ import (
 // BumpCommand returns the command `cairn bump`.
 func BumpCommand() *cobra.Command {
 	return new(replaceOptions).configureCommand(&cobra.Command{
-		Use: "bump TXID", Short: "Raise the fee of an unconfirmed payment",
-		Long: "Replaces an unconfirmed payment with one that pays a higher fee, taken from its change.\n" +
+		Use: "bump TXID", Short: "Raise the fee of a waiting payment",
+		Long: "Replaces a waiting payment with one that pays a higher fee, taken from its change.\n" +
 			"Only one of the two can ever be confirmed. Only the sender's wallet can do this, not\n" +
 			"the recipient's. The command also sends a lost payment again: unchanged, if the wallet\n" +
 			"cannot raise its fee.",
@@ -354,10 +354,10 @@ func (r *replacementResult) print(out io.Writer) {
 // CancelCommand returns the command `cairn cancel`.
 func CancelCommand() *cobra.Command {
 	return (&replaceOptions{cancel: true}).configureCommand(&cobra.Command{
-		Use: "cancel TXID", Short: "Cancel an unconfirmed payment",
-		Long: "Replaces an unconfirmed payment with one that returns the coins to this wallet, at a\n" +
+		Use: "cancel TXID", Short: "Cancel a waiting payment",
+		Long: "Replaces a waiting payment with one that returns the coins to this wallet, at a\n" +
 			"higher fee. Until the replacement is confirmed, a miner that has only received the\n" +
-			"original may still confirm it; `cairn wait` shows which of the two was confirmed.",
+			"original may still put it into a block; `cairn wait` shows which of the two is confirmed.",
 		Example: "  cairn cancel 3f2a…",
 	})
 }

@@ -145,5 +145,5 @@ func TestFeeBumpDoesNotCountOwnInputsTwice(t *testing.T) {
 	f.AnswerFor(t, "getaddresssummary", cmdtest.FirstAddress(), rpc.AddressSummary{Coins: []rpc.Coin{spent, back}})
 	s := f.Run(t, "bump", old.ID().String(), "--fee-rate", "50000000000")
 	s.Expect(t, cmdutil.ExitFailure, "not enough coins: 20.00000000 CRN can be spent")
-	s.ExpectAbsent(t, "payments spend another", "once they are confirmed")
+	s.ExpectAbsent(t, "payments spend another", "once they are in a block")
 }

@@ -32,7 +32,7 @@ func TestSendFillsEveryChainOfChange(t *testing.T) {
 		n.use("send", to, "0.01").Expect(t, cmdutil.ExitOK)
 	}
 	r, tx := n.spend(deliver, "send", to, "0.01")
-	r.Expect(t, cmdutil.ExitFailure, "can be spent once they are confirmed", string(mempool.LongChain))
+	r.Expect(t, cmdutil.ExitFailure, "can be spent once they are in a block", string(mempool.LongChain))
 	if tx != nil {
 		t.Error("the wallet sent a payment that the node must refuse")
 	}

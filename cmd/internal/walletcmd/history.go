@@ -330,7 +330,7 @@ func (e *historyEntry) describeState() string {
 	}
 	s := fmt.Sprintf("%v, %d deep at height %d, %s", e.state, e.Confirmations, *e.Height, risk)
 	if e.Undone > 0 {
-		s += ", reconfirmed after a reorganisation"
+		s += ", included again after a reorganisation"
 	}
 	return s
 }

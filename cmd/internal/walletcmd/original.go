@@ -40,7 +40,7 @@ func readOriginal(env *cmdutil.Env, v *walletview.View, id chain.Hash) (old orig
 	switch {
 	case state.Name == txstate.Confirmed:
 		depth := english.Plural(ledger.Confirmations(id), "confirmation", "confirmations")
-		old.obstacle = fmt.Errorf("%v is confirmed: it already has %s and cannot be replaced", id, depth)
+		old.obstacle = fmt.Errorf("%v is in a block: it already has %s and cannot be replaced", id, depth)
 	case old.tx == nil && state.Name != txstate.Undone:
 		old.obstacle = fmt.Errorf("neither the node nor this wallet's journal has transaction %v: `%s` lists the known payments",
 			id, env.ToSameNode("cairn wallet history"))
@@ -59,7 +59,7 @@ func readOriginal(env *cmdutil.Env, v *walletview.View, id chain.Hash) (old orig
 		}
 	}
 	if cmdutil.IsNotFound(err) { // the reading starts again, unless this is its last attempt
-		err = fmt.Errorf("%v has just been confirmed or displaced, so no replacement was sent: `%s` shows which",
+		err = fmt.Errorf("%v has just entered a block or been displaced, so no replacement was sent: `%s` shows which",
 			id, env.ToSameNode("cairn wallet history"))
 	}
 	return old, err

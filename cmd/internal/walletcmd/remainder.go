@@ -58,7 +58,7 @@ func (r remainder) print(out io.Writer, name string) {
 		parts = append(parts, fmt.Sprintf("%v CRN in immature rewards", r.Immature))
 	}
 	if r.Unconfirmed > 0 {
-		parts = append(parts, fmt.Sprintf("%v CRN in unconfirmed payments", r.Unconfirmed))
+		parts = append(parts, fmt.Sprintf("%v CRN in waiting payments", r.Unconfirmed))
 	}
 	if len(parts) > 0 {
 		cmdutil.Wrap(out, "  ", english.List(parts)+" stay in this wallet: run the command again after some more blocks")

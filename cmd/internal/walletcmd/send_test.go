@@ -245,7 +245,7 @@ func TestSendReportsCoinsInUnconfirmedPayments(t *testing.T) {
 	busy := cmdtest.Coin("busy", 50)
 	busy.SpentBy = new(cmdtest.ID("earlier payment"))
 	f, _ := cmdtest.NewFakeNodeWithCoins(t, cmdtest.Coin("a", 3), busy)
-	f.Run(t, "send", cmdtest.OtherAddress(), "4").Expect(t, cmdutil.ExitFailure, "unconfirmed payments spend another 50.00000000 CRN")
+	f.Run(t, "send", cmdtest.OtherAddress(), "4").Expect(t, cmdutil.ExitFailure, "waiting payments spend another 50.00000000 CRN")
 }
 
 var hexLine = regexp.MustCompile(`^[0-9a-f]+\n$`)
@@ -326,8 +326,8 @@ func TestBalanceExcludesSpentCoinsButCountsChange(t *testing.T) {
 	if got := cmdtest.DecodeOK[balance](t, f.Run(t, "wallet", "balance", "--json")); got != want {
 		t.Errorf("%+v, want %+v", got, want)
 	}
-	f.Run(t, "wallet", "balance").Expect(t, cmdutil.ExitOK, "confirmed    3.00000000   CRN",
-		"unconfirmed  3.00000000", "total        10.00000000")
+	f.Run(t, "wallet", "balance").Expect(t, cmdutil.ExitOK, "in blocks  3.00000000   CRN",
+		"waiting    3.00000000", "total      10.00000000")
 }
 
 // A restored wallet does not know which addresses were used.

@@ -159,11 +159,11 @@ func (s *spender) explainShortfall(err error, counted func(walletview.Coin) bool
 		}
 	}
 	if busy > 0 {
-		err = fmt.Errorf("%w; unconfirmed payments spend another %v CRN: `%s` shows them", err, busy,
+		err = fmt.Errorf("%w; waiting payments spend another %v CRN: `%s` shows them", err, busy,
 			s.env.ToSameNode("cairn wallet history"))
 	}
 	if coming > 0 {
-		err = fmt.Errorf("%w; another %v CRN can be spent once they are confirmed", err, coming)
+		err = fmt.Errorf("%w; another %v CRN can be spent once they are in a block", err, coming)
 	}
 	return err
 }

@@ -102,7 +102,7 @@ func (g Gauges) emitChain(tell teller) {
 	tell.gauge("chain_stale_blocks", "Stale blocks at the last thousand heights.", float64(stale))
 	tell.gauge("chain_stale_ratio", "Stale blocks as a share of all blocks at the last thousand heights.",
 		float64(stale)/max(1, float64(stale)+float64(min(best.Height, staleWindow))))
-	tell.gauge("mempool_transactions", "Unconfirmed transactions in the mempool.", float64(waiting))
+	tell.gauge("mempool_transactions", "Transactions that wait in the mempool.", float64(waiting))
 	tell.gauge("mempool_bytes", "Total size of the transactions in the mempool.", float64(poolBytes))
 	tell.gauge("mempool_fees_grains", "Total fees of the transactions in the mempool.", float64(fees))
 }

@@ -251,7 +251,7 @@ func mining(s *script) {
 func mempoolRules(s *script) { s.runMempoolCases(slices.Concat(bodyCases, coinCases, signatureCases)) }
 
 func mempoolAcrossBranches(s *script, c []chain.Coin) {
-	s.beginCase("a peer's block confirms one of your payments, whose child you keep, and spends the coin of another")
+	s.beginCase("a peer's block contains one of your payments, whose child you keep, and spends the coin of another")
 	ruledOut, b, kept := s.newPayment(c[0]), s.newPayment(c[1]), s.newPayment(c[2])
 	loser, heir := s.newPayment(c[1]), s.newPayment(firstCoin(ruledOut))
 	s.sendPayments(ruledOut, heir, loser, s.newPayment(firstCoin(loser)), kept)

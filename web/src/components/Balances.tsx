@@ -145,7 +145,7 @@ function Total({ wallet }: { wallet?: RpcWalletBalance }) {
         )}{' '}
         {unconfirmed > 0 && (
           <small title="Part of the total: coins from payments that are not in a block yet">
-            {rounded(unconfirmed)} unconfirmed
+            {rounded(unconfirmed)} waiting
           </small>
         )}
       </span>

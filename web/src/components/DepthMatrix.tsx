@@ -68,7 +68,7 @@ export function DepthMatrix({ payments, peers, beliefs, width }: Props) {
           <th scope="col" class="sum" title="The lowest depth on any node">
             min
           </th>
-          <th scope="col" class="sum risk" title={`${riskMeaning}. Unknown unless all nodes confirm it`}>
+          <th scope="col" class="sum risk" title={`${riskMeaning}. Unknown unless all nodes have it in a block`}>
             risk
           </th>
         </tr>

@@ -142,8 +142,8 @@ function Payments({ run }: { run: RunReport }) {
     <>
       <h2>Payments</h2>
       <p>
-        {planned} planned, {refused} refused, {confirmed} confirmed
-        {unconfirmed > 0 && `, ${unconfirmed} accepted but not confirmed at the end`}.
+        {planned} planned, {refused} refused, {confirmed} in blocks
+        {unconfirmed > 0 && `, ${unconfirmed} accepted but in no block at the end`}.
       </p>
       {run.idle_events.length > 0 && (
         <Table tabIndex={0} caption="Events that did nothing" columns={['event', 'times', 'first at', 'why']}>
@@ -174,7 +174,7 @@ function Scores({ run }: { run: RunReport }) {
         <Table
           class="scores"
           tabIndex={0}
-          caption="Where all are honest, a node's share of the blocks follows its share of the hash power, give or take luck. A reorganisation undoes payments; most are confirmed again, the others are lost for good."
+          caption="Where all are honest, a node's share of the blocks follows its share of the hash power, give or take luck. A reorganisation undoes payments; most enter a block again, the others are lost for good."
           columns={[
             'node',
             'share of power',

@@ -30,7 +30,7 @@ export function MempoolPage() {
       note={
         entries.length
           ? `${formatBytes(total)}, the best payer first.${store.source.network ? ' One that waits on a single node is listed too.' : ''}`
-          : 'What comes is confirmed by the next block, or the one after.'
+          : 'A new payment enters the next block, or the one after.'
       }
     >
       {entries.length > 0 && (

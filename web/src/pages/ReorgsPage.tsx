@@ -11,7 +11,7 @@ import { formatList, formatNumber, formatSignificant, formatTime, plural } from 
 type ReorgLogEntry = RpcReorgRecord & { node?: string } // a lab adds the name of the node that reorganised
 
 const fates: { [fate: string]: string } = {
-  confirmed: 'confirmed again',
+  confirmed: 'in a block again',
   returned: 'waits again',
   conflicted: 'excluded',
   replaced: 'replaced',

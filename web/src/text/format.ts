@@ -137,7 +137,7 @@ export function describeDepth(d: number | null | undefined): string {
   if (d == null) return t('unknown')
   if (d < 0) return t('excluded')
   if (d === Infinity) return t('final')
-  return d === 0 ? t('not confirmed') : t('depth {depth}', { depth: d })
+  return d === 0 ? t('waiting') : t('depth {depth}', { depth: d })
 }
 
 /** Describes a known depth as the label of a bar or line, such as "3 deep". */
