@@ -1,8 +1,6 @@
 package main
 
 import (
-	"fmt"
-
 	"github.com/spf13/cobra"
 
 	"cairn/cmd/internal/cmdutil"
@@ -15,15 +13,6 @@ type guide struct{ long, example string }
 // guides contains the long description and the examples of each command that does not set them itself. The key is the
 // full name of the command, such as "cairn db".
 var guides = map[string]guide{
-	"cairn": {example: `  Start a miner and a second node, pay that from your first reward, and watch the depth:
-    cairn node start --mine
-    cairn node start ben
-    cairn send ben 5 --yes
-    cairn watch --until 6
-    cairn node stop --all
-
-  Or start three nodes with wallets, and the screen that shows them:
-    cairn lab up`},
 	"cairn block": {
 		"Lists the ten newest blocks of the best chain, and their miners. Given an id or a height,\n" +
 			"it shows that block: its header, its confirmations, the risk that it is undone, and who\n" +
@@ -41,7 +30,7 @@ var guides = map[string]guide{
 	"cairn lab list":    {example: "  cairn lab list"},
 	"cairn lab status":  {example: "  cairn lab status\n  cairn lab status --json"},
 	"cairn mempool": {
-		"Lists the unconfirmed transactions by fee rate, highest first, with the fee, the fee rate\n" +
+		"Lists the waiting transactions by fee rate, highest first, with the fee, the fee rate\n" +
 			"in grains per 1000 bytes, and the time in the pool. On a terminal, it also shows who\n" +
 			"pays whom in the first 50.",
 		"  cairn mempool\n  cairn mempool --json",
@@ -92,11 +81,11 @@ var guides = map[string]guide{
 	},
 	"cairn tx": {
 		"Shows a transaction and its confirmations on each known node, computed from the tips that\n" +
-			"the nodes report: ? is unknown, 0 is unconfirmed, and -1 means that a conflicting\n" +
-			"transaction is confirmed there. RISK is the probability that an attacker ever undoes the\n" +
+			"the nodes report: ? is unknown, 0 is in no block, and -1 means that a conflicting\n" +
+			"transaction is in a block there. RISK is the probability that an attacker ever undoes the\n" +
 			"transaction, if he starts when it is made; `cairn risk` covers every attack. It is unknown\n" +
-			"unless all these nodes have recently confirmed the transaction, and final once the network's\n" +
-			"validators have voted for its block.\n\n" +
+			"unless all these nodes have recently had the transaction in a block, and final once the\n" +
+			"network's validators have voted for that block.\n\n" +
 			query.PayAgainHelp,
 		"  cairn tx TXID\n  cairn tx TXID --bytes\n  cairn tx TXID --json",
 	},
@@ -108,10 +97,10 @@ var guides = map[string]guide{
 	},
 	"cairn wallet address": {example: "  cairn wallet address\n  cairn wallet address --new"},
 	"cairn wallet balance": {
-		"Asks a node for the coins of every address of the wallet. Confirmed coins can be spent\n" +
-			"now. Immature coins were mined, and can be spent after some more blocks. Unconfirmed\n" +
-			"coins are not in a block yet; `cairn send` spends those that are your own change if the\n" +
-			"confirmed coins do not suffice.",
+		"Asks a node for the coins of every address of the wallet. Coins in blocks can be spent\n" +
+			"now. Immature coins were mined, and can be spent after some more blocks. Waiting coins\n" +
+			"are not in a block yet; `cairn send` spends those that are your own change if the coins\n" +
+			"in blocks do not suffice.",
 		"  cairn wallet balance\n  cairn wallet balance --wallet savings.json --json",
 	},
 	"cairn wallet create": {
@@ -133,13 +122,4 @@ func addGuides(root *cobra.Command) {
 			cmd.Example = g.example
 		}
 	})
-}
-
-// showExamples runs for `cairn` without a command. It prints only the part of the help that a new user needs, because
-// the rest would push that off the screen.
-func showExamples(root *cobra.Command, _ []string) error {
-	text := root.Long + "\n\nExamples:\n" + root.Example + "\n\n`cairn --help` lists all commands and help topics."
-	out := root.OutOrStdout()
-	_, err := fmt.Fprintln(out, cmdutil.FitLines(out, text))
-	return err
 }

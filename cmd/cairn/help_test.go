@@ -85,8 +85,8 @@ func TestHelpGroupsLabCommands(t *testing.T) {
 }
 
 func TestHelpListsUsualCommandsFirst(t *testing.T) {
-	help := regexp.MustCompile(`(?m)^  (\S+) .*$`).ReplaceAllString(cmdtest.Run(t, "--help").Out, "$1")
-	for _, want := range []string{"Run nodes:\nnode\nmine\n", "settle:\nsend\nwatch\nwait\n"} {
+	help := regexp.MustCompile(`(?m)^  (\S+) .*$`).ReplaceAllString(cmdtest.Run(t, "help", "all").Out, "$1")
+	for _, want := range []string{"Run nodes:\nnode\nmine\n", "watch:\nsend\nwatch\nwait\n"} {
 		if !strings.Contains(help, want) {
 			t.Errorf("the help lacks %q:\n%s", want, help)
 		}

@@ -27,7 +27,7 @@ type topic struct {
 
 var topics = []topic{
 	{name: "tutorial", summary: "Split a network, spend a coin twice, and simulate a thousand nodes", page: "tutorial.md"},
-	{name: "concepts", summary: "Blocks, forks, depth, risk and finality", page: "concepts.md"},
+	{name: "concepts", summary: "Blocks, forks, what a node does, depth, risk and finality", page: "concepts.md"},
 	{name: "networks", summary: "Run your own nodes: a fork, and your own coin", page: "networks.md"},
 	{name: "classroom", summary: "Connect the laptops of a class, and let a student cheat", page: "classroom.md"},
 	{name: "friends", summary: "Share a coin over the internet", page: "friends.md"},
@@ -40,7 +40,7 @@ var topics = []topic{
 	{name: "operating", summary: "A node's health, peers and metrics", page: "operating.md"},
 	{name: "maintenance", summary: "Back up, repair or move a chain", page: "maintenance.md"},
 	{name: "who-counts", summary: "The nodes that a wait needs", page: "who-counts.md"},
-	{name: "troubleshooting", summary: "Why nothing happens, and what other symptoms mean", page: "troubleshooting.md"},
+	{name: "troubleshooting", summary: "Symptoms, their causes and their remedies", page: "troubleshooting.md"},
 	{name: "scenarios", summary: "The grammar of scenario files", page: "scenarios.md"},
 	{name: "verdicts", summary: "How the run of a scenario is judged and recorded", page: "verdicts.md"},
 	{name: "settings", summary: "The environment, cairn.toml, ports, network files and folders", page: "configuration.md"},
@@ -50,8 +50,12 @@ var topics = []topic{
 // topicWidth is the maximum length of a topic's lines, except in code blocks.
 const topicWidth = 100
 
-// addTopics lists the topics in the program's help, and replaces cobra's help command with one that prints them.
-func addTopics(root *cobra.Command) {
+// allTopic is the argument with which `cairn help` prints the program's complete help.
+const allTopic = "all"
+
+// addTopics lists the topics in the program's complete help, which showAll prints. It replaces cobra's help command
+// with one that also prints the topics.
+func addTopics(root *cobra.Command, showAll func()) {
 	var list strings.Builder
 	for _, t := range topics {
 		fmt.Fprintf(&list, "\n  %-15s %s", t.name, t.summary)
@@ -59,15 +63,20 @@ func addTopics(root *cobra.Command) {
 	root.SetUsageTemplate(root.UsageTemplate() + "{{if not .HasParent}}\nHelp topics, for `cairn help TOPIC`:" + list.String() + "\n{{end}}")
 	root.SetHelpCommand(&cobra.Command{
 		Use: "help [COMMAND | TOPIC]", Short: "Show the help of a command, or a topic of the manual", GroupID: "program",
-		ValidArgsFunction: helpWords, RunE: runHelp,
-		PersistentPreRun: func(*cobra.Command, []string) {}, // help must work although cairn.toml is invalid
+		ValidArgsFunction: helpWords,
+		RunE:              func(cmd *cobra.Command, args []string) error { return runHelp(cmd, args, showAll) },
+		PersistentPreRun:  func(*cobra.Command, []string) {}, // help must work although cairn.toml is invalid
 	})
 }
 
-func runHelp(cmd *cobra.Command, args []string) error {
+func runHelp(cmd *cobra.Command, args []string, showAll func()) error {
 	name := strings.Join(args, "-")
 	if i := slices.IndexFunc(topics, func(t topic) bool { return t.name == name }); i >= 0 {
 		return topics[i].show(cmdutil.NewEnv(cmd))
+	}
+	if name == allTopic {
+		showAll()
+		return nil
 	}
 	found, rest, _ := cmd.Root().Find(args) // the words that name no command remain in rest
 	switch {
@@ -77,7 +86,6 @@ func runHelp(cmd *cobra.Command, args []string) error {
 		return fmt.Errorf("%w%s", cmdutil.NoArgs(found, rest), meantHelp(cmd, args))
 	}
 	found.InitDefaultHelpFlag()
-	found.InitDefaultVersionFlag()
 	return found.Help()
 }
 
@@ -119,6 +127,7 @@ func helpWords(cmd *cobra.Command, args []string, _ string) (list []cobra.Comple
 		}
 	}
 	if len(args) == 0 {
+		list = append(list, cobra.CompletionWithDesc(allTopic, "All commands and topics"))
 		for _, t := range topics {
 			list = append(list, cobra.CompletionWithDesc(t.name, t.summary))
 		}
@@ -131,13 +140,16 @@ func (t topic) show(env *cmdutil.Env) error {
 	if err != nil {
 		return err
 	}
-	return env.Show(map[string]string{"topic": t.name, "markdown": text}, func(w io.Writer) {
-		page := &cmdutil.OutputBuffer{Width: min(cmp.Or(cmdutil.Width(w), topicWidth), topicWidth)}
+	return env.ShowPaged(map[string]string{"topic": t.name, "markdown": text}, func(w io.Writer) {
+		page := &cmdutil.OutputBuffer{Width: limitWidth(w, topicWidth)}
 		writePlainText(page, text, t.page)
 		fmt.Fprint(cmdutil.Verbatim(w), page) // it contains code
 		fmt.Fprintf(w, "\nThis text is from %s. The whole manual is in %s\n", t.page, manualFolder())
 	})
 }
+
+// limitWidth returns the width of the output, but at most limit, which also applies if the output is no terminal.
+func limitWidth(out io.Writer, limit int) int { return min(cmp.Or(cmdutil.Width(out), limit), limit) }
 
 func (t topic) markdown() (string, error) {
 	page, err := docs.Pages.ReadFile(t.page)

@@ -16,7 +16,7 @@ func TestHelpPrintsEveryTopicWithoutMarkup(t *testing.T) {
 	testenv.SkipIfShort(t)
 	markup := regexp.MustCompile("(?m)```|\\]\\(|\\*\\*|<a |^[|#]|\\\\[|u]")
 	for _, topic := range topics {
-		cmdtest.Run(t, "help").Expect(t, cmdutil.ExitOK, "\n  "+topic.name+" ")
+		cmdtest.Run(t, "help", "all").Expect(t, cmdutil.ExitOK, "\n  "+topic.name+" ")
 		result := cmdtest.Run(t, "help", topic.name)
 		result.Expect(t, cmdutil.ExitOK, "The whole manual is in")
 		if found := markup.FindString(result.Out); found != "" {

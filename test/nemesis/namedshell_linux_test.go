@@ -81,7 +81,7 @@ var parsed sync.Map
 
 var (
 	plainWord   = regexp.MustCompile(`^[a-z]+$`)
-	helpOfGroup = regexp.MustCompile(`Use "cairn ?([a-z ]*) \[command\] --help"`)
+	helpOfGroup = regexp.MustCompile(`Use "cairn ?([a-z ]*) \[command\] --help"|cairn help all`)
 )
 
 // parseSuggestions lets the program parse the commands in a message, with --help, so that they have no effect.

@@ -20,7 +20,7 @@ import (
 var settings = []string{
 	"CAIRN_*", "XDG_*",
 	"LANG", "LANGUAGE", "LC_*",
-	"NO_COLOR", "CLICOLOR*", "COLORTERM", "COLUMNS", "LINES", "TMUX*",
+	"NO_COLOR", "CLICOLOR*", "COLORTERM", "COLUMNS", "LINES", "TMUX*", "PAGER", "LESS",
 	"GOGC", "GOMEMLIMIT",
 	"SLURM_*", "JOB_COMPLETION_INDEX", // these select a part of a sweep
 	"NOTIFY_SOCKET", "STATE_DIRECTORY", // the tests may run in a systemd service

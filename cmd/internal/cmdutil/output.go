@@ -52,19 +52,25 @@ func (env *Env) Notes() func(string) {
 
 // printResult prints the result of a command in the same way as Show, and returns the printed text.
 func (env *Env) printResult(result any, say func(io.Writer)) (text string, err error) {
-	b := OutputBuffer{Width: terminalWidth(env.Out)}
 	if env.JSON {
+		var b OutputBuffer
 		if err := WriteJSON(&b, result, "  "); err != nil {
 			return "", err
 		}
 		text = b.String()
 	} else {
-		say(&b)
-		b.fit()
-		text = Printable(b.String())
+		text = env.render(say)
 	}
 	_, err = io.WriteString(Verbatim(env.Out), text)
 	return text, err
+}
+
+// render returns the text that a function writes, ready to be printed on standard output.
+func (env *Env) render(say func(io.Writer)) string {
+	b := OutputBuffer{Width: terminalWidth(env.Out)}
+	say(&b)
+	b.fit()
+	return Printable(b.String())
 }
 
 // OutputBuffer collects the result of a command until all of it can be printed.

@@ -166,5 +166,5 @@ var notes = []note{
 	{"open page web ui gui dashboard explorer browser", "", "`cairn node list` shows the address of each node's page"},
 	{"status", "all a", "`cairn node list` shows all your nodes"},
 	{"fee gas gas-price", "", "the fee is estimated; to choose it, give grains per 1000 bytes, as in --fee-rate 2000"},
-	{"tutorial guide docs manual double-spend", "", "`cairn help tutorial` prints the tutorial, and `cairn help` lists the other topics"},
+	{"tutorial guide docs manual double-spend", "", "`cairn help tutorial` prints the tutorial, and `cairn help all` lists the other topics"},
 }

@@ -1,0 +1,44 @@
+package cmdutil
+
+import (
+	"io"
+	"os"
+	"os/exec"
+	"os/signal"
+	"strings"
+	"syscall"
+)
+
+// ShowPaged is like Show, for a long text. On a terminal, it opens the text in the user's pager, as git does. It prints
+// the text if there is no pager.
+func (env *Env) ShowPaged(result any, say func(io.Writer)) error {
+	command := pagerCommand()
+	if env.JSON || len(command) == 0 || !IsTerminal(env.Out) || InBackground(env.Out) {
+		return env.Show(result, say)
+	}
+	pager := exec.CommandContext(env.Context(), command[0], command[1:]...)
+	// less then exits if the text fits the screen, and leaves the last page there. The user's own options come later,
+	// and so take precedence.
+	pager.Env = append([]string{"LESS=FX"}, os.Environ()...)
+	pager.Stdin = strings.NewReader(env.render(say))
+	pager.Stdout = inheritable(env.Out)
+	pager.Stderr = inheritable(env.Err)
+	pager.Cancel = func() error { return pager.Process.Signal(syscall.SIGTERM) } // so that it restores the terminal
+	pager.WaitDelay = killDelay
+	env.FlushOutput()
+	if pager.Start() != nil {
+		return env.Show(result, say)
+	}
+	signal.Ignore(os.Interrupt) // Ctrl-C belongs to the pager, in which it ends a search
+	defer signal.Reset(os.Interrupt)
+	_ = pager.Wait() // the user may quit before the end of the text, and the pager reports its own errors
+	return nil
+}
+
+// pagerCommand returns the pager's program and arguments. They are empty if the user has set PAGER to nothing.
+func pagerCommand() []string {
+	if command, isSet := os.LookupEnv("PAGER"); isSet {
+		return strings.Fields(command)
+	}
+	return []string{"less"}
+}
