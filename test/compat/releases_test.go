@@ -95,14 +95,12 @@ func eachBuilt(t *testing.T, list []release, test func(*testing.T, release)) {
 	})
 }
 
-// Only the first section of the changelog may describe a version that is not recorded, and only if it names no commit.
+// The changelog's table of versions lists the newest first.
 func TestEveryReleaseInChangelogIsRecorded(t *testing.T) {
-	heading := regexp.MustCompile(`(?m)^## (\d\S*)(?:.*commit .(\w+))?`)
+	row := regexp.MustCompile("(?m)^\\| (\\d\\S*) \\| `(\\w+)` \\|$")
 	var named []release
-	for i, found := range heading.FindAllStringSubmatch(testfile.Text(t, "../../CHANGELOG.md"), -1) {
-		if i > 0 || found[2] != "" {
-			named = slices.Insert(named, 0, release{found[1], found[2]})
-		}
+	for _, found := range row.FindAllStringSubmatch(testfile.Text(t, "../../CHANGELOG.md"), -1) {
+		named = slices.Insert(named, 0, release{found[1], found[2]})
 	}
 	if !slices.Equal(named, releases) {
 		t.Fatalf("CHANGELOG.md names %v, but the recorded releases are %v: see doc.go", named, releases)
