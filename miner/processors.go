@@ -16,7 +16,13 @@ var processors struct {
 }
 
 // addProcessor increases GOMAXPROCS by one for a search thread. The returned function reverses this.
+//
+// With the race detector, a single processor stays single. Tests in virtual time rely on that, because the detector
+// crashes if two threads run their timers at once (see testproc.InBubble).
 func addProcessor() (away func()) {
+	if raceDetector && runtime.GOMAXPROCS(0) == 1 {
+		return func() {}
+	}
 	changeProcessors(1)
 	return sync.OnceFunc(func() { changeProcessors(-1) })
 }

@@ -3,11 +3,31 @@ package miner
 import (
 	"runtime"
 	"testing"
+	"testing/synctest"
+
+	"cairn/test/testproc"
 )
+
+func TestSearchThreadsAddNoProcessorInBubbleWithRaceDetector(t *testing.T) {
+	if !testproc.RaceDetector() {
+		t.Skip("needs -race")
+	}
+	testproc.InBubble(t, func(t *testing.T) {
+		m := newFakeNode(never).miner(t, 2, 1)
+		m.Start()
+		synctest.Wait()
+		if got := runtime.GOMAXPROCS(0); got != 1 {
+			t.Errorf("GOMAXPROCS is %d, so two threads can run the bubble's timers at once", got)
+		}
+	})
+}
 
 // Each search thread adds a processor while it runs, and another miner does not count those as cores.
 func TestSearchThreadsRaiseGOMAXPROCSWhileRunning(t *testing.T) {
 	before := runtime.GOMAXPROCS(0)
+	if raceDetector && before == 1 {
+		t.Skip("with -race, a single processor stays single")
+	}
 	m := newFakeNode(never).miner(t, 3, 0)
 	m.Start()
 	for m.Status().Hashes == 0 {

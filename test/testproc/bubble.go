@@ -24,6 +24,8 @@ var oneProcessor sync.Mutex
 // If two threads run timers at once, they corrupt it, and the process crashes. QUIC uses so many timers that this is
 // likely. A single processor hides no race, because the detector looks for missing synchronisation, and not for
 // simultaneous accesses. See also https://go.dev/issue/78156.
+//
+// The code under test must not raise GOMAXPROCS again. Package miner, which usually does, makes an exception for this.
 func InBubble(t *testing.T, test func(*testing.T)) {
 	t.Helper()
 	if RaceDetector() {
