@@ -9,7 +9,6 @@ import (
 
 	"cairn/chain"
 	"cairn/converge/neighbour"
-	"cairn/converge/stall"
 	"cairn/daemon"
 	"cairn/p2p"
 )
@@ -136,7 +135,7 @@ func TestClassNodeAddsNoBlockUnlessItIsMarkedApart(t *testing.T) {
 			_, err := sam.Node.Generate(t.Context(), 1, chain.Address{}, 0)
 			return err
 		}
-		if err := generate(); err == nil || !strings.Contains(err.Error(), stall.PausedAlone) {
+		if err := generate(); err == nil || !strings.Contains(err.Error(), "paused until a node of its network is connected") {
 			t.Errorf("alone: %v", err)
 		}
 		sam.online(false)

@@ -58,11 +58,11 @@ func (d *Daemon) runAutoMiner() {
 }
 
 func (d *Daemon) payeeOfAutomaticBlocks() (chain.Address, error) {
-	pay, ok := d.PayoutAddress()
-	if !ok {
-		return pay, errors.New(noPayoutAddress)
+	pay, err := d.checkMayMineForPayee()
+	if err != nil {
+		return chain.Address{}, err
 	}
-	return pay, d.diskFullError()
+	return *pay, nil
 }
 
 func (d *Daemon) mineAutomaticBlock(ctx context.Context, template *chain.Block) (added bool, err error) {

@@ -28,7 +28,6 @@ func (d *Daemon) watchDisk(wasFull bool) (full bool) {
 	default:
 		d.log.Info("there is room on the disk again: this node continues")
 	}
-	d.miner.Renew()
 	return full
 }
 

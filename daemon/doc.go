@@ -7,6 +7,7 @@
 //
 // The loop and the parts with their own state are packages below internal, which open.go connects. This package keeps
 // the code that needs most of them: the handlers for peers, the admission of payments, mining and the RPC backend.
+// gate.go decides whether the node may make a block.
 //
 // # Parts
 //

@@ -92,6 +92,8 @@ func timedOut(w *world) { w.TimedOut = true }
 func timed(w *world)    { w.Timed = true }
 func regtest(w *world)  { w.OnDemand, w.Miner, w.Peers[0].Rate = true, Miner{}, nil }
 
+var noClass = &Pause{Code: PauseNoClass, All: true}
+
 func nobodyMines(w *world) { w.Miner, w.Peers[0].Rate = Miner{Limit: 1e6}, new(uint64(0)) }
 
 func causeAfter(changes []change) *Cause {
@@ -268,13 +270,13 @@ func TestOfFindsCauseInMining(t *testing.T) {
 		},
 		{"too shallow for votes", []change{nobodyMines, idle(10), paidAt(1), goal(verdict.Goal{Depth: 2, Final: true})}, NoMiner, "mines", start},
 		{"paused", []change{nobodyMines, miner(Miner{On: true, Paused: "why"}), idle(10)}, MinerPaused, "paused: why", ""},
-		{"joined, but alone", []change{alone, miner(Miner{On: true, Alone: true, Paused: "why"}), idle(10)}, MinerPaused, PausedAlone, ""},
+		{"joined, but alone", []change{alone, miner(Miner{On: true, Pause: noClass, Paused: "why"}), idle(10)}, MinerPaused, noClass.String(), ""},
 		{
 			"joined, with an external miner",
-			[]change{alone, miner(Miner{Alone: true, External: true, StratumRate: 9}), idle(10)},
-			MinerPaused, PausedAlone, "",
+			[]change{alone, miner(Miner{Pause: noClass, External: true, StratumRate: 9}), idle(10)},
+			MinerPaused, noClass.String(), "",
 		},
-		{"joined, alone and off", []change{alone, miner(Miner{Alone: true}), idle(10)}, Alone, "start or reconnect one", ""},
+		{"joined, alone and off", []change{alone, miner(Miner{Pause: noClass}), idle(10)}, Alone, "start or reconnect one", ""},
 		{"refused", []change{nobodyMines, miner(Miner{On: true, Rate: 1e6, Refused: "why"}), idle(100)}, MinerPaused, "miner: why", ""},
 		{"paused without wallet", []change{nobodyMines, unpaid, idle(10)}, MinerPaused, "", "cairn wallet create"},
 		{"regtest", []change{regtest, paidAt(2), idle(10)}, OnDemand, "only on request", "cairn mine generate 4"},

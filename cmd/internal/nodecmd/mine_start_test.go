@@ -7,6 +7,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/converge/stall"
 	"cairn/rpc"
 )
 
@@ -64,7 +65,7 @@ func TestMineStartPassesOnEachValueOfThreads(t *testing.T) {
 func TestMineStartAndStatusSayThatJoinedMinerPauses(t *testing.T) {
 	f := cmdtest.NewFakeNode(t)
 	f.Answer("setgenerate", nil)
-	f.Answer("getmininginfo", rpc.MiningInfo{Mining: rpc.MiningStatus{On: true, Threads: 2, Alone: true}})
+	f.Answer("getmininginfo", rpc.MiningInfo{Mining: rpc.MiningStatus{On: true, Threads: 2, Pause: &stall.Pause{Code: stall.PauseNoClass}}})
 	for _, command := range []string{"start", "status"} {
 		r := f.Run(t, "mine", command)
 		r.Expect(t, cmdutil.ExitOK, "paused until a node of its network is connected")

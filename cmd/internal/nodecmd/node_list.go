@@ -14,6 +14,7 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/target"
+	"cairn/converge/stall"
 	"cairn/internal/datadir"
 	"cairn/rpc"
 )
@@ -43,9 +44,9 @@ type nodeState struct {
 	RPC      string          `json:"rpc,omitempty"`
 	Page     string          `json:"page,omitempty"`
 
-	node    localnode.Node
-	isOff   bool // whether its network is switched off
-	isAlone bool // as rpc.MiningStatus.Alone
+	node  localnode.Node
+	isOff bool         // whether its network is switched off
+	pause *stall.Pause // as in rpc.MiningStatus
 }
 
 func nodeListCommand() *cobra.Command {
@@ -119,7 +120,7 @@ func fetchState(env *cmdutil.Env, n localnode.Node) nodeState {
 	s.State, s.RPC, s.Height = stateRunning, addr, &status.Height
 	s.Computer, s.PID, s.Version = "", n.Process().PID, status.Version
 	s.Peers, s.Mining, s.isOff = status.Peers, status.Mining.On, !status.Active
-	s.isAlone = status.Mining.Alone
+	s.pause = status.Mining.Pause
 	s.Page, _ = rpc.PageLink(addr, rpc.Cookie(filepath.Join(n.Dir, datadir.Cookie))) // the call has just read the cookie
 	return s
 }
@@ -152,7 +153,7 @@ func printStates(out io.Writer, states []nodeState) {
 			pages.Row(s.node.String(), s.Page)
 		}
 		switch {
-		case s.Mining && s.isAlone:
+		case s.Mining && s.pause != nil:
 			mining = "paused"
 		case s.Mining:
 			mining = "yes"

@@ -47,8 +47,8 @@ func (r *startResult) warnOfPause() {
 	switch {
 	case isApart(r.node, r.node.Last.Role):
 		r.Warnings = append(r.Warnings, describeStartApart(r.node))
-	case r.Mining && r.isAlone:
-		r.Warnings = append(r.Warnings, stall.PauseAdvice)
+	case r.Mining && r.pause.Is(stall.PauseNoClass):
+		r.Warnings = append(r.Warnings, r.pause.Advice())
 	}
 }
 

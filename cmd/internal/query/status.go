@@ -12,7 +12,6 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
-	"cairn/converge/stall"
 	"cairn/internal/english"
 	"cairn/rpc"
 )
@@ -179,10 +178,10 @@ func DescribeAutomaticBlocks(depth int, interval time.Duration) string {
 
 func miningWords(m *rpc.MiningStatus) string {
 	switch found := foundWords(m.Found, m.Stale, 0); {
-	case m.On && m.Alone:
-		return stall.PausedAlone + found
-	case m.Alone:
-		return "off" + found + "; all other mining is " + stall.PausedAlone
+	case m.IsPaused():
+		return m.Pause.String() + found
+	case m.Pause.StopsAll():
+		return "off" + found + "; all other mining is " + m.Pause.String()
 	case !m.On:
 		return "off" + found
 	}

@@ -10,7 +10,6 @@ import (
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/walletview"
-	"cairn/converge/stall"
 	"cairn/internal/english"
 	"cairn/rpc"
 	"cairn/wallet"
@@ -40,8 +39,8 @@ func fundingAdvice(env *cmdutil.Env, w *wallet.Wallet) string {
 		return fmt.Sprintf("to mine some, run `%s`", env.ToSameNode(fmt.Sprint("cairn mine generate ", p.Maturity+1)))
 	case !minesFor(m, p, w):
 		return ""
-	case m.Mining.Alone:
-		return "the node's mining is " + stall.PausedAlone
+	case m.Mining.Pause != nil:
+		return "the node's mining is " + m.Mining.Pause.String()
 	case !m.Mining.On:
 		return fmt.Sprintf("to mine some, run `%s`", env.ToSameNode("cairn mine start"))
 	}
@@ -127,5 +126,5 @@ func (s *spender) rewardWillCover(short *wallet.NotEnough) bool {
 		return false
 	}
 	m, err := miningInfo(s.env)
-	return err == nil && m.Mining.On && !m.Mining.Alone && minesFor(m, p, s.Wallet)
+	return err == nil && m.Mining.On && !m.Mining.IsPaused() && minesFor(m, p, s.Wallet)
 }
