@@ -10,6 +10,7 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
+	"cairn/converge/stall"
 	"cairn/daemon"
 	"cairn/node"
 	"cairn/rpc"
@@ -82,6 +83,9 @@ func refusedWithoutRoom(t *testing.T, a *testNode) {
 		t.Error(err)
 	}
 	until(t, "the miner says why it waits", func() bool { return strings.Contains(a.Node.MiningStatus().Why, errFull.Error()) })
+	if m := a.Node.MiningStatus(); !m.IsPaused() || *m.Pause != (stall.Pause{Code: stall.PauseDiskFull, All: true, Cause: errFull.Error()}) {
+		t.Errorf("the status has the pause %+v", m.Pause)
+	}
 	if err := a.Node.StopMining(ctx); err != nil {
 		t.Error(err)
 	}

@@ -3,12 +3,14 @@ package nodecmd
 import (
 	"encoding/json"
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/converge/stall"
 	"cairn/rpc"
 )
 
@@ -94,4 +96,21 @@ func TestMineGeneratePrintsIDsToStderrIfStdoutFails(t *testing.T) {
 	f, _ := cmdtest.NewFakeNodeWithCoins(t)
 	f.Answer("generatetoaddress", []chain.Hash{cmdtest.ID("found")})
 	f.RunOnFullDisk(t, "mine", "generate", "1").Expect(t, cmdutil.ExitUnknown, cmdtest.ID("found").String())
+}
+
+func TestDisplaysShowEveryPause(t *testing.T) {
+	for _, code := range stall.PauseCodes() {
+		pause := &stall.Pause{Code: code, All: true, Cause: "its cause"}
+		f := cmdtest.NewFakeNode(t)
+		f.Answer("setgenerate", nil)
+		f.Answer("getmininginfo", rpc.MiningInfo{Mining: rpc.MiningStatus{On: true, Threads: 1, Pause: pause}})
+		f.Run(t, "mine", "status").Expect(t, cmdutil.ExitOK, pause.String(), pause.Cause)
+		f.Run(t, "mine", "start").Expect(t, cmdutil.ExitOK, "For now, mining is paused until")
+
+		var list strings.Builder
+		printStates(&list, []nodeState{{State: stateRunning, Height: new(uint64), Mining: true, pause: pause}})
+		if !strings.Contains(list.String(), "paused") {
+			t.Errorf("%s: the list is\n%s", code, &list)
+		}
+	}
 }

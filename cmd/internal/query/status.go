@@ -110,6 +110,9 @@ func shortWork(w chain.Work) string { return "0x" + w.Big().Text(16) }
 // also adds rows about the external miners.
 func AddMiningRows(env *cmdutil.Env, t *cmdutil.Table, m *rpc.MiningStatus, miners *rpc.StratumStatus) {
 	t.Row("mining", env.MessageOfNode(miningWords(m), ""))
+	if m.IsPaused() && m.Pause.Cause != "" {
+		t.Row("", env.MessageOfNode(rpc.Clean(m.Pause.Cause), ""))
+	}
 	if m.Refused != "" {
 		t.Row("refused", rpc.Clean(m.Refused))
 	}
