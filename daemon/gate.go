@@ -27,8 +27,16 @@ func pauseRules() []pauseRule {
 	return []pauseRule{
 		{stall.PauseNoClass, true, func(d *Daemon, _ error) error { return d.checkHasClass() }},
 		{stall.PauseDiskFull, true, func(d *Daemon, _ error) error { return d.diskFullError() }},
-		{stall.PauseNoPayee, false, func(_ *Daemon, payee error) error { return payee }},
+		{stall.PauseNoPayee, false, checkHasPayee},
+		{stall.PausePayeeGone, false, func(_ *Daemon, payee error) error { return payee }},
 	}
+}
+
+func checkHasPayee(_ *Daemon, payee error) error {
+	if errors.Is(payee, ErrNoPayee) {
+		return payee
+	}
+	return nil
 }
 
 // checkMayMine returns a *pauseError if the node may not make a block for an address that the caller gives.

@@ -54,7 +54,7 @@ func (d *Daemon) markOwnReward(template *chain.Block) *chain.Block {
 	if d.cfg.Offer == nil || d.cfg.Payee == nil || len(rewards) != 1 {
 		return template
 	}
-	if payee, ok := d.cfg.Payee(); !ok || !payee.IsOwn || rewards[0].To != payee.Address {
+	if payee, err := d.cfg.Payee(); err != nil || !payee.IsOwn || rewards[0].To != payee.Address {
 		return template
 	}
 	offered, ok := d.cfg.Offer()

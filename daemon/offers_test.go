@@ -133,9 +133,9 @@ func TestPeerNamesOmitAddressThatTwoNodesOffer(t *testing.T) {
 func TestMarkIsOnlyOnRewardsForTheOwnWallet(t *testing.T) {
 	offered, own := chaintest.Address(1), chaintest.Address(2)
 	cfg := offering("ann", offered)(config(t, chain.Regtest()))
-	cfg.Payee = func() (daemon.Payee, bool) { return daemon.Payee{Address: own, IsOwn: true}, true }
+	cfg.Payee = func() (daemon.Payee, error) { return daemon.Payee{Address: own, IsOwn: true}, nil }
 	byName := offering("cat", offered)(config(t, chain.Regtest()))
-	byName.Payee = func() (daemon.Payee, bool) { return daemon.Payee{Address: own}, true }
+	byName.Payee = func() (daemon.Payee, error) { return daemon.Payee{Address: own}, nil }
 	ann, donor := startWith(t, cfg), startWith(t, offering("bob", offered)(config(t, chain.Regtest())))
 	isMarked := func(b *chain.Block, err error) bool {
 		if err != nil {

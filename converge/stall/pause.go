@@ -10,9 +10,10 @@ type PauseCode string
 
 // Values of Pause.Code. Each needs a row in pauseTexts, and a rule in daemon/gate.go.
 const (
-	PauseNoClass  PauseCode = "no_class"
-	PauseDiskFull PauseCode = "disk_full"
-	PauseNoPayee  PauseCode = "no_payee"
+	PauseNoClass   PauseCode = "no_class"
+	PauseDiskFull  PauseCode = "disk_full"
+	PauseNoPayee   PauseCode = "no_payee"
+	PausePayeeGone PauseCode = "payee_gone"
 )
 
 // pauseTexts says when each pause ends. The advice continues that sentence.
@@ -22,8 +23,9 @@ var pauseTexts = map[PauseCode]struct{ until, advice string }{
 		advice: ", because blocks mined away from your class could undo its payments. " +
 			"To practise, create a network of your own: `cairn network new practice`",
 	},
-	PauseDiskFull: {until: "the disk has room"},
-	PauseNoPayee:  {until: "the node has a payee"},
+	PauseDiskFull:  {until: "the disk has room"},
+	PauseNoPayee:   {until: "the node has a payee"},
+	PausePayeeGone: {until: "the name in --mine-to has a wallet"},
 }
 
 // PauseCodes returns all codes, sorted.
@@ -31,7 +33,7 @@ func PauseCodes() []PauseCode { return slices.Sorted(maps.Keys(pauseTexts)) }
 
 // Pause is the reason why a node makes no blocks, whether or not its miner is on.
 type Pause struct {
-	Code PauseCode `json:"code"` // no_class, disk_full or no_payee
+	Code PauseCode `json:"code"` // no_class, disk_full, no_payee or payee_gone
 	// whether it stops blocks for any address; otherwise, generatetoaddress and Stratum miners with an address still work
 	All   bool   `json:"all"`
 	Cause string `json:"cause,omitempty"` // the error that causes it, if there is one

@@ -541,3 +541,18 @@ func TestConnectionsBeyondLimitAreClosed(t *testing.T) {
 	workersOf(s, func(list []Worker) bool { return list[0].Connections == 0 })
 	dial(t, s).login("rig")
 }
+
+func TestWorkerIsDisconnectedOnceTheNodeHasNoAddress(t *testing.T) {
+	var isGone atomic.Bool
+	w := newFakeNode()
+	s := open(t, w, func(s *Server) { s.cfg.Pay = func() (chain.Address, bool) { return node, !isGone.Load() } })
+	rig, guest := dial(t, s).login("rig"), dial(t, s).login(w.ledger.Params.FormatAddress(chaintest.Address(1)))
+	rig.want("mining.notify")
+	guest.want("mining.notify")
+	isGone.Store(true)
+	w.rival()
+	guest.want("mining.notify")
+	if rig.lines.Scan() {
+		t.Errorf("the worker still mines for the old address: %s", rig.lines.Text())
+	}
+}

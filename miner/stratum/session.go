@@ -240,17 +240,19 @@ func (sess *session) addLoginName(name string, pay chain.Address) *protocolError
 	return nil
 }
 
-// followPayee switches to the node's new address, unless a login name is an address. The caller must hold sess.mu.
-func (sess *session) followPayee() {
+// followPayee switches to the node's new address, unless a login name is an address. It returns false if the session
+// has paid the node's address, and the node has none now. The caller must hold sess.mu.
+func (sess *session) followPayee() bool {
 	pay := sess.pay
 	for name := range sess.names {
 		var refused *protocolError
 		if pay, refused = sess.s.payoutAddress(name); refused != nil || pay == sess.pay {
-			return
+			return refused == nil
 		}
 	}
 	sess.pay = pay
 	sess.s.workers.setPay(sess.names, pay)
+	return true
 }
 
 // ready reports whether the miner is subscribed and logged in. The caller must hold sess.mu.
@@ -318,6 +320,10 @@ func (sess *session) shareLevel(w *work) Level {
 // sendJob sends w as a job, after set_difficulty if the level has changed. If w is on a new tip, the earlier jobs
 // become invalid. The caller must hold sess.mu.
 func (sess *session) sendJob(w *work) {
+	if !sess.followPayee() {
+		sess.close() // the miner's next login is refused with the reason
+		return
+	}
 	clean := true
 	if n := len(sess.jobs); n > 0 {
 		last := sess.jobs[n-1].work
@@ -328,7 +334,6 @@ func (sess *session) sendJob(w *work) {
 	} else if len(sess.jobs) >= maxJobs {
 		sess.jobs = slices.Clone(sess.jobs[1:])
 	}
-	sess.followPayee()
 	j := newJob(sess.s.nextJobID(), w, sess.pay, sess.shareLevel(w))
 	sess.jobs = append(sess.jobs, j)
 	if sess.lastLevel == nil || *sess.lastLevel != j.level {

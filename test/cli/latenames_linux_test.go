@@ -25,7 +25,9 @@ func TestMineToFollowsNameToNewWallet(t *testing.T) {
 	y.enter("cairn node start cat --mine-to ben")
 	expectRewardsFor("ben")
 	y.enter("mv '" + y.listed()["ben"].Wallet + "' leaked.json")
-	expectRewardsFor("cat")
+	if to := rewardAddress(); to != "" {
+		t.Errorf("while ben has no wallet, the rewards go to %s", to)
+	}
 	y.enter("cairn wallet create --no-passphrase --node ben")
 	expectRewardsFor("ben")
 
@@ -34,6 +36,26 @@ func TestMineToFollowsNameToNewWallet(t *testing.T) {
 		t.Errorf("the deleted node is said to get rewards:\n%s", out)
 	}
 	expectRewardsFor("cat")
+}
+
+func TestMineToPausesWhileItsWalletIsUnplugged(t *testing.T) {
+	y := newTypist(newSlowUser(t, "starts a miner"), chain.Dev())
+	y.enter("mkdir usb")
+	y.enter("cairn wallet create --no-passphrase --wallet usb/cold.json")
+	y.enter("cairn node start --mine --threads 1 --hashrate 1k --label cold=usb/cold.json --mine-to cold")
+	payee := func() string { return testproc.Decode[struct{ Pay string }](t, y.enter("cairn rpc getmininginfo")).Pay }
+	cold := payee()
+
+	const reason = "cold cannot be paid, because there is no wallet"
+	y.enter("mv usb unplugged")
+	expectText(t, oneLine(y.enter("cairn mine status")), "paused until the name in --mine-to has a wallet", reason, "nobody")
+	expectText(t, y.enter("cairn node list"), "paused")
+	expectText(t, oneLine(y.tryLine("cairn node restart").Err), "keeps running", reason)
+
+	y.enter("mv unplugged usb")
+	if to := payee(); to != cold {
+		t.Errorf("the rewards go to %q instead of %s", to, cold)
+	}
 }
 
 func TestLabelInConfigFileMeansWalletBesideIt(t *testing.T) {

@@ -37,7 +37,7 @@ func (r *removedNode) tellOthers(env *cmdutil.Env) {
 			r.Warnings = append(r.Warnings, fmt.Sprintf("%v "+format, other, arg))
 		}
 		last := other.Last
-		dropped := gone.dropFrom(&last)
+		dropped := gone.dropFrom(&last, other.Wallet)
 		if dropped["peer"] != nil && localnode.IsDevLike(other.Params) && !last.Role.HasPeerSetting() {
 			// The user's other nodes would otherwise connect to this one, and its chain could replace theirs.
 			last.Flags["discover"], last.Role.Discover = []string{localnode.DiscoverNone}, []string{localnode.DiscoverNone}
@@ -84,11 +84,13 @@ func (g goneNode) isLabel(label string) bool {
 	return g.wallet != "" && path == g.wallet
 }
 
-// dropFrom removes the node from the record of another one, and returns the flags that referred to it.
-func (g goneNode) dropFrom(last *localnode.Start) localnode.Flags {
+// dropFrom removes the node from the record of another one, which has the given wallet. It returns the flags that
+// referred to the node. A miner without a wallet keeps its --mine-to, because it would otherwise pay a public address.
+func (g goneNode) dropFrom(last *localnode.Start, wallet string) localnode.Flags {
+	isPayee := func(word string) bool { return g.hasName(word) && (target.Exists(wallet) || !last.Role.Mines) }
 	dropped := localnode.Flags{}
 	last.Labels = slices.DeleteFunc(last.Labels, g.isLabel)
-	for flag, matches := range map[string]func(string) bool{"peer": g.isPeer, "label": g.isLabel, "mine-to": g.hasName} {
+	for flag, matches := range map[string]func(string) bool{"peer": g.isPeer, "label": g.isLabel, "mine-to": isPayee} {
 		if values := dropValues(last.Flags, flag, matches); len(values) > 0 {
 			dropped[flag] = values
 		}

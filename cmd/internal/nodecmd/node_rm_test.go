@@ -190,3 +190,16 @@ func TestRemoveLooksForCoinsOnHeavierChainOfStoppedNode(t *testing.T) {
 		t.Error("the command has opened a killed node's folder, or deleted a chain")
 	}
 }
+
+func TestRemoveLeavesMineToOfMinerWithoutWallet(t *testing.T) {
+	run, p := cmdtest.InEmptyHome(t), chain.Regtest()
+	stoppedNode(t, ".cairn/nodes/ben", p, localnode.Start{})
+	miner := localnode.Start{Flags: localnode.Flags{"mine": {"true"}, "mine-to": {"ben"}}, Role: localnode.Role{Mines: true}}
+	cat, dan := nodeWithCoins(t, ".cairn/nodes/cat", p, miner), stoppedNode(t, ".cairn/nodes/dan", p, miner)
+	run("node", "rm", "ben", "--yes").Expect(t, cmdutil.ExitOK)
+	for dir, want := range map[string]string{cat.Dir: "--mine", dan.Dir: "--mine --mine-to ben"} {
+		if got := flagWords(localnode.At(dir).Last.Flags); got != want {
+			t.Errorf("%s has %s, want %s", dir, got, want)
+		}
+	}
+}

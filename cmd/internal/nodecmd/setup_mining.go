@@ -57,7 +57,9 @@ func (r resolver) rewardAddress(s noderun.Setup) (*chain.Address, error) {
 	if word == "" || s.NewWallet && s.Before.HasName(word) { // that wallet may not exist yet
 		return nil, nil
 	}
-	to, err := cmdutil.PayeeAddress(append(localnode.Nodes{s.Node()}, r.othersOf(s)...), s.Params, word)
+	self := s.Node()
+	self.Last.Labels = absoluteLabels(r.flags.labels) // also those whose wallet is gone, so that the error names it
+	to, err := cmdutil.PayeeAddress(append(localnode.Nodes{self}, r.othersOf(s)...), s.Params, word)
 	return &to, err
 }
 

@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"cairn/chain"
@@ -58,7 +59,8 @@ type payingNode struct {
 func startPaying(t testing.TB, self, to localnode.Node, name string) payingNode {
 	s := Setup{
 		Before: self, Params: self.Params, Dir: self.Dir, Wallet: self.Wallet,
-		Network: Network{Listen: []string{"/ip4/127.0.0.1/tcp/0"}}, Mining: Mining{To: new(firstAddressOf(t, to)), ToName: name},
+		Network: Network{Listen: []string{"/ip4/127.0.0.1/tcp/0"}},
+		Mining:  Mining{To: new(firstAddressOf(t, to)), ToName: name, Fallback: new(chain.Prefunded()[0])},
 	}
 	logs := NewLogs(io.Discard, slog.LevelInfo, false)
 	p := &process{Setup: s, Host: Host{Logs: logs}, log: logs.Node(), own: &userWallet{path: s.Wallet, network: s.Params.Name}}
@@ -91,6 +93,18 @@ func (n payingNode) rewardAddress() chain.Address {
 
 func (n payingNode) pays(to localnode.Node) bool { return n.rewardAddress() == firstAddressOf(n, to) }
 
+// expectPause checks that the miner has no payee, and refuses to start for a reason that contains the given text.
+func (n payingNode) expectPause(reason string) {
+	n.Helper()
+	mining := n.daemon.Backend().Node
+	if pay := mining.MiningStatus().Pay; pay != nil {
+		n.Fatalf("the rewards go to %s", n.Params.FormatAddress(*pay))
+	}
+	if err := mining.StartMining(n.Context(), 1); err == nil || !strings.Contains(err.Error(), reason) {
+		n.Errorf("the miner starts, or gives another reason: %v", err)
+	}
+}
+
 func TestNamedPayeeFollowsReplacedWalletAtOnce(t *testing.T) {
 	testenv.NewHome(t)
 	ann, ben := addNamedNode(t, "ann"), addNamedNode(t, "ben")
@@ -101,9 +115,7 @@ func TestNamedPayeeFollowsReplacedWalletAtOnce(t *testing.T) {
 	if err := os.Rename(ben.Wallet, filepath.Join(t.TempDir(), "leaked.json")); err != nil {
 		t.Fatal(err)
 	}
-	if !n.pays(ann) {
-		t.Error("the node's own wallet does not get the reward while ben has none")
-	}
+	n.expectPause("there is no wallet " + ben.Wallet)
 	createWalletToLabel(t, ben.Wallet, "regtest")
 	if !n.pays(ben) {
 		t.Error("ben's new wallet does not get the reward")
@@ -130,6 +142,24 @@ func TestNamedPayeeFollowsRecordsOfNodes(t *testing.T) {
 	record(ann, localnode.Start{}) // as if ben had been deleted, and the present ben were a later node
 	localnode.Announce()
 	testproc.Until(t, "the node's own wallet gets the reward", func() bool { return n.pays(ann) })
+}
+
+func TestNamedPayeeNeverFallsBackToPrefundedAddress(t *testing.T) {
+	testenv.NewHome(t)
+	ann, ben := addNamedNode(t, "ann"), addNamedNode(t, "ben")
+	if err := os.Remove(ann.Wallet); err != nil {
+		t.Fatal(err)
+	}
+	n := startPaying(t, ann, ben, "ben")
+	if err := errors.Join(os.RemoveAll(ben.Dir), localnode.Start{}.Write(ann.Dir)); err != nil {
+		t.Fatal(err)
+	}
+	n.named.refresh(n.otherNodes(), true)
+	n.expectPause("that node was deleted")
+	createWalletToLabel(t, ann.Wallet, "regtest")
+	if !n.pays(ann) {
+		t.Error("the node's new wallet does not get the reward")
+	}
 }
 
 // addManyNodes creates the given number of nodes, and returns the first two.

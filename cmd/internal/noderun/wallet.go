@@ -123,24 +123,24 @@ func miningAddress(w *wallet.Wallet) (chain.Address, error) {
 // payee returns a function for daemon.Config.Payee. If reserve is set, a wallet that exists now receives the rewards at
 // a new address. Otherwise, and in a later wallet, the first address does, because handing out a new one would wait for
 // the wallet's lock.
-func (u *userWallet) payee(reserve bool, log *slog.Logger) func() (daemon.Payee, bool) {
+func (u *userWallet) payee(reserve bool, log *slog.Logger) func() (daemon.Payee, error) {
 	var first, fresh chain.Address
 	if reserve {
 		first, fresh = u.reserveAddress(log)
 	}
 	var warned atomic.Value // text of the last error that was logged
-	return func() (daemon.Payee, bool) {
+	return func() (daemon.Payee, error) {
 		w, err := u.open()
 		if err != nil && !errors.Is(err, wallet.ErrMissing) && warned.Swap(err.Error()) != err.Error() {
 			log.Warn("the wallet cannot receive rewards", "err", err)
 		}
 		if w == nil {
-			return daemon.Payee{}, false
+			return daemon.Payee{}, daemon.ErrNoPayee
 		}
 		a, err := w.Address(wallet.Receive, 0)
 		if a == first {
 			a = fresh
 		}
-		return daemon.Payee{Address: a, IsOwn: true}, err == nil
+		return daemon.Payee{Address: a, IsOwn: true}, err
 	}
 }

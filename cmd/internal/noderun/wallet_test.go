@@ -18,8 +18,8 @@ func TestPayeeWarnsOnceOfWalletThatAppearsDamaged(t *testing.T) {
 	u := &userWallet{path: filepath.Join(t.TempDir(), datadir.Wallet), network: "dev"}
 	payee := u.payee(true, slog.New(slog.NewTextHandler(&out, nil)))
 	for _, warnings := range []int{0, 1, 1} {
-		if _, ok := payee(); ok || strings.Count(out.String(), "cannot receive rewards") != warnings {
-			t.Errorf("has an address: %v; want %d warnings in %q", ok, warnings, out.String())
+		if _, err := payee(); err == nil || strings.Count(out.String(), "cannot receive rewards") != warnings {
+			t.Errorf("got %v; want %d warnings in %q", err, warnings, out.String())
 		}
 		testfile.Write(t, u.path, "damaged")
 	}
