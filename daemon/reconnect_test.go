@@ -60,8 +60,8 @@ func TestDroppedPeerDoesNotDialBack(t *testing.T) {
 		if peers := c.student.peers(); len(peers) != 0 {
 			c.Errorf("connected to %v", peers)
 		}
-		c.wantCounted(c.student, 1)
-		c.wantCounted(c.teacher, 2) // the student may be mining another branch
+		c.wantCounted(c.student, 2) // each of them may be mining another branch
+		c.wantCounted(c.teacher, 2)
 	})
 }
 

@@ -14,7 +14,7 @@ func convergenceMethods() []method {
 			"This node computes them from the tips that the others announce.", getConvergence,
 			param{name: "id", kind: thing, optional: true, doc: "id of a transaction or block; default: the tip"}),
 		blocking(define("dismisspeer", "Ignores a node that is missing, silent or stuck, until it returns or follows the chain again. "+
-			"Returns the dismissed peers. Use it only if the node is not mining a branch that this node would accept, "+
+			"Returns the dismissed peers. Use it only if the node neither mines nor votes for a branch that this node would accept, "+
 			"because that branch can still undo payments.", dismissPeer,
 			param{
 				name: "peer", kind: text, optional: true,

@@ -67,6 +67,7 @@ func (info *ConvergenceInfo) stallFacts() stall.Facts {
 		f.Conditions = *info.Conditions
 	}
 	names := info.names()
+	f.Name = names[info.Self.Peer]
 	for _, o := range info.Peers {
 		switch {
 		case o.Counted, o.Distant:

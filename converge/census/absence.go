@@ -10,7 +10,7 @@ import (
 
 // addAbsence adds running time to the absent nodes, and forgets those whose time is up.
 func (c *Census) addAbsence(now, step chain.Time) {
-	if c.isolation.off || c.missesNamedPeer(now) { // this node may be the one that is cut off
+	if c.isolation.off || c.disk.full || c.missesNamedPeer(now) { // this node may be the one that is cut off
 		return
 	}
 	departures := c.departures()

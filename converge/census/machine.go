@@ -29,6 +29,8 @@ type Network struct {
 	// Off says that the user has cut the node off, and so is likely to start a miner on either side. Neither side may then
 	// trust the other's last hash rate: this node withdraws its own, and forgets those of the others.
 	Off bool
+
+	DiskFull bool // whether the node drops its peers' news, because it cannot store them
 }
 
 // Observe brings the census up to date, and returns the result of Update.
@@ -36,6 +38,7 @@ func (m *Machine) Observe(now chain.Time, net Network) []node.Claim {
 	m.SetNamed(net.Named)
 	m.banned = net.Banned
 	m.SetOff(now, net.Off)
+	m.disk.observe(now, net.DiskFull)
 	current := m.Update(now)
 	for p, agent := range net.Agents {
 		m.SetAgent(p, agent)

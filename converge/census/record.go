@@ -14,7 +14,7 @@ const (
 	Active    State = ""          // the node may be mining, even if it is silent
 	Gone      State = "gone"      // it said goodbye as it shut down
 	Dismissed State = "dismissed" // the user has declared it harmless
-	Forgotten State = "forgotten" // we dropped it, it has been absent for too long, or it has not claimed a tip yet
+	Forgotten State = "forgotten" // it broke the rules, it has been absent for too long, or it has not claimed a tip yet
 )
 
 // Record describes another node. Its JSON form can read the entries that version 0.5.0 has saved.
@@ -56,6 +56,7 @@ type Record struct {
 	report   Report     // its last signed claim and card
 	lost     chain.Time // when the last connection to it ended, or this node started
 	cutOff   chain.Time // when `cairn peers off` last separated it from this node; its rate is unknown until it is heard again
+	dropped  bool       // whether the user has closed the last connection to it
 	restored bool       // whether nothing has happened to it since it was read from disk
 
 	withWork node.TipClaim // its last signed claim other than a farewell, which states no work

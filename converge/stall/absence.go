@@ -20,8 +20,12 @@ func (f Facts) absence(away group) *Cause {
 	if c := f.curableAbsence(code, away); c != nil {
 		return c
 	}
-	return newCause(code, "%s %s, and may be mining another branch: %s, and check with %s; "+lastResort,
-		away, f.describeAbsence(away), f.rejoinFirst()+f.manualCure(away), listPeers, f.dismiss(away))
+	danger := "mining"
+	if f.Depths.Validators {
+		danger = "mining or voting for"
+	}
+	return newCause(code, "%s %s, and may be %s another branch: %s, and check with %s; "+lastResort,
+		away, f.describeAbsence(away), danger, f.rejoinFirst()+f.manualCure(away), listPeers, f.dismiss(away))
 }
 
 // curableAbsence returns the cause for absent peers if commands can bring one of them back, or else nil.
@@ -78,7 +82,8 @@ func (f Facts) cureOf(away group) cure {
 		case n.Off:
 			return cure{why: because + "is cut off", steps: steps{command("cairn peers on" + n.Selector)}}
 		case n.Ban != "":
-			return cure{why: because + "has banned this node", steps: steps{command("cairn peers unban " + n.Ban + n.Selector)}}
+			self := Peer{ID: f.Depths.Nodes[0].Name, Name: f.Name}
+			return cure{why: because + "has banned this node", steps: steps{unban(self, n.Ban) + command(n.Selector)}}
 		case f.dials(n.Address):
 		case len(link) > 0:
 			return cure{why: fmt.Sprintf("perhaps because %s left at the same time", link), steps: steps{addPeer(n.Address)}}
@@ -145,15 +150,43 @@ func (f Facts) formerPeers() (g group) {
 	return g
 }
 
-// ownBan returns the cause if the user has banned one of the peers on this node.
+// ownBan returns the cause if the user has banned some of the peers on this node.
 func (f Facts) ownBan(peers group) *Cause {
+	var banned group
+	var cure steps
 	for _, p := range peers {
-		if ban := f.Trouble[p.ID].Ban; ban != "" {
-			return newCause(Banned, "this node has banned %s, and so misses its blocks and payments: run %s",
-				group{p}, command("cairn peers unban "+ban))
+		ban := f.Trouble[p.ID].Ban
+		if _, isListed := banned.find(p.ID); ban == "" || isListed {
+			continue
+		}
+		banned = append(banned, p)
+		if step := unban(p, ban); !slices.Contains(cure, step) { // a subnet can cover several peers
+			cure = append(cure, step)
 		}
 	}
-	return nil
+	if len(banned) == 0 {
+		return nil
+	}
+	return newCause(Banned, "this node has banned %s, and so misses %s blocks and payments: run %s",
+		banned, banned.verb("its", "their"), cure)
+}
+
+// bannedAbsence returns the cause if the user's bans keep peers away. The dismissal is an alternative, and so is not
+// among the commands.
+func (f Facts) bannedAbsence(away group) *Cause {
+	c := f.ownBan(slices.Concat(away, f.lostLinks(away)))
+	if c != nil {
+		c.Text += fmt.Sprintf("; "+lastResort, f.dismiss(away))
+	}
+	return c
+}
+
+// unban returns the command that lifts a ban on a peer. The ban is the peer's id, or a subnet.
+func unban(p Peer, ban string) command {
+	if ban == p.ID {
+		ban = p.argument()
+	}
+	return command("cairn peers unban " + ban)
 }
 
 // unconnected returns the cause if the node has no peers, although another node runs on this computer.

@@ -37,6 +37,12 @@ func dialsInVain(address string, t Trouble) change {
 	}
 }
 
+func bansID(name string) change {
+	return func(w *world) { w.Trouble[w.peer(name).ID] = Trouble{Ban: w.peer(name).ID} }
+}
+
+func noVotes(w *world) { w.Depths.Validators, w.NoVotes = true, true }
+
 func unseen(w *world) { w.Unseen = true }
 
 func TestOfNamesCureForAbsentPeer(t *testing.T) {
@@ -54,7 +60,24 @@ func TestOfNamesCureForAbsentPeer(t *testing.T) {
 		{"running", []change{gone, nearby("ben", running)}, PeerAway, "runs on this computer", addAnn},
 		{"already dialled", []change{gone, refused("127.0.0.1"), nearby("ben", running)}, PeerAway, "start or reconnect it", check},
 		{"no --invite", []change{gone, refused("192.0.2.1")}, PeerAway, "start ben with --invite", check},
-		{"our ban", []change{gone, bans("ben")}, Banned, "has banned ben", unban},
+		{"our ban", []change{gone, bans("ben")}, Banned, "has banned ben, and so misses its blocks and payments: run " +
+			"`cairn peers unban 192.0.2.0/24`; the last resort is `cairn peers dismiss ben`", unban},
+		{
+			"our bans of two ids",
+			[]change{gone, bansID("ben"), joins("cat", 9e5), vanishes("cat"), bansID("cat")},
+			Banned, "the last resort is `cairn peers dismiss ben cat`", "cairn peers unban ben; cairn peers unban cat",
+		},
+		{
+			"one ban of two peers",
+			[]change{gone, bans("ben"), joins("cat", 9e5), vanishes("cat"), bans("cat")},
+			Banned, "the last resort is `cairn peers dismiss ben cat`", unban,
+		},
+		{
+			"its ban of our id",
+			[]change{gone, func(w *world) { w.Name = "sam" }, nearby("ben", Neighbour{Running: true, Ban: "self"})},
+			PeerAway, "banned", "cairn peers unban sam --node ben",
+		},
+		{"an idle node may be a validator", []change{mines("ben", 0), gone, noVotes}, PeerAway, "mining or voting for", check},
 		{"the middle stopped", []change{gone, far, left("cat", 5)}, PeerAway, "reconnect ben, or cat, which left at the same time", check},
 		{"the middle was killed", []change{gone, far, joins("cat", 0), vanishes("cat")}, PeerAway, "reconnect ben, or cat, which left", check},
 		{
@@ -63,7 +86,7 @@ func TestOfNamesCureForAbsentPeer(t *testing.T) {
 			PeerAway, "perhaps because cat, which left at the same time, has stopped", "cairn node start cat",
 		},
 		{"the far end is here", []change{gone, far, left("cat", 5), nearby("ben", running)}, PeerAway, "perhaps because cat left", addAnn},
-		{"the middle is banned", []change{gone, far, left("cat", 5), bans("cat")}, Banned, "has banned cat", unban},
+		{"the middle is banned", []change{gone, far, left("cat", 5), bans("cat")}, Banned, "the last resort is `cairn peers dismiss ben`", unban},
 		{"another left long before", []change{gone, far, left("cat", 31)}, PeerAway, "start or reconnect it", check},
 		{"a direct peer has no middle", []change{gone, left("cat", 5)}, PeerAway, "start or reconnect it", check},
 		{"no --peer", []change{nobodyMines, alone, idle(10), nearby("ann", running)}, Alone, "ann runs on this computer", addAnn},

@@ -151,6 +151,8 @@ func (f Facts) meets(g Goal, own int64, count converge.Count, q quote) bool {
 		return false
 	case g.Who == 1: // the user asks for no other node's word
 		return true
+	case f.IgnoresPeers: // they may have sent a heavier branch, whatever their hash rates
+		return false
 	case f.Isolated && f.sharedDepth() < g.Depth: // a node that does not listen cannot even tell what a quorum is
 		return false
 	case g.Who != converge.All: // the user has chosen to do without the other nodes

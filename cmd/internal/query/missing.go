@@ -37,11 +37,11 @@ func peerLabels(names cmdutil.PeerNames, ids []string) []string {
 func dismissCommand() *cobra.Command {
 	cmd := cmdutil.ClientCommand("dismiss [PEER…]", "Stop counting nodes that are missing or stuck", cmdutil.MinArgs(), dismissPeers)
 	cmd.Long = "A node that is missing or stuck raises every risk by its hash rate, because its branch may\n" +
-		"undo payments. If that rate is unknown or too large, `cairn wait` cannot end. This command\n" +
-		"ignores such a node until it returns, or follows the chain again. Use it only if the node\n" +
-		"is not mining a branch that this node would accept. PEER is a name, an id or a\n" +
-		"multiaddress, as `cairn peers` and `cairn wait` print it. Without PEER, all missing nodes\n" +
-		"are dismissed."
+		"undo payments. If that rate is unknown or too large, or the network has validators, only\n" +
+		"finality can end `cairn wait`. This command ignores such a node until it returns, or follows\n" +
+		"the chain again. Use it only if the node neither mines nor votes for a branch that this node\n" +
+		"would accept. PEER is a name, an id or a multiaddress, as `cairn peers` and `cairn wait`\n" +
+		"print it. Without PEER, all missing nodes are dismissed."
 	cmd.Example = "  cairn peers dismiss\n  cairn peers dismiss node3 node4"
 	return cmd
 }

@@ -24,7 +24,7 @@ func PeersCommand() *cobra.Command {
 		peerCommand("drop {NAME | PEER-ID | HOST:PORT | MULTIADDR}", "Close the connection to a peer", peerChange.drop),
 		dismissCommand(),
 		banCommand(),
-		peerCommand("unban {NAME | PEER-ID | ADDRESS}", "Lift a ban", peerChange.unban),
+		cmdutil.ClientCommand("unban {NAME | PEER-ID | ADDRESS}", "Lift a ban", cmdutil.ExactArgs("PEER"), unbanPeer),
 		cmdutil.ClientCommand("banned", "List the bans and their remaining time", cmdutil.NoArgs, listBanned),
 		switchCommand("off", "Disconnect the node from all peers", false, "the node is disconnected: `cairn peers on` reconnects it"),
 		switchCommand("on", "Allow the node to connect again", true, "the network is on"),

@@ -98,12 +98,19 @@ func (c peerChange) drop() (string, error) {
 	return "dropped " + c.typed, err
 }
 
-func (c peerChange) unban() (string, error) {
-	err := c.call("setban", c.peer, "remove")
-	if errors.Is(err, rpc.InvalidSubnet.Err()) {
-		err = fmt.Errorf("%s is not banned: `cairn peers banned` lists the bans", c.typed)
+// unbanPeer lifts a ban. The node knows the names of banned peers, so an unknown name is not banned.
+func unbanPeer(env *cmdutil.Env, node *rpc.Client, args []string) error {
+	peer, err := env.ResolvePeer(node, args[0])
+	if err == nil {
+		err = node.Call(env.Context(), "setban", nil, peer, "remove")
 	}
-	return "unbanned " + c.typed, err
+	switch {
+	case errors.Is(err, cmdutil.ErrNoSuchPeer), errors.Is(err, rpc.InvalidSubnet.Err()):
+		return fmt.Errorf("%s is not banned: `cairn peers banned` lists the bans", args[0])
+	case err != nil:
+		return err
+	}
+	return env.PrintDone("unbanned " + args[0])
 }
 
 func banCommand() *cobra.Command {

@@ -8,6 +8,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/converge/stall"
 	"cairn/rpc"
 )
 
@@ -96,4 +97,14 @@ func TestPeersCommandsAcceptNamesOfClassmates(t *testing.T) {
 	for word, want := range map[string]string{"peer:sam": "ambiguous", "peer:ada": "no peer is called", "peer:all": "name one node"} {
 		f.Run(t, "peers", "ban", word).Expect(t, cmdutil.ExitFailure, want)
 	}
+}
+
+func TestPeersUnbanKnowsWhichNamesAreBanned(t *testing.T) {
+	f := cmdtest.NewFakeNode(t)
+	const kim = "12D3KooWkim44444"
+	f.Answer("getconvergence", rpc.ConvergenceInfo{Conditions: &rpc.Conditions{Former: []stall.FormerPeer{{ID: kim, Name: "kim"}}}})
+	f.Answer("listbanned", []rpc.Ban{{Address: kim}})
+	f.Answer("setban", nil)
+	f.Run(t, "peers", "unban", "kim").Expect(t, cmdutil.ExitOK, "unbanned kim")
+	f.Run(t, "peers", "unban", "rosa").Expect(t, cmdutil.ExitFailure, "rosa is not banned")
 }

@@ -34,7 +34,7 @@ export class NodeVerdicts {
   observe({ nodes }: TimelineUpdate, status?: Status): void {
     this.state = JSON.stringify([
       nodes.map((n) => [n.tip, n.counted, n.connected, n.heard, n.hashrate]),
-      [status?.tip, status?.syncing, status?.network_active, status?.finality?.final.hash],
+      [status?.tip, status?.syncing, status?.network_active, status?.finality?.final.hash, status?.stall?.code],
     ])
     for (const [id, { at }] of this.entries) if (this.source.now() - at > keptFor) this.entries.delete(id)
   }
