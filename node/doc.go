@@ -4,6 +4,18 @@
 // A driver calls the methods of a Node, which return an Outcome, and provides a small Store. A Node starts no
 // goroutines, reads no clock and logs nothing.
 //
+// # Types
+//
+// A Node consists of four types, and each file is named after its type. Read the blockchain first: its files explain
+// how a fork resolves, and need none of the others.
+//
+//	blockchain  the tree of blocks, the fork choice, reorgs and finality; only it moves the tip, and it knows no peers
+//	payments    the mempool, and the transactions that wait outside it; the blockchain updates it when the tip moves
+//	fetcher     the peers, and which of them to ask for the headers and bodies that the blockchain lacks
+//	Node        accepts messages, passes them to the other three, and answers requests; has all exported methods
+//
+// # Drivers
+//
 // Package netsync is a driver for real and simulated networks, which meets most of the requirements of a Node. Other
 // drivers must do the following:
 //

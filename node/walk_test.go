@@ -58,7 +58,8 @@ func (c *countingStore) grow(on chain.Hash, blocks int) []chain.Hash {
 }
 
 func (c *countingStore) node() *Node {
-	return &Node{p: c.p, tree: newTree(c, maxSkips), tip: storedEntry(c.all[c.best[len(c.best)-1]], false)}
+	tip := storedEntry(c.all[c.best[len(c.best)-1]], false)
+	return &Node{blockchain: blockchain{p: c.p, tree: newTree(c, maxSkips), tip: tip}}
 }
 
 // A long side branch is stored on disk. Requests for its blocks may read only a
@@ -73,7 +74,7 @@ func TestSideBranchRequestsCauseBoundedStoreReads(t *testing.T) {
 		t.Helper()
 		questions++
 		l.reads = 0
-		way, hs, err := n.headersAfter(locator, toward)
+		way, hs, err := n.blockchain.headersAfter(locator, toward)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -128,7 +129,7 @@ func TestSideBranchLocatorsCauseBoundedStoreReads(t *testing.T) {
 	}
 	for range 10 {
 		l.reads = 0
-		if _, _, err := n.headersAfter(astray, a[len(a)-1]); err != nil {
+		if _, _, err := n.blockchain.headersAfter(astray, a[len(a)-1]); err != nil {
 			t.Fatal(err)
 		}
 		if most := 4 * maxWalk; l.reads > most {
@@ -152,8 +153,8 @@ func TestAncestorLookupWithSkipCacheMatchesNaiveWalk(t *testing.T) {
 	n := l.node()
 	for i := range 400 {
 		if i%100 == 99 {
-			for j := range maxSkips - len(n.tree.skips) {
-				set(&n.tree.skips, skip{length: uint64(j)}, chain.Hash{})
+			for j := range maxSkips - len(n.blockchain.tree.skips) {
+				set(&n.blockchain.tree.skips, skip{length: uint64(j)}, chain.Hash{})
 			}
 		}
 		from := l.all[all[r.IntN(len(all))]]
@@ -162,12 +163,12 @@ func TestAncestorLookupWithSkipCacheMatchesNaiveWalk(t *testing.T) {
 		for want.State.Height > height {
 			want = l.all[want.Header.Prev]
 		}
-		got, err := n.tree.ancestor(storedEntry(from, false), height)
+		got, err := n.blockchain.tree.ancestor(storedEntry(from, false), height)
 		if err != nil || got.id() != want.State.ID {
 			t.Fatalf("seed %d: from %d to %d: %v", seed, from.State.Height, height, err)
 		}
-		if len(n.tree.skips) > maxSkips {
-			t.Fatalf("%d skips", len(n.tree.skips))
+		if len(n.blockchain.tree.skips) > maxSkips {
+			t.Fatalf("%d skips", len(n.blockchain.tree.skips))
 		}
 	}
 }
@@ -209,7 +210,7 @@ func TestBlockAgainstReadsLittleOfALongBranch(t *testing.T) {
 			n := l.node()
 			for range 2 { // the first search caches skips
 				l.reads = 0
-				if got := converge.BlockAgainst(n, n.tip.id(), side[length]); got != int64(30_000-fork) {
+				if got := converge.BlockAgainst(n, n.blockchain.tip.id(), side[length]); got != int64(30_000-fork) {
 					t.Errorf("%d blocks after height %d: %d blocks against them", length, fork, got)
 				}
 			}

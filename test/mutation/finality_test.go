@@ -41,10 +41,13 @@ var finalityRules = []missingRule{
 	{"stop finalising after a conflict", "TestConflict", edit{"node/finality/proof.go", "\tcase g.Halted():\n", ""}},
 	{
 		"follow the final block", "TestFinalizeOverrides",
-		edit{"node/forkchoice.go", "!n.prefersToTip(e) || !n.containsFinalBlock(e)", "!n.prefersToTip(e)"},
+		edit{"node/blockchain_forkchoice.go", "!bc.prefersToTip(e) || !bc.containsFinalBlock(e)", "!bc.prefersToTip(e)"},
 	},
-	{"keep it after a restart", "TestFinalizeOverrides", edit{"node/node.go", "cfg.Final != (chain.Hash{})", "false"}},
-	{"download it, however far behind", "TestFinalizeDownloads", edit{"node/headers.go", " && !n.leadsToPendingFinal(last)", ""}},
+	{"keep it after a restart", "TestFinalizeOverrides", edit{"node/blockchain_start.go", "cfg.Final != (chain.Hash{})", "false"}},
+	{
+		"download it, however far behind", "TestFinalizeDownloads",
+		edit{"node/node_headers.go", " && !n.blockchain.leadsToPendingFinal(last)", ""},
+	},
 	{"ask for missed votes", "TestMachineRequestsMissedVotes", edit{"p2p/netsync/votes.go", "from != node.Self && (", "false && ("}},
 }
 

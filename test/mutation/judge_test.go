@@ -45,9 +45,9 @@ var faultyNodes = []faultyNode{
 	},
 	{
 		bug{"never leaves its branch", []edit{{
-			"node/forkchoice.go",
+			"node/blockchain_reorg.go",
 			"\tslices.Reverse(p.undone)\n",
-			"\tslices.Reverse(p.undone)\n\tif len(p.undone) > 0 {\n\t\tn.candidates = slices.DeleteFunc(n.candidates, " +
+			"\tslices.Reverse(p.undone)\n\tif len(p.undone) > 0 {\n\t\tbc.candidates = slices.DeleteFunc(bc.candidates, " +
 				"func(e *entry) bool { return e == target })\n\t\treturn p, false, nil\n\t}\n",
 		}}},
 		"rule: each node follows the heaviest", "partition", judgedByOriginal,
@@ -66,7 +66,7 @@ var faultyNodes = []faultyNode{
 	},
 	{
 		bug{"never asks for missing parents", []edit{{
-			"node/fetch.go",
+			"node/fetcher_headers.go",
 			"if p == nil || !p.canAskHeaders(now) || f.longBranches[from] != nil {\n\t\treturn nil\n\t}\n\tids, err",
 			"if p == nil || now > 0 {\n\t\treturn nil\n\t}\n\tids, err",
 		}}},

@@ -21,18 +21,18 @@ const maxSeeds = 1000
 
 var simulatorBugs = []bug{
 	{"ties switch", []edit{{
-		"node/forkchoice.go",
-		"!e.valid() || !n.prefersToTip(e) ||",
-		"!e.valid() || e == n.tip || n.tip.heavier(e) ||",
+		"node/blockchain_forkchoice.go",
+		"!e.valid() || !bc.prefersToTip(e) ||",
+		"!e.valid() || e == bc.tip || bc.tip.heavier(e) ||",
 	}}},
 	{"height counts, not work", []edit{{
-		"node/tree.go",
+		"node/blockchain_entry.go",
 		"{ return e.State.Work.Cmp(o.State.Work) > 0 }",
 		"{ return e.State.Height > o.State.Height }",
 	}, {
-		"node/ties.go",
-		"if e.State.Beats(n.tip.State) {",
-		"if e.heavier(n.tip) {",
+		"node/blockchain_forkchoice.go",
+		"if e.State.Beats(bc.tip.State) {",
+		"if e.heavier(bc.tip) {",
 	}}},
 	{"maturity off by one", []edit{{
 		"chain/state.go",
@@ -40,12 +40,12 @@ var simulatorBugs = []bug{
 		"height+1 >= c.Height+p.Maturity",
 	}}},
 	{"undo drops a coin", []edit{{
-		"node/forkchoice.go",
+		"node/blockchain_reorg.go",
 		"\tcoins.Apply(d.Inverse())\n",
 		"\tback := d.Inverse()\n\tback.Created = back.Created[:max(0, len(back.Created)-1)]\n\tcoins.Apply(back)\n",
 	}}},
 	{"a branch forgets its own coins", []edit{{
-		"node/forkchoice.go",
+		"node/blockchain_reorg.go",
 		"\tcoins.Apply(diff)\n",
 		"",
 	}}},
@@ -57,21 +57,21 @@ var simulatorBugs = []bug{
 	}}},
 	{"undone payments are forgotten", []edit{dropUndonePayments}},
 	{"an orphan's child is not retried", []edit{{
-		"node/acceptheader.go",
+		"node/node_headers.go",
 		"\tif err := n.admitOrphans(now, e, out); err != nil {\n\t\treturn nil, err\n\t}\n",
 		"",
 	}}},
 	{"a torn reorganisation is not finished", []edit{{
-		"node/node.go",
-		"\tn.rebuildCandidates()\n\tvar out",
+		"node/blockchain_start.go",
+		"\tbc.rebuildCandidates()\n\tvar out",
 		"\tvar out",
 	}, {
-		"node/peers.go",
-		"err = n.recoverMissedBranch(now, e, &out)",
+		"node/node_peers.go",
+		"err = n.blockchain.recoverMissedBranch(now, e, &out)",
 		"",
 	}}},
 	{"a failed request is never repeated", []edit{{
-		"node/fetch.go",
+		"node/node_blocks.go",
 		"\tcase WantTxs, WantBodies:\n\tdefault:\n\t\treturn out, nil\n\t}\n",
 		"\tdefault:\n\t\treturn out, nil\n\t}\n",
 	}}},
@@ -80,7 +80,7 @@ var simulatorBugs = []bug{
 // excessReward changes both validation and mining, so that nodes accept each other's blocks.
 var excessReward = []edit{
 	{"chain/connect.go", "if paid > allowed {", "if paid > allowed+1 {"},
-	{"node/template.go", "reward := p.Subsidy(height)", "reward := p.Subsidy(height) + 1"},
+	{"node/node_template.go", "reward := p.Subsidy(height)", "reward := p.Subsidy(height) + 1"},
 }
 
 var dropUndonePayments = edit{"node/mempool/reorg.go", "for _, l := range a.list() {", "for _, l := range a.list()[:0] {"}
