@@ -120,9 +120,6 @@ func (a *Announcement) Append(b []byte) []byte {
 // Bytes returns the announcement's canonical encoding.
 func (a *Announcement) Bytes() []byte { return a.Append(nil) }
 
-// DecodeAnnouncement decodes b, which must contain exactly one announcement.
-func DecodeAnnouncement(b []byte) (*Announcement, error) { return decode(b, ReadAnnouncement) }
-
 // ReadAnnouncement reads one announcement from r.
 func ReadAnnouncement(r *Reader) *Announcement {
 	return &Announcement{Header: ReadHeader(r), Coinbase: ReadCoinbase(r), IDs: ReadHashes(r)}

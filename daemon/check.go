@@ -175,7 +175,3 @@ func (c *allCores) checkTxsOnFreeCore(txs []chain.NamedTx) ([]chain.CheckedTx, e
 	defer c.metrics.RecordCheckTime("bodies", time.Now(), 1)
 	return chain.CheckNamed(c.p, txs)
 }
-
-// Verified returns the number of block transactions whose signatures the node had to verify because they were not in
-// the mempool.
-func (d *Daemon) Verified() uint64 { return d.checker.verified.Load() }

@@ -18,6 +18,10 @@ func (d *Daemon) Gossiping() (n int) {
 // Closing returns a channel that is closed when Close has been called.
 func (d *Daemon) Closing() <-chan struct{} { return d.closing }
 
+// Verified returns the number of block transactions whose signatures the node had to verify because they were not in
+// the mempool.
+func (d *Daemon) Verified() uint64 { return d.checker.verified.Load() }
+
 func (d *Daemon) LimitSlots(most int) { d.saver.LimitSlots(most) }
 
 func (d *Daemon) LimitTimeline(most int) (indexed func() int) { return d.timeline.Limit(most) }

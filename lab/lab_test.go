@@ -128,12 +128,13 @@ func TestCommandTimesOutIfLabIsSuspended(t *testing.T) {
 	}
 }
 
-func TestFreePortsReturnsDistinctPorts(t *testing.T) {
-	ports, err := FreePorts(40)
+func TestReservePortsReturnsDistinctPorts(t *testing.T) {
+	r, err := reservePorts(40)
 	if err != nil {
 		t.Fatal(err)
 	}
-	slices.Sort(ports)
+	defer r.release()
+	ports := slices.Sorted(slices.Values(r.ports))
 	if len(slices.Compact(ports)) != 40 {
 		t.Errorf("duplicates among 40 ports: %v", ports)
 	}

@@ -14,14 +14,6 @@ import (
 // ports. An ephemeral port that is free now could be taken by another connection before a node listens on it.
 const lowestPort, highestPort = 10_000, 32_000
 
-// FreePorts returns n different loopback ports that are free for both TCP and UDP. Another process can still take one
-// of them before a node listens on it; the node then reports the conflict.
-func FreePorts(n int) ([]int, error) {
-	r, err := reservePorts(n)
-	r.release()
-	return r.ports, err
-}
-
 // A portReservation keeps other labs from choosing the ports of a node that has stopped, or has not started yet. It
 // holds each port for UDP: labs choose only ports that are free for both protocols, but their nodes use only TCP.
 type portReservation struct {

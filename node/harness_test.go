@@ -2,6 +2,7 @@ package node_test
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"maps"
 	"math/big"
@@ -536,8 +537,8 @@ func (hn *harness) checkCoins(l *chaintest.Ledger) {
 			hn.Fatalf("coin %v is %v, replay says %v", op, got[i], c)
 		}
 	}
-	if n, err := hn.disk.CoinCount(); err != nil || n != len(l.Coins) {
-		hn.Fatalf("%d coins, %v, replay has %d", n, err, len(l.Coins))
+	if set, err := hn.disk.SetInfo(context.Background()); err != nil || set.Coins != len(l.Coins) {
+		hn.Fatalf("%d coins, %v, replay has %d", set.Coins, err, len(l.Coins))
 	}
 }
 

@@ -351,8 +351,8 @@ func (n *modelNode) checkCoins() {
 	want := n.tip().coins
 	points := slices.Collect(maps.Keys(want))
 	found, err := n.store.Coins(points)
-	if count, _ := n.store.CoinCount(); err != nil || count != len(want) {
-		n.Fatalf("%s has %d coins, want %d: %v", n.name, count, len(want), err)
+	if set, _ := n.store.SetInfo(n.Context()); err != nil || set.Coins != len(want) {
+		n.Fatalf("%s has %d coins, want %d: %v", n.name, set.Coins, len(want), err)
 	}
 	for i, c := range found {
 		if c == nil || *c != want[points[i]] {

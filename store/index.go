@@ -95,12 +95,6 @@ func enough(err error) error {
 	return err
 }
 
-// CoinCount returns the number of unspent coins at the tip. It reads the keys of all coins.
-func (q queries) CoinCount() (n int, err error) {
-	err = q.eachKey(kindCoin, func([]byte) error { n++; return nil })
-	return n, err
-}
-
 // SetInfo reads all coins in the UTXO set and summarises them. It uses one snapshot and does not block commits. If
 // ctx ends first, SetInfo returns the context's error.
 func (q queries) SetInfo(ctx context.Context) (SetInfo, error) {

@@ -32,7 +32,6 @@ type querier interface {
 	Owned(chain.Address) ([]chain.Coin, error)
 	History(a chain.Address, below Place, most int) ([]HistoryItem, error)
 	BodyBytes(chain.Hash) ([]byte, error)
-	CoinCount() (int, error)
 	SetInfo(context.Context) (SetInfo, error)
 	Get(name string) ([]byte, bool, error)
 }
@@ -412,8 +411,6 @@ func (m *model) compareCoins(t *testing.T, s querier) {
 			t.Errorf("coins of %v: got %v, want %v (%v)", a, list, byOwner[a], err)
 		}
 	}
-	n, err := s.CoinCount()
-	equal(t, "coin count", n, len(coins), err)
 	info, err := s.SetInfo(context.Background())
 	equal(t, "total", info.Total, total, err)
 	equal(t, "count", info.Coins, len(coins), err)

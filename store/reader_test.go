@@ -27,7 +27,6 @@ func answers(t *testing.T, s querier, blocks []*modelBlock, txs []chain.CheckedT
 	}
 	note(s.Recent(1 << 30))
 	note(s.SetInfo(context.Background()))
-	note(s.CoinCount())
 	for _, b := range blocks {
 		note(s.Entry(b.id()))
 		note(s.BodyBytes(b.id()))

@@ -8,7 +8,6 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/cairn/cairntest"
-	"cairn/lab"
 	"cairn/test/testfile"
 	"cairn/test/testproc"
 )
@@ -16,9 +15,8 @@ import (
 func TestReadmeStartsPaysAndWatchesByName(t *testing.T) {
 	cairntest.Program(t) // before Go's caches move with the home directory
 	home, dev := tempDir(t), *chain.Dev()
-	ports, err := lab.FreePorts(2)
-	must(t, err)
-	dev.Ports.P2P, dev.Ports.RPC = ports[0], ports[1] // the real ones are left alone
+	dev.Ports.P2P = testproc.NetworkPort(t) // the real ones are left alone
+	dev.Ports.RPC = testproc.NetworkPort(t)
 	rules, err := json.Marshal(&dev)
 	must(t, err)
 	testfile.Write(t, filepath.Join(home, "ports.json"), rules)
