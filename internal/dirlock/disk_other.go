@@ -2,6 +2,6 @@
 
 package dirlock
 
-// isOnLocalDisk reports whether a directory is known not to be on a network file system. That matters only for
+// localFolderID returns "", which means that the directory may be on a network file system. That matters only for
 // containers, which run Linux.
-func isOnLocalDisk(string) bool { return false }
+func localFolderID(string) string { return "" }

@@ -11,10 +11,14 @@ import (
 type Place struct {
 	Computer  string `json:"computer,omitempty"`
 	LocalDisk bool   `json:"local_disk,omitempty"` // false if the directory may have been on a network file system
+	FolderID  string `json:"folder_id,omitempty"`  // tells a directory on a local disk from its copies; version 0.26.0 has none
 }
 
 // Here returns the place of this process, for a directory that exists.
-func Here(dir string) Place { return Place{Computer: ThisComputer(), LocalDisk: isOnLocalDisk(dir)} }
+func Here(dir string) Place {
+	id := localFolderID(dir)
+	return Place{Computer: ThisComputer(), LocalDisk: id != "", FolderID: id}
+}
 
 // ThisComputer returns the name of this computer, or "" if it is unknown.
 func ThisComputer() string {
@@ -31,13 +35,17 @@ func (p Place) OtherComputer(dir string) string {
 	if _, held := Holder(dir); held {
 		return p.Computer
 	}
-	// Containers with one volume have different names, but the same locks. One local disk does not prove that: a file
-	// server has one while its client uses the directory.
-	sharesLocks := p.LocalDisk && isOnLocalDisk(dir)
-	if sharesLocks || !IsUnreleased(dir) {
+	if p.sharesLocksWith(Here(dir)) || !IsUnreleased(dir) {
 		return ""
 	}
 	return p.Computer
+}
+
+// sharesLocksWith reports whether both places have the same directory on a local disk, as containers with one volume
+// do. Both must see a local disk, because a file server has one while its client uses the directory.
+func (p Place) sharesLocksWith(here Place) bool {
+	isCopy := p.FolderID != "" && p.FolderID != here.FolderID
+	return p.LocalDisk && here.LocalDisk && !isCopy
 }
 
 // IsUnreleased reports whether the last process that locked a directory has not released it. It may have been killed.

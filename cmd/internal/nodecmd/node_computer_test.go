@@ -1,6 +1,7 @@
 package nodecmd
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -33,6 +34,23 @@ func TestKilledContainerLeavesNoDoubt(t *testing.T) {
 	run("db", "verify").Expect(t, cmdutil.ExitOK)
 	hold(t, home)
 	run("db", "verify").Expect(t, cmdutil.ExitUnknown, "runs on the computer pc-1")
+}
+
+func TestCopyOfRunningNodeIsNoKilledContainer(t *testing.T) {
+	run := cmdtest.InEmptyHome(t)
+	original := nodeWithCoins(t, "original", chain.Dev(), localnode.Start{})
+	place := dirlock.Here(original.Dir)
+	if !place.LocalDisk {
+		t.Skip("needs a temporary folder on a local disk of Linux")
+	}
+	place.Computer = "pc-1"
+	testfile.Write(t, filepath.Join(original.Dir, dirlock.File), "13\n")
+	record := localnode.Start{Place: place}
+	if err := cmp.Or(record.Write(original.Dir), os.CopyFS("copy", os.DirFS("original")), os.Rename("original", "volume")); err != nil {
+		t.Fatal(err)
+	}
+	run("db", "reindex", "--data-dir", "copy").Expect(t, cmdutil.ExitFailure, "on the computer pc-1, and may still run there")
+	run("db", "verify", "--data-dir", "volume").Expect(t, cmdutil.ExitOK)
 }
 
 func TestRegtestGuardsAndRecordsItsComputer(t *testing.T) {
