@@ -240,6 +240,26 @@ func markFile(t *testing.T, dir, name, content string, flags ...string) cmdtest.
 	return r
 }
 
+func TestLabMarkTreatsOverwrittenFileAsSecondHandIn(t *testing.T) {
+	const kept, note = "keeps your changes or an earlier mark", "ann.txt counts, but an earlier hand-in has other closing answers"
+	dir := t.TempDir()
+	markFile(t, dir, "ann.txt", oneAnswer(t, "Ann", 1, false))
+	for _, second := range []string{handIn(t, lesson.Work{Format: 1, Name: "Ann", Student: 1}), oneAnswer(t, "Ann", 1, true)} {
+		markFile(t, dir, "ann.txt", second).Expect(t, cmdutil.ExitOK, kept)
+		wantIn(t, dir, "grades.csv", "\nAnn,0,1,1,")
+	}
+
+	// Further work counts, but its turned answer gets a note, which stays.
+	further := lesson.Work{Format: 1, Name: "Ann", Student: 1, Chapters: map[string]lesson.Progress{}}
+	for _, c := range []*lesson.Chapter{lesson.Split, lesson.Undo} {
+		further.Chapters[c.Name] = lesson.Progress{Done: true, Closing: new(c.ProblemOf(1).Answer)}
+	}
+	for range 2 {
+		markFile(t, dir, "ann.txt", handIn(t, further)).ExpectAbsent(t, kept)
+		wantIn(t, dir, "grades.csv", "\nAnn,2,2,", note)
+	}
+}
+
 func TestLabMarkLosesNothingToLateFilesAndOtherClasses(t *testing.T) {
 	dir := t.TempDir()
 	class := zipOf(t, "a.txt", oneAnswer(t, "=1+1", 1, true), "b.txt", oneAnswer(t, "Bo", 2, false), "c.txt", oneAnswer(t, "Cy", 3, false),

@@ -43,9 +43,22 @@ var List = &Layout{
 	repeats:     repeatsMark,
 	outranks: func(was, now cells) bool {
 		a, b := was.row(), now.row()
-		further := a.File != b.File && (a.Progress == nil) == (b.Progress == nil) && compareWork(&a, &b) > 0
+		mayBeSecond := a.File != b.File || b.Number != nil // unlike that of a link, the id of a lesson survives further work
+		further := mayBeSecond && (a.Progress == nil) == (b.Progress == nil) && compareWork(&a, &b) > 0
 		return was[fingerprint] != "" && (a.HasMark() && b.Result == exercise.Uncheckable || further)
 	},
+	inherits: notesOtherAnswers,
+}
+
+// earlierHandIn stands for the file of a saved row, which a student's next file may have overwritten.
+const earlierHandIn = "an earlier hand-in"
+
+// notesOtherAnswers returns the cell to add to a result if the saved row has other closing answers, or has that note.
+func notesOtherAnswers(was, now cells) cells {
+	if now[otherAnswers] == "" && (was[otherAnswers] == earlierHandIn || changesAnswers(was.row().Progress, now.row().Progress)) {
+		return cells{otherAnswers: earlierHandIn}
+	}
+	return nil
 }
 
 // forEachChapter returns a numbered title for each chapter.

@@ -77,6 +77,9 @@ func (t *Table) update(s savedRow) (equal bool) {
 	if s.was != nil && l.outranks(original, s.now) {
 		return false
 	}
+	if known && l.inherits != nil {
+		l.amend(s.now, l.inherits(original, s.now))
+	}
 	replace := s.intact || (s.was[fingerprint] == "" && l.repeats(s.was, s.now))
 	extend := !l.usesAdded(s.was) // an earlier version has written the row
 	equal = true

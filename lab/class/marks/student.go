@@ -200,17 +200,22 @@ func (r *Row) supersedes(earlier *Row) bool {
 func (r Row) withReplacedRow(old Row) Row {
 	r.Replaces = slices.Concat(r.Replaces, old.Replaces, []string{old.File})
 	r.OtherAnswers = cmp.Or(r.OtherAnswers, old.OtherAnswers)
-	if r.Progress == nil || old.Progress == nil {
-		return r
-	}
-	for _, c := range lesson.Chapters {
-		was, answered := old.Progress.Closing[c.Name]
-		now, again := r.Progress.Closing[c.Name]
-		if answered && (!again || was != now) {
-			r.OtherAnswers = old.File
-		}
+	if changesAnswers(old.Progress, r.Progress) {
+		r.OtherAnswers = old.File
 	}
 	return r
+}
+
+// changesAnswers reports whether a closing answer in old is turned or missing in now. Either may be nil.
+func changesAnswers(old, now *Progress) bool {
+	if old == nil || now == nil {
+		return false
+	}
+	return slices.ContainsFunc(lesson.Chapters, func(c *lesson.Chapter) bool {
+		wasRight, answered := old.Closing[c.Name]
+		isRight, again := now.Closing[c.Name]
+		return answered && (!again || wasRight != isRight)
+	})
 }
 
 // CountFiles returns the number of files that the rows come from, and how many of them were replaced completely.

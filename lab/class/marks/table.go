@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"maps"
 	"os"
 	"slices"
 	"strings"
@@ -41,6 +42,8 @@ type Layout struct {
 	repeats func(was, now cells) bool
 	// outranks reports whether a saved row counts instead of its result.
 	outranks func(was, now cells) bool
+	// inherits returns the cells that a result gets because of the saved row that it replaces. It may be nil.
+	inherits func(was, now cells) cells
 	// corrections is the number of cells that a teacher can edit in a row whose other cells are still updated.
 	corrections int
 }
@@ -54,6 +57,13 @@ func (l *Layout) seal(id string, c cells) cells {
 	}
 	c[fingerprint] = "f" + id + "-" + l.checksum(c) // with a letter first, so that no spreadsheet reads it as a number
 	return c
+}
+
+// amend changes some cells of a sealed row, and updates the checksum in its fingerprint.
+func (l *Layout) amend(c, changes cells) {
+	id := strings.TrimSuffix(c[fingerprint], l.checksum(c))
+	maps.Copy(c, changes)
+	c[fingerprint] = id + l.checksum(c)
 }
 
 // checksum ignores empty cells in the last added columns, so that the rows of earlier versions stay intact.
