@@ -2,6 +2,8 @@ package daemon
 
 import (
 	"context"
+	"errors"
+	"fmt"
 	"slices"
 	"time"
 
@@ -10,6 +12,7 @@ import (
 	"cairn/daemon/internal/eventloop"
 	"cairn/node"
 	"cairn/p2p/netsync"
+	"cairn/store"
 )
 
 // Payments enter the mempool in groups, and a lone payment is a group of one. A group needs one batch of signatures,
@@ -206,8 +209,11 @@ func (d *Daemon) admitPayment(t eventloop.Turn, from node.Peer, r *admitted) (er
 	// The mempool has refused a payment of our user, but the node may have it already.
 	if t.Node().Mempool().Has(r.tx.ID()) { // the user repeats a payment, or submits one that a peer has sent
 		r.out = node.Outcome{Disposition: node.Accept}
-	} else {
-		_, r.kept = t.Node().OwnTx(r.tx.ID())
+		return err
+	}
+	_, r.kept = t.Node().OwnTx(r.tx.ID())
+	if _, full := errors.AsType[*store.FullError](r.out.Why); full { // unlike a failure to save it, this is a sure refusal
+		r.out.Why = fmt.Errorf("%w: %w", node.ErrFull, r.out.Why)
 	}
 	return err
 }

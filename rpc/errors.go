@@ -15,7 +15,7 @@ const (
 	AlreadyAdded     Code = -23 // the peer was already added, or is already banned
 	NotAdded         Code = -24 // the peer was not added
 	TxError          Code = -25 // the transaction's inputs are missing or spent, or its fee exceeds the limit
-	TxRejected       Code = -26 // the transaction violates a consensus rule or the mempool's policy
+	TxRejected       Code = -26 // the transaction violates a consensus rule or the mempool's policy, or the disk is nearly full
 	TxInChain        Code = -27 // the transaction is already in a block
 	NotConnected     Code = -29 // the peer is not connected
 	InvalidSubnet    Code = -30 // the ban's subject is not a peer id, IP address or subnet, or it is not banned

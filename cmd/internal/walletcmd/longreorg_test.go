@@ -33,6 +33,7 @@ const forgetDepth = 100
 type forkUser struct {
 	*user
 	disk   *store.Memory
+	room   func() error // see daemon.Config.CheckDiskSpace
 	daemon *daemon.Daemon
 	server *rpc.Server
 	coin   chain.Coin // the wallet's coin after all payable payments
@@ -68,6 +69,7 @@ func (u *forkUser) startDaemon(n *network) {
 	n.must(err)
 	u.daemon, err = daemon.New(daemon.Config{
 		Params: n.p, Store: u.disk, Network: p2p.Config{Key: key, Listen: []string{"/ip4/127.0.0.1/tcp/0"}},
+		CheckDiskSpace: u.room,
 	})
 	n.must(err)
 }
