@@ -60,5 +60,5 @@ func (h hosts) rejectCrossSite(next http.Handler) http.Handler {
 // refuse responds with an error without reading the request's body, and closes the connection.
 func refuse(w http.ResponseWriter, status int, why string) {
 	w.Header().Set("Connection", "close")
-	http.Error(w, why, status)
+	writeError(w, status, why)
 }

@@ -1,7 +1,6 @@
 package rpc
 
 import (
-	"encoding/json"
 	"net/http"
 )
 
@@ -25,8 +24,6 @@ func (s *Server) serveHealth(w http.ResponseWriter, r *http.Request) {
 		answer.Warnings = c.warnings()
 	}
 	release()
-	w.Header().Set("Content-Type", "application/json")
 	w.Header().Set("Cache-Control", "no-store")
-	w.WriteHeader(status)
-	_ = json.NewEncoder(w).Encode(answer) // an error means that the caller has disconnected
+	writeResponse(w, status, "application/json", line(marshal(answer)))
 }

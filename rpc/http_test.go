@@ -538,6 +538,22 @@ func TestServerSkipsExtraListenAddressesInUse(t *testing.T) {
 	}
 }
 
+// Without a stated length, net/http sends an answer above 2 kB in chunks.
+func TestLargeAnswersStateTheirLength(t *testing.T) {
+	w, s := serveFakeNode(t)
+	const call = `{"method":"getblockchaininfo"}`
+	for _, c := range []struct{ method, path, body string }{
+		{http.MethodPost, "/", `{"method":"help"}`},
+		{http.MethodPost, "/", "[" + strings.Repeat(call+",", 50) + call + "]"},
+		{http.MethodGet, "/rest/block/" + w.names["a3"].ID().String() + ".json", ""},
+	} {
+		answer, body := fetch(t, c.method, "http://"+s.Addr()+c.path, c.body, withPassword)
+		if len(body) <= 2048 || answer.ContentLength != int64(len(body)) {
+			t.Errorf("%s %.30s: %d bytes, stated as %d", c.path, c.body, len(body), answer.ContentLength)
+		}
+	}
+}
+
 // The total size of unread responses is limited, but small responses are always sent.
 func TestUnreadResponsesAreBoundedInSize(t *testing.T) {
 	w, s := serveFakeNode(t)

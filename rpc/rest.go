@@ -35,7 +35,7 @@ func (s *Server) serveREST(w http.ResponseWriter, r *http.Request) {
 		if err.Code == UnknownMethod {
 			status = http.StatusNotFound
 		}
-		http.Error(w, err.Message, status)
+		writeError(w, status, err.Message)
 		return
 	}
 	ctx := r.Context()
@@ -57,7 +57,7 @@ func (s *Server) serveREST(w http.ResponseWriter, r *http.Request) {
 		if j.failure.Code == InvalidParameter && !q.id {
 			status = http.StatusBadRequest
 		}
-		http.Error(w, j.failure.Message, status)
+		writeError(w, status, j.failure.Message)
 		return
 	}
 	kind, answer := q.encodeResult(j.result)

@@ -11,6 +11,7 @@ import (
 	"net"
 	"net/http"
 	"runtime/debug"
+	"strconv"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -111,10 +112,22 @@ func (q *quota) writeResponseIfRoom(w http.ResponseWriter, status int, contentTy
 		refuse(w, http.StatusServiceUnavailable, "Too many large responses are still unread: read them, or try again later.")
 		return
 	}
+	writeResponse(w, status, contentType, answer)
+}
+
+// writeResponse writes a whole response, and states its length as Bitcoin Core does. Otherwise, net/http would send one
+// above 2 kB in chunks, which some clients cannot read.
+func writeResponse(w http.ResponseWriter, status int, contentType string, answer []byte) {
 	w.Header().Set("Content-Type", contentType)
+	w.Header().Set("Content-Length", strconv.Itoa(len(answer)))
 	w.Header().Set("X-Content-Type-Options", "nosniff")
 	w.WriteHeader(status)
 	_, _ = w.Write(answer) // an error means that the caller has disconnected
+}
+
+// writeError is like http.Error, but states the length.
+func writeError(w http.ResponseWriter, status int, why string) {
+	writeResponse(w, status, "text/plain; charset=utf-8", line([]byte(why)))
 }
 
 // authorize reports whether the request contains the password or a valid token for the web page. Otherwise, it
