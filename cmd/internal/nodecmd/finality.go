@@ -17,6 +17,7 @@ import (
 	"cairn/chain"
 	"cairn/chain/schnorr"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/query"
 	"cairn/internal/atomicfile"
 	"cairn/node/finality"
@@ -61,6 +62,7 @@ func runFinalityKey(env *cmdutil.Env, _ []string) error {
 	if err != nil {
 		return err
 	}
+	_ = localnode.At(dir).Register() // only so that parseValidatorKey recognises the private key
 	public := chain.PublicKey(key.Public())
 	return env.Show(map[string]chain.PublicKey{"key": public}, func(out io.Writer) { fmt.Fprintln(out, public) })
 }
@@ -89,10 +91,13 @@ func (o *networkOptions) run(env *cmdutil.Env, args []string) error {
 		return err
 	}
 	for _, arg := range args[1:] {
-		name, key, _ := strings.Cut(cmdutil.Sanitize(arg), "=")
+		name, key, hasKey := strings.Cut(cmdutil.Sanitize(arg), "=")
+		if !hasKey {
+			return cmdutil.Usagef("%q is not NAME=KEY: `cairn finality key` prints a validator's KEY", arg)
+		}
 		member := chain.Validator{Name: name}
-		if err := member.Key.UnmarshalText([]byte(key)); err != nil {
-			return cmdutil.Usagef("%q is not NAME=KEY: %w", arg, err)
+		if member.Key, err = parseValidatorKey(key); err != nil {
+			return cmdutil.Usagef("validator %s: %w", name, err)
 		}
 		v.Members = append(v.Members, member)
 	}

@@ -113,8 +113,11 @@ func parseValidator(word string, seat int) (chain.Validator, error) {
 	if err := localnode.CheckName(name); err != nil || !hasKey {
 		return m, err
 	}
-	err := m.Key.UnmarshalText([]byte(cmdutil.Sanitize(key)))
-	return m, err
+	public, err := parseValidatorKey(key)
+	if err != nil {
+		return m, fmt.Errorf("%s: %w", name, err)
+	}
+	return chain.Validator{Name: name, Key: public}, nil
 }
 
 // missingKey stands for a key that has not been created yet. It differs between seats, as the keys of a committee must.
