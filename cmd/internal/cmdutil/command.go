@@ -1,6 +1,7 @@
 package cmdutil
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -36,14 +37,14 @@ func NewRoot(version string) *cobra.Command {
 	f.String("node", "", "use this `NODE` of yours or of the running lab, like ben, instead of the one in --data-dir")
 	PathVar(f, new(string), "dir", "the `DIRECTORY` of the lab for --node (default ~/.cairn/lab)")
 	root.SetFlagErrorFunc(FlagError)
-	markUsageErrors(root)
+	checkUsage(root)
 	return root
 }
 
 // AddCommands adds commands to a root from NewRoot. Their errors about invalid arguments become usage errors.
 func AddCommands(root *cobra.Command, commands ...*cobra.Command) {
 	for _, cmd := range commands {
-		EachCommand(cmd, markUsageErrors)
+		EachCommand(cmd, checkUsage)
 		root.AddCommand(cmd)
 	}
 }
@@ -103,13 +104,15 @@ func SortedCommands(parent *cobra.Command) []*cobra.Command {
 	return slices.SortedFunc(slices.Values(parent.Commands()), func(a, b *cobra.Command) int { return strings.Compare(a.Name(), b.Name()) })
 }
 
-// markUsageErrors marks the errors that a command returns for invalid arguments with errUsage.
-func markUsageErrors(cmd *cobra.Command) {
+// checkUsage makes a command refuse empty flags, and marks its errors about invalid arguments with errUsage.
+func checkUsage(cmd *cobra.Command) {
 	check := cmd.Args
 	if check == nil {
-		return
+		check = cobra.ArbitraryArgs
 	}
-	cmd.Args = func(cmd *cobra.Command, args []string) error { return marked(check(cmd, args), errUsage) }
+	cmd.Args = func(cmd *cobra.Command, args []string) error {
+		return marked(cmp.Or(checkEmptyFlags(cmd), check(cmd, args)), errUsage)
+	}
 }
 
 // NoArgs is for commands that accept no arguments. An argument is probably a mistyped subcommand.

@@ -22,7 +22,7 @@ func configureToList(cmd *cobra.Command, _ []string) error {
 func (o *stopOptions) configureToStop(cmd *cobra.Command, names []string) error {
 	err := cmdutil.Configure(cmd)
 	env := cmdutil.NewEnv(cmd)
-	if r := env.Request(); o.all || len(names) > 0 || r.Name.Value != "" || r.DataDir.IsTyped() && r.DataDir.Value != "" {
+	if r := env.Request(); o.all || len(names) > 0 || r.Name.Value != "" || r.DataDir.IsTyped() {
 		return warnOfOwnConfig(env, err)
 	}
 	if _, isOwn := errors.AsType[*cmdutil.OwnConfigError](err); isOwn {

@@ -52,15 +52,10 @@ func noNodeError(dir string) error {
 	return fmt.Errorf("no node has run in %s: `cairn node list` shows your nodes", dir)
 }
 
-// toDelete is like nodes for a command that deletes, and so must not guess. An empty flag selects no node, and the
-// settings limit --all and the name home, which every network has, to their network.
+// toDelete is like nodes for a command that deletes, and so must not guess. The settings limit --all and the name
+// home, which every network has, to their network.
 func (s *nodeSelection) toDelete(env *cmdutil.Env, names []string) (localnode.Nodes, error) {
 	r := env.Request()
-	for _, flag := range []target.Setting{r.Name, r.DataDir} {
-		if flag.IsTyped() && flag.Value == "" {
-			return nil, cmdutil.Usagef("--%s is empty, so nothing was deleted: `cairn node list` shows your nodes", flag.Flag)
-		}
-	}
 	find := func(name string) (localnode.Node, error) { return findToDelete(env, name) }
 	switch {
 	case s.all:
