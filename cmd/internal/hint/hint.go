@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"cairn/cmd/internal/cmdutil"
 )
@@ -56,14 +57,16 @@ func For(env *cmdutil.Env, newTree func() *cobra.Command, args []string) string 
 	s := search{newTree: newTree, root: newTree(), home: homeOf(env)}
 	s.commands = suggestable(s.root)
 	typed, invalid := s.parse(args)
-	if cmdutil.IsBuiltIn(typed) || invalid == nil && signatures[key(typed)].runsProgram {
+	_, hasEmptyFlag := errors.AsType[*cmdutil.EmptyFlagError](invalid)
+	if hasEmptyFlag || cmdutil.IsBuiltIn(typed) || invalid == nil && signatures[key(typed)].runsProgram {
 		return ""
 	}
 	words := splitWords(args)
-	matches := preferTyped(s.matchCommands(words), typed, invalid == nil)
+	_, hasBadValue := errors.AsType[*pflag.InvalidValueError](invalid)
+	matches := preferTyped(s.matchCommands(words), typed, invalid == nil || hasBadValue)
 	best := s.bestReadings(matches)
 	isClear, isAsTyped := len(best) > 0 && best[0].doubt < doubtMissing, len(best) > 0 && best[0].cost == 0
-	switch note := noteOn(words); {
+	switch note := noteOn(withoutValues(words, typed)); {
 	case invalid == nil && len(best) == 0, invalid == nil && isAsTyped && isClear:
 		return ""
 	case note != "" && !isClear:
@@ -76,14 +79,14 @@ func For(env *cmdutil.Env, newTree func() *cobra.Command, args []string) string 
 	return helpOn(matches, typed)
 }
 
-// preferTyped adds a cost to the matches of other commands than the one that the user has typed. If the typed line is
-// valid, and the command has failed while it ran, preferTyped drops those matches.
-func preferTyped(matches []match, typed *cobra.Command, isValid bool) (kept []match) {
+// preferTyped adds a cost to the matches of other commands than the one that the user has typed. It drops them if that
+// command is the one that the user meant: it has failed while it ran, or only because of a flag's value.
+func preferTyped(matches []match, typed *cobra.Command, isMeant bool) (kept []match) {
 	for _, m := range matches {
 		switch {
 		case key(m.cmd) == key(typed), typed.HasSubCommands():
 			kept = append(kept, m)
-		case isValid, !m.isNamed():
+		case isMeant, !m.isNamed():
 		case isInGroup(m.cmd) && m.cmd.Name() == typed.Name(): // same name in another group, but the user has typed the group
 		default:
 			m.cost += costOtherCommand

@@ -37,6 +37,19 @@ func noteOn(words []word) string {
 	return ""
 }
 
+// withoutValues omits the words that are values of a command's own flags, and so say nothing about what the user wants.
+func withoutValues(words []word, cmd *cobra.Command) (kept []word) {
+	isValue := false
+	for _, w := range words {
+		if !isValue {
+			kept = append(kept, w)
+		}
+		f := cmd.Flag(w.name)
+		isValue = !isValue && w.isFlag && !w.hasValue && f != nil && !isSwitch(f)
+	}
+	return kept
+}
+
 // helpOn returns the hint for a line without a valid reading. It suggests the help of the subcommand that was probably
 // meant, or else lists all subcommands.
 func helpOn(matches []match, typed *cobra.Command) string {
