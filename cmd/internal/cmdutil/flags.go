@@ -115,11 +115,16 @@ func RefuseNegative(cmd *cobra.Command, words string) *cobra.Command {
 // NegativeAmount is the format string of the error for payments with a negative amount.
 const NegativeAmount = "amount %q is negative: give a number of CRN above 0"
 
-// CommandLineFlags returns the flags on the command line, other than the given ones, as arguments for another process.
+// CommandLineFlags returns the flags on the command line, other than the given ones, as arguments for a process in
+// any folder.
 func (env *Env) CommandLineFlags(except ...string) (args []string) {
 	env.flags.Visit(func(f *pflag.Flag) {
+		value := f.Value.String()
+		if IsPath(f) {
+			value = pathForAnyFolder(f, value)
+		}
 		if !slices.Contains(except, f.Name) {
-			args = append(args, "--"+f.Name+"="+f.Value.String())
+			args = append(args, "--"+f.Name+"="+value)
 		}
 	})
 	return args

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"slices"
 	"strings"
 
 	"cairn/chain"
@@ -33,11 +32,9 @@ func CheckOverwrite(path string, ours func(begin string) bool) error {
 	return err
 }
 
-// CreateLog creates a log file. It replaces an existing file only if the file begins with one of the given texts.
-func CreateLog(path string, begins ...string) (*os.File, error) {
-	err := CheckOverwrite(path, func(begin string) bool {
-		return slices.ContainsFunc(begins, func(text string) bool { return strings.HasPrefix(begin, text) })
-	})
+// CreateLog creates a log file. It replaces an existing file only if the file begins with the given prefix.
+func CreateLog(path, prefix string) (*os.File, error) {
+	err := CheckOverwrite(path, func(begin string) bool { return strings.HasPrefix(begin, prefix) })
 	if err != nil {
 		return nil, err
 	}

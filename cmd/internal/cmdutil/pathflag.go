@@ -5,10 +5,13 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+
+	"cairn/cmd/internal/target"
 )
 
 // The keys of the annotations that MarkPath and MarkNamedPaths set.
@@ -97,3 +100,12 @@ func withHome(path string) (string, error) {
 
 // PathInEnvironment returns the path in a flag's variable, even if the command line overrides it, or "".
 func PathInEnvironment(flag string) (string, error) { return withHome(os.Getenv(EnvName(flag))) }
+
+// pathForAnyFolder makes a value of a path flag absolute, unless it is a keyword, or - for a standard stream.
+func pathForAnyFolder(f *pflag.Flag, value string) string {
+	if value == "-" || slices.Contains(f.Annotations[pathKeywords], value) {
+		return value
+	}
+	path, _ := withHome(value) // Configure has reported an error
+	return target.AbsolutePath(path)
+}

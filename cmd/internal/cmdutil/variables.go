@@ -4,6 +4,8 @@ import (
 	"os"
 	"slices"
 
+	"github.com/spf13/pflag"
+
 	"cairn/cmd/internal/configfile"
 )
 
@@ -22,4 +24,19 @@ func (env *Env) VariablesOf(flag string) (names []string) {
 		}
 	}
 	return names
+}
+
+// AbsoluteEnviron returns the environment for a process in another folder. The variables of this command's path flags
+// have absolute values there.
+func (env *Env) AbsoluteEnviron() []string {
+	list := os.Environ()
+	env.flags.VisitAll(func(f *pflag.Flag) {
+		if !IsPath(f) {
+			return
+		}
+		for _, name := range env.VariablesOf(f.Name) {
+			list = append(list, name+"="+pathForAnyFolder(f, os.Getenv(name))) // the last value wins
+		}
+	})
+	return list
 }

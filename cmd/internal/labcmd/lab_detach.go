@@ -9,9 +9,8 @@ import (
 	"cairn/lab"
 )
 
-// labLogs contains the possible beginnings of a background lab's log. A file that begins differently is not such a
-// log, so CreateLog does not replace it. The last two texts are from version 0.2.0.
-var labLogs = []string{"cairn", "making a network with a genesis", "the whole lab"}
+// labLog is the first word of a background lab's log. CreateLog replaces no file that begins differently.
+const labLog = "cairn"
 
 // detachLab runs `cairn lab up` in the background, and waits until the lab can pay. The caller must have
 // called confirmTakeover, because that process cannot ask.
@@ -23,17 +22,18 @@ func detachLab(env *cmdutil.Env, dir string) error {
 		return err
 	}
 	path := filepath.Clean(dir) + ".log"
-	log, err := cmdutil.CreateLog(path, labLogs...)
+	log, err := cmdutil.CreateLog(path, labLog)
 	if err != nil {
 		return err
 	}
 	defer log.Close()
 	args := append([]string{"lab", "up", "--no-watch", "--force"}, env.CommandLineFlags("detach", "no-watch", "force", "json")...)
-	fmt.Fprintln(log, "cairn", cmdutil.ShellJoin(args))
+	fmt.Fprintln(log, labLog, cmdutil.ShellJoin(args))
 	keeper, err := cmdutil.NewDetached(log, args...)
 	if err != nil {
 		return err
 	}
+	keeper.Dir, keeper.Env = filepath.Dir(path), env.AbsoluteEnviron() // the user may want to unmount the current folder
 	fmt.Fprintf(env.Err, "starting in the background …\n")
 	var l *lab.Lab
 	err = keeper.RunUntil(env.Context(), func() bool {
