@@ -58,6 +58,15 @@ func TestMineGeneratePaysNoAddressThatWasHandedOut(t *testing.T) {
 	s.timesOut("no payment to the address", own, "--payments")
 }
 
+func TestWaitCountsNoRewardsForRequest(t *testing.T) {
+	s := newShop(t, regtest.Config{})
+	address := s.run(0, "", "wallet", "address", "--new")
+	s.run(0, "", "mine", "generate", "7", "--to", address)
+	request := "cairn:" + address + "?amount=12.5"
+	s.timesOut("no payment to the address", request)
+	s.run(0, "received 50.00000000 CRN", "wait", address, "12.5")
+}
+
 func TestWalletAddressShowsNoAddressOfACustomer(t *testing.T) {
 	s := newShop(t, regtest.Config{AutoMine: 6})
 	customer := s.run(0, "", "wallet", "address", "--new")

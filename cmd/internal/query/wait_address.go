@@ -96,6 +96,8 @@ func (o *WaitOptions) readAddress(env *cmdutil.Env, args []string) (r recipient,
 	if r.Request, err = invoice.FromArgs(args); err != nil {
 		return r, err
 	}
+	// A restored or copied wallet may mine to the address of a request, which it does not know to be handed out.
+	o.payments = o.payments || invoice.IsURI(cmdutil.Sanitize(args[0]))
 	if o.payments {
 		r.payee = singleAddress(r.Address)
 	}
