@@ -113,12 +113,7 @@ func (w *words) parseAmount(what string) chain.Amount {
 func (w *words) parseDuration(interval time.Duration) time.Duration {
 	word := w.next("a time, such as 90s,")
 	if w.consume("blocks") || w.consume("block") {
-		n, err := strconv.ParseInt(word, 10, 64)
-		if err != nil || n < 0 || n > int64(maxTime/interval) {
-			w.fail("%q is not a valid number of blocks", word)
-			return 0
-		}
-		return time.Duration(n) * interval
+		return w.blocksAsDuration(word, interval)
 	}
 	d, err := time.ParseDuration(word)
 	switch {
@@ -126,10 +121,25 @@ func (w *words) parseDuration(interval time.Duration) time.Duration {
 		w.fail("%q is not a valid time: write, for example, 50ms, 90s, 2m or 15 blocks", word)
 		return 0
 	case d > maxTime:
-		w.fail("%q is longer than the maximum, %v", word, maxTime)
+		w.fail("%q is longer than the limit of %.0f hours", word, maxTime.Hours())
 		return 0
 	}
 	return d
+}
+
+// blocksAsDuration converts a number of block intervals to a duration.
+func (w *words) blocksAsDuration(number string, interval time.Duration) time.Duration {
+	n, err := strconv.ParseInt(number, 10, 64) // n is the largest int64 if the number is even larger
+	switch most := int64(maxTime / interval); {
+	case n > most:
+		w.fail("%s blocks, one every %v, take longer than the limit of %.0f hours: write at most %d blocks",
+			number, interval, maxTime.Hours(), most)
+		return 0
+	case err != nil || n < 0:
+		w.fail("%q is not a valid number of blocks", number)
+		return 0
+	}
+	return time.Duration(n) * interval
 }
 
 // parseSignedDuration parses a duration that may have a sign, such as +40s, -2m or 0s.
