@@ -11,7 +11,6 @@ import (
 
 	"cairn/chain"
 	"cairn/lab/class/exercise"
-	"cairn/lab/purse"
 	"cairn/lab/scenario"
 	"cairn/lab/sim"
 )
@@ -54,7 +53,8 @@ type problem struct {
 	Text string `json:"text"`
 }
 
-// check parses the scenario in the buffer input, and returns the same errors and warnings as `cairn lab check`.
+// check parses the scenario in the buffer input, and returns the same errors and warnings as `cairn lab check`,
+// but with the page's lower limit on links.
 //
 //go:wasmexport check
 func check() int64 {
@@ -64,6 +64,9 @@ func check() int64 {
 		Seed     *uint64   `json:"seed,omitempty"` // nil unless the scenario has the statement seed
 	}{Errors: []problem{}, Warnings: []problem{}}
 	s, err := scenario.Parse(string(input))
+	if err == nil {
+		err = sim.LinksFit(s, sim.MaxLiveLinks)
+	}
 	var wrong scenario.Errors
 	if errors.As(err, &wrong) {
 		for _, e := range wrong {
@@ -80,7 +83,7 @@ func check() int64 {
 	if started, err := scenario.Parse(s.WithPurses()); err == nil { // check the purses that begin adds, but keep the line numbers
 		s.Purses = started.Purses
 	}
-	for _, w := range purse.Warnings(s) {
+	for _, w := range sim.Warnings(s) {
 		report.Warnings = append(report.Warnings, problem{w.Line, w.Text})
 	}
 	return result(report, nil)
@@ -96,18 +99,32 @@ func begin(seed int64) int64 {
 		return beginExercise(string(input))
 	}
 	s, err := scenario.Parse(string(input))
-	if err == nil && s.Purses == 0 {
-		s, err = scenario.Parse(s.WithPurses())
-	}
 	if err != nil {
+		return result(nil, err)
+	}
+	text := s.WithPurses()
+	runs := text
+	if sim.LinksFit(s, sim.MaxLiveLinks) != nil {
+		runs = tooLarge
+	}
+	if s, err = scenario.Parse(runs); err != nil {
 		return result(nil, err)
 	}
 	if live, err = sim.NewLive(s, uint64(seed)); err != nil {
 		return result(nil, err)
 	}
 	secret = false
-	return result(live.About(), nil)
+	about := live.About()
+	about.Scenario = text
+	return result(about, nil)
 }
+
+// tooLarge runs in place of a scenario with too many links, because the page needs a run to start. Its editor then
+// shows the refused text, with the error from check.
+const tooLarge = `title "This scenario has too many links for the page: choose Edit"
+nodes ann
+until 1s
+`
 
 func beginExercise(ref string) int64 {
 	i, err := exercise.Open(ref)

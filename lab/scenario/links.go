@@ -19,6 +19,19 @@ func (s *Scenario) FixedLinks() (links [][2]int) {
 	return links
 }
 
+// TopologyLine returns the number of the line that determines the links: that of `topology`, or else that of `nodes`.
+func (s *Scenario) TopologyLine() (line int) {
+	for _, st := range statements(s.Text) {
+		switch st.words[0] {
+		case "topology":
+			return st.line
+		case "nodes":
+			line = st.line
+		}
+	}
+	return line
+}
+
 // warnIfDisconnected warns if the nodes that run at the end have no path to each other, because those between them do
 // not run.
 func (c *checker) warnIfDisconnected() {

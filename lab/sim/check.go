@@ -81,7 +81,10 @@ func playText(ended func() error, text string, seed uint64) (*play, error) {
 	if err != nil {
 		return nil, fmt.Errorf("seed %d: %w", seed, err)
 	}
-	p, err := newPlay(s, seed, func(cfg *Config) { cfg.Limits.Pool = smallPool(seed) })
+	p, err := newPlay(s, seed, func(cfg *Config) {
+		cfg.Limits.Pool = smallPool(seed)
+		cfg.ended = ended
+	})
 	if err != nil {
 		return nil, err
 	}

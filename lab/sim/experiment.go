@@ -1,9 +1,6 @@
 package sim
 
 import (
-	"fmt"
-	"math/bits"
-
 	"cairn/chain"
 	"cairn/lab/scenario"
 )
@@ -37,29 +34,3 @@ func experimentRules(like *chain.Params) (*chain.Params, error) {
 
 // blocksFound returns the number of blocks that were found so far, without the genesis block.
 func (n *Network) blocksFound() int { return len(n.world.blocks) - 1 }
-
-// Fits returns an error if a scenario is too long to be simulated.
-func Fits(s *scenario.Scenario) error {
-	limit := int64(MaxBlocks)
-	if s.FullBlocks {
-		limit = min(limit, maxFilled/int64(s.BlockSize))
-	}
-	if blocks := mostBlocks(s); blocks > limit {
-		return fmt.Errorf("%v are about %d blocks, but a simulated run can have at most %d: choose an earlier end", s.Until, blocks, limit)
-	}
-	return nil
-}
-
-// mostBlocks estimates the number of blocks in a run at the scenario's highest hash rate. Each doubling of the hash
-// rate puts the chain one half-life ahead of its schedule.
-func mostBlocks(s *scenario.Scenario) int64 {
-	percent := int64(100)
-	for _, e := range s.Events {
-		if e.Action == scenario.HashRate {
-			percent = max(percent, e.Percent)
-		}
-	}
-	p, scheduled := s.Params(nil), int64(s.Until/s.Interval)
-	doublings := int64(bits.Len64(uint64((percent - 1) / 100)))
-	return min(scheduled*percent/100, scheduled+doublings*p.HalfLife/p.Spacing)
-}

@@ -22,6 +22,9 @@ type Live struct {
 
 // NewLive creates a run and advances it to time 0, at which all nodes can make payments.
 func NewLive(s *scenario.Scenario, seed uint64) (*Live, error) {
+	if err := LinksFit(s, MaxLiveLinks); err != nil {
+		return nil, err
+	}
 	p, err := newPlay(s, seed, func(cfg *Config) { cfg.Share = true })
 	if err != nil {
 		return nil, err

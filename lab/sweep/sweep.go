@@ -18,6 +18,7 @@ type Sweep struct {
 	Axes   []Axis
 	Points []*Point // one for each combination of settings; the values of the last axis change fastest
 	Seeds  uint64   // number of seeds per point
+	Links  int      // number of links in the largest scenario; 0 for other experiments
 
 	// NoSkip sets sim.Run.NoSkip in all runs. It must be set before the sweep's table is created or restored.
 	NoSkip bool
@@ -138,6 +139,7 @@ func (s *Sweep) open(text string, changed map[int]*Axis) (player, error) {
 	if err != nil {
 		return nil, err
 	}
+	s.Links = max(s.Links, sim.CountLinks(plan))
 	return s.playScenario(plan, changed), sim.Fits(plan)
 }
 

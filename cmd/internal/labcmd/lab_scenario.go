@@ -14,8 +14,8 @@ import (
 
 	"cairn/cmd/internal/cmdutil"
 	"cairn/internal/spelling"
-	"cairn/lab/purse"
 	"cairn/lab/scenario"
+	"cairn/lab/sim"
 	"cairn/lab/sweep"
 	"cairn/lab/terms"
 )
@@ -94,6 +94,9 @@ func labCheckCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
+			if err := sim.LinksFit(s, sim.MaxLinks); err != nil { // a lab cannot have so many nodes either
+				return cmdutil.BadInput(err)
+			}
 			result := struct {
 				Title    string   `json:"title"`
 				Nodes    []string `json:"nodes"`
@@ -107,7 +110,7 @@ func labCheckCommand() *cobra.Command {
 				result.Links = len(s.FixedLinks())
 				network += ", " + cmdutil.Plural(result.Links, "link", "links")
 			}
-			for _, w := range purse.Warnings(s) {
+			for _, w := range sim.Warnings(s) {
 				result.Warnings = append(result.Warnings, w.String())
 			}
 			return env.Show(result, func(w io.Writer) {

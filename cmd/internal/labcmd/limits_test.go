@@ -1,6 +1,7 @@
 package labcmd
 
 import (
+	"context"
 	"os"
 	"strings"
 	"testing"
@@ -47,4 +48,37 @@ func TestLabCheckCountsLinksOfEdgeList(t *testing.T) {
 	for _, command := range []string{"check", "explain"} {
 		cmdtest.Run(t, "lab", command, "s").Expect(t, cmdutil.ExitUsage, "g.csv: line 1: the line may list several neighbours")
 	}
+}
+
+// Each command is interrupted from the start, so that none can use much memory.
+func TestScenarioWithManyLinksIsRefusedOrGetsWarning(t *testing.T) {
+	t.Chdir(t.TempDir())
+	testfile.Write(t, "huge", "until 10s\nnodes 2001\n")
+	testfile.Write(t, "large", "until 10s\nnodes 1000\n")
+	testfile.Write(t, "sparse", "until 10s\nnodes 10000\ntopology random 8\n")
+	interrupted, cancel := context.WithCancel(t.Context())
+	cancel()
+	const (
+		refusal = "2001 nodes with 2001000 links exceed the limit of 2000000 links: give each node fewer links, as with `topology random 8`"
+		warning = "499500 links can need 4.5 GB of memory"
+	)
+	for command, want := range map[string]string{
+		"lab check huge":                       "line 2: " + refusal,
+		"sim run huge":                         "line 2: " + refusal,
+		"sim sweep large --set nodes=10,2001":  "nodes=2001: " + refusal,
+		"lab check large":                      "warning: line 2: " + warning,
+		"sim run large":                        "warning: " + warning,
+		"sim sweep sparse --set topology=full": "topology=full: 10000 nodes with 49995000 links",
+		"sim sweep huge --set nodes=1000,10":   "warning: " + warning,
+	} {
+		r := cmdtest.RunContext(t, interrupted, strings.Fields(command)...)
+		said := strings.Join(strings.Fields(r.Out+r.Err), " ")
+		if refused := r.Code == cmdutil.ExitUsage; !strings.Contains(said, want) || refused == strings.Contains(want, warning) {
+			t.Errorf("%s: exit code %d, %q; want %q", command, r.Code, said, want)
+		}
+	}
+	r := cmdtest.Run(t, "lab", "check", "sparse")
+	r.Expect(t, cmdutil.ExitOK, "valid")
+	r.ExpectAbsent(t, "warning")
+	cmdtest.Run(t, "lab", "explain", "huge").Expect(t, cmdutil.ExitOK, "nodes 2001")
 }

@@ -154,3 +154,14 @@ test('a simulation has the finality of every moment, whether watched, shared or 
   await sim.begin({ ...run, until: 100_000 })
   assert.deepEqual(await finalHeights(sim), watched)
 })
+
+test('a scenario with too many links opens in the editor, which names the cure', { skip }, async () => {
+  const { sim } = await start()
+  const text = 'until 10s\nnodes 10000\n'
+  await sim.begin({ scenario: text, seed: 1 })
+  assert.match(sim.info!.title, /too many links/)
+  assert.equal(sim.editing.text(), text)
+  const { errors } = await sim.editing.check(text)
+  assert.equal(errors[0].line, 2)
+  assert.match(errors[0].text, /topology random 8/)
+})
