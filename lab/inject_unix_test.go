@@ -60,6 +60,9 @@ func TestEventFailingOnSomeNodesStillAppliesToOthers(t *testing.T) {
 		{"kill node1 node3", "node1 is not running"},
 		{"start node1", ""},
 		{"start all", "node1 is already running"},
+		{"kill node3", ""},
+		{"wipe node2 node3", ""},
+		{"start node3", "node3 is already running"},
 	} {
 		e, err := scenario.Command(l.Names(), c.text)
 		if err != nil {
@@ -75,7 +78,7 @@ func TestEventFailingOnSomeNodesStillAppliesToOthers(t *testing.T) {
 		text, _, _ := strings.Cut(part, `"`)
 		done = append(done, text)
 	}
-	if got := strings.Join(done, ", "); got != "kill node2, kill node1 node3, start node1, start node2 node3" {
+	if got := strings.Join(done, ", "); got != "kill node2, kill node1 node3, start node1, start node2 node3, kill node3, wipe node2 node3" {
 		t.Errorf("events in the history: %s", got)
 	}
 }

@@ -288,7 +288,7 @@ func TestParseWarnsAboutLikelyMistakes(t *testing.T) {
 		"at 5s kill ann\nat 9s ann pays ben 5":                                    "cannot accept a payment",
 		"at 5s pause ann\nat 9s ann pays ben 5":                                   "cannot accept a payment",
 		"at 5s kill ann\nat 9s turn ann selfish":                                  "ann is not running at 9s",
-		"at 5s kill ann\nat 9s wipe ann":                                          "ann is not running at 9s",
+		"at 5s kill ann\nat 9s wipe ann\nat 20s ann pays ben 1":                   "",
 		"at 5s kill ann\nat 9s pause ann":                                         "ann is not running at 9s",
 		"at 5s pause ann\nat 6s wipe ann\nat 9s resume ann":                       "ann is already running at 9s",
 		"at 5s ann pays ben 5 as A\nat 5s ann pays cat 5 as B with the coin of A": "ann rejects it, because it already has A",

@@ -174,7 +174,7 @@ func (c *checker) warnIfNodeStopped(e Event) {
 }
 
 func (c *checker) checkStartOrStop(e Event) {
-	if e.Action != Start {
+	if e.Action == Stop || e.Action == Kill {
 		c.warnIfNodeStopped(e)
 	}
 	if text := c.s.WipeWarning(e); text != "" {

@@ -108,7 +108,7 @@ func (l *Live) checkEvent(e *scenario.Event) error {
 			if h.up {
 				return fmt.Errorf("%s runs already", h.Name)
 			}
-		case scenario.Stop, scenario.Kill, scenario.Wipe, scenario.Turn:
+		case scenario.Stop, scenario.Kill, scenario.Turn:
 			if !h.up {
 				return fmt.Errorf("%s does not run", h.Name)
 			}

@@ -114,6 +114,16 @@ skew node4 by +5s`, "\n") {
 	}
 }
 
+func TestManualWipeStartsStoppedNodeAsInFile(t *testing.T) {
+	l := open(t, "nodes ann ben\nuntil 60s\nat 5s stop ann", 1)
+	l.by(t, 10_000)
+	if err := l.Do("wipe ann"); err != nil || !l.p.n.hosts[0].up {
+		t.Fatalf("ann does not run: %v", err)
+	}
+	l.by(t, 30_000)
+	repeat(t, l, 1)
+}
+
 func TestManualEventsWithoutEffectAreRejected(t *testing.T) {
 	l := open(t, "nodes ann ben\nuntil 30s", 1)
 	for text, want := range map[string]string{
