@@ -42,11 +42,11 @@ func (r *Running) stateLocked() State {
 		if skew := r.skew[i]; skew != 0 {
 			s.Skew[name] = skew.Milliseconds()
 		}
-		switch {
-		case !r.isRunning(i):
+		switch r.processState(i) {
+		case scenario.Stopped:
 			s.Down = append(s.Down, name)
 			continue
-		case p.paused:
+		case scenario.Paused:
 			s.Paused = append(s.Paused, name)
 		}
 		if p.behaviour != "" {
@@ -120,6 +120,17 @@ func (r *Running) sendClockAndLosses(i int) error {
 
 // isRunning reports whether a node is running. The caller must hold mu.
 func (r *Running) isRunning(i int) bool { return r.procs[i] != nil && !r.procs[i].exited() }
+
+// processState returns the state of a node's process. The caller must hold mu.
+func (r *Running) processState(i int) scenario.Process {
+	switch {
+	case !r.isRunning(i):
+		return scenario.Stopped
+	case r.procs[i].paused:
+		return scenario.Paused
+	}
+	return scenario.Running
+}
 
 // behaviourOf describes the behaviour that an event gives to a node, such as "censoring node1". It returns "" if the
 // event makes the node honest.

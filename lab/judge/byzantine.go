@@ -76,7 +76,7 @@ func (j *Judge) eclipseHadEffect(e *event, while span) (bool, string) {
 	eve, victim := j.nodes[e.Nodes[0]], j.nodes[e.Others[0]]
 	periods := []span{while}
 	for _, end := range j.events {
-		if end.endsFault() && while.has(end.time) {
+		if end.Action.Has(scenario.EndsFault) && while.has(end.time) {
 			periods = append(periods, span{while.from, end.time - recordingMS})
 		}
 	}

@@ -30,7 +30,7 @@ func (j *Judge) checkClaim(c *scenario.Expectation) Check {
 func (j *Judge) claimPeriods(c *scenario.Expectation) (list []span) {
 	switch c.Span {
 	case scenario.BeforeCut:
-		cuts := j.upcomingTimes(scenario.Cut, scenario.Mute)
+		cuts := j.upcomingTimes(beginsCut)
 		switch {
 		case len(j.cuts) > 0:
 			return []span{{j.zero, j.cuts[0].from}}
@@ -47,7 +47,7 @@ func (j *Judge) claimPeriods(c *scenario.Expectation) (list []span) {
 			}
 			list = append(list, s)
 		}
-		for _, from := range j.upcomingTimes(scenario.Cut, scenario.Mute) {
+		for _, from := range j.upcomingTimes(beginsCut) {
 			list = append(list, span{from, j.plannedEnd})
 		}
 	case scenario.WithinHeal:
@@ -57,7 +57,7 @@ func (j *Judge) claimPeriods(c *scenario.Expectation) (list []span) {
 				list = append(list, span{e.time, e.time + within})
 			}
 		}
-		for _, from := range j.upcomingTimes(scenario.Heal) {
+		for _, from := range j.upcomingTimes(isHeal) {
 			list = append(list, span{from, from + within})
 		}
 	case scenario.By:

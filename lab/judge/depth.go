@@ -119,7 +119,7 @@ func (j *Judge) explainTooShallow(name string, depth int64, nodes []*node, s spa
 // result is the earlier of these times.
 func (j *Judge) lastRecoveryTime(from, until int64) int64 {
 	for _, e := range j.events {
-		if (e.endsFault() || e.Action == scenario.Wipe || e.Action == scenario.Skew) && e.time <= until {
+		if e.Action.Has(scenario.NeedsRecovery) && e.time <= until {
 			from = max(from, e.time)
 		}
 	}

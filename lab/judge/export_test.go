@@ -6,7 +6,7 @@ import "cairn/lab/scenario"
 func (r *Report) NodeAt(i int, time int64) (up, isPaused bool, skew int64, byzantine bool) {
 	n := r.judge.nodes[i]
 	state := n.process.at(time)
-	return state != stopped, state == paused, n.clock.at(time).Milliseconds(), n.behaviour.at(time) != scenario.Honest
+	return state != scenario.Stopped, state == scenario.Paused, n.clock.at(time).Milliseconds(), n.behaviour.at(time) != scenario.Honest
 }
 
 // LinkAt returns the faults of a directed link at a time, according to the timeline.

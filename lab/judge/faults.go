@@ -190,7 +190,7 @@ func (j *Judge) stopOrStartHadEffect(e *event) (bool, string) {
 			}
 			continue
 		}
-		d, ended := n.process.periodBegunAt(e.time, stopped)
+		d, ended := n.process.periodBegunAt(e.time, scenario.Stopped)
 		if !ended {
 			return false, fmt.Sprintf("%s was not running", n.name)
 		}
@@ -222,7 +222,7 @@ func (n *node) firstActivityIn(s span) *history.Entry {
 func (j *Judge) pauseHadEffect(e *event) (bool, string) {
 	for _, i := range e.Nodes {
 		n := j.nodes[i]
-		s, begun := n.process.periodBegunAt(e.time, paused)
+		s, begun := n.process.periodBegunAt(e.time, scenario.Paused)
 		if !begun {
 			return false, fmt.Sprintf("%s was already paused or stopped", n.name)
 		}

@@ -220,7 +220,7 @@ func (j *Judge) readLabHistory() error {
 	}
 	for i, n := range j.nodes {
 		if j.plan != nil && j.plan.Nodes[i].Absent {
-			n.process = newSteps(stopped)
+			n.process = newSteps(scenario.Stopped)
 		}
 	}
 	return j.build(span{j.zero, j.end})

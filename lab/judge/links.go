@@ -44,9 +44,7 @@ type linkFault struct {
 	lifts []*event // later events that ended the fault on some or all of its links
 }
 
-func (f *linkFault) isCut() bool {
-	return f.event.Action == scenario.Cut || f.event.Action == scenario.Mute
-}
+func (f *linkFault) isCut() bool { return f.event.Action.Has(scenario.Separates) }
 
 // affects reports whether the fault, which has begun, is still in effect on a directed link at the given time.
 func (f *linkFault) affects(from, to int, time int64) bool {
@@ -65,13 +63,9 @@ func (f *linkFault) periodBeforeFirstLift() span {
 // liftedBy reports whether an event ends the fault on the links that both name. A link has only one rate of loss,
 // which a one-way cut sets to 100 %, whereas delays add up.
 func (f *linkFault) liftedBy(e *event) bool {
-	switch f.event.Action {
-	case scenario.Lose:
-		return e.Action == scenario.Heal || e.Action == scenario.Lose || e.Action == scenario.Mute
-	case scenario.Mute:
-		return e.Action == scenario.Heal || e.Action == scenario.Lose
-	}
-	return e.Action == scenario.Heal
+	replacesLoss := f.event.Action.Has(scenario.LosesMessages) && e.Action.Has(scenario.LosesMessages)
+	continuesCut := f.isCut() && e.Action.Has(scenario.Separates)
+	return e.Action == scenario.Heal || (replacesLoss && !continuesCut)
 }
 
 // affectsNamedOrOtherLinks reports whether the fault still affects links that an event names, and links that it does
@@ -125,7 +119,7 @@ func (t *timeline) applyToLinks(e *event, c *conditions) {
 func (t *timeline) steadyLossUntil(f *linkFault) int64 {
 	receives := func(n int) bool { return slices.Contains(f.event.Others, n) }
 	for _, e := range t.events[sort.Search(len(t.events), func(i int) bool { return t.events[i].time > f.from+1000 }):] {
-		loses := e.Action == scenario.Lose || e.Action == scenario.Mute
+		loses := e.Action.Has(scenario.LosesMessages)
 		if e.time >= f.to || slices.Contains(f.lifts, e) || loses && slices.ContainsFunc(e.Others, receives) {
 			return min(f.to, e.time)
 		}

@@ -10,6 +10,7 @@ import (
 
 	"cairn/chain"
 	"cairn/daemon/history"
+	"cairn/lab/scenario"
 )
 
 // records is the history of a node or of the lab, in the order in which it was written.
@@ -135,7 +136,7 @@ func (n *node) tipIndexAfter(time int64) int {
 }
 
 // haltedAt reports whether the lab had stopped or paused the node at the given time, or had not started it yet.
-func (n *node) haltedAt(time int64) bool { return n.process.at(time) != running }
+func (n *node) haltedAt(time int64) bool { return n.process.at(time) != scenario.Running }
 
 // runningAt reports whether the node had begun its history, and was not halted at the given time.
 func (n *node) runningAt(time int64) bool {
@@ -145,7 +146,7 @@ func (n *node) runningAt(time int64) bool {
 // leftForGoodSince returns the time since which the node is halted and not expected to return, because no planned event
 // will start or resume it. It returns math.MaxInt64 for a node that stays.
 func (n *node) leftForGoodSince() int64 {
-	if last := n.process.last(); last.value != running && !n.willReturn {
+	if last := n.process.last(); last.value != scenario.Running && !n.willReturn {
 		return last.from
 	}
 	return math.MaxInt64

@@ -49,25 +49,29 @@ func (j *Judge) readUpcomingEvents() {
 		}
 		j.upcoming = append(j.upcoming, e)
 		for _, i := range e.Nodes {
-			switch n := j.nodes[i]; e.Action {
-			case scenario.Start, scenario.Resume:
+			switch n := j.nodes[i]; {
+			case e.Action.Scope() == scenario.OnProcess && e.Action.Has(scenario.EndsFault):
 				n.willReturn = true
-			case scenario.Turn:
+			case e.Action == scenario.Turn:
 				n.honest = n.honest && e.Behaviour == scenario.Honest
 			}
 		}
 	}
 }
 
-// upcomingTimes returns the times of those planned events that have not happened yet and have one of the given actions.
-func (p *progress) upcomingTimes(of ...scenario.Action) (times []int64) {
+// upcomingTimes returns the times of those planned events that have not happened yet, and whose action is selected.
+func (p *progress) upcomingTimes(selects func(scenario.Action) bool) (times []int64) {
 	for _, e := range p.upcoming {
-		if slices.Contains(of, e.Action) {
+		if selects(e.Action) {
 			times = append(times, p.unixMS(e.At))
 		}
 	}
 	return times
 }
+
+func beginsCut(a scenario.Action) bool { return a.Has(scenario.Separates) }
+
+func isHeal(a scenario.Action) bool { return a == scenario.Heal }
 
 // openUnlessDecided returns the verdict v on a claim for the period s or, if the rest of the run can still change it,
 // Open.
@@ -97,16 +101,16 @@ func (j *Judge) markUndecidedRulesOpen(rules []Check) []Check {
 // effectUndecided reports whether the rest of the run can still change the verdict on an event. proven states whether
 // the histories so far prove that the event had an effect.
 func (j *Judge) effectUndecided(e *event, proven bool) bool {
-	switch e.Action {
-	case scenario.Lose:
+	switch {
+	case e.Action == scenario.Lose:
 		return j.steadyLossUntil(e.fault) >= j.end
-	case scenario.Cut, scenario.Mute:
+	case e.Action.Has(scenario.Separates):
 		return e.fault.periodBeforeFirstLift().to >= j.end
-	case scenario.Slow:
+	case e.Action == scenario.Slow:
 		return !proven && e.fault.to >= j.end
-	case scenario.Stop, scenario.Kill, scenario.Pause:
+	case e.Action.Halts():
 		return slices.ContainsFunc(j.nodesByIndex(e.Nodes), func(n *node) bool { return n.haltedAt(j.end) })
-	case scenario.Turn:
+	case e.Action == scenario.Turn:
 		return j.nodes[e.Nodes[0]].behaviour.last().from <= e.time && (!proven || e.Behaviour == scenario.Eclipsing)
 	}
 	return !proven && j.end < e.time+6*settleMS

@@ -153,7 +153,7 @@ func (n *node) tipChangesForTrace(place int, blocks map[*block]int) (moves []Mov
 		moves = append(moves, Move{t.time, place, blocks[t.block]})
 	}
 	for _, s := range n.process {
-		if s.value == stopped {
+		if s.value == scenario.Stopped {
 			moves = append(moves, Move{s.from, place, -1})
 		}
 	}

@@ -17,16 +17,3 @@ func (e *Event) Effect(names []string) Effect {
 	}
 	return Effect{Action: e.Action.Verb(), Nodes: named(e.Nodes), Others: named(e.Others)}
 }
-
-// Verb returns the action's word in a scenario file.
-func (a Action) Verb() string {
-	if a == Mute {
-		a = Cut
-	}
-	for verb, action := range eventWords {
-		if action == a {
-			return verb
-		}
-	}
-	return "pays"
-}

@@ -86,58 +86,65 @@ func (p *parser) parseEventText(text string) (Event, error) {
 	return e, nil
 }
 
-// eventWords maps the verb at the start of an event to the event's action. `pays` is missing, because it comes after
-// the name of a node.
-var eventWords = map[string]Action{
-	"cut": Cut, "lose": Lose, "slow": Slow, "heal": Heal, "stop": Stop, "kill": Kill, "start": Start,
-	"pause": Pause, "resume": Resume, "wipe": Wipe, "skew": Skew, "power": Power, "turn": Turn,
-	"hashrate": HashRate,
-}
-
 func (p *parser) parseUntimedEvent(w *words) Event {
 	e := Event{Text: strings.Join(w.left, " ")}
-	if len(w.left) > 1 && w.left[1] == "pays" {
-		p.parsePayment(w, &e)
-		w.expectEnd()
-		return e
-	}
-	verb := w.next("an event, such as `cut ann | ben`,")
-	action, known := eventWords[verb]
-	if !known && w.err == nil {
-		w.fail("unknown event %q: %s", verb, suggest(verb, slices.AppendSeq([]string{"pays"}, maps.Keys(eventWords))))
-	}
-	e.Action = action
-	switch action {
-	case Cut:
-		p.parseCut(w, &e)
-	case Lose:
-		e.Percent = w.parseNumber("a share of the messages", "%", 1, 100)
-		p.requireDirection(w, "lose", "30%% %s > %s")
-		p.parseDirection(w, &e, "")
-	case Slow:
-		p.requireDirection(w, "slow", "%s > %s by 500ms", "by")
-		p.parseDirection(w, &e, "by")
-		w.expect("by")
-		e.By = w.parseDuration(p.s.Interval)
-	case Heal:
-		if w.hasMore() {
-			p.parseSides(w, &e)
-		}
-	case Skew:
-		e.Nodes = []int{w.parseNode(p.names)}
-		w.expect("by")
-		e.By = w.parseSignedDuration(p.s.Interval)
-	case Power:
-		p.parseWeightChange(w, &e)
-	case HashRate:
-		e.Percent = w.parseNumber("a percentage of the initial hash rate", "%", 1, 10_000)
-	case Turn:
-		p.parseBehaviourChange(w, &e)
-	default:
-		e.Nodes = w.parseNodes(p.names)
+	e.Action = w.parseAction()
+	if w.err == nil {
+		e.Action.spec().parse(p, w, &e)
 	}
 	w.expectEnd()
 	return e
+}
+
+// parseAction parses the verb at the start of an event. It leaves the words of a payment, whose verb follows the payer.
+func (w *words) parseAction() Action {
+	if len(w.left) > 1 && w.left[1] == Pay.Verb() {
+		return Pay
+	}
+	verb := w.next("an event, such as `cut ann | ben`,")
+	action, known := ActionOf(verb)
+	if !known || action == Pay {
+		var verbs []string
+		for _, a := range Actions() {
+			if !slices.Contains(verbs, a.Verb()) {
+				verbs = append(verbs, a.Verb())
+			}
+		}
+		w.fail("unknown event %q: %s", verb, suggest(verb, verbs))
+	}
+	return action
+}
+
+// parseTargets parses the arguments of an event that takes only a list of nodes.
+func (p *parser) parseTargets(w *words, e *Event) { e.Nodes = w.parseNodes(p.names) }
+
+func (p *parser) parseLoss(w *words, e *Event) {
+	e.Percent = w.parseNumber("a share of the messages", "%", 1, 100)
+	p.requireDirection(w, "lose", "30%% %s > %s")
+	p.parseDirection(w, e, "")
+}
+
+func (p *parser) parseDelay(w *words, e *Event) {
+	p.requireDirection(w, "slow", "%s > %s by 500ms", "by")
+	p.parseDirection(w, e, "by")
+	w.expect("by")
+	e.By = w.parseDuration(p.s.Interval)
+}
+
+func (p *parser) parseHeal(w *words, e *Event) {
+	if w.hasMore() {
+		p.parseSides(w, e)
+	}
+}
+
+func (p *parser) parseSkew(w *words, e *Event) {
+	e.Nodes = []int{w.parseNode(p.names)}
+	w.expect("by")
+	e.By = w.parseSignedDuration(p.s.Interval)
+}
+
+func (*parser) parseHashRate(w *words, e *Event) {
+	e.Percent = w.parseNumber("a percentage of the initial hash rate", "%", 1, 10_000)
 }
 
 // parseWeightChange parses the arguments of a `power` event. It refuses a percentage, because the node's share also

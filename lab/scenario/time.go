@@ -104,7 +104,7 @@ func (c *checker) warnOfMisleadingTimeWord(claim *Expectation) {
 // hasCutBefore reports whether a cut begins during the run, and before the given time.
 func (c *checker) hasCutBefore(at time.Duration) bool {
 	return slices.ContainsFunc(c.s.Events, func(e Event) bool {
-		return (e.Action == Cut || e.Action == Mute) && 0 < e.At && e.At < min(at, c.s.Until)
+		return e.Action.Has(Separates) && 0 < e.At && e.At < min(at, c.s.Until)
 	})
 }
 

@@ -49,16 +49,14 @@ func (s *Scenario) Warnings() []Warning {
 // warnIfNoCutOrHeal warns about claims that refer to a cut or a heal if the file contains no such event. This is not an
 // error, because a user can enter the event during the run.
 func (c *checker) warnIfNoCutOrHeal() {
-	has := map[Action]bool{}
-	for _, e := range c.s.Events {
-		has[e.Action] = true
-	}
+	cuts := slices.ContainsFunc(c.s.Events, func(e Event) bool { return e.Action.Has(Separates) })
+	heals := slices.ContainsFunc(c.s.Events, func(e Event) bool { return e.Action == Heal })
 	for _, claim := range c.s.Claims {
 		about := Event{Line: claim.Line}
 		switch {
-		case (claim.Span == BeforeCut || claim.Span == DuringCut) && !has[Cut] && !has[Mute]:
+		case (claim.Span == BeforeCut || claim.Span == DuringCut) && !cuts:
 			c.warn(about, "no event cuts the network: add one such as `at 30s cut ann | ben`")
-		case claim.Span == WithinHeal && !has[Heal]:
+		case claim.Span == WithinHeal && !heals:
 			c.warn(about, "no event heals the network: add one such as `at 60s heal`")
 		}
 	}

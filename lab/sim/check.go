@@ -136,7 +136,7 @@ func invent(cfg CheckConfig, r *rand.Rand, lossy bool) string {
 	if lossy && nodes <= 8 {
 		topology, mostLoss = "topology full", 55 // the most at which the judge still requires the shared chain to grow
 	}
-	i := generator{r: r, nodes: nodes, down: map[int]bool{}, still: map[int]bool{}}
+	i := generator{r: r, nodes: nodes, processes: map[int]scenario.Process{}}
 	var committee []string
 	if cfg.Validators > 0 {
 		committee = i.drawValidatorStatements(cfg.Validators, r)
@@ -179,9 +179,9 @@ type generator struct {
 	r     *rand.Rand
 	nodes int
 	cut   bool
-	down  map[int]bool
-	still map[int]bool
 	paid  []int // sender of each payment so far; the payments are named P0, P1, …
+
+	processes map[int]scenario.Process
 
 	traitors int // number of double-voting validators, which are the first nodes; cuts leave them linked to both sides
 }
@@ -196,10 +196,10 @@ func (g *generator) randomEvent() string {
 	case kind < 68:
 		return g.nextCutOrHealEvent()
 	case kind < 80:
-		return g.toggleFault(a, g.down, "start", []string{"kill", "kill", "stop"}[g.r.IntN(3)])
+		return g.toggleFault(a, []scenario.Action{scenario.Kill, scenario.Kill, scenario.Stop}[g.r.IntN(3)], scenario.Start)
 	case kind < 86:
-		return g.toggleFault(a, g.still, "resume", "pause")
-	case kind < 88 && !g.down[a] && !g.still[a]:
+		return g.toggleFault(a, scenario.Pause, scenario.Resume)
+	case kind < 88 && g.processes[a] == scenario.Running:
 		return "wipe " + name(a)
 	case kind < 91:
 		g.cut = true
@@ -244,25 +244,29 @@ func (g *generator) nextCutOrHealEvent() string {
 	return "cut " + strings.Join(sides[0], " ") + " | " + strings.Join(sides[1], " ")
 }
 
-func (g *generator) toggleFault(n int, wrong map[int]bool, right, fault string) string {
-	if g.down[n] != g.still[n] && !wrong[n] {
-		return "" // a node must not be both stopped and paused
+// toggleFault returns the event that halts a running node, or the one that ends this fault. It returns "" if the node
+// has another fault.
+func (g *generator) toggleFault(n int, halt, end scenario.Action) string {
+	action := end
+	if g.processes[n] == scenario.Running {
+		action = halt
 	}
-	wrong[n] = !wrong[n]
-	if wrong[n] {
-		return fault + " " + name(n)
+	next, applies := g.processes[n].After(action)
+	if !applies {
+		return ""
 	}
-	return right + " " + name(n)
+	g.processes[n] = next
+	return action.Verb() + " " + name(n)
 }
 
 // faultEndingEvents returns the events that end all active faults.
 func (g *generator) faultEndingEvents() []string {
 	events := []string{"heal"}
 	for n := range g.nodes {
-		if g.down[n] {
+		switch g.processes[n] {
+		case scenario.Stopped:
 			events = append(events, "start "+name(n))
-		}
-		if g.still[n] {
+		case scenario.Paused:
 			events = append(events, "resume "+name(n))
 		}
 		if n < g.traitors {

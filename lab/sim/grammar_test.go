@@ -105,10 +105,13 @@ func withCostNetwork(text string) string {
 	return text
 }
 
-// grammarWords returns the words and phrases that the parser of scenarios accepts: those in its tables, whose names end
-// in Words, and those that it passes to its methods for fixed words. It leaves out expectations, which do not affect a
-// run.
+// grammarWords returns the words and phrases that the parser of scenarios accepts: the verbs of actions, those in its
+// tables whose names end in Words, and those that it passes to its methods for fixed words. It leaves out expectations,
+// which do not affect a run.
 func grammarWords(t *testing.T) (words []string) {
+	for _, a := range scenario.Actions() {
+		words = append(words, a.Verb())
+	}
 	collect := func(n ast.Node) bool {
 		if text, ok := n.(*ast.BasicLit); ok && text.Kind == token.STRING {
 			word, _ := strconv.Unquote(text.Value) // the parser has checked the literal

@@ -93,43 +93,31 @@ func (l *Live) checkEvent(e *scenario.Event) error {
 	if l.Now() >= l.p.s.Until.Milliseconds() {
 		return errors.New("the scenario has ended")
 	}
-	if l.p.s.Purses == 0 && (e.Action == scenario.Pay || e.Action == scenario.Turn) {
+	if l.p.s.Purses == 0 && e.Action.Has(scenario.NeedsCoins) {
 		return errNoPurses
 	}
 	if e.Action == scenario.Pay {
-		if via := l.p.n.hosts[e.Payment.Via]; !via.isAwake() {
+		if via := l.p.n.hosts[e.Payment.Via]; !via.processState().Allows(e.Action) {
 			return fmt.Errorf("%s is %s and accepts no payment", via.Name, via.processState())
 		}
 	}
 	for _, i := range e.Nodes {
-		h := l.p.n.hosts[i]
-		switch e.Action {
-		case scenario.Start:
-			if h.up {
-				return fmt.Errorf("%s runs already", h.Name)
-			}
-		case scenario.Stop, scenario.Kill, scenario.Turn:
-			if !h.up {
-				return fmt.Errorf("%s does not run", h.Name)
-			}
-		case scenario.Pause, scenario.Resume:
-			if !h.up || h.paused == (e.Action == scenario.Pause) {
-				return fmt.Errorf("%s is %s", h.Name, h.processState())
-			}
+		if h := l.p.n.hosts[i]; !h.processState().Allows(e.Action) {
+			return h.refusal(e.Action)
 		}
 	}
 	return nil
 }
 
-// processState describes the state of the host's process in one word.
-func (h *host) processState() string {
-	switch {
-	case !h.up:
-		return "stopped"
-	case h.paused:
-		return "paused"
+// refusal returns the error for an action that does not apply to the host in its present state.
+func (h *host) refusal(a scenario.Action) error {
+	switch a {
+	case scenario.Start:
+		return fmt.Errorf("%s runs already", h.Name)
+	case scenario.Pause, scenario.Resume:
+		return fmt.Errorf("%s is %s", h.Name, h.processState())
 	}
-	return "running"
+	return fmt.Errorf("%s does not run", h.Name)
 }
 
 // Claims returns the judge's verdicts on the claims of the scenario so far.

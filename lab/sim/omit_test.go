@@ -163,7 +163,7 @@ func TestOmittingMessagesKeepsHistoryOfRandomScenarios(t *testing.T) {
 // validators, and a third lose messages from the start.
 func randomScenario(r *rand.Rand) string {
 	pick := func(choices ...string) string { return choices[r.IntN(len(choices))] }
-	g := generator{r: r, nodes: 3 + r.IntN(6), down: map[int]bool{}, still: map[int]bool{}}
+	g := generator{r: r, nodes: 3 + r.IntN(6), processes: map[int]scenario.Process{}}
 	lines := []string{
 		fmt.Sprint("nodes ", g.nodes), "until 75s",
 		"blocks every " + pick("1s", "2s", "5s", "15s"),
@@ -220,6 +220,6 @@ func turnEvent(m scenario.Misbehaviour, traitor, victim string) string {
 }
 
 func (g generator) clone() generator {
-	g.down, g.still = maps.Clone(g.down), maps.Clone(g.still)
+	g.processes = maps.Clone(g.processes)
 	return g
 }

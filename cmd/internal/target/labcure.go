@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"cairn/cmd/internal/localnode"
+	"cairn/lab/scenario"
 )
 
 // reconnectTime is how long after a cure the lab's nodes may still miss each other.
@@ -68,8 +69,7 @@ type labNetwork struct {
 
 func (n *labNetwork) hasRecentCure() bool {
 	for _, event := range n.Past {
-		switch event.Effect.Action {
-		case "heal", "start", "resume":
+		if a, known := scenario.ActionOf(event.Effect.Action); known && a.Has(scenario.EndsFault) {
 			return true
 		}
 	}
