@@ -35,12 +35,9 @@ func (s *Scenario) TopologyLine() (line int) {
 // warnIfDisconnected warns if the nodes that run at the end have no path to each other, because those between them do
 // not run.
 func (c *checker) warnIfDisconnected() {
-	links, first := c.s.FixedLinks(), 0
-	away := func(n int) bool { return c.down[n] || c.paused[n] }
-	for away(first) {
-		first++
-	}
-	if links == nil || c.halted.Line == 0 || first == len(c.s.Nodes) {
+	links, first := c.s.FixedLinks(), slices.Index(c.processes, Running)
+	away := func(n int) bool { return c.processes[n] != Running }
+	if links == nil || c.halted.Line == 0 || first < 0 {
 		return
 	}
 	network := EdgeList{slices.DeleteFunc(links, func(link [2]int) bool { return away(link[0]) || away(link[1]) })}

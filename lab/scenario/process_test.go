@@ -36,3 +36,10 @@ func TestProcessAfterEachAction(t *testing.T) {
 		}
 	}
 }
+
+func TestWarningsKnowThatStartLeavesNodePaused(t *testing.T) {
+	s := parse(t, "nodes ann ben\nuntil 60s\nat 1s stop ann\nat 2s start ann\nat 5s pause ann\nat 7s start ann\nat 9s resume ann")
+	if got := s.Warnings(); len(got) != 1 || got[0].Text != "ann is paused at 7s: write `resume ann`" {
+		t.Error(got)
+	}
+}

@@ -19,11 +19,13 @@ func (w Warning) String() string { return fmt.Sprintf("line %d: %s", w.Line, w.T
 // Warnings returns warnings about lines of the scenario that are probably mistakes.
 func (s *Scenario) Warnings() []Warning {
 	c := &checker{
-		s: s, down: map[int]bool{}, paused: map[int]bool{}, clocks: map[int]time.Duration{}, warned: map[int]time.Duration{},
+		s: s, processes: make([]Process, len(s.Nodes)), clocks: map[int]time.Duration{}, warned: map[int]time.Duration{},
 		turned: map[int]Behaviour{}, paid: map[string]Event{},
 	}
 	for i, n := range s.Nodes {
-		c.down[i] = n.Absent
+		if n.Absent {
+			c.processes[i] = Stopped
+		}
 	}
 	for _, e := range s.Events {
 		if e.At >= s.Until {
@@ -63,16 +65,16 @@ func (c *checker) warnIfNoCutOrHeal() {
 }
 
 type checker struct {
-	s            *Scenario
-	down, paused map[int]bool
-	clocks       map[int]time.Duration // current offset of each node's clock
-	cut          *Event                // the last cut; nil once it has healed
-	halted       Event                 // the last event that stopped, killed or paused a node
-	faults       bool                  // whether there currently is a fault that `heal` would end
-	turned       map[int]Behaviour
-	paid         map[string]Event // events of the payments made so far, by the payment's name
-	found        []Warning
-	warned       map[int]time.Duration // for each line with a warning, the time of the event that caused it
+	s         *Scenario
+	processes []Process
+	clocks    map[int]time.Duration // current offset of each node's clock
+	cut       *Event                // the last cut; nil once it has healed
+	halted    Event                 // the last event that stopped, killed or paused a node
+	faults    bool                  // whether there currently is a fault that `heal` would end
+	turned    map[int]Behaviour
+	paid      map[string]Event // events of the payments made so far, by the payment's name
+	found     []Warning
+	warned    map[int]time.Duration // for each line with a warning, the time of the event that caused it
 }
 
 // warn adds a warning about an event. If an event is repeated, only the first time at which it causes a warning
@@ -86,40 +88,43 @@ func (c *checker) warn(e Event, format string, args ...any) {
 }
 
 func (c *checker) checkEvent(e Event) {
-	if e.Action == Stop || e.Action == Kill || e.Action == Pause {
-		c.halted = e
-	}
-	switch e.Action {
-	case Pay:
+	switch e.Action.Scope() {
+	case OnPayments:
 		c.warnIfPaymentWillFail(e)
-	case Turn:
-		c.warnIfNodeStopped(e)
-		c.checkBehaviourChange(e)
-	case Cut:
-		c.warnOfBridgingNodes(e)
-		c.cut, c.faults = &e, true
-	case Mute:
-		c.cut, c.faults = &e, true
-	case Lose, Slow:
-		c.faults = true
-	case Heal:
-		if !c.faults {
-			c.warn(e, "there is nothing to heal at %v", e.At)
-		}
-		if len(e.Groups) == 0 || c.cut != nil && e.Ends(c.cut) {
-			c.cut = nil
-		}
-		c.faults = c.faults && len(e.Groups) > 0
-	case Stop, Kill, Start, Wipe:
-		c.checkStartOrStop(e)
-	case Pause, Resume:
-		c.checkPause(e)
-	case Skew:
+	case OnLinks:
+		c.checkLinkEvent(e)
+	case OnProcess:
+		c.checkProcessEvent(e)
+	case OnClock:
 		n := e.Nodes[0]
 		if c.clocks[n] == e.By {
 			c.warn(e, "this has no effect: the clock of %s is already %v off at %v", c.s.Nodes[n].Name, e.By, e.At)
 		}
 		c.clocks[n] = e.By
+	case OnConduct:
+		if c.checkApplies(e, e.Nodes[0]) {
+			c.checkBehaviourChange(e)
+		}
+	}
+}
+
+func (c *checker) checkLinkEvent(e Event) {
+	if e.Action == Heal {
+		if !c.faults {
+			c.warn(e, "there is nothing to heal at %v", e.At)
+		}
+		if c.cut != nil && e.Ends(c.cut) {
+			c.cut = nil
+		}
+		c.faults = c.faults && len(e.Groups) > 0
+		return
+	}
+	c.faults = true
+	if e.Action.Has(Separates) {
+		c.cut = &e
+	}
+	if e.Action == Cut {
+		c.warnOfBridgingNodes(e)
 	}
 }
 
@@ -128,7 +133,7 @@ func (c *checker) checkEvent(e Event) {
 func (c *checker) warnIfPaymentWillFail(e Event) {
 	pay := e.Payment
 	via := c.s.Nodes[pay.Via].Name
-	if c.down[pay.Via] || c.paused[pay.Via] {
+	if !c.processes[pay.Via].Allows(Pay) {
 		c.warn(e, "%s is not running at %v and cannot accept a payment: submit it to another node with `via`", via, e.At)
 		return
 	}
@@ -162,38 +167,33 @@ func (c *checker) checkBehaviourChange(e Event) {
 	c.turned[n] = e.Behaviour
 }
 
-// warnIfNodeStopped warns if an event needs a running node, but the node is stopped.
-func (c *checker) warnIfNodeStopped(e Event) {
-	for _, n := range e.Nodes {
-		if c.down[n] {
-			c.warn(e, "%s is not running at %v", c.s.Nodes[n].Name, e.At)
-		}
+// checkApplies reports whether an event applies to a node in its present state, and warns if not.
+func (c *checker) checkApplies(e Event, n int) bool {
+	switch state, name := c.processes[n], c.s.Nodes[n].Name; {
+	case state.Allows(e.Action):
+		return true
+	case state == Stopped:
+		c.warn(e, "%s is not running at %v", name, e.At)
+	case e.Action == Start && state == Paused:
+		c.warn(e, "%s is paused at %v: write `resume %[1]s`", name, e.At)
+	default:
+		c.warn(e, "%s is already %v at %v", name, state, e.At)
 	}
+	return false
 }
 
-func (c *checker) checkStartOrStop(e Event) {
-	if e.Action == Stop || e.Action == Kill {
-		c.warnIfNodeStopped(e)
+func (c *checker) checkProcessEvent(e Event) {
+	if e.Action.Halts() {
+		c.halted = e
 	}
 	if text := c.s.WipeWarning(e); text != "" {
 		c.warn(e, "%s", text)
 	}
 	for _, n := range e.Nodes {
-		if e.Action == Start && !c.down[n] {
-			c.warn(e, "%s is already running at %v", c.s.Nodes[n].Name, e.At)
+		if c.checkApplies(e, n) && e.Action.Has(EndsProcess) {
+			delete(c.turned, n)
 		}
-		c.down[n], c.paused[n] = e.Action == Stop || e.Action == Kill, false
-		delete(c.turned, n) // a node is honest when it starts
-	}
-}
-
-func (c *checker) checkPause(e Event) {
-	c.warnIfNodeStopped(e)
-	for _, n := range e.Nodes {
-		if !c.down[n] && c.paused[n] == (e.Action == Pause) {
-			c.warn(e, "%s is already %s at %v", c.s.Nodes[n].Name, map[bool]string{true: "paused", false: "running"}[c.paused[n]], e.At)
-		}
-		c.paused[n] = e.Action == Pause
+		c.processes[n], _ = c.processes[n].After(e.Action)
 	}
 }
 
@@ -206,7 +206,7 @@ func (c *checker) warnOfBridgingNodes(e Event) {
 	}
 	var join []string
 	for i, n := range c.s.Nodes {
-		if !named[i] && !c.down[i] && c.turned[i] != DoubleVoting {
+		if !named[i] && c.processes[i] != Stopped && c.turned[i] != DoubleVoting {
 			join = append(join, n.Name)
 		}
 	}

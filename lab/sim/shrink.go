@@ -2,7 +2,6 @@ package sim
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 	"strings"
 
@@ -56,25 +55,33 @@ func fails(ended func() error, lines []string, as *Checked) *Checked {
 // calmAtEnd reports whether all faults of a scenario end at least calmFor before the scenario ends. The loss of some
 // messages need not end, if it begins early enough for the judge to decide.
 func calmAtEnd(s *scenario.Scenario) bool {
-	wrong := map[string]bool{}
+	faultyLinks := false
+	skewed := make([]bool, len(s.Nodes))
+	processes := make([]scenario.Process, len(s.Nodes))
+	for i, n := range s.Nodes {
+		if n.Absent {
+			processes[i] = scenario.Stopped
+		}
+	}
 	for _, e := range s.Events {
-		late := e.At > s.Until-calmFor
-		switch e.Action {
-		case scenario.Lose:
-			wrong["links"] = wrong["links"] || e.At > s.Until-lossyFor
-		case scenario.Cut, scenario.Mute, scenario.Slow:
-			wrong["links"] = true
-		case scenario.Heal:
-			wrong["links"] = late
-		case scenario.Skew:
-			wrong["clock "+s.Nodes[e.Nodes[0]].Name] = e.By != 0 || late
-		case scenario.Stop, scenario.Kill, scenario.Pause, scenario.Start, scenario.Resume:
+		scope := e.Action.Scope()
+		switch {
+		case e.At > s.Until-calmFor && e.Action.Has(scenario.NeedsRecovery):
+			return false
+		case e.Action == scenario.Lose:
+			faultyLinks = faultyLinks || e.At > s.Until-lossyFor
+		case scope == scenario.OnLinks:
+			faultyLinks = !e.Action.Has(scenario.EndsFault)
+		case scope == scenario.OnClock:
+			skewed[e.Nodes[0]] = e.By != 0
+		case scope == scenario.OnProcess:
 			for _, n := range e.Nodes {
-				wrong["process "+s.Nodes[n].Name] = late || e.Action != scenario.Start && e.Action != scenario.Resume
+				processes[n], _ = processes[n].After(e.Action)
 			}
 		}
 	}
-	return !slices.Contains(slices.Collect(maps.Values(wrong)), true)
+	halted := slices.ContainsFunc(processes, func(p scenario.Process) bool { return p != scenario.Running })
+	return !faultyLinks && !halted && !slices.Contains(skewed, true)
 }
 
 // kindOf returns the kind of a violation: its description without the details.
