@@ -122,7 +122,7 @@ func begin(seed int64) int64 {
 // tooLarge runs in place of a scenario with too many links, because the page needs a run to start. Its editor then
 // shows the refused text, with the error from check.
 const tooLarge = `title "This scenario has too many links for the page: choose Edit"
-nodes ann
+nodes ann ben
 until 1s
 `
 
