@@ -43,6 +43,12 @@
 // peer:all, also from a shell that selects another node. Commands are repeated, and get empty arguments. Each setting
 // comes from a flag, a variable or the config file.
 //
+// Each of these seeds ends in a market: a shop and three other nodes, each on its own computer, in a mesh or a line.
+// The market has several miners, or one validator, or four. The shop pays while a split or the users' bans cut off
+// some nodes, one of which mines. It also waits again for a payment once its disk is nearly full, and a peer has
+// usually undone that payment. These waits last until the missing nodes are silent. No limit of the manual applies
+// there, so nothing excuses a loss.
+//
 // Waits are judged by their outcome. After most of them comes a reunion: the user starts and reconnects the network's
 // nodes, without mining and without a new --peer. If no node has a block that the payer lacks, the outcome is known
 // without one.

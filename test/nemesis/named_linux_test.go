@@ -16,10 +16,13 @@ type namedRun struct {
 	shell shell     // of the user; the teacher's has no variables
 	state household // the folders as of the last command, and the rest as of the last look
 	code  string    // the teacher's latest
+
+	healSplit func() // nil unless the market is split
 }
 
 func (r *run) playNamed(program string) {
-	u := &namedRun{site: r.newSite(program, 2), state: newHousehold(r.plan.Network)}
+	nodes := newHousehold(r.plan.Network)
+	u := &namedRun{site: r.newSite(program, nodes[eve].Computer+1), state: nodes}
 	r.must(os.Mkdir(u.computers[0].expand(emptyFolder), 0o755))
 	for number, m := range u.state {
 		daemon := testproc.NewNode(r.t, program, u.dir(number))
@@ -37,8 +40,12 @@ func (r *run) playNamed(program string) {
 // giveUp is like fail, and adds the state of all nodes.
 func (r *namedRun) giveUp(rule, text string) { r.fail(rule, text+r.state.String()) }
 
+func (r *namedRun) computerOf(node int) computer { return r.computers[r.state[node].Computer] }
+
+// dir returns the path by which the test reaches a node's folder.
 func (r *namedRun) dir(node int) string {
-	return r.computers[r.state[node].Computer].expand(r.state[node].Dir)
+	c := r.computerOf(node)
+	return c.Path(c.expand(r.state[node].Dir))
 }
 
 func (r *namedRun) play(a action) {
@@ -79,6 +86,10 @@ func (r *namedRun) play(a action) {
 	case newClass:
 		r.stop(teacher)
 		r.mustType(r.shellOf(teacher), "network", "rm", class, "--yes")
+	case openMarket:
+		r.openMarket()
+	case mendMarket:
+		r.mendMarket()
 	default:
 		r.start(a.Node)
 		r.playOnRunningNode(a)
@@ -111,6 +122,10 @@ func (r *namedRun) playOnRunningNode(a action) {
 		r.observeOutcome([]namedWait{*r.wait(a.Node, r.pay(a))}, a.Reunite)
 	case payAndCure:
 		r.observeOutcome(r.waitWithCures(a.Node, r.pay(a)), a.Reunite)
+	case splitMarket:
+		r.splitMarket(a.Node)
+	case payAndFill:
+		r.payAndFill(a)
 	case payFinal:
 		r.waitUntilFinal(a.Node, r.pay(a))
 	case payByName:
@@ -120,11 +135,11 @@ func (r *namedRun) playOnRunningNode(a action) {
 	}
 }
 
-// ban bans another node by its name, or by its id if the name may also mean a deleted node.
+// ban bans another node by its name, or by its id if the name may also mean a deleted node, or may be unknown.
 func (r *namedRun) ban(node, other int) {
 	switch self, peer := &r.state[node], &r.state[other]; {
 	case !peer.Exists, peer.ID == "", peer.ID == self.ID, slices.Contains(self.Bans, peer.ID):
-	case peer.Deleted:
+	case peer.Deleted, peer.Computer != self.Computer:
 		r.mustUse(node, "peers", "ban", peer.ID)
 	default:
 		r.mustUse(node, "peers", "ban", peer.Name)

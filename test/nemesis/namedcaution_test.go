@@ -28,6 +28,8 @@ func (h *history) doubt(now household, node int, subject string) string {
 		return "a connected node lacks the depth"
 	case h.depth(subject, self.Final) > 0:
 		return ""
+	case self.DiskFull:
+		return "the node's disk is nearly full"
 	case len(deleted) > 0 && (self.Off || self.Network == class):
 		return "no folder shows what has become of a deleted node"
 	}

@@ -23,19 +23,25 @@ const (
 	rosa // rosa and sam join the class
 	sam
 	teacher // the only node on the second computer
+	shop    // shop, ann, bob and eve are on market
+	ann
+	bob
+	eve
 
 	nobody = -1
 )
 
-// The networks. The last three are named networks, and ben is the only validator of senate.
+// The networks. The last four are named networks, and ben is the only validator of senate.
 const (
 	dev     = "dev"
 	regtest = "regtest"
 	club    = "club"
 	senate  = "senate"
 	class   = "class"
+	market  = "market"
 )
 
+// namedNetworks are those that a user creates on demand, and may delete.
 var namedNetworks = []string{club, senate, class}
 
 // A household is what the test knows about all these nodes at one moment, by number.
@@ -56,6 +62,7 @@ type member struct {
 	Killed      bool          // whether its last process was killed
 	Deleted     bool          // whether a node in its folder has ever been deleted
 	IsValidator bool          // whether it has the key of its network's validator
+	DiskFull    bool          // whether its disk is nearly full
 	StartedAt   time.Duration // time of its last start
 	Dismissed   []dismissal
 	Invalidated []string // blocks that the user has invalidated on it
@@ -95,6 +102,7 @@ func newHousehold(network string) household {
 		homeCopy: copied("home2"), benCopy: copied("ben2"),
 		devHome: usual("home", dev, 0), otherHome: usual("home", other, 0), kim: named("kim", other),
 		rosa: named("rosa", class), sam: usual("sam", class, 0), teacher: usual("teacher", class, 1),
+		shop: usual("shop", market, 2), ann: usual("ann", market, 3), bob: usual("bob", market, 4), eve: usual("eve", market, 5),
 	}
 }
 
@@ -148,7 +156,7 @@ func (h household) where(keep func(m *member) bool) (nodes []int) {
 // first returns the first node for which keep returns true, or nobody.
 func (h household) first(keep func(m *member) bool) int { return append(h.where(keep), nobody)[0] }
 
-// on returns the existing nodes of a network, on both computers.
+// on returns the existing nodes of a network, on all computers.
 func (h household) on(network string) []int {
 	return h.where(func(m *member) bool { return m.Exists && m.Network == network })
 }
@@ -200,6 +208,9 @@ func (h household) describe(m *member) (text string) {
 		text = "switched off"
 	default:
 		text = fmt.Sprint("connected to ", h.names(m.Connected))
+	}
+	if m.DiskFull {
+		text += ", its disk is nearly full"
 	}
 	if len(m.Met) > 0 {
 		text += fmt.Sprint(", has met ", h.names(m.Met))

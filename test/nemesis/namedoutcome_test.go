@@ -113,6 +113,8 @@ func (h *history) excuse(w *namedWait, winner int, reunited household) string {
 	switch {
 	case self.hasDismissed(m):
 		return "the user has dismissed the node"
+	case m.Network == market: // all its nodes have heard each other, and none has stopped
+		return ""
 	case m.Computer != self.Computer:
 		return "the node is on another computer"
 	case m.Network == class && h.ancestor(m.Tip, 1) != h.ancestor(self.Tip, 1):

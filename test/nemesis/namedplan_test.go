@@ -15,7 +15,7 @@ const namedPrefix = "n"
 type action struct {
 	Kind     string
 	Node     int
-	Peer     int      // node that is banned, dismissed or paid
+	Peer     int      // node that is banned, dismissed or paid; for payAndFill, the one that undoes the payment, or nobody
 	Blocks   int      // number of blocks to mine or to invalidate; for a payment, to mine after it
 	Settings settings // for startWith
 	Shell    shell    // for export
@@ -54,6 +54,10 @@ const (
 	export         = "export"
 	cleanUp        = "clean up"
 	lookAround     = "forget to select a node"
+	openMarket     = "open the market"
+	splitMarket    = "split the market before this node"
+	mendMarket     = "mend the market"
+	payAndFill     = "pay, fill the disk, and wait"
 )
 
 const (
@@ -67,7 +71,8 @@ type storyteller struct {
 	nodes household // none of them exists
 }
 
-// drawNamedPlan draws what a user does in one home directory, beside a teacher on a second computer.
+// drawNamedPlan draws what a user does in one home directory, beside a teacher on a second computer, and then what
+// happens in the market.
 func drawNamedPlan(seed uint64) plan {
 	r := rand.New(rand.NewPCG(seed, 2))
 	p := plan{Seed: seed, Network: pick(r, regtest, regtest, regtest, club, senate, senate)}
@@ -86,6 +91,9 @@ func drawNamedPlan(seed uint64) plan {
 	for i := range p.Actions {
 		p.Actions[i].Twice, p.Actions[i].Reunite = r.IntN(4) == 0, r.IntN(5) > 0
 	}
+	var trade []action
+	p.Market, trade = drawMarket(seed)
+	p.Actions = append(p.Actions, trade...)
 	return p
 }
 
@@ -330,8 +338,12 @@ func (a action) describe(nodes household) string {
 		return fmt.Sprint("export ", a.Shell.variables())
 	case cleanUp, lookAround:
 		return a.Line.String()
-	case startAll, stopAll, stopSelected, stopEverything:
+	case startAll, stopAll, stopSelected, stopEverything, openMarket, mendMarket:
 		return a.Kind
+	case payAndFill:
+		if a.Peer != nobody {
+			return fmt.Sprintf("%s: %s after a reorg by %s", nodes[a.Node].Name, a.Kind, nodes[a.Peer].Name)
+		}
 	case banPeer, dismissPeer, payByName:
 		return fmt.Sprintf("%s: %s %s", nodes[a.Node].Name, a.Kind, nodes[a.Peer].Name)
 	case generate, invalidate:
@@ -343,9 +355,11 @@ func (a action) describe(nodes household) string {
 func (p *plan) isNamed() bool { return p.Actions != nil }
 
 func (p *plan) describeNamed() string {
+	nodes := newHousehold(p.Network)
 	var actions []string
 	for _, a := range p.Actions {
-		actions = append(actions, a.describe(newHousehold(p.Network)))
+		actions = append(actions, a.describe(nodes))
 	}
-	return "named nodes in one home directory, which fork on " + p.Network + "\n  " + strings.Join(actions, "; ")
+	return fmt.Sprintf("named nodes in one home directory, which fork on %s; %s\n  %s",
+		p.Network, p.Market.describe(nodes), strings.Join(actions, "; "))
 }

@@ -12,7 +12,13 @@ func (r *namedRun) observeOutcome(waits []namedWait, mayReunite bool) {
 		if !mayReunite {
 			return
 		}
-		r.holdReunion(w.Node, w.Subject)
+		r.note("→ reunion")
+		if r.state[w.Node].Network == market {
+			r.mendMarket()
+		} else {
+			r.holdReunion(w.Node, w.Subject)
+		}
+		r.note("after the reunion:" + r.state.String())
 	}
 	r.record(func(h *history) { h.Outcomes = append(h.Outcomes, outcome{waits, slices.Clone(r.state)}) })
 }
@@ -20,7 +26,6 @@ func (r *namedRun) observeOutcome(waits []namedWait, mayReunite bool) {
 // holdReunion starts and reconnects the nodes of a network, without mining and with their own settings. It ends as soon
 // as the payer has given up the payment, because a further chain would hide which one has undone it.
 func (r *namedRun) holdReunion(payer int, subject string) {
-	r.note("→ reunion")
 	stands := func() bool {
 		return askHistory(r.run, func(h *history) bool { return h.stands(&r.state[payer], subject) })
 	}
@@ -34,7 +39,6 @@ func (r *namedRun) holdReunion(payer int, subject string) {
 		}
 	}
 	r.look()
-	r.note("after the reunion:" + r.state.String())
 }
 
 // belongsToReunion reports whether the user starts a node. Two folders with one id must not run together, so a copy

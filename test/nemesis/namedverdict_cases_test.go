@@ -18,6 +18,10 @@ func unnoted(m *member)    { m.Noted, m.NotedID = false, false }
 func withoutIDs(m *member) { m.NotedID = false }
 func remote(m *member)     { m.Computer = 1 }
 
+func diskFull(m *member)  { m.DiskFull = true }
+func validator(m *member) { m.IsValidator = true }
+func inMarket(m *member)  { m.Network = market }
+
 func solitary(m *member) { m.Settings = settings{{"discover", "none", byFile}} }
 
 func naming(peer string) change {
@@ -117,6 +121,9 @@ func TestOnlyWordsOfUserAndStatedLimitsExcuseLoss(t *testing.T) {
 		"a killed node":          {nodes{ben: {at("b7"), killed}}, direct, ""},
 		"killed too early":       {nodes{ben: {at("b7"), killed, unnoted}}, direct, "killed"},
 		"another computer":       {nodes{ben: {at("b7"), remote}}, direct, "another computer"},
+		"the same in the market": {nodes{home: {inMarket}, bob: heavier}, direct, ""},
+		"a full disk":            {nodes{home: {inMarket, diskFull, connected(bob)}, bob: {at("b7"), runs}}, direct, ""},
+		"a judge behind a relay": {nodes{home: {inMarket}, eve: {at("b3"), finalAt("b2")}}, indirect, ""},
 
 		"a dismissal":                    {nodes{home: {dismissed(ben, "b1")}, ben: heavier}, direct, "dismissed"},
 		"a restart after it":             {nodes{home: {dismissed(ben, "b7")}, ben: {at("b7"), restarted}}, direct, "dismissed"},
@@ -194,6 +201,8 @@ func TestCheckWantsWaitToEndWithoutDoubt(t *testing.T) {
 		"another computer":            {nodes{ben: {at("b5"), remote}}, mayStay},
 		"another network":             {nodes{kim: heavier}, mustEnd},
 		"killed with less work":       {nodes{ben: {at("b5"), killed}}, mayStay},
+		"a full disk":                 {nodes{home: {diskFull, connected(ben)}, ben: {at("a6"), runs}}, mayStay},
+		"the same, but final":         {nodes{home: {diskFull, connected(ben), finalAt("a1")}, ben: {at("a6"), runs}}, mustEnd},
 
 		"a node that wants no peers":       {nodes{ben: {at("b7"), runs, solitary}}, mustEnd},
 		"a lighter one that names a peer":  {nodes{ben: {at("b5"), naming("cat")}}, mustEnd},
@@ -243,6 +252,20 @@ func TestNodeIsBehindOnlyByHalfOfBlock(t *testing.T) {
 		now := nodes{home: {at("a6"), connected(ben)}, ben: {at(tip), runs}}.household()
 		if got := namedHistory().isBehind(now, home); got != want {
 			t.Errorf("beside %s, a node on a6 is behind: %v", tip, got)
+		}
+	}
+}
+
+func TestValidatorIsBehindOnlyWithQuorum(t *testing.T) {
+	for peers, want := range []bool{false, false, true, true} {
+		n := nodes{}
+		for _, node := range traders {
+			n[node] = []change{at("a6"), runs, validator}
+		}
+		now := n.household()
+		now[shop].Connected = traders[1 : 1+peers]
+		if got := namedHistory().isBehind(now, shop); got != want {
+			t.Errorf("with %d of the other three validators, a node without a final block is behind: %v", peers, got)
 		}
 	}
 }

@@ -81,7 +81,10 @@ func (h *history) isBehind(now household, node int) bool {
 	const votingDepth = 2
 	self := &now[node]
 	finalHeight := h.Blocks[self.Final].Height
-	if self.IsValidator && finalHeight < self.Height+1-votingDepth {
+	if self.DiskFull {
+		return false
+	}
+	if self.IsValidator && now.hasQuorum(node) && finalHeight < self.Height+1-votingDepth {
 		return true
 	}
 	return slices.ContainsFunc(self.Connected, func(peer int) bool {

@@ -39,6 +39,9 @@ func (r *namedRun) pay(a action) string {
 // wait waits for a payment or block, patiently if the wait must end. The caller must have called look.
 func (r *namedRun) wait(node int, subject string) *namedWait {
 	w := &namedWait{Subject: subject, Timeout: briefWait, Before: slices.Clone(r.state)}
+	if r.state[node].Network == market { // a missing node holds up any wait until it is silent
+		w.Timeout = silence
+	}
 	r.record(func(h *history) {
 		if h.doubt(r.state, node, subject) == "" {
 			w.Timeout = patientWait

@@ -31,6 +31,7 @@ type plan struct {
 
 	// A plan for named nodes has only Seed and these fields.
 	Network string // on which most of them are
+	Market  marketPlan
 	Actions []action
 }
 

@@ -92,6 +92,7 @@ func (s *site) execute(in input) answer {
 func (s *site) tearDown() {
 	for number, c := range s.computers {
 		for _, dir := range c.folders() {
+			dir = c.Path(dir)
 			s.killIn(dir)
 			if log, err := os.ReadFile(filepath.Join(dir, "log")); err == nil {
 				s.must(os.WriteFile(filepath.Join(s.logs, fmt.Sprintf("computer%d-%s.log", number, filepath.Base(dir))), log, 0o644))

@@ -157,6 +157,30 @@ func (n *Namespace) Replace(path, file string) {
 	n.must(n.runInside(func() error { return syscall.Mount(file, path, "", syscall.MS_BIND, "") }))
 }
 
+// MountDisk shows the namespace's processes an empty disk of the given bytes in place of a directory. The disk is in
+// memory, and takes only as much of it as its files.
+func (n *Namespace) MountDisk(dir string, size int64) {
+	n.t.Helper()
+	n.mountTmpfs(dir, size, 0)
+}
+
+// ResizeDisk changes the size of a disk from MountDisk. Its files must still fit.
+func (n *Namespace) ResizeDisk(dir string, size int64) {
+	n.t.Helper()
+	n.mountTmpfs(dir, size, syscall.MS_REMOUNT)
+}
+
+func (n *Namespace) mountTmpfs(dir string, size int64, flags uintptr) {
+	n.t.Helper()
+	n.must(n.runInside(func() error { return syscall.Mount("tmpfs", dir, "tmpfs", flags, fmt.Sprint("mode=700,size=", size)) }))
+}
+
+// Path returns the path by which the test reaches a file as the namespace's processes see it, even on a disk from
+// MountDisk.
+func (n *Namespace) Path(file string) string {
+	return fmt.Sprintf("/proc/%d/task/%d/root%s", os.Getpid(), n.thread, file)
+}
+
 // setNetSysctl changes a setting below /proc/sys/net.
 func (n *Namespace) setNetSysctl(name string, value int) {
 	n.t.Helper()
