@@ -5,10 +5,10 @@ import (
 	"slices"
 
 	"cairn/chain"
+	"cairn/converge"
 	"cairn/converge/verdict"
 	"cairn/daemon/internal/conflicts"
 	"cairn/daemon/internal/eventloop"
-	"cairn/daemon/internal/timeline"
 	"cairn/rpc"
 	"cairn/store"
 )
@@ -170,13 +170,13 @@ func (d *Daemon) confirmedHeight(v eventloop.View, tip chain.State) uint64 {
 		if !m.Counted {
 			continue
 		}
-		shared = min(shared, max(m.Fork.SharedHeight, timeline.SharedHeight(v.Chain(), tip, m.Tip, known)))
+		shared = min(shared, max(m.Fork.SharedHeight, converge.SharedHeight(v.Chain(), tip, m.Tip, known)))
 		if e, ok := v.Chain().Entry(m.Tip); ok { // the claim's height may be false
 			m.Height = e.State.Height
 		}
 		lowestTip = min(lowestTip, m.Height)
 	}
-	if before, isolated := sharedBeforeIsolation(d.census.In(v), v.Chain(), tip); isolated {
+	if before, isolated := d.viewpoint(v, tip).SharedBeforeIsolation(); isolated {
 		lowestTip = min(lowestTip, before)
 	}
 	if lowestTip < verdict.UsualDepth {

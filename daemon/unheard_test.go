@@ -42,7 +42,8 @@ func withStatedRates(t *testing.T, p *chain.Params) *chain.Params {
 func (tn *testNode) mineOnTime(blocks int) (first chain.Hash) {
 	for i := range blocks {
 		time.Sleep(time.Duration(tn.Params.Spacing) * time.Second)
-		if id := tn.generate(1)[0]; i == 0 {
+		id := tn.generate(1)[0]
+		if i == 0 {
 			first = id
 		}
 	}

@@ -13,8 +13,8 @@ func (o *observer) fillDisk(full bool) {
 
 func (o *observer) wantIgnoring(t *testing.T, when string, want bool) {
 	t.Helper()
-	if got := o.IgnoresPeers(o.now); got != want {
-		t.Errorf("%s: IgnoresPeers returned %v", when, got)
+	if got := o.survey(forkBlock(0, 1)).Basis.IgnoresPeers; got != want {
+		t.Errorf("%s: IgnoresPeers is %v", when, got)
 	}
 }
 

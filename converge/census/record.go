@@ -75,6 +75,14 @@ func (r *Record) IsFresh(now chain.Time) bool {
 	return r.Heard != 0 && now-r.Heard < timeouts.ClaimFresh
 }
 
+// Age returns the time since the node's last claim. It is 0 only if the node has made none.
+func (r *Record) Age(now chain.Time) chain.Time {
+	if r.Heard == 0 {
+		return 0
+	}
+	return max(now-r.Heard, 1)
+}
+
 // isHeard reports whether the node's claims are still arriving, directly or through peers.
 func (r *Record) isHeard(now chain.Time) bool { return r.State == Active && !r.Off && r.IsFresh(now) }
 

@@ -1,15 +1,12 @@
 package sim
 
 import (
-	"cmp"
 	"errors"
 
 	"cairn/chain"
-	"cairn/converge"
 	"cairn/converge/census"
 	rule "cairn/converge/verdict"
 	"cairn/node"
-	"cairn/node/timeouts"
 )
 
 // Verdict says whether a block is confirmed or ruled out, and gives its risk.
@@ -155,7 +152,7 @@ func (c *hostCensus) sayGoodbye() {
 	}
 }
 
-// Verdict returns what a host would answer to `cairn wait` about a block. It requires Config.Census, and ignores votes.
+// Verdict returns what a host would answer to `cairn wait` about a block. It requires Config.Census.
 func (n *Network) Verdict(host int, block chain.Hash) (Verdict, error) {
 	h := n.hosts[host]
 	if h.census == nil || !h.isAwake() {
@@ -166,27 +163,12 @@ func (n *Network) Verdict(host int, block chain.Hash) (Verdict, error) {
 
 // factsAbout returns what a running host with a census knows about a block.
 func (h *host) factsAbout(block chain.Hash) rule.Facts {
-	now, best, all := h.now(), h.node.Best(), h.census.all
-	nodeAt := func(name string, tip chain.Hash, height uint64, fresh bool) rule.Node {
-		row := converge.Row{Name: name, Fresh: fresh, Depth: converge.OfBlock(h.node, tip, block)}
-		return rule.Node{Row: row, Against: converge.BlockAgainst(h.node, tip, block), Height: height}
-	}
+	now, all := h.now(), h.census.all
 	all.Observe(now, h.census.network)
-	f := rule.Facts{Nodes: []rule.Node{nodeAt(h.Name, best.ID, best.Height, true)}}
-	f.Nodes[0].Rate, f.Uninformed = all.Card().Rate, all.Uninformed(now)
-	f.Outweighed = census.Outweighed(h.node, best, max(f.Nodes[0].Depth.N, f.Nodes[0].Against))
-	for _, m := range all.Members(now) {
-		other := nodeAt(cmp.Or(m.Agent, string(m.Peer)), m.Tip, m.Height, m.IsFresh(now))
-		other.WorkHeight = m.WorkHeight(h.node, best)
-		other.Rate = m.Rate
-		other.Pace = m.Pace
-		other.MinPace = m.MinPace
-		other.LongAgo = m.Heard != 0 && now-m.Heard >= timeouts.Absence
-		if m.Counted {
-			f.Nodes = append(f.Nodes, other)
-		} else if m.Distant {
-			f.Distant = append(f.Distant, other)
-		}
+	from := census.Viewpoint{Now: now, Tip: h.node.Best(), Rate: all.Card().Rate, Census: all.Census, Chain: h.node}
+	if h.gadget != nil {
+		from.Votes = h.gadget
 	}
-	return f
+	s, _ := from.Survey(census.BlockSubject(h.node, block))
+	return s.Facts()
 }

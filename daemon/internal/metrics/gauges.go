@@ -9,6 +9,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"cairn/chain"
+	"cairn/converge"
 	"cairn/daemon/internal/eventloop"
 	"cairn/daemon/internal/timeline"
 	"cairn/miner"
@@ -233,7 +234,7 @@ func countPeersByTipPosition(v eventloop.View, counted []node.Peer) (stances map
 	best, tips, known := n.Best(), timeline.RecentTips(n.Claims(), v.Now()), map[chain.Hash]uint64{}
 	agreed = best.Height
 	for _, who := range counted {
-		shared := timeline.SharedHeight(n, best, tips[who], known)
+		shared := converge.SharedHeight(n, best, tips[who], known)
 		agreed = min(agreed, shared)
 		stances[stance(n, best, tips[who], shared)]++
 	}

@@ -44,10 +44,7 @@ func Opinion(now chain.Time, m *census.Member) rpc.Opinion {
 	o := rpc.Opinion{
 		Peer: PeerName(m.Peer), Agent: m.Agent, Connected: m.Connected, Counted: m.Counted, Distant: m.Distant,
 		Height: m.Height, Expires: Seconds(m.Expires), Hashrate: m.Rate, Pace: m.Pace, MinPace: m.MinPace,
-		Why: string(m.Reason), Banned: m.Banned,
-	}
-	if m.Heard != 0 {
-		o.Age = Seconds(max(now-m.Heard, 1))
+		Age: Seconds(m.Age(now)), Why: string(m.Reason), Banned: m.Banned,
 	}
 	if m.Tip != (chain.Hash{}) {
 		o.Tip = new(m.Tip)

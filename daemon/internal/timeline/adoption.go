@@ -16,45 +16,12 @@ func (tl *Timeline) recordAdoptions(now chain.Time, n eventloop.Chain, counted [
 	shared := []uint64{best.Height} // for each node that counts towards agreement, the height up to which its chain is the same as ours
 	known := map[chain.Hash]uint64{}
 	for _, who := range counted {
-		shared = append(shared, SharedHeight(n, best, tips[who], known))
+		shared = append(shared, converge.SharedHeight(n, best, tips[who], known))
 	}
 	slices.Sort(shared)
 	slices.Reverse(shared)
 	tl.markAdoptedUpTo(n, best.ID, shared[len(shared)/2], func(b *blockRecord) *chain.Time { return &b.Quorum }, now)
 	tl.markAdoptedUpTo(n, best.ID, shared[len(shared)-1], func(b *blockRecord) *chain.Time { return &b.All }, now)
-}
-
-// longestWalk is the number of blocks that SharedHeight examines one by one, before it bisects.
-const longestWalk = 64
-
-// SharedHeight returns the height up to which our best chain and the chain that ends in tip are the same, or 0 if
-// the tip is unknown. It caches the results in the given map, because many peers may follow the same branch, and each
-// step of the search can require a disk read.
-func SharedHeight(n eventloop.Chain, best chain.State, tip chain.Hash, known map[chain.Hash]uint64) (height uint64) {
-	var way []chain.Hash
-	for {
-		if h, ok := known[tip]; ok {
-			height = h
-			break
-		}
-		e, ok := n.Entry(tip)
-		if !ok {
-			break
-		}
-		if at, ok := n.Ancestor(best.ID, e.State.Height); ok && at == tip {
-			height = e.State.Height
-			break
-		}
-		if len(way) == longestWalk {
-			height = best.Height - min(best.Height, uint64(converge.BlockAgainst(n, best.ID, tip)))
-			break
-		}
-		way, tip = append(way, tip), e.Header.Prev
-	}
-	for _, id := range way {
-		known[id] = height
-	}
-	return height
 }
 
 // markAdoptedUpTo records that more than half of the nodes, or all of them, have adopted the block at the given height.

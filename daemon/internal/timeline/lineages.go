@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"cairn/chain"
+	"cairn/converge"
 	"cairn/daemon/internal/eventloop"
 	"cairn/node"
 	"cairn/rpc"
@@ -67,7 +68,7 @@ func lineages(n eventloop.Chain, own chain.Hash, tips []chain.Hash) (list []rpc.
 		if !ok {
 			continue
 		}
-		shared := SharedHeight(n, ours.State, tip, known)
+		shared := converge.SharedHeight(n, ours.State, tip, known)
 		for _, end := range []node.Entry{ours, theirs} {
 			if end.State.Height > shared {
 				list = append(list, lineageOf(n, end.State, shared))

@@ -123,33 +123,6 @@ func TestPeersOnSameBranchShareBlockLookups(t *testing.T) {
 	}
 }
 
-func TestSharedHeightFindsForkOfAnyLength(t *testing.T) {
-	p := chain.Regtest()
-	n := newNode(t, p, store.NewMemory(p))
-	add := func(at chain.State, name string) chain.State { return extend(t, n, at, name).State }
-	fork := add(add(p.GenesisState(), "both"), "both")
-	ours, theirs := add(fork, "ours"), fork
-	var side []chain.Hash
-	for range firstLook + 20 {
-		ours, theirs = add(ours, "ours"), add(theirs, "theirs")
-		side = append(side, theirs.ID)
-	}
-	if n.Best().ID != ours.ID {
-		t.Fatal("the other branch won")
-	}
-	known := map[chain.Hash]uint64{}
-	for _, at := range []int{len(side) - 1, firstLook, longestWalk, longestWalk - 1, 10, len(side) - 1} {
-		for _, cache := range []map[chain.Hash]uint64{known, {}} {
-			if got := SharedHeight(n, n.Best(), side[at], cache); got != fork.Height {
-				t.Errorf("block %d of the branch shares %d, want %d", at+1, got, fork.Height)
-			}
-		}
-	}
-	if got := SharedHeight(n, fork, ours.ID, map[chain.Hash]uint64{}); got != fork.Height {
-		t.Errorf("a tip that is far ahead shares %d, want %d", got, fork.Height)
-	}
-}
-
 // Payments are recorded only when they are needed. Those that newer ones displace before that are never recorded,
 // and the result is the same.
 func TestTimelineRecordsPaymentsLazily(t *testing.T) {
