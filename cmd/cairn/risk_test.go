@@ -86,8 +86,8 @@ func TestReversalRiskIsHiddenUnlessAllNodesConfirm(t *testing.T) {
 	for depths, why := range map[string]string{
 		"30 ? ?":    "no recent word from …ooWpeerB and …ooWpeerC",
 		"30 !0 !0":  "no recent word from …ooWpeerB and …ooWpeerC",
-		"30 -1 0":   "…ooWpeerB and …ooWpeerC did not confirm it",
-		"30 30 ? 0": "no recent word from …ooWpeerC, and …ooWpeerD did not confirm it",
+		"30 -1 0":   "…ooWpeerB and …ooWpeerC lack it in their chains",
+		"30 30 ? 0": "no recent word from …ooWpeerC, and …ooWpeerD lacks it in its chain",
 		"30 30 ?":   "no recent word from …ooWpeerC",
 		"30 30 1":   "",
 		"30":        "",

@@ -17,7 +17,7 @@ func TestAwayStatesOnlyWhatIsKnown(t *testing.T) {
 		"9@1 !-2@0":            "b is away, so 8 confirmations are needed instead of 6",
 		"9@9999 !0@1":          "1 of 2 miners is away, so 7 confirmations are needed instead of 6",
 		"9@1 !2":               "b is away, so the risk is that of its last depth, 2",
-		"9@15 0@1 0@1 9@99999": "2 of 4 miners have not confirmed it, so 7 confirmations are needed instead of 6",
+		"9@15 0@1 0@1 9@99999": "2 of 4 miners lack it in their chains, so 7 confirmations are needed instead of 6",
 	} {
 		if got := Of(parse(depths, Basis{}), Usual).Away; got != want {
 			t.Errorf("%s: %q, want %q", depths, got, want)
@@ -75,7 +75,7 @@ func TestDoubtIgnoresVotesAgainstFinalBlock(t *testing.T) {
 }
 
 func TestDoubtNeverCountsThisNodeAsAway(t *testing.T) {
-	if why := parse("0@1 0@0", Basis{}).Blindness("it"); why != "b did not confirm it" {
+	if why := parse("0@1 0@0", Basis{}).Blindness("it"); why != "b lacks it in its chain" {
 		t.Error(why)
 	}
 }
@@ -101,7 +101,7 @@ func TestNoteNamesNoRivalOfPaymentThatNeedsStaleReward(t *testing.T) {
 	for depths, want := range map[string]string{
 		"-6 -6": "ruled out: the block that excludes it is at least 6 deep on all 2 nodes",
 		"-6 3": "not ruled out yet: the block that excludes it is 6 deep on this node, and must be 6 deep on all 2 nodes; " +
-			"b did not confirm that block",
+			"b lacks that block in its chain",
 	} {
 		f := parse(depths, Basis{})
 		f.HasNoRival = true

@@ -6,7 +6,7 @@ import (
 )
 
 func TestSayHistoryPutsADoubtBelowItsEntry(t *testing.T) {
-	const doubt = "ben has not confirmed it"
+	const doubt = "ben lacks it in its chain"
 	var out strings.Builder
 	sayHistory(&out, []*historyEntry{{Memo: "newest"}, {Memo: "doubted", Doubt: doubt}, {Memo: "oldest", Doubt: doubt}})
 	if text := out.String(); !strings.Contains(text, "memo doubted\n  "+doubt) || strings.Count(text, doubt) != 1 {
