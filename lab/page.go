@@ -132,8 +132,8 @@ type Network struct {
 
 	LastPayment int `json:"last_payment,omitempty"` // highest number in the name of a payment such as P1, as the page names them
 
-	Behaviours []scenario.Misbehaviour `json:"behaviours"` // behaviours that the user can give to a node
-	Told       []summary.Sentence      `json:"told"`       // sentences that describe what Byzantine nodes do, oldest first
+	Behaviours []scenario.Misbehaviour `json:"behaviours"`     // behaviours that the user can give to a node
+	Told       []summary.Sentence      `json:"told,omitempty"` // sentences that describe what Byzantine nodes do, oldest first
 	Scenario   *Progress               `json:"scenario,omitempty"`
 
 	Guests   []Guest `json:"guests,omitempty"` // with their tips since the time tips_since in the request

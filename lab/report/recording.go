@@ -52,7 +52,7 @@ type run struct {
 	Counts  []int                 `json:"counts"`            // for each block, the number of all its payments
 	Invalid map[chain.Hash]string `json:"invalid,omitempty"` // for each invalid block, the rule that it breaks
 	// arrivals of blocks at nodes, each with the number of the block, the index of the node and the time
-	Took [][3]int64 `json:"took"`
+	Took [][3]int64 `json:"took,omitempty"`
 
 	Validators []string         `json:"validators,omitempty"`
 	Finality   []finalityChange `json:"finality,omitempty"`

@@ -266,7 +266,7 @@ func (l *Live) recordStops() {
 func (l *Live) News() *Update {
 	t := &Update{
 		Now: int64(l.p.n.now), Blocks: []BlockUpdate{}, Moves: [][3]int64{}, Txs: []TxUpdate{},
-		Holds: [][2]string{}, Done: append([]EventUpdate{}, l.done...), LastPayment: l.lastPayment,
+		Holds: [][2]string{}, Links: []LinkUpdate{}, Done: append([]EventUpdate{}, l.done...), LastPayment: l.lastPayment,
 		Arrivals: [][3]int64{}, Connections: append([]ConnectionUpdate{}, l.connections...),
 		Finality: append([]FinalityUpdate{}, l.finality...),
 	}

@@ -19,13 +19,13 @@ type Exercise struct {
 	Revision int     `json:"revision"` // number of the revision, starting with 1
 	Title    string  `json:"title"`
 	Task     string  `json:"task"`
-	Hint     string  `json:"hint"`   // general advice for students whose solution is not correct; see Result.Hint
-	Lesson   string  `json:"lesson"` // what the student has learned from a correct solution
-	Solution string  `json:"-"`      // instructions for solving the exercise, for teachers
-	Asks     []Field `json:"asks"`   // questions that the student has to answer
-	Tools    []Tool  `json:"tools"`  // buttons that the page offers to the student
-	Start    int64   `json:"start"`  // earliest time at which the student can act, in milliseconds since the start of the scenario
-	Secret   bool    `json:"-"`      // whether the page hides the events of the scenario and the behaviours of the nodes
+	Hint     string  `json:"hint"`            // general advice for students whose solution is not correct; see Result.Hint
+	Lesson   string  `json:"lesson"`          // what the student has learned from a correct solution
+	Solution string  `json:"-"`               // instructions for solving the exercise, for teachers
+	Asks     []Field `json:"asks,omitempty"`  // questions that the student has to answer
+	Tools    []Tool  `json:"tools,omitempty"` // buttons that the page offers to the student
+	Start    int64   `json:"start"`           // earliest time at which the student can act, in milliseconds since the start of the scenario
+	Secret   bool    `json:"-"`               // whether the page hides the events of the scenario and the behaviours of the nodes
 
 	// Wording is Task in the form that the page translates. It is nil if Task has no placeholders, or is not translated.
 	Wording *phrase.Phrase `json:"wording,omitempty"`

@@ -10,10 +10,10 @@ export interface Check extends Go.JudgeCheck {
 export type Partition = Go.JudgePartition
 
 /** Package lab/report documents the fields. Times are in ms since 1970. */
-export interface RunReport extends Omit<Go.ReportRun, 'took'> {
+export interface RunReport extends Go.ReportRun {
   verdict: Verdict
   checks: Check[]
-  took: [block: number, node: number, at: number][] | null
+  took?: [block: number, node: number, at: number][]
   finality?: (Go.ReportFinalityChange & { kind: 'final' | 'stall' | 'conflict' | 'convicted' })[] // in time order per node
 }
 

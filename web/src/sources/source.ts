@@ -102,9 +102,8 @@ export interface ExerciseProgress {
   mark?: MarkResult
 }
 
-export type Exercise = Omit<Go.ExerciseExercise, 'asks' | 'tools'> & {
-  asks: ('depth' | 'node' | 'proof')[] | null
-  tools: Go.ExerciseTool[] | null
+export type Exercise = Omit<Go.ExerciseExercise, 'asks'> & {
+  asks?: ('depth' | 'node' | 'proof')[]
 }
 
 export type Answer = Go.ExerciseAnswer
