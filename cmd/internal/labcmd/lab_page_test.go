@@ -20,6 +20,7 @@ func TestLabPageWritesHTMLFileAndStaticSite(t *testing.T) {
 	simulator = nil
 	cmdtest.Run(t, "lab", "page", dir).Expect(t, 1, "make build")
 	simulator = []byte("a program")
+	cmdtest.Run(t, "lab", "page", dir, "partition", "--seed", "9007199254740993").Expect(t, 1, "seeds up to 9007199254740991")
 	cmdtest.Run(t, "lab", "page", dir, "partition", "--seed", "9").Expect(t, 0, "network.html")
 	for _, name := range []string{"network.html", "site/index.html"} {
 		if page := testfile.Text(t, dir, name); !strings.Contains(page, `"seed":9`) || !strings.Contains(page, "Two truths") {
