@@ -56,7 +56,7 @@ export class Driver {
   private reported = 0
   private judged = 0
   private judgeCost = 0 // duration of the last evaluation of the expectations, in ms
-  private stale = false // true if time has advanced since the expectations were evaluated
+  private stale = false // true if time has advanced since the last call of catchUp
   private workSinceSnapshot = 0 // in ms
   private actualSpeed = 0 // moving average of virtual time per real time
   private sent: SentCounts = { ...nothingSent }
@@ -133,6 +133,12 @@ export class Driver {
 
   private replay(acts: TimedEvent[], until: number): void {
     this.fastForward(acts, until)
+    this.catchUp()
+  }
+
+  /** Sends the page the present state and verdicts, which the periodic reports may lag behind. */
+  private catchUp(): void {
+    this.stale = false
     this.report()
     this.judge()
   }
@@ -168,10 +174,7 @@ export class Driver {
     if (this.queued || !this.engine || !this.speed || from >= this.until) {
       this.last = began
       this.actualSpeed = 0
-      if (this.stale && !this.queued) {
-        this.report() // otherwise the page would stop at the last periodic report, before the scenario's end
-        this.judge()
-      }
+      if (this.stale && !this.queued) this.catchUp()
       return idleDelay
     }
     while (this.at < goal && this.clock() - began < timeSlice) this.advance(Math.min(goal, this.at + virtualStep))
@@ -193,7 +196,6 @@ export class Driver {
   }
 
   private judge(): void {
-    this.stale = false
     const began = this.clock()
     const checks = this.engine!.callJson<Check[]>('claims')
     this.judged = this.clock()
