@@ -7,6 +7,9 @@ import type { Network } from '../sources/source'
 import { t } from '../text/catalogue'
 import { ErrorMessage } from './ErrorMessage'
 
+export const canCutInTwo = (network: Network, faults = network.faults): boolean =>
+  ownNodes(network).length > 1 && sidesOf(network, faults).length === 1
+
 export const cutInTwo = (network: Network): string =>
   `cut ${splitInHalves(ownNodes(network).map((n) => n.name))
     .map((h) => h.join(' '))
@@ -80,22 +83,23 @@ function PaymentOptions({ network, controls, paying }: Props & { paying: Pending
   )
 }
 
-function Actions({ network, controls: { faults, startPayment, run, error } }: Props) {
-  const partitioned = faults ? sidesOf(network, faults).length > 1 : false
+function Actions({ network, controls: { faults, canPay, startPayment, run, error } }: Props) {
   const broken = (faults?.links.length ?? 0) > 0
   const byzantineNodes = Object.keys(faults?.behaviours ?? {})
   return (
     <>
-      <button
-        key="pay"
-        class={!broken && byzantineNodes.length === 0 ? 'strong' : ''}
-        aria-keyshortcuts="s"
-        onClick={() => startPayment()}
-      >
-        <span class="desk">{t('Send a payment')}</span>
-        <span class="phone">{t('Pay')}</span>
-      </button>
-      {!partitioned && ownNodes(network).length > 1 && (
+      {canPay && (
+        <button
+          key="pay"
+          class={!broken && byzantineNodes.length === 0 ? 'strong' : ''}
+          aria-keyshortcuts="s"
+          onClick={() => startPayment()}
+        >
+          <span class="desk">{t('Send a payment')}</span>
+          <span class="phone">{t('Pay')}</span>
+        </button>
+      )}
+      {canCutInTwo(network, faults) && (
         <button key="cut" aria-keyshortcuts="x" onClick={() => run(cutInTwo(network))}>
           <span class="desk">{t('Cut the network in two')}</span>
           <span class="phone">{t('Cut in two')}</span>

@@ -4,11 +4,13 @@ import { pageScale, useSize, useStore } from '../hooks/common'
 import { faceOf, isRival, type Beliefs } from '../model/beliefs'
 import { depthHistory, depthOrZero, topDepth, type DepthHistory, type Level } from '../model/depthHistory'
 import { paymentText } from '../model/payments'
+import { paymentState } from '../model/paymentState'
 import type { Store } from '../model/store'
 import type { Peer } from '../model/timeline'
 import { usualDepth } from '../model/verdict'
 import { t, tc, tn } from '../text/catalogue'
-import { formatDepthState, formatTime } from '../text/format'
+import { formatTime } from '../text/format'
+import { labelState } from '../text/paymentState'
 
 interface Props {
   id: string
@@ -48,7 +50,7 @@ export function DepthChart({ id, beliefs, close }: Props) {
     width,
     height,
   }
-  const summary = ends.map((e) => `${namesOf(e.peers)}: ${stateOf(e)}`).join('; ')
+  const summary = ends.map((e) => `${namesOf(e.peers)}: ${e.state}`).join('; ')
   return (
     <figure class="depth-chart">
       <figcaption>
@@ -168,24 +170,24 @@ function FormerSides({ history: { periods, end }, scale: { x, y }, ends }: PartP
   )
 }
 
-/** The nodes on which the payment has one depth at the selected time. */
+/** The nodes on which the payment has one state at the selected time. */
 interface End {
-  depth: number | null
+  depth: number | null // at which the line ends
+  state: string
   peers: Peer[]
 }
 
 function endsOf(store: Store, id: string): End[] {
   const { timeline } = store
-  const groups = new Map<number | null, Peer[]>()
+  const ends = new Map<string, End>()
   for (const peer of timeline.shownNodes()) {
     const { known } = timeline.stateAt(peer, store.time())
     const depth = depthOrZero(timeline.depthOn(id, peer, store.time()), peer, known) ?? null
-    groups.set(depth, [...(groups.get(depth) ?? []), peer])
+    const state = labelState({ depth, absence: known ? paymentState(store, id, peer).absence : undefined })
+    ends.set(state, { depth, state, peers: [...(ends.get(state)?.peers ?? []), peer] })
   }
-  return [...groups].map(([depth, peers]) => ({ depth, peers }))
+  return [...ends.values()]
 }
-
-const stateOf = ({ depth }: End): string => (depth === null ? t('unknown') : formatDepthState(depth))
 
 const maxNames = 14 // in characters
 
@@ -217,7 +219,7 @@ function Ends({ ends, beliefs, x, scale }: { ends: End[]; beliefs: Beliefs; x: n
               <rect x={x - 5} y={scale.y(end.depth) - 5} width={10} height={10} rx={rival ? 1 : 5} />
             )}
             <text class="state" x={x + 12} y={y - 7}>
-              {stateOf(end)}
+              {end.state}
             </text>
             <text x={x + 12} y={y + 8}>
               {namesOf(end.peers)}

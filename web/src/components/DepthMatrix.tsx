@@ -3,10 +3,12 @@ import { useStore } from '../hooks/common'
 import { faceOf, type Beliefs } from '../model/beliefs'
 import { hasLongDepths, listedDepth } from '../model/lastDepth'
 import { paymentText } from '../model/payments'
+import { paymentState } from '../model/paymentState'
 import type { Store } from '../model/store'
 import { agreedDepths, type Payment, type Peer } from '../model/timeline'
 import { paymentVerdict } from '../model/verdict'
-import { describeDepth, formatColumnDepth, formatDepth, formatDuration, shortId, maxWideColumns } from '../text/format'
+import { formatColumnDepth, formatDepth, formatDuration, shortId, maxWideColumns } from '../text/format'
+import { describeState, missingDepthSymbol } from '../text/paymentState'
 import { DepthStrip } from './DepthStrip'
 import { depthClass } from './colour'
 import { NodeName } from './Face'
@@ -184,10 +186,21 @@ function RiskCell({ store, id }: { store: Store; id: string }) {
   )
 }
 
+function DepthCell({ store, id, peer, columns }: { store: Store; id: string; peer: Peer; columns: number }) {
+  const state = paymentState(store, id, peer)
+  const { known } = store.timeline.stateAt(peer, store.time())
+  const title = `${peer.name}: ${describeState(state)}${known ? '' : ', nothing is heard of it'}`
+  return (
+    <td class="cell">
+      <span class={`depth d${depthClass(state.depth)}${known ? '' : ' unheard'}`} title={title}>
+        {state.depth === null ? missingDepthSymbol(state) : formatColumnDepth(state.depth, columns)}
+      </span>
+    </td>
+  )
+}
+
 function Row({ store, payment, peers, width }: RowProps) {
-  const { timeline } = store
   const at = store.time()
-  const states = peers.map((n) => timeline.stateAt(n, at))
   const depths = peers.map((p) => listedDepth(store, payment.id, p))
   const { all } = agreedDepths(depths)
   const picked = store.picked === payment.id
@@ -199,17 +212,9 @@ function Row({ store, payment, peers, width }: RowProps) {
       <td class="time">
         <DepthStrip store={store} tx={payment.id} seen={payment.seen} peers={peers} width={width} />
       </td>
-      {depths.map((d, i) => {
-        const { known } = states[i]
-        const title = `${peers[i].name}: ${describeDepth(d)}${known ? '' : ', nothing is heard of it'}`
-        return (
-          <td key={peers[i].id} class="cell">
-            <span class={`depth d${depthClass(d)}${known ? '' : ' unheard'}`} title={title}>
-              {formatColumnDepth(d, peers.length)}
-            </span>
-          </td>
-        )
-      })}
+      {peers.map((peer) => (
+        <DepthCell key={peer.id} store={store} id={payment.id} peer={peer} columns={peers.length} />
+      ))}
       <td class="sum">{formatDepth(all)}</td>
       <RiskCell store={store} id={payment.id} />
     </tr>

@@ -1,6 +1,7 @@
 // The dialog that lists the terms and the keyboard shortcuts.
 import { useRef, useState } from 'preact/hooks'
 import { useStore } from '../hooks/common'
+import { useShortcuts } from '../hooks/useShortcuts'
 import type { Face } from '../model/beliefs'
 import { getSetting, setSetting } from '../model/storage'
 import { t } from '../text/catalogue'
@@ -28,6 +29,16 @@ const faces: [Face, string][] = [
   ['silent', t('stopped, or not heard from')],
 ]
 
+const FaceList = () => (
+  <ul class="faces">
+    {faces.map(([face, meaning]) => (
+      <li key={face}>
+        <Glyph face={face} /> {meaning}
+      </li>
+    ))}
+  </ul>
+)
+
 export function HelpDialog() {
   const { source } = useStore()
   const dialog = useRef<HTMLDialogElement>(null)
@@ -36,9 +47,11 @@ export function HelpDialog() {
     setSetting('keys', on ? 'off' : 'on')
     setOn(!on)
   }
+  const open = () => dialog.current?.showModal()
+  useShortcuts({ '?': open })
   return (
     <>
-      <button class="icon" aria-label={t('Keys and terms')} onClick={() => dialog.current?.showModal()}>
+      <button class="icon" aria-keyshortcuts="?" aria-label={t('Keys and terms')} onClick={open}>
         ?
       </button>
       <dialog
@@ -52,13 +65,7 @@ export function HelpDialog() {
         </button>
 
         <h2>{t('A node looks like what it believes')}</h2>
-        <ul class="faces">
-          {faces.map(([face, meaning]) => (
-            <li key={face}>
-              <Glyph face={face} /> {meaning}
-            </li>
-          ))}
-        </ul>
+        <FaceList />
         <h2>{t('Terms')}</h2>
         <dl>
           {glossary.map(({ names: [term], definition }) => (

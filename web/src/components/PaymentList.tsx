@@ -3,7 +3,7 @@ import { Fragment, type ComponentChildren } from 'preact'
 import { useContext, useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { pageScale, StoreContext, useNarrow, useStore } from '../hooks/common'
 import { faceOf, type Beliefs } from '../model/beliefs'
-import { hasLongDepths, listedDepth, showsLastDepth } from '../model/lastDepth'
+import { hasLongDepths, listedDepth } from '../model/lastDepth'
 import {
   blockWith,
   latestDoubleSpend,
@@ -13,12 +13,14 @@ import {
   paymentText,
   userPayments,
 } from '../model/payments'
+import { leadingState, paymentState, type PaymentState } from '../model/paymentState'
 import type { Store } from '../model/store'
-import { type Depth, type Payment, type Peer } from '../model/timeline'
+import type { Payment, Peer } from '../model/timeline'
 import { paymentVerdict, usualDepth } from '../model/verdict'
 import type { Traffic } from '../sources/rpcTypes'
 import { rich, t, tn } from '../text/catalogue'
-import { describeDepth, describeTraffic, formatColumnDepth, formatDepthState, formatList } from '../text/format'
+import { describeTraffic, formatColumnDepth, formatList } from '../text/format'
+import { describeState, labelListedState, labelState, missingDepthSymbol } from '../text/paymentState'
 import { depthClass } from './colour'
 import { NodeName } from './Face'
 import { NoPayments } from './NoPayments'
@@ -204,30 +206,21 @@ function Name({ name, peers }: { name: string; peers: Peer[] }) {
   )
 }
 
-/** Returns a payment's depth on each node. */
-function useDepths(id: string, peers: Peer[]): Depth[] {
-  const store = useStore()
-  // Depth 0 only means that the branch lacks the payment. If the node has not received it, report null instead.
-  const lacksPayment = (p: Peer) => !showsLastDepth(store, p) && store.source.lacksPayment?.(p.id, id, store.time())
-  return peers.map((p) => {
-    const depth = listedDepth(store, id, p)
-    return depth === 0 && lacksPayment(p) ? null : depth
-  })
-}
+const statesOf = (store: Store, id: string, peers: Peer[]) => peers.map((p) => paymentState(store, id, p))
 
 interface StatusProps {
   id: string
-  depths: Depth[] // without the last depths of silent nodes
+  states: PaymentState[]
   namesFinder: boolean
 }
 
 /** Shows a payment's verdict and its place. The past and simulations omit the verdicts that the depths imply. */
-function PaymentStatus({ id, depths, namesFinder }: StatusProps) {
+function PaymentStatus({ id, states, namesFinder }: StatusProps) {
   const store = useStore()
   const verdict = paymentVerdict(store, id)
   const isLive = store.isLiveAndReal()
   if (verdict.outcome === 'ruled out') return isLive ? <VerdictLabel id={id} /> : <>{describeVerdict(verdict)}</>
-  const place = <PaymentPlace id={id} depths={depths} namesFinder={namesFinder && !verdict.alone} />
+  const place = <PaymentPlace id={id} states={states} namesFinder={namesFinder && !verdict.alone} />
   if (isLive)
     return (
       <>
@@ -244,15 +237,15 @@ function PaymentStatus({ id, depths, namesFinder }: StatusProps) {
   return place
 }
 
-/** Shows whether a payment is waiting or conflicted, or links to the block that contains it. */
-function PaymentPlace({ id, depths, namesFinder }: StatusProps) {
+/** Links to the block that contains a payment, or says why there is none. */
+function PaymentPlace({ id, states, namesFinder }: StatusProps) {
   const store = useStore()
   const { timeline } = store
   const block = blockWith(store, id)
-  if (block === undefined) return <>…</>
-  if (depths.length > 0 && depths.every((d) => (d ?? -1) < 0))
-    return <>{depths.includes(-1) ? t('excluded for now') : t('on its way')}</>
-  if (!block) return <>{t('waiting')}</>
+  const state = leadingState(states)
+  if (block === undefined || !state) return <>…</>
+  if (state.depth === -1) return <>{t('excluded for now')}</>
+  if (!block) return <>{labelState(state)}</>
   const recorded = timeline.byID.get(block.id ?? '')
   const finder = namesFinder && recorded && timeline.finder(recorded)
   const name = t('block {height}', { height: block.height })
@@ -276,7 +269,7 @@ interface RowProps {
 
 function Row({ payment: { id }, peers, beliefs, sides, selected, respend, namesFinder }: RowProps) {
   const store = useStore()
-  const depths = useDepths(id, peers)
+  const states = statesOf(store, id, peers)
   const text = paymentText(store.timeline, id)
   return (
     <div class={id === selected ? 'row selected' : 'row'} role="row">
@@ -306,12 +299,12 @@ function Row({ payment: { id }, peers, beliefs, sides, selected, respend, namesF
               ·{' '}
             </>
           )}
-          <PaymentStatus {...{ id, namesFinder }} depths={depths.filter((_, i) => !showsLastDepth(store, peers[i]))} />
+          <PaymentStatus {...{ id, states, namesFinder }} />
         </small>
       </div>
       {id === selected ? (
         <div class="bars" role="cell">
-          {rowsOf(store, peers, sides, [depths], peers.length > maxBars).map((row) => (
+          {rowsOf(peers, sides, [states], peers.length > maxBars).map((row) => (
             <Fragment key={row.names}>
               <RowNames row={row} beliefs={beliefs} />
               <DepthBar row={row} index={0} />
@@ -319,29 +312,18 @@ function Row({ payment: { id }, peers, beliefs, sides, selected, respend, namesF
           ))}
         </div>
       ) : peers.length > maxColumns ? (
-        <GroupedDepths depths={depths} />
+        <GroupedDepths states={states} peers={peers} />
       ) : (
-        depths.map((d, i) => <DepthCell key={peers[i].id} depth={d} peer={peers[i]} />)
+        states.map((state, i) => <DepthCell key={peers[i].id} state={state} peer={peers[i]} />)
       )}
     </div>
   )
 }
 
-/** Reports whether a missing depth means that some nodes have not heard of a payment. Otherwise, it is unknown. */
-const allAnswer = (store: Store, peers: Peer[]): boolean => peers.every((p) => store.timeline.answers(p, store.time()))
-
-const describeMissingDepth = (store: Store, peers: Peer[]): string =>
-  allAnswer(store, peers) ? t('not heard of') : t('unknown')
-
-/** Describes a known depth on some nodes. As in the terminal, the last depth of silent nodes is in parentheses. */
-function describeKnownDepth(store: Store, peers: Peer[], d: number): string {
-  if (!peers.every((p) => showsLastDepth(store, p))) return formatDepthState(d)
-  return `(${d === 0 ? tn('{n} deep', '{n} deep', d) : formatDepthState(d)})` // the payment may not be waiting there
-}
-
 /** Shows a depth as a number above a small bar, which is full at the usual depth. */
-function DepthCell({ depth: d, peer }: { depth: Depth; peer: Peer }) {
-  const { text, title } = describeCell(useStore(), peer, d)
+function DepthCell({ state, peer }: { state: PaymentState; peer: Peer }) {
+  const { text, title } = describeCell(useStore(), state)
+  const d = state.depth
   return (
     <span
       role="cell"
@@ -354,38 +336,31 @@ function DepthCell({ depth: d, peer }: { depth: Depth; peer: Peer }) {
   )
 }
 
-function describeCell(store: Store, peer: Peer, d: Depth): { text: string; title: string } {
-  if (d === undefined) return { text: '', title: '…' }
-  if (d === null)
-    return allAnswer(store, [peer])
-      ? { text: '–', title: t('has not heard of it') }
-      : { text: '?', title: t('unknown') }
-  const text = d < 0 ? '✕' : formatColumnDepth(d, store.timeline.shownNodes().length)
-  const state = describeDepth(d)
-  if (showsLastDepth(store, peer)) return { text: `(${text})`, title: t('{state} when last heard', { state }) }
-  return { text, title: state }
+function describeCell(store: Store, state: PaymentState): { text: string; title: string } {
+  const { depth, isLast } = state
+  const title = describeState(state)
+  if (depth == null) return { text: depth === null ? missingDepthSymbol(state) : '', title }
+  const text = depth < 0 ? '✕' : formatColumnDepth(depth, store.timeline.shownNodes().length)
+  return isLast ? { text: `(${text})`, title: t('{state} when last heard', { state: title }) } : { text, title }
 }
 
-/** Shows one cell per distinct depth, with the number of nodes. Clicking a cell shows their names. */
-function GroupedDepths({ depths }: { depths: Depth[] }) {
-  const store = useStore()
+/** Shows one cell per distinct state, with the number of nodes. Clicking a cell shows their names. */
+function GroupedDepths({ states, peers }: { states: PaymentState[]; peers: Peer[] }) {
   const [open, setOpen] = useState(false)
-  const groups = new Map<Depth, Peer[]>()
-  store.timeline.nodes().forEach((p, i) => groups.set(depths[i], [...(groups.get(depths[i]) ?? []), p]))
-  const stateOf = (d: Depth, peers: Peer[]) =>
-    d === undefined ? '…' : d === null ? describeMissingDepth(store, peers) : describeKnownDepth(store, peers, d)
+  const depthOf = (group: BarRow) => group.states[0].depth
   return (
     <div class="shares" role="cell">
-      {[...groups]
-        .sort(([a], [b]) => (b ?? -9) - (a ?? -9))
+      {rowsOf(peers, [peers], [states], true)
+        .sort((a, b) => (depthOf(b) ?? -9) - (depthOf(a) ?? -9))
         .slice(0, 4)
-        .map(([d, peers]) => (
-          <button key={String(d)} class={`deep d${depthClass(d)}`} onClick={() => setOpen(!open)}>
-            {open
-              ? formatList(peers.map((p) => p.name))
-              : t('{state} on {count}', { state: stateOf(d, peers), count: peers.length })}
-          </button>
-        ))}
+        .map((group) => {
+          const state = labelListedState(group.states[0])
+          return (
+            <button key={state} class={`deep d${depthClass(depthOf(group))}`} onClick={() => setOpen(!open)}>
+              {open ? group.names : t('{state} on {count}', { state, count: group.peers.length })}
+            </button>
+          )
+        })}
     </div>
   )
 }
@@ -404,16 +379,15 @@ interface DoubleSpendProps {
 function DoubleSpend({ pair, peers, beliefs, sides, selected, tight, respend, children }: DoubleSpendProps) {
   const [a, b] = pair
   const store = useStore()
-  const depths = [useDepths(a, peers), useDepths(b, peers)]
+  const states = pair.map((id) => statesOf(store, id, peers))
   const lost = pair.map((id, i) => {
     const isRuledOut = paymentVerdict(store, id).outcome === 'ruled out'
-    const isUnknown = (d: Depth, n: number) => d === null || showsLastDepth(store, peers[n])
-    return depths[i].every((d, n) => d === -1 || (isRuledOut && isUnknown(d, n)))
+    return states[i].every(({ depth, isLast }) => depth === -1 || (isRuledOut && (depth === null || isLast)))
   })
-  const both = depths.every((d) => d.some((n) => (n ?? 0) > 0))
+  const both = states.every((list) => list.some(({ depth }) => (depth ?? 0) > 0))
   const bet = store.betOn(pair)
   const result = bet && lost.some(Boolean) ? (lost[bet === a ? 0 : 1] ? t('✕ your bet lost') : t('✓ your bet won')) : ''
-  const groups = rowsOf(store, peers, sides, depths, tight || peers.length > maxColumns)
+  const groups = rowsOf(peers, sides, states, tight || peers.length > maxColumns)
   return (
     <>
       <header>
@@ -526,17 +500,17 @@ interface BarRow {
   side: number
   names: string
   peers: Peer[]
-  depths: Depth[]
+  states: PaymentState[] // one for each payment
 }
 
-/** Returns one row per node, ordered by side. If `grouped`, nodes on one side with equal depths share a row. */
-function rowsOf(store: Store, peers: Peer[], sides: Peer[][], depths: Depth[][], grouped: boolean): BarRow[] {
+/** Returns one row per node, ordered by side. If `grouped`, nodes on one side with equal states share a row. */
+function rowsOf(peers: Peer[], sides: Peer[][], states: PaymentState[][], grouped: boolean): BarRow[] {
   const groups = new Map<string, BarRow>()
   for (const [side, nodes] of sides.entries()) {
     for (const peer of nodes) {
-      const own = depths.map((d) => d[peers.indexOf(peer)])
-      const key = grouped ? `${side} ${own} ${showsLastDepth(store, peer)}` : peer.id
-      const group = groups.get(key) ?? { side, names: '', peers: [], depths: own }
+      const own = states.map((list) => list[peers.indexOf(peer)])
+      const key = grouped ? `${side} ${own.map(labelListedState)}` : peer.id
+      const group = groups.get(key) ?? { side, names: '', peers: [], states: own }
       group.peers.push(peer)
       group.names = formatList(group.peers.map((p) => p.name))
       groups.set(key, group)
@@ -547,13 +521,10 @@ function rowsOf(store: Store, peers: Peer[], sides: Peer[][], depths: Depth[][],
 
 /** Shows the depth of one of a row's payments as a labelled bar. A bar on the left side grows to the left. */
 function DepthBar({ row, index, side = 'r' }: { row: BarRow; index: number; side?: 'l' | 'r' }) {
-  const store = useStore()
-  const d = row.depths[index]
-  if (d === undefined) return <span class={`${side} soft`}>…</span>
-  if (d === null) return <span class={`${side} soft`}>{describeMissingDepth(store, row.peers)}</span>
-  const state = describeKnownDepth(store, row.peers, d)
+  const d = row.states[index].depth
+  const state = labelListedState(row.states[index])
+  if (!d) return <span class={`${side} soft`}>{state}</span>
   if (d < 0) return <span class={`${side} out`}>✕ {state}</span>
-  if (d === 0) return <span class={`${side} soft`}>{state}</span>
   return (
     <span class={`${side} depth-bar d${depthClass(d)}`} style={{ '--n': Math.min(d, usualDepth) }}>
       {state}

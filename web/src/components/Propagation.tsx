@@ -2,6 +2,7 @@
 import { isRival, type Beliefs } from '../model/beliefs'
 import { between, type Layout } from '../model/layout'
 import type { ChainBlock } from '../model/moment'
+import { isCutFrom } from '../model/topology'
 import { formatNumber } from '../text/format'
 import { Token } from './NodeMarker'
 
@@ -15,9 +16,11 @@ export interface Wave {
 
 const afterglow = 1000 // how long a wave stays visible after its last message has arrived, in ms
 
-/** Returns the waves of the blocks that end the nodes' branches. */
+/** Returns the waves of the blocks that end the nodes' branches. A cut also stops the messages that are under way. */
 export function wavesOf({ moment, nodes, lead }: Beliefs): Wave[] {
   const index = (name: string) => nodes.findIndex((n) => n.name === name)
+  const isStuck = ({ from, to }: Wave['hops'][0]) =>
+    moment.links.some((link) => link.ends.includes(from) && link.ends.includes(to) && isCutFrom(link, from))
   const tips = new Set([lead, ...nodes.filter((n) => n.face === 'rival').map((n) => n.tip)])
   return [...tips].flatMap((block) => {
     const all = (block ? moment.hops(block.id) : []).filter((h) => h.sent <= moment.now)
@@ -27,7 +30,7 @@ export function wavesOf({ moment, nodes, lead }: Beliefs): Wave[] {
     const first = all.reduce((a, b) => (b.sent < a.sent ? b : a))
     const source = index(first.from)
     const finder = recent.includes(first) ? source : undefined
-    return [{ block, rival: block !== lead, finder, hops: hops.filter((h) => h.to !== source) }]
+    return [{ block, rival: block !== lead, finder, hops: hops.filter((h) => h.to !== source && !isStuck(h)) }]
   })
 }
 

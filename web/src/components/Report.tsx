@@ -1,7 +1,7 @@
 // The text sections of a run's report: the verdict above the fork tree, and the checks and statistics below it.
 import { Fragment } from 'preact'
 import type { Check, Partition, RunReport, Verdict } from '../sources/runReport'
-import { formatDuration, formatList, plural } from '../text/format'
+import { formatDuration, formatList, formatTime, plural } from '../text/format'
 import { Table } from './Table'
 
 const verdicts: { [v in Verdict]: string } = { pass: 'passed', fail: 'failed', unknown: 'unknown', open: 'open' }
@@ -42,7 +42,7 @@ export function ReportHeader({ run }: { run: RunReport }) {
         </ul>
       )}
       <p class="facts">
-        {run.command && <span>seed {run.seed}</span>}
+        {run.command && Number.isSafeInteger(run.seed) && <span>seed {run.seed}</span>}
         <span>cairn {run.version}</span>
         <span>{run.same ? 'simulated nodes' : 'real nodes'}</span>
         {run.left_out > 0 && <span>{plural(run.left_out, 'more node is', 'more nodes are')} not drawn</span>}
@@ -100,7 +100,7 @@ export function ReportDetails({ run }: { run: RunReport }) {
       {run.cap.cuts.length > 0 && <h2>What each cut cost</h2>}
       {run.cap.cuts.map((c) => (
         <Fragment key={`${c.from_ms} ${c.cut}`}>
-          <PartitionCost cut={c} />
+          <PartitionCost cut={c} zero={run.zero} />
           <WaitingCost cut={c} />
         </Fragment>
       ))}
@@ -151,7 +151,7 @@ function Payments({ run }: { run: RunReport }) {
             <tr key={e.event}>
               <th scope="row">{e.event}</th>
               <td>{e.times}</td>
-              <td>{formatDuration(e.first_ms)}</td>
+              <td>{formatTime(run.zero + e.first_ms)}</td>
               <td>{e.why}</td>
             </tr>
           ))}
@@ -223,13 +223,13 @@ function Scores({ run }: { run: RunReport }) {
 }
 
 /** Shows how available each side of a partition was, and how long the nodes took to agree after the heal. */
-function PartitionCost({ cut }: { cut: Partition }) {
+function PartitionCost({ cut, zero }: { cut: Partition; zero: number }) {
   return (
     <Table
       tabIndex={0}
       caption={
         <>
-          {cut.cut}, from {formatDuration(cut.from_ms)} to {formatDuration(cut.to_ms)}.{' '}
+          {cut.cut}, from {formatTime(zero + cut.from_ms)} to {formatTime(zero + cut.to_ms)}.{' '}
           {cut.one_history_after_ms === null
             ? 'The nodes did not come back to one history.'
             : `One history again ${formatDuration(cut.one_history_after_ms)} after the heal; the deepest reorganisation undid ${plural(cut.deepest_undone, 'block', 'blocks')}.`}

@@ -99,6 +99,7 @@ function SeedField({ seed, stated, onInput }: { seed: number; stated?: number; o
       <input
         type="number"
         min="0"
+        max={Number.MAX_SAFE_INTEGER}
         step="1"
         required
         disabled={stated !== undefined}

@@ -1,9 +1,11 @@
 // The search field.
-import { useContext, useEffect, useRef, useState } from 'preact/hooks'
-import { StoreContext, useWindowEvent } from '../hooks/common'
+import { useContext, useEffect, useRef } from 'preact/hooks'
+import { StoreContext } from '../hooks/common'
+import { useScopedState } from '../hooks/useScopedState'
+import { useShortcuts } from '../hooks/useShortcuts'
 import { cleanInput, findNode, search, type SearchResult } from '../model/search'
 import type { Store } from '../model/store'
-import { navigate } from '../model/urlState'
+import { currentRoute, navigate } from '../model/urlState'
 import { RpcError } from '../sources/source'
 import { t } from '../text/catalogue'
 import { formatList } from '../text/format'
@@ -13,13 +15,14 @@ let focusOnMount = false
 
 /** Makes the / key focus the search field. If the current page has none, it opens a page that does. */
 export function useSearchShortcut(store: Store): void {
-  useWindowEvent('keydown', (e) => {
-    if (e.key !== '/' || (e.target as Element).closest('input, select, textarea')) return
-    e.preventDefault()
-    const field = document.querySelector<HTMLElement>('.search input')
-    focusOnMount = !field
-    if (field) field.focus()
-    else navigate(store, '#/nodes')
+  useShortcuts({
+    '/': (e) => {
+      e.preventDefault()
+      const field = document.querySelector<HTMLElement>('.search input')
+      focusOnMount = !field
+      if (field) field.focus()
+      else navigate(store, '#/nodes')
+    },
   })
 }
 
@@ -35,7 +38,7 @@ export function SearchBox() {
   const store = useContext(StoreContext)!
   const field = useRef<HTMLInputElement>(null)
   const running = useRef<AbortController | undefined>(undefined)
-  const [message, setMessage] = useState('')
+  const [message, setMessage] = useScopedState<string>(currentRoute)
   useEffect(() => {
     if (focusOnMount) field.current?.focus()
     focusOnMount = false
@@ -59,9 +62,10 @@ export function SearchBox() {
     }
     running.current = new AbortController()
     const { signal } = running.current
+    const route = currentRoute()
     setMessage(t('searching …'))
     const result = await search(store, text, signal)
-    if (signal.aborted) return
+    if (signal.aborted || currentRoute() !== route) return
     if (result.matches.length !== 1) return setMessage(describeMiss(result))
     const [{ kind, id }] = result.matches
     show(`#/${kind}/${id}`)

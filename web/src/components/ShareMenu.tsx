@@ -1,6 +1,7 @@
 // The menu for copying a link to the run and for downloading its scenario.
-import { useRef, useState } from 'preact/hooks'
+import { useRef } from 'preact/hooks'
 import { useStore } from '../hooks/common'
+import { useScopedState } from '../hooks/useScopedState'
 import { t } from '../text/catalogue'
 import { CopyField, copyText } from './CopyField'
 import { saveFile } from './saveFile'
@@ -10,10 +11,11 @@ const localLink = t(
 )
 
 export function ShareMenu() {
-  const { source, view } = useStore()
+  const store = useStore()
+  const { source, view } = store
   const box = useRef<HTMLDetailsElement>(null)
-  const [message, setMessage] = useState('')
-  const [fallback, setFallback] = useState<{ label: string; text: string }>() // for copying by hand
+  const [message, setMessage] = useScopedState<string>(() => store.restarts)
+  const [fallback, setFallback] = useScopedState<{ label: string; text: string }>(() => store.restarts) // for copying by hand
   const { share } = source
   if (!share) return null
   const run = (action: () => Promise<void>) => () => {

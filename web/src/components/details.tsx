@@ -4,12 +4,14 @@ import { useContext } from 'preact/hooks'
 import { StoreContext, useStore, useTitle } from '../hooks/common'
 import { qualify, type Certainty, type Knowledge } from '../model/knowledge'
 import { lastTip, listedTip } from '../model/lastDepth'
+import { paymentState, type PaymentState } from '../model/paymentState'
 import type { Store } from '../model/store'
-import { finalDepth, type Depth, type Peer } from '../model/timeline'
+import { finalDepth, type Peer } from '../model/timeline'
 import { classmateOf } from '../model/transaction'
 import { isVoid } from '../model/verdict'
 import type { Convergence, NodeDepth, Tx } from '../sources/rpcTypes'
-import { describeDepth, formatCoins, formatDepth, formatDuration, formatList, shortId } from '../text/format'
+import { formatCoins, formatDepth, formatDuration, formatList, shortId } from '../text/format'
+import { describeState, missingDepthSymbol } from '../text/paymentState'
 import { depthClass } from './colour'
 import { Table } from './Table'
 import { TextWithCommands } from './Warnings'
@@ -69,19 +71,21 @@ export const IdCell = ({ to, id }: { to: 'block' | 'payment'; id: string }) => (
   </th>
 )
 
+type NodeState = Pick<PaymentState, 'depth' | 'absence'>
+
 /** A node's row in a list of depths. */
-interface DepthRow {
+interface DepthRow extends NodeState {
   node: Peer
-  depth: Depth
   isFinal: boolean
   mayBeFinal: boolean
   silence: string // why the depth may be outdated, or ''
 }
 
-function depthRow({ timeline }: Store, node: Peer, at: number, depth: Depth, opinion?: NodeDepth): DepthRow {
+function depthRow({ timeline }: Store, node: Peer, at: number, state: NodeState, opinion?: NodeDepth): DepthRow {
+  const { depth, absence } = state
   const votes = timeline.finalityAt(node, at)
   const isFinal = !!votes && !isVoid(votes) && timeline.markFinal(depth, node, at) === finalDepth
-  const row = { node, depth, isFinal, mayBeFinal: timeline.mayBeFinal(depth, node, at), silence: '' }
+  const row = { node, depth, absence, isFinal, mayBeFinal: timeline.mayBeFinal(depth, node, at), silence: '' }
   if (timeline.stateAt(node, at).known) return row
   if (timeline.isUnrecorded(node, at)) return { ...row, silence: 'not recorded' }
   // A node that counts for its heavier chain or its final block has stopped.
@@ -96,7 +100,7 @@ export function BlockDepths({ c }: { c: Convergence }) {
   const store = useStore()
   const rows = store.timeline.shownNodes().map((node) => {
     const opinion = opinionOf(c, node)
-    return depthRow(store, node, store.timeline.now(), opinion?.depth ?? null, opinion)
+    return depthRow(store, node, store.timeline.now(), { depth: opinion?.depth ?? null }, opinion)
   })
   return (
     <>
@@ -115,7 +119,14 @@ export function PaymentDepths({ id, c }: { id: string; c: Convergence }) {
     const tip = listedTip(store, node) ?? lastTip(store, node)
     const depth = timeline.depth(id, tip)
     const shown = depth === undefined && tip?.parent ? timeline.depth(id, tip.parent) : depth
-    return depthRow(store, node, store.time(), shown, isLive ? opinionOf(c, node) : undefined)
+    const state = paymentState(store, id, node)
+    return depthRow(
+      store,
+      node,
+      store.time(),
+      state.absence ? state : { depth: shown },
+      isLive ? opinionOf(c, node) : undefined,
+    )
   })
   return (
     <>
@@ -127,12 +138,14 @@ export function PaymentDepths({ id, c }: { id: string; c: Convergence }) {
 
 const DepthList = ({ rows }: { rows: DepthRow[] }) => (
   <ul class="depths" aria-label="Depth on every node">
-    {rows.map(({ node, depth, isFinal, mayBeFinal, silence }) => (
+    {rows.map(({ node, depth, absence, isFinal, mayBeFinal, silence }) => (
       <li key={node.id}>
-        <span class={`depth d${depthClass(depth)}${silence ? ' unheard' : ''}`}>{formatDepth(depth)}</span>
+        <span class={`depth d${depthClass(depth)}${silence ? ' unheard' : ''}`}>
+          {depth === null ? missingDepthSymbol({ absence }) : formatDepth(depth)}
+        </span>
         <span>{node.name}</span>
         <small>
-          {depth === undefined ? '…' : describeDepth(depth)}
+          {describeState({ depth, absence })}
           {isFinal && <b>, final</b>}
           {mayBeFinal && '; finality not recorded'}
           {silence && `; ${silence}`}

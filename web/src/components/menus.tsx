@@ -2,7 +2,7 @@
 import type { ComponentChildren } from 'preact'
 import { useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { useFocusRecovery, useStore, useWindowEvent } from '../hooks/common'
-import type { ApplyEvents } from '../hooks/useControls'
+import { useActionError, type ApplyEvents } from '../hooks/useControls'
 import type { Belief } from '../model/beliefs'
 import type { Point } from '../model/layout'
 import { behaviourOf, faultOf, ownNodes, powerShare, totalPower } from '../model/topology'
@@ -56,13 +56,13 @@ interface NodeMenuProps {
   network: Network
   faults?: Faults
   applyEvents?: ApplyEvents // undefined if the network is read-only
-  pay: () => void
+  pay?: () => void
   close: () => void
 }
 
 export function NodeMenu({ node, network, faults, applyEvents, pay, close }: NodeMenuProps) {
   const store = useStore()
-  const [error, setError] = useState('')
+  const [error, setError] = useActionError(store)
   const { name } = node
   const power = network.nodes.find((n) => n.name === name)?.power
   const share = formatShare(powerShare(network, name, store.view.at))
@@ -82,7 +82,7 @@ export function NodeMenu({ node, network, faults, applyEvents, pay, close }: Nod
       </h2>
       <p>{state[node.stopped]}</p>
       <div class="pair">
-        {applyEvents && (
+        {pay && (
           <button class={skew ? '' : 'strong'} disabled={node.stopped !== ''} onClick={pay}>
             {t('Pay from {node}', { node: name })}
           </button>
@@ -298,7 +298,7 @@ const lossRates = [10, 30, 60] // in percent
 
 export function LinkMenu({ ends: [a, b], faults, applyEvents, close }: LinkMenuProps) {
   const [direction, setDirection] = useState<Direction>('both')
-  const [error, setError] = useState('')
+  const [error, setError] = useActionError(useStore())
   const there = faultOf(faults, a.name, b.name)
   const back = faultOf(faults, b.name, a.name)
   const chosen = direction === 'both' ? [there, back] : direction === 'there' ? [there] : [back]

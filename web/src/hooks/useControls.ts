@@ -1,9 +1,10 @@
 // The state behind the play page's controls: the open menu, the payment being made, and the last error.
-import { useEffect, useRef, useState } from 'preact/hooks'
+import { useRef, useState } from 'preact/hooks'
 import { newPaymentName, paymentName } from '../model/payments'
 import type { Store } from '../model/store'
-import { faultsAt, isStopped, sidesOf } from '../model/topology'
+import { faultsAt, isStopped, ownNodes, sidesOf } from '../model/topology'
 import { NoAnswerError, type Faults, type Network } from '../sources/source'
+import { useScopedState } from './useScopedState'
 
 /** Applies scenario events. Resolves to an error message, or to '' on success. */
 export type ApplyEvents = (...events: string[]) => Promise<string>
@@ -20,12 +21,10 @@ export interface PendingPayment {
 export type Controls = ReturnType<typeof useControls>
 
 export function useControls(store: Store, network: Network) {
-  const [selected, setSelected] = useState<Target>()
-  const [paying, setPaying] = useState<PendingPayment>()
+  const [selected, setSelected] = useScopedState<Target>(() => store.restarts)
+  const [paying, setPaying] = useScopedState<PendingPayment>(() => store.restarts)
   const [amount, setAmount] = useState('5')
-  const [error, setError] = useState('')
-  const { lost } = store.timeline
-  useEffect(() => setError(''), [lost]) // the banner reports an outage, and its errors end with it
+  const [error, setError] = useActionError(store)
   const opener = useRef<Element | null>(null) // gets the focus back when the menu closes
   const faults = faultsAt(network, store.view.at)
   const { asks, tools, start = 0 } = store.source.exercises?.current()?.exercise ?? {}
@@ -42,6 +41,7 @@ export function useControls(store: Store, network: Network) {
     error,
     applyUnrestricted,
     applyEvents,
+    canPay: !!applyEvents && ownNodes(network).length > 1, // a single node has nobody to pay
     run,
     /** Handles a click on a node or link: completes the pending payment, or else opens a menu. */
     select: (target: Target, by: Element) => {
@@ -62,6 +62,15 @@ export function useControls(store: Store, network: Network) {
     },
     cancelPayment: () => setPaying(undefined),
   }
+}
+
+/** Keeps the reason why an action has failed, until another run begins, or the lab or a node stops or comes back. */
+export function useActionError(store: Store): [string, (error: string) => void] {
+  const [error = '', setError] = useScopedState<string>(() => {
+    const { down, paused } = store.source.network!.faults
+    return JSON.stringify([store.restarts, store.timeline.lost, down, paused])
+  })
+  return [error, setError]
 }
 
 /** Returns a function that applies events, but not before `start`: earlier actions in an exercise are not marked. */

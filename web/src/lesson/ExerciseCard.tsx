@@ -70,18 +70,24 @@ function ExerciseCard({ exercises, network, applyEvents, ...running }: ExerciseC
   const leave = () => void exercises.leave().then(() => isExtra && (location.hash = '#/lesson'), fail)
   return (
     <section ref={card} class="exercise" tabIndex={-1} aria-label={t('Exercise: {title}', { title: say(title) })}>
-      <h2>
-        {say(title)}{' '}
-        <small>
-          {[!isExtra && student, attempt > 1 && t('attempt {number}', { number: attempt })].filter(Boolean).join(', ')}
-        </small>
-      </h2>
-      {!mark?.solved && <Task exercise={exercise} isOver={!!network.scenario?.ended} />}
       <Form onSubmit={check}>
-        <Tools tools={tools} used={toolsUsed} run={runTool} />
-        <AnswerFields asks={asks} answer={answer} network={network} update={edit} />
-        <div role="status">
-          {mark && <Result mark={mark} more={mark.solved ? lesson : (mark.hint ?? hint)} saved={isExtra} />}
+        <div class="text" tabIndex={0}>
+          <h2>
+            {say(title)}{' '}
+            <small>
+              {[!isExtra && student, attempt > 1 && t('attempt {number}', { number: attempt })]
+                .filter(Boolean)
+                .join(', ')}
+            </small>
+          </h2>
+          {!mark?.solved && <Task exercise={exercise} isOver={!!network.scenario?.ended} />}
+          <div role="status">
+            {mark && <Result mark={mark} more={mark.solved ? lesson : (mark.hint ?? hint)} saved={isExtra} />}
+          </div>
+        </div>
+        <div class="answer">
+          <Tools tools={tools} used={toolsUsed} run={runTool} />
+          <AnswerFields asks={asks} answer={answer} network={network} update={edit} />
         </div>
         <ErrorMessage text={error} />
         <footer>
@@ -91,18 +97,19 @@ function ExerciseCard({ exercises, network, applyEvents, ...running }: ExerciseC
           <button type="button" onClick={another}>
             {mark?.solved ? t('Once more') : t('Try again')}
           </button>
-          <button
-            type="submit"
-            class={mark?.solved || toolsUsed < (tools?.length ?? 0) ? '' : 'strong'}
-            disabled={busy}
-          >
-            {busy ? t('Checking …') : asks?.includes('depth') ? 'Simulate attacks' : t('Check')}
-          </button>
+          <CheckButton {...{ busy, asks }} isNext={!mark?.solved && toolsUsed >= (tools?.length ?? 0)} />
         </footer>
       </Form>
     </section>
   )
 }
+
+/** It is not disabled while it is busy, because it would lose the focus. */
+const CheckButton = ({ busy, asks, isNext }: { busy: boolean; asks: Exercise['asks']; isNext: boolean }) => (
+  <button type="submit" class={isNext ? 'strong' : ''} aria-disabled={busy}>
+    {busy ? t('Checking …') : asks?.includes('depth') ? 'Simulate attacks' : t('Check')}
+  </button>
+)
 
 /** Updates the progress, which the source keeps so that it outlives this component and a reload. */
 function useProgress(exercises: ExerciseSource, progress: ExerciseProgress, setError: (message: string) => void) {
@@ -114,6 +121,8 @@ function useProgress(exercises: ExerciseSource, progress: ExerciseProgress, setE
     exercises.saveProgress()
   }
   const check = () => {
+    if (busy) return
+    setError('')
     const answer = { ...progress.answer, bet: progress.answer.bet ?? progress.answer.depth }
     update({ answer, mark: undefined })
     setBusy(true)
@@ -175,7 +184,7 @@ function AnswerFields({ asks, answer, network, update }: AnswerFieldsProps) {
           {t('Proof')}{' '}
           <input
             required
-            size={12}
+            size={10}
             value={answer.proof ?? ''}
             placeholder={t('such as 17')}
             onInput={(e) => update({ proof: e.currentTarget.value })}
@@ -213,8 +222,8 @@ const Paragraph = ({ text }: { text: Phrase | string }) => (
 
 function Result({ mark: { solved, checks, link }, more, saved }: { mark: MarkResult; more: string; saved: boolean }) {
   const heading = useRef<HTMLHeadingElement>(null)
-  // On a phone, the card scrolls, and the result appears below its visible part.
-  useLayoutEffect(() => heading.current!.closest('.exercise')!.scrollTo(0, heading.current!.offsetTop - 8), [])
+  // On a phone, the card's text scrolls, and the result appears below its visible part.
+  useLayoutEffect(() => heading.current!.closest('.text')!.scrollTo(0, heading.current!.offsetTop - 8), [])
   return (
     <>
       <h3 ref={heading} class={solved ? 'solved' : ''}>

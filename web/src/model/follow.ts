@@ -1,9 +1,10 @@
 // Decides which payment the page follows. The terminal has the same rule, and both must pass
 // cmd/internal/tui/testdata/follow.json.
 import { isOwnPayment, userPayments } from './payments'
+import { paymentState } from './paymentState'
 import type { Store } from './store'
 import type { Payment } from './timeline'
-import { derivedVerdict } from './verdict'
+import { derivedVerdict, isVerdictUnknown } from './verdict'
 
 const holdTime = 2000 // how long a payment is followed after it has settled, in ms
 const newsTime = 5000 // in ms
@@ -35,8 +36,8 @@ export function followPayment(store: Store): string {
   const payments = userPayments(store)
   const settledFor = (p: Payment): number | undefined => {
     const progress = progressOf(store, p)
-    // A payment whose depths are loading may be settled, so it is chosen only if it is notable and has just arrived.
-    const isNews = progress === 'loading' && p.notable && now - p.seen < newsTime
+    // A payment whose progress is unknown may be settled, so it is chosen only if it is notable and has just arrived.
+    const isNews = progress === 'unknown' && p.notable && now - p.seen < newsTime
     if (p.id !== followed.id) return progress === 'unsettled' || isNews ? undefined : Infinity
     if (progress === 'unsettled') followed.unsettledAt = now
     return progress === 'settled' ? Math.abs(now - followed.unsettledAt) : undefined
@@ -54,12 +55,14 @@ export function followPayment(store: Store): string {
   return id
 }
 
-function progressOf(store: Store, { id, seen }: Payment): 'loading' | 'unsettled' | 'settled' {
+function progressOf(store: Store, { id, seen }: Payment): 'unknown' | 'unsettled' | 'settled' {
   const { timeline } = store
   const [viewpoint, now] = [store.viewpoint()!, store.time()]
   const heightAt = (at: number) => timeline.tip(viewpoint, Math.max(at, timeline.startTime))?.height ?? 0
   if (heightAt(now) - heightAt(seen) >= patience && timeline.conflicts(id).length === 0) return 'settled'
-  if (timeline.nodes().some((p) => timeline.depthOn(id, p, now) === undefined)) return 'loading'
+  if (timeline.nodes().some((p) => timeline.depthOn(id, p, now) === undefined)) return 'unknown'
+  if (timeline.nodes().every((p) => paymentState(store, id, p).absence === 'unheard')) return 'settled' // such as by wipes
+  if (isVerdictUnknown(store, id)) return 'unknown'
   // This only selects a payment, which does not justify asking the node about each candidate.
   return derivedVerdict(store, id).outcome === 'not yet' ? 'unsettled' : 'settled'
 }

@@ -6,7 +6,7 @@ import type { LossQuestion, LossRequest } from './money'
 import { userPayments } from './payments'
 import type { Store } from './store'
 import { lastBefore, type Block, type Peer } from './timeline'
-import { latestCut } from './topology'
+import { latestDisruption } from './topology'
 
 /** A reorganisation of nodes that gave up the same blocks. `at`, `to` and `applied` describe the earliest step. */
 export interface Reorg {
@@ -36,14 +36,14 @@ export const reorgLifetime = 45_000 // how long a reorganisation stays in the he
 const maxAskedPayments = 64 // the limit of getlosses
 
 /**
- * Returns the reorganisations that are recent at the selected time, newest first. A cut is the more recent news, so it
- * ends the stories of all earlier ones.
+ * Returns the reorganisations that are recent at the selected time, newest first. A cut, a wipe or a new Byzantine
+ * node is the more recent news, so it ends the stories of all earlier ones.
  */
 export function recentReorgs(store: Store): Reorg[] {
   const { network } = store.source
   const [from, to] = [store.time() - reorgLifetime, store.time()]
-  const cut = network ? latestCut(network, from, to) : latestCutOfNode(store)
-  return findReorgs(store, Math.max(from, cut), to)
+  const news = network ? latestDisruption(network, from, to) : latestCutOfNode(store)
+  return findReorgs(store, Math.max(from, news), to)
 }
 
 /**

@@ -1,7 +1,8 @@
 // Looks up the search field's input. Shortened IDs are read and searched as by ResolveID of package cmdutil.
 import type { RpcReorgRecord } from '../sources/goTypes'
-import type { TimelineUpdate } from '../sources/rpcTypes'
+import type { TimelineUpdate, Tx } from '../sources/rpcTypes'
 import { hasFailed, RpcError, type RpcCall } from '../sources/source'
+import { t } from '../text/catalogue'
 import { below, contains } from './ancestry'
 import { inquire } from './knowledge'
 import type { Store } from './store'
@@ -23,8 +24,10 @@ type Ids = { payment: string[]; block: string[] }
 
 const minIdLength = 4 // minimum number of hex digits in a shortened ID
 const heightPattern = /^\d{1,7}$/ // such a number is only a height, because it could match an ID by chance
+const namePattern = /^[A-Z][A-Z0-9]{0,15}$/i // of a payment; an address is longer
+const searchedNames = 2000 // number of the newest payments that are searched for a name
 const searchedDepth = 20_000 // in blocks
-const searchedPage = 200 // number of blocks that are requested at a time
+const searchedPage = 200 // number of blocks or payments that are requested at a time
 
 /** Finds a node by its cleaned name, ignoring case. */
 export const findNode = (timeline: Timeline, text: string): Peer | undefined =>
@@ -38,6 +41,14 @@ export const cleanInput = (text: string): string =>
     .replace(/^["'`(<]+|["'`)>,;.]+$/g, '')
     .replace(/^0x(?=[0-9a-f…]+$)/i, '')
 
+/** Returns the height in a text such as "31" or "block31", also in the page's language. */
+function heightIn(text: string): number | undefined {
+  const [digits = ''] = /\d+/.exec(text) ?? []
+  const forms = [digits, `block ${digits}`, t('block {height}', { height: digits })]
+  const isHeight = heightPattern.test(digits) && forms.some((f) => cleanInput(f).toLowerCase() === text.toLowerCase())
+  return isHeight ? Number(digits) : undefined
+}
+
 /** Returns the pattern of the IDs that a text stands for. Digits without "…" may begin or end an ID. */
 function idPattern(text: string): RegExp | undefined {
   const [, first = '', mark, last = ''] = /^([0-9a-f]*)(…?)([0-9a-f]*)$/.exec(text.toLowerCase()) ?? []
@@ -45,7 +56,7 @@ function idPattern(text: string): RegExp | undefined {
   return new RegExp(mark ? `^${first}.*${last}$` : `^${first}|${first}$`)
 }
 
-/** Finds a block's height, a full or shortened ID, or an address. It gives up once `signal` is aborted. */
+/** Finds a height, a full or shortened ID, a payment's name or an address. It gives up once `signal` is aborted. */
 export async function search(store: Store, text: string, signal?: AbortSignal): Promise<SearchResult> {
   const lookup = new Lookup(store)
   const matches = await lookup.find(text, signal)
@@ -60,10 +71,13 @@ class Lookup {
   constructor(private readonly store: Store) {}
 
   async find(text: string, signal?: AbortSignal): Promise<Match[]> {
-    if (heightPattern.test(text)) return this.findHeight(Number(text))
+    const height = heightIn(text)
+    if (height !== undefined) return this.findHeight(height)
     if (/^[0-9a-f]{64}$/i.test(text)) return this.findFullId(text.toLowerCase())
     const pattern = idPattern(text)
-    if (pattern) return this.findShortId(pattern, signal)
+    const matches = pattern ? await this.findShortId(pattern, signal) : []
+    if (matches.length === 0 && namePattern.test(text)) matches.push(...(await this.findName(text.toUpperCase())))
+    if (pattern || matches.length > 0) return matches
     return (await this.ask('getaddresshistory', text, 1)) ? [{ kind: 'address', id: text }] : []
   }
 
@@ -83,6 +97,18 @@ class Lookup {
     const block = recorded.find((b) => tips.some((tip) => contains(tip, b))) ?? recorded.at(0)
     const id = (await this.ask<string>('getblockhash', height)) ?? block?.id
     return id ? [{ kind: 'block', id }] : []
+  }
+
+  /** Finds the newest payment with a name such as P2. Only the payments of labs and scenarios have names. */
+  private async findName(name: string): Promise<Match[]> {
+    const { source, payments } = this.store.timeline
+    const ids = source.network || source.run ? payments.slice(-searchedNames).map((p) => p.id) : []
+    while (ids.length > 0 && !this.failure) {
+      const bodies = await this.askEach<Tx>(ids.splice(-searchedPage).map((id) => ['getrawtransaction', id, 1]))
+      const found = bodies.findLast((tx) => tx.memo_text === name)
+      if (found) return [{ kind: 'payment', id: found.txid }]
+    }
+    return []
   }
 
   private async findFullId(id: string): Promise<Match[]> {

@@ -30,12 +30,23 @@ export class Store {
   followed = { id: '', unsettledAt: -Infinity } // the followed payment, and when it was last seen unsettled, in ms
   zoomed = false // true once the user has chosen the visible range
   lastNotified = 0 // time of the last call to notify, by performance.now()
+  restarts = 0 // number of runs that have ended in this tab, because another one began
   private bets = new Map<string, string>()
   private listeners = new Set<() => void>()
 
   constructor(readonly source: Source) {
     this.timeline = new Timeline(source)
-    if (source.time) source.time.onRestart = () => this.goLive() // the selected time belongs to the previous run
+    if (source.time) source.time.onRestart = () => this.restart()
+  }
+
+  /** Forgets the selections and bets, which belong to the previous run. */
+  private restart(): void {
+    this.restarts++
+    this.picked = ''
+    this.followed = { id: '', unsettledAt: -Infinity }
+    this.bets.clear()
+    this.setViewpoint('')
+    this.goLive()
   }
 
   /** Returns the viewpoint node, whose chain is drawn as the main chain. */

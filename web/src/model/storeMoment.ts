@@ -4,17 +4,18 @@ import { forkPoint } from './ancestry'
 import { beliefsOf, isRival, type Beliefs, type Order } from './beliefs'
 import type { Moment, NodeMoment } from './moment'
 import { latestDoubleSpend, paymentText, userPayments } from './payments'
-import type { Store } from './store'
+import type { Store, View } from './store'
 import { lastBefore, type Block, type Peer } from './timeline'
 import { faultsAt, linksOf, noFaults, sidesOf, type Link } from './topology'
 
 const keptMoves = 32
 const turnedFor = 3000 // in ms of real time
 
-export function momentOf(store: Store, now = store.time()): Moment {
-  const { timeline, source, view } = store
+export function momentOf(store: Store, at = store.view.at): Moment {
+  const { timeline, source } = store
   const { network } = source
-  const faults = (network && faultsAt(network, view.at)) ?? noFaults
+  const now = at === 'live' ? timeline.now() : at
+  const faults = (network && faultsAt(network, at)) ?? noFaults
   const peers = timeline.shownNodes()
   const nameOf = (id: string) => peers.find((p) => p.id === id)?.name ?? id
   const listed = network?.nodes.map((n) => ({ name: n.name, peer: peers.find((p) => p.id === n.peer) }))
@@ -29,16 +30,16 @@ export function momentOf(store: Store, now = store.time()): Moment {
       ...(faults.down.includes(name) && { stopped: 'stopped' }),
       ...(faults.paused.includes(name) && { stopped: 'paused' }),
     })),
-    links: linksAt(store, faults, now),
+    links: linksAt(store, faults, at, now),
     hops: (id) => source.hops?.(id).map((h) => ({ ...h, from: nameOf(h.from), to: nameOf(h.to) })) ?? [],
     blocksWith: (id) => timeline.placement(id).blocks.flatMap((b) => timeline.byID.get(b) ?? []),
   }
 }
 
-function linksAt(store: Store, faults: Faults, now: number): Link[] {
-  const { source, timeline, view } = store
+function linksAt(store: Store, faults: Faults, at: View['at'], now: number): Link[] {
+  const { source, timeline } = store
   if (source.run || store.isBeforeRecord()) return []
-  return source.network ? linksOf(source.network, faults, view.at) : ownLinks(store, timeline.shownNodes(), now)
+  return source.network ? linksOf(source.network, faults, at) : ownLinks(store, timeline.shownNodes(), now)
 }
 
 /**
@@ -74,16 +75,17 @@ function stateOf({ timeline }: Store, peer: Peer, now: number): Omit<NodeMoment,
 }
 
 /** Returns what the nodes believe: their branches, or, on one branch, the rival payments that they hold. */
-export function currentBeliefs(store: Store, now = store.time()): Beliefs {
+export function currentBeliefs(store: Store, at = store.view.at): Beliefs {
   const { source, timeline, view } = store
-  const moment = momentOf(store, now)
+  const moment = momentOf(store, at)
   const speed = (view.at === 'live' ? source.time?.speed : view.playing) || 1
   const options = { common: witnesses(store, moment), turnedFor: Math.min(turnedFor * speed, timeline.spacing * 2000) }
   const byBranch = beliefsOf(moment, options)
   const forked = byBranch.sides.length > 1 || byBranch.nodes.some((n) => isRival(n.face))
   const pair = !forked && source.hops && latestDoubleSpend(store, userPayments(store))
   // Once a block contains one of the payments, the branches say it all.
-  if (!pair || pair.some((id) => moment.blocksWith(id).some((b) => timeline.byID.get(b.id)!.at <= now))) return byBranch
+  if (!pair || pair.some((id) => moment.blocksWith(id).some((b) => timeline.byID.get(b.id)!.at <= moment.now)))
+    return byBranch
   const orders = pair.map((id): Order => {
     const { memo, to } = paymentText(timeline, id)
     return { id, name: memo || `→ ${to}` }

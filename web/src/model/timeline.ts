@@ -121,6 +121,7 @@ export class Timeline {
   private summaries = new Map<string, TxSummary | undefined>()
   private pendingSummaries = new Set<string>()
   private spenders = new Map<string, string[]>() // maps an outpoint to the IDs of the payments that spend it
+  private replacements = new Map<string, string>() // maps a payment's ID to that of the rival to which it has lost
   private inferredBranches = new WeakMap<TipChange, { version: number; branch: Block[] }>()
   private finders = new Map<string, string | undefined>() // maps a block ID to the name of its miner
   private pendingFinders = new Set<string>()
@@ -241,6 +242,10 @@ export class Timeline {
       this.seen.set(txid, seen)
     }
     if (arrivals.length > 0) this.payments.sort((a, b) => a.seen - b.seen) // a lab's node may answer late
+    for (const { txid, by } of conflicts) {
+      this.replacements.set(txid, by)
+      this.replacements.delete(by)
+    }
     if (rivals.size > 0) for (const p of this.payments) p.notable ||= rivals.has(p.id)
     if (!whole) this.quota.spend(txs.length)
     this.traffic = traffic
@@ -252,6 +257,7 @@ export class Timeline {
       this.seen.delete(p.id)
       this.depths.delete(p.id)
       this.known.delete(p.id)
+      this.replacements.delete(p.id)
       for (const coin of this.summaries.get(p.id)?.coins ?? []) this.spenders.delete(coin)
       this.summaries.delete(p.id)
     }
@@ -303,6 +309,7 @@ export class Timeline {
     this.finders.clear()
     this.pendingFinders.clear()
     this.spenders.clear()
+    this.replacements.clear()
     this.labels.clear()
     this.startTime = 0
     this.loadedAt = undefined
@@ -631,6 +638,11 @@ export class Timeline {
       const others = this.summaries.get(id)?.coins
       return !own || !others || own.some((coin) => others.includes(coin))
     })
+  }
+
+  /** Reports whether a rival had taken a payment's place by a time. Only a single node reports that. */
+  isReplaced(tx: string, at: number): boolean {
+    return (this.seen.get(this.replacements.get(tx) ?? '') ?? Infinity) <= at
   }
 
   private requestDepth(tx: string, tip: Block): void {

@@ -29,10 +29,11 @@ export const powerAt = (network: Network, peer: string, at: number | 'live'): nu
 /** Returns a node's percentage of the hash power of the running nodes, or undefined if it is unknown. */
 export function powerShare(network: Network, name: string, at: number | 'live'): number | undefined {
   const faults = faultsAt(network, at)
-  if (!faults || !arePowersKnown(network, at)) return undefined
+  const isSecret = network.nodes.every((n) => n.power === undefined)
+  if (!faults || isSecret || !arePowersKnown(network, at)) return undefined
   const running = network.nodes.filter((n) => !isStopped(faults, n.name))
-  const all = totalPower(running)
-  return all ? Math.round((100 * totalPower(running.filter((n) => n.name === name))) / all) : undefined
+  const own = totalPower(running.filter((n) => n.name === name))
+  return own && Math.round((100 * own) / totalPower(running))
 }
 
 const isDoneTo = ({ effect }: FaultChange, action: string, name: string): boolean =>
@@ -41,6 +42,14 @@ const isDoneTo = ({ effect }: FaultChange, action: string, name: string): boolea
 /** Reports whether a node has lost its chain after a time. */
 export const isWipedAfter = ({ past = [] }: Network, name: string, at: number): boolean =>
   past.some((c) => c.at > at && isDoneTo(c, 'wipe', name))
+
+/** Returns when a node was last wiped before a time, or -Infinity. */
+export const lastWipe = ({ past = [] }: Network, name: string, at: number): number =>
+  past.findLast((c) => c.at <= at && isDoneTo(c, 'wipe', name))?.at ?? -Infinity
+
+/** Reports whether a change has wiped all nodes at once, so that nothing is left of the chain. */
+export const wipesAll = ({ nodes }: Network, change: FaultChange): boolean =>
+  nodes.every((n) => isDoneTo(change, 'wipe', n.name))
 
 export const noFaults: Faults = { links: [], down: [], paused: [], skew_ms: {}, behaviours: {} }
 
@@ -88,6 +97,26 @@ export const faultOf = (faults: Faults, from: string, to: string): LinkFault =>
 export const isImpaired = (directions: LinkFault[] = []): boolean =>
   directions.some((w) => w.slow_ms > 0 || w.lost_percent > 0)
 
+/** Reports whether the two ends of a link are connected, and hear each other. */
+export const isOpen = ({ state }: Link): boolean => state === 'whole' || state === 'slow'
+
+/** Reports whether a link is cut in the direction that begins at one of its ends. */
+export function isCutFrom({ ends, state, directions }: Link, from: number): boolean {
+  return directions ? directions[ends.indexOf(from)].cut : state === 'cut'
+}
+
+/**
+ * Returns since when no fault had kept one named node from reaching another at a time. Returns undefined if one did at
+ * that time.
+ */
+export function reachableSince({ past = [] }: Network, from: string, to: string, at: number): number | undefined {
+  const isBlocked = ({ faults }: FaultChange) =>
+    faultOf(faults, from, to).cut || isStopped(faults, from) || isStopped(faults, to)
+  const changes = past.filter((c) => c.at <= at)
+  const last = changes.findLastIndex(isBlocked)
+  return last < 0 ? -Infinity : changes.at(last + 1)?.at
+}
+
 /** Returns the links at a time. `faults` are those of that time. */
 export function linksOf(network: Network, faults: Faults, at: number | 'live'): Link[] {
   const present = network.connected && new Set(network.connected.map((ends) => ends.join()))
@@ -113,6 +142,10 @@ export function sidesOf(network: Network, faults: Faults): number[][] {
   const open = linkPairs(network).filter(([a, b]) => !cut.has(`${network.nodes[a].name} ${network.nodes[b].name}`))
   return connectedGroups(network.nodes.length, open)
 }
+
+/** Returns the sides that have a running node. */
+export const runningSides = (network: Network, faults: Faults): number[][] =>
+  sidesOf(network, faults).filter((side) => side.some((i) => !isStopped(faults, network.nodes[i].name)))
 
 /** Returns the connected components of a graph, as node indexes. */
 export function connectedGroups(nodes: number, links: [number, number][]): number[][] {
@@ -144,12 +177,14 @@ export function partitionPeriods(network: Network): PartitionPeriod[] {
   return list
 }
 
-/** Returns the last time in a period at which the number of sides grew, or -Infinity. */
-export function latestCut(network: Network, from: number, to: number): number {
+/** Returns the last time in a period at which the sides became more, or a node was wiped or turned, or -Infinity. */
+export function latestDisruption(network: Network, from: number, to: number): number {
   const { past = [] } = network
-  const sides = (faults = noFaults) => sidesOf(network, faults).length
-  const cut = past.findLast((c, i) => c.at > from && c.at <= to && sides(c.faults) > sides(past[i - 1]?.faults))
-  return cut?.at ?? -Infinity
+  const disrupts = ({ effect, faults }: FaultChange, before = noFaults) =>
+    sidesOf(network, faults).length > sidesOf(network, before).length ||
+    effect.action === 'wipe' ||
+    Object.entries(faults.behaviours).some(([name, behaviour]) => behaviour !== before.behaviours[name])
+  return past.findLast((c, i) => c.at > from && c.at <= to && disrupts(c, past[i - 1]?.faults))?.at ?? -Infinity
 }
 
 /** Returns the convex hull of the points, using the monotone chain algorithm. */

@@ -34,6 +34,9 @@ export function navigate(store: Store, route: string): void {
   location.hash = fragmentOf(store, route)
 }
 
+/** Returns the route of the open page, such as "#/nodes". */
+export const currentRoute = (): string => location.hash.replace(/\?.*/, '') || '#/'
+
 const addressQuery = (): string => /\?(.*)/.exec(location.hash)?.[1] ?? ''
 
 /**
@@ -44,7 +47,7 @@ export function syncUrl(store: Store): void {
   let synced = '' // the fragment as it was last read or written
   const write = (method: 'pushState' | 'replaceState') => {
     const url = new URL(location.href) // a relative URL would resolve against the parent of a srcdoc frame
-    url.hash = fragmentOf(store, location.hash.replace(/\?.*/, '') || '#/')
+    url.hash = fragmentOf(store, currentRoute())
     if (addressQuery() !== viewQuery(store)) history[method](null, '', url)
     synced = location.hash
   }

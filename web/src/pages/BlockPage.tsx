@@ -6,8 +6,7 @@ import { useMore } from '../hooks/useMore'
 import { useRpc } from '../hooks/useRpc'
 import { summaryText } from '../model/payments'
 import { learnLabels, summarizeTx, transferOf } from '../model/transaction'
-import type { RpcFullBlock } from '../sources/goTypes'
-import type { Convergence, Tx } from '../sources/rpcTypes'
+import type { BlockDetails, Convergence, Tx } from '../sources/rpcTypes'
 import {
   formatBytes,
   formatCoins,
@@ -17,9 +16,6 @@ import {
   plural,
   shortId,
 } from '../text/format'
-
-type BlockDetails = Pick<RpcFullBlock, 'hash' | 'height' | 'confirmations' | 'time'> &
-  Partial<Omit<RpcFullBlock, 'tx'>> & { finder?: string; tx: Tx[] }
 
 export function BlockPage({ id }: { id: string }) {
   const store = useStore()

@@ -6,7 +6,7 @@ import { useStore, useThrottled } from '../hooks/common'
 import { useMore } from '../hooks/useMore'
 import { useRpc } from '../hooks/useRpc'
 import { qualify, type Knowledge } from '../model/knowledge'
-import { powerShare } from '../model/topology'
+import { isOpen, linksOf, powerShare } from '../model/topology'
 import type { RpcPeer, RpcTip } from '../sources/goTypes'
 import type { Network, NetworkNode } from '../sources/source'
 import { formatBytes, formatDuration, formatList, formatNumber, formatShare, plural } from '../text/format'
@@ -31,6 +31,7 @@ function LabNodes({ network }: { network: Network }) {
   const store = useStore()
   const { timeline } = store
   const nodes = timeline.nodes()
+  const open = network.connected && linksOf(network, network.faults, 'live').filter(isOpen)
   return (
     <Panel title={plural(network.nodes.length, 'node', 'nodes')} certainty={timeline.certainty()}>
       <Table
@@ -41,7 +42,7 @@ function LabNodes({ network }: { network: Network }) {
         {network.nodes.map((n, i) => {
           const peer = nodes.find((p) => p.id === n.peer)
           const { known = false, tip } = peer ? timeline.stateAt(peer, timeline.now()) : {}
-          const peers = network.connected?.flatMap(([a, b]) => (a === i ? b : b === i ? a : []))
+          const peers = open?.flatMap(({ ends: [a, b] }) => (a === i ? b : b === i ? a : []))
           return (
             <tr key={n.peer}>
               <th scope="row" title={n.peer}>

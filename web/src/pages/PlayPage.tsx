@@ -1,6 +1,6 @@
 // The home page of a lab or simulation: the latest event, the network diagram, the payments and the fork tree.
-import { useContext, useState } from 'preact/hooks'
-import { ActionBar, cutInTwo } from '../components/ActionBar'
+import { useContext } from 'preact/hooks'
+import { ActionBar, canCutInTwo, cutInTwo } from '../components/ActionBar'
 import { Balances } from '../components/Balances'
 import { DepthChart } from '../components/DepthChart'
 import { LinkMenu, NodeMenu, type MenuNode } from '../components/menus'
@@ -13,15 +13,16 @@ import { wavesOf } from '../components/Propagation'
 import { ScenarioProgress } from '../components/ScenarioProgress'
 import { TimePanel } from '../components/TimePanel'
 import { Votes } from '../components/Votes'
-import { StoreContext, useNarrow, usePendingRequests, useStore, useWindowEvent } from '../hooks/common'
+import { StoreContext, useNarrow, usePendingRequests, useStore } from '../hooks/common'
 import { useControls, type Controls, type PendingPayment } from '../hooks/useControls'
 import { useNextFrame, useReplayTime, type Replay } from '../hooks/useReplay'
+import { useScopedState } from '../hooks/useScopedState'
+import { useShortcuts } from '../hooks/useShortcuts'
 import { ExercisePanel } from '../lesson/ExerciseCard'
 import type { Beliefs } from '../model/beliefs'
 import { followPayment } from '../model/follow'
 import { ringLayout, type Layout } from '../model/layout'
 import { markedPayments, paymentText, pickedPayment } from '../model/payments'
-import { getSetting } from '../model/storage'
 import { currentBeliefs } from '../model/storeMoment'
 import { partitionPeriods, isGuest, sidesOf } from '../model/topology'
 import type { Network } from '../sources/source'
@@ -35,7 +36,7 @@ export function PlayPage() {
   const network = store.source.network! // a prop could still be that of the previous scenario
   const controls = useControls(store, network)
   const { faults, applyEvents, selected, paying } = controls
-  const [replay, setReplay] = useState<Replay>()
+  const [replay, setReplay] = useScopedState<Replay>(() => store.restarts)
   const { timeline, source } = store
   usePendingRequests(store)
   const replayBlock = (block: string) => {
@@ -45,8 +46,8 @@ export function PlayPage() {
   const beliefs = currentBeliefs(store)
   const narration = narrate(store, network)
   useShortcuts({
-    s: () => applyEvents && controls.startPayment(),
-    x: () => applyEvents && !(faults && sidesOf(network, faults).length > 1) && controls.run(cutInTwo(network)),
+    s: () => controls.canPay && controls.startPayment(),
+    x: () => canCutInTwo(network, faults) && controls.run(cutInTwo(network)),
     h: () => applyEvents && controls.run('heal'),
     w: () => narration.action?.kind === 'travel' && replayBlock(narration.action.block),
     Escape: () => (selected ? controls.closeMenu() : controls.cancelPayment()),
@@ -152,7 +153,7 @@ function NetworkPanel(props: DiagramProps) {
           network={network}
           faults={faults}
           applyEvents={applyToSelected}
-          pay={() => controls.startPayment(selected.node)}
+          pay={applyToSelected && controls.canPay ? () => controls.startPayment(selected.node) : undefined}
           close={closeMenu}
         />
       )}
@@ -161,11 +162,7 @@ function NetworkPanel(props: DiagramProps) {
 }
 
 /** The exercise and the scenario, above the list of payments. */
-function SidePanel({
-  network,
-  beliefs,
-  controls: { faults, applyEvents, applyUnrestricted, startPayment },
-}: PanelProps) {
+function SidePanel({ network, beliefs, controls: { faults, canPay, applyUnrestricted, startPayment } }: PanelProps) {
   const store = useStore()
   const { timeline } = store
   const peers = timeline.nodes()
@@ -177,7 +174,7 @@ function SidePanel({
       selected={pickedPayment(store)}
       followed={followPayment(store)}
       sides={sides.map((s) => s.flatMap((i) => peers.find((p) => p.id === network.nodes[i].peer) ?? []))}
-      respend={applyEvents && ((id) => startPayment(paymentText(timeline, id).from, id))}
+      respend={canPay ? (id) => startPayment(paymentText(timeline, id).from, id) : undefined}
     >
       {(cramped) => (
         <>
@@ -200,11 +197,3 @@ const paymentPrompt = ({ from, again }: PendingPayment): Narration => ({
     : t('A payment takes two clicks: who pays, and who is paid.'),
   severity: 'calm',
 })
-
-/** Registers single-key shortcuts. They are ignored in form fields and dialogs, and if the user has disabled them. */
-function useShortcuts(keys: { [key: string]: () => unknown }): void {
-  useWindowEvent('keydown', (e) => {
-    if (e.ctrlKey || e.metaKey || e.altKey || getSetting('keys') === 'off') return
-    if (!(e.target as Element).closest('input, select, textarea, [role=dialog]')) keys[e.key]?.()
-  })
-}

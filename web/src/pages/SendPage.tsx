@@ -3,6 +3,7 @@ import { useState } from 'preact/hooks'
 import { IdLink, Panel, TxFlow } from '../components/details'
 import { Form } from '../components/Form'
 import { useStore } from '../hooks/common'
+import { useScopedState } from '../hooks/useScopedState'
 import type { RpcTried } from '../sources/goTypes'
 import type { Tx } from '../sources/rpcTypes'
 import { rpc } from '../sources/source'
@@ -41,36 +42,37 @@ export function SendPage() {
   )
 }
 
+/** What the node has said about the transaction in the form. */
+interface Outcome {
+  message?: string
+  tx?: Tx
+  sent?: string // its ID
+}
+
 function useSendForm() {
   const { source } = useStore()
-  const [hex, setHex] = useState('')
-  const [message, setMessage] = useState('')
-  const [tx, setTx] = useState<Tx>()
-  const [sent, setSent] = useState('')
+  const [hex, edit] = useState('')
   const raw = hex.replace(/\s+/g, '')
+  const [outcome, setOutcome] = useScopedState<Outcome>(() => raw)
+  const reason = (e: unknown) => (e as Error).message.split('\n')[0]
   const check = async () => {
-    setSent('')
     try {
-      setTx(await rpc<Tx>(source, 'decoderawtransaction', raw))
+      const tx = await rpc<Tx>(source, 'decoderawtransaction', raw)
       const [t] = await rpc<RpcTried[]>(source, 'testmempoolaccept', [raw])
-      setMessage(t.allowed ? 'The node would take it.' : `The node would refuse it: ${t['reject-reason']}.`)
+      setOutcome({
+        tx,
+        message: t.allowed ? 'The node would take it.' : `The node would refuse it: ${t['reject-reason']}.`,
+      })
     } catch (e) {
-      setTx(undefined)
-      setMessage((e as Error).message.split('\n')[0])
+      setOutcome({ message: reason(e) })
     }
   }
   const send = async () => {
     try {
-      setSent(await rpc<string>(source, 'sendrawtransaction', raw))
-      setMessage('Sent.')
+      setOutcome({ ...outcome, sent: await rpc<string>(source, 'sendrawtransaction', raw), message: 'Sent.' })
     } catch (e) {
-      setMessage((e as Error).message.split('\n')[0])
+      setOutcome({ ...outcome, message: reason(e) })
     }
   }
-  const edit = (text: string) => {
-    setHex(text)
-    setTx(undefined)
-    setMessage('')
-  }
-  return { hex, raw, tx, message, sent, edit, check, send }
+  return { hex, raw, ...outcome, edit, check, send }
 }

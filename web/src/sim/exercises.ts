@@ -13,7 +13,7 @@ import type {
   TimeControl,
 } from '../sources/source'
 import type { Commands, ScenarioInfo } from './driver'
-import { linkTo, type SharedRun } from './runLink'
+import { linkTo, replaceLink, type SharedRun } from './runLink'
 
 /** The parts of SimSource that the exercises use. */
 interface Simulation {
@@ -151,6 +151,7 @@ export class SimExercises implements ExerciseSource {
     this.write(undefined)
     await this.sim.begin(this.runBeforeExercises ?? this.sim.initialRun!)
     this.basis = undefined
+    if (!this.runBeforeExercises) await replaceLink(this.sim.initialRun!)
   }
 
   async mark(answer: Answer): Promise<MarkResult> {

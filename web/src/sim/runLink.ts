@@ -20,6 +20,14 @@ export async function linkTo(run: object): Promise<string> {
   return address.href
 }
 
+/** Returns the encoded run in the page's address, if the page was opened with a link. */
+export const openedLink = (): string | null => new URLSearchParams(location.search).get('run')
+
+/** Replaces the link that has opened the page, if there is one, so that a reload does not bring its run back. */
+export async function replaceLink({ scenario, seed, until }: SharedRun): Promise<void> {
+  if (openedLink()) history.replaceState(null, '', (await linkTo({ scenario, seed, until })) + location.hash)
+}
+
 export async function encodeRun(run: object): Promise<string> {
   const packed = new Uint8Array(
     await new Response(pipeBytes([JSON.stringify(run)], new CompressionStream('gzip'))).arrayBuffer(),

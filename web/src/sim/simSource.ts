@@ -3,8 +3,10 @@
 import { logConnection } from '../model/connectionLog'
 import { blockDepth, paymentDepth, type Ledger } from '../model/depth'
 import { logFinality, type FinalityLog } from '../model/finalityLog'
+import { lastWipe } from '../model/topology'
 import { convergenceOf, nodeDepth } from '../sources/convergence'
 import type {
+  RpcPeer,
   SimBlockUpdate,
   SimConnectionUpdate,
   SimEventUpdate,
@@ -13,7 +15,17 @@ import type {
   SimUpdate,
   SimView,
 } from '../sources/goTypes'
-import type { FinalityChange, TimelineUpdate } from '../sources/rpcTypes'
+import type {
+  BlockDetails,
+  Convergence,
+  FinalityChange,
+  Mempool,
+  MiningInfo,
+  Status,
+  TimelineUpdate,
+  Tx,
+  TxDepths,
+} from '../sources/rpcTypes'
 import type { Check } from '../sources/runReport'
 import {
   denialCodes,
@@ -41,7 +53,7 @@ import {
   type WorkerMessage,
 } from './driver'
 import { SimExercises } from './exercises'
-import { linkTo, type SharedRun } from './runLink'
+import { linkTo, replaceLink, type SharedRun } from './runLink'
 import { hopsOf } from './scene'
 
 interface Block extends SimBlockUpdate {
@@ -53,6 +65,22 @@ interface Block extends SimBlockUpdate {
 interface Payment extends SimTxUpdate {
   blocks: Block[]
   arrivals: number[] // when it first entered each node's mempool, in ms; Infinity if it has not
+  returns?: { node: number; at: number }[] // when it entered a mempool again
+}
+
+/** The RPC methods that a simulation answers. A result of undefined stands for "not found". */
+type Handlers = {
+  gettimeline(cursor: string): TimelineUpdate
+  getstatus(): Status
+  getmininginfo(): MiningInfo
+  getblockchaininfo(): Pick<ScenarioInfo, 'spacing'>
+  getdepths(ids: string[], tips: string[]): TxDepths[]
+  getrawtransaction(id: string): Tx | undefined
+  getblock(id: string): BlockDetails | undefined
+  getblockhash(height: number): string | undefined
+  getconvergence(id: string): Convergence | undefined
+  getrawmempool(): Promise<Mempool>
+  getpeerinfo(): Promise<Pick<RpcPeer, 'peer_id' | 'subver' | 'tip' | 'height' | 'age'>[]>
 }
 
 /** Minimum real time in ms between two requests for the hops of a block or payment that is still propagating. */
@@ -199,6 +227,7 @@ export class SimSource implements Source {
     for (const p of this.paymentList) {
       p.blocks = p.blocks.filter((b) => this.byHash.has(b.hash))
       p.arrivals = p.arrivals.map((at) => (at <= now ? at : Infinity))
+      p.returns &&= p.returns.filter(({ at }) => at <= now)
     }
     this.past.length = sent.done
     const kept = this.connectionChanges.slice(0, sent.connections)
@@ -223,9 +252,10 @@ export class SimSource implements Source {
     this.addConnections(update.connections)
     for (const event of update.done)
       this.past.push({ at: event.at, text: event.text, effect: event.effect, faults: this.faults(event) })
-    const { names, misbehaviours, addresses } = this.info!
+    const { names, misbehaviours, addresses, exercise } = this.info!
+    const isSecret = exercise?.asks?.includes('node') // the simulator then withholds the powers
     this.network = {
-      nodes: names.map((n, i) => ({ name: n, peer: n, power: update.nodes[i].power })),
+      nodes: names.map((n, i) => ({ name: n, peer: n, power: isSecret ? undefined : update.nodes[i].power })),
       links: update.links.map((l) => l.ends),
       connected: update.links.filter((l) => l.on).map(({ ends: [a, b] }) => (a < b ? [a, b] : [b, a])),
       connections: this.connections,
@@ -257,8 +287,9 @@ export class SimSource implements Source {
     }
     for (const [tx, block] of holds) this.payments.get(tx)?.blocks.push(this.byHash.get(block)!)
     for (const [at, node, number] of arrivals) {
-      const times = this.paymentList[number].arrivals
-      times[node] = Math.min(times[node], at)
+      const p = this.paymentList[number]
+      if (at > p.arrivals[node]) (p.returns ??= []).push({ node, at })
+      else p.arrivals[node] = at
     }
   }
 
@@ -359,9 +390,14 @@ export class SimSource implements Source {
   }
 
   lacksPayment(peer: string, id: string, at: number): boolean {
-    const arrival = this.payments.get(id)?.arrivals[this.info!.names.indexOf(peer)] ?? 0
+    const p = this.payments.get(id)
+    if (!p) return false
+    const node = this.info!.names.indexOf(peer)
+    const wiped = lastWipe(this.network!, peer, at)
+    const counts = (arrival: number) => arrival >= wiped && arrival <= at
+    if (counts(p.arrivals[node]) || p.returns?.some((r) => r.node === node && counts(r.at))) return false
     // A node that has a rival receives the payment, but keeps it out of its mempool.
-    return arrival > at && !this.hops(id).some((h) => h.to === peer && h.arrives <= at)
+    return !this.hops(id).some((h) => h.to === peer && counts(h.arrives))
   }
 
   readonly share: Exports = {
@@ -404,8 +440,14 @@ export class SimSource implements Source {
   readonly editing: ScenarioEditing = {
     text: () => this.info?.scenario ?? '',
     seed: () => this.seed,
-    check: async (text) => await this.query<Diagnostics>({ name: 'check', text }),
-    start: async (scenario, seed) => this.begin({ scenario, seed: (await this.editing.check(scenario)).seed ?? seed }),
+    check: async (text) => withExactSeed(text, await this.query<Diagnostics>({ name: 'check', text })),
+    start: async (scenario, seed) => {
+      const { errors, seed: stated } = await this.editing.check(scenario)
+      if (errors.length > 0) throw new Error(errors[0].text)
+      const run = { scenario, seed: stated ?? seed }
+      await this.begin(run)
+      await replaceLink(run)
+    },
     builtins: async () => await this.query<{ name: string; title: string; text: string }[]>({ name: 'builtins' }),
   }
 
@@ -414,33 +456,35 @@ export class SimSource implements Source {
   }
 
   async call(calls: RpcCall[]): Promise<unknown[]> {
-    return Promise.all(calls.map(([method, ...params]) => this.handlers[method]?.(...(params as never[])) ?? notFound))
+    const handlers: Partial<Record<string, (...params: never[]) => unknown>> = this.handlers
+    return Promise.all(calls.map(([method, ...params]) => handlers[method]?.(...(params as never[])) ?? notFound))
   }
 
   private viewpointIndex(): number {
     return Math.max(0, this.info!.names.indexOf(this.viewpoint))
   }
 
-  private readonly handlers: { [method: string]: (...params: never[]) => unknown } = {
-    gettimeline: (cursor: string) => this.timelineSince(cursor),
+  private readonly handlers: Handlers = {
+    gettimeline: (cursor) => this.timelineSince(cursor),
     getstatus: () => {
-      const [n, { names }] = [this.update!.nodes[this.viewpointIndex()], this.info!]
+      const n = this.update!.nodes[this.viewpointIndex()]
       return {
         network: 'simulated',
         version: '',
         height: n.height,
+        tip: this.blocks[n.tip].hash,
         peers: n.peers,
         syncing: false,
+        network_active: true,
         warnings: [],
         mempool: { count: n.waiting, bytes: 0 },
         mining: { on: n.up && n.power > 0, hashrate: 0 },
         reorgs: { count: n.reorgs, deepest: n.deepest },
-        name: names[this.viewpointIndex()],
       }
     },
     getmininginfo: () => ({ difficulty: 1, networkhashps: 2 ** 21 / this.info!.spacing }),
     getblockchaininfo: () => ({ spacing: this.info!.spacing }),
-    getdepths: (ids: string[], tips: string[]) =>
+    getdepths: (ids, tips) =>
       ids
         .flatMap((id) => this.payments.get(id) ?? [])
         .map(({ txid, seen, blocks }) => ({
@@ -450,11 +494,11 @@ export class SimSource implements Source {
           depths: tips.map((t) => this.depth(txid, this.byHash.get(t))),
           conflict: this.conflicts(txid)[0],
         })),
-    getrawtransaction: (id: string) => {
+    getrawtransaction: (id) => {
       const p = this.payments.get(id)
       return p && this.transaction(p)
     },
-    getblock: (id: string) => {
+    getblock: (id) => {
       const b = this.byHash.get(id)
       return (
         b && {
@@ -468,11 +512,11 @@ export class SimSource implements Source {
         }
       )
     },
-    getblockhash: (height: number) => {
+    getblockhash: (height) => {
       const block = ancestor(this.tip(this.viewpointIndex()), height)
       return block?.height === height ? block.hash : undefined
     },
-    getconvergence: (id: string) => this.convergence(id),
+    getconvergence: (id) => this.convergence(id),
     getrawmempool: async () => {
       const view = await this.query<SimView>({ name: 'view', node: this.viewpointIndex() })
       return Object.fromEntries(
@@ -486,19 +530,12 @@ export class SimSource implements Source {
     },
     getpeerinfo: async () => {
       const view = await this.query<SimView>({ name: 'view', node: this.viewpointIndex() })
-      const { names, zero } = this.info!
+      const { names } = this.info!
       return view.peers
         .filter((p) => p.on)
         .map((p) => ({
           peer_id: names[p.peer],
-          addr: '',
           subver: `cairn(${names[p.peer]})`,
-          inbound: p.peer > this.viewpointIndex(),
-          conntime: zero / 1000,
-          pingtime: 0,
-          bytessent: 0,
-          bytesrecv: 0,
-          clock_offset: 0,
           tip: p.tip,
           height: p.height,
           age: Math.max(0, this.at - p.heard) / 1000,
@@ -506,7 +543,7 @@ export class SimSource implements Source {
     },
   }
 
-  private transaction(p: Payment): object {
+  private transaction(p: Payment): Tx {
     const { addresses } = this.info!
     return {
       txid: p.txid,
@@ -576,7 +613,7 @@ export class SimSource implements Source {
     return tip && this.payments.has(id) ? paymentDepth(this.ledger, id, tip) : null
   }
 
-  private convergence(id: string): object | undefined {
+  private convergence(id: string): Convergence | undefined {
     const p = this.payments.get(id)
     if (!p && !this.byHash.has(id)) return undefined
     const nodeDepths = this.info!.names.map((n, i) => {
@@ -589,6 +626,14 @@ export class SimSource implements Source {
 }
 
 const notFound = new RpcError('The simulated nodes do not know that.', denialCodes.notFound)
+
+/** Adds an error if a scenario states a seed that a JavaScript number would round. */
+function withExactSeed(text: string, diagnostics: Diagnostics): Diagnostics {
+  if (Number.isSafeInteger(diagnostics.seed ?? 0)) return diagnostics
+  const line = text.split('\n').findIndex((l) => /^\s*seed\s/.test(l)) + 1
+  const error = `a page takes seeds up to ${Number.MAX_SAFE_INTEGER}: use a smaller one, or cairn sim run`
+  return { errors: [{ line, text: error }], warnings: diagnostics.warnings }
+}
 
 function toExpectation({ when = '', condition = '', verdict, detail }: Check): Expectation {
   return { when, text: condition, verdict, detail }

@@ -4,7 +4,7 @@ import type { WebSimulation } from '../sources/goTypes'
 import { t } from '../text/catalogue'
 import type { Chapter } from './chapterRun'
 import { compile, Engine, type Program } from './engine'
-import { decodeRun } from './runLink'
+import { decodeRun, openedLink } from './runLink'
 import { SimSource } from './simSource'
 
 /** The JSON that `cairn lab page` embeds in the page. `program` is the simulator's URL, unless it is embedded too. */
@@ -29,7 +29,7 @@ export function pageConfig(): PageConfig | undefined {
 export async function startSimulation(config: PageConfig): Promise<{ source: SimSource; lesson: Lesson }> {
   if (typeof WebAssembly === 'undefined')
     throw new Error(t('WebAssembly is turned off in this browser. Turn it on, or use another browser.'))
-  const link = new URLSearchParams(location.search).get('run')
+  const link = openedLink()
   const sim = Object.assign(new SimSource(createWorker()), { version: config.version, initialRun: config })
   const [run, program] = await Promise.all([link ? decodeRun(link) : config, loadProgram(config).then(compile)])
   const workbook = new Workbook(config.version)

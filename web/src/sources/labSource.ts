@@ -1,6 +1,6 @@
 // The Source for a lab of real nodes. The lab's server forwards calls to the nodes, and this class merges the results.
 import { logConnection } from '../model/connectionLog'
-import { faultOf, isStopped, linkPairs, ownNodes } from '../model/topology'
+import { isStopped, linkPairs, ownNodes, reachableSince, wipesAll } from '../model/topology'
 import type { LabGuest, LabNetwork } from './goTypes'
 import { guestTimeline, withGuests } from './guests'
 import { encodeCall, request, resultOf, type Reply } from './jsonRpc'
@@ -142,6 +142,7 @@ export class LabSource implements Source {
       this.connections = new Map()
       this.resetTimeline()
     }
+    if (network.past?.some((change) => wipesAll(network, change))) this.resetTimeline()
     if (network.past?.length) this.past = [...this.past, ...network.past].slice(-maxFaultChanges)
     const before = this.guests.map((g) => g.name).join()
     this.guests = network.guests ?? []
@@ -157,22 +158,21 @@ export class LabSource implements Source {
 
   /**
    * Estimates how a block or payment propagated. Nodes record only the time of arrival, so the sender is assumed to be
-   * the connected neighbour that had it first.
+   * the neighbour that could send it first: it had it, and no fault kept it from the receiver any more.
    */
   hops(id: string): Hop[] {
-    if (!this.network) return []
-    const { nodes, faults } = this.network
+    const { network } = this
+    if (!network) return []
     const times = this.merger.arrivals(id)
-    const linked = linkPairs(this.network).map((l) => l.map((i) => nodes[i]))
-    return [...times].flatMap(([to, arrives]) => {
-      const peers = linked.flatMap(([a, b]) => (a.peer === to ? [b] : b.peer === to ? [a] : []))
-      const name = nodes.find((n) => n.peer === to)?.name ?? ''
-      const senders = peers.filter(
-        (p) => (times.get(p.peer) ?? Infinity) < arrives && !faultOf(faults, p.name, name).cut,
-      )
-      const [first] = senders.sort((a, b) => times.get(a.peer)! - times.get(b.peer)!)
-      return first ? [{ from: first.peer, to, sent: times.get(first.peer)!, arrives }] : []
+    const directions = linkPairs(network).flatMap((ends) => [ends, ends.toReversed()])
+    const possible = directions.flatMap((ends): Hop[] => {
+      const [from, to] = ends.map((i) => network.nodes[i])
+      const [had = Infinity, arrives = 0] = [times.get(from.peer), times.get(to.peer)]
+      const since = had < arrives ? reachableSince(network, from.name, to.name, arrives) : undefined
+      return since === undefined ? [] : [{ from: from.peer, to: to.peer, sent: Math.max(had, since), arrives }]
     })
+    const latestFirst = possible.sort((a, b) => b.sent - a.sent)
+    return [...new Map(latestFirst.map((hop) => [hop.to, hop])).values()]
   }
 
   arrivals(id: string): Map<string, number> {

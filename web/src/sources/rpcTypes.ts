@@ -28,6 +28,11 @@ export type Tx = Pick<
   vout: (Pick<Go.RpcOutput, 'value' | 'n' | 'label' | 'ischange'> & { scriptPubKey: Pick<Go.RpcScript, 'address'> })[]
 }
 
+export type BlockDetails = Pick<Go.RpcFullBlock, 'hash' | 'height' | 'time'> &
+  Partial<Omit<Go.RpcFullBlock, 'tx'>> & { finder?: string; tx: Tx[] }
+
+export type Mempool = { [id: string]: Pick<Go.RpcPoolEntry, 'vsize' | 'fee' | 'time' | 'ancestorcount' | 'own'> }
+
 export interface TimelineUpdate extends Go.RpcTimeline {
   nodes: (Go.RpcTimelineNode & { own?: boolean })[] // `own` defaults to true for the first node only
   finality?: FinalityChange[] // added by the sources that know several nodes

@@ -18,7 +18,16 @@ import {
 import type { Store } from '../model/store'
 import { momentOf } from '../model/storeMoment'
 import type { Peer } from '../model/timeline'
-import { behaviourOf, faultsAt, isStopped, linksOf, noFaults, partitionPeriods, sidesOf } from '../model/topology'
+import {
+  behaviourOf,
+  faultsAt,
+  isOpen,
+  isStopped,
+  linksOf,
+  noFaults,
+  partitionPeriods,
+  runningSides,
+} from '../model/topology'
 import { ownLabel } from '../model/transaction'
 import { triggerFor, type Trigger } from '../model/triggers'
 import type { Faults, Network } from '../sources/source'
@@ -59,23 +68,25 @@ export function narrate(store: Store, network?: Network): Narration {
   const conflict = conflictStatus(store)
   if (conflict) return conflict
   const at = store.time()
-  const faults = faultsAt(network, store.view.at)
+  const faults = faultsAt(network, store.view.at) ?? noFaults
   const base = chainStatus(store)
   const byzantineNode = narrateByzantine(store, network, faults)
   const now =
-    faults && sidesOf(network, faults).length > 1
+    runningSides(network, faults).length > 1
       ? narratePartition(store, network, faults)
       : (byzantineNode ??
         narrateReorg(store, network) ??
         narrateLag(store, network, base) ??
         narrateAgreement(store, base))
-  const unrecorded = unrecordedNodes(store).filter((p) => !faults || !isStopped(faults, p.name))
+  const unrecorded = unrecordedNodes(store).filter((p) => !isStopped(faults, p.name))
   if (unrecorded.length > 0) {
     const text = t('That time is not recorded for {nodes}.', { nodes: names(unrecorded) })
     return { text, detail: now.text, severity: 'quiet' }
   }
-  const entry = network.told?.findLast((t) => t.at <= at && t.at > at - logEntryLifetime)
-  if (!entry || (now === byzantineNode && faults?.behaviours[entry.nodes[0]])) return now
+  const entry = network.told?.findLast(
+    (t) => t.at <= at && t.at > at - logEntryLifetime && !isStopped(faults, t.nodes[0]),
+  )
+  if (!entry || (now === byzantineNode && faults.behaviours[entry.nodes[0]])) return now
   if (entry.text === now.text) return now
   return {
     ...now,
@@ -109,7 +120,7 @@ function describeMiner(store: Store): string {
 function narratePartition(store: Store, network: Network, faults: Faults): Narration {
   const { timeline } = store
   const at = store.time()
-  const groups = sidesOf(network, faults).map((side) =>
+  const groups = runningSides(network, faults).map((side) =>
     side.flatMap((i) => timeline.peers.find((p) => p.id === network.nodes[i].peer) ?? []),
   )
   const tips = groups.map((peers) => timeline.highestTip(peers, at))
@@ -165,13 +176,12 @@ const effects: { [kind: string]: (victim: string) => string } = {
   'double-voting': () => 'Rival blocks can become final only if a third of the validators or more do so.',
 }
 
-/** Describes the most recently active Byzantine node. This takes precedence over describing its branch as a fork. */
-function narrateByzantine(store: Store, network: Network, faults?: Faults): Narration | undefined {
+/** Describes the running Byzantine node that was active last. This takes precedence over calling its branch a fork. */
+function narrateByzantine(store: Store, network: Network, faults: Faults): Narration | undefined {
   const at = store.time()
   const lastEntry = (name: string) => network.told?.findLast((t) => t.at <= at && t.nodes[0] === name)
-  const [name, behaviour] =
-    Object.entries(faults?.behaviours ?? {}).sort(([a], [b]) => (lastEntry(b)?.at ?? 0) - (lastEntry(a)?.at ?? 0))[0] ??
-    []
+  const running = Object.entries(faults.behaviours).filter(([name]) => !isStopped(faults, name))
+  const [name, behaviour] = running.sort(([a], [b]) => (lastEntry(b)?.at ?? 0) - (lastEntry(a)?.at ?? 0))[0] ?? []
   const node = store.timeline.nodes().find((p) => p.name === name)
   if (!node || !behaviour) return undefined
   const [kind, victim] = behaviourOf(network, name, behaviour)
@@ -227,7 +237,7 @@ const regroup = (digits: string): string => formatNumber(Number(digits.replaceAl
 export function narrateLosses(store: Store): string {
   const { network, real } = store.source
   const faults = network && faultsAt(network, store.view.at)
-  if (!real || (faults && sidesOf(network, faults).length > 1)) return '' // a new cut is the more recent news
+  if (!real || (faults && runningSides(network, faults).length > 1)) return '' // a new cut is the more recent news
   const reorg = reorgToTell(store, recentReorgs(store))
   const text = reorg && lossesIn(store, reorg)?.text.replace(/\b\d{1,3}(,\d{3})+/g, regroup)
   if (!text) return ''
@@ -301,7 +311,7 @@ function narrateLag(store: Store, network: Network, base: Narration): Narration 
 function describeOutlook(store: Store, network: Network, few: Peer[]): string {
   const isAmongFew = (i: number) => few.some((p) => p.id === network.nodes[i].peer)
   const links = linksOf(network, faultsAt(network, store.view.at) ?? noFaults, store.view.at)
-  const open = links.filter((l) => l.state === 'whole' || l.state === 'slow')
+  const open = links.filter(isOpen)
   const isRecorded = links.every((l) => l.state !== 'unrecorded')
   if (isRecorded && !open.some(({ ends: [a, b] }) => isAmongFew(a) !== isAmongFew(b)))
     return tn('{nodes} is not connected to them.', '{nodes} are not connected to them.', few.length, {

@@ -137,6 +137,57 @@ test('an exercise has its own speed, and says when its time is up', async (t) =>
   assertNoErrors(page)
 })
 
+test('Details agree with Play about a cut, and a failed search stays on its page', async (t) => {
+  const page = await openRun(t, 'at 10s cut kim lou | max ned\nat 11s kim pays lou 5 as P1\n', 12)
+  await visit(page, 'nodes')
+  assert.equal(await page.getByRole('row', { name: /^kim/ }).getByRole('cell').nth(2).innerText(), 'lou')
+  assert.equal(await search(page, 'abc'), 'nothing is known by that name')
+  await visit(page, 'payments')
+  assert.equal(await page.locator('.search [role=status]').textContent(), '')
+  await page.getByTitle('ned: has not heard of it').getByText('–').waitFor()
+  assert.match(await search(page, 'P1'), /^#\/payment\//)
+  await page.locator('.depths li', { hasText: 'ned' }).getByText('has not heard of it').waitFor()
+  assertNoErrors(page)
+})
+
+test('? opens the help, and no key acts behind a dialog', async (t) => {
+  const page = await openRun(t, '', 0)
+  await page.keyboard.press('?')
+  await page.getByRole('dialog', { name: 'Keys and terms' }).waitFor()
+  await page.keyboard.press('x')
+  await page.keyboard.press('Escape')
+  await button(page, 'Edit').click()
+  await page.locator('.editor').click({ position: { x: 3, y: 3 } })
+  for (const key of 'x/') await page.keyboard.press(key)
+  assert.deepEqual((await page.evaluate(() => window.sim.currentRun())).acts, [])
+  assert.equal(new URL(page.url()).hash, '#/')
+  assertNoErrors(page)
+})
+
+test('an exercise keeps the focus on Check, and its controls in view', async (t) => {
+  const page = await site.open(t, { viewport: { width: 1280, height: 800 } })
+  const assertInView = async (selector: string) => {
+    const isOnTop = await page.locator(selector).evaluate((e) => {
+      const { x, y, width, height } = e.getBoundingClientRect()
+      return e.contains(document.elementFromPoint(x + width / 2, y + height / 2))
+    })
+    assert.ok(isOnTop, `${selector} is covered`)
+  }
+  await page.goto(site.url('network.html#/lesson'))
+  await page.getByRole('button', { name: 'Heal the network' }).click()
+  await button(page, 'Check').press('Enter')
+  await page.getByRole('heading', { name: 'Not solved yet' }).waitFor()
+  await page.locator('.exercise [type=submit]:focus').waitFor()
+  await page.locator('.node').first().press('Enter')
+  await page.locator('.node-menu').waitFor()
+  for (const part of ['h2', '[type=submit]']) await assertInView(`.exercise ${part}`)
+  await button(page, 'Leave').click()
+  await page.setViewportSize({ width: 360, height: 640 })
+  await page.getByRole('button', { name: 'Find the Byzantine node' }).click()
+  for (const part of ['select', 'input', '[type=submit]']) await assertInView(`.exercise ${part}`)
+  assertNoErrors(page)
+})
+
 test('work that an older page has saved, but not begun, gets the present rules', async (t) => {
   const page = await site.open(t)
   const key = 'cairn lesson 1'

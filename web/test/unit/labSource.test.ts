@@ -4,8 +4,9 @@ import { test, type TestContext } from 'node:test'
 import { search } from '../../src/model/search'
 import { Store } from '../../src/model/store'
 import { linksOf, noFaults } from '../../src/model/topology'
+import type { RpcTimelineTx } from '../../src/sources/goTypes'
 import { LabSource } from '../../src/sources/labSource'
-import { denialCodes } from '../../src/sources/source'
+import { denialCodes, type FaultChange } from '../../src/sources/source'
 
 type Call = { method: string; params: unknown[] }
 
@@ -18,11 +19,22 @@ const oldPayment = 'abcd'.repeat(16) // is in block 1, but not in the timeline
 class FakeLab {
   now = 10_000
   faults = noFaults
+  past: FaultChange[] = [] // changes that the page has yet to fetch
+  txs: { [node: string]: RpcTimelineTx[] } = { ann: [{ txid: 'new', seen: 2000 }] }
   misses = '' // no node answers a request that contains this method
 
   respond(path: string, body: string): object {
     const nodes = names.map((name) => ({ name, peer: name, power: 1 }))
-    if (path !== 'ask') return { start: 1, hashrate: 1, nodes, links: [[0, 1]], faults: this.faults, guests: [guest] }
+    if (path !== 'ask')
+      return {
+        start: 1,
+        hashrate: 1,
+        nodes,
+        links: [[0, 1]],
+        faults: this.faults,
+        past: this.past.splice(0),
+        guests: [guest],
+      }
     const batches = Object.entries(JSON.parse(body) as { [name: string]: Call[] })
     if (batches.some(([, calls]) => calls.some((c) => c.method === this.misses))) return {}
     return Object.fromEntries(batches.map(([name, calls]) => [name, calls.map((c) => this.reply(name, c))]))
@@ -33,7 +45,7 @@ class FakeLab {
       gettimeline: {
         ...{ cursor: '1', whole: !params[0], now: this.now, first: 0, blocks: [tip], moves: [[tip.seen, 0, 0]] },
         nodes: [name, ...names.filter((n) => n !== name)].map((id) => ({ id, connected: true })),
-        txs: name === 'ann' ? [{ txid: 'new', seen: 2000 }] : [],
+        txs: this.txs[name] ?? [],
       },
       getstatus: { tip: tip.hash, height: 1 },
       getreorgs: [],
@@ -100,6 +112,30 @@ test('a link whose ends miss a poll is not called disconnected, unless one is st
   await poll('gettimeline')
   assert.deepEqual(states('live'), ['off', 'off'])
   assert.deepEqual(states(lab.now), ['off', 'off'])
+})
+
+test('a payment leaves for the other side of a cut only at the heal', async (t) => {
+  const { lab, source, poll } = await openLab(t)
+  const cut = { ...noFaults, links: [{ from: 'ann', to: 'ben', cut: true, slow_ms: 0, lost_percent: 0 }] }
+  const change = (at: number, action: string, faults = noFaults) => ({ at, text: '', effect: { action }, faults })
+  lab.past = [change(1000, 'cut', cut), change(8000, 'heal'), change(9000, 'cut', cut)]
+  lab.faults = cut
+  lab.txs.ben = [{ txid: 'new', seen: 8100 }]
+  await poll()
+  assert.deepEqual(source.hops('new'), [{ from: 'ann', to: 'ben', sent: 8000, arrives: 8100 }])
+})
+
+test('the timeline forgets its payments once all nodes are wiped', async (t) => {
+  const { lab, store, poll } = await openLab(t)
+  lab.txs = {}
+  for (const [nodes, payments] of [
+    [['ann'], 1],
+    [names, 0],
+  ] as const) {
+    lab.past = [{ at: lab.now, text: '', effect: { action: 'wipe', nodes: [...nodes] }, faults: noFaults }]
+    await poll()
+    assert.equal(store.timeline.payments.length, payments)
+  }
 })
 
 test('a guest lacks a payment that its peer lacks', async (t) => {

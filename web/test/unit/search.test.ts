@@ -26,6 +26,14 @@ test('search accepts full, shortened and decorated IDs', async () => {
   }
 })
 
+test('search takes a height as the page writes it', async () => {
+  const store = await storeOf(await readRecording('split-node1'))
+  const height = store.timeline.firstHeight() + 1
+  const blocks = await find(store, String(height))
+  assert.equal(blocks.length, 1)
+  assert.deepEqual(await find(store, cleanInput(`Block ${height}`)), blocks)
+})
+
 test('findNode ignores case and whitespace', async () => {
   const { timeline } = await storeOf(await readRecording('split-node1'))
   const peer = timeline.peers.find((p) => p.name === 'node2')

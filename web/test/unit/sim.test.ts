@@ -4,6 +4,8 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { gzipSync } from 'node:zlib'
+import { search } from '../../src/model/search'
+import { Store } from '../../src/model/store'
 import { Timeline } from '../../src/model/timeline'
 import { Driver, type Command, type WorkerMessage } from '../../src/sim/driver'
 import { compile } from '../../src/sim/engine'
@@ -48,7 +50,7 @@ async function start() {
       driver.tick()
     }
   }
-  return { sim, pass, worker }
+  return { sim, pass, worker, driver }
 }
 
 /** Saves the run as a scenario. Returns the history hash that `cairn sim run` computes, and the one in the file. */
@@ -89,6 +91,40 @@ test('cairn sim run reproduces an interactive run from its saved scenario, also 
   await pass(90_000)
   assert.notDeepEqual(sim['blocks'].map((b) => b.hash).slice(0, 20), before.slice(0, 20))
   assert.equal(...(await histories(sim)))
+})
+
+test('the search finds a payment by its name, which a wipe of all nodes makes unheard of', { skip }, async () => {
+  const { sim } = await start()
+  const events = 'at 10s ann pays ben 5 as P1\nat 11s ann pays cat 5 as P2\nat 40s wipe all\n'
+  await sim.begin({ scenario: scenario + events, seed: 7, until: 60_000 })
+  const store = new Store(sim)
+  await store.timeline.update()
+  const { id } = store.timeline.payments[1]
+  assert.deepEqual((await search(store, 'p2')).matches, [{ kind: 'payment', id }])
+  assert.deepEqual((await search(store, 'P3')).matches, [])
+  const lacks = (seconds: number) => sim.lacksPayment('ann', id, sim.info!.zero + 1000 * seconds)
+  assert.deepEqual([5, 30, 50].map(lacks), [true, false, true])
+})
+
+test('the editor refuses a seed that the page would round', { skip }, async () => {
+  const { sim } = await start()
+  const check = (seed: string) => sim.editing.check(`nodes 2\nseed ${seed}\nuntil 1m\n`)
+  assert.equal((await check('9007199254740991')).seed, Number.MAX_SAFE_INTEGER)
+  const { errors } = await check('9007199254740993')
+  assert.deepEqual(
+    errors.map((e) => e.line),
+    [2],
+  )
+  await assert.rejects(sim.editing.start('nodes 2\nseed 9007199254740993\nuntil 1m\n', 7), /seeds up to/)
+})
+
+test('a run reports its end, even if the last time slice has judged it', { skip }, async () => {
+  const { sim, pass, driver } = await start()
+  await sim.begin({ scenario: 'nodes 2\nuntil 1s\n', seed: 7 })
+  driver['judged'] = -Infinity
+  await pass(1000)
+  driver.tick()
+  assert.ok(sim.network!.scenario!.ended)
 })
 
 test('decodeRun reverses encodeRun', { skip }, async () => {

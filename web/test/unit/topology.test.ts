@@ -29,6 +29,9 @@ test('powerShare counts the nodes that ran at the time, and is unknown before a 
   const shares = ([5, 15, 25, 'live'] as const).map((at) => powerShare(network, 'ann', at))
   assert.deepEqual(shares, [undefined, 25, 50, 50])
   assert.equal(powerShare(network, 'cat', 'live'), 0)
+  const withPower = (power?: number) => ({ ...network, nodes: network.nodes.map((n) => ({ ...n, power })) })
+  assert.equal(powerShare(withPower(0), 'ann', 'live'), 0)
+  assert.equal(powerShare(withPower(undefined), 'ann', 'live'), undefined)
 })
 
 test('a wipe and a victim are read from the effect of an event, whatever its text', () => {

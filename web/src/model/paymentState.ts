@@ -1,0 +1,33 @@
+// What the page says about a payment on each node. The lists, the chart and the payment's own page all read it here.
+import { listedDepth, showsLastDepth } from './lastDepth'
+import type { Store } from './store'
+import type { Depth, Peer } from './timeline'
+
+/** A payment's state on one node, at the selected time. */
+export interface PaymentState {
+  depth: Depth // null if it is unknown, or if the payment is unheard of
+  absence?: 'unheard' | 'replaced' // why the payment is not waiting on the node, although its chain allows it
+  isLast: boolean // the node is silent, and this is its last known state
+}
+
+export function paymentState(store: Store, id: string, peer: Peer): PaymentState {
+  const { source, timeline } = store
+  const at = store.time()
+  const isLast = showsLastDepth(store, peer)
+  const depth = listedDepth(store, id, peer)
+  // Depth 0 only means that the node's branch has neither the payment nor a rival.
+  if (depth === null || (depth === 0 && !isLast && source.lacksPayment?.(peer.id, id, at)))
+    return { depth: null, absence: timeline.answers(peer, at) ? 'unheard' : undefined, isLast }
+  return { depth, absence: depth === 0 && timeline.isReplaced(id, at) ? 'replaced' : undefined, isLast }
+}
+
+/**
+ * Returns the state that stands for a payment as a whole: the one in which it has come furthest. The last states of
+ * silent nodes count only if no other node has the payment.
+ */
+export function leadingState(states: PaymentState[]): PaymentState | undefined {
+  const known = states.filter((s) => s.depth != null)
+  const current = known.filter((s) => !s.isLast)
+  const [furthest] = (current.length > 0 ? current : known).toSorted((a, b) => b.depth! - a.depth!)
+  return furthest ?? states.find((s) => !s.absence) ?? states.at(0)
+}
