@@ -1,4 +1,4 @@
-// A lab of three real nodes, which mine only on request.
+// A lab of real nodes, which mine only on request.
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { cairn, labLink } from './cairn'
@@ -11,7 +11,7 @@ interface State {
 }
 
 export class RealLab {
-  readonly nodes = ['node1', 'node2', 'node3'].map((name) => new NodeClient(name))
+  readonly nodes: NodeClient[]
   readonly payments: string[] = []
   readonly story: string[] = []
   link = ''
@@ -20,14 +20,18 @@ export class RealLab {
   private readonly dir = join(tempFolder('lab'), 'lab')
 
   /** `flags` are those of `lab up` for the first start. */
-  constructor(private readonly flags: string[] = []) {}
+  constructor(
+    private readonly flags: string[] = [],
+    size = 3,
+  ) {
+    this.nodes = Array.from({ length: size }, (_, i) => new NodeClient(`node${i + 1}`))
+  }
 
   /** Starts the lab, or continues it after `down`. A low hash rate makes the blocks cheap. */
   async up(): Promise<void> {
     this.story.push(this.state ? 'the lab continues' : 'the lab starts')
-    this.link = labLink(
-      await this.run('up', '--detach', ...(this.state ? ['--continue'] : ['--hashrate', '3k', ...this.flags])),
-    )
+    const first = ['--nodes', String(this.nodes.length), '--hashrate', '3k', ...this.flags]
+    this.link = labLink(await this.run('up', '--detach', ...(this.state ? ['--continue'] : first)))
     this.stopped.clear()
     await this.takeOver(this.nodes)
   }
@@ -72,6 +76,13 @@ export class RealLab {
   async wipe(node: NodeClient): Promise<void> {
     await this.apply('wipe', node.name)
     await this.takeOver([node])
+  }
+
+  /** Wipes all nodes at once, and with them all payments. */
+  async wipeAll(): Promise<void> {
+    await this.apply('wipe', 'all')
+    this.payments.length = 0
+    await this.takeOver(this.nodes)
   }
 
   async apply(...event: string[]): Promise<void> {

@@ -153,9 +153,15 @@ function readScreen(): Screen {
   }
 }
 
-/** While all nodes are stopped, the lab still shows them, and denies nothing. */
-function stoppedLabFaults({ heading, text, rows, outcome }: Screen, route: string, { stopped }: Truth): string[] {
-  const faults = compare('denial', /Not found|None yet|No payments yet|Nothing waits/.exec(text)?.[0], undefined)
+/** While all nodes are stopped, the lab still shows them, and denies nothing but payments that were never made. */
+function stoppedLabFaults({ heading, text, rows, outcome }: Screen, route: string, truth: Truth): string[] {
+  const { stopped, payments } = truth
+  const denials = ['Not found', 'Nothing waits', ...(payments.length > 0 ? ['None yet', 'No payments yet'] : [])]
+  const faults = compare(
+    'denials',
+    denials.filter((denial) => text.includes(denial)),
+    [],
+  )
   if (route === '') return [...faults, ...compare('marked', marked.test(heading), false)]
   if (route === 'nodes') return [...faults, ...compare('nodes', rows[0], stopped)]
   const isFromTimeline = ['payments', 'agreement', 'send'].includes(route) || (route === 'risk' && rows.length > 0)

@@ -26,9 +26,9 @@ export async function startFromMenu(page: Page, name: string): Promise<void> {
 }
 
 /** Opens the home page at a time. */
-async function visitMoment(page: Page, at: number): Promise<void> {
+export async function visitMoment(page: Page, at: number): Promise<void> {
   await visit(page, `?at=${new Date(at).toISOString()}`)
-  await page.getByRole('button', { name: 'back to live' }).waitFor()
+  await page.getByRole('button', { name: /^back to/ }).waitFor()
 }
 
 /** Opens a recent moment, and goes Back, which must return to the present. */

@@ -1,7 +1,7 @@
 // Holds the pages of a node and of a lab to their nodes. Each seed draws faults on real nodes. Whenever these are at
 // rest, a page that was open all the time, and one that has just been opened, must say what RPC says. In Chromium, the
 // page's own server also stops and hangs, the user reloads and goes Back, and every route and the search are
-// checked after each step. A lab also loses all its nodes, and is opened in a second tab at a past moment.
+// checked after each step. A lab also loses all its nodes, is opened in a second tab at a past moment, and is wiped.
 // SEEDS selects the seeds for the page's model, BROWSER_SEEDS those for a node in Chromium, and LAB_SEEDS those for a
 // lab, such as 7,12..15.
 import assert from 'node:assert/strict'
@@ -10,7 +10,8 @@ import { suite, test } from 'node:test'
 import { setTimeout } from 'node:timers/promises'
 import type { Page } from 'playwright-core'
 import type { RpcConvergenceInfo, RpcStatus, RpcTimeline } from '../../src/sources/goTypes'
-import { launchForTests, open } from '../helpers/browser'
+import { launchForTests, open, type TestPage } from '../helpers/browser'
+import { assertNoNull, lookIntoCut, payInVain, waitForCleanSlate } from '../helpers/leftovers'
 import { browserView, modelView, type NodeView, type Shown, type ShownPayment } from '../helpers/nodeViews'
 import { Random } from '../helpers/random'
 import { RealLab } from '../helpers/realLab'
@@ -239,15 +240,15 @@ class LabTrial {
   constructor(
     private readonly lab: RealLab,
     private readonly random: Random,
-    private readonly page: Page,
+    private readonly page: TestPage,
   ) {}
 
-  /** Makes a reorganisation on one node, and then disturbs the lab and its page in some order. */
+  /** Makes a reorganisation on one node, disturbs the lab and its page in some order, and ends with a wipe. */
   async run(): Promise<void> {
     const { lab, random, page } = this
     await page.goto(lab.link)
     await this.check()
-    const loser = await this.fork()
+    const loser = lab.nodes.length > 1 ? await this.fork() : lab.nodes[0]
     const steps = [
       () => this.restart(random.pick([loser, loser, ...lab.nodes])),
       () => this.restartAll(),
@@ -257,7 +258,8 @@ class LabTrial {
       () => lookBack(page),
       () => this.openSecondTab(),
     ]
-    for (const step of random.shuffle(steps)) {
+    const drawn = lab.nodes.length < 3 ? [() => this.restartAll()] : random.shuffle(steps) // a small lab is kept short
+    for (const step of [...drawn, () => this.wipe()]) {
       await step()
       await this.check()
     }
@@ -266,7 +268,7 @@ class LabTrial {
   /** Lets one node confirm a payment beyond a cut, whose coin the others may spend too. Returns that node. */
   private async fork(): Promise<NodeClient> {
     const { lab, random, page } = this
-    const [loser, winner, third] = random.shuffle(lab.nodes)
+    const [loser, winner, third = loser] = random.shuffle(lab.nodes)
     await lab.apply('cut', loser.name)
     await lab.pay(loser, third)
     await lab.pay(random.pick([loser, winner]), winner, winner)
@@ -274,10 +276,12 @@ class LabTrial {
     await lab.mine(winner, (await loser.height()) - (await winner.height()) + random.pick([3, 8]))
     for (const node of [loser, winner]) await page.locator(`[data-block="${await node.tip()}"]`).waitFor()
     await checkSearch(page, random)
+    const beforeHeal = Date.now()
     await lab.apply('heal')
     await lab.agree()
     await lab.pay(third, winner)
     await this.check()
+    await lookIntoCut(page, beforeHeal)
     return loser
   }
 
@@ -301,8 +305,19 @@ class LabTrial {
     await this.check()
     await reload(page, random)
     await this.check()
+    if (lab.nodes.length > 1) await payInVain(page, lab.nodes[1].name)
     lab.story.push('the page starts all nodes')
     await lab.start(random.shuffle(lab.nodes), (name) => startFromMenu(page, name))
+    await waitForCleanSlate(page, maxDelay)
+  }
+
+  /** Wipes one node or all. In the second case, the page must forget the payments and the reorganisation. */
+  private async wipe(): Promise<void> {
+    const { lab, random, page } = this
+    if (lab.nodes.length > 1 && random.below(3) === 0) return lab.wipe(random.pick(lab.nodes))
+    await lab.wipeAll()
+    const stale = page.locator('[data-payment], .losses, h1:has-text(" won, ")')
+    await until(async () => (await stale.allInnerTexts()).join('\n'), maxDelay)
   }
 
   /** Lets the payments get their verdicts, and then compares that moment in two tabs. */
@@ -342,11 +357,17 @@ class LabTrial {
     await this.checkRoutes(nodes, stopped)
     this.checkedAt = Date.now()
     await checkSearch(this.page, this.random)
+    assertNoNull(await this.page.evaluate(async () => (await fetch('network')).text()))
+    const isOfOutage = (error: string) => error.startsWith('Failed to load resource') // or of a refused event
+    assert.deepEqual(
+      this.page.errors.filter((error) => !isOfOutage(error)),
+      [],
+    )
   }
 
   private async checkRoutes(nodes: NodeClient[], stopped: string[]): Promise<void> {
     const { lab, page } = this
-    const address = lab.address(lab.nodes[1])
+    const address = lab.address(lab.nodes.at(1) ?? lab.nodes[0])
     await checkRoutes(
       page,
       { isLab: true, nodes, stopped, payments: lab.payments, address, block: this.block },
@@ -355,8 +376,12 @@ class LabTrial {
   }
 }
 
+/** Labs with odd seeds have three nodes, which are validators. The others have one, two or three nodes in turn. */
+const labOf = (seed: number): RealLab =>
+  seed % 2 ? new RealLab(['--validators', '3']) : new RealLab([], [3, 1, 2][(seed / 2) % 3])
+
 async function runLabSeed(seed: number): Promise<void> {
-  const lab = new RealLab(seed % 2 ? ['--validators', '3'] : [])
+  const lab = labOf(seed)
   const page = await open(browser, { viewport: { width: 800, height: 600 } })
   try {
     await lab.up()
@@ -379,7 +404,7 @@ suite('the model says what its node knows', { concurrency: 4 }, () => {
 
 // The default seeds draw a peer beyond the window, a spent reward that is abandoned, and a stuck peer.
 suite('the page in Chromium says what its nodes know', { concurrency: 2 }, () => {
-  for (const seed of parseSeeds(process.env.LAB_SEEDS ?? '1')) test(`lab, seed ${seed}`, () => runLabSeed(seed))
+  for (const seed of parseSeeds(process.env.LAB_SEEDS ?? '1,4')) test(`lab, seed ${seed}`, () => runLabSeed(seed))
   for (const seed of parseSeeds(process.env.BROWSER_SEEDS ?? '14,17,33'))
     test(`seed ${seed}`, () => runSeed(seed, (node) => browserView(browser, node)))
 })
