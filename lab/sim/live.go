@@ -65,7 +65,7 @@ func (l *Live) Pass(until int64) error {
 
 // errNoPurses is returned if a user adds an event that needs coins, but the genesis block contains coins only for the
 // payments in the scenario.
-var errNoPurses = errors.New("the genesis holds coins for planned payments only: add the statement `purses 4` to the scenario")
+var errNoPurses = fmt.Errorf("only `purses` gives coins for unplanned payments, and it allows at most %d nodes", scenario.MaxCoins)
 
 // Do immediately applies an event, which is given in the syntax of scenario files. It returns an error if the text is
 // invalid, if the event would have no effect, or if a node rejects the payment.
@@ -192,7 +192,7 @@ type About struct {
 	Scenario  string       `json:"scenario"`
 
 	Validators    []int                   `json:"validators,omitempty"` // node of each seat
-	Misbehaviours []scenario.Misbehaviour `json:"misbehaviours"`
+	Misbehaviours []scenario.Misbehaviour `json:"misbehaviours,omitempty"`
 }
 
 // About returns the properties that do not change during the run.
