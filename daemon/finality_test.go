@@ -10,6 +10,7 @@ import (
 	"cairn/chain"
 	"cairn/chain/chaintest"
 	"cairn/chain/schnorr"
+	"cairn/converge/stall"
 	"cairn/daemon"
 	"cairn/node/finality"
 	"cairn/rpc"
@@ -85,6 +86,30 @@ func TestValidatorListensIfItsVotesAreAnOlderCopy(t *testing.T) {
 		v.nodes[0] = ann.restart()
 		if v.nodes[0].Node.Finality().Abstains == "" {
 			t.Error("the validator takes its key for unused")
+		}
+	})
+}
+
+func TestCauseNamesLossOfFinalBlock(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
+		p, key := withValidator(t)
+		v, votes := newVirtual(t, p), unusedVotes(t, key)
+		ann := v.join(func(cfg daemon.Config) daemon.Config {
+			cfg.Votes, cfg.Validator = votes, key
+			return cfg
+		})
+		ann.generate(3)
+		time.Sleep(5 * time.Second)
+		backup := ann.cfg.Store
+		for _, disk := range []daemon.Store{config(t, p).Store, backup} {
+			ann.Close()
+			ann.cfg.Store = disk
+			ann = ann.restart()
+			v.nodes[0] = ann
+			time.Sleep(20 * time.Second)
+			if cause := ann.cause(); (cause.Variant == stall.NoSource) != (disk != backup) {
+				t.Errorf("with the old chain: %v; the cause is %+v", disk == backup, cause)
+			}
 		}
 	})
 }

@@ -1,6 +1,8 @@
 package daemon
 
 import (
+	"cmp"
+
 	"cairn/chain"
 	"cairn/converge/stall"
 	"cairn/node"
@@ -15,6 +17,8 @@ type progressWatch struct {
 	arrivals  []chain.Time // when the last blocks were first observed, oldest first
 	syncSince chain.Time   // 0 if the node is not downloading a branch with more work
 	lagging   map[node.Peer]laggard
+
+	chosenMissingSince chain.Time // 0 if the node has the headers of all blocks that the validators have chosen
 
 	settings      settings
 	settingsSince chain.Time
@@ -73,6 +77,17 @@ func (w *progressWatch) observe(now chain.Time, n progressSource) {
 		}
 	}
 	w.lagging = lagging
+}
+
+// observeChosen returns for how long a block that the validators have chosen has been missing. It must be called about
+// once a second.
+func (w *progressWatch) observeChosen(now chain.Time, isMissing bool) chain.Time {
+	if !isMissing {
+		w.chosenMissingSince = 0
+		return 0
+	}
+	w.chosenMissingSince = cmp.Or(w.chosenMissingSince, now)
+	return now - w.chosenMissingSince
 }
 
 func (w *progressWatch) observeTip(now chain.Time, tip chain.State) {

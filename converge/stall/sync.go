@@ -39,3 +39,19 @@ func (f Facts) mayHaveBlocks(p Peer) bool {
 	}
 	return *cmp.Or(p.WorkHeight, &p.Height) > f.Height || p.Heavier || f.Trouble[p.ID].Heavier
 }
+
+// inChosenBlock returns the cause if no peer sends the block that the validators have chosen. Validators vote only for
+// its descendants, so finality has ended if every copy was deleted.
+func (f Facts) inChosenBlock() *Cause {
+	if f.ChosenMissing < patience[int64](f, longLag, shortLag) || f.Depths.Void() || slices.ContainsFunc(f.Peers, f.mayHaveChosenBlock) {
+		return nil
+	}
+	return newCause(CatchingUp, "the validators have chosen a block that no peer has sent for %s: start or connect a node that has it; "+
+		"if every copy was deleted, nothing can become final again, and you need a new network", duration(f.ChosenMissing)).as(NoSource)
+}
+
+// mayHaveChosenBlock reports whether there is another reason why this node has not received that block from a peer.
+func (f Facts) mayHaveChosenBlock(p Peer) bool {
+	t := f.Trouble[p.ID]
+	return p.isAway() || t.Invalid != nil || t.Future > 0
+}

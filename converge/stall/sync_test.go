@@ -1,6 +1,9 @@
 package stall
 
-import "testing"
+import (
+	"strings"
+	"testing"
+)
 
 func downloading(w *world) {
 	w.Sync, w.SyncTime, w.Downloading = "at block 100 of 900", longSync, true
@@ -43,6 +46,32 @@ func TestOfAdvisesWaitingForSyncOnlyBesideConnectedPeer(t *testing.T) {
 		{"a vanished peer", []change{downloading, vanishes("ben")}, CatchingUp, noSource + ": connect a node", ""},
 		{"no peer", []change{downloading, alone}, CatchingUp, noSource + ": connect a node", ""},
 	})
+}
+
+func TestOfSaysThatChosenBlockMayBeLost(t *testing.T) {
+	const lost = "if every copy was deleted"
+	missing := func(seconds int64) change {
+		return func(w *world) { w.Outvoted, w.ChosenMissing = true, seconds }
+	}
+	split := has("ben", Trouble{Lag: 60})
+	final := func(w *world) { w.Goal.Final = true }
+	checkCauses(t, []causeCase{
+		{"the nodes agree", []change{missing(longLag)}, CatchingUp, lost, ""},
+		{"the nodes disagree", []change{missing(longLag), split}, CatchingUp, lost, ""},
+		{"a wait for finality", []change{missing(longLag), final}, CatchingUp, lost, ""},
+		{"the votes have just arrived", []change{missing(1), split}, CatchingUp, "wait until this node has fetched it", ""},
+	})
+	for name, reason := range map[string]change{
+		"an absent peer":           vanishes("ben"),
+		"a rejected branch":        has("ben", Trouble{Invalid: &Invalid{ByUser: true}}),
+		"a branch from the future": leadsInFuture("ben", 3600),
+		"a download":               downloading,
+		"a conflict":               func(w *world) { w.Depths.Halted = true },
+	} {
+		if c := causeAfter([]change{missing(60), reason}); c != nil && strings.Contains(c.Text, lost) {
+			t.Errorf("%s: %s", name, c.Text)
+		}
+	}
 }
 
 // A running wait prints only a cause that is not the same as the last.

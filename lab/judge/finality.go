@@ -91,6 +91,27 @@ func (j *Judge) describeUndoneFinalBlock(n *node, s span) string {
 	return ""
 }
 
+// lostFinalBlock returns a final block of which wipes have destroyed every copy, or nil.
+func (j *Judge) lostFinalBlock() *block {
+	for _, n := range j.honestNodes(nil) {
+		final := n.finalBlockAt(j.end).block
+		if final != nil && !slices.ContainsFunc(j.nodes, func(o *node) bool { return o.stillStores(final) }) {
+			return final
+		}
+	}
+	return nil
+}
+
+// stillStores reports whether the node has stored or followed a block since its last wipe.
+func (n *node) stillStores(b *block) bool {
+	wiped := slices.Max(append([]int64{math.MinInt64}, n.wipes...))
+	stored := func(r history.Entry) bool {
+		return r.Time > wiped && r.Kind == history.Block && r.ID != nil && *r.ID == b.id
+	}
+	followed := func(t tip) bool { return t.time > wiped && t.block.branchContains(b) }
+	return slices.ContainsFunc(n.list, stored) || slices.ContainsFunc(n.tips, followed)
+}
+
 func (j *Judge) byzantineValidators() (names []string) {
 	for _, m := range j.tree.params.Validators.Members {
 		if slices.ContainsFunc(j.nodes, func(n *node) bool { return n.name == m.Name && !n.honest }) {

@@ -38,6 +38,7 @@ type Coverage struct {
 
 	FinalReorgs int `json:"reorganisations_to_a_final_block,omitempty"`
 	Conflicts   int `json:"conflicts_of_final_blocks,omitempty"`
+	LostFinal   int `json:"final_blocks_lost,omitempty"`
 	Convicted   int `json:"validators_convicted,omitempty"`
 }
 
@@ -54,6 +55,7 @@ func (c *Coverage) Add(o Coverage) {
 	c.Undone += o.Undone
 	c.FinalReorgs += o.FinalReorgs
 	c.Conflicts += o.Conflicts
+	c.LostFinal += o.LostFinal
 	c.Convicted += o.Convicted
 }
 
@@ -119,7 +121,8 @@ func checkText(ended func() error, text string, seed uint64) (*Checked, error) {
 	}
 	result.Hash = played.Hash
 	for _, c := range played.Report.Checks {
-		if c.Verdict == judge.Fail {
+		isExcused := c.Kind == judge.OfClaim && p.hasLostFinalBlock() // a random scenario claims only that all agree
+		if c.Verdict == judge.Fail && !isExcused {
 			result.Violations = append(result.Violations, c.Name+": "+c.Detail)
 		}
 	}

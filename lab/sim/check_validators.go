@@ -100,22 +100,31 @@ func (p *play) finalityMayStall() bool {
 			honest++
 		}
 	}
-	return 3*honest <= 2*len(p.s.Validators) || slices.ContainsFunc(p.n.hosts, func(h *host) bool {
-		if !h.up {
+	isHalted := func(h *host) bool { return h.up && h.gadget.Halted() }
+	return 3*honest <= 2*len(p.s.Validators) || slices.ContainsFunc(p.n.hosts, isHalted) || p.hasLostFinalBlock()
+}
+
+// hasLostFinalBlock reports whether wipes have destroyed every copy of a block that a running host knows to be final.
+// Hosts that have an older final block then stay on its branch, whereas the wiped ones follow the most work.
+func (p *play) hasLostFinalBlock() bool {
+	return slices.ContainsFunc(p.n.hosts, func(h *host) bool {
+		if !h.up || h.gadget == nil {
 			return false
 		}
 		wanted := h.lastFinalBlock()
 		if next, found := h.gadget.Next(); found {
 			wanted = p.n.world.blocks[next.Block]
 		}
-		lost := !slices.ContainsFunc(p.n.hosts, func(o *host) bool { return o.disk.hasBlock(wanted) })
-		return lost || h.gadget.Halted()
+		return !slices.ContainsFunc(p.n.hosts, func(o *host) bool { return o.disk.hasBlock(wanted) })
 	})
 }
 
 func (p *play) countFinalityEvents(c *Coverage) {
 	if p.finalBlocksConflict() {
 		c.Conflicts++
+	}
+	if p.hasLostFinalBlock() {
+		c.LostFinal++
 	}
 	convicted := map[string]bool{}
 	for _, lines := range p.rec.lines {
