@@ -255,9 +255,9 @@ func TestHistoryStaysReadableAfterCrashAndResume(t *testing.T) {
 	}
 }
 
-// A node without a share of the hash rate gets a limit of 1 hash per second, because 0 means no limit. The other nodes
-// get new limits even if one of them has crashed.
-func TestNodeWithZeroHashRateShareGetsMinimumRate(t *testing.T) {
+// A node without a share of the hash rate stops mining. Its limit is 1 hash per second, because 0 means no limit. The
+// other nodes get new limits even if one of them has crashed.
+func TestNodeWithZeroHashRateShareStopsMining(t *testing.T) {
 	l := plan(t, t.TempDir(), 3)
 	l.HashRate = 1000
 	r := upWithEchoes(t, l)
@@ -268,11 +268,15 @@ func TestNodeWithZeroHashRateShareGetsMinimumRate(t *testing.T) {
 	if err := r.Do(t.Context(), &scenario.Event{Action: scenario.Power, Nodes: []int{1}, Share: 0, Text: "power node2 0"}); err != nil {
 		t.Fatal(err)
 	}
-	awaitOrders(t, r, 1, "hashrate 1\n")
+	awaitOrders(t, r, 1, "hashrate 1\nmine false\n")
 	awaitOrders(t, r, 2, "hashrate 500\n")
-	if args := r.nodeArguments(1); !slices.Contains(args, "--mine") {
-		t.Errorf("node2 cannot mine after a restart, even if it gets a share again: %v", args)
+	if args := r.nodeArguments(1); !slices.Contains(args, "--mine=false") {
+		t.Errorf("node2 mines after a restart: %v", args)
 	}
+	if err := r.Do(t.Context(), &scenario.Event{Action: scenario.Power, Nodes: []int{1}, Share: 1, Text: "power node2 1"}); err != nil {
+		t.Fatal(err)
+	}
+	awaitOrders(t, r, 1, "hashrate 1\nmine false\nhashrate 333\nmine true\n")
 }
 
 func asJSON(t *testing.T, v any) string {

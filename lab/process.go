@@ -65,7 +65,8 @@ func (r *Running) nodeArguments(i int) []string {
 		"--data-dir", n.Dir, "--name", n.Name, "--rpc", n.RPC,
 		"--listen", fmt.Sprintf("/ip4/127.0.0.1/tcp/%d", n.P2P), "--discover", "none", "--nat", "off",
 		"--record", filepath.Join(n.Dir, NodeHistory),
-		"--mine-to", n.Address, "--mine", "--threads", "1", "--hashrate", fmt.Sprintf("%.0f", r.nodeHashRate(i)))
+		"--mine-to", n.Address, fmt.Sprint("--mine=", n.Power > 0),
+		"--threads", "1", "--hashrate", fmt.Sprintf("%.0f", r.nodeHashRate(i)))
 	for j := range r.Nodes {
 		if port, linked := r.ports[[2]int{i, j}]; linked {
 			args = append(args, "--peer", fmt.Sprintf("/ip4/127.0.0.1/tcp/%d/p2p/%s", port, r.Nodes[j].Peer))
@@ -87,7 +88,7 @@ func (r *Running) labelArguments() (args []string) {
 }
 
 // nodeHashRate returns a node's hash rate, in hashes per second. It is at least 1, because the miner has no limit if
-// the rate is 0. A node with this rate practically never finds a block.
+// the rate is 0.
 func (r *Running) nodeHashRate(i int) float64 {
 	var all int64
 	for _, n := range r.Nodes {

@@ -2,6 +2,7 @@ package labcmd
 
 import (
 	"bufio"
+	"context"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -104,6 +105,8 @@ func (f *faults) executeOrder(verb string, words []string) error {
 		f.node.SetHashRate(rate)
 		f.record.Write(&history.Record{Kind: history.Rate, Hashes: int64(rate)})
 		return nil
+	case verb == "mine" && len(words) == 1:
+		return f.setMining(words[0] == "true")
 	case verb == "lose" && len(words) > 1:
 		percent, err := strconv.Atoi(strings.TrimSuffix(words[0], "%"))
 		if err != nil {
@@ -117,6 +120,15 @@ func (f *faults) executeOrder(verb string, words []string) error {
 		return nil
 	}
 	return fmt.Errorf("unknown order %q", verb)
+}
+
+func (f *faults) setMining(on bool) error {
+	miner := f.node.Backend().Node
+	if on {
+		const sameThreads = 0
+		return miner.StartMining(context.Background(), sameThreads)
+	}
+	return miner.StopMining(context.Background())
 }
 
 func (f *faults) setClockOffset(by string) error {
