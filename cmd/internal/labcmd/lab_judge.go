@@ -134,20 +134,11 @@ func verdictReason(r *judge.Report) string {
 
 func writeReport(w io.Writer, r *judge.Report) {
 	brief := r.Summarise()
-	for _, c := range brief.Checks {
-		line := ""
-		if c.Line > 0 {
-			line = fmt.Sprintf(" (line %d)", c.Line)
-		}
-		fmt.Fprintf(w, "%-8s %s%s\n         %s\n", c.Verdict, c.Name, line, c.Detail)
-	}
+	writeRunChecks(w, brief.Checks)
 	if len(r.ByHand) > 0 {
 		fmt.Fprintf(w, "\nEvents that were added by hand during the run: %s.\n", strings.Join(r.ByHand, "; "))
 	}
 	writePayments(w, r)
-	if hasTestPayments(r) {
-		fmt.Fprintln(w, "the tables also count test payments, which are sent to each side for as long as a cut lasts")
-	}
 	writeScores(w, &brief)
 	for _, cut := range brief.CAP.Cuts {
 		writePartition(w, &cut)
@@ -155,9 +146,24 @@ func writeReport(w io.Writer, r *judge.Report) {
 	fmt.Fprintf(w, "\nverdict: %s\n", r.Verdict)
 }
 
+// writeRunChecks prints the checks of a run. The rules that hold share one line.
+func writeRunChecks(w io.Writer, checks []judge.Check) {
+	others := slices.DeleteFunc(slices.Clone(checks), func(c judge.Check) bool { return c.Kind == judge.OfRule && c.Verdict == judge.Pass })
+	if held := len(checks) - len(others); held > 0 {
+		fmt.Fprintf(w, "%-8s %s of every run\n", judge.Pass, cmdutil.Plural(held, "rule", "rules"))
+	}
+	for _, c := range others {
+		line := cmdutil.Unless(c.Line == 0, fmt.Sprintf(" (line %d)", c.Line))
+		fmt.Fprintf(w, "%-8s %s%s\n         %s\n", c.Verdict, c.Name, line, c.Detail)
+	}
+}
+
 // writePayments prints what became of a run's payments, and the events that did nothing.
 func writePayments(w io.Writer, r *judge.Report) {
 	fmt.Fprintf(w, "\npayments: %v\n", r.Payments)
+	if n := countTestPayments(r); n > 0 {
+		fmt.Fprintf(w, "          and %s during cuts, which the tables count too\n", cmdutil.Plural(n, "test payment", "test payments"))
+	}
 	for _, e := range r.Idle[:min(len(r.Idle), maxListed)] {
 		fmt.Fprintln(w, cmdutil.Printable(r.Short(e.String())))
 	}
@@ -166,10 +172,18 @@ func writePayments(w io.Writer, r *judge.Report) {
 	}
 }
 
-// hasTestPayments reports whether the run has tested the sides of a cut with payments. A lab without a scenario does
-// not.
-func hasTestPayments(r *judge.Report) bool {
-	return len(r.CAP.Cuts) > 0 && slices.ContainsFunc(r.Trace().Payments, func(p judge.Payment) bool { return p.Probe })
+// countTestPayments returns the number of payments with which the run has tested the sides of its cuts. A lab without a
+// scenario makes none.
+func countTestPayments(r *judge.Report) (n int) {
+	if len(r.CAP.Cuts) == 0 {
+		return 0
+	}
+	for _, p := range r.Trace().Payments {
+		if p.Probe {
+			n++
+		}
+	}
+	return n
 }
 
 // writeScores prints each node's share of the hash rate, and its share of the blocks. For a large network, it prints
