@@ -92,6 +92,9 @@ func showAll(env *cmdutil.Env, gap uint32) error {
 			return
 		}
 		printBalances(out, rows)
+		if hint := labHint(env); hint != "" && len(clients) == 0 {
+			cmdutil.Wrap(out, "", hint)
+		}
 	})
 }
 
@@ -166,11 +169,16 @@ func readerFor(stopped localnode.Node, nodes localnode.Nodes, clients map[string
 }
 
 func sayNoNodes(env *cmdutil.Env, out io.Writer, p *chain.Params) {
-	next := "`cairn node list` shows your nodes on all networks"
-	if l, err := env.Target().OpenLab(); err == nil {
-		next = fmt.Sprintf("`%s` shows the balances of the lab", "cairn lab status"+cmdutil.LabFlag(l.Dir))
+	fmt.Fprintf(out, "you have no nodes on %s: %s\n", p.Name, cmp.Or(labHint(env), "`cairn node list` shows your nodes on all networks"))
+}
+
+// labHint names the command for the balances of a running lab. It returns "" if there is none.
+func labHint(env *cmdutil.Env) string {
+	l, err := env.Target().OpenLab()
+	if err != nil {
+		return ""
 	}
-	fmt.Fprintf(out, "you have no nodes on %s: %s\n", p.Name, next)
+	return fmt.Sprintf("`%s` shows the balances of the lab", "cairn lab status"+cmdutil.LabFlag(l.Dir))
 }
 
 func printBalances(out io.Writer, rows []nodeBalance) {
