@@ -30,13 +30,13 @@ func TestCuresNameTheNodesThatTheyConcern(t *testing.T) {
 
 func TestStartWarnsOfRememberedFlags(t *testing.T) {
 	y := newTypist(newSlowUser(t, "starts a node four times"), chain.Regtest())
-	expectText(t, y.enter("cairn node start --mine --hashrate 1"), "lifts the limit")
+	expectText(t, y.enter("cairn node start --mine --hashrate 1"), "at up to 1 H/s")
 	testfile.Write(t, y.path(".cairn", "regtest", datadir.Config), "name = 'lena'")
 	const cure = "cairn node restart home --without name"
 	expectText(t, y.enter("cairn node restart"), "`"+cure+"`")
 	said := y.enter(cure)
 	expectText(t, said, "lena runs")
-	if strings.Contains(said, "no effect") || strings.Contains(said, "lifts the limit") {
+	if strings.Contains(said, "no effect") {
 		t.Errorf("the cure says:\n%s", said)
 	}
 	y.enter("cairn node stop")

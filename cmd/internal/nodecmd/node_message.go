@@ -157,9 +157,6 @@ func (m startMessage) printNeighbours(w io.Writer) {
 func (m startMessage) printMining(w io.Writer) {
 	limit := uint64(m.Mining.HashRate)
 	fmt.Fprintf(w, "  mining   %s%s\n", m.rewardWords(), cmdutil.Unless(limit == 0, ", at up to "+cmdutil.FormatHashRate(limit)))
-	if isFirstStart := !m.Before.Last.Complete; limit > 0 && isFirstStart && !m.InLab {
-		fmt.Fprintf(w, "           `%s` lifts the limit\n", m.env.InOtherTerminal("cairn mine start --hashrate 0"))
-	}
 }
 
 // peerAddresses returns the node's TCP addresses as HOST:PORT, or its multiaddresses if it has none.
