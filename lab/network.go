@@ -2,7 +2,6 @@ package lab
 
 import (
 	"context"
-	"crypto/rand"
 	"crypto/sha256"
 	"encoding/binary"
 	"encoding/hex"
@@ -30,6 +29,8 @@ const (
 	networkName = "lab"
 	// genesisFunds is the amount that the genesis block pays to each node's wallet.
 	genesisFunds = 10_000 * chain.CRN
+	// purseIndex is the receiving address that is a node's purse, if its wallet contains the purse.
+	purseIndex = 1
 )
 
 // makeNodes creates each node's folder and host key, and chooses its ports.
@@ -65,19 +66,42 @@ func (l *Lab) choosePorts() error {
 	return nil
 }
 
-// makeWallet creates the node's wallet and returns its address. The wallet has no passphrase, because its coins
+// makeWallet creates a node's wallet and returns its address. The wallet has no passphrase, because its coins
 // are worthless outside the lab.
-func (n *Node) makeWallet() (chain.Address, error) {
-	words, err := wallet.NewMnemonic(rand.Reader)
+func (l *Lab) makeWallet(i int) (chain.Address, error) {
+	words, err := l.walletWords(i)
 	if err != nil {
 		return chain.Address{}, err
 	}
+	n := &l.Nodes[i]
 	n.Wallet = filepath.Join(n.Dir, datadir.Wallet)
 	w, err := wallet.Create(n.Wallet, networkName, words, "", wallet.Options{NoPassphrase: true})
 	if err != nil {
 		return chain.Address{}, err
 	}
-	return w.NextAddress(wallet.Receive)
+	if err := w.Advance(wallet.Usage{Receive: purseIndex + 1}); err != nil {
+		return chain.Address{}, err
+	}
+	return w.Address(wallet.Receive, 0)
+}
+
+// walletWords returns the words of a node's wallet. They are derived from the lab's secret, so that the lab has the key
+// of the node's purse even if the wallet's file is lost.
+func (l *Lab) walletWords(i int) (string, error) {
+	secret, err := l.nodeSecret(i)
+	if err != nil {
+		return "", err
+	}
+	entropy := sha256.Sum256(secret[:]) // the secret itself may be the key of a purse
+	return wallet.Mnemonic(entropy[:16])
+}
+
+func (l *Lab) walletKeys(i int) (*wallet.Keys, error) {
+	words, err := l.walletWords(i)
+	if err != nil {
+		return nil, err
+	}
+	return wallet.Derive(words, networkName)
 }
 
 // makeGenesisAndNetworkFile mines a genesis block that pays coins to the nodes' wallets and purses, and writes the
@@ -85,7 +109,7 @@ func (n *Node) makeWallet() (chain.Address, error) {
 func (l *Lab) makeGenesisAndNetworkFile(ctx context.Context, s *scenario.Scenario) error {
 	funds := make([]chain.Output, len(l.Nodes))
 	for i := range l.Nodes {
-		to, err := l.Nodes[i].makeWallet()
+		to, err := l.makeWallet(i)
 		if err != nil {
 			return err
 		}
@@ -155,6 +179,18 @@ func (l *Lab) purseOwners(wallets []chain.Output) ([]purse.Owner, error) {
 
 // purseSecret returns the private key of a node's purse.
 func (l *Lab) purseSecret(i int) (key [32]byte, err error) {
+	if !l.OneWallet {
+		return l.nodeSecret(i)
+	}
+	keys, err := l.walletKeys(i)
+	if err != nil {
+		return key, err
+	}
+	return keys.Secret(wallet.Receive, purseIndex)
+}
+
+// nodeSecret derives a node's secret from that of the lab.
+func (l *Lab) nodeSecret(i int) (key [32]byte, err error) {
 	secret, err := hex.DecodeString(l.Purse)
 	if err != nil {
 		return key, fmt.Errorf("the lab's secret: %w", err)

@@ -128,7 +128,7 @@ func (p *play) applyEvent(ctx context.Context, e *scenario.Event) error {
 	if e.Action != scenario.Pay {
 		return p.r.Do(ctx, e)
 	}
-	tx, line, err := p.r.buildPaymentTx(e)
+	tx, line, err := p.r.buildPaymentTx(e, p.r.purses.Pay)
 	if err != nil {
 		line.Why = err.Error()
 		return errors.Join(err, p.r.appendHistory(line))

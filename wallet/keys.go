@@ -104,15 +104,24 @@ func deriveChild(key *hdkeychain.ExtendedKey, indexes ...uint32) (*hdkeychain.Ex
 
 // Key derives the private key of the address with the given index on a branch.
 func (k *Keys) Key(b Branch, index uint32) (schnorr.PrivateKey, error) {
-	child, err := deriveChild(k.rows[b], index)
+	secret, err := k.Secret(b, index)
 	if err != nil {
 		return schnorr.PrivateKey{}, err
 	}
+	return schnorr.NewPrivateKey(secret)
+}
+
+// Secret is like Key, but returns the key's bytes.
+func (k *Keys) Secret(b Branch, index uint32) (secret [32]byte, err error) {
+	child, err := deriveChild(k.rows[b], index)
+	if err != nil {
+		return secret, err
+	}
 	private, err := child.ECPrivKey()
 	if err != nil {
-		return schnorr.PrivateKey{}, fmt.Errorf("derive key %d/%d: %w", b, index, err)
+		return secret, fmt.Errorf("derive key %d/%d: %w", b, index, err)
 	}
-	return schnorr.NewPrivateKey([32]byte(private.Serialize()))
+	return [32]byte(private.Serialize()), nil
 }
 
 // Account returns the account's public key, from which addresses can be derived. It cannot sign.

@@ -3,6 +3,9 @@
 // The genesis block of a lab pays coins to a purse for each node. The payments of a scenario spend these coins, not
 // those in the nodes' wallets, so that two payments can deliberately spend the same coin. The same scenario and keys
 // always result in the same payments, for real as well as simulated nodes.
+//
+// In a lab without a scenario, each purse is an address of its node's wallet, and payments can spend any coin of that
+// wallet: see PayFromWallet.
 package purse
 
 import (
@@ -66,6 +69,8 @@ type Purses struct {
 	rivals [][]chain.Coin  // change from each node's double spends; spent only after Prefer has found that it exists
 	probes [][]chain.Coin  // coins of each node for probes only; nil unless Reserve was called
 	made   map[string]*chain.Tx
+	lent   map[chain.OutPoint]bool // coins that Lend has returned
+	spent  map[chain.OutPoint]bool // coins that PayFromWallet has spent
 }
 
 // Open returns the purses of the given owners, filled with the coins from the genesis block.
@@ -85,12 +90,15 @@ func empty(nodes int) *Purses {
 	return &Purses{
 		owners: make([]Owner, nodes), own: make([]chain.Address, nodes), made: map[string]*chain.Tx{},
 		coins: make([][]chain.Coin, nodes), change: make([][]chain.Coin, nodes), unused: make([][]chain.Coin, nodes),
-		rivals: make([][]chain.Coin, nodes),
+		rivals: make([][]chain.Coin, nodes), lent: map[chain.OutPoint]bool{}, spent: map[chain.OutPoint]bool{},
 	}
 }
 
 // Address returns the address of a node's purse.
 func (ps *Purses) Address(node int) string { return ps.params.FormatAddress(ps.own[node]) }
+
+// Owner is like Address, but does not format the address.
+func (ps *Purses) Owner(node int) chain.Address { return ps.own[node] }
 
 // Reserve prepares the purses for payments that a user makes while the scenario is running. Call it only for
 // scenarios with the statement `purses`. In other scenarios, it would change which coins the payments spend, and
@@ -111,7 +119,8 @@ func (ps *Purses) Reserve() {
 }
 
 // Update adapts a node's purse to a real node, given all unspent coins of the purse's address there. It removes spent
-// genesis coins, and calls Prefer. If the purse is empty, Update fills it with the change of earlier runs.
+// genesis coins, and calls Prefer. If none of the purse's coins exists, Update fills it with those that do: the change
+// of earlier runs, or the genesis coins after a wipe.
 //
 // The simulator does not call Update, because recorded runs depend on which coins their payments spend. It
 // calls Prefer after a refusal.
@@ -121,15 +130,24 @@ func (ps *Purses) Update(node int, unspent []chain.Coin) {
 	}
 	ps.coins[node], _ = partition(ps.coins[node], exists)
 	ps.Prefer(node, exists)
-	if len(ps.coins[node])+len(ps.change[node]) > 0 {
+	if found, _ := partition(ps.change[node], exists); len(ps.coins[node])+len(found) > 0 {
 		return
 	}
+	var refill []chain.Coin
 	for _, c := range unspent {
-		if c.Height > 0 && c.Value >= least {
+		if c.Value >= least && (c.Height > 0 || ps.isFreeGenesisCoin(node, c.OutPoint)) {
 			c.Owner = ps.own[node]
-			ps.change[node] = append(ps.change[node], c)
+			refill = append(refill, c)
 		}
 	}
+	ps.change[node] = append(refill, ps.change[node]...)
+}
+
+// isFreeGenesisCoin reports whether a coin is from the genesis block, and is neither lent nor reserved for probes.
+func (ps *Purses) isFreeGenesisCoin(node int, at chain.OutPoint) bool {
+	isIt := func(c chain.Coin) bool { return c.OutPoint == at }
+	isForProbes := ps.probes != nil && slices.ContainsFunc(ps.probes[node], isIt)
+	return !ps.lent[at] && !isForProbes && slices.ContainsFunc(ps.params.GenesisCoins().Created, isIt)
 }
 
 // Prefer reorders a node's purse, so that the coins that exist are spent first. These include the change of double
@@ -192,11 +210,20 @@ func (ps *Purses) takeCoinForPayment(p *scenario.Payment) (chain.Coin, error) {
 			ps.unused[p.From] = append(ps.unused[p.From], skipped)
 		}
 	}
-	rival := ps.made[p.CoinOf]
-	if rival == nil {
-		return chain.Coin{}, fmt.Errorf("%s has not been made yet, so its coin is unknown", p.CoinOf)
+	rival, err := ps.rivalOf(p)
+	if err != nil {
+		return chain.Coin{}, err
 	}
 	return coinOf(rival), nil
+}
+
+// rivalOf returns the transaction whose coin a payment spends again.
+func (ps *Purses) rivalOf(p *scenario.Payment) (*chain.Tx, error) {
+	rival := ps.made[p.CoinOf]
+	if rival == nil {
+		return nil, fmt.Errorf("%s has not been made yet, so its coin is unknown", p.CoinOf)
+	}
+	return rival, nil
 }
 
 // cost returns the sum of a payment's amount and fee, or chain.MaxAmount if the sum is higher.
@@ -255,6 +282,14 @@ func coinOf(tx *chain.Tx) chain.Coin {
 	return chain.Coin{OutPoint: in.Prev, Value: in.Value, Owner: in.Owner}
 }
 
+func inputOf(c chain.Coin) chain.Input {
+	return chain.Input{Prev: c.OutPoint, Value: c.Value, Owner: c.Owner}
+}
+
+func coinTooSmall(value, amount chain.Amount) error {
+	return fmt.Errorf("a coin of %v CRN is not enough to pay %v CRN", value, amount)
+}
+
 // Lend removes the last coins from a node's purse, and returns them. The node spends these coins while it is Byzantine.
 // If the purse contains fewer coins than Probes, Lend removes half of them.
 func (ps *Purses) Lend(node int) []chain.Coin {
@@ -264,6 +299,9 @@ func (ps *Purses) Lend(node int) []chain.Coin {
 		left = (len(coins) + 1) / 2
 	}
 	ps.coins[node] = coins[:left]
+	for _, c := range coins[left:] {
+		ps.lent[c.OutPoint] = true
+	}
 	return slices.Clone(coins[left:])
 }
 
@@ -285,10 +323,10 @@ func (ps *Purses) takeCoinAbovePrice(first *[]chain.Coin, node int, price chain.
 func (ps *Purses) newSignedTx(node int, coin chain.Coin, to chain.Output, fee chain.Amount, memo string) (*chain.Tx, error) {
 	key, own := ps.owners[node].Key, ps.own[node]
 	if coin.Value <= to.Value+fee {
-		return nil, fmt.Errorf("a coin of %v CRN is not enough to pay %v CRN", coin.Value, to.Value)
+		return nil, coinTooSmall(coin.Value, to.Value)
 	}
 	tx := &chain.Tx{
-		Inputs:  []chain.Input{{Prev: coin.OutPoint, Value: coin.Value, Owner: coin.Owner}},
+		Inputs:  []chain.Input{inputOf(coin)},
 		Outputs: []chain.Output{to, {Value: coin.Value - to.Value - fee, To: own}},
 		Memo:    []byte(memo),
 	}

@@ -169,3 +169,24 @@ func TestUpdateAvoidsChangeOfLostPayment(t *testing.T) {
 		}
 	}
 }
+
+// After a wipe of all nodes, the genesis coins are unspent again, and no change exists.
+func TestUpdateTakesGenesisCoinsBackAfterWipe(t *testing.T) {
+	p, _, purses := open(t, "nodes ann ben\nuntil 60s\npurses 8", 0)
+	purses.Reserve()
+	reserved := slices.Concat(purses.Lend(0), purses.probes[0])
+	for range 8 {
+		pay(t, purses, oneGrain)
+	}
+	unspent := slices.DeleteFunc(p.GenesisCoins().Created, func(c chain.Coin) bool { return c.Owner != purses.own[0] })
+	for range 8 {
+		purses.Update(0, unspent)
+		tx := pay(t, purses, oneGrain)
+		isInput := func(c chain.Coin) bool { return c.OutPoint == tx.Inputs[0].Prev }
+		i := slices.IndexFunc(unspent, isInput)
+		if i < 0 || slices.ContainsFunc(reserved, isInput) {
+			t.Fatalf("a payment spends %v, which does not exist, or is reserved", tx.Inputs[0].Prev)
+		}
+		unspent[i] = tx.Out(tx.ID(), 1, 1)
+	}
+}

@@ -38,6 +38,7 @@ type auditor struct {
 	screenCommand []string
 	missed        map[*ledgerTx]bool // the payments that no running node had when the screens were opened again
 
+	params      *chain.Params
 	firstHeight int // of a lab's chain when the ledger began; 0 outside a lab
 
 	reported []string // the faults of the screen so far
@@ -47,7 +48,7 @@ type auditor struct {
 func newAuditor(u *user, names, dirs []string) *auditor {
 	testenv.Need(u, "tmux", testenv.Probe(exec.Command("tmux", "-V")))
 	a := &auditor{user: u, names: names, dirs: map[string]string{}, ledger: ledger{
-		owners: map[string]string{}, purses: map[string]bool{}, states: map[string]*ledgerNode{},
+		owners: map[string]string{}, states: map[string]*ledgerNode{},
 		blocks: map[chain.Hash]*ledgerBlock{}, txs: map[chain.Hash]*ledgerTx{}, depths: map[ledgerPlace]int{},
 	}}
 	for i, name := range names {
@@ -55,17 +56,22 @@ func newAuditor(u *user, names, dirs []string) *auditor {
 	}
 	p, err := a.client(names[0]).Network(u.Context())
 	u.must(err)
-	a.maturity = int(p.Maturity)
-	for _, name := range names {
+	a.params, a.maturity = p, int(p.Maturity)
+	a.readAddresses()
+	return a
+}
+
+// readAddresses enters the used and the next addresses of all wallets into the ledger.
+func (a *auditor) readAddresses() {
+	for _, name := range a.names {
 		w, err := wallet.Open(a.wallet(name))
-		u.must(err)
+		a.must(err)
 		addresses, err := w.Addresses(100)
-		u.must(err)
+		a.must(err)
 		for _, address := range addresses {
-			a.owners[p.FormatAddress(address)] = name
+			a.owners[a.params.FormatAddress(address)] = name
 		}
 	}
-	return a
 }
 
 // newLabAuditor starts a lab of three nodes, and stops their miners.
@@ -76,10 +82,14 @@ func newLabAuditor(u *user) *auditor {
 		names, dirs = append(names, n.Name), append(dirs, n.Dir)
 		u.run("lab", "power", n.Name, "0", "--dir", dir) // unlike `mine stop`, this outlasts a restart
 	}
-	for _, dir := range dirs {
-		u.run("mine", "stop", "--data-dir", dir)
-	}
 	a := newAuditor(u, names, dirs)
+	for _, name := range names {
+		a.until(name+" has stopped mining", func() bool {
+			var s rpc.Status
+			a.call(name, "getstatus", &s)
+			return !s.Mining.On
+		})
+	}
 	a.labDir = dir
 	a.generate(names[0], 2) // decides any tie
 	a.awaitRest(names...)
@@ -87,11 +97,6 @@ func newLabAuditor(u *user) *auditor {
 	u.run("lab", "heal", "--wait", "--dir", dir)
 	a.readNodes()
 	a.firstHeight = a.states[names[0]].tip.height
-	for _, o := range a.states[names[0]].tip.at(0).txs[0].Outputs {
-		if address := o.Script.Address; a.owners[address] == "" {
-			a.owners[address], a.purses[address] = o.Label, true
-		}
-	}
 	return a
 }
 
@@ -324,6 +329,12 @@ func (a *auditor) isNewKind(fault string) bool {
 func (a *auditor) audit(sides ...string) {
 	a.Helper()
 	a.auditScreen()
+	a.auditBalances(sides...)
+}
+
+// auditBalances checks what `cairn wallet balance` says on some nodes at rest, and what these tell the displays.
+func (a *auditor) auditBalances(sides ...string) {
+	a.Helper()
 	for _, side := range sides {
 		var told rpc.WalletBalances
 		a.call(side, "getwalletbalances", &told)
@@ -331,7 +342,7 @@ func (a *auditor) audit(sides ...string) {
 			want := a.walletBalance(owner, side)
 			got := ask[rpc.Balance](a, "wallet", "balance", "--data-dir", a.dirs[side], "--wallet", a.wallet(owner))
 			i := slices.IndexFunc(told.Wallets, func(w rpc.WalletBalance) bool { return w.Name == owner })
-			if got != want || *told.Wallets[i].Balance != want {
+			if got != want || *told.Wallets[i].Balance != want || told.Wallets[i].Purse != nil {
 				a.Errorf("%s on %s: the command says %+v, the node %+v, and the ledger %+v", owner, side, got, *told.Wallets[i].Balance, want)
 			}
 		}

@@ -14,7 +14,6 @@ import (
 // their inputs and outputs alone. Amounts are in grains.
 type ledger struct {
 	owners   map[string]string // the name of each address's owner
-	purses   map[string]bool   // the addresses from which a lab pays
 	maturity int
 
 	blocks   map[chain.Hash]*ledgerBlock
@@ -261,10 +260,10 @@ func (l *ledger) immature(tip *ledgerBlock, selects func(address string) bool) i
 	return gain(rewardsIn(tip.txsAbove(tip.at(tip.height+1-l.maturity))), selects)
 }
 
-// walletBalance returns the balance of an owner's wallet on a node where no payment waits. It omits the purse.
+// walletBalance returns the balance of an owner's wallet on a node where no payment waits.
 func (l *ledger) walletBalance(owner, node string) rpc.Balance {
 	tip := l.states[node].tip
-	inWallet := func(address string) bool { return l.owners[address] == owner && !l.purses[address] }
+	inWallet := func(address string) bool { return l.owners[address] == owner }
 	total := rpc.Amount(gain(tip.txsAbove(nil), inWallet))
 	immature := rpc.Amount(l.immature(tip, inWallet))
 	return rpc.Balance{Total: total, Immature: immature, Confirmed: total - immature}

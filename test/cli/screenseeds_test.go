@@ -17,7 +17,7 @@ import (
 
 // The default seeds draw a lab, a lead of several batches, a lost payment among three sides, and late screens.
 var (
-	firstScreenSeed = flag.Uint64("seed", 6, "the first `SEED` of the screen's check")
+	firstScreenSeed = flag.Uint64("seed", 6, "the first `SEED` of the random tests of screens")
 	screenSeeds     = flag.Uint64("screens", 3, "the `NUMBER` of seeds of the screen's check")
 )
 
@@ -382,7 +382,7 @@ func (s *screenScript) spendTwice(one, other string) {
 // bump raises the fee of the oldest payment of a wallet that waits on a node. If there is none, the node pays.
 func (s *screenScript) bump(node string) {
 	for _, tx := range s.payments {
-		if slices.Contains(s.states[node].waiting, tx) && !s.purses[tx.Inputs[0].Address] {
+		if slices.Contains(s.states[node].waiting, tx) {
 			payer, _, _ := s.transfer(tx)
 			s.submit(payer, node, "bump", tx.ID.String(), "--fee-rate", fmt.Sprint(20_000*len(s.payments)))
 			return

@@ -18,7 +18,6 @@ import { tempFolder } from '../helpers/tempFolder'
 
 const dir = join(tempFolder('balances'), 'lab')
 const nodes = ['node1', 'node2', 'node3']
-const purse = 8000
 const at = (node: string) => ['--data-dir', join(dir, node)]
 const lab = (...args: string[]) => cairn('lab', ...args, '--dir', dir)
 const generate = (node: string, blocks: number) => cairn('mine', 'generate', String(blocks), ...at(node))
@@ -38,7 +37,7 @@ after(() => lab('down'))
 async function awaitTotals(...sides: string[]): Promise<void> {
   const total = async (owner: string, side: string) => {
     const output = await cairn('wallet', 'balance', '--wallet', join(dir, owner, 'wallet.json'), ...at(side))
-    return Number(/^total +(\S+)/m.exec(output)![1]) + purse
+    return Number(/^total +(\S+)/m.exec(output)![1])
   }
   const totals: number[] = []
   for (const owner of nodes) for (const side of sides) totals.push(await total(owner, side))
