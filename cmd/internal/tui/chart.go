@@ -211,9 +211,6 @@ func (s *screen) chartLines(width, height int) []string {
 		}
 		g.put(0, y, tick, faintStyle)
 		line := faintStyle.paint(right(labels[level], margin)) + " " + g.row(y)
-		if level == 0 && columns(line) == margin+2 { // no line has reached this level
-			line += faintStyle.paint(" means excluded by a rival")
-		}
 		if nodes := ends[level]; len(nodes) > 0 {
 			line += " " + s.now.label(nodes, width-columns(line)-1)
 		} else if nodes := silent[level]; len(nodes) > 0 && level != scale.level(verdict.UsualDepth) {

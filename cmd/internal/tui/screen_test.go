@@ -328,19 +328,19 @@ func TestScreenPollsNeverOverlap(t *testing.T) {
 	if look == nil || s.pollNow() != nil {
 		t.Fatal("a second poll started during the first")
 	}
-	s.handleKey("p")
-	if s.handleKey("p") != nil {
+	s.handleKey("space")
+	if s.handleKey("space") != nil {
 		t.Error("resuming started a second poll")
 	}
 	if _, tick := s.Update(look()); tick == nil || looks != 1 {
 		t.Fatalf("%d polls, and no next one", looks)
 	}
 	due := tickMsg(s.ticket)
-	s.handleKey("p")
+	s.handleKey("space")
 	if _, cmd := s.Update(due); cmd != nil {
 		t.Error("polled while paused")
 	}
-	again := s.handleKey("p")
+	again := s.handleKey("space")
 	if again == nil {
 		t.Fatal("did not poll after resuming")
 	}

@@ -21,6 +21,8 @@ const (
 	// the same in a narrow table, whose verdicts omit the risk
 	narrowCell    = len("x excluded")
 	narrowVerdict = len("ruled out")
+
+	shortRoute = len("peer:rosa > peer:sam") // a longer route is cut before a group of nodes is hidden
 )
 
 // column is a column of depths in the table of payments.
@@ -76,7 +78,7 @@ type table struct {
 	hidden              int // number of nodes in the columns that do not fit
 	first               int // index of the first visible column
 	narrow              bool
-	isCut               bool // whether the routes leave no room for a column
+	isCut               bool // whether routes are cut to make room for columns
 }
 
 // layOutTable returns a narrow table only if that shows more columns, or more of a route.
@@ -103,8 +105,9 @@ func (s *screen) fitColumns(width, cell, verdict int) table {
 	}
 	const spaces = 5
 	free := width - spaces - t.amount - verdict - min(max(0, len(s.now.Sides)-1), 4) // less the dotted lines
-	t.isCut = t.route > free-cell-1
-	t.route = min(t.route, max(len("PAYMENTS"), free-cell-1))
+	needed := max(1, min(len(s.now.depthColumns(0)), (free-shortRoute)/(cell+1))) * (cell + 1)
+	t.isCut = t.route > free-needed
+	t.route = min(t.route, max(len("PAYMENTS"), free-needed))
 	free -= t.route
 	room := max(1, free/(cell+1))
 	all := s.now.depthColumns(room)

@@ -97,3 +97,14 @@ func TestTableShowsDepthOnDistantNode(t *testing.T) {
 	w.screen(80, 24).expect(t, "All 3 nodes agree", "■■···· 2", "┴ cat")
 	w.watchScript("--until 3").Expect(t, cmdutil.ExitOK, "ben 3, cat 2", "you → cat, 5 CRN")
 }
+
+// One long route must not hide a side of a split from all rows.
+func TestTableCutsLongRouteBeforeHidingNodes(t *testing.T) {
+	w := newWorld(t, false, "ann", "ben", "cat", "dan", "eve")
+	w.follow("g", 0, 1, 2, 3, 4)
+	w.pay("tx", "peer:rosalind-franklin", "peer:benjamin-banneker", "coin", 1, 0)
+	w.mine(3, "tx", 0, 1, 2)
+	w.mine(2, "", 3, 4)
+	w.poll()
+	w.screen(80, 24).expect(t, "dan eve", "VERDICT")
+}
