@@ -58,8 +58,8 @@ func (r *Running) payFromWallet(ctx context.Context, e *scenario.Event, w *walle
 	return r.submitOrUndoPayment(ctx, e.Payment, tx, line)
 }
 
-// inOrderOfSpending returns the mature coins of a node. The oldest come first, because both sides of a cut probably have
-// them. A double-spending node begins with those at its purse's address, by which it recognises its refund.
+// inOrderOfSpending returns the mature coins of a node. The oldest come first, because both sides of a cut probably
+// have them. A double-spending node begins with those at its purse's address, by which it recognises its refund.
 func (r *Running) inOrderOfSpending(node int, found []ownedCoin) (coins []chain.Coin) {
 	r.mu.Lock()
 	p := r.procs[node]
@@ -97,8 +97,8 @@ func (c ownedCoin) coin() chain.Coin {
 	return chain.Coin{OutPoint: c.outPoint(), Value: chain.Amount(c.Amount), Height: c.Height, Owner: c.owner}
 }
 
-// fetchPayersCoins returns the coins at the given addresses that are unspent on the node that gets a payment. If that is
-// another node than the payer's, it omits those that the payer's node knows to be spent, as during a cut.
+// fetchPayersCoins returns the coins at the given addresses that are unspent on the node that gets a payment. If that
+// is another node than the payer's, it omits those that the payer's node knows to be spent, as during a cut.
 func (r *Running) fetchPayersCoins(ctx context.Context, p *scenario.Payment, addresses []chain.Address) ([]ownedCoin, error) {
 	limited, cancel := context.WithTimeout(ctx, payTimeout)
 	defer cancel()

@@ -72,8 +72,9 @@ type BlockName struct {
 
 // TxFate describes what happened to a transaction whose block was disconnected.
 type TxFate struct {
-	ID    chain.Hash  `json:"txid"`            // id of the transaction
-	Fate  string      `json:"fate"`            // returned (to the mempool), `confirmed` (in a block), replaced, conflicted, evicted, expired or dropped
+	ID chain.Hash `json:"txid"` // id of the transaction
+	// returned (to the mempool), `confirmed` (in a block), replaced, conflicted, evicted, expired or dropped
+	Fate  string      `json:"fate"`
 	By    *chain.Hash `json:"by,omitempty"`    // the transaction that replaced this one or conflicts with it
 	Block *chain.Hash `json:"block,omitempty"` // the block that contains this transaction or the conflicting one
 	Why   string      `json:"why,omitempty"`   // further explanation, for people
@@ -84,8 +85,8 @@ type TxEvent struct {
 	ID   chain.Hash `json:"txid"`
 	Size int        `json:"size"` // size in bytes
 	Fee  Amount     `json:"fee"`  // fee in CRN
-	// added or returned if the transaction entered the mempool; `confirmed` (in a block), replaced, conflicted, evicted, expired or
-	// dropped if it left
+	// added or returned if the transaction entered the mempool; `confirmed` (in a block), replaced, conflicted,
+	// evicted, expired or dropped if it left
 	Reason string      `json:"reason"`
 	By     *chain.Hash `json:"by,omitempty"`
 	Block  *chain.Hash `json:"block,omitempty"`

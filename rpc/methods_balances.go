@@ -21,7 +21,7 @@ type WalletBalance struct {
 	Balance *Balance `json:"balance"`           // null if it is unknown
 	Unknown string   `json:"unknown,omitempty"` // why it is unknown, in a few words, such as "no wallet"
 
-	Purse *Amount     `json:"purse,omitempty"` // value of the coins outside the wallet from which a scenario, or a lab of 0.26.0 or earlier, pays
+	Purse *Amount     `json:"purse,omitempty"` // in a scenario, value of the coins outside the wallet from which it pays
 	Sum   *BalanceSum `json:"sum,omitempty"`   // only with the parameter since; absent if too much has happened since then
 }
 

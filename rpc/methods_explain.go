@@ -112,8 +112,8 @@ type StoryReorg struct {
 	Final    bool       `json:"final,omitempty"` // whether a block above the ancestor is final by now
 }
 
-// StoryNodes contains the number of nodes whose best chain contains a transaction or block, and the number of nodes whose
-// branch conflicts with it, as far as this node knows. Agreement.Counted says which nodes are counted.
+// StoryNodes contains the number of nodes whose best chain contains a transaction or block, and the number of nodes
+// whose branch conflicts with it, as far as this node knows. Agreement.Counted says which nodes are counted.
 type StoryNodes struct {
 	Counted int `json:"counted"` // number of counted nodes, including this one
 	Have    int `json:"have"`    // number of counted nodes on which the transaction or block has at least one confirmation

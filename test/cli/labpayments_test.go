@@ -21,8 +21,8 @@ import (
 
 var labRounds = flag.Int("lab-rounds", 4, "the `NUMBER` of rounds of simultaneous payments in a lab")
 
-// In each round, keys, commands and the page's events pay at once, each through the payer's own node. Every second round
-// has a cut, and half of the rounds begin with a nearly empty wallet.
+// In each round, keys, commands and the page's events pay at once, each through the payer's own node. Every second
+// round has a cut, and half of the rounds begin with a nearly empty wallet.
 func TestLabPaysFromOneWallet(t *testing.T) {
 	a := newLabAuditor(newSlowUser(t, "runs a lab"))
 	l, err := lab.Open(a.labDir)
