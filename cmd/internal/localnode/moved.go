@@ -3,14 +3,12 @@ package localnode
 import (
 	"path/filepath"
 	"strings"
-
-	"cairn/internal/datadir"
 )
 
 // moveTo adapts a record to the directory in which it was found. If the user has moved or copied that, the paths below
 // the old directory become those below the new one.
 func (s *Start) moveTo(dir string) {
-	from := s.recordedDir()
+	from := s.Dir
 	dir, err := filepath.Abs(dir)
 	if from == "" || from == dir || err != nil {
 		return
@@ -37,14 +35,4 @@ func (s *Start) moveTo(dir string) {
 			}
 		}
 	}
-}
-
-// recordedDir returns the directory in which the record was written, or "" if that is unknown. In a record of version
-// 0.8.0, only a --wallet inside the directory shows it. The usual wallet does not, because it replaces a missing one.
-func (s *Start) recordedDir() string {
-	flag := s.Flags.Value("wallet")
-	if s.Dir == "" && filepath.IsAbs(flag) && filepath.Base(flag) == s.Wallet && s.Wallet != datadir.Wallet {
-		return filepath.Dir(flag)
-	}
-	return s.Dir
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"io/fs"
 	"net"
 	"net/netip"
@@ -81,8 +80,7 @@ func (t Target) addressedNode(isCandidate func(localnode.Node) bool) (n localnod
 	return localnode.Node{}, false
 }
 
-// hadAddressFromFile reports whether a node has run, and recorded no address. Versions before 0.21.0 left out one that
-// the config file had set.
+// hadAddressFromFile reports whether a node has run, and recorded no address. See localnode.Start.LastRPC.
 func hadAddressFromFile(n localnode.Node) bool { return !n.IsNew() && lastAddress(n) == "" }
 
 // choosesAddress reports whether the command calls an address that the user has set.
@@ -132,11 +130,8 @@ func servesAt(n localnode.Node, address Setting) bool {
 
 // lastAddress returns the address on which a node's RPC server listened after its last start, or "".
 func lastAddress(n localnode.Node) string {
-	earlier, _ := HostPort("rpc", n.Last.Flags.Value("rpc")) // versions before 0.21.0 record only the flag or the port
-	if earlier == "" && n.Last.RPCPort != 0 {
-		earlier = fmt.Sprint("127.0.0.1:", n.Last.RPCPort)
-	}
-	return cmp.Or(n.Last.RPCAddr, earlier)
+	address, _ := HostPort("rpc", n.Last.LastRPC()) // the node has accepted it
+	return address
 }
 
 // leadsTo reports whether a call to an address reaches a server of this computer that listens on another.
