@@ -101,9 +101,10 @@ func TestNodeStartRepeatsForegroundStartFromAnyFolder(t *testing.T) {
 	if strings.Contains(record+testfile.Text(t, fmt.Sprintf("/proc/%d/cmdline", now.PID)), "hunter2") {
 		t.Error("the password is stored, or visible to other users")
 	}
-	expectText(t, y.enter("cairn node start shop --threads 1"), "already running, so nothing has changed")
+	y.fails("cairn node start shop --nice 19", "shop does not run with --nice 19")
 	y.enter("cairn node stop shop")
-	expectText(t, y.enter("cairn node start shop --threads 1"), "added    --name shop --peer all --threads 1", "removed  --hashrate 1 --mine")
+	expectText(t, y.enter("cairn node start shop --threads 1"), "added    --name shop --peer all --threads 1", "removed  --hashrate 1 --mine",
+		"shop no longer mines")
 	y.enter("cairn node stop shop")
 
 	const strayComma = `{"peer_port": 32431, "rpc_port": 32432,}`
@@ -162,7 +163,7 @@ func TestNodeRestartAndRemove(t *testing.T) {
 		t.Error("an invalid flag has stopped the node")
 	}
 	y.fails("cairn node restart dan --rpc "+y.listed()["cat"].RPC, "dan runs with its old flags again")
-	ignored := testproc.Decode[struct{ Restart string }](t, y.enter("cairn node start dan --nice 19 --json"))
+	ignored := testproc.Decode[struct{ Restart string }](t, y.tryLine("cairn node start dan --nice 19 --json").Out)
 	expectText(t, y.enter(ignored.Restart), "flags    --name dan --nice 19 --peer cat --threads 1\n", "connected to cat")
 
 	old, restart := y.listed()["dan"].PID, y.background("node", "restart", "dan")

@@ -37,7 +37,7 @@ func TestSuggestionsForGuessesWorkAsPasted(t *testing.T) {
 			enter("cairn node start --all").Expect(t, exitOK)
 		}
 	}
-	enter("cairn node start --name dan").Expect(t, exitOK, "For another node called dan, run `cairn node start dan`")
+	enter("cairn node start --name dan").Expect(t, exitFailure, "For another node called dan, run `cairn node start dan`")
 	enter("cairn send ben 1 -y").Expect(t, exitOK)
 	enter("cairn rm -f ben").Expect(t, exitFailure, "`cairn node stop ben` and then `cairn node rm ben --yes`")
 	enter("cairn node stop ben").Expect(t, exitOK)

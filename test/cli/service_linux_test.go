@@ -42,7 +42,7 @@ func TestNodeRestartLeavesServiceAlone(t *testing.T) {
 	n := u.newNode(u.path("lib"))
 	n.startWith("SYSTEMD_EXEC_PID=$$")
 	n.expectNoRestart("runs as a service", "systemctl ", " restart ", " edit ")
-	if out := n.run("node", "start", "--mine"); !strings.Contains(out, "systemctl") || strings.Contains(out, "node restart") {
+	if out := n.try("node", "start", "--mine").Out; !strings.Contains(out, "systemctl") || strings.Contains(out, "node restart") {
 		t.Errorf("the advice beside a running service is: %s", out)
 	}
 

@@ -32,6 +32,11 @@ func (env *Env) StartFlags() localnode.Flags {
 	return flags
 }
 
+// FileFlags is like StartFlags for the flags that come from the config file.
+func (env *Env) FileFlags() localnode.Flags {
+	return env.flagsWhere(func(f *pflag.Flag) bool { return isRemembered(f) && env.Origin(f.Name) == FromFile })
+}
+
 // Settings returns the flags that are set on the command line, in the environment or in the config file.
 func (env *Env) Settings() localnode.Flags {
 	return env.flagsWhere(func(f *pflag.Flag) bool { return f.Changed })

@@ -42,6 +42,7 @@ func (s Start) withPaths(convert func(string) string) Start {
 	s.Wallet = convert(s.Wallet)
 	s.Labels = convertAll(s.Labels, convert)
 	s.Flags = s.Flags.convert(convert)
+	s.FileFlags = s.FileFlags.convert(convert)
 	return s
 }
 

@@ -47,6 +47,7 @@ type nodeState struct {
 	node  localnode.Node
 	isOff bool         // whether its network is switched off
 	pause *stall.Pause // as in rpc.MiningStatus
+	miner rpc.MiningStatus
 }
 
 func nodeListCommand() *cobra.Command {
@@ -121,6 +122,7 @@ func fetchState(env *cmdutil.Env, n localnode.Node) nodeState {
 	s.Computer, s.PID, s.Version = "", n.Process().PID, status.Version
 	s.Peers, s.Mining, s.isOff = status.Peers, status.Mining.On, !status.Active
 	s.pause = status.Mining.Pause
+	s.miner = status.Mining
 	s.Page, _ = rpc.PageLink(addr, rpc.Cookie(filepath.Join(n.Dir, datadir.Cookie))) // the call has just read the cookie
 	return s
 }

@@ -31,6 +31,24 @@ func (plan *startPlan) warnOfLeftClass(env *cmdutil.Env) {
 	plan.warnings = append(plan.warnings, fmt.Sprintf("new flags replace all old ones, so %v "+effect, n, restartCommand(n, lost)))
 }
 
+// warnOfStoppedMiner warns if the user's flags replace those with which the node has mined.
+func (plan *startPlan) warnOfStoppedMiner(env *cmdutil.Env) {
+	n := plan.node
+	if plan.flags["mine"] != nil || plan.role(env).Mines || !localnode.RoleOf(env.SettingsOfNode(n, n.Last.Flags)).Mines {
+		return
+	}
+	dropped := localnode.Flags{"mine": {"true"}}
+	for flag, values := range n.Last.Flags {
+		isDefault := n.Last.Flags.Value(flag) == "" || flag == "peer" && slices.Equal(values, []string{localnode.All})
+		needsPassword := flag == "rpc-user" && n.Last.Password
+		if plan.flags[flag] == nil && !isDefault && !needsPassword {
+			dropped[flag] = values
+		}
+	}
+	plan.warnings = append(plan.warnings, fmt.Sprintf("%v no longer mines, because new flags replace all old ones: `%s` brings them back",
+		n, restartCommand(n, dropped)))
+}
+
 // warnOfTakenName warns if --name gives a node the name of another one, which the user has probably meant to select.
 func (plan *startPlan) warnOfTakenName(r startRequest, p *chain.Params) {
 	n := plan.node

@@ -43,6 +43,25 @@ func TestStartWarnsIfItDropsJoinOrInvite(t *testing.T) {
 	}
 }
 
+func TestStartWarnsIfNodeNoLongerMines(t *testing.T) {
+	miner := localnode.Flags{"mine": {"true"}, "mine-to": {"ben"}, "threads": {"1"}, "join": {""}, "peer": {localnode.All}}
+	for _, c := range []struct{ file, args, want string }{
+		{"", "--threads 2", "home no longer mines, because new flags replace all old ones: `cairn node restart home --mine --mine-to ben`"},
+		{"", "--discover none", "`cairn node restart home --mine --mine-to ben --threads 1`"},
+		{"", "", ""},
+		{"", "--mine", ""},
+		{"", "--mine=false", ""},
+		{"mine = true", "--threads 2", ""},
+	} {
+		t.Run(c.file+c.args, func(t *testing.T) {
+			cmdtest.InEmptyHome(t)
+			stoppedNode(t, ".cairn/dev", chain.Dev(), localnode.Start{Flags: miner})
+			testfile.Write(t, ".cairn/dev/cairn.toml", c.file)
+			expectWarning(t, planOfStart(t, strings.Fields(c.args)), c.want)
+		})
+	}
+}
+
 func TestStartWithoutJoinDoesNotLeaveAReceivedClass(t *testing.T) {
 	cmdtest.InEmptyHome(t)
 	p := networkWithByte(t, "club")

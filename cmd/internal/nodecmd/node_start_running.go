@@ -1,17 +1,23 @@
 package nodecmd
 
 import (
+	"cmp"
+	"context"
+	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"strings"
 
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/target"
 	"cairn/internal/advice"
+	"cairn/rpc"
 )
 
-// showRunning is the result of `cairn node start` for a node that already runs.
+// showRunning is the result of `cairn node start` for a node that already runs. It fails if a typed flag is not in
+// effect.
 func (r startRequest) showRunning(n localnode.Node) error {
 	result := startResult{nodeState: fetchState(r.env, n)}
 	if result.State != stateRunning {
@@ -21,29 +27,66 @@ func (r startRequest) showRunning(n localnode.Node) error {
 		return fmt.Errorf("process %d holds %s, but does not answer: it may be starting or stopping, so try again later%s",
 			result.PID, n.Dir, advice.IfSuspended())
 	}
-	given := r.flagsForKnownNode(n)
-	result.Ignored = flagsOnlyIn(given, n.Last.Flags)
-	if given["mine"] != nil && localnode.RoleOf(given).Mines != result.Mining { // `cairn mine` changes no flag
-		result.Ignored["mine"] = given["mine"]
+	p, err := r.env.Target().Params()
+	if err != nil { // the node is on another network
+		return err
 	}
+	n.Params = cmp.Or(n.Params, p)
+	given := r.flagsForKnownNode(n)
+	if config := r.env.Target().Config; config.IsTyped() { // given omits the node's own file
+		given["config"] = []string{target.AbsolutePath(config.Value)}
+	}
+	result.Ignored = runningNode{n, result.miner}.notInEffect(given)
 	if len(result.Ignored) > 0 && !n.IsSupervised() { // no single command changes the flags of a supervised node
 		result.Restart = restartCommand(n, result.Ignored)
 	}
-	return r.env.Show(result, func(out io.Writer) {
-		fmt.Fprintf(out, "%v is already running, so nothing has changed\n", n)
-		apply := target.FlagAdvice(n, flagWords(result.Ignored))
-		if start := r.startOfOtherNode(n, result.Ignored); start != "" {
-			fmt.Fprintf(out, "For another node called %s, run `%s`\n", r.name, start)
-			fmt.Fprintf(out, "To rename %v instead, and apply these flags to it, %s\n", n, apply)
-		} else if len(result.Ignored) > 0 {
-			fmt.Fprintf(out, "To apply these flags, and keep its others, %s\n", apply)
-		} else if result.Version != r.env.Version {
-			fmt.Fprintf(out, "To run it with this program, run `%s`\n", target.RestartCommand(n))
-		}
-		if result.Version != r.env.Version {
-			fmt.Fprintf(out, "It has version %s, and this program %s\n", result.Version, r.env.Version)
-		}
-	})
+	if err := r.env.Show(result, func(out io.Writer) { r.printRunning(out, result) }); err != nil {
+		return err
+	}
+	return cmp.Or(r.checkName(n), r.checkInEffect(n, result.Ignored), r.checkPassword(result.nodeState))
+}
+
+func (r startRequest) printRunning(out io.Writer, result startResult) {
+	n := result.node
+	fmt.Fprintf(out, "%v is already running, so nothing has changed\n", n)
+	apply := target.FlagAdvice(n, flagWords(result.Ignored))
+	if start := r.startOfOtherNode(n, result.Ignored); start != "" {
+		fmt.Fprintf(out, "For another node called %s, run `%s`\n", r.name, start)
+		fmt.Fprintf(out, "To rename %v instead, and apply these flags to it, %s\n", n, apply)
+	} else if len(result.Ignored) > 0 {
+		fmt.Fprintf(out, "To apply these flags, and keep its others, %s\n", apply)
+	} else if result.Version != r.env.Version {
+		fmt.Fprintf(out, "To run it with this program, run `%s`\n", target.RestartCommand(n))
+	}
+	if result.Version != r.env.Version {
+		fmt.Fprintf(out, "It has version %s, and this program %s\n", result.Version, r.env.Version)
+	}
+}
+
+// checkInEffect returns an error if one of the ignored flags is typed. A variable may be meant for other nodes.
+func (r startRequest) checkInEffect(n localnode.Node, ignored localnode.Flags) error {
+	typed := maps.Clone(ignored)
+	maps.DeleteFunc(typed, func(flag string, _ []string) bool { return !r.env.IsTyped(flag) })
+	if len(typed) > 0 {
+		return fmt.Errorf("%v does not run with %s", n, flagWords(typed))
+	}
+	return nil
+}
+
+// checkPassword returns an error if a running node rejects a typed --rpc-password, which no record has.
+func (r startRequest) checkPassword(s nodeState) error {
+	user := runningNode{Node: s.node}.startedWith("rpc-user")[0]
+	if !r.env.IsTyped("rpc-password") || user+r.password == "" {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(r.env.Context(), cmdutil.NodeTimeout)
+	defer cancel()
+	err := rpc.Dial(s.RPC, rpc.Password(user, r.password)).Call(ctx, "getstatus", nil)
+	if errors.Is(err, rpc.ErrDenied) {
+		return fmt.Errorf("%v does not run with this --rpc-password: to change it, %s", s.node,
+			target.FlagAdvice(s.node, "--rpc-user NAME --rpc-password PASSWORD"))
+	}
+	return err
 }
 
 // startOfOtherNode returns the command that starts a new node with the name in --name, or "" if the user has not typed

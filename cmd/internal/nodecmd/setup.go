@@ -86,6 +86,9 @@ func (r resolver) recordOf(s noderun.Setup) localnode.Start {
 	if len(r.given) > 0 {
 		record.Flags = r.given
 	}
+	if flags := r.env.FileFlags(); len(flags) > 0 {
+		record.FileFlags = flags
+	}
 	if s.Before.Is(filepath.Dir(record.Wallet)) {
 		record.Wallet = filepath.Base(record.Wallet)
 	}

@@ -23,7 +23,7 @@ func (s Setup) P2PConfig() p2p.Config {
 		cfg.Params = s.Params
 	}
 	if len(cfg.Listen) == 0 {
-		cfg.Listen, cfg.IfFree = s.addressesAt(s.Params.Ports.P2P)
+		cfg.Listen, cfg.IfFree = n.AddressesAt(s.Params.Ports.P2P)
 	}
 	return cfg
 }
@@ -37,10 +37,10 @@ func (s Setup) userAgent() string {
 	return "cairn/" + s.Version + "(" + s.Start.Name + ")"
 }
 
-// addressesAt returns two lists of addresses at which the node accepts peers on a port. It needs those in the first
+// AddressesAt returns two lists of addresses at which the node accepts peers on a port. It needs those in the first
 // list, and skips those in the second one if they are in use.
-func (s Setup) addressesAt(port int) (listen, ifFree []string) {
-	if s.Network.IsOpen {
+func (n Network) AddressesAt(port int) (listen, ifFree []string) {
+	if n.IsOpen {
 		return TCPAndQUIC("/ip4/0.0.0.0", port), TCPAndQUIC("/ip6/::", port)
 	}
 	return TCPAndQUIC("/ip4/127.0.0.1", port), nil
@@ -57,7 +57,7 @@ func (p *process) openNetwork(ctx context.Context, cfg p2p.Config, h p2p.Handler
 		return p2p.New(ctx, cfg, h)
 	}
 	p.peerPort, err = p.Network.Port.Listen(func(port int) (err error) {
-		cfg.Listen, cfg.IfFree = p.addressesAt(port)
+		cfg.Listen, cfg.IfFree = p.Network.AddressesAt(port)
 		if !hasUDP() {
 			cfg.Listen = slices.DeleteFunc(cfg.Listen, func(addr string) bool { return strings.Contains(addr, "/udp/") })
 		}
