@@ -45,7 +45,7 @@ func (plan *startPlan) warnOfStoppedMiner(env *cmdutil.Env) {
 			dropped[flag] = values
 		}
 	}
-	plan.warnings = append(plan.warnings, fmt.Sprintf("%v no longer mines, because new flags replace all old ones: `%s` brings them back",
+	plan.warnings = append(plan.warnings, fmt.Sprintf("%v no longer mines, because new flags replace all old ones: `%s` restores those that it lost",
 		n, restartCommand(n, dropped)))
 }
 
