@@ -11,7 +11,6 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
-	"cairn/cmd/internal/target"
 	"cairn/cmd/internal/walletview"
 	"cairn/rpc"
 	"cairn/wallet"
@@ -72,17 +71,10 @@ func (o *spendOptions) withSpender(env *cmdutil.Env, read func(*walletview.View)
 	return do(&spender{o, v, env})
 }
 
-// checkSpendFlags refuses flags that a payment would ignore. An empty one, as from a script's unset variable, would let
-// the default wallet pay.
+// checkSpendFlags refuses flags that a payment would ignore.
 func checkSpendFlags(env *cmdutil.Env) error {
 	if env.IsTyped("fee-rate") && env.IsTyped("within") {
 		return cmdutil.Usagef("--fee-rate and --within both set the fee: omit one of them")
-	}
-	r := env.Request()
-	for _, payer := range []target.Setting{r.Name, r.DataDir, r.Wallet} {
-		if payer.IsTyped() && payer.Value == "" {
-			return cmdutil.Usagef("--%s is empty, so nothing was sent: give it a value, or omit it", payer.Flag)
-		}
 	}
 	return nil
 }
