@@ -45,8 +45,8 @@ func (plan *startPlan) warnOfStoppedMiner(env *cmdutil.Env) {
 			dropped[flag] = values
 		}
 	}
-	plan.warnings = append(plan.warnings, fmt.Sprintf("%v no longer mines, because new flags replace all old ones: `%s` restores those that it lost",
-		n, restartCommand(n, dropped)))
+	plan.warnings = append(plan.warnings, fmt.Sprintf("%v no longer mines, because new flags replace all old ones: "+
+		"`%s` restores those that it lost", n, restartCommand(n, dropped)))
 }
 
 // warnOfTakenName warns if --name gives a node the name of another one, which the user has probably meant to select.
