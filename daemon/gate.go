@@ -87,6 +87,9 @@ func (e *pauseError) Error() string {
 
 func (e *pauseError) Unwrap() error { return e.cause }
 
+// IsPause lets the Stratum server recognise a pause.
+func (*pauseError) IsPause() {}
+
 // pauseOf returns the pause in an error of the gate, or nil if there is none.
 func pauseOf(err error) *stall.Pause {
 	if e, ok := errors.AsType[*pauseError](err); ok {
@@ -101,13 +104,13 @@ type pauseWatch struct {
 	logLimit  rate.Sometimes
 }
 
-// watchPause makes the miner drop or fetch its template when a pause of all mining begins or ends. While the node lacks
-// its class, it reminds the user in the log.
+// watchPause makes the miners drop or fetch their templates when a pause of all mining begins or ends. While the node
+// lacks its class, it reminds the user in the log.
 func (d *Daemon) watchPause(w *pauseWatch) {
 	pause := pauseOf(d.checkMayMine())
 	if isPaused := pause != nil; isPaused != w.wasPaused {
 		w.wasPaused = isPaused
-		d.miner.Renew()
+		d.renewWork()
 	}
 	if pause.Is(stall.PauseNoClass) && d.miner.Status().On {
 		w.logLimit.Do(func() { d.log.Info("mining is " + pause.String()) })

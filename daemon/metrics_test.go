@@ -85,6 +85,8 @@ func TestNodesInOneProcessReportSeparateMetrics(t *testing.T) {
 
 type otherMiners struct{}
 
+func (otherMiners) Renew() {}
+
 func (otherMiners) Status() rpc.StratumStatus {
 	return rpc.StratumStatus{Connections: 2, Found: 3, Shares: rpc.Shares{Accepted: 4, Stale: 5}}
 }

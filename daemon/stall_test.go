@@ -159,6 +159,8 @@ func TestConditionsGivePlaceInMempool(t *testing.T) {
 
 type fixedStratum rpc.StratumStatus
 
+func (fixedStratum) Renew() {}
+
 func (s fixedStratum) Status() rpc.StratumStatus { return rpc.StratumStatus(s) }
 
 func TestCauseCountsOnlyConnectedStratumWorkers(t *testing.T) {

@@ -27,6 +27,7 @@ func (d *Daemon) Work() interface {
 // StratumServer is a server for external miners.
 type StratumServer interface {
 	Status() rpc.StratumStatus // returns the server's status without the value of Expected, which the RPC server adds
+	Renew()                    // makes the server request a template now
 }
 
 // SetStratum sets the Stratum server whose status the node reports. Call it before Backend.
@@ -78,9 +79,24 @@ func (nb nodeBackend) SubmitBlock(ctx context.Context, b *chain.Block) error {
 func (nb nodeBackend) StratumStatus() *rpc.StratumStatus { return nb.d.mining.stratumStatus() }
 
 func (m *miningState) stratumStatus() *rpc.StratumStatus {
-	server := m.stratum.Load()
-	if server == nil || *server == nil {
-		return nil
+	if server := m.stratumServer(); server != nil {
+		return new(server.Status())
 	}
-	return new((*server).Status())
+	return nil
+}
+
+// stratumServer returns the Stratum server, or nil if there is none.
+func (m *miningState) stratumServer() StratumServer {
+	if server := m.stratum.Load(); server != nil {
+		return *server
+	}
+	return nil
+}
+
+// renewWork makes the built-in miner and the Stratum server request a template.
+func (d *Daemon) renewWork() {
+	d.miner.Renew()
+	if server := d.mining.stratumServer(); server != nil {
+		server.Renew()
+	}
 }

@@ -38,9 +38,6 @@ type Pause string
 
 func (p Pause) Error() string { return string(p) }
 
-// IsPause lets the Stratum server recognise a Pause.
-func (Pause) IsPause() {}
-
 // Config configures a Miner.
 type Config struct {
 	Params *chain.Params // parameters of the network to mine for

@@ -82,13 +82,14 @@ func getStatus(c *call, v *view, sync syncState) (*Status, error) {
 	votes, final := c.finalityStatus(v)
 	cause, shared := c.diagnose(s.ID)
 	warnings, covered := c.warningsBeside(cause)
+	mining := c.miningStatus(s)
 	return &Status{
 		Network: c.Params.Name, Version: c.Control.Version(), ID: local.ID, Uptime: int64(c.Control.Uptime().Seconds()),
 		Height: s.Height, Tip: s.ID, Work: s.Work, Time: s.Time, Bits: s.Bits,
 		Headers: sync.headers, Syncing: sync.syncing, Sync: sync.progress,
 		Peers: len(c.Network.Peers()), Active: local.Active, Listen: list(local.Listen),
 		Pool: StatusPool{Count: pool.Count, Bytes: pool.Bytes, Changes: pool.Sequence}, Due: new(c.Control.FlushStats()),
-		Mining: c.miningStatus(s), Stratum: c.stratumStatus(s), Reorgs: c.Control.Reorgs(),
+		Mining: mining, Stratum: c.stratumStatus(s, mining.Pause), Reorgs: c.Control.Reorgs(),
 		Warnings: warnings, CoveredWarnings: covered,
 		Stall: c.selectThisNode(cause), SharedHeight: shared, NodeFlags: c.nodeFlags(), Finality: votes, FinalityInfo: final,
 	}, nil

@@ -49,7 +49,9 @@ func (s *Server) submitBlock(f foundBlock) {
 	}
 	if err != nil {
 		s.workers.updateStats(f.name, time.Now(), func(r *workerRecord) { r.Lost++ })
-		s.log.Warn("a miner's block was rejected", "worker", f.name, "height", w.block.Coinbase.Height, "why", err)
+		if !isPause(err) {
+			s.log.Warn("a miner's block was rejected", "worker", f.name, "height", w.block.Coinbase.Height, "why", err)
+		}
 		return
 	}
 	s.workers.updateStats(f.name, time.Now(), func(r *workerRecord) { r.Blocks++ })
@@ -60,7 +62,7 @@ func (s *Server) submitBlock(f foundBlock) {
 // just before the template was created, or it may have left and returned.
 func (s *Server) buildsOnTip(w *work) bool {
 	parent := w.block.Header.Prev
-	if latest := s.work.Load(); !latest.stale() {
+	if latest := s.work.Load(); latest != nil && !latest.stale() {
 		return latest.block.Header.Prev == parent
 	}
 	b, err := s.cfg.Chain.Template(s.life)

@@ -33,10 +33,16 @@ type Chain interface {
 	Moved() <-chan struct{}
 }
 
-// A pause is an error with which a Chain withholds templates on purpose. The server does not log it.
+// A pause is an error with which a Chain withholds templates on purpose. The server does not log it, and takes its
+// jobs back.
 type pause interface {
 	error
 	IsPause()
+}
+
+func isPause(err error) bool {
+	_, ok := errors.AsType[pause](err)
+	return ok
 }
 
 // Config holds the parameters of a Server.
@@ -71,7 +77,8 @@ type Server struct {
 	jobs     atomic.Uint32 // last job id; ids are never reused
 	sessions atomic.Uint32 // number of connections so far
 
-	work        atomic.Pointer[work] // latest work; nil before the first template
+	work        atomic.Pointer[work] // latest work; nil before the first template, and during a pause
+	renew       chan struct{}        // signals a call of Renew
 	foundBlocks chan foundBlock
 
 	mu   sync.Mutex // guards the field open; may be locked while a session's mu is held, but not the other way round
@@ -113,7 +120,7 @@ func newServer(cfg Config, listener net.Listener) *Server {
 	s := &Server{
 		cfg: cfg, rules: newShareRules(cfg.Params), log: cmp.Or(cfg.Log, slog.New(slog.DiscardHandler)), listener: listener,
 		workers: workers{m: map[string]*workerRecord{}}, open: map[*session]struct{}{},
-		foundBlocks: make(chan foundBlock, maxFoundBlocks),
+		foundBlocks: make(chan foundBlock, maxFoundBlocks), renew: make(chan struct{}, 1),
 	}
 	if s.cfg.MaxConns == 0 {
 		s.cfg.MaxConns = connlimit.Allowed(maxConns)
@@ -130,6 +137,14 @@ func (s *Server) startLoops() {
 
 // Addr returns the address on which the server listens.
 func (s *Server) Addr() string { return s.listener.Addr().String() }
+
+// Renew makes the server request a template now. Call it when a pause begins or ends.
+func (s *Server) Renew() {
+	select {
+	case s.renew <- struct{}{}:
+	default: // an earlier call is still pending
+	}
+}
 
 // Close closes all connections and waits for the server's goroutines to end.
 func (s *Server) Close() error {
@@ -215,13 +230,17 @@ func (s *Server) fetchTemplatesLoop() {
 		err := s.fetchTemplate(number, over)
 		if err != nil {
 			wait = retry
-			if _, isPaused := errors.AsType[pause](err); !isPaused && !isFailing && s.life.Err() == nil {
-				s.log.Warn("no block template for miners", "err", err)
-			}
+		}
+		switch {
+		case isPause(err):
+			s.withdrawWork()
+		case err != nil && !isFailing && s.life.Err() == nil:
+			s.log.Warn("no block template for miners", "err", err)
 		}
 		isFailing = err != nil
 		select {
 		case <-over:
+		case <-s.renew:
 		case <-time.After(wait):
 		case <-s.life.Done():
 		}
@@ -244,12 +263,24 @@ func (s *Server) fetchTemplate(number uint64, over <-chan struct{}) error {
 // broadcastWork sends new work to every session.
 func (s *Server) broadcastWork(w *work) {
 	s.work.Store(w)
-	s.mu.Lock()
-	list := slices.Collect(maps.Keys(s.open))
-	s.mu.Unlock()
-	for _, c := range list {
+	for _, c := range s.openSessions() {
 		c.sendWorkIfReady(w)
 	}
+}
+
+// withdrawWork disconnects the miners that have a job, because Stratum has no message that cancels one. They reconnect,
+// and wait for the next.
+func (s *Server) withdrawWork() {
+	s.work.Store(nil)
+	for _, c := range s.openSessions() {
+		c.closeIfWorking()
+	}
+}
+
+func (s *Server) openSessions() []*session {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return slices.Collect(maps.Keys(s.open))
 }
 
 // nextJobID returns a new job id of at most eight hex digits.

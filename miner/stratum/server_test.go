@@ -556,3 +556,29 @@ func TestWorkerIsDisconnectedOnceTheNodeHasNoAddress(t *testing.T) {
 		t.Errorf("the worker still mines for the old address: %s", rig.lines.Text())
 	}
 }
+
+type pauseError struct{ error }
+
+func (pauseError) IsPause() {}
+
+func TestPauseTakesTheJobsBack(t *testing.T) {
+	w := newFakeNode()
+	s, rig, _ := firstJob(t, w)
+	setError := func(err error) {
+		w.mu.Lock()
+		defer w.mu.Unlock()
+		w.broken = err
+		s.Renew()
+	}
+	setError(pauseError{errors.New("paused")})
+	if rig.lines.Scan() || rig.lines.Err() != nil {
+		t.Fatalf("the miner is not disconnected: %q, %v", rig.lines.Text(), rig.lines.Err())
+	}
+	rig = dial(t, s).login("rig")
+	rig.ask(`{"id": 3, "method": "mining.extranonce.subscribe", "params": []}`)
+	if len(rig.aside) > 0 {
+		t.Errorf("during the pause, the miner gets %s", rig.aside[0].line)
+	}
+	setError(nil)
+	rig.want("mining.notify")
+}

@@ -71,6 +71,15 @@ func (sess *session) close() {
 	})
 }
 
+// closeIfWorking closes the connection if the miner has a job.
+func (sess *session) closeIfWorking() {
+	sess.mu.Lock()
+	defer sess.mu.Unlock()
+	if len(sess.jobs) > 0 {
+		sess.close()
+	}
+}
+
 // readLoop handles the miner's messages until the connection is closed.
 func (sess *session) readLoop() {
 	defer sess.logout()
@@ -480,6 +489,9 @@ func (sess *session) adjustDifficulty(j *job, now time.Time) {
 	sess.mu.Lock()
 	defer sess.mu.Unlock()
 	w := sess.s.work.Load()
+	if w == nil {
+		return
+	}
 	before := sess.shareLevel(w)
 	full := len(j.seen) >= maxSeen
 	if sess.vardiff.adjust(now, before) && sess.shareLevel(w) != before || full {

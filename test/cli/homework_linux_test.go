@@ -1,14 +1,20 @@
 package cli_test
 
 import (
+	"bufio"
 	"context"
+	"fmt"
+	"io"
+	"net"
 	"os"
 	"regexp"
 	"strconv"
 	"strings"
 	"syscall"
 	"testing"
+	"time"
 
+	"cairn/chain"
 	"cairn/internal/dirlock"
 	"cairn/rpc"
 	"cairn/store/chainnote"
@@ -220,6 +226,32 @@ func TestWaitNamesThePauseOfAnExternalMiner(t *testing.T) {
 	sam.refuses("rpc getblocktemplate", pausedAlone)
 	r := sam.try("wait " + sam.do("send "+sam.do("wallet address")+" 1 --quiet") + " --timeout 1ms")
 	expectText(t, oneLine(r.Out+r.Err), pausedAlone)
+}
+
+func TestExternalMinerLosesItsJobWhenThePauseBegins(t *testing.T) {
+	y := newTypist(newSlowUser(t, "starts two nodes"), chain.Dev())
+	teacher := &typist{user: newUser(t), env: y.env, port: y.port}
+	t.Cleanup(func() { teacher.run("node", "stop", "--all") })
+	teacher.enter("cairn node start")
+	port := testproc.FreePort(t)
+	y.enter("cairn node start sam --join 127.0.0.1:" + y.port + " --stratum " + port)
+
+	rig, err := net.Dial("tcp", "127.0.0.1:"+port)
+	y.must(err)
+	defer rig.Close()
+	y.must(rig.SetDeadline(time.Now().Add(testproc.Patience)))
+	fmt.Fprintln(rig, `{"id": 1, "method": "mining.subscribe", "params": []}`)
+	fmt.Fprintln(rig, `{"id": 2, "method": "mining.authorize", "params": ["rig", "x"]}`)
+	lines := bufio.NewScanner(rig)
+	for !strings.Contains(lines.Text(), `"method":"mining.notify"`) {
+		if !lines.Scan() {
+			t.Fatalf("the miner has got no job: %v", lines.Err())
+		}
+	}
+	teacher.enter("cairn node stop")
+	if _, err := io.Copy(io.Discard, rig); err != nil {
+		t.Errorf("the miner has kept its job: %v", err)
+	}
 }
 
 func TestHomeworkStaysApartUntilTheStudentAgrees(t *testing.T) {

@@ -45,6 +45,9 @@ func (ss *stratumServer) close() {
 	}
 }
 
+// Renew implements daemon.StratumServer.
+func (ss *stratumServer) Renew() { ss.server.Renew() }
+
 // Status returns the status of the Stratum server, in the form that the RPC interface uses.
 func (ss *stratumServer) Status() rpc.StratumStatus {
 	s := ss.server.Status()
