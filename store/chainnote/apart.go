@@ -7,19 +7,37 @@ import (
 	"cairn/internal/atomicfile"
 )
 
-// apartFile is an empty file. It is in the folder of the database, so that it is deleted together with the chain.
-const apartFile = chainFolder + "/apart"
+const (
+	// apartFile is an empty file. It is in the folder of the database, so that it is deleted together with the chain.
+	apartFile = "apart"
+	// rebuiltFolder has the database that a store.Rebuild puts in the place of chainFolder.
+	rebuiltFolder = chainFolder + ".new"
+)
 
 // IsApart reports whether a class's node has made a block with its network off, and has not been reconnected since.
-func IsApart(dir string) bool { return !modified(dir, apartFile).IsZero() }
+func IsApart(dir string) bool {
+	if _, err := os.Stat(filepath.Join(dir, chainFolder)); err != nil { // a crash may have interrupted the swap of a rebuild
+		return hasMark(dir, rebuiltFolder)
+	}
+	return hasMark(dir, chainFolder)
+}
 
 // SetApart sets the result of IsApart. Once it has set that to true, a power failure does not undo this.
-func SetApart(dir string, apart bool) error {
-	path := filepath.Join(dir, apartFile)
+func SetApart(dir string, apart bool) error { return setMark(dir, chainFolder, apart) }
+
+// CopyMarkToRebuilt makes IsApart keep its result when a rebuilt database replaces the present one.
+func CopyMarkToRebuilt(dir string) error { return setMark(dir, rebuiltFolder, IsApart(dir)) }
+
+func hasMark(dir, folder string) bool {
+	return !modified(dir, filepath.Join(folder, apartFile)).IsZero()
+}
+
+func setMark(dir, folder string, isSet bool) error {
+	path := filepath.Join(dir, folder, apartFile)
 	switch {
-	case apart == IsApart(dir):
+	case isSet == hasMark(dir, folder):
 		return nil
-	case !apart:
+	case !isSet:
 		return os.Remove(path)
 	}
 	if err := os.WriteFile(path, nil, 0o600); err != nil {

@@ -2,6 +2,7 @@ package notekeeper
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -115,6 +116,28 @@ func TestUpdateNamesOnlyBlocksOfThePresentBranch(t *testing.T) {
 		if n := cfg.note(); n.Ancestors != want.Ancestors || n.First != want.First {
 			t.Errorf("%+v: the note is %+v", *db, n)
 		}
+	}
+}
+
+func TestFinishRebuildKeepsTheMarkAtEachStepOfTheSwap(t *testing.T) {
+	cfg := newFolder(t)
+	at := func(name string) string { return filepath.Join(cfg.Dir, name) }
+	if err := errors.Join(chainnote.SetApart(cfg.Dir, true), os.Mkdir(at("chain.new"), 0o700)); err != nil {
+		t.Fatal(err)
+	}
+	_, err := FinishRebuild(cfg, &branch{height: 9}, true, func() (string, error) {
+		for _, move := range [][2]string{{"chain", "old"}, {"chain.new", "chain"}} {
+			if err := os.Rename(at(move[0]), at(move[1])); err != nil {
+				return "", err
+			}
+			if !chainnote.IsApart(cfg.Dir) {
+				t.Errorf("a crash after renaming %s loses the mark", move[0])
+			}
+		}
+		return "old", nil
+	})
+	if err != nil {
+		t.Fatal(err)
 	}
 }
 

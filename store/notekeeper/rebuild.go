@@ -17,11 +17,12 @@ func FinishRebuild(cfg Config, rebuilt Store, isSettled bool, finish func() (asi
 	if isSettled {
 		note = stopped(note)
 	}
-	isApart := chainnote.IsApart(cfg.Dir)
+	if err := chainnote.CopyMarkToRebuilt(cfg.Dir); err != nil { // before the swap, so that no crash loses the mark
+		return "", err
+	}
 	if aside, err = finish(); err != nil {
 		return aside, err
 	}
-	k.report(chainnote.SetApart(cfg.Dir, isApart))
 	k.report(chainnote.RecoverIDs(cfg.Dir, filepath.Join(cfg.Dir, aside)))
 	k.write(note)
 	return aside, nil
