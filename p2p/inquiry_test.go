@@ -21,13 +21,13 @@ func withParams(p *chain.Params) Config {
 
 func TestFetchNetworkNeedsNoGenesis(t *testing.T) {
 	inviter := startPeer(t, withParams(chain.Dev()))
-	if p, err := FetchNetwork(t.Context(), inviter.addrWithoutID()); err != nil || p.GenesisID() != chain.Dev().GenesisID() {
+	if p, _, err := FetchNetwork(t.Context(), inviter.addrWithoutID()); err != nil || p.GenesisID() != chain.Dev().GenesisID() {
 		t.Errorf("got %v, %v", p, err)
 	}
 	expectNone(t, inviter.joined)
 
 	other := startPeer(t, dev())
-	if _, err := FetchNetwork(t.Context(), other.addrWithoutID()); !errors.Is(err, ErrNotSupported) {
+	if _, _, err := FetchNetwork(t.Context(), other.addrWithoutID()); !errors.Is(err, ErrNotSupported) {
 		t.Errorf("a node without the protocol: %v", err)
 	}
 }
@@ -43,7 +43,7 @@ func TestFetchNetworkRefusesBadAnswers(t *testing.T) {
 			_ = msgio.NewVarintWriter(s).WriteMsg([]byte(answer))
 			_ = s.Close()
 		})
-		_, err := FetchNetwork(t.Context(), stranger.Addrs()[0].String())
+		_, _, err := FetchNetwork(t.Context(), stranger.Addrs()[0].String())
 		mustFail(t, err, problem)
 	}
 }
@@ -52,7 +52,7 @@ func TestFetchNetworkEndsWithItsContext(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	silent := bare(t, loopback)
 	silent.SetStreamHandler(rulesProtocol, func(network.Stream) { cancel() })
-	if _, err := FetchNetwork(ctx, silent.Addrs()[0].String()); err == nil {
+	if _, _, err := FetchNetwork(ctx, silent.Addrs()[0].String()); err == nil {
 		t.Error("got a network from a silent node")
 	}
 }
@@ -62,11 +62,12 @@ func TestFetchTipUsesTheSyncProtocol(t *testing.T) {
 	inviter.answers(func(context.Context, node.Peer, node.Request) (node.Answer, error) {
 		return node.Answer{Hello: node.Hello{Tip: node.TipClaim{Header: chain.Dev().Genesis.Header, Height: 7}}}, nil
 	})
-	if tip, err := FetchTip(t.Context(), inviter.addrWithoutID(), chain.Dev()); err != nil || tip.Height != 7 {
-		t.Errorf("got %v, %v", tip, err)
+	tip, sender, err := FetchTip(t.Context(), inviter.addrWithoutID(), chain.Dev())
+	if err != nil || tip.Height != 7 || sender != Name(inviter.ID()) {
+		t.Errorf("got %v from %s, %v", tip, sender, err)
 	}
 	expectNone(t, inviter.joined)
-	if _, err := FetchTip(t.Context(), inviter.addrWithoutID(), chain.Regtest()); !errors.Is(err, ErrNotSupported) {
+	if _, _, err := FetchTip(t.Context(), inviter.addrWithoutID(), chain.Regtest()); !errors.Is(err, ErrNotSupported) {
 		t.Errorf("a node of another network: %v", err)
 	}
 }

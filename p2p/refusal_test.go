@@ -21,7 +21,7 @@ func startFullPeer(t *testing.T) (full, guest testPeer) {
 
 func TestRefusedPeerLearnsThatNodeIsFull(t *testing.T) {
 	full, guest := startFullPeer(t)
-	_, err := FetchNetwork(t.Context(), full.addrWithoutID())
+	_, _, err := FetchNetwork(t.Context(), full.addrWithoutID())
 	mustFail(t, err, "full", "--max-peers")
 
 	late := startPeer(t, eager())

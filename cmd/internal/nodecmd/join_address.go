@@ -26,14 +26,14 @@ func joinByAddress(env *cmdutil.Env, text string, asksInviter bool) error {
 	case env.Target().HasNetwork(), folderHasNetwork(env):
 		return refuseOtherNetwork(env, own, at)
 	}
-	p, err := networkAt(env, at)
+	o, err := networkAt(env, at)
 	if err != nil {
 		return err
 	}
-	if public(p) { // a stranger must not start the node whose wallet has coins of value
-		return cmdutil.Usagef("--join: %s is on the public network %s: to join that, add --network %[2]s", at, p.Name)
+	if public(o.Params) { // a stranger must not start the node whose wallet has coins of value
+		return cmdutil.Usagef("--join: %s is on the public network %s: to join that, add --network %[2]s", at, o.Name)
 	}
-	return adoptNetwork(env, p, at)
+	return adoptNetwork(env, o, at)
 }
 
 // parseJoinAddress returns HOST:PORT as a node lists it among its peers. It does not resolve a name.
@@ -70,19 +70,19 @@ func refuseOtherNetwork(env *cmdutil.Env, own *chain.Params, at string) error {
 
 // networkAt returns the network of the inviter at an address. The network that the user has joined there before applies
 // while the inviter is silent, and also if --join is only a standing setting.
-func networkAt(env *cmdutil.Env, at string) (*chain.Params, error) {
+func networkAt(env *cmdutil.Env, at string) (offer, error) {
 	before := networkJoinedAt(at)
 	if before != nil && env.Origin("join") != cmdutil.FromCommandLine {
-		return before, refuseOtherNetwork(env, before, at)
+		return offer{Params: before}, refuseOtherNetwork(env, before, at)
 	}
-	p, err := askForNetwork(env, at, knownNetworks())
+	o, err := askForNetwork(env, at, knownNetworks())
 	switch _, isSilent := errors.AsType[silentInviterError](err); {
 	case isSilent && before != nil:
-		return before, nil
+		return offer{Params: before}, nil
 	case err != nil:
-		return nil, fmt.Errorf("--join: %w", err)
+		return offer{}, fmt.Errorf("--join: %w", err)
 	}
-	return p, refuseNamesake(env, p)
+	return o, refuseNamesake(env, o.Params)
 }
 
 // networkJoinedAt returns the network whose nodes last joined an address, or nil if there is not exactly one.
