@@ -318,6 +318,25 @@ func TestHomeworkIsNotComparedWithAClassmateAtTheInvitersAddress(t *testing.T) {
 	sam.do("peers on") // it has noted the new address
 }
 
+func TestHomeworkReturnsToANewInviter(t *testing.T) {
+	desks := newDesks(t, 3)
+	teacher, server, sam := desks[0], desks[1], desks[2]
+	code := teacher.openClass("")
+	teacher.do("mine generate 5")
+	sam.join(code, "--name sam")
+	server.join(code, "--name server")
+	server.awaitChainOf(teacher)
+	sam.awaitChainOf(teacher)
+	code = server.invite("node restart --without join --invite")
+	teacher.do("node stop")
+
+	sam.do("node restart --join " + code)
+	sam.do("peers off")
+	sam.do("mine generate 2")
+	sam.do("peers on")
+	server.do("rpc waitforblockheight 7")
+}
+
 func TestHomeworkThatTiesWithTheClassIsAskedAbout(t *testing.T) {
 	teacher, sam, _ := firstLesson(t, "")
 	sam.do("peers off")

@@ -18,8 +18,8 @@ import (
 type Class struct {
 	Join string // the inviter's code or address, as in --join
 
-	// Sender is the inviter that has sent the network's rules to this user. It is zero if they have come in another way,
-	// as for the teacher.
+	// Sender is the inviter that has sent the network's rules to this user, or has since replaced that one. It is zero
+	// if they have come in another way, as for the teacher.
 	Sender Inviter
 }
 

@@ -24,11 +24,14 @@ const (
 	classPatience = 5 * time.Second
 )
 
-// meetClass names the inviter of a node that has just joined, and warns if the node's name is taken.
+// meetClass notes and names the inviter of a node that has just joined, and warns if the node's name is taken.
 func (r *startResult) meetClass(env *cmdutil.Env) {
 	i := slices.IndexFunc(r.Tried, func(p triedPeer) bool { return p.Connected && p.isInviterOf(r.node) })
 	if i < 0 {
 		return
+	}
+	if joined := r.node.Class(); joined.IsReceived() { // a node without a chain has not asked the inviter before its start
+		acceptInviter(env, r.node.Params, joined, r.Tried[i].id)
 	}
 	class := awaitClass(env.Context(), r.node, r.Tried[i].id)
 	for _, n := range class {
