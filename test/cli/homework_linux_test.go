@@ -7,6 +7,7 @@ import (
 	"io"
 	"net"
 	"os"
+	"path/filepath"
 	"regexp"
 	"strconv"
 	"strings"
@@ -211,6 +212,16 @@ func TestClassNodeMakesNoBlocksAtHome(t *testing.T) {
 	teacher.do("node start")
 	sam.do("node restart --join " + code + " --without mine")
 	teacher.awaitBlocks(2) // those of the second node, which reaches the class only through the first
+}
+
+func TestClassNodeThatCannotRegisterIsRefused(t *testing.T) {
+	_, sam, _ := firstLesson(t, "")
+	register := sam.u.path(".cairn", "nodes", ".elsewhere")
+	sam.u.must(os.MkdirAll(filepath.Dir(register), 0o700))
+	sam.u.must(os.WriteFile(register, nil, 0o600)) // unlike a read-only folder, it also stops root
+	sam.u.Cleanup(func() { sam.try("node stop --data-dir second") })
+	sam.refuses("node start --data-dir second", "take it for a classmate")
+	sam.refuses("mine generate 1", pausedAlone)
 }
 
 func TestWaitNamesThePauseOfAnExternalMiner(t *testing.T) {

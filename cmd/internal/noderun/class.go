@@ -1,6 +1,9 @@
 package noderun
 
 import (
+	"fmt"
+	"slices"
+
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/target"
 	"cairn/daemon"
@@ -9,23 +12,41 @@ import (
 
 // joinClass configures a class's node, and leaves other nodes as they are. If the node has mined apart from its class,
 // it starts with its network off, unless it may return.
-func (p *process) joinClass(cfg *daemon.Config) {
+func (p *process) joinClass(cfg *daemon.Config) error {
 	class := p.Node().Class()
 	if !class.Exists() {
-		return
+		return nil
 	}
 	cfg.RejoinAdvice = target.RejoinAdvice(p.Node())
 	if p.Params.OnDemand { // a test asks for each block, also while it has stopped the inviter
-		return
+		return nil
 	}
-	// The user's other nodes must know this one before it dials them, or they take it for a classmate, and mine.
-	_ = p.Before.Register() // recordStart tries again, and logs the error
-	localnode.Announce()
+	if err := p.registerInClass(); err != nil {
+		return err
+	}
 	cfg.Network.Off = chainnote.IsApart(p.Dir) && !p.MayReturn
 	cfg.Class = &daemon.Class{
 		Inviter: p.Network.Inviter, Remote: class.IsReceived(),
 		SetApart: func(apart bool) error { return chainnote.SetApart(p.Dir, apart) },
 	}
+	return nil
+}
+
+// registerInClass makes the node known to the user's others before it dials them. They would otherwise take it for a
+// classmate, and mine. A node without such others also starts if it cannot register, as in a container without a home.
+func (p *process) registerInClass() error {
+	err := p.Before.Register()
+	localnode.Announce()
+	if err == nil {
+		return nil
+	}
+	all := localnode.List()
+	isListed := slices.ContainsFunc(all, func(n localnode.Node) bool { return n.Is(p.Before.Dir) })
+	inClass := all.On(p.Params).Where(func(n localnode.Node) bool { return n.Class().Exists() })
+	if isListed || len(inClass) == 0 {
+		return nil
+	}
+	return fmt.Errorf("this node cannot be added to your nodes, so %v would take it for a classmate: %w; make that folder writable", inClass, err)
 }
 
 // finishReturn removes the mark of a node that may return to its class. Call it only once all servers run, so that a
