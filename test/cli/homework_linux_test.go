@@ -214,6 +214,26 @@ func TestClassNodeMakesNoBlocksAtHome(t *testing.T) {
 	teacher.awaitBlocks(2) // those of the second node, which reaches the class only through the first
 }
 
+// inClass returns a teacher and a student whose nodes run, and share five blocks.
+func inClass(t *testing.T) (teacher, sam *desk) {
+	desks := newDesks(t, 2)
+	teacher, sam = desks[0], desks[1]
+	sam.join(teacher.openClass(""), "--name sam")
+	teacher.do("mine generate 5")
+	sam.awaitChainOf(teacher)
+	return teacher, sam
+}
+
+func TestSecondNodeInClassIsNotPausedAfterItsStart(t *testing.T) {
+	_, sam := inClass(t)
+	for _, start := range []string{"node start ben --mine --threads 1 --hashrate 1", "node restart ben", "node restart ben --without mine"} {
+		if message := sam.do(start); strings.Contains(message, pausedAlone) {
+			t.Errorf("`%s` says: %s", start, message)
+		}
+		sam.do("mine generate 1 --node ben")
+	}
+}
+
 func TestClassNodeThatCannotRegisterIsRefused(t *testing.T) {
 	_, sam, _ := firstLesson(t, "")
 	register := sam.u.path(".cairn", "nodes", ".elsewhere")

@@ -45,6 +45,26 @@ func (r *startResult) meetClass(env *cmdutil.Env) {
 	}
 }
 
+// awaitRelayedClass waits until a class's node hears its class, if it has connected to another of the user's nodes that
+// does. Its mining is paused until that node relays a classmate's next tip claim.
+func awaitRelayedClass(env *cmdutil.Env, n localnode.Node, tried []triedPeer) {
+	if !n.Class().Exists() || hasSilentInviter(n, tried) { // relayed claims do not replace a dialled inviter
+		return
+	}
+	peers := env.Target().Nodes().Where(func(other localnode.Node) bool {
+		return slices.ContainsFunc(tried, func(p triedPeer) bool { return p.Connected && p.id == other.Last.PeerID })
+	})
+	isInClass := func(s nodeState) bool {
+		return s.State == stateRunning && s.node.Class().Exists() && !s.pause.Is(stall.PauseNoClass)
+	}
+	deadline := time.Now().Add(peerPatience)
+	for fetchState(env, n).pause.Is(stall.PauseNoClass) && slices.ContainsFunc(fetchStates(env, peers), isInClass) {
+		if time.Now().After(deadline) || !cmdutil.Sleep(env.Context(), cmdutil.PollInterval) {
+			return
+		}
+	}
+}
+
 // warnOfPause warns if a class's node has started with its network off, or its miner waits for the class.
 func (r *startResult) warnOfPause() {
 	switch {
