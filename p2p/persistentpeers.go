@@ -73,8 +73,14 @@ var ErrPersistent = errors.New("it is a persistent peer already")
 
 // AddPersistent adds the multiaddress of a persistent peer, and returns immediately. Until RemovePersistent is
 // called, the node dials the address until a peer answers, and again whenever the connection is lost.
-func (n *Network) AddPersistent(text string) error {
+func (n *Network) AddPersistent(text string) error { return n.addPersistent(text, false) }
+
+// AddAutomatic is like AddPersistent for one more of Config.AutomaticPeers.
+func (n *Network) AddAutomatic(text string) error { return n.addPersistent(text, true) }
+
+func (n *Network) addPersistent(text string, isAutomatic bool) error {
 	t, err := parseTarget(text)
+	t.automatic = isAutomatic
 	switch {
 	case err != nil:
 		return err

@@ -234,6 +234,30 @@ func TestSecondNodeInClassIsNotPausedAfterItsStart(t *testing.T) {
 	}
 }
 
+func TestSecondNodeConnectsToTheFirstWheneverThatStarts(t *testing.T) {
+	teacher, sam := inClass(t)
+	expectBenFollows := func(after string) {
+		t.Helper()
+		teacher.do("mine generate 1")
+		sam.u.until("ben follows the class after "+after, func() bool {
+			return sam.do("rpc getbestblockhash --node ben") == teacher.do("rpc getbestblockhash")
+		})
+	}
+	sam.do("node stop")
+	sam.do("node start ben")
+	sam.do("node start")
+	expectBenFollows("the later start of the first node")
+
+	sam.do("node restart ben")
+	teacher.do("peers off") // so that the first node stays without block 1 for a while
+	sam.do("node stop")
+	sam.do("node reset --yes")
+	sam.do("node start")
+	sam.u.until("ben has dropped the node without block 1", func() bool { return sam.do("rpc getaddednodeinfo --node ben") == "[]" })
+	teacher.do("peers on")
+	expectBenFollows("a reset")
+}
+
 func TestClassNodeThatCannotRegisterIsRefused(t *testing.T) {
 	_, sam, _ := firstLesson(t, "")
 	register := sam.u.path(".cairn", "nodes", ".elsewhere")

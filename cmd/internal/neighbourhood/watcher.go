@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"cairn/chain"
 	"cairn/cmd/internal/localnode"
 	"cairn/converge/neighbour"
 	"cairn/rpc"
@@ -121,6 +122,29 @@ func (w *Watcher) AddressesForAll(isFirstStart bool) (addrs []string) {
 		}
 	}
 	return addrs
+}
+
+// A Run is one start of a node.
+type Run struct {
+	Address   string
+	StartedAt chain.Time
+}
+
+// RunsInClass returns those of the running nodes in --peer all that invite or have joined a class. Unlike other nodes,
+// they cannot be relied on to dial this one: --join replaces --peer all, and they have no side until they get block 1.
+func (w *Watcher) RunsInClass() (runs []Run) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.refresh()
+	for _, e := range w.entries {
+		if !e.isRunning() || !e.MakesClass() || e.relation == neighbour.Apart || e.Last.Role.ChoosesPeers() {
+			continue
+		}
+		if addr, err := e.PeerAddress(); err == nil {
+			runs = append(runs, Run{addr, e.note.StartedAt})
+		}
+	}
+	return runs
 }
 
 // IsAmongAll reports whether --peer all includes a folder's node. After its first start, a node omits the nodes that

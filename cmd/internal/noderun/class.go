@@ -1,12 +1,16 @@
 package noderun
 
 import (
+	"context"
 	"fmt"
 	"slices"
+	"time"
 
 	"cairn/cmd/internal/localnode"
+	"cairn/cmd/internal/neighbourhood"
 	"cairn/cmd/internal/target"
 	"cairn/daemon"
+	"cairn/p2p"
 	"cairn/store/chainnote"
 )
 
@@ -47,6 +51,24 @@ func (p *process) registerInClass() error {
 		return nil
 	}
 	return fmt.Errorf("this node cannot be added to your nodes, so %v would take it for a classmate: %w; make that folder writable", inClass, err)
+}
+
+// dialClassNodes lets a node with --peer all dial each later start of the user's nodes in a class, as it would have done
+// at its own start, until the returned function is called. A peer that the user removes stays removed until it restarts.
+func (p *process) dialClassNodes(ctx context.Context, network *p2p.Network) (stop func()) {
+	if p.InLab || !p.Start.Role.DialsAll() {
+		return func() {}
+	}
+	var dialled []neighbourhood.Run
+	return repeat(ctx, time.Second, func() {
+		runs := p.neighbours.RunsInClass()
+		for _, run := range runs {
+			if !slices.Contains(dialled, run) {
+				_ = network.AddAutomatic(run.Address) // it may be a persistent peer already
+			}
+		}
+		dialled = runs
+	})
 }
 
 // finishReturn removes the mark of a node that may return to its class. Call it only once all servers run, so that a

@@ -22,35 +22,42 @@ func (p *process) followNames(ctx context.Context, d *daemon.Daemon) (stop func(
 	if p.named == nil && len(peers.names) == 0 {
 		return func() {}
 	}
-	ctx, cancel := context.WithCancel(ctx)
-	var following sync.WaitGroup
 	remembersPayee := localnode.RemembersPayee(p.Dir)
-	following.Go(func() {
-		var revision string
-		var listed time.Time
-		ticks := time.Tick(listInterval)
+	var revision string
+	var listed time.Time
+	return repeat(ctx, listInterval, func() {
+		if now := localnode.Revision(); now != revision || time.Since(listed) >= relistInterval {
+			revision, listed = now, time.Now()
+			others := p.otherNodes()
+			peers.redial(d.Network(), others)
+			if p.named != nil {
+				p.named.refresh(others, remembersPayee)
+			}
+		}
+		if p.named != nil {
+			d.PayoutAddress() // makes the miner drop a template for an earlier address
+		}
+	})
+}
+
+// repeat calls do at an interval in the background, until ctx ends or stop is called. stop waits for the last call.
+func repeat(ctx context.Context, interval time.Duration, do func()) (stop func()) {
+	ctx, cancel := context.WithCancel(ctx)
+	var running sync.WaitGroup
+	running.Go(func() {
+		ticks := time.Tick(interval)
 		for {
 			select {
 			case <-ctx.Done():
 				return
 			case <-ticks:
-			}
-			if now := localnode.Revision(); now != revision || time.Since(listed) >= relistInterval {
-				revision, listed = now, time.Now()
-				others := p.otherNodes()
-				peers.redial(d.Network(), others)
-				if p.named != nil {
-					p.named.refresh(others, remembersPayee)
-				}
-			}
-			if p.named != nil {
-				d.PayoutAddress() // makes the miner drop a template for an earlier address
+				do()
 			}
 		}
 	})
 	return func() {
 		cancel()
-		following.Wait()
+		running.Wait()
 	}
 }
 
