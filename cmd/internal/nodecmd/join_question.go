@@ -6,10 +6,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/spf13/cobra"
-
 	"cairn/cmd/internal/cmdutil"
-	"cairn/cmd/internal/configfile"
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/target"
 	"cairn/internal/datadir"
@@ -61,30 +58,17 @@ func (c comparison) needsDial(role localnode.Role) bool {
 	return c.outcome == chainExtends && role.Join == ""
 }
 
-// GuardPeersOn returns the command `cairn peers`, whose subcommand `on` now asks as a start does if the node has mined
-// apart. It also asks if the inviter does not answer.
-func GuardPeersOn(peers *cobra.Command) *cobra.Command {
-	on, _, _ := peers.Find([]string{"on"})
-	t := new(takeover)
-	on.Flags().BoolVar(&t.force, "force", false, "continue without asking if the node's chain may replace that of its class")
-	configfile.CommandLineOnly(on, "force")
-	switchOn := on.RunE
-	on.RunE = cmdutil.RunE(func(env *cmdutil.Env, args []string) error {
-		return t.reconnect(env, func() error { return switchOn(on, args) })
-	})
-	return peers
-}
-
-// reconnect calls switchOn, unless the selected node has mined apart, and the user does not agree to its return.
-func (t *takeover) reconnect(env *cmdutil.Env, switchOn func() error) error {
+// GuardReturn is the query.ReturnGuard. If the selected node has mined apart, it asks as a start does, and also if the
+// inviter does not answer.
+func GuardReturn(env *cmdutil.Env, switchOn func() error) error {
 	n, isOwn := env.Target().AnsweringNode()
-	if t.force || !isOwn || !n.IsRunning() || !isApart(n, n.Last.Role) {
+	if !isOwn || !n.IsRunning() || !isApart(n, n.Last.Role) {
 		return switchOn()
 	}
 	c := compareWithInviter(env, n, n.Last.Role)
 	err := env.Context().Err()
 	if err == nil && !c.isHarmless() {
-		_, err = t.ask(env, n, c.question(env, n, env.SettingsOfNode(n, n.Last.Flags)))
+		_, err = new(takeover).ask(env, n, c.question(env, n, env.SettingsOfNode(n, n.Last.Flags)))
 	}
 	if err != nil {
 		return err

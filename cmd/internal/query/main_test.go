@@ -14,7 +14,7 @@ func TestMain(m *testing.M) {
 	cmdtest.Main(m, func() *cobra.Command {
 		return cmdtest.Tree(
 			StatusCommand(), TipsCommand(), BlockCommand(), TxCommand(), ExplainCommand(), MempoolCommand(),
-			PeersCommand(), ProofCommand(), VerifyProofCommand(), RiskCommand(), RPCCommand(), WaitCommand(),
+			PeersCommand(nil), ProofCommand(), VerifyProofCommand(), RiskCommand(), RPCCommand(), WaitCommand(),
 		)
 	})
 }

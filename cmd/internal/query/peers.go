@@ -14,8 +14,8 @@ import (
 	"cairn/rpc"
 )
 
-// PeersCommand returns the command `cairn peers`.
-func PeersCommand() *cobra.Command {
+// PeersCommand returns the command `cairn peers`. guard may be nil.
+func PeersCommand(guard ReturnGuard) *cobra.Command {
 	cmd := cmdutil.ClientCommand("peers", "List the node's peers, and manage its connections", cmdutil.NoArgs,
 		cmdutil.WithAnswerTimeout(listPeers))
 	cmd.AddCommand(
@@ -26,8 +26,8 @@ func PeersCommand() *cobra.Command {
 		banCommand(),
 		cmdutil.ClientCommand("unban {NAME | PEER-ID | ADDRESS}", "Lift a ban", cmdutil.ExactArgs("PEER"), unbanPeer),
 		cmdutil.ClientCommand("banned", "List the bans and their remaining time", cmdutil.NoArgs, listBanned),
-		switchCommand("off", "Disconnect the node from all peers", false, "the node is disconnected: `cairn peers on` reconnects it"),
-		switchCommand("on", "Allow the node to connect again", true, "the network is on"),
+		cmdutil.ClientCommand("off", "Disconnect the node from all peers", cmdutil.ExactArgs(), switchOff),
+		onCommand(guard),
 	)
 	return cmd
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/configfile"
 	"cairn/rpc"
 )
 
@@ -131,12 +132,31 @@ func banCommand() *cobra.Command {
 	return cmd
 }
 
-// switchCommand returns the command that switches a node's network on or off.
-func switchCommand(use, short string, on bool, done string) *cobra.Command {
-	return cmdutil.ClientCommand(use, short, cmdutil.ExactArgs(), func(env *cmdutil.Env, node *rpc.Client, _ []string) error {
-		if err := node.Call(env.Context(), "setnetworkactive", nil, on); err != nil {
-			return err
+func switchOff(env *cmdutil.Env, node *rpc.Client, _ []string) error {
+	return switchNetwork(env, node, false, "the node is disconnected: `cairn peers on` reconnects it")
+}
+
+// A ReturnGuard calls switchOn, unless the selected node must not reconnect.
+type ReturnGuard func(env *cmdutil.Env, switchOn func() error) error
+
+func onCommand(guard ReturnGuard) *cobra.Command {
+	var force bool
+	run := func(env *cmdutil.Env, node *rpc.Client, _ []string) error {
+		switchOn := func() error { return switchNetwork(env, node, true, "the network is on") }
+		if force || guard == nil {
+			return switchOn()
 		}
-		return env.PrintDone(env.WithSameNode(done))
-	})
+		return guard(env, switchOn)
+	}
+	cmd := cmdutil.ClientCommand("on", "Allow the node to connect again", cmdutil.ExactArgs(), run)
+	cmd.Flags().BoolVar(&force, "force", false, "continue without asking if the node's chain may replace that of its class")
+	configfile.CommandLineOnly(cmd, "force")
+	return cmd
+}
+
+func switchNetwork(env *cmdutil.Env, node *rpc.Client, on bool, done string) error {
+	if err := node.Call(env.Context(), "setnetworkactive", nil, on); err != nil {
+		return err
+	}
+	return env.PrintDone(env.WithSameNode(done))
 }
