@@ -30,7 +30,8 @@ type Inviter struct {
 }
 
 // ClassOf returns the class of a node that runs on a network in a role. A class's node is one that has --join, or any
-// node on a named network whose rules an inviter has sent to this user. No other code decides this.
+// node on a named network whose rules an inviter has sent to this user. It decides which nodes pause their
+// mining, and whose return is checked. HasClassChain decides which of the user's nodes connect automatically.
 func ClassOf(p *chain.Params, role Role) Class {
 	sender := notedInviter(p)
 	return Class{Join: cmp.Or(role.Join, sender.Join), Sender: sender}
@@ -47,6 +48,20 @@ func (c Class) IsReceived() bool { return c.Sender != Inviter{} }
 
 // IsByAddress reports whether Join is meant as HOST:PORT.
 func (c Class) IsByAddress() bool { return Role{Join: c.Join}.JoinsByAddress() }
+
+// MakesClass reports whether the node's role makes its chain that of a class. A node that invites from one of the usual
+// folders shares the user's own chain.
+func (n Node) MakesClass() bool {
+	role := n.Last.Role
+	return role.Join != "" || (role.Invites && n.Kind == Elsewhere)
+}
+
+// HasClassChain reports whether the node's chain, whose note is c, is that of a class. Unlike MakesClass, it outlasts
+// the flags. --invite in a --data-dir counts only until the node has noted blocks; from then on, the note decides.
+// Otherwise, the backup of an inviting home would look like a class, because it is in a --data-dir too.
+func (n Node) HasClassChain(c Chain) bool {
+	return c.Class || n.Last.Role.Join != "" || (c.Height == 0 && n.MakesClass())
+}
 
 // inviterNote is the file NAME.inviter, which is beside the file of a network that an inviter has sent.
 type inviterNote struct {

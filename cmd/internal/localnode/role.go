@@ -72,10 +72,3 @@ func isRemote(peer string) bool {
 	isAddress := strings.ContainsAny(peer, ":/")
 	return isAddress && !strings.Contains(peer, "127.0.0.1") && !strings.Contains(peer, "localhost")
 }
-
-// MakesClass reports whether the node's role makes its chain that of a class. A node that invites from one of the usual
-// folders shares the user's own chain.
-func (n Node) MakesClass() bool {
-	role := n.Last.Role
-	return role.Join != "" || role.Invites && n.Kind == Elsewhere
-}
