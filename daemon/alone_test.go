@@ -25,7 +25,7 @@ func foldersOf(own []*testNode) func() *neighbour.List {
 // joinedMiner starts a miner that has joined the inviter, and whose user also owns the given nodes.
 func (v *virtual) joinedMiner(inviter *testNode, own ...*testNode) *testNode {
 	return v.join(func(cfg daemon.Config) daemon.Config {
-		cfg.Class = &daemon.Class{Inviter: inviter.addr(), SetApart: func(bool) error { return nil }}
+		cfg.Class = &daemon.Class{Inviter: inviter.addr(), SetMinedApart: func(bool) error { return nil }}
 		cfg.Folders = foldersOf(own)
 		cfg.Mine = true
 		cfg.HashRate = 1000
@@ -40,7 +40,7 @@ func (tn *testNode) expectMining(want bool, when string) {
 	before := tn.Node.MiningStatus()
 	time.Sleep(time.Minute)
 	after := tn.Node.MiningStatus()
-	if mines := after.Hashes > before.Hashes; mines != want || after.Alone == want || !after.On {
+	if mines := after.Hashes > before.Hashes; mines != want || after.NoClass == want || !after.On {
 		tn.t.Errorf("%s: %d hashes in a minute, and the status %+v", when, after.Hashes-before.Hashes, after)
 	}
 }
@@ -75,7 +75,7 @@ func TestJoinedMinerPausesWhileAlone(t *testing.T) {
 // member starts a class's node that does not mine and dials no inviter. Its user also owns the given nodes.
 func (v *virtual) member(setApart func(bool) error, own ...*testNode) *testNode {
 	return v.join(func(cfg daemon.Config) daemon.Config {
-		cfg.Class = &daemon.Class{Remote: true, SetApart: setApart}
+		cfg.Class = &daemon.Class{Remote: true, SetMinedApart: setApart}
 		cfg.Folders = foldersOf(own)
 		return cfg
 	})
@@ -93,12 +93,12 @@ func TestNodeThatHasJoinedItsUsersFirstNodeHearsTheClassThroughIt(t *testing.T) 
 			return cfg
 		})
 		time.Sleep(time.Minute)
-		if peers, isAlone := len(second.peers()), second.Node.MiningStatus().Alone; peers != 1 || isAlone {
-			t.Errorf("in class, it has %d peers, and is paused: %v", peers, isAlone)
+		if peers, hasNoClass := len(second.peers()), second.Node.MiningStatus().NoClass; peers != 1 || hasNoClass {
+			t.Errorf("in class, it has %d peers, and is paused: %v", peers, hasNoClass)
 		}
 		teacher.online(false)
 		time.Sleep(time.Minute)
-		if !second.Node.MiningStatus().Alone {
+		if !second.Node.MiningStatus().NoClass {
 			t.Error("it is not paused although it hears only the first node")
 		}
 	})
@@ -114,21 +114,21 @@ func TestClassNodeDoesNotTakeAnotherProgramForItsClass(t *testing.T) {
 		sam := v.member(nil)
 		linked(t, 1, small, sam)
 		time.Sleep(time.Minute)
-		if _, err := sam.Work().Template(t.Context()); err == nil || !sam.Node.MiningStatus().Alone {
+		if _, err := sam.Work().Template(t.Context()); err == nil || !sam.Node.MiningStatus().NoClass {
 			t.Errorf("beside smallnode, an external miner gets a template: %v", err)
 		}
 		linked(t, 2, small, sam, v.join(nil))
-		until(t, "a classmate ends the pause", func() bool { return !sam.Node.MiningStatus().Alone })
+		until(t, "a classmate ends the pause", func() bool { return !sam.Node.MiningStatus().NoClass })
 	})
 }
 
 func TestClassNodeAddsNoBlockUnlessItIsMarkedApart(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
-		var isApart atomic.Bool
+		var isMarked atomic.Bool
 		errDisk := errors.New("the disk is full")
 		failure := errDisk
 		sam := newVirtual(t, chain.Regtest()).member(func(apart bool) error {
-			isApart.Store(apart && failure == nil)
+			isMarked.Store(apart && failure == nil)
 			return failure
 		})
 		generate := func() error {
@@ -143,11 +143,11 @@ func TestClassNodeAddsNoBlockUnlessItIsMarkedApart(t *testing.T) {
 			t.Errorf("without its mark: %v", err)
 		}
 		failure = nil
-		if err := generate(); err != nil || !isApart.Load() {
-			t.Errorf("switched off: %v, and marked: %v", err, isApart.Load())
+		if err := generate(); err != nil || !isMarked.Load() {
+			t.Errorf("switched off: %v, and marked: %v", err, isMarked.Load())
 		}
 		sam.online(true)
-		if isApart.Load() {
+		if isMarked.Load() {
 			t.Error("the mark has outlasted the switch")
 		}
 	})

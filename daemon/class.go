@@ -23,7 +23,7 @@ type Class struct {
 
 	// called with true before the node adds an own block with its network off, and with false once the network is on
 	// again; never called concurrently
-	SetApart func(apart bool) error
+	SetMinedApart func(apart bool) error
 }
 
 // errNoClass is a miner.Pause, so that the miner logs no fault, and keeps stating its last hash rate.
@@ -124,17 +124,17 @@ func (d *Daemon) hearsClassmate() (hears bool) {
 
 func isCairn(agent string) bool { return strings.HasPrefix(agent, "cairn/") }
 
-// markIfApart must be called before the node adds an own block. A crash then leaves a mark too many, but none too few.
-func (d *Daemon) markIfApart() error {
+// markIfMiningApart must be called before the node adds an own block. A crash then leaves a mark too many, but none too few.
+func (d *Daemon) markIfMiningApart() error {
 	d.mining.marking.Lock()
 	defer d.mining.marking.Unlock()
 	if d.cfg.Class == nil || !d.census.IsOff() {
 		return nil
 	}
-	return d.cfg.Class.SetApart(true)
+	return d.cfg.Class.SetMinedApart(true)
 }
 
-// switchNetwork switches the network on or off. Switching it on removes the mark of markIfApart.
+// switchNetwork switches the network on or off. Switching it on removes the mark of markIfMiningApart.
 func (d *Daemon) switchNetwork(on bool) error {
 	d.census.SwitchNetwork(on)
 	d.reconsiderPause()
@@ -143,7 +143,7 @@ func (d *Daemon) switchNetwork(on bool) error {
 	if d.cfg.Class == nil || d.census.IsOff() {
 		return nil
 	}
-	return d.cfg.Class.SetApart(false)
+	return d.cfg.Class.SetMinedApart(false)
 }
 
 // reconsiderPause makes the miner drop or fetch its template. Call it whenever checkHasClass may have changed.

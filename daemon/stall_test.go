@@ -175,9 +175,9 @@ func TestCauseCountsOnlyConnectedStratumWorkers(t *testing.T) {
 		server fixedStratum
 		want   string
 	}{
-		"an unused port":          {fixedStratum{}, stall.Alone},
-		"no login":                {fixedStratum{Connections: 1}, stall.Alone},
-		"the only miner has left": {fixedStratum{Workers: []rpc.StratumWorker{gone}}, stall.Alone},
+		"an unused port":          {fixedStratum{}, stall.NoPeers},
+		"no login":                {fixedStratum{Connections: 1}, stall.NoPeers},
+		"the only miner has left": {fixedStratum{Workers: []rpc.StratumWorker{gone}}, stall.NoPeers},
 		"the fast miner has left": {fixedStratum{Connections: 1, Workers: []rpc.StratumWorker{gone, slow}}, stall.Difficulty},
 		"bad luck":                {fixedStratum{Connections: 2, Workers: []rpc.StratumWorker{fast, slow}}, ""},
 	} {

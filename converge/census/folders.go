@@ -19,7 +19,7 @@ func (c *Census) wouldConnect(p node.Peer, f neighbour.Folder) bool {
 		return true
 	case c.isNamed(p) && f.Relation != neighbour.Copy:
 		return true
-	case f.Relation == neighbour.Apart:
+	case f.Relation == neighbour.KeptApart:
 		return c.isConnected(p)
 	case c.hasCopies(p): // copies share an id, so our record may be of another copy
 		return r.hasMet(f)
@@ -83,7 +83,7 @@ func (c *Census) isAtRest(p node.Peer) bool {
 // connect to this node.
 func (c *Census) mayContinue(r *Record, f neighbour.Folder) bool {
 	switch {
-	case f.Relation == neighbour.Apart:
+	case f.Relation == neighbour.KeptApart:
 		return false
 	case isRunning(f):
 		return true

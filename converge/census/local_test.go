@@ -61,7 +61,7 @@ func stranger() *observer {
 }
 
 func TestReasonOfLocalNode(t *testing.T) {
-	apart := as(neighbour.Apart, stoppedAt(51))
+	apart := as(neighbour.KeptApart, stoppedAt(51))
 	gone, vanished := Record{State: Gone, Heard: longAgo}, Record{Heard: longAgo}
 	for name, c := range map[string]struct {
 		*observer
@@ -79,12 +79,12 @@ func TestReasonOfLocalNode(t *testing.T) {
 		"of another project, named":        {stranger().named().beside(unlinked(stoppedAt(51))), Heavier},
 		"met before a reset":               {stranger().beside(as(neighbour.Remembered, stoppedAt(51))), Heavier},
 		"it names this node":               {stranger().beside(as(neighbour.Dials, stoppedAt(51))), Heavier},
-		"of a class, running":              {knowing(vanished).beside(as(neighbour.Apart, runningAt(1))), ""},
-		"of a class, connected but silent": {knowing(vanished).connected().beside(as(neighbour.Apart, runningAt(1))), Unheard},
+		"of a class, running":              {knowing(vanished).beside(as(neighbour.KeptApart, runningAt(1))), ""},
+		"of a class, connected but silent": {knowing(vanished).connected().beside(as(neighbour.KeptApart, runningAt(1))), Unheard},
 		"of a class, met":                  {knowing(gone).beside(apart), ""},
 		"of a class, goodbye missed":       {knowing(vanished).beside(apart), ""},
 		"of a class, named":                {knowing(gone).named().beside(apart), Heavier},
-		"of a class, connected":            {knowing(Record{Heard: recently}).connected().beside(as(neighbour.Apart, stoppedAt(1))), Connected},
+		"of a class, connected":            {knowing(Record{Heard: recently}).connected().beside(as(neighbour.KeptApart, stoppedAt(1))), Connected},
 		"running, never met":               {stranger().beside(runningAt(1)), Unheard},
 		"running, before its hello":        {knowing(gone).connected().beside(runningAt(1)), Unheard},
 		"running, dropped a moment ago":    {knowing(Record{State: Forgotten, Heard: recently}).beside(runningAt(1)), Unheard},

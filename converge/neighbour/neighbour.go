@@ -29,7 +29,7 @@ const (
 	Unrelated  Relation = iota // nothing connects them automatically
 	Remembered                 // one has the other in its address book, which outlasts a reset of the chain
 	Copy                       // it is in a --data-dir, and may belong with another copy of this node's folder
-	Apart                      // one of them belongs to a class, and Cairn never connects them automatically
+	KeptApart                  // one of them belongs to a class, and Cairn never connects them automatically
 	Dials                      // it names this node's folder in a --peer
 	Linked                     // starting one of them connects them automatically, as with named nodes
 )

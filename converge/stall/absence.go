@@ -15,7 +15,7 @@ func (f Facts) absence(away group) *Cause {
 	}
 	code := PeerAway
 	if len(away) > 1 && !f.hasConnection() { // it is more likely that this node is cut off than that all others are
-		code = Alone
+		code = NoPeers
 	}
 	if c := f.curableAbsence(code, away); c != nil {
 		return c
@@ -195,7 +195,7 @@ func (f Facts) unconnected() *Cause {
 	if !found || f.hasConnection() {
 		return nil
 	}
-	return newCause(Alone, "this node has no peers, but %s runs on this computer: connect them with %s", n.label(), addPeer(n.Address))
+	return newCause(NoPeers, "this node has no peers, but %s runs on this computer: connect them with %s", n.label(), addPeer(n.Address))
 }
 
 func (f Facts) hasConnection() bool {

@@ -89,8 +89,8 @@ func TestOfNamesCureForAbsentPeer(t *testing.T) {
 		{"the middle is banned", []change{gone, far, left("cat", 5), bans("cat")}, Banned, "the last resort is `cairn peers dismiss ben`", unban},
 		{"another left long before", []change{gone, far, left("cat", 31)}, PeerAway, "start or reconnect it", check},
 		{"a direct peer has no middle", []change{gone, left("cat", 5)}, PeerAway, "start or reconnect it", check},
-		{"no --peer", []change{nobodyMines, alone, idle(10), nearby("ann", running)}, Alone, "ann runs on this computer", addAnn},
-		{"the other is stopped", []change{nobodyMines, alone, idle(10), nearby("ann", Neighbour{})}, Alone, "alone", "cairn mine start"},
+		{"no --peer", []change{nobodyMines, alone, idle(10), nearby("ann", running)}, NoPeers, "ann runs on this computer", addAnn},
+		{"the other is stopped", []change{nobodyMines, alone, idle(10), nearby("ann", Neighbour{})}, NoPeers, "alone", "cairn mine start"},
 		{"the miner is banned", []change{nobodyMines, idle(10), left("cat", 9), bans("cat")}, Banned, "has banned cat", unban},
 		{"just switched on", []change{alone, paidAt(6), func(w *world) { w.Depths.Isolated = true }}, Reconnecting, "wait", ""},
 	})
@@ -103,13 +103,13 @@ func TestOfStartsTheUsersOwnNodeFirst(t *testing.T) {
 	miner := Neighbour{Mines: true, Linked: true, DialsAll: true}
 	checkCauses(t, []causeCase{
 		{"heavier", []change{vanishes("ben"), heavier, nearby("ben", Neighbour{})}, PeerAway, "with a heavier chain", "cairn node start ben"},
-		{"the only miner", stalled(alone, nearby("ann", miner)), Alone, "your miner ann has stopped", start},
+		{"the only miner", stalled(alone, nearby("ann", miner)), NoPeers, "your miner ann has stopped", start},
 		{"beside a peer", stalled(nearby("ann", miner)), NoMiner, "your miner ann has stopped", start},
-		{"it does not dial", stalled(alone, nearby("ann", Neighbour{Mines: true, Linked: true})), Alone, "ann", start + "; " + addAnn},
+		{"it does not dial", stalled(alone, nearby("ann", Neighbour{Mines: true, Linked: true})), NoPeers, "ann", start + "; " + addAnn},
 		{"a former peer", stalled(left("ann", 9), nearby("ann", Neighbour{Mines: true})), NoMiner, "ann", start},
-		{"of another project", stalled(alone, nearby("ann", Neighbour{Mines: true})), Alone, "alone", mine},
-		{"of a class", stalled(alone, left("ann", 9), nearby("ann", Neighbour{Mines: true, Apart: true})), Alone, "alone", mine},
-		{"of a class, running", stalled(alone, nearby("ann", Neighbour{Running: true, Apart: true})), Alone, "alone", mine},
+		{"of another project", stalled(alone, nearby("ann", Neighbour{Mines: true})), NoPeers, "alone", mine},
+		{"of a class", stalled(alone, left("ann", 9), nearby("ann", Neighbour{Mines: true, KeptApart: true})), NoPeers, "alone", mine},
+		{"of a class, running", stalled(alone, nearby("ann", Neighbour{Running: true, KeptApart: true})), NoPeers, "alone", mine},
 	})
 }
 
@@ -128,8 +128,8 @@ func TestOfNamesWrongPort(t *testing.T) {
 func TestOfSaysWhyPaymentHasNotArrived(t *testing.T) {
 	checkCauses(t, []causeCase{
 		{"off", []change{unseen, func(w *world) { w.NetworkOff = true }}, NetworkOff, "cut off", "cairn peers on"},
-		{"a lone miner", []change{unseen, alone}, Alone, "no payment from another node", ""},
-		{"beside another node", []change{unseen, alone, nearby("ann", running)}, Alone, "ann runs", addAnn},
+		{"a lone miner", []change{unseen, alone}, NoPeers, "no payment from another node", ""},
+		{"beside another node", []change{unseen, alone, nearby("ann", running)}, NoPeers, "ann runs", addAnn},
 		{"an idle sender", []change{unseen, mines("ben", 0), vanishes("ben"), nearby("ben", running)}, PeerAway, "ben is", addAnn},
 	})
 }
@@ -173,6 +173,6 @@ func TestOfListsNoCommandsBesideStoppedService(t *testing.T) {
 	checkCauses(t, []causeCase{
 		{"one step", []change{vanishes("ben"), nearby("ben", Neighbour{}), asService}, PeerAway, "`" + start + "`", ""},
 		{"two steps", []change{vanishes("ben"), miner, asService}, PeerAway, both, ""},
-		{"the only miner", []change{nobodyMines, alone, idle(10), miner, asService}, Alone, both, ""},
+		{"the only miner", []change{nobodyMines, alone, idle(10), miner, asService}, NoPeers, both, ""},
 	})
 }

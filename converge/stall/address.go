@@ -52,14 +52,14 @@ func (f Facts) neighbourOf(p Peer) (Neighbour, bool) {
 
 // strayNeighbour returns a running node on this computer that this node could connect to, but does not try to reach.
 func (f Facts) strayNeighbour() (Neighbour, bool) {
-	return f.findNeighbour(func(n Neighbour) bool { return n.Running && !n.Apart && !f.dials(n.Address) })
+	return f.findNeighbour(func(n Neighbour) bool { return n.Running && !n.KeptApart && !f.dials(n.Address) })
 }
 
 // stoppedMiner returns a node on this computer that is not running, and whose start would add blocks to this node's
 // chain.
 func (f Facts) stoppedMiner() (Neighbour, bool) {
 	return f.findNeighbour(func(n Neighbour) bool {
-		if n.Running || n.Apart || !n.Mines {
+		if n.Running || n.KeptApart || !n.Mines {
 			return false
 		}
 		_, hasMet := f.formerPeers().find(n.ID)

@@ -14,19 +14,19 @@ const (
 	rebuiltFolder = chainFolder + ".new"
 )
 
-// IsApart reports whether a class's node has made a block with its network off, and has not been reconnected since.
-func IsApart(dir string) bool {
+// HasMinedApart reports whether a class's node has made a block with its network off, and has not been reconnected since.
+func HasMinedApart(dir string) bool {
 	if _, err := os.Stat(filepath.Join(dir, chainFolder)); err != nil { // a crash may have interrupted the swap of a rebuild
 		return hasMark(dir, rebuiltFolder)
 	}
 	return hasMark(dir, chainFolder)
 }
 
-// SetApart sets the result of IsApart. Once it has set that to true, a power failure does not undo this.
-func SetApart(dir string, apart bool) error { return setMark(dir, chainFolder, apart) }
+// SetMinedApart sets the result of HasMinedApart. Once it has set that to true, a power failure does not undo this.
+func SetMinedApart(dir string, apart bool) error { return setMark(dir, chainFolder, apart) }
 
-// CopyMarkToRebuilt makes IsApart keep its result when a rebuilt database replaces the present one.
-func CopyMarkToRebuilt(dir string) error { return setMark(dir, rebuiltFolder, IsApart(dir)) }
+// CopyMarkToRebuilt makes HasMinedApart keep its result when a rebuilt database replaces the present one.
+func CopyMarkToRebuilt(dir string) error { return setMark(dir, rebuiltFolder, HasMinedApart(dir)) }
 
 func hasMark(dir, folder string) bool {
 	return !modified(dir, filepath.Join(folder, apartFile)).IsZero()

@@ -3,7 +3,7 @@
 //
 // The note has two files in the folder of the database, so that they are deleted and moved together with the chain.
 // tip.json describes the tip and some of its ancestors. ids has all blocks, but only as of an earlier clean stop.
-// A third file marks a chain that has grown apart from its class; see IsApart.
+// A third file marks a chain that has grown apart from its class; see HasMinedApart.
 package chainnote
 
 import (

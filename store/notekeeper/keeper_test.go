@@ -122,7 +122,7 @@ func TestUpdateNamesOnlyBlocksOfThePresentBranch(t *testing.T) {
 func TestFinishRebuildKeepsTheMarkAtEachStepOfTheSwap(t *testing.T) {
 	cfg := newFolder(t)
 	at := func(name string) string { return filepath.Join(cfg.Dir, name) }
-	if err := errors.Join(chainnote.SetApart(cfg.Dir, true), os.Mkdir(at("chain.new"), 0o700)); err != nil {
+	if err := errors.Join(chainnote.SetMinedApart(cfg.Dir, true), os.Mkdir(at("chain.new"), 0o700)); err != nil {
 		t.Fatal(err)
 	}
 	_, err := FinishRebuild(cfg, &branch{height: 9}, true, func() (string, error) {
@@ -130,7 +130,7 @@ func TestFinishRebuildKeepsTheMarkAtEachStepOfTheSwap(t *testing.T) {
 			if err := os.Rename(at(move[0]), at(move[1])); err != nil {
 				return "", err
 			}
-			if !chainnote.IsApart(cfg.Dir) {
+			if !chainnote.HasMinedApart(cfg.Dir) {
 				t.Errorf("a crash after renaming %s loses the mark", move[0])
 			}
 		}

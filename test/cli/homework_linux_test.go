@@ -271,10 +271,10 @@ func TestClassNodeThatCannotRegisterIsRefused(t *testing.T) {
 func TestWaitNamesThePauseOfAnExternalMiner(t *testing.T) {
 	teacher, sam, _ := firstLesson(t, "")
 	teacher.do("node start")
-	sam.u.until("the teacher is back", func() bool { return !sam.status().Mining.Alone })
+	sam.u.until("the teacher is back", func() bool { return !sam.status().Mining.NoClass })
 	sam.do("mine generate 5")
 	teacher.do("node stop")
-	sam.u.until("the teacher has left", func() bool { return sam.status().Mining.Alone })
+	sam.u.until("the teacher has left", func() bool { return sam.status().Mining.NoClass })
 	if message := sam.do("node restart --stratum 3333"); strings.Contains(message, "no block template") {
 		t.Errorf("the start shows a log line: %s", message)
 	}
@@ -425,7 +425,7 @@ func TestHomeworkStaysApartAfterAStartThatFails(t *testing.T) {
 	teacher.do("node start") // the homework extends her chain, so each start may let it return
 	expectApart := func(after string) {
 		t.Helper()
-		if !chainnote.IsApart(sam.u.path(".cairn", "class")) || sam.status().Active {
+		if !chainnote.HasMinedApart(sam.u.path(".cairn", "class")) || sam.status().Active {
 			t.Fatalf("after %s, the node has lost its mark, or is online", after)
 		}
 	}
@@ -435,7 +435,7 @@ func TestHomeworkStaysApartAfterAStartThatFails(t *testing.T) {
 	expectApart("a second process")
 	sam.do("node stop")
 	sam.refuses("node restart --stratum 4444", "did not start")
-	if !chainnote.IsApart(sam.u.path(".cairn", "class")) {
+	if !chainnote.HasMinedApart(sam.u.path(".cairn", "class")) {
 		t.Fatal("the node has lost its mark, although a port was in use")
 	}
 
@@ -451,7 +451,7 @@ func TestHomeworkReturnsByForceAlthoughItsMinerRuns(t *testing.T) {
 	teacher.do("mine generate 1")
 	sam.do("mine start")
 	message := sam.do("node restart --force")
-	if strings.Contains(message, staysOff) || !sam.status().Active || chainnote.IsApart(sam.u.path(".cairn", "class")) {
+	if strings.Contains(message, staysOff) || !sam.status().Active || chainnote.HasMinedApart(sam.u.path(".cairn", "class")) {
 		t.Errorf("the node has not returned: %s", message)
 	}
 }

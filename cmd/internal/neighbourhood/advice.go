@@ -36,7 +36,7 @@ func (w *Watcher) describe() ([]rpc.Neighbour, []entry) {
 				ID: e.Last.PeerID, Name: e.Name, Address: cmp.Or(e.Last.PeerAddr, fmt.Sprint("127.0.0.1:", e.Last.PeerPort)),
 				Start: selector.StartCommand(e.Node), Reset: selector.Command("reset", e.Node), Selector: selector.Flags(e.Node),
 				Running: e.isRunning(), Mines: e.mines(), DialsAll: e.Last.Role.DialsAll(),
-				Linked: e.relation == neighbour.Linked, Apart: e.relation == neighbour.Apart, Folder: e.pair,
+				Linked: e.relation == neighbour.Linked, KeptApart: e.relation == neighbour.KeptApart, Folder: e.pair,
 			})
 		}
 	}

@@ -86,13 +86,13 @@ type viewpoint struct {
 
 // relationOf returns how the folder e relates to the node self. No other code decides this.
 func (v viewpoint) relationOf(e entry) neighbour.Relation {
-	switch isApart := v.sides.of(e) != v.sides.of(v.self); {
-	case !isApart && isLinked(v.self.Node, e.Node):
+	switch isKeptApart := v.sides.of(e) != v.sides.of(v.self); {
+	case !isKeptApart && isLinked(v.self.Node, e.Node):
 		return neighbour.Linked
 	case slices.ContainsFunc(e.Last.Role.Peers, v.meansSelf): // a node dials its --peer even if that is in a class
 		return neighbour.Dials
-	case isApart:
-		return neighbour.Apart
+	case isKeptApart:
+		return neighbour.KeptApart
 	case v.mayBeOfAnotherTest(e.Node):
 		return neighbour.Copy
 	case lists(v.book, e.Node), lists(addressBook(e.Node), v.self.Node):

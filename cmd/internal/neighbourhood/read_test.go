@@ -64,7 +64,7 @@ func relations(t *testing.T, nodes localnode.Nodes) string {
 			if other.Relation == neighbour.Linked {
 				found[first+"="+second]++
 			}
-			if other.Relation == neighbour.Apart {
+			if other.Relation == neighbour.KeptApart {
 				found[first+"|"+second]++
 			}
 		}

@@ -13,7 +13,7 @@ func OnSameChain(self localnode.Node, list *neighbour.List) (folders []neighbour
 	own, _ := self.ReadChain() // without a note, block 1 is unknown
 	for f := range list.All() {
 		switch {
-		case f.Relation == neighbour.Apart:
+		case f.Relation == neighbour.KeptApart:
 			continue
 		case self.Kind == localnode.InLab: // a lab has one chain, and keeps no notes
 		case f.Relation == neighbour.Linked, f.Relation == neighbour.Dials, f.Relation == neighbour.Remembered:

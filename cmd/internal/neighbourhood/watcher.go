@@ -99,12 +99,12 @@ func lastChange(dir string) time.Time {
 	return info.ModTime()
 }
 
-// IsApart reports whether a class keeps this node apart from the node with the given id. If several folders have that
+// IsKeptApart reports whether a class keeps this node apart from the node with the given id. If several folders have that
 // id, the most relevant one decides.
-func (w *Watcher) IsApart(id string) bool {
+func (w *Watcher) IsKeptApart(id string) bool {
 	for f := range w.List().All() {
 		if f.PeerID == id {
-			return f.Relation == neighbour.Apart
+			return f.Relation == neighbour.KeptApart
 		}
 	}
 	return false
@@ -137,7 +137,7 @@ func (w *Watcher) RunsInClass() (runs []Run) {
 	defer w.mu.Unlock()
 	w.refresh()
 	for _, e := range w.entries {
-		if !e.isRunning() || !e.MakesClass() || e.relation == neighbour.Apart || e.Last.Role.ChoosesPeers() {
+		if !e.isRunning() || !e.MakesClass() || e.relation == neighbour.KeptApart || e.Last.Role.ChoosesPeers() {
 			continue
 		}
 		if addr, err := e.PeerAddress(); err == nil {
@@ -150,7 +150,7 @@ func (w *Watcher) RunsInClass() (runs []Run) {
 // IsAmongAll reports whether --peer all includes a folder's node. After its first start, a node omits the nodes that
 // choose their own peers, so that a restart does not turn a line of nodes into a ring.
 func IsAmongAll(f neighbour.Folder, isFirstStart bool) bool {
-	if f.Relation == neighbour.Apart {
+	if f.Relation == neighbour.KeptApart {
 		return false
 	}
 	return isFirstStart || !localnode.At(f.Dir).Last.Role.ChoosesPeers()

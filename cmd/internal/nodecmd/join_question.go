@@ -28,7 +28,7 @@ func (t *takeover) checkInviterChain(env *cmdutil.Env, n localnode.Node, setting
 	switch {
 	case env.Context().Err() != nil:
 		return clearance{}, nil, env.Context().Err()
-	case c.outcome != chainReplaces, t.isService && isApart(n, role):
+	case c.outcome != chainReplaces, t.isService && hasMinedApart(n, role):
 		return clearance{mayReturn: c.allowsStart(role)}, nil, nil
 	}
 	warnings, err := t.ask(env, n, c.question(env, n, settings))
@@ -42,7 +42,7 @@ func (t *takeover) checkPlan(env *cmdutil.Env, plan *startPlan) (clearance, []st
 
 // recheck compares the chains again once the node has stopped, because its miner may have overtaken the inviter.
 func (plan *startPlan) recheck(env *cmdutil.Env) {
-	if role := plan.role(env); plan.mayReturn && !plan.isAgreed && isApart(plan.node, role) {
+	if role := plan.role(env); plan.mayReturn && !plan.isAgreed && hasMinedApart(plan.node, role) {
 		plan.mayReturn = compareWithInviter(env, plan.node, role).allowsStart(role)
 	}
 }
@@ -62,7 +62,7 @@ func (c comparison) needsDial(role localnode.Role) bool {
 // inviter does not answer.
 func GuardReturn(env *cmdutil.Env, switchOn func() error) error {
 	n, isOwn := env.Target().AnsweringNode()
-	if !isOwn || !n.IsRunning() || !isApart(n, n.Last.Role) {
+	if !isOwn || !n.IsRunning() || !hasMinedApart(n, n.Last.Role) {
 		return switchOn()
 	}
 	c := compareWithInviter(env, n, n.Last.Role)
@@ -95,9 +95,9 @@ func dialInviter(env *cmdutil.Env, n localnode.Node) error {
 	return nil
 }
 
-// isApart reports whether a node in a role is a class's node that has mined with its network off.
-func isApart(n localnode.Node, role localnode.Role) bool {
-	return chainnote.IsApart(n.Dir) && localnode.ClassOf(n.Params, role).Exists()
+// hasMinedApart reports whether a node in a role is a class's node that has mined with its network off.
+func hasMinedApart(n localnode.Node, role localnode.Role) bool {
+	return chainnote.HasMinedApart(n.Dir) && localnode.ClassOf(n.Params, role).Exists()
 }
 
 func describeStartApart(n localnode.Node) string {
@@ -131,7 +131,7 @@ func (c comparison) question(env *cmdutil.Env, n localnode.Node, settings localn
 		instead: "get the class's chain",
 	}
 	role := localnode.RoleOf(settings)
-	if !isApart(n, role) {
+	if !hasMinedApart(n, role) {
 		q.excuse = " That is right if the class has continued without the inviter."
 	}
 	join := localnode.ClassOf(n.Params, role).Join

@@ -140,7 +140,7 @@ func (m startMessage) printServers(w io.Writer) {
 func (m startMessage) printNeighbours(w io.Writer) {
 	var apart []string
 	for f := range m.started.Neighbours.All() {
-		if f.Relation == neighbour.Apart {
+		if f.Relation == neighbour.KeptApart {
 			apart = append(apart, cmdutil.Printable(localnode.At(f.Dir).String()))
 		}
 	}
@@ -189,7 +189,7 @@ func (m startMessage) nextCommands() (lines []string) {
 	usual, at := fmt.Sprint("127.0.0.1:", p.Ports.P2P), m.peerAddresses()
 	neighbours := slices.Collect(m.started.Neighbours.All())
 	canAdd := func(f neighbour.Folder) bool {
-		return f.State == neighbour.Running && f.Relation != neighbour.Apart && f.Name != ""
+		return f.State == neighbour.Running && f.Relation != neighbour.KeptApart && f.Name != ""
 	}
 	if i := slices.IndexFunc(neighbours, canAdd); i >= 0 {
 		lines = append(lines, m.env.InOtherTerminal("cairn peers add "+neighbours[i].Name))

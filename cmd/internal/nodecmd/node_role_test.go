@@ -117,7 +117,7 @@ func describeRelation(t *testing.T, homeDir, soloDir string, notesClass bool) st
 	seen := slices.Collect(neighbourhood.Read(home, localnode.Nodes{solo}).All())[0]
 	home.Last = localnode.Start{}
 	seeks := slices.Collect(neighbourhood.Read(solo, localnode.Nodes{home}).All())[0].Relation == neighbour.Linked
-	linked, apart := seen.Relation == neighbour.Linked, seen.Relation == neighbour.Apart
+	linked, apart := seen.Relation == neighbour.Linked, seen.Relation == neighbour.KeptApart
 	var words []string
 	for i, applies := range []bool{linked, apart, neighbourhood.IsAmongAll(seen, false), seeks, seen.Mines} {
 		if applies {

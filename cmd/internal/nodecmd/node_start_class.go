@@ -68,7 +68,7 @@ func awaitRelayedClass(env *cmdutil.Env, n localnode.Node, tried []triedPeer) {
 // warnOfPause warns if a class's node has started with its network off, or its miner waits for the class.
 func (r *startResult) warnOfPause() {
 	switch {
-	case isApart(r.node, r.node.Last.Role):
+	case hasMinedApart(r.node, r.node.Last.Role):
 		r.Warnings = append(r.Warnings, describeStartApart(r.node))
 	case r.Mining && r.pause.Is(stall.PauseNoClass):
 		r.Warnings = append(r.Warnings, r.pause.Advice())

@@ -28,10 +28,10 @@ func (p *process) joinClass(cfg *daemon.Config) error {
 	if err := p.registerInClass(); err != nil {
 		return err
 	}
-	cfg.Network.Off = chainnote.IsApart(p.Dir) && !p.MayReturn
+	cfg.Network.Off = chainnote.HasMinedApart(p.Dir) && !p.MayReturn
 	cfg.Class = &daemon.Class{
 		Inviter: p.Network.Inviter, Remote: class.IsReceived(),
-		SetApart: func(apart bool) error { return chainnote.SetApart(p.Dir, apart) },
+		SetMinedApart: func(apart bool) error { return chainnote.SetMinedApart(p.Dir, apart) },
 	}
 	return nil
 }
@@ -77,5 +77,5 @@ func (p *process) finishReturn() error {
 	if !p.MayReturn {
 		return nil
 	}
-	return chainnote.SetApart(p.Dir, false)
+	return chainnote.SetMinedApart(p.Dir, false)
 }

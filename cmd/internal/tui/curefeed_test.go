@@ -51,7 +51,7 @@ func TestWatchInPipeAsksLabOnceForEachCause(t *testing.T) {
 		w, l := cutOffInLab(t)
 		w.pay("tx", "node1", "node2", "coin", 5, 0)
 		grows := func() { w.mine(1, "", 0) }
-		becomesAlone := func() { w.nodes[0].stall = &rpc.Stall{Code: stall.Alone} }
+		becomesAlone := func() { w.nodes[0].stall = &rpc.Stall{Code: stall.NoPeers} }
 		confirms := func() { w.mine(1, "tx", 0, 1) }
 		r := w.watchScript("--until 1", grows, becomesAlone, confirms)
 		r.Expect(t, cmdutil.ExitOK)
