@@ -124,7 +124,8 @@ func (d *Daemon) hearsClassmate() (hears bool) {
 
 func isCairn(agent string) bool { return strings.HasPrefix(agent, "cairn/") }
 
-// markIfMiningApart must be called before the node adds an own block. A crash then leaves a mark too many, but none too few.
+// markIfMiningApart must be called before the node adds an own block. A crash then leaves a mark too many, but
+// none too few.
 func (d *Daemon) markIfMiningApart() error {
 	d.mining.marking.Lock()
 	defer d.mining.marking.Unlock()

@@ -84,16 +84,18 @@ func TestReasonOfLocalNode(t *testing.T) {
 		"of a class, met":                  {knowing(gone).beside(apart), ""},
 		"of a class, goodbye missed":       {knowing(vanished).beside(apart), ""},
 		"of a class, named":                {knowing(gone).named().beside(apart), Heavier},
-		"of a class, connected":            {knowing(Record{Heard: recently}).connected().beside(as(neighbour.KeptApart, stoppedAt(1))), Connected},
-		"running, never met":               {stranger().beside(runningAt(1)), Unheard},
-		"running, before its hello":        {knowing(gone).connected().beside(runningAt(1)), Unheard},
-		"running, dropped a moment ago":    {knowing(Record{State: Forgotten, Heard: recently}).beside(runningAt(1)), Unheard},
-		"running, silent":                  {knowing(vanished).beside(runningAt(1)), Unheard},
-		"running, dismissed":               {knowing(Record{State: Dismissed}).beside(runningAt(1)), ""},
-		"running, connected":               {knowing(Record{Heard: recently}).connected().beside(runningAt(1)), Connected},
-		"running, heard through a peer":    {knowing(Record{Heard: recently, Distant: true}).beside(runningAt(1)), ""},
-		"killed, never met":                {stranger().beside(folder{Relation: neighbour.Linked}), ""},
-		"killed":                           {knowing(vanished).beside(folder{Relation: neighbour.Linked}), Vanished},
+		"of a class, connected": {
+			knowing(Record{Heard: recently}).connected().beside(as(neighbour.KeptApart, stoppedAt(1))), Connected,
+		},
+		"running, never met":            {stranger().beside(runningAt(1)), Unheard},
+		"running, before its hello":     {knowing(gone).connected().beside(runningAt(1)), Unheard},
+		"running, dropped a moment ago": {knowing(Record{State: Forgotten, Heard: recently}).beside(runningAt(1)), Unheard},
+		"running, silent":               {knowing(vanished).beside(runningAt(1)), Unheard},
+		"running, dismissed":            {knowing(Record{State: Dismissed}).beside(runningAt(1)), ""},
+		"running, connected":            {knowing(Record{Heard: recently}).connected().beside(runningAt(1)), Connected},
+		"running, heard through a peer": {knowing(Record{Heard: recently, Distant: true}).beside(runningAt(1)), ""},
+		"killed, never met":             {stranger().beside(folder{Relation: neighbour.Linked}), ""},
+		"killed":                        {knowing(vanished).beside(folder{Relation: neighbour.Linked}), Vanished},
 	} {
 		if m := c.member("ann"); m.Reason != c.want || m.Counted != (c.want != "") {
 			t.Errorf("%s: the reason is %q, want %q", name, m.Reason, c.want)

@@ -14,7 +14,7 @@ const (
 	rebuiltFolder = chainFolder + ".new"
 )
 
-// HasMinedApart reports whether a class's node has made a block with its network off, and has not been reconnected since.
+// HasMinedApart reports whether a class's node has made a block with its network off, and has not reconnected since.
 func HasMinedApart(dir string) bool {
 	if _, err := os.Stat(filepath.Join(dir, chainFolder)); err != nil { // a crash may have interrupted the swap of a rebuild
 		return hasMark(dir, rebuiltFolder)

@@ -226,7 +226,7 @@ func inClass(t *testing.T) (teacher, sam *desk) {
 
 func TestSecondNodeInClassIsNotPausedAfterItsStart(t *testing.T) {
 	_, sam := inClass(t)
-	for _, start := range []string{"node start ben --mine --threads 1 --hashrate 1", "node restart ben", "node restart ben --without mine"} {
+	for _, start := range []string{"node start ben --mine --hashrate 1", "node restart ben", "node restart ben --without mine"} {
 		if message := sam.do(start); strings.Contains(message, pausedAlone) {
 			t.Errorf("`%s` says: %s", start, message)
 		}
@@ -263,8 +263,9 @@ func TestClassNodeThatCannotRegisterIsRefused(t *testing.T) {
 	register := sam.u.path(".cairn", "nodes", ".elsewhere")
 	sam.u.must(os.MkdirAll(filepath.Dir(register), 0o700))
 	sam.u.must(os.WriteFile(register, nil, 0o600)) // unlike a read-only folder, it also stops root
-	sam.u.Cleanup(func() { sam.try("node stop --data-dir second") })
-	sam.refuses("node start --data-dir second", "take it for a classmate")
+	second := " --data-dir " + sam.u.path("second")
+	t.Cleanup(func() { sam.try("node stop" + second) })
+	sam.refuses("node start"+second, "take it for a classmate")
 	sam.refuses("mine generate 1", pausedAlone)
 }
 

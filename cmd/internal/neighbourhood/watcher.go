@@ -99,8 +99,8 @@ func lastChange(dir string) time.Time {
 	return info.ModTime()
 }
 
-// IsKeptApart reports whether a class keeps this node apart from the node with the given id. If several folders have that
-// id, the most relevant one decides.
+// IsKeptApart reports whether a class keeps this node apart from the node with the given id. If several folders have
+// that id, the most relevant one decides.
 func (w *Watcher) IsKeptApart(id string) bool {
 	for f := range w.List().All() {
 		if f.PeerID == id {

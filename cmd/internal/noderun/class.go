@@ -50,11 +50,12 @@ func (p *process) registerInClass() error {
 	if isListed || len(inClass) == 0 {
 		return nil
 	}
-	return fmt.Errorf("this node cannot be added to your nodes, so %v would take it for a classmate: %w; make that folder writable", inClass, err)
+	return fmt.Errorf("this node cannot be added to your nodes, so %v would take it for a classmate: %w; make that folder writable",
+		inClass, err)
 }
 
-// dialClassNodes lets a node with --peer all dial each later start of the user's nodes in a class, as it would have done
-// at its own start, until the returned function is called. A peer that the user removes stays removed until it restarts.
+// dialClassNodes lets a node with --peer all dial each later start of the user's nodes in a class, as it would have
+// done at its own start, until stop is called. A peer that the user removes stays removed until it restarts.
 func (p *process) dialClassNodes(ctx context.Context, network *p2p.Network) (stop func()) {
 	if p.InLab || !p.Start.Role.DialsAll() {
 		return func() {}
