@@ -270,7 +270,7 @@ func TestOfFindsCauseInMining(t *testing.T) {
 		},
 		{"too shallow for votes", []change{nobodyMines, idle(10), paidAt(1), goal(verdict.Goal{Depth: 2, Final: true})}, NoMiner, "mines", start},
 		{"paused", []change{nobodyMines, miner(Miner{On: true, Paused: "why"}), idle(10)}, MinerPaused, "paused: why", ""},
-		{"joined, but alone", []change{alone, miner(Miner{On: true, Pause: noClass, Paused: "why"}), idle(10)}, MinerPaused, noClass.String(), ""},
+		{"joined, alone", []change{alone, miner(Miner{On: true, Pause: noClass, Paused: "why"}), idle(10)}, MinerPaused, noClass.String(), ""},
 		{
 			"joined, with an external miner",
 			[]change{alone, miner(Miner{Pause: noClass, External: true, StratumRate: 9}), idle(10)},
