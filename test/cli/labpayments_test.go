@@ -209,10 +209,11 @@ func (s *payScript) checkConflicts() {
 	}
 }
 
-// drain leaves a wallet 5 to 25 CRN that it can spend.
+// drain leaves a wallet less than 25 CRN that it can spend.
 func (s *payScript) drain(name string) {
-	if amount := s.spendable(name) - rpc.Amount(5+s.IntN(20))*wholeCoin; amount > 0 {
-		s.on(name, "send", s.otherThan(name), amount.String(), "--yes")
+	has, keeps := s.spendable(name), rpc.Amount(5+s.IntN(20))*wholeCoin
+	if has > keeps {
+		s.on(name, "send", s.otherThan(name), (has - keeps).String(), "--yes")
 		s.settle()
 	}
 }

@@ -141,6 +141,12 @@ func TestSimRunSaysHowToSeeOneOfSeveralRuns(t *testing.T) {
 	}
 }
 
+func TestSimRunPrintsOneLineForRulesThatHold(t *testing.T) {
+	got := simRunText(t, twoNodes+"at 2s ann pays ben 1\n", "--seeds", "1")
+	got.Expect(t, cmdutil.ExitOK, " rules of every run\n")
+	got.ExpectAbsent(t, "rule: ")
+}
+
 func TestSimRunNamesTestPaymentsAboveTables(t *testing.T) {
 	got := simRunText(t, twoNodes+"at 2s cut ann\nat 6s heal\n", "--seeds", "1")
 	if above, _, found := strings.Cut(got.Out, "payments undone"); !found || !strings.Contains(above, "test payments") {
