@@ -1,16 +1,17 @@
 // Tests how the page collects the facts of a verdict. sharedCases.test.ts tests the rule.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { logFinality } from '../../src/model/finalityLog'
 import { NodeVerdicts } from '../../src/model/nodeVerdicts'
 import { paymentVerdict } from '../../src/model/verdict'
 import { settled } from '../helpers/recordings'
-import { storeOfStory } from '../helpers/story'
+import { storeOfStory, storyStart } from '../helpers/story'
 
 const branch = (name: string, blocks: number) =>
   'g ' + Array.from({ length: blocks }, (_, i) => name + (i + 1)).join(' ')
 
 /** Returns the verdict on a payment that is 6 deep at height 15, while an idle node on another branch is silent. */
-function verdictBeside(height: number, work_height?: number) {
+function verdictBeside(height: number, work_height?: number, validators?: string[]) {
   const tip = `b${height}`
   const store = storeOfStory({
     branches: [branch('a', 15), branch('b', height)],
@@ -18,6 +19,8 @@ function verdictBeside(height: number, work_height?: number) {
     payments: [{ from: 'ann', to: 'ben', coin: 'c', block: 'a10' }],
   })
   store.timeline.peers[1].stated = { tip, height, work_height, hashrate: 0 }
+  const final = { hash: 'g', height: 0, voters: [] }
+  if (validators) logFinality(store.timeline.peers[0].finality, storyStart + 3_600_000, { validators, final })
   return settled(store, () => {
     const { outcome, awayRisk } = paymentVerdict(store, '0')
     return `${outcome} ${awayRisk?.toPrecision(2)}`
@@ -62,4 +65,9 @@ test('paymentVerdict measures the head start of a silent node in work', async ()
   assert.equal(await verdictBeside(3, 13), 'not yet 0.056')
   assert.equal(await verdictBeside(40), 'not yet undefined')
   assert.equal(await verdictBeside(40, 9), 'confirmed 0.00059')
+})
+
+test('paymentVerdict awaits a silent node on a network with validators, even before their first record', async () => {
+  assert.equal(await verdictBeside(3), 'confirmed 0.00059')
+  assert.equal(await verdictBeside(3, undefined, ['ben']), 'not yet undefined')
 })
