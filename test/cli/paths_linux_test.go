@@ -22,6 +22,17 @@ func TestNodeRemembersPathsThatAreNotUTF8(t *testing.T) {
 	expectText(t, u.run("wallet", "address", "--node", "shop"), address)
 }
 
+func TestLabRunsInFolderThatIsNotUTF8(t *testing.T) {
+	u := newSlowUser(t, "starts a lab twice")
+	dir := u.path("caf\xe9")
+	defer u.try("lab", "down", "--dir", dir)
+	for _, flag := range []string{"--hashrate=30k", "--continue"} {
+		u.run("lab", "up", "1", "--detach", "--dir", dir, flag)
+		u.run("wallet", "balance", "--node", "node1", "--dir", dir)
+		u.run("lab", "down", "--dir", dir)
+	}
+}
+
 func TestNodeStartsWithRememberedEmptyFlags(t *testing.T) {
 	y := newTypist(newSlowUser(t, "starts a node three times"), chain.Regtest())
 	y.enter("cairn node start --data-dir shop --mine --hashrate 1")
