@@ -2,9 +2,11 @@ package daemon
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"cairn/converge/stall"
+	"cairn/test/testfile"
 )
 
 func TestPauseRulesMatchThePauseCodes(t *testing.T) {
@@ -20,6 +22,16 @@ func TestPauseRulesMatchThePauseCodes(t *testing.T) {
 	slices.Sort(codes)
 	if want := stall.PauseCodes(); !slices.Equal(codes, want) {
 		t.Errorf("there are rules for %v, and texts for %v", codes, want)
+	}
+}
+
+func TestManualListsEveryPauseCode(t *testing.T) {
+	_, object, _ := strings.Cut(testfile.Text(t, "../docs/rpc.md"), "### Pause object")
+	object, _, _ = strings.Cut(object, "###")
+	for _, code := range stall.PauseCodes() {
+		if !strings.Contains(object, string(code)) {
+			t.Errorf("add %s to the comment on stall.Pause.Code, and run make rpc-docs", code)
+		}
 	}
 }
 
