@@ -95,7 +95,7 @@ func TestGuideToClassUndoesPaymentOfStudent(t *testing.T) {
 
 	e.typeUpTo("peers on")
 	e.awaitTipOf("rosa", "teacher", "sam")
-	expectText(t, e.typeUpTo("wallet balance"), "total        20.00000000")
+	expectText(t, e.typeUpTo("wallet balance"), "total      20.00000000")
 	if r := sam.try("wait", e.id); r.Code != exitFailure {
 		t.Errorf("after rosa's return, the wait ends with %d:\n%s", r.Code, r.Out)
 	}
