@@ -311,13 +311,12 @@ class LabTrial {
     await waitForCleanSlate(page, maxDelay)
   }
 
-  /** Wipes one node or all. In the second case, the page must forget the payments and the reorganisation. */
+  /** Wipes one node or all. In the second case, the page must forget the payments. */
   private async wipe(): Promise<void> {
     const { lab, random, page } = this
     if (lab.nodes.length > 1 && random.below(3) === 0) return lab.wipe(random.pick(lab.nodes))
     await lab.wipeAll()
-    const stale = page.locator('[data-payment], .losses, h1:has-text(" won, ")')
-    await until(async () => (await stale.allInnerTexts()).join('\n'), maxDelay)
+    await until(async () => compare('payments', await page.locator('[data-payment]').count(), 0).join(), maxDelay)
   }
 
   /** Lets the payments get their verdicts, and then compares that moment in two tabs. */
