@@ -18,7 +18,10 @@ export function paymentState(store: Store, id: string, peer: Peer): PaymentState
   // Depth 0 only means that the node's branch has neither the payment nor a rival.
   if (depth === null || (depth === 0 && !isLast && source.lacksPayment?.(peer.id, id, at)))
     return { depth: null, absence: timeline.answers(peer, at) ? 'unheard' : undefined, isLast }
-  return { depth, absence: depth === 0 && timeline.isReplaced(id, at) ? 'replaced' : undefined, isLast }
+  // If the rival is in a block of the page's own node, it says nothing about the mempools on other branches.
+  const isReplaced =
+    depth === 0 && !isLast && timeline.isReplaced(id, at) && listedDepth(store, id, timeline.peers[0]) === 0
+  return { depth, absence: isReplaced ? 'replaced' : undefined, isLast }
 }
 
 /**

@@ -8,7 +8,7 @@ export type Depths = { [node: string]: number }
 export function parseDepths(shown: string[][]): Depths {
   const depths: Depths = {}
   for (const [names, text] of shown) {
-    const depth = /exclu|✕/.test(text) ? -1 : /waiting/.test(text) ? 0 : parseInt(text.replace(/\s/g, ''))
+    const depth = /exclu|✕/.test(text) ? -1 : /waiting|replaced/.test(text) ? 0 : parseInt(text.replace(/\s/g, ''))
     if (!Number.isNaN(depth)) for (const name of names.split(/, | and /)) depths[name] = depth
   }
   return depths

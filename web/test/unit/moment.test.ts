@@ -70,6 +70,14 @@ test('a payment that only a silent node has keeps its last state', async () => {
   assert.equal(leadingState(states), states[1])
 })
 
+test('a payment that has lost on the page’s node may still wait on a peer', async () => {
+  const payments = ['none', 'a1'].map((block) => ({ from: 'you', to: 'ben', coin: 'c', block }))
+  const store = storeOfStory({ branches: ['g a1', 'g b1'], nodes: ['ann a1', 'ben b1'], payments })
+  store.timeline.isReplaced = (id) => id === '0'
+  await settled(store, () => store.timeline.summary('1'))
+  assert.deepEqual((await statesOf(store, '0')).map(labelListedState), ['excluded', 'waiting'])
+})
+
 test('a payment is replaced from the arrival of its rival on, until it takes its place back', async () => {
   const payment = { from: 'you', to: 'ben', coin: 'c', block: 'none' }
   const store = storeOfStory({ branches: ['g a1'], nodes: ['ann a1 a1 a1'], payments: [payment, payment] })
