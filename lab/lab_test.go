@@ -174,7 +174,7 @@ func TestByzantineNodeHasItsOwnCoins(t *testing.T) {
 		t.Fatal(err)
 	}
 	purses.Reserve()
-	r := &Running{Lab: l, purses: purses, lent: map[int][]uint32{}}
+	r := &Running{Lab: l, purses: purses, lent: map[int][]chain.Coin{}}
 	pay := func(make func() (*chain.Tx, error)) chain.OutPoint {
 		tx, err := make()
 		if err != nil {

@@ -3,6 +3,7 @@ package lab
 import (
 	"cmp"
 	"context"
+	"encoding/hex"
 	"errors"
 	"fmt"
 	"math"
@@ -47,9 +48,8 @@ func (r *Running) payFromWallet(ctx context.Context, e *scenario.Event, w *walle
 	if err != nil {
 		return err
 	}
-	coins := r.inOrderOfSpending(e.Payment.From, found)
+	coins := inOrderOfSpending(found)
 	tx, line, err := r.buildPaymentTx(e, func(p *scenario.Payment) (*chain.Tx, error) {
-		r.reserveByzantineCoins(p.From) // spare them, because the user may turn the node later
 		return r.purses.PayFromWallet(p, coins, keys.Sign)
 	})
 	if err != nil {
@@ -58,21 +58,66 @@ func (r *Running) payFromWallet(ctx context.Context, e *scenario.Event, w *walle
 	return r.submitOrUndoPayment(ctx, e.Payment, tx, line)
 }
 
-// inOrderOfSpending returns the mature coins of a node. The oldest come first, because both sides of a cut probably
-// have them. A double-spending node begins with those at its purse's address, by which it recognises its refund.
-func (r *Running) inOrderOfSpending(node int, found []ownedCoin) (coins []chain.Coin) {
+// lendWalletCoins selects the coins for the behaviour of a `turn` event from those that the node's wallet has now,
+// because commands may have spent its genesis coins. A paused node cannot be asked, and keeps the coins that it had.
+func (r *Running) lendWalletCoins(ctx context.Context, e *scenario.Event) error {
+	node := e.Nodes[0]
+	behaviour, _ := e.Behaviour.Describe()
+	w := r.walletWithPurse(node)
+	if !behaviour.Spends || w == nil || !r.isAwake(node) {
+		return nil
+	}
+	addresses, err := w.Addresses(wallet.Gap)
+	if err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(ctx, payTimeout)
+	defer cancel()
+	name := r.Nodes[node].Name
+	found, err := r.fetchUnspent(ctx, node, addresses)
+	if err != nil {
+		return fmt.Errorf("look up the coins of %s: %w", name, err)
+	}
 	r.mu.Lock()
-	p := r.procs[node]
-	purseFirst := p != nil && p.behaviour == string(scenario.DoubleSpending)
-	r.mu.Unlock()
+	defer r.mu.Unlock()
+	coins, err := r.purses.LendFromWallet(inOrderOfSpending(found))
+	if err != nil {
+		return fmt.Errorf("%s cannot turn %s: %w; pay it from another node with `cairn lab send`", name, e.Behaviour, err)
+	}
+	r.lent[node] = coins
+	return nil
+}
+
+// walletSecrets returns the private keys of all addresses of a node's wallet that may own coins, in hex. It returns nil
+// unless the wallet contains the node's purse.
+func (r *Running) walletSecrets(node int) (secrets []string, _ error) {
+	w := r.walletWithPurse(node)
+	if w == nil {
+		return nil, nil
+	}
+	keys, err := r.walletKeys(node)
+	if err != nil {
+		return nil, err
+	}
+	for _, branch := range []wallet.Branch{wallet.Receive, wallet.Change} {
+		for index := range w.Next(branch) + wallet.Gap {
+			secret, err := keys.Secret(branch, index)
+			if err != nil {
+				return nil, err
+			}
+			secrets = append(secrets, hex.EncodeToString(secret[:]))
+		}
+	}
+	return secrets, nil
+}
+
+// inOrderOfSpending returns the mature coins. The oldest come first, because both sides of a cut probably have them.
+func inOrderOfSpending(found []ownedCoin) (coins []chain.Coin) {
 	rank := func(c ownedCoin) uint64 {
-		switch {
-		case purseFirst && c.owner == r.purses.Owner(node):
-			return 0
-		case c.Confirmations == 0:
+		if c.Confirmations == 0 {
 			return math.MaxUint64
 		}
-		return 1 + c.Height
+		return c.Height
 	}
 	slices.SortStableFunc(found, func(a, b ownedCoin) int {
 		return cmp.Or(cmp.Compare(rank(a), rank(b)), cmp.Compare(a.Amount, b.Amount))

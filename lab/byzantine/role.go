@@ -3,7 +3,6 @@ package byzantine
 import (
 	"encoding/hex"
 	"errors"
-	"slices"
 
 	"cairn/chain"
 	"cairn/chain/schnorr"
@@ -20,8 +19,17 @@ type Role struct {
 
 // Purse contains the coins that a Byzantine node can spend.
 type Purse struct {
-	Key   schnorr.PrivateKey
-	Coins []chain.Coin // coins from the genesis block that belong to Key
+	Key    schnorr.PrivateKey
+	Wallet map[chain.Address]schnorr.PrivateKey // keys of the node's wallet, if that contains the purse
+	Coins  []chain.Coin                         // coins that belong to any of these keys
+}
+
+// keyOf returns the key of an address, and reports whether the purse has it.
+func (p *Purse) keyOf(owner chain.Address) (schnorr.PrivateKey, bool) {
+	if key, found := p.Wallet[owner]; found {
+		return key, true
+	}
+	return p.Key, p.Key.Public() == owner
 }
 
 // Victim is the node that a behaviour targets.
@@ -33,16 +41,17 @@ type Victim struct {
 // Order describes a Role in a line of JSON. A lab sends it to a real node.
 type Order struct {
 	scenario.Conduct
-	Key    string   `json:"key"`              // private key of the node's purse, in hex
-	Coins  []uint32 `json:"coins"`            // coins of the purse that the node can spend, as output indexes in the genesis block
-	Victim string   `json:"victim,omitempty"` // peer ID of the victim
-	Owns   []string `json:"owns,omitempty"`   // addresses of the victim's wallet and purse
+	Key    string       `json:"key"`              // private key of the node's purse, in hex
+	Wallet []string     `json:"wallet,omitempty"` // private keys of the node's wallet, if that contains the purse
+	Coins  []chain.Coin `json:"coins"`            // coins that the node can spend
+	Victim string       `json:"victim,omitempty"` // peer ID of the victim
+	Owns   []string     `json:"owns,omitempty"`   // addresses of the victim's wallet and purse
 }
 
 // Part converts the order to a Role. parsePeer parses the victim's peer ID, whose format depends on the caller.
 func (o *Order) Part(p *chain.Params, parsePeer func(string) (node.Peer, error)) (part Role, err error) {
 	part.Conduct = o.Conduct
-	if part.Purse, err = openPurse(p, o.Key, o.Coins); err != nil || o.Victim == "" {
+	if part.Purse, err = o.openPurse(); err != nil || o.Victim == "" {
 		return part, err
 	}
 	if part.Victim.Peer, err = parsePeer(o.Victim); err != nil {
@@ -58,20 +67,23 @@ func (o *Order) Part(p *chain.Params, parsePeer func(string) (node.Peer, error))
 	return part, nil
 }
 
-// openPurse returns a purse with a private key in hex, and with the genesis coins that have the given output indexes.
-func openPurse(p *chain.Params, key string, coins []uint32) (Purse, error) {
-	raw, err := hex.DecodeString(key)
-	if err != nil || len(raw) != 32 {
-		return Purse{}, errors.New("the purse's key must have 64 hex digits")
-	}
-	own := Purse{}
-	if own.Key, err = schnorr.NewPrivateKey([32]byte(raw)); err != nil {
-		return own, err
-	}
-	for _, c := range p.GenesisCoins().Created {
-		if slices.Contains(coins, c.OutPoint.Index) {
-			own.Coins = append(own.Coins, c)
+func (o *Order) openPurse() (own Purse, err error) {
+	own = Purse{Wallet: map[chain.Address]schnorr.PrivateKey{}, Coins: o.Coins}
+	for _, text := range o.Wallet {
+		key, err := parseKey(text)
+		if err != nil {
+			return own, err
 		}
+		own.Wallet[key.Public()] = key
 	}
-	return own, nil
+	own.Key, err = parseKey(o.Key)
+	return own, err
+}
+
+func parseKey(text string) (key schnorr.PrivateKey, err error) {
+	raw, err := hex.DecodeString(text)
+	if err != nil || len(raw) != 32 {
+		return key, errors.New("a private key must have 64 hex digits")
+	}
+	return schnorr.NewPrivateKey([32]byte(raw))
 }

@@ -96,7 +96,8 @@ func (p *Purse) newPayment(params *chain.Params, coin chain.Coin, to chain.Outpu
 		Inputs:  []chain.Input{{Prev: coin.OutPoint, Value: coin.Value, Owner: coin.Owner}},
 		Outputs: []chain.Output{to, {Value: coin.Value - to.Value - fee, To: coin.Owner}},
 	}
-	// signing fails only if the purse has the wrong key; the payment is then invalid
-	_ = tx.Sign(params.GenesisID(), map[chain.Address]schnorr.PrivateKey{p.Key.Public(): p.Key})
+	if key, found := p.keyOf(coin.Owner); found { // otherwise, the payment is invalid
+		_ = tx.Sign(params.GenesisID(), map[chain.Address]schnorr.PrivateKey{coin.Owner: key})
+	}
 	return tx
 }

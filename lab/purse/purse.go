@@ -69,7 +69,7 @@ type Purses struct {
 	rivals [][]chain.Coin  // change from each node's double spends; spent only after Prefer has found that it exists
 	probes [][]chain.Coin  // coins of each node for probes only; nil unless Reserve was called
 	made   map[string]*chain.Tx
-	lent   map[chain.OutPoint]bool // coins that Lend has returned
+	lent   map[chain.OutPoint]bool // coins that Lend or LendFromWallet has returned
 	spent  map[chain.OutPoint]bool // coins that PayFromWallet has spent
 }
 

@@ -9,6 +9,11 @@ import (
 	"cairn/lab/scenario"
 )
 
+const (
+	lentCoins = 3         // maximum number of coins that LendFromWallet returns
+	leastLent = chain.CRN // minimum value of such a coin; enough for over an hour of spam
+)
+
 // PayFromWallet is like Pay, for a purse that is part of its node's wallet. Other programs spend from that wallet too,
 // so the caller passes its unspent coins, with the preferred ones first, and a function that signs for all of them.
 func (ps *Purses) PayFromWallet(
@@ -32,6 +37,21 @@ func (ps *Purses) PayFromWallet(
 		ps.spent[in.Prev] = true
 	}
 	return tx, nil
+}
+
+// LendFromWallet is like Lend, for a purse that is part of its node's wallet. The caller passes the same coins as to
+// PayFromWallet. Those that payments have spent are lent last: they may be spent on the other side of a cut.
+func (ps *Purses) LendFromWallet(coins []chain.Coin) ([]chain.Coin, error) {
+	large := slices.DeleteFunc(slices.Clone(coins), func(c chain.Coin) bool { return c.Value < leastLent })
+	if len(large) == 0 {
+		return nil, fmt.Errorf("its wallet has no spendable coin of at least %v CRN", chain.Amount(leastLent))
+	}
+	spent, unspent := partition(large, func(at chain.OutPoint) bool { return ps.spent[at] })
+	lent := slices.Concat(unspent, spent)[:min(lentCoins, len(large))]
+	for _, c := range lent {
+		ps.lent[c.OutPoint] = true
+	}
+	return lent, nil
 }
 
 // walletInputs selects the inputs of a payment. It avoids the coins of Byzantine nodes, and those of its own earlier

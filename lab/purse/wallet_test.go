@@ -28,7 +28,7 @@ func TestPayFromWalletSelectsCoins(t *testing.T) {
 		{"used coins, as after a wipe", scenario.Payment{Amount: 1010 * chain.CRN}, []chain.Amount{1000, 20}},
 		{"more than all coins", scenario.Payment{Amount: 1037 * chain.CRN}, nil},
 	} {
-		tx, err := purses.PayFromWallet(&step.payment, coins, func(*chain.Tx, chain.Hash) error { return nil })
+		tx, err := purses.PayFromWallet(&step.payment, coins, signNothing)
 		if (err != nil) != (step.want == nil) {
 			t.Fatalf("%s: the error is %v", step.why, err)
 		}
@@ -48,3 +48,21 @@ func TestPayFromWalletSelectsCoins(t *testing.T) {
 		}
 	}
 }
+
+func TestLendFromWalletPrefersUnspentCoins(t *testing.T) {
+	_, _, purses := open(t, "nodes ann ben\nuntil 60s\npurses 2", 0)
+	var coins []chain.Coin
+	for i, value := range []chain.Amount{leastLent - 1, 9 * chain.CRN, leastLent, leastLent, leastLent, leastLent} {
+		coins = append(coins, chain.Coin{OutPoint: chain.OutPoint{Index: uint32(i)}, Value: value})
+	}
+	if _, err := purses.PayFromWallet(&scenario.Payment{Amount: 5 * chain.CRN}, coins, signNothing); err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range []struct{ has, want []chain.Coin }{{coins, coins[2:5]}, {coins[:2], coins[1:2]}, {coins[:1], nil}} {
+		if got, err := purses.LendFromWallet(c.has); !slices.Equal(got, c.want) || (err != nil) != (c.want == nil) {
+			t.Errorf("of %v, the node gets %v (%v), want %v", c.has, got, err, c.want)
+		}
+	}
+}
+
+func signNothing(*chain.Tx, chain.Hash) error { return nil }

@@ -38,6 +38,7 @@ type Misbehaviour struct {
 
 	Strategy  bool `json:"strategy,omitempty"` // whether the `turn` event must contain a mining strategy
 	Withholds bool `json:"-"`                  // whether the node withholds its blocks from all other nodes
+	Spends    bool `json:"-"`                  // whether the node makes payments of its own, and so needs coins
 }
 
 // Misbehaviours lists all Byzantine behaviours. Package byzantine implements them.
@@ -48,7 +49,7 @@ var Misbehaviours = []Misbehaviour{
 		Needs: "a block of its own",
 	},
 	{
-		Name: Withholding, Does: "announces its blocks, but withholds a payment in them",
+		Name: Withholding, Spends: true, Does: "announces its blocks, but withholds a payment in them",
 		Needs: "a block of its own, and a peer that asks for its payments",
 	},
 	{
@@ -56,7 +57,7 @@ var Misbehaviours = []Misbehaviour{
 		Needs: "two payments that spend the same coin, both submitted to it while they are in no block",
 	},
 	{Name: Lying, Does: "claims more work than it has done, and a wrong time", Needs: "a peer"},
-	{Name: Spamming, Does: "floods its peers with payments of the lowest fee, some of them invalid", Needs: "a peer, and coins"},
+	{Name: Spamming, Spends: true, Does: "floods its peers with payments of the lowest fee, some of them invalid", Needs: "a peer, and coins"},
 	{
 		Name: Censoring, Victim: true, Does: "neither relays its victim's payments nor puts them into its blocks",
 		Needs: "a payment from its victim",
