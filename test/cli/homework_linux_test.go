@@ -393,6 +393,23 @@ func TestHomeworkReturnsToANewInviter(t *testing.T) {
 	server.do("rpc waitforblockheight 7")
 }
 
+func TestHomeworkReturnsAlthoughASecondNodeHasJoinedAClassmate(t *testing.T) {
+	desks := newDesks(t, 3)
+	teacher, rosa, sam := desks[0], desks[1], desks[2]
+	code := teacher.openClass("")
+	teacher.do("mine generate 5")
+	sam.join(code, "--name sam")
+	rosa.join(code, "--name rosa")
+	sam.awaitChainOf(teacher)
+	sam.do("node start ben --join " + rosa.invite("node restart --invite"))
+	sam.do("node stop ben")
+
+	sam.do("peers off")
+	sam.do("mine generate 2")
+	sam.do("peers on")
+	teacher.do("rpc waitforblockheight 7")
+}
+
 func TestHomeworkThatTiesWithTheClassIsAskedAbout(t *testing.T) {
 	teacher, sam, _ := firstLesson(t, "")
 	sam.do("peers off")

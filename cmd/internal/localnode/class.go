@@ -27,6 +27,9 @@ type Class struct {
 type Inviter struct {
 	Join   string `json:"join"` // the last --join at which it has answered
 	PeerID string `json:"peer_id"`
+
+	// FirstID is the id of the node that has sent the rules. If it is empty, that is PeerID.
+	FirstID string `json:"first_id,omitempty"`
 }
 
 // ClassOf returns the class of a node that runs on a network in a role. A class's node is one that has --join, or any
