@@ -10,6 +10,7 @@ import (
 	"slices"
 
 	"cairn/chain"
+	"cairn/converge/stall"
 	"cairn/node"
 )
 
@@ -61,7 +62,10 @@ func readTemplateRequest(_ *chain.Params, name string, raw json.RawMessage) (r t
 var ignored = kind{"anything", "string", true, "", func(_ *chain.Params, _ string, raw json.RawMessage) (any, error) { return raw, nil }}
 
 func (c *call) requireWorkCache() (*workCache, error) {
-	if c.workCache == nil || c.Node.MiningStatus().Pay == nil {
+	switch mining := c.Node.MiningStatus(); {
+	case mining.Pause.Is(stall.PausePayeeGone):
+		return nil, Errorf(Misc, "%s", mining.Pause.Advice())
+	case c.workCache == nil, mining.Pay == nil:
 		return nil, Errorf(Misc, "This node provides no work: start it with --mine-to ADDRESS.")
 	}
 	return c.workCache, nil

@@ -51,6 +51,9 @@ func TestMineToPausesWhileItsWalletIsUnplugged(t *testing.T) {
 	expectText(t, oneLine(y.enter("cairn mine status")), "paused until the name in --mine-to has a wallet", reason, "nobody")
 	expectText(t, y.enter("cairn node list"), "paused")
 	expectText(t, oneLine(y.tryLine("cairn node restart").Err), "keeps running", reason)
+	for _, call := range []string{"getblocktemplate", "generate 1"} {
+		expectText(t, oneLine(y.tryLine("cairn rpc "+call).Err), reason)
+	}
 
 	y.enter("mv unplugged usb")
 	if to := payee(); to != cold {
