@@ -19,8 +19,8 @@ import (
 var mayBeEmpty = map[string]string{
 	"it means off": `stratum metrics record log passphrase-file mnemonic-file rpc-user rpc-password proof.headers sim-sweep.csv
 		lab-run.report sim-run.report sim-sweep.report sim-merge.report sim-show.report`,
-	"it is a text":                    "memo message label name",
-	"it is the address of a server":   "node.rpc lab-node.rpc regtest.rpc listen",
+	"it is a text":                  "memo message label name",
+	"it is the address of a server": "node.rpc lab-node.rpc regtest.rpc listen",
 	"it is no file, payee or network": `hashrate log-format log-level nat nodes seeds show part stage sandbox kernel block txid
 		adversary depth risk convention difficulty alpha gamma ties block-size halving maturity prefix premine spacing subsidy`,
 }
