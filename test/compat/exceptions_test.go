@@ -23,7 +23,11 @@ type exception struct {
 const inMemory = "memory"
 
 // exceptions lists all allowed differences. Those from a release are deleted when the next one is recorded.
-var exceptions = []exception{}
+var exceptions = []exception{
+	{"0.26.0", `\.(reason|note): .*the (un)?confirmed payment .* was promised, it is .*(the waiting payment|which is in a block)`, reworded},
+}
+
+const reworded = "and so do the sentences in JSON"
 
 // recordedExceptions lists the differences from the recorded answers about a home directory. They stay, as those do.
 var recordedExceptions = []exception{

@@ -25,7 +25,7 @@ import (
 //	name=PATH ARGUMENTS   also sets $name to a part of the result, which PATH selects as in jq
 //	NAME=VALUE            sets an environment variable for the following lines
 //	foreground FLAGS      runs `cairn node` on free ports, until the line "stop" or the end of the script
-//	test-node FLAGS       likewise runs `cairn regtest`, and selects its node
+//	test-node FLAGS       likewise runs `cairn regtest`, and selects its node; empty flags are omitted
 //	stop                  stops that node
 //	clock SECONDS         sets the node's clock to the present time plus SECONDS
 //
@@ -69,7 +69,7 @@ func (sh *shell) runLine(line string) reply {
 	case name == "foreground":
 		return sh.startNode(words[1:])
 	case name == "test-node":
-		return sh.startTestNode(words[1:])
+		return sh.startTestNode(slices.DeleteFunc(words[1:], func(flag string) bool { return flag == "" }))
 	case name == "stop":
 		return sh.stopNode()
 	case name == "clock":
@@ -96,7 +96,7 @@ func forBash(line string) string {
 		return fmt.Sprintf(`"$cairn" node %s %s & until "$cairn" rpc getblockcount; do sleep 1; done`, rest, onFreePorts)
 	case name == "test-node":
 		return fmt.Sprintf(`rm -f ready; "$cairn" regtest %s --json >ready & until [ -s ready ]; do sleep 1; done; `+
-			`export CAIRN_DATA_DIR=$(jq -r .data_dir ready)`, rest)
+			`export CAIRN_DATA_DIR=$(jq -r .data_dir ready)`, strings.Join(strings.Fields(line)[1:], " ")) // unquoted, as a flag may be empty
 	case name == "stop":
 		return "kill $!; wait $!"
 	case name == "clock":

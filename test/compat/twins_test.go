@@ -42,15 +42,15 @@ func TestTwinsInMemoryAndOnDiskAgree(t *testing.T) {
 		t.Skip("runs a hundred commands for each seed")
 	}
 	program := cairntest.Program(t)
-	setups := []setup{{start: "test-node --data-dir=$folder", isTestNode: true}}
-	twins{from: inMemory, programs: [2]string{program, program}, folders: [2]string{"", "a"}, setups: setups}.test(t)
+	setups := []setup{{start: "test-node $storage", isTestNode: true}}
+	twins{from: inMemory, programs: [2]string{program, program}, storage: [2]string{"", "--data-dir=a"}, setups: setups}.test(t)
 }
 
 // twins are two nodes that must answer a random script alike.
 type twins struct {
 	from     string // what the first twin is, as in exceptions
 	programs [2]string
-	folders  [2]string // the values of $folder
+	storage  [2]string // the values of $storage
 	setups   []setup
 }
 
@@ -65,7 +65,7 @@ func (tw twins) test(t *testing.T) {
 
 // compare runs each line on both twins, and ends the test at the first difference.
 func (tw twins) compare(t *testing.T, lines []string) {
-	first, second := newTwin(t, tw.programs[0], tw.folders[0]), newTwin(t, tw.programs[1], tw.folders[1])
+	first, second := newTwin(t, tw.programs[0], tw.storage[0]), newTwin(t, tw.programs[1], tw.storage[1])
 	succeeded := 0
 	for i, line := range lines {
 		was, now := first.answer(line), second.answer(line)
@@ -94,7 +94,7 @@ func (tw twins) compare(t *testing.T, lines []string) {
 
 func (tw twins) forBash(lines []string) string {
 	script := []string{
-		fmt.Sprintf("cairn=%q folder=%s # the second twin: cairn=%q folder=%s", tw.programs[0], tw.folders[0], tw.programs[1], tw.folders[1]),
+		fmt.Sprintf("cairn=%q storage=%s # the second twin: cairn=%q storage=%s", tw.programs[0], tw.storage[0], tw.programs[1], tw.storage[1]),
 		`cd "$(mktemp -d)"; export HOME=$PWD; dir=$PWD; echo ` + wallet.PrefundedMnemonic + " >words",
 	}
 	for _, line := range slices.Concat(firstLines, lines) {
@@ -109,8 +109,8 @@ type twin struct {
 	ids idNames
 }
 
-func newTwin(t *testing.T, program, folder string) twin {
-	sh := newShell(t, program, map[string]string{"folder": folder})
+func newTwin(t *testing.T, program, storage string) twin {
+	sh := newShell(t, program, map[string]string{"storage": storage})
 	testfile.Write(t, filepath.Join(sh.dir, "words"), wallet.PrefundedMnemonic)
 	t.Cleanup(func() { sh.try("node", "stop", "--all") })
 	return twin{sh, idNames{}}
