@@ -77,6 +77,7 @@ func TestNodeStartSucceedsExactlyIfFlagsAreInEffect(t *testing.T) {
 	}
 
 	y.enter("env CAIRN_NICE=19 cairn node start shop") // it is not typed
+	y.enter("env CAIRN_NETWORK=deleted cairn node start shop")
 	y.enter("cairn mine start --node shop --hashrate 2 --threads 1")
 	y.enter("cairn mine stop --node shop")
 	expect("--mine=false", "--hashrate 2 --threads 1", exitOK)

@@ -27,11 +27,13 @@ func (r startRequest) showRunning(n localnode.Node) error {
 		return fmt.Errorf("process %d holds %s, but does not answer: it may be starting or stopping, so try again later%s",
 			result.PID, n.Dir, advice.IfSuspended())
 	}
-	p, err := r.env.Target().Params()
-	if err != nil { // the node is on another network
-		return err
+	if n.Params == nil || hasTypedNetwork(r.env) { // a variable may be meant for other nodes
+		p, err := r.env.Target().Params()
+		if err != nil { // the node is on another network
+			return err
+		}
+		n.Params = cmp.Or(n.Params, p)
 	}
-	n.Params = cmp.Or(n.Params, p)
 	given := r.flagsForKnownNode(n)
 	if config := r.env.Target().Config; config.IsTyped() { // given omits the node's own file
 		given["config"] = []string{target.AbsolutePath(config.Value)}
