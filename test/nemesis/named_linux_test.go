@@ -135,11 +135,11 @@ func (r *namedRun) playOnRunningNode(a action) {
 	}
 }
 
-// ban bans another node by its name, or by its id if the name may also mean a deleted node, or may be unknown.
+// ban bans another node by its name, or by its id if the name may also mean a deleted node or a backup, or is unknown.
 func (r *namedRun) ban(node, other int) {
 	switch self, peer := &r.state[node], &r.state[other]; {
 	case !peer.Exists, peer.ID == "", peer.ID == self.ID, slices.Contains(self.Bans, peer.ID):
-	case peer.Deleted, peer.Computer != self.Computer:
+	case peer.Deleted, peer.Computer != self.Computer, other == home && r.state[homeBackup].Exists:
 		r.mustUse(node, "peers", "ban", peer.ID)
 	default:
 		r.mustUse(node, "peers", "ban", peer.Name)
