@@ -23,11 +23,7 @@ type exception struct {
 const inMemory = "memory"
 
 // exceptions lists all allowed differences. Those from a release are deleted when the next one is recorded.
-var exceptions = []exception{
-	{"0.26.0", `\.(reason|note): .*the (un)?confirmed payment .* was promised, it is .*(the waiting payment|which is in a block)`, reworded},
-}
-
-const reworded = "and so do the sentences in JSON"
+var exceptions = []exception{}
 
 // recordedExceptions lists the differences from the recorded answers about a home directory. They stay, as those do.
 var recordedExceptions = []exception{

@@ -46,6 +46,7 @@ var releases = []release{
 	{"0.24.0", "1d2e3896"},
 	{"0.25.0", "8d99dfdc"},
 	{"0.26.0", "1314ae4e"},
+	{"0.27.0", "ff6fc78b"},
 }
 
 const (
@@ -61,6 +62,7 @@ const (
 	firstWithSmallnode  = "0.23.0" // see smallnode_test.go
 	firstWithGoPrograms = "0.24.0" // see goprograms_test.go
 	firstWithHomework   = "0.26.0" // first release with NAME.inviter and chain/apart; see homework_test.go
+	firstWithPlaces     = "0.27.0" // first release with folder_id, first_id, one_wallet and escaped paths; see places_test.go
 )
 
 var newest = releases[len(releases)-1]
@@ -154,7 +156,7 @@ func (r release) source(t *testing.T, name string) string {
 func (r release) pack(t *testing.T, archive, root string) {
 	t.Helper()
 	testproc.Output(t, exec.Command("tar", "-czf", must(filepath.Abs(r.file(archive))),
-		"--exclude=*.log", "--exclude=log", "--exclude=plan.json", "--exclude=*.html", "--exclude=run/*/chain",
+		"--exclude=*.log", "--exclude=log", "--exclude=run/plan.json", "--exclude=*.html", "--exclude=run/*/chain",
 		"--exclude=reserve", "-C", root, "."))
 }
 
