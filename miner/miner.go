@@ -32,8 +32,7 @@ type Source interface {
 	Template(ctx context.Context) (*chain.Block, error)
 }
 
-// Pause is an error with which a Source withholds templates on purpose. Unlike other errors, it is not logged, and the
-// measurement of Status.Rates restarts when it begins and ends.
+// Pause is an error with which a Source withholds templates on purpose. Unlike other errors, it is not logged.
 type Pause string
 
 func (p Pause) Error() string { return string(p) }
@@ -148,7 +147,10 @@ func (m *Miner) SetThreads(n int) {
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.threads = min(n, MaxThreads)
+	if n = min(n, MaxThreads); n != m.threads {
+		m.threads = n
+		m.forgetSteadyRate()
+	}
 	m.restartThreads()
 }
 
@@ -157,11 +159,21 @@ func (m *Miner) SetHashRate(r float64) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.limit = newRateLimiter(r)
-	m.rate = 0
-	if m.limit != nil {
+	if m.limit == nil {
+		r = 0
+	}
+	if r != m.rate {
 		m.rate = r
+		m.forgetSteadyRate()
 	}
 	m.restartThreads()
+}
+
+// forgetSteadyRate restarts the measurement of Status.Steady. The caller must hold m.mu.
+func (m *Miner) forgetSteadyRate() {
+	if s := m.session; s != nil {
+		s.steady = steadyMeter{last: s.sampleHashes()}
+	}
 }
 
 // restartThreads replaces the threads of a running session. The old threads end after their current batch, or
@@ -183,39 +195,25 @@ func (m *Miner) restartThreads() {
 }
 
 // restartMeasurement replaces the threads of a session, and thereby their rate meters, unless the session has ended.
-// The coordinator calls it when a Pause begins or ends.
-func (m *Miner) restartMeasurement(s *session, paused bool) {
+// The coordinator calls it when the Source begins or ceases to withhold templates.
+func (m *Miner) restartMeasurement(s *session) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.session == s {
-		s.earlier = earlierRate{rate: m.steadyRate(time.Now()), threads: m.threads, limit: m.rate, paused: paused}
 		m.restartThreads()
 	}
 }
 
-// steadyRate returns Status.Steady. The caller must hold m.mu.
-func (m *Miner) steadyRate(now time.Time) (sum float64) {
-	const warmUp = 3 * time.Second // an earlier measurement is too low
-	switch s := m.session; {
-	case len(m.searching) == 0:
-		return 0
-	case !s.earlier.paused && m.searching[0].period(now) >= warmUp:
-		for _, meter := range m.searching {
-			sum += meter.rate(now)
-		}
-		return sum
-	case s.earlier.threads == m.threads && s.earlier.limit == m.rate:
-		return s.earlier.rate
-	}
-	return 0
-}
-
-// sampleHashRates adds the current hash count of each thread to its rate meter.
-func (m *Miner) sampleHashRates(now time.Time) {
+// sampleHashRates adds the current hash counts to the rate meters of a session and its threads. wasPaused says whether
+// the session was paused at any time since the last call.
+func (m *Miner) sampleHashRates(s *session, wasPaused bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+	now := s.sampleHashes()
+	s.steady.addSample(now, wasPaused)
+	s.meter.addSample(now.at)
 	for _, meter := range m.searching {
-		meter.addSample(now)
+		meter.addSample(now.at)
 	}
 }
 
@@ -250,8 +248,9 @@ type Status struct {
 
 	// Current is the sum of Rates. Unlike HashRate, it does not include the time before a change of the limit.
 	Current float64
-	// Steady is Current, once that has been measured for some seconds. During a Pause, and for some seconds after it, it
-	// is the value from before. It is 0 if there is none since Start, or since the last change of Threads or Cap.
+	// Steady is the hash rate of the last ten seconds in which nothing has interrupted the miner, such as an error of
+	// Source or Found, or a suspension of the process. It is 0 until there have been three such seconds since Start, and
+	// since the last change of Threads or Cap.
 	Steady float64
 }
 
@@ -264,8 +263,10 @@ func (m *Miner) Status() Status {
 		st.Rates[i] = meter.rate(now)
 		st.Current += st.Rates[i]
 	}
-	st.Steady = m.steadyRate(now)
 	s := m.session
+	if s != nil {
+		st.Steady = s.steady.rate()
+	}
 	m.mu.Unlock()
 	st.Blocks, st.Stale, st.Hashes = m.blocks.Load(), m.stale.Load(), m.hashes.Load()
 	if s != nil {

@@ -429,7 +429,7 @@ func TestPauseIsNeitherLoggedNorMeasured(t *testing.T) {
 			t.Errorf("after a second of the pause: %+v", st)
 		}
 		time.Sleep(20 * time.Second)
-		if st := change(nil, 3*time.Second); st.Current < 800 || st.Steady != st.Current {
+		if st := change(nil, 3*time.Second); st.Current < 800 || st.Steady < 800 {
 			t.Errorf("three seconds after the pause: %+v", st)
 		}
 		m.Close()

@@ -47,10 +47,3 @@ func (m *rateMeter) rate(at time.Time) float64 {
 	}
 	return float64(m.hashes.Load()-since.total) / d
 }
-
-// period returns the length of the time over which rate averages.
-func (m *rateMeter) period(at time.Time) time.Duration {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	return at.Sub(m.samples[0].at)
-}

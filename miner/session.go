@@ -24,26 +24,22 @@ type session struct {
 	ctx         context.Context
 	end         context.CancelFunc
 	stopThreads context.CancelFunc // ends the threads but not the coordinator; guarded by Miner.mu
-	earlier     earlierRate        // guarded by Miner.mu
+	steady      steadyMeter        // guarded by Miner.mu
 	since       time.Time
 	meter       *rateMeter // counts the hashes of all threads of the session
 
 	shown  atomic.Pointer[show] // the current job, or why there is none; written only by the coordinator
 	again  *time.Timer          // fires when the next template should be fetched; owned by the coordinator
 	warned map[string]bool      // faults that were logged and still persist; owned by the coordinator
-	paused bool                 // whether the Source has last returned a Pause; owned by the coordinator
 	renew  chan struct{}        // receives a signal for each call to Renew; has capacity 1, so that calls are coalesced
 	solved chan *chain.Block
 
-	refusal atomic.Pointer[string] // why Found rejected the last block; nil if it accepted it
-}
+	// owned by the coordinator
+	lacksTemplate bool // whether the last fetch has failed
+	isPaused      bool // whether an error has stopped the search, and no job was published since
+	wasPaused     bool // whether isPaused has been true since the last sample
 
-// earlierRate is the steady hash rate when a Pause last began or ended, with the settings of that time.
-type earlierRate struct {
-	rate    float64
-	threads int
-	limit   float64
-	paused  bool // whether the Pause began then
+	refusal atomic.Pointer[string] // why Found rejected the last block; nil if it accepted it
 }
 
 // A show is published by the coordinator to the threads. It contains a job, or the reason why there is none.
@@ -60,6 +56,7 @@ func newSession(m *Miner) *session {
 	}
 	s.ctx, s.end = context.WithCancel(m.life)
 	s.meter = newRateMeter(s.since)
+	s.steady.last.at = s.since
 	s.shown.Store(&show{why: "for the first template", over: make(chan struct{})})
 	return s
 }
@@ -69,7 +66,7 @@ func newSession(m *Miner) *session {
 func (s *session) runCoordinator() {
 	s.again = time.NewTimer(retry)
 	defer s.again.Stop()
-	second := time.NewTicker(time.Second)
+	second := time.NewTicker(sampleInterval)
 	defer second.Stop()
 	s.refreshTemplate()
 	for {
@@ -82,34 +79,37 @@ func (s *session) runCoordinator() {
 			s.refreshTemplate()
 		case b := <-s.solved:
 			s.submitIfCurrent(b)
-		case now := <-second.C:
-			s.meter.addSample(now)
-			s.m.sampleHashRates(now)
+		case <-second.C: // its value is the time at which the tick was due, which hides a suspension
+			s.m.sampleHashRates(s, s.wasPaused)
+			s.wasPaused = s.isPaused
 		}
 	}
 }
 
+func (s *session) sampleHashes() sample { return sample{at: time.Now(), total: s.meter.hashes.Load()} }
+
 func (s *session) refreshTemplate() {
-	b, err := s.m.cfg.Source.Template(s.ctx)
-	if _, paused := errors.AsType[Pause](err); paused != s.paused {
-		s.paused = paused
-		defer s.m.restartMeasurement(s, paused)
-	}
-	if s.paused {
-		s.pause(err)
-		return
-	}
-	var t *job
-	if err == nil {
-		t, err = newJob(s.m.cfg.Params, b)
+	t, err := s.fetchJob()
+	if lacksTemplate := err != nil; lacksTemplate != s.lacksTemplate {
+		s.lacksTemplate = lacksTemplate
+		defer s.m.restartMeasurement(s)
 	}
 	if err != nil {
-		s.pauseAfterFault(noTemplate, err)
+		s.pause(noTemplate, err)
 		return
 	}
 	delete(s.warned, noTemplate)
+	s.isPaused = false
 	s.publishJob(t, "")
 	s.again.Reset(fresh)
+}
+
+func (s *session) fetchJob() (*job, error) {
+	b, err := s.m.cfg.Source.Template(s.ctx)
+	if err != nil {
+		return nil, err
+	}
+	return newJob(s.m.cfg.Params, b)
 }
 
 // Faults that keep the miner from searching. They are used as log messages.
@@ -118,18 +118,14 @@ const (
 	refused    = "own block refused"
 )
 
-// pauseAfterFault is like pause, but logs the fault. It does so only once while the fault persists, even if the text of
-// err changes.
-func (s *session) pauseAfterFault(fault string, err error) {
-	if s.ctx.Err() == nil && !s.warned[fault] {
+// pause stops the search until Renew is called or retry has passed. Status shows the text of err. Unless err is a Pause,
+// pause logs the fault. It does so only once while the fault persists, even if the text of err changes.
+func (s *session) pause(fault string, err error) {
+	if _, isPlanned := errors.AsType[Pause](err); !isPlanned && s.ctx.Err() == nil && !s.warned[fault] {
 		s.warned[fault] = true
 		s.m.cfg.Log.Warn(fault, "err", err)
 	}
-	s.pause(err)
-}
-
-// pause stops the search until Renew is called or retry has passed. Status shows the text of err.
-func (s *session) pause(err error) {
+	s.isPaused, s.wasPaused = true, true
 	s.publishJob(nil, err.Error())
 	s.again.Reset(retry)
 }
@@ -156,7 +152,7 @@ func (s *session) submitIfCurrent(b *chain.Block) {
 	if err := s.m.cfg.Found(s.m.life, b); err != nil {
 		s.m.stale.Add(1)
 		s.refusal.Store(new(err.Error()))
-		s.pauseAfterFault(refused, err)
+		s.pause(refused, err)
 		return
 	}
 	delete(s.warned, refused)
