@@ -80,17 +80,17 @@ func (w *commandsPageWriter) command(c *cobra.Command) {
 	}
 	level := strings.Repeat("#", 1+strings.Count(c.CommandPath(), " "))
 	w.line("\n%s %s\n", level, c.CommandPath())
-	about := c.Long
-	if about == "" {
-		about = c.Short + "."
-	}
-	w.line("%s\n\n```\n%s\n```", about, c.UseLine())
+	text := describe(c)
+	w.line("%s\n\n```\n%s\n```", text.Summary, c.UseLine())
 	if c.Example != "" {
 		w.line("\nExamples:\n\n```\n%s\n```", strings.ReplaceAll(strings.TrimPrefix(c.Example, "  "), "\n  ", "\n"))
 	}
 	w.ownFlags(c)
 	if c.HasAvailableSubCommands() {
 		w.contents(c)
+	}
+	if details := text.afterFlags(); details != "" {
+		w.line("\n%s", details)
 	}
 	for _, sub := range cmdutil.SortedCommands(c) {
 		w.command(sub)

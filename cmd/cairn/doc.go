@@ -5,6 +5,7 @@
 //
 //	main.go, root.go                  the entry point, and the tree of all commands
 //	help.go                           descriptions and examples, for commands that do not set their own
+//	help_layout.go                    the order of the parts in a command's help
 //	help_overview.go                  the program's own help, which fits one screen
 //	help_flags.go, help_json.go       groups of flags, and the fields of --json, in a command's help
 //	topics.go, plaintext.go           `cairn help`, which prints pages of the manual as plain text

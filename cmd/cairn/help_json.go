@@ -81,7 +81,7 @@ const verdictFields = "\nA `verdict` has `outcome`, `risk`, `doubt`, `note`, and
 func addJSONFields(root *cobra.Command) {
 	cmdutil.EachCommand(root, func(cmd *cobra.Command) {
 		if fields, ok := jsonFields[cmd.CommandPath()]; ok {
-			cmd.Long = cmp.Or(cmd.Long, cmd.Short+".") + "\n\nWith --json: " + fields
+			cmd.Long = cmp.Or(cmd.Long, cmd.Short+".") + "\n\n" + jsonLabel + fields
 		}
 	})
 }

@@ -150,8 +150,12 @@ func TestManCommandWritesManPages(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "man1")
 	cmdtest.Run(t, "man", dir).Expect(t, cmdutil.ExitOK)
 	page, err := os.ReadFile(filepath.Join(dir, "cairn-risk.1"))
-	if err != nil || !strings.Contains(string(page), `--adversary`) || !strings.Contains(string(page), ".SH EXAMPLE") {
+	if err != nil || !strings.Contains(string(page), `--adversary`) || !strings.Contains(string(page), "With --json") {
 		t.Errorf("%v in %s", err, page)
+	}
+	titles := strings.Join(regexp.MustCompile(`(?m)^\.SH \w+`).FindAllString(string(page), -1), "")
+	if got := strings.ReplaceAll(titles, ".SH", ""); got != " NAME SYNOPSIS DESCRIPTION EXAMPLE OPTIONS OPTIONS DETAILS SEE" {
+		t.Errorf("the sections are%s", got)
 	}
 	cmdutil.EachCommand(rootCommand(), func(c *cobra.Command) {
 		if c.Hidden || !c.IsAvailableCommand() && c.HasParent() {

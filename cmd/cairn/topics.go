@@ -75,8 +75,7 @@ func runHelp(cmd *cobra.Command, args []string, showAll func()) error {
 		return topics[i].show(cmdutil.NewEnv(cmd))
 	}
 	if name == allTopic {
-		showAll()
-		return nil
+		return pageHelp(cmd, cmd.Root(), showAll)
 	}
 	found, rest, _ := cmd.Root().Find(args) // the words that name no command remain in rest
 	switch {
@@ -85,8 +84,22 @@ func runHelp(cmd *cobra.Command, args []string, showAll func()) error {
 	case len(rest) > 0 && found.HasSubCommands():
 		return fmt.Errorf("%w%s", cmdutil.NoArgs(found, rest), meantHelp(cmd, args))
 	}
+	if !found.HasParent() {
+		return showOverview(found)
+	}
 	found.InitDefaultHelpFlag()
-	return found.Help()
+	return pageHelp(cmd, found, func() { found.HelpFunc()(found, nil) })
+}
+
+// pageHelp shows the help of a command like a topic. write prints it to the output of that command.
+func pageHelp(help, cmd *cobra.Command, write func()) error {
+	env := cmdutil.NewEnv(help)
+	env.JSON = false // a command's help has no such form
+	return env.ShowPaged(nil, func(w io.Writer) {
+		defer cmd.SetOut(cmd.OutOrStdout())
+		cmd.SetOut(w)
+		write()
+	})
 }
 
 // meantHelp returns the hint for the words after `cairn help`, or "" if they resemble no command.

@@ -13,7 +13,7 @@ func FitHelpToTerminal(root *cobra.Command) {
 	usual := root.HelpFunc()
 	root.SetHelpFunc(func(cmd *cobra.Command, args []string) {
 		out := cmd.OutOrStdout()
-		width := terminalWidth(out)
+		width := Width(out)
 		if width == 0 {
 			usual(cmd, args)
 			return
@@ -22,6 +22,9 @@ func FitHelpToTerminal(root *cobra.Command) {
 		cmd.SetOut(&text)
 		usual(cmd, args)
 		cmd.SetOut(out)
+		if page, isPaged := out.(*OutputBuffer); isPaged {
+			out = Verbatim(page) // it would wrap the examples
+		}
 		_, _ = io.WriteString(out, reflow(text.String(), width)) // cobra ignores this error too
 	})
 }

@@ -31,8 +31,8 @@ func labJudgeCommand() *cobra.Command {
 		Use: "judge {DIRECTORY | FILE}", Short: "Judge recorded histories: did the network follow its rules?",
 		Long: "Reads lab.jsonl and NODE/history.jsonl in a lab's DIRECTORY, or a FILE that was\n" +
 			"recorded with `cairn node --record`. While a scenario is running, checks without a\n" +
-			"final result are open. Exit codes: 0 pass, 1 fail, 2 unknown or open, 64 no\n" +
-			"readable history.",
+			"final result are open.\n\n" +
+			"Exit codes: 0 pass, 1 fail, 2 unknown or open, 64 no readable history.",
 		Example: "  cairn lab judge ~/.cairn/runs/partition-1\n  cairn lab judge ~/.cairn/lab --report lab.html",
 		Args:    cmdutil.ExactArgs("DIRECTORY or FILE"),
 		RunE:    cmdutil.RunE(o.run),

@@ -20,8 +20,8 @@ func dbVerifyCommand() *cobra.Command {
 		Use: "verify", Short: "Check the whole database against its blocks",
 		Long: "Reads every file and every block, and checks encodings, proofs of work, merkle roots,\n" +
 			"signatures (on all cores), the coins that each block spends and creates, and every\n" +
-			"index. It reports all faults and changes nothing. Exit code 1 means that it found a\n" +
-			"fault.",
+			"index. It reports all faults and changes nothing.\n\n" +
+			"Exit code 1 means that it found a fault.",
 		Example: "  cairn db verify\n  cairn db verify --json --data-dir second",
 		Args:    cmdutil.ExactArgs(),
 		RunE: cmdutil.RunE(func(env *cmdutil.Env, _ []string) error {

@@ -21,7 +21,7 @@ func VerifyEvidenceCommand() *cobra.Command {
 		Long: "Verifies every signature in a file of evidence, and prints the blocks that it proves final\n" +
 			"and the validators that it convicts. A node writes such a file, votes/evidence.json in its\n" +
 			"data directory, when it convicts a validator. Anyone can invent validators, so add\n" +
-			"--network-file, or the --data-dir of a node, to check that they are those of your network.\n" +
+			"--network-file, or the --data-dir of a node, to check that they are those of your network.\n\n" +
 			"Exit codes: 0 valid, 1 invalid, 2 the file cannot be read, 64 usage error.",
 		Example: "  cairn finality verify evidence.json --network-file club.json\n  cairn rpc getevidence | cairn finality verify -",
 		Args:    cmdutil.ExactArgs("FILE"),

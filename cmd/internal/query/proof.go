@@ -167,7 +167,7 @@ func VerifyProofCommand() *cobra.Command {
 			"must have valid proof of work and the required difficulty, and the proof must match the\n" +
 			"merkle root of one of them. The headers come from a file, which works offline, or from a\n" +
 			"node, which need not be trusted: at worst it can hide a chain with more work. The command\n" +
-			"prints the proven transactions, their confirmations, and the risk that they are undone.\n" +
+			"prints the proven transactions, their confirmations, and the risk that they are undone.\n\n" +
 			"Exit codes: 0 proven, 1 invalid, 2 the headers do not contain the proof's block, 64 usage\n" +
 			"error.",
 		Example: "  cairn verify-proof paid.proof --headers chain.headers\n  cairn proof TXID | cairn verify-proof - --txid TXID",
