@@ -31,6 +31,11 @@ func (a Amount) String() string {
 	return fmt.Sprintf("%d.%08d", uint64(a/CRN), uint64(a%CRN))
 }
 
+// Text returns the exact amount in CRN without trailing zeros, such as 12.5. All text for people uses this form.
+func (a Amount) Text() string {
+	return strings.TrimSuffix(strings.TrimRight(a.String(), "0"), ".")
+}
+
 // ParseAmount parses an amount in CRN, in decimal or exponent notation, such as 12, .5, 0.50 or 1e-05. It never
 // rounds: an amount that needs more than eight decimal places is an error.
 func ParseAmount(s string) (Amount, error) {

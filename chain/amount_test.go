@@ -82,6 +82,17 @@ func TestAmountRoundTrip(t *testing.T) {
 	}
 }
 
+func TestAmountTextOmitsOnlyTrailingZeros(t *testing.T) {
+	for a, want := range map[chain.Amount]string{
+		0: "0", 1: "0.00000001", 250_000_000: "2.5", 100 * chain.CRN: "100", 1_234_000 * chain.CRN: "1234000",
+		chain.MaxAmount: "92233720368.54775807",
+	} {
+		if got := a.Text(); got != want {
+			t.Errorf("%v is written %q, want %q", a, got, want)
+		}
+	}
+}
+
 func TestAmountPlusRejectsOverflow(t *testing.T) {
 	const most = chain.MaxAmount
 	for _, c := range []struct {

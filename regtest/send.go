@@ -31,7 +31,7 @@ import (
 func (n *Node) Send(ctx context.Context, to chain.Address, amount chain.Amount) (chain.Hash, error) {
 	id, err := n.send(ctx, chain.Output{Value: amount, To: to})
 	if err != nil {
-		return chain.Hash{}, fmt.Errorf("send %v CRN: %w", amount, err)
+		return chain.Hash{}, fmt.Errorf("send %v CRN: %w", amount.Text(), err)
 	}
 	return id, nil
 }

@@ -131,7 +131,7 @@ func TestSendNamesCauseAndSendsNothing(t *testing.T) {
 	}{
 		{shop, 0, "give an amount above 0"},
 		{chain.Address{}, chain.CRN, "not a valid key"},
-		{shop, 100_000 * chain.CRN, "not enough coins: 100000.00000000 CRN can be spent"},
+		{shop, 100_000 * chain.CRN, "not enough coins: 100000 CRN can be spent"},
 		{shop, chain.MaxAmount + 1, "more than a transaction can hold"},
 	} {
 		id, err := n.Send(t.Context(), c.to, c.amount)

@@ -18,6 +18,9 @@ type Amount chain.Amount
 // String returns the amount in CRN.
 func (a Amount) String() string { return chain.Amount(a).String() }
 
+// Text returns the amount in CRN without trailing zeros.
+func (a Amount) Text() string { return chain.Amount(a).Text() }
+
 // MarshalJSON encodes the amount as a JSON number.
 func (a Amount) MarshalJSON() ([]byte, error) { return []byte(a.String()), nil }
 

@@ -40,9 +40,9 @@ type Dust struct {
 // String returns the number and value of the coins, and says why they are not spent.
 func (d Dust) String() string {
 	if d.Coins == 1 {
-		return fmt.Sprintf("%v CRN in 1 coin that is not worth the fee of spending it", d.Value)
+		return fmt.Sprintf("%v CRN in 1 coin that is not worth the fee of spending it", d.Value.Text())
 	}
-	return fmt.Sprintf("%v CRN in %d coins that are not worth the fee of spending them", d.Value, d.Coins)
+	return fmt.Sprintf("%v CRN in %d coins that are not worth the fee of spending them", d.Value.Text(), d.Coins)
 }
 
 // DustIn summarises the coins that are dust at the given fee rate, in grains per 1000 bytes.
@@ -119,7 +119,7 @@ func (r *Request) tooManyCoinsError(coins []chain.Coin, n int, due chain.Amount)
 	}
 	fitting, fee := cappedSum(0, coins[:n]), r.feeForSize(r.txSize(n, len(r.To)))
 	return fmt.Errorf("%w of %d bytes: the largest %d of them pay at most %v CRN; pay that, then the rest",
-		ErrTooManyCoins, r.maxSize(), n, fitting-min(fitting, fee))
+		ErrTooManyCoins, r.maxSize(), n, (fitting - min(fitting, fee)).Text())
 }
 
 // cappedSum returns sum plus the value of the coins, or chain.MaxAmount if that overflows.

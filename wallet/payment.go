@@ -85,14 +85,14 @@ func (e *NotEnough) WaitingHelps() bool {
 // Error returns a message with the available and the required amount. It advises waiting for immature coins only if
 // they make up the difference.
 func (e *NotEnough) Error() string {
-	s := fmt.Sprintf("%v: %v CRN can be spent, %v CRN are needed with the fee", ErrNotEnough, e.Have, e.Need)
+	s := fmt.Sprintf("%v: %v CRN can be spent, %v CRN are needed with the fee", ErrNotEnough, e.Have.Text(), e.Need.Text())
 	switch {
 	case e.Immature == 0:
 	case !e.WaitingHelps():
-		s += fmt.Sprintf("; %v CRN more are immature, which is not enough either: send less", e.Immature)
+		s += fmt.Sprintf("; %v CRN more are immature, which is not enough either: send less", e.Immature.Text())
 	default:
 		s += fmt.Sprintf("; %v CRN more are immature, the first of them for %s: wait for those",
-			e.Immature, english.Plural(e.Wait, "more block", "more blocks"))
+			e.Immature.Text(), english.Plural(e.Wait, "more block", "more blocks"))
 	}
 	if e.Dust.Coins > 0 {
 		s += fmt.Sprintf("; left out: %v", e.Dust)

@@ -179,8 +179,8 @@ func TestInsufficientFundsErrorExplainsShortfall(t *testing.T) {
 		Height: 100, Params: params,
 	}
 	_, _, err := wallet.Build(r)
-	const want = "not enough coins: 2.00000000 CRN can be spent, 2.00000324 CRN are needed with the fee; " +
-		"7.00000000 CRN more are immature, the first of them for 8 more blocks: wait for those"
+	const want = "not enough coins: 2 CRN can be spent, 2.00000324 CRN are needed with the fee; " +
+		"7 CRN more are immature, the first of them for 8 more blocks: wait for those"
 	if !errors.Is(err, wallet.ErrNotEnough) || err.Error() != want {
 		t.Errorf("got %v\nwant %s", err, want)
 	}

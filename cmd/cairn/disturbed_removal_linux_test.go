@@ -45,7 +45,7 @@ func TestDisturbedRemovalNamesHoldingAtOneHeight(t *testing.T) {
 	}
 	scan := func() string {
 		s := ask[rpc.Scan](w, "scantxoutset", "start", descriptors)
-		return fmt.Sprintf("holds %v CRN at block %d of home", s.Total, s.Height)
+		return fmt.Sprintf("holds %v CRN at block %d of home", s.Total.Text(), s.Height)
 	}
 	remove := func(s *stepper) cmdtest.Result { return cmdtest.RunContext(t, s.ctx, "node", "rm", "ben") }
 	d := &disturber{world: w, command: checkedCommand{name: "node rm", execute: remove}, age: noCache}

@@ -252,13 +252,13 @@ func TestInvalidPaymentsGiveClearErrors(t *testing.T) {
 		{"send " + to + " 1,5", cmdutil.ExitFailure, []string{"use a decimal point, as in 0.5"}},
 		{"send " + to + " 92233720368.54775808", cmdutil.ExitFailure, []string{"is too large: the maximum is 92233720368.54775807 CRN"}},
 		{"send " + to + " 50", cmdutil.ExitFailure, []string{
-			"not enough coins: 20.00000000 CRN can be spent",
-			"1000.00000000 CRN more are immature, the first of them for 2 more blocks",
-			"waiting payments spend another 100.00000000 CRN",
+			"not enough coins: 20 CRN can be spent",
+			"1000 CRN more are immature, the first of them for 2 more blocks",
+			"waiting payments spend another 100 CRN",
 		}},
 		{
 			"send " + to + " 1 --fee-rate 1000000000", cmdutil.ExitFailure,
-			[]string{"above 10 % of the 1.00000000 CRN", "lower --fee-rate", "--allow-high-fee"},
+			[]string{"above 10 % of the 1 CRN", "lower --fee-rate", "--allow-high-fee"},
 		},
 		{
 			"send " + to + " 1 --fee-rate 999", cmdutil.ExitFailure,
@@ -280,7 +280,7 @@ func TestInvalidPaymentsGiveClearErrors(t *testing.T) {
 		{"send 17oSLSkiGoAaSGPEMY8daca3hZnY8i9Q4R 1", cmdutil.ExitFailure, []string{"is a Bitcoin address"}},
 		{"send Rosa 1", cmdutil.ExitFailure, []string{`"Rosa" is not an address: addresses of this network start with dcrn1`}},
 		{"send cairn:" + to + "?amount=-1", cmdutil.ExitFailure, []string{"the payment request: ", "negative"}},
-		{"send cairn:" + to + "?amount=2 3", cmdutil.ExitFailure, []string{"asks for 2.00000000 CRN, not for 3.00000000", "omit AMOUNT"}},
+		{"send cairn:" + to + "?amount=2 3", cmdutil.ExitFailure, []string{"asks for 2 CRN, not for 3", "omit AMOUNT"}},
 		{"bump " + tx, cmdutil.ExitFailure, []string{"neither the node nor this wallet's journal has", "cairn wallet history"}},
 		{"cancel 12", cmdutil.ExitFailure, []string{`"12" is not an id`}},
 		{"tx " + tx, cmdutil.ExitUnknown, []string{"the node does not know " + tx, "check the id and the network"}},

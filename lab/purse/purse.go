@@ -287,7 +287,7 @@ func inputOf(c chain.Coin) chain.Input {
 }
 
 func coinTooSmall(value, amount chain.Amount) error {
-	return fmt.Errorf("a coin of %v CRN is not enough to pay %v CRN", value, amount)
+	return fmt.Errorf("a coin of %v CRN is not enough to pay %v CRN", value.Text(), amount.Text())
 }
 
 // Lend removes the last coins from a node's purse, and returns them. The node spends these coins while it is Byzantine.
@@ -315,7 +315,7 @@ func (ps *Purses) takeCoinAbovePrice(first *[]chain.Coin, node int, price chain.
 			return coin, nil
 		}
 	}
-	return chain.Coin{}, fmt.Errorf("the payer has no coin that is worth more than %v CRN, the amount plus the fee", price)
+	return chain.Coin{}, fmt.Errorf("the payer has no coin that is worth more than %v CRN, the amount plus the fee", price.Text())
 }
 
 // newSignedTx creates and signs a transaction that spends the given coin of a node. Its first output is the payment,

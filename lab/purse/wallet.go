@@ -44,7 +44,7 @@ func (ps *Purses) PayFromWallet(
 func (ps *Purses) LendFromWallet(coins []chain.Coin) ([]chain.Coin, error) {
 	large := slices.DeleteFunc(slices.Clone(coins), func(c chain.Coin) bool { return c.Value < leastLent })
 	if len(large) == 0 {
-		return nil, fmt.Errorf("its wallet has no spendable coin of at least %v CRN", chain.Amount(leastLent))
+		return nil, fmt.Errorf("its wallet has no spendable coin of at least %v CRN", chain.Amount(leastLent).Text())
 	}
 	spent, unspent := partition(large, func(at chain.OutPoint) bool { return ps.spent[at] })
 	lent := slices.Concat(unspent, spent)[:min(lentCoins, len(large))]
@@ -93,7 +93,7 @@ func selectInputs(p *scenario.Payment, coins []chain.Coin) (inputs []chain.Input
 			return inputs, nil
 		}
 	}
-	return nil, fmt.Errorf("the payer can spend only %v CRN, which is not enough for %v CRN and the fee", have, p.Amount)
+	return nil, fmt.Errorf("the payer can spend only %v CRN, which is not enough for %v CRN and the fee", have.Text(), p.Amount.Text())
 }
 
 // costWith is like cost, for a payment with the given inputs. The default fee applies to each of them.

@@ -90,10 +90,11 @@ func limit(s *scenario.Scenario, p *scenario.Payment) string {
 	case p.CoinOf != "":
 		return ""
 	case s.Purses > 0:
-		return fmt.Sprintf(". With `purses`, which the page always uses, a node has %d coins of %v CRN: pay less", s.Purses, chain.Amount(Worth))
+		return fmt.Sprintf(". With `purses`, which the page always uses, a node has %d coins of %v CRN: pay less",
+			s.Purses, chain.Amount(Worth).Text())
 	}
 	return fmt.Sprintf(". The genesis block has room for %d coins with %v CRN in total: use fewer payers, or pay less",
-		scenario.MaxCoins, chain.Amount(most))
+		scenario.MaxCoins, chain.Amount(most).Text())
 }
 
 // overload warns about the first payment that mempools refuse because too many are waiting, or that full blocks delay

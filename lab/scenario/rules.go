@@ -61,7 +61,7 @@ func (p *parser) checkRuleConflicts() {
 	}
 	if least := 3 * chain.Amount(p.s.BlockSize); p.s.FullBlocks && p.s.Subsidy != 0 && p.s.Subsidy < least {
 		p.errs = append(p.errs,
-			&Error{p.seen["subsidy"], "miners fill blocks by splitting their rewards: write a subsidy of at least " + least.String()})
+			&Error{p.seen["subsidy"], "miners fill blocks by splitting their rewards: write a subsidy of at least " + least.Text()})
 	}
 }
 

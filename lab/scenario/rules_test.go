@@ -45,7 +45,7 @@ func TestParseRejectsBadRulesAndEdges(t *testing.T) {
 		"block-size 100000":                  "a whole number of kB or MB",
 		"subsidy 0":                          "write 0.00000001",
 		"subsidy 10001":                      "at most 10000 CRN",
-		"block-size 50kB full\nsubsidy 1e-8": "a subsidy of at least 0.00150000",
+		"block-size 50kB full\nsubsidy 1e-8": "a subsidy of at least 0.0015",
 		"subsidy":                            "an amount of CRN is missing",
 		"at 1s hashrate 0%":                  "from 1% to 10000%",
 		"topology edges":                     "an edge, such as ann-ben, is missing",

@@ -127,7 +127,7 @@ func TestNodeNamesInPaymentsPeersAndReset(t *testing.T) {
 	expectText(t, y.enter("cairn mine status --node cat"), paid.To)
 	y.enter("cairn mine generate 1")
 	y.enter("cairn rpc waitforblockheight 102 --node ben")
-	expectText(t, y.enter("cairn wallet balance --node ben"), "in blocks  5.00000000")
+	expectText(t, y.enter("cairn wallet balance --node ben"), "in blocks  5 CRN")
 
 	y.fails("cairn node reset --all --yes", "nothing was deleted", "`cairn node stop --all`")
 	y.enter("cairn node stop --all")
@@ -177,7 +177,7 @@ func TestNodeRestartAndRemove(t *testing.T) {
 	y.enter("cairn node stop cat")
 	y.enter("cairn mine generate 1 --node dan --to cat")
 	removed := y.enter("sh -c 'cairn node rm cat --yes 2>&1'")
-	expectText(t, removed, "holds 50.00000000 CRN at block 1 of dan", "--peer cat from the flags of dan")
+	expectText(t, removed, "holds 50 CRN at block 1 of dan", "--peer cat from the flags of dan")
 	for _, method := range []string{"getaddednodeinfo", "getnodeaddresses"} {
 		expectText(t, y.enter("cairn rpc --node dan "+method), "[]")
 	}

@@ -70,8 +70,8 @@ func TestClassPaysByName(t *testing.T) {
 	expectExit(t, p, 0)
 	teacher.run("mine", "generate", "1")
 	sam.awaitBalance("1.00000000")
-	expectText(t, teacher.run("wait", "peer:sam", "1", "--confirmations", "1"), "received 1.00000000 CRN")
-	expectText(t, sam.run("wait", "peer:sam", "1", "--confirmations", "1"), "received 1.00000000 CRN")
+	expectText(t, teacher.run("wait", "peer:sam", "1", "--confirmations", "1"), "received 1 CRN")
+	expectText(t, sam.run("wait", "peer:sam", "1", "--confirmations", "1"), "received 1 CRN")
 	expectError(t, teacher.try("wait", "peer:guest"), 64, "offers no address")
 	sam.awaitOffers("peer:teacher")
 	sam.run("rpc", "waitforblockheight", "3")    // the balance includes unconfirmed payments

@@ -120,7 +120,7 @@ func TestForegroundNodesLeadToWatchedPaymentInAnyOrder(t *testing.T) {
 			if !regexp.MustCompile(`\(ann\) ([6-9]|\d\d), ben ([6-9]|\d\d)`).MatchString(seen) {
 				t.Errorf("the payment is not 6 deep on both nodes:\n%s", seen)
 			}
-			expectText(t, y.enter("cairn wallet balance --data-dir ben"), "in blocks  5.00000000")
+			expectText(t, y.enter("cairn wallet balance --data-dir ben"), "in blocks  5 CRN")
 		})
 	}
 }

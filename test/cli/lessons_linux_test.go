@@ -82,25 +82,25 @@ func TestGuideToClassUndoesPaymentOfStudent(t *testing.T) {
 	teacher.run("mine", "generate", "2")
 	confirm(teacher, "peer:all", "20")
 	confirm(rosa, "peer:teacher", "1")
-	teacher.awaitOutput("(peer:rosa), 20.00000000 CRN", "wallet", "history")
+	teacher.awaitOutput("(peer:rosa), 20 CRN", "wallet", "history")
 
 	e.id = sentID.FindStringSubmatch(e.typeUpTo("send"))[1]
 	teacher.awaitOutput("(peer:rosa)", "tx", e.id)
 	e.typeUpTo("mine generate")
 	e.awaitTipOf("teacher", "sam")
-	expectText(t, e.typeUpTo("wallet balance"), "in blocks  30.00000000")
+	expectText(t, e.typeUpTo("wallet balance"), "in blocks  30 CRN")
 	if r := sam.try("wait", e.id, "--timeout", "1s"); r.Code != exitUnknown {
 		t.Errorf("while rosa is away, the wait ends with %d:\n%s", r.Code, r.Out)
 	}
 
 	e.typeUpTo("peers on")
 	e.awaitTipOf("rosa", "teacher", "sam")
-	expectText(t, e.typeUpTo("wallet balance"), "total      20.00000000")
+	expectText(t, e.typeUpTo("wallet balance"), "total      20 CRN")
 	if r := sam.try("wait", e.id); r.Code != exitFailure {
 		t.Errorf("after rosa's return, the wait ends with %d:\n%s", r.Code, r.Out)
 	}
 	expectText(t, sam.run("wallet", "history"), "conflicted", e.id, "from peer:rosa\n")
-	rosa.awaitOutput("(peer:sam), 10.00000000 CRN", "wallet", "history")
+	rosa.awaitOutput("(peer:sam), 10 CRN", "wallet", "history")
 	expectText(t, teacher.run("tx", e.id), "(peer:rosa)", "(peer:sam)")
 	expectText(t, teacher.try("watch", e.id, "--until", "1").Out, "peer:rosa → peer:sam")
 	teacher.run("explain", e.id)

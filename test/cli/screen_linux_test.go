@@ -60,7 +60,7 @@ func TestReadmeOnTerminal(t *testing.T) {
 		}
 		term, p := y.terminal(c)
 		if strings.HasPrefix(line, "cairn send") {
-			term.sees("CRN to ben,", 1)
+			term.sees("CRN to ben", 1)
 		}
 		expectExit(t, p, 0)
 	}
@@ -72,7 +72,7 @@ func TestReadmeInPipe(t *testing.T) {
 	lines, _ := y.readmeExample(t)
 	expectText(t, y.enter(lines[0]), "home runs in the background")
 	expectText(t, y.enter(lines[1]), "connected to home")
-	expectText(t, y.enter(lines[2]), "CRN to ben, dcrn1")
+	expectText(t, y.enter(lines[2]), "CRN to ben\n  address  dcrn1")
 	paidAt := y.height()
 	if seen := y.enter(lines[3]); !regexp.MustCompile(`\(home\) ([6-9]|\d\d), ben ([6-9]|\d\d)`).MatchString(seen) {
 		t.Errorf("the payment is not 6 deep on both nodes:\n%s", seen)

@@ -185,11 +185,11 @@ func TestHistoryShowsOutcomeOfPayments(t *testing.T) {
 	say("mine generate 3")
 	history := say("wallet history --limit 0")
 	for _, c := range []struct{ told, says string }{
-		{back, "-3.00000230 CRN  waiting again: its block is not on the best chain\n  " + undone},
-		{history, "-3.00000230 CRN  in a block, 3 deep at height 3, risk 1.7 %, included again after a reorganisation\n  " + undone},
+		{back, "-3.0000023 CRN  waiting again: its block is not on the best chain\n  " + undone},
+		{history, "-3.0000023 CRN  in a block, 3 deep at height 3, risk 1.7 %, included again after a reorganisation\n  " + undone},
 		{history, "-2.00000232 CRN  canceled: payment …"},
 		{history, "\n  " + canceled + "\n  by "},
-		{history, "-1.00000230 CRN  replaced: payment …"},
+		{history, "-1.0000023 CRN  replaced: payment …"},
 		{history, "\n  " + bumped + "\n  by " + heir},
 	} {
 		expectText(t, c.told, c.says)

@@ -37,8 +37,8 @@ func TestOldNodesRunReadmeCommandsWithoutWarnings(t *testing.T) {
 	address := strings.TrimSpace(ben.Run("wallet", "address"))
 	ann.runWithoutWarning("sent ", "send", address, "5", "--yes")
 	watch := testproc.Background(t, ann.Command("watch", "--until", "6"))
-	ben.runWithoutWarning("received 5.0", "wait", address, "5")
-	ben.runWithoutWarning(" 5.00000000  CRN  on dev", "wallet", "balance")
+	ben.runWithoutWarning("received 5 CRN", "wait", address, "5")
+	ben.runWithoutWarning(" 5 CRN  on dev", "wallet", "balance")
 	ben.runWithoutWarning("peers    1", "status")
 	stop() // watch waits for the payments of the others too
 	testproc.Until(t, "watch ends", func() bool { return !watch.Running() })

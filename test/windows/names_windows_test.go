@@ -27,9 +27,9 @@ func TestReadmeStartsPaysAndWatchesByName(t *testing.T) {
 	for _, step := range [][2]string{
 		{"node start --mine", "home runs in the background"},
 		{"node start ben", "connected to home"},
-		{"send ben 5", "CRN to ben, dcrn1"},
+		{"send ben 5", "CRN to ben\n  address  dcrn1"},
 		{"watch --until 6", ", ben "},
-		{"wallet balance --node ben", "in blocks  5.00000000"},
+		{"wallet balance --node ben", "in blocks  5 CRN"},
 		{"node stop --all", "ben has stopped"},
 		{"node logs ben", "msg=stopping"},
 	} {

@@ -28,16 +28,13 @@ func FormatParties(t *rpc.Transfer) (from, to string) {
 func isNoClassmate(party string) bool { return !strings.HasPrefix(party, classmate.Prefix) }
 
 // FormatPaid returns the amount that the recipients of a transfer get, or a lower limit if the change is unknown. It
-// returns "" if no limit is known either.
-func FormatPaid(t *rpc.Transfer) string {
+// returns "" if no limit is known either. number formats the amount without its unit.
+func FormatPaid(t *rpc.Transfer, number func(rpc.Amount) string) string {
 	if t.AtMost {
-		return Unless(t.AtLeast == 0, "≥ "+FormatAmount(roundDown(t.AtLeast)))
+		return Unless(t.AtLeast == 0, "≥ "+number(roundDown(t.AtLeast))+" CRN")
 	}
-	return FormatAmount(t.Amount)
+	return number(t.Amount) + " CRN"
 }
-
-// FormatAmount formats an amount for a glance, such as 9,000 CRN. It omits only zeros.
-func FormatAmount(a rpc.Amount) string { return english.Number(a.String()) + " CRN" }
 
 // roundDown keeps three significant digits of an amount.
 func roundDown(a rpc.Amount) rpc.Amount {

@@ -123,7 +123,7 @@ func indentOf(word string, usual, width int) int {
 // The parts of a text that are never broken.
 const (
 	pathWithSpace = `(?:[/~]|[A-Z]:\\)\S*[^\s,;:](?: [^\s[:punct:]]+[/\\]\S+)+` // such as C:\Users\Ann Lee\.cairn
-	figure        = `[(<+-]?[\d.]*(?:\d %|\.\d{8} CRN)\S*`                      // with its unit
+	figure        = `[(<+-]?[\d.]*\d (?:%|CRN)\S*`                              // with its unit
 	quotedCommand = `"cairn [a-z ]+"\S*`                                        // for another user, so without this node's flags
 	plainWord     = "(?:`[^`]*`|[^ `])+|`"                                      // including any text in backticks
 )

@@ -39,5 +39,5 @@ func amountOf(word string) string {
 	if err != nil || parsed == 0 {
 		return ""
 	}
-	return strings.TrimSuffix(strings.TrimRight(parsed.String(), "0"), ".")
+	return parsed.Text()
 }

@@ -28,7 +28,7 @@ type Request struct {
 func (r Request) URI() string {
 	q := url.Values{}
 	if r.Amount > 0 {
-		q.Set("amount", strings.TrimSuffix(strings.TrimRight(r.Amount.String(), "0"), "."))
+		q.Set("amount", r.Amount.Text())
 	}
 	if r.Label != "" {
 		q.Set("label", r.Label)
@@ -117,7 +117,7 @@ func FromArgs(args []string) (v Request, err error) {
 	}
 	if v.Amount > 0 && v.Amount != rpc.Amount(amount) {
 		return v, cmdutil.Usagef("the payment request asks for %v CRN, not for %v: omit AMOUNT, or give its address %s",
-			v.Amount, amount, v.Address)
+			v.Amount.Text(), amount.Text(), v.Address)
 	}
 	v.Amount = rpc.Amount(amount)
 	return v, nil

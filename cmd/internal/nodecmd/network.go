@@ -3,7 +3,6 @@ package nodecmd
 import (
 	"fmt"
 	"io"
-	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -96,19 +95,19 @@ func (n networkInfo) print(out io.Writer) {
 	var table cmdutil.Table
 	table.Row("blocks", fmt.Sprintf("%s, of up to %d bytes", n.pace(), n.BlockSize))
 	table.Row("work", fmt.Sprintf("at first %.0f hashes for a block", n.Difficulty))
-	table.Row("reward", fmt.Sprintf("%s, halved every %s, spendable after %s", inCRN(n.Subsidy), blocks(n.Halving), blocks(n.Maturity)))
+	table.Row("reward", fmt.Sprintf("%s CRN, halved every %s, spendable after %s", n.Subsidy.Text(), blocks(n.Halving), blocks(n.Maturity)))
 	if n.NextSubsidy != n.Subsidy {
-		table.Row("", fmt.Sprintf("%s for block %d", inCRN(n.NextSubsidy), n.Height+1))
+		table.Row("", fmt.Sprintf("%s CRN for block %d", n.NextSubsidy.Text(), n.Height+1))
 	}
 	if n.DustFrom < n.RewardsEnd {
 		table.Row("", "not worth a fee from "+n.heightWithTime(n.DustFrom))
 	}
 	table.Row("", "ends at "+n.heightWithTime(n.RewardsEnd))
 	if n.Premine > 0 {
-		table.Row("premine", fmt.Sprintf("%s, spendable after %s", inCRN(n.Premine), blocks(n.Maturity)))
+		table.Row("premine", fmt.Sprintf("%s CRN, spendable after %s", n.Premine.Text(), blocks(n.Maturity)))
 	}
 	if n.Supply != nil {
-		table.Row("supply", "at most "+inCRN(*n.Supply))
+		table.Row("supply", "at most "+n.Supply.Text()+" CRN")
 	}
 	switch {
 	case len(n.Validators) == 1:
@@ -158,11 +157,6 @@ func roughTime(seconds float64) string {
 
 func blocks(n uint64) string { return english.Plural(n, "block", "blocks") }
 
-// inCRN formats an amount without trailing zeros.
-func inCRN(a fmt.Stringer) string {
-	return strings.TrimSuffix(strings.TrimRight(a.String(), "0"), ".") + " CRN"
-}
-
 func networkListCommand() *cobra.Command {
 	return &cobra.Command{
 		Use: "list", Short: "List the built-in networks and your own", Args: cmdutil.ExactArgs(), RunE: cmdutil.RunE(listNetworks),
@@ -192,7 +186,7 @@ func listNetworks(env *cmdutil.Env, _ []string) error {
 			if n.File != "" {
 				kind = "named"
 			}
-			table.Row(n.Name, kind, n.pace(), inCRN(n.NextSubsidy), english.CommaList(n.Nodes))
+			table.Row(n.Name, kind, n.pace(), n.NextSubsidy.Text()+" CRN", english.CommaList(n.Nodes))
 		}
 		table.Print(out, "")
 	})

@@ -89,8 +89,8 @@ func (o ruleOptions) rules(env *cmdutil.Env, name string) (networkRules, error) 
 	}
 	r.params.Genesis = chain.NewGenesis(0, 0, "", r.funds(chain.Address{}))
 	if _, ok := r.params.Supply(); !ok {
-		return r, cmdutil.Usagef("the supply would exceed %s: it is --premine plus about twice --subsidy times --halving, "+
-			"so lower one of them", inCRN(chain.MaxAmount))
+		return r, cmdutil.Usagef("the supply would exceed %s CRN: it is --premine plus about twice --subsidy times --halving, "+
+			"so lower one of them", chain.MaxAmount.Text())
 	}
 	return r, nil
 }
@@ -137,7 +137,7 @@ func (r *networkRules) setPremine(value string) (err error) {
 func parseCRN(value string, least, most chain.Amount) (chain.Amount, error) {
 	a, err := chain.ParseAmount(strings.TrimSpace(strings.TrimSuffix(strings.ToUpper(value), "CRN")))
 	if err != nil || a < least || a > most {
-		return 0, fmt.Errorf("give an amount from %s to %s, written like 12 or 0.5", inCRN(least), inCRN(most))
+		return 0, fmt.Errorf("give an amount from %s CRN to %s CRN, written like 12 or 0.5", least.Text(), most.Text())
 	}
 	return a, nil
 }

@@ -45,7 +45,7 @@ func TestRemoveSaysWhatIsLostAndMakesOthersForget(t *testing.T) {
 	testfile.Write(t, book, `[{"addr": "/ip4/127.0.0.1/udp/32431/quic-v1/p2p/CAT"}, {"addr": "/ip4/127.0.0.1/tcp/32431/p2p/EVE"}]`)
 
 	run("node", "rm", "--yes").Expect(t, cmdutil.ExitFailure, "NAME is missing")
-	run("node", "rm", "cat").Expect(t, cmdutil.ExitFailure, "holds 100000.00000000 CRN at block 0", "will be deleted", "add --yes")
+	run("node", "rm", "cat").Expect(t, cmdutil.ExitFailure, "holds 100000 CRN at block 0", "will be deleted", "add --yes")
 	run("node", "rm", "cat", "--yes").Expect(t, cmdutil.ExitOK, "deleted cat", "from the flags of dan")
 	if last := localnode.At(dan.Dir).Last; target.Exists(cat.Dir) || flagWords(last.Flags) != "--peer eve" || len(last.Labels) > 0 {
 		t.Errorf("cat has left %v, and dan remembers %+v", namesIn(cat.Dir), last)
@@ -181,7 +181,7 @@ func TestRemoveLooksForCoinsOnHeavierChainOfStoppedNode(t *testing.T) {
 		t.Fatal(err)
 	}
 	home := nodeWithCoins(t, ".cairn/regtest", p, localnode.Start{})
-	run("node", "rm", "ben").Expect(t, cmdutil.ExitFailure, "holds 100000.00000000 CRN at block 0 of home")
+	run("node", "rm", "ben").Expect(t, cmdutil.ExitFailure, "holds 100000 CRN at block 0 of home")
 
 	cat := nodeWithCoins(t, ".cairn/nodes/cat", p, localnode.Start{})
 	testfile.Write(t, filepath.Join(home.Dir, dirlock.File), "13\n") // as after a kill

@@ -42,7 +42,7 @@ func announceRemoval(env *cmdutil.Env, n localnode.Node, others, remaining local
 	}
 	if held, err := largestHolding(env, n, w, others); err == nil {
 		r.Balance = &held.total
-		say("  its wallet holds %v CRN at block %d of %v", held.total, held.height, held.on)
+		say("  its wallet holds %v CRN at block %d of %v", held.total.Text(), held.height, held.on)
 		if len(held.unread) > 0 {
 			warning := fmt.Sprintf("it may hold more: the chain of %v could not be read, and may be longer", held.unread)
 			r.Warnings = append(r.Warnings, warning)

@@ -64,7 +64,7 @@ func TestWaitCountsNoRewardsForRequest(t *testing.T) {
 	s.run(0, "", "mine", "generate", "7", "--to", address)
 	request := "cairn:" + address + "?amount=12.5"
 	s.timesOut("no payment to the address", request)
-	s.run(0, "received 50.00000000 CRN", "wait", address, "12.5")
+	s.run(0, "received 50 CRN", "wait", address, "12.5")
 }
 
 func TestWalletAddressShowsNoAddressOfACustomer(t *testing.T) {
@@ -83,7 +83,7 @@ func TestWaitCountsWholeAmountOfRequest(t *testing.T) {
 	customer := s.run(0, "", "wallet", "address", "--new", "--wallet", path)
 	s.run(0, "", "send", customer, "0.01")
 	for _, uri := range []string{"cairn:" + customer + "?label=Order#12&amount=3", strings.ToUpper("cairn:" + customer + "?amount=3")} {
-		s.timesOut("2.99000000 of 3.00000000 CRN are still missing", uri)
+		s.timesOut("2.99 of 3 CRN are still missing", uri)
 	}
 	s.run(cmdutil.ExitUsage, `"ammount"`, "wait", "cairn:"+customer+"?ammount=3")
 }
@@ -118,7 +118,7 @@ func TestWaitCountsNoCoinsThatRecipientPaysToItself(t *testing.T) {
 	first := s.run(0, "", "wallet", "address", "--wallet", path)
 	s.run(0, "", "send", first, "5")
 	s.run(0, "", "send", first, "--all", "--yes", "--wallet", path)
-	const missing = "4.00000000 of 9.00000000 CRN are still missing"
+	const missing = "4 of 9 CRN are still missing"
 	s.timesOut(missing, first, "9")
 	s.timesOut(missing, first, "9", "--payments")
 	s.timesOut(missing, "ben", "9")
@@ -128,7 +128,7 @@ func TestWaitCountsNoCoinsThatRecipientPaysToItself(t *testing.T) {
 		s.timesOut(missing, "ben", "9")
 	}
 	s.run(0, "", "send", "ben", "4")
-	s.run(0, "received 9.00000000 CRN in 2 payments", "wait", "ben", "9")
+	s.run(0, "received 9 CRN in 2 payments", "wait", "ben", "9")
 }
 
 func TestWaitForNameCountsPaymentsToAllReceivingAddresses(t *testing.T) {
@@ -140,7 +140,7 @@ func TestWaitForNameCountsPaymentsToAllReceivingAddresses(t *testing.T) {
 	s.run(0, "", "send", "ben", "2")
 	s.run(0, "", "mine", "generate", "30", "--to", "ben") // more than the first page of the history
 	s.run(0, "", "send", chain.Regtest().FormatAddress(chain.Prefunded()[0]), "1", "--wallet", path)
-	s.timesOut("3.00000000 of 5.00000000 CRN are still missing", "ben", "5") // without rewards and change
+	s.timesOut("3 of 5 CRN are still missing", "ben", "5") // without rewards and change
 	done := make(chan cmdtest.Result)
 	go func() { done <- cmdtest.Run(t, "wait", "Ben", "5", "--data-dir", s.dir) }()
 	w, err := wallet.Open(path)
@@ -151,7 +151,7 @@ func TestWaitForNameCountsPaymentsToAllReceivingAddresses(t *testing.T) {
 		t.Error(err)
 	}
 	second := s.run(0, "", "send", s.run(0, "", "wallet", "address", "--new", "--wallet", path), "3", "--quiet")
-	(<-done).Expect(t, cmdutil.ExitOK, "received 5.00000000 CRN in 2 payments")
+	(<-done).Expect(t, cmdutil.ExitOK, "received 5 CRN in 2 payments")
 	s.run(0, "", "mine", "reorg", "6", "--double-spend", second)
 	s.timesOut("still missing", "ben", "5")
 	s.run(cmdutil.ExitUnknown, "no recent transaction or block", "wait", "beef")

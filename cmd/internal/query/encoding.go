@@ -159,7 +159,7 @@ func (a *annotator) addPayment(tx *chain.Tx) {
 	for _, in := range tx.Inputs {
 		a.add(32, "  the coin of transaction %s, reversed", cmdutil.Short(in.Prev.Tx))
 		a.add(4, "  its output %d", in.Prev.Index)
-		a.add(8, "  %d grains, or %v CRN", uint64(in.Value), in.Value)
+		a.add(8, "  %d grains, or %v CRN", uint64(in.Value), in.Value.Text())
 		a.add(32, "  of the owner %s", a.address(in.Owner))
 		a.add(len(in.Sig), "  the owner's signature, %d bytes", len(in.Sig))
 	}
@@ -169,7 +169,7 @@ func (a *annotator) addPayment(tx *chain.Tx) {
 func (a *annotator) addOutputsAndMemo(outputs []chain.Output, memo []byte) {
 	a.addCount(len(outputs), "output:", "outputs:")
 	for _, o := range outputs {
-		a.add(8, "  %d grains, or %v CRN", uint64(o.Value), o.Value)
+		a.add(8, "  %d grains, or %v CRN", uint64(o.Value), o.Value.Text())
 		a.add(32, "  for the owner %s", a.address(o.To))
 	}
 	a.addData(memo, "memo", fmt.Sprintf("%q", memo))

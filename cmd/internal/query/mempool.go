@@ -79,7 +79,7 @@ func (p *pool) addBodies(env *cmdutil.Env, node *rpc.Client) error {
 // print describes the transactions that have a body, and lists the others in a table.
 func (p *pool) print(out io.Writer) {
 	fmt.Fprintf(out, "%s, %d bytes, %v CRN of fees; minimum fee rate %d grains per 1000 bytes\n",
-		cmdutil.Plural(p.Count, "transaction", "transactions"), p.Bytes, p.Fees, p.MinFee)
+		cmdutil.Plural(p.Count, "transaction", "transactions"), p.Bytes, p.Fees.Text(), p.MinFee)
 	var others []poolTx
 	for _, e := range p.Txs {
 		if e.body == nil {
@@ -99,7 +99,7 @@ func (p *pool) print(out io.Writer) {
 	var t cmdutil.Table
 	t.Row("TRANSACTION", "BYTES", "FEE", "RATE", "WAITS", "")
 	for _, e := range others {
-		t.Row(e.ID, e.VSize, e.Fees.Base, e.rate(), e.waited(), cmdutil.Unless(!e.Own, "sent here"))
+		t.Row(e.ID, e.VSize, e.Fees.Base.Text(), e.rate(), e.waited(), cmdutil.Unless(!e.Own, "sent here"))
 	}
 	t.Print(out, "")
 }

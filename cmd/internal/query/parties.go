@@ -15,7 +15,7 @@ import (
 func sayPayment(out io.Writer, tx *rpc.Tx) {
 	fee := ""
 	if tx.Fee != nil {
-		fee = "fee " + tx.Fee.String()
+		fee = "fee " + tx.Fee.Text()
 	}
 	sayParties(out, tx, fee)
 	fmt.Fprintf(out, "  %v\n", tx.ID)
@@ -25,7 +25,7 @@ func sayPayment(out io.Writer, tx *rpc.Tx) {
 func sayParties(out io.Writer, tx *rpc.Tx, remark string) {
 	transfer := tx.DeriveTransfer()
 	from, to := cmdutil.FormatParties(transfer)
-	details := []string{cmdutil.FormatPaid(transfer), remark, rpc.Clean(tx.MemoText)}
+	details := []string{cmdutil.FormatPaid(transfer, rpc.Amount.Text), remark, rpc.Clean(tx.MemoText)}
 	details = slices.DeleteFunc(details, func(text string) bool { return text == "" })
 	cmdutil.Wrap(out, from+" → "+to+"  ", strings.Join(details, "  "))
 }

@@ -165,8 +165,8 @@ func TestTxCommandShowsConfirmedTransaction(t *testing.T) {
 	f.AnswerDepths("3 2 (1)")
 	s := f.Run(t, "tx", cmdtest.ID("tx").String())
 	s.Expect(t, cmdutil.ExitOK, "block  "+cmdtest.ID("block").String()+" at height 7",
-		"from   1.00000000 CRN of dcrn1from (…"+cmdtest.ID("before").Short()+":2)",
-		"to     0.99999540 CRN to dcrn1to", "0.00000460 CRN for 230 bytes, 2000 grains per 1000 bytes", `memo   cairn/1.0\x1b[2J`,
+		"from   1 CRN of dcrn1from (…"+cmdtest.ID("before").Short()+":2)",
+		"to     0.9999954 CRN to dcrn1to", "0.0000046 CRN for 230 bytes, 2000 grains per 1000 bytes", `memo   cairn/1.0\x1b[2J`,
 		"this node  3", "…ooWpeerC  1", "not counted")
 	s.ExpectEscaped(t)
 }
@@ -191,7 +191,7 @@ func TestBlockCommandPrintsBlockDetails(t *testing.T) {
 		s := f.Run(t, "block", name)
 		s.Expect(t, cmdutil.ExitOK, "block   "+cmdtest.ID("block").String(), "height  41, 3 confirmations",
 			"2027-01-15 08:00:00 UTC", "parent  …"+cmdtest.ID("parent").Short(),
-			"900 bytes, 2 transactions", "TOTAL OUTPUT  FEE", cmdtest.ID("coinbase").String()+"  50.00000000   mined", "0.00000005")
+			"900 bytes, 2 transactions", "TOTAL OUTPUT  FEE", cmdtest.ID("coinbase").String()+"  50   mined", "0.00000005")
 		s.ExpectEscaped(t)
 	}
 	if got := cmdtest.Decode[rpc.FullBlock](t, f.Run(t, "block", "41", "--json")); got.Height != 41 || len(got.Body) != 2 {
@@ -216,7 +216,7 @@ func TestTipsAndMempoolCommandsListTheirEntries(t *testing.T) {
 		cmdtest.ID("poor").String(): {VSize: 230, Fees: rpc.PoolFees{Base: 310}},
 	})
 	s := f.Run(t, "mempool")
-	s.Expect(t, cmdutil.ExitOK, "2 transactions, 460 bytes, 0.00001000 CRN of fees", "0.00000690  3000", "sent here")
+	s.Expect(t, cmdutil.ExitOK, "2 transactions, 460 bytes, 0.00001 CRN of fees", "0.0000069  3000", "sent here")
 	s.Expect(t, cmdutil.ExitOK, "minimum fee rate 1000 grains per 1000 bytes")
 	if strings.Index(s.Out, cmdtest.ID("good").String()) > strings.Index(s.Out, cmdtest.ID("poor").String()) {
 		t.Error("the best payer does not come first")

@@ -77,7 +77,7 @@ func (o *WaitOptions) waitForRecipient(env *cmdutil.Env, args []string, read fun
 	r := &a.result
 	r.WaitResult = end
 	r.NextCommand = o.commandLine(env, cmdutil.ShellQuote(cmp.Or(r.Name, r.Address))+
-		cmdutil.Unless(r.Amount == 0, " "+r.Amount.String())+cmdutil.Unless(!o.payments, " --payments"))
+		cmdutil.Unless(r.Amount == 0, " "+r.Amount.Text())+cmdutil.Unless(!o.payments, " --payments"))
 	r.Outcome = r.Result
 	if r.Result == unseen {
 		r.Outcome = pending
@@ -258,7 +258,7 @@ func (a *addressWaiter) show(what string, newestFirst []rpc.Account) {
 		newestFirst = newestFirst[:fewPayments]
 	}
 	for _, p := range slices.Backward(newestFirst) {
-		a.waiter.Note(fmt.Sprintf("%s: %v CRN in %v%s", what, gain(p), p.Tx, cmdutil.Unless(!isReward(p), " (mining reward)")))
+		a.waiter.Note(fmt.Sprintf("%s: %v CRN in %v%s", what, gain(p).Text(), p.Tx, cmdutil.Unless(!isReward(p), " (mining reward)")))
 	}
 }
 
@@ -274,11 +274,11 @@ func (r *addressResult) describeShortfall() string {
 	if r.Total == 0 {
 		return fmt.Sprintf("no payment to %s has arrived", cmp.Or(r.Name, "the address"))
 	}
-	return fmt.Sprintf("%v of %v CRN are still missing", r.Amount-r.Total, r.Amount)
+	return fmt.Sprintf("%v of %v CRN are still missing", (r.Amount - r.Total).Text(), r.Amount.Text())
 }
 
 func (r *addressResult) print(out io.Writer) {
-	sum := fmt.Sprintf("%v CRN in %s", r.Total, cmdutil.Plural(len(r.Payments), "payment", "payments"))
+	sum := fmt.Sprintf("%v CRN in %s", r.Total.Text(), cmdutil.Plural(len(r.Payments), "payment", "payments"))
 	switch {
 	case r.Result == Agreed:
 		fmt.Fprintf(out, "received %s\n", sum)

@@ -169,5 +169,5 @@ func (b backlog) fitsBlock(parents []chain.Hash, size int) bool {
 
 // formatAncestorFee returns the words that follow a fee if it includes an amount for ancestors, or else "".
 func formatAncestorFee(fee rpc.Amount) string {
-	return cmdutil.Unless(fee == 0, ", including "+fee.String()+" for its waiting ancestors")
+	return cmdutil.Unless(fee == 0, ", including "+fee.Text()+" for its waiting ancestors")
 }

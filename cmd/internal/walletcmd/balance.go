@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -123,16 +124,31 @@ func (b *balance) print(out io.Writer) {
 	if b.Incomplete != "" {
 		spendable = "may be out of date or incomplete: " + b.Incomplete
 	}
-	t.Row("in blocks", b.Confirmed, "CRN", spendable)
+	t.Row("in blocks", inCRN(b.Confirmed), spendable)
 	if b.Final != nil {
-		t.Row("  final", b.Final, "CRN", "of these, in final blocks")
+		t.Row("  final", inCRN(*b.Final), "of these, in final blocks")
 	}
-	t.Row("immature", b.Immature, "CRN", "mined, can be spent after some more blocks")
-	t.Row("waiting", b.Unconfirmed, "CRN", "not in a block yet")
-	t.Row("total", b.Total, "CRN", fmt.Sprintf("on %s at height %d", b.Network, b.Height))
+	t.Row("immature", inCRN(b.Immature), "mined, can be spent after some more blocks")
+	t.Row("waiting", inCRN(b.Unconfirmed), "not in a block yet")
+	t.Row("total", inCRN(b.Total), fmt.Sprintf("on %s at height %d", b.Network, b.Height))
+	alignAmounts(t, 1)
 	t.Print(out, "")
 	cmdutil.WrapNote(out, "", b.FinalityNote)
 	if b.dust.Coins > 0 {
 		fmt.Fprintf(out, "of the coins in blocks, `cairn send` does not spend %v\n", b.dust)
+	}
+}
+
+func inCRN(a rpc.Amount) string { return a.Text() + " CRN" }
+
+// alignAmounts aligns the amounts in a column of the rows at their decimal points.
+func alignAmounts(rows cmdutil.Table, column int) {
+	whole := func(row []string) int { return strings.IndexAny(row[column]+" ", ". ") }
+	width := 0
+	for _, row := range rows {
+		width = max(width, whole(row))
+	}
+	for _, row := range rows {
+		row[column] = strings.Repeat(" ", width-whole(row)) + row[column]
 	}
 }

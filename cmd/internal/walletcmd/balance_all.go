@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"slices"
-	"strings"
 	"time"
 
 	"cairn/chain"
@@ -17,7 +16,6 @@ import (
 	"cairn/cmd/internal/target"
 	"cairn/cmd/internal/walletview"
 	"cairn/converge/neighbour"
-	"cairn/internal/english"
 	"cairn/rpc"
 	"cairn/wallet"
 )
@@ -182,17 +180,17 @@ func labHint(env *cmdutil.Env) string {
 }
 
 func printBalances(out io.Writer, rows []nodeBalance) {
-	t := cmdutil.Table{{"node", "total CRN", "in blocks", "immature", "waiting", ""}}
+	t := cmdutil.Table{{"NODE", "TOTAL CRN", "IN BLOCKS", "IMMATURE", "WAITING", "STATE"}}
 	for _, r := range rows {
 		b := r.balance
 		if b == nil {
 			t.Row(r.Name, "?", "?", "?", "?", r.source())
 			continue
 		}
-		t.Row(r.Name, b.Total, b.Confirmed, b.Immature, b.Unconfirmed, r.source())
+		t.Row(r.Name, b.Total.Text(), b.Confirmed.Text(), b.Immature.Text(), b.Unconfirmed.Text(), r.source())
 	}
 	for column := 1; column <= 4; column++ {
-		alignAmounts(t, column)
+		alignAmounts(t[1:], column)
 	}
 	t.Print(out, "")
 	for _, r := range rows {
@@ -218,20 +216,4 @@ func (b *nodeBalance) source() string {
 		return fmt.Sprintf("stopped; on %s's chain", b.ReadOn)
 	}
 	return fmt.Sprintf("at height %d", b.balance.Height)
-}
-
-// alignAmounts shortens the amounts below a column's heading, and aligns them at their decimal points.
-func alignAmounts(t cmdutil.Table, column int) {
-	whole := func(row []string) int {
-		digits, _, _ := strings.Cut(row[column], ".")
-		return len(digits)
-	}
-	width := 0
-	for _, row := range t[1:] {
-		row[column] = english.Number(row[column])
-		width = max(width, whole(row))
-	}
-	for _, row := range t[1:] {
-		row[column] = strings.Repeat(" ", width-whole(row)) + row[column]
-	}
 }

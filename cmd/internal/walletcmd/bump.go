@@ -300,9 +300,10 @@ func (r *replacementResult) confirmationPrompt() string {
 		return fmt.Sprintf("Send %v again?", r.Replaces)
 	}
 	if r.Canceled {
-		return fmt.Sprintf("%sCancel %v for a fee of %v CRN?", r.formatDroppedPayments(), r.Replaces, r.Fee)
+		return fmt.Sprintf("%sCancel %v for a fee of %v CRN?", r.formatDroppedPayments(), r.Replaces, r.Fee.Text())
 	}
-	return fmt.Sprintf("%sRaise the fee from %v to %v CRN%s?", r.formatDroppedPayments(), r.Before, r.Fee, formatAncestorFee(r.AncestorFee))
+	return fmt.Sprintf("%sRaise the fee from %v to %v CRN%s?",
+		r.formatDroppedPayments(), r.Before.Text(), r.Fee.Text(), formatAncestorFee(r.AncestorFee))
 }
 
 // formatDroppedPayments returns the lines that name the payments in Drops, or "" if there are none.
@@ -334,13 +335,14 @@ func (r *replacementResult) print(out io.Writer) {
 	}
 	var t cmdutil.Table
 	if r.toSelf == 0 || r.toSelf < r.Amount {
-		t.Row("amount", r.Amount-r.toSelf, "CRN to others")
+		t.Row("amount", inCRN(r.Amount-r.toSelf)+" to others")
 	}
 	if r.toSelf > 0 {
-		t.Row("amount", r.toSelf, "CRN to this wallet")
+		t.Row("amount", inCRN(r.toSelf)+" to this wallet")
 	}
-	t.Row("fee", r.Fee, fmt.Sprintf("CRN to the miner, for %d bytes%s; before %v", r.Size, formatAncestorFee(r.AncestorFee), r.Before))
-	t.Row("change", r.Change, "CRN back to this wallet")
+	t.Row("fee", fmt.Sprintf("%s to the miner, for %d bytes%s; before %s",
+		inCRN(r.Fee), r.Size, formatAncestorFee(r.AncestorFee), r.Before.Text()))
+	t.Row("change", inCRN(r.Change)+" back to this wallet")
 	t.Print(out, "  ")
 	fmt.Fprint(out, r.formatDroppedPayments())
 	if r.Canceled && !r.DryRun {

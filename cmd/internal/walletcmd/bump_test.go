@@ -62,7 +62,7 @@ func TestBumpOfPaymentToOneselfPaysNoOthers(t *testing.T) {
 	f.Run(t, "send", chain.Dev().FormatAddress(addressAt(t, w, wallet.Receive, 0)), "7").Expect(t, cmdutil.ExitOK)
 	showInPool(t, f, tx)
 	r := f.Run(t, "bump", tx.ID().String(), "--dry-run")
-	r.Expect(t, cmdutil.ExitOK, "7.00000000", "CRN to this wallet")
+	r.Expect(t, cmdutil.ExitOK, " 7 CRN to this wallet")
 	r.ExpectAbsent(t, "to others")
 }
 
@@ -70,7 +70,7 @@ func TestCancelPaysBackToWallet(t *testing.T) {
 	f, w := cmdtest.NewFakeNodeWithCoins(t, cmdtest.Coin("large", 20))
 	old := pendingPayment(t, f)
 	tx := acceptPayment(t, f)
-	f.Run(t, "cancel", old.ID().String()).Expect(t, cmdutil.ExitOK, "canceled "+old.ID().String(), "0.00000000")
+	f.Run(t, "cancel", old.ID().String()).Expect(t, cmdutil.ExitOK, "canceled "+old.ID().String(), " 0 CRN")
 	if len(tx.Outputs) != 1 || tx.Outputs[0].To != addressAt(t, w, wallet.Change, 1) {
 		t.Errorf("%+v", tx.Outputs)
 	}
@@ -122,8 +122,8 @@ func TestSendSpendsOwnUnconfirmedChange(t *testing.T) {
 	f.AnswerFor(t, "getaddresssummary", cmdtest.FirstAddress(), rpc.AddressSummary{Coins: []rpc.Coin{spent, gift, change}})
 	f.Answer("getrawtransaction", rpc.Tx{Hex: cmdtest.IncomingTx().Bytes()})
 	f.AnswerFor(t, "getrawtransaction", old.ID(), rpc.Tx{Hex: old.Bytes()})
-	f.Run(t, "send", cmdtest.OtherAddress(), "9").Expect(t, cmdutil.ExitFailure, "7.00000000 CRN can be spent",
-		"another 50.00000000 CRN can be spent once")
+	f.Run(t, "send", cmdtest.OtherAddress(), "9").Expect(t, cmdutil.ExitFailure, "7 CRN can be spent",
+		"another 50 CRN can be spent once")
 	tx := acceptPayment(t, f)
 	f.Run(t, "send", cmdtest.OtherAddress(), "5").Expect(t, cmdutil.ExitOK)
 	if len(tx.Inputs) != 1 || tx.Inputs[0].Prev.Tx != old.ID() {
@@ -144,6 +144,6 @@ func TestFeeBumpDoesNotCountOwnInputsTwice(t *testing.T) {
 	back.Tx, back.Index, back.Confirmations, back.Height = old.ID(), 0, 0, 0
 	f.AnswerFor(t, "getaddresssummary", cmdtest.FirstAddress(), rpc.AddressSummary{Coins: []rpc.Coin{spent, back}})
 	s := f.Run(t, "bump", old.ID().String(), "--fee-rate", "50000000000")
-	s.Expect(t, cmdutil.ExitFailure, "not enough coins: 20.00000000 CRN can be spent")
+	s.Expect(t, cmdutil.ExitFailure, "not enough coins: 20 CRN can be spent")
 	s.ExpectAbsent(t, "payments spend another", "once they are in a block")
 }

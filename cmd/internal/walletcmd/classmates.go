@@ -150,12 +150,12 @@ func (c *classPayment) outputs(p *chain.Params, amount chain.Amount) (list []cha
 	return list, nil
 }
 
-// recipient names the classmates in a payment's question and summary.
-func (c *classPayment) recipient() string {
+// recipient names the classmates in a payment's question and summary. Only a single one has an address.
+func (c *classPayment) recipient() (name, address string) {
 	if c.toAll {
-		return english.Plural(len(c.Peers), "classmate", "classmates")
+		return english.Plural(len(c.Peers), "classmate", "classmates"), ""
 	}
-	return describeClassmate(&c.Peers[0]) + ", " + c.Peers[0].Address
+	return describeClassmate(&c.Peers[0]), c.Peers[0].Address
 }
 
 // printList lists the nodes that peer:all pays, and those that it leaves out.
@@ -164,7 +164,7 @@ func (c *classPayment) printList(out io.Writer, each rpc.Amount) {
 	for _, n := range c.Peers {
 		paid.Row(describeClassmate(&n), n.Address)
 	}
-	fmt.Fprintf(out, "%v CRN each to:\n", each)
+	fmt.Fprintf(out, "%v CRN each to:\n", each.Text())
 	paid.Print(out, "  ")
 	for _, n := range c.LeftOut {
 		others.Row(describeClassmate(&n.Classmate), n.Why)

@@ -74,7 +74,7 @@ func TestSendPaysClassmateByNameOrID(t *testing.T) {
 		student int
 		summary string
 	}{
-		"peer:kim":      {1, "CRN to peer:kim (node …KKKKKKKK), dcrn1"},
+		"peer:kim":      {1, "CRN to peer:kim (node …KKKKKKKK) address dcrn1"},
 		"Peer:KIM":      {1, "peer:kim (node …KKKKKKKK)"},
 		"peer:SSSSSSS2": {3, `peer:SSSSSSS2 (called "sam")`},
 		"peer:AAAAAAAA": {4, `peer:AAAAAAAA (called "all")`},
@@ -97,7 +97,7 @@ func TestSendRefusesUnclearClassmate(t *testing.T) {
 		"peer:rosa 5":          "is this node",
 		"peer:ned 5":           "offers no address: it needs a wallet, and --join or --invite; you can",
 		"peer:all --all":       "give an AMOUNT",
-		"peer:all 30":          "30.00000000 CRN for each of 4 classmates",
+		"peer:all 30":          "30 CRN for each of 4 classmates",
 		"kim 5":                "`cairn send peer:kim 5",
 		"kim --all --yes":      "`cairn send peer:kim --all",
 		"sam 5":                "`cairn send peer:SSSSSSS2 5",
@@ -122,7 +122,7 @@ func TestSendToAllPaysEachAddressOnce(t *testing.T) {
 	if r.Out != tx.ID().String()+"\n" {
 		t.Errorf("with --quiet, the output is %q", r.Out)
 	}
-	expectWords(t, r.Err, "20.00000000 CRN each to: peer:AAAAAAAA", "left out: peer:mirror (node …MMMMMMMM) offers an address of this wallet",
+	expectWords(t, r.Err, "20 CRN each to: peer:AAAAAAAA", "left out: peer:mirror (node …MMMMMMMM) offers an address of this wallet",
 		"peer:ned (node …NNNNNNNN) offers no address", "offers the same address as peer:kim", "peer:zoe (node …ZZZZZZZZ) is not heard now")
 
 	f, _ = newClass(t)

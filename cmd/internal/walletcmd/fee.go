@@ -81,5 +81,5 @@ func (o *feeOptions) checkFee(fee, amount rpc.Amount) error {
 		return nil
 	}
 	return fmt.Errorf("the fee of %v CRN is above %d %% of the %v CRN to be paid: lower --fee-rate, pay more at once, or add --allow-high-fee",
-		fee, 100/highFee, amount)
+		fee.Text(), 100/highFee, amount.Text())
 }

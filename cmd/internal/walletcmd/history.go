@@ -315,9 +315,9 @@ func (e *historyEntry) print(out io.Writer, width int) {
 // netAmount returns the amount by which the transaction changes the wallet's balance, with a sign.
 func (e *historyEntry) netAmount() string {
 	if e.Received >= e.Spent {
-		return "+" + (e.Received - e.Spent).String()
+		return "+" + (e.Received - e.Spent).Text()
 	}
-	return "-" + (e.Spent - e.Received).String()
+	return "-" + (e.Spent - e.Received).Text()
 }
 
 func (e *historyEntry) describeState() string {

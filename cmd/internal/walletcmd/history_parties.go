@@ -53,7 +53,7 @@ func (e *historyEntry) describeParties(tx *rpc.Tx) (list []party) {
 	}
 	for _, o := range tx.Outputs {
 		if to := o.Script.Address; slices.Contains(e.To, to) {
-			list = append(list, party{"to", fmt.Sprintf("%s%s, %v CRN", to, query.InParentheses(tx.NameOf(to)), o.Value)})
+			list = append(list, party{"to", fmt.Sprintf("%s%s, %v CRN", to, query.InParentheses(tx.NameOf(to)), o.Value.Text())})
 		}
 	}
 	return list

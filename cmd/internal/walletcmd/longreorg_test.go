@@ -222,7 +222,7 @@ func TestBalanceAndSendCountHeldPayments(t *testing.T) {
 	u.payChain(mempool.DefaultMaxAncestors + 1)
 	u.overtake(fork, nil)
 	r := u.use("send", u.p.FormatAddress(u.shop()), "1")
-	if want := fmt.Sprintf("another %v CRN can be spent", rpc.Amount(u.coin.Value)); !strings.Contains(r.Err, want) {
+	if want := fmt.Sprintf("another %v CRN can be spent", u.coin.Value.Text()); !strings.Contains(r.Err, want) {
 		t.Errorf("send says %q, want %q", r.Err, want)
 	}
 	u.wantAllPaid()

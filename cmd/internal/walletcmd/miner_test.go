@@ -91,7 +91,7 @@ func TestSendAllNamesWhatStays(t *testing.T) {
 		}
 	}
 	r := f.Run(t, "send", stranger, "--all")
-	r.Expect(t, cmdutil.ExitOK, "50.00000000 CRN in immature rewards", "--mine-to", "goes on mining")
+	r.Expect(t, cmdutil.ExitOK, "50 CRN in immature rewards", "--mine-to", "goes on mining")
 	if _, advice, _ := strings.Cut(r.Out, "--mine-to"); strings.Contains(advice, stranger) {
 		t.Errorf("the advice is to mine to an address that may be a customer's:\n%s", r.Out)
 	}
@@ -153,7 +153,7 @@ func TestHistoryFoldsUndoneRewards(t *testing.T) {
 	n.generate(15, n.address())
 	call[any](n, "invalidateblock", call[chain.Hash](n, "getblockhash", 2))
 	r := n.use("wallet", "history")
-	r.Expect(t, cmdutil.ExitOK, "+700.00000000 CRN", "14 such rewards")
+	r.Expect(t, cmdutil.ExitOK, "+700 CRN", "14 such rewards")
 	if lines := strings.Count(r.Out, "mined"); lines != 2 {
 		t.Errorf("%d lines of rewards:\n%s", lines, r.Out)
 	}

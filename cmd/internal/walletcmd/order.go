@@ -1,8 +1,6 @@
 package walletcmd
 
 import (
-	"strings"
-
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/invoice"
@@ -76,8 +74,7 @@ func (o *sendOptions) resolveName(s *spender, order *paymentOrder) error {
 	case o.all:
 		order.class, err = s.classmateInstead(word, "--all", o.willAsk(s), err)
 	default:
-		amount := strings.TrimSuffix(strings.TrimRight(order.Amount.String(), "0"), ".") // it always has a point
-		order.class, err = s.classmateInstead(word, amount, o.willAsk(s), err)
+		order.class, err = s.classmateInstead(word, order.Amount.Text(), o.willAsk(s), err)
 	}
 	if err == nil && !order.class.toAll {
 		order.Address = order.class.Peers[0].Address

@@ -1,6 +1,7 @@
 package walletcmd
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"strings"
@@ -119,12 +120,12 @@ func (p *payment) partialSendError(i int, history string, err error) error {
 	return fmt.Errorf("sent %d of %d payments, which `%s` lists; run the same command again to send the rest: %w", i, len(p.txs), history, err)
 }
 
-// recipient returns the address, after the name that the user gave for it.
-func (p *payment) recipient() string {
+// recipient returns the name that the user gave, and the address. Either may be empty, but not both.
+func (p *payment) recipient() (name, address string) {
 	if len(p.Peers) > 0 {
 		return p.classPayment.recipient()
 	}
-	return cmdutil.Unless(p.Name == "", p.Name+", ") + p.To
+	return p.Name, p.To
 }
 
 // requestText returns the label and the message of the payment request, or "" if there are none.
@@ -132,15 +133,18 @@ func (p *payment) requestText() string {
 	return p.Label + cmdutil.Unless(p.Label == "" || p.Message == "", ": ") + p.Message
 }
 
+// confirmationPrompt gives the address a line of its own, because the user must check it.
 func (p *payment) confirmationPrompt() string {
-	to := p.recipient()
+	name, address := p.recipient()
+	to := cmp.Or(name, "this address")
 	if text := p.requestText(); text != "" {
 		to = fmt.Sprintf("%s (%s)", to, text)
 	}
 	if n := len(p.txs); n > 1 {
 		to = fmt.Sprintf("%s in %d payments", to, n)
 	}
-	return fmt.Sprintf("Send %v CRN to %s, fee %v CRN%s?", p.Amount, to, p.Fee, formatAncestorFee(p.AncestorFee))
+	question := fmt.Sprintf("Send %s to %s, fee %s%s?", inCRN(p.Amount), to, inCRN(p.Fee), formatAncestorFee(p.AncestorFee))
+	return cmdutil.Unless(address == "", "address  "+address+"\n") + question
 }
 
 func (p *payment) printOutcome(out io.Writer) {
@@ -167,9 +171,13 @@ func (p *payment) print(out io.Writer) {
 		}
 	}
 	var t cmdutil.Table
-	t.Row("amount", p.Amount, "CRN to "+p.recipient())
-	t.Row("fee", p.Fee, fmt.Sprintf("CRN to the miner, for %d bytes%s", p.Size, formatAncestorFee(p.AncestorFee)))
-	t.Row("change", p.Change, "CRN back to this wallet")
+	name, address := p.recipient()
+	t.Row("amount", inCRN(p.Amount)+cmdutil.Unless(name == "", " to "+name))
+	if address != "" {
+		t.Row("address", address)
+	}
+	t.Row("fee", fmt.Sprintf("%s to the miner, for %d bytes%s", inCRN(p.Fee), p.Size, formatAncestorFee(p.AncestorFee)))
+	t.Row("change", inCRN(p.Change)+" back to this wallet")
 	t.Print(out, "  ")
 	if text := p.requestText(); text != "" {
 		cmdutil.Wrap(out, "  ", "requested as "+quote(text))

@@ -55,10 +55,10 @@ func (s *spender) nodeMinesForWallet() bool {
 func (r remainder) print(out io.Writer, name string) {
 	var parts []string
 	if r.Immature > 0 {
-		parts = append(parts, fmt.Sprintf("%v CRN in immature rewards", r.Immature))
+		parts = append(parts, fmt.Sprintf("%v CRN in immature rewards", r.Immature.Text()))
 	}
 	if r.Unconfirmed > 0 {
-		parts = append(parts, fmt.Sprintf("%v CRN in waiting payments", r.Unconfirmed))
+		parts = append(parts, fmt.Sprintf("%v CRN in waiting payments", r.Unconfirmed.Text()))
 	}
 	if len(parts) > 0 {
 		cmdutil.Wrap(out, "  ", english.List(parts)+" stay in this wallet: run the command again after some more blocks")

@@ -24,7 +24,7 @@ func TestSendPaysPaymentRequestURI(t *testing.T) {
 		t.Errorf("%+v of %+v", got, tx)
 	}
 	f.Run(t, "send", uri, "7", "--dry-run").Expect(t, cmdutil.ExitOK, "would send")
-	f.Run(t, "send", uri, "8").Expect(t, cmdutil.ExitFailure, "asks for 7.00000000 CRN, not for 8.00000000")
+	f.Run(t, "send", uri, "8").Expect(t, cmdutil.ExitFailure, "asks for 7 CRN, not for 8")
 	f.Run(t, "send", "cairn:"+cmdtest.OtherAddress()).Expect(t, cmdutil.ExitFailure, "AMOUNT is missing")
 	f.Run(t, "send", "cairn:"+cmdtest.OtherAddress(), "2", "--dry-run").Expect(t, cmdutil.ExitOK, "would send")
 	f.Run(t, "send", "cairn:"+chain.Main().FormatAddress(chain.Prefunded()[0])+"?amount=1").Expect(t,
@@ -34,7 +34,7 @@ func TestSendPaysPaymentRequestURI(t *testing.T) {
 func TestSendShowsLabelAndMessageOfRequest(t *testing.T) {
 	f, _ := cmdtest.NewFakeNodeWithCoins(t, cmdtest.Coin("a", 20))
 	uri := "cairn:" + cmdtest.OtherAddress() + "?label=Order#12&message=ten%20stones&amount=3"
-	f.Run(t, "send", uri, "--dry-run").Expect(t, cmdutil.ExitOK, "3.00000000", `requested as "Order#12: ten stones"`)
+	f.Run(t, "send", uri, "--dry-run").Expect(t, cmdutil.ExitOK, " 3 CRN", `requested as "Order#12: ten stones"`)
 	f.Run(t, "send", uri, "--dry-run", "--json").Expect(t, cmdutil.ExitOK, `"message": "ten stones"`)
 	f.Run(t, "send", uri+"&message=x", "--dry-run").Expect(t, cmdutil.ExitFailure, "2 times")
 }

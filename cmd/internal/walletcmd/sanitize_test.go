@@ -24,7 +24,7 @@ func TestSendAcceptsPastedValues(t *testing.T) {
 		{broken, " 1.5 CRN"}, {" " + to + " ", "15e-1"}, {"cairn:" + to[:9] + "\r\n" + to[9:] + "?amount=1.5&label=Rosa M"},
 	} {
 		s := f.Run(t, append([]string{"send", "--dry-run"}, args...)...)
-		s.Expect(t, cmdutil.ExitOK, "1.50000000", "CRN to "+to+"\n")
+		s.Expect(t, cmdutil.ExitOK, " 1.5 CRN\n  address  "+to+"\n")
 	}
 	f.Run(t, "send", to, "1,5").Expect(t, cmdutil.ExitFailure, "use a decimal point, as in 0.5")
 	f.Run(t, "send", to, "1 5").Expect(t, cmdutil.ExitFailure, "is not a number of CRN")

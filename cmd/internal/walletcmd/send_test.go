@@ -92,7 +92,7 @@ func TestSendUsesOnlySpendableCoins(t *testing.T) {
 func TestSendAllSpendsWholeBalance(t *testing.T) {
 	f, _ := cmdtest.NewFakeNodeWithCoins(t, cmdtest.Coin("a", 3), cmdtest.Coin("b", 4))
 	tx := acceptPayment(t, f)
-	f.Run(t, "send", cmdtest.OtherAddress(), "--all").Expect(t, cmdutil.ExitOK, "sent ", "0.00000000  CRN back")
+	f.Run(t, "send", cmdtest.OtherAddress(), "--all").Expect(t, cmdutil.ExitOK, "sent ", " 0 CRN back")
 	if len(tx.Inputs) != 2 || len(tx.Outputs) != 1 || tx.Outputs[0].Value >= 7*chain.CRN || tx.Outputs[0].Value < 699_000_000 {
 		t.Errorf("%+v", tx)
 	}
@@ -168,14 +168,14 @@ func TestSendAndBalanceReportDust(t *testing.T) {
 		t.Errorf("it spends %d coins", len(tx.Inputs))
 	}
 	f, _ = cmdtest.NewFakeNodeWithCoins(t, grain("b"))
-	f.Run(t, "send", cmdtest.OtherAddress(), "1").Expect(t, cmdutil.ExitFailure, "0.00000000 CRN can be spent",
+	f.Run(t, "send", cmdtest.OtherAddress(), "1").Expect(t, cmdutil.ExitFailure, " 0 CRN can be spent",
 		"left out: 0.00000001 CRN in 1 coin that is not worth the fee")
 }
 
 func TestSendDryRunChangesNothing(t *testing.T) {
 	f, w := cmdtest.NewFakeNodeWithCoins(t, cmdtest.Coin("a", 3))
 	s := f.Run(t, "send", cmdtest.OtherAddress(), "1", "--dry-run")
-	s.Expect(t, cmdutil.ExitOK, "would send", "CRN to "+cmdtest.OtherAddress())
+	s.Expect(t, cmdutil.ExitOK, "would send", "address  "+cmdtest.OtherAddress())
 	expectSent(t, f, 0)
 	expectUsedUp(t, w, wallet.Change, 0)
 }
@@ -211,7 +211,7 @@ func TestRejectedSendBroadcastsNothing(t *testing.T) {
 	acceptPayment(t, f)
 	pay := func(args ...string) cmdtest.Result { return f.Run(t, append([]string{"send"}, args...)...) }
 	pay(cmdtest.OtherAddress(), "0.00001").Expect(t, cmdutil.ExitFailure, "above 10 %", "--allow-high-fee")
-	pay(cmdtest.OtherAddress(), "4").Expect(t, cmdutil.ExitFailure, "not enough coins", "3.00000000 CRN can be spent")
+	pay(cmdtest.OtherAddress(), "4").Expect(t, cmdutil.ExitFailure, "not enough coins", "3 CRN can be spent")
 	pay(cmdtest.OtherAddress(), "0").Expect(t, cmdutil.ExitFailure, "must be above 0", "Usage: cairn send")
 	pay(cmdtest.OtherAddress(), "-1").Expect(t, cmdutil.ExitFailure, `amount "-1" is negative`, "Usage: cairn send")
 	pay(cmdtest.OtherAddress(), "-1.5").Expect(t, cmdutil.ExitFailure, `amount "-1.5" is negative`)
@@ -237,7 +237,7 @@ func TestSendReportsImmatureCoins(t *testing.T) {
 	young.Coinbase, young.Mature, young.Height = true, false, 40
 	f, _ := cmdtest.NewFakeNodeWithCoins(t, cmdtest.Coin("a", 3), young)
 	f.Run(t, "send", cmdtest.OtherAddress(), "4").Expect(t, cmdutil.ExitFailure,
-		"3.00000000 CRN can be spent", "50.00000000 CRN more are immature, the first of them for 1 more block:")
+		"3 CRN can be spent", "50 CRN more are immature, the first of them for 1 more block:")
 }
 
 // The error reports the coins that our own unconfirmed payments spend.
@@ -245,7 +245,7 @@ func TestSendReportsCoinsInUnconfirmedPayments(t *testing.T) {
 	busy := cmdtest.Coin("busy", 50)
 	busy.SpentBy = new(cmdtest.ID("earlier payment"))
 	f, _ := cmdtest.NewFakeNodeWithCoins(t, cmdtest.Coin("a", 3), busy)
-	f.Run(t, "send", cmdtest.OtherAddress(), "4").Expect(t, cmdutil.ExitFailure, "waiting payments spend another 50.00000000 CRN")
+	f.Run(t, "send", cmdtest.OtherAddress(), "4").Expect(t, cmdutil.ExitFailure, "waiting payments spend another 50 CRN")
 }
 
 var hexLine = regexp.MustCompile(`^[0-9a-f]+\n$`)
@@ -326,8 +326,8 @@ func TestBalanceExcludesSpentCoinsButCountsChange(t *testing.T) {
 	if got := cmdtest.DecodeOK[balance](t, f.Run(t, "wallet", "balance", "--json")); got != want {
 		t.Errorf("%+v, want %+v", got, want)
 	}
-	f.Run(t, "wallet", "balance").Expect(t, cmdutil.ExitOK, "in blocks  3.00000000   CRN",
-		"waiting    3.00000000", "total      10.00000000")
+	f.Run(t, "wallet", "balance").Expect(t, cmdutil.ExitOK, "in blocks   3 CRN",
+		"waiting     3 CRN", "total      10 CRN")
 }
 
 // A restored wallet does not know which addresses were used.
@@ -394,7 +394,7 @@ func TestSendRefusesFlagsThatItWouldIgnore(t *testing.T) {
 	acceptPayment(t, f)
 	to := cmdtest.OtherAddress()
 	cmdtest.ExpectFailures(t, func(args ...string) cmdtest.Result { return f.Run(t, args...) }, []cmdtest.Failure{
-		{"send cairn:" + to + "?amount=1.5 --all --yes", cmdutil.ExitFailure, []string{"asks for 1.50000000 CRN, not for all"}},
+		{"send cairn:" + to + "?amount=1.5 --all --yes", cmdutil.ExitFailure, []string{"asks for 1.5 CRN, not for all"}},
 		{"send " + to + " 5 --nodes quorum", cmdutil.ExitFailure, []string{"add --wait"}},
 		{"send " + to + " 5 --timeout 1m", cmdutil.ExitFailure, []string{"add --wait"}},
 		{"send " + to + " 5 --sign-only --wait 3", cmdutil.ExitFailure, []string{"nothing to wait for"}},

@@ -151,11 +151,11 @@ func (s *spender) explainShortfall(err error, counted func(walletview.Coin) bool
 		}
 	}
 	if busy > 0 {
-		err = fmt.Errorf("%w; waiting payments spend another %v CRN: `%s` shows them", err, busy,
+		err = fmt.Errorf("%w; waiting payments spend another %v CRN: `%s` shows them", err, busy.Text(),
 			s.env.ToSameNode("cairn wallet history"))
 	}
 	if coming > 0 {
-		err = fmt.Errorf("%w; another %v CRN can be spent once they are in a block", err, coming)
+		err = fmt.Errorf("%w; another %v CRN can be spent once they are in a block", err, coming.Text())
 	}
 	return err
 }

@@ -33,7 +33,7 @@ func EndedSubsidy(p *chain.Params, height uint64) string {
 	case subsidy == 0:
 		return fmt.Sprintf("the rewards of %s ended at block %d, so miners earn only fees", p.Name, SubsidyEndOf(p).Zero)
 	case isUsualDust(subsidy):
-		return fmt.Sprintf("the reward of %s is only %v CRN, which is not worth the fee of spending it", p.Name, subsidy)
+		return fmt.Sprintf("the reward of %s is only %v CRN, which is not worth the fee of spending it", p.Name, subsidy.Text())
 	}
 	return ""
 }
