@@ -4,6 +4,8 @@ import (
 	"io"
 	"strings"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"charm.land/lipgloss/v2"
 
@@ -17,7 +19,12 @@ func TestNewBarKeepsToOneLine(t *testing.T) {
 			t.Fatal(err)
 		}
 		defer keys.Close()
-		_ = NewBar(own, 1000, "finding blocks", "blocks").Add(500)
+		synctest.Test(t, func(*testing.T) {
+			bar := NewBar(own, 1000, "finding blocks", "blocks")
+			_ = bar.Add(1)
+			time.Sleep(ProgressDelay)
+			_ = bar.Add(499)
+		})
 		_ = own.Close()
 		raw, _ := io.ReadAll(keys) // a closed terminal ends with an error
 		shown := string(raw)
@@ -30,4 +37,16 @@ func TestNewBarKeepsToOneLine(t *testing.T) {
 			}
 		}
 	}
+}
+
+func TestNewBarDrawsNothingForShortWork(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var out strings.Builder
+		bar := NewBar(&out, 1000, "finding blocks", "blocks")
+		time.Sleep(ProgressDelay - time.Millisecond)
+		_, _ = bar.Add(500), bar.Finish()
+		if out.Len() > 0 {
+			t.Errorf("%q", out.String())
+		}
+	})
 }

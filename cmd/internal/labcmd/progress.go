@@ -26,7 +26,6 @@ func showSimulations(env *cmdutil.Env, all uint64) *simulations {
 	s := &simulations{all: all}
 	if cmdutil.IsTerminal(env.Err) {
 		s.bar = cmdutil.NewBar(env.Err, int64(all)*wholeRun, "", "", progressbar.OptionThrottle(100*time.Millisecond))
-		s.updateProgressLabel()
 	}
 	return s
 }
@@ -42,8 +41,8 @@ func (s *simulations) newProgressCallback() (reached func(int)) {
 		defer s.mu.Unlock()
 		if part == wholeRun {
 			s.ended++
-			s.updateProgressLabel()
 		}
+		s.updateProgressLabel() // this also draws a bar that is still at 0 %
 		part = max(last, part)
 		_ = s.bar.Add(part - last) // ignore errors from drawing the bar, because they must not stop the run
 		last = part

@@ -10,6 +10,7 @@ import (
 
 	"charm.land/lipgloss/v2"
 
+	"cairn/cmd/internal/cmdutil"
 	"cairn/rpc"
 )
 
@@ -21,7 +22,9 @@ func downloading(height, target uint64, txs float64) *rpc.Sync {
 	return &rpc.Sync{Phase: "blocks", Height: height, Target: target, Txs: txs}
 }
 
-func TestSyncProgressBarShowsEachPhaseOfALongFork(t *testing.T) {
+func TestSyncProgressBarShowsEachPhaseOfALongFork(t *testing.T) { synctest.Test(t, testSyncPhases) }
+
+func testSyncPhases(t *testing.T) {
 	start := time.Date(2026, 11, 23, 12, 0, 0, 0, time.UTC)
 	var out bytes.Buffer
 	c := &catchUp{out: &out}
@@ -36,6 +39,7 @@ func TestSyncProgressBarShowsEachPhaseOfALongFork(t *testing.T) {
 		"switching to another branch": {Phase: "switch", Height: 9000, Target: 9000, Percent: 40},
 	} {
 		c.showProgress(s, start)
+		time.Sleep(cmdutil.ProgressDelay)
 		if _, err := c.Write(nil); err != nil || !strings.Contains(out.String(), want) {
 			t.Errorf("%q lacks %q; %v", out.String(), want, err)
 		}
@@ -55,7 +59,7 @@ func testSyncProgressBar(t *testing.T) {
 		t.Errorf("a bar for a handful of blocks: %q", out.String())
 	}
 	c.showProgress(downloading(100, 100_100, 0), start)
-	time.Sleep(time.Millisecond)
+	time.Sleep(cmdutil.ProgressDelay)
 	c.showProgress(downloading(50_100, 100_100, 12_345.6), start.Add(time.Minute))
 	if _, err := c.Write([]byte("a line of the log\n")); err != nil {
 		t.Fatal(err)
