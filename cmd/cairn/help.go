@@ -16,8 +16,8 @@ var guides = map[string]guide{
 	"cairn block": {
 		"Lists the ten newest blocks of the best chain, and their miners. Given an id or a height,\n" +
 			"it shows that block: its header, its confirmations, the risk that it is undone, and who\n" +
-			"paid whom. In a pipe, its transactions are a table. --bytes shows what is inside that\n" +
-			"block, or the newest one, and its hash beside the target.\n\n" +
+			"paid whom. --bytes shows what is inside that block, or the newest one, and its hash\n" +
+			"beside the target.\n\n" +
 			"A number of fewer than eight digits is a height. For the end of an id, write …1844.\n\n" +
 			query.PayAgainHelp,
 		"  cairn block\n  cairn block 1 --bytes\n  cairn block 120 --json",
@@ -31,8 +31,8 @@ var guides = map[string]guide{
 	"cairn lab status":  {example: "  cairn lab status\n  cairn lab status --json"},
 	"cairn mempool": {
 		"Lists the waiting transactions by fee rate, highest first, with the fee, the fee rate\n" +
-			"in grains per 1000 bytes, and the time in the pool. On a terminal, it also shows who\n" +
-			"pays whom in the first 50.",
+			"in grains per 1000 bytes, and the time in the pool. It shows who pays whom in the first\n" +
+			"50. LOCAL marks those that were submitted to this node.",
 		"  cairn mempool\n  cairn mempool --json",
 	},
 	"cairn mine":          {example: "  cairn mine start --threads 2\n  cairn mine status\n  cairn mine bench"},

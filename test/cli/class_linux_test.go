@@ -78,7 +78,7 @@ func TestClassPaysByName(t *testing.T) {
 	sam.awaitOutput("  peer:teacher\n", "block") // the names in blocks lag behind the offers
 	term, p = sam.terminal(sam.command(context.Background(), "block", "3", "--network", "regtest"))
 	term.sees("miner   peer:teacher", 1)
-	term.sees("peer:teacher → you  1 CRN", 1)
+	term.sees("peer:teacher → you", 1)
 	expectExit(t, p, 0)
 
 	impostor, message := join()

@@ -3,7 +3,6 @@ package query
 import (
 	"fmt"
 	"io"
-	"strings"
 	"time"
 
 	"cairn/chain"
@@ -58,19 +57,21 @@ func fetchListedBlock(env *cmdutil.Env, node *rpc.Client, id chain.Hash) (b list
 
 // sayBlocks prints a row for each block. If a terminal is too narrow for the rows, their times omit the year and zone.
 func sayBlocks(out io.Writer, blocks []listedBlock) {
-	var wide strings.Builder
-	t := blockTable(blocks, cmdutil.FormatTime)
-	t.Print(&wide, "")
-	if !cmdutil.Fits(out, wide.String()) {
-		t = blockTable(blocks, func(unix uint32) string { return time.Unix(int64(unix), 0).Format(time.Stamp) })
+	l := blockList(blocks, cmdutil.FormatTime)
+	if !l.Fits(out) {
+		l = blockList(blocks, func(unix uint32) string { return time.Unix(int64(unix), 0).Format(time.Stamp) })
 	}
-	t.Print(out, "")
+	l.Print(out)
 }
 
-func blockTable(blocks []listedBlock, formatTime func(unix uint32) string) (t cmdutil.Table) {
-	t.Row("HEIGHT", "BLOCK", "PARENT", "PAYMENTS", "BYTES", "TIME", "MINER")
+func blockList(blocks []listedBlock, formatTime func(unix uint32) string) (l cmdutil.List) {
+	l.Row("HEIGHT", "BLOCK", "PARENT", "PAYMENTS", "BYTES", "TIME", "MINER")
 	for _, b := range blocks {
-		t.Row(b.Height, cmdutil.Short(b.Hash), cmdutil.ShortOr(b.Previous, "none"), max(len(b.IDs)-1, 0), b.Size, formatTime(b.Time), b.miner)
+		parent := "none"
+		if b.Previous != nil {
+			parent = b.Previous.String()
+		}
+		l.Row(b.Height, b.Hash, parent, max(len(b.IDs)-1, 0), b.Size, formatTime(b.Time), b.miner)
 	}
-	return t
+	return l
 }

@@ -84,6 +84,6 @@ func TestBlockWithoutArgumentListsNewestBlocks(t *testing.T) {
 		}
 	}
 	f.Answer("getbestblockhash", id(12))
-	row := "12      " + cmdutil.Short(id(12)) + "  " + cmdutil.Short(id(11)) + "  1         410"
+	row := "12      " + id(12).String() + "  " + id(11).String() + "  1         410"
 	f.Run(t, "block").Expect(t, cmdutil.ExitOK, row, "cairn block 12")
 }

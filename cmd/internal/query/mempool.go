@@ -12,7 +12,7 @@ import (
 	"cairn/rpc"
 )
 
-// describedPayments is the number of payments whose parties `cairn mempool` shows on a terminal. Each costs a call.
+// describedPayments is the number of payments whose parties `cairn mempool` shows. Each costs a call.
 const describedPayments = 50
 
 // MempoolCommand returns the command `cairn mempool`.
@@ -23,7 +23,7 @@ func MempoolCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			if cmdutil.IsTerminal(env.Out) && !env.JSON {
+			if !env.JSON {
 				if err := p.addBodies(env, node); err != nil {
 					return err
 				}
@@ -76,32 +76,25 @@ func (p *pool) addBodies(env *cmdutil.Env, node *rpc.Client) error {
 	return node.CallBatch(env.Context(), calls)
 }
 
-// print describes the transactions that have a body, and lists the others in a table.
+// print lists the transactions, with the parties of those that have a body.
 func (p *pool) print(out io.Writer) {
 	fmt.Fprintf(out, "%s, %d bytes, %v CRN of fees; minimum fee rate %d grains per 1000 bytes\n",
 		cmdutil.Plural(p.Count, "transaction", "transactions"), p.Bytes, p.Fees.Text(), p.MinFee)
-	var others []poolTx
-	for _, e := range p.Txs {
-		if e.body == nil {
-			others = append(others, e)
-			continue
-		}
-		sayPayment(out, e.body)
-		fmt.Fprintf(out, "  %d bytes, %d grains per 1000 bytes, waits %s%s\n",
-			e.VSize, e.rate(), e.waited(), cmdutil.Unless(!e.Own, ", sent here"))
-	}
-	if len(others) == 0 {
+	if len(p.Txs) == 0 {
 		return
 	}
-	if len(others) < len(p.Txs) {
-		fmt.Fprintf(out, "\nand %d more:\n", len(others))
+	var l cmdutil.List
+	l.Row("ID", "PAYMENT", "AMOUNT", "BYTES", "FEE", "RATE", "WAITS", "LOCAL")
+	for _, e := range p.Txs {
+		parties, amount, memo := "?", "?", ""
+		if e.body != nil {
+			parties, amount = describeTransfer(e.body)
+			memo = rpc.Clean(e.body.MemoText)
+		}
+		l.Row(e.ID, parties, amount, e.VSize, e.Fees.Base.Text(), e.rate(), e.waited(), cmdutil.Unless(!e.Own, "yes"))
+		l.Note("  memo ", memo)
 	}
-	var t cmdutil.Table
-	t.Row("TRANSACTION", "BYTES", "FEE", "RATE", "WAITS", "")
-	for _, e := range others {
-		t.Row(e.ID, e.VSize, e.Fees.Base.Text(), e.rate(), e.waited(), cmdutil.Unless(!e.Own, "sent here"))
-	}
-	t.Print(out, "")
+	l.Print(out)
 }
 
 func (tx *poolTx) rate() uint64 { return PerKilobyte(tx.Fees.Base, tx.VSize) }

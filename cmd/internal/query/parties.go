@@ -2,32 +2,24 @@ package query
 
 import (
 	"cmp"
-	"fmt"
 	"io"
-	"slices"
 	"strings"
 
 	"cairn/cmd/internal/cmdutil"
 	"cairn/rpc"
 )
 
-// sayPayment prints who pays whom how much in a transaction, and below that its full id.
-func sayPayment(out io.Writer, tx *rpc.Tx) {
-	fee := ""
-	if tx.Fee != nil {
-		fee = "fee " + tx.Fee.Text()
-	}
-	sayParties(out, tx, fee)
-	fmt.Fprintf(out, "  %v\n", tx.ID)
+// sayParties prints who pays whom how much in a transaction, and the memo.
+func sayParties(out io.Writer, tx *rpc.Tx) {
+	parties, amount := describeTransfer(tx)
+	cmdutil.Wrap(out, parties+"  ", strings.TrimSpace(amount+"  "+rpc.Clean(tx.MemoText)))
 }
 
-// sayParties prints who pays whom how much in a transaction, an optional remark, and the memo.
-func sayParties(out io.Writer, tx *rpc.Tx, remark string) {
+// describeTransfer returns texts such as "you → ben" and "5 CRN". The amount is "" if it is unknown.
+func describeTransfer(tx *rpc.Tx) (parties, amount string) {
 	transfer := tx.DeriveTransfer()
 	from, to := cmdutil.FormatParties(transfer)
-	details := []string{cmdutil.FormatPaid(transfer, rpc.Amount.Text), remark, rpc.Clean(tx.MemoText)}
-	details = slices.DeleteFunc(details, func(text string) bool { return text == "" })
-	cmdutil.Wrap(out, from+" → "+to+"  ", strings.Join(details, "  "))
+	return from + " → " + to, cmdutil.FormatPaid(transfer, rpc.Amount.Text)
 }
 
 // minerOf returns the name of a block's miner: the recipient of its coinbase, which is nil if it is unknown.

@@ -191,7 +191,7 @@ func TestBlockCommandPrintsBlockDetails(t *testing.T) {
 		s := f.Run(t, "block", name)
 		s.Expect(t, cmdutil.ExitOK, "block   "+cmdtest.ID("block").String(), "height  41, 3 confirmations",
 			"2027-01-15 08:00:00 UTC", "parent  …"+cmdtest.ID("parent").Short(),
-			"900 bytes, 2 transactions", "TOTAL OUTPUT  FEE", cmdtest.ID("coinbase").String()+"  50   mined", "0.00000005")
+			"900 bytes, 2 transactions", "50 CRN", cmdtest.ID("coinbase").String(), "0.00000005")
 		s.ExpectEscaped(t)
 	}
 	if got := cmdtest.Decode[rpc.FullBlock](t, f.Run(t, "block", "41", "--json")); got.Height != 41 || len(got.Body) != 2 {
@@ -209,6 +209,7 @@ func TestTipsAndMempoolCommandsListTheirEntries(t *testing.T) {
 		{Height: 39, Hash: cmdtest.ID("b"), Branch: 2, Status: "valid-headers"},
 	})
 	f.Run(t, "tips").Expect(t, cmdutil.ExitOK, "41      active", "39      valid-headers  2", cmdtest.ID("b").String())
+	f.Answer("getrawtransaction", rpc.Errorf(rpc.NotFound, "No such transaction"))
 	f.Answer("getmempoolinfo", rpc.PoolInfo{Count: 2, Bytes: 460, Fees: 1000, MinFee: 1000})
 	f.Answer("getrawmempool", []chain.Hash{cmdtest.ID("good"), cmdtest.ID("gone meanwhile"), cmdtest.ID("poor")})
 	f.AnswerFor(t, "getrawmempool", true, map[string]rpc.PoolEntry{
@@ -216,7 +217,7 @@ func TestTipsAndMempoolCommandsListTheirEntries(t *testing.T) {
 		cmdtest.ID("poor").String(): {VSize: 230, Fees: rpc.PoolFees{Base: 310}},
 	})
 	s := f.Run(t, "mempool")
-	s.Expect(t, cmdutil.ExitOK, "2 transactions, 460 bytes, 0.00001 CRN of fees", "0.0000069  3000", "sent here")
+	s.Expect(t, cmdutil.ExitOK, "2 transactions, 460 bytes, 0.00001 CRN of fees", "0.0000069  3000", "  yes\n")
 	s.Expect(t, cmdutil.ExitOK, "minimum fee rate 1000 grains per 1000 bytes")
 	if strings.Index(s.Out, cmdtest.ID("good").String()) > strings.Index(s.Out, cmdtest.ID("poor").String()) {
 		t.Error("the best payer does not come first")
