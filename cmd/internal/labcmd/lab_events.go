@@ -213,7 +213,7 @@ func labDownCommand() *cobra.Command {
 			if env.JSON {
 				return env.Show(map[string]string{"dir": l.Dir, "next": next}, nil)
 			}
-			fmt.Fprintf(env.Err, "the lab in %s was shut down; continue it with `%s`\n", l.Dir, next)
+			env.Notes()(fmt.Sprintf("the lab in %s was shut down; continue it with `%s`", l.Dir, next))
 			return nil
 		}),
 	})

@@ -8,6 +8,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -35,57 +36,95 @@ func (v *labView) showStatus(env *cmdutil.Env) error {
 	v.addBalances(env.Context(), views)
 	told, _ := v.Lab.Told(env.Context()) // ignore the error, because the table below shows which nodes do not answer
 	guests, _ := v.Lab.Guests(env.Context())
-	result := struct {
-		Page   string         `json:"page"` // link to the lab's web page
-		Dir    string         `json:"dir"`
-		Nodes  []labview.Node `json:"nodes"`
-		Faults *lab.State     `json:"faults"`
-		Guests []lab.Guest    `json:"guests,omitempty"`
-		Told   []string       `json:"told"` // sentences that describe the behaviour of Byzantine nodes
-	}{v.Lab.PageLink(), v.Lab.Dir, views, faults, guests, append([]string{}, told...)}
-	return env.Show(result, func(w io.Writer) {
-		fmt.Fprintf(w, "the whole lab  %s\n", result.Page)
-		fmt.Fprintf(w, "lab in %s\n", v.Lab.Dir)
-		nodesTable(views, guests).Print(w, "")
-		for _, sentence := range append(told, labview.FinalityNotes(views)...) {
-			fmt.Fprintln(w, sentence)
-		}
-		fmt.Fprintf(w, "the view of a single node:\n")
-		for _, n := range views {
-			fmt.Fprintf(w, "  %s  %s\n", n.Name, n.Page)
-		}
-	})
+	s := &labStatus{v.Lab.PageLink(), v.Lab.Dir, views, faults, guests, append([]string{}, told...)}
+	return env.Show(s, s.print)
 }
 
-func nodesTable(views []labview.Node, guests []lab.Guest) cmdutil.Table {
-	var t cmdutil.Table
-	t.Row("node", "pid", "rpc", "height", "tip", "peers", "pool", "hash rate", "found", "reorgs", "balance", "")
+// labStatus is the result of `cairn lab status`.
+type labStatus struct {
+	Page   string         `json:"page"` // link to the lab's web page
+	Dir    string         `json:"dir"`
+	Nodes  []labview.Node `json:"nodes"`
+	Faults *lab.State     `json:"faults"`
+	Guests []lab.Guest    `json:"guests,omitempty"`
+	Told   []string       `json:"told"` // sentences that describe the behaviour of Byzantine nodes
+}
+
+func (s *labStatus) print(w io.Writer) {
+	listNodes(w, s.Nodes, s.Guests)
+	for _, sentence := range slices.Concat(s.Told, labview.FinalityNotes(s.Nodes)) {
+		fmt.Fprintln(w, sentence)
+	}
+	fmt.Fprintln(w)
+	cmdutil.Wrap(w, "the whole lab  ", s.Page)
+	fmt.Fprintf(w, "lab in %s\n", s.Dir)
+	fmt.Fprintln(w, "the view of a single node:")
+	for _, n := range s.Nodes {
+		printPage(w, &n)
+	}
+}
+
+// listNodes prints a row for each node and guest. A node's faults follow its row, unless its state says all.
+func listNodes(w io.Writer, views []labview.Node, guests []lab.Guest) {
+	var l cmdutil.List
+	l.Row("NODE", "STATE", "HEIGHT", "TIP", "PEERS", "HASH RATE", "BALANCE")
 	for _, n := range views {
+		state, details := stateOf(&n)
 		if n.Trouble != "" {
-			t.Row(n.Name, n.PID, n.RPC, "–", "–", "–", "–", "–", "–", "–", "–", n.Notes(n.Problem()))
-			continue
+			l.Row(n.Name, state, "–", "–", "–", "–", "–")
+		} else {
+			l.Row(n.Name, state, heightOf(&n), n.Tip, n.Peers, cmdutil.FormatHashRate(n.Rate), balanceOf(&n))
 		}
-		reorgs := fmt.Sprint(n.Reorgs.Count)
-		if n.Reorgs.Count > 0 {
-			reorgs += fmt.Sprintf(" (deepest %d)", n.Reorgs.Deepest)
-		}
-		height := fmt.Sprint(n.Height)
-		if n.FinalHeight != nil {
-			height += fmt.Sprintf(" (final %d)", *n.FinalHeight)
-		}
-		balance := "?"
-		if n.Balance != nil {
-			balance = english.Number(n.Balance.String())
-		}
-		t.Row(n.Name, n.PID, n.RPC, height, cmdutil.Short(n.Tip), n.Peers, n.Pool,
-			cmdutil.FormatHashRate(n.Rate), n.Found, reorgs, balance, n.Notes(n.Away))
+		l.Note("  ", n.Notes(details))
 	}
 	for _, g := range guests {
 		tip := g.Tips[len(g.Tips)-1]
-		t.Row(g.Name, "–", "–", tip.Height, cmdutil.Short(tip.ID), 1, "–",
-			cmdutil.FormatHashRate(uint64(g.HashRate)), g.Found, "–", "–", "guest of "+g.Via)
+		l.Row(g.Name, "guest", tip.Height, tip.ID, 1, cmdutil.FormatHashRate(uint64(g.HashRate)), "–")
+		l.Note("  ", fmt.Sprintf("guest of %s, found %d", g.Via, g.Found))
 	}
-	return t
+	l.Print(w)
+}
+
+// stateOf returns a node's state in a word or two, and a longer text if there is more to say.
+func stateOf(n *labview.Node) (state, details string) {
+	switch {
+	case n.Stopped():
+		return n.Away, ""
+	case n.Trouble != "":
+		return "no answer", n.Problem()
+	case n.Away == "":
+		return "running", ""
+	case n.Away == labview.CutOff:
+		return n.Away, ""
+	}
+	return "split", n.Away
+}
+
+func heightOf(n *labview.Node) string {
+	if n.FinalHeight != nil {
+		return fmt.Sprintf("%d (final %d)", n.Height, *n.FinalHeight)
+	}
+	return fmt.Sprint(n.Height)
+}
+
+func balanceOf(n *labview.Node) string {
+	if n.Balance == nil {
+		return "?"
+	}
+	return english.Number(n.Balance.Text())
+}
+
+// printPage prints a node's process and counters, and the link to its page, which needs a whole line.
+func printPage(w io.Writer, n *labview.Node) {
+	details := fmt.Sprintf("pid %d, rpc %s", n.PID, n.RPC)
+	if n.Trouble == "" {
+		details += fmt.Sprintf(", pool %d, found %d, reorgs %d", n.Pool, n.Found, n.Reorgs.Count)
+	}
+	if n.Reorgs.Count > 0 {
+		details += fmt.Sprintf(" (deepest %d)", n.Reorgs.Deepest)
+	}
+	cmdutil.Wrap(w, n.Name+"  ", details)
+	cmdutil.WrapNote(w, "  ", n.Page)
 }
 
 // payNeighbour makes a payment from the wallet of the first node to that of the second, and returns its id. A lone node

@@ -33,7 +33,7 @@ before(async () => {
   await generate('node1', 2) // decides any fork
   const status = await cairn('lab', 'status', '--dir', dir)
   for (const node of ['node1', 'node3'] as const)
-    await pages[node].goto(new RegExp(`${node}\\s+(http:\\S+token=\\S+)`).exec(status)![1])
+    await pages[node].goto(new RegExp(`${node} +pid .*\\s+(http:\\S+token=\\S+)`).exec(status)![1])
   await tmux('new', '-d', '-x', '100', '-y', '30', '-e', 'LC_ALL=C.UTF-8', cairnPath, 'watch', '--dir', dir)
 })
 

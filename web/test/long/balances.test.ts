@@ -99,7 +99,7 @@ test('the balances differ on the sides of a cut, and agree after the heal', asyn
   await lab('send', '9000', '--from', 'node1', '--to', 'node3', '--via', 'node3')
   await Promise.all([generate('node1', 4), generate('node3', 2)])
 
-  await page.goto(/node3\s+(http:\S+token=\S+)/.exec(await lab('status'))![1])
+  await page.goto(/node3 +pid .*\s+(http:\S+token=\S+)/.exec(await lab('status'))![1])
   await awaitTotals('node3')
   await page.locator('.balances').getByText('100 immature').first().waitFor()
   await screenshot(page, 'balances-node')

@@ -53,7 +53,7 @@ async function startLab() {
     up.stderr!.on('data', onData)
     up.on('exit', () => reject(new Error(`the lab ended: ${output}`)))
   })
-  return Object.fromEntries([...output.matchAll(/(node\d)\s+(http:\S+token=\S+)/g)].map((m) => [m[1], m[2]]))
+  return Object.fromEntries([...output.matchAll(/(node\d) +pid .*\s+(http:\S+token=\S+)/g)].map((m) => [m[1], m[2]]))
 }
 
 before(async () => {
@@ -344,7 +344,7 @@ test('the page keeps its data while the node restarts, and resumes once the new 
   await old.getByText('The node started again').waitFor()
   const stdout = await cairn('lab', 'status', '--dir', lab)
   const other = await old.context().newPage()
-  await other.goto(/node1\s+(http:\S+token=\S+)/.exec(stdout)![1])
+  await other.goto(/node1 +pid .*\s+(http:\S+token=\S+)/.exec(stdout)![1])
   await old
     .getByText(/All 3 nodes agree/)
     .first()
