@@ -40,7 +40,7 @@ func TestReversalRiskIsShownWithConfirmationDepth(t *testing.T) {
 			{"tx " + name, fmt.Sprintf("this node  %-5d  %s", depth, word)},
 			{"block " + name, "risk    " + word + ", the probability that an attacker with 10 % of the work"},
 			{"wait " + name + " --nodes 1 --confirmations 0", fmt.Sprintf("risk %s at depth %d on this node", word, depth)},
-			{"wallet history", "deep at height 41, risk " + word},
+			{"wallet history", " deep  " + word},
 		} {
 			s := f.Run(t, strings.Fields(c.typed)...)
 			if told := strings.Contains(s.Out, c.says); s.Code != cmdutil.ExitOK || told != (depth > 0 || strings.HasPrefix(c.typed, "tx")) {

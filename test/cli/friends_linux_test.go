@@ -26,7 +26,7 @@ func TestFriendKeepsHerNameAsMinerAndAfterHerGoodbye(t *testing.T) {
 	back := strings.TrimSpace(hub.run("send", "peer:ann", "1", "--quiet"))
 	peerNames := func() int { return len(ask[rpc.Tx](hub, "rpc", "getrawtransaction", back, "1").PeerNames) }
 	expectNames := func() {
-		expectText(t, hub.run("wallet", "history"), "from peer:ann", "(peer:ann), 1 CRN")
+		expectText(t, hub.run("wallet", "history"), "from peer:ann", "to peer:ann")
 		expectText(t, hub.run("rpc", "getlosses", tip), "peer:ann lost 50 CRN in rewards")
 	}
 	hub.until("peer_names has ann", func() bool { return peerNames() == 1 })

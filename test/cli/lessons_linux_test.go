@@ -82,7 +82,7 @@ func TestGuideToClassUndoesPaymentOfStudent(t *testing.T) {
 	teacher.run("mine", "generate", "2")
 	confirm(teacher, "peer:all", "20")
 	confirm(rosa, "peer:teacher", "1")
-	teacher.awaitOutput("(peer:rosa), 20 CRN", "wallet", "history")
+	teacher.awaitOutput("to peer:rosa (", "wallet", "history")
 
 	e.id = sentID.FindStringSubmatch(e.typeUpTo("send"))[1]
 	teacher.awaitOutput("(peer:rosa)", "tx", e.id)
@@ -99,8 +99,8 @@ func TestGuideToClassUndoesPaymentOfStudent(t *testing.T) {
 	if r := sam.try("wait", e.id); r.Code != exitFailure {
 		t.Errorf("after rosa's return, the wait ends with %d:\n%s", r.Code, r.Out)
 	}
-	expectText(t, sam.run("wallet", "history"), "conflicted", e.id, "from peer:rosa\n")
-	rosa.awaitOutput("(peer:sam), 10 CRN", "wallet", "history")
+	expectText(t, sam.run("wallet", "history"), "conflicted", e.id, "from peer:rosa ")
+	rosa.awaitOutput("to peer:sam ", "wallet", "history", "--limit", "0")
 	expectText(t, teacher.run("tx", e.id), "(peer:rosa)", "(peer:sam)")
 	expectText(t, teacher.try("watch", e.id, "--until", "1").Out, "peer:rosa → peer:sam")
 	teacher.run("explain", e.id)

@@ -185,14 +185,14 @@ func TestHistoryShowsOutcomeOfPayments(t *testing.T) {
 	say("mine generate 3")
 	history := say("wallet history --limit 0")
 	for _, c := range []struct{ told, says string }{
-		{back, "-3.0000023 CRN  waiting again: its block is not on the best chain\n  " + undone},
-		{history, "-3.0000023 CRN  in a block, 3 deep at height 3, risk 1.7 %, included again after a reorganisation\n  " + undone},
-		{history, "-2.00000232 CRN  canceled: payment …"},
-		{history, "\n  " + canceled + "\n  by "},
-		{history, "-1.0000023 CRN  replaced: payment …"},
-		{history, "\n  " + bumped + "\n  by " + heir},
+		{back, "-3.0000023 waiting " + undone + " memo undone waiting again: its block is not on the best chain"},
+		{history, "-3.0000023 3 deep 1.7 % " + undone + " memo undone included again after a reorganisation"},
+		{history, "-2.00000232 canceled " + canceled},
+		{history, "canceled: payment "},
+		{history, "-1.0000023 replaced " + bumped},
+		{history, "replaced: payment " + heir},
 	} {
-		expectText(t, c.told, c.says)
+		expectText(t, strings.Join(strings.Fields(c.told), " "), c.says)
 	}
 }
 

@@ -330,18 +330,21 @@ func walkHeaders(p *chain.Params, headers io.Reader, block chain.Hash) (tip chai
 }
 
 func (v *proofVerdict) print(out io.Writer) {
+	fmt.Fprintf(out, "valid: %s deep in these headers, at height %d\n", cmdutil.Plural(int(v.Depth), "block", "blocks"), v.Height)
+	var t cmdutil.Table
 	for _, id := range v.Txs {
-		fmt.Fprintf(out, "transaction %v\n", id)
+		t.Row("transaction", id)
 	}
 	if len(v.Txs) == 0 {
-		fmt.Fprintln(out, "the proof includes no transaction")
+		t.Row("transaction", "the proof includes no transaction")
 	}
-	fmt.Fprintf(out, "  in block %v at height %d,\n  %s deep, counted from the tip %v\n", v.Block, v.Height,
-		cmdutil.Plural(int(v.Depth), "block", "blocks"), v.Tip)
+	t.Row("in block", v.Block)
+	t.Row("tip", v.Tip)
+	t.Print(out, "  ")
 	fmt.Fprintf(out, "  all headers from the genesis %s on are valid, with %s of work in total\n", cmdutil.Short(v.Genesis), shortWork(v.Work))
 	for _, r := range v.Risk {
 		fmt.Fprintf(out, "  an attacker with %s of all work ever undoes this with probability %s\n",
 			FormatChance(r.Adversary), FormatChance(r.Probability))
 	}
-	fmt.Fprintf(out, "assuming that %s,\nand that %s\n", v.Assumes[0], v.Assumes[1])
+	fmt.Fprintf(out, "assuming that %s, and that %s\n", v.Assumes[0], v.Assumes[1])
 }

@@ -450,8 +450,8 @@ func TestHistorySaysAtLeastIfItCutsUndoneRewards(t *testing.T) {
 	for _, c := range []struct{ flags, want string }{
 		{"", "at least this much: the sum has only the newest 20 "},
 		{"--limit 1", "at least this much: the sum has only the newest 1 "},
-		{"--limit 21", "\n  21 such rewards"},
-		{"--limit 0", "\n  21 such rewards"},
+		{"--limit 21", "mined, 21 blocks"},
+		{"--limit 0", "mined, 21 blocks"},
 	} {
 		f.use(strings.Fields("wallet history "+c.flags)...).Expect(t, cmdutil.ExitOK, c.want)
 	}

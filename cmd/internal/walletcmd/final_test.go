@@ -27,12 +27,12 @@ func TestWalletMarksOnlyFinalCoinsAndPayments(t *testing.T) {
 	}
 	cmdtest.AnswerHistory(t, f, rewards)
 	f.AnswerDepths("2 2")
-	f.Run(t, "wallet", "history").Expect(t, cmdutil.ExitOK, "at height 40, risk", "at height 39, final")
+	unwrapped(f.Run(t, "wallet", "history")).Expect(t, cmdutil.ExitOK, "2 deep 5.6 %", "3 deep final")
 
 	f.Answer("getstatus",
 		rpc.Status{Height: 41, Tip: cmdtest.ID("tip"), FinalityInfo: rpc.FinalityInfo{FinalHeight: &old.Height, Halted: true}})
 	f.Run(t, "wallet", "history").Expect(t, cmdutil.ExitOK,
-		"at height 40, risk unknown", "2 rewards at heights 39 to 40", "two conflicting blocks are final")
+		"2 deep  unknown", "mined, 2 blocks", "two conflicting blocks are final")
 }
 
 func TestSendDoesNotPayIfItCannotWaitForFinality(t *testing.T) {

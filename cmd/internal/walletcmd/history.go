@@ -1,11 +1,9 @@
 package walletcmd
 
 import (
-	"cmp"
 	"fmt"
 	"io"
 	"slices"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -40,7 +38,7 @@ func walletHistoryCommand() *cobra.Command {
 	var o historyOptions
 	cmd := cmdutil.WithNodeFlags(&cobra.Command{
 		Use: "history", Short: "List the wallet's payments and their state", Args: cmdutil.ExactArgs(),
-		Long: "Lists payments and rewards, newest first, with their confirmations. One that is not on the\n" +
+		Long: "Lists payments and rewards, newest first, with their depth on this node. One that is not on the\n" +
 			"best chain is waiting or returned if the mempool contains it; replaced, canceled or\n" +
 			"conflicted if another payment spends its coin; undone if that happened to a payment that\n" +
 			"it depends on, or if it is the reward of an abandoned block; held if it cannot enter the\n" +
@@ -50,8 +48,9 @@ func walletHistoryCommand() *cobra.Command {
 			query.PayAgainHelp + "\n\n" +
 			query.RiskHelp + "\n\n" +
 			"Without --limit, it lists the newest 20 payments, the rewards among the newest 20 entries,\n" +
-			"and all payments that are neither in a block nor ruled out. Successive rewards share a line,\n" +
-			"and so do older payments that may belong to another chain.",
+			"and all payments that are neither in a block nor ruled out. Successive rewards share a row,\n" +
+			"with the time and depth of the newest. Older payments that may belong to another chain are\n" +
+			"only counted. A pipe gets whole ids and addresses.",
 		RunE: cmdutil.RunE(o.run),
 	})
 	o.AddFlag(cmd)
@@ -89,9 +88,8 @@ type historyEntry struct {
 	// on the same entry, the number of omitted payments that are neither in a block nor ruled out
 	OmittedOpen int `json:"omitted_open,omitempty"`
 
-	rewards int    // number of older rewards whose amounts the text adds to this one
-	lowest  uint64 // height of the oldest of them, if they are confirmed
-	isPart  bool   // whether it ends a run of undone rewards only because older ones are left out
+	rewards int  // number of older rewards whose amounts the text adds to this one
+	isPart  bool // whether it ends a run of undone rewards only because older ones are left out
 	state   txstate.State
 	verdict verdict.Verdict
 	parties []party
@@ -236,15 +234,12 @@ func foldRewards(list []*historyEntry) (folded []*historyEntry) {
 		run := folded[len(folded)-1]
 		run.Received += d.Received
 		run.rewards++
-		if d.Height != nil {
-			run.lowest = *d.Height
-		}
 	}
 	return folded
 }
 
 // markPartialRun marks the oldest rewards of a folded list as a part of their run, if they are undone. A run of
-// confirmed rewards needs no mark, because it names its heights.
+// confirmed rewards needs no mark, because omissionNote says that older ones are left out.
 func markPartialRun(folded []*historyEntry) {
 	for _, d := range slices.Backward(folded) {
 		if d.Kind == kindMined {
@@ -254,83 +249,11 @@ func markPartialRun(folded []*historyEntry) {
 	}
 }
 
-// continuesRun reports whether the entry shares a line with the next newer one.
+// continuesRun reports whether the entry shares a row with the next newer one.
 func (e *historyEntry) continuesRun(newer *historyEntry) bool {
 	if e.Kind != kindMined || newer.Kind != kindMined {
 		return false
 	}
 	foldable := e.Fate == txstate.Confirmed || e.Fate == txstate.Undone
 	return foldable && e.Fate == newer.Fate && e.Final == newer.Final
-}
-
-// sayHistory prints the entries. Only the newest doubt is explained, below its entry.
-func sayHistory(out io.Writer, list []*historyEntry) {
-	width, why := 0, ""
-	for _, d := range list {
-		width = max(width, len(d.netAmount()))
-	}
-	for _, d := range list {
-		d.print(out, width)
-		if why == "" {
-			why = cmp.Or(d.Doubt, d.verdict.Away)
-			cmdutil.WrapNote(out, "  ", why)
-		}
-	}
-}
-
-// print prints an entry. The column for the amount has the given width.
-func (e *historyEntry) print(out io.Writer, width int) {
-	when := cmdutil.LocalTime("2006-01-02 15:04:05", time.Unix(e.Time, 0))
-	cmdutil.Wrap(out, fmt.Sprintf("%s  %-8s  %*s CRN  ", when, e.Kind, width, e.netAmount()), e.describeState())
-	if e.isPart {
-		fmt.Fprintf(out, "  at least this much: the sum has only the newest %d of these rewards\n", e.rewards+1)
-		return
-	}
-	if e.rewards > 0 && e.Fate == txstate.Undone {
-		fmt.Fprintf(out, "  %d such rewards; the time is that of the newest\n", e.rewards+1)
-		return
-	}
-	if e.rewards > 0 {
-		fmt.Fprintf(out, "  %d rewards at heights %d to %d; time and depth are those of the newest\n", e.rewards+1, e.lowest, *e.Height)
-		return
-	}
-	fmt.Fprintf(out, "  %v\n", e.ID)
-	if e.By != nil {
-		fmt.Fprintf(out, "  by %v\n", e.By)
-	}
-	if e.Note != "" && !e.Dead {
-		cmdutil.Wrap(out, "  ", e.Note)
-	}
-	for _, p := range e.parties {
-		cmdutil.Wrap(out, "  "+p.role+" ", p.text)
-	}
-	if e.Memo != "" {
-		fmt.Fprintf(out, "  memo %s\n", e.Memo)
-	}
-	if e.advice != "" {
-		fmt.Fprintf(out, "  %s\n", e.advice)
-	}
-}
-
-// netAmount returns the amount by which the transaction changes the wallet's balance, with a sign.
-func (e *historyEntry) netAmount() string {
-	if e.Received >= e.Spent {
-		return "+" + (e.Received - e.Spent).Text()
-	}
-	return "-" + (e.Spent - e.Received).Text()
-}
-
-func (e *historyEntry) describeState() string {
-	if e.Fate != txstate.Confirmed {
-		return cmdutil.ShortIDs(e.state.String())
-	}
-	risk := query.FormatRisk(e.verdict, query.DepthOf(&e.Confirmations), query.UsualShare)
-	if !e.Final {
-		risk = "risk " + risk
-	}
-	s := fmt.Sprintf("%v, %d deep at height %d, %s", e.state, e.Confirmations, *e.Height, risk)
-	if e.Undone > 0 {
-		s += ", included again after a reorganisation"
-	}
-	return s
 }

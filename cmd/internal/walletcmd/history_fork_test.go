@@ -21,8 +21,8 @@ func TestHistoryInfersNoRiskFromPaymentOnBothBranches(t *testing.T) {
 	everywhere := rpc.ConvergenceInfo{Agreement: cmdtest.Agreement("30 30")}
 	everywhere.Basis = &rpc.Basis{}
 	f.AnswerFor(t, "getconvergence", shared.ID(), everywhere)
-	f.Run(t, "wallet", "history").Expect(t, cmdutil.ExitOK, "at height 11, risk unknown")
+	f.Run(t, "wallet", "history").Expect(t, cmdutil.ExitOK, "31 deep  unknown")
 
 	f.AnswerDepths("30 30")
-	f.Run(t, "wallet", "history").Expect(t, cmdutil.ExitOK, "at height 11, risk <0.001")
+	f.Run(t, "wallet", "history").Expect(t, cmdutil.ExitOK, "31 deep  <0.001")
 }

@@ -1,21 +1,27 @@
 package walletcmd
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
-	"cairn/cmd/internal/query"
 	"cairn/cmd/internal/target"
 	"cairn/cmd/internal/walletview"
 	"cairn/internal/english"
 	"cairn/rpc"
 )
 
-// party is a line of a history entry that names a payee with its share, or the payers.
-type party struct{ role, text string }
+// party is a payee of a history entry, or its payers.
+type party struct {
+	role    string // "to" or "from"
+	name    string // the address if there is no name
+	details string // follows the name if the party has a line of its own
+}
+
+func (p party) String() string { return p.role + " " + p.name }
 
 // namePayments returns the entries' payments by id, with names. The wallet of a remote node is not "you".
 func namePayments(env *cmdutil.Env, v *walletview.View, ledger *walletview.Ledger, entries []*walletview.Entry) map[chain.Hash]*rpc.Tx {
@@ -49,11 +55,13 @@ func (e *historyEntry) describeParties(tx *rpc.Tx) (list []party) {
 	case tx == nil:
 		return nil
 	case e.Kind == kindReceived:
-		return []party{{"from", describePayers(tx)}}
+		return []party{{role: "from", name: describePayers(tx)}}
 	}
 	for _, o := range tx.Outputs {
 		if to := o.Script.Address; slices.Contains(e.To, to) {
-			list = append(list, party{"to", fmt.Sprintf("%s%s, %v CRN", to, query.InParentheses(tx.NameOf(to)), o.Value.Text())})
+			name := rpc.Clean(tx.NameOf(to))
+			details := cmdutil.Unless(name == "", " ("+to+")") + ", " + inCRN(o.Value)
+			list = append(list, party{role: "to", name: cmp.Or(name, to), details: details})
 		}
 	}
 	return list
@@ -75,5 +83,5 @@ func describePayers(tx *rpc.Tx) string {
 		return english.List(names)
 	}
 	others := len(addresses) - 1
-	return addresses[0] + cmdutil.Unless(others == 0, " and "+english.Plural(others, "other address", "other addresses"))
+	return addresses[0] + cmdutil.Unless(others == 0, fmt.Sprintf(" +%d more", others))
 }

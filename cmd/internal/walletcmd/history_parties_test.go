@@ -1,7 +1,7 @@
 package walletcmd
 
 import (
-	"fmt"
+	"strings"
 	"testing"
 
 	"cairn/rpc"
@@ -26,17 +26,21 @@ func TestDescribeParties(t *testing.T) {
 		got  []party
 		want string
 	}{
-		{received.describeParties(from("c")), "[{from peer:sam}]"},
-		{received.describeParties(from("x", "s", "c", "b")), "[{from peer:sam and ben}]"},
-		{received.describeParties(from("x", "x")), "[{from x}]"},
-		{received.describeParties(from("x", "y", "z")), "[{from x and 2 other addresses}]"},
+		{received.describeParties(from("c")), "from peer:sam"},
+		{received.describeParties(from("x", "s", "c", "b")), "from peer:sam and ben"},
+		{received.describeParties(from("x", "x")), "from x"},
+		{received.describeParties(from("x", "y", "z")), "from x +2 more"},
 		{
 			sent.describeParties(from("own")),
-			"[{to b (ben), 0.00000001 CRN} {to s (peer:sam), 0.00000003 CRN} {to x, 0.00000004 CRN} {to s (peer:sam), 0.00000005 CRN}]",
+			"to ben (b), 0.00000001 CRN; to peer:sam (s), 0.00000003 CRN; to x, 0.00000004 CRN; to peer:sam (s), 0.00000005 CRN",
 		},
-		{(&historyEntry{Kind: kindMoved}).describeParties(from("own")), "[]"},
+		{(&historyEntry{Kind: kindMoved}).describeParties(from("own")), ""},
 	} {
-		if got := fmt.Sprint(c.got); got != c.want {
+		var lines []string
+		for _, p := range c.got {
+			lines = append(lines, p.String()+p.details)
+		}
+		if got := strings.Join(lines, "; "); got != c.want {
 			t.Errorf("got %s, want %s", got, c.want)
 		}
 	}

@@ -153,7 +153,7 @@ func TestHistoryFoldsUndoneRewards(t *testing.T) {
 	n.generate(15, n.address())
 	call[any](n, "invalidateblock", call[chain.Hash](n, "getblockhash", 2))
 	r := n.use("wallet", "history")
-	r.Expect(t, cmdutil.ExitOK, "+700 CRN", "14 such rewards")
+	r.Expect(t, cmdutil.ExitOK, "mined, 14 blocks  +700  undone")
 	if lines := strings.Count(r.Out, "mined"); lines != 2 {
 		t.Errorf("%d lines of rewards:\n%s", lines, r.Out)
 	}

@@ -41,7 +41,7 @@ func TestHistoryKeepsPaymentsAmongRewards(t *testing.T) {
 	for range 2 { // the second time with a cache
 		n.generate(1, miner)
 		r := n.use("wallet", "history")
-		r.Expect(t, cmdutil.ExitOK, confirmed.String(), "+1000 CRN", "20 rewards at heights", "but no payments")
+		r.Expect(t, cmdutil.ExitOK, confirmed.String(), "mined, 20 blocks", "+1000 ", "but no payments")
 		if lines := strings.Count(r.Out, "mined"); lines != 1 {
 			t.Errorf("%d lines of rewards:\n%s", lines, r.Out)
 		}

@@ -1,0 +1,82 @@
+package walletcmd
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"cairn/chain"
+	"cairn/cmd/internal/cmdutil"
+	"cairn/converge/txstate"
+	"cairn/converge/verdict"
+	"cairn/rpc"
+)
+
+func TestSayHistoryPutsADoubtBelowItsEntry(t *testing.T) {
+	const doubt = "ben lacks it in its chain"
+	var out strings.Builder
+	sayHistory(&out, []*historyEntry{
+		{Fate: txstate.Waiting, Memo: "newest"},
+		{Fate: txstate.Waiting, Memo: "doubted", Doubt: doubt},
+		{Fate: txstate.Waiting, Memo: "oldest", Doubt: doubt},
+	})
+	if text := out.String(); !strings.Contains(text, "memo doubted\n  "+doubt) || strings.Count(text, doubt) != 1 {
+		t.Error(text)
+	}
+}
+
+func TestSayHistoryFitsTenEntriesOnScreen(t *testing.T) {
+	const crn = rpc.Amount(chain.CRN)
+	address := chain.Dev().FormatAddress(chain.Address{})
+	to := func(name string) party { return party{role: "to", name: name, details: ", 1 CRN"} }
+	entries := []*historyEntry{
+		{Kind: kindReceived, Fate: txstate.Waiting, Received: 5 * crn, parties: []party{{role: "from", name: "ann"}}, Memo: "lunch"},
+		{Kind: kindMined, Confirmations: 1, Received: 350 * crn, rewards: 6},
+		{Kind: kindSent, Confirmations: 8, Spent: crn + 224, parties: []party{to("ben")}},
+		{Kind: kindSent, Fate: txstate.Conflicted, By: &chain.Hash{}, Spent: crn + 224, parties: []party{to("ben")}},
+		{Kind: kindSent, Confirmations: 9, Spent: crn + 224, parties: []party{to(address)}},
+		{Kind: kindMoved, Confirmations: 9, Spent: 224, Undone: 1},
+		{Kind: kindSent, Confirmations: 10, Spent: 2*crn + 264, parties: []party{to("ben"), to("peer:sam")}},
+		{Kind: kindSent, Confirmations: 11, Spent: crn + 224, parties: []party{to("a-node-with-a-long-name")}},
+		{Kind: kindMined, Confirmations: 12, Received: 50 * crn},
+		{Kind: kindReceived, Confirmations: 12345, Received: 10_000 * crn, parties: []party{{role: "from", name: "peer:maximilian"}}},
+	}
+	for _, e := range entries {
+		e.Time = time.Date(2027, 1, 8, 20, 37, 31, 0, time.Local).Unix()
+		if e.Confirmations > 0 {
+			e.Fate, e.verdict = txstate.Confirmed, verdict.Verdict{Risk: new(0.0)}
+		}
+		e.state = txstate.State{Name: e.Fate, By: e.By, RivalConfirmed: true}.Dead()
+	}
+	entries[9].Time -= 24 * 3600
+	want := entries[0].date() + `
+TIME      WHAT                  CRN              STATE       RISK      ID
+20:37:31  from ann                  +5           waiting               …00000000
+  memo lunch
+20:37:31  mined, 7 blocks         +350           1 deep      20 %
+20:37:31  to ben                    -1.00000224  8 deep      0.0067 %  …00000000
+20:37:31  to ben                    -1.00000224  conflicted            …00000000
+  conflicted: payment …00000000, which is in a block, spends the same coin
+20:37:31  to ` + cmdutil.Abbreviate(address) + `                 -1.00000224  9 deep      0.0023 %  …00000000
+20:37:31  to this wallet            -0.00000224  9 deep      0.0023 %  …00000000
+  included again after a reorganisation
+20:37:31  sent                      -2.00000264  10 deep     <0.001 %  …00000000
+  to ben, 1 CRN
+  to peer:sam, 1 CRN
+20:37:31  sent                      -1.00000224  11 deep     <0.001 %  …00000000
+  to a-node-with-a-long-name, 1 CRN
+20:37:31  mined, 1 block           +50           12 deep     <0.001 %  …00000000
+` + entries[9].date() + `
+20:37:31  from peer:maximilian  +10000           12345 deep  <0.001 %  …00000000
+`
+	screen := &cmdutil.OutputBuffer{Width: 80}
+	sayHistory(screen, entries)
+	if screen.String() != want {
+		t.Errorf("got\n%s\nwant\n%s", screen, want)
+	}
+	var pipe strings.Builder
+	sayHistory(&pipe, entries)
+	if text := pipe.String(); strings.Contains(text, "…") || !strings.Contains(text, address) {
+		t.Errorf("a pipe gets\n%s", text)
+	}
+}
