@@ -47,7 +47,8 @@
 // The market has several miners, or one validator, or four. The shop pays while a split or the users' bans cut off
 // some nodes, one of which mines. It also waits again for a payment once its disk is nearly full, and a peer has
 // usually undone that payment. These waits last until the missing nodes are silent. No limit of the manual applies
-// there, so nothing excuses a loss.
+// there, so nothing excuses a loss. A market without validators ends with real miners. The stronger one pauses, for any
+// of the reasons for which a node can, and resumes shortly before she is cut off. The shop then pays, mines and waits.
 //
 // Waits are judged by their outcome. After most of them comes a reunion: the user starts and reconnects the network's
 // nodes, without mining and without a new --peer. If no node has a block that the payer lacks, the outcome is known

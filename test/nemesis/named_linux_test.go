@@ -90,6 +90,8 @@ func (r *namedRun) play(a action) {
 		r.openMarket()
 	case mendMarket:
 		r.mendMarket()
+	case payAfterPause:
+		r.payAfterPause()
 	default:
 		r.start(a.Node)
 		r.playOnRunningNode(a)

@@ -14,16 +14,18 @@ import (
 const (
 	marketPort = "29421"
 
-	// The sizes of the disk that holds the shop's folder. A node needs 500 MB of free space.
+	// The sizes of the disks that hold the folders of the shop and of eve. A node needs 500 MB of free space.
 	largeDisk = 4_000_000_000
 	smallDisk = 450_000_000
 )
 
 // openMarket creates the network market, starts and connects its nodes, and gives the shop coins.
 func (r *namedRun) openMarket() {
-	r.must(os.MkdirAll(r.dir(shop), 0o700))
-	c := r.computerOf(shop)
-	c.MountDisk(c.expand(r.state[shop].Dir), largeDisk)
+	for _, node := range []int{shop, eve} {
+		r.must(os.MkdirAll(r.dir(node), 0o700))
+		c := r.computerOf(node)
+		c.MountDisk(c.expand(r.state[node].Dir), largeDisk)
+	}
 	r.createMarket()
 	wanted := settings{{"discover", "none", byFlag}, {"listen", "0.0.0.0:" + marketPort, byFlag}}
 	if len(r.plan.Market.Validators) == 0 {

@@ -15,11 +15,22 @@ var traders = []int{shop, ann, bob, eve}
 const marketStream = 63
 
 // A marketPlan describes the network market. Without validators, all its nodes serve external miners, and so state no
-// hash rate. With validators, a node states that it does not mine, until it generates a block.
+// hash rate before payAfterPause. With validators, a node states that it does not mine, until it generates a block.
 type marketPlan struct {
 	Validators []int
-	IsLine     bool // whether each node is connected only to the next, instead of to all
+	IsLine     bool   // whether each node is connected only to the next, instead of to all
+	Pause      string // reason for which eve's miner pauses in the end; empty with validators
 }
+
+// The reasons for a pause, as in mining.pause.code.
+const (
+	pauseDiskFull  = "disk_full"
+	pauseNoClass   = "no_class"
+	pauseNoPayee   = "no_payee"
+	pausePayeeGone = "payee_gone"
+)
+
+var pauseReasons = []string{pauseDiskFull, pauseNoClass, pauseNoPayee, pausePayeeGone}
 
 // links returns the pairs of nodes that the users connect.
 func (m marketPlan) links() (pairs [][2]int) {
@@ -38,10 +49,11 @@ func (m marketPlan) describe(nodes household) string {
 	if m.IsLine {
 		shape = "a line"
 	}
-	return fmt.Sprintf("the market is %s with the validators %v", shape, nodes.names(m.Validators))
+	return fmt.Sprintf("the market is %s with the validators %v and the pause %q", shape, nodes.names(m.Validators), m.Pause)
 }
 
 // drawMarket draws the network market, and two payments in it: one during a cut, and one before the disk fills up.
+// Without validators, a third follows a miner's pause.
 func drawMarket(seed uint64) (marketPlan, []action) {
 	s := storyteller{Rand: rand.New(rand.NewPCG(seed, marketStream))}
 	m := marketPlan{Validators: pick(s.Rand, nil, nil, nil, []int{pick(s.Rand, ann, eve, eve)}, []int{eve}, traders)}
@@ -51,7 +63,12 @@ func drawMarket(seed uint64) (marketPlan, []action) {
 		slices.Reverse(stories)
 	}
 	opening := []action{{Kind: stopEverything}, {Kind: openMarket}}
-	return m, slices.Concat(opening, stories[0], []action{{Kind: mendMarket}}, stories[1])
+	actions := slices.Concat(opening, stories[0], []action{{Kind: mendMarket}}, stories[1])
+	if len(m.Validators) == 0 { // with validators, no hash rate makes up for a missing node
+		m.Pause = pick(s.Rand, pauseReasons...)
+		actions = append(actions, action{Kind: mendMarket}, action{Kind: payAfterPause})
+	}
+	return m, actions
 }
 
 // payDuringCut separates the shop's side from the others, one of which then mines.

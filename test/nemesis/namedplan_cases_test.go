@@ -15,6 +15,7 @@ func TestHundredNamedSeedsDrawEveryActionAndSource(t *testing.T) {
 			t.Errorf("seed %s draws different plans", p.label())
 		}
 		drawn[p.Network] = true
+		drawn[p.Market.Pause] = true
 		drawn[fmt.Sprint(len(p.Market.Validators), " validators")] = true
 		drawn[fmt.Sprint(len(p.Market.links()), " links")] = true
 		for _, a := range p.Actions {
@@ -33,7 +34,7 @@ func TestHundredNamedSeedsDrawEveryActionAndSource(t *testing.T) {
 	for _, flag := range []string{"peer", "discover", "join", "invite", "mine"} {
 		wanted = append(wanted, flag+" by "+byFlag, flag+" by "+byVariable, flag+" by "+byFile)
 	}
-	for _, want := range wanted {
+	for _, want := range append(wanted, pauseReasons...) {
 		if !drawn[want] {
 			t.Errorf("no seed draws %q", want)
 		}

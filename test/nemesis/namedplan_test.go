@@ -58,6 +58,7 @@ const (
 	splitMarket    = "split the market before this node"
 	mendMarket     = "mend the market"
 	payAndFill     = "pay, fill the disk, and wait"
+	payAfterPause  = "pause eve's miner, split the market, pay and wait"
 )
 
 const (
@@ -338,7 +339,7 @@ func (a action) describe(nodes household) string {
 		return fmt.Sprint("export ", a.Shell.variables())
 	case cleanUp, lookAround:
 		return a.Line.String()
-	case startAll, stopAll, stopSelected, stopEverything, openMarket, mendMarket:
+	case startAll, stopAll, stopSelected, stopEverything, openMarket, mendMarket, payAfterPause:
 		return a.Kind
 	case payAndFill:
 		if a.Peer != nobody {
