@@ -1,5 +1,5 @@
 // Package test groups the system tests, and the helpers that the tests of every floor share. It has no code of its own.
-// Its .mk files have the Makefile's targets for CI, long checks and measurements, which CONTRIBUTING.md describes.
+// Its .mk files have the Makefile's targets for CI, long checks and measurements, which README.md describes.
 //
 // # Parts
 //

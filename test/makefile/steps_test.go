@@ -125,15 +125,15 @@ func TestRaceCoversEachPackageThatIsNoException(t *testing.T) {
 }
 
 func TestContributingNamesEveryStepAndListOfRareTargets(t *testing.T) {
-	guide := testfile.Text(t, root, "CONTRIBUTING.md")
+	guide := testfile.Text(t, root, "test/README.md")
 	for _, word := range strings.Fields(makeInRepository(t, "--dry-run", "--old-file=go", "test", "test-long")) {
 		if regexp.MustCompile(`^[a-z][a-z0-9-]*$`).MatchString(word) && !strings.Contains(guide, "`"+word+"`") {
-			t.Errorf("CONTRIBUTING.md does not name the step %s", word)
+			t.Errorf("test/README.md does not name the step %s", word)
 		}
 	}
 	for _, list := range []string{"help-checks", "help-measure"} {
 		if !strings.Contains(guide, "`make "+list+"`") {
-			t.Errorf("CONTRIBUTING.md does not name make %s", list)
+			t.Errorf("test/README.md does not name make %s", list)
 		}
 		if !strings.Contains(makeInRepository(t, list), "\n  make ") {
 			t.Errorf("make %s lists nothing", list)

@@ -26,13 +26,13 @@ var Update = flag.Bool("update", false, "rewrite the golden and generated files"
 const vectorsVariable = "TEST_VECTORS"
 
 // Published returns the path of a test file that another project has published, and that the repository therefore does
-// not contain. It skips the test unless TEST_VECTORS names the folder with these files. CONTRIBUTING.md lists them.
+// not contain. It skips the test unless TEST_VECTORS names the folder with these files. test/README.md lists them.
 func Published(t testing.TB, name string) string {
 	t.Helper()
 	folder := os.Getenv(vectorsVariable) // go test notes this call, and reuses no result that had another value
 	switch {
 	case folder == "":
-		t.Skipf("needs the published file %s: set %s, as CONTRIBUTING.md describes", name, vectorsVariable)
+		t.Skipf("needs the published file %s: set %s, as test/README.md describes", name, vectorsVariable)
 	case !filepath.IsAbs(folder):
 		t.Fatalf("%s is %s: give an absolute path, because each test runs in the folder of its package", vectorsVariable, folder)
 	}
