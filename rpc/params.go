@@ -3,6 +3,7 @@ package rpc
 import (
 	"encoding/hex"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"strconv"
 	"strings"
@@ -161,8 +162,11 @@ func readTx(_ *chain.Params, name string, raw json.RawMessage) (*chain.Tx, error
 		return nil, err
 	}
 	b, err := decodeHex(s)
+	if errors.Is(err, hex.ErrLength) {
+		return nil, Errorf(Decoding, "TX decode failed: the number of hex digits is odd: copy the whole transaction")
+	}
 	if err != nil {
-		return nil, Errorf(Decoding, "TX decode failed: %v", err)
+		return nil, Errorf(Decoding, "TX decode failed: a transaction has hex digits only, 0 to 9 and a to f")
 	}
 	if len(b) == 0 {
 		return nil, Errorf(Decoding, "TX decode failed: the text is empty: give a transaction in hex")
