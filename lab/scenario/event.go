@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"cairn/internal/spelling"
 )
 
 // parseEvent parses a line that starts with `at` or `every`.
@@ -88,7 +90,7 @@ func (p *parser) parseEventText(text string) (Event, error) {
 
 func (p *parser) parseUntimedEvent(w *words) Event {
 	e := Event{Text: strings.Join(w.left, " ")}
-	e.Action = w.parseAction()
+	e.Action = w.parseAction(p.names)
 	if w.err == nil {
 		e.Action.spec().parse(p, w, &e)
 	}
@@ -97,9 +99,12 @@ func (p *parser) parseUntimedEvent(w *words) Event {
 }
 
 // parseAction parses the verb at the start of an event. It leaves the words of a payment, whose verb follows the payer.
-func (w *words) parseAction() Action {
+func (w *words) parseAction(names []string) Action {
 	if len(w.left) > 1 && w.left[1] == Pay.Verb() {
 		return Pay
+	}
+	if w.hasMisspeltPays(names) {
+		return Pay // whose parser names the wrong word
 	}
 	verb := w.next("an event, such as `cut ann | ben`,")
 	action, known := ActionOf(verb)
@@ -113,6 +118,11 @@ func (w *words) parseAction() Action {
 		w.fail("unknown event %q: %s", verb, suggest(verb, verbs))
 	}
 	return action
+}
+
+// hasMisspeltPays reports whether the words begin with a node's name and a word such as "pay" or "paid".
+func (w *words) hasMisspeltPays(names []string) bool {
+	return len(w.left) > 1 && slices.Contains(names, w.left[0]) && spelling.Nearest(w.left[1], []string{Pay.Verb()}, 2) != ""
 }
 
 // parseTargets parses the arguments of an event that takes only a list of nodes.

@@ -194,7 +194,8 @@ func TestInteractiveCommandsAreParsedIntoEvents(t *testing.T) {
 func TestParseExplainsWhyLineIsInvalid(t *testing.T) {
 	for _, c := range []struct{ line, message string }{
 		{"expct all agree", `did you mean "expect"?`},
-		{"at 5s ann pay ben 5", `unknown event "ann"`},
+		{"at 5s ann pay ben 5", `found "pay" where "pays" is expected`},
+		{"at 5s ann crash", `unknown event "ann"`},
 		{"at 5s cut ann | ben ann", "two sides"},
 		{"at 5s ctu ann | ben", `did you mean "cut"?`},
 		{"at 5 heal", "write, for example, 50ms"},
