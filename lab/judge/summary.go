@@ -19,7 +19,7 @@ const (
 	certainRuns = 100 // a node stands out if, by chance, any node finds such an unusual number of blocks in less than 1 of this many runs
 )
 
-// Summary is a shortened report for the text output. For networks of up to fewNodes nodes, it is complete.
+// Summary is a shortened report for people. For networks of up to fewNodes nodes, it is complete.
 type Summary struct {
 	*Report        // the report; in a large network, its Scores contain only the nodes that stand out
 	Blocks  int    // number of blocks on the best chain that were found by a known node
@@ -34,6 +34,11 @@ func (r *Report) Summarise() Summary {
 		b.Blocks += s.Blocks
 	}
 	short := *r
+	if i := slices.IndexFunc(r.Checks, func(c Check) bool { return c.Kind == OfRule && c.Text == ruleUndone }); i >= 0 {
+		short.Checks = slices.Clone(r.Checks)
+		short.Checks[i].Text, short.Checks[i].Name = ruleUndoneShown, OfRule.Name(ruleUndoneShown)
+		b.Report = &short
+	}
 	// without the lab's history, it is unknown which node found which block, so omit the scores
 	if r.judge != nil && r.judge.wallets == nil {
 		short.Scores = []Score{}
@@ -43,7 +48,7 @@ func (r *Report) Summarise() Summary {
 		return b
 	}
 	short.Scores, b.Others = r.outlierScores(b.Blocks)
-	short.Checks, short.CAP.Cuts = slices.Clone(r.Checks), slices.Clone(r.CAP.Cuts)
+	short.Checks, short.CAP.Cuts = slices.Clone(short.Checks), slices.Clone(r.CAP.Cuts)
 	names := r.nameListShortener()
 	for i := range short.Checks {
 		c := &short.Checks[i]

@@ -70,3 +70,16 @@ func TestLongNodeListsAreShortened(t *testing.T) {
 		t.Errorf("the report of a small network is shortened: %+v", b)
 	}
 }
+
+func TestSummaryRewordsRuleOnUndonePaymentsOnlyForPeople(t *testing.T) {
+	for _, nodes := range []int{3, 500} {
+		r := crowded(nodes, func([]Score) {})
+		r.Checks = []Check{newRuleCheck(ruleUndone, Pass, "")}
+		if c := r.Summarise().Checks[0]; !strings.Contains(c.Text, "is in a block again") || c.Name != "rule: "+c.Text {
+			t.Errorf("the summary has %+v", c)
+		}
+		if c := r.Checks[0]; c.Name != "rule: each undone payment is confirmed, waits or was replaced" {
+			t.Errorf("the report has %+v", c)
+		}
+	}
+}
