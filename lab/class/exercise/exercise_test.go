@@ -209,9 +209,9 @@ func TestTraitorExerciseIsSolvedByNamingByzantineNode(t *testing.T) {
 		marks(t, s, true, "")
 		proof := s.Answer.Proof
 		s.Answer.Proof = "ORDER1"
-		marks(t, s, false, "ORDER1 proves it: its coin was spent only once")
+		marks(t, s, false, `"ORDER1 proves it" is not met: its coin was spent only once`)
 		s.Answer = Answer{Node: nodes[(slices.Index(nodes, i.first)+1)%len(nodes)], Proof: proof}
-		if r := marks(t, s, false, "follows the rules"); r.Checks[2].Verdict != judge.Fail {
+		if r := marks(t, s, false, `is Byzantine" is not met: `+s.Answer.Node+" follows the rules"); r.Checks[2].Verdict != judge.Fail {
 			t.Errorf("%s is accepted as evidence against an honest node", proof)
 		}
 		s.Acts = []sim.TimedEvent{{At: 300_000, Text: "heal"}}

@@ -53,7 +53,7 @@ func (s *Solution) outcomeForResult(r *Result) (outcome Outcome, why string) {
 	case s.Seal != "" && s.Seal != s.checksum(s.Solved, s.Hash):
 		return Tampered, "the name, actions, answer or result in the link were changed"
 	case s.Hash == "" && !s.Solved:
-		remark = "the link contains no result from the page"
+		remark = "the student did not press Check"
 	case !s.Altered(r):
 	case s.Solved == r.Solved:
 		remark = "the page simulated another history, with the same result"
@@ -67,7 +67,7 @@ func (s *Solution) outcomeForResult(r *Result) (outcome Outcome, why string) {
 	if r.Solved {
 		return Solved, remark
 	}
-	return NotSolved, strings.TrimSuffix("not met: "+r.Why()+"; "+remark, "; ")
+	return NotSolved, strings.TrimSuffix(r.Why()+"; "+remark, "; ")
 }
 
 // originProgramName names the program that wrote the page from which a solution comes.

@@ -39,13 +39,13 @@ func TestGradeDistinguishesRightWrongAndAlteredSolutions(t *testing.T) {
 		why    string
 	}{
 		{"right", right, func(*Solution) {}, Solved, ""},
-		{"wrong", wrong, func(*Solution) {}, NotSolved, "not met: 1 deep is safe enough"},
+		{"wrong", wrong, func(*Solution) {}, NotSolved, `the condition "1 deep is safe enough" is not met: `},
 		{"other name", right, func(s *Solution) { s.Ref += "m" }, Tampered, "were changed"},
 		{"other answer", wrong, func(s *Solution) { s.Answer = right.Answer }, Tampered, "were changed"},
 		{"other actions", right, func(s *Solution) { s.Acts = []sim.TimedEvent{{At: 1, Text: "heal"}} }, Tampered, "were changed"},
 		{"other result and version", wrong, func(s *Solution) { s.Solved, s.Version = true, "0.1.0" }, Tampered, "were changed"},
 		{"other result, no seal", wrong, func(s *Solution) { s.Solved, s.Seal = true, "" }, Tampered, "claims another result"},
-		{"result removed", right, func(s *Solution) { s.Solved, s.Hash, s.Seal = false, "", "" }, Solved, "no result from the page"},
+		{"result removed", right, func(s *Solution) { s.Solved, s.Hash, s.Seal = false, "", "" }, Solved, "did not press Check"},
 		{"right answer that the page rejected", right, func(s *Solution) {
 			s.Solved, s.Seal = false, s.checksum(false, s.Hash)
 		}, Solved, "did not accept"},

@@ -119,7 +119,7 @@ func (r *Result) Why() string {
 	if worst < 0 {
 		return ""
 	}
-	return r.Checks[worst].Text + ": " + r.Checks[worst].Detail
+	return `the condition "` + r.Checks[worst].Text + `" is not met: ` + r.Checks[worst].Detail
 }
 
 // attempt is a solution that Mark is checking.

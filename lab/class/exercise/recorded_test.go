@@ -88,8 +88,8 @@ func TestSolutionsFromEarlierReleasesKeepTheirGrades(t *testing.T) {
 
 func TestGradeExplainsWhyAttackFailed(t *testing.T) {
 	want := map[string]string{
-		"c85e8a79.links/undo-2-behind-1":            `COFFEE is ruled out: COFFEE was \d+ deep on \w+ at 30m0s$`,
-		"c85e8a79.links/undo-2-published-too-early": `COFFEE is 2 deep on \w+: COFFEE was ruled out on \w+ at 30m0s$`,
+		"c85e8a79.links/undo-2-behind-1":            `COFFEE is ruled out" is not met: COFFEE was \d+ deep on \w+ at 30m0s$`,
+		"c85e8a79.links/undo-2-published-too-early": `COFFEE is 2 deep on \w+" is not met: COFFEE was ruled out on \w+ at 30m0s$`,
 	}
 	for _, row := range recorded(t, "c85e8a79.links") {
 		if pattern, found := want[row[0]]; found {
