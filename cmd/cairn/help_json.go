@@ -15,7 +15,9 @@ var jsonFields = map[string]string{
 	"cairn block": "the fields of `getblock`, `risk` and `verdict`; without an argument, a list\n" +
 		"of results of `getblock`." + bytesFields + verdictFields +
 		"\nThe verdict is only the block's: other blocks may contain the payments of a `dead` one.",
-	"cairn explain": "the fields of `getstory`.",
+	"cairn course mark": "a list with the results of the programs just marked, before they are merged.",
+	"cairn explain":     "the fields of `getstory`.",
+	"cairn lab mark":    "a list with the results of the files just marked, before they are merged.",
 	"cairn lab status": "`page` and `dir` of the lab; active `faults`; `told`, a list of sentences\n" +
 		"about what Byzantine nodes are doing; and `nodes`, each with `name`, `height`, `tip`,\n" +
 		"`peers`, `mempool`, `hashrate`, `reorgs`, `rpc`, `data_dir`, `wallet`, `address`, `page`,\n" +

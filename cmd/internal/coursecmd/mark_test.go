@@ -88,6 +88,23 @@ func TestMarkLosesNothingToLateFilesAndOtherClasses(t *testing.T) {
 	}
 }
 
+func TestMarkPrintsMergedMarks(t *testing.T) {
+	inFolderWith(t, map[string]string{"class/ann/node.py": "", "class/ben/node.py": "", "class/cat/node.py": ""})
+	markClass(t, "none").ExpectAbsent(t, "only in")
+	list := filepath.Join("results", marksFile)
+	corrections := strings.NewReplacer("ann,0,unknown", "ann,5,fail", "ben,0,unknown", "ben,half,oral")
+	testfile.Write(t, list, corrections.Replace(testfile.Text(t, list)))
+	if err := os.RemoveAll("class/cat"); err != nil {
+		t.Fatal(err)
+	}
+	const why = " files no command.txt: ask for the whole folder, as a ZIP file"
+	want := "student stages result next why ann 5 fail" + why + "; only in marks.csv; the new result is unknown:" + why[6:] +
+		" ben half oral" + why + " cat 0 unknown" + why + "; only in marks.csv"
+	if got := strings.Join(strings.Fields(markClass(t, "none").Out), " "); got != want {
+		t.Errorf("got  %s\nwant %s", got, want)
+	}
+}
+
 func TestMarkKeepsTheFailureOfEachMark(t *testing.T) {
 	inFolderWith(t, map[string]string{
 		"class/ann/" + commandFile: "python3 node.py", "class/ann/node.py": pythonNode(t, `"block": on_block, `, ""),

@@ -38,10 +38,10 @@ func labMarkCommand() *cobra.Command {
 			"also be inside tables, office documents, web pages, saved e-mails and ZIP archives.\n\n" +
 			"A link is \"tampered with\" if it was edited. Work \"cannot be checked\" if this\n" +
 			"version of cairn does not repeat its result.\n\n" +
-			"The command merges its results into a list in a CSV file, and derives grades.csv,\n" +
-			"with one row for each student, from that list. Both keep your changes and earlier\n" +
-			"marks. class.html compares the first bets with the closing answers. If a student\n" +
-			"hands in twice, the furthest work counts.\n\n" +
+			"The command merges its results into a list in a CSV file, which keeps your changes\n" +
+			"and earlier marks. Its output, grades.csv and class.html all show that list, with one\n" +
+			"row for each student. class.html also compares the first bets with the closing answers.\n" +
+			"If a student hands in twice, the furthest work counts.\n\n" +
 			fmt.Sprintf("Limits: %d files of up to %d MB each, and %d links. ZIP archives may be larger.",
 				submission.MaxFiles, submission.MaxFileSize>>20, submission.MaxLinks),
 		Example: "  cairn lab mark submissions\n  cairn lab mark submissions.zip --csv marks-monday.csv",
@@ -74,17 +74,18 @@ func (o *markOptions) run(env *cmdutil.Env, args []string) error {
 	if err := os.MkdirAll(filepath.Dir(target), 0o755); err != nil {
 		return err
 	}
-	if err := list.Save(env.Err, list.MergeRows(rows)); err != nil {
+	students, kept := list.MergeRows(rows)
+	if err := list.Save(env.Err, kept); err != nil {
 		return err
 	}
 	files := classpage.Files{List: filepath.Base(target)}
-	if files.Grades, err = writeGrades(env, list, target); err != nil {
+	if files.Grades, err = writeGrades(env, list, students, target); err != nil {
 		return err
 	}
-	if err := writeClassPage(env, rows, files, filepath.Join(filepath.Dir(target), "class.html")); err != nil {
+	if err := writeClassPage(env, students, files, filepath.Join(filepath.Dir(target), "class.html")); err != nil {
 		return err
 	}
-	return env.Show(rows, func(w io.Writer) { writeMarks(w, rows) })
+	return env.Show(rows, func(w io.Writer) { writeMarks(w, students, files.List) })
 }
 
 func openList(path string) (*marks.Table, error) {
@@ -99,7 +100,7 @@ func openList(path string) (*marks.Table, error) {
 }
 
 // writeGrades updates the table of grades beside the list, and returns its name, or "" if it cannot be read.
-func writeGrades(env *cmdutil.Env, list *marks.Table, listPath string) (name string, err error) {
+func writeGrades(env *cmdutil.Env, list *marks.Table, students []*marks.Student, listPath string) (name string, err error) {
 	name = "grades.csv"
 	if strings.EqualFold(filepath.Base(listPath), name) {
 		name = "grades-by-student.csv"
@@ -109,16 +110,16 @@ func writeGrades(env *cmdutil.Env, list *marks.Table, listPath string) (name str
 		fmt.Fprintf(env.Err, "%v; correct or rename it, and mark again to get the grades\n", err)
 		return "", nil
 	}
-	return name, grades.Save(env.Err, grades.MergeGrades(list))
+	return name, grades.Save(env.Err, grades.MergeGrades(list, students))
 }
 
 // writeClassPage writes the page of the class. It replaces only a file that it has written.
-func writeClassPage(env *cmdutil.Env, rows []marks.Row, files classpage.Files, path string) error {
+func writeClassPage(env *cmdutil.Env, students []*marks.Student, files classpage.Files, path string) error {
 	if old, err := readAtMost(path, submission.MaxFileSize); !errors.Is(err, fs.ErrNotExist) && !classpage.IsPage(old) {
 		fmt.Fprintf(env.Err, "%s holds other data and was not changed: rename it, and mark again to get the page of the class\n", tilde(path))
 		return nil
 	}
-	page, err := classpage.Render(rows, files)
+	page, err := classpage.Render(students, files)
 	if err == nil {
 		err = atomicfile.Write(path, page)
 	}
@@ -163,8 +164,8 @@ func markAll(env *cmdutil.Env, place string) ([]marks.Row, error) {
 	return marks.Arrange(slices.Concat(marked...)), err
 }
 
-// studentLine returns the terminal's cells for a student.
-func studentLine(s *marks.Student) []any {
+// studentLine returns the terminal's cells for a student. list is the name of the list's file.
+func studentLine(s *marks.Student, list string) []any {
 	right, chapters := "", ""
 	if p := s.Progress(); p != nil {
 		right, chapters = fmt.Sprintf("%d of %d", p.Right(), len(lesson.Chapters)), fmt.Sprintf("%d of %d", p.Finished, len(lesson.Chapters))
@@ -178,16 +179,37 @@ func studentLine(s *marks.Student) []any {
 			notes = append(notes, r.Exercise+": "+r.Why)
 		}
 	}
+	slices.Sort(solved)
+	notes = slices.Concat(notes, s.Notes(), onlySavedNote(s, list))
 	name := s.Name + cmdutil.Unless(s.Account == "", " ("+s.Account+")")
-	return []any{name, right, chapters, strings.Join(slices.Compact(solved), " "), strings.Join(append(notes, s.Notes()...), "; ")}
+	return []any{name, right, chapters, strings.Join(slices.Compact(solved), " "), strings.Join(notes, "; ")}
 }
 
-func writeMarks(w io.Writer, rows []marks.Row) {
+// onlySavedNote returns the note about a student's work that is in none of the files just marked, if there is any.
+func onlySavedNote(s *marks.Student, list string) []string {
+	var saved []string
+	for _, r := range s.Rows {
+		if r.IsOnlySaved() {
+			saved = append(saved, r.Exercise)
+		}
+	}
+	switch len(saved) {
+	case 0:
+		return nil
+	case len(s.Rows):
+		return []string{"only in " + list}
+	}
+	slices.Sort(saved)
+	return []string{"only in " + list + ": " + strings.Join(slices.Compact(saved), " ")}
+}
+
+func writeMarks(w io.Writer, students []*marks.Student, list string) {
 	t := cmdutil.Table{{"STUDENT", "RIGHT ANSWERS", "CHAPTERS", "SOLVED", "NOTES"}}
-	for _, s := range marks.Students(rows) {
-		t.Row(studentLine(s)...)
+	for _, s := range marks.ByName(students) {
+		t.Row(studentLine(s, list)...)
 	}
 	t.Print(w, "")
+	rows := marks.RowsOf(students)
 	count, copies := map[exercise.Outcome]int{}, 0
 	for _, r := range rows {
 		count[r.Result]++

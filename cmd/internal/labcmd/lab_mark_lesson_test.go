@@ -169,7 +169,7 @@ func TestLabMarkRepeatsLessonInsteadOfTrustingIt(t *testing.T) {
 		t.Fatal(err)
 	}
 	cmdtest.Run(t, "lab", "mark", filepath.Join(dir, "newer.txt")).Expect(t, cmdutil.ExitOK, "mark it with cairn 9.0.0")
-	if text := classText(t, dir); !strings.Contains(text, "1 file was handed in") {
+	if text := classText(t, dir); !strings.Contains(text, "3 files were handed in") {
 		t.Error(text)
 	}
 }
@@ -193,7 +193,7 @@ func TestLabMarkCountsFurthestHandInOfEachStudent(t *testing.T) {
 		"\nSAMPLE 00,6,8,8,0,1,1,1,0,1,1,1,1,1,,,,,")
 
 	// Earlier work does not count, also if it is marked alone.
-	cmdtest.Run(t, "lab", "mark", filepath.Join(dir, "monday.txt")).Expect(t, cmdutil.ExitOK, "5 of 8")
+	cmdtest.Run(t, "lab", "mark", filepath.Join(dir, "monday.txt")).Expect(t, cmdutil.ExitOK, "6 of 8", "only in marks.csv: lesson")
 	wantIn(t, dir, "grades.csv", "00,6,8,8,")
 
 	// A second try at a closing question does not count.

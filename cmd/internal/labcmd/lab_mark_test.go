@@ -98,7 +98,7 @@ func classZip(t *testing.T, students int) (archive string, want []marks.Row) {
 		student := fmt.Sprintf("Student %02d", n)
 		row, proof := marks.Row{Student: student, Result: exercise.Solved}, "ORDER3"
 		if n%4 == 0 {
-			row.Result, row.Why, proof = exercise.NotSolved, "not met: ORDER1 proves it", "ORDER1"
+			row.Result, row.Why, proof = exercise.NotSolved, `the condition "ORDER1 proves it" is not met`, "ORDER1"
 		}
 		if n != 10 {
 			link = linkTo(t, traitor(t, student, proof), nil)
@@ -128,7 +128,7 @@ func classZip(t *testing.T, students int) (archive string, want []marks.Row) {
 func TestLabMarkWritesRowPerStudentAndKeepsEdits(t *testing.T) {
 	testenv.SkipIfShort(t)
 	dir := t.TempDir()
-	students, summary := 30, "20 solved, 8 not solved"
+	students, summary := 30, "23 solved, 7 not solved" // with the corrections and the late file
 	archive, want := classZip(t, students)
 	saveIn(t, dir, "all.zip", archive)
 	got := cmdtest.Decode[[]marks.Row](t, cmdtest.Run(t, "lab", "mark", dir, "--json"))
@@ -151,7 +151,7 @@ func TestLabMarkWritesRowPerStudentAndKeepsEdits(t *testing.T) {
 	saveIn(t, dir, "marks-monday.csv", edited)
 	saveIn(t, dir, "late.txt", linkTo(t, traitor(t, "Late", "ORDER3"), nil))
 	again := cmdtest.Run(t, "lab", "mark", dir)
-	again.Expect(t, cmdutil.ExitOK, summary+", 0 tampered with, 3 unreadable; 2 rows share")
+	again.Expect(t, cmdutil.ExitOK, summary+", 0 tampered with, 2 unreadable; 2 rows share")
 	added, found := strings.CutPrefix(testfile.Text(t, dir, "marks.csv"), edited)
 	if !found || !strings.HasPrefix(added, "Late,traitor,") || strings.Count(added, "\n") != 1 ||
 		!strings.Contains(again.Err, "Student 00") {

@@ -48,7 +48,7 @@ func learningOf(students []*student) (l learning) {
 		}
 		for _, s := range students {
 			if p := s.Progress(); p != nil {
-				l.countBetAndAnswer(ch, p, *s.Number)
+				l.countBetAndAnswer(ch, p, s.Number)
 			}
 		}
 		if ch.Bets.Given+ch.Answers.Given > 0 {
@@ -58,19 +58,20 @@ func learningOf(students []*student) (l learning) {
 	return l
 }
 
-// countBetAndAnswer counts the bet and the answer of the student with the given number.
-func (l *learning) countBetAndAnswer(c *chapter, p *marks.Progress, number uint64) {
+// countBetAndAnswer counts the bet and the answer of the student with the given number. That is nil if the
+// teacher has added her row, or emptied that cell.
+func (l *learning) countBetAndAnswer(c *chapter, p *marks.Progress, number *uint64) {
 	if right, answered := p.Closing[c.Name]; answered {
 		c.Answers.countAnswer(right)
 		l.Closing.countAnswer(right)
 	}
 	bet, found := p.Bets[c.Name]
-	if !found {
+	if !found || number == nil {
 		return
 	}
 	right := bet == c.Answer
 	if c.Chapter == lesson.Deep {
-		right = bet+1 == lesson.SafeDepth(number)
+		right = bet+1 == lesson.SafeDepth(*number)
 	} else {
 		c.Options[bet].Bets++
 	}

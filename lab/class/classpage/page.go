@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"html/template"
 	"net/url"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -40,18 +41,21 @@ type page struct {
 	Learning learning
 	Depths   depths
 	Attacks  attacks
+
+	HasOnlySaved bool // whether some work is in none of the files that were just marked
 }
 
-// Render returns the page for the marks of a class.
-func Render(rows []marks.Row, files Files) ([]byte, error) {
+// Render returns the page for the students of a merged list.
+func Render(students []*marks.Student, files Files) ([]byte, error) {
 	t, err := template.New("").Funcs(template.FuncMap{
 		"number": number, "plural": english.Plural[int], "escape": url.PathEscape, "join": strings.Join,
 	}).Parse(source)
 	if err != nil {
 		return nil, err
 	}
-	p := &page{Files: files, Columns: columnsFor(rows)}
-	p.Students = studentsOf(rows, p.Columns)
+	rows := marks.RowsOf(students)
+	p := &page{Files: files, Columns: columnsFor(rows), HasOnlySaved: slices.ContainsFunc(rows, marks.Row.IsOnlySaved)}
+	p.Students = studentsOf(students, p.Columns)
 	p.HandedIn, p.Replaced = marks.CountFiles(rows)
 	p.computeTotals()
 	counted := withoutCopies(p.Students)

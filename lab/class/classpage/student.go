@@ -39,8 +39,8 @@ type student struct {
 	Cells []cell
 }
 
-func studentsOf(rows []marks.Row, columns []column) (list []*student) {
-	for _, s := range marks.Students(rows) {
+func studentsOf(students []*marks.Student, columns []column) (list []*student) {
+	for _, s := range marks.ByName(students) {
 		list = append(list, &student{Student: s, Cells: cellsOf(s, columns)})
 	}
 	// Classmates could tell the names from their alphabetical order.
@@ -92,6 +92,7 @@ type cell struct {
 	Solved, Failed, Flagged bool
 	Text                    string
 	Why                     string // the reason if Failed is set
+	OnlySaved               bool   // see marks.Row.IsOnlySaved
 }
 
 func cellsOf(s *marks.Student, columns []column) []cell {
@@ -100,7 +101,7 @@ func cellsOf(s *marks.Student, columns []column) []cell {
 		if r := s.Best(c.exercise); r != nil {
 			cells[i] = cell{
 				Solved: r.Result == exercise.Solved, Failed: r.Result == exercise.NotSolved,
-				Flagged: !r.HasMark(), Text: summary(r), Why: r.Why,
+				Flagged: !r.HasMark(), Text: summary(r), Why: r.Why, OnlySaved: r.IsOnlySaved(),
 			}
 		}
 	}

@@ -77,3 +77,28 @@ func (t *Table) MergePrograms(programs []*Program) (kept []string) {
 	}
 	return t.merge(results, nil)
 }
+
+// CourseMark is a row of a merged Course. Its cells are texts, because the teacher may have edited them.
+type CourseMark struct {
+	Student, Stages, Result, Next, Why string
+
+	OnlySaved bool   // whether the row describes none of the programs that were just marked
+	Untested  string // why the student's new program got no result, if the earlier mark counts instead
+}
+
+// CourseMarks returns the students' rows after MergePrograms.
+func (t *Table) CourseMarks() (list []CourseMark) {
+	for _, s := range t.merged {
+		cell := func(title string) string { return oneLine(s.was[title], 1000) }
+		m := CourseMark{
+			Student: cell(student), Stages: cell(stages), Result: cell(result), Next: cell("next"), Why: cell(why), OnlySaved: s.isOnlySaved(),
+		}
+		if s.outranks {
+			m.Untested = s.now[why]
+		}
+		if m.Student != "" {
+			list = append(list, m)
+		}
+	}
+	return list
+}

@@ -2,7 +2,6 @@ package marks
 
 import (
 	"cmp"
-	"fmt"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -73,59 +72,25 @@ func gradesLayout(earlier []*Student) *Layout {
 	return &l
 }
 
-// MergeGrades derives the grades from a List, and merges them into a table of Grades. It returns the
-// students whose rows differ from those grades. The rows from other lists stay.
-func (t *Table) MergeGrades(list *Table) (kept []string) {
+// MergeGrades merges the grades of the students that MergeRows has returned for a list into a table of Grades. It
+// returns the students whose rows differ from those grades. The rows from other lists stay.
+func (t *Table) MergeGrades(list *Table, students []*Student) (kept []string) {
 	if len(t.rows) == 0 {
 		t.separator = list.separator
 	}
-	var marked []cells
 	for i, s := range list.before {
-		if s.now != nil {
-			marked = append(marked, s.now)
-		}
 		if !s.intact && s.now != nil {
 			list.before[i].was = s.now // 0.5.0 ignored corrections
 		}
 	}
-	t.layout = gradesLayout(studentsIn(list.before))
-	merged := list.savedRows()
-	List.pair(merged, marked)
+	t.layout = gradesLayout(studentsIn(list.before, nil))
 	var results []cells
-	for _, s := range studentsIn(merged) {
+	for _, s := range students {
 		if s.HasMarks() || s.Account != "" || s.Rows[0].Student != "" {
 			results = append(results, s.grades(filepath.Base(list.path)))
 		}
 	}
 	return t.merge(results, nil)
-}
-
-// studentsIn returns the students in the rows of a List.
-func studentsIn(list []savedRow) []*Student {
-	intact := map[string]bool{} // by fingerprint
-	for _, s := range list {
-		if s.intact {
-			intact[s.was[fingerprint]] = true
-		}
-	}
-	var rows []Row
-	for _, s := range list {
-		r := s.was.row()
-		if r.HasMark() && r.Exercise != Lesson && !slices.Contains(gradedExercises, r.Exercise) {
-			r.unread = append(r.unread, fmt.Sprintf("the exercise %q in the list has no column here", r.Exercise))
-		}
-		if now := s.now.row(); !s.intact && now.Progress.exceeds(r.Progress) {
-			r.unread = append(r.unread, "your corrected row in the list counts, but "+now.File+" has more work: delete the row to count that")
-		}
-		if !s.intact && intact[s.was[fingerprint]] {
-			r.typed = "" // the teacher has added a student by copying a row
-		}
-		if r.Result != "" || r.Exercise != "" { // other rows are the teacher's, such as a total
-			rows = append(rows, r)
-		}
-	}
-	findCopies(rows)
-	return Students(rows)
 }
 
 // oldGrades returns the grades that 0.5.0 has derived. Its list has no closing answers, so their sums are those of row.

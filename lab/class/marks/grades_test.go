@@ -27,8 +27,8 @@ func (f folder) mark(t *testing.T, name string, results ...Row) {
 	for i := range results {
 		results[i].Account = submission.Account(results[i].File)
 	}
-	list.MergeRows(Arrange(results))
-	grades.MergeGrades(list)
+	students, _ := list.MergeRows(Arrange(results))
+	grades.MergeGrades(list, students)
 	f[name], f["grades.csv"] = string(list.csv()), string(grades.csv())
 }
 

@@ -42,8 +42,8 @@ func markTwoClasses(t testing.TB, students int, copied bool) {
 			}
 			rows = append(rows, r)
 		}
-		list.MergeRows(withoutReplaced(rows))
-		grades.MergeGrades(list)
+		merged, _ := list.MergeRows(withoutReplaced(rows))
+		grades.MergeGrades(list, merged)
 	}
 	if len(grades.rows) != 2*students {
 		t.Fatalf("%d grades for %d students", len(grades.rows), 2*students)

@@ -53,10 +53,12 @@ var List = &Layout{
 // earlierHandIn stands for the file of a saved row, which a student's next file may have overwritten.
 const earlierHandIn = "an earlier hand-in"
 
-// notesOtherAnswers returns the cell to add to a result if the saved row has other closing answers, or has that note.
-func notesOtherAnswers(was, now cells) cells {
-	if now[otherAnswers] == "" && (was[otherAnswers] == earlierHandIn || changesAnswers(was.row().Progress, now.row().Progress)) {
-		return cells{otherAnswers: earlierHandIn}
+// notesOtherAnswers returns the cell to add to the counting row if the replaced one has other closing answers, or has
+// that note.
+func notesOtherAnswers(replaced, counting cells, name string) cells {
+	differs := replaced[otherAnswers] != "" || changesAnswers(replaced.row().Progress, counting.row().Progress)
+	if differs && counting[otherAnswers] == "" {
+		return cells{otherAnswers: name}
 	}
 	return nil
 }
@@ -94,9 +96,12 @@ func sameAttempt(was, now cells) bool {
 	return saved == now[file] || now[student] != "" && strings.HasPrefix(now[file], saved+"/")
 }
 
-// MergeRows merges results into a List, and returns the students whose rows differ from their results. It removes the
-// rows of replaced hand-ins, and of errors in files that can now be read.
-func (t *Table) MergeRows(rows []Row) (kept []string) {
+// MergeRows merges results into a List. It removes the rows of replaced hand-ins, and of errors in files that can now
+// be read.
+//
+// It returns the students in the merged list, from which the grades and all other views of the marks are derived, and
+// the names of those whose rows differ from their results.
+func (t *Table) MergeRows(rows []Row) (students []*Student, kept []string) {
 	type handIn struct{ id, file string }
 	var results []cells
 	read, replaced := map[string]bool{}, map[handIn]bool{} // read has each file, and the folders and archives around it
@@ -110,9 +115,71 @@ func (t *Table) MergeRows(rows []Row) (kept []string) {
 			replaced[handIn{r.id, sheet.Guard(oneLine(name, 1000))}] = true
 		}
 	}
-	return t.merge(results, func(was cells) bool {
+	kept = t.merge(results, func(was cells) bool {
 		return was[result] == string(exercise.Unreadable) && read[was[file]] || replaced[handIn{was.id(), was[file]}]
 	})
+	marked := map[string]*Row{}
+	for i, now := range results {
+		marked[now[fingerprint]] = &rows[i]
+	}
+	return studentsIn(t.merged, marked), kept
+}
+
+// studentsIn returns the students in the rows of a List. marked has the results that belong to these rows, by their
+// fingerprints.
+func studentsIn(list []savedRow, marked map[string]*Row) []*Student {
+	intact := map[string]bool{} // by fingerprint
+	for _, s := range list {
+		if s.intact {
+			intact[s.was[fingerprint]] = true
+		}
+	}
+	var rows []Row
+	for _, s := range list {
+		r := s.was.row()
+		r.unread = append(r.unread, s.uncounted(&r)...)
+		r.onlySaved = s.isOnlySaved()
+		if result := marked[s.now[fingerprint]]; result != nil {
+			r.addDetails(result)
+		}
+		if !s.intact && intact[s.was[fingerprint]] {
+			r.typed = "" // the teacher has added a student by copying a row
+		}
+		if r.Result != "" || r.Exercise != "" { // other rows are the teacher's, such as a total
+			rows = append(rows, r)
+		}
+	}
+	findCopies(rows)
+	return groupByStudent(rows)
+}
+
+// uncounted returns notes about the work that does not count, in a row of a List or in its result. r is the row.
+func (s *savedRow) uncounted(r *Row) (notes []string) {
+	now := s.now.row()
+	if r.HasMark() && r.Exercise != Lesson && !slices.Contains(gradedExercises, r.Exercise) {
+		notes = append(notes, fmt.Sprintf("the exercise %q in the list has no column here", r.Exercise))
+	}
+	if !s.intact && now.Progress.exceeds(r.Progress) {
+		notes = append(notes, "your corrected row in the list counts, but "+now.File+" has more work: delete the row to count that")
+	}
+	if s.outranks && !now.HasMark() {
+		notes = append(notes, fmt.Sprintf("the earlier mark counts, but %s now gets %q for %s: %s", now.File, now.Result, now.Exercise, now.Why))
+	}
+	return notes
+}
+
+// addDetails copies the fields that a List does not store from a result into its merged row. A student's first bets are
+// the same in all her hand-ins, but her work on the shop is not.
+func (r *Row) addDetails(result *Row) {
+	r.Replaces = result.Replaces
+	if r.Progress != nil && result.Progress != nil {
+		r.Progress.Bets = result.Progress.Bets
+	}
+	if r.onlySaved {
+		r.Replaces = append(slices.Clip(r.Replaces), result.File)
+	} else {
+		r.Shop = result.Shop
+	}
 }
 
 // cells returns the row as it is written to a List.

@@ -33,7 +33,7 @@ func merged(t *testing.T, list string, results ...Row) (string, int) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	kept := l.MergeRows(results)
+	_, kept := l.MergeRows(results)
 	return string(l.csv()), len(kept)
 }
 

@@ -26,69 +26,99 @@ func (t *Table) merge(results []cells, obsolete func(cells) bool) (kept []string
 		saved = append(saved, savedRow{row: make([]string, len(t.header)), now: now, intact: true})
 	}
 	t.rows = nil
+	t.merged = nil
+	own := t.ownColumns()
 	named := map[string]bool{}
 	for _, s := range saved {
 		if s.now == nil && s.intact && !s.annotated && obsolete != nil && obsolete(s.was) {
 			continue
 		}
 		name := cmp.Or(s.now[student], s.now[file])
-		if s.now != nil && !t.update(s) && !named[name] {
+		if s.now != nil && !t.update(&s) && !named[name] {
 			named[name] = true
 			kept = append(kept, name)
 		}
 		t.rows = append(t.rows, s.row)
+		after := t.layout.readRow(own, s.row)
+		after.now, after.outranks = s.now, s.outranks
+		t.merged = append(t.merged, after)
 	}
 	return kept
 }
 
-// savedRow is a row that was in the table before merge.
+// savedRow is a row of the table, before or after merge.
 type savedRow struct {
 	row       []string
 	was       cells // the program's columns of row, guarded, because a spreadsheet program may have removed the guards
 	now       cells // the result that belongs to the row, if any
 	intact    bool  // whether the fingerprint shows that the teacher has changed none of these cells
 	annotated bool  // whether the row has a value in another column
+	outranks  bool  // whether the row counts instead of now; set by merge
 }
 
-func (t *Table) savedRows() (list []savedRow) {
+// isOnlySaved reports whether none of the merged results contains the row's work.
+func (s *savedRow) isOnlySaved() bool { return s.now == nil || s.outranks }
+
+// ownColumns returns the titles of the columns that the program fills, by their positions.
+func (t *Table) ownColumns() map[int]string {
 	own := map[int]string{}
 	for _, title := range append(t.layout.allTitles(), fingerprint) {
 		own[t.column(title)] = title
 	}
+	return own
+}
+
+func (t *Table) savedRows() (list []savedRow) {
+	own := t.ownColumns()
 	for _, row := range t.rows {
-		s := savedRow{row: row, was: cells{}}
-		for column, cell := range row {
-			if title, isOwn := own[column]; isOwn {
-				s.was[title] = sheet.Guard(cell)
-			} else if cell != "" {
-				s.annotated = true
-			}
-		}
-		s.intact = t.layout.isIntact(s.was)
-		list = append(list, s)
+		list = append(list, t.layout.readRow(own, row))
 	}
 	return list
 }
 
-// update writes a result into its row, as far as that loses nothing. It reports whether the row then equals the result.
-func (t *Table) update(s savedRow) (equal bool) {
+func (l *Layout) readRow(own map[int]string, row []string) savedRow {
+	s := savedRow{row: row, was: cells{}}
+	for column, cell := range row {
+		if title, isOwn := own[column]; isOwn {
+			s.was[title] = sheet.Guard(cell)
+		} else if cell != "" {
+			s.annotated = true
+		}
+	}
+	s.intact = l.isIntact(s.was)
+	return s
+}
+
+// update merges a result into its row. It reports whether the row then equals the result.
+func (t *Table) update(s *savedRow) (equal bool) {
 	l := t.layout
-	original, known := l.original(s)
-	if s.was != nil && l.outranks(original, s.now) {
-		return false
+	original, known := l.original(*s)
+	s.outranks = s.was != nil && l.outranks(original, s.now)
+	switch {
+	case !known || l.inherits == nil:
+	case s.outranks:
+		counting := maps.Clone(original)
+		l.amend(counting, l.inherits(s.now, original, s.now[file]))
+		t.write(s, original, known, counting)
+	default:
+		l.amend(s.now, l.inherits(original, s.now, earlierHandIn))
 	}
-	if known && l.inherits != nil {
-		l.amend(s.now, l.inherits(original, s.now))
-	}
-	replace := s.intact || (s.was[fingerprint] == "" && l.repeats(s.was, s.now))
+	return !s.outranks && t.write(s, original, known, s.now)
+}
+
+// write copies sealed cells into a row, as far as that loses nothing, and reports whether the row then equals them.
+// original and known are the results of Layout.original.
+func (t *Table) write(s *savedRow, original cells, known bool, now cells) (equal bool) {
+	l := t.layout
+	replace := s.intact || (s.was[fingerprint] == "" && l.repeats(s.was, now))
 	extend := !l.usesAdded(s.was) // an earlier version has written the row
 	equal = true
 	for _, title := range append(l.allTitles(), fingerprint) {
 		unedited := known && original[title] == s.was[title]
 		switch column := t.column(title); {
 		case column < 0:
-		case replace || unedited || title == fingerprint || s.was[title] == s.now[title] || extend && slices.Contains(l.added, title):
-			s.row[column] = s.now[title]
+		case replace || unedited || title == fingerprint || s.was[title] == now[title] || extend && slices.Contains(l.added, title):
+			s.row[column] = now[title]
 		default:
 			equal = false
 		}

@@ -39,7 +39,12 @@ type Row struct {
 	typed  string   // hash of the name in the lesson's file, if the row comes from a List, where Student may be corrected
 	copies int      // number of files like SameAs
 	unread []string // notes about the cells and the work that do not count, if the row comes from a List
+
+	onlySaved bool // see IsOnlySaved
 }
+
+// IsOnlySaved reports whether the row comes from a List, and none of the files just marked contains its work.
+func (r Row) IsOnlySaved() bool { return r.onlySaved }
 
 // Mark returns the rows for an entry: one for a link, and several for a lesson. The arguments version and ended are
 // those of exercise.Grade.

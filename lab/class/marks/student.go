@@ -8,6 +8,7 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
+	"cairn/internal/sheet"
 	"cairn/lab/class/exercise"
 	"cairn/lab/class/lesson"
 )
@@ -65,9 +66,9 @@ func (o owner) holder() string { return strings.TrimRight(o.account, "0123456789
 // nameKey is the same for all ways to type one name.
 func nameKey(name string) string { return strings.ToLower(norm.NFC.String(name)) }
 
-// Students groups rows by their owner. Lessons with different numbers are from different students. A link has no
-// number, so it belongs to the first student of its owner.
-func Students(rows []Row) (list []*Student) {
+// groupByStudent groups rows by their owner. Lessons with different numbers are from different students. A link has
+// no number, so it belongs to the first student of its owner.
+func groupByStudent(rows []Row) (list []*Student) {
 	byOwner := index{}
 	for _, r := range rows {
 		r = r.Plain()
@@ -91,6 +92,20 @@ func Students(rows []Row) (list []*Student) {
 		s.namesake = byOwner.first(s.owner().keys(), func(i int) bool { return list[i] != s && s.owner().is(list[i].owner()) }) >= 0
 	}
 	return list
+}
+
+// ByName returns the students in alphabetical order, after the files without a name.
+func ByName(students []*Student) []*Student {
+	key := func(s *Student) string { return strings.ToLower(s.Rows[0].Student) }
+	return slices.SortedStableFunc(slices.Values(students), func(a, b *Student) int { return strings.Compare(key(a), key(b)) })
+}
+
+// RowsOf returns the rows of all students.
+func RowsOf(students []*Student) (rows []Row) {
+	for _, s := range students {
+		rows = append(rows, s.Rows...)
+	}
+	return rows
 }
 
 // Best returns the student's best row for an exercise, or nil. Of equal rows, it returns the first.
@@ -154,7 +169,7 @@ func (s *Student) Notes() (notes []string) {
 			notes = append(notes, strings.TrimPrefix(fmt.Sprintf("%s %s: %s", r.Exercise, r.Result, r.Why), " "))
 		}
 		if r.OtherAnswers != "" {
-			notes = append(notes, fmt.Sprintf("%s counts, but %s has other closing answers", r.File, oneLine(r.OtherAnswers, 1000)))
+			notes = append(notes, r.otherAnswersNote())
 		}
 	}
 	slices.Sort(copies)
@@ -165,6 +180,14 @@ func (s *Student) Notes() (notes []string) {
 		notes = append(notes, s.Rows[0].File+" shares its name with other work: two students, or one who started afresh")
 	}
 	return notes
+}
+
+func (r *Row) otherAnswersNote() string {
+	counting := r.File
+	if r.OtherAnswers == r.File { // it was saved over the hand-in that counts
+		counting = earlierHandIn
+	}
+	return fmt.Sprintf("%s counts, but %s has other closing answers", counting, oneLine(r.OtherAnswers, 1000))
 }
 
 // withoutReplaced returns the rows that count. Of the marks that one student has for one exercise of a lesson, that is
@@ -218,16 +241,17 @@ func changesAnswers(old, now *Progress) bool {
 	})
 }
 
-// CountFiles returns the number of files that the rows come from, and how many of them were replaced completely.
+// CountFiles returns the number of files that merged rows come from, and how many of them were replaced completely.
 func CountFiles(rows []Row) (all, replaced int) {
 	files := map[string]bool{}
 	for i := range rows {
 		files[rows[i].File] = true
 	}
+	delete(files, "") // of a row that the teacher has added
 	counting := len(files)
 	for i := range rows {
 		for _, name := range rows[i].Replaces {
-			files[name] = true
+			files[sheet.Guard(oneLine(name, 1000))] = true
 		}
 	}
 	return len(files), len(files) - counting

@@ -42,8 +42,9 @@ type Layout struct {
 	repeats func(was, now cells) bool
 	// outranks reports whether a saved row counts instead of its result.
 	outranks func(was, now cells) bool
-	// inherits returns the cells that a result gets because of the saved row that it replaces. It may be nil.
-	inherits func(was, now cells) cells
+	// inherits returns the cells that a row gets because it counts instead of another. One of the two is a saved row,
+	// and the other its result. A note calls the replaced one by the given name. inherits may be nil.
+	inherits func(replaced, counting cells, name string) cells
 	// corrections is the number of cells that a teacher can edit in a row whose other cells are still updated.
 	corrections int
 }
@@ -100,6 +101,7 @@ type Table struct {
 	header    []string
 	rows      [][]string
 	before    []savedRow // the rows that the last merge has found
+	merged    []savedRow // the rows that it has left
 }
 
 // ErrOtherData is wrapped by the error for a file that is not a table with the expected layout.
