@@ -128,13 +128,7 @@ func typeable(t *testing.T, line string) {
 	if len(words) == 0 || words[0] != "cairn" || strings.ContainsAny(line, `"'`) {
 		return // another program, or a command that only a shell can parse
 	}
-	cmd, rest, err := rootCommand().Find(labcmd.JoinNegativeTime(words[1:]))
-	if err == nil {
-		err = cmd.ParseFlags(rest)
-	}
-	if err == nil && cmd.Args != nil {
-		err = cmd.Args(cmd, cmd.Flags().Args())
-	}
+	cmd, err := cmdutil.ParseLine(rootCommand(), labcmd.JoinNegativeTime(words[1:]))
 	if err != nil {
 		t.Errorf("%s: %v", line, err)
 		return

@@ -104,14 +104,14 @@ func SortedCommands(parent *cobra.Command) []*cobra.Command {
 	return slices.SortedFunc(slices.Values(parent.Commands()), func(a, b *cobra.Command) int { return strings.Compare(a.Name(), b.Name()) })
 }
 
-// checkUsage makes a command refuse empty flags, and marks its errors about invalid arguments with errUsage.
+// checkUsage makes a command refuse flags without a value, and marks its errors about invalid arguments with errUsage.
 func checkUsage(cmd *cobra.Command) {
 	check := cmd.Args
 	if check == nil {
 		check = cobra.ArbitraryArgs
 	}
 	cmd.Args = func(cmd *cobra.Command, args []string) error {
-		return marked(cmp.Or(checkEmptyFlags(cmd), check(cmd, args)), errUsage)
+		return marked(cmp.Or(checkFlagsAsValues(cmd, args), checkEmptyFlags(cmd), check(cmd, args)), errUsage)
 	}
 }
 

@@ -56,9 +56,9 @@ func For(env *cmdutil.Env, newTree func() *cobra.Command, args []string) string 
 	}
 	s := search{newTree: newTree, root: newTree(), home: homeOf(env)}
 	s.commands = suggestable(s.root)
-	typed, invalid := s.parse(args)
-	_, hasEmptyFlag := errors.AsType[*cmdutil.EmptyFlagError](invalid)
-	if hasEmptyFlag || cmdutil.IsBuiltIn(typed) || invalid == nil && signatures[key(typed)].runsProgram {
+	typed, invalid := cmdutil.ParseLine(newTree(), args)
+	_, lacksValue := errors.AsType[*cmdutil.NoValueError](invalid)
+	if lacksValue || cmdutil.IsBuiltIn(typed) || invalid == nil && signatures[key(typed)].runsProgram {
 		return ""
 	}
 	words := splitWords(args)
@@ -97,22 +97,6 @@ func preferTyped(matches []match, typed *cobra.Command, isMeant bool) (kept []ma
 	return kept
 }
 
-// parse returns the command that a line would run, and the error that its flags or the number of its arguments cause.
-func (s search) parse(args []string) (*cobra.Command, error) {
-	root := s.newTree()
-	root.InitDefaultHelpCmd()
-	cmd, rest, err := root.Find(args)
-	if err != nil {
-		return cmd, err
-	}
-	cmd.InitDefaultHelpFlag()
-	cmd.InitDefaultVersionFlag()
-	if err := cmd.ParseFlags(rest); err != nil || cmd.Flags().Changed("help") {
-		return cmd, err
-	}
-	return cmd, cmd.ValidateArgs(cmd.Flags().Args())
-}
-
 // bestReadings returns the cheapest valid reading, and those of other commands that cost hardly more.
 func (s search) bestReadings(matches []match) (best []reading) {
 	var all, valid []reading
@@ -145,7 +129,7 @@ func cheapest(readings []reading) []reading {
 
 // check reports whether the program would accept a reading. It adds the arguments that are missing.
 func (s search) check(r reading) (_ reading, isValid bool) {
-	cmd, err := s.parse(r.lines()[0])
+	cmd, err := cmdutil.ParseLine(s.newTree(), r.lines()[0])
 	missing, isShort := errors.AsType[*cmdutil.MissingArgsError](err)
 	switch {
 	case key(cmd) != key(r.cmd), len(r.lines()[0]) == 0: // an argument is a subcommand, or nothing is left

@@ -55,6 +55,8 @@ func flagWords(flags localnode.Flags) string {
 	for _, arg := range flags.Args() {
 		name, value, _ := strings.Cut(arg, "=")
 		switch f := flagDefinitions().Lookup(strings.TrimPrefix(name, "--")); {
+		case strings.HasPrefix(value, "-"): // as a separate word, it could be refused as a flag
+			words = append(words, arg)
 		case f == nil || f.Value.Type() != "bool":
 			words = append(words, name, value)
 		case value == "true":

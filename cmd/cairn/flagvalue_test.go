@@ -64,7 +64,7 @@ func refusesEmpty(t *testing.T, cmd *cobra.Command, flag string) bool {
 		}
 		return cmd.ValidateArgs(nil)
 	}
-	refusal, isEmpty := errors.AsType[*cmdutil.EmptyFlagError](parse(""))
+	refusal, isEmpty := errors.AsType[*cmdutil.NoValueError](parse(""))
 	_ = parse("other")
 	return isEmpty && refusal.Flag == flag
 }
@@ -75,4 +75,47 @@ func TestEmptySettingMeansUnset(t *testing.T) {
 	t.Setenv("CAIRN_JOIN", "")
 	testfile.Write(t, "node.toml", "join = ''\nmine-to = ''\n")
 	run("node", "--check", "--config", "node.toml").Expect(t, cmdutil.ExitOK)
+}
+
+func TestNoFlagTakesTheNextFlagAsItsValue(t *testing.T) {
+	root := rootCommand()
+	for _, cmd := range cmdutil.AllCommands(root) {
+		if cmdutil.IsBuiltIn(cmd) || !cmd.Runnable() {
+			continue
+		}
+		cmd.InheritedFlags() // adds them to Flags
+		cmd.Flags().VisitAll(func(f *pflag.Flag) {
+			if !strings.HasPrefix(f.Value.Type(), "string") || f.Name == "without" {
+				return
+			}
+			line := append(strings.Fields(cmd.CommandPath())[1:], "--"+f.Name, "--json")
+			_, err := cmdutil.ParseLine(root, line)
+			if refusal, ok := errors.AsType[*cmdutil.NoValueError](err); !ok || refusal.Flag != f.Name || refusal.Next != "--json" {
+				t.Errorf("%q: %v", line, err)
+			}
+		})
+	}
+}
+
+func TestValueMayLookLikeAFlag(t *testing.T) {
+	for _, line := range []string{
+		"node restart --without --mine", "node restart --without --peer=ben", "send ben 1 --memo=--dry-run", "send ben 1 --memo '-5 degrees'",
+		"send ben 1 --memo '--dry-run is safe'", "send ben 1 --memo --mine", "send ben 1 --memo -", "send ben 1 --memo= --dry-run",
+		"send ben 1 --yes --dry-run", "send ben 1 --memo dry-run", "send ben 1 --memo -- --dry-run",
+		"regtest -- tool --data-dir --json", "regtest tool --data-dir --json", "course test -- node --stage --json",
+	} {
+		if _, err := cmdutil.ParseLine(rootCommand(), typedWords(line)); err != nil {
+			t.Errorf("%s: %v", line, err)
+		}
+	}
+}
+
+func TestSendRefusesFlagAsMemo(t *testing.T) {
+	cmdtest.ExpectFailures(t, cmdtest.InEmptyHome(t), []cmdtest.Failure{
+		{"send ben 1 --memo --dry-run", cmdutil.ExitFailure, []string{"--memo has no value before --dry-run:", "--memo=VALUE"}},
+		{"send ben 1 --memo -y", cmdutil.ExitFailure, []string{"no value before -y:"}},
+		{"send --memo --node=ben cat 1", cmdutil.ExitFailure, []string{"no value before --node:"}},
+		{"send --memo --dry-run -- ben 1", cmdutil.ExitFailure, []string{"no value before --dry-run:"}},
+		{"--data-dir --json status", cmdutil.ExitFailure, []string{"--data-dir has no value"}},
+	})
 }
