@@ -93,11 +93,14 @@ func TestHelpOpensTopicInPagerOnlyOnTerminal(t *testing.T) {
 		{marking, "--json=false", f.Run, false},
 		{"", "--json=false", f.RunOnTerminal, false},
 		{"no-such-pager", "--json=false", f.RunOnTerminal, false},
+		{"false", "--json=false", f.RunOnTerminal, false},
+		{"cat | 'bash' pager.sh", "--json=false", f.RunOnTerminal, true},
+		{marking + "; kill -INT $$", "--json=false", f.RunOnTerminal, true},
 	} {
 		t.Setenv("PAGER", c.pager)
 		shown := c.run(t, "help", "exit-codes", c.flag)
 		shown.Expect(t, cmdutil.ExitOK, "Exit codes")
-		if strings.Contains(shown.Out, "paged:Exit codes") != c.isPaged {
+		if strings.Contains(shown.Out, "paged:Exit codes") != c.isPaged || strings.Count(shown.Out, "Exit codes\n") > 1 {
 			t.Errorf("with PAGER=%q and %s, the output is:\n%s", c.pager, c.flag, shown.Out)
 		}
 	}

@@ -5,12 +5,13 @@ import (
 	"os"
 	"os/exec"
 	"os/signal"
+	"runtime"
 	"strings"
 	"syscall"
 )
 
 // ShowPaged is like Show, for a long text. On a terminal, it opens the text in the user's pager, as git does. It prints
-// the text if there is no pager.
+// the text if there is no pager, or if that fails.
 func (env *Env) ShowPaged(result any, say func(io.Writer)) error {
 	command := pagerCommand()
 	if env.JSON || len(command) == 0 || !IsTerminal(env.Out) || InBackground(env.Out) {
@@ -31,14 +32,22 @@ func (env *Env) ShowPaged(result any, say func(io.Writer)) error {
 	}
 	signal.Ignore(os.Interrupt) // Ctrl-C belongs to the pager, in which it ends a search
 	defer signal.Reset(os.Interrupt)
-	_ = pager.Wait() // the user may quit before the end of the text, and the pager reports its own errors
+	_ = pager.Wait() // the pager reports its own errors
+	// A signal is no failure: Ctrl-C also reaches the shell, and a user who quits early breaks the pipes of a pipeline.
+	if code := pager.ProcessState.ExitCode(); code > 0 && code < ExitBySignal && env.Context().Err() == nil {
+		return env.Show(result, say)
+	}
 	return nil
 }
 
 // pagerCommand returns the pager's program and arguments. They are empty if the user has set PAGER to nothing.
 func pagerCommand() []string {
-	if command, isSet := os.LookupEnv("PAGER"); isSet {
+	command, isSet := os.LookupEnv("PAGER")
+	switch {
+	case !isSet:
+		return []string{"less"}
+	case runtime.GOOS == "windows", strings.TrimSpace(command) == "": // Windows has no sh
 		return strings.Fields(command)
 	}
-	return []string{"less"}
+	return []string{"/bin/sh", "-c", command}
 }
