@@ -95,6 +95,10 @@ func splitWords(line string) (words []string, err error) {
 	return words, nil
 }
 
+// launcherVersion matches the first argument with which Windows's launcher py selects a version of Python 3, such as
+// -3, -3.12-64 or -V:3.12.
+var launcherVersion = regexp.MustCompile(`^-(?:V:)?3(?:\.\d+t?)?(?:-\w+)?$`)
+
 // portable translates a command that was written on Windows or macOS, where students often work although their teachers
 // do not. The program's files are in dir.
 func portable(words []string, dir string) (translated []string) {
@@ -102,7 +106,11 @@ func portable(words []string, dir string) (translated []string) {
 		return words
 	}
 	if words[0] == "py" || words[0] == "python" {
-		words = slices.Concat([]string{"python3"}, slices.DeleteFunc(words[1:], func(w string) bool { return w == "-3" }))
+		args := words[1:]
+		if len(args) > 0 && launcherVersion.MatchString(args[0]) {
+			args = args[1:]
+		}
+		words = slices.Concat([]string{"python3"}, args)
 	}
 	for _, word := range words {
 		name := strings.ReplaceAll(word, `\`, "/")

@@ -116,6 +116,11 @@ func TestCommandFromWindowsRunsElsewhere(t *testing.T) {
 	for command, want := range map[string]string{
 		`py -3 .\src\node.py`:     "python3 ./src/Node.py",
 		`python SRC\node.py a\b`:  `python3 src/Node.py a\b`,
+		`python x.py --offset -3`: "python3 x.py --offset -3",
+		`py -3.12 x.py -3 -3.5`:   "python3 x.py -3 -3.5",
+		`py -3.12-64 -u x.py`:     "python3 -u x.py",
+		`py -V:3.12 x.py`:         "python3 x.py",
+		`py`:                      "python3",
 		`javac -cp lib/* *.java`:  "javac -cp lib/* A.java B.JAVA",
 		`go build -o .\new.exe .`: "go build -o ./new.exe .",
 		`./mynode ../x *.c`:       "./Mynode ../x *.c",
