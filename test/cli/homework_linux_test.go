@@ -538,6 +538,49 @@ func TestReadmeIsNotPausedAfterAClassOnDev(t *testing.T) {
 	}
 }
 
+func TestIdleHomeFetchesNoChainOfAClassOnDev(t *testing.T) {
+	desks := newDesks(t, 2)
+	teacher, sam := desks[0], desks[1]
+	code := teacher.invite("node start --name teacher --invite")
+	teacher.do("mine generate 2")
+	sam.do("node start")
+	sam.do("node start sam --join " + code)
+	sam.do("rpc waitforblockheight 2 --node sam")
+	time.Sleep(dialTime)
+	if height := sam.status().Height; height != 0 {
+		t.Errorf("home has %d blocks of the class, and could extend them alone", height)
+	}
+}
+
+// dialTime is how long a test watches that a node does not connect. A node dials the peers that it knows within 1 s.
+const dialTime = 3 * time.Second
+
+func TestNodeThatHasLeftItsClassDoesNotFindItAgain(t *testing.T) {
+	desks := newDesks(t, 2)
+	teacher, sam := desks[0], desks[1]
+	code := teacher.invite("node start --name teacher --invite")
+	sam.do("node start --join " + code)
+	teacher.do("mine generate 1")
+	sam.awaitChainOf(teacher)
+	sam.do("node restart --without join --invite")
+	expectText(t, sam.do("rpc getnodeaddresses 0"), teacher.Address()) // as an inviter, it keeps the class together
+	sam.do("node restart --without invite --join " + code)
+	teacher.do("node stop")
+	sam.do("node stop")
+
+	expectText(t, sam.do("node start --threads 1"), "has left its class")
+	sam.do("mine generate 3")
+	sam.do("node stop")
+	teacher.do("node start")
+	teacher.do("mine generate 1")
+	sam.do("node start")
+	time.Sleep(dialTime)
+	if height := teacher.status().Height; height != 2 {
+		t.Fatalf("the teacher has followed the homework to the height %d", height)
+	}
+	sam.refuses("node restart --join "+code, "undoes its block 2")
+}
+
 func TestNewNetworkWithTheNameOfADeletedClassIsNotPaused(t *testing.T) {
 	_, sam, _ := firstLesson(t, "")
 	note := sam.u.path(".cairn", "networks", "class.inviter")

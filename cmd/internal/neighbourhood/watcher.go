@@ -20,7 +20,8 @@ const (
 // A Watcher tells a running node about the user's other nodes on its network. It reads all their folders only after a
 // change, so that stopped nodes cost a verdict little. It is safe for concurrent use.
 type Watcher struct {
-	self localnode.Node
+	self      localnode.Node
+	isInClass bool // whether self is a class's node
 
 	mu       sync.Mutex // guards the fields below
 	revision string
@@ -35,7 +36,9 @@ type Watcher struct {
 }
 
 // NewWatcher returns a watcher for a node, with the id, the network and the role of its present start.
-func NewWatcher(self localnode.Node) *Watcher { return &Watcher{self: self} }
+func NewWatcher(self localnode.Node) *Watcher {
+	return &Watcher{self: self, isInClass: self.Class().Exists()}
+}
 
 // List returns the folders. It returns the same pointer until one of them changes.
 func (w *Watcher) List() *neighbour.List {
@@ -132,12 +135,17 @@ type Run struct {
 
 // RunsInClass returns those of the running nodes in --peer all that invite or have joined a class. Unlike other nodes,
 // they cannot be relied on to dial this one: --join replaces --peer all, and they have no side until they get block 1.
+//
+// Only a class's node gets those with --join. Another node would fetch the class's chain, and extend it at home.
 func (w *Watcher) RunsInClass() (runs []Run) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.refresh()
 	for _, e := range w.entries {
 		if !e.isRunning() || !e.MakesClass() || e.relation == neighbour.KeptApart || e.Last.Role.ChoosesPeers() {
+			continue
+		}
+		if e.Last.Role.Join != "" && !w.isInClass {
 			continue
 		}
 		if addr, err := e.PeerAddress(); err == nil {

@@ -3,6 +3,8 @@ package noderun
 import (
 	"context"
 	"fmt"
+	"os"
+	"path/filepath"
 	"slices"
 	"time"
 
@@ -10,6 +12,7 @@ import (
 	"cairn/cmd/internal/neighbourhood"
 	"cairn/cmd/internal/target"
 	"cairn/daemon"
+	"cairn/internal/datadir"
 	"cairn/p2p"
 	"cairn/store/chainnote"
 )
@@ -34,6 +37,17 @@ func (p *process) joinClass(cfg *daemon.Config) error {
 		SetMinedApart: func(apart bool) error { return chainnote.SetMinedApart(p.Dir, apart) },
 	}
 	return nil
+}
+
+// forgetLeftClass deletes the address book of a node that has left its class since its last start. Such a node mines
+// alone, and nothing compares its chain, so it must not dial the class again. A node that invites has taken over the
+// class instead, and one on a public network needs its peers.
+func (s Setup) forgetLeftClass() error {
+	hasLeft := s.Before.Class().Exists() && !s.Node().Class().Exists()
+	if !hasLeft || s.Start.Role.Invites || !localnode.IsDevLike(s.Params) {
+		return nil
+	}
+	return os.RemoveAll(filepath.Join(s.Dir, datadir.Peers))
 }
 
 // registerInClass makes the node known to the user's others before it dials them. They would otherwise take it for a
