@@ -1,6 +1,7 @@
 package query
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"time"
@@ -52,13 +53,26 @@ func fetchUndone(env *cmdutil.Env, node *rpc.Client, r *rpc.StoryReorg) (list []
 
 func (f forkView) print(out io.Writer) {
 	var details cmdutil.Table
-	if len(f.Reorgs) == 0 {
-		fmt.Fprintln(out, "This node has no record of a reorganisation.")
-	} else {
+	switch rival := f.newestRival(); {
+	case rival != nil:
+		printKeptBranch(out, rival.Duel)
+		if rival.Seen != nil {
+			details.Row("time", formatMillis(rival.Seen.At))
+		}
+		details.Row("fork", "after "+blockLabel(rival.Duel.Fork))
+		if len(f.Reorgs) > 0 {
+			r := &f.Reorgs[0]
+			fmt.Fprintln(out)
+			f.printReorg(out, "earlier, ", r)
+			details.Row("earlier", formatMillis(r.At)+", "+describeForkPoint(r))
+		}
+	case len(f.Reorgs) > 0:
 		r := &f.Reorgs[0]
-		f.printReorg(out, r)
-		details.Row("time", cmdutil.LocalTime(time.DateTime, time.UnixMilli(r.At)))
+		f.printReorg(out, "", r)
+		details.Row("time", formatMillis(r.At))
 		details.Row("fork", describeForkPoint(r))
+	default:
+		fmt.Fprintln(out, "This node has no record of a reorganisation.")
 	}
 	details.Row("tip", blockLabel(f.Tip))
 	for i := range f.Blocks {
@@ -74,12 +88,58 @@ func (f forkView) print(out io.Writer) {
 	details.Print(out, "")
 }
 
-func (f forkView) printReorg(out io.Writer, r *rpc.StoryReorg) {
+func formatMillis(at int64) string { return cmdutil.LocalTime(time.DateTime, time.UnixMilli(at)) }
+
+// newestRival returns the tip of the newest valid side branch, or nil if the last reorganisation is newer.
+func (f forkView) newestRival() (newest *rpc.StoryBlock) {
+	for i := range f.Blocks {
+		switch b := &f.Blocks[i]; {
+		case b.Duel == nil, b.Status == "invalid":
+		case len(f.Reorgs) > 0 && !isAfterReorg(b, &f.Reorgs[0]):
+		case newest == nil, compareArrivals(b, newest) > 0:
+			newest = b
+		}
+	}
+	return newest
+}
+
+// isAfterReorg reports whether the tip of a side branch belongs to a later fork than a reorganisation.
+func isAfterReorg(b *rpc.StoryBlock, r *rpc.StoryReorg) bool {
+	switch {
+	case b.Duel.Fork == r.Ancestor: // the losing branch may have grown since
+		return false
+	case b.Seen != nil:
+		return b.Seen.At > r.At
+	}
+	return b.Duel.Fork.Height >= r.To.Height // a restart has erased the times of arrival
+}
+
+// compareArrivals orders the tips of side branches by their arrival or, if that is forgotten, by their forks.
+func compareArrivals(a, b *rpc.StoryBlock) int {
+	arrival := func(b *rpc.StoryBlock) int64 {
+		if b.Seen == nil {
+			return 0
+		}
+		return b.Seen.At
+	}
+	return cmp.Or(cmp.Compare(arrival(a), arrival(b)), cmp.Compare(a.Duel.Fork.Height, b.Duel.Fork.Height))
+}
+
+// printKeptBranch describes a fork that has caused no reorganisation on this node.
+func printKeptBranch(out io.Writer, d *rpc.Duel) {
+	text := "In the newest fork, this node has kept its branch against one " + describeProspect(d) + "."
+	if d.Final || d.OtherWork.Cmp(d.OurWork) < 0 {
+		text += " To see which payments the fork undid, ask a node that was on that branch."
+	}
+	cmdutil.Wrap(out, "", text)
+}
+
+func (f forkView) printReorg(out io.Writer, when string, r *rpc.StoryReorg) {
 	count := "no payment"
 	if r.Txs > 0 {
 		count = cmdutil.Plural(r.Txs, "payment", "payments")
 	}
-	cmdutil.Wrap(out, "", sentence(describeSwitch(r)+", and undid "+count))
+	cmdutil.Wrap(out, "", sentence(when+describeSwitch(r)+", and undid "+count))
 	if len(f.undone) == 0 {
 		return
 	}
