@@ -23,7 +23,13 @@ func restartPlan(t *testing.T, args string) string {
 
 func planOfRestart(t *testing.T, args string) (startPlan, error) {
 	t.Helper()
-	var o restartOptions
+	o, request, n := prepareRestart(t, args)
+	return o.planRestart(request, n)
+}
+
+func prepareRestart(t *testing.T, args string) (*restartOptions, startRequest, localnode.Node) {
+	t.Helper()
+	o := new(restartOptions)
 	cmd := o.command()
 	cmdtest.Tree(cmdutil.Group("node", "", cmd))
 	if err := cmd.ParseFlags(strings.Fields(args)); err != nil {
@@ -37,7 +43,7 @@ func planOfRestart(t *testing.T, args string) (startPlan, error) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return o.planRestart(request, n)
+	return o, request, n
 }
 
 func TestRestartChangesOnlyGivenFlags(t *testing.T) {
@@ -83,4 +89,23 @@ func TestRestartWithoutPeerLetsConfigFileChoose(t *testing.T) {
 		t.Errorf("got %s", got)
 	}
 	run("node", "restart", "bne").Expect(t, cmdutil.ExitFailure, "no node is called bne")
+}
+
+func TestRestartCreatesNoNodeBesideAnother(t *testing.T) {
+	cmdtest.InEmptyHome(t)
+	stoppedNode(t, ".cairn/nodes/abe", chain.Dev(), localnode.Start{})
+	stoppedNode(t, ".cairn/nodes/ana", chain.Dev(), localnode.Start{Role: localnode.Role{Join: "127.0.0.1:1"}})
+	newNetwork(t, "senate --validators judge")
+	for args, want := range map[string]string{
+		"":                      "beside abe and ana: for ana, run `cairn node restart ana`",
+		"--mine --without join": "`cairn node restart ana --mine --without join`",
+		"--data-dir mistyped":   "`cairn node restart ana`",
+		"--network regtest":     "",
+		"--network senate":      "", // its home has been created, although it has never run
+	} {
+		o, request, n := prepareRestart(t, args)
+		if err := o.checkExists(request, n); (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: got %v, want %q", args, err, want)
+		}
+	}
 }
