@@ -10,6 +10,7 @@ import (
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/target"
 	"cairn/internal/datadir"
+	"cairn/internal/english"
 	"cairn/store/chainnote"
 )
 
@@ -128,7 +129,7 @@ func (c comparison) question(env *cmdutil.Env, n localnode.Node, settings localn
 	q := question{
 		danger:  fmt.Sprintf("%v has a chain of its own with "+work+" the inviter's (height %d)", n, c.own, c.inviter),
 		effect:  verb + " the inviter's chain for everybody, and undoes " + c.describeLoss(),
-		instead: "get the class's chain",
+		instead: "get the inviter's chain",
 	}
 	role := localnode.RoleOf(settings)
 	if !hasMinedApart(n, role) {
@@ -142,9 +143,17 @@ func (c comparison) question(env *cmdutil.Env, n localnode.Node, settings localn
 		q.instead = "keep both chains"
 		q.cure = "join with a new node: `" + joinWithNewNode(env, n, settings, join) + "`"
 	default: // a new node would connect to this one, and relay its chain
-		q.cure = "delete this node's chain: " + joinAfterReset(n, join)
+		q.cure = "delete this node's chain: " + joinAfterReset(n, join) + c.warnOfSharers()
 	}
 	return q
+}
+
+// warnOfSharers returns the clause that names the peers from which a reset node would fetch its chain again, or "".
+func (c comparison) warnOfSharers() string {
+	if len(c.sharers) == 0 {
+		return ""
+	}
+	return fmt.Sprintf("; %s, last seen on this chain too, must also reset before you join, or the chain returns", english.List(c.sharers))
 }
 
 // ask returns an error unless the user agrees on a terminal. With force, it returns a warning instead.

@@ -1,0 +1,90 @@
+package nodecmd
+
+import (
+	"context"
+	"slices"
+
+	"cairn/chain"
+	"cairn/cmd/internal/cmdutil"
+	"cairn/cmd/internal/localnode"
+	"cairn/cmd/internal/target"
+	"cairn/converge/census"
+	"cairn/rpc"
+	"cairn/store"
+)
+
+// ownChain is the best chain of one of the user's nodes.
+type ownChain struct {
+	tip chain.State
+	at  blockAt
+	// holdersOf returns the peers whose last known chains have the block at a height. Only their ids and agents are
+	// certain to be set. They serve only for advice, so an error leaves them out.
+	holdersOf func(height uint64) []rpc.Opinion
+}
+
+// readStoppedChain passes the best chain of a stopped node to use.
+func readStoppedChain(env *cmdutil.Env, n localnode.Node, use func(ownChain) error) error {
+	return withStore(storeConfig(env, n.Params, n.Dir), func(s *store.Badger) error {
+		tip, err := s.Tip()
+		if err != nil {
+			return err
+		}
+		return use(ownChain{tip.State, s.At, func(height uint64) []rpc.Opinion { return readHolders(s, height) }})
+	})
+}
+
+func readHolders(s *store.Badger, height uint64) (holders []rpc.Opinion) {
+	raw, _, _ := s.Get(census.StoreKey)
+	records, _ := census.SavedRecords(raw)
+	for peer, r := range records {
+		if id, err := s.At(r.Height); err == nil && id == r.Tip && r.Height >= height {
+			holders = append(holders, rpc.Opinion{Peer: peer, Agent: r.Agent})
+		}
+	}
+	return holders
+}
+
+// readRunningChain is like readStoppedChain for a running node. The tip has only its height, work and bits.
+func readRunningChain(env *cmdutil.Env, n localnode.Node, use func(ownChain) error) error {
+	client, _, err := target.DialNode(n)
+	if err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(env.Context(), cmdutil.NodeTimeout+inviterPatience)
+	defer cancel()
+	status, err := cmdutil.Call[rpc.Status](ctx, client, "getstatus")
+	if err != nil {
+		return err
+	}
+	return use(ownChain{
+		tip: chain.State{Height: status.Height, Work: status.Work, Bits: status.Bits},
+		at: func(height uint64) (chain.Hash, error) {
+			return cmdutil.Call[chain.Hash](ctx, client, "getblockhash", height)
+		},
+		holdersOf: func(height uint64) []rpc.Opinion { return fetchHolders(ctx, client, height) },
+	})
+}
+
+func fetchHolders(ctx context.Context, client *rpc.Client, height uint64) []rpc.Opinion {
+	id, err := cmdutil.Call[chain.Hash](ctx, client, "getblockhash", height)
+	if err != nil {
+		return nil
+	}
+	info, err := cmdutil.Call[rpc.ConvergenceInfo](ctx, client, "getconvergence", id)
+	if err != nil {
+		return nil
+	}
+	return slices.DeleteFunc(info.Peers, func(o rpc.Opinion) bool { return o.Depth == nil || *o.Depth < 1 })
+}
+
+// namesExcept returns the sorted names of the peers, without the one that has an id.
+func namesExcept(peers []rpc.Opinion, id string) (names []string) {
+	known := cmdutil.NamesOf(&rpc.Agreement{Peers: peers})
+	for _, o := range peers {
+		if o.Peer != id {
+			names = append(names, known.Label(o.Peer))
+		}
+	}
+	slices.Sort(names)
+	return names
+}
