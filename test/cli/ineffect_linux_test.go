@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"cairn/chain"
+	"cairn/chain/chaintest"
 	"cairn/test/testfile"
 	"cairn/test/testproc"
 )
@@ -85,6 +86,22 @@ func TestNodeStartSucceedsExactlyIfFlagsAreInEffect(t *testing.T) {
 	if y.listed()["shop"].PID != before {
 		t.Error("the node was restarted")
 	}
+}
+
+func TestNodeStartComparesLabelsSinglyAndOtherListsWhole(t *testing.T) {
+	y := newTypist(newSlowUser(t, "starts a node twice"), chain.Regtest())
+	label := func(name string, key int) string {
+		return " --label " + name + "=" + chain.Regtest().FormatAddress(chaintest.Address(key))
+	}
+	ann, bob, eve := label("ann", 1), label("bob", 2), label("eve", 3)
+	y.enter("cairn node start shop --rpc-host a --rpc-host b" + ann + bob)
+	y.enter("cairn node start shop" + bob)
+	y.fails("cairn node start shop --rpc-host a", "exactly --rpc-host a: it has started with --rpc-host a --rpc-host b")
+
+	r := y.tryLine("cairn node start shop" + bob + eve)
+	expectError(t, r, exitFailure, "does not run with"+eve+"\n")
+	y.enter(quotedAdvice.FindStringSubmatch(r.Out)[1])
+	y.enter("cairn node start shop" + ann + bob + eve)
 }
 
 // startShop starts the node that startFlags describes, and returns the replacements for the words in that table.

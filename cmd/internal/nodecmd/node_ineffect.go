@@ -22,7 +22,7 @@ import (
 )
 
 // runningNode knows which value of each flag is in effect on a node, whether a flag, the config file, a default or
-// `cairn mine` has chosen it.
+// `cairn mine` has chosen it. It does not know of other changes since the start, such as `cairn peers forget`.
 type runningNode struct {
 	localnode.Node
 	mining rpc.MiningStatus
@@ -32,7 +32,41 @@ type runningNode struct {
 func (n runningNode) notInEffect(given localnode.Flags) localnode.Flags {
 	others := maps.Clone(given)
 	maps.DeleteFunc(others, func(flag string, _ []string) bool { return n.uses(flag, given) })
+	if labels := n.missingLabels(given["label"]); len(labels) > 0 {
+		others["label"] = labels
+	}
 	return others
+}
+
+// missingLabels returns those of the values of --label that the node lacks.
+func (n runningNode) missingLabels(labels []string) []string {
+	return slices.DeleteFunc(absoluteLabels(labels), func(label string) bool { return slices.Contains(n.Last.Labels, label) })
+}
+
+// flagsToApply returns the flags with which a restart applies the ignored ones. As a flag replaces all its earlier
+// values, they repeat the node's other labels.
+func (n runningNode) flagsToApply(ignored localnode.Flags) localnode.Flags {
+	flags := maps.Clone(ignored)
+	if missing := ignored["label"]; missing != nil {
+		kept := slices.DeleteFunc(absoluteLabels(n.startedWith("label")), func(label string) bool { return slices.Contains(missing, label) })
+		flags["label"] = append(kept, missing...)
+	}
+	return flags
+}
+
+// wholeLists are the flags that are in effect only if all their values are given, so that no port or connection stays
+// open unseen.
+var wholeLists = []string{"listen", "peer", "rpc-host", "discover"}
+
+// otherLists returns the values at the node's start for those of the ignored flags that are wholeLists.
+func (n runningNode) otherLists(ignored localnode.Flags) localnode.Flags {
+	lists := localnode.Flags{}
+	for _, flag := range wholeLists {
+		if values := n.startedWith(flag); ignored[flag] != nil && len(values) > 0 {
+			lists[flag] = values
+		}
+	}
+	return lists
 }
 
 // uses reports whether the value of one of the given flags is in effect.
@@ -48,6 +82,8 @@ func (n runningNode) uses(flag string, given localnode.Flags) bool {
 		return err == nil && math.Abs(rate-float64(n.mining.Limit)) < 1 // the node reports a whole number
 	case "name":
 		return cmp.Or(value, n.NameWith("")) == cmp.Or(n.Last.Name, n.Name)
+	case "label":
+		return len(n.missingLabels(given[flag])) == 0
 	case "wallet":
 		return localnode.SameFile(value, n.Wallet)
 	case "config":
@@ -100,8 +136,6 @@ func (n runningNode) meaning(flag string, values []string) ([]string, error) {
 			peers = append(peers, strings.ToLower(cmdutil.PeerAddress(peer)))
 		}
 		return peers, nil
-	case "label":
-		return absoluteLabels(values), nil
 	case "rpc-host":
 		return rpcHostNames(values, slog.New(slog.DiscardHandler)), nil
 	case "listen":

@@ -38,20 +38,22 @@ func (r startRequest) showRunning(n localnode.Node) error {
 	if config := r.env.Target().Config; config.IsTyped() { // given omits the node's own file
 		given["config"] = []string{target.AbsolutePath(config.Value)}
 	}
-	result.Ignored = runningNode{n, result.miner}.notInEffect(given)
+	running := runningNode{n, result.miner}
+	result.Ignored = running.notInEffect(given)
+	toApply := running.flagsToApply(result.Ignored)
 	if len(result.Ignored) > 0 && !n.IsSupervised() { // no single command changes the flags of a supervised node
-		result.Restart = restartCommand(n, result.Ignored)
+		result.Restart = restartCommand(n, toApply)
 	}
-	if err := r.env.Show(result, func(out io.Writer) { r.printRunning(out, result) }); err != nil {
+	if err := r.env.Show(result, func(out io.Writer) { r.printRunning(out, result, toApply) }); err != nil {
 		return err
 	}
-	return cmp.Or(r.checkName(n), r.checkInEffect(n, result.Ignored), r.checkPassword(result.nodeState))
+	return cmp.Or(r.checkName(n), r.checkInEffect(running, result.Ignored), r.checkPassword(result.nodeState))
 }
 
-func (r startRequest) printRunning(out io.Writer, result startResult) {
+func (r startRequest) printRunning(out io.Writer, result startResult, toApply localnode.Flags) {
 	n := result.node
 	fmt.Fprintf(out, "%v is already running, so nothing has changed\n", n)
-	apply := target.FlagAdvice(n, flagWords(result.Ignored))
+	apply := target.FlagAdvice(n, flagWords(toApply))
 	if start := r.startOfOtherNode(n, result.Ignored); start != "" {
 		fmt.Fprintf(out, "For another node called %s, run `%s`\n", r.name, start)
 		fmt.Fprintf(out, "To rename %v instead, and apply these flags to it, %s\n", n, apply)
@@ -66,13 +68,16 @@ func (r startRequest) printRunning(out io.Writer, result startResult) {
 }
 
 // checkInEffect returns an error if one of the ignored flags is typed. A variable may be meant for other nodes.
-func (r startRequest) checkInEffect(n localnode.Node, ignored localnode.Flags) error {
+func (r startRequest) checkInEffect(n runningNode, ignored localnode.Flags) error {
 	typed := maps.Clone(ignored)
 	maps.DeleteFunc(typed, func(flag string, _ []string) bool { return !r.env.IsTyped(flag) })
-	if len(typed) > 0 {
-		return fmt.Errorf("%v does not run with %s", n, flagWords(typed))
+	if len(typed) == 0 {
+		return nil
 	}
-	return nil
+	if lists := n.otherLists(typed); len(lists) > 0 {
+		return fmt.Errorf("%v does not run with exactly %s: it has started with %s", n.Node, flagWords(typed), flagWords(lists))
+	}
+	return fmt.Errorf("%v does not run with %s", n.Node, flagWords(typed))
 }
 
 // checkPassword returns an error if a running node rejects a typed --rpc-password, which no record has.
