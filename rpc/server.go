@@ -32,7 +32,7 @@ type Config struct {
 	Password string       // password of that user; if both are empty, only the cookie is accepted
 	Log      *slog.Logger // logger of the server; nil means slog.Default()
 
-	// Metrics provides the metrics that the server returns at /metrics to callers with a password. Nil disables that
+	// Metrics provides the metrics that the server returns at /metrics to authorized callers. Nil disables that
 	// path.
 	Metrics prometheus.Gatherer
 

@@ -54,8 +54,9 @@ var guides = map[string]guide{
 	"cairn peers drop":   {example: "  cairn peers drop 12D3KooW…"},
 	"cairn peers forget": {example: "  cairn peers forget 192.0.2.1:29421"},
 	"cairn peers off": {
-		"Closes all connections and opens no new ones until `cairn peers on`. The node continues\n" +
-			"to mine and to accept payments, like a node that a network partition has isolated.",
+		"Closes all connections and opens no new ones until `cairn peers on` or a restart. The\n" +
+			"node continues to mine and to accept payments, like one that a network partition has\n" +
+			"isolated. A class's node that mines meanwhile may stay off after a restart.",
 		"  cairn peers off && sleep 60 && cairn peers on\n\n" +
 			"  Ben spends his only coin on both sides of a fork:\n" +
 			"    cairn peers off --node ben\n    cairn send cat 4 --wallet ~/.cairn/nodes/ben/wallet.json\n" +
