@@ -32,9 +32,8 @@ const (
 	History      = "history.jsonl" // history of a node in a lab
 )
 
-// RemoveStaleRPCAddr removes the file rpc.addr that a crash may have left. After the next clean stop, other nodes would
-// take that file as a sign that the node has run again since its note. The caller must hold the directory's lock, have
-// renewed the note on its chain, and not serve RPC yet.
+// RemoveStaleRPCAddr removes the file rpc.addr that a crash may have left. Commands would otherwise dial that
+// address. The caller must hold the directory's lock, and not serve RPC yet.
 func RemoveStaleRPCAddr(dir string) {
 	_ = os.Remove(filepath.Join(dir, RPCAddr)) // it rarely exists
 }

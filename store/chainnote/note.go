@@ -16,7 +16,6 @@ import (
 	"time"
 
 	"cairn/chain"
-	"cairn/internal/datadir"
 	"cairn/internal/smallfile"
 )
 
@@ -25,7 +24,6 @@ const (
 	chainFolder = "chain"
 	tipFile     = chainFolder + "/tip.json"
 	idsFile     = chainFolder + "/ids"
-	manifest    = chainFolder + "/MANIFEST" // the database changes it when it opens, and when it closes after a write
 )
 
 // Note describes a node's best chain.
@@ -55,7 +53,7 @@ type Note struct {
 }
 
 // Read returns the note in a data directory. known is false if there is a database without a readable note, as versions
-// before 0.9.0 leave it. If such a version has run the node since the note was written, Stopped is false.
+// before 0.9.0 leave it.
 func Read(dir string) (n Note, known bool) {
 	raw, written, err := readStable(dir)
 	if err != nil || json.Unmarshal(raw, &n) != nil {
@@ -64,15 +62,14 @@ func Read(dir string) (n Note, known bool) {
 		return Note{Stopped: isEmpty}, isEmpty
 	}
 	n.NotedAt = chain.Time(written.UnixMilli())
-	n.Stopped = n.Stopped && !hasRunSince(dir, written, n.StoppedAt)
 	return n, true
 }
 
-// IsCurrent reports whether Read would still return a note that it has returned, and costs much less. It is false for a
-// clean stop, which other files can outdate. It compares file times, and so misses a second update within their
-// resolution, which is 2 s on FAT: callers must also call Read from time to time.
+// IsCurrent reports whether Read would still return a note that it has returned, and costs much less. It compares file
+// times, and so misses a second update within their resolution, which is 2 s on FAT: callers must also call Read from
+// time to time.
 func (n Note) IsCurrent(dir string) bool {
-	return !n.Stopped && n.NotedAt == chain.Time(modified(dir, tipFile).UnixMilli())
+	return n.NotedAt == chain.Time(modified(dir, tipFile).UnixMilli())
 }
 
 // readStable reads the note until two reads agree, and returns when it was written. A single read could see an
@@ -85,28 +82,6 @@ func readStable(dir string) (raw []byte, written time.Time, err error) {
 		}
 		raw, written = again, modified(dir, tipFile)
 	}
-}
-
-// copyTime is the time that a copy of a data directory is assumed to take. It writes the files in any order.
-const copyTime = time.Second
-
-// hasRunSince reports whether a program that keeps no note has run the node after its clean stop was noted. Such a
-// program either has not removed its RPC address, or has written one of a node's files before it closed the database.
-// Commands also write these files, but without opening the database.
-func hasRunSince(dir string, noted time.Time, stoppedAt chain.Time) bool {
-	if !modified(dir, datadir.RPCAddr).IsZero() {
-		return true
-	}
-	if isCopy := modified(dir, datadir.HostKey).UnixMilli() > int64(stoppedAt); isCopy {
-		noted = noted.Add(copyTime)
-	}
-	closed := modified(dir, manifest)
-	for _, name := range []string{datadir.Peers, datadir.Network} {
-		if at := modified(dir, name); at.After(noted) && !at.After(closed) {
-			return true
-		}
-	}
-	return false
 }
 
 // modified returns the time of a file's last change, or the zero time if it does not exist.

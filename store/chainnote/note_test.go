@@ -56,39 +56,6 @@ func TestReadKnowsOnlyANotedOrAMissingChain(t *testing.T) {
 	}
 }
 
-func TestReadDistrustsAStopAfterWhichTheNodeHasRun(t *testing.T) {
-	stop := time.Now().Add(-time.Hour)
-	const peers, network, key = datadir.Peers, datadir.Network, datadir.HostKey
-	for name, c := range map[string]struct {
-		changed map[string]int // milliseconds from the stop to the last change of a file
-		stopped bool
-	}{
-		"untouched":                {nil, true},
-		"running, or killed":       {map[string]int{datadir.RPCAddr: 100}, false},
-		"run and stopped":          {map[string]int{peers: 300, manifest: 310}, false},
-		"run by cairn regtest":     {map[string]int{network: 100, manifest: 310}, false},
-		"verified":                 {map[string]int{manifest: 5000}, true},
-		"its address book edited":  {map[string]int{peers: 5000}, true},
-		"copied":                   {map[string]int{key: 100, tipFile: 101, peers: 102, network: 103, manifest: 104}, true},
-		"copied, and then started": {map[string]int{key: 100, tipFile: 101, peers: 3000, manifest: 3010}, false},
-	} {
-		dir := newFolder(t)
-		must(t, Note{Height: 7, Stopped: true, StoppedAt: chain.Time(stop.UnixMilli())}.Write(dir))
-		times := map[string]int{key: -900, network: -900, peers: -10, tipFile: 1, manifest: 20}
-		maps.Copy(times, c.changed)
-		for file, ms := range times {
-			path, at := filepath.Join(dir, file), stop.Add(time.Duration(ms)*time.Millisecond)
-			if file != tipFile {
-				testfile.Write(t, path, "")
-			}
-			must(t, os.Chtimes(path, at, at))
-		}
-		if n, _ := Read(dir); n.Stopped != c.stopped || n.Height != 7 {
-			t.Errorf("%s: %+v", name, n)
-		}
-	}
-}
-
 func TestWriteOfAStopDeletesOnlyItsOwnFiles(t *testing.T) {
 	dir := newFolder(t)
 	must(t, Note{}.Write(dir))
@@ -102,7 +69,7 @@ func TestWriteOfAStopDeletesOnlyItsOwnFiles(t *testing.T) {
 	}
 }
 
-func TestIsCurrentOnlyForTheLastNoteOfARunningNode(t *testing.T) {
+func TestIsCurrentOnlyForTheLastNote(t *testing.T) {
 	dir, earlier := newFolder(t), time.Now().Add(-time.Second)
 	first := noteOf(branch("", 9), 1)
 	must(t, first.Write(dir))
@@ -115,11 +82,6 @@ func TestIsCurrentOnlyForTheLastNoteOfARunningNode(t *testing.T) {
 	must(t, second.Update(dir))
 	if read.IsCurrent(dir) {
 		t.Error("the update went unnoticed")
-	}
-	second.Stopped = true
-	must(t, second.Write(dir))
-	if read, _ = Read(dir); read.IsCurrent(dir) {
-		t.Error("a stop is believed without a look at the other files")
 	}
 }
 

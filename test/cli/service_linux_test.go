@@ -46,13 +46,6 @@ func TestNodeRestartLeavesServiceAlone(t *testing.T) {
 		t.Errorf("the advice beside a running service is: %s", out)
 	}
 
-	// Earlier versions have not recorded the service.
-	record := u.path("lib", "start.json")
-	marked := testfile.Text(t, record)
-	testfile.Write(t, record, strings.Replace(marked, `"service"`, `"unknown"`, 1))
-	n.expectNoRestart("runs as a service")
-	testfile.Write(t, record, marked)
-
 	n.run("node", "stop")
 	expectError(t, n.try("status"), exitFailure, "start the service with", "systemctl ", "`cairn node start ")
 

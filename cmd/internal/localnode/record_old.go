@@ -49,3 +49,15 @@ func (s Start) MayLackFlags() bool { return !s.Complete }
 func (s Start) MayLackPayee() bool {
 	return s.MayLackFlags() && s.Flags.Value("mine") == "true" && s.Flags.Value("mine-to") == ""
 }
+
+// mayHaveRulesFromFile reports whether the node may have had a --network-file. Versions before 0.10.0 record no source.
+func (s Start) mayHaveRulesFromFile() bool { return s.Rules != RulesByName }
+
+// mayHaveRunWithoutRecord reports whether a node without a record may have run with an early version, which wrote none.
+// These versions had no named nodes and wrote no log, so a name or a log shows that a start has failed instead.
+func (n Node) mayHaveRunWithoutRecord() bool {
+	return n.Kind != Named && (n.Kind != Usual || !exists(n.LogPath()))
+}
+
+// namesNoComputer reports whether a file of Register is from version 0.8.0, which named it only after the directory.
+func namesNoComputer(entry string) bool { return filepath.Ext(entry) == "" }

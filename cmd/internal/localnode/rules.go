@@ -9,7 +9,7 @@ import (
 // RulesSource says where a node has got the copy of its network's rules.
 type RulesSource string
 
-// The sources of rules. Versions before 0.10.0 have recorded none.
+// The sources of rules.
 const (
 	RulesByName   RulesSource = "name" // from the program, or the file of a named network
 	RulesFromFile RulesSource = "file" // from a --network-file
@@ -22,7 +22,7 @@ func (n Node) Original() *chain.Params {
 		return nil
 	}
 	find := Network
-	if n.Last.Rules != RulesByName { // a changed copy of a built-in network can only be from a file
+	if n.Last.mayHaveRulesFromFile() { // a changed copy of a built-in network can only be from a file
 		find = namedNetwork
 	}
 	if p, err := find(n.Params.Name); err == nil && n.IsOn(p) {
@@ -35,10 +35,9 @@ func (n Node) Original() *chain.Params {
 // has a chain.
 func (n Node) MayChangeRules() bool { return !n.HasDatabase() && n.Original() != nil }
 
-// TakesCurrentRules reports whether the next start replaces the node's copy of the rules by the Original. A node that
-// only an earlier version has started keeps its copy, because it may have had a --network-file.
+// TakesCurrentRules reports whether the next start replaces the node's copy of the rules by the Original.
 func (n Node) TakesCurrentRules() bool {
-	return (n.Last.Rules == RulesByName || n.IsNew()) && n.MayChangeRules()
+	return (!n.Last.mayHaveRulesFromFile() || n.IsNew()) && n.MayChangeRules()
 }
 
 // NextRules returns the network with which the node starts next, or nil if it has recorded none.

@@ -28,13 +28,11 @@ var (
 
 // Service returns the service that runs the node, or that should start it.
 func (n Node) Service() Service {
-	switch pid := n.Process().PID; {
+	switch {
 	case n.Last.Service != Service{}:
 		return n.Last.Service
-	case pid != 0 && n.Last.Background:
+	case n.Process().PID != 0: // a running service has recorded its unit
 		return Service{}
-	case pid != 0: // earlier versions record no service
-		return n.ServiceOf(pid, strings.Split(readProc(pid, "environ"), "\x00"))
 	case n.Is(packagedDir) && exists(systemdDir): // the service need never have run
 		return packaged
 	}
@@ -61,7 +59,8 @@ func (n Node) ServiceOf(pid int, environment []string) Service {
 	if !isMainProcess && !hasStateDirectory {
 		return Service{}
 	}
-	return serviceIn(readProc(pid, "cgroup"))
+	cgroups, _ := os.ReadFile(fmt.Sprintf("/proc/%d/cgroup", pid)) // the system need not show it
+	return serviceIn(string(cgroups))
 }
 
 // serviceIn returns the service that the text of /proc/PID/cgroup names, or else the packaged one.
@@ -78,12 +77,6 @@ func serviceIn(cgroups string) Service {
 		}
 	}
 	return service
-}
-
-// readProc returns the text of a file that describes a process, or "" if the system does not show it.
-func readProc(pid int, name string) string {
-	text, _ := os.ReadFile(fmt.Sprintf("/proc/%d/%s", pid, name))
-	return string(text)
 }
 
 // MarkAsService records the service of a node that has never started, so that commands know it even if this start
