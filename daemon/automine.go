@@ -38,7 +38,7 @@ func (d *Daemon) openAutoMiner() (err error) {
 	}
 	d.auto, err = automine.New(automine.Config{
 		Depth: uint64(d.cfg.AutoMine), Interval: d.cfg.BlockTime, Params: d.p, Loop: d.loop, Store: d.cfg.Store, Log: d.log,
-		Payee: d.payeeOfAutomaticBlocks, Mine: d.mineAutomaticBlock,
+		Payee: func() (chain.Address, error) { return d.askGate().payee() }, Mine: d.mineAutomaticBlock,
 	})
 	return err
 }
@@ -55,14 +55,6 @@ func (d *Daemon) runAutoMiner() {
 	case <-d.closing:
 	case <-ctx.Done():
 	}
-}
-
-func (d *Daemon) payeeOfAutomaticBlocks() (chain.Address, error) {
-	pay, err := d.checkMayMineForPayee()
-	if err != nil {
-		return chain.Address{}, err
-	}
-	return *pay, nil
 }
 
 func (d *Daemon) mineAutomaticBlock(ctx context.Context, template *chain.Block) (added bool, err error) {

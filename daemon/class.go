@@ -1,13 +1,13 @@
 package daemon
 
 import (
+	"errors"
 	"slices"
 	"strings"
 
 	"cairn/converge/census"
 	"cairn/converge/neighbour"
 	"cairn/daemon/internal/eventloop"
-	"cairn/miner"
 	"cairn/node"
 	"cairn/node/timeouts"
 	"cairn/p2p"
@@ -26,8 +26,7 @@ type Class struct {
 	SetMinedApart func(apart bool) error
 }
 
-// errNoClass is a miner.Pause, so that the miner logs no fault, and keeps stating its last hash rate.
-const errNoClass = miner.Pause("no node of its network is connected")
+var errNoClass = errors.New("no node of its network is connected")
 
 // checkHasClass returns errNoClass if a class's node has no connection to its class, although its network is on.
 func (d *Daemon) checkHasClass() error {
@@ -138,18 +137,11 @@ func (d *Daemon) markIfMiningApart() error {
 // switchNetwork switches the network on or off. Switching it on removes the mark of markIfMiningApart.
 func (d *Daemon) switchNetwork(on bool) error {
 	d.census.SwitchNetwork(on)
-	d.reconsiderPause()
+	d.recheckGate()
 	d.mining.marking.Lock()
 	defer d.mining.marking.Unlock()
 	if d.cfg.Class == nil || d.census.IsOff() {
 		return nil
 	}
 	return d.cfg.Class.SetMinedApart(false)
-}
-
-// reconsiderPause makes the miner drop or fetch its template. Call it whenever checkHasClass may have changed.
-func (d *Daemon) reconsiderPause() {
-	if d.cfg.Class != nil {
-		d.miner.Renew()
-	}
 }

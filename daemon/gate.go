@@ -7,18 +7,20 @@ import (
 
 	"cairn/chain"
 	"cairn/converge/stall"
-	"cairn/miner"
+	"cairn/daemon/internal/chansync"
+	"cairn/miner/pause"
 )
 
-// The gate decides whether the node may make a block. Every source of blocks asks checkMayMine or checkMayMineForPayee.
-// Both may wait for the network and the disk, so they must not run in the event loop.
+// The gate decides whether the node may make a block, and whom the block pays. Every template comes from its answer,
+// and submit asks it again for every own block. It may wait for the network and the disk, so it must not be asked in
+// the event loop.
 
 // A pauseRule is one reason against a block.
 type pauseRule struct {
 	code     stall.PauseCode
 	stopsAll bool // whether it also stops blocks for an address that the caller gives
 
-	// check returns an error while the reason holds. payee is the error of Daemon.payee.
+	// check returns an error while the reason holds. payee is the error of runConfig.currentPayee.
 	check func(d *Daemon, payee error) error
 }
 
@@ -39,80 +41,111 @@ func checkHasPayee(_ *Daemon, payee error) error {
 	return nil
 }
 
-// checkMayMine returns a *pauseError if the node may not make a block for an address that the caller gives.
+// gateAnswer says whether the node may make a block now.
+type gateAnswer struct {
+	pay   *chain.Address // the payee's address; nil if there is none, which is a pause
+	pause *stall.Pause   // nil if the node may make the block
+	cause error          // set together with pause
+}
+
+// askGate answers for a block that pays the node's payee.
+func (d *Daemon) askGate() gateAnswer {
+	pay, noPayee := d.cfg.currentPayee()
+	a := d.firstPause(noPayee, func(pauseRule) bool { return true })
+	a.pay = pay
+	return a
+}
+
+// checkMayMine returns a *pause.Error if the node may not make a block, whatever address that pays.
 func (d *Daemon) checkMayMine() error {
+	return d.firstPause(nil, func(r pauseRule) bool { return r.stopsAll }).err()
+}
+
+// PayoutAddress returns the address that receives the block rewards, or a *pause.Error that says why there is none. It
+// ignores the pauses of all mining, during which a Stratum miner may log in and wait.
+func (d *Daemon) PayoutAddress() (chain.Address, error) {
+	pay, noPayee := d.cfg.currentPayee()
+	a := d.firstPause(noPayee, func(r pauseRule) bool { return !r.stopsAll })
+	a.pay = pay
+	return a.payee()
+}
+
+// firstPause returns the first of the selected rules whose reason holds, as an answer without a payee.
+func (d *Daemon) firstPause(noPayee error, isSelected func(pauseRule) bool) gateAnswer {
 	for _, rule := range pauseRules() {
-		if !rule.stopsAll {
+		if !isSelected(rule) {
 			continue
 		}
-		if cause := rule.check(d, nil); cause != nil {
-			return rule.errorFor(cause)
-		}
-	}
-	return nil
-}
-
-// checkMayMineForPayee is like checkMayMine for a block that pays the node's payee. It returns the payee's address, or
-// nil if there is none, also with an error.
-func (d *Daemon) checkMayMineForPayee() (*chain.Address, error) {
-	pay, noPayee := d.payee()
-	for _, rule := range pauseRules() {
 		if cause := rule.check(d, noPayee); cause != nil {
-			return pay, rule.errorFor(cause)
+			return gateAnswer{pause: rule.pauseFor(cause), cause: cause}
 		}
 	}
-	return pay, nil
+	return gateAnswer{}
 }
 
-func (r pauseRule) errorFor(cause error) error {
-	e := &pauseError{pause: stall.Pause{Code: r.code, All: r.stopsAll}, cause: cause}
-	if _, isPlanned := errors.AsType[miner.Pause](cause); !isPlanned {
-		e.pause.Cause = cause.Error()
+func (r pauseRule) pauseFor(cause error) *stall.Pause {
+	p := &stall.Pause{Code: r.code, All: r.stopsAll}
+	if !errors.Is(cause, errNoClass) { // it would only repeat the text of its code
+		p.Cause = cause.Error()
 	}
-	return e
+	return p
 }
 
-// pauseError is the gate's refusal of a block.
-type pauseError struct {
-	pause stall.Pause
-	cause error
-}
-
-func (e *pauseError) Error() string {
-	if e.pause.Cause != "" {
-		return e.pause.Cause
+// err returns a *pause.Error, or nil if the node may make the block.
+func (a gateAnswer) err() error {
+	if a.pause == nil {
+		return nil
 	}
-	return e.pause.Advice()
+	return &pause.Error{Text: a.pause.Advice(), Cause: a.cause}
 }
 
-func (e *pauseError) Unwrap() error { return e.cause }
-
-// IsPause lets the Stratum server recognise a pause.
-func (*pauseError) IsPause() {}
-
-// pauseOf returns the pause in an error of the gate, or nil if there is none.
-func pauseOf(err error) *stall.Pause {
-	if e, ok := errors.AsType[*pauseError](err); ok {
-		return &e.pause
+// payee returns the address that the block pays, or a *pause.Error.
+func (a gateAnswer) payee() (chain.Address, error) {
+	if err := a.err(); err != nil {
+		return chain.Address{}, err
 	}
-	return nil
+	return *a.pay, nil
 }
 
-// pauseWatch is the state of watchPause.
-type pauseWatch struct {
-	wasPaused bool
-	logLimit  rate.Sometimes
+// workTerms is the part of a gateAnswer on which the miners' work depends. It is comparable.
+type workTerms struct {
+	pay   chain.Address   // zero if there is no payee
+	pause stall.PauseCode // empty if there is no pause
 }
 
-// watchPause makes the miners drop or fetch their templates when a pause of all mining begins or ends. While the node
-// lacks its class, it reminds the user in the log.
-func (d *Daemon) watchPause(w *pauseWatch) {
-	pause := pauseOf(d.checkMayMine())
-	if isPaused := pause != nil; isPaused != w.wasPaused {
-		w.wasPaused = isPaused
-		d.renewWork()
+func (a gateAnswer) terms() (t workTerms) {
+	if a.pay != nil {
+		t.pay = *a.pay
 	}
-	if pause.Is(stall.PauseNoClass) && d.miner.Status().On {
-		w.logLimit.Do(func() { d.log.Info("mining is " + pause.String()) })
+	if a.pause != nil {
+		t.pause = a.pause.Code
+	}
+	return t
+}
+
+// recheckGate makes watchGate ask the gate now. It is called every second, and after events that may change the answer.
+// It does not block.
+func (d *Daemon) recheckGate() { chansync.Signal(d.mining.gateDue) }
+
+// watchGate renews all work whenever the pause or the payee has changed, and logs the pauses of the built-in miner,
+// until the node stops. last must be from before the first template.
+func (d *Daemon) watchGate(last workTerms) {
+	var logged stall.PauseCode
+	reminder := rate.Sometimes{Interval: lastPeerEvery}
+	for chansync.Await(d.life, d.mining.gateDue, 0) {
+		a := d.askGate()
+		if now := a.terms(); now != last {
+			last = now
+			d.renewWork()
+		}
+		switch {
+		case a.pause == nil, !d.miner.Status().On:
+			logged = ""
+		case a.pause.Is(stall.PauseNoClass): // it is no fault, and may begin and end with every connection
+			reminder.Do(func() { d.log.Info("mining is " + a.pause.String()) })
+		case a.pause.Code != logged:
+			logged = a.pause.Code
+			d.log.Warn("mining is "+a.pause.String(), "err", a.cause)
+		}
 	}
 }

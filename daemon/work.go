@@ -34,13 +34,14 @@ type StratumServer interface {
 func (d *Daemon) SetStratum(s StratumServer) { d.mining.stratum.Store(&s) }
 
 // Submit checks a block from an external miner, in the same way as a block from a peer, and publishes it.
-func (w work) Submit(ctx context.Context, b *chain.Block) error { return w.d.submitBlock(ctx, b) }
+func (w work) Submit(ctx context.Context, b *chain.Block) error {
+	return w.d.submit(ctx, b, submission{})
+}
 
-// Template returns a block template without a mark, because the Stratum server replaces its address with the miner's.
+// Template returns a block template without a payee or a mark, because the Stratum server sets each miner's address.
 func (w work) Template(ctx context.Context) (*chain.Block, error) {
 	w.d.mining.workRequested.Store(int64(w.d.now())) // not templateServed: the server asks even if it has no miner
-	pay, _ := w.d.PayoutAddress()
-	b, err := w.d.unmarkedTemplate(ctx, pay)
+	b, err := w.d.unmarkedTemplate(ctx, chain.Address{})
 	if err != nil {
 		return nil, err
 	}
@@ -59,20 +60,22 @@ func withNewSalt(template *chain.Block) *chain.Block {
 	return b
 }
 
-// Template returns a block template that pays the node's own address, if there is one.
+// Template returns a block template that pays the node's payee.
 func (nb nodeBackend) Template(ctx context.Context) (*chain.Block, error) {
 	nb.d.mining.workRequested.Store(int64(nb.d.now()))
 	nb.d.mining.templateServed.Store(int64(nb.d.now()))
-	pay, _ := nb.d.PayoutAddress()
-	return nb.d.newBlockTemplate(ctx, pay)
+	return nb.d.templateForPayee(ctx)
 }
+
+// WorkRenewed implements rpc.Mining.
+func (nb nodeBackend) WorkRenewed() <-chan struct{} { return nb.d.mining.renewed.Next() }
 
 // Now returns the time with which the node compares the timestamp of a submitted block.
 func (nb nodeBackend) Now() time.Time { return time.UnixMilli(int64(nb.d.now())) }
 
 // SubmitBlock checks and publishes a block that an external miner has submitted through the RPC interface.
 func (nb nodeBackend) SubmitBlock(ctx context.Context, b *chain.Block) error {
-	return nb.d.submitBlock(ctx, b)
+	return nb.d.submit(ctx, b, submission{})
 }
 
 // StratumStatus returns the status of the Stratum server, or nil if there is none.
@@ -93,8 +96,9 @@ func (m *miningState) stratumServer() StratumServer {
 	return nil
 }
 
-// renewWork makes the built-in miner and the Stratum server request a template.
+// renewWork makes all miners request a template: the built-in one, those that use RPC or Stratum, and Generate.
 func (d *Daemon) renewWork() {
+	d.mining.renewed.Notify()
 	d.miner.Renew()
 	if server := d.mining.stratumServer(); server != nil {
 		server.Renew()

@@ -21,6 +21,7 @@
 //
 //	sha256d      the hash function, with kernels for several kinds of processors
 //	sha256d/gen  generates their assembly; a separate module
+//	pause        the error with which a node withholds work on purpose
 //	stratum      serves external miners
 //	genesis      mines the genesis block of a new network
 //	reorg        mines a heavier branch on request, for the tests of other programs

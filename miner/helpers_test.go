@@ -3,6 +3,7 @@ package miner
 import (
 	"context"
 	"encoding/binary"
+	"errors"
 	"fmt"
 	"reflect"
 	"sync"
@@ -11,6 +12,7 @@ import (
 	"go.uber.org/goleak"
 
 	"cairn/chain"
+	"cairn/miner/pause"
 	"cairn/miner/sha256d"
 )
 
@@ -27,6 +29,8 @@ func TestMain(m *testing.M) {
 }
 
 var regtest = chain.Regtest()
+
+var errPaused = &pause.Error{Text: "mining is paused", Cause: errors.New("alone")}
 
 // parentID returns the id of an imaginary parent block.
 func parentID(name string) chain.Hash { return chain.SumHash([]byte(name)) }

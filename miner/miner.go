@@ -29,13 +29,9 @@ type Source interface {
 	// Template returns a block without proof of work. Its parent, time and bits are set, and its coinbase's Extra has
 	// at least ExtraNonce bytes, which the miner overwrites in a copy. The miner does not modify the block itself. If
 	// Template returns an error, Status shows the error, and the miner calls Template again about a second later.
+	// It logs the error, unless that is a *pause.Error.
 	Template(ctx context.Context) (*chain.Block, error)
 }
-
-// Pause is an error with which a Source withholds templates on purpose. Unlike other errors, it is not logged.
-type Pause string
-
-func (p Pause) Error() string { return string(p) }
 
 // Config configures a Miner.
 type Config struct {

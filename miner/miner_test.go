@@ -425,7 +425,7 @@ func TestPauseIsNeitherLoggedNorMeasured(t *testing.T) {
 		}
 		m.Start()
 		change(nil, 20*time.Second)
-		if st := change(Pause("alone"), time.Second); st.Current != 0 || !strings.HasPrefix(st.Waiting, "alone") {
+		if st := change(errPaused, time.Second); st.Current != 0 || !strings.HasPrefix(st.Waiting, "alone") {
 			t.Errorf("after a second of the pause: %+v", st)
 		}
 		time.Sleep(20 * time.Second)
@@ -435,6 +435,22 @@ func TestPauseIsNeitherLoggedNorMeasured(t *testing.T) {
 		m.Close()
 		if log.Len() > 0 {
 			t.Errorf("the miner has logged %s", &log)
+		}
+	})
+}
+
+func TestBlockThatPauseDiscardsIsNoFault(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newFakeNode(easy)
+		w.refuse = errPaused
+		var log strings.Builder
+		m := w.miner(t, 1, 0, func(c *Config) { c.Log = slog.New(slog.NewTextHandler(&log, nil)) })
+		m.Start()
+		synctest.Wait()
+		st := m.Status()
+		m.Close()
+		if st.Waiting != "alone" || st.Refused != "" || st.Stale != 1 || log.Len() > 0 {
+			t.Errorf("status %+v, and the log %q", st, &log)
 		}
 	})
 }
@@ -458,14 +474,14 @@ func TestSteadyRateOutlastsPausesButNotNewSettings(t *testing.T) {
 		}{
 			{"start", m.Start, 2 * time.Second, 0},
 			{"measured", func() {}, 20 * time.Second, 1000},
-			{"long pause", pause(Pause("alone")), time.Minute, 1000},
+			{"long pause", pause(errPaused), time.Minute, 1000},
 			{"brief return", pause(nil), 2 * time.Second, 1000},
-			{"second pause", pause(Pause("alone")), time.Minute, 1000},
+			{"second pause", pause(errPaused), time.Minute, 1000},
 			{"same limit", func() { m.SetHashRate(1000) }, time.Minute, 1000},
 			{"new limit", func() { m.SetHashRate(4000) }, time.Minute, 0},
 			{"return with it", pause(nil), 2 * time.Second, 0},
 			{"measured again", func() {}, 20 * time.Second, 4000},
-			{"third pause", pause(Pause("alone")), time.Minute, 4000},
+			{"third pause", pause(errPaused), time.Minute, 4000},
 			{"new threads", func() { m.SetThreads(2) }, time.Minute, 0},
 			{"stop", m.Stop, time.Second, 0},
 		} {

@@ -2,11 +2,11 @@ package miner
 
 import (
 	"context"
-	"errors"
 	"sync/atomic"
 	"time"
 
 	"cairn/chain"
+	"cairn/miner/pause"
 )
 
 const (
@@ -118,10 +118,12 @@ const (
 	refused    = "own block refused"
 )
 
-// pause stops the search until Renew is called or retry has passed. Status shows the text of err. Unless err is a Pause,
-// pause logs the fault. It does so only once while the fault persists, even if the text of err changes.
+// pause stops the search until Renew is called or retry has passed. Status shows the text of err, or the cause of a
+// *pause.Error. Any other error is logged as a fault, but only once while that persists, even if its text changes.
 func (s *session) pause(fault string, err error) {
-	if _, isPlanned := errors.AsType[Pause](err); !isPlanned && s.ctx.Err() == nil && !s.warned[fault] {
+	if planned := pause.In(err); planned != nil {
+		err = planned.Cause
+	} else if s.ctx.Err() == nil && !s.warned[fault] {
 		s.warned[fault] = true
 		s.m.cfg.Log.Warn(fault, "err", err)
 	}
@@ -151,7 +153,9 @@ func (s *session) submitIfCurrent(b *chain.Block) {
 	s.publishJob(nil, "for the block just found to become the tip")
 	if err := s.m.cfg.Found(s.m.life, b); err != nil {
 		s.m.stale.Add(1)
-		s.refusal.Store(new(err.Error()))
+		if pause.In(err) == nil {
+			s.refusal.Store(new(err.Error()))
+		}
 		s.pause(refused, err)
 		return
 	}

@@ -14,7 +14,7 @@ func TestSteadyRateOutlastsEveryInterruption(t *testing.T) {
 	const limit = 1000
 	errFault := errors.New("a fault")
 	for name, interrupt := range map[string]func(w *fakeNode, commit chan struct{}){
-		"a pause":             func(w *fakeNode, _ chan struct{}) { w.trouble = Pause("alone") },
+		"a pause":             func(w *fakeNode, _ chan struct{}) { w.trouble = errPaused },
 		"a fault of Source":   func(w *fakeNode, _ chan struct{}) { w.trouble = errFault },
 		"an invalid template": func(w *fakeNode, _ chan struct{}) { w.bits = 0 },
 		"refused blocks":      func(w *fakeNode, _ chan struct{}) { w.bits, w.refuse = easy, errFault },

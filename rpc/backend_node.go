@@ -84,6 +84,9 @@ type Mining interface {
 	// node's address. The first eight bytes of its coinbase's Extra are reserved for the extra nonce of external
 	// miners. The node must not modify the block after Template has returned.
 	Template(context.Context) (*chain.Block, error)
+	// WorkRenewed returns a channel that is closed when earlier templates are outdated although the tip is the same,
+	// because a pause has begun or the payee has changed.
+	WorkRenewed() <-chan struct{}
 	StratumStatus() *StratumStatus // returns the status of the Stratum server, with Expected unset; nil if there is no such server
 }
 

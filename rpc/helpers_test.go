@@ -786,6 +786,8 @@ func (f *fakeNode) ClearBans() {
 
 // Memory of past events: always empty.
 
+func (f *fakeNode) WorkRenewed() <-chan struct{} { return nil }
+
 func (f *fakeNode) Template(context.Context) (*chain.Block, error) { return nil, node.ErrUnknown }
 
 func (f *fakeNode) SubmitBlock(context.Context, *chain.Block) error { return node.ErrUnknown }

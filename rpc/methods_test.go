@@ -419,7 +419,8 @@ func TestAddNodeAndDisconnectNodeChangePeers(t *testing.T) {
 // difficulty.
 func TestExpectedBlockTimeFollowsHashRateAndDifficulty(t *testing.T) {
 	w := newFakeNode(t)
-	w.stratum = &StratumStatus{Listen: "127.0.0.1:1", Hashrate: 1_000_000, Workers: []StratumWorker{{Name: "a"}, {Name: "b"}}}
+	workers := []StratumWorker{{Name: "a", Connections: 1, Hashrate: 1_000_000}, {Name: "disconnected", Hashrate: 500_000}}
+	w.stratum = &StratumStatus{Listen: "127.0.0.1:1", Hashrate: 1_500_000, Workers: workers}
 	s := serve(t, w)
 	hashes, _ := new(big.Float).SetInt(w.p.Easiest.Work().Big()).Float64() // constant on this network
 	st := get[Status](t, s, "getstatus")

@@ -42,6 +42,7 @@ type workTemplate struct {
 	block    *chain.Block
 	branch   []chain.Hash    // merkle branch of the coinbase, to calculate the merkle root of each copy
 	tipMoved <-chan struct{} // closed when the tip has changed
+	renewed  <-chan struct{} // closed when the pause or the payee has changed
 	expires  time.Time       // when the template must be replaced, even if the tip has not changed
 }
 
@@ -82,10 +83,10 @@ func (c *workCache) currentTemplate(ctx context.Context) (*workTemplate, error) 
 	case <-ctx.Done():
 		return nil, ctx.Err()
 	}
-	if s := c.latest; s != nil && !s.hasTipMoved() && time.Now().Before(s.expires) {
+	if s := c.latest; s != nil && !s.isOutdated() && time.Now().Before(s.expires) {
 		return s, nil
 	}
-	over := c.node.Moved()
+	moved, renewed := c.node.Moved(), c.node.WorkRenewed()
 	b, err := c.node.Template(ctx)
 	switch {
 	case err != nil:
@@ -93,7 +94,10 @@ func (c *workCache) currentTemplate(ctx context.Context) (*workTemplate, error) 
 	case len(b.Coinbase.Extra) < extraNonce:
 		return nil, errors.New("the template has no room for an extra nonce")
 	}
-	s := &workTemplate{number: 1, block: b, branch: chain.MerkleBranch(b.Leaves(), 0), tipMoved: over, expires: time.Now().Add(templateLife)}
+	s := &workTemplate{
+		number: 1, block: b, branch: chain.MerkleBranch(b.Leaves(), 0),
+		tipMoved: moved, renewed: renewed, expires: time.Now().Add(templateLife),
+	}
 	if c.latest != nil {
 		s.number = c.latest.number + 1
 	}
@@ -101,17 +105,19 @@ func (c *workCache) currentTemplate(ctx context.Context) (*workTemplate, error) 
 	return s, nil
 }
 
-func (t *workTemplate) hasTipMoved() bool {
+func (t *workTemplate) isOutdated() bool {
 	select {
 	case <-t.tipMoved:
+		return true
+	case <-t.renewed:
 		return true
 	default:
 		return false
 	}
 }
 
-// awaitNewTipTemplate returns a template as soon as the tip differs from the given one. After longPollTime, it returns
-// the current template even if the tip is the same.
+// awaitNewTipTemplate returns a template as soon as the tip differs from the given one. After longPollTime, or once
+// the node has renewed its work, it returns the current template even if the tip is the same.
 func (c *workCache) awaitNewTipTemplate(ctx context.Context, prev chain.Hash) (*workTemplate, error) {
 	poll, cancel := context.WithTimeout(ctx, longPollTime)
 	defer cancel()
@@ -123,6 +129,8 @@ func (c *workCache) awaitNewTipTemplate(ctx context.Context, prev chain.Hash) (*
 		restarted := allowRestart(ctx, func() {
 			select {
 			case <-s.tipMoved:
+			case <-s.renewed:
+				cancel()
 			case <-poll.Done():
 			}
 		})

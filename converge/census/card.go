@@ -89,6 +89,9 @@ type ownCard struct {
 	measured bool // whether any card since the start has stated a rate
 }
 
+// RatesChanged returns when another node has last stated a different hash rate, or 0 if none has since the start.
+func (c *Census) RatesChanged() chain.Time { return c.ratesChanged }
+
 // Card returns the card that this node has last published.
 func (c *Census) Card() Card { return c.own.Card }
 

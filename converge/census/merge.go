@@ -144,6 +144,7 @@ func (c *Census) mergeCard(now chain.Time, r *Record, news *Report) {
 	}
 	if !isSimilar(r.report.Card.Rate, news.Card.Rate) {
 		c.changed = true
+		c.ratesChanged = now
 	}
 	r.setCard(news.Card, news.CardSig)
 	r.Agent = news.Card.Agent

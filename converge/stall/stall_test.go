@@ -22,7 +22,7 @@ type world struct {
 func healthy() *world {
 	w := &world{depths: map[string]int64{}, depth: 1}
 	w.Conditions = Conditions{
-		Height: height, Spacing: 2, ClockSkew: 24, Idle: 1, LastGap: 2, BlockWork: 2e6,
+		Height: height, Spacing: 2, ClockSkew: 24, Idle: 1, RatesAge: 3600, LastGap: 2, BlockWork: 2e6,
 		Miner: Miner{On: true, Rate: 500e3, Limit: 1e6}, Trouble: map[string]Trouble{},
 	}
 	w.Goal = verdict.Usual
@@ -92,7 +92,11 @@ func timedOut(w *world) { w.TimedOut = true }
 func timed(w *world)    { w.Timed = true }
 func regtest(w *world)  { w.OnDemand, w.Miner, w.Peers[0].Rate = true, Miner{}, nil }
 
-var noClass = &Pause{Code: PauseNoClass, All: true}
+var (
+	noClass   = &Pause{Code: PauseNoClass, All: true}
+	noPayee   = &Pause{Code: PauseNoPayee}
+	payeeGone = &Pause{Code: PausePayeeGone, Cause: "unplugged"}
+)
 
 func nobodyMines(w *world) { w.Miner, w.Peers[0].Rate = Miner{Limit: 1e6}, new(uint64(0)) }
 
@@ -252,7 +256,7 @@ func TestOfKeepsNamesOutOfCommands(t *testing.T) {
 
 func TestOfFindsCauseInMining(t *testing.T) {
 	const start = "cairn mine start"
-	unpaid, throttled := miner(Miner{On: true, NoPayee: true, Paused: "why"}), miner(Miner{On: true, Rate: 1e6, Limit: 1e6})
+	unpaid, throttled := miner(Miner{On: true, Pause: noPayee, Paused: "why"}), miner(Miner{On: true, Rate: 1e6, Limit: 1e6})
 	off, lateBlock := miner(Miner{Limit: 1e6}), func(w *world) { w.LastGap = 10 }
 	checkCauses(t, []causeCase{
 		{"nobody mines", []change{nobodyMines, idle(10)}, NoMiner, "no block for 10 s, because no node mines", start},
@@ -261,7 +265,7 @@ func TestOfFindsCauseInMining(t *testing.T) {
 		{"unknown rate, at a timeout", []change{off, hidesRate("ben"), paidAt(0), idle(10), timedOut}, NoMiner, "is known to mine", start},
 		{"lone node", []change{off, alone, idle(600)}, NoPeers, "10 min, because this node has no peers", start},
 		{"only a dismissed peer", []change{off, alone, func(w *world) { w.Ignored = 1 }, idle(10)}, NoMiner, "on this chain", start},
-		{"no wallet", []change{nobodyMines, miner(Miner{NoPayee: true}), idle(10)}, NoMiner, "and then", "cairn wallet create; " + start},
+		{"no wallet", []change{nobodyMines, miner(Miner{Pause: noPayee}), idle(10)}, NoMiner, "and then", "cairn wallet create; " + start},
 		{"limit too low to resume", []change{nobodyMines, work(160e6), idle(10)}, NoMiner, "no node mines", start + " --hashrate 80M"},
 		{
 			"the miner is on another chain",
@@ -277,6 +281,12 @@ func TestOfFindsCauseInMining(t *testing.T) {
 			MinerPaused, noClass.String(), "",
 		},
 		{"joined, alone and off", []change{alone, miner(Miner{Pause: noClass}), idle(10)}, NoPeers, "start or reconnect one", ""},
+		{"payee gone", []change{nobodyMines, miner(Miner{Pause: payeeGone}), idle(10)}, MinerPaused, payeeGone.WithCause(), ""},
+		{"payee gone, slow worker", []change{alone, miner(Miner{Pause: payeeGone, StratumRate: 9}), idle(10)}, Difficulty, "more miners", ""},
+		{"paused peer", []change{off, idle(61)}, NoMiner, "the mining of ben seems to be paused", start},
+		{"paused peer, at a timeout", []change{off, paidAt(0), idle(41), timedOut}, NoMiner, "ben seems to be paused", start},
+		{"paused peer and miner", []change{miner(Miner{On: true, Pause: payeeGone, Paused: "why"}), idle(61)}, MinerPaused, "unplugged", ""},
+		{"paused peer, slow miner", []change{miner(Miner{On: true, Rate: 1e3}), idle(61)}, Difficulty, "33 min", ""},
 		{"refused", []change{nobodyMines, miner(Miner{On: true, Rate: 1e6, Refused: "why"}), idle(100)}, MinerPaused, "miner: why", ""},
 		{"paused without wallet", []change{nobodyMines, unpaid, idle(10)}, MinerPaused, "", "cairn wallet create"},
 		{"regtest", []change{regtest, paidAt(2), idle(10)}, OnDemand, "only on request", "cairn mine generate 4"},
@@ -309,6 +319,10 @@ func TestOfFindsNoCauseInHealthyNetwork(t *testing.T) {
 		"a timeout that was too short":     {paidAt(2), timedOut},
 		"an unlucky gap":                   {idle(120)},
 		"an unlucky gap, at a timeout":     {paidAt(0), idle(120), timedOut},
+		"a gap of a peer's miner":          {miner(Miner{}), idle(60)},
+		"that gap, at a timeout":           {miner(Miner{}), paidAt(0), idle(40), timedOut},
+		"a peer that has begun to mine":    {miner(Miner{}), idle(600), func(w *world) { w.RatesAge = 5 }},
+		"a worker with its own address":    {alone, miner(Miner{Pause: payeeGone, External: true, StratumRate: 1e6}), idle(20)},
 		"a gap, with an unknown rate":      {miner(Miner{}), hidesRate("ben"), idle(29)},
 		"a short gap, at a timeout":        {miner(Miner{}), hidesRate("ben"), paidAt(0), idle(9), timedOut},
 		"a slow miner, at a timeout":       {miner(Miner{On: true, Rate: 1e3}), hidesRate("ben"), paidAt(0), idle(29), timedOut},

@@ -1,6 +1,10 @@
 package stratum
 
-import "time"
+import (
+	"time"
+
+	"cairn/miner/pause"
+)
 
 // maxFoundBlocks is the capacity of the queue of found blocks. If the queue is full, a session that finds a block
 // waits.
@@ -49,7 +53,7 @@ func (s *Server) submitBlock(f foundBlock) {
 	}
 	if err != nil {
 		s.workers.updateStats(f.name, time.Now(), func(r *workerRecord) { r.Lost++ })
-		if !isPause(err) {
+		if pause.In(err) == nil {
 			s.log.Warn("a miner's block was rejected", "worker", f.name, "height", w.block.Coinbase.Height, "why", err)
 		}
 		return

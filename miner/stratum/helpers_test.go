@@ -116,7 +116,7 @@ func open(t testing.TB, w *fakeNode, change ...func(*Server)) *Server {
 }
 
 func openOn(t testing.TB, w *fakeNode, listener net.Listener, change ...func(*Server)) *Server {
-	s := newServer(Config{Params: w.ledger.Params, Chain: w, Pay: func() (chain.Address, bool) { return node, true }}, listener)
+	s := newServer(Config{Params: w.ledger.Params, Chain: w, Pay: func() (chain.Address, error) { return node, nil }}, listener)
 	s.rules = shareRules{every: 5}
 	for _, f := range change {
 		f(s)

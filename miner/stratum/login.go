@@ -24,12 +24,14 @@ func (s *Server) payoutAddress(name string) (pay chain.Address, why *protocolErr
 	if fault := addressFault(s.cfg.Params, name, owner); fault != "" {
 		return pay, loginRefused(fault)
 	}
-	if s.cfg.Pay != nil {
-		if pay, ok := s.cfg.Pay(); ok {
-			return pay, nil
-		}
+	if s.cfg.Pay == nil {
+		return pay, loginRefused("this node has no address of its own: log in with the address to pay")
 	}
-	return pay, loginRefused("this node has no address of its own: log in with the address to pay")
+	pay, err := s.cfg.Pay()
+	if err != nil {
+		return pay, loginRefused(err.Error() + "; or log in with the address to pay")
+	}
+	return pay, nil
 }
 
 // addressOfLogin returns the part of a login name before the first dot, which should be an address. The machine's name

@@ -17,13 +17,15 @@ import (
 
 	"cairn/chain"
 	"cairn/internal/connlimit"
+	"cairn/miner/pause"
 )
 
 // Chain is the interface to the node that provides block templates. Its methods must be safe for concurrent use.
 type Chain interface {
 	// Template returns a block on the best chain that lacks only its proof of work. The server replaces the payout
 	// address of its coinbase, and miners overwrite the first eight bytes of the coinbase's Extra. The block must not
-	// change after the call has returned. If Template returns an error, the server calls it again later.
+	// change after the call has returned. If Template returns an error, the server calls it again later. After a
+	// *pause.Error, it takes its jobs back, and logs nothing.
 	//
 	// The rest of Extra should differ in each template. Otherwise miners create the same reward on several branches.
 	Template(ctx context.Context) (*chain.Block, error)
@@ -31,18 +33,6 @@ type Chain interface {
 	Submit(ctx context.Context, b *chain.Block) error
 	// Moved returns a channel that is closed at the next change of the best chain.
 	Moved() <-chan struct{}
-}
-
-// A pause is an error with which a Chain withholds templates on purpose. The server does not log it, and takes its
-// jobs back.
-type pause interface {
-	error
-	IsPause()
-}
-
-func isPause(err error) bool {
-	_, ok := errors.AsType[pause](err)
-	return ok
 }
 
 // Config holds the parameters of a Server.
@@ -54,8 +44,8 @@ type Config struct {
 	Log      *slog.Logger // receives log messages; nil disables logging
 
 	// returns the payout address for login names that are not an address, which may change while the server runs; if
-	// there is none, or Pay is nil, such names are rejected
-	Pay func() (chain.Address, bool)
+	// it returns an error, or Pay is nil, such names are rejected
+	Pay func() (chain.Address, error)
 }
 
 const (
@@ -138,7 +128,7 @@ func (s *Server) startLoops() {
 // Addr returns the address on which the server listens.
 func (s *Server) Addr() string { return s.listener.Addr().String() }
 
-// Renew makes the server request a template now. Call it when a pause begins or ends.
+// Renew makes the server request a template now. Call it when a pause or the result of Config.Pay has changed.
 func (s *Server) Renew() {
 	select {
 	case s.renew <- struct{}{}:
@@ -232,7 +222,7 @@ func (s *Server) fetchTemplatesLoop() {
 			wait = retry
 		}
 		switch {
-		case isPause(err):
+		case pause.In(err) != nil:
 			s.withdrawWork()
 		case err != nil && !isFailing && s.life.Err() == nil:
 			s.log.Warn("no block template for miners", "err", err)

@@ -15,6 +15,7 @@ import (
 
 	"cairn/chain"
 	"cairn/chain/chaintest"
+	"cairn/miner/pause"
 	"cairn/test/testenv"
 )
 
@@ -65,7 +66,7 @@ func TestConnectedMinerFollowsNodesAddressUnlessItNamesOne(t *testing.T) {
 		var own atomic.Pointer[chain.Address]
 		own.Store(&node)
 		w := newFakeNode()
-		s := open(t, w, func(s *Server) { s.cfg.Pay = func() (chain.Address, bool) { return *own.Load(), true } })
+		s := open(t, w, func(s *Server) { s.cfg.Pay = func() (chain.Address, error) { return *own.Load(), nil } })
 		c := dial(t, s).login(name)
 		c.want("mining.notify")
 		own.Store(&wallet)
@@ -545,7 +546,13 @@ func TestConnectionsBeyondLimitAreClosed(t *testing.T) {
 func TestWorkerIsDisconnectedOnceTheNodeHasNoAddress(t *testing.T) {
 	var isGone atomic.Bool
 	w := newFakeNode()
-	s := open(t, w, func(s *Server) { s.cfg.Pay = func() (chain.Address, bool) { return node, !isGone.Load() } })
+	pay := func() (chain.Address, error) {
+		if isGone.Load() {
+			return chain.Address{}, errPaused
+		}
+		return node, nil
+	}
+	s := open(t, w, func(s *Server) { s.cfg.Pay = pay })
 	rig, guest := dial(t, s).login("rig"), dial(t, s).login(w.ledger.Params.FormatAddress(chaintest.Address(1)))
 	rig.want("mining.notify")
 	guest.want("mining.notify")
@@ -555,11 +562,16 @@ func TestWorkerIsDisconnectedOnceTheNodeHasNoAddress(t *testing.T) {
 	if rig.lines.Scan() {
 		t.Errorf("the worker still mines for the old address: %s", rig.lines.Text())
 	}
+	rig = dial(t, s)
+	if _, why := rig.ask(`{"id": 2, "method": "mining.authorize", "params": ["rig"]}`); !strings.Contains(why, errPaused.Text) {
+		t.Errorf("its next login gets %s", why)
+	}
+	if len(rig.aside) != 1 || rig.aside[0].Method != "client.show_message" || !strings.Contains(rig.aside[0].line, errPaused.Text) {
+		t.Errorf("before the refusal, it gets %+v", rig.aside)
+	}
 }
 
-type pauseError struct{ error }
-
-func (pauseError) IsPause() {}
+var errPaused = &pause.Error{Text: "mining is paused until ben has a wallet"}
 
 func TestPauseTakesTheJobsBack(t *testing.T) {
 	w := newFakeNode()
@@ -570,7 +582,7 @@ func TestPauseTakesTheJobsBack(t *testing.T) {
 		w.broken = err
 		s.Renew()
 	}
-	setError(pauseError{errors.New("paused")})
+	setError(errPaused)
 	if rig.lines.Scan() || rig.lines.Err() != nil {
 		t.Fatalf("the miner is not disconnected: %q, %v", rig.lines.Text(), rig.lines.Err())
 	}

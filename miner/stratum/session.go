@@ -223,6 +223,8 @@ func (sess *session) authorize(m message) {
 		why = sess.addLoginName(name, pay)
 	}
 	if why != nil {
+		// cpuminer prints only "authentication failed" for the reply, and disconnects, so the message must come first.
+		sess.queueMessage(notification{Method: "client.show_message", Params: []any{why.reason}})
 		sess.queueMessage(reply{ID: m.ID, Error: why})
 		return
 	}

@@ -34,9 +34,6 @@ func (p *process) followNames(ctx context.Context, d *daemon.Daemon) (stop func(
 				p.named.refresh(others, remembersPayee)
 			}
 		}
-		if p.named != nil {
-			d.PayoutAddress() // makes the miner drop a template for an earlier address
-		}
 	})
 }
 

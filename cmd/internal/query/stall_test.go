@@ -59,6 +59,22 @@ func TestStatusOffersNoDismissalWhileLabReconnects(t *testing.T) {
 	}
 }
 
+// A node without hash power misses blocks before it misses its peers.
+func TestStatusAdvisesHealInsteadOfMiningBehindCut(t *testing.T) {
+	f := cmdtest.NewFakeNode(t)
+	f.Answer("getstatus", rpc.Status{Stall: &rpc.Stall{Code: stall.NoMiner, Text: "run `cairn mine start`"}})
+	cmdtest.NewFakeLab(t, f).Change("cut node1", lab.State{Links: []lab.LinkState{{From: "node1", To: "node2", Cut: true}}})
+	// On a busy computer, the command may give up on the lab.
+	testproc.Until(t, "status names the cut", func() bool { return strings.Contains(f.Run(t, "status").Out, "`cairn lab heal") })
+}
+
+func TestStatusNamesMissingPayeeOfExternalMiners(t *testing.T) {
+	f := cmdtest.NewFakeNode(t)
+	pause := &stall.Pause{Code: stall.PausePayeeGone, Cause: "its cause"}
+	f.Answer("getstatus", rpc.Status{Mining: rpc.MiningStatus{Pause: pause}, Stratum: &rpc.StratumStatus{}})
+	f.Run(t, "status").Expect(t, cmdutil.ExitOK, "mining for this node's payee is "+pause.String(), pause.Cause)
+}
+
 func TestWaitNamesCauseAtTimeout(t *testing.T) {
 	f, a := cmdtest.NewFakeNode(t), cmdtest.Agreement("0 0")
 	a.Basis, a.Peers[0].Hashrate = &rpc.Basis{}, new(uint64(0))

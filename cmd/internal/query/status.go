@@ -12,6 +12,7 @@ import (
 
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/converge/stall"
 	"cairn/internal/english"
 	"cairn/rpc"
 )
@@ -110,7 +111,7 @@ func shortWork(w chain.Work) string { return "0x" + w.Big().Text(16) }
 // also adds rows about the external miners.
 func AddMiningRows(env *cmdutil.Env, t *cmdutil.Table, m *rpc.MiningStatus, miners *rpc.StratumStatus) {
 	t.Row("mining", env.MessageOfNode(miningWords(m), ""))
-	if m.IsPaused() && m.Pause.Cause != "" {
+	if (m.IsPaused() && m.Pause.Cause != "") || m.Pause.Is(stall.PausePayeeGone) {
 		t.Row("", env.MessageOfNode(rpc.Clean(m.Pause.Cause), ""))
 	}
 	if m.Refused != "" {
@@ -185,6 +186,8 @@ func miningWords(m *rpc.MiningStatus) string {
 		return m.Pause.String() + found
 	case m.Pause.StopsAll():
 		return "off" + found + "; all other mining is " + m.Pause.String()
+	case m.Pause.Is(stall.PausePayeeGone):
+		return "off" + found + "; other mining for this node's payee is " + m.Pause.String()
 	case !m.On:
 		return "off" + found
 	}

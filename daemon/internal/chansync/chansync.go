@@ -2,6 +2,7 @@ package chansync
 
 import (
 	"context"
+	"sync"
 	"time"
 )
 
@@ -10,6 +11,32 @@ func Signal(c chan struct{}) {
 	select {
 	case c <- struct{}{}:
 	default:
+	}
+}
+
+// Broadcast wakes all goroutines that wait for an event. The zero value is ready to use.
+type Broadcast struct {
+	mu   sync.Mutex
+	next chan struct{} // nil until Next is called
+}
+
+// Next returns a channel that the next call of Notify closes.
+func (b *Broadcast) Next() <-chan struct{} {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if b.next == nil {
+		b.next = make(chan struct{})
+	}
+	return b.next
+}
+
+// Notify closes the channel that Next has returned.
+func (b *Broadcast) Notify() {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if b.next != nil {
+		close(b.next)
+		b.next = nil
 	}
 }
 

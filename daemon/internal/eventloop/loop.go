@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"cairn/daemon/internal/chansync"
 	"cairn/node"
 	"cairn/node/finality"
 	"cairn/p2p/netsync"
@@ -55,8 +56,7 @@ type Loop struct {
 	ended     chan struct{}
 	afterStop sync.Mutex // held by the goroutine that accesses the state after the loop has ended
 
-	mu    sync.Mutex
-	moved chan struct{} // closed when the best chain changes, and then replaced; guarded by mu
+	moved chansync.Broadcast // notified when the best chain changes
 }
 
 // New returns a loop that stops when life ends. The cause is ErrStopped, unless the node has failed. The caller must
@@ -66,7 +66,7 @@ func New(life context.Context, cfg Config) *Loop {
 		cfg: cfg, life: life, disk: &freezableStore{Store: cfg.Store}, checkpoint: func(Turn) {},
 		clock: Clock{clock: cfg.Clock, start: time.Now(), set: time.Duration(cfg.Clock().UnixMilli()) * time.Millisecond},
 		turns: make(chan func(View), 256), looks: make(chan func(View), 256),
-		ended: make(chan struct{}), moved: make(chan struct{}),
+		ended: make(chan struct{}),
 	}
 }
 
@@ -201,16 +201,7 @@ func (l *Loop) enqueueAndWait(ctx context.Context, line chan<- func(View), f fun
 
 // Moved returns a channel that is closed when the best chain changes. To miss no change, call Moved before reading
 // the chain.
-func (l *Loop) Moved() <-chan struct{} {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.moved
-}
+func (l *Loop) Moved() <-chan struct{} { return l.moved.Next() }
 
 // WakeWaiters closes the channel that Moved has returned.
-func (l *Loop) WakeWaiters() {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	close(l.moved)
-	l.moved = make(chan struct{})
-}
+func (l *Loop) WakeWaiters() { l.moved.Notify() }
