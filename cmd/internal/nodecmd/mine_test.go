@@ -31,13 +31,13 @@ func TestMineSubcommandsCallMiningRPCs(t *testing.T) {
 	f.ExpectCalls(t, fmt.Sprintf("generatetoaddress[1,%q] generatetoaddress[1,%[1]q] generatetoaddress[1,%q]",
 		cmdtest.OtherAddress(), cmdtest.FirstAddress()), "generatetoaddress")
 	f.Answer("getmininginfo", rpc.MiningInfo{Mining: rpc.MiningStatus{}, NetworkRate: 2.5e6, Next: rpc.NextBlock{Height: 42}, Pooled: 1})
-	f.Run(t, "mine", "status").Expect(t, cmdutil.ExitOK, "off, 0 blocks found", "no address yet: `cairn wallet create",
+	f.Run(t, "mine", "status").Expect(t, cmdutil.ExitOK, "off\n", "no address yet: `cairn wallet create",
 		"2.5 MH/s", "height 42", "1 transaction in the mempool")
 	f.Answer("getmininginfo", rpc.MiningInfo{Mining: rpc.MiningStatus{
 		On: true, Hashrate: 2_100_000, Threads: 2, Rates: []uint64{1_000_000, 1_100_000}, Found: 3, Stale: 1, Expected: 75,
 	}})
 	f.Run(t, "mine", "status").Expect(t, cmdutil.ExitOK,
-		"on, 2.1 MH/s with 2 threads, 3 blocks found and 1 stale, one in 1 min 15 s expected", "threads", "1 MH/s, 1.1 MH/s")
+		"on, 2.1 MH/s with 2 threads\n", "3 blocks and 1 stale, one in 1 min 15 s expected", "threads", "1 MH/s, 1.1 MH/s")
 }
 
 func TestMineStopSaysThatAutomaticBlocksContinue(t *testing.T) {

@@ -27,7 +27,7 @@ func TestStatusCommandPrintsNodeState(t *testing.T) {
 	s := f.Run(t, "status")
 	s.Expect(t, cmdutil.ExitOK, "network  dev", "height   41 of 50, catching up", "tip      "+cmdtest.ID("tip").String(), "peers    2\n",
 		"mempool  3 transactions, 672 bytes",
-		"mining   on, 333 kH/s with 2 threads, 1 block found, one in 2 min 0 s expected, at most 1 MH/s; paused: the clock is behind",
+		"mining   on, 333 kH/s with 2 threads, at most 1 MH/s; paused: the clock is behind", "found    1 block, one in 2 min 0 s expected",
 		"2 since the start, the deepest undid 5 blocks", "up 1 h 2 min", "listens  /ip4/127.0.0.1/tcp/1", "warning  careful")
 	s.ExpectEscaped(t)
 	type status struct {

@@ -40,7 +40,7 @@ func TestStatusShowsStallOnceWithWorkingCommand(t *testing.T) {
 func TestStatusNamesOnlyValidator(t *testing.T) {
 	f := cmdtest.NewFakeNode(t)
 	f.Answer("getstatus", rpc.Status{Finality: &finality.Status{Validators: []string{"judge"}, Quorum: 1}})
-	f.Run(t, "status").Expect(t, cmdutil.ExitOK, "; the validator judge alone makes blocks final")
+	f.Run(t, "status").Expect(t, cmdutil.ExitOK, "votes    the validator judge alone makes blocks final")
 }
 
 func TestStatusOffersNoDismissalWhileLabReconnects(t *testing.T) {

@@ -5,12 +5,10 @@ import (
 	"fmt"
 	"io"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
-	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/converge/stall"
 	"cairn/internal/english"
@@ -32,23 +30,15 @@ func StatusCommand() *cobra.Command {
 		}))
 }
 
-// sayStatus prints the node's status. Problems come last, where the user looks first.
+// sayStatus prints the node's status: its chain, its work, and then the rows for operators. Problems come last, above the
+// prompt, where they never scroll out of sight.
 func sayStatus(env *cmdutil.Env, out io.Writer, s *rpc.Status) {
 	var t cmdutil.Table
-	addChainRows(&t, s)
+	addChainRows(out, &t, s)
 	t.Row("peers", fmt.Sprintf("%d%s", s.Peers, cmdutil.Unless(s.Active, ", disconnected")))
 	t.Row("mempool", fmt.Sprintf("%s, %d bytes", cmdutil.Plural(s.Pool.Count, "transaction", "transactions"), s.Pool.Bytes))
-	if due := s.Due; due != nil && due.Blocks >= sayDueFrom {
-		t.Row("indexes",
-			fmt.Sprintf("those of the last %d blocks are not on disk yet, and use %.1f MB of memory", due.Blocks, float64(due.Bytes)/1e6))
-	}
 	AddMiningRows(env, &t, &s.Mining, s.Stratum)
-	t.Row("reorgs", reorgWords(&s.Reorgs))
-	t.Row("node",
-		fmt.Sprintf("%s, version %s, up %s", rpc.Clean(s.ID), rpc.Clean(s.Version), cmdutil.FormatDuration(time.Duration(s.Uptime)*time.Second)))
-	for _, l := range s.Listen {
-		t.Row("listens", rpc.Clean(l))
-	}
+	addOperatorRows(out, &t, s)
 	addAddressRows(env, &t)
 	for _, warning := range OtherWarnings(env, s) {
 		t.Row("warning", warning)
@@ -60,18 +50,35 @@ func sayStatus(env *cmdutil.Env, out io.Writer, s *rpc.Status) {
 	cmdutil.WrapNote(out, "", s.FinalityNote)
 }
 
-func addChainRows(t *cmdutil.Table, s *rpc.Status) {
+func addChainRows(out io.Writer, t *cmdutil.Table, s *rpc.Status) {
 	t.Row("network", s.Network)
 	t.Row("height", fmt.Sprintf("%d%s", s.Height, syncWords(s)))
-	t.Row("tip", fmt.Sprintf("%v, of %s", s.Tip, cmdutil.FormatTime(s.Time)))
+	t.Row("tip", fmt.Sprintf("%s, of %s", cmdutil.InList(out, s.Tip.String()), cmdutil.FormatTime(s.Time)))
 	if f := s.Finality; f != nil {
 		rule := fmt.Sprintf("%d of these validators must vote: %s", f.Quorum, english.List(f.Validators))
 		if len(f.Validators) == 1 {
 			rule = OnlyValidator(f.Validators[0])
 		}
-		t.Row("final", fmt.Sprintf("height %d, block %s; %s", f.Final.Height, cmdutil.Short(f.Final.Block), rule))
+		t.Row("final", fmt.Sprintf("height %d, block %s", f.Final.Height, cmdutil.Short(f.Final.Block)))
+		t.Row("votes", rule)
 	}
-	t.Row("work", shortWork(s.Work))
+	t.Row("work", workWords(s.Work)+" in total")
+	t.Row("reorgs", reorgWords(&s.Reorgs))
+}
+
+func addOperatorRows(out io.Writer, t *cmdutil.Table, s *rpc.Status) {
+	id := rpc.Clean(s.ID)
+	if cmdutil.Width(out) > 0 && len(s.Listen) > 0 { // each address ends with the whole id
+		id = cmdutil.ShortPeer(s.ID)
+	}
+	t.Row("node", fmt.Sprintf("%s, version %s, up %s", id, rpc.Clean(s.Version), cmdutil.FormatDuration(time.Duration(s.Uptime)*time.Second)))
+	if due := s.Due; due != nil && due.Blocks >= sayDueFrom {
+		t.Row("indexes",
+			fmt.Sprintf("those of the last %d blocks are not on disk yet, and use %.1f MB of memory", due.Blocks, float64(due.Bytes)/1e6))
+	}
+	for _, l := range s.Listen {
+		t.Row("listens", rpc.Clean(l))
+	}
 }
 
 // addAddressRows adds the node's RPC address, and the link to its web page. The link contains a secret, and is
@@ -104,15 +111,15 @@ func syncWords(s *rpc.Status) string {
 // yet. Smaller numbers are normal, because indexes are written some time after the block.
 const sayDueFrom = 100
 
-// shortWork formats the total work of a chain in hex, without leading zeros.
-func shortWork(w chain.Work) string { return "0x" + w.Big().Text(16) }
-
-// AddMiningRows adds a row about the node's built-in miner to a table. If the node has a Stratum server, AddMiningRows
+// AddMiningRows adds rows about the node's built-in miner to a table. If the node has a Stratum server, AddMiningRows
 // also adds rows about the external miners.
 func AddMiningRows(env *cmdutil.Env, t *cmdutil.Table, m *rpc.MiningStatus, miners *rpc.StratumStatus) {
 	t.Row("mining", env.MessageOfNode(miningWords(m), ""))
 	if (m.IsPaused() && m.Pause.Cause != "") || m.Pause.Is(stall.PausePayeeGone) {
 		t.Row("", env.MessageOfNode(rpc.Clean(m.Pause.Cause), ""))
+	}
+	if m.On || m.Found+m.Stale > 0 {
+		t.Row("found", cmdutil.Plural(int(m.Found), "block", "blocks")+luckWords(m.Stale, expectedTime(m)))
 	}
 	if m.Refused != "" {
 		t.Row("refused", rpc.Clean(m.Refused))
@@ -153,10 +160,14 @@ func shareWords(s rpc.Shares) string {
 	return words
 }
 
-// foundWords says how many blocks a miner has found, and how many of these are stale. The last argument is the
-// average time in seconds that the miner needs for a block. foundWords adds this time unless it is 0.
+// foundWords continues a row with the number of blocks that a miner has found, and with luckWords.
 func foundWords(found, lost uint64, expected float64) string {
-	words := fmt.Sprintf(", %s found", cmdutil.Plural(int(found), "block", "blocks"))
+	return fmt.Sprintf(", %s found", cmdutil.Plural(int(found), "block", "blocks")) + luckWords(lost, expected)
+}
+
+// luckWords continues a number of blocks with that of the stale ones, and with the average time in seconds that the miner
+// needs for a block. It leaves out a figure that is 0.
+func luckWords(lost uint64, expected float64) (words string) {
 	if lost > 0 {
 		words += fmt.Sprintf(" and %d stale", lost)
 	}
@@ -180,19 +191,26 @@ func DescribeAutomaticBlocks(depth int, interval time.Duration) string {
 	return ""
 }
 
-func miningWords(m *rpc.MiningStatus) string {
-	switch found := foundWords(m.Found, m.Stale, 0); {
-	case m.IsPaused():
-		return m.Pause.String() + found
-	case m.Pause.StopsAll():
-		return "off" + found + "; all other mining is " + m.Pause.String()
-	case m.Pause.Is(stall.PausePayeeGone):
-		return "off" + found + "; other mining for this node's payee is " + m.Pause.String()
-	case !m.On:
-		return "off" + found
+// expectedTime returns 0 during a pause, whose first moments still show a hash rate.
+func expectedTime(m *rpc.MiningStatus) float64 {
+	if m.IsPaused() {
+		return 0
 	}
-	s := fmt.Sprintf("on, %s with %s%s", cmdutil.FormatHashRate(m.Hashrate),
-		cmdutil.Plural(m.Threads, "thread", "threads"), foundWords(m.Found, m.Stale, m.Expected))
+	return m.Expected
+}
+
+func miningWords(m *rpc.MiningStatus) string {
+	switch {
+	case m.IsPaused():
+		return m.Pause.String()
+	case m.Pause.StopsAll():
+		return "off; all other mining is " + m.Pause.String()
+	case m.Pause.Is(stall.PausePayeeGone):
+		return "off; other mining for this node's payee is " + m.Pause.String()
+	case !m.On:
+		return "off"
+	}
+	s := fmt.Sprintf("on, %s with %s", cmdutil.FormatHashRate(m.Hashrate), cmdutil.Plural(m.Threads, "thread", "threads"))
 	if m.Limit > 0 {
 		s += ", at most " + cmdutil.FormatHashRate(m.Limit)
 	}
@@ -221,31 +239,15 @@ func TipsCommand() *cobra.Command {
 		})
 }
 
-// sayTips prints one line for each tip, or two if the terminal is too narrow for that.
+// sayTips prints one row for each tip. To fit 80 columns, the times have no year, and share the zone in their heading.
 func sayTips(out io.Writer, tips []rpc.Tip) {
-	var wide strings.Builder
-	wideTipTable(tips).Print(&wide, "")
-	if cmdutil.Fits(out, wide.String()) {
-		fmt.Fprint(out, wide.String())
-		return
-	}
-	narrowTipTable(tips).Print(out, "")
-}
-
-func wideTipTable(tips []rpc.Tip) (t cmdutil.Table) {
-	t.Row("HEIGHT", "STATUS", "BRANCH", "WORK", "TIME", "BLOCK")
+	now := time.Now()
+	zone := time.FixedZone(now.Zone())
+	var t cmdutil.Table
+	t.Row("HEIGHT", "STATUS", "BRANCH", "WORK", cmdutil.LocalTime("TIME", now), "BLOCK")
 	for _, tip := range tips {
-		t.Row(tip.Height, tip.Status, tip.Branch, shortWork(tip.Work), cmdutil.FormatTime(tip.Time), tip.Hash)
+		at := time.Unix(int64(tip.Time), 0).In(zone)
+		t.Row(tip.Height, tip.Status, tip.Branch, workWords(tip.Work), at.Format(time.Stamp), cmdutil.InList(out, tip.Hash.String()))
 	}
-	return t
-}
-
-// narrowTipTable has a label at each figure instead of headings. The longest status and an id need 79 columns.
-func narrowTipTable(tips []rpc.Tip) (t cmdutil.Table) {
-	for _, tip := range tips {
-		t.Row(tip.Status, fmt.Sprintf("height %d, branch %d, work %s, %s",
-			tip.Height, tip.Branch, shortWork(tip.Work), cmdutil.FormatTime(tip.Time)))
-		t.Row("", tip.Hash)
-	}
-	return t
+	t.Print(out, "")
 }

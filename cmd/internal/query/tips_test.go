@@ -3,18 +3,17 @@ package query
 import (
 	"testing"
 
+	"cairn/chain"
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/rpc"
 )
 
-func TestTipsKeepWholeIDsAtEachWidth(t *testing.T) {
-	tip := rpc.Tip{Height: 39, Hash: cmdtest.ID("b"), Branch: 2, Status: "valid-headers"}
-	wide := "HEIGHT  STATUS         BRANCH  WORK  TIME                     BLOCK\n" +
-		"39      valid-headers  2       0x0   1970-01-01 00:00:00 UTC  " + tip.Hash.String() + "\n"
-	narrow := "valid-headers  height 39, branch 2, work 0x0, 1970-01-01 00:00:00 UTC\n" +
-		"               " + tip.Hash.String() + "\n"
-	for width, want := range map[int]string{0: wide, 80: narrow, 125: narrow, 126: wide} {
+func TestTipsHaveOneRowEachAt80Columns(t *testing.T) {
+	tip := rpc.Tip{Height: 39, Hash: cmdtest.ID("b"), Branch: 2, Status: "valid-headers", Work: chain.NewWork(123_400)}
+	const table = "HEIGHT  STATUS         BRANCH  WORK                   TIME UTC         BLOCK\n" +
+		"39      valid-headers  2       123.4 thousand hashes  Jan  1 00:00:00  "
+	for width, want := range map[int]string{0: table + tip.Hash.String() + "\n", 80: table + cmdutil.Short(tip.Hash) + "\n"} {
 		out := &cmdutil.OutputBuffer{Width: width}
 		sayTips(out, []rpc.Tip{tip})
 		if out.String() != want {
