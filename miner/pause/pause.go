@@ -1,5 +1,5 @@
-// Package pause has the error with which a node tells its miners that it makes no blocks for now. The built-in miner and
-// the Stratum server both recognise it, and log no fault.
+// Package pause has the error with which a node tells its miners that it makes no blocks for now. The built-in miner
+// and the Stratum server both recognise it, and log no fault.
 package pause
 
 import "errors"

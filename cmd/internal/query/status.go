@@ -30,8 +30,8 @@ func StatusCommand() *cobra.Command {
 		}))
 }
 
-// sayStatus prints the node's status: its chain, its work, and then the rows for operators. Problems come last, above the
-// prompt, where they never scroll out of sight.
+// sayStatus prints the node's status: its chain, its mining, and then the rows for operators. Problems come last, above
+// the prompt, where they never scroll out of sight.
 func sayStatus(env *cmdutil.Env, out io.Writer, s *rpc.Status) {
 	var t cmdutil.Table
 	addChainRows(out, &t, s)
@@ -165,8 +165,8 @@ func foundWords(found, lost uint64, expected float64) string {
 	return fmt.Sprintf(", %s found", cmdutil.Plural(int(found), "block", "blocks")) + luckWords(lost, expected)
 }
 
-// luckWords continues a number of blocks with that of the stale ones, and with the average time in seconds that the miner
-// needs for a block. It leaves out a figure that is 0.
+// luckWords continues a number of blocks with that of the stale ones, and with the average time in seconds that the
+// miner needs for a block. It leaves out a figure that is 0.
 func luckWords(lost uint64, expected float64) (words string) {
 	if lost > 0 {
 		words += fmt.Sprintf(" and %d stale", lost)
