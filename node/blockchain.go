@@ -20,7 +20,7 @@ import "cairn/chain"
 //
 // Other types may read the fields, but change them only through the methods above, and through start, finalize,
 // invalidate, reconsider, prefer, chooseAmongStored, recoverMissedBranch, runPostponedReorg, makeRoomForHeaders,
-// removeUnstoredBranch and setRandomTies.
+// discardIfTooFarBehind and setRandomTies.
 //
 // Between two calls of a Node, these invariants hold:
 //
@@ -80,6 +80,8 @@ func newBlockchain(cfg *Config, payments *payments, listener chainListener) bloc
 
 // best returns the state at the tip.
 func (bc *blockchain) best() chain.State { return bc.tip.State }
+
+func (bc *blockchain) tipEntry() *entry { return bc.tip }
 
 // addHeader returns the tree entry for h. If the header is new, addHeader validates it and adds it to the tree. The
 // error is either a reason to refuse the header or an internal error. The caller has checked the proof of work.
@@ -159,9 +161,10 @@ func (bc *blockchain) isHeaderTimeAllowed(now chain.Time, h chain.Header) bool {
 }
 
 // addBody keeps the body of a block in memory, which may complete its branch. It returns false if there is no room for
-// the body. After one or more calls, activateBestChain must be called.
-func (bc *blockchain) addBody(e *entry, b *chain.CheckedBlock) (added bool, err error) {
-	if full, err := bc.noRoomForBody(e, b); err != nil || full {
+// the body. wanted says whether the node has decided to request it. After one or more calls, activateBestChain must be
+// called.
+func (bc *blockchain) addBody(e *entry, b *chain.CheckedBlock, wanted bool) (added bool, err error) {
+	if full, err := bc.noRoomForBody(e, b, wanted); err != nil || full {
 		return false, err
 	}
 	bc.tree.holdBody(e, b)
@@ -171,13 +174,13 @@ func (bc *blockchain) addBody(e *entry, b *chain.CheckedBlock) (added bool, err 
 // noRoomForBody reports whether there is no room for a body. If an earlier body of the branch is missing, this depends
 // on the total size of the bodies in memory. Otherwise, it depends on the total size of the stored side branches, but
 // there is always room for a block that the node has decided to request, or that has more work than the tip.
-func (bc *blockchain) noRoomForBody(e *entry, b *chain.CheckedBlock) (bool, error) {
+func (bc *blockchain) noRoomForBody(e *entry, b *chain.CheckedBlock, wanted bool) (bool, error) {
 	parent, err := bc.tree.requireEntry(e.parentID())
 	if err != nil {
 		return false, err
 	}
 	if parent.hasAllBodies() {
-		return bc.side.isFull() && !e.wanted && !e.heavier(bc.tip), nil
+		return bc.side.isFull() && !wanted && !e.heavier(bc.tip), nil
 	}
 	return !bc.tree.canHold(b), nil
 }

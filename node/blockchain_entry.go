@@ -16,10 +16,7 @@ type entry struct {
 	stored      bool
 	invalidated bool // whether the user invalidated this block or an ancestor
 	extended    bool // whether the block has a stored child that need not be in memory
-	announced   bool // whether the block was announced to us, came from our own miner, or was loaded from the store
-	// whether the node has decided to request the body; it then accepts the body even if the disk space for side branches
-	// is used up
-	wanted   bool
+
 	head     int32               // index in the tree's heads plus 1; 0 if the entry is not a head
 	body     *chain.CheckedBlock // the block's body, if it has arrived and is not stored yet
 	seq      uint64              // order in which entries became complete; among entries with the same work, the lowest wins
@@ -30,9 +27,7 @@ type entry struct {
 func newEntry(of *Entry) *entry { return &entry{Entry: of, delivery: newDelivery()} }
 
 func storedEntry(s Entry, invalidated bool) *entry {
-	e := newEntry(&s)
-	e.Status, e.stored, e.announced, e.invalidated = s.Status, true, true, invalidated
-	return e
+	return &entry{Entry: &s, delivery: storedDelivery(), Status: s.Status, stored: true, invalidated: invalidated}
 }
 
 // snapshot returns a copy of the shared Entry, with the status that the block has in this node.
@@ -50,6 +45,14 @@ func (e *entry) exported() Entry {
 func (e *entry) id() chain.Hash { return e.State.ID }
 
 func (e *entry) parentID() chain.Hash { return e.Header.Prev }
+
+// headerID returns the id of a header. It does not hash the header of the tip, whose id is known.
+func headerID(h *chain.Header, tip *entry) chain.Hash {
+	if *h == tip.Header {
+		return tip.id()
+	}
+	return h.ID()
+}
 
 // heavier reports whether e's branch has more work than o's.
 func (e *entry) heavier(o *entry) bool { return e.State.Work.Cmp(o.State.Work) > 0 }

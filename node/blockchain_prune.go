@@ -23,6 +23,14 @@ func (bc *blockchain) removeUnstoredBranch(e *entry, keep chain.Hash) {
 	}
 }
 
+// discardIfTooFarBehind removes the unstored branch that ends at e if it is too far behind the best chain, unless it
+// contains the final block that is being downloaded.
+func (bc *blockchain) discardIfTooFarBehind(e *entry) {
+	if bc.tooFarBehind(e) && !bc.leadsToPendingFinal(e) {
+		bc.removeUnstoredBranch(e, chain.Hash{})
+	}
+}
+
 // windowStart returns the lowest height whose entries must stay in memory.
 func (bc *blockchain) windowStart() uint64 {
 	return bc.tip.State.Height - min(bc.tip.State.Height, bc.window)

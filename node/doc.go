@@ -7,11 +7,11 @@
 // # Types
 //
 // A Node consists of four types, and each file is named after its type. Read the blockchain first: its files explain
-// how a fork resolves, and need none of the others.
+// how a fork resolves, and need none of the others. Those of the fetcher explain how a node catches up.
 //
 //	blockchain  the tree of blocks, the fork choice, reorgs and finality; only it moves the tip, and it knows no peers
 //	payments    the mempool, and the transactions that wait outside it; the blockchain updates it when the tip moves
-//	fetcher     the peers, and which of them to ask for the headers and bodies that the blockchain lacks
+//	fetcher     the peers, and which of them to ask for the headers, bodies and transactions that the node lacks
 //	Node        accepts messages, passes them to the other three, and answers requests; has all exported methods
 //
 // # Drivers

@@ -2,8 +2,29 @@ package node
 
 import "cairn/chain"
 
-// A fetcher decides which peer to ask for which headers and bodies, and when to ask again. It reads the header tree,
-// but can neither move the tip nor reach the mempool.
+// A fetcher decides which peer to ask for which headers, bodies and transactions, and when to ask again. Only it
+// creates an Ask. It reads the header tree, but can neither move the tip nor reach the mempool: the Node passes the
+// answers to the blockchain and to payments, and reports the results to the fetcher.
+//
+// A node catches up with a peer in five steps:
+//
+//  1. acceptClaim records which tip the peer claims (fetcher_claims.go). If the tree lacks that tip, askHeaders
+//     requests the headers that lead to it (fetcher_headers.go).
+//  2. screenHeaders selects the headers of the answer that may enter the tree, and the Node adds them.
+//     continueAfterHeaders then requests the next ones, unless they are too far ahead of their bodies.
+//  3. requestBodies requests the missing bodies, oldest first (fetcher_bodies.go). It spreads them over all peers that
+//     have them, and faster peers get more (fetcher_window.go).
+//  4. The Node passes each body to the blockchain, which moves the tip, and step 3 is repeated. If a request fails,
+//     handleFailure turns to another peer, with growing delays.
+//  5. Once the node has caught up (fetcher_initialsync.go), pollMempools asks the peers for their unconfirmed
+//     transactions (fetcher_mempool.go).
+//
+// Answers can be lost, so each Tick calls expire and requestDue, which resume these steps. Two cases take another way.
+// If a branch has less work than ours for more than one answer, step 2 downloads its headers twice
+// (fetcher_longbranch.go). A newly announced block needs only the transactions that the mempool lacks
+// (fetcher_partial.go).
+//
+// Other types neither read nor change the fields, including those of a peer and of a tree entry's delivery.
 //
 // Between two calls of a Node, these invariants hold:
 //
@@ -13,34 +34,53 @@ import "cairn/chain"
 type fetcher struct {
 	tree     *tree
 	branches branches
+	params   *chain.Params
+	limits   *limits
 
 	peers          map[Peer]*peer
 	connectedPeers []*peer    // connected peers, sorted by name; nil if the list must be rebuilt
 	peersDue       chain.Time // when Tick must next process the peers; 0 if this must be computed again
 	claimsDue      chain.Time // when the next claim may expire; 0 if this must be computed again, because a claim has arrived
-	suspended      bool       // see SuspendPolls
-	omitted        []*entry   // see SuspendRetries
+	suspended      bool       // see Node.SuspendPolls
+	omitted        []*entry   // see Node.SuspendRetries
 
-	longBranches map[Peer]*longBranch // long branches whose headers are being downloaded in two passes; usually nil
+	sync           initialSync
+	longBranches   map[Peer]*longBranch // long branches whose headers are being downloaded in two passes; usually nil
+	parentsAskedAt chain.Time           // when peers were last asked for the missing parents of blocks from our own users
 
 	paths       map[chain.Hash][]*entry // first incomplete blocks of each branch, oldest first; keyed by the head of the branch
 	requested   map[chain.Hash]*entry   // entries whose body or missing transactions are being requested
 	partial     map[chain.Hash]*partial
 	typicalSize int  // moving average of the size of block bodies, in bytes
 	slowLink    bool // see Node.Interrupted
+
+	poolEvery chain.Time      // see Config.PoolEvery
+	look      func(Peer) bool // see Config.Look
 }
 
-func newFetcher(t *tree, b branches, maxBlock int) fetcher {
-	return fetcher{tree: t, branches: b, peers: map[Peer]*peer{}, typicalSize: maxBlock}
+func newFetcher(cfg *Config, t *tree, b branches) fetcher {
+	return fetcher{
+		tree: t, branches: b, params: cfg.Params, limits: cfg.limits,
+		peers: map[Peer]*peer{}, typicalSize: cfg.Params.MaxBlock, poolEvery: cfg.PoolEvery, look: cfg.Look,
+	}
 }
 
-// branches is what a fetcher needs to know about the blockchain.
+// branches is what a fetcher needs from the blockchain. Only discardIfTooFarBehind changes it.
 type branches interface {
-	best() chain.State
+	tipEntry() *entry
 	heaviestHeader() *entry
+	highestWinningHeader() (height uint64, found bool)
 	locator(*entry) ([]chain.Hash, error)
+
+	isBranchWorthFetching(chain.Work) bool
+	isHeaderTimeAllowed(now chain.Time, h chain.Header) bool
 	wantsBodies(*entry) bool
+	discardIfTooFarBehind(*entry)
+
+	containsFinalBlock(*entry) bool
+	pendingFinalBlock() chain.Hash
 	isFetchingFinalBlock() bool
+	lacksFinalHeader() bool
 }
 
 const (
@@ -55,44 +95,29 @@ const (
 	fullWait        = 5_000   // time in milliseconds before a body that was dropped for lack of room is requested again
 	maxSkew         = 1 << 42 // maximum clock offset in milliseconds; larger ones are truncated
 	parentEvery     = 60_000  // interval in milliseconds at which peers are asked for the missing parents of blocks from our own users
-	poolSoon        = 2_000   // time in milliseconds between a peer's hello and the second request for its mempool
-	// minimum time in milliseconds between requests for a peer's mempool after transactions from that peer were dropped
-	poolAgain = 5_000
 )
 
-// nextDue returns when Tick must next process the peers or their claims.
-func (f *fetcher) nextDue(now chain.Time, tip *entry) chain.Time {
-	switch {
-	case f.peersDue <= now || f.claimsDue != 0 && f.claimsDue <= now:
-		f.peersDue, f.claimsDue = f.nextPeerDeadlines(now, tip)
-	case f.claimsDue == 0:
-		f.claimsDue = now + claimLife
-	}
-	if f.suspended {
-		return f.peersDue
-	}
-	return min(f.peersDue, f.claimsDue)
+// expire ends the claims, the requests and the initial sync if their time is up.
+func (f *fetcher) expire(now chain.Time) {
+	f.expireTipClaims(now)
+	f.failOverdueRequests(now)
+	f.updateInitialSync(now)
 }
 
-// nextPeerDeadlines returns when Tick must next process the peers, and when the next of their claims may expire.
-func (f *fetcher) nextPeerDeadlines(now chain.Time, tip *entry) (peers, claims chain.Time) {
-	peers, claims = never, never
-	for _, p := range f.peers {
-		if len(p.branchEnds) > 0 {
-			return 0, now + claimLife
-		}
-		if p.claimsMoreWork(tip) && f.tree.m[p.tip] == nil {
-			peers = min(peers, p.pausedUntil)
-		}
-		if p.seen != 0 {
-			claims = now + claimLife
-		}
-		if p.connected && !f.suspended {
-			peers = min(peers, p.nextPoolLook)
-		}
+// requestDue makes the periodic requests, and those that a backoff, a limit or a lost answer has delayed.
+func (f *fetcher) requestDue(now chain.Time, orphans []incomingBlock, out *Outcome) error {
+	f.pollMempools(now, out)
+	if now-f.parentsAskedAt > parentEvery {
+		f.scheduleParentRequests(now, orphans)
 	}
-	return peers, claims
+	if err := f.continueLongBranches(now, out); err != nil {
+		return err
+	}
+	if err := f.askClaimedHeaders(now, out); err != nil {
+		return err
+	}
+	if err := f.askSideBranchHeaders(now, out); err != nil {
+		return err
+	}
+	return f.requestBodies(now, out)
 }
-
-// recheckPeers makes the next Tick process the peers, because one of them may have something to fetch.
-func (f *fetcher) recheckPeers() { f.peersDue = 0 }

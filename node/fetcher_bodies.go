@@ -168,21 +168,36 @@ func (f *fetcher) forget(e *entry) {
 	delete(f.paths, e.id())
 }
 
-// tryRequestTxs records that a peer is asked for the transactions that an announced block lacks. It returns false if
-// the whole block is already requested, or if too many blocks are; requestBodies then requests it later.
-func (f *fetcher) tryRequestTxs(now chain.Time, e *entry, part *partial, from Peer) bool {
-	if e.askedAt != 0 || len(f.requested) >= f.maxBodiesInFlight() {
-		return false
+// handleFailure implements Node.Failed.
+func (f *fetcher) handleFailure(now chain.Time, from Peer, q Request, out *Outcome) error {
+	switch q.Want {
+	case WantHeaders:
+		return f.recordHeadersFailure(now, from)
+	case WantTxs, WantBodies:
+		f.failBodyRequests(now, from, q, out)
+		return f.requestBodies(now, out)
 	}
-	set(&f.partial, e.id(), part)
-	f.markBodyRequested(now, e, from)
-	return true
+	return nil
 }
 
-// partialBlock returns the announced block whose missing transactions are being requested, or nil.
-func (f *fetcher) partialBlock(id chain.Hash) *partial { return f.partial[id] }
-
-func (f *fetcher) awaitsBodies() bool { return len(f.requested) > 0 }
+// failBodyRequests ends the requests for those blocks in q that are still missing.
+func (f *fetcher) failBodyRequests(now chain.Time, from Peer, q Request, out *Outcome) {
+	received, failed := f.lastReceivedBodyIndex(q), false
+	for i, id := range q.IDs {
+		switch e := f.tree.m[id]; {
+		// the body has arrived, or has since been requested from another peer
+		case !e.awaitsBody() || (e.askedAt != 0 && e.askedPeer != from && e.askedPeer != Self):
+		case i > received && received >= 0:
+			f.clearBodyRequest(e) // the peer sent as many bodies as fit into one answer, so request the rest immediately
+		default:
+			failed = true
+			f.handleBodyRequestFailure(now, from, e, q.Want, out)
+		}
+	}
+	if failed {
+		f.shrinkPeerWindow(from) // once for the whole request, because a lost message is a single failure
+	}
+}
 
 // handleBodyRequestFailure handles a failed request. If the request was only for the missing transactions of a block,
 // it requests the whole block from the same peer, which must have the block because it announced it.
@@ -224,55 +239,6 @@ func (f *fetcher) failOverdueRequests(now chain.Time) {
 	for peer := range late {
 		f.shrinkPeerWindow(peer)
 	}
-}
-
-// failOmittedRetries records the failures of the omitted requests that were due until now, because they decide which
-// peer is asked next, when, and for how many bodies. It must be called before a backoff is compared with the time.
-func (f *fetcher) failOmittedRetries(now chain.Time) {
-	for _, e := range f.omitted {
-		for e.awaitsBody() && e.askedAt == 0 && e.retry != 0 && e.retry <= now {
-			p := f.choosePeerForBody(e, &requestBatch{})
-			if p == nil {
-				break
-			}
-			e.backOff(e.retry, p.name)
-			f.shrinkPeerWindow(p.name)
-		}
-	}
-}
-
-// earliestRetry returns when the first backoff ends among the bodies that requestBodies would request.
-func (f *fetcher) earliestRetry() chain.Time {
-	awaited, err := f.awaitedBodies()
-	if err != nil {
-		return 0 // the next Tick returns the error
-	}
-	earliest := never
-	for _, e := range awaited {
-		if !slices.Contains(f.omitted, e) {
-			earliest = min(earliest, e.retry)
-		}
-	}
-	return earliest
-}
-
-// awaitedBodies returns the blocks whose bodies requestBodies requests once their backoff has ended.
-func (f *fetcher) awaitedBodies() (awaited []*entry, err error) {
-	for _, head := range f.tree.heads {
-		if !f.branches.wantsBodies(head) {
-			continue
-		}
-		path, err := f.incompletePath(head)
-		if err != nil {
-			return nil, err
-		}
-		for _, e := range path[:min(len(path), f.branchRequestLimit(path))] {
-			if e.awaitsBody() {
-				awaited = append(awaited, e)
-			}
-		}
-	}
-	return awaited, nil
 }
 
 // markFirstMissingBody records that path[0] is the first missing body of its branch. If it has a backoff already, then

@@ -11,9 +11,26 @@ import (
 type delivery struct {
 	*bodyRequests      // may be shared with other entries, so call mutableBodyRequests before modifying it
 	source        Peer // the last peer that announced or sent the block
+	announced     bool // whether the block was announced to us, came from our own miner, or was loaded from the store
+	wanted        bool // whether the fetcher has decided to request the body
 }
 
 func newDelivery() delivery { return delivery{bodyRequests: &neverRequested} }
+
+// storedDelivery returns the delivery of a block that was loaded from the store.
+func storedDelivery() delivery { return delivery{bodyRequests: &neverRequested, announced: true} }
+
+func (d *delivery) recordSource(from Peer) {
+	if from != Self {
+		d.source = from
+	}
+}
+
+func (d *delivery) markAnnounced() { d.announced = true }
+
+func (d *delivery) isAnnounced() bool { return d.announced }
+
+func (d *delivery) isWanted() bool { return d.wanted }
 
 // bodyRequests is the state of the requests for a block's body.
 type bodyRequests struct {
@@ -52,6 +69,9 @@ func (e *entry) backOff(now chain.Time, from Peer) {
 		e.mutableBodyRequests().retry = now + backoff(e.failures)
 	}
 }
+
+// retryWhenThereIsRoom delays the next request for a body that was dropped for lack of room.
+func (e *entry) retryWhenThereIsRoom(now chain.Time) { e.mutableBodyRequests().retry = now + fullWait }
 
 // recordPeerFailure records that a peer did not send e's body.
 func (e *entry) recordPeerFailure(now chain.Time, of Peer) {

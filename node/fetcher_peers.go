@@ -33,14 +33,6 @@ type peer struct {
 	refusedHeader *chain.Header // see recordRefusedHeader
 }
 
-// claimsMoreWork reports whether the peer is connected, and claims more work than our tip has. p may be nil.
-func (p *peer) claimsMoreWork(tip *entry) bool {
-	return p != nil && p.connected && p.claim.Work.Cmp(tip.State.Work) > 0
-}
-
-// findPeer returns the record of a peer, or nil.
-func (f *fetcher) findPeer(name Peer) *peer { return f.peers[name] }
-
 // findOrAddPeer returns the record of a peer, and creates it if necessary. If there are too many records, the new one
 // replaces the oldest record of a peer that is not connected. If all recorded peers are connected, findOrAddPeer
 // returns nil, unless connects is true: a connecting peer always gets a record, because the driver limits the number of
@@ -70,15 +62,31 @@ func (f *fetcher) evictOldestOfflinePeer() bool {
 	return oldest != nil
 }
 
-// connect returns the record of a peer that has sent a hello.
-func (f *fetcher) connect(name Peer) *peer {
+// connect records a peer's hello, apart from its tip claim. wall is what the machine's clock shows.
+func (f *fetcher) connect(now, wall chain.Time, name Peer, h Hello) {
 	p := f.findOrAddPeer(name, true)
 	if !p.connected {
 		p.resetForNewConnection()
 		f.addToConnectedList(p)
 	}
 	f.recheckPeers()
-	return p
+	f.recordClock(now, wall, name, h)
+	p.branchEnds = h.Ends
+	f.parentsAskedAt = 0
+}
+
+// requestAfterHello requests the side branches, the missing bodies and the mempool of a peer whose hello and tip claim
+// have been recorded.
+func (f *fetcher) requestAfterHello(now chain.Time, name Peer, out *Outcome) error {
+	p := f.peers[name]
+	if err := f.askSideBranchHeaders(now, out); err != nil {
+		return err
+	}
+	if err := f.requestBodiesFromNewPeer(now, p, out); err != nil {
+		return err
+	}
+	f.startMempoolPolls(now, p, out)
+	return nil
 }
 
 // resetForNewConnection resets a peer's state for a new connection, because requests from an earlier connection will
@@ -96,6 +104,31 @@ func (f *fetcher) disconnect(name Peer) {
 		f.recheckPeers()
 		p.connected, p.outbound, p.headersAskedAt, p.branchEnds = false, false, 0, nil
 	}
+}
+
+func (f *fetcher) markOutbound(name Peer) {
+	if p := f.peers[name]; p != nil {
+		p.outbound = true
+	}
+}
+
+// recordClock records what the clock of a connected peer shows in its hello. wall is what the machine's clock shows.
+func (f *fetcher) recordClock(now, wall chain.Time, name Peer, h Hello) {
+	if p := f.peers[name]; p != nil && p.connected {
+		p.clockOffset = min(max(h.Time, 0), wall+maxSkew) - wall
+		p.delay.reset(now, h)
+	}
+}
+
+// clockOffsets returns how far the clocks of the connected peers are ahead of ours, and those of the outbound ones.
+func (f *fetcher) clockOffsets() (all, outbound []chain.Time) {
+	for _, p := range f.peersByName() {
+		all = append(all, p.clockOffset)
+		if p.outbound {
+			outbound = append(outbound, p.clockOffset)
+		}
+	}
+	return all, outbound
 }
 
 // peersByName returns the connected peers, sorted by name. The slice is cached and must not be modified.
@@ -120,55 +153,4 @@ func (f *fetcher) addToConnectedList(p *peer) {
 	}
 	at, _ := slices.BinarySearchFunc(f.connectedPeers, p.name, func(o *peer, name Peer) int { return cmp.Compare(o.name, name) })
 	f.connectedPeers = slices.Insert(slices.Clip(f.connectedPeers), at, p)
-}
-
-// recordClaim stores a peer's new claim, whose header has the given id.
-func (f *fetcher) recordClaim(now chain.Time, p *peer, t TipClaim, id chain.Hash) {
-	p.claim, p.tip = t, id
-	p.seen, f.claimsDue = now, 0
-	p.delay.estimate(now, t.Counter, p.connected)
-	p.delay.latest = max(p.delay.latest, t.Delay)
-}
-
-// claimedTip returns the id of the tip that a peer claims. If the peer has no current claim, the result is zero.
-func (f *fetcher) claimedTip(name Peer) chain.Hash {
-	if p := f.peers[name]; p != nil && p.seen != 0 {
-		return p.tip
-	}
-	return chain.Hash{}
-}
-
-func (f *fetcher) claims() []Claim {
-	peers := make([]*peer, 0, len(f.peers))
-	for _, p := range f.peers {
-		if p.seen != 0 {
-			peers = append(peers, p)
-		}
-	}
-	slices.SortFunc(peers, func(a, b *peer) int {
-		switch {
-		case a.connected == b.connected:
-			return cmp.Compare(a.name, b.name)
-		case a.connected:
-			return -1
-		}
-		return 1
-	})
-	list := slices.Grow([]Claim(nil), len(peers))
-	for _, p := range peers {
-		made := p.seen - p.delay.latest
-		list = append(list, Claim{TipClaim: p.claim, ID: p.tip, Seen: p.seen, Made: made, Direct: p.connected, Ahead: p.clockOffset})
-	}
-	return list
-}
-
-func (f *fetcher) expireTipClaims(now chain.Time) {
-	for name, p := range f.peers {
-		if p.seen != 0 && now-p.seen > claimLife && !(f.suspended && p.connected) {
-			p.seen = 0
-		}
-		if p.seen == 0 && !p.connected {
-			delete(f.peers, name)
-		}
-	}
 }

@@ -67,7 +67,7 @@ func (f *fetcher) mayRequestAhead() bool {
 	return f.tree.bytes+inFlight <= f.tree.maxBytes
 }
 
-func (f *fetcher) updateAverageBodySize(size int) { f.typicalSize = max(1, (7*f.typicalSize+size)/8) }
+func (f *fetcher) markLinkSlow() { f.slowLink = true }
 
 // requestBatch collects consecutive bodies that are requested from the same peer in one request.
 type requestBatch struct {
@@ -100,6 +100,12 @@ func (f *fetcher) choosePeerForBody(e *entry, t *requestBatch) *peer {
 	}
 	*t = requestBatch{best, f.bodiesPerRequest() - 1}
 	return best
+}
+
+// measureBody records the size of a missing body that has arrived, and how quickly the peer has sent it.
+func (f *fetcher) measureBody(now chain.Time, from Peer, e *entry, size int) {
+	f.updatePeerWindowAndSpeed(now, from, e)
+	f.typicalSize = max(1, (7*f.typicalSize+size)/8)
 }
 
 // updatePeerWindowAndSpeed updates a peer's window and speed after a requested body arrived.

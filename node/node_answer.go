@@ -15,14 +15,13 @@ func (n *Node) Answer(now chain.Time, from Peer, q Request) (Answer, error) {
 	switch q.Want {
 	case WantHello:
 		a.Hello = n.OurHello(now)
-		if p := n.fetch.findPeer(from); p != nil && p.connected && q.Hello.Time != 0 {
-			n.recordClockOffset(now, p, q.Hello.Time) // the peer may have adjusted its clock since the handshake
-			p.delay.reset(now, q.Hello)
+		if q.Hello.Time != 0 {
+			n.fetch.recordClock(now, n.Wall(now), from, q.Hello) // the peer may have adjusted its clock since the handshake
 		}
 	case WantHeaders:
 		a.Way, a.Headers, err = n.blockchain.headersAfter(q.Locator, q.Toward)
 	case WantAnnouncement:
-		if a.Announcement = n.findPartialBlock(q.IDs); a.Announcement == nil {
+		if a.Announcement = n.fetch.findPartialBlock(q.IDs); a.Announcement == nil {
 			a.Load, err = n.blockchain.filterCompleteBlocks(q.IDs)
 		}
 	case WantBodies, WantTxs:
@@ -52,17 +51,6 @@ func (n *Node) cachedMempoolIDs(now chain.Time) []chain.Hash {
 		n.poolList = listing{n.payments.pool.IDs(MaxPoolIDs), seq, now}
 	}
 	return slices.Clone(n.poolList.ids)
-}
-
-// findPartialBlock searches the given blocks for one that has been announced but still lacks some of its transactions.
-// It returns the announcement of the first such block, or nil if there is none.
-func (n *Node) findPartialBlock(ids []chain.Hash) *chain.Announcement {
-	for _, id := range ids {
-		if part := n.fetch.partialBlock(id); part != nil {
-			return part.a.Announcement()
-		}
-	}
-	return nil
 }
 
 func (n *Node) mempoolTxsByID(ids []chain.Hash) (txs []*chain.Tx) {

@@ -2,7 +2,6 @@ package node
 
 import (
 	"errors"
-	"slices"
 
 	"cairn/chain"
 )
@@ -29,11 +28,10 @@ func (n *Node) Block(now chain.Time, from Peer, bs ...chain.CheckedBlock) (Outco
 			continue
 		}
 		// The header is in the tree, and the node is waiting for this body.
-		if err := n.recordBlockSource(e, from); err != nil {
+		if err := recordBlockSource(e, from); err != nil {
 			return out, err
 		}
-		n.fetch.updatePeerWindowAndSpeed(now, from, e)
-		n.fetch.updateAverageBodySize(b.Size())
+		n.fetch.measureBody(now, from, e, b.Size())
 		if err := n.holdBodyIfRoom(now, e, &b, &out); err != nil {
 			return out, err
 		}
@@ -72,7 +70,7 @@ func (n *Node) acceptBlock(now chain.Time, in incomingBlock, out *Outcome) error
 	if errors.Is(err, ErrOrphan) {
 		n.orphans.add(in, oldestOfBusiestPeer)
 		out.Disposition, out.Why = Ignore, err
-		return n.requestAncestors(now, in, out)
+		return n.fetch.requestAncestors(now, in, n.orphans.list, out)
 	}
 	if errors.Is(err, ErrFuture) {
 		n.fromFuture.add(in, farthestInFuture)
@@ -97,7 +95,7 @@ func (n *Node) acceptAnnouncement(now chain.Time, e *entry, in incomingBlock, ou
 	if !n.shouldRelay(e) {
 		out.Disposition, out.Why = Ignore, ErrKnown
 	}
-	e.announced = true // further announcements of the block are not relayed
+	e.markAnnounced() // further announcements of the block are not relayed
 	if !e.awaitsBody() {
 		return nil
 	}
@@ -108,7 +106,7 @@ func (n *Node) acceptAnnouncement(now chain.Time, e *entry, in incomingBlock, ou
 // even be complete, because requested headers and bodies can arrive before gossip. If such announcements were not
 // relayed, nodes that are only connected through this one would not learn about blocks on side branches.
 func (n *Node) shouldRelay(e *entry) bool {
-	return !e.announced && e.valid() && (e.Status == HeaderOnly || !n.blockchain.tooFarBehind(e))
+	return !e.isAnnounced() && e.valid() && (e.Status == HeaderOnly || !n.blockchain.tooFarBehind(e))
 }
 
 // acceptCompleteBlock accepts the body of e, unless the node already has it.
@@ -118,7 +116,7 @@ func (n *Node) acceptCompleteBlock(now chain.Time, e *entry, in incomingBlock, o
 		return nil
 	}
 	if in.from == Self {
-		e.announced = true // the driver publishes the blocks of our own miner
+		e.markAnnounced() // the driver publishes the blocks of our own miner
 	}
 	return n.acceptBody(now, e, in.body, out)
 }
@@ -139,43 +137,12 @@ func (n *Node) acceptBody(now chain.Time, e *entry, b *chain.CheckedBlock, out *
 // Ignore, and the node may request the body again later.
 func (n *Node) holdBodyIfRoom(now chain.Time, e *entry, b *chain.CheckedBlock, out *Outcome) error {
 	n.fetch.abandonBodyRequest(e)
-	if added, err := n.blockchain.addBody(e, b); added || err != nil {
+	if added, err := n.blockchain.addBody(e, b, e.isWanted()); added || err != nil {
 		return err
 	}
-	e.mutableBodyRequests().retry = now + fullWait
+	e.retryWhenThereIsRoom(now)
 	out.Disposition, out.Why = max(out.Disposition, Ignore), ErrFull
 	return nil
-}
-
-// requestAncestors requests the headers that lead to an orphan block.
-func (n *Node) requestAncestors(now chain.Time, orphan incomingBlock, out *Outcome) error {
-	if orphan.from == Self {
-		n.scheduleParentRequests(now) // the block came from our own user or miner, so any peer may have the parent
-		return n.fetch.askSideBranchHeaders(now, out)
-	}
-	return n.fetch.askHeaders(now, orphan.from, n.locatorStart(orphan.from), orphan.header().Prev, out)
-}
-
-// scheduleParentRequests schedules requests to all connected peers for the missing parents of blocks from our own users
-// and miner.
-func (n *Node) scheduleParentRequests(now chain.Time) {
-	n.parentsAskedAt = now
-	n.fetch.recheckPeers()
-	waiting := map[chain.Hash]bool{}
-	for _, a := range n.orphans.list {
-		waiting[a.id()] = true
-	}
-	for _, a := range n.orphans.list {
-		parent := a.header().Prev
-		if a.from != Self || waiting[parent] {
-			continue
-		}
-		for _, p := range n.fetch.peersByName() {
-			if !slices.Contains(p.branchEnds, parent) {
-				p.branchEnds = append(p.branchEnds, parent)
-			}
-		}
-	}
 }
 
 // admitOrphans accepts the orphan blocks whose parent is e.
@@ -229,28 +196,6 @@ func (n *Node) Broken(now chain.Time, from Peer, id chain.Hash, why error) (Outc
 // request has failed, or when the answer was incomplete.
 func (n *Node) Failed(now chain.Time, from Peer, q Request) (Outcome, error) {
 	var out Outcome
-	switch q.Want {
-	case WantHeaders:
-		return out, n.fetch.recordHeadersFailure(now, from)
-	case WantTxs, WantBodies:
-	default:
-		return out, nil
-	}
-	received, failed := n.fetch.lastReceivedBodyIndex(q), false
-	for i, id := range q.IDs {
-		switch e := n.blockchain.tree.m[id]; {
-		// the body has arrived, or has since been requested from another peer
-		case !e.awaitsBody() || e.askedAt != 0 && e.askedPeer != from && e.askedPeer != Self:
-		case i > received && received >= 0:
-			n.fetch.clearBodyRequest(e) // the peer sent as many bodies as fit into one answer, so request the rest immediately
-		default:
-			failed = true
-			n.fetch.handleBodyRequestFailure(now, from, e, q.Want, &out)
-		}
-	}
-	if failed {
-		n.fetch.shrinkPeerWindow(from) // once for the whole request, because a lost message is a single failure
-	}
-	err := n.fetch.requestBodies(now, &out)
+	err := n.fetch.handleFailure(now, from, q, &out)
 	return out, err
 }

@@ -31,12 +31,7 @@ func (n *Node) Invalid(id chain.Hash) bool {
 
 // HeaderID returns the id of a header. Most tip claims contain the header of our own tip, whose id is already known,
 // so HeaderID does not hash that header.
-func (n *Node) HeaderID(h *chain.Header) chain.Hash {
-	if *h == n.blockchain.tip.Header {
-		return n.blockchain.tip.id()
-	}
-	return h.ID()
-}
+func (n *Node) HeaderID(h *chain.Header) chain.Hash { return headerID(h, n.blockchain.tip) }
 
 // Holds reports whether a block's entry is in memory.
 func (n *Node) Holds(id chain.Hash) bool { return n.blockchain.tree.m[id] != nil }
@@ -128,21 +123,9 @@ func (n *Node) RuledOut() (ids []chain.Hash) { return n.blockchain.ruledOut() }
 func (n *Node) Finalize(now chain.Time, from Peer, id chain.Hash) (out Outcome, err error) {
 	pending, err := n.blockchain.finalize(now, id, &out)
 	if pending {
-		err = n.requestFinalBlock(now, from, id, &out)
+		err = n.fetch.requestFinalBlock(now, from, id, &out)
 	}
 	return out, err
-}
-
-// requestFinalBlock requests the headers that lead to a final block, or else the missing bodies.
-func (n *Node) requestFinalBlock(now chain.Time, from Peer, id chain.Hash, out *Outcome) error {
-	if n.Holds(id) {
-		return n.fetch.requestBodies(now, out)
-	}
-	best := n.blockchain.heaviestHeader()
-	if n.fetch.awaitsAnyHeaders(now) || n.isFarAheadOfBodies(best) {
-		return nil
-	}
-	return n.fetch.askHeaders(now, from, best, id, out)
 }
 
 // Invalidate marks a block and its descendants as invalid at the user's request, like Bitcoin Core's invalidateblock.

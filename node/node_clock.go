@@ -18,52 +18,36 @@ func (n *Node) ClockBehind(by chain.Time) { n.clockBehind = by }
 // Wall returns what the machine's clock shows at the given time of the node.
 func (n *Node) Wall(now chain.Time) chain.Time { return now - n.clockBehind }
 
-// recordClockOffset records the difference between a connected peer's clock and ours.
-func (n *Node) recordClockOffset(now chain.Time, p *peer, shows chain.Time) {
-	ours := n.Wall(now)
-	p.clockOffset = min(max(shows, 0), ours+maxSkew) - ours
-}
-
 // Clocks returns the number of peers whose clocks are compared with ours: the outbound peers if there are at least
 // two, otherwise all connected peers. Inbound peers are trusted less, because one attacker can create any number of
 // them.
 func (n *Node) Clocks() int {
-	all := n.fetch.peersByName()
-	if chosen := outboundOf(all); len(chosen) >= sureClocks {
-		return len(chosen)
+	all, outbound := n.fetch.clockOffsets()
+	if len(outbound) >= sureClocks {
+		return len(outbound)
 	}
 	return len(all)
-}
-
-// outboundOf returns the outbound peers in a list, or the whole list if it contains none.
-func outboundOf(all []*peer) []*peer {
-	if chosen := slices.DeleteFunc(slices.Clone(all), func(p *peer) bool { return !p.outbound }); len(chosen) > 0 {
-		return chosen
-	}
-	return all
 }
 
 // Behind returns how many milliseconds our clock is behind the clocks of most peers, or a negative number if it is
 // ahead. If there is only one outbound peer, Behind compares our clock both with that peer's and with the median of
 // all peers. It returns the smaller difference, or 0 if our clock is between the two.
 func (n *Node) Behind() chain.Time {
-	all := n.fetch.peersByName()
-	chosen := outboundOf(all)
-	if len(chosen) >= sureClocks {
-		return medianOffset(chosen)
+	all, outbound := n.fetch.clockOffsets()
+	switch {
+	case len(outbound) >= sureClocks:
+		return medianOffset(outbound)
+	case len(outbound) == 0:
+		return medianOffset(all)
 	}
-	return nearerToZero(medianOffset(chosen), medianOffset(all))
+	return nearerToZero(medianOffset(outbound), medianOffset(all))
 }
 
-// medianOffset returns the median offset of the peers' clocks. If the number of peers is even, it uses the middle
-// value that is nearer to zero, or 0 if the two middle values have different signs.
-func medianOffset(peers []*peer) chain.Time {
-	if len(peers) == 0 {
+// medianOffset sorts the offsets of clocks, and returns their median. If their number is even, it uses the middle value
+// that is nearer to zero, or 0 if the two middle values have different signs.
+func medianOffset(ahead []chain.Time) chain.Time {
+	if len(ahead) == 0 {
 		return 0
-	}
-	ahead := make([]chain.Time, len(peers))
-	for i, p := range peers {
-		ahead[i] = p.clockOffset
 	}
 	slices.Sort(ahead)
 	return nearerToZero(ahead[(len(ahead)-1)/2], ahead[len(ahead)/2])

@@ -29,9 +29,7 @@ func (n *Node) Pool(now chain.Time, from Peer, ids []chain.Hash) (Outcome, error
 			return out, err
 		}
 	}
-	for part := range slices.Chunk(unknown, MaxPoolTxs/4) {
-		out.Ask = append(out.Ask, Ask{From: from, Request: Request{Want: WantPoolTxs, IDs: part}})
-	}
+	askPoolTxs(from, unknown, &out)
 	return out, nil
 }
 

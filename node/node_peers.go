@@ -11,30 +11,14 @@ func (n *Node) Hello(now chain.Time, from Peer, h Hello) (Outcome, error) {
 			Kind: "wrong-genesis", Detail: "the peer's network has the genesis " + h.Genesis.String(),
 		}}, nil
 	}
-	p := n.fetch.connect(from)
-	n.recordClockOffset(now, p, h.Time)
-	p.delay.reset(now, h)
-	p.branchEnds, n.parentsAskedAt = h.Ends, 0
+	n.fetch.connect(now, n.Wall(now), from, h)
 	h.Tip.Peer = from
 	out, err := n.Tip(now, from, h.Tip)
-	if err == nil {
-		err = n.fetch.askSideBranchHeaders(now, &out)
-	}
-	if err == nil {
-		err = n.fetch.requestBodiesFromNewPeer(now, p, &out)
-	}
-	out.Disposition, out.Why = Accept, nil
-	if n.cfg.PoolEvery < 0 {
-		p.nextPoolLook = never
+	if err != nil {
 		return out, err
 	}
-	p.nextPoolLook = now + poolSoon
-	if !n.Joining() && p.claim.Work.Cmp(n.blockchain.tip.State.Work) >= 0 {
-		// Request the ids now. Peers that are behind us are asked after poolSoon instead, because they are about to
-		// fetch blocks, which contain many of the transactions in their mempools.
-		p.lastPoolLook = now
-		out.Ask = append(out.Ask, n.pollMempool(from)...)
-	}
+	out.Disposition, out.Why = Accept, nil
+	err = n.fetch.requestAfterHello(now, from, &out)
 	return out, err
 }
 
@@ -45,30 +29,9 @@ func (n *Node) Tip(now chain.Time, from Peer, t TipClaim) (Outcome, error) {
 	if t.Peer == n.cfg.Peer || t.Peer == Self {
 		return Outcome{Disposition: Ignore, Why: ErrKnown}, nil
 	}
-	p := n.fetch.findOrAddPeer(t.Peer, false)
-	if p == nil {
-		return Outcome{Disposition: Ignore, Why: ErrFull}, nil
-	}
-	if t.Counter <= p.claim.Counter {
-		return Outcome{Disposition: Ignore, Why: ErrKnown}, nil
-	}
-	n.fetch.recordClaim(now, p, t, n.HeaderID(&t.Header))
-	if p.claimsMoreWork(n.blockchain.tip) {
-		n.fetch.recheckPeers()
-	}
-	e, err := n.blockchain.tree.get(p.tip)
-	if err != nil {
-		return out, err
-	}
-	switch {
-	case e == nil:
-		if n.blockchain.isBranchWorthFetching(t.Work) {
-			err = n.fetch.askHeaders(now, from, n.locatorStart(from), p.tip, &out)
-		}
-	case !e.hasAllBodies():
-		err = n.fetch.requestBodyFromFollower(now, p, e, &out)
-	case e.State.Beats(n.blockchain.tip.State):
-		err = n.blockchain.recoverMissedBranch(now, e, &out)
+	complete, err := n.fetch.acceptClaim(now, from, &t, &out)
+	if complete != nil && complete.State.Beats(n.blockchain.tip.State) {
+		err = n.blockchain.recoverMissedBranch(now, complete, &out)
 	}
 	return out, err
 }
@@ -78,11 +41,7 @@ func (n *Node) Left(_ chain.Time, name Peer) { n.fetch.disconnect(name) }
 
 // Chose records that this node dialled the peer. Inbound peers are trusted less, because an attacker can create any
 // number of them.
-func (n *Node) Chose(name Peer) {
-	if p := n.fetch.findPeer(name); p != nil {
-		p.outbound = true
-	}
-}
+func (n *Node) Chose(name Peer) { n.fetch.markOutbound(name) }
 
 // Claim is the latest claim by a peer about its tip.
 type Claim struct {
@@ -99,57 +58,25 @@ func (n *Node) Claims() []Claim { return n.fetch.claims() }
 
 // InvalidBranchOf returns the first invalid block on the branch that a peer follows, or nil if it has none.
 func (n *Node) InvalidBranchOf(name Peer) *InvalidBlock {
-	p := n.fetch.findPeer(name)
-	if p == nil {
-		return nil
+	tip, refused := n.fetch.branchOf(name)
+	if _, known := n.Entry(tip); known {
+		return n.FirstInvalid(tip)
 	}
-	if _, known := n.Entry(p.tip); known {
-		return n.FirstInvalid(p.tip)
-	}
-	if p.refusedHeader == nil {
+	if refused == nil {
 		return nil
 	}
 	// The node refuses headers that build on an invalid block, so it never learns the path to such a tip.
-	if bad := n.FirstInvalid(p.refusedHeader.ID()); bad != nil {
+	if bad := n.FirstInvalid(refused.ID()); bad != nil {
 		return bad
 	}
-	return n.FirstInvalid(p.refusedHeader.Prev)
-}
-
-// pollMempools periodically requests the ids of the transactions in each peer's mempool. Gossip does not repeat
-// messages, so without this, a node would never receive a transaction whose message was lost. Messages are lost on
-// bad links, and shortly after two nodes have connected, while gossip is still building its mesh.
-func (n *Node) pollMempools(now chain.Time) (asks []Ask) {
-	if n.Joining() || n.fetch.suspended {
-		return nil
-	}
-	for _, p := range n.fetch.peersByName() {
-		if p.nextPoolLook > now {
-			continue
-		}
-		p.nextPoolLook, p.lastPoolLook = now+n.cfg.PoolEvery, now
-		asks = append(asks, n.pollMempool(p.name)...)
-	}
-	return asks
-}
-
-func (n *Node) pollMempool(p Peer) []Ask {
-	if n.cfg.Look != nil && n.cfg.Look(p) {
-		return nil
-	}
-	return []Ask{{From: p, Request: Request{Want: WantPool}}}
+	return n.FirstInvalid(refused.Prev)
 }
 
 // Missed makes the node request a peer's mempool earlier than planned, but not immediately, and at most once every
 // poolAgain. It must be called when transactions from the peer were dropped unread.
-func (n *Node) Missed(now chain.Time, from Peer) {
-	if p := n.fetch.findPeer(from); p != nil && n.cfg.PoolEvery > 0 {
-		p.nextPoolLook = min(p.nextPoolLook, max(now+poolSoon, p.lastPoolLook+poolAgain))
-		n.fetch.recheckPeers()
-	}
-}
+func (n *Node) Missed(now chain.Time, from Peer) { n.fetch.pollMempoolSoon(now, from) }
 
 // Interrupted makes the node request only about a megabyte of bodies at a time, until one arrives quickly again. Call
 // it if an answer to WantBodies has begun, but not ended. Answers share the link, so on a slow one, several of them
 // would miss their deadlines together, perhaps without completing a single block.
-func (n *Node) Interrupted() { n.fetch.slowLink = true }
+func (n *Node) Interrupted() { n.fetch.markLinkSlow() }

@@ -1,9 +1,10 @@
 package node
 
-import (
-	"maps"
-	"slices"
-)
+import "cairn/chain"
+
+// Joining reports whether the node is still in its initial sync. Until that ends, it accepts unconfirmed transactions
+// only from its own users.
+func (n *Node) Joining() bool { return n.fetch.isJoining() }
 
 // Syncing reports whether the node knows the headers of a branch that beats its tip, but does not have all of its
 // blocks yet, or is still switching to it. height is the greatest height of such a branch.
@@ -11,15 +12,16 @@ func (n *Node) Syncing() (height uint64, yes bool) {
 	if long := &n.blockchain.long; long.state != noReorg {
 		return long.progress.Target, true
 	}
-	height, yes = n.blockchain.highestWinningHeader()
-	for _, b := range n.fetch.longBranches {
-		if n.beatsTip(b) {
-			yes = true
-			height = max(height, b.end.Height)
-		}
-	}
-	return height, yes
+	return n.fetch.syncTarget()
 }
+
+// Proved reports whether a peer has shown that its long branch is worth downloading, although the first headers of
+// that branch have less work than the best chain.
+func (n *Node) Proved(name Peer) bool { return n.fetch.hasProvenBranch(name) }
+
+// Rivals returns a block of each long branch that is proven to beat the tip, but whose last headers are not in the tree
+// yet. Leaves does not show that these branches are heavier. The block is the newest one that is known to be on it.
+func (n *Node) Rivals() (ids []chain.Hash) { return n.fetch.rivals() }
 
 // Phase is a step on the way to a heavier branch.
 type Phase string
@@ -47,64 +49,8 @@ func (n *Node) Progress() (p Progress, ok bool) {
 	if long := &n.blockchain.long; long.state != noReorg {
 		return long.progress, true
 	}
-	claimed := n.claimedHeight()
-	if head := n.blockchain.heaviestHeader(); head.State.Beats(n.blockchain.tip.State) {
-		return progressOf(PhaseBlocks, n.fetch.completeHeight(head), max(head.State.Height, claimed)), true
-	}
-	proven, syncing := n.Syncing()
-	switch b := n.heaviestLongBranch(); {
-	case b != nil && n.beatsTip(b):
-		return progressOf(PhaseBlocks, n.downloadedHeight(b), max(b.end.Height, claimed)), true
-	case syncing: // a branch can beat the tip without being the heaviest, if its last block is easier
-		return progressOf(PhaseBlocks, min(n.blockchain.tip.State.Height, proven-1), max(proven, claimed)), true
-	case b != nil:
-		return progressOf(PhaseHeaders, b.end.Height, claimed), true
-	case claimed > n.blockchain.tip.State.Height+maxBehind: // a smaller lead is normal, because claims can overtake their blocks
-		return progressOf(PhaseHeaders, n.blockchain.tip.State.Height, claimed), true
-	}
-	return Progress{}, false
-}
-
-// heaviestLongBranch returns the long branch with the most proven work that the node may follow, or nil.
-func (n *Node) heaviestLongBranch() (best *longBranch) {
-	for _, name := range slices.Sorted(maps.Keys(n.fetch.longBranches)) {
-		b := n.fetch.longBranches[name]
-		if !n.mayFollow(b) || !n.needsHeadersOf(n.fetch.findPeer(name)) {
-			continue
-		}
-		if best == nil || b.end.Work.Cmp(best.end.Work) > 0 {
-			best = b
-		}
-	}
-	return best
-}
-
-// downloadedHeight returns the height of the last complete block of a long branch, or 0 if that is unknown.
-func (n *Node) downloadedHeight(b *longBranch) uint64 {
-	if e, err := n.blockchain.tree.get(b.checkpoints[b.known]); err == nil && e != nil {
-		return n.fetch.completeHeight(e)
-	}
-	return 0
+	return n.fetch.progress()
 }
 
 // advance adds to the work that is done. The way back from an invalid block is not part of Total.
 func (p *Progress) advance(by uint64) { p.Done = min(p.Done+by, p.Total) }
-
-func progressOf(phase Phase, height, target uint64) Progress {
-	target = max(target, height, 1)
-	return Progress{Phase: phase, Height: height, Target: target, Done: height, Total: target}
-}
-
-// claimedHeight returns the greatest height among the tips that connected peers claim, and whose headers the node is
-// still going to request. It ignores a peer whose last answer did not lead towards its claim.
-func (n *Node) claimedHeight() (height uint64) {
-	for _, p := range n.fetch.peers {
-		if !p.claimsMoreWork(n.blockchain.tip) || p.fruitless > 0 {
-			continue
-		}
-		if _, known := n.Entry(p.tip); !known {
-			height = max(height, p.claim.Height)
-		}
-	}
-	return height
-}

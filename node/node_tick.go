@@ -17,9 +17,7 @@ func (n *Node) Tick(now chain.Time) (Outcome, error) {
 	if err := n.blockchain.runPostponedReorg(now, &out); err != nil {
 		return out, err
 	}
-	n.fetch.expireTipClaims(now)
-	n.fetch.failOverdueRequests(now)
-	n.updateInitialSync(now)
+	n.fetch.expire(now)
 	isDue := func(a incomingBlock) bool { return n.blockchain.isHeaderTimeAllowed(now, a.header()) }
 	for _, a := range n.fromFuture.takeMatching(isDue) {
 		if err := n.retryBlock(now, a, &out); err != nil {
@@ -29,20 +27,7 @@ func (n *Node) Tick(now chain.Time) (Outcome, error) {
 	n.reannounceAbandonedTips(now, &out)
 	n.payments.pool.Expire(now)
 	out.Relay = append(out.Relay, n.payments.pool.Due(now)...)
-	out.Ask = append(out.Ask, n.pollMempools(now)...)
-	if now-n.parentsAskedAt > parentEvery {
-		n.scheduleParentRequests(now)
-	}
-	if err := n.continueLongBranches(now, &out); err != nil {
-		return out, err
-	}
-	if err := n.askClaimedHeaders(now, &out); err != nil {
-		return out, err
-	}
-	if err := n.fetch.askSideBranchHeaders(now, &out); err != nil {
-		return out, err
-	}
-	err := n.fetch.requestBodies(now, &out)
+	err := n.fetch.requestDue(now, n.orphans.list, &out)
 	return out, cmp.Or(err, n.blockchain.finalityStoreError())
 }
 
@@ -50,7 +35,10 @@ func (n *Node) Tick(now chain.Time) (Outcome, error) {
 // use it to call Tick less often. Claims may then expire up to a minute late.
 func (n *Node) Due(now chain.Time) chain.Time {
 	soon := now + tickEvery
-	retry := n.nextBodyRetry(now)
+	if !n.awaitsOnlyRetries() {
+		return soon
+	}
+	retry := n.fetch.earliestRetry()
 	if retry <= soon {
 		return soon
 	}
@@ -58,19 +46,7 @@ func (n *Node) Due(now chain.Time) chain.Time {
 	if len(n.left) > 0 {
 		due = min(due, n.left[0].due)
 	}
-	return max(min(due, n.fetch.nextDue(now, n.blockchain.tip)), soon)
-}
-
-// nextBodyRetry returns when Tick will next request a body. It returns now if the node waits for anything but the end
-// of a backoff.
-func (n *Node) nextBodyRetry(now chain.Time) chain.Time {
-	switch {
-	case !n.awaitsOnlyRetries():
-		return now
-	case len(n.blockchain.tree.heads) == 0:
-		return never
-	}
-	return n.fetch.earliestRetry()
+	return max(min(due, n.fetch.nextDue(now)), soon)
 }
 
 // Settled reports whether the node has finished its initial sync and is not waiting for any block. If so, tip claims
@@ -82,9 +58,22 @@ func (n *Node) Settled() bool {
 // awaitsOnlyRetries is like Settled, but ignores missing bodies that are not being requested at the moment. It also
 // ignores orphans from peers, whose parents Tick does not request.
 func (n *Node) awaitsOnlyRetries() bool {
-	pending := len(n.fromFuture.list) + len(n.fetch.longBranches)
 	ownOrphan := slices.ContainsFunc(n.orphans.list, func(a incomingBlock) bool { return a.from == Self })
-	return n.sync.done && pending == 0 && !ownOrphan && !n.fetch.awaitsBodies()
+	return len(n.fromFuture.list) == 0 && !ownOrphan && n.fetch.isIdle()
 }
+
+// SuspendPolls lets a simulator omit the periodic requests for mempools. Until ResumePolls, the claims of connected
+// peers count as repeated, and Due returns only the times at which the node retries another request.
+func (n *Node) SuspendPolls() { n.fetch.suspendPolls() }
+
+// SuspendRetries lets a simulator omit the repeated requests for those missing bodies that no peer would send. Until
+// ResumePolls, the node records these requests as failed without making them, and Due ignores them.
+func (n *Node) SuspendRetries(unavailable func(block chain.Hash) bool) error {
+	return n.fetch.suspendRetries(unavailable)
+}
+
+// ResumePolls ends the effect of SuspendPolls and SuspendRetries, if any. The next requests are due when they would
+// have been without them.
+func (n *Node) ResumePolls(now chain.Time) { n.fetch.resumePolls(now) }
 
 const never chain.Time = 1 << 62

@@ -46,7 +46,7 @@ var finalityRules = []missingRule{
 	{"keep it after a restart", "TestFinalizeOverrides", edit{"node/blockchain_start.go", "cfg.Final != (chain.Hash{})", "false"}},
 	{
 		"download it, however far behind", "TestFinalizeDownloads",
-		edit{"node/node_headers.go", " && !n.blockchain.leadsToPendingFinal(last)", ""},
+		edit{"node/blockchain_prune.go", " && !bc.leadsToPendingFinal(e)", ""},
 	},
 	{"ask for missed votes", "TestMachineRequestsMissedVotes", edit{"p2p/netsync/votes.go", "from != node.Self && (", "false && ("}},
 }

@@ -67,13 +67,13 @@ var simulatorBugs = []bug{
 		"\tvar out",
 	}, {
 		"node/node_peers.go",
-		"err = n.blockchain.recoverMissedBranch(now, e, &out)",
+		"err = n.blockchain.recoverMissedBranch(now, complete, &out)",
 		"",
 	}}},
 	{"a failed request is never repeated", []edit{{
-		"node/node_blocks.go",
-		"\tcase WantTxs, WantBodies:\n\tdefault:\n\t\treturn out, nil\n\t}\n",
-		"\tdefault:\n\t\treturn out, nil\n\t}\n",
+		"node/fetcher_bodies.go",
+		"\tcase WantTxs, WantBodies:\n\t\tf.failBodyRequests(now, from, q, out)\n\t\treturn f.requestBodies(now, out)\n",
+		"",
 	}}},
 }
 

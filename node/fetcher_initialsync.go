@@ -18,29 +18,29 @@ type initialSync struct {
 // noProgress is how long the initial sync may go without a new block before it ends anyway, in milliseconds.
 const noProgress = 60_000
 
-// Joining reports whether the node is still in its initial sync. Until that ends, it accepts unconfirmed transactions
-// only from its own users.
-func (n *Node) Joining() bool { return !n.sync.done && n.sync.behind }
+// isJoining implements Node.Joining.
+func (f *fetcher) isJoining() bool { return !f.sync.done && f.sync.behind }
 
 // updateInitialSync updates the state of the initial sync. A peer can delay the end of the sync by sending a long
 // branch of headers without the bodies, but only once, and by at most noProgress.
-func (n *Node) updateInitialSync(now chain.Time) {
-	j := &n.sync
+func (f *fetcher) updateInitialSync(now chain.Time) {
+	j := &f.sync
 	if j.done {
 		return
 	}
-	if h := n.blockchain.tip.State.Height; h > j.height || j.since == 0 {
-		j.height, j.since = h, now
+	height := f.branches.tipEntry().State.Height
+	if height > j.height || j.since == 0 {
+		j.height, j.since = height, now
 	}
-	j.behind = n.blockchain.heaviestHeader().State.Height > n.blockchain.tip.State.Height+maxBehind
-	heard := slices.ContainsFunc(n.fetch.peersByName(), func(p *peer) bool { return p.seen != 0 })
-	j.done = heard && !j.behind && !n.awaitsHeaders() || now-j.since > noProgress
+	j.behind = f.branches.heaviestHeader().State.Height > height+maxBehind
+	heard := slices.ContainsFunc(f.peersByName(), func(p *peer) bool { return p.seen != 0 })
+	j.done = (heard && !j.behind && !f.awaitsHeaders()) || now-j.since > noProgress
 }
 
 // awaitsHeaders reports whether a connected peer claims a tip that we do not know and that has more work than ours.
 // Until its headers arrive, the node cannot determine how far it is behind.
-func (n *Node) awaitsHeaders() bool {
-	return slices.ContainsFunc(n.fetch.peersByName(), func(p *peer) bool {
-		return p.claimsMoreWork(n.blockchain.tip) && n.blockchain.tree.m[p.tip] == nil
+func (f *fetcher) awaitsHeaders() bool {
+	return slices.ContainsFunc(f.peersByName(), func(p *peer) bool {
+		return p.claimsMoreWork(f.branches.tipEntry()) && f.tree.m[p.tip] == nil
 	})
 }
