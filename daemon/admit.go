@@ -187,7 +187,7 @@ func (d *Daemon) checkPaymentsStateless(members []*admission) []admitted {
 	d.metrics.RecordCheckTime("transaction", began, len(txs))
 	results := make([]admitted, len(txs))
 	for i, err := range errs {
-		results[i] = admitted{tx: checked[i], out: netsync.Refusal(err)} // only a placeholder if err is nil
+		results[i] = admitted{tx: checked[i], out: node.Refusal(err)} // only a placeholder if err is nil
 	}
 	return results
 }

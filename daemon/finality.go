@@ -31,7 +31,7 @@ func (d *Daemon) saveFinalHeight(s *finality.Status, saved *uint64) {
 func (d *Daemon) GossipVotes(ctx context.Context, from node.Peer, raw []byte) node.Disposition {
 	votes, err := d.committee.Decode(raw)
 	if err != nil {
-		return d.metrics.CountDisposition("votes", netsync.Refusal(err))
+		return d.metrics.CountDisposition("votes", node.Refusal(err))
 	}
 	_, v := d.validateGossip(ctx, "votes", chain.SumHash(raw), from,
 		func(t eventloop.Turn, msg *netsync.Message) ([]netsync.Action, error) {

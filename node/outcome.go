@@ -7,16 +7,23 @@ import (
 	"cairn/chain"
 )
 
+// Refusal returns the outcome of a message that was not accepted because of err. Messages that are invalid on every
+// chain are rejected, which blames the peer; others are ignored. Blocks with an invalid parent (BadParent) are also
+// ignored: an honest peer may relay them, because it cannot know that the parent is invalid until it has the bodies.
+func Refusal(err error) Outcome {
+	if k := chain.KindOf(err); k.Everywhere() && k != chain.BadParent {
+		return Outcome{Disposition: Reject, Why: err}
+	}
+	return Outcome{Disposition: Ignore, Why: err}
+}
+
 // setDispositionFromError sets the disposition of a message that was not accepted because of err. If err is an internal
 // error, it leaves the disposition unchanged and returns err.
 func (out *Outcome) setDispositionFromError(err error) error {
 	if isInternal(err) {
 		return err
 	}
-	out.Disposition, out.Why = Ignore, err
-	if k := chain.KindOf(err); k.Everywhere() && k != chain.BadParent {
-		out.Disposition = Reject
-	}
+	out.Disposition, out.Why = Refusal(err).Disposition, err
 	return nil
 }
 

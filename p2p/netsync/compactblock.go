@@ -70,17 +70,6 @@ var (
 	errFalseBrief = errors.New("the compact block does not match the announcement")
 )
 
-// Refusal returns the disposition of a gossip message that violates a rule. Messages that are invalid on every chain
-// are rejected, which blames the peer; others are ignored. Blocks with an invalid parent (BadParent) are also ignored:
-// an honest peer may relay them, because it cannot know that the parent is invalid until it has the bodies.
-func Refusal(err error) node.Outcome {
-	out := node.Outcome{Disposition: node.Ignore, Why: err}
-	if k := chain.KindOf(err); k.Everywhere() && k != chain.BadParent || errors.Is(err, errFalseBrief) {
-		out.Disposition = node.Reject
-	}
-	return out
-}
-
 // compactBlock is a compact block that is being validated.
 type compactBlock struct {
 	*Message
@@ -171,7 +160,7 @@ func (m *Machine) matchMempoolTxs(now chain.Time, c *compactBlock) {
 	foreseen, pool := m.node.Foresee(now, c.b.Header), m.node.Mempool()
 	if foreseen != nil && !errors.Is(foreseen, node.ErrOrphan) && !errors.Is(foreseen, node.ErrFuture) {
 		m.reading.finishAndStartQueued(now)
-		m.endCompactValidation(now, c, Refusal(foreseen))
+		m.endCompactValidation(now, c, node.Refusal(foreseen))
 		return
 	}
 	if _, _, stored, _ := m.node.Header(c.id); stored && foreseen == nil {
@@ -228,11 +217,14 @@ func (m *Machine) buildStoredAnnouncement(ck Checker, c *compactBlock) Step {
 
 // finishCompactBlock ends the validation of a compact block that needs no further answers from peers.
 func (m *Machine) finishCompactBlock(now chain.Time, c *compactBlock, a chain.CheckedAnnouncement, err error) {
-	if err != nil {
-		m.endCompactValidation(now, c, Refusal(err))
-		return
+	switch {
+	case errors.Is(err, errFalseBrief):
+		m.endCompactValidation(now, c, node.Outcome{Disposition: node.Reject, Why: err})
+	case err != nil:
+		m.endCompactValidation(now, c, node.Refusal(err))
+	default:
+		m.passAnnouncement(now, c, a)
 	}
-	m.passAnnouncement(now, c, a)
 }
 
 // completeCompactBlock tries to build the announcement from the transactions found so far, and requests the others. It
@@ -354,5 +346,5 @@ func (m *Machine) askCompactBlockSender(
 // block.
 func (m *Machine) fallBackToHeader(now chain.Time, c *compactBlock) {
 	m.passHeaders(now, c.From, []chain.Header{c.b.Header}, c.id)
-	m.endCompactValidation(now, c, Refusal(errUnexpanded))
+	m.endCompactValidation(now, c, node.Refusal(errUnexpanded))
 }
