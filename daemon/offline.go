@@ -49,6 +49,7 @@ func (o *offlineNode) open(life context.Context, now chain.Time, c node.Config) 
 	o.loop = eventloop.New(life, eventloop.Config{
 		Store: o.store, Clock: func() time.Time { return time.UnixMilli(int64(now)) }, CheckDiskSpace: func() error { return nil },
 		Closing: life.Done(), Committed: func(time.Time) {}, Record: (*recorder.Recorder)(nil), Log: o.log,
+		Fail: func(error) {}, // moveTip returns the error
 	})
 	o.saver = savedpool.New(life, savedpool.Config{
 		Params: c.Params, Store: o.store, Loop: o.loop, Resubmit: func(chain.CheckedTx) {}, Log: o.log,

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"cairn/chain"
+	"cairn/node"
 	"cairn/store"
 )
 
@@ -71,5 +72,31 @@ func TestNodeWarnsAndServesOtherBlocksIfOneIsUnreadable(t *testing.T) {
 	finish(t, "with many lost it stops", func() { <-a.Done() })
 	if err := a.Err(); !errors.Is(err, errRot) || !strings.Contains(err.Error(), "can no longer be read") {
 		t.Errorf("it stopped with %v", err)
+	}
+}
+
+// lostHeaderStore is a store from which the node cannot read one header.
+type lostHeaderStore struct {
+	*store.Memory
+	lost chain.Hash
+}
+
+func (s lostHeaderStore) Entry(id chain.Hash) (node.Entry, error) {
+	if id == s.lost {
+		return node.Entry{}, errRot
+	}
+	return s.Memory.Entry(id)
+}
+
+func TestUnreadableHeaderStopsNodeInsteadOfCountingAsUnknown(t *testing.T) {
+	p, lost := chain.Regtest(), chain.Hash{1}
+	a := startOn(t, p, lostHeaderStore{store.NewMemory(p), lost})
+	now := a.snapshot()
+	defer now.Close()
+	if _, err := now.Entry(lost); !errors.Is(err, errRot) {
+		t.Errorf("the query returns %v", err)
+	}
+	if err := a.Err(); !errors.Is(err, errRot) {
+		t.Errorf("the node has stopped with %v", err)
 	}
 }

@@ -43,8 +43,8 @@ type InvalidBlock struct {
 func (bc *blockchain) firstInvalid(id chain.Hash) *InvalidBlock {
 	var first *entry
 	for {
-		e, err := bc.tree.get(id)
-		if err != nil || e == nil || e.valid() {
+		e := bc.tree.lookUp(id)
+		if e == nil || e.valid() {
 			break
 		}
 		first, id = e, e.parentID()

@@ -2,7 +2,6 @@ package node
 
 import (
 	"errors"
-	"fmt"
 
 	"cairn/chain"
 )
@@ -17,7 +16,6 @@ var (
 type finalBlock struct {
 	chain.State
 	sought chain.Hash // final block that is being downloaded; zero if there is none
-	err    error      // see finalityStoreError
 }
 
 // finalize makes a block final, and moves the tip to the heaviest branch that contains it. If the block or one of its
@@ -34,7 +32,7 @@ func (bc *blockchain) finalize(now chain.Time, id chain.Hash, out *Outcome) (pen
 		return false, err
 	case e != nil && !bc.containsFinalBlock(e):
 		out.Disposition, out.Why = Ignore, ErrConflict
-		return false, bc.final.err
+		return false, bc.tree.err
 	case e != nil && !e.valid(): // votes override neither the rules nor the user
 		out.Disposition, out.Why = Ignore, ErrRuledOut
 		return false, nil
@@ -76,33 +74,12 @@ func (bc *blockchain) adoptFinalBlock(now chain.Time, e *entry, out *Outcome) er
 // containsFinalBlock reports whether the branch that ends at e contains the final block. The fork choice ignores other
 // branches. They are not invalid: the node still stores them, to explain what happened to their payments.
 func (bc *blockchain) containsFinalBlock(e *entry) bool {
-	return bc.final == nil || bc.descendsFrom(e, &bc.final.State)
-}
-
-// descendsFrom reports whether e is the given block or one of its descendants.
-func (bc *blockchain) descendsFrom(e *entry, from *chain.State) bool {
-	if e.State.Height < from.Height {
-		return false
-	}
-	at, err := bc.tree.ancestor(e, from.Height)
-	if err != nil {
-		bc.final.err = fmt.Errorf("find the ancestors of block %v: %w", e.id(), err)
-		return false
-	}
-	return at.id() == from.ID
-}
-
-// finalityStoreError returns the error of the store that made descendsFrom return false, if there was one.
-func (bc *blockchain) finalityStoreError() error {
-	if bc.final == nil {
-		return nil
-	}
-	return bc.final.err
+	return bc.final == nil || bc.tree.descendsFrom(e, bc.final.State)
 }
 
 // isFinal reports whether e is the final block or one of its ancestors.
 func (bc *blockchain) isFinal(e *entry) bool {
-	return bc.final != nil && e.State.Height <= bc.final.Height && bc.descendsFrom(bc.tip, &e.State)
+	return bc.final != nil && e.State.Height <= bc.final.Height && bc.tree.descendsFrom(bc.tip, e.State)
 }
 
 // pendingFinalBlock returns the id of the final block that is being downloaded, or zero if there is none.
@@ -129,5 +106,5 @@ func (bc *blockchain) leadsToPendingFinal(e *entry) bool {
 		return false
 	}
 	sought := bc.tree.m[bc.final.sought]
-	return sought != nil && bc.descendsFrom(e, &sought.State)
+	return sought != nil && bc.tree.descendsFrom(e, sought.State)
 }

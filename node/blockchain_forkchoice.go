@@ -12,8 +12,8 @@ import (
 func (bc *blockchain) activateBestChain(now chain.Time, out *Outcome) error {
 	for {
 		best := bc.heaviestCandidate()
-		if err := bc.finalityStoreError(); err != nil {
-			return err
+		if bc.tree.err != nil { // a candidate may have been dropped by mistake
+			return bc.tree.err
 		}
 		if best == nil {
 			break

@@ -2,6 +2,7 @@ package node
 
 import (
 	"errors"
+	"fmt"
 	"slices"
 
 	"cairn/chain"
@@ -9,8 +10,12 @@ import (
 
 // tree is the header tree. Recent entries and side branches are in memory; older entries are read from the store on
 // demand.
+//
+// Such a read can fail. Most methods then return the error. lookUp and lookUpAncestor keep it in err instead, and
+// treat the block as unknown: see Node.Err.
 type tree struct {
 	store    Store
+	err      error // first error of a lookup
 	m        map[chain.Hash]*entry
 	leaves   map[chain.Hash]*entry // entries of m that have no children
 	heads    []*entry              // entries that are not complete and have no valid children in memory, in no particular order
@@ -46,6 +51,36 @@ func (t *tree) get(id chain.Hash) (*entry, error) {
 		return e, nil
 	}
 	return t.readFromStore(id)
+}
+
+// lookUp is like get, for callers that cannot return an error.
+func (t *tree) lookUp(id chain.Hash) *entry {
+	e, err := t.get(id)
+	if err != nil && t.err == nil {
+		t.err = fmt.Errorf("read the header of block %v: %w", id, err)
+	}
+	return e
+}
+
+// lookUpAncestor is like ancestor, for callers that cannot return an error. After one, it returns nil.
+func (t *tree) lookUpAncestor(e *entry, height uint64) *entry {
+	at, err := t.ancestor(e, height)
+	if err == nil {
+		return at
+	}
+	if t.err == nil {
+		t.err = fmt.Errorf("find the ancestors of block %v: %w", e.id(), err)
+	}
+	return nil
+}
+
+// descendsFrom reports whether e is the given block or one of its descendants.
+func (t *tree) descendsFrom(e *entry, from chain.State) bool {
+	if e.State.Height < from.Height {
+		return false
+	}
+	at := t.lookUpAncestor(e, from.Height)
+	return at != nil && at.id() == from.ID
 }
 
 // readFromStore returns an entry from the store, or nil if it is unknown.

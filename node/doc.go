@@ -41,7 +41,9 @@
 //     Follow and Fill. Send OurHello along with every request for a hello.
 //   - If Outcome.Moved is set, wake the watchers, which call Since, and give the miner a new template.
 //   - Call Tick about once a second, or at the time that Due returns.
-//   - If a method returns an error, stop the node: the fault is in its disk or its logic, not with a peer.
+//   - If a method returns an error, stop the node: the fault is in its disk or its logic, not with a peer. Do
+//     the same if Err returns one. Check that before using the result of a call, because most queries cannot return
+//     a failed read of the store.
 //
 // A node resolves forks of any length. It needs bounded memory for that only if its Store is an Isolator. Of the header
 // tree, it keeps in memory the tip, the newest 2,016 heights, and the newest header of each side branch.

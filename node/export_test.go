@@ -97,7 +97,7 @@ func (n *Node) Sound() error {
 	if n.payments.shown != nil {
 		return errors.New("queries still see the mempool from before a long reorg")
 	}
-	return cmp.Or(n.blockchain.sound(), n.fetch.sound())
+	return cmp.Or(n.Err(), n.blockchain.sound(), n.fetch.sound())
 }
 
 func (f *fetcher) sound() error {

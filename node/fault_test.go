@@ -229,3 +229,37 @@ func (f *faultTest) judge() {
 		f.Fatalf("the tip %s is at height %d, the best valid branch reaches %d", f.name(f.n.Best().ID), got, most)
 	}
 }
+
+func TestFailedReadOfQueryIsReturnedByErrAndTick(t *testing.T) {
+	for name, query := range map[string]func(n *node.Node, old chain.Hash){
+		"Entry":        func(n *node.Node, old chain.Hash) { n.Entry(old) },
+		"Header":       func(n *node.Node, old chain.Hash) { n.Header(old) },
+		"Invalid":      func(n *node.Node, old chain.Hash) { n.Invalid(old) },
+		"FirstInvalid": func(n *node.Node, old chain.Hash) { n.FirstInvalid(old) },
+		"Allowed":      func(n *node.Node, old chain.Hash) { n.Allowed(old) },
+		"CanWeigh":     func(n *node.Node, old chain.Hash) { n.CanWeigh(old) },
+		"Ancestor":     func(n *node.Node, old chain.Hash) { n.Ancestor(old, 0) },
+		"At":           func(n *node.Node, _ chain.Hash) { n.At(1) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newHarness(t, chaintest.Easy())
+			s.extend("0", numbered("a", 1, 8)...)
+			s.cfg.Window = 2 // a1 is then only in the store
+			s.start()
+			query(s.n, s.states["a1"].ID)
+			if err := s.n.Err(); err != nil {
+				t.Fatal(err)
+			}
+
+			s.disk.failReads("Entry", "At")
+			query(s.n, s.states["a1"].ID)
+			s.disk.failReads()
+			if err := s.n.Err(); !errors.Is(err, errDisk) {
+				t.Errorf("Err returns %v", err)
+			}
+			if _, err := s.n.Tick(s.now); !errors.Is(err, errDisk) {
+				t.Errorf("Tick returns %v", err)
+			}
+		})
+	}
+}

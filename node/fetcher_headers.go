@@ -137,7 +137,7 @@ func (f *fetcher) isFarAheadOfBodies(e *entry) bool {
 // other block, the node could get that answer again, and never the next one.
 func (f *fetcher) locatorStart(name Peer) *entry {
 	if p := f.peers[name]; p != nil && p.lastFull != (chain.Hash{}) {
-		if e, _ := f.tree.get(p.lastFull); e != nil && e.hasAllBodies() && e.valid() && e.heavier(f.branches.tipEntry()) {
+		if e := f.tree.lookUp(p.lastFull); e != nil && e.hasAllBodies() && e.valid() && e.heavier(f.branches.tipEntry()) {
 			return e
 		}
 	}

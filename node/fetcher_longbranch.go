@@ -38,7 +38,7 @@ func (f *fetcher) beginsLongBranch(from Peer, first chain.Header, last *entry) b
 	if last.heavier(tip) || !f.needsHeadersOf(p) {
 		return false
 	}
-	if at, err := f.tree.ancestor(tip, last.State.Height); err == nil && at.id() == last.id() && first.Prev == p.askedAfter {
+	if f.tree.descendsFrom(tip, last.State) && first.Prev == p.askedAfter {
 		return false // the peer has not left our chain: another one has merely sent these blocks sooner
 	}
 	return p.claimsMoreWork(tip) || f.branches.lacksFinalHeader()
@@ -154,10 +154,7 @@ func (f *fetcher) continueLongBranch(now chain.Time, name Peer, out *Outcome) er
 
 // needsHeadersOf reports whether a peer claims an unknown tip whose branch the node might follow. p may be nil.
 func (f *fetcher) needsHeadersOf(p *peer) bool {
-	if p == nil {
-		return false
-	}
-	if e, _ := f.tree.get(p.tip); e != nil {
+	if p == nil || f.tree.lookUp(p.tip) != nil {
 		return false
 	}
 	return f.branches.isBranchWorthFetching(p.claim.Work) || f.branches.isFetchingFinalBlock()

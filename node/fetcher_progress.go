@@ -49,10 +49,7 @@ func (f *fetcher) syncTarget() (height uint64, yes bool) {
 // still going to request. It ignores a peer whose last answer did not lead towards its claim.
 func (f *fetcher) claimedHeight() (height uint64) {
 	for _, p := range f.peers {
-		if !p.claimsMoreWork(f.branches.tipEntry()) || p.fruitless > 0 {
-			continue
-		}
-		if e, _ := f.tree.get(p.tip); e == nil {
+		if p.claimsMoreWork(f.branches.tipEntry()) && p.fruitless == 0 && f.tree.lookUp(p.tip) == nil {
 			height = max(height, p.claim.Height)
 		}
 	}
@@ -75,7 +72,7 @@ func (f *fetcher) heaviestLongBranch() (best *longBranch) {
 
 // downloadedHeight returns the height of the last complete block of a long branch, or 0 if that is unknown.
 func (f *fetcher) downloadedHeight(b *longBranch) uint64 {
-	if e, err := f.tree.get(b.checkpoints[b.known]); err == nil && e != nil {
+	if e := f.tree.lookUp(b.checkpoints[b.known]); e != nil {
 		return f.completeHeight(e)
 	}
 	return 0
@@ -86,8 +83,8 @@ func (f *fetcher) mayFollow(b *longBranch) bool {
 	if b.refused {
 		return false
 	}
-	e, err := f.tree.get(b.checkpoints[b.known])
-	return err == nil && (e == nil || e.valid() && f.branches.containsFinalBlock(e))
+	e := f.tree.lookUp(b.checkpoints[b.known])
+	return e == nil || (e.valid() && f.branches.containsFinalBlock(e))
 }
 
 // beatsTip reports whether the first pass has shown that a long branch wins, provided that its blocks are valid.

@@ -4,13 +4,18 @@ import "cairn/chain"
 
 // This file exports the blockchain: first its queries, and then the ways to override its fork choice.
 
+// Err returns the first failed read of the store that a method could not return, such as Entry, Invalid or Ancestor.
+// That method has treated the block as unknown, so the driver must discard its result, and stop the node. Tick returns
+// this error too.
+func (n *Node) Err() error { return n.blockchain.tree.err }
+
 // Best returns the state at the tip of the best chain.
 func (n *Node) Best() chain.State { return n.blockchain.tip.State }
 
 // Entry returns the entry of a block on any branch, from memory or from the store.
 func (n *Node) Entry(id chain.Hash) (Entry, bool) {
-	e, err := n.blockchain.tree.get(id)
-	if err != nil || e == nil {
+	e := n.blockchain.tree.lookUp(id)
+	if e == nil {
 		return Entry{}, false
 	}
 	return e.snapshot(), true
@@ -25,8 +30,8 @@ func (n *Node) Header(id chain.Hash) (parent chain.Hash, height uint64, complete
 
 // Invalid reports whether a block breaks a rule or was invalidated by the user, or builds on such a block.
 func (n *Node) Invalid(id chain.Hash) bool {
-	e, err := n.blockchain.tree.get(id)
-	return err == nil && e != nil && !e.valid()
+	e := n.blockchain.tree.lookUp(id)
+	return e != nil && !e.valid()
 }
 
 // HeaderID returns the id of a header. Most tip claims contain the header of our own tip, whose id is already known,
@@ -41,11 +46,11 @@ func (n *Node) At(height uint64) (chain.Hash, bool) { return n.Ancestor(n.blockc
 
 // Ancestor returns the id of the block at the given height on the branch that ends at tip.
 func (n *Node) Ancestor(tip chain.Hash, height uint64) (chain.Hash, bool) {
-	e, err := n.blockchain.tree.get(tip)
-	if err != nil || e == nil || e.State.Height < height {
+	e := n.blockchain.tree.lookUp(tip)
+	if e == nil || e.State.Height < height {
 		return chain.Hash{}, false
 	}
-	if e, err = n.blockchain.tree.ancestor(e, height); err != nil || e == nil {
+	if e = n.blockchain.tree.lookUpAncestor(e, height); e == nil {
 		return chain.Hash{}, false
 	}
 	return e.id(), true
@@ -109,8 +114,8 @@ func (n *Node) Final() chain.State {
 // Allowed reports whether the fork choice may follow the branch that ends at the given block, because that branch
 // contains the final block. An unknown block is allowed.
 func (n *Node) Allowed(id chain.Hash) bool {
-	e, err := n.blockchain.tree.get(id)
-	return err == nil && (e == nil || n.blockchain.containsFinalBlock(e))
+	e := n.blockchain.tree.lookUp(id)
+	return e == nil || n.blockchain.containsFinalBlock(e)
 }
 
 // RuledOut returns the ids of the blocks that were passed to Invalidate, in ascending order.

@@ -11,8 +11,8 @@ import (
 // same work would with honest times.
 func (n *Node) Postponed(tip chain.State) (ids []chain.Hash) {
 	for _, b := range n.fromFuture.list {
-		parent, err := n.blockchain.tree.get(b.header().Prev)
-		if err != nil || parent == nil || !parent.valid() || !n.blockchain.containsFinalBlock(parent) {
+		parent := n.blockchain.tree.lookUp(b.header().Prev)
+		if parent == nil || !parent.valid() || !n.blockchain.containsFinalBlock(parent) {
 			continue
 		}
 		if n.canReplace(tip, parent.State, b) {

@@ -28,7 +28,7 @@ func (n *Node) Tick(now chain.Time) (Outcome, error) {
 	n.payments.pool.Expire(now)
 	out.Relay = append(out.Relay, n.payments.pool.Due(now)...)
 	err := n.fetch.requestDue(now, n.orphans.list, &out)
-	return out, cmp.Or(err, n.blockchain.finalityStoreError())
+	return out, cmp.Or(err, n.Err())
 }
 
 // Due returns when Tick must be called next, if no other method is called before then. Drivers with many nodes can

@@ -1,6 +1,7 @@
 package netsync
 
 import (
+	"cmp"
 	"math/rand/v2"
 
 	"cairn/chain"
@@ -131,6 +132,10 @@ func (m *Machine) Run(now chain.Time, s Step) ([]Action, error) {
 	}
 	actions := m.actions
 	m.actions = nil
+	if err := m.node.Err(); err != nil { // the actions may rest on a wrong answer of the node
+		m.fault = cmp.Or(m.fault, err)
+		return nil, m.fault
+	}
 	return actions, m.fault
 }
 

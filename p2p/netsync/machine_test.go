@@ -1,6 +1,7 @@
 package netsync_test
 
 import (
+	"errors"
 	"slices"
 	"testing"
 
@@ -168,5 +169,34 @@ func TestOwnTipIsAnnouncedPeriodically(t *testing.T) {
 	}
 	if n := len(take[netsync.PublishBlock](b)); n != 5 {
 		t.Errorf("%d of 5 blocks were published", n)
+	}
+}
+
+var errDisk = errors.New("the disk has failed")
+
+// lostHeaderStore is a store that cannot read one header.
+type lostHeaderStore struct {
+	*store.Memory
+	lost chain.Hash
+}
+
+func (s lostHeaderStore) Entry(id chain.Hash) (node.Entry, error) {
+	if id == s.lost {
+		return node.Entry{}, errDisk
+	}
+	return s.Memory.Entry(id)
+}
+
+func TestMachineReturnsNoActionsAfterFailedRead(t *testing.T) {
+	p, lost := chaintest.Easy(), chain.Hash{1}
+	n, err := node.New(start, node.Config{Params: p, Store: lostHeaderStore{store.NewMemory(p), lost}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, actions, err := netsync.New(netsync.Config{Node: n}).Do(start, func(node.Behaviour, chain.Time) (node.Outcome, error) {
+		return node.Outcome{Moved: !n.Invalid(lost)}, nil
+	})
+	if len(actions) > 0 || !errors.Is(err, errDisk) {
+		t.Errorf("got the actions %v and the error %v", actions, err)
 	}
 }

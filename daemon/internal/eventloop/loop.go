@@ -31,6 +31,7 @@ type Config struct {
 	CheckDiskSpace func() error          // returns an error if the disk is too full for a commit
 	Closing        <-chan struct{}       // once closed, ends a long reorganisation, and a commit that waits for disk space
 	Committed      func(began time.Time) // called after each commit
+	Fail           func(error)           // stops the node; called when a query could not read the store
 	Record         Recorder
 	Log            *slog.Logger
 }
@@ -127,7 +128,8 @@ func (l *Loop) view() View {
 }
 
 // Look runs f in the loop, even during a commit or a long reorganisation, and waits until it has returned. An error
-// means that the node has stopped, and that f has not run and never will.
+// means that the node has stopped. Either f has not run and never will, or a read of the store has failed, and the
+// caller must discard what f has found.
 func (l *Loop) Look(f func(View)) error { return l.LookContext(l.life, f) }
 
 // LookContext is like Look, but returns the cause of ctx if that ends before f has started.
@@ -170,11 +172,13 @@ func (l *Loop) DoAfterStop(f func(Turn)) {
 func (l *Loop) enqueueAndWait(ctx context.Context, line chan<- func(View), f func(View)) (err error) {
 	// set by the event loop when it starts f, or by the caller when it gives up, whichever happens first
 	var taken atomic.Bool
+	var failure error // may be read once done is closed
 	done := make(chan struct{})
 	call := func(v View) {
 		if !taken.Swap(true) {
 			defer close(done)
 			f(v)
+			failure = l.stopIfReadFailed()
 		}
 	}
 	select {
@@ -186,7 +190,7 @@ func (l *Loop) enqueueAndWait(ctx context.Context, line chan<- func(View), f fun
 	}
 	select {
 	case <-done:
-		return nil
+		return failure
 	case <-l.ended:
 		err = ErrStopped
 	case <-ctx.Done():
@@ -196,7 +200,19 @@ func (l *Loop) enqueueAndWait(ctx context.Context, line chan<- func(View), f fun
 		return err
 	}
 	<-done // f has already started
-	return nil
+	return failure
+}
+
+// stopIfReadFailed returns the result of node.Node.Err, and stops the node if that is an error.
+func (l *Loop) stopIfReadFailed() error {
+	if l.node == nil {
+		return nil
+	}
+	err := l.node.Err()
+	if err != nil && l.life.Err() == nil {
+		l.cfg.Fail(err)
+	}
+	return err
 }
 
 // Moved returns a channel that is closed when the best chain changes. To miss no change, call Moved before reading
