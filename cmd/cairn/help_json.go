@@ -46,8 +46,8 @@ var jsonFields = map[string]string{
 		"that were `kept`, the flags that other nodes have `forgotten`, and `warnings`.",
 	"cairn node stop": "the nodes, as in `cairn node list`.",
 	"cairn peers":     "the fields of `getpeerinfo`.",
-	"cairn risk": "`rows`, each with `probability` (the plain attack), `in_advance` and `bound`;\n" +
-		"`wait`, each with `depth`, `safe_depth` and `depth_against_false_times`.",
+	"cairn risk": "`rows`, each with `probability` (the plain attack), `nakamoto`, `in_advance`\n" +
+		"and `bound`; `wait`, each with `depth`, `safe_depth` and `depth_against_false_times`.",
 	"cairn send": "`txid`, `to`, `name`, `amount`, `fee`, `change`, `fee_rate` (grains per 1000 bytes),\n" +
 		"`size`, `network`; `hex` with `--sign-only`; the `label` and `message` of a payment\n" +
 		"request. If `--all` made several payments, `payments` lists the `txid` or `hex` of each,\n" +

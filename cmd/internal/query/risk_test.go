@@ -101,13 +101,9 @@ func TestRiskIsPreciseForTinyProbabilities(t *testing.T) {
 func TestRiskCommandPrintsReadableText(t *testing.T) {
 	testenv.SkipIfShort(t)
 	s := runRisk(t)
-	s.Expect(t, cmdutil.ExitOK, "q = 10 %", "q = 25 %", "q = 40 %", "6      0.059141 %", "≤ 0.168 %", "below 0.1 % from any attack",
-		"with 10 % of the work: wait for depth 7 (6 against the plain attack)\n",
-		"(20 against the plain attack)\n", "(133 against the plain attack)\n", "delay: unknown",
-		"no node answers", "Assumptions:", "a branch of equal work is enough", "Grunspan")
-	s = runRisk(t, "--adversary", "0.1", "--depth", "6")
-	s.Expect(t, cmdutil.ExitOK, "with 10 % of the work ever undoes a payment 6 blocks deep",
-		"0.00059141216", "Nakamoto's approximation  0.000242802", "0.00106933", "0.00168109", "Assumptions:")
+	s.Expect(t, cmdutil.ExitOK, "with 10 %", "with 25 %", "with 40 %", "\n6        0.059 %    0.17 % ",
+		"(20 against the plain attack)\n", "(133 against the plain attack)\n", "the network is not split", "delay: unknown", "no node answers")
+	runRisk(t, "--adversary", "0.1,0.49", "--depth", "2,7").Expect(t, cmdutil.ExitOK, "with 49 %", "\n2 ", "\n7 ")
 	s = runRisk(t, "--adversary", "0.6", "--depth", "1000")
 	s.Expect(t, cmdutil.ExitOK, "100 %", "no number of confirmations is enough")
 	if got := cmdtest.Decode[risk](t, runRisk(t, "--json")); got.Odds != nil ||
@@ -116,21 +112,13 @@ func TestRiskCommandPrintsReadableText(t *testing.T) {
 	}
 }
 
-func TestRiskEndsWithAdviceThatFitsTerminal(t *testing.T) {
+func TestRiskBeginsWithAdviceAndFitsTerminal(t *testing.T) {
 	testenv.SkipIfShort(t)
 	const rows = 24 // the last one has the next prompt
-	terminal := &cmdutil.OutputBuffer{Width: 80}
-	for typed, result := range map[string]string{
-		"":                  "with 40 % of the work: wait for depth",
-		"6 --adversary 0.1": "ever undoes a payment 6 blocks deep",
-	} {
-		lines := slices.Collect(strings.Lines(cmdutil.FitLines(terminal, runRisk(t, strings.Fields(typed)...).Out)))
-		visible := strings.Join(lines[max(0, len(lines)-(rows-1)):], "")
-		for _, want := range []string{result, "delay: unknown", "For a risk below 0.1 %", "with 10 % of the work: wait for depth 7"} {
-			if !strings.Contains(visible, want) {
-				t.Errorf("risk %s: the terminal does not show %q:\n%s", typed, want, visible)
-			}
-		}
+	const advice = "For a risk below 0.1 %, against an attacker\n  with 10 % of the mining: wait for depth 7 (6 against the plain attack)\n"
+	text := cmdutil.FitLines(&cmdutil.OutputBuffer{Width: 80}, runRisk(t).Out)
+	if !strings.HasPrefix(text, advice) || strings.Count(text, "\n") >= rows {
+		t.Error(text)
 	}
 }
 
@@ -141,7 +129,7 @@ func TestRiskAccountsForForgedTimestamps(t *testing.T) {
 	last := 0.0
 	for _, network := range []string{"main", "dev"} {
 		typed := append(args, "--network", network)
-		runRisk(t, typed...).Expect(t, cmdutil.ExitOK, "With false block times", "the plain attack undoes depth 37 on "+network)
+		runRisk(t, typed...).Expect(t, cmdutil.ExitOK, "If he forges block times on "+network)
 		got := cmdtest.Decode[risk](t, runRisk(t, append(typed, "--json")...))
 		if got.FalseTimes == nil || *got.FalseTimes < 2*max(last, got.Probability) {
 			t.Errorf("%s: %+v", network, got.Odds)
@@ -149,7 +137,7 @@ func TestRiskAccountsForForgedTimestamps(t *testing.T) {
 		}
 		last = *got.FalseTimes
 	}
-	runRisk(t, append(args, "--network", "regtest")...).ExpectAbsent(t, "with false block times") // its difficulty is constant
+	runRisk(t, append(args, "--network", "regtest")...).ExpectAbsent(t, "forges block times") // its difficulty is constant
 }
 
 func TestRiskRejectsInvalidArguments(t *testing.T) {
@@ -248,7 +236,7 @@ func TestRiskIsPrintedEvenIfNodeIsUnresponsive(t *testing.T) {
 	f.Answers["getchaintips"] = func([]json.RawMessage) any { <-gaveUp; return cmdtest.HangUp }
 	s := f.Run(t, "risk", "6", "--adversary", "0.1")
 	close(gaveUp)
-	s.Expect(t, cmdutil.ExitOK, "0.00059141216", "stale blocks: unknown")
+	s.Expect(t, cmdutil.ExitOK, "0.059 %", "stale blocks: unknown")
 }
 
 func TestRiskEstimatesDelayWithoutBranchOfPartition(t *testing.T) {
@@ -279,5 +267,5 @@ func TestStaleRateCountsLongBranchIfForksAreFrequent(t *testing.T) {
 
 func TestRiskAdvisesDepthThatResistsFalseTimes(t *testing.T) {
 	s := runRisk(t, "--network", "dev", "--adversary", "25%")
-	s.Expect(t, cmdutil.ExitOK, "wait for depth 23", "against that attack, wait for depth 26")
+	s.Expect(t, cmdutil.ExitOK, "wait for depth 23", "you need depth 26 against 25 %")
 }
