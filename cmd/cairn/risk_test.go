@@ -39,7 +39,7 @@ func TestReversalRiskIsShownWithConfirmationDepth(t *testing.T) {
 		for _, c := range []struct{ typed, says string }{
 			{"tx " + name, fmt.Sprintf("this node  %-5d  %s", depth, word)},
 			{"block " + name, "risk    " + word + ", the probability that an attacker with 10 % of the work"},
-			{"wait " + name + " --nodes 1 --confirmations 0", fmt.Sprintf("risk %s at depth %d on this node", word, depth)},
+			{"wait " + name + " --nodes 1 --confirmations 0", fmt.Sprintf("risk %s at depth %d, against an attacker with 10 %%", word, depth)},
 			{"wallet history", " deep  " + word},
 		} {
 			s := f.Run(t, strings.Fields(c.typed)...)

@@ -104,7 +104,7 @@ func TestClassPaysByName(t *testing.T) {
 	sam.awaitBalance("8.00000000")
 	impostor.awaitBalance("5.00000000")
 	expectText(t, teacher.run("wallet", "history", "--payments"), id, "canceled")
-	teacher.until("tx names the classmates", func() bool { return strings.Contains(teacher.run("tx", id), "(peer:kim)") })
+	teacher.until("tx names the classmates", func() bool { return strings.Contains(teacher.run("tx", id), "\npeer:kim ") })
 	expectText(t, teacher.run("watch", id, "--until", "1"), "on network regtest", "you → peer:")
 
 	teacher.run("node", "restart", "--label", "peer:sam="+strings.TrimSpace(impostor.run("wallet", "address")))

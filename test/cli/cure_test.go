@@ -128,7 +128,7 @@ func TestSendNamesMissingBlocksAndShowsIDBeforeItWaits(t *testing.T) {
 	p.AwaitOutput("0 of 1 node reached depth 1")
 	p.AwaitOutput("sent " + testproc.Ask[[]string](ann, "getrawmempool")[0])
 	ann.mine(1)
-	expectExit(t, p, 0, "depth 1 on 1 of 1 node")
+	expectExit(t, p, 0, "1 block deep on this node, as asked")
 }
 
 // In a lab, a named peer counts even after its goodbye. A node that records its history is not in a lab.

@@ -48,6 +48,6 @@ func TestCommandsNameCureOfLab(t *testing.T) {
 	for _, found := range labCommand.FindAllStringSubmatch(advice, -1) {
 		testproc.Output(t, u.script(`"$C" `+found[1]))
 	}
-	onNode("wait", id, "--confirmations", "1", "--nodes", "3").Expect(t, exitOK, "on 3 of 3 nodes")
+	onNode("wait", id, "--confirmations", "1", "--nodes", "3").Expect(t, exitOK, "on all 3 nodes")
 	inLab("down").Expect(t, exitOK)
 }

@@ -75,7 +75,7 @@ func TestGuideToClassUndoesPaymentOfStudent(t *testing.T) {
 		c.awaitOffers("peer:teacher", "peer:rosa", "peer:sam")
 	}
 	confirm := func(payer classmate, payee, amount string) {
-		teacher.awaitOutput("transaction", "tx", strings.TrimSpace(payer.run("send", payee, amount, "--quiet")))
+		teacher.awaitOutput("FROM", "tx", strings.TrimSpace(payer.run("send", payee, amount, "--quiet")))
 		teacher.run("mine", "generate", "1")
 		e.awaitTipOf("teacher", "rosa", "sam")
 	}
@@ -85,7 +85,7 @@ func TestGuideToClassUndoesPaymentOfStudent(t *testing.T) {
 	teacher.awaitOutput("to peer:rosa (", "wallet", "history")
 
 	e.id = sentID.FindStringSubmatch(e.typeUpTo("send"))[1]
-	teacher.awaitOutput("(peer:rosa)", "tx", e.id)
+	teacher.awaitOutput("\npeer:rosa ", "tx", e.id)
 	e.typeUpTo("mine generate")
 	e.awaitTipOf("teacher", "sam")
 	expectText(t, e.typeUpTo("wallet balance"), "in blocks  30 CRN")
@@ -101,7 +101,7 @@ func TestGuideToClassUndoesPaymentOfStudent(t *testing.T) {
 	}
 	expectText(t, sam.run("wallet", "history"), "conflicted", e.id, "from peer:rosa ")
 	rosa.awaitOutput("to peer:sam ", "wallet", "history", "--limit", "0")
-	expectText(t, teacher.run("tx", e.id), "(peer:rosa)", "(peer:sam)")
+	expectText(t, teacher.run("tx", e.id), "\npeer:rosa ", "\npeer:sam ")
 	expectText(t, teacher.try("watch", e.id, "--until", "1").Out, "peer:rosa → peer:sam")
 	teacher.run("explain", e.id)
 
@@ -109,8 +109,8 @@ func TestGuideToClassUndoesPaymentOfStudent(t *testing.T) {
 	teacher.until("sam has left", func() bool {
 		return !strings.Contains(teacher.run("rpc", "getrawtransaction", e.id, "1"), "peer_names")
 	})
-	expectText(t, teacher.run("tx", e.id), "(peer:sam)")
-	if n := strings.Count(teacher.run("tx", e.id), "(peer:rosa)"); n != 2 {
+	expectText(t, teacher.run("tx", e.id), "\npeer:sam ")
+	if n := strings.Count(teacher.run("tx", e.id), "\npeer:rosa "); n != 2 {
 		t.Errorf("after sam has left, %d of rosa's two addresses have her name", n)
 	}
 	e.typeUpTo("mine start")

@@ -54,7 +54,7 @@ var (
 	queries = regexp.MustCompile(`^cairn (node list|(lab |mine )?status|tips|tx|block|mempool|explain|wallet (balance|history)|` +
 		`peers( --| banned|$)|wait .*--timeout)`)
 	buildCommit = regexp.MustCompile(`(?m)^(cairn \d+\.\d+\.\d+)\S*`)
-	failure     = regexp.MustCompile(`(?m)^(cairn: |timed out after|ruled out after)`)
+	failure     = regexp.MustCompile(`(?m)^(cairn: |(not \w+ yet: )?timed out after|ruled out after)`)
 	assignment  = regexp.MustCompile(`^([A-Z]+)=\$\((.*)\)$`)
 )
 

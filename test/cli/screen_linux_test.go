@@ -74,7 +74,8 @@ func TestReadmeInPipe(t *testing.T) {
 	expectText(t, y.enter(lines[1]), "connected to home")
 	expectText(t, y.enter(lines[2]), "CRN to ben\n  address  dcrn1")
 	paidAt := y.height()
-	if seen := y.enter(lines[3]); !regexp.MustCompile(`\(home\) ([6-9]|\d\d), ben ([6-9]|\d\d)`).MatchString(seen) {
+	sixDeep := regexp.MustCompile(`confirmed  depths: home ([6-9]|\d\d) \(this node\), ben ([6-9]|\d\d)`)
+	if seen := y.enter(lines[3]); !sixDeep.MatchString(seen) {
 		t.Errorf("the payment is not 6 deep on both nodes:\n%s", seen)
 	}
 	y.until("ten blocks have followed the payment", func() bool { return y.height() >= paidAt+10 })

@@ -80,10 +80,12 @@ var (
 		{largeScreen, `on both sides\.`, "on both sides, for 7 blocks.", "unchecked number"},
 		{smallScreen, `(?m)^.you → cat .*\n`, "", "missing rival"},
 		{smallScreen, `cairn watch`, "cairn watch, round 3,", "unchecked number"},
-		{largeScreen, `(?m)not yet$`, "✓ risk 0.001 %", "false verdict"},
+		{largeScreen, `(?m)not yet$`, "✓ confirmed", "false verdict"},
 		{smallScreen, `(?m)not yet$`, "× ruled out", "false verdict"},
 		{largeScreen, `(?m)not yet$`, "soon", "unreadable verdict"},
-		{largeScreen, `(?m)(you → cat .*)not yet$`, "${1}risk 20 %", "risk without a block"},
+		{largeScreen, riskLinePattern.String(), " Risk 20 % that an attacker undoes you → cat.", "risk without a block"},
+		{smallScreen, riskLinePattern.String(), "", "missing risk"},
+		{largeScreen, `≠`, "┊", "wrong mark"},
 		{largeScreen, `■■···· 2`, "■■■■■■ 2", "false bar"},
 		{largeScreen, `■■···· 2`, "■■ 2", "false bar"},
 		{largeScreen, `(?m)┤.*$`, "┤", "missing line"},
@@ -92,11 +94,10 @@ var (
 		{largeScreen, `╰─○──○`, "╰─○─+9", "wrong drawing"},
 	}
 	forgeriesOfCalm = []forgery{
-		{largeScreen, `(?m)✓ risk .*$`, "not yet", "needless doubt"},
+		{largeScreen, `(?m)✓ confirmed$`, "not yet", "needless doubt"},
 		{largeScreen, `(?m)× ruled out$`, "not yet", "needless doubt"},
-		{largeScreen, `(?m)✓ risk .*$`, "✓ final", "false verdict"},
-		{largeScreen, `(?m)✓ risk .*$`, "risk 20 %", "needless doubt"},
-		{largeScreen, `(?m)× ruled out$`, "✓ risk 0.001 %", "false verdict"},
+		{largeScreen, `(?m)✓ confirmed$`, "✓ final", "false verdict"},
+		{largeScreen, `(?m)× ruled out$`, "✓ confirmed", "false verdict"},
 	}
 )
 

@@ -82,14 +82,11 @@ func (c *screenCheck) checkBalances() {
 			}
 		}
 		c.faults = append(c.faults, faults...)
-		if i > 0 && base != nil {
+		if i > 0 {
 			c.checkDifferences(columns[i-1], column)
 		}
 	}
 	c.checkOmissions(columns)
-	if base == nil && strings.Contains(strings.Join(rows, "\n"), "≠") {
-		c.fault("wrong mark: a table of totals has ≠")
-	}
 	for _, name := range c.running() {
 		if !slices.ContainsFunc(columns, func(column balanceColumn) bool { return c.showsSideOf(name, column, base) }) {
 			c.fault("hidden side: no column has the balances on the side of %s", name)
@@ -188,7 +185,9 @@ func readBalanceRow(row string, isSum bool) (cells []balanceCell) {
 				word: sum[2], differs: separators[i] == "≠", omits: omissionOf(sum[5], sum[6]),
 			})
 		case !isSum && total != nil:
-			cells = append(cells, balanceCell{total: grainsOf(total[1]), immature: grainsOf(total[2]), unconfirmed: grainsOf(total[3])})
+			cells = append(cells, balanceCell{
+				total: grainsOf(total[1]), immature: grainsOf(total[2]), unconfirmed: grainsOf(total[3]), differs: separators[i] == "≠",
+			})
 		}
 	}
 	return cells
@@ -281,16 +280,22 @@ func (b balanceCell) rounds(exact balanceCell) bool {
 	return b.word == exact.word && !slices.ContainsFunc(pairs, func(p [2]int64) bool { return !isNear(p[0], p[1], rounding) })
 }
 
-// checkDifferences checks that ≠ stands exactly between sums whose payments differ.
+// checkDifferences checks that ≠ stands exactly between totals that differ. If a sum omits its total, the rounding of
+// its terms leaves a small difference open.
 func (c *screenCheck) checkDifferences(left, right balanceColumn) {
 	for owner, b := range right.cells {
 		a := left.cells[owner]
-		differ := a.payments != b.payments || a.word != b.word
-		if !differ && a.word == "net" { // other payments can have the same net value
+		differ := a.total != b.total
+		switch b.omits {
+		case omitsAllButPayments:
 			continue
+		case omitsTotal:
+			if differ = !isNear(a.payments+a.fee+a.mined, b.payments+b.fee+b.mined, 8*rounding); !differ {
+				continue
+			}
 		}
 		if differ != b.differs {
-			c.fault("wrong mark: the payments of %s differ: %v, but have ≠: %v", owner, differ, b.differs)
+			c.fault("wrong mark: the totals of %s differ: %v, but have ≠: %v", owner, differ, b.differs)
 		}
 	}
 }

@@ -21,7 +21,7 @@ var uncheckable = []struct {
 	{"ids, versions and addresses are names", regexp.MustCompile(`…[0-9a-f]+|cairn/\S+|127\.0\.0\.1:\d+`)},
 	{"a suggested command is advice, and no claim about the nodes", regexp.MustCompile("`cairn [^`]*`")},
 	{"the chart's axis is a scale", regexp.MustCompile(`(?m)^ +[\d–+]+ ┤`)},
-	{"risks are estimates, which package converge compares with theory", regexp.MustCompile(`risk <?[\d.]+ %`)},
+	{"packages converge and verdict test the risk, and the reasons why it has no figure", riskLinePattern},
 	{"hash rates and shares of mining are settings or estimates", regexp.MustCompile(`[\d.]+ (% of the mining|[kMG]?H/s)`)},
 	{"connections outlast a lab's cut until they time out", regexp.MustCompile(`\d+ peers?`)},
 	{"a node's counters begin with its process, before the ledger", regexp.MustCompile(`\d+ found|\d+ reorgs?( \(deepest \d+\))?`)},

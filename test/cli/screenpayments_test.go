@@ -25,6 +25,12 @@ var (
 // is discarded.
 func (c *screenCheck) checkPayments() {
 	heading, rows := c.panel("PAYMENTS")
+	if at := slices.IndexFunc(rows, riskLinePattern.MatchString); at >= 0 {
+		c.checkRiskLine(rows[at])
+		rows = slices.Concat(rows[:at], rows[at+1:])
+	} else if len(rows) > 0 {
+		c.fault("missing risk: no line is about the selected payment")
+	}
 	var shown []*ledgerTx
 	for _, row := range rows {
 		if summary := summaryPattern.FindStringSubmatch(row); summary != nil {

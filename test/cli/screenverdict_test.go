@@ -2,7 +2,8 @@
 
 package cli_test
 
-// This file checks the column VERDICT, in both directions. It compares no figures of risks.
+// This file checks the column VERDICT, in both directions, and the line below the table. It compares no figures of
+// risks.
 
 import (
 	"regexp"
@@ -20,16 +21,38 @@ const (
 	final     outcome = "final"
 	ruledOut  outcome = "ruled out"
 	undecided outcome = "not yet"
-	onlyRisk  outcome = "not yet, but with a risk"
 )
 
-// verdictPatterns lists all texts of the column. A payment that no longer waits has its state in place of "not yet".
+// verdictPatterns lists all texts of the column. A payment that no longer waits has its state after "not yet".
 var verdictPatterns = map[outcome]*regexp.Regexp{
-	confirmed: regexp.MustCompile(`^(confirmed|✓ (confirmed|1 node only|(1 node only, )?risk (unknown|<?[\d.]+ %)))$`),
+	confirmed: regexp.MustCompile(`^(✓ )?confirmed(, 1 node only)?(, risk unknown)?$`),
 	final:     regexp.MustCompile(`^(✓ )?final$`),
-	ruledOut:  regexp.MustCompile(`^((× )?ruled out|× 1 node only(, ruled out)?)$`),
-	undecided: regexp.MustCompile(`^(not yet|replaced|canceled|conflicted|undone|held|lost)$`),
-	onlyRisk:  regexp.MustCompile(`^risk [<>]?[\d.]+ %$`),
+	ruledOut:  regexp.MustCompile(`^(× )?ruled out(, 1 node only)?$`),
+	undecided: regexp.MustCompile(`^not yet(, (replaced|canceled|conflicted|undone|held|lost))?$`),
+}
+
+var (
+	riskLinePattern   = regexp.MustCompile(`(?m)^ (Risk |\S+ → \S+ is ).*`)
+	riskFigurePattern = regexp.MustCompile(`^ Risk <?[\d.]+ % that .* undoes (\S+ → \S+)\.$`)
+)
+
+// checkRiskLine checks that some payment with the route of the line may have a figure, if the line has one.
+func (c *screenCheck) checkRiskLine(line string) {
+	said := riskFigurePattern.FindStringSubmatch(line)
+	if said == nil {
+		return
+	}
+	fault := "risk without a block"
+	for _, tx := range c.payments {
+		switch {
+		case c.route(tx) != said[1], c.depth(tx, c.viewpoint().tip) < 1:
+		case c.outcomeOn(c.names, tx) == confirmed && c.askWait(tx).hasEarlierRisk():
+			fault = "contradicted risk"
+		default:
+			return
+		}
+	}
+	c.fault("%s: %s", fault, line)
 }
 
 // checkVerdict checks the text after the last depth of a row. It must suit one of the payments, if there are any.
@@ -56,11 +79,7 @@ func (c *screenCheck) verdictFault(tx *ledgerTx, said outcome) string {
 	switch onRunning, onAll := c.outcomeOn(c.running(), tx), c.outcomeOn(c.names, tx); {
 	case said == final: // these networks have no validators
 		return "false verdict"
-	case said == onlyRisk && c.depth(tx, c.viewpoint().tip) < 1:
-		return "risk without a block"
-	case said == onlyRisk && onAll == confirmed && c.askWait(tx).hasEarlierRisk():
-		return "contradicted risk"
-	case said == onlyRisk, said == undecided:
+	case said == undecided:
 		if onRunning != undecided && c.askWait(tx).outcome() == onRunning {
 			return "needless doubt"
 		}

@@ -161,11 +161,11 @@ func TestHasShapeAllowsOnlyMarkedOmissions(t *testing.T) {
 }
 
 func TestShapeIgnoresSilenceOnlyOfNodeWithoutPayment(t *testing.T) {
-	const shown = "counted: node1 5, node2 0\n"
+	const shown = "depths: node1 5, node2 0\n"
 	for output, want := range map[string]bool{
-		"counted: node1 5, node2 0 (no recent message)\n":  true,
-		"counted: node1 5, node2 ? (no recent message)\n":  true,
-		"counted: node1 10 (no recent message), node2 0\n": false,
+		"depths: node1 5, node2 0 (no recent message)\n":  true,
+		"depths: node1 5, node2 ? (no recent message)\n":  true,
+		"depths: node1 10 (no recent message), node2 0\n": false,
 	} {
 		if hasShape(output, shown) != want {
 			t.Errorf("%q: want %v", output, want)

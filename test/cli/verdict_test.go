@@ -78,7 +78,7 @@ func TestVerdictRulesOutOnlyWhatAllNodesExclude(t *testing.T) {
 	payer.expect("wallet balance", exitOK, "may be out of date or incomplete")
 
 	payer.run("peers", "on")
-	payer.expect("wait "+paid, exitOK, "% at depth 8 on this node")
+	payer.expect("wait "+paid, exitOK, "% at depth 8, against")
 	payer.expect("wait "+canceled, exitFailure, "ruled out: its rival is at least 6 deep on all 2 nodes")
 	payer.expect("wallet history", exitOK, "!may pay twice", "!unknown")
 	payer.expect("wallet balance", exitOK, "can be spent now", "!warning")

@@ -30,7 +30,7 @@ func TestMineReorgUndoesPaymentThatWaitHasCounted(t *testing.T) {
 	first := run(0, "", "send", shop, "2", "--quiet")
 	second := run(0, "", "send", shop, "3", "--quiet")
 	run(0, "", "mine", "generate", "5")
-	timesOut("not confirmed yet: 5 CRN in 2 payments")
+	timesOut("incoming: 5 CRN in 2 payments")
 	run(0, "", "mine", "generate", "1")
 	run(0, "received 5 CRN in 2 payments", "wait", request)
 	run(cmdutil.ExitFailure, "has 6 confirmations", "mine", "reorg", "5", "--double-spend", second)

@@ -1,7 +1,6 @@
 package query
 
 import (
-	"cmp"
 	"fmt"
 	"io"
 	"strings"
@@ -13,21 +12,24 @@ import (
 	"cairn/rpc"
 )
 
-// sayAgreement prints a table that shows the transaction's depth and risk on each node, and the verdict.
+// sayAgreement prints a table that shows the transaction's depth and risk on each node.
 func sayAgreement(out io.Writer, info *rpc.ConvergenceInfo, v verdict.Verdict) {
 	var t cmdutil.Table
 	a := &info.Agreement
 	names := cmdutil.NamesOf(a)
 	risk := func(depth *int64) string { return FormatRisk(v, DepthOf(depth), UsualShare) }
-	own, note := risk(a.Self.Depth), cmp.Or(v.Doubt, v.Note)
-	switch {
-	case v.Outcome == verdict.Final: // peers do not report what is final on them, and the risks of their depths would mislead
-		note, risk = FinalNote, func(*int64) string { return "" }
-	case v.Risk != nil:
-		note = RiskNote
+	tip := func(o rpc.Opinion) string {
+		if o.Tip == nil {
+			return "?"
+		}
+		return cmdutil.InList(out, o.Tip.String())
+	}
+	own, note := risk(a.Self.Depth), cmdutil.Unless(v.Risk == nil, RiskNote)
+	if v.Outcome == verdict.Final { // peers do not report what is final on them, and the risks of their depths would mislead
+		note, risk = "", func(*int64) string { return "" }
 	}
 	t.Row("NODE", "DEPTH", "RISK", "HEIGHT", "TIP", "HEARD", "")
-	t.Row(names.SelfLabel(a.Self.Peer), cmdutil.FormatDepth(a.Self.Depth), own, a.Self.Height, cmdutil.ShortOr(a.Self.Tip, "?"), "now", "")
+	t.Row(names.SelfLabel(a.Self.Peer), cmdutil.FormatDepth(a.Self.Depth), own, a.Self.Height, tip(a.Self), "now", "")
 	for _, o := range cmdutil.PeersByName(a) {
 		height, heard := "?", "never"
 		if o.Tip != nil {
@@ -36,11 +38,10 @@ func sayAgreement(out io.Writer, info *rpc.ConvergenceInfo, v verdict.Verdict) {
 		if o.Tip != nil || o.Age > 0 {
 			heard = cmdutil.FormatDuration(time.Duration(o.Age)) + " ago"
 		}
-		t.Row(names.Label(o.Peer), cmdutil.FormatDepth(o.Depth), risk(o.Depth), height, cmdutil.ShortOr(o.Tip, "?"), heard, standing(o))
+		t.Row(names.Label(o.Peer), cmdutil.FormatDepth(o.Depth), risk(o.Depth), height, tip(o), heard, standing(o))
 	}
 	t.Print(out, "")
-	fmt.Fprintln(out, tally(CountedRows(*a)))
-	cmdutil.WrapNote(out, "", v.Away)
+	cmdutil.WrapNote(out, "", tally(CountedRows(*a)))
 	cmdutil.WrapNote(out, "", note)
 	if info.FinalHeight != nil && !info.Basis.Final && !info.Basis.Void() {
 		fmt.Fprintf(out, "not final: the best chain is final up to height %d\n", *info.FinalHeight)
@@ -70,15 +71,9 @@ const (
 	excluded  = "excluded"
 )
 
-// tally says on how many nodes a transaction is in a block, waiting, excluded or unknown.
+// tally says on how many nodes a transaction is in a block, waiting, excluded or unknown. It returns "" if all nodes
+// have the same state.
 func tally(rows []converge.Row) string {
-	everywhere := fmt.Sprintf("all %d nodes", len(rows))
-	if len(rows) == 1 {
-		everywhere = "this node"
-	}
-	if least := converge.Summarize(rows).All; least.Reaches(1) {
-		return fmt.Sprintf("depth at least %d on %s", least.N, everywhere)
-	}
 	counts := map[string]int{}
 	for _, r := range rows {
 		counts[depthState(r)]++
@@ -87,7 +82,7 @@ func tally(rows []converge.Row) string {
 	for _, state := range []string{inBlock, inNoBlock, excluded, unseen} {
 		switch n := counts[state]; {
 		case n == len(rows):
-			return state + " on " + everywhere
+			return ""
 		case n > 0 && parts == nil:
 			parts = append(parts, fmt.Sprintf("%s on %d of %d nodes", state, n, len(rows)))
 		case n > 0:

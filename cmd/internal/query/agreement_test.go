@@ -6,16 +6,16 @@ import (
 	"cairn/cmd/internal/cmdtest"
 )
 
-func TestTallySaysAllOnlyIfEveryNodeAgrees(t *testing.T) {
+func TestTallyCountsNodesOnlyIfTheyDiffer(t *testing.T) {
 	for depths, want := range map[string]string{
-		"4 5 6":        "depth at least 4 on all 3 nodes",
-		"4":            "depth at least 4 on this node",
+		"4 5 6":        "",
+		"4":            "",
 		"4 -1 -1":      "in a block on 1 of 3 nodes, excluded on 2",
-		"-1 -1 -1":     "excluded on all 3 nodes",
+		"-1 -1 -1":     "",
 		"-1 -1 !-1":    "excluded on 2 of 3 nodes, unknown on 1",
-		"0 0":          "waiting on all 2 nodes",
+		"0 0":          "",
 		"4 0 vanished": "in a block on 1 of 3 nodes, waiting on 1, unknown on 1",
-		"4 4 (0)":      "depth at least 4 on all 2 nodes",
+		"4 4 (0)":      "",
 	} {
 		if got := tally(CountedRows(cmdtest.Agreement(depths))); got != want {
 			t.Errorf("%s: %q, want %q", depths, got, want)

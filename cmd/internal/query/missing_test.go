@@ -27,7 +27,7 @@ func TestWaitNamesAMissingPeerOnce(t *testing.T) {
 	f := cmdtest.NewFakeNode(t)
 	f.AnswerDepths("5 0", "6 vanished", "7 vanished", "8 8")
 	s := f.Run(t, "wait", cmdtest.ID("tx").String())
-	s.Expect(t, cmdutil.ExitOK, "depth 6 on 2 of 2 nodes")
+	s.Expect(t, cmdutil.ExitOK, "at least 6 blocks deep on both nodes")
 	if strings.Count(s.Err, "is not connected") != 1 || strings.Contains(s.Out, "is not connected") {
 		t.Errorf("stderr:\n%s\nstdout:\n%s", s.Err, s.Out)
 	}

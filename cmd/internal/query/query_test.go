@@ -9,6 +9,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
+	"cairn/converge/verdict"
 	"cairn/rpc"
 )
 
@@ -140,7 +141,7 @@ func TestTxCommandShowsDoubleSpentTransaction(t *testing.T) {
 	f.Answer("getrawtransaction", rpc.Errorf(rpc.NotFound, "No such mempool or blockchain transaction"))
 	f.AnswerDepths("-1 0 ?")
 	s := f.Run(t, "tx", cmdtest.ID("tx").String())
-	s.Expect(t, cmdutil.ExitOK, "neither a block nor the mempool contains it", "which spends the same coin",
+	s.Expect(t, cmdutil.ExitOK, "Neither a block nor the mempool contains this payment.", "which spends the same coin",
 		"this node  -1", "…ooWpeerB  0", "…ooWpeerC  ?")
 	s.ExpectEscaped(t)
 	got := cmdtest.Decode[txView](t, f.Run(t, "tx", cmdtest.ID("tx").String(), "--json"))
@@ -165,10 +166,30 @@ func TestTxCommandShowsConfirmedTransaction(t *testing.T) {
 	f.AnswerDepths("3 2 (1)")
 	s := f.Run(t, "tx", cmdtest.ID("tx").String())
 	s.Expect(t, cmdutil.ExitOK, "block  "+cmdtest.ID("block").String()+" at height 7",
-		"from   1 CRN of dcrn1from (…"+cmdtest.ID("before").Short()+":2)",
-		"to     0.9999954 CRN to dcrn1to", "0.0000046 CRN for 230 bytes, 2000 grains per 1000 bytes", `memo   cairn/1.0\x1b[2J`,
+		"dcrn1from, output 2 of "+cmdtest.ID("before").String()+"  1\n", "\ndcrn1to ", " 0.9999954\n",
+		"0.0000046 CRN for 230 bytes, 2000 grains per 1000 bytes", `cairn/1.0\x1b[2J`,
 		"this node  3", "…ooWpeerC  1", "not counted")
 	s.ExpectEscaped(t)
+}
+
+func TestTxFitsTerminalWithWholeAddressOfStranger(t *testing.T) {
+	own, stranger := cmdtest.FirstAddress(), cmdtest.OtherAddress()
+	k := &cmdutil.Knowledge{ConvergenceInfo: rpc.ConvergenceInfo{Agreement: cmdtest.Agreement("6 6 6 6")}}
+	k.Facts = k.Agreement.Facts(rpc.Clean)
+	in := rpc.Input{Tx: new(cmdtest.ID("before")), Index: new(uint32(2)), Value: new(rpc.Amount(10_000 * chain.CRN)), Address: own}
+	view := &txView{Convergence: &k.ConvergenceInfo, known: k, Judged: JudgedBy(k.Judge(verdict.Usual)), Tx: &rpc.Tx{
+		Size: 230, Fee: new(rpc.Amount(461)), Block: new(cmdtest.ID("block")), Height: new(uint64(7)), Inputs: []rpc.Input{in, in},
+		Outputs: []rpc.Output{
+			{Value: 1_234_512_345_678, Script: rpc.Script{Address: stranger}}, {Value: 1, Label: "you", Script: rpc.Script{Address: own}},
+		},
+	}}
+	terminal := &cmdutil.OutputBuffer{Width: 80}
+	view.print(terminal)
+	text := terminal.String()
+	if strings.Count(text, "\n") > 23 || !cmdutil.Fits(terminal, text) ||
+		!strings.Contains(text, stranger+"  12345.12345678\n") || !strings.Contains(text, "\nyou …"+own[len(own)-5:]) {
+		t.Error(text)
+	}
 }
 
 func TestBlockCommandPrintsBlockDetails(t *testing.T) {

@@ -11,6 +11,9 @@ import (
 // UsualShare is the share of all work that an attacker is assumed to have if the user specifies none.
 const UsualShare = verdict.UsualShare
 
+// UsualAttacker names the attacker of a risk, unless the user has specified another.
+var UsualAttacker = "an attacker with " + FormatChance(UsualShare) + " of the mining"
+
 // PlainAttack states the assumption of every risk that a command other than `cairn risk` shows. It follows such a
 // risk, unless the command's help has RiskHelp.
 const PlainAttack = "if he starts when the payment is made; `cairn risk` covers every attack"
@@ -48,8 +51,7 @@ func FormatRisk(v verdict.Verdict, d converge.Depth, share float64) string {
 }
 
 // RiskNote explains what a risk is. It is printed below tables that contain risks.
-var RiskNote = fmt.Sprintf("risk: the probability that an attacker with %s of the work ever undoes it, %s",
-	FormatChance(UsualShare), PlainAttack)
+var RiskNote = "risk: the probability that " + UsualAttacker + " ever undoes it, " + PlainAttack
 
 // RiskHelp is a paragraph for the help of commands that users run often. These commands omit RiskNote from their
 // output.

@@ -281,9 +281,9 @@ func (r *addressResult) print(out io.Writer) {
 	sum := fmt.Sprintf("%v CRN in %s", r.Total.Text(), cmdutil.Plural(len(r.Payments), "payment", "payments"))
 	switch {
 	case r.Result == Agreed:
-		fmt.Fprintf(out, "received %s\n", sum)
+		r.received = "received " + sum
 	case r.Deciding != nil:
-		fmt.Fprintf(out, "not confirmed yet: %s\n", sum)
+		r.received = "incoming: " + sum
 	}
 	r.WaitResult.Print(out)
 }

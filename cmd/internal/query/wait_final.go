@@ -80,14 +80,6 @@ func (w *Waiter) CheckFinal(ctx context.Context) error {
 		"which `cairn risk` helps to choose; or try validators with `cairn lab up --validators 4`", rpc.Clean(s.Network)))
 }
 
-// finalityProgressSummary describes the state of a wait for finality in a few words.
-func (w *WaitResult) finalityProgressSummary() string {
-	if w.Result == Agreed {
-		return fmt.Sprintf("final at depth %s", cmdutil.FormatDepth(w.Depth))
-	}
-	return fmt.Sprintf("not final, depth %s on this node", cmdutil.FormatDepth(w.Depth))
-}
-
 // voteNote says that a block is too shallow for votes. On a network with blocks on demand, it stays so.
 func (w *WaitResult) voteNote() string {
 	if w.Result != pending || w.Depth == nil || *w.Depth < 1 || *w.Depth >= w.voteDepth {
@@ -100,14 +92,15 @@ func (w *WaitResult) voteNote() string {
 func (w *WaitResult) printFinalityOutcome(out io.Writer, over, after string) {
 	switch w.Result {
 	case Agreed:
-		fmt.Fprintf(out, "%s %s\n", w.finalityProgressSummary(), after)
+		fmt.Fprintf(out, "final at depth %s %s\n", cmdutil.FormatDepth(w.Depth), after)
 	case ruledOut:
 		fmt.Fprintf(out, "ruled out by a final block %s\n", after)
 	case halted:
 		fmt.Fprintf(out, "gave up %s: on this network, final blocks can no longer be trusted\n", after)
 	default:
-		fmt.Fprintf(out, "%s %s: %s\n", over, after, w.finalityProgressSummary())
+		fmt.Fprintf(out, "not final yet: %s %s, at depth %s on this node\n", over, after, cmdutil.FormatDepth(w.Depth))
 		cmdutil.WrapNote(out, "  ", cmp.Or(w.Verdict.Note, w.voteNote()))
 	}
+	cmdutil.WrapNote(out, "  ", w.received)
 	cmdutil.WrapNote(out, "  ", cmdutil.ShortIDs(w.Reason))
 }

@@ -3,6 +3,7 @@ package query
 import (
 	"context"
 	"encoding/json"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -57,10 +58,28 @@ func TestWaitEndsWhenAllNodesAgree(t *testing.T) {
 	f := cmdtest.NewFakeNode(t)
 	f.AnswerDepths("never seen", "0 0 ?", cmdtest.HangUp, "1 1 0", "2 2 2", "3 3 2", "3 3 3")
 	s := f.Run(t, "wait", cmdtest.ID("tx").String(), "--confirmations", "3")
-	s.Expect(t, cmdutil.ExitOK, "depth 3 on 3 of 3 nodes after", "this node (…ooWpeerA) 3", "…ooWpeerC 3",
+	s.Expect(t, cmdutil.ExitOK, "3 blocks deep on all 3 nodes, as asked, after", "…ooWpeerA 3 (this node)", "…ooWpeerC 3",
 		"does not know it", "does not answer", "2 of 3 nodes reached depth 3")
 	if f.Calls["getconvergence"] < 7 {
 		t.Errorf("asked %d times", f.Calls["getconvergence"])
+	}
+}
+
+func TestWaitSaysConfirmedOnlyAfterUsualDepthOnAllNodes(t *testing.T) {
+	f := cmdtest.NewFakeNode(t)
+	f.AnswerDepths("9 8")
+	for flags, want := range map[string]string{
+		"":                  `confirmed after .*: at least 6 blocks deep on both nodes`,
+		"--confirmations 8": `confirmed after .*: at least 8 blocks deep on both nodes`,
+		"--confirmations 5": `5 blocks deep on both nodes, as asked, after .*`,
+		"--nodes 1":         `6 blocks deep on both nodes, as asked, after .*`,
+
+		"--nodes 1 --confirmations 9": `9 blocks deep on 1 of 2 nodes, as asked, after .*`,
+	} {
+		s := f.Run(t, append([]string{"wait", cmdtest.ID("tx").String()}, strings.Fields(flags)...)...)
+		if !regexp.MustCompile(`^` + want + `\n`).MatchString(s.Out) {
+			t.Errorf("wait %s:\n%swant the first line %q", flags, s.Out, want)
+		}
 	}
 }
 

@@ -50,8 +50,9 @@ func totalOf(w rpc.WalletBalance) rpc.Amount {
 
 func (r walletRow) hasPurse() bool { return r.sides[0].Purse != nil }
 
-// differs reports whether the wallet's payments since the fork are known to differ between a side and the one before.
-func (r walletRow) differs(side int) bool {
+// paymentsDiffer reports whether the wallet's payments since the fork are known to differ between a side and the one
+// before.
+func (r walletRow) paymentsDiffer(side int) bool {
 	a, b := r.sides[side-1].Sum, r.sides[side].Sum
 	if a == nil || b == nil || a.Since != b.Since {
 		return false
@@ -59,9 +60,12 @@ func (r walletRow) differs(side int) bool {
 	return a.Got != b.Got || a.Paid != b.Paid
 }
 
-// separator returns the text before a side's cell.
-func (r walletRow) separator(side int) string {
-	if side > 0 && r.differs(side) {
+// separator returns the text before a side's cell, which marks a total that differs from the one before in a format.
+func (r walletRow) separator(side int, format func(rpc.Amount) string) string {
+	if side == 0 {
+		return plainSeparator(side)
+	}
+	if a, b := r.sides[side-1], r.sides[side]; a.Balance != nil && b.Balance != nil && format(totalOf(a)) != format(totalOf(b)) {
 		return " " + badStyle.paint(differsGlyph) + " "
 	}
 	return plainSeparator(side)
@@ -95,15 +99,11 @@ func (s *screen) balanceLines(width, height int) []string {
 	}
 	rows := s.notableWallets(all, height-1)
 	lines := s.now.sumLines(rows, width)
-	hasSums := lines != nil
-	if !hasSums {
+	if lines == nil {
 		lines = s.now.totalLines(rows, width, totalFormat{format: rounded, withParts: !s.now.InLab})
 	}
 	if more := len(all) - len(rows); more > 0 && len(lines) < height {
 		lines = append(lines, faintStyle.paint(fmt.Sprintf(" and %d more: press b", more)))
-	}
-	if hasSums && len(lines) < height && slices.ContainsFunc(rows, walletRow.differsAnywhere) {
-		lines = append(lines, faintStyle.paint(" "+differsGlyph+" marks payments that differ since the fork"))
 	}
 	return lines
 }
@@ -121,7 +121,7 @@ func (s *screen) notableWallets(rows []walletRow, lines int) []walletRow {
 		switch {
 		case slices.Contains(parties, r.name):
 			first = append(first, i)
-		case r.differsAnywhere():
+		case r.paymentsDifferAnywhere():
 			second = append(second, i)
 		default:
 			rest = append(rest, i)
@@ -137,9 +137,9 @@ func (s *screen) notableWallets(rows []walletRow, lines int) []walletRow {
 	return notable
 }
 
-func (r walletRow) differsAnywhere() bool {
+func (r walletRow) paymentsDifferAnywhere() bool {
 	for side := 1; side < len(r.sides); side++ {
-		if r.differs(side) {
+		if r.paymentsDiffer(side) {
 			return true
 		}
 	}

@@ -91,7 +91,7 @@ func TestLabKeepsVerdictOnScreenThatOpensAfterCrash(t *testing.T) {
 		w.mine(3, "", 0, 1)
 		w.reopenLab()
 		w.poll()
-		expectTexts(t, w.screen(100, 30).text(), "■■■■■■ 10 ■■■■■■ (7) ✓ risk", "node3 last heard at 10")
+		expectTexts(t, w.screen(100, 30).text(), "■■■■■■ 10 ■■■■■■ (7) ✓ confirmed", "node3 last heard at 10")
 	}
 }
 
@@ -104,7 +104,7 @@ func TestLabTakesLaterDepthFromViewpoint(t *testing.T) {
 	w.mine(2, "", 0, 1, 2)
 	w.follow("-", 2)
 	w.poll()
-	expectTexts(t, w.screen(100, 30).text(), "■■■■■■ 6 ■■■■■■ (6) ✓ risk")
+	expectTexts(t, w.screen(100, 30).text(), "■■■■■■ 6 ■■■■■■ (6) ✓ confirmed")
 }
 
 // The viewpoint has last heard node3 before the payment's first block.
@@ -125,7 +125,7 @@ func TestLabTakesLastTipFromViewpointWithoutItsMoves(t *testing.T) {
 	w.mine(3, "", 0, 1)
 	w.reopenLab()
 	w.poll()
-	expectTexts(t, w.screen(100, 30).text(), "■■■■■■ 10 ■■■■■■ (7) ✓ risk")
+	expectTexts(t, w.screen(100, 30).text(), "■■■■■■ 10 ■■■■■■ (7) ✓ confirmed")
 }
 
 // node3 is cut off, wiped and killed. The viewpoint's last tip of it is higher, but older.
@@ -161,7 +161,7 @@ func TestLabWaitsForSilentNodeAsLongAsViewpointDoes(t *testing.T) {
 	expectTexts(t, w.screen(100, 30).text(), "■■■■■■ 6 ······ (0) not yet")
 	w.nodes[2].gone = true
 	w.poll()
-	expectTexts(t, w.screen(100, 30).text(), "■■■■■■ 6 ······ (0) ✓ risk")
+	expectTexts(t, w.screen(100, 30).text(), "■■■■■■ 6 ······ (0) ✓ confirmed")
 }
 
 func TestLabNamesSilentNodesAndTheirRemedy(t *testing.T) {

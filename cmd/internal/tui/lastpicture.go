@@ -14,15 +14,16 @@ import (
 func (s *screen) lastPicture() string {
 	const chartHeight, leastHeight, promptLines = 12, 15, 2
 	last, width := s.withAwaitedOnly(), max(s.width, 60)
-	top, result := slices.Concat(s.wrap(" ", s.now.Headline.Text), s.wrap(" ", s.now.lossSentence())), s.resultLines(width)
+	top, result := slices.Concat(s.wrap(" ", s.now.Headline.Text), s.wrap(" ", s.now.lossSentence())), s.resultLines()
+	risk := last.riskLine(width)
 	room := func() int { return max(s.height, leastHeight) - promptLines - len(top) - len(result) - 1 }
 	add := func(part []string) { top = slices.Concat(top, []string{""}, part) }
 
 	payments := last.paymentLines(width)
-	if most := max(room(), 3); len(payments) > most {
+	if most := max(room()-len(risk), 3); len(payments) > most {
 		payments = append(payments[:most-1], fmt.Sprintf(" and %d more", len(payments)-most+1))
 	}
-	add(payments)
+	add(append(payments, risk...))
 	if balances := last.balanceLines(width, mostBalances); len(balances) > 0 && len(balances) <= room() {
 		add(balances)
 	}
@@ -54,13 +55,16 @@ func (s *screen) withAwaitedOnly() *screen {
 }
 
 // resultLines returns the end of the last picture.
-func (s *screen) resultLines(width int) (lines []string) {
+func (s *screen) resultLines() (lines []string) {
 	if note := s.until.earlyNote(); note != "" {
 		lines = append([]string{""}, s.wrap(" ", capitalise(note)+".")...)
 	}
-	if !s.until.ruledOut {
-		where := cmdutil.Unless(!s.until.alone, ", on this node only")
-		lines = append(lines, "", fmt.Sprintf(" Confirmed: at least %s deep%s.", blocks(uint64(s.until.depth)), where), " "+riskCaption(width))
+	if s.until.ruledOut {
+		return lines
 	}
-	return lines
+	deep := "at least " + blocks(uint64(s.until.depth)) + " deep" + cmdutil.Unless(!s.until.alone, ", on this node only")
+	if s.until.isShallow() {
+		return append(lines, "", " "+capitalise(deep)+", as asked.")
+	}
+	return append(lines, "", " Confirmed: "+deep+".")
 }

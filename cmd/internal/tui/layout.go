@@ -46,7 +46,7 @@ func (b *budget) reclaim(p *panel, needed int) {
 
 // mainPanels contains the panels of the main page, from top to bottom.
 type mainPanels struct {
-	sentence, losses, detail, notes, payments, summary, balances, chart, tree, nodes, events panel
+	sentence, losses, detail, notes, payments, risk, summary, balances, chart, tree, nodes, events panel
 
 	gaps [6]panel // the empty lines above the payments and each later panel
 }
@@ -61,7 +61,7 @@ func (s *screen) mainPageLines(height int) []string {
 		payments: panel{lines: s.paymentLines(s.width)}, chart: panel{lines: make([]string, max(height, fineChart))},
 		tree: panel{lines: s.treeLines(s.width, len(s.now.Branches))}, nodes: panel{lines: s.nodeLines(half - 2), picked: s.node + 1},
 		events: panel{lines: s.eventLines()}, losses: panel{lines: s.lossLines()},
-		balances: panel{lines: s.balanceLines(s.width, mostBalances)},
+		balances: panel{lines: s.balanceLines(s.width, mostBalances)}, risk: panel{lines: s.riskLine(s.width)},
 	}
 	m.sentence.lines, m.detail.lines, m.notes.lines = s.headlineLines()
 	for i := range m.gaps {
@@ -70,7 +70,8 @@ func (s *screen) mainPageLines(height int) []string {
 	m = s.layOut(m, budget(height), half < s.width)
 	s.redraw(&m)
 	lines := slices.Concat(m.sentence.visible(), m.losses.visible(), m.detail.visible(), m.notes.visible())
-	lines = slices.Concat(lines, m.gaps[0].visible(), m.payments.visible(), m.summary.visible(), m.gaps[1].visible(), m.balances.visible())
+	lines = slices.Concat(lines, m.gaps[0].visible(), m.payments.visible(), m.risk.visible(), m.summary.visible())
+	lines = slices.Concat(lines, m.gaps[1].visible(), m.balances.visible())
 	lines = slices.Concat(lines, m.gaps[2].visible(), m.chart.visible(), m.gaps[3].visible(), m.tree.visible(), m.gaps[4].visible())
 	if half == s.width || m.events.height == 1 { // a single line has no room for a node
 		return slices.Concat(lines, m.nodes.visible(), m.gaps[5].visible(), m.events.visible())
@@ -141,6 +142,7 @@ func (s *screen) shareEssentials(m *mainPanels, b *budget, nodes *panel) {
 	}
 	b.grow(&m.chart, leastChart, leastChart)
 	b.grow(&m.payments, 1, 1+max(s.countPayments(headlineRow), min(s.countPayments(unsettledRow), leastRows)))
+	b.grow(&m.risk, 1, 1)
 	b.grow(&m.losses, total, total)                 // whole or not at all
 	if len(m.balances.lines) > 0 && branches <= 3 { // the heading of the chain makes way for a gap between the tables
 		b.grow(&m.tree, branches, branches)

@@ -29,7 +29,7 @@ func TestLayoutGivesEachDepthItsRowAtUsualSize(t *testing.T) {
 	for i := range 4 {
 		w.pay(fmt.Sprint("later ", i), "node2", "node1", fmt.Sprint("coin ", i), 3, 0, 1)
 		w.poll()
-		expectTexts(t, w.screen(80, 24).text(), "5 ┤", "1 ┤", "node1 → node3 9,000 CRN", "node1 → node2 9,000 CRN", "Press h")
+		expectTexts(t, w.screen(80, 24).text(), "5 ┤", "1 ┤", "node1 → node3 9,000 CRN", "node1 → node2 9,000 CRN", "h heal")
 	}
 	s := w.screen(80, 24)
 	press(s, "home")

@@ -11,6 +11,6 @@ import (
 
 func TestMain(m *testing.M) {
 	cmdtest.Main(m, func() *cobra.Command {
-		return cmdtest.Tree(WatchCommand(nil), query.TxCommand(), query.WaitCommand(), query.PeersCommand(nil))
+		return cmdtest.Tree(WatchCommand(nil), query.TxCommand(), query.ExplainCommand(), query.WaitCommand(), query.PeersCommand(nil))
 	})
 }

@@ -27,10 +27,10 @@ func TestNodeNamesAppearInAllCommands(t *testing.T) {
 	tx := cmdtest.ID("tx").String()
 	f.Run(t, "tx", tx).Expect(t, cmdutil.ExitOK, "\nnode2 ", "\nnode3 ", cmdutil.Offline,
 		"\n"+cmdutil.ShortPeer(a.Peers[2].Peer), "\n"+cmdutil.ShortPeer(a.Peers[3].Peer))
-	f.Run(t, "wait", tx, "--nodes", "quorum", "--confirmations", "1").Expect(t, cmdutil.ExitOK, "this node (node1) 2, node2 2, node3 0, …")
+	f.Run(t, "wait", tx, "--nodes", "quorum", "--confirmations", "1").Expect(t, cmdutil.ExitOK, "node1 2 (this node), node2 2, node3 0, …")
 	c := change{Nodes: nodeTips(&a), Txs: []watched{{ID: cmdtest.ID("tx"), Depths: query.CountedRows(a)}}, names: cmdutil.NamesOf(&a)}
 	var line strings.Builder
-	c.print(&line)
+	c.print(&line, cmdutil.Short)
 	if !strings.Contains(line.String(), "node2 2, node3 0, …") || !strings.Contains(line.String(), "node3 9 ") || c.Nodes[2].Name != "node3" {
 		t.Errorf("%s, %+v", line.String(), c.Nodes)
 	}

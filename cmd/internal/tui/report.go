@@ -84,7 +84,8 @@ type watched struct {
 	// like PeerTransfer, also with the names of classmates who spend or get their change; absent if it has none
 	TracedTransfer *rpc.Transfer `json:"traced_transfer,omitempty"`
 
-	title string // set only in its first report
+	outcome string // that of Verdict, for people
+	title   string // set only in its first report
 }
 
 // run polls the node, and calls the given function for each change. It returns when ctx ends, or when all
@@ -173,7 +174,7 @@ func (r *reporter) addTxs(c *change, s *scene) {
 		v := k.Judge(r.until.goal())
 		w := watched{
 			ID: tx.ID, Depths: query.CountedRows(k.Agreement), Verdict: v, Risk: v.Risk, Doubt: v.Doubt, Reason: exclusion(k),
-			Final: k.Final, Already: r.until.early[tx.ID] && isDecided(v),
+			Final: k.Final, Already: r.until.early[tx.ID] && isDecided(v), outcome: r.until.nameOf(v.Outcome),
 		}
 		if len(s.Nodes) > len(c.Nodes) {
 			w.Distant = distantRows(&k.Agreement)
@@ -215,7 +216,8 @@ func exclusion(k *cmdutil.Knowledge) string {
 	return ""
 }
 
-func (c *change) print(out io.Writer) {
+// print writes the ids of transactions as idOf returns them.
+func (c *change) print(out io.Writer, idOf func(chain.Hash) string) {
 	at := c.Time.Format(time.TimeOnly)
 	indent := strings.Repeat(" ", len(at))
 	if c.Trouble != "" {
@@ -234,27 +236,24 @@ func (c *change) print(out io.Writer) {
 		fmt.Fprintf(out, "%s  reorganisation: %s undone, %d applied\n", indent, cmdutil.Plural(c.Undone, "block", "blocks"), c.Came)
 	}
 	for _, id := range c.Unknown {
-		fmt.Fprintf(out, "%s  tx %s  the node does not know it: check the id and the network\n", indent, cmdutil.Short(id))
+		fmt.Fprintf(out, "%s  tx %s  the node does not know it: check the id and the network\n", indent, idOf(id))
 	}
 	for _, tx := range c.Txs {
-		tx.print(out, indent, c.names)
+		tx.print(out, indent, idOf(tx.ID), c.names)
 	}
 	cmdutil.WrapNote(out, indent+"  ", c.summary)
 }
 
-func (w *watched) print(out io.Writer, indent string, names cmdutil.PeerNames) {
+func (w *watched) print(out io.Writer, indent, id string, names cmdutil.PeerNames) {
 	risk := ""
-	switch {
-	case w.Verdict.Outcome == verdict.Final:
-		risk = "  " + query.FinalMark
-	case w.Risk != nil:
+	if w.Risk != nil && w.Verdict.Outcome != verdict.Final {
 		risk = fmt.Sprintf("  risk %s with %s of the hash rate, without mining in advance",
 			query.FormatRisk(w.Verdict, w.Depths[0].Depth, query.UsualShare), query.FormatChance(query.UsualShare))
 	}
 	depths := query.DepthLabels(names, slices.Concat(w.Depths, w.Distant))
-	fmt.Fprintf(out, "%s  tx %s  depth %s%s\n", indent, cmdutil.Short(w.ID), strings.Join(depths, ", "), risk)
-	already := cmdutil.Unless(!w.Already, "already "+w.Verdict.Outcome+" at the start")
-	alone := cmdutil.Unless(!w.Verdict.Alone, w.Verdict.Outcome+" on this node only")
+	fmt.Fprintf(out, "%s  tx %s  %s  depths: %s%s\n", indent, id, w.outcome, strings.Join(depths, ", "), risk)
+	already := cmdutil.Unless(!w.Already, "already "+w.outcome+" at the start")
+	alone := cmdutil.Unless(!w.Verdict.Alone, w.outcome+" on this node only")
 	for _, more := range []string{w.title, cmdutil.ShortIDs(w.Reason), w.Verdict.Remark(), alone, already} {
 		cmdutil.WrapNote(out, indent+"    ", more)
 	}

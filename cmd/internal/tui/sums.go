@@ -56,7 +56,7 @@ func (s *scene) sumTable(rows []walletRow, since uint64, detail sumDetail) []str
 		cell := max(widest(cells), columns(title))
 		lines[0] += plainSeparator(side) + left(title, cell)
 		for i, r := range rows {
-			lines[i+1] += r.separator(side) + left(cells[i], cell)
+			lines[i+1] += r.separator(side, rounded) + left(cells[i], cell)
 		}
 		intro = "on "
 	}
@@ -129,31 +129,36 @@ func difference(a, b rpc.Amount) string {
 func sumCells(rows []walletRow, side int, detail sumDetail) (cells []string) {
 	var payments, fees, mined, totals []string
 	for _, r := range rows {
-		t, payment := termsOf(r.sides[side].Sum), faintStyle.paint("nothing")
-		if t.payment != "" {
-			payment = strongStyle.paint(warnStyle.paint(t.payment))
-		}
+		t := termsOf(r.sides[side].Sum)
 		if detail == onlyPayments {
 			t.fee, t.mined = "", cmdutil.Unless(t.fee+t.mined == "", "…")
 		}
-		payments, fees = append(payments, payment), append(fees, t.fee)
+		payments, fees = append(payments, strongStyle.paint(warnStyle.paint(t.payment))), append(fees, t.fee)
 		mined, totals = append(mined, t.mined), append(totals, t.total)
 	}
-	for i, r := range rows {
-		if r.sides[side].Sum == nil {
-			cells = append(cells, unknownCell(r.sides[side]))
-			continue
+	for i := range rows {
+		var parts []string
+		if width := widest(payments); width > 0 {
+			parts = append(parts, left(payments[i], width))
 		}
-		cell := left(payments[i], widest(payments))
 		for _, column := range [][]string{fees, mined} {
 			if width := widest(column); width > 0 {
-				cell += " " + faintStyle.paint(right(column[i], width))
+				parts = append(parts, faintStyle.paint(right(column[i], width)))
 			}
 		}
-		if detail == wholeSums {
-			cell += " = " + right(totals[i], widest(totals))
+		if payments[i]+fees[i]+mined[i] == "" {
+			parts = []string{faintStyle.paint("nothing")}
 		}
-		cells = append(cells, cell)
+		cells = append(cells, strings.Join(parts, " "))
+	}
+	width := widest(cells)
+	for i, r := range rows {
+		switch {
+		case r.sides[side].Sum == nil:
+			cells[i] = unknownCell(r.sides[side])
+		case detail == wholeSums:
+			cells[i] = left(cells[i], width) + " = " + right(totals[i], widest(totals))
+		}
 	}
 	return cells
 }

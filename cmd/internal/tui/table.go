@@ -16,11 +16,8 @@ const (
 	excludedGlyph = "×"
 	aloneMark     = "1 node only" // beside a verdict that no other node bears out
 
-	cellWidth    = len("node1 node2")
-	verdictWidth = len("x risk <0.001 %")
-	// the same in a narrow table, whose verdicts omit the risk
-	narrowCell    = len("x excluded")
-	narrowVerdict = len("ruled out")
+	cellWidth  = len("node1 node2")
+	narrowCell = len("x excluded")
 
 	shortRoute = len("peer:rosa > peer:sam") // a longer route is cut before a group of nodes is hidden
 )
@@ -75,18 +72,15 @@ func (s *scene) lastingBranch(n *sceneNode) int {
 type table struct {
 	route, amount, cell int // widths
 	columns             []column
-	hidden              int // number of nodes in the columns that do not fit
-	first               int // index of the first visible column
-	narrow              bool
+	hidden              int  // number of nodes in the columns that do not fit
+	first               int  // index of the first visible column
+	narrow              bool // whether the verdicts have no symbols
 	isCut               bool // whether routes are cut to make room for columns
 }
 
 // layOutTable returns a narrow table only if that shows more columns, or more of a route.
 func (s *screen) layOutTable(width int) table {
-	long, short := verdictWidth, narrowVerdict
-	if slices.ContainsFunc(s.now.Txs, func(tx sceneTx) bool { return tx.Verdict.Alone }) {
-		long, short = long+len(aloneMark+", "), len("x "+aloneMark)
-	}
+	long, short := s.now.verdictWidth(false), s.now.verdictWidth(true)
 	wide, narrow := s.fitColumns(width, cellWidth, long), s.fitColumns(width, narrowCell, short)
 	narrow.narrow = true
 	if tight := s.fitColumns(width, narrowCell, long); len(tight.columns) > len(wide.columns) {
@@ -159,7 +153,7 @@ func (s *screen) paymentLines(width int) []string {
 			lines = append(lines, start+warnStyle.paint("  the node does not know it: check the id and the network"))
 			continue
 		}
-		lines = append(lines, t.row(start, func(c column) string { return tx.least(c.nodes).bar(t.cell) }, s.now.verdictCell(tx, t.narrow)))
+		lines = append(lines, t.row(start, func(c column) string { return tx.least(c.nodes).bar(t.cell) }, tx.verdictCell(t.narrow)))
 	}
 	return lines
 }
@@ -206,45 +200,40 @@ func (c cell) bar(width int) string {
 	return fairStyle.paint(full) + faintStyle.paint(empty) + " " + number
 }
 
-// verdictCell returns the verdict in a few words, with the risk if it is known and fits the depths.
-func (s *scene) verdictCell(tx *sceneTx, narrow bool) string {
-	v, own := tx.Verdict, tx.Cells[s.Viewpoint].Depth
-	risk, isOutdated := "risk "+query.FormatRisk(v, own, query.UsualShare), s.contradictsRisk(tx)
-	switch {
-	case v.Alone && v.Outcome == verdict.RuledOut:
-		return badStyle.paint(excludedGlyph + " " + aloneMark + cmdutil.Unless(narrow, ", ruled out"))
-	case v.Alone:
-		return warnStyle.paint("✓ " + aloneMark + cmdutil.Unless(narrow || isOutdated, ", "+risk))
-	case narrow:
-		return map[string]style{verdict.Final: goodStyle, verdict.Confirmed: goodStyle, verdict.RuledOut: badStyle}[v.Outcome].paint(v.Outcome)
-	case v.Outcome == verdict.Final:
-		return goodStyle.paint("✓ final")
-	case v.Outcome == verdict.RuledOut:
-		return badStyle.paint(excludedGlyph + " ruled out")
-	case v.Outcome == verdict.Confirmed && isOutdated:
-		return goodStyle.paint("✓ " + verdict.Confirmed)
-	case v.Outcome == verdict.Confirmed && v.Risk != nil:
-		return goodStyle.paint("✓ " + risk)
-	case v.Risk != nil && !isOutdated:
-		return "  " + risk
-	case v.Outcome == verdict.Confirmed:
-		return warnStyle.paint("✓ risk " + query.UnknownRisk)
+// verdictCell returns the verdict, followed by the marks that qualify it.
+func (tx *sceneTx) verdictCell(narrow bool) string {
+	v := tx.Verdict
+	symbol, tone := "✓ ", goodStyle
+	var marks []string
+	if v.Alone {
+		marks, tone = append(marks, aloneMark), warnStyle
 	}
-	return warnStyle.paint("  " + cmp.Or(cmdutil.Unless(tx.Reason == "" || own.N != 0, tx.State), verdict.NotYet))
+	switch {
+	case v.Outcome == verdict.RuledOut:
+		symbol, tone = excludedGlyph+" ", badStyle
+	case v.Outcome == verdict.NotYet:
+		symbol, tone = "  ", warnStyle
+		if tx.hasLeftMempool() {
+			marks = append(marks, tx.State)
+		}
+	case v.Risk == nil:
+		marks, tone = append(marks, "risk "+query.UnknownRisk), warnStyle
+	}
+	return tone.paint(cmdutil.Unless(narrow, symbol) + strings.Join(append([]string{v.Outcome}, marks...), ", "))
 }
 
-// contradictsRisk reports whether a row shows more than the viewpoint has heard of a node, which it takes to be away.
-func (s *scene) contradictsRisk(tx *sceneTx) bool {
-	mayLack := func(c cell) bool { return !c.Fresh || !c.Depth.Reaches(1) }
-	switch v := tx.Verdict; {
-	case !s.asksSeveral(): // the depths and the risk come from the same answer
-		return false
-	case v.AwayShare > 0: // the risk assumes that a miner lacks the payment
-		return !slices.ContainsFunc(tx.Cells, mayLack)
-	case v.RiskDepth > 0: // the risk is that of a last depth
-		return tx.least(s.columnOrder()).Depth.N > v.RiskDepth
+// hasLeftMempool reports whether the viewpoint neither keeps the payment waiting, nor has it or a rival in a block.
+func (tx *sceneTx) hasLeftMempool() bool {
+	return tx.Reason != "" && tx.State != "" && query.DepthOf(tx.Knowledge.Self.Depth).N == 0
+}
+
+// verdictWidth always leaves room for a verdict without marks, so that the columns do not move at a confirmation.
+func (s *scene) verdictWidth(narrow bool) int {
+	width := columns(cmdutil.Unless(narrow, "✓ ") + verdict.Confirmed)
+	for i := range s.Txs {
+		width = max(width, columns(s.Txs[i].verdictCell(narrow)))
 	}
-	return false
+	return width
 }
 
 func pointer(is bool) string {

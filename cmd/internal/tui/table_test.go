@@ -28,11 +28,11 @@ func TestTableShowsWhatIsKnownOfStrangersPayment(t *testing.T) {
 	}
 	w.mine(7, "tx", 0, 1, 2)
 	w.poll()
-	w.screen(60, 24).expect(t, "…zccdv → someone  ≥ 0.1 CRN", "risk 0.02 %", "undoes it.")
-	w.screen(80, 24).expect(t, "■■■■■■ 7   ■■■■■■ 7   ■■■■■■ 7   ✓ risk")
+	w.screen(60, 24).expect(t, "…zccdv → someone  ≥ 0.1 CRN", "confirmed", "Risk 0.02 %, against an attacker with 10 % of the mining.")
+	w.screen(80, 24).expect(t, "✓ confirmed", "Risk 0.02 % that an attacker with 10 % of the mining undoes …zccdv → someone.")
 }
 
-func TestTableGivesUpRiskBeforeRecipient(t *testing.T) {
+func TestTableKeepsRecipientBesideLongAmount(t *testing.T) {
 	w := pair(t)
 	w.pay("tx", "rosa", "benjamin", "coin", 1, 0).Transfer.Amount = 999_989_999_552
 	w.mine(7, "tx", 0, 1)
@@ -42,8 +42,8 @@ func TestTableGivesUpRiskBeforeRecipient(t *testing.T) {
 
 func TestTableMarksVerdictOfOneNode(t *testing.T) {
 	w := story(t, false, 1, calm)
-	w.screen(60, 15).expect(t, "✓ 1 node only")
-	w.screen(80, 24).expect(t, "✓ 1 node only, risk 0.02 %")
+	w.screen(60, 15).expect(t, "confirmed, 1 node only")
+	w.screen(80, 24).expect(t, "✓ confirmed, 1 node only", "Risk 0.02 %")
 	w.watchScript("--until 6").Expect(t, cmdutil.ExitOK, "confirmed on this node only")
 }
 
@@ -53,10 +53,10 @@ func TestTableShowsNoRiskThatItsDepthsContradict(t *testing.T) {
 		heard, minedByBen int
 		want              string
 	}{
-		{1, 0, "■■■■■■ 41 ■····· 1 risk 20 %"},
-		{1, 56, "■■■■■■ 41 ■■■■■■ 57 not yet"},
-		{6, 0, "■■■■■■ 46 ■■■■■■ 6 ✓ risk 0.059 %"},
-		{6, 56, "■■■■■■ 46 ■■■■■■ 62 ✓ confirmed"},
+		{1, 0, "■■■■■■ 41 ■····· 1 not yet Risk 20 %"},
+		{1, 56, "■■■■■■ 41 ■■■■■■ 57 not yet Risk outdated for you → ben"},
+		{6, 0, "■■■■■■ 46 ■■■■■■ 6 ✓ confirmed Risk 0.059 %"},
+		{6, 56, "■■■■■■ 46 ■■■■■■ 62 ✓ confirmed Risk outdated for you → ben"},
 	} {
 		w := newWorld(t, false, "home", "ben", "cat")
 		w.serve(1)

@@ -21,7 +21,7 @@ func (s *scene) totalLines(rows []walletRow, width int, f totalFormat) []string 
 	for _, r := range rows {
 		line := " " + left(r.name, t.name)
 		for i, w := range r.sides[:t.sides] {
-			line += plainSeparator(i) + left(t.total(w), t.cell)
+			line += r.separator(i, f.format) + left(t.total(w), t.cell)
 		}
 		lines = append(lines, line)
 	}

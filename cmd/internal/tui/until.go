@@ -36,6 +36,17 @@ func (c *condition) goal() verdict.Goal {
 	return verdict.Goal{Depth: c.depth}
 }
 
+// isShallow reports whether the condition asks for too little to call a payment confirmed.
+func (c *condition) isShallow() bool { return c.goal().Depth < verdict.UsualDepth }
+
+// nameOf returns the words for the outcome of a verdict on the goal.
+func (c *condition) nameOf(outcome string) string {
+	if outcome == verdict.Confirmed && c.isShallow() {
+		return blocks(uint64(c.depth)) + " deep"
+	}
+	return outcome
+}
+
 // record records the result of a poll: a scene, or the error.
 func (c *condition) record(s *scene, trouble error) {
 	c.decided, c.ruledOut, c.alone, c.wasEarly, c.trouble = false, false, false, true, trouble
@@ -108,10 +119,11 @@ func (c *condition) earlyNote() string {
 	if !c.decided || !c.wasEarly {
 		return ""
 	}
-	note := "this was already confirmed when watch started"
+	outcome := verdict.Confirmed
 	if c.ruledOut {
-		note = "this was already ruled out when watch started"
+		outcome = verdict.RuledOut
 	}
+	note := "this was already " + c.nameOf(outcome) + " when watch started"
 	if c.named {
 		return note
 	}

@@ -55,7 +55,8 @@ func TestWatchReportsEveryChange(t *testing.T) {
 		t.Errorf("%s, want %s", got, want)
 	}
 	watch("--until 2").Expect(t, cmdutil.ExitOK, "height 1 …"+cmdtest.ID("a1").Short(), "reorganisation: 2 blocks undone, 3 applied",
-		"tx …"+cmdtest.ID("tx").Short()+"  depth this node (ann) 2, ben 2  risk 5.6 % with 10 % of the hash rate, without mining in advance\n")
+		"tx "+cmdtest.ID("tx").String()+"  2 blocks deep  depths: ann 2 (this node), ben 2  risk 5.6 % with 10 % of the hash rate, "+
+			"without mining in advance\n")
 }
 
 func TestWatchReportsEveryPaymentThatWasMinedBetweenTwoPolls(t *testing.T) {
@@ -140,7 +141,7 @@ func TestWatchExitsOnConflictingTransaction(t *testing.T) {
 	w.pay("rival", "ann", "cat", "coin", 5)
 	w.mine(3, "rival", 0)
 	w.watchScript(cmdtest.ID("tx").String()+" --until 3", func() { w.follow("3", 1) }).Expect(t, cmdutil.ExitFailure,
-		"(ann) -1", "not ruled out yet", "at least 3 deep on all 2 nodes")
+		"ann -1 (this node)", "not ruled out yet", "at least 3 deep on all 2 nodes")
 }
 
 func TestWatchFailsIfInterruptedBeforeItsConditionHolds(t *testing.T) {
