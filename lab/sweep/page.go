@@ -38,7 +38,8 @@ const Mark = "<!doctype html><!-- cairn sim sweep -->"
 const style = `body{font:16px/1.5 sans-serif;max-width:60em;margin:2em auto;padding:0 1em;color:#222;background:#fff}
 table{border-collapse:collapse;display:block;overflow-x:auto;white-space:nowrap;font-variant-numeric:tabular-nums}
 td,th{padding:.2em 1em .2em 0;text-align:left;border-bottom:1px solid #ddd}
-pre{background:#f4f4f4;padding:1em;overflow-x:auto}svg{width:100%;height:auto}`
+pre{background:#f4f4f4;padding:1em;overflow-x:auto}
+figure{margin:0;overflow-x:auto}svg{width:100%;min-width:40em;height:auto}`
 
 // HTML returns the report as a single HTML file that includes the figures.
 func (p *Page) HTML() string {
@@ -60,7 +61,7 @@ func (p *Page) HTML() string {
 	for i, s := range p.Tables {
 		put(`<h2>%s</h2>`, s.Label)
 		if p.Figures[i] != nil {
-			b.WriteString(p.Figures[i].SVG())
+			b.WriteString(`<figure tabindex="0">` + p.Figures[i].SVG() + "</figure>\n")
 		}
 		put(`<table>`)
 		for k, row := range s.Rows {
