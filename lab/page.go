@@ -71,6 +71,7 @@ func (p *page) addRoutes(mux *http.ServeMux) {
 	mux.Handle("GET /assets/", p.requireSession(p.files.ServeHTTP))
 	mux.Handle("GET /network", p.requireSession(p.serveNetwork))
 	mux.Handle("POST /ask", p.requireSession(p.forwardNodeCalls))
+	mux.Handle("POST /payment-name", p.requireSession(p.servePaymentName))
 	p.addGuestRoutes(mux)
 }
 
@@ -130,8 +131,6 @@ type Network struct {
 	Past   []Change      `json:"past"`             // changes of the faults since the time in the request, oldest first
 	Labels Labels        `json:"labels,omitempty"` // display names for the addresses from which the lab pays
 
-	LastPayment int `json:"last_payment,omitempty"` // highest number in the name of a payment such as P1, as the page names them
-
 	Behaviours []scenario.Misbehaviour `json:"behaviours"`     // behaviours that the user can give to a node
 	Told       []summary.Sentence      `json:"told,omitempty"` // sentences that describe what Byzantine nodes do, oldest first
 	Scenario   *Progress               `json:"scenario,omitempty"`
@@ -155,7 +154,7 @@ func (p *page) describeNetwork(since int64) Network {
 	n := Network{
 		Start: p.start.UnixMilli(),
 		Nodes: []NetworkNode{}, Links: append([][2]int{}, p.lab.sortedLinks()...), Faults: p.lab.State(),
-		Past: p.lab.Past(since), Labels: p.labels, Behaviours: scenario.Misbehaviours, LastPayment: p.lab.lastPaymentNumber(),
+		Past: p.lab.Past(since), Labels: p.labels, Behaviours: scenario.Misbehaviours,
 	}
 	p.lab.mu.Lock()
 	for i, node := range p.lab.Nodes {
@@ -182,6 +181,10 @@ func (p *page) serveNetwork(w http.ResponseWriter, req *http.Request) {
 	n := p.describeNetwork(since)
 	n.Guests, n.HashRate = p.guests.guestsWithTipsSince(tipsSince, time.Now()), p.lab.HashRate
 	answer(w, n)
+}
+
+func (p *page) servePaymentName(w http.ResponseWriter, _ *http.Request) {
+	answer(w, p.lab.reservePaymentName())
 }
 
 func answer(w http.ResponseWriter, v any) {

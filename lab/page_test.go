@@ -12,6 +12,7 @@ import (
 
 	"cairn/internal/datadir"
 	"cairn/lab/links"
+	"cairn/lab/scenario"
 	"cairn/test/testenv"
 	"cairn/test/testfile"
 )
@@ -108,6 +109,7 @@ func TestWebPageRejectsUnauthorisedRequests(t *testing.T) {
 		{"GET", "/?token=guess", ""},
 		{"GET", "/network", ""},
 		{"POST", "/ask", "{}"},
+		{"POST", "/payment-name", ""},
 		{"POST", "/do", "heal"},
 		{"POST", "/down", ""},
 	} {
@@ -157,6 +159,16 @@ func TestWebPageCanQueryNodesAndPartitionNetwork(t *testing.T) {
 	if resp, text := page.fetch("POST", "/do", "cut node7", pageHeader, "1"); resp.StatusCode != http.StatusUnprocessableEntity ||
 		!strings.Contains(text, "node7") {
 		t.Errorf("cut node7: %s: %s", resp.Status, text)
+	}
+}
+
+func TestWebPageNeverGetsPaymentNameTwice(t *testing.T) {
+	r := serveLab(t)
+	r.made = []*scenario.Payment{{Name: "P7"}, {Name: "LETTER"}}
+	for _, want := range []string{`"P8"`, `"P9"`} {
+		if _, text := openPage(t, r).fetch("POST", "/payment-name", "", pageHeader, "1"); strings.TrimSpace(text) != want {
+			t.Errorf("a tab gets the name %s, want %s", text, want)
+		}
 	}
 }
 

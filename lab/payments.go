@@ -19,12 +19,15 @@ func (r *Running) namedPayments() []*scenario.Payment {
 	return slices.Clone(r.made)
 }
 
-// lastPaymentNumber returns the highest number in the name of a payment such as P1, or 0 if there is none.
-func (r *Running) lastPaymentNumber() (last int) {
-	for _, p := range r.namedPayments() {
-		last = max(last, p.Number())
+// reservePaymentName returns a name such as P1 that no payment has, and that no other call returns.
+func (r *Running) reservePaymentName() string {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, p := range r.made {
+		r.lastReserved = max(r.lastReserved, p.Number())
 	}
-	return last
+	r.lastReserved++
+	return fmt.Sprintf("P%d", r.lastReserved)
 }
 
 // undoRejectedPayment undoes a rejected payment: it returns the coin to its purse, and makes the payment's name

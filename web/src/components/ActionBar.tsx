@@ -6,6 +6,7 @@ import { isStopped, ownNodes, sidesOf, splitInHalves } from '../model/topology'
 import type { Network } from '../sources/source'
 import { t } from '../text/catalogue'
 import { ErrorMessage } from './ErrorMessage'
+import { ControlsNote } from './MomentNote'
 
 export const canCutInTwo = (network: Network, faults = network.faults): boolean =>
   ownNodes(network).length > 1 && sidesOf(network, faults).length === 1
@@ -115,6 +116,7 @@ function Actions({ network, controls: { faults, canPay, startPayment, run, error
           {byzantineNodes.length === 1 ? t('Make {node} honest', { node: byzantineNodes[0] }) : t('Make all honest')}
         </button>
       )}
+      {!error && <ControlsNote />}
       {!error && <span class="soft desk">{t('or click any node or link')}</span>}
     </>
   )

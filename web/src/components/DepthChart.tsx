@@ -183,7 +183,7 @@ function endsOf(store: Store, id: string): End[] {
   for (const peer of timeline.shownNodes()) {
     const { known } = timeline.stateAt(peer, store.time())
     const depth = depthOrZero(timeline.depthOn(id, peer, store.time()), peer, known) ?? null
-    const state = labelState({ depth, absence: known ? paymentState(store, id, peer).absence : undefined })
+    const state = labelState({ ...paymentState(store, id, peer), depth })
     ends.set(state, { depth, state, peers: [...(ends.get(state)?.peers ?? []), peer] })
   }
   return [...ends.values()]

@@ -176,11 +176,12 @@ interface RowProps {
 
 /** The cell of the column "risk", which also has the verdicts that hold for good. A phone shows its label. */
 function RiskCell({ store, id }: { store: Store; id: string }) {
-  const { outcome, alone } = paymentVerdict(store, id)
+  const { outcome, alone, isLast } = paymentVerdict(store, id)
+  const verdict = isLast ? `(${outcome})` : outcome
   const isDecided = outcome === 'final' || outcome === 'ruled out'
   return (
     <td class="sum risk" data-label={isDecided ? 'verdict' : 'risk'}>
-      {isDecided ? outcome : describeRisk(store, id)}
+      {isDecided ? verdict : describeRisk(store, id)}
       {alone && <small>1 node only</small>}
     </td>
   )
@@ -188,11 +189,10 @@ function RiskCell({ store, id }: { store: Store; id: string }) {
 
 function DepthCell({ store, id, peer, columns }: { store: Store; id: string; peer: Peer; columns: number }) {
   const state = paymentState(store, id, peer)
-  const { known } = store.timeline.stateAt(peer, store.time())
-  const title = `${peer.name}: ${describeState(state)}${known ? '' : ', nothing is heard of it'}`
+  const title = `${peer.name}: ${describeState(state)}`
   return (
     <td class="cell">
-      <span class={`depth d${depthClass(state.depth)}${known ? '' : ' unheard'}`} title={title}>
+      <span class={`depth d${depthClass(state.depth)}${state.hearsay ? ' unheard' : ''}`} title={title}>
         {state.depth === null ? missingDepthSymbol(state) : formatColumnDepth(state.depth, columns)}
       </span>
     </td>

@@ -27,3 +27,10 @@ export function FinalityNote() {
   if (!timeline.nodes().some((p) => timeline.answers(p, at) && timeline.isFinalityUnrecorded(p, at))) return null
   return <span>{t('Finality is not recorded for that time.')} </span>
 }
+
+/** Says that controls show the present, if the rest of the page does not. */
+export function ControlsNote() {
+  const store = useStore()
+  if (store.actionTime() === store.view.at) return null
+  return <p class="soft controls-note">{t('These controls show and change the present.')}</p>
+}

@@ -54,7 +54,7 @@ export function NarrationHeader({
           </button>
         )}
         {action?.kind === 'do' && (
-          <button class="link-like" onClick={() => run?.(...action.events())}>
+          <button class="link-like" onClick={() => run?.(...action.events)}>
             {action.label}
           </button>
         )}

@@ -20,7 +20,7 @@ import { paymentVerdict, usualDepth } from '../model/verdict'
 import type { Traffic } from '../sources/rpcTypes'
 import { rich, t, tn } from '../text/catalogue'
 import { describeTraffic, formatColumnDepth, formatList } from '../text/format'
-import { describeState, labelListedState, labelState, missingDepthSymbol } from '../text/paymentState'
+import { describeState, labelState, missingDepthSymbol } from '../text/paymentState'
 import { depthClass } from './colour'
 import { NodeName } from './Face'
 import { NoPayments } from './NoPayments'
@@ -337,11 +337,11 @@ function DepthCell({ state, peer }: { state: PaymentState; peer: Peer }) {
 }
 
 function describeCell(store: Store, state: PaymentState): { text: string; title: string } {
-  const { depth, isLast } = state
+  const { depth, hearsay } = state
   const title = describeState(state)
   if (depth == null) return { text: depth === null ? missingDepthSymbol(state) : '', title }
   const text = depth < 0 ? '✕' : formatColumnDepth(depth, store.timeline.shownNodes().length)
-  return isLast ? { text: `(${text})`, title: t('{state} when last heard', { state: title }) } : { text, title }
+  return { text: hearsay ? `(${text})` : text, title }
 }
 
 /** Shows one cell per distinct state, with the number of nodes. Clicking a cell shows their names. */
@@ -354,7 +354,7 @@ function GroupedDepths({ states, peers }: { states: PaymentState[]; peers: Peer[
         .sort((a, b) => (depthOf(b) ?? -9) - (depthOf(a) ?? -9))
         .slice(0, 4)
         .map((group) => {
-          const state = labelListedState(group.states[0])
+          const state = labelState(group.states[0])
           return (
             <button key={state} class={`deep d${depthClass(depthOf(group))}`} onClick={() => setOpen(!open)}>
               {open ? group.names : t('{state} on {count}', { state, count: group.peers.length })}
@@ -382,7 +382,7 @@ function DoubleSpend({ pair, peers, beliefs, sides, selected, tight, respend, ch
   const states = pair.map((id) => statesOf(store, id, peers))
   const lost = pair.map((id, i) => {
     const isRuledOut = paymentVerdict(store, id).outcome === 'ruled out'
-    return states[i].every(({ depth, isLast }) => depth === -1 || (isRuledOut && (depth === null || isLast)))
+    return states[i].every(({ depth, hearsay }) => depth === -1 || (isRuledOut && (depth === null || hearsay)))
   })
   const both = states.every((list) => list.some(({ depth }) => (depth ?? 0) > 0))
   const bet = store.betOn(pair)
@@ -509,7 +509,7 @@ function rowsOf(peers: Peer[], sides: Peer[][], states: PaymentState[][], groupe
   for (const [side, nodes] of sides.entries()) {
     for (const peer of nodes) {
       const own = states.map((list) => list[peers.indexOf(peer)])
-      const key = grouped ? `${side} ${own.map(labelListedState)}` : peer.id
+      const key = grouped ? `${side} ${own.map(labelState)}` : peer.id
       const group = groups.get(key) ?? { side, names: '', peers: [], states: own }
       group.peers.push(peer)
       group.names = formatList(group.peers.map((p) => p.name))
@@ -522,7 +522,7 @@ function rowsOf(peers: Peer[], sides: Peer[][], states: PaymentState[][], groupe
 /** Shows the depth of one of a row's payments as a labelled bar. A bar on the left side grows to the left. */
 function DepthBar({ row, index, side = 'r' }: { row: BarRow; index: number; side?: 'l' | 'r' }) {
   const d = row.states[index].depth
-  const state = labelListedState(row.states[index])
+  const state = labelState(row.states[index])
   if (!d) return <span class={`${side} soft`}>{state}</span>
   if (d < 0) return <span class={`${side} out`}>✕ {state}</span>
   return (

@@ -8,7 +8,7 @@ import type { Store } from '../model/store'
 import { currentRoute, navigate } from '../model/urlState'
 import { RpcError } from '../sources/source'
 import { t } from '../text/catalogue'
-import { formatList } from '../text/format'
+import { describeAbsence } from '../text/status'
 import { Form } from './Form'
 
 let focusOnMount = false
@@ -27,9 +27,9 @@ export function useSearchShortcut(store: Store): void {
 }
 
 /** Says why a search has not led to one page. Only real nodes can be missing, so that text is not translated. */
-function describeMiss({ matches, missing, failure }: SearchResult): string {
+function describeMiss(store: Store, { matches, missing, failure }: SearchResult): string {
   if (matches.length > 1) return t('several ids match: give more digits')
-  if (missing.length > 0) return `unknown: ${formatList(missing)} ${missing.length > 1 ? 'do' : 'does'} not answer`
+  if (missing.length > 0) return `unknown: ${describeAbsence(store, missing)}`
   if (failure) return failure instanceof RpcError ? failure.message : t('the node does not answer')
   return t('nothing is known by that name')
 }
@@ -66,7 +66,7 @@ export function SearchBox() {
     setMessage(t('searching …'))
     const result = await search(store, text, signal)
     if (signal.aborted || currentRoute() !== route) return
-    if (result.matches.length !== 1) return setMessage(describeMiss(result))
+    if (result.matches.length !== 1) return setMessage(describeMiss(store, result))
     const [{ kind, id }] = result.matches
     show(`#/${kind}/${id}`)
   }

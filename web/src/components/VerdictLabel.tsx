@@ -10,6 +10,7 @@ import { formatRisk } from '../text/format'
 export function VerdictLabel({ id }: { id: string }) {
   const store = useStore()
   const verdict = paymentVerdict(store, id)
+  if (verdict.isLast) return <b class="outcome">{describeVerdict(verdict)}</b>
   if (isVerdictUnknown(store, id)) return <b class="outcome">{t('unknown')}</b>
   if (isVerdictLoading(store, id)) return <b class="outcome">…</b>
   return (
@@ -36,6 +37,7 @@ export function describeRisk(store: Store, id: string): string {
 }
 
 export function describeVerdict(verdict: Verdict): string {
+  if (verdict.isLast) return t('{state} when last heard', { state: describeOutcome(verdict) })
   if (!verdict.mayBeFinal) return describeOutcome(verdict)
   const gap = t('finality not recorded')
   return verdict.outcome === 'not yet' ? gap : `${describeOutcome(verdict)}; ${gap}`

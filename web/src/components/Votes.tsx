@@ -1,41 +1,39 @@
 // The validators' votes as the nodes see them: one row of shields for each side of a cut or a conflict.
 import type { Beliefs } from '../model/beliefs'
 import { convictionsOf } from '../model/moment'
-import type { Finality } from '../sources/rpcTypes'
+import { votesBySide, type SideVotes } from '../model/votes'
 import { rich, t, tn } from '../text/catalogue'
 import { capitalise, formatName, listParts } from '../text/format'
 import { Caption, Shield } from './Face'
 
-type View = Finality & { node: string }
-
-/** Returns the state of one honest node per side. After a conflict, the sides are the two final blocks. */
-function viewsOf({ moment, sides }: Beliefs): View[] {
-  const views = sides.map((side) =>
-    side.flatMap((i) => {
-      const { name, finality, behaviour, stopped } = moment.nodes[i]
-      return finality && !behaviour && !stopped ? { ...finality, node: name } : []
-    }),
-  )
-  const halted = views.flat().filter((v) => v.rival)
-  if (halted.length > 0) return [...new Map(halted.map((v) => [v.final.hash, v])).values()].slice(0, 2)
-  return views.flatMap((side) => side[0] ?? [])
+interface TalliesProps {
+  beliefs: Beliefs
+  accused?: string[] // marked among the voters; by default, the validators that each side has convicted
+  namesSides?: boolean // needed unless each tally is drawn below its side
 }
 
-/** Marks the accused among the voters. By default, these are the validators that each side has convicted. */
-export const Tallies = ({ beliefs, accused }: { beliefs: Beliefs; accused?: string[] }) => (
-  <>
-    {viewsOf(beliefs).map((view, i) => (
-      <Tally key={i} view={view} accused={accused ?? view.convicted?.map((c) => c.validator) ?? []} />
-    ))}
-  </>
-)
+export function Tallies({ beliefs, accused, namesSides }: TalliesProps) {
+  const views = votesBySide(beliefs)
+  return (
+    <>
+      {views.map((view, i) => (
+        <Tally
+          key={i}
+          view={view}
+          accused={accused ?? view.convicted?.map((c) => c.validator) ?? []}
+          side={namesSides && views.length > 1 && t('on {node}’s side', { node: formatName(view.node) })}
+        />
+      ))}
+    </>
+  )
+}
 
 /** Shows the tallies, and why each convicted validator was convicted. Without validators, it is empty. */
 export function Votes({ beliefs }: { beliefs: Beliefs }) {
   const reasons = new Map(convictionsOf(beliefs.moment).map((c) => [c.validator, `${c.validator} ${c.why}.`]))
   return (
     <div class="votes">
-      <Tallies beliefs={beliefs} />
+      <Tallies beliefs={beliefs} namesSides />
       {reasons.size > 0 && <p class="error">{[...reasons.values()].join(' ')}</p>}
     </div>
   )
@@ -43,9 +41,8 @@ export function Votes({ beliefs }: { beliefs: Beliefs }) {
 
 const maxShields = 10
 
-function Tally({ view, accused }: { view: View; accused: string[] }) {
-  const { node, validators, final, votes, stall, rival, quorum, too_few: counted } = view
-  const { voters } = rival ? final : (votes ?? final)
+function Tally({ view, accused, side }: { view: SideVotes; accused: string[]; side?: string | false }) {
+  const { node, validators, final, votes, voters, stall, rival, quorum, too_few: counted } = view
   const few = validators.length <= maxShields
   const { height } = final
   const [count, all] = [voters.length, validators.length]
@@ -53,7 +50,10 @@ function Tally({ view, accused }: { view: View; accused: string[] }) {
   // The node explains a stall in English. Only the usual reason is translated.
   const reason =
     counted && quorum
-      ? tn('{count} of {n} vote, {quorum} needed', '{count} of {n} votes, {quorum} needed', all, { count, quorum })
+      ? tn('{count} of {n} vote, {quorum} needed', '{count} of {n} votes, {quorum} needed', all, {
+          count: votes?.voters.length ?? 0,
+          quorum,
+        })
       : stall
   const title = rival ? t('block {height} is final', { height }) : reason || progress
   const names = listParts(voters).map((part) => (accused.includes(part) ? <em key={part}>{part}</em> : part))
@@ -64,11 +64,11 @@ function Tally({ view, accused }: { view: View; accused: string[] }) {
       ))}
     </svg>
   )
-  const known = voters.length > 0 // a report does not know who voted
-  const without = known
-    ? tn('{count} of {n} vote', '{count} of {n} votes', all, { count })
-    : `${stall && !rival ? progress : ''} ${t('on {node}', { node: formatName(node) })}`
+  if (voters.length === 0) {
+    const place = side || t('on {node}', { node: formatName(node) })
+    return <Caption title={capitalise(title)} detail={`${stall && !rival ? progress : ''} ${place}`} />
+  }
   const from = counted ? rich('from {names}', { names }) : rich('votes from {names}', { names })
-  const detail = known && few ? from : without
-  return <Caption sign={known && few && shields} title={capitalise(title)} detail={detail} />
+  const cast = few ? from : tn('{count} of {n} vote', '{count} of {n} votes', all, { count })
+  return <Caption sign={few && shields} title={capitalise(title)} detail={[side && `${side}: `, cast]} />
 }

@@ -3,15 +3,16 @@ import type { ComponentChildren } from 'preact'
 import { useContext } from 'preact/hooks'
 import { StoreContext, useStore, useTitle } from '../hooks/common'
 import { qualify, type Certainty, type Knowledge } from '../model/knowledge'
-import { lastTip, listedTip } from '../model/lastDepth'
+import { listedTip } from '../model/lastDepth'
 import { paymentState, type PaymentState } from '../model/paymentState'
 import type { Store } from '../model/store'
 import { finalDepth, type Peer } from '../model/timeline'
 import { classmateOf } from '../model/transaction'
 import { isVoid } from '../model/verdict'
 import type { Convergence, NodeDepth, Tx } from '../sources/rpcTypes'
-import { formatCoins, formatDepth, formatDuration, formatList, shortId } from '../text/format'
-import { describeState, missingDepthSymbol } from '../text/paymentState'
+import { formatCoins, formatDepth, formatDuration, shortId } from '../text/format'
+import { labelState, missingDepthSymbol } from '../text/paymentState'
+import { describeAbsence } from '../text/status'
 import { depthClass } from './colour'
 import { Table } from './Table'
 import { TextWithCommands } from './Warnings'
@@ -38,12 +39,11 @@ export function Panel({ title, note, certainty = 'known', missing = [], children
 }
 
 /** Names the nodes of a lab whose part of a result is unknown. */
-export const MissingNodes = ({ names }: { names: string[] }) =>
-  names.length === 0 ? null : (
-    <p class="warning">
-      {formatList(names)} {names.length > 1 ? 'do' : 'does'} not answer, so this page may be incomplete.
-    </p>
-  )
+export function MissingNodes({ names }: { names: string[] }) {
+  const store = useContext(StoreContext)!
+  if (names.length === 0) return null
+  return <p class="warning">{describeAbsence(store, names)}, so this page may be incomplete.</p>
+}
 
 /** Replaces a page whose subject has no value: it does not exist, is unknown, or is still loading. */
 export function NoValue({ what, denial, failure, missing }: { what: string } & Partial<Knowledge<unknown>>) {
@@ -71,23 +71,23 @@ export const IdCell = ({ to, id }: { to: 'block' | 'payment'; id: string }) => (
   </th>
 )
 
-type NodeState = Pick<PaymentState, 'depth' | 'absence'>
-
 /** A node's row in a list of depths. */
-interface DepthRow extends NodeState {
+interface DepthRow {
   node: Peer
+  state: PaymentState
   isFinal: boolean
   mayBeFinal: boolean
   silence: string // why the depth may be outdated, or ''
 }
 
-function depthRow({ timeline }: Store, node: Peer, at: number, state: NodeState, opinion?: NodeDepth): DepthRow {
-  const { depth, absence } = state
+function depthRow({ timeline }: Store, node: Peer, at: number, state: PaymentState, opinion?: NodeDepth): DepthRow {
+  const { depth } = state
   const votes = timeline.finalityAt(node, at)
   const isFinal = !!votes && !isVoid(votes) && timeline.markFinal(depth, node, at) === finalDepth
-  const row = { node, depth, absence, isFinal, mayBeFinal: timeline.mayBeFinal(depth, node, at), silence: '' }
+  const row = { node, state, isFinal, mayBeFinal: timeline.mayBeFinal(depth, node, at), silence: '' }
   if (timeline.stateAt(node, at).known) return row
   if (timeline.isUnrecorded(node, at)) return { ...row, silence: 'not recorded' }
+  if (state.hearsay === 'learnt later') return { ...row, silence: 'silent, learnt later' }
   // A node that counts for its heavier chain or its final block has stopped.
   if (opinion?.why === 'heavier' || opinion?.why === 'final') return { ...row, silence: 'stopped' }
   return { ...row, silence: opinion?.age ? `last heard ${formatDuration(opinion.age * 1000)} ago` : 'silent' }
@@ -116,17 +116,12 @@ export function PaymentDepths({ id, c }: { id: string; c: Convergence }) {
   const { timeline } = store
   const isLive = store.view.at === 'live'
   const rows = timeline.shownNodes().map((node) => {
-    const tip = listedTip(store, node) ?? lastTip(store, node)
-    const depth = timeline.depth(id, tip)
-    const shown = depth === undefined && tip?.parent ? timeline.depth(id, tip.parent) : depth
     const state = paymentState(store, id, node)
-    return depthRow(
-      store,
-      node,
-      store.time(),
-      state.absence ? state : { depth: shown },
-      isLive ? opinionOf(c, node) : undefined,
-    )
+    // This list also has the number of a final depth.
+    const tip = listedTip(store, node)
+    const depth =
+      state.depth === finalDepth ? (timeline.depth(id, tip) ?? timeline.depth(id, tip?.parent)) : state.depth
+    return depthRow(store, node, store.time(), { ...state, depth }, isLive ? opinionOf(c, node) : undefined)
   })
   return (
     <>
@@ -138,14 +133,14 @@ export function PaymentDepths({ id, c }: { id: string; c: Convergence }) {
 
 const DepthList = ({ rows }: { rows: DepthRow[] }) => (
   <ul class="depths" aria-label="Depth on every node">
-    {rows.map(({ node, depth, absence, isFinal, mayBeFinal, silence }) => (
+    {rows.map(({ node, state, isFinal, mayBeFinal, silence }) => (
       <li key={node.id}>
-        <span class={`depth d${depthClass(depth)}${silence ? ' unheard' : ''}`}>
-          {depth === null ? missingDepthSymbol({ absence }) : formatDepth(depth)}
+        <span class={`depth d${depthClass(state.depth)}${silence ? ' unheard' : ''}`}>
+          {state.depth === null ? missingDepthSymbol(state) : formatDepth(state.depth)}
         </span>
         <span>{node.name}</span>
         <small>
-          {describeState({ depth, absence })}
+          {labelState(state)}
           {isFinal && <b>, final</b>}
           {mayBeFinal && '; finality not recorded'}
           {silence && `; ${silence}`}

@@ -11,6 +11,7 @@ import { t, tc } from '../text/catalogue'
 import { capitalise, formatDuration, formatNumber, formatShare } from '../text/format'
 import { ErrorMessage } from './ErrorMessage'
 import { NodeName } from './Face'
+import { ControlsNote } from './MomentNote'
 
 interface MenuProps {
   label: string
@@ -65,7 +66,7 @@ export function NodeMenu({ node, network, faults, applyEvents, pay, close }: Nod
   const [error, setError] = useActionError(store)
   const { name } = node
   const power = network.nodes.find((n) => n.name === name)?.power
-  const share = formatShare(powerShare(network, name, store.view.at))
+  const share = formatShare(powerShare(network, name, store.actionTime()))
   const behaviour = faults?.behaviours[name] ?? 'honest'
   const skew = faults?.skew_ms[name] ?? 0
   const state = { stopped: t('It does not run.'), paused: t('It stands still.'), '': describeRunning(behaviour, share) }
@@ -81,6 +82,7 @@ export function NodeMenu({ node, network, faults, applyEvents, pay, close }: Nod
         {node.tip ? t('at block {height}', { height: node.tip.height }) : ''}
       </h2>
       <p>{state[node.stopped]}</p>
+      <ControlsNote />
       <div class="pair">
         {pay && (
           <button class={skew ? '' : 'strong'} disabled={node.stopped !== ''} onClick={pay}>
@@ -330,6 +332,7 @@ export function LinkMenu({ ends: [a, b], faults, applyEvents, close }: LinkMenuP
         </button>
         <NodeName face={b.face}>{b.name}</NodeName>
       </h2>
+      <ControlsNote />
       <FaultButtons chosen={chosen} change={change} />
       <ErrorMessage text={error} />
     </Menu>

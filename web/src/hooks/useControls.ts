@@ -1,6 +1,6 @@
 // The state behind the play page's controls: the open menu, the payment being made, and the last error.
 import { useRef, useState } from 'preact/hooks'
-import { newPaymentName, paymentName } from '../model/payments'
+import { paymentName } from '../model/payments'
 import type { Store } from '../model/store'
 import { faultsAt, isStopped, ownNodes, sidesOf } from '../model/topology'
 import { NoAnswerError, type Faults, type Network } from '../sources/source'
@@ -26,7 +26,7 @@ export function useControls(store: Store, network: Network) {
   const [amount, setAmount] = useState('5')
   const [error, setError] = useActionError(store)
   const opener = useRef<Element | null>(null) // gets the focus back when the menu closes
-  const faults = faultsAt(network, store.view.at)
+  const faults = faultsAt(network, store.actionTime())
   const { asks, tools, start = 0 } = store.source.exercises?.current()?.exercise ?? {}
   const applyUnrestricted = store.source.applyEvent && eventApplier(store, network, start)
   // Exercises with questions or tools forbid all other actions.
@@ -91,7 +91,7 @@ function eventApplier(store: Store, network: Network, start: number): ApplyEvent
 const reasons: [RegExp, string][] = [
   [
     /\S*(missingorspent|txn-mempool-conflict).*/s,
-    'it knows that the coin is spent. A node on the other side of a cut does not.',
+    'it knows that the coin is spent. Both sides know a payment from before a cut, so make a new one during the cut.',
   ],
   [/\S*premature-spend-of-coinbase.*/s, 'the coin is too new. Try again after the next blocks.'],
 ]
@@ -121,7 +121,7 @@ function paymentEvent(
   amount: string,
 ): string {
   const { timeline } = store
-  const event = `${from} pays ${to} ${amount} as ${newPaymentName(timeline)}`
+  const event = `${from} pays ${to} ${amount} as #1`
   const first = again && paymentName(timeline, again)
   if (!first) return event
   const name = (i: number) => network.nodes[i].name

@@ -52,11 +52,22 @@ interface FrameProps extends HeadlineProps {
   stage?: ComponentChildren
   tree?: ComponentChildren // without it, the stage and the card take its room
   actions?: ComponentChildren
+  concluded?: boolean // the stage has nothing more to show, so the card's buttons are brought into view
   back?: () => void // by default, Back leads to the previous part, step or chapter
   children: ComponentChildren
 }
 
-export function Frame({ run, clock = run?.clock, stage, tree, actions, back, children, ...said }: FrameProps) {
+export function Frame({
+  run,
+  clock = run?.clock,
+  stage,
+  tree,
+  actions,
+  concluded,
+  back,
+  children,
+  ...said
+}: FrameProps) {
   const { chapters } = useLesson()
   const { chapter, work, save } = useChapter()
   const number = chapters.indexOf(chapter) + 1 // 0 for an extra exercise
@@ -66,6 +77,9 @@ export function Frame({ run, clock = run?.clock, stage, tree, actions, back, chi
   useTitle(title)
   // On a small screen, the button that begins a step is below the drawing that shows it.
   useLayoutEffect(() => scrollTo(0, 0), [run?.step, work.closing])
+  useLayoutEffect(() => {
+    if (concluded) card.current?.lastElementChild?.scrollIntoView({ block: 'nearest' })
+  }, [concluded])
   const goBack = () => {
     if (work.part) save({ part: work.part === 'closing' && work.dial ? 'dial' : undefined })
     else if (run?.step) run.goTo(run.step - 1)

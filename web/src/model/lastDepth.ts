@@ -1,7 +1,7 @@
 // What the page knows about a node that has fallen silent. Verdicts and the lists of payments use the same tip.
 import { formatDepth } from '../text/format'
 import type { Store } from './store'
-import type { Block, Depth, Payment, Peer } from './timeline'
+import type { Block, Depth, NodeState, Payment, Peer } from './timeline'
 
 /** Returns a node's tip at the selected time or, if it is silent, the last one that was heard. */
 export function lastTip(store: Store, peer: Peer): Block | undefined {
@@ -10,13 +10,15 @@ export function lastTip(store: Store, peer: Peer): Block | undefined {
   return store.timeline.byID.get(peer.stated?.tip ?? '') ?? lastReported
 }
 
-/** Reports whether the lists show a node's last depths, because it is real, and silent at present. */
-export const showsLastDepth = (store: Store, peer: Peer): boolean =>
-  store.isLiveAndReal() && !store.timeline.stateAt(peer, store.time()).known
+/** Reports whether a silent node's tip comes from the reports that it made afterwards. */
+export const isLearntLater = ({ known, tip, lastReported }: NodeState): boolean =>
+  !known && !!tip && tip !== lastReported
 
 /** Returns the tip from which the lists count a node's depths. */
-export const listedTip = (store: Store, peer: Peer): Block | undefined =>
-  showsLastDepth(store, peer) ? lastTip(store, peer) : store.timeline.tip(peer, store.time())
+export function listedTip(store: Store, peer: Peer): Block | undefined {
+  const state = store.timeline.stateAt(peer, store.time())
+  return isLearntLater(state) ? state.tip : lastTip(store, peer)
+}
 
 /** Returns a payment's depth on a node, as the lists show it. */
 export const listedDepth = (store: Store, id: string, peer: Peer): Depth =>

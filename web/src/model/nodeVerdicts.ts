@@ -9,6 +9,7 @@ export interface Verdict {
   alone?: boolean // it is confirmed or ruled out, but only the viewpoint has the depth
   awayRisk?: number // the risk, if a node is silent or lacks the payment
   mayBeFinal?: boolean // finality is not recorded for the selected time, and could change the outcome
+  isLast?: boolean // no node answers at present, and this is the last known verdict
   loading?: boolean // the node has yet to answer
 }
 

@@ -3,7 +3,7 @@ import { formatAmount, formatLeastAmount, formatList } from '../text/format'
 import { contains } from './ancestry'
 import type { Store } from './store'
 import type { Payment, Timeline } from './timeline'
-import { isPeerName, ownLabel, transferOf, type TxSummary } from './transaction'
+import { isPeerName, nameNumber, ownLabel, transferOf, type TxSummary } from './transaction'
 
 const maxScanned = 2000 // limits the search, because a spamming node makes hundreds of payments
 export const maxListed = 80
@@ -93,14 +93,6 @@ export function blockWith(store: Store, id: string): { height: number; id?: stri
 export const paymentName = (timeline: Timeline, id: string): string =>
   /^[A-Z][A-Z0-9]*$/.exec(timeline.summary(id)?.memo ?? '')?.[0] ?? ''
 
-let lastNumber = 0 // the source learns of a name only with its next update
-
-/** Returns an unused payment name of the form "P1". */
-export function newPaymentName(timeline: Timeline): string {
-  lastNumber = Math.max(lastNumber, timeline.source.network?.last_payment ?? 0) + 1
-  return `P${lastNumber}`
-}
-
 export interface PaymentText {
   from: string
   to: string
@@ -120,7 +112,7 @@ export function summaryText(summary: TxSummary, labels: Map<string, string>): Pa
     from: from || 'newly made',
     to: to.length > 2 ? `${to.length} ${to.every(isPeerName) ? 'classmates' : 'addresses'}` : few,
     sum: atleast ? formatLeastAmount(atleast) : formatAmount(amount),
-    memo: /^P\d+$/.test(summary.memo) ? '' : summary.memo,
+    memo: nameNumber(summary.memo) ? '' : summary.memo,
   }
 }
 

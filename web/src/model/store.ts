@@ -20,6 +20,8 @@ const tickIntervals = [5, 10, 15, 30, 60, 120, 300, 600, 900, 1800, 3600, 7200, 
 const pastShare = 0.75 // fraction of the visible range that is before the selected time, when not live
 const livePastShare = 0.97 // the same, when live
 
+const nameMark = /#\d+/g // see applyEvents
+
 const perBlock = { desk: 18, report: 4 } // initial width per block, in SVG units
 
 export class Store {
@@ -55,12 +57,12 @@ export class Store {
     return peers.find((p) => p.id === this.view.from) ?? peers.find((p) => p.own && p.connected) ?? peers[0]
   }
 
-  /** Returns the viewpoint node or, if it is silent at the selected time, the first node that answers then. */
-  witness(): Peer | undefined {
+  /** Returns the viewpoint node or, if it is silent at a time, the first node that answers then. */
+  witness(at = this.time()): Peer | undefined {
     const { timeline } = this
     const viewpoint = this.viewpoint()
-    if (viewpoint && timeline.stateAt(viewpoint, this.time()).known) return viewpoint
-    return timeline.peers.find((p) => timeline.answers(p, this.time())) ?? viewpoint
+    if (viewpoint && timeline.stateAt(viewpoint, at).known) return viewpoint
+    return timeline.peers.find((p) => timeline.answers(p, at)) ?? viewpoint
   }
 
   setViewpoint(peer: string): void {
@@ -166,9 +168,14 @@ export class Store {
     this.notify()
   }
 
+  /** Returns the time at which events take effect, and which the controls must therefore show. A lab cannot rewind. */
+  actionTime(): number | Live {
+    return this.source.time ? this.view.at : 'live'
+  }
+
   /**
-   * Applies scenario events and switches to live. If a past time is selected, a simulation is first rewound to it. A
-   * lab cannot rewind, so it applies them in the present.
+   * Applies scenario events at the `actionTime`, and switches to live. In the events, "#1", "#2" and so on stand for
+   * the names of new payments.
    */
   async applyEvents(...events: string[]): Promise<void> {
     const { source, view } = this
@@ -176,7 +183,9 @@ export class Store {
       await source.time?.rewind(view.at)
       this.goLive()
     }
-    for (const event of events) await source.applyEvent?.(event)
+    const names = new Map<string, string | undefined>()
+    for (const mark of new Set(events.join(' ').match(nameMark))) names.set(mark, await source.reservePaymentName?.())
+    for (const event of events) await source.applyEvent?.(event.replace(nameMark, (mark) => names.get(mark)!))
   }
 
   /** Returns the payment of a double spend that the user has bet on, if any. */

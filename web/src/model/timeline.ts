@@ -19,7 +19,7 @@ import { byName, displayName } from './nodeName'
 import { NodeVerdicts } from './nodeVerdicts'
 import { PaymentQuota } from './paymentQuota'
 import { isWipedAfter } from './topology'
-import { learnLabels, summarizeTx, type TxSummary } from './transaction'
+import { learnLabels, nameNumber, summarizeTx, type TxSummary } from './transaction'
 
 export interface Block {
   number: number // below -1 if the source has only named the block
@@ -241,7 +241,7 @@ export class Timeline {
       this.payments.push({ id: txid, seen, notable: own })
       this.seen.set(txid, seen)
     }
-    if (arrivals.length > 0) this.payments.sort((a, b) => a.seen - b.seen) // a lab's node may answer late
+    if (arrivals.length > 0) this.sortPayments() // a lab's node may answer late
     for (const { txid, by } of conflicts) {
       this.replacements.set(txid, by)
       this.replacements.delete(by)
@@ -249,6 +249,12 @@ export class Timeline {
     if (rivals.size > 0) for (const p of this.payments) p.notable ||= rivals.has(p.id)
     if (!whole) this.quota.spend(txs.length)
     this.traffic = traffic
+  }
+
+  /** After a restart, all payments of a block have its time. Names such as "P1" then tell their order. */
+  private sortPayments(): void {
+    const numberOf = (p: Payment) => nameNumber(this.summaries.get(p.id)?.memo ?? '')
+    this.payments.sort((a, b) => a.seen - b.seen || numberOf(a) - numberOf(b))
   }
 
   /** Removes the `n` oldest payments. */
@@ -696,6 +702,7 @@ export class Timeline {
         setTimeout(() => this.summaries.delete(id), retryDelay) // retry later: the node may not have it yet
       else this.storeSummary(id, body as Tx)
     })
+    if (summaries.length > 0) this.sortPayments()
     await Promise.all(found.map((id, i) => this.storeFinder(id, answers[queries.length + summaries.length + i])))
     for (const tx of [...this.depths.keys()].slice(0, Math.max(0, this.depths.size - maxCachedDepths)))
       this.depths.delete(tx)

@@ -36,6 +36,13 @@ export function powerShare(network: Network, name: string, at: number | 'live'):
   return own && Math.round((100 * own) / totalPower(running))
 }
 
+/** Reports whether it is known that some nodes run at a time, but that none of them has any hash power. */
+export function isMiningOff(network: Network, at: number | 'live'): boolean {
+  const faults = faultsAt(network, at)
+  const running = network.nodes.filter((n) => faults && !isStopped(faults, n.name))
+  return running.length > 0 && running.every((n) => powerAt(network, n.peer, at) === 0)
+}
+
 const isDoneTo = ({ effect }: FaultChange, action: string, name: string): boolean =>
   effect.action === action && !!effect.nodes?.includes(name)
 
@@ -46,6 +53,10 @@ export const isWipedAfter = ({ past = [] }: Network, name: string, at: number): 
 /** Returns when a node was last wiped before a time, or -Infinity. */
 export const lastWipe = ({ past = [] }: Network, name: string, at: number): number =>
   past.findLast((c) => c.at <= at && isDoneTo(c, 'wipe', name))?.at ?? -Infinity
+
+/** Returns when a node last got a behaviour before a time, or -Infinity. */
+export const lastTurn = ({ past = [] }: Network, name: string, at: number): number =>
+  past.findLast((c) => c.at <= at && isDoneTo(c, 'turn', name))?.at ?? -Infinity
 
 /** Reports whether a change has wiped all nodes at once, so that nothing is left of the chain. */
 export const wipesAll = ({ nodes }: Network, change: FaultChange): boolean =>

@@ -21,6 +21,9 @@ export const summarizeTx = (tx: Tx): TxSummary => ({
   memo: tx.memo_text ?? '',
 })
 
+/** Returns the number in a memo that is a generated name such as "P1", or else 0. */
+export const nameNumber = (memo: string): number => Number(/^P(\d+)$/.exec(memo)?.[1] ?? 0)
+
 /** The label of the addresses in the wallet of the node's user. */
 export const ownLabel = 'you'
 

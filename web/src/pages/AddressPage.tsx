@@ -5,6 +5,7 @@ import { IdCell, NoValue, Panel, refreshInterval } from '../components/details'
 import { useStore, useThrottled } from '../hooks/common'
 import { useRpc } from '../hooks/useRpc'
 import { addressBalance, addressRows } from '../model/address'
+import { ownLabel } from '../model/transaction'
 import type { RpcAccount, RpcAddressSummary } from '../sources/goTypes'
 import { formatCoins, formatDateTime, formatDepth, plural } from '../text/format'
 
@@ -15,6 +16,9 @@ const omissionNotes = {
   payments: 'Older payments and rewards are left out.',
 }
 
+const describeOwner = (name: string): string =>
+  `This is one address of ${name === ownLabel ? 'your' : `${name}’s`} wallet, whose balance also counts its other addresses.`
+
 export function AddressPage({ id }: { id: string }) {
   const store = useStore()
   const { status } = store.timeline
@@ -23,6 +27,7 @@ export function AddressPage({ id }: { id: string }) {
   const summary = useRpc<RpcAddressSummary>(state, 'getaddresssummary', id)
   if (!history.value || !summary.value) return <NoValue {...(history.value ? summary : history)} what="Address" />
   const asked = summary.answered.at(0) ?? store.timeline.peers.at(0)?.name
+  const owner = store.timeline.labels.get(id)
   const { total, coins } = addressBalance(summary.value)
   const { rows, omitted } = addressRows(history.value, summary.value.payments, listed)
   return (
@@ -32,6 +37,7 @@ export function AddressPage({ id }: { id: string }) {
       certainty={history.certainty === 'known' ? summary.certainty : history.certainty}
     >
       <p class="full id whole">{id}</p>
+      {owner && <p class="full">{describeOwner(owner)}</p>}
       <Table caption="History, newest first" columns={['payment', 'time', 'received', 'spent', 'depth']}>
         {rows.map((d) => (
           <tr key={d.txid}>

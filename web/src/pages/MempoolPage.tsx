@@ -4,8 +4,11 @@ import { IdCell, NoValue, Panel, refreshInterval } from '../components/details'
 import { useStore, useThrottled } from '../hooks/common'
 import { useMore } from '../hooks/useMore'
 import { useRpc } from '../hooks/useRpc'
+import type { Store } from '../model/store'
+import { isMiningOff } from '../model/topology'
 import type { RpcPoolEntry } from '../sources/goTypes'
 import { feeRate, feeRateUnit, formatBytes, formatDuration, plural } from '../text/format'
+import { noMinerNote } from '../text/narration'
 
 export function MempoolPage() {
   const store = useStore()
@@ -22,16 +25,13 @@ export function MempoolPage() {
   const none = pool.missing.length > 0 ? 'Nothing waits on the nodes that answer' : 'Nothing waits'
   const most = Math.max(1, ...entries.map((e) => e.rate))
   const total = entries.reduce((s, e) => s + e.vsize, 0)
+  const order = `${formatBytes(total)}, the best payer first.${store.source.network ? ' One that waits on a single node is listed too.' : ''}`
   return (
     <Panel
       title={entries.length ? plural(entries.length, 'payment waits', 'payments wait') : none}
       certainty={pool.certainty}
       missing={pool.missing}
-      note={
-        entries.length
-          ? `${formatBytes(total)}, the best payer first.${store.source.network ? ' One that waits on a single node is listed too.' : ''}`
-          : 'A new payment enters the next block, or the one after.'
-      }
+      note={[entries.length > 0 ? order : '', describeOutlook(store, entries.length)].join(' ').trim()}
     >
       {entries.length > 0 && (
         <Table
@@ -56,4 +56,11 @@ export function MempoolPage() {
       )}
     </Panel>
   )
+}
+
+/** Says when payments enter a block. A single node that reports a stall promises nothing. */
+function describeOutlook({ source: { network }, timeline }: Store, waiting: number): string {
+  if (network && isMiningOff(network, 'live')) return noMinerNote
+  const isStalled = !network && timeline.status?.stall
+  return waiting > 0 || isStalled ? '' : 'A new payment enters the next block, or the one after.'
 }

@@ -9,9 +9,8 @@ import { qualify, type Knowledge } from '../model/knowledge'
 import { isOpen, linksOf, powerShare } from '../model/topology'
 import type { RpcPeer, RpcTip } from '../sources/goTypes'
 import type { Network, NetworkNode } from '../sources/source'
+import { describeBranchEnd, type ReportedTip } from '../text/branchEnd'
 import { formatBytes, formatDuration, formatList, formatNumber, formatShare, plural } from '../text/format'
-
-type Tip = RpcTip & { node?: string } // a lab adds the name of the reporting node
 
 const statuses: { [s: string]: string } = {
   active: 'the best chain',
@@ -78,23 +77,10 @@ function describeNode({ faults }: Network, { name, via }: NetworkNode, answers: 
 /** Lists the tips of all branches, with the nodes that follow or have abandoned each one. */
 function LabTips() {
   const { source, timeline } = useStore()
-  const nodes = timeline.nodes()
   const refreshKey = useThrottled(timeline.version, 2000)
-  const tips = useRpc<Tip[]>(refreshKey, 'getchaintips')
+  const tips = useRpc<ReportedTip[]>(refreshKey, 'getchaintips')
   const ends = [...new Map(tips.value?.map((t) => [t.hash, t])).values()].sort((a, b) => b.height - a.height)
-  const branchStatus = (t: Tip): string => {
-    const block = timeline.byID.get(t.hash)
-    const now = nodes.filter((p) => block && timeline.tip(p, timeline.now()) === block)
-    const heard = now.filter((p) => timeline.stateAt(p, timeline.now()).known)
-    if (heard.length) return `followed by ${formatList(heard.map((p) => p.name))}`
-    if (now.length) return `followed by ${formatList(now.map((p) => p.name))} when last heard`
-    const before = nodes.filter((p) => block && p.tipChanges.some((m) => m.tip === block.number))
-    return before.length
-      ? `given up by ${formatList(before.map((p) => p.name))}`
-      : t.status === 'invalid'
-        ? 'breaks a rule'
-        : 'followed by no node'
-  }
+  const reportsOf = ({ hash }: RpcTip) => tips.value!.filter((t) => t.hash === hash)
   const { shown, more } = useMore(ends, 100)
   if (source.supports?.('getchaintips') === false) return null
   return (
@@ -103,7 +89,7 @@ function LabTips() {
         <tr key={t.hash}>
           <IdCell to="block" id={t.hash} />
           <td>{formatNumber(t.height)}</td>
-          <td>{branchStatus(t)}</td>
+          <td>{describeBranchEnd(timeline, reportsOf(t))}</td>
         </tr>
       ))}
     </TipTable>
@@ -111,7 +97,7 @@ function LabTips() {
 }
 
 interface TipTableProps {
-  tips: Knowledge<Tip[]>
+  tips: Knowledge<RpcTip[]>
   columns: string[]
   footer: ComponentChildren
   children: ComponentChildren
@@ -180,7 +166,7 @@ function Peers() {
 
 function NodeTips() {
   const store = useStore()
-  const tips = useRpc<Tip[]>(store.timeline.version, 'getchaintips')
+  const tips = useRpc<RpcTip[]>(store.timeline.version, 'getchaintips')
   const { shown, more } = useMore(tips.value ?? [], 100)
   return (
     <TipTable tips={tips} columns={['block', 'height', 'length', 'what it is']} footer={more}>

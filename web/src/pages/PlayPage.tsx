@@ -24,7 +24,7 @@ import { followPayment } from '../model/follow'
 import { ringLayout, type Layout } from '../model/layout'
 import { markedPayments, paymentText, pickedPayment } from '../model/payments'
 import { currentBeliefs } from '../model/storeMoment'
-import { partitionPeriods, isGuest, sidesOf } from '../model/topology'
+import { faultsAt, partitionPeriods, isGuest, sidesOf } from '../model/topology'
 import type { Network } from '../sources/source'
 import { t } from '../text/catalogue'
 import { narrate, type Narration } from '../text/narration'
@@ -123,10 +123,11 @@ function NetworkPanel(props: DiagramProps) {
   const applyToSelected = names.some((name) => isGuest(network, name)) ? undefined : applyEvents
   const node = (name: string): MenuNode => {
     const i = network.nodes.findIndex((n) => n.name === name)
-    const { stopped } = beliefs.moment.nodes[i]
+    const shown = store.actionTime() === store.view.at ? beliefs : currentBeliefs(store, store.actionTime())
+    const { stopped } = shown.moment.nodes[i]
     return {
       ...layout.places[i],
-      ...beliefs.nodes[i],
+      ...shown.nodes[i],
       peer: network.nodes[i].peer,
       stopped: stopped === 'stopped' || stopped === 'paused' ? stopped : '',
     }
@@ -162,10 +163,11 @@ function NetworkPanel(props: DiagramProps) {
 }
 
 /** The exercise and the scenario, above the list of payments. */
-function SidePanel({ network, beliefs, controls: { faults, canPay, applyUnrestricted, startPayment } }: PanelProps) {
+function SidePanel({ network, beliefs, controls: { canPay, applyUnrestricted, startPayment } }: PanelProps) {
   const store = useStore()
   const { timeline } = store
   const peers = timeline.nodes()
+  const faults = faultsAt(network, store.view.at)
   const sides = faults ? sidesOf(network, faults) : []
   return (
     <PaymentList

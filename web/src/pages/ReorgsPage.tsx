@@ -4,6 +4,7 @@ import { IdCell, IdLink, NoValue, Panel, refreshInterval } from '../components/d
 import { useStore, useThrottled } from '../hooks/common'
 import { useMore } from '../hooks/useMore'
 import { useRpc } from '../hooks/useRpc'
+import type { Timeline } from '../model/timeline'
 import { navigate } from '../model/urlState'
 import type { RpcReorgRecord } from '../sources/goTypes'
 import { formatList, formatNumber, formatSignificant, formatTime, plural } from '../text/format'
@@ -57,6 +58,10 @@ export function ReorgsPage() {
   )
 }
 
+/** Reports whether the timeline has the tip of one of the named nodes at a time, or of a single node. */
+const isRecorded = (timeline: Timeline, names: string[], at: number): boolean =>
+  timeline.peers.some((p) => p.own && (names.length === 0 || names.includes(p.name)) && !timeline.isUnrecorded(p, at))
+
 const work = (hex: string): number => Number(BigInt('0x' + hex.replace(/^0x/, '')))
 
 function ReorgDetails({ r }: { r: ReorgLogEntry & { nodes: string[] } }) {
@@ -68,15 +73,17 @@ function ReorgDetails({ r }: { r: ReorgLogEntry & { nodes: string[] } }) {
       <h2>
         {r.nodes.length > 0 && `On ${formatList(r.nodes.sort())}: `}
         {plural(r.depth, 'block', 'blocks')} undone, {formatNumber(applied)} came <small>{formatTime(r.at)}</small>
-        <button
-          class="quiet"
-          onClick={() => {
-            store.seekExact(r.at - 1)
-            navigate(store, '#/')
-          }}
-        >
-          see it happen
-        </button>
+        {isRecorded(store.timeline, r.nodes, r.at - 1) && (
+          <button
+            class="quiet"
+            onClick={() => {
+              store.seekExact(r.at - 1)
+              navigate(store, '#/')
+            }}
+          >
+            see it happen
+          </button>
+        )}
       </h2>
       <p class="aside">
         The branches part above block <IdLink to="block" id={r.ancestor.hash} /> at height{' '}

@@ -118,6 +118,7 @@ export class SimSource implements Source {
   private pending = new Map<number, { resolve: (value: unknown) => void; reject: (e: Error) => void }>()
   private workerError?: Error
   private lastId = 0
+  private lastReserved = 0 // number in the last reserved name of a payment; the worker learns of it only when it is used
   private hopCache = new Map<string, { hops: Hop[]; receivedAt: number }>()
 
   constructor(private readonly worker: WorkerLike) {
@@ -190,6 +191,7 @@ export class SimSource implements Source {
     this.info = info
     this.truncate(nothingSent, 0)
     this.checks = []
+    this.lastReserved = 0
     this.time.onRestart?.()
   }
 
@@ -264,7 +266,6 @@ export class SimSource implements Source {
       behaviours: misbehaviours,
       scenario: this.scenarioState(),
       labels: Object.fromEntries(addresses.map((a, i) => [a, names[i]])),
-      last_payment: update.last_payment,
     }
   }
 
@@ -353,6 +354,11 @@ export class SimSource implements Source {
   async applyEvent(event: string): Promise<void> {
     await this.send('act', { event })
     if (this.info?.exercise) await this.exercises.save()
+  }
+
+  reservePaymentName(): Promise<string> {
+    this.lastReserved = Math.max(this.lastReserved, this.update?.last_payment ?? 0) + 1
+    return Promise.resolve(`P${this.lastReserved}`)
   }
 
   readonly time: TimeControl = {

@@ -271,6 +271,11 @@ export class LabSource implements Source {
     this.onChange()
   }
 
+  /** The lab gives out the names, because several tabs may pay at once. */
+  async reservePaymentName(): Promise<string> {
+    return JSON.parse(await request('payment-name', '')) as string
+  }
+
   /** Polls instead of using events, because one event stream per node would exhaust the browser's connection limit. */
   subscribe(onChange: () => void): () => void {
     this.onChange = onChange

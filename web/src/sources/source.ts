@@ -39,6 +39,8 @@ export interface Source {
    * with a message for the user if the event is invalid. If this member is absent, the network is read-only.
    */
   applyEvent?(event: string): Promise<void>
+  /** Returns a name such as "P1" that no other payment has or will get. It is present together with `applyEvent`. */
+  reservePaymentName?(): Promise<string>
   /** Controls virtual time. Only a simulation has this member. */
   time?: TimeControl
   /** Returns the messages that carried a block or payment between nodes, or an empty list if they are unknown. */
@@ -189,8 +191,6 @@ export interface Network {
   scenario?: ScenarioState
   /** Display names for addresses that the nodes have no label for, such as those of the lab's wallets. */
   labels?: { [address: string]: string }
-  /** The highest number in a payment's name such as "P1", also of a payment that the timeline lacks. */
-  last_payment?: number
 }
 
 /** A change of a state that may have been polled. It has happened between `after` and `at`, in ms. */

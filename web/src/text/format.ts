@@ -133,13 +133,6 @@ export function formatColumnDepth(d: number | null | undefined, columns: number)
   return columns > maxWideColumns && text.length > 3 ? `${text.slice(0, -3)}k` : text
 }
 
-export function describeDepth(d: number | null | undefined): string {
-  if (d == null) return t('unknown')
-  if (d < 0) return t('excluded')
-  if (d === Infinity) return t('final')
-  return d === 0 ? t('waiting') : t('depth {depth}', { depth: d })
-}
-
 /** Describes a known depth as the label of a bar or line, such as "3 deep". */
 export function formatDepthState(d: number): string {
   if (d < 0) return t('excluded')

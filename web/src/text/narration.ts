@@ -21,8 +21,10 @@ import type { Peer } from '../model/timeline'
 import {
   behaviourOf,
   faultsAt,
+  isMiningOff,
   isOpen,
   isStopped,
+  lastTurn,
   linksOf,
   noFaults,
   partitionPeriods,
@@ -65,8 +67,14 @@ export function narrate(store: Store, network?: Network): Narration {
   if (store.isBeforeRecord()) return chainStatus(store)
   if (!network) return conflictStatus(store) ?? narrateNode(store)
   if (store.source.exercises?.current()?.exercise.asks?.includes('node')) return mystery
-  const conflict = conflictStatus(store)
-  if (conflict) return conflict
+  const narration = conflictStatus(store) ?? narrateNetwork(store, network)
+  if (!isMiningOff(network, store.view.at)) return narration
+  return { ...narration, detail: `${noMinerNote} ${narration.detail}`.trim() }
+}
+
+export const noMinerNote = t('No node mines, so no new block will come.')
+
+function narrateNetwork(store: Store, network: Network): Narration {
   const at = store.time()
   const faults = faultsAt(network, store.view.at) ?? noFaults
   const base = chainStatus(store)
@@ -163,16 +171,40 @@ function narratePartition(store: Store, network: Network, faults: Faults): Narra
   }
 }
 
+const attackResults = {
+  open: 'If its branch wins, the purchase is undone.',
+  won: 'Its branch has won, and the purchase is undone.',
+  lost: 'The attack has failed: its own chain contains the purchase.',
+}
+
+type AttackState = keyof typeof attackResults
+
+/** Returns the state of a node's attack. Only the purchase tells it, because the node may never relay the rival. */
+function attackState(store: Store, network: Network, name: string): AttackState {
+  const { timeline } = store
+  const at = store.time()
+  const payments = userPayments(store)
+  const since = lastTurn(network, name, at)
+  const purchases = payments
+    .filter((p) => p.seen >= since && paymentText(timeline, p.id).from === name)
+    .map((p) => payments.findLast((first) => first === p || timeline.rivals(p.id).includes(first.id))!)
+  const heard = timeline.nodes().filter((p) => timeline.stateAt(p, at).known)
+  const depths = purchases.map(({ id }) => heard.map((p) => timeline.depthOn(id, p, at) ?? 0))
+  if (depths.flat().length === 0) return 'open'
+  if (depths.some((list) => list.every((d) => d < 0))) return 'won'
+  return depths.flat().every((d) => d > 0) ? 'lost' : 'open'
+}
+
 /** The consequence of each Byzantine behaviour, as a sentence. */
-const effects: { [kind: string]: (victim: string) => string } = {
+const effects: { [kind: string]: (facts: { victim: string; attack: () => AttackState }) => string } = {
   selfish: () => 'As soon as the others catch up, it publishes its branch, and their work is lost.',
   withholding: () => 'Without that payment, the others cannot check the block, so they do not build on it.',
   equivocating: () => 'Only one payment of a coin can last: the one on the branch that wins.',
   lying: () => 'The others count only work that they have checked.',
   spamming: () => 'Its peers ban it as soon as they receive an invalid payment.',
-  censoring: (victim) => `Other miners still include them, so ${victim} only waits longer.`,
-  eclipsing: (victim) => `${victim} follows its own branch until it hears of one with more work.`,
-  'double-spending': () => 'If its branch wins, the purchase is undone.',
+  censoring: ({ victim }) => `Other miners still include them, so ${victim} only waits longer.`,
+  eclipsing: ({ victim }) => `${victim} follows its own branch until it hears of one with more work.`,
+  'double-spending': ({ attack }) => attackResults[attack()],
   'double-voting': () => 'Rival blocks can become final only if a third of the validators or more do so.',
 }
 
@@ -218,7 +250,9 @@ function narrateByzantine(store: Store, network: Network, faults: Faults): Narra
       action: trigger ? { kind: 'do', ...trigger } : undefined,
     }
   }
-  const detail = last?.kind === 'banned' ? `${name} is ${kind}: it ${does}.` : (effects[kind]?.(victim) ?? '')
+  const attack = () => attackState(store, network, name)
+  const detail =
+    last?.kind === 'banned' ? `${name} is ${kind}: it ${does}.` : (effects[kind]?.({ victim, attack }) ?? '')
   return {
     text,
     detail,

@@ -1,30 +1,25 @@
 // The words and symbols for a payment's state on a node.
 import type { PaymentState } from '../model/paymentState'
 import { t, tn } from './catalogue'
-import { describeDepth, formatDepthState } from './format'
+import { formatDepthState } from './format'
 
 const replaced = 'replaced' // only a single node reports this, so it is not translated
 
 /** Stands in a cell for a depth that is null. */
 export const missingDepthSymbol = ({ absence }: Pick<PaymentState, 'absence'>): string => (absence ? '–' : '?')
 
-/** Describes a state after the name of its node, such as "depth 3". */
-export function describeState({ depth, absence }: Omit<PaymentState, 'isLast'>): string {
-  if (depth === undefined) return '…'
-  if (absence) return absence === 'unheard' ? t('has not heard of it') : replaced
-  return describeDepth(depth)
-}
-
-/** Describes a state as the label of a bar or line, such as "3 deep". */
-export function labelState({ depth, absence }: Omit<PaymentState, 'isLast'>): string {
+/** Names a state, such as "3 deep". As in the terminal, the depth of a silent node is in parentheses. */
+export function labelState({ depth, absence, hearsay }: PaymentState): string {
   if (depth === undefined) return '…'
   if (absence) return absence === 'unheard' ? t('not heard of') : replaced
-  return depth === null ? t('unknown') : formatDepthState(depth)
+  if (depth === null) return t('unknown')
+  if (!hearsay) return formatDepthState(depth)
+  return `(${depth === 0 ? tn('{n} deep', '{n} deep', depth) : formatDepthState(depth)})` // it may not be waiting there
 }
 
-/** As labelState. As in the terminal, the last depth of a silent node is in parentheses. */
-export function labelListedState(state: PaymentState): string {
-  const { depth, isLast } = state
-  if (!isLast || depth == null) return labelState(state)
-  return `(${depth === 0 ? tn('{n} deep', '{n} deep', depth) : labelState(state)})` // it may not be waiting there
+/** Returns a state's label, and the meaning of its parentheses. Only a single node learns of a depth later. */
+export function describeState(state: PaymentState): string {
+  const label = labelState(state)
+  if (!state.hearsay || state.depth == null) return label
+  return state.hearsay === 'learnt later' ? `${label} as learnt later` : t('{state} when last heard', { state: label })
 }

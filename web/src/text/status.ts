@@ -1,9 +1,10 @@
 // Generates a sentence that says whether the nodes agree at the selected time.
 import { ancestor, contains, forkPoint } from '../model/ancestry'
-import { lastTip } from '../model/lastDepth'
+import { isLearntLater, lastTip } from '../model/lastDepth'
 import { byName } from '../model/nodeName'
-import type { Store } from '../model/store'
+import type { Store, View } from '../model/store'
 import type { Block, NodeState, Peer } from '../model/timeline'
+import { faultsAt, isStopped, noFaults } from '../model/topology'
 import { t, tn } from './catalogue'
 import { formatList, formatNumber, sentence } from './format'
 
@@ -34,12 +35,32 @@ function groupByBranch(states: Side[]): Side[] {
 }
 
 /** Lists the names of a few nodes, or counts many. */
-export const names = (peers: Peer[], most = 4): string =>
-  peers.length > most ? tn('{n} node', '{n} nodes', peers.length) : formatList(peers.map((p) => p.name))
+const listNodes = (list: string[], most = 4): string =>
+  list.length > most ? tn('{n} node', '{n} nodes', list.length) : formatList(list)
+export const names = (peers: Peer[], most?: number): string =>
+  listNodes(
+    peers.map((p) => p.name),
+    most,
+  )
 const verb = (peers: Peer[], one: string, many: string): string => (peers.length === 1 ? one : many)
 export const sharedBlocks = (root?: Block): string =>
   root ? t('They share the blocks up to {height}.', { height: root.height }) : ''
 const peersOf = (states: PeerState[]): Peer[] => states.map((s) => s.peer)
+
+/** Says why some nodes give no answer at a time, such as "ann does not run". */
+export function describeAbsence({ source: { network } }: Store, absent: string[], at: View['at'] = 'live'): string {
+  const faults = (network && faultsAt(network, at)) ?? noFaults
+  const down = absent.filter((name) => faults.down.includes(name))
+  const paused = absent.filter((name) => faults.paused.includes(name))
+  const others = absent.filter((name) => !isStopped(faults, name))
+  const clauses = [
+    down.length && tn('{nodes} does not run', '{nodes} do not run', down.length, { nodes: listNodes(down) }),
+    paused.length && tn('{nodes} stands still', '{nodes} stand still', paused.length, { nodes: listNodes(paused) }),
+    others.length &&
+      tn('{nodes} does not answer', '{nodes} do not answer', others.length, { nodes: listNodes(others) }),
+  ]
+  return clauses.filter(Boolean).join('; ')
+}
 
 /** Describes a conflict of final blocks, in the words of the node that has convicted the most validators. */
 export function conflictStatus(store: Store): ChainStatus | undefined {
@@ -85,7 +106,11 @@ function tipStatus(store: Store): ChainStatus {
   const note = unknown.length
     ? t('Nothing was heard of {nodes} yet.', { nodes: names(peersOf(unknown)) })
     : down.length
-      ? tn('{nodes} does not answer.', '{nodes} do not answer.', down.length, { nodes: names(peersOf(down)) })
+      ? `${describeAbsence(
+          store,
+          down.map((s) => s.peer.name),
+          store.view.at,
+        )}.`
       : ''
   if (reporting.length === 0 && unrecorded.length > 0) return unrecordedStatus(store)
   if (reporting.length === 0)
@@ -212,5 +237,14 @@ function silenceStatus(own: PeerState, silent: PeerState[], note: string, switch
   const [text, detail] = switchedOff
     ? [`${own.peer.name} is cut off. It ${isAt}`, `${names(peers)} ${wereAt}`]
     : [`Nothing is heard of ${names(peers)}. ${verb(peers, 'It', 'They')} ${wereAt}`, `${own.peer.name} ${isAt}`]
-  return { text, detail: `${detail} ${note}`.trim(), heights: root && [root.height], severity: 'split' }
+  const details = [detail, describeLaterNews(silent), note].filter(Boolean)
+  return { text, detail: details.join(' '), heights: root && [root.height], severity: 'split' }
+}
+
+/** Explains why silent peers are drawn beyond their last reports at a past time. Returns '' if none is. */
+function describeLaterNews(silent: PeerState[]): string {
+  const moved = silent.filter(isLearntLater)
+  if (moved.length === 0) return ''
+  const height = formatNumber(Math.max(...moved.map((s) => s.tip!.height)))
+  return `It was learnt only later that ${names(peersOf(moved))} had reached block ${height} by then.`
 }

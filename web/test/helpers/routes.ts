@@ -43,7 +43,7 @@ const askAll = async <T>({ nodes }: Truth, method: string): Promise<T[]> =>
 
 /** A list of the whole lab must name the nodes that have not contributed to it. */
 const namesStopped = ({ text }: Screen, { stopped }: Truth): string[] =>
-  compare('nodes without an answer', /(node\d) does not answer/.exec(text)?.slice(1) ?? [], stopped)
+  compare('nodes without an answer', /(node\d) does not run/.exec(text)?.slice(1) ?? [], stopped)
 
 /** Returns the payments that wait or are in a recent block, also in one that a reorganisation has undone. */
 async function recentPayments({ nodes, payments }: Truth): Promise<string[]> {
@@ -191,6 +191,19 @@ async function screenFaults(page: Page, route: string, check: Check, truth: Trut
     faults.push(...(await check(screen, truth)))
   }
   return faults.map((fault) => `#/${route}, headed "${screen.heading}": ${fault}`)
+}
+
+/** Returns the blocks that the open list of branches calls given up, although they are on the best chain of a node. */
+export async function falselyGivenUp(page: Page, nodes: NodeClient[]): Promise<string[]> {
+  const links = page.locator('main tr', { hasText: 'given up' }).locator('a')
+  const ids = await links.evaluateAll((all) => all.map((a) => a.getAttribute('title')!))
+  const faults: string[] = []
+  for (const id of ids)
+    for (const node of nodes) {
+      const header = await node.attempt<{ confirmations: number }>('getblockheader', id)
+      if (header && header.confirmations > 0) faults.push(`${node.name} follows ${id}, which is called given up`)
+    }
+  return faults
 }
 
 /** Opens a route as a pasted address does, and waits until it is drawn. */

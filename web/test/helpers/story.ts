@@ -14,7 +14,7 @@ export interface Story {
   distant?: string[]
   branches: string[]
   nodes: string[]
-  payments?: { from: string; to: string; coin: string; block: string }[]
+  payments?: { from: string; to: string; coin: string; block: string; memo?: string }[]
 }
 
 export const storyStart = 1_000_000 // time of the first tips, in ms
@@ -60,6 +60,7 @@ function answer({ payments = [] }: Story, blocks: Blocks, [method, id, tips]: Rp
   const payment = payments[Number(id)]
   if (method === 'getrawtransaction')
     return {
+      memo_text: payment.memo,
       vin: [{ txid: payment.coin, vout: 0, address: payment.from, label: payment.from }],
       vout: [{ value: 1, label: payment.to, scriptPubKey: { address: payment.to } }],
     }

@@ -36,6 +36,8 @@ async function close({ page, press, bet, see, midway }: Student, chapter: string
   await see(/./, `${chapter}-closing`)
   await press('Give this answer')
   await page.locator('.verdict-line').waitFor()
+  const isInView = (e: Element) => e.getBoundingClientRect().bottom <= innerHeight + 1
+  assert.ok(await page.locator('.lesson-card footer').evaluate(isInView), 'the way to the next chapter is out of view')
   await see(/./, `12-${chapter}-closed`)
   if (chapter === 'generals' || chapter === 'undo') await midway()
   await press(chapter === 'traitors' ? 'Finish' : 'Next chapter')

@@ -182,7 +182,7 @@ test('a payment after the crash replaces the settled double spend, and is not ye
   await resize(page, wideLaptop)
   await page.reload()
   const row = page.locator(`.row:has([data-payment="${id}"])`)
-  await row.locator('.meter[title="node2: depth 8"]').waitFor()
+  await row.locator('.meter[title="node2: 8 deep"]').waitFor()
   await row.getByText('(0)').waitFor()
   await row.getByText('not yet').waitFor()
   await page.locator('.double-spend').waitFor({ state: 'detached' })

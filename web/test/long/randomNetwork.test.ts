@@ -17,7 +17,7 @@ import { Random } from '../helpers/random'
 import { RealLab } from '../helpers/realLab'
 import { areForked, createTemplates, RealNetwork } from '../helpers/realNetwork'
 import { until, type NodeClient, type RealNode } from '../helpers/realNode'
-import { checkRoutes, compare, firstWindow } from '../helpers/routes'
+import { checkRoutes, compare, falselyGivenUp, firstWindow, visit } from '../helpers/routes'
 import { checkSearch } from '../helpers/search'
 import { compareSecondTab } from '../helpers/secondTab'
 import { parseSeeds } from '../helpers/seeds'
@@ -259,7 +259,7 @@ class LabTrial {
       () => this.openSecondTab(),
     ]
     const drawn = lab.nodes.length < 3 ? [() => this.restartAll()] : random.shuffle(steps) // a small lab is kept short
-    for (const step of [...drawn, () => this.wipe()]) {
+    for (const step of [() => this.watchBranches(), ...drawn, () => this.wipe()]) {
       await step()
       await this.check()
     }
@@ -283,6 +283,24 @@ class LabTrial {
     await this.check()
     await lookIntoCut(page, beforeHeal)
     return loser
+  }
+
+  /** Looks at the list of branches just after each new block, when the nodes' answers have different ages. */
+  private async watchBranches(): Promise<void> {
+    const { lab, random, page } = this
+    await visit(page, 'nodes')
+    await page
+      .getByText(/^followed by node/)
+      .first()
+      .waitFor()
+    for (let i = 0; i < 4; i++) {
+      const miner = random.pick(lab.nodes)
+      await lab.mine(miner, random.pick([1, 2]))
+      const tip = await miner.tip()
+      const followers = page.locator('main table').first().locator(`a[title="${tip}"]`)
+      await followers.nth(lab.nodes.length - 1).waitFor()
+      assert.deepEqual(await falselyGivenUp(page, lab.nodes), [])
+    }
   }
 
   /** A page that is opened after a node's restart cannot know what that node did before. */

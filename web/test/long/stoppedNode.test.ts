@@ -70,7 +70,7 @@ test('a node that answers late keeps its payments in order, and the search denie
   assert.equal(await search(page, height), `#/block/${tip}`)
   assert.equal(await search(page, older.slice(-64)), older)
   for (const text of ['f'.repeat(64), 'f'.repeat(12), '99999'])
-    assert.equal(await search(page, text), 'unknown: node3 does not answer')
+    assert.equal(await search(page, text), 'unknown: node3 does not run')
   await screenshot(page, 'search-stopped')
   assertNoErrors(page)
 })

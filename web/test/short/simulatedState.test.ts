@@ -144,9 +144,9 @@ test('Details agree with Play about a cut, and a failed search stays on its page
   assert.equal(await search(page, 'abc'), 'nothing is known by that name')
   await visit(page, 'payments')
   assert.equal(await page.locator('.search [role=status]').textContent(), '')
-  await page.getByTitle('ned: has not heard of it').getByText('–').waitFor()
+  await page.getByTitle('ned: not heard of').getByText('–').waitFor()
   assert.match(await search(page, 'P1'), /^#\/payment\//)
-  await page.locator('.depths li', { hasText: 'ned' }).getByText('has not heard of it').waitFor()
+  await page.locator('.depths li', { hasText: 'ned' }).getByText('not heard of').waitFor()
   assertNoErrors(page)
 })
 

@@ -117,7 +117,9 @@ test('in the past, a payment’s page counts the blocks that a silent peer has r
   node.world.mineApart(1, 2)
   const page = await open(browser)
   await page.goto(`${node.url}#/?at=${at}`)
-  await until(async () => compare('listed', await listedDepths(page, txid), { node1: 3, node2: 5 }).join())
+  await until(async () =>
+    compare('listed', await listedDepths(page, txid, { withLast: true }), { node1: 3, node2: 5 }).join(),
+  )
   await visit(page, `payment/${txid}?at=${at}`)
   await page.getByText('; silent').waitFor()
   assert.deepEqual(await page.locator('.depths .depth').allTextContents(), ['3', '5'])

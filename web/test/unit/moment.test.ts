@@ -2,13 +2,19 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { followPayment } from '../../src/model/follow'
+import { userPayments } from '../../src/model/payments'
 import { leadingState, paymentState } from '../../src/model/paymentState'
 import { recentReorgs } from '../../src/model/reorg'
 import type { Store } from '../../src/model/store'
+import { currentBeliefs } from '../../src/model/storeMoment'
 import { noFaults } from '../../src/model/topology'
+import { paymentVerdict } from '../../src/model/verdict'
+import { votesBySide } from '../../src/model/votes'
+import type { Finality } from '../../src/sources/rpcTypes'
 import type { Faults } from '../../src/sources/source'
+import { describeBranchEnd, type ReportedTip } from '../../src/text/branchEnd'
 import { narrate } from '../../src/text/narration'
-import { labelListedState } from '../../src/text/paymentState'
+import { labelState } from '../../src/text/paymentState'
 import { settled } from '../helpers/recordings'
 import { storeOfStory, storyStart, watchStory, type Story } from '../helpers/story'
 
@@ -34,7 +40,7 @@ test('the heading says nothing about the behaviour of a node that does not run',
 test('a side of a cut counts only while one of its nodes runs', () => {
   const store = storeOfStory({ lab: true, cut: ['ann'], branches: ['g a1'], nodes: ['ann a1 -', 'ben a1 -'] })
   addFaults(store, { down: ['ann', 'ben'] })
-  assert.equal(heading(store), 'ann and ben do not answer.')
+  assert.equal(heading(store), 'ann and ben do not run.')
 })
 
 test('a wipe or a new Byzantine node ends the story of an earlier reorganisation', () => {
@@ -66,7 +72,7 @@ test('a payment that only a silent node has keeps its last state', async () => {
   const store = watched({ lab: true, branches: ['g a1', 'g b1 b2'], nodes: ['ann a1', 'ben b2 -'], payments })
   store.source.lacksPayment = (peer) => peer === 'ann'
   const states = await statesOf(store, '0')
-  assert.deepEqual(states.map(labelListedState), ['not heard of', '(2 deep)'])
+  assert.deepEqual(states.map(labelState), ['not heard of', '(2 deep)'])
   assert.equal(leadingState(states), states[1])
 })
 
@@ -75,14 +81,14 @@ test('a payment that has lost on the page’s node may still wait on a peer', as
   const store = storeOfStory({ branches: ['g a1', 'g b1'], nodes: ['ann a1', 'ben b1'], payments })
   store.timeline.isReplaced = (id) => id === '0'
   await settled(store, () => store.timeline.summary('1'))
-  assert.deepEqual((await statesOf(store, '0')).map(labelListedState), ['excluded', 'waiting'])
+  assert.deepEqual((await statesOf(store, '0')).map(labelState), ['excluded', 'waiting'])
 })
 
 test('a payment is replaced from the arrival of its rival on, until it takes its place back', async () => {
   const payment = { from: 'you', to: 'ben', coin: 'c', block: 'none' }
   const store = storeOfStory({ branches: ['g a1'], nodes: ['ann a1 a1 a1'], payments: [payment, payment] })
   const { timeline } = store
-  const labels = async () => [...(await statesOf(store, '0')), ...(await statesOf(store, '1'))].map(labelListedState)
+  const labels = async () => [...(await statesOf(store, '0')), ...(await statesOf(store, '1'))].map(labelState)
   const nodes = [{ id: 'ann', connected: true, counted: true, ping: 0 }]
   const update = { cursor: '', whole: false, now: timeline.now(), first: 0, nodes, blocks: [], moves: [], txs: [] }
   timeline.seen.set('1', storyStart + 2000)
@@ -93,4 +99,98 @@ test('a payment is replaced from the arrival of its rival on, until it takes its
   store.goLive()
   timeline.apply({ ...update, conflicts: [{ txid: '1', by: '0' }] })
   assert.deepEqual(await labels(), ['waiting', 'replaced'])
+})
+
+test('a payment waits on no node before it is made', async () => {
+  const payments = [{ from: 'ann', to: 'ben', coin: 'c', block: 'none' }]
+  const store = storeOfStory({ branches: ['g a1'], nodes: ['ann a1 a1 a1', 'ben a1 a1 a1'], payments })
+  store.timeline.seen.set('0', storyStart + 2000)
+  store.seekExact(storyStart + 1000)
+  assert.deepEqual((await statesOf(store, '0')).map(labelState), ['not heard of', 'unknown'])
+})
+
+test('a branch is given up only by nodes that follow a rival, however old or new the report of its end is', () => {
+  const nodes = ['ann a1 a2 a3', 'ben b1 a1 a2', 'cat c1 -']
+  const { timeline } = storeOfStory({ lab: true, branches: ['g a1 a2 a3', 'g b1', 'g c1'], nodes })
+  const describe = (hash: string) =>
+    describeBranchEnd(timeline, [{ hash, status: 'active', node: 'ben' } as ReportedTip])
+  assert.deepEqual(['a1', 'a3', 'a4', 'b1', 'c1'].map(describe), [
+    'followed by ann and ben',
+    'followed by ann',
+    'followed by ben',
+    'given up by ben',
+    'followed by cat when last heard',
+  ])
+})
+
+test('a side has no voters from before its cut or its stall', () => {
+  const validators = ['ann', 'ben', 'cat']
+  const ballot = (...voters: string[]) => ({ height: 1, hash: 'a1', voters })
+  const cases: [Partial<Finality>, string[]][] = [
+    [{ votes: ballot(...validators) }, []],
+    [{ votes: ballot('ann', 'ben') }, ['ann', 'ben']],
+    [{ votes: ballot('ann', 'ben'), stall: 'no proposal since epoch 5' }, []],
+    [{ votes: ballot('ann'), stall: '1 of 3 votes, 3 needed', too_few: true }, ['ann']],
+  ]
+  for (const [state, voters] of cases) {
+    const store = storeOfStory({ lab: true, cut: ['cat'], branches: ['g a1'], nodes: ['ann a1', 'ben a1', 'cat a1'] })
+    const status = { validators, final: ballot(...validators), ...state }
+    store.timeline.peers[0].finality.push({ after: 0, at: storyStart, status })
+    assert.deepEqual(votesBySide(currentBeliefs(store))[0].voters, voters, JSON.stringify(state))
+  }
+})
+
+test('the heading says how the attack of a double-spending node has ended', async () => {
+  const payments = [
+    { from: 'eve', to: 'ann', coin: 'c', block: 'a1', memo: 'P1' },
+    { from: 'eve', to: 'eve', coin: 'c', block: 'b1', memo: 'P2' },
+  ]
+  for (const [ann, eve, detail] of [
+    ['a2', 'b2', 'If its branch wins, the purchase is undone.'],
+    ['b2', 'b2', 'Its branch has won, and the purchase is undone.'],
+    ['a2', 'a2', 'The attack has failed: its own chain contains the purchase.'],
+  ]) {
+    const nodes = [`ann ${ann}`, `eve ${eve}`]
+    const store = storeOfStory({ lab: true, branches: ['g a1 a2', 'g b1 b2'], nodes, payments })
+    addFaults(store, { behaviours: { eve: 'double-spending' } })
+    assert.equal((await settled(store, () => narrate(store, store.source.network))).detail, detail)
+  }
+})
+
+test('a payment keeps its last verdict when all nodes stop, or the lab ends', async () => {
+  const payments = ['b1', 'a1'].map((block) => ({ from: 'ann', to: 'ben', coin: 'c', block }))
+  const branches = ['g a1 a2 a3 a4 a5 a6 a7', 'g b1']
+  const stopped = watched({ lab: true, branches, nodes: ['ann a7 - -', 'ben a7 a7 -'], payments })
+  const ended = watched({ lab: true, branches, nodes: ['ann a7', 'ben a7'], payments })
+  ended.timeline.failure = new Error('no answer')
+  for (const store of [stopped, ended]) {
+    await settled(store, () => userPayments(store))
+    const verdicts = await settled(store, () => ['0', '1'].map((id) => paymentVerdict(store, id)))
+    assert.deepEqual(
+      verdicts.map((v) => [v.outcome, v.isLast, v.hasRisk]),
+      [
+        ['ruled out', true, false],
+        ['confirmed', true, false],
+      ],
+    )
+  }
+})
+
+test('the heading says that no node mines, once all running ones have no hash power', () => {
+  const store = storeOfStory({ lab: true, branches: ['g a1'], nodes: ['ann a1', 'ben a1'] })
+  const network = store.source.network!
+  network.nodes.forEach((n, i) => (n.power = i))
+  assert.doesNotMatch(narrate(store, network).detail, /No node mines/)
+  addFaults(store, { down: ['ben'] })
+  assert.match(narrate(store, network).detail, /^No node mines/)
+})
+
+test('payments with the same time are in the order of their names', async () => {
+  const payments = ['P10', 'P2', 'P9'].map((memo) => ({ from: 'ann', to: 'ben', coin: memo, block: 'a1', memo }))
+  const store = storeOfStory({ lab: true, branches: ['g a1'], nodes: ['ann a1'], payments })
+  const listed = await settled(store, () => userPayments(store))
+  assert.deepEqual(
+    listed.map((p) => payments[Number(p.id)].memo),
+    ['P10', 'P9', 'P2'],
+  )
 })

@@ -163,7 +163,7 @@ test('a shared run knows the names of its refused payments, and the parts of its
   await pass(1000)
   const { sim: shared } = await start()
   await shared.begin(await sim.currentRun())
-  assert.equal(shared.network!.last_payment, 2)
+  assert.equal(await shared.reservePaymentName(), 'P3')
   const [{ when, text }] = sim.network!.scenario!.claims
   assert.deepEqual([when, text], ['within 2m of the heal', 'all agree'])
 })
@@ -200,4 +200,12 @@ test('a scenario with too many links opens in the editor, which names the cure',
   const { errors } = await sim.editing.check(text)
   assert.equal(errors[0].line, 2)
   assert.match(errors[0].text, /topology random 8/)
+})
+
+test('each run names its payments from P1 on', { skip }, async () => {
+  const { sim } = await start()
+  const unplayed = await sim.currentRun()
+  assert.deepEqual([await sim.reservePaymentName(), await sim.reservePaymentName()], ['P1', 'P2'])
+  await sim.begin(unplayed)
+  assert.equal(await sim.reservePaymentName(), 'P1')
 })

@@ -7,9 +7,11 @@ import type { Recording } from '../../src/sources/replaySource'
 import { readRecording, settled, storeOf } from '../helpers/recordings'
 
 import { branchesOf } from '../../src/model/branches'
+import { paymentState } from '../../src/model/paymentState'
 import { conflictedBy, findReorgs } from '../../src/model/reorg'
 import { currentBeliefs } from '../../src/model/storeMoment'
 import { layOutTree } from '../../src/model/treeLayout'
+import { describeState } from '../../src/text/paymentState'
 import { chainStatus } from '../../src/text/status'
 const files: Record<string, Recording> = {
   node1: await readRecording('split-node1'),
@@ -39,6 +41,14 @@ test('chainStatus names the silent peers, also when it looks back after the heal
     assert.deepEqual([text, detail, severity], [during, `${name} is at block 13.`, 'split'])
     assert.equal(chainStatus(await later(name, 30)).text, during)
   }
+})
+
+test('a look back into a split says which facts were learnt only after the heal', async () => {
+  const [lost] = files.node3.txs.filter((t) => t.conflict)
+  const store = await later('node1', 30)
+  assert.match(chainStatus(store).detail, /It was learnt only later that node3 had reached block 13 by then\.$/)
+  const state = await settled(store, () => paymentState(store, lost.txid, peer(store, 'node3')))
+  assert.equal(describeState(state), '(3 deep) as learnt later')
 })
 
 test('chainStatus calls no peer silent that its node still hears, however far behind it is', async () => {

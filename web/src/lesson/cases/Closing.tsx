@@ -47,6 +47,7 @@ export function ClosingFrame({ brief, hint, seen, why, children, ...frame }: Pro
       {...frame}
       headline={seen || brief}
       detail={seen ? brief : hint}
+      concluded={!!seen}
       actions={
         answered ? (
           <NextChapter ready={!!seen} />
