@@ -42,3 +42,13 @@ func TestCreatePrintsMnemonicToStderrIfStdoutFails(t *testing.T) {
 	f.RunOnFullDisk(t, "wallet", "restore", "--no-passphrase", "--mnemonic-file", words, "--wallet", filepath.Join(f.Dir, "again.json")).
 		Expect(t, cmdutil.ExitUnknown, strings.TrimSpace(first.Out))
 }
+
+func TestConfirmationPromptGivesAddressItsOwnLine(t *testing.T) {
+	for name, to := range map[string]string{"ben": "ben", "": "this address"} {
+		p := &payment{Name: name, To: "dcrn1q"}
+		p.Amount, p.Fee = 150_000_000, 230
+		if got, want := p.confirmationPrompt(), "address  dcrn1q\nSend 1.5 CRN to "+to+", fee 0.0000023 CRN?"; got != want {
+			t.Errorf("%q, want %q", got, want)
+		}
+	}
+}
