@@ -165,10 +165,11 @@ func (m *Miner) SetHashRate(r float64) {
 	m.restartThreads()
 }
 
-// forgetSteadyRate restarts the measurement of Status.Steady. The caller must hold m.mu.
+// forgetSteadyRate restarts the measurement of Status.Steady. It replaces the meter, so that the last batches of the
+// old threads do not count. The caller must hold m.mu, and then call restartThreads.
 func (m *Miner) forgetSteadyRate() {
 	if s := m.session; s != nil {
-		s.steady = steadyMeter{last: s.sampleHashes()}
+		s.steady = newSteadyMeter(time.Now())
 	}
 }
 
@@ -183,10 +184,11 @@ func (m *Miner) restartThreads() {
 	ctx, stopThreads := context.WithCancel(s.ctx)
 	s.stopThreads = stopThreads
 	m.searching = make([]*rateMeter, m.threads)
+	steady := s.steady
 	for i := range m.searching {
 		meter := newRateMeter(time.Now())
 		m.searching[i] = meter
-		m.all.Go(func() { runOnOwnThread(m.cfg.Nice, func() { s.runSearchThread(ctx, limit, meter) }) })
+		m.all.Go(func() { runOnOwnThread(m.cfg.Nice, func() { s.runSearchThread(ctx, limit, meter, steady) }) })
 	}
 }
 
@@ -205,7 +207,7 @@ func (m *Miner) restartMeasurement(s *session) {
 func (m *Miner) sampleHashRates(s *session, wasPaused bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	now := s.sampleHashes()
+	now := sample{at: time.Now(), total: s.steady.hashes.Load()}
 	s.steady.addSample(now, wasPaused)
 	s.meter.addSample(now.at)
 	for _, meter := range m.searching {

@@ -24,7 +24,7 @@ type session struct {
 	ctx         context.Context
 	end         context.CancelFunc
 	stopThreads context.CancelFunc // ends the threads but not the coordinator; guarded by Miner.mu
-	steady      steadyMeter        // guarded by Miner.mu
+	steady      *steadyMeter       // guarded by Miner.mu
 	since       time.Time
 	meter       *rateMeter // counts the hashes of all threads of the session
 
@@ -56,7 +56,7 @@ func newSession(m *Miner) *session {
 	}
 	s.ctx, s.end = context.WithCancel(m.life)
 	s.meter = newRateMeter(s.since)
-	s.steady.last.at = s.since
+	s.steady = newSteadyMeter(s.since)
 	s.shown.Store(&show{why: "for the first template", over: make(chan struct{})})
 	return s
 }
@@ -85,8 +85,6 @@ func (s *session) runCoordinator() {
 		}
 	}
 }
-
-func (s *session) sampleHashes() sample { return sample{at: time.Now(), total: s.meter.hashes.Load()} }
 
 func (s *session) refreshTemplate() {
 	t, err := s.fetchJob()
@@ -167,9 +165,9 @@ func (s *session) submitIfCurrent(b *chain.Block) {
 
 // runSearchThread is the main loop of a search thread. It reads the job only after waiting for the rate limiter, so
 // that no hashes are spent on a template that became outdated during the wait.
-func (s *session) runSearchThread(ctx context.Context, limit *rateLimiter, meter *rateMeter) {
+func (s *session) runSearchThread(ctx context.Context, limit *rateLimiter, meter *rateMeter, steady *steadyMeter) {
 	defer addProcessor()()
-	d := newSearcher(s.m, limit.headersPerBatch(s.m.width), &s.meter.hashes, &meter.hashes)
+	d := newSearcher(s.m, limit.headersPerBatch(s.m.width), &s.meter.hashes, &meter.hashes, &steady.hashes)
 	for {
 		limit.sleepToRefill(ctx, s.shown.Load().job, d.batch.size)
 		n, err := limit.acquireHashes(ctx, d.batch.size, d.batch.wide)

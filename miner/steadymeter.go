@@ -1,6 +1,9 @@
 package miner
 
-import "time"
+import (
+	"sync/atomic"
+	"time"
+)
 
 const (
 	// sampleInterval is the time between two samples of the hash counters.
@@ -15,6 +18,7 @@ const (
 // steadyMeter measures the hash rate that a miner has while nothing interrupts it. It leaves out each interval with an
 // interruption, so its result does not change during one, however long that lasts.
 type steadyMeter struct {
+	hashes    atomic.Uint64 // the threads add to it without a lock
 	last      sample
 	intervals []interval // the latest ones without an interruption, oldest first; no more than cover window
 }
@@ -24,6 +28,8 @@ type interval struct {
 	hashes uint64
 	length time.Duration
 }
+
+func newSteadyMeter(at time.Time) *steadyMeter { return &steadyMeter{last: sample{at: at}} }
 
 // addSample ends an interval. wasPaused says whether the miner was paused for any part of it.
 func (m *steadyMeter) addSample(now sample, wasPaused bool) {
