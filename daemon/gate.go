@@ -134,7 +134,8 @@ func (d *Daemon) watchGate(last workTerms) {
 	reminder := rate.Sometimes{Interval: lastPeerEvery}
 	for chansync.Await(d.life, d.mining.gateDue, 0) {
 		a := d.askGate()
-		if now := a.terms(); now != last {
+		// A pause may have been interrupted since the last answer, for long enough to begin a search.
+		if now := a.terms(); now != last || a.pause.StopsAll() {
 			last = now
 			d.renewWork()
 		}

@@ -84,7 +84,7 @@ func startPaying(t testing.TB, self, to localnode.Node, name string) payingNode 
 
 // rewardAddress returns the address that a new template pays.
 func (n payingNode) rewardAddress() chain.Address {
-	b, err := n.daemon.Work().Template(n.Context())
+	b, err := n.daemon.Backend().Node.Template(n.Context())
 	if err != nil {
 		n.Fatal(err)
 	}
