@@ -74,6 +74,20 @@ func TestOfferCrossesNodesWithoutOffersAndFollowsRestarts(t *testing.T) {
 	})
 }
 
+func TestClassmatesDoNotHearANodeThatLeftBeforeARestart(t *testing.T) {
+	inBubble(t, func(t *testing.T) {
+		v := newVirtual(t, chain.Regtest())
+		ann := v.join(offering("ann", chaintest.Address(1)))
+		ben := v.join(offering("ben", chaintest.Address(2), ann))
+		v.awaitOffer(ann, ben, "peer:ben", chaintest.Address(2))
+		v.down.Store(true)
+		v.nodes[0] = ann.restart()
+		if n := v.nodes[0].classmate(ben); n.Heard || n.Name != "ben" {
+			t.Errorf("the absent node is listed as %+v", n)
+		}
+	})
+}
+
 func TestOfferThatWasChangedIsNotBelieved(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
 		v := newVirtual(t, chain.Regtest())

@@ -61,6 +61,8 @@ func offeredAddress(ctx context.Context, node *rpc.Client, p *chain.Params, word
 		return a, Usagef("%q fits no node that is heard now: `cairn peers` lists the classmates", typed)
 	case len(found) > 1:
 		return a, Usagef("%q fits %d nodes: `cairn peers` shows the word that means each", typed, len(found))
+	case found[0].Address == "" && !found[0].Heard:
+		return a, Usagef("%q is not heard now: type the address instead of the name", typed)
 	case found[0].Address == "":
 		return a, Usagef("%q offers no address: type the address instead of the name", typed)
 	default:

@@ -196,7 +196,8 @@ func (k *Keeper) Class(members []census.Member) classmate.Class {
 			}
 			o := t.Of(m.Peer)
 			n := k.describe(m.Peer, cmp.Or(m.Agent, o.Agent), o)
-			n.Heard = isHeard(now, &m)
+			// A recent claim may be from before a restart, which loses the offers. Peers relay only those of nodes they hear.
+			n.Heard = isHeard(now, &m) && (m.Connected || m.Relayed || n.Address != "")
 			class = append(class, n)
 		}
 	})
