@@ -50,3 +50,10 @@ func TestLabTurnsNodeWhoseGenesisCoinsAreSpent(t *testing.T) {
 		t.Errorf("the refund is not secret: the mempool has %v", waiting)
 	}
 }
+
+func TestLabNamesABanThatOutlastsItsCause(t *testing.T) {
+	a := newLabAuditor(newSlowUser(t, "runs a lab"))
+	a.run("lab", "turn", "node3", "spamming", "--dir", a.labDir)
+	a.until("node3 is banned", func() bool { return strings.Contains(a.run("lab", "status", "--dir", a.labDir), "banned node3") })
+	expectText(t, a.run("lab", "turn", "node3", "honest", "--dir", a.labDir), "node3: banned by node")
+}

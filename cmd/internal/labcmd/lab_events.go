@@ -186,8 +186,12 @@ func sayFaults(env *cmdutil.Env, l *lab.Lab) error {
 	}
 	return env.Show(s, func(w io.Writer) {
 		away, whole := labview.Unreachable(&s, l.Names()), true
+		bans := labview.NewPoller(l).Bans(env.Context(), &s)
 		for _, name := range l.Names() {
 			n := labview.Node{Faults: labview.ActiveFaults(&s, name, len(l.Nodes))}
+			if ban := bans[name]; ban != "" && s.Behaviours[name] == "" { // a ban can outlast the behaviour that has caused it
+				n.Faults = append(n.Faults, ban)
+			}
 			if words := n.Notes(away[name]); words != "" {
 				whole = false
 				fmt.Fprintf(w, "%s: %s\n", name, words)

@@ -13,6 +13,7 @@ import (
 	"cairn/chain"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/internal/datadir"
+	"cairn/internal/english"
 	"cairn/lab"
 	"cairn/rpc"
 )
@@ -107,6 +108,33 @@ func (pl *Poller) Faults(ctx context.Context) *lab.State {
 	defer cancel()
 	s, _ := pl.Lab.Faults(ctx)
 	return &s
+}
+
+// Bans says for each banned node, by name, which running nodes refuse it, and for how long.
+func (pl *Poller) Bans(ctx context.Context, s *lab.State) map[string]string {
+	nodes := pl.Lab.Nodes
+	lists := make([][]rpc.Ban, len(nodes))
+	pl.Each(ctx, func(ctx context.Context, i int) {
+		if !slices.Contains(s.Paused, nodes[i].Name) && !slices.Contains(s.Down, nodes[i].Name) {
+			lists[i], _ = cmdutil.Call[[]rpc.Ban](ctx, pl.Clients[i], "listbanned") // `cairn lab status` names a node that fails
+		}
+	})
+	words := map[string]string{}
+	for _, banned := range nodes {
+		var by []string
+		var seconds int64
+		for i, list := range lists {
+			if at := slices.IndexFunc(list, func(b rpc.Ban) bool { return b.Address == banned.Peer }); at >= 0 {
+				by = append(by, nodes[i].Name)
+				seconds = max(seconds, list[at].Remaining, 1)
+			}
+		}
+		if len(by) > 0 {
+			words[banned.Name] = fmt.Sprintf("banned by %s for another %s", english.List(by),
+				cmdutil.FormatDuration(time.Duration(seconds)*time.Second))
+		}
+	}
+	return words
 }
 
 // refreshStatus sets n to the status that the node returns. If the node does not answer, it sets n.Trouble instead.
