@@ -69,6 +69,7 @@ type Daemon struct {
 	auto   *automine.Miner // nil unless Config.AutoMine or Config.BlockTime is set
 
 	committee   *finality.Committee // nil if the network has no validators
+	voteMarker  *voteMarker         // nil unless the node is a validator with a data directory, outside a lab
 	finalHeight atomic.Uint64       // height up to which the best chain in the store is final
 
 	events        *events.Cursor
@@ -116,6 +117,9 @@ func (d *Daemon) Close() {
 	d.all.Wait()
 	if d.net != nil {
 		d.census.Close()
+	}
+	if d.voteMarker != nil {
+		d.voteMarker.remove()
 	}
 }
 

@@ -134,7 +134,7 @@ func (l *absenceLog) logStall(log *slog.Logger, why string) {
 // ResumeVoting implements rpc.Votes.
 func (nb nodeBackend) ResumeVoting() (err error) {
 	d := nb.d
-	stopped := d.loop.Do(func(t eventloop.Turn) { err = t.Gadget().Resume(t.Node().Wall(t.Now())) })
+	stopped := d.loop.Do(func(t eventloop.Turn) { err = d.resumeVoting(t.Gadget(), t.Node().Wall(t.Now())) })
 	return cmp.Or(stopped, err)
 }
 

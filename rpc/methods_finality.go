@@ -22,7 +22,9 @@ func finalityMethods() []method {
 			"as a file for `cairn finality verify`. It fails on a network without validators.", getEvidence),
 		define("resumevoting", "Lets a validator that may have lost votes vote again without proof that this is safe. "+
 			"Call it only if too few other validators are left for that proof, and after connecting the node to all nodes that still run. "+
-			"If one of them is missing and has later votes, the validator may be convicted.", resumeVoting),
+			"If one of them is missing and has later votes, the validator may be convicted. "+
+			"It also lets a validator vote whose folder is a copy of one whose node was not stopped: call it only if that node is gone for good.",
+			resumeVoting),
 	}
 }
 

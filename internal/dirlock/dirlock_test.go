@@ -60,3 +60,14 @@ func TestQueryingLockHolderDoesNotBlockAcquire(t *testing.T) {
 		}
 	}
 }
+
+func TestIsCopyNeedsProof(t *testing.T) {
+	for ids, want := range map[[2]string]bool{
+		{"2@5.1", "2@5.1"}: false, {"2@5.1", "2@6.1"}: true, {"2@5.1", "3@5.1"}: false,
+		{"2", "2@5.1"}: false, {"3", "2@5.1"}: true, {"2", "3"}: true, {"", "2@5.1"}: false, {"2", ""}: false,
+	} {
+		if got := IsCopy(ids[0], ids[1]); got != want {
+			t.Errorf("%q: got %v", ids, got)
+		}
+	}
+}

@@ -44,8 +44,18 @@ func (p Place) OtherComputer(dir string) string {
 // sharesLocksWith reports whether both places have the same directory on a local disk, as containers with one volume
 // do. Both must see a local disk, because a file server has one while its client uses the directory.
 func (p Place) sharesLocksWith(here Place) bool {
-	isCopy := p.FolderID != "" && p.FolderID != here.FolderID
-	return p.LocalDisk && here.LocalDisk && !isCopy
+	return p.LocalDisk && here.LocalDisk && !IsCopy(p.FolderID, here.FolderID)
+}
+
+// IsCopy reports whether two values of Place.FolderID prove that their directories differ. Times of creation decide if
+// both are known, because an overlay file system may renumber its directories at each mount.
+func IsCopy(id, other string) bool {
+	inode, created, _ := strings.Cut(id, "@")
+	otherInode, otherCreated, _ := strings.Cut(other, "@")
+	if created != "" && otherCreated != "" {
+		return created != otherCreated
+	}
+	return id != "" && other != "" && inode != otherInode
 }
 
 // IsUnreleased reports whether the last process that locked a directory has not released it. It may have been killed.

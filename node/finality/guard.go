@@ -35,7 +35,17 @@ type guard struct {
 	hadChain  bool       // whether the node had blocks at that time
 	listening *listening // nil if the last vote is known
 	twin      bool       // whether another node has voted with the key since the start
+	origin    origin
 }
+
+// origin says whether the store is a copy of that of a node which may still be voting.
+type origin uint8
+
+const (
+	original  origin = iota
+	heldCopy         // the validator casts no vote until Resume is called
+	takenOver        // the operator has vouched that the other node is gone, and the validator still listens
+)
 
 // listening is what a validator has heard since it learnt that it may have lost votes.
 type listening struct {
@@ -63,6 +73,23 @@ func OpenGuarded(c *Committee, key *schnorr.PrivateKey, s Store) (*Gadget, error
 	}
 	return g, g.restartListenOnlyMode()
 }
+
+// HoldCopy keeps the validator of a guarded Gadget from voting until Resume is called, because its store is a copy of
+// that of a node which may still be voting. The store does not record that.
+func (g *Gadget) HoldCopy() error {
+	g.guard.origin = heldCopy
+	return g.restartListenOnlyMode()
+}
+
+// TakeOverCopy is like HoldCopy if the operator vouches that the other node is gone. That node may have voted since the
+// copy was made, so the validator listens first.
+func (g *Gadget) TakeOverCopy() error {
+	*g.guard = guard{record: g.guard.record, origin: takenOver}
+	return g.restartListenOnlyMode()
+}
+
+// IsHeldCopy reports whether HoldCopy is in effect.
+func (g *Gadget) IsHeldCopy() bool { return g.guard != nil && g.guard.origin == heldCopy }
 
 func (g *Gadget) isListeningOnly() bool { return g.guard != nil && g.guard.listening != nil }
 
@@ -153,6 +180,10 @@ func (g *Gadget) resumeVotingIfSafe(now chain.Time) error {
 	switch others := len(g.Members) - 1; {
 	case others > 0 && (l.rounds >= listenRounds || len(l.proposers) == others):
 		return g.Resume(now)
+	case others == 0 && g.guard.origin == takenOver: // no other validator can vouch, but the operator has
+		if expired && now >= g.guard.started+soleListens {
+			return g.Resume(now)
+		}
 	case others == 0 && g.networkLooksNew() && now >= g.guard.started+soleListens:
 		g.guard.listening = nil
 	}
@@ -172,9 +203,12 @@ var ErrNotListening = errors.New("this node is not a validator that waits becaus
 var ErrTwin = errors.New("another node has voted with this validator's key: stop one of them, remove its key, and restart the other")
 
 // Resume lets a listening validator vote from the next epoch on. The caller vouches that the node holds the longest
-// notarised link that any node has. Otherwise, the validator may convict itself.
+// notarised link that any node has. Otherwise, the validator may convict itself. A copy that has heard the votes of its
+// original first listens again, as after TakeOverCopy.
 func (g *Gadget) Resume(now chain.Time) error {
 	switch {
+	case g.IsHeldCopy() && g.keyIsUsedElsewhere(): // listening shows whether the other node has stopped since
+		return g.TakeOverCopy()
 	case g.keyIsUsedElsewhere():
 		return ErrTwin
 	case !g.isListeningOnly():
@@ -184,8 +218,13 @@ func (g *Gadget) Resume(now chain.Time) error {
 		g.voted = Link{Epoch: epoch}
 	}
 	g.guard.listening = nil
+	g.guard.origin = original
 	return g.save()
 }
+
+// CopyAdvice tells the operator how to end HoldCopy.
+const CopyAdvice = "If the original node will never run again, connect this one to all nodes that still run, " +
+	"and call `cairn rpc resumevoting`"
 
 // whyAbstaining returns why the node's validator casts no votes, and what its operator can do. Both are "" if it may
 // vote.
@@ -196,6 +235,8 @@ func (g *Gadget) whyAbstaining(epoch uint64) (why, advice string) {
 		return "", ""
 	case g.paused != "":
 		return g.paused, ""
+	case g.IsHeldCopy():
+		return "its folder is a copy of one whose node was not stopped", CopyAdvice
 	case g.keyIsUsedElsewhere():
 		return "another node has voted with its key", "Stop one of the two nodes, remove its key, and restart the other"
 	case g.voted.Epoch > epoch:
@@ -206,7 +247,7 @@ func (g *Gadget) whyAbstaining(epoch uint64) (why, advice string) {
 	case len(g.Members) > 1:
 		return whyLost, fmt.Sprintf("It votes as soon as the others have completed %d rounds, or each of them has proposed. "+
 			"If too many of them are gone for good, %s", listenRounds, force)
-	case g.networkLooksNew():
+	case g.networkLooksNew(), g.guard.origin == takenOver:
 		return whyLost, "It votes in a few seconds, unless a peer shows that it has voted before"
 	}
 	return whyLost, "No other validator can vouch for them: " + force

@@ -266,6 +266,37 @@ func TestHearStopsValidatorWhoseKeyVotesElsewhere(t *testing.T) {
 	}
 }
 
+func TestHoldCopyLastsUntilResumeWhileTheOriginalIsSilent(t *testing.T) {
+	for _, originalVotes := range []bool{false, true} {
+		h, others := newGuarded(t, recordUnused)
+		if err := h.HoldCopy(); err != nil {
+			t.Fatal(err)
+		}
+		signsWithin := func(epochs int, voters ...int) bool {
+			for range epochs {
+				h.nextFollowed()
+				if parent := h.best; h.votesAfter(h.link(parent, h.epoch, ours, 9)) || h.votesAfter(h.link(parent, h.epoch, ours, 9, voters...)) {
+					return true
+				}
+			}
+			return false
+		}
+		all := append([]int{h.seat}, others...)
+		if signsWithin(10, others...) || signsWithin(10, all...) || !strings.Contains(h.Abstains(h.now()), CopyAdvice) {
+			t.Fatalf("the copy has voted, or the warning is %q", h.Abstains(h.now()))
+		}
+		if err := h.Resume(h.now()); err != nil {
+			t.Fatal(err)
+		}
+		if !originalVotes {
+			all = others
+		}
+		if got := signsWithin(10, all...); got == originalVotes {
+			t.Errorf("the original votes: %v; the copy votes: %v", originalVotes, got)
+		}
+	}
+}
+
 func TestHearStopsValidatorThatIsConvictedForAnOlderVote(t *testing.T) {
 	h, _ := newGuarded(t, recordUnused)
 	h.act()

@@ -26,6 +26,7 @@ type Status struct {
 	Convicted  []Conviction `json:"convicted,omitempty"` // validators that have broken the rules
 	Absent     []Absence    `json:"absent,omitempty"`    // validators whose votes have not reached this node for several rounds
 	Abstains   string       `json:"abstains,omitempty"`  // why this node's validator may not vote now, and what to do
+	IsHeldCopy bool         `json:"-"`                   // see Gadget.HoldCopy
 }
 
 // Ballot describes a link: the block that it names, and the validators that voted for it.
@@ -61,6 +62,7 @@ func (g *Gadget) Status(now chain.Time, on Chain) Status {
 		s.Validators = append(s.Validators, v.Name)
 	}
 	s.Absent, s.Abstains = g.absentValidators(epoch, on, s.Stall != ""), g.Abstains(now)
+	s.IsHeldCopy = g.IsHeldCopy()
 	if t := g.latestSettledLink(epoch); t != g.root {
 		s.Votes, s.TooFew = new(g.summariseTally(t)), s.Stall == g.describeVoteCount(t)
 	}

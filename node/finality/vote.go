@@ -10,7 +10,7 @@ import (
 func (g *Gadget) Act(now chain.Time, on Chain) ([]byte, error) {
 	epoch := g.EpochAt(now)
 	g.recordStartTime(now, on)
-	if g.signer == nil || g.Halted() || g.keyIsUsedElsewhere() {
+	if g.signer == nil || g.Halted() || g.keyIsUsedElsewhere() || g.IsHeldCopy() {
 		return nil, nil
 	}
 	if g.isListeningOnly() {
