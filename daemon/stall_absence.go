@@ -48,12 +48,12 @@ func (a absentees) addTo(c *stall.Conditions, net *p2p.Network, neighbours func(
 		id := rpcvalue.PeerName(m.Peer)
 		agents[id] = rpc.Clean(m.Agent)
 		t := c.Trouble[id]
-		t.Ban = net.UserBanOn(m.Peer, m.Addrs)
+		t.UserBans = stall.NewUserBans(net.UserBansOn(m.Peer, m.Addrs))
 		t.Relayed = m.Relayed && a.connected // without a peer, the last claim may be recent, but no further one can arrive
 		if m.Reason.IsNoted() {
 			t.Fork = &stall.Fork{Undone: c.Height - min(m.Fork.SharedHeight, c.Height), Exact: m.Fork.Exact, Rejected: m.Fork.Rejected}
 		}
-		if t != (stall.Trouble{}) {
+		if t.Ban != "" || t.Relayed || t.Fork != nil {
 			c.Trouble[id] = t
 		}
 	}

@@ -2,6 +2,7 @@ package daemon_test
 
 import (
 	"cmp"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -187,6 +188,30 @@ func TestCauseCountsOnlyConnectedStratumWorkers(t *testing.T) {
 		if got := cmp.Or(info.StallOfNode(), &stall.Cause{}); got.Code != c.want {
 			t.Errorf("%s: got %+v, want %q", name, got, c.want)
 		}
+	}
+}
+
+func TestCauseNamesAllBansOfAPeerThatDialledInAfterARestart(t *testing.T) {
+	cfg := config(t, chain.Regtest())
+	cfg.Network.Bans = p2p.FileStorage(filepath.Join(t.TempDir(), "bans.json"))
+	hub := startWith(t, cfg)
+	cfg = config(t, chain.Regtest(), hub)
+	cfg.Network.Listen = nil
+	guest := startWith(t, cfg)
+	until(t, "the guest counts", func() bool { o := hub.opinionOf(guest); return o != nil && o.Counted })
+	var want []string
+	for _, target := range []string{"127.0.0.0/8", "127.0.0.1/32"} {
+		if err := hub.Daemon.Network().Ban(target, time.Now().Add(time.Hour)); err != nil {
+			t.Fatal(err)
+		}
+		want = append(want, "cairn peers unban "+target)
+	}
+	hub = hub.restart()
+	if cause := hub.causeAtTimeout(hub.generate(1)[0]); !slices.Equal(cause.Commands, want) {
+		t.Errorf("the cause is %+v", cause)
+	}
+	if o := hub.opinionOf(guest); !o.Banned {
+		t.Errorf("the guest counts as %+v", o)
 	}
 }
 

@@ -407,6 +407,7 @@ func (n *Network) rememberPeer(p peer.ID) {
 	if !ok || s.conn.IsClosed() {
 		return
 	}
+	n.bans.recordIP(p, s.conn.RemoteMultiaddr())
 	reached := n.addrBook.addReached(outboundAddr(s.conn))
 	if n.addrBook.setDialBackAddrs(p, inboundAddrs(s.conn, n.host.Peerstore().Addrs(p))) || reached {
 		n.saveAddrBook()

@@ -1,10 +1,12 @@
 package p2p
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -173,12 +175,60 @@ func TestBannedByUserIncludesAPeerWithoutAnAddressInTheBook(t *testing.T) {
 	if err := hub.Ban(subnet, time.Now().Add(time.Hour)); err != nil {
 		t.Fatal(err)
 	}
-	if !hub.BannedByUser()[guest.ID()] || hub.UserBanOn(guest.ID(), nil) != subnet {
+	if !hub.BannedByUser()[guest.ID()] || !slices.Equal(hub.UserBansOn(guest.ID(), nil), []string{subnet}) {
 		t.Error("the ban is not known to apply to the peer")
 	}
 	hub.ClearBans()
 	if banned := hub.BannedByUser(); len(banned) != 0 {
 		t.Errorf("without bans: %v", banned)
+	}
+}
+
+func TestUserBansOnAPeerThatHasDialledInOutlastARestart(t *testing.T) {
+	const address, subnet = "127.0.0.1/32", "127.0.0.0/8"
+	for name, first := range map[string]string{"address": address, "id": ""} {
+		t.Run(name, func(t *testing.T) {
+			cfg, guestCfg := dev(), dev()
+			cfg.Bans = FileStorage(filepath.Join(t.TempDir(), "bans.json"))
+			guestCfg.Listen = nil
+			hub, guest := startPeer(t, cfg), startPeer(t, guestCfg)
+			if err := guest.Connect(t.Context(), hub.Addrs()[0]); err != nil {
+				t.Fatal(err)
+			}
+			next(t, hub.joined)
+			first, until := cmp.Or(first, Name(guest.ID())), time.Now().Add(time.Hour)
+			if err := hub.Ban(first, until); err != nil {
+				t.Fatal(err)
+			}
+			hub.Close()
+			hub = startPeer(t, cfg)
+			if !hub.BannedByUser()[guest.ID()] {
+				t.Error("the ban is not known to apply to the peer")
+			}
+			if err := hub.Ban(subnet, until); err != nil {
+				t.Fatal(err)
+			}
+			if got := hub.UserBansOn(guest.ID(), nil); len(got) != 2 || !slices.Contains(got, first) || !slices.Contains(got, subnet) {
+				t.Errorf("the bans on the peer are %q", got)
+			}
+		})
+	}
+}
+
+func TestRecordIPKeepsOnlyBannedPeersForGood(t *testing.T) {
+	b := newBanList()
+	if err := b.add(Ban{Who: "192.0.2.0/24", Until: time.Now().Add(time.Hour)}); err != nil {
+		t.Fatal(err)
+	}
+	b.recordIP("banned", ma.StringCast("/ip4/192.0.2.1/tcp/1"))
+	for i := range 2 * maxBans {
+		b.recordIP(peer.ID(fmt.Sprint(i)), ma.StringCast("/ip4/198.51.100.1/tcp/1"))
+	}
+	b.recordIP("left", ma.StringCast("/ip4/198.51.100.1/tcp/1"))
+	b.forgetIP("left")
+	b.forgetIP("banned")
+	if len(b.lastIPs) != maxBans-1 || !b.isBannedByUser("banned") {
+		t.Errorf("%d addresses are left; that of the banned peer is %v", len(b.lastIPs), b.lastIPs["banned"])
 	}
 }
 

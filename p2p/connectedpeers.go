@@ -423,6 +423,7 @@ func (n *Network) notifyHandler(what notification) {
 		n.handler.Settled(p)
 	case hasLeft:
 		n.addrBook.setDialBackAddrs(what.peer, nil)
+		n.bans.forgetIP(what.peer)
 		n.handler.Left(p, false)
 	case hasVanished:
 		n.handler.Left(p, true)

@@ -11,18 +11,18 @@ import (
 	"cairn/node"
 )
 
-// UserBanOn returns the target of the user's ban that keeps a peer out, as Unban accepts it, or "" if there is none. A
-// ban of a subnet applies if it contains one of the given addresses, or another known one of the peer.
-func (n *Network) UserBanOn(p node.Peer, addrs []string) string {
+// UserBansOn returns the targets of the user's bans that keep a peer out, as Unban accepts them. A ban of a subnet
+// applies if it contains one of the given addresses, or another known one of the peer.
+func (n *Network) UserBansOn(p node.Peer, addrs []string) (targets []string) {
 	n.bans.mu.Lock()
 	n.bans.removeExpired()
 	byID, nets := n.bans.peers[peer.ID(p)], maps.Clone(n.bans.nets)
 	n.bans.mu.Unlock()
 	if byID.Who != "" && byID.Why == "" {
-		return byID.Who
+		targets = append(targets, byID.Who)
 	}
 	if len(nets) == 0 {
-		return ""
+		return targets
 	}
 	ips := n.knownIPs()[peer.ID(p)]
 	for _, text := range addrs {
@@ -32,10 +32,10 @@ func (n *Network) UserBanOn(p node.Peer, addrs []string) string {
 	}
 	for _, net := range slices.SortedFunc(maps.Keys(nets), netip.Prefix.Compare) {
 		if slices.ContainsFunc(ips, net.Contains) {
-			return nets[net].Who
+			targets = append(targets, nets[net].Who)
 		}
 	}
-	return ""
+	return targets
 }
 
 // BannedByUser returns the peers that the user's bans keep out, by their ids or by a known address.
@@ -61,7 +61,7 @@ func (n *Network) BannedByUser() map[node.Peer]bool {
 	return banned
 }
 
-// knownIPs returns the addresses of the peers that are in the address book, or that a ban has disconnected.
+// knownIPs returns the addresses of the peers that are in the address book, or that have been connected.
 func (n *Network) knownIPs() map[peer.ID][]netip.Addr {
 	ips := map[peer.ID][]netip.Addr{}
 	for _, e := range n.addrBook.list() {
@@ -70,17 +70,86 @@ func (n *Network) knownIPs() map[peer.ID][]netip.Addr {
 	}
 	n.bans.mu.Lock()
 	defer n.bans.mu.Unlock()
-	for p, ip := range n.bans.cutAt {
+	for p, ip := range n.bans.lastIPs {
 		ips[p] = append(ips[p], ip)
 	}
 	return ips
 }
 
-// recordCut remembers the address of a peer that a ban has disconnected.
-func (b *banList) recordCut(p peer.ID, addr ma.Multiaddr) {
+// recordIP remembers the address from which a peer is connected. If there is no room, it forgets that of a peer which
+// the user has not banned.
+func (b *banList) recordIP(p peer.ID, addr ma.Multiaddr) {
+	ip, ok := ipOf(addr)
+	if !ok {
+		return
+	}
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if ip, ok := ipOf(addr); ok && len(b.cutAt) < maxBans {
-		b.cutAt[p] = ip
+	delete(b.lastIPs, p)
+	for other := range b.lastIPs {
+		if len(b.lastIPs) < maxBans {
+			break
+		}
+		if !b.isBannedByUser(other) {
+			delete(b.lastIPs, other)
+		}
+	}
+	if len(b.lastIPs) < maxBans {
+		b.lastIPs[p] = ip
+	}
+}
+
+// forgetIP forgets the address of a peer that has left for good, so that a later ban does not make it count again.
+func (b *banList) forgetIP(p peer.ID) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if !b.isBannedByUser(p) {
+		delete(b.lastIPs, p)
+	}
+}
+
+// isBannedByUser reports whether the user has banned a peer, or its last address. The caller must hold mu.
+func (b *banList) isBannedByUser(p peer.ID) bool {
+	for net := range b.nets {
+		if net.Contains(b.lastIPs[p]) {
+			return true
+		}
+	}
+	return b.peers[p].Who != "" && b.peers[p].Why == ""
+}
+
+// savedBan is an entry in the saved list of bans.
+type savedBan struct {
+	Ban
+	LastIPs map[string]netip.Addr `json:"last_ips,omitempty"` // of the peers that a user's ban keeps out, by their ids
+}
+
+// toSave returns the current bans, with the addresses of their peers. After a restart, nothing else shows which peer a
+// banned address belongs to, because the node refuses it before it has sent its id.
+func (b *banList) toSave() (saved []savedBan) {
+	b.mu.Lock()
+	lastIPs := maps.Clone(b.lastIPs)
+	b.mu.Unlock()
+	for _, ban := range b.list() {
+		s := savedBan{ban, map[string]netip.Addr{}}
+		id, net, _ := parseBanTarget(ban.Who) // add has checked it
+		for p, ip := range lastIPs {
+			if ban.Why == "" && (p == id || net.Contains(ip)) {
+				s.LastIPs[p.String()] = ip
+			}
+		}
+		saved = append(saved, s)
+	}
+	return saved
+}
+
+// restoreIPs adds the addresses of a savedBan.
+func (b *banList) restoreIPs(ips map[string]netip.Addr) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	for name, ip := range ips {
+		if p, err := peer.Decode(name); err == nil && len(b.lastIPs) < maxBans {
+			b.lastIPs[p] = ip
+		}
 	}
 }

@@ -83,7 +83,7 @@ func (f Facts) cureOf(away group) cure {
 			return cure{why: because + "is cut off", steps: steps{command("cairn peers on" + n.Selector)}}
 		case n.Ban != "":
 			self := Peer{ID: f.Depths.Nodes[0].Name, Name: f.Name}
-			return cure{why: because + "has banned this node", steps: steps{unban(self, n.Ban) + command(n.Selector)}}
+			return cure{why: because + "has banned this node", steps: n.lift(self, n.Selector)}
 		case f.dials(n.Address):
 		case len(link) > 0:
 			return cure{why: fmt.Sprintf("perhaps because %s left at the same time", link), steps: steps{addPeer(n.Address)}}
@@ -155,13 +155,15 @@ func (f Facts) ownBan(peers group) *Cause {
 	var banned group
 	var cure steps
 	for _, p := range peers {
-		ban := f.Trouble[p.ID].Ban
-		if _, isListed := banned.find(p.ID); ban == "" || isListed {
+		bans := f.Trouble[p.ID].UserBans
+		if _, isListed := banned.find(p.ID); bans.Ban == "" || isListed {
 			continue
 		}
 		banned = append(banned, p)
-		if step := unban(p, ban); !slices.Contains(cure, step) { // a subnet can cover several peers
-			cure = append(cure, step)
+		for _, step := range bans.lift(p, "") {
+			if !slices.Contains(cure, step) { // a subnet can cover several peers
+				cure = append(cure, step)
+			}
 		}
 	}
 	if len(banned) == 0 {
@@ -181,12 +183,15 @@ func (f Facts) bannedAbsence(away group) *Cause {
 	return c
 }
 
-// unban returns the command that lifts a ban on a peer. The ban is the peer's id, or a subnet.
-func unban(p Peer, ban string) command {
-	if ban == p.ID {
-		ban = p.argument()
+// lift returns the commands that lift the bans on a peer. selector is as in Neighbour, or "" for this node.
+func (b UserBans) lift(p Peer, selector string) (all steps) {
+	for _, ban := range append([]string{b.Ban}, b.MoreBans...) {
+		if ban == p.ID {
+			ban = p.argument()
+		}
+		all = append(all, command("cairn peers unban "+ban+selector))
 	}
-	return command("cairn peers unban " + ban)
+	return all
 }
 
 // unconnected returns the cause if the node has no peers, although another node runs on this computer.

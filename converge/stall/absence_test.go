@@ -25,7 +25,7 @@ func left(name string, secondsAgo int64) change {
 }
 
 func bans(name string) change {
-	return func(w *world) { w.Trouble[idPrefix+name] = Trouble{Ban: "192.0.2.0/24"} }
+	return func(w *world) { w.Trouble[idPrefix+name] = Trouble{UserBans: UserBans{Ban: "192.0.2.0/24"}} }
 }
 
 // dialsInVain adds a named peer that was never reached.
@@ -38,7 +38,7 @@ func dialsInVain(address string, t Trouble) change {
 }
 
 func bansID(name string) change {
-	return func(w *world) { w.Trouble[w.peer(name).ID] = Trouble{Ban: w.peer(name).ID} }
+	return func(w *world) { w.Trouble[w.peer(name).ID] = Trouble{UserBans: UserBans{Ban: w.peer(name).ID}} }
 }
 
 func noVotes(w *world) { w.Depths.Validators, w.NoVotes = true, true }
@@ -56,7 +56,11 @@ func TestOfNamesCureForAbsentPeer(t *testing.T) {
 		{"the risk of giving up", []change{gone}, PeerAway, "confirmed payments may be undone", check},
 		{"stopped", []change{gone, nearby("ben", Neighbour{})}, PeerAway, "because it has stopped", "cairn node start ben"},
 		{"off", []change{gone, nearby("ben", Neighbour{Running: true, Off: true})}, PeerAway, "cut off", "cairn peers on --node ben"},
-		{"its ban", []change{gone, nearby("ben", Neighbour{Running: true, Ban: "us"})}, PeerAway, "banned", "cairn peers unban us --node ben"},
+		{
+			"its bans",
+			[]change{gone, nearby("ben", Neighbour{Running: true, UserBans: NewUserBans([]string{"us", "127.0.0.0/8"})})},
+			PeerAway, "banned", "cairn peers unban us --node ben; cairn peers unban 127.0.0.0/8 --node ben",
+		},
 		{"running", []change{gone, nearby("ben", running)}, PeerAway, "runs on this computer", addAnn},
 		{"already dialled", []change{gone, refused("127.0.0.1"), nearby("ben", running)}, PeerAway, "start or reconnect it", check},
 		{"no --invite", []change{gone, refused("192.0.2.1")}, PeerAway, "start ben with --invite", check},
@@ -74,7 +78,7 @@ func TestOfNamesCureForAbsentPeer(t *testing.T) {
 		},
 		{
 			"its ban of our id",
-			[]change{gone, func(w *world) { w.Name = "sam" }, nearby("ben", Neighbour{Running: true, Ban: "self"})},
+			[]change{gone, func(w *world) { w.Name = "sam" }, nearby("ben", Neighbour{Running: true, UserBans: UserBans{Ban: "self"}})},
 			PeerAway, "banned", "cairn peers unban sam --node ben",
 		},
 		{"an idle node may be a validator", []change{mines("ben", 0), gone, noVotes}, PeerAway, "mining or voting for", check},

@@ -9,6 +9,7 @@ import (
 
 	"cairn/cmd/internal/localnode"
 	"cairn/cmd/internal/target"
+	"cairn/converge/stall"
 	"cairn/rpc"
 )
 
@@ -25,11 +26,11 @@ type probeCache struct {
 }
 
 type probeAnswer struct {
-	off bool   // whether the node's network is switched off
-	ban string // the user's ban there that applies to this node
+	off  bool     // whether the node's network is switched off
+	bans []string // the user's bans there that apply to this node
 }
 
-// addAnswers sets the fields Off and Ban in a list that describes the given nodes.
+// addAnswers sets the fields Off and UserBans in a list that describes the given nodes.
 func (c *probeCache) addAnswers(list []rpc.Neighbour, nodes []entry, self localnode.Node) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -40,7 +41,7 @@ func (c *probeCache) addAnswers(list []rpc.Neighbour, nodes []entry, self localn
 	}
 	for i, n := range nodes {
 		if a := c.answers[n.Dir]; a != nil && n.isRunning() {
-			list[i].Off, list[i].Ban = a.off, a.ban
+			list[i].Off, list[i].UserBans = a.off, stall.NewUserBans(a.bans)
 		}
 	}
 }
@@ -48,7 +49,7 @@ func (c *probeCache) addAnswers(list []rpc.Neighbour, nodes []entry, self localn
 // blamed returns the nodes that were cut off, or had banned this one, when they last answered.
 func (c *probeCache) blamed(nodes []entry) (blamed []entry) {
 	for _, n := range nodes {
-		if a := c.answers[n.Dir]; a != nil && *a != (probeAnswer{}) {
+		if a := c.answers[n.Dir]; a != nil && (a.off || len(a.bans) > 0) {
 			blamed = append(blamed, n)
 		}
 	}
@@ -63,33 +64,33 @@ func askNeighbours(nodes []entry, self localnode.Node) map[string]*probeAnswer {
 		if n.isRunning() {
 			a := &probeAnswer{}
 			answers[n.Dir] = a
-			probes.Go(func() { a.off, a.ban = askNeighbour(n.Node, own.PeerID) })
+			probes.Go(func() { a.off, a.bans = askNeighbour(n.Node, own.PeerID) })
 		}
 	}
 	probes.Wait()
 	return answers
 }
 
-// askNeighbour returns whether a node is switched off, and the user's ban there that applies to the given peer on this
+// askNeighbour returns whether a node is switched off, and the user's bans there that apply to the given peer on this
 // computer. A node that does not answer has neither.
-func askNeighbour(n localnode.Node, peer string) (off bool, ban string) {
+func askNeighbour(n localnode.Node, peer string) (off bool, targets []string) {
 	client, _, err := target.DialNode(n)
 	if err != nil {
-		return false, ""
+		return false, nil
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), probeTimeout)
 	defer cancel()
 	var info rpc.NetworkInfo
 	if client.Call(ctx, "getnetworkinfo", &info) != nil {
-		return false, ""
+		return false, nil
 	}
 	var bans []rpc.Ban
 	_ = client.Call(ctx, "listbanned", &bans) // without the bans, the answer still says whether the node is cut off
 	for _, b := range bans {
 		subnet, _ := netip.ParsePrefix(b.Address) // the zero prefix contains nothing
 		if b.Reason == "" && (b.Address == peer || subnet.Contains(netip.MustParseAddr("127.0.0.1"))) {
-			ban = b.Address
+			targets = append(targets, b.Address)
 		}
 	}
-	return !info.Active, ban
+	return !info.Active, targets
 }
