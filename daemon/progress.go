@@ -34,10 +34,10 @@ type settings struct {
 // settleTime is the time in milliseconds that a node may take to connect to its peers, and to measure a hash rate.
 const settleTime = 10_000
 
-// observeSettings reports whether the node has just started, its settings have just changed, or its miner has just been
-// suspended, which its measured hash rate still shows. It must be called about once a second.
+// observeSettings reports whether the node has just started, its settings have just changed, or it has just been
+// suspended, so that its peers seem silent, and its miner slow. It must be called about once a second.
 func (w *progressWatch) observeSettings(now chain.Time, s settings) (settling bool) {
-	wasSuspended := s.mining && now-w.observed >= settleTime
+	wasSuspended := now-w.observed >= settleTime
 	w.observed = now
 	if w.settingsSince == 0 || s != w.settings || wasSuspended {
 		w.settings, w.settingsSince = s, now

@@ -99,11 +99,16 @@ func TestProgressWatchLetsNewSettingsSettle(t *testing.T) {
 		{10_999, settings{}, true},
 		{11_000, settings{}, false},
 		{20_000, settings{limit: 5}, true},
+		{25_000, settings{limit: 5}, true},
 		{30_000, settings{limit: 5}, false},
 		{31_000, settings{mining: true}, true},
 		{40_000, settings{mining: true}, true},
 		{41_000, settings{mining: true}, false},
 		{160_000, settings{mining: true}, true}, // after a suspension
+		{161_000, settings{}, true},
+		{170_000, settings{}, true},
+		{171_000, settings{}, false},
+		{300_000, settings{}, true}, // likewise without a miner
 	} {
 		if got := w.observeSettings(step.now, step.settings); got != step.settling {
 			t.Errorf("%+v: got %v", step, got)

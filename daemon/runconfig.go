@@ -25,6 +25,8 @@ type sharedStore interface {
 	BodyBytes(chain.Hash) ([]byte, error)
 	Get(name string) (value []byte, ok bool, err error)
 	Put(name string, value []byte) error
+	ReadFile(name string) ([]byte, error)
+	WriteFile(name string, data []byte) error
 	SyncDrive() error
 }
 

@@ -106,28 +106,110 @@ func TestVerdictAwaitsMinerThatTheUserHasDisconnected(t *testing.T) {
 	}
 }
 
+// fullShop is a node with one peer, and with a block that both have confirmed before the node's disk became full.
+type fullShop struct {
+	*virtual
+	disk       disk
+	shop, peer *testNode
+	block      chain.Hash
+}
+
+func newFullShop(t *testing.T, p *chain.Params) *fullShop {
+	s := &fullShop{virtual: newVirtual(t, p)}
+	s.shop = s.join(func(cfg daemon.Config) daemon.Config {
+		cfg.CheckDiskSpace = s.disk.room
+		return cfg
+	})
+	s.peer = s.join(nil)
+	linked(t, 1, s.shop, s.peer)
+	s.block = s.shop.mineOnTime(6)
+	s.awaitOutcome(s.shop, s.block, verdict.Confirmed)
+	s.disk.full.Store(true)
+	return s
+}
+
+// undoBlock lets the peer mine a better chain without the block.
+func (s *fullShop) undoBlock() {
+	s.peer.invalidate(s.block)
+	time.Sleep(time.Minute) // so that the new blocks differ
+	s.peer.mineOnTime(20)
+	time.Sleep(time.Second)
+}
+
+func TestVerdictAwaitsChainThatAStoppedPeerSentToAFullDisk(t *testing.T) {
+	for _, restart := range []string{"never", "while full", "afterwards"} {
+		t.Run("restart "+restart, func(t *testing.T) {
+			inBubble(t, func(t *testing.T) {
+				s := newFullShop(t, chain.Regtest())
+				s.undoBlock()
+				s.peer.Close()
+				time.Sleep(100 * time.Millisecond)
+				if restart == "while full" {
+					s.shop = s.shop.restart()
+				}
+				s.disk.full.Store(false)
+				time.Sleep(2 * time.Second)
+				if restart == "afterwards" {
+					s.shop = s.shop.restart()
+				}
+				s.nodes = []*testNode{s.shop}
+				s.shop.generate(2)
+				time.Sleep(time.Minute)
+				s.wantNoVerdict(s.shop, s.block, stall.DiskFull)
+
+				dismiss(s.shop, "")
+				s.nodes[0] = s.shop.restart() // the census from the time without space is obsolete
+				s.awaitOutcome(s.nodes[0], s.block, verdict.Confirmed)
+			})
+		})
+	}
+}
+
+func TestVerdictAwaitsChainThatAVanishedPeerSentToAFullDisk(t *testing.T) {
+	for name, p := range map[string]*chain.Params{"unknown rate": chain.Regtest(), "idle": withStatedRates(t, chain.Regtest())} {
+		t.Run(name, func(t *testing.T) {
+			inBubble(t, func(t *testing.T) {
+				s := newFullShop(t, p)
+				s.undoBlock()
+				s.down.Store(true)
+				time.Sleep(time.Minute)
+				s.disk.full.Store(false)
+				time.Sleep(time.Minute)
+				if got := s.shop.verdictOn(s.block); got.Outcome != verdict.NotYet {
+					t.Errorf("the verdict is %+v", got)
+				}
+			})
+		})
+	}
+}
+
+func TestCauseBlamesNoPeerOnceTheDiskHasRoomAgain(t *testing.T) {
+	for _, full := range []time.Duration{3 * time.Second, 2 * time.Minute} {
+		inBubble(t, func(t *testing.T) {
+			s := newFullShop(t, chain.Regtest())
+			time.Sleep(full)
+			s.peer.generate(1)
+			time.Sleep(time.Second)
+			s.disk.full.Store(false)
+			for range 400 {
+				if c := s.shop.causeAtTimeout(s.block); len(c.Peers) > 0 {
+					t.Fatalf("after %v without space, the cause is %+v", full, c)
+				}
+				time.Sleep(50 * time.Millisecond)
+			}
+			s.awaitOutcome(s.shop, s.block, verdict.Confirmed)
+		})
+	}
+}
+
 func TestVerdictAwaitsPeersWhileTheDiskIsFull(t *testing.T) {
 	inBubble(t, func(t *testing.T) {
-		var d disk
-		v := newVirtual(t, chain.Regtest())
-		shop := v.join(func(cfg daemon.Config) daemon.Config {
-			cfg.CheckDiskSpace = d.room
-			return cfg
-		})
-		peer := v.join(nil)
-		linked(t, 1, shop, peer)
-		doomed := shop.generate(6)[0]
-		v.awaitOutcome(shop, doomed, verdict.Confirmed)
+		s := newFullShop(t, chain.Regtest())
+		s.undoBlock()
+		s.wantNoVerdict(s.shop, s.block, stall.DiskFull)
 
-		d.full.Store(true)
-		peer.invalidate(doomed)
-		time.Sleep(time.Minute) // so that the new blocks differ
-		peer.generate(8)
-		time.Sleep(time.Second)
-		v.wantNoVerdict(shop, doomed, stall.DiskFull)
-
-		d.full.Store(false)
-		v.within(time.Minute, "the shop has caught up", func() bool { return shop.verdictOn(doomed).Outcome != verdict.NotYet })
-		v.awaitOutcome(shop, doomed, verdict.RuledOut)
+		s.disk.full.Store(false)
+		s.within(time.Minute, "the shop has caught up", func() bool { return s.shop.verdictOn(s.block).Outcome != verdict.NotYet })
+		s.awaitOutcome(s.shop, s.block, verdict.RuledOut)
 	})
 }

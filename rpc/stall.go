@@ -74,7 +74,8 @@ func (info *ConvergenceInfo) stallFacts() stall.Facts {
 			f.Peers = append(f.Peers, stall.Peer{
 				ID: o.Peer, Name: names[o.Peer], Connected: o.Connected, Missing: o.Missing(), Fresh: o.Recent(),
 				Distant: o.Distant, Age: int64(time.Duration(o.Age).Seconds()), Height: o.Height, WorkHeight: o.WorkHeight, Rate: o.Hashrate,
-				Heavier: o.countsAs(census.Heavier), Finalized: o.countsAs(census.Finalized), Relayed: f.Trouble[o.Peer].Relayed,
+				Heavier: o.countsAs(census.Heavier), Finalized: o.countsAs(census.Finalized), Unfetched: o.countsAs(census.Unfetched),
+				Relayed: f.Trouble[o.Peer].Relayed,
 			})
 		case o.Connected:
 			f.Ignored++

@@ -15,10 +15,17 @@ import (
 // because the database never deletes old versions of large values.
 const MempoolFile = "mempool.dat"
 
+// CensusFile is the name of the file in which the daemon saves its census while the disk is too full for Put. The file
+// is small, and so may use the space that is kept for the database.
+const CensusFile = "census.json"
+
+// daemonFiles are the files that the daemon writes with WriteFile.
+var daemonFiles = []string{MempoolFile, CensusFile}
+
 // WriteFile atomically replaces a file in the data folder. The new content is durable when WriteFile returns nil.
 func (b *Badger) WriteFile(name string, data []byte) error {
 	return b.whileOpen(func() error {
-		if err := b.files.space.require(uint64(len(data))); err != nil {
+		if err := b.files.space.require(uint64(len(data))); err != nil && name != CensusFile {
 			return err
 		}
 		return atomicfile.Write(filepath.Join(b.cfg.Dir, name), data)

@@ -170,9 +170,10 @@ func Owns(name string) bool {
 	return name == markFile || name == databaseFolder || isSideFile(name)
 }
 
-// isSideFile reports whether a name is that of a store's lock, its saved mempool, or a temporary file.
+// isSideFile reports whether a name is that of a store's lock, one of daemonFiles, or a temporary file.
 func isSideFile(name string) bool {
-	return name == dirlock.File || name == MempoolFile || atomicfile.IsLeftover(name, markFile) || atomicfile.IsLeftover(name, MempoolFile)
+	isFileOrLeftover := func(file string) bool { return name == file || atomicfile.IsLeftover(name, file) }
+	return name == dirlock.File || atomicfile.IsLeftover(name, markFile) || slices.ContainsFunc(daemonFiles, isFileOrLeftover)
 }
 
 func isExpected(patterns []string, name string) bool {
@@ -242,7 +243,7 @@ func writeMark(c Config, m marker) error {
 // Remove deletes the store in a folder and keeps all other files. The store must not be open. Remove also deletes the
 // database of an interrupted Rebuild, from which the next Rebuild would bring the deleted blocks back.
 func Remove(dir string) error {
-	for _, name := range []string{newFolder, databaseFolder, MempoolFile, markFile} {
+	for _, name := range []string{newFolder, databaseFolder, MempoolFile, CensusFile, markFile} {
 		if err := os.RemoveAll(filepath.Join(dir, name)); err != nil {
 			return err
 		}

@@ -88,6 +88,9 @@ func TestCrashedStoreOpensOnFullDiskWithoutDataLoss(t *testing.T) {
 	s := openWith(t, Config{Dir: dir, Params: p, Free: func(string) (uint64, error) { return left, nil }})
 	w := load(t, p, s, 0)
 	w.compare(t, s)
+	if err := s.WriteFile(CensusFile, []byte("[]")); err != nil {
+		t.Errorf("the census is not saved: %v", err)
+	}
 	left = LeastRoom
 	if err := s.Room(); err != nil {
 		t.Fatal(err)

@@ -10,7 +10,15 @@ import (
 
 // addAbsence adds running time to the absent nodes, and forgets those whose time is up.
 func (c *Census) addAbsence(now, step chain.Time) {
-	if c.isolation.off || c.disk.full || c.missesNamedPeer(now) { // this node may be the one that is cut off
+	if c.isolation.off || c.disk.full { // this node could not hear their return
+		return
+	}
+	for _, r := range c.records {
+		if c.hasLeftUnfetchedChain(r) { // its time passes even if it is a named peer, because it has said goodbye
+			r.Absent += step
+		}
+	}
+	if c.missesNamedPeer(now) { // this node may be the one that is cut off
 		return
 	}
 	departures := c.departures()

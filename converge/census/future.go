@@ -10,13 +10,20 @@ import (
 // hasLeftFutureChain reports whether a node has said goodbye with a chain that could replace ours, and that its peers
 // relay only once its time has come. Any time after ours may be too early for a peer, whose clock may be behind.
 func (c *Census) hasLeftFutureChain(r *Record) bool {
+	switch {
+	case int64(r.report.Claim.Header.Time) <= c.updated.Seconds():
+		return false
+	case c.updated-r.Heard >= timeouts.Absence: // nothing proves a farewell, so it counts no longer than a vanished node
+		return false
+	}
+	return c.hasLeftBetterChain(r)
+}
+
+// hasLeftBetterChain reports whether a node has said goodbye with a chain that this node lacks, and that beats ours.
+func (c *Census) hasLeftBetterChain(r *Record) bool {
 	tip := &r.report.Claim.Header
 	switch {
 	case r.State != Gone:
-		return false
-	case int64(tip.Time) <= c.updated.Seconds():
-		return false
-	case c.updated-r.Heard >= timeouts.Absence: // nothing proves a farewell, so it counts no longer than a vanished node
 		return false
 	case c.chain.CanWeigh(tip.ID()): // the fork choice and Outweighed judge that chain by its proven work
 		return false

@@ -38,7 +38,7 @@ func (m *Machine) Observe(now chain.Time, net Network) []node.Claim {
 	m.SetNamed(net.Named)
 	m.banned = net.Banned
 	m.SetOff(now, net.Off)
-	m.disk.observe(now, net.DiskFull)
+	m.ObserveDisk(now, net.DiskFull)
 	current := m.Update(now)
 	for p, agent := range net.Agents {
 		m.SetAgent(p, agent)

@@ -45,6 +45,9 @@ type Record struct {
 	WasIdle bool `json:"was_idle,omitempty"` // whether the last card that `peers off` has dropped stated a hash rate of zero
 	Local   bool `json:"local,omitempty"`    // whether its data directory is among those of this user, or was at its last claim
 
+	// whether this node may have dropped its blocks for lack of disk space, and has not caught up with it since
+	Unfetched bool `json:"unfetched,omitempty"`
+
 	// The folder in which this node last met it, and the copies in which it had met it before, as
 	// neighbour.Folder.Pair.
 	Folder         string   `json:"folder,omitempty"`
