@@ -69,6 +69,8 @@ test('a node that answers late keeps its payments in order, and the search denie
   await lab.stop(node3, 'kill')
   assert.equal(await search(page, height), `#/block/${tip}`)
   assert.equal(await search(page, older.slice(-64)), older)
+  await visit(page, 'nodes')
+  await page.getByRole('cell', { name: 'does not run' }).waitFor()
   for (const text of ['f'.repeat(64), 'f'.repeat(12), '99999'])
     assert.equal(await search(page, text), 'unknown: node3 does not run')
   await screenshot(page, 'search-stopped')
