@@ -117,7 +117,7 @@ func TestForegroundNodesLeadToWatchedPaymentInAnyOrder(t *testing.T) {
 				return info.Counted == 2 && strings.HasSuffix(info.Peers[0].Agent, "(ben)")
 			})
 			seen := y.enter("cairn watch --until 6 " + id)
-			if !regexp.MustCompile(`\(ann\) ([6-9]|\d\d), ben ([6-9]|\d\d)`).MatchString(seen) {
+			if !regexp.MustCompile(`ann ([6-9]|\d\d) \(this node\), ben ([6-9]|\d\d)`).MatchString(seen) {
 				t.Errorf("the payment is not 6 deep on both nodes:\n%s", seen)
 			}
 			expectText(t, y.enter("cairn wallet balance --data-dir ben"), "in blocks  5 CRN")

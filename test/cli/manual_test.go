@@ -118,7 +118,7 @@ func TestGlossaryExampleCommandsSucceed(t *testing.T) {
 		script = append(script, typed)
 	}
 	out := u.runBlocks(t, nil, script...)
-	expectText(t, out, "of 3 nodes after", "node2: clock 40s ahead\nnode3: spamming\n", "of work in total")
+	expectText(t, out, " 3 nodes, as asked, after", "node2: clock 40s ahead\nnode3: spamming\n", "of work in total")
 }
 
 func TestGlossaryShowsGenerals(t *testing.T) {

@@ -26,7 +26,8 @@ func (u *user) watchOnTerminal(c *exec.Cmd) string {
 		_, after, _ := strings.Cut(term.shown.String(), "\x1b[?1049l")
 		return escapes.ReplaceAllString(after, "")
 	}
-	u.until("the picture is complete", func() bool { return strings.HasSuffix(rest(), " undoes it.\n") })
+	lastLine := regexp.MustCompile(`least \d+ blocks? deep.*\.\n$`)
+	u.until("the picture is complete", func() bool { return lastLine.MatchString(rest()) })
 	return rest()
 }
 
