@@ -102,12 +102,15 @@ func copiedWords(output, shown string) (pairs []string) {
 			continue
 		}
 		for j, printed := range copyable.FindAllString(lines[i], len(words)) {
-			pairs = append(pairs, words[j], printed, words[j][:8], printed[:8])
+			pairs = append(pairs, words[j], printed, idEnd(words[j]), idEnd(printed))
 		}
 		lines = lines[i+1:]
 	}
 	return pairs
 }
+
+// idEnd returns the end of an id, which screens show and readers type.
+func idEnd(id string) string { return id[len(id)-8:] }
 
 func TestHasShape(t *testing.T) {
 	const shown = "…\nnode1  has 3 blocks after 2.5 s, tip …0ef27d0d\nlink …\n"
