@@ -174,6 +174,7 @@ func TestVerdictDoesNotTrustConvictedValidators(t *testing.T) {
 	obs.until("the votes are copied between two writes", func() bool {
 		return os.RemoveAll(dir) == nil && os.CopyFS(filepath.Join(dir, "votes"), os.DirFS(filepath.Join(ann.dir, "votes"))) == nil
 	})
+	obs.must(os.Remove(filepath.Join(dir, "votes", "in-use.json"))) // like a cloned disk, it cannot tell that it is a copy
 	key := testfile.Text(t, filepath.Join(ann.dir, "validator.key"))
 	testfile.Write(t, filepath.Join(dir, "validator.key"), key)
 	ann.generate(2)
