@@ -41,7 +41,7 @@ var wantSwitches = map[string]string{
 	// netsync sends these itself, each with its own function that reads the answer and handles a failure.
 	"netsync.checkAnswer": "WantHello WantAnnouncement WantVotes",
 	// netsync handles the failures of those three, and the mempools are compared again periodically.
-	"node.Failed": "WantHello WantAnnouncement WantPool WantPoolTxs WantVotes",
+	"node.handleFailure": "WantHello WantAnnouncement WantPool WantPoolTxs WantVotes",
 }
 
 // A forgotten case would give a new kind of request a size limit of 0, the default cost, an empty answer or no retry.

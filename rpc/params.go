@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 	"unicode"
+	"unicode/utf8"
 
 	"cairn/chain"
 )
@@ -166,7 +167,8 @@ func readTx(_ *chain.Params, name string, raw json.RawMessage) (*chain.Tx, error
 		return nil, Errorf(Decoding, "TX decode failed: the number of hex digits is odd: copy the whole transaction")
 	}
 	if err != nil {
-		return nil, Errorf(Decoding, "TX decode failed: a transaction has hex digits only, 0 to 9 and a to f")
+		other, _ := utf8.DecodeRuneInString(strings.TrimLeft(withoutSpace(s), "0123456789abcdefABCDEF"))
+		return nil, Errorf(Decoding, "TX decode failed: a transaction has hex digits only, 0 to 9 and a to f, but not %#U", other)
 	}
 	if len(b) == 0 {
 		return nil, Errorf(Decoding, "TX decode failed: the text is empty: give a transaction in hex")
