@@ -71,7 +71,7 @@ type member struct {
 	Final     string        // its final block, or ""
 	Bans      []string      // ids of the peers that it has banned
 	Met       []int         // nodes whose tips it has received since its chain or folder is new
-	Heard     []int         // nodes that it has ever been connected to, directly or through others
+	Heard     []int         // nodes that it may ever have been connected to, directly or through others
 	ChangedAt time.Duration // when its tip or its final block last changed
 	Generated bool          // whether its chain is as its own `cairn mine generate` has left it
 	Known     bool          // whether it has ever been connected, or named as a peer

@@ -83,6 +83,11 @@ func (r *namedRun) haveConverged() (converged bool) {
 		for _, other := range r.state.side(node) {
 			r.state[node].Heard = with(r.state[node].Heard, other)
 		}
+		for _, other := range running { // a copy dials its original's peers, and may be cut off before the next look
+			if isCopy(other) && slices.Contains(r.state[node].Heard, originals[other]) {
+				r.state[node].Heard = with(r.state[node].Heard, other)
+			}
+		}
 	}
 	r.record(func(h *history) {
 		converged = !slices.ContainsFunc(running, func(node int) bool { return h.isBehind(r.state, node) })
