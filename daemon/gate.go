@@ -62,12 +62,14 @@ func (d *Daemon) checkMayMine() error {
 }
 
 // PayoutAddress returns the address that receives the block rewards, or a *pause.Error that says why there is none. It
-// ignores the pauses of all mining, during which a Stratum miner may log in and wait.
+// ignores the pauses of all mining, during which a Stratum miner may log in and wait. Such a miner needs no password,
+// so the error's text omits the cause, which may name local files.
 func (d *Daemon) PayoutAddress() (chain.Address, error) {
 	pay, noPayee := d.cfg.currentPayee()
-	a := d.firstPause(noPayee, func(r pauseRule) bool { return !r.stopsAll })
-	a.pay = pay
-	return a.payee()
+	if a := d.firstPause(noPayee, func(r pauseRule) bool { return !r.stopsAll }); a.pause != nil {
+		return chain.Address{}, &pause.Error{Text: "mining is " + a.pause.String(), Cause: a.cause}
+	}
+	return *pay, nil
 }
 
 // firstPause returns the first of the selected rules whose reason holds, as an answer without a payee.

@@ -249,3 +249,15 @@ func TestCauseNamesPauseOfExternalMinersOncePayeeIsGone(t *testing.T) {
 		t.Errorf("the cause is %+v", c)
 	}
 }
+
+func TestPayoutAddressTellsStratumMinersThePauseWithoutItsCause(t *testing.T) {
+	var ben payee
+	cfg := config(t, hard(t))
+	cfg.Pay, cfg.Payee = nil, ben.current
+	a := startWith(t, cfg)
+	ben.missing.Store(&errUnplugged)
+	_, err := a.PayoutAddress()
+	if !errors.Is(err, errUnplugged) || err.Error() != "mining is paused until the name in --mine-to has a wallet" {
+		t.Errorf("a miner is told: %v", err)
+	}
+}
