@@ -10,8 +10,8 @@ import (
 	"cairn/node/finality"
 )
 
-// voteMarkFile is the file in Config.Votes that has the voteMark.
-const voteMarkFile = "in-use.json"
+// VoteMarkFile is the file in Config.Votes that marks a validator as running.
+const VoteMarkFile = "in-use.json"
 
 // A voteMark names the data directory in which a validator runs. A clean stop removes it. So a mark that names another
 // directory proves that this one is a copy, and that the original may still be voting. Such a mark stays until the
@@ -33,7 +33,7 @@ func newVoteMarker(dataDir, votes string) *voteMarker {
 
 // read returns the mark, and whether it is that of another directory. A missing or damaged mark proves nothing.
 func (m *voteMarker) read() (mark voteMark, isForeign bool) {
-	raw, _, _ := m.votes.Get(voteMarkFile)
+	raw, _, _ := m.votes.Get(VoteMarkFile)
 	_ = json.Unmarshal(raw, &mark)
 	return mark, dirlock.IsCopy(mark.FolderID, m.folderID)
 }
@@ -43,13 +43,13 @@ func (m *voteMarker) write(takenOver bool) error {
 	if err != nil {
 		return err
 	}
-	return m.votes.Put(voteMarkFile, append(raw, '\n'))
+	return m.votes.Put(VoteMarkFile, append(raw, '\n'))
 }
 
 // remove removes the mark, unless it is that of another directory. If that fails, the node seems to have been killed.
 func (m *voteMarker) remove() {
 	if _, isForeign := m.read(); !isForeign {
-		_ = os.Remove(filepath.Join(string(m.votes), voteMarkFile))
+		_ = os.Remove(filepath.Join(string(m.votes), VoteMarkFile))
 	}
 }
 

@@ -81,6 +81,15 @@ func TestValidatorVotesAtOnceUnlessItsOriginalMayRun(t *testing.T) {
 	}
 }
 
+func TestKilledValidatorCanBeRemoved(t *testing.T) {
+	c, ann := newClubOfAnn(t)
+	ann.Stop(os.Kill)
+	c.named("ann").run("node", "rm", "--yes", "--force")
+	if _, err := os.Stat(c.path("ann", datadir.Votes)); !os.IsNotExist(err) {
+		t.Errorf("the votes remain: %v", err)
+	}
+}
+
 // startInBackground runs `cairn node start`, which fails where a terminal would get a question.
 func (c *club) startInBackground(folder string, flags ...string) string {
 	c.Helper()

@@ -12,6 +12,7 @@ import (
 	"slices"
 
 	"cairn/cmd/internal/localnode"
+	"cairn/daemon"
 	"cairn/internal/atomicfile"
 	"cairn/internal/datadir"
 	"cairn/internal/dirlock"
@@ -63,6 +64,7 @@ var inOwnFolders = []string{
 	"[0-9]*.sst", "[0-9]*.vlog", "[0-9]*.mem", "MANIFEST", "MANIFEST-REWRITE", "KEYREGISTRY", "REWRITE-KEYREGISTRY", "DISCARD", "LOCK",
 	"reserve", "ids", "tip.json", "tip.json.*", "apart",
 	finality.RecordKey, finality.RecordKey + ".new*", "state", "state.new*", "links-[0-9]*", "evidence.json", "evidence.json.new*",
+	daemon.VoteMarkFile, daemon.VoteMarkFile + ".new*",
 }
 
 // checkRemovable refuses a folder in which deleteFiles would delete the files of the user or of another program.
