@@ -90,8 +90,9 @@ func (e *historyEntry) idUnlessRun() string { return cmdutil.Unless(e.rewards > 
 
 // notes returns the lines below the entry's row, some of which may be empty.
 func (e *historyEntry) notes(out io.Writer) (lines []string) {
-	if !e.hasPartyInRow() {
-		for _, p := range e.parties {
+	isPipe := cmdutil.Width(out) == 0
+	for _, p := range e.parties {
+		if !e.hasPartyInRow() || (isPipe && p.details != "") { // a script may search for the address
 			lines = append(lines, cmdutil.InList(out, p.String()+p.details))
 		}
 	}
