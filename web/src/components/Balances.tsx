@@ -3,7 +3,7 @@
 import { useState } from 'preact/hooks'
 import { useStore } from '../hooks/common'
 import { faceOf, type Beliefs } from '../model/beliefs'
-import { commonStart, differs, notableRows, walletRows, type Side, type WalletRow } from '../model/money'
+import { commonStart, notableRows, totalOf, totalsDiffer, walletRows, type Side, type WalletRow } from '../model/money'
 import { latestDoubleSpend, paymentText, userPayments } from '../model/payments'
 import type { Store } from '../model/store'
 import type { RpcBalanceSum, RpcWalletBalance } from '../sources/goTypes'
@@ -61,7 +61,7 @@ export function Balances({ beliefs, folded }: { beliefs: Beliefs; folded?: boole
 function caption(sides: Side[], hasSums: boolean): string {
   const [{ asked, height, wallets }] = sides
   const unit = wallets.some((w) => w.purse !== undefined) ? 'in CRN (wallet + purse)' : 'in CRN'
-  if (hasSums) return sides.length > 1 ? `${unit}; ≠ marks payments that differ since the fork` : unit
+  if (hasSums) return unit
   if (sides.length > 1) return `${unit}, on each side`
   return `${unit}, on ${asked.name} at block ${formatNumber(height)}`
 }
@@ -99,7 +99,7 @@ function Row({ row, hasSums }: { row: WalletRow; hasSums: boolean }) {
       {hasSums && <td class="start">{first && termsOf(first).start}</td>}
       {row.sides.map((wallet, i) => (
         <td key={i} class="view" title={exactParts(wallet)}>
-          {hasSums && differs(row, i) && <i class="unequal">≠</i>}
+          {totalsDiffer(row, i) && <i class="unequal">≠</i>}
           {hasSums && wallet?.sum ? (
             <Sum sum={wallet.sum} withTotal={row.sides.length <= maxWithTotals} />
           ) : (
@@ -120,11 +120,11 @@ function exactParts(wallet?: RpcWalletBalance): string | undefined {
 
 function Sum({ sum, withTotal }: { sum: RpcBalanceSum; withTotal: boolean }) {
   const { payment, fee, mined, total } = termsOf(sum)
+  const rewards = `${fee} ${mined}`.trim()
   return (
     <span class="terms">
-      {payment ? <mark>{payment}</mark> : <small>nothing</small>}{' '}
-      <small class="rewards">{`${fee} ${mined}`.trim()}</small>{' '}
-      {withTotal && <data value={sum.total.toFixed(8)}>= {total}</data>}
+      {payment ? <mark>{payment}</mark> : <small>{rewards ? '' : 'nothing'}</small>}{' '}
+      <small class="rewards">{rewards}</small> {withTotal && <data value={sum.total.toFixed(8)}>= {total}</data>}
     </span>
   )
 }
@@ -133,7 +133,7 @@ function Sum({ sum, withTotal }: { sum: RpcBalanceSum; withTotal: boolean }) {
 function Total({ wallet }: { wallet?: RpcWalletBalance }) {
   if (!wallet?.balance) return <span class="soft">{wallet?.unknown ?? '?'}</span>
   const { immature, unconfirmed } = wallet.balance
-  const total = wallet.balance.total + (wallet.purse ?? 0)
+  const total = totalOf(wallet)!
   return (
     <span class="figure">
       <data value={total.toFixed(8)}>{rounded(total)}</data>{' '}

@@ -2,6 +2,7 @@
 // reorganisation. Simulations and recordings have neither.
 import type { RpcLosses, RpcWalletBalance, RpcWalletBalances } from '../sources/goTypes'
 import type { Status } from '../sources/rpcTypes'
+import { rounded } from '../text/sum'
 import type { Peer } from './timeline'
 
 /** What one node says about the wallets, for the nodes that agree with it. */
@@ -66,8 +67,18 @@ export const walletRows = (sides: Side[]): WalletRow[] =>
     sides: sides.map((s) => s.wallets.find((w) => w.name === name)),
   }))
 
+/** Returns the value of a wallet and its purse, if it is known. */
+export const totalOf = (wallet?: RpcWalletBalance): number | undefined =>
+  wallet?.balance ? wallet.balance.total + (wallet.purse ?? 0) : undefined
+
+/** Reports whether a wallet's total, as it is shown, is known to differ between a side and the one before. */
+export function totalsDiffer({ sides }: WalletRow, side: number): boolean {
+  const [a, b] = [totalOf(sides[side - 1]), totalOf(sides[side])]
+  return a !== undefined && b !== undefined && rounded(a) !== rounded(b)
+}
+
 /** Reports whether a wallet's payments since the fork are known to differ between a side and the one before. */
-export function differs({ sides }: WalletRow, side: number): boolean {
+export function paymentsDiffer({ sides }: WalletRow, side: number): boolean {
   const [a, b] = [sides[side - 1]?.sum, sides[side]?.sum]
   if (!a || !b || a.since !== b.since) return false
   return a.got !== b.got || a.paid !== b.paid
@@ -89,7 +100,8 @@ export function commonStart(rows: WalletRow[]): number | undefined {
 
 /** Returns so many of the rows, in their order. It prefers the given parties, and then wallets whose payments differ. */
 export function notableRows(rows: WalletRow[], parties: string[], count: number): WalletRow[] {
-  const rank = (row: WalletRow) => (parties.includes(row.name) ? 2 : Number(row.sides.some((_, i) => differs(row, i))))
+  const rank = (row: WalletRow) =>
+    parties.includes(row.name) ? 2 : Number(row.sides.some((_, i) => paymentsDiffer(row, i)))
   const notable = rows.toSorted((a, b) => rank(b) - rank(a)).slice(0, count)
   return rows.filter((row) => notable.includes(row))
 }

@@ -106,7 +106,7 @@ test('the balances differ on the sides of a cut, and agree after the heal', asyn
 
   await page.goto(link)
   await awaitTotals('node1', 'node3')
-  assert.equal(await page.locator('.balances .unequal').count(), 2)
+  assert.equal(await page.locator('.balances .unequal').count(), 3)
   assert.deepEqual(await payments(), ['−9000paid', '−9000paid', '+9000got', '+9000got'])
   await assertAccessible(page, 'split')
   await screenshot(page, 'balances-split')

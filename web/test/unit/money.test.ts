@@ -1,7 +1,7 @@
 // Tests which nodes the page asks about money, and when.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { commonStart, differs, notableRows, walletRows } from '../../src/model/money'
+import { commonStart, notableRows, paymentsDiffer, totalsDiffer, walletRows } from '../../src/model/money'
 import { updateMoney } from '../../src/model/moneyRequests'
 import type { Status } from '../../src/sources/rpcTypes'
 import { RpcError } from '../../src/sources/source'
@@ -39,7 +39,11 @@ test('one node of each side is asked for balances, and again only after a change
   await updateMoney(store)
   assert.deepEqual(calls.splice(0), ['getwalletbalances ann', 'getwalletbalances cat'])
   const rows = walletRows(store.money.sides())
-  assert.deepEqual([commonStart(rows), ...rows.map((row) => differs(row, 1))], [1, false, true])
+  assert.deepEqual([commonStart(rows), ...rows.map((row) => paymentsDiffer(row, 1))], [1, false, true])
+  assert.deepEqual(
+    rows.map((row) => totalsDiffer(row, 1)),
+    [false, true],
+  )
   assert.deepEqual([notableRows(rows, [], 1), notableRows(rows, ['ann'], 1)], [[rows[1]], [rows[0]]])
 
   statuses.set('cat', { ...statuses.get('cat')!, mempool: { count: 0, bytes: 0, changes: 2 } })
