@@ -19,6 +19,7 @@ type party struct {
 	role    string // "to" or "from"
 	name    string // the address if there is no name
 	details string // follows the name if the party has a line of its own
+	isNamed bool   // whether it is a payee whose address is only in details
 }
 
 func (p party) String() string { return p.role + " " + p.name }
@@ -61,7 +62,7 @@ func (e *historyEntry) describeParties(tx *rpc.Tx) (list []party) {
 		if to := o.Script.Address; slices.Contains(e.To, to) {
 			name := rpc.Clean(tx.NameOf(to))
 			details := cmdutil.Unless(name == "", " ("+to+")") + ", " + inCRN(o.Value)
-			list = append(list, party{role: "to", name: cmp.Or(name, to), details: details})
+			list = append(list, party{role: "to", name: cmp.Or(name, to), details: details, isNamed: name != ""})
 		}
 	}
 	return list

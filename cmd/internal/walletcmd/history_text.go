@@ -92,7 +92,7 @@ func (e *historyEntry) idUnlessRun() string { return cmdutil.Unless(e.rewards > 
 func (e *historyEntry) notes(out io.Writer) (lines []string) {
 	isPipe := cmdutil.Width(out) == 0
 	for _, p := range e.parties {
-		if !e.hasPartyInRow() || (isPipe && p.details != "") { // a script may search for the address
+		if !e.hasPartyInRow() || (isPipe && p.isNamed) { // a script may search for the address
 			lines = append(lines, cmdutil.InList(out, p.String()+p.details))
 		}
 	}

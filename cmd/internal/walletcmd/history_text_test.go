@@ -80,3 +80,12 @@ TIME      WHAT                  CRN              STATE       RISK      ID
 		t.Errorf("a pipe gets\n%s", text)
 	}
 }
+
+func TestSayHistoryGivesAPipeTheAddressOfANamedPayee(t *testing.T) {
+	ben := party{role: "to", name: "ben", details: " (dcrn1ben), 1 CRN", isNamed: true}
+	var pipe strings.Builder
+	sayHistory(&pipe, []*historyEntry{{Kind: kindSent, Fate: txstate.Waiting, parties: []party{ben}}})
+	if !strings.Contains(pipe.String(), "dcrn1ben") {
+		t.Errorf("a pipe gets\n%s", &pipe)
+	}
+}
