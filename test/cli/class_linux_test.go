@@ -58,7 +58,7 @@ func TestClassPaysByName(t *testing.T) {
 	}
 	teacher.run("mine", "generate", "2")
 	sam, message := join("--name", "sam")
-	expectText(t, message, "connected to teacher\nNext: `cairn peers")
+	expectText(t, message, "connected to teacher\n", "\nNext: `cairn peers")
 	newClassmate(newUser(t), "--name", "guest", "--peer", "127.0.0.1:"+port, "--listen", "0")
 	teacher.awaitOffers("peer:sam", "(guest)")
 
