@@ -292,11 +292,11 @@ func TestTraitorExerciseTellsTimesFromBlockNumbers(t *testing.T) {
 	for proof, why := range map[string]string{
 		"At 3:25, block " + n:                 "",
 		"block " + n + ": 0:03:25":            "",
-		fmt.Sprintf("block 999 at 3:%02s", n): "block 999 proves it: no node withheld",
+		fmt.Sprintf("block 999 at 3:%02s", n): `"block 999 proves it" is not met: no node withheld`,
 		fmt.Sprintf("at 3:%02s", n):           "answer with one number",
 		n + " or 999":                         "answer with one number",
 		"the secret one":                      "answer with one number",
-		"order 3 at 2:30":                     "ORDER3 proves it: its coin was spent only once",
+		"order 3 at 2:30":                     `"ORDER3 proves it" is not met: its coin was spent only once`,
 	} {
 		marks(t, &Solution{Ref: i.Ref.String(), Answer: Answer{Node: i.first, Proof: proof}}, why == "", why)
 	}
