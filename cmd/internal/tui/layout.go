@@ -36,11 +36,17 @@ func (b *budget) grow(p *panel, least, most int) {
 	}
 }
 
-// reclaim hides a panel if the budget lacks so many lines, and has them with those of the panel.
-func (b *budget) reclaim(p *panel, needed int) {
-	if int(*b) < needed && int(*b)+p.height >= needed {
-		*b += budget(p.height)
-		p.height = 0
+// reclaim hides panels, in their order, until the budget has so many lines. If all of them are too few, it hides none.
+func (b *budget) reclaim(needed int, panels ...*panel) {
+	available := int(*b)
+	for _, p := range panels {
+		available += p.height
+	}
+	for _, p := range panels {
+		if int(*b) < needed && available >= needed {
+			*b += budget(p.height)
+			p.height = 0
+		}
 	}
 }
 
@@ -157,7 +163,7 @@ func (s *screen) shareEssentials(m *mainPanels, b *budget, nodes *panel) {
 	b.grow(&m.balances, leastBalances, leastBalances)
 	b.grow(&m.notes, 1, 6)
 	if s.now.Reorg == nil { // otherwise the detail is part of the story
-		b.reclaim(&m.detail, fineChart-m.chart.height)
+		b.reclaim(fineChart-m.chart.height, &m.detail, &m.summary)
 	}
 	b.grow(&m.chart, fineChart, fineChart)
 	b.grow(&m.payments, 1, 1+min(s.countPayments(unsettledRow), usualRows))

@@ -23,17 +23,21 @@ func (w *world) payAndSettle(count int, nodes ...int) {
 func TestLayoutGivesEachDepthItsRowAtUsualSize(t *testing.T) {
 	w := story(t, true, 3, calm)
 	w.payAndSettle(8, 0, 1, 2)
-	expectTexts(t, w.screen(80, 24).text(), "5 ┤", "1 ┤")
+	expectTexts(t, w.screen(80, 24).text(), " 5 ┤", " 1 ┤")
 
 	w = story(t, true, 3, split)
 	for i := range 4 {
 		w.pay(fmt.Sprint("later ", i), "node2", "node1", fmt.Sprint("coin ", i), 3, 0, 1)
 		w.poll()
-		expectTexts(t, w.screen(80, 24).text(), "5 ┤", "1 ┤", "node1 → node3 9,000 CRN", "node1 → node2 9,000 CRN", "h heal")
+		expectTexts(t, w.screen(80, 24).text(), " 5 ┤", " 1 ┤", "node1 → node3 9,000 CRN", "node1 → node2 9,000 CRN", "h heal")
 	}
 	s := w.screen(80, 24)
 	press(s, "home")
-	expectTexts(t, s.text(), "5 ┤", "›node2 → node1 3 CRN", "node1 → node3 9,000 CRN", "node1 → node2 9,000 CRN", "In all:")
+	expectTexts(t, s.text(), " 5 ┤", "›node2 → node1 3 CRN", "node1 → node3 9,000 CRN", "node1 → node2 9,000 CRN", "is in no block")
+
+	s = w.screen(80, 25) // beside a third payment and its doubt, the summary needs one more line
+	press(s, "home")
+	expectTexts(t, s.text(), " 5 ┤", "›node2 → node1 3 CRN", "is in no block", "In all:")
 }
 
 func TestLayoutPrefersNodesToSettledPayments(t *testing.T) {
