@@ -156,17 +156,23 @@ func (s *screen) shareEssentials(m *mainPanels, b *budget, nodes *panel) {
 		b.grow(&m.tree, min(branches+1, 3), min(branches+1, 5))
 	}
 	if len(m.losses.lines) > 0 { // the balances show what the sentence says, and explain it better than the detail
-		b.grow(&m.balances, leastBalances, leastBalances)
+		b.showBalances(m)
 		b.grow(&m.gaps[1], 1, min(m.balances.height, 1))
 	}
 	b.grow(&m.detail, total, total)
-	b.grow(&m.balances, leastBalances, leastBalances)
+	b.showBalances(m)
 	b.grow(&m.notes, 1, 6)
 	if s.now.Reorg == nil { // otherwise the detail is part of the story
 		b.reclaim(fineChart-m.chart.height, &m.detail, &m.summary)
 	}
 	b.grow(&m.chart, fineChart, fineChart)
 	b.grow(&m.payments, 1, 1+min(s.countPayments(unsettledRow), usualRows))
+}
+
+// showBalances gives the balances their least height, if necessary in place of the summary.
+func (b *budget) showBalances(m *mainPanels) {
+	b.reclaim(min(leastBalances, len(m.balances.lines))-m.balances.height, &m.summary)
+	b.grow(&m.balances, leastBalances, leastBalances)
 }
 
 // share sets the heights of the panels. If the nodes are beside the events, they get the same height.

@@ -40,6 +40,15 @@ func TestLayoutGivesEachDepthItsRowAtUsualSize(t *testing.T) {
 	expectTexts(t, s.text(), " 5 ┤", "›node2 → node1 3 CRN", "is in no block", "In all:")
 }
 
+func TestLayoutPrefersBalancesToSummary(t *testing.T) {
+	w := story(t, true, 3, split)
+	for i := range 4 {
+		w.pay(fmt.Sprint("later ", i), "node2", "node1", fmt.Sprint("coin ", i), 3, 0, 1)
+		w.poll()
+	}
+	expectTexts(t, w.screen(80, 21).text(), "BALANCES", "is not ruled out yet")
+}
+
 func TestLayoutPrefersNodesToSettledPayments(t *testing.T) {
 	w := story(t, true, 3, healed)
 	w.payAndSettle(8, 0, 1, 2)
