@@ -24,6 +24,9 @@ func (p *panel) visible() []string {
 	return fit(append([]string{p.lines[0]}, window(p.lines[1:], p.picked-p.height+1, p.height-1)...), p.height)
 }
 
+// lacks returns the lines that the panel needs to reach a height, or to show all its lines if those are fewer.
+func (p *panel) lacks(height int) int { return min(height, len(p.lines)) - p.height }
+
 // budget distributes the lines of the main page. Earlier requests take precedence.
 type budget int
 
@@ -160,18 +163,21 @@ func (s *screen) shareEssentials(m *mainPanels, b *budget, nodes *panel) {
 		b.grow(&m.gaps[1], 1, min(m.balances.height, 1))
 	}
 	b.grow(&m.detail, total, total)
+	var dispensable []*panel
+	if s.now.Reorg == nil { // otherwise the detail is part of the story
+		dispensable = []*panel{&m.detail, &m.summary}
+	}
+	b.reclaim(m.balances.lacks(leastBalances), dispensable...)
 	b.showBalances(m)
 	b.grow(&m.notes, 1, 6)
-	if s.now.Reorg == nil { // otherwise the detail is part of the story
-		b.reclaim(fineChart-m.chart.height, &m.detail, &m.summary)
-	}
+	b.reclaim(m.chart.lacks(fineChart), dispensable...)
 	b.grow(&m.chart, fineChart, fineChart)
 	b.grow(&m.payments, 1, 1+min(s.countPayments(unsettledRow), usualRows))
 }
 
 // showBalances gives the balances their least height, if necessary in place of the summary.
 func (b *budget) showBalances(m *mainPanels) {
-	b.reclaim(min(leastBalances, len(m.balances.lines))-m.balances.height, &m.summary)
+	b.reclaim(m.balances.lacks(leastBalances), &m.summary)
 	b.grow(&m.balances, leastBalances, leastBalances)
 }
 

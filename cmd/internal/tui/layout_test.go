@@ -46,7 +46,7 @@ func TestLayoutPrefersBalancesToSummary(t *testing.T) {
 		w.pay(fmt.Sprint("later ", i), "node2", "node1", fmt.Sprint("coin ", i), 3, 0, 1)
 		w.poll()
 	}
-	expectTexts(t, w.screen(80, 21).text(), "BALANCES", "is not ruled out yet")
+	expectTexts(t, w.screen(80, 20).text(), "BALANCES", "is not ruled out yet")
 }
 
 func TestLayoutPrefersNodesToSettledPayments(t *testing.T) {
