@@ -33,11 +33,21 @@ func SkipIfShort(t testing.TB) {
 	}
 }
 
-// Root skips the test unless it runs as root. No package can provide that, so make test-long skips it too.
+// LacksAttribute is the attribute in which a skipped test names the facility that it lacks.
+const LacksAttribute = "lacks"
+
+// SkipWithout skips a test for lack of a facility that make test-long does not provide. test/report lists these.
+func SkipWithout(t testing.TB, facility, detail string) {
+	t.Helper()
+	t.Attr(LacksAttribute, facility)
+	t.Skipf("needs %s: %s", facility, detail)
+}
+
+// Root skips the test unless it runs as root.
 func Root(t testing.TB) {
 	t.Helper()
 	if os.Geteuid() != 0 {
-		t.Skip("needs root")
+		SkipWithout(t, "root", "run it with sudo")
 	}
 }
 
@@ -88,7 +98,7 @@ func Program(t testing.TB, name string) {
 	}
 	err := p.probe()
 	if err != nil && p.extra {
-		t.Skipf("needs %s: %v", name, err)
+		SkipWithout(t, name, err.Error())
 	}
 	Need(t, name, err)
 }

@@ -16,6 +16,8 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"cairn/test/testenv"
 	"unicode/utf16"
 )
 
@@ -32,7 +34,7 @@ func Published(t testing.TB, name string) string {
 	folder := os.Getenv(vectorsVariable) // go test notes this call, and reuses no result that had another value
 	switch {
 	case folder == "":
-		t.Skipf("needs the published file %s: set %s, as test/README.md describes", name, vectorsVariable)
+		testenv.SkipWithout(t, "published files", "for "+name+", set "+vectorsVariable+", as test/README.md describes")
 	case !filepath.IsAbs(folder):
 		t.Fatalf("%s is %s: give an absolute path, because each test runs in the folder of its package", vectorsVariable, folder)
 	}

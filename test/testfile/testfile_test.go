@@ -12,6 +12,7 @@ type outcome struct {
 }
 
 func (o *outcome) Fatal(...any)          { o.endings = append(o.endings, "fails") }
+func (o *outcome) Attr(_, _ string)      {}
 func (o *outcome) Fatalf(string, ...any) { o.Fatal() }
 func (o *outcome) Skipf(string, ...any)  { o.endings = append(o.endings, "is skipped") }
 
