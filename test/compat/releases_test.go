@@ -9,8 +9,10 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"sync"
 	"testing"
 
+	"cairn/test/testenv"
 	"cairn/test/testfile"
 	"cairn/test/testproc"
 )
@@ -47,6 +49,7 @@ var releases = []release{
 	{"0.25.0", "8d99dfdc"},
 	{"0.26.0", "1314ae4e"},
 	{"0.27.0", "ff6fc78b"},
+	{"0.28.0", "de73058f"},
 }
 
 const (
@@ -63,6 +66,7 @@ const (
 	firstWithGoPrograms = "0.24.0" // see goprograms_test.go
 	firstWithHomework   = "0.26.0" // first release with NAME.inviter and chain/apart; see homework_test.go
 	firstWithPlaces     = "0.27.0" // first release with folder_id, first_id, one_wallet and escaped paths; see places_test.go
+	firstWithAbsent     = "0.28.0" // first release with last_ips, unfetched and in-use.json; see absent_test.go
 )
 
 var newest = releases[len(releases)-1]
@@ -74,27 +78,28 @@ func since(version string) []release {
 	return releases[slices.IndexFunc(releases, func(r release) bool { return r.version == version }):]
 }
 
-// each runs a test for each of the releases, or with -short only for the newest.
+// each runs a test for each of the releases in parallel, or with -short only for the newest.
 func each(t *testing.T, list []release, test func(*testing.T, release)) {
 	if testing.Short() {
 		list = list[len(list)-1:]
 	}
 	for _, r := range list {
-		t.Run(r.version, func(t *testing.T) { test(t, r) })
+		t.Run(r.version, func(t *testing.T) {
+			t.Parallel()
+			test(t, r)
+		})
 	}
 }
 
-// eachBuilt runs a test that needs the program of a release.
+// eachBuilt runs a test that needs the program of a release: for the newest, or with -all-programs for each.
 func eachBuilt(t *testing.T, list []release, test func(*testing.T, release)) {
 	if testing.Short() {
 		t.Skip("builds the earlier releases")
 	}
-	each(t, list, func(t *testing.T, r release) {
-		if !*allPrograms && r != newest {
-			t.Skip("only with -all-programs")
-		}
-		test(t, r)
-	})
+	if !*allPrograms {
+		list = []release{newest}
+	}
+	each(t, list, test)
 }
 
 // The changelog's table of versions lists the newest first.
@@ -121,16 +126,21 @@ func (r release) program(t *testing.T) string {
 	return r.build(t, "./cmd/cairn")
 }
 
+// building lets only one test at a time build a release, so that two do not write the same program.
+var building sync.Mutex
+
 // build builds a main package of the release from the git history, and keeps the program in bin/compat.
 func (r release) build(t *testing.T, folder string) string {
 	t.Helper()
+	building.Lock()
+	defer building.Unlock()
 	root := must(filepath.Abs("../.."))
 	program := filepath.Join(root, "bin", "compat", filepath.Base(folder)+"-"+r.commit)
 	if _, err := os.Stat(program); err == nil {
 		return program
 	}
 	if err := exec.Command("git", "-C", root, "cat-file", "-e", r.commit+"^{commit}").Run(); err != nil {
-		t.Skipf("no commit %s in this clone (shallow?): only the stored data of version %s is tested", r.commit, r.version)
+		testenv.SkipWithout(t, "git history", "this clone has no commit "+r.commit+", so only its stored data is tested")
 	}
 	source := t.TempDir()
 	tree := filepath.Join(source, "tree.tar")

@@ -4,6 +4,7 @@ package compat_test
 
 import (
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -47,10 +48,14 @@ func createUnits(t *testing.T, program, root string) {
 			t.Fatal(err)
 		}
 	}
-	t.Setenv("STATE_DIRECTORY", stopped.Dir+":"+failed.Dir)
-	stopped.start()
+	asService := func(c *exec.Cmd) *exec.Cmd {
+		c.Env = append(c.Env, "STATE_DIRECTORY="+stopped.Dir+":"+failed.Dir)
+		return c
+	}
+	stopped.Launch(asService(stopped.NodeCommand()))
+	stopped.AwaitAnswer()
 	stopped.stop()
-	testproc.Try(t, command(t, root, program, "node", "--data-dir", failed.Dir, "--join", "127.0.0.1:"+testproc.FreePort(t)))
+	testproc.Try(t, asService(command(t, root, program, "node", "--data-dir", failed.Dir, "--join", "127.0.0.1:"+testproc.FreePort(t))))
 }
 
 // checkUnits checks that the advice for both nodes names their unit.
