@@ -42,6 +42,7 @@ func (p *payer) listCoins(ctx context.Context, addresses []chain.Address) (list 
 			case c.Confirmations > 0:
 				list.confirmed = append(list.confirmed, coin)
 			default:
+				coin.Height = list.next // or wallet.Build would take it for the oldest coin
 				list.unconfirmed = append(list.unconfirmed, coin)
 			}
 		}

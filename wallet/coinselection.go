@@ -13,22 +13,76 @@ const maxTries = 100_000
 // for three inputs at the minimum relay fee, so that a wallet spends its small coins while that is cheap.
 const consolidationBudget = 420
 
-// selectCoins selects the coins for a payment that must pay the given amount besides the fee for its size. It returns
-// the cheapest selection without change that branch and bound finds, unless that costs over consolidationBudget more
-// than the largest coins.
+// selectCoins selects the coins for a payment that must pay the given amount besides the fee for its size. It takes
+// the largest coins, and exchanges the rewards among them for older coins. It prefers the cheapest selection without
+// change that branch and bound finds, unless that costs over consolidationBudget more, or spends a newer reward.
 func (r *Request) selectCoins(coins []chain.Coin, due chain.Amount) ([]chain.Coin, error) {
-	largest, err := r.selectLargestFirst(coins, due)
+	coins = r.coinsWorthSpending(coins)
+	plain, err := r.selectLargestFirst(coins, due)
 	if r.All {
-		return largest, err
+		return plain, err
 	}
-	s := coinSearch{r: r, due: due, coins: r.coinsWorthSpending(coins), tries: maxTries, maxFee: chain.MaxAmount}
+	s := coinSearch{r: r, due: due, coins: coins, tries: maxTries, maxFee: chain.MaxAmount}
 	if err == nil {
-		s.maxFee = r.selectionCost(largest, due) + consolidationBudget
+		need := due + r.feeForSize(r.txSize(len(plain), len(r.To)))
+		plain = avoidYoungRewards(coins, len(plain), func(older []chain.Coin) bool { return cappedSum(0, older) >= need })
+		s.coins = withoutRewardsAbove(coins, newestReward(plain))
+		s.maxFee = r.selectionCost(plain, due) + consolidationBudget
 	}
 	if exact, found := s.run(); found {
 		return exact, nil
 	}
-	return largest, err
+	return plain, err
+}
+
+// avoidYoungRewards returns the first n coins, but exchanges the rewards among them for the oldest coins with which
+// isEnough still holds. coins must be sorted by value, largest first.
+//
+// Fees tend to make the newest reward the largest coin. A fork that undoes a reward rules out the payments that spend
+// it, whereas the payment that has created any other coin returns to the mempool.
+func avoidYoungRewards(coins []chain.Coin, n int, isEnough func([]chain.Coin) bool) []chain.Coin {
+	best := coins[:n]
+	for low, high := uint64(0), newestReward(best); low < high; {
+		middle := low + (high-low)/2
+		if older := exchangeRewardsAbove(coins, n, middle); len(older) == n && isEnough(older) {
+			best = older
+			high = middle
+		} else {
+			low = middle + 1
+		}
+	}
+	return best
+}
+
+// exchangeRewardsAbove returns the first n coins, but exchanges the rewards above a height for the next coins that are
+// not above it. If there are too few of these, it returns fewer coins.
+func exchangeRewardsAbove(coins []chain.Coin, n int, height uint64) []chain.Coin {
+	selected := withoutRewardsAbove(coins[:n], height)
+	for i := n; i < len(coins) && len(selected) < n; i++ {
+		if coins[i].Height <= height {
+			selected = append(selected, coins[i])
+		}
+	}
+	return selected
+}
+
+func withoutRewardsAbove(coins []chain.Coin, height uint64) (kept []chain.Coin) {
+	for _, c := range coins {
+		if !c.Coinbase || c.Height <= height {
+			kept = append(kept, c)
+		}
+	}
+	return kept
+}
+
+// newestReward returns the height of the newest reward among some coins, or 0 if there is none.
+func newestReward(coins []chain.Coin) (height uint64) {
+	for _, c := range coins {
+		if c.Coinbase {
+			height = max(height, c.Height)
+		}
+	}
+	return height
 }
 
 // Dust summarises coins that are worth no more than the fee of spending them.
@@ -84,10 +138,9 @@ func (r *Request) changeCost(inputs int) chain.Amount {
 }
 
 // selectLargestFirst selects coins in descending order of value until they cover the payment and its fee. If All is
-// set, it selects every coin that is worth more than the fee of spending it.
+// set, it selects every coin. None of them may be dust.
 func (r *Request) selectLargestFirst(coins []chain.Coin, due chain.Amount) ([]chain.Coin, error) {
 	var have chain.Amount
-	coins = r.coinsWorthSpending(coins)
 	for n := range coins {
 		sum, ok := have.Plus(coins[n].Value)
 		if !ok || r.txSize(n+1, len(r.To)+1) > r.maxSize() {

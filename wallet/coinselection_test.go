@@ -3,6 +3,8 @@ package wallet_test
 import (
 	"cmp"
 	"errors"
+	"fmt"
+	"math/bits"
 	"slices"
 	"testing"
 
@@ -46,6 +48,109 @@ func TestOverpaidFeeWithoutChangeIsAtMostCostOfChange(t *testing.T) {
 		if s.Change > 0 != c.change {
 			t.Errorf("%d left over: %+v", c.over, s)
 		}
+	}
+}
+
+// reward returns a coin that the block at a height has created.
+func reward(height int, value chain.Amount) chain.Coin {
+	c := received(height, value)
+	c.Coinbase = true
+	return c
+}
+
+// received returns a coin from a payment in the block at a height.
+func received(height int, value chain.Amount) chain.Coin {
+	c := coin(height, value)
+	c.Height = uint64(height)
+	return c
+}
+
+// heightsOf returns the heights of those coins that a payment spends, in ascending order.
+func heightsOf(tx *chain.Tx, list []chain.Coin) (heights []uint64) {
+	for _, c := range list {
+		if slices.ContainsFunc(tx.Inputs, func(in chain.Input) bool { return in.Prev == c.OutPoint }) {
+			heights = append(heights, c.Height)
+		}
+	}
+	slices.Sort(heights)
+	return heights
+}
+
+func TestBuildSpendsOlderCoinsInsteadOfYoungRewards(t *testing.T) {
+	const subsidy = 50 * chain.CRN
+	exact := fee(1000, chain.TxSize(1, 1, 0))
+	mined := []chain.Coin{reward(3, subsidy), reward(4, subsidy), reward(5, subsidy+9000), reward(90, subsidy+20_000)}
+	for _, c := range []struct {
+		name   string
+		others []chain.Coin
+		amount chain.Amount
+		want   []uint64
+	}{
+		{"the oldest reward", nil, chain.CRN, []uint64{3}},
+		{"the oldest that is enough", nil, subsidy, []uint64{5}},
+		{"the two oldest", nil, 70 * chain.CRN, []uint64{3, 4}},
+		{"no further coin", nil, subsidy + 10_000, []uint64{90}},
+		{"older change", []chain.Coin{received(2, 2*chain.CRN)}, chain.CRN, []uint64{2}},
+		{"no younger change", []chain.Coin{received(6, 2*chain.CRN)}, chain.CRN, []uint64{3}},
+		{"a larger coin of any age", []chain.Coin{received(95, 60*chain.CRN)}, chain.CRN, []uint64{95}},
+		{"a larger coin and the oldest reward", []chain.Coin{received(95, 60*chain.CRN)}, 101 * chain.CRN, []uint64{3, 95}},
+		{"no young reward to avoid change", []chain.Coin{reward(89, subsidy+exact)}, subsidy, []uint64{5}},
+		{"none beside a larger coin", []chain.Coin{received(95, 60*chain.CRN)}, subsidy + 20_000 - exact, []uint64{95}},
+	} {
+		list := slices.Concat(mined, c.others)
+		tx, _ := build(t, wallet.Request{Coins: list, Height: 100, To: pay(c.amount), FeeRate: 1000})
+		if got := heightsOf(tx, list); !slices.Equal(got, c.want) {
+			t.Errorf("%s: spends the coins of the blocks %v, want %v", c.name, got, c.want)
+		}
+	}
+}
+
+// The test tries every subset of the rewards. The amount ends in half a CRN, so that every payment has change.
+func TestBuildFindsOldestAmongFewestRewards(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		var list []chain.Coin
+		var total chain.Amount
+		for i, value := range rapid.SliceOfN(rapid.Uint64Range(1, 9), 1, 8).Draw(t, "rewards in CRN") {
+			list = append(list, reward(i+1, chain.Amount(value)*chain.CRN))
+			total += chain.Amount(value)
+		}
+		amount := chain.Amount(rapid.Uint64Range(1, uint64(total)).Draw(t, "CRN"))*chain.CRN - chain.CRN/2
+		fewest, newest := len(list)+1, 0
+		for set := uint(1); set < 1<<len(list); set++ { // in ascending order of the newest reward
+			var have chain.Amount
+			for i, c := range list {
+				have += c.Value * chain.Amount(set>>i&1)
+			}
+			if have > amount && bits.OnesCount(set) < fewest {
+				fewest, newest = bits.OnesCount(set), bits.Len(set)
+			}
+		}
+		tx, _, err := wallet.Build(wallet.Request{Params: params, Coins: list, Height: 100, To: pay(amount), Change: change, FeeRate: 1000})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := heightsOf(tx, list); len(got) != fewest || slices.Max(got) != uint64(newest) {
+			t.Fatalf("spends the rewards of the blocks %v, want %d up to block %d", got, fewest, newest)
+		}
+	})
+}
+
+// BenchmarkBuildFromManyRewards pays from as many rewards as `cairn send` lists at most. Every tenth includes fees.
+func BenchmarkBuildFromManyRewards(b *testing.B) {
+	list := make([]chain.Coin, 200_000)
+	for i := range list {
+		list[i] = reward(i+1, 50*chain.CRN)
+		list[i].Index = uint32(i)
+		if i%10 == 0 {
+			list[i].Value += chain.Amount(i)
+		}
+	}
+	for _, amount := range []chain.Amount{70, 35_000} {
+		b.Run(fmt.Sprint(uint64(amount), " CRN"), func(b *testing.B) {
+			for b.Loop() {
+				build(b, wallet.Request{Coins: list, Height: 300_000, To: pay(amount * chain.CRN), FeeRate: 1000})
+			}
+		})
 	}
 }
 

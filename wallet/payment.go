@@ -106,8 +106,8 @@ func (e *NotEnough) Unwrap() error { return ErrNotEnough }
 // Build selects coins for a payment and returns the unsigned transaction. The fee is exact, because all signatures
 // have the same length. Build omits the change output if spending it would cost at least its value; the excess then
 // goes to the miner. It prefers coins that need no change, if they cost at most 420 grains more than the largest coins.
-// Build is a pure function: equal requests result in equal transactions. If the coins are not sufficient, the error is
-// a *NotEnough.
+// In place of a reward, which a fork can undo, it takes the oldest coin that needs no further one. Build is a pure
+// function: equal requests result in equal transactions. If the coins are not sufficient, the error is a *NotEnough.
 func Build(r Request) (*chain.Tx, Summary, error) {
 	due, err := r.validateAndSumOutputs()
 	if err != nil {

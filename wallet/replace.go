@@ -34,9 +34,10 @@ type Replacement struct {
 
 // Replace returns an unsigned transaction that replaces another one in the mempool. The new transaction spends the
 // same coins, so only one of the two can be confirmed. Unless Cancel is set, it has the same outputs, and the higher
-// fee is taken from the change, then from more coins, largest first. The fee is at least the minimum that mempools
-// accept, which is the sum of all replaced fees plus Step for its own size (BIP125, rules 3 and 4). The fee rate is
-// higher than that of the old transaction. If the coins are not sufficient, the error is a *NotEnough.
+// fee is taken from the change, then from as few more coins as possible; like Build, it avoids young rewards. The fee
+// is at least the minimum that mempools accept, which is the sum of all replaced fees plus Step for its own size
+// (BIP125, rules 3 and 4). The fee rate is higher than that of the old transaction. If the coins are not sufficient,
+// the error is a *NotEnough.
 func Replace(r Replacement) (*chain.Tx, Summary, error) {
 	if r.Params == nil {
 		return nil, Summary{}, errNoParams
@@ -59,13 +60,17 @@ func Replace(r Replacement) (*chain.Tx, Summary, error) {
 	if !ok {
 		return nil, Summary{}, errors.New("the inputs of the transaction to replace overflow")
 	}
+	isEnough := func(more []chain.Coin) bool {
+		_, _, ok := r.buildTx(&base, slices.Concat(old, more))
+		return ok
+	}
 	for n := range len(usable) + 1 {
 		if base.txSize(len(old)+n, len(base.To)+1) > base.maxSize() {
 			return nil, Summary{}, fmt.Errorf("a replacement would need more coins than fit into one transaction of %d bytes: "+
 				"wait until the payment is in a block, or cancel it", base.maxSize())
 		}
-		taken := append(slices.Clone(old), usable[:n]...)
-		if tx, change, ok := r.buildTx(&base, taken); ok {
+		if isEnough(usable[:n]) {
+			tx, change, _ := r.buildTx(&base, slices.Concat(old, avoidYoungRewards(usable, n, isEnough)))
 			return tx, summarize(tx, change), nil
 		}
 	}

@@ -107,6 +107,15 @@ func TestReplacementAddsInputIfPaymentHasNoChange(t *testing.T) {
 	}
 }
 
+func TestReplacementAddsOldestRewardThatPaysFee(t *testing.T) {
+	_, r := waiting(t, 3*chain.CRN, 3*chain.CRN+fee(1000, chain.TxSize(1, 1, 4)))
+	r.Coins = []chain.Coin{reward(2, 200), reward(3, 50*chain.CRN), reward(4, 50*chain.CRN), reward(90, 51*chain.CRN)}
+	r.Height = 100
+	if tx, _ := replace(t, r); !slices.Equal(heightsOf(tx, r.Coins), []uint64{3}) {
+		t.Errorf("adds the rewards of the blocks %v", heightsOf(tx, r.Coins))
+	}
+}
+
 // The largest payment has no room for another coin, but can be cancelled.
 func TestMaximumSizePaymentCannotAddInputButCanBeCancelled(t *testing.T) {
 	many := equalCoins(713, chain.CRN)

@@ -111,6 +111,22 @@ func TestBumpTakesFeeFromCombinedCoins(t *testing.T) {
 	}
 }
 
+// A fee makes the newest mature reward the largest. A fork undoes it, along with the payment's block.
+func TestSendSurvivesForkThatUndoesYoungReward(t *testing.T) {
+	n := newNetworkWithRules(t, func(p *chain.Params) { p.Maturity = 3 })
+	own := n.address()
+	n.generate(25, own)
+	n.submit(chaintest.Pay(n.p, chaintest.Funds(n.p, 0), chaintest.Key(0), 1000))
+	n.generate(3, own)
+	paid := n.pay(deliver, "5").ID()
+	n.generate(1, other)
+	call[any](n, "invalidateblock", call[chain.Hash](n, "getblockhash", 26))
+	n.generate(10, other)
+	if e := n.entry(paid); e.Fate != txstate.Confirmed {
+		t.Errorf("after the fork: %+v", e)
+	}
+}
+
 // A payment spends two rewards. A fork undoes one, and a second payment then spends the other.
 func TestHistoryKeepsPaymentRuledOutAfterPayingAgain(t *testing.T) {
 	n := newNetwork(t)
