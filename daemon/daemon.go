@@ -119,7 +119,7 @@ func (d *Daemon) Close() {
 		d.census.Close()
 	}
 	if d.voteMarker != nil {
-		d.voteMarker.remove()
+		d.voteMarker.clear()
 	}
 }
 

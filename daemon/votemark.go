@@ -13,7 +13,7 @@ import (
 // VoteMarkFile is the file in Config.Votes that marks a validator as running.
 const VoteMarkFile = "in-use.json"
 
-// A voteMark names the data directory in which a validator runs. A clean stop removes it. So a mark that names another
+// A voteMark names the data directory in which a validator runs. A clean stop empties it. So a mark that names another
 // directory proves that this one is a copy, and that the original may still be voting. Such a mark stays until the
 // operator vouches that the original is gone.
 type voteMark struct {
@@ -31,7 +31,7 @@ func newVoteMarker(dataDir, votes string) *voteMarker {
 	return &voteMarker{voteFolder(votes), dirlock.Here(dataDir).FolderID}
 }
 
-// read returns the mark, and whether it is that of another directory. A missing or damaged mark proves nothing.
+// read returns the mark, and whether it is that of another directory. An empty or damaged mark proves nothing.
 func (m *voteMarker) read() (mark voteMark, isForeign bool) {
 	raw, _, _ := m.votes.Get(VoteMarkFile)
 	_ = json.Unmarshal(raw, &mark)
@@ -46,10 +46,11 @@ func (m *voteMarker) write(takenOver bool) error {
 	return m.votes.Put(VoteMarkFile, append(raw, '\n'))
 }
 
-// remove removes the mark, unless it is that of another directory. If that fails, the node seems to have been killed.
-func (m *voteMarker) remove() {
+// clear empties the mark, unless it is that of another directory. If that fails, the node seems to have been killed.
+// Unlike a deletion, this reaches an earlier copy if the folder is copied over it. It also works on a full disk.
+func (m *voteMarker) clear() {
 	if _, isForeign := m.read(); !isForeign {
-		_ = os.Remove(filepath.Join(string(m.votes), VoteMarkFile))
+		_ = os.Truncate(filepath.Join(string(m.votes), VoteMarkFile), 0)
 	}
 }
 

@@ -28,7 +28,8 @@ func newClubOfAnn(t *testing.T) (c *club, ann *testproc.Process) {
 	return c, ann
 }
 
-// copyAnn copies ann's folder. If she runs, she is suspended meanwhile, so that no file vanishes during the copy.
+// copyAnn copies ann's folder, also over an earlier copy. If she runs, she is suspended meanwhile, so that no file
+// vanishes during the copy.
 func (c *club) copyAnn(to string) {
 	c.Helper()
 	if pid, runs := dirlock.Holder(c.path("ann")); runs {
@@ -37,7 +38,7 @@ func (c *club) copyAnn(to string) {
 		_, err := syscall.Wait4(pid, nil, syscall.WUNTRACED, nil)
 		c.must(err)
 	}
-	testproc.Output(c, exec.Command("cp", "-rp", c.path("ann"), c.path(to)))
+	testproc.Output(c, exec.Command("cp", "-rpT", c.path("ann"), c.path(to)))
 	c.must(os.Remove(c.path(to, datadir.HostKey))) // so that both can connect
 }
 
@@ -79,6 +80,19 @@ func TestValidatorVotesAtOnceUnlessItsOriginalMayRun(t *testing.T) {
 			club.expectVotes(folder)
 		})
 	}
+}
+
+// Copying a folder over an earlier copy changes and adds files, but deletes none.
+func TestCopyOfRunningValidatorVotesIfItIsRepeatedAfterTheStop(t *testing.T) {
+	c, ann := newClubOfAnn(t)
+	c.copyAnn("copy")
+	ann.Stop(syscall.SIGTERM)
+	c.copyAnn("copy")
+	c.startInBackground("copy")
+	if why := c.status("copy").Finality.Abstains; why != "" {
+		t.Fatal(why)
+	}
+	c.expectVotes("copy")
 }
 
 func TestKilledValidatorCanBeRemoved(t *testing.T) {
@@ -138,7 +152,10 @@ func TestCopyOfRunningValidatorVotesAfterAStartWithForce(t *testing.T) {
 	c.copyAnn("copy")
 	ann.Stop(syscall.SIGTERM)
 	expectText(t, strings.Join(strings.Fields(c.startInBackground("copy")), " "), copyHeld)
+	cure := "`cairn node restart --data-dir " + c.path("copy") + " --force`"
+	expectError(t, c.named("copy").try("node", "start", "--force"), exitFailure, "casts no vote", cure)
 	c.named("copy").run("node", "restart", "--force")
+	c.named("copy").run("node", "start", "--force")
 	c.expectVotes("copy")
 }
 

@@ -17,8 +17,8 @@ import (
 )
 
 // showRunning is the result of `cairn node start` for a node that already runs. It fails if a typed flag is not in
-// effect.
-func (r startRequest) showRunning(n localnode.Node) error {
+// effect. That includes --force, for a copy of a validator.
+func (r startRequest) showRunning(n localnode.Node, force bool) error {
 	result := startResult{nodeState: fetchState(r.env, n)}
 	if result.State != stateRunning {
 		if err := checkCookie(n); err != nil {
@@ -47,6 +47,11 @@ func (r startRequest) showRunning(n localnode.Node) error {
 	if err := r.env.Show(result, func(out io.Writer) { r.printRunning(out, result, toApply) }); err != nil {
 		return err
 	}
+	if force && n.Params.Validators != nil {
+		if err := r.checkNotHeldCopy(n); err != nil {
+			return err
+		}
+	}
 	return cmp.Or(r.checkName(n), r.checkInEffect(running, result.Ignored), r.checkPassword(result.nodeState))
 }
 
@@ -65,6 +70,25 @@ func (r startRequest) printRunning(out io.Writer, result startResult, toApply lo
 	if result.Version != r.env.Version {
 		fmt.Fprintf(out, "It has version %s, and this program %s\n", result.Version, r.env.Version)
 	}
+}
+
+// checkNotHeldCopy returns an error if a running node casts no vote, because it is a copy of a validator.
+func (r startRequest) checkNotHeldCopy(n localnode.Node) error {
+	client, _, err := target.DialNode(n)
+	if err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(r.env.Context(), cmdutil.NodeTimeout)
+	defer cancel()
+	tip, err := cmdutil.Call[rpc.ConvergenceInfo](ctx, client, "getconvergence")
+	if err != nil || tip.Conditions == nil || !tip.Conditions.IsCopy {
+		return err
+	}
+	cure := fmt.Sprintf("run `%s --force`", cmdutil.NodeCommand("restart", n))
+	if n.IsSupervised() { // its supervisor would restart it without that flag
+		cure = fmt.Sprintf("connect it to all nodes that still run, and call `cairn rpc resumevoting%s`", cmdutil.NodeFlags(n))
+	}
+	return fmt.Errorf("%v still casts no vote, because its folder is a copy: if the original will never run again, %s", n, cure)
 }
 
 // checkInEffect returns an error if one of the ignored flags is typed. A variable may be meant for other nodes.
