@@ -44,6 +44,10 @@ func (e *FullError) Error() string {
 		e.Free/1_000_000, e.Dir, e.Least/1_000_000)
 }
 
+// RoomForFiles returns a *FullError if the disk of a folder is too full for a node's files outside the database. That
+// disk is not the database's if the user has moved the chain.
+func RoomForFiles(dir string) error { return freeSpace{dir: dir, free: free}.require(intakeRoom) }
+
 // freeSpace compares the free space on a disk with the space that a database needs.
 type freeSpace struct {
 	dir    string

@@ -82,6 +82,29 @@ func TestNodeSurvivesFullDisk(t *testing.T) {
 	u.verify(data).Expect(t, 0, "no faults")
 }
 
+// The validator's chain is on a large disk, and only the disk with its votes becomes full.
+func TestValidatorPausesWhileDiskOfItsVotesIsFull(t *testing.T) {
+	c := newClub(t, "ann")
+	small := smallDisk(t, "size=110m")
+	data, ballast := filepath.Join(small, "ann"), filepath.Join(small, "ballast")
+	c.up("ann").Stop(syscall.SIGTERM)
+	c.must(os.Rename(c.path("ann", "chain"), c.path("chain")))
+	c.must(os.CopyFS(data, os.DirFS(c.path("ann"))))
+	c.must(os.Symlink(c.path("chain"), filepath.Join(data, "chain")))
+	c.members["ann"] = c.newNode(data)
+	c.up("ann")
+	c.expectVotes("ann")
+
+	fill(t, ballast, 20<<20)
+	if !c.warns("ann", "MB are free on the disk of "+data) {
+		t.Errorf("warnings: %q", c.status("ann").Warnings)
+	}
+	fill(t, ballast, 1<<30)
+	c.waitEpochs("ann", 2)
+	c.must(os.Remove(ballast))
+	c.expectVotes("ann")
+}
+
 // fillDisk fills the disk with a file until the node reports that no space is left.
 func (n *node) fillDisk(t *testing.T, ballast string) {
 	n.until("the status warns", func() bool {

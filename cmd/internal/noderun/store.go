@@ -1,6 +1,7 @@
 package noderun
 
 import (
+	"cmp"
 	"context"
 	"log/slog"
 
@@ -20,4 +21,13 @@ func StoreConfig(dir string, p *chain.Params, log *slog.Logger, given ...string)
 			log.Log(context.Background(), level, text, "of", "database")
 		},
 	}
+}
+
+// diskSpaceCheck returns the daemon's CheckDiskSpace. On a network with validators, it also covers the folder of the
+// votes, because a node that fails to write them exits.
+func diskSpaceCheck(db *store.Badger, p *chain.Params, votes string) func() error {
+	if p.Validators == nil {
+		return db.Room
+	}
+	return func() error { return cmp.Or(db.Room(), store.RoomForFiles(votes)) }
 }
