@@ -8,6 +8,7 @@ import (
 	"cairn/cmd/internal/cmdtest"
 	"cairn/cmd/internal/cmdutil"
 	"cairn/cmd/internal/localnode"
+	"cairn/cmd/internal/target"
 	"cairn/test/testfile"
 )
 
@@ -99,7 +100,8 @@ func TestRestartCreatesNoNodeBesideAnother(t *testing.T) {
 	for args, want := range map[string]string{
 		"":                      "beside abe and ana: for ana, run `cairn node restart ana`",
 		"--mine --without join": "`cairn node restart ana --mine --without join`",
-		"--data-dir mistyped":   "`cairn node restart ana`",
+		"--data-dir mistyped":   "`cairn node list` shows your nodes",
+		"--data-dir x --name x": "`cairn node start --data-dir " + target.AbsolutePath("x") + " --name x` creates one",
 		"--network regtest":     "",
 		"--network senate":      "", // its home has been created, although it has never run
 	} {
