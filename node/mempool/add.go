@@ -27,7 +27,7 @@ func (p *Pool) Add(now chain.Time, tx chain.CheckedTx, own bool) (replaced []cha
 		return nil, err
 	}
 	if least := p.MinRate().Fee(tx.Size()); tx.Fee() < least {
-		return nil, refused(LowPoolFee, "pays %v, needs %v for %d bytes since the pool was full", tx.Fee(), least, tx.Size())
+		return nil, refused(LowPoolFee, "pays %v, needs %v for %d bytes since the pool was full", tx.Fee().Text(), least.Text(), tx.Size())
 	}
 	replaced, err = p.admit(newEntry(tx, now, own))
 	if err == nil {
@@ -97,7 +97,7 @@ func (p *Pool) checkSizeAndFee(tx chain.CheckedTx) error {
 		return refused(TooBig, "%d bytes, allowed %d", tx.Size(), p.cfg.MaxTxSize)
 	}
 	if least := p.cfg.MinFeeRate.Fee(tx.Size()); tx.Fee() < least {
-		return refused(LowFee, "pays %v, %d bytes cost %v", tx.Fee(), tx.Size(), least)
+		return refused(LowFee, "pays %v, %d bytes cost %v", tx.Fee().Text(), tx.Size(), least.Text())
 	}
 	return nil
 }
@@ -126,7 +126,7 @@ func (p *Pool) txsToReplace(tx chain.CheckedTx, ancestors []*entry) ([]*entry, e
 	fees, ok := sum(leaving).Fee.Plus(p.cfg.MinFeeRate.Fee(tx.Size()))
 	if !ok || tx.Fee() < fees {
 		return nil, refused(LowReplacement, "pays %v, the %d that it replaces and its own bytes need %v",
-			tx.Fee(), len(leaving), fees)
+			tx.Fee().Text(), len(leaving), fees.Text())
 	}
 	return leaving, nil
 }
@@ -138,7 +138,7 @@ func checkReplacementRate(tx chain.CheckedTx, rival *entry) error {
 	case mine.compareFeeRate(other) > 0:
 		return nil
 	case mine.Fee <= other.Fee:
-		return refused(Conflict, "%v spends the same coin and pays %v, this one %v", rival.tx.ID(), other.Fee, mine.Fee)
+		return refused(Conflict, "%v spends the same coin and pays %v, this one %v", rival.tx.ID(), other.Fee.Text(), mine.Fee.Text())
 	}
 	return refused(LowReplacement, "%d grains per 1000 bytes, %v pays %d", mine.Rate(), rival.tx.ID(), other.Rate())
 }

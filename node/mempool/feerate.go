@@ -34,7 +34,7 @@ type Package struct {
 
 // String returns the number of transactions, their size and their fee.
 func (p Package) String() string {
-	return fmt.Sprintf("%d transactions of %d bytes for %v CRN", p.Count, p.Bytes, p.Fee)
+	return fmt.Sprintf("%d transactions of %d bytes for %v CRN", p.Count, p.Bytes, p.Fee.Text())
 }
 
 // Rate returns the fee rate, rounded down.

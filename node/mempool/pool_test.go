@@ -1,6 +1,7 @@
 package mempool_test
 
 import (
+	"regexp"
 	"testing"
 
 	"cairn/chain"
@@ -95,12 +96,17 @@ func addAt(t testing.TB, p *mempool.Pool, now chain.Time, own bool, txs ...chain
 	}
 }
 
+var trailingZero = regexp.MustCompile(`\.\d*0\b`)
+
 func refuse(t *testing.T, p *mempool.Pool, tx chain.CheckedTx, want chain.Kind) {
 	t.Helper()
 	had, bytes, seq := p.Len(), p.Bytes(), p.Seq()
 	_, err := p.Add(0, tx, false)
 	if chain.KindOf(err) != want {
 		t.Errorf("got %v, want %v", err, want)
+	}
+	if err != nil && trailingZero.MatchString(err.Error()) {
+		t.Errorf("an amount has trailing zeros: %v", err)
 	}
 	if p.Len() != had || p.Bytes() != bytes || p.Seq() != seq {
 		t.Errorf("%v changed the pool", want)
