@@ -149,7 +149,7 @@ func TestStatusReportsHashRateOfLastTenSeconds(t *testing.T) {
 			t.Helper()
 			synctest.Wait() // the sample of this second is due at the same instant
 			st := m.Status()
-			if got := st.HashRate; math.Abs(got-want) > 0.05*want {
+			if got := st.Current; math.Abs(got-want) > 0.05*want {
 				t.Errorf("measured %v, expected %v", got, want)
 			}
 			sum := 0.0
@@ -159,8 +159,8 @@ func TestStatusReportsHashRateOfLastTenSeconds(t *testing.T) {
 			if len(st.Rates) != 2 {
 				t.Errorf("rates of %d threads", len(st.Rates))
 			}
-			if at := m.rate; math.Abs(sum-at) > 0.05*at { // they restarted when the cap changed
-				t.Errorf("the threads did %v together, expected %v", sum, at)
+			if sum != st.Current {
+				t.Errorf("the threads did %v together, expected %v", sum, st.Current)
 			}
 		}
 		m.Start()
@@ -170,7 +170,7 @@ func TestStatusReportsHashRateOfLastTenSeconds(t *testing.T) {
 		near(20_000)
 		m.SetHashRate(10_000)
 		time.Sleep(5 * time.Second)
-		near(15_000)
+		near(10_000) // the measurement has restarted with the new cap
 		time.Sleep(7 * time.Second)
 		near(10_000)
 	})

@@ -209,7 +209,6 @@ func (m *Miner) sampleHashRates(s *session, wasPaused bool) {
 	defer m.mu.Unlock()
 	now := sample{at: time.Now(), total: s.steady.hashes.Load()}
 	s.steady.addSample(now, wasPaused)
-	s.meter.addSample(now.at)
 	for _, meter := range m.searching {
 		meter.addSample(now.at)
 	}
@@ -232,19 +231,18 @@ func (m *Miner) Renew() {
 
 // Status is the state of a miner at one moment.
 type Status struct {
-	On       bool
-	Threads  int
-	HashRate float64   // hashes per second, averaged over the last ten seconds; 0 while the miner is off
-	Rates    []float64 // hash rate of each thread; the measurement restarts when the number of threads or the limit changes
-	Cap      float64   // limit in hashes per second; 0 means no limit
-	Blocks   uint64    // number of blocks that Found accepted
-	Stale    uint64    // number of blocks that were found too late, or that Found rejected
-	Hashes   uint64    // number of hashes since New, including those of Solve
-	Since    time.Time // time of the last Start; zero while the miner is off
-	Waiting  string    // why the miner is on but not searching; "" while it is searching
-	Refused  string    // why Found rejected the last block since Start; "" once it has accepted another one
+	On      bool
+	Threads int
+	Rates   []float64 // hash rate of each thread; the measurement restarts when the number of threads or the limit changes
+	Cap     float64   // limit in hashes per second; 0 means no limit
+	Blocks  uint64    // number of blocks that Found accepted
+	Stale   uint64    // number of blocks that were found too late, or that Found rejected
+	Hashes  uint64    // number of hashes since New, including those of Solve
+	Since   time.Time // time of the last Start; zero while the miner is off
+	Waiting string    // why the miner is on but not searching; "" while it is searching
+	Refused string    // why Found rejected the last block since Start; "" once it has accepted another one
 
-	// Current is the sum of Rates. Unlike HashRate, it does not include the time before a change of the limit.
+	// Current is the sum of Rates, in hashes per second over the last ten seconds. It is 0 while the miner is off.
 	Current float64
 	// Steady is the hash rate of the last ten seconds in which nothing has interrupted the miner, such as an error of
 	// Source or Found, or a suspension of the process. It is 0 until there have been three such seconds since Start, and
@@ -269,7 +267,6 @@ func (m *Miner) Status() Status {
 	st.Blocks, st.Stale, st.Hashes = m.blocks.Load(), m.stale.Load(), m.hashes.Load()
 	if s != nil {
 		st.On, st.Since = true, s.since
-		st.HashRate = s.meter.rate(now)
 		st.Waiting = s.shown.Load().why
 		if why := s.refusal.Load(); why != nil {
 			st.Refused = *why

@@ -274,7 +274,7 @@ func TestMinerCanBeStoppedAndRestartedUntilClosed(t *testing.T) {
 		synctest.Wait()
 		before := m.Status().Hashes
 		time.Sleep(time.Minute)
-		if st := m.Status(); st.On || st.Hashes != before || st.HashRate != 0 {
+		if st := m.Status(); st.On || st.Hashes != before || st.Current != 0 {
 			t.Errorf("off again: %+v, had %d hashes", st, before)
 		}
 		m.Start()

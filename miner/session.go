@@ -26,7 +26,6 @@ type session struct {
 	stopThreads context.CancelFunc // ends the threads but not the coordinator; guarded by Miner.mu
 	steady      *steadyMeter       // guarded by Miner.mu
 	since       time.Time
-	meter       *rateMeter // counts the hashes of all threads of the session
 
 	shown  atomic.Pointer[show] // the current job, or why there is none; written only by the coordinator
 	again  *time.Timer          // fires when the next template should be fetched; owned by the coordinator
@@ -55,7 +54,6 @@ func newSession(m *Miner) *session {
 		renew: make(chan struct{}, 1), solved: make(chan *chain.Block), warned: map[string]bool{},
 	}
 	s.ctx, s.end = context.WithCancel(m.life)
-	s.meter = newRateMeter(s.since)
 	s.steady = newSteadyMeter(s.since)
 	s.shown.Store(&show{why: "for the first template", over: make(chan struct{})})
 	return s
@@ -167,7 +165,7 @@ func (s *session) submitIfCurrent(b *chain.Block) {
 // that no hashes are spent on a template that became outdated during the wait.
 func (s *session) runSearchThread(ctx context.Context, limit *rateLimiter, meter *rateMeter, steady *steadyMeter) {
 	defer addProcessor()()
-	d := newSearcher(s.m, limit.headersPerBatch(s.m.width), &s.meter.hashes, &meter.hashes, &steady.hashes)
+	d := newSearcher(s.m, limit.headersPerBatch(s.m.width), &meter.hashes, &steady.hashes)
 	for {
 		limit.sleepToRefill(ctx, s.shown.Load().job, d.batch.size)
 		n, err := limit.acquireHashes(ctx, d.batch.size, d.batch.wide)

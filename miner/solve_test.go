@@ -87,8 +87,8 @@ func TestSolveDoesNotCountTowardsHashRate(t *testing.T) {
 		m.Start()
 		time.Sleep(5 * time.Second)
 		mustSolve(t, m, template(parentID("a"), some, ""))
-		if st := m.Status(); st.HashRate > 1020 {
-			t.Errorf("a search capped at 1000 hashes per second reports a rate of %v, after %v hashes in total", st.HashRate, st.Hashes)
+		if st := m.Status(); st.Current > 1020 {
+			t.Errorf("a search capped at 1000 hashes per second reports a rate of %v, after %v hashes in total", st.Current, st.Hashes)
 		}
 	})
 }

@@ -270,7 +270,7 @@ func (g Gauges) emitTraffic(tell teller) {
 
 func (g Gauges) emitMining(tell teller) {
 	s := g.Miner()
-	tell.gauge("miner_hashes_per_second", "Recent hash rate of the built-in miner.", s.HashRate)
+	tell.gauge("miner_hashes_per_second", "Recent hash rate of the built-in miner.", s.Current)
 	tell.counter("miner_hashes_total", "Hashes computed by the built-in miner.", float64(s.Hashes))
 	tell.counter("miner_blocks_total", "Blocks found by the built-in miner.", float64(s.Blocks), "outcome", "taken")
 	tell.counter("miner_blocks_total", "Blocks found by the built-in miner.", float64(s.Stale), "outcome", "late")
