@@ -32,8 +32,8 @@ var scripts = []script{
 		"status", "wallet balance", "foreground", "wait $loser --timeout 1m", "block 99999", "tx $tip",
 		"send $b 1e9 --yes", "bump $undone --yes", "wallet create --no-passphrase", "db verify",
 	}},
-	{name: "payment", creates: true, lines: []string{
-		"foreground", "send $b 3 --dry-run", "txid=.txid send $b 3 --memo hello --yes", "txid=.txid bump $txid --fee-rate 9000 --yes",
+	{name: "payment", creates: true, lines: []string{ // only the rewards cover the amount, and they are equal
+		"foreground", "send $b 49 --dry-run", "txid=.txid send $b 49 --memo hello --yes", "txid=.txid bump $txid --fee-rate 9000 --yes",
 		"mine generate 6", "wait $txid --timeout 1m", "wallet balance", "stop", "foreground",
 		"wait $txid --confirmations 6 --timeout 1m",
 		"wallet balance --wallet $dir/b/wallet.json", "wallet history --wallet $dir/b/wallet.json",
