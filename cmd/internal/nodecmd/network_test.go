@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -153,25 +154,37 @@ func TestNetworkNewRefusesBadInputAndCreatesNothing(t *testing.T) {
 	}
 }
 
-// The command is interrupted as soon as it has drafted the nodes, and so while it mines.
+// Rarely, the command finds the genesis block before the interruption. The test then repeats it.
 func TestNetworkNewLeavesNothingIfInterrupted(t *testing.T) {
+	for range 5 {
+		result := interruptNetworkNew(t)
+		if result.Code == cmdutil.ExitOK {
+			continue
+		}
+		if files := filesOfUser(t); len(files) > 0 || !strings.Contains(result.Err, "nothing was created") {
+			t.Errorf("%q, and it left %q", result.Err, files)
+		}
+		return
+	}
+	t.Error("the command was never interrupted")
+}
+
+// interruptNetworkNew interrupts the command as soon as it has drafted both wallets, and so while it mines.
+func interruptNetworkNew(t *testing.T) cmdtest.Result {
 	cmdtest.InEmptyHome(t)
+	isNoWallet := func(file string) bool { return filepath.Base(file) != "wallet.json" }
 	ctx, cancel := context.WithCancel(t.Context())
-	go func() {
+	var watcher sync.WaitGroup
+	defer watcher.Wait()
+	defer cancel()
+	watcher.Go(func() {
 		for ctx.Err() == nil {
-			if slices.Contains(filesOfUser(t), "/networks/.draft/home/wallet.json") {
+			if len(slices.DeleteFunc(filesOfUser(t), isNoWallet)) == 2 {
 				cancel()
 			}
 		}
-	}()
-	defer cancel()
-	result := cmdtest.RunContext(t, ctx, "network", "new", "club", "--validators", "a", "--difficulty", "1G")
-	if result.Code == cmdutil.ExitOK {
-		t.Skip("the genesis block was found first")
-	}
-	if files := filesOfUser(t); len(files) > 0 || !strings.Contains(result.Err, "nothing was created") {
-		t.Errorf("%q, and it left %q", result.Err, files)
-	}
+	})
+	return cmdtest.RunContext(t, ctx, "network", "new", "club", "--validators", "a", "--difficulty", "1G")
 }
 
 func TestGenesisSearchReportsItsProgressOnlyIfItIsSlow(t *testing.T) {
