@@ -33,7 +33,7 @@ func TestServicePassesSystemd(t *testing.T) {
 		t.Error(out)
 	}
 	if !strings.Contains(check(t, "systemd-analyze", "--help"), "--offline") {
-		t.Skip("systemd before 250 cannot rate the security of a file")
+		testenv.SkipWithout(t, "systemd-analyze", "before version 250, it cannot rate the security of a file")
 	}
 	check(t, "systemd-analyze", "security", "--offline=true", "--threshold=25", unit) // an exposure of 2.5 out of 10
 }

@@ -22,7 +22,7 @@ func FuzzAnswer(f *testing.F) {
 	f.Add([]byte(`{"method":"getblock","params":"\ud800"}`))
 	f.Fuzz(func(t *testing.T, body []byte) {
 		if bytes.Contains(body, []byte("generate")) {
-			t.Skip("mines")
+			return // it would mine
 		}
 		status, answer := s.executeRequestBody(context.Background(), body)
 		if (status == 204) != (len(answer) == 0) || len(answer) > 0 && !json.Valid(answer) {

@@ -10,7 +10,7 @@
 //	testproc     runs commands, nodes and other processes
 //	testpeer     real nodes that can be restarted, and an independent replay of their chains
 //	lab/labtest  runs labs and network namespaces
-//	slowest      prints the slowest tests of a run
+//	testreport   prints the failed and the slowest tests of a run, and fails for unexpected skips
 //	nocaps       runs a command without capabilities in user namespaces
 //
 // Checks of the source:

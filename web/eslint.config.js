@@ -34,4 +34,16 @@ export default defineConfig(
       'react-hooks/rules-of-hooks': 'error',
     },
   },
+  {
+    files: ['test/**/*.ts'],
+    rules: {
+      'no-restricted-syntax': [
+        'error',
+        {
+          selector: 'Property[key.name=/^(skip|todo)$/], MemberExpression[property.name=/^(skip|todo)$/]',
+          message: 'No test may skip itself: make it run, or delete it.',
+        },
+      ],
+    },
+  },
 )

@@ -65,9 +65,7 @@ func inOwnLAN(t *testing.T) bool {
 		return true
 	}
 	testenv.SkipIfShort(t)
-	if err := labtest.CheckNamespaces(); err != nil {
-		t.Skip(err)
-	}
+	labtest.NeedNamespaces(t)
 	t.Parallel()
 	lan := labtest.NewNamespace(t)
 	lan.IP("link add name lan type veth peer name far", "address add "+address+"/24 dev lan", "link set lan up", "link set far up")

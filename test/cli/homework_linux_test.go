@@ -39,9 +39,7 @@ type desk struct {
 // newDesks returns some computers, for a parallel test that needs network namespaces.
 func newDesks(t *testing.T, n int) (desks []*desk) {
 	testenv.SkipIfShort(t)
-	if err := labtest.CheckNamespaces(); err != nil {
-		t.Skip(err)
-	}
+	labtest.NeedNamespaces(t)
 	t.Parallel()
 	for _, host := range labtest.NewLAN(t, labtest.PrivateSubnet, n) {
 		d := &desk{Host: host, u: newUser(t)}

@@ -50,7 +50,7 @@ func TestCleanRemovesProgramAndSimulator(t *testing.T) {
 // The simulator's files have the build tag wasip1, so a plain go vet skips them.
 func TestLintVetsTheSimulator(t *testing.T) {
 	out := makeInRepository(t, "--dry-run", "lint")
-	found := regexp.MustCompile(`(?m)^GOOS=wasip1 GOARCH=wasm go vet (\S+)$`).FindStringSubmatch(out)
+	found := regexp.MustCompile(`(?m)^GOOS=wasip1 GOARCH=wasm .*go vet .* (\S+)$`).FindStringSubmatch(out)
 	if found == nil {
 		t.Fatalf("make lint vets nothing for wasip1:\n%s", out)
 	}

@@ -3,6 +3,9 @@
 package makefile_test
 
 import (
+	"bufio"
+	"context"
+	"errors"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -10,6 +13,7 @@ import (
 	"testing"
 
 	"cairn/test/testfile"
+	"cairn/test/testproc"
 )
 
 // newTreeForSteps returns a tree whose PATH has the programs that tools/scripts/steps.sh needs.
@@ -46,6 +50,31 @@ func checkStepsContinue(t *testing.T, option string) {
 				t.Errorf("failing step %s: want the output of %s, and the result %s\n%s", failing, step, result, out)
 			}
 		}
+	}
+}
+
+// The step in the foreground ends only after the test has read the other one's failure.
+func TestStepsPrintBackgroundFailureAtOnce(t *testing.T) {
+	w := newTreeForSteps(t)
+	w.write(filepath.Join(w.dir, "Makefile"), "first:\nslow:\n\t@read -r line\naside:\n\t@echo its finding; false\n")
+	ctx, cancel := context.WithTimeout(t.Context(), testproc.Patience)
+	defer cancel()
+	c := w.command("tools/scripts/steps.sh", "first", "slow", "--beside", "aside")
+	input, errIn := c.StdinPipe()
+	output, errOut := c.StdoutPipe()
+	if err := errors.Join(errIn, errOut, c.Start()); err != nil {
+		t.Fatal(err)
+	}
+	context.AfterFunc(ctx, func() { _ = input.Close() })
+	isPrinted := false
+	for lines := bufio.NewScanner(output); lines.Scan(); {
+		if lines.Text() == "its finding" {
+			isPrinted = ctx.Err() == nil
+			cancel()
+		}
+	}
+	if err := c.Wait(); err == nil || !isPrinted {
+		t.Errorf("the result is %v; the finding was printed in time: %v", err, isPrinted)
 	}
 }
 
@@ -103,14 +132,15 @@ func TestLongTestsCoverEachShortenedPackageOnce(t *testing.T) {
 	w.write(filepath.Join(w.dir, "tools", "scripts", "require.sh"), "#!/bin/sh\n")
 	for folder, text := range map[string]string{
 		"chain": "testing.Short()", "lab/sim": "testing.Short()", "cmd/cairnwasm": "testenv.Need(t)", "cmd/cairn": "testenv.SkipIfShort(t)",
-		"wallet": "", "node": "",
+		"cmd/internal/query": "t.Skip()", "test/cli": "testing.Short()", "wallet": "", "node": "filepath.SkipDir", "test/docs": "",
 	} {
 		w.write(filepath.Join(w.dir, folder, "some_test.go"), text)
 	}
 	targets := []string{"e2e", "test-plain", "test-pure", "race"}
-	withComplete := append(slices.Clone(somePackages), "cairn/node", "cairn/wallet")
-	if got := w.testedPackages(withComplete, targets...); !slices.Equal(got, somePackages) {
-		t.Errorf("%v test %v, want %v", targets, got, somePackages)
+	want := slices.Sorted(slices.Values(append([]string{"cairn/cmd/internal/query", "cairn/test/cli"}, somePackages...)))
+	withComplete := append(slices.Clone(want), "cairn/node", "cairn/wallet", "cairn/test/docs")
+	if got := w.testedPackages(withComplete, targets...); !slices.Equal(got, want) {
+		t.Errorf("%v test %v, want %v", targets, got, want)
 	}
 }
 
@@ -126,7 +156,7 @@ func TestRaceCoversEachPackageThatIsNoException(t *testing.T) {
 
 func TestContributingNamesEveryStepAndListOfRareTargets(t *testing.T) {
 	guide := testfile.Text(t, root, "test/README.md")
-	for _, word := range strings.Fields(makeInRepository(t, "--dry-run", "--old-file=go", "test", "test-long")) {
+	for _, word := range strings.Fields(makeInRepository(t, "--dry-run", "--old-file=go", "test", "check", "test-long")) {
 		if regexp.MustCompile(`^[a-z][a-z0-9-]*$`).MatchString(word) && !strings.Contains(guide, "`"+word+"`") {
 			t.Errorf("test/README.md does not name the step %s", word)
 		}
@@ -138,6 +168,21 @@ func TestContributingNamesEveryStepAndListOfRareTargets(t *testing.T) {
 		if !strings.Contains(makeInRepository(t, list), "\n  make ") {
 			t.Errorf("make %s lists nothing", list)
 		}
+	}
+}
+
+func TestWorkflowRunsEachLongStepOnce(t *testing.T) {
+	_, line, _ := strings.Cut(makeInRepository(t, "--dry-run", "--old-file=go", "test-long"), " prepare ")
+	want := strings.Fields(strings.Replace(line, "--beside", "", 1))
+	var got []string
+	workflow := testfile.Text(t, root, ".github/workflows/ci.yml")
+	for _, found := range regexp.MustCompile(`(?m)^ +steps: (.+)$`).FindAllStringSubmatch(workflow, -1) {
+		got = append(got, strings.Fields(found[1])...)
+	}
+	slices.Sort(got)
+	slices.Sort(want)
+	if len(want) == 0 || !slices.Equal(got, want) {
+		t.Errorf("the jobs run %v, but make test-long runs %v", got, want)
 	}
 }
 

@@ -63,11 +63,9 @@ func TestNemesis(t *testing.T) {
 	if *jobsFlag < 1 {
 		t.Fatalf("-jobs %d: must be at least 1", *jobsFlag)
 	}
-	err = labtest.CheckNamespaces()
-	if err != nil && *ciFlag {
-		t.Skip(err)
-	}
-	if err != nil {
+	if *ciFlag {
+		labtest.NeedNamespaces(t)
+	} else if err := labtest.CheckNamespaces(); err != nil {
 		t.Fatal(err)
 	}
 	program := cairntest.Program(t)

@@ -36,7 +36,7 @@ func SkipIfShort(t testing.TB) {
 // LacksAttribute is the attribute in which a skipped test names the facility that it lacks.
 const LacksAttribute = "lacks"
 
-// SkipWithout skips a test for lack of a facility that make test-long does not provide. test/report lists these.
+// SkipWithout skips a test for lack of a facility that make test-long does not provide. test/testreport lists these.
 func SkipWithout(t testing.TB, facility, detail string) {
 	t.Helper()
 	t.Attr(LacksAttribute, facility)

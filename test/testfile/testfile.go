@@ -16,9 +16,9 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"unicode/utf16"
 
 	"cairn/test/testenv"
-	"unicode/utf16"
 )
 
 // Update is the flag -update of every test that imports this package.

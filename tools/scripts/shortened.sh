@@ -3,7 +3,7 @@
 set -euo pipefail
 
 while read -r package; do
-	if grep -qsE 'testing\.Short|rapid\.|testenv\.(Need|Program|SkipIfShort)' "${package#cairn/}"/*_test.go; then
+	if grep -qsE 'testing\.Short|rapid\.|\.Skip(f|Now|IfShort|Without)?\(|testenv\.(Need|Program|Root)|\.Published\(' "${package#cairn/}"/*_test.go; then
 		echo "$package"
 	fi
 done

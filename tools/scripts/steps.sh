@@ -2,9 +2,9 @@
 # Usage: steps.sh TARGET... [--with TARGET... | --beside TARGET...]
 # Builds each target of the Makefile, also after a failure, and then prints their durations.
 #
-# The first target runs alone. Those after --with or --beside then run in the background, and their output comes last.
-# With --beside, they have the lowest priority, so they get the CPU time that the others leave while they wait. They can
-# then starve, so they must not have time limits.
+# The first target runs alone. Those after --with or --beside then run in the background, and the output of each is
+# printed when it ends. With --beside, they have the lowest priority, so they get the CPU time that the others leave
+# while they wait. They can then starve, so they must not have time limits.
 set -euo pipefail
 
 # run TARGET... appends a row for each target to the table.
@@ -20,11 +20,20 @@ run() {
 	done
 }
 
-# start NICENESS TARGET... calls run in a process group of its own, and sets background to the group's id.
+# run_buffered TARGET... is like run, but prints the output of each target in one piece.
+run_buffered() {
+	local target
+	for target; do
+		run "$target" >"$work/output" 2>&1
+		cat "$work/output"
+	done
+}
+
+# start NICENESS TARGET... calls run_buffered in a process group of its own, and sets background to the group's id.
 start() {
 	local niceness=$1 job
 	shift
-	job="$(declare -f run); work=\$0; run \"\$@\""
+	job="$(declare -f run run_buffered); work=\$0; run_buffered \"\$@\""
 	if [ -w /proc/self/autogroup ] && command -v setsid >/dev/null; then
 		# Linux shares the CPU between sessions first, and browsers and labs start their own. So the job needs a session
 		# with its priority.
@@ -55,13 +64,12 @@ if [ $# -gt 0 ]; then
 	[ "$1" != --beside ] || niceness=19
 	shift
 	steps=$((steps - 1))
-	start $niceness "$@" </dev/null >"$work/output" 2>&1
+	start $niceness "$@" </dev/null
 fi
 run ${foreground[@]+"${foreground[@]}"} # bash 3.2 takes an empty array for an unset one
 if [ -n "$background" ]; then
 	wait $background || true # a job that was killed leaves rows missing
 	background=
-	cat "$work/output"
 fi
 
 printf '\n%-16s %-6s %7s %7s\n' step result elapsed CPU

@@ -12,6 +12,8 @@ import (
 	"sync"
 	"syscall"
 	"testing"
+
+	"cairn/test/testenv"
 )
 
 // A namespace must not get the main thread, which Go never ends.
@@ -41,6 +43,13 @@ func CheckNamespaces() error {
 		return fmt.Errorf("network namespaces need root, and a kernel with nftables, veth and tap devices: %w %s", err, out)
 	}
 	return nil
+}
+
+// NeedNamespaces ends the test, as testenv.Need does, unless this process can use namespaces.
+func NeedNamespaces(t *testing.T) {
+	t.Helper()
+	testenv.Root(t)
+	testenv.Need(t, "network namespaces", CheckNamespaces())
 }
 
 // NewNamespace creates a namespace that contains only a loopback interface. It ends with the test.

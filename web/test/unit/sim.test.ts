@@ -16,7 +16,7 @@ import { cairnPath, historyHash } from '../helpers/cairn'
 
 const file = (name: string) => new URL(`../../../${name}`, import.meta.url).pathname
 const program = file('cmd/internal/labcmd/simulator.bin')
-const skip = existsSync(program) && existsSync(cairnPath) ? false : 'make build has not run'
+assert.ok(existsSync(program) && existsSync(cairnPath), 'run make build first')
 
 const scenario = `title "By hand"
 nodes ann ben cat dan eve fay
@@ -59,7 +59,7 @@ async function histories(sim: SimSource): Promise<[string, string]> {
   return [await historyHash(text, sim.seed), /history ([0-9a-f]{64})/.exec(text)![1]]
 }
 
-test('cairn sim run reproduces an interactive run from its saved scenario, also after a rewind', { skip }, async () => {
+test('cairn sim run reproduces an interactive run from its saved scenario, also after a rewind', async () => {
   const { sim, pass } = await start()
   await pass(30_000)
   await sim.applyEvent('cut ann ben cat | dan eve fay')
@@ -93,7 +93,7 @@ test('cairn sim run reproduces an interactive run from its saved scenario, also 
   assert.equal(...(await histories(sim)))
 })
 
-test('the search finds a payment by its name, which a wipe of all nodes makes unheard of', { skip }, async () => {
+test('the search finds a payment by its name, which a wipe of all nodes makes unheard of', async () => {
   const { sim } = await start()
   const events = 'at 10s ann pays ben 5 as P1\nat 11s ann pays cat 5 as P2\nat 40s wipe all\n'
   await sim.begin({ scenario: scenario + events, seed: 7, until: 60_000 })
@@ -106,7 +106,7 @@ test('the search finds a payment by its name, which a wipe of all nodes makes un
   assert.deepEqual([5, 30, 50].map(lacks), [true, false, true])
 })
 
-test('the editor refuses a seed that the page would round', { skip }, async () => {
+test('the editor refuses a seed that the page would round', async () => {
   const { sim } = await start()
   const check = (seed: string) => sim.editing.check(`nodes 2\nseed ${seed}\nuntil 1m\n`)
   assert.equal((await check('9007199254740991')).seed, Number.MAX_SAFE_INTEGER)
@@ -118,7 +118,7 @@ test('the editor refuses a seed that the page would round', { skip }, async () =
   await assert.rejects(sim.editing.start('nodes 2\nseed 9007199254740993\nuntil 1m\n', 7), /seeds up to/)
 })
 
-test('a run reports its end, even if the last time slice has judged it', { skip }, async () => {
+test('a run reports its end, even if the last time slice has judged it', async () => {
   const { sim, pass, driver } = await start()
   await sim.begin({ scenario: 'nodes 2\nuntil 1s\n', seed: 7 })
   driver['judged'] = -Infinity
@@ -127,12 +127,12 @@ test('a run reports its end, even if the last time slice has judged it', { skip 
   assert.ok(sim.network!.scenario!.ended)
 })
 
-test('decodeRun reverses encodeRun', { skip }, async () => {
+test('decodeRun reverses encodeRun', async () => {
   const run = { scenario, seed: 3, acts: [{ at: 12_345, text: 'cut ann | ben' }], until: 60_000 }
   assert.deepEqual(await decodeRun(await encodeRun(run)), run)
 })
 
-test('the compressed page and simulator total at most 4 MB', { skip }, () => {
+test('the compressed page and simulator total at most 4 MB', () => {
   const dist = file('rpc/web/dist')
   const page = readdirSync(dist, { recursive: true, withFileTypes: true })
     .filter((f) => f.isFile())
@@ -141,7 +141,7 @@ test('the compressed page and simulator total at most 4 MB', { skip }, () => {
   assert.ok(all <= 4_000_000, `${all} bytes`)
 })
 
-test('a simulation answers with a whole moment while it rewinds, or begins with more nodes', { skip }, async () => {
+test('a simulation answers with a whole moment while it rewinds, or begins with more nodes', async () => {
   const { sim, pass, worker } = await start()
   await pass(20_000)
   const answers: Promise<unknown[]>[] = []
@@ -155,7 +155,7 @@ test('a simulation answers with a whole moment while it rewinds, or begins with 
   for (const [timeline] of await Promise.all(answers)) assert.notEqual((timeline as TimelineUpdate).moves.length, 0)
 })
 
-test('a shared run knows the names of its refused payments, and the parts of its claims', { skip }, async () => {
+test('a shared run knows the names of its refused payments, and the parts of its claims', async () => {
   const { sim, pass } = await start()
   await sim.applyEvent('ann pays ben 5 as P1')
   await pass(30_000)
@@ -168,7 +168,7 @@ test('a shared run knows the names of its refused payments, and the parts of its
   assert.deepEqual([when, text], ['within 2m of the heal', 'all agree'])
 })
 
-test('a simulation has the finality of every moment, whether watched, shared or rewound', { skip }, async () => {
+test('a simulation has the finality of every moment, whether watched, shared or rewound', async () => {
   const run = { scenario: `${scenario}validators ann ben cat dan\nat 40s kill eve\nat 60s start eve\n`, seed: 7 }
   const finalHeights = async (sim: SimSource) => {
     const timeline = new Timeline(sim)
@@ -191,7 +191,7 @@ test('a simulation has the finality of every moment, whether watched, shared or 
   assert.deepEqual(await finalHeights(sim), watched)
 })
 
-test('a scenario with too many links opens in the editor, which names the cure', { skip }, async () => {
+test('a scenario with too many links opens in the editor, which names the cure', async () => {
   const { sim } = await start()
   const text = 'until 10s\nnodes 10000\n'
   await sim.begin({ scenario: text, seed: 1 })
@@ -202,7 +202,7 @@ test('a scenario with too many links opens in the editor, which names the cure',
   assert.match(errors[0].text, /topology random 8/)
 })
 
-test('each run names its payments from P1 on', { skip }, async () => {
+test('each run names its payments from P1 on', async () => {
   const { sim } = await start()
   const unplayed = await sim.currentRun()
   assert.deepEqual([await sim.reservePaymentName(), await sim.reservePaymentName()], ['P1', 'P2'])

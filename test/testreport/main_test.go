@@ -26,8 +26,8 @@ func TestReportShowsFailuresAndSlowestTests(t *testing.T) {
 `
 	const want = `go: downloading a module
 c.go:1: syntax error
-ok a
 got 1, want 2
+ok a
 panic: test timed out
 FAIL b
 
@@ -36,7 +36,7 @@ the slowest tests, by elapsed time:
    0.1 s  a TestQuick
 `
 	var got strings.Builder
-	if err := report(strings.NewReader(events), &got); err != nil || got.String() != want {
+	if err := report(strings.NewReader(events), &got, options{}); err != nil || got.String() != want {
 		t.Errorf("%v, the report is:\n%s", err, &got)
 	}
 }
